@@ -112,6 +112,7 @@ func (c *change) dropGroup(n fusion.Number) {
 	c.dropOverlay(n)
 	c.dropRequests(n, nil)
 	c.forgetMemberSets(n)
+	c.noteEndOfGroup(n)
 	for _, m := range kv.List[Member](c, tMember.Of(n)) {
 		c.dropMember(m.Group, m.Unit)
 	}
@@ -179,6 +180,7 @@ func (c *change) deleteMember(m Member) error {
 }
 
 func (c *change) dropMember(group, unit fusion.Number) {
+	c.noteFormerMember(group, unit)
 	c.countMember(group, -1)
 	c.Delete(memberKey(group, unit))
 	c.Delete(tMembership.Of(unit).Number(group))

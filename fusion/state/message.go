@@ -205,6 +205,7 @@ func (c *change) indexMessage(m Message) {
 		c.Set(k, m.ID[:])
 	}
 	c.index().Add(m.Seq, m.Text)
+	c.noteUrgentMessage(m)
 }
 
 // createReceipts makes the receipts of the units and positions in To. A terminal makes none: its home site
@@ -256,7 +257,7 @@ func (c *change) addReceipt(x ReceiptChange) error {
 }
 
 func (c *change) checkRecipient(m Message, n fusion.Number) error {
-	if c.mayReadAtDesk(m, n) {
+	if c.mayReadAtDesk(m, n) || c.isForFormerMember(m, n) {
 		return nil
 	}
 	for _, to := range m.To {
@@ -305,6 +306,7 @@ func (c *change) dropMessage(m Message) {
 	missed := kv.Keys(c, tMissed.OfID(m.ID), 0)
 	c.Delete(slices.Concat(keys, receipts, carried, missed)...)
 	c.forgetUnopened(m)
+	c.forgetFormerMembers(m)
 	c.leaveTombstone(m.ID)
 	c.emitDeleted("message", m.ID.String())
 }

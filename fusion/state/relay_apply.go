@@ -265,6 +265,9 @@ func (c *change) takeReceipt(x receiptOp, o *op.Op, _ uint64) error {
 // checkSentTo checks that a message went to another site's number, directly or through a group that the site
 // shares.
 func (c *change) checkSentTo(m Message, n fusion.Number, s fusion.Site) error {
+	if c.isForFormerMember(m, n) {
+		return nil
+	}
 	for _, to := range m.To {
 		if to == n {
 			return nil

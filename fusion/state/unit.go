@@ -69,6 +69,9 @@ func (c *change) setUnit(u Unit) error {
 	if err := checkRevision(there, old.Revision, u.Revision, "unit"); err != nil {
 		return err
 	}
+	if u.Revoked {
+		c.noteRevocation(u.Number)
+	}
 	u.Revision = c.nextSeq()
 	c.Save(tUnit.Of(u.Number), u)
 	c.retellUnit(u)
@@ -116,6 +119,7 @@ func (c *change) deleteUnit(k NumberKey) error {
 		c.unshareMember(m.LastNumber(), k.Number)
 		c.dropMember(m.LastNumber(), k.Number)
 	}
+	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), 0)...) // the number may go to somebody else
 	c.dropFix(k.Number)
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))

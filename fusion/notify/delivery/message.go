@@ -1,14 +1,16 @@
 package delivery
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Message summarises a message. Its recipients are the current members of its groups, and all others who have
-// answered. For another site's message only our own people count, since receipts go to the sender's site alone.
+// Message summarises a message. Its recipients are the members of its groups, the former members for whom it is
+// still meant, and all others who have answered. For another site's message only our own people count, since
+// receipts go to the sender's site alone.
 func (r *Reader) Message(m state.Message) (Summary, error) {
 	l := r.newList()
 	l.addMessage(m)
@@ -50,7 +52,8 @@ func (l *list) addSites(m state.Message) {
 }
 
 func (l *list) addRecipient(m state.Message, to fusion.Number) {
-	if _, err := l.view.Group(to); !l.found(err) {
+	hadMembers := l.addFormerMembers(m, to)
+	if _, err := l.view.Group(to); !l.found(err) && !hadMembers {
 		l.addPerson(m, to)
 		return
 	}
@@ -59,6 +62,17 @@ func (l *list) addRecipient(m state.Message, to fusion.Number) {
 			l.addPerson(m, n)
 		}
 	}
+}
+
+func (l *list) addFormerMembers(m state.Message, group fusion.Number) (added bool) {
+	for _, f := range l.formerMembersOf(group) {
+		if f.Unit != m.From && m.IsFor(f) {
+			p := l.person(f.Unit)
+			p.name, added = cmp.Or(p.name, f.Name), true
+			l.addPerson(m, f.Unit)
+		}
+	}
+	return added
 }
 
 // receiptTimeout is how long a receipt from another site or a delivery report may take, before the

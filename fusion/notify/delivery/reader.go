@@ -25,6 +25,7 @@ type Reader struct {
 	live     Live
 	self     fusion.Site
 	members  map[fusion.Number][]fusion.Number
+	former   map[fusion.Number][]state.FormerMember
 	people   map[fusion.Number]*person
 	contacts map[fusion.Number]contactInfo
 	users    map[string]fusion.Number
@@ -34,6 +35,7 @@ type Reader struct {
 // NewReader makes a Reader.
 func NewReader(v *state.View, live Live) *Reader {
 	r := &Reader{view: v, live: live, members: make(map[fusion.Number][]fusion.Number),
+		former: make(map[fusion.Number][]state.FormerMember),
 		people: make(map[fusion.Number]*person), contacts: make(map[fusion.Number]contactInfo), users: make(map[string]fusion.Number)}
 	site, err := v.Site()
 	r.found(err)
@@ -47,6 +49,17 @@ func (r *Reader) found(err error) bool {
 		r.firstErr = cmp.Or(r.firstErr, err)
 	}
 	return err == nil
+}
+
+func (r *Reader) formerMembersOf(group fusion.Number) []state.FormerMember {
+	list, known := r.former[group]
+	if !known {
+		var err error
+		list, err = r.view.FormerMembers(group)
+		r.found(err)
+		r.former[group] = list
+	}
+	return list
 }
 
 func (r *Reader) membersOf(group fusion.Number) []fusion.Number {
