@@ -142,6 +142,8 @@ type Deps struct {
 	Presence  *presence.Board
 	Push      Push    // nil: the site sends no push messages
 	Ringing   Ringing // nil: no telephone rings for a silent page
+	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
+	RefusedPlea func(fusion.ID, state.Message)
 	// Warnings stores and distributes a warning from a file.
 	Warnings func(context.Context, notify.Received) (notify.Taken, error)
 	// Forecast says whom a warning wouldn't reach. Nil means that nothing is known of the ways.

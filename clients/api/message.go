@@ -78,6 +78,7 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	}
 	held, err := s.keepAs(r, id, command.MessagePost, m)
 	if err != nil {
+		s.alertIfPlea(c, id, m, err)
 		return holdable[state.Message]{}, err
 	}
 	if held {
@@ -91,6 +92,14 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 		return holdable[state.Message]{}, fusion.E(fusion.Conflict, "id_taken", "this request ID is somebody else's")
 	}
 	return holdable[state.Message]{recorded: got}, nil
+}
+
+// alertIfPlea turns a typed call for help into an alert if the disk has refused it.
+func (s *Server) alertIfPlea(c *caller, id fusion.ID, m state.Message, refusal error) {
+	atDesk := c.session.Phone.IsZero() && c.may(identity.TalkAnywhere)
+	if fusion.FaultOf(refusal) == fusion.Full && m.CallsForHelp() && !atDesk && s.d.RefusedPlea != nil {
+		s.d.RefusedPlea(id, m)
+	}
 }
 
 // writtenAt returns when something of this age was written. It is 0 without an age, or if the site can't store it.
@@ -210,7 +219,8 @@ func (s *Server) keepObject(r *http.Request, id fusion.ID, q keepBody) (empty, e
 }
 
 func (s *visibility) message(m state.Message) bool {
-	return s.seesAll() || s.own(m.From) || m.By == s.user.Name || slices.ContainsFunc(m.To, s.own) || s.hearsAny(m.To)
+	return s.seesAll() || s.own(m.From) || m.By == s.user.Name || slices.ContainsFunc(m.To, s.own) ||
+		s.hearsAny(m.To) || slices.ContainsFunc(s.former, m.IsFor)
 }
 
 // receipt reports whether the caller may see a receipt: as the message's writer, as the recipient, or because

@@ -176,6 +176,9 @@ func (s *visibility) mailboxes() []fusion.Number {
 	for g := range s.groups {
 		out = append(out, g)
 	}
+	for _, f := range s.former {
+		out = append(out, f.Group)
+	}
 	return out
 }
 

@@ -37,6 +37,9 @@ func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (holdabl
 		return holdable[state.Report]{}, err
 	}
 	id, held, err := s.keep(r, command.ReportGive, x)
+	if err != nil {
+		s.alertIfPlea(callerOf(r), id, state.Message{From: x.Unit, Text: x.Form.AsText()}, err)
+	}
 	return s.ownReport(r, id, held, err)
 }
 

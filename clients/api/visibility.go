@@ -14,6 +14,7 @@ import (
 type visibility struct {
 	*caller
 	groups map[fusion.Number]bool // groups that it may join
+	former []state.FormerMember   // groups whose urgent messages it still gets
 }
 
 func visibilityOf(v *state.View, c *caller) (*visibility, error) {
@@ -24,6 +25,9 @@ func visibilityOf(v *state.View, c *caller) (*visibility, error) {
 	}
 	for _, m := range members {
 		s.groups[m.Group] = true
+	}
+	if s.former, err = v.FormerMembershipsOf(c.unit.Number); err != nil {
+		return nil, err
 	}
 	groups, err := v.Groups()
 	if err != nil {

@@ -99,7 +99,7 @@ func (s *server) openHandsets(name, label, via string, c handset.Config, send fu
 	return handset.New(c, handset.Deps{
 		Record: s.node, Inbox: func() (fusion.Number, bool) { return s.directory.TrunkEntry(name, "") }, Name: s.directory.Name, Heard: s.presence.Heard, Send: send,
 		Sent: sealed.JSON[map[string]int64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, fmt.Sprintf("sent-%x.json", sum[:8]))}, Log: s.log,
-		Replied: s.replied, Admits: s.directory.Admits,
+		Replied: s.replied, Admits: s.directory.Admits, RefusedPlea: s.refusedPleas.Raise,
 		Owners: func(number string) []fusion.Number { return s.warningSender.Owners(number) },
 	})
 }

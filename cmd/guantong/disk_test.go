@@ -266,6 +266,11 @@ func TestServerOnAFullDiskStartsCarriesSpeechAndShowsAlerts(t *testing.T) {
 		t.Errorf("an alert that isn't recorded was answered with %v", err)
 	}
 	awaitText(t, b, `[data-testid^="alert"]`, help.Text)
+	plea := wire.MessageRequest{Text: "救命，水进屋了", Precedence: fusion.Routine}
+	if err := s.phone.Call(t.Context(), "POST", "/messages", plea, nil); !isDiskFull(err) {
+		t.Errorf("a message that isn't recorded was answered with %v", err)
+	}
+	awaitText(t, b, "body", plea.Text)
 	order := s.giveUnrecordedOrder(b)
 
 	// Once there is space again, the alert and the order are recorded.

@@ -126,6 +126,7 @@ type server struct {
 	codec2           *codec2.Programs // nil: not installed
 	radioTexts       *radios.Texts
 	alarms           *escalation.Alarms
+	refusedPleas     *escalation.RefusedPleas
 	escalation       *escalation.Watch
 	dutyRinger       *escalation.DutyRinger
 	media            *webrtc.Server // nil: media.listen is empty

@@ -29,6 +29,7 @@ func (s *server) openVoice(context.Context) (err error) {
 	}
 	s.radioTexts = radios.NewTexts(s.node, s.directory.Admits, s.log)
 	s.alarms = escalation.NewAlarms(s.node, newID, func(a state.Alert) { s.console.api.Sound(a) }, s.log)
+	s.refusedPleas = escalation.NewRefusedPleas(s.alarms.RaiseOf)
 	s.callLog = switchboard.NewLog(s.node, newID, s.log)
 	s.voice = voice.New(voice.Config{}, voice.Deps{Log: s.log, Coders: codec2.Coders{Coders: s.vocoders, Programs: s.codec2}})
 	s.conferences = s.newConferenceKeeper()

@@ -36,8 +36,8 @@ func (m Message) HasHelpWords() bool {
 	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))
 }
 
-// callsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
-func (m Message) callsForHelp() bool {
+// CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.
+func (m Message) CallsForHelp() bool {
 	return m.HasHelpWords() || slices.Contains(m.To, DutyRoom(m.From))
 }
 

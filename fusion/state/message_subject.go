@@ -62,7 +62,7 @@ func messageReserveUse(cmd command.Command) ReserveUse {
 	if use == NoReserve && cmd.By == "system" {
 		return ReserveShare // a text through a gateway may be a warning, a reply to one, or a call for help
 	}
-	return max(use, shareIf(Message.callsForHelp)(cmd))
+	return max(use, shareIf(Message.CallsForHelp)(cmd))
 }
 
 func (m Message) files() ([]string, FileWorth) {

@@ -10,11 +10,12 @@ import (
 // pleaID is the ID of the message that announces a report's call for help.
 func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
-func (f ReportForm) asText() string {
+// AsText returns the words of a form as the text of a message.
+func (f ReportForm) AsText() string {
 	return fusion.Shorten("【报灾】"+f.Title+"："+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
 }
 
-func (f ReportForm) callsForHelp() bool { return Message{Text: f.asText()}.HasHelpWords() }
+func (f ReportForm) callsForHelp() bool { return Message{Text: f.AsText()}.HasHelpWords() }
 
 // announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
 // alone waits behind its title, and somebody in danger may well write 救命 into the form.
@@ -22,7 +23,7 @@ func (c *change) announcePlea(r Report, written Millis) {
 	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() {
 		return
 	}
-	m := Message{ID: r.pleaID(), From: r.Unit, Text: r.Form.asText(), Precedence: fusion.Immediate, Sign: true,
+	m := Message{ID: r.pleaID(), From: r.Unit, Text: r.Form.AsText(), Precedence: fusion.Immediate, Sign: true,
 		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
 	readers := c.dutyReaders(r.Unit)
 	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))

@@ -23,7 +23,7 @@ func ReserveUseOf(cmd command.Command) ReserveUse {
 	case command.Batch:
 		return batchReserveUse(cmd)
 	case command.RelayTake:
-		return reserveIf(RelayTaking.vital)(cmd)
+		return takingReserveUse(cmd)
 	}
 	if use := declared.commands[cmd.Type].reserve; use != nil {
 		return use(cmd)
@@ -65,23 +65,35 @@ func batchReserveUse(cmd command.Command) ReserveUse {
 	return use
 }
 
-func (x RelayTaking) vital() bool {
-	for _, letter := range x.Letters {
-		if _, content, err := op.Read(letter.Data); err != nil || !VitalLetter(content) {
-			return false
-		}
+// takingReserveUse allows some letters what it allows the least of them.
+func takingReserveUse(cmd command.Command) ReserveUse {
+	x, err := payload[RelayTaking](cmd)
+	if err != nil {
+		return NoReserve
 	}
-	return true
+	use := WholeReserve
+	for _, letter := range x.Letters {
+		_, content, err := op.Read(letter.Data)
+		if err != nil {
+			return NoReserve
+		}
+		use = min(use, ReserveUseOfLetter(content))
+	}
+	return use
 }
 
-// VitalLetter reports whether a letter from another site may use the disk's reserve. Definitions are vital too:
-// they carry revocations, and alerts, warnings and messages wait for them.
-func VitalLetter(c op.Content) bool {
-	o, is := c.(*op.Op)
-	if !is {
-		return true // acknowledgements and voids make room
+// ReserveUseOfLetter decides about a letter from another site. Definitions are vital too: they carry revocations,
+// and alerts, warnings and messages wait for them.
+func ReserveUseOfLetter(c op.Content) ReserveUse {
+	switch o, isOp := c.(*op.Op); {
+	case !isOp: // acknowledgements and voids make room
+		return WholeReserve
+	case declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate):
+		return WholeReserve
+	case isShortPlea(o):
+		return ReserveShare
 	}
-	return declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate) || isShortPlea(o)
+	return NoReserve
 }
 
 // shortPlea is the longest text, in octets, that another site's phone can write into our reserve.
@@ -92,5 +104,5 @@ func isShortPlea(o *op.Op) bool {
 		return false
 	}
 	x, err := opPayload[messageOp](o)
-	return err == nil && len(x.Text) <= shortPlea && Message{From: x.From, To: x.To, Text: x.Text}.callsForHelp()
+	return err == nil && len(x.Text) <= shortPlea && Message{From: x.From, To: x.To, Text: x.Text}.CallsForHelp()
 }

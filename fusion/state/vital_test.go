@@ -44,12 +44,14 @@ func TestTypedCallsForHelpAndTheEndOfAnExerciseMayUseTheReserve(t *testing.T) {
 	}
 }
 
-func TestAShortCallForHelpFromAnotherSiteMayUseTheReserve(t *testing.T) {
-	for text, want := range map[string]bool{"救命": true, "已到位": false, strings.Repeat("救命", 300): false} {
+func TestAShortCallForHelpFromAnotherSiteGetsAShareOfTheReserve(t *testing.T) {
+	for text, want := range map[string]state.ReserveUse{
+		"救命": state.ReserveShare, "已到位": state.NoReserve, strings.Repeat("救命", 300): state.NoReserve,
+	} {
 		payload := must[[]byte](t)(command.Marshal(map[int]any{1: 20001, 3: []int{11001}, 4: text}))
 		o := &op.Op{Type: op.MessageSent, Precedence: uint8(fusion.Routine), Payload: payload}
-		if state.VitalLetter(o) != want {
-			t.Errorf("%.9s is vital: %v", text, !want)
+		if got := state.ReserveUseOfLetter(o); got != want {
+			t.Errorf("%.9s has use %d, want %d", text, got, want)
 		}
 	}
 }

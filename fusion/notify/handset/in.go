@@ -92,13 +92,18 @@ func (o *Desk) post(ctx context.Context, x incoming) error {
 	if err != nil {
 		return err
 	}
+	deliveryID := o.idOf(x)
 	if x.key == "" {
 		if o.stillUnread(m) {
 			return nil
 		}
 		x.key = rand.Text()
 	}
-	return o.deps.Record.WriteOrHold(ctx, command.MessagePost, o.idOf(x), m)
+	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, o.idOf(x), m)
+	if fusion.FaultOf(err) == fusion.Full && m.Precedence != fusion.Routine && o.deps.RefusedPlea != nil {
+		o.deps.RefusedPlea(deliveryID, m)
+	}
+	return err
 }
 
 // stillUnread reports whether the same text of the same sender has just come, and nobody has read it yet.

@@ -290,3 +290,18 @@ func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
 		}
 	}
 }
+
+func TestATextThatTheDiskRefusesIsPassedOnUnlessItOnlyAcknowledges(t *testing.T) {
+	c := newCounty(t, state.ClusterVersion)
+	c.writeErr = fusion.E(fusion.Full, "disk_reserve", "the disk is full")
+	passed := map[fusion.ID]string{}
+	c.deps.RefusedPlea = func(id fusion.ID, m state.Message) { passed[id] = m.Text }
+	for _, text := range []string{"水进屋了", "水进屋了", "好的"} {
+		if c.TakeReply(t.Context(), "known", text, "") == nil {
+			t.Errorf("the operator was told that %s is stored", text)
+		}
+	}
+	if len(passed) != 1 || !strings.Contains(fmt.Sprint(passed), "水进屋了") {
+		t.Errorf("passed on: %v", passed)
+	}
+}

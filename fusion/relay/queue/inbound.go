@@ -469,15 +469,19 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 	return q.out
 }
 
-// keepVital handles letters that were refused because the disk is full. It keeps the vital ones, which may
-// use the disk's reserve, and rejects the rest for now, since they would hold up alerts and warnings. If all
-// are vital, it does nothing and returns false.
+// keepVital handles letters that were refused because the disk is full. It rejects those with the least
+// right to the disk's reserve for now, since they would hold up alerts and warnings. If all may use the whole
+// reserve, it does nothing and returns false.
 func (q *Letters) keepVital(b *batch, refused []arrival) bool {
-	if !slices.ContainsFunc(refused, func(x arrival) bool { return !state.VitalLetter(x.content) }) {
+	least := state.WholeReserve
+	for _, x := range refused {
+		least = min(least, state.ReserveUseOfLetter(x.content))
+	}
+	if least == state.WholeReserve {
 		return false
 	}
 	for _, x := range refused {
-		if state.VitalLetter(x.content) {
+		if state.ReserveUseOfLetter(x.content) > least {
 			b.add(x)
 			continue
 		}
