@@ -191,7 +191,7 @@ func (d *Drawing) readMember(a *archive, m *zip.File, p *shapeCollector, o Optio
 	if crs, err := projection.ByText(text); err == nil {
 		p.crs = &crs
 	} else if errors.Is(err, projection.ErrUnknown) {
-		p.projectionError = err.Error()
+		_, p.projectionError, _ = strings.Cut(err.Error(), "\n") // the second line names it
 	}
 	codePage, err := a.readSibling(m, "cpg")
 	if err != nil {

@@ -135,6 +135,8 @@ func TestFilesThatCannotBeDrawnSayWhy(t *testing.T) {
 		{"a picture", "\x89PNG\r\n\x1a\n", "layer_format"}, {"nothing", "", "layer_empty"}, {"an array", `[]`, "layer_empty"}, {"a table", `号码,姓名`, "layer_format"},
 		{"features that are none", `{"type":"FeatureCollection","features":7}`, "layer_empty"},
 		{"deep nesting", strings.Repeat(`{"type":"GeometryCollection","geometries":[`, 50), "bad_layer"},
+		{"nested collections", strings.Repeat(`{"features":[`, 50) + `{"type":"Point","coordinates":[119,28]}` +
+			strings.Repeat("]}", 50), "bad_layer"},
 		{"deeper brackets", `{"coordinates":` + strings.Repeat("[", 20_000), "bad_layer"},
 	} {
 		if d, err := drawing.Read(strings.NewReader(c.file), drawing.Options{}); err == nil || fusion.ReasonOf(err) != c.reason || fusion.FaultOf(err) != fusion.BadRequest {

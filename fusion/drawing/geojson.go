@@ -39,7 +39,7 @@ func readGeoJSON(r io.Reader, p *shapeCollector) error {
 	}
 	if objects == 0 && g.dec.PeekKind() == '[' { // features without a collection around them
 		p.needsConversion = true
-		if err := g.each(g.feature); err != nil {
+		if err := g.features(1); err != nil {
 			return g.explain(err)
 		}
 	}
@@ -119,7 +119,7 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 		o.feature = o.feature || o.kind == "feature"
 		return err
 	case name == "features" && next == '[':
-		return g.each(g.feature)
+		return g.features(depth + 1)
 	case name == "geometries" && next == '[':
 		return g.each(func() error { return g.object(depth + 1) })
 	case name == "geometry" && next == '{':
@@ -138,13 +138,15 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 	return g.dec.SkipValue()
 }
 
-// feature reads an object of a collection. A geometry without a feature around it has no name.
-func (g *geojson) feature() error {
-	err := g.object(1)
-	if len(g.store.shapes) > g.firstUnnamed {
-		g.endObject("")
-	}
-	return err
+// features reads the objects of a collection. A geometry without a feature around it has no name.
+func (g *geojson) features(depth int) error {
+	return g.each(func() error {
+		err := g.object(depth)
+		if len(g.store.shapes) > g.firstUnnamed {
+			g.endObject("")
+		}
+		return err
+	})
 }
 
 // esri reads a member of an ESRI geometry. The member's name gives the kind of the geometry.
