@@ -56,10 +56,11 @@ func (e *encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
 	}
 	e.pcm = e.down.Append(e.pcm, pcm)
 	for len(e.pcm) >= frameSamples {
-		if err := e.put(octetsOf(e.pcm[:frameSamples])); err != nil {
+		err := e.put(octetsOf(e.pcm[:frameSamples]))
+		e.pcm = e.pcm[:copy(e.pcm, e.pcm[frameSamples:])] // also after an error, or old speech would pile up
+		if err != nil {
 			return dst, err
 		}
-		e.pcm = e.pcm[:copy(e.pcm, e.pcm[frameSamples:])]
 	}
 	select {
 	case f := <-e.out:
