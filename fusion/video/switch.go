@@ -85,6 +85,9 @@ func (sw *Switch) all() []*Source {
 // Add makes a source known. It fails if the ID is taken or there are too many sources. A source that is only
 // Borrowed is replaced by a real one, since a camera may connect to another node of its site.
 func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
+	if info.ID.IsZero() {
+		return nil, fusion.E(fusion.BadRequest, "source_without_id", "")
+	}
 	if _, borrowed := origin.(Borrowed); !borrowed {
 		if old := sw.Source(info.ID); old != nil {
 			if _, borrowed := old.origin.(Borrowed); borrowed {
@@ -102,8 +105,6 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 	}
 	sw.mu.Unlock()
 	switch {
-	case info.ID.IsZero():
-		return nil, fusion.E(fusion.BadRequest, "source_without_id", "")
 	case taken:
 		return nil, fusion.E(fusion.Conflict, "source_taken", "a source with this ID is there already")
 	case full:
