@@ -113,6 +113,7 @@ func (k *Keeper) Follow(object any) {
 			if delete(k.meetings, group); m != nil {
 				k.ended = append(k.ended, endedMeeting{m, last, k.deps.Now()})
 			}
+		case x.End != 0: // an earlier conference, whose group's number is in use again
 		case m == nil || m.ID != x.ID:
 			k.meetings[group] = &meeting{Conference: x, attendees: make(map[string]state.Attendee),
 				participants: make(map[string]*participant), lostSince: make(map[string]time.Time),
