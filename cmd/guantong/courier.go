@@ -179,7 +179,7 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 	if err := f.Close(); err != nil {
 		return "", err
 	}
-	s.auditCourier(ctx, "courier.export", path, strings.ReplaceAll(summary, "\n", "; "))
+	s.auditCourier(ctx, "courier.export", path, "ok", strings.ReplaceAll(summary, "\n", "; "))
 	return summary + "written to " + path + "; it stays owed until the other site has acknowledged it, whichever way", nil
 }
 
@@ -216,16 +216,16 @@ func (s *server) enrolled(n fusion.Site) (state.Peer, bool) {
 func (s *server) importCourier(ctx context.Context, path string) (string, error) {
 	summary, err := s.courier().ReadFile(ctx, path)
 	if err != nil {
-		s.auditCourier(ctx, "courier.import", path, err.Error())
+		s.auditCourier(ctx, "courier.import", path, "refused", err.Error())
 		return "", fmt.Errorf("%s, then: %w", summary, err)
 	}
-	s.auditCourier(ctx, "courier.import", path, summary)
+	s.auditCourier(ctx, "courier.import", path, "ok", summary)
 	return summary, nil
 }
 
-func (s *server) auditCourier(ctx context.Context, action, path, detail string) {
+func (s *server) auditCourier(ctx context.Context, action, path, result, detail string) {
 	err := s.writeAsOperator(ctx, command.AuditAdd,
-		state.Audit{By: "operator", Action: action, Target: filepath.Base(path), Result: "ok", Detail: detail})
+		state.Audit{By: "operator", Action: action, Target: filepath.Base(path), Result: result, Detail: detail})
 	if err != nil {
 		s.log.ErrorContext(ctx, "a courier file was not audited", "error", err)
 	}

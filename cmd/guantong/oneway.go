@@ -35,7 +35,7 @@ func (s *server) openOneWayDirectory(context.Context) error {
 			return peer.Box, nil
 		},
 		Refused: func(ctx context.Context, path string, cause error) {
-			s.auditCourier(ctx, "courier.refused", path, cause.Error())
+			s.auditCourier(ctx, "courier.refused", path, "refused", cause.Error())
 		},
 	})
 	return nil
