@@ -35,7 +35,7 @@ func (r refusal) Error() string { return fmt.Sprintf("satphone: the modem says %
 type modem struct {
 	port        io.ReadWriteCloser
 	lines       chan string // "> " is the prompt for a PDU
-	gone        chan error
+	readErr     chan error
 	unsolicited []string // unsolicited lines in order; the PDU of a +CDS follows after a line feed
 	echo        bool     // the modem has echoed a command since ATE0
 }
@@ -67,7 +67,7 @@ func (m *modem) read(ctx context.Context) {
 			}
 		}
 		if err != nil {
-			m.gone <- errors.Join(errGone, err)
+			m.readErr <- errors.Join(errGone, err)
 			return
 		}
 	}
@@ -80,8 +80,8 @@ var unsolicitedPrefixes = []string{"RING", "+CRING:", "+CLIP:", "+CMTI:", "+CDS:
 // banners are lines that a modem prints when it has started.
 var banners = []string{"RDY", "^SYSSTART", "PB DONE", "+CFUN: 1"}
 
-func hasAnyPrefix(line string, with []string) bool {
-	return slices.ContainsFunc(with, func(w string) bool { return strings.HasPrefix(line, w) })
+func hasAnyPrefix(line string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(w string) bool { return strings.HasPrefix(line, w) })
 }
 
 // queueUnsolicited handles a line that no command waits for.
@@ -109,7 +109,7 @@ func (m *modem) next(ctx context.Context, limit time.Duration) (string, error) {
 	select {
 	case l := <-m.lines:
 		return l, nil
-	case err := <-m.gone:
+	case err := <-m.readErr:
 		return "", err
 	case <-ctx.Done():
 		return "", ctx.Err()
@@ -153,7 +153,7 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 			hasAnyPrefix(line, []string{"NO CARRIER", "BUSY", "NO ANSWER", "NO DIALTONE"}):
 			return nil, fmt.Errorf("%w: %s", errNoAnswer, line)
 		case line == "ERROR" || strings.HasPrefix(line, "+CM") && strings.Contains(line, " ERROR:"):
-			return nil, refused(line)
+			return nil, parseRefusal(line)
 		default:
 			if err := m.queueUnsolicited(ctx, line); err != nil {
 				return nil, err
@@ -162,7 +162,7 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 	}
 }
 
-func refused(line string) error {
+func parseRefusal(line string) error {
 	head, code, _ := strings.Cut(line, " ERROR:")
 	n, _ := strconv.Atoi(strings.TrimSpace(code)) // 0 if the modem sends words instead
 	return refusal{strings.TrimPrefix(head, "+"), n}

@@ -32,7 +32,7 @@ type audio struct {
 	line   *line
 	port   Sound
 	closed chan struct{}
-	ended  sync.WaitGroup
+	loops  sync.WaitGroup
 
 	mu       sync.Mutex
 	player   *jitter.Player  // of the stream that is played; nil if none
@@ -45,14 +45,14 @@ func newAudio(l *line, port Sound) *audio {
 }
 
 func (a *audio) start() {
-	a.ended.Go(a.readLoop)
-	a.ended.Go(a.writeLoop)
+	a.loops.Go(a.readLoop)
+	a.loops.Go(a.writeLoop)
 }
 
 func (a *audio) close() {
 	close(a.closed)
 	_ = a.port.Close() // ends both goroutines
-	a.ended.Wait()
+	a.loops.Wait()
 }
 
 // beginStream prepares for a new stream, and reports whether that worked.
@@ -163,8 +163,8 @@ func (a *audio) readLoop() {
 	}
 }
 
-// echoes reports whether the sound from the caller's phone may be an echo of speech that was just played.
-func (a *audio) echoes(now time.Time) bool {
+// mayBeEcho reports whether the sound from the caller's phone may be an echo of speech that was just played.
+func (a *audio) mayBeEcho(now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return now.Sub(a.playedAt) < echoWindow

@@ -30,7 +30,9 @@ const (
 	packetDelay  = 10 * time.Second // from phone to phone
 	packetLife   = 10 * time.Minute // by then the relay has sent the packet again
 	packetsHeld  = 64
-	reofferAfter = 10 * time.Second // until a link that was closed from above is offered again
+	reofferAfter = 10 * time.Second // until a link that the relay closed is offered again
+
+	portHeaderID = 0x05 // the header element with two 16-bit ports: destination, then source
 )
 
 // encodePacket returns the PDU for a packet.
@@ -41,7 +43,7 @@ func encodePacket(to string, packet []byte) (segment, error) {
 	}
 	t.SetDCS(0x04) // binary data (3GPP 23.038 §4)
 	port := []byte{dataPort >> 8, dataPort & 0xff}
-	t.SetUDH(tpdu.UserDataHeader{{ID: 0x05, Data: append(port, port...)}})
+	t.SetUDH(tpdu.UserDataHeader{{ID: portHeaderID, Data: append(port, port...)}})
 	t.SetUD(packet)
 	var vp tpdu.ValidityPeriod
 	vp.SetRelative(packetLife)
@@ -56,7 +58,7 @@ func encodePacket(to string, packet []byte) (segment, error) {
 // packetIn returns the relay packet in a short message, or false if the message is a text.
 func packetIn(t *tpdu.TPDU) ([]byte, bool) {
 	for _, e := range t.UDH {
-		if e.ID == 0x05 && len(e.Data) == 4 && int(e.Data[0])<<8|int(e.Data[1]) == dataPort {
+		if e.ID == portHeaderID && len(e.Data) == 4 && int(e.Data[0])<<8|int(e.Data[1]) == dataPort {
 			return t.UD, true
 		}
 	}
@@ -73,8 +75,8 @@ func (bearer) Name() string { return bearerName }
 
 // Run implements transports.ThinBearer. Each peer has a link while the phone has a network.
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
-	again := time.NewTicker(reofferAfter)
-	defer again.Stop()
+	reoffer := time.NewTicker(reofferAfter)
+	defer reoffer.Stop()
 	defer b.phone.updateLinks(false)
 	for {
 		for _, l := range b.phone.updateLinks(b.phone.Status().Condition == Ready) {
@@ -84,14 +86,14 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 		case <-ctx.Done():
 			return nil
 		case <-b.phone.readyChanged:
-		case <-again.C:
+		case <-reoffer.C:
 		}
 	}
 }
 
 // updateLinks closes all links if the phone isn't ready. Otherwise it opens the missing links and returns
 // them.
-func (p *Phone) updateLinks(ready bool) (begin []*link) {
+func (p *Phone) updateLinks(ready bool) (opened []*link) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, peer := range p.cfg.Peers {
@@ -100,15 +102,15 @@ func (p *Phone) updateLinks(ready bool) (begin []*link) {
 		case l != nil && !ready:
 			l.End()
 			p.links[i] = nil
-		case l == nil && ready, l != nil && closed(l) && time.Since(l.begun) >= reofferAfter:
-			p.links[i] = &link{phone: p, peer: peer, begun: time.Now(), Packets: transports.NewPackets(packetsHeld)}
-			begin = append(begin, p.links[i])
+		case l == nil && ready, l != nil && isClosed(l) && time.Since(l.openedAt) >= reofferAfter:
+			p.links[i] = &link{phone: p, peer: peer, openedAt: time.Now(), Packets: transports.NewPackets(packetsHeld)}
+			opened = append(opened, p.links[i])
 		}
 	}
-	return begin
+	return opened
 }
 
-func closed(l *link) bool {
+func isClosed(l *link) bool {
 	select {
 	case <-l.Done():
 		return true
@@ -135,9 +137,9 @@ func (p *Phone) handlePacket(from string, packet []byte) {
 // link is the transports.ThinLink to one peer.
 type link struct {
 	*transports.Packets
-	phone *Phone
-	peer  Peer
-	begun time.Time
+	phone    *Phone
+	peer     Peer
+	openedAt time.Time
 }
 
 // Neighbour implements transports.ThinLink.
@@ -161,7 +163,7 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 	if len(packet) == 0 || len(packet) > packetOctets {
 		return fmt.Errorf("%d octets: %w", len(packet), transports.ErrTooLarge)
 	}
-	if closed(l) {
+	if isClosed(l) {
 		return transports.ErrClosed
 	}
 	if ctx.Err() != nil {

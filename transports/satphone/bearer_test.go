@@ -68,14 +68,14 @@ func TestContractWithShortMessages(t *testing.T) {
 func TestPhoneCarriesPacketsAndTexts(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p := newPair(t, peer.NewATNetwork(1, 0, 10*time.Second))
-		all := strings.Repeat("\x00\xff", 66) + "!"
-		if err := p.links[0].SendPacket(t.Context(), fusion.Flash, []byte(all)); err != nil {
+		fullPacket := strings.Repeat("\x00\xff", 66) + "!"
+		if err := p.links[0].SendPacket(t.Context(), fusion.Flash, []byte(fullPacket)); err != nil {
 			t.Fatal(err)
 		}
 		if err := p.phones[0].Send(satphone.Message{To: "17400000002", Text: "村里断电了", Level: fusion.Flash}); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := p.links[1].ReceivePacket(t.Context()); err != nil || string(got) != all {
+		if got, err := p.links[1].ReceivePacket(t.Context()); err != nil || string(got) != fullPacket {
 			t.Errorf("%x, %v", got, err)
 		}
 		if got := <-p.texts; !strings.HasSuffix(got, "00000001: 村里断电了") {
@@ -85,6 +85,8 @@ func TestPhoneCarriesPacketsAndTexts(t *testing.T) {
 		if n := p.modems[1].Stored(); n != 0 || len(p.texts) != 0 {
 			t.Errorf("%d messages are left on the card, %d texts", n, len(p.texts))
 		}
+
+		// A packet that the network refuses leaves the queue when its context ends.
 		p.modems[0].Change(func(q *peer.ATQuirks) { q.Refuse = 38 }) // network out of order
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
@@ -94,7 +96,7 @@ func TestPhoneCarriesPacketsAndTexts(t *testing.T) {
 		p.modems[0].Change(func(q *peer.ATQuirks) { q.Refuse = 0 })
 		time.Sleep(20 * time.Minute)
 		if n := p.phones[0].Status().Waiting; n != 0 {
-			t.Errorf("%d packets wait that were taken back", n)
+			t.Errorf("%d cancelled packets are still queued", n)
 		}
 	})
 }

@@ -12,14 +12,25 @@ import (
 )
 
 const (
-	ringEvery      = 8 * time.Second // an incoming call that hasn't rung for this long is over
+	ringTimeout    = 8 * time.Second // an incoming call that hasn't rung for this long is over
 	setupLimit     = 2 * time.Minute // until an outgoing call is answered
 	pollSetupEvery = time.Second     // interval for reading the state of a call until it is answered
 	pollCallEvery  = 5 * time.Second
 	answerLimit    = 20 * time.Second
 )
 
-// Dial implements switchboard.Dialler for digits by this phone. A phone has one line.
+// The fields of an answer to AT+CLCC, which lists the modem's calls, and their values (3GPP 27.007 §7.18).
+const (
+	clccStatus = 2
+	clccMode   = 3
+	clccNumber = 5
+
+	statusActive   = "0"
+	statusAlerting = "3" // the other telephone rings; higher values are unanswered incoming calls
+	modeVoice      = "0"
+)
+
+// Dial implements switchboard.Dialler. A phone has one line.
 func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line, error) {
 	digits := strings.NewReplacer(" ", "", "-", "").Replace(to.Digits)
 	if !Dialable(digits) {
@@ -36,7 +47,7 @@ func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
 	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, true)
-	p.call.patient = to.Patient
+	p.call.noRingLimit = to.Patient
 	p.wake()
 	return p.call, nil
 }
@@ -44,14 +55,14 @@ func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line
 // Registered implements switchboard.Dialler. No unit is registered at a phone.
 func (p *Phone) Registered(fusion.Number) bool { return false }
 
-func (p *Phone) current() *line {
+func (p *Phone) currentCall() *line {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.call
 }
 
-// hungUp ends a call and tells the switchboard, both only once.
-func (p *Phone) hungUp(l *line, cause switchboard.Cause) {
+// endCall ends a call and tells the switchboard, both only once.
+func (p *Phone) endCall(l *line, cause switchboard.Cause) {
 	p.mu.Lock()
 	if p.call == l {
 		p.call = nil
@@ -64,12 +75,12 @@ func (p *Phone) hungUp(l *line, cause switchboard.Cause) {
 
 // ringing handles RING and +CLIP, which the modem repeats in turn while a call rings.
 func (s *session) ringing(ctx context.Context, kind, rest string) error {
-	s.rang = time.Now()
+	s.lastRingAt = time.Now()
 	number := ""
 	if kind == "+CLIP" {
 		number = fields(rest)[0]
 	}
-	if l := s.current(); l != nil {
+	if l := s.currentCall(); l != nil {
 		return nil
 	}
 	if kind != "+CLIP" && len(s.unsolicited) > 0 && strings.HasPrefix(s.unsolicited[0], "+CLIP:") {
@@ -81,8 +92,8 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 			return err
 		}
 		for _, x := range a {
-			if f := fields(x); len(f) > 5 {
-				number = f[5]
+			if f := fields(x); len(f) > clccNumber {
+				number = f[clccNumber]
 			}
 		}
 	}
@@ -108,7 +119,7 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 // missed reports a call to a phone without sound, so that dispatchers can call back in another way.
 func (s *session) missed(from switchboard.Caller) {
 	m := transports.MissedCall{At: time.Now(), Number: from.Digits, Cause: transports.MissedNoSound}
-	s.set(func(x *Status) { x.Missed = m })
+	s.updateStatus(func(x *Status) { x.Missed = m })
 	if board, ok := s.cfg.Incoming.(switchboard.MissedCalls); ok {
 		board.Missed(from, "", string(m.Cause))
 	}
@@ -122,14 +133,14 @@ func (s *session) endStaleCall(ctx context.Context) error {
 		return err
 	}
 	for _, x := range a {
-		if f := fields(x); len(f) > 3 && f[3] == "0" && f[2] <= "3" {
+		if f := fields(x); len(f) > clccMode && f[clccMode] == modeVoice && f[clccStatus] <= statusAlerting {
 			return s.hangUp(ctx)
 		}
 	}
 	return nil
 }
 
-// hangUp hangs up.
+// hangUp tells the modem to end the call. It falls back to ATH for modems without AT+CHUP.
 func (s *session) hangUp(ctx context.Context) error {
 	_, err := s.do(ctx, "AT+CHUP", "", localTimeout)
 	if _, ok := errors.AsType[refusal](err); ok {
@@ -138,16 +149,16 @@ func (s *session) hangUp(ctx context.Context) error {
 	return err
 }
 
-// lost handles the modem's message that the call is over.
-func (s *session) lost() {
-	if l := s.current(); l != nil {
-		s.hungUp(l, l.endCause())
+// remoteHungUp handles the modem's message that the call is over.
+func (s *session) remoteHungUp() {
+	if l := s.currentCall(); l != nil {
+		s.endCall(l, l.endCause())
 	}
 }
 
 // serveCall does what is due for the current call, and returns when it has to run again.
 func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
-	l := s.current()
+	l := s.currentCall()
 	if l == nil {
 		return time.Now().Add(pollEvery), nil
 	}
@@ -156,14 +167,14 @@ func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 	switch {
 	case hang != "":
 		err := s.hangUp(ctx)
-		s.hungUp(l, hang)
+		s.endCall(l, hang)
 		return now, err
 	case state == dialling:
 		return now, s.dial(ctx, l)
 	case answer != nil:
 		_, err := s.do(ctx, "ATA", "", answerLimit)
 		if _, ok := errors.AsType[refusal](err); ok {
-			s.hungUp(l, switchboard.NoAnswer)
+			s.endCall(l, switchboard.NoAnswer)
 			return now, nil
 		}
 		if err != nil {
@@ -174,11 +185,11 @@ func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 			l.Hang(switchboard.Failed)
 		}
 		return now, nil
-	case state == ringingIn && now.Sub(s.rang) > ringEvery:
-		s.hungUp(l, switchboard.NoAnswer)
+	case state == ringingIn && now.Sub(s.lastRingAt) > ringTimeout:
+		s.endCall(l, switchboard.NoAnswer)
 		return now, nil
 	case state == ringingIn:
-		return s.rang.Add(ringEvery + time.Second), nil
+		return s.lastRingAt.Add(ringTimeout + time.Second), nil
 	case !now.Before(s.callPollAt):
 		return now, s.pollCall(ctx, l, state)
 	}
@@ -188,16 +199,16 @@ func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 // dial starts an outgoing call. Some modems answer OK when the call has started, and others when it was
 // answered, so pollCall reads the call's state.
 func (s *session) dial(ctx context.Context, l *line) error {
-	l.set(ringingOut)
+	l.setState(ringingOut)
 	s.callPollAt = time.Now()
 	_, err := s.do(ctx, "ATD"+l.caller.Digits+";", "", setupLimit)
 	var r refusal
 	switch {
 	case errors.Is(err, errNoAnswer):
-		s.hungUp(l, causeOf(err))
+		s.endCall(l, causeOf(err))
 		return nil
 	case errors.As(err, &r):
-		s.hungUp(l, switchboard.Failed)
+		s.endCall(l, switchboard.Failed)
 		return nil
 	}
 	return err
@@ -226,22 +237,22 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 	if err != nil {
 		return err
 	}
-	there := ""
+	callStatus := ""
 	for _, x := range a {
-		if f := fields(x); len(f) > 3 && f[3] == "0" { // a voice call
-			there = f[2]
+		if f := fields(x); len(f) > clccMode && f[clccMode] == modeVoice {
+			callStatus = f[clccStatus]
 		}
 	}
 	switch {
-	case there == "":
+	case callStatus == "": // the modem lists no call
 		if state == connected || time.Since(l.began) > 3*time.Second {
-			s.hungUp(l, l.endCause())
+			s.endCall(l, l.endCause())
 		}
-	case there == "0" && state == ringingOut:
+	case callStatus == statusActive && state == ringingOut:
 		return s.answered(ctx, l)
-	case there == "3" && l.noteAlerting():
+	case callStatus == statusAlerting && l.noteAlerting():
 		s.cfg.Events.Answered(l, true)
-	case l.patient && there == "3":
+	case l.noRingLimit && callStatus == statusAlerting: // let it ring
 	case state == ringingOut && time.Since(l.began) > setupLimit:
 		l.Hang(switchboard.NoAnswer)
 	}

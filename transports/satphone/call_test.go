@@ -22,19 +22,19 @@ import (
 
 // seat counts what a call does in a group.
 type seat struct {
-	mu       sync.Mutex
-	requests int
-	releases int
-	packets  int
-	left     bool
-	refuses  func()
+	mu        sync.Mutex
+	requests  int
+	releases  int
+	packets   int
+	left      bool
+	onRequest func()
 }
 
 func (s *seat) Request(talk.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.requests++; s.refuses != nil {
-		s.refuses()
+	if s.requests++; s.onRequest != nil {
+		s.onRequest()
 	}
 }
 func (s *seat) Release()           { s.mu.Lock(); defer s.mu.Unlock(); s.releases++ }
@@ -77,7 +77,7 @@ func (c *caller) say(t *testing.T, d time.Duration, level float64) {
 			binary.LittleEndian.PutUint16(b[2*i:], uint16(int16(v)))
 		}
 		if _, err := c.Write(b); err != nil {
-			t.Error("the call does not listen:", err)
+			t.Error("write to the audio port:", err)
 			return
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -114,7 +114,7 @@ func TestCallerSpeaksInAGroup(t *testing.T) {
 			t.Errorf("2 s of speech: %d requests, %d releases, %d packets", x.requests, x.releases, x.packets)
 		}
 		x.mu.Unlock()
-		hears(t, l, far)
+		checkCallerHears(t, l, far)
 		call.HangUp()
 		time.Sleep(10 * time.Second)
 		if _, events := s.got(); events != "ended normal" || !x.left || s.Status().InCall {
@@ -135,7 +135,7 @@ func TestRefusedCallerAsksAgainAfterAPause(t *testing.T) {
 		}
 		far := &caller{Conn: <-s.far}
 		go far.listen()
-		x := &seat{refuses: func() { l.Indicate(talk.Indication{Kind: talk.Denied}) }}
+		x := &seat{onRequest: func() { l.Indicate(talk.Indication{Kind: talk.Denied}) }}
 		l.Sit(x, false)
 		for range 2 {
 			far.say(t, time.Second, 40)
@@ -173,11 +173,11 @@ func TestLeftoverCallIsEnded(t *testing.T) {
 	})
 }
 
-// hears plays a second of speech from the group to the caller.
-func hears(t *testing.T, l switchboard.Line, far *caller) {
+// checkCallerHears plays a second of speech from the group to the caller.
+func checkCallerHears(t *testing.T, l switchboard.Line, far *caller) {
 	t.Helper()
 	if _, ok := l.Begin(voice.Info{}); !ok {
-		t.Error("it does not want to hear")
+		t.Error("the line refuses the stream")
 	}
 	frame := make([]byte, 2*codec.FrameSamples)
 	for i := range codec.FrameSamples {
@@ -234,10 +234,12 @@ func TestUnansweredCalls(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{})
 		defer s.stop()
 		time.Sleep(10 * time.Second)
+		// The caller gives up an incoming call.
 		call := s.modem.Ring("139")
 		<-s.incoming
 		call.HangUp()
 		time.Sleep(time.Second)
+		// Nobody answers an outgoing call.
 		if _, err := s.Dial(t.Context(), switchboard.Target{Digits: "139"}); err != nil {
 			t.Fatal(err)
 		}
@@ -248,6 +250,7 @@ func TestUnansweredCalls(t *testing.T) {
 		if _, events := s.got(); events != "ended normal rings ended no_answer" {
 			t.Error(events)
 		}
+		// The switchboard refuses an incoming call.
 		s.modem.Ring("139")
 		l := <-s.incoming
 		l.Hang(switchboard.Refused)

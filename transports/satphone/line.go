@@ -25,17 +25,17 @@ const (
 
 // line is one call. It implements switchboard.Line, and the session carries out what it wants from the modem.
 type line struct {
-	phone   *Phone
-	id      fusion.ID
-	caller  switchboard.Caller
-	began   time.Time
-	out     bool
-	patient bool // may ring without a time limit
+	phone       *Phone
+	id          fusion.ID
+	caller      switchboard.Caller
+	began       time.Time
+	outgoing    bool
+	noRingLimit bool
 
 	mu         sync.Mutex
 	state      callState
-	hang       switchboard.Cause
-	answer     *answering
+	hangCause  switchboard.Cause // set by Hang: the session must hang up
+	answer     *answerAttempt
 	alerted    bool
 	seat       talk.Seat
 	fullDuplex bool
@@ -43,23 +43,23 @@ type line struct {
 	audio      *audio // nil until the call is answered
 }
 
-// answering is an attempt to answer a call. All callers of Answer wait for the same attempt.
-type answering struct {
+// answerAttempt is an attempt to answer a call. All callers of Answer wait for the same attempt.
+type answerAttempt struct {
 	begun bool
 	done  chan struct{} // closed when it is over
 	err   error
 }
 
-func (a *answering) end(err error) {
+func (a *answerAttempt) end(err error) {
 	a.err = err
 	close(a.done)
 }
 
 var _ switchboard.Line = (*line)(nil)
 
-func (p *Phone) newLine(c switchboard.Caller, out bool) *line {
-	l := &line{phone: p, id: p.cfg.NewID(), caller: c, began: time.Now(), out: out, state: ringingIn}
-	if out {
+func (p *Phone) newLine(c switchboard.Caller, outgoing bool) *line {
+	l := &line{phone: p, id: p.cfg.NewID(), caller: c, began: time.Now(), outgoing: outgoing, state: ringingIn}
+	if outgoing {
 		l.state = dialling
 	}
 	return l
@@ -89,7 +89,7 @@ func (l *line) Answer(ctx context.Context) error {
 		l.mu.Unlock()
 		return errNoAnswer
 	case a == nil:
-		a = &answering{done: make(chan struct{})}
+		a = &answerAttempt{done: make(chan struct{})}
 		l.answer = a
 	}
 	l.mu.Unlock()
@@ -105,22 +105,22 @@ func (l *line) Answer(ctx context.Context) error {
 // Hang implements switchboard.Line.
 func (l *line) Hang(cause switchboard.Cause) {
 	l.mu.Lock()
-	l.hang = cmp.Or(l.hang, cause)
+	l.hangCause = cmp.Or(l.hangCause, cause)
 	l.mu.Unlock()
 	l.phone.wake()
 }
 
 // pending returns what the session has to do for the call. It returns each answer only once.
-func (l *line) pending() (state callState, hang switchboard.Cause, answer *answering) {
+func (l *line) pending() (state callState, hangCause switchboard.Cause, answer *answerAttempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.answer != nil && !l.answer.begun {
 		answer, l.answer.begun = l.answer, true
 	}
-	return l.state, l.hang, answer
+	return l.state, l.hangCause, answer
 }
 
-func (l *line) set(s callState) {
+func (l *line) setState(s callState) {
 	l.mu.Lock()
 	l.state = s
 	l.mu.Unlock()

@@ -9,26 +9,26 @@ import (
 // memories are the places where modems store received messages: on the card, and in the modem itself.
 var memories = []string{"SM", "ME"}
 
-// location is the location of a stored message.
-type location struct {
+// slot says where the modem has stored a message.
+type slot struct {
 	memory string // empty if the modem has only one
 	index  int
 }
 
-// parseLocation reads the location in +CMTI and +CDSI, such as "ME",0. Some modems report the index -1 if
+// parseSlot reads the slot in +CMTI and +CDSI, such as "ME",0. Some modems report the index -1 if
 // they have stored nothing.
-func parseLocation(text string) (location, bool) {
+func parseSlot(text string) (slot, bool) {
 	f := fields(text)
 	if len(f) != 2 {
-		return location{}, false
+		return slot{}, false
 	}
 	n, err := strconv.Atoi(f[1])
-	return location{f[0], n}, err == nil && n >= 0
+	return slot{f[0], n}, err == nil && n >= 0
 }
 
-// elsewhere reports whether another memory than the message's is selected, because the modem refused to
-// change. The same index is another message there.
-func (s *session) elsewhere(at location) bool {
+// wrongMemorySelected reports whether the modem has refused to select the message's memory. In the selected
+// memory, the same index means another message.
+func (s *session) wrongMemorySelected(at slot) bool {
 	return s.memory != "" && at.memory != "" && s.memory != at.memory
 }
 

@@ -44,13 +44,13 @@ const maxWaiting = 256
 // outgoing is a queued text or packet.
 type outgoing struct {
 	Message
-	segments []segment // not sent yet; nil before the text is encoded
-	refs     []int     // the network's references of sent segments that have no report yet
-	tries    int
-	retryAt  time.Time // the next try
-	unsent   bool
-	packet   []byte // a relay packet instead of a text
-	begun    bool   // the modem is sending it
+	segments     []segment // not sent yet; nil before the text is encoded
+	refs         []int     // the network's references of sent segments that have no report yet
+	tries        int
+	retryAt      time.Time // the next try
+	segmentsLeft bool
+	packet       []byte // a relay packet instead of a text
+	sending      bool   // the modem is sending it
 }
 
 // outbox holds the waiting texts by precedence and age, and the sent texts that wait for delivery reports.
@@ -66,7 +66,7 @@ func (o *outbox) waiting() (n int) {
 	return n
 }
 
-func (o *outbox) all() (out []*outgoing) {
+func (o *outbox) takeAll() (out []*outgoing) {
 	for i, l := range o.levels {
 		out, o.levels[i] = append(out, l...), nil
 	}
@@ -105,7 +105,7 @@ func (o *outbox) expired(now time.Time) (out []*outgoing) {
 func (o *outbox) evict(level fusion.Precedence) *outgoing {
 	for l := fusion.Routine; level.Above(l); l-- {
 		for _, m := range slices.Backward(o.levels[l]) {
-			if !m.begun {
+			if !m.sending {
 				o.remove(m)
 				return m
 			}
@@ -126,20 +126,27 @@ func (o *outbox) remove(m *outgoing) bool {
 	return false
 }
 
-// await keeps a sent text until its delivery reports have arrived.
-func (o *outbox) await(m *outgoing) {
+// awaitReports keeps a sent text until its delivery reports have arrived.
+func (o *outbox) awaitReports(m *outgoing) {
 	if m.Delivered != nil {
 		o.sent = append(o.sent[max(0, len(o.sent)+1-maxWaiting):], m)
 	}
 }
 
-// reported handles a status report (3GPP 23.040 §9.2.3.15). If that settles a text, it returns the function
-// and the value to tell its sender.
-func (o *outbox) reported(t *tpdu.TPDU) (tell func(bool), ok bool) {
-	if t.ST&0x60 == 0x20 {
-		return nil, false // the network is still trying
+// The class of a status in a status report.
+const (
+	statusClassMask  = 0x60
+	classCompleted   = 0x00
+	classStillTrying = 0x20
+)
+
+// applyStatusReport handles a status report (3GPP 23.040 §9.2.3.15). If that settles a text, it returns the
+// text's Delivered callback and the argument for it.
+func (o *outbox) applyStatusReport(t *tpdu.TPDU) (callback func(bool), ok bool) {
+	if t.ST&statusClassMask == classStillTrying {
+		return nil, false
 	}
-	ok = t.ST&0x60 == 0
+	ok = t.ST&statusClassMask == classCompleted
 	for i := len(o.sent) - 1; i >= 0; i-- {
 		m := o.sent[i]
 		for j, ref := range m.refs {
@@ -147,7 +154,7 @@ func (o *outbox) reported(t *tpdu.TPDU) (tell func(bool), ok bool) {
 				continue
 			}
 			m.refs = append(m.refs[:j], m.refs[j+1:]...)
-			if ok && (len(m.refs) > 0 || m.unsent) {
+			if ok && (len(m.refs) > 0 || m.segmentsLeft) {
 				return nil, ok
 			}
 			o.sent = append(o.sent[:i], o.sent[i+1:]...)
@@ -169,53 +176,54 @@ func (p *Phone) Send(m Message) error {
 	return err
 }
 
-// Offer is like Send. back takes the text back, unless the modem is sending it: Done then gets ErrTakenBack.
-func (p *Phone) Offer(m Message) (back func(), err error) {
+// Offer is like Send. takeBack removes the text from the queue, unless the modem is sending it. The Done of a
+// removed text gets ErrTakenBack.
+func (p *Phone) Offer(m Message) (takeBack func(), err error) {
 	if !Dialable(m.To) || m.Text == "" {
 		return nil, ErrText
 	}
 	x := &outgoing{Message: m}
 	return func() {
 		p.mu.Lock()
-		there := !x.begun && p.outbox.remove(x)
+		removed := !x.sending && p.outbox.remove(x)
 		p.mu.Unlock()
-		if there {
+		if removed {
 			x.done(ErrTakenBack)
 		}
 	}, p.queue(x)
 }
 
 func (p *Phone) queue(m *outgoing) error {
-	less, err := p.add(m)
-	if less != nil {
-		less.done(ErrFull)
+	evicted, err := p.add(m)
+	if evicted != nil {
+		evicted.done(ErrFull)
 	}
 	return err
 }
 
 // add queues a message. It returns the one that was given up to make room, or nil.
-func (p *Phone) add(m *outgoing) (less *outgoing, err error) {
+func (p *Phone) add(m *outgoing) (evicted *outgoing, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.stopped {
 		return nil, ErrStopped
 	}
 	if p.outbox.waiting() >= maxWaiting {
-		if less = p.outbox.evict(m.Level); less == nil {
+		if evicted = p.outbox.evict(m.Level); evicted == nil {
 			return nil, ErrFull
 		}
 	}
 	level := min(m.Level, fusion.Routine)
 	p.outbox.levels[level] = append(p.outbox.levels[level], m)
 	p.wake()
-	return less, nil
+	return evicted, nil
 }
 
 // withdraw takes a message back, and reports false if the modem is already sending it.
 func (p *Phone) withdraw(m *outgoing) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if m.begun {
+	if m.sending {
 		return false
 	}
 	p.outbox.remove(m)

@@ -16,26 +16,26 @@ func TestPartsOfATextAreShownSoonAndCompletedLater(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{})
 		defer s.stop()
 		text := strings.Repeat("水", 134) + "速派船"
-		waits := func() bool { return slices.Contains(s.State().Facts, transports.Fact{Name: "incomplete", Value: "1"}) }
-		if err := s.modem.Text("139", text, 2); err != nil {
+		showsIncomplete := func() bool { return slices.Contains(s.State().Facts, transports.Fact{Name: "incomplete", Value: "1"}) }
+		if err := s.modem.Text("139", text, 2); err != nil { // the last of three parts is lost
 			t.Fatal(err)
 		}
 		time.Sleep(10 * time.Second)
-		if texts, _ := s.got(); texts != "" || !waits() {
+		if texts, _ := s.got(); texts != "" || !showsIncomplete() {
 			t.Errorf("at first %q came; the gateway shows %v", texts, s.State().Facts)
 		}
 		partial := "139: " + strings.Repeat("水", 134) + "…"
 		for _, wait := range []time.Duration{90 * time.Second, 15 * time.Minute} {
 			time.Sleep(wait)
-			if texts, _ := s.got(); texts != partial || !waits() {
+			if texts, _ := s.got(); texts != partial || !showsIncomplete() {
 				t.Errorf("after %v more, %q came; the gateway shows %v", wait, texts, s.State().Facts)
 			}
 		}
-		if err := s.modem.Text("139", text, 0, 1); err != nil {
+		if err := s.modem.Text("139", text, 0, 1); err != nil { // now only that part arrives
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
-		if texts, _ := s.got(); texts != partial+"|139: "+text || waits() || s.modem.Stored() != 0 {
+		if texts, _ := s.got(); texts != partial+"|139: "+text || showsIncomplete() || s.modem.Stored() != 0 {
 			t.Errorf("in the end %q came, and %d are on the card", texts, s.modem.Stored())
 		}
 	})

@@ -59,6 +59,12 @@ const (
 	Ready     Condition = "ready"
 )
 
+// Values of Status.Signal.
+const (
+	maxSignal     = 31
+	signalUnknown = 99
+)
+
 // Status is what a console shows of a phone.
 type Status struct {
 	Name      string
@@ -101,7 +107,7 @@ func New(cfg Config) *Phone {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	return &Phone{cfg: cfg, log: cfg.Log.With("phone", cfg.Name), poke: make(chan struct{}, 1),
 		readyChanged: make(chan struct{}, 1), links: make([]*link, len(cfg.Peers)),
-		encoder: sms.NewEncoder(sms.AsSubmit), status: Status{Name: cfg.Name, Condition: Unplugged, Signal: 99}}
+		encoder: sms.NewEncoder(sms.AsSubmit), status: Status{Name: cfg.Name, Condition: Unplugged, Signal: signalUnknown}}
 }
 
 // Status returns the phone's current state.
@@ -113,7 +119,7 @@ func (p *Phone) Status() Status {
 	return s
 }
 
-func (p *Phone) set(f func(*Status)) {
+func (p *Phone) updateStatus(f func(*Status)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	was := p.status.Condition == Ready
@@ -144,10 +150,10 @@ func (p *Phone) Run(ctx context.Context) error {
 				wait, hung = reopenAfter, 0
 			}
 		}
-		p.ended(ctx, err)
+		p.sessionEnded(ctx, err)
 		p.expire(time.Now())
 		if errors.Is(err, errHung) {
-			p.set(func(s *Status) { s.Resets++ })
+			p.updateStatus(func(s *Status) { s.Resets++ })
 			if hung++; hung >= hangsBeforeReset && p.cfg.Reset != nil {
 				hung = 0
 				if err := p.cfg.Reset(ctx); err != nil && ctx.Err() == nil {
@@ -160,14 +166,14 @@ func (p *Phone) Run(ctx context.Context) error {
 	return nil
 }
 
-// ended records why a session is over.
-func (p *Phone) ended(ctx context.Context, err error) {
+// sessionEnded records why a session is over.
+func (p *Phone) sessionEnded(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
 	}
 	was := Condition("")
-	p.set(func(s *Status) {
-		was, s.Fault, s.Signal = s.Condition, err.Error(), 99
+	p.updateStatus(func(s *Status) {
+		was, s.Fault, s.Signal = s.Condition, err.Error(), signalUnknown
 		switch {
 		case errors.Is(err, errHung):
 			s.Condition = Mute
@@ -183,7 +189,7 @@ func (p *Phone) ended(ctx context.Context, err error) {
 func (p *Phone) finish() {
 	p.mu.Lock()
 	p.stopped = true
-	left := p.outbox.all()
+	left := p.outbox.takeAll()
 	p.mu.Unlock()
 	for _, m := range left {
 		m.done(ErrStopped)
@@ -193,13 +199,13 @@ func (p *Phone) finish() {
 // serve runs one session, until the port fails or the modem hangs.
 func (p *Phone) serve(ctx context.Context, port io.ReadWriteCloser) error {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &session{Phone: p, modem: modem{port: port, lines: make(chan string, 64), gone: make(chan error, 1)}}
+	s := &session{Phone: p, modem: modem{port: port, lines: make(chan string, 64), readErr: make(chan error, 1)}}
 	var closing sync.WaitGroup
 	closing.Go(func() { <-ctx.Done(); _ = port.Close() }) // ends read, and a write that hangs
 	closing.Go(func() { s.read(ctx) })
 	err := s.run(ctx)
-	if c := p.current(); c != nil {
-		p.hungUp(c, switchboard.Failed)
+	if c := p.currentCall(); c != nil {
+		p.endCall(c, switchboard.Failed)
 	}
 	cancel()
 	closing.Wait()

@@ -25,14 +25,14 @@ type station struct {
 	modem *peer.ATModem
 	stop  func()
 
-	mu       sync.Mutex
-	texts    []string
-	refuse   bool             // texts fail for now
-	never    map[string]error // errors for texts, by sender
-	events   []string
-	incoming chan switchboard.Line
-	far      chan net.Conn // the other end of the audio port
-	cable    io.Closer
+	mu          sync.Mutex
+	texts       []string
+	refuse      bool // texts fail for now
+	errBySender map[string]error
+	events      []string
+	incoming    chan switchboard.Line
+	far         chan net.Conn // the other end of the audio port
+	cable       io.Closer
 }
 
 // otherPIN is the PIN of a card for which the phone is configured with a wrong one.
@@ -66,7 +66,7 @@ func newStation(t *testing.T, q peer.ATQuirks, waiting ...satphone.Message) *sta
 			if s.refuse {
 				return errors.New("no quorum and no disk")
 			}
-			if err := s.never[from]; err != nil {
+			if err := s.errBySender[from]; err != nil {
 				return err
 			}
 			s.texts = append(s.texts, from+": "+text)
@@ -145,7 +145,7 @@ func TestTextStaysOnTheCardUntilAccepted(t *testing.T) {
 		s.refuse = false
 		s.mu.Unlock()
 		if s.modem.Stored() != 1 {
-			t.Error("it was deleted")
+			t.Error("a text that wasn't accepted was deleted from the card")
 		}
 		if err := s.modem.Text("139", strings.Repeat("水", 150), 1); err != nil { // its second part is lost
 			t.Fatal(err)
@@ -209,7 +209,7 @@ func TestRefusedTextDoesNotDelayOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{})
 		defer s.stop()
-		s.never = map[string]error{"10001": fusion.E(fusion.NotAllowed, "stranger", ""), "10002": errors.New("a defect of ours")}
+		s.errBySender = map[string]error{"10001": fusion.E(fusion.NotAllowed, "stranger", ""), "10002": errors.New("a defect of ours")}
 		for _, from := range []string{"10001", "10002", "139"} {
 			if err := s.modem.Text(from, "救命"); err != nil {
 				t.Fatal(err)
@@ -276,17 +276,17 @@ func TestWrongPINIsTriedOnce(t *testing.T) {
 
 func TestExpiredTextIsReported(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		told := make(chan error, 1)
-		s := newStation(t, peer.ATQuirks{PIN: otherPIN}, satphone.Message{To: "139", Text: "水", Expires: time.Now().Add(time.Hour), Done: func(err error) { told <- err }})
+		results := make(chan error, 1)
+		s := newStation(t, peer.ATQuirks{PIN: otherPIN}, satphone.Message{To: "139", Text: "水", Expires: time.Now().Add(time.Hour), Done: func(err error) { results <- err }})
 		defer s.stop()
 		time.Sleep(61 * time.Minute)
 		select {
-		case err := <-told:
+		case err := <-results:
 			if !errors.Is(err, satphone.ErrExpired) {
 				t.Error(err)
 			}
 		default:
-			t.Error("its sender waits on")
+			t.Error("Done wasn't called for the expired text")
 		}
 	})
 }
@@ -295,27 +295,27 @@ func TestFullQueueAcceptsAMoreUrgentMessage(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{NoNetwork: true})
 		defer s.stop()
-		told := make(chan error, 256)
-		menu := satphone.Message{To: "139", Text: "菜", Level: fusion.Routine, Done: func(err error) { told <- err }}
+		results := make(chan error, 256)
+		routine := satphone.Message{To: "139", Text: "菜", Level: fusion.Routine, Done: func(err error) { results <- err }}
 		for range 256 {
-			if err := s.Send(menu); err != nil {
+			if err := s.Send(routine); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := s.Send(menu); !errors.Is(err, satphone.ErrFull) {
-			t.Error("more was taken than may wait:", err)
+		if err := s.Send(routine); !errors.Is(err, satphone.ErrFull) {
+			t.Error("a full queue accepted another routine text:", err)
 		}
 		if err := s.Send(satphone.Message{To: "139", Text: "堤", Level: fusion.Flash}); err != nil {
 			t.Fatal(err)
 		}
-		if len(told) != 1 || !errors.Is(<-told, satphone.ErrFull) || s.Status().Waiting != 256 {
-			t.Errorf("none of the others made room: %+v", s.Status())
+		if len(results) != 1 || !errors.Is(<-results, satphone.ErrFull) || s.Status().Waiting != 256 {
+			t.Errorf("no routine text was evicted: %+v", s.Status())
 		}
 		time.Sleep(time.Minute) // the phone has noticed that there is no network
 		s.modem.Change(func(q *peer.ATQuirks) { q.NoNetwork = false })
 		time.Sleep(time.Minute)
 		if sent := s.modem.Sent(); len(sent) == 0 || sent[0].Text != "堤" {
-			t.Errorf("it did not go first: %+v", s.Status())
+			t.Errorf("the urgent text wasn't sent first: %+v", s.Status())
 		}
 	})
 }
@@ -330,7 +330,7 @@ func TestTemporaryAndFinalRefusals(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if len(done) != 0 {
-			t.Error("it was given up:", <-done)
+			t.Error("the text was given up after a temporary refusal:", <-done)
 		}
 		s.modem.Change(func(q *peer.ATQuirks) { q.Refuse = 1 }) // there is no such number
 		time.Sleep(5 * time.Minute)

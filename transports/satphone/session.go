@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	localTimeout   = 5 * time.Second  // for commands that the modem answers by itself
-	networkTimeout = 90 * time.Second // for commands that need the network
-	pollEvery      = 30 * time.Second // for signal and network
-	listEvery      = 5 * time.Minute  // for messages on the card, in case one wasn't announced
-	bootLimit      = 40 * time.Second
-	restartAt      = 3 // after so many unanswered commands the modem is told to restart
+	localTimeout      = 5 * time.Second  // for commands that the modem answers by itself
+	networkTimeout    = 90 * time.Second // for commands that need the network
+	pollEvery         = 30 * time.Second // for signal and network
+	listEvery         = 5 * time.Minute  // for messages on the card, in case one wasn't announced
+	bootLimit         = 40 * time.Second
+	restartAfterTries = 3 // after so many unanswered commands the modem is told to restart
 )
 
 // session is the dialogue with a working modem. Only one goroutine uses it, apart from read.
@@ -28,8 +28,8 @@ type session struct {
 	pollAt     time.Time
 	listAt     time.Time
 	stored     []stored
-	memory     string    // selected for message commands; empty if not known
-	rang       time.Time // the last RING
+	memory     string // selected for message commands; empty if not known
+	lastRingAt time.Time
 	callPollAt time.Time // when to read the state of the call
 }
 
@@ -38,7 +38,7 @@ func (s *session) run(ctx context.Context) error {
 		return err
 	}
 	for {
-		next, err := s.due(ctx)
+		next, err := s.runDue(ctx)
 		if err != nil {
 			return err
 		}
@@ -46,7 +46,7 @@ func (s *session) run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			err = ctx.Err()
-		case err = <-s.gone:
+		case err = <-s.readErr:
 		case l := <-s.lines:
 			err = s.queueUnsolicited(ctx, l)
 		case <-s.poke:
@@ -82,8 +82,8 @@ func (s *session) setUp(ctx context.Context) error {
 	if err := s.awaitModem(ctx); err != nil {
 		return err
 	}
-	s.set(func(x *Status) { x.Condition, x.Fault = Searching, "" })
-	for _, c := range []string{"ATE0", "AT+CMEE=1"} {
+	s.updateStatus(func(x *Status) { x.Condition, x.Fault = Searching, "" })
+	for _, c := range []string{"ATE0", "AT+CMEE=1"} { // no echo; errors with numeric codes
 		if _, err := s.required(ctx, c); err != nil {
 			return err
 		}
@@ -91,10 +91,10 @@ func (s *session) setUp(ctx context.Context) error {
 	if err := s.unlock(ctx); err != nil {
 		return err
 	}
-	if _, err := s.required(ctx, "AT+CMGF=0"); err != nil {
+	if _, err := s.required(ctx, "AT+CMGF=0"); err != nil { // messages as PDUs
 		return err
 	}
-	for _, c := range []string{"AT+CLIP=1", "AT+CRC=0"} {
+	for _, c := range []string{"AT+CLIP=1", "AT+CRC=0"} { // show the caller's number; a plain RING
 		if _, err := s.optional(ctx, c); err != nil {
 			return err
 		}
@@ -129,8 +129,8 @@ func (s *session) awaitModem(ctx context.Context) error {
 		case !errors.Is(err, errHung) || time.Now().After(until):
 			return err
 		}
-		wake := "\x1b\r"
-		if tries == restartAt {
+		wake := "\x1b\r" // ESC cancels an unfinished PDU
+		if tries == restartAfterTries {
 			wake += "AT+CFUN=1,1\r" // only once, or the modem would never get through its start
 		}
 		if _, err := io.WriteString(s.port, wake); err != nil {
@@ -155,7 +155,7 @@ func (s *session) unlock(ctx context.Context) error {
 			s.pinPending = false
 			return nil
 		case state != "SIM PIN" || s.cfg.PIN == "" || s.pinPending:
-			s.set(func(x *Status) { x.Condition = Cardless })
+			s.updateStatus(func(x *Status) { x.Condition = Cardless })
 			return fmt.Errorf("%w: %s", errCard, state)
 		}
 		s.pinPending = true
@@ -166,8 +166,8 @@ func (s *session) unlock(ctx context.Context) error {
 	return errCard
 }
 
-// due does all that is due, calls first, and returns when it has to run again.
-func (s *session) due(ctx context.Context) (next time.Time, err error) {
+// runDue does all that is due, calls first, and returns when it has to run again.
+func (s *session) runDue(ctx context.Context) (next time.Time, err error) {
 	for len(s.unsolicited) > 0 {
 		line := s.unsolicited[0]
 		s.unsolicited = s.unsolicited[1:]
@@ -195,11 +195,11 @@ func (s *session) due(ctx context.Context) (next time.Time, err error) {
 	if err := s.deliver(ctx); err != nil {
 		return next, err
 	}
-	later, err := s.send(ctx)
+	sendAt, err := s.send(ctx)
 	if len(s.unsolicited) > 0 {
 		return time.Now(), err
 	}
-	for _, t := range []time.Time{s.pollAt, s.listAt, later} {
+	for _, t := range []time.Time{s.pollAt, s.listAt, sendAt} {
 		if next.IsZero() || !t.IsZero() && t.Before(next) {
 			next = t
 		}
@@ -214,15 +214,15 @@ func (s *session) handleUnsolicited(ctx context.Context, line string) error {
 	case "RING", "+CRING", "+CLIP":
 		return s.ringing(ctx, kind, rest)
 	case "NO CARRIER", "BUSY", "NO ANSWER":
-		s.lost()
+		s.remoteHungUp()
 	case "+CMTI", "+CDSI":
-		if at, ok := parseLocation(rest); ok {
+		if at, ok := parseSlot(rest); ok {
 			return s.readOne(ctx, at)
 		}
 		s.listAt = time.Time{} // some modems don't say where the message is
 	case "+CDS":
 		_, pdu, _ := strings.Cut(rest, "\n")
-		s.report(pdu)
+		s.handleStatusPDU(pdu)
 	}
 	return nil
 }
@@ -234,7 +234,7 @@ func (s *session) pollNetwork(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	there, err := s.registered(ctx)
+	registered, err := s.registered(ctx)
 	if err != nil {
 		return err
 	}
@@ -243,22 +243,22 @@ func (s *session) pollNetwork(ctx context.Context) error {
 			return err
 		}
 	}
-	s.set(func(x *Status) {
-		x.Signal = 99
+	s.updateStatus(func(x *Status) {
+		x.Signal = signalUnknown
 		if len(signal) > 0 {
 			if v, err := strconv.Atoi(fields(signal[0])[0]); err == nil {
 				x.Signal = v
 			}
 		}
 		x.Condition = Searching
-		if there {
+		if registered {
 			x.Condition = Ready
 		}
 	})
 	return nil
 }
 
-// registered asks for the networks for calls, for 4G and for data. One of them is enough to send texts.
+// registered reports whether the modem is registered for calls, 4G or data. One is enough to send texts.
 func (s *session) registered(ctx context.Context) (bool, error) {
 	for _, network := range []string{"AT+CREG?", "AT+CEREG?", "AT+CGREG?"} {
 		a, err := s.optional(ctx, network)

@@ -26,21 +26,21 @@ type segment struct {
 }
 
 // encode splits a text into PDUs that request a status report. It uses GSM 7-bit if that has all the
-// characters, and else UCS2 (3GPP 23.038). The network tries to deliver them for valid.
-func encode(e *sms.Encoder, to, text string, valid time.Duration) ([]segment, error) {
+// characters, and else UCS2 (3GPP 23.038). validity is how long the network tries to deliver them.
+func encode(e *sms.Encoder, to, text string, validity time.Duration) ([]segment, error) {
 	if !Dialable(to) || text == "" {
 		return nil, ErrText
 	}
 	pdus, err := e.Encode([]byte(text), sms.WithTemplateOption(tpdu.WithDA(addressOf(to))))
 	if err != nil || len(pdus) > maxSegments {
-		return nil, fmt.Errorf("%w: %d messages: %w", ErrText, len(pdus), errorOr(err))
+		return nil, fmt.Errorf("%w: %d messages: %w", ErrText, len(pdus), orTooManySegments(err))
 	}
 	out := make([]segment, len(pdus))
 	for i := range pdus {
 		p := &pdus[i]
-		if valid > 0 {
+		if validity > 0 {
 			var vp tpdu.ValidityPeriod
-			vp.SetRelative(valid)
+			vp.SetRelative(validity)
 			p.SetVP(vp)
 		}
 		p.FirstOctet |= tpdu.FoSRR
@@ -54,9 +54,9 @@ func encode(e *sms.Encoder, to, text string, valid time.Duration) ([]segment, er
 	return out, nil
 }
 
-func (m *outgoing) encode(e *sms.Encoder, valid time.Duration) ([]segment, error) {
+func (m *outgoing) encode(e *sms.Encoder, validity time.Duration) ([]segment, error) {
 	if m.packet == nil {
-		return encode(e, m.To, m.Text, valid)
+		return encode(e, m.To, m.Text, validity)
 	}
 	s, err := encodePacket(m.To, m.packet)
 	return []segment{s}, err
@@ -72,7 +72,7 @@ func addressOf(number string) tpdu.Address {
 	return a
 }
 
-func errorOr(err error) error {
+func orTooManySegments(err error) error {
 	if err == nil {
 		return fmt.Errorf("at most %d go as one", maxSegments)
 	}
@@ -106,7 +106,7 @@ func decode(pdu string) (t *tpdu.TPDU, err error) {
 
 // stored is a message in the modem's memory.
 type stored struct {
-	location
+	slot
 	pdu        string
 	message    *tpdu.TPDU
 	receivedAt time.Time
@@ -115,14 +115,14 @@ type stored struct {
 
 // joinKey identifies a text that may consist of several messages.
 type joinKey struct {
-	from     string
-	ref, all int
-	alone    location // of a text in one message
+	from       string
+	ref, total int  // the reference that the parts share (-1 for a single message), and their number
+	single     slot // of a text in one message
 }
 
 const (
 	// showAfter is how long a part waits for the rest. Then the text is passed on as it is, because half a call
-	// for help is still one.
+	// for help is better than none.
 	showAfter = time.Minute
 	// keepPartsFor is how long the parts stay on the card, so that the text can be passed on again when it is
 	// whole.
@@ -133,8 +133,8 @@ const (
 type text struct {
 	from  string
 	body  string
-	at    time.Time  // when the network accepted it
-	parts []location // where they are stored
+	at    time.Time // when the network accepted it
+	parts []slot    // where they are stored
 
 	missing int  // parts that haven't come
 	due     bool // it is to be passed on now
@@ -142,14 +142,14 @@ type text struct {
 }
 
 // join puts the stored messages together into texts.
-func join(have []stored, now time.Time) (out []text) {
+func join(messages []stored, now time.Time) (out []text) {
 	joins := make(map[joinKey][]stored)
 	var order []joinKey
-	for _, s := range have {
-		all, part, ref, ok := s.message.ConcatInfo()
-		k := joinKey{from: s.message.OA.Number(), ref: ref, all: all}
-		if !ok || all < 1 || part < 1 || part > all {
-			k.ref, k.all, k.alone = -1, 1, s.location
+	for _, s := range messages {
+		total, part, ref, ok := s.message.ConcatInfo()
+		k := joinKey{from: s.message.OA.Number(), ref: ref, total: total}
+		if !ok || total < 1 || part < 1 || part > total {
+			k.ref, k.total, k.single = -1, 1, s.slot
 		}
 		if joins[k] == nil {
 			order = append(order, k)
@@ -157,8 +157,8 @@ func join(have []stored, now time.Time) (out []text) {
 		joins[k] = append(joins[k], s)
 	}
 	for _, k := range order {
-		parts := make([]*stored, k.all)
-		x, unshown := text{from: k.from, missing: k.all}, false
+		parts := make([]*stored, k.total)
+		x, unshown := text{from: k.from, missing: k.total}, false
 		for i, s := range joins[k] {
 			n := 0
 			if k.ref >= 0 {
@@ -169,21 +169,21 @@ func join(have []stored, now time.Time) (out []text) {
 				x.missing--
 			}
 			parts[n] = &joins[k][i]
-			x.parts = append(x.parts, s.location)
+			x.parts = append(x.parts, s.slot)
 			unshown = unshown || !s.shown
 			x.due = x.due || !s.shown && now.Sub(s.receivedAt) >= showAfter
 			x.final = x.final || now.Sub(s.receivedAt) > keepPartsFor
 		}
 		x.final = x.final || x.missing == 0
 		x.due = x.due || x.final && unshown
-		x.body, x.at = words(parts)
+		x.body, x.at = decodeParts(parts)
 		out = append(out, x)
 	}
 	return out
 }
 
-// words returns the text of the parts, with … for missing ones, and when the network accepted it.
-func words(parts []*stored) (string, time.Time) {
+// decodeParts returns the text of the parts, with … for missing ones, and when the network accepted it.
+func decodeParts(parts []*stored) (string, time.Time) {
 	var out strings.Builder
 	var at time.Time
 	for i := 0; i < len(parts); i++ {

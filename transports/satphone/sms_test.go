@@ -18,7 +18,7 @@ func TestDecodeReadsForeignPDUs(t *testing.T) {
 			t.Errorf("%s: %v", pdu, err)
 			continue
 		}
-		got := join([]stored{{location{"SM", 1}, pdu, x, time.Now(), false}}, time.Now())
+		got := join([]stored{{slot{"SM", 1}, pdu, x, time.Now(), false}}, time.Now())
 		if len(got) != 1 || strings.TrimPrefix(got[0].from, "+") != strings.TrimPrefix(want[0], "+") ||
 			got[0].body != want[1] {
 			t.Errorf("%+v, not %v", got, want)
@@ -34,6 +34,7 @@ func TestChineseTextIsSplitInUCS2(t *testing.T) {
 			t.Fatalf("%d characters are %d messages, %v", n, len(got), err)
 		}
 		for i, s := range got {
+			// 050003 starts the header that numbers the parts of a long text.
 			if len(s.pdu) != 2*s.octets+2 || want > 1 && !strings.Contains(s.pdu, "050003") {
 				t.Errorf("part %d: %d octets, %s", i, s.octets, s.pdu)
 			}
@@ -48,7 +49,7 @@ func TestChineseTextIsSplitInUCS2(t *testing.T) {
 		}
 	}
 	if _, err := encode(e, "139", strings.Repeat("汛", 671), 0); err == nil {
-		t.Error("eleven messages were taken")
+		t.Error("a text of eleven messages was accepted")
 	}
 }
 
@@ -70,7 +71,7 @@ func FuzzDecode(f *testing.F) {
 		var have []stored
 		for i, pdu := range []string{a, b} {
 			if x, err := decode(pdu); err == nil {
-				have = append(have, stored{location{"SM", i}, pdu, x, now.Add(-time.Hour), false})
+				have = append(have, stored{slot{"SM", i}, pdu, x, now.Add(-time.Hour), false})
 			}
 		}
 		parts := 0

@@ -33,7 +33,7 @@ type speech struct {
 	frame  [codec.FrameSamples]int16
 	out    voice.Packet
 	buf    [frameOctets]byte
-	gap    bool
+	gap    bool // frames were skipped, so the next packet gets the marker bit
 }
 
 func newSpeech(a *audio) *speech {
@@ -54,15 +54,15 @@ func (s *speech) process(pcm *[codec.FrameSamples]int16, now time.Time) {
 	n := 0
 	for ; len(s.clean)-n >= codec.FrameSamples; n += codec.FrameSamples {
 		copy(s.frame[:], s.clean[n:])
-		seat, full, down, refused := l.seatState()
-		if full || l.phone.cfg.Keys {
-			s.push(seat, s.frame[:], now, full || down)
+		seat, fullDuplex, down, refused := l.seatState()
+		if fullDuplex || l.phone.cfg.Keys {
+			s.push(seat, s.frame[:], now, fullDuplex || down)
 			continue
 		}
 		was := s.voice.Active()
 		s.voiced = s.voice.Feed(s.voiced[:0], &s.frame)
 		switch on := s.voice.Active(); {
-		case on && !down && !refused && !s.audio.echoes(now):
+		case on && !down && !refused && !s.audio.mayBeEcho(now):
 			l.pressKey()
 		case was && !on:
 			l.releaseKey()
@@ -75,11 +75,11 @@ func (s *speech) process(pcm *[codec.FrameSamples]int16, now time.Time) {
 	s.clean = append(s.clean[:0], s.clean[n:]...)
 }
 
-// push sends one frame to the seat, if heard is set.
-func (s *speech) push(seat talk.Seat, pcm []int16, now time.Time, heard bool) {
+// push sends one frame to the seat. A frame that isn't audible only advances the sequence number and time.
+func (s *speech) push(seat talk.Seat, pcm []int16, now time.Time, audible bool) {
 	s.out.Seq++
 	s.out.Time += codec.FrameSamples
-	if seat == nil || !heard {
+	if seat == nil || !audible {
 		s.gap = true
 		return
 	}
@@ -91,7 +91,7 @@ func (s *speech) push(seat talk.Seat, pcm []int16, now time.Time, heard bool) {
 	s.gap = false
 }
 
-func (l *line) seatState() (seat talk.Seat, full, down, refused bool) {
+func (l *line) seatState() (seat talk.Seat, fullDuplex, down, refused bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.seat, l.fullDuplex, l.press.down, l.press.refused

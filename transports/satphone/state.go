@@ -9,14 +9,19 @@ import (
 
 var _ transports.Gateway = (*Phone)(nil)
 
+const barsUnknown = -1
+
 // Name implements transports.Gateway.
 func (p *Phone) Name() string { return p.cfg.Name }
 
 // State implements transports.Gateway.
 func (p *Phone) State() transports.GatewayState {
 	s := p.Status()
-	out := transports.GatewayState{Name: s.Name, Kind: "satphone", Port: p.cfg.Port, Up: s.Condition == Ready, Since: s.Since, Bars: -1, Bad: map[string]uint64{"pdus": s.Bad, "resets": s.Resets, "refused": s.Refused}}
-	if s.Signal >= 0 && s.Signal <= 31 {
+	out := transports.GatewayState{
+		Name: s.Name, Kind: "satphone", Port: p.cfg.Port, Up: s.Condition == Ready, Since: s.Since, Bars: barsUnknown,
+		Bad: map[string]uint64{"pdus": s.Bad, "resets": s.Resets, "refused": s.Refused},
+	}
+	if s.Signal >= 0 && s.Signal <= maxSignal { // 0 is -113 dBm, and each step 2 dB
 		out.Signal, out.Bars = fmt.Sprintf("%d dBm", 2*s.Signal-113), min(s.Signal/5, 5)
 	}
 	out.Facts = []transports.Fact{{Name: "waiting", Value: fmt.Sprint(s.Waiting)}, {Name: "sent", Value: fmt.Sprint(s.Sent)}, {Name: "received", Value: fmt.Sprint(s.Received)}}

@@ -2,10 +2,10 @@ package satphone
 
 import "github.com/guantong-net/guantong/fusion/notify/handset"
 
-// warningCharacters fill five messages. A longer text would hold up everybody behind it.
+// warningCharacters is the length of five short messages. A longer text would delay the other recipients.
 const warningCharacters = 335
 
-// Texter returns what sends warnings to the people with handsets and, if mobiles is set, to any mobile
+// Texter returns a sender of warnings to the people with handsets and, if mobiles is set, to any mobile
 // number.
 func (p *Phone) Texter(people []handset.Person, mobiles bool) handset.Texter {
 	return handset.Texter{

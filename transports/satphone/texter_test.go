@@ -16,9 +16,12 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
+// networkTimeout is the code of a temporary +CMS ERROR.
+const networkTimeout = 332
+
 func TestAWarningReachesAllThroughAModemThatRefusesHalf(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := newStation(t, peer.ATQuirks{Refuse: 332, RefuseHalf: true})
+		s := newStation(t, peer.ATQuirks{Refuse: networkTimeout, RefuseHalf: true})
 		defer s.stop()
 		time.Sleep(30 * time.Second)
 		texter, text := s.Texter(nil, true), strings.Repeat("暴雨红色预警，请立即转移。", 12)
@@ -44,7 +47,7 @@ func TestAWarningReachesAllThroughAModemThatRefusesHalf(t *testing.T) {
 
 func TestAWarningThatIsGivenUpDoesNotLeaveLater(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		s := newStation(t, peer.ATQuirks{Refuse: 332, NoNetwork: true})
+		s := newStation(t, peer.ATQuirks{Refuse: networkTimeout, NoNetwork: true})
 		defer s.stop()
 		texter := s.Texter([]handset.Person{{Number: "17401234567", Unit: 10801}}, false)
 		to, _ := texter.Address(notify.Person{Unit: 10801}, "")
@@ -52,6 +55,7 @@ func TestAWarningThatIsGivenUpDoesNotLeaveLater(t *testing.T) {
 		if err := texter.Send(t.Context(), notify.Text{To: to, Text: "转移"}); fusion.FaultOf(err) != fusion.CutOff || other != "" {
 			t.Errorf("without a network: %v; somebody without a handset is at %q", err, other)
 		}
+		// The network is back, but refuses the text until the sender has given up.
 		s.modem.Change(func(q *peer.ATQuirks) { q.NoNetwork = false })
 		time.Sleep(time.Minute)
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)

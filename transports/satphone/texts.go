@@ -21,8 +21,8 @@ const (
 )
 
 // readOne reads a message that the modem has announced.
-func (s *session) readOne(ctx context.Context, at location) error {
-	if err := s.selectMemory(ctx, at.memory); err != nil || s.elsewhere(at) {
+func (s *session) readOne(ctx context.Context, at slot) error {
+	if err := s.selectMemory(ctx, at.memory); err != nil || s.wrongMemorySelected(at) {
 		return err // readAll reads it later
 	}
 	a, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", localTimeout)
@@ -58,7 +58,7 @@ func (s *session) readAll(ctx context.Context) error {
 	}
 	for i := range s.stored {
 		x := &s.stored[i]
-		same := func(o stored) bool { return o.location == x.location && o.pdu == x.pdu }
+		same := func(o stored) bool { return o.slot == x.slot && o.pdu == x.pdu }
 		if j := slices.IndexFunc(before, same); j >= 0 {
 			x.receivedAt, x.shown = before[j].receivedAt, before[j].shown
 		}
@@ -67,7 +67,7 @@ func (s *session) readAll(ctx context.Context) error {
 }
 
 func (s *session) readMemory(ctx context.Context, memory string) error {
-	a, err := s.do(ctx, "AT+CMGL=4", "", 60*time.Second)
+	a, err := s.do(ctx, "AT+CMGL=4", "", 60*time.Second) // 4 lists all messages
 	var r refusal
 	if err != nil && !errors.As(err, &r) {
 		return err
@@ -75,10 +75,10 @@ func (s *session) readMemory(ctx context.Context, memory string) error {
 	for i := 0; i+1 < len(a); i += 2 {
 		f := fields(a[i])
 		index, err := strconv.Atoi(f[0])
-		if err != nil || len(f) > 1 && f[1] != "0" && f[1] != "1" { // an outgoing message
+		if err != nil || len(f) > 1 && f[1] != "0" && f[1] != "1" { // only 0 (unread) and 1 (read) are received messages
 			continue
 		}
-		if err := s.keep(ctx, location{memory, index}, a[i+1]); err != nil {
+		if err := s.keep(ctx, slot{memory, index}, a[i+1]); err != nil {
 			return err
 		}
 	}
@@ -86,34 +86,34 @@ func (s *session) readMemory(ctx context.Context, memory string) error {
 }
 
 // keep stores a text until deliver passes it on. It handles status reports and relay packets at once.
-func (s *session) keep(ctx context.Context, at location, pdu string) error {
+func (s *session) keep(ctx context.Context, at slot, pdu string) error {
 	t, err := decode(pdu)
 	if err == nil && len(s.stored) >= maxStored {
 		return nil // it stays on the card, and readAll reads it again
 	}
 	if err != nil {
-		s.set(func(x *Status) { x.Bad++ })
+		s.updateStatus(func(x *Status) { x.Bad++ })
 		s.log.WarnContext(ctx, "a short message cannot be read", "error", err)
 		return s.remove(ctx, at)
 	}
 	if t.SmsType() == tpdu.SmsStatusReport {
-		s.reported(t)
+		s.handleStatusReport(t)
 		return s.remove(ctx, at)
 	}
-	if packet, yes := packetIn(t); yes {
+	if packet, isPacket := packetIn(t); isPacket {
 		s.handlePacket(t.OA.Number(), packet)
 		return s.remove(ctx, at)
 	}
 	// Some modems have two names for one memory.
 	same := func(o stored) bool { return o.index == at.index && o.pdu == pdu }
 	if !slices.ContainsFunc(s.stored, same) {
-		s.stored = append(s.stored, stored{location: at, pdu: pdu, message: t, receivedAt: time.Now()})
+		s.stored = append(s.stored, stored{slot: at, pdu: pdu, message: t, receivedAt: time.Now()})
 	}
 	return nil
 }
 
-func (s *session) remove(ctx context.Context, at location) error {
-	if err := s.selectMemory(ctx, at.memory); err != nil || s.elsewhere(at) {
+func (s *session) remove(ctx context.Context, at slot) error {
+	if err := s.selectMemory(ctx, at.memory); err != nil || s.wrongMemorySelected(at) {
 		return err // the message is delivered again, which does no harm
 	}
 	_, err := s.optional(ctx, "AT+CMGD="+strconv.Itoa(at.index))
@@ -131,9 +131,9 @@ func (s *session) deliver(ctx context.Context) error {
 			incomplete++
 		}
 	}
-	s.set(func(x *Status) { x.Incomplete = incomplete })
+	s.updateStatus(func(x *Status) { x.Incomplete = incomplete })
 	for _, x := range texts {
-		if x.due && !s.pass(ctx, x) {
+		if x.due && !s.passOn(ctx, x) {
 			if time.Since(began) >= deliverTimeout {
 				return nil // accepting texts is slow at the moment, and calls mustn't wait
 			}
@@ -148,37 +148,37 @@ func (s *session) deliver(ctx context.Context) error {
 			}
 		}
 		s.stored = slices.DeleteFunc(s.stored, func(have stored) bool {
-			return slices.Contains(x.parts, have.location)
+			return slices.Contains(x.parts, have.slot)
 		})
 	}
 	return nil
 }
 
-// pass passes a text on. It reports false if that has to be tried again.
-func (s *session) pass(ctx context.Context, x text) bool {
-	taking, cancel := context.WithTimeout(ctx, deliverTimeout)
+// passOn passes a text on. It reports false if that has to be tried again.
+func (s *session) passOn(ctx context.Context, x text) bool {
+	timeoutCtx, cancel := context.WithTimeout(ctx, deliverTimeout)
 	defer cancel()
-	switch err := s.cfg.Message(taking, x.from, x.body, x.at); {
+	switch err := s.cfg.Message(timeoutCtx, x.from, x.body, x.at); {
 	case err == nil:
-		s.set(func(x *Status) { x.Received++ })
+		s.updateStatus(func(x *Status) { x.Received++ })
 		if x.missing > 0 {
 			s.log.WarnContext(ctx, "a text is shown without some of its parts", "from", x.from, "missing", x.missing)
 		}
 	case isPermanent(err):
-		s.set(func(x *Status) { x.Refused++ })
+		s.updateStatus(func(x *Status) { x.Refused++ })
 		s.log.WarnContext(ctx, "a short message can never be taken, and is deleted", "from", x.from, "error", err)
 	default:
 		s.log.WarnContext(ctx, "a short message stays on the card", "error", err)
 		return false
 	}
 	for i := range s.stored {
-		s.stored[i].shown = s.stored[i].shown || slices.Contains(x.parts, s.stored[i].location)
+		s.stored[i].shown = s.stored[i].shown || slices.Contains(x.parts, s.stored[i].slot)
 	}
 	return true
 }
 
-// isPermanent reports whether another attempt would fail the same way. Other errors and time-outs pass, and
-// somebody may still configure an unknown sender or recipient.
+// isPermanent reports whether another attempt would fail the same way. Other errors and time-outs are
+// temporary: even an unknown sender or recipient may be configured later.
 func isPermanent(err error) bool {
 	switch fusion.FaultOf(err) {
 	case fusion.BadRequest, fusion.NotAllowed, fusion.Conflict:
@@ -195,7 +195,7 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	m, next := s.outbox.first(now)
 	ready := s.status.Condition == Ready
 	if m != nil {
-		m.begun = ready
+		m.sending = ready
 	}
 	s.mu.Unlock()
 	switch {
@@ -213,7 +213,7 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 			s.settle(m, err)
 			return now, nil
 		}
-		m.unsent = true
+		m.segmentsLeft = true
 	}
 	x := m.segments[0]
 	a, err := s.do(ctx, "AT+CMGS="+strconv.Itoa(x.octets), x.pdu, networkTimeout)
@@ -222,16 +222,16 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	}
 	s.mu.Lock()
 	m.segments, m.tries, m.retryAt = m.segments[1:], 0, time.Time{}
-	m.unsent = len(m.segments) > 0
+	m.segmentsLeft = len(m.segments) > 0
 	if ref, err := strconv.Atoi(strings.TrimSpace(strings.Join(a, ""))); err == nil {
 		m.refs = append(m.refs, ref)
 	}
 	s.status.Sent++
 	if len(m.refs) == 1 {
-		s.outbox.await(m)
+		s.outbox.awaitReports(m)
 	}
 	s.mu.Unlock()
-	if !m.unsent {
+	if !m.segmentsLeft {
 		s.settle(m, nil)
 	}
 	return now, nil
@@ -245,7 +245,7 @@ func (s *session) sendFailed(ctx context.Context, m *outgoing, err error) error 
 		s.settle(m, fmt.Errorf("%w: %w", ErrRefused, err))
 	}
 	s.mu.Lock()
-	m.begun = false
+	m.sending = false
 	s.mu.Unlock()
 	if _, ok := errors.AsType[refusal](err); ok {
 		return nil
@@ -267,28 +267,28 @@ func (p *Phone) expire(now time.Time) {
 // settle removes a text from the queue and tells its sender the result, unless that was done before.
 func (p *Phone) settle(m *outgoing, err error) {
 	p.mu.Lock()
-	there := p.outbox.remove(m)
+	removed := p.outbox.remove(m)
 	p.mu.Unlock()
-	if there {
+	if removed {
 		m.done(err)
 	}
 }
 
-// report handles the PDU of a status report.
-func (s *session) report(pdu string) {
+// handleStatusPDU handles the PDU of a status report.
+func (s *session) handleStatusPDU(pdu string) {
 	t, err := decode(pdu)
 	if err != nil || t.SmsType() != tpdu.SmsStatusReport {
-		s.set(func(x *Status) { x.Bad++ })
+		s.updateStatus(func(x *Status) { x.Bad++ })
 		return
 	}
-	s.reported(t)
+	s.handleStatusReport(t)
 }
 
-func (s *session) reported(t *tpdu.TPDU) {
+func (s *session) handleStatusReport(t *tpdu.TPDU) {
 	s.mu.Lock()
-	tell, ok := s.outbox.reported(t)
+	callback, ok := s.outbox.applyStatusReport(t)
 	s.mu.Unlock()
-	if tell != nil {
-		tell(ok)
+	if callback != nil {
+		callback(ok)
 	}
 }
