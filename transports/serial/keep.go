@@ -10,38 +10,38 @@ import (
 // How long to wait before a missing or disconnected device is opened again.
 const (
 	firstWait = 500 * time.Millisecond
-	lastWait  = 10 * time.Second
+	maxWait   = 10 * time.Second
 )
 
 // Keep opens a port and calls use, until ctx ends. If use returns, because the device was disconnected or
 // misbehaves, Keep closes the port, waits and starts again. The end of ctx closes the port and so ends use.
-// told gets nil once the port is open, or the reason why it isn't; a repeated reason is told once.
-func Keep(ctx context.Context, open func(context.Context) (Port, error), use func(context.Context, Port) error, told func(error)) {
-	wait, last := firstWait, ""
-	say := func(err error) {
+// onState gets nil once the port is open, or the reason why it isn't; a repeated reason is reported once.
+func Keep(ctx context.Context, open func(context.Context) (Port, error), use func(context.Context, Port) error, onState func(error)) {
+	wait, lastErr := firstWait, ""
+	notify := func(err error) {
 		if err == nil {
-			last = ""
-			told(nil)
-		} else if last != err.Error() && ctx.Err() == nil {
-			last = err.Error()
-			told(err)
+			lastErr = ""
+			onState(nil)
+		} else if lastErr != err.Error() && ctx.Err() == nil {
+			lastErr = err.Error()
+			onState(err)
 		}
 	}
 	for ctx.Err() == nil {
 		began := time.Now()
 		p, err := open(ctx)
 		if err == nil {
-			say(nil)
+			notify(nil)
 			err = run(ctx, p, use)
 		}
 		if err != nil {
-			say(err)
+			notify(err)
 		}
-		if time.Since(began) > lastWait {
+		if time.Since(began) > maxWait {
 			wait = firstWait
 		}
 		jobs.Pause(ctx, wait)
-		wait = min(2*wait, lastWait)
+		wait = min(2*wait, maxWait)
 	}
 }
 

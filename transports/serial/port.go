@@ -66,14 +66,14 @@ const (
 	scheme      = "tcp://"
 	dialLimit   = 10 * time.Second
 	writeLimit  = 10 * time.Second
-	usualBaud   = 115200
+	defaultBaud = 115200
 	lowestBaud  = 50
 	highestBaud = 4_000_000
 )
 
 // Check returns an error if the address or the speed is invalid.
 func (c Config) Check() error {
-	if address, is := strings.CutPrefix(c.Address, scheme); is {
+	if address, isTCP := strings.CutPrefix(c.Address, scheme); isTCP {
 		if _, _, err := net.SplitHostPort(address); err != nil {
 			return fmt.Errorf("%q is not tcp://host:port", c.Address)
 		}
@@ -94,7 +94,7 @@ func Open(ctx context.Context, c Config) (Port, error) {
 	if err := c.Check(); err != nil {
 		return nil, fmt.Errorf("open port: %w", err)
 	}
-	if address, is := strings.CutPrefix(c.Address, scheme); is {
+	if address, isTCP := strings.CutPrefix(c.Address, scheme); isTCP {
 		d := net.Dialer{Timeout: dialLimit, KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 15 * time.Second, Interval: 5 * time.Second, Count: 3}}
 		conn, err := d.DialContext(ctx, "tcp", address)
 		if err != nil {
@@ -106,12 +106,12 @@ func Open(ctx context.Context, c Config) (Port, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open port %s: %w", c.Address, err)
 	}
-	baud := cmp.Or(c.Baud, usualBaud)
+	baud := cmp.Or(c.Baud, defaultBaud)
 	mode := serial.Mode{BaudRate: baud, DataBits: 8, Parity: parities[c.Parity], InitialStatusBits: &serial.ModemOutputBits{RTS: !c.LinesDown, DTR: !c.LinesDown}}
 	defer ours()()
 	p, err := serial.Open(path, &mode)
 	// Some USB devices and pseudo terminals have no such lines.
-	if bad := (*serial.PortError)(nil); errors.As(err, &bad) && bad.Code() == serial.InvalidSerialPort {
+	if portErr := (*serial.PortError)(nil); errors.As(err, &portErr) && portErr.Code() == serial.InvalidSerialPort {
 		mode.InitialStatusBits = nil
 		p, err = serial.Open(path, &mode)
 	}
@@ -135,7 +135,6 @@ func find(name string) (string, error) {
 	return found[0], nil
 }
 
-// parities by their names.
 var parities = map[string]serial.Parity{"": serial.NoParity, "even": serial.EvenParity, "odd": serial.OddParity}
 
 // local is a port of this machine.
@@ -145,9 +144,9 @@ type local struct{ serial.Port }
 func (p local) Set(l Line, on bool) error {
 	switch l {
 	case RTS:
-		return lines(p.SetRTS(on))
+		return wrapLinesError(p.SetRTS(on))
 	case DTR:
-		return lines(p.SetDTR(on))
+		return wrapLinesError(p.SetDTR(on))
 	}
 	return fmt.Errorf("serial: %q is no line of ours", l)
 }
@@ -156,7 +155,7 @@ func (p local) Set(l Line, on bool) error {
 func (p local) Get(l Line) (bool, error) {
 	b, err := p.GetModemStatusBits()
 	if err != nil {
-		return false, lines(err)
+		return false, wrapLinesError(err)
 	}
 	switch l {
 	case CTS:
@@ -171,7 +170,7 @@ func (p local) Get(l Line) (bool, error) {
 	return false, fmt.Errorf("serial: %q is no line of the device's", l)
 }
 
-func lines(err error) error {
+func wrapLinesError(err error) error {
 	if err != nil {
 		return errors.Join(ErrNoLines, err)
 	}

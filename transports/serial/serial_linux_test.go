@@ -24,31 +24,31 @@ func TestKeepOpensAReconnectedDevice(t *testing.T) {
 	t.Cleanup(func() { _ = device.Close() })
 	c := serial.Config{Address: filepath.Join(dir, "usb-Modem_*"), Baud: 9600}
 	ctx, stop := context.WithCancel(t.Context())
-	heard, told, over := make(chan string, 8), make(chan error, 16), make(chan struct{})
+	received, states, done := make(chan string, 8), make(chan error, 16), make(chan struct{})
 	go func() {
-		defer close(over)
+		defer close(done)
 		serial.Keep(ctx, func(ctx context.Context) (serial.Port, error) { return serial.Open(ctx, c) }, func(_ context.Context, p serial.Port) error {
 			for {
 				b := make([]byte, 4)
 				if _, err := io.ReadFull(p, b); err != nil {
 					return err
 				}
-				heard <- string(b)
+				received <- string(b)
 				if _, err := p.Write(bytes.ToUpper(b)); err != nil {
 					return err
 				}
 			}
-		}, func(err error) { told <- err })
+		}, func(err error) { states <- err })
 	}()
-	talk := func() {
+	roundTrip := func() {
 		t.Helper()
-		if err := <-told; err != nil {
+		if err := <-states; err != nil {
 			t.Fatal(err)
 		}
 		if _, err := device.Write([]byte("\x00a\r\n")); err != nil {
 			t.Fatal(err)
 		}
-		if got := <-heard; got != "\x00a\r\n" {
+		if got := <-received; got != "\x00a\r\n" {
 			t.Errorf("%q", got)
 		}
 		b := make([]byte, 4)
@@ -56,25 +56,25 @@ func TestKeepOpensAReconnectedDevice(t *testing.T) {
 			t.Errorf("%q, %v", b, err)
 		}
 	}
-	talk()
+	roundTrip()
 	if err := device.Pull(); err != nil {
 		t.Fatal(err)
 	}
-	if err := <-told; err == nil {
-		t.Error("nobody is told that it is gone")
+	if err := <-states; err == nil {
+		t.Error("the unplugged device wasn't reported")
 	}
-	if err := <-told; !errors.Is(err, serial.ErrAbsent) {
-		t.Errorf("then: %v", err)
+	if err := <-states; !errors.Is(err, serial.ErrAbsent) {
+		t.Errorf("reopening gives %v, want ErrAbsent", err)
 	}
 	if err := device.Plug(); err != nil {
 		t.Fatal(err)
 	}
-	talk()
+	roundTrip()
 	stop()
 	select {
-	case <-over:
+	case <-done:
 	case <-time.After(20 * time.Second):
-		t.Error("it waits for the device for ever")
+		t.Error("Keep doesn't return after its context has ended")
 	}
 }
 
@@ -92,12 +92,12 @@ func TestCommandsDoNotInheritPorts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = p.Close() }()
-	has, err := exec.Command("ls", "-l", "/proc/self/fd").CombinedOutput()
+	openFiles, err := exec.Command("ls", "-l", "/proc/self/fd").CombinedOutput()
 	if err != nil {
-		t.Fatal(err, string(has))
+		t.Fatal(err, string(openFiles))
 	}
-	if bytes.Contains(has, []byte("/dev/pts/")) {
-		t.Errorf("a command has it too:\n%s", has)
+	if bytes.Contains(openFiles, []byte("/dev/pts/")) {
+		t.Errorf("a child process has inherited the port:\n%s", openFiles)
 	}
 }
 
@@ -113,7 +113,7 @@ func TestAmbiguousAndInvalidAddressesAreRefused(t *testing.T) {
 	}
 	for _, bad := range []serial.Config{{}, {Address: "ttyS0"}, {Address: "tcp://host"}, {Address: "/dev/x", Baud: 3}, {Address: "/dev/x", Parity: "mark"}} {
 		if bad.Check() == nil {
-			t.Errorf("%+v is taken", bad)
+			t.Errorf("%+v is accepted", bad)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestGoldenFrame(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	frame := appendKISS(nil, append(appendHead([]byte{0}, to, from), 0xc0, 'x', 0xdb))
+	frame := appendKISS(nil, append(appendHead([]byte{kissData}, to, from), fend, 'x', fesc))
 	const want = "c00084b268a28240ee84826282824061" + "03f0dbdc78dbddc0"
 	if got := hex.EncodeToString(frame); got != want {
 		t.Errorf("%s, not %s", got, want)
@@ -37,6 +37,7 @@ func TestGoldenFrame(t *testing.T) {
 }
 
 func TestReaderRecoversAtTheNextFrame(t *testing.T) {
+	// A wrong escape, a frame that is too long, and a good frame.
 	stream := append([]byte{1, 2, fesc, 9, 3}, appendKISS(appendKISS(nil, bytes.Repeat([]byte{7}, maxFrame+1)), []byte("good"))...)
 	if got, err := readKISS(bufio.NewReader(bytes.NewReader(stream))); err != nil || string(got) != "good" {
 		t.Errorf("%q, %v", got, err)

@@ -15,8 +15,8 @@ import (
 	"github.com/guantong-net/guantong/transports/shortwave"
 )
 
-// joined configures two radios with real modems that hear each other's sound.
-func joined(t *testing.T, baud int, noise float64) (ctx context.Context, configs [2]shortwave.Config) {
+// direwolfPair configures two radios with real modems that hear each other's sound.
+func direwolfPair(t *testing.T, baud int, noise float64) (ctx context.Context, configs [2]shortwave.Config) {
 	t.Helper()
 	needs.Programs(t, "direwolf")
 	ctx, stop := context.WithCancel(context.Background())
@@ -39,7 +39,7 @@ func joined(t *testing.T, baud int, noise float64) (ctx context.Context, configs
 
 func TestPacketsCrossAt300Baud(t *testing.T) {
 	t.Parallel()
-	_, configs := joined(t, 300, 1000)
+	_, configs := direwolfPair(t, 300, 1000)
 	links, _ := start(t, configs)
 	packet := make([]byte, 60)
 	for i := range 2 {
@@ -57,7 +57,7 @@ func TestPacketsCrossAt300Baud(t *testing.T) {
 // A message crosses between two real modems, and its acknowledgement comes back.
 func TestMessageCrossesBetweenRealModems(t *testing.T) {
 	t.Parallel()
-	ctx, configs := joined(t, 1200, 1000)
+	ctx, configs := direwolfPair(t, 1200, 1000)
 	var running sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
 	defer running.Wait()
@@ -82,15 +82,15 @@ func TestMessageCrossesBetweenRealModems(t *testing.T) {
 		running.Go(func() { _ = s.Run(ctx, radio.Bearer()) })
 	}
 	began := time.Now()
-	const words = "塌方已致道路中断，三十五人被困，请求直升机增援"
-	id, err := sites[0].Write(fusion.Flash, words)
+	const text = "塌方已致道路中断，三十五人被困，请求直升机增援"
+	id, err := sites[0].Write(fusion.Flash, text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	arrived := time.Duration(0)
 	for {
-		if got, yes := sites[1].Has(id); yes && arrived == 0 {
-			if arrived = time.Since(began); got != words {
+		if got, ok := sites[1].Has(id); ok && arrived == 0 {
+			if arrived = time.Since(began); got != text {
 				t.Errorf("%q", got)
 			}
 		}

@@ -15,17 +15,17 @@ type gate struct {
 	mu      sync.Mutex
 	taken   bool
 	level   fusion.Precedence       // of the present user
-	giveUp  context.CancelCauseFunc // cancels what the present user does; nil if it can't be cancelled
+	cancel  context.CancelCauseFunc // cancels what the present user does; nil if it can't be cancelled
 	waiting []*waiter               // the most urgent first
 }
 
-// errOvertaken means that something was cancelled in favour of a more urgent sender.
-var errOvertaken = errors.New("something more urgent is to be sent")
+// errPreempted means that something was cancelled in favour of a more urgent sender.
+var errPreempted = errors.New("something more urgent is to be sent")
 
 type waiter struct {
-	level  fusion.Precedence
-	polite bool // goes next, but cancels nothing
-	turn   chan struct{}
+	level     fusion.Precedence
+	noPreempt bool // goes next, but cancels nothing
+	turn      chan struct{}
 }
 
 // enter waits for the transmitter. It returns ErrNotSent if ctx ends first.
@@ -35,7 +35,7 @@ func (g *gate) enter(ctx context.Context, level fusion.Precedence) error {
 
 // enterBetween waits for the end of the present packet and goes before the next one.
 func (g *gate) enterBetween(ctx context.Context) error {
-	return g.wait(ctx, &waiter{level: fusion.FlashOverride, polite: true, turn: make(chan struct{})})
+	return g.wait(ctx, &waiter{level: fusion.FlashOverride, noPreempt: true, turn: make(chan struct{})})
 }
 
 func (g *gate) wait(ctx context.Context, w *waiter) error {
@@ -50,7 +50,7 @@ func (g *gate) wait(ctx context.Context, w *waiter) error {
 		at--
 	}
 	g.waiting = slices.Insert(g.waiting, at, w)
-	g.overtake()
+	g.preempt()
 	g.mu.Unlock()
 	select {
 	case <-w.turn:
@@ -72,27 +72,27 @@ func (g *gate) wait(ctx context.Context, w *waiter) error {
 	return transports.ErrNotSent
 }
 
-// yield starts an action that a more urgent sender may cancel, with errOvertaken as the cause of the context.
-// done ends the action.
-func (g *gate) yield(ctx context.Context) (_ context.Context, done func()) {
+// preemptible starts an action that a more urgent sender may cancel, with errPreempted as the cause of the
+// context. done ends the action.
+func (g *gate) preemptible(ctx context.Context) (_ context.Context, done func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.giveUp = cancel
-	g.overtake()
+	g.cancel = cancel
+	g.preempt()
 	return ctx, func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.giveUp = nil
+		g.cancel = nil
 		cancel(nil)
 	}
 }
 
-// overtake cancels the present action if somebody more urgent waits. The caller holds mu.
-func (g *gate) overtake() {
-	urgent := func(w *waiter) bool { return !w.polite && w.level.Above(g.level) }
-	if g.giveUp != nil && slices.ContainsFunc(g.waiting, urgent) {
-		g.giveUp(errOvertaken)
+// preempt cancels the present action if somebody more urgent waits. The caller holds mu.
+func (g *gate) preempt() {
+	urgent := func(w *waiter) bool { return !w.noPreempt && w.level.Above(g.level) }
+	if g.cancel != nil && slices.ContainsFunc(g.waiting, urgent) {
+		g.cancel(errPreempted)
 	}
 }
 

@@ -18,7 +18,7 @@ func TestTuningDoesNotCancelACall(t *testing.T) {
 		if err := g.enter(t.Context(), fusion.Routine); err != nil {
 			t.Fatal(err)
 		}
-		calling, done := g.yield(t.Context())
+		calling, done := g.preemptible(t.Context())
 		order := make(chan string, 2)
 		go func() {
 			if g.enterBetween(t.Context()) == nil {
@@ -37,7 +37,7 @@ func TestTuningDoesNotCancelACall(t *testing.T) {
 			}
 		}()
 		synctest.Wait()
-		if !errors.Is(context.Cause(calling), errOvertaken) {
+		if !errors.Is(context.Cause(calling), errPreempted) {
 			t.Error("the call goes on though flash waits")
 		}
 		done()

@@ -73,15 +73,17 @@ func readKISS(r *bufio.Reader) ([]byte, error) {
 // The header of an unconnected AX.25 frame (version 2.2, §3 and §4.3.3.6): receiver, sender, control,
 // protocol.
 const (
-	addressSize   = 7
-	headSize      = 2*addressSize + 2
-	unconnected   = 0x03
-	noLayer3      = 0xf0
-	lastAddress   = 0x01
-	reserved      = 0x60
-	commandBit    = 0x80
-	longestCall   = 6
-	highestNumber = 15
+	addressSize  = 7
+	headSize     = 2*addressSize + 2
+	unconnected  = 0x03
+	noLayer3     = 0xf0
+	lastAddress  = 0x01
+	reserved     = 0x60
+	commandBit   = 0x80
+	maxCallLen   = 6
+	maxSSID      = 15
+	ssidAt       = 6 // an address ends with the SSID, the number after the dash
+	pollFinalBit = 0x10
 )
 
 var errCall = errors.New("a call sign has 1 to 6 letters and digits, and perhaps -1 to -15 behind them")
@@ -90,17 +92,17 @@ var errCall = errors.New("a call sign has 1 to 6 letters and digits, and perhaps
 type callSign [addressSize]byte
 
 func parseCall(text string) (c callSign, err error) {
-	name, number, has := strings.Cut(strings.ToUpper(text), "-")
+	name, number, hasSSID := strings.Cut(strings.ToUpper(text), "-")
 	n := 0
-	if has {
-		if _, err := fmt.Sscanf(number, "%d", &n); err != nil || n < 0 || n > highestNumber || fmt.Sprint(n) != number {
+	if hasSSID {
+		if _, err := fmt.Sscanf(number, "%d", &n); err != nil || n < 0 || n > maxSSID || fmt.Sprint(n) != number {
 			return c, fmt.Errorf("%q: %w", text, errCall)
 		}
 	}
-	if len(name) == 0 || len(name) > longestCall {
+	if len(name) == 0 || len(name) > maxCallLen {
 		return c, fmt.Errorf("%q: %w", text, errCall)
 	}
-	for i := range longestCall {
+	for i := range maxCallLen {
 		c[i] = ' ' << 1
 		if i < len(name) {
 			if o := name[i]; (o < 'A' || o > 'Z') && (o < '0' || o > '9') {
@@ -109,25 +111,26 @@ func parseCall(text string) (c callSign, err error) {
 			c[i] = name[i] << 1
 		}
 	}
-	c[longestCall] = byte(n) << 1
+	c[ssidAt] = byte(n) << 1
 	return c, nil
 }
 
 // appendHead writes the header of a frame.
 func appendHead(b []byte, to, from callSign) []byte {
-	to[longestCall] |= reserved | commandBit
-	from[longestCall] |= reserved | lastAddress
+	to[ssidAt] |= reserved | commandBit
+	from[ssidAt] |= reserved | lastAddress
 	return append(append(append(b, to[:]...), from[:]...), unconnected, noLayer3)
 }
 
 // parseHead reads the header. ok is false for other kinds of frames, which stations on the frequency may
 // send, too.
 func parseHead(b []byte) (to, from callSign, rest []byte, ok bool) {
-	if len(b) <= headSize || b[headSize-2]&^0x10 != unconnected || b[headSize-1] != noLayer3 || b[2*addressSize-1]&lastAddress == 0 {
+	if len(b) <= headSize || b[headSize-2]&^pollFinalBit != unconnected || b[headSize-1] != noLayer3 ||
+		b[2*addressSize-1]&lastAddress == 0 {
 		return to, from, nil, false
 	}
 	to, from = callSign(b[:addressSize]), callSign(b[addressSize:2*addressSize])
-	to[longestCall] &= highestNumber << 1
-	from[longestCall] &= highestNumber << 1
+	to[ssidAt] &= maxSSID << 1
+	from[ssidAt] &= maxSSID << 1
 	return to, from, b[headSize:], true
 }

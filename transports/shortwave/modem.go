@@ -17,13 +17,13 @@ import (
 
 // Limits for a modem that repeats lost data itself.
 const (
-	callLimit    = 2 * time.Minute // for a requested link
-	firstBackoff = 15 * time.Second
-	callSteps    = 15 * time.Second // between two attempts of a call, with some reserve
-	maxBackoff   = 5 * time.Minute  // longest pause after unanswered calls
-	drainLimit   = 5 * time.Minute  // until the modem has sent what it has
-	commandLimit = 256              // octets of a command line
-	answerWithin = 2 * time.Second
+	callLimit      = 2 * time.Minute // for a requested link
+	firstBackoff   = 15 * time.Second
+	callAttemptGap = 15 * time.Second // between two attempts of a call, with some reserve
+	maxBackoff     = 5 * time.Minute  // longest pause after unanswered calls
+	drainLimit     = 5 * time.Minute  // until the modem has sent what it has
+	maxCommandLine = 256              // octets of a command line
+	answerWithin   = 2 * time.Second
 )
 
 // backoff is the pause before an unanswered station is called again.
@@ -32,13 +32,13 @@ type backoff struct {
 	until  time.Time
 }
 
-// longer returns the next pause after another unanswered call. If two stations call each other, the patient
-// one waits longer. Otherwise they could always call at the same moment and never hear each other.
-func (s backoff) longer(most time.Duration, patient bool) backoff {
-	s.length = min(max(2*s.length, firstBackoff), most)
+// longer returns the next pause after another unanswered call. If two stations call each other, one of them
+// waits longer. Otherwise they could always call at the same moment and never hear each other.
+func (s backoff) longer(limit time.Duration, waitsLonger bool) backoff {
+	s.length = min(max(2*s.length, firstBackoff), limit)
 	s.until = time.Now().Add(s.length)
-	if patient {
-		s.until = s.until.Add(s.length/3 + callSteps)
+	if waitsLonger {
+		s.until = s.until.Add(s.length/3 + callAttemptGap)
 	}
 	return s
 }
@@ -48,18 +48,18 @@ type modem struct {
 	radio    *Radio
 	data     serial.Port
 	commands serial.Port
-	all      *stations
+	stations *stations
 
-	mu         sync.Mutex
-	linkedWith callSign // the station that we are linked with; zero if there is none
-	calling    bool     // a call was made, and the modem hasn't reported the result
-	unsent     int      // octets that the modem has yet to send
-	used       time.Time
-	changed    chan struct{} // closed when any of these fields has changed
-	answers    int           // number of OK and WRONG answers
-	gone       bool          // the modem is gone
-	pause      map[callSign]backoff
-	urgent     map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
+	mu          sync.Mutex
+	linkedWith  callSign // the station that we are linked with; zero if there is none
+	calling     bool     // a call was made, and the modem hasn't reported the result
+	unsent      int      // octets that the modem has yet to send
+	lastTraffic time.Time
+	changed     chan struct{} // closed when any of these fields has changed
+	answers     int           // number of OK and WRONG answers
+	gone        bool          // the modem is gone
+	pause       map[callSign]backoff
+	urgentPause map[callSign]backoff // for flash and above, so that less urgent calls don't delay them
 }
 
 // useModem uses a modem with a link state until one of its ports fails.
@@ -69,20 +69,20 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	m := &modem{radio: r, data: p, commands: commands, all: newStations(), changed: make(chan struct{}),
-		pause: make(map[callSign]backoff), urgent: make(map[callSign]backoff)}
-	over := make(chan error, 3)
+	m := &modem{radio: r, data: p, commands: commands, stations: newStations(), changed: make(chan struct{}),
+		pause: make(map[callSign]backoff), urgentPause: make(map[callSign]backoff)}
+	failed := make(chan error, 3)
 	var running sync.WaitGroup
-	running.Go(func() { over <- m.hearCommands() })
-	running.Go(func() { over <- m.hearData() })
-	running.Go(func() { m.hangUp(ctx) })
+	running.Go(func() { failed <- m.readReports() })
+	running.Go(func() { failed <- m.readData() })
+	running.Go(func() { m.hangUpWhenIdle(ctx) })
 	if err := m.setUp(ctx); err != nil {
-		over <- err
+		failed <- err
 	} else {
-		m.all.offerLinks(ctx, r, m.transmit)
+		m.stations.offerLinks(ctx, r, m.transmit)
 	}
 	select {
-	case err = <-over:
+	case err = <-failed:
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
@@ -93,7 +93,7 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	r.air.end()
 	err = errors.Join(err, p.Close(), commands.Close())
 	running.Wait()
-	m.all.runs.Wait()
+	m.stations.runs.Wait()
 	return err
 }
 
@@ -124,9 +124,9 @@ func (m *modem) change(f func()) {
 	m.changed = make(chan struct{})
 }
 
-// hearCommands handles the modem's answers and reports.
-func (m *modem) hearCommands() error {
-	r := bufio.NewReaderSize(m.commands, commandLimit)
+// readReports handles the modem's answers and reports.
+func (m *modem) readReports() error {
+	r := bufio.NewReaderSize(m.commands, maxCommandLine)
 	for {
 		line, err := r.ReadSlice('\r')
 		if errors.Is(err, bufio.ErrBufferFull) {
@@ -159,15 +159,15 @@ func (m *modem) hearCommands() error {
 		case "PTT":
 			if on := len(words) > 1 && words[1] == "ON"; !on {
 				m.radio.key.Release()
-			} else if err := m.radio.key.Press(); err != nil && m.radio.keys() {
+			} else if err := m.radio.key.Press(); err != nil && m.radio.keysTransmitter() {
 				m.radio.cfg.Log.Warn("the transmitter is not keyed", "radio", m.radio.cfg.Name, "error", err)
 			}
 		}
 	}
 }
 
-// refused ends a call that the modem rejects. It does so if it still has a link that this program missed, so
-// that link is closed.
+// refused ends a call that the modem rejects. The modem does so while it has a link that this program missed,
+// so that link is closed.
 func (m *modem) refused() {
 	m.mu.Lock()
 	calling := m.calling
@@ -185,22 +185,22 @@ func (m *modem) connected(words []string) {
 		if err != nil || c == m.radio.self {
 			continue
 		}
-		if m.all.of(c) == nil {
+		if m.stations.linkTo(c) == nil {
 			m.radio.counters.Strange.Add(1)
 			_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
 			return
 		}
 		m.radio.air.linked()
 		m.change(func() {
-			m.linkedWith, m.used, m.calling = c, time.Now(), false
+			m.linkedWith, m.lastTraffic, m.calling = c, time.Now(), false
 			delete(m.pause, c)
-			delete(m.urgent, c)
+			delete(m.urgentPause, c)
 		})
 		return
 	}
 }
 
-func (m *modem) hearData() error {
+func (m *modem) readData() error {
 	r := bufio.NewReader(m.data)
 	for {
 		p, err := readKISS(r)
@@ -209,9 +209,9 @@ func (m *modem) hearData() error {
 		}
 		m.mu.Lock()
 		from := m.linkedWith
-		m.used = time.Now()
+		m.lastTraffic = time.Now()
 		m.mu.Unlock()
-		if l := m.all.of(from); l != nil && len(p) <= m.radio.cfg.Packet {
+		if l := m.stations.linkTo(from); l != nil && len(p) <= m.radio.cfg.Packet {
 			m.radio.counters.Received.Add(1)
 			l.Hear(p)
 		} else {
@@ -220,16 +220,17 @@ func (m *modem) hearData() error {
 	}
 }
 
-// wait waits until holds returns true. It returns false if the time, ctx or the modem ends first.
-func (m *modem) wait(ctx context.Context, limit time.Duration, holds func() bool) bool {
+// wait waits until condition, called with mu held, is true. It returns false if the time, ctx or the modem
+// ends first.
+func (m *modem) wait(ctx context.Context, limit time.Duration, condition func() bool) bool {
 	timer := time.NewTimer(limit)
 	defer timer.Stop()
 	for {
 		m.mu.Lock()
-		yes, over, changed := holds(), m.gone, m.changed
+		met, gone, changed := condition(), m.gone, m.changed
 		m.mu.Unlock()
-		if yes || over {
-			return yes
+		if met || gone {
+			return met
 		}
 		select {
 		case <-changed:
@@ -245,12 +246,12 @@ func (m *modem) wait(ctx context.Context, limit time.Duration, holds func() bool
 // sent most of the previous ones.
 func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error {
 	m.mu.Lock()
-	rest := time.Until(m.pause[to.call].until)
+	remaining := time.Until(m.pause[to.call].until)
 	if !fusion.Flash.Above(level) {
-		rest = time.Until(m.urgent[to.call].until)
+		remaining = time.Until(m.urgentPause[to.call].until)
 	}
 	m.mu.Unlock()
-	if rest > 0 && !m.wait(ctx, rest, func() bool { return m.linkedWith == to.call }) && ctx.Err() != nil {
+	if remaining > 0 && !m.wait(ctx, remaining, func() bool { return m.linkedWith == to.call }) && ctx.Err() != nil {
 		return transports.ErrNotSent
 	}
 	if err := m.radio.gate.enter(ctx, level); err != nil {
@@ -261,7 +262,7 @@ func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence,
 		return err
 	}
 	octets := appendKISS(nil, packet)
-	m.change(func() { m.unsent, m.used = m.unsent+len(octets), time.Now() })
+	m.change(func() { m.unsent, m.lastTraffic = m.unsent+len(octets), time.Now() })
 	if _, err := m.data.Write(octets); err != nil {
 		to.Close("the modem takes nothing")
 		return fmt.Errorf("write to the modem: %w", err)
@@ -276,27 +277,27 @@ func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence,
 // call requests a link with a station, after closing one with another station.
 func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) error {
 	m.mu.Lock()
-	with := m.linkedWith
+	linked := m.linkedWith
 	m.mu.Unlock()
-	if with == to.call {
+	if linked == to.call {
 		return nil
 	}
-	if with != (callSign{}) {
+	if linked != (callSign{}) {
 		if err := m.sendCommand("DISCONNECT"); err != nil {
 			return err
 		}
 		m.wait(ctx, callLimit, func() bool { return m.linkedWith == callSign{} })
 	}
-	// Only now, because a more urgent sender would have to wait for the end of that link, too.
-	ctx, done := m.radio.gate.yield(ctx)
+	// Allow preemption only now: a more urgent sender would have to wait for the end of that link, too.
+	ctx, done := m.radio.gate.preemptible(ctx)
 	defer done()
-	if err := m.turn(ctx, level); err != nil {
+	if err := m.awaitTurn(ctx, level); err != nil {
 		return err
 	}
 	m.mu.Lock()
-	with = m.linkedWith
+	linked = m.linkedWith
 	m.mu.Unlock()
-	switch with {
+	switch linked {
 	case to.call: // it has called us
 		return nil
 	case callSign{}:
@@ -312,11 +313,11 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 	if err := m.sendCommand("CONNECT " + m.radio.cfg.Call + " " + to.station.Call); err != nil {
 		return err
 	}
-	there := false
-	if m.wait(ctx, callLimit, func() bool { there = m.linkedWith == to.call; return there || !m.calling }); there {
+	connected := false
+	if m.wait(ctx, callLimit, func() bool { connected = m.linkedWith == to.call; return connected || !m.calling }); connected {
 		return nil
 	}
-	if !errors.Is(context.Cause(ctx), errOvertaken) { // if it was cancelled, the station may be there
+	if !errors.Is(context.Cause(ctx), errPreempted) { // if it was cancelled, the station may be there
 		m.unanswered(to, level)
 	}
 	m.abort()
@@ -327,10 +328,10 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 func (m *modem) unanswered(to *link, level fusion.Precedence) {
 	m.radio.counters.Unanswered.Add(1)
 	m.change(func() {
-		patient := m.radio.cfg.Call > to.station.Call
-		m.pause[to.call] = m.pause[to.call].longer(maxBackoff, patient)
+		waitsLonger := m.radio.cfg.Call > to.station.Call
+		m.pause[to.call] = m.pause[to.call].longer(maxBackoff, waitsLonger)
 		if !fusion.Flash.Above(level) {
-			m.urgent[to.call] = m.urgent[to.call].longer(maxBackoff, patient)
+			m.urgentPause[to.call] = m.urgentPause[to.call].longer(maxBackoff, waitsLonger)
 		}
 	})
 }
@@ -345,19 +346,19 @@ func (m *modem) abort() {
 		_ = m.sendCommand("ABORT") // if the modem is gone, reading from it fails
 	}
 	m.radio.air.end()
-	m.wait(context.Background(), callSteps, func() bool { return !m.calling })
+	m.wait(context.Background(), callAttemptGap, func() bool { return !m.calling })
 	m.change(func() { m.calling = false })
 }
 
-// turn waits for data's turn on the frequency, or for a link that another station has requested.
-func (m *modem) turn(ctx context.Context, level fusion.Precedence) error {
-	waits, stop := context.WithCancel(ctx)
+// awaitTurn waits for data's turn on the frequency, or for a link that another station has requested.
+func (m *modem) awaitTurn(ctx context.Context, level fusion.Precedence) error {
+	waitCtx, stop := context.WithCancel(ctx)
 	called := make(chan bool, 1)
 	go func() {
-		called <- m.wait(waits, time.Hour, func() bool { return m.linkedWith != callSign{} })
+		called <- m.wait(waitCtx, time.Hour, func() bool { return m.linkedWith != callSign{} })
 		stop()
 	}()
-	err := m.radio.air.begin(waits, level)
+	err := m.radio.air.begin(waitCtx, level)
 	stop()
 	if <-called {
 		return nil
@@ -365,8 +366,8 @@ func (m *modem) turn(ctx context.Context, level fusion.Precedence) error {
 	return err
 }
 
-// hangUp closes the link when both ends are silent, or when speech is waiting for the frequency.
-func (m *modem) hangUp(ctx context.Context) {
+// hangUpWhenIdle closes the link when both ends are silent, or when speech is waiting for the frequency.
+func (m *modem) hangUpWhenIdle(ctx context.Context) {
 	ticker := time.NewTicker(max(m.radio.cfg.Idle/4, time.Second))
 	defer ticker.Stop()
 	for {
@@ -385,9 +386,9 @@ func (m *modem) hangUp(ctx context.Context) {
 		case <-ticker.C:
 		}
 		m.mu.Lock()
-		linked, idle := m.linkedWith != callSign{}, m.unsent == 0 && time.Since(m.used) >= m.radio.cfg.Idle
+		linked, idle := m.linkedWith != callSign{}, m.unsent == 0 && time.Since(m.lastTraffic) >= m.radio.cfg.Idle
 		m.mu.Unlock()
-		if linked && (idle || m.radio.air.over()) {
+		if linked && (idle || m.radio.air.linkMustYield()) {
 			_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails
 		}
 	}

@@ -31,13 +31,13 @@ type Tuner struct {
 func (t *Tuner) At(now time.Time) (Slot, time.Duration) {
 	zone := cmp.Or(t.Zone, time.UTC)
 	now = now.In(zone)
-	day := now.Sub(time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, zone))
+	sinceMidnight := now.Sub(time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, zone))
 	plan := slices.SortedFunc(slices.Values(t.Plan), func(a, b Slot) int { return int(a.From - b.From) })
-	next := slices.IndexFunc(plan, func(s Slot) bool { return s.From > day })
+	next := slices.IndexFunc(plan, func(s Slot) bool { return s.From > sinceMidnight })
 	if next < 0 {
-		return plan[len(plan)-1], plan[0].From + 24*time.Hour - day
+		return plan[len(plan)-1], plan[0].From + 24*time.Hour - sinceMidnight
 	}
-	return plan[(next+len(plan)-1)%len(plan)], plan[next].From - day
+	return plan[(next+len(plan)-1)%len(plan)], plan[next].From - sinceMidnight
 }
 
 // tune sets the radio's frequency and mode.
@@ -49,31 +49,31 @@ func (t *Tuner) tune(ctx context.Context, s Slot) error {
 }
 
 const (
-	tuneAgain = 10 * time.Second
-	lookAgain = time.Minute // how often the clock is checked, because it may have been set
+	retryTuneAfter  = 10 * time.Second
+	checkClockEvery = time.Minute // the clock may have been set
 )
 
-// follow keeps the radio on the planned frequency. It tunes between two packets.
-func (r *Radio) follow(ctx context.Context) {
+// followPlan keeps the radio on the planned frequency. It tunes between two packets.
+func (r *Radio) followPlan(ctx context.Context) {
 	t := r.cfg.Tuner
 	defer func() { _ = t.Rig.Close() }() // an error doesn't matter any more
-	var is Slot                          // the slot that the radio is tuned to
+	var tuned Slot                       // the slot that the radio is tuned to
 	for ctx.Err() == nil {
-		slot, rest := t.At(time.Now())
-		if slot != is {
+		slot, remaining := t.At(time.Now())
+		if slot != tuned {
 			if r.gate.enterBetween(ctx) != nil {
 				return
 			}
 			err := t.tune(ctx, slot)
 			r.gate.leave()
-			text := ""
-			if is = slot; err != nil {
-				text, rest, is = fmt.Sprintf("not on %d Hz: %v", slot.Frequency, err), tuneAgain, Slot{}
+			fault := ""
+			if tuned = slot; err != nil {
+				fault, remaining, tuned = fmt.Sprintf("not on %d Hz: %v", slot.Frequency, err), retryTuneAfter, Slot{}
 			}
-			if old := r.untuned.Swap(&text); err != nil && (old == nil || *old == "") {
+			if old := r.untuned.Swap(&fault); err != nil && (old == nil || *old == "") {
 				r.cfg.Log.Warn("the radio is not on its frequency", "radio", r.cfg.Name, "frequency", slot.Frequency, "error", err)
 			}
 		}
-		jobs.Pause(ctx, min(rest, lookAgain))
+		jobs.Pause(ctx, min(remaining, checkClockEvery))
 	}
 }

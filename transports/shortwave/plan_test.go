@@ -18,19 +18,19 @@ func TestRadioIsTunedByThePlan(t *testing.T) {
 	needs.Programs(t, "rigctld")
 	address := peer.Rigctld(t, "-P", "RIG")
 	a, _ := wire(false)
-	c := shortwave.Config{Rate: 300, Open: opens(func() net.Conn { return a }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Plan: []shortwave.Slot{{Frequency: 7_050_000, Mode: "PKTUSB"}}}}
+	c := shortwave.Config{Rate: 300, Open: opener(func() net.Conn { return a }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Plan: []shortwave.Slot{{Frequency: 7_050_000, Mode: "PKTUSB"}}}}
 	c.Call, c.Stations = stationOf(0)
 	radio := shortwave.New(c)
 	leaks.New(t).Run(radio.Run)
-	asks := rig.New(address)
-	defer func() { _ = asks.Close() }()
+	probe := rig.New(address)
+	defer func() { _ = probe.Close() }()
 	for {
-		if hz, err := asks.Frequency(t.Context()); err == nil && hz == 7_050_000 {
+		if hz, err := probe.Frequency(t.Context()); err == nil && hz == 7_050_000 {
 			return
 		}
 		select {
 		case <-t.Context().Done():
-			t.Fatal("it is not tuned")
+			t.Fatal("the radio isn't tuned to the planned frequency")
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
@@ -42,7 +42,7 @@ func TestDeadModemReleasesTheTransmitter(t *testing.T) {
 	address := peer.Rigctld(t, "-P", "RIG")
 	data, _ := net.Pipe()
 	commands, modem := net.Pipe()
-	c := shortwave.Config{Rate: 300, Open: opens(func() net.Conn { return data }), Commands: opens(func() net.Conn { return commands }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Keys: true}}
+	c := shortwave.Config{Rate: 300, Open: opener(func() net.Conn { return data }), Commands: opener(func() net.Conn { return commands }), Tuner: &shortwave.Tuner{Rig: rig.New(address), Keys: true}}
 	c.Call, c.Stations = stationOf(0)
 	radio := shortwave.New(c)
 	leaks.New(t).Run(radio.Run)
@@ -50,19 +50,19 @@ func TestDeadModemReleasesTheTransmitter(t *testing.T) {
 	if _, err := modem.Write([]byte("PTT ON\r")); err != nil {
 		t.Fatal(err)
 	}
-	asks := rig.New(address)
-	defer func() { _ = asks.Close() }()
-	until := func(what string, want bool) {
+	probe := rig.New(address)
+	defer func() { _ = probe.Close() }()
+	awaitTransmitting := func(failure string, want bool) {
 		t.Helper()
-		for on, err := asks.Transmits(t.Context()); err != nil || on != want; on, err = asks.Transmits(t.Context()) {
+		for on, err := probe.Transmits(t.Context()); err != nil || on != want; on, err = probe.Transmits(t.Context()) {
 			select {
 			case <-t.Context().Done():
-				t.Fatal(what, err)
+				t.Fatal(failure, err)
 			case <-time.After(20 * time.Millisecond):
 			}
 		}
 	}
-	until("it is not keyed", true)
+	awaitTransmitting("it is not keyed", true)
 	_ = modem.Close()
-	until("it stays on the air", false)
+	awaitTransmitting("it stays on the air", false)
 }

@@ -79,10 +79,10 @@ func (c Config) Check() error {
 }
 
 const (
-	minPacket   = 32
-	usualPacket = 132 // four frames of package compact/link, each after its length
-	maxPacket   = 256 // octets that fit an AX.25 frame
-	frameOctets = 6   // two marks, a checksum and some escaped octets
+	minPacket     = 32
+	defaultPacket = 132 // four frames of package compact/link, each after its length
+	maxPacket     = 256 // octets that fit an AX.25 frame
+	frameOverhead = 6   // two marks, a checksum and some escaped octets
 )
 
 // Counters count since the start.
@@ -103,16 +103,16 @@ type Radio struct {
 	key      *ptt.Key
 	counters Counters
 	fault    atomic.Pointer[string] // why the modem doesn't work; empty if it does
-	since    atomic.Int64           // ms
+	since    atomic.Int64           // when fault was last set, in Unix ms
 	untuned  atomic.Pointer[string] // why the radio isn't on its frequency; empty if it is
 	up       chan transports.ThinLink
 }
 
 // New returns a radio. Check must accept cfg.
 func New(cfg Config) *Radio {
-	cfg.Name = cmp.Or(cfg.Name, name)
+	cfg.Name = cmp.Or(cfg.Name, bearerName)
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	cfg.Packet = cmp.Or(cfg.Packet, usualPacket)
+	cfg.Packet = cmp.Or(cfg.Packet, defaultPacket)
 	cfg.Keying = cmp.Or(cfg.Keying, 300*time.Millisecond)
 	cfg.Idle = cmp.Or(cfg.Idle, 30*time.Second)
 	if cfg.Delay == 0 {
@@ -123,8 +123,8 @@ func New(cfg Config) *Radio {
 	r := &Radio{cfg: cfg, air: airtime{nets: cfg.Nets, net: cfg.Net}, key: ptt.New(maxKeyTime),
 		up: make(chan transports.ThinLink)}
 	r.self, _ = parseCall(cfg.Call)
-	none := "not opened yet"
-	r.fault.Store(&none)
+	notOpened := "not opened yet"
+	r.fault.Store(&notOpened)
 	return r
 }
 
@@ -132,11 +132,11 @@ func New(cfg Config) *Radio {
 // listens for the acknowledgement.
 const maxKeyTime = 30 * time.Second
 
-// keys reports whether this program keys the transmitter.
-func (r *Radio) keys() bool { return r.cfg.Tuner != nil && r.cfg.Tuner.Keys }
+// keysTransmitter reports whether this program keys the transmitter.
+func (r *Radio) keysTransmitter() bool { return r.cfg.Tuner != nil && r.cfg.Tuner.Keys }
 
-// name is the name of the bearer for all radios, because they fail together.
-const name = "shortwave"
+// bearerName is the name of the bearer for all radios, because they fail together.
+const bearerName = "shortwave"
 
 // Name implements transports.Gateway.
 func (r *Radio) Name() string { return r.cfg.Name }
@@ -150,7 +150,7 @@ func (r *Radio) Bearer() transports.ThinBearer { return bearer{r} }
 type bearer struct{ radio *Radio }
 
 // Name implements transports.ThinBearer.
-func (bearer) Name() string { return name }
+func (bearer) Name() string { return bearerName }
 
 // Run implements transports.ThinBearer.
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
@@ -166,12 +166,12 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 
 // packetTime returns how long a packet occupies the frequency.
 func (r *Radio) packetTime(octets int) time.Duration {
-	return r.cfg.Keying + time.Duration(octets+headSize+frameOctets)*8*time.Second/time.Duration(r.cfg.Rate)
+	return r.cfg.Keying + time.Duration(octets+headSize+frameOverhead)*8*time.Second/time.Duration(r.cfg.Rate)
 }
 
 // profile describes a link. The rate is what remains for packets.
 func (r *Radio) profile() transports.Profile {
-	p := transports.Profile{Name: name, Rate: r.cfg.Rate, Delay: r.cfg.Delay, Frame: r.cfg.Packet, Lowest: r.cfg.Lowest}
+	p := transports.Profile{Name: bearerName, Rate: r.cfg.Rate, Delay: r.cfg.Delay, Frame: r.cfg.Packet, Lowest: r.cfg.Lowest}
 	if r.cfg.Commands == nil {
 		p.Rate = max(int64(float64(8*r.cfg.Packet)/r.packetTime(r.cfg.Packet).Seconds()), 1)
 		p.HalfDuplex = true
@@ -188,9 +188,9 @@ func (r *Radio) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	if r.cfg.Tuner != nil && len(r.cfg.Tuner.Plan) > 0 {
-		running.Go(func() { r.follow(ctx) })
+		running.Go(func() { r.followPlan(ctx) })
 	}
-	if r.keys() {
+	if r.keysTransmitter() {
 		r.key.Connect(r.cfg.Tuner.Rig.Transmit)
 		running.Go(func() { r.key.Watch(ctx) })
 		if r.cfg.Guard != nil {
@@ -253,8 +253,8 @@ func (s *stations) offerLinks(ctx context.Context, r *Radio, send sender) {
 	}
 }
 
-// of returns the link to a station, or nil if it isn't listed.
-func (s *stations) of(c callSign) *link {
+// linkTo returns the link to a station, or nil if it isn't listed.
+func (s *stations) linkTo(c callSign) *link {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.all[c]

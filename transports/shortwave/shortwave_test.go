@@ -26,7 +26,7 @@ type port struct{ net.Conn }
 func (port) Set(serial.Line, bool) error   { return serial.ErrNoLines }
 func (port) Get(serial.Line) (bool, error) { return false, serial.ErrNoLines }
 
-func opens(conn func() net.Conn) func(context.Context) (serial.Port, error) {
+func opener(conn func() net.Conn) func(context.Context) (serial.Port, error) {
 	return func(context.Context) (serial.Port, error) { return port{conn()}, nil }
 }
 
@@ -63,7 +63,7 @@ func TestContractWithALinkStateModem(t *testing.T) {
 		var configs [2]shortwave.Config
 		for i := range configs {
 			m := air.Modem()
-			configs[i] = shortwave.Config{Rate: 300, Open: opens(m.Data), Commands: opens(m.Commands)}
+			configs[i] = shortwave.Config{Rate: 300, Open: opener(m.Data), Commands: opener(m.Commands)}
 			configs[i].Call, configs[i].Stations = stationOf(i)
 		}
 		links, _ := start(t, configs)
@@ -98,7 +98,7 @@ func kissPair(t *testing.T, echo bool) ([2]transports.ThinLink, [2]*shortwave.Ra
 	a, b := wire(echo)
 	var configs [2]shortwave.Config
 	for i, conn := range []net.Conn{a, b} {
-		configs[i] = shortwave.Config{Rate: 1_000_000, Keying: time.Microsecond, Open: opens(func() net.Conn { return conn })}
+		configs[i] = shortwave.Config{Rate: 1_000_000, Keying: time.Microsecond, Open: opener(func() net.Conn { return conn })}
 		configs[i].Call, configs[i].Stations = stationOf(i)
 	}
 	return start(t, configs)
@@ -122,7 +122,7 @@ func TestOwnEchoIsIgnored(t *testing.T) {
 	for radios[0].Counters().Echoes.Load() == 0 {
 		select {
 		case <-t.Context().Done():
-			t.Fatal("nobody counts the echo")
+			t.Fatal("the echo isn't counted")
 		case <-time.After(time.Millisecond):
 		}
 	}
@@ -137,7 +137,7 @@ func TestLinkIsRequestedAndClosed(t *testing.T) {
 		var configs [2]shortwave.Config
 		for i := range configs {
 			m := air.Modem()
-			configs[i] = shortwave.Config{Rate: 300, Open: opens(m.Data), Commands: opens(m.Commands)}
+			configs[i] = shortwave.Config{Rate: 300, Open: opener(m.Data), Commands: opener(m.Commands)}
 			configs[i].Call, configs[i].Stations = stationOf(i)
 		}
 		links, radios := start(t, configs)
@@ -151,12 +151,14 @@ func TestLinkIsRequestedAndClosed(t *testing.T) {
 		if took := time.Since(began); took < 10*time.Second || took > 20*time.Second {
 			t.Errorf("a first packet took %v", took)
 		}
+		// The idle link is closed.
 		time.Sleep(2 * time.Minute)
 		before, _ := air.Used()
 		time.Sleep(time.Hour)
 		if after, _ := air.Used(); after != before {
 			t.Errorf("somebody was on the air for %v of an hour with nothing to say", after-before)
 		}
+		// The other station can't be reached any more.
 		air.Cut(true)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
@@ -167,20 +169,20 @@ func TestLinkIsRequestedAndClosed(t *testing.T) {
 			t.Errorf("a station that is away was called %d times in an hour", n)
 		}
 		if air.Faults() != 0 {
-			t.Errorf("%d commands did not fit", air.Faults())
+			t.Errorf("the modems got %d invalid commands", air.Faults())
 		}
 	})
 }
 
-// scripted returns a radio whose modem answers as the test wants. told returns the received commands after
-// off was called.
-func scripted(answer func(words []string) string) (c shortwave.Config, told func() string, off func()) {
+// scripted configures a radio whose modem answers as the test wants. commands waits until the radio has
+// stopped, and returns what the modem received.
+func scripted(answer func(words []string) string) (c shortwave.Config, commands func() string, closeData func()) {
 	host, modem := net.Pipe()
 	data, sink := net.Pipe()
 	go func() { _, _ = io.Copy(io.Discard, sink) }()
-	all, over := []string{}, make(chan struct{})
+	all, done := []string{}, make(chan struct{})
 	go func() {
-		defer close(over)
+		defer close(done)
 		r := bufio.NewReader(modem)
 		for {
 			line, err := r.ReadString('\r')
@@ -195,16 +197,16 @@ func scripted(answer func(words []string) string) (c shortwave.Config, told func
 			_, _ = io.WriteString(modem, answer(words)+"\r")
 		}
 	}()
-	c = shortwave.Config{Rate: 300, Open: opens(func() net.Conn { return data }), Commands: opens(func() net.Conn { return host })}
+	c = shortwave.Config{Rate: 300, Open: opener(func() net.Conn { return data }), Commands: opener(func() net.Conn { return host })}
 	c.Call, c.Stations = stationOf(0)
-	return c, func() string { <-over; return strings.Join(all, " ") }, func() { _ = sink.Close() }
+	return c, func() string { <-done; return strings.Join(all, " ") }, func() { _ = sink.Close() }
 }
 
 // The modem refuses the first call, because it was linked while no program was listening.
 func TestUnknownLinkOfTheModemIsClosed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		linked := true
-		c, told, off := scripted(func(words []string) string {
+		c, commands, closeData := scripted(func(words []string) string {
 			switch {
 			case words[0] == "CONNECT" && linked, words[0] == "P2P": // not every modem knows this command
 				return "WRONG"
@@ -228,8 +230,8 @@ func TestUnknownLinkOfTheModemIsClosed(t *testing.T) {
 		}
 		stop()
 		running.Wait()
-		off()
-		if got := told(); !strings.HasPrefix(got, "P2P MYCALL LISTEN CONNECT BY4QA-7 DISCONNECT CONNECT BY4QA-7") {
+		closeData()
+		if got := commands(); !strings.HasPrefix(got, "P2P MYCALL LISTEN CONNECT BY4QA-7 DISCONNECT CONNECT BY4QA-7") {
 			t.Error(got)
 		}
 	})
@@ -238,7 +240,7 @@ func TestUnknownLinkOfTheModemIsClosed(t *testing.T) {
 // The call is cancelled in favour of flash to another station. That must not count as an unanswered call.
 func TestFlashCancelsACallToAnAbsentStation(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, told, off := scripted(func(words []string) string {
+		c, commands, closeData := scripted(func(words []string) string {
 			switch {
 			case words[0] == "CONNECT" && words[2] == "BD4ABC":
 				return "CONNECTED BA1AA BD4ABC 500"
@@ -253,27 +255,28 @@ func TestFlashCancelsACallToAnAbsentStation(t *testing.T) {
 		var running sync.WaitGroup
 		running.Go(func() { _ = r.Run(ctx) })
 		running.Go(func() { _ = r.Bearer().Run(ctx, func(l transports.ThinLink) { up <- l }) })
-		away, there := <-up, <-up
-		if away.Neighbour() == 3 {
-			away, there = there, away
+		absent, present := <-up, <-up
+		if absent.Neighbour() == 3 {
+			absent, present = present, absent
 		}
 		routine := make(chan error, 1)
-		go func() { routine <- away.SendPacket(ctx, fusion.Routine, []byte("x")) }()
+		go func() { routine <- absent.SendPacket(ctx, fusion.Routine, []byte("x")) }()
 		time.Sleep(5 * time.Second)
 		began := time.Now()
-		if err := there.SendPacket(ctx, fusion.Flash, []byte("x")); err != nil || time.Since(began) > time.Second {
+		if err := present.SendPacket(ctx, fusion.Flash, []byte("x")); err != nil || time.Since(began) > time.Second {
 			t.Errorf("flash: %v after %v", err, time.Since(began))
 		}
 		if err := <-routine; !errors.Is(err, transports.ErrNotSent) {
 			t.Errorf("routine: %v", err)
 		}
+		// The absent station is called again at once, without a back-off.
 		soon, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
-		_ = away.SendPacket(soon, fusion.Routine, []byte("x"))
+		_ = absent.SendPacket(soon, fusion.Routine, []byte("x"))
 		stop()
 		running.Wait()
-		off()
-		if got := told(); got != "P2P MYCALL LISTEN CONNECT BY4QA-7 ABORT CONNECT BD4ABC DISCONNECT CONNECT BY4QA-7 ABORT" {
+		closeData()
+		if got := commands(); got != "P2P MYCALL LISTEN CONNECT BY4QA-7 ABORT CONNECT BD4ABC DISCONNECT CONNECT BY4QA-7 ABORT" {
 			t.Error(got)
 		}
 	})

@@ -7,13 +7,17 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+const barsUnknown = -1
+
 // State implements transports.Gateway.
 func (r *Radio) State() transports.GatewayState {
 	kind := "KISS"
 	if r.cfg.Commands != nil {
 		kind = "ARQ"
 	}
-	st := transports.GatewayState{Name: r.cfg.Name, Kind: name, Device: kind, Port: r.cfg.Port, Bars: -1, Why: *r.fault.Load()}
+	st := transports.GatewayState{
+		Name: r.cfg.Name, Kind: bearerName, Device: kind, Port: r.cfg.Port, Bars: barsUnknown, Why: *r.fault.Load(),
+	}
 	if at := r.since.Load(); at > 0 {
 		st.Since = time.UnixMilli(at)
 	}

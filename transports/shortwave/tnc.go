@@ -10,6 +10,12 @@ import (
 	"github.com/guantong-net/guantong/transports/serial"
 )
 
+// The first octet of a KISS frame has its type in the low four bits.
+const (
+	kissTypeMask = 0x0f
+	kissData     = 0
+)
+
 // useKISS uses a KISS modem until its port fails.
 func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 	ctx, cancel := context.WithCancel(ctx)
@@ -26,11 +32,11 @@ func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 		if err != nil {
 			return fmt.Errorf("read from the modem: %w", err)
 		}
-		if f[0]&0x0f != 0 { // not a data frame
+		if f[0]&kissTypeMask != kissData {
 			continue
 		}
 		to, from, packet, ok := parseHead(f[1:])
-		l := all.of(from)
+		l := all.linkTo(from)
 		switch {
 		case from == r.self && ok:
 			r.counters.Echoes.Add(1)
@@ -52,8 +58,8 @@ func (r *Radio) transmit(ctx context.Context, p serial.Port, to *link, level fus
 	if err := r.air.begin(ctx, level); err != nil {
 		return err
 	}
-	defer r.air.pause()
-	frame := append(appendHead([]byte{0}, to.call, r.self), packet...)
+	defer r.air.endUnlessMore()
+	frame := append(appendHead([]byte{kissData}, to.call, r.self), packet...)
 	if _, err := p.Write(appendKISS(nil, frame)); err != nil {
 		to.Close("the modem takes nothing")
 		return fmt.Errorf("write to the modem: %w", err)

@@ -42,12 +42,12 @@ func (a *airtime) begin(ctx context.Context, level fusion.Precedence) error {
 	}
 	a.mu.Lock()
 	a.last++
-	on := a.turn != nil && !a.wanted(maxPacketTurn)
-	if !on {
+	keepTurn := a.turn != nil && !a.mustYield(maxPacketTurn)
+	if !keepTurn {
 		a.release()
 	}
 	a.mu.Unlock()
-	if on {
+	if keepTurn {
 		return nil
 	}
 	turn, err := a.nets.Turn(ctx, a.net, !fusion.Flash.Above(level))
@@ -86,34 +86,34 @@ func (a *airtime) busy(on bool) {
 		a.nets.Busy(a.net, true)
 		return
 	}
-	now := a.busyReports
+	thisReport := a.busyReports
 	time.AfterFunc(listenGap, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.busyReports == now {
+		if a.busyReports == thisReport {
 			a.nets.Busy(a.net, false)
 		}
 	})
 }
 
-// wanted reports whether the turn has to end: because of an emergency, or because speech is waiting and data
-// has had its time. The caller holds mu.
-func (a *airtime) wanted(most time.Duration) bool {
+// mustYield reports whether the turn has to end: because of an emergency, or because speech is waiting and
+// the turn has lasted maxTurn. The caller holds mu.
+func (a *airtime) mustYield(maxTurn time.Duration) bool {
 	select {
 	case <-a.turn.Emergency():
 		return true
 	case <-a.turn.Speech():
-		return time.Since(a.since) >= most
+		return time.Since(a.since) >= maxTurn
 	default:
 		return false
 	}
 }
 
-// over is like wanted, for modems with a link state.
-func (a *airtime) over() bool {
+// linkMustYield is like mustYield, for modems with a link state.
+func (a *airtime) linkMustYield() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.turn != nil && a.wanted(TurnMost)
+	return a.turn != nil && a.mustYield(TurnMost)
 }
 
 // emergency returns a channel that is closed when an emergency call waits for the end of the turn, or nil if
@@ -127,8 +127,8 @@ func (a *airtime) emergency() <-chan struct{} {
 	return a.turn.Emergency()
 }
 
-// pause ends the turn shortly, unless another packet follows.
-func (a *airtime) pause() {
+// endUnlessMore ends the turn shortly, unless another packet follows.
+func (a *airtime) endUnlessMore() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.turn == nil {

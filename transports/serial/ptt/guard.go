@@ -19,10 +19,10 @@ import (
 // rigctld keeps a transmitter on even if its client has died. So a second process is told every second
 // whether the transmitter may be on. If these messages stop, it releases the transmitter.
 const (
-	told       = time.Second
-	deafAfter  = 5 * time.Second // after this long without a message the server hangs
-	standAgain = 10 * time.Second
-	standMost  = time.Minute // how long it tries to release; by then a restarted server does it
+	heartbeatEvery   = time.Second
+	heartbeatTimeout = 5 * time.Second  // after this long without a message, the server counts as hung
+	restartAfter     = 10 * time.Second // until a second process that has ended is started again
+	releaseFor       = time.Minute      // how long it tries to release; by then a restarted server does it
 )
 
 // Messages to the second process.
@@ -56,16 +56,16 @@ func Main(args []string) error {
 
 // Guard keeps the second process running until ctx ends. Command returns its command line for an address.
 func (k *Key) Guard(ctx context.Context, log *slog.Logger, command func(address string) ([]string, error), address string) {
-	for said := false; ctx.Err() == nil; {
+	for warned := false; ctx.Err() == nil; {
 		line, err := command(address)
 		if err == nil {
 			err = k.guard(ctx, line)
 		}
-		if err != nil && ctx.Err() == nil && !said {
-			said = true
+		if err != nil && ctx.Err() == nil && !warned {
+			warned = true
 			log.Warn("nobody lets the transmitter go if this process dies", "error", err)
 		}
-		jobs.Pause(ctx, standAgain)
+		jobs.Pause(ctx, restartAfter)
 	}
 }
 
@@ -82,16 +82,16 @@ func (k *Key) guard(ctx context.Context, command []string) error {
 	if err != nil {
 		return err
 	}
-	over := make(chan error, 1)
-	go func() { over <- cmd.Wait() }()
-	tick := time.NewTicker(told)
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
+	tick := time.NewTicker(heartbeatEvery)
 	defer tick.Stop()
 	for {
 		state := []byte{isOff}
-		if k.wanted.Load() {
+		if k.guardArmed.Load() {
 			state[0] = isOn
 		}
-		if err := out.SetWriteDeadline(time.Now().Add(told)); err != nil {
+		if err := out.SetWriteDeadline(time.Now().Add(heartbeatEvery)); err != nil {
 			return err
 		}
 		if _, err := out.Write(state); err != nil {
@@ -100,24 +100,24 @@ func (k *Key) guard(ctx context.Context, command []string) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case err := <-over:
+		case err := <-exited:
 			return errors.Join(errEnded, err)
 		case <-tick.C:
-		case <-k.news:
+		case <-k.armedChanged:
 		}
 	}
 }
 
-// want records whether the transmitter may be on, and tells the second process.
-func (k *Key) want(on bool) {
-	if k.wanted.Swap(on) != on {
-		jobs.Poke(k.news)
+// notifyGuard records whether the transmitter may be on, and tells the second process.
+func (k *Key) notifyGuard(on bool) {
+	if k.guardArmed.Swap(on) != on {
+		jobs.Poke(k.armedChanged)
 	}
 }
 
 // Stand does the work of the second process. If in ends or falls silent while the transmitter is on, it
 // releases the transmitter. It returns when in has ended.
-func Stand(in io.Reader, letGo func(context.Context) error) error {
+func Stand(in io.Reader, unkey func(context.Context) error) error {
 	states := make(chan byte)
 	go func() {
 		defer close(states)
@@ -138,22 +138,22 @@ func Stand(in io.Reader, letGo func(context.Context) error) error {
 				continue
 			}
 			if on {
-				return release(letGo)
+				return retryRelease(unkey)
 			}
 			return nil
-		case <-time.After(deafAfter):
+		case <-time.After(heartbeatTimeout):
 			if on {
-				on = release(letGo) != nil
+				on = retryRelease(unkey) != nil
 			}
 		}
 	}
 }
 
-// release tells the transmitter to stop until it has, or standMost is over.
-func release(letGo func(context.Context) error) (err error) {
-	for until := time.Now().Add(standMost); time.Now().Before(until); time.Sleep(again) {
-		ctx, cancel := context.WithTimeout(context.Background(), pressIn)
-		err = letGo(ctx)
+// retryRelease tells the transmitter to stop until it has, or releaseFor is over.
+func retryRelease(unkey func(context.Context) error) (err error) {
+	for until := time.Now().Add(releaseFor); time.Now().Before(until); time.Sleep(retryEvery) {
+		ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
+		err = unkey(ctx)
 		cancel()
 		if err == nil {
 			return nil

@@ -37,23 +37,23 @@ func TestGuardReleasesForADeadServer(t *testing.T) {
 	if err := k.Press(); err != nil {
 		t.Fatal(err)
 	}
-	ctx, dies := context.WithCancel(t.Context())
-	over, started := make(chan struct{}), make(chan struct{}, 9)
+	ctx, killServer := context.WithCancel(t.Context())
+	done, started := make(chan struct{}), make(chan struct{}, 9)
 	go func() {
-		defer close(over)
+		defer close(done)
 		k.Guard(ctx, slog.New(slog.DiscardHandler), func(address string) ([]string, error) {
 			started <- struct{}{}
 			return []string{os.Args[0], "let-go", address}, nil
 		}, r.Address())
 	}()
 	<-started
-	dies()
-	<-over
+	killServer()
+	<-done
 	for range 500 {
 		if on, err := r.Transmits(t.Context()); err == nil && !on {
 			return
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	t.Error("it stays on the air")
+	t.Error("the transmitter stays on the air")
 }

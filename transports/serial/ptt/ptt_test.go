@@ -14,25 +14,32 @@ import (
 	"github.com/guantong-net/guantong/transports/serial/rig"
 )
 
+// Hamlib's error numbers.
+const (
+	invalidParameter rig.Refusal = -1
+	timedOut         rig.Refusal = -5
+	notAvailable     rig.Refusal = -11
+)
+
 // transmitter is a transmitter that may fail to do what it is told.
 type transmitter struct {
-	on   atomic.Bool
-	told atomic.Int32
-	err  atomic.Pointer[error]
+	on       atomic.Bool
+	commands atomic.Int32
+	err      atomic.Pointer[error]
 }
 
 // newTransmitter returns a transmitter that is on the air.
 func newTransmitter(err error) *transmitter {
 	x := new(transmitter)
 	x.on.Store(true)
-	x.fails(err)
+	x.failWith(err)
 	return x
 }
 
-func (x *transmitter) fails(err error) { x.err.Store(&err) }
+func (x *transmitter) failWith(err error) { x.err.Store(&err) }
 
 func (x *transmitter) press(_ context.Context, on bool) error {
-	x.told.Add(1)
+	x.commands.Add(1)
 	err := *x.err.Load()
 	if err == nil {
 		x.on.Store(on)
@@ -52,26 +59,26 @@ func watched(t *testing.T) (*ptt.Key, *transmitter) {
 }
 
 func TestReleaseIsRepeatedUntilItWorks(t *testing.T) {
-	for _, why := range []error{rig.Refusal(-5), rig.Refusal(-1), errors.New("connection refused")} {
+	for _, failure := range []error{timedOut, invalidParameter, errors.New("connection refused")} {
 		bubble.Test(t, func(t *testing.T) {
 			k, x := watched(t)
 			k.Connect(x.press)
 			if x.on.Load() {
-				t.Error("the crash before this leaves it on the air")
+				t.Error("Connect doesn't release a transmitter that a crash left on")
 			}
 			if err := k.Press(); err != nil || !x.on.Load() {
 				t.Fatal(err)
 			}
-			x.fails(why)
+			x.failWith(failure)
 			k.Release()
 			if !strings.Contains(k.Fault(), "may still be on") {
 				t.Errorf("%q", k.Fault())
 			}
 			time.Sleep(time.Minute)
-			x.fails(nil)
+			x.failWith(nil)
 			time.Sleep(time.Second)
 			if x.on.Load() || k.Fault() != "" {
-				t.Errorf("%v: it stays on the air: %q", why, k.Fault())
+				t.Errorf("%v: it stays on the air: %q", failure, k.Fault())
 			}
 		})
 	}
@@ -96,11 +103,11 @@ func TestSilentSpeakerLosesTheTransmitter(t *testing.T) {
 			t.Errorf("it stays on the air: %q", k.Fault())
 		}
 		if k.Alive(); !x.on.Load() || k.Fault() != "" {
-			t.Errorf("one that was late is not heard: %q", k.Fault())
+			t.Errorf("a late Alive doesn't key the transmitter again: %q", k.Fault())
 		}
 		k.Release()
 		if k.Alive(); x.on.Load() {
-			t.Error("it comes on though nobody pressed")
+			t.Error("Alive keys the transmitter after Release")
 		}
 	})
 }
@@ -112,12 +119,12 @@ func TestFailedReleaseIsRepeatedAfterConnect(t *testing.T) {
 		if err := k.Press(); err != nil {
 			t.Fatal(err)
 		}
-		x.fails(errors.New("pulled out"))
+		x.failWith(errors.New("pulled out"))
 		k.Disconnect()
 		if err := k.Press(); !errors.Is(err, ptt.ErrAway) {
-			t.Errorf("pressed without a way: %v", err)
+			t.Errorf("Press without a connection: %v", err)
 		}
-		x.fails(nil)
+		x.failWith(nil)
 		if k.Connect(x.press); x.on.Load() {
 			t.Error("it stays on the air")
 		}
@@ -127,11 +134,11 @@ func TestFailedReleaseIsRepeatedAfterConnect(t *testing.T) {
 func TestRadioWithoutAKeyIsAskedOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k, x := watched(t)
-		x.fails(rig.Refusal(-11))
+		x.failWith(notAvailable)
 		k.Connect(x.press)
 		time.Sleep(time.Minute)
-		if x.told.Load() != 1 || k.Fault() == "" {
-			t.Errorf("told %d times: %q", x.told.Load(), k.Fault())
+		if x.commands.Load() != 1 || k.Fault() == "" {
+			t.Errorf("told %d times: %q", x.commands.Load(), k.Fault())
 		}
 	})
 }
@@ -140,30 +147,30 @@ func TestRadioWithoutAKeyIsAskedOnce(t *testing.T) {
 // speaks, nothing is released.
 func TestStandReleasesForADeadServer(t *testing.T) {
 	for _, c := range []struct {
-		name  string
-		state string
-		hangs bool
-		want  bool // the transmitter is on in the end
+		name       string
+		heartbeats string // one a second; 1 means that the transmitter is on
+		hangs      bool
+		want       bool // the transmitter is on in the end
 	}{{"dead", "0001", false, false}, {"it hangs", "01", true, false}, {"dead in silence", "010", false, true}} {
 		bubble.Test(t, func(t *testing.T) {
 			in, server := io.Pipe()
 			x := newTransmitter(errors.New("connection refused"))
 			done := make(chan error, 1)
 			go func() { done <- ptt.Stand(in, func(ctx context.Context) error { return x.press(ctx, false) }) }()
-			for _, b := range c.state {
+			for _, b := range c.heartbeats {
 				if _, err := server.Write([]byte{byte(b)}); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(time.Second)
 			}
-			if x.told.Load() > 0 {
-				t.Errorf("%s: let go while the server lives", c.name)
+			if x.commands.Load() > 0 {
+				t.Errorf("%s: released while the server is alive", c.name)
 			}
 			if !c.hangs {
 				_ = server.Close()
 			}
 			time.Sleep(10 * time.Second)
-			x.fails(nil)
+			x.failWith(nil)
 			time.Sleep(time.Second)
 			if x.on.Load() != c.want {
 				t.Errorf("%s: on the air: %v", c.name, x.on.Load())

@@ -14,10 +14,10 @@ import (
 	"time"
 )
 
-// limit is the time for one command, and tries is the number of connections that it may use.
+// commandTimeout is the time for one command, and tries is the number of connections that it may use.
 const (
-	limit = 2 * time.Second
-	tries = 3
+	commandTimeout = 2 * time.Second
+	tries          = 3
 )
 
 // Limits for answers.
@@ -43,21 +43,27 @@ func (r Refusal) Error() string {
 	return "rig: Hamlib error " + strconv.Itoa(int(r))
 }
 
-// rejected is how some radios answer a command that they don't have.
-const rejected Refusal = -9
+const (
+	invalidParameter Refusal = -1
+	notImplemented   Refusal = -4
+	rejected         Refusal = -9 // some radios answer this to a command that they don't have
+	notAvailable     Refusal = -11
+)
 
 // Never reports whether the radio can't do that at all. Other refusals may be temporary.
-func (r Refusal) Never() bool { return r == -1 || r == -4 || r == -11 }
+func (r Refusal) Never() bool {
+	return r == invalidParameter || r == notImplemented || r == notAvailable
+}
 
 // Rig is one transceiver. It is safe for concurrent use, and sends one command at a time.
 type Rig struct {
 	address string
 
-	microphone atomic.Bool // the radio can't transmit from its data input
+	microphoneOnly atomic.Bool // the radio can't transmit from its data input
 
-	mu   sync.Mutex
-	conn net.Conn
-	r    *bufio.Reader
+	mu     sync.Mutex
+	conn   net.Conn
+	reader *bufio.Reader
 }
 
 // New returns a Rig for the rigctld at host:port. The first command connects to it.
@@ -80,13 +86,14 @@ func (r *Rig) Transmit(ctx context.Context, on bool) error {
 		_, err := r.do(ctx, "set_ptt", receive)
 		return err
 	}
-	if !r.microphone.Load() {
+	if !r.microphoneOnly.Load() {
 		_, err := r.do(ctx, "set_ptt", transmitData)
 		var refused Refusal
+		// Fall back to the microphone only if the radio refuses the data input.
 		if !errors.As(err, &refused) || !refused.Never() && refused != rejected {
 			return err
 		}
-		r.microphone.Store(refused.Never())
+		r.microphoneOnly.Store(refused.Never())
 	}
 	_, err := r.do(ctx, "set_ptt", transmit)
 	return err
@@ -94,13 +101,13 @@ func (r *Rig) Transmit(ctx context.Context, on bool) error {
 
 // Transmits reports whether the radio transmits (get_ptt).
 func (r *Rig) Transmits(ctx context.Context) (bool, error) {
-	v, err := r.one(ctx, "get_ptt", "PTT")
+	v, err := r.getValue(ctx, "get_ptt", "PTT")
 	return v != "0", err
 }
 
 // Open reports whether the squelch is open: somebody is heard (get_dcd).
 func (r *Rig) Open(ctx context.Context) (bool, error) {
-	v, err := r.one(ctx, "get_dcd", "DCD")
+	v, err := r.getValue(ctx, "get_dcd", "DCD")
 	return v == "1", err
 }
 
@@ -122,7 +129,7 @@ func (r *Rig) Strength(ctx context.Context) (int, error) {
 
 // Frequency returns the frequency in Hz.
 func (r *Rig) Frequency(ctx context.Context) (uint64, error) {
-	v, err := r.one(ctx, "get_freq", "Frequency")
+	v, err := r.getValue(ctx, "get_freq", "Frequency")
 	if err != nil {
 		return 0, err
 	}
@@ -149,7 +156,7 @@ func (r *Rig) Mode(ctx context.Context, mode string, passband int) error {
 }
 
 // Info returns the radio's description of itself.
-func (r *Rig) Info(ctx context.Context) (string, error) { return r.one(ctx, "get_info", "Info") }
+func (r *Rig) Info(ctx context.Context) (string, error) { return r.getValue(ctx, "get_info", "Info") }
 
 // Close closes the connection. The next command makes a new one.
 func (r *Rig) Close() error {
@@ -167,8 +174,8 @@ func (r *Rig) drop() error {
 	return err
 }
 
-// one returns the named value of an answer.
-func (r *Rig) one(ctx context.Context, command, name string) (string, error) {
+// getValue returns the named value of an answer.
+func (r *Rig) getValue(ctx context.Context, command, name string) (string, error) {
 	lines, err := r.do(ctx, command, "")
 	if err != nil {
 		return "", err
@@ -185,13 +192,13 @@ func (r *Rig) one(ctx context.Context, command, name string) (string, error) {
 // breaks, do repeats the command on a new one. That may break too: when another client hangs up, rigctld of
 // Hamlib 4.5 may close our connection as well.
 func (r *Rig) do(ctx context.Context, command, value string) (lines []string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var refused Refusal
 	for range tries {
-		lines, err = r.say(ctx, command, value)
+		lines, err = r.exchange(ctx, command, value)
 		if err == nil {
 			return lines, nil
 		}
@@ -202,14 +209,14 @@ func (r *Rig) do(ctx context.Context, command, value string) (lines []string, er
 	return nil, fmt.Errorf("%s: %w", command, err)
 }
 
-func (r *Rig) say(ctx context.Context, command, value string) (lines []string, err error) {
+func (r *Rig) exchange(ctx context.Context, command, value string) (lines []string, err error) {
 	if r.conn == nil {
 		var d net.Dialer
 		if r.conn, err = d.DialContext(ctx, "tcp", r.address); err != nil {
 			r.conn = nil
 			return nil, err
 		}
-		r.r = bufio.NewReaderSize(r.conn, maxLine)
+		r.reader = bufio.NewReaderSize(r.conn, maxLine)
 	}
 	defer func() {
 		if refused := Refusal(0); err != nil && !errors.As(err, &refused) {
@@ -223,11 +230,11 @@ func (r *Rig) say(ctx context.Context, command, value string) (lines []string, e
 	if _, err := fmt.Fprintf(r.conn, "+\\%s\n", strings.TrimSpace(command+" "+value)); err != nil {
 		return nil, err
 	}
-	return answer(r.r, command)
+	return readAnswer(r.reader, command)
 }
 
-// answer reads an answer: "command: value", lines, "RPRT n".
-func answer(r *bufio.Reader, command string) (lines []string, err error) {
+// readAnswer reads an answer: "command: value", lines, "RPRT n".
+func readAnswer(r *bufio.Reader, command string) (lines []string, err error) {
 	for n := range maxLines {
 		b, err := r.ReadSlice('\n')
 		if err != nil {

@@ -84,15 +84,16 @@ func TestCommandSurvivesClosedConnections(t *testing.T) {
 
 // TestTransmitPrefersTheDataInput has radios that accept that, never can, or reject it each time.
 func TestTransmitPrefersTheDataInput(t *testing.T) {
+	// The key is rigctld's answer to "set_ptt 3". want lists the values sent: 3 data, 1 microphone, 0 receive.
 	for refusal, want := range map[string]string{"0": "3 0 3", "-1": "3 1 0 1", "-9": "3 1 0 3 1"} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			t.Fatal(err)
 		}
-		told := make(chan []string)
+		received := make(chan []string)
 		go func() {
 			var all []string
-			defer func() { told <- all }()
+			defer func() { received <- all }()
 			c, err := l.Accept()
 			if err != nil {
 				return
@@ -116,7 +117,7 @@ func TestTransmitPrefersTheDataInput(t *testing.T) {
 		if err := errors.Join(r.Close(), l.Close()); err != nil {
 			t.Error(err)
 		}
-		if got := strings.Join(<-told, " "); got != want {
+		if got := strings.Join(<-received, " "); got != want {
 			t.Errorf("refusal %s: told %s, want %s", refusal, got, want)
 		}
 	}
@@ -127,7 +128,7 @@ func FuzzAnswer(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		lines, err := answer(bufio.NewReaderSize(strings.NewReader(s), maxLine), "get_ptt")
+		lines, err := readAnswer(bufio.NewReaderSize(strings.NewReader(s), maxLine), "get_ptt")
 		if err == nil && (len(lines) > maxLines || !strings.Contains(s, "RPRT")) {
 			t.Errorf("%q is taken for an answer", s)
 		}
