@@ -7,12 +7,12 @@ import (
 	"github.com/icholy/digest"
 )
 
-// challenges reads a WWW-Authenticate or Proxy-Authenticate header. Some peers write several challenges into
-// one header.
-func challenges(header string) (list []digest.Challenge) {
+// parseChallenges reads a WWW-Authenticate or Proxy-Authenticate header. Some peers write several challenges
+// into one header.
+func parseChallenges(header string) (list []digest.Challenge) {
 	list = append(list, digest.Challenge{})
 	ok := digestParams(header, func(name, value string) {
-		if scheme, first, another := strings.Cut(name, " "); another {
+		if scheme, first, startsChallenge := strings.Cut(name, " "); startsChallenge {
 			name = strings.TrimSpace(first)
 			list = append(list, digest.Challenge{})
 			if scheme != "digest" {
@@ -43,9 +43,9 @@ func challenges(header string) (list []digest.Challenge) {
 	return list
 }
 
-// written gives the text of an Authorization header: without blanks after its commas and with the response
-// last, since simple servers need that.
-func written(c *digest.Credentials) string {
+// formatCredentials returns the text of an Authorization header: without blanks after its commas and with the
+// response last, since simple servers need that.
+func formatCredentials(c *digest.Credentials) string {
 	list := []string{
 		"username=" + quoted(c.Username), "realm=" + quoted(c.Realm), "nonce=" + quoted(c.Nonce), "uri=" + quoted(c.URI),
 	}

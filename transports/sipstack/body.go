@@ -15,7 +15,7 @@ import (
 var ErrOtherBody = errors.New("the body is of another kind")
 
 const (
-	maxParts  = 16 // read of one body
+	maxParts  = 16 // parts that are read of one multipart body
 	maxNested = 3  // levels of multipart bodies in each other
 )
 
@@ -31,22 +31,22 @@ func SDP(media string, text []byte) bool {
 // Body returns the body of a message, or the part of it that is of the wanted kind, or nil if there is no
 // body. Emergency calls bring the caller's location beside the session description, and exchanges bring data
 // of the public network.
-func Body(m sip.Message, is Kind) ([]byte, error) {
+func Body(m sip.Message, wanted Kind) ([]byte, error) {
 	if len(bytes.TrimSpace(m.Body())) == 0 {
 		return nil, nil
 	}
-	return find(Value(m, "Content-Type"), Value(m, "Content-Disposition"), m.Body(), is, maxNested)
+	return find(Value(m, "Content-Type"), Value(m, "Content-Disposition"), m.Body(), wanted, maxNested)
 }
 
 // find searches a body and the bodies inside it.
-func find(typ, disposition string, body []byte, is Kind, depth int) ([]byte, error) {
+func find(typ, disposition string, body []byte, wanted Kind, depth int) ([]byte, error) {
 	media, params, _ := mime.ParseMediaType(typ)
 	switch {
 	case strings.HasPrefix(media, "multipart/"):
 		if depth > 0 {
-			return findPart(multipart.NewReader(bytes.NewReader(body), params["boundary"]), is, depth-1)
+			return findPart(multipart.NewReader(bytes.NewReader(body), params["boundary"]), wanted, depth-1)
 		}
-	case is(media, body):
+	case wanted(media, body):
 		return body, nil
 	}
 	if strings.Contains(strings.ToLower(disposition), "handling=optional") {
@@ -57,7 +57,7 @@ func find(typ, disposition string, body []byte, is Kind, depth int) ([]byte, err
 
 // findPart reads parts until one can't be read. Some senders leave out the last boundary, so a missing end is
 // no error.
-func findPart(parts *multipart.Reader, is Kind, depth int) ([]byte, error) {
+func findPart(parts *multipart.Reader, wanted Kind, depth int) ([]byte, error) {
 	for range maxParts {
 		p, err := parts.NextRawPart()
 		if err != nil {
@@ -67,7 +67,7 @@ func findPart(parts *multipart.Reader, is Kind, depth int) ([]byte, error) {
 		if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
 			break
 		}
-		found, err := find(p.Header.Get("Content-Type"), p.Header.Get("Content-Disposition"), body, is, depth)
+		found, err := find(p.Header.Get("Content-Type"), p.Header.Get("Content-Disposition"), body, wanted, depth)
 		if err == nil && found != nil {
 			return found, nil
 		}

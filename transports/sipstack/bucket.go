@@ -5,8 +5,8 @@ import "time"
 // Rate bounds how often something may happen: on average in a second, and at once. A zero Rate is no bound.
 type Rate struct{ Second, Burst float64 }
 
-// full returns how long an empty bucket takes to fill up.
-func (r Rate) full() time.Duration {
+// fillTime returns how long an empty bucket takes to fill up.
+func (r Rate) fillTime() time.Duration {
 	if r.Second == 0 {
 		return 0
 	}
@@ -28,6 +28,7 @@ func (b *Bucket) Take(now time.Time, n float64, r Rate) bool {
 	return true
 }
 
+// holds refills the bucket, and reports whether it then has n tokens.
 func (b *Bucket) holds(now time.Time, n float64, r Rate) bool {
 	if r == (Rate{}) {
 		b.tokens = n

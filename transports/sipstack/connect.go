@@ -39,9 +39,9 @@ func Connected(ua *sipgo.UserAgent, network string, peer netip.AddrPort) bool {
 // Opened passes the connections that this side opens to the SIP stack. It is a listener because the stack
 // takes connections that it hasn't opened itself only from a listener.
 type Opened struct {
-	conns chan net.Conn
-	over  chan struct{}
-	once  sync.Once
+	conns  chan net.Conn
+	closed chan struct{}
+	once   sync.Once
 
 	mu      sync.Mutex
 	opening map[netip.AddrPort]chan struct{} // closed when the attempt to open a connection is over
@@ -49,13 +49,13 @@ type Opened struct {
 
 // NewOpened makes an Opened without connections.
 func NewOpened() *Opened {
-	return &Opened{conns: make(chan net.Conn), over: make(chan struct{}), opening: make(map[netip.AddrPort]chan struct{})}
+	return &Opened{conns: make(chan net.Conn), closed: make(chan struct{}), opening: make(map[netip.AddrPort]chan struct{})}
 }
 
 // Reach makes sure that the stack has a connection to a peer. Requests that need one at the same moment get
 // the same one: the stack would forget all but the last, and nobody would close the others.
 func (o *Opened) Reach(ctx context.Context, ua *sipgo.UserAgent, network string, peer netip.AddrPort, open func(context.Context) (net.Conn, error)) error {
-	done, err := o.alone(ctx, peer)
+	done, err := o.lockPeer(ctx, peer)
 	if err != nil {
 		return err
 	}
@@ -67,11 +67,11 @@ func (o *Opened) Reach(ctx context.Context, ua *sipgo.UserAgent, network string,
 	if err != nil {
 		return err
 	}
-	return o.hand(ctx, conn)
+	return o.handOver(ctx, conn)
 }
 
-// alone waits until nobody else opens a connection to a peer. Others then wait until done is called.
-func (o *Opened) alone(ctx context.Context, peer netip.AddrPort) (done func(), err error) {
+// lockPeer waits until nobody else opens a connection to a peer. Others then wait until done is called.
+func (o *Opened) lockPeer(ctx context.Context, peer netip.AddrPort) (done func(), err error) {
 	for {
 		o.mu.Lock()
 		other := o.opening[peer]
@@ -100,46 +100,46 @@ func (o *Opened) Accept() (net.Conn, error) {
 	select {
 	case c := <-o.conns:
 		return c, nil
-	case <-o.over:
+	case <-o.closed:
 		return nil, net.ErrClosed
 	}
 }
 
 // Close implements net.Listener.
 func (o *Opened) Close() error {
-	o.once.Do(func() { close(o.over) })
+	o.once.Do(func() { close(o.closed) })
 	return nil
 }
 
 // Addr implements net.Listener.
 func (o *Opened) Addr() net.Addr { return &net.TCPAddr{} }
 
-// hand gives a connection to the stack and returns once the stack knows it.
-func (o *Opened) hand(ctx context.Context, conn net.Conn) error {
-	c := &handed{Conn: conn, known: make(chan struct{})}
+// handOver gives a connection to the stack and returns once the stack knows it.
+func (o *Opened) handOver(ctx context.Context, conn net.Conn) error {
+	c := &handedConn{Conn: conn, known: make(chan struct{})}
 	select {
 	case o.conns <- c:
 		<-c.known
 		return nil
-	case <-o.over:
+	case <-o.closed:
 		return errors.Join(net.ErrClosed, conn.Close())
 	case <-ctx.Done():
 		return errors.Join(ctx.Err(), conn.Close())
 	}
 }
 
-// handed notes when the stack begins to read. From then on the stack knows the connection.
-type handed struct {
+// handedConn notes when the stack begins to read. From then on the stack knows the connection.
+type handedConn struct {
 	net.Conn
 	first sync.Once
 	known chan struct{}
 }
 
 // NetConn returns the connection itself, like the method of tls.Conn.
-func (c *handed) NetConn() net.Conn { return c.Conn }
+func (c *handedConn) NetConn() net.Conn { return c.Conn }
 
 // Read implements net.Conn.
-func (c *handed) Read(b []byte) (int, error) {
+func (c *handedConn) Read(b []byte) (int, error) {
 	c.first.Do(func() { close(c.known) })
 	return c.Conn.Read(b)
 }

@@ -22,12 +22,12 @@ func TestRequestsAtTheSameMomentShareAConnection(t *testing.T) {
 	defer func() { _ = far.Close() }()
 	var (
 		malformed atomic.Uint64
-		asked     jobs.Group
+		handlers  jobs.Group
 		opened    atomic.Int32
 		serving   sync.WaitGroup
 		requests  sync.WaitGroup
 	)
-	ua, _, err := Stack(Parser(), nil, &malformed, &asked, func(*sip.Request, sip.ServerTransaction) {})
+	ua, _, err := Stack(Parser(), nil, &malformed, &handlers, func(*sip.Request, sip.ServerTransaction) {})
 	if err != nil {
 		t.Fatal(err)
 	}

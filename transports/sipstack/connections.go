@@ -18,7 +18,7 @@ type Connections struct {
 	Kept     int           // of those, how many are kept free for known addresses
 	Stranger int           // connections of one address until somebody has logged in over them
 	Login    time.Duration // how long a stranger has to log in
-	// Tells addresses that may open any number and also use the kept ones; may be nil.
+	// Reserved reports whether an address is exempt from Stranger and may use the Kept connections; may be nil.
 	Reserved func(netip.Addr) bool
 	Closed   func(netip.AddrPort) // is told of each connection that has ended; may be nil
 
@@ -34,7 +34,7 @@ func (t *Connections) Listen(l net.Listener) net.Listener { return &screenedList
 
 type screenedListener struct {
 	net.Listener
-	all *Connections
+	owner *Connections
 }
 
 // Accept implements net.Listener.
@@ -44,25 +44,25 @@ func (l *screenedListener) Accept() (net.Conn, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s := l.all.add(c); s != nil {
+		if s := l.owner.add(c); s != nil {
 			return s, nil
 		}
-		l.all.Refused.Add(1)
+		l.owner.Refused.Add(1)
 		_ = c.Close()
 	}
 }
 
 func (t *Connections) add(c net.Conn) *stream {
 	src, _ := netip.ParseAddrPort(c.RemoteAddr().String())
-	s := &stream{Conn: c, all: t, src: Canonical(src), over: make(chan struct{})}
+	s := &stream{Conn: c, owner: t, src: Canonical(src), closed: make(chan struct{})}
 	reserved := t.Reserved != nil && t.Reserved(s.src.Addr())
-	room := t.Most
+	limit := t.Most
 	if !reserved && !t.Guard.Knows(s.src) {
-		room -= t.Kept
+		limit -= t.Kept
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.open) >= room || !reserved && t.strangers[s.src.Addr()] >= t.Stranger || !t.Guard.Welcome(s.src) {
+	if len(t.open) >= limit || !reserved && t.strangers[s.src.Addr()] >= t.Stranger || !t.Guard.Welcome(s.src) {
 		return nil
 	}
 	if t.open == nil {
@@ -80,22 +80,22 @@ func (t *Connections) Trust(src netip.AddrPort) {
 	defer t.mu.Unlock()
 	if s := t.open[Canonical(src)]; s != nil && !s.trusted {
 		s.trusted = true
-		t.noStranger(s)
+		t.uncountStranger(s)
 		_ = s.SetReadDeadline(time.Time{})
 	}
 }
 
-// noStranger stops counting a connection as a stranger's. It is called with mu held.
-func (t *Connections) noStranger(s *stream) {
+// uncountStranger stops counting a connection as a stranger's. It is called with mu held.
+func (t *Connections) uncountStranger(s *stream) {
 	a := s.src.Addr()
 	if t.strangers[a]--; t.strangers[a] <= 0 {
 		delete(t.strangers, a)
 	}
 }
 
-// stays reports whether a connection stays open when its time to log in is over: it does if its source is
-// known.
-func (t *Connections) stays(s *stream) bool {
+// extendDeadline is called when a connection's time to log in is over. It reports whether the connection
+// stays open, which it does if it is trusted or its source is known.
+func (t *Connections) extendDeadline(s *stream) bool {
 	known := t.Guard.Knows(s.src)
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -112,18 +112,18 @@ func (t *Connections) remove(s *stream) {
 		delete(t.open, s.src)
 	}
 	if !s.trusted {
-		t.noStranger(s)
+		t.uncountStranger(s)
 	}
 }
 
 // stream is one connection. Each read is charged to its source, as a datagram would be.
 type stream struct {
 	net.Conn
-	all     *Connections
+	owner   *Connections
 	src     netip.AddrPort
 	trusted bool // guarded by all.mu
 	once    sync.Once
-	over    chan struct{}
+	closed  chan struct{}
 }
 
 // Read implements net.Conn.
@@ -131,7 +131,7 @@ func (s *stream) Read(b []byte) (int, error) {
 	for {
 		n, err := s.Conn.Read(b)
 		switch {
-		case n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && s.all.stays(s):
+		case n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && s.owner.extendDeadline(s):
 			continue
 		case err != nil:
 			return n, err
@@ -141,27 +141,27 @@ func (s *stream) Read(b []byte) (int, error) {
 }
 
 const (
-	slowDown = 50 * time.Millisecond // between attempts to charge a read
-	slowMost = 100                   // attempts before the connection is closed
+	chargeRetryEvery = 50 * time.Millisecond
+	maxChargeTries   = 100 // attempts before the connection is closed
 )
 
 var errFlooding = errors.New("the connection sends too much")
 
 // charge charges a read to its source. If the source sends too much, the next read waits.
 func (s *stream) charge(octets int) error {
-	if s.all.Guard.Admit(s.src, octets) != Drop {
+	if s.owner.Guard.Admit(s.src, octets) != Drop {
 		return nil
 	}
-	s.all.Limited.Add(1)
-	again := time.NewTicker(slowDown)
-	defer again.Stop()
-	for range slowMost {
+	s.owner.Limited.Add(1)
+	retry := time.NewTicker(chargeRetryEvery)
+	defer retry.Stop()
+	for range maxChargeTries {
 		select {
-		case <-s.over:
+		case <-s.closed:
 			return net.ErrClosed
-		case <-again.C:
+		case <-retry.C:
 		}
-		if s.all.Guard.Admit(s.src, octets) != Drop {
+		if s.owner.Guard.Admit(s.src, octets) != Drop {
 			return nil
 		}
 	}
@@ -171,10 +171,10 @@ func (s *stream) charge(octets int) error {
 // Close implements net.Conn.
 func (s *stream) Close() error {
 	s.once.Do(func() {
-		close(s.over)
-		s.all.remove(s)
-		if s.all.Closed != nil {
-			s.all.Closed(s.src)
+		close(s.closed)
+		s.owner.remove(s)
+		if s.owner.Closed != nil {
+			s.owner.Closed(s.src)
 		}
 	})
 	return s.Conn.Close()

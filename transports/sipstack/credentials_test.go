@@ -28,7 +28,7 @@ func TestDigestExamplesOfTheStandard(t *testing.T) {
 			t.Errorf("%s: a response for another method is taken", alg)
 		}
 		if c.Prove(Secret{}, "GET") {
-			t.Errorf("%s: without a secret it is open", alg)
+			t.Errorf("%s: a response is accepted for an empty secret", alg)
 		}
 	}
 }

@@ -24,37 +24,37 @@ func (l *listener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	f := &flow{Conn: c, pool: l.pool}
-	f.kept = &sip.TCPConnection{Conn: f}
-	f.kept.Ref(held)
+	f.pooled = &sip.TCPConnection{Conn: f}
+	f.pooled.Ref(pinnedRefs)
 	return f, nil
 }
 
-// held is a number of users that the stack never counts down to 0, where it would close the connection.
-const held = 1 << 30
+// pinnedRefs is a reference count so high that the stack never counts it down to 0 and closes the connection.
+const pinnedRefs = 1 << 30
 
-// remembered is how long a connection stays in the pool after its end. By then each request that it brought
+// poolLinger is how long a connection stays in the pool after its end. By then each request that it brought
 // has been answered.
-const remembered = 10 * time.Second
+const poolLinger = 10 * time.Second
 
 // flow is a connection that the stack reads from.
 type flow struct {
 	net.Conn
 	pool          *sip.ConnectionPool
-	kept          *sip.TCPConnection // what the pool holds
+	pooled        *sip.TCPConnection
 	first, closed sync.Once
 }
 
 // Read implements net.Conn. The stack puts its own entry for the connection into the pool before its first
 // read; this replaces that entry.
 func (f *flow) Read(b []byte) (int, error) {
-	f.first.Do(func() { f.pool.Add(f.RemoteAddr().String(), f.kept) })
+	f.first.Do(func() { f.pool.Add(f.RemoteAddr().String(), f.pooled) })
 	return f.Conn.Read(b)
 }
 
 // Close implements net.Conn. The stack may call it with the pool locked, so the pool is changed later.
 func (f *flow) Close() error {
 	f.closed.Do(func() {
-		time.AfterFunc(remembered, func() { _ = f.pool.CloseAndDelete(f.kept, f.RemoteAddr().String()) })
+		time.AfterFunc(poolLinger, func() { _ = f.pool.CloseAndDelete(f.pooled, f.RemoteAddr().String()) })
 	})
 	return f.Conn.Close()
 }

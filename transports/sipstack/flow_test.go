@@ -29,16 +29,16 @@ func TestAnAnswerGoesNowhereElse(t *testing.T) {
 		handled.Done()
 	})
 	ours, elsewhere := listen(t), listen(t)
-	var led atomic.Int32
-	var both sync.WaitGroup
-	both.Go(func() { _ = srv.ServeTCP(Keep(ours, ua.TransportLayer().Pool("tcp"))) })
-	both.Go(func() {
+	var misdirected atomic.Int32
+	var serving sync.WaitGroup
+	serving.Go(func() { _ = srv.ServeTCP(Keep(ours, ua.TransportLayer().Pool("tcp"))) })
+	serving.Go(func() {
 		for {
 			c, err := elsewhere.Accept()
 			if err != nil {
 				return
 			}
-			led.Add(1)
+			misdirected.Add(1)
 			_ = c.Close()
 		}
 	})
@@ -52,9 +52,9 @@ func TestAnAnswerGoesNowhereElse(t *testing.T) {
 	}
 	handled.Wait()
 	_, _ = ours.Close(), elsewhere.Close()
-	both.Wait()
-	if n := led.Load(); n > 0 {
-		t.Errorf("%d of %d had us connect elsewhere", n, times)
+	serving.Wait()
+	if n := misdirected.Load(); n > 0 {
+		t.Errorf("%d of %d requests made us connect to the address in Via", n, times)
 	}
 	_ = ua.Close()
 }
@@ -70,6 +70,6 @@ func listen(t *testing.T) net.Listener {
 // TestATransactionMayEndWithNothing covers a transaction that gives neither an answer nor an error.
 func TestATransactionMayEndWithNothing(t *testing.T) {
 	if Final(nil, nil) == nil || Final(sip.NewResponse(200, "OK"), nil) == nil {
-		t.Error("taken for an answer")
+		t.Error("Final accepts a missing or incomplete answer")
 	}
 }

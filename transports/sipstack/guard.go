@@ -28,7 +28,7 @@ type Guard struct {
 	strangers Bucket
 	sources   map[netip.Addr]*Bucket // strangers
 	known     map[netip.AddrPort]*usage
-	rest      usage              // shared by the known sources that found no room in known
+	overflow  usage              // shared by the known sources that found no room in known
 	hosts     map[netip.Addr]int // addresses that are known at every port, each with its number of holds
 	peers     []netip.Prefix
 }
@@ -36,7 +36,7 @@ type Guard struct {
 // usage is what a known source has used. The entry with port 0 stands for all ports of an address.
 type usage struct {
 	messages, octets Bucket
-	held             int
+	held             int // calls of Hold that weren't released yet
 }
 
 // Verdict is a guard's decision about a message.
@@ -64,11 +64,11 @@ func (g *Guard) Admit(src netip.AddrPort, octets int) Verdict {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if key, known := g.key(src); known {
-		f := g.usage(key)
-		if !f.messages.holds(now, 1, l.Known) || !f.octets.Take(now, float64(octets), l.Octets) {
+		used := g.usage(key)
+		if !used.messages.holds(now, 1, l.Known) || !used.octets.Take(now, float64(octets), l.Octets) {
 			return Drop
 		}
-		f.messages.tokens--
+		used.messages.tokens--
 		return Known
 	}
 	if !within(l.From, src.Addr()) && len(l.From) > 0 {
@@ -83,18 +83,18 @@ func (g *Guard) Admit(src netip.AddrPort, octets int) Verdict {
 }
 
 func (g *Guard) usage(key netip.AddrPort) *usage {
-	f := g.known[key]
-	if f == nil {
+	used := g.known[key]
+	if used == nil {
 		if len(g.known) >= g.limits.Sources {
-			return &g.rest
+			return &g.overflow
 		}
-		f = &usage{}
-		g.known[key] = f
+		used = &usage{}
+		g.known[key] = used
 	}
-	return f
+	return used
 }
 
-// source finds a stranger's bucket. A full table forgets any one address, which begins with a full bucket
+// source finds a stranger's bucket. A full table evicts an arbitrary address, which begins with a full bucket
 // again; the limit of all strangers still holds.
 func (g *Guard) source(a netip.Addr) *Bucket {
 	b := g.sources[a]
@@ -117,9 +117,9 @@ func (g *Guard) Sweep() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now, l := g.now(), &g.limits
-	maps.DeleteFunc(g.sources, func(_ netip.Addr, b *Bucket) bool { return now.Sub(b.last) > l.Stranger.full() })
-	full := max(l.Known.full(), l.Octets.full())
-	maps.DeleteFunc(g.known, func(_ netip.AddrPort, f *usage) bool {
-		return f.held == 0 && now.Sub(f.messages.last) > full && now.Sub(f.octets.last) > full
+	maps.DeleteFunc(g.sources, func(_ netip.Addr, b *Bucket) bool { return now.Sub(b.last) > l.Stranger.fillTime() })
+	fillTime := max(l.Known.fillTime(), l.Octets.fillTime())
+	maps.DeleteFunc(g.known, func(_ netip.AddrPort, used *usage) bool {
+		return used.held == 0 && now.Sub(used.messages.last) > fillTime && now.Sub(used.octets.last) > fillTime
 	})
 }

@@ -76,15 +76,19 @@ func TestWhatAKnownSourceMaySend(t *testing.T) {
 	for i, c := range []struct {
 		a                  netip.Addr
 		port, octets, want int
-	}{{camera, 1, 1, 3}, {camera, 2, 500, 2}, {exchange, 1, 1, 3}, {exchange, 2, 1, 0}, {camera, 3, 1, 3}, {camera, 4, 1, 0}} {
-		// The last two share the rest bucket.
+	}{
+		{camera, 1, 1, 3},                        // limited by messages
+		{camera, 2, 500, 2},                      // limited by octets
+		{exchange, 1, 1, 3}, {exchange, 2, 1, 0}, // its ports share one bucket
+		{camera, 3, 1, 3}, {camera, 4, 1, 0}, // the table is full: these share the overflow bucket
+	} {
 		if n := passed(c.a, c.port, c.octets); n != c.want {
 			t.Errorf("%d: %d passed, want %d", i, n, c.want)
 		}
 	}
 	*now = now.Add(5 * time.Second)
 	if n := passed(camera, 2, 500); n != 1 {
-		t.Errorf("%d of 500 octets passed 5 s later", n)
+		t.Errorf("%d messages of 500 octets passed 5 s later, want 1", n)
 	}
 }
 
@@ -92,9 +96,9 @@ func TestStrangersComeFromWhereTheyMay(t *testing.T) {
 	g, _ := guardAt(Limits{Sources: 10, From: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}})
 	inside, outside := netip.MustParseAddrPort("[::ffff:10.1.2.3]:1"), netip.MustParseAddrPort("192.0.2.1:1")
 	if g.Admit(inside, 1) != Stranger || !g.Welcome(inside) || g.Admit(outside, 1) != Drop || g.Welcome(outside) {
-		t.Error("the list of networks doesn't count")
+		t.Error("Limits.From isn't applied")
 	}
 	if g.HoldHost(outside.Addr()); !g.Welcome(outside) {
-		t.Error("a platform of ours may come from anywhere")
+		t.Error("a known host outside Limits.From is refused")
 	}
 }

@@ -66,9 +66,11 @@ func AddressURI(value string) (u sip.Uri, err error) {
 func DisplayName(raw string) string { return quotedPair.ReplaceAllString(decodeName(raw), "$1") }
 
 func decodeName(raw string) string {
+	// UTF-8 that was cut inside its last character.
 	if whole := wholeRunes(raw); whole != raw && utf8.ValidString(whole) && strings.ContainsFunc(whole, threeOctets) {
 		return whole
 	}
+	// A whole name, or GB18030 that was cut after the first octet of a character.
 	for _, octets := range []string{raw, raw[:max(0, len(raw)-1)]} {
 		if text, err := input.Text([]byte(octets)); err == nil {
 			return text

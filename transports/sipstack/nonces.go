@@ -22,17 +22,17 @@ type Nonces struct {
 	life time.Duration
 	max  int
 
-	mu     sync.Mutex
-	serial uint16
-	used   map[string]*nonceUse
-	order  []string  // used nonces, the first used first
-	floor  time.Time // nonces made before this are stale, since the use of one of them was forgotten
+	mu          sync.Mutex
+	serial      uint16
+	used        map[string]*nonceUse
+	order       []string  // used nonces, the first used first
+	staleBefore time.Time // the use of an older nonce was forgotten
 }
 
 type nonceUse struct {
-	top  uint32 // the highest count seen
-	seen uint64 // bit i: count top-i was seen
-	made time.Time
+	highest uint32 // the highest count seen
+	seen    uint64 // bit i: count highest-i was seen
+	made    time.Time
 }
 
 // State says whether a nonce can be accepted.
@@ -83,7 +83,7 @@ func (n *Nonces) Check(now time.Time, nonce string, addr netip.Addr) (State, tim
 		return Forged, time.Time{}
 	}
 	made := time.UnixMilli(int64(binary.BigEndian.Uint64(b) >> 16))
-	if !n.lives(now, made) {
+	if !n.fresh(now, made) {
 		return Stale, made
 	}
 	return Good, made
@@ -100,9 +100,9 @@ func (n *Nonces) Shown(now time.Time, req *sip.Request, addr netip.Addr) State {
 	return best
 }
 
-// lives reports whether a nonce's age is right. It may be up to a minute negative, since the clock may have
+// fresh reports whether a nonce is young enough. Its age may be up to a minute negative: the clock may have
 // been set back.
-func (n *Nonces) lives(now, made time.Time) bool {
+func (n *Nonces) fresh(now, made time.Time) bool {
 	age := now.Sub(made)
 	return age <= n.life && age >= -time.Minute
 }
@@ -112,7 +112,7 @@ func (n *Nonces) lives(now, made time.Time) bool {
 func (n *Nonces) Use(nonce string, made time.Time, nc uint32) State {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if made.Before(n.floor) || nc == 0 {
+	if made.Before(n.staleBefore) || nc == 0 {
 		return Stale
 	}
 	u := n.used[nonce]
@@ -121,7 +121,7 @@ func (n *Nonces) Use(nonce string, made time.Time, nc uint32) State {
 			return Stale
 		}
 		n.forget()
-		n.used[nonce] = &nonceUse{top: 1, seen: 1, made: made}
+		n.used[nonce] = &nonceUse{highest: 1, seen: 1, made: made}
 		n.order = append(n.order, nonce)
 		return Good
 	}
@@ -130,13 +130,13 @@ func (n *Nonces) Use(nonce string, made time.Time, nc uint32) State {
 
 func (u *nonceUse) take(nc uint32) State {
 	switch {
-	case nc > u.top:
-		u.seen = u.seen<<min(nc-u.top, 64) | 1
-		u.top = nc
-	case u.top-nc >= 64 || u.seen>>(u.top-nc)&1 == 1:
+	case nc > u.highest:
+		u.seen = u.seen<<min(nc-u.highest, 64) | 1
+		u.highest = nc
+	case u.highest-nc >= 64 || u.seen>>(u.highest-nc)&1 == 1:
 		return Stale
 	default:
-		u.seen |= 1 << (u.top - nc)
+		u.seen |= 1 << (u.highest - nc)
 	}
 	return Good
 }
@@ -147,8 +147,8 @@ func (n *Nonces) forget() {
 		old := n.used[n.order[0]]
 		delete(n.used, n.order[0])
 		n.order = n.order[1:]
-		if old != nil && old.made.Add(time.Millisecond).After(n.floor) {
-			n.floor = old.made.Add(time.Millisecond)
+		if old != nil && old.made.Add(time.Millisecond).After(n.staleBefore) {
+			n.staleBefore = old.made.Add(time.Millisecond)
 		}
 	}
 }
@@ -158,13 +158,13 @@ func (n *Nonces) Expire(now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	// The clock was set back: nobody could log in until it gets there again.
-	if n.floor.After(now.Add(time.Minute)) {
-		n.floor = now
+	if n.staleBefore.After(now.Add(time.Minute)) {
+		n.staleBefore = now
 	}
 	i := 0
 	for ; i < len(n.order); i++ {
 		u := n.used[n.order[i]]
-		if u != nil && n.lives(now, u.made) {
+		if u != nil && n.fresh(now, u.made) {
 			break
 		}
 		delete(n.used, n.order[i])

@@ -11,14 +11,14 @@ func TestNonceIsForOneAddressOneTimeAndOneUse(t *testing.T) {
 	now, here, there := time.Unix(1000, 0), netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
 	x := n.Make(now, here)
 	if st, _ := n.Check(now, x, there); st != Forged {
-		t.Error("another address may use it")
+		t.Error("the nonce is accepted from another address")
 	}
 	if st, _ := n.Check(now.Add(2*time.Minute), x, here); st != Stale {
-		t.Error("it does not age")
+		t.Error("the nonce doesn't expire")
 	}
 	st, made := n.Check(now, x, here)
 	if st != Good {
-		t.Fatal("not taken")
+		t.Fatal("a fresh nonce is refused")
 	}
 	for i, want := range []struct {
 		nc uint32

@@ -30,6 +30,7 @@ func Back(req *sip.Request, src netip.AddrPort) netip.AddrPort {
 		return src
 	}
 	host, err := netip.ParseAddr(strings.Trim(via.Host, "[]"))
+	// Via names another address, so the sender is behind a NAT; or its port is invalid.
 	if err == nil && host.Unmap() != src.Addr().Unmap().WithZone("") || via.Port < 0 || via.Port > 65535 {
 		return src
 	}
@@ -37,14 +38,14 @@ func Back(req *sip.Request, src netip.AddrPort) netip.AddrPort {
 	return netip.AddrPortFrom(src.Addr(), port)
 }
 
-// received adds a request's source address to its Via header if that names another one (RFC 3261 §18.2.1), so
-// that the sender learns its public address from the answer. For senders with rport the stack does so itself.
-func received(req *sip.Request) {
+// addReceived adds a request's source address to its Via header if that names another one (RFC 3261 §18.2.1),
+// so that the sender learns its public address from the answer. For senders with rport the stack does so.
+func addReceived(req *sip.Request) {
 	via, src := req.Via(), Source(req).Addr()
 	if via == nil || !src.IsValid() || via.Params.Has("rport") {
 		return
 	}
-	if said, err := netip.ParseAddr(strings.Trim(via.Host, "[]")); err != nil || said.Unmap() != src {
+	if viaHost, err := netip.ParseAddr(strings.Trim(via.Host, "[]")); err != nil || viaHost.Unmap() != src {
 		via.Params.Add("received", src.String())
 	}
 }
@@ -60,7 +61,7 @@ func Receive(req *sip.Request, tx sip.ServerTransaction, malformed *atomic.Uint6
 		}
 		return nil, false
 	}
-	received(req)
+	addReceived(req)
 	return toSender(req, tx), true
 }
 
@@ -69,16 +70,17 @@ func toSender(req *sip.Request, tx sip.ServerTransaction) sip.ServerTransaction 
 	if !src.IsValid() || sip.IsReliable(req.Transport()) || req.Via() == nil || req.Via().Params.Has("rport") {
 		return tx
 	}
-	return answering{tx, Back(req, src).String()}
+	return redirectedTx{tx, Back(req, src).String()}
 }
 
-type answering struct {
+// redirectedTx sends all answers of a transaction to one address.
+type redirectedTx struct {
 	sip.ServerTransaction
 	to string
 }
 
 // Respond implements sip.ServerTransaction.
-func (a answering) Respond(res *sip.Response) error {
+func (a redirectedTx) Respond(res *sip.Response) error {
 	res.SetDestination(a.to)
 	return a.ServerTransaction.Respond(res)
 }

@@ -48,7 +48,7 @@ func TestAnswersSayWhereARequestCameFrom(t *testing.T) {
 		}
 		req := m.(*sip.Request)
 		req.SetSource("192.0.2.7:49152")
-		received(req)
+		addReceived(req)
 		got := sip.NewResponseFromRequest(req, 200, "OK", nil).Via().Value()
 		if !strings.Contains(got, want) || strings.Contains(got, "received") != (want != "") {
 			t.Errorf("%s: %s", via, got)

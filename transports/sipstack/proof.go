@@ -16,11 +16,11 @@ import (
 type Proof struct {
 	User, Password string
 
-	asked []asked
+	challenges []realmChallenge
 }
 
-// asked is a challenge that we answer.
-type asked struct {
+// realmChallenge is a challenge that we answer.
+type realmChallenge struct {
 	header  string // the header that our answer goes into
 	chal    digest.Challenge
 	count   int  // how many requests have used its nonce
@@ -34,8 +34,8 @@ var (
 	ErrUnprovable = errors.New("no challenge that we can answer")
 )
 
-// maxAsked is how many realms may ask for credentials on the way of one request.
-const maxAsked = 4
+// maxRealms is how many realms may ask for credentials on the way of one request.
+const maxRealms = 4
 
 // Challenged reports whether an answer asks for credentials.
 func Challenged(res *sip.Response) bool { return res.StatusCode == 401 || res.StatusCode == 407 }
@@ -55,15 +55,15 @@ func (p Proof) Send(build func() *sip.Request, send func(*sip.Request) (*sip.Res
 
 // Add puts the credentials into a request, which must have its body already.
 func (p *Proof) Add(req *sip.Request) {
-	for i := range p.asked {
-		a := &p.asked[i]
+	for i := range p.challenges {
+		a := &p.challenges[i]
 		a.count++
 		c, err := digest.Digest(&a.chal, digest.Options{
 			Method: string(req.Method), URI: req.Recipient.String(), Username: p.User, Password: p.Password, Count: a.count,
 			GetBody: func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(req.Body())), nil },
 		})
 		if err == nil { // never fails: Take has checked the challenge
-			req.AppendHeader(sip.NewHeader(a.header, written(c)))
+			req.AppendHeader(sip.NewHeader(a.header, formatCredentials(c)))
 		}
 	}
 }
@@ -79,18 +79,18 @@ func (p *Proof) Take(res *sip.Response) error {
 	if p.User == "" {
 		return ErrUnprovable
 	}
-	asks, answers := "WWW-Authenticate", "Authorization"
+	challengeHeader, answerHeader := "WWW-Authenticate", "Authorization"
 	if res.StatusCode == 407 {
-		asks, answers = "Proxy-Authenticate", "Proxy-Authorization"
+		challengeHeader, answerHeader = "Proxy-Authenticate", "Proxy-Authorization"
 	}
 	realms := make(map[string]bool)
-	for _, h := range res.GetHeaders(asks) {
-		for _, c := range challenges(h.Value()) {
+	for _, h := range res.GetHeaders(challengeHeader) {
+		for _, c := range parseChallenges(h.Value()) {
 			if realms[c.Realm] || !digest.CanDigest(&c) {
 				continue
 			}
 			realms[c.Realm] = true
-			if err := p.answer(answers, c); err != nil {
+			if err := p.remember(answerHeader, c); err != nil {
 				return err
 			}
 		}
@@ -101,23 +101,23 @@ func (p *Proof) Take(res *sip.Response) error {
 	return nil
 }
 
-// answer keeps a challenge for the next request. If a realm asks again, we are refused, unless only the nonce
-// was too old.
-func (p *Proof) answer(header string, c digest.Challenge) error {
-	for i := range p.asked {
-		a := &p.asked[i]
+// remember keeps a challenge for the next request. If a realm asks again, we are refused, unless only the
+// nonce was too old.
+func (p *Proof) remember(header string, c digest.Challenge) error {
+	for i := range p.challenges {
+		a := &p.challenges[i]
 		if a.header != header || a.chal.Realm != c.Realm {
 			continue
 		}
 		if a.renewed || a.count == 1 && !c.Stale {
 			return ErrRefused
 		}
-		*a = asked{header: header, chal: c, renewed: true}
+		*a = realmChallenge{header: header, chal: c, renewed: true}
 		return nil
 	}
-	if len(p.asked) >= maxAsked {
-		return fmt.Errorf("%w: more than %d realms ask", ErrUnprovable, maxAsked)
+	if len(p.challenges) >= maxRealms {
+		return fmt.Errorf("%w: more than %d realms ask", ErrUnprovable, maxRealms)
 	}
-	p.asked = append(p.asked, asked{header: header, chal: c})
+	p.challenges = append(p.challenges, realmChallenge{header: header, chal: c})
 	return nil
 }

@@ -13,25 +13,26 @@ const user, password = "8000", `pass "word"`
 
 // server sends its challenges one after the other and checks each answer.
 type server struct {
-	t      *testing.T
-	asks   []string // each is a status code, a header name and its value
-	secret func(realm string) Secret
-	came   int
+	t          *testing.T
+	challenges []string // each is a status code, a header name and its value
+	secret     func(realm string) Secret
+	requests   int
 }
 
 func (s *server) answer(req *sip.Request) (*sip.Response, error) {
 	for _, h := range Proved(req) {
 		c, ok := parseCredentials(h.Value())
+		// A blank after a comma is allowed only inside the realm.
 		if !ok || !c.Prove(s.secret(c.Realm), req.Method) || strings.Contains(h.Value(), ", ") && !strings.Contains(c.Realm, ", ") {
 			s.t.Errorf("%s: %s", req.Method, h.Value())
 		}
 	}
-	s.came++
-	if s.came > len(s.asks) {
+	s.requests++
+	if s.requests > len(s.challenges) {
 		return sip.NewResponseFromRequest(req, 200, "OK", nil), nil
 	}
 	var code int
-	head, header, _ := strings.Cut(s.asks[s.came-1], " ")
+	head, header, _ := strings.Cut(s.challenges[s.requests-1], " ")
 	if _, err := fmt.Sscan(head, &code); err != nil {
 		s.t.Fatal(err)
 	}
@@ -55,42 +56,42 @@ func build(method sip.RequestMethod) *sip.Request {
 
 // Exchanges, proxies and platforms ask for credentials in many ways, and for every method.
 func TestEveryChallengeIsAnswered(t *testing.T) {
-	const asks, proxy = "401 WWW-Authenticate: ", "407 Proxy-Authenticate: "
+	const www, proxy = "401 WWW-Authenticate: ", "407 Proxy-Authenticate: "
 	for name, c := range map[string]struct {
-		asks  []string
-		came  int
-		code  int
-		added int // credentials in the last request
+		challenges []string
+		requests   int
+		code       int
+		added      int // credentials in the last request
 	}{
 		"nobody asks":               {nil, 1, 200, 0},
-		"without qop":               {[]string{asks + `Digest realm="x",nonce="n"`}, 2, 200, 1},
+		"without qop":               {[]string{www + `Digest realm="x",nonce="n"`}, 2, 200, 1},
 		"by a proxy, with qop":      {[]string{proxy + `Digest realm="x", nonce="n", qop="auth,auth-int", algorithm=MD5`}, 2, 200, 1},
-		"qop without quotes":        {[]string{asks + `Digest realm="x", qop=auth,auth-int, nonce="n"`}, 2, 200, 1},
-		"an empty qop":              {[]string{asks + `Digest realm="x", qop="", nonce="n"`}, 2, 200, 1},
-		"commas and quotes":         {[]string{asks + `Digest realm="a, \"b\"", nonce="n", qop="auth , auth-int"`}, 2, 200, 1},
-		"names in capitals":         {[]string{asks + `DIGEST Realm="x",Nonce="n",Algorithm="md5"`}, 2, 200, 1},
-		"SHA-256":                   {[]string{asks + `Digest realm="x", nonce="n", algorithm=SHA-256, qop="auth"`}, 2, 200, 1},
-		"one that we know of two":   {[]string{asks + `Digest realm="x", nonce="n", algorithm=AKAv1-MD5` + "\r\nWWW-Authenticate: " + `Digest realm="x", nonce="m", algorithm=MD5`}, 2, 200, 1},
-		"the first of two":          {[]string{asks + `Digest realm="x", nonce="n", algorithm=SHA-256` + "\r\nWWW-Authenticate: " + `Digest realm="x", nonce="n", algorithm=MD5`}, 2, 200, 1},
-		"two in one header":         {[]string{asks + `Digest realm="x", nonce="n", algorithm=AKAv1-MD5, Digest realm="x", nonce="n"`}, 2, 200, 1},
-		"an exchange and its proxy": {[]string{proxy + `Digest realm="x", nonce="n"`, asks + `Digest realm="y", nonce="n"`}, 3, 200, 2},
+		"qop without quotes":        {[]string{www + `Digest realm="x", qop=auth,auth-int, nonce="n"`}, 2, 200, 1},
+		"an empty qop":              {[]string{www + `Digest realm="x", qop="", nonce="n"`}, 2, 200, 1},
+		"commas and quotes":         {[]string{www + `Digest realm="a, \"b\"", nonce="n", qop="auth , auth-int"`}, 2, 200, 1},
+		"names in capitals":         {[]string{www + `DIGEST Realm="x",Nonce="n",Algorithm="md5"`}, 2, 200, 1},
+		"SHA-256":                   {[]string{www + `Digest realm="x", nonce="n", algorithm=SHA-256, qop="auth"`}, 2, 200, 1},
+		"one that we know of two":   {[]string{www + `Digest realm="x", nonce="n", algorithm=AKAv1-MD5` + "\r\nWWW-Authenticate: " + `Digest realm="x", nonce="m", algorithm=MD5`}, 2, 200, 1},
+		"the first of two":          {[]string{www + `Digest realm="x", nonce="n", algorithm=SHA-256` + "\r\nWWW-Authenticate: " + `Digest realm="x", nonce="n", algorithm=MD5`}, 2, 200, 1},
+		"two in one header":         {[]string{www + `Digest realm="x", nonce="n", algorithm=AKAv1-MD5, Digest realm="x", nonce="n"`}, 2, 200, 1},
+		"an exchange and its proxy": {[]string{proxy + `Digest realm="x", nonce="n"`, www + `Digest realm="y", nonce="n"`}, 3, 200, 2},
 		"two proxies":               {[]string{proxy + `Digest realm="x", nonce="n"`, proxy + `Digest realm="y", nonce="n"`}, 3, 200, 2},
 		"two proxies at once":       {[]string{proxy + `Digest realm="x", nonce="n"` + "\r\nProxy-Authenticate: " + `Digest realm="y", nonce="n"`}, 2, 200, 2},
-		"an old nonce":              {[]string{asks + `Digest realm="x", nonce="n"`, asks + `Digest realm="x", nonce="m", stale=TRUE`}, 3, 200, 1},
-		"a wrong password":          {[]string{asks + `Digest realm="x", nonce="n"`, asks + `Digest realm="x", nonce="m"`}, 2, 401, 1},
-		"always an old nonce":       {[]string{asks + `Digest realm="x", nonce="n"`, asks + `Digest realm="x", nonce="m", stale=true`, asks + `Digest realm="x", nonce="o", stale=true`}, 3, 401, 1},
-		"no digest":                 {[]string{asks + `Basic realm="x"`}, 1, 401, 0},
+		"an old nonce":              {[]string{www + `Digest realm="x", nonce="n"`, www + `Digest realm="x", nonce="m", stale=TRUE`}, 3, 200, 1},
+		"a wrong password":          {[]string{www + `Digest realm="x", nonce="n"`, www + `Digest realm="x", nonce="m"`}, 2, 401, 1},
+		"always an old nonce":       {[]string{www + `Digest realm="x", nonce="n"`, www + `Digest realm="x", nonce="m", stale=true`, www + `Digest realm="x", nonce="o", stale=true`}, 3, 401, 1},
+		"no digest":                 {[]string{www + `Basic realm="x"`}, 1, 401, 0},
 		"no challenge":              {[]string{"401 X: y"}, 1, 401, 0},
 	} {
 		for _, method := range []sip.RequestMethod{sip.REGISTER, sip.INVITE, sip.BYE, sip.REFER, sip.MESSAGE, sip.SUBSCRIBE, sip.NOTIFY} {
-			s := &server{t: t, asks: c.asks, secret: secretFor}
+			s := &server{t: t, challenges: c.challenges, secret: secretFor}
 			var last *sip.Request
 			res, err := Proof{User: user, Password: password}.Send(func() *sip.Request {
 				last = build(method)
 				return last
 			}, s.answer)
-			if err != nil || res.StatusCode != c.code || s.came != c.came || len(Proved(last)) != c.added {
-				t.Errorf("%s, %s: %v, %v after %d requests, %d credentials", name, method, res, err, s.came, len(Proved(last)))
+			if err != nil || res.StatusCode != c.code || s.requests != c.requests || len(Proved(last)) != c.added {
+				t.Errorf("%s, %s: %v, %v after %d requests, %d credentials", name, method, res, err, s.requests, len(Proved(last)))
 			}
 		}
 	}
@@ -101,7 +102,7 @@ func TestAskingEnds(t *testing.T) {
 	n := 0
 	res, err := Proof{User: user}.Send(func() *sip.Request { return build(sip.BYE) }, func(req *sip.Request) (*sip.Response, error) {
 		n++
-		res := sip.NewResponseFromRequest(req, 401+6*(n%2), "No", nil)
+		res := sip.NewResponseFromRequest(req, 401+6*(n%2), "No", nil) // 407 and 401 in turn
 		for _, name := range []string{"WWW-Authenticate", "Proxy-Authenticate"} {
 			res.AppendHeader(sip.NewHeader(name, fmt.Sprintf(`Digest realm="%d", nonce="%d", stale=true`, n/4, n)))
 		}

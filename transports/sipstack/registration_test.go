@@ -21,6 +21,6 @@ func TestRegistrationsOfOneDevice(t *testing.T) {
 		}
 	}
 	if last.Restarted(Registration{}) {
-		t.Error("the first registration is no restart")
+		t.Error("the first registration counts as a restart")
 	}
 }

@@ -47,7 +47,7 @@ func (w Way) Contact(user string) *sip.ContactHeader {
 
 // Build makes the request without a body.
 func (r Request) Build() *sip.Request {
-	target, routes := r.way()
+	target, routes := r.routing()
 	req := sip.NewRequest(r.Method, *target.Clone())
 	req.AppendHeader(r.Way.via(r.Branch))
 	for _, route := range routes {
@@ -71,9 +71,9 @@ func (r Request) Build() *sip.Request {
 	return req
 }
 
-// way returns the request's target and its Route headers. A proxy whose address lacks "lr" expects to be the
-// target itself, with the real target as the last route (RFC 3261 §12.2.1.1).
-func (r Request) way() (sip.Uri, []string) {
+// routing returns the request's target and its Route headers. A proxy whose address lacks "lr" expects to be
+// the target itself, with the real target as the last route (RFC 3261 §12.2.1.1).
+func (r Request) routing() (sip.Uri, []string) {
 	var first sip.Uri
 	if len(r.Routes) == 0 {
 		return r.Target, nil

@@ -40,15 +40,15 @@ func (c *socket) ReadFrom(b []byte) (int, net.Addr, error) {
 			return n, nil, err
 		}
 		src = Canonical(src)
-		if n = c.screen.look(c.UDPConn, b, n, src); n > 0 {
+		if n = c.screen.filter(c.UDPConn, b, n, src); n > 0 {
 			return n, net.UDPAddrFromAddrPort(src), nil
 		}
 	}
 }
 
-// look decides on a datagram of n octets. It returns the length after a wrong Content-Length was corrected,
+// filter decides on a datagram of n octets. It returns the length after a wrong Content-Length was corrected,
 // or 0 to drop the datagram.
-func (s *Screen) look(conn *net.UDPConn, b []byte, n int, src netip.AddrPort) int {
+func (s *Screen) filter(conn *net.UDPConn, b []byte, n int, src netip.AddrPort) int {
 	verdict := s.Guard.Admit(src, n)
 	switch {
 	case verdict == Drop:
@@ -63,8 +63,8 @@ func (s *Screen) look(conn *net.UDPConn, b []byte, n int, src netip.AddrPort) in
 		s.Malformed.Add(1)
 		return 0
 	}
-	n = mend(b, n)
-	if verdict == Stranger && !s.stranger(b[:n], src, func(text string, to netip.AddrPort) {
+	n = fixContentLength(b, n)
+	if verdict == Stranger && !s.filterStranger(b[:n], src, func(text string, to netip.AddrPort) {
 		_, _ = conn.WriteToUDPAddrPort([]byte(text), to)
 	}) {
 		return 0
@@ -72,8 +72,8 @@ func (s *Screen) look(conn *net.UDPConn, b []byte, n int, src netip.AddrPort) in
 	return n
 }
 
-// stranger reports whether to pass on a stranger's message. If not, it may have answered it.
-func (s *Screen) stranger(b []byte, src netip.AddrPort, write func(string, netip.AddrPort)) bool {
+// filterStranger reports whether to pass on a stranger's message. If not, it may have answered it.
+func (s *Screen) filterStranger(b []byte, src netip.AddrPort, write func(string, netip.AddrPort)) bool {
 	m, err := s.Parser.ParseSIP(b)
 	if err != nil {
 		s.Malformed.Add(1)
@@ -89,7 +89,7 @@ func (s *Screen) stranger(b []byte, src netip.AddrPort, write func(string, netip
 	}
 	req.SetTransport("UDP")
 	req.SetSource(src.String())
-	received(req)
+	addReceived(req)
 	pass, answer := s.Stranger(req, src)
 	if answer != nil {
 		write(answer.String(), Back(req, src))
@@ -99,11 +99,12 @@ func (s *Screen) stranger(b []byte, src netip.AddrPort, write func(string, netip
 
 // plausible is a cheap check for SIP: a start line with the version, and an end of the headers.
 func plausible(b []byte, longest int) bool {
-	if len(b) < 32 || len(b) > longest || b[0] < 'A' || b[0] > 'Z' {
+	const minMessage, minStartLine, maxStartLine = 32, 12, 1024 // octets
+	if len(b) < minMessage || len(b) > longest || b[0] < 'A' || b[0] > 'Z' {
 		return false
 	}
 	eol := bytes.IndexByte(b, '\n')
-	if eol < 12 || eol > 1024 {
+	if eol < minStartLine || eol > maxStartLine {
 		return false
 	}
 	line := bytes.TrimRight(b[:eol], "\r")

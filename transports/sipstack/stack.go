@@ -15,13 +15,15 @@ import (
 )
 
 // Stack makes a server's SIP stack and the client for its own requests. Each incoming request runs handle as
-// a job of the group asked. trusted is for the TLS connections that the stack opens; nil means the system's
+// a job in handlers. tlsConfig is for the TLS connections that the stack opens; nil means the system's
 // certificates.
-func Stack(parser *sip.Parser, trusted *tls.Config, malformed *atomic.Uint64, asked *jobs.Group, handle sipgo.RequestHandler) (*sipgo.UserAgent, *sipgo.Client, error) {
+func Stack(
+	parser *sip.Parser, tlsConfig *tls.Config, malformed *atomic.Uint64, handlers *jobs.Group, handle sipgo.RequestHandler,
+) (*sipgo.UserAgent, *sipgo.Client, error) {
 	allowLong()
 	log := slog.New(stackLog{malformed})
 	ua, err := sipgo.NewUA(
-		sipgo.WithUserAgent("Guantong"), sipgo.WithUserAgentParser(parser), sipgo.WithUserAgenTLSConfig(trusted),
+		sipgo.WithUserAgent("Guantong"), sipgo.WithUserAgentParser(parser), sipgo.WithUserAgenTLSConfig(tlsConfig),
 		sipgo.WithUserAgentTransportLayerOptions(sip.WithTransportLayerLogger(log)),
 		sipgo.WithUserAgentTransactionLayerOptions(
 			// Without our own handler the stack logs each late response.
@@ -35,7 +37,7 @@ func Stack(parser *sip.Parser, trusted *tls.Config, malformed *atomic.Uint64, as
 		return nil, nil, fmt.Errorf("SIP server: %w", err)
 	}
 	srv.OnNoRoute(func(req *sip.Request, tx sip.ServerTransaction) {
-		if !asked.Do(func() { handle(req, tx) }) {
+		if !handlers.Do(func() { handle(req, tx) }) {
 			// The server is closing, but the stack read this request before and may have opened a connection
 			// for its answer since.
 			_ = ua.Close()

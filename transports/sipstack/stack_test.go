@@ -13,13 +13,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
-// lastWord is a socket that gives one request and then is closed.
-type lastWord struct {
+// oneRequestConn is a socket that gives one request and then is closed.
+type oneRequestConn struct {
 	net.PacketConn
 	given bool
 }
 
-func (c *lastWord) ReadFrom(b []byte) (int, net.Addr, error) {
+func (c *oneRequestConn) ReadFrom(b []byte) (int, net.Addr, error) {
 	if c.given {
 		return 0, nil, net.ErrClosed
 	}
@@ -30,8 +30,10 @@ func (c *lastWord) ReadFrom(b []byte) (int, net.Addr, error) {
 func TestARequestAtTheEndLeavesNoSocketOpen(t *testing.T) {
 	// So that the request is handled only after the socket's end.
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	var asked jobs.Group
-	ua, _, err := Stack(Parser(), nil, new(atomic.Uint64), &asked, func(*sip.Request, sip.ServerTransaction) { t.Error("it was handled") })
+	var handlers jobs.Group
+	ua, _, err := Stack(Parser(), nil, new(atomic.Uint64), &handlers, func(*sip.Request, sip.ServerTransaction) {
+		t.Error("a request was handled after Close")
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,9 +42,9 @@ func TestARequestAtTheEndLeavesNoSocketOpen(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = socket.Close() }()
-	asked.Close()
+	handlers.Close()
 	leaks.New(t).Run(func(context.Context) error {
-		_ = ua.TransportLayer().ServeUDP(&lastWord{PacketConn: socket})
+		_ = ua.TransportLayer().ServeUDP(&oneRequestConn{PacketConn: socket})
 		return ua.Close()
 	})()
 }
