@@ -37,7 +37,7 @@ type EnrolReply struct {
 // Enrol enrols this site at the site that issued the token, and returns that site's card. The card's CA is
 // the one that the token names. If the other site refuses, the error is a *fusion.Error with its reason.
 func Enrol(ctx context.Context, t Token, address, card string, now func() time.Time) (pki.Card, error) {
-	ctx, cancel := context.WithTimeout(ctx, joinLimit)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	conn, err := t.dial(ctx, address, mux.Enrol, now)
 	if err != nil {
@@ -71,8 +71,7 @@ type Enroller struct {
 	Self fusion.Site
 	// Card returns this site's own card.
 	Card func() (string, error)
-	// Use makes the state use up the token and store the site. from is the address that the request came
-	// from.
+	// Use spends the token and stores the site in the record. from is the request's remote address.
 	Use func(ctx context.Context, u state.SiteEnrolling, from string) error
 	// Known tells whether this site ever issued such a token. An unknown one must not cost a commit.
 	Known func(hash []byte) (bool, error)
@@ -81,7 +80,7 @@ type Enroller struct {
 	Now  func() time.Time
 	Log  *slog.Logger
 
-	noted atomic.Int64
+	lastNoted atomic.Int64 // when Note was last called, in Unix nanoseconds
 }
 
 // Serve answers invited sites until ctx ends.
@@ -92,17 +91,17 @@ func (e *Enroller) Serve(ctx context.Context, l net.Listener) error {
 func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	from := conn.RemoteAddr().String()
-	ctx, cancel := context.WithTimeout(ctx, joinLimit)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
-	if conn.SetDeadline(time.Now().Add(requestLimit)) != nil {
+	if conn.SetDeadline(time.Now().Add(requestTimeout)) != nil {
 		return
 	}
 	var q EnrolRequest
 	var r EnrolReply
 	err := readFrame(conn, &q)
-	card, bad := pki.ReadCard(q.Card)
+	card, cardErr := pki.ReadCard(q.Card)
 	if err == nil {
-		r.Card, err = e.enrol(ctx, q, card, bad, from)
+		r.Card, err = e.enrol(ctx, q, card, cardErr, from)
 	}
 	if err != nil {
 		e.Log.WarnContext(ctx, "a site was not enrolled", "site", card.Site, "from", from, "error", err)
@@ -112,20 +111,20 @@ func (e *Enroller) answer(ctx context.Context, conn net.Conn) {
 	} else {
 		e.Log.InfoContext(ctx, "a site that was invited is enrolled", "site", card.Site, "name", card.Name, "from", from)
 	}
-	if conn.SetDeadline(time.Now().Add(requestLimit)) == nil {
+	if conn.SetDeadline(time.Now().Add(requestTimeout)) == nil {
 		_ = writeFrame(conn, r) // a site that has gone can retry with another token
 	}
 }
 
 // enrol checks a request, stores the site in the state, and returns our card.
-func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card pki.Card, unreadable error, from string) (string, error) {
+func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card pki.Card, cardErr error, from string) (string, error) {
 	sum := sha256.Sum256(q.Secret)
 	switch {
 	case q.Version != Version:
 		return "", fusion.E(fusion.BadRequest, "other_version", "the site speaks version %d, this one %d", q.Version, Version)
 	case q.Site != e.Self:
 		return "", fusion.E(fusion.NotAllowed, "other_site", "the token is of site %d, this is site %d", q.Site, e.Self)
-	case unreadable != nil:
+	case cardErr != nil:
 		return "", fusion.E(fusion.BadRequest, "bad_card", "the card cannot be read, or was altered")
 	}
 	if d := e.Now().UnixMilli() - q.At; d > maxSkew || d < -maxSkew {
@@ -143,7 +142,7 @@ func (e *Enroller) enrol(ctx context.Context, q EnrolRequest, card pki.Card, unr
 		return "", err
 	}
 	if err := e.Use(ctx, state.SiteEnrolling{Hash: bytes.Clone(sum[:]), Peer: PeerOf(card)}, from); err != nil {
-		return "", applied{err}
+		return "", auditedError{err}
 	}
 	return ours, nil
 }
@@ -155,11 +154,12 @@ func PeerOf(c pki.Card) state.Peer {
 
 // note audits a refusal, unless the state has already done so.
 func (e *Enroller) note(ctx context.Context, site fusion.Site, from, reason string, err error) {
-	if _, done := errors.AsType[applied](err); done || fusion.FaultOf(err) == fusion.CutOff {
+	if _, done := errors.AsType[auditedError](err); done || fusion.FaultOf(err) == fusion.CutOff {
 		return
 	}
-	now, last := e.Now().UnixNano(), e.noted.Load()
-	if now-last < int64(noteEvery) && now >= last || !e.noted.CompareAndSwap(last, now) {
+	now, last := e.Now().UnixNano(), e.lastNoted.Load()
+	// Skip if the last entry is recent (unless the clock went back), or another goroutine is writing one.
+	if now-last < int64(noteEvery) && now >= last || !e.lastNoted.CompareAndSwap(last, now) {
 		return
 	}
 	e.Note(ctx, site, from, reason)

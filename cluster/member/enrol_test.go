@@ -39,28 +39,28 @@ func card(t *testing.T, site fusion.Site) string {
 func TestEnrollingNeedsATokenOfThisSite(t *testing.T) {
 	var token Token
 	_, _ = rand.Read(token.Secret[:])
-	var taken []state.SiteEnrolling
-	noted := ""
+	var enrolled []state.SiteEnrolling
+	audited := ""
 	e := &Enroller{
 		Self: 7, Card: func() (string, error) { return "our card", nil }, Now: time.Now, Log: slog.New(slog.DiscardHandler),
 		Known: func(hash []byte) (bool, error) { return bytes.Equal(hash, token.Hash()), nil },
 		Use: func(_ context.Context, x state.SiteEnrolling, _ string) error {
-			taken = append(taken, x)
+			enrolled = append(enrolled, x)
 			return nil
 		},
-		Note: func(_ context.Context, _ fusion.Site, _, reason string) { noted = reason },
+		Note: func(_ context.Context, _ fusion.Site, _, reason string) { audited = reason },
 	}
 	ask := func(octets []byte) (r EnrolReply) {
 		t.Helper()
-		here, there := net.Pipe()
+		client, server := net.Pipe()
 		done := make(chan struct{})
-		go func() { e.answer(t.Context(), there); close(done) }()
-		_ = here.SetDeadline(time.Now().Add(10 * time.Second))
-		go func() { _, _ = here.Write(octets) }()
-		if err := readFrame(here, &r); err != nil {
+		go func() { e.answer(t.Context(), server); close(done) }()
+		_ = client.SetDeadline(time.Now().Add(10 * time.Second))
+		go func() { _, _ = client.Write(octets) }()
+		if err := readFrame(client, &r); err != nil {
 			t.Errorf("no answer: %v", err)
 		}
-		_ = here.Close()
+		_ = client.Close()
 		<-done
 		return r
 	}
@@ -81,10 +81,11 @@ func TestEnrollingNeedsATokenOfThisSite(t *testing.T) {
 	if r := ask([]byte{0, 0, 0, 3, 'x', 'y', 'z'}); r.Reason != "bad_request" {
 		t.Errorf("garbage: %+v", r)
 	}
-	if noted == "" || len(taken) != 0 {
-		t.Fatalf("noted %q, taken %v", noted, taken)
+	if audited == "" || len(enrolled) != 0 {
+		t.Fatalf("refusals must be audited and enrol nobody: audited %q, enrolled %v", audited, enrolled)
 	}
-	if r := ask(framed(t, good)); r.Reason != "" || r.Card != "our card" || len(taken) != 1 || taken[0].Peer.Site != 9 || !bytes.Equal(taken[0].Hash, token.Hash()) {
-		t.Fatalf("%+v, %+v", r, taken)
+	// A valid request enrols the site.
+	if r := ask(framed(t, good)); r.Reason != "" || r.Card != "our card" || len(enrolled) != 1 || enrolled[0].Peer.Site != 9 || !bytes.Equal(enrolled[0].Hash, token.Hash()) {
+		t.Fatalf("%+v, %+v", r, enrolled)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// joinLimit is how long joining may take. The site may have to elect a leader meanwhile.
-const joinLimit = 30 * time.Second
+// joinTimeout is how long joining may take. The site may have to elect a leader meanwhile.
+const joinTimeout = 30 * time.Second
 
 // ErrOtherSite means that the server doesn't belong to the site that issued the token.
 var ErrOtherSite = errors.New("member: the server is not of the site that the token is for: its CA is another one")
@@ -26,7 +26,7 @@ var ErrOtherSite = errors.New("member: the server is not of the site that the to
 // Join asks a node of a site to add this node. request is a certificate request (pki.NewNodeKey). If the
 // site refuses, the error is a *fusion.Error with its reason.
 func Join(ctx context.Context, t Token, address, node, announce string, request []byte, now func() time.Time) (Grant, error) {
-	ctx, cancel := context.WithTimeout(ctx, joinLimit)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	conn, err := t.dial(ctx, address, mux.Join, now)
 	if err != nil {

@@ -40,17 +40,16 @@ type Step struct {
 // Site is what the leader knows about its site.
 type Site struct {
 	Self    string
-	Servers []Server     // Raft's configuration
-	Nodes   []state.Node // the nodes in the state
-	Ready   map[string]bool
-	// Ready nodes answer and have caught up. The leader is one of them.
-	Low map[string]bool // nodes whose battery is nearly empty
+	Servers []Server        // Raft's configuration
+	Nodes   []state.Node    // the nodes in the state
+	Ready   map[string]bool // nodes that answer and have caught up, including the leader
+	Low     map[string]bool // nodes whose battery is nearly empty
 }
 
 // Next returns the next action. It depends only on the current situation, so another leader can continue
 // where one died.
 func Next(s Site) Step {
-	for _, f := range []func(Site) Step{joins, records, votes, leaves, drains} {
+	for _, f := range []func(Site) Step{addJoined, recordRoles, adjustVoters, dropLeaving, stepDown} {
 		if step := f(s); step.Deed != Nothing {
 			return step
 		}
@@ -74,8 +73,8 @@ func (s Site) node(id string) state.Node {
 	return s.Nodes[i]
 }
 
-// joins adds nodes that have joined with a token.
-func joins(s Site) Step {
+// addJoined adds nodes that have joined with a token.
+func addJoined(s Site) Step {
 	for _, n := range s.Nodes {
 		if _, in := s.server(n.ID); n.Role == state.NodeJoining && !in {
 			return Step{Deed: Add, Node: n.ID}
@@ -84,8 +83,8 @@ func joins(s Site) Step {
 	return Step{}
 }
 
-// records brings the nodes in the state in line with Raft's configuration.
-func records(s Site) Step {
+// recordRoles brings the nodes in the state in line with Raft's configuration.
+func recordRoles(s Site) Step {
 	for _, v := range s.Servers {
 		role := state.NodeLearner
 		if v.Votes {
@@ -103,10 +102,10 @@ func records(s Site) Step {
 	return Step{}
 }
 
-// votes brings the number of voters to 1, 3 or 5. Two or four exist only between two steps, because an even
-// number survives no more failures than the next smaller one: with two voters, the loss of either stops the
-// site.
-func votes(s Site) Step {
+// adjustVoters brings the number of voters to 1, 3 or 5. Two or four exist only between two steps, because an
+// even number survives no more failures than the next smaller one: with two voters, the loss of either stops
+// the site.
+func adjustVoters(s Site) Step {
 	wanted := Voters(s)
 	for _, v := range s.Servers {
 		if !v.Votes && slices.Contains(wanted, v.ID) {
@@ -114,7 +113,7 @@ func votes(s Site) Step {
 		}
 	}
 	surplus := slices.Clone(s.Servers)
-	slices.SortStableFunc(surplus, func(a, b Server) int { return cmp.Compare(rank(s.Ready[a.ID]), rank(s.Ready[b.ID])) })
+	slices.SortStableFunc(surplus, func(a, b Server) int { return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID])) })
 	for _, v := range surplus { // first those that don't answer: the others are needed to agree on it
 		if v.Votes && !slices.Contains(wanted, v.ID) && v.ID != s.Self {
 			return Step{Deed: Demote, Node: v.ID}
@@ -126,7 +125,7 @@ func votes(s Site) Step {
 	return Step{}
 }
 
-func rank(ready bool) int {
+func boolToInt(ready bool) int {
 	if ready {
 		return 1
 	}
@@ -136,29 +135,33 @@ func rank(ready bool) int {
 // Voters returns the nodes that should vote. It prefers the leader, then the present voters, then nodes that
 // are ready.
 func Voters(s Site) []string {
-	var may []Server
+	var eligible []Server
 	for _, v := range s.Servers {
+		// A voter stays eligible unless it is being removed. Any other node must be ready and not drained.
 		if s.node(v.ID).Wish != state.WishRemove && (v.Votes || s.Ready[v.ID] && s.node(v.ID).Wish == state.WishServe) {
-			may = append(may, v)
+			eligible = append(eligible, v)
 		}
 	}
-	slices.SortStableFunc(may, func(a, b Server) int {
-		return cmp.Or(-cmp.Compare(rank(a.ID == s.Self), rank(b.ID == s.Self)), -cmp.Compare(rank(a.Votes), rank(b.Votes)),
-			-cmp.Compare(rank(s.Ready[a.ID]), rank(s.Ready[b.ID])), cmp.Compare(a.ID, b.ID))
+	slices.SortStableFunc(eligible, func(a, b Server) int {
+		return cmp.Or(
+			-cmp.Compare(boolToInt(a.ID == s.Self), boolToInt(b.ID == s.Self)),
+			-cmp.Compare(boolToInt(a.Votes), boolToInt(b.Votes)),
+			-cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID])),
+			cmp.Compare(a.ID, b.ID))
 	})
-	k := min(len(may), MaxVoters)
+	k := min(len(eligible), MaxVoters)
 	if k > 0 && k%2 == 0 {
 		k--
 	}
 	var out []string
-	for _, v := range may[:k] {
+	for _, v := range eligible[:k] {
 		out = append(out, v.ID)
 	}
 	return out
 }
 
-// leaves removes nodes that are to leave and no longer vote.
-func leaves(s Site) Step {
+// dropLeaving removes nodes that are to leave and no longer vote.
+func dropLeaving(s Site) Step {
 	for _, v := range s.Servers {
 		if s.node(v.ID).Wish == state.WishRemove && !v.Votes {
 			return Step{Deed: Drop, Node: v.ID}
@@ -167,9 +170,9 @@ func leaves(s Site) Step {
 	return Step{}
 }
 
-// drains hands leadership over if the leader is to be taken down or its battery is nearly empty. If all
+// stepDown hands leadership over if the leader is to be taken down or its battery is nearly empty. If all
 // candidates' batteries are, it keeps the lead.
-func drains(s Site) Step {
+func stepDown(s Site) Step {
 	if s.node(s.Self).Wish != state.WishDrain && !s.Low[s.Self] {
 		return Step{}
 	}
@@ -179,21 +182,22 @@ func drains(s Site) Step {
 // handOver picks the next leader. It picks one with a nearly empty battery only if the present leader has to
 // go for another reason.
 func handOver(s Site, to []string) Step {
-	last := Step{}
+	fallback := Step{}
 	for _, id := range to {
 		v, in := s.server(id)
+		// Only another voter that is ready and stays in service can lead.
 		if !in || !v.Votes || id == s.Self || !s.Ready[id] || s.node(id).Wish != state.WishServe {
 			continue
 		}
 		if !s.Low[id] {
 			return Step{Deed: HandOver, Node: id}
 		}
-		last = Step{Deed: HandOver, Node: id}
+		fallback = Step{Deed: HandOver, Node: id}
 	}
 	if s.Low[s.Self] && s.node(s.Self).Wish == state.WishServe {
 		return Step{}
 	}
-	return last
+	return fallback
 }
 
 // Why explains to people why a node doesn't vote. It returns "" if it does.

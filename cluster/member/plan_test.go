@@ -48,7 +48,7 @@ func (w *world) settle() {
 		}
 		w.do(step)
 	}
-	w.t.Fatalf("it does not come to rest: %+v", w.Site)
+	w.t.Fatalf("Next still returns steps after 100 rounds: %+v", w.Site)
 }
 
 func (w *world) do(step member.Step) {
@@ -99,7 +99,7 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-func (w *world) expect(voters ...string) {
+func (w *world) expectVoters(voters ...string) {
 	w.t.Helper()
 	w.settle()
 	if got := w.voters(); !slices.Equal(got, voters) {
@@ -109,13 +109,13 @@ func (w *world) expect(voters ...string) {
 
 func TestASiteGrowsFromOneToThreeToFiveVoters(t *testing.T) {
 	w := newWorld(t)
-	w.expect("n1")
+	w.expectVoters("n1")
 	for i, want := range [][]string{{"n1"}, {"n1", "n2", "n3"}, {"n1", "n2", "n3"}, {"n1", "n2", "n3", "n4", "n5"}, {"n1", "n2", "n3", "n4", "n5"}} {
 		id := fmt.Sprint("n", i+2)
 		w.join(id)
 		w.settle()
 		w.Ready[id] = true
-		w.expect(want...)
+		w.expectVoters(want...)
 	}
 	if why := member.Why(w.Nodes[5], w.Nodes); why == "" {
 		t.Error("the spare is not told why it does not vote")
@@ -126,7 +126,7 @@ func TestTwoNodesNeverBothVote(t *testing.T) {
 	w := newWorld(t)
 	w.join("n2")
 	w.Ready["n2"] = true
-	w.expect("n1")
+	w.expectVoters("n1")
 	if why := member.Why(w.Nodes[1], w.Nodes); why == "" {
 		t.Error("no reason is given")
 	}
@@ -135,7 +135,7 @@ func TestTwoNodesNeverBothVote(t *testing.T) {
 	w.Ready["n3"] = true
 	w.settle()
 	w.Servers[2].Votes, w.Ready["n3"] = false, false
-	w.expect("n1")
+	w.expectVoters("n1")
 }
 
 func TestRemovedDeadNodeLosesItsVoteFirst(t *testing.T) {
@@ -144,11 +144,11 @@ func TestRemovedDeadNodeLosesItsVoteFirst(t *testing.T) {
 		w.join(id)
 		w.Ready[id] = true
 	}
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	delete(w.Ready, "n3")
-	w.expect("n1", "n2", "n3") // a dead node isn't removed automatically
+	w.expectVoters("n1", "n2", "n3") // a dead node isn't removed automatically
 	w.wish("n3", state.WishRemove)
-	w.expect("n1")
+	w.expectVoters("n1")
 	if n := w.Nodes[2]; n.Role != state.NodeRemoved || len(w.Servers) != 2 {
 		t.Errorf("%+v %+v", n, w.Servers)
 	}
@@ -160,12 +160,12 @@ func TestLeavingLeaderHandsOverFirst(t *testing.T) {
 		w.join(id)
 		w.Ready[id] = true
 	}
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	w.wish("n1", state.WishRemove)
-	w.expect("n2", "n3", "n4")
+	w.expectVoters("n2", "n3", "n4")
 	w.wish(w.Self, state.WishDrain)
 	leader := w.Self
-	w.expect("n2", "n3", "n4")
+	w.expectVoters("n2", "n3", "n4")
 	if w.Self == leader {
 		t.Error("a drained node leads")
 	}
@@ -177,24 +177,24 @@ func TestLeaderWithALowBatteryHandsOver(t *testing.T) {
 		w.join(id)
 		w.Ready[id] = true
 	}
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	w.Low["n1"], w.Low["n2"] = true, true
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	if w.Self != "n3" {
 		t.Errorf("%s leads", w.Self)
 	}
 	w.Low["n3"] = true // now all batteries are nearly empty
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	if w.Self != "n3" {
-		t.Errorf("%s leads: leadership wanders", w.Self)
+		t.Errorf("%s leads, want n3 to keep the lead when all batteries are low", w.Self)
 	}
 	w.Low["n1"] = false
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	if w.Self != "n1" {
 		t.Errorf("%s leads", w.Self)
 	}
 	w.wish("n1", state.WishDrain) // a leader with a low battery is better than none
-	w.expect("n1", "n2", "n3")
+	w.expectVoters("n1", "n2", "n3")
 	if w.Self == "n1" {
 		t.Error("a drained node leads")
 	}

@@ -23,7 +23,7 @@ type Registrar struct {
 	Site      func() (state.Site, error)
 	// Began returns how the site's incarnation began, and the cluster version that a new node must know.
 	Began func() (state.Recovery, uint32, error)
-	// Use makes the state use up a token. from is the address that the request came from.
+	// Use spends a token in the record. from is the request's remote address.
 	Use func(ctx context.Context, u state.TokenUse, from string) error
 	// Known tells whether this site ever issued such a token. An unknown one must not cost a commit.
 	Known func(hash []byte) (bool, error)
@@ -32,15 +32,15 @@ type Registrar struct {
 	Now  func() time.Time
 	Log  *slog.Logger
 
-	noted atomic.Int64
+	lastNoted atomic.Int64 // when Note was last called, in Unix nanoseconds
 }
 
 // noteEvery limits the audit entries, so that somebody who tries tokens can't flood the audit log.
 const noteEvery = 10 * time.Second
 
 const (
-	requestLimit = 5 * time.Second // for a new node to send its request
-	joining      = 4               // at the same time, since each may cost a commit
+	requestTimeout     = 5 * time.Second // for a new node to send its request
+	maxConcurrentJoins = 4               // each may cost a commit
 )
 
 // Serve answers new nodes until ctx ends.
@@ -52,11 +52,11 @@ func (r *Registrar) Serve(ctx context.Context, l net.Listener) error {
 func serveStrangers(ctx context.Context, l net.Listener, answer func(context.Context, net.Conn)) error {
 	var conns sync.WaitGroup
 	defer conns.Wait()
-	room := make(chan struct{}, joining)
+	slots := make(chan struct{}, maxConcurrentJoins)
 	return jobs.Accept(ctx, l, "newcomers", func(conn net.Conn) {
-		room <- struct{}{}
+		slots <- struct{}{}
 		conns.Go(func() {
-			defer func() { <-room }()
+			defer func() { <-slots }()
 			// A silent peer must not delay the stop of this node.
 			stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
 			defer stop()
@@ -68,9 +68,9 @@ func serveStrangers(ctx context.Context, l net.Listener, answer func(context.Con
 func (r *Registrar) answer(ctx context.Context, conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	from := conn.RemoteAddr().String()
-	ctx, cancel := context.WithTimeout(ctx, joinLimit)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
-	if conn.SetDeadline(time.Now().Add(requestLimit)) != nil {
+	if conn.SetDeadline(time.Now().Add(requestTimeout)) != nil {
 		return
 	}
 	var q Request
@@ -86,18 +86,19 @@ func (r *Registrar) answer(ctx context.Context, conn net.Conn) {
 	} else {
 		r.Log.InfoContext(ctx, "a node joins", "node", q.Node, "address", q.Address, "from", from)
 	}
-	if conn.SetDeadline(time.Now().Add(requestLimit)) == nil {
+	if conn.SetDeadline(time.Now().Add(requestTimeout)) == nil {
 		_ = writeFrame(conn, g) // a node that has gone can retry with another token
 	}
 }
 
 // note audits a refusal, unless the state has already done so.
 func (r *Registrar) note(ctx context.Context, q Request, from string, err error) {
-	if _, applied := errors.AsType[applied](err); applied || fusion.FaultOf(err) == fusion.CutOff {
+	if _, applied := errors.AsType[auditedError](err); applied || fusion.FaultOf(err) == fusion.CutOff {
 		return
 	}
-	now, last := r.Now().UnixNano(), r.noted.Load()
-	if now-last < int64(noteEvery) && now >= last || !r.noted.CompareAndSwap(last, now) {
+	now, last := r.Now().UnixNano(), r.lastNoted.Load()
+	// Skip if the last entry is recent (unless the clock went back), or another goroutine is writing one.
+	if now-last < int64(noteEvery) && now >= last || !r.lastNoted.CompareAndSwap(last, now) {
 		return
 	}
 	node := q.Node
@@ -107,10 +108,10 @@ func (r *Registrar) note(ctx context.Context, q Request, from string, err error)
 	r.Note(ctx, node, from, refusal(err).Reason)
 }
 
-// applied marks a refusal by the state, which has audited it.
-type applied struct{ error }
+// auditedError marks a refusal by the state, which has audited it.
+type auditedError struct{ error }
 
-func (a applied) Unwrap() error { return a.error }
+func (a auditedError) Unwrap() error { return a.error }
 
 func refusal(err error) Grant {
 	e, ok := errors.AsType[*fusion.Error](err)
@@ -142,7 +143,7 @@ func (r *Registrar) grant(ctx context.Context, q Request, from string) (Grant, e
 		return Grant{}, errors.Join(err, fusion.E(fusion.NotAllowed, "token_unknown", "no such token was made at this site"))
 	}
 	if err := r.Use(ctx, state.TokenUse{Hash: sum[:], Node: q.Node, Address: q.Address, Key: pin}, from); err != nil {
-		return Grant{}, applied{err}
+		return Grant{}, auditedError{err}
 	}
 	chain, err := r.Authority.IssueNode(q.Certificate, pki.NodeName{Site: site.Number, Incarnation: site.Incarnation, Node: q.Node}, r.Now())
 	if err != nil {

@@ -16,15 +16,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// gate is a registrar that knows one token and counts how often it is used.
-type gate struct {
+// testRegistrar is a registrar that knows one token and counts how often it is used.
+type testRegistrar struct {
 	*Registrar
 	used  atomic.Int64
 	noted atomic.Pointer[string]
 	now   atomic.Int64
 }
 
-func newGate(t *testing.T) (*gate, Token) {
+func newTestRegistrar(t *testing.T) (*testRegistrar, Token) {
 	t.Helper()
 	a, err := pki.NewAuthority("test", rand.Reader, time.Now())
 	if err != nil {
@@ -34,7 +34,7 @@ func newGate(t *testing.T) (*gate, Token) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &gate{}
+	g := &testRegistrar{}
 	g.now.Store(time.Now().UnixNano())
 	g.Registrar = &Registrar{
 		Authority: a, Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return time.Unix(0, g.now.Load()) },
@@ -52,22 +52,22 @@ func newGate(t *testing.T) (*gate, Token) {
 	return g, token
 }
 
-func (g *gate) ask(t *testing.T, octets []byte) (grant Grant) {
+func (g *testRegistrar) ask(t *testing.T, octets []byte) (grant Grant) {
 	t.Helper()
-	here, there := net.Pipe()
+	client, server := net.Pipe()
 	done := make(chan struct{})
-	go func() { g.answer(t.Context(), there); close(done) }()
-	_ = here.SetDeadline(time.Now().Add(10 * time.Second))
-	go func() { _, _ = here.Write(octets) }()
-	if err := readFrame(here, &grant); err != nil {
+	go func() { g.answer(t.Context(), server); close(done) }()
+	_ = client.SetDeadline(time.Now().Add(10 * time.Second))
+	go func() { _, _ = client.Write(octets) }()
+	if err := readFrame(client, &grant); err != nil {
 		t.Errorf("no answer: %v", err)
 	}
-	_ = here.Close()
+	_ = client.Close()
 	<-done
 	return grant
 }
 
-func (g *gate) request(t *testing.T, token Token) Request {
+func (g *testRegistrar) request(t *testing.T, token Token) Request {
 	t.Helper()
 	_, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
@@ -86,7 +86,7 @@ func framed(t *testing.T, v any) []byte {
 }
 
 func TestRefusedNodeGetsAReasonAndKeepsItsToken(t *testing.T) {
-	g, token := newGate(t)
+	g, token := newTestRegistrar(t)
 	for reason, change := range map[string]func(*Request){
 		"other_version": func(q *Request) { q.Version++ },
 		"older_version": func(q *Request) { q.Knows = 1 },
@@ -105,7 +105,7 @@ func TestRefusedNodeGetsAReasonAndKeepsItsToken(t *testing.T) {
 		if got.Reason != reason || got.CAKey != nil || got.Chain != nil {
 			t.Errorf("%s: answered %q %s", reason, got.Reason, got.Detail)
 		}
-		if said := g.noted.Load(); said == nil || *said != reason {
+		if audited := g.noted.Load(); audited == nil || *audited != reason {
 			t.Errorf("%s is not audited", reason)
 		}
 	}
@@ -122,6 +122,7 @@ func TestRefusedNodeGetsAReasonAndKeepsItsToken(t *testing.T) {
 	if g.used.Load() != 0 {
 		t.Error("a token was spent")
 	}
+	// After all those refusals the token still works, but only once.
 	q := g.request(t, token)
 	got := g.ask(t, framed(t, q))
 	if got.Reason != "" || got.Incarnation != 2<<32|1 || got.FromIndex != 42 || got.FromTerm != 3 || len(got.CAKey) == 0 {

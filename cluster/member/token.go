@@ -26,7 +26,8 @@ const (
 	tokenPrefix = "GTJ1."
 	// invitePrefix marks a token for enrolling another site. No node can join with it.
 	invitePrefix = "GTS1."
-	tokenSize    = 2 + sha256.Size + 16
+	siteSize     = 2
+	tokenSize    = siteSize + sha256.Size + 16
 )
 
 // ErrBadToken means that a text is not a token.
@@ -66,8 +67,8 @@ func parseToken(text, prefix string) (t Token, err error) {
 		return t, ErrBadToken
 	}
 	t.Site = fusion.Site(binary.BigEndian.Uint16(b))
-	copy(t.CA[:], b[2:])
-	copy(t.Secret[:], b[2+sha256.Size:])
+	copy(t.CA[:], b[siteSize:])
+	copy(t.Secret[:], b[siteSize+sha256.Size:])
 	if t.Site < 1 || t.Site > fusion.MaxSite {
 		return t, ErrBadToken
 	}

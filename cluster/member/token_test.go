@@ -16,7 +16,7 @@ func TestATokenIsReadBack(t *testing.T) {
 	}
 	for _, text := range []string{"", "GTJ1.", want.String(), want.String()[:60] + "@a:1", "GTJ2" + want.String()[4:] + "@a:1", want.String() + "@nowhere", Token{}.String() + "@a:1"} {
 		if _, _, err := ParseInvitation(text); err == nil {
-			t.Errorf("%q was taken", text)
+			t.Errorf("the invalid invitation %q was accepted", text)
 		}
 	}
 }

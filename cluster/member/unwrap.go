@@ -15,7 +15,7 @@ var (
 func Unwrap(words []string) []string {
 	var out []string
 	for _, word := range strings.Fields(strings.Join(words, " ")) {
-		if last := len(out) - 1; last >= 0 && goesOn(out[last], word) {
+		if last := len(out) - 1; last >= 0 && continues(out[last], word) {
 			out[last] += word
 			continue
 		}
@@ -24,9 +24,9 @@ func Unwrap(words []string) []string {
 	return out
 }
 
-// goesOn reports whether a word continues the one before. A token ends with the port of its host. A card may
-// be followed by addresses, "via=" or "wait".
-func goesOn(before, word string) bool {
+// continues reports whether word is a further piece of the previous word. A token ends with the port of its
+// host. A card may be followed by addresses, "via=" or "wait".
+func continues(before, word string) bool {
 	if tokenBegins.MatchString(before) {
 		return !strings.Contains(before, ":")
 	}

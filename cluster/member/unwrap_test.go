@@ -6,7 +6,7 @@ import (
 )
 
 func TestACardOrTokenThatMailHasBrokenIsOneWord(t *testing.T) {
-	for _, c := range [][2][]string{
+	for _, c := range [][2][]string{ // input, want
 		{{"admit", "guantong-site-1.ab\r\ncd\n.ef", "wait"}, {"admit", "guantong-site-1.abcd.ef", "wait"}},
 		{{"admit", "guantong-site-1.ab", "cd.e", "f", "10.0.0.1:7400", "via=3,4"}, {"admit", "guantong-site-1.abcd.ef", "10.0.0.1:7400", "via=3,4"}},
 		{{"admit", "guantong-site-1.ab\u00a0cd.ef", "via=3"}, {"admit", "guantong-site-1.abcd.ef", "via=3"}},

@@ -13,8 +13,8 @@ func Reachable(listen, bound string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("nodes.listen: %w", err)
 	}
-	if _, took, err := net.SplitHostPort(bound); err == nil {
-		port = took
+	if _, boundPort, err := net.SplitHostPort(bound); err == nil {
+		port = boundPort
 	}
 	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {
 		return net.JoinHostPort(host, port), nil
@@ -28,8 +28,8 @@ func Reachable(listen, bound string) (string, error) {
 			return net.JoinHostPort(n.IP.String(), port), nil
 		}
 	}
-	if near := linkLocal(); near != "" {
-		return net.JoinHostPort(near, port), nil
+	if local := linkLocal(); local != "" {
+		return net.JoinHostPort(local, port), nil
 	}
 	return "", errors.New("this machine has no address that other nodes could reach: set nodes.announce")
 }

@@ -29,7 +29,7 @@ type Guests struct {
 func (m *Mux) Guests(protocol string, conf *tls.Config) *Guests {
 	conf = conf.Clone()
 	conf.NextProtos, conf.MinVersion, conf.SessionTicketsDisabled = []string{protocol}, tls.VersionTLS13, true
-	g := &Guests{mux: m, conf: conf, conns: make(chan *quic.Conn, waiting)}
+	g := &Guests{mux: m, conf: conf, conns: make(chan *quic.Conn, acceptBacklog)}
 	m.paths.mu.Lock()
 	defer m.paths.mu.Unlock()
 	m.paths.guests[protocol] = g
@@ -86,14 +86,14 @@ func (m *Mux) refusePath(from string, err error) {
 	m.stats.Refused++
 	m.mu.Unlock()
 	m.cfg.Log.Info("a path to the node port was refused", "from", from, "error", err)
-	m.tell(from, err)
+	m.reportRefusal(from, err)
 }
 
-func (g *Guests) give(conn *quic.Conn) {
+func (g *Guests) enqueue(conn *quic.Conn) {
 	select {
 	case g.conns <- conn:
 	default:
-		_ = conn.CloseWithError(1, "too many")
+		_ = conn.CloseWithError(codeRefused, "too many")
 	}
 }
 
@@ -117,6 +117,6 @@ func (g *Guests) Dial(ctx context.Context, address string, conf *tls.Config) (*q
 	conf = conf.Clone()
 	conf.NextProtos, conf.MinVersion = g.conf.NextProtos, tls.VersionTLS13
 	c := listenConfig(g.mux)
-	c.KeepAlivePeriod, c.MaxIncomingStreams = guestIdle/3, -1
+	c.KeepAlivePeriod, c.MaxIncomingStreams = guestIdle/3, noStreams
 	return quicnet.Dial(ctx, g.mux.paths.transport, address, conf, c)
 }

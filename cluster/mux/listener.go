@@ -7,32 +7,32 @@ import (
 	"sync"
 )
 
-// waiting is how many connections of a protocol may wait to be accepted.
-const waiting = 64
+// acceptBacklog is how many connections of a protocol may wait to be accepted.
+const acceptBacklog = 64
 
 // protocolListener is the listener of one protocol.
 type protocolListener struct {
 	mux    *Mux
 	conns  chan net.Conn
-	closed context.Context
-	close  context.CancelFunc
+	ctx    context.Context // ends with Close
+	cancel context.CancelFunc
 }
 
 // Listener returns the listener of a protocol. Closing it doesn't close the port. Call it once per protocol.
 func (m *Mux) Listener(protocol string) net.Listener {
-	l := &protocolListener{mux: m, conns: make(chan net.Conn, waiting)}
-	l.closed, l.close = context.WithCancel(m.ctx)
+	l := &protocolListener{mux: m, conns: make(chan net.Conn, acceptBacklog)}
+	l.ctx, l.cancel = context.WithCancel(m.ctx)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.lines[protocol] = l
+	m.listeners[protocol] = l
 	return l
 }
 
-func (l *protocolListener) give(ctx context.Context, c net.Conn) error {
+func (l *protocolListener) enqueue(ctx context.Context, c net.Conn) error {
 	select {
 	case l.conns <- c:
 		return nil
-	case <-l.closed.Done():
+	case <-l.ctx.Done():
 		return ErrClosed
 	case <-ctx.Done():
 		return ErrClosed
@@ -42,21 +42,21 @@ func (l *protocolListener) give(ctx context.Context, c net.Conn) error {
 // Accept implements net.Listener. It returns net.ErrClosed after Close.
 func (l *protocolListener) Accept() (net.Conn, error) {
 	select {
-	case <-l.closed.Done():
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	default:
 	}
 	select {
 	case c := <-l.conns:
 		return c, nil
-	case <-l.closed.Done():
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	}
 }
 
 // Close implements net.Listener.
 func (l *protocolListener) Close() error {
-	l.close()
+	l.cancel()
 	for {
 		select {
 		case c := <-l.conns:
@@ -86,50 +86,50 @@ func (m *Mux) Stats() Stats {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.stats
-	s.Open = m.limit.all
+	s.Open = m.limit.open
 	return s
 }
 
 // limits counts open connections and handshakes by source.
 type limits struct {
-	all, shaking int
-	sources      map[netip.Addr]*use
+	open, handshakes int
+	sources          map[netip.Addr]*sourceUsage
 }
 
-type use struct{ open, shaking int }
+type sourceUsage struct{ open, handshakes int }
 
-func newLimits() limits { return limits{sources: make(map[netip.Addr]*use)} }
+func newLimits() limits { return limits{sources: make(map[netip.Addr]*sourceUsage)} }
 
-func (l *limits) take(from netip.Addr, c Config) bool {
+func (l *limits) acquire(from netip.Addr, c Config) bool {
 	u := l.sources[from]
 	if u == nil {
-		u = &use{}
+		u = &sourceUsage{}
 	}
-	if l.shaking >= c.MaxPending || u.shaking >= c.MaxPerSource || u.open >= c.MaxOpen {
+	if l.handshakes >= c.MaxPending || u.handshakes >= c.MaxPerSource || u.open >= c.MaxOpen {
 		return false
 	}
 	u.open++
-	u.shaking++
-	l.all++
-	l.shaking++
+	u.handshakes++
+	l.open++
+	l.handshakes++
 	l.sources[from] = u
 	return true
 }
 
-func (l *limits) shook(from netip.Addr) {
-	l.sources[from].shaking--
-	l.shaking--
-	l.forget(from)
+func (l *limits) handshakeDone(from netip.Addr) {
+	l.sources[from].handshakes--
+	l.handshakes--
+	l.dropIfUnused(from)
 }
 
-func (l *limits) gone(from netip.Addr) {
+func (l *limits) connClosed(from netip.Addr) {
 	l.sources[from].open--
-	l.all--
-	l.forget(from)
+	l.open--
+	l.dropIfUnused(from)
 }
 
-func (l *limits) forget(from netip.Addr) {
-	if u := l.sources[from]; u.open == 0 && u.shaking == 0 {
+func (l *limits) dropIfUnused(from netip.Addr) {
+	if u := l.sources[from]; u.open == 0 && u.handshakes == 0 {
 		delete(l.sources, from)
 	}
 }
@@ -141,15 +141,15 @@ func sourceOf(a net.Addr) netip.Addr {
 	return netip.Addr{}
 }
 
-// counted calls gone once, when the connection is closed.
-type counted struct {
+// countedConn calls onClose once, when the connection is closed.
+type countedConn struct {
 	net.Conn
-	once sync.Once
-	gone func()
+	once    sync.Once
+	onClose func()
 }
 
 // Close implements net.Conn.
-func (c *counted) Close() error {
-	c.once.Do(c.gone)
+func (c *countedConn) Close() error {
+	c.once.Do(c.onClose)
 	return c.Conn.Close()
 }

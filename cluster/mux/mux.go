@@ -78,9 +78,9 @@ type Mux struct {
 	running  sync.WaitGroup
 
 	mu        sync.Mutex
-	lines     map[string]*protocolListener
+	listeners map[string]*protocolListener // by protocol
 	limit     limits
-	strangers refusalLog
+	refusals  refusalLog
 	stats     Stats
 }
 
@@ -91,7 +91,7 @@ func Open(ctx context.Context, cfg Config) (*Mux, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open node port: %w", err)
 	}
-	m := &Mux{cfg: cfg, listener: l, lines: make(map[string]*protocolListener), limit: newLimits()}
+	m := &Mux{cfg: cfg, listener: l, listeners: make(map[string]*protocolListener), limit: newLimits()}
 	m.ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := m.openPaths(udp); err != nil {
 		return nil, errors.Join(err, l.Close(), udp.Close())
@@ -159,16 +159,16 @@ func (m *Mux) accept() {
 			}
 			continue
 		}
-		m.begin(conn)
+		m.startHandshake(conn)
 	}
 }
 
-// begin starts a handshake, unless the source has too many already.
-func (m *Mux) begin(conn net.Conn) {
+// startHandshake starts a handshake, unless the source has too many already.
+func (m *Mux) startHandshake(conn net.Conn) {
 	source := sourceOf(conn.RemoteAddr())
 	m.mu.Lock()
 	m.stats.Accepted++
-	ok := m.limit.take(source, m.cfg)
+	ok := m.limit.acquire(source, m.cfg)
 	if !ok {
 		m.stats.Limited++
 	}
@@ -181,14 +181,14 @@ func (m *Mux) begin(conn net.Conn) {
 }
 
 func (m *Mux) handshake(conn net.Conn, source netip.Addr) {
-	held := &counted{Conn: conn, gone: func() { m.release(source) }}
-	tc := tls.Server(held, m.serverTLS())
+	counted := &countedConn{Conn: conn, onClose: func() { m.release(source) }}
+	tc := tls.Server(counted, m.serverTLS())
 	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Handshake)
 	err := tc.HandshakeContext(ctx)
 	cancel()
 	m.mu.Lock()
-	m.limit.shook(source)
-	l := m.lines[tc.ConnectionState().NegotiatedProtocol]
+	m.limit.handshakeDone(source)
+	l := m.listeners[tc.ConnectionState().NegotiatedProtocol]
 	if err == nil && l == nil {
 		err = fmt.Errorf("no protocol %q here", tc.ConnectionState().NegotiatedProtocol)
 	}
@@ -197,20 +197,20 @@ func (m *Mux) handshake(conn net.Conn, source netip.Addr) {
 	}
 	m.mu.Unlock()
 	if err == nil {
-		err = l.give(m.ctx, tc)
+		err = l.enqueue(m.ctx, tc)
 	}
 	if err != nil {
 		m.cfg.Log.Info("a connection to the node port was refused", "from", conn.RemoteAddr().String(), "error", err)
-		m.tell(conn.RemoteAddr().String(), err)
+		m.reportRefusal(conn.RemoteAddr().String(), err)
 		_ = tc.Close()
-		_ = held.Close() // tls.Conn.Close may be waiting for a peer that doesn't read
+		_ = counted.Close() // tls.Conn.Close may be waiting for a peer that doesn't read
 	}
 }
 
 func (m *Mux) release(source netip.Addr) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.limit.gone(source)
+	m.limit.connClosed(source)
 }
 
 // serverTLS requires a node's certificate except for the protocols of new nodes and of other sites.
@@ -220,12 +220,12 @@ func (m *Mux) serverTLS() *tls.Config {
 		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: m.cfg.Roots, VerifyConnection: m.admit(""),
 		SessionTicketsDisabled: true, Time: m.cfg.Now,
 	}
-	strangers := func(protocol string) *tls.Config {
+	withoutClientCert := func(protocol string) *tls.Config {
 		return &tls.Config{
 			GetCertificate: nodes.GetCertificate, MinVersion: tls.VersionTLS13, NextProtos: []string{protocol}, SessionTicketsDisabled: true, Time: m.cfg.Now,
 		}
 	}
-	join, enrol := strangers(Join), strangers(Enrol)
+	join, enrol := withoutClientCert(Join), withoutClientCert(Enrol)
 	outer := nodes.Clone()
 	outer.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		for _, conf := range []*tls.Config{join, enrol} {
@@ -257,7 +257,7 @@ func (m *Mux) Dial(ctx context.Context, address, node, protocol string) (*tls.Co
 }
 
 // admit returns a check of the node at the other end, whose certificate chain was already verified.
-func (m *Mux) admit(want string) func(tls.ConnectionState) error {
+func (m *Mux) admit(wantNode string) func(tls.ConnectionState) error {
 	return func(cs tls.ConnectionState) error {
 		name, pin, err := peer(cs)
 		if err != nil {
@@ -270,17 +270,17 @@ func (m *Mux) admit(want string) func(tls.ConnectionState) error {
 		case name.Site != self.Site:
 			return fusion.E(fusion.NotAllowed, "other_site", "the node is of site %d, this is site %d", name.Site, self.Site)
 		case name.Incarnation != self.Incarnation:
-			m.overtaken(name.Incarnation)
+			m.noteIncarnation(name.Incarnation)
 			return fusion.E(fusion.NotAllowed, "other_incarnation", "the node is of incarnation %d, this is %d", name.Incarnation, self.Incarnation)
-		case want != "" && name.Node != want:
-			return fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, want)
+		case wantNode != "" && name.Node != wantNode:
+			return fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, wantNode)
 		}
 		return m.cfg.Admit(name, pin)
 	}
 }
 
-// tell reports a refusal to Config.Refused if people should know about it.
-func (m *Mux) tell(from string, err error) {
+// reportRefusal reports a refusal to Config.Refused if people should know about it.
+func (m *Mux) reportRefusal(from string, err error) {
 	reason := ""
 	if e, ok := errors.AsType[*fusion.Error](err); ok && e.Fault == fusion.NotAllowed {
 		reason = e.Reason
@@ -288,21 +288,22 @@ func (m *Mux) tell(from string, err error) {
 	if _, ok := errors.AsType[x509.UnknownAuthorityError](err); ok {
 		reason = "other_ca"
 	}
-	host, _, bad := net.SplitHostPort(from)
-	if bad != nil {
+	host, _, splitErr := net.SplitHostPort(from)
+	if splitErr != nil {
 		host = from
 	}
-	if reason != "" && m.cfg.Refused != nil && m.strangers.news(host, reason, time.Now()) {
+	if reason != "" && m.cfg.Refused != nil && m.refusals.shouldReport(host, reason, time.Now()) {
 		m.cfg.Refused(host, reason, err)
 	}
 }
 
-// overtaken records a later incarnation. It is genuine, because its certificate comes from the site's own CA.
-func (m *Mux) overtaken(by uint64) {
+// noteIncarnation remembers another node's incarnation if it is later than ours. It is genuine, because its
+// certificate comes from the site's own CA. Only the upper 32 bits are ordered.
+func (m *Mux) noteIncarnation(incarnation uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if by>>32 > m.cfg.Self.Incarnation>>32 {
-		m.stats.Newer = max(m.stats.Newer, by)
+	if incarnation>>32 > m.cfg.Self.Incarnation>>32 {
+		m.stats.Newer = max(m.stats.Newer, incarnation)
 	}
 }
 

@@ -20,8 +20,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
-// patience bounds what must happen, even if a busy machine stands still for seconds.
-const patience = 30 * time.Second
+// testTimeout is generous, because a busy machine may pause for seconds.
+const testTimeout = 30 * time.Second
 
 func authority(t testing.TB) *pki.Authority {
 	t.Helper()
@@ -53,7 +53,7 @@ func open(t testing.TB, a *pki.Authority, name pki.NodeName, change func(*mux.Co
 	t.Helper()
 	cfg := mux.Config{
 		Listen: "127.0.0.1:0", Self: name, Certificate: pki.Always(nodeCertificate(t, a, name)), Roots: a.Pool(),
-		Handshake: patience,
+		Handshake: testTimeout,
 	}
 	if change != nil {
 		change(&cfg)
@@ -85,10 +85,10 @@ func echo(l net.Listener) <-chan string {
 	return who
 }
 
-// reaches tells whether an octet gets there and back. With TLS 1.3 a client notices a refusal only when it
+// roundTrip sends an octet and waits for its echo. With TLS 1.3 a client notices a refusal only when it
 // reads.
-func reaches(c net.Conn) error {
-	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
+func roundTrip(c net.Conn) error {
+	if err := c.SetDeadline(time.Now().Add(testTimeout)); err != nil {
 		return err
 	}
 	if _, err := c.Write([]byte("x")); err != nil {
@@ -107,7 +107,7 @@ func TestNodesConnectByProtocol(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := reaches(c); err != nil {
+		if err := roundTrip(c); err != nil {
 			t.Fatal(err)
 		}
 		if got := <-who; got != "node-2" {
@@ -123,16 +123,16 @@ func TestNodesConnectByProtocol(t *testing.T) {
 func TestNewConnectionsUseARenewedCertificate(t *testing.T) {
 	a := authority(t)
 	var cert atomic.Pointer[tls.Certificate]
-	show := func(c tls.Certificate) { cert.Store(&c) }
-	show(nodeCertificate(t, authority(t), named("node-2"))) // an invalid certificate, like an expired one
+	setCert := func(c tls.Certificate) { cert.Store(&c) }
+	setCert(nodeCertificate(t, authority(t), named("node-2"))) // an invalid certificate, like an expired one
 	m1, m2 := open(t, a, named("node-1"), nil), open(t, a, named("node-2"), func(c *mux.Config) { c.Certificate = cert.Load })
 	echo(m1.Listener(mux.Raft))
 	echo(m2.Listener(mux.Raft))
-	meet := func(from, to *mux.Mux, node string) error {
+	connect := func(from, to *mux.Mux, node string) error {
 		c, err := from.Dial(t.Context(), to.Addr().String(), node, mux.Raft)
 		if err == nil {
 			defer func() { _ = c.Close() }()
-			err = reaches(c)
+			err = roundTrip(c)
 		}
 		if err != nil {
 			return err
@@ -143,22 +143,22 @@ func TestNewConnectionsUseARenewedCertificate(t *testing.T) {
 		}
 		return err
 	}
-	if meet(m1, m2, "node-2") == nil || meet(m2, m1, "node-1") == nil {
-		t.Fatal("a bad certificate was taken")
+	if connect(m1, m2, "node-2") == nil || connect(m2, m1, "node-1") == nil {
+		t.Fatal("a bad certificate was accepted")
 	}
-	show(nodeCertificate(t, a, named("node-2")))
-	if err := errors.Join(meet(m1, m2, "node-2"), meet(m2, m1, "node-1")); err != nil {
+	setCert(nodeCertificate(t, a, named("node-2")))
+	if err := errors.Join(connect(m1, m2, "node-2"), connect(m2, m1, "node-1")); err != nil {
 		t.Error(err)
 	}
 }
 
-// refused waits until the number of refusals is reached. The other end gets the alert a moment before the
+// awaitRefusals waits until the number of refusals is reached. The other end gets the alert a moment before the
 // refusal is counted.
-func refused(t *testing.T, m *mux.Mux, want uint64) {
+func awaitRefusals(t *testing.T, m *mux.Mux, want uint64) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
-	for end := time.Now().Add(patience); m.Stats().Refused != want && time.Now().Before(end); {
+	for end := time.Now().Add(testTimeout); m.Stats().Refused != want && time.Now().Before(end); {
 		<-tick.C
 	}
 	if s := m.Stats(); s.Refused != want {
@@ -169,7 +169,7 @@ func refused(t *testing.T, m *mux.Mux, want uint64) {
 func TestStrangersAreRefused(t *testing.T) {
 	a, other := authority(t), authority(t)
 	var mu sync.Mutex
-	told := make(map[string]int)
+	reported := make(map[string]int)
 	removed := fusion.E(fusion.NotAllowed, "removed", "")
 	m := open(t, a, named("node-1"), func(c *mux.Config) {
 		c.Admit = func(n pki.NodeName, _ string) error {
@@ -181,8 +181,8 @@ func TestStrangersAreRefused(t *testing.T) {
 		c.Refused = func(_, reason string, err error) {
 			mu.Lock()
 			defer mu.Unlock()
-			if told[reason]++; err == nil {
-				t.Error("no error is told")
+			if reported[reason]++; err == nil {
+				t.Error("Refused was called without an error")
 			}
 		}
 	})
@@ -207,7 +207,7 @@ func TestStrangersAreRefused(t *testing.T) {
 		for _, protocols := range [][]string{{mux.Raft}, {mux.Join, mux.Raft}, {"h2"}, nil} {
 			c, err := tls.Dial("tcp", m.Addr().String(), &tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: a.Pool(), ServerName: pki.NodeHost, NextProtos: protocols})
 			if err == nil {
-				err = reaches(c)
+				err = roundTrip(c)
 				_ = c.Close()
 			}
 			if err == nil {
@@ -215,16 +215,16 @@ func TestStrangersAreRefused(t *testing.T) {
 			}
 		}
 	}
-	refused(t, m, 28)
+	awaitRefusals(t, m, 28) // 7 certificates, each with 4 lists of protocols
 	mu.Lock()
 	defer mu.Unlock()
 	for _, reason := range []string{"other_ca", "other_site", "other_incarnation", "removed"} {
-		if told[reason] == 0 {
-			t.Errorf("nobody is told of %s: %v", reason, told)
+		if reported[reason] == 0 {
+			t.Errorf("Refused was not called for %s: %v", reason, reported)
 		}
 	}
 	if m.Stats().Newer != 3<<32|7 {
-		t.Errorf("it does not know that the site went on without it: %+v", m.Stats())
+		t.Errorf("Stats.Newer lacks the later incarnation: %+v", m.Stats())
 	}
 }
 
@@ -255,7 +255,7 @@ func TestGarbageAndSilentConnectionsAreClosed(t *testing.T) {
 		}
 		_ = c.Close()
 	}
-	refused(t, m, 3)
+	awaitRefusals(t, m, 3)
 	m = open(t, a, named("node-1"), limited)
 	echo(m.Listener(mux.Raft))
 	// Of five silent connections the fifth is closed at once, the others after the handshake's limit.
@@ -283,7 +283,7 @@ func TestGarbageAndSilentConnectionsAreClosed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := reaches(c); err != nil {
+	if err := roundTrip(c); err != nil {
 		t.Error("a node is kept out: ", err)
 	}
 }
@@ -298,7 +298,7 @@ func TestPathsCarryAStreamAndDatagramsBetweenNodes(t *testing.T) {
 	if _, err := p.Write([]byte("hello")); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	q, err := two.AcceptPath(ctx)
 	if err != nil || q.Node() != "node-1" || p.Node() != "node-2" {
@@ -368,8 +368,8 @@ func linkLocal(t *testing.T) string {
 
 func TestRefusedPathsAreCountedAndReported(t *testing.T) {
 	a, other := authority(t), authority(t)
-	told := make(chan string, 8)
-	m := open(t, a, named("node-1"), func(c *mux.Config) { c.Refused = func(_, reason string, _ error) { told <- reason } })
+	reported := make(chan string, 8)
+	m := open(t, a, named("node-1"), func(c *mux.Config) { c.Refused = func(_, reason string, _ error) { reported <- reason } })
 	for want, cert := range map[string]tls.Certificate{
 		"other_ca":          nodeCertificate(t, other, named("node-2")),
 		"other_site":        nodeCertificate(t, a, pki.NodeName{Site: 2, Node: "node-2"}),
@@ -382,15 +382,15 @@ func TestRefusedPathsAreCountedAndReported(t *testing.T) {
 			<-conn.Context().Done()
 		}
 		select {
-		case reason := <-told:
+		case reason := <-reported:
 			if reason != want {
 				t.Errorf("%s instead of %s", reason, want)
 			}
 		case <-time.After(20 * time.Second):
-			t.Errorf("nobody is told of %s", want)
+			t.Errorf("Refused was not called for %s", want)
 		}
 	}
-	refused(t, m, 3)
+	awaitRefusals(t, m, 3)
 }
 
 func TestRestartedNodeResetsOldPaths(t *testing.T) {
@@ -413,17 +413,17 @@ func TestRestartedNodeResetsOldPaths(t *testing.T) {
 		t.Fatal(err)
 	}
 	open(t, a, named("node-2"), func(c *mux.Config) { same(c); c.Listen = address })
-	beat := time.NewTicker(50 * time.Millisecond)
-	defer beat.Stop()
-	for range 40 { // 2 s in beats, which a pause of the machine doesn't use up
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for range 40 { // 2 s, counted in ticks so that a pause of the machine doesn't use them up
 		select {
 		case <-p.Done():
 			return
-		case <-beat.C:
+		case <-tick.C:
 			_ = p.SendDatagram(make([]byte, 100)) // the path may be closed already
 		}
 	}
-	t.Fatal("it still stands")
+	t.Fatal("the old path is still open after the restart")
 }
 
 func TestStrangersGetNoPath(t *testing.T) {
@@ -456,6 +456,7 @@ func TestStrangersGetNoPath(t *testing.T) {
 	if _, err := open(t, a, named("node-1"), nil).DialPath(t.Context(), two.Addr().String(), "node-3"); err == nil {
 		t.Error("node-2 was taken for node-3")
 	}
+	// Garbage on the UDP port doesn't keep a real node out.
 	udp, err := net.Dial("udp", two.Addr().String())
 	if err != nil {
 		t.Fatal(err)

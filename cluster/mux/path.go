@@ -24,6 +24,15 @@ const Live = "guantong-live/1"
 // pathIdle is how long a path may be silent until it counts as broken. Its users send many times a second.
 const pathIdle = 4 * time.Second
 
+// QUIC application error codes.
+const (
+	codeClosed  = 0
+	codeRefused = 1
+)
+
+// noStreams, as a stream limit in quic.Config, forbids such streams.
+const noStreams = -1
+
 // Path is a QUIC connection to another node (RFC 9000). It has one ordered stream in each direction, and
 // datagrams (RFC 9221), which are lost rather than late. Read and Write use the stream; call each from one
 // goroutine at a time.
@@ -60,7 +69,7 @@ func (p *Path) ReceiveDatagram(ctx context.Context) ([]byte, error) {
 func (p *Path) Done() <-chan struct{} { return p.conn.Context().Done() }
 
 // Close closes the path at once and sends the reason to the other end.
-func (p *Path) Close(reason string) error { return p.conn.CloseWithError(0, reason) }
+func (p *Path) Close(reason string) error { return p.conn.CloseWithError(codeClosed, reason) }
 
 // paths is the QUIC side of a Mux: a UDP socket with the same port number as the TCP listener.
 type paths struct {
@@ -76,7 +85,7 @@ type paths struct {
 func pathConfig(m *Mux) *quic.Config {
 	return quicnet.Config(quic.Config{
 		HandshakeIdleTimeout: m.cfg.Handshake, MaxIdleTimeout: pathIdle,
-		MaxIncomingStreams: 1, MaxIncomingUniStreams: -1,
+		MaxIncomingStreams: 1, MaxIncomingUniStreams: noStreams,
 	})
 }
 
@@ -94,7 +103,7 @@ func listenConfig(m *Mux) *quic.Config {
 
 // openPaths listens for paths on the UDP socket.
 func (m *Mux) openPaths(socket net.PacketConn) (err error) {
-	p := &paths{socket: socket, transport: &quic.Transport{Conn: socket}, ready: make(chan *Path, waiting), guests: make(map[string]*Guests)}
+	p := &paths{socket: socket, transport: &quic.Transport{Conn: socket}, ready: make(chan *Path, acceptBacklog), guests: make(map[string]*Guests)}
 	if p.transport.StatelessResetKey, err = resetKey(m.cfg.Certificate()); err != nil {
 		return err
 	}
@@ -148,15 +157,15 @@ func (m *Mux) acceptPaths() {
 			return
 		}
 		if g := m.paths.guest(conn.ConnectionState().TLS.NegotiatedProtocol); g != nil {
-			g.give(conn)
+			g.enqueue(conn)
 			continue
 		}
-		opening.Go(func() { m.welcomePath(conn) })
+		opening.Go(func() { m.acceptStream(conn) })
 	}
 }
 
-// welcomePath passes a connection on once its stream is open.
-func (m *Mux) welcomePath(conn *quic.Conn) {
+// acceptStream waits for a connection's stream, and then queues the path for AcceptPath.
+func (m *Mux) acceptStream(conn *quic.Conn) {
 	ctx, cancel := context.WithTimeout(m.ctx, m.cfg.Handshake)
 	defer cancel()
 	p, err := newPath(conn, func() (*quic.Stream, error) { return conn.AcceptStream(ctx) })
@@ -169,7 +178,7 @@ func (m *Mux) welcomePath(conn *quic.Conn) {
 		}
 	}
 	m.refusePath(conn.RemoteAddr().String(), err)
-	_ = conn.CloseWithError(1, "refused")
+	_ = conn.CloseWithError(codeRefused, "refused")
 }
 
 func newPath(conn *quic.Conn, open func() (*quic.Stream, error)) (*Path, error) {
@@ -194,7 +203,8 @@ func (m *Mux) DialPath(ctx context.Context, address, node string) (*Path, error)
 	}
 	p, err := newPath(conn, func() (*quic.Stream, error) { return conn.OpenStreamSync(ctx) })
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("reach node %s at %s: %w", node, address, err), conn.CloseWithError(1, "no stream"))
+		return nil, errors.Join(fmt.Errorf("reach node %s at %s: %w", node, address, err),
+			conn.CloseWithError(codeRefused, "no stream"))
 	}
 	return p, nil
 }

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	goneShown           = 10 * time.Minute // for which the gateways of a lost node are shown
+	lostNodeGrace       = 10 * time.Minute // how long the gateways of a lost node are still shown
 	gatewaysEvery       = time.Second
 	gatewayRestartAfter = 5 * time.Second // before a failed gateway is restarted
 )
@@ -36,7 +36,7 @@ type Gateways struct {
 // NewGateways starts sharing the state of gateways. enter marks the unit of a radio channel as present.
 func NewGateways(self string, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Gateways {
 	return &Gateways{self: self, enter: enter, log: log,
-		table: gossip.NewTable[wire.GatewayState](gossip.TableConfig{Open: open, Name: "gateways", Grace: goneShown, Limit: 1000, Log: log})}
+		table: gossip.NewTable[wire.GatewayState](gossip.TableConfig{Open: open, Name: "gateways", Grace: lostNodeGrace, Limit: 1000, Log: log})}
 }
 
 // Add adds a gateway. Call it before Run.
@@ -48,8 +48,8 @@ func (g *Gateways) Add(gw transports.Gateway) error {
 	return nil
 }
 
-// AddShown adds something that is only shown among the gateways, because another part does its work. If its
-// name is taken, it gets a suffix.
+// AddShown adds an entry that only appears in the list of gateways; another component runs it. If its name is
+// taken, it gets a suffix.
 func (g *Gateways) AddShown(name, suffix string, state func() transports.GatewayState) {
 	for g.Find(name) != nil {
 		name += suffix
@@ -57,6 +57,7 @@ func (g *Gateways) AddShown(name, suffix string, state func() transports.Gateway
 	g.list = append(g.list, shownGateway{name, state})
 }
 
+// shownGateway has a state to display, but nothing to run.
 type shownGateway struct {
 	name  string
 	state func() transports.GatewayState
@@ -89,15 +90,15 @@ func (g *Gateways) Run(ctx context.Context) error {
 	for _, gw := range g.list {
 		running.Go(func() { g.supervise(ctx, gw) })
 	}
-	told, onAir := make(map[string]wire.GatewayState), make(map[fusion.Number]func())
+	published, onAir := make(map[string]wire.GatewayState), make(map[fusion.Number]func())
 	for range jobs.NowAndEvery(ctx, gatewaysEvery) {
 		g.markPresent(onAir)
 		for _, gw := range g.list {
 			st := g.State(gw)
-			if sameJSON(told[st.Name], st) {
+			if sameJSON(published[st.Name], st) {
 				continue
 			}
-			if told[st.Name] = st; st.Kind == "" {
+			if published[st.Name] = st; st.Kind == "" {
 				g.table.Drop(st.Name)
 			} else {
 				g.table.Set(st.Name, st)
@@ -115,11 +116,11 @@ func (g *Gateways) markPresent(onAir map[fusion.Number]func()) {
 			up[c.Unit] = up[c.Unit] || c.Up
 		}
 	}
-	for n, is := range up {
+	for n, isUp := range up {
 		switch leave := onAir[n]; {
-		case is && leave == nil && n != 0:
+		case isUp && leave == nil && n != 0:
 			onAir[n] = g.enter(n)
-		case !is && leave != nil:
+		case !isUp && leave != nil:
 			leave()
 			delete(onAir, n)
 		}
@@ -148,8 +149,8 @@ func (g *Gateways) All() []wire.GatewayState {
 			list = append(list, st)
 		}
 	}
-	g.table.All(func(_, _ string, st wire.GatewayState, there bool) {
-		if !there {
+	g.table.All(func(_, _ string, st wire.GatewayState, nodeUp bool) {
+		if !nodeUp {
 			st.Up, st.Fault, st.Why = false, "node_gone", "the node that it is plugged into is not heard"
 		}
 		list = append(list, st)

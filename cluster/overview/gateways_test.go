@@ -12,7 +12,7 @@ func TestATrunkMayHaveTheNameOfARadioSystem(t *testing.T) {
 	g := NewGateways("node-1", gossip.Alone, nil, slog.New(slog.DiscardHandler))
 	up := func() transports.GatewayState { return transports.GatewayState{Kind: "trunk"} }
 	if err := g.Add(shownGateway{"yantan", up}); err != nil || g.Add(shownGateway{"yantan", up}) == nil {
-		t.Errorf("%v; and two gateways may have one name", err)
+		t.Errorf("want the first Add to succeed (got %v), and a second with the same name to fail", err)
 	}
 	for _, name := range []string{"yantan", "pstn"} {
 		g.AddShown(name, " (SIP)", up)

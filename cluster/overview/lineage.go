@@ -9,11 +9,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// LinkedElsewhere returns the sites to which other nodes of this site have links that end when the site is silent.
+// LinkedElsewhere returns the sites to which other nodes of this site have an internet or VSAT link. Such a
+// link closes when its site falls silent, so it proves that the site is alive.
 func (c *Sites) LinkedElsewhere() []fusion.Site {
 	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
 		return slices.ContainsFunc(x.Links, func(l wire.SiteLink) bool {
-			return carries(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
+			return usable(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
 		})
 	})
 }
@@ -44,6 +45,7 @@ func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
 	return err
 }
 
+// rivalsOf lists the incarnations of a site that compete with the one that we follow.
 func rivalsOf(l state.Lineage) (out []wire.SiteRival) {
 	for _, o := range l.Rivals() {
 		out = append(out, wire.SiteRival{Incarnation: state.IncarnationText(o.Incarnation), Since: o.At, Address: o.Address})
@@ -51,6 +53,7 @@ func rivalsOf(l state.Lineage) (out []wire.SiteRival) {
 	return out
 }
 
+// reportedBy lists the incarnations that compete with our own, as site s has reported them.
 func reportedBy(s fusion.Site, reports []state.RivalReport) (out []string) {
 	if i := slices.IndexFunc(reports, func(r state.RivalReport) bool { return r.Site == s }); i >= 0 {
 		for _, rival := range reports[i].Rivals {

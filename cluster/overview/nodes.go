@@ -67,12 +67,12 @@ func NewNodes(self string, d NodesDeps) *Nodes {
 // Run sends this node's status to the others each second, and keeps its client addresses up to date in the
 // record.
 func (n *Nodes) Run(ctx context.Context) error {
-	var said time.Time
+	var announcedAt time.Time
 	for now := range jobs.NowAndEvery(ctx, factsEvery) {
 		n.facts.Set(factsKey, n.own())
 		n.facts.Each(factsKey, func(node string, f facts, _ bool) { n.deps.Origins.learn(node, f.Origins) })
-		if now.Sub(said) >= announceEvery {
-			said = now
+		if now.Sub(announcedAt) >= announceEvery {
+			announcedAt = now
 			n.announce(ctx)
 		}
 	}
@@ -95,6 +95,7 @@ func factsOf(st cluster.Status) facts {
 func (n *Nodes) announce(ctx context.Context) {
 	want := n.deps.Addresses()
 	old, ok := state.Find(n.deps.Node, (*state.View).Node, want.Node)
+	// Nothing to do if the node is not a member, or the record has these addresses already.
 	if !ok || old.Role == state.NodeRemoved || old.Console == want.Console && slices.Equal(old.Media, want.Media) {
 		return
 	}
@@ -114,9 +115,9 @@ func (n *Nodes) All() (list []wire.NodeState) {
 	}
 	known := map[string]facts{n.self: factsOf(st)}
 	n.facts.Each(factsKey, func(node string, f facts, _ bool) { known[node] = f })
-	furthest := uint64(0)
+	maxCommitted := uint64(0)
 	for _, f := range known {
-		furthest = max(furthest, f.Committed)
+		maxCommitted = max(maxCommitted, f.Committed)
 	}
 	nodes := st.Nodes
 	// The record need not list the only node of a site.
@@ -127,19 +128,19 @@ func (n *Nodes) All() (list []wire.NodeState) {
 	}
 	for _, x := range nodes {
 		f, heard := known[x.ID]
-		list = append(list, n.stateOf(x, paths[x.ID], f, heard, furthest, st.Leader == ""))
+		list = append(list, n.stateOf(x, paths[x.ID], f, heard, maxCommitted, st.Leader == ""))
 	}
 	return list
 }
 
-func (n *Nodes) stateOf(x cluster.NodeStatus, path live.PeerStatus, f facts, known bool, furthest uint64, leaderless bool) wire.NodeState {
+func (n *Nodes) stateOf(x cluster.NodeStatus, path live.PeerStatus, f facts, known bool, maxCommitted uint64, leaderless bool) wire.NodeState {
 	here := x.ID == n.self
 	out := wire.NodeState{
 		Node: x.ID, URL: x.Console, Media: x.Media, Address: x.Address, Role: string(x.Role), Wish: string(x.Wish), Why: x.Why, Here: here,
 		Leader: x.Leader, Reachable: here || path.Up, Via: path.Via, Since: x.Since, Held: f.Held, Fault: f.Fault,
 	}
 	if known {
-		lag := max(furthest, f.Applied) - f.Applied
+		lag := max(maxCommitted, f.Applied) - f.Applied
 		out.Lag = &lag
 	}
 	if known && !here {
@@ -166,8 +167,8 @@ func condition(n cluster.NodeStatus, s wire.NodeState) string {
 		"serving")
 }
 
-func when(is bool, word string) string {
-	if is {
+func when(cond bool, word string) string {
+	if cond {
 		return word
 	}
 	return ""

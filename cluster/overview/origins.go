@@ -17,7 +17,7 @@ import (
 const maxOrigins = 32
 
 // Origins holds the URLs at which people open the console of each node. They survive a restart: when a node
-// dies its page continues here, and the browser asks whether that is allowed.
+// dies, the pages that it served fail over to this node, which must allow their origin (CORS).
 type Origins struct {
 	file string
 	log  *slog.Logger

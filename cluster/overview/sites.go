@@ -27,8 +27,8 @@ import (
 
 const (
 	contactsEvery    = time.Second
-	wayTimeout       = 400 * time.Millisecond // for a node to answer how messages go from it
-	keepDown         = 7 * 24 * time.Hour     // for which a lost bearer is still shown
+	routeTimeout     = 400 * time.Millisecond // for another node to answer a routeQuestion
+	keepDown         = 7 * 24 * time.Hour     // how long a lost bearer is still shown
 	maxOpenQuestions = 4                      // questions of other nodes that are answered at the same time
 )
 
@@ -38,7 +38,7 @@ type SitesDeps struct {
 	Open   gossip.Open
 	Peers  func() []live.PeerStatus // the other nodes that this one has contact with
 	Relay  *relay.Relay             // nil: this node has no port for other sites
-	Bridge *intersite.Bridge        // nil: the same
+	Bridge *intersite.Bridge        // nil if Relay is nil
 	Gap    Gap
 	Losses *incarnation.Losses // nil: none are shown
 	Log    *slog.Logger
@@ -58,14 +58,14 @@ type Sites struct {
 	self  string
 	table *gossip.Table[contact]
 	topic gossip.Topic
-	slots chan struct{}
+	slots chan struct{} // semaphore for maxOpenQuestions
 
 	stalls stalls
 
 	mu           sync.Mutex
 	own          map[fusion.Site]contact
 	lastQuestion uint64
-	questions    map[uint64]chan wayAnswer // questions that wait for answers
+	questions    map[uint64]chan routeAnswer // questions that wait for answers
 }
 
 // contact is a node's contact with a neighbour.
@@ -74,19 +74,23 @@ type contact struct {
 	Links []wire.SiteLink `json:"links,omitempty"` // including those that are down
 }
 
-func (x *contact) up() bool        { return slices.ContainsFunc(x.Links, carries) }
-func carries(l wire.SiteLink) bool { return l.Ready && l.Down == 0 && !l.Others && !l.OneWay }
+func (x *contact) up() bool { return slices.ContainsFunc(x.Links, usable) }
+
+// usable reports whether a link is up, direct and two-way.
+func usable(l wire.SiteLink) bool { return l.Ready && l.Down == 0 && !l.Others && !l.OneWay }
 
 // oneWay reports whether a link sends directly to the site, although nothing comes back on it.
 func oneWay(l wire.SiteLink) bool { return l.OneWay && l.Ready && l.Down == 0 && !l.Others }
 
-// othersBring reports whether a foreign node brings bundles to the site, and the site answers them.
-func othersBring(l wire.SiteLink) bool { return l.Others && l.Ready && l.Down == 0 && l.Trouble == "" }
+// viaForeignNode reports whether a foreign node brings bundles to the site, and the site answers them.
+func viaForeignNode(l wire.SiteLink) bool {
+	return l.Others && l.Ready && l.Down == 0 && l.Trouble == ""
+}
 
 // NewSites starts sharing the nodes' links to other sites. self is this node's name.
 func NewSites(self string, d SitesDeps) *Sites {
 	c := &Sites{deps: d, self: self, slots: make(chan struct{}, maxOpenQuestions), own: make(map[fusion.Site]contact),
-		questions: make(map[uint64]chan wayAnswer)}
+		questions: make(map[uint64]chan routeAnswer)}
 	c.table = gossip.NewTable[contact](gossip.TableConfig{Open: d.Open, Name: "sites", Limit: int(fusion.MaxSite), Log: d.Log})
 	c.topic = d.Open("ways", c)
 	return c
@@ -95,10 +99,10 @@ func NewSites(self string, d SitesDeps) *Sites {
 // Run sends changes to the other nodes, once a second.
 func (c *Sites) Run(ctx context.Context) error {
 	terminals := linkedTerminals{enter: c.deps.Terminal}
-	defer terminals.follow(nil)
+	defer terminals.update(nil)
 	for now := range jobs.NowAndEvery(ctx, contactsEvery) {
 		contacts := c.deps.Relay.Contacts()
-		terminals.follow(contacts)
+		terminals.update(contacts)
 		c.publishAll(now, c.deps.Gap.Contacts(contacts))
 		c.recordFound(ctx)
 	}
@@ -108,17 +112,17 @@ func (c *Sites) Run(ctx context.Context) error {
 // recordFound records that a lost site (失联) is back once this node has a link to it. If the site is heard in
 // other ways, the record notices that itself.
 func (c *Sites) recordFound(ctx context.Context) {
-	held, _ := state.Look(c.deps.Node, (*state.View).Lost)
-	for _, l := range held {
+	lost, _ := state.Look(c.deps.Node, (*state.View).Lost)
+	for _, l := range lost {
 		c.mu.Lock()
 		here := c.own[l.Site]
 		c.mu.Unlock()
-		// A link that was up all the time and brought nothing proves nothing.
+		// The site must have been heard since it was declared lost: a link may stay up and deliver nothing.
 		if !l.Open() || !here.up() || here.Heard <= l.At {
 			continue
 		}
-		one, cancel := context.WithTimeout(ctx, contactsEvery)
-		err := c.deps.Node.Write(one, command.SiteFound, fusion.ID{}, state.PeerKey{Site: l.Site})
+		writeCtx, cancel := context.WithTimeout(ctx, contactsEvery)
+		err := c.deps.Node.Write(writeCtx, command.SiteFound, fusion.ID{}, state.PeerKey{Site: l.Site})
 		cancel()
 		// Another node may have recorded it first; other errors are retried.
 		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
@@ -130,33 +134,33 @@ func (c *Sites) recordFound(ctx context.Context) {
 func (c *Sites) publishAll(now time.Time, contacts []relay.Contact) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	there := make(map[fusion.Site]bool, len(contacts))
+	present := make(map[fusion.Site]bool, len(contacts))
 	for _, x := range contacts {
-		there[x.Site] = true
+		present[x.Site] = true
 		c.publish(x.Site, contact{Heard: x.Seen,
 			Links: linksNow(c.self, c.own[x.Site].Links, x.Links, state.Millis(now.UnixMilli()))})
 	}
 	for s := range c.own {
-		if !there[s] {
+		if !present[s] {
 			c.publish(s, contact{})
 		}
 	}
 }
 
 // publish sends this node's contact with one neighbour, if it has changed. The caller holds mu.
-func (c *Sites) publish(s fusion.Site, now contact) {
+func (c *Sites) publish(s fusion.Site, current contact) {
 	was, known := c.own[s]
-	if known && sameJSON(was, now) {
+	if known && sameJSON(was, current) {
 		return
 	}
 	key := strconv.Itoa(int(s))
-	if now.Heard == 0 && len(now.Links) == 0 {
+	if current.Heard == 0 && len(current.Links) == 0 {
 		delete(c.own, s)
 		c.table.Drop(key)
 		return
 	}
-	c.own[s] = now
-	c.table.Set(key, now)
+	c.own[s] = current
+	c.table.Set(key, current)
 }
 
 // linksNow returns the present links, and after them each earlier bearer that has no link any more (链路中断).
@@ -212,7 +216,7 @@ func (c *Sites) FetchedElsewhere() []fusion.Site {
 // fastRate is a rate that no thin bearer reaches, in bit/s.
 const fastRate = 64_000
 
-func isFast(l wire.SiteLink) bool { return carries(l) && l.Rate >= fastRate }
+func isFast(l wire.SiteLink) bool { return usable(l) && l.Rate >= fastRate }
 
 // FastElsewhere returns the sites to which other nodes of this site have fast links. Those nodes send what
 // waits for them.
@@ -222,10 +226,10 @@ func (c *Sites) FastElsewhere() []fusion.Site {
 	})
 }
 
-// elsewhere returns the sites with which another node has such a contact.
-func (c *Sites) elsewhere(such func(node string, site fusion.Site, x contact) bool) (out []fusion.Site) {
+// elsewhere returns the sites for which match accepts the contact of another reachable node.
+func (c *Sites) elsewhere(match func(node string, site fusion.Site, x contact) bool) (out []fusion.Site) {
 	c.table.All(func(node, key string, x contact, up bool) {
-		if n, err := strconv.ParseUint(key, 10, 32); err == nil && up && such(node, fusion.Site(n), x) {
+		if n, err := strconv.ParseUint(key, 10, 32); err == nil && up && match(node, fusion.Site(n), x) {
 			out = append(out, fusion.Site(n))
 		}
 	})
@@ -234,16 +238,16 @@ func (c *Sites) elsewhere(such func(node string, site fusion.Site, x contact) bo
 
 // fetchesFirst reports whether one node rather than another fetches a site's files: the one with the faster
 // link, or the first by name. Rates are compared by powers of four, because they change with the weather.
-func fetchesFirst(node string, links []wire.SiteLink, other string, its []wire.SiteLink) bool {
-	pace := func(links []wire.SiteLink) (most int) {
+func fetchesFirst(node string, links []wire.SiteLink, other string, otherLinks []wire.SiteLink) bool {
+	speedClass := func(links []wire.SiteLink) (most int) {
 		for _, l := range links {
-			if carries(l) {
+			if usable(l) {
 				most = max(most, 1+bits.Len64(uint64(l.Rate))/2)
 			}
 		}
 		return most
 	}
-	a, b := pace(links), pace(its)
+	a, b := speedClass(links), speedClass(otherLinks)
 	return a > 0 && (a > b || a == b && node < other)
 }
 
@@ -260,23 +264,25 @@ func (c *Sites) contactWith(s fusion.Site) contact {
 			all.Links = append(all.Links, x.Links...)
 		}
 	})
-	all.Links = merged(all.Links)
+	all.Links = mergeLinks(all.Links)
 	return all
 }
 
-func merged(links []wire.SiteLink) []wire.SiteLink {
+// mergeLinks sorts the links of several nodes, and drops those that are down. A bearer with no other link
+// keeps the one that went down last.
+func mergeLinks(links []wire.SiteLink) []wire.SiteLink {
 	slices.SortStableFunc(links, func(a, b wire.SiteLink) int {
-		return cmp.Or(cmp.Compare(a.Bearer, b.Bearer), boolOrder(a.Down != 0, b.Down != 0), cmp.Compare(b.Down, a.Down), cmp.Compare(a.Node, b.Node))
+		return cmp.Or(cmp.Compare(a.Bearer, b.Bearer), compareBool(a.Down != 0, b.Down != 0), cmp.Compare(b.Down, a.Down), cmp.Compare(a.Node, b.Node))
 	})
 	shown := make(map[string]bool)
 	return slices.DeleteFunc(links, func(l wire.SiteLink) bool {
-		doomed := l.Down != 0 && shown[l.Bearer]
+		redundant := l.Down != 0 && shown[l.Bearer]
 		shown[l.Bearer] = true
-		return doomed
+		return redundant
 	})
 }
 
-func boolOrder(a, b bool) int {
+func compareBool(a, b bool) int {
 	switch {
 	case a == b:
 		return 0
@@ -295,10 +301,10 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 	if err != nil {
 		return nil, err
 	}
-	speaks := make(map[fusion.Site]intersite.Status)
+	speechStatus := make(map[fusion.Site]intersite.Status)
 	for _, x := range c.deps.Bridge.Status() {
-		if !speaks[x.Site].Live {
-			speaks[x.Site] = x
+		if !speechStatus[x.Site].Live {
+			speechStatus[x.Site] = x
 		}
 	}
 	contacts := make(map[fusion.Site]contact, len(list))
@@ -313,7 +319,7 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 		if x.Site.Terminal() {
 			continue
 		}
-		here, speech := contacts[x.Site], speaks[x.Site]
+		here, speech := contacts[x.Site], speechStatus[x.Site]
 		out = append(out, wire.SiteState{
 			Site: x.Site, Name: x.Name, Code: x.Code, Parent: x.Parent, State: siteCondition(x, contacts), Via: x.Via,
 			Links: append([]wire.SiteLink{}, here.Links...), Heard: here.Heard, Expelled: x.Cut,
@@ -332,7 +338,7 @@ func siteCondition(x relay.SiteStatus, contacts map[fusion.Site]contact) string 
 	return cmp.Or(
 		when(x.Cut != 0, "expelled"),
 		when(own.up(), "reachable"),
-		when(forwarded || slices.ContainsFunc(own.Links, othersBring), "forwarded"),
+		when(forwarded || slices.ContainsFunc(own.Links, viaForeignNode), "forwarded"),
 		when(slices.ContainsFunc(own.Links, oneWay), "one_way"),
 		"cut_off")
 }

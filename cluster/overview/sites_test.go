@@ -17,7 +17,7 @@ func TestABearerThatHasGoneIsShownAsDownUntilItIsBack(t *testing.T) {
 	links := linksNow("n1", nil, []relay.LinkStatus{up("internet"), up("vsat")}, 1000)
 	links = linksNow("n1", links, []relay.LinkStatus{up("vsat")}, 2000)
 	links = linksNow("n1", links, []relay.LinkStatus{up("vsat")}, 3000)
-	if len(links) != 2 || links[1].Bearer != "internet" || links[1].Down != 2000 || carries(links[1]) || !carries(links[0]) {
+	if len(links) != 2 || links[1].Bearer != "internet" || links[1].Down != 2000 || usable(links[1]) || !usable(links[0]) {
 		t.Fatalf("%+v", links)
 	}
 	back := linksNow("n1", links, []relay.LinkStatus{up("internet"), up("vsat")}, 4000)
@@ -30,8 +30,8 @@ func TestABearerThatHasGoneIsShownAsDownUntilItIsBack(t *testing.T) {
 }
 
 func TestABearerThatAnotherNodeHasIsNotDown(t *testing.T) {
-	got := merged([]wire.SiteLink{{Node: "a", Bearer: "vsat", Down: 5}, {Node: "b", Bearer: "vsat", Ready: true}, {Node: "a", Bearer: "internet", Down: 7}, {Node: "b", Bearer: "internet", Down: 9}})
-	if len(got) != 2 || got[0].Bearer != "internet" || got[0].Down != 9 || got[1].Node != "b" || !carries(got[1]) {
+	got := mergeLinks([]wire.SiteLink{{Node: "a", Bearer: "vsat", Down: 5}, {Node: "b", Bearer: "vsat", Ready: true}, {Node: "a", Bearer: "internet", Down: 7}, {Node: "b", Bearer: "internet", Down: 9}})
+	if len(got) != 2 || got[0].Bearer != "internet" || got[0].Down != 9 || got[1].Node != "b" || !usable(got[1]) {
 		t.Fatalf("%+v", got)
 	}
 }
@@ -54,7 +54,7 @@ func TestASiteBehindAnotherOneIsForwarded(t *testing.T) {
 
 func TestTheNodeThatCarriesAMessageSaysWhenItArrives(t *testing.T) {
 	c := wire.CarriageInfo{Site: 3, State: state.Waiting}
-	join(&c, []wayAnswer{
+	mergeAnswers(&c, []routeAnswer{
 		{Node: "a", Ways: map[string]relay.Way{"3": {Explained: "held"}}},
 		{Node: "b", Ways: map[string]relay.Way{"3": {Explained: "by vsat", Hops: []relay.Hop{{Site: 3, Bearer: "vsat", Up: true, Arrives: 9}}}}},
 		{Node: "c", Ways: map[string]relay.Way{"3": {Hops: []relay.Hop{{Site: 2, Bearer: "internet", Arrives: 4}}}}},
@@ -62,22 +62,23 @@ func TestTheNodeThatCarriesAMessageSaysWhenItArrives(t *testing.T) {
 	if len(c.Hops) != 1 || c.Hops[0].Node != "b" || c.Hops[0].Arrives != 9 || c.Handed != 0 {
 		t.Fatalf("%+v", c)
 	}
-	join(&c, []wayAnswer{{Node: "d", Ways: map[string]relay.Way{"3": {Handed: 2}}}, {Node: "e", Ways: map[string]relay.Way{"3": {Handed: 3}}}})
+	// One node has handed the message to a site in between, another to the destination.
+	mergeAnswers(&c, []routeAnswer{{Node: "d", Ways: map[string]relay.Way{"3": {Handed: 2}}}, {Node: "e", Ways: map[string]relay.Way{"3": {Handed: 3}}}})
 	if c.Handed != 3 {
-		t.Fatalf("the site itself has it: %+v", c)
+		t.Fatalf("want Handed to be the destination, site 3: %+v", c)
 	}
 }
 
 func TestOneNodeFetchesTheContentsOfASite(t *testing.T) {
-	by := func(rate int64) []wire.SiteLink { return []wire.SiteLink{{Ready: true, Rate: rate}} }
-	nodes := map[string][]wire.SiteLink{"a": nil, "b": by(2_000_000), "c": by(1_900_000), "d": by(9_600), "e": {{Ready: true, Rate: 1 << 40, Down: 5}}}
+	linksAt := func(rate int64) []wire.SiteLink { return []wire.SiteLink{{Ready: true, Rate: rate}} }
+	nodes := map[string][]wire.SiteLink{"a": nil, "b": linksAt(2_000_000), "c": linksAt(1_900_000), "d": linksAt(9_600), "e": {{Ready: true, Rate: 1 << 40, Down: 5}}}
 	for name, links := range nodes {
-		first := len(links) > 0 && carries(links[0])
-		for other, its := range nodes {
-			first = first && (name == other || !fetchesFirst(other, its, name, links))
+		first := len(links) > 0 && usable(links[0])
+		for other, otherLinks := range nodes {
+			first = first && (name == other || !fetchesFirst(other, otherLinks, name, links))
 		}
 		if first != (name == "b") {
-			t.Errorf("%s: %v", name, first)
+			t.Errorf("node %s fetches: %v; only b should, the first by name of those with the fastest links", name, first)
 		}
 	}
 }

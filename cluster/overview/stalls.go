@@ -12,7 +12,7 @@ import (
 // stalledAfter is far longer than a working site takes to acknowledge something over a fast link.
 const stalledAfter = state.Millis(30_000)
 
-// stalls finds the sites that take nothing although their links are up, as a site does without a quorum.
+// stalls finds the sites that acknowledge nothing although their links are up, as a site without a quorum does.
 type stalls struct {
 	mu      sync.Mutex
 	waiting map[fusion.Site]stall
@@ -34,6 +34,7 @@ func (s *stalls) mark(sites []wire.SiteState, now state.Millis) {
 			continue
 		}
 		w, known := s.waiting[x.Site]
+		// Restart the timer if the site has made progress, or the clock went back.
 		if !known || w.acked != x.Acked || w.since > now {
 			w = stall{since: now, acked: x.Acked}
 		}

@@ -17,25 +17,25 @@ import (
 
 // Telephones knows where telephones are registered at any node, and why others failed to register.
 type Telephones struct {
-	node   string
-	enter  func(unit fusion.Number) (leave func()) // marks a unit as present
-	phones *gossip.Table[[]telephone.Contact]
-	failed *gossip.Table[failedPhone]
-	// Ends a telephone's presence; needs no lock, as the registrar reports one change at a time.
+	node          string
+	enter         func(unit fusion.Number) (leave func()) // marks a unit as present
+	registrations *gossip.Table[[]telephone.Contact]
+	failed        *gossip.Table[failedRegistration]
+	// leave ends a telephone's presence. It needs no lock, as the registrar reports one change at a time.
 	leave map[fusion.Number]func()
 
-	mu   sync.Mutex
-	here map[fusion.Number][]telephone.Contact
-	own  map[string]failedPhone // by the user name that the telephone sent
+	mu          sync.Mutex
+	ownContacts map[fusion.Number][]telephone.Contact
+	ownFailures map[string]failedRegistration // by the user name that the telephone sent
 }
 
-// failedPhone is a failed registration, as the nodes tell each other about it.
-type failedPhone struct {
-	Unit fusion.Number           `json:"unit,omitempty"`
+// failedRegistration is a failed registration, as the nodes tell each other about it.
+type failedRegistration struct {
+	Unit fusion.Number           `json:"unit,omitempty"` // 0 if the user name is unknown
 	Last wire.FailedRegistration `json:"last"`
 }
 
-func (f failedPhone) age(now time.Time) time.Duration {
+func (f failedRegistration) age(now time.Time) time.Duration {
 	return now.Sub(time.UnixMilli(int64(f.Last.At)))
 }
 
@@ -51,12 +51,13 @@ const (
 // NewTelephones starts sharing registrations with the other nodes. enter marks a unit as present.
 func NewTelephones(node string, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Telephones {
 	return &Telephones{
-		node: node, enter: enter, leave: make(map[fusion.Number]func()), here: make(map[fusion.Number][]telephone.Contact), own: make(map[string]failedPhone),
+		node: node, enter: enter, leave: make(map[fusion.Number]func()),
+		ownContacts: make(map[fusion.Number][]telephone.Contact), ownFailures: make(map[string]failedRegistration),
 		// If a node dies, telephones that registered there can be called from here until their registration
 		// expires.
-		phones: gossip.NewTable[[]telephone.Contact](gossip.TableConfig{Open: open, Name: "telephones",
+		registrations: gossip.NewTable[[]telephone.Contact](gossip.TableConfig{Open: open, Name: "telephones",
 			Grace: maxRegistration, Log: log}),
-		failed: gossip.NewTable[failedPhone](gossip.TableConfig{Open: open, Name: "failed registrations",
+		failed: gossip.NewTable[failedRegistration](gossip.TableConfig{Open: open, Name: "failed registrations",
 			Grace: failedKept, Limit: maxFailed, Log: log}),
 	}
 }
@@ -65,14 +66,14 @@ func NewTelephones(node string, open gossip.Open, enter func(fusion.Number) (lea
 // present.
 func (r *Telephones) Registered(unit fusion.Number, contacts []telephone.Contact) {
 	r.mu.Lock()
-	if r.here[unit] = contacts; len(contacts) == 0 {
-		delete(r.here, unit)
+	if r.ownContacts[unit] = contacts; len(contacts) == 0 {
+		delete(r.ownContacts, unit)
 	}
 	r.mu.Unlock()
 	leave := r.leave[unit]
 	switch {
 	case len(contacts) > 0:
-		r.phones.Set(unit.String(), contacts)
+		r.registrations.Set(unit.String(), contacts)
 		if leave == nil {
 			r.leave[unit] = r.enter(unit)
 		}
@@ -81,50 +82,51 @@ func (r *Telephones) Registered(unit fusion.Number, contacts []telephone.Contact
 		delete(r.leave, unit)
 		fallthrough
 	default:
-		r.phones.Drop(unit.String())
+		r.registrations.Drop(unit.String())
 	}
 }
 
 // Elsewhere returns a telephone's registrations at other nodes.
 func (r *Telephones) Elsewhere(unit fusion.Number) (list []telephone.Contact) {
-	r.phones.Each(unit.String(), func(_ string, contacts []telephone.Contact, _ bool) { list = append(list, contacts...) })
+	r.registrations.Each(unit.String(), func(_ string, contacts []telephone.Contact, _ bool) { list = append(list, contacts...) })
 	return list
 }
 
 // Refused stores why a telephone couldn't register.
 func (r *Telephones) Refused(x telephone.Refusal) {
-	f := failedPhone{Unit: x.Unit, Last: wire.FailedRegistration{At: state.MillisOf(x.At), From: x.From.String(), Node: r.node, Why: x.Why}}
+	f := failedRegistration{Unit: x.Unit,
+		Last: wire.FailedRegistration{At: state.MillisOf(x.At), From: x.From.String(), Node: r.node, Why: x.Why}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	old, known := r.own[x.User]
+	old, known := r.ownFailures[x.User]
 	if known && old.Last.Why == f.Last.Why && old.age(x.At) < failedReportEvery {
 		return
 	}
 	if !known {
 		r.makeRoom(x)
 	}
-	r.own[x.User] = f
+	r.ownFailures[x.User] = f
 	r.failed.Set(x.User, f)
 }
 
 // makeRoom drops failures that are older than a day, and the oldest one if there are too many. Known
 // telephones and unknown user names have separate limits.
 func (r *Telephones) makeRoom(x telephone.Refusal) {
-	drop := func(user string) { delete(r.own, user); r.failed.Drop(user) }
-	alike := make(map[string]failedPhone)
-	for user, f := range r.own {
+	drop := func(user string) { delete(r.ownFailures, user); r.failed.Drop(user) }
+	sameKind := make(map[string]failedRegistration)
+	for user, f := range r.ownFailures {
 		if f.age(x.At) > failedKept {
 			drop(user)
 		} else if (f.Unit == 0) == (x.Unit == 0) {
-			alike[user] = f
+			sameKind[user] = f
 		}
 	}
-	most := maxFailed - maxFailedUnknown
+	limit := maxFailed - maxFailedUnknown
 	if x.Unit == 0 {
-		most = maxFailedUnknown
+		limit = maxFailedUnknown
 	}
-	if len(alike) >= most {
-		drop(slices.MinFunc(slices.Collect(maps.Keys(alike)), func(a, b string) int { return cmp.Compare(alike[a].Last.At, alike[b].Last.At) }))
+	if len(sameKind) >= limit {
+		drop(slices.MinFunc(slices.Collect(maps.Keys(sameKind)), func(a, b string) int { return cmp.Compare(sameKind[a].Last.At, sameKind[b].Last.At) }))
 	}
 }
 
@@ -136,19 +138,19 @@ func (r *Telephones) list(now time.Time) []wire.Registration {
 	l := registrationList{now: now, units: make(map[fusion.Number]*wire.Registration),
 		unknown: make(map[string]*wire.Registration)}
 	r.mu.Lock()
-	for unit, contacts := range r.here {
+	for unit, contacts := range r.ownContacts {
 		l.registered(r.node, unit, contacts)
 	}
-	for user, f := range r.own {
+	for user, f := range r.ownFailures {
 		l.failed(user, f)
 	}
 	r.mu.Unlock()
-	r.phones.All(func(node, key string, contacts []telephone.Contact, _ bool) {
+	r.registrations.All(func(node, key string, contacts []telephone.Contact, _ bool) {
 		if unit, err := fusion.ParseNumber(key, 0); err == nil {
 			l.registered(node, unit, contacts)
 		}
 	})
-	r.failed.All(func(_, user string, f failedPhone, _ bool) { l.failed(user, f) })
+	r.failed.All(func(_, user string, f failedRegistration, _ bool) { l.failed(user, f) })
 	out := []wire.Registration{}
 	for _, unit := range slices.Sorted(maps.Keys(l.units)) {
 		out = append(out, *l.units[unit])
@@ -176,7 +178,7 @@ func (l registrationList) registered(node string, unit fusion.Number, contacts [
 	}
 }
 
-func (l registrationList) failed(user string, f failedPhone) {
+func (l registrationList) failed(user string, f failedRegistration) {
 	if f.age(l.now) > failedKept {
 		return
 	}

@@ -11,11 +11,11 @@ import (
 // linkedTerminals keeps field terminals online while they have an IP link to this node. Beidou and shortwave don't
 // count, since their links stay up while a terminal is switched off.
 type linkedTerminals struct {
-	enter func(fusion.Number) (leave func())
-	leave map[fusion.Number]func()
+	enter func(fusion.Number) (leave func()) // marks a unit as online, until leave is called
+	leave map[fusion.Number]func()           // for each unit that is online now
 }
 
-func (t *linkedTerminals) follow(contacts []relay.Contact) {
+func (t *linkedTerminals) update(contacts []relay.Contact) {
 	overIP := func(l relay.LinkStatus) bool { return l.Ready && l.Bearer == internet.Name }
 	linked := make(map[fusion.Number]func())
 	for _, x := range contacts {

@@ -14,14 +14,14 @@ func TestAFieldTerminalIsOnlineOnlyWhileItHasAnIPLink(t *testing.T) {
 	terminals := linkedTerminals{enter: func(n fusion.Number) func() { return board.Enter(n, "terminal") }}
 	ip, beidou := relay.LinkStatus{Bearer: "internet", Ready: true}, relay.LinkStatus{Bearer: "beidou", Ready: true}
 	for range 2 {
-		terminals.follow([]relay.Contact{
+		terminals.update([]relay.Contact{
 			{Site: 2, Links: []relay.LinkStatus{ip}}, {Site: 10811, Links: []relay.LinkStatus{beidou, ip}},
 		})
 	}
 	if online := board.Online(); len(online) != 1 || online[0].Unit != 10811 {
 		t.Fatalf("%+v", online)
 	}
-	terminals.follow([]relay.Contact{{Site: 10811, Links: []relay.LinkStatus{beidou}}})
+	terminals.update([]relay.Contact{{Site: 10811, Links: []relay.LinkStatus{beidou}}})
 	if e := board.Of(10811); e.Online || e.Via != "terminal" {
 		t.Errorf("%+v", e)
 	}

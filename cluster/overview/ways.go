@@ -14,22 +14,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// wayQuestion asks the other nodes how a message goes from them. wayAnswer is one node's answer.
-type wayQuestion struct {
+// routeQuestion asks the other nodes for their routes of a message. routeAnswer is one node's answer.
+type routeQuestion struct {
 	Number  uint64        `json:"n"`
 	Message fusion.ID     `json:"message"`
 	Sites   []fusion.Site `json:"sites"`
 }
 
-type wayAnswer struct {
+type routeAnswer struct {
 	Number uint64               `json:"n"`
 	Node   string               `json:"node"`
 	Ways   map[string]relay.Way `json:"ways"`
 }
 
-type wayMessage struct {
-	Ask    *wayQuestion `json:"ask,omitempty"`
-	Answer *wayAnswer   `json:"answer,omitempty"`
+type routeMessage struct {
+	Ask    *routeQuestion `json:"ask,omitempty"`
+	Answer *routeAnswer   `json:"answer,omitempty"`
 }
 
 // Up implements gossip.Handler.
@@ -41,7 +41,7 @@ func (c *Sites) Down(string) {}
 // Hear implements gossip.Handler. It ignores a question while too many are being answered; the node that asked
 // has a time limit.
 func (c *Sites) Hear(node string, data []byte) {
-	var m wayMessage
+	var m routeMessage
 	if json.Unmarshal(data, &m) != nil {
 		return
 	}
@@ -62,7 +62,7 @@ func (c *Sites) Hear(node string, data []byte) {
 	case c.slots <- struct{}{}:
 		go func() {
 			defer func() { <-c.slots }()
-			if data, err := json.Marshal(wayMessage{Answer: &wayAnswer{Number: m.Ask.Number, Ways: c.ways(m.Ask.Message, m.Ask.Sites)}}); err == nil {
+			if data, err := json.Marshal(routeMessage{Answer: &routeAnswer{Number: m.Ask.Number, Ways: c.routes(m.Ask.Message, m.Ask.Sites)}}); err == nil {
 				c.topic.Send(node, data)
 			}
 		}()
@@ -70,8 +70,8 @@ func (c *Sites) Hear(node string, data []byte) {
 	}
 }
 
-// ways returns how a message goes from this node to the given sites.
-func (c *Sites) ways(message fusion.ID, sites []fusion.Site) map[string]relay.Way {
+// routes returns a message's route from this node to each of the sites, by site number.
+func (c *Sites) routes(message fusion.ID, sites []fusion.Site) map[string]relay.Way {
 	out := make(map[string]relay.Way)
 	for _, s := range sites {
 		if w, ok, err := c.deps.Relay.Way(message, s); err == nil && ok {
@@ -82,8 +82,8 @@ func (c *Sites) ways(message fusion.ID, sites []fusion.Site) map[string]relay.Wa
 	return out
 }
 
-// Fill adds how a message goes to each site that it waits for. It combines the answers of all nodes that
-// arrive in time.
+// Fill adds the route to each site that the message has yet to reach. It combines the answers of all nodes
+// that arrive in time.
 func (c *Sites) Fill(ctx context.Context, list []wire.CarriageInfo) error {
 	if c.deps.Relay == nil || len(list) == 0 {
 		return nil
@@ -94,17 +94,17 @@ func (c *Sites) Fill(ctx context.Context, list []wire.CarriageInfo) error {
 			sites = append(sites, x.Site)
 		}
 	}
-	answers := append(c.ask(ctx, list[0].Message, sites), wayAnswer{Node: c.self, Ways: c.ways(list[0].Message, sites)})
+	answers := append(c.ask(ctx, list[0].Message, sites), routeAnswer{Node: c.self, Ways: c.routes(list[0].Message, sites)})
 	for i := range list {
 		if list[i].State == state.Waiting {
-			join(&list[i], answers)
+			mergeAnswers(&list[i], answers)
 		}
 	}
 	return nil
 }
 
 // ask sends a question to the other nodes that can be reached, and collects their answers.
-func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site) (got []wayAnswer) {
+func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site) (got []routeAnswer) {
 	others := 0
 	for _, p := range c.deps.Peers() {
 		if p.Up {
@@ -114,7 +114,7 @@ func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site)
 	if others == 0 {
 		return nil
 	}
-	answers := make(chan wayAnswer, others)
+	answers := make(chan routeAnswer, others)
 	c.mu.Lock()
 	c.lastQuestion++
 	n := c.lastQuestion
@@ -125,12 +125,12 @@ func (c *Sites) ask(ctx context.Context, message fusion.ID, sites []fusion.Site)
 		delete(c.questions, n)
 		c.mu.Unlock()
 	}()
-	data, err := json.Marshal(wayMessage{Ask: &wayQuestion{Number: n, Message: message, Sites: sites}})
+	data, err := json.Marshal(routeMessage{Ask: &routeQuestion{Number: n, Message: message, Sites: sites}})
 	if err != nil {
 		return nil
 	}
 	c.topic.Broadcast(data)
-	limit := time.NewTimer(wayTimeout)
+	limit := time.NewTimer(routeTimeout)
 	defer limit.Stop()
 	for len(got) < others {
 		select {
@@ -149,9 +149,9 @@ func carriageHop(node string, h relay.Hop) wire.CarriageHop {
 	return wire.CarriageHop{Site: h.Site, Node: node, Bearer: h.Bearer, Up: h.Up, Ahead: h.Ahead, Arrives: h.Arrives}
 }
 
-// join combines the nodes' answers. A node that has handed the message on knows best, then one that is
+// mergeAnswers combines the nodes' answers. A node that has handed the message on knows best, then one that is
 // sending it, then one that holds it for a planned contact.
-func join(x *wire.CarriageInfo, answers []wayAnswer) {
+func mergeAnswers(x *wire.CarriageInfo, answers []routeAnswer) {
 	key := strconv.Itoa(int(x.Site))
 	var planned []wire.CarriageHop
 	for _, a := range answers {
@@ -159,6 +159,7 @@ func join(x *wire.CarriageInfo, answers []wayAnswer) {
 		if !ok {
 			continue
 		}
+		// A handover to the destination itself outranks one to a site in between.
 		if w.Handed != 0 && (x.Handed == 0 || w.Handed == x.Site) {
 			x.Handed = w.Handed
 		}

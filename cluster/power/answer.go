@@ -12,12 +12,15 @@ import (
 
 // Limits for answers.
 const (
-	maxLine  = 1024 // octets
-	maxLines = 1024
-	maxFault = 160                 // of an error's text
-	maxShown = 64                  // octets of a text from upsd that people see
-	longest  = 30 * 24 * time.Hour // no battery lasts longer
+	maxLine    = 1024 // octets
+	maxLines   = 1024
+	maxFault   = 160                 // of an error's text
+	maxShown   = 64                  // octets of a text from upsd that people see
+	maxRuntime = 30 * 24 * time.Hour // no battery lasts longer
 )
+
+// unknownValue is a charge or runtime that the UPS doesn't report.
+const unknownValue = -1
 
 // ErrAnswer means that upsd's answer is invalid.
 var ErrAnswer = errors.New("power: the answer of upsd cannot be read")
@@ -34,10 +37,10 @@ func readVars(r *bufio.Reader, ups string) (map[string]string, error) {
 		return nil, err
 	}
 	if why, refused := strings.CutPrefix(line, "ERR "); refused {
-		return nil, Refusal(shown(why))
+		return nil, Refusal(displayText(why))
 	}
 	if line != "BEGIN LIST VAR "+ups {
-		return nil, fmt.Errorf("%w: %q", ErrAnswer, shown(line))
+		return nil, fmt.Errorf("%w: %q", ErrAnswer, displayText(line))
 	}
 	vars := make(map[string]string)
 	for range maxLines {
@@ -47,11 +50,11 @@ func readVars(r *bufio.Reader, ups string) (map[string]string, error) {
 		if line == "END LIST VAR "+ups {
 			return vars, nil
 		}
-		rest, is := strings.CutPrefix(line, "VAR "+ups+" ")
-		name, quoted, both := strings.Cut(rest, " ")
-		value, whole := unquote(quoted)
-		if !is || !both || !whole {
-			return nil, fmt.Errorf("%w: %q", ErrAnswer, shown(line))
+		rest, isVar := strings.CutPrefix(line, "VAR "+ups+" ")
+		name, quoted, hasValue := strings.Cut(rest, " ")
+		value, wellQuoted := unquote(quoted)
+		if !isVar || !hasValue || !wellQuoted {
+			return nil, fmt.Errorf("%w: %q", ErrAnswer, displayText(line))
 		}
 		vars[name] = value
 	}
@@ -90,8 +93,8 @@ func unquote(s string) (string, bool) {
 	return out.String(), true
 }
 
-// shown shortens a text from upsd for people, and replaces everything but printable ASCII.
-func shown(s string) string { return printable(s[:min(len(s), maxShown)]) }
+// displayText shortens a text from upsd for people, and replaces everything but printable ASCII.
+func displayText(s string) string { return printable(s[:min(len(s), maxShown)]) }
 
 func printable(s string) string {
 	return strings.Map(func(r rune) rune {
@@ -102,13 +105,13 @@ func printable(s string) string {
 	}, s)
 }
 
-// reading derives a State from the variables of a UPS (RFC 9271, names as in NUT's nut-names.txt).
-func reading(vars map[string]string) (State, error) {
-	status, there := vars["ups.status"]
-	if !there {
+// stateFromVars derives a State from the variables of a UPS (RFC 9271, names as in NUT's nut-names.txt).
+func stateFromVars(vars map[string]string) (State, error) {
+	status, ok := vars["ups.status"]
+	if !ok {
 		return State{}, fmt.Errorf("%w: no ups.status", ErrAnswer)
 	}
-	s := State{Known: true, Status: shown(status), Charge: -1, Runtime: -1}
+	s := State{Known: true, Status: displayText(status), Charge: unknownValue, Runtime: unknownValue}
 	for _, word := range strings.Fields(status) {
 		switch word {
 		case "OB":
@@ -124,7 +127,7 @@ func reading(vars map[string]string) (State, error) {
 	if v, err := strconv.ParseFloat(vars["battery.charge"], 64); err == nil && v >= 0 && v <= 100 {
 		s.Charge = int(v)
 	}
-	if v, err := strconv.ParseFloat(vars["battery.runtime"], 64); err == nil && v >= 0 && v <= longest.Seconds() {
+	if v, err := strconv.ParseFloat(vars["battery.runtime"], 64); err == nil && v >= 0 && v <= maxRuntime.Seconds() {
 		s.Runtime = time.Duration(v) * time.Second
 	}
 	return s, nil

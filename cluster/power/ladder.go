@@ -32,8 +32,8 @@ type Ladder struct {
 	Settle time.Duration `yaml:"settle"` // how long mains must be back
 
 	level, next Level
-	at          time.Time // when next is taken
-	mains       time.Time // since when mains is on; zero: on battery, or not known
+	nextAt      time.Time // when next is taken
+	mainsSince  time.Time // zero: on battery, or not known
 }
 
 // Step is the current position on a Ladder.
@@ -46,12 +46,13 @@ type Step struct {
 // shortRuntime is the runtime below which a low battery stops the node, whatever its charge.
 const shortRuntime = 2 * time.Minute
 
-// wants returns the level that a reading calls for.
-func (l *Ladder) wants(s State) Level {
+// levelFor returns the level that a reading calls for.
+func (l *Ladder) levelFor(s State) Level {
 	below := func(limit int) bool { return limit > 0 && s.Charge >= 0 && s.Charge <= limit }
-	dying := s.Forced || s.Low && (s.Charge < 0 || s.Runtime >= 0 && s.Runtime < shortRuntime)
+	// The UPS is shutting down, or its battery is low and has an unknown charge or little runtime left.
+	aboutToFail := s.Forced || s.Low && (s.Charge < 0 || s.Runtime >= 0 && s.Runtime < shortRuntime)
 	switch {
-	case below(l.Stop) || dying && l.Stop > 0:
+	case below(l.Stop) || aboutToFail && l.Stop > 0:
 		return Stopped
 	case below(l.Text):
 		return TextOnly
@@ -65,28 +66,28 @@ func (l *Ladder) wants(s State) Level {
 func (l *Ladder) Look(s State, now time.Time) Step {
 	switch {
 	case !s.Known:
-		l.mains = time.Time{}
+		l.mainsSince = time.Time{}
 	case s.OnBattery || s.Forced:
-		l.mains = time.Time{}
-		if want := l.wants(s); want > max(l.level, l.next) {
+		l.mainsSince = time.Time{}
+		if want := l.levelFor(s); want > max(l.level, l.next) {
 			if l.next <= l.level {
-				l.at = now.Add(l.Notice)
+				l.nextAt = now.Add(l.Notice)
 			}
 			l.next = want
 		}
 	default:
-		if l.mains.IsZero() || now.Before(l.mains) {
-			l.mains = now
+		if l.mainsSince.IsZero() || now.Before(l.mainsSince) {
+			l.mainsSince = now
 		}
 		l.next = l.level // an announced step isn't taken
-		if now.Sub(l.mains) >= l.Settle {
+		if now.Sub(l.mainsSince) >= l.Settle {
 			l.level, l.next = Everything, Everything
 		}
 	}
-	if l.next > l.level && !now.Before(l.at) {
+	if l.next > l.level && !now.Before(l.nextAt) {
 		l.level = l.next
 	}
-	return Step{Level: l.level, Next: max(l.next, l.level), At: l.at}
+	return Step{Level: l.level, Next: max(l.next, l.level), At: l.nextAt}
 }
 
 // Check reports invalid battery thresholds.

@@ -27,16 +27,16 @@ type Config struct {
 
 // State is the state of a UPS.
 type State struct {
-	Known     bool // false: there was no answer for too long; Fault says why
-	OnBattery bool // mains has failed
-	Low       bool // the battery is nearly empty
-	Replace   bool // the battery is worn out
-	Forced    bool // upsmon is shutting down this machine (FSD)
-	Charge    int  // %; -1: not known
-	Runtime   time.Duration
-	Status    string    // the original status text
-	Since     time.Time // when the UPS switched to battery; zero: it is on mains
-	At        time.Time // when upsd reported this
+	Known     bool          // false: there was no answer for too long; Fault says why
+	OnBattery bool          // mains has failed
+	Low       bool          // the battery is nearly empty
+	Replace   bool          // the battery is worn out
+	Forced    bool          // upsmon is shutting down this machine (FSD)
+	Charge    int           // %; -1: not known
+	Runtime   time.Duration // -1: not known
+	Status    string        // the original status text
+	Since     time.Time     // when the UPS switched to battery; zero: it is on mains
+	At        time.Time     // when upsd reported this
 	Fault     string
 }
 
@@ -49,10 +49,12 @@ type Monitor struct {
 	cfg       Config
 	ups, host string
 
-	mu   sync.Mutex
-	last State // the last reading
-	why  error // why there was no reading since
+	mu      sync.Mutex
+	last    State // the last reading
+	lastErr error // why there was no reading since
 }
+
+const defaultPort = "3493" // of upsd
 
 // Parse splits name@host:port.
 func Parse(text string) (ups, address string, err error) {
@@ -61,7 +63,7 @@ func Parse(text string) (ups, address string, err error) {
 		return "", "", fmt.Errorf("power: %q is not name@host:port", text)
 	}
 	if _, _, err := net.SplitHostPort(host); err != nil {
-		host = net.JoinHostPort(strings.Trim(host, "[]"), "3493")
+		host = net.JoinHostPort(strings.Trim(host, "[]"), defaultPort)
 	}
 	if h, port, err := net.SplitHostPort(host); err != nil || h == "" || port == "" {
 		return "", "", fmt.Errorf("power: %q is not name@host:port", text)
@@ -99,9 +101,9 @@ func (m *Monitor) State() State {
 	if m.last.Known && m.cfg.Now().Sub(m.last.At) < m.cfg.Stale {
 		return m.last
 	}
-	s := State{Charge: -1, Runtime: -1, At: m.last.At, Fault: "upsd has not been asked yet"}
-	if m.why != nil {
-		why := m.why.Error()
+	s := State{Charge: unknownValue, Runtime: unknownValue, At: m.last.At, Fault: "upsd has not been asked yet"}
+	if m.lastErr != nil {
+		why := m.lastErr.Error()
 		s.Fault = printable(why[:min(len(why), maxFault)])
 	}
 	return s
@@ -113,7 +115,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	defer tick.Stop()
 	var c *session
 	for {
-		c = m.ask(ctx, c)
+		c = m.poll(ctx, c)
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -135,17 +137,17 @@ func (c *session) close() {
 	}
 }
 
-// ask makes one reading. It returns the connection if that can be used again.
-func (m *Monitor) ask(ctx context.Context, c *session) *session {
-	limit, cancel := context.WithTimeout(ctx, m.cfg.Limit)
+// poll makes one reading. It returns the connection if that can be used again.
+func (m *Monitor) poll(ctx context.Context, c *session) *session {
+	queryCtx, cancel := context.WithTimeout(ctx, m.cfg.Limit)
 	defer cancel()
 	var err error
 	if c == nil {
-		c, err = m.connect(limit)
+		c, err = m.connect(queryCtx)
 	}
 	var s State
 	if err == nil {
-		s, err = m.read(limit, c)
+		s, err = m.read(queryCtx, c)
 	}
 	if ctx.Err() == nil {
 		m.note(ctx, s, err)
@@ -166,7 +168,7 @@ func (m *Monitor) connect(ctx context.Context) (*session, error) {
 }
 
 func (m *Monitor) read(ctx context.Context, c *session) (State, error) {
-	stop := context.AfterFunc(ctx, func() { _ = c.Close() }) // however slowly it answers
+	stop := context.AfterFunc(ctx, func() { _ = c.Close() }) // also ends an answer that trickles in
 	defer stop()
 	if _, err := io.WriteString(c, "LIST VAR "+m.ups+"\n"); err != nil {
 		return State{}, fmt.Errorf("ask upsd: %w", err)
@@ -178,7 +180,7 @@ func (m *Monitor) read(ctx context.Context, c *session) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	return reading(vars)
+	return stateFromVars(vars)
 }
 
 // note records a reading or an error. It logs changes only.
@@ -186,10 +188,10 @@ func (m *Monitor) note(ctx context.Context, s State, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err != nil {
-		if m.why == nil {
+		if m.lastErr == nil {
 			m.cfg.Log.WarnContext(ctx, "the UPS is not heard", "ups", m.cfg.UPS, "error", err)
 		}
-		m.why = err
+		m.lastErr = err
 		return
 	}
 	s.At = m.cfg.Now()
@@ -198,8 +200,8 @@ func (m *Monitor) note(ctx context.Context, s State, err error) {
 			s.Since = s.At
 		}
 	}
-	if m.why != nil || s.Status != m.last.Status {
+	if m.lastErr != nil || s.Status != m.last.Status {
 		m.cfg.Log.InfoContext(ctx, "the UPS says", "ups", m.cfg.UPS, "status", s.Status, "charge", s.Charge, "runtime", s.Runtime)
 	}
-	m.last, m.why = s, nil
+	m.last, m.lastErr = s, nil
 }

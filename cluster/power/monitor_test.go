@@ -22,12 +22,12 @@ func monitor(t *testing.T, serve func(net.Conn)) *Monitor {
 		if network != "tcp" || address != "[::1]:3493" {
 			t.Errorf("dialled %s %s", network, address)
 		}
-		here, there := net.Pipe()
+		client, server := net.Pipe()
 		go func() {
-			serve(there)
-			_ = there.Close()
+			serve(server)
+			_ = server.Close()
 		}()
-		return here, nil
+		return client, nil
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -39,8 +39,8 @@ func run(t *testing.T, m *Monitor) {
 	leaks.New(t).Run(m.Run)
 }
 
-// says answers each query with the given status.
-func says(status func() string) func(net.Conn) {
+// serveStatus answers each query with the given status.
+func serveStatus(status func() string) func(net.Conn) {
 	return func(c net.Conn) {
 		for in := bufio.NewReader(c); ; {
 			line, err := in.ReadString('\n')
@@ -60,7 +60,7 @@ func TestMonitorFollowsTheUPS(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var status atomic.Value
 		status.Store("OL CHRG")
-		m := monitor(t, says(func() string { return status.Load().(string) }))
+		m := monitor(t, serveStatus(func() string { return status.Load().(string) }))
 		if s := m.State(); s.Known || s.Fault == "" {
 			t.Errorf("before it was asked: %+v", s)
 		}
@@ -71,13 +71,13 @@ func TestMonitorFollowsTheUPS(t *testing.T) {
 		}
 		status.Store("OB DISCHRG")
 		time.Sleep(3 * time.Second)
-		failed := m.State().Since
-		if s := m.State(); !s.OnBattery || s.Critical() || failed.IsZero() {
+		mainsFailedAt := m.State().Since
+		if s := m.State(); !s.OnBattery || s.Critical() || mainsFailedAt.IsZero() {
 			t.Errorf("%+v", s)
 		}
 		status.Store("OB LB RB")
 		time.Sleep(10 * time.Second)
-		if s := m.State(); !s.Critical() || !s.Replace || s.Since != failed {
+		if s := m.State(); !s.Critical() || !s.Replace || s.Since != mainsFailedAt {
 			t.Errorf("%+v", s)
 		}
 		status.Store("OL LB CHRG")
@@ -92,10 +92,10 @@ func TestFaultyAnswersAreLimitedAndReported(t *testing.T) {
 	for name, serve := range map[string]func(net.Conn){
 		"it hangs":         func(c net.Conn) { _, _ = io.Copy(io.Discard, c) },
 		"it hangs up":      func(net.Conn) {},
-		"a drop at a time": func(c net.Conn) { drip(c, "BEGIN LIST VAR rack\n") },
-		"a long line":      func(c net.Conn) { question(c); _, _ = io.WriteString(c, strings.Repeat("A", 1<<20)) },
+		"a drop at a time": func(c net.Conn) { writeSlowly(c, "BEGIN LIST VAR rack\n") },
+		"a long line":      func(c net.Conn) { readQuery(c); _, _ = io.WriteString(c, strings.Repeat("A", 1<<20)) },
 		"lines for ever": func(c net.Conn) {
-			question(c)
+			readQuery(c)
 			_, _ = io.WriteString(c, "BEGIN LIST VAR rack\n")
 			for {
 				if _, err := io.WriteString(c, "VAR rack x \"y\"\n"); err != nil {
@@ -103,15 +103,15 @@ func TestFaultyAnswersAreLimitedAndReported(t *testing.T) {
 				}
 			}
 		},
-		"another UPS": func(c net.Conn) { question(c); _, _ = io.WriteString(c, "BEGIN LIST VAR other\n") },
+		"another UPS": func(c net.Conn) { readQuery(c); _, _ = io.WriteString(c, "BEGIN LIST VAR other\n") },
 		"no quotes": func(c net.Conn) {
-			question(c)
+			readQuery(c)
 			_, _ = io.WriteString(c, "BEGIN LIST VAR rack\nVAR rack ups.status OB LB\n")
 		},
-		"no status":  func(c net.Conn) { question(c); _, _ = io.WriteString(c, "BEGIN LIST VAR rack\nEND LIST VAR rack\n") },
-		"it refuses": func(c net.Conn) { question(c); _, _ = io.WriteString(c, "ERR DATA-STALE\n"); question(c) },
+		"no status":  func(c net.Conn) { readQuery(c); _, _ = io.WriteString(c, "BEGIN LIST VAR rack\nEND LIST VAR rack\n") },
+		"it refuses": func(c net.Conn) { readQuery(c); _, _ = io.WriteString(c, "ERR DATA-STALE\n"); readQuery(c) },
 		"escape at the end": func(c net.Conn) {
-			question(c)
+			readQuery(c)
 			_, _ = io.WriteString(c, "BEGIN LIST VAR rack\nVAR rack ups.status \"OB\\\"\n")
 		},
 	} {
@@ -119,7 +119,7 @@ func TestFaultyAnswersAreLimitedAndReported(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				m := monitor(t, serve)
 				begun := time.Now()
-				if c := m.ask(t.Context(), nil); c != nil {
+				if c := m.poll(t.Context(), nil); c != nil {
 					c.close()
 				}
 				if took := time.Since(begun); took > m.cfg.Limit {
@@ -135,10 +135,10 @@ func TestFaultyAnswersAreLimitedAndReported(t *testing.T) {
 	}
 }
 
-func question(c net.Conn) { _, _ = bufio.NewReader(c).ReadString('\n') }
+func readQuery(c net.Conn) { _, _ = bufio.NewReader(c).ReadString('\n') }
 
-func drip(c net.Conn, text string) {
-	question(c)
+func writeSlowly(c net.Conn, text string) {
+	readQuery(c)
 	for _, b := range []byte(text) {
 		time.Sleep(time.Second)
 		if _, err := c.Write([]byte{b}); err != nil {
@@ -152,7 +152,7 @@ func TestOldReadingsExpire(t *testing.T) {
 		var gone atomic.Bool
 		m := monitor(t, func(c net.Conn) {
 			if !gone.Load() {
-				says(func() string { return "OB LB" })(c)
+				serveStatus(func() string { return "OB LB" })(c)
 			}
 		})
 		m.cfg.Dial = func(dial func(context.Context, string, string) (net.Conn, error)) func(context.Context, string, string) (net.Conn, error) {
@@ -163,25 +163,25 @@ func TestOldReadingsExpire(t *testing.T) {
 				return dial(ctx, network, address)
 			}
 		}(m.cfg.Dial)
-		c := m.ask(t.Context(), nil)
+		c := m.poll(t.Context(), nil)
 		if !m.State().Critical() {
 			t.Fatalf("%+v", m.State())
 		}
 		gone.Store(true)
 		c.close()
 		time.Sleep(10 * time.Second)
-		c = m.ask(t.Context(), c)
-		c = m.ask(t.Context(), c)
+		c = m.poll(t.Context(), c)
+		c = m.poll(t.Context(), c)
 		if !m.State().Critical() {
-			t.Errorf("for a moment the last word counts: %+v", m.State())
+			t.Errorf("the last reading should be valid until it is stale: %+v", m.State())
 		}
 		time.Sleep(6 * time.Second)
 		if s := m.State(); s.Known || !strings.Contains(s.Fault, "refused") {
 			t.Errorf("%+v", s)
 		}
 		gone.Store(false)
-		if c = m.ask(t.Context(), c); !m.State().Known {
-			t.Errorf("it is back: %+v", m.State())
+		if c = m.poll(t.Context(), c); !m.State().Known {
+			t.Errorf("the state is still unknown after upsd came back: %+v", m.State())
 		}
 		c.close()
 	})
@@ -189,7 +189,7 @@ func TestOldReadingsExpire(t *testing.T) {
 
 func TestImpossibleNumbersAreUnknown(t *testing.T) {
 	for _, v := range []string{"", "NaN", "-1", "101", "1e300", "much", "+Inf"} {
-		s, err := reading(map[string]string{"ups.status": "OL", "battery.charge": v, "battery.runtime": "-" + v})
+		s, err := stateFromVars(map[string]string{"ups.status": "OL", "battery.charge": v, "battery.runtime": "-" + v})
 		if err != nil || s.Charge != -1 || s.Runtime != -1 {
 			t.Errorf("%q: %+v, %v", v, s, err)
 		}
@@ -219,8 +219,8 @@ func FuzzAnswer(f *testing.F) {
 		if err != nil {
 			return
 		}
-		s, err := reading(vars)
-		if err == nil && (s.Charge < -1 || s.Charge > 100 || s.Runtime < -1 || s.Runtime > longest || len(s.Status) > maxShown) {
+		s, err := stateFromVars(vars)
+		if err == nil && (s.Charge < -1 || s.Charge > 100 || s.Runtime < -1 || s.Runtime > maxRuntime || len(s.Status) > maxShown) {
 			t.Errorf("%+v", s)
 		}
 	})

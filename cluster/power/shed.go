@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	shedEvery = 500 * time.Millisecond
-	handLimit = 10 * time.Second // for another node to take the lead before this one stops
-	unheard   = 5 * time.Minute  // without an answer from the UPS; then the server starts anyway
+	shedEvery       = 500 * time.Millisecond
+	handOverTimeout = 10 * time.Second // for another node to take the lead before this one stops
+	maxUPSSilence   = 5 * time.Minute  // without an answer from the UPS; then the server starts anyway
 )
 
-// ErrEmpty stops a server in order because its battery is nearly empty. The server starts again after Await.
+// ErrEmpty shuts a server down cleanly because its battery is nearly empty. It starts again after Await.
 var ErrEmpty = errors.New("the battery is nearly empty")
 
 // Talks are the node's conversations.
@@ -44,8 +44,8 @@ func NewShedder(state func() State, l Ladder, log *slog.Logger) *Shedder {
 func (s *Shedder) Ending() bool { return s.state().Critical() || s.step.Load().Next == Stopped }
 
 // Run follows the battery until ctx ends. It returns ErrEmpty when too little charge is left; before that it
-// waits until needed is false, because another node leads the site.
-func (s *Shedder) Run(ctx context.Context, talks Talks, needed func() bool) error {
+// waits until stillLeads returns false, that is, until another node leads the site.
+func (s *Shedder) Run(ctx context.Context, talks Talks, stillLeads func() bool) error {
 	var was Step
 	for now := range jobs.Every(ctx, shedEvery) {
 		step := s.ladder.Look(s.state(), now)
@@ -58,7 +58,7 @@ func (s *Shedder) Run(ctx context.Context, talks Talks, needed func() bool) erro
 			}
 		}
 		if was = step; step.Level == Stopped {
-			s.handOver(ctx, needed)
+			s.handOver(ctx, stillLeads)
 			return ErrEmpty
 		}
 	}
@@ -67,11 +67,11 @@ func (s *Shedder) Run(ctx context.Context, talks Talks, needed func() bool) erro
 
 // handOver waits for another node to take the lead. The cluster hands leadership over as soon as this node's
 // power is low.
-func (s *Shedder) handOver(ctx context.Context, needed func() bool) {
-	ctx, cancel := context.WithTimeout(ctx, handLimit) // perhaps no other node can lead
+func (s *Shedder) handOver(ctx context.Context, stillLeads func() bool) {
+	ctx, cancel := context.WithTimeout(ctx, handOverTimeout) // perhaps no other node can lead
 	defer cancel()
 	for range jobs.NowAndEvery(ctx, shedEvery) {
-		if !needed() {
+		if !stillLeads() {
 			return
 		}
 	}
@@ -109,18 +109,18 @@ func Await(ctx context.Context, cfg Config, settle time.Duration) error {
 	asking.Go(func() { _ = m.Run(ctx) }) // it returns only when ctx ends
 	defer func() { cancel(); _ = asking.Wait(context.Background()) }()
 	m.cfg.Log.WarnContext(ctx, "this server has stopped in order, and starts again when mains is back")
-	heard, mains := time.Now(), time.Time{}
+	lastAnswer, mainsSince := time.Now(), time.Time{}
 	for now := range jobs.Every(ctx, shedEvery) {
 		st := m.State()
 		if st.Known {
-			heard = now
+			lastAnswer = now
 		}
 		if !st.Known || st.OnBattery || st.Forced {
-			mains = time.Time{}
-		} else if mains.IsZero() {
-			mains = now
+			mainsSince = time.Time{}
+		} else if mainsSince.IsZero() {
+			mainsSince = now
 		}
-		if !mains.IsZero() && now.Sub(mains) >= settle || now.Sub(heard) >= unheard {
+		if !mainsSince.IsZero() && now.Sub(mainsSince) >= settle || now.Sub(lastAnswer) >= maxUPSSilence {
 			return nil
 		}
 	}

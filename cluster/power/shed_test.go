@@ -10,19 +10,19 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// hall notes what people who talk are told.
-type hall struct{ told []string }
+// fakeTalks records the calls of a Shedder.
+type fakeTalks struct{ calls []string }
 
-func (h *hall) Quiet(on bool) {
+func (f *fakeTalks) Quiet(on bool) {
 	if on {
-		h.told = append(h.told, "quiet")
+		f.calls = append(f.calls, "quiet")
 	}
 }
-func (h *hall) Warn(until time.Duration) { h.told = append(h.told, until.String()) }
+func (f *fakeTalks) Warn(until time.Duration) { f.calls = append(f.calls, until.String()) }
 
 func TestSpeechEndsBeforeTheNodeStops(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h, began := &hall{}, time.Now()
+		talks, began := &fakeTalks{}, time.Now()
 		var s *Shedder
 		var seen []string
 		state := func() State { // it is read each half second
@@ -36,14 +36,14 @@ func TestSpeechEndsBeforeTheNodeStops(t *testing.T) {
 		}
 		s = NewShedder(state, Ladder{Text: 15, Stop: 8, Notice: 8 * time.Second}, slog.New(slog.DiscardHandler))
 		if s.Ending() || len(s.Degraded()) != 0 {
-			t.Error("it gives up before it has looked")
+			t.Error("the Shedder is degraded before its first reading")
 		}
-		err := s.Run(t.Context(), h, func() bool { return time.Since(began) < 20*time.Second })
+		err := s.Run(t.Context(), talks, func() bool { return time.Since(began) < 20*time.Second })
 		if !errors.Is(err, ErrEmpty) || !s.Ending() || time.Since(began) < 20*time.Second {
 			t.Errorf("%v after %v", err, time.Since(began))
 		}
-		if !slices.Equal(seen, []string{"text_only"}) || h.told[0] != "8s" || h.told[1] != "quiet" {
-			t.Errorf("%q, %q", seen, h.told)
+		if !slices.Equal(seen, []string{"text_only"}) || talks.calls[0] != "8s" || talks.calls[1] != "quiet" {
+			t.Errorf("%q, %q", seen, talks.calls)
 		}
 	})
 }

@@ -27,7 +27,7 @@ func TestMonitorWithARealUPSD(t *testing.T) {
 		t.Fatal(err)
 	}
 	go func() { _ = m.Run(ctx) }()
-	until := func(what string, ok func(power.State) bool) {
+	waitFor := func(what string, ok func(power.State) bool) {
 		t.Helper()
 		tick := time.NewTicker(20 * time.Millisecond)
 		defer tick.Stop()
@@ -39,31 +39,31 @@ func TestMonitorWithARealUPSD(t *testing.T) {
 			}
 		}
 	}
-	say := func(status string, charge int, lasts time.Duration) {
+	setUPS := func(status string, charge int, lasts time.Duration) {
 		t.Helper()
 		if err := nut.Say(status, charge, lasts); err != nil {
 			t.Fatal(err)
 		}
 	}
-	until("mains", func(s power.State) bool { return s.Known && !s.OnBattery && s.Charge == 100 && s.Runtime == time.Hour })
-	say("OB DISCHRG", 60, 20*time.Minute)
-	until("the battery", func(s power.State) bool {
+	waitFor("mains", func(s power.State) bool { return s.Known && !s.OnBattery && s.Charge == 100 && s.Runtime == time.Hour })
+	setUPS("OB DISCHRG", 60, 20*time.Minute)
+	waitFor("the battery", func(s power.State) bool {
 		return s.OnBattery && !s.Critical() && s.Charge == 60 && s.Runtime == 20*time.Minute && !s.Since.IsZero()
 	})
-	say("OB LB", 9, 2*time.Minute)
-	until("a low battery", power.State.Critical)
+	setUPS("OB LB", 9, 2*time.Minute)
+	waitFor("a low battery", power.State.Critical)
 	if err := nut.Server().Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	until("a upsd that hangs to be told", func(s power.State) bool { return !s.Known && strings.Contains(s.Fault, "no answer") })
+	waitFor("a upsd that hangs to be told", func(s power.State) bool { return !s.Known && strings.Contains(s.Fault, "no answer") })
 	if err := nut.Server().Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	until("it to go on", power.State.Critical)
+	waitFor("it to go on", power.State.Critical)
 	nut.Driver().Kill()
-	until("a dead driver to be told", func(s power.State) bool {
+	waitFor("a dead driver to be told", func(s power.State) bool {
 		return !s.Known && (strings.Contains(s.Fault, "STALE") || strings.Contains(s.Fault, "DRIVER"))
 	})
 	nut.Server().Kill()
-	until("a dead upsd to be told", func(s power.State) bool { return !s.Known && strings.Contains(s.Fault, "refused") })
+	waitFor("a dead upsd to be told", func(s power.State) bool { return !s.Known && strings.Contains(s.Fault, "refused") })
 }

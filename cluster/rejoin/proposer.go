@@ -25,19 +25,19 @@ type Proposer struct {
 	Dial    filesync.Dial
 	NewID   func() fusion.ID
 
-	taken   int
-	refused []string
+	accepted int
+	refused  []string
 }
 
 const (
-	tries      = 30
-	tryAgain   = time.Second
+	maxTries   = 30
+	retryPause = time.Second
 	maxAudited = 200 // lines that are audited; all are printed
 )
 
-// bring copies the files that a command names to the site, if they are here and complete. A missing file
+// pushFiles copies the files that a command names to the site, if they are here and complete. A missing file
 // doesn't hold the command back.
-func (p *Proposer) bring(ctx context.Context, cmd command.Command) error {
+func (p *Proposer) pushFiles(ctx context.Context, cmd command.Command) error {
 	names, _ := state.FilesOf(cmd) // a command that can't be read is refused when it is proposed
 	for _, name := range names {
 		if _, here := p.Store.Has(name); !here {
@@ -60,7 +60,7 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 		return err
 	}
 	for try := 1; ; try++ {
-		err := p.bring(ctx, cmd)
+		err := p.pushFiles(ctx, cmd)
 		if err == nil {
 			var res state.Result
 			if res, err = p.Peers.Route(ctx, "", p.Address, data); err == nil {
@@ -69,14 +69,15 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 		}
 		switch f := fusion.FaultOf(err); {
 		case err == nil:
-			p.taken++
+			p.accepted++
 			return nil
 		case f != fusion.CutOff && f != fusion.Busy && f != fusion.Full && f != fusion.Broken:
+			// The refusal is final, so a retry wouldn't help.
 			p.refused = append(p.refused, fmt.Sprintf("command %s of type %d by %s was refused: %v", cmd.ID, cmd.Type, cmd.By, err))
 			return nil
-		case try == tries:
+		case try == maxTries:
 			return err
-		case !jobs.Pause(ctx, tryAgain):
+		case !jobs.Pause(ctx, retryPause):
 			return ctx.Err()
 		}
 	}
@@ -85,7 +86,7 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 // Report prints and audits what became of this node's record.
 func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.Point, out io.Writer) error {
 	summary := fmt.Sprintf("the site went on after log entry %d; this node's log holds %d to %d: %d commands proposed again (%d held), %d applied or known, %d refused, %d definitions and rights not taken",
-		after.Index, s.First, s.Last, s.Commands, s.Held, p.taken, len(p.refused), len(s.Skipped))
+		after.Index, s.First, s.Last, s.Commands, s.Held, p.accepted, len(p.refused), len(s.Skipped))
 	lines := []string{summary}
 	if s.LostFrom != 0 {
 		lines = append(lines, fmt.Sprintf("log entries %d to %d are on this node's disk no more: what no other node has of them is lost", s.LostFrom, s.LostTo))
@@ -111,6 +112,7 @@ func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.
 func (p *Proposer) audit(ctx context.Context, line string) error {
 	now := time.Now().UnixMilli()
 	a := state.Audit{By: "operator", Action: "node.rejoin", Target: p.Node, Result: "ok", From: p.Node, Detail: line}
+	// A hybrid logical clock has the milliseconds above a 16-bit counter.
 	cmd, err := command.New(command.AuditAdd, p.NewID(), uint64(now)<<16, now, "operator", a)
 	if err != nil {
 		return err
