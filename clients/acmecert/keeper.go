@@ -23,7 +23,7 @@ const (
 	// The pause after a failure doubles from firstPause to longestPause, since public CAs limit failed orders.
 	firstPause   = 2 * time.Minute
 	longestPause = time.Hour
-	orderWithin  = 5 * time.Minute
+	orderTimeout = 5 * time.Minute
 )
 
 // Deps is what a Keeper needs.
@@ -38,7 +38,7 @@ type Deps struct {
 // Keeper holds a node's certificate from the ACME server. A nil Keeper never has one.
 type Keeper struct {
 	cfg        Settings
-	d          Deps
+	deps       Deps
 	key        *ecdsa.PrivateKey // of the account
 	thumbprint string
 	account    *acme.Account
@@ -47,9 +47,9 @@ type Keeper struct {
 	cert       atomic.Pointer[tls.Certificate]
 
 	// Only Run uses these.
-	issuer  string // the directory that cert came from
-	ordered time.Time
-	pause   time.Duration
+	issuer    string // the directory that cert came from
+	lastOrder time.Time
+	pause     time.Duration
 }
 
 // stored is the content of the file.
@@ -63,7 +63,7 @@ func New(cfg Settings, d Deps) (k *Keeper, err error) {
 	if cfg.Directory == "" {
 		return nil, nil
 	}
-	k = &Keeper{cfg: cfg, d: d, file: sealed.JSON[stored]{Vault: d.Vault, Name: d.File}}
+	k = &Keeper{cfg: cfg, deps: d, file: sealed.JSON[stored]{Vault: d.Vault, Name: d.File}}
 	if k.http, err = cfg.httpClient(); err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (k *Keeper) For(name string) *tls.Certificate {
 		return nil
 	}
 	c := k.cert.Load()
-	if c == nil || c.Leaf.VerifyHostname(name) != nil || k.d.Now().After(c.Leaf.NotAfter) {
+	if c == nil || c.Leaf.VerifyHostname(name) != nil || k.deps.Now().After(c.Leaf.NotAfter) {
 		return nil
 	}
 	return c
@@ -102,7 +102,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 	}
 	for range jobs.NowAndEvery(ctx, time.Minute) {
 		if err := k.renew(ctx); err != nil && ctx.Err() == nil {
-			k.d.Log.Warn("no new certificate from the ACME server; without a valid one, the site's own is shown",
+			k.deps.Log.Warn("no new certificate from the ACME server; without a valid one, the site's own is shown",
 				"again_in", k.pause, "error", err)
 		}
 	}
@@ -111,17 +111,17 @@ func (k *Keeper) Run(ctx context.Context) error {
 
 // renew orders a certificate if one is due, and the last order was long enough ago.
 func (k *Keeper) renew(ctx context.Context) error {
-	now := k.d.Now()
+	now := k.deps.Now()
 	if !k.due(now) {
 		k.pause = 0
 		return nil
 	}
-	if since := now.Sub(k.ordered); since >= 0 && since < k.pause {
+	if since := now.Sub(k.lastOrder); since >= 0 && since < k.pause {
 		return nil
 	}
 	// The pause also follows a success: with a clock that is far ahead, each new certificate is due at once.
-	k.ordered, k.pause = now, min(max(2*k.pause, firstPause), longestPause)
-	ctx, cancel := context.WithTimeout(ctx, orderWithin)
+	k.lastOrder, k.pause = now, min(max(2*k.pause, firstPause), longestPause)
+	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
 	text, err := k.order(ctx)
 	if err != nil {
@@ -131,9 +131,9 @@ func (k *Keeper) renew(ctx context.Context) error {
 	if err := k.use(s); err != nil {
 		return err
 	}
-	k.d.Log.Info("new certificate from the ACME server", "names", k.cfg.Names, "until", k.cert.Load().Leaf.NotAfter)
+	k.deps.Log.Info("new certificate from the ACME server", "names", k.cfg.Names, "until", k.cert.Load().Leaf.NotAfter)
 	if err := k.file.Save(s); err != nil {
-		k.d.Log.Warn("the ACME certificate is not stored; a restart orders another", "error", err)
+		k.deps.Log.Warn("the ACME certificate is not stored; a restart orders another", "error", err)
 	}
 	return nil
 }
@@ -144,8 +144,8 @@ func (k *Keeper) due(now time.Time) bool {
 	if c == nil || k.issuer != k.cfg.Directory {
 		return true
 	}
-	lacks := slices.ContainsFunc(k.cfg.Names, func(name string) bool { return c.Leaf.VerifyHostname(name) != nil })
-	return lacks || now.After(c.Leaf.NotAfter.Add(-c.Leaf.NotAfter.Sub(c.Leaf.NotBefore)/3))
+	lacksName := slices.ContainsFunc(k.cfg.Names, func(name string) bool { return c.Leaf.VerifyHostname(name) != nil })
+	return lacksName || now.After(c.Leaf.NotAfter.Add(-c.Leaf.NotAfter.Sub(c.Leaf.NotBefore)/3))
 }
 
 func (k *Keeper) use(s stored) error {

@@ -43,7 +43,7 @@ func newNode(t *testing.T, cfg Settings, dir string) *node {
 	return n
 }
 
-func write(t *testing.T, content []byte) string {
+func tempFile(t *testing.T, content []byte) string {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(name, content, 0o600); err != nil {
@@ -53,17 +53,17 @@ func write(t *testing.T, content []byte) string {
 }
 
 func rootOf(t *testing.T, s *httptest.Server) string {
-	return write(t, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
+	return tempFile(t, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw}))
 }
 
 // startPebble starts an ACME server (Debian package pebble) that demands an account binding, and checks the name
 // localhost at a port.
-func startPebble(t *testing.T, checkAt int) (Settings, *peer.Process) {
+func startPebble(t *testing.T, challengePort int) (Settings, *peer.Process) {
 	t.Helper()
 	needs.Programs(t, "pebble")
-	lender := httptest.NewTLSServer(nil) // of a certificate for 127.0.0.1
-	lender.Close()
-	key, err := x509.MarshalPKCS8PrivateKey(lender.TLS.Certificates[0].PrivateKey)
+	certSource := httptest.NewTLSServer(nil) // started only for its certificate for 127.0.0.1
+	certSource.Close()
+	key, err := x509.MarshalPKCS8PrivateKey(certSource.TLS.Certificates[0].PrivateKey)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,19 +73,19 @@ func startPebble(t *testing.T, checkAt int) (Settings, *peer.Process) {
 	}
 	address, binding := fmt.Sprintf("127.0.0.1:%d", ports[0]), strings.Repeat("ab-_", 16)
 	cfg := Settings{
-		Directory: "https://" + address + "/dir", Names: []string{"localhost"}, Root: rootOf(t, lender),
-		BindingID: "site", BindingKeyFile: write(t, []byte("\ufeff"+binding+"\r\n")),
+		Directory: "https://" + address + "/dir", Names: []string{"localhost"}, Root: rootOf(t, certSource),
+		BindingID: "site", BindingKeyFile: tempFile(t, []byte("\ufeff"+binding+"\r\n")),
 	}
 	settings, err := json.Marshal(map[string]any{"pebble": map[string]any{
-		"listenAddress": address, "httpPort": checkAt, "certificate": cfg.Root,
-		"privateKey":                     write(t, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
+		"listenAddress": address, "httpPort": challengePort, "certificate": cfg.Root,
+		"privateKey":                     tempFile(t, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
 		"externalAccountBindingRequired": true, "externalAccountMACKeys": map[string]string{"site": binding},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	steady := []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0", "PEBBLE_AUTHZREUSE=100"}
-	p, err := peer.StartProcess(t.Context(), t.TempDir(), steady, "pebble", "-config", write(t, settings))
+	env := []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0", "PEBBLE_AUTHZREUSE=100"}
+	p, err := peer.StartProcess(t.Context(), t.TempDir(), env, "pebble", "-config", tempFile(t, settings))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,9 +110,9 @@ func TestACertificateIsOrderedRenewedAndKept(t *testing.T) {
 	plain.Start()
 	defer plain.Close()
 	// On some machines localhost is ::1 first.
-	if six, err := net.Listen("tcp", strings.Replace(plain.Listener.Addr().String(), "127.0.0.1", "[::1]", 1)); err == nil {
-		defer func() { _ = six.Close() }()
-		go func() { _ = http.Serve(six, plain.Config.Handler) }()
+	if ipv6, err := net.Listen("tcp", strings.Replace(plain.Listener.Addr().String(), "127.0.0.1", "[::1]", 1)); err == nil {
+		defer func() { _ = ipv6.Close() }()
+		go func() { _ = http.Serve(ipv6, plain.Config.Handler) }()
 	}
 	dir := t.TempDir()
 	n := newNode(t, cfg, dir)
@@ -140,6 +140,7 @@ func TestACertificateIsOrderedRenewedAndKept(t *testing.T) {
 		t.Error("a clock that is ahead causes one order after the other")
 	}
 
+	// The node restarts while the ACME server is down.
 	pebble.Kill()
 	n = newNode(t, cfg, dir)
 	if !renewed().Equal(second) {

@@ -93,7 +93,7 @@ func finish(ctx context.Context, c *acme.Client, o *acme.Order, names []string) 
 	chain, _, err := c.CreateOrderCert(ctx, o.FinalizeURL, request, true)
 	if _, refused := errors.AsType[*acme.Error](err); err != nil && !refused {
 		// The library needs a Location header here, which RFC 8555 doesn't demand and some servers don't send.
-		if done, again := c.WaitOrder(ctx, o.URI); again == nil && done.CertURL != "" {
+		if done, waitErr := c.WaitOrder(ctx, o.URI); waitErr == nil && done.CertURL != "" {
 			chain, err = c.FetchCert(ctx, done.CertURL, true)
 		}
 	}

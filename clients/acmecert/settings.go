@@ -50,13 +50,13 @@ func (c Settings) Check() error {
 }
 
 func checkName(name string) error {
-	plain, err := idna.Lookup.ToASCII(name)
-	plain = strings.TrimSuffix(plain, ".")
-	if _, notAddress := netip.ParseAddr(plain); err != nil || plain == "" || notAddress == nil {
+	ascii, err := idna.Lookup.ToASCII(name)
+	ascii = strings.TrimSuffix(ascii, ".")
+	if _, addrErr := netip.ParseAddr(ascii); err != nil || ascii == "" || addrErr == nil {
 		return fmt.Errorf("acme.names: %q is no DNS name; addresses, ports and wildcards don't work", name)
 	}
-	if plain != name {
-		return fmt.Errorf("acme.names: write %q as %q", name, plain)
+	if ascii != name {
+		return fmt.Errorf("acme.names: write %q as %q", name, ascii)
 	}
 	return nil
 }

@@ -11,14 +11,14 @@ import (
 // fsync instead of two. StoreLogs then returns early, and the transport withholds the others'
 // acknowledgements until WaitStored returns. See cluster/DESIGN.md.
 
-// GoAhead lets StoreLogs return before the entries are on the disk while may returns true: this node leads,
-// and a majority needs other nodes, too. Configuration changes always wait. may is called within StoreLogs
-// and GetLog.
-func (l *Log) GoAhead(may func() bool) { l.ahead.Store(&may) }
+// GoAhead lets StoreLogs return before the entries are on the disk while allowed returns true: this node
+// leads, and a majority needs other nodes, too. Configuration changes always wait. allowed is called within
+// StoreLogs and GetLog.
+func (l *Log) GoAhead(allowed func() bool) { l.aheadAllowed.Store(&allowed) }
 
 func (l *Log) mayGoAhead() bool {
-	may := l.ahead.Load()
-	return may != nil && (*may)()
+	allowed := l.aheadAllowed.Load()
+	return allowed != nil && (*allowed)()
 }
 
 // StoreLog implements raft.LogStore.
@@ -29,7 +29,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if err := l.Err(); err != nil || len(entries) == 0 {
 		return err
 	}
-	if plain(entries) && l.mayGoAhead() && l.later(entries) {
+	if noConfigChange(entries) && l.mayGoAhead() && l.storeInBackground(entries) {
 		return nil
 	}
 	if err := l.WaitStored(entries[0].Index); err != nil { // everything before these entries
@@ -44,15 +44,15 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	return nil
 }
 
-func plain(entries []*raft.Log) bool {
+func noConfigChange(entries []*raft.Log) bool {
 	return !slices.ContainsFunc(entries, func(e *raft.Log) bool { return e.Type == raft.LogConfiguration })
 }
 
-// later queues entries to be written in the background. It returns false if too many are waiting already.
-func (l *Log) later(entries []*raft.Log) bool {
+// storeInBackground queues entries for writeTail. It returns false if too many are waiting already.
+func (l *Log) storeInBackground(entries []*raft.Log) bool {
 	l.tail.mu.Lock()
 	defer l.tail.mu.Unlock()
-	if !l.tail.room(entries) {
+	if !l.tail.hasRoom(entries) {
 		return false
 	}
 	l.tail.add(entries, false)
@@ -82,7 +82,7 @@ func (l *Log) writeTail() {
 			l.tail.mu.Unlock()
 			return
 		}
-		l.tail.saved(batch)
+		l.tail.markSaved(batch)
 		l.tail.mu.Unlock()
 	}
 }
@@ -91,14 +91,14 @@ func (l *Log) writeTail() {
 func (l *Log) WaitStored(index uint64) error {
 	for {
 		l.tail.mu.Lock()
-		if !l.tail.unsafe(index) {
+		if !l.tail.isPending(index) {
 			l.tail.mu.Unlock()
 			return nil
 		}
-		moved := l.tail.watch()
+		stored := l.tail.watch()
 		l.tail.mu.Unlock()
 		select {
-		case <-moved:
+		case <-stored:
 		case <-l.failed:
 		}
 		if err := l.Err(); err != nil {
@@ -111,9 +111,9 @@ func (l *Log) WaitStored(index uint64) error {
 // because a follower acknowledges and applies what it reads.
 func (l *Log) GetLog(index uint64, into *raft.Log) error {
 	l.tail.mu.Lock()
-	entry, unsafe := l.tail.at(index), l.tail.unsafe(index)
+	entry, pending := l.tail.at(index), l.tail.isPending(index)
 	l.tail.mu.Unlock()
-	if unsafe && !l.mayGoAhead() {
+	if pending && !l.mayGoAhead() {
 		if err := l.WaitStored(index); err != nil {
 			return err
 		}

@@ -13,16 +13,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
-// aheadOf returns a log that may run ahead of its disk while leads is true.
-func aheadOf(f *faulty) (l *raftlog.Log, leads *atomic.Bool) {
+// leaderLog returns a log that may run ahead of its disk while leads is true.
+func leaderLog(f *faulty) (l *raftlog.Log, leads *atomic.Bool) {
 	l, leads = raftlog.Wrap(f, f, time.Second), new(atomic.Bool)
 	leads.Store(true)
 	l.GoAhead(leads.Load)
 	return l, leads
 }
 
-// returned starts a call. The function it returns tells whether the call has ended once all goroutines wait.
-func returned(call func() error) (<-chan error, func() bool) {
+// startCall starts a call. The function it returns tells whether the call has ended once all goroutines wait.
+func startCall(call func() error) (<-chan error, func() bool) {
 	done := make(chan error, 1)
 	go func() { done <- call() }()
 	return done, func() bool { synctest.Wait(); return len(done) == 1 }
@@ -31,7 +31,7 @@ func returned(call func() error) (<-chan error, func() bool) {
 func TestLeaderReadsEntriesBeforeTheyAreStored(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := &faulty{InmemStore: raft.NewInmemStore()}
-		l, _ := aheadOf(f)
+		l, _ := leaderLog(f)
 		f.Hang()
 		for i := range uint64(20) {
 			if err := l.StoreLog(entry(i + 1)); err != nil {
@@ -45,9 +45,9 @@ func TestLeaderReadsEntriesBeforeTheyAreStored(t *testing.T) {
 		if last, err := l.LastIndex(); last != 20 || err != nil {
 			t.Fatal(last, err)
 		}
-		done, is := returned(func() error { return l.WaitStored(20) })
-		if is() {
-			t.Fatal("stored on a disk that hangs")
+		done, hasReturned := startCall(func() error { return l.WaitStored(20) })
+		if hasReturned() {
+			t.Fatal("WaitStored returned although the disk hangs")
 		}
 		f.Heal()
 		if err := <-done; err != nil {
@@ -62,7 +62,7 @@ func TestLeaderReadsEntriesBeforeTheyAreStored(t *testing.T) {
 func TestFormerLeaderReadsOnlyStoredEntries(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := &faulty{InmemStore: raft.NewInmemStore()}
-		l, leads := aheadOf(f)
+		l, leads := leaderLog(f)
 		f.Hang()
 		for i := range uint64(3) {
 			if err := l.StoreLog(entry(i + 1)); err != nil {
@@ -74,14 +74,14 @@ func TestFormerLeaderReadsOnlyStoredEntries(t *testing.T) {
 		for what, call := range map[string]func() error{
 			"read": func() error { return l.GetLog(2, &got) }, "append": func() error { return l.StoreLog(entry(4)) }, "delete": func() error { return l.DeleteRange(3, 3) },
 		} {
-			if _, is := returned(call); is() {
+			if _, hasReturned := startCall(call); hasReturned() {
 				t.Errorf("%s did not wait for the disk", what)
 			}
 		}
 		time.Sleep(time.Second) // in the bubble's time
 		synctest.Wait()
 		if err := l.GetLog(2, &got); !errors.Is(err, raftlog.ErrFailed) {
-			t.Error("read of what was lost: ", err)
+			t.Error("reading an entry that never reached the disk: want ErrFailed, got ", err)
 		}
 		f.Heal()
 	})
@@ -89,18 +89,18 @@ func TestFormerLeaderReadsOnlyStoredEntries(t *testing.T) {
 
 func TestConfigurationsAndLargeEntriesWaitForTheDisk(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		for what, odd := range map[string]*raft.Log{
+		for what, special := range map[string]*raft.Log{
 			"a configuration": {Index: 2, Term: 1, Type: raft.LogConfiguration},
 			"8 MiB":           {Index: 2, Term: 1, Data: make([]byte, 8<<20)},
 		} {
 			f := &faulty{InmemStore: raft.NewInmemStore()}
-			l, _ := aheadOf(f)
+			l, _ := leaderLog(f)
 			f.Hang()
 			if err := l.StoreLog(entry(1)); err != nil {
 				t.Fatal(err)
 			}
-			done, is := returned(func() error { return l.StoreLog(odd) })
-			if is() {
+			done, hasReturned := startCall(func() error { return l.StoreLog(special) })
+			if hasReturned() {
 				t.Errorf("%s is ahead of the disk", what)
 			}
 			f.Heal()
@@ -117,7 +117,7 @@ func TestConfigurationsAndLargeEntriesWaitForTheDisk(t *testing.T) {
 func TestFailedBackgroundWriteFailsTheLog(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := &faulty{InmemStore: raft.NewInmemStore()}
-		l, _ := aheadOf(f)
+		l, _ := leaderLog(f)
 		broken := errors.New("I/O error")
 		f.Fail(broken)
 		if err := l.StoreLog(entry(1)); err != nil {
@@ -132,14 +132,14 @@ func TestFailedBackgroundWriteFailsTheLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		if last, _ := f.LastIndex(); last != 0 {
-			t.Errorf("%d was written behind a failure", last)
+			t.Errorf("entry %d was written after the log had failed", last)
 		}
 	})
 }
 
 func TestDeletedEntriesLeaveTheMemory(t *testing.T) {
 	f := &faulty{InmemStore: raft.NewInmemStore()}
-	l, _ := aheadOf(f)
+	l, _ := leaderLog(f)
 	for i := range uint64(3000) {
 		if err := l.StoreLog(entry(i + 1)); err != nil {
 			t.Fatal(err)
@@ -154,7 +154,7 @@ func TestDeletedEntriesLeaveTheMemory(t *testing.T) {
 	for i := range uint64(3000) {
 		var got raft.Log
 		err := l.GetLog(i+1, &got)
-		if there := i+1 > 2900 && i+1 < 2990; there != (err == nil) || there && got.Index != i+1 {
+		if kept := i+1 > 2900 && i+1 < 2990; kept != (err == nil) || kept && got.Index != i+1 {
 			t.Fatalf("%d: %d %v", i+1, got.Index, err)
 		}
 	}
@@ -168,19 +168,19 @@ func TestDeletedEntriesLeaveTheMemory(t *testing.T) {
 	}
 }
 
-// counted counts the reads from the disk.
-type counted struct {
+// countingStore counts the reads from the disk.
+type countingStore struct {
 	faulty
 	reads int
 }
 
-func (c *counted) GetLog(i uint64, l *raft.Log) error {
+func (c *countingStore) GetLog(i uint64, l *raft.Log) error {
 	c.reads++
 	return c.faulty.GetLog(i, l)
 }
 
 func TestRecalledEntriesAreReadFromDiskOnce(t *testing.T) {
-	c := &counted{faulty: faulty{InmemStore: raft.NewInmemStore()}}
+	c := &countingStore{faulty: faulty{InmemStore: raft.NewInmemStore()}}
 	l := raftlog.Wrap(c, c, time.Second)
 	fill(t, l, 1, 5000)
 	l = raftlog.Wrap(c, c, time.Second)

@@ -7,10 +7,10 @@ import (
 )
 
 const (
-	// windowOf is the period that Latency covers.
-	windowOf = time.Minute
-	// samples is the most writes that are remembered.
-	samples = 1024
+	// windowSpan is the period that Latency covers.
+	windowSpan = time.Minute
+	// maxSamples is the most writes that are remembered.
+	maxSamples = 1024
 )
 
 // Latency says how long the writes of the last minute took, including fsync.
@@ -22,11 +22,11 @@ type Latency struct {
 // window remembers the latest writes.
 type window struct {
 	mu   sync.Mutex
-	ring [samples]entryTime
+	ring [maxSamples]sample
 	next int
 }
 
-type entryTime struct {
+type sample struct {
 	at   time.Time
 	took time.Duration
 }
@@ -34,17 +34,17 @@ type entryTime struct {
 func (w *window) note(at time.Time, took time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ring[w.next%samples] = entryTime{at: at, took: took}
+	w.ring[w.next%maxSamples] = sample{at: at, took: took}
 	w.next++
 }
 
-// lately returns the durations of the writes within the window, shortest first.
-func (w *window) lately(now time.Time) []time.Duration {
+// recent returns the durations of the writes within the window, shortest first.
+func (w *window) recent(now time.Time) []time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var out []time.Duration
-	for _, a := range w.ring[:min(w.next, samples)] {
-		if now.Sub(a.at) <= windowOf {
+	for _, a := range w.ring[:min(w.next, maxSamples)] {
+		if now.Sub(a.at) <= windowSpan {
 			out = append(out, a.took)
 		}
 	}
@@ -54,12 +54,12 @@ func (w *window) lately(now time.Time) []time.Duration {
 
 // Latency returns how long recent writes took.
 func (l *Log) Latency() Latency {
-	took := l.window.lately(time.Now())
-	return Latency{P50: rank(took, 50), P99: rank(took, 99), Samples: len(took)}
+	took := l.window.recent(time.Now())
+	return Latency{P50: percentile(took, 50), P99: percentile(took, 99), Samples: len(took)}
 }
 
-// rank returns a percentile by the nearest-rank method, or 0 for an empty list.
-func rank(sorted []time.Duration, percent int) time.Duration {
+// percentile returns a percentile by the nearest-rank method, or 0 for an empty list.
+func percentile(sorted []time.Duration, percent int) time.Duration {
 	if len(sorted) == 0 {
 		return 0
 	}
@@ -68,7 +68,7 @@ func rank(sorted []time.Duration, percent int) time.Duration {
 
 // Slower counts the writes within the window that took longer than a limit.
 func (l *Log) Slower(limit time.Duration) int {
-	took := l.window.lately(time.Now())
+	took := l.window.recent(time.Now())
 	at, _ := slices.BinarySearchFunc(took, limit, func(a, b time.Duration) int {
 		if a <= b {
 			return -1

@@ -23,12 +23,12 @@ var ErrDeadline = errors.New("raftlog: the disk did not answer in time")
 // Log puts a deadline around the writes of a LogStore and a StableStore, and keeps the newest entries in memory.
 type Log struct {
 	raft.LogStore
-	stable   raft.StableStore
-	deadline time.Duration
-	window   window
-	tail     tail
-	ahead    atomic.Pointer[func() bool]
-	until    atomic.Pointer[<-chan struct{}]
+	stable        raft.StableStore
+	deadline      time.Duration
+	window        window
+	tail          tail
+	aheadAllowed  atomic.Pointer[func() bool]     // set by GoAhead
+	holdTermUntil atomic.Pointer[<-chan struct{}] // set by HoldTerm
 
 	mu     sync.Mutex
 	err    error
@@ -71,7 +71,7 @@ func (l *Log) write(f func() error) error {
 	timer := time.NewTimer(l.deadline)
 	defer timer.Stop()
 	go func() { done <- f() }()
-	for again := true; ; again = false {
+	for mayExtend := true; ; mayExtend = false {
 		select {
 		case err := <-done:
 			if err != nil {
@@ -82,7 +82,7 @@ func (l *Log) write(f func() error) error {
 		}
 		// If the timer itself is this late, the whole process was suspended, not the disk. The write gets one
 		// more deadline.
-		if !again || time.Since(begun) < l.deadline*3/2 {
+		if !mayExtend || time.Since(begun) < l.deadline*3/2 {
 			return l.fail(ErrDeadline)
 		}
 		timer.Reset(l.deadline)
@@ -114,12 +114,12 @@ const currentTerm = "CurrentTerm"
 // HoldTerm makes SetUint64 block when a new term can't be stored, until the channel is closed. Raft would
 // panic on the error, and must not use a term that isn't on the disk. Call it once Raft runs. See
 // cluster/DESIGN.md.
-func (l *Log) HoldTerm(until <-chan struct{}) { l.until.Store(&until) }
+func (l *Log) HoldTerm(until <-chan struct{}) { l.holdTermUntil.Store(&until) }
 
 // SetUint64 implements raft.StableStore.
 func (l *Log) SetUint64(key []byte, value uint64) error {
 	err := l.write(func() error { return l.stable.SetUint64(key, value) })
-	until := l.until.Load()
+	until := l.holdTermUntil.Load()
 	if err == nil || until == nil || string(key) != currentTerm {
 		return err
 	}

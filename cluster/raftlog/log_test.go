@@ -65,7 +65,7 @@ func TestHangingDiskFailsTheLogForGood(t *testing.T) {
 		}
 		var got raft.Log
 		if err := l.GetLog(1, &got); err != nil {
-			t.Errorf("reads go on: %v", err)
+			t.Errorf("a failed log should still be readable: %v", err)
 		}
 	})
 }
@@ -116,10 +116,11 @@ func segment(t *testing.T, dir string) (name string, data []byte, end int) {
 	return files[0], data, len(bytes.TrimRight(data, "\x00"))
 }
 
-// within returns the middle of the nth entry in a segment.
-func within(data []byte, n int) int {
+// middleOfEntry returns the middle of the nth entry in a segment.
+func middleOfEntry(data []byte, n int) int {
 	const header, entryFrame, commitFrame = 8, 1, 3
-	for at := 32; ; at += header {
+	const fileHeader = 32
+	for at := fileHeader; ; at += header {
 		size := int(binary.LittleEndian.Uint32(data[at+4:]))
 		switch data[at] {
 		case commitFrame: // its length field holds a checksum, and no data follows
@@ -129,7 +130,7 @@ func within(data []byte, n int) int {
 				return at + header + size/2
 			}
 		}
-		at += (size + 7) &^ 7
+		at += (size + 7) &^ 7 // frames are padded to 8 octets
 	}
 }
 
@@ -209,7 +210,7 @@ func TestLatencyCoversTheLastMinute(t *testing.T) {
 		f := &slow{faulty: &faulty{InmemStore: raft.NewInmemStore()}}
 		l := raftlog.Wrap(f, f, time.Minute)
 		if got := l.Latency(); got != (raftlog.Latency{}) || l.Slower(0) != 0 {
-			t.Fatalf("of nothing: %+v", got)
+			t.Fatalf("latency before any write: %+v", got)
 		}
 		for i := range uint64(200) {
 			f.takes = 10 * time.Millisecond
@@ -255,7 +256,7 @@ func TestDamagedEntryIsNeverReturned(t *testing.T) {
 			t.Fatal(err)
 		}
 		name, data, _ := segment(t, dir)
-		data[within(data, 25)] ^= 0xff
+		data[middleOfEntry(data, 25)] ^= 0xff
 		if err := os.WriteFile(name, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -295,29 +296,29 @@ func TestTermThatCannotBeStoredIsNotUsed(t *testing.T) {
 		}
 		f.Fail(errors.New("input/output error"))
 		if err := l.SetUint64([]byte("CurrentTerm"), 4); err == nil {
-			t.Fatal("kept by a disk that fails") // Raft doesn't run yet, so the caller gets the error
+			t.Fatal("no error from a failing disk") // Raft doesn't run yet, so the caller gets the error
 		}
-		over := make(chan struct{})
-		l.HoldTerm(over)
+		release := make(chan struct{})
+		l.HoldTerm(release)
 		if err := l.SetUint64([]byte("LastVoteTerm"), 4); !errors.Is(err, raftlog.ErrFailed) {
 			t.Errorf("a vote: %v", err)
 		}
-		var used, ended atomic.Int32
+		var returned, ended atomic.Int32
 		for range 2 {
 			go func() {
 				defer ended.Add(1)
 				_ = l.SetUint64([]byte("CurrentTerm"), 4)
-				used.Add(1)
+				returned.Add(1)
 			}()
 		}
 		time.Sleep(time.Hour)
-		if used.Load()+ended.Load() != 0 {
-			t.Error("it did not wait")
+		if returned.Load()+ended.Load() != 0 {
+			t.Error("SetUint64 did not block")
 		}
-		close(over)
+		close(release)
 		synctest.Wait()
-		if used.Load() != 0 || ended.Load() != 2 {
-			t.Errorf("%d went on, %d ended", used.Load(), ended.Load())
+		if returned.Load() != 0 || ended.Load() != 2 {
+			t.Errorf("%d calls returned and %d goroutines ended, want 0 and 2", returned.Load(), ended.Load())
 		}
 	})
 }

@@ -13,10 +13,14 @@ import (
 // The layout of a raft-wal segment: a file header, then batches of frames. A commit frame with a checksum
 // ends each batch. A frame is a header and its data, padded to a multiple of the header size.
 const (
-	fileHead, frameHead = 32, 8
-	entryFrame          = 1
-	indexFrame          = 2
-	commitFrame         = 3
+	fileHeaderSize = 32
+	headerSize     = 8 // of a frame
+	lengthOffset   = 4 // in a frame's header; a commit frame has its checksum there
+
+	invalidFrame = 0
+	entryFrame   = 1
+	indexFrame   = 2
+	commitFrame  = 3
 )
 
 // CheckTail returns ErrAltered if a complete batch follows an unreadable place. Open would take that place
@@ -35,8 +39,8 @@ func CheckTail(dir string) error {
 	if err != nil {
 		return fmt.Errorf("check the log's end: %w", err)
 	}
-	committed, end := readThrough(data, fileHead)
-	if !goesOn(data, committed, end) {
+	committed, end := readThrough(data, fileHeaderSize)
+	if !batchFollows(data, committed, end) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s can't be read at octet %d, and goes on behind it", ErrAltered, filepath.Base(name), end)
@@ -48,7 +52,7 @@ func readThrough(data []byte, from int) (committed, end int) {
 	committed = from
 	for at := from; ; {
 		next, kind := frame(data, at)
-		if kind == 0 {
+		if kind == invalidFrame {
 			return committed, at
 		}
 		if at = next; kind == commitFrame {
@@ -57,29 +61,28 @@ func readThrough(data []byte, from int) (committed, end int) {
 	}
 }
 
-// frame returns the type of the frame at an offset and the offset of the next one. The type is 0 if there is
-// no valid frame.
+// frame returns the type of the frame at an offset, or invalidFrame, and the offset of the next one.
 func frame(data []byte, at int) (next int, kind byte) {
-	if at+frameHead > len(data) {
-		return at, 0
+	if at+headerSize > len(data) {
+		return at, invalidFrame
 	}
-	size := int(binary.LittleEndian.Uint32(data[at+4:]))
+	size := int(binary.LittleEndian.Uint32(data[at+lengthOffset:]))
 	switch kind = data[at]; kind {
 	case commitFrame:
-		return at + frameHead, kind
+		return at + headerSize, kind
 	case entryFrame, indexFrame:
-		if next = at + frameHead + (size+frameHead-1)/frameHead*frameHead; next <= len(data) {
+		if next = at + headerSize + (size+headerSize-1)/headerSize*headerSize; next <= len(data) {
 			return next, kind
 		}
 	}
-	return at, 0
+	return at, invalidFrame
 }
 
-// goesOn looks for a complete batch after the last readable commit. The batch may start after another commit
-// frame, or after the unreadable frame, which may have been a commit.
-func goesOn(data []byte, committed, end int) bool {
-	for at := committed; at+frameHead <= len(data); at += frameHead {
-		if (data[at] == commitFrame || at == end) && wholeBatch(data, at+frameHead) {
+// batchFollows looks for a complete batch after the last readable commit. The batch may start after another
+// commit frame, or after the unreadable frame, which may have been a commit.
+func batchFollows(data []byte, committed, end int) bool {
+	for at := committed; at+headerSize <= len(data); at += headerSize {
+		if (data[at] == commitFrame || at == end) && wholeBatch(data, at+headerSize) {
 			return true
 		}
 	}
@@ -90,12 +93,12 @@ func goesOn(data []byte, committed, end int) bool {
 func wholeBatch(data []byte, from int) bool {
 	for at := from; ; {
 		next, kind := frame(data, at)
-		if kind == 0 {
+		if kind == invalidFrame {
 			return false
 		}
 		if kind == commitFrame {
 			sum := crc32.Checksum(data[from:at], crc32.MakeTable(crc32.Castagnoli))
-			return at > from && sum == binary.LittleEndian.Uint32(data[at+4:])
+			return at > from && sum == binary.LittleEndian.Uint32(data[at+lengthOffset:])
 		}
 		at = next
 	}

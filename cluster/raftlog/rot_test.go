@@ -15,26 +15,27 @@ import (
 	"github.com/guantong-net/guantong/cluster/raftlog"
 )
 
-// heads returns the offsets of all frames in a segment except those of its last batch.
-func heads(data []byte) (all []int) {
-	const head, commit = 8, 3
+// frameOffsets returns the offsets of all frames in a segment except those of its last batch.
+func frameOffsets(data []byte) (all []int) {
+	const fileHeader, header = 32, 8 // sizes
+	const commit = 3                 // frame type
 	var batch []int
-	for at := 32; data[at] != 0; {
+	for at := fileHeader; data[at] != 0; {
 		batch = append(batch, at)
 		if data[at] == commit {
-			at += head
+			at += header
 			if data[at] != 0 {
 				all, batch = append(all, batch...), nil
 			}
 			continue
 		}
-		at += head + (int(binary.LittleEndian.Uint32(data[at+4:]))+7)&^7
+		at += header + (int(binary.LittleEndian.Uint32(data[at+4:]))+7)&^7 // the data's length, padded to 8 octets
 	}
 	return all
 }
 
-// written creates a segment with some entries and returns its name and content.
-func written(t *testing.T, dir string, entries uint64) (name string, data []byte) {
+// writeSegment creates a segment with some entries and returns its name and content.
+func writeSegment(t *testing.T, dir string, entries uint64) (name string, data []byte) {
 	t.Helper()
 	l, c, err := raftlog.Open(raftlog.Options{Dir: dir, Deadline: time.Minute, Logger: hclog.NewNullLogger()})
 	if err != nil {
@@ -52,7 +53,7 @@ func written(t *testing.T, dir string, entries uint64) (name string, data []byte
 func TestDamagedFrameIsReportedOrHarmless(t *testing.T) {
 	const entries = 12
 	dir := t.TempDir()
-	name, data := written(t, dir, entries)
+	name, data := writeSegment(t, dir, entries)
 	log, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -63,25 +64,25 @@ func TestDamagedFrameIsReportedOrHarmless(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	said := 0
-	for _, head := range heads(data) {
-		for _, at := range []int{head, head + 4, head + 5} { // its type, and its length or checksum
-			put(at, data[at]^1<<(head/8%8))
+	reported := 0
+	for _, header := range frameOffsets(data) {
+		for _, at := range []int{header, header + 4, header + 5} { // its type, and its length or checksum
+			put(at, data[at]^1<<(header/8%8)) // flip one bit, which varies with the frame
 			if err := raftlog.CheckTail(dir); errors.Is(err, raftlog.ErrAltered) {
-				said++
-			} else if err != nil || !complete(t, name, entries) {
-				t.Errorf("octet %d of the head at %d: %v", at-head, head, err)
+				reported++
+			} else if err != nil || !noSilentLoss(t, name, entries) {
+				t.Errorf("octet %d of the head at %d: %v", at-header, header, err)
 			}
 			put(at, data[at])
 		}
 	}
-	if said == 0 {
+	if reported == 0 {
 		t.Error("nothing was noticed")
 	}
 }
 
-// complete tells whether a log returns all entries, or an error for an unreadable one.
-func complete(t *testing.T, segment string, entries uint64) bool {
+// noSilentLoss tells whether a log returns all entries, or an error for an unreadable one.
+func noSilentLoss(t *testing.T, segment string, entries uint64) bool {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Dir(segment))); err != nil {
@@ -102,7 +103,7 @@ func TestTornWriteIsNotReportedAsDamage(t *testing.T) {
 	if err := raftlog.CheckTail(dir); err != nil {
 		t.Errorf("no log yet: %v", err)
 	}
-	name, data := written(t, dir, 5)
+	name, data := writeSegment(t, dir, 5)
 	_, _, end := segment(t, dir)
 	for _, at := range []int{end - 8, end - 20, end - 30} {
 		torn := bytes.Clone(data)
@@ -119,7 +120,7 @@ func TestTornWriteIsNotReportedAsDamage(t *testing.T) {
 		}
 		last, err := l.LastIndex()
 		if err := errors.Join(err, l.StoreLog(&raft.Log{Index: last + 1, Term: 1}), c.Close(), raftlog.CheckTail(dir)); err != nil {
-			t.Errorf("gone on after %d: %v", last, err)
+			t.Errorf("appending after entry %d: %v", last, err)
 		}
 	}
 }

@@ -37,18 +37,19 @@ func Seal(log raft.LogStore, key []byte) (raft.LogStore, error) {
 	return &sealed{LogStore: log, aead: aead}, nil
 }
 
-func bound(alg byte, l *raft.Log) []byte {
+func associatedData(alg byte, l *raft.Log) []byte {
 	out := []byte{alg, byte(l.Type)}
 	out = binary.BigEndian.AppendUint64(out, l.Index)
 	return binary.BigEndian.AppendUint64(out, l.Term)
 }
 
+// seal returns a copy of an entry whose data is sealAlg, the nonce and the ciphertext.
 func (s *sealed) seal(l *raft.Log) (*raft.Log, error) {
 	copied := *l
 	box := make([]byte, 1+s.aead.NonceSize(), 1+s.aead.NonceSize()+len(l.Data)+s.aead.Overhead())
 	box[0] = sealAlg
 	_, _ = rand.Read(box[1:]) // never fails
-	copied.Data = s.aead.Seal(box, box[1:], l.Data, bound(sealAlg, l))
+	copied.Data = s.aead.Seal(box, box[1:], l.Data, associatedData(sealAlg, l))
 	return &copied, nil
 }
 
@@ -77,7 +78,7 @@ func (s *sealed) GetLog(index uint64, l *raft.Log) error {
 	if l.Index != index || len(l.Data) < 1+nonce || l.Data[0] != sealAlg {
 		return ErrSealed
 	}
-	data, err := s.aead.Open(nil, l.Data[1:1+nonce], l.Data[1+nonce:], bound(sealAlg, l))
+	data, err := s.aead.Open(nil, l.Data[1:1+nonce], l.Data[1+nonce:], associatedData(sealAlg, l))
 	if err != nil {
 		return ErrSealed
 	}

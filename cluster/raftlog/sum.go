@@ -12,7 +12,7 @@ import (
 // sumAlg identifies the checksum of an unencrypted entry. Another algorithm gets another number.
 const sumAlg = 2 // CRC-32C of index, term, type and data
 
-const sumSize = 1 + 4
+const sumSize = 1 + 4 // sumAlg and the CRC
 
 // ErrAltered means that an entry differs from what was written. raft-wal checks only its last batch, when it
 // is opened, and returns older damaged entries without an error.
@@ -23,7 +23,7 @@ type summed struct{ raft.LogStore }
 
 func checksum(l *raft.Log, data []byte) uint32 {
 	table := crc32.MakeTable(crc32.Castagnoli)
-	return crc32.Update(crc32.Checksum(bound(sumAlg, l), table), table, data)
+	return crc32.Update(crc32.Checksum(associatedData(sumAlg, l), table), table, data)
 }
 
 // StoreLog implements raft.LogStore.
@@ -49,7 +49,8 @@ func (s summed) GetLog(index uint64, l *raft.Log) error {
 	if len(l.Data) > 0 && l.Data[0] == sealAlg {
 		return ErrSealed
 	}
-	if l.Index != index || len(l.Data) < sumSize || l.Data[0] != sumAlg || binary.BigEndian.Uint32(l.Data[1:]) != checksum(l, l.Data[sumSize:]) {
+	if l.Index != index || len(l.Data) < sumSize || l.Data[0] != sumAlg ||
+		binary.BigEndian.Uint32(l.Data[1:]) != checksum(l, l.Data[sumSize:]) {
 		return fmt.Errorf("%w: %d", ErrAltered, index)
 	}
 	l.Data = l.Data[sumSize:]

@@ -8,43 +8,47 @@ import (
 )
 
 const (
-	// kept is how many of the newest entries stay in memory, if they fit into keptOctets. Raft reads them
-	// again to send and apply them.
-	kept       = 512
-	keptOctets = 1 << 20
-	// recalled is the limit for Recall, in octets.
-	recalled = 32 << 20
-	// behind is how many entries StoreLogs may be ahead of the disk; behindOctets is the same in octets.
-	behind       = 1024
-	behindOctets = 4 << 20
+	// maxCached is how many of the newest entries stay in memory, if they fit into maxCachedOctets. Raft reads
+	// them again to send and apply them.
+	maxCached       = 512
+	maxCachedOctets = 1 << 20
+	// maxRecallOctets replaces both limits between Recall and Forget.
+	maxRecallOctets = 32 << 20
+	// maxWaiting is how many entries StoreLogs may be ahead of the disk.
+	maxWaiting       = 1024
+	maxWaitingOctets = 4 << 20
 )
 
 // tail holds the newest entries of the log. The last ones may still be waiting for the disk.
 type tail struct {
-	mu      sync.Mutex
-	entries []*raft.Log // consecutive
-	octets  int
-	waiting int // number of entries at the end that aren't on the disk yet
-	unsaved int // their octets
-	writing bool
-	moved   chan struct{} // closed when entries were stored; nil while nobody waits
-	recall  bool          // use Recall's limit
+	mu            sync.Mutex
+	entries       []*raft.Log // consecutive
+	octets        int
+	waiting       int // number of entries at the end that aren't on the disk yet
+	waitingOctets int // their octets
+	writing       bool
+	stored        chan struct{} // closed when entries were stored; nil while nobody waits
+	recall        bool          // use Recall's limit
 }
 
-func octets(l *raft.Log) int { return len(l.Data) + len(l.Extensions) + 128 }
+// entryOverhead estimates the memory that a raft.Log takes besides its data, in octets.
+const entryOverhead = 128
+
+func sizeOf(l *raft.Log) int { return len(l.Data) + len(l.Extensions) + entryOverhead }
 
 // add appends entries. saved tells whether they are on the disk already.
 func (t *tail) add(entries []*raft.Log, saved bool) {
+	// Start over after a gap, because the entries must be consecutive.
 	if n := len(t.entries); n > 0 && t.entries[n-1].Index+1 != entries[0].Index && t.waiting == 0 {
 		t.entries, t.octets = nil, 0
 	}
 	for _, l := range entries {
 		copied := *l
 		t.entries = append(t.entries, &copied)
-		t.octets += octets(l)
+		t.octets += sizeOf(l)
 		if !saved {
 			t.waiting++
-			t.unsaved += octets(l)
+			t.waitingOctets += sizeOf(l)
 		}
 	}
 	t.trim()
@@ -52,12 +56,12 @@ func (t *tail) add(entries []*raft.Log, saved bool) {
 
 // trim drops the oldest entries that are on the disk.
 func (t *tail) trim() {
-	drop, most, room := 0, kept, keptOctets
+	drop, maxEntries, maxOctets := 0, maxCached, maxCachedOctets
 	if t.recall {
-		most, room = math.MaxInt, recalled
+		maxEntries, maxOctets = math.MaxInt, maxRecallOctets
 	}
-	for n := len(t.entries); drop < n-t.waiting && (n-drop > most || t.octets > room); drop++ {
-		t.octets -= octets(t.entries[drop])
+	for n := len(t.entries); drop < n-t.waiting && (n-drop > maxEntries || t.octets > maxOctets); drop++ {
+		t.octets -= sizeOf(t.entries[drop])
 	}
 	if drop > 0 {
 		clear(t.entries[:drop])
@@ -65,13 +69,13 @@ func (t *tail) trim() {
 	}
 }
 
-// room tells whether more entries may wait for the disk.
-func (t *tail) room(entries []*raft.Log) bool {
+// hasRoom tells whether more entries may wait for the disk.
+func (t *tail) hasRoom(entries []*raft.Log) bool {
 	n := 0
 	for _, l := range entries {
-		n += octets(l)
+		n += sizeOf(l)
 	}
-	return t.waiting+len(entries) <= behind && t.unsaved+n <= behindOctets
+	return t.waiting+len(entries) <= maxWaiting && t.waitingOctets+n <= maxWaitingOctets
 }
 
 // at returns the entry with an index, or nil if it isn't in memory.
@@ -85,17 +89,17 @@ func (t *tail) at(index uint64) *raft.Log {
 // pending returns the entries that aren't on the disk yet.
 func (t *tail) pending() []*raft.Log { return t.entries[len(t.entries)-t.waiting:] }
 
-// unsafe tells whether an entry isn't on the disk yet.
-func (t *tail) unsafe(index uint64) bool {
+// isPending tells whether an entry isn't on the disk yet.
+func (t *tail) isPending(index uint64) bool {
 	p := t.pending()
 	return len(p) > 0 && index >= p[0].Index
 }
 
-// saved records that the oldest waiting entries are on the disk now.
-func (t *tail) saved(written []*raft.Log) {
+// markSaved records that the oldest waiting entries are on the disk now.
+func (t *tail) markSaved(written []*raft.Log) {
 	for _, l := range written {
 		t.waiting--
-		t.unsaved -= octets(l)
+		t.waitingOctets -= sizeOf(l)
 	}
 	t.trim()
 	t.wake()
@@ -103,18 +107,18 @@ func (t *tail) saved(written []*raft.Log) {
 
 // wake wakes everybody who waits for the disk. The caller holds mu.
 func (t *tail) wake() {
-	if t.moved != nil {
-		close(t.moved)
-		t.moved = nil
+	if t.stored != nil {
+		close(t.stored)
+		t.stored = nil
 	}
 }
 
 // watch returns a channel that is closed when entries were stored. The caller holds mu.
 func (t *tail) watch() <-chan struct{} {
-	if t.moved == nil {
-		t.moved = make(chan struct{})
+	if t.stored == nil {
+		t.stored = make(chan struct{})
 	}
-	return t.moved
+	return t.stored
 }
 
 // drop forgets a deleted range. The entries must stay consecutive, so only those on one side of the range are
@@ -133,6 +137,6 @@ func (t *tail) drop(from, to uint64) {
 	}
 	t.entries, t.octets = append([]*raft.Log(nil), keep...), 0
 	for _, l := range t.entries {
-		t.octets += octets(l)
+		t.octets += sizeOf(l)
 	}
 }

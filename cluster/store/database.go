@@ -15,11 +15,11 @@ type database struct {
 	dir    string
 	sync   bool         // every commit is synced before it returns
 	users  atomic.Int64 // running reads, plus one while this is the current database
-	memory memory
+	cache  readCache
 
-	pending int64  // estimated size of the open memory table
-	next    string // the name that the next memory table's log will get
-	seq     uint64 // number of the last transaction; gaps show lost ones
+	memTableUsed int64  // estimated size of the open memory table
+	nextLog      string // the name that the next memory table's log will get
+	seq          uint64 // number of the last transaction; gaps show lost ones
 }
 
 // openDatabase opens the database in a directory, and creates it if there is none.
@@ -27,10 +27,10 @@ func openDatabase(o Options, dir string) (*database, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	if err := clearUnborn(dir); err != nil {
+	if err := removeEmptyLogs(dir); err != nil {
 		return nil, err
 	}
-	db, err := badger.Open(tuned(o, dir))
+	db, err := badger.Open(badgerOptions(o, dir))
 	if err != nil {
 		return nil, err
 	}
@@ -42,9 +42,9 @@ func openDatabase(o Options, dir string) (*database, error) {
 	return d, nil
 }
 
-// openWhole opens the current database. If an earlier release stopped while it was loading a state into it,
+// openCurrent opens the current database. If an earlier release stopped while it was loading a state into it,
 // the database is dropped, provided that the owner can load the state again.
-func openWhole(o Options) (*database, error) {
+func openCurrent(o Options) (*database, error) {
 	dir, err := settle(o.Dir)
 	if err != nil {
 		return nil, err
@@ -66,6 +66,7 @@ var errHalfLoaded = fmt.Errorf("%w: it was being replaced when it stopped", ErrD
 
 // begin starts a read-only transaction.
 func (d *database) begin() *Tx {
-	at := d.memory.now.Load() // read before badger's transaction starts, so that the cache is never older
-	return &Tx{txn: d.badger.NewTransaction(false), memory: &d.memory, at: at}
+	// Read before badger's transaction starts, so that the cache is never older.
+	version := d.cache.version.Load()
+	return &Tx{txn: d.badger.NewTransaction(false), cache: &d.cache, version: version}
 }

@@ -21,6 +21,7 @@ const (
 	metaLoading = "loading" // set by an earlier release while it loads a state in place
 )
 
+// ringSlot returns the metadata key under which a transaction leaves its number.
 func ringSlot(seq uint64) string {
 	return string(binary.BigEndian.AppendUint16([]byte("ring"), uint16(seq%ringSize)))
 }
@@ -35,7 +36,8 @@ func (d *database) commit(tx *Tx) error {
 	if d.sync {
 		return d.finish(tx)
 	}
-	if d.pending+tx.size >= memTable || d.seq%(ringSize/2) == 0 {
+	// Sync before badger switches to another memory table, and twice per turn of the ring.
+	if d.memTableUsed+tx.size >= memTableSize || d.seq%(ringSize/2) == 0 {
 		if err := d.badger.Sync(); err != nil {
 			return fmt.Errorf("store: sync: %w", err)
 		}
@@ -43,8 +45,8 @@ func (d *database) commit(tx *Tx) error {
 	if err := d.finish(tx); err != nil {
 		return err
 	}
-	d.pending += tx.size
-	return d.followTable(tx.size)
+	d.memTableUsed += tx.size
+	return d.syncOnTableSwitch(tx.size)
 }
 
 func (d *database) finish(tx *Tx) error {
@@ -55,17 +57,17 @@ func (d *database) finish(tx *Tx) error {
 	return nil
 }
 
-// followTable notices when badger has started another memory table, and syncs the log of the previous one.
-func (d *database) followTable(size int64) error {
-	if d.pending < memTable/2 {
+// syncOnTableSwitch notices when badger has started another memory table, and syncs the previous one's log.
+func (d *database) syncOnTableSwitch(size int64) error {
+	if d.memTableUsed < memTableSize/2 {
 		return nil
 	}
-	if _, err := os.Lstat(d.next); err != nil {
+	if _, err := os.Lstat(d.nextLog); err != nil {
 		return nil // badger still uses the same table
 	}
-	d.pending = size
-	tables := d.tables()
-	d.expect(tables)
+	d.memTableUsed = size
+	tables := d.memTableLogs()
+	d.predictNextLog(tables)
 	for _, t := range tables[:max(len(tables)-1, 0)] {
 		if err := syncFile(t); err != nil {
 			return fmt.Errorf("store: sync %s: %w", filepath.Base(t), err)
@@ -74,17 +76,17 @@ func (d *database) followTable(size int64) error {
 	return nil
 }
 
-// expect determines the name of the next memory table's log.
-func (d *database) expect(tables []string) {
+// predictNextLog determines the name of the next memory table's log.
+func (d *database) predictNextLog(tables []string) {
 	n := 0
 	if len(tables) > 0 {
 		// With any other name, n stays 0.
 		_, _ = fmt.Sscanf(filepath.Base(tables[len(tables)-1]), "%05d.mem", &n)
 	}
-	d.next = filepath.Join(d.dir, fmt.Sprintf("%05d.mem", n+1))
+	d.nextLog = filepath.Join(d.dir, fmt.Sprintf("%05d.mem", n+1))
 }
 
-func (d *database) tables() []string {
+func (d *database) memTableLogs() []string {
 	entries, _ := os.ReadDir(d.dir) // sorted; if the folder is unreadable, the sync fails
 	var found []string
 	for _, e := range entries {
@@ -110,12 +112,12 @@ func syncFile(name string) error {
 func (s *Store) Sync() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, t := range s.now.tables() {
+	for _, t := range s.current.memTableLogs() {
 		if err := syncFile(t); err != nil {
 			return fmt.Errorf("store: sync: %w", err)
 		}
 	}
-	if err := s.now.badger.Sync(); err != nil {
+	if err := s.current.badger.Sync(); err != nil {
 		return fmt.Errorf("store: sync: %w", err)
 	}
 	return nil
@@ -123,8 +125,8 @@ func (s *Store) Sync() error {
 
 // inspect looks for missing transactions and continues the numbering of the last run.
 func (d *database) inspect() error {
-	d.expect(d.tables())
-	d.pending = memTable / 2 // unknown, because badger replayed its log into the table
+	d.predictNextLog(d.memTableLogs())
+	d.memTableUsed = memTableSize / 2 // unknown, because badger replayed its log into the table
 	tx := d.begin()
 	defer tx.txn.Discard()
 	if loading, err := tx.Meta(metaLoading); err != nil {

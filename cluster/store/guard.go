@@ -26,10 +26,10 @@ type Guard struct {
 	free    func() (uint64, error)
 	now     func() time.Time
 
-	mu     sync.Mutex
-	looked time.Time
-	last   uint64
-	err    error
+	mu        sync.Mutex
+	checkedAt time.Time
+	lastFree  uint64
+	err       error
 }
 
 // NewGuard returns a Guard. reserve is in octets, and free returns the free octets of the disk.
@@ -72,18 +72,18 @@ func (g *Guard) Free() (uint64, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.now()
-	if d := now.Sub(g.looked); g.looked.IsZero() || d >= guardEvery || d < 0 {
-		g.last, g.err = g.free()
-		g.looked = now
+	if d := now.Sub(g.checkedAt); g.checkedAt.IsZero() || d >= guardEvery || d < 0 {
+		g.lastFree, g.err = g.free()
+		g.checkedAt = now
 	}
-	return g.last, g.err
+	return g.lastFree, g.err
 }
 
 // Forget makes the next check read the disk again, after somebody has made room.
 func (g *Guard) Forget() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.looked = time.Time{}
+	g.checkedAt = time.Time{}
 }
 
 // Reserve returns the reserve in octets.

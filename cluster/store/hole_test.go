@@ -27,7 +27,7 @@ func TestMissingTransactionIsReported(t *testing.T) {
 	if s, err = Open(o); err != nil {
 		t.Fatalf("a whole store: %v", err)
 	}
-	err = s.now.badger.Update(func(txn *badger.Txn) error { return txn.Delete(meta(ringSlot(5))) })
+	err = s.current.badger.Update(func(txn *badger.Txn) error { return txn.Delete(metaKey(ringSlot(5))) })
 	if err := errors.Join(err, s.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestTheFilledTableIsFollowed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	changes, next := 0, s.now.next
+	changes, next := 0, s.current.nextLog
 	for i := range 40_000 {
 		key := []byte{byte(i >> 16), byte(i >> 8), byte(i)}
 		err := s.Update(func(tx *Tx) error {
@@ -61,14 +61,14 @@ func TestTheFilledTableIsFollowed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s.now.next != next {
-			changes, next = changes+1, s.now.next
+		if s.current.nextLog != next {
+			changes, next = changes+1, s.current.nextLog
 		}
-		tables := s.now.tables()
-		if len(tables) > 0 && tables[len(tables)-1] >= s.now.next {
+		tables := s.current.memTableLogs()
+		if len(tables) > 0 && tables[len(tables)-1] >= s.current.nextLog {
 			t.Fatalf("transaction %d: table %s was begun unnoticed", i, tables[len(tables)-1])
 		}
-		if s.now.pending < 0 || changes == 3 {
+		if s.current.memTableUsed < 0 || changes == 3 {
 			break
 		}
 	}

@@ -21,13 +21,13 @@ func (s *Store) Load(r io.Reader) error {
 	defer s.mu.Unlock()
 	next, err := s.build(r)
 	if err != nil {
-		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.options.Dir+building))
+		return errors.Join(fmt.Errorf("load state: %w", err), os.RemoveAll(s.options.Dir+buildingSuffix))
 	}
-	old := s.now
-	s.swap.Lock()
-	s.now = next
-	s.swap.Unlock()
-	s.told("replaced")
+	old := s.current
+	s.swapMu.Lock()
+	s.current = next
+	s.swapMu.Unlock()
+	s.reportStep("replaced")
 	if old.users.Add(-1) == 0 {
 		s.retire(old)
 	}
@@ -36,18 +36,18 @@ func (s *Store) Load(r io.Reader) error {
 
 // build creates a database from a saved state, syncs it, and makes it the current one on the disk.
 func (s *Store) build(r io.Reader) (*database, error) {
-	dir := s.options.Dir + building
+	dir := s.options.Dir + buildingSuffix
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err
 	}
 	if err := s.fill(dir, r); err != nil {
 		return nil, err
 	}
-	s.told("written")
+	s.reportStep("written")
 	if err := syncTree(dir); err != nil {
 		return nil, err
 	}
-	s.told("synced")
+	s.reportStep("synced")
 	name, err := successor(s.options.Dir)
 	if err != nil {
 		return nil, err
@@ -55,14 +55,15 @@ func (s *Store) build(r io.Reader) (*database, error) {
 	if err := os.Rename(dir, name); err != nil {
 		return nil, err
 	}
-	s.told("renamed")
+	s.reportStep("renamed")
 	next, err := s.takeOver(name)
 	if err == nil {
 		return next, nil
 	}
 	// Otherwise the next start would use it and lose everything written until then.
-	if left := discard(s.options.Dir, name); left != nil {
-		err = errors.Join(err, fmt.Errorf("%w: the old state goes on, the new one cannot be removed: %w", ErrDamaged, left))
+	if discardErr := discard(s.options.Dir, name); discardErr != nil {
+		err = errors.Join(err,
+			fmt.Errorf("%w: the old state goes on, the new one cannot be removed: %w", ErrDamaged, discardErr))
 	}
 	return nil, err
 }
@@ -77,7 +78,7 @@ func (s *Store) takeOver(name string) (*database, error) {
 
 // fill writes a saved state to a new database and closes it, so that badger keeps nothing only in memory.
 func (s *Store) fill(dir string, r io.Reader) error {
-	db, err := badger.Open(tuned(s.options, dir).WithSyncWrites(false))
+	db, err := badger.Open(badgerOptions(s.options, dir).WithSyncWrites(false))
 	if err != nil {
 		return err
 	}
@@ -96,12 +97,12 @@ func (s *Store) fill(dir string, r io.Reader) error {
 	if err == nil {
 		err = batch.Flush()
 	}
-	s.told("filled")
+	s.reportStep("filled")
 	return errors.Join(err, db.Close())
 }
 
-// told reports a step of Load to a test.
-func (s *Store) told(step string) {
+// reportStep reports a step of Load to a test.
+func (s *Store) reportStep(step string) {
 	if s.options.Step != nil {
 		s.options.Step(step)
 	}
@@ -110,15 +111,15 @@ func (s *Store) told(step string) {
 // retire closes a replaced database after its last reader, and removes it. After Close another Store may use
 // the directory, so removal is left to the next Open.
 func (s *Store) retire(old *database) {
-	s.retiring.Lock()
-	defer s.retiring.Unlock()
+	s.retireMu.Lock()
+	defer s.retireMu.Unlock()
 	err := old.badger.Close()
-	s.told("closed")
+	s.reportStep("closed")
 	if !s.closed {
 		err = errors.Join(err, discard(s.options.Dir, old.dir))
 	}
 	if err != nil && s.options.Logger != nil {
 		s.options.Logger.Warn("a state that was replaced takes space until the next start", "error", err)
 	}
-	s.told("removed")
+	s.reportStep("removed")
 }

@@ -47,15 +47,15 @@ func fillWith(t *testing.T, s *store.Store, value string) {
 	}
 }
 
-// holds returns the value of a state made by savedState. It fails if the state is incomplete.
-func holds(t *testing.T, view func(func(*store.Tx) error) error) string {
+// stateValue returns the value of a state made by savedState. It fails if the state is incomplete.
+func stateValue(t *testing.T, view func(func(*store.Tx) error) error) string {
 	t.Helper()
 	count := make(map[string]int)
 	err := view(func(tx *store.Tx) error {
 		return tx.Scan([]byte{}, nil, false, func(_, v []byte) (bool, error) { count[string(v)]++; return true, nil })
 	})
 	if err != nil || len(count) != 1 {
-		t.Fatalf("a part of a state: %v, %v", count, err)
+		t.Fatalf("the state is empty or mixed: %v, %v", count, err)
 	}
 	for value, n := range count {
 		if n != 301 {
@@ -76,7 +76,7 @@ func TestInterruptedLoadLeavesACompleteState(t *testing.T) {
 		var s *store.Store
 		step := func(name string) {
 			steps = append(steps, name)
-			holds(t, s.View)
+			stateValue(t, s.View)
 			if err := powercut.Copy(filepath.Dir(dir), filepath.Join(root, name)); err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ func TestInterruptedLoadLeavesACompleteState(t *testing.T) {
 		if err := s.Load(bytes.NewReader(savedState(t, "new"))); err != nil {
 			t.Fatal(err)
 		}
-		if got := holds(t, s.View); got != "new" {
+		if got := stateValue(t, s.View); got != "new" {
 			t.Fatalf("holds the %s state after a Load", got)
 		}
 		if want := []string{"filled", "written", "synced", "renamed", "replaced", "closed", "removed"}; !slices.Equal(steps, want) {
@@ -96,21 +96,21 @@ func TestInterruptedLoadLeavesACompleteState(t *testing.T) {
 			o := store.Options{Dir: filepath.Join(root, name, "state"), Key: key}
 			for range 2 { // the second start must cope with what the first one left
 				again := open(t, o)
-				if got := holds(t, again.View); (got == "new") != (i >= 3) {
+				if got := stateValue(t, again.View); (got == "new") != (i >= 3) { // new from the step "renamed" on
 					t.Errorf("killed when %s: holds the %s state", name, got)
 				}
-				set(t, again, "later", holds(t, again.View)) // it must accept writes
+				set(t, again, "later", stateValue(t, again.View)) // it must accept writes
 				if err := errors.Join(again.Update(func(tx *store.Tx) error { return tx.Delete([]byte("later")) }), again.Close()); err != nil {
 					t.Fatal(err)
 				}
-				onlyTheState(t, filepath.Join(root, name))
+				checkNoLeftovers(t, filepath.Join(root, name))
 			}
 		}
 	}
 }
 
-// onlyTheState fails if a folder holds more than the database "state", where every release looks for it.
-func onlyTheState(t *testing.T, dir string) {
+// checkNoLeftovers fails if a folder holds more than the database "state", where every release looks for it.
+func checkNoLeftovers(t *testing.T, dir string) {
 	t.Helper()
 	left, err := os.ReadDir(dir)
 	if err != nil || len(left) != 1 || left[0].Name() != "state" {
@@ -127,7 +127,7 @@ func TestReaderKeepsItsStateDuringLoads(t *testing.T) {
 		if err := s.Load(bytes.NewReader(savedState(t, value))); err != nil {
 			t.Fatal(err)
 		}
-		if a, b := holds(t, reading.View), holds(t, s.View); a != "old" || b != value {
+		if a, b := stateValue(t, reading.View), stateValue(t, s.View); a != "old" || b != value {
 			t.Fatalf("the old reader has the %s state, a new one the %s state", a, b)
 		}
 	}
@@ -135,10 +135,10 @@ func TestReaderKeepsItsStateDuringLoads(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := open(t, store.Options{Dir: dir})
-	if got := holds(t, again.View); got != "third" {
+	if got := stateValue(t, again.View); got != "third" {
 		t.Fatalf("holds the %s state", got)
 	}
-	if got := holds(t, reading.View); got != "old" {
+	if got := stateValue(t, reading.View); got != "old" {
 		t.Fatalf("the reader has the %s state", got)
 	}
 	reading.Close()
@@ -153,12 +153,12 @@ func TestLoadWithoutRoomChangesNothing(t *testing.T) {
 	fillWith(t, s, "old")
 	free = 99
 	err := s.Load(bytes.NewReader(savedState(t, "new")))
-	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) || holds(t, s.View) != "old" {
+	if !errors.Is(err, &fusion.Error{Fault: fusion.Full, Reason: "disk_reserve"}) || stateValue(t, s.View) != "old" {
 		t.Fatalf("got %v", err)
 	}
-	onlyTheState(t, filepath.Dir(dir))
+	checkNoLeftovers(t, filepath.Dir(dir))
 	free = 1000
-	if err := s.Load(bytes.NewReader(savedState(t, "new"))); err != nil || holds(t, s.View) != "new" {
+	if err := s.Load(bytes.NewReader(savedState(t, "new"))); err != nil || stateValue(t, s.View) != "new" {
 		t.Fatal(err)
 	}
 }
@@ -166,7 +166,7 @@ func TestLoadWithoutRoomChangesNothing(t *testing.T) {
 func TestTruncatedLoadChangesNothing(t *testing.T) {
 	s := open(t, store.Options{})
 	fillWith(t, s, "old")
-	if err := s.Load(strings.NewReader("guantong state sha256 1\n\x03abc")); err == nil || holds(t, s.View) != "old" {
+	if err := s.Load(strings.NewReader("guantong state sha256 1\n\x03abc")); err == nil || stateValue(t, s.View) != "old" {
 		t.Fatalf("got %v", err)
 	}
 }
@@ -184,6 +184,6 @@ func TestHalfLoadedStateOfAnEarlierReleaseIsDropped(t *testing.T) {
 	}
 	o.Reloads = true
 	if s = open(t, o); get(t, s, "key 000") != "" {
-		t.Fatal("a part of a state counts")
+		t.Fatal("the half-loaded state was kept")
 	}
 }

@@ -17,9 +17,9 @@ func (s *Store) Release() error {
 	if !s.mu.TryLock() {
 		return nil // somebody is writing, or loading a state, which may take minutes
 	}
-	quiet := s.now.seq-s.looked < quietWrites
-	s.looked = s.now.seq
-	dir := s.now.dir
+	quiet := s.current.seq-s.releaseSeq < quietWrites
+	s.releaseSeq = s.current.seq
+	dir := s.current.dir
 	s.mu.Unlock()
 	if !quiet {
 		return nil

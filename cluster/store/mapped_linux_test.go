@@ -34,7 +34,7 @@ func TestPagedOutTablesAreStillReadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := s.now.badger.Flatten(1); err != nil {
+	if err := s.current.badger.Flatten(1); err != nil {
 		t.Fatal(err)
 	}
 	read := func() (n int) {
@@ -58,7 +58,7 @@ func TestPagedOutTablesAreStillReadable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := pageOut(s.now.dir); err != nil {
+	if err := pageOut(s.current.dir); err != nil {
 		t.Skip("this kernel does not page out: ", err)
 	}
 	after, err := mappedFiles()

@@ -6,57 +6,58 @@ import (
 	"sync/atomic"
 )
 
-// memory caches what was read from badger. Each posted message reads some twenty things that rarely change,
-// before the log and after it. What was read from a table (all keys with the same first octet) is kept until
-// a transaction writes to that table.
+// A readCache holds what was read from badger. Each posted message reads some twenty things that rarely
+// change, before the log and after it. What was read from a table (all keys with the same first octet) is
+// kept until a transaction writes to that table.
 //
-// A transaction records the moment at which it begins. The cache of a table is valid for it only if nothing
-// was written to the table since that moment, and nothing is being written now.
+// A transaction notes the cache's version when it begins. The cache of a table is valid for it only if
+// nothing was written to the table since that version, and nothing is being written now.
 
 const (
-	calm      = 16      // transactions that must pass without a write to a table before it is cached
-	keptMost  = 2 << 20 // octets in all; beyond that the whole cache is dropped
-	keptValue = 4 << 10 // octets of one value
-	keptScan  = 64      // records of one scan
+	minQuietTxns   = 16      // transactions that must pass without a write to a table before it is cached
+	maxCacheSize   = 2 << 20 // octets in all; beyond that the whole cache is dropped
+	maxCachedValue = 4 << 10 // octets of one value
+	maxCachedScan  = 64      // records of one scan
+	cacheOverhead  = 64      // estimated octets per cached item, besides its content
 )
 
-type memory struct {
-	now    atomic.Uint64 // number of finished writing transactions
-	mu     sync.RWMutex
-	size   int
-	tables [256]kept
+type readCache struct {
+	version atomic.Uint64 // number of finished writing transactions
+	mu      sync.RWMutex
+	size    int
+	tables  [256]tableCache
 }
 
-// kept is the cache of one table.
-type kept struct {
-	changed uint64 // the value of memory.now after the last write to the table
+// tableCache is the cache of one table.
+type tableCache struct {
+	changed uint64 // readCache.version after the last write to the table
 	writing bool
 	values  map[string][]byte // a nil value means that there is no such key
-	scans   map[string][]record
+	scans   map[string][]keyValue
 }
 
-type record struct{ key, value []byte }
+type keyValue struct{ key, value []byte }
 
-// holds tells whether the cache is valid for a transaction that began at a moment. The caller holds mu.
-func (t *kept) holds(at uint64) bool { return !t.writing && t.changed <= at }
+// validAt tells whether the cache is valid for a transaction that began at a version. The caller holds mu.
+func (t *tableCache) validAt(at uint64) bool { return !t.writing && t.changed <= at }
 
-// get returns the value of a key if it is cached. keep tells whether the caller should cache it.
-func (m *memory) get(at uint64, key []byte) (v []byte, known, keep bool) {
+// get returns the value of a key if it is cached. at is the version at which the transaction began.
+func (m *readCache) get(at uint64, key []byte) (v []byte, hit, shouldCache bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	t := &m.tables[key[0]]
-	if !t.holds(at) {
+	if !t.validAt(at) {
 		return nil, false, false
 	}
-	v, known = t.values[string(key)]
-	return v, known, at-t.changed >= calm
+	v, hit = t.values[string(key)]
+	return v, hit, at-t.changed >= minQuietTxns
 }
 
-func (m *memory) keep(at uint64, key, v []byte) {
+func (m *readCache) put(at uint64, key, v []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.tables[key[0]]
-	if !t.holds(at) || len(v) > keptValue || !m.room(len(key)+len(v)) {
+	if !t.validAt(at) || len(v) > maxCachedValue || !m.reserve(len(key)+len(v)) {
 		return
 	}
 	if t.values == nil {
@@ -66,37 +67,37 @@ func (m *memory) keep(at uint64, key, v []byte) {
 }
 
 // scan is like get, but for the result of a Scan.
-func (m *memory) scan(at uint64, table byte, which string) (all []record, known, keep bool) {
+func (m *readCache) scan(at uint64, table byte, cacheKey string) (all []keyValue, hit, shouldCache bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	t := &m.tables[table]
-	if !t.holds(at) {
+	if !t.validAt(at) {
 		return nil, false, false
 	}
-	all, known = t.scans[which]
-	return all, known, at-t.changed >= calm
+	all, hit = t.scans[cacheKey]
+	return all, hit, at-t.changed >= minQuietTxns
 }
 
-func (m *memory) keepScan(at uint64, table byte, which string, all []record) {
-	size := len(which)
+func (m *readCache) putScan(at uint64, table byte, cacheKey string, all []keyValue) {
+	size := len(cacheKey)
 	for _, r := range all {
 		size += len(r.key) + len(r.value)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.tables[table]
-	if !t.holds(at) || size > keptScan*keptValue || !m.room(size) {
+	if !t.validAt(at) || size > maxCachedScan*maxCachedValue || !m.reserve(size) {
 		return
 	}
 	if t.scans == nil {
-		t.scans = make(map[string][]record)
+		t.scans = make(map[string][]keyValue)
 	}
-	t.scans[which] = all
+	t.scans[cacheKey] = all
 }
 
-// room adds to the size of the cache, and drops everything if it gets too big. The caller holds mu.
-func (m *memory) room(size int) bool {
-	if m.size += size + 64; m.size > keptMost {
+// reserve adds to the size of the cache, and drops everything if it gets too big. The caller holds mu.
+func (m *readCache) reserve(size int) bool {
+	if m.size += size + cacheOverhead; m.size > maxCacheSize {
 		for i := range m.tables {
 			m.tables[i].values, m.tables[i].scans = nil, nil
 		}
@@ -106,28 +107,28 @@ func (m *memory) room(size int) bool {
 	return true
 }
 
-// writes marks tables that a transaction is changing. Call wrote when the transaction ends.
-func (m *memory) writes(tables ...byte) {
+// beginWrite marks tables that a transaction is changing. Call endWrite when the transaction ends.
+func (m *readCache) beginWrite(tables ...byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, i := range tables {
-		m.tables[i] = kept{changed: m.tables[i].changed, writing: true}
+		m.tables[i] = tableCache{changed: m.tables[i].changed, writing: true}
 	}
 }
 
-// wrote marks the end of a writing transaction. Transactions that begin from now on see its changes.
-func (m *memory) wrote(tables ...byte) {
+// endWrite marks the end of a writing transaction. Transactions that begin from now on see its changes.
+func (m *readCache) endWrite(tables ...byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := m.now.Load() + 1
+	version := m.version.Load() + 1
 	for _, i := range tables {
-		m.tables[i] = kept{changed: now}
+		m.tables[i] = tableCache{changed: version}
 	}
-	m.now.Store(now)
+	m.version.Store(version)
 }
 
-// scanned returns the cache key of a Scan.
-func scanned(prefix, from []byte, reverse bool) string {
+// scanCacheKey returns the cache key of a Scan. Its last octet tells the four kinds of scan apart.
+func scanCacheKey(prefix, from []byte, reverse bool) string {
 	name := make([]byte, 0, len(prefix)+len(from)+2)
 	name = append(append(append(name, byte(len(prefix))), prefix...), from...)
 	switch {

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-func openHere(t testing.TB) *Store {
+func openTemp(t testing.TB) *Store {
 	t.Helper()
 	s, err := Open(Options{Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -25,17 +25,17 @@ func openHere(t testing.TB) *Store {
 	return s
 }
 
-// rest lets enough transactions pass without a write that reads are cached.
-func (s *Store) rest() {
-	for range calm {
-		s.now.memory.wrote()
+// idle lets enough transactions pass without a write that reads are cached.
+func (s *Store) idle() {
+	for range minQuietTxns {
+		s.current.cache.endWrite()
 	}
 }
 
-// same compares what a transaction reads through the cache with what badger has for it.
-func (t *Tx) same(key, from string, reverse bool) error {
+// checkCache compares what a transaction reads through the cache with what badger has for it.
+func (t *Tx) checkCache(key, from string, reverse bool) error {
 	got, err := t.Get([]byte(key))
-	want, err2 := t.get(inState([]byte(key)))
+	want, err2 := t.get(stateKey([]byte(key)))
 	if err != nil || err2 != nil || string(got) != string(want) || (got == nil) != (want == nil) {
 		return fmt.Errorf("%s: %q %v, badger has %q %v", key, got, err, want, err2)
 	}
@@ -50,31 +50,31 @@ func (t *Tx) same(key, from string, reverse bool) error {
 		})
 		return list
 	}
-	mine := read(t.Scan)
-	theirs := read(func(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
+	cached := read(t.Scan)
+	direct := read(func(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
 		_, err := t.scan(prefix, from, reverse, visit)
 		return err
 	})
-	if !slices.Equal(mine, theirs) || err != nil {
-		return fmt.Errorf("scan of %s from %q, reverse %v: %v, badger has %v (%v)", key[:1], from, reverse, mine, theirs, err)
+	if !slices.Equal(cached, direct) || err != nil {
+		return fmt.Errorf("scan of %s from %q, reverse %v: %v, badger has %v (%v)", key[:1], from, reverse, cached, direct, err)
 	}
 	return nil
 }
 
 // Transactions of any age must read the same through the cache as from badger.
 func TestCachedReadsMatchBadger(t *testing.T) {
-	s := openHere(t)
-	remembered := false
+	s := openTemp(t)
+	cacheUsed := false
 	rapid.Check(t, func(t *rapid.T) {
 		keys := []string{"a1", "a2", "a3", "b1", "b2", "c"}
 		key := rapid.SampledFrom(keys)
 		var open []*Tx
 		for i := range 25 {
 			switch rapid.IntRange(0, 9).Draw(t, "what") {
-			case 0:
+			case 0: // write, and sometimes roll back
 				if err := s.Update(func(tx *Tx) error {
 					k := key.Draw(t, "written")
-					if err := tx.same(k, "", false); err != nil {
+					if err := tx.checkCache(k, "", false); err != nil {
 						return err
 					}
 					err := tx.Delete([]byte(k))
@@ -82,7 +82,7 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 						err = tx.Set([]byte(k), fmt.Append(nil, i))
 					}
 					if err == nil {
-						err = tx.same(k, "", true)
+						err = tx.checkCache(k, "", true)
 					}
 					if err == nil && rapid.IntRange(0, 4).Draw(t, "fails") == 0 {
 						return errAltered
@@ -92,31 +92,33 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 					t.Fatal(err)
 				}
 			case 1, 2:
-				s.rest()
-			case 3:
-				open = append(open, &Tx{memory: &s.now.memory, at: s.now.memory.now.Load(), txn: s.now.badger.NewTransaction(false)})
-			default:
+				s.idle()
+			case 3: // begin a reader
+				open = append(open, &Tx{
+					cache: &s.current.cache, version: s.current.cache.version.Load(), txn: s.current.badger.NewTransaction(false),
+				})
+			default: // read with one of the open readers
 				if len(open) == 0 {
 					continue
 				}
 				k := key.Draw(t, "read")
-				if err := open[rapid.IntRange(0, len(open)-1).Draw(t, "by")].same(k, rapid.SampledFrom([]string{"", k}).Draw(t, "from"), rapid.Bool().Draw(t, "reverse")); err != nil {
+				if err := open[rapid.IntRange(0, len(open)-1).Draw(t, "by")].checkCache(k, rapid.SampledFrom([]string{"", k}).Draw(t, "from"), rapid.Bool().Draw(t, "reverse")); err != nil {
 					t.Fatal(err)
 				}
-				remembered = remembered || s.now.memory.tables['a'].values != nil && s.now.memory.tables['b'].scans != nil
+				cacheUsed = cacheUsed || s.current.cache.tables['a'].values != nil && s.current.cache.tables['b'].scans != nil
 			}
 		}
 		for _, tx := range open {
 			tx.txn.Discard()
 		}
 	})
-	if !remembered {
-		t.Error("nothing was ever kept")
+	if !cacheUsed {
+		t.Error("nothing was ever cached")
 	}
 }
 
 func TestCachedReadsMatchBadgerDuringWrites(t *testing.T) {
-	s := openHere(t)
+	s := openTemp(t)
 	var reading sync.WaitGroup
 	done := make(chan struct{})
 	for range 3 {
@@ -127,7 +129,7 @@ func TestCachedReadsMatchBadgerDuringWrites(t *testing.T) {
 					return
 				default:
 				}
-				if err := s.View(func(tx *Tx) error { return tx.same([]string{"a1", "b1"}[i%2], "", false) }); err != nil {
+				if err := s.View(func(tx *Tx) error { return tx.checkCache([]string{"a1", "b1"}[i%2], "", false) }); err != nil {
 					t.Error(err)
 					return
 				}
@@ -138,17 +140,17 @@ func TestCachedReadsMatchBadgerDuringWrites(t *testing.T) {
 		if err := s.Update(func(tx *Tx) error { return tx.Set([]byte("a1"), fmt.Append(nil, i)) }); err != nil {
 			t.Fatal(err)
 		}
-		s.rest()
+		s.idle()
 	}
 	close(done)
 	reading.Wait()
 }
 
 func TestCacheIsBounded(t *testing.T) {
-	s := openHere(t)
-	s.now.memory.now.Store(calm)
+	s := openTemp(t)
+	s.current.cache.version.Store(minQuietTxns)
 	if err := s.View(func(tx *Tx) error {
-		for i := range 3 * keptMost / 1000 {
+		for i := range 3 * maxCacheSize / 1000 {
 			if _, err := tx.Get([]byte("a" + strings.Repeat("x", 900) + fmt.Sprint(i))); err != nil {
 				return err
 			}
@@ -157,7 +159,7 @@ func TestCacheIsBounded(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if s.now.memory.size > keptMost || len(s.now.memory.tables['a'].values) > keptMost/900 {
-		t.Errorf("%d octets, %d values", s.now.memory.size, len(s.now.memory.tables['a'].values))
+	if s.current.cache.size > maxCacheSize || len(s.current.cache.tables['a'].values) > maxCacheSize/900 {
+		t.Errorf("%d octets, %d values", s.current.cache.size, len(s.current.cache.tables['a'].values))
 	}
 }

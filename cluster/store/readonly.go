@@ -20,37 +20,37 @@ func OpenReadOnly(o Options) (*Store, error) {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
 	d := &database{dir: dir}
-	if d.badger, err = openUnwritten(o, d); err != nil {
+	if d.badger, err = openBadgerReadOnly(o, d); err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
 	d.users.Store(1)
 	if err := d.inspect(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open store: %w", err), d.badger.Close())
 	}
-	return &Store{options: o, now: d}, nil
+	return &Store{options: o, current: d}, nil
 }
 
-// uncut matches badger's error about a memory table's log with unused space at its end. Badger passes the
-// figures on only as text.
-var uncut = regexp.MustCompile(`while opening fid: (\d+) .*end offset: (\d+) < size`)
+// needsTruncate matches badger's error about a memory table's log with unused space at its end, and captures
+// the file's number and the end of its data. Badger passes them on only as text.
+var needsTruncate = regexp.MustCompile(`while opening fid: (\d+) .*end offset: (\d+) < size`)
 
-// openUnwritten opens badger for reading. After a kill the logs of its memory tables end in unused space.
-// Badger cuts that off when it may write, and refuses otherwise, so it is cut here at the same place.
-func openUnwritten(o Options, d *database) (*badger.DB, error) {
-	for _, log := range d.tables() {
+// openBadgerReadOnly opens badger for reading. After a kill the logs of its memory tables end in unused
+// space. Badger cuts that off when it may write, and refuses otherwise, so it is cut here at the same place.
+func openBadgerReadOnly(o Options, d *database) (*badger.DB, error) {
+	for _, log := range d.memTableLogs() {
 		if err := cutLastHole(log); err != nil {
 			return nil, err
 		}
 	}
-	if err := clearUnborn(d.dir); err != nil {
+	if err := removeEmptyLogs(d.dir); err != nil {
 		return nil, err
 	}
-	for left := len(d.tables()); ; left-- {
-		db, err := badger.Open(tuned(o, d.dir).WithReadOnly(true))
+	for left := len(d.memTableLogs()); ; left-- {
+		db, err := badger.Open(badgerOptions(o, d.dir).WithReadOnly(true))
 		if err == nil {
 			return db, nil
 		}
-		found := uncut.FindStringSubmatch(err.Error())
+		found := needsTruncate.FindStringSubmatch(err.Error())
 		if found == nil || left == 0 {
 			return nil, err
 		}

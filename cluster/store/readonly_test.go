@@ -27,7 +27,7 @@ func TestStoreOfAKilledProcessOpensReadOnlyAndLosesNothing(t *testing.T) {
 			t.Errorf("read-only it has %q", got)
 		}
 		if s.Update(func(tx *store.Tx) error { return tx.Set([]byte("c"), []byte("3")) }) == nil {
-			t.Error("it has taken a write")
+			t.Error("the read-only store accepted a write")
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)

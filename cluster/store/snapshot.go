@@ -29,9 +29,9 @@ type Reading struct {
 
 // Snapshot takes a Reading. The caller must close it.
 func (s *Store) Snapshot() *Reading {
-	d := s.use()
+	d := s.acquireDB()
 	txn := d.badger.NewTransaction(false)
-	return &Reading{txn: txn, close: sync.OnceFunc(func() { txn.Discard(); s.leave(d) })}
+	return &Reading{txn: txn, close: sync.OnceFunc(func() { txn.Discard(); s.releaseDB(d) })}
 }
 
 // Close ends the Reading.
@@ -50,7 +50,7 @@ func (r *Reading) Save(w io.Writer) error {
 	it := r.txn.NewIterator(o)
 	defer it.Close()
 	for it.Rewind(); it.Valid(); it.Next() {
-		if own(it.Item().Key()) {
+		if isInternal(it.Item().Key()) {
 			continue
 		}
 		if err := it.Item().Value(func(v []byte) error { return saveRecord(out, it.Item().Key(), v) }); err != nil {
@@ -67,10 +67,10 @@ func (r *Reading) Save(w io.Writer) error {
 	return nil
 }
 
-// own tells whether a record describes this store itself, such as the transaction numbers, and not its
+// isInternal tells whether a record describes this store itself, such as the transaction numbers, and not its
 // content.
-func own(key []byte) bool {
-	return bytes.HasPrefix(key, meta("ring")) || bytes.Equal(key, meta(metaSeq)) || bytes.Equal(key, meta(metaLoading))
+func isInternal(key []byte) bool {
+	return bytes.HasPrefix(key, metaKey("ring")) || bytes.Equal(key, metaKey(metaSeq)) || bytes.Equal(key, metaKey(metaLoading))
 }
 
 func saveRecord(out *bufio.Writer, parts ...[]byte) error {
@@ -98,18 +98,18 @@ func Check(r io.Reader) error {
 // SavedUint returns a number from the metadata of a saved state (SetMetaUint), or 0 if there is none with
 // this name.
 func SavedUint(r io.Reader, name string) (v uint64, err error) {
-	found := errors.New("found")
+	errStop := errors.New("found")
 	err = loadRecords(r, func(key, value []byte) error {
-		if bytes.Equal(key, meta(name)) && len(value) == 8 {
+		if bytes.Equal(key, metaKey(name)) && len(value) == 8 {
 			v = binary.BigEndian.Uint64(value)
-			return found
+			return errStop
 		}
 		if key[0] != spaceMeta { // metadata comes first
-			return found
+			return errStop
 		}
 		return nil
 	})
-	if errors.Is(err, found) {
+	if errors.Is(err, errStop) {
 		err = nil
 	}
 	return v, err
@@ -123,7 +123,7 @@ func loadRecords(r io.Reader, set func(key, value []byte) error) error {
 	if !ok {
 		buffered = bufio.NewReaderSize(r, 64<<10)
 	}
-	in := &summing{r: buffered, sum: sum}
+	in := &hashingReader{r: buffered, sum: sum}
 	head := make([]byte, len(saveMagic))
 	if _, err := io.ReadFull(in, head); err != nil || string(head) != saveMagic {
 		return errors.Join(errors.New("store: not a saved state"), err)
@@ -152,7 +152,7 @@ func loadRecords(r io.Reader, set func(key, value []byte) error) error {
 	return nil
 }
 
-func loadPart(in *summing) ([]byte, error) {
+func loadPart(in *hashingReader) ([]byte, error) {
 	n, err := binary.ReadUvarint(in)
 	if err != nil || n > maxRecord {
 		return nil, errors.Join(errAltered, err)
@@ -164,19 +164,19 @@ func loadPart(in *summing) ([]byte, error) {
 	return part, nil
 }
 
-// summing hashes everything that is read through it.
-type summing struct {
+// hashingReader hashes everything that is read through it.
+type hashingReader struct {
 	r   *bufio.Reader
 	sum io.Writer
 }
 
-func (s *summing) Read(p []byte) (int, error) {
+func (s *hashingReader) Read(p []byte) (int, error) {
 	n, err := s.r.Read(p)
 	_, _ = s.sum.Write(p[:n]) // a hash never fails
 	return n, err
 }
 
-func (s *summing) ReadByte() (byte, error) {
+func (s *hashingReader) ReadByte() (byte, error) {
 	b, err := s.r.ReadByte()
 	if err == nil {
 		_, _ = s.sum.Write([]byte{b})

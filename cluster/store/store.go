@@ -37,19 +37,19 @@ var ErrDamaged = errors.New("store: incomplete")
 type Store struct {
 	options Options
 
-	mu     sync.Mutex // held by writers
-	looked uint64     // the database's seq at the last Release
+	mu         sync.Mutex // held by writers
+	releaseSeq uint64     // the database's seq at the last Release
 
-	swap sync.RWMutex
-	now  *database // changed only with both mu and swap held
+	swapMu  sync.RWMutex
+	current *database // changed only with both mu and swapMu held
 
-	retiring sync.Mutex
+	retireMu sync.Mutex
 	closed   bool
 }
 
 const (
-	memTable  = 8 << 20
-	threshold = 1 << 20 // larger values would go to the value log
+	memTableSize   = 8 << 20
+	valueThreshold = 1 << 20 // larger values would go to the value log
 )
 
 // The first octet of every key in badger is its namespace.
@@ -58,17 +58,17 @@ const (
 	spaceState = 0x01
 )
 
-func tuned(o Options, dir string) badger.Options {
+func badgerOptions(o Options, dir string) badger.Options {
 	b := badger.DefaultOptions(dir).
 		WithLogger(badgerLog{o.Logger}).
 		WithSyncWrites(o.SyncWrites).
-		WithMemTableSize(memTable).WithNumMemtables(2).
+		WithMemTableSize(memTableSize).WithNumMemtables(2).
 		WithNumLevelZeroTables(2).WithNumLevelZeroTablesStall(4).
 		WithNumCompactors(2).
 		WithBaseTableSize(2 << 20).
 		WithBlockCacheSize(8 << 20).WithIndexCacheSize(8 << 20).
 		WithValueLogFileSize(32 << 20).
-		WithValueThreshold(threshold).
+		WithValueThreshold(valueThreshold).
 		WithDetectConflicts(false).
 		WithMetricsEnabled(false).
 		WithCompression(options.None).
@@ -91,23 +91,23 @@ func Open(o Options) (*Store, error) {
 		}
 	}
 	o.Dir = filepath.Clean(o.Dir)
-	d, err := openWhole(o)
+	d, err := openCurrent(o)
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	return &Store{options: o, now: d}, nil
+	return &Store{options: o, current: d}, nil
 }
 
-// use returns the current database. It stays open until leave.
-func (s *Store) use() *database {
-	s.swap.RLock()
-	defer s.swap.RUnlock()
-	s.now.users.Add(1)
-	return s.now
+// acquireDB returns the current database. It stays open until releaseDB.
+func (s *Store) acquireDB() *database {
+	s.swapMu.RLock()
+	defer s.swapMu.RUnlock()
+	s.current.users.Add(1)
+	return s.current
 }
 
-// leave ends a use. After the last one a replaced database is closed.
-func (s *Store) leave(d *database) {
+// releaseDB undoes acquireDB. A replaced database is closed after its last user.
+func (s *Store) releaseDB(d *database) {
 	if d.users.Add(-1) == 0 {
 		go s.retire(d)
 	}
@@ -115,8 +115,8 @@ func (s *Store) leave(d *database) {
 
 // View runs f on a consistent state.
 func (s *Store) View(f func(*Tx) error) error {
-	d := s.use()
-	defer s.leave(d)
+	d := s.acquireDB()
+	defer s.releaseDB(d)
 	tx := d.begin()
 	defer tx.txn.Discard()
 	return f(tx)
@@ -133,11 +133,11 @@ func (s *Store) Update(f func(*Tx) error) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	d := s.now
+	d := s.current
 	txn := d.badger.NewTransaction(true)
 	defer txn.Discard()
-	tx := &Tx{txn: txn, memory: &d.memory, at: d.memory.now.Load()}
-	defer func() { d.memory.wrote(tx.wrote...) }()
+	tx := &Tx{txn: txn, cache: &d.cache, version: d.cache.version.Load()}
+	defer func() { d.cache.endWrite(tx.dirtyTables...) }()
 	if err := f(tx); err != nil {
 		return err
 	}
@@ -148,13 +148,13 @@ func (s *Store) Update(f func(*Tx) error) error {
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.retiring.Lock()
-	defer s.retiring.Unlock()
+	s.retireMu.Lock()
+	defer s.retireMu.Unlock()
 	if s.closed {
 		return nil
 	}
 	s.closed = true
-	err := s.now.badger.Close()
+	err := s.current.badger.Close()
 	if err == nil {
 		_, err = settle(s.options.Dir)
 	}
@@ -170,32 +170,32 @@ type Tx struct {
 	txn  *badger.Txn
 	size int64 // estimated size of its writes in the memory table
 
-	memory *memory // the cache; nil reads only from badger
-	at     uint64  // the moment at which it began, for the cache
-	wrote  []byte  // tables that it has changed
+	cache       *readCache // nil reads only from badger
+	version     uint64     // of the cache when the transaction began
+	dirtyTables []byte
 }
 
-func inState(key []byte) []byte { return append([]byte{spaceState}, key...) }
-func meta(name string) []byte   { return append([]byte{spaceMeta}, name...) }
+func stateKey(key []byte) []byte { return append([]byte{spaceState}, key...) }
+func metaKey(name string) []byte { return append([]byte{spaceMeta}, name...) }
 
 // Get returns the value of a key, or nil if there is none.
 func (t *Tx) Get(key []byte) ([]byte, error) {
-	if t.memory == nil || len(key) == 0 {
-		return t.get(inState(key))
+	if t.cache == nil || len(key) == 0 {
+		return t.get(stateKey(key))
 	}
-	v, known, keep := t.memory.get(t.at, key)
-	if known {
+	v, hit, shouldCache := t.cache.get(t.version, key)
+	if hit {
 		return v, nil
 	}
-	v, err := t.get(inState(key))
-	if err == nil && keep {
-		t.memory.keep(t.at, key, v)
+	v, err := t.get(stateKey(key))
+	if err == nil && shouldCache {
+		t.cache.put(t.version, key, v)
 	}
 	return v, err
 }
 
 // Meta returns a metadata value, or nil if there is none.
-func (t *Tx) Meta(name string) ([]byte, error) { return t.get(meta(name)) }
+func (t *Tx) Meta(name string) ([]byte, error) { return t.get(metaKey(name)) }
 
 func (t *Tx) get(key []byte) ([]byte, error) {
 	item, err := t.txn.Get(key)
@@ -217,20 +217,20 @@ func (t *Tx) get(key []byte) ([]byte, error) {
 
 // Set writes a value.
 func (t *Tx) Set(key, value []byte) error {
-	t.changes(key)
-	return t.set(inState(key), value)
+	t.markDirty(key)
+	return t.set(stateKey(key), value)
 }
 
-// changes records that the transaction writes to the table of a key.
-func (t *Tx) changes(key []byte) {
-	if t.memory != nil && len(key) > 0 && !slices.Contains(t.wrote, key[0]) {
-		t.wrote = append(t.wrote, key[0])
-		t.memory.writes(key[0])
+// markDirty records that the transaction writes to the table of a key.
+func (t *Tx) markDirty(key []byte) {
+	if t.cache != nil && len(key) > 0 && !slices.Contains(t.dirtyTables, key[0]) {
+		t.dirtyTables = append(t.dirtyTables, key[0])
+		t.cache.beginWrite(key[0])
 	}
 }
 
 // SetMeta writes a metadata value.
-func (t *Tx) SetMeta(name string, value []byte) error { return t.set(meta(name), value) }
+func (t *Tx) SetMeta(name string, value []byte) error { return t.set(metaKey(name), value) }
 
 // SetMetaUint writes a number as metadata.
 func (t *Tx) SetMetaUint(name string, v uint64) error {
@@ -257,9 +257,9 @@ func (t *Tx) set(key, value []byte) error {
 
 // Delete removes a key, whether or not it exists.
 func (t *Tx) Delete(key []byte) error {
-	t.changes(key)
+	t.markDirty(key)
 	t.size += int64(len(key) + entryOverhead)
-	return wrapSet(t.txn.Delete(inState(key)))
+	return wrapSet(t.txn.Delete(stateKey(key)))
 }
 
 func wrapSet(err error) error {
@@ -275,13 +275,14 @@ func wrapSet(err error) error {
 // Scan calls visit for the keys with a prefix, in order or in reverse, until visit returns false. It starts at
 // the key from, or visits all if from is nil. Key and value are valid only within visit.
 func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
-	if t.memory == nil || len(prefix) == 0 || len(prefix) > 255 {
+	// The cache needs a table, which is the first octet, and a prefix whose length fits into one octet.
+	if t.cache == nil || len(prefix) == 0 || len(prefix) > 255 {
 		_, err := t.scan(prefix, from, reverse, visit)
 		return err
 	}
-	which := scanned(prefix, from, reverse)
-	all, known, keep := t.memory.scan(t.at, prefix[0], which)
-	if known {
+	cacheKey := scanCacheKey(prefix, from, reverse)
+	all, hit, shouldCache := t.cache.scan(t.version, prefix[0], cacheKey)
+	if hit {
 		for _, r := range all {
 			if more, err := visit(r.key, r.value); err != nil || !more {
 				return err
@@ -289,18 +290,18 @@ func (t *Tx) Scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 		}
 		return nil
 	}
-	if !keep {
+	if !shouldCache {
 		_, err := t.scan(prefix, from, reverse, visit)
 		return err
 	}
 	whole, err := t.scan(prefix, from, reverse, func(key, value []byte) (bool, error) {
-		if len(all) <= keptScan {
-			all = append(all, record{slices.Clone(key), slices.Clone(value)})
+		if len(all) <= maxCachedScan {
+			all = append(all, keyValue{slices.Clone(key), slices.Clone(value)})
 		}
 		return visit(key, value)
 	})
-	if whole && len(all) <= keptScan {
-		t.memory.keepScan(t.at, prefix[0], which, all)
+	if whole && len(all) <= maxCachedScan {
+		t.cache.putScan(t.version, prefix[0], cacheKey, all)
 	}
 	return err
 }
@@ -310,14 +311,14 @@ func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 	o := badger.DefaultIteratorOptions
 	o.PrefetchSize, o.PrefetchValues = 16, false
 	o.Reverse = reverse
-	o.Prefix = inState(prefix)
+	o.Prefix = stateKey(prefix)
 	it := t.txn.NewIterator(o)
 	defer it.Close()
 	for it.Seek(seekKey(prefix, from, reverse)); it.Valid(); it.Next() {
 		item := it.Item()
 		more := false
 		err := item.Value(func(v []byte) (err error) {
-			more, err = visit(item.Key()[1:], v)
+			more, err = visit(item.Key()[1:], v) // without the namespace
 			return err
 		})
 		if err != nil || !more {
@@ -330,11 +331,11 @@ func (t *Tx) scan(prefix, from []byte, reverse bool, visit func(key, value []byt
 func seekKey(prefix, from []byte, reverse bool) []byte {
 	switch {
 	case from != nil:
-		return inState(from)
+		return stateKey(from)
 	case reverse:
-		return append(inState(prefix), afterAll...)
+		return append(stateKey(prefix), afterAll...)
 	}
-	return inState(prefix)
+	return stateKey(prefix)
 }
 
 // afterAll sorts after everything that can follow a prefix in our keys.
@@ -343,8 +344,8 @@ var afterAll = []byte("\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\
 // Size returns how many octets the store's files take.
 func (s *Store) Size() int64 {
 	var n int64
-	d := s.use()
-	defer s.leave(d)
+	d := s.acquireDB()
+	defer s.releaseDB(d)
 	files, _ := os.ReadDir(d.dir)
 	for _, f := range files {
 		if fi, err := f.Info(); err == nil {

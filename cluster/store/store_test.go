@@ -89,7 +89,7 @@ func TestOversizedTransactionFails(t *testing.T) {
 	}
 	set(t, s, "a", "1")
 	if get(t, s, "a") != "1" || get(t, s, "0") != "" {
-		t.Fatal("the store does not go on")
+		t.Fatal("after ErrTooBig, want the next write stored and nothing of the failed one")
 	}
 }
 
@@ -188,24 +188,24 @@ func TestGuardRefusesWritesOnAFullDisk(t *testing.T) {
 }
 
 func TestGuardReusesADiskCheckForAWhile(t *testing.T) {
-	looks, now := 0, time.Unix(100, 0)
-	g := store.NewGuard(1, func() (uint64, error) { looks++; return 10, nil }, func() time.Time { return now })
+	checks, now := 0, time.Unix(100, 0)
+	g := store.NewGuard(1, func() (uint64, error) { checks++; return 10, nil }, func() time.Time { return now })
 	for range 1000 {
 		if err := g.Check(1); err != nil {
 			t.Fatal(err)
 		}
 	}
 	now = now.Add(time.Second)
-	if err := g.Check(1); err != nil || looks != 2 {
-		t.Fatalf("%d looks, %v", looks, err)
+	if err := g.Check(1); err != nil || checks != 2 {
+		t.Fatalf("%d disk checks, want 2: %v", checks, err)
 	}
 	g.Forget()
-	if err := g.Check(1); err != nil || looks != 3 {
-		t.Fatalf("%d looks after room was made, %v", looks, err)
+	if err := g.Check(1); err != nil || checks != 3 {
+		t.Fatalf("%d disk checks after Forget, want 3: %v", checks, err)
 	}
 	now = now.Add(-time.Hour) // the clock jumps back
-	if err := g.Check(1); err != nil || looks != 4 {
-		t.Fatalf("%d looks, %v", looks, err)
+	if err := g.Check(1); err != nil || checks != 4 {
+		t.Fatalf("%d disk checks, want 4: %v", checks, err)
 	}
 }
 
@@ -251,8 +251,9 @@ func TestLoadRestoresASavedState(t *testing.T) {
 		t.Fatal(err)
 	}
 	if get(t, to, "old") != "" || get(t, to, "later") != "" || get(t, to, "key 02999") != strings.Repeat("v", 2999%700) {
-		t.Error("another state")
+		t.Error("the loaded state differs from the snapshot")
 	}
+	// The loaded store accepts writes, and refuses to load damaged states.
 	set(t, to, "goes", "on")
 	for name, r := range map[string]io.Reader{
 		"cut":     bytes.NewReader(whole[:len(whole)-40]),

@@ -18,8 +18,8 @@ import (
 // current one. Open and Close move it to DIR.
 
 const (
-	building = ".new" // being built, incomplete
-	outdated = ".old" // being removed
+	buildingSuffix = ".new" // being built, incomplete
+	outdatedSuffix = ".old" // being removed
 )
 
 // successors returns the databases that have replaced the one in dir, oldest first.
@@ -29,11 +29,11 @@ func successors(dir string) (found []string, err error) {
 		return nil, err
 	}
 	for _, e := range entries {
-		if name := filepath.Join(filepath.Dir(dir), e.Name()); number(dir, name) > 0 {
+		if name := filepath.Join(filepath.Dir(dir), e.Name()); generation(dir, name) > 0 {
 			found = append(found, name)
 		}
 	}
-	slices.SortFunc(found, func(a, b string) int { return number(dir, a) - number(dir, b) })
+	slices.SortFunc(found, func(a, b string) int { return generation(dir, a) - generation(dir, b) })
 	return found, nil
 }
 
@@ -42,16 +42,16 @@ func successor(dir string) (string, error) {
 	found, err := successors(dir)
 	last := 0
 	if len(found) > 0 {
-		last = number(dir, found[len(found)-1])
+		last = generation(dir, found[len(found)-1])
 	}
 	return fmt.Sprintf("%s.%d", dir, last+1), err
 }
 
-// number returns the N of DIR.N, or 0 for any other name.
-func number(dir, name string) int {
-	text, is := strings.CutPrefix(name, filepath.Clean(dir)+".")
+// generation returns the N of DIR.N, or 0 for any other name.
+func generation(dir, name string) int {
+	text, ok := strings.CutPrefix(name, filepath.Clean(dir)+".")
 	n, err := strconv.Atoi(text)
-	if !is || err != nil {
+	if !ok || err != nil {
 		return 0
 	}
 	return n
@@ -64,7 +64,7 @@ func settle(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if err := errors.Join(os.RemoveAll(dir+building), os.RemoveAll(dir+outdated)); err != nil || len(found) == 0 {
+	if err := errors.Join(os.RemoveAll(dir+buildingSuffix), os.RemoveAll(dir+outdatedSuffix)); err != nil || len(found) == 0 {
 		return dir, err
 	}
 	last := found[len(found)-1]
@@ -93,7 +93,7 @@ func discard(dir, old string) error {
 	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		return fmt.Errorf("%s is in use: %w", old, err)
 	}
-	return errors.Join(os.RemoveAll(dir+outdated), os.Rename(old, dir+outdated), os.RemoveAll(dir+outdated))
+	return errors.Join(os.RemoveAll(dir+outdatedSuffix), os.Rename(old, dir+outdatedSuffix), os.RemoveAll(dir+outdatedSuffix))
 }
 
 // syncTree syncs all files of a directory and the directory itself.

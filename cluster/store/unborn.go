@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 )
 
-// clearUnborn removes empty log files of badger. The process died between creating them and setting their
-// size, so they never held anything, and badger refuses to open them ("Create a new file").
-func clearUnborn(dir string) error {
+// removeEmptyLogs removes badger's log files of size 0. The process died between creating them and setting
+// their size, so they never held anything, and badger refuses to open them ("Create a new file").
+func removeEmptyLogs(dir string) error {
 	for _, kind := range []string{"*.mem", "*.vlog"} {
 		found, err := filepath.Glob(filepath.Join(dir, kind))
 		if err != nil {

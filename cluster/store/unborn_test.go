@@ -10,10 +10,10 @@ import (
 
 // If the process was killed just after creating a log file, the node must still start.
 func TestEmptyLogFilesDoNotStopTheStart(t *testing.T) {
-	for _, born := range []bool{false, true} {
+	for _, hasData := range []bool{false, true} {
 		for _, name := range []string{"00009.mem", "000009.vlog", "00001.mem", "000001.vlog"} {
 			dir := t.TempDir()
-			if born {
+			if hasData {
 				s := open(t, store.Options{Dir: dir})
 				set(t, s, "k", "v")
 				if err := s.Close(); err != nil {
@@ -27,8 +27,8 @@ func TestEmptyLogFilesDoNotStopTheStart(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := open(t, store.Options{Dir: dir})
-			if born && get(t, s, "k") != "v" {
-				t.Errorf("%s: what was there is gone", name)
+			if hasData && get(t, s, "k") != "v" {
+				t.Errorf("%s: the stored value is lost", name)
 			}
 		}
 	}
