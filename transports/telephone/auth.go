@@ -14,10 +14,10 @@ import (
 // failures slows down password guessing. It counts per address and user, so that guesses from elsewhere never
 // lock out the duty telephone.
 type failures struct {
-	mu    sync.Mutex
-	max   int
-	after int
-	byKey map[failKey]*failure
+	mu         sync.Mutex
+	maxKeys    int
+	blockAfter int
+	byKey      map[failKey]*failure
 }
 
 type failKey struct {
@@ -30,8 +30,8 @@ type failure struct {
 	until time.Time
 }
 
-func newFailures(after, max int) *failures {
-	return &failures{after: after, max: max, byKey: make(map[failKey]*failure)}
+func newFailures(blockAfter, maxKeys int) *failures {
+	return &failures{blockAfter: blockAfter, maxKeys: maxKeys, byKey: make(map[failKey]*failure)}
 }
 
 // blocked reports whether to refuse this user from this address without checking the password.
@@ -48,7 +48,7 @@ func (f *failures) failed(k failKey, now time.Time) {
 	defer f.mu.Unlock()
 	e := f.byKey[k]
 	if e == nil {
-		if len(f.byKey) >= f.max {
+		if len(f.byKey) >= f.maxKeys {
 			for old := range f.byKey {
 				delete(f.byKey, old)
 				break
@@ -57,8 +57,8 @@ func (f *failures) failed(k failKey, now time.Time) {
 		e = &failure{}
 		f.byKey[k] = e
 	}
-	if e.count++; e.count >= f.after {
-		e.until = now.Add(min(time.Second<<min(e.count-f.after, 10), 5*time.Minute))
+	if e.count++; e.count >= f.blockAfter {
+		e.until = now.Add(min(time.Second<<min(e.count-f.blockAfter, 10), 5*time.Minute))
 	}
 }
 
@@ -68,10 +68,10 @@ func (f *failures) passed(k failKey) {
 	f.mu.Unlock()
 }
 
-// guesser returns what a wrong password is counted by. With IPv6 one subscriber has any number of addresses,
-// so they count as one. A registered telephone counts alone, so that no neighbour locks it out.
-func (s *Server) guesser(src netip.Addr, user string) failKey {
-	if acc, ok := s.deps.Accounts.ByUser(user); ok && s.registrar.from(acc.Unit, src) {
+// failKeyOf returns the key under which a wrong password is counted. All IPv6 addresses of one subscriber
+// count as one. A registered telephone counts alone, so that no other host in its network locks it out.
+func (s *Server) failKeyOf(src netip.Addr, user string) failKey {
+	if acc, ok := s.deps.Accounts.ByUser(user); ok && s.registrar.registeredFrom(acc.Unit, src) {
 		return failKey{src, user}
 	}
 	return failKey{identity.Subscriber(src), user}
@@ -92,7 +92,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 		s.respond(tx, s.challenge(req, src.Addr(), false))
 		return Account{}, false
 	}
-	key := s.guesser(src.Addr(), c.User)
+	key := s.failKeyOf(src.Addr(), c.User)
 	if s.failures.blocked(key, now) {
 		s.counters.Limited.Add(1)
 		s.refused(req, c.User, RefusedLocked)

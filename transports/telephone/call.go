@@ -32,47 +32,47 @@ type call struct {
 	urgent  bool // an emergency call: it may use the capacity that is kept free
 	adopted bool // it was taken over from another node
 
-	invite     *sip.Request          // the INVITE that called us; nil for an outgoing call
-	tx         sip.ServerTransaction // of invite
-	offered    bool                  // invite brought an offer
-	cancel     context.CancelFunc    // stops the ringing of an outgoing call
-	rings      context.Context       // for an outgoing call: ends when it is answered or given up
-	settled    chan struct{}         // closed when the call is over and the far end has been told
-	acked      chan struct{}         // closed by the first ACK
-	once       sync.Once             // guards the close of acked
-	heardSIP   atomic.Int64          // time of the last SIP message, as media.at gives it
-	pinging    atomic.Bool
-	misses     atomic.Int32
-	reported   atomic.Int64  // time of our last RTCP report, as media.at gives it
-	muteStream atomic.Bool   // a floor tone is playing, and the stream pauses for it
-	changing   atomic.Bool   // a re-INVITE or UPDATE is under way
-	reack      atomic.Uint32 // CSeq of the last ACK
-	acks       chan struct{} // signals each ACK
+	invite      *sip.Request          // the INVITE that called us; nil for an outgoing call
+	tx          sip.ServerTransaction // of invite
+	offered     bool                  // invite brought an offer
+	cancel      context.CancelFunc    // stops the ringing of an outgoing call
+	ringCtx     context.Context       // for an outgoing call: ends when it is answered or given up
+	finished    chan struct{}         // closed when the call is over and the far end has been told
+	acked       chan struct{}         // closed by the first ACK
+	ackOnce     sync.Once
+	lastSIP     atomic.Int64 // time of the last SIP message, as media.at gives it
+	pinging     atomic.Bool
+	missedPings atomic.Int32
+	lastReport  atomic.Int64  // time of our last RTCP report, as media.at gives it
+	muteStream  atomic.Bool   // a floor tone is playing, and the stream pauses for it
+	changing    atomic.Bool   // a re-INVITE or UPDATE is under way
+	lastAckSeq  atomic.Uint32 // CSeq of the last ACK
+	acks        chan struct{} // signals each ACK
 
 	speech speech // belongs to the goroutine that reads the socket
 
-	mu           sync.Mutex
-	state        callState
-	elsewhere    bool    // it ended after somebody had answered: this telephone or another one
-	rung         *dialog // dialog of the first telephone that rings, until one answers
-	rungTag      string  // that telephone's tag
-	dialog       *dialog
-	params       codec.Params // what the telephone is sent
-	format       codec.Params // what conversations send and get; stays when the telephone changes its codec
-	fixed        bool         // conversations rely on format already
-	early        bool
-	held         bool
-	seat         talk.Seat
-	fullDuplex   bool
-	keys         keys
-	player       *player
-	timer        sessionTimer
-	origin       origin // of our last session description
-	transfer     *transfer
-	events       bool   // the far end sends keys as telephone-events
-	diverted     string // the number that the telephone is forwarded to
-	heardRinging bool   // the caller has acknowledged our 180 (RFC 3262)
-	asked        uint32 // CSeq of a re-INVITE whose ACK brings the answer to our offer; 0: none
+	mu               sync.Mutex
+	state            callState
+	answeredAnywhere bool    // it ended after somebody had answered: this telephone or another one
+	earlyDialog      *dialog // dialog of the first telephone that rings, until one answers
+	earlyTag         string  // that telephone's tag
+	dialog           *dialog
+	params           codec.Params // what the telephone is sent
+	format           codec.Params // what conversations send and get; stays when the telephone changes its codec
+	formatFixed      bool         // conversations rely on format already
+	early            bool
+	held             bool
+	seat             talk.Seat
+	fullDuplex       bool
+	keys             keys
+	player           *player
+	timer            sessionTimer
+	origin           origin // of our last session description
+	transfer         *transfer
+	keysAsEvents     bool   // the far end sends keys as telephone-events
+	forwardedTo      string // the number that the telephone is forwarded to
+	heardRinging     bool   // the caller has acknowledged our 180 (RFC 3262)
+	lateAnswerSeq    uint32 // CSeq of a re-INVITE whose ACK brings the answer to our offer; 0: none
 }
 
 type callState int
@@ -95,7 +95,7 @@ func (s *Server) newCall(acc Account, t *trunk) (*call, error) {
 	}
 	m.bitrate = s.cfg.OpusBitrate
 	return &call{
-		server: s, id: newID(), account: acc, trunk: t, media: m, settled: make(chan struct{}),
+		server: s, id: newID(), account: acc, trunk: t, media: m, finished: make(chan struct{}),
 		acked: make(chan struct{}), acks: make(chan struct{}, 1), cancel: func() {}, login: loginOf(acc),
 	}, nil
 }
@@ -119,10 +119,10 @@ func (c *call) Format() codec.Params {
 	return c.format
 }
 
-// fix makes the format final: conversations may ask for it from now on.
-func (c *call) fix() {
+// fixFormat makes the format final: conversations may ask for it from now on.
+func (c *call) fixFormat() {
 	c.mu.Lock()
-	c.fixed = true
+	c.formatFixed = true
 	c.mu.Unlock()
 }
 
@@ -136,10 +136,10 @@ func (c *call) Begin(voice.Info) (int, bool) {
 	if c.state == ended || c.held {
 		return 0, false
 	}
-	if c.player != nil && !c.player.signal {
+	if c.player != nil && !c.player.overStream {
 		c.stopLocked()
 	} else if c.player != nil {
-		c.player.then = switchboard.Silence // no prompt begins over speech
+		c.player.next = switchboard.Silence // no prompt begins over speech
 	}
 	c.media.begin()
 	return 0, true
@@ -166,7 +166,7 @@ func (c *call) Ringing() {
 		c.mu.Unlock()
 		switch {
 		case over:
-		case has(c.invite, "Require", "100rel"):
+		case hasToken(c.invite, "Require", "100rel"):
 			c.ringReliably(c.response(d, 180, "Ringing"))
 		default:
 			c.server.respond(c.tx, c.response(d, 180, "Ringing"))
@@ -204,15 +204,15 @@ func (c *call) Hang(cause switchboard.Cause) {
 	c.finish(cause, cause != switchboard.Moved)
 }
 
-// finish ends the call; only the first call of it counts. tell says whether the far end still has to be told.
-func (c *call) finish(cause switchboard.Cause, tell bool) {
+// finish ends the call. Calling it again does nothing.
+func (c *call) finish(cause switchboard.Cause, tellFarEnd bool) {
 	c.mu.Lock()
 	if c.state == ended {
 		c.mu.Unlock()
 		return
 	}
 	was, d, seat := c.state, c.dialog, c.seat
-	c.state, c.seat, c.elsewhere = ended, nil, cause == switchboard.Elsewhere || was == up
+	c.state, c.seat, c.answeredAnywhere = ended, nil, cause == switchboard.Elsewhere || was == up
 	c.stopLocked()
 	tr := c.transfer
 	c.mu.Unlock()
@@ -227,11 +227,11 @@ func (c *call) finish(cause switchboard.Cause, tell bool) {
 	c.server.background.Go(func() {
 		// First the switchboard, since telling a dead far end takes time.
 		c.server.deps.Events.Ended(c, cause)
-		c.server.changed(c.account.Unit)
-		if tell {
+		c.server.updateLamps(c.account.Unit)
+		if tellFarEnd {
 			c.endAtFarEnd(was, d, cause, tr)
 		}
-		close(c.settled)
+		close(c.finished)
 		c.server.calls.remove(c)
 		if d != nil {
 			c.server.calls.removeDialog(d)
@@ -247,7 +247,7 @@ func (c *call) endAtFarEnd(was callState, d *dialog, cause switchboard.Cause, tr
 	case was == up:
 		if tr != nil {
 			tr.end(cause)
-			tr.done()
+			tr.reportResult()
 		}
 		c.server.bye(d, cause)
 	case c.invite != nil:
@@ -365,21 +365,21 @@ func causeOf(code int) switchboard.Cause {
 func (c *call) ForwardedTo() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.diverted
+	return c.forwardedTo
 }
 
-// settle prepares the media for what both sides agreed on.
-func (c *call) settle(sess session) error {
+// applySession prepares the media for what both sides agreed on.
+func (c *call) applySession(sess session) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.state == ended {
 		return errGone
 	}
-	c.params, c.events = codec.Params{ID: sess.codec}, sess.hasEvent
+	c.params, c.keysAsEvents = codec.Params{ID: sess.codec}, sess.hasEvent
 	if sess.codec == codec.Opus {
 		c.params.Bitrate = c.server.cfg.OpusBitrate
 	}
-	if !c.fixed {
+	if !c.formatFixed {
 		c.format = c.params
 	}
 	if err := c.media.apply(sess); err != nil {

@@ -22,16 +22,16 @@ func (s *Server) callerOf(req *sip.Request, acc Account, t *trunk) switchboard.C
 	}
 	from := req.From()
 	name := clean(sipstack.DisplayName(from.DisplayName))
-	who := switchboard.Caller{Name: name, Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
-	hidden := unnamed(who.Digits)
-	who.Withheld = hidden || wantsPrivacy(req)
+	caller := switchboard.Caller{Name: name, Digits: clean(callerID(from.Address)), Trunk: t.cfg.Name, Addr: addr}
+	hidden := isAnonymous(caller.Digits)
+	caller.Withheld = hidden || wantsPrivacy(req)
 	if hidden {
-		who.Digits = cmp.Or(asserted(req), who.Digits, "anonymous")
+		caller.Digits = cmp.Or(assertedNumber(req), caller.Digits, "anonymous")
 	}
-	if who.Withheld {
-		who.Name = withheldName
+	if caller.Withheld {
+		caller.Name = withheldName
 	}
-	return who
+	return caller
 }
 
 // callerID returns the number in a SIP or tel URI (RFC 3966) without separators.
@@ -43,8 +43,8 @@ func callerID(u sip.Uri) string {
 	return text
 }
 
-// unnamed reports whether the user of a From header stands for an anonymous caller.
-func unnamed(user string) bool {
+// isAnonymous reports whether the user of a From header stands for an anonymous caller.
+func isAnonymous(user string) bool {
 	switch strings.ToLower(user) {
 	case "", "anonymous", "unknown", "unavailable", "restricted", "private", "withheld":
 		return true
@@ -52,12 +52,12 @@ func unnamed(user string) bool {
 	return false
 }
 
-// asserted returns the number that the exchange itself knows of a caller who hides it from others (RFC 3325).
-// We trust it as much as any number from that exchange, which is known by its address.
-func asserted(req *sip.Request) (name string) {
+// assertedNumber returns the number that the exchange supplies for an anonymous caller (RFC 3325). We trust
+// it as much as any number from that exchange, which is known by its address.
+func assertedNumber(req *sip.Request) (name string) {
 	for _, header := range []string{"P-Asserted-Identity", "Remote-Party-ID"} {
 		for _, h := range req.GetHeaders(header) {
-			for _, one := range addresses(h.Value()) {
+			for _, one := range splitAddresses(h.Value()) {
 				u, err := sipstack.AddressURI(one)
 				if err != nil {
 					continue
@@ -66,7 +66,7 @@ func asserted(req *sip.Request) (name string) {
 				if dialable(id) {
 					return id
 				}
-				if name == "" && !unnamed(id) {
+				if name == "" && !isAnonymous(id) {
 					name = id
 				}
 			}
@@ -75,8 +75,8 @@ func asserted(req *sip.Request) (name string) {
 	return name
 }
 
-// addresses splits a list of addresses at the commas outside of quoted names.
-func addresses(value string) (list []string) {
+// splitAddresses splits a list of addresses at the commas outside of quoted names.
+func splitAddresses(value string) (list []string) {
 	quoted, begin := false, 0
 	for i, r := range value {
 		switch {

@@ -26,14 +26,14 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		s.onReinvite(req, tx)
 		return
 	}
-	if req.GetHeader("Require") != nil && !onlyRequires(req) {
+	if req.GetHeader("Require") != nil && !supportsRequired(req) {
 		s.trunkOf(req).missed(req, 420)
 		res := sip.NewResponseFromRequest(req, 420, "Bad Extension", nil)
 		res.AppendHeader(sip.NewHeader("Unsupported", req.GetHeader("Require").Value()))
 		s.respond(tx, res)
 		return
 	}
-	acc, t, ok := s.whoCalls(req, tx)
+	acc, t, ok := s.identifyCaller(req, tx)
 	if !ok {
 		return
 	}
@@ -63,7 +63,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	if s.outdated(acc) {
 		c.finish(switchboard.NotAllowed, true)
-		<-c.settled
+		<-c.finished
 		return
 	}
 	s.respond(tx, c.response(c.dialog, 100, "Trying"))
@@ -83,7 +83,7 @@ func (s *Server) replaced(req *sip.Request, acc Account, t *trunk) (old *call, c
 	if name == "" {
 		return nil, 0, ""
 	}
-	old = s.calls.named(name)
+	old = s.calls.byReplaces(name)
 	switch {
 	case old == nil:
 		return nil, 481, "Call/Transaction Does Not Exist"
@@ -97,8 +97,8 @@ func (s *Server) replaced(req *sip.Request, acc Account, t *trunk) (old *call, c
 	return old, 0, ""
 }
 
-// onlyRequires reports whether we support every extension that a request requires.
-func onlyRequires(req *sip.Request) bool {
+// supportsRequired reports whether we support every SIP option in a request's Require headers.
+func supportsRequired(req *sip.Request) bool {
 	for _, h := range req.GetHeaders("Require") {
 		for t := range strings.SplitSeq(h.Value(), ",") {
 			if t = strings.ToLower(strings.TrimSpace(t)); t != "timer" && t != "replaces" && t != "100rel" {
@@ -109,9 +109,9 @@ func onlyRequires(req *sip.Request) bool {
 	return true
 }
 
-// whoCalls finds the extension by its digest, or the trunk by its address. If it finds neither, it has
+// identifyCaller finds the extension by its digest, or the trunk by its address. If it finds neither, it has
 // answered the request.
-func (s *Server) whoCalls(req *sip.Request, tx sip.ServerTransaction) (Account, *trunk, bool) {
+func (s *Server) identifyCaller(req *sip.Request, tx sip.ServerTransaction) (Account, *trunk, bool) {
 	if t := s.trunkOf(req); t != nil {
 		s.conns.Trust(sourceOf(req)) // the trunk may have connected before its name was resolved
 		return Account{}, t, true
@@ -129,19 +129,19 @@ func (s *Server) trunkOf(req *sip.Request) *trunk {
 		return nil
 	}
 	for _, t := range s.trunks {
-		if t.owns(sourceOf(req).Addr()) && !s.besideTrunk(req, t) {
+		if t.owns(sourceOf(req).Addr()) && !s.fromTelephone(req, t) {
 			return t
 		}
 	}
 	return nil
 }
 
-// besideTrunk reports whether a request from a trunk's address comes from a telephone. Small sites run the
+// fromTelephone reports whether a request from a trunk's address comes from a telephone. Small sites run the
 // exchange and a telephone on one machine or behind one NAT.
-func (s *Server) besideTrunk(req *sip.Request, t *trunk) bool {
+func (s *Server) fromTelephone(req *sip.Request, t *trunk) bool {
 	src := sourceOf(req)
 	acc, known := s.deps.Accounts.ByUser(sipstack.User(req.From().Address))
-	return known && t.hostAt(src) == "" && s.registrar.from(acc.Unit, src.Addr())
+	return known && t.hostAt(src) == "" && s.registrar.registeredFrom(acc.Unit, src.Addr())
 }
 
 // incoming makes the call, or returns the status to refuse it with.
@@ -162,7 +162,7 @@ func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Accoun
 	}
 	c.invite, c.tx, c.secure, c.timer, c.urgent = req, tx, transport == "TLS", timer, urgent
 	c.caller = s.callerOf(req, acc, t)
-	c.media.signal = sourceOf(req).Addr()
+	c.media.signalAddr = sourceOf(req).Addr()
 	if code, reason := c.takeOffer(req); code != 0 {
 		s.counters.BadSDP.Add(1)
 		c.media.close()
@@ -177,9 +177,9 @@ func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Accoun
 	}
 	s.guard.Hold(c.dialog.dest)
 	s.calls.addDialog(c.dialog, c)
-	c.heardSIP.Store(c.media.at(s.now()))
+	c.lastSIP.Store(c.media.at(s.now()))
 	c.media.start(c)
-	s.changed(acc.Unit)
+	s.updateLamps(acc.Unit)
 	return c, 0, ""
 }
 
@@ -206,7 +206,7 @@ func clean(s string) string {
 
 // takeOffer reads the caller's offer, if there is one, and agrees on it. A code other than 0 refuses it.
 func (c *call) takeOffer(req *sip.Request) (int, string) {
-	body, err := described(req)
+	body, err := sdpOf(req)
 	if err != nil {
 		return refusalOf(err)
 	}
@@ -221,7 +221,7 @@ func (c *call) takeOffer(req *sip.Request) (int, string) {
 	if err != nil {
 		return refusalOf(err)
 	}
-	if c.settle(sess) != nil {
+	if c.applySession(sess) != nil {
 		return 500, "Server Internal Error"
 	}
 	c.offered, c.held = true, !sess.send
@@ -267,7 +267,7 @@ func (c *call) await() {
 	setup := time.NewTimer(c.server.cfg.Timers.Setup)
 	defer setup.Stop()
 	select {
-	case <-c.settled:
+	case <-c.finished:
 	case <-c.acked:
 	case <-setup.C:
 		c.mu.Lock()
@@ -277,7 +277,7 @@ func (c *call) await() {
 			c.finish(switchboard.NoAnswer, true)
 		}
 		select {
-		case <-c.settled:
+		case <-c.finished:
 		case <-c.acked:
 		}
 	}
@@ -312,13 +312,13 @@ func (c *call) Answer(ctx context.Context) error {
 	c.state = up
 	d := c.dialog
 	c.mu.Unlock()
-	c.server.changed(c.account.Unit)
+	c.server.updateLamps(c.account.Unit)
 	res := c.accept(d)
 	if err := c.tx.Respond(res); err != nil {
 		c.finish(switchboard.Normal, false)
 		return errGone
 	}
-	c.server.background.Go(func() { c.untilAcked(res) })
+	c.server.background.Go(func() { c.repeatOKUntilAck(res) })
 	return c.awaitAck(ctx)
 }
 
@@ -327,7 +327,7 @@ func (c *call) awaitAck(ctx context.Context) error {
 	select {
 	case <-c.acked:
 		return nil
-	case <-c.settled:
+	case <-c.finished:
 		return errGone
 	case <-ctx.Done():
 		return fusion.E(fusion.CutOff, "no_ack", "no ACK: %v", ctx.Err())
@@ -355,10 +355,10 @@ func (c *call) accept(d *dialog) *sip.Response {
 func (c *call) makeOffer(d *dialog, secure bool) []byte {
 	l := c.local(d)
 	c.mu.Lock()
-	have := c.keys.offered
+	previous := c.keys.offered
 	c.mu.Unlock()
-	if secure && len(have) > 0 {
-		l.keys = have
+	if secure && len(previous) > 0 {
+		l.keys = previous
 	} else if secure {
 		for i, s := range []suite{suiteGCM, suiteSHA1} {
 			l.keys = append(l.keys, newCrypto(strconv.Itoa(i+1), s))
@@ -383,7 +383,7 @@ func (c *call) takeAnswer(body []byte, secure bool) error {
 	if err != nil {
 		return err
 	}
-	sess.hearOurs(offered(c.codecs(), session{}))
+	sess.acceptOurTypes(offerFormats(c.codecs(), session{}))
 	if sess.in != nil {
 		c.mu.Lock()
 		for i, k := range c.keys.offered {
@@ -396,12 +396,12 @@ func (c *call) takeAnswer(body []byte, secure bool) error {
 			return errNoAudio
 		}
 	}
-	return c.settle(sess)
+	return c.applySession(sess)
 }
 
-// untilAcked repeats the 200 at the intervals of RFC 3261 §13.3.1.4. Without an ACK within 64·T1 it ends the
-// call.
-func (c *call) untilAcked(res *sip.Response) {
+// repeatOKUntilAck repeats the 200 at the intervals of RFC 3261 §13.3.1.4. Without an ACK within 64·T1 it
+// ends the call.
+func (c *call) repeatOKUntilAck(res *sip.Response) {
 	interval, total := sip.T1, time.Duration(0)
 	for total < 64*sip.T1 {
 		t := time.NewTimer(interval)
@@ -409,7 +409,7 @@ func (c *call) untilAcked(res *sip.Response) {
 		case <-c.acked:
 			t.Stop()
 			return
-		case <-c.settled:
+		case <-c.finished:
 			t.Stop()
 			return
 		case <-t.C:
@@ -428,14 +428,15 @@ func (s *Server) onAck(req *sip.Request, _ sip.ServerTransaction) {
 		return
 	}
 	seq := req.CSeq().SeqNo
-	c.reack.Store(seq)
+	c.lastAckSeq.Store(seq)
 	jobs.Poke(c.acks)
-	c.heardSIP.Store(c.media.at(s.now()))
+	c.lastSIP.Store(c.media.at(s.now()))
 	c.mu.Lock()
-	first, late := c.invite != nil && c.state == up && !c.fixed, c.asked != 0 && c.asked == seq
-	c.fixed = c.fixed || first && c.offered
+	// first: the ACK of the call's first INVITE. late: the ACK of a re-INVITE that had no offer.
+	first, late := c.invite != nil && c.state == up && !c.formatFixed, c.lateAnswerSeq != 0 && c.lateAnswerSeq == seq
+	c.formatFixed = c.formatFixed || first && c.offered
 	if late {
-		c.asked = 0
+		c.lateAnswerSeq = 0
 	}
 	c.mu.Unlock()
 	switch {
@@ -449,7 +450,7 @@ func (s *Server) onAck(req *sip.Request, _ sip.ServerTransaction) {
 // firstAck completes the setup of a call. If the caller sent no offer, this ACK answers ours.
 func (s *Server) firstAck(c *call, req *sip.Request) {
 	if !c.offered {
-		body, err := described(req)
+		body, err := sdpOf(req)
 		if err == nil {
 			err = c.takeAnswer(body, c.secure)
 		}
@@ -458,7 +459,7 @@ func (s *Server) firstAck(c *call, req *sip.Request) {
 			c.finish(switchboard.Failed, true)
 			return
 		}
-		c.fix()
+		c.fixFormat()
 	}
-	c.once.Do(func() { close(c.acked) })
+	c.ackOnce.Do(func() { close(c.acked) })
 }

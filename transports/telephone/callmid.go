@@ -29,22 +29,22 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 		s.respond(tx, sip.NewResponseFromRequest(req, 481, "Call/Transaction Does Not Exist", nil))
 		return nil, nil
 	}
-	if (req.Method == sip.INVITE || req.Method == sip.UPDATE || req.Method == sip.REFER) && !s.entitled(c, d, req, tx) {
+	if (req.Method == sip.INVITE || req.Method == sip.UPDATE || req.Method == sip.REFER) && !s.mayChange(c, d, req, tx) {
 		return nil, nil
 	}
-	if !d.newer(req) {
+	if !d.acceptSeq(req) {
 		s.respond(tx, sip.NewResponseFromRequest(req, 500, "Out of Order", nil))
 		return nil, nil
 	}
-	c.heardSIP.Store(c.media.at(s.now()))
+	c.lastSIP.Store(c.media.at(s.now()))
 	return c, d
 }
 
-// entitled reports whether the sender of a request may change the call. If not, it has answered the request.
+// mayChange reports whether the sender of a request may change the call. If not, it has answered the request.
 // At the call's own source the dialog's tags are proof enough. They can be read on the way, so from another
 // source a telephone must be registered there or log in.
-func (s *Server) entitled(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) bool {
-	if sourceOf(req) == d.hop() || c.trunk != nil || s.registrar.at(c.account.Unit, sip.NetworkToUpper(req.Transport()), sourceOf(req)) {
+func (s *Server) mayChange(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) bool {
+	if sourceOf(req) == d.hop() || c.trunk != nil || s.registrar.registeredAt(c.account.Unit, sip.NetworkToUpper(req.Transport()), sourceOf(req)) {
 		return true
 	}
 	acc, ok := s.authenticate(req, tx)
@@ -55,9 +55,9 @@ func (s *Server) entitled(c *call, d *dialog, req *sip.Request, tx sip.ServerTra
 	return ok
 }
 
-// goAfter redirects signalling and speech to the source of a change, since the telephone is in another
+// followSource redirects signalling and speech to the source of a change, since the telephone is in another
 // network now. A trunk is followed only to its own addresses.
-func (c *call) goAfter(d *dialog, req *sip.Request) {
+func (c *call) followSource(d *dialog, req *sip.Request) {
 	src := hopOf(req)
 	if src == d.hop() || sip.NetworkToUpper(req.Transport()) != d.transport || (c.trunk != nil && !c.trunk.owns(src.Addr())) {
 		return
@@ -77,8 +77,8 @@ func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
 	}
 }
 
-// onNothing answers a CANCEL that matches no transaction.
-func (s *Server) onNothing(req *sip.Request, tx sip.ServerTransaction) {
+// onStrayCancel answers a CANCEL that matches no transaction.
+func (s *Server) onStrayCancel(req *sip.Request, tx sip.ServerTransaction) {
 	s.respond(tx, sip.NewResponseFromRequest(req, 481, "Call/Transaction Does Not Exist", nil))
 }
 
@@ -90,7 +90,7 @@ func (s *Server) onNotify(req *sip.Request, tx sip.ServerTransaction) {
 
 func (s *Server) onOptions(req *sip.Request, tx sip.ServerTransaction) {
 	if c := s.calls.byRequest(req); c != nil {
-		c.heardSIP.Store(c.media.at(s.now()))
+		c.lastSIP.Store(c.media.at(s.now()))
 	}
 	s.respond(tx, s.optionsAnswer(req))
 }
@@ -100,7 +100,7 @@ func (s *Server) onInfo(req *sip.Request, tx sip.ServerTransaction) {
 	if c == nil {
 		return
 	}
-	if len(req.Body()) == 0 || noKeys(contentType(req)) {
+	if len(req.Body()) == 0 || isIgnoredInfo(contentType(req)) {
 		s.respond(tx, sip.NewResponseFromRequest(req, 200, "OK", nil))
 		return
 	}
@@ -149,7 +149,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 		return nil
 	}
 	defer c.changing.Store(false)
-	body, err := described(req)
+	body, err := sdpOf(req)
 	var sess session
 	if body != nil && err == nil {
 		sess, err = c.renegotiate(body, nil)
@@ -158,18 +158,18 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 		s.refuseSDP(req, tx, err)
 		return nil
 	}
-	c.goAfter(d, req)
+	c.followSource(d, req)
 	res := sip.NewResponseFromRequest(req, 200, "OK", nil)
 	res.AppendHeader(s.contact(d.contact, d.transport, d.hop().Addr()))
 	res.AppendHeader(sip.NewHeader("Allow", allowed))
 	res.AppendHeader(sip.NewHeader("Supported", supported))
 	switch {
 	case body != nil:
-		describe(res, c.local(d).answer(sess))
+		setSDP(res, c.local(d).answer(sess))
 	case req.Method == sip.INVITE:
-		describe(res, c.offerAgain(d))
+		setSDP(res, c.offerAgain(d))
 		c.mu.Lock()
-		c.asked = req.CSeq().SeqNo
+		c.lateAnswerSeq = req.CSeq().SeqNo
 		c.mu.Unlock()
 	}
 	timer.answer(res, req)
@@ -184,8 +184,8 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	return res
 }
 
-// describe puts a session description into a message.
-func describe(m interface {
+// setSDP puts a session description into a message.
+func setSDP(m interface {
 	AppendHeader(sip.Header)
 	SetBody([]byte)
 }, body []byte) {
@@ -196,7 +196,7 @@ func describe(m interface {
 
 // answeredLate takes the answer to our offer from an ACK. Exchanges do this when they join two calls.
 func (c *call) answeredLate(ack *sip.Request) {
-	body, err := described(ack)
+	body, err := sdpOf(ack)
 	if body == nil || err != nil {
 		return // the call stays unchanged
 	}
@@ -215,7 +215,7 @@ func (c *call) setHeld(hears bool) {
 	was := c.held
 	c.held = !hears
 	c.mu.Unlock()
-	if was == hears {
+	if was == hears { // held has changed
 		c.hold(!hears)
 		return
 	}
@@ -243,7 +243,7 @@ func (c *call) repeatUntilAck(tx sip.ServerTransaction, res *sip.Response) {
 	for interval := sip.T1; interval <= sip.T2; interval *= 2 {
 		t := time.NewTimer(interval)
 		select {
-		case <-c.settled:
+		case <-c.finished:
 			t.Stop()
 			return
 		case <-tx.Done():
@@ -253,7 +253,7 @@ func (c *call) repeatUntilAck(tx sip.ServerTransaction, res *sip.Response) {
 			t.Stop()
 		case <-t.C:
 		}
-		if c.reack.Load() >= seq {
+		if c.lastAckSeq.Load() >= seq {
 			return
 		}
 		_ = tx.Respond(res)
@@ -279,18 +279,18 @@ func (c *call) renegotiate(body []byte, ours []format) (session, error) {
 		return sess, err
 	}
 	if ours != nil {
-		sess.hearOurs(ours)
+		sess.acceptOurTypes(ours)
 	}
 	// The peer gave a host name: keep the known address until media comes from the new port.
 	if sess.addr.Addr().IsUnspecified() {
 		sess.addr, sess.rtcp = old.addr, old.rtcp
 	}
-	return sess, c.settle(sess)
+	return sess, c.applySession(sess)
 }
 
 // takeLaterAnswer takes the answer to an offer that we made during the call.
 func (c *call) takeLaterAnswer(body []byte) (session, error) {
-	return c.renegotiate(body, offered(c.codecs(), c.media.session()))
+	return c.renegotiate(body, offerFormats(c.codecs(), c.media.session()))
 }
 
 // repeatOffer offers only what is agreed already.
@@ -324,8 +324,8 @@ func (c *call) hold(held bool) {
 	c.server.deps.Events.Held(c, held)
 }
 
-// gone handles the far end's RTCP BYE. That only ends its stream, so ask whether the call still exists.
-func (c *call) gone() { c.server.background.Go(c.ping) }
+// streamEnded handles the far end's RTCP BYE. That only ends its stream, so ask whether the call still exists.
+func (c *call) streamEnded() { c.server.background.Go(c.ping) }
 
 // tick does what is due during a call: session refresh, asking a silent peer, RTCP reports and keep-alives.
 func (c *call) tick(now time.Time) {
@@ -347,11 +347,11 @@ func (c *call) tick(now time.Time) {
 	}
 	c.media.loosen(now)
 	at := c.media.at(now)
-	if heard := max(c.media.heard.Load(), c.heardSIP.Load()); at-heard > int64(c.server.cfg.Timers.PeerSilence) {
+	if heard := max(c.media.lastReceived.Load(), c.lastSIP.Load()); at-heard > int64(c.server.cfg.Timers.PeerSilence) {
 		c.server.background.Go(c.ping)
 	}
-	if last := c.reported.Load(); at-last > int64(5*time.Second) {
-		c.reported.Store(at)
+	if last := c.lastReport.Load(); at-last > int64(5*time.Second) {
+		c.lastReport.Store(at)
 		c.media.report(now)
 	}
 	if !playing && at-c.media.lastSent.Load() > int64(c.server.cfg.Timers.KeepAlive) {
@@ -361,8 +361,8 @@ func (c *call) tick(now time.Time) {
 	}
 }
 
-// ping asks a silent peer with an OPTIONS inside the dialog. Any answer but 481 or 408 shows that it is
-// alive. A 481 or 408 ends the call at once, and so does a second question in a row without an answer.
+// ping probes a silent peer with an OPTIONS inside the dialog. Any answer but 481 or 408 shows that it is
+// alive. A 481 or 408 ends the call at once, and so does a second unanswered ping in a row.
 func (c *call) ping() {
 	if !c.pinging.CompareAndSwap(false, true) {
 		return
@@ -379,9 +379,9 @@ func (c *call) ping() {
 	res, err := c.server.ask(ctx, d, func() *sip.Request { return c.server.inDialog(d, sip.OPTIONS, 0) })
 	switch {
 	case err == nil && res.StatusCode != 481 && res.StatusCode != 408:
-		c.misses.Store(0)
-		c.heardSIP.Store(c.media.at(c.server.now()))
-	case err == nil || c.misses.Add(1) >= 2:
+		c.missedPings.Store(0)
+		c.lastSIP.Store(c.media.at(c.server.now()))
+	case err == nil || c.missedPings.Add(1) >= 2:
 		c.server.counters.CallsSilent.Add(1)
 		c.server.deps.Log.Info("telephone: call cleared, the peer is gone", "call", c.id, "addr", c.caller.Addr)
 		c.finish(switchboard.Failed, true)
@@ -404,7 +404,7 @@ func (c *call) refresh() {
 	ctx, cancel := context.WithTimeout(context.Background(), c.server.cfg.Timers.PingTimeout)
 	defer cancel()
 	method := sip.INVITE
-	if st.update {
+	if st.useUpdate {
 		method = sip.UPDATE
 	}
 	res, err := c.renew(ctx, d, method)
@@ -412,8 +412,8 @@ func (c *call) refresh() {
 		return // the next tick tries again until the session expires
 	}
 	if res.IsSuccess() {
-		c.moved(res)
-		c.heardSIP.Store(c.media.at(c.server.now()))
+		c.takeRefreshAnswer(res)
+		c.lastSIP.Store(c.media.at(c.server.now()))
 	} else if res.StatusCode == 481 || res.StatusCode == 408 {
 		c.finish(switchboard.Failed, true)
 	}
@@ -448,9 +448,9 @@ func (c *call) tooShort(res *sip.Response) bool {
 	return c.timer.tooShort(res)
 }
 
-// moved takes a new media address from the answer to our re-INVITE.
-func (c *call) moved(res *sip.Response) {
-	if body, err := described(res); err == nil && body != nil {
+// takeRefreshAnswer takes a new media address from the answer to our re-INVITE.
+func (c *call) takeRefreshAnswer(res *sip.Response) {
+	if body, err := sdpOf(res); err == nil && body != nil {
 		if _, err := c.takeLaterAnswer(body); err != nil {
 			c.server.deps.Log.Info("telephone: answer to a refresh", "call", c.id, "error", err)
 		}
@@ -463,7 +463,7 @@ func (c *call) renewal(d *dialog, method sip.RequestMethod, st sessionTimer) *si
 	req.AppendHeader(sip.NewHeader("Supported", supported))
 	st.ask(req)
 	if method == sip.INVITE {
-		describe(req, c.repeatOffer(d))
+		setSDP(req, c.repeatOffer(d))
 	}
 	return req
 }

@@ -23,7 +23,7 @@ type branch struct {
 	user          string // in our Contact header
 	trunk         *trunk
 	answerTimeout time.Duration // how long to wait for the first answer; 0: as long as the call rings
-	patient       bool          // it may ring without a limit
+	noRingLimit   bool
 }
 
 // Dial implements switchboard.Dialler. An extension rings at all its contacts, and the first one to answer gets the
@@ -77,7 +77,7 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 	var branches []branch
 	for _, h := range hosts {
 		b := t.branch(to, h)
-		b.patient = to.Patient
+		b.noRingLimit = to.Patient
 		if len(hosts) > 1 || to.Hasty {
 			b.answerTimeout = 5 * time.Second
 		}
@@ -88,7 +88,7 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 		return nil, err
 	}
 	c.caller = switchboard.Caller{Digits: to.Digits, Trunk: t.cfg.Name, Addr: hosts[0].String()}
-	c.launch(func(ctx context.Context) int { return c.oneByOne(ctx, branches) })
+	c.launch(func(ctx context.Context) int { return c.tryInOrder(ctx, branches) })
 	return c, nil
 }
 
@@ -99,11 +99,11 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, urgent bool) (
 	if err != nil {
 		return nil, err
 	}
-	c.media.signal, c.urgent = peer, urgent
+	c.media.signalAddr, c.urgent = peer, urgent
 	if urgent {
-		c.rings, c.cancel = context.WithCancel(context.Background())
+		c.ringCtx, c.cancel = context.WithCancel(context.Background())
 	} else {
-		c.rings, c.cancel = context.WithTimeout(context.Background(), s.cfg.Timers.Setup)
+		c.ringCtx, c.cancel = context.WithTimeout(context.Background(), s.cfg.Timers.Setup)
 	}
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		c.cancel()
@@ -119,7 +119,7 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, urgent bool) (
 func (c *call) launch(try func(context.Context) int) {
 	c.server.background.Go(func() {
 		defer c.cancel()
-		if code := try(c.rings); code != 0 {
+		if code := try(c.ringCtx); code != 0 {
 			c.finish(causeOf(code), false)
 		}
 	})
@@ -138,15 +138,15 @@ func (c *call) fork(ctx context.Context, branches []branch) int {
 		if code == 0 {
 			return 0
 		}
-		if best == 0 || weight(code) < weight(best) {
+		if best == 0 || refusalRank(code) < refusalRank(best) {
 			best = code
 		}
 	}
 	return best
 }
 
-// weight orders refusals: those about the person come before those about a telephone or its connection.
-func weight(code int) int {
+// refusalRank orders refusals: those about the person come before those about a telephone or its connection.
+func refusalRank(code int) int {
 	switch {
 	case code >= 600:
 		return 0
@@ -162,11 +162,12 @@ func weight(code int) int {
 	return 5
 }
 
-// oneByOne tries the hosts of a trunk in order of preference.
-func (c *call) oneByOne(ctx context.Context, branches []branch) int {
+// tryInOrder tries the hosts of a trunk in order of preference.
+func (c *call) tryInOrder(ctx context.Context, branches []branch) int {
 	code := 503
 	for _, b := range branches {
 		code = c.ring(ctx, b)
+		// Only a time-out or a server failure is worth trying the next host.
 		if code != 408 && code != 500 && code != 502 && code != 503 && code != 504 {
 			return code
 		}
@@ -199,22 +200,22 @@ func (c *call) ring(ctx context.Context, b branch) int {
 func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 	secure, p := d.transport == "TLS", b.trunk.proof()
 	for range maxAttempts {
-		req := c.inviteOut(d, b, secure)
+		req := c.buildInvite(d, b, secure)
 		p.Add(req)
-		d.prove(req)
-		res, again := c.follow(ctx, req, d, secure, b)
+		d.keepCredentials(req)
+		res, tryUDP := c.awaitFinal(ctx, req, d, secure, b)
 		if res != nil {
 			b.trunk.recordAnswer(res.StatusCode, true)
-		} else if !again && ctx.Err() == nil {
+		} else if !tryUDP && ctx.Err() == nil {
 			b.trunk.recordAnswer(0, false)
 		}
 		switch {
-		case res == nil && again && ctx.Err() == nil:
+		case res == nil && tryUDP && ctx.Err() == nil: // TCP has failed: repeat over UDP
 		case res == nil:
 			return 408
 		case res.IsSuccess():
 			return 0
-		case c.tooShort(res):
+		case c.tooShort(res): // repeat with the longer session interval
 		case sipstack.Challenged(res):
 			if p.Take(res) != nil {
 				return res.StatusCode
@@ -244,7 +245,7 @@ func (c *call) redirected(res *sip.Response, d *dialog, b branch) bool {
 	number := callerID(to.Address)
 	if b.trunk == nil {
 		c.mu.Lock()
-		c.diverted = number
+		c.forwardedTo = number
 		c.mu.Unlock()
 		return false
 	}
@@ -265,7 +266,7 @@ func dialable(digits string) bool {
 // maxAttempts is how often at most an INVITE is sent again because of its answers.
 const maxAttempts = 6
 
-func (c *call) inviteOut(d *dialog, b branch, secure bool) *sip.Request {
+func (c *call) buildInvite(d *dialog, b branch, secure bool) *sip.Request {
 	req := c.server.inDialog(d, sip.INVITE, 0)
 	req.AppendHeader(sip.NewHeader("Allow", allowed))
 	req.AppendHeader(sip.NewHeader("Supported", supported))
@@ -283,10 +284,12 @@ func (c *call) inviteOut(d *dialog, b branch, secure bool) *sip.Request {
 	return req
 }
 
-// follow waits for the final answer and reports progress. When ctx ends it cancels the INVITE and goes on
-// waiting, since an answer may cross the CANCEL (RFC 3261 §9.1). again says that the call may be tried over
-// another transport.
-func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure bool, b branch) (res *sip.Response, again bool) {
+// awaitFinal waits for the final answer and reports progress. When ctx ends it cancels the INVITE and goes on
+// waiting, since an answer may cross the CANCEL (RFC 3261 §9.1). tryUDP says that the INVITE has failed over
+// TCP and may be repeated over UDP.
+func (c *call) awaitFinal(
+	ctx context.Context, req *sip.Request, d *dialog, secure bool, b branch,
+) (res *sip.Response, tryUDP bool) {
 	err := c.server.reach(ctx, req)
 	var tx sip.ClientTransaction
 	if err == nil {
@@ -294,16 +297,16 @@ func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure b
 	}
 	if err != nil {
 		c.server.deps.Log.Info("telephone: INVITE", "dest", d.dest, "error", err)
-		return nil, b.trunk.unanswered(req)
+		return nil, b.trunk.fallBackToUDP(req)
 	}
 	c.server.ackAgain(tx, d)
-	silent := within(b.forAnswer(req))
-	life := c.newLife(b)
-	defer life.stop()
-	done, heard, cancelled := ctx.Done(), false, false
-	var limit <-chan time.Time
-	second := &retransmitter{server: c.server}
-	defer second.stop()
+	firstAnswerDue := afterOrNever(b.firstAnswerTimeout(req))
+	probe := c.newRingingProbe(b)
+	defer probe.stop()
+	done, gotProvisional, cancelled := ctx.Done(), false, false
+	var giveUp <-chan time.Time
+	overUDP := &retransmitter{server: c.server}
+	defer overUDP.stop()
 	for {
 		select {
 		case res := <-tx.Responses():
@@ -311,31 +314,31 @@ func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure b
 				tx.Terminate()
 				return nil, false
 			}
-			silent, life.unanswered = nil, 0
-			second.stop()
+			firstAnswerDue, probe.unanswered = nil, 0
+			overUDP.stop()
 			if res.IsProvisional() {
-				if !heard && cancelled {
+				if !gotProvisional && cancelled { // a CANCEL may only follow a provisional answer
 					c.sendCancel(req)
 				}
-				heard = true
+				gotProvisional = true
 				c.progress(res, d, secure)
 				continue
 			}
-			second.acknowledge(res)
-			return c.concluded(tx, res, d, secure), false
+			overUDP.acknowledge(res)
+			return c.handleFinal(tx, res, d, secure), false
 		case <-tx.Done():
-			return nil, second.request == nil && b.trunk.unanswered(req)
-		case <-second.due():
-			second.send()
-		case <-silent:
-			if silent = nil; second.request != nil || !b.trunk.unanswered(req) {
+			return nil, overUDP.request == nil && b.trunk.fallBackToUDP(req)
+		case <-overUDP.due():
+			overUDP.send()
+		case <-firstAnswerDue:
+			if firstAnswerDue = nil; overUDP.request != nil || !b.trunk.fallBackToUDP(req) {
 				tx.Terminate()
 				return nil, false
 			}
-			req, silent = second.by("UDP", req, d), within(b.answerTimeout)
-		case <-life.tick:
-			if heard && !cancelled && !life.ask(req) {
-				c.sendCancel(req) // the far end may still be ringing, though it doesn't answer questions
+			req, firstAnswerDue = overUDP.start("UDP", req, d), afterOrNever(b.answerTimeout)
+		case <-probe.tick:
+			if gotProvisional && !cancelled && !probe.resend(req) {
+				c.sendCancel(req) // the far end may still be ringing, though it doesn't answer probes
 				tx.Terminate()
 				return nil, false
 			}
@@ -343,27 +346,27 @@ func (c *call) follow(ctx context.Context, req *sip.Request, d *dialog, secure b
 			done, cancelled = nil, true
 			t := time.NewTimer(10 * time.Second)
 			defer t.Stop()
-			limit = t.C
-			if heard {
+			giveUp = t.C
+			if gotProvisional {
 				c.sendCancel(req)
 			}
-		case <-limit:
+		case <-giveUp:
 			tx.Terminate()
 			return nil, false
 		}
 	}
 }
 
-// within is time.After, except that 0 means never.
-func within(d time.Duration) <-chan time.Time {
+// afterOrNever is time.After, except that 0 means never.
+func afterOrNever(d time.Duration) <-chan time.Time {
 	if d == 0 {
 		return nil
 	}
 	return time.After(d)
 }
 
-// concluded takes the final answer to an INVITE. It returns nil if the answer lacks headers.
-func (c *call) concluded(tx sip.ClientTransaction, res *sip.Response, d *dialog, secure bool) *sip.Response {
+// handleFinal takes the final answer to an INVITE. It returns nil if the answer lacks headers.
+func (c *call) handleFinal(tx sip.ClientTransaction, res *sip.Response, d *dialog, secure bool) *sip.Response {
 	if !sipstack.Complete(res) {
 		c.server.counters.Malformed.Add(1)
 		tx.Terminate()
@@ -383,13 +386,13 @@ func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 		if !res.IsSuccess() || !sipstack.Complete(res) {
 			return
 		}
-		of, hangUp := d.fork(res)
-		if of == nil {
+		answered, hangUp := d.fork(res)
+		if answered == nil {
 			return
 		}
-		s.ack(of, res)
+		s.ack(answered, res)
 		if hangUp {
-			s.background.Go(func() { s.bye(of, switchboard.Normal) })
+			s.background.Go(func() { s.bye(answered, switchboard.Normal) })
 		}
 	})
 }
@@ -399,7 +402,7 @@ func (s *Server) ackAgain(tx sip.ClientTransaction, d *dialog) {
 func (c *call) sendCancel(invite *sip.Request) {
 	s, req := c.server, sipstack.Cancel(invite)
 	c.mu.Lock()
-	if c.elsewhere || c.state == up {
+	if c.answeredAnywhere || c.state == up {
 		req.AppendHeader(sip.NewHeader("Reason", `SIP;cause=200;text="Call completed elsewhere"`))
 	}
 	c.mu.Unlock()
@@ -423,10 +426,10 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 	if !rings { // another telephone got the call, and speech goes there
 		return
 	}
-	// It may come only in a later provisional answer.
-	if body, err := described(res); err == nil && body != nil {
+	// The session description may come only in a later provisional answer.
+	if body, err := sdpOf(res); err == nil && body != nil {
 		d.mu.Lock()
-		d.described = body
+		d.earlySDP = body
 		d.mu.Unlock()
 		if err := c.takeAnswer(body, secure); err != nil {
 			c.server.deps.Log.Debug("telephone: early media", "error", err)
@@ -436,14 +439,14 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 	first := !c.early && c.state == ringing
 	c.early = c.early || first
 	if first {
-		c.rung = d
-		c.rungTag, _ = res.To().Params.Get("tag")
+		c.earlyDialog = d
+		c.earlyTag, _ = res.To().Params.Get("tag")
 	}
 	c.mu.Unlock()
 	if !first {
 		return
 	}
-	c.server.changed(c.account.Unit)
+	c.server.updateLamps(c.account.Unit)
 	c.server.deps.Events.Answered(c, true)
 }
 
@@ -466,11 +469,11 @@ func (c *call) handleSuccess(res *sip.Response, d *dialog, secure bool) {
 		return
 	}
 	c.cancel()
-	c.heardSIP.Store(c.media.at(now))
-	body, err := described(res)
+	c.lastSIP.Store(c.media.at(now))
+	body, err := sdpOf(res)
 	if body == nil {
 		d.mu.Lock()
-		body = d.described
+		body = d.earlySDP
 		d.mu.Unlock()
 	}
 	if err == nil {
@@ -480,7 +483,7 @@ func (c *call) handleSuccess(res *sip.Response, d *dialog, secure bool) {
 		c.finish(switchboard.Failed, true)
 		return
 	}
-	c.fix()
+	c.fixFormat()
 	c.server.deps.Events.Answered(c, false)
-	c.server.changed(c.account.Unit)
+	c.server.updateLamps(c.account.Unit)
 }

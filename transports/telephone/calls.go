@@ -32,14 +32,14 @@ func newCalls() *calls {
 func (t *calls) fits(c *call, l Limits, reserved bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.room(c, l, reserved)
+	return t.hasRoom(c, l, reserved)
 }
 
 // admit counts a call if the limits allow it.
 func (t *calls) admit(c *call, l Limits, reserved bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if !t.room(c, l, reserved) {
+	if !t.hasRoom(c, l, reserved) {
 		return false
 	}
 	t.set[c] = struct{}{}
@@ -52,20 +52,20 @@ func (t *calls) admit(c *call, l Limits, reserved bool) bool {
 	return true
 }
 
-// room doesn't hold a call that is taken over against its extension's limit. The extension's other calls may
-// have ended at the node that is gone, and it takes a minute to find that out.
-func (t *calls) room(c *call, l Limits, reserved bool) bool {
-	room, own := l.Calls-l.DutyCalls, l.CallsPerAccount
+// hasRoom checks the limits. A call that is taken over is exempt from its extension's limit: the extension's
+// other calls may have ended at the node that is gone, and it takes a minute to find that out.
+func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
+	maxCalls, maxPerUnit := l.Calls-l.DutyCalls, l.CallsPerAccount
 	if reserved || c.urgent {
-		room = l.Calls
+		maxCalls = l.Calls
 	}
 	if c.urgent {
-		own++
+		maxPerUnit++
 	}
 	switch {
-	case t.closed || len(t.set) >= room:
+	case t.closed || len(t.set) >= maxCalls:
 		return false
-	case c.account.Unit != 0 && !c.adopted && t.perUnit[c.account.Unit] >= own:
+	case c.account.Unit != 0 && !c.adopted && t.perUnit[c.account.Unit] >= maxPerUnit:
 		return false
 	case c.trunk != nil && t.perTrunk[c.trunk.cfg.Name] >= c.trunk.cfg.MaxCalls:
 		return false

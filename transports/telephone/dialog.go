@@ -22,15 +22,15 @@ type dialog struct {
 	contact                     string // user part of our Contact
 	trunk                       *trunk // the trunk that carries the call, or nil
 
-	mu   sync.Mutex // also guards dest once there is a call
-	lseq uint32
-	rseq uint32
-	over bool
+	mu        sync.Mutex // also guards dest once there is a call
+	localSeq  uint32
+	remoteSeq uint32
+	over      bool
 
-	forks  map[string]*dialog // dialogs with other telephones that answered our call too, by their tags
-	proven []sip.Header       // credentials of our last INVITE
+	forks       map[string]*dialog // dialogs with other telephones that answered our call too, by their tags
+	credentials []sip.Header       // credentials of our last INVITE
 	// Session description of a provisional answer; some gateways don't repeat it in the final one.
-	described []byte
+	earlySDP []byte
 }
 
 // party is one end as From and To show it.
@@ -42,7 +42,7 @@ type party struct {
 // uasDialog makes the called side's dialog from an INVITE (RFC 3261 §12.1.1).
 func (s *Server) uasDialog(req *sip.Request) *dialog {
 	d := &dialog{
-		callID: req.CallID().Value(), localTag: sipstack.Tag(), rseq: req.CSeq().SeqNo, lseq: 1,
+		callID: req.CallID().Value(), localTag: sipstack.Tag(), remoteSeq: req.CSeq().SeqNo, localSeq: 1,
 		local:     party{req.To().DisplayName, *req.To().Address.Clone()},
 		remote:    party{req.From().DisplayName, *req.From().Address.Clone()},
 		transport: sip.NetworkToUpper(req.Transport()), dest: hopOf(req), contact: req.Recipient.User,
@@ -103,16 +103,16 @@ func (d *dialog) end(g *sipstack.Guard) {
 	}
 }
 
-// newer accepts the CSeq of a peer's request, and reports false if it isn't higher than the last one (RFC
+// acceptSeq records the CSeq of a peer's request, and reports false if it isn't higher than the last one (RFC
 // 3261 §12.2.2).
-func (d *dialog) newer(req *sip.Request) bool {
+func (d *dialog) acceptSeq(req *sip.Request) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	n := req.CSeq().SeqNo
-	if n <= d.rseq {
+	if n <= d.remoteSeq {
 		return false
 	}
-	d.rseq = n
+	d.remoteSeq = n
 	if c := req.Contact(); c != nil && (req.Method == sip.INVITE || req.Method == sip.UPDATE) {
 		d.target = *c.Address.Clone()
 	}
@@ -126,15 +126,15 @@ func (s *Server) inDialog(d *dialog, method sip.RequestMethod, ackOf uint32) *si
 	defer d.mu.Unlock()
 	seq := ackOf
 	if method != sip.ACK {
-		d.lseq++
-		seq = d.lseq
+		d.localSeq++
+		seq = d.localSeq
 	}
 	req := sipstack.Request{
 		Way: s.way(d.transport, d.dest), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes, CallID: d.callID, Seq: seq, User: d.contact,
 		From: sipstack.Party{Name: d.local.name, URI: d.local.uri, Tag: d.localTag}, To: sipstack.Party{Name: d.remote.name, URI: d.remote.uri, Tag: d.remoteTag},
 	}.Build()
 	if method == sip.ACK {
-		for _, h := range d.proven {
+		for _, h := range d.credentials {
 			req.AppendHeader(h)
 		}
 	}
@@ -144,8 +144,8 @@ func (s *Server) inDialog(d *dialog, method sip.RequestMethod, ackOf uint32) *si
 // dialogKey identifies a dialog by its Call-ID and our tag.
 func dialogKey(callID, localTag string) string { return callID + "\x00" + localTag }
 
-// has reports whether a header such as Supported, Allow or Require lists a token.
-func has(m interface{ GetHeaders(string) []sip.Header }, name, token string) bool {
+// hasToken reports whether a header such as Supported, Allow or Require lists a token.
+func hasToken(m interface{ GetHeaders(string) []sip.Header }, name, token string) bool {
 	for _, h := range m.GetHeaders(name) {
 		for t := range strings.SplitSeq(h.Value(), ",") {
 			if strings.EqualFold(strings.TrimSpace(t), token) {

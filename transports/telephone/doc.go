@@ -12,7 +12,7 @@
 //   - Media is accepted only from where the signalling says, or from the source that it was latched to.
 //     Nobody can take over a call.
 //   - SRTP keys travel only over TLS. Secrets are never logged.
-//   - A call ends when its peer stops answering questions, not because it is silent.
+//   - A call ends when its peer stops answering OPTIONS, not because it is silent.
 //
 // Registrations and calls are in memory only. Other nodes of the site learn of registrations (Deps.Told,
 // Deps.Elsewhere).

@@ -29,7 +29,7 @@ func (s *Server) contacts(unit fusion.Number) []*binding {
 		if c.Login != "" && c.Login != s.currentLogin(unit) { // a node that is gone can't withdraw its contacts
 			continue
 		}
-		b, ok := s.foreign(unit, c)
+		b, ok := s.remoteBinding(unit, c)
 		if !ok || !now.Before(c.Expires) || len(list) >= s.cfg.Limits.Contacts {
 			continue
 		}
@@ -40,10 +40,10 @@ func (s *Server) contacts(unit fusion.Number) []*binding {
 	return list
 }
 
-// foreign makes a binding from another node's contact if the telephone can be reached from here, which takes
-// UDP or TCP to its own address. Over TLS or behind a NAT, a telephone answers only the connection that it
-// opened itself.
-func (s *Server) foreign(unit fusion.Number, c Contact) (*binding, bool) {
+// remoteBinding makes a binding from another node's contact if the telephone can be reached from here, which
+// takes UDP or TCP to its own address. Over TLS or behind a NAT, a telephone answers only the connection that
+// it opened itself.
+func (s *Server) remoteBinding(unit fusion.Number, c Contact) (*binding, bool) {
 	var uri sip.Uri
 	if len(c.URI) > 512 || len(c.Key) > 256 || sip.ParseUri(c.URI, &uri) != nil || !c.Flow.IsValid() {
 		return nil, false

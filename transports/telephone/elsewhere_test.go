@@ -13,18 +13,18 @@ import (
 
 // siteBook holds the registrations that the nodes of a test tell one another.
 type siteBook struct {
-	mu   sync.Mutex
-	said map[string]map[fusion.Number][]Contact
+	mu     sync.Mutex
+	byNode map[string]map[fusion.Number][]Contact
 }
 
 func (b *siteBook) told(node string) func(fusion.Number, []Contact) {
 	return func(unit fusion.Number, list []Contact) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		if b.said[node] == nil {
-			b.said[node] = make(map[fusion.Number][]Contact)
+		if b.byNode[node] == nil {
+			b.byNode[node] = make(map[fusion.Number][]Contact)
 		}
-		b.said[node][unit] = list
+		b.byNode[node][unit] = list
 	}
 }
 
@@ -32,7 +32,7 @@ func (b *siteBook) elsewhere(self string) func(fusion.Number) []Contact {
 	return func(unit fusion.Number) (list []Contact) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		for node, units := range b.said {
+		for node, units := range b.byNode {
 			if node != self {
 				list = append(list, units[unit]...)
 			}
@@ -44,7 +44,7 @@ func (b *siteBook) elsewhere(self string) func(fusion.Number) []Contact {
 func TestATelephoneOfAnotherNodeIsCalledFromHere(t *testing.T) {
 	for _, transport := range []string{"udp", "tcp"} {
 		t.Run(transport, func(t *testing.T) {
-			site := &siteBook{said: make(map[string]map[fusion.Number][]Contact)}
+			site := &siteBook{byNode: make(map[string]map[fusion.Number][]Contact)}
 			here, there := newBoard(t), newBoard(t)
 			accounts := book{extension(11001, "1001")}
 			cfg := Config{UDP: "127.0.0.1:0", TCP: "127.0.0.1:0"}
@@ -88,7 +88,7 @@ func FuzzForeignContact(f *testing.F) {
 	f.Add("sip:1001@10.0.0.7:5060", "UDP", "<urn:uuid:1>/1")
 	s := &Server{}
 	f.Fuzz(func(t *testing.T, uri, transport, key string) {
-		if b, ok := s.foreign(1, Contact{Key: key, URI: uri, Transport: transport, Flow: netip.MustParseAddrPort("10.0.0.7:5060")}); ok && !b.flow.IsValid() {
+		if b, ok := s.remoteBinding(1, Contact{Key: key, URI: uri, Transport: transport, Flow: netip.MustParseAddrPort("10.0.0.7:5060")}); ok && !b.flow.IsValid() {
 			t.Error(b)
 		}
 	})

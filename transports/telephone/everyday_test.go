@@ -126,11 +126,11 @@ func TestABusyTelephoneIsCalledASecondTime(t *testing.T) {
 // One telephone of an extension is busy, and the other one is forwarded when busy.
 func TestForwardingComesBeforeBusy(t *testing.T) {
 	for _, other := range []int{480, 486, 408, 404, 500} {
-		if weight(302) >= weight(other) {
+		if refusalRank(302) >= refusalRank(other) {
 			t.Errorf("%d comes before 302", other)
 		}
 	}
-	if weight(603) >= weight(302) {
+	if refusalRank(603) >= refusalRank(302) {
 		t.Error("a refusal for all telephones doesn't count")
 	}
 }

@@ -5,8 +5,8 @@ import "strings"
 // maxInfo is the longest body of an INFO that is read, in bytes.
 const maxInfo = 512
 
-// parseInfo reads the key from an INFO body: application/dtmf-relay ("Signal=5\r
-// Duration=160") or application/dtmf ("5"). ok is false for another type and for a body without a key.
+// parseInfo reads the key from an INFO body: application/dtmf-relay ("Signal=5\r\nDuration=160") or
+// application/dtmf ("5"). ok is false for another type and for a body without a key.
 func parseInfo(contentType string, body []byte) (key byte, ok bool) {
 	if len(body) > maxInfo {
 		return 0, false
@@ -30,9 +30,9 @@ func parseInfo(contentType string, body []byte) (key byte, ok bool) {
 	return 0, false
 }
 
-// noKeys reports whether an INFO needs no action: telephones with a screen ask for a new video frame, and
-// exchanges pass on messages of their telephones.
-func noKeys(contentType string) bool {
+// isIgnoredInfo reports whether an INFO needs no action: telephones with a screen ask for a new video frame,
+// and exchanges pass on messages of their telephones.
+func isIgnoredInfo(contentType string) bool {
 	typ, _, _ := strings.Cut(strings.ToLower(contentType), ";")
 	switch strings.TrimSpace(typ) {
 	case "application/media_control+xml", "application/isup", "application/qsig", "application/broadsoft", "message/sipfrag":

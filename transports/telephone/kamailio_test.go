@@ -96,9 +96,9 @@ func (o *town) do(command, event string) {
 // telephone rightly refuses a change of ours with 491.
 func (o *town) change(c *call, command, event string) {
 	o.Helper()
-	before := c.reack.Load()
+	before := c.lastAckSeq.Load()
 	o.do(command, event)
-	o.until("done with "+command, func() bool { return c.reack.Load() > before })
+	o.until("done with "+command, func() bool { return c.lastAckSeq.Load() > before })
 }
 
 // seen counts an event.
@@ -124,7 +124,7 @@ func (o *town) callIn() {
 	}
 	o.board.wait("speech", o.board.has("pushed 50"))
 	c := o.board.last()
-	o.until("told that the call is up", func() bool { return c.reack.Load() > 0 })
+	o.until("told that the call is up", func() bool { return c.lastAckSeq.Load() > 0 })
 	o.change(c, "hold", "held")
 	o.change(c, "resume", "resumed")
 	res, err := o.server.ask(o.ctx, c.dialog, func() *sip.Request {

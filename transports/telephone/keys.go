@@ -10,57 +10,57 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// way says how a key press arrived.
-type way uint8
+// dtmfMode says how a key press arrived.
+type dtmfMode uint8
 
 const (
-	byEvent way = iota // RFC 4733
-	byInfo             // SIP INFO
-	byTone             // a tone in the speech
+	byEvent dtmfMode = iota // RFC 4733
+	byInfo                  // SIP INFO
+	byTone                  // a tone in the speech
 )
 
-// sameKey is how far apart two reports of one press may come if they arrive in different ways.
-const sameKey = 400 * time.Millisecond
+// duplicateWindow is how far apart two reports of one press may come if they arrive in different ways.
+const duplicateWindow = 400 * time.Millisecond
 
 // keys is the state of a call's talk keys, guarded by call.mu.
 type keys struct {
-	lastKey byte
-	lastWay way
-	lastAt  time.Time
-	eventTS uint32 // timestamp of the telephone-event that is arriving
-	inEvent bool
-	request fusion.ID // identifies the current press
-	pressed bool
-	offered []crypto // our offered SRTP keys, until the answer comes
+	lastKey  byte
+	lastMode dtmfMode
+	lastAt   time.Time
+	eventTS  uint32 // timestamp of the telephone-event that is arriving
+	inEvent  bool
+	request  fusion.ID // identifies the current press
+	pressed  bool
+	offered  []crypto // our offered SRTP keys, until the answer comes
 }
 
 func (k *keys) reset() { k.pressed, k.request = false, fusion.ID{} }
 
 // fresh reports whether a press is new, and not the last one arriving again in another way.
-func (k *keys) fresh(key byte, by way, now time.Time) bool {
-	same := key == k.lastKey && by != k.lastWay && now.Sub(k.lastAt) < sameKey
+func (k *keys) fresh(key byte, mode dtmfMode, now time.Time) bool {
+	same := key == k.lastKey && mode != k.lastMode && now.Sub(k.lastAt) < duplicateWindow
 	if same {
 		return false
 	}
-	k.lastKey, k.lastWay, k.lastAt = key, by, now
+	k.lastKey, k.lastMode, k.lastAt = key, mode, now
 	return true
 }
 
 // event takes a telephone-event packet. All packets of one press have the same timestamp (RFC 4733 §2.5.1.2).
 func (c *call) event(e event, ts uint32) {
 	c.mu.Lock()
-	again := c.keys.inEvent && c.keys.eventTS == ts
+	repeated := c.keys.inEvent && c.keys.eventTS == ts
 	c.keys.inEvent, c.keys.eventTS = true, ts
 	c.mu.Unlock()
-	if key := e.key(); key != 0 && !again {
+	if key := e.key(); key != 0 && !repeated {
 		c.key(key, byEvent)
 	}
 }
 
 // key handles one press: * requests the floor and # releases it. Other keys mean nothing in a conversation.
-func (c *call) key(key byte, by way) {
+func (c *call) key(key byte, mode dtmfMode) {
 	c.mu.Lock()
-	if !c.keys.fresh(key, by, c.server.now()) {
+	if !c.keys.fresh(key, mode, c.server.now()) {
 		c.mu.Unlock()
 		c.server.counters.KeysCollapsed.Add(1)
 		return
@@ -135,8 +135,8 @@ func (c *call) Indicate(i talk.Indication) {
 	}
 	if name != "" {
 		// Words would cover the speech of the current talker.
-		words := i.Talker == 0 && name != "granted"
-		c.playLocked(signal(name), words, false, true)
+		withPrompt := i.Talker == 0 && name != "granted"
+		c.playLocked(floorClip(name), withPrompt, false, true)
 	}
 }
 
@@ -144,11 +144,11 @@ func (c *call) Indicate(i talk.Indication) {
 // telephone-events.
 func (c *call) audio(p *voice.Packet) {
 	c.mu.Lock()
-	seat, heard := c.seat, c.fullDuplex || c.keys.pressed
-	listen := !c.fullDuplex && !c.events
+	seat, audible := c.seat, c.fullDuplex || c.keys.pressed
+	detectTones := !c.fullDuplex && !c.keysAsEvents
 	c.mu.Unlock()
 	if seat == nil {
 		return
 	}
-	c.speech.take(c, seat, p, heard, listen)
+	c.speech.take(c, seat, p, audible, detectTones)
 }

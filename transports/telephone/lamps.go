@@ -52,46 +52,46 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 	if life == 0 {
 		s.lamps.remove(x)
 	}
-	s.background.Go(func() { s.show(x, true) })
+	s.background.Go(func() { s.notifyLamp(x, true) })
 }
 
-// changed updates the lamps that show an extension.
-func (s *Server) changed(unit fusion.Number) {
+// updateLamps updates the lamps that show an extension.
+func (s *Server) updateLamps(unit fusion.Number) {
 	if unit == 0 {
 		return
 	}
-	for _, x := range s.lamps.of(unit) {
-		s.background.Go(func() { s.show(x, false) })
+	for _, x := range s.lamps.showing(unit) {
+		s.background.Go(func() { s.notifyLamp(x, false) })
 	}
 }
 
-// showAgain repeats the notifications that telephones haven't confirmed.
-func (s *Server) showAgain(now time.Time) {
+// retryLamps repeats the notifications that telephones haven't confirmed.
+func (s *Server) retryLamps(now time.Time) {
 	for _, x := range s.lamps.due(now) {
-		s.background.Go(func() { s.show(x, false) })
+		s.background.Go(func() { s.notifyLamp(x, false) })
 	}
 }
 
-// show sends a lamp the current calls, unless it knows them already. always sends them anyway, as a new or
-// renewed subscription needs.
-func (s *Server) show(x *lamp, always bool) {
+// notifyLamp sends a lamp the current calls, unless it knows them already. With force they are sent anyway,
+// as a new or renewed subscription needs.
+func (s *Server) notifyLamp(x *lamp, force bool) {
 	x.notifying.Lock()
 	defer x.notifying.Unlock()
 	calls := s.callsOf(x.shows)
-	if x.confirmed && calls == x.lastBody && !always {
+	if x.confirmed && calls == x.lastBody && !force {
 		return
 	}
 	x.lastBody = calls
 	body := fmt.Sprintf("<?xml version=\"1.0\"?>\n<dialog-info xmlns=\"urn:ietf:params:xml:ns:dialog-info\" version=\"%d\" state=\"full\" entity=\"sip:%s@%s\">\n%s</dialog-info>\n",
 		x.version, escaped(x.user), sipstack.Host(s.localAddr(x.dialog.hop().Addr())), calls)
 	x.version++
-	code := s.notify(x.dialog, lampEvent, stateFor(s.lamps.left(x, s.now())), lampContent, body)
+	code := s.notify(x.dialog, lampEvent, stateFor(s.lamps.timeLeft(x, s.now())), lampContent, body)
 	x.confirmed = code >= 200 && code < 300
 	switch {
 	case x.confirmed:
 		s.lamps.confirmed(x)
-	case code == 0 || code == 408 || code >= 500 && code < 600: // it may work again soon
-		s.lamps.missed(x, s.now())
+	case code == 0 || code == 408 || code >= 500 && code < 600: // no answer, or a temporary failure
+		s.lamps.scheduleRetry(x, s.now())
 	default:
 		s.lamps.remove(x) // the telephone no longer knows this subscription
 	}
@@ -102,8 +102,8 @@ func (s *Server) callsOf(unit fusion.Number) string {
 	var list []string
 	for _, c := range s.calls.all() {
 		c.mu.Lock()
-		d, tag, state, direction := c.dialog, c.rungTag, "early", "recipient"
-		d = cmp.Or(d, c.rung)
+		d, tag, state, direction := c.dialog, c.earlyTag, "early", "recipient"
+		d = cmp.Or(d, c.earlyDialog)
 		if c.invite != nil {
 			direction = "initiator"
 		}

@@ -12,9 +12,9 @@ import (
 // A person has two telephones with many keys. One of them has restarted and subscribes again.
 func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
 	l := lamps{all: make(map[string]*lamp)}
-	for i := range lampsOfPhone + 1 {
+	for i := range maxLampsPerPhone + 1 {
 		for _, phone := range []string{"old", "new"} {
-			if phone == "old" && i == lampsOfPhone {
+			if phone == "old" && i == maxLampsPerPhone {
 				continue
 			}
 			if !l.add(&lamp{dialog: &dialog{callID: phone + fmt.Sprint(i)}, owner: 11002, phone: phone,
@@ -23,14 +23,14 @@ func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
 			}
 		}
 	}
-	if len(l.all) != 2*lampsOfPhone || l.all[dialogKey("new0", "")] != nil || l.all[dialogKey("old0", "")] == nil {
+	if len(l.all) != 2*maxLampsPerPhone || l.all[dialogKey("new0", "")] != nil || l.all[dialogKey("old0", "")] == nil {
 		t.Errorf("%d lamps; the oldest ones are %v and %v", len(l.all), l.all[dialogKey("new0", "")], l.all[dialogKey("old0", "")])
 	}
-	for i := range 2 * lampsOfUnit {
+	for i := range 2 * maxLampsPerUnit {
 		l.add(&lamp{dialog: &dialog{callID: fmt.Sprint(i)}, owner: 11002, phone: fmt.Sprint(i),
 			expires: time.Unix(1e6, 0)})
 	}
-	if len(l.all) != lampsOfUnit {
+	if len(l.all) != maxLampsPerUnit {
 		t.Errorf("one extension has %d lamps", len(l.all))
 	}
 }
@@ -48,12 +48,12 @@ func TestALampIsToldAgain(t *testing.T) {
 	over := make(chan struct{})
 	s.background.Go(func() {
 		defer close(over)
-		s.show(x, false)
+		s.notifyLamp(x, false)
 	})
 	first, say := g.next(t, sip.NOTIFY)
 	say(503, "", "")
 	<-over
-	s.showAgain(s.now().Add(maxLampAgain))
+	s.retryLamps(s.now().Add(maxLampRetry))
 	second, say := g.next(t, sip.NOTIFY)
 	for second.CSeq().SeqNo == first.CSeq().SeqNo { // the first one was sent twice
 		second, say = g.next(t, sip.NOTIFY)

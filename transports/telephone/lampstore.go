@@ -11,14 +11,14 @@ import (
 )
 
 const (
-	lampsOfPhone = 128              // lamps of one telephone
-	lampsOfUnit  = 5 * lampsOfPhone // lamps of one extension, which may have several telephones
-	lampsOfAll   = 8192             // lamps of all telephones
-	lampAgain    = 5 * time.Second  // wait before a notification is repeated for the first time
-	maxLampAgain = time.Minute      // longest wait
+	maxLampsPerPhone = 128
+	maxLampsPerUnit  = 5 * maxLampsPerPhone // an extension may have several telephones
+	maxLamps         = 8192
+	firstLampRetry   = 5 * time.Second // wait before a notification is repeated for the first time
+	maxLampRetry     = time.Minute     // longest wait
 )
 
-// lamp is one such key of a telephone.
+// lamp is a busy lamp: a telephone's subscription to the calls of another extension (RFC 4235).
 type lamp struct {
 	dialog *dialog
 	owner  fusion.Number // the extension that the key belongs to
@@ -59,8 +59,8 @@ func (l *lamps) renew(d *dialog, owner fusion.Number, until time.Time) *lamp {
 	return x
 }
 
-// left returns how long a lamp still lasts.
-func (l *lamps) left(x *lamp, now time.Time) time.Duration {
+// timeLeft returns how long a lamp still lasts.
+func (l *lamps) timeLeft(x *lamp, now time.Time) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return max(0, x.expires.Sub(now))
@@ -71,9 +71,9 @@ func (l *lamps) left(x *lamp, now time.Time) time.Duration {
 func (l *lamps) add(x *lamp) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.makeRoom(lampsOfPhone, func(o *lamp) bool { return o.owner == x.owner && o.phone == x.phone })
-	l.makeRoom(lampsOfUnit, func(o *lamp) bool { return o.owner == x.owner })
-	if len(l.all) >= lampsOfAll {
+	l.makeRoom(maxLampsPerPhone, func(o *lamp) bool { return o.owner == x.owner && o.phone == x.phone })
+	l.makeRoom(maxLampsPerUnit, func(o *lamp) bool { return o.owner == x.owner })
+	if len(l.all) >= maxLamps {
 		return false
 	}
 	l.all[dialogKey(x.dialog.callID, x.dialog.localTag)] = x
@@ -81,17 +81,17 @@ func (l *lamps) add(x *lamp) bool {
 }
 
 // makeRoom removes the oldest of the lamps that match if there are as many as allowed.
-func (l *lamps) makeRoom(most int, match func(*lamp) bool) {
-	own, oldest := 0, ""
+func (l *lamps) makeRoom(limit int, match func(*lamp) bool) {
+	count, oldest := 0, ""
 	for key, o := range l.all {
 		if !match(o) {
 			continue
 		}
-		if own++; oldest == "" || o.expires.Before(l.all[oldest].expires) {
+		if count++; oldest == "" || o.expires.Before(l.all[oldest].expires) {
 			oldest = key
 		}
 	}
-	if own >= most {
+	if count >= limit {
 		delete(l.all, oldest)
 	}
 }
@@ -109,8 +109,8 @@ func (l *lamps) has(dialog string) bool {
 	return l.all[dialog] != nil
 }
 
-// of returns the lamps that show an extension.
-func (l *lamps) of(unit fusion.Number) (list []*lamp) {
+// showing returns the lamps that show an extension.
+func (l *lamps) showing(unit fusion.Number) (list []*lamp) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, x := range l.all {
@@ -132,12 +132,12 @@ func (l *lamps) removeIf(match func(*lamp) bool) {
 	maps.DeleteFunc(l.all, func(_ string, x *lamp) bool { return match(x) })
 }
 
-// missed has a notification repeated that wasn't confirmed. The telephone may be cut off for long, so the wait
-// doubles each time.
-func (l *lamps) missed(x *lamp, now time.Time) {
+// scheduleRetry sets when to repeat an unconfirmed notification. The telephone may be cut off for long, so
+// the wait doubles each time.
+func (l *lamps) scheduleRetry(x *lamp, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	x.retryAt = now.Add(min(lampAgain<<min(x.misses, 10), maxLampAgain))
+	x.retryAt = now.Add(min(firstLampRetry<<min(x.misses, 10), maxLampRetry))
 	x.misses++
 }
 

@@ -38,14 +38,14 @@ func TestSilenceEndsNoCall(t *testing.T) {
 	c := b.lines[0].(*call)
 	for range 2 {
 		before := c.media.at(s.now())
-		answered := func() bool { return c.heardSIP.Load() > before+int64(time.Second/2) } // later than the ACK
+		answered := func() bool { return c.lastSIP.Load() > before+int64(time.Second/2) } // later than the ACK
 		for deadline := time.Now().Add(30 * time.Second); !answered(); time.Sleep(10 * time.Millisecond) {
 			if time.Now().After(deadline) {
 				t.Fatalf("the telephone isn't asked, or doesn't answer; %d calls", s.Calls())
 			}
 		}
 	}
-	if s.Calls() != 1 || c.misses.Load() != 0 {
+	if s.Calls() != 1 || c.missedPings.Load() != 0 {
 		t.Fatal("a telephone was dropped because nobody talked")
 	}
 }
@@ -83,7 +83,7 @@ func TestAClockThatIsSetBackKeepsNoDeadTelephone(t *testing.T) {
 	far.taken(2)
 	b.wait("a seat", b.has("seated"))
 	c := b.lines[0].(*call)
-	if !newMouth(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.media.heard.Load() != 0 }) {
+	if !newMouth(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.media.lastReceived.Load() != 0 }) {
 		t.Fatal("it is not heard")
 	}
 	before := clock.now()
@@ -172,7 +172,7 @@ func TestVoicePressesOnlyWhereItIsSwitchedOn(t *testing.T) {
 		_, targets := legs(t, farEnds(t, 1), false)
 		c := targets[0].Sink.(*call)
 		c.account.VAD = vad
-		c.events = true
+		c.keysAsEvents = true
 		e := &ear{}
 		c.Sit(e, false)
 		var seq uint16

@@ -24,14 +24,14 @@ type media struct {
 	port     uint16
 	bitrate  int // for speech that is coded as Opus here
 	// Where signalling comes from; media may come from there too if the description names a private address.
-	signal netip.Addr
-	on     receiver
+	signalAddr netip.Addr
+	sink       receiver
 
 	splicer voice.Splicer // belongs to the goroutine that reads RTP
 
-	epoch    time.Time
-	heard    atomic.Int64 // time of the last RTP or RTCP, as at gives it
-	lastSent atomic.Int64 // time of the last RTP sent, as at gives it
+	epoch        time.Time
+	lastReceived atomic.Int64 // time of the last RTP or RTCP, as at gives it
+	lastSent     atomic.Int64 // time of the last RTP sent, as at gives it
 
 	mu     sync.Mutex // guards everything below, and keeps the socket open while it sends
 	closed bool
@@ -41,7 +41,7 @@ type media struct {
 	// Where packets go: the latched source, or before that the described address.
 	peer            netip.AddrPort
 	peerSentAt      int64 // time of the last RTP from peer, as at gives it
-	latch           bool
+	latched         bool
 	locked          bool // the kernel drops packets from other sources
 	loose           bool // nothing has come for a while, so another port of the same address may continue
 	ssrc            uint32
@@ -74,7 +74,7 @@ type mediaStats struct {
 type receiver interface {
 	audio(p *voice.Packet)
 	event(e event, ts uint32)
-	gone() // RTCP BYE
+	streamEnded() // RTCP BYE
 }
 
 func newMedia(p *ports, c *Counters, now func() time.Time, rnd func() uint64) (*media, error) {
@@ -99,9 +99,9 @@ func newMedia(p *ports, c *Counters, now func() time.Time, rnd func() uint64) (*
 // setting the clock doesn't matter.
 func (m *media) at(t time.Time) int64 { return int64(t.Sub(m.epoch)) }
 
-// start begins to read and passes packets to on.
-func (m *media) start(on receiver) {
-	m.on = on
+// start begins to read and passes packets to the sink.
+func (m *media) start(sink receiver) {
+	m.sink = sink
 	go m.readRTP()
 	go m.readRTCP()
 }
@@ -116,7 +116,7 @@ func (m *media) apply(s session) error {
 	if err := m.protect(s); err != nil {
 		return err
 	}
-	s.addr, s.rtcp = m.placed(s.addr), m.placed(s.rtcp)
+	s.addr, s.rtcp = m.withHost(s.addr), m.withHost(s.rtcp)
 	if !m.ready || s.addr != m.agreed.addr {
 		m.unlatch(s.addr)
 	}
@@ -127,13 +127,13 @@ func (m *media) apply(s session) error {
 	return nil
 }
 
-// placed completes an address without an IP address, which the peer left out or gave as a name. Speech then
+// withHost completes an address without an IP address, which the peer left out or gave as a name. Speech then
 // goes to the source of the signalling.
-func (m *media) placed(a netip.AddrPort) netip.AddrPort {
+func (m *media) withHost(a netip.AddrPort) netip.AddrPort {
 	if a.Addr().IsValid() {
 		return a
 	}
-	return netip.AddrPortFrom(m.signal, a.Port())
+	return netip.AddrPortFrom(m.signalAddr, a.Port())
 }
 
 // unlatch accepts speech from every permitted source again, and sends to the described address until some
@@ -142,7 +142,7 @@ func (m *media) unlatch(to netip.AddrPort) {
 	if m.locked {
 		m.out.unlock()
 	}
-	m.latch, m.loose, m.locked, m.peer = false, false, false, to
+	m.latched, m.loose, m.locked, m.peer = false, false, false, to
 	m.out.aim(to)
 }
 
@@ -150,10 +150,10 @@ func (m *media) unlatch(to netip.AddrPort) {
 func (m *media) signalled(from netip.Addr) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.signal != from && m.ready && !m.closed {
+	if m.signalAddr != from && m.ready && !m.closed {
 		m.unlatch(m.agreed.addr)
 	}
-	m.signal = from
+	m.signalAddr = from
 }
 
 // protect starts to use a session's SRTP keys, if it has any. The caller holds the lock.
@@ -190,11 +190,14 @@ func (m *media) close() {
 	m.ports.free(m.port)
 }
 
+// maxReadFailures is how many reads of a socket may fail in a row before its goroutine gives up.
+const maxReadFailures = 1000
+
 // readRTP runs until the socket is closed.
 func (m *media) readRTP() {
 	buf := make([]byte, rtpMax)
 	var p voice.Packet
-	for failures := 0; failures < 1000; {
+	for failures := 0; failures < maxReadFailures; {
 		n, src, err := m.rtp.ReadFromUDPAddrPort(buf)
 		if errors.Is(err, net.ErrClosed) {
 			return
@@ -204,12 +207,12 @@ func (m *media) readRTP() {
 			continue
 		}
 		failures = 0
-		m.datagram(buf[:n], sipstack.Canonical(src), &p)
+		m.handleDatagram(buf[:n], sipstack.Canonical(src), &p)
 	}
 }
 
-// datagram handles one datagram of the RTP port.
-func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
+// handleDatagram handles one datagram of the RTP port.
+func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	m.mu.Lock()
 	if !m.accepts(src) {
 		m.mu.Unlock()
@@ -218,7 +221,7 @@ func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	}
 	if isRTCP(b) {
 		m.mu.Unlock()
-		m.control(b)
+		m.handleRTCP(b)
 		return
 	}
 	if m.srtpIn != nil {
@@ -245,11 +248,11 @@ func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	if speech && r.pt != m.speechType {
 		m.speechType, r.marker = r.pt, true // another codec may have another clock
 	}
-	// Without this, listeners would take a key press for lost speech and conceal it.
+	// Close the gaps in the sequence, or listeners would take a key press for lost speech and conceal it.
 	recv, seq := m.agreed.recv, r.seq-m.nonSpeech
 	m.mu.Unlock()
 
-	m.heard.Store(m.at(now))
+	m.lastReceived.Store(m.at(now))
 	m.counters.PacketsIn.Add(1)
 	switch {
 	case f.event:
@@ -258,11 +261,11 @@ func (m *media) datagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 			m.counters.BadEvent.Add(1)
 			return
 		}
-		m.on.event(e, r.time)
+		m.sink.event(e, r.time)
 	case recv && speech && len(r.payload) > 0:
 		*p = voice.Packet{Codec: f.id, Marker: r.marker, Seq: seq, Time: r.time, Payload: r.payload, Arrived: now}
 		if m.splicer.Splice(p, r.ssrc) {
-			m.on.audio(p)
+			m.sink.audio(p)
 		}
 	}
 }
@@ -280,10 +283,10 @@ func (m *media) accepts(src netip.AddrPort) bool {
 	if !m.ready || m.closed {
 		return false
 	}
-	if m.latch {
+	if m.latched {
 		return src == m.peer || m.loose && src.Addr() == m.peer.Addr() && m.quiet(m.now())
 	}
-	return src.Addr() == m.agreed.addr.Addr() || src.Addr() == m.signal
+	return src.Addr() == m.agreed.addr.Addr() || src.Addr() == m.signalAddr
 }
 
 // quiet reports whether no speech has come for quietTime. The caller holds the lock.
@@ -292,10 +295,10 @@ func (m *media) quiet(now time.Time) bool { return m.at(now)-m.peerSentAt >= int
 // latchTo latches to the source of a valid packet. Our packets go there, too (RFC 4961).
 func (m *media) latchTo(src netip.AddrPort, at int64) {
 	m.peerSentAt = at
-	if m.latch && !m.loose {
+	if m.latched && !m.loose {
 		return
 	}
-	m.latch, m.loose, m.peer = true, false, src
+	m.latched, m.loose, m.peer = true, false, src
 	m.locked = m.out.lock(src) == nil
 }
 
@@ -303,7 +306,7 @@ func (m *media) latchTo(src netip.AddrPort, at int64) {
 func (m *media) loosen(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !m.latch || m.loose || m.closed || !m.quiet(now) {
+	if !m.latched || m.loose || m.closed || !m.quiet(now) {
 		return
 	}
 	if m.locked {
@@ -315,8 +318,8 @@ func (m *media) loosen(now time.Time) {
 
 // take counts a packet and reports whether it is the newest.
 func (s *mediaStats) take(r rtpPacket) (newest bool) {
-	anew := int16(r.seq-uint16(s.highest)) < 0 && !voice.Late(r.seq, uint16(s.highest))
-	if s.received == 0 || s.peerSSRC != r.ssrc || anew {
+	restarted := int16(r.seq-uint16(s.highest)) < 0 && !voice.Late(r.seq, uint16(s.highest))
+	if s.received == 0 || s.peerSSRC != r.ssrc || restarted {
 		*s = mediaStats{packets: s.packets, octets: s.octets, peerSSRC: r.ssrc, base: uint32(r.seq), highest: uint32(r.seq)}
 		newest = true
 	}
@@ -330,7 +333,7 @@ func (s *mediaStats) take(r rtpPacket) (newest bool) {
 
 func (m *media) readRTCP() {
 	buf := make([]byte, 512)
-	for failures := 0; failures < 1000; {
+	for failures := 0; failures < maxReadFailures; {
 		n, src, err := m.rtcp.ReadFromUDPAddrPort(buf)
 		if errors.Is(err, net.ErrClosed) {
 			return
@@ -342,19 +345,19 @@ func (m *media) readRTCP() {
 		failures = 0
 		src = sipstack.Canonical(src)
 		m.mu.Lock()
-		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signal ||
-			(m.latch && src.Addr() == m.peer.Addr()))
+		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signalAddr ||
+			(m.latched && src.Addr() == m.peer.Addr()))
 		m.mu.Unlock()
 		if !ok {
 			m.counters.ForeignRTP.Add(1)
 			continue
 		}
-		m.control(buf[:n])
+		m.handleRTCP(buf[:n])
 	}
 }
 
-// control handles one RTCP packet, which is a sign of life.
-func (m *media) control(b []byte) {
+// handleRTCP handles one RTCP packet, which is a sign of life.
+func (m *media) handleRTCP(b []byte) {
 	m.mu.Lock()
 	secure := m.srtpIn != nil
 	if secure {
@@ -371,8 +374,8 @@ func (m *media) control(b []byte) {
 		m.counters.BadRTP.Add(1)
 		return
 	}
-	m.heard.Store(m.at(m.now()))
+	m.lastReceived.Store(m.at(m.now()))
 	if bye {
-		m.on.gone()
+		m.sink.streamEnded()
 	}
 }

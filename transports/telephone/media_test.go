@@ -21,7 +21,7 @@ type numbers struct {
 
 func (n *numbers) audio(p *voice.Packet) { n.seq = append(n.seq, p.Seq) }
 func (n *numbers) event(event, uint32)   { n.keys++ }
-func (n *numbers) gone()                 {}
+func (n *numbers) streamEnded()          {}
 
 // TestAKeyIsNoGapInTheSpeech checks the numbering of speech around key presses. A telephone that sends speech
 // while a key is down numbers both in one sequence (baresip does), and a listener conceals each missing
@@ -30,7 +30,7 @@ func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 	const speech, keys = 8, 101
 	from := netip.MustParseAddrPort("127.0.0.2:4000")
 	on := &numbers{}
-	m := &media{counters: &Counters{}, now: time.Now, on: on, ready: true, latch: true, peer: from,
+	m := &media{counters: &Counters{}, now: time.Now, sink: on, ready: true, latched: true, peer: from,
 		agreed: session{codec: codec.PCMA, pt: speech, event: keys, hasEvent: true, recv: true}}
 	var p voice.Packet
 	for _, x := range []struct {
@@ -43,7 +43,7 @@ func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 		if x.pt == keys {
 			b = b[:12+4]
 		}
-		m.datagram(b, from, &p)
+		m.handleDatagram(b, from, &p)
 	}
 	// The listener has concealed the late packet already, so the gap before 4 stays.
 	if want := []uint16{65533, 65534, 65535, 1, 2}; !slices.Equal(on.seq, want) || on.keys != 5 {
@@ -88,7 +88,7 @@ func TestAKeyThatStaysKeepsItsPlace(t *testing.T) {
 			}
 			defer m.close()
 			on := &numbers{}
-			m.on = on
+			m.sink = on
 			theirs := newCrypto("1", suite)
 			ours := newCrypto("1", suite)
 			seals, err := newSRTP(theirs, false)
@@ -121,7 +121,7 @@ func TestAKeyThatStaysKeepsItsPlace(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				m.datagram(sealed, from, new(voice.Packet))
+				m.handleDatagram(sealed, from, new(voice.Packet))
 				m.frame(new(scratch), make([]byte, 160), false, time.Now())
 				_ = far.SetReadDeadline(time.Now().Add(20 * time.Second))
 				n, err := far.Read(buf)
@@ -148,7 +148,7 @@ func TestSpeechGoesOnFromAnotherPort(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.close()
-	m.on = on
+	m.sink = on
 	described := netip.MustParseAddrPort("127.0.0.1:4000")
 	if err := m.apply(session{codec: codec.PCMA, pt: 8, addr: described, send: true, recv: true}); err != nil {
 		t.Fatal(err)
@@ -167,7 +167,7 @@ func TestSpeechGoesOnFromAnotherPort(t *testing.T) {
 		b, before := make([]byte, rtpHeader+160), len(on.seq)
 		voice.PutRTPHeader(b, 8, false, uint16(i), uint32(160*i), 9)
 		from := netip.MustParseAddrPort(c.from)
-		m.datagram(b, from, new(voice.Packet))
+		m.handleDatagram(b, from, new(voice.Packet))
 		if heard := len(on.seq) > before; heard != c.heard || heard && m.peer != from {
 			t.Errorf("packet %d from %s: heard %v; speech goes to %s", i, from, heard, m.peer)
 		}

@@ -7,6 +7,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+const (
+	framesPerSecond = 50
+
+	// A larger jump in a talker's sequence number or timestamp starts a new stream.
+	maxSeqJump  = 100
+	maxTimeJump = 48000 * 5 // 5 s of Opus
+)
+
 // scratch is the buffer in which one Deliver builds its packets.
 type scratch struct {
 	plain  [rtpMax]byte
@@ -33,7 +41,7 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 			return
 		}
 		step, advance = p.Seq-m.src.seq, p.Time-m.src.time
-		marker = step > 100 || advance > 48000*5
+		marker = step > maxSeqJump || advance > maxTimeJump
 	}
 	if marker {
 		step, advance = 1, m.elapsed(now)
@@ -49,7 +57,7 @@ func (m *media) elapsed(now time.Time) uint32 {
 	if m.lastSent.Load() == 0 || d < 0 || d > int64(24*time.Hour) {
 		d = 0
 	}
-	return uint32(max(d*clock/int64(time.Second), clock/50))
+	return uint32(max(d*clock/int64(time.Second), clock/framesPerSecond))
 }
 
 // emit sends one packet. The caller holds the lock.
@@ -83,7 +91,7 @@ func (m *media) frame(buf *scratch, payload []byte, first bool, now time.Time) {
 	}
 	m.src.running = false
 	n := copy(buf.plain[rtpHeader:], payload)
-	advance := uint32(m.agreed.codec.Clock() / 50)
+	advance := uint32(m.agreed.codec.Clock() / framesPerSecond)
 	if first {
 		advance = m.elapsed(now)
 	}
@@ -125,7 +133,7 @@ func (m *media) report(now time.Time) {
 		return
 	}
 	to := m.agreed.rtcp
-	if m.latch && m.peer.Addr() != m.agreed.addr.Addr() {
+	if m.latched && m.peer.Addr() != m.agreed.addr.Addr() {
 		return // through a NAT only the RTP port can be reached
 	}
 	_, _ = m.rtcp.WriteToUDPAddrPort(b, to)

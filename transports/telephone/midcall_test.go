@@ -198,7 +198,7 @@ func (g *gateway) next(t *testing.T, method sip.RequestMethod) (*sip.Request, fu
 					res.AppendHeader(sip.NewHeader(name, value))
 				}
 				if body != "" {
-					describe(res, []byte(body))
+					setSDP(res, []byte(body))
 				}
 				send(res)
 			}
@@ -244,7 +244,7 @@ func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 	say(200, "", speechBy(4000, "8"))
 	b.wait("the answer", b.has("answered"))
 	late := sip.NewResponse(183, "Session Progress")
-	describe(late, []byte(speechBy(5000, "8")))
+	setSDP(late, []byte(speechBy(5000, "8")))
 	c := line.(*call)
 	c.progress(late, &dialog{}, false)
 	if port := c.media.session().addr.Port(); port != 4000 {

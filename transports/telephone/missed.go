@@ -20,15 +20,15 @@ func (t *trunk) missed(req *sip.Request, code int) {
 	from := t.server.callerOf(req, Account{}, t)
 	cause, detail := transports.MissedRequest, ""
 	switch code {
-	case 488:
-		body, _ := described(req) // it was read before
+	case sip.StatusNotAcceptableHere:
+		body, _ := sdpOf(req) // it was read before
 		cause, detail = transports.MissedCodec, codecNames(body)
 		if d, err := parseSDP(body); err == nil && d.secure && t.takesCodecOf(d) {
 			cause = transports.MissedEncryption
 		}
-	case 503:
+	case sip.StatusServiceUnavailable:
 		cause = transports.MissedFull
-	case 500:
+	case sip.StatusInternalServerError:
 		cause = transports.MissedFailed
 	}
 	t.noteMissed(from, cause, detail)

@@ -34,5 +34,5 @@ func (t *trunk) sendOptions(ctx context.Context, d *dialog) (err error) {
 	if !t.options.answers {
 		return nil
 	}
-	return unheard(err)
+	return asNoAnswer(err)
 }

@@ -45,7 +45,7 @@ func legs(t testing.TB, to []netip.AddrPort, latched bool) (*outlet, []voice.Tar
 		}
 		t.Cleanup(c.media.close)
 		c.state = up
-		if err := c.settle(session{codec: codec.PCMA, pt: 8, addr: a, send: true, recv: true}); err != nil {
+		if err := c.applySession(session{codec: codec.PCMA, pt: 8, addr: a, send: true, recv: true}); err != nil {
 			t.Fatal(err)
 		}
 		c.media.start(c)

@@ -8,10 +8,10 @@ import (
 
 // player plays one clip on one call, in a goroutine of its own.
 type player struct {
-	stop   chan struct{}
-	signal bool             // a floor tone, which plays over a stream
-	marks  bool             // it says that the call is an exercise
-	then   switchboard.Tone // what follows such a mark
+	stop         chan struct{}
+	overStream   bool             // it plays over a stream, as floor tones do
+	exerciseMark bool             // it says that the call is an exercise
+	next         switchboard.Tone // played after the exercise mark
 }
 
 // Play implements switchboard.Line.
@@ -23,19 +23,19 @@ func (c *call) Play(t switchboard.Tone) {
 
 // playTone is Play for a caller that holds c.mu.
 func (c *call) playTone(t switchboard.Tone) {
-	marks := t == switchboard.InExercise
-	if c.player != nil && c.player.marks && !marks {
-		c.player.then = t
+	exerciseMark := t == switchboard.InExercise
+	if c.player != nil && c.player.exerciseMark && !exerciseMark {
+		c.player.next = t
 		return
 	}
-	if c.player != nil && !c.player.signal {
+	if c.player != nil && !c.player.overStream {
 		c.stopLocked()
 	}
-	if cl, loop, ok := program(t); ok {
-		c.playLocked(cl, true, loop, marks)
+	if cl, loop, ok := toneClip(t); ok {
+		c.playLocked(cl, true, loop, exerciseMark)
 	}
-	if marks && c.player != nil {
-		c.player.marks = true
+	if exerciseMark && c.player != nil {
+		c.player.exerciseMark = true
 	}
 }
 
@@ -49,17 +49,17 @@ func (c *call) stopLocked() {
 }
 
 // playLocked plays a clip instead of the current one. The caller holds c.mu.
-func (c *call) playLocked(cl clip, words, loop, signal bool) {
+func (c *call) playLocked(cl clip, withPrompt, loop, overStream bool) {
 	if c.state == ended || c.params.ID == 0 {
 		return
 	}
 	c.stopLocked()
-	p := &player{stop: make(chan struct{}), signal: signal}
+	p := &player{stop: make(chan struct{}), overStream: overStream}
 	c.player = p
-	c.muteStream.Store(signal)
+	c.muteStream.Store(overStream)
 	params := c.params
 	c.server.background.Go(func() {
-		frames, err := c.server.library.frames(cl, words, params)
+		frames, err := c.server.library.frames(cl, withPrompt, params)
 		if err != nil {
 			c.server.deps.Log.Error("telephone: prompt", "error", err)
 		}
@@ -69,7 +69,7 @@ func (c *call) playLocked(cl clip, words, loop, signal bool) {
 		if c.player == p {
 			c.player = nil
 			c.muteStream.Store(false)
-			c.playTone(p.then)
+			c.playTone(p.next)
 		}
 		c.mu.Unlock()
 	})

@@ -29,39 +29,39 @@ func (c *call) rang() bool {
 // maxUnanswered is how many checks without an answer show that the far end is gone.
 const maxUnanswered = 3
 
-func (c *call) newLife(b branch) *ringingProbe {
-	l := &ringingProbe{call: c, began: c.server.now()}
-	if b.patient {
-		l.ticker = time.NewTicker(c.server.cfg.Timers.PeerSilence)
-		l.tick = l.ticker.C
+func (c *call) newRingingProbe(b branch) *ringingProbe {
+	p := &ringingProbe{call: c, began: c.server.now()}
+	if b.noRingLimit {
+		p.ticker = time.NewTicker(c.server.cfg.Timers.PeerSilence)
+		p.tick = p.ticker.C
 	}
-	return l
+	return p
 }
 
-func (l *ringingProbe) stop() {
-	if l.ticker != nil {
-		l.ticker.Stop()
+func (p *ringingProbe) stop() {
+	if p.ticker != nil {
+		p.ticker.Stop()
 	}
 }
 
-// ask sends the INVITE again. It reports false if the far end is gone, or doesn't ring after Timers.Setup.
-func (l *ringingProbe) ask(invite *sip.Request) bool {
-	if l.call.server.now().Sub(l.began) > l.call.server.cfg.Timers.Setup && !l.call.rang() {
+// resend sends the INVITE again. It reports false if the far end is gone, or doesn't ring after Timers.Setup.
+func (p *ringingProbe) resend(invite *sip.Request) bool {
+	if p.call.server.now().Sub(p.began) > p.call.server.cfg.Timers.Setup && !p.call.rang() {
 		return false
 	}
-	m := l.call.media
-	// an announcement is playing
-	if m.at(l.call.server.now())-m.heard.Load() < int64(l.call.server.cfg.Timers.PeerSilence) {
-		l.unanswered = 0
+	m := p.call.media
+	// Media is arriving, such as an announcement, so the far end is there.
+	if m.at(p.call.server.now())-m.lastReceived.Load() < int64(p.call.server.cfg.Timers.PeerSilence) {
+		p.unanswered = 0
 		return true
 	}
-	if l.unanswered++; l.unanswered > maxUnanswered {
-		l.call.server.deps.Log.Warn("telephone: a far end that rang is gone", "call", l.call.id,
-			"addr", l.call.caller.Addr)
+	if p.unanswered++; p.unanswered > maxUnanswered {
+		p.call.server.deps.Log.Warn("telephone: a far end that rang is gone", "call", p.call.id,
+			"addr", p.call.caller.Addr)
 		return false
 	}
-	if err := l.call.server.client.WriteRequest(invite, sipstack.AsBuilt); err != nil {
-		l.call.server.deps.Log.Debug("telephone: INVITE again", "error", err)
+	if err := p.call.server.client.WriteRequest(invite, sipstack.AsBuilt); err != nil {
+		p.call.server.deps.Log.Debug("telephone: INVITE again", "error", err)
 	}
 	return true
 }

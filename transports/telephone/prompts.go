@@ -30,9 +30,9 @@ type note struct {
 	ms int
 }
 
-// program returns the clip for a switchboard.Tone. The ring-back tone is China's: 450 Hz, 1 s on, 4 s off (ITU-T
-// E.180, national table).
-func program(t switchboard.Tone) (c clip, loop, ok bool) {
+// toneClip returns the clip for a switchboard.Tone. The ring-back tone is China's: 450 Hz, 1 s on, 4 s off
+// (ITU-T E.180, national table).
+func toneClip(t switchboard.Tone) (c clip, loop, ok bool) {
 	switch t {
 	case switchboard.RingBack:
 		return clip{notes: []note{{450, 1000}}, pause: 4 * time.Second}, true, true
@@ -58,9 +58,9 @@ func program(t switchboard.Tone) (c clip, loop, ok bool) {
 	return clip{}, false, false
 }
 
-// signal returns the clip for an answer of the floor. Its tones always play, its prompt only if nobody else
-// is talking.
-func signal(name string) clip {
+// floorClip returns the clip for an answer of the floor. Its tones always play, its prompt only if nobody
+// else is talking.
+func floorClip(name string) clip {
 	switch name {
 	case "granted":
 		return clip{notes: []note{{1200, 60}, {0, 20}, {1600, 80}}}
@@ -98,9 +98,9 @@ func newLibrary() *library {
 	return &library{coded: make(map[codedKey][][]byte), silent: make(map[codec.Params][]byte)}
 }
 
-// frames returns a clip as packets of 20 ms each. words says whether to include its prompt.
-func (l *library) frames(c clip, words bool, p codec.Params) ([][]byte, error) {
-	if !words {
+// frames returns a clip as packets of 20 ms each.
+func (l *library) frames(c clip, withPrompt bool, p codec.Params) ([][]byte, error) {
+	if !withPrompt {
 		c.prompt = ""
 	}
 	key := codedKey{fmt.Sprint(c.prompt, c.notes), p}
@@ -149,7 +149,7 @@ func promptPCM(name string) ([]int16, error) {
 	}
 	var pcm []int16
 	for len(b) > 0 {
-		n := min(len(b), 160)
+		n := min(len(b), 160) // 20 ms of G.722
 		if pcm, err = dec.Decode(pcm, b[:n]); err != nil {
 			return nil, fmt.Errorf("telephone: prompt %s: %w", name, err)
 		}

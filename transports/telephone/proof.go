@@ -17,9 +17,9 @@ func (t *trunk) proof() sipstack.Proof {
 	return sipstack.Proof{User: t.cfg.User, Password: t.cfg.Password}
 }
 
-// unproved translates the reason why a trunk's challenge wasn't answered into the text that the console
+// challengeError translates the reason why a trunk's challenge wasn't answered into the text that the console
 // knows.
-func unproved(err error) error {
+func challengeError(err error) error {
 	if errors.Is(err, sipstack.ErrRefused) {
 		return errPassword
 	}
@@ -31,7 +31,7 @@ func unproved(err error) error {
 func (s *Server) ask(ctx context.Context, d *dialog, build func() *sip.Request) (*sip.Response, error) {
 	return d.trunk.proof().Send(build, func(req *sip.Request) (*sip.Response, error) {
 		if req.Method == sip.INVITE {
-			d.prove(req)
+			d.keepCredentials(req)
 			return s.reinvite(ctx, d, req)
 		}
 		res, err := s.roundTrip(ctx, req)
@@ -42,9 +42,9 @@ func (s *Server) ask(ctx context.Context, d *dialog, build func() *sip.Request) 
 	})
 }
 
-// prove keeps an INVITE's credentials for its ACK.
-func (d *dialog) prove(invite *sip.Request) {
+// keepCredentials keeps an INVITE's credentials for its ACK.
+func (d *dialog) keepCredentials(invite *sip.Request) {
 	d.mu.Lock()
-	d.proven = sipstack.Proved(invite)
+	d.credentials = sipstack.Proved(invite)
 	d.mu.Unlock()
 }

@@ -49,13 +49,13 @@ func (m *media) recode(p *voice.Packet, now time.Time) {
 	if !begins && voice.Late(p.Seq, m.src.seq) {
 		return
 	}
-	begins = begins || p.Seq-m.src.seq > 100
+	begins = begins || p.Seq-m.src.seq > maxSeqJump
 	m.src = stream{running: true, seq: p.Seq, time: p.Time}
 	if !r.decode(p, begins) {
 		m.counters.SendFailed.Add(1)
 		return
 	}
-	frame := uint32(m.agreed.codec.Clock() / 50)
+	frame := uint32(m.agreed.codec.Clock() / framesPerSecond)
 	i := 0
 	for ; len(r.pcm)-i >= codec.FrameSamples; i += codec.FrameSamples {
 		out, err := r.enc.Encode(r.buf.plain[rtpHeader:rtpHeader], r.pcm[i:i+codec.FrameSamples])

@@ -34,7 +34,7 @@ type binding struct {
 	flow      netip.AddrPort // where requests go
 	// Where its messages come from; some telephones send from another port than they listen at.
 	source        netip.AddrPort
-	by            sipstack.Registration
+	registration  sipstack.Registration
 	expires       time.Time
 	answerTimeout time.Duration // how long to wait for the first answer; 0: no limit
 }
@@ -60,17 +60,17 @@ func (r *registrar) add(b *binding, maxContacts, maxUnits int) error {
 	list := r.bindings[b.unit]
 	i := slices.IndexFunc(list, func(o *binding) bool { return o.key == b.key })
 	if i >= 0 {
-		if b.by.Overtaken(list[i].by) {
-			return fusion.E(fusion.Conflict, "registration_old", "CSeq %d", b.by.Seq)
+		if b.registration.Overtaken(list[i].registration) {
+			return fusion.E(fusion.Conflict, "registration_old", "CSeq %d", b.registration.Seq)
 		}
-		r.gone(list[i])
+		r.streamEnded(list[i])
 		list = slices.Delete(list, i, i+1)
 	}
 	if len(list) == 0 && i < 0 && len(r.bindings) >= maxUnits {
 		return fusion.E(fusion.Busy, "registrations_full", "")
 	}
 	if len(list) >= maxContacts {
-		r.gone(list[0])
+		r.streamEnded(list[0])
 		list = list[1:]
 	}
 	r.bindings[b.unit] = append(list, b)
@@ -82,8 +82,8 @@ func (r *registrar) add(b *binding, maxContacts, maxUnits int) error {
 	return nil
 }
 
-// gone undoes what add did for the source. The caller holds the lock and removes the binding.
-func (r *registrar) gone(b *binding) {
+// streamEnded undoes what add did for the source. The caller holds the lock and removes the binding.
+func (r *registrar) streamEnded(b *binding) {
 	r.guard.Release(b.source)
 	if r.isDuty(b.unit) {
 		if r.duty[b.flow.Addr()]--; r.duty[b.flow.Addr()] <= 0 {
@@ -99,7 +99,7 @@ func (r *registrar) removeIf(match func(*binding) bool) {
 	for unit, list := range r.bindings {
 		kept := slices.DeleteFunc(list, func(b *binding) bool {
 			if match(b) {
-				r.gone(b)
+				r.streamEnded(b)
 				return true
 			}
 			return false
@@ -138,15 +138,15 @@ func (r *registrar) sweep(now time.Time) {
 	r.removeIf(func(b *binding) bool { return now.After(b.expires) })
 }
 
-// at reports whether a unit is registered from exactly this transport, address and port.
-func (r *registrar) at(unit fusion.Number, transport string, flow netip.AddrPort) bool {
+// registeredAt reports whether a unit is registered from exactly this transport, address and port.
+func (r *registrar) registeredAt(unit fusion.Number, transport string, flow netip.AddrPort) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.ContainsFunc(r.bindings[unit], func(b *binding) bool { return b.transport == transport && b.source == flow })
 }
 
-// from reports whether a unit is registered from an address, at any port.
-func (r *registrar) from(unit fusion.Number, a netip.Addr) bool {
+// registeredFrom reports whether a unit is registered from an address, at any port.
+func (r *registrar) registeredFrom(unit fusion.Number, a netip.Addr) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.ContainsFunc(r.bindings[unit], func(b *binding) bool { return b.source.Addr() == a })
@@ -204,7 +204,7 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	s.counters.Registered.Add(1)
 	s.conns.Trust(sourceOf(req))
-	s.respond(tx, s.registered(acc, req))
+	s.respond(tx, s.registerOK(acc, req))
 }
 
 // bind adds or removes one contact. A code other than 0 refuses it.
@@ -227,7 +227,7 @@ func (s *Server) bind(acc Account, c *sip.ContactHeader, req *sip.Request) (code
 	}
 	b := &binding{
 		unit: acc.Unit, contact: *c.Address.Clone(), key: key, transport: sip.NetworkToUpper(req.Transport()),
-		flow: hopOf(req), source: sourceOf(req), by: sipstack.RegistrationOf(req, s.cfg.Realm),
+		flow: hopOf(req), source: sourceOf(req), registration: sipstack.RegistrationOf(req, s.cfg.Realm),
 		expires: now.Add(min(expires, s.cfg.Timers.MaxExpires)), login: loginOf(acc),
 	}
 	err := s.registrar.add(b, s.cfg.Limits.Contacts, s.cfg.Limits.Registrations)
@@ -273,8 +273,8 @@ func expiresOf(c *sip.ContactHeader, req *sip.Request, longest time.Duration) ti
 	return min(time.Duration(n)*time.Second, longest)
 }
 
-// registered builds the 200 with all contacts and the rest of their lifetimes.
-func (s *Server) registered(acc Account, req *sip.Request) *sip.Response {
+// registerOK builds the 200 with all contacts and the rest of their lifetimes.
+func (s *Server) registerOK(acc Account, req *sip.Request) *sip.Response {
 	res := sip.NewResponseFromRequest(req, 200, "OK", nil)
 	now := s.now()
 	for _, b := range s.registrar.contacts(acc.Unit, now) {

@@ -23,7 +23,7 @@ func (c *call) ringReliably(res *sip.Response) {
 		c.server.respond(c.tx, res)
 		t := time.NewTimer(interval)
 		select {
-		case <-c.settled:
+		case <-c.finished:
 			t.Stop()
 			return
 		case <-t.C:

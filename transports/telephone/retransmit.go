@@ -10,7 +10,7 @@ import (
 
 // retransmitter sends an INVITE over UDP after it got no answer over TCP. It stays the same transaction: an
 // exchange that is only slow knows the branch and rings once (RFC 3261 §17.2.3). The stack accepts answers
-// from either transport, so repeats only does what the stack would do to send over UDP.
+// from either transport, so the retransmitter only does what the stack would do to send over UDP.
 type retransmitter struct {
 	server   *Server
 	request  *sip.Request // nil: not needed so far
@@ -18,8 +18,8 @@ type retransmitter struct {
 	interval time.Duration
 }
 
-// by starts to send the request over another transport, until stop, and returns the new request.
-func (r *retransmitter) by(transport string, req *sip.Request, d *dialog) *sip.Request {
+// start sends the request over another transport repeatedly, until stop is called. It returns the new request.
+func (r *retransmitter) start(transport string, req *sip.Request, d *dialog) *sip.Request {
 	r.request, r.interval = req.Clone(), sip.T1
 	r.request.Via().Transport = transport
 	r.server.way(transport, d.hop()).Aim(r.request)

@@ -45,7 +45,7 @@ const maxForks = 10
 // fork returns the dialog that a further 200 belongs to: d, or one with another telephone, since a proxy lets
 // several ring (RFC 3261 §13.2.2.4). hangUp says that the other one has to be hung up. It returns nil while
 // the first answer is still being read; the telephone then repeats its own.
-func (d *dialog) fork(res *sip.Response) (of *dialog, hangUp bool) {
+func (d *dialog) fork(res *sip.Response) (answered *dialog, hangUp bool) {
 	tag, _ := res.To().Params.Get("tag")
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -59,7 +59,7 @@ func (d *dialog) fork(res *sip.Response) (of *dialog, hangUp bool) {
 	}
 	other := &dialog{
 		callID: d.callID, localTag: d.localTag, local: d.local, remote: d.remote, target: d.target, transport: d.transport,
-		dest: d.dest, contact: d.contact, trunk: d.trunk, lseq: d.lseq, proven: d.proven,
+		dest: d.dest, contact: d.contact, trunk: d.trunk, localSeq: d.localSeq, credentials: d.credentials,
 	}
 	other.confirm(res)
 	if d.forks == nil {

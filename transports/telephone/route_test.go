@@ -56,7 +56,7 @@ func TestWhoeverTakesACallSecondIsHungUp(t *testing.T) {
 		res.To().Params.Remove("tag")
 		res.To().Params.Add("tag", who)
 		res.AppendHeader(sip.NewHeader("Contact", "<sip:"+who+"@"+g.addr+">"))
-		describe(res, []byte(speechBy(4000, "8")))
+		setSDP(res, []byte(speechBy(4000, "8")))
 		send(res)
 	}
 	take("first")

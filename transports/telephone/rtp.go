@@ -7,6 +7,27 @@ const (
 	rtpMax    = 1500 // longest datagram that is read
 )
 
+// The first two octets of an RTP or RTCP packet.
+const (
+	rtpVersion      = 2
+	versionBits     = rtpVersion << 6
+	paddingBit      = 0x20
+	extensionBit    = 0x10
+	csrcCountMask   = 0x0f
+	markerBit       = 0x80
+	payloadTypeMask = 0x7f
+)
+
+// RTCP packet types.
+const (
+	rtcpFirstType = 192
+	rtcpSR        = 200
+	rtcpRR        = 201
+	rtcpSDES      = 202
+	rtcpBye       = 203
+	rtcpLastType  = 223
+)
+
 // rtpPacket is a parsed packet. Its payload is a slice of the datagram.
 type rtpPacket struct {
 	marker  bool
@@ -19,18 +40,18 @@ type rtpPacket struct {
 
 // parseRTP reads a packet (RFC 3550 §5.1). ok is false if it isn't RTP.
 func parseRTP(b []byte) (p rtpPacket, ok bool) {
-	if len(b) < rtpHeader || b[0]>>6 != 2 {
+	if len(b) < rtpHeader || b[0]>>6 != rtpVersion {
 		return p, false
 	}
-	n := rtpHeader + 4*int(b[0]&0x0f)
-	if b[0]&0x10 != 0 {
+	n := rtpHeader + 4*int(b[0]&csrcCountMask)
+	if b[0]&extensionBit != 0 {
 		if len(b) < n+4 {
 			return p, false
 		}
 		n += 4 + 4*int(binary.BigEndian.Uint16(b[n+2:]))
 	}
 	end := len(b)
-	if b[0]&0x20 != 0 {
+	if b[0]&paddingBit != 0 {
 		pad := int(b[end-1])
 		if pad == 0 {
 			return p, false
@@ -41,25 +62,25 @@ func parseRTP(b []byte) (p rtpPacket, ok bool) {
 		return p, false
 	}
 	return rtpPacket{
-		marker: b[1]&0x80 != 0, pt: b[1] & 0x7f, seq: binary.BigEndian.Uint16(b[2:]),
+		marker: b[1]&markerBit != 0, pt: b[1] & payloadTypeMask, seq: binary.BigEndian.Uint16(b[2:]),
 		time: binary.BigEndian.Uint32(b[4:]), ssrc: binary.BigEndian.Uint32(b[8:]), payload: b[n:end],
 	}, true
 }
 
 // isRTCP tells RTCP from RTP on a shared port (RFC 5761 §4).
-func isRTCP(b []byte) bool { return len(b) >= 2 && b[1] >= 192 && b[1] <= 223 }
+func isRTCP(b []byte) bool { return len(b) >= 2 && b[1] >= rtcpFirstType && b[1] <= rtcpLastType }
 
 // parseRTCP checks a compound packet (RFC 3550 §6.1, appendix A.2) and reports whether it contains a BYE.
 func parseRTCP(b []byte) (bye, ok bool) {
 	for len(b) > 0 {
-		if len(b) < 4 || b[0]>>6 != 2 || b[1] < 192 || b[1] > 223 {
+		if len(b) < 4 || b[0]>>6 != rtpVersion || b[1] < rtcpFirstType || b[1] > rtcpLastType {
 			return false, false
 		}
 		n := 4 * (1 + int(binary.BigEndian.Uint16(b[2:])))
 		if n > len(b) {
 			return false, false
 		}
-		bye = bye || b[1] == 203
+		bye = bye || b[1] == rtcpBye
 		b, ok = b[n:], true
 	}
 	return bye, ok
@@ -85,25 +106,25 @@ func (r report) append(b []byte) []byte {
 	}
 	be := binary.BigEndian
 	if r.sent {
-		b = append(b, 0x80|blocks, 200, 0, 6+6*blocks)
+		b = append(b, versionBits|blocks, rtcpSR, 0, 6+6*blocks) // the length counts 32-bit words after this one
 		b = be.AppendUint32(b, r.ssrc)
 		b = be.AppendUint64(b, r.ntp)
 		b = be.AppendUint32(b, r.rtpTime)
 		b = be.AppendUint32(b, r.packets)
 		b = be.AppendUint32(b, r.octets)
 	} else {
-		b = append(b, 0x80|blocks, 201, 0, 1+6*blocks)
+		b = append(b, versionBits|blocks, rtcpRR, 0, 1+6*blocks)
 		b = be.AppendUint32(b, r.ssrc)
 	}
 	if r.heard {
 		b = be.AppendUint32(b, r.peer)
 		b = be.AppendUint32(b, min(r.lost, 0x7fffff))
 		b = be.AppendUint32(b, r.highest)
-		b = append(b, make([]byte, 12)...)
+		b = append(b, make([]byte, 12)...) // jitter, LSR and DLSR stay 0
 	}
-	b = append(b, 0x81, 202, 0, 4)
+	b = append(b, versionBits|1, rtcpSDES, 0, 4)
 	b = be.AppendUint32(b, r.ssrc)
-	b = append(b, 1, 8)
+	b = append(b, 1, 8) // a CNAME of 8 octets: the SSRC in hex
 	const hex = "0123456789abcdef"
 	for shift := 28; shift >= 0; shift -= 4 {
 		b = append(b, hex[r.ssrc>>shift&0xf])

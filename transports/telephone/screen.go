@@ -11,14 +11,14 @@ import (
 // screen decides which datagrams reach the stack.
 func (s *Server) screen() *sipstack.Screen {
 	return &sipstack.Screen{
-		Guard: s.guard, Parser: s.parser, Stranger: s.stranger, Response: s.answered,
+		Guard: s.guard, Parser: s.parser, Stranger: s.stranger, Response: s.isOurResponse,
 		Limited: &s.counters.Limited, Malformed: &s.counters.Malformed,
 	}
 }
 
-// answered reports whether a response belongs to a request that we sent in a call or to a lamp. The telephone
-// may be registered at another node.
-func (s *Server) answered(res sip.Message) bool {
+// isOurResponse reports whether a response belongs to a request that we sent in a call or to a lamp. The
+// telephone may be registered at another node.
+func (s *Server) isOurResponse(res sip.Message) bool {
 	if res.From() == nil || res.CallID() == nil {
 		return false
 	}
@@ -36,8 +36,8 @@ func (s *Server) connections() *sipstack.Connections {
 	}
 }
 
-// ofSenders returns the limits on what telephones, trunks and strangers send.
-func (l Limits) ofSenders() sipstack.Limits {
+// guardLimits returns the limits on what telephones, trunks and strangers send.
+func (l Limits) guardLimits() sipstack.Limits {
 	return sipstack.Limits{
 		Stranger:  sipstack.Rate{Second: l.StrangerRate, Burst: float64(l.StrangerBurst)},
 		Strangers: sipstack.Rate{Second: l.StrangersRate, Burst: float64(l.StrangersBurst)},
@@ -52,8 +52,8 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 	if s.calls.byRequest(req) != nil {
 		return true, nil
 	}
-	shown := s.nonces.Shown(s.now(), req, src.Addr())
-	if shown == sipstack.Good {
+	nonceState := s.nonces.Shown(s.now(), req, src.Addr())
+	if nonceState == sipstack.Good {
 		return true, nil
 	}
 	switch req.Method {
@@ -61,7 +61,7 @@ func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answ
 		return false, nil
 	case sip.REGISTER, sip.INVITE, sip.SUBSCRIBE:
 		s.counters.Challenged.Add(1)
-		return false, s.challenge(req, src.Addr(), shown == sipstack.Stale)
+		return false, s.challenge(req, src.Addr(), nonceState == sipstack.Stale)
 	case sip.OPTIONS:
 		return false, s.optionsAnswer(req)
 	case sip.BYE, sip.CANCEL, sip.INFO, sip.UPDATE, sip.REFER, sip.NOTIFY, sip.PRACK:

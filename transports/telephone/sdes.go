@@ -38,7 +38,7 @@ func (c crypto) String() string {
 // parseCrypto reads a crypto line. It refuses lines with an MKI or with session parameters that change the
 // packet format.
 func parseCrypto(v string) (crypto, bool) {
-	f := strings.Fields(v)
+	f := strings.Fields(v) // tag, suite, "inline:key|lifetime|MKI:length"
 	if len(f) != 3 || len(f[0]) > 9 {
 		return crypto{}, false
 	}

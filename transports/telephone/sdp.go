@@ -13,7 +13,7 @@ import (
 type session struct {
 	codec    codec.ID // the codec that we send
 	pt       uint8
-	heard    []format // all formats that the peer may send
+	inbound  []format // all formats that the peer may send
 	event    uint8    // payload type of telephone-events
 	hasEvent bool
 	addr     netip.AddrPort
@@ -22,13 +22,13 @@ type session struct {
 	send     bool // we send
 	recv     bool // the peer sends
 	in, out  *crypto
-	media    []string // all media lines in the form that refuses them; empty: only the speech
+	media    []string // all media lines with port 0, as an answer refuses them; empty: only the speech
 	index    int      // which of them is the speech
 }
 
 // format returns the meaning of one of the peer's payload types.
 func (s *session) format(pt uint8) (format, bool) {
-	for _, f := range s.heard {
+	for _, f := range s.inbound {
 		if f.pt == pt {
 			return f, true
 		}
@@ -66,14 +66,14 @@ func (d description) prefer(id codec.ID) description {
 
 // agree picks the best media line that both sides support. It prefers SRTP if signalling runs over TLS, and
 // otherwise takes only lines without it.
-func agree(d description, take []codec.ID, tls bool) (session, error) {
+func agree(d description, codecs []codec.ID, tls bool) (session, error) {
 	err := errNoAudio
 	for _, secure := range []bool{tls, !tls} {
 		for _, a := range append([]audio{d.audio}, d.more...) {
 			if a.secure != secure {
 				continue
 			}
-			s, e := a.agree(take, tls)
+			s, e := a.agree(codecs, tls)
 			if e == nil {
 				s.media, s.index = d.media, a.index
 				return s, nil
@@ -86,19 +86,19 @@ func agree(d description, take []codec.ID, tls bool) (session, error) {
 
 // agree picks the peer's first format that we support, with telephone-events on the same clock, and the
 // peer's SRTP key (RFC 3264 §6.1). The peer may also send any other codec that both sides know (RFC 3264 §7).
-func (a audio) agree(take []codec.ID, tls bool) (session, error) {
+func (a audio) agree(codecs []codec.ID, tls bool) (session, error) {
 	s := session{addr: a.addr, rtcp: a.rtcp, mux: a.mux, send: a.recv, recv: a.send}
 	for _, f := range a.formats {
-		if f.event || slices.Contains(take, f.id) {
-			s.heard = append(s.heard, f)
+		if f.event || slices.Contains(codecs, f.id) {
+			s.inbound = append(s.inbound, f)
 		}
 	}
-	i := slices.IndexFunc(s.heard, func(f format) bool { return !f.event })
+	i := slices.IndexFunc(s.inbound, func(f format) bool { return !f.event })
 	if i < 0 {
 		return s, errNoAudio
 	}
-	s.codec, s.pt = s.heard[i].id, s.heard[i].pt
-	for _, f := range s.heard {
+	s.codec, s.pt = s.inbound[i].id, s.inbound[i].pt
+	for _, f := range s.inbound {
 		if f.event && (!s.hasEvent || f.clock == s.codec.Clock()) {
 			s.event, s.hasEvent = f.pt, true
 		}
@@ -122,26 +122,27 @@ var offerPT = [...]struct {
 	pt uint8
 }{{codec.Opus, 96}, {codec.G722, 9}, {codec.PCMA, 8}, {codec.PCMU, 0}}
 
+// Our payload types for telephone-events at 8 and 48 kHz.
 const (
 	eventPT   = 101
 	eventPT48 = 102
 )
 
-// offered lists the payload types of our next offer. A number keeps its meaning for the whole call (RFC 3264
-// §8.3.2). The codec in use comes first, so that it stays.
-func offered(take []codec.ID, have session) (list []format) {
-	if have.codec != 0 {
-		list = append(list, format{pt: have.pt, id: have.codec, clock: have.codec.Clock()})
+// offerFormats lists the payload types of our next offer. A number keeps its meaning for the whole call (RFC
+// 3264 §8.3.2). The codec in use comes first, so that it stays.
+func offerFormats(codecs []codec.ID, current session) (list []format) {
+	if current.codec != 0 {
+		list = append(list, format{pt: current.pt, id: current.codec, clock: current.codec.Clock()})
 	}
 	taken := func(pt uint8) bool {
-		_, known := have.format(pt)
+		_, known := current.format(pt)
 		return known || slices.ContainsFunc(list, func(o format) bool { return o.pt == pt })
 	}
 	add := func(f format) {
 		if slices.ContainsFunc(list, func(o format) bool { return o.id == f.id && o.event == f.event && o.clock == f.clock }) {
 			return
 		}
-		for _, o := range have.heard {
+		for _, o := range current.inbound {
 			if o.id == f.id && o.event == f.event && o.clock == f.clock {
 				list = append(list, o)
 				return
@@ -153,7 +154,7 @@ func offered(take []codec.ID, have session) (list []format) {
 		list = append(list, f)
 	}
 	opus, narrow := false, false
-	for _, id := range take {
+	for _, id := range codecs {
 		for _, o := range offerPT {
 			if o.id == id {
 				add(format{pt: o.pt, id: id, clock: id.Clock()})
@@ -170,19 +171,19 @@ func offered(take []codec.ID, have session) (list []format) {
 	return list
 }
 
-// hearOurs adds the payload types of our offer to what the peer may send. Its answer has its own numbers for
-// what it wants to receive, but it sends with ours (RFC 3264 §5.1).
-func (s *session) hearOurs(ours []format) {
-	theirs := s.heard
-	s.heard = nil
+// acceptOurTypes adds the payload types of our offer to what the peer may send. Its answer has its own
+// numbers for what it wants to receive, but it sends with ours (RFC 3264 §5.1).
+func (s *session) acceptOurTypes(ours []format) {
+	theirs := s.inbound
+	s.inbound = nil
 	for _, f := range ours {
 		if slices.ContainsFunc(theirs, func(o format) bool { return o.id == f.id && o.event == f.event }) {
-			s.heard = append(s.heard, f)
+			s.inbound = append(s.inbound, f)
 		}
 	}
 	for _, f := range theirs {
 		if _, known := s.format(f.pt); !known {
-			s.heard = append(s.heard, f)
+			s.inbound = append(s.inbound, f)
 		}
 	}
 }
@@ -203,9 +204,9 @@ type local struct {
 }
 
 // offer writes an offer of these codecs, with the media lines that the call already has.
-func (l local) offer(take []codec.ID, have session) []byte {
-	have.mux = have.mux || have.codec == 0
-	return l.write(offered(take, have), l.keys, "sendrecv", have)
+func (l local) offer(codecs []codec.ID, current session) []byte {
+	current.mux = current.mux || current.codec == 0
+	return l.write(offerFormats(codecs, current), l.keys, "sendrecv", current)
 }
 
 // answer writes our answer to an agreed description. It refuses all media lines but the speech.
@@ -221,25 +222,25 @@ func (l local) answer(s session) []byte {
 	return l.write(list, keys, direction(s.send, s.recv), s)
 }
 
-func (l local) write(formats []format, keys []crypto, way string, s session) []byte {
+func (l local) write(formats []format, keys []crypto, dir string, s session) []byte {
 	var b strings.Builder
 	o := l.origin
 	fmt.Fprintf(&b, "v=0\r\no=- %d %d IN %s %s\r\ns=-\r\nc=IN %s %s\r\nt=0 0\r\n", o.ID, o.Version, family(o.Addr), o.Addr, family(l.addr.Addr()), l.addr.Addr())
 	for i, m := range s.media {
 		if i == s.index {
-			l.speech(&b, formats, keys, way, s.mux)
+			l.speech(&b, formats, keys, dir, s.mux)
 		} else {
 			fmt.Fprintf(&b, "m=%s\r\n", m)
 		}
 	}
 	if len(s.media) == 0 {
-		l.speech(&b, formats, keys, way, s.mux)
+		l.speech(&b, formats, keys, dir, s.mux)
 	}
 	return []byte(b.String())
 }
 
 // speech writes the media line of the speech.
-func (l local) speech(b *strings.Builder, formats []format, keys []crypto, way string, mux bool) {
+func (l local) speech(b *strings.Builder, formats []format, keys []crypto, dir string, mux bool) {
 	proto := "RTP/AVP"
 	if len(keys) > 0 {
 		proto = "RTP/SAVP"
@@ -255,7 +256,7 @@ func (l local) speech(b *strings.Builder, formats []format, keys []crypto, way s
 	for _, k := range keys {
 		fmt.Fprintf(b, "a=crypto:%s\r\n", k)
 	}
-	fmt.Fprintf(b, "a=ptime:20\r\na=%s\r\n", way)
+	fmt.Fprintf(b, "a=ptime:20\r\na=%s\r\n", dir)
 	if mux {
 		b.WriteString("a=rtcp-mux\r\n")
 	}

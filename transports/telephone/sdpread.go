@@ -38,7 +38,7 @@ type format struct {
 
 // description is the part of a peer's SDP that we need.
 type description struct {
-	media []string // all media lines in the form that refuses them: "image 0 udptl t38"
+	media []string // all media lines as an answer refuses them: "image 0 udptl t38"
 	audio          // the first line with speech over RTP
 	more  []audio  // the others: many telephones offer the same speech with and without SRTP
 }
@@ -95,18 +95,18 @@ func parseSDP(b []byte) (d description, err error) {
 
 // sections splits a description. It accepts any kind of line end, since devices use all of them.
 func sections(text string) (head section, media []section) {
-	at := &head
+	current := &head
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\r", "\n"), "\n") {
 		kind, value, _ := strings.Cut(line, "=")
 		value = strings.TrimSpace(value)
 		switch strings.TrimSpace(kind) {
 		case "m":
 			media = append(media, section{media: strings.Fields(value)})
-			at = &media[len(media)-1]
+			current = &media[len(media)-1]
 		case "c":
-			at.connection = value
+			current.connection = value
 		case "a":
-			at.attributes = append(at.attributes, value)
+			current.attributes = append(current.attributes, value)
 		}
 	}
 	return head, media
@@ -134,7 +134,7 @@ func (m section) refused() string {
 	return fmt.Sprintf("%s 0 %s %s", m.field(0), m.field(2), formats)
 }
 
-// port returns the first port; "4000/2" means two ports from 4000 on.
+// port returns the first port, or -1 if it is no number. "4000/2" means two ports from 4000 on.
 func (m section) port() int {
 	text, _, _ := strings.Cut(m.field(1), "/")
 	n, err := strconv.Atoi(text)
@@ -158,8 +158,8 @@ func (m section) audio(head section) (a audio, err error) {
 	if port < 0 || port > 65535 {
 		return a, fmt.Errorf("%w: port %q", errBadSDP, m.field(1))
 	}
-	where := cmp.Or(m.connection, head.connection)
-	host := connectionAddr(where)
+	connection := cmp.Or(m.connection, head.connection)
+	host := connectionAddr(connection)
 	a.addr = netip.AddrPortFrom(host, uint16(port))
 	a.rtcp = netip.AddrPortFrom(host, uint16(port+1))
 	a.secure = strings.Contains(strings.ToUpper(m.field(2)), "SAVP")
@@ -265,5 +265,5 @@ func formatOf(pt uint8, name string) (format, bool) {
 	return f, true
 }
 
-// described returns the session description of a message, or nil if it has none.
-func described(m sip.Message) ([]byte, error) { return sipstack.Body(m, sipstack.SDP) }
+// sdpOf returns the session description of a message, or nil if it has none.
+func sdpOf(m sip.Message) ([]byte, error) { return sipstack.Body(m, sipstack.SDP) }

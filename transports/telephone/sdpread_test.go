@@ -69,7 +69,7 @@ func TestEveryCodecOfAnAnswerIsHeard(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.hearOurs(offered(defaultCodecs(), session{}))
+	s.acceptOurTypes(offerFormats(defaultCodecs(), session{}))
 	for pt, want := range map[uint8]codec.ID{8: codec.PCMA, 0: codec.PCMU, 96: codec.Opus, 107: codec.Opus} {
 		if f, ok := s.format(pt); !ok || f.id != want {
 			t.Errorf("%d is %v, want %v", pt, f.id, want)

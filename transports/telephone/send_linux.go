@@ -41,7 +41,7 @@ func (s *sender) aim(to netip.AddrPort) {
 		s.saLen = 0
 		return
 	}
-	port := to.Port()<<8 | to.Port()>>8
+	port := to.Port()<<8 | to.Port()>>8 // in network byte order
 	if s.v4 {
 		sa := (*unix.RawSockaddrInet4)(unsafe.Pointer(&s.sa))
 		*sa = unix.RawSockaddrInet4{Family: unix.AF_INET, Port: port, Addr: to.Addr().Unmap().As4()}

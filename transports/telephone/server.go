@@ -44,13 +44,13 @@ type Server struct {
 	ua        *sipgo.UserAgent
 	client    *sipgo.Client
 
-	udp        *net.UDPConn
-	tcp, tls   net.Listener
-	opened     map[string]*sipstack.Opened // connections that we open to trunks, by network
-	reads      sync.WaitGroup              // goroutines that read the sockets
-	asked      jobs.Group                  // handlers of requests
-	background jobs.Group                  // work for calls and trunks
-	silent     atomic.Bool                 // the stack is closed; it would open a new socket for each request
+	udp         *net.UDPConn
+	tcp, tls    net.Listener
+	opened      map[string]*sipstack.Opened // connections that we open to trunks, by network
+	reads       sync.WaitGroup              // goroutines that read the sockets
+	handlers    jobs.Group                  // one job for each incoming request
+	background  jobs.Group                  // work for calls and trunks
+	stackClosed atomic.Bool                 // a closed stack would open a new socket for each request
 }
 
 var _ switchboard.Dialler = (*Server)(nil)
@@ -76,7 +76,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		parser: sipstack.Parser(), opened: map[string]*sipstack.Opened{"tcp": sipstack.NewOpened(), "tls": sipstack.NewOpened()},
 	}
 	s.parser.MaxMessageLength = cfg.Limits.MessageBytes
-	s.guard = sipstack.NewGuard(cfg.Limits.ofSenders(), s.now)
+	s.guard = sipstack.NewGuard(cfg.Limits.guardLimits(), s.now)
 	s.registrar = newRegistrar(s.guard, cfg.DutyUnits)
 	s.registrar.onChange = deps.Told
 	s.conns = s.connections()
@@ -92,7 +92,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 
 // stack makes the SIP stack with our handlers.
 func (s *Server) stack() (err error) {
-	if s.ua, s.client, err = sipstack.Stack(s.parser, s.trunkTLS(), &s.counters.Malformed, &s.asked, s.handle); err != nil {
+	if s.ua, s.client, err = sipstack.Stack(s.parser, s.trunkTLS(), &s.counters.Malformed, &s.handlers, s.handle); err != nil {
 		return fmt.Errorf("telephone: %w", err)
 	}
 	return nil
@@ -115,7 +115,7 @@ func (s *Server) handle(req *sip.Request, tx sip.ServerTransaction) {
 	case sip.BYE:
 		s.onBye(req, tx)
 	case sip.CANCEL:
-		s.onNothing(req, tx)
+		s.onStrayCancel(req, tx)
 	case sip.INFO:
 		s.onInfo(req, tx)
 	case sip.UPDATE:
@@ -255,15 +255,15 @@ func (s *Server) shutdown() {
 	grace, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
 	_ = s.background.Wait(grace)
-	s.silent.Store(true)
-	s.asked.Close()
+	s.stackClosed.Store(true)
+	s.handlers.Close()
 	s.closeListeners()
 	_, _ = s.opened["tcp"].Close(), s.opened["tls"].Close()
 	s.reads.Wait() // the stack must not get a connection after it has closed the others
 	_ = s.ua.Close()
 	// Without the stack nothing waits for a far end any more.
-	for _, under := range []*jobs.Group{&s.asked, &s.background} {
-		_ = under.Wait(context.Background())
+	for _, group := range []*jobs.Group{&s.handlers, &s.background} {
+		_ = group.Wait(context.Background())
 	}
 	_ = s.ua.Close() // closes what a request opened at the same moment
 }
@@ -272,7 +272,7 @@ func (s *Server) shutdown() {
 func (s *Server) tick(now time.Time) {
 	s.registrar.sweep(now)
 	s.lamps.sweep(now)
-	s.showAgain(now)
+	s.retryLamps(now)
 	s.nonces.Expire(now)
 	s.guard.Sweep()
 	for _, c := range s.calls.all() {

@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
-// loginOf identifies the user name and password that an account has now. It can't be used to log in.
+// loginOf returns a fingerprint of an account's user name and password. It can't be used to log in.
 func loginOf(acc Account) string {
 	sum := sha256.Sum256([]byte("telephone login\x00" + acc.HA1MD5 + acc.HA1SHA256))
 	return hex.EncodeToString(sum[:8])
@@ -26,14 +26,14 @@ func (s *Server) currentLogin(unit fusion.Number) string {
 // another password now. Unit 0 stands for all units.
 func (s *Server) Recheck(unit fusion.Number) {
 	current := make(map[fusion.Number]string)
-	stale := func(of fusion.Number, login string) bool {
-		if of == 0 || unit != 0 && of != unit {
+	stale := func(owner fusion.Number, login string) bool {
+		if owner == 0 || unit != 0 && owner != unit {
 			return false
 		}
-		if _, known := current[of]; !known {
-			current[of] = s.currentLogin(of)
+		if _, known := current[owner]; !known {
+			current[owner] = s.currentLogin(owner)
 		}
-		return login != current[of]
+		return login != current[owner]
 	}
 	s.registrar.removeIf(func(b *binding) bool { return stale(b.unit, b.login) })
 	s.lamps.removeIf(func(x *lamp) bool { return stale(x.owner, x.login) })
@@ -46,7 +46,7 @@ func (s *Server) Recheck(unit fusion.Number) {
 }
 
 // outdated reports whether an extension's account has changed since it was read. Recheck misses a call or a
-// registration that is being added at that moment, so these ask afterwards.
+// registration that is being added at that moment, so the code that adds one calls this afterwards.
 func (s *Server) outdated(acc Account) bool {
 	return acc.Unit != 0 && s.currentLogin(acc.Unit) != loginOf(acc)
 }

@@ -33,7 +33,7 @@ func handset(t *testing.T, s *Server) *telephones.Handset {
 func TestAnOldPasswordIsWorthNothingAtAnotherNode(t *testing.T) {
 	acc, accounts := extension(11001, "1001"), &changingBook{}
 	accounts.Store(&book{acc})
-	site := &siteBook{said: make(map[string]map[fusion.Number][]Contact)}
+	site := &siteBook{byNode: make(map[string]map[fusion.Number][]Contact)}
 	old, next, cfg := newBoard(t), newBoard(t), Config{UDP: "127.0.0.1:0"}
 	a := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: old, Events: old, Told: site.told("a")})
 	b := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: next, Events: next, Elsewhere: site.elsewhere("b")})

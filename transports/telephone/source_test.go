@@ -26,13 +26,13 @@ func TestSpeechGoesOnAfterItsSourceChanges(t *testing.T) {
 	}{"a new SSRC": {2, 8000}, "a new SSRC with near numbers": {2, 30}, "one source counts anew": {1, 500}} {
 		for _, talker := range []session{{codec: codec.PCMA, pt: 8, recv: true}, {codec: codec.PCMU, pt: 0, recv: true}} {
 			o, to := legs(t, farEnds(t, 1), false)
-			m := &media{counters: &Counters{}, now: time.Now, ready: true, latch: true, peer: from, agreed: talker}
-			m.on = &passOn{outlet: o, to: to}
+			m := &media{counters: &Counters{}, now: time.Now, ready: true, latched: true, peer: from, agreed: talker}
+			m.sink = &passOn{outlet: o, to: to}
 			say := func(ssrc uint32, first uint16) {
 				for seq := first; seq != first+50; seq++ {
 					b := make([]byte, rtpHeader+160)
 					voice.PutRTPHeader(b, talker.pt, false, seq, uint32(seq)*160, ssrc)
-					m.datagram(b, from, new(voice.Packet))
+					m.handleDatagram(b, from, new(voice.Packet))
 				}
 			}
 			say(1, 9000)

@@ -31,12 +31,12 @@ type speech struct {
 	frame  [codec.FrameSamples]int16
 }
 
-// take passes on a packet. heard says whether the seat gets the speech, listen whether to detect and remove
-// key tones.
-func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, heard bool, listen bool) {
-	vad, format := c.account.VAD && !c.isFull(), c.Format()
-	if !listen && !vad && s.dec == nil && p.Codec == format.ID {
-		if heard {
+// take passes on a packet. The seat gets the speech only if audible is set. With detectTones, key tones are
+// reported and removed.
+func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, audible bool, detectTones bool) {
+	vad, format := c.account.VAD && !c.isFullDuplex(), c.Format()
+	if !detectTones && !vad && s.dec == nil && p.Codec == format.ID {
+		if audible {
 			seat.Push(p)
 		}
 		return
@@ -45,7 +45,7 @@ func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, heard bool, list
 		return
 	}
 	s.decode(p)
-	if listen {
+	if detectTones {
 		s.clean, s.events = s.muter.Feed(s.clean, s.pcm, s.events[:0])
 		for _, e := range s.events {
 			if e.Begin {
@@ -55,7 +55,7 @@ func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, heard bool, list
 	} else {
 		s.clean = append(s.clean, s.pcm...)
 	}
-	s.drain(c, seat, p.Arrived, heard, vad)
+	s.drain(c, seat, p.Arrived, audible, vad)
 }
 
 // prepare makes the decoder and encoder if they don't match the codecs.
@@ -79,11 +79,15 @@ func (s *speech) prepare(from codec.ID, to codec.Params) (err error) {
 // decode turns a packet into PCM. It conceals the loss of a few packets, so that time advances, and drops a
 // late packet.
 func (s *speech) decode(p *voice.Packet) {
+	const (
+		maxConcealed = 10     // packets
+		lateFrom     = 0xfff0 // a packet that is 1 to 16 places late makes lost wrap around to this or more
+	)
 	s.pcm = s.pcm[:0]
 	lost := p.Seq - s.next
 	switch {
-	case !s.begun || p.Marker || (lost > 10 && lost < 0xfff0):
-	case lost >= 0xfff0:
+	case !s.begun || p.Marker || (lost > maxConcealed && lost < lateFrom): // a new start: conceal nothing
+	case lost >= lateFrom:
 		return
 	default:
 		for range lost {
@@ -97,32 +101,32 @@ func (s *speech) decode(p *voice.Packet) {
 }
 
 // drain passes on whole frames.
-func (s *speech) drain(c *call, seat talk.Seat, arrived time.Time, heard, vad bool) {
+func (s *speech) drain(c *call, seat talk.Seat, arrived time.Time, audible, vad bool) {
 	n := 0
 	for ; len(s.clean)-n >= codec.FrameSamples; n += codec.FrameSamples {
 		copy(s.frame[:], s.clean[n:])
 		if !vad {
-			s.push(seat, s.frame[:], arrived, heard)
+			s.push(seat, s.frame[:], arrived, audible)
 			continue
 		}
 		was := s.vad.Active()
 		s.voiced = s.vad.Feed(s.voiced[:0], &s.frame)
 		if on := s.vad.Active(); on != was {
 			c.voice(on)
-			heard = on
+			audible = on
 		}
 		for i := 0; i+codec.FrameSamples <= len(s.voiced); i += codec.FrameSamples {
-			s.push(seat, s.voiced[i:i+codec.FrameSamples], arrived, heard)
+			s.push(seat, s.voiced[i:i+codec.FrameSamples], arrived, audible)
 		}
 	}
 	s.clean = append(s.clean[:0], s.clean[n:]...)
 }
 
 // push gives one frame of speech to the seat.
-func (s *speech) push(seat talk.Seat, pcm []int16, arrived time.Time, heard bool) {
+func (s *speech) push(seat talk.Seat, pcm []int16, arrived time.Time, audible bool) {
 	s.out.Seq++
-	s.out.Time += uint32(s.format.ID.Clock() / 50)
-	if !heard {
+	s.out.Time += uint32(s.format.ID.Clock() / framesPerSecond)
+	if !audible {
 		s.out.Marker = true // for the next frame that is heard
 		return
 	}
@@ -144,7 +148,7 @@ func (c *call) voice(on bool) {
 	}
 }
 
-func (c *call) isFull() bool {
+func (c *call) isFullDuplex() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.fullDuplex

@@ -10,9 +10,9 @@ import (
 
 // srtpPair protects one direction of a call: RTP and RTCP with one key (RFC 4568 §6.1).
 type srtpPair struct {
-	ctx *srtp.Context
-	buf []byte
-	by  crypto
+	ctx    *srtp.Context
+	buf    []byte
+	crypto crypto
 }
 
 func newSRTP(c crypto, receiving bool) (*srtpPair, error) {
@@ -29,14 +29,14 @@ func newSRTP(c crypto, receiving bool) (*srtpPair, error) {
 	if err != nil {
 		return nil, fmt.Errorf("telephone: SRTP context: %w", err)
 	}
-	return &srtpPair{ctx: ctx, buf: make([]byte, 0, rtpMax), by: c}, nil
+	return &srtpPair{ctx: ctx, buf: make([]byte, 0, rtpMax), crypto: c}, nil
 }
 
 // rekey returns the protection for a key, which is p itself if the key is the same. A new context would have
 // lost the count of sequence wraps (RFC 3711 §3.3.1): the far end couldn't decrypt, and we would use a
 // keystream twice.
 func (p *srtpPair) rekey(c crypto, receiving bool) (*srtpPair, error) {
-	if p != nil && p.by.suite == c.suite && bytes.Equal(p.by.key, c.key) {
+	if p != nil && p.crypto.suite == c.suite && bytes.Equal(p.crypto.key, c.key) {
 		return p, nil
 	}
 	return newSRTP(c, receiving)

@@ -47,7 +47,7 @@ func (s *Server) subscription(req *sip.Request, longest time.Duration) (*dialog,
 	if tag, ok := req.To().Params.Get("tag"); ok {
 		d.localTag = tag
 	}
-	d.lseq = uint32(s.now().Unix()) // always grows, without being stored
+	d.localSeq = uint32(s.now().Unix()) // always grows, without being stored
 	if n, err := strconv.ParseUint(sipstack.Value(req, "Expires"), 10, 32); err == nil {
 		longest = min(longest, time.Duration(n)*time.Second)
 	}

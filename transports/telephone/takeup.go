@@ -29,8 +29,8 @@ type carriedCall struct {
 	CallID    string         `json:"call_id"`
 	LocalTag  string         `json:"local_tag"`
 	RemoteTag string         `json:"remote_tag"`
-	Local     end            `json:"local"`
-	Remote    end            `json:"remote"`
+	Local     carriedParty   `json:"local"`
+	Remote    carriedParty   `json:"remote"`
 	Target    string         `json:"target"`
 	Routes    []string       `json:"routes,omitempty"`
 	Transport string         `json:"transport"`
@@ -47,32 +47,32 @@ type carriedCall struct {
 	Media    netip.AddrPort `json:"media"`
 	Control  netip.AddrPort `json:"control"`
 	Mux      bool           `json:"mux,omitempty"`
-	Lines    []string       `json:"lines,omitempty"`    // all media lines in the form that refuses them
+	Lines    []string       `json:"lines,omitempty"`    // all media lines with port 0
 	Line     int            `json:"line,omitempty"`     // which of them is the speech
 	Interval int64          `json:"interval,omitempty"` // of the session timer, in seconds
 }
 
-// end is one party of the dialog.
-type end struct {
+// carriedParty is one party of the dialog.
+type carriedParty struct {
 	Name string `json:"name,omitempty"`
 	URI  string `json:"uri"`
 }
 
-// endOf leaves out a name in GBK, which JSON can't carry. The tags identify a dialog.
-func endOf(p party) end {
+// carryParty leaves out a name in GBK, which JSON can't carry. The tags identify a dialog.
+func carryParty(p party) carriedParty {
 	if !utf8.ValidString(p.name) {
 		p.name = ""
 	}
-	return end{p.name, p.uri.String()}
+	return carriedParty{p.name, p.uri.String()}
 }
 
 const (
 	// Room for the requests that the lost node may have sent since its last report: CSeq may only grow (RFC
 	// 3261 §12.2.1.1).
-	seqMargin    = 1000
-	takeUpTries  = 3
-	takeUpAnswer = 4 * time.Second
-	maxStanding  = 8192 // octets
+	seqMargin     = 1000
+	takeUpTries   = 3
+	takeUpTimeout = 4 * time.Second
+	maxCarried    = 8192 // octets
 )
 
 // Carry implements switchboard.Carrier. It returns "" for calls that no other node can continue: those of a trunk,
@@ -83,9 +83,9 @@ func (c *call) Carry() string {
 	d, st := c.dialog, carriedCall{Unit: c.account.Unit, Addr: c.caller.Addr, Origin: c.origin,
 		Interval: int64(c.timer.interval / time.Second)}
 	st.Login = c.login
-	able := c.state == up && c.trunk == nil && !c.secure && d != nil
+	portable := c.state == up && c.trunk == nil && !c.secure && d != nil
 	c.mu.Unlock()
-	if !able {
+	if !portable {
 		return ""
 	}
 	s := c.media.session()
@@ -96,23 +96,23 @@ func (c *call) Carry() string {
 	}
 	d.mu.Lock()
 	st.CallID, st.LocalTag, st.RemoteTag, st.Contact = d.callID, d.localTag, d.remoteTag, d.contact
-	st.Local, st.Remote = endOf(d.local), endOf(d.remote)
-	st.Target, st.Routes, st.Transport, st.Hop, st.LocalSeq, st.RemoteSeq = d.target.String(), d.routes, d.transport, d.dest, d.lseq, d.rseq
+	st.Local, st.Remote = carryParty(d.local), carryParty(d.remote)
+	st.Target, st.Routes, st.Transport, st.Hop, st.LocalSeq, st.RemoteSeq = d.target.String(), d.routes, d.transport, d.dest, d.localSeq, d.remoteSeq
 	d.mu.Unlock()
-	if _, err := c.server.revive(st); err != nil {
+	if _, err := c.server.restoreDialog(st); err != nil {
 		return ""
 	}
 	data, err := json.Marshal(st)
-	if err != nil || len(data) > maxStanding {
+	if err != nil || len(data) > maxCarried {
 		return ""
 	}
 	return string(data)
 }
 
-// revive rebuilds the dialog if the telephone can be reached from here.
-func (s *Server) revive(st carriedCall) (*dialog, error) {
+// restoreDialog rebuilds the dialog if the telephone can be reached from here.
+func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
 	d := &dialog{callID: st.CallID, localTag: st.LocalTag, remoteTag: st.RemoteTag, routes: st.Routes, transport: st.Transport, dest: st.Hop, contact: st.Contact,
-		lseq: st.LocalSeq + seqMargin, rseq: st.RemoteSeq}
+		localSeq: st.LocalSeq + seqMargin, remoteSeq: st.RemoteSeq}
 	d.local.name, d.remote.name = st.Local.Name, st.Remote.Name
 	for _, u := range []struct {
 		text string
@@ -129,7 +129,7 @@ func (s *Server) revive(st carriedCall) (*dialog, error) {
 	if len(st.Routes) > 0 && st.Hop.IsValid() && st.Transport == "UDP" && s.udp != nil {
 		return d, nil
 	}
-	b, ok := s.foreign(st.Unit, Contact{URI: st.Target, Transport: st.Transport, Flow: st.Hop})
+	b, ok := s.remoteBinding(st.Unit, Contact{URI: st.Target, Transport: st.Transport, Flow: st.Hop})
 	if !ok {
 		return nil, fusion.E(fusion.CutOff, "not_reachable", "the telephone answers its own server only")
 	}
@@ -141,7 +141,7 @@ func (st carriedCall) session() session {
 	s := session{codec: st.Codec, pt: st.Payload, addr: st.Media, rtcp: st.Control, mux: st.Mux, send: true, recv: true, media: st.Lines, index: st.Line}
 	if st.Events != nil {
 		s.event, s.hasEvent = *st.Events, true
-		s.heard = []format{{pt: s.event, event: true, clock: cmp.Or(st.Clock, 8000)}}
+		s.inbound = []format{{pt: s.event, event: true, clock: cmp.Or(st.Clock, 8000)}}
 	}
 	return s
 }
@@ -150,7 +150,7 @@ func (st carriedCall) session() session {
 // error the call is over.
 func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, error) {
 	var st carriedCall
-	if len(carried) > maxStanding {
+	if len(carried) > maxCarried {
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%d octets", len(carried))
 	}
 	if err := json.Unmarshal([]byte(carried), &st); err != nil {
@@ -160,7 +160,7 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 	if !ok || st.Login != "" && st.Login != loginOf(acc) {
 		return nil, fusion.E(fusion.NotFound, "extension_unknown", "")
 	}
-	d, err := s.revive(st)
+	d, err := s.restoreDialog(st)
 	if err != nil {
 		return nil, err
 	}
@@ -169,8 +169,8 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 		return nil, err
 	}
 	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
-	c.media.signal, c.state, c.dialog, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
-	c.timer.interval, c.timer.ours = time.Duration(st.Interval)*time.Second, true
+	c.media.signalAddr, c.state, c.dialog, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
+	c.timer.interval, c.timer.weRefresh = time.Duration(st.Interval)*time.Second, true
 	c.timer.refreshed(s.now())
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		c.media.close()
@@ -178,16 +178,16 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 	}
 	s.guard.Hold(d.dest)
 	s.calls.addDialog(d, c)
-	c.heardSIP.Store(c.media.at(s.now()))
+	c.lastSIP.Store(c.media.at(s.now()))
 	c.media.start(c)
-	if err = c.settle(st.session()); err == nil {
+	if err = c.applySession(st.session()); err == nil {
 		err = c.claim(ctx, d)
 	}
 	if err != nil {
 		c.finish(switchboard.Moved, false)
 		return nil, err
 	}
-	c.fix()
+	c.fixFormat()
 	return c, nil
 }
 
@@ -202,15 +202,15 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 		case err != nil:
 			return fusion.E(fusion.CutOff, "no_answer", "%v", err)
 		case res.IsSuccess():
-			return c.agreed(res)
-		case res.StatusCode != 491:
+			return c.takeClaimAnswer(res)
+		case res.StatusCode != sip.StatusRequestPending:
 			return fusion.E(fusion.Conflict, "call_over", "%d %s", res.StatusCode, res.Reason)
 		}
-		again := time.NewTimer(time.Duration(sipstack.Random()%200) * 10 * time.Millisecond)
+		backoff := time.NewTimer(time.Duration(sipstack.Random()%200) * 10 * time.Millisecond)
 		select {
-		case <-again.C:
+		case <-backoff.C:
 		case <-ctx.Done():
-			again.Stop()
+			backoff.Stop()
 			return fmt.Errorf("take a call up: %w", ctx.Err())
 		}
 	}
@@ -219,14 +219,14 @@ func (c *call) claim(ctx context.Context, d *dialog) error {
 
 // sendReinvite sends one re-INVITE.
 func (c *call) sendReinvite(ctx context.Context, d *dialog) (*sip.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, takeUpAnswer)
+	ctx, cancel := context.WithTimeout(ctx, takeUpTimeout)
 	defer cancel()
 	return c.renew(ctx, d, sip.INVITE)
 }
 
-// agreed takes the answer to our re-INVITE. If the telephone had us on hold, that continues.
-func (c *call) agreed(res *sip.Response) error {
-	body, err := described(res)
+// takeClaimAnswer takes the answer to our re-INVITE. If the telephone had us on hold, that continues.
+func (c *call) takeClaimAnswer(res *sip.Response) error {
+	body, err := sdpOf(res)
 	if err != nil {
 		return err
 	}

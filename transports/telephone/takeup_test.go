@@ -40,7 +40,7 @@ func TestAnotherNodeGoesOnWithACallOfBaresip(t *testing.T) {
 			if line.Unit() != 11001 || line.Format().ID == 0 {
 				t.Errorf("unit %v, format %+v", line.Unit(), line.Format())
 			}
-			if !line.(*call).fixed {
+			if !line.(*call).formatFixed {
 				t.Error("when the telephone changes its codec, the conversation is not understood any more")
 			}
 			next.sit(line)

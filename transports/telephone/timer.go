@@ -10,12 +10,12 @@ import (
 
 // sessionTimer is the session timer of one call (RFC 4028). call.mu guards it once the call is set up.
 type sessionTimer struct {
-	interval time.Duration // 0: the peer asked for none, and OPTIONS checks whether it is there
-	least    time.Duration // the shortest interval that the far end accepts; 0: it hasn't said so
-	ours     bool          // we refresh
-	update   bool          // with UPDATE, otherwise with INVITE
-	last     time.Time
-	running  bool
+	interval    time.Duration // 0: the peer asked for none, and OPTIONS checks whether it is there
+	minSE       time.Duration // the shortest interval that the far end accepts; 0: it hasn't said so
+	weRefresh   bool
+	useUpdate   bool // refresh with UPDATE, otherwise with INVITE
+	refreshedAt time.Time
+	running     bool
 }
 
 // maxSessionInterval is the longest session interval that is granted or asked for.
@@ -24,7 +24,7 @@ const maxSessionInterval = 24 * time.Hour
 // readTimer reads the timer that an INVITE or UPDATE asks for. ok is false if the interval is below our
 // minimum (RFC 4028 §6).
 func readTimer(req *sip.Request, t Timers) (st sessionTimer, ok bool) {
-	st.update = has(req, "Allow", "UPDATE")
+	st.useUpdate = hasToken(req, "Allow", "UPDATE")
 	h := req.GetHeader("Session-Expires")
 	if h == nil {
 		return st, true
@@ -37,7 +37,7 @@ func readTimer(req *sip.Request, t Timers) (st sessionTimer, ok bool) {
 		return st, false
 	}
 	st.interval = min(interval, maxSessionInterval)
-	st.ours = refresher == "uas" || !has(req, "Supported", "timer")
+	st.weRefresh = refresher == "uas" || !hasToken(req, "Supported", "timer")
 	return st, true
 }
 
@@ -62,22 +62,22 @@ func (st *sessionTimer) answer(res *sip.Response, req *sip.Request) {
 	if st.interval == 0 {
 		return
 	}
-	who := "uac"
-	if st.ours {
-		who = "uas"
+	refresher := "uac"
+	if st.weRefresh {
+		refresher = "uas"
 	}
-	if has(req, "Supported", "timer") {
+	if hasToken(req, "Supported", "timer") {
 		res.AppendHeader(sip.NewHeader("Require", "timer"))
 	}
-	res.AppendHeader(sip.NewHeader("Session-Expires", seconds(st.interval)+";refresher="+who))
+	res.AppendHeader(sip.NewHeader("Session-Expires", seconds(st.interval)+";refresher="+refresher))
 }
 
 // ask writes the headers of a request that sets or renews the timer (RFC 4028 §7.4).
 func (st *sessionTimer) ask(req *sip.Request) {
-	if st.least > 0 {
-		req.AppendHeader(sip.NewHeader("Min-SE", seconds(st.least)))
+	if st.minSE > 0 {
+		req.AppendHeader(sip.NewHeader("Min-SE", seconds(st.minSE)))
 	}
-	if interval := max(st.interval, st.least); interval > 0 {
+	if interval := max(st.interval, st.minSE); interval > 0 {
 		req.AppendHeader(sip.NewHeader("Session-Expires", seconds(interval)+";refresher=uac"))
 	}
 }
@@ -88,11 +88,11 @@ func (st *sessionTimer) tooShort(res *sip.Response) bool {
 	if res.StatusCode != 422 || h == nil {
 		return false
 	}
-	least, _ := parseExpires(h.Value())
-	if least <= max(st.interval, st.least) || least > maxSessionInterval {
+	minSE, _ := parseExpires(h.Value())
+	if minSE <= max(st.interval, st.minSE) || minSE > maxSessionInterval {
 		return false
 	}
-	st.least = least
+	st.minSE = minSE
 	return true
 }
 
@@ -108,9 +108,9 @@ func (st *sessionTimer) confirmed(res *sip.Response, now time.Time) {
 	if interval < 30*time.Second {
 		return
 	}
-	st.interval, st.ours = interval, refresher != "uas"
+	st.interval, st.weRefresh = interval, refresher != "uas"
 	if res.GetHeader("Allow") != nil {
-		st.update = has(res, "Allow", "UPDATE")
+		st.useUpdate = hasToken(res, "Allow", "UPDATE")
 	}
 }
 
@@ -119,15 +119,15 @@ func (st *sessionTimer) confirmed(res *sip.Response, now time.Time) {
 func (st *sessionTimer) renewed(asked sessionTimer, now time.Time) {
 	switch {
 	case asked.interval > 0:
-		asked.least = st.least
+		asked.minSE = st.minSE
 		*st = asked
-	case !st.ours:
+	case !st.weRefresh:
 		st.interval = 0
 	}
 	st.refreshed(now)
 }
 
-func (st *sessionTimer) refreshed(now time.Time) { st.last, st.running = now, true }
+func (st *sessionTimer) refreshed(now time.Time) { st.refreshedAt, st.running = now, true }
 
 // due reports what to do now: refresh at half the interval if that is our part, or end a session that the
 // peer didn't refresh. That happens 32 s or a third of the interval before it expires, whichever is less (RFC
@@ -136,8 +136,8 @@ func (st *sessionTimer) due(now time.Time) (refresh, expired bool) {
 	if st.interval == 0 || !st.running {
 		return false, false
 	}
-	age := now.Sub(st.last)
-	if st.ours {
+	age := now.Sub(st.refreshedAt)
+	if st.weRefresh {
 		return age >= st.interval/2, age >= st.interval
 	}
 	return false, age >= st.interval-min(32*time.Second, st.interval/3)

@@ -35,7 +35,7 @@ func TestTheFarEndSetsTheSessionInterval(t *testing.T) {
 	<-over
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.timer.interval != 2*time.Minute || c.timer.ours {
+	if c.timer.interval != 2*time.Minute || c.timer.weRefresh {
 		t.Errorf("the timer is %+v", c.timer)
 	}
 }
@@ -48,7 +48,7 @@ func TestAPeerWithoutATimerNeedNotRefresh(t *testing.T) {
 	if _, expired := st.due(now.Add(time.Hour)); expired {
 		t.Error("its call is cut off")
 	}
-	st = sessionTimer{interval: 90 * time.Second, ours: true}
+	st = sessionTimer{interval: 90 * time.Second, weRefresh: true}
 	st.renewed(sessionTimer{}, now)
 	if refresh, _ := st.due(now.Add(time.Minute)); !refresh {
 		t.Error("we don't refresh any more")

@@ -21,8 +21,8 @@ type transfer struct {
 	ready  chan struct{} // closed when the REFER has been answered and progress reported
 	once   sync.Once
 
-	mu    sync.Mutex
-	ended switchboard.Cause // the switchboard's result; empty: not known yet
+	mu     sync.Mutex
+	result switchboard.Cause // the switchboard's result; empty: not known yet
 }
 
 var _ switchboard.Referrer = (*call)(nil)
@@ -72,17 +72,17 @@ func (c *call) tellProgress(tr *transfer) {
 	close(tr.ready)
 	t := time.NewTimer(transferTime)
 	defer t.Stop()
-	c.expect(tr, t.C)
+	c.awaitTransfer(tr, t.C)
 }
 
-// expect waits until the call ends or the transfer's time is up. It ends only this transfer, since the
+// awaitTransfer waits until the call ends or the transfer's time is up. It ends only this transfer, since the
 // telephone may have asked for another one meanwhile.
-func (c *call) expect(tr *transfer, late <-chan time.Time) {
+func (c *call) awaitTransfer(tr *transfer, timeout <-chan time.Time) {
 	select {
-	case <-c.settled:
-	case <-late:
+	case <-c.finished:
+	case <-timeout:
 		if tr.end(switchboard.NoAnswer) {
-			tr.done()
+			tr.reportResult()
 		}
 	}
 }
@@ -102,7 +102,7 @@ func replacesIn(u sip.Uri) string {
 
 // join makes the switchboard connect the far ends of two calls of one telephone.
 func (s *Server) join(c *call, replaces string) {
-	other := s.calls.named(replaces)
+	other := s.calls.byReplaces(replaces)
 	if other == nil || other == c || !s.ofOnePhone(c, other) {
 		c.Transferred(switchboard.NotFound)
 		return
@@ -125,18 +125,18 @@ func (s *Server) ofOnePhone(a, b *call) bool {
 	return d != nil && e != nil && d.hop() == e.hop()
 }
 
-// named finds a call by a Replaces header: "Call-ID;to-tag=…;from-tag=…", where to-tag is the tag of the
+// byReplaces finds a call by a Replaces header: "Call-ID;to-tag=…;from-tag=…", where to-tag is the tag of the
 // header's receiver. Some telephones swap the tags.
-func (t *calls) named(replaces string) *call {
+func (t *calls) byReplaces(replaces string) *call {
 	id, rest, _ := strings.Cut(replaces, ";")
 	tags := make(map[string]string)
 	for p := range strings.SplitSeq(rest, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(p), "=")
 		tags[strings.ToLower(name)] = strings.TrimSpace(value)
 	}
-	for _, way := range [][2]string{{"to-tag", "from-tag"}, {"from-tag", "to-tag"}} {
+	for _, order := range [][2]string{{"to-tag", "from-tag"}, {"from-tag", "to-tag"}} {
 		t.mu.Lock()
-		c := t.dialogs[dialogKey(strings.TrimSpace(id), tags[way[0]])]
+		c := t.dialogs[dialogKey(strings.TrimSpace(id), tags[order[0]])]
 		t.mu.Unlock()
 		if c == nil {
 			continue
@@ -145,7 +145,7 @@ func (t *calls) named(replaces string) *call {
 		d, early := c.dialog, c.state == ringing && c.invite == nil
 		c.mu.Unlock()
 		// While a telephone rings, only our tag identifies the call.
-		if early || d != nil && d.remoteTag == tags[way[1]] {
+		if early || d != nil && d.remoteTag == tags[order[1]] {
 			return c
 		}
 	}
@@ -165,7 +165,7 @@ func (c *call) Transferred(cause switchboard.Cause) {
 	tr := c.transfer
 	c.mu.Unlock()
 	if tr != nil && tr.end(cause) {
-		c.server.background.Go(tr.done)
+		c.server.background.Go(tr.reportResult)
 	}
 }
 
@@ -173,8 +173,8 @@ func (c *call) Transferred(cause switchboard.Cause) {
 func (t *transfer) end(cause switchboard.Cause) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if first = t.ended == ""; first {
-		t.ended = cause
+	if first = t.result == ""; first {
+		t.result = cause
 	}
 	return first
 }
@@ -182,15 +182,15 @@ func (t *transfer) end(cause switchboard.Cause) (first bool) {
 func (t *transfer) over() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.ended != ""
+	return t.result != ""
 }
 
-// done reports the end to the far end, once, and returns when that has answered.
-func (t *transfer) done() {
+// reportResult reports the end to the far end, once, and returns when that has answered.
+func (t *transfer) reportResult() {
 	t.once.Do(func() {
 		<-t.ready
 		t.mu.Lock()
-		cause := t.ended
+		cause := t.result
 		t.mu.Unlock()
 		status := "200 OK"
 		if cause != switchboard.Normal {

@@ -114,14 +114,14 @@ func TestATransferThatFailsSaysWhy(t *testing.T) {
 // The time limit of a failed transfer runs out during the telephone's next transfer.
 func TestATransferIsNotEndedByTheOneBefore(t *testing.T) {
 	first, next := &transfer{}, &transfer{}
-	c := &call{settled: make(chan struct{}), transfer: first}
+	c := &call{finished: make(chan struct{}), transfer: first}
 	if !first.end(switchboard.BusyHere) || !first.over() {
 		t.Fatal("it has not ended")
 	}
 	c.transfer = next
 	late := make(chan time.Time, 1)
 	late <- time.Time{}
-	c.expect(first, late)
+	c.awaitTransfer(first, late)
 	if next.over() {
 		t.Error("the next one has ended too")
 	}
@@ -136,7 +136,7 @@ func (f *farEnd) say(req *sip.Request, code int, body string) {
 	res := sip.NewResponseFromRequest(req, code, "-", nil)
 	res.AppendHeader(sip.NewHeader("Contact", fmt.Sprintf("<sip:%s@%s>", f.user, f.conn.LocalAddr())))
 	if body != "" {
-		describe(res, []byte(body))
+		setSDP(res, []byte(body))
 	}
 	if _, err := f.conn.Write([]byte(res.String())); err != nil {
 		f.t.Fatal(err)

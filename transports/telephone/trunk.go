@@ -32,7 +32,7 @@ type trunk struct {
 	found      map[string][]netip.AddrPort  // the last known addresses of each host
 	refusedTCP map[netip.AddrPort]time.Time // addresses that refused TCP for long requests, and when
 	fault      fault
-	last       outage
+	lastOutage outage
 
 	lastMissed transports.MissedCall
 
@@ -56,10 +56,10 @@ func (s *Server) trunk(name string) *trunk {
 // TrunkUp reports whether the trunk can carry calls: it has an address, and is registered if it has to be.
 func (s *Server) TrunkUp(name string) bool {
 	t := s.trunk(name)
-	return t != nil && t.located() && (!t.cfg.Register || t.registered.Load())
+	return t != nil && t.hasAddress() && (!t.cfg.Register || t.registered.Load())
 }
 
-func (t *trunk) located() bool {
+func (t *trunk) hasAddress() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return len(t.addrs) > 0
@@ -100,7 +100,7 @@ func (t *trunk) resolve(ctx context.Context) {
 		host, port := splitHost(h, sip.DefaultPort(t.cfg.Transport))
 		list, err := t.lookUp(ctx, host)
 		t.mu.Lock()
-		last, again := t.found[h]
+		last, triedBefore := t.found[h]
 		if err == nil && len(list) > 0 {
 			last = nil
 			for _, a := range list {
@@ -109,7 +109,8 @@ func (t *trunk) resolve(ctx context.Context) {
 		}
 		t.found[h] = last
 		t.mu.Unlock()
-		if err != nil && ctx.Err() == nil && (!again || len(last) > 0) {
+		// A host that was never found is logged only once.
+		if err != nil && ctx.Err() == nil && (!triedBefore || len(last) > 0) {
 			t.server.deps.Log.Warn("telephone: trunk host", "trunk", t.cfg.Name, "host", host, "error", err)
 		}
 		addrs = append(addrs, last...)
@@ -244,24 +245,24 @@ const maxResolvePause = 10 * time.Second
 // run maintains the trunk's addresses, and its registration if it has one, until ctx ends. After each failed
 // round it waits twice as long, up to a minute.
 func (t *trunk) run(ctx context.Context) {
-	backoff, said := time.Second, ""
+	backoff, lastLogged := time.Second, ""
 	d := t.registration()
 	for {
 		t.resolve(ctx)
-		next, err := t.ready(ctx, d)
+		next, err := t.check(ctx, d)
 		if ctx.Err() == nil {
 			t.recordCheck(err)
 		}
 		if err == nil {
-			backoff, said = time.Second, ""
+			backoff, lastLogged = time.Second, ""
 		} else if ctx.Err() == nil {
-			if said != err.Error() {
-				said = err.Error()
+			if lastLogged != err.Error() {
+				lastLogged = err.Error()
 				t.server.deps.Log.Warn("telephone: trunk is not up", "trunk", t.cfg.Name, "error", err)
 			}
 			next = backoff
 			backoff = min(2*backoff, time.Minute)
-			if !t.located() {
+			if !t.hasAddress() {
 				next = min(next, maxResolvePause)
 			}
 		}
@@ -278,15 +279,15 @@ func (t *trunk) run(ctx context.Context) {
 	}
 }
 
-// ready registers with the trunk if configured, or else asks whether the exchange is up. It returns when to
+// check registers with the trunk if configured, or else asks whether the exchange is up. It returns when to
 // check again. That is soon, since a restarted exchange has often forgotten its registrations.
-func (t *trunk) ready(ctx context.Context, d *dialog) (time.Duration, error) {
+func (t *trunk) check(ctx context.Context, d *dialog) (time.Duration, error) {
 	if t.cfg.Register {
 		granted, err := t.registerAny(ctx, d, t.cfg.Expires)
 		t.registered.Store(err == nil)
 		return min(max(granted*4/5, time.Second), t.server.cfg.Timers.TrunkCheck), err
 	}
-	if !t.located() {
+	if !t.hasAddress() {
 		return time.Second, t.noAddress()
 	}
 	return t.server.cfg.Timers.TrunkCheck, t.sendOptions(ctx, d)
@@ -314,8 +315,8 @@ func (t *trunk) unregister(d *dialog) {
 func (t *trunk) registerAny(ctx context.Context, d *dialog, expires time.Duration) (granted time.Duration, err error) {
 	err = t.noAddress()
 	for _, a := range t.inOrder() {
-		try, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
-		granted, err = t.register(try, d, a, expires)
+		tryCtx, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
+		granted, err = t.register(tryCtx, d, a, expires)
 		cancel()
 		if err == nil {
 			t.prefer(a)
@@ -345,18 +346,18 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 		req.AppendHeader(sip.NewHeader("Expires", seconds(expires)))
 		p.Add(req)
 		res, err := t.server.roundTrip(ctx, req)
-		if err != nil && t.unanswered(req) && ctx.Err() == nil {
+		if err != nil && t.fallBackToUDP(req) && ctx.Err() == nil {
 			continue
 		}
 		if err != nil {
-			return 0, unheard(err)
+			return 0, asNoAnswer(err)
 		}
 		switch {
 		case res.IsSuccess():
 			return granted(res, req.Contact(), expires), nil
 		case sipstack.Challenged(res):
 			if err := p.Take(res); err != nil {
-				return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, unproved(err))
+				return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, challengeError(err))
 			}
 		case res.StatusCode == 423 && res.GetHeader("Min-Expires") != nil:
 			n, err := strconv.ParseUint(res.GetHeader("Min-Expires").Value(), 10, 20)

@@ -16,7 +16,7 @@ const connectTime = 8 * time.Second // for opening a connection to a trunk, incl
 
 // reach opens the connection that a request to a trunk's host needs. The stack opens all others itself.
 func (s *Server) reach(ctx context.Context, req *sip.Request) error {
-	if s.silent.Load() {
+	if s.stackClosed.Load() {
 		return net.ErrClosed
 	}
 	network := sip.NetworkToLower(req.Transport())
@@ -25,7 +25,7 @@ func (s *Server) reach(ctx context.Context, req *sip.Request) error {
 		return nil
 	}
 	if network == "udp" {
-		s.byTCP(ctx, req, sipstack.Canonical(dest))
+		s.useTCPIfLong(ctx, req, sipstack.Canonical(dest))
 		return nil
 	}
 	t := s.trunkAt(network, sipstack.Canonical(dest))

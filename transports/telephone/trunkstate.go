@@ -62,7 +62,7 @@ func (t *trunk) note(err error) {
 	defer t.mu.Unlock()
 	if now := t.server.now(); t.fault.since.IsZero() || (err == nil) != (t.fault.err == nil) {
 		if t.fault.err != nil {
-			t.last = outage{t.fault, now}
+			t.lastOutage = outage{t.fault, now}
 		}
 		t.fault.since = now
 	}
@@ -92,10 +92,10 @@ func (t *trunk) recordCheck(err error) {
 
 // recordAnswer records the answer to a call. Without a registration, only this shows that the trunk's calls
 // are refused.
-func (t *trunk) recordAnswer(code int, heard bool) {
+func (t *trunk) recordAnswer(code int, answered bool) {
 	switch {
 	case t == nil || t.cfg.Register:
-	case !heard:
+	case !answered:
 		t.note(errSilent)
 	case code == 401 || code == 407:
 		t.note(errPassword)
@@ -108,15 +108,17 @@ func (t *trunk) recordAnswer(code int, heard bool) {
 func (s *Server) Trunks() (list []transports.GatewayState) {
 	for _, t := range s.trunks {
 		t.mu.Lock()
-		f, last, missed := t.fault, t.last, t.lastMissed
+		f, last, missed := t.fault, t.lastOutage, t.lastMissed
 		t.mu.Unlock()
-		st := transports.GatewayState{Name: t.cfg.Name, Kind: "trunk", Port: t.cfg.Transport + " " + strings.Join(t.cfg.Hosts, ", "), Since: f.since, Bars: -1,
+		const barsUnknown = -1
+		st := transports.GatewayState{Name: t.cfg.Name, Kind: "trunk",
+			Port: t.cfg.Transport + " " + strings.Join(t.cfg.Hosts, ", "), Since: f.since, Bars: barsUnknown,
 			Up: f.err == nil && s.TrunkUp(t.cfg.Name)}
 		if t.cfg.User != "" {
 			st.Device = t.cfg.User
 		}
 		if f.err != nil {
-			st.Fault, st.Why = transports.FaultRefused, plain(f.err)
+			st.Fault, st.Why = transports.FaultRefused, shortReason(f.err)
 			if errors.Is(f.err, errSilent) || errors.Is(f.err, errNoName) {
 				st.Fault = transports.FaultNoAnswer
 			}
@@ -130,8 +132,8 @@ func (s *Server) Trunks() (list []transports.GatewayState) {
 	return list
 }
 
-// plain returns the reason without the details for the log.
-func plain(err error) string {
+// shortReason returns the reason without the details for the log.
+func shortReason(err error) string {
 	for _, known := range []error{errPassword, errUser, errNoName, errSilent} {
 		if errors.Is(err, known) {
 			return known.Error()
@@ -140,8 +142,8 @@ func plain(err error) string {
 	return err.Error()
 }
 
-// unheard marks the error of a request as a missing answer.
-func unheard(err error) error {
+// asNoAnswer marks the error of a request as a missing answer.
+func asNoAnswer(err error) error {
 	if errors.Is(err, context.Canceled) {
 		return err
 	}

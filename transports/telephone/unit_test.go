@@ -32,19 +32,19 @@ func TestANetworkOfIPv6GuessesAsOne(t *testing.T) {
 	var l Limits
 	l.defaults()
 	now := time.Unix(1000, 0)
-	s := &Server{deps: Deps{Accounts: book{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.ofSenders(), time.Now), nil)}
+	s := &Server{deps: Deps{Accounts: book{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.guardLimits(), time.Now), nil)}
 	f, at := newFailures(5, 100), func(i int) netip.Addr { return netip.AddrFrom16([16]byte{0x20, 1, 15: byte(i)}) }
 	for i := range 6 {
-		f.failed(s.guesser(at(i), "1001"), now)
+		f.failed(s.failKeyOf(at(i), "1001"), now)
 	}
-	if !f.blocked(s.guesser(at(9), "1001"), now) {
+	if !f.blocked(s.failKeyOf(at(9), "1001"), now) {
 		t.Error("it isn't slowed down")
 	}
 	phone := netip.AddrPortFrom(at(9), 5060)
 	if err := s.registrar.add(&binding{unit: 11001, flow: phone, source: phone}, 5, 10); err != nil {
 		t.Fatal(err)
 	}
-	if f.blocked(s.guesser(at(9), "1001"), now) {
+	if f.blocked(s.failKeyOf(at(9), "1001"), now) {
 		t.Error("the telephone itself is locked out")
 	}
 }
@@ -54,7 +54,7 @@ func TestOnePressHeardTwoWaysIsOne(t *testing.T) {
 	now := time.Unix(1000, 0)
 	for i, c := range []struct {
 		key  byte
-		by   way
+		by   dtmfMode
 		at   time.Duration
 		want bool
 	}{
@@ -122,7 +122,7 @@ func TestSessionTimer(t *testing.T) {
 	if _, expired := st.due(now.Add(60 * time.Second)); !expired {
 		t.Error("a peer that does not refresh stays")
 	}
-	st.ours = true
+	st.weRefresh = true
 	if refresh, expired := st.due(now.Add(46 * time.Second)); !refresh || expired {
 		t.Error("our refresh is not due at half")
 	}
@@ -140,18 +140,18 @@ func TestEveryPromptCanBePlayed(t *testing.T) {
 	l := newLibrary()
 	for _, p := range []codec.Params{{ID: codec.PCMA}, {ID: codec.G722}, {ID: codec.Opus, Bitrate: 24000}} {
 		for _, tone := range []switchboard.Tone{switchboard.RingBack, switchboard.Waiting, switchboard.OnHold, switchboard.NotInGroup, switchboard.GroupJoined, switchboard.InExercise} {
-			c, _, ok := program(tone)
+			c, _, ok := toneClip(tone)
 			f, err := l.frames(c, true, p)
 			if !ok || err != nil || len(f) < 40 || len(f) > 500 {
 				t.Errorf("%s by %v: %d frames, %v", tone, p, len(f), err)
 			}
 		}
 		for _, name := range []string{"granted", "granted_alone", "denied", "queued", "revoked", "overruled"} {
-			short, err := l.frames(signal(name), false, p)
+			short, err := l.frames(floorClip(name), false, p)
 			if err != nil || len(short) == 0 || len(short) > 30 {
 				t.Errorf("%s by %v: %d frames, %v", name, p, len(short), err)
 			}
-			if _, err := l.frames(signal(name), true, p); err != nil {
+			if _, err := l.frames(floorClip(name), true, p); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
@@ -177,7 +177,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	l := Limits{}
 	l.defaults()
 	now := time.Unix(1000, 0)
-	r := newRegistrar(sipstack.NewGuard(l.ofSenders(), func() time.Time { return now }), nil)
+	r := newRegistrar(sipstack.NewGuard(l.guardLimits(), func() time.Time { return now }), nil)
 	from := func(i int) netip.AddrPort { return netip.AddrPortFrom(netip.MustParseAddr("192.0.2.1"), uint16(i+1)) }
 	known := func() (n int) {
 		for i := range 7 {
@@ -189,7 +189,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	}
 	for i := range 7 {
 		b := &binding{unit: 1, key: string(rune('a' + i)), flow: from(i), source: from(i),
-			by: sipstack.Registration{CallID: "x", Seq: uint32(i)}, expires: now.Add(time.Minute), contact: sip.Uri{}, transport: "TCP"}
+			registration: sipstack.Registration{CallID: "x", Seq: uint32(i)}, expires: now.Add(time.Minute), contact: sip.Uri{}, transport: "TCP"}
 		if err := r.add(b, 5, 10); err != nil {
 			t.Fatal(err)
 		}
@@ -198,7 +198,7 @@ func TestRegistrarKeepsTheNewestContacts(t *testing.T) {
 	if len(got) != 5 || got[0].key != "g" || known() != 5 {
 		t.Fatalf("%d contacts, %d flows", len(got), known())
 	}
-	if err := r.add(&binding{unit: 1, key: "g", by: sipstack.Registration{CallID: "x", Seq: 1}}, 5, 10); err == nil {
+	if err := r.add(&binding{unit: 1, key: "g", registration: sipstack.Registration{CallID: "x", Seq: 1}}, 5, 10); err == nil {
 		t.Error("an old CSeq is taken")
 	}
 	r.flowClosed(got[0].flow)
