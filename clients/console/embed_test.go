@@ -42,20 +42,20 @@ func TestThePageIsBuiltFromItsSources(t *testing.T) {
 		t.Fatal(err, advice)
 	}
 	defer func() { _ = built.Close() }()
-	left := sources(t)
+	unchecked := sources(t)
 	for lines := bufio.NewScanner(built); lines.Scan(); {
 		hash, name, _ := strings.Cut(lines.Text(), "  ")
-		if left[name] != hash {
+		if unchecked[name] != hash {
 			t.Errorf("%s has changed since the page was built: %s", name, advice)
 		}
-		delete(left, name)
+		delete(unchecked, name)
 	}
-	for name := range left {
+	for name := range unchecked {
 		t.Errorf("%s is new since the page was built: %s", name, advice)
 	}
 }
 
-// sources gives the hashes of all that build/sources.ts lists.
+// sources returns the hash of each file that build/sources.ts lists.
 func sources(t *testing.T) map[string]string {
 	t.Helper()
 	hashes := make(map[string]string)

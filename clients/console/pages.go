@@ -13,9 +13,9 @@ import (
 
 // page is a file of the console.
 type page struct {
-	name         string // of the file, which tells its type
-	body, packed []byte
-	tag          string
+	name          string // its extension gives the content type
+	body, gzipped []byte
+	etag          string
 }
 
 // Pages serves the console's files. Their names don't change between versions, so browsers ask each
@@ -40,7 +40,7 @@ func servePages(edit func(name string, body []byte) []byte) (http.Handler, error
 	})
 	pages["/"], pages["/m"] = pages["/index.html"], pages["/m.html"]
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if p, there := pages[r.URL.Path]; there {
+		if p, found := pages[r.URL.Path]; found {
 			p.serve(w, r)
 			return
 		}
@@ -54,23 +54,23 @@ func readPage(files fs.FS, name string, edit func(string, []byte) []byte) (p pag
 		return p, err
 	}
 	p.body = edit(name, p.body)
-	var packed bytes.Buffer
-	z := gzip.NewWriter(&packed)
+	var gzipped bytes.Buffer
+	z := gzip.NewWriter(&gzipped)
 	_, _ = z.Write(p.body) // writing to a buffer never fails
 	_ = z.Close()
-	p.packed, p.tag = packed.Bytes(), fmt.Sprintf("%x", sha256.Sum256(p.body))
+	p.gzipped, p.etag = gzipped.Bytes(), fmt.Sprintf("%x", sha256.Sum256(p.body))
 	return p, nil
 }
 
 // serve sends the file compressed if the browser accepts that, because consoles may use a thin link.
 func (p page) serve(w http.ResponseWriter, r *http.Request) {
-	h, body, tag := w.Header(), p.body, p.tag
+	h, body, etag := w.Header(), p.body, p.etag
 	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		body, tag = p.packed, tag+"-gzip"
+		body, etag = p.gzipped, etag+"-gzip"
 	}
 	h.Set("Vary", "Accept-Encoding")
-	h.Set("ETag", `"`+tag+`"`)
+	h.Set("ETag", `"`+etag+`"`)
 	h.Set("Cache-Control", "no-cache")
 	http.ServeContent(w, r, p.name, time.Time{}, bytes.NewReader(body))
 }

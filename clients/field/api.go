@@ -28,11 +28,12 @@ var OpenAPI []byte
 
 // The limits of the API.
 const (
-	maxCourier = 1 << 30
-	courierFor = time.Hour
-	maxBody    = 64 << 10
-	maxWait    = 25 * time.Second // for events that haven't happened yet
-	maxPage    = 500
+	maxCourierFile = 1 << 30
+	courierTimeout = time.Hour
+	maxBody        = 64 << 10
+	maxWait        = 25 * time.Second // for events that haven't happened yet
+	maxPage        = 500
+	maxNumber      = 1<<24 - 1 // of a unit or group
 )
 
 // Courier writes and reads files that are carried by hand (离线摆渡).
@@ -53,20 +54,20 @@ type Extras struct {
 // API is the terminal's HTTP interface for programs on the same machine. Every request needs the token,
 // except the one for the API's description.
 type API struct {
-	terminal *Terminal
-	with     Extras
-	token    [sha256.Size]byte
-	log      *slog.Logger
-	mux      *http.ServeMux
+	terminal  *Terminal
+	extras    Extras
+	tokenHash [sha256.Size]byte
+	log       *slog.Logger
+	mux       *http.ServeMux
 }
 
 // NewAPI creates the interface.
-func NewAPI(t *Terminal, token string, with Extras, log *slog.Logger) *API {
-	a := &API{terminal: t, with: with, token: sha256.Sum256([]byte(token)), log: log, mux: http.NewServeMux()}
+func NewAPI(t *Terminal, token string, extras Extras, log *slog.Logger) *API {
+	a := &API{terminal: t, extras: extras, tokenHash: sha256.Sum256([]byte(token)), log: log, mux: http.NewServeMux()}
 	for pattern, f := range a.calls() {
-		a.mux.HandleFunc(pattern, a.answer(f))
+		a.mux.HandleFunc(pattern, a.jsonHandler(f))
 	}
-	a.mux.HandleFunc("GET /v1/courier", a.export)
+	a.mux.HandleFunc("GET /v1/courier", a.exportCourier)
 	a.mux.HandleFunc("GET /v1/files/{hash}", a.file)
 	a.mux.HandleFunc("GET /openapi.yaml", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/yaml")
@@ -79,22 +80,22 @@ func NewAPI(t *Terminal, token string, with Extras, log *slog.Logger) *API {
 func (a *API) calls() map[string]func(*http.Request) (any, error) {
 	return map[string]func(*http.Request) (any, error){
 		"GET /v1/status":              a.status,
-		"GET /v1/messages":            a.list,
-		"POST /v1/messages":           withBody(a.write),
+		"GET /v1/messages":            a.listMessages,
+		"POST /v1/messages":           withBody(a.postMessage),
 		"POST /v1/reports":            withBody(a.report),
-		"GET /v1/messages/{id}":       a.one,
+		"GET /v1/messages/{id}":       a.getMessage,
 		"POST /v1/messages/{id}/read": a.mark(state.Read),
 		"POST /v1/messages/{id}/sign": a.mark(state.Signed),
-		"POST /v1/alerts":             withBody(a.raise),
+		"POST /v1/alerts":             withBody(a.raiseAlert),
 		"GET /v1/alerts":              a.alerts,
 		"GET /v1/units":               a.units,
-		"PUT /v1/position":            withBody(a.fix),
+		"PUT /v1/position":            withBody(a.setFix),
 		"GET /v1/events":              a.events,
-		"GET /v1/talk":                a.talking,
+		"GET /v1/talk":                a.talkState,
 		"POST /v1/talk/press":         a.press,
 		"POST /v1/talk/release":       a.release,
 		"POST /v1/photos":             a.photo,
-		"POST /v1/courier":            a.courier,
+		"POST /v1/courier":            a.importCourier,
 	}
 }
 
@@ -106,9 +107,9 @@ func (a *API) Calls() []string {
 // ServeHTTP implements http.Handler. Web pages of other origins can't call the API, because the token is
 // never in a cookie.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	token, bearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
+	token, hasScheme := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	sum := sha256.Sum256([]byte(token))
-	if r.URL.Path != "/openapi.yaml" && (!bearer || subtle.ConstantTimeCompare(sum[:], a.token[:]) != 1) {
+	if r.URL.Path != "/openapi.yaml" && (!hasScheme || subtle.ConstantTimeCompare(sum[:], a.tokenHash[:]) != 1) {
 		a.refuse(w, r, fusion.E(fusion.NotAllowed, "token", "the token in the file api-token of the terminal's directory is asked for"))
 		return
 	}
@@ -117,8 +118,8 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case "/v1/photos":
 		limit = MaxPhoto + 1
 	case "/v1/courier":
-		limit = maxCourier
-		until := time.Now().Add(courierFor)
+		limit = maxCourierFile
+		until := time.Now().Add(courierTimeout)
 		c := http.NewResponseController(w)
 		// Fails only if the connection has no deadlines.
 		_ = errors.Join(c.SetReadDeadline(until), c.SetWriteDeadline(until))
@@ -127,7 +128,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.mux.ServeHTTP(w, r)
 }
 
-func (a *API) answer(f func(*http.Request) (any, error)) http.HandlerFunc {
+func (a *API) jsonHandler(f func(*http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		v, err := f(r)
 		if err != nil {
@@ -186,25 +187,26 @@ func pathID(r *http.Request) (fusion.ID, error) {
 	return id, nil
 }
 
-func whole(r *http.Request, name string, most uint64) (uint64, error) {
+// queryUint parses a query parameter. It returns 0 if the parameter is absent.
+func queryUint(r *http.Request, name string, maxValue uint64) (uint64, error) {
 	text := r.URL.Query().Get(name)
 	if text == "" {
 		return 0, nil
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
-	if err != nil || n > most {
-		return 0, fusion.E(fusion.BadRequest, "bad_query", "%s is a number up to %d", name, most)
+	if err != nil || n > maxValue {
+		return 0, fusion.E(fusion.BadRequest, "bad_query", "%s is a number up to %d", name, maxValue)
 	}
 	return n, nil
 }
 
 func (a *API) status(*http.Request) (any, error) { return a.terminal.Status() }
 
-func (a *API) list(r *http.Request) (any, error) {
-	limit, err1 := whole(r, "limit", maxPage)
-	with, err2 := whole(r, "with", 1<<24-1)
-	hlc, err3 := whole(r, "before_hlc", 1<<63)
-	seq, err4 := whole(r, "before_seq", 1<<63)
+func (a *API) listMessages(r *http.Request) (any, error) {
+	limit, err1 := queryUint(r, "limit", maxPage)
+	with, err2 := queryUint(r, "with", maxNumber)
+	hlc, err3 := queryUint(r, "before_hlc", 1<<63)
+	seq, err4 := queryUint(r, "before_seq", 1<<63)
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
 		return nil, err
 	}
@@ -219,8 +221,8 @@ func nonNil[T any](list []T) []T {
 	return list
 }
 
-// request is a Draft as callers send it. Without a precedence it is routine.
-type request struct {
+// messageRequest is a Draft as callers send it. Without a precedence it is routine.
+type messageRequest struct {
 	ID         fusion.ID          `json:"id"`
 	To         []fusion.Number    `json:"to"`
 	Text       string             `json:"text"`
@@ -230,21 +232,21 @@ type request struct {
 	By         string             `json:"by"`
 }
 
-func (a *API) write(r *http.Request, q request) (any, error) {
+func (a *API) postMessage(r *http.Request, q messageRequest) (any, error) {
 	d := Draft{ID: q.ID, To: q.To, Text: q.Text, Precedence: fusion.Routine, Lifetime: q.Lifetime, Sign: q.Sign}
 	if q.Precedence != nil {
 		d.Precedence = *q.Precedence
 	}
-	by, err := person(q.By)
+	by, err := userName(q.By)
 	if err != nil {
 		return nil, err
 	}
 	return a.terminal.Write(r.Context(), by, d)
 }
 
-// person returns the name of the user who did something. Without a name it is "field", whoever holds the
-// terminal.
-func person(name string) (string, error) {
+// userName checks the user's name in a request. An empty name becomes "field", which stands for the person
+// who holds the terminal.
+func userName(name string) (string, error) {
 	if name == "" {
 		return "field", nil
 	}
@@ -254,7 +256,7 @@ func person(name string) (string, error) {
 	return name, nil
 }
 
-func (a *API) one(r *http.Request) (any, error) {
+func (a *API) getMessage(r *http.Request) (any, error) {
 	id, err := pathID(r)
 	if err != nil {
 		return nil, err
@@ -268,7 +270,7 @@ func (a *API) mark(to state.ReceiptState) func(*http.Request) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		by, err := person(r.URL.Query().Get("by"))
+		by, err := userName(r.URL.Query().Get("by"))
 		if err == nil {
 			err = a.terminal.Mark(r.Context(), by, id, to)
 		}
@@ -288,8 +290,8 @@ type alertRequest struct {
 	By    string        `json:"by"`
 }
 
-func (a *API) raise(r *http.Request, q alertRequest) (any, error) {
-	by, err := person(q.By)
+func (a *API) raiseAlert(r *http.Request, q alertRequest) (any, error) {
+	by, err := userName(q.By)
 	if err != nil {
 		return nil, err
 	}
@@ -305,16 +307,16 @@ func (a *API) raise(r *http.Request, q alertRequest) (any, error) {
 }
 
 func (a *API) alerts(*http.Request) (any, error) {
-	return listed(a, func(v *state.View) ([]state.Alert, error) { return v.Alerts(state.AlertFilter{Limit: maxPage}) })
+	return listItems(a, func(v *state.View) ([]state.Alert, error) { return v.Alerts(state.AlertFilter{Limit: maxPage}) })
 }
 
-// listed returns a list of the record.
-func listed[T any](a *API, get func(*state.View) ([]T, error)) (any, error) {
+// listItems reads a list from the record and wraps it as a response.
+func listItems[T any](a *API, get func(*state.View) ([]T, error)) (any, error) {
 	items, err := state.Look(a.terminal.record, get)
 	return map[string]any{"items": nonNil(items)}, err
 }
 
-func (a *API) units(*http.Request) (any, error) { return listed(a, (*state.View).Units) }
+func (a *API) units(*http.Request) (any, error) { return listItems(a, (*state.View).Units) }
 
 type fixRequest struct {
 	Lat      *float64     `json:"lat"`
@@ -323,7 +325,7 @@ type fixRequest struct {
 	At       state.Millis `json:"at"`
 }
 
-func (a *API) fix(r *http.Request, q fixRequest) (any, error) {
+func (a *API) setFix(r *http.Request, q fixRequest) (any, error) {
 	if q.Lat == nil || q.Lon == nil {
 		return nil, fusion.E(fusion.BadRequest, "bad_position", "lat and lon are asked for")
 	}
@@ -335,7 +337,7 @@ func (a *API) fix(r *http.Request, q fixRequest) (any, error) {
 
 // events returns what has changed after a given event. It waits until there is something.
 func (a *API) events(r *http.Request) (any, error) {
-	after, err := whole(r, "after", 1<<63)
+	after, err := queryUint(r, "after", 1<<63)
 	if err != nil {
 		return nil, err
 	}
@@ -344,5 +346,5 @@ func (a *API) events(r *http.Request) (any, error) {
 	if err := a.terminal.record.Wait(ctx, after); err != nil && ctx.Err() == nil {
 		return nil, err
 	}
-	return listed(a, func(v *state.View) ([]state.Event, error) { return v.Events(after, maxPage) })
+	return listItems(a, func(v *state.View) ([]state.Event, error) { return v.Events(after, maxPage) })
 }

@@ -14,15 +14,15 @@ import (
 )
 
 var (
-	errNoTalk = fusion.E(fusion.NotFound, "no_speech", "no log-in for speech is configured")
-	errNoHand = fusion.E(fusion.NotFound, "no_courier", "files are not carried by hand here")
+	errNoTalk    = fusion.E(fusion.NotFound, "no_speech", "no log-in for speech is configured")
+	errNoCourier = fusion.E(fusion.NotFound, "no_courier", "files are not carried by hand here")
 )
 
-func (a *API) talking(*http.Request) (any, error) {
-	if a.with.Talk == nil {
+func (a *API) talkState(*http.Request) (any, error) {
+	if a.extras.Talk == nil {
 		return nil, errNoTalk
 	}
-	return a.with.Talk.State(), nil
+	return a.extras.Talk.State(), nil
 }
 
 type pressRequest struct {
@@ -31,20 +31,20 @@ type pressRequest struct {
 }
 
 func (a *API) press(r *http.Request) (any, error) {
-	if a.with.Talk == nil {
+	if a.extras.Talk == nil {
 		return nil, errNoTalk
 	}
-	return withBody(func(_ *http.Request, q pressRequest) (any, error) { return a.with.Talk.Press(q.Group, q.Emergency) })(r)
+	return withBody(func(_ *http.Request, q pressRequest) (any, error) { return a.extras.Talk.Press(q.Group, q.Emergency) })(r)
 }
 
 func (a *API) release(r *http.Request) (any, error) {
-	if a.with.Talk == nil {
+	if a.extras.Talk == nil {
 		return nil, errNoTalk
 	}
-	return a.with.Talk.Release(r.Context())
+	return a.extras.Talk.Release(r.Context())
 }
 
-// file returns the content of an attachment. If it isn't here yet, the request makes it come.
+// file returns the content of an attachment. If it isn't here yet, it is requested from the home site.
 func (a *API) file(w http.ResponseWriter, r *http.Request) {
 	f, err := a.terminal.File(r.Context(), r.PathValue("hash"))
 	if err != nil {
@@ -58,33 +58,33 @@ func (a *API) file(w http.ResponseWriter, r *http.Request) {
 
 // photo makes a picture small enough for the link, and sends it with a message.
 func (a *API) photo(r *http.Request) (any, error) {
-	if err := a.terminal.room(); err != nil {
+	if err := a.terminal.checkDiskSpace(); err != nil {
 		return nil, err
 	}
 	q := r.URL.Query()
-	x, err := a.photoDraft(q)
+	draft, err := a.photoDraft(q)
 	if err != nil {
 		return nil, err
 	}
 	if text := q.Get("id"); text != "" {
-		if x.ID, err = fusion.ParseID(text); err != nil {
+		if draft.ID, err = fusion.ParseID(text); err != nil {
 			return nil, fusion.E(fusion.BadRequest, "bad_id", "%v", err)
 		}
 	}
-	by, err := person(q.Get("by"))
+	by, err := userName(q.Get("by"))
 	if err != nil {
 		return nil, err
 	}
 	budget := PhotoBudget(a.terminal.rate())
-	command := make([]string, len(a.with.Scale))
-	for i, word := range a.with.Scale {
+	command := make([]string, len(a.extras.Scale))
+	for i, word := range a.extras.Scale {
 		command[i] = strings.ReplaceAll(word, "{octets}", strconv.Itoa(budget))
 	}
 	data, err := ScaleApart(r.Context(), command, r.Body)
 	if err != nil {
 		return nil, err
 	}
-	return a.terminal.Send(r.Context(), by, x, Enclosed{Name: "照片.jpg", Type: "image/jpeg", Data: data})
+	return a.terminal.Send(r.Context(), by, draft, Enclosed{Name: "照片.jpg", Type: "image/jpeg", Data: data})
 }
 
 // photoDraft returns the message that carries a photo: that of a report, or the one that the query describes.
@@ -94,20 +94,20 @@ func (a *API) photoDraft(q url.Values) (Draft, error) {
 		if err != nil {
 			return Draft{}, fusion.E(fusion.BadRequest, "bad_id", "%v", err)
 		}
-		return a.terminal.photoOf(id)
+		return a.terminal.reportPhotoDraft(id)
 	}
-	x := Draft{Text: q.Get("text"), Precedence: fusion.Routine}
+	draft := Draft{Text: q.Get("text"), Precedence: fusion.Routine}
 	for word := range strings.SplitSeq(q.Get("to"), ",") {
 		n, err := strconv.ParseUint(word, 10, 24)
 		if err != nil || n == 0 {
-			return x, fusion.E(fusion.BadRequest, "bad_recipients", "to is a list of full numbers")
+			return draft, fusion.E(fusion.BadRequest, "bad_recipients", "to is a list of full numbers")
 		}
-		x.To = append(x.To, fusion.Number(n))
+		draft.To = append(draft.To, fusion.Number(n))
 	}
-	if err := x.Precedence.UnmarshalText([]byte(q.Get("precedence"))); err != nil {
-		return x, fusion.E(fusion.BadRequest, "bad_precedence", "%v", err)
+	if err := draft.Precedence.UnmarshalText([]byte(q.Get("precedence"))); err != nil {
+		return draft, fusion.E(fusion.BadRequest, "bad_precedence", "%v", err)
 	}
-	return x, nil
+	return draft, nil
 }
 
 type reportRequest struct {
@@ -116,7 +116,7 @@ type reportRequest struct {
 }
 
 func (a *API) report(r *http.Request, q reportRequest) (any, error) {
-	by, err := person(q.By)
+	by, err := userName(q.By)
 	if err != nil {
 		return nil, err
 	}
@@ -135,11 +135,11 @@ func (t *Terminal) rate() int64 {
 	return best
 }
 
-// export writes the file that is carried by hand. It completes the file before it sends anything, because
+// exportCourier writes the file that is carried by hand. It completes the file before it sends anything, because
 // half a file is useless.
-func (a *API) export(w http.ResponseWriter, r *http.Request) {
-	if a.with.Courier == nil {
-		a.refuse(w, r, errNoHand)
+func (a *API) exportCourier(w http.ResponseWriter, r *http.Request) {
+	if a.extras.Courier == nil {
+		a.refuse(w, r, errNoCourier)
 		return
 	}
 	f, err := os.CreateTemp("", "guantong-courier-*")
@@ -149,7 +149,7 @@ func (a *API) export(w http.ResponseWriter, r *http.Request) {
 	}
 	// The temporary file isn't needed any more.
 	defer func() { _ = errors.Join(f.Close(), os.Remove(f.Name())) }()
-	n, err := a.with.Courier.Export(r.Context(), f)
+	n, err := a.extras.Courier.Export(r.Context(), f)
 	if err == nil {
 		_, err = f.Seek(0, io.SeekStart)
 	}
@@ -162,10 +162,10 @@ func (a *API) export(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(w, f) // fails only if the client has gone
 }
 
-func (a *API) courier(r *http.Request) (any, error) {
-	if a.with.Courier == nil {
-		return nil, errNoHand
+func (a *API) importCourier(r *http.Request) (any, error) {
+	if a.extras.Courier == nil {
+		return nil, errNoCourier
 	}
-	in, err := a.with.Courier.Import(r.Context(), r.Body)
+	in, err := a.extras.Courier.Import(r.Context(), r.Body)
 	return in, err
 }

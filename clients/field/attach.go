@@ -13,13 +13,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
-// maxSent is the largest file that a terminal sends, in octets.
-const maxSent = 4 << 20
+// maxSentFile is the largest file that a terminal sends, in octets.
+const maxSentFile = 4 << 20
 
 // attachments implements relay.Files with the files on the terminal's disk.
 type attachments struct {
 	*files.Store
-	largest int64
+	maxUnrequested int64 // octets
 
 	mu     sync.Mutex
 	wanted map[string]bool // large files that somebody asked for
@@ -31,7 +31,7 @@ func (a *attachments) Receive(name string, size int64) (relay.Part, error) {
 	a.mu.Lock()
 	wanted := a.wanted[name]
 	a.mu.Unlock()
-	if size > a.largest && !wanted {
+	if size > a.maxUnrequested && !wanted {
 		return nil, fusion.E(fusion.Busy, "not_asked_for", "a file of %d octets comes when it is asked for", size)
 	}
 	return a.Store.Receive(name, size)
@@ -51,15 +51,15 @@ func (t *Terminal) Send(ctx context.Context, by string, d Draft, f Enclosed) (En
 	if t.files == nil {
 		return Entry{}, errNoFiles
 	}
-	if len(f.Data) == 0 || len(f.Data) > maxSent {
-		return Entry{}, fusion.E(fusion.BadRequest, "bad_file", "a file of 1 to %d octets", maxSent)
+	if len(f.Data) == 0 || len(f.Data) > maxSentFile {
+		return Entry{}, fusion.E(fusion.BadRequest, "bad_file", "a file of 1 to %d octets", maxSentFile)
 	}
 	if !d.ID.IsZero() {
 		if e, err := t.Entry(d.ID); err == nil {
 			return e, nil // a repeated request, whose first answer was lost
 		}
 	}
-	if err := t.room(); err != nil {
+	if err := t.checkDiskSpace(); err != nil {
 		return Entry{}, err
 	}
 	hash, err := t.files.Put(f.Data)
@@ -84,15 +84,15 @@ func (t *Terminal) File(ctx context.Context, hash string) (io.ReadSeekCloser, er
 	if fusion.FaultOf(err) != fusion.NotFound {
 		return f, err
 	}
-	coming := false
+	known := false
 	x, err := state.Look(t.record, func(v *state.View) (x state.Content, err error) {
-		x, coming, err = v.Content(hash)
+		x, known, err = v.Content(hash)
 		return x, err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if !coming || x.Gone {
+	if !known || x.Gone {
 		return nil, fusion.E(fusion.NotFound, "file_unknown", "no file %s", hash)
 	}
 	t.files.mu.Lock()
@@ -112,5 +112,5 @@ func (t *Terminal) pruneFiles(ctx context.Context) error {
 	return err
 }
 
-// pruneEvery is how often such files are removed.
+// pruneEvery is how often pruneFiles runs.
 const pruneEvery = time.Hour

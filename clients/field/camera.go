@@ -33,20 +33,20 @@ type CameraConfig struct {
 // command can't change its rate, so it is restarted when the rate has changed much.
 type camera struct {
 	cfg  CameraConfig
-	kick chan struct{}
+	wake chan struct{}
 
 	mu     sync.Mutex
 	wanted uint64       // bit/s; 0: nobody watches
-	out    *media.Video // nil: not at a node
+	out    *media.Video // nil: not attached to a node
 }
 
 const (
-	cameraLeast = 64_000          // bit/s
-	cameraAgain = 2 * time.Second // before a command that ended by itself is restarted
-	cameraStays = 8 * time.Second // at one rate, unless that has become much too high
+	minCameraRate      = 64_000          // bit/s
+	cameraRestartDelay = 2 * time.Second // before a command that ended by itself is restarted
+	cameraRateHold     = 8 * time.Second // minimum time at one rate, unless that has become much too high
 )
 
-func newCamera(cfg CameraConfig) *camera { return &camera{cfg: cfg, kick: make(chan struct{}, 1)} }
+func newCamera(cfg CameraConfig) *camera { return &camera{cfg: cfg, wake: make(chan struct{}, 1)} }
 
 // attach registers the camera as a source at a node, for the terminal's groups.
 func (c *camera) attach(ctx context.Context, s *sdk.Session, t *Talk) error {
@@ -54,10 +54,10 @@ func (c *camera) attach(ctx context.Context, s *sdk.Session, t *Talk) error {
 	if err != nil {
 		return fmt.Errorf("camera: %w", err)
 	}
-	if _, err := s.Film(ctx, "camera", t.numbers()...); err != nil {
+	if _, err := s.Film(ctx, "camera", t.groupNumbers()...); err != nil {
 		return errors.Join(fmt.Errorf("camera: %w", err), out.Close())
 	}
-	c.set(func() {
+	c.update(func() {
 		if c.out != nil {
 			_ = c.out.Close() // its node may be lost
 		}
@@ -66,49 +66,51 @@ func (c *camera) attach(ctx context.Context, s *sdk.Session, t *Talk) error {
 	return nil
 }
 
-func (c *camera) set(f func()) {
+// update runs f under the lock, and wakes the run loop.
+func (c *camera) update(f func()) {
 	c.mu.Lock()
 	f()
 	c.mu.Unlock()
-	jobs.Poke(c.kick)
+	jobs.Poke(c.wake)
 }
 
-// rate receives the rate that the server wants.
-func (c *camera) rate(r sdk.VideoRate) {
+// setWantedRate receives the rate that the server wants.
+func (c *camera) setWantedRate(r sdk.VideoRate) {
 	if r.What == "camera" && r.Layer == 0 {
-		c.set(func() { c.wanted = r.BPS })
+		c.update(func() { c.wanted = r.BPS })
 	}
 }
 
-func (c *camera) now() (bps uint64, out *media.Video) {
+// target returns the rate at which to film (0: don't film), and the connection for the pictures.
+func (c *camera) target() (bps uint64, out *media.Video) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.wanted == 0 || c.out == nil {
 		return 0, c.out
 	}
-	return max(min(c.wanted, c.cfg.Most), cameraLeast), c.out
+	return max(min(c.wanted, c.cfg.Most), minCameraRate), c.out
 }
 
 // run films until ctx ends.
 func (c *camera) run(ctx context.Context) {
-	defer c.set(func() {
+	defer c.update(func() {
 		if c.out != nil {
 			_ = c.out.Close()
 			c.out = nil
 		}
 	})
 	for ctx.Err() == nil {
-		bps, _ := c.now()
+		bps, _ := c.target()
 		if bps == 0 {
 			select {
-			case <-c.kick:
+			case <-c.wake:
 			case <-ctx.Done():
 			}
 			continue
 		}
 		if err := c.film(ctx, bps); err != nil {
 			c.cfg.Log.WarnContext(ctx, "the camera's command has ended", "error", err)
-			jobs.Pause(ctx, cameraAgain)
+			jobs.Pause(ctx, cameraRestartDelay)
 		}
 	}
 }
@@ -117,10 +119,10 @@ func (c *camera) run(ctx context.Context) {
 func (c *camera) film(ctx context.Context, bps uint64) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	words := strings.NewReplacer("{bitrate}", strconv.FormatUint(bps, 10), "{kbitrate}", strconv.FormatUint(bps/1000, 10))
+	placeholders := strings.NewReplacer("{bitrate}", strconv.FormatUint(bps, 10), "{kbitrate}", strconv.FormatUint(bps/1000, 10))
 	args := make([]string, len(c.cfg.Command))
 	for i, a := range c.cfg.Command {
-		args[i] = words.Replace(a)
+		args[i] = placeholders.Replace(a)
 	}
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 	cmd.WaitDelay = time.Second
@@ -136,7 +138,7 @@ func (c *camera) film(ctx context.Context, bps uint64) error {
 		defer close(done)
 		c.read(out)
 	}()
-	changed := c.until(ctx, done, bps)
+	changed := c.waitForStop(ctx, done, bps)
 	cancel()
 	<-done
 	err = cmd.Wait()
@@ -146,22 +148,23 @@ func (c *camera) film(ctx context.Context, bps uint64) error {
 	return errors.Join(err, errors.New("it has no more pictures"))
 }
 
-// until waits until the command must be stopped. It returns false if the command has ended by itself.
-func (c *camera) until(ctx context.Context, done <-chan struct{}, bps uint64) bool {
+// waitForStop waits until the command must be stopped. It returns false if the command has ended by itself.
+func (c *camera) waitForStop(ctx context.Context, done <-chan struct{}, bps uint64) bool {
 	began := time.Now()
-	look := time.NewTicker(time.Second)
-	defer look.Stop()
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-done:
 			return false
 		case <-ctx.Done():
 			return true
-		case <-c.kick:
-		case <-look.C:
+		case <-c.wake:
+		case <-ticker.C:
 		}
-		now, _ := c.now()
-		if now == 0 || now < bps/2 || (now < bps*4/5 || now > bps*3/2) && time.Since(began) > cameraStays {
+		target, _ := c.target()
+		// Stop at once if nobody watches or the rate has halved. Smaller changes wait for cameraRateHold.
+		if target == 0 || target < bps/2 || (target < bps*4/5 || target > bps*3/2) && time.Since(began) > cameraRateHold {
 			return true
 		}
 	}
@@ -176,7 +179,7 @@ func (c *camera) read(r io.Reader) {
 	for {
 		n, err := r.Read(b)
 		split.Push(b[:n], func(data []byte) {
-			if _, out := c.now(); out != nil {
+			if _, out := c.target(); out != nil {
 				at := uint32(time.Since(began).Milliseconds() * (video.ClockRate / 1000))
 				// Packets that can't be sent are lost, as on any path.
 				packer.Pack(0, frame.Picture{Time: at, Data: data}, func(p *video.Packet) { _ = out.Send(p) })

@@ -20,20 +20,20 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// eye is a viewer that joins packets into pictures.
-type eye struct {
-	join *frame.Joiner
-	seen chan frame.Picture
+// fakeViewer joins the packets that it gets into pictures.
+type fakeViewer struct {
+	joiner *frame.Joiner
+	seen   chan frame.Picture
 }
 
-func (e *eye) Outlet() video.Outlet         { return e }
-func (e *eye) Begin(video.Info) (int, bool) { return 0, true }
-func (e *eye) Show(int, video.Shown)        {}
-func (e *eye) End(int, string)              {}
-func (e *eye) Deliver(p *video.Packet, to []video.Target) {
+func (e *fakeViewer) Outlet() video.Outlet         { return e }
+func (e *fakeViewer) Begin(video.Info) (int, bool) { return 0, true }
+func (e *fakeViewer) Show(int, video.Shown)        {}
+func (e *fakeViewer) End(int, string)              {}
+func (e *fakeViewer) Deliver(p *video.Packet, to []video.Target) {
 	c := *p
 	c.Seq, c.Time = to[0].Seq, to[0].Time
-	if pic, ok := e.join.Push(&c); ok {
+	if pic, ok := e.joiner.Push(&c); ok {
 		select {
 		case e.seen <- pic:
 		default:
@@ -68,7 +68,7 @@ func TestACommandIsACamera(t *testing.T) {
 	if _, err := client.Login(t.Context(), "alice", apitest.Password, ""); err != nil {
 		t.Fatal(err)
 	}
-	s, err := client.Open(t.Context(), -1, sdk.Handler{VideoRate: c.rate})
+	s, err := client.Open(t.Context(), -1, sdk.Handler{VideoRate: c.setWantedRate})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,15 +91,15 @@ func TestACommandIsACamera(t *testing.T) {
 		}
 		<-changed
 	}
-	e := &eye{join: frame.NewJoiner(video.H264), seen: make(chan frame.Picture, 100)}
+	e := &fakeViewer{joiner: frame.NewJoiner(video.H264), seen: make(chan frame.Picture, 100)}
 	view, err := h.Video.Watch(source, e)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer view.Close()
-	for keys, pictures := 0, 0; keys < 2 || pictures < 10; pictures++ {
+	for keyFrames, pictures := 0, 0; keyFrames < 2 || pictures < 10; pictures++ {
 		if pic := <-e.seen; pic.Key {
-			keys++
+			keyFrames++
 		}
 	}
 }

@@ -30,21 +30,21 @@ import (
 
 const unit = fusion.Number(10811)
 
-// memory is a store that can be full or fail.
-type memory struct {
+// memoryStore is a store that can be full or fail.
+type memoryStore struct {
 	mu  sync.Mutex
 	mem *kv.Memory
 	err error
 }
 
-func (m *memory) View(f func(kv.Reader) error) error {
+func (m *memoryStore) View(f func(kv.Reader) error) error {
 	m.mu.Lock()
 	mem := m.mem.Clone() // a Scan marks the Memory, so two readers can't share one
 	m.mu.Unlock()
 	return f(mem)
 }
 
-func (m *memory) Update(f func(kv.Tx) error) error {
+func (m *memoryStore) Update(f func(kv.Tx) error) error {
 	if m.err != nil {
 		return m.err
 	}
@@ -78,16 +78,16 @@ func credential(t *testing.T) pki.Credential {
 }
 
 type device struct {
-	t        *testing.T
-	store    *memory
-	files    *files.Store
-	c        pki.Credential
-	terminal *field.Terminal
-	api      *field.API
+	t          *testing.T
+	store      *memoryStore
+	files      *files.Store
+	credential pki.Credential
+	terminal   *field.Terminal
+	api        *field.API
 }
 
 func newDevice(t *testing.T) *device {
-	d := &device{t: t, store: &memory{mem: kv.NewMemory()}, c: credential(t)}
+	d := &device{t: t, store: &memoryStore{mem: kv.NewMemory()}, credential: credential(t)}
 	d.start()
 	return d
 }
@@ -96,7 +96,7 @@ func newDevice(t *testing.T) *device {
 func (d *device) start() {
 	d.t.Helper()
 	var err error
-	if d.terminal, err = field.New(d.t.Context(), field.Config{Credential: d.c, Incarnation: 1<<32 | 9, Store: d.store, Files: d.files}); err != nil {
+	if d.terminal, err = field.New(d.t.Context(), field.Config{Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Files: d.files}); err != nil {
 		d.t.Fatal(err)
 	}
 	d.api = field.NewAPI(d.terminal, "word", field.Extras{}, slog.New(slog.DiscardHandler))
@@ -124,12 +124,12 @@ func (d *device) messages() []field.Entry {
 	return list
 }
 
-const hello = `{"id":"000102030405060708090a0b0c0d0e0f","to":[10001],"text":"桥断了","precedence":"flash","by":"王"}`
+const messageBody = `{"id":"000102030405060708090a0b0c0d0e0f","to":[10001],"text":"桥断了","precedence":"flash","by":"王"}`
 
 func TestAMessageIsAcceptedHereOnceAndSurvivesARestart(t *testing.T) {
 	d := newDevice(t)
 	for range 2 {
-		if code, m := d.call("POST", "/v1/messages", hello); code != http.StatusOK || m["where"] != "accepted_here" || m["by"] != "王" {
+		if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusOK || m["where"] != "accepted_here" || m["by"] != "王" {
 			t.Fatal(code, m)
 		}
 		d.start()
@@ -148,13 +148,13 @@ func TestAMessageIsAcceptedHereOnceAndSurvivesARestart(t *testing.T) {
 
 func TestWithoutTheTokenNothingIsToldOrTaken(t *testing.T) {
 	d := newDevice(t)
-	for _, word := range []string{"", "Bearer ", "Bearer wor", "Bearer word2", "word"} {
-		r := httptest.NewRequest("POST", "/v1/messages", strings.NewReader(hello))
-		r.Header.Set("Authorization", word)
+	for _, header := range []string{"", "Bearer ", "Bearer wor", "Bearer word2", "word"} {
+		r := httptest.NewRequest("POST", "/v1/messages", strings.NewReader(messageBody))
+		r.Header.Set("Authorization", header)
 		w := httptest.NewRecorder()
 		d.api.ServeHTTP(w, r)
 		if w.Code != http.StatusForbidden {
-			t.Errorf("%q: %d", word, w.Code)
+			t.Errorf("%q: %d", header, w.Code)
 		}
 	}
 	if list := d.messages(); len(list) != 0 {
@@ -192,15 +192,15 @@ func TestBadRequestsAreAnswered(t *testing.T) {
 func TestAFullDiskRefusesAndIsTriedAgainABrokenOneIsNot(t *testing.T) {
 	d := newDevice(t)
 	d.store.err = fusion.E(fusion.Full, "disk_reserve", "no room")
-	if code, m := d.call("POST", "/v1/messages", hello); code != http.StatusInsufficientStorage {
+	if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusInsufficientStorage {
 		t.Fatal(code, m)
 	}
 	d.store.err = nil
-	if code, m := d.call("POST", "/v1/messages", hello); code != http.StatusOK {
+	if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusOK {
 		t.Fatal(code, m)
 	}
 	d.store.err = io.ErrUnexpectedEOF
-	other := strings.Replace(hello, "0001", "0002", 1)
+	other := strings.Replace(messageBody, "0001", "0002", 1)
 	if code, m := d.call("POST", "/v1/messages", other); code != http.StatusInternalServerError {
 		t.Fatal(code, m)
 	}
@@ -209,7 +209,7 @@ func TestAFullDiskRefusesAndIsTriedAgainABrokenOneIsNot(t *testing.T) {
 		t.Fatal(code, m)
 	}
 	if code, _ := d.call("GET", "/v1/messages", ""); code != http.StatusInternalServerError {
-		t.Fatal("what may never have reached the disk is shown")
+		t.Fatal("messages are listed after the store failed, though they may not be on the disk")
 	}
 	d.start()
 	if code, m := d.call("POST", "/v1/messages", other); code != http.StatusOK {
@@ -219,20 +219,20 @@ func TestAFullDiskRefusesAndIsTriedAgainABrokenOneIsNot(t *testing.T) {
 
 func TestAnotherTerminalsRecordIsNotTakenUp(t *testing.T) {
 	d := newDevice(t)
-	if _, err := field.New(t.Context(), field.Config{Credential: d.c, Incarnation: 2<<32 | 1, Store: d.store}); err == nil {
-		t.Fatal("a record of another incarnation was taken up")
+	if _, err := field.New(t.Context(), field.Config{Credential: d.credential, Incarnation: 2<<32 | 1, Store: d.store}); err == nil {
+		t.Fatal("the terminal opened the record of another incarnation")
 	}
 }
 
 func TestAClockFromBeforeTheCredentialIsNotBelieved(t *testing.T) {
 	d := newDevice(t)
-	if code, m := d.call("POST", "/v1/messages", hello); code != http.StatusOK {
+	if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusOK {
 		t.Fatal(code, m)
 	}
 	last := d.messages()[0].At
 	wrong := time.UnixMilli(0) // as if the clock's battery were empty
 	var err error
-	d.terminal, err = field.New(t.Context(), field.Config{Credential: d.c, Incarnation: 1<<32 | 9, Store: d.store, Now: func() time.Time { return wrong }})
+	d.terminal, err = field.New(t.Context(), field.Config{Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Now: func() time.Time { return wrong }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestAnAlertSaysWhereTheTerminalIs(t *testing.T) {
 func TestEventsWaitUntilSomethingHappens(t *testing.T) {
 	c := credential(t)
 	bubble.Test(t, func(t *testing.T) {
-		d := &device{t: t, store: &memory{mem: kv.NewMemory()}, c: c}
+		d := &device{t: t, store: &memoryStore{mem: kv.NewMemory()}, credential: c}
 		d.start()
 		s, err := d.terminal.Status()
 		if err != nil {
@@ -269,7 +269,7 @@ func TestEventsWaitUntilSomethingHappens(t *testing.T) {
 		synctest.Wait()
 		select {
 		case err := <-done:
-			t.Fatal("it did not wait", err)
+			t.Fatal("Wait returned before any event:", err)
 		default:
 		}
 		if _, err := d.terminal.Write(ctx, "field", field.Draft{To: []fusion.Number{10001}, Text: "到", Precedence: fusion.Routine}); err != nil {
@@ -302,14 +302,14 @@ func TestTheDescriptionNamesEveryCallAndNoOther(t *testing.T) {
 		delete(described, call)
 	}
 	for call := range described {
-		t.Errorf("%s is described and not there", call)
+		t.Errorf("%s is described, but has no handler", call)
 	}
 }
 
 // Both ends compute the ID. An ID that was refused isn't used again.
 func TestATextsIDTakesNoOctetsOfAThinBearer(t *testing.T) {
 	d := newDevice(t)
-	for i, text := range []string{"一", "", "二", "三"} {
+	for i, text := range []string{"一", "", "二", "三"} { // the empty text is refused
 		if i == 3 {
 			d.start()
 		}
@@ -321,14 +321,14 @@ func TestATextsIDTakesNoOctetsOfAThinBearer(t *testing.T) {
 	if list := d.messages(); len(list) != 3 {
 		t.Errorf("%d messages of 3", len(list))
 	}
-	const life = 1<<32 | 9
-	list, err := state.NewView(d.store.mem).Outgoing(1, life, 0, 10)
+	const incarnation = 1<<32 | 9
+	list, err := state.NewView(d.store.mem).Outgoing(1, incarnation, 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
 	computed := 0
 	for _, o := range list {
-		if o.ID == compact.ThinID(unit.Terminal(), life, 1, o.Seq) {
+		if o.ID == compact.ThinID(unit.Terminal(), incarnation, 1, o.Seq) {
 			computed++
 		}
 	}

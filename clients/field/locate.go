@@ -21,9 +21,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// LocatorConfig says where the terminal's position comes from, and how often it is reported.
+// LocatorConfig says where the terminal's location comes from, and how often it is reported.
 type LocatorConfig struct {
-	GPSD    string        // host:port of gpsd, or else
+	GPSD    string        // host:port of gpsd; if empty, Command is used
 	Command []string      // a command that prints "latitude longitude [metres]" or a TPV object of gpsd
 	Every   time.Duration // between two reports
 	Moved   float64       // metres; a terminal that moved less reports only every tenth time
@@ -31,25 +31,26 @@ type LocatorConfig struct {
 	Log     *slog.Logger
 }
 
-// Locator reports the terminal's position.
+// Locator reports the terminal's location.
 type Locator struct {
-	cfg   LocatorConfig
-	set   func(context.Context, state.Fix) error
-	last  state.Fix
-	at    time.Time // of the last report
-	quiet bool      // the source's failure was logged
+	cfg           LocatorConfig
+	set           func(context.Context, state.Fix) error
+	last          state.Fix
+	reportedAt    time.Time
+	failureLogged bool
 }
 
-// NewLocator returns a Locator that passes positions to set, one at a time.
+// NewLocator returns a Locator that passes fixes to set, one at a time.
 func NewLocator(cfg LocatorConfig, set func(context.Context, state.Fix) error) *Locator {
 	return &Locator{cfg: cfg, set: set}
 }
 
 const (
-	locateAgain   = 10 * time.Second // after the source failed
-	locateLimit   = 20 * time.Second // for a command
-	maxReportLine = 16 << 10
-	stillTimes    = 10
+	locateRetryDelay    = 10 * time.Second // after the source failed
+	locateTimeout       = 20 * time.Second // for a command
+	maxReportLine       = 16 << 10
+	stationaryIntervals = 10 // a terminal that doesn't move reports once in this many intervals
+	gpsdMode2D          = 2  // the lowest TPV mode that has a fix
 )
 
 // Run reports until ctx ends. A source that fails is tried again.
@@ -59,13 +60,13 @@ func (l *Locator) Run(ctx context.Context) {
 		wait := l.cfg.Every
 		if l.cfg.GPSD != "" {
 			err = l.watch(ctx)
-			wait = locateAgain
+			wait = locateRetryDelay
 		} else {
 			err = l.command(ctx)
 		}
-		if err != nil && ctx.Err() == nil && !l.quiet {
+		if err != nil && ctx.Err() == nil && !l.failureLogged {
 			l.cfg.Log.WarnContext(ctx, "where the terminal is cannot be learnt", "error", err)
-			l.quiet = true
+			l.failureLogged = true
 		}
 		jobs.Pause(ctx, wait)
 	}
@@ -100,7 +101,7 @@ func (l *Locator) watch(ctx context.Context) error {
 }
 
 func (l *Locator) command(ctx context.Context) error {
-	limited, cancel := context.WithTimeout(ctx, locateLimit)
+	limited, cancel := context.WithTimeout(ctx, locateTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(limited, l.cfg.Command[0], l.cfg.Command[1:]...)
 	var out bytes.Buffer
@@ -132,23 +133,23 @@ func (l *limitedWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// report passes a position on when it is due, because each report costs room on a thin link.
+// report passes a fix on only when it is due, because each report costs room on a thin link.
 func (l *Locator) report(ctx context.Context, f state.Fix) error {
 	now := l.cfg.Now()
-	l.quiet = false
-	since := now.Sub(l.at)
-	if !l.at.IsZero() && (since < l.cfg.Every || distance(l.last, f) < l.cfg.Moved && since < stillTimes*l.cfg.Every) {
+	l.failureLogged = false
+	since := now.Sub(l.reportedAt)
+	if !l.reportedAt.IsZero() && (since < l.cfg.Every || distance(l.last, f) < l.cfg.Moved && since < stationaryIntervals*l.cfg.Every) {
 		return nil
 	}
 	f.At = state.Millis(now.UnixMilli())
 	if err := l.set(ctx, f); err != nil {
 		return err
 	}
-	l.last, l.at = f, now
+	l.last, l.reportedAt = f, now
 	return nil
 }
 
-// distance returns the distance of two positions in metres. Up to some hundred kilometres its error is a few
+// distance returns the distance of two fixes in metres. Up to some hundred kilometres its error is a few
 // per mille.
 func distance(a, b state.Fix) float64 {
 	const degree = 111_195 // metres
@@ -156,18 +157,18 @@ func distance(a, b state.Fix) float64 {
 	return degree * math.Hypot(x, a.Lat-b.Lat)
 }
 
-// parseTPV parses a report of gpsd. It skips other classes, and reports without a position.
+// parseTPV parses a time-position-velocity report of gpsd. It skips other classes, and reports without a fix.
 func parseTPV(line []byte) (f state.Fix, ok bool) {
 	var x struct {
 		Class string   `json:"class"`
 		Mode  int      `json:"mode"`
 		Lat   *float64 `json:"lat"`
 		Lon   *float64 `json:"lon"`
-		Eph   float64  `json:"eph"`
+		Eph   float64  `json:"eph"` // estimated errors in metres: horizontal, longitude, latitude
 		Epx   float64  `json:"epx"`
 		Epy   float64  `json:"epy"`
 	}
-	if json.Unmarshal(line, &x) != nil || x.Class != "TPV" || x.Mode < 2 || x.Lat == nil || x.Lon == nil {
+	if json.Unmarshal(line, &x) != nil || x.Class != "TPV" || x.Mode < gpsdMode2D || x.Lat == nil || x.Lon == nil {
 		return f, false
 	}
 	f = state.Fix{Lat: *x.Lat, Lon: *x.Lon, Accuracy: x.Eph}

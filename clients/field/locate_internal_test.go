@@ -49,29 +49,29 @@ func FuzzParseReport(f *testing.F) {
 
 func TestWhoMovesSaysSoAndWhoStandsStillSeldom(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		var said []state.Fix
+		var reported []state.Fix
 		l := NewLocator(LocatorConfig{Every: time.Minute, Moved: 50, Now: time.Now}, func(_ context.Context, f state.Fix) error {
-			said = append(said, f)
+			reported = append(reported, f)
 			return nil
 		})
-		tell := func(lat float64) {
+		feed := func(lat float64) {
 			if err := l.report(t.Context(), state.Fix{Lat: lat, Lon: 103}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for range 9 * 60 { // nine minutes of a receiver that reports each second and doesn't move
-			tell(31)
+			feed(31)
 			<-time.After(time.Second)
 		}
-		if len(said) != 1 {
-			t.Fatalf("%d reports of who stands still", len(said))
+		if len(reported) != 1 {
+			t.Fatalf("%d reports while standing still, want 1", len(reported))
 		}
 		for i := range 3 * 60 {
-			tell(31 + float64(i)/10_000) // 11 m/s
+			feed(31 + float64(i)/10_000) // 11 m/s
 			<-time.After(time.Second)
 		}
-		if len(said) != 4 {
-			t.Fatalf("%d reports of who moved for three minutes", len(said)-1)
+		if len(reported) != 4 {
+			t.Fatalf("%d reports in three minutes of moving, want 3", len(reported)-1)
 		}
 	})
 }
@@ -88,9 +88,9 @@ func TestGPSDIsWatched(t *testing.T) {
 			return
 		}
 		defer func() { _ = conn.Close() }()
-		ask := make([]byte, 64)
-		if n, err := conn.Read(ask); err != nil || string(ask[:7]) != "?WATCH=" {
-			t.Errorf("%q, %v", ask[:n], err)
+		request := make([]byte, 64)
+		if n, err := conn.Read(request); err != nil || string(request[:7]) != "?WATCH=" {
+			t.Errorf("%q, %v", request[:n], err)
 		}
 		_, _ = io.WriteString(conn, sky+"\n"+noFix+"\n"+tpv+"\n")
 	}()

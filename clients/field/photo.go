@@ -24,12 +24,12 @@ import (
 
 // The limits of photos.
 const (
-	MaxPhoto     = 24 << 20 // octets, before scaling
-	maxPixels    = 24_000_000
-	photoSeconds = 60
-	minPhoto     = 6 << 10 // octets; a smaller photo is useless
-	bestPhoto    = 1 << 20
-	scaleLimit   = time.Minute
+	MaxPhoto       = 24 << 20 // octets, before scaling
+	maxPixels      = 24_000_000
+	photoSeconds   = 60
+	minPhotoBudget = 6 << 10 // octets; a smaller photo is useless
+	maxPhotoBudget = 1 << 20
+	scaleTimeout   = time.Minute
 )
 
 // steps are tried in turn until the photo is small enough.
@@ -41,11 +41,11 @@ func PhotoBudget(rate int64) int {
 	if rate <= 0 {
 		rate = 16_000
 	}
-	return int(max(minPhoto, min(bestPhoto, rate*photoSeconds/8)))
+	return int(max(minPhotoBudget, min(maxPhotoBudget, rate*photoSeconds/8)))
 }
 
 // Scale makes a JPEG of at most budget octets from a photo, or the smallest that it can. It removes metadata,
-// such as position and camera.
+// such as location and camera.
 func Scale(photo io.Reader, budget int) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(photo, MaxPhoto+1))
 	if err != nil {
@@ -88,26 +88,39 @@ func shrunk(m image.Image, edge int) image.Image {
 	return to
 }
 
-// orientation returns how the camera was held, from the Exif part of a JPEG (tag 0x0112), or 1 if that is
-// missing.
+// JPEG markers and Exif values.
+const (
+	markerPrefix      = 0xff
+	markerStartOfScan = 0xda
+	markerAPP1        = 0xe1
+	exifHeader        = "Exif\x00\x00"
+	exifEntrySize     = 12
+	tagOrientation    = 0x0112
+	orientationNormal = 1
+)
+
+// orientation returns how the camera was held, from the Exif segment of a JPEG, or orientationNormal if that
+// is missing. A segment has a marker of two octets, then a length of two octets that includes itself.
 func orientation(data []byte) int {
-	for i := 2; i+4 <= len(data) && data[i] == 0xff && data[i+1] != 0xda; {
+	for i := 2; i+4 <= len(data) && data[i] == markerPrefix && data[i+1] != markerStartOfScan; {
 		n := int(data[i+2])<<8 | int(data[i+3])
 		if n < 2 || i+2+n > len(data) {
-			return 1
+			return orientationNormal
 		}
-		part := data[i+4 : i+2+n]
-		if data[i+1] == 0xe1 && bytes.HasPrefix(part, []byte("Exif\x00\x00")) {
-			return exifOrientation(part[6:])
+		segment := data[i+4 : i+2+n]
+		if data[i+1] == markerAPP1 && bytes.HasPrefix(segment, []byte(exifHeader)) {
+			return exifOrientation(segment[len(exifHeader):])
 		}
 		i += 2 + n
 	}
-	return 1
+	return orientationNormal
 }
 
+// exifOrientation searches the first directory of TIFF data. The header has the byte order at offset 0 and
+// the directory's offset at 4. The directory has a count, then entries with the tag at 0 and the value at 8.
 func exifOrientation(tiff []byte) int {
 	if len(tiff) < 8 {
-		return 1
+		return orientationNormal
 	}
 	order := binary.ByteOrder(binary.LittleEndian)
 	if tiff[0] == 'M' {
@@ -115,48 +128,56 @@ func exifOrientation(tiff []byte) int {
 	}
 	at := order.Uint32(tiff[4:])
 	if uint64(at)+2 > uint64(len(tiff)) {
-		return 1
+		return orientationNormal
 	}
 	entries := tiff[at+2:]
-	for entry := range slices.Chunk(entries[:min(len(entries), 12*int(order.Uint16(tiff[at:])))], 12) {
-		if len(entry) == 12 && order.Uint16(entry) == 0x0112 {
+	for entry := range slices.Chunk(entries[:min(len(entries), exifEntrySize*int(order.Uint16(tiff[at:])))], exifEntrySize) {
+		if len(entry) == exifEntrySize && order.Uint16(entry) == tagOrientation {
 			return int(order.Uint16(entry[8:]))
 		}
 	}
-	return 1
+	return orientationNormal
 }
 
-// upright rotates a picture according to how its camera was held.
-func upright(m image.Image, how int) image.Image {
-	if how < 2 || how > 8 {
+// upright rotates or mirrors a picture according to its Exif orientation.
+func upright(m image.Image, orient int) image.Image {
+	if orient < 2 || orient > 8 {
 		return m
 	}
 	m = shrunk(m, steps[0].edge)
 	w, h := float64(m.Bounds().Dx()), float64(m.Bounds().Dy())
-	turn := [...]f64.Aff3{{-1, 0, w, 0, 1, 0}, {-1, 0, w, 0, -1, h}, {1, 0, 0, 0, -1, h}, {0, 1, 0, 1, 0, 0}, {0, -1, h, 1, 0, 0}, {0, -1, h, -1, 0, w}, {0, 1, 0, -1, 0, w}}[how-2]
+	transform := [...]f64.Aff3{
+		{-1, 0, w, 0, 1, 0},  // 2: mirror left to right
+		{-1, 0, w, 0, -1, h}, // 3: rotate by 180°
+		{1, 0, 0, 0, -1, h},  // 4: mirror top to bottom
+		{0, 1, 0, 1, 0, 0},   // 5: transpose
+		{0, -1, h, 1, 0, 0},  // 6: rotate clockwise
+		{0, -1, h, -1, 0, w}, // 7: transpose across the other diagonal
+		{0, 1, 0, -1, 0, w},  // 8: rotate anticlockwise
+	}[orient-2]
 	to := image.NewRGBA(image.Rect(0, 0, int(w), int(h)))
-	if how >= 5 {
+	if orient >= 5 { // width and height change places
 		to = image.NewRGBA(image.Rect(0, 0, int(h), int(w)))
 	}
-	draw.NearestNeighbor.Transform(to, turn, m, m.Bounds(), draw.Src, nil)
+	draw.NearestNeighbor.Transform(to, transform, m, m.Bounds(), draw.Src, nil)
 	return to
 }
 
 // ScaleApart scales a photo in another process, which frees its memory at once and can't harm this one if the
 // picture is damaged. {octets} in the command is replaced by the budget.
 func ScaleApart(ctx context.Context, command []string, photo io.Reader) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, scaleLimit)
+	ctx, cancel := context.WithTimeout(ctx, scaleTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.WaitDelay = time.Second
 	cmd.Stdin = io.LimitReader(photo, MaxPhoto+1)
-	var out, said bytes.Buffer
-	cmd.Stdout = &limitedWriter{w: &out, left: maxSent + 1}
-	cmd.Stderr = &limitedWriter{w: &said, left: 1000}
+	var out, stderr bytes.Buffer
+	cmd.Stdout = &limitedWriter{w: &out, left: maxSentFile + 1}
+	cmd.Stderr = &limitedWriter{w: &stderr, left: 1000}
 	if err := cmd.Run(); err != nil {
-		return nil, fusion.E(fusion.BadRequest, "bad_photo", "%s", errors.Join(err, fmt.Errorf("%s", bytes.TrimSpace(said.Bytes()))).Error())
+		return nil, fusion.E(fusion.BadRequest, "bad_photo", "%s", errors.Join(err, fmt.Errorf("%s", bytes.TrimSpace(stderr.Bytes()))).Error())
 	}
-	if out.Len() == 0 || out.Len() > maxSent {
+	if out.Len() == 0 || out.Len() > maxSentFile {
 		return nil, fusion.E(fusion.BadRequest, "bad_photo", "the command made a file of %d octets", out.Len())
 	}
 	return out.Bytes(), nil

@@ -54,18 +54,19 @@ func TestAPhotoFitsTheBearer(t *testing.T) {
 	}
 }
 
-// exif adds an orientation to a JPEG, as cameras do.
-func exif(photo []byte, how byte) []byte {
-	part := append([]byte("Exif\x00\x00"), "MM\x00*\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00"...)
-	part = append(part, how, 0, 0, 0, 0, 0, 0)
-	head := []byte{0xff, 0xd8, 0xff, 0xe1, 0, byte(len(part) + 2)}
-	return append(append(head, part...), photo[2:]...)
+// withOrientation adds an orientation to a JPEG, as cameras do.
+func withOrientation(photo []byte, orientation byte) []byte {
+	// A big-endian TIFF header, and a directory whose only entry is the orientation (tag 0x0112).
+	segment := append([]byte("Exif\x00\x00"), "MM\x00*\x00\x00\x00\x08\x00\x01\x01\x12\x00\x03\x00\x00\x00\x01\x00"...)
+	segment = append(segment, orientation, 0, 0, 0, 0, 0, 0)
+	head := []byte{0xff, 0xd8, 0xff, 0xe1, 0, byte(len(segment) + 2)} // start of image, APP1 marker, length
+	return append(append(head, segment...), photo[2:]...)
 }
 
 func TestAPhotoIsTurnedAsItWasTaken(t *testing.T) {
 	photo := asJPEG(t, picture(400, 200))
-	for how, red := range map[byte]image.Point{1: {10, 100}, 3: {390, 100}, 6: {100, 10}, 8: {100, 390}} {
-		small, err := field.Scale(bytes.NewReader(exif(photo, how)), 1<<20)
+	for orientation, red := range map[byte]image.Point{1: {10, 100}, 3: {390, 100}, 6: {100, 10}, 8: {100, 390}} {
+		small, err := field.Scale(bytes.NewReader(withOrientation(photo, orientation)), 1<<20)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,10 +75,10 @@ func TestAPhotoIsTurnedAsItWasTaken(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r, _, _, _ := m.At(red.X, red.Y).RGBA(); r>>8 < 150 {
-			t.Errorf("held as %d: not red at %v of %v", how, red, m.Bounds())
+			t.Errorf("orientation %d: not red at %v of %v", orientation, red, m.Bounds())
 		}
 		if bytes.Contains(small, []byte("Exif")) {
-			t.Error("what the camera noted is still there")
+			t.Error("the Exif data wasn't removed")
 		}
 	}
 }
@@ -96,6 +97,6 @@ func TestWhatIsNoPhotoIsRefused(t *testing.T) {
 }
 
 func FuzzScale(f *testing.F) {
-	f.Add(exif(asJPEG(f, picture(16, 16)), 6))
+	f.Add(withOrientation(asJPEG(f, picture(16, 16)), 6))
 	f.Fuzz(func(_ *testing.T, data []byte) { _, _ = field.Scale(bytes.NewReader(data), 4096) })
 }

@@ -26,11 +26,11 @@ type Store interface {
 // Record is a terminal's record. It applies commands one after the other, and each is on the disk before it
 // is answered. It is safe for concurrent use.
 type Record struct {
-	store   Store
-	machine *state.Machine
-	now     func() time.Time
-	random  io.Reader
-	made    int64 // ms UTC; the present time can't be earlier
+	store     Store
+	machine   *state.Machine
+	now       func() time.Time
+	random    io.Reader
+	notBefore int64 // ms UTC; the present time can't be earlier
 
 	mu      sync.Mutex // for writers; guards the fields below
 	hlc     *clock.HLC
@@ -40,15 +40,15 @@ type Record struct {
 	broken atomic.Pointer[fusion.Error]
 }
 
-// OpenRecord opens the record, which continues where it stopped. A clock with a time before made (ms UTC) is
-// ignored, because boards without a battery start in 1970.
-func OpenRecord(s Store, now func() time.Time, made int64, random io.Reader) (*Record, error) {
-	r := &Record{store: s, machine: state.New(), now: now, made: made, random: random, changed: make(chan struct{})}
-	high, err := state.Look(r, (*state.View).LastHLC)
+// OpenRecord opens the record, which continues where it stopped. A clock that is earlier than notBefore
+// (ms UTC) is ignored, because boards without a battery start in 1970.
+func OpenRecord(s Store, now func() time.Time, notBefore int64, random io.Reader) (*Record, error) {
+	r := &Record{store: s, machine: state.New(), now: now, notBefore: notBefore, random: random, changed: make(chan struct{})}
+	lastHLC, err := state.Look(r, (*state.View).LastHLC)
 	if err != nil {
 		return nil, fmt.Errorf("open record: %w", err)
 	}
-	r.hlc = clock.New(clock.Stamp(high))
+	r.hlc = clock.New(clock.Stamp(lastHLC))
 	return r, nil
 }
 
@@ -73,8 +73,8 @@ func (r *Record) NewID() (id fusion.ID, err error) {
 // time instead. The caller holds mu.
 func (r *Record) clock() int64 {
 	at := r.now().UnixMilli()
-	if at < r.made {
-		return max(r.made, r.hlc.Last().Millis())
+	if at < r.notBefore {
+		return max(r.notBefore, r.hlc.Last().Millis())
 	}
 	return at
 }

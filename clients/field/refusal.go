@@ -6,15 +6,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/bearer"
 )
 
-// homeRefusal follows whether the home site refuses this terminal, as it does after a revocation. The zero
-// value knows of no refusal.
+// homeRefusal tracks whether the home site refuses this terminal, as it does after a revocation. The zero
+// value means not refused.
 type homeRefusal struct {
 	mu      sync.Mutex
 	latest  *bearer.Connection // nil after its end was noted
 	refused bool               // by the last connection that has ended
 }
 
-// connected notes a new connection. The site hasn't judged our certificate yet.
+// connected notes a new connection. The site hasn't checked our certificate yet.
 func (r *homeRefusal) connected(c bearer.Connection) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -22,8 +22,9 @@ func (r *homeRefusal) connected(c bearer.Connection) {
 	r.latest = &c
 }
 
-// stands reports whether the site's last word was a refusal. The site accepts us again by greeting on a link.
-func (r *homeRefusal) stands(greeted bool) bool {
+// isRefused reports whether the site still refuses us. The caller sets greeted if the site has sent its
+// greeting on a link, which clears an earlier refusal.
+func (r *homeRefusal) isRefused(greeted bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if greeted && r.latest != nil {
@@ -33,6 +34,7 @@ func (r *homeRefusal) stands(greeted bool) bool {
 	return r.refused
 }
 
+// noteEnd updates refused if the latest connection has ended. The caller holds mu.
 func (r *homeRefusal) noteEnd() {
 	if r.latest == nil {
 		return

@@ -23,7 +23,7 @@ import (
 	"github.com/guantong-net/guantong/transports/internet"
 )
 
-func made[T any](v T, err error) T {
+func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)
 	}
@@ -37,37 +37,37 @@ func listenAsSite(t *testing.T, a *pki.Authority) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cert := made(tls.X509KeyPair(made(a.IssueNode(request, name, time.Now())), key))
+	cert := must(tls.X509KeyPair(must(a.IssueNode(request, name, time.Now())), key))
 	border := pki.Border{Self: name, Certificate: pki.Always(cert), Protocol: internet.Protocol, Now: time.Now,
 		CA: func(fusion.Site) []byte { return nil }}
-	port := made(quic.ListenAddr("127.0.0.1:0", border.Server(), nil))
+	port := must(quic.ListenAddr("127.0.0.1:0", border.Server(), nil))
 	t.Cleanup(func() { _ = port.Close() })
 	return port.Addr().String()
 }
 
 func TestARevokedTerminalAnswersAnAlertWithTheRefusalAndTheDutyNumber(t *testing.T) {
-	home := made(pki.NewAuthority("site 1", rand.Reader, time.Now()))
-	key := made(home.LetterKey())
+	home := must(pki.NewAuthority("site 1", rand.Reader, time.Now()))
+	key := must(home.LetterKey())
 	card := pki.Card{Site: 1, Name: "县", CA: home.Root().Raw, Key: key.Public().(ed25519.PublicKey),
-		Box: made(home.BoxKey()).PublicKey().Bytes()}
+		Box: must(home.BoxKey()).PublicKey().Bytes()}
 	c, _, err1 := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
 	cert, self, err2 := c.Certificate(1<<32, time.Now())
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	terminal := made(field.New(t.Context(), field.Config{
-		Credential: c, Incarnation: 1 << 32, Store: &memory{mem: kv.NewMemory()}, DutyNumber: "0577-67222222",
+	terminal := must(field.New(t.Context(), field.Config{
+		Credential: c, Incarnation: 1 << 32, Store: &memoryStore{mem: kv.NewMemory()}, DutyNumber: "0577-67222222",
 	}))
 	peers := []transports.Peer{{Site: 1, CA: card.CA, Addresses: []string{listenAsSite(t, home)}}}
 	b := internet.New(internet.Config{Self: self, Certificate: pki.Always(cert), Admit: terminal.Admit,
 		Dials: func() bool { return true }, Peers: func() []transports.Peer { return peers }})
-	outlet := made(internet.NewOutlet())
+	outlet := must(internet.NewOutlet())
 	b.Open(outlet)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	var running sync.WaitGroup
 	running.Go(func() { _ = terminal.Run(ctx, []transports.Bearer{b}, nil) })
 	defer func() { cancel(); running.Wait(); _ = outlet.Close() }()
-	for !made(terminal.Status()).Refused {
+	for !must(terminal.Status()).Refused {
 		select {
 		case <-ctx.Done():
 			t.Fatal("the terminal doesn't notice the refusal")
@@ -87,7 +87,7 @@ func TestOnlyARefusedCertificateCountsAsARefusal(t *testing.T) {
 	close(ended)
 	for _, reason := range []string{"timeout", bearer.CertificateRefused, bearer.OtherEnd + "this node stops"} {
 		err := d.terminal.Admit(bearer.Connection{Site: 1, Done: ended, Reason: func() string { return reason }})
-		if got := made(d.terminal.Status()).Refused; err != nil || got != (reason == bearer.CertificateRefused) {
+		if got := must(d.terminal.Status()).Refused; err != nil || got != (reason == bearer.CertificateRefused) {
 			t.Errorf("after %q: refused is %v, %v", reason, got, err)
 		}
 	}

@@ -20,7 +20,7 @@ type Report struct {
 	// Kind is an event code. A later report without one goes on with the last report's incident.
 	Kind     string            `json:"kind"`
 	Division string            `json:"division"` // empty: that of the home site
-	Lat      *float64          `json:"lat"`      // absent in a first report: the terminal's position
+	Lat      *float64          `json:"lat"`      // absent in a first report: the terminal's location
 	Lon      *float64          `json:"lon"`
 	Counts   map[string]int    `json:"counts"`
 	Supplies map[string]string `json:"supplies"`
@@ -28,10 +28,10 @@ type Report struct {
 }
 
 const (
-	// freshFix is how old the terminal's position may be to count as the incident's place.
-	freshFix = time.Hour
-	// searched is how many messages are searched for the last report.
-	searched = 500
+	// maxFixAge is how old the terminal's fix may be to count as the incident's location.
+	maxFixAge = time.Hour
+	// searchLimit is how many messages are searched for the last report.
+	searchLimit = 500
 )
 
 // Report accepts a report into the outbox. It is on the disk when this returns.
@@ -61,7 +61,7 @@ func (t *Terminal) continueReport(f *state.ReportForm, stage state.ReportStage) 
 	}
 	if stage == state.FirstReport {
 		fix, known := state.Find(t.record, (*state.View).Fix, t.unit)
-		if f.Lat == nil && f.Lon == nil && known && t.cfg.Now().Sub(time.UnixMilli(int64(fix.At))) < freshFix {
+		if f.Lat == nil && f.Lon == nil && known && t.cfg.Now().Sub(time.UnixMilli(int64(fix.At))) < maxFixAge {
 			f.Lat, f.Lon = &fix.Lat, &fix.Lon
 		}
 		return 0, f.Check()
@@ -85,25 +85,26 @@ func (t *Terminal) continueReport(f *state.ReportForm, stage state.ReportStage) 
 // lastReport finds the terminal's last report of a kind; "": of any kind.
 func (t *Terminal) lastReport(kind string) (report.Form, bool, error) {
 	list, err := state.Look(t.record, func(v *state.View) ([]state.Message, error) {
-		return v.Messages(state.MessageFilter{With: t.unit, Limit: searched})
+		return v.Messages(state.MessageFilter{With: t.unit, Limit: searchLimit})
 	})
 	// A photo repeats the text of its report, which may be an earlier one.
 	list = slices.DeleteFunc(list, func(m state.Message) bool { return m.From != t.unit || len(m.Attachments) > 0 })
 	for _, m := range list {
-		if f, is := report.Parse(m.Text); is && (kind == "" || kind == f.Event) {
+		if f, ok := report.Parse(m.Text); ok && (kind == "" || kind == f.Event) {
 			return f, true, nil
 		}
 	}
 	return report.Form{}, false, err
 }
 
-// photoOf returns the message that brings a photo to a report: the home site recognises the same text.
-func (t *Terminal) photoOf(id fusion.ID) (Draft, error) {
+// reportPhotoDraft returns the message that adds a photo to a report. It repeats the report's text, by which
+// the home site matches the two.
+func (t *Terminal) reportPhotoDraft(id fusion.ID) (Draft, error) {
 	e, err := t.Entry(id)
 	if err != nil {
 		return Draft{}, err
 	}
-	if _, is := report.Parse(e.Text); !is || e.From != t.unit {
+	if _, ok := report.Parse(e.Text); !ok || e.From != t.unit {
 		return Draft{}, fusion.E(fusion.BadRequest, "not_a_report", "message %s is no report of this terminal", id)
 	}
 	return Draft{To: e.To, Text: e.Text, Precedence: fusion.Priority}, nil

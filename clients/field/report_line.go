@@ -46,38 +46,39 @@ func (r *Report) readHead(word string) bool {
 			return true
 		}
 	}
-	code, is := strings.CutPrefix(word, "地点")
-	if is = is && r.Division == "" && code != "" && state.CheckCode(code) == nil; is {
+	code, ok := strings.CutPrefix(word, "地点")
+	if ok = ok && r.Division == "" && code != "" && state.CheckCode(code) == nil; ok {
 		r.Division = code
 	}
-	return is
+	return ok
 }
 
+// readFigure reads a count (失联7, dead=2) or the state of a supply (道路中断, road=partly).
 func (r *Report) readFigure(word string) bool {
 	for i, key := range report.CountKeys() {
-		digits, is := after(word, key, report.Count(i).Name())
-		if n, err := strconv.Atoi(strings.TrimRight(digits, "人间")); is && err == nil && n >= 0 && n <= report.MaxCount {
+		digits, ok := cutName(word, key, report.Count(i).Name())
+		if n, err := strconv.Atoi(strings.TrimRight(digits, "人间")); ok && err == nil && n >= 0 && n <= report.MaxCount {
 			r.Counts[key] = n
 			return true
 		}
 	}
 	for i, key := range report.SupplyKeys() {
-		said, is := after(word, key, report.Supply(i).Name())
+		value, ok := cutName(word, key, report.Supply(i).Name())
 		at := slices.IndexFunc([]report.State{report.Works, report.Partly, report.Cut}, func(s report.State) bool {
-			return said == s.Name() || said == report.StateKeys()[s]
+			return value == s.Name() || value == report.StateKeys()[s]
 		})
-		if is && at >= 0 {
-			r.Supplies[key] = report.StateKeys()[at+1]
+		if ok && at >= 0 {
+			r.Supplies[key] = report.StateKeys()[at+1] // the list above starts at report.Works, which is 1
 			return true
 		}
 	}
 	return false
 }
 
-// after returns what follows one of the names in a word.
-func after(word string, names ...string) (string, bool) {
+// cutName returns what follows one of the names in a word.
+func cutName(word string, names ...string) (string, bool) {
 	for _, name := range names {
-		if rest, is := strings.CutPrefix(word, name); is {
+		if rest, ok := strings.CutPrefix(word, name); ok {
 			return strings.TrimLeft(rest, "=:"), true
 		}
 	}

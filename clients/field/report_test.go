@@ -14,7 +14,7 @@ func TestTypedLinesBecomeOneChainOfCodedReports(t *testing.T) {
 	if code, m := d.call("PUT", "/v1/position", `{"lat":28.35121,"lon":120.6043}`); code != http.StatusOK {
 		t.Fatal(code, m)
 	}
-	for _, c := range [][2]string{
+	for _, c := range [][2]string{ // the typed line, and the message that it becomes
 		{"洪水　失联７人， 被困:35 道路中断 地点330324 堰塞湖溃决，请派冲锋舟", "【初报】地点330324 事件11A01 坐标28.3512N 120.6043E 失联7 被困35 道路中断 补充 堰塞湖溃决，请派冲锋舟"},
 		{"续报 死亡0 死亡人数不详", "【续报1】地点330324 事件11A01 死亡0 补充 死亡人数不详"},
 		{"follow_up dead=2 road=partly", "【续报2】地点330324 事件11A01 死亡2 道路部分中断"},

@@ -49,9 +49,9 @@ func capture(ctx context.Context, command []string, frame func([]int16) error) e
 		return nil
 	}
 	_, _ = io.Copy(io.Discard, out)
-	ended := cmd.Wait()
+	exitErr := cmd.Wait()
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		err = ended // the command has ended; its exit status counts
+		err = exitErr // the command has ended; its exit status counts
 	}
 	if err != nil {
 		return fmt.Errorf("record: %w", err)
@@ -65,11 +65,11 @@ type speaker struct {
 	log     *slog.Logger
 
 	mu      sync.Mutex
-	players map[int]*played
-	kick    chan struct{}
+	players map[int]*playback // by slot
+	wake    chan struct{}
 }
 
-type played struct {
+type playback struct {
 	*jitter.Player
 	last time.Time // when the last packet came
 }
@@ -79,7 +79,7 @@ type played struct {
 const speakerIdle = 2 * time.Second
 
 func newSpeaker(command []string, log *slog.Logger) *speaker {
-	return &speaker{command: command, log: log, players: make(map[int]*played), kick: make(chan struct{}, 1)}
+	return &speaker{command: command, log: log, players: make(map[int]*playback), wake: make(chan struct{}, 1)}
 }
 
 // put adds a received packet.
@@ -87,18 +87,18 @@ func (s *speaker) put(p media.Packet) {
 	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x := s.players[p.Slot]
-	if x == nil {
+	stream := s.players[p.Slot]
+	if stream == nil {
 		player, err := jitter.New(codec.Opus, jitter.Config{})
 		if err != nil {
 			return
 		}
-		x = &played{Player: player}
-		s.players[p.Slot] = x
+		stream = &playback{Player: player}
+		s.players[p.Slot] = stream
 	}
-	x.Put(p.Seq, p.Time, p.Payload, now)
-	x.last = now
-	jobs.Poke(s.kick)
+	stream.Put(p.Seq, p.Time, p.Payload, now)
+	stream.last = now
+	jobs.Poke(s.wake)
 }
 
 // mix adds up the next 20 ms of all streams. It returns false if there are none.
@@ -107,12 +107,12 @@ func (s *speaker) mix(now time.Time, sum *[codec.FrameSamples]int32) bool {
 	defer s.mu.Unlock()
 	clear(sum[:])
 	var one [codec.FrameSamples]int16
-	for slot, x := range s.players {
-		if now.Sub(x.last) > speakerIdle {
+	for slot, stream := range s.players {
+		if now.Sub(stream.last) > speakerIdle {
 			delete(s.players, slot)
 			continue
 		}
-		x.Frame(now, &one)
+		stream.Frame(now, &one)
 		for i, v := range one {
 			sum[i] += int32(v)
 		}
@@ -126,7 +126,7 @@ func (s *speaker) run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.kick:
+		case <-s.wake:
 		}
 		if err := s.play(ctx); err != nil && ctx.Err() == nil {
 			s.log.WarnContext(ctx, "speech cannot be played", "error", err)

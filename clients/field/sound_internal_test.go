@@ -18,19 +18,20 @@ import (
 
 func TestACommandIsTheMicrophone(t *testing.T) {
 	frames := 0
+	// 6500 octets are ten frames and an incomplete one.
 	err := capture(t.Context(), []string{"sh", "-c", "head -c 6500 /dev/zero"}, func(pcm []int16) error { frames++; return nil })
 	if err != nil || frames != 10 {
 		t.Fatalf("%d frames, %v", frames, err)
 	}
 	if err := capture(t.Context(), []string{"sh", "-c", "exit 3"}, func([]int16) error { return nil }); err == nil {
-		t.Error("a microphone that fails is not told of")
+		t.Error("no error from a command that fails")
 	}
 	if err := capture(t.Context(), []string{"/nonexistent/arecord"}, func([]int16) error { return nil }); err == nil {
-		t.Error("a microphone that is not there is not told of")
+		t.Error("no error from a command that doesn't exist")
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	if err := capture(ctx, []string{"cat", "/dev/zero"}, func([]int16) error { cancel(); return nil }); err != nil {
-		t.Errorf("a key that was released: %v", err)
+		t.Errorf("a cancelled capture: %v, want no error", err)
 	}
 }
 
@@ -102,7 +103,7 @@ func TestWhatComesIsPlayedByACommand(t *testing.T) {
 		raw, _ := os.ReadFile(file) // a missing file counts as silence
 		return loudFrames(raw)
 	}
-	// The tone goes on, because a speaker drops what has grown old while its command was starting.
+	// Keep sending the tone, because the speaker drops packets that grew old while its command was starting.
 	next := toneInto(t, s)
 	for tick, limit := time.Tick(20*time.Millisecond), time.After(time.Minute); played() < 30; next() {
 		select {

@@ -43,26 +43,26 @@ type Talk struct {
 	speaker *speaker
 	camera  *camera // nil: none
 
-	mu     sync.Mutex
-	roamer *sdk.Roamer // nil: not logged in
-	line   *media.Line
-	media  bool
-	why    string // why there is no live speech, if there is none
-	floors map[fusion.Talk]talk.Indication
-	press  *press
+	mu            sync.Mutex
+	roamer        *sdk.Roamer // nil: not logged in
+	line          *media.Line
+	mediaUp       bool
+	notLiveReason string
+	floors        map[fusion.Talk]talk.Indication
+	press         *press
 }
 
 // press is one press of the key to talk.
 type press struct {
-	group   fusion.Number
-	request fusion.ID
-	live    bool // live speech was possible, so the floor was requested
-	session *sdk.Session
-	granted bool
-	denied  string
-	ended   chan struct{}
-	stop    context.CancelFunc
-	let     bool // the key was released; guards against a second Release
+	group    fusion.Number
+	request  fusion.ID
+	live     bool // live speech was possible, so the floor was requested
+	session  *sdk.Session
+	granted  bool
+	denied   string // why the floor was denied or revoked
+	ended    chan struct{}
+	stop     context.CancelFunc
+	released bool // the key was released; guards against a second Release
 
 	held   [][]byte // the last 200 ms before the floor was granted
 	unsent int      // frames that weren't sent live
@@ -72,16 +72,17 @@ type press struct {
 }
 
 const (
-	heldFrames  = 10 // 200 ms
-	tolerated   = 25 // frames not sent live before the burst goes as a file: half a second
-	opusSamples = 960
+	heldFrames      = 10  // 200 ms
+	maxUnsentFrames = 25  // frames not sent live before the burst goes as a file: half a second
+	opusSamples     = 960 // in a frame: 20 ms at 48 kHz
+	framesPerSecond = 50
 
-	releaseLimit = 4 * time.Second // for the answer of a node that may have died
+	releaseTimeout = 4 * time.Second // for the answer of a node that may have died
 )
 
 // NewTalk creates a Talk. Run logs in.
 func NewTalk(cfg TalkConfig) *Talk {
-	t := &Talk{cfg: cfg, speaker: newSpeaker(cfg.Play, cfg.Log), floors: make(map[fusion.Talk]talk.Indication), why: "not logged in yet"}
+	t := &Talk{cfg: cfg, speaker: newSpeaker(cfg.Play, cfg.Log), floors: make(map[fusion.Talk]talk.Indication), notLiveReason: "not logged in yet"}
 	if len(cfg.Camera.Command) > 0 {
 		cfg.Camera.Log = cfg.Log
 		t.camera = newCamera(cfg.Camera)
@@ -89,8 +90,8 @@ func NewTalk(cfg TalkConfig) *Talk {
 	return t
 }
 
-// numbers returns the terminal's groups.
-func (t *Talk) numbers() (list []fusion.Number) {
+// groupNumbers returns the terminal's groups.
+func (t *Talk) groupNumbers() (list []fusion.Number) {
 	groups, err := t.cfg.Groups()
 	if err != nil {
 		return nil // until it attaches to another node, only dispatchers see the camera
@@ -114,8 +115,8 @@ type TalkState struct {
 	Floors []talk.Indication `json:"floors"` // who talks where
 }
 
-// at returns the session at a node, or nil. The caller holds mu.
-func (t *Talk) at() *sdk.Session {
+// nodeSession returns the session at a node, or nil. The caller holds mu.
+func (t *Talk) nodeSession() *sdk.Session {
 	if t.roamer == nil {
 		return nil
 	}
@@ -126,7 +127,7 @@ func (t *Talk) at() *sdk.Session {
 func (t *Talk) State() TalkState {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	s := TalkState{Live: t.at() != nil && t.media, Why: t.why, Floors: []talk.Indication{}}
+	s := TalkState{Live: t.nodeSession() != nil && t.mediaUp, Why: t.notLiveReason, Floors: []talk.Indication{}}
 	if s.Live {
 		s.Why = ""
 	}
@@ -158,8 +159,8 @@ func (t *Talk) Run(ctx context.Context) {
 	wait := time.Second
 	for ctx.Err() == nil {
 		began := time.Now()
-		err := t.session(ctx)
-		t.gone(err)
+		err := t.runSession(ctx)
+		t.sessionEnded(err)
 		if time.Since(began) > time.Minute {
 			wait = time.Second
 		}
@@ -168,25 +169,25 @@ func (t *Talk) Run(ctx context.Context) {
 	}
 }
 
-func (t *Talk) gone(err error) {
+func (t *Talk) sessionEnded(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.roamer, t.media, t.floors = nil, false, make(map[fusion.Talk]talk.Indication)
+	t.roamer, t.mediaUp, t.floors = nil, false, make(map[fusion.Talk]talk.Indication)
 	if err != nil {
-		t.why = err.Error()
+		t.notLiveReason = err.Error()
 	}
 }
 
-const loginLimit = 20 * time.Second
+const loginTimeout = 20 * time.Second
 
-// session logs in once, and returns when that log-in ends.
-func (t *Talk) session(ctx context.Context) error {
+// runSession logs in once, and returns when that log-in ends.
+func (t *Talk) runSession(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
 	client := sdk.New(t.cfg.Nodes[0], sdk.Options{TLS: t.cfg.TLS, Nodes: t.cfg.Nodes[1:]})
-	limited, stop := context.WithTimeout(ctx, loginLimit)
+	limited, stop := context.WithTimeout(ctx, loginTimeout)
 	reply, err := client.Login(limited, t.cfg.User, t.cfg.Password, "")
 	stop()
 	switch {
@@ -202,11 +203,12 @@ func (t *Talk) session(ctx context.Context) error {
 		return err
 	}
 	defer func() { _ = line.Close() }() // its node may be lost
-	handler := sdk.Handler{Floor: t.floor, Media: t.connected}
+	handler := sdk.Handler{Floor: t.onFloor, Media: t.setMediaUp}
 	if t.camera != nil {
-		handler.VideoRate = t.camera.rate
+		handler.VideoRate = t.camera.setWantedRate
 	}
-	roamer := client.Roam(sdk.RoamConfig{After: -1, Handler: handler, Attach: func(ctx context.Context, s *sdk.Session) error {
+	const fromNow = -1 // no past events
+	roamer := client.Roam(sdk.RoamConfig{After: fromNow, Handler: handler, Attach: func(ctx context.Context, s *sdk.Session) error {
 		if err := line.Attach(ctx, s.Offer); err != nil || t.camera == nil {
 			return err
 		}
@@ -219,31 +221,31 @@ func (t *Talk) session(ctx context.Context) error {
 	return roamer.Run(ctx)
 }
 
-func (t *Talk) connected(yes bool) {
+func (t *Talk) setMediaUp(up bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.media = yes
+	t.mediaUp = up
 }
 
 // join keeps the terminal in all its groups.
 func (t *Talk) join(ctx context.Context, r *sdk.Roamer) {
-	in := make(map[fusion.Number]bool)
+	joined := make(map[fusion.Number]bool)
 	for ctx.Err() == nil {
 		groups, err := t.cfg.Groups()
-		now := make(map[fusion.Number]bool)
+		wanted := make(map[fusion.Number]bool)
 		for _, g := range groups {
-			now[g.Number] = true
-			if err == nil && !in[g.Number] {
+			wanted[g.Number] = true
+			if err == nil && !joined[g.Number] {
 				if _, refused := r.Join(ctx, fusion.GroupTalk(g.Number), false); refused != nil {
 					t.cfg.Log.InfoContext(ctx, "a group is not joined", "group", g.Number, "error", refused)
 					continue
 				}
-				in[g.Number] = true
+				joined[g.Number] = true
 			}
 		}
-		for n := range in {
-			if err == nil && !now[n] {
-				delete(in, n)
+		for n := range joined {
+			if err == nil && !wanted[n] {
+				delete(joined, n)
 				// Fails only without a node, and then the terminal is in no group.
 				_ = r.Leave(ctx, fusion.GroupTalk(n))
 			}
@@ -252,8 +254,8 @@ func (t *Talk) join(ctx context.Context, r *sdk.Roamer) {
 	}
 }
 
-// floor handles an indication of floor control.
-func (t *Talk) floor(i talk.Indication) {
+// onFloor handles an indication of floor control.
+func (t *Talk) onFloor(i talk.Indication) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch i.Kind {
@@ -299,14 +301,14 @@ func (t *Talk) Press(group fusion.Number, emergency bool) (TalkState, error) {
 		cancel()
 		return TalkState{}, errPressed
 	}
-	t.press, p.session = p, t.at()
-	p.live = p.session != nil && t.media
+	t.press, p.session = p, t.nodeSession()
+	p.live = p.session != nil && t.mediaUp
 	roamer := t.roamer
 	t.mu.Unlock()
 	if p.live {
 		go func() { // recording starts before the floor is granted
 			if _, err := roamer.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group)}, Request: p.request, Emergency: emergency}); err != nil && ctx.Err() == nil {
-				t.floor(talk.Indication{Talk: fusion.GroupTalk(group), Kind: talk.Denied, Cause: fusion.ReasonOf(err)})
+				t.onFloor(talk.Indication{Talk: fusion.GroupTalk(group), Kind: talk.Denied, Cause: fusion.ReasonOf(err)})
 			}
 		}()
 	}
@@ -371,34 +373,35 @@ type Spoken struct {
 func (t *Talk) Release(ctx context.Context) (out Spoken, err error) {
 	t.mu.Lock()
 	p := t.press
-	again := p != nil && p.let
+	alreadyReleased := p != nil && p.released
 	if p != nil {
-		p.let = true
+		p.released = true
 	}
 	t.mu.Unlock()
-	if p == nil || again {
+	if p == nil || alreadyReleased {
 		return out, fusion.E(fusion.Conflict, "not_pressed", "the key is not pressed")
 	}
 	p.stop()
 	<-p.ended
 	t.mu.Lock()
 	t.press = nil
-	roamer, denied, lost := t.roamer, p.denied, t.at() != p.session
+	roamer, denied, nodeLost := t.roamer, p.denied, t.nodeSession() != p.session
 	t.mu.Unlock()
 	if p.live && roamer != nil {
-		limited, cancel := context.WithTimeout(ctx, releaseLimit)
-		lost = roamer.Release(limited) != nil || lost // a node that doesn't answer may have received nothing
+		limited, cancel := context.WithTimeout(ctx, releaseTimeout)
+		nodeLost = roamer.Release(limited) != nil || nodeLost // a node that doesn't answer may have received nothing
 		cancel()
 	}
 	p.unsent += len(p.held)
-	out = Spoken{Seconds: float64(p.frames) / 50, Unsent: float64(p.unsent) / 50, Denied: denied}
-	if denied != "" || p.frames < heldFrames || p.live && !lost && p.unsent <= tolerated {
+	out = Spoken{Seconds: float64(p.frames) / framesPerSecond, Unsent: float64(p.unsent) / framesPerSecond, Denied: denied}
+	// No file is sent if the floor was denied, the press was very short, or nearly all speech went out live.
+	if denied != "" || p.frames < heldFrames || p.live && !nodeLost && p.unsent <= maxUnsentFrames {
 		return out, nil
 	}
 	if err := p.ogg.Close(); err != nil {
 		return out, err
 	}
-	seconds := (p.frames + 25) / 50
+	seconds := (p.frames + framesPerSecond/2) / framesPerSecond
 	x, err := t.cfg.Keep(ctx, Draft{To: []fusion.Number{p.group}, Text: fmt.Sprintf("话音留言 %d 秒（未实时送达）", seconds), Precedence: fusion.Priority},
 		Enclosed{Name: "话音.ogg", Type: "audio/ogg", Data: p.file.Bytes()})
 	out.Stored = &x

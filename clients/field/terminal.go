@@ -28,11 +28,11 @@ type Config struct {
 	Credential  pki.Credential
 	Incarnation uint64
 	Store       Store
-	Files       *files.Store // attachments; nil: none are sent or received
-	Largest     int64        // octets; a larger attachment comes only when somebody asks for it
-	Room        func() error // returns an error if the disk has no room for what the user writes; may be nil
-	DutyNumber  string       // the telephone number that the user is given when no alert gets through
-	Keep        time.Duration
+	Files       *files.Store  // attachments; nil: none are sent or received
+	Largest     int64         // octets; a larger attachment comes only when somebody asks for it
+	Room        func() error  // returns an error if the disk has no room for what the user writes; may be nil
+	DutyNumber  string        // the telephone number that the user is given when no alert gets through
+	Keep        time.Duration // how long messages, recordings and the audit log are kept; 0: DefaultKeep
 	Now         func() time.Time
 	Random      io.Reader
 	Log         *slog.Logger
@@ -56,7 +56,7 @@ type Terminal struct {
 	relay   *relay.Relay
 	refusal homeRefusal
 
-	writing sync.Mutex // held from choosing a message's ID until it is used
+	writeMu sync.Mutex // held from choosing a message's ID until it is used
 }
 
 // New opens a terminal, which continues where it stopped. At the first start it sets up the record.
@@ -76,7 +76,7 @@ func New(ctx context.Context, cfg Config) (*Terminal, error) {
 	if t.record, err = OpenRecord(cfg.Store, cfg.Now, cfg.Credential.Made, cfg.Random); err != nil {
 		return nil, err
 	}
-	if err := t.found(ctx); err != nil {
+	if err := t.initRecord(ctx); err != nil {
 		return nil, fmt.Errorf("set the terminal up: %w", err)
 	}
 	a, err := cfg.Credential.Authority()
@@ -93,16 +93,16 @@ func New(ctx context.Context, cfg Config) (*Terminal, error) {
 	}
 	c := relay.Config{Self: t.unit.Terminal(), Key: op.Key(key), Box: box, Record: t.record, Now: t.record.Now, Log: cfg.Log}
 	if cfg.Files != nil {
-		t.files = &attachments{Store: cfg.Files, largest: cfg.Largest, wanted: make(map[string]bool)}
+		t.files = &attachments{Store: cfg.Files, maxUnrequested: cfg.Largest, wanted: make(map[string]bool)}
 		c.Files = t.files
 	}
 	t.relay = relay.New(c)
-	t.guard = incarnation.NewGuard(incarnation.Config{Record: t.record, Hear: t.hearHome, Now: time.Now, Log: cfg.Log})
+	t.guard = incarnation.NewGuard(incarnation.Config{Record: t.record, Hear: t.recordHomeIncarnation, Now: time.Now, Log: cfg.Log})
 	return t, nil
 }
 
-// found records this terminal and its home site in one command, so a crash leaves all or nothing.
-func (t *Terminal) found(ctx context.Context) error {
+// initRecord records this terminal and its home site in one command, so a crash leaves all or nothing.
+func (t *Terminal) initRecord(ctx context.Context) error {
 	site, err := state.Look(t.record, (*state.View).Site)
 	if err == nil {
 		if site.Number != t.unit.Terminal() || site.Incarnation != t.cfg.Incarnation {
@@ -134,8 +134,8 @@ func (t *Terminal) found(ctx context.Context) error {
 	return err
 }
 
-// upgrade raises the record's version after the program was replaced. Data that the older program couldn't
-// read is then read.
+// upgrade raises the record's version after the program was replaced. The record then processes data that
+// the older program couldn't read.
 func (t *Terminal) upgrade(ctx context.Context) error {
 	version, err := state.Look(t.record, (*state.View).ClusterVersion)
 	if err == nil && version < state.ClusterVersion {
@@ -156,7 +156,7 @@ func (t *Terminal) Record() *Record { return t.record }
 // Groups returns the terminal's groups, as far as the home site has sent them.
 func (t *Terminal) Groups() ([]state.Group, error) { return state.Look(t.record, (*state.View).Groups) }
 
-// Export passes on each bundle that the home site is owed, to be carried there by hand.
+// Export calls each for every bundle that the home site is owed, to be carried there by hand.
 func (t *Terminal) Export(ctx context.Context, each func(bundle []byte) error) error {
 	return t.relay.Export(ctx, t.home.Site, each)
 }
@@ -175,17 +175,17 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 	defer cancel()
 	running.Go(func() { t.tidy(ctx) })
 	running.Go(func() { t.guard.Run(ctx) })
-	over := func(name string, err error) {
+	logFailure := func(name string, err error) {
 		if err != nil {
 			t.cfg.Log.ErrorContext(ctx, "a bearer does not carry any more", "bearer", name, "error", err)
 		}
 	}
 	return t.relay.Run(ctx, func(ctx context.Context) {
 		for _, b := range bearers {
-			running.Go(func() { over(b.Name(), b.Run(ctx, func(l transports.Link) { t.relay.Up(l) })) })
+			running.Go(func() { logFailure(b.Name(), b.Run(ctx, func(l transports.Link) { t.relay.Up(l) })) })
 		}
 		for _, b := range thin {
-			running.Go(func() { over(b.Name(), b.Run(ctx, func(l transports.ThinLink) { t.relay.UpThin(l) })) })
+			running.Go(func() { logFailure(b.Name(), b.Run(ctx, func(l transports.ThinLink) { t.relay.UpThin(l) })) })
 		}
 	})
 }
@@ -197,23 +197,23 @@ func (t *Terminal) Admit(c bearer.Connection) error {
 	return t.guard.Admit(c)
 }
 
-func (t *Terminal) hearHome(ctx context.Context, h state.IncarnationHearing) error {
+func (t *Terminal) recordHomeIncarnation(ctx context.Context, h state.IncarnationHearing) error {
 	_, err := t.record.Do(ctx, command.PeerHeard, fusion.ID{}, "system", h)
 	return err
 }
 
 // tidy expires messages, and removes old data.
 func (t *Terminal) tidy(ctx context.Context) {
-	ticker, files := time.NewTicker(tidyEvery), time.NewTicker(pruneEvery)
+	ticker, pruneTicker := time.NewTicker(tidyEvery), time.NewTicker(pruneEvery)
 	defer ticker.Stop()
-	defer files.Stop()
+	defer pruneTicker.Stop()
 	for {
 		tidy := t.tidyOnce
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-		case <-files.C:
+		case <-pruneTicker.C:
 			tidy = t.pruneFiles
 		}
 		if err := tidy(ctx); err != nil && ctx.Err() == nil {
@@ -239,7 +239,7 @@ func (t *Terminal) tidyOnce(ctx context.Context) error {
 	if err == nil && due {
 		_, err = t.record.Do(ctx, command.Expire, fusion.ID{}, "system", x)
 	}
-	if err == nil && last > trimmed+keepEvents+keepEvents/10 {
+	if err == nil && last > trimmed+keepEvents+keepEvents/10 { // the extra tenth makes it trim in batches
 		_, err = t.record.Do(ctx, command.EventsTrim, fusion.ID{}, "system", state.SeqKey{Seq: last - keepEvents})
 	}
 	return err

@@ -27,7 +27,7 @@ type Draft struct {
 // Where says how far a message of this terminal has come.
 type Where string
 
-// The places, from this terminal to the recipient's.
+// The values of Where.
 const (
 	Here     Where = "accepted_here"    // on this disk
 	AtHome   Where = "accepted_at_home" // in the home site's record
@@ -45,7 +45,7 @@ type Entry struct {
 	Refusal  *state.SendRefusal `json:"refusal,omitempty"`
 	// ExerciseOver says that it came during an exercise that has ended, so nobody waits for a signature.
 	ExerciseOver bool `json:"exercise_over,omitempty"`
-	// Of a received message: whether this terminal's user has read or signed it.
+	// Mine says whether this terminal's user has read or signed for a received message.
 	Mine     state.ReceiptState `json:"mine,omitempty"`
 	Receipts []state.Receipt    `json:"receipts,omitempty"`
 	// MineWaits says that the home site doesn't know of Mine yet.
@@ -54,8 +54,8 @@ type Entry struct {
 	Names map[fusion.Number]string `json:"names,omitempty"`
 }
 
-// room returns an error if the disk has too little space for what the user writes.
-func (t *Terminal) room() error {
+// checkDiskSpace returns an error if the disk has too little space for what the user writes.
+func (t *Terminal) checkDiskSpace() error {
 	if t.cfg.Room == nil {
 		return nil
 	}
@@ -64,12 +64,12 @@ func (t *Terminal) room() error {
 
 // Write accepts a message into this terminal's outbox. It is on the disk when Write returns.
 func (t *Terminal) Write(ctx context.Context, by string, d Draft) (Entry, error) {
-	if err := t.room(); err != nil {
+	if err := t.checkDiskSpace(); err != nil {
 		return Entry{}, err
 	}
 	if d.ID.IsZero() {
-		t.writing.Lock()
-		defer t.writing.Unlock()
+		t.writeMu.Lock()
+		defer t.writeMu.Unlock()
 		var err error
 		if d.ID, err = t.thinID(); err != nil {
 			return Entry{}, err
@@ -159,7 +159,7 @@ func (t *Terminal) entry(v *state.View, m state.Message) (Entry, error) {
 		e.Receipts = nil
 		return e, err
 	}
-	return e, t.sent(v, &e)
+	return e, t.fillProgress(v, &e)
 }
 
 func recipientNames(v *state.View, e Entry) (map[fusion.Number]string, error) {
@@ -180,8 +180,8 @@ func recipientNames(v *state.View, e Entry) (map[fusion.Number]string, error) {
 	return names, nil
 }
 
-// sent fills in how far a message of this terminal has come.
-func (t *Terminal) sent(v *state.View, e *Entry) error {
+// fillProgress fills in how far a message of this terminal has come.
+func (t *Terminal) fillProgress(v *state.View, e *Entry) error {
 	e.Where = Here
 	carried, err := v.Carriages(e.ID)
 	if err != nil {
@@ -210,7 +210,7 @@ func (t *Terminal) Mark(ctx context.Context, by string, id fusion.ID, to state.R
 	return err
 }
 
-// Raise raises an emergency alert. Without a position it uses the last known one.
+// Raise raises an emergency alert. Without a location it uses the last fix.
 func (t *Terminal) Raise(ctx context.Context, by string, id fusion.ID, a state.Alert) (state.Alert, error) {
 	a.Unit = t.unit
 	if a.Lat == nil {
@@ -225,7 +225,7 @@ func (t *Terminal) Raise(ctx context.Context, by string, id fusion.ID, a state.A
 	return state.Look(t.record, func(v *state.View) (state.Alert, error) { return v.Alert(id) })
 }
 
-// SetFix records the terminal's position.
+// SetFix records the terminal's location.
 func (t *Terminal) SetFix(ctx context.Context, by string, f state.Fix) error {
 	f.Unit = t.unit
 	_, err := t.record.Do(ctx, command.FixSet, fusion.ID{}, by, f)
@@ -265,7 +265,7 @@ func (t *Terminal) Status() (Status, error) {
 		}
 	}
 	greeted := slices.ContainsFunc(s.Home.Links, func(l relay.LinkStatus) bool { return l.Ready && l.Bearer == internet.Name })
-	s.Help = Help{Refused: t.refusal.stands(greeted), DutyNumber: t.cfg.DutyNumber}
+	s.Help = Help{Refused: t.refusal.isRefused(greeted), DutyNumber: t.cfg.DutyNumber}
 	err = t.record.View(func(v *state.View) (err error) {
 		if s.Alerts, err = v.OpenAlerts(); err != nil {
 			return err

@@ -37,8 +37,8 @@ type Speech interface {
 // Changed tells the model to read the terminal again.
 type Changed struct{}
 
-// done is the result of an action.
-type done struct {
+// actionResult is the result of an action.
+type actionResult struct {
 	note string
 	err  error
 	line typedLine // goes back into the input if the action has failed
@@ -46,8 +46,8 @@ type done struct {
 
 // typedLine is a line that has left the input, with the precedence that was chosen for it.
 type typedLine struct {
-	text  string
-	level fusion.Precedence
+	text       string
+	precedence fusion.Precedence
 }
 
 // Model is the screen. It implements tea.Model.
@@ -55,29 +55,29 @@ type Model struct {
 	ctx    context.Context
 	device Device
 	speech Speech // nil: none
-	w      *words
+	texts  *catalog
 	now    func() time.Time
 	zone   *time.Location
 
-	status   field.Status
-	talk     field.TalkState
-	messages []field.Entry // newest first
-	input    []rune
-	to       fusion.Number // 0: the first group, or else the duty room
-	level    fusion.Precedence
-	note     string
-	armed    time.Time // when F4 was pressed for the first time
-	releases bool      // the terminal emulator reports when a key is released
-	width    int
-	height   int
+	status       field.Status
+	talk         field.TalkState
+	messages     []field.Entry // newest first
+	input        []rune
+	to           fusion.Number // 0: the first group, or else the duty room
+	precedence   fusion.Precedence
+	note         string    // the hint or result above the input
+	armedAt      time.Time // when F4 was pressed for the first time
+	reportsKeyUp bool      // the terminal emulator reports when a key is released
+	width        int
+	height       int
 }
 
 const (
-	listed   = 200
-	actLimit = 10 * time.Second
-	armedFor = 3 * time.Second
-	maxInput = 2000 // runes
-	who      = "field"
+	maxListed     = 200
+	actionTimeout = 10 * time.Second
+	armedFor      = 3 * time.Second
+	maxInput      = 2000 // runes
+	userName      = "field"
 )
 
 // New creates the screen. speech may be nil. An unknown language is replaced by Chinese.
@@ -86,7 +86,7 @@ func New(ctx context.Context, d Device, speech Speech, language string, now func
 	if w == nil {
 		w = languages()["zh"]
 	}
-	return &Model{ctx: ctx, device: d, speech: speech, w: w, now: now, zone: zone, level: fusion.Routine, width: 80, height: 24, note: w.help}
+	return &Model{ctx: ctx, device: d, speech: speech, texts: w, now: now, zone: zone, precedence: fusion.Routine, width: 80, height: 24, note: w.help}
 }
 
 // Init implements tea.Model.
@@ -98,23 +98,23 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.width, m.height = x.Width, x.Height
 	case Changed:
-		m.read()
-	case done:
+		m.refresh()
+	case actionResult:
 		m.note = x.note
 		if x.err != nil {
-			m.note = fmt.Sprintf(m.w.bad, m.w.explain(x.err))
+			m.note = fmt.Sprintf(m.texts.failed, m.texts.explain(x.err))
 			m.restore(x.line)
 		}
-		m.read()
+		m.refresh()
 	case tea.KeyboardEnhancementsMsg:
-		m.releases = x.SupportsEventTypes()
+		m.reportsKeyUp = x.SupportsEventTypes()
 	case tea.PasteMsg:
-		m.write(clean(x.Content))
+		m.appendInput(sanitize(x.Content))
 	case tea.KeyPressMsg:
-		return m, m.key(x)
+		return m, m.handleKey(x)
 	case tea.KeyReleaseMsg:
-		if x.Code == tea.KeyF2 && m.releases && m.pressed() {
-			return m, m.pressKey()
+		if x.Code == tea.KeyF2 && m.reportsKeyUp && m.pressed() {
+			return m, m.toggleTalkKey()
 		}
 	}
 	return m, nil
@@ -129,27 +129,27 @@ func (m *Model) restore(line typedLine) {
 		line.text += " "
 	}
 	m.input = append([]rune(line.text), m.input...)
-	if line.level.Above(m.level) {
-		m.level = line.level
+	if line.precedence.Above(m.precedence) {
+		m.precedence = line.precedence
 	}
 }
 
-// take empties the input, and returns its line.
-func (m *Model) take() typedLine {
-	line := typedLine{strings.TrimSpace(string(m.input)), m.level}
+// takeInput empties the input, and returns its line.
+func (m *Model) takeInput() typedLine {
+	line := typedLine{strings.TrimSpace(string(m.input)), m.precedence}
 	m.input = nil
 	return line
 }
 
-// read reads the terminal's state again.
-func (m *Model) read() {
+// refresh reads the terminal's state again.
+func (m *Model) refresh() {
 	status, err := m.device.Status()
 	if err == nil {
 		m.setStatus(status)
-		m.messages, err = m.device.Messages(state.MessageFilter{Limit: listed})
+		m.messages, err = m.device.Messages(state.MessageFilter{Limit: maxListed})
 	}
 	if err != nil {
-		m.note = fmt.Sprintf(m.w.bad, m.w.explain(err))
+		m.note = fmt.Sprintf(m.texts.failed, m.texts.explain(err))
 	}
 	if m.speech != nil {
 		m.talk = m.speech.State()
@@ -162,7 +162,7 @@ func (m *Model) setStatus(status field.Status) {
 	name, wasMember := m.name(to), m.inGroup(to)
 	if m.status = status; wasMember && !m.inGroup(to) {
 		m.to = 0
-		m.note = fmt.Sprintf(m.w.leftGroup, name, m.name(m.target()))
+		m.note = fmt.Sprintf(m.texts.leftGroup, name, m.name(m.target()))
 	}
 }
 
@@ -170,10 +170,10 @@ func (m *Model) inGroup(n fusion.Number) bool {
 	return slices.ContainsFunc(m.status.Groups, func(g state.Group) bool { return g.Number == n })
 }
 
-func (m *Model) write(text string) {
+func (m *Model) appendInput(text string) {
 	more := []rune(text)
 	if len(m.input)+len(more) > maxInput {
-		m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_text"])
+		m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["bad_text"])
 		return
 	}
 	m.input = append(m.input, more...)
@@ -181,7 +181,7 @@ func (m *Model) write(text string) {
 
 func (m *Model) pressed() bool { return m.speech != nil && m.speech.State().Pressed != 0 }
 
-func (m *Model) key(k tea.KeyPressMsg) tea.Cmd {
+func (m *Model) handleKey(k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.Code == 'c' && k.Mod == tea.ModCtrl:
 		return tea.Quit
@@ -193,12 +193,13 @@ func (m *Model) key(k tea.KeyPressMsg) tea.Cmd {
 		m.nextGroup()
 	case k.Code == tea.KeyEnter:
 		return m.enter()
-	case k.Code == tea.KeyF2 && !k.IsRepeat && !(m.releases && m.pressed()):
-		return m.pressKey()
+	// If the emulator reports releases, only the release of F2 ends the talking.
+	case k.Code == tea.KeyF2 && !k.IsRepeat && !(m.reportsKeyUp && m.pressed()):
+		return m.toggleTalkKey()
 	case k.Code == tea.KeyF4 && !k.IsRepeat:
 		return m.emergency()
 	case k.Text != "":
-		m.write(k.Text)
+		m.appendInput(k.Text)
 	}
 	return nil
 }
@@ -225,11 +226,11 @@ func (m *Model) nextGroup() {
 
 // act runs an action with the typed line in the background, and returns its result to the screen.
 func (m *Model) act(note string, f func(context.Context) error) tea.Cmd {
-	line := m.take()
+	line := m.takeInput()
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(m.ctx, actLimit)
+		ctx, cancel := context.WithTimeout(m.ctx, actionTimeout)
 		defer cancel()
-		return done{note, f(ctx), line}
+		return actionResult{note, f(ctx), line}
 	}
 }
 
@@ -242,12 +243,12 @@ func (m *Model) enter() tea.Cmd {
 	if strings.HasPrefix(text, "/") {
 		return m.command(strings.Fields(text))
 	}
-	d := field.Draft{To: []fusion.Number{m.target()}, Text: text, Precedence: m.level}
-	send := m.act(m.w.sent, func(ctx context.Context) error {
-		_, err := m.device.Write(ctx, who, d)
+	d := field.Draft{To: []fusion.Number{m.target()}, Text: text, Precedence: m.precedence}
+	send := m.act(m.texts.sent, func(ctx context.Context) error {
+		_, err := m.device.Write(ctx, userName, d)
 		return err
 	})
-	m.level = fusion.Routine // an urgent precedence holds for one message only
+	m.precedence = fusion.Routine // an urgent precedence holds for one message only
 	return send
 }
 
@@ -257,30 +258,30 @@ func (m *Model) command(words []string) tea.Cmd {
 	case words[0] == "/quit":
 		return tea.Quit
 	case words[0] == "/help":
-		m.note = m.w.help
+		m.note = m.texts.help
 	case words[0] == "/to" && len(words) == 2 && words[1] == "0":
 		m.to = state.DutyRoom(m.status.Unit)
 	case words[0] == "/to" && len(words) == 2:
 		n, err := fusion.ParseNumber(words[1], m.status.Unit.Site())
 		if err != nil {
-			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_number"])
+			m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["bad_number"])
 			return nil
 		}
 		m.to = n
 	case words[0] == "/p" && len(words) == 2:
-		p, ok := levelOf(words[1])
+		p, ok := parsePrecedence(words[1])
 		if !ok {
-			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_precedence"])
+			m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["bad_precedence"])
 			return nil
 		}
-		m.level = p
+		m.precedence = p
 	case words[0] == "/report" && len(words) == 1:
-		m.note = m.w.report
+		m.note = m.texts.report
 	case words[0] == "/report":
 		r := field.ReadReport(strings.Join(words[1:], " "))
 		r.To = []fusion.Number{m.target()}
-		return m.act(m.w.sent, func(ctx context.Context) error {
-			_, err := m.device.Report(ctx, who, r)
+		return m.act(m.texts.sent, func(ctx context.Context) error {
+			_, err := m.device.Report(ctx, userName, r)
 			return err
 		})
 	case words[0] == "/read":
@@ -291,12 +292,12 @@ func (m *Model) command(words []string) tea.Cmd {
 		lat, err1 := strconv.ParseFloat(words[1], 64)
 		lon, err2 := strconv.ParseFloat(words[2], 64)
 		if err1 != nil || err2 != nil {
-			m.note = fmt.Sprintf(m.w.bad, m.w.reasons["bad_position"])
+			m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["bad_position"])
 			return nil
 		}
-		return m.act("", func(ctx context.Context) error { return m.device.SetFix(ctx, who, state.Fix{Lat: lat, Lon: lon}) })
+		return m.act("", func(ctx context.Context) error { return m.device.SetFix(ctx, userName, state.Fix{Lat: lat, Lon: lon}) })
 	default:
-		m.note = fmt.Sprintf(m.w.unknown, words[0])
+		m.note = fmt.Sprintf(m.texts.unknown, words[0])
 		return nil
 	}
 	m.input = nil
@@ -311,13 +312,13 @@ func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 			ids = append(ids, e.ID)
 		}
 	}
-	note := fmt.Sprintf(m.w.marked, len(ids), m.w.receipt[to])
+	note := fmt.Sprintf(m.texts.marked, len(ids), m.texts.receipt[to])
 	if len(ids) == 0 {
-		note = m.w.nothingToMark
+		note = m.texts.nothingToMark
 	}
 	return m.act(note, func(ctx context.Context) error {
 		for _, id := range ids {
-			if err := m.device.Mark(ctx, who, id, to); err != nil {
+			if err := m.device.Mark(ctx, userName, id, to); err != nil {
 				return err
 			}
 		}
@@ -325,11 +326,11 @@ func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 	})
 }
 
-// pressKey presses the key to talk or releases it, in turn, because most terminal emulators don't report when
+// toggleTalkKey presses the key to talk or releases it, in turn, because most terminal emulators don't report when
 // a key is released.
-func (m *Model) pressKey() tea.Cmd {
+func (m *Model) toggleTalkKey() tea.Cmd {
 	if m.speech == nil {
-		m.note = fmt.Sprintf(m.w.bad, m.w.reasons["no_speech"])
+		m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["no_speech"])
 		return nil
 	}
 	group := m.target()
@@ -337,46 +338,47 @@ func (m *Model) pressKey() tea.Cmd {
 	return func() tea.Msg {
 		if !pressed {
 			_, err := m.speech.Press(group, false)
-			return done{err: err}
+			return actionResult{err: err}
 		}
-		ctx, cancel := context.WithTimeout(m.ctx, actLimit)
+		ctx, cancel := context.WithTimeout(m.ctx, actionTimeout)
 		defer cancel()
 		x, err := m.speech.Release(ctx)
 		switch {
 		case err == nil && x.Denied != "":
-			return done{note: m.w.denied + ": " + m.w.reason(x.Denied)}
+			return actionResult{note: m.texts.denied + ": " + m.texts.reason(x.Denied)}
 		case err == nil && x.Stored != nil:
-			return done{note: fmt.Sprintf(m.w.kept, x.Seconds)}
+			return actionResult{note: fmt.Sprintf(m.texts.speechKept, x.Seconds)}
 		}
-		return done{err: err}
+		return actionResult{err: err}
 	}
 }
 
 // emergency raises an alert on the second press within three seconds.
 func (m *Model) emergency() tea.Cmd {
 	now := m.now()
-	if m.armed.IsZero() || now.Sub(m.armed) > armedFor {
-		m.armed = now
-		m.note = m.w.alert + "? F4"
+	if m.armedAt.IsZero() || now.Sub(m.armedAt) > armedFor {
+		m.armedAt = now
+		m.note = m.texts.alert + "? F4"
 		return nil
 	}
-	m.armed = time.Time{}
+	m.armedAt = time.Time{}
 	a := state.Alert{Text: strings.TrimSpace(string(m.input))}
 	if g := m.target(); m.inGroup(g) {
 		a.Group = g
 	}
-	return m.act(m.w.alert, func(ctx context.Context) error {
-		_, err := m.device.Raise(ctx, who, fusion.ID{}, a)
+	return m.act(m.texts.alert, func(ctx context.Context) error {
+		_, err := m.device.Raise(ctx, userName, fusion.ID{}, a)
 		return err
 	})
 }
 
-// clean removes characters that could change the screen from a received text.
-func clean(s string) string {
+// sanitize removes characters that could change the screen from a received text.
+func sanitize(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' {
 			return ' '
 		}
+		// C0 and C1 controls, DEL, invalid UTF-8, and the bidirectional overrides and isolates.
 		if r < 0x20 || r >= 0x7f && r < 0xa0 || r == utf8.RuneError || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069 {
 			return -1
 		}

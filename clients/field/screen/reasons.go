@@ -7,10 +7,10 @@ import (
 )
 
 // reason returns the words for a refusal's reason, or the reason itself if it has none.
-func (w *words) reason(reason string) string { return cmp.Or(w.reasons[reason], clean(reason)) }
+func (w *catalog) reason(reason string) string { return cmp.Or(w.reasons[reason], sanitize(reason)) }
 
 // explain returns the words for an error, or the error's own text if its reason has none.
-func (w *words) explain(err error) string {
+func (w *catalog) explain(err error) string {
 	return cmp.Or(w.reasons[fusion.ReasonOf(err)], err.Error())
 }
 

@@ -10,21 +10,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// receipts says who has the user's message. For a report only the duty room signs, and it comes first, since
-// a long line is cut.
+// receipts describes each recipient's receipt. Only the duty room can sign for a report. Its receipt comes
+// first, since a long line is cut.
 func (m *Model) receipts(e field.Entry) (out []string) {
 	dutyRoom := state.DutyRoom(m.status.Unit)
 	_, isReport := report.Parse(strings.TrimSpace(e.Text))
 	switch {
 	case slices.ContainsFunc(e.Receipts, func(r state.Receipt) bool { return r.Recipient == dutyRoom }):
-		out = append(out, m.w.takenOver)
+		out = append(out, m.texts.takenOver)
 	case isReport && e.Where != field.Received && len(e.Attachments) == 0: // a photo only repeats its report's text
-		out = append(out, m.w.notTakenOver)
+		out = append(out, m.texts.notTakenOver)
 	}
 	for _, r := range e.Receipts {
-		word := m.w.receipt[r.State]
+		word := m.texts.receipt[r.State]
 		if isReport && r.State == state.Signed {
-			word = m.w.hasReport
+			word = m.texts.hasReport
 		}
 		if r.Recipient != dutyRoom {
 			out = append(out, m.recipient(e, r.Recipient)+" "+word)
@@ -35,7 +35,7 @@ func (m *Model) receipts(e field.Entry) (out []string) {
 
 // recipient returns how the screen shows one of a message's recipients.
 func (m *Model) recipient(e field.Entry, n fusion.Number) string {
-	if name := clean(e.Names[n]); name != "" && n != m.status.Unit {
+	if name := sanitize(e.Names[n]); name != "" && n != m.status.Unit {
 		return name
 	}
 	return m.name(n)

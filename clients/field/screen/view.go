@@ -17,12 +17,15 @@ import (
 
 // Attributes that every terminal emulator knows (ECMA-48 SGR).
 const (
-	plain   = "\x1b[0m"
-	reverse = "\x1b[7m"
-	red     = "\x1b[1;37;41m"
-	bold    = "\x1b[1m"
-	faint   = "\x1b[2m"
+	resetStyle = "\x1b[0m"
+	reverse    = "\x1b[7m"
+	red        = "\x1b[1;37;41m"
+	bold       = "\x1b[1m"
+	faint      = "\x1b[2m"
 )
+
+// maxAlertsShown is how many alerts the top of the screen lists.
+const maxAlertsShown = 3
 
 // View implements tea.Model.
 func (m *Model) View() tea.View {
@@ -58,71 +61,71 @@ func (m *Model) fit(s string) string {
 // top returns the lines with what the user must know at once.
 func (m *Model) top() []string {
 	s := m.status
-	words := []string{clean(s.Name), s.Unit.String()}
-	link := m.w.noLink
+	words := []string{sanitize(s.Name), s.Unit.String()}
+	link := m.texts.noLink
 	for _, l := range s.Home.Links {
 		if l.Ready {
-			link = m.w.link + " " + l.Bearer
+			link = m.texts.link + " " + l.Bearer
 		}
 	}
 	words = append(words, link)
 	if s.Home.Waiting > 0 {
-		words = append(words, fmt.Sprintf(m.w.waits, s.Home.Waiting))
+		words = append(words, fmt.Sprintf(m.texts.waits, s.Home.Waiting))
 	}
 	if m.speech != nil {
-		how := m.w.stored
+		label := m.texts.stored
 		if m.talk.Live {
-			how = m.w.live
+			label = m.texts.live
 		}
-		words = append(words, how)
+		words = append(words, label)
 	}
-	out := []string{reverse + m.fit(" "+strings.Join(words, " · ")) + plain}
+	out := []string{reverse + m.fit(" "+strings.Join(words, " · ")) + resetStyle}
 	if s.Exercise != "" {
-		out = append(out, reverse+m.fit(" "+fmt.Sprintf(m.w.inExercise, clean(s.Exercise)))+plain)
+		out = append(out, reverse+m.fit(" "+fmt.Sprintf(m.texts.inExercise, sanitize(s.Exercise)))+resetStyle)
 	}
 	for i, a := range realFirst(s.Alerts) {
-		if i == 3 {
+		if i == maxAlertsShown {
 			break
 		}
-		line := fmt.Sprintf(" %s %s %s %s %s", m.marked(m.w.alert, a.Exercise), m.clock(a.Raised), m.name(a.Unit),
-			m.w.alertState[a.State], clean(a.Text))
+		line := fmt.Sprintf(" %s %s %s %s %s", m.withExerciseMark(m.texts.alert, a.Exercise), m.formatTime(a.Raised), m.name(a.Unit),
+			m.texts.alertState[a.State], sanitize(a.Text))
 		if a.Lat != nil && a.Lon != nil {
 			line += fmt.Sprintf(" %.5f %.5f", *a.Lat, *a.Lon)
 		}
-		out = append(out, red+m.fit(line)+plain)
+		out = append(out, red+m.fit(line)+resetStyle)
 	}
-	out = append(out, m.toSign()...)
+	out = append(out, m.signaturePrompt()...)
 	unanswered := func(a state.Alert) bool { return a.Unit == s.Unit && a.State == state.AlertRaised }
 	switch {
 	case s.Refused:
-		return append(out, m.telephoneInstead(m.w.refused)...)
-	case link == m.w.noLink && slices.ContainsFunc(s.Alerts, unanswered):
-		return append(out, m.telephoneInstead(m.w.nobodyAlerted)...)
+		return append(out, m.telephoneInstead(m.texts.refused)...)
+	case link == m.texts.noLink && slices.ContainsFunc(s.Alerts, unanswered):
+		return append(out, m.telephoneInstead(m.texts.nobodyAlerted)...)
 	case m.lastWasLost():
-		return append(out, m.telephoneInstead(m.w.lost)...)
+		return append(out, m.telephoneInstead(m.texts.lost)...)
 	}
 	return out
 }
 
 // realFirst puts an exercise's alerts last, since the screen has room for only a few.
 func realFirst(alerts []state.Alert) []state.Alert {
-	var actual, played []state.Alert
+	var actual, exercise []state.Alert
 	for _, a := range alerts {
 		if a.Exercise == "" {
 			actual = append(actual, a)
 		} else {
-			played = append(played, a)
+			exercise = append(exercise, a)
 		}
 	}
-	return append(actual, played...)
+	return append(actual, exercise...)
 }
 
-// marked adds an exercise's mark to a word.
-func (m *Model) marked(word, exercise string) string {
+// withExerciseMark adds an exercise's mark to a word.
+func (m *Model) withExerciseMark(word, exercise string) string {
 	if exercise == "" {
 		return word
 	}
-	return word + "〔" + m.w.exercise + "〕"
+	return word + "〔" + m.texts.exercise + "〕"
 }
 
 // lastWasLost reports whether the user's latest message has reached nobody, and never will.
@@ -140,30 +143,30 @@ func (m *Model) isOrder(e field.Entry) bool {
 	return e.Where == field.Received && e.Sign && e.Precedence == fusion.Flash && !slices.Contains(e.To, m.status.Unit)
 }
 
-// toSign returns the lines that ask for a signature. They show the latest order, or else the latest message.
-// An exercise never hides a real one.
-func (m *Model) toSign() []string {
-	open := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
+// signaturePrompt returns the lines that ask for a signature. They show the latest order, or else the latest message.
+// An exercise's message never hides a real one.
+func (m *Model) signaturePrompt() []string {
+	unsigned := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
 		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed || e.ExerciseOver
 	})
-	if len(open) == 0 {
+	if len(unsigned) == 0 {
 		return nil
 	}
-	count := len(open)
-	if slices.ContainsFunc(open, func(e field.Entry) bool { return e.Exercise == "" }) {
-		open = slices.DeleteFunc(open, func(e field.Entry) bool { return e.Exercise != "" })
+	count := len(unsigned)
+	if slices.ContainsFunc(unsigned, func(e field.Entry) bool { return e.Exercise == "" }) {
+		unsigned = slices.DeleteFunc(unsigned, func(e field.Entry) bool { return e.Exercise != "" })
 	}
-	e, style, kind := open[0], bold, m.w.unsigned
-	if i := slices.IndexFunc(open, m.isOrder); i >= 0 {
-		e, kind = open[i], m.w.order
+	e, style, kind := unsigned[0], bold, m.texts.unsigned
+	if i := slices.IndexFunc(unsigned, m.isOrder); i >= 0 {
+		e, kind = unsigned[i], m.texts.order
 	}
 	if e.Precedence.Above(fusion.Immediate) {
 		style = red
 	}
-	text := clean(report.Readable(e.Text))
+	text := sanitize(report.Readable(e.Text))
 	return []string{
-		style + m.fit(fmt.Sprintf(" %s %s %s", m.marked(kind, e.Exercise), m.clock(e.At), text)) + plain,
-		style + m.fit(" "+fmt.Sprintf(m.w.howToSign, count)) + plain,
+		style + m.fit(fmt.Sprintf(" %s %s %s", m.withExerciseMark(kind, e.Exercise), m.formatTime(e.At), text)) + resetStyle,
+		style + m.fit(" "+fmt.Sprintf(m.texts.howToSign, count)) + resetStyle,
 	}
 }
 
@@ -171,44 +174,44 @@ func (m *Model) toSign() []string {
 func (m *Model) progress(e field.Entry) string {
 	switch {
 	case e.Refusal != nil && e.Refusal.PassedOn():
-		return m.w.passedOn + " (" + m.w.reason(e.Refusal.Reason) + ")"
+		return m.texts.passedOn + " (" + m.texts.reason(e.Refusal.Reason) + ")"
 	case e.Refusal != nil:
-		return m.w.where[e.Where] + " (" + m.w.reason(e.Refusal.Reason) + ")"
+		return m.texts.where[e.Where] + " (" + m.texts.reason(e.Refusal.Reason) + ")"
 	case e.Where != field.Received || !e.Sign:
-		return m.w.where[e.Where]
+		return m.texts.where[e.Where]
 	case e.Mine < state.Signed && e.ExerciseOver:
-		return m.w.exerciseOver
+		return m.texts.exerciseOver
 	case e.Mine < state.Signed:
-		return m.w.unsigned
+		return m.texts.unsigned
 	case e.MineWaits:
-		return m.w.signedHere
+		return m.texts.signedHere
 	}
-	return m.w.signedAtHome
+	return m.texts.signedAtHome
 }
 
 // telephoneInstead returns the lines that say why no alert gets through, and whom to call.
 func (m *Model) telephoneInstead(why string) []string {
-	call := fmt.Sprintf(m.w.telephone, strings.TrimRight(" "+clean(m.status.DutyNumber), " "))
-	return []string{red + m.fit(" "+why) + plain, red + m.fit(" "+call) + plain}
+	call := fmt.Sprintf(m.texts.telephone, strings.TrimRight(" "+sanitize(m.status.DutyNumber), " "))
+	return []string{red + m.fit(" "+why) + resetStyle, red + m.fit(" "+call) + resetStyle}
 }
 
 // name returns how the screen shows a number.
 func (m *Model) name(n fusion.Number) string {
 	if n == m.status.Unit {
-		return m.w.you
+		return m.texts.you
 	}
 	if n == state.DutyRoom(m.status.Unit) {
-		return m.w.dutyRoom
+		return m.texts.dutyRoom
 	}
 	for _, g := range m.status.Groups {
 		if g.Number == n {
-			return clean(g.Name)
+			return sanitize(g.Name)
 		}
 	}
 	return n.String()
 }
 
-func (m *Model) clock(at state.Millis) string {
+func (m *Model) formatTime(at state.Millis) string {
 	t := time.UnixMilli(int64(at)).In(m.zone)
 	if m.now().Sub(t) > 20*time.Hour {
 		return t.Format("01-02 15:04")
@@ -218,7 +221,7 @@ func (m *Model) clock(at state.Millis) string {
 
 // lines returns a message as lines of the screen.
 func (m *Model) lines(e field.Entry) []string {
-	from := clean(e.FromName)
+	from := sanitize(e.FromName)
 	if from == "" || e.From == m.status.Unit {
 		from = m.name(e.From)
 	}
@@ -226,14 +229,14 @@ func (m *Model) lines(e field.Entry) []string {
 	for i, n := range e.To {
 		to[i] = m.recipient(e, n)
 	}
-	head := fmt.Sprintf("%s %s → %s", m.clock(e.At), from, strings.Join(to, ","))
+	head := fmt.Sprintf("%s %s → %s", m.formatTime(e.At), from, strings.Join(to, ","))
 	if m.isOrder(e) {
-		head += " 【" + m.w.order + "】"
-	} else if p := m.w.precedence[e.Precedence]; p != "" {
+		head += " 【" + m.texts.order + "】"
+	} else if p := m.texts.precedence[e.Precedence]; p != "" {
 		head += " 【" + p + "】"
 	}
 	if e.Exercise != "" {
-		head += " 〔" + m.w.exercise + "〕"
+		head += " 〔" + m.texts.exercise + "〕"
 	}
 	if where := m.progress(e); where != "" {
 		head += " · " + where
@@ -242,14 +245,15 @@ func (m *Model) lines(e field.Entry) []string {
 		head += " · " + receipt
 	}
 	style := faint
+	// Urgent, refused and unread messages stand out.
 	if e.Precedence.Above(fusion.Priority) || e.Where == field.Refused || e.Where == field.Received && e.Mine < state.Read {
 		style = bold
 	}
-	text := clean(report.Readable(e.Text))
+	text := sanitize(report.Readable(e.Text))
 	for _, a := range e.Attachments {
-		text += fmt.Sprintf(" [%s: %s %d KB]", m.w.files, clean(a.Name), (a.Size+1023)/1024)
+		text += fmt.Sprintf(" [%s: %s %d KB]", m.texts.files, sanitize(a.Name), (a.Size+1023)/1024)
 	}
-	out := []string{style + runewidth.Truncate(head, m.width, "…") + plain}
+	out := []string{style + runewidth.Truncate(head, m.width, "…") + resetStyle}
 	for line := range strings.SplitSeq(runewidth.Wrap(text, max(m.width-2, 10)), "\n") {
 		out = append(out, "  "+line)
 	}
@@ -260,29 +264,29 @@ func (m *Model) lines(e field.Entry) []string {
 func (m *Model) bottom() []string {
 	talk := ""
 	if m.talk.Pressed != 0 {
-		how := "● " + m.w.talking
+		label := "● " + m.texts.talking
 		switch {
 		case m.talk.Denied != "":
-			how = "■ " + m.w.denied
+			label = "■ " + m.texts.denied
 		case m.talk.Over:
-			how = "■ " + m.w.over
+			label = "■ " + m.texts.recordingOver
 		case m.talk.Asks:
-			how = "○ " + m.w.asks
+			label = "○ " + m.texts.awaitingFloor
 		}
-		talk = fmt.Sprintf(" %s %s", how, m.name(m.talk.Pressed))
+		talk = fmt.Sprintf(" %s %s", label, m.name(m.talk.Pressed))
 	}
 	for _, f := range m.talk.Floors {
 		if f.Talker != 0 && f.Talker != m.status.Unit {
-			talk += fmt.Sprintf(" ◀ %s %s", clean(f.Name), m.name(f.Talk.Group))
+			talk += fmt.Sprintf(" ◀ %s %s", sanitize(f.Name), m.name(f.Talk.Group))
 		}
 	}
 	var out []string
 	if talk != "" {
-		out = append(out, bold+m.fit(talk)+plain)
+		out = append(out, bold+m.fit(talk)+resetStyle)
 	}
-	out = append(out, faint+m.fit(" "+clean(m.note))+plain)
-	prompt := fmt.Sprintf(" %s %s", m.w.to, m.name(m.target()))
-	if p := m.w.precedence[m.level]; p != "" {
+	out = append(out, faint+m.fit(" "+sanitize(m.note))+resetStyle)
+	prompt := fmt.Sprintf(" %s %s", m.texts.to, m.name(m.target()))
+	if p := m.texts.precedence[m.precedence]; p != "" {
 		prompt += " 【" + p + "】"
 	}
 	prompt += " > "
