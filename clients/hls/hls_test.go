@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/needs"
 )
 
-// camera is a source that ffmpeg feeds in real time.
+// camera is a video.Origin that does nothing; film feeds its source.
 type camera struct{}
 
 func (camera) Start()             {}
@@ -29,7 +29,7 @@ func (camera) KeyFrame(uint8)     {}
 func (camera) Rate(uint8, uint64) {}
 
 // film sends pictures from ffmpeg, with the given number of 20 ms packets of sound and then silence.
-func film(t *testing.T, src *video.Source, said int) {
+func film(t *testing.T, src *video.Source, soundPackets int) {
 	needs.Programs(t, "ffmpeg")
 	cmd := exec.CommandContext(t.Context(), "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10",
 		"-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "10", "-f", "mpegts", "-")
@@ -59,8 +59,8 @@ func film(t *testing.T, src *video.Source, said int) {
 				data = append(append(data, 0, 0, 0, 1), u...)
 			}
 			pack.Pack(0, frame.Picture{Time: uint32(pts), Data: data}, src.Push)
-			for i := range uint16(5) {
-				if seq := 5*pictures + i; int(seq) < said {
+			for i := range uint16(5) { // a picture lasts 100 ms, which is five packets of sound
+				if seq := 5*pictures + i; int(seq) < soundPackets {
 					src.Hear(&video.Sound{Seq: seq, Time: 1e9 + uint32(seq)*960, Payload: silence})
 				}
 			}
@@ -76,17 +76,17 @@ func film(t *testing.T, src *video.Source, said int) {
 // and without one.
 func TestAPlayerPlays(t *testing.T) {
 	for name, c := range map[string]struct {
-		powers video.Power
-		said   int
+		powers       video.Power
+		soundPackets int
 	}{"sound": {video.Sounds, 1 << 15}, "a microphone that stops": {video.Sounds, 100}, "one that is silent": {video.Sounds, 0}, "none": {0, 0}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			plays(t, c.powers, c.said)
+			checkPlayback(t, c.powers, c.soundPackets)
 		})
 	}
 }
 
-func plays(t *testing.T, powers video.Power, said int) {
+func checkPlayback(t *testing.T, powers video.Power, soundPackets int) {
 	needs.Programs(t, "ffprobe")
 	sw := video.New(video.Deps{})
 	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true, Powers: powers}, camera{})
@@ -101,34 +101,36 @@ func plays(t *testing.T, powers video.Power, said int) {
 	}))
 	t.Cleanup(web.Close)
 	leaks.New(t).Run(s.Run)
-	film(t, src, said)
+	film(t, src, soundPackets)
 	limit, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	out, err := exec.CommandContext(limit, "ffprobe", "-v", "error", "-read_intervals", "%+6", "-show_entries", "stream=codec_name,width:packet=codec_type", "-of", "csv=p=0", fmt.Sprintf("%s/any/index.m3u8", web.URL)).CombinedOutput()
 	pictures, sounds := strings.Count(string(out), "video"), strings.Count(string(out), "audio")
-	if err != nil || !strings.Contains(string(out), "h264,320") || strings.Contains(string(out), "opus") != (said > 0) || pictures < 50 || said > 0 && sounds < 200 {
+	// Six seconds hold 60 pictures and 300 packets of sound. There is an Opus track only if sound was sent.
+	if err != nil || !strings.Contains(string(out), "h264,320") || strings.Contains(string(out), "opus") != (soundPackets > 0) ||
+		pictures < 50 || soundPackets > 0 && sounds < 200 {
 		t.Errorf("ffprobe: %v, %d pictures, %d packets of sound\n%s", err, pictures, sounds, out)
 	}
 	if err := s.Serve(httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/index.m3u8", nil), fusion.ID{2}); fusion.ReasonOf(err) != "source_unknown" {
-		t.Errorf("an unknown source says %v", err)
+		t.Errorf("an unknown source: %v, want source_unknown", err)
 	}
 }
 
-// slow is a camera that takes long to begin.
-type slow struct {
+// slowCamera blocks in Start until proceed is closed.
+type slowCamera struct {
 	camera
-	asked, begins chan struct{}
+	starting, proceed chan struct{}
 }
 
-func (s slow) Start() {
-	close(s.asked)
-	<-s.begins
+func (s slowCamera) Start() {
+	close(s.starting)
+	<-s.proceed
 }
 
 // TestASlowCameraStopsNoOther asks for another source while a slow camera begins.
 func TestASlowCameraStopsNoOther(t *testing.T) {
 	sw := video.New(video.Deps{})
-	c := slow{asked: make(chan struct{}), begins: make(chan struct{})}
+	c := slowCamera{starting: make(chan struct{}), proceed: make(chan struct{})}
 	if _, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, c); err != nil {
 		t.Fatal(err)
 	}
@@ -142,20 +144,20 @@ func TestASlowCameraStopsNoOther(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	first := ask(ctx, fusion.ID{1})
-	<-c.asked
+	<-c.starting
 	select {
 	case err := <-ask(t.Context(), fusion.ID{2}):
 		if fusion.ReasonOf(err) != "source_unknown" {
 			t.Error(err)
 		}
 	case <-time.After(time.Minute):
-		t.Error("everybody waits")
+		t.Error("the request for another source waits for the slow camera")
 	}
 	cancel()
 	if err := <-first; fusion.ReasonOf(err) != "camera_silent" {
 		t.Error(err)
 	}
-	close(c.begins)
+	close(c.proceed)
 	if err := s.Run(ctx); err != nil {
 		t.Error(err)
 	}

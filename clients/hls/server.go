@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	maxReels  = 32               // simultaneous sources
-	idleAfter = 30 * time.Second // how long a source is packed without a request
-	beginIn   = 10 * time.Second // for a source to show its first key frame
+	maxSources   = 32               // simultaneous sources
+	idleAfter    = 30 * time.Second // how long a source is packed without a request
+	startTimeout = 10 * time.Second // for a source to show its first key frame
 )
 
 // Server packs sources for players. Any goroutine may call its methods.
@@ -22,83 +22,83 @@ type Server struct {
 	sw  *video.Switch
 	log *slog.Logger
 
-	mu    sync.Mutex
-	reels map[fusion.ID]*reel
-	over  bool
-	work  sync.WaitGroup
+	mu        sync.Mutex
+	packagers map[fusion.ID]*packager
+	stopped   bool
+	running   sync.WaitGroup
 }
 
 // New makes a Server for the sources of a switch.
 func New(sw *video.Switch, log *slog.Logger) *Server {
-	return &Server{sw: sw, log: log, reels: make(map[fusion.ID]*reel)}
+	return &Server{sw: sw, log: log, packagers: make(map[fusion.ID]*packager)}
 }
 
 var (
 	errSilent = fusion.E(fusion.CutOff, "camera_silent", "the source has shown nothing yet that can be played")
-	errFull   = fusion.E(fusion.Busy, "too_many_players", "%d sources are shown by HLS already", maxReels)
+	errFull   = fusion.E(fusion.Busy, "too_many_players", "%d sources are shown by HLS already", maxSources)
 )
 
 // Serve answers a player's request for a source's playlist index.m3u8, or for a file that it names. It waits
 // for the source to begin.
 func (s *Server) Serve(w http.ResponseWriter, r *http.Request, source fusion.ID) error {
-	l, err := s.reel(source)
+	p, err := s.packagerFor(source)
 	if err != nil {
 		return err
 	}
-	wait, cancel := context.WithTimeout(r.Context(), beginIn)
+	wait, cancel := context.WithTimeout(r.Context(), startTimeout)
 	defer cancel()
 	select {
-	case <-l.watched:
+	case <-p.watched:
 	case <-wait.Done():
 		return errSilent
 	}
-	if l.err != nil {
-		return l.err
+	if p.err != nil {
+		return p.err
 	}
 	select {
-	case <-l.ready:
-	case <-l.done:
+	case <-p.ready:
+	case <-p.done:
 		return errSilent
 	case <-wait.Done():
 		return errSilent
 	}
-	l.mux.Handle(w, r)
+	p.mux.Handle(w, r)
 	return nil
 }
 
-// reel finds a source's reel, or starts one. It doesn't wait for the source, since it holds the lock that all
-// players need.
-func (s *Server) reel(source fusion.ID) (*reel, error) {
+// packagerFor finds a source's packager, or starts one. It doesn't wait for the source, since it holds the
+// lock that all players need.
+func (s *Server) packagerFor(source fusion.ID) (*packager, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l := s.reels[source]; l != nil {
-		l.asked.Store(time.Now().UnixNano())
-		return l, nil
+	if p := s.packagers[source]; p != nil {
+		p.lastRequest.Store(time.Now().UnixNano())
+		return p, nil
 	}
-	if s.over || len(s.reels) >= maxReels {
+	if s.stopped || len(s.packagers) >= maxSources {
 		return nil, errFull
 	}
-	l := newReel(s.log)
-	l.asked.Store(time.Now().UnixNano())
-	s.reels[source] = l
-	s.work.Go(func() {
-		l.watch(s.sw, source)
+	p := newPackager(s.log)
+	p.lastRequest.Store(time.Now().UnixNano())
+	s.packagers[source] = p
+	s.running.Go(func() {
+		p.watch(s.sw, source)
 		s.mu.Lock()
-		delete(s.reels, source)
+		delete(s.packagers, source)
 		s.mu.Unlock()
 	})
-	return l, nil
+	return p, nil
 }
 
 // Run waits until ctx ends, and then stops all sources.
 func (s *Server) Run(ctx context.Context) error {
 	<-ctx.Done()
 	s.mu.Lock()
-	s.over = true
-	for _, l := range s.reels {
-		l.end()
+	s.stopped = true
+	for _, p := range s.packagers {
+		p.end()
 	}
 	s.mu.Unlock()
-	s.work.Wait()
+	s.running.Wait()
 	return nil
 }

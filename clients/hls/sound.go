@@ -16,22 +16,22 @@ const (
 	soundSlack = video.SoundClock / 2 // largest difference between the microphone's clock and the pictures'
 	// How far sound may lag behind the pictures before silence fills it: a player would wait for the missing
 	// sound.
-	quiet = video.SoundClock
-	hush  = video.SoundClock / 50 // length of one packet of silence
+	maxSoundLag  = video.SoundClock
+	silenceTicks = video.SoundClock / 50 // length of one packet of silence
 )
 
 // silence is a packet with 20 ms of silence (RFC 6716 §3.1: CELT, full band, mono).
 var silence = []byte{0xf8, 0xff, 0xfe}
 
-// sound is the second track of a reel. Only the reel's goroutine uses it.
+// sound is the audio track of a packager. Only the packager's goroutine uses it.
 type sound struct {
-	expected bool            // the source has a microphone
-	came     bool            // sound has arrived
-	held     []frame.Picture // pictures that wait until it is known whether there is sound
-	octets   int             // of held
-	track    *gohlslib.Track // nil: no sound track
-	stamp    uint32          // RTP time of the last packet
-	at, to   int64           // beginning and end of the last packet
+	expected    bool            // the source has a microphone
+	arrived     bool            // sound has arrived
+	held        []frame.Picture // pictures that wait until it is known whether there is sound
+	heldOctets  int
+	track       *gohlslib.Track // nil: no sound track
+	lastRTPTime uint32
+	start, end  int64 // of the last packet
 }
 
 // hold keeps the first pictures until sound arrives, for at most a second, since a player's tracks can't
@@ -40,8 +40,8 @@ func (s *sound) hold(pic frame.Picture) []frame.Picture {
 	if len(s.held) == 0 && !pic.Key {
 		return nil
 	}
-	s.held, s.octets = append(s.held, pic), s.octets+len(pic.Data)
-	if s.expected && !s.came && pic.Time-s.held[0].Time < video.ClockRate && s.octets < maxSegment {
+	s.held, s.heldOctets = append(s.held, pic), s.heldOctets+len(pic.Data)
+	if s.expected && !s.arrived && pic.Time-s.held[0].Time < video.ClockRate && s.heldOctets < maxSegment {
 		return nil
 	}
 	list := s.held
@@ -49,49 +49,49 @@ func (s *sound) hold(pic frame.Picture) []frame.Picture {
 	return list
 }
 
-// begin gives the sound track, if there is sound.
-func (s *sound) begin() []*gohlslib.Track {
-	if !s.came {
+// newTracks gives the sound track, if there is sound.
+func (s *sound) newTracks() []*gohlslib.Track {
+	if !s.arrived {
 		return nil
 	}
 	s.track = &gohlslib.Track{ClockRate: video.SoundClock, Codec: &codecs.Opus{ChannelCount: 1}}
 	return []*gohlslib.Track{s.track}
 }
 
-// hear packs a packet of sound. It uses the microphone's clock unless that differs too much from the
+// packSound packs a packet of sound. It uses the microphone's clock unless that differs too much from the
 // pictures'.
-func (l *reel) hear(p video.Sound) {
+func (l *packager) packSound(p video.Sound) {
 	s := &l.sound
-	s.came = true
+	s.arrived = true
 	d, err := codec.OpusDuration(p.Payload)
 	if err != nil || s.track == nil {
 		return
 	}
-	at, now := s.at+int64(int32(p.Time-s.stamp)), l.heardNow()
+	at, now := s.start+int64(int32(p.Time-s.lastRTPTime)), l.pictureTime()
 	if at < now-soundSlack || at > now+soundSlack {
 		at = now
 	}
-	s.stamp = p.Time
-	l.say(at, codec.Opus.Ticks(d), p.Payload)
+	s.lastRTPTime = p.Time
+	l.writeSound(at, codec.Opus.Ticks(d), p.Payload)
 }
 
-// heardNow gives the time of the last picture in ticks of video.SoundClock.
-func (l *reel) heardNow() int64 { return l.at * video.SoundClock / video.ClockRate }
+// pictureTime gives the time of the last picture in ticks of video.SoundClock.
+func (l *packager) pictureTime() int64 { return l.pts * video.SoundClock / video.ClockRate }
 
-func (l *reel) say(at int64, ticks uint32, payload []byte) {
+func (l *packager) writeSound(at int64, ticks uint32, payload []byte) {
 	s := &l.sound
-	s.at = max(at, s.to)
-	s.to = s.at + int64(ticks)
-	_ = l.mux.WriteOpus(s.track, time.Now(), s.at, [][]byte{payload}) // errors are ignored as in pack
+	s.start = max(at, s.end)
+	s.end = s.start + int64(ticks)
+	_ = l.mux.WriteOpus(s.track, time.Now(), s.start, [][]byte{payload}) // errors are ignored as in pack
 }
 
-// fill adds silence while the microphone sends nothing.
-func (l *reel) fill() {
+// fillSilence adds silence while the microphone sends nothing.
+func (l *packager) fillSilence() {
 	s := &l.sound
-	if now := l.heardNow(); s.track != nil && s.to < now-quiet {
-		s.to = max(s.to, now-2*quiet)
-		for s.to < now-quiet/2 {
-			l.say(s.to, hush, silence)
+	if now := l.pictureTime(); s.track != nil && s.end < now-maxSoundLag {
+		s.end = max(s.end, now-2*maxSoundLag)
+		for s.end < now-maxSoundLag/2 {
+			l.writeSound(s.end, silenceTicks, silence)
 		}
 	}
 }

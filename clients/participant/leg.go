@@ -14,28 +14,28 @@ import (
 const (
 	// tailTime is how long speech goes out after a release, since the last packets are still on their way.
 	tailTime = 300 * time.Millisecond
-	always   = int64(1) << 62
+	forever  = int64(1) << 62 // as a value of leg.talkUntil
 )
 
-type ear = voice.Sink
+type sink = voice.Sink
 
 // leg is how the client hears and talks in one conversation, through the media that it had when it joined.
 type leg struct {
-	ear
-	p     *Participant
-	talk  fusion.Talk
-	opt   talk.JoinOptions
-	open  bool   // full duplex: speech needs no floor
-	media *media // nil until there is a media session
-	seat  talk.Seat
-	shut  atomic.Bool  // full duplex: the client has turned the microphone off here
-	until atomic.Int64 // Unix ns until which speech goes to the seat; always while it has the floor
+	sink
+	p         *Participant
+	talk      fusion.Talk
+	opt       talk.JoinOptions
+	duplex    bool   // full duplex: speech needs no floor
+	media     *media // nil until there is a media session
+	seat      talk.Seat
+	muted     atomic.Bool  // full duplex: the client has turned the microphone off here
+	talkUntil atomic.Int64 // Unix ns until which speech goes to the seat; forever while it has the floor
 
-	mu      sync.Mutex
-	asks    *talk.Request // the last request, until it is refused or released
-	granted bool          // asks was granted
-	press   fusion.ID     // the client's ID for asks
-	quiet   bool          // another leg has replaced this one, so the client isn't told its indications
+	mu       sync.Mutex
+	request  *talk.Request // the last request, until it is refused or released
+	granted  bool          // the request was granted
+	press    fusion.ID     // the client's ID for the request
+	replaced bool          // another leg has replaced this one, so the client isn't told its indications
 }
 
 var (
@@ -46,12 +46,12 @@ var (
 
 // attach prepares the leg to join with the given rights and media.
 func (l *leg) attach(p *Participant, opt talk.JoinOptions, m *media) {
-	l.p, l.opt, l.media, l.ear = p, opt, m, noMediaSink{}
+	l.p, l.opt, l.media, l.sink = p, opt, m, noMediaSink{}
 	if l.Hears() {
-		l.ear = m.session.Sink(l.talk.String())
+		l.sink = m.session.Sink(l.talk.String())
 	}
-	if l.open && !l.shut.Load() {
-		l.until.Store(always)
+	if l.duplex && !l.muted.Load() {
+		l.talkUntil.Store(forever)
 	}
 }
 
@@ -60,70 +60,70 @@ func (l *leg) Unit() fusion.Number { return l.p.unit }
 
 // Sink implements talk.Listener. It gives the media session's own sink, since that is the one its outlet
 // knows.
-func (l *leg) Sink() voice.Sink { return l.ear }
+func (l *leg) Sink() voice.Sink { return l.sink }
 
 // Hears implements talk.Hearer.
 func (l *leg) Hears() bool { return l.media != nil && l.media.up.Load() }
 
-// ask asks for the floor, and notes the client's ID for the request.
-func (l *leg) ask(q talk.Request, press fusion.ID) {
+// requestFloor asks for the floor, and notes the client's ID for the request.
+func (l *leg) requestFloor(q talk.Request, press fusion.ID) {
 	l.mu.Lock()
-	l.asks, l.granted, l.press = &q, false, press
+	l.request, l.granted, l.press = &q, false, press
 	l.mu.Unlock()
 	l.seat.Request(q)
 }
 
 func (l *leg) release() {
-	l.endSoon()
+	l.endAfterTail()
 	l.mu.Lock()
-	l.asks = nil
+	l.request = nil
 	l.mu.Unlock()
 	l.seat.Release()
 }
 
-// endSoon lets the last packets of a burst out. Without the floor, no speech goes out anyway.
-func (l *leg) endSoon() {
-	if !l.open {
-		l.until.CompareAndSwap(always, time.Now().Add(tailTime).UnixNano())
+// endAfterTail lets the last packets of a burst out. Without the floor, no speech goes out anyway.
+func (l *leg) endAfterTail() {
+	if !l.duplex {
+		l.talkUntil.CompareAndSwap(forever, time.Now().Add(tailTime).UnixNano())
 	}
 }
 
-// wants gives the request that is still open, for the leg that replaces this one. The new request continues
-// the old one's burst, since that may have been granted already. From now on the client isn't told what the
-// floor says to this leg.
-func (l *leg) wants() (q talk.Request, press fusion.ID, stands bool) {
+// handOver returns the pending request, for the leg that replaces this one. The new request continues the old
+// one's burst, since that may have been granted already. From now on this leg's indications don't reach the
+// client.
+func (l *leg) handOver() (q talk.Request, press fusion.ID, pending bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.quiet = true
-	if l.asks == nil {
+	l.replaced = true
+	if l.request == nil {
 		return q, press, false
 	}
-	q = *l.asks
+	q = *l.request
 	q.Resume, q.BreakIn = q.ID, q.BreakIn && !l.granted
 	return q, l.press, true
 }
 
-// hear notes what the floor says and puts the client's request ID into it. tell is false if the client isn't
-// to be told.
-func (l *leg) hear(i talk.Indication) (told talk.Indication, tell bool) {
+// track updates the request's state from an indication, and puts the client's request ID into the indication.
+// It reports whether to forward that to the client.
+func (l *leg) track(i talk.Indication) (forClient talk.Indication, forward bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	mine := l.asks != nil && !i.Request.IsZero() && i.Request == l.asks.ID
+	mine := l.request != nil && !i.Request.IsZero() && i.Request == l.request.ID
 	press := l.press
 	switch i.Kind {
 	case talk.Granted:
 		l.granted = l.granted || mine
 	case talk.Revoked, talk.Ended:
-		l.asks = nil
+		l.request = nil
 	case talk.Denied, talk.Unqueued:
 		if mine {
-			l.asks = nil
+			l.request = nil
 		}
 	}
 	if mine {
 		i.Request = press
 	}
-	return i, !l.quiet
+	return i, !l.replaced
 }
 
 // Indicate implements talk.Leg. It starts or stops the client's speech as the floor says, and tells the
@@ -131,25 +131,25 @@ func (l *leg) hear(i talk.Indication) (told talk.Indication, tell bool) {
 func (l *leg) Indicate(i talk.Indication) {
 	switch i.Kind {
 	case talk.Granted:
-		if !l.open {
-			l.until.Store(always)
+		if !l.duplex {
+			l.talkUntil.Store(forever)
 		}
 	case talk.Revoked, talk.Denied, talk.Ended:
-		if !l.open || i.Kind == talk.Ended {
-			l.until.Store(0)
+		if !l.duplex || i.Kind == talk.Ended {
+			l.talkUntil.Store(0)
 		}
 	case talk.Taken, talk.Idle:
-		l.endSoon()
+		l.endAfterTail()
 	}
-	i, tell := l.hear(i)
-	if !tell {
+	i, forward := l.track(i)
+	if !forward {
 		return
 	}
 	l.p.client.Floor(i)
 	if i.Kind == talk.Ended {
-		l.p.d.Go(func() {
-			l.p.work.Lock()
-			defer l.p.work.Unlock()
+		l.p.deps.Go(func() {
+			l.p.changeMu.Lock()
+			defer l.p.changeMu.Unlock()
 			l.p.drop(l)
 		})
 	}

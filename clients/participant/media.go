@@ -22,7 +22,7 @@ type media struct {
 	p       *Participant
 	session Session
 	up      atomic.Bool
-	shut    atomic.Bool
+	closed  atomic.Bool
 }
 
 var _ webrtc.Events = (*media)(nil)
@@ -30,10 +30,10 @@ var _ webrtc.Events = (*media)(nil)
 // Offer negotiates the media session. A new offer replaces the old session, for example when the page's
 // network has changed.
 func (p *Participant) Offer(ctx context.Context, offer string) (answer string, err error) {
-	p.work.Lock()
-	defer p.work.Unlock()
+	p.changeMu.Lock()
+	defer p.changeMu.Unlock()
 	m := &media{p: p}
-	if m.session, answer, err = p.d.Media(ctx, offer, m); err != nil {
+	if m.session, answer, err = p.deps.Media(ctx, offer, m); err != nil {
 		return "", err
 	}
 	p.mu.Lock()
@@ -53,7 +53,7 @@ func (p *Participant) Offer(ctx context.Context, offer string) (answer string, e
 }
 
 func (m *media) close() {
-	m.shut.Store(true)
+	m.closed.Store(true)
 	m.up.Store(false)
 	m.session.Close()
 }
@@ -61,65 +61,65 @@ func (m *media) close() {
 // Packet implements webrtc.Events. It sends a packet of the microphone to the conversations in which the client
 // has the floor. It runs for every packet, so it neither locks nor allocates.
 func (m *media) Packet(packet *voice.Packet) {
-	if m.shut.Load() {
+	if m.closed.Load() {
 		return
 	}
-	at, all := packet.Arrived.UnixNano(), *m.p.all.Load()
-	pressed, heard := false, false
-	for _, l := range all {
-		pressed = pressed || !l.open && l.until.Load() > at
+	at, legs := packet.Arrived.UnixNano(), *m.p.legList.Load()
+	pressed, pushed := false, false
+	for _, l := range legs {
+		pressed = pressed || !l.duplex && l.talkUntil.Load() > at
 	}
-	for _, l := range all {
-		if pressed && l.open && l.talk.Group != 0 {
+	for _, l := range legs {
+		if pressed && l.duplex && l.talk.Group != 0 {
 			continue // speech for a talk group isn't meant for the conference
 		}
-		if l.until.Load() > at {
+		if l.talkUntil.Load() > at {
 			l.seat.Push(packet)
-			heard = true
+			pushed = true
 		}
 	}
-	if !heard {
-		m.p.d.Stray()
+	if !pushed {
+		m.p.deps.Stray()
 	}
 }
 
 // Slot implements webrtc.Events.
 func (m *media) Slot(slot int, info *voice.Info) {
-	if !m.shut.Load() {
+	if !m.closed.Load() {
 		m.p.client.Slot(slot, info)
 	}
 }
 
 // Connected implements webrtc.Events. The client can hear now, so it joins every conversation again with this
 // media.
-func (m *media) Connected() { m.p.d.Go(func() { m.change(true) }) }
+func (m *media) Connected() { m.p.deps.Go(func() { m.setConnected(true) }) }
 
 // Closed implements webrtc.Events. The conversations are joined again without media, until the client sends a
 // new offer.
 func (m *media) Closed(string) {
-	if !m.shut.Swap(true) {
+	if !m.closed.Swap(true) {
 		m.up.Store(false)
-		m.p.d.Go(func() { m.change(false) })
+		m.p.deps.Go(func() { m.setConnected(false) })
 	}
 }
 
-// change joins every conversation again because this media has come or gone. Whoever is talking keeps the floor.
-func (m *media) change(up bool) {
+// setConnected joins every conversation again because this media has come or gone. A talker keeps the floor.
+func (m *media) setConnected(up bool) {
 	p := m.p
-	p.work.Lock() // waits until Offer has stored the session
-	defer p.work.Unlock()
+	p.changeMu.Lock() // waits until Offer has stored the session
+	defer p.changeMu.Unlock()
 	p.mu.Lock()
 	current := p.media == m
 	if current && !up {
 		p.media = nil
 	}
 	p.mu.Unlock()
-	if !current || up && m.shut.Load() {
+	if !current || up && m.closed.Load() {
 		return
 	}
 	m.up.Store(up)
-	for _, l := range *p.all.Load() {
-		p.again(l, l.opt)
+	for _, l := range *p.legList.Load() {
+		p.rejoin(l, l.opt)
 	}
 	p.client.Media(up)
 }

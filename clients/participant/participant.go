@@ -34,42 +34,42 @@ type Client interface {
 	Slot(slot int, info *voice.Info) // the stream that a receive slot plays; nil: none
 }
 
-// Rights give what the client may do in a conversation, or the reason why it may not join. open is true if it
+// Rights give what the client may do in a conversation, or the reason why it may not join. duplex is true if it
 // speaks there without pressing a key.
-type Rights func(t fusion.Talk, monitor bool) (opt talk.JoinOptions, open bool, err error)
+type Rights func(t fusion.Talk, monitor bool) (opt talk.JoinOptions, duplex bool, err error)
 
 // Participant holds the conversations that one client is in, and its media.
 //
 // Lock order: never join or leave a conversation with mu held, since talk calls a leg with its own locks
 // held.
 type Participant struct {
-	d      *Deps
+	deps   *Deps
 	client Client
 	unit   fusion.Number
 
-	work sync.Mutex // serialises joins, leaves and media changes
-	key  sync.Mutex // makes presses and releases wait while a seat is replaced
+	changeMu sync.Mutex // serialises joins, leaves and media changes
+	keyMu    sync.Mutex // makes presses and releases wait while a seat is replaced
 
-	ending sync.Once
+	endOnce sync.Once
 
-	mu    sync.Mutex
-	legs  map[fusion.Talk]*leg
-	media *media
-	ended bool
-	all   atomic.Pointer[[]*leg] // the same legs, for speech, which reads without a lock
+	mu      sync.Mutex
+	legs    map[fusion.Talk]*leg
+	media   *media
+	ended   bool
+	legList atomic.Pointer[[]*leg] // a copy of legs, which media.Packet reads without a lock
 }
 
 // New makes the participant of a client that acts as a unit.
 func New(d *Deps, client Client, unit fusion.Number) *Participant {
-	p := &Participant{d: d, client: client, unit: unit, legs: make(map[fusion.Talk]*leg)}
+	p := &Participant{deps: d, client: client, unit: unit, legs: make(map[fusion.Talk]*leg)}
 	p.publish()
 	return p
 }
 
-// publish updates the list that speech reads. p.mu is held.
+// publish updates legList. p.mu is held.
 func (p *Participant) publish() {
 	list := slices.Collect(maps.Values(p.legs))
-	p.all.Store(&list)
+	p.legList.Store(&list)
 }
 
 func (p *Participant) find(t fusion.Talk) *leg {
@@ -82,15 +82,15 @@ func (p *Participant) find(t fusion.Talk) *leg {
 func (p *Participant) In(t fusion.Talk) bool { return p.find(t) != nil }
 
 // Busy reports whether the client is in any conversation.
-func (p *Participant) Busy() bool { return len(*p.all.Load()) > 0 }
+func (p *Participant) Busy() bool { return len(*p.legList.Load()) > 0 }
 
 var errEnded = fusion.E(fusion.NotAllowed, "login", "log in first")
 
 // Join takes part in a conversation. fresh is false if the client was there already.
-func (p *Participant) Join(ctx context.Context, t fusion.Talk, opt talk.JoinOptions, open bool) (fresh bool, err error) {
-	p.work.Lock()
-	defer p.work.Unlock()
-	if n := len(*p.all.Load()); n >= MaxTalks {
+func (p *Participant) Join(ctx context.Context, t fusion.Talk, opt talk.JoinOptions, duplex bool) (fresh bool, err error) {
+	p.changeMu.Lock()
+	defer p.changeMu.Unlock()
+	if n := len(*p.legList.Load()); n >= MaxTalks {
 		return false, fusion.E(fusion.Busy, "too_many_talks", "you are in %d conversations already", n)
 	}
 	old := p.find(t)
@@ -100,11 +100,11 @@ func (p *Participant) Join(ctx context.Context, t fusion.Talk, opt talk.JoinOpti
 	if old != nil {
 		p.drop(old)
 	}
-	return true, p.sit(ctx, &leg{talk: t, open: open}, opt)
+	return true, p.takeSeat(ctx, &leg{talk: t, duplex: duplex}, opt)
 }
 
-// sit joins the conversation and adds it to the list. p.work is held.
-func (p *Participant) sit(ctx context.Context, l *leg, opt talk.JoinOptions) error {
+// takeSeat joins the conversation and adds the leg to the list. p.changeMu is held.
+func (p *Participant) takeSeat(ctx context.Context, l *leg, opt talk.JoinOptions) error {
 	p.mu.Lock()
 	media, ended := p.media, p.ended
 	p.mu.Unlock()
@@ -112,7 +112,7 @@ func (p *Participant) sit(ctx context.Context, l *leg, opt talk.JoinOptions) err
 		return errEnded
 	}
 	l.attach(p, opt, media)
-	seat, err := p.d.Talks.Join(ctx, l.talk, l, opt)
+	seat, err := p.deps.Talks.Join(ctx, l.talk, l, opt)
 	if err != nil {
 		return err
 	}
@@ -138,7 +138,7 @@ func (p *Participant) drop(l *leg) {
 		p.publish()
 	}
 	p.mu.Unlock()
-	l.until.Store(0)
+	l.talkUntil.Store(0)
 	if l.seat != nil {
 		l.seat.Leave()
 	}
@@ -146,8 +146,8 @@ func (p *Participant) drop(l *leg) {
 
 // Leave leaves a conversation, if the client is in it.
 func (p *Participant) Leave(t fusion.Talk) {
-	p.work.Lock()
-	defer p.work.Unlock()
+	p.changeMu.Lock()
+	defer p.changeMu.Unlock()
 	if l := p.find(t); l != nil {
 		p.drop(l)
 	}
@@ -155,7 +155,7 @@ func (p *Participant) Leave(t fusion.Talk) {
 
 // End leaves all conversations for good, because the connection has ended or lost its rights. If another call
 // is doing so, it waits for that.
-func (p *Participant) End() { p.ending.Do(p.end) }
+func (p *Participant) End() { p.endOnce.Do(p.end) }
 
 func (p *Participant) end() {
 	p.mu.Lock()
@@ -163,7 +163,7 @@ func (p *Participant) end() {
 	media := p.media
 	p.media = nil
 	p.mu.Unlock()
-	for _, l := range *p.all.Load() {
+	for _, l := range *p.legList.Load() {
 		p.drop(l)
 	}
 	if media != nil {
@@ -173,21 +173,21 @@ func (p *Participant) end() {
 
 // Check leaves conversations that the client may no longer be in, and joins again where its rights have
 // changed. If it has no rights at all any more, it leaves everything and gives the error.
-func (p *Participant) Check(now func() (Rights, error)) error {
-	p.work.Lock()
-	defer p.work.Unlock()
-	rights, err := now()
+func (p *Participant) Check(currentRights func() (Rights, error)) error {
+	p.changeMu.Lock()
+	defer p.changeMu.Unlock()
+	rights, err := currentRights()
 	if err != nil {
 		p.End()
 		return err
 	}
-	for _, l := range *p.all.Load() {
+	for _, l := range *p.legList.Load() {
 		opt, _, err := rights(l.talk, l.opt.Monitor)
 		switch {
 		case err != nil:
 			p.expel(l, err)
 		case opt != l.opt:
-			p.again(l, opt)
+			p.rejoin(l, opt)
 		}
 	}
 	return nil
@@ -199,57 +199,57 @@ func (p *Participant) expel(l *leg, why error) {
 	l.Indicate(talk.Indication{Talk: l.talk, Kind: talk.Ended, Cause: fusion.ReasonOf(why)})
 }
 
-// again joins a conversation again with other rights or other media. It leaves the old seat only after the
+// rejoin joins a conversation again with other rights or other media. It leaves the old seat only after the
 // new one has asked for the floor, so that a burst continues and nobody else gets the floor in between.
-// p.work is held.
-func (p *Participant) again(old *leg, opt talk.JoinOptions) {
-	p.key.Lock()
-	defer p.key.Unlock()
-	fresh := &leg{talk: old.talk, open: old.open}
-	fresh.shut.Store(old.shut.Load())
-	if err := p.sit(context.Background(), fresh, opt); err != nil {
+// p.changeMu is held.
+func (p *Participant) rejoin(old *leg, opt talk.JoinOptions) {
+	p.keyMu.Lock()
+	defer p.keyMu.Unlock()
+	fresh := &leg{talk: old.talk, duplex: old.duplex}
+	fresh.muted.Store(old.muted.Load())
+	if err := p.takeSeat(context.Background(), fresh, opt); err != nil {
 		p.expel(old, err)
 		return
 	}
-	if q, press, stands := old.wants(); stands {
-		q.ID = p.d.NewID()
-		fresh.ask(q, press)
+	if q, press, pending := old.handOver(); pending {
+		q.ID = p.deps.NewID()
+		fresh.requestFloor(q, press)
 	}
 	p.drop(old)
 }
 
 // Mic turns the microphone on or off for a full-duplex conversation. It is on at first.
 func (p *Participant) Mic(t fusion.Talk, on bool) error {
-	p.work.Lock()
-	defer p.work.Unlock()
+	p.changeMu.Lock()
+	defer p.changeMu.Unlock()
 	l := p.find(t)
-	if l == nil || !l.open {
+	if l == nil || !l.duplex {
 		return fusion.E(fusion.Conflict, "not_joined", "you are in no conversation %s that is heard without a key", t)
 	}
-	l.shut.Store(!on)
-	l.until.Store(0)
+	l.muted.Store(!on)
+	l.talkUntil.Store(0)
 	if on {
-		l.until.Store(always)
+		l.talkUntil.Store(forever)
 	}
 	return nil
 }
 
-// Press asks for the floor in one conversation or in several at once (多选). request makes the request for
+// Press asks for the floor in one conversation or in several at once (多选). newRequest makes the request for
 // each. A conversation that can't be asked is answered with Denied, and doesn't block the others. If none can
 // be asked, Press only returns the first reason.
-func (p *Participant) Press(press fusion.ID, talks []fusion.Talk, request func(fusion.Talk) (talk.Request, error)) error {
-	p.key.Lock()
-	defer p.key.Unlock()
-	var first error
+func (p *Participant) Press(press fusion.ID, talks []fusion.Talk, newRequest func(fusion.Talk) (talk.Request, error)) error {
+	p.keyMu.Lock()
+	defer p.keyMu.Unlock()
+	var firstErr error
 	var denials []talk.Indication
 	for _, t := range talks {
-		if err := p.ask(t, press, request); err != nil {
-			first = cmp.Or(first, err)
+		if err := p.requestFloor(t, press, newRequest); err != nil {
+			firstErr = cmp.Or(firstErr, err)
 			denials = append(denials, talk.Indication{Talk: t, Kind: talk.Denied, Request: press, Cause: fusion.ReasonOf(err)})
 		}
 	}
 	if len(denials) == len(talks) {
-		return first
+		return firstErr
 	}
 	for _, i := range denials {
 		p.client.Floor(i)
@@ -257,25 +257,25 @@ func (p *Participant) Press(press fusion.ID, talks []fusion.Talk, request func(f
 	return nil
 }
 
-// ask asks for the floor in one conversation. p.key is held.
-func (p *Participant) ask(t fusion.Talk, press fusion.ID, request func(fusion.Talk) (talk.Request, error)) error {
+// requestFloor asks for the floor in one conversation. p.keyMu is held.
+func (p *Participant) requestFloor(t fusion.Talk, press fusion.ID, newRequest func(fusion.Talk) (talk.Request, error)) error {
 	l := p.find(t)
 	if l == nil {
 		return fusion.E(fusion.Conflict, "not_joined", "join %s first", t)
 	}
-	q, err := request(t)
+	q, err := newRequest(t)
 	if err == nil {
-		l.ask(q, press)
+		l.requestFloor(q, press)
 	}
 	return err
 }
 
 // Release releases the floor in the given conversations, or in all if there are none.
 func (p *Participant) Release(talks []fusion.Talk) {
-	p.key.Lock()
-	defer p.key.Unlock()
+	p.keyMu.Lock()
+	defer p.keyMu.Unlock()
 	if len(talks) == 0 {
-		for _, l := range *p.all.Load() {
+		for _, l := range *p.legList.Load() {
 			l.release()
 		}
 	}

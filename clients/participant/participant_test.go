@@ -27,16 +27,17 @@ func (c *client) Floor(i talk.Indication) { c.floor <- i }
 func (c *client) Media(connected bool)    { c.up <- connected }
 func (c *client) Slot(int, *voice.Info)   {}
 
-type noEars struct{}
+// nullSession is a media session that discards all speech.
+type nullSession struct{}
 
-func (noEars) Sink(string) voice.Sink                { return noEars{} }
-func (noEars) Close()                                {}
-func (noEars) Outlet() voice.Outlet                  { return noEars{} }
-func (noEars) Format() codec.Params                  { return codec.Params{ID: codec.Opus} }
-func (noEars) SingleStream() bool                    { return false }
-func (noEars) Begin(voice.Info) (int, bool)          { return 0, true }
-func (noEars) End(voice.Info, int)                   {}
-func (noEars) Deliver(*voice.Packet, []voice.Target) {}
+func (nullSession) Sink(string) voice.Sink                { return nullSession{} }
+func (nullSession) Close()                                {}
+func (nullSession) Outlet() voice.Outlet                  { return nullSession{} }
+func (nullSession) Format() codec.Params                  { return codec.Params{ID: codec.Opus} }
+func (nullSession) SingleStream() bool                    { return false }
+func (nullSession) Begin(voice.Info) (int, bool)          { return 0, true }
+func (nullSession) End(voice.Info, int)                   {}
+func (nullSession) Deliver(*voice.Packet, []voice.Target) {}
 
 var group = fusion.GroupTalk(11001)
 
@@ -46,7 +47,7 @@ func join(t *testing.T, h *apitest.House, unit fusion.Number) *client {
 	c := &client{floor: make(chan talk.Indication, 1024), up: make(chan bool, 8), opened: make(chan webrtc.Events, 4)}
 	open := func(_ context.Context, _ string, e webrtc.Events) (participant.Session, string, error) {
 		c.opened <- e
-		return noEars{}, "v=0", nil
+		return nullSession{}, "v=0", nil
 	}
 	c.Participant = participant.New(&participant.Deps{Talks: h.Talks, Media: open, NewID: apitest.NewID,
 		Go: func(f func()) bool { go f(); return true }, Stray: func() { c.stray++ }}, c, unit)
@@ -68,8 +69,8 @@ func (c *client) connect(t *testing.T) webrtc.Events {
 	return events
 }
 
-// ask presses the key in the group, and gives the press.
-func (c *client) ask(t *testing.T) fusion.ID {
+// pressKey presses the key in the group, and returns the ID of the press.
+func (c *client) pressKey(t *testing.T) fusion.ID {
 	t.Helper()
 	press := apitest.NewID()
 	err := c.Press(press, []fusion.Talk{group}, func(fusion.Talk) (talk.Request, error) {
@@ -81,7 +82,7 @@ func (c *client) ask(t *testing.T) fusion.ID {
 	return press
 }
 
-// await gives the next indication of a kind. The client must not be told a loss before.
+// await returns the next indication of a kind. It fails the test if the floor is lost or denied before.
 func (c *client) await(t *testing.T, kind talk.Kind) talk.Indication {
 	t.Helper()
 	for limit := time.After(10 * time.Second); ; {
@@ -91,10 +92,10 @@ func (c *client) await(t *testing.T, kind talk.Kind) talk.Indication {
 				return i
 			}
 			if i.Kind == talk.Revoked || i.Kind == talk.Ended || i.Kind == talk.Denied {
-				t.Fatalf("told %+v", i)
+				t.Fatalf("the floor was lost or denied: %+v", i)
 			}
 		case <-limit:
-			t.Fatalf("no %s", kind)
+			t.Fatalf("timed out waiting for the indication %s", kind)
 		}
 	}
 }
@@ -104,11 +105,11 @@ func (c *client) await(t *testing.T, kind talk.Kind) talk.Indication {
 func TestATalkerWhoseMediaComesTalksOn(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob := join(t, h, 12001), join(t, h, 12002)
-	press := alice.ask(t)
+	press := alice.pressKey(t)
 	if i := alice.await(t, talk.Granted); i.Request != press {
 		t.Fatal(i)
 	}
-	bob.ask(t)
+	bob.pressKey(t)
 	bob.await(t, talk.Queued)
 	for range 2 { // the first media, then a new session after a change of network
 		alice.connect(t)
@@ -133,7 +134,7 @@ func TestAKeyPressedWhileMediaComesIsHeard(t *testing.T) {
 	alice := join(t, h, 12001)
 	for range 50 {
 		alice.connect(t)
-		press := alice.ask(t)
+		press := alice.pressKey(t)
 		<-alice.up
 		for granted := false; !granted; {
 			i := <-alice.floor
@@ -160,7 +161,7 @@ func TestThePathOfAPacketAllocatesNothing(t *testing.T) {
 	if events.Packet(p); alice.stray != 1 {
 		t.Errorf("%d packets count as stray before the key is pressed", alice.stray)
 	}
-	alice.ask(t)
+	alice.pressKey(t)
 	alice.await(t, talk.Granted)
 	send := func() {
 		p.Seq++

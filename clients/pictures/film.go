@@ -7,121 +7,122 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// rateMost is the highest rate in bit/s that a client's encoder is asked for, by layer. A higher one wouldn't
+// maxLayerRate is the highest rate in bit/s that a client's encoder is asked for, by layer. A higher one wouldn't
 // look better.
-var rateMost = [video.MaxLayers]uint64{250_000, 800_000, 3_000_000}
+var maxLayerRate = [video.MaxLayers]uint64{250_000, 800_000, 3_000_000}
 
-// film is a camera or a shared screen of the client. It is the video.Origin of a source.
-type film struct {
-	w      *Wall
-	track  int
-	source *video.Source
-	again  atomic.Bool // the client has been asked to use another codec
+// publication is a camera or a shared screen of the client. It is the video.Origin of a source.
+type publication struct {
+	wall        *Wall
+	track       int
+	source      *video.Source
+	recodeAsked atomic.Bool // the client has been asked to use another codec
 }
 
-var _ video.Versatile = (*film)(nil)
+var _ video.Versatile = (*publication)(nil)
 
-// Film makes a track of the client a source. Asked again, it only changes the groups.
+// Film publishes a track of the client as a source. A second call only changes the groups.
 func (w *Wall) Film(track int, info video.Info) (source fusion.ID, err error) {
-	w.work.Lock()
-	defer w.work.Unlock()
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
 	w.mu.Lock()
-	x, ended := w.films[track], w.ended
+	pub, ended := w.publications[track], w.ended
 	w.mu.Unlock()
 	switch {
 	case ended:
 		return source, errEnded
-	case x != nil:
-		now := x.source.Info()
-		now.Groups = info.Groups
-		x.source.Change(now)
-		return now.ID, nil
+	case pub != nil:
+		updated := pub.source.Info()
+		updated.Groups = info.Groups
+		pub.source.Change(updated)
+		return updated.ID, nil
 	}
-	x = &film{w: w, track: track}
-	if x.source, err = w.d.Switch.Add(info, x); err != nil {
+	pub = &publication{wall: w, track: track}
+	if pub.source, err = w.deps.Switch.Add(info, pub); err != nil {
 		return source, err
 	}
 	w.mu.Lock()
-	w.films[track] = x
+	w.publications[track] = pub
 	w.mu.Unlock()
-	x.begin()
+	pub.begin()
 	return info.ID, nil
 }
 
 // Unfilm ends the source of a track.
 func (w *Wall) Unfilm(track int) {
-	w.work.Lock()
-	defer w.work.Unlock()
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
 	w.mu.Lock()
-	x := w.films[track]
+	pub := w.publications[track]
 	w.mu.Unlock()
-	if x != nil {
-		w.unfilm(x)
+	if pub != nil {
+		w.unpublish(pub)
 	}
 }
 
-func (w *Wall) unfilm(x *film) {
-	if w.lost == nil {
-		x.pause()
+func (w *Wall) unpublish(pub *publication) {
+	if w.onLost == nil { // a page, not a program: see New
+		pub.pause()
 	}
 	w.mu.Lock()
-	delete(w.films, x.track)
+	delete(w.publications, pub.track)
 	w.mu.Unlock()
-	x.source.Remove()
+	pub.source.Remove()
 }
 
-// begin forwards the client's packets, if its offer has the track. work is held.
-func (x *film) begin() {
-	session := x.w.session()
-	if session == nil || x.track >= len(session.Tracks()) {
+// begin forwards the client's packets, if its offer has the track. changeMu is held.
+func (pub *publication) begin() {
+	session := pub.wall.session()
+	if session == nil || pub.track >= len(session.Tracks()) {
 		return
 	}
-	info := x.source.Info()
-	info.Online, info.Codec = true, session.Tracks()[x.track]
-	if session.Record(x.source.Hear) {
+	info := pub.source.Info()
+	info.Online, info.Codec = true, session.Tracks()[pub.track]
+	if session.Record(pub.source.Hear) {
 		info.Powers |= video.Sounds
 	}
-	x.source.Change(info)
-	session.Film(x.track, x.source.Push)
+	pub.source.Change(info)
+	session.Film(pub.track, pub.source.Push)
 }
 
 // pause stops the pictures but keeps the source listed.
-func (x *film) pause() {
-	if session := x.w.session(); session != nil {
-		session.Film(x.track, nil)
+func (pub *publication) pause() {
+	if session := pub.wall.session(); session != nil {
+		session.Film(pub.track, nil)
 	}
-	if info := x.source.Info(); info.Online {
+	if info := pub.source.Info(); info.Online {
 		info.Online = false
-		x.source.Change(info)
+		pub.source.Change(info)
 	}
 }
 
 // Start implements video.Origin. The client starts when it is told a rate.
-func (x *film) Start() {}
+func (pub *publication) Start() {}
 
 // Stop implements video.Origin.
-func (x *film) Stop() {}
+func (pub *publication) Stop() {}
 
 // KeyFrame implements video.Origin.
-func (x *film) KeyFrame(layer uint8) {
-	if session := x.w.session(); session != nil {
-		session.KeyFrame(x.track, layer)
+func (pub *publication) KeyFrame(layer uint8) {
+	if session := pub.wall.session(); session != nil {
+		session.KeyFrame(pub.track, layer)
 	}
 }
 
 // Recode implements video.Versatile. It closes the session, so that the client sends a new offer, which is
 // answered with codecs that all browsers can show. It does so only once: a page that can't change isn't
 // interrupted again.
-func (x *film) Recode() bool {
-	session := x.w.session()
-	if session == nil || x.w.lost != nil || !x.again.CompareAndSwap(false, true) {
+func (pub *publication) Recode() bool {
+	session := pub.wall.session()
+	// A program (onLost is set) makes no second offer.
+	if session == nil || pub.wall.onLost != nil || !pub.recodeAsked.CompareAndSwap(false, true) {
 		return false
 	}
-	x.w.d.Go(session.Close)
+	pub.wall.deps.Go(session.Close)
 	return true
 }
 
 // Rate implements video.Origin.
-func (x *film) Rate(layer uint8, bps uint64) {
-	x.w.client.Rate(x.track, layer, min(bps, rateMost[layer]))
+func (pub *publication) Rate(layer uint8, bps uint64) {
+	pub.wall.client.Rate(pub.track, layer, min(bps, maxLayerRate[layer]))
 }

@@ -9,32 +9,32 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// showing is a source that the client wants to see on a slot.
-type showing struct {
-	w      *Wall
-	slot   int
-	source fusion.ID
-	layer  uint8
-	pushed fusion.ID // the message that pushed it to the client, if any
+// subscription is a source that the client wants to see on a slot.
+type subscription struct {
+	wall     *Wall
+	slot     int
+	source   fusion.ID
+	layer    uint8
+	pushedBy fusion.ID // the message that pushed it to the client, if any
 
-	// Guarded by Wall.work.
+	// Guarded by Wall.changeMu.
 	hears  bool // the client wants to hear it too
 	screen *webrtc.Screen
 	view   *video.View
 }
 
-var _ webrtc.Viewer = (*showing)(nil)
+var _ webrtc.Viewer = (*subscription)(nil)
 
 // Watch shows a source on a slot in place of the old one. If it is shown there already, only its size changes.
 // message is the one that pushed it to the client, if any.
 func (w *Wall) Watch(slot int, source fusion.ID, layer uint8, message fusion.ID) error {
-	w.work.Lock()
-	defer w.work.Unlock()
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
 	if _, err := w.client.May(source, message); err != nil {
 		return err
 	}
 	w.mu.Lock()
-	old, ended := w.shown[slot], w.ended
+	old, ended := w.subscriptions[slot], w.ended
 	w.mu.Unlock()
 	if ended {
 		return errEnded
@@ -44,91 +44,91 @@ func (w *Wall) Watch(slot int, source fusion.ID, layer uint8, message fusion.ID)
 		old.screen.Want(layer)
 		return nil
 	}
-	x := &showing{w: w, slot: slot, source: source, layer: layer, pushed: message}
+	sub := &subscription{wall: w, slot: slot, source: source, layer: layer, pushedBy: message}
 	w.mu.Lock()
-	w.shown[slot] = x
+	w.subscriptions[slot] = sub
 	w.mu.Unlock()
 	if old != nil {
 		old.end()
 	}
-	err := x.begin()
+	err := sub.begin()
 	if err != nil {
-		w.forget(x)
+		w.forget(sub)
 	}
 	return err
 }
 
-// begin shows the source if there is a session. work is held.
-func (x *showing) begin() error {
-	session := x.w.session()
-	if session == nil || x.view != nil {
+// begin shows the source if there is a session. changeMu is held.
+func (sub *subscription) begin() error {
+	session := sub.wall.session()
+	if session == nil || sub.view != nil {
 		return nil
 	}
-	if x.slot >= session.Screens() {
+	if sub.slot >= session.Screens() {
 		return fusion.E(fusion.BadRequest, "slot_unknown", "the offer had %d slots", session.Screens())
 	}
-	screen := session.Screen(x.slot, x)
-	view, err := x.w.d.Switch.WatchUpTo(x.source, screen, x.layer)
+	screen := session.Screen(sub.slot, sub)
+	view, err := sub.wall.deps.Switch.WatchUpTo(sub.source, screen, sub.layer)
 	if err != nil {
 		return err
 	}
-	x.screen, x.view = screen, view
+	sub.screen, sub.view = screen, view
 	screen.Attach(view)
-	screen.Want(x.layer)
-	view.Listen(x.hears && session.Hears())
+	screen.Want(sub.layer)
+	view.Listen(sub.hears && session.Hears())
 	return nil
 }
 
-// end stops showing the source. work is held.
-func (x *showing) end() {
-	if x.view != nil {
-		x.view.Close()
+// end stops showing the source. changeMu is held.
+func (sub *subscription) end() {
+	if sub.view != nil {
+		sub.view.Close()
 	}
-	x.screen, x.view = nil, nil
+	sub.screen, sub.view = nil, nil
 }
 
-// forget removes a wish, unless another one has replaced it. It reports whether it did.
-func (w *Wall) forget(x *showing) bool {
+// forget removes a subscription, unless another one has replaced it. It reports whether it did.
+func (w *Wall) forget(sub *subscription) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	stood := w.shown[x.slot] == x
-	if stood {
-		delete(w.shown, x.slot)
+	current := w.subscriptions[sub.slot] == sub
+	if current {
+		delete(w.subscriptions, sub.slot)
 	}
-	return stood
+	return current
 }
 
-func (w *Wall) at(slot int) *showing {
+func (w *Wall) subscriptionAt(slot int) *subscription {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.shown[slot]
+	return w.subscriptions[slot]
 }
 
 // Unwatch frees a slot.
 func (w *Wall) Unwatch(slot int) {
-	w.work.Lock()
-	defer w.work.Unlock()
-	if x := w.at(slot); x != nil {
-		w.forget(x)
-		x.end()
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
+	if sub := w.subscriptionAt(slot); sub != nil {
+		w.forget(sub)
+		sub.end()
 	}
 }
 
 // Listen lets the client hear the source on a slot, or no source. It hears one at a time, so that it is always
 // clear whose microphone that is.
 func (w *Wall) Listen(slot int, on bool) error {
-	w.work.Lock()
-	defer w.work.Unlock()
-	list, _ := w.all()
-	for _, x := range list {
-		if hears := x.slot == slot && on; hears != x.hears {
-			x.hears = hears
-			if x.view != nil {
-				x.view.Listen(hears)
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
+	list, _ := w.snapshot()
+	for _, sub := range list {
+		if hears := sub.slot == slot && on; hears != sub.hears {
+			sub.hears = hears
+			if sub.view != nil {
+				sub.view.Listen(hears)
 			}
 		}
 	}
-	if on && w.at(slot) == nil {
+	if on && w.subscriptionAt(slot) == nil {
 		return errSlotFree(slot)
 	}
 	return nil
@@ -138,36 +138,36 @@ func errSlotFree(slot int) error {
 	return fusion.E(fusion.NotFound, "slot_free", "nothing is shown on slot %d", slot)
 }
 
-// Still asks for one present picture on a slot whose link carries few or no pictures.
+// Still asks for one current picture on a slot whose link carries few or no pictures.
 func (w *Wall) Still(slot int) error {
-	w.work.Lock()
-	defer w.work.Unlock()
-	x := w.at(slot)
-	if x == nil || x.view == nil {
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
+	sub := w.subscriptionAt(slot)
+	if sub == nil || sub.view == nil {
 		return errSlotFree(slot)
 	}
-	x.view.Still()
+	sub.view.Still()
 	return nil
 }
 
 // Show implements webrtc.Viewer.
-func (x *showing) Show(now video.Shown) {
-	if x.w.at(x.slot) == x {
-		x.w.client.Screen(wire.VideoSlot{Slot: x.slot, Source: x.source, Step: now.Name(), Layer: int(now.Layer),
-			EveryMS: int64(now.Every / time.Millisecond), Why: now.Why.String()})
+func (sub *subscription) Show(shown video.Shown) {
+	if sub.wall.subscriptionAt(sub.slot) == sub {
+		sub.wall.client.Screen(wire.VideoSlot{Slot: sub.slot, Source: sub.source, Step: shown.Name(), Layer: int(shown.Layer),
+			EveryMS: int64(shown.Every / time.Millisecond), Why: shown.Why.String()})
 	}
 }
 
 // End implements webrtc.Viewer. The client still wants a source that has gone away, and sees it when it is back.
-func (x *showing) End(reason string) {
-	if reason == "closed" || x.w.at(x.slot) != x {
+func (sub *subscription) End(reason string) {
+	if reason == "closed" || sub.wall.subscriptionAt(sub.slot) != sub {
 		return
 	}
-	x.w.free(x.slot, reason)
-	x.w.d.Go(func() {
-		x.w.work.Lock()
-		defer x.w.work.Unlock()
-		x.end()
-		x.w.again() // the source may be back already
+	sub.wall.reportFreeSlot(sub.slot, reason)
+	sub.wall.deps.Go(func() {
+		sub.wall.changeMu.Lock()
+		defer sub.wall.changeMu.Unlock()
+		sub.end()
+		sub.wall.reviveLocked() // the source may be back already
 	})
 }

@@ -44,32 +44,32 @@ type Client interface {
 	Rate(track int, layer uint8, bps uint64) // what its encoder should send
 }
 
-// Wall holds the pictures that one client watches and films. The client's wishes stay until it withdraws them,
-// even without a media session: they are carried out when there is one.
+// Wall holds the pictures that one client watches and films. Its subscriptions and publications stay until it
+// withdraws them, even without a media session: they start when there is one.
 //
-// Lock order: work, then mu. Don't call the switch or the media session with mu held, since they call back.
+// Lock order: changeMu, then mu. Don't call the switch or the media session with mu held, since they call back.
 type Wall struct {
-	d      *Deps
-	client Client
-	lost   func()
-	work   sync.Mutex // serialises the client's wishes and changes of its media
+	deps     *Deps
+	client   Client
+	onLost   func()
+	changeMu sync.Mutex // serialises the client's requests and changes of its media
 
-	mu    sync.Mutex
-	media *media // or nil
-	ended bool
-	shown map[int]*showing // by slot
-	films map[int]*film    // by track
+	mu            sync.Mutex
+	media         *media // or nil
+	ended         bool
+	subscriptions map[int]*subscription // by slot
+	publications  map[int]*publication  // by track
 }
 
-// New makes the wall of a client. lost is for programs, which make only one offer: it is called when that media
-// session has ended, and must not block. Pages make a new offer, so theirs is nil.
-func New(d *Deps, client Client, lost func()) *Wall {
-	return &Wall{d: d, client: client, lost: lost, shown: make(map[int]*showing), films: make(map[int]*film)}
+// New makes the wall of a client. onLost is for programs, which make only one offer: it is called when that
+// media session has ended, and must not block. Pages make a new offer, so they pass nil.
+func New(d *Deps, client Client, onLost func()) *Wall {
+	return &Wall{deps: d, client: client, onLost: onLost, subscriptions: make(map[int]*subscription), publications: make(map[int]*publication)}
 }
 
 // media is one media session for pictures.
 type media struct {
-	w       *Wall
+	wall    *Wall
 	session Session
 	up      bool // guarded by Wall.mu
 }
@@ -78,10 +78,10 @@ var errEnded = fusion.E(fusion.NotAllowed, "login", "log in first")
 
 // Offer negotiates the session for pictures. A new one replaces the old.
 func (w *Wall) Offer(ctx context.Context, offer webrtc.VideoOffer) (answer string, err error) {
-	w.work.Lock()
-	defer w.work.Unlock()
-	m := &media{w: w}
-	session, answer, err := w.d.Media(ctx, offer, m)
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
+	m := &media{wall: w}
+	session, answer, err := w.deps.Media(ctx, offer, m)
 	if err != nil {
 		return "", err
 	}
@@ -97,22 +97,22 @@ func (w *Wall) Offer(ctx context.Context, offer webrtc.VideoOffer) (answer strin
 		return "", errEnded
 	}
 	if old != nil {
-		w.dark()
+		w.pauseAll()
 		old.session.Close()
 	}
 	return answer, nil
 }
 
 // Connected implements webrtc.VideoEvents. The sources that the client wants can be shown now.
-func (m *media) Connected() { m.w.d.Go(func() { m.change(true) }) }
+func (m *media) Connected() { m.wall.deps.Go(func() { m.setConnected(true) }) }
 
 // Closed implements webrtc.VideoEvents.
-func (m *media) Closed(string) { m.w.d.Go(func() { m.change(false) }) }
+func (m *media) Closed(string) { m.wall.deps.Go(func() { m.setConnected(false) }) }
 
-func (m *media) change(up bool) {
-	w := m.w
-	w.work.Lock() // waits until Offer has stored the session
-	defer w.work.Unlock()
+func (m *media) setConnected(up bool) {
+	w := m.wall
+	w.changeMu.Lock() // waits until Offer has stored the session
+	defer w.changeMu.Unlock()
 	w.mu.Lock()
 	current := w.media == m
 	if current {
@@ -125,11 +125,11 @@ func (m *media) change(up bool) {
 	switch {
 	case !current:
 	case up:
-		w.light()
-	case w.lost != nil:
-		w.lost()
+		w.startAll()
+	case w.onLost != nil:
+		w.onLost()
 	default:
-		w.dark()
+		w.pauseAll()
 	}
 }
 
@@ -143,83 +143,85 @@ func (w *Wall) session() Session {
 	return nil
 }
 
-func (w *Wall) all() ([]*showing, []*film) {
+func (w *Wall) snapshot() ([]*subscription, []*publication) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Collect(maps.Values(w.shown)), slices.Collect(maps.Values(w.films))
+	return slices.Collect(maps.Values(w.subscriptions)), slices.Collect(maps.Values(w.publications))
 }
 
-// light starts everything that the client wants to watch or film. work is held.
-func (w *Wall) light() {
-	list, films := w.all()
-	for _, x := range films {
+// startAll starts everything that the client wants to watch or film. changeMu is held.
+func (w *Wall) startAll() {
+	subs, publications := w.snapshot()
+	for _, x := range publications {
 		x.begin()
 	}
-	for _, x := range list {
+	for _, x := range subs {
 		if err := x.begin(); err != nil {
-			w.free(x.slot, fusion.ReasonOf(err))
+			w.reportFreeSlot(x.slot, fusion.ReasonOf(err))
 		}
 	}
 }
 
-// dark stops all pictures because there is no session, but keeps the client's wishes. work is held.
-func (w *Wall) dark() {
-	list, films := w.all()
-	for _, x := range list {
+// pauseAll stops all pictures because there is no session; startAll resumes them. changeMu is held.
+func (w *Wall) pauseAll() {
+	subs, publications := w.snapshot()
+	for _, x := range subs {
 		x.end()
 	}
-	for _, x := range films {
+	for _, x := range publications {
 		x.pause()
 	}
 }
 
 // End ends everything for good, because the client has gone.
 func (w *Wall) End() {
-	w.work.Lock()
-	defer w.work.Unlock()
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
 	w.mu.Lock()
 	w.ended = true
 	m := w.media
 	w.media = nil
 	w.mu.Unlock()
-	list, films := w.all()
-	for _, x := range list {
+	subs, publications := w.snapshot()
+	for _, x := range subs {
 		w.forget(x)
 		x.end()
 	}
-	for _, x := range films {
-		w.unfilm(x)
+	for _, x := range publications {
+		w.unpublish(x)
 	}
 	if m != nil {
 		m.session.Close()
 	}
 }
 
-// free tells the client that a slot is free, and why.
-func (w *Wall) free(slot int, why string) { w.client.Screen(wire.VideoSlot{Slot: slot, Why: why}) }
+// reportFreeSlot tells the client that a slot is free, and why.
+func (w *Wall) reportFreeSlot(slot int, why string) {
+	w.client.Screen(wire.VideoSlot{Slot: slot, Why: why})
+}
 
 // Revive shows sources that are back, and ends those that the client may no longer watch. It doesn't block.
 func (w *Wall) Revive() {
 	w.mu.Lock()
-	idle := len(w.shown) == 0 || w.media == nil
+	idle := len(w.subscriptions) == 0 || w.media == nil
 	w.mu.Unlock()
 	if idle {
 		return
 	}
-	w.d.Go(func() {
-		w.work.Lock()
-		defer w.work.Unlock()
-		w.again()
+	w.deps.Go(func() {
+		w.changeMu.Lock()
+		defer w.changeMu.Unlock()
+		w.reviveLocked()
 	})
 }
 
-// again does what Revive promises. work is held.
-func (w *Wall) again() {
-	list, _ := w.all()
-	w.giveUp(list)
-	list, _ = w.all()
-	for _, x := range list {
-		if src := w.d.Switch.Source(x.source); src != nil && src.Info().Online {
+// reviveLocked does the work of Revive. changeMu is held.
+func (w *Wall) reviveLocked() {
+	subs, _ := w.snapshot()
+	w.endForbidden(subs)
+	subs, _ = w.snapshot()
+	for _, x := range subs {
+		if src := w.deps.Switch.Source(x.source); src != nil && src.Info().Online {
 			_ = x.begin() // if it fails, the next change tries again
 		}
 	}
@@ -227,29 +229,30 @@ func (w *Wall) again() {
 
 // Check ends what the client may no longer watch, and removes its own pictures from groups that it has left.
 func (w *Wall) Check() {
-	w.work.Lock()
-	defer w.work.Unlock()
-	list, films := w.all()
-	w.giveUp(list)
-	for _, x := range films {
+	w.changeMu.Lock()
+	defer w.changeMu.Unlock()
+	subs, publications := w.snapshot()
+	w.endForbidden(subs)
+	for _, x := range publications {
 		info := x.source.Info()
-		if left := w.client.Groups(info.Groups); len(left) != len(info.Groups) {
-			info.Groups = left
+		if allowed := w.client.Groups(info.Groups); len(allowed) != len(info.Groups) {
+			info.Groups = allowed
 			x.source.Change(info)
 		}
 	}
 }
 
-// giveUp ends sources that the client may no longer watch. Missing sources are checked when they are back.
-// work is held.
-func (w *Wall) giveUp(list []*showing) {
-	for _, x := range list {
-		if w.d.Switch.Source(x.source) == nil {
+// endForbidden ends sources that the client may no longer watch. Missing sources are checked when they are
+// back. changeMu is held.
+func (w *Wall) endForbidden(subs []*subscription) {
+	for _, x := range subs {
+		if w.deps.Switch.Source(x.source) == nil {
 			continue
 		}
-		if _, err := w.client.May(x.source, x.pushed); err != nil && fusion.FaultOf(err) != fusion.Broken && w.forget(x) {
+		// A fault of the server (Broken) isn't a refusal, so the picture stays.
+		if _, err := w.client.May(x.source, x.pushedBy); err != nil && fusion.FaultOf(err) != fusion.Broken && w.forget(x) {
 			x.end()
-			w.free(x.slot, "not_allowed")
+			w.reportFreeSlot(x.slot, "not_allowed")
 		}
 	}
 }

@@ -40,24 +40,24 @@ const Password = "correct-horse-42"
 
 // Record is a site's record in memory.
 type Record struct {
-	mu      sync.Mutex // exclusive: kv.Memory sorts its keys when it is read
-	mem     *kv.Memory
-	m       *state.Machine
-	index   uint64
-	changed chan struct{}
-	last    uint64
-	refuse  error // the error that Propose gives instead of applying commands
-	holds   bool  // there is no quorum, so ProposeOrHold holds commands
+	mu        sync.Mutex // exclusive: kv.Memory sorts its keys when it is read
+	mem       *kv.Memory
+	machine   *state.Machine
+	index     uint64
+	changed   chan struct{}
+	lastEvent uint64
+	refuse    error // the error that Propose gives instead of applying commands
+	holds     bool  // there is no quorum, so ProposeOrHold holds commands
 
-	heldMu sync.Mutex
-	held   []state.Message
-	kept   []command.Type
-	watch  []func(state.Message, string)
+	heldMu      sync.Mutex
+	held        []state.Message
+	heldTypes   []command.Type
+	subscribers []func(state.Message, string)
 }
 
 // NewRecord makes an empty record.
 func NewRecord() *Record {
-	return &Record{mem: kv.NewMemory(), m: state.New(), changed: make(chan struct{})}
+	return &Record{mem: kv.NewMemory(), machine: state.New(), changed: make(chan struct{})}
 }
 
 // Answers sets what happens to commands from now on. If refuse isn't nil, Propose fails with it. If holds is
@@ -85,12 +85,12 @@ func (r *Record) ProposeOrHold(ctx context.Context, c command.Command) (state.Re
 func (r *Record) Kept() []command.Type {
 	r.heldMu.Lock()
 	defer r.heldMu.Unlock()
-	return append([]command.Type(nil), r.kept...)
+	return append([]command.Type(nil), r.heldTypes...)
 }
 
 func (r *Record) hold(c command.Command) {
 	r.heldMu.Lock()
-	r.kept = append(r.kept, c.Type)
+	r.heldTypes = append(r.heldTypes, c.Type)
 	r.heldMu.Unlock()
 	m, err := state.MessageOf(c)
 	if err != nil {
@@ -106,7 +106,7 @@ func (r *Record) hold(c command.Command) {
 func (r *Record) TellHeld(m state.Message, refused string) {
 	r.heldMu.Lock()
 	defer r.heldMu.Unlock()
-	for _, f := range r.watch {
+	for _, f := range r.subscribers {
 		f(m, refused)
 	}
 }
@@ -122,7 +122,7 @@ func (r *Record) Messages(limit int) (list []state.Message, err error) {
 func (r *Record) Subscribe(f func(state.Message, string)) (cancel func()) {
 	r.heldMu.Lock()
 	defer r.heldMu.Unlock()
-	r.watch = append(r.watch, f)
+	r.subscribers = append(r.subscribers, f)
 	return func() {}
 }
 
@@ -134,9 +134,9 @@ func (r *Record) Propose(_ context.Context, c command.Command) (state.Result, er
 		return state.Result{}, r.refuse
 	}
 	r.index++
-	res, events, err := r.m.Apply(r.mem, c, r.index)
+	res, events, err := r.machine.Apply(r.mem, c, r.index)
 	if err == nil && len(events) > 0 {
-		r.last = events[len(events)-1].Seq
+		r.lastEvent = events[len(events)-1].Seq
 		close(r.changed)
 		r.changed = make(chan struct{})
 	}
@@ -154,9 +154,9 @@ func (r *Record) View(f func(*state.View) error) error {
 func (r *Record) Next(ctx context.Context, after uint64) (events []state.Event, err error) {
 	for {
 		r.mu.Lock()
-		last, changed := r.last, r.changed
+		lastEvent, changed := r.lastEvent, r.changed
 		r.mu.Unlock()
-		if last > after {
+		if lastEvent > after {
 			err = r.View(func(v *state.View) error {
 				events, err = v.Events(after, state.MaxLimit)
 				return err
@@ -171,7 +171,7 @@ func (r *Record) Next(ctx context.Context, after uint64) (events []state.Event, 
 	}
 }
 
-// House is a node with a site: groups 11001 and 11002, and units with their users.
+// House is the test fixture: one node of a site that has the groups 11001 and 11002, and units with their users.
 type House struct {
 	T      testing.TB
 	Record *Record
@@ -183,15 +183,15 @@ type House struct {
 
 	Certificate *x509.Certificate
 
-	Video    *video.Switch
-	Sessions *identity.Sessions
-	Presence *presence.Board
-	name     string
-	site     *site
-	net      *network
-	stop     func()
-	clock    sync.Mutex
-	at       int64
+	Video       *video.Switch
+	Sessions    *identity.Sessions
+	Presence    *presence.Board
+	name        string
+	site        *site
+	net         *network
+	stop        func()
+	clockMu     sync.Mutex
+	clockMillis int64
 }
 
 // Options change the House that New makes.
@@ -218,7 +218,7 @@ type Options struct {
 	Warnings func(context.Context, notify.Received) (notify.Taken, error) // for tests that import warnings
 }
 
-func (o *Options) fill() {
+func (o *Options) setDefaults() {
 	if o.Desk == nil {
 		o.Desk = noDesk{}
 	}
@@ -238,8 +238,8 @@ func (o *Options) fill() {
 // noRecordings has no recorded pictures.
 type noRecordings struct{ api.Recordings }
 
-func (noRecordings) Sources() []video.Info                          { return nil }
-func (noRecordings) Source(fusion.ID) (info video.Info, there bool) { return info, false }
+func (noRecordings) Sources() []video.Info                       { return nil }
+func (noRecordings) Source(fusion.ID) (info video.Info, ok bool) { return info, false }
 
 // noDesk has no calls, and makes none.
 type noDesk struct{ api.Desk }
@@ -261,7 +261,7 @@ func New(t testing.TB, opt Options) *House {
 	if opt.Media == nil {
 		opt.Media = NoMedia
 	}
-	h := &House{T: t, Record: NewRecord(), at: time.Now().UnixMilli(), site: &site{}}
+	h := &House{T: t, Record: NewRecord(), clockMillis: time.Now().UnixMilli(), site: &site{}}
 	log := slog.New(slog.NewTextHandler(io.Discard, nil))
 	var err error
 	if h.Files, err = files.Open(files.Config{Dir: t.TempDir(), Now: opt.Now, Rand: rand.Reader}); err != nil {
@@ -277,7 +277,7 @@ func New(t testing.TB, opt Options) *House {
 	if opt.Beside == nil {
 		h.Talks = talk.New(talk.Deps{Switch: voice.New(voice.Config{}, voice.Deps{}), Recorder: noRecorder{}, Groups: h.group, Exercise: func() string { return "" },
 			NewID: NewID, Note: func(talk.FloorEvent) {}, Epoch: 1, Log: log})
-		h.furnish(hasher)
+		h.populateSite(hasher)
 	} else {
 		h.Record, h.Talks, h.site = opt.Beside.Record, opt.Beside.Talks, opt.Beside.site
 	}
@@ -286,12 +286,24 @@ func New(t testing.TB, opt Options) *House {
 	if h.name = h.site.add(h); cfg.Node == "" {
 		cfg.Node, cfg.Version = h.name, "test"
 	}
-	opt.fill()
-	h.API, err = api.New(cfg, api.Deps{Record: h.Record, Held: h.Record, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures, Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk, Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current, Origins: func() []string { return opt.Origins }, Console: opt.Console, Files: h.Files, Hasher: hasher,
-		Sessions: h.Sessions, Nodes: func() []wire.NodeState { return h.site.nodes(h) }, Sites: func() ([]wire.SiteState, error) { return nil, nil },
-		Ways: func(context.Context, []wire.CarriageInfo) error { return nil }, Gateways: func() []wire.GatewayState { return nil }, Registrations: func() []wire.Registration { return nil }, Throttle: identity.NewThrottle(identity.ThrottleConfig{Now: opt.Now}),
-		Presence: h.Presence, Stamp: h.stamp, Status: func() wire.Status { return wire.Status{Leader: true, Quorum: true} }, Ready: func() error { return nil },
-		Metrics: prometheus.NewRegistry(), NewID: NewID, Rand: rand.Reader, Secret: []byte("the site's"), Now: opt.Now, Log: log})
+	opt.setDefaults()
+	h.API, err = api.New(cfg, api.Deps{
+		Record: h.Record, Held: h.Record, Talks: h.Talks, Media: opt.Media, Video: h.Video, Pictures: opt.Pictures,
+		Recordings: opt.Recordings, Others: opt.Others, Player: opt.Player, Journal: opt.Journal, Desk: opt.Desk,
+		Ringing: opt.Ringing, Away: opt.Away, Warnings: opt.Warnings, Current: opt.Current,
+		Origins: func() []string { return opt.Origins },
+		Console: opt.Console, Files: h.Files, Hasher: hasher, Sessions: h.Sessions,
+		Nodes:         func() []wire.NodeState { return h.site.nodes(h) },
+		Sites:         func() ([]wire.SiteState, error) { return nil, nil },
+		Ways:          func(context.Context, []wire.CarriageInfo) error { return nil },
+		Gateways:      func() []wire.GatewayState { return nil },
+		Registrations: func() []wire.Registration { return nil },
+		Throttle:      identity.NewThrottle(identity.ThrottleConfig{Now: opt.Now}),
+		Presence:      h.Presence, Stamp: h.stamp,
+		Status:  func() wire.Status { return wire.Status{Leader: true, Quorum: true} },
+		Ready:   func() error { return nil },
+		Metrics: prometheus.NewRegistry(), NewID: NewID, Rand: rand.Reader, Secret: []byte("the site's"), Now: opt.Now, Log: log,
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -301,11 +313,11 @@ func New(t testing.TB, opt Options) *House {
 
 func (h *House) serve() {
 	ctx, cancel := context.WithCancel(context.Background())
-	over := make(chan error, 2)
-	go func() { over <- h.API.Run(ctx) }()
-	go func() { over <- h.Video.Run(ctx) }()
+	done := make(chan error, 2)
+	go func() { done <- h.API.Run(ctx) }()
+	go func() { done <- h.Video.Run(ctx) }()
 	srv := httptest.NewUnstartedServer(h.API.Handler())
-	h.net = &network{Listener: srv.Listener, conns: make(map[*line]bool)}
+	h.net = &network{Listener: srv.Listener, conns: make(map[*freezableConn]bool)}
 	srv.Listener = h.net
 	srv.TLS = &tls.Config{MinVersion: tls.VersionTLS13}
 	srv.StartTLS()
@@ -313,14 +325,14 @@ func (h *House) serve() {
 	h.stop = sync.OnceFunc(func() {
 		h.net.kill()
 		cancel()
-		if err := errors.Join(<-over, <-over); err != nil {
+		if err := errors.Join(<-done, <-done); err != nil {
 			h.T.Error(err)
 		}
 		srv.CloseClientConnections()
 		srv.Close()
 	})
 	h.T.Cleanup(h.stop)
-	h.site.joined()
+	h.site.shareLogins()
 }
 
 // NewID makes a random ID.
@@ -331,10 +343,10 @@ func NewID() fusion.ID {
 }
 
 func (h *House) stamp() (hlc uint64, at int64) {
-	h.clock.Lock()
-	defer h.clock.Unlock()
-	h.at++
-	return uint64(h.at) << 16, h.at
+	h.clockMu.Lock()
+	defer h.clockMu.Unlock()
+	h.clockMillis++
+	return uint64(h.clockMillis) << 16, h.clockMillis // the low 16 bits are the hybrid clock's counter
 }
 
 func (h *House) group(n fusion.Number) (talk.GroupConfig, bool) {
@@ -371,10 +383,10 @@ func (h *House) DoAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 	return cmd.ID
 }
 
-// furnish makes the site. alice and bob are in group 11001, carol is in group 11002. dora is a dispatcher,
+// populateSite makes the site. alice and bob are in group 11001, carol is in group 11002. dora is a dispatcher,
 // dave an administrator.
-func (h *House) furnish(hasher *identity.Hasher) {
-	phc, err := hasher.Hash(context.Background(), Password, true)
+func (h *House) populateSite(hasher *identity.Hasher) {
+	passwordHash, err := hasher.Hash(context.Background(), Password, true)
 	if err != nil {
 		h.T.Fatal(err)
 	}
@@ -395,7 +407,7 @@ func (h *House) furnish(hasher *identity.Hasher) {
 	} {
 		n := fusion.Number(12001 + i)
 		h.Do(command.UnitSet, state.Unit{Number: n, Name: u.name, Kind: state.PersonUnit})
-		h.Do(command.UserSet, state.UserChange{User: state.User{Name: u.name, Unit: n, Roles: u.roles}, Secret: &state.UserSecret{Name: u.name, Password: phc}})
+		h.Do(command.UserSet, state.UserChange{User: state.User{Name: u.name, Unit: n, Roles: u.roles}, Secret: &state.UserSecret{Name: u.name, Password: passwordHash}})
 		if u.group != 0 {
 			h.Do(command.MemberSet, state.Member{Group: u.group, Unit: n, Talk: true})
 		}

@@ -35,8 +35,8 @@ func (s *site) nodes(here *House) (list []wire.NodeState) {
 	return list
 }
 
-// joined makes every node pass its log-ins on to the others.
-func (s *site) joined() {
+// shareLogins makes every node pass its log-ins on to the others.
+func (s *site) shareLogins() {
 	all := s.all()
 	for _, h := range all {
 		h.Sessions.Share(func(list []identity.Saved) {
@@ -66,7 +66,7 @@ func (h *House) Freeze() { h.net.freeze() }
 type network struct {
 	net.Listener
 	mu     sync.Mutex
-	conns  map[*line]bool
+	conns  map[*freezableConn]bool
 	frozen chan struct{} // nil until the node is frozen, closed when it is killed
 }
 
@@ -75,14 +75,14 @@ func (n *network) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &line{Conn: c, n: n}
+	l := &freezableConn{Conn: c, network: n}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.conns[l] = true
 	return l, nil
 }
 
-func (n *network) state() chan struct{} {
+func (n *network) frozenChan() chan struct{} {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.frozen
@@ -113,31 +113,31 @@ func (n *network) kill() {
 	clear(n.conns)
 }
 
-// line is one connection, which falls silent with its node.
-type line struct {
+// freezableConn is one connection, which falls silent with its node.
+type freezableConn struct {
 	net.Conn
-	n *network
+	network *network
 }
 
-func (l *line) Read(p []byte) (int, error) {
+func (l *freezableConn) Read(p []byte) (int, error) {
 	n, err := l.Conn.Read(p)
-	if frozen := l.n.state(); frozen != nil {
+	if frozen := l.network.frozenChan(); frozen != nil {
 		<-frozen
 		return 0, net.ErrClosed
 	}
 	return n, err
 }
 
-func (l *line) Write(p []byte) (int, error) {
-	if l.n.state() != nil {
+func (l *freezableConn) Write(p []byte) (int, error) {
+	if l.network.frozenChan() != nil {
 		return len(p), nil
 	}
 	return l.Conn.Write(p)
 }
 
-func (l *line) Close() error {
-	l.n.mu.Lock()
-	delete(l.n.conns, l)
-	l.n.mu.Unlock()
+func (l *freezableConn) Close() error {
+	l.network.mu.Lock()
+	delete(l.network.conns, l)
+	l.network.mu.Unlock()
 	return l.Conn.Close()
 }

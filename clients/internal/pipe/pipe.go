@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// depth is how many records may wait for DTLS. A flight has about six at most.
-const depth = 16
+// queueDepth is how many records may wait for DTLS. A flight has about six at most.
+const queueDepth = 16
 
 // Conn serves one DTLS connection. T tells where a record came from and where answers go.
 type Conn[T any] struct {
@@ -20,7 +20,7 @@ type Conn[T any] struct {
 	mu       sync.Mutex
 	hangUp   func() // sends close_notify; nil until DTLS is connected
 	to       T      // where the last record came from
-	mute     bool
+	muted    bool
 	closed   bool
 	deadline time.Time
 	expired  chan struct{} // replaced when the deadline changes
@@ -29,7 +29,7 @@ type Conn[T any] struct {
 
 // New makes a Conn. DTLS sees peer as the other side's address.
 func New[T any](peer net.Addr, send func(data []byte, to T)) *Conn[T] {
-	return &Conn[T]{peer: peer, in: make(chan []byte, depth), done: make(chan struct{}), expired: make(chan struct{}), send: send}
+	return &Conn[T]{peer: peer, in: make(chan []byte, queueDepth), done: make(chan struct{}), expired: make(chan struct{}), send: send}
 }
 
 // Push passes a record to DTLS. It gives false if the record was dropped because too many wait.
@@ -52,14 +52,14 @@ func (p *Conn[T]) Aim(to T) {
 	p.mu.Unlock()
 }
 
-// OnFarewell sets the function that says goodbye to the peer.
+// OnFarewell sets the function that sends close_notify to the peer.
 func (p *Conn[T]) OnFarewell(hangUp func()) {
 	p.mu.Lock()
 	p.hangUp = hangUp
 	p.mu.Unlock()
 }
 
-// Farewell closes the connection. If polite is set, it says goodbye to the peer first.
+// Farewell closes the connection. If polite is true, it sends close_notify to the peer first.
 func (p *Conn[T]) Farewell(polite bool) {
 	p.mu.Lock()
 	hangUp := p.hangUp
@@ -74,7 +74,7 @@ func (p *Conn[T]) Farewell(polite bool) {
 // Silence drops everything that DTLS still writes.
 func (p *Conn[T]) Silence() {
 	p.mu.Lock()
-	p.mute = true
+	p.muted = true
 	p.mu.Unlock()
 }
 
@@ -100,12 +100,12 @@ func (p *Conn[T]) ReadFrom(b []byte) (int, net.Addr, error) {
 // WriteTo implements net.PacketConn. It ignores the address, since ICE knows where the client is.
 func (p *Conn[T]) WriteTo(b []byte, _ net.Addr) (int, error) {
 	p.mu.Lock()
-	to, mute, closed := p.to, p.mute, p.closed
+	to, muted, closed := p.to, p.muted, p.closed
 	p.mu.Unlock()
 	if closed {
 		return 0, net.ErrClosed
 	}
-	if !mute {
+	if !muted {
 		p.send(b, to)
 	}
 	return len(b), nil
