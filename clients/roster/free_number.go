@@ -15,14 +15,14 @@ type FreeNumbers struct {
 	last      fusion.Number
 }
 
-// firstOf gives the number after which those of a kind begin at a new site.
-func firstOf(kind string) uint16 {
+// rangeStart gives the number after which those of a kind begin at a new site.
+func rangeStart(kind string) uint16 {
 	return map[string]uint16{"group": 0, "unit": 100, "position": 900}[kind]
 }
 
-// administrators is the first of the numbers that administrators have. Numbers for new people don't follow
+// firstAdminNumber is the first of the numbers that administrators have. Numbers for new people don't follow
 // them.
-const administrators = 9900
+const firstAdminNumber = 9900
 
 // NewFreeNumbers reads which numbers are used. kind is unit, group or position.
 func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*FreeNumbers, error) {
@@ -31,8 +31,8 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 		return nil, err
 	}
 	f := &FreeNumbers{site: site.Number, emergency: emergency, used: make(map[fusion.Number]bool),
-		last: fusion.NewNumber(site.Number, firstOf(kind))}
-	err = v.EachUnit(func(u state.Unit) { f.take(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
+		last: fusion.NewNumber(site.Number, rangeStart(kind))}
+	err = v.EachUnit(func(u state.Unit) { f.markUsed(u.Number, kind == "unit" && u.Kind == state.PersonUnit) })
 	if err != nil {
 		return nil, err
 	}
@@ -41,22 +41,22 @@ func NewFreeNumbers(v *state.View, emergency emergency.Plan, kind string) (*Free
 		return nil, err
 	}
 	for _, g := range groups {
-		f.take(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
+		f.markUsed(g.Number, kind == "group" && g.Kind != state.TemporaryGroup)
 	}
 	positions, err := v.Positions()
 	for _, p := range positions {
-		f.take(p.Number, kind == "position")
+		f.markUsed(p.Number, kind == "position")
 	}
 	return f, err
 }
 
-// take marks a number as used. If it is of the same kind, the search continues behind it.
-func (f *FreeNumbers) take(n fusion.Number, same bool) {
+// markUsed marks a number as used. If it is of the same kind, the search continues behind it.
+func (f *FreeNumbers) markUsed(n fusion.Number, sameKind bool) {
 	if n.Site() != f.site {
 		return
 	}
 	f.used[n] = true
-	if same && n.Local() < administrators {
+	if sameKind && n.Local() < firstAdminNumber {
 		f.last = max(f.last, n)
 	}
 }

@@ -13,7 +13,7 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		list, err := Read(data, 100, func(int) {})
 		if err != nil && fusion.FaultOf(err) != fusion.BadRequest {
-			t.Fatalf("%v is not the sender's fault", err)
+			t.Fatalf("%v, want a BadRequest", err)
 		}
 		if err == nil && list.Len() > 100 {
 			t.Fatal("too many rows")

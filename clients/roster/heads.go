@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
-// column is a column that lists have.
+// column is the meaning of a list's column.
 type column uint8
 
 // The columns.
@@ -29,16 +29,16 @@ const (
 	Class
 	Groups
 	Division
-	columns // their number
+	numColumns
 )
 
-// heads maps the headings of people's lists to columns. The first word for each column is its name in the
+// headings maps the headings of people's lists to columns. The first word for each column is its name in the
 // API, which has one column for all telephone numbers.
-type heads map[string]column
+type headings map[string]column
 
-func newHeads() heads {
-	h := make(heads)
-	for c, words := range [columns]string{
+func newHeadings() headings {
+	h := make(headings)
+	for c, words := range [numColumns]string{
 		Number:     "number 号码 短号 短号码 内部号码 本站号码",
 		Name:       "name 姓名 名称 人员姓名 联系人 联系人姓名 成员姓名",
 		Kind:       "kind 类型 类别",
@@ -62,26 +62,26 @@ func newHeads() heads {
 	return h
 }
 
-func (c column) telephone() bool { return c >= Mobile && c <= Landline }
+func (c column) isTelephone() bool { return c >= Mobile && c <= Landline }
 
-// common reports whether one cell of this column can apply to several people.
-func (c column) common() bool {
+// isShared reports whether one cell of this column can apply to several people.
+func (c column) isShared() bool {
 	return slices.Contains([]column{Kind, Org, Department, Roles, Class, Groups, Division}, c)
 }
 
-// headWord removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
-func headWord(cell string) string {
+// normalizeHeading removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
+func normalizeHeading(cell string) string {
 	word, _, _ := strings.Cut(strings.ToLower(input.Compact(cell)), "(")
 	return strings.TrimRight(strings.Trim(word, "*:"), "123456789")
 }
 
-// role finds a heading that begins with somebody's role, and what follows that: 巡查责任人, 巡查责任人电话.
-var role = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
+// rolePattern splits a heading into a role (group 1) and the rest (group 2): 巡查责任人, 巡查责任人电话.
+var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
 	`[镇乡村队组站局所]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab]角)(.*)$`)
 
 // roleIn returns the role that a heading names, or "".
 func roleIn(cell string) string {
-	if m := role.FindStringSubmatch(headWord(cell)); m != nil && (m[2] == "" || withName(m[2])) {
+	if m := rolePattern.FindStringSubmatch(normalizeHeading(cell)); m != nil && (m[2] == "" || meansName(m[2])) {
 		return m[1]
 	}
 	return ""
@@ -89,33 +89,33 @@ func roleIn(cell string) string {
 
 // roleBefore returns the role in the heading of a telephone or a duty, or "": 书记 in 书记电话.
 func roleBefore(cell string) string {
-	if m := role.FindStringSubmatch(headWord(cell)); m != nil && roleIn(cell) == "" {
+	if m := rolePattern.FindStringSubmatch(normalizeHeading(cell)); m != nil && roleIn(cell) == "" {
 		return m[1]
 	}
 	return ""
 }
 
-// withName reports whether the words behind a role say that the column has the name: 姓名, 及电话.
-func withName(rest string) bool {
+// meansName reports whether the words behind a role say that the column has the name: 姓名, 及电话.
+func meansName(rest string) bool {
 	return strings.HasPrefix(rest, "姓名") || strings.HasPrefix(rest, "及")
 }
 
-// of gives the column for a heading.
-func (h heads) of(cell string) column {
-	word := headWord(cell)
+// columnFor gives the column for a heading.
+func (h headings) columnFor(cell string) column {
+	word := normalizeHeading(cell)
 	if c, known := h[word]; known || strings.ContainsAny(cell, "\t,;，") { // CSV, read with the wrong separator
 		return c
 	}
 	if strings.HasPrefix(word, "姓名及") {
 		return Name
 	}
-	m := role.FindStringSubmatch(word)
+	m := rolePattern.FindStringSubmatch(word)
 	switch {
 	case m == nil:
 		return noColumn
-	case withName(m[2]):
+	case meansName(m[2]):
 		return Name
-	case h[m[2]].telephone(), h[m[2]] == Duty, h[m[2]] == Org:
+	case h[m[2]].isTelephone(), h[m[2]] == Duty, h[m[2]] == Org:
 		return h[m[2]]
 	}
 	return noColumn

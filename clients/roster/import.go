@@ -61,10 +61,10 @@ func resultsOf(plans []*rowPlan) []Result {
 	results := make([]Result, len(plans))
 	for i, p := range plans {
 		sheet := state.AccountSheet{Line: p.person.Serial, Unit: p.reply.Number, Request: p.rowID()}
-		if p.user != nil && p.phc != "" {
+		if p.user != nil && p.passwordHash != "" {
 			sheet.User = p.user.Name
 		}
-		if p.secret {
+		if p.needsSecret {
 			sheet.Username = p.ext.Username
 		}
 		results[i] = Result{p.reply, sheet}
@@ -72,15 +72,15 @@ func resultsOf(plans []*rowPlan) []Result {
 	return results
 }
 
-// Check finds out what Apply would do with each person, and passes the results to each, some at a time.
+// Check finds out what Apply would do with each person. It passes the results to the callback in batches.
 func (im Import) Check(ctx context.Context, each func([]Result)) error {
-	return im.run(ctx, (*rowPlan).try, func(plans []*rowPlan) error {
+	return im.run(ctx, (*rowPlan).dryRun, func(plans []*rowPlan) error {
 		each(resultsOf(plans))
 		return nil
 	})
 }
 
-// Apply imports the people. note may add a command to each part.
+// Apply imports the people in batches. The function note may add a command to each batch.
 func (im Import) Apply(ctx context.Context, note NoteFunc, each func([]Result)) error {
 	return im.run(ctx, nil, func(plans []*rowPlan) (err error) {
 		for todo := plans; len(todo) > 0 && err == nil; todo, err = im.renumber(todo) {
@@ -105,29 +105,30 @@ func (im Import) commit(ctx context.Context, plans []*rowPlan, note NoteFunc) {
 }
 
 // renumber plans those people again whose free numbers were taken by others at the same moment.
-func (im Import) renumber(plans []*rowPlan) (again []*rowPlan, err error) {
+func (im Import) renumber(plans []*rowPlan) (replanned []*rowPlan, err error) {
 	for _, p := range plans {
-		if !p.overtaken() {
+		if !p.lostNumberRace() {
 			continue
 		}
-		delete(p.numbering.taken, p.from)
+		delete(p.numbering.taken, p.bookNumber)
 		err := im.Record.View(func(v *state.View) error {
-			now, err := p.plan(v, p.person)
+			fresh, err := p.plan(v, p.person)
 			if err == nil {
-				*p = *now
+				*p = *fresh
 			}
 			return err
 		})
 		if err != nil {
 			return nil, err
 		}
-		again = append(again, p)
+		replanned = append(replanned, p)
 	}
-	return again, nil
+	return replanned, nil
 }
 
-// run plans the people in parts. It releases the record in between, so that others can write.
-func (im Import) run(ctx context.Context, look func(*rowPlan, *state.View) error, each func([]*rowPlan) error) error {
+// run plans the people in batches, and releases the record in between so that others can write. It calls
+// inspect, if that isn't nil, for every plan that wasn't refused.
+func (im Import) run(ctx context.Context, inspect func(*rowPlan, *state.View) error, each func([]*rowPlan) error) error {
 	var pl *planner
 	err := im.Record.View(func(v *state.View) (err error) {
 		pl, err = im.newPlanner(v)
@@ -136,16 +137,16 @@ func (im Import) run(ctx context.Context, look func(*rowPlan, *state.View) error
 	if err != nil {
 		return err
 	}
-	for at, all := 0, im.List.Len(); at < all; at += importStep {
-		plans := make([]*rowPlan, 0, importStep)
+	for at, total := 0, im.List.Len(); at < total; at += batchSize {
+		plans := make([]*rowPlan, 0, batchSize)
 		err := im.Record.View(func(v *state.View) (err error) {
-			if pl.by, err = im.Administrator(v); err != nil {
+			if pl.admin, err = im.Administrator(v); err != nil {
 				return err
 			}
-			for i := at; i < min(at+importStep, all); i++ {
+			for i := at; i < min(at+batchSize, total); i++ {
 				p, err := pl.plan(v, im.List.At(i))
-				if err == nil && look != nil && p.reply.Error == "" {
-					err = look(p, v)
+				if err == nil && inspect != nil && p.reply.Error == "" {
+					err = inspect(p, v)
 				}
 				if err != nil {
 					return err

@@ -15,9 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// importStep is the number of people in one command. Larger steps are faster, since each command waits for
+// batchSize is the number of people in one command. Larger batches are faster, since each command waits for
 // the disks of a majority.
-const importStep = 50
+const batchSize = 50
 
 // rowID gives the request ID of a row, from which its passwords are made.
 func (p *rowPlan) rowID() fusion.ID { return p.ID.Derive(p.reply.Number.String()) }
@@ -25,10 +25,10 @@ func (p *rowPlan) rowID() fusion.ID { return p.ID.Derive(p.reply.Number.String()
 // commands gives the commands for a row.
 func (p *rowPlan) commands() ([]command.Command, error) {
 	var list []command.Command
-	var failed error
+	var firstErr error
 	add := func(what string, t command.Type, payload any) {
-		cmd, err := p.by.Command(p.rowID().Derive(what), t, payload)
-		list, failed = append(list, cmd), cmp.Or(failed, err)
+		cmd, err := p.admin.Command(p.rowID().Derive(what), t, payload)
+		list, firstErr = append(list, cmd), cmp.Or(firstErr, err)
 	}
 	if p.unit != nil {
 		add("unit", command.UnitSet, *p.unit)
@@ -36,19 +36,19 @@ func (p *rowPlan) commands() ([]command.Command, error) {
 	if p.contact != nil {
 		add("contact", command.ContactSet, *p.contact)
 	}
-	if p.from != 0 && p.unit != nil {
-		add("book", command.UnitDelete, state.NumberKey{Number: p.from})
+	if p.bookNumber != 0 && p.unit != nil {
+		add("book", command.UnitDelete, state.NumberKey{Number: p.bookNumber})
 	}
 	if p.user != nil {
 		change := state.UserChange{User: *p.user}
-		if p.user.Revision == 0 {
-			change.Secret = &state.UserSecret{Name: p.user.Name, Password: p.phc}
+		if p.user.Revision == 0 { // a new user
+			change.Secret = &state.UserSecret{Name: p.user.Name, Password: p.passwordHash}
 		}
 		add("user", command.UserSet, change)
 	}
 	if p.ext != nil {
 		change := state.ExtensionChange{Extension: *p.ext}
-		if p.secret {
+		if p.needsSecret {
 			secret := identity.ExtensionSecret(p.ext.Username, p.site.Realm, p.reply.Secret)
 			change.Secret = &secret
 		}
@@ -57,19 +57,19 @@ func (p *rowPlan) commands() ([]command.Command, error) {
 	for _, m := range p.groups {
 		add("member"+m.Group.String(), command.MemberSet, m)
 	}
-	return list, failed
+	return list, firstErr
 }
 
-// try tests a plan on the record, as the site would, so that refusals are known before anything changes.
-func (p *rowPlan) try(v *state.View) error {
-	p.phc = "$argon2id$"
+// dryRun tests a plan on the record, as the site would, so that refusals are known before anything changes.
+func (p *rowPlan) dryRun(v *state.View) error {
+	p.passwordHash = "$argon2id$" // a placeholder: a dry run makes no password
 	commands, err := p.commands()
 	if err == nil {
 		err = p.Machine.Try(v, commands)
 	}
 	for _, m := range p.groups {
 		if err == nil {
-			err = p.room(v, m.Group)
+			err = p.checkGroupCapacity(v, m.Group)
 		}
 	}
 	if err != nil && fusion.FaultOf(err) != fusion.Broken {
@@ -79,16 +79,16 @@ func (p *rowPlan) try(v *state.View) error {
 	return err
 }
 
-// room refuses a member for whom the group has no room left, counting the earlier rows of the list.
-func (pl *planner) room(v *state.View, group fusion.Number) error {
-	if _, known := pl.members[group]; !known {
+// checkGroupCapacity refuses a member for whom the group has no room left, counting the earlier rows of the list.
+func (pl *planner) checkGroupCapacity(v *state.View, group fusion.Number) error {
+	if _, known := pl.memberCounts[group]; !known {
 		all, err := v.Members(group)
 		if err != nil {
 			return err
 		}
-		pl.members[group] = len(all)
+		pl.memberCounts[group] = len(all)
 	}
-	if pl.members[group]++; pl.members[group] > state.MaxMembers {
+	if pl.memberCounts[group]++; pl.memberCounts[group] > state.MaxMembers {
 		return badRow("too_many_members", "a group has at most %d members", state.MaxMembers)
 	}
 	return nil
@@ -109,18 +109,18 @@ func (p *rowPlan) makePassword() (err error) {
 		if p.reply.Password, err = p.Password(p.rowID(), "user"); err != nil {
 			return err
 		}
-		if p.phc, err = p.Hash(p.reply.Password); err != nil {
+		if p.passwordHash, err = p.Hash(p.reply.Password); err != nil {
 			return err
 		}
 	}
-	if p.ext != nil && p.secret {
+	if p.ext != nil && p.needsSecret {
 		p.reply.Secret, err = p.Password(p.rowID(), "extension")
 	}
 	return err
 }
 
 // propose commits rows, each completely or not at all. Refusals are noted with their rows. After an error it
-// isn't known what was committed, and the same rows may be applied again. note may add a command to theirs.
+// isn't known what was committed, and the same rows may be applied again.
 func (im Import) propose(ctx context.Context, plans []*rowPlan, note NoteFunc) error {
 	plans = slices.DeleteFunc(slices.Clone(plans), func(p *rowPlan) bool { return p.reply.Error != "" })
 	if err := makePasswords(plans); err != nil {
@@ -131,7 +131,7 @@ func (im Import) propose(ctx context.Context, plans []*rowPlan, note NoteFunc) e
 		return err
 	}
 	id := plans[0].rowID().Derive(fmt.Sprint("batch", len(plans)))
-	cmd, err := plans[0].by.Command(id, command.Batch, batch)
+	cmd, err := plans[0].admin.Command(id, command.Batch, batch)
 	if err != nil {
 		return err
 	}

@@ -13,38 +13,40 @@ import (
 )
 
 // readContact reads telephone numbers, the duty and the division.
-func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *Person) error {
-	old, err := v.Contact(cmp.Or(p.from, n))
+func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) error {
+	old, err := v.Contact(cmp.Or(p.bookNumber, n))
 	if err != nil {
 		return err
 	}
-	now := old
-	if p.from != 0 {
-		now.Unit, now.Revision = n, 0
+	updated := old
+	if p.bookNumber != 0 {
+		updated.Unit, updated.Revision = n, 0
 	}
-	if cell := x.Cells[Mobile]; cell != "" {
-		if now.Mobiles, err = ReadTelephones([]string{cell}); err != nil {
+	if cell := person.Cells[Mobile]; cell != "" {
+		if updated.Mobiles, err = ReadTelephones([]string{cell}); err != nil {
 			return err
 		}
-		p.checkMobiles(old.Mobiles, now.Mobiles, x.Cells[Number] == "")
+		p.checkMobiles(old.Mobiles, updated.Mobiles, person.Cells[Number] == "")
 	}
-	now.Duty = p.readDuty(old.Duty, x)
-	if cell := x.Cells[Division]; cell != "" {
-		if now.Division, err = ReadDivision(cell); err != nil {
+	updated.Duty = p.readDuty(old.Duty, person)
+	if cell := person.Cells[Division]; cell != "" {
+		if updated.Division, err = ReadDivision(cell); err != nil {
 			return err
 		}
-		if old.Division != "" && now.Division != old.Division {
+		if old.Division != "" && updated.Division != old.Division {
 			p.warn("division_replaced", "the division %q is replaced", string(old.Division))
 		}
 	}
-	if p.from == 0 && now.Duty == old.Duty && now.Division == old.Division && slices.Equal(now.Mobiles, old.Mobiles) || now.Empty() {
+	// Nothing is stored if the contact is unchanged and keeps its number, or is empty.
+	if p.bookNumber == 0 && updated.Duty == old.Duty && updated.Division == old.Division &&
+		slices.Equal(updated.Mobiles, old.Mobiles) || updated.Empty() {
 		return nil
 	}
-	if !p.mine(identity.AdminObjects, "contact") {
-		return p.need(identity.AdminObjects)
+	if !p.mayChange(identity.AdminObjects, "contact") {
+		return p.refuseOrSkip(identity.AdminObjects)
 	}
-	p.contact = &now
-	p.changes()
+	p.contact = &updated
+	p.markChanged()
 	return nil
 }
 
@@ -52,11 +54,11 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, x *Person) error {
 var oddMobile = regexp.MustCompile(`^(1[3-9](\d{6,8}|\d{10,11})|6\d{4,5})$`)
 
 // checkMobiles warns of numbers that would reach nobody, and of a row that puts one person in another's place.
-func (p *rowPlan) checkMobiles(old, now []string, byName bool) {
-	if i := slices.IndexFunc(now, oddMobile.MatchString); i >= 0 {
-		p.warn("mobile_odd", "%q is no mobile number of 11 digits", now[i])
+func (p *rowPlan) checkMobiles(old, updated []string, byName bool) {
+	if i := slices.IndexFunc(updated, oddMobile.MatchString); i >= 0 {
+		p.warn("mobile_odd", "%q is no mobile number of 11 digits", updated[i])
 	}
-	shared := slices.ContainsFunc(now, func(n string) bool { return slices.Contains(old, n) })
+	shared := slices.ContainsFunc(updated, func(n string) bool { return slices.Contains(old, n) })
 	switch {
 	case len(old) == 0 || shared:
 	case p.formerName != "":

@@ -11,23 +11,23 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (p *rowPlan) readExtension(v *state.View, n fusion.Number, x *Person) error {
-	name := extensionName(x.Cells[Extension])
+func (p *rowPlan) readExtension(v *state.View, n fusion.Number, person *Person) error {
+	name := extensionName(person.Cells[Extension])
 	if name == "" {
 		return nil
 	}
 	old, err := v.Extension(n)
-	if digits(name) && strings.TrimLeft(old.Username, "0") == name {
+	if allDigits(name) && strings.TrimLeft(old.Username, "0") == name {
 		name = old.Username // a spreadsheet has removed the leading zeros
 	}
 	p.reply.Username = name
-	e := state.Extension{Unit: n, Username: name, Class: p.class(x.Cells[Class])}
+	e := state.Extension{Unit: n, Username: name, Class: p.class(person.Cells[Class])}
 	switch {
 	case err == nil:
 		e.VAD, e.Revision = old.VAD, old.Revision
 		e.Class = cmp.Or(e.Class, old.Class)
 		if e == old {
-			return p.secretAgain(v)
+			return p.repeatSecret(v)
 		}
 	case fusion.FaultOf(err) != fusion.NotFound:
 		return err
@@ -35,15 +35,15 @@ func (p *rowPlan) readExtension(v *state.View, n fusion.Number, x *Person) error
 	if other, err := v.ExtensionByUsername(name); err == nil && other.Unit != n {
 		return fusion.E(fusion.Conflict, "username_taken", "unit %s has this user name", other.Unit)
 	}
-	if !p.mine(identity.AdminObjects, "extension") {
-		return p.need(identity.AdminObjects)
+	if !p.mayChange(identity.AdminObjects, "extension") {
+		return p.refuseOrSkip(identity.AdminObjects)
 	}
 	if old.Username != name {
-		p.secret = true
+		p.needsSecret = true
 		p.warnOfName(old.Username, name)
 	}
 	p.ext = &e
-	p.changes()
+	p.markChanged()
 	return nil
 }
 
@@ -56,14 +56,14 @@ func extensionName(cell string) string {
 	return name
 }
 
-func digits(name string) bool { return strings.Trim(name, "0123456789") == "" }
+func allDigits(name string) bool { return strings.Trim(name, "0123456789") == "" }
 
 // warnOfName warns of a telephone that must be set up again, and of a name that may have lost leading zeros
 // in a spreadsheet.
 func (p *rowPlan) warnOfName(old, name string) {
 	if old != "" {
 		p.warn("telephone_renamed", "%s becomes %s, with a new password", old, name)
-	} else if len(name) < 4 && digits(name) {
+	} else if len(name) < 4 && allDigits(name) {
 		p.warn("zero_lost", "%s: a spreadsheet may have taken the zeros in front away", name)
 	}
 }
@@ -84,18 +84,18 @@ func (p *rowPlan) class(cell string) string {
 	return cell
 }
 
-// secretAgain gives a telephone's password again if this same request made it before.
-func (p *rowPlan) secretAgain(v *state.View) error {
+// repeatSecret gives a telephone's password again if this same request made it before.
+func (p *rowPlan) repeatSecret(v *state.View) error {
 	made, err := v.Used(p.rowID().Derive("extension"))
-	if err != nil || !made || !p.by.May(identity.AdminObjects) {
+	if err != nil || !made || !p.admin.May(identity.AdminObjects) {
 		return err
 	}
 	p.reply.Secret, err = p.Password(p.rowID(), "extension")
 	return err
 }
 
-func (p *rowPlan) readGroups(v *state.View, n fusion.Number, x *Person) error {
-	groups, err := p.groupsIn(v, x.Cells[Groups])
+func (p *rowPlan) readGroups(v *state.View, n fusion.Number, person *Person) error {
+	groups, err := p.groupsIn(v, person.Cells[Groups])
 	if err != nil {
 		return err
 	}
@@ -105,11 +105,11 @@ func (p *rowPlan) readGroups(v *state.View, n fusion.Number, x *Person) error {
 		} else if fusion.FaultOf(err) != fusion.NotFound {
 			return err
 		}
-		if !p.mine(identity.AdminObjects, "groups") {
-			return p.need(identity.AdminObjects)
+		if !p.mayChange(identity.AdminObjects, "groups") {
+			return p.refuseOrSkip(identity.AdminObjects)
 		}
 		p.groups = append(p.groups, state.Member{Group: g, Unit: n, Talk: true})
-		p.changes()
+		p.markChanged()
 	}
 	return nil
 }
@@ -144,7 +144,7 @@ func (p *rowPlan) group(v *state.View, word string) (fusion.Number, error) {
 			return n, err
 		}
 	}
-	named := p.named[input.Compact(word)]
+	named := p.groupsByName[input.Compact(word)]
 	if len(named) > 1 {
 		return 0, fusion.E(fusion.Conflict, "several_groups",
 			"groups %s and %s are named %q: write the number", named[0], named[1], input.Excerpt(word))

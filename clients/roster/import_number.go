@@ -14,69 +14,70 @@ import (
 // numbering gives numbers to the people of a list. Ordinary address lists have no numbers: their people are
 // found by name, or are new.
 type numbering struct {
-	site  fusion.Site
-	free  *FreeNumbers
-	units map[string][]fusion.Number // units by name, for the names in the list
-	taken map[fusion.Number]bool     // used by others in the list
-	full  bool                       // no number is left
-	book  bool                       // people who need no number get one in the address book
-	last  fusion.Number              // the highest number in the address book
+	site       fusion.Site
+	free       *FreeNumbers
+	units      map[string][]fusion.Number // units by name, for the names in the list
+	taken      map[fusion.Number]bool     // used by others in the list
+	full       bool                       // no number is left
+	useBook    bool                       // people who needn't be dialled get a number from the address book's range
+	lastInBook fusion.Number              // the highest number in the address book
 }
 
-// booked is the cluster version since which people may be in the address book only.
-const booked = 7
+// addressBookVersion is the first cluster version in which a person may be in the address book only.
+const addressBookVersion = 7
 
 func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list *List) (*numbering, error) {
 	free, err := NewFreeNumbers(v, dialPlan, "unit")
 	if err != nil {
 		return nil, err
 	}
-	m := &numbering{site: site, free: free, units: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool), last: fusion.FirstInBook - 1}
+	m := &numbering{site: site, free: free, units: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool), lastInBook: fusion.FirstInBook - 1}
 	unnumbered := 0
 	for i := range list.Len() {
-		x := list.At(i)
-		m.units[x.Name()] = nil
-		if n, err := fusion.ParseNumber(input.Number(x.Cells[Number]), site); err == nil {
-			m.free.take(n, false)
+		person := list.At(i)
+		m.units[person.Name()] = nil
+		if n, err := fusion.ParseNumber(input.Number(person.Cells[Number]), site); err == nil {
+			m.free.markUsed(n, false)
 			m.taken[n] = true
-		} else if !x.Reached() {
+		} else if !person.Reached() {
 			unnumbered++
 		}
 	}
 	err = v.EachUnit(func(u state.Unit) {
 		if u.Number.InBook() {
-			m.last = max(m.last, u.Number)
+			m.lastInBook = max(m.lastInBook, u.Number)
 		}
-		if same, listed := m.units[u.Name]; listed && !u.Revoked {
-			m.units[u.Name] = append(same, u.Number)
+		if namesakes, listed := m.units[u.Name]; listed && !u.Revoked {
+			m.units[u.Name] = append(namesakes, u.Number)
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
 	version, err := v.ClusterVersion()
-	m.book = version >= booked && len(free.used)+unnumbered > fusion.LocalNumbers/2
+	// The address book's range is used once the list would fill more than half of the site's numbers.
+	m.useBook = version >= addressBookVersion && len(free.used)+unnumbered > fusion.LocalNumbers/2
 	return m, err
 }
 
-// of gives a person's number. If from isn't 0, the number replaces that one of the address book.
-func (m *numbering) of(v *state.View, x *Person) (n, from fusion.Number, err error) {
-	if text := x.Cells[Number]; text != "" {
+// numberFor returns a person's number, and the number in the address book that it replaces, or 0.
+func (m *numbering) numberFor(v *state.View, person *Person) (n, bookNumber fusion.Number, err error) {
+	if text := person.Cells[Number]; text != "" {
 		n, err := fusion.ParseNumber(input.Number(text), m.site)
 		if err != nil || n.Local() == 0 {
 			return 0, 0, badRow("bad_number", "%q is no number", input.Excerpt(text))
 		}
-		from, err := m.inBook(v, n, x)
-		return n, from, err
+		bookNumber, err := m.findInBook(v, n, person)
+		return n, bookNumber, err
 	}
-	n, err = m.known(v, x)
+	n, err = m.findExisting(v, person)
 	switch {
 	case err != nil:
 		return 0, 0, err
-	case n.InBook() && x.Reached():
-		from = n
+	case n.InBook() && person.Reached():
+		bookNumber = n
 		n, err = m.next(v)
-	case n == 0 && m.book && !x.Reached():
+	case n == 0 && m.useBook && !person.Reached():
 		n, err = m.nextInBook(v)
 	case n == 0:
 		n, err = m.next(v)
@@ -84,27 +85,27 @@ func (m *numbering) of(v *state.View, x *Person) (n, from fusion.Number, err err
 	if err != nil {
 		return 0, 0, err
 	}
-	m.taken[n], m.taken[from] = true, true
-	return n, from, nil
+	m.taken[n], m.taken[bookNumber] = true, true
+	return n, bookNumber, nil
 }
 
-// inBook finds the person in the address book to whom the list gives a new number.
-func (m *numbering) inBook(v *state.View, n fusion.Number, x *Person) (fusion.Number, error) {
-	if !slices.ContainsFunc(m.units[x.Name()], fusion.Number.InBook) {
+// findInBook finds the person in the address book to whom the list gives a new number.
+func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (fusion.Number, error) {
+	if !slices.ContainsFunc(m.units[person.Name()], fusion.Number.InBook) {
 		return 0, nil
 	}
 	if kind, err := v.KindOf(n); err != nil || kind != "" {
 		return 0, err
 	}
-	from, err := m.known(v, x)
+	bookNumber, err := m.findExisting(v, person)
 	if err != nil && fusion.FaultOf(err) == fusion.Broken {
 		return 0, err
 	}
-	if err != nil || !from.InBook() {
+	if err != nil || !bookNumber.InBook() {
 		return 0, nil // it is unclear who is meant
 	}
-	m.taken[from] = true
-	return from, nil
+	m.taken[bookNumber] = true
+	return bookNumber, nil
 }
 
 // next gives the next free number. Others may have taken some since the import began.
@@ -122,22 +123,22 @@ func (m *numbering) next(v *state.View) (fusion.Number, error) {
 }
 
 func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
-	for m.last < fusion.LastInBook {
-		m.last++
-		if kind, err := v.KindOf(m.last); err != nil || kind == "" {
-			return m.last, err
+	for m.lastInBook < fusion.LastInBook {
+		m.lastInBook++
+		if kind, err := v.KindOf(m.lastInBook); err != nil || kind == "" {
+			return m.lastInBook, err
 		}
 	}
 	return 0, fusion.E(fusion.Full, "no_number_left", "the address book is full")
 }
 
-// known finds the person that a row without a number means. The name must match, the organisation and
+// findExisting finds the person that a row without a number means. The name must match, the organisation and
 // telephone numbers must not contradict, and there must be only one such person. A shared telephone number
 // decides between namesakes.
-func (m *numbering) known(v *state.View, x *Person) (fusion.Number, error) {
-	mobiles, _ := input.Telephones(x.Cells[Mobile])
+func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, error) {
+	mobiles, _ := input.Telephones(person.Cells[Mobile])
 	var sure, possible []fusion.Number
-	for _, n := range m.units[x.Name()] {
+	for _, n := range m.units[person.Name()] {
 		if m.taken[n] {
 			continue
 		}
@@ -145,18 +146,19 @@ func (m *numbering) known(v *state.View, x *Person) (fusion.Number, error) {
 		if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 			continue
 		}
-		c, noContact := v.Contact(n)
-		if err != nil || noContact != nil {
-			return 0, cmp.Or(err, noContact)
+		c, contactErr := v.Contact(n)
+		if err != nil || contactErr != nil {
+			return 0, cmp.Or(err, contactErr)
 		}
-		same := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
-		elsewhere := u.Org == "" || x.Org("") == "" && !strings.Contains(u.Org, x.SectionOrg())
-		moved := u.Org != "" && x.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && elsewhere
+		sharesTelephone := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
+		orgUnconfirmed := u.Org == "" || person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg())
+		// The row names another organisation, or has other telephones while nothing confirms the organisation.
+		contradicts := u.Org != "" && person.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && orgUnconfirmed
 		switch {
-		case u.Kind != x.UnitKind():
-		case same:
+		case u.Kind != person.UnitKind():
+		case sharesTelephone:
 			sure = append(sure, n)
-		case !moved:
+		case !contradicts:
 			possible = append(possible, n)
 		}
 	}

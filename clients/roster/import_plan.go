@@ -15,28 +15,28 @@ import (
 // planner compares a list of people with the record, person by person in the order of the list.
 type planner struct {
 	Import
-	by        Administrator
-	site      state.Site
-	numbering *numbering
-	named     map[string][]fusion.Number // groups by name
-	numbers   map[fusion.Number]int32    // the serial of the person who has each number
-	names     map[string]int32           // the same for each log-in or telephone
-	members   map[fusion.Number]int      // how many members each group would have
+	admin         Administrator
+	site          state.Site
+	numbering     *numbering
+	groupsByName  map[string][]fusion.Number
+	numberOwners  map[fusion.Number]int32 // the serial of the person who has each number
+	accountOwners map[string]int32        // the same for each log-in or telephone
+	memberCounts  map[fusion.Number]int   // how many members each group would have
 }
 
 // rowPlan is what an import does for one person.
 type rowPlan struct {
 	*planner
-	person  *Person
-	reply   wire.ImportRow
-	unit    *state.Unit
-	contact *state.Contact
-	user    *state.User
-	ext     *state.Extension
-	groups  []state.Member
-	from    fusion.Number // the number in the address book that the person's new number replaces
-	secret  bool          // the extension gets a password
-	phc     string        // hash of the user's password
+	person       *Person
+	reply        wire.ImportRow
+	unit         *state.Unit
+	contact      *state.Contact
+	user         *state.User
+	ext          *state.Extension
+	groups       []state.Member
+	bookNumber   fusion.Number // the number in the address book that the person's new number replaces
+	needsSecret  bool          // the extension gets a password
+	passwordHash string        // of the user
 
 	formerName string // of a unit that the row renames
 }
@@ -51,23 +51,23 @@ func (im Import) newPlanner(v *state.View) (*planner, error) {
 		return nil, err
 	}
 	pl := &planner{Import: im, site: site, numbering: numbers,
-		named: make(map[string][]fusion.Number), numbers: make(map[fusion.Number]int32),
-		names: make(map[string]int32), members: make(map[fusion.Number]int)}
+		groupsByName: make(map[string][]fusion.Number), numberOwners: make(map[fusion.Number]int32),
+		accountOwners: make(map[string]int32), memberCounts: make(map[fusion.Number]int)}
 	groups, err := v.Groups()
 	for _, g := range groups {
 		name := input.Compact(g.Name)
-		pl.named[name] = append(pl.named[name], g.Number)
+		pl.groupsByName[name] = append(pl.groupsByName[name], g.Number)
 	}
 	return pl, err
 }
 
 // plan plans what to do for a person. Refusals are noted in the plan's reply; an error means that the record
 // can't be read.
-func (pl *planner) plan(v *state.View, x *Person) (*rowPlan, error) {
-	p := &rowPlan{planner: pl, person: x, reply: wire.ImportRow{Sheet: x.Sheet, Line: x.Line, Name: x.Name()}}
-	err := p.read(v, x)
+func (pl *planner) plan(v *state.View, person *Person) (*rowPlan, error) {
+	p := &rowPlan{planner: pl, person: person, reply: wire.ImportRow{Sheet: person.Sheet, Line: person.Line, Name: person.Name()}}
+	err := p.read(v, person)
 	if err == nil {
-		err = p.unique()
+		err = p.checkUnique()
 	}
 	if err != nil && fusion.FaultOf(err) == fusion.Broken {
 		return nil, err
@@ -78,25 +78,25 @@ func (pl *planner) plan(v *state.View, x *Person) (*rowPlan, error) {
 	return p, nil
 }
 
-func (p *rowPlan) read(v *state.View, x *Person) error {
+func (p *rowPlan) read(v *state.View, person *Person) error {
 	if !strings.ContainsFunc(p.reply.Name, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
 		return badRow("no_name", "the row has no name")
 	}
-	if x.Wide {
+	if person.Wide {
 		return badRow("too_many_cells", "the row has more cells than there are heads")
 	}
-	switch x.Naming {
+	switch person.Naming {
 	case SplitNames:
 		p.warn("names_split", "the cell has several names: check whose telephone is whose")
 	case UnclearNames:
-		p.warn("names_unclear", "%q may be several people, and is taken as one", input.Excerpt(x.Cells[Name]))
+		p.warn("names_unclear", "%q may be several people, and is taken as one", input.Excerpt(person.Cells[Name]))
 	}
-	n, from, err := p.numbering.of(v, x)
+	n, bookNumber, err := p.numbering.numberFor(v, person)
 	if err != nil {
 		return err
 	}
-	p.reply.Number, p.from = n, from
-	if err := first(p, p.numbers, n, "the number"); err != nil {
+	p.reply.Number, p.bookNumber = n, bookNumber
+	if err := claim(p, p.numberOwners, n, "the number"); err != nil {
 		return err
 	}
 	if digits, instead := p.Emergency.Hidden(n); digits != "" {
@@ -112,36 +112,36 @@ func (p *rowPlan) read(v *state.View, x *Person) error {
 	for _, part := range []func(*state.View, fusion.Number, *Person) error{
 		p.readUnit, p.readContact, p.readUser, p.readExtension, p.readGroups,
 	} {
-		if err := part(v, n, x); err != nil {
+		if err := part(v, n, person); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// unique refuses a log-in or a telephone that an earlier row of the list has.
-func (p *rowPlan) unique() error {
+// checkUnique refuses a log-in or a telephone that an earlier row of the list has.
+func (p *rowPlan) checkUnique() error {
 	if p.user != nil {
-		if err := first(p, p.names, "user "+p.user.Name, "the log-in"); err != nil {
+		if err := claim(p, p.accountOwners, "user "+p.user.Name, "the log-in"); err != nil {
 			return err
 		}
 	}
 	if p.ext != nil {
-		return first(p, p.names, "extension "+p.ext.Username, "the telephone")
+		return claim(p, p.accountOwners, "extension "+p.ext.Username, "the telephone")
 	}
 	return nil
 }
 
-// overtaken reports whether somebody else took the free number that the server had chosen for a new person.
-func (p *rowPlan) overtaken() bool {
+// lostNumberRace reports whether somebody else took the free number that the server had chosen for a new person.
+func (p *rowPlan) lostNumberRace() bool {
 	chosen := p.person.Cells[Number] == "" && p.unit != nil && p.unit.Revision == 0
 	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
 }
 
-// first notes the person who has something. It refuses what an earlier person of the list has already.
-func first[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error {
-	serial, there := seen[key]
-	if !there || int(serial) == p.person.Serial {
+// claim notes the row's person as the owner of a key. It fails if an earlier person of the list owns it.
+func claim[T comparable](p *rowPlan, seen map[T]int32, key T, what string) error {
+	serial, ok := seen[key]
+	if !ok || int(serial) == p.person.Serial {
 		seen[key] = int32(p.person.Serial)
 		return nil
 	}
@@ -166,28 +166,28 @@ func (p *rowPlan) warn(warning, detail string, args ...any) {
 	}
 }
 
-// changes marks the row as a change, though its unit stays the same.
-func (p *rowPlan) changes() {
+// markChanged marks the row as a change, though its unit stays the same.
+func (p *rowPlan) markChanged() {
 	if p.reply.Action == "same" {
 		p.reply.Action = "change"
 	}
 }
 
-// mine reports whether the administrator may change a part of the row. If not, it notes the part that is left to
+// mayChange reports whether the administrator may change a part of the row. If not, it notes the part that is left to
 // another administrator.
-func (p *rowPlan) mine(r identity.Right, part string) bool {
-	if !p.by.May(r) && p.OwnParts && !slices.Contains(p.reply.Left, part) {
+func (p *rowPlan) mayChange(r identity.Right, part string) bool {
+	if !p.admin.May(r) && p.OwnParts && !slices.Contains(p.reply.Left, part) {
 		p.reply.Left = append(p.reply.Left, part)
 	}
-	return p.by.May(r)
+	return p.admin.May(r)
 }
 
-// need refuses a part that the administrator may not change, unless it is left to others.
-func (p *rowPlan) need(r identity.Right) error {
+// refuseOrSkip refuses a part that the administrator may not change, unless it is left to others.
+func (p *rowPlan) refuseOrSkip(r identity.Right) error {
 	if p.OwnParts {
 		return nil
 	}
-	return p.by.Need(r)
+	return p.admin.Need(r)
 }
 
 func badRow(reason, detail string, args ...any) error {

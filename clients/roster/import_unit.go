@@ -9,17 +9,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (p *rowPlan) readUnit(v *state.View, n fusion.Number, x *Person) error {
-	u := state.Unit{Number: n, Name: p.reply.Name, Kind: x.UnitKind(), Org: x.Org("")}
+// readUnit plans the person's unit, and sets the row's action: same, change or create.
+func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error {
+	u := state.Unit{Number: n, Name: p.reply.Name, Kind: person.UnitKind(), Org: person.Org("")}
 	if u.Kind == "" {
-		return badRow("bad_unit_kind", "no kind of unit %q", input.Excerpt(x.Cells[Kind]))
+		return badRow("bad_unit_kind", "no kind of unit %q", input.Excerpt(person.Cells[Kind]))
 	}
 	old, err := v.Unit(n)
 	switch {
 	case err == nil:
 		p.reply.Action = "same"
-		u.Org, u.Revoked, u.Revision = x.Org(old.Org), old.Revoked, old.Revision
-		if x.Cells[Kind] == "" {
+		u.Org, u.Revoked, u.Revision = person.Org(old.Org), old.Revoked, old.Revision
+		if person.Cells[Kind] == "" {
 			u.Kind = old.Kind
 		}
 		if u.Name != old.Name {
@@ -31,29 +32,30 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, x *Person) error {
 		p.reply.Action = "change"
 	case fusion.FaultOf(err) != fusion.NotFound:
 		return err
-	case p.from != 0:
+	case p.bookNumber != 0: // a person of the address book gets a number that can be dialled
 		p.reply.Action = "change"
-		if old, err = v.Unit(p.from); err != nil {
+		if old, err = v.Unit(p.bookNumber); err != nil {
 			return err
 		}
-		u.Org = x.Org(old.Org)
+		u.Org = person.Org(old.Org)
 	default:
 		p.reply.Action = "create"
-		u.Org = cmp.Or(u.Org, x.SectionOrg())
-		if x.Cells[Number] == "" && len(p.numbering.units[u.Name]) > 0 {
+		u.Org = cmp.Or(u.Org, person.SectionOrg())
+		if person.Cells[Number] == "" && len(p.numbering.units[u.Name]) > 0 {
 			p.warn("namesake", "somebody else has this name: if it is the same person, add the number")
 		}
 		if n.Site() != p.site.Number && !n.InBook() {
 			p.warn("other_site", "the number belongs to site %d", n.Site())
 		}
 	}
-	if p.mine(identity.AdminObjects, "unit") {
+	if p.mayChange(identity.AdminObjects, "unit") {
 		p.unit = &u
 		return nil
 	}
-	if p.OwnParts && (old.Revision == 0 || p.from != 0) {
+	// The row's other parts need a unit that doesn't exist yet, and this administrator may not create it.
+	if p.OwnParts && (old.Revision == 0 || p.bookNumber != 0) {
 		return fusion.E(fusion.NotFound, "unit_first", "the system administrator imports this person first")
 	}
 	p.reply.Action = "same"
-	return p.need(identity.AdminObjects)
+	return p.refuseOrSkip(identity.AdminObjects)
 }

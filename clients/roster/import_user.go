@@ -10,15 +10,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-func (p *rowPlan) readUser(v *state.View, n fusion.Number, x *Person) error {
-	name := strings.ToLower(input.Plain(x.Cells[User]))
+func (p *rowPlan) readUser(v *state.View, n fusion.Number, person *Person) error {
+	name := strings.ToLower(input.Plain(person.Cells[User]))
 	if name == "" {
-		if x.Cells[Roles] != "" {
+		if person.Cells[Roles] != "" {
 			return badRow("bad_role", "roles without a user")
 		}
 		return nil
 	}
-	roles, err := readRoles(x.Cells[Roles])
+	roles, err := readRoles(person.Cells[Roles])
 	if err != nil {
 		return err
 	}
@@ -27,30 +27,30 @@ func (p *rowPlan) readUser(v *state.View, n fusion.Number, x *Person) error {
 	switch {
 	case err == nil && u.Unit != n:
 		return fusion.E(fusion.Conflict, "user_taken", "user %q acts as unit %s", input.Excerpt(name), u.Unit)
-	case err == nil && (x.Cells[Roles] == "" || sameRoles(u.Roles, roles)):
-		return p.passwordAgain(v, u)
+	case err == nil && (person.Cells[Roles] == "" || sameRoles(u.Roles, roles)):
+		return p.repeatPassword(v, u)
 	case err != nil && fusion.FaultOf(err) != fusion.NotFound:
 		return err
 	case err != nil:
 		u = state.User{Name: name, Unit: n, MustChange: true}
 	}
-	if !p.mine(identity.AdminUsers, "user") {
-		return p.need(identity.AdminUsers)
+	if !p.mayChange(identity.AdminUsers, "user") {
+		return p.refuseOrSkip(identity.AdminUsers)
 	}
 	u.Roles = roles
-	if err := p.by.MayGiveRoles(u, p.site); err != nil {
+	if err := p.admin.MayGiveRoles(u, p.site); err != nil {
 		return err
 	}
 	p.user = &u
-	p.changes()
+	p.markChanged()
 	return nil
 }
 
-// passwordAgain gives a user's password again if this same request made it before, since the answer may have
+// repeatPassword gives a user's password again if this same request made it before, since the answer may have
 // been lost.
-func (p *rowPlan) passwordAgain(v *state.View, u state.User) error {
+func (p *rowPlan) repeatPassword(v *state.View, u state.User) error {
 	made, err := v.Used(p.rowID().Derive("user"))
-	if err != nil || !made || !u.MustChange || !p.by.May(identity.AdminUsers) {
+	if err != nil || !made || !u.MustChange || !p.admin.May(identity.AdminUsers) {
 		return err
 	}
 	p.reply.Password, err = p.Password(p.rowID(), "user")

@@ -15,22 +15,22 @@ type List struct {
 	Sheets  []string // the workbook's sheets that have people
 	Ignored []string // unknown headings
 
-	rows    []packedRow
-	parts   []part
-	size    int              // octets of the rows' texts
-	listed  map[uint64]int32 // rows by the hash of their identity
-	omitted omissions
+	rows       []packedRow
+	parts      []part
+	size       int              // octets of the rows' texts
+	byIdentity map[uint64]int32 // rows by the hash of their identity
+	omitted    omissions
 }
 
 // part is what a run of rows has in common.
 type part struct {
 	sheet, section string
-	two            bool // it has columns for organisation and for department
+	hasOrgAndDept  bool // it has a column for each
 }
 
-// rowText is how many octets a row may have on average. This limits memory, since all cells of a workbook may
+// maxAverageRowSize is how many octets a row may have on average. This limits memory, since all cells of a workbook may
 // share one long text.
-const rowText = 1 << 10
+const maxAverageRowSize = 1 << 10
 
 // packedRow is a person with all cells in one text.
 type packedRow struct {
@@ -55,7 +55,7 @@ func (l *List) add(x *Person) (added bool) {
 		l.size += len(l.rows[i].text)
 		return false
 	}
-	if p := (part{x.Sheet, x.Section, x.two}); len(l.parts) == 0 || l.parts[len(l.parts)-1] != p {
+	if p := (part{x.Sheet, x.Section, x.hasOrgAndDept}); len(l.parts) == 0 || l.parts[len(l.parts)-1] != p {
 		l.parts = append(l.parts, p)
 	}
 	if x.Sheet != "" && (len(l.Sheets) == 0 || l.Sheets[len(l.Sheets)-1] != x.Sheet) {
@@ -84,11 +84,11 @@ func (x *Person) identity() string {
 	if x.Cells[Mobile] == "" || x.Wide {
 		return ""
 	}
-	same := []string{x.Name()}
+	fields := []string{x.Name()}
 	for _, c := range []column{Mobile, Number, Kind, User, Roles, Extension, Class, Groups, Division} {
-		same = append(same, x.Cells[c])
+		fields = append(fields, x.Cells[c])
 	}
-	return strings.Join(same, cellEnd)
+	return strings.Join(fields, cellEnd)
 }
 
 // earlierRow finds the row that has the same person, or else notes that the next row will.
@@ -99,20 +99,20 @@ func (l *List) earlierRow(x *Person) (row int, found bool) {
 	}
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(identity)) // it does not fail
-	if i, there := l.listed[h.Sum64()]; there {
+	if i, ok := l.byIdentity[h.Sum64()]; ok {
 		return int(i), l.At(int(i)).identity() == identity
 	}
-	l.listed[h.Sum64()] = int32(len(l.rows))
+	l.byIdentity[h.Sum64()] = int32(len(l.rows))
 	return 0, false
 }
 
 // check refuses a list with too many people or too much text.
-func (l *List) check(rows int) error {
+func (l *List) check(maxRows int) error {
 	switch {
-	case len(l.rows) > rows:
-		return fusion.E(fusion.BadRequest, "too_many_rows", "at most %d rows are taken at once", rows)
-	case l.size > rows*rowText:
-		return fusion.E(fusion.BadRequest, "large_workbook", "the list has more than %d MB of text", rows*rowText>>20)
+	case len(l.rows) > maxRows:
+		return fusion.E(fusion.BadRequest, "too_many_rows", "at most %d rows are taken at once", maxRows)
+	case l.size > maxRows*maxAverageRowSize:
+		return fusion.E(fusion.BadRequest, "large_workbook", "the list has more than %d MB of text", maxRows*maxAverageRowSize>>20)
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ var unnamedSheet = regexp.MustCompile(`(?i)^(sheet|table|工作表|表)\s*\d*`)
 func (l *List) At(i int) *Person {
 	r := l.rows[i]
 	p := l.parts[r.part]
-	x := &Person{Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming, two: p.two}
+	x := &Person{Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming, hasOrgAndDept: p.hasOrgAndDept}
 	if len(l.Sheets) > 1 {
 		if x.Sheet = p.sheet; x.Section == "" && !unnamedSheet.MatchString(p.sheet) {
 			x.Section = p.sheet

@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
-// maxOmissions limits the omissions that are listed. Those beyond it are counted in a last one.
+// maxOmissions limits the omissions that are listed. One last entry counts the rest.
 const maxOmissions = 200
 
 // exampleLength is how many characters of a cell an omission shows.
@@ -24,11 +24,11 @@ type omissions struct {
 
 // note adds an omission at its first row, or counts one more of its kind.
 func (o *omissions) note(kind wire.ImportOmission, line int, text string) {
-	if _, there := o.index[kind]; !there && len(o.list) >= maxOmissions {
+	if _, ok := o.index[kind]; !ok && len(o.list) >= maxOmissions {
 		kind = wire.ImportOmission{Reason: "more"}
 	}
-	i, there := o.index[kind]
-	if !there {
+	i, ok := o.index[kind]
+	if !ok {
 		if o.index == nil {
 			o.index = make(map[wire.ImportOmission]int)
 		}
@@ -57,10 +57,10 @@ var telephoneInText = regexp.MustCompile(`\b(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|(?:0
 
 var mobileInText = regexp.MustCompile(`\b1[3-9]\d{9}\b`)
 
-// date is a day written as digits alone, which is as long as a telephone number.
-var date = regexp.MustCompile(`^20\d\d[01]\d[0-3]\d$`)
+// compactDate is a day written as digits alone, which is as long as a telephone number.
+var compactDate = regexp.MustCompile(`^20\d\d[01]\d[0-3]\d$`)
 
 func holdsTelephone(cell string) bool {
 	found := telephoneInText.FindString(input.Plain(cell))
-	return found != "" && !date.MatchString(found)
+	return found != "" && !compactDate.MatchString(found)
 }

@@ -16,14 +16,14 @@ type Person struct {
 	Line  int    // the row in the spreadsheet
 	// Serial tells people apart. It is Line while each row of one sheet has one person.
 	Serial  int
-	Cells   [columns]string // as people wrote them
-	Section string          // the title above this part of the list
-	Role    string          // what the headings call this person: 巡查责任人
-	Wide    bool            // it has more cells than headings: a comma in one may have moved the others
+	Cells   [numColumns]string // as people wrote them
+	Section string             // the title above this part of the list
+	Role    string             // what the headings call this person: 巡查责任人
+	Wide    bool               // it has more cells than headings: a comma in one may have moved the others
 	Naming  Naming
 
-	two  bool // the list has columns for organisation and for department
-	told bool // the row itself has something in a known column
+	hasOrgAndDept bool // the list has columns for organisation and for department
+	hasOwnData    bool // the row itself has something in a known column
 }
 
 // Naming says how many names a person's cell had.
@@ -40,7 +40,7 @@ const (
 // counts. It reports whether the cell was kept.
 func (x *Person) add(c column, cell string) bool {
 	old := x.Cells[c]
-	if c.telephone() && cell != "" && old != "" && cell != old && len(old) < rowText {
+	if c.isTelephone() && cell != "" && old != "" && cell != old && len(old) < maxAverageRowSize {
 		x.Cells[c] = old + ";" + cell
 		return true
 	}
@@ -75,8 +75,8 @@ var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$
 
 var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
 
-// namesIn returns the names in a cell if there are several. Sure is false if only blanks, line breaks or 和
-// part them, since those also stand within one long name.
+// namesIn returns the names in a cell if there are several. sure is false if only blanks, line breaks or 和
+// separate them, since those also occur within one long name.
 func namesIn(cell string) (names []string, sure bool) {
 	if m := twoNames.FindStringSubmatch(cell); m != nil {
 		return m[1:], false
@@ -100,30 +100,33 @@ func (x *Person) split() []*Person {
 	if x.UnitKind() != state.PersonUnit {
 		return []*Person{x}
 	}
-	first := cmp.Or(x.Cells[Mobile], x.Cells[Telephone])
+	telephones := cmp.Or(x.Cells[Mobile], x.Cells[Telephone])
 	if names == nil {
-		if chinese.MatchString(x.Name()) && !personalName.MatchString(x.Name()) && len(mobileInText.FindAllString(first, 2)) > 1 {
+		// An unusual Chinese name with several mobile numbers may be several people.
+		if chinese.MatchString(x.Name()) && !personalName.MatchString(x.Name()) &&
+			len(mobileInText.FindAllString(telephones, 2)) > 1 {
 			x.Naming = UnclearNames
 		}
 		return []*Person{x}
 	}
-	numbers, _ := input.Telephones(first)
-	fits := len(numbers) == len(names) || sure && first == ""
+	numbers, _ := input.Telephones(telephones)
+	fits := len(numbers) == len(names) || sure && telephones == ""
+	// Several people can't share a number, a log-in or an extension.
 	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {
 		x.Naming = UnclearNames
 		return []*Person{x}
 	}
 	people := make([]*Person, len(names))
 	for i, name := range names {
-		each := *x
-		each.Cells[Name], each.Naming = name, SplitNames
-		people[i] = &each
+		person := *x
+		person.Cells[Name], person.Naming = name, SplitNames
+		people[i] = &person
 	}
 	for _, c := range []column{Org, Department, Duty, Mobile, Telephone, Landline} {
 		values := strings.FieldsFunc(x.Cells[c], Separator)
-		if c.telephone() {
+		if c.isTelephone() {
 			values, _ = input.Telephones(x.Cells[c])
-		} else if c != Duty { // a slash parts the levels of one organisation
+		} else if c != Duty { // a slash separates the levels of one organisation
 			values = strings.Split(x.Cells[c], "\n")
 		}
 		for i := 0; len(values) == len(people) && i < len(people); i++ {

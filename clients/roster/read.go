@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
-// errNoHeads says that a table is no list of people.
-var errNoHeads = fusion.E(fusion.BadRequest, "missing_column", "no row has the head 姓名 (name): the heads stand above the people")
+// errNoHeadings says that a table isn't a list of people.
+var errNoHeadings = fusion.E(fusion.BadRequest, "missing_column", "no row has the head 姓名 (name): the heads stand above the people")
 
 // Read reads every table of a file that has headings. It refuses more than limit people, and reports progress.
 func Read(file []byte, limit int, progress func(people int)) (*List, error) {
@@ -19,7 +19,7 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	heads, list := newHeads(), &List{listed: make(map[uint64]int32)}
+	headings, list := newHeadings(), &List{byIdentity: make(map[uint64]int32)}
 	var cause error // why a table couldn't be read
 	found := false
 	for _, sheet := range sheets {
@@ -27,7 +27,7 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 			list.omit(sheet, "sheet_hidden")
 			continue
 		}
-		r := &tableReader{heads: heads, sheet: sheet.Name, list: list}
+		r := &tableReader{headings: headings, sheet: sheet.Name, list: list}
 		err := r.read(sheet, limit, progress)
 		switch {
 		case r.layout != nil && err != nil:
@@ -36,12 +36,12 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 			found = true
 		case sheet.Name == "": // CSV has a table for each separator, and only one is right
 			list.omitted = omissions{}
-		case err == nil || err == errNoHeads:
+		case err == nil || err == errNoHeadings:
 			list.omit(sheet, "sheet_without_heads")
 		default:
 			list.omit(sheet, "sheet_unreadable")
 		}
-		if err != errNoHeads {
+		if err != errNoHeadings {
 			cause = cmp.Or(cause, err)
 		}
 		if found && sheet.Name == "" {
@@ -49,13 +49,13 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 		}
 	}
 	if !found {
-		return nil, cmp.Or(cause, error(errNoHeads))
+		return nil, cmp.Or(cause, error(errNoHeadings))
 	}
-	list.listed = nil
+	list.byIdentity = nil
 	return list, nil
 }
 
-// omit names a sheet that isn't read, unless it is empty.
+// omit records an omission for a sheet that isn't read, unless it is empty.
 func (l *List) omit(sheet spreadsheet.Sheet, reason string) {
 	for row := range sheet.Rows() {
 		text := strings.Join(slices.Compact(row.Cells), " ")

@@ -54,13 +54,14 @@ func workbook(t *testing.T, sheets ...string) string {
 }
 
 // read describes the people and the omissions of a file. Mobile numbers are shortened: 13900000001 is …1.
+// A person reads "name organisation role duty telephones naming", an omission "reason sheet cell text ×count".
 func read(t *testing.T, file string) (people, omitted string) {
 	t.Helper()
 	list, err := Read([]byte(strings.ReplaceAll(file, "…", "1390000000")), 100, func(int) {})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all, left []string
+	var all, omissions []string
 	words := func(parts ...string) string {
 		return strings.ReplaceAll(strings.Join(strings.Fields(strings.Join(parts, " ")), " "), "1390000000", "…")
 	}
@@ -73,9 +74,9 @@ func read(t *testing.T, file string) (people, omitted string) {
 		all = append(all, words(x.Name(), x.Org(x.SectionOrg()), x.Role, x.Cells[Duty], x.Cells[Mobile], naming))
 	}
 	for _, o := range list.Omitted() {
-		left = append(left, words(o.Reason, o.Sheet, o.Column+fmt.Sprint(o.Line), o.Example, fmt.Sprint("×", o.Count)))
+		omissions = append(omissions, words(o.Reason, o.Sheet, o.Column+fmt.Sprint(o.Line), o.Example, fmt.Sprint("×", o.Count)))
 	}
-	return strings.Join(all, ", "), strings.Join(left, ", ")
+	return strings.Join(all, ", "), strings.Join(omissions, ", ")
 }
 
 func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {

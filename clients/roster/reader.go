@@ -12,31 +12,31 @@ import (
 )
 
 const (
-	maxAbove = 30  // rows above the headings: titles, dates, authors
-	maxHeads = 200 // columns that are read
+	maxRowsAbove = 30  // rows above the headings: titles, dates, authors
+	maxColumns   = 200 // columns that are read
 )
 
 // tableReader finds the headings, titles and people in the rows of one table.
 type tableReader struct {
-	heads heads
-	sheet string // empty for CSV
-	list  *List
+	headings headings
+	sheet    string // empty for CSV
+	list     *List
 
-	layout *layout           // nil before the headings
-	above  []spreadsheet.Row // the rows before the headings
-	upper  []string          // the row above the headings
-	headed bool              // the last row had headings
+	layout        *layout           // nil before the headings
+	above         []spreadsheet.Row // the rows before the headings
+	upper         []string          // the row above the headings
+	afterHeadings bool              // the last row had headings
 
 	section     spreadsheet.Row // the last title, in its only cell
 	sectionUsed bool
-	last        []*Person // for each column of names; more rows of these people may follow
+	current     []*Person // a person for each column of names; more rows of these people may follow
 	previous    []string  // the last filled cell of each column, which 同上 means
 }
 
 func (r *tableReader) read(sheet spreadsheet.Sheet, limit int, progress func(people int)) error {
 	for row, err := range sheet.Rows() {
 		if err == nil {
-			err = r.take(row)
+			err = r.readRow(row)
 		}
 		if err == nil {
 			err = r.list.check(limit)
@@ -52,27 +52,27 @@ func (r *tableReader) read(sheet spreadsheet.Sheet, limit int, progress func(peo
 	return r.list.check(limit)
 }
 
-// take reads the next row.
-func (r *tableReader) take(row spreadsheet.Row) error {
+// readRow reads the next row.
+func (r *tableReader) readRow(row spreadsheet.Row) error {
 	if r.layout == nil {
-		return r.seekHeads(row)
+		return r.seekHeadings(row)
 	}
-	cells := headCells(row)
-	if r.headed && r.lower(cells) && r.begin(r.layout.labels, cells) {
+	cells := limitedCells(row)
+	if r.afterHeadings && r.isLowerHeadings(cells) && r.setLayout(r.layout.labels, cells) {
 		return nil
 	}
-	if r.repeatsHeads(cells) {
+	if r.repeatsHeadings(cells) {
 		return nil
 	}
-	r.headed = false
+	r.afterHeadings = false
 	if title := r.title(cells); title != "" {
 		r.endSection()
 		r.section, r.sectionUsed = spreadsheet.Row{Number: row.Number, Cells: []string{title}}, false
-	} else if title := cmp.Or(cells...); distinct(cells) == 1 && tableTitle.MatchString(title) {
+	} else if title := cmp.Or(cells...); countDistinct(cells) == 1 && tableTitle.MatchString(title) {
 		r.endSection()
 		r.section = spreadsheet.Row{}
 		r.omit("note", row.Number, noCell, title) // only its words tell it from a name
-	} else if r.sums(cells) || isNote(cells) {
+	} else if r.isTotalsRow(cells) || isNote(cells) {
 		r.omitTelephones(row, "note")
 	} else {
 		r.add(row)
@@ -80,13 +80,13 @@ func (r *tableReader) take(row spreadsheet.Row) error {
 	return nil
 }
 
-func headCells(row spreadsheet.Row) []string { return row.Cells[:min(len(row.Cells), maxHeads)] }
+func limitedCells(row spreadsheet.Row) []string { return row.Cells[:min(len(row.Cells), maxColumns)] }
 
-// seekHeads takes a row as the headings if one of them means a name.
-func (r *tableReader) seekHeads(row spreadsheet.Row) error {
-	if !r.begin(r.upper, headCells(row)) {
-		if r.upper, r.above = headCells(row), append(r.above, row); len(r.above) > maxAbove {
-			return errNoHeads
+// seekHeadings takes a row as the headings if one of them means a name.
+func (r *tableReader) seekHeadings(row spreadsheet.Row) error {
+	if !r.setLayout(r.upper, limitedCells(row)) {
+		if r.upper, r.above = limitedCells(row), append(r.above, row); len(r.above) > maxRowsAbove {
+			return errNoHeadings
 		}
 		return nil
 	}
@@ -96,70 +96,72 @@ func (r *tableReader) seekHeads(row spreadsheet.Row) error {
 	return nil
 }
 
-// begin takes a row as the headings from here on, if it has a column of names.
-func (r *tableReader) begin(upper, cells []string) bool {
-	if !r.headed && !r.overHeads(upper) {
+// setLayout takes a row as the headings from here on, if it has a column of names.
+func (r *tableReader) setLayout(upper, cells []string) bool {
+	if !r.afterHeadings && !r.isUpperHeadings(upper) {
 		upper = nil
 	}
-	l := r.heads.newLayout(upper, cells)
+	l := r.headings.newLayout(upper, cells)
 	if l == nil {
 		return false
 	}
 	r.endPeople()
-	r.layout, r.headed = l, true
-	r.last, r.previous = make([]*Person, len(l.names)), make([]string, len(l.columns))
+	r.layout, r.afterHeadings = l, true
+	r.current, r.previous = make([]*Person, len(l.nameColumns)), make([]string, len(l.columns))
 	return true
 }
 
-// overHeads reports whether a row is the upper of two rows of headings, and no title.
-func (r *tableReader) overHeads(cells []string) bool {
-	return slices.ContainsFunc(cells, r.isHead) && !slices.ContainsFunc(cells, holdsTelephone)
+// isUpperHeadings reports whether a row is the upper of two rows of headings, and no title.
+func (r *tableReader) isUpperHeadings(cells []string) bool {
+	return slices.ContainsFunc(cells, r.isHeading) && !slices.ContainsFunc(cells, holdsTelephone)
 }
 
-func (r *tableReader) isHead(cell string) bool {
-	return roleIn(cell) != "" || r.heads.of(cell) != noColumn
+func (r *tableReader) isHeading(cell string) bool {
+	return roleIn(cell) != "" || r.headings.columnFor(cell) != noColumn
 }
 
-// headsTelephones reports whether a column of telephones has a heading in this row.
-func (r *tableReader) headsTelephones(cells []string) bool {
+// hasTelephoneHeading reports whether a column of telephones has a heading in this row.
+func (r *tableReader) hasTelephoneHeading(cells []string) bool {
 	for i, c := range r.layout.columns {
-		if cell := cellAt(cells, i); c.telephone() && chinese.MatchString(cell) && r.isHead(cell) {
+		if cell := cellAt(cells, i); c.isTelephone() && chinese.MatchString(cell) && r.isHeading(cell) {
 			return true
 		}
 	}
 	return false
 }
 
-// lower recognises a second row of headings, such as 手机 and 办公电话 below 联系方式.
-func (r *tableReader) lower(cells []string) bool {
+// isLowerHeadings recognises a second row of headings, such as 手机 and 办公电话 below 联系方式.
+func (r *tableReader) isLowerHeadings(cells []string) bool {
 	known := false
 	for i, c := range cells {
-		is := r.heads.of(c) != noColumn
-		if c != "" && !is && input.Visible(c) != cellAt(r.layout.labels, i) {
+		isKnown := r.headings.columnFor(c) != noColumn
+		if c != "" && !isKnown && input.Visible(c) != cellAt(r.layout.labels, i) {
 			return false
 		}
-		known = known || is
+		known = known || isKnown
 	}
 	return known
 }
 
-// repeatsHeads recognises headings within a long list, also those of a second table with other columns.
-func (r *tableReader) repeatsHeads(cells []string) bool {
-	at := r.layout.names[0]
+// repeatsHeadings recognises headings within a long list, also those of a second table with other columns.
+func (r *tableReader) repeatsHeadings(cells []string) bool {
+	at := r.layout.nameColumns[0]
 	name := cellAt(cells, at)
 	if name != "" && name == cellAt(r.upper, at) && slices.Equal(cells, r.upper) {
 		return true
 	}
-	again := name != "" && name == r.layout.labels[at] || r.heads[headWord(name)] == Name || r.headsTelephones(cells) ||
-		slices.ContainsFunc(cells, func(c string) bool { return strings.Contains(c, "姓") && r.heads.of(c) == Name })
-	if !again || slices.ContainsFunc(cells, holdsTelephone) {
+	// The column of names or of a telephone holds a heading, or 姓名 stands in any column.
+	looksLikeHeadings := name != "" && name == r.layout.labels[at] || r.headings[normalizeHeading(name)] == Name ||
+		r.hasTelephoneHeading(cells) ||
+		slices.ContainsFunc(cells, func(c string) bool { return strings.Contains(c, "姓") && r.headings.columnFor(c) == Name })
+	if !looksLikeHeadings || slices.ContainsFunc(cells, holdsTelephone) {
 		return false
 	}
 	upper := r.upper
 	if !slices.EqualFunc(cells, r.layout.labels, func(c, label string) bool { return c == "" || c == label }) {
 		upper = nil
 	}
-	return r.begin(upper, cells)
+	return r.setLayout(upper, cells)
 }
 
 var (
@@ -175,7 +177,7 @@ func isNote(cells []string) bool { return noteLabel.MatchString(cmp.Or(cells...)
 // title gives the text of a row that has nothing else, such as 水利局 above its people, or a note below the
 // list. Such a text fills several merged columns, or is in a column where it can't be a value.
 func (r *tableReader) title(cells []string) string {
-	text, filled, odd := "", 0, false
+	text, filled, notAValue := "", 0, false
 	for i, c := range cells {
 		if c == "" {
 			continue
@@ -184,17 +186,17 @@ func (r *tableReader) title(cells []string) string {
 			return ""
 		}
 		text, filled = c, filled+1
-		odd = odd || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number ||
+		notAValue = notAValue || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number ||
 			numberedTitle.MatchString(c)
 	}
-	if filled > 2 || odd && filled == 1 && chinese.MatchString(text) {
+	if filled > 2 || notAValue && filled == 1 && chinese.MatchString(text) {
 		return text
 	}
 	return ""
 }
 
-// endSection names a title that may be somebody: it has a telephone number, or it looks like a name and has
-// no people below it.
+// endSection records an omission for a title that may be a person: it has a telephone number, or it looks like
+// a name and has no people below it.
 func (r *tableReader) endSection() {
 	text := cellAt(r.section.Cells, 0)
 	if holdsTelephone(text) || !r.sectionUsed && personalName.MatchString(input.Name(text)) {
@@ -202,18 +204,18 @@ func (r *tableReader) endSection() {
 	}
 }
 
-// sums recognises a row of totals by its first word or its name. Other cells don't count, since a remark may
+// isTotalsRow recognises a row of totals by its first word or its name. Other cells don't count, since a remark may
 // contain the same word.
-func (r *tableReader) sums(cells []string) bool {
+func (r *tableReader) isTotalsRow(cells []string) bool {
 	first := slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
-	return first >= 0 && (isTotal(cells[first]) || isTotal(cellAt(cells, r.layout.names[0])))
+	return first >= 0 && (isTotal(cells[first]) || isTotal(cellAt(cells, r.layout.nameColumns[0])))
 }
 
 func isTotal(cell string) bool {
 	return slices.Contains([]string{"合计", "总计", "小计", "共计", "total"}, strings.ToLower(input.Compact(cell)))
 }
 
-// omitTelephones names a row that isn't read, if it has a telephone number.
+// omitTelephones records an omission for a row that isn't read, if it has a telephone number.
 func (r *tableReader) omitTelephones(row spreadsheet.Row, reason string) {
 	if slices.ContainsFunc(row.Cells, holdsTelephone) {
 		r.omit(reason, row.Number, noCell, strings.Join(slices.Compact(slices.Clone(row.Cells)), " "))

@@ -11,42 +11,44 @@ import (
 // add reads the people of a row. Rows that share a merged name cell are one person.
 func (r *tableReader) add(row spreadsheet.Row) {
 	l := r.layout
-	if r.last[0] == nil {
-		r.noteUnknownHeads()
+	if r.current[0] == nil {
+		r.noteUnknownHeadings()
 	}
 	copied := func(i int) bool { return i < len(row.Copied) && row.Copied[i] }
-	goesOn := make([]bool, len(l.names))
-	for k, at := range l.names {
-		if goesOn[k] = r.last[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at))); !goesOn[k] {
+	continues := make([]bool, len(l.nameColumns))
+	for k, at := range l.nameColumns {
+		if continues[k] = r.current[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at))); !continues[k] {
 			r.endPerson(k)
-			r.last[k] = r.newPerson(row.Number, k)
+			r.current[k] = r.newPerson(row.Number, k)
 		}
 	}
 	for i, cell := range row.Cells {
-		if cell = r.meant(row.Number, i, cell); cell == "" {
+		if cell = r.cellValue(row.Number, i, cell); cell == "" {
 			continue
 		}
-		for k, x := range r.last {
-			if l.owners[i] != k && l.owners[i] != everybody || goesOn[k] && copied(i) {
+		for k, x := range r.current {
+			// Skip another person's column, and a merged cell that this person got from an earlier row.
+			if l.owners[i] != k && l.owners[i] != everybody || continues[k] && copied(i) {
 				continue
 			}
 			if !x.add(l.columns[i], cell) {
 				r.omit("second_value", row.Number, i, cell)
 			}
-			x.told = x.told || !copied(i) && (len(l.names) == 1 || !l.columns[i].common() && l.columns[i] != Duty)
+			// In a row for several people, a duty or a shared column alone doesn't show that the person exists.
+			x.hasOwnData = x.hasOwnData || !copied(i) && (len(l.nameColumns) == 1 || !l.columns[i].isShared() && l.columns[i] != Duty)
 		}
 	}
 }
 
 func (r *tableReader) newPerson(line, k int) *Person {
 	r.sectionUsed = true
-	two := slices.Contains(r.layout.columns, Org) && slices.Contains(r.layout.columns, Department)
-	return &Person{Sheet: r.sheet, Line: line, Section: cellAt(r.section.Cells, 0), Role: r.layout.roles[k], two: two}
+	hasOrgAndDept := slices.Contains(r.layout.columns, Org) && slices.Contains(r.layout.columns, Department)
+	return &Person{Sheet: r.sheet, Line: line, Section: cellAt(r.section.Cells, 0), Role: r.layout.roles[k], hasOrgAndDept: hasOrgAndDept}
 }
 
-func (r *tableReader) noteUnknownHeads() {
+func (r *tableReader) noteUnknownHeadings() {
 	for _, label := range r.layout.unknown() {
-		if !slices.Contains(r.list.Ignored, label) && len(r.list.Ignored) < maxHeads {
+		if !slices.Contains(r.list.Ignored, label) && len(r.list.Ignored) < maxColumns {
 			r.list.Ignored = append(r.list.Ignored, label)
 		}
 	}
@@ -55,24 +57,25 @@ func (r *tableReader) noteUnknownHeads() {
 // ownDigits is the length of a site's own short numbers.
 const ownDigits = 4
 
-// meant returns what a cell says for its person, or "". It names what it leaves out.
-func (r *tableReader) meant(line, i int, cell string) string {
+// cellValue returns the value of a cell for its person, or "". It records an omission for what it leaves out.
+func (r *tableReader) cellValue(line, i int, cell string) string {
 	l := r.layout
 	switch {
 	case cell == "":
 		return ""
-	case i >= len(l.columns) && r.sheet == "":
-		r.last[0].Wide = true
+	case i >= len(l.columns) && r.sheet == "": // CSV
+		r.current[0].Wide = true
 		return ""
 	case i >= len(l.columns) || l.columns[i] == noColumn:
 		r.omitUnknown(line, i, cell)
 		return ""
-	case saysNothing(l.columns[i], cell), l.columns[i] == Name && len(l.names) > 1 && saysNothing(Duty, cell):
+	// In a row for several people, a placeholder as a name means a vacant post.
+	case isPlaceholder(l.columns[i], cell), l.columns[i] == Name && len(l.nameColumns) > 1 && isPlaceholder(Duty, cell):
 		return ""
 	case isDitto(cell) && r.previous[i] == "":
 		r.omit("ditto_first", line, i, cell)
 		return ""
-	case isDitto(cell) && l.columns[i].telephone() && len(mobileInText.FindAllString(r.previous[i], 2)) > 1:
+	case isDitto(cell) && l.columns[i].isTelephone() && len(mobileInText.FindAllString(r.previous[i], 2)) > 1:
 		r.omit("ditto_unclear", line, i, cell)
 		return ""
 	case isDitto(cell):
@@ -85,7 +88,7 @@ func (r *tableReader) meant(line, i int, cell string) string {
 		return ""
 	case (c == Duty || c == Org || c == Department) && mobileInText.MatchString(cell):
 		r.omit("telephone_elsewhere", line, i, cell)
-	case c.telephone():
+	case c.isTelephone():
 		var short []string
 		if cell, short = input.CutShortNumbers(cell); short != nil {
 			r.omit("short_number", line, i, strings.Join(short, " "))
@@ -95,8 +98,8 @@ func (r *tableReader) meant(line, i int, cell string) string {
 	return cell
 }
 
-// omitUnknown names a cell in a column that isn't read, if it may be somebody's name or number. Other unknown
-// columns are named by their headings alone.
+// omitUnknown records an omission for a cell of an unread column, if it may be somebody's name or number. Of
+// other unknown columns only the headings are reported.
 func (r *tableReader) omitUnknown(line, i int, cell string) {
 	label := cellAt(r.layout.labels, i)
 	switch {
@@ -111,34 +114,34 @@ func isDitto(cell string) bool {
 	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, input.Name(cell))
 }
 
-// saysNothing reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
+// isPlaceholder reports whether a cell is blank, or says that nothing is known. A number with a spreadsheet's
 // error isn't ignored: its person would get another number.
-func saysNothing(c column, cell string) bool {
+func isPlaceholder(c column, cell string) bool {
 	word := strings.ToLower(input.Compact(cell))
 	if strings.Trim(word, `-/\`) == "" || slices.Contains([]string{"无", "暂无", "没有", "暂缺", "空缺", "待定"}, word) {
 		return c != Name
 	}
-	failed := []string{"n/a", "nan", "null", "#n/a", "#ref!", "#div/0!", "#value!", "#name?", "#null!", "#num!"}
-	return c != Name && c != Number && slices.Contains(failed, word)
+	errorValues := []string{"n/a", "nan", "null", "#n/a", "#ref!", "#div/0!", "#value!", "#name?", "#null!", "#num!"}
+	return c != Name && c != Number && slices.Contains(errorValues, word)
 }
 
 // endPerson adds a finished person to the list. Rows of a template that only have a row number are left out.
 func (r *tableReader) endPerson(k int) {
-	x := r.last[k]
-	if x == nil || !x.told && !x.Wide {
+	x := r.current[k]
+	if x == nil || !x.hasOwnData && !x.Wide {
 		return
 	}
 	x.takeTelephonesFromName()
-	for _, each := range x.split() {
-		if !r.list.add(each) {
-			r.omit("repeated", each.Line, noCell, each.Name())
+	for _, person := range x.split() {
+		if !r.list.add(person) {
+			r.omit("repeated", person.Line, noCell, person.Name())
 		}
 	}
 }
 
 func (r *tableReader) endPeople() {
-	for k := range r.last {
+	for k := range r.current {
 		r.endPerson(k)
 	}
-	r.last = nil
+	r.current = nil
 }

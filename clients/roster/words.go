@@ -23,13 +23,13 @@ func (x *Person) UnitKind() state.UnitKind {
 	return ""
 }
 
-// orgSteps turns the signs that people write between an organisation's levels into the record's "/".
-var orgSteps = strings.NewReplacer("／", "/", "\\", "/", "＼", "/", ">", "/", "＞", "/")
+// orgSeparators turns the signs that people write between an organisation's levels into the record's "/".
+var orgSeparators = strings.NewReplacer("／", "/", "\\", "/", "＼", "/", ">", "/", "＞", "/")
 
 // orgPath writes an organisation as a path: 某县应急管理局/指挥中心.
 func orgPath(text string) string {
 	var levels []string
-	for _, l := range strings.Split(orgSteps.Replace(text), "/") {
+	for _, l := range strings.Split(orgSeparators.Replace(text), "/") {
 		if l = input.Name(l); l != "" {
 			levels = append(levels, l)
 		}
@@ -37,8 +37,8 @@ func orgPath(text string) string {
 	return strings.Join(levels, "/")
 }
 
-// Org joins the columns 单位 and 部门. Empty cells change nothing, and a department stays as long as its
-// organisation does.
+// Org joins the columns 单位 and 部门, and merges them with the person's old organisation. Empty cells change
+// nothing, and a department stays as long as its organisation does.
 func (x *Person) Org(old string) string {
 	org, department := orgPath(x.Cells[Org]), orgPath(x.Cells[Department])
 	top, _, _ := strings.Cut(old, "/")
@@ -47,7 +47,7 @@ func (x *Person) Org(old string) string {
 		return old
 	case org == "" && strings.HasSuffix(old, "/"+department):
 		return old
-	case org == "" && !x.two:
+	case org == "" && !x.hasOrgAndDept:
 		return department
 	case org == "":
 		return orgPath(top + "/" + department)
@@ -80,7 +80,7 @@ func (x *Person) Reached() bool {
 // Named gives the filled cells by the API's names of their columns, and the duty that a heading names.
 func (x *Person) Named() map[string]string {
 	out := make(map[string]string)
-	for c, name := range [columns]string{Number: "number", Name: "name", Kind: "kind", Org: "org", Department: "department", Duty: "duty",
+	for c, name := range [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org", Department: "department", Duty: "duty",
 		Mobile: "mobile", User: "user", Roles: "roles", Extension: "extension", Class: "class", Groups: "groups", Division: "division"} {
 		if name != "" && x.Cells[c] != "" {
 			out[name] = x.Cells[c]
