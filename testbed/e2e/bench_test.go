@@ -60,39 +60,39 @@ func run(m *testing.M) int {
 // bench is a running server with its administrator logged in.
 type bench struct {
 	*peer.Server
-	admin *peer.API // every role
-	dir   string
-	life  context.Context
-	sip   map[string]string // "tls": address; "trunk": the trunk's own
-	dmr   dmrAddresses
-	n     uint16 // local numbers given out
-	mu    sync.Mutex
+	admin      *peer.API // has every role
+	dir        string
+	life       context.Context
+	sip        map[string]string // addresses of the server's TLS listener ("tls") and of the other exchange ("trunk")
+	dmr        dmrAddresses
+	lastNumber uint16 // the last local number given out
+	mu         sync.Mutex
 }
 
 // shared is the server that most tests use.
 var shared sharedBench
 
 type sharedBench struct {
-	once sync.Once
-	dir  string
-	b    *bench
-	err  error
-	stop context.CancelFunc
+	once  sync.Once
+	dir   string
+	bench *bench
+	err   error
+	stop  context.CancelFunc
 }
 
-// server returns the shared server.
-func server(t *testing.T) *bench {
+// sharedServer returns the shared server.
+func sharedServer(t *testing.T) *bench {
 	t.Helper()
 	needsProgram(t)
 	shared.once.Do(func() {
 		life, stop := context.WithCancel(context.Background())
 		shared.stop = stop
-		shared.b, shared.err = open(life, shared.dir, filepath.Join(shared.dir, "data"))
+		shared.bench, shared.err = startBench(life, shared.dir, filepath.Join(shared.dir, "data"))
 	})
 	if shared.err != nil {
 		t.Fatal(shared.err)
 	}
-	b := shared.b
+	b := shared.bench
 	t.Cleanup(func() {
 		select {
 		case <-b.Done():
@@ -107,8 +107,8 @@ func server(t *testing.T) *bench {
 }
 
 func (s *sharedBench) end() {
-	if s.b != nil {
-		_ = s.b.Stop(10 * time.Second) // the tests are over
+	if s.bench != nil {
+		_ = s.bench.Stop(10 * time.Second) // the tests are over
 	}
 	if s.stop != nil {
 		s.stop()
@@ -120,7 +120,7 @@ func ownServer(t *testing.T) *bench {
 	t.Helper()
 	needsProgram(t)
 	dir := t.TempDir()
-	b, err := open(t.Context(), dir, filepath.Join(dir, "data"))
+	b, err := startBench(t.Context(), dir, filepath.Join(dir, "data"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,14 +131,14 @@ func ownServer(t *testing.T) *bench {
 // trunkAddress is the address of the telephone exchange in the configuration.
 const trunkAddress = "127.0.77.1"
 
-// open prepares and starts a server, and logs its administrator in. The configuration has TLS for telephones,
+// startBench prepares and starts a server, and logs its administrator in. The configuration has TLS for telephones,
 // a trunk and a class of service.
-func open(life context.Context, dir, data string) (*bench, error) {
+func startBench(life context.Context, dir, data string) (*bench, error) {
 	s, err := peer.NewServer(program, dir, data)
 	if err != nil {
 		return nil, err
 	}
-	b := &bench{Server: s, dir: dir, life: life, n: 2000}
+	b := &bench{Server: s, dir: dir, life: life, lastNumber: 2000}
 	if err := b.configure(); err != nil {
 		return nil, err
 	}
@@ -225,8 +225,8 @@ func (b *bench) configured(t *testing.T, section, key string) string {
 func (b *bench) number() fusion.Number {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.n++
-	return fusion.NewNumber(1, b.n)
+	b.lastNumber++
+	return fusion.NewNumber(1, b.lastNumber)
 }
 
 // person is a unit with a user.
@@ -243,8 +243,8 @@ func (b *bench) person(t *testing.T, roles ...fusion.Role) person {
 	n := b.number()
 	p := person{name: fmt.Sprintf("u%d", n), password: freshPassword + "-" + n.String(), unit: n}
 	first := "ye-yu-chuan-deng-" + n.String()
-	b.must(t, http.MethodPut, "/units/"+n.String(), state.Unit{Number: n, Name: p.name, Kind: state.PersonUnit}, nil)
-	b.must(t, http.MethodPut, "/users/"+p.name, map[string]any{"user": map[string]any{"name": p.name, "unit": n, "roles": roles, "revision": 0}, "password": first}, nil)
+	b.mustCall(t, http.MethodPut, "/units/"+n.String(), state.Unit{Number: n, Name: p.name, Kind: state.PersonUnit}, nil)
+	b.mustCall(t, http.MethodPut, "/users/"+p.name, map[string]any{"user": map[string]any{"name": p.name, "unit": n, "roles": roles, "revision": 0}, "password": first}, nil)
 	s, _, err := b.API().Login(t.Context(), p.name, first)
 	if err != nil {
 		t.Fatal(err)
@@ -265,8 +265,8 @@ func (b *bench) login(t *testing.T, p person) *peer.API {
 	return s
 }
 
-// must makes a request as the administrator.
-func (b *bench) must(t *testing.T, method, path string, body, out any) {
+// mustCall makes a request as the administrator.
+func (b *bench) mustCall(t *testing.T, method, path string, body, out any) {
 	t.Helper()
 	if err := b.admin.Call(t.Context(), method, path, body, out); err != nil {
 		t.Fatal(err)
@@ -277,10 +277,10 @@ func (b *bench) must(t *testing.T, method, path string, body, out any) {
 func (b *bench) group(t *testing.T, open bool, members ...state.Member) fusion.Number {
 	t.Helper()
 	n := b.number()
-	b.must(t, http.MethodPut, "/groups/"+n.String(), state.Group{Number: n, Name: "组" + n.String(), Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: open}, nil)
+	b.mustCall(t, http.MethodPut, "/groups/"+n.String(), state.Group{Number: n, Name: "组" + n.String(), Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: open}, nil)
 	for _, m := range members {
 		m.Group = n
-		b.must(t, http.MethodPut, "/groups/"+n.String()+"/members/"+m.Unit.String(), m, nil)
+		b.mustCall(t, http.MethodPut, "/groups/"+n.String()+"/members/"+m.Unit.String(), m, nil)
 	}
 	return n
 }
@@ -288,14 +288,14 @@ func (b *bench) group(t *testing.T, open bool, members ...state.Member) fusion.N
 // sdk logs a person in with the Go client, which only trusts the site's CA.
 func (b *bench) sdk(t *testing.T, p person) *sdk.Client {
 	t.Helper()
-	c := sdk.New("https://"+b.HTTP, sdk.Options{TLS: b.trusting(t), Dial: peer.DialPatiently})
+	c := sdk.New("https://"+b.HTTP, sdk.Options{TLS: b.clientTLS(t), Dial: peer.DialPatiently})
 	if _, err := c.Login(t.Context(), p.name, p.password, ""); err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-func (b *bench) trusting(t *testing.T) *tls.Config {
+func (b *bench) clientTLS(t *testing.T) *tls.Config {
 	t.Helper()
 	raw, err := os.ReadFile(filepath.Join(b.Data(), "keys", "ca.pem"))
 	if err != nil {
@@ -303,14 +303,14 @@ func (b *bench) trusting(t *testing.T) *tls.Config {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(raw) {
-		t.Fatal("the site's CA is no PEM")
+		t.Fatal("the site's CA file isn't valid PEM")
 	}
 	return &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS13}
 }
 
-// from returns an API client with an address of its own, so that a test's misuse doesn't affect others.
-func (b *bench) from(last byte) *peer.API {
-	return b.API().From(netip.AddrFrom4([4]byte{127, 0, 9, last}))
+// apiFrom returns an API client with an address of its own, so that a test's misuse doesn't affect others.
+func (b *bench) apiFrom(lastOctet byte) *peer.API {
+	return b.API().From(netip.AddrFrom4([4]byte{127, 0, 9, lastOctet}))
 }
 
 // metric returns the sum of all metrics whose name and labels start with prefix. A vector has none before it
@@ -336,10 +336,10 @@ func (b *bench) metric(t *testing.T, prefix string) float64 {
 	return sum
 }
 
-// grew waits until a metric is above before, because something may be counted a moment after the answer.
-func (b *bench) grew(t *testing.T, prefix string, before float64) {
+// awaitMetricAbove waits until a metric exceeds a value. The server may count a moment after it answers.
+func (b *bench) awaitMetricAbove(t *testing.T, prefix string, value float64) {
 	t.Helper()
-	eventually(t, "metric "+prefix+" grows", func() bool { return b.metric(t, prefix) > before })
+	eventually(t, "metric "+prefix+" grows", func() bool { return b.metric(t, prefix) > value })
 }
 
 // eventually waits until a condition is true.
@@ -353,15 +353,15 @@ func eventually(t *testing.T, what string, holds func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline.C:
-			t.Fatalf("in vain: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		case <-t.Context().Done():
 			t.Fatal(what, t.Context().Err())
 		}
 	}
 }
 
-// refused checks that an error is a refusal with a status and a reason ("" for any), and a fault.
-func refused(t *testing.T, what string, err error, status int, reason string) {
+// wantRefusal checks that an error is a refusal with a status and a reason ("" for any), and a fault.
+func wantRefusal(t *testing.T, what string, err error, status int, reason string) {
 	t.Helper()
 	var r *peer.Refusal
 	if !errors.As(err, &r) {

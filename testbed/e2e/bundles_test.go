@@ -32,14 +32,14 @@ const hubNode = 5001
 
 // hub forwards bundles between two sites by their destination.
 type hub struct {
-	links chan transports.BundleLink
-	to    [3]chan bearer.Bundle // for each site
+	links  chan transports.BundleLink
+	queues [3]chan bearer.Bundle // indexed by the destination's site number
 }
 
 func newHub() *hub {
 	h := &hub{links: make(chan transports.BundleLink, 16)}
-	for i := range h.to {
-		h.to[i] = make(chan bearer.Bundle, 10_000)
+	for i := range h.queues {
+		h.queues[i] = make(chan bearer.Bundle, 10_000)
 	}
 	return h
 }
@@ -50,7 +50,7 @@ func (h *hub) run(ctx context.Context, siteOf func(transports.BundleLink) int) {
 		select {
 		case l := <-h.links:
 			go h.receive(ctx, l)
-			go h.send(ctx, l, h.to[siteOf(l)])
+			go h.send(ctx, l, h.queues[siteOf(l)])
 		case <-ctx.Done():
 			return
 		}
@@ -66,8 +66,8 @@ func (h *hub) receive(ctx context.Context, l transports.BundleLink) {
 		if p.Answer != bearer.NoAnswer {
 			continue
 		}
-		if b, err := bundle.Decode(p.Data, bundle.Limits{}); err == nil && b.Primary.Destination.Node() < uint32(len(h.to)) {
-			h.to[b.Primary.Destination.Node()] <- bearer.Bundle{Data: p.Data}
+		if b, err := bundle.Decode(p.Data, bundle.Limits{}); err == nil && b.Primary.Destination.Node() < uint32(len(h.queues)) {
+			h.queues[b.Primary.Destination.Node()] <- bearer.Bundle{Data: p.Data}
 		}
 		_ = l.SendBundle(bearer.Bundle{Answer: bearer.Taken, Transfer: p.Transfer})
 	}
@@ -86,17 +86,17 @@ func (h *hub) send(ctx context.Context, l transports.BundleLink, from <-chan bea
 	}
 }
 
-// bundleDuo is two sites with one process each. They know each other, and their configurations contain their
+// sitePair is two sites with one process each. They know each other, and their configurations contain their
 // only connection.
-type bundleDuo struct {
+type sitePair struct {
 	sites [2]*site.Site
 	group fusion.Number
 }
 
-func startBundleDuo(t *testing.T, bundles func(i int) string) *bundleDuo {
+func startSitePair(t *testing.T, bundles func(i int) string) *sitePair {
 	t.Helper()
 	needsProgram(t)
-	u := &bundleDuo{group: fusion.NewNumber(1, 1)}
+	u := &sitePair{group: fusion.NewNumber(1, 1)}
 	for i := range u.sites {
 		more := fmt.Sprintf("site:\n  number: %d\n  name: 站%d\n%s", i+1, i+1, bundles(i+1))
 		s, err := site.Start(t.Context(), context.WithoutCancel(t.Context()), site.Config{Binary: program, Dir: filepath.Join(t.TempDir(), "site"), Nodes: 1, More: more})
@@ -122,20 +122,20 @@ func startBundleDuo(t *testing.T, bundles func(i int) string) *bundleDuo {
 }
 
 // command runs a command at a site. A new site accepts some commands only after a moment.
-func (u *bundleDuo) command(t *testing.T, i int, line string) (said string) {
+func (u *sitePair) command(t *testing.T, i int, line string) (output string) {
 	t.Helper()
 	err := u.sites[i].Await(t.Context(), strings.Fields(line)[1], func() bool {
 		var err error
-		said, err = u.sites[i].Nodes[0].Command(t.Context(), line)
+		output, err = u.sites[i].Nodes[0].Command(t.Context(), line)
 		return err == nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return said
+	return output
 }
 
-func (u *bundleDuo) get(t *testing.T, i int, path string, into any) {
+func (u *sitePair) get(t *testing.T, i int, path string, into any) {
 	t.Helper()
 	if err := u.sites[i].Nodes[0].Admin().Call(t.Context(), http.MethodGet, path, nil, into); err != nil {
 		t.Fatal(err)
@@ -143,10 +143,10 @@ func (u *bundleDuo) get(t *testing.T, i int, path string, into any) {
 }
 
 // exchange sends messages both ways, and waits until both sites have acknowledged all.
-func (u *bundleDuo) exchange(t *testing.T, bearer string, others, clear bool) {
+func (u *sitePair) exchange(t *testing.T, bearer string, viaForeignNode, unencrypted bool) {
 	t.Helper()
 	const n = 20
-	photo := u.photo(t, 100_000)
+	photo := u.sendPhoto(t, 100_000)
 	for k := range n {
 		i := k % 2
 		m := wire.MessageRequest{To: []fusion.Number{u.group}, Text: fmt.Sprint("第", k), Precedence: fusion.Precedence(k % 5)}
@@ -157,9 +157,9 @@ func (u *bundleDuo) exchange(t *testing.T, bearer string, others, clear bool) {
 			t.Fatal(err)
 		}
 	}
-	want := map[bool]string{true: "forwarded", false: "reachable"}[others]
+	want := map[bool]string{true: "forwarded", false: "reachable"}[viaForeignNode]
 	for i := range u.sites {
-		var state1 wire.SiteState
+		var peerState wire.SiteState
 		err := u.sites[i].Await(t.Context(), "all to be there and acknowledged, and the link to be shown", func() bool {
 			var texts struct {
 				Items []state.Message `json:"items"`
@@ -169,22 +169,23 @@ func (u *bundleDuo) exchange(t *testing.T, bearer string, others, clear bool) {
 			}
 			u.get(t, i, "/messages?limit=500", &texts)
 			u.get(t, i, "/sites", &sites)
-			state1 = sites.Items[0]
+			peerState = sites.Items[0]
 			// Links and what they lead to are shown once a second, so the messages may be faster.
-			return len(texts.Items) == n+1 && state1.Waiting == 0 && len(state1.Links) > 0 && state1.State == want
+			return len(texts.Items) == n+1 && peerState.Waiting == 0 && len(peerState.Links) > 0 && peerState.State == want
 		})
 		if err != nil {
-			t.Fatalf("%v: %+v", err, state1)
+			t.Fatalf("%v: %+v", err, peerState)
 		}
-		if len(state1.Links) != 1 || state1.Links[0].Bearer != bearer || state1.Links[0].Others != others || state1.Links[0].Clear != clear {
-			t.Errorf("links of site %d: %+v", i+1, state1.Links)
+		if len(peerState.Links) != 1 || peerState.Links[0].Bearer != bearer ||
+			peerState.Links[0].Others != viaForeignNode || peerState.Links[0].Clear != unencrypted {
+			t.Errorf("links of site %d: %+v", i+1, peerState.Links)
 		}
 	}
 	u.wantFile(t, photo, 100_000)
 }
 
 // client returns the administrator's client at a site.
-func (u *bundleDuo) client(t *testing.T, i int) *sdk.Client {
+func (u *sitePair) client(t *testing.T, i int) *sdk.Client {
 	t.Helper()
 	trust, err := u.sites[i].Trust()
 	if err != nil {
@@ -198,8 +199,8 @@ func (u *bundleDuo) client(t *testing.T, i int) *sdk.Client {
 	return c
 }
 
-// photo has site 1 send a message with an attachment.
-func (u *bundleDuo) photo(t *testing.T, octets int) (hash string) {
+// sendPhoto has site 1 send a message with an attachment.
+func (u *sitePair) sendPhoto(t *testing.T, octets int) (hash string) {
 	t.Helper()
 	a, err := u.client(t, 0).Upload(t.Context(), "现场.jpg", "image/jpeg", bytes.NewReader(bytes.Repeat([]byte("现场照片"), octets/12+1)[:octets]))
 	if err != nil {
@@ -213,7 +214,7 @@ func (u *bundleDuo) photo(t *testing.T, octets int) (hash string) {
 }
 
 // wantFile waits until site 2 has a file.
-func (u *bundleDuo) wantFile(t *testing.T, hash string, octets int) {
+func (u *sitePair) wantFile(t *testing.T, hash string, octets int) {
 	t.Helper()
 	c := u.client(t, 1)
 	err := u.sites[1].Await(t.Context(), "the photo to be there", func() bool {
@@ -236,12 +237,12 @@ func TestTCPCLConnectsTwoSites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := fmt.Sprintf("127.0.0.1:%d", ports[0])
-	u := startBundleDuo(t, func(i int) string {
+	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
+	u := startSitePair(t, func(i int) string {
 		if i == 1 {
-			return fmt.Sprintf("bundles:\n  peers: [{name: county, by: tcpcl, site: 2, address: %q}]\n", at)
+			return fmt.Sprintf("bundles:\n  peers: [{name: county, by: tcpcl, site: 2, address: %q}]\n", address)
 		}
-		return fmt.Sprintf("bundles:\n  tcpcl: %q\n  peers: [{name: province, by: tcpcl, site: 1, from: [127.0.0.0/8]}]\n", at)
+		return fmt.Sprintf("bundles:\n  tcpcl: %q\n  peers: [{name: province, by: tcpcl, site: 1, from: [127.0.0.0/8]}]\n", address)
 	})
 	u.exchange(t, "tcpcl", false, false)
 }
@@ -268,7 +269,7 @@ func TestForeignNodeForwardsByTCPCL(t *testing.T) {
 	if err := errors.Join(os.WriteFile(sign, []byte(strings.Repeat("a1", 32)), 0o600), os.WriteFile(seal, []byte(strings.Repeat("b2", 32)), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	u := startBundleDuo(t, func(i int) string {
+	u := startSitePair(t, func(i int) string {
 		return fmt.Sprintf("bundles:\n  peers: [{name: hub, by: tcpcl, node: ipn:%d.0, address: %q, clear: true, carries: [%d], sign: %s, seal: %s, reports: true}]\n", hubNode, b.Addr(), 3-i, sign, seal)
 	})
 	u.exchange(t, "tcpcl", true, true)
@@ -281,14 +282,14 @@ func TestForeignNodeForwardsByTCPCL(t *testing.T) {
 func TestForeignNodeForwardsByUDPCL(t *testing.T) {
 	t.Parallel()
 	h := newHub()
-	ports, err := peer.FreePorts(4)
+	ports, err := peer.FreePorts(4) // two for the hub, then one for each site
 	if err != nil {
 		t.Fatal(err)
 	}
-	at := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", ports[i]) }
+	address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", ports[i]) }
 	loopback := []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	for i := range 2 { // a socket for each site, because both have the same address
-		b := udpcl.New(udpcl.Config{Listen: at(i), Peers: []*udpcl.Peer{{Name: fmt.Sprint(i + 1), Node: bundle.IPN(uint32(i+1), 0), Address: at(2 + i), From: loopback, Datagram: 300}}})
+		b := udpcl.New(udpcl.Config{Listen: address(i), Peers: []*udpcl.Peer{{Name: fmt.Sprint(i + 1), Node: bundle.IPN(uint32(i+1), 0), Address: address(2 + i), From: loopback, Datagram: 300}}})
 		if err := b.Open(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -300,8 +301,8 @@ func TestForeignNodeForwardsByUDPCL(t *testing.T) {
 		}
 		return 2
 	})
-	u := startBundleDuo(t, func(i int) string {
-		return fmt.Sprintf("bundles:\n  udpcl: %q\n  peers: [{name: hub, by: udpcl, node: ipn:%d.0, address: %q, clear: true, carries: [%d], datagram: 300}]\n", at(1+i), hubNode, at(i-1), 3-i)
+	u := startSitePair(t, func(i int) string {
+		return fmt.Sprintf("bundles:\n  udpcl: %q\n  peers: [{name: hub, by: udpcl, node: ipn:%d.0, address: %q, clear: true, carries: [%d], datagram: 300}]\n", address(1+i), hubNode, address(i-1), 3-i)
 	})
 	begin := time.Now()
 	u.exchange(t, "udpcl", true, true)

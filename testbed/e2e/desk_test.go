@@ -20,31 +20,36 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
+const (
+	opusFrameSamples = 960 // 20 ms at 48 kHz
+	newEventsOnly    = -1  // given as the last known event, it makes a WebSocket replay no earlier events
+)
+
 // certificate is shared by all media clients, because creating one takes longer than a call.
 var certificate = sync.OnceValues(media.NewCertificate)
 
 // console is a person at a console, with the WebSocket and the media of the Go client.
 type console struct {
 	*sdk.Client
-	session *sdk.Session
-	media   *media.Conn
-	floor   chan talk.Indication
-	calls   chan wire.CallInfo
-	events  chan sdk.Event
-	heard   atomic.Int64
-	twice   atomic.Int64
-	last    [8]atomic.Uint32
-	ear     atomic.Pointer[earpiece] // records what is heard; may be nil
+	session    *sdk.Session
+	media      *media.Conn
+	floor      chan talk.Indication
+	calls      chan wire.CallInfo
+	events     chan sdk.Event
+	heard      atomic.Int64 // packets
+	duplicates atomic.Int64
+	lastSeq    [8]atomic.Uint32         // for each slot, the last sequence number plus 1
+	ear        atomic.Pointer[earpiece] // records what is heard; may be nil
 }
 
-// sit opens a console for a logged-in client, and waits until its media works.
-func sit(t *testing.T, c *sdk.Client) *console {
+// openConsole opens a console for a logged-in client, and waits until its media works.
+func openConsole(t *testing.T, c *sdk.Client) *console {
 	t.Helper()
 	d := &console{Client: c, floor: make(chan talk.Indication, 256), calls: make(chan wire.CallInfo, 256), events: make(chan sdk.Event, 4096)}
 	up := make(chan bool, 8)
-	h := sdk.Handler{Floor: keep(d.floor), Call: keep(d.calls), Event: keep(d.events), Media: keep(up)}
+	h := sdk.Handler{Floor: sendOrDrop(d.floor), Call: sendOrDrop(d.calls), Event: sendOrDrop(d.events), Media: sendOrDrop(up)}
 	var err error
-	if d.session, err = c.Open(t.Context(), -1, h); err != nil {
+	if d.session, err = c.Open(t.Context(), newEventsOnly, h); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = d.session.Close() }) // it may have been ended by the server
@@ -56,7 +61,7 @@ func sit(t *testing.T, c *sdk.Client) *console {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = d.media.Close() })
-	select { // speech before that may not be heard
+	select { // speech may be lost until the media connection is up
 	case <-up:
 	case <-t.Context().Done():
 	case <-time.After(30 * time.Second):
@@ -65,8 +70,8 @@ func sit(t *testing.T, c *sdk.Client) *console {
 	return d
 }
 
-// keep passes values on. If nobody reads them, new ones are dropped.
-func keep[T any](to chan T) func(T) {
+// sendOrDrop returns a handler that sends its value to the channel, or drops it if the channel is full.
+func sendOrDrop[T any](to chan T) func(T) {
 	return func(v T) {
 		select {
 		case to <- v:
@@ -76,13 +81,13 @@ func keep[T any](to chan T) func(T) {
 }
 
 func (d *console) hear(p media.Packet) {
-	if before := d.last[p.Slot].Swap(uint32(p.Seq) + 1); before == uint32(p.Seq)+1 {
-		d.twice.Add(1)
+	if before := d.lastSeq[p.Slot].Swap(uint32(p.Seq) + 1); before == uint32(p.Seq)+1 {
+		d.duplicates.Add(1)
 		return
 	}
 	d.heard.Add(1)
 	if ear := d.ear.Load(); ear != nil {
-		ear.take(p.Payload)
+		ear.record(p.Payload)
 	}
 }
 
@@ -96,14 +101,14 @@ func (d *console) join(t *testing.T, g fusion.Number) {
 // next waits for an indication of a kind, and skips others.
 func (d *console) next(t *testing.T, kind talk.Kind) talk.Indication {
 	t.Helper()
-	late := time.After(20 * time.Second)
+	timeout := time.After(20 * time.Second)
 	for {
 		select {
 		case i := <-d.floor:
 			if i.Kind == kind {
 				return i
 			}
-		case <-late:
+		case <-timeout:
 			t.Fatalf("no %v in 20 s", kind)
 		}
 	}
@@ -112,7 +117,7 @@ func (d *console) next(t *testing.T, kind talk.Kind) talk.Indication {
 // press requests a floor, waits until it is granted, and returns the burst's ID.
 func (d *console) press(t *testing.T, g fusion.Number) fusion.ID {
 	t.Helper()
-	_, err := frames() // made now: a talker who says nothing for some seconds loses the floor
+	_, err := frames() // encode before the press: a talker who is silent for some seconds loses the floor
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +147,7 @@ func (d *console) say(t *testing.T, packets int) int {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for i := range packets {
-		if err := d.media.Send(speech[i%len(speech)], 960, i == 0); err != nil {
+		if err := d.media.Send(speech[i%len(speech)], opusFrameSamples, i == 0); err != nil {
 			t.Fatal(err)
 		}
 		<-tick.C
@@ -153,11 +158,11 @@ func (d *console) say(t *testing.T, packets int) int {
 // conversation is speech that must go on while a test causes trouble. One console talks, and another one and
 // a telephone listen.
 type conversation struct {
-	group          fusion.Number
-	talker, hearer *console
-	phone          *telephones.Handset
-	sent           chan int
-	stop           chan struct{}
+	group            fusion.Number
+	talker, listener *console
+	phone            *telephones.Handset
+	sent             chan int
+	stop             chan struct{}
 }
 
 // converse starts a conversation. The test must call check before it ends.
@@ -165,9 +170,9 @@ func converse(t *testing.T, b *bench) *conversation {
 	t.Helper()
 	g := b.group(t, true)
 	c := &conversation{group: g, sent: make(chan int, 1), stop: make(chan struct{})}
-	c.talker, c.hearer = sit(t, b.sdk(t, b.person(t, fusion.Operator))), sit(t, b.sdk(t, b.person(t, fusion.Operator)))
+	c.talker, c.listener = openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
 	c.phone = b.phone(t)
-	c.hearer.join(t, g)
+	c.listener.join(t, g)
 	c.talker.join(t, g)
 	if err := c.phone.Dial(t.Context(), g.String()); err != nil {
 		t.Fatal(err)
@@ -184,7 +189,7 @@ func converse(t *testing.T, b *bench) *conversation {
 		n := 0
 		defer func() { c.sent <- n }()
 		for {
-			if c.talker.media.Send(speech[n%len(speech)], 960, n == 0) != nil {
+			if c.talker.media.Send(speech[n%len(speech)], opusFrameSamples, n == 0) != nil {
 				return
 			}
 			n++
@@ -203,15 +208,15 @@ func (c *conversation) check(t *testing.T) {
 	t.Helper()
 	close(c.stop)
 	sent := <-c.sent
-	last := time.Now()
-	for n := c.hearer.heard.Load(); n < int64(sent) && time.Since(last) < 15*time.Second; {
+	lastProgress := time.Now()
+	for n := c.listener.heard.Load(); n < int64(sent) && time.Since(lastProgress) < 15*time.Second; {
 		<-time.After(20 * time.Millisecond)
-		if now := c.hearer.heard.Load(); now != n {
-			n, last = now, time.Now()
+		if now := c.listener.heard.Load(); now != n {
+			n, lastProgress = now, time.Now()
 		}
 	}
-	if n := c.hearer.heard.Load(); n != int64(sent) || c.hearer.twice.Load() != 0 || sent < 10 {
-		t.Errorf("the console heard %d of %d packets, %d twice; %+v", n, sent, c.hearer.twice.Load(), c.hearer.media.Stats())
+	if n := c.listener.heard.Load(); n != int64(sent) || c.listener.duplicates.Load() != 0 || sent < 10 {
+		t.Errorf("the console heard %d of %d packets, %d twice; %+v", n, sent, c.listener.duplicates.Load(), c.listener.media.Stats())
 	}
 	if err := c.talker.session.Release(t.Context()); err != nil {
 		t.Error(err)
@@ -240,12 +245,12 @@ func (b *bench) phone(t *testing.T) *telephones.Handset {
 func (b *bench) extension(t *testing.T, n fusion.Number, class string) peer.Account {
 	t.Helper()
 	user := fusion.Number(n.Local()).String()
-	b.must(t, "PUT", "/units/"+n.String(), map[string]any{"number": n, "name": "电话" + user, "kind": "phone", "revision": 0}, nil)
-	var made struct {
+	b.mustCall(t, "PUT", "/units/"+n.String(), map[string]any{"number": n, "name": "电话" + user, "kind": "phone", "revision": 0}, nil)
+	var created struct {
 		Password string `json:"password"`
 	}
-	b.must(t, "PUT", "/extensions/"+n.String(), map[string]any{"extension": map[string]any{"unit": n, "username": user, "class": class, "vad": false, "revision": 0}}, &made)
-	return peer.Account{User: user, Password: made.Password}
+	b.mustCall(t, "PUT", "/extensions/"+n.String(), map[string]any{"extension": map[string]any{"unit": n, "username": user, "class": class, "vad": false, "revision": 0}}, &created)
+	return peer.Account{User: user, Password: created.Password}
 }
 
 func (b *bench) register(t *testing.T, a peer.Account, n fusion.Number) *telephones.Handset {
@@ -261,7 +266,7 @@ func (b *bench) register(t *testing.T, a peer.Account, n fusion.Number) *telepho
 	return p
 }
 
-// random returns noise that is always the same for a seed.
+// random returns n octets of xorshift noise, always the same for a seed.
 func random(seed uint64, n int) []byte {
 	out := make([]byte, 0, n+8)
 	for x := seed*0x9E3779B97F4A7C15 + 1; len(out) < n; {

@@ -18,15 +18,15 @@ import (
 func TestFullDiskRefusesWritesButNotTalk(t *testing.T) {
 	small := disk.Small(t, "256m")
 	dir := t.TempDir()
-	b, err := open(t.Context(), dir, filepath.Join(small, "data"))
+	b, err := startBench(t.Context(), dir, filepath.Join(small, "data"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(b.Kill)
 	g := b.group(t, true)
-	h, s := sit(t, b.sdk(t, b.person(t, fusion.Operator))), sit(t, b.sdk(t, b.person(t, fusion.Operator)))
-	h.join(t, g)
-	s.join(t, g)
+	listener, talker := openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
+	listener.join(t, g)
+	talker.join(t, g)
 	write := func() error {
 		return b.admin.Call(t.Context(), http.MethodPost, "/messages", map[string]any{"to": []fusion.Number{g}, "text": "还写得下吗", "precedence": "routine"}, nil)
 	}
@@ -35,9 +35,9 @@ func TestFullDiskRefusesWritesButNotTalk(t *testing.T) {
 	}
 	filler := disk.Fill(t, small, 8<<20)
 	eventually(t, "writes are refused", func() bool { return write() != nil })
-	refused(t, "a message on a full disk", write(), 507, "disk_reserve")
-	_, err = promise(t, b.admin, 1_000_000, hashOf(random(1, 10)))
-	refused(t, "an upload on a full disk", err, 507, "disk_reserve")
+	wantRefusal(t, "a message on a full disk", write(), 507, "disk_reserve")
+	_, err = beginUpload(t, b.admin, 1_000_000, hashOf(random(1, 10)))
+	wantRefusal(t, "an upload on a full disk", err, 507, "disk_reserve")
 	eventually(t, "the status says so", func() bool {
 		var st wire.Status
 		return b.admin.Call(t.Context(), http.MethodGet, "/status", nil, &st) == nil && slices.Contains(st.Degraded, "disk_reserve")
@@ -45,14 +45,15 @@ func TestFullDiskRefusesWritesButNotTalk(t *testing.T) {
 	if n := b.metric(t, `guantong_api_refused_total{fault="full"}`); n < 2 {
 		t.Errorf("%v refusals for a full disk were counted", n)
 	}
-	s.press(t, g)
+	talker.press(t, g)
 	eventually(t, "talk goes on", func() bool {
-		s.say(t, 5)
-		return h.heard.Load() >= 25
+		talker.say(t, 5)
+		return listener.heard.Load() >= 25
 	})
-	if err := s.session.Release(t.Context()); err != nil {
+	if err := talker.session.Release(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	// Writes work again once there is free space.
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +63,7 @@ func TestFullDiskRefusesWritesButNotTalk(t *testing.T) {
 		return err == nil || !errors.As(err, &r)
 	})
 	if err := write(); err != nil {
-		t.Errorf("with room again: %v", err)
+		t.Errorf("write after space was freed: %v", err)
 	}
 	select {
 	case <-b.Done():

@@ -26,9 +26,9 @@ import (
 
 // The configuration has two DMR repeaters in one group, whose units the test creates, and a vocoder.
 const (
-	radioGroup = fusion.Number(11990)
-	radioUnit  = fusion.Number(11991)
-	radiosCall = 1001 // the radios' own group
+	radioGroup   = fusion.Number(11990)
+	radioUnit    = fusion.Number(11991)
+	dmrTalkgroup = 1001 // the radios' own group
 )
 
 type dmrAddresses struct{ master, vocoder string }
@@ -44,7 +44,7 @@ func (d dmrAddresses) configuration(dir string) (string, error) {
       colour: 1
       texts: standard
       slots: [{slot: 1, unit: %d, groups: [{group: %d, radios: %d}]}]
-`, name, id+1, secret, radioUnit+fusion.Number(id), radioGroup, radiosCall)
+`, name, id+1, secret, radioUnit+fusion.Number(id), radioGroup, dmrTalkgroup)
 	}
 	return text, os.WriteFile(secret, []byte("wen-zhou-370\n"), 0o600)
 }
@@ -86,7 +86,7 @@ func (b *bench) gateway(t *testing.T, name string) (found wire.GatewayState) {
 // TestTelephoneAndRepeatersShareAGroup sends a sentence each way: unchanged between the radios, and
 // through the vocoder to and from the telephone.
 func TestTelephoneAndRepeatersShareAGroup(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	for i := range fusion.Number(2) {
 		b.ensure(t, "/units/"+(radioUnit+i).String(), state.Unit{Number: radioUnit + i, Name: "中继" + (radioUnit + i).String(), Kind: state.PersonUnit})
 	}
@@ -119,34 +119,38 @@ func TestTelephoneAndRepeatersShareAGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	said, err := speech.Load("brigade")
+	// A radio talks. The other repeater and the telephone hear it.
+	sentence, err := speech.Load("brigade")
 	if err != nil {
 		t.Fatal(err)
 	}
-	said = said.Cut(0, 2)
-	frames := book.Say(said)
+	sentence = sentence.Cut(0, 2)
+	frames := book.Say(sentence)
 	eventually(t, "the slots are in the group that was just made, and the telephone hears them by this vocoder", func() bool {
-		short, before := trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: radiosCall}, Frames: frames[:3]}, ended(far)
+		short, before := trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: dmrTalkgroup}, Frames: frames[:3]}, endedCalls(far)
 		return near.Talk(t.Context(), short) == nil && endsSoon(far, before) && vocoder.Coded() > 0
 	})
-	ear.forget()
-	if err := near.Talk(t.Context(), trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: radiosCall}, Name: "一号", Frames: frames}); err != nil {
+	ear.reset()
+	if err := near.Talk(t.Context(), trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: dmrTalkgroup}, Name: "一号", Frames: frames}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the other repeater has heard the call as it was said", func() bool {
-		return slices.ContainsFunc(far.Calls(), func(c trunked.Heard) bool { return !c.Ended.IsZero() && slices.Equal(spoken(c.Frames), spoken(frames)) })
+		return slices.ContainsFunc(far.Calls(), func(c trunked.Heard) bool {
+			return !c.Ended.IsZero() && slices.Equal(withoutSilence(c.Frames), withoutSilence(frames))
+		})
 	})
-	if v := hearing.Compare(said, ear.sound(t), hearing.Telephone()); !v.Heard() {
+	if v := hearing.Compare(sentence, ear.sound(t), hearing.Telephone()); !v.Heard() {
 		t.Errorf("the telephone heard the radio: %v", v)
 	} else {
 		t.Log("the telephone heard the radio:", v)
 	}
 
+	// The telephone talks (* takes the floor, # releases it). Both repeaters hear it.
 	before := map[string]int{"near": len(near.Calls()), "far": len(far.Calls())}
 	if err := p.Key(t.Context(), '*'); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Talk(t.Context(), said); err != nil {
+	if _, err := p.Talk(t.Context(), sentence); err != nil {
 		t.Fatal(err)
 	}
 	if err := p.Key(t.Context(), '#'); err != nil {
@@ -154,29 +158,29 @@ func TestTelephoneAndRepeatersShareAGroup(t *testing.T) {
 	}
 	for name, r := range map[string]*trunked.Repeater{"near": near, "far": far} {
 		at := before[name]
-		eventually(t, "the repeater has heard the telephone", func() bool { return ended(r) > at })
-		sound, strange := book.Listen(r.Calls()[at].Frames)
-		if v := hearing.Compare(said, sound, hearing.Telephone()); !v.Heard() || strange > 0 {
-			t.Errorf("the %s repeater heard the telephone: %v, %d frames of nobody", name, v, strange)
+		eventually(t, "the repeater has heard the telephone", func() bool { return endedCalls(r) > at })
+		sound, unknown := book.Listen(r.Calls()[at].Frames)
+		if v := hearing.Compare(sentence, sound, hearing.Telephone()); !v.Heard() || unknown > 0 {
+			t.Errorf("the %s repeater heard the telephone: %v, %d unknown frames", name, v, unknown)
 		} else {
 			t.Log("the "+name+" repeater heard the telephone:", v)
 		}
 		if faults := r.Faults(); len(faults) > 0 {
-			t.Errorf("the %s repeater stumbled: %v", name, faults)
+			t.Errorf("the %s repeater reports faults: %v", name, faults)
 		}
 	}
 	if faults := vocoder.Faults(); len(faults) > 0 {
-		t.Errorf("the vocoder stumbled: %v", faults)
+		t.Errorf("the vocoder reports faults: %v", faults)
 	}
-	b.texts(t, near, far)
+	b.checkText(t, near, far)
 }
 
-// texts sends a text from a radio. It becomes a message in the group, and reaches the radios of the other
+// checkText sends a text from a radio. It becomes a message in the group, and reaches the radios of the other
 // repeater.
-func (b *bench) texts(t *testing.T, near, far *trunked.Repeater) {
+func (b *bench) checkText(t *testing.T, near, far *trunked.Repeater) {
 	t.Helper()
 	body := "水位上涨，请求撤离"
-	if err := near.Write(1, dmr.Text{Address: dmr.Address{Source: 2001, Destination: radiosCall, Group: true}, Body: body}); err != nil {
+	if err := near.Write(1, dmr.Text{Address: dmr.Address{Source: 2001, Destination: dmrTalkgroup, Group: true}, Body: body}); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the other repeater's radios get the text", func() bool {
@@ -188,7 +192,7 @@ func (b *bench) texts(t *testing.T, near, far *trunked.Repeater) {
 // first words.
 func endsSoon(r *trunked.Repeater, before int) bool {
 	for range 150 {
-		if ended(r) > before {
+		if endedCalls(r) > before {
 			return true
 		}
 		time.Sleep(20 * time.Millisecond)
@@ -196,7 +200,7 @@ func endsSoon(r *trunked.Repeater, before int) bool {
 	return false
 }
 
-func ended(r *trunked.Repeater) (n int) {
+func endedCalls(r *trunked.Repeater) (n int) {
 	for _, c := range r.Calls() {
 		if !c.Ended.IsZero() {
 			n++
@@ -205,7 +209,7 @@ func ended(r *trunked.Repeater) (n int) {
 	return n
 }
 
-// spoken removes the silence that fills gaps when a busy machine is late.
-func spoken(frames []dmr.Frame) []dmr.Frame {
+// withoutSilence removes the silence that fills gaps when a busy machine is late.
+func withoutSilence(frames []dmr.Frame) []dmr.Frame {
 	return slices.DeleteFunc(slices.Clone(frames), func(f dmr.Frame) bool { return f == dmr.Silence() })
 }

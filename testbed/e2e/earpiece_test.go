@@ -17,16 +17,18 @@ type earpiece struct {
 	packets [][]byte
 }
 
-// hear records a telephone's packet.
-func (e *earpiece) hear(_ time.Time, packet []byte) { e.take(packet[12:]) }
+const rtpHeaderSize = 12
 
-func (e *earpiece) take(payload []byte) {
+// hear records a telephone's packet.
+func (e *earpiece) hear(_ time.Time, packet []byte) { e.record(packet[rtpHeaderSize:]) }
+
+func (e *earpiece) record(payload []byte) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.packets = append(e.packets, slices.Clone(payload))
 }
 
-func (e *earpiece) forget() {
+func (e *earpiece) reset() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.packets = nil

@@ -17,36 +17,36 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
-// foxPage is a dispatcher's page in Firefox.
-type foxPage struct {
+// firefoxPage is a dispatcher's page in Firefox.
+type firefoxPage struct {
 	*peer.Firefox
-	t     *testing.T
-	ctx   context.Context
-	group fusion.Number
-	said  speech.Sound
+	t        *testing.T
+	ctx      context.Context
+	group    fusion.Number
+	sentence speech.Sound
 }
 
-func openFirefox(t *testing.T, b *bench, p person, g fusion.Number) *foxPage {
+func openFirefox(t *testing.T, b *bench, p person, g fusion.Number) *firefoxPage {
 	t.Helper()
-	said, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
-	browser, err := peer.StartFirefox(t.Context(), peer.FirefoxConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 1)})
+	browser, err := peer.StartFirefox(t.Context(), peer.FirefoxConfig{Dir: t.TempDir(), Microphone: sentence.Loop(0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(browser.Close)
-	f := &foxPage{Firefox: browser, t: t, ctx: ctx, group: g, said: said}
+	f := &firefoxPage{Firefox: browser, t: t, ctx: ctx, group: g, sentence: sentence}
 	f.must(f.Open(ctx, "https://"+b.HTTP))
 	f.must(f.Until(ctx, `document.querySelector('[data-testid="login-submit"]')`))
-	f.fits("form")
+	f.checkNoOverflow("form")
 	f.must(f.Type(ctx, "login-user", p.name))
 	f.must(f.Type(ctx, "login-password", p.password))
 	f.must(f.Click(ctx, "login-submit"))
-	f.connected()
+	f.awaitConnected()
 	f.must(f.Click(ctx, "group-"+g.String()+"-listen"))
 	f.must(f.Click(ctx, "group-"+g.String()+"-select"))
 	f.must(f.Until(ctx, fmt.Sprintf(`document.querySelector('[data-testid="group-%s"]').dataset.joined === 'true'`, g)))
@@ -54,46 +54,46 @@ func openFirefox(t *testing.T, b *bench, p person, g fusion.Number) *foxPage {
 }
 
 // must ends the test after an error, and shows the page's state.
-func (f *foxPage) must(err error) {
+func (f *firefoxPage) must(err error) {
 	f.t.Helper()
 	if err == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(f.ctx), 10*time.Second)
 	defer cancel()
-	f.picture(ctx, "failed")
+	f.saveScreenshot(ctx, "failed")
 	f.t.Fatalf("%v\n%s", err, f.Describe(ctx))
 }
 
-// picture saves a screenshot among the test's artifacts (go test -artifacts keeps them).
-func (f *foxPage) picture(ctx context.Context, name string) {
+// saveScreenshot saves a screenshot among the test's artifacts (go test -artifacts keeps them).
+func (f *firefoxPage) saveScreenshot(ctx context.Context, name string) {
 	if png, err := f.Screenshot(ctx); err == nil {
-		_ = os.WriteFile(filepath.Join(f.t.ArtifactDir(), name+".png"), png, 0o600) // only helps people
+		_ = os.WriteFile(filepath.Join(f.t.ArtifactDir(), name+".png"), png, 0o600) // only a debugging aid
 	}
 }
 
-func (f *foxPage) connected() {
+func (f *firefoxPage) awaitConnected() {
 	f.t.Helper()
 	f.must(f.Until(f.ctx, `document.querySelector('[data-testid="media-state"][data-connected="true"]')`))
 }
 
-// fits checks that nothing extends beyond an element.
-func (f *foxPage) fits(selector string) {
+// checkNoOverflow checks that nothing extends beyond an element.
+func (f *firefoxPage) checkNoOverflow(selector string) {
 	f.t.Helper()
 	out, err := peer.Eval[[]string](f.ctx, f, fmt.Sprintf(`(() => { const box = document.querySelector(%q), r = box.getBoundingClientRect();
 		return [...box.querySelectorAll('*')].filter(e => { const c = e.getBoundingClientRect(); return c.left < r.left || c.right > r.right + 1 || c.bottom > r.bottom + 1 }).map(e => e.outerHTML.slice(0, 80)) })()`, selector))
 	f.must(err)
 	if len(out) > 0 {
-		f.t.Errorf("out of %s run: %s", selector, strings.Join(out, "\n"))
+		f.t.Errorf("these elements overflow %s: %s", selector, strings.Join(out, "\n"))
 	}
 }
 
 // hears lets somebody say a sentence, and reports whether the page plays it.
-func (f *foxPage) hears(talker *console) bool {
+func (f *firefoxPage) hears(talker *console) bool {
 	f.t.Helper()
 	talker.press(f.t, f.group)
 	begun := peer.Monotonic()
-	talker.say(f.t, int(f.said.Seconds()*50)+10)
+	talker.say(f.t, int(f.sentence.Seconds()*50)+10)
 	if err := talker.session.Release(f.t.Context()); err != nil {
 		f.t.Fatal(err)
 	}
@@ -103,13 +103,13 @@ func (f *foxPage) hears(talker *console) bool {
 		f.must(err)
 		slots = append(slots, c)
 	}
-	v := hearing.Compare(f.said, peer.Together(slots...).Sound, hearing.Wide())
+	v := hearing.Compare(f.sentence, peer.Together(slots...).Sound, hearing.Wide())
 	f.t.Logf("Firefox hears: %v", v)
 	return v.Heard()
 }
 
-// hearsAgain lets somebody repeat a sentence until the page plays it.
-func (f *foxPage) hearsAgain(talker *console, after string) {
+// awaitHearing lets somebody repeat a sentence until the page plays it.
+func (f *firefoxPage) awaitHearing(talker *console, after string) {
 	f.t.Helper()
 	for range 6 {
 		if f.hears(talker) {
@@ -119,7 +119,7 @@ func (f *foxPage) hearsAgain(talker *console, after string) {
 	f.must(fmt.Errorf("Firefox does not hear after %s", after))
 }
 
-func (f *foxPage) connections() int {
+func (f *firefoxPage) connections() int {
 	f.t.Helper()
 	n, err := peer.Eval[int](f.ctx, f, `window.__drill.stats().then(s => s.length)`)
 	f.must(err)
@@ -128,26 +128,26 @@ func (f *foxPage) connections() int {
 
 // talks holds the talk key until the microphone's sentence must have been sent completely, and checks that it
 // was heard.
-func (f *foxPage) talks(listener *console) {
+func (f *firefoxPage) talks(listener *console) {
 	f.t.Helper()
 	ear := &earpiece{codec: codec.Opus}
 	listener.ear.Store(ear)
 	defer listener.ear.Store(nil)
 	f.must(f.MouseDown(f.ctx, "ptt"))
 	f.must(f.Until(f.ctx, `document.querySelector('[data-testid="ptt-state"][data-state="granted"]')`))
-	f.fits(`[data-testid="ptt"]`)
-	// Packets; the microphone repeats the sentence after a second.
-	twice := int(2*(f.said.Seconds()+1)*50) + 50
-	eventually(f.t, "Firefox is heard", func() bool { return ear.heard() > twice })
+	f.checkNoOverflow(`[data-testid="ptt"]`)
+	// The microphone repeats the sentence after a second, so two rounds contain it whole. A second has 50 packets.
+	minPackets := int(2*(f.sentence.Seconds()+1)*50) + 50
+	eventually(f.t, "Firefox is heard", func() bool { return ear.heard() > minPackets })
 	f.must(f.MouseUp(f.ctx, "ptt"))
 	f.must(f.Until(f.ctx, `document.querySelector('[data-testid="ptt-state"][data-state="idle"]')`))
-	if v := hearing.Compare(f.said, ear.sound(f.t), hearing.Wide()); !v.Heard() {
+	if v := hearing.Compare(f.sentence, ear.sound(f.t), hearing.Wide()); !v.Heard() {
 		f.t.Errorf("another console hears Firefox: %v", v)
 	}
 }
 
 // replays plays the newest recording.
-func (f *foxPage) replays() {
+func (f *firefoxPage) replays() {
 	f.t.Helper()
 	const button = `document.querySelector('[data-testid^="burst-"][data-testid$="-play"]:not([disabled])')`
 	f.must(f.Until(f.ctx, button))
@@ -158,16 +158,16 @@ func (f *foxPage) replays() {
 	f.must(f.Until(f.ctx, fmt.Sprintf(`document.querySelector('[data-testid=%q]').dataset.playing === 'false'`, id)))
 }
 
-// hangs shows a source on the video wall, and waits until its picture has a state.
-func (f *foxPage) hangs(source, state string) {
+// showOnWall shows a source on the video wall, and waits until its picture has a state.
+func (f *firefoxPage) showOnWall(source, state string) {
 	f.t.Helper()
 	f.must(f.Until(f.ctx, fmt.Sprintf(`document.querySelector('[data-testid="source-%s"][data-online="true"]')`, source)))
 	f.must(f.Click(f.ctx, "source-"+source))
 	f.must(f.Until(f.ctx, fmt.Sprintf(`document.querySelector('[data-testid="picture-%s"][data-state="%s"]')`, source, state)))
 }
 
-// films starts the page's own camera, and returns its source.
-func (f *foxPage) films() string {
+// startCamera starts the page's own camera, and returns its source.
+func (f *firefoxPage) startCamera() string {
 	f.t.Helper()
 	f.must(f.Click(f.ctx, "film-camera"))
 	f.must(f.Click(f.ctx, "film-start"))
@@ -183,33 +183,35 @@ func TestFirefoxConsole(t *testing.T) {
 	b := ownServer(t)
 	g := b.group(t, true)
 	dispatcher, operator := b.person(t, fusion.Dispatcher), b.person(t, fusion.Operator)
-	other := sit(t, b.sdk(t, operator))
+	other := openConsole(t, b.sdk(t, operator))
 	other.join(t, g)
 	f := openFirefox(t, b, dispatcher, g)
-	f.hearsAgain(other, "the log-in")
+	f.awaitHearing(other, "the log-in")
 	f.talks(other)
 	f.replays()
 
+	// Video: another client's camera, then the page's own.
 	camera, err := load.FilmPlain(f.ctx, b.sdk(t, operator), 200, g)
 	f.must(err)
 	t.Cleanup(func() { _ = camera.Close() })
 	f.must(f.Click(f.ctx, "nav-video"))
-	f.hangs(camera.Source.String(), "none") // H.264, and this Firefox could not download its plug-in
+	f.showOnWall(camera.Source.String(), "none") // H.264, and this Firefox could not download its plug-in
 	f.must(f.Until(f.ctx, `document.querySelector('[data-testid="video-page"]').innerText.includes('OpenH264')`))
-	f.hangs(f.films(), "live")
+	f.showOnWall(f.startCamera(), "live")
 	f.must(f.Click(f.ctx, "onair-camera-stop"))
 
+	// Speech survives a restart of the server, and a NAT that changes the browser's port.
 	translator := newNAT(t, b.configured(t, "media", "listen"))
 	b.restart(t, func(config string) string {
 		return strings.Replace(config, "\nmedia:\n", fmt.Sprintf("\nmedia:\n  announce: [%q]\n", translator.address()), 1)
 	})
-	other = sit(t, b.sdk(t, operator))
+	other = openConsole(t, b.sdk(t, operator))
 	other.join(t, g)
-	f.connected()
-	f.hearsAgain(other, "a restart of the server")
+	f.awaitConnected()
+	f.awaitHearing(other, "a restart of the server")
 	before := f.connections()
-	translator.forget()
-	f.hearsAgain(other, "a change of its address")
+	translator.dropMappings()
+	f.awaitHearing(other, "a change of its address")
 	f.talks(other)
 	if n := f.connections(); n != before {
 		t.Errorf("Firefox made %d new connections: the server did not follow it", n-before)

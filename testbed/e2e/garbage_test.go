@@ -30,8 +30,8 @@ func badSIP(to string) []string {
 	}
 }
 
-// throw sends datagrams from an address in 127/8.
-func throw(t *testing.T, from string, to string, data ...[]byte) {
+// sendUDP sends datagrams from an address in 127/8.
+func sendUDP(t *testing.T, from string, to string, data ...[]byte) {
 	t.Helper()
 	c, err := net.DialUDP("udp4", &net.UDPAddr{IP: net.ParseIP(from)}, net.UDPAddrFromAddrPort(netip.MustParseAddrPort(to)))
 	if err != nil {
@@ -53,15 +53,16 @@ func stream(c net.Conn, data string) {
 }
 
 func TestInvalidPacketsDoNotDisturbSpeech(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	c := converse(t, b)
 	sip := b.metric(t, "guantong_sip_malformed_total")
 	stun, dtls, unknown, rtp := b.metric(t, "guantong_media_bad_stun_total"), b.metric(t, "guantong_media_bad_dtls_total"), b.metric(t, "guantong_media_unknown_total"), b.metric(t, "guantong_rtp_")
 
+	// Malformed SIP, first over UDP, then over TCP and TLS.
 	for i, m := range badSIP(b.SIP) {
-		throw(t, fmt.Sprintf("127.0.30.%d", 1+i), b.SIP, []byte(m))
+		sendUDP(t, fmt.Sprintf("127.0.30.%d", 1+i), b.SIP, []byte(m))
 	}
-	b.grew(t, "guantong_sip_malformed_total", sip+3)
+	b.awaitMetricAbove(t, "guantong_sip_malformed_total", sip+3)
 	sip = b.metric(t, "guantong_sip_malformed_total")
 	for i, m := range badSIP(b.SIP) {
 		d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 31, byte(1+i))}}
@@ -69,11 +70,11 @@ func TestInvalidPacketsDoNotDisturbSpeech(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		secret, err := (&tls.Dialer{NetDialer: &d, Config: b.trusting(t)}).DialContext(t.Context(), "tcp", b.sip["tls"])
+		encrypted, err := (&tls.Dialer{NetDialer: &d, Config: b.clientTLS(t)}).DialContext(t.Context(), "tcp", b.sip["tls"])
 		if err != nil {
 			t.Fatal(err)
 		}
-		go stream(secret, m)
+		go stream(encrypted, m)
 		stream(plain, m)
 	}
 	raw, err := net.Dial("tcp", b.sip["tls"])
@@ -81,34 +82,35 @@ func TestInvalidPacketsDoNotDisturbSpeech(t *testing.T) {
 		t.Fatal(err)
 	}
 	stream(raw, "no TLS at all")
-	b.grew(t, "guantong_sip_malformed_total", sip+3)
+	b.awaitMetricAbove(t, "guantong_sip_malformed_total", sip+3)
 
 	// The browsers' media port gets noise, and data that starts like STUN, DTLS, RTP and RTCP.
 	media := b.configured(t, "media", "listen")
-	for i, first := range [][]byte{{}, {0, 1, 0, 8, 0x21, 0x12, 0xA4, 0x42}, {22, 0xFE, 0xFD, 0, 0}, {0x80, 111, 0, 1}, {0x80, 200, 0, 1}, {0xC0, 0xFF}} {
+	for i, prefix := range [][]byte{{}, {0, 1, 0, 8, 0x21, 0x12, 0xA4, 0x42}, {22, 0xFE, 0xFD, 0, 0}, {0x80, 111, 0, 1}, {0x80, 200, 0, 1}, {0xC0, 0xFF}} {
 		for j := range 20 {
-			throw(t, fmt.Sprintf("127.0.32.%d", 1+i), media, append(append([]byte{}, first...), random(uint64(i*100+j), j*60)...))
+			sendUDP(t, fmt.Sprintf("127.0.32.%d", 1+i), media, append(append([]byte{}, prefix...), random(uint64(i*100+j), j*60)...))
 		}
 	}
-	b.grew(t, "guantong_media_bad_stun_total", stun)
-	b.grew(t, "guantong_media_bad_dtls_total", dtls)
-	b.grew(t, "guantong_media_unknown_total", unknown)
+	b.awaitMetricAbove(t, "guantong_media_bad_stun_total", stun)
+	b.awaitMetricAbove(t, "guantong_media_bad_dtls_total", dtls)
+	b.awaitMetricAbove(t, "guantong_media_unknown_total", unknown)
 
-	// All media ports of the telephones, one of which is used by the call.
+	// All media ports of the telephones, including the call's, get noise, RTP from an unknown source, truncated
+	// RTCP and a truncated telephone event.
 	low, err := strconv.Atoi(b.configured(t, "telephone", "rtp_low"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for port := low; port < low+2000; port++ {
 		at := "127.0.0.1:" + strconv.Itoa(port)
-		throw(t, "127.0.33.1", at, random(uint64(port), 172), []byte{0x80, 8, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 1, 2, 3}, []byte{0x80, 200}, []byte{0x80, 101, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 200, 0xFF, 0xFF})
+		sendUDP(t, "127.0.33.1", at, random(uint64(port), 172), []byte{0x80, 8, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 1, 2, 3}, []byte{0x80, 200}, []byte{0x80, 101, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 200, 0xFF, 0xFF})
 	}
-	b.grew(t, "guantong_rtp_", rtp+1)
+	b.awaitMetricAbove(t, "guantong_rtp_", rtp+1)
 	c.check(t)
 }
 
 func TestInvalidOffersAreRefused(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	before := b.metric(t, "guantong_sip_bad_sdp_total")
 	n := b.number()
 	account := b.extension(t, n, "")
@@ -120,7 +122,7 @@ func TestInvalidOffersAreRefused(t *testing.T) {
 			t.Errorf("an offer of %.20q: %v, want a refusal by 4xx", sdp, err)
 		}
 	}
-	b.grew(t, "guantong_sip_bad_sdp_total", before+1)
+	b.awaitMetricAbove(t, "guantong_sip_bad_sdp_total", before+1)
 	if err := p.Dial(t.Context(), "10001"); err != nil {
 		t.Errorf("a good offer afterwards: %v", err)
 	}
@@ -130,10 +132,10 @@ func TestInvalidOffersAreRefused(t *testing.T) {
 }
 
 func TestTelephoneTalksToAConsole(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	g := b.group(t, true)
-	h := sit(t, b.sdk(t, b.person(t)))
-	h.join(t, g)
+	listener := openConsole(t, b.sdk(t, b.person(t)))
+	listener.join(t, g)
 	p := b.phone(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -144,21 +146,21 @@ func TestTelephoneTalksToAConsole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := s.Cut(0, 1)
-	before := h.heard.Load()
-	if _, err := p.Talk(ctx, said); err != nil { // without having pressed
+	sentence := s.Cut(0, 1)
+	before := listener.heard.Load()
+	if _, err := p.Talk(ctx, sentence); err != nil { // without having pressed
 		t.Fatal(err)
 	}
-	if n := h.heard.Load(); n != before {
+	if n := listener.heard.Load(); n != before {
 		t.Errorf("%d packets of a telephone that had not pressed were heard", n-before)
 	}
 	if err := p.Key(ctx, '*'); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Talk(ctx, said); err != nil {
+	if _, err := p.Talk(ctx, sentence); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the telephone is heard", func() bool { return h.heard.Load() >= 50-15 })
+	eventually(t, "the telephone is heard", func() bool { return listener.heard.Load() >= 50-15 })
 	if err := p.Key(ctx, '#'); err != nil {
 		t.Fatal(err)
 	}

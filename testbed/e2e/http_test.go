@@ -22,7 +22,7 @@ func post(ctx context.Context, a *peer.API, path, body string) error {
 }
 
 func TestBadBodiesAreRefusedAndCounted(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	talk := converse(t, b)
 	a := b.login(t, b.person(t, fusion.Dispatcher))
 	before := b.metric(t, `guantong_api_refused_total{fault="bad_request"}`)
@@ -41,28 +41,28 @@ func TestBadBodiesAreRefusedAndCounted(t *testing.T) {
 		{"too many octets", "/patches", `{"name":"` + strings.Repeat("a", 70<<10) + `"}`, "too_large", 413},
 		{"an unknown precedence", "/messages", `{"to":[10001],"text":"a","precedence":"now"}`, "bad_json", 400},
 	} {
-		refused(t, c.what, post(t.Context(), a, c.path, c.body), c.status, c.reason)
+		wantRefusal(t, c.what, post(t.Context(), a, c.path, c.body), c.status, c.reason)
 	}
 	_, err := a.Raw(t.Context(), http.MethodPost, "/api/v1/messages", http.Header{"Content-Type": {"text/html"}}, strings.NewReader(`{}`))
-	refused(t, "another type of content", err, 400, "bad_content_type")
+	wantRefusal(t, "another type of content", err, 400, "bad_content_type")
 	_, err = a.Raw(t.Context(), http.MethodPost, "/api/v1/messages", http.Header{"Idempotency-Key": {"xyz"}}, strings.NewReader(`{"to":[10001],"text":"a","precedence":"routine"}`))
-	refused(t, "a key that is none", err, 400, "bad_key")
+	wantRefusal(t, "a key that is none", err, 400, "bad_key")
 	_, err = a.Raw(t.Context(), http.MethodGet, "/api/v1/bursts?from=yesterday", nil, nil)
-	refused(t, "a query that cannot be read", err, 400, "bad_query")
+	wantRefusal(t, "a query that cannot be read", err, 400, "bad_query")
 	_, err = a.Raw(t.Context(), http.MethodGet, "/api/v1/nothing", nil, nil)
-	refused(t, "no such call", err, 404, "no_such_call")
-	b.grew(t, `guantong_api_refused_total{fault="bad_request"}`, before+10)
+	wantRefusal(t, "no such call", err, 404, "no_such_call")
+	b.awaitMetricAbove(t, `guantong_api_refused_total{fault="bad_request"}`, before+10)
 	if n := b.metric(t, "guantong_api_panics_total"); n != 0 {
 		t.Errorf("%v panics", n)
 	}
 	if err := a.Call(t.Context(), http.MethodPost, "/messages", map[string]any{"to": []int{10001}, "text": "仍然可用", "precedence": "routine"}, nil); err != nil {
-		t.Errorf("after all that: %v", err)
+		t.Errorf("a valid message after the bad requests: %v", err)
 	}
 	talk.check(t)
 }
 
 func TestEveryRouteNeedsALogin(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	raw, err := os.ReadFile("../../clients/api/openapi.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -73,35 +73,35 @@ func TestEveryRouteNeedsALogin(t *testing.T) {
 	if err := yaml.Unmarshal(raw, &doc); err != nil {
 		t.Fatal(err)
 	}
-	open := map[string]bool{
+	public := map[string]bool{
 		"post /api/v1/login": true, "get /healthz": true, "get /readyz": true, "get /metrics": true, "get /openapi.yaml": true,
 		"post /api/v1/phones": true, "post /api/v1/phones/session": true, // they take a code or a secret
 	}
-	walked := 0
+	checked := 0
 	for path, methods := range doc.Paths {
 		at := strings.NewReplacer("{id}", "0123456789abcdef0123456789abcdef", "{n}", "10001", "{unit}", "10100", "{name}", "admin", "{hash}", "sha256:00").Replace(path)
 		for method := range methods {
-			if open[method+" "+path] {
+			if public[method+" "+path] {
 				continue
 			}
-			for token, a := range map[string]*peer.API{"none": b.from(1), "a wrong one": b.from(1).With(strings.Repeat("A", 43))} {
+			for token, a := range map[string]*peer.API{"none": b.apiFrom(1), "a wrong one": b.apiFrom(1).With(strings.Repeat("A", 43))} {
 				_, err := a.Raw(t.Context(), strings.ToUpper(method), at, http.Header{"Content-Type": {"application/json"}}, bytes.NewReader(nil))
 				status, code := 401, "login"
-				if path == "/api/v1/situation" { // is opened by a link
+				if path == "/api/v1/situation" { // needs a link instead of a login
 					status, code = 403, "link_unknown"
 				}
-				refused(t, method+" "+path+" with token "+token, err, status, code)
+				wantRefusal(t, method+" "+path+" with token "+token, err, status, code)
 			}
-			walked++
+			checked++
 		}
 	}
-	if walked < 50 {
-		t.Errorf("only %d routes found", walked)
+	if checked < 50 {
+		t.Errorf("only %d routes found", checked)
 	}
 }
 
 func TestForeignPagesCannotUseTheCookie(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	p := b.person(t, fusion.Dispatcher)
 	_, reply, err := b.API().Login(t.Context(), p.name, p.password)
 	if err != nil {
@@ -110,40 +110,40 @@ func TestForeignPagesCannotUseTheCookie(t *testing.T) {
 	cookie := "guantong=" + reply.Token
 	own := "https://" + b.HTTP
 	for _, c := range []struct {
-		origin string
-		good   bool
+		origin  string
+		allowed bool
 	}{{own, true}, {"https://evil.example", false}, {"null", false}, {"https://127.0.0.1:1", false}, {"", false}} {
 		h := http.Header{"Cookie": {cookie}, "Content-Type": {"application/json"}}
 		if c.origin != "" {
 			h.Set("Origin", c.origin)
 		}
 		_, err := b.API().Raw(t.Context(), http.MethodPost, "/api/v1/messages", h, strings.NewReader(`{"to":[10001],"text":"来自页面","precedence":"routine"}`))
-		if c.good && err != nil {
+		if c.allowed && err != nil {
 			t.Errorf("origin %q: %v", c.origin, err)
-		} else if !c.good {
-			refused(t, "origin "+c.origin, err, 403, "")
+		} else if !c.allowed {
+			wantRefusal(t, "origin "+c.origin, err, 403, "")
 		}
 		h.Set("Connection", "Upgrade")
 		h.Set("Upgrade", "websocket")
 		h.Set("Sec-Websocket-Version", "13")
 		h.Set("Sec-Websocket-Key", "AAAAAAAAAAAAAAAAAAAAAA==")
-		if !c.good {
+		if !c.allowed {
 			_, err = b.API().Raw(t.Context(), http.MethodGet, "/api/v1/ws", h, nil)
-			refused(t, "WebSocket from "+c.origin, err, 403, "")
+			wantRefusal(t, "WebSocket from "+c.origin, err, 403, "")
 		}
 	}
-	refused(t, "log-in by a foreign page", func() error {
-		_, err := b.from(2).Raw(t.Context(), http.MethodPost, "/api/v1/login", http.Header{"Origin": {"https://evil.example"}}, strings.NewReader(`{"user":"admin","password":"x"}`))
+	wantRefusal(t, "log-in by a foreign page", func() error {
+		_, err := b.apiFrom(2).Raw(t.Context(), http.MethodPost, "/api/v1/login", http.Header{"Origin": {"https://evil.example"}}, strings.NewReader(`{"user":"admin","password":"x"}`))
 		return err
 	}(), 403, "")
 }
 
 func TestBadWebSocketMessagesAreAnsweredAndCounted(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	talk := converse(t, b)
 	a := b.login(t, b.person(t, fusion.Operator))
 	before := b.metric(t, `guantong_api_ws_messages_total{t="bad"}`)
-	w, err := a.Dial(t.Context(), -1)
+	w, err := a.Dial(t.Context(), newEventsOnly)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -153,6 +153,7 @@ func TestBadWebSocketMessagesAreAnsweredAndCounted(t *testing.T) {
 	if _, err := w.Until(ctx, func(f peer.Frame) bool { return f.T == "welcome" }); err != nil {
 		t.Fatal(err)
 	}
+	// Malformed messages get bad_request.
 	for _, v := range []any{
 		[]int{1}, "text", map[string]any{"t": "explode", "id": 9}, map[string]any{"id": 9}, map[string]any{"t": "join", "id": 9, "colour": "red"},
 		map[string]any{"t": "press", "id": 9, "request": "not an ID"}, map[string]any{"t": "join", "id": 9, "talk": "999999999"},
@@ -168,6 +169,7 @@ func TestBadWebSocketMessagesAreAnsweredAndCounted(t *testing.T) {
 			t.Errorf("%v: %s", v, f.Raw)
 		}
 	}
+	// Well-formed messages that can't be carried out get an error. Only leave may succeed.
 	for _, v := range []map[string]any{{"t": "hello", "id": 9}, {"t": "offer", "id": 9, "sdp": "v=0\r\nnonsense"}, {"t": "offer", "id": 9, "sdp": ""}, {"t": "leave", "id": 9, "talk": "10009"}} {
 		if err := w.Send(v); err != nil {
 			t.Fatal(err)
@@ -177,14 +179,14 @@ func TestBadWebSocketMessagesAreAnsweredAndCounted(t *testing.T) {
 			t.Errorf("%v: %s, %v", v, f.Raw, err)
 		}
 	}
-	b.grew(t, `guantong_api_ws_messages_total{t="bad"}`, before+6)
+	b.awaitMetricAbove(t, `guantong_api_ws_messages_total{t="bad"}`, before+6)
 	// A message that is too long ends its connection, but no other one.
-	// The server may close it before all has left.
+	// The server may close it before the whole message is sent.
 	_ = w.Send(map[string]any{"t": "offer", "sdp": strings.Repeat("a", 200<<10)})
-	// With 1009, unless that was lost with what had not been read.
+	// The close code (1009) isn't checked, since it may be lost with the unread data.
 	if _, err := w.Until(ctx, func(peer.Frame) bool { return false }); err == nil || ctx.Err() != nil {
 		t.Errorf("a message of 200 KiB did not end the connection: %v", err)
 	}
-	b.grew(t, `guantong_api_ws_messages_total{t="bad"}`, before+7)
+	b.awaitMetricAbove(t, `guantong_api_ws_messages_total{t="bad"}`, before+7)
 	talk.check(t)
 }

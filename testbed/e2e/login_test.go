@@ -19,15 +19,15 @@ import (
 )
 
 func TestWrongPasswordsLockNobodyOut(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	p, q := b.person(t, fusion.Dispatcher), b.person(t, fusion.Dispatcher)
-	home := b.from(40) // where p has logged in before
+	home := b.apiFrom(40) // where p has logged in before
 	if _, _, err := home.Login(t.Context(), p.name, p.password); err != nil {
 		t.Fatal(err)
 	}
 	before := b.metric(t, "guantong_api_logins_total")
-	attacker := b.from(41)
-	var throttled, wrong, odd int
+	attacker := b.apiFrom(41)
+	var throttled, wrong, unexpected int
 	var mu sync.Mutex
 	var all sync.WaitGroup
 	for range 4 {
@@ -42,38 +42,39 @@ func TestWrongPasswordsLockNobodyOut(t *testing.T) {
 				case errors.As(err, &r) && r.Reason == "wrong_password":
 					wrong++
 				default:
-					odd++
+					unexpected++
 				}
 				mu.Unlock()
 			}
 		})
 	}
 	begun := time.Now()
-	if _, _, err := b.from(42).Login(t.Context(), q.name, q.password); err != nil {
+	if _, _, err := b.apiFrom(42).Login(t.Context(), q.name, q.password); err != nil {
 		t.Errorf("another user from elsewhere: %v", err)
 	}
 	if _, _, err := home.Login(t.Context(), p.name, p.password); err != nil {
 		t.Errorf("the same user where it has logged in before: %v", err)
 	}
-	if _, _, err := b.from(43).Login(t.Context(), p.name, p.password); err != nil {
+	if _, _, err := b.apiFrom(43).Login(t.Context(), p.name, p.password); err != nil {
 		t.Errorf("the same user from a new address: %v", err)
 	}
 	took := time.Since(begun)
 	all.Wait()
 	t.Logf("%d throttled, %d checked and wrong; three log-ins took %v meanwhile", throttled, wrong, took)
 	// Only a checked password takes time that others could have to wait for.
-	if odd != 0 || throttled+wrong != 1000 || wrong > 20 {
-		t.Errorf("of 1000 wrong passwords %d were throttled, %d checked, %d answered oddly", throttled, wrong, odd)
+	if unexpected != 0 || throttled+wrong != 1000 || wrong > 20 {
+		t.Errorf("of 1000 wrong passwords %d were throttled, %d checked, %d got another answer",
+			throttled, wrong, unexpected)
 	}
-	b.grew(t, "guantong_api_logins_total", before+1000)
+	b.awaitMetricAbove(t, "guantong_api_logins_total", before+1000)
 	if _, _, err := home.Login(t.Context(), p.name, p.password); err != nil {
 		t.Errorf("afterwards: %v", err)
 	}
 }
 
-// code computes a one-time code (RFC 6238, SHA-1, 30 s, 6 digits) from the secret that the page shows,
+// totpCode computes a one-time code (RFC 6238, SHA-1, 30 s, 6 digits) from the secret that the page shows,
 // without using the server's implementation.
-func code(t *testing.T, secret string, at time.Time) string {
+func totpCode(t *testing.T, secret string, at time.Time) string {
 	t.Helper()
 	key, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(secret)
 	if err != nil {
@@ -87,16 +88,16 @@ func code(t *testing.T, secret string, at time.Time) string {
 }
 
 func TestOneTimeCodeWorksOnce(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	p := b.person(t, fusion.Dispatcher)
 	a := b.login(t, p)
 	var shown struct{ Secret, URI string }
 	if err := a.Call(t.Context(), http.MethodPost, "/me/totp", map[string]string{"password": p.password}, &shown); err != nil {
 		t.Fatal(err)
 	}
-	refused(t, "a wrong code", a.Call(t.Context(), http.MethodPost, "/me/totp/confirm", map[string]string{"code": "000000"}, nil), 403, "wrong_code")
+	wantRefusal(t, "a wrong code", a.Call(t.Context(), http.MethodPost, "/me/totp/confirm", map[string]string{"code": "000000"}, nil), 403, "wrong_code")
 	now := time.Now()
-	first := code(t, shown.Secret, now)
+	first := totpCode(t, shown.Secret, now)
 	if err := a.Call(t.Context(), http.MethodPost, "/me/totp/confirm", map[string]string{"code": first}, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -107,30 +108,32 @@ func TestOneTimeCodeWorksOnce(t *testing.T) {
 	login := func(c string) error {
 		return b.API().Call(t.Context(), http.MethodPost, "/login", wire.LoginRequest{User: p.name, Password: p.password, TOTP: c}, &reply)
 	}
-	refused(t, "the code that confirmed", login(first), 403, "wrong_code")
-	next := code(t, shown.Secret, now.Add(30*time.Second)) // a clock that is one step ahead is allowed
+	wantRefusal(t, "the code that confirmed", login(first), 403, "wrong_code")
+	next := totpCode(t, shown.Secret, now.Add(30*time.Second)) // a clock that is one step ahead is allowed
 	if err := login(next); err != nil || reply.Token == "" {
 		t.Fatalf("with a code: %v", err)
 	}
-	refused(t, "the same code again", login(next), 403, "wrong_code")
+	wantRefusal(t, "the same code again", login(next), 403, "wrong_code")
 }
 
 func TestPasswordChange(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	n := b.number()
 	name, first := "n"+n.String(), "ye-yu-chuan-deng-0"
-	b.must(t, http.MethodPut, "/units/"+n.String(), state.Unit{Number: n, Name: name, Kind: state.PersonUnit}, nil)
-	b.must(t, http.MethodPut, "/users/"+name, map[string]any{"user": map[string]any{"name": name, "unit": n, "roles": []string{"dispatcher"}, "revision": 0}, "password": first}, nil)
+	b.mustCall(t, http.MethodPut, "/units/"+n.String(), state.Unit{Number: n, Name: name, Kind: state.PersonUnit}, nil)
+	b.mustCall(t, http.MethodPut, "/users/"+name, map[string]any{"user": map[string]any{"name": name, "unit": n, "roles": []string{"dispatcher"}, "revision": 0}, "password": first}, nil)
 	fresh, _, err := b.API().Login(t.Context(), name, first)
 	if err != nil {
 		t.Fatal(err)
 	}
-	refused(t, "a list", fresh.Call(t.Context(), http.MethodGet, "/groups", nil, nil), 403, "must_change")
-	if w, err := fresh.Dial(t.Context(), -1); err == nil {
+	// A new user must first change the password.
+	wantRefusal(t, "a list", fresh.Call(t.Context(), http.MethodGet, "/groups", nil, nil), 403, "must_change")
+	if w, err := fresh.Dial(t.Context(), newEventsOnly); err == nil {
 		w.Close()
 		t.Error("a WebSocket opened before the password was changed")
 	}
-	refused(t, "a weak one", fresh.Call(t.Context(), http.MethodPost, "/me/password", map[string]string{"old": first, "new": "1234"}, nil), 400, "")
+	wantRefusal(t, "a weak one", fresh.Call(t.Context(), http.MethodPost, "/me/password", map[string]string{"old": first, "new": "1234"}, nil), 400, "")
+	// A change ends the user's other sessions, but not the one that made it.
 	other, _, err := b.API().Login(t.Context(), name, first)
 	if err != nil {
 		t.Fatal(err)
@@ -142,11 +145,12 @@ func TestPasswordChange(t *testing.T) {
 		var r *peer.Refusal
 		return errors.As(other.Call(t.Context(), http.MethodGet, "/me", nil, nil), &r) && r.Status == 401
 	})
-	w, err := fresh.Dial(t.Context(), -1)
+	w, err := fresh.Dial(t.Context(), newEventsOnly)
 	if err != nil {
 		t.Fatalf("the session that changed the password: %v", err)
 	}
 	defer w.Close()
+	// A change in another session also ends this session's WebSocket.
 	second, _, err := b.API().Login(t.Context(), name, freshPassword)
 	if err != nil {
 		t.Fatal(err)
@@ -156,7 +160,7 @@ func TestPasswordChange(t *testing.T) {
 	}
 	f, err := w.Until(t.Context(), func(f peer.Frame) bool { return f.T == "bye" })
 	if err != nil {
-		t.Fatalf("no goodbye: %v", err)
+		t.Fatalf("no bye message: %v", err)
 	}
 	t.Logf("%s", f.Raw)
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // nat is an address translator between browsers and a server's media port. Each client gets a port of its
-// own, and a new one after forget.
+// own, and a new one after dropMappings.
 type nat struct {
 	inside *net.UDPConn
 	server *net.UDPAddr
@@ -28,21 +28,21 @@ func newNAT(t *testing.T, server string) *nat {
 		t.Fatal(err)
 	}
 	n := &nat{inside: inside, server: to, outside: make(map[netip.AddrPort]*net.UDPConn)}
-	var out, back sync.WaitGroup
-	out.Go(func() { n.forward(&back) })
+	var out, replies sync.WaitGroup
+	out.Go(func() { n.forward(&replies) })
 	t.Cleanup(func() {
 		_ = inside.Close()
 		out.Wait()
-		n.forget()
-		back.Wait()
+		n.dropMappings()
+		replies.Wait()
 	})
 	return n
 }
 
 func (n *nat) address() string { return n.inside.LocalAddr().String() }
 
-// forget gives every client a new port. What arrives at the old ones is lost.
-func (n *nat) forget() {
+// dropMappings gives every client a new port. What arrives at the old ones is lost.
+func (n *nat) dropMappings() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for client, c := range n.outside {
@@ -51,7 +51,7 @@ func (n *nat) forget() {
 	}
 }
 
-func (n *nat) forward(backs *sync.WaitGroup) {
+func (n *nat) forward(replies *sync.WaitGroup) {
 	b := make([]byte, 2048)
 	for {
 		size, client, err := n.inside.ReadFromUDPAddrPort(b)
@@ -63,7 +63,7 @@ func (n *nat) forward(backs *sync.WaitGroup) {
 		if c == nil {
 			if c, err = net.DialUDP("udp", nil, n.server); err == nil {
 				n.outside[client] = c
-				backs.Go(func() { n.back(c, client) })
+				replies.Go(func() { n.forwardReplies(c, client) })
 			}
 		}
 		n.mu.Unlock()
@@ -73,7 +73,7 @@ func (n *nat) forward(backs *sync.WaitGroup) {
 	}
 }
 
-func (n *nat) back(c *net.UDPConn, client netip.AddrPort) {
+func (n *nat) forwardReplies(c *net.UDPConn, client netip.AddrPort) {
 	b := make([]byte, 2048)
 	for {
 		size, err := c.Read(b)

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// operate runs an operator's command, and returns its output and its status.
-func operate(t *testing.T, args ...string) (said string, code int) {
+// runCommand runs an operator's command, and returns its output and its status.
+func runCommand(t *testing.T, args ...string) (output string, code int) {
 	t.Helper()
 	needsProgram(t)
 	cmd := exec.CommandContext(t.Context(), program, args...)
@@ -31,72 +31,74 @@ func TestMisspeltKeyIsReportedWithItsLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{{"config", "check", path}, {"serve", "-config", path, "-data", t.TempDir()}, {"init", "-config", path, "-data", t.TempDir()}} {
-		said, code := operate(t, args...)
-		if code == 0 || !strings.Contains(said, "line 4") || !strings.Contains(said, "nmae") {
-			t.Errorf("%v: status %d: %s", args, code, said)
+		output, code := runCommand(t, args...)
+		if code == 0 || !strings.Contains(output, "line 4") || !strings.Contains(output, "nmae") {
+			t.Errorf("%v: status %d: %s", args, code, output)
 		}
 	}
-	manual, code := operate(t, "config", "show")
+	// The output of "config show" is itself a valid configuration.
+	shown, code := runCommand(t, "config", "show")
 	if code != 0 {
-		t.Fatal(manual)
+		t.Fatal(shown)
 	}
-	if err := os.WriteFile(path, []byte(manual), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(shown), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if said, code := operate(t, "config", "check", path); code != 0 {
-		t.Errorf("the manual is no good configuration: %s", said)
+	if output, code := runCommand(t, "config", "check", path); code != 0 {
+		t.Errorf("the output of config show isn't a valid configuration: %s", output)
 	}
-	if said, code := operate(t, "serve", "-colour"); code != 2 {
-		t.Errorf("an unknown flag: status %d: %s", code, said)
+	if output, code := runCommand(t, "serve", "-colour"); code != 2 {
+		t.Errorf("an unknown flag: status %d: %s", code, output)
 	}
 }
 
 func TestOneServerForOneDataDirectory(t *testing.T) {
-	b := server(t)
-	said, code := operate(t, "serve", "-config", b.configPath())
-	if code == 0 || !strings.Contains(said, b.Data()) {
-		t.Errorf("a second server: status %d: %s", code, said)
+	b := sharedServer(t)
+	output, code := runCommand(t, "serve", "-config", b.configPath())
+	if code == 0 || !strings.Contains(output, b.Data()) {
+		t.Errorf("a second server: status %d: %s", code, output)
 	}
-	said, code = operate(t, "audit", "verify", "-config", b.configPath())
+	output, code = runCommand(t, "audit", "verify", "-config", b.configPath())
 	if code == 0 {
-		t.Errorf("audit verify beside a running server: %s", said)
+		t.Errorf("audit verify succeeded although the server is running: %s", output)
 	}
-	said, code = operate(t, "status", "-config", b.configPath())
+	// The commands status and ca work while the server runs.
+	output, code = runCommand(t, "status", "-config", b.configPath())
 	var st map[string]any
-	if err := json.Unmarshal([]byte(said), &st); err != nil || code != 0 {
-		t.Errorf("status: %d, %v: %s", code, err, said)
+	if err := json.Unmarshal([]byte(output), &st); err != nil || code != 0 {
+		t.Errorf("status: %d, %v: %s", code, err, output)
 	}
-	said, code = operate(t, "ca", "-config", b.configPath())
-	if code != 0 || !strings.HasPrefix(said, "-----BEGIN CERTIFICATE-----") {
-		t.Errorf("ca: %d: %s", code, said)
+	output, code = runCommand(t, "ca", "-config", b.configPath())
+	if code != 0 || !strings.HasPrefix(output, "-----BEGIN CERTIFICATE-----") {
+		t.Errorf("ca: %d: %s", code, output)
 	}
-	said, code = operate(t, "status", "-data", t.TempDir())
-	if code == 0 || !strings.Contains(said, "no server runs") {
-		t.Errorf("status without a server: %d: %s", code, said)
+	output, code = runCommand(t, "status", "-data", t.TempDir())
+	if code == 0 || !strings.Contains(output, "no server runs") {
+		t.Errorf("status without a server: %d: %s", code, output)
 	}
 }
 
 func TestInitMakesThreeAdministratorsOnce(t *testing.T) {
 	data := filepath.Join(t.TempDir(), "data")
-	said, code := operate(t, "init", "-data", data)
-	if code != 0 || strings.Contains(said, "telephone ") {
-		t.Fatalf("status %d: %s", code, said)
+	output, code := runCommand(t, "init", "-data", data)
+	if code != 0 || strings.Contains(output, "telephone ") {
+		t.Fatalf("status %d: %s", code, output)
 	}
 	for _, who := range []string{"sysadmin", "secadmin", "auditadmin"} {
-		if strings.Count(said, who+" ") != 1 {
-			t.Errorf("%s: %s", who, said)
+		if strings.Count(output, who+" ") != 1 {
+			t.Errorf("%s: %s", who, output)
 		}
 	}
-	again, code := operate(t, "init", "-data", data)
+	again, code := runCommand(t, "init", "-data", data)
 	if code == 0 || !strings.Contains(again, "already") || strings.Contains(again, "password") {
 		t.Errorf("a second init: status %d: %s", code, again)
 	}
-	said, code = operate(t, "audit", "verify", "-data", data)
-	if code != 0 || !strings.Contains(said, "whole") {
-		t.Errorf("audit verify: status %d: %s", code, said)
+	output, code = runCommand(t, "audit", "verify", "-data", data)
+	if code != 0 || !strings.Contains(output, "whole") {
+		t.Errorf("audit verify: status %d: %s", code, output)
 	}
-	said, code = operate(t, "audit", "verify", "-data", t.TempDir())
-	if code == 0 || !strings.Contains(said, "no site") {
-		t.Errorf("audit verify of nothing: status %d: %s", code, said)
+	output, code = runCommand(t, "audit", "verify", "-data", t.TempDir())
+	if code == 0 || !strings.Contains(output, "no site") {
+		t.Errorf("audit verify of an empty directory: status %d: %s", code, output)
 	}
 }

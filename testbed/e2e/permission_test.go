@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// reason checks the fault and the reason of an error from the Go client.
-func reason(t *testing.T, what string, err error, fault fusion.Fault, want string) {
+// wantFault checks the fault and the reason of an error from the Go client.
+func wantFault(t *testing.T, what string, err error, fault fusion.Fault, want string) {
 	t.Helper()
 	if err == nil || fusion.FaultOf(err) != fault || fusion.ReasonOf(err) != want {
 		t.Errorf("%s: %v, want %v: %s", what, err, fault, want)
@@ -22,24 +22,25 @@ func reason(t *testing.T, what string, err error, fault fusion.Fault, want strin
 }
 
 func TestNobodyIsHeardWithoutTheFloor(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	member, listener, stranger := b.person(t, fusion.Operator), b.person(t, fusion.Operator), b.person(t, fusion.Operator)
 	closed := b.group(t, false, state.Member{Unit: member.unit, Talk: true}, state.Member{Unit: listener.unit})
 	other := b.group(t, true)
-	m, l, s := sit(t, b.sdk(t, member)), sit(t, b.sdk(t, listener)), sit(t, b.sdk(t, stranger))
+	m, l, s := openConsole(t, b.sdk(t, member)), openConsole(t, b.sdk(t, listener)), openConsole(t, b.sdk(t, stranger))
 	m.join(t, closed)
 	l.join(t, closed)
 	s.join(t, other)
 
 	_, err := s.session.Join(t.Context(), fusion.GroupTalk(closed), false)
-	reason(t, "a stranger joins", err, fusion.NotAllowed, "not_a_member")
+	wantFault(t, "a stranger joins", err, fusion.NotAllowed, "not_a_member")
 	_, err = s.session.Join(t.Context(), fusion.GroupTalk(closed), true)
-	reason(t, "a stranger monitors", err, fusion.NotAllowed, "right_missing")
+	wantFault(t, "a stranger monitors", err, fusion.NotAllowed, "right_missing")
 	_, err = s.session.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(closed)}})
-	reason(t, "a stranger presses", err, fusion.Conflict, "not_joined")
+	wantFault(t, "a stranger presses", err, fusion.Conflict, "not_joined")
 	err = s.session.ForceClear(t.Context(), fusion.GroupTalk(closed))
-	reason(t, "a stranger force-clears", err, fusion.NotAllowed, "right_missing")
+	wantFault(t, "a stranger force-clears", err, fusion.NotAllowed, "right_missing")
 
+	// Speech that is sent without the floor is counted and dropped.
 	before := b.metric(t, "guantong_api_uplink_without_floor_total")
 	if _, err := l.session.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(closed)}}); err == nil {
 		if i := l.next(t, talk.Denied); i.Cause == "" {
@@ -48,7 +49,7 @@ func TestNobodyIsHeardWithoutTheFloor(t *testing.T) {
 	}
 	l.say(t, 15)
 	s.say(t, 15)
-	b.grew(t, "guantong_api_uplink_without_floor_total", before+29)
+	b.awaitMetricAbove(t, "guantong_api_uplink_without_floor_total", before+29)
 
 	// The floor of one group doesn't allow anybody to talk in another one, and its members can go on.
 	s.press(t, other)
@@ -64,8 +65,8 @@ func TestNobodyIsHeardWithoutTheFloor(t *testing.T) {
 	}
 }
 
-// burstOf waits until a burst is indexed, and returns it.
-func burstOf(t *testing.T, a *peer.API, id fusion.ID) state.Burst {
+// awaitBurst waits until a burst is indexed, and returns it.
+func awaitBurst(t *testing.T, a *peer.API, id fusion.ID) state.Burst {
 	t.Helper()
 	var found state.Burst
 	eventually(t, "the burst "+id.String()+" is indexed", func() bool {
@@ -85,56 +86,56 @@ func burstOf(t *testing.T, a *peer.API, id fusion.ID) state.Burst {
 }
 
 func TestRevocationCutsOffAtOnce(t *testing.T) {
-	b := server(t)
+	b := sharedServer(t)
 	for name, revoke := range map[string]func(t *testing.T, p person){
 		"the user is disabled": func(t *testing.T, p person) {
 			u := find(t, b, "/users", func(u state.User) bool { return u.Name == p.name })
 			u.Disabled = true
-			b.must(t, http.MethodPut, "/users/"+p.name, map[string]any{"user": u}, nil)
+			b.mustCall(t, http.MethodPut, "/users/"+p.name, map[string]any{"user": u}, nil)
 		},
 		"the unit is revoked": func(t *testing.T, p person) {
 			u := find(t, b, "/units", func(u state.Unit) bool { return u.Number == p.unit })
 			u.Revoked = true
-			b.must(t, http.MethodPut, "/units/"+p.unit.String(), u, nil)
+			b.mustCall(t, http.MethodPut, "/units/"+p.unit.String(), u, nil)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bad := b.person(t, fusion.Operator)
-			api := b.login(t, bad)
+			revoked := b.person(t, fusion.Operator)
+			api := b.login(t, revoked)
 			g := b.group(t, true)
-			h, s := sit(t, b.sdk(t, b.person(t, fusion.Operator))), sit(t, b.sdk(t, bad))
-			h.join(t, g)
-			s.join(t, g)
-			id := s.press(t, g)
-			sent := s.say(t, 25)
-			eventually(t, "it is heard", func() bool { return h.heard.Load() >= int64(sent) })
+			listener, talker := openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, revoked))
+			listener.join(t, g)
+			talker.join(t, g)
+			id := talker.press(t, g)
+			sent := talker.say(t, 25)
+			eventually(t, "it is heard", func() bool { return listener.heard.Load() >= int64(sent) })
 			before := time.Now()
-			revoke(t, bad)
+			revoke(t, revoked)
 			select {
-			case <-s.session.Done():
+			case <-talker.session.Done():
 			case <-time.After(3 * time.Second):
 				t.Fatal("the WebSocket was not ended within 3 s")
 			}
-			reason(t, "the goodbye", s.session.Err(), fusion.CutOff, "revoked")
+			wantFault(t, "the goodbye", talker.session.Err(), fusion.CutOff, "revoked")
 			t.Logf("cut after %v", time.Since(before))
-			at := h.heard.Load()
+			heardBefore := listener.heard.Load()
 			speech, err := frames()
 			if err != nil {
 				t.Fatal(err)
 			}
 			for i := range 10 {
-				_ = s.media.Send(speech[i], 960, false) // the server may have closed it by now
+				_ = talker.media.Send(speech[i], opusFrameSamples, false) // the server may have closed it by now
 			}
-			h.press(t, g) // the floor is free
-			if n := h.heard.Load(); n != at {
-				t.Errorf("%d packets were heard after the end", n-at)
+			listener.press(t, g) // the floor is free
+			if n := listener.heard.Load(); n != heardBefore {
+				t.Errorf("%d packets were heard after the end", n-heardBefore)
 			}
-			if burst := burstOf(t, b.admin, id); burst.Duration < 400 || burst.EndCause == "" {
+			if burst := awaitBurst(t, b.admin, id); burst.Duration < 400 || burst.EndCause == "" {
 				t.Errorf("the recording: %+v", burst)
 			}
-			refused(t, "its old session", api.Call(t.Context(), http.MethodGet, "/me", nil, nil), 401, "login")
-			_, _, err = b.API().Login(t.Context(), bad.name, bad.password)
-			refused(t, "a new log-in", err, 403, "user_disabled")
+			wantRefusal(t, "its old session", api.Call(t.Context(), http.MethodGet, "/me", nil, nil), 401, "login")
+			_, _, err = b.API().Login(t.Context(), revoked.name, revoked.password)
+			wantRefusal(t, "a new log-in", err, 403, "user_disabled")
 		})
 	}
 }

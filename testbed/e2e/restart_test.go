@@ -43,8 +43,8 @@ func eventsUpTo(t *testing.T, w *peer.Socket, key string) []uint64 {
 	}
 }
 
-// write sends n messages, and returns the ID of the last one.
-func write(t *testing.T, a *peer.API, tag byte, n int) (last fusion.ID) {
+// sendMessages sends n messages, and returns the ID of the last one.
+func sendMessages(t *testing.T, a *peer.API, tag byte, n int) (last fusion.ID) {
 	t.Helper()
 	for i := range n {
 		id := fusion.ID{tag, byte(i), 1}
@@ -61,39 +61,40 @@ func TestKilledServerContinuesAfterARestart(t *testing.T) {
 	b := ownServer(t)
 	p := b.person(t, fusion.Dispatcher)
 	g := b.group(t, true)
-	h, s := sit(t, b.sdk(t, b.person(t, fusion.Operator))), sit(t, b.sdk(t, p))
-	h.join(t, g)
-	s.join(t, g)
-	burst := s.press(t, g)
-	s.say(t, 50)
-	if err := s.session.Release(t.Context()); err != nil {
+	listener, talker := openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, p))
+	listener.join(t, g)
+	talker.join(t, g)
+	burst := talker.press(t, g)
+	talker.say(t, 50)
+	if err := talker.session.Release(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	burstOf(t, b.admin, burst)
+	awaitBurst(t, b.admin, burst)
 
+	// A WebSocket that resumes after the restart gets every event exactly once.
 	a := b.login(t, p)
 	w, err := a.Dial(t.Context(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	seen := eventsUpTo(t, w, write(t, a, 1, 20).String())
-	write(t, a, 2, 20) // while nobody reads
+	seen := eventsUpTo(t, w, sendMessages(t, a, 1, 20).String())
+	sendMessages(t, a, 2, 20) // while nobody reads
 	w.Close()
 	b.restart(t, func(config string) string { return config })
-	if said := b.Log().String(); strings.Contains(said, "password") {
-		t.Errorf("a second start showed secrets: %s", said)
+	if output := b.Log().String(); strings.Contains(output, "password") {
+		t.Errorf("a second start showed secrets: %s", output)
 	}
 	a = b.login(t, p)
 	if w, err = a.Dial(t.Context(), int64(seen[len(seen)-1])); err != nil {
 		t.Fatal(err)
 	}
 	defer w.Close()
-	seen = append(seen, eventsUpTo(t, w, write(t, a, 3, 5).String())...)
+	seen = append(seen, eventsUpTo(t, w, sendMessages(t, a, 3, 5).String())...)
 	var all struct{ Items []struct{ Seq uint64 } }
 	if err := a.Call(t.Context(), http.MethodGet, "/events?after=0&limit=1000", nil, &all); err != nil || len(all.Items) < len(seen) {
-		t.Fatalf("%d events are on record, %d were told: %v", len(all.Items), len(seen), err)
+		t.Fatalf("%d events are on record, %d were received: %v", len(all.Items), len(seen), err)
 	}
-	for i, n := range seen { // what a person may not see has a number too
+	for i, n := range seen { // the numbers needn't be consecutive: events that the user may not see have one too
 		if n != all.Items[i].Seq {
 			t.Fatalf("event %d has the number %d, on record is %d: a gap or a repeat", i+1, n, all.Items[i].Seq)
 		}
@@ -102,16 +103,16 @@ func TestKilledServerContinuesAfterARestart(t *testing.T) {
 	if err != nil || len(messages) != 45 {
 		t.Errorf("%d messages of 45, %v", len(messages), err)
 	}
-	replayed(t, b, burst)
-	exported(t, b, burst)
+	checkReplay(t, b, burst)
+	checkExport(t, b, burst)
 	b.Kill()
-	if said, code := operate(t, "audit", "verify", "-config", b.configPath()); code != 0 {
-		t.Errorf("the audit chain after two kills: %s", said)
+	if output, code := runCommand(t, "audit", "verify", "-config", b.configPath()); code != 0 {
+		t.Errorf("the audit chain after two kills: %s", output)
 	}
 }
 
-// replayed reads a recording as a whole and in part, and checks it with ffprobe and ffmpeg.
-func replayed(t *testing.T, b *bench, id fusion.ID) {
+// checkReplay reads a recording as a whole and in part, and checks it with ffprobe and ffmpeg.
+func checkReplay(t *testing.T, b *bench, id fusion.ID) {
 	t.Helper()
 	path := "/api/v1/bursts/" + id.String() + "/audio"
 	whole, err := b.admin.Raw(t.Context(), http.MethodGet, path, nil, nil)
@@ -123,7 +124,7 @@ func replayed(t *testing.T, b *bench, id fusion.ID) {
 		t.Errorf("octets 100 to 299: %d octets, %v", len(part), err)
 	}
 	_, err = b.admin.Raw(t.Context(), http.MethodGet, path, http.Header{"Range": {fmt.Sprintf("bytes=%d-", len(whole)+10)}}, nil)
-	refusedRange(t, err)
+	wantRangeRefused(t, err)
 	probe := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-show_entries", "format=duration:stream=codec_name", "-of", "csv=p=0", "-")
 	probe.Stdin = bytes.NewReader(whole)
 	out, err := probe.CombinedOutput()
@@ -132,20 +133,21 @@ func replayed(t *testing.T, b *bench, id fusion.ID) {
 	}
 	decode := exec.CommandContext(t.Context(), "ffmpeg", "-v", "error", "-i", "-", "-f", "s16le", "-ac", "1", "-ar", "16000", "-")
 	decode.Stdin = bytes.NewReader(whole)
-	if pcm, err := decode.Output(); err != nil || len(pcm) < 16000*2*9/10 || len(pcm) > 16000*2*3/2 {
-		t.Errorf("ffmpeg decodes %d ms of a second that was said: %v", len(pcm)/32, err)
+	const octetsPerSecond = 16000 * 2
+	if pcm, err := decode.Output(); err != nil || len(pcm) < octetsPerSecond*9/10 || len(pcm) > octetsPerSecond*3/2 {
+		t.Errorf("ffmpeg decoded %d ms, want about a second: %v", len(pcm)/32, err)
 	}
 }
 
-func refusedRange(t *testing.T, err error) {
+func wantRangeRefused(t *testing.T, err error) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), "416") {
-		t.Errorf("a range behind the end: %v, want 416", err)
+		t.Errorf("a range past the end: %v, want 416", err)
 	}
 }
 
-// exported checks an exported ZIP against its own manifest.
-func exported(t *testing.T, b *bench, burst fusion.ID) {
+// checkExport checks an exported ZIP against its own manifest.
+func checkExport(t *testing.T, b *bench, burst fusion.ID) {
 	t.Helper()
 	raw, err := b.admin.Raw(t.Context(), http.MethodGet, fmt.Sprintf("/api/v1/export?from=1&to=%d", time.Now().Add(time.Hour).UnixMilli()), nil, nil)
 	if err != nil {
@@ -178,10 +180,10 @@ func exported(t *testing.T, b *bench, burst fusion.ID) {
 	audio := false
 	for _, f := range manifest.Files {
 		name := f.Path + f.Name
-		content, there := files[name]
+		content, present := files[name]
 		sum := strings.TrimPrefix(f.Hash+f.SHA256, "sha256:")
-		if !there || hashOf(content) != "sha256:"+sum {
-			t.Errorf("%q: there %v, hash %s, want %s", name, there, hashOf(content), sum)
+		if !present || hashOf(content) != "sha256:"+sum {
+			t.Errorf("%q: there %v, hash %s, want %s", name, present, hashOf(content), sum)
 		}
 		audio = audio || bytes.HasPrefix(content, []byte("OggS"))
 	}

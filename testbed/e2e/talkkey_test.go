@@ -27,11 +27,11 @@ func element(id string) string { return fmt.Sprintf(`document.querySelector('[da
 
 func openDesk(t *testing.T, b *bench, p person) *deskPage {
 	t.Helper()
-	said, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(0, 1), Trust: b.Trust, Deaf: true}
+	c := peer.ChromiumConfig{Dir: t.TempDir(), Microphone: sentence.Loop(0, 1), Trust: b.Trust, Deaf: true}
 	browser, err := peer.StartChromium(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -49,25 +49,25 @@ func openDesk(t *testing.T, b *bench, p person) *deskPage {
 func (d *deskPage) must(errs ...error) {
 	d.t.Helper()
 	if err := errors.Join(errs...); err != nil {
-		d.picture("failed")
+		d.saveScreenshot("failed")
 		d.t.Fatal(err)
 	}
 }
 
-// picture saves a screenshot among the test's artifacts (go test -artifacts keeps them).
-func (d *deskPage) picture(name string) {
+// saveScreenshot saves a screenshot among the test's artifacts (go test -artifacts keeps them).
+func (d *deskPage) saveScreenshot(name string) {
 	ctx, cancel := context.WithTimeout(d.t.Context(), 10*time.Second)
 	defer cancel()
 	if png, err := d.Screenshot(ctx); err == nil {
-		_ = os.WriteFile(filepath.Join(d.t.ArtifactDir(), name+".png"), png, 0o600) // only helps people
+		_ = os.WriteFile(filepath.Join(d.t.ArtifactDir(), name+".png"), png, 0o600) // only a debugging aid
 	}
 }
 
 func (d *deskPage) until(expression string) { d.t.Helper(); d.must(d.Until(d.ctx, expression)) }
 func (d *deskPage) click(id string)         { d.t.Helper(); d.must(d.Click(d.ctx, id)) }
 
-// is checks an expression now.
-func (d *deskPage) is(expression, want string) {
+// wantValue checks the value of a JavaScript expression, without waiting.
+func (d *deskPage) wantValue(expression, want string) {
 	d.t.Helper()
 	got, err := peer.Eval[string](d.ctx, d, "String("+expression+")")
 	d.must(err)
@@ -92,12 +92,12 @@ func (d *deskPage) talks(repeat bool) {
 func TestTheDesksTalkKeyOutlivesGroupsAndDialogs(t *testing.T) {
 	t.Parallel()
 	b := ownServer(t)
-	stays, ends := b.group(t, true), b.group(t, true)
+	kept, deleted := b.group(t, true), b.group(t, true)
 	dispatcher, worker := b.person(t, fusion.Dispatcher), b.person(t, fusion.UnitRole)
 	d := openDesk(t, b, dispatcher)
-	sit(t, b.sdk(t, worker)).join(t, stays)
+	openConsole(t, b.sdk(t, worker)).join(t, kept)
 
-	d.losesASelectedGroup(b, stays, ends)
+	d.losesASelectedGroup(b, kept, deleted)
 	d.talksPastAlertDialogs(b.login(t, worker))
 	d.missesNoOwnCall(b, b.login(t, dispatcher), worker)
 	d.isToldWhenTooOld(b)
@@ -112,29 +112,31 @@ func (d *deskPage) isToldWhenTooOld(b *bench) {
 	})`
 	for _, path := range []string{"/", "/situation.html", "/m"} {
 		d.must(d.Open(d.ctx, "https://"+b.HTTP+path))
-		d.is(`document.getElementById('too-old')`, "null")
+		d.wantValue(`document.getElementById('too-old')`, "null")
 		_, err := peer.Eval[bool](d.ctx, d, asChromium85)
 		d.must(err)
-		d.is(`document.getElementById('too-old').innerText.includes('Chrome 86')`, "true")
+		d.wantValue(`document.getElementById('too-old').innerText.includes('Chrome 86')`, "true")
 	}
-	d.picture("too-old")
+	d.saveScreenshot("too-old")
 }
 
-func (d *deskPage) losesASelectedGroup(b *bench, stays, ends fusion.Number) {
+// losesASelectedGroup deletes one of two selected groups. The page must say so, and talk in the other.
+func (d *deskPage) losesASelectedGroup(b *bench, kept, deleted fusion.Number) {
 	const selection = `document.querySelector('.aim .names').innerText`
-	for _, g := range []fusion.Number{stays, ends} {
+	for _, g := range []fusion.Number{kept, deleted} {
 		card := "group-" + g.String()
 		d.click(card + "-select")
 		d.until(element(card) + `.dataset.joined === 'true'`)
 	}
-	d.is(selection+`.match(/组\d+/g)`, fmt.Sprintf("组%s,组%s", stays, ends))
-	b.must(d.t, http.MethodDelete, "/groups/"+ends.String(), nil, nil)
-	d.until(fmt.Sprintf(`document.querySelector('.toasts').innerText.includes('“组%s”已到期')`, ends))
-	d.is(selection+`.match(/\d+/g)`, stays.String())
-	d.picture("group-lost")
+	d.wantValue(selection+`.match(/组\d+/g)`, fmt.Sprintf("组%s,组%s", kept, deleted))
+	b.mustCall(d.t, http.MethodDelete, "/groups/"+deleted.String(), nil, nil)
+	d.until(fmt.Sprintf(`document.querySelector('.toasts').innerText.includes('“组%s”已到期')`, deleted))
+	d.wantValue(selection+`.match(/\d+/g)`, kept.String())
+	d.saveScreenshot("group-lost")
 	d.talks(false)
 }
 
+// talksPastAlertDialogs checks that the space bar talks, and types nothing, while an alert's dialog is open.
 func (d *deskPage) talksPastAlertDialogs(worker *peer.API) {
 	raise := func() string {
 		var a state.Alert
@@ -149,35 +151,36 @@ func (d *deskPage) talksPastAlertDialogs(worker *peer.API) {
 	d.talks(false)
 	d.must(d.Type(d.ctx, "alert-result", "safe"))
 	d.talks(true)
-	d.is(element("alert-result")+`.value`, "safe")
+	d.wantValue(element("alert-result")+`.value`, "safe")
 	d.click("alert-result-save")
 	d.until(`!` + element(first))
 
 	second := raise()
-	d.is(`document.querySelector('[role=dialog]')`, "null")
+	d.wantValue(`document.querySelector('[role=dialog]')`, "null")
 	d.talks(false)
 	d.click(second + "-ack")
 }
 
+// missesNoOwnCall checks that an unanswered incoming call counts as missed, and an outgoing one doesn't.
 func (d *deskPage) missesNoOwnCall(b *bench, dispatcher *peer.API, worker person) {
 	desk := b.number()
-	b.must(d.t, http.MethodPut, "/positions/"+desk.String(), state.Position{Number: desk, Name: "前指"}, nil)
+	b.mustCall(d.t, http.MethodPut, "/positions/"+desk.String(), state.Position{Number: desk, Name: "前指"}, nil)
 	d.must(dispatcher.Call(d.ctx, http.MethodPost, "/positions/"+desk.String()+"/take", map[string]any{}, nil))
-	giveUp := func(caller *peer.API, to fusion.Number) {
+	callAndHangUp := func(caller *peer.API, to fusion.Number) {
 		var call struct{ ID fusion.ID }
 		d.must(caller.Call(d.ctx, http.MethodPost, "/calls", map[string]any{"to": to}, &call))
 		d.must(caller.Call(d.ctx, http.MethodPost, "/calls/"+call.ID.String()+"/hang", map[string]any{}, nil))
 	}
-	giveUp(dispatcher, worker.unit)
-	giveUp(b.login(d.t, worker), desk)
+	callAndHangUp(dispatcher, worker.unit)
+	callAndHangUp(b.login(d.t, worker), desk)
 	d.click("nav-calls")
 	d.until(`document.querySelectorAll('tbody tr').length === 2 && !document.querySelector('[data-testid^="call-"]')`)
-	d.is(`[...document.querySelectorAll('tbody td:nth-child(4)')].map(c => c.innerText.trim()).sort()`, "对方未接,未接")
-	d.is(element("nav-calls")+`.innerText.match(/\d+/)`, "1")
-	d.picture("calls")
+	d.wantValue(`[...document.querySelectorAll('tbody td:nth-child(4)')].map(c => c.innerText.trim()).sort()`, "对方未接,未接")
+	d.wantValue(element("nav-calls")+`.innerText.match(/\d+/)`, "1")
+	d.saveScreenshot("calls")
 	d.click("nav-positions")
 	d.click("position-leave")
 	d.until(element("handover-missed"))
-	d.is(element("handover-missed")+`.innerText.match(/u\d+/g)`, worker.name)
-	d.picture("handover")
+	d.wantValue(element("handover-missed")+`.innerText.match(/u\d+/g)`, worker.name)
+	d.saveScreenshot("handover")
 }

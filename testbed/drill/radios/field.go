@@ -28,9 +28,9 @@ import (
 type fieldDrill struct{ *harness.Outpost }
 
 const (
-	fieldBatch   = 6 // messages each way in each round
-	fieldSettled = 60 * time.Second
-	fieldMemory  = 60 << 20 // octets
+	fieldBatch         = 6 // messages each way in each round
+	fieldSettleTimeout = 60 * time.Second
+	fieldMaxMemory     = 60 << 20 // octets
 )
 
 // RunField kills a field terminal at random moments, cuts its power, also while it writes, and cuts its
@@ -48,8 +48,8 @@ func RunField(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		for round := range *rounds {
 			began, err := o.round(ctx, d, round, sent)
 			if err == nil {
-				wait, cancel := context.WithTimeout(ctx, fieldSettled)
-				err = o.settled(wait)
+				wait, cancel := context.WithTimeout(ctx, fieldSettleTimeout)
+				err = o.awaitSettled(wait)
 				cancel()
 			}
 			if err != nil {
@@ -62,15 +62,15 @@ func RunField(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		}
 		d.Figure("settled_s_p50", hearing.Quantile(settling, 0.5))
 		d.Figure("settled_s_max", slices.Max(settling))
-		if err := o.byHand(ctx, d, sent); err != nil {
+		if err := o.exchangeByCourier(ctx, d, sent); err != nil {
 			return err
 		}
-		return o.account(ctx, d, sent)
+		return o.checkDelivery(ctx, d, sent)
 	}
 }
 
-// byHand cuts the link for good, and carries files both ways instead.
-func (o *fieldDrill) byHand(ctx context.Context, d *harness.Drill, sent map[fusion.ID]string) error {
+// exchangeByCourier cuts the link for good, and carries files both ways instead.
+func (o *fieldDrill) exchangeByCourier(ctx context.Context, d *harness.Drill, sent map[fusion.ID]string) error {
 	o.Wire.Cut()
 	up, down := sdk.NewID(), sdk.NewID()
 	sent[up], sent[down] = "由人送出 "+up.String(), "由人送来 "+down.String()
@@ -133,7 +133,7 @@ func (o *fieldDrill) round(ctx context.Context, d *harness.Drill, round int,
 		text  string
 		level fusion.Precedence
 	}
-	var jobs [2][]job
+	var jobs [2][]job // from the terminal, and from the home site
 	for i := range jobs {
 		for n := range fieldBatch {
 			j := job{sdk.NewID(), delivery.Filler(fmt.Sprintf("%d-%d-%d-%d", d.Seed, i, round, n), d.Rand.IntN(1500)),
@@ -142,7 +142,7 @@ func (o *fieldDrill) round(ctx context.Context, d *harness.Drill, round int,
 			sent[j.id] = j.text
 		}
 	}
-	wait, cancel := context.WithTimeout(ctx, fieldSettled)
+	wait, cancel := context.WithTimeout(ctx, fieldSettleTimeout)
 	defer cancel()
 	var writing sync.WaitGroup
 	var failed [2]error
@@ -179,8 +179,8 @@ func (o *fieldDrill) round(ctx context.Context, d *harness.Drill, round int,
 	return began, errors.Join(err, failed[0], failed[1])
 }
 
-// settled waits until nothing is left to send at either end.
-func (o *fieldDrill) settled(ctx context.Context) error {
+// awaitSettled waits until nothing is left to send at either end.
+func (o *fieldDrill) awaitSettled(ctx context.Context) error {
 	return o.Home.Await(ctx, "both ends to owe nothing", func() bool {
 		n, err := o.Field.Waiting(ctx)
 		list, err2 := o.Home.Nodes[0].Command(ctx, "field list")
@@ -190,8 +190,8 @@ func (o *fieldDrill) settled(ctx context.Context) error {
 	})
 }
 
-// account compares what both ends have with what was accepted.
-func (o *fieldDrill) account(ctx context.Context, d *harness.Drill, sent map[fusion.ID]string) error {
+// checkDelivery compares what both ends have with what was accepted.
+func (o *fieldDrill) checkDelivery(ctx context.Context, d *harness.Drill, sent map[fusion.ID]string) error {
 	home, twice, err := delivery.Received(ctx, o.Home.Nodes[0].Admin(), 0)
 	if err != nil {
 		return err
@@ -220,6 +220,6 @@ func (o *fieldDrill) account(ctx context.Context, d *harness.Drill, sent map[fus
 	d.AtMost("lost", float64(lost), 0)
 	d.AtMost("doubled", float64(doubled+len(twice)+max(len(home)-len(sent), 0)+max(len(field)-len(sent), 0)), 0)
 	d.AtMost("not_known_to_have_arrived", float64(undelivered), 0)
-	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMemory/(1<<20))
+	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMaxMemory/(1<<20))
 	return nil
 }

@@ -34,28 +34,28 @@ func RunFieldTalk(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	talkLive := func(ctx context.Context, d *harness.Drill) error { return o.talkLive(ctx, d, other) }
-	if err := harness.InTurnWith(ctx, d, talkLive, o.talkAway, o.sendPhoto); err != nil {
+	if err := harness.InTurnWith(ctx, d, talkLive, o.talkOffline, o.sendPhoto); err != nil {
 		return err
 	}
 	o.Field.Kill()
-	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMemory/(1<<20))
+	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMaxMemory/(1<<20))
 	return nil
 }
 
 func (o *fieldDrill) talkLive(ctx context.Context, d *harness.Drill, other *harness.Terminal) error {
-	said, err := o.Field.Speak(ctx, o.Group)
+	burst, err := o.Field.Speak(ctx, o.Group)
 	if err != nil {
 		return err
 	}
 	d.Check("a press is granted and heard live", "granted, no file",
-		fmt.Sprintf("granted %v, file %v", said.Granted, said.Stored), said.Granted && said.Stored == nil)
+		fmt.Sprintf("granted %v, file %v", burst.Granted, burst.Stored), burst.Granted && burst.Stored == nil)
 	harness.Sleep(ctx, 4*time.Second) // the loudspeaker's command ends when no sound comes
 	seconds, err := harness.HumIn(filepath.Join(other.Dir, "heard.raw"))
-	d.Figure("spoken_s", said.Seconds)
-	d.Figure("unsent_s", said.Unsent)
+	d.Figure("spoken_s", burst.Seconds)
+	d.Figure("unsent_s", burst.Unsent)
 	d.Figure("heard_s", seconds)
 	// Tenths of a second that are only partly hum don't count, at either end.
-	want := said.Seconds - said.Unsent - 0.3
+	want := burst.Seconds - burst.Unsent - 0.3
 	d.Check("the other terminal hears what went out", fmt.Sprintf("≥ %.2f s of the hum", want),
 		fmt.Sprintf("%.2f s, %v", seconds, err), seconds >= want && want > 0.5)
 	bursts, err := harness.FirstPage[state.Burst](ctx, o.Home.Nodes[0].Admin(), "/bursts?limit=5")
@@ -64,37 +64,37 @@ func (o *fieldDrill) talkLive(ctx context.Context, d *harness.Drill, other *harn
 	return nil
 }
 
-// talkAway talks while the home site is down. The burst must be stored and arrive as a file when the site
+// talkOffline talks while the home site is down. The burst must be stored and arrive as a file when the site
 // returns.
-func (o *fieldDrill) talkAway(ctx context.Context, d *harness.Drill) error {
+func (o *fieldDrill) talkOffline(ctx context.Context, d *harness.Drill) error {
 	node := o.Home.Nodes[0]
 	node.Kill()
 	if err := o.Field.AwaitLive(ctx, false); err != nil {
 		return err
 	}
-	said, err := o.Field.Speak(ctx, o.Group)
+	burst, err := o.Field.Speak(ctx, o.Group)
 	if err != nil {
 		return err
 	}
-	d.Check("a burst that nobody heard is kept", "a file", fmt.Sprint(said.Stored), said.Stored != nil)
+	d.Check("a burst that nobody heard is kept", "a file", fmt.Sprint(burst.Stored), burst.Stored != nil)
 	o.Field.Kill() // the terminal loses power before the site returns
 	ready, cancel := context.WithTimeout(ctx, 60*time.Second)
 	defer cancel()
 	if err := harness.InTurn(ready, o.Field.Up, node.Up); err != nil {
 		return err
 	}
-	m, err := o.fromField(ctx, "话音留言")
+	m, err := o.awaitFieldMessage(ctx, "话音留言")
 	d.Check("it comes when the site is back", "audio/ogg", fmt.Sprint(m.Attachments, err),
 		err == nil && len(m.Attachments) == 1 && m.Attachments[0].Type == "audio/ogg")
 	return nil
 }
 
-// fromField waits for a message from the terminal whose text has this prefix.
-func (o *fieldDrill) fromField(ctx context.Context, text string) (found state.Message, err error) {
-	err = o.Home.Await(ctx, text, func() (ok bool) {
+// awaitFieldMessage waits for a message from the terminal whose text has this prefix.
+func (o *fieldDrill) awaitFieldMessage(ctx context.Context, prefix string) (found state.Message, err error) {
+	err = o.Home.Await(ctx, prefix, func() (ok bool) {
 		// An error means that the site is still starting.
 		found, ok, _ = harness.FindItem(ctx, o.Home.Nodes[0].Admin(), "/messages?limit=100",
-			func(m state.Message) bool { return m.From == o.Field.Unit && strings.HasPrefix(m.Text, text) })
+			func(m state.Message) bool { return m.From == o.Field.Unit && strings.HasPrefix(m.Text, prefix) })
 		return ok
 	})
 	return found, err
@@ -118,7 +118,7 @@ func (o *fieldDrill) sendPhoto(ctx context.Context, d *harness.Drill) error {
 		nil); err != nil {
 		return err
 	}
-	got, err := o.fromField(ctx, "photo")
+	got, err := o.awaitFieldMessage(ctx, "photo")
 	if err != nil || len(got.Attachments) != 1 {
 		return fmt.Errorf("photo: %v %w", got.Attachments, err)
 	}

@@ -16,19 +16,19 @@ import (
 
 // The flash drill runs in virtual time, with the real frames of the link layer.
 const (
-	thinRate      = 300 // bit/s
-	flashSize     = 47
-	routineSize   = 1350
-	flashEvery    = 5 * time.Minute // mean of random intervals
-	flashDense    = 30 * time.Second
-	flashDuration = 48 * time.Hour
+	thinRate        = 300 // bit/s
+	flashSize       = 47
+	routineSize     = 1350
+	flashEvery      = 5 * time.Minute // mean of random intervals
+	flashEveryDense = 30 * time.Second
+	flashDuration   = 48 * time.Hour
 )
 
 // flashRun is the result of one run.
 type flashRun struct {
-	flash   []float64 // each text's way from sender to receiver, in ms
-	routine float64   // delivered octets/s
-	again   uint64
+	delays        []float64 // of each flash text from sender to receiver, in ms
+	routineRate   float64   // delivered octets/s
+	retransmitted uint64
 }
 
 // flashArrivals returns random times at which flash texts are sent.
@@ -50,52 +50,52 @@ func RunFlash(ctx context.Context, d *harness.Drill) error {
 		"texts of %d octets at random, every %v on average",
 		d.Seed, thinRate, flashDuration, routineSize, flashSize, flashEvery)
 	arrivals := flashArrivals(d.Seed, flashEvery)
-	with, err := flashOver(ctx, link.Config{}, 0, arrivals)
+	preempting, err := measureFlash(ctx, link.Config{}, 0, arrivals)
 	if err != nil {
 		return err
 	}
-	whole, err := flashOver(ctx, link.Config{WholeMessages: true}, 0, arrivals)
+	whole, err := measureFlash(ctx, link.Config{WholeMessages: true}, 0, arrivals)
 	if err != nil {
 		return err
 	}
 	d.Figure("virtual_hours", flashDuration.Hours())
-	d.Figure("flash_texts", float64(len(with.flash)))
-	d.Figure("flash_ms_p50", hearing.Quantile(with.flash, 0.5))
-	d.AtMost("flash_ms_p99", hearing.Quantile(with.flash, 0.99), 2500)
-	d.Figure("flash_ms_max", slices.Max(with.flash))
-	d.Figure("whole_messages_flash_ms_p99", hearing.Quantile(whole.flash, 0.99))
-	d.Figure("routine_octets_per_s", with.routine)
-	d.Figure("whole_messages_routine_octets_per_s", whole.routine)
+	d.Figure("flash_texts", float64(len(preempting.delays)))
+	d.Figure("flash_ms_p50", hearing.Quantile(preempting.delays, 0.5))
+	d.AtMost("flash_ms_p99", hearing.Quantile(preempting.delays, 0.99), 2500)
+	d.Figure("flash_ms_max", slices.Max(preempting.delays))
+	d.Figure("whole_messages_flash_ms_p99", hearing.Quantile(whole.delays, 0.99))
+	d.Figure("routine_octets_per_s", preempting.routineRate)
+	d.Figure("whole_messages_routine_octets_per_s", whole.routineRate)
 	// One message in the last minute makes a difference of 0.0003.
-	d.AtLeast("routine_ratio", with.routine/whole.routine, 0.999)
-	d.Figure("sent_again", float64(with.again))
+	d.AtLeast("routine_ratio", preempting.routineRate/whole.routineRate, 0.999)
+	d.Figure("sent_again", float64(preempting.retransmitted))
 	reference := flashReference(arrivals)
-	d.Figure("reference_flash_ms_p99", hearing.Quantile(reference.flash, 0.99))
-	d.Figure("reference_routine_octets_per_s", reference.routine)
-	if err := flashElsewhere(ctx, d, arrivals); err != nil {
+	d.Figure("reference_flash_ms_p99", hearing.Quantile(reference.delays, 0.99))
+	d.Figure("reference_routine_octets_per_s", reference.routineRate)
+	if err := flashOnHarderLinks(ctx, d, arrivals); err != nil {
 		return err
 	}
 	return flashIdle(d)
 }
 
-// flashElsewhere reports figures for harder links, without targets.
-func flashElsewhere(ctx context.Context, d *harness.Drill, arrivals []time.Duration) error {
+// flashOnHarderLinks reports figures for harder links, without targets.
+func flashOnHarderLinks(ctx context.Context, d *harness.Drill, arrivals []time.Duration) error {
 	for _, c := range []struct {
 		name     string
 		cfg      link.Config
 		loss     float64
 		arrivals []time.Duration
 	}{
-		{"every_30_s", link.Config{}, 0, flashArrivals(d.Seed, flashDense)},
+		{"every_30_s", link.Config{}, 0, flashArrivals(d.Seed, flashEveryDense)},
 		{"loss_10_percent", link.Config{}, 0.1, arrivals},
 		{"half_duplex", link.Config{HalfDuplex: true}, 0, arrivals},
 	} {
-		r, err := flashOver(ctx, c.cfg, c.loss, c.arrivals)
+		r, err := measureFlash(ctx, c.cfg, c.loss, c.arrivals)
 		if err != nil {
 			return err
 		}
-		d.Figure(c.name+"_flash_ms_p99", hearing.Quantile(r.flash, 0.99))
-		d.Figure(c.name+"_routine_octets_per_s", r.routine)
+		d.Figure(c.name+"_flash_ms_p99", hearing.Quantile(r.delays, 0.99))
+		d.Figure(c.name+"_routine_octets_per_s", r.routineRate)
 	}
 	return nil
 }
@@ -113,8 +113,8 @@ func thinPath(cfg link.Config, loss float64) (*thin.Path, [2]*link.Machine) {
 	return p, ends
 }
 
-// flashOver sends flash texts over a link that is busy with routine messages.
-func flashOver(ctx context.Context, cfg link.Config, loss float64, arrivals []time.Duration) (r flashRun, err error) {
+// measureFlash sends flash texts over a link that is busy with routine messages.
+func measureFlash(ctx context.Context, cfg link.Config, loss float64, arrivals []time.Duration) (r flashRun, err error) {
 	p, ends := thinPath(cfg, loss)
 	begun := p.Now
 	var delivered int
@@ -123,7 +123,7 @@ func flashOver(ctx context.Context, cfg link.Config, loss float64, arrivals []ti
 			delivered++
 			return
 		}
-		r.flash = append(r.flash, float64(now.Sub(begun)-time.Duration(binary.BigEndian.Uint64(m)))/1e6)
+		r.delays = append(r.delays, float64(now.Sub(begun)-time.Duration(binary.BigEndian.Uint64(m)))/1e6)
 	}
 	waiting := 0
 	for next := 0; p.Now.Sub(begun) < flashDuration && ctx.Err() == nil; {
@@ -146,25 +146,25 @@ func flashOver(ctx context.Context, cfg link.Config, loss float64, arrivals []ti
 		}
 		p.Run(until)
 	}
-	r.routine, r.again = float64(delivered*routineSize)/p.Now.Sub(begun).Seconds(), ends[0].Stats().Again
+	r.routineRate, r.retransmitted = float64(delivered*routineSize)/p.Now.Sub(begun).Seconds(), ends[0].Stats().Again
 	return r, ctx.Err()
 }
 
 // flashReference calculates strict priority between whole messages, without any framing, for the same
 // arrivals.
 func flashReference(arrivals []time.Duration) (r flashRun) {
-	air := func(octets int) time.Duration { return time.Duration(octets) * 8 * time.Second / thinRate }
+	airtime := func(octets int) time.Duration { return time.Duration(octets) * 8 * time.Second / thinRate }
 	var now time.Duration
 	sent := 0
 	for _, at := range arrivals {
 		for now < at {
-			now += air(routineSize)
+			now += airtime(routineSize)
 			sent++
 		}
-		now += air(flashSize)
-		r.flash = append(r.flash, float64(now-at)/1e6)
+		now += airtime(flashSize)
+		r.delays = append(r.delays, float64(now-at)/1e6)
 	}
-	r.routine = float64(sent*routineSize) / now.Seconds()
+	r.routineRate = float64(sent*routineSize) / now.Seconds()
 	return r
 }
 
@@ -173,9 +173,9 @@ func flashIdle(d *harness.Drill) error {
 	const hours = 24
 	capacity := float64(hours * 3600 * thinRate / 8)
 	worst := 0.0
-	for _, half := range []bool{false, true} {
+	for _, halfDuplex := range []bool{false, true} {
 		for _, deaf := range []bool{false, true} {
-			p, ends := thinPath(link.Config{HalfDuplex: half}, 0)
+			p, ends := thinPath(link.Config{HalfDuplex: halfDuplex}, 0)
 			if err := ends[0].Send(p.Now, 1, fusion.Routine, make([]byte, 200)); err != nil {
 				return err
 			}
@@ -193,7 +193,7 @@ func flashIdle(d *harness.Drill) error {
 				continue
 			}
 			name := "deaf_end_chatter_share"
-			if half {
+			if halfDuplex {
 				name += "_half_duplex"
 			}
 			d.AtMost(name, share, 0.10)

@@ -11,18 +11,19 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// sixRadioDrill is one run of six-radios.
+// sixRadioDrill is one run of six-radios. All[0] is the chief at the command post, All[1] is the deputy, and
+// All[3:] are the radios.
 type sixRadioDrill struct{ *harness.RadioDrill }
 
 // RunSixRadios has brigades with incompatible radios work under one command.
 func RunSixRadios(ctx context.Context, d *harness.Drill) error {
 	b := &sixRadioDrill{harness.NewRadioDrill(d, harness.Local(1))}
-	return harness.InTurnWith(ctx, d, b.gather, b.Patched, b.everybodyHears, b.oneTalks, b.emergencies, b.evacuation,
-		b.afterwards)
+	return harness.InTurnWith(ctx, d, b.setUp, b.Patched, b.everybodyHears, b.floorIsExclusive, b.emergencies, b.evacuation,
+		b.checkQuiet)
 }
 
-// gather starts the radios, the server and all devices.
-func (b *sixRadioDrill) gather(ctx context.Context, d *harness.Drill) error {
+// setUp starts the radios, the server and all devices.
+func (b *sixRadioDrill) setUp(ctx context.Context, d *harness.Drill) error {
 	radios, err := b.Start(ctx, d)
 	if err != nil {
 		return err
@@ -67,8 +68,8 @@ func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) er
 	return nil
 }
 
-// oneTalks has each radio press while the command post talks. Only the command post may be heard.
-func (b *sixRadioDrill) oneTalks(ctx context.Context, d *harness.Drill) error {
+// floorIsExclusive has each radio press while the command post talks. Only the command post may be heard.
+func (b *sixRadioDrill) floorIsExclusive(ctx context.Context, d *harness.Drill) error {
 	var wrong []string
 	for _, rival := range b.All[3:] {
 		since := time.Now()
@@ -98,9 +99,9 @@ func (b *sixRadioDrill) oneTalks(ctx context.Context, d *harness.Drill) error {
 // emergencies checks that emergency calls interrupt routine speech: from the deputy's console, and from the
 // radio systems that have such calls.
 func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error {
-	var grants, airs []float64
-	var deaf, idle []string
-	for _, who := range []*harness.Party{b.All[1], b.All[3], b.All[1], b.All[4], b.All[1], b.All[5]} {
+	var grants, onAirDelays []float64
+	var deaf, overSilence []string
+	for _, caller := range []*harness.Party{b.All[1], b.All[3], b.All[1], b.All[4], b.All[1], b.All[5]} {
 		var talking sync.WaitGroup
 		began := time.Now()
 		talking.Go(func() { _ = b.All[0].Say(ctx, 12, false) }) // the emergency interrupts it
@@ -113,40 +114,40 @@ func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error
 			heard, _ = b.All[1].Ear.Count(0, began)
 		}
 		if heard == 0 {
-			idle = append(idle, who.Name)
+			overSilence = append(overSilence, caller.Name)
 		}
 		since := time.Now()
-		if err := who.Say(ctx, 5, true); err != nil {
-			return fmt.Errorf("%s in an emergency: %w", who.Name, err)
+		if err := caller.Say(ctx, 5, true); err != nil {
+			return fmt.Errorf("%s in an emergency: %w", caller.Name, err)
 		}
 		talking.Wait()
 		harness.Sleep(ctx, time.Second)
-		if who == b.All[1] {
+		if caller == b.All[1] {
 			grants = append(grants, float64(b.Deputy.Granted.Load()))
 		}
 		for _, p := range b.All {
-			if p == who {
+			if p == caller {
 				continue
 			}
-			n, first := p.Ear.Count(who.Pitch, since)
+			n, first := p.Ear.Count(caller.Pitch, since)
 			if n < 5 {
-				deaf = append(deaf, fmt.Sprintf("%s hears %d of 5 of %s", p.Name, n, who.Name))
+				deaf = append(deaf, fmt.Sprintf("%s hears %d of 5 of %s", p.Name, n, caller.Name))
 				continue
 			}
-			airs = append(airs, float64(first.Sub(since).Milliseconds()))
+			onAirDelays = append(onAirDelays, float64(first.Sub(since).Milliseconds()))
 		}
 	}
-	d.Check("each emergency cuts into a talk", "the chief is heard before it", "over silence: "+harness.OrNone(idle),
-		len(idle) == 0)
+	d.Check("each emergency cuts into a talk", "the chief is heard before it", "over silence: "+harness.OrNone(overSilence),
+		len(overSilence) == 0)
 	d.AtMost("emergency_preempts_ms", harness.P95(grants), 200)
-	d.AtMost("emergency_on_the_air_ms_p95", harness.P95(airs), 1000)
+	d.AtMost("emergency_on_the_air_ms_p95", harness.P95(onAirDelays), 1000)
 	d.Check("an emergency is heard by everybody", "every word", harness.OrNone(deaf), len(deaf) == 0)
 	return nil
 }
 
-// afterwards checks that all is silent when nobody talks, and that no device found a fault in what it
+// checkQuiet checks that all is silent when nobody talks, and that no device found a fault in what it
 // received.
-func (b *sixRadioDrill) afterwards(ctx context.Context, d *harness.Drill) error {
+func (b *sixRadioDrill) checkQuiet(ctx context.Context, d *harness.Drill) error {
 	since := time.Now()
 	harness.Sleep(ctx, 3*time.Second)
 	var loud []string

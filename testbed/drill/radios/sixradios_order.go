@@ -18,8 +18,8 @@ import (
 )
 
 // evacuation has the chief order an evacuation. Every system must hear it within a second. Everybody confirms
-// by their own device except the analogue radio, which the list must name after a minute. Meanwhile, inOrder
-// checks the earlier recordings.
+// by their own device except the analogue radio, which the list must name after a minute. Meanwhile,
+// the earlier recordings are checked.
 func (b *sixRadioDrill) evacuation(ctx context.Context, d *harness.Drill) error {
 	chief, deputy := b.Admin.With(b.Post.Client.Token()), b.Admin.With(b.Deputy.Client.Token())
 	var order state.RollCall
@@ -43,10 +43,10 @@ func (b *sixRadioDrill) evacuation(ctx context.Context, d *harness.Drill) error 
 	if err := b.confirm(ctx, deputy, order.ID); err != nil {
 		return err
 	}
-	if err := b.inOrder(ctx, d); err != nil {
+	if err := b.checkRecordings(ctx, d); err != nil {
 		return err
 	}
-	return b.unconfirmed(ctx, d, order.ID, began)
+	return b.checkUnconfirmed(ctx, d, order.ID, began)
 }
 
 // confirm has the deputy sign the message and everybody else press once, except the analogue radio.
@@ -70,8 +70,8 @@ func (b *sixRadioDrill) confirm(ctx context.Context, deputy *peer.API, id fusion
 	return nil
 }
 
-// unconfirmed waits until the list shows missing confirmations, and checks their names.
-func (b *sixRadioDrill) unconfirmed(ctx context.Context, d *harness.Drill, id fusion.ID, began time.Time) error {
+// checkUnconfirmed waits until the list shows missing confirmations, and checks their names.
+func (b *sixRadioDrill) checkUnconfirmed(ctx context.Context, d *harness.Drill, id fusion.ID, began time.Time) error {
 	r, err := harness.AwaitSilent(ctx, b.Admin, id, began)
 	if err != nil {
 		return err
@@ -93,9 +93,9 @@ func (b *sixRadioDrill) unconfirmed(ctx context.Context, d *harness.Drill, id fu
 	return nil
 }
 
-// inOrder compares the recordings of all systems with what the deputy's console showed while they were
+// checkRecordings compares the recordings of all systems with what the deputy's console showed while they were
 // spoken.
-func (b *sixRadioDrill) inOrder(ctx context.Context, d *harness.Drill) error {
+func (b *sixRadioDrill) checkRecordings(ctx context.Context, d *harness.Drill) error {
 	bursts, err := harness.FirstPage[state.Burst](ctx, b.Admin, "/bursts?limit=500")
 	if err != nil {
 		return err
@@ -104,21 +104,21 @@ func (b *sixRadioDrill) inOrder(ctx context.Context, d *harness.Drill) error {
 	defer b.Deputy.Mu.Unlock()
 	worst, systems, last := 0.0, make(map[string]bool), time.Time{}
 	slices.SortFunc(bursts, func(x, y state.Burst) int { return cmp.Compare(x.Start, y.Start) })
-	mixed := 0
+	outOfOrder := 0
 	for _, x := range bursts {
 		at, seen := b.Deputy.Taken[x.ID]
 		if !seen {
 			continue // the deputy's own
 		}
 		if at.Before(last) {
-			mixed++
+			outOfOrder++
 		}
 		last = at
 		worst = max(worst, math.Abs(float64(at.UnixMilli()-int64(x.Start))))
 		systems[x.Codec+x.Name] = true
 	}
 	d.Check("the recordings are in the order in which people talked", "of 6 talkers and more, none out of order",
-		fmt.Sprintf("%d talkers, %d out of order", len(systems), mixed), mixed == 0 && len(systems) >= 6)
+		fmt.Sprintf("%d talkers, %d out of order", len(systems), outOfOrder), outOfOrder == 0 && len(systems) >= 6)
 	d.AtMost("replay_off_ms", worst, 50)
 	return nil
 }

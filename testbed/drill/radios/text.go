@@ -14,8 +14,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/fault/thin"
 )
 
-// textWork is how often all messages are encoded to measure the time.
-const textWork = 20
+// textRounds is how often all messages are encoded to measure the time.
+const textRounds = 20
 
 // BenchText measures the size of emergency messages on a thin bearer.
 func BenchText(ctx context.Context, d *harness.Drill) error {
@@ -72,7 +72,7 @@ func textTimes(ctx context.Context, d *harness.Drill, coder *text.Coder, list []
 		"decode_us":     func(i int) error { _, err := coder.Decode(codes[i]); return err },
 		"make_coder_us": func(int) error { text.NewCoder(); return nil },
 	} {
-		rounds := textWork * len(list)
+		rounds := textRounds * len(list)
 		if name == "make_coder_us" {
 			rounds = 5
 		}

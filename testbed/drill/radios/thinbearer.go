@@ -24,7 +24,9 @@ func BenchThin(ctx context.Context, d *harness.Drill) error {
 
 // thinSample returns a message from a field terminal, between the highest site numbers.
 func thinSample(from, to fusion.Site, incarnation uint64, at time.Time, words string) (*op.Op, error) {
-	payload, err := op.MarshalPayload(map[int]any{1: fusion.NewNumber(from, 9998), 3: []fusion.Number{fusion.NewNumber(to, 9999)}, 4: words})
+	const senderKey, recipientsKey, textKey = 1, 3, 4
+	payload, err := op.MarshalPayload(map[int]any{senderKey: fusion.NewNumber(from, 9998),
+		recipientsKey: []fusion.Number{fusion.NewNumber(to, 9999)}, textKey: words})
 	return &op.Op{ID: compact.ThinID(from, incarnation, to, 700), Origin: from, Incarnation: incarnation, HLC: uint64(clock.At(at.UnixMilli())), At: at.UnixMilli(), Type: op.MessageSent, Version: 1,
 		Precedence: uint8(fusion.Flash), Lifetime: 72 * 3600, Audience: []op.Sequence{{Site: to, Seq: 700}}, Payload: payload}, err
 }
@@ -51,8 +53,8 @@ func thinFrames(d *harness.Drill) error {
 	if err != nil {
 		return err
 	}
-	for _, short := range []bool{false, true} {
-		ctx := compact.Context{From: from, To: to, Incarnation: incarnation, Key: key, ShortTag: short}
+	for _, shortTag := range []bool{false, true} {
+		ctx := compact.Context{From: from, To: to, Incarnation: incarnation, Key: key, ShortTag: shortTag}
 		frame, err := compact.NewSealer(ctx, coder).Op(now, o, 690)
 		if err != nil {
 			return err
@@ -62,7 +64,7 @@ func thinFrames(d *harness.Drill) error {
 			return fmt.Errorf("the frame expands to %+v: %v", got.Op, err)
 		}
 		name, limit := "frame_overhead", 17.0
-		if short {
+		if shortTag {
 			name, limit = "frame_overhead_tag_4", 13
 		}
 		d.AtMost(name, float64(len(frame)-len(code)), limit)

@@ -22,14 +22,14 @@ import (
 
 // These are the figures of the satellite vehicle, and of the fibre that returns later.
 const (
-	lockToVoice  = 30       // s from the carrier lock to the first word at the centre
-	extraJitter  = 150      // in ms
-	photoCount   = 12       // of one megabyte each
-	photoSize    = 1 << 20  // in octets
-	fibreRate    = 20 << 20 // bit/s; a township's line, so that the photos take some seconds
-	fibre        = "fibre"
-	drainWithin  = 3 * time.Minute
-	burstPackets = 100
+	maxLockToVoice = 30       // s from the carrier lock to the first word at the centre
+	maxExtraJitter = 150      // in ms
+	photoCount     = 12       // of one megabyte each
+	photoSize      = 1 << 20  // in octets
+	fibreRate      = 20 << 20 // bit/s; a township's line, so that the photos take some seconds
+	fibre          = "fibre"
+	drainWithin    = 3 * time.Minute
+	burstPackets   = 100
 )
 
 // vehicleDrill is a satellite vehicle and the site that it talks to.
@@ -37,10 +37,10 @@ type vehicleDrill struct{ *harness.TwoSiteTalk }
 
 // RunVehicle has a satellite vehicle arrive, talk to the centre, and send its photos when the fibre returns.
 func RunVehicle(ctx context.Context, d *harness.Drill) error {
-	sky := harness.SiteLinks()[1]
+	satellite := harness.SiteLinks()[1]
 	c := federation.Config{Places: []federation.Place{
-		{Number: 1, Name: "永嘉县", Nodes: 1, Up: sky.Up.Rate, Down: sky.Down.Rate},
-		{Number: 2, Name: "卫星通信车", Nodes: 1, Up: sky.Down.Rate, Down: sky.Up.Rate},
+		{Number: 1, Name: "永嘉县", Nodes: 1, Up: satellite.Up.Rate, Down: satellite.Down.Rate},
+		{Number: 2, Name: "卫星通信车", Nodes: 1, Up: satellite.Down.Rate, Down: satellite.Up.Rate},
 	}, Ties: vehicleTies(2, 1, harness.TieName)}
 	u, err := d.StartSites(ctx, "vehicle", c)
 	if err != nil {
@@ -51,22 +51,22 @@ func RunVehicle(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	s := &vehicleDrill{people}
-	if err := s.leaves(ctx); err != nil {
+	if err := s.depart(ctx); err != nil {
 		return err
 	}
-	harness.Sleep(ctx, goneAfter)
-	return harness.InTurn(ctx, s.locks, s.fibreReturns)
+	harness.Sleep(ctx, linkTimeout)
+	return harness.InTurn(ctx, s.lockCarrier, s.fibreReturns)
 }
 
 // vehicleTies returns a vehicle's satellite link to a site, and the village's fibre.
-func vehicleTies(vehicle, to fusion.Site, mast string) []federation.Tie {
-	sky, glass := harness.SiteLinks()[1], link.Shape{Rate: fibreRate, Delay: 3 * time.Millisecond}
-	return []federation.Tie{{Name: mast, From: vehicle, To: to, Bearer: vsat.Name, Up: sky.Down, Down: sky.Up},
-		{Name: fibre, From: vehicle, To: to, Bearer: internet.Name, Up: glass, Down: glass}}
+func vehicleTies(vehicle, to fusion.Site, satelliteName string) []federation.Tie {
+	satellite, fibreShape := harness.SiteLinks()[1], link.Shape{Rate: fibreRate, Delay: 3 * time.Millisecond}
+	return []federation.Tie{{Name: satelliteName, From: vehicle, To: to, Bearer: vsat.Name, Up: satellite.Down, Down: satellite.Up},
+		{Name: fibre, From: vehicle, To: to, Bearer: internet.Name, Up: fibreShape, Down: fibreShape}}
 }
 
-// leaves cuts both links, as when the vehicle drives away.
-func (s *vehicleDrill) leaves(ctx context.Context) error {
+// depart cuts both links, as when the vehicle drives away.
+func (s *vehicleDrill) depart(ctx context.Context) error {
 	if err := s.AwaitLive(ctx); err != nil {
 		return err
 	}
@@ -76,8 +76,8 @@ func (s *vehicleDrill) leaves(ctx context.Context) error {
 	return nil
 }
 
-// locks restores the satellite link, and has a person in the vehicle talk until the centre hears it.
-func (s *vehicleDrill) locks(ctx context.Context) error {
+// lockCarrier restores the satellite link, and has a person in the vehicle talk until the centre hears it.
+func (s *vehicleDrill) lockCarrier(ctx context.Context) error {
 	s.Listen()
 	s.Pair.Wire.Heal()
 	locked := time.Now()
@@ -93,7 +93,7 @@ func (s *vehicleDrill) locks(ctx context.Context) error {
 		if !heard && time.Since(locked) < time.Minute {
 			continue
 		}
-		s.Drill.AtMost("carrier_lock_to_voice_s", cmp.Or(took, time.Minute).Seconds(), lockToVoice)
+		s.Drill.AtMost("carrier_lock_to_voice_s", cmp.Or(took, time.Minute).Seconds(), maxLockToVoice)
 		return nil
 	}
 }
@@ -111,22 +111,22 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 		}
 	}
 	s.Pair.All.Links[fibre].Heal()
-	back := time.Now()
+	healedAt := time.Now()
 	s.Drill.Say("the fibre is back; %d photos wait", photoCount)
-	busy, missing, err := s.jitters(ctx, 1000, func() bool {
+	busy, missing, err := s.measureJitter(ctx, 1000, func() bool {
 		all, _, err := s.Pair.Received(ctx, 0)
 		left, failed := federation.Contents(ctx, s.Pair.Sites[0].Nodes[0])
 		photos := 0
 		for _, m := range all {
 			photos += len(m.Attachments)
 		}
-		return time.Since(back) > drainWithin || errors.Join(err, failed) == nil && photos == photoCount && len(left) == 0
+		return time.Since(healedAt) > drainWithin || errors.Join(err, failed) == nil && photos == photoCount && len(left) == 0
 	})
 	if err != nil {
 		return err
 	}
-	drained := time.Since(back)
-	quiet, _, err := s.jitters(ctx, 3, nil)
+	drained := time.Since(healedAt)
+	quiet, _, err := s.measureJitter(ctx, 3, nil)
 	if err != nil {
 		return err
 	}
@@ -136,17 +136,17 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 	}
 	s.Drill.Figure("photos_drained_s", drained.Seconds())
 	s.Drill.Figure("jitter_alone_ms", slices.Max(quiet))
-	s.Drill.AtMost("extra_jitter_ms", slices.Max(busy)-slices.Max(quiet), extraJitter)
+	s.Drill.AtMost("extra_jitter_ms", slices.Max(busy)-slices.Max(quiet), maxExtraJitter)
 	s.Drill.AtMost("speech_missing_share", missing, 0.02)
 	s.Drill.AtMost("photos_lost", float64(found.Count(delivery.File)), 0)
-	return s.custody(ctx)
+	return s.checkCustody(ctx)
 }
 
-// jitters has both sites talk in turn, for this many bursts or until enough returns true. It returns the
+// measureJitter has both sites talk in turn, for this many bursts or until enough returns true. It returns the
 // spread of packet delays in each burst, in ms, and the share of packets that were not heard.
-func (s *vehicleDrill) jitters(ctx context.Context, bursts int,
-	enough func() bool) (apart []float64, missing float64, err error) {
-	said, gone := 0, 0
+func (s *vehicleDrill) measureJitter(ctx context.Context, bursts int,
+	enough func() bool) (spreads []float64, missing float64, err error) {
+	spoken, lost := 0, 0
 	for k := range bursts {
 		if enough != nil && k > 1 && enough() {
 			break
@@ -156,19 +156,19 @@ func (s *vehicleDrill) jitters(ctx context.Context, bursts int,
 		if err != nil {
 			return nil, 0, err
 		}
-		said, gone = said+len(sent), gone+s.Ear[1-i].Missing(len(sent))
-		if ways := s.Ear[1-i].Ways(sent); len(ways) > 0 {
-			apart = append(apart, slices.Max(ways)-slices.Min(ways))
+		spoken, lost = spoken+len(sent), lost+s.Ear[1-i].Missing(len(sent))
+		if delays := s.Ear[1-i].Ways(sent); len(delays) > 0 {
+			spreads = append(spreads, slices.Max(delays)-slices.Min(delays))
 		}
 	}
-	if len(apart) == 0 {
+	if len(spreads) == 0 {
 		return nil, 1, errors.New("nobody hears the other site")
 	}
-	return apart, float64(gone) / float64(max(said, 1)), nil
+	return spreads, float64(lost) / float64(max(spoken, 1)), nil
 }
 
-// custody checks that both sites have the same messages, each once, and that all ops are acknowledged.
-func (s *vehicleDrill) custody(ctx context.Context) error {
+// checkCustody checks that both sites have the same messages, each once, and that all ops are acknowledged.
+func (s *vehicleDrill) checkCustody(ctx context.Context) error {
 	wait, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := s.Pair.Settled(wait); err != nil {

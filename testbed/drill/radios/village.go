@@ -35,39 +35,46 @@ import (
 const (
 	villageCard   = 242286
 	villagePhone  = "17401234567"
-	goneAfter     = 20 * time.Second // QUIC has given up the wire by then
-	atCounty      = 90               // in s, in the worst case
-	atProvince    = 120
-	followUp      = 2000 // in octets
+	linkTimeout   = 20 * time.Second // QUIC has given up the wire by then
+	maxToCounty   = 90               // delay of the first report in s, in the worst case
+	maxToProvince = 120
+	followUpSize  = 2000 // in octets
 	patchedWithin = 10   // in s
-	callerRests   = 1.5  // s between two sentences
+	callerPause   = 1.5  // s between two sentences
 )
 
 // A card sends one message a minute, and the Beidou centre takes 5 to 60 s for it.
 const (
-	skyFast = 5 * time.Second
-	skySlow = 60 * time.Second
-	quickly = time.Second // shortened period of the cards, for what would take hours
+	beidouMinDelay = 5 * time.Second
+	beidouMaxDelay = 60 * time.Second
+	shortPeriod    = time.Second // shortened period of the cards, for what would take hours
 )
 
+// Values of peer.BeidouSent.Reason.
+const (
+	beidouAccepted = 0
+	beidouTooEarly = 1
+)
+
+// village is one run of RunVillage.
 type village struct {
 	period            time.Duration // between two messages of a card
-	slowest           time.Duration // longest delay of the Beidou centre
+	maxDelay          time.Duration // longest delay of the Beidou centre
 	*harness.SitePair               // the province and the county
 	sky               *peer.BeidouSky
 	cards             [2]*peer.BeidouTerminal // the village's and the county's
 	phone             *peer.ATModem
 	field             *harness.Terminal
-	road              *link.Link // the wire to the village
-	begun             time.Time  // when the cards were plugged in
+	villageLink       *link.Link // the wire to the village
+	pluggedInAt       time.Time
 	group             fusion.Number
-	said              *os.File      // the voice of the satellite phone's caller
-	scaled            time.Time     // when the cards' period was set to quickly
+	callerAudio       *os.File      // the voice of the satellite phone's caller
+	scaledAt          time.Time     // when the cards' period was set to shortPeriod
 	vehicle           *vehicleDrill // the county and the satellite vehicle
 }
 
-// mast is the name of the vehicle's satellite link to the county.
-const mast = "mast"
+// satelliteTie is the name of the vehicle's satellite link to the county.
+const satelliteTie = "mast"
 
 // RunVillage plays one day of four sites. A village loses everything except a Beidou card. Then a satellite
 // vehicle arrives, and the fibre returns. At the end, all ops must be acknowledged.
@@ -80,33 +87,33 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		}
 		x, err := d.NewTwoSiteTalk(ctx,
 			&harness.SitePair{All: v.All, Sites: [2]*site.Site{v.Sites[1], v.All.Sites[3]},
-				Numbers: [2]fusion.Site{2, 3}, Wire: v.All.Links[mast], Group: v.group},
+				Numbers: [2]fusion.Site{2, 3}, Wire: v.All.Links[satelliteTie], Group: v.group},
 			harness.SiteLink{Name: "satellite"})
 		if err != nil {
 			return err
 		}
 		v.vehicle = &vehicleDrill{x}
-		if err := v.vehicle.leaves(ctx); err != nil {
+		if err := v.vehicle.depart(ctx); err != nil {
 			return err
 		}
 		d.Say("the village knows what there is; its wire is cut")
-		v.road.Cut()
-		if err := errors.Join(harness.Pause(ctx, goneAfter), v.idle(ctx)); err != nil {
+		v.villageLink.Cut()
+		if err := errors.Join(harness.Pause(ctx, linkTimeout), v.awaitIdleCard(ctx)); err != nil {
 			return err
 		}
-		arrives := func(ctx context.Context, _ *harness.Drill) error { return v.vehicle.locks(ctx) }
-		if err := harness.InTurnWith(ctx, d, v.firstReport, v.followUp, v.call, v.kept, arrives, v.fibre); err != nil {
+		arrives := func(ctx context.Context, _ *harness.Drill) error { return v.vehicle.lockCarrier(ctx) }
+		if err := harness.InTurnWith(ctx, d, v.firstReport, v.followUp, v.call, v.checkCardPeriods, arrives, v.restoreLinks); err != nil {
 			return fmt.Errorf("%w\n%s\n%s", err, v.field.Process.Log().Tail(3000), v.Sites[1].Nodes[0].Log().Tail(3000))
 		}
 		return nil
 	}
 }
 
-// idle waits until the village's card may send at once. The card may have sent what was on its way when the
+// awaitIdleCard waits until the village's card may send at once. The card may have sent what was on its way when the
 // wire was cut.
-func (v *village) idle(ctx context.Context) error {
+func (v *village) awaitIdleCard(ctx context.Context) error {
 	for {
-		last := v.begun // a newly inserted card counts as having just sent
+		last := v.pluggedInAt // a newly inserted card counts as having just sent
 		for _, x := range v.sky.Log() {
 			if x.From == villageCard && x.At.After(last) {
 				last = x.At
@@ -126,8 +133,8 @@ func (v *village) idle(ctx context.Context) error {
 // configuration over the wire.
 func startVillage(ctx context.Context, d *harness.Drill, seconds int) (*village, error) {
 	v := &village{period: time.Duration(seconds) * time.Second, group: fusion.NewNumber(2, 1), phone: peer.NewATModem(peer.ATQuirks{})}
-	v.slowest = time.Duration(seconds) * skySlow / 60
-	v.sky = peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: v.slowest / (skySlow / skyFast), DelayMax: v.slowest,
+	v.maxDelay = time.Duration(seconds) * beidouMaxDelay / 60
+	v.sky = peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: v.maxDelay / (beidouMaxDelay / beidouMinDelay), DelayMax: v.maxDelay,
 		Seed: d.Seed})
 	var err error
 	if v.field, err = d.NewTerminal(ctx, "field", fusion.NewNumber(2, 812)); err != nil {
@@ -137,24 +144,24 @@ func startVillage(ctx context.Context, d *harness.Drill, seconds int) (*village,
 	if err != nil {
 		return v, err
 	}
-	sky := harness.SiteLinks()[1]
+	satellite := harness.SiteLinks()[1]
 	c := federation.Config{Places: []federation.Place{
 		{Number: 1, Name: "省", Nodes: 1},
-		{Number: 2, Name: "永嘉县", Nodes: 1, More: devices, Up: sky.Up.Rate, Down: sky.Down.Rate},
-		{Number: 3, Name: "卫星通信车", Nodes: 1, Up: sky.Down.Rate, Down: sky.Up.Rate},
-	}, Ties: append(vehicleTies(3, 2, mast),
+		{Number: 2, Name: "永嘉县", Nodes: 1, More: devices, Up: satellite.Up.Rate, Down: satellite.Down.Rate},
+		{Number: 3, Name: "卫星通信车", Nodes: 1, Up: satellite.Down.Rate, Down: satellite.Up.Rate},
+	}, Ties: append(vehicleTies(3, 2, satelliteTie),
 		federation.Tie{Name: harness.TieName, From: 1, To: 2, Bearer: internet.Name})}
 	if v.SitePair, err = d.StartSites(ctx, "sites", c); err != nil {
 		return v, err
 	}
-	if v.road, err = link.New(link.Config{To: v.Sites[1].Leader().Port(), Seed: d.Seed}); err != nil {
+	if v.villageLink, err = link.New(link.Config{To: v.Sites[1].Leader().Port(), Seed: d.Seed}); err != nil {
 		return v, err
 	}
-	d.CloseAtEnd(v.road)
+	d.CloseAtEnd(v.villageLink)
 	if err := v.All.Share(ctx, v.group, []fusion.Site{1, 3}); err != nil {
 		return v, err
 	}
-	return v, v.settle(ctx)
+	return v, v.enrol(ctx)
 }
 
 // plugIn connects the devices to serial ports, and returns the county's configuration for them.
@@ -170,18 +177,18 @@ func (v *village) plugIn(d *harness.Drill) (string, error) {
 		}
 	}
 	v.field.More = fmt.Sprintf("beidou:\n  port: %s\n  home: %d\n", ports[0], harness.CountyCard)
-	said := filepath.Join(d.Dir, "said.pipe")
-	err := unix.Mkfifo(said, 0o600)
+	pipe := filepath.Join(d.Dir, "said.pipe")
+	err := unix.Mkfifo(pipe, 0o600)
 	if err == nil {
-		v.said, err = os.OpenFile(said, os.O_RDWR, 0)
-		d.CloseAtEnd(v.said)
+		v.callerAudio, err = os.OpenFile(pipe, os.O_RDWR, 0)
+		d.CloseAtEnd(v.callerAudio)
 	}
 	return fmt.Sprintf("beidou:\n  - name: beidou\n    port: %s\n    peers: [{unit: %d, card: %d}]\nsatphones:\n  - name: sat\n    port: %s\n    record: [cat, %q]\n    play: [sh, -c, 'cat > %s']\n",
-		ports[1], uint32(v.field.Unit), villageCard, ports[2], said, filepath.Join(d.Dir, "heard.raw")), err
+		ports[1], uint32(v.field.Unit), villageCard, ports[2], pipe, filepath.Join(d.Dir, "heard.raw")), err
 }
 
-// settle adds the village's unit to the county's group, and enrols its terminal over the wire.
-func (v *village) settle(ctx context.Context) error {
+// enrol adds the village's unit to the county's group, and enrols its terminal over the wire.
+func (v *village) enrol(ctx context.Context) error {
 	county := v.Sites[1]
 	admin := county.Nodes[0].Admin()
 	if _, err := harness.AddUser(ctx, county.Nodes[0].Server, admin, "shanzao", v.field.Unit,
@@ -191,10 +198,10 @@ func (v *village) settle(ctx context.Context) error {
 	if err := harness.AddMember(ctx, admin, v.group, v.field.Unit); err != nil {
 		return err
 	}
-	if err := v.field.Enrol(ctx, county, v.road.Address()); err != nil {
+	if err := v.field.Enrol(ctx, county, v.villageLink.Address()); err != nil {
 		return err
 	}
-	v.begun = time.Now()
+	v.pluggedInAt = time.Now()
 	if err := v.field.Up(ctx); err != nil {
 		return err
 	}
@@ -202,13 +209,13 @@ func (v *village) settle(ctx context.Context) error {
 		return err
 	}
 	return v.Sites[0].Await(ctx, "a word from the village by wire", func() bool {
-		there, err := v.there(ctx, 0, "一切正常")
-		return err == nil && there == 1
+		n, err := v.countText(ctx, 0, "一切正常")
+		return err == nil && n == 1
 	})
 }
 
-// there returns how often a site has a text in the group.
-func (v *village) there(ctx context.Context, i int, text string) (n int, err error) {
+// countText returns how often a site has a text in the group.
+func (v *village) countText(ctx context.Context, i int, text string) (n int, err error) {
 	messages, err := harness.FirstPage[state.Message](ctx, v.Sites[i].Nodes[0].Admin(),
 		fmt.Sprintf("/messages?to=%s&limit=100", v.group))
 	for _, m := range messages {
@@ -219,12 +226,12 @@ func (v *village) there(ctx context.Context, i int, text string) (n int, err err
 	return n, err
 }
 
-// arrives waits until a site has a text.
-func (v *village) arrives(ctx context.Context, i int, text string, limit time.Duration) (time.Time, error) {
+// awaitText waits until a site has a text.
+func (v *village) awaitText(ctx context.Context, i int, text string, limit time.Duration) (time.Time, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if err := harness.Poll(ctx, 100*time.Millisecond, func() (bool, error) {
-		n, _ := v.there(ctx, i, text) // 0 after an error
+		n, _ := v.countText(ctx, i, text) // 0 after an error
 		return n > 0, nil
 	}); err != nil {
 		return time.Time{}, fmt.Errorf("it is not at site %d after %s: %w", i+1, limit, err)
@@ -247,11 +254,11 @@ func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	d.Say("the village writes: %s", f.Text())
-	county, err := v.arrives(ctx, 1, f.Text(), 3*time.Minute)
+	county, err := v.awaitText(ctx, 1, f.Text(), 3*time.Minute)
 	if err != nil {
 		return err
 	}
-	province, err := v.arrives(ctx, 0, f.Text(), time.Minute)
+	province, err := v.awaitText(ctx, 0, f.Text(), time.Minute)
 	if err != nil {
 		return err
 	}
@@ -267,30 +274,31 @@ func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
 	d.Check("the first report goes in one message of the card, its frame included", "1 of at most 78 octets",
 		fmt.Sprintf("%d of %d", len(used), used[0].Bits/8), len(used) == 1 && used[0].Bits <= 628)
 	d.Figure("report_octets", float64(used[0].Bits/8))
-	slowest := (v.slowest - used[0].Delay).Seconds() // as if the centre had taken its longest
+	extra := (v.maxDelay - used[0].Delay).Seconds() // as if the centre had taken its longest
 	d.Figure("report_at_county_s", county.Sub(began).Seconds())
-	d.AtMost("report_at_county_s_worst", county.Sub(began).Seconds()+slowest, atCounty)
-	d.AtMost("report_at_province_s_worst", province.Sub(began).Seconds()+slowest, atProvince)
+	d.AtMost("report_at_county_s_worst", county.Sub(began).Seconds()+extra, maxToCounty)
+	d.AtMost("report_at_province_s_worst", province.Sub(began).Seconds()+extra, maxToProvince)
 	return nil
 }
 
 // followUp sends 2 kB in scaled time. It restarts the terminal first, by kill -9.
 func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
-	v.scaled = time.Now()
+	v.scaledAt = time.Now()
 	for _, c := range v.cards {
-		c.Change(func(c *peer.BeidouCard) { c.Period = quickly })
+		c.Change(func(c *peer.BeidouCard) { c.Period = shortPeriod })
 	}
 	v.sky.Change(func(c *peer.BeidouSkyConfig) {
-		c.DelayMin, c.DelayMax, c.Loss = skyFast/(time.Minute/quickly), skySlow/(time.Minute/quickly), 0.004
+		c.DelayMin, c.DelayMax, c.Loss =
+			beidouMinDelay/(time.Minute/shortPeriod), beidouMaxDelay/(time.Minute/shortPeriod), 0.004
 	})
 	v.field.Kill()
 	if err := v.field.Up(ctx); err != nil {
 		return err
 	}
-	d.Say("the first report is there; 2 kB follow with cards that send once in %s", quickly)
+	d.Say("the first report is there; 2 kB follow with cards that send once in %s", shortPeriod)
 	text := "续报"
 	for _, m := range thin.Messages() {
-		if len(text)+len(m) < followUp {
+		if len(text)+len(m) < followUpSize {
 			text += " " + m
 		}
 	}
@@ -298,13 +306,13 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	if err := v.field.Send(ctx, sdk.NewID(), v.group, text, fusion.Priority); err != nil {
 		return err
 	}
-	at, err := v.arrives(ctx, 1, text, 4*time.Minute)
+	at, err := v.awaitText(ctx, 1, text, 4*time.Minute)
 	if err != nil {
 		return err
 	}
 	messages := 0
 	for _, x := range v.sky.Log()[before:] {
-		if x.From == villageCard && x.Reason == 0 && x.At.Before(at) {
+		if x.From == villageCard && x.Reason == beidouAccepted && x.At.Before(at) {
 			messages++
 		}
 	}
@@ -312,7 +320,7 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	d.Figure("follow_up_messages", float64(messages))
 	d.Figure("follow_up_s_scaled", at.Sub(began).Seconds())
 	harness.Sleep(ctx, 5*time.Second)
-	n, err := v.there(ctx, 1, text)
+	n, err := v.countText(ctx, 1, text)
 	d.Check("the follow-up is there once", "1", fmt.Sprint(n), n == 1)
 	return err
 }
@@ -336,7 +344,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	if err := admin.Call(ctx, http.MethodPost, "/calls/"+waiting.ID.String()+"/admit", map[string]any{"group": v.group}, nil); err != nil {
 		return err
 	}
-	says, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		return err
 	}
@@ -344,7 +352,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	ear.Record()
 	speaking, stop := context.WithCancel(ctx)
 	defer stop()
-	go v.speak(speaking, says)
+	go v.speak(speaking, sentence)
 	if err := v.Sites[1].Await(ctx, "the caller to be heard in the group", func() bool {
 		return ear.Count() > 0
 	}); err != nil {
@@ -352,12 +360,12 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	}
 	took := time.Since(answered)
 	// The first sentence may have begun earlier.
-	harness.Sleep(ctx, time.Duration(2*(says.Seconds()+callerRests)*float64(time.Second)))
+	harness.Sleep(ctx, time.Duration(2*(sentence.Seconds()+callerPause)*float64(time.Second)))
 	got, err := ear.Sound()
 	if err != nil {
 		return err
 	}
-	heard := hearing.ComparePatiently(says, got, hearing.Telephone())
+	heard := hearing.ComparePatiently(sentence, got, hearing.Telephone())
 	d.Check("the county's group hears what the caller says", "the sentence", heard.String(), heard.Heard())
 	select {
 	case <-call.Up:
@@ -370,21 +378,21 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	return harness.Pause(ctx, 2*time.Second) // so that later speech isn't mixed with the caller's
 }
 
-// kept checks that no card was asked to send before its period was over.
-func (v *village) kept(_ context.Context, d *harness.Drill) error {
+// checkCardPeriods checks that no card was asked to send before its period was over.
+func (v *village) checkCardPeriods(_ context.Context, d *harness.Drill) error {
 	last, broken, refused := make(map[uint32]time.Time), 0, 0
 	for _, x := range v.sky.Log() {
-		if x.Reason == 1 {
+		if x.Reason == beidouTooEarly {
 			refused++
 		}
-		period := quickly
-		if x.At.Before(v.scaled) {
+		period := shortPeriod
+		if x.At.Before(v.scaledAt) {
 			period = v.period
 		}
-		if x.Reason == 0 && !last[x.From].IsZero() && x.At.Sub(last[x.From]) < period {
+		if x.Reason == beidouAccepted && !last[x.From].IsZero() && x.At.Sub(last[x.From]) < period {
 			broken++
 		}
-		if x.Reason == 0 {
+		if x.Reason == beidouAccepted {
 			last[x.From] = x.At
 		}
 	}
@@ -393,30 +401,32 @@ func (v *village) kept(_ context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// fibre restores all wires. In the end the village's terminal, the province and the county must have the same
+// restoreLinks restores all wires. In the end the village's terminal, the province and the county must have the same
 // messages, each once, and all must be acknowledged.
-func (v *village) fibre(ctx context.Context, d *harness.Drill) error {
-	v.road.Heal()
+func (v *village) restoreLinks(ctx context.Context, d *harness.Drill) error {
+	v.villageLink.Heal()
 	if err := v.vehicle.fibreReturns(ctx); err != nil {
 		return err
 	}
-	at := [3]int{}
+	counts := [3]int{}
 	err := v.Sites[0].Await(ctx, "the same messages at the province and in the village", func() bool {
 		county, twice, err1 := delivery.Received(ctx, v.Sites[1].Nodes[0].Admin(), 0)
 		province, again, err2 := delivery.Received(ctx, v.Sites[0].Nodes[0].Admin(), 0)
 		village, more, err3 := v.field.All(ctx)
 		owes, err4 := v.field.Waiting(ctx)
-		at = [3]int{len(province), len(county), len(village)}
-		return errors.Join(err1, err2, err3, err4) == nil && owes+len(twice)+len(again)+more == 0 && len(province) == len(county) && len(village) == len(county)
+		counts = [3]int{len(province), len(county), len(village)}
+		return errors.Join(err1, err2, err3, err4) == nil &&
+			owes+len(twice)+len(again)+more == 0 && // nothing is left to send, and there are no duplicates
+			len(province) == len(county) && len(village) == len(county)
 	})
 	d.Check("the province, the county and the village have the same messages, each once, and nobody owes any",
-		"the same number", fmt.Sprint(at), err == nil)
+		"the same number", fmt.Sprint(counts), err == nil)
 	return nil
 }
 
 // speak writes the caller's sentence at the pace of speech, again and again with silence between.
-func (v *village) speak(ctx context.Context, says speech.Sound) {
-	frames := says.Resample(16000).Loop(callerRests, 60).Frames(16000)
-	// It ends with the call.
-	_ = harness.Paced(ctx, frames, func(_ int, f []int16) error { return binary.Write(v.said, binary.LittleEndian, f) })
+func (v *village) speak(ctx context.Context, sentence speech.Sound) {
+	frames := sentence.Resample(16000).Loop(callerPause, 60).Frames(16000)
+	// The error is ignored: writing stops when the call ends.
+	_ = harness.Paced(ctx, frames, func(_ int, f []int16) error { return binary.Write(v.callerAudio, binary.LittleEndian, f) })
 }

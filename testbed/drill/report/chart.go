@@ -11,10 +11,10 @@ import (
 
 // The sizes of the charts, in units of their view boxes.
 const (
-	wide    = 960.0
-	left    = 150.0
-	right   = 14.0
-	rowTall = 26.0
+	width     = 960.0
+	left      = 150.0 // margin
+	right     = 14.0  // margin
+	rowHeight = 26.0
 )
 
 // svg collects a drawing, and escapes all text.
@@ -29,8 +29,8 @@ func (s *svg) put(format string, args ...any) {
 	fmt.Fprintf(s, format, args...)
 }
 
-func (s *svg) done(height float64, what string) template.HTML {
-	return template.HTML(fmt.Sprintf(`<svg viewBox="0 0 %g %.0f" role="img" aria-label="%s">%s</svg>`, wide, height, template.HTMLEscapeString(what), s.String()))
+func (s *svg) html(height float64, label string) template.HTML {
+	return template.HTML(fmt.Sprintf(`<svg viewBox="0 0 %g %.0f" role="img" aria-label="%s">%s</svg>`, width, height, template.HTMLEscapeString(label), s.String()))
 }
 
 // end returns the last time that is shown.
@@ -42,8 +42,9 @@ func (p *Page) end() time.Duration {
 	return max(end, time.Second)
 }
 
+// x returns the horizontal coordinate of a time.
 func (p *Page) x(at time.Duration) float64 {
-	return left + (wide-left-right)*at.Seconds()/p.end().Seconds()
+	return left + (width-left-right)*at.Seconds()/p.end().Seconds()
 }
 
 // Timeline draws events above and links below, on the same time axis.
@@ -55,7 +56,7 @@ func (p *Page) Timeline() template.HTML {
 	var s svg
 	rows := placeRows(events, p.x)
 	top := 14 + 20*float64(slices.Max(append(rows, 0))+1)
-	bottom := top + rowTall*float64(len(p.Bands))
+	bottom := top + rowHeight*float64(len(p.Bands))
 	for i, e := range events {
 		x, y := p.x(e.At), 12+20*float64(rows[i])
 		kind := "event"
@@ -66,8 +67,8 @@ func (p *Page) Timeline() template.HTML {
 			x, x, y, bottom, kind, e.What, x, y, x, y+4, i+1)
 	}
 	for i, b := range p.Bands {
-		y := top + rowTall*float64(i)
-		s.put(`<text class="name" x="%.1f" y="%.1f">%s</text>`, left-8, y+15, short(b.Name, 11))
+		y := top + rowHeight*float64(i)
+		s.put(`<text class="name" x="%.1f" y="%.1f">%s</text>`, left-8, y+15, truncate(b.Name, 11))
 		for _, span := range b.Spans {
 			to := span.To
 			if to == 0 {
@@ -81,12 +82,12 @@ func (p *Page) Timeline() template.HTML {
 		}
 	}
 	p.axis(&s, bottom+4)
-	return s.done(bottom+24, "时间线")
+	return s.html(bottom+24, "时间线")
 }
 
-func short(text string, most int) string {
-	if r := []rune(text); len(r) > most {
-		return string(r[:most-1]) + "…"
+func truncate(text string, limit int) string {
+	if r := []rune(text); len(r) > limit {
+		return string(r[:limit-1]) + "…"
 	}
 	return text
 }
@@ -109,7 +110,7 @@ func placeRows(events []Event, x func(time.Duration) float64) []int {
 // axis draws the time axis.
 func (p *Page) axis(s *svg, y float64) {
 	step := niceStep(p.end().Seconds(), 8, []float64{1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200})
-	s.put(`<line class="axis" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/>`, left, wide-right, y, y)
+	s.put(`<line class="axis" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/>`, left, width-right, y, y)
 	for t := 0.0; t <= p.end().Seconds(); t += step {
 		at := time.Duration(t * float64(time.Second))
 		s.put(`<line class="axis" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/><text class="tick" x="%.1f" y="%.1f">%s</text>`, p.x(at), p.x(at), y, y+4, p.x(at), y+16, fmt.Sprintf("%d:%02d", int(t)/60, int(t)%60))
@@ -138,13 +139,13 @@ func (p *Page) Curves() template.HTML {
 	if top == 0 {
 		return ""
 	}
-	const tall = 170.0
+	const height = 170.0
 	var s svg
 	step := niceStep(top, 4, decades())
 	ceiling := math.Ceil(top/step) * step
-	y := func(v float64) float64 { return tall - (tall-14)*v/ceiling }
+	y := func(v float64) float64 { return height - (height-14)*v/ceiling }
 	for v := 0.0; v <= ceiling; v += step {
-		s.put(`<line class="grid" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/><text class="name" x="%.1f" y="%.1f">%s</text>`, left, wide-right, y(v), y(v), left-8, y(v)+4, number(v))
+		s.put(`<line class="grid" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/><text class="name" x="%.1f" y="%.1f">%s</text>`, left, width-right, y(v), y(v), left-8, y(v)+4, number(v))
 	}
 	for i, l := range p.Lines {
 		var points strings.Builder
@@ -152,12 +153,13 @@ func (p *Page) Curves() template.HTML {
 			fmt.Fprintf(&points, "%.1f,%.1f ", p.x(x.At), y(x.Value))
 		}
 		s.put(`<polyline class="line c%d" points="%s"/>`, i%6, points.String())
-		s.put(`<text class="key c%d" x="%.1f" y="%.1f">%s</text>`, i%6, left+10+float64(i%4)*200, 24+float64(i/4)*16, "— "+short(l.Name, 12))
+		s.put(`<text class="key c%d" x="%.1f" y="%.1f">%s</text>`, i%6, left+10+float64(i%4)*200, 24+float64(i/4)*16, "— "+truncate(l.Name, 12))
 	}
-	p.axis(&s, tall)
-	return s.done(tall+20, "积压")
+	p.axis(&s, height)
+	return s.html(height+20, "积压")
 }
 
+// decades returns the axis steps 1, 2, 5, 10, 20, 50 and so on.
 func decades() []float64 {
 	var out []float64
 	for d := 1.0; d < 1e9; d *= 10 {
@@ -176,42 +178,42 @@ func (s Spread) Chart() template.HTML {
 	if len(s.Values) == 0 {
 		return ""
 	}
-	const tall, bins = 110.0, 40
+	const height, bins = 110.0, 40
 	sorted := slices.Sorted(slices.Values(s.Values))
-	most := max(sorted[len(sorted)-1], 1e-9) * 1.05
-	shown := s.Limit > 0 && s.Limit < 4*most
-	if shown {
-		most = max(most, s.Limit*1.05)
+	axisMax := max(sorted[len(sorted)-1], 1e-9) * 1.05
+	showLimit := s.Limit > 0 && s.Limit < 4*axisMax
+	if showLimit {
+		axisMax = max(axisMax, s.Limit*1.05)
 	}
 	var counts [bins]int
 	for _, v := range sorted {
-		counts[min(int(max(v, 0)/most*bins), bins-1)]++
+		counts[min(int(max(v, 0)/axisMax*bins), bins-1)]++
 	}
-	high := float64(slices.Max(counts[:]))
-	x := func(v float64) float64 { return 14 + (wide-28)*v/most }
+	maxCount := float64(slices.Max(counts[:]))
+	x := func(v float64) float64 { return 14 + (width-28)*v/axisMax }
 	var out svg
 	for i, n := range counts {
 		if n > 0 {
-			h := max(tall*0.75*float64(n)/high, 2)
-			out.put(`<rect class="bar" x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>%d</title></rect>`, x(most*float64(i)/bins)+1, tall-h, (wide-28)/bins-2, h, n)
+			h := max(height*0.75*float64(n)/maxCount, 2)
+			out.put(`<rect class="bar" x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>%d</title></rect>`, x(axisMax*float64(i)/bins)+1, height-h, (width-28)/bins-2, h, n)
 		}
 	}
-	out.put(`<line class="axis" x1="14" x2="%.1f" y1="%.1f" y2="%.1f"/>`, wide-14, tall, tall)
-	step := niceStep(most, 8, append([]float64{0.1, 0.2, 0.5}, decades()...))
-	for v := 0.0; v <= most; v += step {
-		out.put(`<text class="tick" x="%.1f" y="%.1f">%s</text>`, x(v), tall+14, number(v))
+	out.put(`<line class="axis" x1="14" x2="%.1f" y1="%.1f" y2="%.1f"/>`, width-14, height, height)
+	step := niceStep(axisMax, 8, append([]float64{0.1, 0.2, 0.5}, decades()...))
+	for v := 0.0; v <= axisMax; v += step {
+		out.put(`<text class="tick" x="%.1f" y="%.1f">%s</text>`, x(v), height+14, number(v))
 	}
 	mark := func(kind, text string, v, y float64) {
 		anchor, dx := "start", 4.0
-		if x(v) > wide-190 {
+		if x(v) > width-190 {
 			anchor, dx = "end", -4
 		}
-		out.put(`<line class="%s" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/><text class="%s" text-anchor="%s" x="%.1f" y="%.1f">%s</text>`, kind, x(v), x(v), y-8, tall, kind, anchor, x(v)+dx, y, text)
+		out.put(`<line class="%s" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"/><text class="%s" text-anchor="%s" x="%.1f" y="%.1f">%s</text>`, kind, x(v), x(v), y-8, height, kind, anchor, x(v)+dx, y, text)
 	}
 	mark("p50", "中位 "+number(quantile(sorted, 0.5))+" "+s.Unit, quantile(sorted, 0.5), 10)
 	mark("p95", "95 % "+number(quantile(sorted, 0.95))+" "+s.Unit, quantile(sorted, 0.95), 24)
-	if shown {
+	if showLimit {
 		mark("limit", "限值 "+number(s.Limit)+" "+s.Unit, s.Limit, 38)
 	}
-	return out.done(tall+20, s.Name)
+	return out.html(height+20, s.Name)
 }

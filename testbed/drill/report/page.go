@@ -20,7 +20,7 @@ type Page struct {
 	Passed bool
 	Began  time.Time
 	Took   time.Duration
-	Ran    string   // the machine
+	Ran    string   // describes the machine that the drill ran on
 	Notes  []string // what a reader must know about the results: what was scaled, what is emulated
 
 	Checks  []Check
@@ -29,7 +29,7 @@ type Page struct {
 	Bands   []Band
 	Lines   []Line
 	Spreads []Spread
-	Pace    float64 // story seconds in a real one; 0 or 1: there is no story time, and events have no Story
+	Pace    float64 // story seconds per real second; 0 or 1: there is no story time, and events have no Story
 }
 
 // Check is one comparison.

@@ -45,7 +45,7 @@ func TestPageIsCompleteAndEscaped(t *testing.T) {
 		}
 	}
 	if out.Len() > 100_000 {
-		t.Errorf("%d octets are much to mail", out.Len())
+		t.Errorf("the page has %d octets, too many to mail", out.Len())
 	}
 }
 
@@ -61,11 +61,12 @@ func TestDrawingsAreWellFormed(t *testing.T) {
 			}
 		}
 	}
+	// A page without data can be written, and has no drawings.
 	empty := &report.Page{Name: "nothing"}
 	if err := empty.Write(io.Discard); err != nil {
 		t.Error(err)
 	}
 	if empty.Timeline()+empty.Curves()+(report.Spread{}).Chart() != "" {
-		t.Error("nothing is drawn as something")
+		t.Error("a chart without data isn't empty")
 	}
 }

@@ -19,7 +19,7 @@ type grpc struct {
 }
 
 const (
-	grpcPrefix = 5       // a flag and the length
+	grpcPrefix = 5       // octets before each message: the compression flag and the length
 	maxGRPC    = 4 << 20 // octets of an answer
 )
 

@@ -21,39 +21,40 @@ type NATS struct {
 	conns []*natsConn // in order of node
 }
 
-// StartNATS starts a node for each place. Program is a path, or a name that is looked up.
+// StartNATS starts a node for each folder of p.Data. The program is a path, or a name in $PATH. ctx limits
+// the start, and the nodes run until life ends.
 func StartNATS(ctx, life context.Context, program string, p Places) (*NATS, error) {
-	binary, version, err := look(ctx, program)
+	binary, version, err := findProgram(ctx, program)
 	if err != nil {
 		return nil, err
 	}
 	n := &NATS{cluster: cluster{version: version}}
-	told := syncs(n.version)
-	if told {
+	syncAlways := supportsSyncAlways(n.version)
+	if syncAlways {
 		n.version += ", sync_interval: always"
 	} else {
 		n.version += ", its folders synchronous (chattr +S)"
 		for _, data := range p.Data {
-			if err := synchronous(data); err != nil {
+			if err := makeSynchronous(data); err != nil {
 				return nil, err
 			}
 		}
 	}
-	if err := n.start(ctx, life, binary, told, p); err != nil {
+	if err := n.start(ctx, life, binary, syncAlways, p); err != nil {
 		n.Close()
 		return nil, n.explain(err)
 	}
 	return n, nil
 }
 
-// syncs reports whether a version knows sync_interval: always, which came with 2.10.
-func syncs(version string) bool {
+// supportsSyncAlways reports whether a version knows sync_interval: always, which came with 2.10.
+func supportsSyncAlways(version string) bool {
 	var major, minor int
 	_, err := fmt.Sscanf(version[strings.LastIndexByte(version, 'v')+1:], "%d.%d", &major, &minor)
 	return err == nil && (major > 2 || major == 2 && minor >= 10)
 }
 
-func (n *NATS) start(ctx, life context.Context, binary string, told bool, p Places) error {
+func (n *NATS) start(ctx, life context.Context, binary string, syncAlways bool, p Places) error {
 	id, err := newIdentity(p.Dir)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func (n *NATS) start(ctx, life context.Context, binary string, told bool, p Plac
 	client, route := ports[:len(p.Data)], ports[len(p.Data):]
 	for i, data := range p.Data {
 		file := filepath.Join(p.Dir, fmt.Sprintf("nats%d.conf", i))
-		if err := os.WriteFile(file, []byte(natsConfig(i, data, client[i], route, told, id)), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(natsConfig(i, data, client[i], route, syncAlways, id)), 0o600); err != nil {
 			return err
 		}
 		process, err := peer.StartProcess(life, p.Dir, nil, binary, "-c", file)
@@ -89,10 +90,10 @@ func (n *NATS) start(ctx, life context.Context, binary string, told bool, p Plac
 	return n.makeStream(ctx)
 }
 
-func natsConfig(i int, data string, port int, route []int, told bool, id *identity) string {
+func natsConfig(i int, data string, port int, route []int, syncAlways bool, id *identity) string {
 	tls := fmt.Sprintf("tls { cert_file: %q, key_file: %q, ca_file: %q }", id.cert, id.key, id.cert)
 	sync := ""
-	if told {
+	if syncAlways {
 		sync = "sync_interval: always"
 	}
 	var routes []string

@@ -15,13 +15,13 @@ import (
 )
 
 // natsConn is one connection with the NATS client protocol (docs.nats.io, "Client protocol"). Requests share
-// it, and don't wait for each other. What they write is sent together.
+// it, and don't wait for each other. Their writes are batched.
 type natsConn struct {
-	conn net.Conn
-	in   *bufio.Reader
-	out  chan []byte
-	dead chan struct{}
-	once sync.Once
+	conn   net.Conn
+	in     *bufio.Reader
+	out    chan []byte
+	closed chan struct{}
+	once   sync.Once
 
 	mu      sync.Mutex
 	next    uint64
@@ -31,7 +31,7 @@ type natsConn struct {
 // inbox is the subject for answers: inbox.NUMBER.
 const inbox = "_INBOX.guantong"
 
-const maxNATS = 1 << 20 // octets of a message; the server has the same limit
+const maxNATSMessage = 1 << 20 // octets of a message; the server has the same limit
 
 func dialNATS(ctx context.Context, address string, tc *tls.Config) (*natsConn, error) {
 	var d net.Dialer
@@ -53,7 +53,7 @@ func dialNATS(ctx context.Context, address string, tc *tls.Config) (*natsConn, e
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("nats: %w", err), plain.Close())
 	}
-	c := &natsConn{conn: conn, in: bufio.NewReaderSize(conn, 64<<10), out: make(chan []byte, 1024), dead: make(chan struct{}), waiting: make(map[uint64]chan []byte)}
+	c := &natsConn{conn: conn, in: bufio.NewReaderSize(conn, 64<<10), out: make(chan []byte, 1024), closed: make(chan struct{}), waiting: make(map[uint64]chan []byte)}
 	if _, err := fmt.Fprintf(conn, "CONNECT {\"verbose\":false,\"pedantic\":false,\"tls_required\":true,\"headers\":true,\"no_responders\":true,\"lang\":\"go\",\"protocol\":1}\r\nSUB %s.* 1\r\nPING\r\n", inbox); err != nil {
 		return nil, errors.Join(fmt.Errorf("nats: %w", err), conn.Close())
 	}
@@ -76,7 +76,7 @@ func (c *natsConn) line() (string, error) {
 }
 
 func (c *natsConn) close() {
-	c.once.Do(func() { close(c.dead) })
+	c.once.Do(func() { close(c.closed) })
 	_ = c.conn.Close() // ends read
 }
 
@@ -92,7 +92,7 @@ func (c *natsConn) write() {
 			if len(c.out) == 0 && out.Flush() != nil {
 				return
 			}
-		case <-c.dead:
+		case <-c.closed:
 			return
 		}
 	}
@@ -109,7 +109,7 @@ func (c *natsConn) read() {
 		case "PING":
 			c.out <- []byte("PONG\r\n")
 		case "MSG", "HMSG":
-			if c.message(strings.Fields(rest)) != nil {
+			if c.readMessage(strings.Fields(rest)) != nil {
 				return
 			}
 		case "-ERR":
@@ -118,17 +118,17 @@ func (c *natsConn) read() {
 	}
 }
 
-// message reads the body of MSG subject sid [reply] octets, and passes it to the waiting request. HMSG has
+// readMessage reads the body of MSG subject sid [reply] octets, and passes it to the waiting request. HMSG has
 // the length of the headers before the last number.
-func (c *natsConn) message(words []string) error {
+func (c *natsConn) readMessage(words []string) error {
 	if len(words) < 3 {
 		return errors.New("nats: a short MSG")
 	}
 	size, err := strconv.Atoi(words[len(words)-1])
-	if err != nil || size < 0 || size > maxNATS {
+	if err != nil || size < 0 || size > maxNATSMessage {
 		return fmt.Errorf("nats: MSG of %q octets", words[len(words)-1])
 	}
-	body := make([]byte, size+2)
+	body := make([]byte, size+2) // with the closing CRLF
 	if _, err := io.ReadFull(c.in, body); err != nil {
 		return err
 	}
@@ -137,22 +137,22 @@ func (c *natsConn) message(words []string) error {
 		return nil // not an answer to us
 	}
 	c.mu.Lock()
-	got := c.waiting[number]
+	reply := c.waiting[number]
 	delete(c.waiting, number)
 	c.mu.Unlock()
-	if got != nil {
-		got <- body[:size]
+	if reply != nil {
+		reply <- body[:size]
 	}
 	return nil
 }
 
 // request publishes a message with a subject for the answer, and waits for the answer.
 func (c *natsConn) request(ctx context.Context, subject string, body []byte) ([]byte, error) {
-	got := make(chan []byte, 1)
+	reply := make(chan []byte, 1)
 	c.mu.Lock()
 	c.next++
 	number := c.next
-	c.waiting[number] = got
+	c.waiting[number] = reply
 	c.mu.Unlock()
 	b := make([]byte, 0, len(body)+96)
 	b = append(append(append(b, "PUB "...), subject...), " "+inbox+"."...)
@@ -161,13 +161,13 @@ func (c *natsConn) request(ctx context.Context, subject string, body []byte) ([]
 	b = append(append(b, body...), "\r\n"...)
 	select {
 	case c.out <- b:
-	case <-c.dead:
+	case <-c.closed:
 		return nil, errors.New("nats: the connection ended")
 	}
 	select {
-	case raw := <-got:
+	case raw := <-reply:
 		return raw, nil
-	case <-c.dead:
+	case <-c.closed:
 		return nil, errors.New("nats: the connection ended")
 	case <-ctx.Done():
 		c.mu.Lock()

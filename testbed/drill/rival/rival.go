@@ -44,9 +44,9 @@ type Places struct {
 	Data []string // one for each node; they must exist
 }
 
-// synchronous sets an attribute of a folder (chattr +S) that new files inherit: each write to them returns
+// makeSynchronous sets an attribute of a folder (chattr +S) that new files inherit: each write to them returns
 // only when it is on the disk.
-func synchronous(folder string) error {
+func makeSynchronous(folder string) error {
 	f, err := os.Open(folder)
 	if err != nil {
 		return fmt.Errorf("rival: synchronous: %w", err)
@@ -65,16 +65,16 @@ func synchronous(folder string) error {
 // syncFlag is FS_SYNC_FL of include/uapi/linux/fs.h.
 const syncFlag = 0x8
 
-// look finds a program, and returns its path and the first line that it prints for --version.
-func look(ctx context.Context, program string) (path, version string, err error) {
+// findProgram finds a program, and returns its path and the first line that it prints for --version.
+func findProgram(ctx context.Context, program string) (path, version string, err error) {
 	if path, err = exec.LookPath(program); err != nil {
 		return "", "", fmt.Errorf("%w: %w", ErrNotInstalled, err)
 	}
-	said, err := exec.CommandContext(ctx, path, "--version").Output()
+	output, err := exec.CommandContext(ctx, path, "--version").Output()
 	if err != nil {
 		return "", "", fmt.Errorf("rival: %s: %w", program, err)
 	}
-	version, _, _ = strings.Cut(strings.TrimSpace(string(said)), "\n")
+	version, _, _ = strings.Cut(strings.TrimSpace(string(output)), "\n")
 	return path, version, nil
 }
 

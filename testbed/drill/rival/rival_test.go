@@ -12,8 +12,8 @@ import (
 
 func TestSyncs(t *testing.T) {
 	for v, want := range map[string]bool{"nats-server: v2.9.10": false, "nats-server: v2.10.0": true, "nats-server: v3.0.1": true, "": false, "vx": false} {
-		if syncs(v) != want {
-			t.Errorf("%q", v)
+		if supportsSyncAlways(v) != want {
+			t.Errorf("wrong result for version %q", v)
 		}
 	}
 }
@@ -24,7 +24,7 @@ func FuzzProtoField(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte, field uint64) {
 		got, _ := protoField(b, field)
 		if got != nil && !bytes.Contains(b, got) {
-			t.Error("octets that are not there")
+			t.Error("protoField returned octets that aren't in the input")
 		}
 	})
 }

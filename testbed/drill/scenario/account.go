@@ -16,58 +16,58 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// book records what was done in a drill, so that it can be checked at the end. It is safe for concurrent use.
-type book struct {
+// tally records what was done in a drill, so that it can be checked at the end. It is safe for concurrent use.
+type tally struct {
 	*delivery.Ledger
 
-	mu       sync.Mutex
-	last     int
-	alarms   map[fusion.ID]raised
-	deaf     map[string]bool
-	disputed map[string]bool // groups
-	values   map[string][]float64
-	denied   int
+	mu         sync.Mutex
+	lastNumber int
+	alarms     map[fusion.ID]raisedAlarm
+	deaf       map[string]bool      // people whose telephone didn't hear a burst
+	disputed   map[string]bool      // groups whose home site was in doubt
+	values     map[string][]float64 // measurements, by the name of their series
+	denied     int                  // failed attempts to talk
 }
 
-// raised is an alarm that was raised.
-type raised struct {
-	at, group string
-	over      bool // ended while its site was cut off
+type raisedAlarm struct {
+	site, group string
+	ended       bool // ended while its site was cut off
 }
 
-func newBook() *book {
-	return &book{Ledger: delivery.New(), alarms: make(map[fusion.ID]raised), deaf: make(map[string]bool), disputed: make(map[string]bool), values: make(map[string][]float64)}
+func newTally() *tally {
+	return &tally{Ledger: delivery.New(), alarms: make(map[fusion.ID]raisedAlarm), deaf: make(map[string]bool),
+		disputed: make(map[string]bool), values: make(map[string][]float64)}
 }
 
-func (b *book) note(f func()) {
+func (b *tally) locked(f func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	f()
 }
 
-func (b *book) number() (n int)         { b.note(func() { b.last++; n = b.last }); return n }
-func (b *book) isDeaf(phone string)     { b.note(func() { b.deaf[phone] = true }) }
-func (b *book) isDisputed(group string) { b.note(func() { b.disputed[group] = true }) }
-func (b *book) refused()                { b.note(func() { b.denied++ }) }
-func (b *book) add(name string, v float64) {
-	b.note(func() { b.values[name] = append(b.values[name], v) })
+func (b *tally) nextNumber() (n int)       { b.locked(func() { b.lastNumber++; n = b.lastNumber }); return n }
+func (b *tally) markDeaf(phone string)     { b.locked(func() { b.deaf[phone] = true }) }
+func (b *tally) markDisputed(group string) { b.locked(func() { b.disputed[group] = true }) }
+func (b *tally) countDenied()              { b.locked(func() { b.denied++ }) }
+func (b *tally) add(name string, v float64) {
+	b.locked(func() { b.values[name] = append(b.values[name], v) })
 }
-func (b *book) alarm(id fusion.ID, at, group string, over bool) {
-	b.note(func() { b.alarms[id] = raised{at, group, over} })
+func (b *tally) addAlarm(id fusion.ID, site, group string, ended bool) {
+	b.locked(func() { b.alarms[id] = raisedAlarm{site, group, ended} })
 }
 
-// account checks at every site that it has everything that was said, written and sent in its groups, and
+// evaluate checks at every site that it has everything that was said, written and sent in its groups, and
 // compares the figures with the limits.
-func (p *player) account(ctx context.Context) error {
+func (p *player) evaluate(ctx context.Context) error {
 	figures := map[string]float64{
-		"calls_refused": float64(p.took.denied), "phones_deaf": float64(len(p.took.deaf)), "groups_without_an_owner": float64(p.ownerless(ctx)),
+		"calls_refused": float64(p.tally.denied), "phones_deaf": float64(len(p.tally.deaf)), "groups_without_an_owner": float64(p.ownerless(ctx)),
 	}
 	if err := errors.Join(p.countEntries(ctx, figures), p.countAlarms(ctx, figures)); err != nil {
 		return err
 	}
 	for name, q := range map[string]struct {
-		of string
-		at float64
+		series   string
+		quantile float64
 	}{
 		"access_ms_p50": {"access", 0.5}, "access_ms_p95": {"access", 0.95}, "write_ms_p95": {"write", 0.95}, "merge_s": {"merge_s", 1},
 		"caught_up_s": {"caught_up_s", 1}, "recordings_s": {"recordings_s", 1}, "recordings_share": {"recordings_share", 1}, "restart_s": {"restart", 1},
@@ -75,16 +75,16 @@ func (p *player) account(ctx context.Context) error {
 		"roll_called": {"roll_called", 1}, "roll_minutes": {"roll_minutes", 1}, "roll_wrong": {"roll_wrong", 1}, "entries_per_s": {"entries_per_s", 0},
 		"caught_up_cpu_s": {"caught_up_cpu_s", 1},
 	} {
-		if values := p.took.values[q.of]; len(values) > 0 {
-			figures[name] = hearing.Quantile(values, q.at)
+		if values := p.tally.values[q.series]; len(values) > 0 {
+			figures[name] = hearing.Quantile(values, q.quantile)
 		}
 	}
-	p.hold(figures)
+	p.reportFigures(figures)
 	return nil
 }
 
-// hold records the figures, and the checks that the scenario asks for.
-func (p *player) hold(figures map[string]float64) {
+// reportFigures records the figures, and the checks that the scenario asks for.
+func (p *player) reportFigures(figures map[string]float64) {
 	limits := make(map[string]float64)
 	for _, name := range slices.Sorted(maps.Keys(figures)) {
 		if p.Names[name] != "" || len(p.Names) == 0 {
@@ -92,18 +92,18 @@ func (p *player) hold(figures map[string]float64) {
 		}
 	}
 	for _, c := range p.Checks {
-		v, there := figures[c.Figure]
+		v, ok := figures[c.Figure]
 		got := fmt.Sprintf("%.4g", v)
-		if !there {
+		if !ok {
 			got = "nothing: the timeline does not have it"
 		}
 		if c.Most != nil {
 			limits[c.Figure] = *c.Most
 		}
-		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got, there && (c.Most == nil || v <= *c.Most) && (c.Least == nil || v >= *c.Least))
+		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got, ok && (c.Most == nil || v <= *c.Most) && (c.Least == nil || v >= *c.Least))
 	}
-	p.Book.Spread("按键到准许发言", "毫秒", p.took.values["access"], limits["access_ms_p95"])
-	p.Book.Spread("本地消息确认", "毫秒", p.took.values["write"], limits["write_ms_p95"])
+	p.Book.Spread("按键到准许发言", "毫秒", p.tally.values["access"], limits["access_ms_p95"])
+	p.Book.Spread("本地消息确认", "毫秒", p.tally.values["write"], limits["write_ms_p95"])
 }
 
 // String returns the limit as text.
@@ -120,15 +120,15 @@ func (c Check) String() string {
 // countEntries compares what each site has with what was written, sent and said in its groups.
 func (p *player) countEntries(ctx context.Context, figures map[string]float64) error {
 	for name, kind := range map[string]delivery.Kind{"messages": delivery.Message, "photos": delivery.File, "bursts": delivery.Burst} {
-		figures[name] = float64(p.took.Count(kind))
+		figures[name] = float64(p.tally.Count(kind))
 	}
 	for _, name := range []string{"lost", "photos_lost", "bursts_lost", "doubled", "bursts_doubled", "still_owed", "out_of_order"} {
 		figures[name] = 0
 	}
 	missing := make(map[string]bool) // photos
 	for _, s := range p.Sites {
-		here := func(e delivery.Entry) bool { return p.has(p.groupNamed(e.To), s.Name) }
-		found, err := p.took.Audit(ctx, p.desk(s.Name).Admin(), delivery.Scope{Here: here})
+		here := func(e delivery.Entry) bool { return p.groupIsAt(p.groupNamed(e.To), s.Name) }
+		found, err := p.tally.Audit(ctx, p.firstNode(s.Name).Admin(), delivery.Scope{Here: here})
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.Name, err)
 		}
@@ -141,7 +141,7 @@ func (p *player) countEntries(ctx context.Context, figures map[string]float64) e
 		owed, _ := p.waiting(ctx, s.Name)
 		for name, n := range map[string]int{
 			"lost": found.Count(delivery.Message), "photos_lost": found.Count(delivery.File), "bursts_lost": found.Count(delivery.Burst),
-			"doubled": len(found.Twice), "bursts_doubled": len(found.TwiceSaid), "still_owed": owed, "out_of_order": p.disorder(s.Name, found.Messages),
+			"doubled": len(found.Twice), "bursts_doubled": len(found.TwiceSaid), "still_owed": owed, "out_of_order": p.countOutOfOrder(s.Name, found.Messages),
 		} {
 			figures[name] += float64(n)
 		}
@@ -150,19 +150,19 @@ func (p *player) countEntries(ctx context.Context, figures map[string]float64) e
 	return nil
 }
 
-// disorder returns how many messages of other sites came to a site behind less urgent ones, if all of them
-// were written before the links came back.
-func (p *player) disorder(site string, all map[fusion.ID]state.Message) (n int) {
-	var came []state.Message
-	for _, e := range p.took.Entries() {
+// countOutOfOrder returns how many messages of other sites reached a site right after a less urgent one.
+// The figure is meaningful only if all of them were written before the links came back.
+func (p *player) countOutOfOrder(site string, all map[fusion.ID]state.Message) (n int) {
+	var arrived []state.Message
+	for _, e := range p.tally.Entries() {
 		id, err := fusion.ParseID(e.ID)
-		if m, there := all[id]; err == nil && there && m.From.Site() != p.siteNumber(site) {
-			came = append(came, m)
+		if m, ok := all[id]; err == nil && ok && m.From.Site() != p.siteNumber(site) {
+			arrived = append(arrived, m)
 		}
 	}
-	slices.SortFunc(came, func(a, b state.Message) int { return cmp.Compare(a.Seq, b.Seq) })
-	for i := 1; i < len(came); i++ {
-		if came[i].Precedence.Above(came[i-1].Precedence) {
+	slices.SortFunc(arrived, func(a, b state.Message) int { return cmp.Compare(a.Seq, b.Seq) })
+	for i := 1; i < len(arrived); i++ {
+		if arrived[i].Precedence.Above(arrived[i-1].Precedence) {
 			n++
 		}
 	}
@@ -172,12 +172,12 @@ func (p *player) disorder(site string, all map[fusion.ID]state.Message) (n int) 
 // countAlarms checks the alarms at the sites that didn't raise them. Alarms that ended while their site was
 // cut off must not ring elsewhere.
 func (p *player) countAlarms(ctx context.Context, figures map[string]float64) error {
-	if len(p.took.alarms) == 0 {
+	if len(p.tally.alarms) == 0 {
 		return nil
 	}
 	wrong, ringing := 0, 0
 	for _, s := range p.Sites {
-		list, err := peer.List[state.Alert](ctx, p.desk(s.Name).Admin(), "/alerts?limit=500")
+		list, err := peer.List[state.Alert](ctx, p.firstNode(s.Name).Admin(), "/alerts?limit=500")
 		if err != nil {
 			return err
 		}
@@ -185,15 +185,15 @@ func (p *player) countAlarms(ctx context.Context, figures map[string]float64) er
 		for _, a := range list {
 			states[a.ID] = a.State
 		}
-		for id, a := range p.took.alarms {
-			if a.at == s.Name || !p.has(a.group, s.Name) {
+		for id, a := range p.tally.alarms {
+			if a.site == s.Name || !p.groupIsAt(a.group, s.Name) {
 				continue
 			}
 			rings := states[id] == state.AlertRaised
 			if rings {
 				ringing++
 			}
-			if _, known := states[id]; !known || rings == a.over {
+			if _, known := states[id]; !known || rings == a.ended {
 				wrong++
 			}
 		}

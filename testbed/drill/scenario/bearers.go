@@ -18,6 +18,7 @@ type Bearer struct {
 // Bearers returns the kinds of links that a scenario can name.
 func Bearers() map[string]Bearer {
 	const mbit = 1_000_000
+	// Delay and jitter are given in ms.
 	shape := func(rate int64, delay, jitter time.Duration, loss float64) link.Shape {
 		s := link.Shape{Rate: rate, Delay: delay * time.Millisecond, Jitter: jitter * time.Millisecond}
 		if loss > 0 {

@@ -34,30 +34,30 @@ type actor struct {
 	heard atomic.Int64 // packets
 }
 
-func (a *actor) leave() {
+func (a *actor) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.rise()
+	a.closeSession()
 	if a.phone != nil {
 		a.phone.Close()
 		a.phone = nil
 	}
 }
 
-// rise ends the session at the console. The caller holds mu.
-func (a *actor) rise() {
+// closeSession ends the session at the console. The caller holds mu.
+func (a *actor) closeSession() {
 	if a.speaker != nil {
 		a.speaker.Close()
 		a.speaker = nil
 	}
 }
 
-// found creates a group at its home site, and shares it.
-func (p *player) found(ctx context.Context, g Group) error {
+// createGroup creates a group at its home site, and shares it.
+func (p *player) createGroup(ctx context.Context, g Group) error {
 	n := p.groupNumber(g.Name)
-	made := state.Group{Number: n, Name: g.Name, Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: true}
-	err := delivery.Patiently(ctx, func(one context.Context) error {
-		return p.desk(g.Home).Admin().Call(one, http.MethodPut, "/groups/"+n.String(), made, nil)
+	group := state.Group{Number: n, Name: g.Name, Kind: state.TalkGroup, Priority: 3, Precedence: fusion.Routine, Open: true}
+	err := delivery.Patiently(ctx, func(attempt context.Context) error {
+		return p.firstNode(g.Home).Admin().Call(attempt, http.MethodPut, "/groups/"+n.String(), group, nil)
 	})
 	if err != nil || len(g.With) == 0 {
 		return err
@@ -69,11 +69,11 @@ func (p *player) found(ctx context.Context, g Group) error {
 	return p.fed.Share(ctx, n, with)
 }
 
-// seat creates a person's unit, with a login or a telephone. The telephone calls its group.
-func (p *player) seat(ctx context.Context, i int, x Person) (err error) {
+// createPerson creates a person's unit, with a login or a telephone. The telephone calls its group.
+func (p *player) createPerson(ctx context.Context, i int, x Person) (err error) {
 	a := &actor{Person: x, unit: fusion.NewNumber(p.siteNumber(x.At), uint16(201+i))}
-	n := p.desk(x.At)
-	p.cast[x.Name] = a
+	n := p.firstNode(x.At)
+	p.actors[x.Name] = a
 	if !x.Phone {
 		a.account, err = federation.AddUser(ctx, n.Server, n.Admin(), x.Name, a.unit, fusion.Dispatcher)
 		return err
@@ -81,11 +81,11 @@ func (p *player) seat(ctx context.Context, i int, x Person) (err error) {
 	if a.account, err = federation.AddPhone(ctx, n.Admin(), x.Name, a.unit); err != nil {
 		return err
 	}
-	return p.ring(ctx, i, a)
+	return p.connectTelephone(ctx, i, a)
 }
 
-// ring registers a telephone, and calls its group.
-func (p *player) ring(ctx context.Context, i int, a *actor) (err error) {
+// connectTelephone registers a telephone, and calls its group.
+func (p *player) connectTelephone(ctx context.Context, i int, a *actor) (err error) {
 	rings, number := time.Duration(0), ""
 	if a.Away {
 		rings = telephones.Never
@@ -95,15 +95,15 @@ func (p *player) ring(ctx context.Context, i int, a *actor) (err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	a.phone, err = telephones.Connect(ctx, p.desk(a.At).SIP, number, telephones.Config{
+	a.phone, err = telephones.Connect(ctx, p.firstNode(a.At).SIP, number, telephones.Config{
 		Rings: rings, Local: load.Address(3200 + i), User: a.account.User, Password: a.account.Password, Heard: func(time.Time, []byte) { a.heard.Add(1) },
 	})
 	return err
 }
 
-// introduce makes everybody a member of their group, and waits until all sites that share it know the
+// addMembers makes everybody a member of their group, and waits until all sites that share it know the
 // members.
-func (p *player) introduce(ctx context.Context) error {
+func (p *player) addMembers(ctx context.Context) error {
 	for _, x := range p.People {
 		if x.Group == "" {
 			continue
@@ -117,22 +117,22 @@ func (p *player) introduce(ctx context.Context) error {
 	return p.until(wait, "all sites to know the people of their groups", func() (bool, string) { return p.agreed(wait) })
 }
 
-// setClock makes the clocks of a site wrong, if the scenario wants that.
+// setClock skews the clocks of a site's nodes, if the scenario asks for that.
 func (p *player) setClock(site string) error {
 	i := slices.IndexFunc(p.Sites, func(s Site) bool { return s.Name == site })
-	by := p.Sites[i].Clock
-	if by == 0 {
+	offset := p.Sites[i].Clock
+	if offset == 0 {
 		return nil
 	}
 	if !skew.Able() {
 		return errors.New("the clocks of processes cannot be made wrong on this machine")
 	}
 	for _, n := range p.siteNamed(site).Nodes {
-		if err := n.Jump(by); err != nil {
+		if err := n.Jump(offset); err != nil {
 			return err
 		}
 	}
-	p.Book.Say("the clock of %s is wrong by %v", site, by)
+	p.Book.Say("the clock of %s is wrong by %v", site, offset)
 	return nil
 }
 
@@ -143,28 +143,28 @@ func (p *player) speak(ctx context.Context, a *actor, seconds float64) (burst fu
 	defer a.mu.Unlock()
 	for try := range 3 {
 		if a.speaker == nil || a.seconds != seconds {
-			a.rise()
-			if err = p.sit(ctx, a, seconds); err != nil {
+			a.closeSession()
+			if err = p.openSession(ctx, a, seconds); err != nil {
 				return burst, 0, err
 			}
 		}
-		one, cancel := context.WithTimeout(ctx, 10*time.Second+time.Duration(seconds*float64(time.Second)))
-		burst, access, err = a.speaker.Say(one)
+		attempt, cancel := context.WithTimeout(ctx, 10*time.Second+time.Duration(seconds*float64(time.Second)))
+		burst, access, err = a.speaker.Say(attempt)
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return burst, access, err
 		}
 		p.Book.Say("%s could not talk (try %d): %v", a.Name, try+1, err)
-		p.took.refused()
-		a.rise()
+		p.tally.countDenied()
+		a.closeSession()
 	}
 	return burst, access, fmt.Errorf("%s cannot talk: %w", a.Name, err)
 }
 
-func (p *player) sit(ctx context.Context, a *actor, seconds float64) error {
+func (p *player) openSession(ctx context.Context, a *actor, seconds float64) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	n := p.desk(a.At)
+	n := p.firstNode(a.At)
 	api, _, err := n.API().Login(ctx, a.account.User, a.account.Password)
 	if err == nil {
 		a.speaker, err = federation.NewSpeaker(ctx, n, api, p.groupNumber(a.Group), seconds)

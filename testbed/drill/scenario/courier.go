@@ -22,29 +22,29 @@ func (d Carry) play(ctx context.Context, p *player, _ Event) error {
 	for i, from := range d.Between {
 		to := d.Between[1-i]
 		path := filepath.Join(p.Dir, fmt.Sprintf("from-%d.courier", p.siteNumber(from)))
-		said, err := p.desk(from).Command(ctx, "courier export "+path)
+		output, err := p.firstNode(from).Command(ctx, "courier export "+path)
 		if err != nil {
 			return fmt.Errorf("%s: %w", from, err)
 		}
-		p.Book.Say("%s: %.80q", from, said)
+		p.Book.Say("%s: %.80q", from, output)
 		if d.Short {
-			if err := p.cutShort(ctx, path, to); err != nil {
+			if err := p.importTruncated(ctx, path, to); err != nil {
 				return err
 			}
 		}
 		for range 2 {
-			if said, err = p.desk(to).Command(ctx, "courier import "+path); err != nil {
+			if output, err = p.firstNode(to).Command(ctx, "courier import "+path); err != nil {
 				return fmt.Errorf("%s: %w", to, err)
 			}
-			p.Book.Say("%s: %.120q", to, said)
+			p.Book.Say("%s: %.120q", to, output)
 		}
 	}
-	p.took.add("carry", time.Since(began).Seconds())
+	p.tally.add("carry", time.Since(began).Seconds())
 	return nil
 }
 
-// cutShort has a site import the beginning of a file, which it must refuse.
-func (p *player) cutShort(ctx context.Context, path, to string) error {
+// importTruncated has a site import the beginning of a file, which it must refuse.
+func (p *player) importTruncated(ctx context.Context, path, to string) error {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return err
@@ -53,21 +53,21 @@ func (p *player) cutShort(ctx context.Context, path, to string) error {
 	if err := os.WriteFile(short, raw[:len(raw)*2/3], 0o600); err != nil {
 		return err
 	}
-	_, err = p.desk(to).Command(ctx, "courier import "+short)
+	_, err = p.firstNode(to).Command(ctx, "courier import "+short)
 	p.Book.Check("a file cut short is noticed at "+to, "an error", fmt.Sprint(err), err != nil)
 	return nil
 }
 
 func (d Read) play(ctx context.Context, p *player, e Event) error {
-	api := p.desk(d.At).Admin()
+	api := p.firstNode(d.At).Admin()
 	all, _, err := delivery.Received(ctx, api, 0)
 	if err != nil {
 		return err
 	}
-	for _, e := range p.took.Entries() {
+	for _, e := range p.tally.Entries() {
 		id, err := fusion.ParseID(e.ID)
 		if m, there := all[id]; err == nil && there && m.From.Site() == p.siteNumber(d.Of) {
-			p.seen = id
+			p.readMessage = id
 			return api.Call(ctx, http.MethodPost, "/messages/"+id.String()+"/receipts", map[string]string{"state": "read"}, nil)
 		}
 	}
@@ -75,8 +75,8 @@ func (d Read) play(ctx context.Context, p *player, e Event) error {
 }
 
 func (d Receipt) play(ctx context.Context, p *player, _ Event) error {
-	return p.look(ctx, d.At+"：对方已阅回执", state.Read.String(), func(ctx context.Context) (bool, string) {
-		list, err := peer.List[state.Receipt](ctx, p.desk(d.At).Admin(), "/messages/"+p.seen.String()+"/receipts")
+	return p.checkEventually(ctx, d.At+"：对方已阅回执", state.Read.String(), func(ctx context.Context) (bool, string) {
+		list, err := peer.List[state.Receipt](ctx, p.firstNode(d.At).Admin(), "/messages/"+p.readMessage.String()+"/receipts")
 		i := slices.IndexFunc(list, func(r state.Receipt) bool { return r.Recipient.Site() == p.siteNumber(d.Of) && r.State == state.Read })
 		if err != nil || i < 0 {
 			return false, fmt.Sprint(list, err)
@@ -91,18 +91,18 @@ func (d Flash) play(ctx context.Context, p *player, _ Event) error {
 	own := delivery.New()
 	for range d.Messages {
 		began := time.Now()
-		m, err := own.Send(ctx, wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Precedence: fusion.Flash}, p.desk(d.At).Admin)
+		m, err := own.Send(ctx, wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Precedence: fusion.Flash}, p.firstNode(d.At).Admin)
 		if err != nil {
 			return err
 		}
 		if err := p.siteNamed(d.To).Await(ctx, "a flash message at the other site", func() bool {
-			all, _, err := delivery.Received(ctx, p.desk(d.To).Admin(), p.groupNumber(d.Group))
+			all, _, err := delivery.Received(ctx, p.firstNode(d.To).Admin(), p.groupNumber(d.Group))
 			_, there := all[m.ID]
 			return err == nil && there
 		}); err != nil {
 			return err
 		}
-		p.took.add("flash", time.Since(began).Seconds()*1000)
+		p.tally.add("flash", time.Since(began).Seconds()*1000)
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func (d Flash) play(ctx context.Context, p *player, _ Event) error {
 func (d Late) play(ctx context.Context, p *player, _ Event) error {
 	sites, heard := p.sharers(d.Group), make(map[string]map[fusion.ID]state.Burst)
 	for _, site := range sites {
-		list, err := peer.List[state.Burst](ctx, p.desk(site).Admin(), fmt.Sprintf("/bursts?group=%d&limit=500", p.groupNumber(d.Group)))
+		list, err := peer.List[state.Burst](ctx, p.firstNode(site).Admin(), fmt.Sprintf("/bursts?group=%d&limit=500", p.groupNumber(d.Group)))
 		if err != nil {
 			return err
 		}
@@ -120,28 +120,30 @@ func (d Late) play(ctx context.Context, p *player, _ Event) error {
 			heard[site][b.ID] = b
 		}
 	}
-	said, arrived, known := 0, 0, 0
+	recorded, arrived, known := 0, 0, 0
 	for _, home := range sites {
 		for id, b := range heard[home] {
 			if b.Talker.Site() != p.siteNumber(home) {
 				continue
 			}
-			said++
+			recorded++
+			// A burst counts as arrived if every other site has the same recording, marked as late.
 			if !slices.ContainsFunc(sites, func(site string) bool {
 				x := heard[site][id]
 				return site != home && (!x.Late || x.Arrived == 0 || x.File != b.File)
 			}) {
 				arrived++
 			}
-			ways, err := peer.List[wire.CarriageInfo](ctx, p.desk(home).Admin(), "/bursts/"+id.String()+"/carriage")
-			if err == nil && len(ways) == len(sites)-1 && !slices.ContainsFunc(ways, func(w wire.CarriageInfo) bool { return w.State != state.HeardLate }) {
+			// The talker's site must know that every other site heard it late.
+			carriage, err := peer.List[wire.CarriageInfo](ctx, p.firstNode(home).Admin(), "/bursts/"+id.String()+"/carriage")
+			if err == nil && len(carriage) == len(sites)-1 && !slices.ContainsFunc(carriage, func(w wire.CarriageInfo) bool { return w.State != state.HeardLate }) {
 				known++
 			}
 		}
 	}
-	spoken := p.took.Count(delivery.Burst)
-	p.took.add("late", float64(arrived))
-	p.Book.Check("every burst was recorded where it was spoken", fmt.Sprint(spoken), fmt.Sprint(said), said == spoken)
-	p.Book.Check("their sites know that they were heard late", fmt.Sprint(said), fmt.Sprint(known), known == said)
+	spoken := p.tally.Count(delivery.Burst)
+	p.tally.add("late", float64(arrived))
+	p.Book.Check("every burst was recorded where it was spoken", fmt.Sprint(spoken), fmt.Sprint(recorded), recorded == spoken)
+	p.Book.Check("their sites know that they were heard late", fmt.Sprint(recorded), fmt.Sprint(known), known == recorded)
 	return nil
 }

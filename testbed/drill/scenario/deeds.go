@@ -37,24 +37,24 @@ func (d Power) play(ctx context.Context, p *player, _ Event) error {
 				return err
 			}
 		}
-		p.took.add("restart", time.Since(began).Seconds())
-		if err := p.returned(ctx, name); err != nil {
+		p.tally.add("restart", time.Since(began).Seconds())
+		if err := p.afterRestart(ctx, name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// returned is called when the first node of a site is back.
-func (p *player) returned(ctx context.Context, site string) error {
+// afterRestart is called when the first node of a site is back.
+func (p *player) afterRestart(ctx context.Context, site string) error {
 	if err := p.setClock(site); err != nil {
 		return err
 	}
 	for i, x := range p.People {
 		// The telephone notices that its call is over, and calls again.
-		if a := p.cast[x.Name]; a.phone != nil && x.At == site {
+		if a := p.actors[x.Name]; a.phone != nil && x.At == site {
 			a.phone.Close()
-			if err := p.ring(ctx, i, a); err != nil {
+			if err := p.connectTelephone(ctx, i, a); err != nil {
 				return fmt.Errorf("%s calls again: %w", x.Name, err)
 			}
 		}
@@ -76,35 +76,35 @@ func (d Turn) play(ctx context.Context, p *player, _ Event) error {
 	if err := n.Up(ctx); err != nil || d.Node > 1 {
 		return err
 	}
-	return p.returned(ctx, d.At)
+	return p.afterRestart(ctx, d.At)
 }
 
 // play backs a site up, or replaces all its data by the backup.
 func (d Restore) play(ctx context.Context, p *player, _ Event) error {
-	n, dir := p.desk(d.At), filepath.Join(p.Dir, fmt.Sprint("backup-", p.siteNumber(d.At)))
+	n, dir := p.firstNode(d.At), filepath.Join(p.Dir, fmt.Sprint("backup-", p.siteNumber(d.At)))
 	if !d.Back {
-		said, err := n.Tool(ctx, "backup", "-to", dir)
-		p.Book.Say("%.120s", said)
+		output, err := n.Tool(ctx, "backup", "-to", dir)
+		p.Book.Say("%.120s", output)
 		return err
 	}
 	if err := errors.Join(n.Stop(stopGrace), os.RemoveAll(n.Data())); err != nil {
 		return err
 	}
-	said, err := n.Tool(ctx, "restore", "-from", dir)
+	output, err := n.Tool(ctx, "restore", "-from", dir)
 	if err != nil {
 		return err
 	}
-	p.Book.Say("%.200s", said)
+	p.Book.Say("%.200s", output)
 	n.Trust = nil // its certificate may have changed
-	p.mended = time.Now()
+	p.mendedAt = time.Now()
 	if err := n.Up(ctx); err != nil {
 		return err
 	}
-	return p.returned(ctx, d.At)
+	return p.afterRestart(ctx, d.At)
 }
 
-// urgency returns a random level. Most messages are routine, as in a real emergency.
-func (p *player) urgency() fusion.Precedence {
+// randomPrecedence returns a random level. Most messages are routine, as in a real emergency.
+func (p *player) randomPrecedence() fusion.Precedence {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch n := p.rand.IntN(100); {
@@ -120,7 +120,7 @@ func (p *player) urgency() fusion.Precedence {
 	return fusion.Routine
 }
 
-func (p *player) draw(n int) int {
+func (p *player) randomInt(n int) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.rand.IntN(n)
@@ -136,7 +136,7 @@ func (d Write) play(ctx context.Context, p *player, e Event) error {
 		writing.Go(func() (err error) {
 			for err == nil && next.Add(1) <= int64(d.Messages) {
 				if err = p.writeOne(ctx, d); pause > 0 && err == nil {
-					err = delivery.Pause(ctx, pause-time.Duration(p.draw(int(pause/2+1)))+pause/4)
+					err = delivery.Pause(ctx, pause-time.Duration(p.randomInt(int(pause/2+1)))+pause/4) // 0.75 to 1.25 times pause
 				}
 			}
 			return err
@@ -150,17 +150,17 @@ func (d Write) play(ctx context.Context, p *player, e Event) error {
 }
 
 func (p *player) writeOne(ctx context.Context, d Write) error {
-	m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: delivery.Filler(fmt.Sprintf("%s %d", d.At, p.took.number()), p.draw(d.Size))}
+	m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: delivery.Filler(fmt.Sprintf("%s %d", d.At, p.tally.nextNumber()), p.randomInt(d.Size))}
 	if d.Urgency != nil {
 		m.Precedence = *d.Urgency
 	} else {
-		m.Precedence = p.urgency()
+		m.Precedence = p.randomPrecedence()
 	}
 	began := time.Now()
-	if _, err := p.took.Send(ctx, m, p.desk(d.At).Admin); err != nil {
+	if _, err := p.tally.Send(ctx, m, p.firstNode(d.At).Admin); err != nil {
 		return fmt.Errorf("%s: %w", d.At, err)
 	}
-	p.took.add("write", time.Since(began).Seconds()*1000)
+	p.tally.add("write", time.Since(began).Seconds()*1000)
 	return nil
 }
 
@@ -170,7 +170,7 @@ func (d Photo) play(ctx context.Context, p *player, e Event) error {
 		content := delivery.Noise(p.rand, d.Size)
 		p.mu.Unlock()
 		m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: fmt.Sprintf("现场照片 %x", content[:min(8, len(content))]), Precedence: fusion.Routine}
-		if _, err := p.took.SendFile(ctx, m, "现场.jpg", content, p.desk(d.At).Admin); err != nil {
+		if _, err := p.tally.SendFile(ctx, m, "现场.jpg", content, p.firstNode(d.At).Admin); err != nil {
 			return fmt.Errorf("%s: %w", d.At, err)
 		}
 		if err := delivery.Pause(ctx, p.pace(e, d.Photos)); err != nil {
@@ -182,11 +182,11 @@ func (d Photo) play(ctx context.Context, p *player, e Event) error {
 
 // play lets a person talk several times. The telephones of the same site in the same group must hear it.
 func (d Talk) play(ctx context.Context, p *player, e Event) error {
-	a := p.cast[d.Who]
+	a := p.actors[d.Who]
 	pause := max(p.pace(e, d.Bursts)-time.Duration(d.Seconds*float64(time.Second)), 300*time.Millisecond)
 	for range d.Bursts {
 		before := make(map[*actor]int64)
-		for _, x := range p.cast {
+		for _, x := range p.actors {
 			if x.Phone && x.At == a.At && x.Group == a.Group {
 				before[x] = x.heard.Load()
 			}
@@ -195,13 +195,14 @@ func (d Talk) play(ctx context.Context, p *player, e Event) error {
 		if err != nil {
 			return err
 		}
-		p.took.add("access", access.Seconds()*1000)
-		if err := p.took.Acknowledged(delivery.Entry{Kind: delivery.Burst, ID: burst.String(), To: p.groupNumber(a.Group)}); err != nil {
+		p.tally.add("access", access.Seconds()*1000)
+		if err := p.tally.Acknowledged(delivery.Entry{Kind: delivery.Burst, ID: burst.String(), To: p.groupNumber(a.Group)}); err != nil {
 			return err
 		}
 		for x, n := range before {
+			// A telephone is deaf if it got less than half of the burst's packets.
 			if float64(x.heard.Load()-n) < 0.5*d.Seconds/federation.FrameTime.Seconds() {
-				p.took.isDeaf(x.Name)
+				p.tally.markDeaf(x.Name)
 			}
 		}
 		if err := delivery.Pause(ctx, pause); err != nil {
@@ -213,7 +214,7 @@ func (d Talk) play(ctx context.Context, p *player, e Event) error {
 
 // group returns a group as a site knows it.
 func (p *player) group(ctx context.Context, site, group string) (state.Group, error) {
-	list, err := peer.List[state.Group](ctx, p.desk(site).Admin(), "/groups")
+	list, err := peer.List[state.Group](ctx, p.firstNode(site).Admin(), "/groups")
 	if i := slices.IndexFunc(list, func(g state.Group) bool { return g.Number == p.groupNumber(group) }); i >= 0 {
 		return list[i], err
 	}
@@ -221,19 +222,19 @@ func (p *player) group(ctx context.Context, site, group string) (state.Group, er
 }
 
 func (d Rename) play(ctx context.Context, p *player, _ Event) error {
-	return delivery.Patiently(ctx, func(one context.Context) error {
-		g, err := p.group(one, d.At, d.Group)
+	return delivery.Patiently(ctx, func(attempt context.Context) error {
+		g, err := p.group(attempt, d.At, d.Group)
 		if err != nil {
 			return err
 		}
 		g.Name = d.To
-		return p.desk(d.At).Admin().Call(one, http.MethodPut, "/groups/"+g.Number.String(), g, nil)
+		return p.firstNode(d.At).Admin().Call(attempt, http.MethodPut, "/groups/"+g.Number.String(), g, nil)
 	})
 }
 
 // edits returns what a site knows about edits of groups.
 func (p *player) edits(ctx context.Context, site string) (e wire.Edits, err error) {
-	err = p.desk(site).Admin().Call(ctx, http.MethodGet, "/groups/edits", nil, &e)
+	err = p.firstNode(site).Admin().Call(ctx, http.MethodGet, "/groups/edits", nil, &e)
 	return e, err
 }
 
@@ -250,47 +251,47 @@ func (d Answer) play(ctx context.Context, p *player, e Event) error {
 		if err != nil || i < 0 {
 			return false, fmt.Sprint("there is none at ", home, " ", err)
 		}
-		err = p.desk(home).Admin().Call(ctx, http.MethodPost, fmt.Sprintf("/groups/%d/requests/%d", n, from), wire.EditAnswer{ID: e.Requests[i].ID, Accept: d.Accept}, nil)
+		err = p.firstNode(home).Admin().Call(ctx, http.MethodPost, fmt.Sprintf("/groups/%d/requests/%d", n, from), wire.EditAnswer{ID: e.Requests[i].ID, Accept: d.Accept}, nil)
 		return err == nil, fmt.Sprint(err)
 	})
 }
 
 func (d Member) play(ctx context.Context, p *player, _ Event) error {
-	a := p.cast[d.Who]
+	a := p.actors[d.Who]
 	path := fmt.Sprintf("/groups/%d/members/%d", p.groupNumber(d.Group), a.unit)
-	return delivery.Patiently(ctx, func(one context.Context) error {
+	return delivery.Patiently(ctx, func(attempt context.Context) error {
 		if d.Out {
-			return p.desk(d.At).Admin().Call(one, http.MethodDelete, path, nil, nil)
+			return p.firstNode(d.At).Admin().Call(attempt, http.MethodDelete, path, nil, nil)
 		}
-		return p.desk(d.At).Admin().Call(one, http.MethodPut, path, state.Member{Group: p.groupNumber(d.Group), Unit: a.unit, Talk: true}, nil)
+		return p.firstNode(d.At).Admin().Call(attempt, http.MethodPut, path, state.Member{Group: p.groupNumber(d.Group), Unit: a.unit, Talk: true}, nil)
 	})
 }
 
 // play raises alarms, and ends some of them.
 func (d Alarm) play(ctx context.Context, p *player, _ Event) error {
-	api := p.desk(d.At).Admin()
+	api := p.firstNode(d.At).Admin()
 	for i := range d.Alarms {
-		var made state.Alert
-		err := api.Call(ctx, http.MethodPost, "/alerts", wire.AlertRequest{Group: p.groupNumber(d.Group), Text: fmt.Sprintf("%s 告警 %d", d.At, i+1)}, &made)
+		var alert state.Alert
+		err := api.Call(ctx, http.MethodPost, "/alerts", wire.AlertRequest{Group: p.groupNumber(d.Group), Text: fmt.Sprintf("%s 告警 %d", d.At, i+1)}, &alert)
 		if err == nil && i < d.End {
-			err = api.Call(ctx, http.MethodPost, "/alerts/"+made.ID.String()+"/clear", nil, nil)
+			err = api.Call(ctx, http.MethodPost, "/alerts/"+alert.ID.String()+"/clear", nil, nil)
 		}
 		if err != nil {
 			return fmt.Errorf("an alarm at %s: %w", d.At, err)
 		}
-		p.took.alarm(made.ID, d.At, d.Group, i < d.End)
+		p.tally.addAlarm(alert.ID, d.At, d.Group, i < d.End)
 	}
 	return nil
 }
 
-// remember records how much the sites owe each other when links come back.
-func (p *player) remember() {
+// recordBacklog records how much the sites owe each other when links come back.
+func (p *player) recordBacklog() {
 	ctx, cancel := context.WithTimeout(p.life, 5*time.Second)
 	defer cancel()
-	p.owed = 0
+	p.owedAtMend = 0
 	for _, s := range p.Sites {
 		n, _ := p.waiting(ctx, s.Name)
-		p.owed += n
+		p.owedAtMend += n
 	}
-	p.Book.Say("links come back; %d entries are owed", p.owed)
+	p.Book.Say("links come back; %d entries are owed", p.owedAtMend)
 }

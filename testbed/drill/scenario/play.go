@@ -37,28 +37,28 @@ type Stage struct {
 type player struct {
 	*Scenario
 	Stage
-	life   context.Context
-	fed    *federation.Federation
-	began  time.Time // when the timeline started
-	late   time.Duration
-	mended time.Time // when links last came back
-	owed   int       // entries that the sites owed each other then
-	spent  float64   // seconds of CPU time that all servers had used then
-	title  string    // name of the present event's check
-	seen   fusion.ID // message that somebody has read
-	tale   tale
-	cast   map[string]*actor
-	beside []*beside
+	life        context.Context // the servers run until it ends
+	fed         *federation.Federation
+	began       time.Time     // when the timeline started
+	lag         time.Duration // how far the timeline is behind its schedule
+	mendedAt    time.Time     // when links last came back
+	owedAtMend  int           // entries that the sites owed each other then
+	cpuAtMend   float64       // seconds of CPU time that all servers had used then
+	checkName   string        // name of the present event's check
+	readMessage fusion.ID     // message that somebody has read
+	chart       chartData
+	actors      map[string]*actor
+	background  []*backgroundDeed
 
-	endVigil func() // ends the vigil over the links that came back last
+	stopMonitor func() // stops monitoring the links that came back last
 
-	mu   sync.Mutex
-	rand *rand.Rand
-	took *book
+	mu    sync.Mutex
+	rand  *rand.Rand
+	tally *tally
 }
 
-// beside is a deed that runs in parallel to the timeline.
-type beside struct {
+// backgroundDeed is a deed that runs in parallel to the timeline.
+type backgroundDeed struct {
 	ends time.Duration // in story time
 	done chan struct{}
 	err  error
@@ -66,27 +66,28 @@ type beside struct {
 
 // Play plays a scenario, and checks its limits. It returns the Drawing even after an error.
 func Play(ctx, life context.Context, s *Scenario, stage Stage) (Drawing, error) {
-	p := &player{Scenario: s, Stage: stage, life: life, cast: make(map[string]*actor), rand: rand.New(rand.NewPCG(s.Seed, 3)), took: newBook(), endVigil: func() {}}
-	defer p.leave()
+	p := &player{Scenario: s, Stage: stage, life: life, actors: make(map[string]*actor),
+		rand: rand.New(rand.NewPCG(s.Seed, 3)), tally: newTally(), stopMonitor: func() {}}
+	defer p.close()
 	if err := p.build(ctx); err != nil {
-		return p.tale.drawing(), err
+		return p.chart.drawing(), err
 	}
 	watching, stop := context.WithCancel(ctx)
 	var watch sync.WaitGroup
 	watch.Go(func() { p.watch(watching) })
 	err := p.run(ctx)
 	if err == nil {
-		err = p.account(ctx)
+		err = p.evaluate(ctx)
 	}
 	stop()
 	watch.Wait()
-	return p.tale.drawing(), err
+	return p.chart.drawing(), err
 }
 
-func (p *player) leave() {
-	p.endVigil()
-	for _, a := range p.cast {
-		a.leave()
+func (p *player) close() {
+	p.stopMonitor()
+	for _, a := range p.actors {
+		a.close()
 	}
 	if p.fed != nil {
 		if err := p.fed.Close(); err != nil {
@@ -103,19 +104,19 @@ func (p *player) build(ctx context.Context) (err error) {
 	}
 	for _, l := range p.Links {
 		c.Ties = append(c.Ties, p.tie(l, c.Places))
-		p.tale.state(l.Name, "up", "")
+		p.chart.state(l.Name, "up", "")
 	}
 	p.Book.Say("%d sites start", len(c.Places))
 	if p.fed, err = federation.Start(ctx, p.life, c); err != nil {
 		return err
 	}
 	for _, g := range p.Groups {
-		if err := p.found(ctx, g); err != nil {
+		if err := p.createGroup(ctx, g); err != nil {
 			return fmt.Errorf("group %s: %w", g.Name, err)
 		}
 	}
 	for i, x := range p.People {
-		if err := p.seat(ctx, i, x); err != nil {
+		if err := p.createPerson(ctx, i, x); err != nil {
 			return fmt.Errorf("%s: %w", x.Name, err)
 		}
 	}
@@ -124,7 +125,7 @@ func (p *player) build(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return p.introduce(ctx)
+	return p.addMembers(ctx)
 }
 
 // tie says how to connect two sites. A link leads to one node, so the site with several nodes dials.
@@ -151,8 +152,8 @@ func (p *player) siteNumber(name string) fusion.Site {
 
 func (p *player) siteNamed(name string) *site.Site { return p.fed.Sites[p.siteNumber(name)] }
 
-// desk returns the node that a site's people use, which is its first one.
-func (p *player) desk(name string) *site.Node { return p.siteNamed(name).Nodes[0] }
+// firstNode returns the node that a site's people use, which is its first one.
+func (p *player) firstNode(name string) *site.Node { return p.siteNamed(name).Nodes[0] }
 
 func (p *player) groupNumber(name string) fusion.Number {
 	i := slices.IndexFunc(p.Groups, func(g Group) bool { return g.Name == name })
@@ -174,36 +175,36 @@ func (p *player) sharers(group string) []string {
 // machine the story takes longer, but it doesn't change.
 func (p *player) run(ctx context.Context) error {
 	p.began = time.Now()
-	p.tale.begin(p.began)
+	p.chart.begin(p.began)
 	for _, e := range p.Timeline {
-		if err := delivery.Pause(ctx, time.Until(p.began.Add(p.late+p.real(e.At)))); err != nil {
+		if err := delivery.Pause(ctx, time.Until(p.began.Add(p.lag+p.realTime(e.At)))); err != nil {
 			return err
 		}
-		if goesOnBeside(e.Deed) {
-			p.begin(ctx, e)
+		if runsInBackground(e.Deed) {
+			p.startInBackground(ctx, e)
 			continue
 		}
-		if err := p.finish(e.At); err != nil {
+		if err := p.awaitBackground(e.At); err != nil {
 			return err
 		}
 		if e.Say != "" {
 			p.Book.Event(e.At, e.Say, false)
 		}
-		p.title = e.Check
+		p.checkName = e.Check
 		if err := p.do(ctx, e); err != nil {
 			return fmt.Errorf("line %d, at %v: %w", e.Line, e.At, err)
 		}
-		p.late = max(p.late, time.Since(p.began)-p.real(e.At))
+		p.lag = max(p.lag, time.Since(p.began)-p.realTime(e.At))
 	}
-	return p.finish(maxStory)
+	return p.awaitBackground(maxStory)
 }
 
-// real converts story time to real time.
-func (p *player) real(story time.Duration) time.Duration {
+// realTime converts story time to real time.
+func (p *player) realTime(story time.Duration) time.Duration {
 	return time.Duration(float64(story) / p.Pace.Seconds())
 }
 
-func goesOnBeside(d Deed) bool {
+func runsInBackground(d Deed) bool {
 	switch d.(type) {
 	case Write, Photo, Talk:
 		return true
@@ -211,12 +212,12 @@ func goesOnBeside(d Deed) bool {
 	return false
 }
 
-func (p *player) begin(ctx context.Context, e Event) {
+func (p *player) startInBackground(ctx context.Context, e Event) {
 	if e.Say != "" {
 		p.Book.Event(e.At, e.Say, false)
 	}
-	b := &beside{ends: max(e.At, e.Until), done: make(chan struct{})}
-	p.beside = append(p.beside, b)
+	b := &backgroundDeed{ends: max(e.At, e.Until), done: make(chan struct{})}
+	p.background = append(p.background, b)
 	go func() {
 		defer close(b.done)
 		if err := p.do(ctx, e); err != nil {
@@ -225,10 +226,10 @@ func (p *player) begin(ctx context.Context, e Event) {
 	}()
 }
 
-// finish waits for the parallel deeds that should be over by then.
-func (p *player) finish(by time.Duration) error {
+// awaitBackground waits for the background deeds that should be over at the given story time.
+func (p *player) awaitBackground(by time.Duration) error {
 	var errs []error
-	p.beside = slices.DeleteFunc(p.beside, func(b *beside) bool {
+	p.background = slices.DeleteFunc(p.background, func(b *backgroundDeed) bool {
 		if b.ends > by {
 			return false
 		}
@@ -244,7 +245,7 @@ func (p *player) pace(e Event, n int) time.Duration {
 	if e.Until == 0 || n < 1 {
 		return 0
 	}
-	return p.real(e.Until-e.At) / time.Duration(n)
+	return p.realTime(e.Until-e.At) / time.Duration(n)
 }
 
 func (p *player) do(ctx context.Context, e Event) error {
@@ -255,22 +256,22 @@ func (p *player) do(ctx context.Context, e Event) error {
 }
 
 func (d Cut) play(_ context.Context, p *player, _ Event) error {
-	p.endVigil()
-	p.endVigil = func() {}
+	p.stopMonitor()
+	p.stopMonitor = func() {}
 	if !d.Mend {
 		for _, name := range d.Links {
 			p.fed.Links[name].Cut()
-			p.tale.state(name, "down", "中断")
+			p.chart.state(name, "down", "中断")
 		}
 		return nil
 	}
-	p.remember()
+	p.recordBacklog()
 	for _, name := range d.Links {
 		p.fed.Links[name].Heal()
-		p.tale.state(name, "up", "")
+		p.chart.state(name, "up", "")
 	}
-	p.mended, p.spent = time.Now(), p.cpu()
-	p.endVigil = p.vigil()
+	p.mendedAt, p.cpuAtMend = time.Now(), p.cpu()
+	p.stopMonitor = p.monitorLinks()
 	if p.Mended != nil {
 		p.Mended(p.life, p.nodes())
 	}
@@ -279,17 +280,17 @@ func (d Cut) play(_ context.Context, p *player, _ Event) error {
 
 func (d Rain) play(_ context.Context, p *player, _ Event) error {
 	i := slices.IndexFunc(p.Links, func(l Link) bool { return l.Name == d.Link })
-	thin := func(s link.Shape) link.Shape {
+	limitRate := func(s link.Shape) link.Shape {
 		if d.Rate > 0 {
 			s.Rate = min(s.Rate, d.Rate)
 		}
 		return s
 	}
-	p.fed.Links[d.Link].Reshape(thin(p.Links[i].Up), thin(p.Links[i].Down))
+	p.fed.Links[d.Link].Reshape(limitRate(p.Links[i].Up), limitRate(p.Links[i].Down))
 	if d.Rate == 0 {
-		p.tale.state(d.Link, "up", "")
+		p.chart.state(d.Link, "up", "")
 	} else {
-		p.tale.state(d.Link, "thin", fmt.Sprintf("%d kbit/s", d.Rate/1000))
+		p.chart.state(d.Link, "thin", fmt.Sprintf("%d kbit/s", d.Rate/1000))
 	}
 	return nil
 }
@@ -298,13 +299,13 @@ func (d Rain) play(_ context.Context, p *player, _ Event) error {
 func (s *Scenario) Notes() []string {
 	out := []string{"真实的 guantong 服务进程，在一台机器上运行；站点之间的链路按所列种类在用户态模拟（速率、时延、抖动、突发丢包），人员由程序扮演，话音为真实录音。"}
 	if s.Pace > time.Second {
-		out = append(out, fmt.Sprintf("时间压缩 %g 倍：情景中的%s在演练中为 1 秒。链路的速率和时延、话音长度、各项限值都未压缩。", s.Pace.Seconds(), spoken(s.Pace)))
+		out = append(out, fmt.Sprintf("时间压缩 %g 倍：情景中的%s在演练中为 1 秒。链路的速率和时延、话音长度、各项限值都未压缩。", s.Pace.Seconds(), durationText(s.Pace)))
 	}
 	return out
 }
 
-// spoken returns a duration as text.
-func spoken(d time.Duration) string {
+// durationText returns a duration as text.
+func durationText(d time.Duration) string {
 	if d%time.Minute == 0 {
 		return fmt.Sprintf(" %d 分钟", d/time.Minute)
 	}

@@ -31,47 +31,47 @@ func (p Problems) Error() string {
 // reader reads a file, and collects its mistakes.
 type reader struct{ problems Problems }
 
-func (r *reader) wrong(n *yaml.Node, format string, args ...any) {
+func (r *reader) errorf(n *yaml.Node, format string, args ...any) {
 	r.problems = append(r.problems, Problem{n.Line, fmt.Sprintf(format, args...)})
 }
 
 // fields passes each value of a mapping to the function for its key.
 func (r *reader) fields(n *yaml.Node, what string, known map[string]func(*yaml.Node)) {
 	if n.Kind != yaml.MappingNode {
-		r.wrong(n, "%s is written as lines of \"key: value\"; it may have: %s", what, keys(known))
+		r.errorf(n, "%s is written as lines of \"key: value\"; it may have: %s", what, joinKeys(known))
 		return
 	}
 	seen := make(map[string]bool)
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
-		take := known[key.Value]
+		read := known[key.Value]
 		switch {
-		case take == nil:
-			r.wrong(key, "%s has no %q; it may have: %s", what, key.Value, keys(known))
+		case read == nil:
+			r.errorf(key, "%s has no %q; it may have: %s", what, key.Value, joinKeys(known))
 		case seen[key.Value]:
-			r.wrong(key, "%q stands twice in %s", key.Value, what)
+			r.errorf(key, "%q stands twice in %s", key.Value, what)
 		default:
-			take(value)
+			read(value)
 		}
 		seen[key.Value] = true
 	}
 }
 
-func keys[V any](m map[string]V) string { return strings.Join(slices.Sorted(maps.Keys(m)), ", ") }
+func joinKeys[V any](m map[string]V) string { return strings.Join(slices.Sorted(maps.Keys(m)), ", ") }
 
-// named passes each entry of a mapping with names as its keys to take.
-func (r *reader) named(n *yaml.Node, what string, take func(name, value *yaml.Node)) {
+// named calls read for each entry of a mapping whose keys are names.
+func (r *reader) named(n *yaml.Node, what string, read func(name, value *yaml.Node)) {
 	if n.Kind != yaml.MappingNode {
-		r.wrong(n, "%s are written as lines of \"name: what it is\"", what)
+		r.errorf(n, "%s are written as lines of \"name: what it is\"", what)
 		return
 	}
 	seen := make(map[string]bool)
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		if name := n.Content[i]; seen[name.Value] {
-			r.wrong(name, "there are two %s named %q", what, name.Value)
+			r.errorf(name, "there are two %s named %q", what, name.Value)
 		} else {
 			seen[name.Value] = true
-			take(name, n.Content[i+1])
+			read(name, n.Content[i+1])
 		}
 	}
 }
@@ -79,7 +79,7 @@ func (r *reader) named(n *yaml.Node, what string, take func(name, value *yaml.No
 func (r *reader) text(to *string) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		if n.Kind != yaml.ScalarNode {
-			r.wrong(n, "a single text belongs here")
+			r.errorf(n, "a single text belongs here")
 			return
 		}
 		*to = strings.TrimSpace(n.Value)
@@ -101,31 +101,31 @@ func (r *reader) texts(to *[]string) func(*yaml.Node) {
 	}
 }
 
-// one reads a text that must be one of several.
-func (r *reader) one(to *string, what string, of []string) func(*yaml.Node) {
+// oneOf reads a text that must be one of several.
+func (r *reader) oneOf(to *string, what string, choices []string) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		r.text(to)(n)
-		r.among(n, what, *to, of)
+		r.checkChoice(n, what, *to, choices)
 	}
 }
 
-// some reads one or several of them.
-func (r *reader) some(to *[]string, what string, of []string) func(*yaml.Node) {
+// someOf reads a text or a list of texts, each of which must be among the choices.
+func (r *reader) someOf(to *[]string, what string, choices []string) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		r.texts(to)(n)
 		for _, x := range *to {
-			r.among(n, what, x, of)
+			r.checkChoice(n, what, x, choices)
 		}
 	}
 }
 
-func (r *reader) among(n *yaml.Node, what, got string, of []string) {
-	if !slices.Contains(of, got) {
-		r.wrong(n, "there is no %s %q; there are: %s", what, got, strings.Join(of, ", "))
+func (r *reader) checkChoice(n *yaml.Node, what, got string, choices []string) {
+	if !slices.Contains(choices, got) {
+		r.errorf(n, "there is no %s %q; there are: %s", what, got, strings.Join(choices, ", "))
 	}
 }
 
-func (r *reader) yes(to *bool) func(*yaml.Node) {
+func (r *reader) boolean(to *bool) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		switch n.Value {
 		case "yes", "true":
@@ -133,7 +133,7 @@ func (r *reader) yes(to *bool) func(*yaml.Node) {
 		case "no", "false":
 			*to = false
 		default:
-			r.wrong(n, "%q is neither yes nor no", n.Value)
+			r.errorf(n, "%q is neither yes nor no", n.Value)
 		}
 	}
 }
@@ -142,7 +142,7 @@ func (r *reader) count(to *int, least, most int) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		v, err := strconv.Atoi(n.Value)
 		if err != nil || v < least || v > most {
-			r.wrong(n, "%q is no number from %d to %d", n.Value, least, most)
+			r.errorf(n, "%q is no number from %d to %d", n.Value, least, most)
 			return
 		}
 		*to = v
@@ -156,19 +156,19 @@ func (r *reader) number(to *int64, units map[string]float64) func(*yaml.Node) {
 		v, err := strconv.ParseFloat(digits, 64)
 		unit, known := units[strings.TrimSpace(strings.TrimPrefix(n.Value, digits))]
 		if err != nil || !known || v < 0 || v*unit > 1e12 {
-			r.wrong(n, "%q is no number with one of: %s", n.Value, keys(units))
+			r.errorf(n, "%q is no number with one of: %s", n.Value, joinKeys(units))
 			return
 		}
 		*to = int64(v * unit)
 	}
 }
 
-// moment reads a story time or a duration: "5h50m", "-40s", "0".
-func (r *reader) moment(to *time.Duration, least, most time.Duration) func(*yaml.Node) {
+// duration reads a story time or a duration: "5h50m", "-40s", "0".
+func (r *reader) duration(to *time.Duration, least, most time.Duration) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		v, err := time.ParseDuration(strings.ReplaceAll(strings.ReplaceAll(n.Value, " ", ""), "min", "m"))
 		if err != nil || v < least || v > most {
-			r.wrong(n, "%q is no time from %v to %v, such as 90s, 5m or 1h30m", n.Value, least, most)
+			r.errorf(n, "%q is no time from %v to %v, such as 90s, 5m or 1h30m", n.Value, least, most)
 			return
 		}
 		*to = v

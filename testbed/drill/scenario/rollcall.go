@@ -20,24 +20,24 @@ const rollLimit = 20 * time.Minute
 // play lets a site call its telephones, and compares the site's list with the people who were there to
 // answer.
 func (d RollCall) play(ctx context.Context, p *player, e Event) error {
-	here := make(map[fusion.Number]bool) // whether somebody answers
+	answers := make(map[fusion.Number]bool)
 	var units []fusion.Number
 	for _, x := range p.People {
 		if x.At == d.At && x.Phone && x.Group == "" {
-			a := p.cast[x.Name]
-			here[a.unit], units = !x.Away, append(units, a.unit)
+			a := p.actors[x.Name]
+			answers[a.unit], units = !x.Away, append(units, a.unit)
 		}
 	}
 	began := time.Now()
 	var r state.RollCall
-	api := p.desk(d.At).Admin()
+	api := p.firstNode(d.At).Admin()
 	if err := api.CallAs(ctx, sdk.NewID(), http.MethodPost, "/roll-calls", map[string]any{"group": p.groupNumber(d.Group), "units": units, "lines": d.Lines}, &r); err != nil {
 		return fmt.Errorf("a roll-call at %s: %w", d.At, err)
 	}
 	limited, cancel := context.WithTimeout(ctx, rollLimit)
 	defer cancel()
 	err := p.until(limited, "the roll-call", func() (bool, string) {
-		_ = delivery.Pause(limited, lookEvery)
+		_ = delivery.Pause(limited, pollInterval)
 		all, err := peer.List[state.RollCall](limited, api, "/roll-calls")
 		if i := slices.IndexFunc(all, func(x state.RollCall) bool { return x.ID == r.ID }); err == nil && i >= 0 {
 			r = all[i]
@@ -49,15 +49,15 @@ func (d RollCall) play(ctx context.Context, p *player, e Event) error {
 	}
 	wrong := 0
 	for _, e := range r.Called {
-		if (e.State == state.RollAnswered) != here[e.Unit] {
+		if (e.State == state.RollAnswered) != answers[e.Unit] {
 			p.Book.Say("%s is %s on the list of the roll-call", e.Unit, e.State)
 			wrong++
 		}
 	}
 	took := time.Since(began).Minutes()
-	p.took.add("roll_called", float64(len(r.Called)))
-	p.took.add("roll_minutes", took)
-	p.took.add("roll_wrong", float64(wrong))
+	p.tally.add("roll_called", float64(len(r.Called)))
+	p.tally.add("roll_minutes", took)
+	p.tally.add("roll_wrong", float64(wrong))
 	p.Book.Event(e.At, fmt.Sprintf("%d 路线路点名 %d 部电话：%d 部应答，%d 部无人接听，用时 %.1f 分钟", d.Lines, len(r.Called), r.Answered(), len(r.Called)-r.Answered(), took), false)
 	return nil
 }

@@ -28,7 +28,7 @@ type Value struct{ Name, Is, About string }
 type Site struct {
 	Name  string
 	Nodes int
-	Under string
+	Under string // the parent site
 	Code  string
 	Clock time.Duration // how wrong the clocks of its nodes are
 	Disk  bool          // each node has a disk of its own, which loses unsynced data with the power
@@ -38,7 +38,7 @@ type Site struct {
 type Link struct {
 	Name    string
 	Between [2]string // the first one dials
-	Bearer            // as its kind in Bearers, unless the file says more
+	Bearer            // the entry of Bearers, unless the file gives a rate
 }
 
 // Group is a talk group that sites share.
@@ -59,8 +59,8 @@ type Person struct {
 type Event struct {
 	Line      int
 	At, Until time.Duration // in story time; Until 0: at once
-	Say       string
-	Check     string // name of its check in the report; may be empty
+	Say       string        // describes the event in the report; may be empty
+	Check     string        // name of its check in the report; may be empty
 	Deed      Deed
 }
 
@@ -69,8 +69,8 @@ type Deed interface {
 	play(ctx context.Context, p *player, e Event) error
 }
 
-// The deeds. The tag of a field says what the file may have there (parser.value), and with a question mark
-// that it may be missing. Its key in the file is the field's name in small letters, unless a tag names it.
+// The deeds. A field's "is" tag gives the kind of value that the file must have (see parser.value); a
+// question mark makes it optional. Its key in the file is the "key" tag, or else its name in lower case.
 type (
 	// Cut cuts links, or restores them.
 	Cut struct {
@@ -87,16 +87,16 @@ type (
 		Sites []string
 		On    bool
 	}
-	// Turn kills a node, stops it in order, or starts it.
+	// Turn kills a node, stops it gracefully, or starts it.
 	Turn struct {
 		At   string `is:"site"`
 		Node int    `is:"1..5?"` // from 1
-		Way  string
+		Way  string // "kill", "stop" or "start"
 	}
 	// Restore backs a site of one node up, or restores it from the backup.
 	Restore struct {
 		At   string
-		Back bool
+		Back bool // true: restore; false: back up
 	}
 	// Carry has files carried both ways between two sites. Each is imported twice.
 	Carry struct {
@@ -163,7 +163,7 @@ type (
 		At    string `is:"site"`
 		Group string `is:"group"`
 		Who   string `is:"person"`
-		Out   bool
+		Out   bool   // remove
 	}
 	// IsMember checks at all sites whether somebody is a member of a group.
 	IsMember struct {

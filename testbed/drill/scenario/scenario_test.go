@@ -33,7 +33,7 @@ func TestBuiltinScenariosAreValid(t *testing.T) {
 	}
 }
 
-// good is the smallest scenario that has something of each part; line 1 is its name.
+// good is a small valid scenario that uses every section. Its line 1 is the one with the name.
 const good = `name: small
 pace: 1m
 sites:
@@ -111,7 +111,7 @@ func TestParseReadsAllParts(t *testing.T) {
 
 func TestMistakesAreReportedWithTheirLines(t *testing.T) {
 	for _, x := range []struct {
-		from, to string
+		from, to string // replacing from by to in the good scenario makes the mistake
 		line     int
 		what     string
 	}{
@@ -149,14 +149,15 @@ func TestManualIsComplete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The error for an empty event lists all kinds of events.
 	_, err = scenario.Parse([]byte("name: x\nsites: {a: {}}\ntimeline: [{at: 0s}]\nchecks: {}\n"), nil)
 	if err == nil {
-		t.Fatal("an event in which nothing happens was taken")
+		t.Fatal("an event in which nothing happens was accepted")
 	}
 	_, deeds, _ := strings.Cut(err.Error(), "what can: ")
 	for name := range strings.SplitSeq(deeds, ", ") {
 		if !strings.Contains(string(manual), "`"+name+"`") {
-			t.Errorf("the manual does not tell of the event %q", name)
+			t.Errorf("the manual doesn't mention the event %q", name)
 		}
 	}
 	for name, what := range scenario.Figures() {
@@ -172,7 +173,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte("name: &a [*a]"))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		if s, err := scenario.Parse(file, nil); err == nil && (s.Name == "" || len(s.Sites) == 0) {
-			t.Error("a scenario without a name or a site")
+			t.Error("a scenario without a name or a site was accepted")
 		}
 	})
 }

@@ -16,10 +16,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// until repeats look until that is ok. The error contains what look saw last.
-func (p *player) until(ctx context.Context, what string, look func() (ok bool, seen string)) error {
+// until polls probe until it reports ok. The error contains what probe saw last.
+func (p *player) until(ctx context.Context, what string, probe func() (ok bool, seen string)) error {
 	for {
-		ok, seen := look()
+		ok, seen := probe()
 		if ok {
 			return nil
 		}
@@ -82,7 +82,7 @@ func (p *player) viewOf(ctx context.Context, site, group string) (v view, err er
 	if v.edits, err = p.edits(ctx, site); err != nil {
 		return v, err
 	}
-	members, err := peer.List[state.Member](ctx, p.desk(site).Admin(), fmt.Sprintf("/groups/%d/members", v.group.Number))
+	members, err := peer.List[state.Member](ctx, p.firstNode(site).Admin(), fmt.Sprintf("/groups/%d/members", v.group.Number))
 	for _, m := range members {
 		v.members = append(v.members, m.Unit)
 	}
@@ -90,47 +90,47 @@ func (p *player) viewOf(ctx context.Context, site, group string) (v view, err er
 	return v, err
 }
 
-const lookEvery = 400 * time.Millisecond
+const pollInterval = 400 * time.Millisecond
 
 // play waits until something is true, and records how long that took since links last came back.
 func (d Wait) play(ctx context.Context, p *player, e Event) error {
 	limited, cancel := context.WithTimeout(ctx, d.Limit)
 	defer cancel()
-	look := p.settled
+	probe := p.settled
 	switch d.For {
 	case "merged":
-		look = func(ctx context.Context) (bool, string) {
+		probe = func(ctx context.Context) (bool, string) {
 			if ok, seen := p.settled(ctx); !ok {
 				return false, seen
 			}
 			return p.agreed(ctx)
 		}
 	case "recordings":
-		look = p.filled
+		probe = p.filesArrived
 	case "everything":
-		look = p.complete
+		probe = p.complete
 	}
-	began := p.mended
+	began := p.mendedAt
 	if began.IsZero() {
 		began = time.Now()
 	}
 	err := p.until(limited, d.For, func() (bool, string) {
-		_ = delivery.Pause(limited, lookEvery) // each question costs the servers some work
-		return look(limited)
+		_ = delivery.Pause(limited, pollInterval) // each question costs the servers some work
+		return probe(limited)
 	})
 	took := time.Since(began).Seconds()
 	if d.For == "recordings" {
-		p.endVigil()
+		p.stopMonitor()
 	}
-	p.took.add(waits()[d.For], took)
+	p.tally.add(waits()[d.For], took)
 	if err != nil {
 		p.Book.Check(d.For, "within "+d.Limit.String(), err.Error(), false)
 		p.Book.Event(e.At, fmt.Sprintf("%s：%.0f 秒内未完成", waitTitles()[d.For], d.Limit.Seconds()), true)
 		return ctx.Err()
 	}
 	if d.For == "caught up" {
-		p.took.add("entries_per_s", float64(p.owed)/took)
-		p.took.add("caught_up_cpu_s", p.cpu()-p.spent)
+		p.tally.add("entries_per_s", float64(p.owedAtMend)/took)
+		p.tally.add("caught_up_cpu_s", p.cpu()-p.cpuAtMend)
 	}
 	p.Book.Event(e.At, fmt.Sprintf("%s，恢复后 %.1f 秒", waitTitles()[d.For], took), false)
 	return nil
@@ -140,13 +140,13 @@ func waitTitles() map[string]string {
 	return map[string]string{"merged": "各站点记录一致", "caught up": "全部记录补齐", "recordings": "录音与附件补齐", "everything": "全部内容补齐"}
 }
 
-// filled reports whether no file and no recording is on its way to any site.
-func (p *player) filled(ctx context.Context) (bool, string) {
+// filesArrived reports whether no file and no recording is on its way to any site.
+func (p *player) filesArrived(ctx context.Context) (bool, string) {
 	if ok, seen := p.settled(ctx); !ok {
 		return false, seen
 	}
 	for _, s := range p.Sites {
-		if list, err := federation.Contents(ctx, p.desk(s.Name)); err != nil || len(list) > 0 {
+		if list, err := federation.Contents(ctx, p.firstNode(s.Name)); err != nil || len(list) > 0 {
 			return false, fmt.Sprintf("%d files are on their way to %s; %v", len(list), s.Name, err)
 		}
 	}
@@ -156,31 +156,33 @@ func (p *player) filled(ctx context.Context) (bool, string) {
 // complete reports whether every site has every message of its groups, and all files and recordings.
 func (p *player) complete(ctx context.Context) (bool, string) {
 	for _, s := range p.Sites {
-		here := func(e delivery.Entry) bool { return e.Kind == delivery.Message && p.has(p.groupNamed(e.To), s.Name) }
-		found, err := p.took.Audit(ctx, p.desk(s.Name).Admin(), delivery.Scope{Here: here})
+		here := func(e delivery.Entry) bool {
+			return e.Kind == delivery.Message && p.groupIsAt(p.groupNamed(e.To), s.Name)
+		}
+		found, err := p.tally.Audit(ctx, p.firstNode(s.Name).Admin(), delivery.Scope{Here: here})
 		if err != nil || len(found.Lost) > 0 {
 			return false, fmt.Sprintf("%s lacks %d messages; %v", s.Name, len(found.Lost), err)
 		}
 	}
-	return p.filled(ctx)
+	return p.filesArrived(ctx)
 }
 
-// look is a check that may need some time to succeed. The event may give it another name.
-func (p *player) look(ctx context.Context, what, want string, see func(context.Context) (ok bool, got string)) error {
+// checkEventually is a check that may need some time to succeed. The event may give it another name.
+func (p *player) checkEventually(ctx context.Context, what, want string, probe func(context.Context) (ok bool, got string)) error {
 	limited, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	got := ""
 	err := p.until(limited, what, func() (ok bool, _ string) {
-		ok, got = see(limited)
+		ok, got = probe(limited)
 		return ok, got
 	})
-	p.Book.Check(cmp.Or(p.title, what), want, got, err == nil)
+	p.Book.Check(cmp.Or(p.checkName, what), want, got, err == nil)
 	return ctx.Err()
 }
 
 func (d Named) play(ctx context.Context, p *player, _ Event) error {
-	return p.look(ctx, d.Group+"：各站点的组名", d.Name, func(ctx context.Context) (bool, string) {
-		return p.all(d.Group, d.Name, func(site string) (string, error) {
+	return p.checkEventually(ctx, d.Group+"：各站点的组名", d.Name, func(ctx context.Context) (bool, string) {
+		return p.allSitesAnswer(d.Group, d.Name, func(site string) (string, error) {
 			g, err := p.group(ctx, site, d.Group)
 			return g.Name, err
 		})
@@ -189,37 +191,37 @@ func (d Named) play(ctx context.Context, p *player, _ Event) error {
 
 func (d IsMember) play(ctx context.Context, p *player, _ Event) error {
 	word := map[bool]string{true: "是组员", false: "不是组员"}
-	return p.look(ctx, fmt.Sprintf("%s 在 %s", d.Who, d.Group), word[d.Yes], func(ctx context.Context) (bool, string) {
-		return p.all(d.Group, word[d.Yes], func(site string) (string, error) {
+	return p.checkEventually(ctx, fmt.Sprintf("%s 在 %s", d.Who, d.Group), word[d.Yes], func(ctx context.Context) (bool, string) {
+		return p.allSitesAnswer(d.Group, word[d.Yes], func(site string) (string, error) {
 			v, err := p.viewOf(ctx, site, d.Group)
-			return word[slices.Contains(v.members, p.cast[d.Who].unit)], err
+			return word[slices.Contains(v.members, p.actors[d.Who].unit)], err
 		})
 	})
 }
 
-// all asks each site that has a group, and reports whether all answers are as wanted.
-func (p *player) all(group, want string, ask func(site string) (string, error)) (bool, string) {
+// allSitesAnswer asks each site that has a group, and reports whether all answers are as wanted.
+func (p *player) allSitesAnswer(group, want string, ask func(site string) (string, error)) (bool, string) {
 	ok := true
-	var said []string
+	var answers []string
 	for _, site := range p.sharers(group) {
 		got, err := ask(site)
 		if err != nil {
 			got = err.Error()
 		}
 		ok = ok && got == want
-		said = append(said, site+" "+got)
+		answers = append(answers, site+" "+got)
 	}
 	if ok {
 		return true, want
 	}
-	return false, strings.Join(said, "；")
+	return false, strings.Join(answers, "；")
 }
 
 // play checks a site's list of the sites that are cut off, with their last contact.
 func (d OutOfTouch) play(ctx context.Context, p *player, _ Event) error {
 	want := slices.Sorted(slices.Values(d.Sites))
-	return p.look(ctx, d.At+"：通信中断名单，附末次联系时间", strings.Join(want, "、"), func(ctx context.Context) (bool, string) {
-		list, err := federation.States(ctx, p.desk(d.At))
+	return p.checkEventually(ctx, d.At+"：通信中断名单，附末次联系时间", strings.Join(want, "、"), func(ctx context.Context) (bool, string) {
+		list, err := federation.States(ctx, p.firstNode(d.At))
 		if err != nil {
 			return false, err.Error()
 		}

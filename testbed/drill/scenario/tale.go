@@ -18,22 +18,22 @@ type Drawing struct {
 	Lines []report.Line
 }
 
-// tale collects the data for a Drawing during a run. It is safe for concurrent use.
-type tale struct {
+// chartData collects the data for a Drawing during a run. It is safe for concurrent use.
+type chartData struct {
 	mu    sync.Mutex
 	began time.Time
 	bands []report.Band
 	lines []report.Line
 }
 
-func (t *tale) begin(at time.Time) {
+func (t *chartData) begin(at time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.began = at
 }
 
 // now returns the time since the timeline started, or 0 before that. The caller holds mu.
-func (t *tale) now() time.Duration {
+func (t *chartData) now() time.Duration {
 	if t.began.IsZero() {
 		return 0
 	}
@@ -41,13 +41,13 @@ func (t *tale) now() time.Duration {
 }
 
 // state records a new state of a link.
-func (t *tale) state(link, state, text string) {
+func (t *chartData) state(linkName, state, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()
-	i := slices.IndexFunc(t.bands, func(b report.Band) bool { return b.Name == link })
+	i := slices.IndexFunc(t.bands, func(b report.Band) bool { return b.Name == linkName })
 	if i < 0 {
-		t.bands = append(t.bands, report.Band{Name: link, Spans: []report.Span{{State: state, Text: text}}})
+		t.bands = append(t.bands, report.Band{Name: linkName, Spans: []report.Span{{State: state, Text: text}}})
 		return
 	}
 	b := &t.bands[i]
@@ -55,7 +55,7 @@ func (t *tale) state(link, state, text string) {
 	b.Spans = append(b.Spans, report.Span{From: now, State: state, Text: text})
 }
 
-func (t *tale) point(line string, v float64) {
+func (t *chartData) addPoint(line string, v float64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	x := report.Point{At: t.now(), Value: v}
@@ -72,7 +72,7 @@ func (t *tale) point(line string, v float64) {
 	l.Points = append(l.Points, x)
 }
 
-func (t *tale) drawing() Drawing {
+func (t *chartData) drawing() Drawing {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return Drawing{Began: t.began, Bands: slices.Clone(t.bands), Lines: slices.Clone(t.lines)}
@@ -83,31 +83,31 @@ func (p *player) watch(ctx context.Context) {
 	for range jobs.NowAndEvery(ctx, time.Second) {
 		for _, s := range p.Sites {
 			if waiting, ok := p.waiting(ctx, s.Name); ok {
-				p.tale.point(s.Name, float64(waiting))
+				p.chart.addPoint(s.Name, float64(waiting))
 			}
 		}
 	}
 }
 
-// way is one direction of a link.
-type way struct {
+// direction is one direction of a link.
+type direction struct {
 	link string
 	up   bool
 	rate int64
 }
 
-func (p *player) octets() map[way]uint64 {
-	out := make(map[way]uint64)
+func (p *player) octets() map[direction]uint64 {
+	out := make(map[direction]uint64)
 	for _, l := range p.Links {
 		up, down := p.fed.Links[l.Name].Stats()
-		out[way{l.Name, true, l.Up.Rate}], out[way{l.Name, false, l.Down.Rate}] = up.Octets, down.Octets
+		out[direction{l.Name, true, l.Up.Rate}], out[direction{l.Name, false, l.Down.Rate}] = up.Octets, down.Octets
 	}
 	return out
 }
 
 // waiting returns how much a site has that others haven't acknowledged, or false if the site doesn't answer.
 func (p *player) waiting(ctx context.Context, site string) (n int, ok bool) {
-	list, err := federation.States(ctx, p.desk(site))
+	list, err := federation.States(ctx, p.firstNode(site))
 	for _, x := range list {
 		n += x.Waiting
 	}

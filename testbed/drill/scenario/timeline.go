@@ -19,23 +19,23 @@ func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 	links := func(mend bool) func(*yaml.Node) Deed {
 		return func(n *yaml.Node) Deed {
 			x := Cut{Mend: mend}
-			p.some(&x.Links, "link", p.s.linkNames())(n)
+			p.someOf(&x.Links, "link", p.scenario.linkNames())(n)
 			return x
 		}
 	}
 	power := func(on bool) func(*yaml.Node) Deed {
 		return func(n *yaml.Node) Deed {
 			x := Power{On: on}
-			p.some(&x.Sites, "site", p.s.siteNames())(n)
+			p.someOf(&x.Sites, "site", p.scenario.siteNames())(n)
 			return x
 		}
 	}
 	restore := func(back bool) func(*yaml.Node) Deed {
 		return func(n *yaml.Node) Deed {
 			x := Restore{Back: back}
-			p.one(&x.At, "site", p.s.siteNames())(n)
-			if i := slices.Index(p.s.siteNames(), x.At); i >= 0 && p.s.Sites[i].Nodes > 1 {
-				p.wrong(n, "only a site of one node is restored from a backup")
+			p.oneOf(&x.At, "site", p.scenario.siteNames())(n)
+			if i := slices.Index(p.scenario.siteNames(), x.At); i >= 0 && p.scenario.Sites[i].Nodes > 1 {
+				p.errorf(n, "only a site of one node is restored from a backup")
 			}
 			return x
 		}
@@ -44,7 +44,7 @@ func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 		"cut": links(false), "mend": links(true), "power off": power(false), "power on": power(true), "back up": restore(false), "restore": restore(true),
 		"heard late": func(n *yaml.Node) Deed {
 			var x Late
-			p.one(&x.Group, "group", p.s.groupNames())(n)
+			p.oneOf(&x.Group, "group", p.scenario.groupNames())(n)
 			return x
 		},
 		"rain":         deed(p, "rain", Rain{}),
@@ -71,73 +71,73 @@ func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 	}
 }
 
-// deed returns a function that reads a deed. What the file doesn't say is as in x.
+// deed returns a function that reads a deed. x has the defaults for fields that the file leaves out.
 func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 	return func(n *yaml.Node) Deed {
 		x := x
 		v := reflect.ValueOf(&x).Elem()
-		known, must := make(map[string]func(*yaml.Node)), []string(nil)
+		known, required := make(map[string]func(*yaml.Node)), []string(nil)
 		for i := range v.NumField() {
 			tag := v.Type().Field(i).Tag
-			is, optional := strings.CutSuffix(tag.Get("is"), "?")
-			if is == "" {
+			kind, optional := strings.CutSuffix(tag.Get("is"), "?")
+			if kind == "" {
 				continue
 			}
 			key := cmp.Or(tag.Get("key"), strings.ToLower(v.Type().Field(i).Name))
-			known[key] = p.value(is, v.Field(i).Addr().Interface())
+			known[key] = p.value(kind, v.Field(i).Addr().Interface())
 			if !optional {
-				must = append(must, key)
+				required = append(required, key)
 			}
 		}
 		p.fields(n, what, known)
 		if n.Kind != yaml.MappingNode {
 			return x
 		}
-		for _, key := range must {
+		for _, key := range required {
 			if !slices.ContainsFunc(n.Content, func(x *yaml.Node) bool { return x.Value == key }) {
-				p.wrong(n, "%s needs %q too", what, key)
+				p.errorf(n, "%s needs %q too", what, key)
 			}
 		}
 		if at, group := v.FieldByName("At"), v.FieldByName("Group"); at.IsValid() && group.IsValid() {
-			if slices.Contains(p.s.groupNames(), group.String()) && !p.s.has(group.String(), at.String()) {
-				p.wrong(n, "group %q is not shared with %s", group, at)
+			if slices.Contains(p.scenario.groupNames(), group.String()) && !p.scenario.groupIsAt(group.String(), at.String()) {
+				p.errorf(n, "group %q is not shared with %s", group, at)
 			}
 		}
-		if m := p.s.mistake(x); m != "" {
-			p.wrong(n, "%s", m)
+		if m := p.scenario.mistake(x); m != "" {
+			p.errorf(n, "%s", m)
 		}
 		return x
 	}
 }
 
-// value returns a function that reads one of a kind of values.
-func (p *parser) value(is string, to any) func(*yaml.Node) {
-	of := map[string]func() []string{
-		"site": p.s.siteNames, "group": p.s.groupNames, "link": p.s.linkNames, "person": p.s.peopleNames,
+// value returns a function that reads a deed's field. kind is the field's "is" tag, and to points to the field.
+func (p *parser) value(kind string, to any) func(*yaml.Node) {
+	choices := map[string]func() []string{
+		"site": p.scenario.siteNames, "group": p.scenario.groupNames, "link": p.scenario.linkNames, "person": p.scenario.peopleNames,
 		"state to wait for": func() []string { return slices.Sorted(maps.Keys(waits())) },
-	}[is]
+	}[kind]
 	switch to := to.(type) {
 	case *string:
-		if is == "text" {
+		if kind == "text" {
 			return p.text(to)
 		}
-		return p.one(to, is, of())
+		return p.oneOf(to, kind, choices())
 	case *[]string:
-		return p.some(to, is, of())
+		return p.someOf(to, kind, choices())
 	case *bool:
-		return p.yes(to)
+		return p.boolean(to)
 	case *int64:
 		return p.number(to, rates())
 	case *time.Duration:
-		return p.moment(to, time.Second, time.Hour)
+		return p.duration(to, time.Second, time.Hour)
 	case *float64:
 		return func(n *yaml.Node) {
 			var d time.Duration
-			p.moment(&d, time.Second, time.Minute)(n)
+			p.duration(&d, time.Second, time.Minute)(n)
 			*to = d.Seconds()
 		}
 	case *int:
-		if is == "size" {
+		if kind == "size" {
 			return func(n *yaml.Node) {
 				var size int64
 				p.number(&size, map[string]float64{"kB": 1e3, "MB": 1e6})(n)
@@ -145,7 +145,7 @@ func (p *parser) value(is string, to any) func(*yaml.Node) {
 			}
 		}
 		var least, most int
-		_, _ = fmt.Sscanf(is, "%d..%d", &least, &most) // a test reads all deeds
+		_, _ = fmt.Sscanf(kind, "%d..%d", &least, &most) // a test would catch a malformed tag
 		return p.count(to, least, most)
 	case **fusion.Precedence:
 		levels := map[string]fusion.Precedence{
@@ -153,8 +153,8 @@ func (p *parser) value(is string, to any) func(*yaml.Node) {
 		}
 		return func(n *yaml.Node) {
 			var name string
-			p.one(&name, is, append(slices.Sorted(maps.Keys(levels)), "mixed"))(n)
-			if v, one := levels[name]; one {
+			p.oneOf(&name, kind, append(slices.Sorted(maps.Keys(levels)), "mixed"))(n)
+			if v, ok := levels[name]; ok {
 				*to = &v
 			}
 		}
@@ -199,14 +199,14 @@ func (s *Scenario) mistake(d Deed) string {
 
 func (p *parser) timeline(n *yaml.Node) {
 	if n.Kind != yaml.SequenceNode {
-		p.wrong(n, "a timeline is a list: each event begins with \"- at:\"")
+		p.errorf(n, "a timeline is a list: each event begins with \"- at:\"")
 		return
 	}
 	last := time.Duration(0)
 	for _, item := range n.Content {
 		e := Event{Line: item.Line, At: -1}
 		deeds := 0
-		known := map[string]func(*yaml.Node){"at": p.moment(&e.At, 0, maxStory), "until": p.moment(&e.Until, 0, maxStory), "say": p.text(&e.Say), "check": p.text(&e.Check)}
+		known := map[string]func(*yaml.Node){"at": p.duration(&e.At, 0, maxStory), "until": p.duration(&e.Until, 0, maxStory), "say": p.text(&e.Say), "check": p.text(&e.Check)}
 		for name, read := range p.deeds() {
 			known[name] = func(n *yaml.Node) {
 				e.Deed = read(n)
@@ -218,17 +218,17 @@ func (p *parser) timeline(n *yaml.Node) {
 		case item.Kind != yaml.MappingNode:
 			continue
 		case e.At < 0:
-			p.wrong(item, "the event does not say when: at")
+			p.errorf(item, "the event does not say when: at")
 		case e.At < last:
-			p.wrong(item, "the event is at %v, and stands behind one at %v: write them in their order", e.At, last)
+			p.errorf(item, "the event is at %v, and stands behind one at %v: write them in their order", e.At, last)
 		case e.Until != 0 && e.Until <= e.At:
-			p.wrong(item, "the event ends before it begins")
+			p.errorf(item, "the event ends before it begins")
 		case deeds > 1:
-			p.wrong(item, "one event is one thing: write a second one at the same time")
+			p.errorf(item, "one event is one thing: write a second one at the same time")
 		case deeds == 0 && e.Say == "":
-			p.wrong(item, "nothing happens; what can: %s", strings.Join(slices.Sorted(maps.Keys(p.deeds())), ", "))
+			p.errorf(item, "nothing happens; what can: %s", strings.Join(slices.Sorted(maps.Keys(p.deeds())), ", "))
 		}
 		last = max(last, e.At)
-		p.s.Timeline = append(p.s.Timeline, e)
+		p.scenario.Timeline = append(p.scenario.Timeline, e)
 	}
 }

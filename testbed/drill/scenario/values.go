@@ -22,18 +22,18 @@ func Values(file []byte) ([]Value, error) {
 	return all, nil
 }
 
-func (p *parser) values(doc *yaml.Node, take func(name, value *yaml.Node)) {
+func (p *parser) values(doc *yaml.Node, visit func(name, value *yaml.Node)) {
 	for i := 0; i+1 < len(doc.Content); i += 2 {
 		if doc.Kind == yaml.MappingNode && doc.Content[i].Value == "values" {
-			p.named(doc.Content[i+1], "values", take)
+			p.named(doc.Content[i+1], "values", visit)
 		}
 	}
 }
 
-var valueUse = regexp.MustCompile(`\$([a-z]+)(/2)?`)
+var placeholder = regexp.MustCompile(`\$([a-z]+)(/2)?`)
 
-// fill replaces $name everywhere by a value, and $name/2 by half of it.
-func (p *parser) fill(doc *yaml.Node, set map[string]string) {
+// substituteValues replaces $name everywhere by a value, and $name/2 by half of it.
+func (p *parser) substituteValues(doc *yaml.Node, set map[string]string) {
 	all := make(map[string]string)
 	p.values(doc, func(name, value *yaml.Node) {
 		all[name.Value] = value.Value
@@ -53,11 +53,11 @@ func (p *parser) replace(n *yaml.Node, all map[string]string) {
 	if n.Kind != yaml.ScalarNode {
 		return
 	}
-	n.Value = valueUse.ReplaceAllStringFunc(n.Value, func(use string) string {
+	n.Value = placeholder.ReplaceAllStringFunc(n.Value, func(use string) string {
 		name, half := strings.CutSuffix(use[1:], "/2")
 		v, known := all[name]
 		if !known {
-			p.wrong(n, "there is no value %q; there are: %s", name, keys(all))
+			p.errorf(n, "there is no value %q; there are: %s", name, joinKeys(all))
 		}
 		if number, err := strconv.Atoi(v); half && err == nil {
 			return strconv.Itoa(number / 2)

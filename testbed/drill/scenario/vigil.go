@@ -10,47 +10,47 @@ import (
 )
 
 const (
-	share      = 2 * time.Second // interval for measuring the use of a link
-	fewLetters = 50              // so few owed entries don't disturb the measurement
+	usageInterval = 2 * time.Second // interval for measuring the use of a link
+	smallBacklog  = 50              // up to this many owed entries don't disturb the measurement
 )
 
-// vigil watches links that have come back, until end is called. It records which sites claim a group as
+// monitorLinks watches links that have come back, until end is called. It records which sites claim a group as
 // theirs, and how much of a link the recordings use.
-func (p *player) vigil() (end func()) {
+func (p *player) monitorLinks() (end func()) {
 	watching, stop := context.WithCancel(p.life)
-	done, letters := make(chan struct{}), p.owed > fewLetters
+	done, catchingUp := make(chan struct{}), p.owedAtMend > smallBacklog
 	go func() {
 		defer close(done)
-		for letters && watching.Err() == nil { // until then, entries may use the whole link
+		for catchingUp && watching.Err() == nil { // don't measure yet: owed entries may use the whole link
 			settled, _ := p.settled(watching)
-			letters = !settled
+			catchingUp = !settled
 			p.noteOwners(watching)
-			_ = delivery.Pause(watching, lookEvery)
+			_ = delivery.Pause(watching, pollInterval)
 		}
 		for last := false; !last; {
 			last = watching.Err() != nil
-			p.noteShare()
+			p.noteLinkUsage()
 			p.noteOwners(watching)
 		}
 	}()
 	return func() { stop(); <-done }
 }
 
-// noteShare records how much of each direction of each link is used.
-func (p *player) noteShare() {
+// noteLinkUsage records how much of each direction of each link is used.
+func (p *player) noteLinkUsage() {
 	before, began := p.octets(), time.Now()
-	if delivery.Pause(p.life, share) != nil {
+	if delivery.Pause(p.life, usageInterval) != nil {
 		return
 	}
-	for way, octets := range p.octets() {
-		if way.rate > 0 {
-			p.took.add("recordings_share", float64(octets-before[way])*8/float64(way.rate)/time.Since(began).Seconds())
+	for dir, octets := range p.octets() {
+		if dir.rate > 0 {
+			p.tally.add("recordings_share", float64(octets-before[dir])*8/float64(dir.rate)/time.Since(began).Seconds())
 		}
 	}
 }
 
 // noteOwners records the groups that two sites, or none, claim as theirs at the same time. The home site of a
-// group gets requests for edits, and all others make them. If a site doesn't answer, nothing is known.
+// group gets requests for edits, and all others make them. Sites that don't answer are skipped.
 func (p *player) noteOwners(ctx context.Context) {
 	for _, s := range p.Sites {
 		e, err := p.edits(ctx, s.Name)
@@ -63,7 +63,7 @@ func (p *player) noteOwners(ctx context.Context) {
 			asked := slices.ContainsFunc(e.Requests, func(r state.GroupRequest) bool { return r.Group == n })
 			if home && asks || !home && asked {
 				p.Book.Say("%s: is %s its home? it asks for an edit: %v; it is asked for one: %v", g.Name, s.Name, asks, asked)
-				p.took.isDisputed(g.Name)
+				p.tally.markDisputed(g.Name)
 			}
 		}
 	}
@@ -72,11 +72,11 @@ func (p *player) noteOwners(ctx context.Context) {
 // ownerless returns the number of groups whose home was in doubt since a link came back, or that a site knows
 // in another form than the home site without having requested a change.
 func (p *player) ownerless(ctx context.Context) (wrong int) {
-	p.endVigil()
+	p.stopMonitor()
 	p.noteOwners(ctx)
 	for _, g := range p.Groups {
 		home, err := p.viewOf(ctx, g.Home, g.Name)
-		good := err == nil && !p.took.disputed[g.Name]
+		good := err == nil && !p.tally.disputed[g.Name]
 		for _, site := range g.With {
 			v, err := p.viewOf(ctx, site, g.Name)
 			asks := slices.ContainsFunc(v.edits.Overlays, func(o state.Overlay) bool { return o.Group == v.group.Number && o.State == state.EditPending })

@@ -36,13 +36,13 @@ func RunChaos(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		verdict(d, r)
+		reportChaos(d, r)
 		return nil
 	}
 }
 
-// verdict reports the result of a run.
-func verdict(d *harness.Drill, r chaos.Result) {
+// reportChaos reports the result of a run.
+func reportChaos(d *harness.Drill, r chaos.Result) {
 	faults := 0
 	for kind, n := range r.Faults {
 		d.Say("%d × %v", n, kind)

@@ -17,40 +17,42 @@ import (
 
 // death is one way in which a server dies, or seems to die.
 type death struct {
-	what    string
-	leader  bool // the victim is the leader, otherwise a follower
-	talker  bool // the talker's console is at the victim
-	silent  bool // connections aren't reset, so peers must notice by themselves
-	link    bool // only the link from the talker's node to the victim fails
-	disk    bool // the victim's disk hangs
-	apart   bool // needs network namespaces
-	commits bool // the site needs a new leader before it accepts anything
+	what       string
+	leader     bool // the victim is the leader, otherwise a follower
+	talker     bool // the talker's console is at the victim
+	silent     bool // connections aren't reset, so peers must notice by themselves
+	link       bool // only the link from the talker's node to the victim fails
+	disk       bool // the victim's disk hangs
+	namespaces bool // needs network namespaces
+	election   bool // the site needs a new leader before it accepts anything
 }
 
 func deaths() []death {
 	return []death{
-		{what: "kill -9 of the leader", leader: true, commits: true},
+		{what: "kill -9 of the leader", leader: true, election: true},
 		{what: "kill -9 of a follower"},
 		{what: "kill -9 of the talker's node", talker: true},
-		{what: "kill -9 of the leader, where the talker is", leader: true, talker: true, commits: true},
-		{what: "SIGSTOP of the leader", leader: true, silent: true, commits: true},
+		{what: "kill -9 of the leader, where the talker is", leader: true, talker: true, election: true},
+		{what: "SIGSTOP of the leader", leader: true, silent: true, election: true},
 		{what: "SIGSTOP of the talker's node", talker: true, silent: true},
-		{what: "a cut link", link: true, apart: true},
-		{what: "a hung disk of the leader", leader: true, disk: true, apart: true, commits: true},
+		{what: "a cut link", link: true, namespaces: true},
+		{what: "a hung disk of the leader", leader: true, disk: true, namespaces: true, election: true},
 	}
 }
 
 // gaps are the interruptions that the deaths caused, in ms.
 type gaps struct {
+	// Gaps in speech by what failed: a third node (other), the listener's node (own), the talker's (ownTalker),
+	// either of the two by freezing (silent), a link or a disk. commit is the time until the next commit.
 	other, own, ownTalker, silent, link, disk, commit []float64
-	phone                                             []float64 // in s
+	phone                                             []float64 // until a telephone heard speech again, in s
 	redialled                                         int       // telephones that had to call again
-	extended                                          int       // bursts that continued after their node died
+	continued                                         int       // bursts that continued after their node died
 	died                                              int       // bursts whose node died
 }
 
-// RunDeadServer kills servers while people talk and write, first under consoles by the Go client, then under
-// pages in browsers.
+// RunDeadServer kills servers while people talk and write: first with consoles that use the Go client, then
+// with pages in browsers.
 func RunDeadServer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	nodes := fs.Int("nodes", 3, "of the site")
 	rounds := fs.Int("rounds", 3, "of all deaths")
@@ -59,7 +61,7 @@ func RunDeadServer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		if err := t.killUnderPages(ctx); err != nil {
+		if err := t.testPageFailover(ctx); err != nil {
 			return fmt.Errorf("pages in browsers: %w", err)
 		}
 		t.report()
@@ -85,7 +87,7 @@ func killServers(ctx context.Context, d *harness.Drill, nodes, rounds int) (*dea
 	all := deaths()
 	if !site.Unshared() {
 		d.Check("a cut link and a hung disk", "run as root", "not root: not run", false)
-		all = slices.DeleteFunc(all, func(x death) bool { return x.apart })
+		all = slices.DeleteFunc(all, func(x death) bool { return x.namespaces })
 	}
 	for round := range rounds {
 		for _, x := range all {
@@ -95,29 +97,29 @@ func killServers(ctx context.Context, d *harness.Drill, nodes, rounds int) (*dea
 		}
 	}
 	w.stopAndWait()
-	return t, account(ctx, d, w)
+	return t, reportAudit(ctx, d, w)
 }
 
 // deathDrill is a site with the users and telephones that observe the deaths.
 type deathDrill struct {
-	d      *harness.Drill
-	s      *site.Site
-	frames [][]byte
-	known  map[string]int
-	users  map[string]peer.Account // talker, rival, listener
-	phones []peer.Account
-	floor  linear.Lock
-	holds  int
-	gaps   gaps
+	drill       *harness.Drill
+	site        *site.Site
+	frames      [][]byte
+	packetIndex map[string]int
+	users       map[string]peer.Account // talker, rival, listener
+	phones      []peer.Account
+	floor       linear.Lock
+	grants      int
+	gaps        gaps
 }
 
 // speechTime is how long the talker speaks in each death.
 const speechTime = 6.0 // s
 
 func newDeathDrill(ctx context.Context, d *harness.Drill, s *site.Site) (*deathDrill, error) {
-	t := &deathDrill{d: d, s: s, users: map[string]peer.Account{}, floor: linear.NewLock()}
+	t := &deathDrill{drill: d, site: s, users: map[string]peer.Account{}, floor: linear.NewLock()}
 	var err error
-	if t.frames, t.known, err = d.Packets(speechTime); err != nil {
+	if t.frames, t.packetIndex, err = d.Packets(speechTime); err != nil {
 		return nil, err
 	}
 	for i, name := range []string{"talker", "rival", "listener"} {
@@ -138,7 +140,7 @@ func newDeathDrill(ctx context.Context, d *harness.Drill, s *site.Site) (*deathD
 
 // report checks all figures against their limits. A figure without a measurement fails.
 func (t *deathDrill) report() {
-	d, g := t.d, t.gaps
+	d, g := t.drill, t.gaps
 	worst := func(v []float64) float64 { return hearing.Percentile(v, 100) }
 	d.AtMost("gap_ms_other_node", worst(g.other), 0)
 	d.AtMost("gap_ms_own_node_p95", harness.P95(append(g.own, g.ownTalker...)), 500)
@@ -151,39 +153,39 @@ func (t *deathDrill) report() {
 	d.Figure("gap_ms_hung_disk_p95", harness.P95(g.disk))
 	d.Figure("phone_back_s", harness.P95(g.phone))
 	d.AtMost("phones_that_called_again", float64(g.redialled), 0)
-	d.Figure("bursts_that_went_on", float64(g.extended))
+	d.Figure("bursts_that_went_on", float64(g.continued))
 	d.Figure("bursts_whose_node_died", float64(g.died))
 	doubles := t.floor.Doubles()
 	for _, x := range doubles {
 		d.Say("two had the floor: %v", x)
 	}
-	d.Figure("floor_grants", float64(t.holds))
+	d.Figure("floor_grants", float64(t.grants))
 	d.AtMost("floor_double_grants", float64(len(doubles)), 0)
 }
 
-// begin harms the victim and returns the function that undoes it.
-func (t *deathDrill) begin(ctx context.Context, x death, victim, from *site.Node) (undo func(context.Context) error, err error) {
-	nothing := func(context.Context) error { return nil }
+// injectFault harms the victim and returns the function that undoes it.
+func (t *deathDrill) injectFault(ctx context.Context, x death, victim, from *site.Node) (undo func(context.Context) error, err error) {
+	noop := func(context.Context) error { return nil }
 	switch {
 	case x.link:
-		return func(ctx context.Context) error { return t.s.Heal(ctx, from, victim) }, t.s.Cut(ctx, from, victim)
+		return func(ctx context.Context) error { return t.site.Heal(ctx, from, victim) }, t.site.Cut(ctx, from, victim)
 	case x.disk:
 		return func(context.Context) error { return victim.Thaw() }, victim.Hang()
 	case x.silent:
 		return func(context.Context) error { return victim.Wake() }, victim.Freeze()
 	}
 	victim.Kill()
-	return nothing, nil
+	return noop, nil
 }
 
-// whole waits until the site has recovered, and returns its leader.
-func (t *deathDrill) whole(ctx context.Context) (*site.Node, error) {
+// awaitRecovery waits until the site has recovered, and returns its leader.
+func (t *deathDrill) awaitRecovery(ctx context.Context) (*site.Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	if err := t.s.Even(ctx, 64); err != nil {
+	if err := t.site.Even(ctx, maxLag); err != nil {
 		return nil, err
 	}
-	if l := t.s.Leader(); l != nil {
+	if l := t.site.Leader(); l != nil {
 		return l, nil
 	}
 	return nil, errors.New("no leader")

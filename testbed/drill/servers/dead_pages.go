@@ -22,31 +22,31 @@ import (
 
 // openedPage is a console in a browser that was opened in a certain way.
 type openedPage struct {
-	how     string
-	host    string // of its URL
-	distant bool   // opened before the other nodes joined
-	warned  bool   // opened past a certificate warning, since the site's CA isn't installed
-	page    *peer.Page
+	how       string
+	host      string // of its URL
+	early     bool   // opened before the other nodes joined
+	untrusted bool   // opened past a certificate warning, since the site's CA isn't installed
+	page      *peer.Page
 }
 
-// pageName is the consoles' name in console.names. It exists in no DNS: the browsers are told its address.
-const pageName = "console.county.example"
+// consoleHost is the consoles' name in console.names. It exists in no DNS: the browsers are told its address.
+const consoleHost = "console.county.example"
 
 func pagesOpened() []*openedPage {
 	return []*openedPage{
-		{how: "early", host: "127.0.0.1", distant: true},
+		{how: "early", host: "127.0.0.1", early: true},
 		{how: "announced", host: "127.0.0.1"},
-		{how: "named", host: pageName},
+		{how: "named", host: consoleHost},
 		{how: "localhost", host: "localhost"},
-		{how: "untrusted", host: "127.0.0.1", warned: true},
+		{how: "untrusted", host: "127.0.0.1", untrusted: true},
 	}
 }
 
-// killUnderPages opens consoles in browsers in every way that people use, and kills their node. The pages are
+// testPageFailover opens consoles in browsers in every way that people use, and kills their node. The pages are
 // tried one after the other: each dispatcher has a computer, but here all browsers would compete for one
 // processor.
-func (t *deathDrill) killUnderPages(ctx context.Context) error {
-	s, err := t.d.StartSite(ctx, site.Config{Nodes: 1, Names: []string{pageName}, Dir: "pages"})
+func (t *deathDrill) testPageFailover(ctx context.Context) error {
+	s, err := t.drill.StartSite(ctx, site.Config{Nodes: 1, Names: []string{consoleHost}, Dir: "pages"})
 	if err != nil {
 		return err
 	}
@@ -65,9 +65,9 @@ func (t *deathDrill) killUnderPages(ctx context.Context) error {
 }
 
 // tryPage opens a page at the first node, kills that node, and starts it again.
-func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, listens, talks peer.Account) error {
+func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, listenerAccount, talkerAccount peer.Account) error {
 	home := s.Nodes[0]
-	if err := t.openPage(ctx, p, home, listens); err != nil {
+	if err := t.openPage(ctx, p, home, listenerAccount); err != nil {
 		return err
 	}
 	defer func() { p.page.Close() }()
@@ -76,29 +76,29 @@ func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, l
 			return err
 		}
 	}
-	if err := t.foreseen(ctx, p); err != nil {
+	if err := t.checkFailoverNotice(ctx, p); err != nil {
 		return err
 	}
-	if err := t.killUnder(ctx, s, p, talks); err != nil {
+	if err := t.killPageNode(ctx, s, p, talkerAccount); err != nil {
 		return err
 	}
 	if err := home.Up(ctx); err != nil {
 		return err
 	}
-	return s.Even(ctx, 64)
+	return s.Even(ctx, maxLag)
 }
 
 // openPage opens a browser whose console listens to the first group.
 func (t *deathDrill) openPage(ctx context.Context, p *openedPage, n *site.Node, a peer.Account) error {
 	c := peer.ChromiumConfig{
-		Dir:        filepath.Join(t.d.Dir, "page-"+p.how),
+		Dir:        filepath.Join(t.drill.Dir, "page-"+p.how),
 		Microphone: speech.Sound{Rate: 48000, Samples: make([]float64, 480)},
-		Authority:  filepath.Join(n.Data(), "keys", "ca.pem"), Resolve: "MAP " + pageName + " 127.0.0.1", Deaf: true,
+		Authority:  filepath.Join(n.Data(), "keys", "ca.pem"), Resolve: "MAP " + consoleHost + " 127.0.0.1", Deaf: true,
 	}
-	if p.warned {
+	if p.untrusted {
 		c.Authority, c.Trust = "", n.Trust
 	}
-	b, err := peer.StartChromium(t.d.Life, c)
+	b, err := peer.StartChromium(t.drill.Life, c)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (t *deathDrill) openPage(ctx context.Context, p *openedPage, n *site.Node, 
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
 	if err := harness.EnterConsole(ctx, p.page, "https://"+net.JoinHostPort(p.host, port)+"/", a); err != nil {
-		t.d.Screenshot("page-"+p.how, p.page)
+		t.drill.Screenshot("page-"+p.how, p.page)
 		return err
 	}
 	group := harness.Local(1).String()
@@ -118,27 +118,27 @@ func (t *deathDrill) openPage(ctx context.Context, p *openedPage, n *site.Node, 
 		harness.Click("group-"+group+"-listen"), harness.AttributeIs("group-"+group, "data-joined", true))
 }
 
-// foreseen waits until the page has tested whether it could move to another node, and checks that its notice
+// checkFailoverNotice waits until the page has tested whether it could move to another node, and checks that its notice
 // is right.
-func (t *deathDrill) foreseen(ctx context.Context, p *openedPage) error {
+func (t *deathDrill) checkFailoverNotice(ctx context.Context, p *openedPage) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	if p.warned {
+	if p.untrusted {
 		err := p.page.Until(ctx, `document.querySelector('[data-notice="alone_trust"] button')`)
-		t.d.Check("the page opened past a certificate warning says beforehand that it can't go on",
+		t.drill.Check("the page opened past a certificate warning says beforehand that it can't go on",
 			"a notice with the remedy", fmt.Sprint(err), err == nil)
 		return nil
 	}
 	knows := `JSON.parse(localStorage.getItem('guantong.nodes') ?? '[]').length > 1`
-	if p.distant { // its browser reaches later nodes only through a frame
+	if p.early { // its browser reaches later nodes only through a frame
 		knows += ` && document.querySelector('iframe[src$="/reach.html"]')`
 	}
 	if err := p.page.Until(ctx, knows); err != nil {
 		return fmt.Errorf("it doesn't learn of the other nodes: %w", err)
 	}
-	said, err := peer.Eval[string](ctx, p.page, `document.querySelector('[data-notice^="alone"]')?.textContent ?? ''`)
+	notice, err := peer.Eval[string](ctx, p.page, `document.querySelector('[data-notice^="alone"]')?.textContent ?? ''`)
 	if err == nil {
-		t.d.Check("the page opened by "+p.how+" says nothing", "no notice", strings.TrimSpace(said), said == "")
+		t.drill.Check("the page opened by "+p.how+" says nothing", "no notice", strings.TrimSpace(notice), notice == "")
 	}
 	return err
 }
@@ -146,9 +146,9 @@ func (t *deathDrill) foreseen(ctx context.Context, p *openedPage) error {
 // listenAfter is the least time that the page is observed after its node's death.
 const listenAfter = 3 * time.Second
 
-// killUnder kills the page's node while a console at another node talks.
-func (t *deathDrill) killUnder(ctx context.Context, s *site.Site, p *openedPage, talks peer.Account) error {
-	talker, err := t.d.OpenConsoleAt(ctx, s.Nodes[1], harness.Local(1), talks)
+// killPageNode kills the page's node while a console at another node talks.
+func (t *deathDrill) killPageNode(ctx context.Context, s *site.Site, p *openedPage, talkerAccount peer.Account) error {
+	talker, err := t.drill.OpenConsoleAt(ctx, s.Nodes[1], harness.Local(1), talkerAccount)
 	if err != nil {
 		return err
 	}
@@ -156,14 +156,14 @@ func (t *deathDrill) killUnder(ctx context.Context, s *site.Site, p *openedPage,
 	if _, _, err := talker.Ask(ctx, sdk.Press{}, 3*time.Second, talk.Granted); err != nil {
 		return err
 	}
-	defer t.talkOn(ctx, talker)()
-	if err := errors.Join(p.page.TimeSilence(ctx), p.hearsAgain(ctx), p.page.TimeSilence(ctx)); err != nil {
+	defer t.keepTalking(ctx, talker)()
+	if err := errors.Join(p.page.TimeSilence(ctx), p.awaitSpeech(ctx), p.page.TimeSilence(ctx)); err != nil {
 		return fmt.Errorf("before the node dies: %w", err)
 	}
 	s.Nodes[0].Kill()
 	harness.Sleep(ctx, listenAfter)
-	if !p.warned {
-		if err := p.hearsAgain(ctx); err != nil {
+	if !p.untrusted {
+		if err := p.awaitSpeech(ctx); err != nil {
 			return err
 		}
 	}
@@ -172,26 +172,26 @@ func (t *deathDrill) killUnder(ctx context.Context, s *site.Site, p *openedPage,
 		return err
 	}
 	silence = max(0, silence-harness.FrameTime.Seconds()*1000)
-	if p.warned {
-		t.d.Check("the page opened past a certificate warning was right", "silence", fmt.Sprintf("%.0f ms", silence),
+	if p.untrusted {
+		t.drill.Check("the page opened past a certificate warning was right", "silence", fmt.Sprintf("%.0f ms", silence),
 			silence > 1000)
 		return nil
 	}
-	t.d.Figure("gap_ms_page_"+p.how, silence)
+	t.drill.Figure("gap_ms_page_"+p.how, silence)
 	t.gaps.own = append(t.gaps.own, silence)
 	return nil
 }
 
-// talkOn sends speech until the returned function is called.
-func (t *deathDrill) talkOn(ctx context.Context, c *harness.Console) (end func()) {
+// keepTalking sends speech until the returned function is called.
+func (t *deathDrill) keepTalking(ctx context.Context, c *harness.Console) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var talking sync.WaitGroup
 	talking.Go(func() { c.Speak(t.frames, math.MaxInt, func(int) bool { return ctx.Err() != nil }) })
 	return func() { cancel(); talking.Wait() }
 }
 
-// hearsAgain waits until the page plays speech.
-func (p *openedPage) hearsAgain(ctx context.Context) error {
+// awaitSpeech waits until the page plays speech.
+func (p *openedPage) awaitSpeech(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
 	if err := p.page.Until(ctx, `window.__drill.hears()`); err != nil {

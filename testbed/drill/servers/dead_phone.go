@@ -15,30 +15,30 @@ import (
 // telephone with a second proxy. If it hears nothing for long while somebody talks, it registers with the
 // next node and calls again.
 type phone struct {
-	account  peer.Account
-	at       int
-	nodes    []*site.Node
-	died     time.Time
-	first    int
-	mu       sync.Mutex
-	p        *telephones.Handset
-	stop     context.CancelFunc
-	watching sync.WaitGroup
-	last     time.Time // when it last heard a packet
-	dialled  time.Time
-	returned time.Time // when it first heard a packet again after its server's death
-	moved    bool      // it had to call again
+	account   peer.Account
+	node      int // index in nodes
+	nodes     []*site.Node
+	died      time.Time // when a server died
+	firstNode int
+	mu        sync.Mutex
+	handset   *telephones.Handset
+	stop      context.CancelFunc
+	watching  sync.WaitGroup
+	lastHeard time.Time // when it last heard a packet
+	dialled   time.Time
+	returned  time.Time // when it first heard a packet again after its server's death
+	redialled bool      // it had to call again
 }
 
-// patience is how long a telephone waits in silence before it tries another server.
-const patience = 2500 * time.Millisecond
+// silenceTimeout is how long a telephone waits in silence before it tries another server.
+const silenceTimeout = 2500 * time.Millisecond
 
-// broken is the gap that counts as a break in the stream. Normally a packet comes every 20 ms.
-const broken = 200 * time.Millisecond
+// breakGap is the gap that counts as a break in the stream. Normally a packet comes every 20 ms.
+const breakGap = 200 * time.Millisecond
 
 // call registers, calls the group, and starts to watch the call.
 func (p *phone) call(ctx context.Context) error {
-	p.first = p.at
+	p.firstNode = p.node
 	if err := p.connect(ctx); err != nil {
 		return err
 	}
@@ -49,8 +49,8 @@ func (p *phone) call(ctx context.Context) error {
 }
 
 func (p *phone) connect(ctx context.Context) error {
-	n := p.nodes[p.at]
-	from := harness.LocalTo(n.SIP, 3000+p.first)
+	n := p.nodes[p.node]
+	from := harness.LocalTo(n.SIP, 3000+p.firstNode)
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Second)
 	defer cancel()
 	fresh, err := telephones.Connect(ctx, n.SIP, harness.Local(1).String(),
@@ -60,12 +60,12 @@ func (p *phone) connect(ctx context.Context) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.p, p.dialled = fresh, time.Now()
+	p.handset, p.dialled = fresh, time.Now()
 	return nil
 }
 
-// dies notes when the server died.
-func (p *phone) dies(at time.Time) {
+// noteDeath notes when the server died.
+func (p *phone) noteDeath(at time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.died = at
@@ -74,35 +74,36 @@ func (p *phone) dies(at time.Time) {
 func (p *phone) hear(at time.Time, _ []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.died.IsZero() && p.returned.IsZero() && at.Sub(p.last) > broken {
+	if !p.died.IsZero() && p.returned.IsZero() && at.Sub(p.lastHeard) > breakGap {
 		p.returned = at
 	}
-	p.last = at
+	p.lastHeard = at
 }
 
 // watch moves to the next node when this one is silent, but not before a server has died.
 func (p *phone) watch(ctx context.Context) {
 	for harness.Pause(ctx, 100*time.Millisecond) == nil {
 		p.mu.Lock()
-		silent := !p.died.IsZero() && time.Since(p.last) > patience && time.Since(p.dialled) > patience && p.returned.IsZero()
-		old := p.p
-		p.moved = p.moved || silent
+		silent := !p.died.IsZero() && time.Since(p.lastHeard) > silenceTimeout &&
+			time.Since(p.dialled) > silenceTimeout && p.returned.IsZero()
+		old := p.handset
+		p.redialled = p.redialled || silent
 		p.mu.Unlock()
 		if !silent {
 			continue
 		}
-		p.at = (p.at + 1) % len(p.nodes)
+		p.node = (p.node + 1) % len(p.nodes)
 		if p.connect(ctx) == nil && old != nil {
 			old.Close()
 		}
 	}
 }
 
-// back returns how long after the death the telephone heard packets again, and whether it had to call again.
-func (p *phone) back() (after time.Duration, called, ok bool) {
+// recovery returns how long after the death the telephone heard packets again, and whether it had to call again.
+func (p *phone) recovery() (after time.Duration, redialled, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.returned.Sub(p.died), p.moved, !p.returned.IsZero()
+	return p.returned.Sub(p.died), p.redialled, !p.returned.IsZero()
 }
 
 func (p *phone) close() {
@@ -110,6 +111,6 @@ func (p *phone) close() {
 	p.watching.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = p.p.Hang(ctx) // its server may be gone
-	p.p.Close()
+	_ = p.handset.Hang(ctx) // its server may be gone
+	p.handset.Close()
 }

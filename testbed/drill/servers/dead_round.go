@@ -22,11 +22,11 @@ import (
 
 // scene is the arrangement of people and nodes when a server dies.
 type scene struct {
-	victim, at *site.Node // at is the talker's node
-	talker     *harness.Console
-	rival      *harness.Console // also requests the floor, from a node that survives
-	listeners  []*harness.Console
-	phones     []*phone
+	victim, talkerNode *site.Node
+	talker             *harness.Console
+	rival              *harness.Console // also requests the floor, from a node that survives
+	listeners          []*harness.Console
+	phones             []*phone
 }
 
 const (
@@ -36,16 +36,16 @@ const (
 
 // play lets one server die while somebody talks.
 func (t *deathDrill) play(ctx context.Context, x death) error {
-	leader, err := t.whole(ctx)
+	leader, err := t.awaitRecovery(ctx)
 	if err != nil {
 		return err
 	}
-	sc := t.cast(x, leader)
+	sc := t.chooseNodes(x, leader)
 	defer sc.close()
-	if err := t.seat(ctx, sc); err != nil {
+	if err := t.connectAll(ctx, sc); err != nil {
 		return err
 	}
-	t.d.Say("%s: %s; the talker is at %s", x.what, sc.victim.ID, sc.at.ID)
+	t.drill.Say("%s: %s; the talker is at %s", x.what, sc.victim.ID, sc.talkerNode.ID)
 	hold, request, err := t.press(ctx, sc.talker)
 	if err != nil {
 		return fmt.Errorf("the talker: %w", err)
@@ -56,17 +56,17 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	commit := make(chan time.Duration, 1)
 	spoken := t.speak(sc.talker, func() {
 		died = time.Now()
-		if x.commits && !x.disk {
+		if x.election && !x.disk {
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
-		undo, failed = t.begin(ctx, x, sc.victim, sc.at)
+		undo, failed = t.injectFault(ctx, x, sc.victim, sc.talkerNode)
 		if x.disk { // the victim goes on committing until its disk hangs
 			died = time.Now()
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
 		if failed == nil {
 			for _, p := range sc.phones {
-				p.dies(died)
+				p.noteDeath(died)
 			}
 		}
 	})
@@ -77,11 +77,11 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	t.endHold(ctx, x, sc, hold, request)
 	harness.Sleep(ctx, 300*time.Millisecond) // for the last packets
 	t.measure(x, sc, died, ended, spoken)
-	if x.commits {
+	if x.election {
 		select {
 		case took := <-commit:
 			t.gaps.commit = append(t.gaps.commit, took.Seconds()*1000)
-			t.d.Say("  first commit after %.0f ms", took.Seconds()*1000)
+			t.drill.Say("  first commit after %.0f ms", took.Seconds()*1000)
 		case <-time.After(rejoinLimit):
 			return errors.New("nothing was accepted any more")
 		}
@@ -89,52 +89,52 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	return undo(context.WithoutCancel(ctx))
 }
 
-// cast chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so that
-// speech and floor both lose their direct way.
-func (t *deathDrill) cast(x death, leader *site.Node) *scene {
-	others := t.s.Others(leader)
-	sc := &scene{victim: others[0], at: leader}
+// chooseNodes chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so that
+// speech and floor both lose their direct route.
+func (t *deathDrill) chooseNodes(x death, leader *site.Node) *scene {
+	others := t.site.Others(leader)
+	sc := &scene{victim: others[0], talkerNode: leader}
 	if x.leader {
-		sc.victim, sc.at = leader, others[0]
+		sc.victim, sc.talkerNode = leader, others[0]
 	}
 	if x.talker {
-		sc.at = sc.victim
+		sc.talkerNode = sc.victim
 	}
 	return sc
 }
 
-// seat connects all consoles and telephones.
-func (t *deathDrill) seat(ctx context.Context, sc *scene) error {
+// connectAll connects all consoles and telephones.
+func (t *deathDrill) connectAll(ctx context.Context, sc *scene) error {
 	var mu sync.Mutex
-	var coming errgroup.Group
-	come := func(n *site.Node, who string, into func(*harness.Console)) {
-		coming.Go(func() error {
-			c, err := t.d.OpenConsoleAt(ctx, n, harness.Local(1), t.users[who])
+	var connecting errgroup.Group
+	connect := func(n *site.Node, who string, store func(*harness.Console)) {
+		connecting.Go(func() error {
+			c, err := t.drill.OpenConsoleAt(ctx, n, harness.Local(1), t.users[who])
 			if err == nil {
-				c.ListenFor(t.known)
+				c.ListenFor(t.packetIndex)
 				mu.Lock()
 				defer mu.Unlock()
-				into(c)
+				store(c)
 			}
 			return err
 		})
 	}
-	come(sc.at, "talker", func(c *harness.Console) { sc.talker = c })
-	if i := slices.IndexFunc(t.s.Nodes, func(n *site.Node) bool { return n != sc.victim && n != sc.at }); i >= 0 {
-		come(t.s.Nodes[i], "rival", func(c *harness.Console) { sc.rival = c })
+	connect(sc.talkerNode, "talker", func(c *harness.Console) { sc.talker = c })
+	if i := slices.IndexFunc(t.site.Nodes, func(n *site.Node) bool { return n != sc.victim && n != sc.talkerNode }); i >= 0 {
+		connect(t.site.Nodes[i], "rival", func(c *harness.Console) { sc.rival = c })
 	}
-	for _, n := range t.s.Nodes {
+	for _, n := range t.site.Nodes {
 		for range listenersEach {
-			come(n, "listener", func(c *harness.Console) { sc.listeners = append(sc.listeners, c) })
+			connect(n, "listener", func(c *harness.Console) { sc.listeners = append(sc.listeners, c) })
 		}
 	}
-	if err := coming.Wait(); err != nil {
+	if err := connecting.Wait(); err != nil {
 		return err
 	}
-	for i := range t.s.Nodes {
-		p := &phone{account: t.phones[i], at: i, nodes: t.s.Nodes}
+	for i := range t.site.Nodes {
+		p := &phone{account: t.phones[i], node: i, nodes: t.site.Nodes}
 		if err := p.call(ctx); err != nil {
-			t.d.Check("a telephone calls the group at "+t.s.Nodes[i].ID, "answered", err.Error(), false)
+			t.drill.Check("a telephone calls the group at "+t.site.Nodes[i].ID, "answered", err.Error(), false)
 			continue
 		}
 		sc.phones = append(sc.phones, p)
@@ -160,11 +160,11 @@ func (t *deathDrill) press(ctx context.Context, c *harness.Console) (*linear.Hol
 	if _, _, err := c.Ask(ctx, sdk.Press{Request: request}, 3*time.Second, talk.Granted); err != nil {
 		return nil, request, err
 	}
-	t.holds++
+	t.grants++
 	return granted(), request, nil
 }
 
-// speak sends the speech, and runs die in the middle. It returns how many packets were sent before.
+// speak sends the speech, and calls die after dieAfter. It returns how many packets were sent until then.
 func (t *deathDrill) speak(c *harness.Console, die func()) (before int) {
 	before = int(dieAfter / harness.FrameTime)
 	var dying sync.WaitGroup
@@ -183,7 +183,7 @@ func (t *deathDrill) speak(c *harness.Console, die func()) (before int) {
 func (t *deathDrill) firstCommit(ctx context.Context, victim *site.Node, died time.Time, took chan<- time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	for _, n := range t.s.Others(victim) {
+	for _, n := range t.site.Others(victim) {
 		go func() {
 			for ctx.Err() == nil {
 				id := sdk.NewID()
@@ -202,42 +202,42 @@ func (t *deathDrill) firstCommit(ctx context.Context, victim *site.Node, died ti
 // endHold has the rival request the floor while the talker has it, then the talker release it. The rival must
 // get it only then. A talker whose node died may have lost it.
 func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *linear.Hold, request fusion.ID) {
-	own := sc.at == sc.victim && !x.disk
-	goesOn := !own
-	if own {
+	talkerNodeDied := sc.talkerNode == sc.victim && !x.disk
+	stillHolds := !talkerNodeDied
+	if talkerNodeDied {
 		t.gaps.died++
-		for goesOn = false; ; {
+		for stillHolds = false; ; {
 			i, err := sc.talker.Await(ctx, 100*time.Millisecond, talk.Granted)
 			if err != nil {
 				break
 			}
-			goesOn = goesOn || i.Request == request
+			stillHolds = stillHolds || i.Request == request
 		}
-		if goesOn {
-			t.gaps.extended++
+		if stillHolds {
+			t.gaps.continued++
 		}
 	}
 	rivalID := sdk.NewID()
 	granted := t.floor.Take(1, harness.Local(1).String(), rivalID.String())
 	if _, err := sc.rival.Roamer.Press(ctx,
 		sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(harness.Local(1))}, Request: rivalID}); err != nil {
-		t.d.Say("  the rival: %v", err)
+		t.drill.Say("  the rival: %v", err)
 	}
-	if goesOn {
+	if stillHolds {
 		harness.Sleep(ctx, 400*time.Millisecond) // time for a wrong grant to appear
 		hold.Releasing()
 	}
 	err := sc.talker.Roamer.Release(ctx)
-	if goesOn && err == nil {
+	if stillHolds && err == nil {
 		hold.Ended()
 	} else {
 		hold.Lost()
 	}
 	if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
-		t.d.Say("  the rival was not granted the floor: %v", err)
+		t.drill.Say("  the rival was not granted the floor: %v", err)
 		return
 	}
-	t.holds++
+	t.grants++
 	h := granted()
 	h.Releasing()
 	if sc.rival.Roamer.Release(ctx) == nil {
@@ -260,11 +260,11 @@ func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before i
 			g.link = append(g.link, silence)
 		case x.disk:
 			g.disk = append(g.disk, silence)
-		case x.silent && (sc.at == sc.victim || c.Home == sc.victim):
+		case x.silent && (sc.talkerNode == sc.victim || c.Home == sc.victim):
 			g.silent = append(g.silent, silence)
 		case x.silent:
 			g.other = append(g.other, float64(missing)*ms(harness.FrameTime))
-		case sc.at == sc.victim:
+		case sc.talkerNode == sc.victim:
 			g.ownTalker = append(g.ownTalker, silence)
 		case c.Home == sc.victim:
 			g.own = append(g.own, silence)
@@ -272,21 +272,21 @@ func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before i
 			g.other = append(g.other, float64(missing)*ms(harness.FrameTime))
 		}
 	}
-	t.d.Say("  %s died; the talker: %s", died.Format("05.000"), sc.talker.Events())
-	t.d.Say("  longest silence in ms / packets missing:%s (%d packets before)", line, before)
+	t.drill.Say("  %s died; the talker: %s", died.Format("05.000"), sc.talker.Events())
+	t.drill.Say("  longest silence in ms / packets missing:%s (%d packets before)", line, before)
 	if x.link || x.disk {
 		return
 	}
 	for _, p := range sc.phones {
-		if t.s.Nodes[p.first] == sc.victim {
-			if back, called, ok := p.back(); ok {
+		if t.site.Nodes[p.firstNode] == sc.victim {
+			if back, called, ok := p.recovery(); ok {
 				t.gaps.phone = append(t.gaps.phone, back.Seconds())
 				if called {
 					t.gaps.redialled++
 				}
-				t.d.Say("  its telephone is back after %.1f s; it called again: %v", back.Seconds(), called)
+				t.drill.Say("  its telephone is back after %.1f s; it called again: %v", back.Seconds(), called)
 			} else {
-				t.d.Check("a telephone comes back", "at another node", "not", false)
+				t.drill.Check("a telephone comes back", "at another node", "not", false)
 			}
 		}
 	}

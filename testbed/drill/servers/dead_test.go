@@ -18,7 +18,7 @@ func TestADeathThatNobodySawFails(t *testing.T) {
 	all := gaps{other: one, own: one, ownTalker: one, silent: one, link: one, disk: one, commit: one, phone: one}
 	for _, x := range []struct {
 		what string
-		of   func(*gaps)
+		omit func(*gaps)
 		pass bool
 	}{
 		{"everything", func(*gaps) {}, true},
@@ -28,9 +28,9 @@ func TestADeathThatNobodySawFails(t *testing.T) {
 		{"nothing was committed", func(g *gaps) { g.commit = nil }, false},
 	} {
 		seen := all
-		x.of(&seen)
+		x.omit(&seen)
 		d.Report.Checks = nil
-		(&deathDrill{d: d, floor: linear.NewLock(), gaps: seen}).report()
+		(&deathDrill{drill: d, floor: linear.NewLock(), gaps: seen}).report()
 		if d.Report.Passed != x.pass {
 			t.Errorf("%s: passed %v: %v", x.what, d.Report.Passed, d.Report.Checks)
 		}
@@ -46,7 +46,7 @@ func TestWhatANodeHoldsAloneIsNoCommit(t *testing.T) {
 		w.acknowledged(state.Message{ID: fusion.ID{1}})
 		time.Sleep(2 * time.Second)
 		w.acknowledged(state.Message{ID: fusion.ID{2}, Seq: 7})
-		if got := w.worst(); got != 4*time.Second {
+		if got := w.resetMaxGap(); got != 4*time.Second {
 			t.Errorf("nothing was replicated for 4 s, and the gap is %v", got)
 		}
 	})

@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// levelWithin is how soon everything that a level asks for must be there.
+// levelWithin is the time limit for all effects of a response level.
 const levelWithin = 30 * time.Second
 
 // planDrill runs the example typhoon plan at a county of three nodes: level IV, then II while the leader dies,
@@ -35,9 +35,10 @@ type planDrill struct {
 	run     fusion.ID
 }
 
+// RunPlan runs a planDrill.
 func RunPlan(ctx context.Context, d *harness.Drill) error {
 	v := &planDrill{}
-	err := harness.InTurnWith(ctx, d, v.assemble, v.start, v.answer, v.raise, v.end, v.judge)
+	err := harness.InTurnWith(ctx, d, v.setUp, v.start, v.answer, v.raise, v.end, v.checkReview)
 	if err != nil && v.officer != nil {
 		d.Screenshot("officer", v.officer.Page)
 	}
@@ -52,15 +53,15 @@ func (v *planDrill) do(ctx context.Context, steps ...harness.PageStep) error {
 
 // effect is something that a level must bring about.
 type effect struct {
-	what string
-	is   effectCheck
+	what  string
+	check effectCheck
 }
 
-// awaitAll checks each effect, and returns how many seconds after began the last one was there.
+// awaitAll waits for each effect in turn, and returns the seconds from began until the last one happened.
 func awaitAll(ctx context.Context, d *harness.Drill, began time.Time, list []effect) (float64, error) {
 	for _, f := range list {
 		_, ok, err := harness.PollFor(ctx, levelWithin-time.Since(began), 50*time.Millisecond, func() (bool, error) {
-			return f.is(ctx)
+			return f.check(ctx)
 		})
 		if err != nil {
 			return 0, fmt.Errorf("%s: %w", f.what, err)
@@ -122,7 +123,7 @@ func (v *planDrill) raise(ctx context.Context, d *harness.Drill) error {
 	}
 	began := time.Now()
 	var killer errgroup.Group
-	killer.Go(func() error { return v.killAtWork(ctx, d, leader) })
+	killer.Go(func() error { return v.killDuringStep(ctx, d, leader) })
 	if err := errors.Join(v.do(ctx, harness.Click("ask-yes")), killer.Wait()); err != nil {
 		return err
 	}
@@ -138,11 +139,13 @@ func (v *planDrill) raise(ctx context.Context, d *harness.Drill) error {
 	return err
 }
 
-func (v *planDrill) killAtWork(ctx context.Context, d *harness.Drill, leader *site.Node) error {
+func (v *planDrill) killDuringStep(ctx context.Context, d *harness.Drill, leader *site.Node) error {
 	var x wire.RunInfo
 	_, ok, err := harness.PollFor(ctx, time.Minute, time.Millisecond, func() (bool, error) {
 		err := leader.Admin().Call(ctx, "GET", "/plan-runs/"+v.run.String(), nil, &x)
-		return x.Run.Level == 2 && slices.ContainsFunc(x.Steps, func(s state.RunStep) bool { return s.N > 5 && s.Began != 0 }), err
+		const levelIVSteps = 5
+		return x.Run.Level == 2 &&
+			slices.ContainsFunc(x.Steps, func(s state.RunStep) bool { return s.N > levelIVSteps && s.Began != 0 }), err
 	})
 	if err != nil || !ok {
 		return fmt.Errorf("level II doesn't begin: %w", err)
@@ -173,22 +176,22 @@ func (v *planDrill) end(ctx context.Context, d *harness.Drill) error {
 	return err
 }
 
-// judge checks that nothing failed and nothing was done twice, and that the review has every step.
-func (v *planDrill) judge(ctx context.Context, d *harness.Drill) error {
+// checkReview checks that nothing failed and nothing was done twice, and that the review has every step.
+func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 	review, err1 := v.client.ReviewRun(ctx, v.run)
 	messages, err2 := v.client.Messages(ctx, 0, 0)
 	groups, err3 := v.client.Groups(ctx)
 	notices, err4 := peer.List[wire.NoticeInfo](ctx, v.home.Admin(), "/notices")
 	file, err5 := v.home.Admin().Raw(ctx, "GET", "/api/v1/plan-runs/"+v.run.String()+"/review/file", nil, nil)
-	var made, titles, failed, unreached []string
+	var createdNames, titles, failed, unreached []string
 	for _, m := range messages {
-		made = append(made, m.Text)
+		createdNames = append(createdNames, m.Text)
 	}
 	for _, g := range groups {
-		made = append(made, g.Name)
+		createdNames = append(createdNames, g.Name)
 	}
 	for _, n := range notices {
-		made = append(made, n.Title)
+		createdNames = append(createdNames, n.Title)
 	}
 	for _, l := range review.Lines {
 		titles, unreached = append(titles, l.Title), append(unreached, l.Missing...)
@@ -201,7 +204,7 @@ func (v *planDrill) judge(ctx context.Context, d *harness.Drill) error {
 	d.Check("each step has worked, and is in the review's file", "none fails", harness.OrNone(failed), len(failed) == 0)
 	d.Check("the review names whom the conference couldn't call", "the 3 without a telephone",
 		harness.OrNone(unreached), len(unreached) == 3)
-	d.AtMost("done_twice", float64(len(made)-distinct(made)), 0)
+	d.AtMost("done_twice", float64(len(createdNames)-distinct(createdNames)), 0)
 	d.Figure("first_step_ms", firstStep(review))
 	return errors.Join(err1, err2, err3, err4, err5)
 }
@@ -211,7 +214,7 @@ func distinct(list []string) int { return len(slices.Compact(slices.Sorted(slice
 // firstStep is the time from the start until the first step was done, by the record.
 func firstStep(r plan.Review) float64 {
 	if len(r.Lines) == 0 {
-		return harness.P50(nil)
+		return harness.P50(nil) // no measurement
 	}
 	return float64(r.Lines[0].Ended - r.Began)
 }

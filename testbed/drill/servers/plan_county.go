@@ -26,9 +26,9 @@ type official struct {
 	rings atomic.Int64
 }
 
-// assemble starts the county, and saves the example plan with only the name of its camera changed.
-func (v *planDrill) assemble(ctx context.Context, d *harness.Drill) (err error) {
-	// Only the call list makes telephones ring here; the drill "warning" is about those of warnings.
+// setUp starts the county, and saves the example plan with only the name of its camera changed.
+func (v *planDrill) setUp(ctx context.Context, d *harness.Drill) (err error) {
+	// Only the call list makes telephones ring here. The drill "warning" covers the calls for warnings.
 	if v.site, err = d.StartSite(ctx, site.Config{Nodes: 3, More: "warnings: {rules: []}\n"}); err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (v *planDrill) assemble(ctx context.Context, d *harness.Drill) (err error) 
 	if _, err := v.home.Command(ctx, "site place 331124"); err != nil {
 		return err
 	}
-	camera, err := v.film(ctx, d)
+	camera, err := v.startCamera(ctx, d)
 	if err = errors.Join(err, v.appoint(ctx, d)); err != nil {
 		return err
 	}
@@ -61,8 +61,8 @@ func (v *planDrill) assemble(ctx context.Context, d *harness.Drill) (err error) 
 	return err
 }
 
-// film starts a camera, and returns its name.
-func (v *planDrill) film(ctx context.Context, d *harness.Drill) (string, error) {
+// startCamera starts a camera, and returns its name.
+func (v *planDrill) startCamera(ctx context.Context, d *harness.Drill) (string, error) {
 	account, err := harness.AddUser(ctx, v.home.Server, v.home.Admin(), "harbour", harness.Local(102), fusion.UnitRole)
 	if err != nil {
 		return "", err

@@ -26,8 +26,9 @@ func (v *planDrill) step(ctx context.Context, kind state.StepKind) (state.RunSte
 	return state.RunStep{}, err
 }
 
-// made reads the object that a step has made, from a path that ends with its ID. It reports whether there is one.
-func (v *planDrill) made(ctx context.Context, kind state.StepKind, path string, into any) (bool, error) {
+// stepObject reads the object that a step has created, and reports whether there is one. The path has a %s
+// for the object's ID.
+func (v *planDrill) stepObject(ctx context.Context, kind state.StepKind, path string, into any) (bool, error) {
 	s, err := v.step(ctx, kind)
 	if err != nil || len(s.Result.Objects) == 0 {
 		return false, err
@@ -67,27 +68,29 @@ func (v *planDrill) sent(words ...string) effectCheck {
 	}
 }
 
+// called reports whether every township has confirmed, and its telephone rang exactly once.
 func (v *planDrill) called(ctx context.Context) (bool, error) {
 	var n wire.NoticeInfo
-	_, err := v.made(ctx, state.CallStep, "/notices/%s", &n)
+	_, err := v.stepObject(ctx, state.CallStep, "/notices/%s", &n)
 	return n.Tally.Confirmed == len(v.towns) && !slices.ContainsFunc(v.towns, func(o *official) bool { return o.rings.Load() != 1 }), err
 }
 
 func (v *planDrill) reportsDue(want bool) effectCheck {
 	return func(ctx context.Context) (bool, error) {
 		var x struct{ Chain *state.ReportChain }
-		there, err := v.made(ctx, state.ReportsStep, "/incidents/%s/reports", &x)
-		return there && x.Chain != nil && (x.Chain.Times != nil && slices.Equal(x.Chain.Times.At, []string{"07:00", "16:00"})) == want, err
+		found, err := v.stepObject(ctx, state.ReportsStep, "/incidents/%s/reports", &x)
+		return found && x.Chain != nil &&
+			(x.Chain.Times != nil && slices.Equal(x.Chain.Times.At, []string{"07:00", "16:00"})) == want, err
 	}
 }
 
 func (v *planDrill) conferring(ctx context.Context) (bool, error) {
 	var x wire.ConferenceInfo
-	_, err := v.made(ctx, state.ConferenceStep, "/conferences/%s", &x)
-	there := func(unit fusion.Number) bool {
+	_, err := v.stepObject(ctx, state.ConferenceStep, "/conferences/%s", &x)
+	attends := func(unit fusion.Number) bool {
 		return slices.ContainsFunc(x.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.There() })
 	}
-	return there(v.leaders[0].unit) && there(v.leaders[1].unit) && len(x.Conference.Sources) == 1, err
+	return attends(v.leaders[0].unit) && attends(v.leaders[1].unit) && len(x.Conference.Sources) == 1, err
 }
 
 func (v *planDrill) patches(want int) effectCheck {
@@ -99,6 +102,6 @@ func (v *planDrill) patches(want int) effectCheck {
 
 func (v *planDrill) warned(ctx context.Context) (bool, error) {
 	var n wire.NoticeInfo
-	_, err := v.made(ctx, state.WarningStep, "/notices/%s", &n)
+	_, err := v.stepObject(ctx, state.WarningStep, "/notices/%s", &n)
 	return n.Colour == warning.Red && n.Tally.Listed > 0, err
 }

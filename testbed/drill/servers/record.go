@@ -27,23 +27,23 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// payload is the length of a message or value, in octets.
-const payload = 256
+// payloadSize is the length of a message or value, in octets.
+const payloadSize = 256
 
 // writeLimit is how long one write may take. A longer one ends the bench.
 const writeLimit = 10 * time.Second
 
 // contender is a program that replicates data on several nodes.
 type contender struct {
-	name  string
-	nodes []*peer.Process
-	write func(ctx context.Context, writer int, value []byte) error
-	site  *site.Site     // nil for other programs than Guantong
-	taken map[int][]take // by number of writers
+	name    string
+	nodes   []*peer.Process
+	write   func(ctx context.Context, writer int, value []byte) error
+	site    *site.Site       // nil for other programs than Guantong
+	samples map[int][]sample // by number of writers
 }
 
-// take is the result of one measurement.
-type take struct{ opsPerSecond, p50, p99, cpu, client float64 }
+// sample is the result of one measurement. Latencies are in ms, CPU times in s per 10,000 writes.
+type sample struct{ opsPerSecond, p50, p99, cpu, clientCPU float64 }
 
 // BenchRecord measures writes through the client API of a Guantong site, and in turns through those of etcd
 // and NATS on as many nodes.
@@ -67,7 +67,7 @@ type recordBench struct {
 }
 
 func (d *recordBench) run(ctx context.Context) error {
-	counts, err := numbers(d.writers)
+	counts, err := parseIncreasing(d.writers)
 	if err != nil {
 		return fmt.Errorf("bench record: -writers: %w", err)
 	}
@@ -84,15 +84,15 @@ func (d *recordBench) run(ctx context.Context) error {
 				}
 				d.Say("round %d: %s, %d writers: %.0f ops/s, p50 %.2f ms, p99 %.2f ms", round+1, c.name, writers,
 					t.opsPerSecond, t.p50, t.p99)
-				c.taken[writers] = append(c.taken[writers], t)
+				c.samples[writers] = append(c.samples[writers], t)
 			}
 		}
 	}
 	return d.compare(all, counts)
 }
 
-// numbers parses a list of increasing numbers, such as "1,16,128".
-func numbers(list string) ([]int, error) {
+// parseIncreasing parses a list of increasing numbers, such as "1,16,128".
+func parseIncreasing(list string) ([]int, error) {
 	var out []int
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(word)
@@ -105,8 +105,8 @@ func numbers(list string) ([]int, error) {
 }
 
 // contenders starts all programs.
-func (d *recordBench) contenders(ctx context.Context, most int) (all []*contender, err error) {
-	ours, err := d.ourRecord(ctx, most)
+func (d *recordBench) contenders(ctx context.Context, maxWriters int) (all []*contender, err error) {
+	ours, err := d.startGuantong(ctx, maxWriters)
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func (d *recordBench) contenders(ctx context.Context, most int) (all []*contende
 		}
 		d.Say("%s: %s", r.name, record.Version())
 		d.AtEnd(record.Close)
-		all = append(all, &contender{name: r.name, nodes: record.Nodes(), write: record.Write, taken: map[int][]take{}})
+		all = append(all, &contender{name: r.name, nodes: record.Nodes(), write: record.Write, samples: map[int][]sample{}})
 	}
 	return all, nil
 }
@@ -150,14 +150,14 @@ func (d *recordBench) places(name string) (rival.Places, error) {
 	return p, nil
 }
 
-// ourRecord starts a Guantong site. Each writer is a client with its own address. The first connects to the
+// startGuantong starts a Guantong site. Each writer is a client with its own address. The first connects to the
 // leader, the others are spread over all nodes.
-func (d *recordBench) ourRecord(ctx context.Context, most int) (*contender, error) {
+func (d *recordBench) startGuantong(ctx context.Context, maxWriters int) (*contender, error) {
 	s, err := d.StartSite(ctx, site.Config{Nodes: d.nodes})
 	if err != nil {
 		return nil, err
 	}
-	c := &contender{name: "guantong", site: s, taken: map[int][]take{}}
+	c := &contender{name: "guantong", site: s, samples: map[int][]sample{}}
 	for _, n := range s.Nodes {
 		c.nodes = append(c.nodes, n.Process)
 	}
@@ -167,7 +167,7 @@ func (d *recordBench) ourRecord(ctx context.Context, most int) (*contender, erro
 	}
 	order := append([]*site.Node{leader}, s.Others(leader)...)
 	var clients []*sdk.Client
-	for i := range most {
+	for i := range maxWriters {
 		n := order[i%len(order)]
 		dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: load.Address(1000 + i).AsSlice()}}
 		t := &http.Transport{TLSClientConfig: peer.Pinned(n.Trust), DialContext: dialer.DialContext, ForceAttemptHTTP2: true}
@@ -188,15 +188,15 @@ func (d *recordBench) ourRecord(ctx context.Context, most int) (*contender, erro
 }
 
 // measure has this many writers write, and measures them after a second of warming up.
-func (d *recordBench) measure(ctx context.Context, c *contender, writers int) (take, error) {
+func (d *recordBench) measure(ctx context.Context, c *contender, writers int) (sample, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var counting atomic.Bool
-	each := make([][]float64, writers)
+	latencies := make([][]float64, writers)
 	var writing errgroup.Group
 	for i := range writers {
 		writing.Go(func() (err error) {
-			each[i], err = writeOn(ctx, c, i, &counting)
+			latencies[i], err = writeLoop(ctx, c, i, &counting)
 			return err
 		})
 	}
@@ -213,11 +213,11 @@ func (d *recordBench) measure(ctx context.Context, c *contender, writers int) (t
 	err = errors.Join(err, profiles())
 	stop()
 	if err = errors.Join(err, err2, writing.Wait()); err != nil {
-		return take{}, err
+		return sample{}, err
 	}
-	took := slices.Concat(each...)
+	took := slices.Concat(latencies...)
 	n := float64(len(took))
-	return take{n / lasted, harness.P50(took), hearing.Percentile(took, 99), (after - before).Seconds() / n * 10000,
+	return sample{n / lasted, harness.P50(took), hearing.Percentile(took, 99), (after - before).Seconds() / n * 10000,
 		(ownAfter - own).Seconds() / n * 10000}, nil
 }
 
@@ -236,16 +236,16 @@ func (d *recordBench) profiles(ctx context.Context, c *contender, writers int) f
 	return all.Wait
 }
 
-// writeOn writes one value after the other until ctx ends. It returns the duration in ms of each write that
+// writeLoop writes one value after the other until ctx ends. It returns the duration in ms of each write that
 // ended while counting was true.
-func writeOn(ctx context.Context, c *contender, writer int, counting *atomic.Bool) ([]float64, error) {
+func writeLoop(ctx context.Context, c *contender, writer int, counting *atomic.Bool) ([]float64, error) {
 	var took []float64
-	value := []byte(strings.Repeat("水位 0123456789 ", payload))[:payload-10]
+	value := []byte(strings.Repeat("水位 0123456789 ", payloadSize))[:payloadSize-10]
 	for n := writer << 32; ctx.Err() == nil; n++ {
 		text := fmt.Appendf(nil, "%010d", n%10_000_000_000)
-		one, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeLimit)
+		writeCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), writeLimit)
 		begun := time.Now()
-		err := c.write(one, writer, append(text, value...))
+		err := c.write(writeCtx, writer, append(text, value...))
 		cancel()
 		if err != nil {
 			return took, err
@@ -271,40 +271,40 @@ func (c *contender) cpu() (time.Duration, error) {
 }
 
 // median returns the median of one of the measured values.
-func median(all []take, of func(take) float64) float64 {
+func median(all []sample, field func(sample) float64) float64 {
 	var v []float64
 	for _, t := range all {
-		v = append(v, of(t))
+		v = append(v, field(t))
 	}
 	return harness.P50(v)
 }
 
-// atLeastNATS is the least ratio of Guantong's rate to that of nats-server, by number of writers.
-var atLeastNATS = map[int]float64{1: 1, 16: 1, 128: 0.7}
+// minRatioToNATS is the least ratio of Guantong's rate to that of nats-server, by number of writers.
+var minRatioToNATS = map[int]float64{1: 1, 16: 1, 128: 0.7}
 
 // compare reports the medians of all rounds.
 func (d *recordBench) compare(all []*contender, counts []int) error {
 	var idle []string
 	for _, c := range all {
 		for _, w := range counts {
-			name, t := fmt.Sprintf("%s_%d_", c.name, w), c.taken[w]
-			d.Figure(name+"ops_s", median(t, func(t take) float64 { return t.opsPerSecond }))
-			d.Figure(name+"p50_ms", median(t, func(t take) float64 { return t.p50 }))
-			d.Figure(name+"p99_ms", median(t, func(t take) float64 { return t.p99 }))
-			d.Figure(name+"cpu_s_per_10000", median(t, func(t take) float64 { return t.cpu }))
-			d.Figure(name+"client_cpu_s_per_10000", median(t, func(t take) float64 { return t.client }))
-			if slices.ContainsFunc(t, func(t take) bool { return t.opsPerSecond == 0 }) {
+			name, t := fmt.Sprintf("%s_%d_", c.name, w), c.samples[w]
+			d.Figure(name+"ops_s", median(t, func(t sample) float64 { return t.opsPerSecond }))
+			d.Figure(name+"p50_ms", median(t, func(t sample) float64 { return t.p50 }))
+			d.Figure(name+"p99_ms", median(t, func(t sample) float64 { return t.p99 }))
+			d.Figure(name+"cpu_s_per_10000", median(t, func(t sample) float64 { return t.cpu }))
+			d.Figure(name+"client_cpu_s_per_10000", median(t, func(t sample) float64 { return t.clientCPU }))
+			if slices.ContainsFunc(t, func(t sample) bool { return t.opsPerSecond == 0 }) {
 				idle = append(idle, fmt.Sprintf("%s with %d writers", c.name, w))
 			}
 		}
 	}
-	rate := func(t take) float64 { return t.opsPerSecond }
+	rate := func(t sample) float64 { return t.opsPerSecond }
 	d.Check("everybody wrote", "in every measurement", "nothing: "+harness.OrNone(idle), len(idle) == 0)
 	for _, c := range all[1:] {
 		for _, w := range counts {
-			ratio := median(all[0].taken[w], rate) / median(c.taken[w], rate)
+			ratio := median(all[0].samples[w], rate) / median(c.samples[w], rate)
 			name := fmt.Sprintf("ratio_to_%s_%d", c.name, w)
-			if want, ok := atLeastNATS[w]; ok && c.name == "nats" {
+			if want, ok := minRatioToNATS[w]; ok && c.name == "nats" {
 				d.AtLeast(name, ratio, want)
 				continue
 			}

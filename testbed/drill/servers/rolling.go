@@ -15,6 +15,7 @@ import (
 const (
 	rollingWriters = 8
 	rejoinLimit    = time.Minute // limit until all nodes are one site again
+	maxLag         = 64          // log entries that a node may be behind and still count as caught up
 )
 
 // RunRolling restarts the nodes one by one under load, like an upgrade. Then it cuts the power of all at once,
@@ -25,7 +26,7 @@ func RunRolling(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&r.nodes, "nodes", 3, "of the site")
 	fs.IntVar(&r.rounds, "rounds", 2, "of restarts of all nodes")
 	fs.IntVar(&r.blackouts, "blackouts", 3, "power cuts of all nodes at once")
-	fs.StringVar(&r.from, "from", "", "an earlier release's guantong: the nodes begin with it, and their first restarts are the upgrade")
+	fs.StringVar(&r.oldBinary, "from", "", "an earlier release's guantong: the nodes begin with it, and their first restarts are the upgrade")
 	return r.play
 }
 
@@ -33,7 +34,7 @@ func RunRolling(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 type rollingDrill struct {
 	*harness.Drill
 	nodes, rounds, blackouts int
-	from                     string
+	oldBinary                string
 
 	gaps          []float64 // ms without a replicated message, at each restart of a node
 	worstBlackout float64   // s from the return of power to the first acknowledgement
@@ -41,12 +42,12 @@ type rollingDrill struct {
 
 func (d *rollingDrill) play(ctx context.Context) error {
 	c := harness.SiteConfig()
-	c.Nodes, c.Binary, c.Earlier = d.nodes, d.from, d.from != ""
+	c.Nodes, c.Binary, c.Earlier = d.nodes, d.oldBinary, d.oldBinary != ""
 	s, err := d.StartSite(ctx, c)
 	if err != nil {
 		return err
 	}
-	first := s.Nodes[0].Status().Record.Version
+	oldVersion := s.Nodes[0].Status().Record.Version
 	w := startWriters(ctx, d.Drill, s, rollingWriters)
 	defer w.stopAndWait()
 	harness.Sleep(ctx, 2*time.Second)
@@ -57,11 +58,11 @@ func (d *rollingDrill) play(ctx context.Context) error {
 			}
 		}
 	}
-	if d.from != "" {
+	if d.oldBinary != "" {
 		err := s.Await(ctx, "the site to use what all its nodes know now", func() bool { r := s.Nodes[0].Status().Record; return r.Version == r.Knows })
-		is := s.Nodes[0].Status().Record.Version
-		d.Check("the site is upgraded", fmt.Sprintf("a later cluster version than %d", first), fmt.Sprint(is),
-			err == nil && is > first)
+		version := s.Nodes[0].Status().Record.Version
+		d.Check("the site is upgraded", fmt.Sprintf("a later cluster version than %d", oldVersion), fmt.Sprint(version),
+			err == nil && version > oldVersion)
 	}
 	d.AtMost("restart_gap_ms_max", hearing.Percentile(d.gaps, 100), 2000)
 	for round := range d.blackouts {
@@ -71,15 +72,15 @@ func (d *rollingDrill) play(ctx context.Context) error {
 	}
 	d.Figure("blackouts", float64(d.blackouts))
 	d.Figure("blackout_back_s_max", d.worstBlackout)
-	before := w.book.Count(delivery.Message)
+	before := w.ledger.Count(delivery.Message)
 	if err := d.recoverSite(ctx, s, w); err != nil {
 		return err
 	}
 	harness.Sleep(ctx, 2*time.Second)
 	w.stopAndWait()
-	d.Figure("messages_after_recovery_began", float64(w.book.Count(delivery.Message)-before))
+	d.Figure("messages_after_recovery_began", float64(w.ledger.Count(delivery.Message)-before))
 	d.Figure("node_restarts", float64(d.rounds*len(s.Nodes)))
-	return account(ctx, d.Drill, w)
+	return reportAudit(ctx, d.Drill, w)
 }
 
 // blackout cuts the power of all nodes at once at a random moment, and starts them again. If they have their
@@ -88,7 +89,7 @@ func (d *rollingDrill) blackout(ctx context.Context, s *site.Site, w *messageWri
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	harness.Sleep(ctx, time.Duration(500+d.Rand.IntN(1500))*time.Millisecond)
-	w.worst()
+	w.resetMaxGap()
 	if err := s.Blackout(); err != nil {
 		return err
 	}
@@ -96,27 +97,27 @@ func (d *rollingDrill) blackout(ctx context.Context, s *site.Site, w *messageWri
 	if err := s.PowerOn(ctx); err != nil {
 		return err
 	}
-	if err := s.Await(ctx, "something to be acknowledged", func() bool { return w.since() < time.Since(begun) }); err != nil {
+	if err := s.Await(ctx, "something to be acknowledged", func() bool { return w.sinceReplicated() < time.Since(begun) }); err != nil {
 		return err
 	}
-	acknowledges := time.Since(begun)
-	if err := s.Even(ctx, 64); err != nil {
+	firstAck := time.Since(begun)
+	if err := s.Even(ctx, maxLag); err != nil {
 		return err
 	}
-	d.worstBlackout = max(d.worstBlackout, acknowledges.Seconds())
+	d.worstBlackout = max(d.worstBlackout, firstAck.Seconds())
 	d.Say("all nodes lost power at once; the first acknowledgement came %.1f s after it was back",
-		acknowledges.Seconds())
+		firstAck.Seconds())
 	return nil
 }
 
-// restart stops one node in order and starts it again. It records how long nothing was replicated.
+// restart stops one node gracefully and starts it again. It records how long nothing was replicated.
 func (d *rollingDrill) restart(ctx context.Context, s *site.Site, w *messageWriters, n *site.Node) error {
 	leads := s.Leader() == n
-	w.worst()
+	w.resetMaxGap()
 	if err := n.Stop(harness.StopGrace); err != nil {
 		return err
 	}
-	if d.from != "" {
+	if d.oldBinary != "" {
 		binary, err := d.Binary(ctx)
 		if err != nil {
 			return err
@@ -128,10 +129,10 @@ func (d *rollingDrill) restart(ctx context.Context, s *site.Site, w *messageWrit
 	}
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	if err := s.Even(ctx, 64); err != nil {
+	if err := s.Even(ctx, maxLag); err != nil {
 		return err
 	}
-	gap := w.worst()
+	gap := w.resetMaxGap()
 	d.gaps = append(d.gaps, gap.Seconds()*1000)
 	d.Say("%s (leader: %v) is back after %.0f ms; at most %v in which nothing was replicated", n.ID, leads, n.StartMS,
 		gap.Round(time.Millisecond))
@@ -153,20 +154,20 @@ func (d *rollingDrill) recoverSite(ctx context.Context, s *site.Site, w *message
 		n.Kill()
 	}
 	begun := time.Now()
-	w.worst()
+	w.resetMaxGap()
 	harness.Sleep(ctx, time.Second)
 	if err := survivor.Stop(harness.StopGrace); err != nil {
 		return err
 	}
-	said, err := survivor.Tool(ctx, "recover", "-force")
+	output, err := survivor.Tool(ctx, "recover", "-force")
 	if err != nil {
 		return err
 	}
-	d.Say("%s: %.120q", survivor.ID, said)
+	d.Say("%s: %.120q", survivor.ID, output)
 	if err := survivor.Up(ctx); err != nil {
 		return err
 	}
-	if err := s.Await(ctx, "the site of one to acknowledge", func() bool { return w.since() < time.Second }); err != nil {
+	if err := s.Await(ctx, "the site of one to acknowledge", func() bool { return w.sinceReplicated() < time.Second }); err != nil {
 		return err
 	}
 	d.Figure("recovered_s", time.Since(begun).Seconds())
@@ -175,10 +176,10 @@ func (d *rollingDrill) recoverSite(ctx context.Context, s *site.Site, w *message
 		if err != nil {
 			return err
 		}
-		if said, err = n.Tool(ctx, "rejoin", "-join", token); err != nil {
+		if output, err = n.Tool(ctx, "rejoin", "-join", token); err != nil {
 			return err
 		}
-		d.Say("%s: %.200q", n.ID, said)
+		d.Say("%s: %.200q", n.ID, output)
 		if err := n.Up(ctx); err != nil {
 			return err
 		}

@@ -32,35 +32,35 @@ const (
 	// lacks more of them needs a snapshot.
 	logReach    = 10_240 + 500
 	fillWriters = 64 // write while the node is off
-	// large is the number of 60 kB entries that fill the first file of the write-ahead log, since that is
+	// largeEntries is the number of 60 kB entries that fill the first file of the write-ahead log, since that is
 	// only removed as a whole.
-	large        = 300
-	deathsAtMost = 5
-	usePace      = 200 * time.Millisecond
-	lookEvery    = 20 * time.Millisecond
-	startWait    = 2 * time.Minute
+	largeEntries    = 300
+	deathsAtMost    = 5
+	requestInterval = 200 * time.Millisecond
+	pollInterval    = 20 * time.Millisecond
+	startWait       = 2 * time.Minute
 )
 
 // installation is a site with one node that was off for long, and a copy of the data that the node had when
 // it was switched off.
 type installation struct {
-	d      *harness.Drill
-	s      *site.Site
-	late   *site.Node
-	before string        // folder with the copy
-	known  fusion.ID     // a message that the node has
-	takes  time.Duration // duration of an uninterrupted installation
+	drill       *harness.Drill
+	site        *site.Site
+	stale       *site.Node    // the node that was off
+	copyDir     string        // folder with the copy
+	known       fusion.ID     // a message that the node has
+	installTime time.Duration // duration of an uninterrupted installation
 
-	rounds             int
-	refused, loggedOut int
-	lost               map[string]bool
-	starts             []float64
-	ends, cuts, within int
-	acked              int
-	reads              int64
+	rounds                                 int
+	refused, loggedOut                     int
+	lost                                   map[string]bool
+	startMS                                []float64
+	kills, powerCuts, killsWhileInstalling int
+	acked                                  int
+	reads                                  int64
 }
 
-// RunSnapshotCut kills a node, and as root cuts its power, while a snapshot brings it up to date. Each outing
+// RunSnapshotCut kills a node, and as root cuts its power, while a snapshot brings it up to date. Each cycle
 // starts from the node's data at the time when it was switched off.
 func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	rounds := fs.Int("rounds", 100, "kill -9, in turns with power cuts as root, at random moments of installations")
@@ -74,17 +74,17 @@ func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		i := &installation{d: d, s: s, late: s.Nodes[2], before: filepath.Join(d.Dir, "before"),
+		i := &installation{drill: d, site: s, stale: s.Nodes[2], copyDir: filepath.Join(d.Dir, "before"),
 			lost: map[string]bool{}, rounds: *rounds}
 		if err := i.prepare(ctx); err != nil {
 			return err
 		}
 		defer i.report()
-		for i.ends < i.rounds {
+		for i.kills < i.rounds {
 			if err := i.cycle(ctx); err != nil {
 				return err
 			}
-			d.Say("ended %d times: %d starts refused, %d messages lost, %d times logged out", i.ends, i.refused,
+			d.Say("ended %d times: %d starts refused, %d messages lost, %d times logged out", i.kills, i.refused,
 				len(i.lost), i.loggedOut)
 		}
 		return nil
@@ -93,55 +93,55 @@ func RunSnapshotCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // report reports the figures.
 func (i *installation) report() {
-	d := i.d
+	d := i.drill
 	d.AtMost("refused_starts", float64(i.refused), 0)
 	d.AtMost("acknowledged_lost", float64(len(i.lost)), 0)
 	d.AtMost("logged_out", float64(i.loggedOut), 0)
-	// Otherwise the node ended at the wrong moments.
-	d.AtLeast("ended_while_installing", float64(i.within), float64(i.ends)/2)
+	// At least half of the kills must hit an installation, or the drill proves little.
+	d.AtLeast("ended_while_installing", float64(i.killsWhileInstalling), float64(i.kills)/2)
 	d.AtLeast("messages", float64(i.acked), 1) // the limits above mean nothing without messages
 	d.AtLeast("reads", float64(i.reads), 1)
-	d.Figure("power_cuts", float64(i.cuts))
-	d.Figure("start_ms_p95", harness.P95(i.starts))
-	d.Figure("installation_ms", float64(i.takes.Milliseconds()))
+	d.Figure("power_cuts", float64(i.powerCuts))
+	d.Figure("start_ms_p95", harness.P95(i.startMS))
+	d.Figure("installation_ms", float64(i.installTime.Milliseconds()))
 }
 
 // prepare logs a console in and switches the node off. The others go on until their logs no longer reach back
 // to it.
 func (i *installation) prepare(ctx context.Context) error {
-	m, err := delivery.New().Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}}, i.late.Admin)
+	m, err := delivery.New().Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}}, i.stale.Admin)
 	if err != nil {
 		return err
 	}
 	i.known = m.ID
-	if err := i.s.Even(ctx, 0); err != nil {
+	if err := i.site.Even(ctx, 0); err != nil {
 		return err
 	}
 	// A regular stop: if this node is the leader, it hands over.
-	if err := i.late.Stop(harness.StopGrace); err != nil {
+	if err := i.stale.Stop(harness.StopGrace); err != nil {
 		return err
 	}
-	if err := powercut.Copy(i.late.Data(), i.before); err != nil {
+	if err := powercut.Copy(i.stale.Data(), i.copyDir); err != nil {
 		return err
 	}
-	i.d.Say("%s is off; the others go on until their logs do not reach back to it", i.late.ID)
-	others := i.s.Others(i.late)
-	for range large {
+	i.drill.Say("%s is off; the others go on until their logs do not reach back to it", i.stale.ID)
+	others := i.site.Others(i.stale)
+	for range largeEntries {
 		a := state.Arrangement{Name: "drill", Text: strings.Repeat("x", 60_000)}
 		if err := others[0].Admin().Call(ctx, http.MethodPut, "/me/arrangements/drill", a, nil); err != nil {
 			return err
 		}
 	}
-	w := startWriters(ctx, i.d, &site.Site{Nodes: others}, fillWriters)
+	w := startWriters(ctx, i.drill, &site.Site{Nodes: others}, fillWriters)
 	defer w.stopAndWait()
 	wait, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
-	forgotten := func() bool { return min(lastSnapshot(others[0]), lastSnapshot(others[1])) > logReach }
-	if err := i.s.Await(wait, "the logs to be cut", forgotten); err != nil {
+	truncated := func() bool { return min(lastSnapshot(others[0]), lastSnapshot(others[1])) > logReach }
+	if err := i.site.Await(wait, "the logs to be cut", truncated); err != nil {
 		return err
 	}
 	w.stopAndWait()
-	i.d.Say("it has missed %d messages", w.book.Count(delivery.Message))
+	i.drill.Say("it has missed %d messages", w.ledger.Count(delivery.Message))
 	return i.measure(ctx)
 }
 
@@ -159,46 +159,46 @@ func lastSnapshot(n *site.Node) (last int) {
 
 // measure lets one installation complete, so that random moments within its duration can be chosen.
 func (i *installation) measure(ctx context.Context) error {
-	defer i.late.Kill()
-	if err := i.putBack(); err != nil {
+	defer i.stale.Kill()
+	if err := i.restoreData(); err != nil {
 		return err
 	}
-	if err := i.late.Launch(i.d.Life); err != nil {
+	if err := i.stale.Launch(i.drill.Life); err != nil {
 		return err
 	}
-	if err := i.begins(ctx); err != nil {
+	if err := i.awaitSnapshot(ctx); err != nil {
 		return err
 	}
 	begun := time.Now()
 	err := i.await(ctx, "the snapshot to be installed", i.installed)
-	i.takes = time.Since(begun)
-	i.d.Say("to install the snapshot takes %v", i.takes.Round(time.Millisecond))
+	i.installTime = time.Since(begun)
+	i.drill.Say("to install the snapshot takes %v", i.installTime.Round(time.Millisecond))
 	return err
 }
 
-// putBack ends the node and restores its data from the copy.
-func (i *installation) putBack() error {
-	i.late.Kill()
-	if err := errors.Join(os.RemoveAll(i.late.Data()), powercut.Copy(i.before, i.late.Data())); err != nil {
+// restoreData kills the node and restores its data from the copy.
+func (i *installation) restoreData() error {
+	i.stale.Kill()
+	if err := errors.Join(os.RemoveAll(i.stale.Data()), powercut.Copy(i.copyDir, i.stale.Data())); err != nil {
 		return err
 	}
-	f, err := os.Open(i.late.Data())
+	f, err := os.Open(i.stale.Data())
 	if err != nil {
 		return err
 	}
 	return errors.Join(unix.Syncfs(int(f.Fd())), f.Close())
 }
 
-// cycle starts the node, ends it several times while it is brought up to date, and then lets it recover.
+// cycle starts the node, kills it several times while it is brought up to date, and then lets it recover.
 func (i *installation) cycle(ctx context.Context) error {
-	if err := i.putBack(); err != nil {
+	if err := i.restoreData(); err != nil {
 		return err
 	}
 	using, stop := context.WithCancel(ctx)
-	u := i.use(using)
-	err := i.interrupted(ctx)
+	u := i.startUser(using)
+	err := i.killRepeatedly(ctx)
 	if err == nil {
-		err = i.back(ctx, u)
+		err = i.awaitRecovery(ctx, u)
 	}
 	stop()
 	u.done.Wait()
@@ -207,88 +207,88 @@ func (i *installation) cycle(ctx context.Context) error {
 	}
 	i.loggedOut += len(u.refusals)
 	for _, r := range u.refusals {
-		i.d.Say("a session is refused: %s", r)
+		i.drill.Say("a session is refused: %s", r)
 	}
-	return i.account(ctx, u)
+	return i.audit(ctx, u)
 }
 
-// interrupted ends the node at random moments, first during the installation, then during the starts that
+// killRepeatedly kills the node at random moments, first during the installation, then during the starts that
 // complete it. It leaves the node starting.
-func (i *installation) interrupted(ctx context.Context) error {
-	if err := i.late.Launch(i.d.Life); err != nil {
+func (i *installation) killRepeatedly(ctx context.Context) error {
+	if err := i.stale.Launch(i.drill.Life); err != nil {
 		return err
 	}
 	for range deathsAtMost {
-		if err := i.begins(ctx); err != nil { // returns at once from the second time on
+		if err := i.awaitSnapshot(ctx); err != nil { // returns at once from the second time on
 			return err
 		}
-		harness.Sleep(ctx, time.Duration(i.d.Rand.Int64N(int64(i.takes))))
-		whole := i.installed()
-		if !whole {
-			i.within++
+		harness.Sleep(ctx, time.Duration(i.drill.Rand.Int64N(int64(i.installTime))))
+		installed := i.installed()
+		if !installed {
+			i.killsWhileInstalling++
 		}
-		if err := i.end(ctx); err != nil {
+		if err := i.killOrCutPower(ctx); err != nil {
 			return err
 		}
-		if err := i.late.Launch(i.d.Life); err != nil {
+		if err := i.stale.Launch(i.drill.Life); err != nil {
 			return err
 		}
-		if whole || i.ends == i.rounds {
+		if installed || i.kills == i.rounds {
 			return nil
 		}
 	}
 	return nil
 }
 
-// back waits until the node is ready and has caught up, and a console has read and written there.
-func (i *installation) back(ctx context.Context, u *user) error {
+// awaitRecovery waits until the node is ready and has caught up, and a console has read and written there.
+func (i *installation) awaitRecovery(ctx context.Context, u *user) error {
 	ready, cancel := context.WithTimeout(ctx, startWait)
 	defer cancel()
-	if err := i.late.Ready(ready); err != nil {
+	if err := i.stale.Ready(ready); err != nil {
 		i.refused++
 		return err
 	}
-	i.starts = append(i.starts, i.late.StartMS)
-	if err := harness.InTurn(ctx, i.hurry, i.caughtUp); err != nil {
+	i.startMS = append(i.startMS, i.stale.StartMS)
+	if err := harness.InTurn(ctx, i.speedUpCatchUp, i.awaitCatchUp); err != nil {
 		return err
 	}
 	return i.await(ctx, "the console to go on", func() bool { return u.reads.Load() > 0 && u.writes.Load() > 0 })
 }
 
-// hurry waits until the node answers, then has another node take over the lead. A leader tries a node that
+// speedUpCatchUp waits until the node answers, then has another node take over the lead. A leader tries a node that
 // was away only every ten seconds, but a new leader tries at once.
-func (i *installation) hurry(ctx context.Context) error {
-	if err := i.await(ctx, "the node to answer", func() bool { return i.late.Status().Record.Applied > 0 }); err != nil {
+func (i *installation) speedUpCatchUp(ctx context.Context) error {
+	if err := i.await(ctx, "the node to answer", func() bool { return i.stale.Status().Record.Applied > 0 }); err != nil {
 		return err
 	}
-	leader := i.s.Leader()
-	for _, n := range i.s.Others(i.late) {
-		if leader != nil && leader != i.late && n != leader {
+	leader := i.site.Leader()
+	for _, n := range i.site.Others(i.stale) {
+		if leader != nil && leader != i.stale && n != leader {
 			_, _ = leader.Command(ctx, "handover "+n.ID) // without it, catching up only takes longer
 		}
 	}
 	return nil
 }
 
-// end alternately kills the node and cuts its power.
-func (i *installation) end(ctx context.Context) error {
-	if !i.late.Running() {
-		return i.hasEnded()
+// killOrCutPower alternately kills the node and cuts its power.
+func (i *installation) killOrCutPower(ctx context.Context) error {
+	if !i.stale.Running() {
+		return i.refusedStart()
 	}
-	if i.ends++; i.ends%2 == 1 || !site.Unshared() {
-		i.late.Kill()
+	if i.kills++; i.kills%2 == 1 || !site.Unshared() {
+		i.stale.Kill()
 		return nil
 	}
-	i.cuts++
+	i.powerCuts++
 	wait, cancel := context.WithTimeout(ctx, startWait)
 	defer cancel()
-	return errors.Join(i.late.CutPower(), i.late.Remount(wait))
+	return errors.Join(i.stale.CutPower(), i.stale.Remount(wait))
 }
 
-// begins waits until a snapshot arrives or is loaded. The node has none before.
-func (i *installation) begins(ctx context.Context) error {
+// awaitSnapshot waits until a snapshot arrives or is loaded. The node has none before.
+func (i *installation) awaitSnapshot(ctx context.Context) error {
 	return i.await(ctx, "a snapshot to arrive", func() bool {
-		found, err := os.ReadDir(filepath.Join(i.late.Data(), "record", "snapshots"))
+		found, err := os.ReadDir(filepath.Join(i.stale.Data(), "record", "snapshots"))
 		return err == nil && slices.ContainsFunc(found, fs.DirEntry.IsDir)
 	})
 }
@@ -296,7 +296,7 @@ func (i *installation) begins(ctx context.Context) error {
 // installed reports whether the new state has replaced the old one (package store) since the node was
 // started.
 func (i *installation) installed() bool {
-	_, err := os.Stat(filepath.Join(i.late.Data(), "record", "state.1"))
+	_, err := os.Stat(filepath.Join(i.stale.Data(), "record", "state.1"))
 	return err == nil
 }
 
@@ -305,46 +305,47 @@ func (i *installation) await(ctx context.Context, what string, ok func() bool) e
 	ctx, cancel := context.WithTimeout(ctx, startWait)
 	defer cancel()
 	for !ok() {
-		if !i.late.Running() {
-			return i.hasEnded()
+		if !i.stale.Running() {
+			return i.refusedStart()
 		}
-		if err := harness.Pause(ctx, lookEvery); err != nil {
-			return fmt.Errorf("waiting for %s: %w: %s", what, err, i.late.Log().Tail(2000))
+		if err := harness.Pause(ctx, pollInterval); err != nil {
+			return fmt.Errorf("waiting for %s: %w: %s", what, err, i.stale.Log().Tail(2000))
 		}
 	}
 	return nil
 }
 
-// hasEnded counts a refused start.
-func (i *installation) hasEnded() error {
+// refusedStart counts a refused start.
+func (i *installation) refusedStart() error {
 	i.refused++
-	return fmt.Errorf("%s has ended by itself: %s", i.late.ID, i.late.Log().Tail(2000))
+	return fmt.Errorf("%s has ended by itself: %s", i.stale.ID, i.stale.Log().Tail(2000))
 }
 
-// caughtUp waits until the node has all that the leader has, and holds no messages that only it has.
-func (i *installation) caughtUp(ctx context.Context) error {
+// awaitCatchUp waits until the node has all that the leader has, and holds no messages that only it has.
+func (i *installation) awaitCatchUp(ctx context.Context) error {
 	return i.await(ctx, "the node to catch up", func() bool {
-		leader, late := i.s.Leader(), i.late.Status().Record
-		return leader != nil && late.Applied > logReach && late.Applied >= leader.Status().Record.Applied && late.Held == 0
+		leader, stale := i.site.Leader(), i.stale.Status().Record
+		return leader != nil && stale.Applied > logReach && stale.Applied >= leader.Status().Record.Applied && stale.Held == 0
 	})
 }
 
-// user is a console that reads and writes at the node while it dies and returns. Its session is from before.
+// user is a console that reads and writes at the node while that dies and returns. It logged in before the
+// node was switched off.
 type user struct {
 	done          sync.WaitGroup
 	reads, writes atomic.Int64
-	book          *delivery.Ledger
+	ledger        *delivery.Ledger
 	refusals      []string
 }
 
-// use has a console work until ctx ends.
-func (i *installation) use(ctx context.Context) *user {
-	u := &user{book: delivery.New()}
+// startUser has a console work until ctx ends.
+func (i *installation) startUser(ctx context.Context) *user {
+	u := &user{ledger: delivery.New()}
 	u.done.Go(func() {
 		for ctx.Err() == nil {
 			for _, path := range []string{"/me", "/messages/" + i.known.String() + "/receipts"} {
 				var r *peer.Refusal
-				err := i.late.Admin().Call(ctx, http.MethodGet, path, nil, nil)
+				err := i.stale.Admin().Call(ctx, http.MethodGet, path, nil, nil)
 				if errors.As(err, &r) && (r.Status == http.StatusUnauthorized || r.Status == http.StatusNotFound) {
 					u.refusals = append(u.refusals, err.Error())
 				}
@@ -352,46 +353,46 @@ func (i *installation) use(ctx context.Context) *user {
 					u.reads.Add(1)
 				}
 			}
-			harness.Sleep(ctx, usePace)
+			harness.Sleep(ctx, requestInterval)
 		}
 	})
 	u.done.Go(func() {
 		for ctx.Err() == nil {
-			if _, err := u.book.Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}},
-				i.late.Admin); err == nil {
+			if _, err := u.ledger.Send(ctx, wire.MessageRequest{To: []fusion.Number{harness.Local(2)}},
+				i.stale.Admin); err == nil {
 				u.writes.Add(1)
 			}
-			harness.Sleep(ctx, usePace)
+			harness.Sleep(ctx, requestInterval)
 		}
 	})
 	return u
 }
 
-// account checks that the node has every message that it acknowledged in this round, and that its state
+// audit checks that the node has every message that it acknowledged in this round, and that its state
 // equals the leader's.
-func (i *installation) account(ctx context.Context, u *user) error {
-	if err := i.caughtUp(ctx); err != nil {
+func (i *installation) audit(ctx context.Context, u *user) error {
+	if err := i.awaitCatchUp(ctx); err != nil {
 		return err
 	}
-	found, err := u.book.Audit(ctx, i.late.Admin(), delivery.Scope{To: harness.Local(2)})
+	found, err := u.ledger.Audit(ctx, i.stale.Admin(), delivery.Scope{To: harness.Local(2)})
 	if err != nil {
 		return err
 	}
 	for _, x := range found.Lost {
 		i.lost[x.ID] = true
 	}
-	i.acked += u.book.Count(delivery.Message)
+	i.acked += u.ledger.Count(delivery.Message)
 	i.reads += u.reads.Load()
 	return i.await(ctx, "the node's state to be the leader's", func() bool {
-		leader := i.s.Leader()
-		if leader == nil || leader == i.late {
+		leader := i.site.Leader()
+		if leader == nil || leader == i.stale {
 			return leader != nil
 		}
-		if leader.Status().Record.Applied != i.late.Status().Record.Applied {
+		if leader.Status().Record.Applied != i.stale.Status().Record.Applied {
 			return false
 		}
 		theirs, err1 := leader.Command(ctx, "state hash")
-		ours, err2 := i.late.Command(ctx, "state hash")
+		ours, err2 := i.stale.Command(ctx, "state hash")
 		return err1 == nil && err2 == nil && theirs == ours
 	})
 }

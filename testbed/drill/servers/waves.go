@@ -24,27 +24,27 @@ import (
 const (
 	waveCells   = 25
 	waveDark    = 13 // 52 % of the cells
-	waveTimes   = 5
+	waveCount   = 5
 	wavePause   = 8 * time.Second
 	waveUsers   = 100 // including the shelters
 	steadyTime  = 10 * time.Second
 	returnLimit = time.Minute
 )
 
-// wavesDrill is a thousand telephones with one console each, which share a hundred users.
+// wavesDrill is a thousand phones with one console each, which share a hundred users.
 type wavesDrill struct {
-	d       *harness.Drill
-	s       *site.Site
+	drill   *harness.Drill
+	site    *site.Site
 	net     *cells.Network
 	trust   *tls.Config
 	tokens  []string // sessions of the users; the shelters come first
 	chief   string   // session of the person who warns the shelters
 	mobiles []*mobile
-	life    context.Context // context of the telephones
+	life    context.Context // context of the phones
 	roaming sync.WaitGroup
 }
 
-// mobile is one of these telephones.
+// mobile is one of these phones.
 type mobile struct {
 	phone  *cells.Phone
 	client *sdk.Client
@@ -64,7 +64,7 @@ func RunWaves(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err := os.MkdirAll(ups, 0o700); err != nil {
 			return err
 		}
-		nut, err := peer.StartNUT(d.Life, ups, "OL CHRG")
+		nut, err := peer.StartNUT(d.Life, ups, "OL CHRG") // the UPS is on line and charging
 		if err != nil {
 			return err
 		}
@@ -77,45 +77,45 @@ func RunWaves(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		m, err := assemble(ctx, d, s, *count)
+		m, err := startWaves(ctx, d, s, *count)
 		if err != nil {
 			return err
 		}
-		steady, err := m.busiest(ctx, func() error { return harness.Pause(ctx, steadyTime) })
+		steady, err := m.peakCPU(ctx, func() error { return harness.Pause(ctx, steadyTime) })
 		if err != nil {
 			return err
 		}
 		warned := make(chan error, 1)
 		go func() { warned <- m.warn(ctx) }()
 		dials := m.net.Dials()
-		worst, err := m.busiest(ctx, func() error { return m.darken(ctx) })
+		worst, err := m.peakCPU(ctx, func() error { return m.darken(ctx) })
 		if err != nil {
 			return err
 		}
 		m.report(steady, worst, m.net.Dials()-dials)
-		w := startWriters(ctx, d, s, 4) // only now, since its load would hide a rush of reconnecting telephones
+		w := startWriters(ctx, d, s, 4) // only now, since its load would hide a rush of reconnecting phones
 		defer w.stopAndWait()
-		if err := m.batteryEnds(ctx, t, w, nut); err != nil {
+		if err := m.drainBattery(ctx, t, w, nut); err != nil {
 			return err
 		}
 		if err := <-warned; err != nil {
 			return fmt.Errorf("the warning: %w", err)
 		}
-		if err := m.mainsReturns(ctx, nut); err != nil {
+		if err := m.restoreMains(ctx, nut); err != nil {
 			return err
 		}
 		w.stopAndWait()
-		return account(ctx, d, w)
+		return reportAudit(ctx, d, w)
 	}
 }
 
-// assemble connects all telephones to the site.
-func assemble(ctx context.Context, d *harness.Drill, s *site.Site, telephones int) (*wavesDrill, error) {
+// startWaves connects all phones to the site.
+func startWaves(ctx context.Context, d *harness.Drill, s *site.Site, telephones int) (*wavesDrill, error) {
 	trust, err := s.Trust()
 	if err != nil {
 		return nil, err
 	}
-	m := &wavesDrill{d: d, s: s, trust: trust}
+	m := &wavesDrill{drill: d, site: s, trust: trust}
 	if m.net, err = cells.New(cells.Config{Cells: waveCells, Search: [2]time.Duration{time.Second, 4 * time.Second},
 		Seed: d.Seed}); err != nil {
 		return nil, err
@@ -128,7 +128,7 @@ func assemble(ctx context.Context, d *harness.Drill, s *site.Site, telephones in
 		}
 		m.tokens = append(m.tokens, token)
 	}
-	if err := m.invite(ctx); err != nil {
+	if err := m.setUpShelters(ctx); err != nil {
 		return nil, err
 	}
 	life, stop := context.WithCancel(d.Life)
@@ -136,13 +136,13 @@ func assemble(ctx context.Context, d *harness.Drill, s *site.Site, telephones in
 	d.AtEnd(m.net.Close, m.roaming.Wait, stop)
 	began := time.Now()
 	for i := range telephones {
-		m.come(i)
+		m.addMobile(i)
 		harness.Sleep(ctx, 5*time.Millisecond)
 	}
-	if err := m.whole(ctx); err != nil {
+	if err := m.awaitConnected(ctx); err != nil {
 		return nil, err
 	}
-	for _, w := range m.mobiles[:shelters-silenced] {
+	for _, w := range m.mobiles[:shelters-unreachable] {
 		if _, err := w.roamer.Join(ctx, fusion.GroupTalk(shelterGroup()), false); err != nil {
 			return nil, fmt.Errorf("a shelter joins its group: %w", err)
 		}
@@ -155,27 +155,27 @@ func assemble(ctx context.Context, d *harness.Drill, s *site.Site, telephones in
 // shelter returns the unit of user i.
 func shelter(i int) fusion.Number { return harness.Local(uint16(2000 + i)) }
 
-// come opens a console on one more telephone.
-func (m *wavesDrill) come(i int) {
+// addMobile opens a console on one more phone.
+func (m *wavesDrill) addMobile(i int) {
 	w := &mobile{phone: m.net.Phone()}
 	user := i % len(m.tokens)
-	if user >= shelters-silenced && user < shelters {
-		user += silenced // these shelters have no working telephone
+	if user >= shelters-unreachable && user < shelters {
+		user += unreachable // these shelters have no working phone
 	}
-	home := m.s.Nodes[i%len(m.s.Nodes)]
+	home := m.site.Nodes[i%len(m.site.Nodes)]
 	w.client = sdk.New("https://"+home.HTTP, sdk.Options{TLS: m.trust, Dial: w.phone.Dial})
 	w.client.SetToken(m.tokens[user])
-	w.roamer = w.client.Roam(sdk.RoamConfig{After: -1, Moved: w.moves, Handler: m.reader(i, w)})
+	w.roamer = w.client.Roam(sdk.RoamConfig{After: -1, Moved: w.onMove, Handler: m.eventHandler(i, w)})
 	m.mobiles = append(m.mobiles, w)
 	m.roaming.Go(func() {
 		if err := w.roamer.Run(m.life); m.life.Err() == nil {
-			m.d.Say("telephone %d gives up: %v", i, err)
+			m.drill.Say("telephone %d gives up: %v", i, err)
 		}
 	})
 }
 
-// moves records how long a telephone was disconnected.
-func (w *mobile) moves(v sdk.Move) {
+// onMove records how long a phone was disconnected.
+func (w *mobile) onMove(v sdk.Move) {
 	if v.Why == nil {
 		return // its first connection
 	}
@@ -188,8 +188,8 @@ func (w *mobile) moves(v sdk.Move) {
 	w.moved = append(w.moved, v.Took.Seconds())
 }
 
-// whole waits until every telephone is connected to a node through a working cell.
-func (m *wavesDrill) whole(ctx context.Context) error {
+// awaitConnected waits until every phone is connected to a node through a working cell.
+func (m *wavesDrill) awaitConnected(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, returnLimit)
 	defer cancel()
 	for {
@@ -212,38 +212,38 @@ func (m *wavesDrill) whole(ctx context.Context) error {
 
 // darken switches cells off, a few at a time.
 func (m *wavesDrill) darken(ctx context.Context) error {
-	for i := range waveTimes {
-		n := waveDark/waveTimes + min(1, max(0, waveDark%waveTimes-i))
-		m.d.Say("wave %d: %d cells go dark", i+1, n)
+	for i := range waveCount {
+		n := waveDark/waveCount + min(1, max(0, waveDark%waveCount-i)) // the first waves share the remainder
+		m.drill.Say("wave %d: %d cells go dark", i+1, n)
 		m.net.Darken(n)
 		harness.Sleep(ctx, wavePause)
 	}
-	return m.whole(ctx)
+	return m.awaitConnected(ctx)
 }
 
-// busiest does something, and returns the highest CPU load of all nodes in any second meanwhile.
-func (m *wavesDrill) busiest(ctx context.Context, do func() error) (most float64, err error) {
+// peakCPU runs action, and returns the highest CPU load of all nodes in any second meanwhile.
+func (m *wavesDrill) peakCPU(ctx context.Context, action func() error) (peak float64, err error) {
 	done := make(chan error, 1)
-	go func() { done <- do() }()
+	go func() { done <- action() }()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	last, at := m.spent(), time.Now()
+	last, at := m.cpuTime(), time.Now()
 	for {
 		select {
 		case err := <-done:
-			return most, err
+			return peak, err
 		case <-ctx.Done():
-			return most, ctx.Err()
+			return peak, ctx.Err()
 		case now := <-tick.C:
-			spent := m.spent()
-			most = max(most, (spent-last).Seconds()/now.Sub(at).Seconds())
+			spent := m.cpuTime()
+			peak = max(peak, (spent-last).Seconds()/now.Sub(at).Seconds())
 			last, at = spent, now
 		}
 	}
 }
 
-func (m *wavesDrill) spent() (sum time.Duration) {
-	for _, n := range m.s.Nodes {
+func (m *wavesDrill) cpuTime() (sum time.Duration) {
+	for _, n := range m.site.Nodes {
 		if u, err := n.Usage(); err == nil {
 			sum += u.CPU
 		}
@@ -254,7 +254,7 @@ func (m *wavesDrill) spent() (sum time.Duration) {
 // report checks the cost of the waves against the limits.
 func (m *wavesDrill) report(steady, worst float64, dials int64) {
 	back, _ := m.delays()
-	d := m.d
+	d := m.drill
 	d.Figure("telephones", float64(len(m.mobiles)))
 	d.AtLeast("sessions_lost", float64(len(back)), float64(len(m.mobiles))/3)
 	d.AtMost("back_s_p50", harness.P50(back), 10)
@@ -265,7 +265,7 @@ func (m *wavesDrill) report(steady, worst float64, dials int64) {
 	d.AtMost("worst_second_to_steady", worst/steady, 5)
 }
 
-// delays returns the delays of all telephones: see the fields back and moved.
+// delays returns the delays of all phones: see the fields back and moved.
 func (m *wavesDrill) delays() (back, moved []float64) {
 	for _, w := range m.mobiles {
 		w.mu.Lock()
@@ -275,40 +275,40 @@ func (m *wavesDrill) delays() (back, moved []float64) {
 	return back, moved
 }
 
-// batteryEnds lets the leader's battery run out while somebody talks.
-func (m *wavesDrill) batteryEnds(ctx context.Context, t *deathDrill, w *messageWriters, nut *peer.NUT) error {
-	command, others := m.s.Nodes[0], m.s.Nodes[1:]
-	leads := "nobody"
-	if l := m.s.Leader(); l != nil {
-		leads = l.ID
+// drainBattery lets the leader's battery run out while somebody talks.
+func (m *wavesDrill) drainBattery(ctx context.Context, t *deathDrill, w *messageWriters, nut *peer.NUT) error {
+	commandNode, others := m.site.Nodes[0], m.site.Nodes[1:]
+	leaderID := "nobody"
+	if l := m.site.Leader(); l != nil {
+		leaderID = l.ID
 	}
-	m.d.Check("who leads when the battery ends", command.ID, leads, leads == command.ID)
-	talker, err := m.d.OpenConsoleAt(ctx, others[0], harness.Local(1), t.users["talker"])
+	m.drill.Check("who leads when the battery ends", commandNode.ID, leaderID, leaderID == commandNode.ID)
+	talker, err := m.drill.OpenConsoleAt(ctx, others[0], harness.Local(1), t.users["talker"])
 	if err != nil {
 		return err
 	}
 	defer talker.Close()
 	listeners := make([]*harness.Console, 2)
-	for i, n := range []*site.Node{command, others[1]} {
-		if listeners[i], err = m.d.OpenConsoleAt(ctx, n, harness.Local(1), t.users["listener"]); err != nil {
+	for i, n := range []*site.Node{commandNode, others[1]} {
+		if listeners[i], err = m.drill.OpenConsoleAt(ctx, n, harness.Local(1), t.users["listener"]); err != nil {
 			return err
 		}
 		defer listeners[i].Close()
-		listeners[i].ListenFor(t.known)
+		listeners[i].ListenFor(t.packetIndex)
 	}
 	if _, _, err := t.press(ctx, talker); err != nil {
 		return err
 	}
-	w.worst()
-	began, led := time.Now(), make(chan time.Duration, 1)
+	w.resetMaxGap()
+	began, handedOver := time.Now(), make(chan time.Duration, 1)
 	t.speak(talker, func() {
 		began = time.Now()
-		err = nut.Say("OB DISCHRG LB", 5, time.Minute)
+		err = nut.Say("OB DISCHRG LB", 5, time.Minute) // on battery, discharging, battery low
 		go func() {
-			for m.s.Leader() == command && ctx.Err() == nil && time.Since(began) < rejoinLimit {
+			for m.site.Leader() == commandNode && ctx.Err() == nil && time.Since(began) < rejoinLimit {
 				harness.Sleep(ctx, 20*time.Millisecond)
 			}
-			led <- time.Since(began)
+			handedOver <- time.Since(began)
 		}()
 	})
 	if err != nil {
@@ -316,7 +316,7 @@ func (m *wavesDrill) batteryEnds(ctx context.Context, t *deathDrill, w *messageW
 	}
 	var stopped atomic.Bool
 	go func() {
-		for command.Status().Record.Leader != "" && time.Since(began) < rejoinLimit && ctx.Err() == nil {
+		for commandNode.Status().Record.Leader != "" && time.Since(began) < rejoinLimit && ctx.Err() == nil {
 			harness.Sleep(ctx, 100*time.Millisecond)
 		}
 		stopped.Store(true)
@@ -326,32 +326,32 @@ func (m *wavesDrill) batteryEnds(ctx context.Context, t *deathDrill, w *messageW
 		t.speak(talker, func() {})
 	}
 	ended := time.Now()
-	m.d.AtMost("leadership_moved_s", (<-led).Seconds(), 5) // the node asks upsd every two seconds
+	m.drill.AtMost("leadership_moved_s", (<-handedOver).Seconds(), 5) // the node asks upsd every two seconds
 	for i, c := range listeners {
-		m.d.Say("a listener at %s: %s", c.Home.ID, c.Events())
-		m.d.AtMost(fmt.Sprintf("speech_gap_ms_%s", []string{"at_the_dying_node", "elsewhere"}[i]),
+		m.drill.Say("a listener at %s: %s", c.Home.ID, c.Events())
+		m.drill.AtMost(fmt.Sprintf("speech_gap_ms_%s", []string{"at_the_dying_node", "elsewhere"}[i]),
 			c.Silence(began, ended).Seconds()*1000, 1000)
 	}
-	if err := m.whole(ctx); err != nil {
+	if err := m.awaitConnected(ctx); err != nil {
 		return err
 	}
-	m.d.AtMost("record_gap_ms", w.worst().Seconds()*1000, 3000)
+	m.drill.AtMost("record_gap_ms", w.resetMaxGap().Seconds()*1000, 3000)
 	_, moved := m.delays()
-	m.d.AtMost("at_another_node_s_p95", harness.P95(moved), 10)
+	m.drill.AtMost("at_another_node_s_p95", harness.P95(moved), 10)
 	return nil
 }
 
-// mainsReturns restores the command node's power. It must serve again by itself.
-func (m *wavesDrill) mainsReturns(ctx context.Context, nut *peer.NUT) error {
+// restoreMains restores the command node's power. It must serve again by itself.
+func (m *wavesDrill) restoreMains(ctx context.Context, nut *peer.NUT) error {
 	if err := nut.Say("OL CHRG", 20, 10*time.Minute); err != nil {
 		return err
 	}
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	if err := m.s.Await(ctx, "the command node to serve again", func() bool { return m.s.Nodes[0].Status().Record.Leader != "" }); err != nil {
+	if err := m.site.Await(ctx, "the command node to serve again", func() bool { return m.site.Nodes[0].Status().Record.Leader != "" }); err != nil {
 		return err
 	}
-	m.d.Figure("serves_again_s", time.Since(began).Seconds())
+	m.drill.Figure("serves_again_s", time.Since(began).Seconds())
 	return nil
 }

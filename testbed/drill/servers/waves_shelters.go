@@ -15,21 +15,21 @@ import (
 )
 
 // Forty shelters are warned while the network fails. Most sign for the warning, some read it and do nothing,
-// and some have no working telephone.
+// and some have no working phone.
 const (
 	shelters     = 40
 	unresponsive = 4
-	silenced     = 4
+	unreachable  = 4
 	signWithin   = 20 * time.Second
 )
 
 // shelterGroup is the group of the shelters.
 func shelterGroup() fusion.Number { return harness.Local(900) }
 
-// invite creates the group of the shelters, and logs in the person who will warn them.
-func (m *wavesDrill) invite(ctx context.Context) (err error) {
-	admin := m.s.Nodes[0].Admin()
-	if m.chief, err = harness.AddSession(ctx, m.s.Nodes[0].Server, admin, "chief", harness.Local(899),
+// setUpShelters creates the group of the shelters, and logs in the person who will warn them.
+func (m *wavesDrill) setUpShelters(ctx context.Context) (err error) {
+	admin := m.site.Nodes[0].Admin()
+	if m.chief, err = harness.AddSession(ctx, m.site.Nodes[0].Server, admin, "chief", harness.Local(899),
 		fusion.Dispatcher); err != nil {
 		return err
 	}
@@ -45,9 +45,9 @@ func (m *wavesDrill) invite(ctx context.Context) (err error) {
 	return nil
 }
 
-// reader handles the events of a telephone. A shelter's telephone signs for the warning.
-func (m *wavesDrill) reader(i int, w *mobile) sdk.Handler {
-	if i >= shelters-silenced-unresponsive {
+// eventHandler handles the events of a phone. A shelter's phone signs for the warning.
+func (m *wavesDrill) eventHandler(i int, w *mobile) sdk.Handler {
+	if i >= shelters-unreachable-unresponsive {
 		return sdk.Handler{}
 	}
 	return sdk.Handler{Event: func(e sdk.Event) {
@@ -59,7 +59,7 @@ func (m *wavesDrill) reader(i int, w *mobile) sdk.Handler {
 	}}
 }
 
-// sign signs for the warning, once a person has had time to read it and the telephone has a network.
+// sign signs for the warning, once a person has had time to read it and the phone has a network.
 func (m *wavesDrill) sign(w *mobile, id fusion.ID, i int) {
 	wait := signWithin * time.Duration(i) / shelters
 	for harness.Pause(m.life, wait) == nil {
@@ -75,7 +75,7 @@ func (m *wavesDrill) sign(w *mobile, id fusion.ID, i int) {
 
 // warn gives the order, and checks after a minute what is known of each shelter.
 func (m *wavesDrill) warn(ctx context.Context) error {
-	chief := m.s.Nodes[1].API().With(m.chief) // not at the node whose battery will be empty
+	chief := m.site.Nodes[1].API().With(m.chief) // not at the node whose battery will be empty
 	var order state.RollCall
 	began := time.Now()
 	if err := chief.Call(ctx, http.MethodPost, "/orders", map[string]any{"group": shelterGroup(), "text": "洪峰将至，立即向高处转移"}, &order); err != nil {
@@ -87,22 +87,22 @@ func (m *wavesDrill) warn(ctx context.Context) error {
 		return err
 	}
 	unknown := 0
-	var sought, want []string
+	var silent, want []string
 	for _, e := range r.Called {
 		switch {
 		case e.State == state.RollSilent:
-			sought = append(sought, e.Unit.String())
+			silent = append(silent, e.Unit.String())
 		case e.State != state.RollAnswered || e.How == "" || e.At == 0:
 			unknown++
 		}
 	}
-	for i := shelters - silenced - unresponsive; i < shelters; i++ {
+	for i := shelters - unreachable - unresponsive; i < shelters; i++ {
 		want = append(want, shelter(i).String())
 	}
-	slices.Sort(sought)
-	m.d.Check("what is known of each shelter after a minute",
+	slices.Sort(silent)
+	m.drill.Check("what is known of each shelter after a minute",
 		"40 on the list, each confirmed with how and when, or to be looked for",
 		fmt.Sprintf("%d on the list, %d unknown, after %.0f s", len(r.Called), unknown, time.Since(began).Seconds()), len(r.Called) == shelters && unknown == 0)
-	m.d.Check("who is to be looked for", fmt.Sprint(want), fmt.Sprint(sought), slices.Equal(sought, want))
+	m.drill.Check("who is to be looked for", fmt.Sprint(want), fmt.Sprint(silent), slices.Equal(silent, want))
 	return nil
 }

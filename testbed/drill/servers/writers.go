@@ -17,14 +17,14 @@ import (
 // messageWriters write messages through all nodes of a site. Each message is repeated under its ID, at one
 // node after the other, until it is acknowledged.
 type messageWriters struct {
-	s    *site.Site
-	book *delivery.Ledger
+	site   *site.Site
+	ledger *delivery.Ledger
 
-	mu   sync.Mutex
-	last time.Time // when the last message was replicated
-	gap  time.Duration
-	stop context.CancelFunc
-	done sync.WaitGroup
+	mu     sync.Mutex
+	last   time.Time // when the last message was replicated
+	maxGap time.Duration
+	stop   context.CancelFunc
+	done   sync.WaitGroup
 }
 
 const writePace = 40 * time.Millisecond
@@ -32,7 +32,7 @@ const writePace = 40 * time.Millisecond
 // startWriters starts n writers.
 func startWriters(ctx context.Context, d *harness.Drill, s *site.Site, n int) *messageWriters {
 	ctx, stop := context.WithCancel(ctx)
-	w := &messageWriters{s: s, book: delivery.New(), last: time.Now(), stop: stop}
+	w := &messageWriters{site: s, ledger: delivery.New(), last: time.Now(), stop: stop}
 	for i := range n {
 		w.done.Go(func() {
 			for turn := i; ctx.Err() == nil; turn++ {
@@ -40,7 +40,7 @@ func startWriters(ctx context.Context, d *harness.Drill, s *site.Site, n int) *m
 				for k := range s.Nodes {
 					places = append(places, s.Nodes[(turn+k)%len(s.Nodes)].Admin)
 				}
-				if m, err := w.book.Send(ctx,
+				if m, err := w.ledger.Send(ctx,
 					wire.MessageRequest{To: []fusion.Number{harness.Local(1)}, Precedence: fusion.Routine},
 					places...); err == nil {
 					w.acknowledged(m)
@@ -64,21 +64,21 @@ func (w *messageWriters) acknowledged(m state.Message) {
 	if !replicated(m) {
 		return
 	}
-	w.gap = max(w.gap, time.Since(w.last))
+	w.maxGap = max(w.maxGap, time.Since(w.last))
 	w.last = time.Now()
 }
 
-// worst returns the longest time without replication since its last call.
-func (w *messageWriters) worst() time.Duration {
+// resetMaxGap returns the longest time without replication since its last call.
+func (w *messageWriters) resetMaxGap() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	out := max(w.gap, time.Since(w.last))
-	w.gap = 0
+	out := max(w.maxGap, time.Since(w.last))
+	w.maxGap = 0
 	return out
 }
 
-// since returns how long ago a message was replicated.
-func (w *messageWriters) since() time.Duration {
+// sinceReplicated returns how long ago a message was replicated.
+func (w *messageWriters) sinceReplicated() time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return time.Since(w.last)
@@ -93,19 +93,19 @@ func (w *messageWriters) stopAndWait() {
 // audit looks for every acknowledged message on every node, after held messages are replicated and all nodes
 // have the same state.
 func (w *messageWriters) audit(ctx context.Context) (lost, twice []string, err error) {
-	if err := w.s.Even(ctx, 64); err != nil {
+	if err := w.site.Even(ctx, maxLag); err != nil {
 		return nil, nil, err
 	}
 	drained, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	if err := w.s.Await(drained, "what nodes have held to be in the record", w.s.Drained); err != nil {
+	if err := w.site.Await(drained, "what nodes have held to be in the record", w.site.Drained); err != nil {
 		return nil, nil, err
 	}
-	if err := w.s.Even(ctx, 0); err != nil {
+	if err := w.site.Even(ctx, 0); err != nil {
 		return nil, nil, err
 	}
-	for _, n := range w.s.Nodes {
-		found, err := w.book.Audit(ctx, n.Admin(), delivery.Scope{To: harness.Local(1)})
+	for _, n := range w.site.Nodes {
+		found, err := w.ledger.Audit(ctx, n.Admin(), delivery.Scope{To: harness.Local(1)})
 		if err != nil {
 			return lost, twice, fmt.Errorf("audit %s: %w", n.ID, err)
 		}
@@ -119,8 +119,8 @@ func (w *messageWriters) audit(ctx context.Context) (lost, twice []string, err e
 	return lost, twice, nil
 }
 
-// account reports the result of the audit.
-func account(ctx context.Context, d *harness.Drill, w *messageWriters) error {
+// reportAudit reports the result of the audit.
+func reportAudit(ctx context.Context, d *harness.Drill, w *messageWriters) error {
 	lost, twice, err := w.audit(ctx)
 	if err != nil {
 		return err
@@ -128,7 +128,7 @@ func account(ctx context.Context, d *harness.Drill, w *messageWriters) error {
 	if len(lost)+len(twice) > 0 {
 		d.Say("lost %.400q, twice %.400q", lost, twice)
 	}
-	d.AtLeast("messages", float64(w.book.Count(delivery.Message)), 1) // the limits below mean nothing without messages
+	d.AtLeast("messages", float64(w.ledger.Count(delivery.Message)), 1) // the limits below mean nothing without messages
 	d.AtMost("acknowledged_lost", float64(len(lost)), 0)
 	d.AtMost("applied_twice", float64(len(twice)), 0)
 	return nil

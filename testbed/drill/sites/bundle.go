@@ -138,8 +138,8 @@ func bundleSecurity(ctx context.Context, d *harness.Drill, rounds int, now time.
 // cost is the CPU time and the allocations of one operation.
 type cost struct{ us, allocs float64 }
 
-// piecesOfWork is the number of operations in one round.
-const piecesOfWork = 50000
+// opsPerRound is the number of operations in one round.
+const opsPerRound = 50000
 
 // measureCost returns the median of all rounds, in CPU time of this process. So other load on the machine
 // isn't counted.
@@ -153,15 +153,15 @@ func measureCost(ctx context.Context, d *harness.Drill, rounds int, work func() 
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		start := harness.CPUTime()
-		for range piecesOfWork {
+		for range opsPerRound {
 			if err := work(); err != nil {
 				return cost{}, err
 			}
 		}
 		end := harness.CPUTime()
 		runtime.ReadMemStats(&after)
-		us = append(us, float64((end-start).Nanoseconds())/1000/piecesOfWork)
-		allocs = float64(after.Mallocs-before.Mallocs) / piecesOfWork
+		us = append(us, float64((end-start).Nanoseconds())/1000/opsPerRound)
+		allocs = float64(after.Mallocs-before.Mallocs) / opsPerRound
 	}
 	return cost{us: hearing.Quantile(us, 0.5), allocs: allocs}, nil
 }

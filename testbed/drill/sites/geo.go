@@ -28,12 +28,12 @@ import (
 )
 
 const (
-	geoRate  = 10_000_000
-	geoDelay = 300 * time.Millisecond
-	geoQueue = geoRate / 8 * 6 / 10 // octets; the data of one round trip, which suits TCP
-	geoQuiet = 3 * time.Second      // with speech only
-	geoSpare = 0.005                // share of the speech that may be lost beyond the link's own loss
-	geoWarm  = 5 * time.Second      // the transfer isn't measured before this; slow start takes 4 s
+	geoRate      = 10_000_000 // bit/s
+	geoDelay     = 300 * time.Millisecond
+	geoQueue     = geoRate / 8 * 6 / 10 // octets; the data of one round trip, which suits TCP
+	geoQuiet     = 3 * time.Second      // with speech only
+	geoExtraLoss = 0.005                // share of the speech that may be lost beyond the link's own loss
+	geoWarmUp    = 5 * time.Second      // the transfer isn't measured before this; slow start takes 4 s
 )
 
 // geoShape is the link of a geostationary satellite.
@@ -56,9 +56,9 @@ func BenchGeo(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 			}
 		}
 		for _, c := range []struct {
-			name  string
-			loss  float64
-			least float64
+			name     string
+			loss     float64
+			minShare float64
 		}{{"0", 0, 0.95}, {"1e3", 0.001, 0.95}, {"1e2", 0.01, 0.90}} {
 			for _, bearer := range []string{vsat.Name, "quic"} {
 				f, err := geoFlow(ctx, d, *seconds, bearer, c.loss)
@@ -66,20 +66,20 @@ func BenchGeo(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 					return fmt.Errorf("%s at loss %g: %w", bearer, c.loss, err)
 				}
 				if bearer == vsat.Name {
-					d.AtLeast("vsat_share_"+c.name, f.share, c.least)
-					d.AtMost("vsat_voice_extra_ms_p99_"+c.name, f.extra, 150)
-					d.AtMost("vsat_voice_lost_"+c.name, f.lost, c.loss+geoSpare)
+					d.AtLeast("vsat_share_"+c.name, f.share, c.minShare)
+					d.AtMost("vsat_voice_extra_ms_p99_"+c.name, f.extraDelay, 150)
+					d.AtMost("vsat_voice_lost_"+c.name, f.lost, c.loss+geoExtraLoss)
 				} else {
 					d.Figure("quic_share_"+c.name, f.share)
-					d.Figure("quic_voice_extra_ms_p99_"+c.name, f.extra)
+					d.Figure("quic_voice_extra_ms_p99_"+c.name, f.extraDelay)
 					d.Figure("quic_voice_lost_"+c.name, f.lost)
 				}
-				d.Figure(bearer+"_share_from_start_"+c.name, f.whole)
-				d.Say("%s: up after %.2f s; rate at the least %d; the way out %+v, back %+v", bearer, f.up.Seconds(),
-					f.slowest, f.there, f.back)
+				d.Figure(bearer+"_share_from_start_"+c.name, f.shareFromStart)
+				d.Say("%s: up after %.2f s; rate at the least %d; the way out %+v, back %+v", bearer, f.connectTime.Seconds(),
+					f.slowest, f.outbound, f.inbound)
 			}
 			for _, control := range []string{"cubic", "bbr"} {
-				share, whole, err := geoTCP(ctx, d, *seconds, control, c.loss)
+				share, shareFromStart, err := geoTCP(ctx, d, *seconds, control, c.loss)
 				if errors.Is(err, errNoNamespace) {
 					d.Say("TCP with %s is not measured: %v", control, err)
 					continue
@@ -88,7 +88,7 @@ func BenchGeo(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 					return fmt.Errorf("TCP with %s at loss %g: %w", control, c.loss, err)
 				}
 				d.Figure("tcp_"+control+"_share_"+c.name, share)
-				d.Figure("tcp_"+control+"_share_from_start_"+c.name, whole)
+				d.Figure("tcp_"+control+"_share_from_start_"+c.name, shareFromStart)
 			}
 		}
 		return nil
@@ -97,13 +97,13 @@ func BenchGeo(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // flow is the result of one transfer.
 type flow struct {
-	// Of the link's rate, counted in frames: in the measured time, and from the beginning.
-	share, whole float64
-	extra        float64 // ms that speech was delayed more than without the transfer, 99th percentile
-	lost         float64 // share of the speech
-	up           time.Duration
-	slowest      int64 // lowest rate of the sender, bit/s
-	there, back  link.Stats
+	// The share of the link's rate that frames reached: after the warm-up, and including it.
+	share, shareFromStart float64
+	extraDelay            float64 // ms that speech was delayed more than without the transfer, 99th percentile
+	lost                  float64 // share of the speech
+	connectTime           time.Duration
+	slowest               int64 // lowest rate of the sender, bit/s
+	outbound, inbound     link.Stats
 }
 
 // geoFlow measures one of Guantong's bearers.
@@ -115,10 +115,10 @@ func geoFlow(ctx context.Context, d *harness.Drill, seconds int, bearer string, 
 	if err != nil {
 		return f, err
 	}
-	f.up = p.took
+	f.connectTime = p.took
 	speech := &geoSpeech{from: p.links[0].(transports.Live), to: p.links[1].(transports.Live)}
-	talking, hush := context.WithCancel(ctx)
-	defer hush()
+	talking, stopTalking := context.WithCancel(ctx)
+	defer stopTalking()
 	speech.run(ctx, talking)
 	harness.Sleep(ctx, geoQuiet)
 	alone := speech.take()
@@ -126,37 +126,37 @@ func geoFlow(ctx context.Context, d *harness.Drill, seconds int, bearer string, 
 	go geoSend(ctx, p.links[0])
 	go geoReceive(ctx, p.links[1], &octets)
 	begun := time.Now()
-	harness.Sleep(ctx, geoWarm)
+	harness.Sleep(ctx, geoWarmUp)
 	f.slowest = p.links[0].Profile().Rate
 	if f.share, err = geoShare(ctx, seconds, &octets, func() { f.slowest = min(f.slowest, p.links[0].Profile().Rate) }); err != nil {
 		return f, err
 	}
-	f.whole = float64(octets.Load()) * 8 / geoRate / time.Since(begun).Seconds()
-	beside := speech.take()
-	if len(alone) == 0 || len(beside) == 0 {
+	f.shareFromStart = float64(octets.Load()) * 8 / geoRate / time.Since(begun).Seconds()
+	withTransfer := speech.take()
+	if len(alone) == 0 || len(withTransfer) == 0 {
 		return f, errors.New("no speech arrives")
 	}
 	slices.Sort(alone)
-	slices.Sort(beside)
-	f.extra = (beside[len(beside)*99/100] - alone[len(alone)/2]).Seconds() * 1000
-	hush()
+	slices.Sort(withTransfer)
+	f.extraDelay = (withTransfer[len(withTransfer)*99/100] - alone[len(alone)/2]).Seconds() * 1000
+	stopTalking()
 	harness.Sleep(ctx, time.Second) // the last datagrams are still on their way
-	f.lost = 1 - float64(speech.came.Load())/float64(speech.sent.Load())
-	f.there, f.back = p.wire.Stats()
+	f.lost = 1 - float64(speech.received.Load())/float64(speech.sent.Load())
+	f.outbound, f.inbound = p.wire.Stats()
 	return f, nil
 }
 
 // geoShare returns the share of the link's rate that arrives. It fits a line through the octets received at
 // each tenth of a second. A plain difference would vary by up to 4 %, since a lost packet at either end of
 // the measurement holds back what follows it.
-func geoShare(ctx context.Context, seconds int, octets *atomic.Int64, each func()) (float64, error) {
+func geoShare(ctx context.Context, seconds int, octets *atomic.Int64, onSample func()) (float64, error) {
 	const every = 100 * time.Millisecond
 	begun := time.Now()
 	var n, sumT, sumV, sumTT, sumTV float64
 	for time.Since(begun) < time.Duration(seconds)*time.Second {
 		t, v := time.Since(begun).Seconds(), float64(octets.Load())*8/geoRate
 		n, sumT, sumV, sumTT, sumTV = n+1, sumT+t, sumV+v, sumTT+t*t, sumTV+t*v
-		each()
+		onSample()
 		if err := harness.Pause(ctx, every); err != nil {
 			return 0, err
 		}
@@ -189,9 +189,9 @@ const (
 
 // geoSpeech sends datagrams like those of speech, and records the delay of each.
 type geoSpeech struct {
-	from, to   transports.Live
-	sent, came atomic.Int64
-	delays     chan time.Duration
+	from, to       transports.Live
+	sent, received atomic.Int64
+	delays         chan time.Duration
 }
 
 // run sends until talking ends, and receives until ctx ends.
@@ -213,11 +213,11 @@ func (s *geoSpeech) run(ctx, talking context.Context) {
 			if err != nil {
 				return
 			}
-			at := binary.BigEndian.Uint64(d)
-			if !seen[at] {
-				seen[at] = true
-				s.came.Add(1)
-				s.delays <- time.Since(begun) - time.Duration(at)
+			sentAt := binary.BigEndian.Uint64(d)
+			if !seen[sentAt] {
+				seen[sentAt] = true
+				s.received.Add(1)
+				s.delays <- time.Since(begun) - time.Duration(sentAt)
 			}
 		}
 	}()
@@ -235,7 +235,7 @@ func (s *geoSpeech) take() (all []time.Duration) {
 type geoSites struct {
 	links [2]transports.Link
 	wire  *link.Link
-	took  time.Duration
+	took  time.Duration // until the link was up
 }
 
 // geoPair connects two sites by one of Guantong's bearers.
@@ -256,7 +256,7 @@ func geoPair(ctx context.Context, d *harness.Drill, bearer string, loss float64)
 		peers := sites[1-i].asPeer()
 		if i == 0 {
 			var err error
-			if p.wire, err = link.New(link.Config{To: sites[1].at, Up: geoShape(loss), Down: geoShape(loss),
+			if p.wire, err = link.New(link.Config{To: sites[1].address, Up: geoShape(loss), Down: geoShape(loss),
 				Seed: d.Seed}); err != nil {
 				return p, err
 			}
@@ -284,13 +284,13 @@ func geoPair(ctx context.Context, d *harness.Drill, bearer string, loss float64)
 
 // geoSite is the bearer of one site.
 type geoSite struct {
-	name   pki.NodeName
-	roots  *pki.Authority
-	cert   tls.Certificate
-	bearer transports.Bearer
-	at     string
-	links  chan transports.Link
-	close  func() error
+	name    pki.NodeName
+	roots   *pki.Authority
+	cert    tls.Certificate
+	bearer  transports.Bearer
+	address string
+	links   chan transports.Link
+	close   func() error
 }
 
 func newGeoSite(n fusion.Site) (*geoSite, error) {
@@ -299,7 +299,7 @@ func newGeoSite(n fusion.Site) (*geoSite, error) {
 		return nil, err
 	}
 	s := &geoSite{name: pki.NodeName{Site: n, Incarnation: 1, Node: "node-1"}, roots: a, links: make(chan transports.Link, 4), close: func() error { return nil }}
-	s.cert, err = siteNode(a, n)
+	s.cert, err = nodeCertificate(a, n)
 	return s, err
 }
 
@@ -314,7 +314,7 @@ func (s *geoSite) openVSAT(_ context.Context, peers func() []transports.Peer) er
 	if err != nil {
 		return err
 	}
-	s.at = conn.LocalAddr().String()
+	s.address = conn.LocalAddr().String()
 	s.bearer = vsat.New(vsat.Config{Self: s.name, Certificate: pki.Always(s.cert), Peers: peers, Up: geoRate, Down: geoRate}, conn)
 	return nil
 }
@@ -324,7 +324,7 @@ func (s *geoSite) openQUIC(ctx context.Context, peers func() []transports.Peer) 
 	if err != nil {
 		return err
 	}
-	s.at, s.close = port.Addr().String(), port.Close
+	s.address, s.close = port.Addr().String(), port.Close
 	b := internet.New(internet.Config{Self: s.name, Certificate: pki.Always(s.cert), Peers: peers, Dials: func() bool { return true }})
 	b.Open(port.Guests(internet.Protocol, b.ServerTLS()))
 	s.bearer = b

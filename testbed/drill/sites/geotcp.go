@@ -22,8 +22,8 @@ const geoPort = 4556
 
 // geoTCP measures this kernel's plain TCP over the same link. TCPCLv4 (RFC 9174) can't be faster, since its
 // headers and those of TLS come on top.
-func geoTCP(ctx context.Context, d *harness.Drill, seconds int, control string,
-	loss float64) (share, whole float64, err error) {
+func geoTCP(ctx context.Context, d *harness.Drill, seconds int, congestion string,
+	loss float64) (share, shareFromStart float64, err error) {
 	if os.Geteuid() != 0 || !site.Unshared() {
 		return 0, 0, errNoNamespace
 	}
@@ -35,7 +35,7 @@ func geoTCP(ctx context.Context, d *harness.Drill, seconds int, control string,
 	}
 	defer func() { err = errors.Join(err, m.Close()) }()
 	var octets atomic.Int64
-	out, in, err := geoDial(ctx, m, control)
+	out, in, err := geoDial(ctx, m, congestion)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -59,21 +59,21 @@ func geoTCP(ctx context.Context, d *harness.Drill, seconds int, control string,
 		}
 	}()
 	begun := time.Now()
-	harness.Sleep(ctx, geoWarm)
+	harness.Sleep(ctx, geoWarmUp)
 	if share, err = geoShare(ctx, seconds, &octets, func() {}); err != nil {
 		return 0, 0, err
 	}
 	up, down := m.Stats()
-	d.Say("tcp %s: the way out %+v, back %+v", control, up, down)
+	d.Say("tcp %s: the way out %+v, back %+v", congestion, up, down)
 	return share, float64(octets.Load()) * 8 / geoRate / time.Since(begun).Seconds(), nil
 }
 
 // geoDial opens a TCP connection through the mirror. Both ends use this congestion control.
-func geoDial(ctx context.Context, m *link.Mirror, control string) (out, in net.Conn, err error) {
+func geoDial(ctx context.Context, m *link.Mirror, congestion string) (out, in net.Conn, err error) {
 	set := func(_, _ string, c syscall.RawConn) error {
 		var failed error
 		err := c.Control(func(fd uintptr) {
-			failed = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, syscall.TCP_CONGESTION, control)
+			failed = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, syscall.TCP_CONGESTION, congestion)
 		})
 		return errors.Join(err, failed)
 	}

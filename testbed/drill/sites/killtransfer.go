@@ -17,22 +17,22 @@ import (
 )
 
 const (
-	transferBatch   = 12 // messages at each site in each round
-	transferOctets  = 3000
-	transferSettled = 60 * time.Second
-	slowToSettle    = 8.0 // in s; slower rounds are explained in the log
+	transferBatch  = 12 // messages at each site in each round
+	transferOctets = 3000
+	settleTimeout  = 60 * time.Second
+	slowToSettle   = 8.0 // in s; slower rounds are explained in the log
 )
 
 // transfers is the exchange between two sites of which one or the other is killed.
 type transfers struct {
-	d        *harness.Drill
-	u        *harness.SitePair
-	rounds   int // kills
-	book     *delivery.Ledger
-	settling []float64 // in s
-	kills    int       // during a transfer
-	cuts     int
-	tag      int
+	d            *harness.Drill
+	pair         *harness.SitePair
+	rounds       int // number of kills to reach
+	ledger       *delivery.Ledger
+	settling     []float64 // in s
+	kills        int       // during a transfer
+	cuts         int
+	messageCount int
 }
 
 // RunKillTransfer has two sites exchange messages and files over a thin link, and kills either end during the
@@ -42,11 +42,11 @@ func RunKillTransfer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	nodes := fs.Int("nodes", 1, "of each site")
 	return func(ctx context.Context) error {
 		shape := link.Shape{Rate: 1_000_000, Delay: 20 * time.Millisecond}
-		u, err := d.StartTwo(ctx, shape, shape, [2]int{*nodes, *nodes}, "site", internet.Name)
+		pair, err := d.StartTwo(ctx, shape, shape, [2]int{*nodes, *nodes}, "site", internet.Name)
 		if err != nil {
 			return err
 		}
-		t := &transfers{d: d, u: u, rounds: *rounds, book: delivery.New()}
+		t := &transfers{d: d, pair: pair, rounds: *rounds, ledger: delivery.New()}
 		for round := 1; t.kills < *rounds; round++ {
 			if round > 2**rounds+10 {
 				return fmt.Errorf("in %d rounds something was under way only %d times", round-1, t.kills)
@@ -59,70 +59,70 @@ func RunKillTransfer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 					round, t.kills, t.cuts, t.settling[len(t.settling)-1])
 			}
 		}
-		return t.account(ctx)
+		return t.audit(ctx)
 	}
 }
 
-// round has both sites write, harms one of them, and waits until each has everything.
+// round has both sites write, injects a fault, and waits until each site has everything.
 func (t *transfers) round(ctx context.Context) error {
-	d, u := t.d, t.u
-	for i := range u.Sites {
+	d, pair := t.d, t.pair
+	for i := range pair.Sites {
 		for range transferBatch {
-			t.tag++
-			text := delivery.Filler(fmt.Sprintf("%d-%d-%d", d.Seed, i+1, t.tag), d.Rand.IntN(2*transferOctets))
-			if _, err := u.Send(ctx, t.book, i, text, fusion.Precedence(d.Rand.IntN(5))); err != nil {
+			t.messageCount++
+			text := delivery.Filler(fmt.Sprintf("%d-%d-%d", d.Seed, i+1, t.messageCount), d.Rand.IntN(2*transferOctets))
+			if _, err := pair.Send(ctx, t.ledger, i, text, fusion.Precedence(d.Rand.IntN(5))); err != nil {
 				return err
 			}
 		}
-		photo := wire.MessageRequest{To: []fusion.Number{u.Group}, Precedence: fusion.Precedence(d.Rand.IntN(5))}
-		if _, err := t.book.SendFile(ctx, photo, "照片.bin", delivery.Noise(d.Rand, 20_000+d.Rand.IntN(80_000)),
-			u.Sites[i].Nodes[0].Admin); err != nil {
+		photo := wire.MessageRequest{To: []fusion.Number{pair.Group}, Precedence: fusion.Precedence(d.Rand.IntN(5))}
+		if _, err := t.ledger.SendFile(ctx, photo, "照片.bin", delivery.Noise(d.Rand, 20_000+d.Rand.IntN(80_000)),
+			pair.Sites[i].Nodes[0].Admin); err != nil {
 			return err
 		}
 	}
 	harness.Sleep(ctx, time.Duration(d.Rand.IntN(600))*time.Millisecond)
 	began := time.Now()
-	what, err := t.harm(ctx)
+	what, err := t.injectFault(ctx)
 	if err != nil {
 		return err
 	}
-	wait, cancel := context.WithTimeout(ctx, transferSettled)
+	wait, cancel := context.WithTimeout(ctx, settleTimeout)
 	defer cancel()
-	if err = u.Settled(wait); err == nil {
-		err = u.ContentsArrived(wait)
+	if err = pair.Settled(wait); err == nil {
+		err = pair.ContentsArrived(wait)
 	}
 	if err != nil {
-		u.Explain(ctx, d)
+		pair.Explain(ctx, d)
 		return err
 	}
 	took := time.Since(began).Seconds()
 	if t.settling = append(t.settling, took); took > slowToSettle {
 		d.Say("settled after %.1f s: %s", took, what)
-		for _, s := range u.Sites {
+		for _, s := range pair.Sites {
 			d.Say("%s", s.Nodes[0].Log().Tail(1500))
 		}
 	}
 	return nil
 }
 
-// harm kills one end and starts it again, as a service manager does. After each fourth kill it cuts the link
+// injectFault kills one end and starts it again, as a service manager does. After each fourth kill it cuts the link
 // for a while instead. If no transfer is running, it does nothing.
-func (t *transfers) harm(ctx context.Context) (what string, err error) {
-	d, u := t.d, t.u
+func (t *transfers) injectFault(ctx context.Context) (what string, err error) {
+	d, pair := t.d, t.pair
 	if t.cuts < t.kills/4 {
 		t.cuts++
-		u.Wire.Cut()
+		pair.Wire.Cut()
 		err = harness.Pause(ctx, time.Duration(500+d.Rand.IntN(3000))*time.Millisecond)
-		u.Wire.Heal()
+		pair.Wire.Heal()
 		return "the link was cut", err
 	}
-	s := u.Sites[t.kills%2]
+	s := pair.Sites[t.kills%2]
 	n := s.Nodes[0]
 	if l := s.Leader(); l != nil && len(s.Nodes) > 1 {
 		n = l
 	}
-	a, _ := u.Waiting(ctx, 0)
-	b, _ := u.Waiting(ctx, 1)
+	a, _ := pair.Waiting(ctx, 0)
+	b, _ := pair.Waiting(ctx, 1)
 	if a+b == 0 {
 		return "nothing was under way", nil
 	}
@@ -131,13 +131,13 @@ func (t *transfers) harm(ctx context.Context) (what string, err error) {
 	return fmt.Sprintf("%s was killed", n.ID), n.Up(ctx)
 }
 
-// account checks that each site has every message once and unaltered.
-func (t *transfers) account(ctx context.Context) error {
-	d, u := t.d, t.u
+// audit checks that each site has every message once and unaltered.
+func (t *transfers) audit(ctx context.Context) error {
+	d, pair := t.d, t.pair
 	lost, doubled, altered := 0, 0, 0
 	missing := make(map[string]bool) // files
-	for i := range u.Sites {
-		found, err := t.book.Audit(ctx, u.Sites[i].Nodes[0].Admin(), delivery.Scope{})
+	for i := range pair.Sites {
+		found, err := t.ledger.Audit(ctx, pair.Sites[i].Nodes[0].Admin(), delivery.Scope{})
 		if err != nil {
 			return err
 		}
@@ -154,11 +154,11 @@ func (t *transfers) account(ctx context.Context) error {
 			}
 		}
 	}
-	files := t.book.Count(delivery.File)
+	files := t.ledger.Count(delivery.File)
 	d.Figure("attachments_sent", float64(files))
 	d.Figure("attachments_delivered", float64(files-len(missing)))
 	d.AtMost("attachments_lost", float64(len(missing)), 0)
-	d.Figure("messages", float64(t.book.Count(delivery.Message)))
+	d.Figure("messages", float64(t.ledger.Count(delivery.Message)))
 	d.Figure("cuts", float64(t.cuts))
 	d.AtLeast("kills_in_mid_transfer", float64(t.kills), float64(t.rounds))
 	d.Figure("settled_s_p50", hearing.Quantile(t.settling, 0.5))
@@ -166,7 +166,7 @@ func (t *transfers) account(ctx context.Context) error {
 	d.AtMost("lost", float64(lost), 0)
 	d.AtMost("doubled", float64(doubled), 0)
 	d.AtMost("altered", float64(altered), 0)
-	up, down := u.Wire.Stats()
+	up, down := pair.Wire.Stats()
 	d.Say("the link: %+v, back %+v", up, down)
 	return nil
 }

@@ -11,14 +11,14 @@ import (
 func TestANightFailsByAFindingOrByComparingNothing(t *testing.T) {
 	both := map[string]int{"the API": 1, "the console": 1}
 	good := night.Verdict{Actions: 1, Calls: 1, Claims: both, Misses: both, Lights: 1}
-	lost, blind := good, good
+	lost, noConsoleClaims := good, good
 	lost.Findings = []night.Finding{{Kind: night.HelpLost}}
-	blind.Claims = map[string]int{"the API": 1}
+	noConsoleClaims.Claims = map[string]int{"the API": 1}
 	for _, x := range []struct {
 		second   night.Verdict
 		passes   bool
 		helpLost float64
-	}{{good, true, 0}, {lost, false, 1}, {blind, false, 0}} {
+	}{{good, true, 0}, {lost, false, 1}, {noConsoleClaims, false, 0}} {
 		d := harness.NewDrill(io.Discard)
 		reportNights(d, []night.Verdict{good, x.second})
 		if r := d.Report; r.Passed != x.passes || r.Figures["help_lost"] != x.helpLost || r.Figures["actions"] != 2 {

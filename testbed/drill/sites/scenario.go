@@ -19,13 +19,13 @@ import (
 func BuiltinScenario(name string) func(*harness.Drill, *flag.FlagSet) harness.Run {
 	return func(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		file, err := story.Builtin(name)
-		values, wrong := story.Values(file)
+		values, valuesErr := story.Values(file)
 		set := make(map[string]*string)
 		for _, v := range values {
 			set[v.Name] = fs.String(v.Name, v.Is, v.About)
 		}
 		return func(ctx context.Context) error {
-			if err := errors.Join(err, wrong); err != nil {
+			if err := errors.Join(err, valuesErr); err != nil {
 				return err
 			}
 			given := make(map[string]string)
@@ -79,7 +79,7 @@ func profileFlags(d *harness.Drill, fs *flag.FlagSet) func(ctx context.Context, 
 			return
 		}
 		for i, n := range nodes {
-			// The drill doesn't depend on it.
+			// The error is ignored: the drill doesn't depend on the profile.
 			go func() { _ = harness.SaveProfile(ctx, n.Server, fmt.Sprintf("%s-%d.pprof", *name, i+1), *seconds) }()
 		}
 	}
@@ -96,7 +96,8 @@ func play(ctx context.Context, d *harness.Drill, file []byte, values map[string]
 	if err != nil {
 		return err
 	}
-	if d.Seed != 1 {
+	const defaultSeed = 1 // any other overrides the file's seed
+	if d.Seed != defaultSeed {
 		s.Seed = d.Seed
 	}
 	d.Report.Seed = s.Seed

@@ -56,15 +56,17 @@ func bundleTCPCL(ctx context.Context, d *harness.Drill, rounds int) error {
 	d.CloseAtEnd(s)
 	var memory, durable []float64
 	for round := range rounds {
-		x := &tcpclRun{from: a, to: b, round: uint64(2 * round), n: memoryBundles, keep: func([]held) error { return nil }}
+		x := &tcpclRun{from: a, to: b, round: uint64(2 * round), count: memoryBundles,
+			persist: func([]pendingBundle) error { return nil }}
 		perSecond, err := x.rate(ctx)
 		if err != nil {
 			return err
 		}
 		memory = append(memory, perSecond)
-		x = &tcpclRun{from: a, to: b, round: uint64(2*round + 1), n: durableBundles, keep: func(batch []held) error { return putAll(s, batch) }}
+		x = &tcpclRun{from: a, to: b, round: uint64(2*round + 1), count: durableBundles,
+			persist: func(batch []pendingBundle) error { return putAll(s, batch) }}
 		if perSecond, err = x.rate(ctx); err == nil {
-			err = allThere(s, x)
+			err = checkStored(s, x)
 		}
 		if err != nil {
 			return err
@@ -76,15 +78,15 @@ func bundleTCPCL(ctx context.Context, d *harness.Drill, rounds int) error {
 	return nil
 }
 
-// held is a received bundle without an acknowledgement yet.
-type held struct {
+// pendingBundle is a received bundle without an acknowledgement yet.
+type pendingBundle struct {
 	transfer uint64
 	key      []byte
 	data     []byte
 }
 
 // putAll returns when the bundles are on the disk.
-func putAll(s *store.Store, batch []held) error {
+func putAll(s *store.Store, batch []pendingBundle) error {
 	return s.Update(func(tx *store.Tx) error {
 		for _, x := range batch {
 			if err := tx.Set(x.key, x.data); err != nil {
@@ -95,43 +97,43 @@ func putAll(s *store.Store, batch []held) error {
 	})
 }
 
-// allThere checks that the store has every bundle of a round.
-func allThere(s *store.Store, x *tcpclRun) error {
+// checkStored checks that the store has every bundle of a round.
+func checkStored(s *store.Store, x *tcpclRun) error {
 	n := 0
 	err := s.View(func(tx *store.Tx) error {
 		prefix := binary.BigEndian.AppendUint64(nil, x.round)
 		return tx.Scan(prefix, nil, false, func(_, _ []byte) (bool, error) { n++; return true, nil })
 	})
-	if err == nil && n != x.n {
-		err = fmt.Errorf("the store has %d bundles of %d that were acknowledged", n, x.n)
+	if err == nil && n != x.count {
+		err = fmt.Errorf("the store has %d bundles of %d that were acknowledged", n, x.count)
 	}
 	return err
 }
 
-// tcpclRun sends n bundles over a link and receives them at the other end.
+// tcpclRun sends bundles over a link and receives them at the other end.
 type tcpclRun struct {
 	from, to transports.BundleLink
 	round    uint64
-	n        int
-	keep     func([]held) error
+	count    int
+	persist  func([]pendingBundle) error
 }
 
 func (x *tcpclRun) rate(ctx context.Context) (perSecond float64, err error) {
 	running, ctx := errgroup.WithContext(ctx)
 	window := make(chan struct{}, tcpclWindow)
-	came := make(chan held, tcpclWindow)
+	received := make(chan pendingBundle, tcpclWindow)
 	begin := time.Now()
 	running.Go(func() error { return x.send(ctx, window) })
-	running.Go(func() error { return x.receive(ctx, came) })
-	running.Go(func() error { return x.answer(ctx, came) })
-	running.Go(func() error { return x.hear(ctx, window) })
+	running.Go(func() error { return x.receive(ctx, received) })
+	running.Go(func() error { return x.acknowledge(ctx, received) })
+	running.Go(func() error { return x.awaitAcks(ctx, window) })
 	err = running.Wait()
-	return float64(x.n) / time.Since(begin).Seconds(), err
+	return float64(x.count) / time.Since(begin).Seconds(), err
 }
 
 func (x *tcpclRun) send(ctx context.Context, window chan<- struct{}) error {
 	payload, created := bytes.Repeat([]byte("x"), 100), bundle.DTNTimeOf(time.Now())
-	for i := range uint64(x.n) {
+	for i := range uint64(x.count) {
 		select {
 		case window <- struct{}{}:
 		case <-ctx.Done():
@@ -149,9 +151,9 @@ func (x *tcpclRun) send(ctx context.Context, window chan<- struct{}) error {
 	return nil
 }
 
-func (x *tcpclRun) receive(ctx context.Context, came chan<- held) error {
-	defer close(came)
-	for range x.n {
+func (x *tcpclRun) receive(ctx context.Context, received chan<- pendingBundle) error {
+	defer close(received)
+	for range x.count {
 		p, err := x.to.ReceiveBundle(ctx)
 		if err != nil {
 			return err
@@ -162,7 +164,7 @@ func (x *tcpclRun) receive(ctx context.Context, came chan<- held) error {
 		}
 		be := binary.BigEndian
 		select {
-		case came <- held{p.Transfer, be.AppendUint64(be.AppendUint64(nil, x.round), b.Primary.Created.Seq), p.Data}:
+		case received <- pendingBundle{p.Transfer, be.AppendUint64(be.AppendUint64(nil, x.round), b.Primary.Created.Seq), p.Data}:
 		case <-ctx.Done():
 			return nil
 		}
@@ -170,14 +172,14 @@ func (x *tcpclRun) receive(ctx context.Context, came chan<- held) error {
 	return nil
 }
 
-// answer stores the bundles that have arrived in one batch, then acknowledges them.
-func (x *tcpclRun) answer(ctx context.Context, came <-chan held) error {
-	for first := range came {
-		batch := []held{first}
-		for len(came) > 0 && len(batch) < tcpclBatch {
-			batch = append(batch, <-came)
+// acknowledge stores the bundles that have arrived in one batch, then acknowledges them.
+func (x *tcpclRun) acknowledge(ctx context.Context, received <-chan pendingBundle) error {
+	for first := range received {
+		batch := []pendingBundle{first}
+		for len(received) > 0 && len(batch) < tcpclBatch {
+			batch = append(batch, <-received)
 		}
-		if err := x.keep(batch); err != nil {
+		if err := x.persist(batch); err != nil {
 			return err
 		}
 		for _, h := range batch {
@@ -192,8 +194,8 @@ func (x *tcpclRun) answer(ctx context.Context, came <-chan held) error {
 	return nil
 }
 
-func (x *tcpclRun) hear(ctx context.Context, window <-chan struct{}) error {
-	for range x.n {
+func (x *tcpclRun) awaitAcks(ctx context.Context, window <-chan struct{}) error {
+	for range x.count {
 		p, err := x.from.ReceiveBundle(ctx)
 		if err != nil {
 			return err
@@ -222,7 +224,7 @@ func tcpclPair(ctx context.Context, running *sync.WaitGroup) (a, b transports.Bu
 	}
 	for _, i := range []int{1, 0} {
 		n := fusion.Site(i + 1)
-		cert, err := siteNode(authorities[i], n)
+		cert, err := nodeCertificate(authorities[i], n)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -246,7 +248,7 @@ func tcpclPair(ctx context.Context, running *sync.WaitGroup) (a, b transports.Bu
 	return a, b, nil
 }
 
-func siteNode(a *pki.Authority, n fusion.Site) (tls.Certificate, error) {
+func nodeCertificate(a *pki.Authority, n fusion.Site) (tls.Certificate, error) {
 	key, request, err := pki.NewNodeKey(rand.Reader)
 	if err != nil {
 		return tls.Certificate{}, err

@@ -14,26 +14,26 @@ import (
 
 // twoSiteFigures holds the measurements between two sites, in ms unless said otherwise.
 type twoSiteFigures struct {
-	local, geo  []float64 // from the press to the grant, over a wire and over a satellite
-	wire, mouth []float64 // from sending a packet at one site to receiving it at the other
-	failover    []float64 // silence when one of two links was cut during speech
+	wiredAccess, geoAccess []float64 // from the press to the grant, over a wire and over a satellite
+	wiredDelay, geoDelay   []float64 // from sending a packet at one site to receiving it at the other
+	failover               []float64 // silence when one of two links was cut during speech
 	// From the cut of the last link until the other site may talk; and from its return until there is one
 	// talker, in s.
-	alone, merges []float64
-	gate          []float64 // silence when the node with the link died
-	late          []float64 // from joining, while the other site talks, to the first packet
-	missing       int       // packets that the other site did not hear
-	said          int
-	kept, whole   int // bursts that were heard live, and how many of them both sites recorded whole
-	lost, doubled int
-	phones        int // telephones that heard the other site
+	alone, merges           []float64
+	linkNodeGap             []float64 // silence when the node with the link died
+	lateEntry               []float64 // from joining, while the other site talks, to the first packet
+	missing                 int       // packets that the other site did not hear
+	packetsSent             int
+	liveBursts, wholeBursts int // bursts that were heard live, and how many of them both sites recorded whole
+	lost, doubled           int
+	phones                  int // telephones that heard the other site
 
-	sky             string // the bearer over the satellite
+	satelliteBearer string // the bearer over the satellite
 	rounds, seconds int
 
 	// Real consoles over the satellite: from microphone to loudspeaker, and from the press to the sign that
 	// one may talk.
-	ear, key []float64
+	mouthToEar, consoleAccess []float64
 	// Bursts that the other site did not hear completely live, and how many of them arrived there later.
 	unheard, delivered int
 }
@@ -43,53 +43,53 @@ type twoSiteDrill struct{ *harness.TwoSiteTalk }
 
 // RunTwoSites has people at a province and a county talk in one group.
 func RunTwoSites(d *harness.Drill, fs *flag.FlagSet) harness.Run {
-	var a twoSiteFigures
-	fs.StringVar(&a.sky, "bearer", "vsat", "vsat or internet: by what the sites are tied over the satellite")
-	fs.IntVar(&a.rounds, "rounds", 6, "bursts at each site by each link")
-	fs.IntVar(&a.seconds, "seconds", 20, "that the link is away")
+	var f twoSiteFigures
+	fs.StringVar(&f.satelliteBearer, "bearer", "vsat", "vsat or internet: by what the sites are tied over the satellite")
+	fs.IntVar(&f.rounds, "rounds", 6, "bursts at each site by each link")
+	fs.IntVar(&f.seconds, "seconds", 20, "that the link is away")
 	return func(ctx context.Context) error {
 		for _, r := range harness.SiteLinks() {
 			bearer := internet.Name
 			if r.Name == "satellite" {
-				bearer = a.sky
+				bearer = f.satelliteBearer
 			}
-			if err := overRoad(ctx, d, r, bearer, &a); err != nil {
+			if err := overLink(ctx, d, r, bearer, &f); err != nil {
 				return fmt.Errorf("%s: %w", r.Name, err)
 			}
 		}
-		if err := overBoth(ctx, d, &a); err != nil {
+		if err := overBoth(ctx, d, &f); err != nil {
 			return fmt.Errorf("wire and satellite: %w", err)
 		}
-		d.Spread("按键到准许发言，有线链路", "毫秒", a.local, 50)
-		d.Spread("按键到准许发言，卫星链路", "毫秒", a.geo, 300)
-		d.Spread("从口到耳，有线链路", "毫秒", a.wire, 0)
-		d.Spread("从口到耳，卫星链路", "毫秒", a.mouth, 900)
-		d.AtMost("local_access_ms_p95", harness.P95(a.local), 50)
-		d.AtMost("geo_access_ms_p95", harness.P95(a.geo), 300)
-		d.Figure("wired_mouth_to_ear_ms_p95", harness.P95(a.wire))
-		d.AtMost("geo_mouth_to_ear_ms_p95", harness.P95(a.ear), 900)
-		d.Figure("geo_mouth_to_ear_ms_p50", harness.P50(a.ear))
-		d.Figure("geo_console_access_ms_p95", harness.P95(a.key))
-		d.Figure("geo_packets_ms_p95", harness.P95(a.mouth))
-		d.AtMost("failover_voice_ms", slices.Max(a.failover), 2000)
-		d.AtMost("alone_voice_ms", slices.Max(a.alone), 2000)
-		d.AtMost("merge_s", slices.Max(a.merges), 30)
-		d.AtMost("late_entry_ms_p95", harness.P95(a.late), 150)
-		d.AtMost("gate_dies_voice_ms", slices.Max(a.gate), 6000)
-		d.Figure("packets_said", float64(a.said))
-		d.AtMost("packets_missing_share", float64(a.missing)/float64(max(a.said, 1)), 0.02)
-		d.AtLeast("recorded_whole_share", float64(a.whole)/float64(max(a.kept, 1)), 0.9)
-		d.Check("telephones hear the other site", "4", fmt.Sprint(a.phones), a.phones == 4)
-		d.Figure("late_bursts_delivered", float64(a.delivered))
-		d.Check("what was not heard live comes as a recording", fmt.Sprint(a.unheard), fmt.Sprint(a.delivered),
-			a.delivered == a.unheard && a.unheard > 0)
-		d.AtMost("lost", float64(a.lost), 0)
-		d.AtMost("doubled", float64(a.doubled), 0)
+		d.Spread("按键到准许发言，有线链路", "毫秒", f.wiredAccess, 50)
+		d.Spread("按键到准许发言，卫星链路", "毫秒", f.geoAccess, 300)
+		d.Spread("从口到耳，有线链路", "毫秒", f.wiredDelay, 0)
+		d.Spread("从口到耳，卫星链路", "毫秒", f.geoDelay, 900)
+		d.AtMost("local_access_ms_p95", harness.P95(f.wiredAccess), 50)
+		d.AtMost("geo_access_ms_p95", harness.P95(f.geoAccess), 300)
+		d.Figure("wired_mouth_to_ear_ms_p95", harness.P95(f.wiredDelay))
+		d.AtMost("geo_mouth_to_ear_ms_p95", harness.P95(f.mouthToEar), 900)
+		d.Figure("geo_mouth_to_ear_ms_p50", harness.P50(f.mouthToEar))
+		d.Figure("geo_console_access_ms_p95", harness.P95(f.consoleAccess))
+		d.Figure("geo_packets_ms_p95", harness.P95(f.geoDelay))
+		d.AtMost("failover_voice_ms", slices.Max(f.failover), 2000)
+		d.AtMost("alone_voice_ms", slices.Max(f.alone), 2000)
+		d.AtMost("merge_s", slices.Max(f.merges), 30)
+		d.AtMost("late_entry_ms_p95", harness.P95(f.lateEntry), 150)
+		d.AtMost("gate_dies_voice_ms", slices.Max(f.linkNodeGap), 6000)
+		d.Figure("packets_said", float64(f.packetsSent))
+		d.AtMost("packets_missing_share", float64(f.missing)/float64(max(f.packetsSent, 1)), 0.02)
+		d.AtLeast("recorded_whole_share", float64(f.wholeBursts)/float64(max(f.liveBursts, 1)), 0.9)
+		d.Check("telephones hear the other site", "4", fmt.Sprint(f.phones), f.phones == 4)
+		d.Figure("late_bursts_delivered", float64(f.delivered))
+		d.Check("what was not heard live comes as a recording", fmt.Sprint(f.unheard), fmt.Sprint(f.delivered),
+			f.delivered == f.unheard && f.unheard > 0)
+		d.AtMost("lost", float64(f.lost), 0)
+		d.AtMost("doubled", float64(f.doubled), 0)
 		return nil
 	}
 }
 
-func overRoad(ctx context.Context, d *harness.Drill, r harness.SiteLink, bearer string, a *twoSiteFigures) error {
+func overLink(ctx context.Context, d *harness.Drill, r harness.SiteLink, bearer string, f *twoSiteFigures) error {
 	defer d.Part()()
 	u, err := d.StartTwo(ctx, r.Up, r.Down, [2]int{3, 1}, r.Name, bearer)
 	if err != nil {
@@ -103,15 +103,15 @@ func overRoad(ctx context.Context, d *harness.Drill, r harness.SiteLink, bearer 
 	if err := s.AwaitLive(ctx); err != nil {
 		return err
 	}
-	return harness.InTurnWith(ctx, a, s.talkInTurns, s.people, s.pressAtOnce, s.emergency, s.enterLate, s.gateDies,
-		s.loseLink, s.late, s.account)
+	return harness.InTurnWith(ctx, f, s.talkInTurns, s.realDevices, s.pressAtOnce, s.emergency, s.enterLate, s.killLinkNode,
+		s.loseLink, s.awaitLateBursts, s.checkRecordings)
 }
 
 // talkInTurns has both sites talk in turn while everybody listens.
-func (s *twoSiteDrill) talkInTurns(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) talkInTurns(ctx context.Context, f *twoSiteFigures) error {
 	n := int(harness.BurstTime * float64(time.Second) / float64(harness.FrameTime))
-	var rang [2]int
-	for round := range 2 * a.rounds {
+	var phonePackets [2]int
+	for round := range 2 * f.rounds {
 		i := round % 2
 		s.Listen()
 		before := s.Phones[1-i].Count().Packets
@@ -119,41 +119,41 @@ func (s *twoSiteDrill) talkInTurns(ctx context.Context, a *twoSiteFigures) error
 		if err != nil {
 			return err
 		}
-		s.accessed(a, took)
+		s.recordAccess(f, took)
 		sent := s.Speak(i, n)
 		if err := s.Talker[i].Roamer.Release(ctx); err != nil {
 			return err
 		}
 		harness.Sleep(ctx, 1200*time.Millisecond)
 		s.Bursts = append(s.Bursts, granted.Burst)
-		rang[1-i] += s.Phones[1-i].Count().Packets - before
+		phonePackets[1-i] += s.Phones[1-i].Count().Packets - before
 		missing := s.Ear[1-i].Missing(n)
-		a.said, a.missing = a.said+n, a.missing+missing
-		ways := s.Ear[1-i].Ways(sent)
+		f.packetsSent, f.missing = f.packetsSent+n, f.missing+missing
+		delays := s.Ear[1-i].Ways(sent)
 		if s.Link.Name == "wired" {
-			a.wire = append(a.wire, ways...)
+			f.wiredDelay = append(f.wiredDelay, delays...)
 		} else {
-			a.mouth = append(a.mouth, ways...)
+			f.geoDelay = append(f.geoDelay, delays...)
 		}
 		s.Drill.Say("%s: site %d talks: granted after %.0f ms, heard at the other after %.0f ms (median), %d of %d "+
 			"packets missing there, %d at its own", s.Link.Name, i+1,
-			took.Seconds()*1000, harness.P50(ways), missing, n, s.Ear[i].Missing(n))
+			took.Seconds()*1000, harness.P50(delays), missing, n, s.Ear[i].Missing(n))
 		own := s.Ear[i].Unheard(n)
 		s.Drill.Check("its own site hears every packet", "0 missing",
 			fmt.Sprintf("%d missing: %v", len(own), own[:min(len(own), 20)]), len(own) == 0)
 	}
-	for i := range rang {
-		if rang[i] > a.rounds*n/2 {
-			a.phones++
+	for i := range phonePackets {
+		if phonePackets[i] > f.rounds*n/2 {
+			f.phones++
 		}
 	}
 	return nil
 }
 
-func (s *twoSiteDrill) accessed(a *twoSiteFigures, took time.Duration) {
+func (s *twoSiteDrill) recordAccess(f *twoSiteFigures, took time.Duration) {
 	if ms := took.Seconds() * 1000; s.Link.Name == "wired" {
-		a.local = append(a.local, ms)
+		f.wiredAccess = append(f.wiredAccess, ms)
 	} else {
-		a.geo = append(a.geo, ms)
+		f.geoAccess = append(f.geoAccess, ms)
 	}
 }

@@ -16,14 +16,14 @@ const satellite = "satellite"
 
 // overBoth connects the two sites by a wire and by a satellite. It cuts the wire while people talk, then the
 // satellite too, and then restores both.
-func overBoth(ctx context.Context, d *harness.Drill, a *twoSiteFigures) error {
-	wire, sky := harness.SiteLinks()[0], harness.SiteLinks()[1]
+func overBoth(ctx context.Context, d *harness.Drill, f *twoSiteFigures) error {
+	wire, sat := harness.SiteLinks()[0], harness.SiteLinks()[1]
 	u, err := d.StartSites(ctx, "both", federation.Config{Places: []federation.Place{
-		{Number: 1, Name: "省", Nodes: 3, Up: sky.Up.Rate, Down: sky.Down.Rate},
-		{Number: 2, Name: "县", Nodes: 1, Up: sky.Down.Rate, Down: sky.Up.Rate},
+		{Number: 1, Name: "省", Nodes: 3, Up: sat.Up.Rate, Down: sat.Down.Rate},
+		{Number: 2, Name: "县", Nodes: 1, Up: sat.Down.Rate, Down: sat.Up.Rate},
 	}, Ties: []federation.Tie{
 		{Name: harness.TieName, From: 1, To: 2, Bearer: internet.Name, Up: wire.Up, Down: wire.Down},
-		{Name: satellite, From: 1, To: 2, Bearer: a.sky, Up: sky.Up, Down: sky.Down},
+		{Name: satellite, From: 1, To: 2, Bearer: f.satelliteBearer, Up: sat.Up, Down: sat.Down},
 	}})
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func overBoth(ctx context.Context, d *harness.Drill, a *twoSiteFigures) error {
 	if err := s.bothReady(ctx); err != nil {
 		return err
 	}
-	return harness.InTurnWith(ctx, a, s.loseWire, s.loseLink, s.late, s.account)
+	return harness.InTurnWith(ctx, f, s.loseWire, s.loseLink, s.awaitLateBursts, s.checkRecordings)
 }
 
 // bothReady waits until the sites hear each other live and have two links.
@@ -63,24 +63,24 @@ func (s *twoSiteDrill) bothReady(ctx context.Context) error {
 
 // loseWire cuts the wire while one site talks, then while the other does. Speech must continue over the
 // satellite; the silence in between is measured. The second time the wire stays cut.
-func (s *twoSiteDrill) loseWire(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) loseWire(ctx context.Context, f *twoSiteFigures) error {
 	for i := range 2 {
-		if err := s.byWire(ctx, i); err != nil {
+		if err := s.awaitWireInUse(ctx, i); err != nil {
 			return err
 		}
 		s.Listen()
 		if err := s.Press(ctx, i); err != nil {
 			return err
 		}
-		spoken := s.SpeakAside(i, 6*time.Second)
+		awaitSpeech := s.SpeakAside(i, 6*time.Second)
 		harness.Sleep(ctx, 1500*time.Millisecond)
 		s.Pair.Wire.Cut()
 		cut := time.Now()
-		spoken()
+		awaitSpeech()
 		end := time.Now()
 		gap := max(s.Ear[1-i].Silence(cut.Add(-200*time.Millisecond), end),
 			s.Talker[1-i].Silence(cut.Add(-200*time.Millisecond), end))
-		a.failover = append(a.failover, gap.Seconds()*1000)
+		f.failover = append(f.failover, gap.Seconds()*1000)
 		s.Drill.Say("the wire was cut while site %d talked; the other one heard nothing for %.0f ms, then by the "+
 			"satellite", i+1, gap.Seconds()*1000)
 		if err := errors.Join(s.Talker[i].Roamer.Release(ctx), harness.Pause(ctx, 1500*time.Millisecond)); err != nil {
@@ -93,15 +93,15 @@ func (s *twoSiteDrill) loseWire(ctx context.Context, a *twoSiteFigures) error {
 	return nil
 }
 
-// byWire has a site talk until the other one hears it faster than any satellite link allows.
-func (s *twoSiteDrill) byWire(ctx context.Context, i int) error {
+// awaitWireInUse has a site talk until the other one hears it faster than any satellite link allows.
+func (s *twoSiteDrill) awaitWireInUse(ctx context.Context, i int) error {
 	for began := time.Now(); time.Since(began) < time.Minute; {
 		sent, err := s.Burst(ctx, i, 50, 1500*time.Millisecond)
 		if err != nil {
 			return err
 		}
-		if ways := s.Ear[1-i].Ways(sent); len(ways) > len(sent)/2 &&
-			harness.P50(ways) < harness.SiteLinks()[1].Up.Delay.Seconds()*1000 {
+		if delays := s.Ear[1-i].Ways(sent); len(delays) > len(sent)/2 &&
+			harness.P50(delays) < harness.SiteLinks()[1].Up.Delay.Seconds()*1000 {
 			return nil
 		}
 	}

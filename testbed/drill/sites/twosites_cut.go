@@ -17,11 +17,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
+// newEventsOnly, given as the last known event, opens a WebSocket that replays no earlier events.
+const newEventsOnly = -1
+
 // pressAtOnce has a talker at each site press at the same moment. Both are granted the floor at once, and
 // only one keeps it.
-func (s *twoSiteDrill) pressAtOnce(ctx context.Context, a *twoSiteFigures) error {
-	met := 0
-	for range a.rounds {
+func (s *twoSiteDrill) pressAtOnce(ctx context.Context, f *twoSiteFigures) error {
+	bothGranted := 0
+	for range f.rounds {
 		s.Listen()
 		var pressing errgroup.Group
 		var took [2]time.Duration
@@ -39,7 +42,7 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, a *twoSiteFigures) error
 		began := time.Now()
 		for i := range 2 {
 			if got[i] == talk.Granted {
-				s.accessed(a, took[i])
+				s.recordAccess(f, took[i])
 			}
 		}
 		// One site knew the other's grant before the press. Over a wire that takes only some ms.
@@ -51,51 +54,51 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, a *twoSiteFigures) error
 			}
 			continue
 		}
-		met++
-		spoken := s.SpeakAside(0, 2*time.Second)
+		bothGranted++
+		awaitSpeech := s.SpeakAside(0, 2*time.Second)
 		in, err := s.Talker[1].Await(ctx, 3*time.Second, talk.Revoked)
 		if err != nil {
-			spoken()
+			awaitSpeech()
 			return fmt.Errorf("the county's talker keeps the floor beside the home site's: %w; %s", err,
 				s.Talker[1].Events())
 		}
 		s.Drill.Check("why the loser stops", "other_site", in.Cause, in.Cause == "other_site")
 		s.Drill.Say("%s: both pressed; the loser was told %.0f ms later", s.Link.Name, time.Since(began).Seconds()*1000)
 		s.Notes[answers[1].Burst] = "other_site"
-		spoken()
+		awaitSpeech()
 		if err := s.Release(ctx); err != nil {
 			return err
 		}
 		harness.Sleep(ctx, 1500*time.Millisecond)
 	}
 	if s.Link.Name != "wired" {
-		s.Drill.Check("grants of two sites meet over a satellite", "each time", fmt.Sprintf("%d of %d", met, a.rounds),
-			met == a.rounds)
+		s.Drill.Check("grants of two sites meet over a satellite", "each time", fmt.Sprintf("%d of %d", bothGranted, f.rounds),
+			bothGranted == f.rounds)
 	}
 	return nil
 }
 
 // emergency has the county start an emergency call while the province talks. The grant must come at once, and
 // the province's talker must stop.
-func (s *twoSiteDrill) emergency(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) emergency(ctx context.Context, f *twoSiteFigures) error {
 	s.Listen()
 	if err := s.Press(ctx, 0); err != nil {
 		return err
 	}
-	spoken := s.SpeakAside(0, 2*time.Second)
+	awaitSpeech := s.SpeakAside(0, 2*time.Second)
 	harness.Sleep(ctx, time.Second)
 	_, took, err := s.Ask(ctx, 1, true, talk.Granted)
 	if err != nil {
 		return fmt.Errorf("an emergency: %w", err)
 	}
-	s.accessed(a, took)
+	s.recordAccess(f, took)
 	in, err := s.Talker[0].Await(ctx, 3*time.Second, talk.Revoked)
 	if err != nil {
 		return fmt.Errorf("the province's talker goes on: %w", err)
 	}
 	s.Drill.Check("why who talked stops for an emergency at the other site", "other_site", in.Cause,
 		in.Cause == "other_site")
-	spoken()
+	awaitSpeech()
 	s.Listen()
 	n := len(s.Speak(1, 50))
 	harness.Sleep(ctx, 800*time.Millisecond)
@@ -113,7 +116,7 @@ func (s *twoSiteDrill) emergency(ctx context.Context, a *twoSiteFigures) error {
 // clearAlarms ends the emergency like a dispatcher, so that the unit's next press is an ordinary one.
 func (s *twoSiteDrill) clearAlarms(ctx context.Context) error {
 	admin := s.Pair.Sites[1].Nodes[0].Admin()
-	w, err := admin.Dial(ctx, -1)
+	w, err := admin.Dial(ctx, newEventsOnly)
 	if err != nil {
 		return err
 	}
@@ -123,7 +126,7 @@ func (s *twoSiteDrill) clearAlarms(ctx context.Context) error {
 
 // loseLink cuts all links between the sites while the province talks. Both talk and write alone, and the
 // links return while both talk.
-func (s *twoSiteDrill) loseLink(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) loseLink(ctx context.Context, f *twoSiteFigures) error {
 	s.Listen()
 	if err := s.Press(ctx, 0); err != nil {
 		return err
@@ -134,21 +137,21 @@ func (s *twoSiteDrill) loseLink(ctx context.Context, a *twoSiteFigures) error {
 	}
 	cut := time.Now()
 	s.Drill.Say("%s: nothing ties the sites any more", s.Link.Name)
-	spoken := s.SpeakAside(0, 3*time.Second)
+	awaitSpeech := s.SpeakAside(0, 3*time.Second)
 	harness.Sleep(ctx, 100*time.Millisecond)
-	// It waits until the silent talker of the other site has lost the floor.
+	// Press waits until the silent talker of the other site has lost the floor.
 	err := s.Press(ctx, 1)
 	if err != nil {
-		spoken()
+		awaitSpeech()
 		return fmt.Errorf("the county is not granted: %w", err)
 	}
-	a.alone = append(a.alone, time.Since(cut).Seconds()*1000)
+	f.alone = append(f.alone, time.Since(cut).Seconds()*1000)
 	s.Drill.Say("%s: the county talks %.0f ms after the cut", s.Link.Name, time.Since(cut).Seconds()*1000)
 	s.Ear[1].ListenFor(s.Known)
 	n := len(s.Speak(1, 50))
 	harness.Sleep(ctx, 300*time.Millisecond)
 	s.Drill.Check("the county hears its own", "0 missing", fmt.Sprint(s.Ear[1].Missing(n)), s.Ear[1].Missing(n) == 0)
-	spoken()
+	awaitSpeech()
 	if err := s.Release(ctx); err != nil {
 		return err
 	}
@@ -156,11 +159,11 @@ func (s *twoSiteDrill) loseLink(ctx context.Context, a *twoSiteFigures) error {
 	if err != nil {
 		return err
 	}
-	harness.Sleep(ctx, time.Until(cut.Add(time.Duration(a.seconds)*time.Second)))
-	if err := s.returns(ctx, a); err != nil {
+	harness.Sleep(ctx, time.Until(cut.Add(time.Duration(f.seconds)*time.Second)))
+	if err := s.restoreLinks(ctx, f); err != nil {
 		return err
 	}
-	return s.received(ctx, a, sent)
+	return s.auditMessages(ctx, f, sent)
 }
 
 // writeAlone writes messages at both sites while they are separated.
@@ -177,8 +180,8 @@ func (s *twoSiteDrill) writeAlone(ctx context.Context) (*delivery.Ledger, error)
 	return sent, nil
 }
 
-// returns restores the links while both sites talk. In the end both must hear the same talker.
-func (s *twoSiteDrill) returns(ctx context.Context, a *twoSiteFigures) error {
+// restoreLinks restores the links while both sites talk. In the end both must hear the same talker.
+func (s *twoSiteDrill) restoreLinks(ctx context.Context, f *twoSiteFigures) error {
 	s.Listen()
 	for i := range 2 {
 		if err := s.Press(ctx, i); err != nil {
@@ -196,11 +199,11 @@ func (s *twoSiteDrill) returns(ctx context.Context, a *twoSiteFigures) error {
 	for _, l := range s.Pair.All.Links {
 		l.Heal()
 	}
-	back := time.Now()
+	healedAt := time.Now()
 	in, err := s.Talker[1].Await(ctx, 35*time.Second, talk.Revoked)
 	if err == nil {
-		a.merges = append(a.merges, time.Since(back).Seconds())
-		s.Drill.Say("%s: one talker %.1f s after the link is back (%s)", s.Link.Name, time.Since(back).Seconds(),
+		f.merges = append(f.merges, time.Since(healedAt).Seconds())
+		s.Drill.Say("%s: one talker %.1f s after the link is back (%s)", s.Link.Name, time.Since(healedAt).Seconds(),
 			in.Cause)
 		s.Drill.Check("why the loser stops when the link is back", "other_site", in.Cause, in.Cause == "other_site")
 		s.Ear[1].ListenFor(s.Known)
@@ -216,8 +219,8 @@ func (s *twoSiteDrill) returns(ctx context.Context, a *twoSiteFigures) error {
 	return s.Release(ctx)
 }
 
-// received waits until all messages have arrived, and counts lost and duplicate ones.
-func (s *twoSiteDrill) received(ctx context.Context, a *twoSiteFigures, sent *delivery.Ledger) error {
+// auditMessages waits until all messages have arrived, and counts lost and duplicate ones.
+func (s *twoSiteDrill) auditMessages(ctx context.Context, f *twoSiteFigures, sent *delivery.Ledger) error {
 	wait, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	if err := s.Pair.Settled(wait); err != nil {
@@ -229,14 +232,14 @@ func (s *twoSiteDrill) received(ctx context.Context, a *twoSiteFigures, sent *de
 		if err != nil {
 			return err
 		}
-		a.doubled, a.lost = a.doubled+len(found.Twice), a.lost+len(found.Lost)
+		f.doubled, f.lost = f.doubled+len(found.Twice), f.lost+len(found.Lost)
 	}
 	return nil
 }
 
-// account checks the recordings. A burst that was heard live must be at both sites under one ID. A burst that
+// checkRecordings checks the recordings. A burst that was heard live must be at both sites under one ID. A burst that
 // lost the floor must say so.
-func (s *twoSiteDrill) account(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) error {
 	var bad string
 	var all [2]map[fusion.ID]state.Burst
 	wait, cancel := context.WithTimeout(ctx, 30*time.Second)
@@ -250,6 +253,7 @@ func (s *twoSiteDrill) account(ctx context.Context, a *twoSiteFigures) error {
 		all, bad = now, ""
 		for _, id := range s.Bursts {
 			x, y := all[0][id], all[1][id]
+			// Both sites must have the burst, and exactly one of them as its own (Site is 0).
 			if x.ID.IsZero() || y.ID.IsZero() || (x.Site == 0) == (y.Site == 0) {
 				bad = fmt.Sprintf("%s: %s at %d, %d ms; %s at %d, %d ms", id, x.EndCause, x.Site, x.Heard, y.EndCause, y.Site, y.Heard)
 			}
@@ -264,9 +268,9 @@ func (s *twoSiteDrill) account(ctx context.Context, a *twoSiteFigures) error {
 	})
 	for _, id := range s.Bursts {
 		x, y := all[0][id], all[1][id]
-		a.kept++
+		f.liveBursts++
 		if x.EndCause == "released" && y.EndCause == "released" && min(x.Heard, y.Heard) >= max(x.Heard, y.Heard)*9/10 {
-			a.whole++
+			f.wholeBursts++
 		} else { // the link changed during the burst: the rest arrives as a recording
 			s.Drill.Say("%s: in pieces: %s, %d ms, and %s, %d ms", s.Link.Name, x.EndCause, x.Heard, y.EndCause,
 				y.Heard)

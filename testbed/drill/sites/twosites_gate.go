@@ -12,59 +12,60 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// gateDies kills the province's node that has the link while the county talks. The province's other nodes
+// killLinkNode kills the province's node that has the link while the county talks. The province's other nodes
 // must hear the county again as soon as one of them has dialled.
-func (s *twoSiteDrill) gateDies(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) killLinkNode(ctx context.Context, f *twoSiteFigures) error {
 	if s.Link.Name != "wired" {
 		return nil
 	}
-	gate := s.gate(ctx)
-	if gate == nil {
+	linkNode := s.linkNode(ctx)
+	if linkNode == nil {
 		return errors.New("no node of the province has the link")
 	}
 	ear := s.Ear[0]
-	if ear.Home == gate { // the listener must be at another node
+	if ear.Home == linkNode { // the listener must be at another node
 		ear = s.Talker[0]
 	}
 	s.Listen()
 	if err := s.Press(ctx, 1); err != nil {
 		return err
 	}
-	spoken := s.SpeakAside(1, 9*time.Second)
+	awaitSpeech := s.SpeakAside(1, 9*time.Second)
 	harness.Sleep(ctx, time.Second)
-	gate.Kill()
+	linkNode.Kill()
 	died := time.Now()
-	spoken()
+	awaitSpeech()
 	gap := ear.Silence(died.Add(-200*time.Millisecond), time.Now())
-	a.gate = append(a.gate, gap.Seconds()*1000)
+	f.linkNodeGap = append(f.linkNodeGap, gap.Seconds()*1000)
 	s.Drill.Say("%s: %s, which had the link, was killed; the province heard nothing of the county for %.0f ms",
-		s.Link.Name, gate.ID, gap.Seconds()*1000)
+		s.Link.Name, linkNode.ID, gap.Seconds()*1000)
 	if err := s.Talker[1].Roamer.Release(ctx); err != nil {
 		return err
 	}
-	if err := gate.Up(ctx); err != nil {
+	if err := linkNode.Up(ctx); err != nil {
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	if err := s.Pair.Sites[0].Even(wait, 64); err != nil {
+	const maxLag = 64 // log entries
+	if err := s.Pair.Sites[0].Even(wait, maxLag); err != nil {
 		return err
 	}
 	if err := s.AwaitLive(ctx); err != nil {
-		return fmt.Errorf("after %s was killed: %w", gate.ID, err)
+		return fmt.Errorf("after %s was killed: %w", linkNode.ID, err)
 	}
 	return harness.Pause(ctx, time.Second)
 }
 
 // enterLate has a person at the county join the group while the province talks.
-func (s *twoSiteDrill) enterLate(ctx context.Context, a *twoSiteFigures) error {
+func (s *twoSiteDrill) enterLate(ctx context.Context, f *twoSiteFigures) error {
 	c, t := s.Ear[1], fusion.GroupTalk(s.Pair.Group)
 	if err := s.Press(ctx, 0); err != nil {
 		return err
 	}
-	spoken := s.SpeakAside(0, time.Duration(2+a.rounds)*time.Second)
+	awaitSpeech := s.SpeakAside(0, time.Duration(2+f.rounds)*time.Second)
 	harness.Sleep(ctx, time.Second)
-	for range a.rounds {
+	for range f.rounds {
 		if err := c.Roamer.Leave(ctx, t); err != nil {
 			return err
 		}
@@ -76,20 +77,20 @@ func (s *twoSiteDrill) enterLate(ctx context.Context, a *twoSiteFigures) error {
 		}
 		harness.Sleep(ctx, 400*time.Millisecond)
 		if first, ok := c.First(began); ok {
-			a.late = append(a.late, first.Seconds()*1000)
+			f.lateEntry = append(f.lateEntry, first.Seconds()*1000)
 		} else {
 			s.Drill.Check("who comes late hears", "the other site", "nothing", false)
 		}
 	}
-	spoken()
+	awaitSpeech()
 	if err := s.Talker[0].Roamer.Release(ctx); err != nil {
 		return err
 	}
 	return harness.Pause(ctx, time.Second)
 }
 
-// gate returns the province's node that has the live link to the county.
-func (s *twoSiteDrill) gate(ctx context.Context) *site.Node {
+// linkNode returns the province's node that has the live link to the county.
+func (s *twoSiteDrill) linkNode(ctx context.Context) *site.Node {
 	for _, n := range s.Pair.Sites[0].Nodes {
 		if list, err := federation.States(ctx, n); err == nil && len(list) == 1 && list[0].Live {
 			return n

@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// turn is a change of the weather, with the link's rate from then on.
-type turn struct {
+// rateChange is a change of the weather, with the link's rate from then on.
+type rateChange struct {
 	at   time.Time
 	rate int64 // in bit/s
 }
@@ -30,55 +30,55 @@ func (c *videoDrill) sampleLoad(ctx context.Context) (list []linkLoad) {
 	}
 }
 
-// fullestSecond returns the highest load of the link in a second, as a share of its rate. The sender learns
+// peakLoad returns the highest load of the link in a second, as a share of its rate. The sender learns
 // of a change by its losses, so the first stepLimit seconds after each change don't count.
-func fullestSecond(list []linkLoad, turns []turn) (most float64) {
+func peakLoad(list []linkLoad, changes []rateChange) (peak float64) {
 	for i := 1; i < len(list); i++ {
 		from, to := list[i-1], list[i]
 		rate, settled := int64(0), false
-		for _, t := range turns {
+		for _, t := range changes {
 			if t.at.Before(to.at) {
 				rate, settled = t.rate, from.at.Sub(t.at).Seconds() >= stepLimit
 			}
 		}
 		if settled {
-			most = max(most, float64(to.octets-from.octets)*8/float64(rate)/to.at.Sub(from.at).Seconds())
+			peak = max(peak, float64(to.octets-from.octets)*8/float64(rate)/to.at.Sub(from.at).Seconds())
 		}
 	}
-	return most
+	return peak
 }
 
 // fadeSpan is the period over which a fading link's load is averaged. It is longer than the link's queue,
 // which hides shorter peaks.
 const fadeSpan = 3 * time.Second
 
-// fadingSeconds returns the highest load of the link in a period in which its rate fell, as a share of what
+// peakLoadWhileFading returns the highest load of the link in a period in which its rate fell, as a share of what
 // it carried.
-func fadingSeconds(list []linkLoad, turns []turn) (most float64) {
+func peakLoadWhileFading(list []linkLoad, changes []rateChange) (peak float64) {
 	for i, to := range list {
 		for _, from := range list[:i] {
 			d := to.at.Sub(from.at)
 			if d < fadeSpan || d > fadeSpan+1500*time.Millisecond {
 				continue
 			}
-			if bits, fades := carried(turns, from.at, to.at); fades && bits > 0 {
-				most = max(most, float64(to.octets-from.octets)*8/bits)
+			if bits, fades := capacity(changes, from.at, to.at); fades && bits > 0 {
+				peak = max(peak, float64(to.octets-from.octets)*8/bits)
 			}
 		}
 	}
-	return most
+	return peak
 }
 
-// carried returns how many bits the link can carry between two moments, and whether its rate fell meanwhile.
-func carried(turns []turn, from, to time.Time) (bits float64, fades bool) {
-	for i, t := range turns {
+// capacity returns how many bits the link can carry between two moments, and whether its rate fell meanwhile.
+func capacity(changes []rateChange, from, to time.Time) (bits float64, fades bool) {
+	for i, t := range changes {
 		begins, ends := t.at, to
-		if i+1 < len(turns) && turns[i+1].at.Before(to) {
-			ends = turns[i+1].at
+		if i+1 < len(changes) && changes[i+1].at.Before(to) {
+			ends = changes[i+1].at
 		}
 		if begins.Before(from) {
 			begins = from
-		} else if i > 0 && t.at.Before(to) && t.rate < turns[i-1].rate {
+		} else if i > 0 && t.at.Before(to) && t.rate < changes[i-1].rate {
 			fades = true
 		}
 		bits += float64(t.rate) * max(ends.Sub(begins).Seconds(), 0)

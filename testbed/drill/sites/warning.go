@@ -28,7 +28,7 @@ import (
 
 // warningDrill is a province that warns a county of three nodes.
 type warningDrill struct {
-	d        *harness.Drill
+	drill    *harness.Drill
 	people   int
 	wait     time.Duration
 	county   *site.Site
@@ -41,12 +41,12 @@ type warningDrill struct {
 
 	atCounty, atProvince *sdk.Client // dispatchers
 	life                 context.Context
-	acting               sync.WaitGroup
-	id                   fusion.ID
+	background           sync.WaitGroup
+	id                   fusion.ID // of the warning
 	issued               time.Time
 
 	mu       sync.Mutex
-	chance   *rand.Rand
+	rand     *rand.Rand
 	citizens []*citizen
 	byMobile map[string]*citizen
 }
@@ -58,18 +58,18 @@ const smsGateway = "短信平台"
 
 // RunWarning lets a red warning go from a province to each person of a county, while a node there dies.
 func RunWarning(d *harness.Drill, fs *flag.FlagSet) harness.Run {
-	w := &warningDrill{d: d, byMobile: make(map[string]*citizen)}
+	w := &warningDrill{drill: d, byMobile: make(map[string]*citizen)}
 	fs.IntVar(&w.people, "people", 2000, "in the county's 20 townships; all but some 250 have only a mobile number")
 	fs.DurationVar(&w.wait, "wait", 5*time.Minute, "after which the people are counted")
 	return func(ctx context.Context) error {
-		w.chance = rand.New(rand.NewPCG(d.Seed, 19))
+		w.rand = rand.New(rand.NewPCG(d.Seed, 19))
 		return harness.InTurn(ctx, w.start, w.enterPeople, w.connectPeople, w.warn, w.killLeader, w.count)
 	}
 }
 
 // start starts the outside systems and both sites.
 func (w *warningDrill) start(ctx context.Context) (err error) {
-	d, dir := w.d, filepath.Join(w.d.Dir, "outside")
+	d, dir := w.drill, filepath.Join(w.drill.Dir, "outside")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -107,7 +107,7 @@ func (w *warningDrill) start(ctx context.Context) (err error) {
 	d.KeepLogs("province", w.province)
 	life, stop := context.WithCancel(d.Life)
 	w.life = life
-	d.AtEnd(w.acting.Wait, stop)
+	d.AtEnd(w.background.Wait, stop)
 	if w.trust, err = w.county.Trust(); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func dispatcherAt(ctx context.Context, s *site.Site, unit fusion.Number) (*sdk.C
 	if err != nil {
 		return nil, err
 	}
-	// The same goes for the units that a new site has.
+	// Give all units so far, including those that a new site comes with, a division outside the warned area.
 	units, err := harness.FirstPage[state.Unit](ctx, s.Nodes[0].Admin(), "/units")
 	for i := 0; i < len(units) && err == nil; i++ {
 		err = s.Nodes[0].Admin().Call(ctx, http.MethodPut, "/contacts/"+units[i].Number.String(), state.Contact{Division: "330102000000"}, nil)
@@ -138,7 +138,7 @@ func dispatcherAt(ctx context.Context, s *site.Site, unit fusion.Number) (*sdk.C
 
 // warn issues the warning at the province.
 func (w *warningDrill) warn(ctx context.Context) error {
-	if err := w.d.Soon(ctx, "the province has a link to the county", time.Minute, func() (bool, error) {
+	if err := w.drill.Soon(ctx, "the province has a link to the county", time.Minute, func() (bool, error) {
 		sites, err := federation.States(ctx, w.province.Nodes[0])
 		return len(sites) == 1 && sites[0].State == "reachable", err
 	}); err != nil {
@@ -148,14 +148,14 @@ func (w *warningDrill) warn(ctx context.Context) error {
 	w.id, w.issued = sdk.NewID(), time.Now()
 	w.mu.Unlock()
 	_, err := w.atProvince.Warn(ctx, w.id, notify.WarningDraft{Hazard: "11B03", Colour: warning.Red, Divisions: []string{"331124"}, Place: "松阳县"})
-	w.d.Say("the province has issued a red warning")
+	w.drill.Say("the province has issued a red warning")
 	return err
 }
 
 // killLeader kills the county's leader while it calls people, once the radio has had its announcement.
 func (w *warningDrill) killLeader(ctx context.Context) error {
 	var n wire.NoticeInfo
-	if err := w.d.Soon(ctx, "the announcement is over while calls are under way", 2*time.Minute, func() (bool, error) {
+	if err := w.drill.Soon(ctx, "the announcement is over while calls are under way", 2*time.Minute, func() (bool, error) {
 		n, _ = w.atCounty.Notice(ctx, w.id) // the county may not have it yet
 		announced := slices.ContainsFunc(n.Outlets, func(o state.NoticeOutlet) bool { return o.Means == state.ByRadio && o.Outcome == state.AttemptSent })
 		return announced && n.Tally.Calling > 0, nil
@@ -167,7 +167,7 @@ func (w *warningDrill) killLeader(ctx context.Context) error {
 		return errors.New("the county has no leader")
 	}
 	leader.Kill()
-	w.d.Say("%s is killed during %d calls; something was sent to %d of %d people", leader.ID, n.Tally.Calling,
+	w.drill.Say("%s is killed during %d calls; something was sent to %d of %d people", leader.ID, n.Tally.Calling,
 		n.Tally.Sent, n.Tally.Listed)
 	return nil
 }

@@ -28,7 +28,7 @@ func (w *warningDrill) count(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d := w.d
+	d := w.drill
 	d.Check("who is on the list", fmt.Sprintf("%d people in %d townships", len(w.citizens), townships),
 		fmt.Sprintf("%d people in %d townships", len(list), len(places)), len(list) == len(w.citizens) && len(places) == townships)
 	d.Figure("county_has_it_ms", float64(n.At-state.MillisOf(w.issued)))
@@ -46,24 +46,24 @@ func (w *warningDrill) count(ctx context.Context) error {
 	return w.compareSites(ctx)
 }
 
-func (w *warningDrill) countDeliveries(record map[string]state.Recipient, came time.Time) {
+func (w *warningDrill) countDeliveries(record map[string]state.Recipient, receivedAt time.Time) {
 	var pages, texts []float64
 	var unproved, forgotten, toCall, twice float64
-	by := make(map[state.Medium]float64)
+	byMedium := make(map[state.Medium]float64)
 	for _, c := range w.citizens {
 		r := record[c.name]
 		if !c.shown.IsZero() {
-			pages = append(pages, c.shown.Sub(came).Seconds()*1000)
+			pages = append(pages, c.shown.Sub(receivedAt).Seconds()*1000)
 		}
 		if !c.texted.IsZero() {
-			texts = append(texts, c.texted.Sub(came).Seconds())
+			texts = append(texts, c.texted.Sub(receivedAt).Seconds())
 		}
 		if c.texts > 1 {
 			twice++
 		}
-		really := map[state.Medium]time.Time{state.ByPage: c.shown, state.ByText: c.texted, state.ByCall: c.heard, state.ByRadio: c.heard}
-		switch by[r.Delivered.Means]++; {
-		case r.Reached() && really[r.Delivered.Means].IsZero():
+		actual := map[state.Medium]time.Time{state.ByPage: c.shown, state.ByText: c.texted, state.ByCall: c.heard, state.ByRadio: c.heard}
+		switch byMedium[r.Delivered.Means]++; {
+		case r.Reached() && actual[r.Delivered.Means].IsZero():
 			unproved++
 		case r.OnCallList():
 			toCall++
@@ -71,13 +71,13 @@ func (w *warningDrill) countDeliveries(record map[string]state.Recipient, came t
 			forgotten++
 		}
 	}
-	d := w.d
+	d := w.drill
 	d.AtMost("first_delivery_ms_p50", harness.P50(pages), 1000)
 	d.Figure("first_delivery_ms_p95", harness.P95(pages))
 	d.Spread("from the county's record to a page", "ms", pages, 0)
 	d.Figure("text_s_p95", harness.P95(texts))
 	for _, m := range []state.Medium{state.ByPage, state.ByText, state.ByCall, state.ByRadio} {
-		d.AtLeast("reached_by_"+string(m), by[m], 1)
+		d.AtLeast("reached_by_"+string(m), byMedium[m], 1)
 	}
 	d.Figure("on_call_list", toCall)
 	d.AtMost("unreached_off_call_list", forgotten, 0)
@@ -85,10 +85,10 @@ func (w *warningDrill) countDeliveries(record map[string]state.Recipient, came t
 	d.Figure("texted_twice", twice)
 }
 
-// countCalls counts as called twice whoever got a call that the record doesn't have, one after the confirmation,
-// or two at once.
+// countCalls checks the calls. A person counts as called twice after a call that the record doesn't have, a
+// call after their confirmation, or two calls at once.
 func (w *warningDrill) countCalls(record map[string]state.Recipient) {
-	var calls, twice, repeated, unconfirmed float64
+	var calls, twice, interrupted, unconfirmed float64
 	for _, c := range w.citizens {
 		r := record[c.name]
 		attempts := slices.DeleteFunc(slices.Clone(r.Attempts), func(a state.Attempt) bool { return a.Means != state.ByCall })
@@ -96,22 +96,23 @@ func (w *warningDrill) countCalls(record map[string]state.Recipient) {
 		for i, a := range attempts {
 			wrong = wrong || i > 0 && (attempts[i-1].Ended == 0 || a.Began < attempts[i-1].Ended)
 			if a.Outcome == state.AttemptInterrupted {
-				repeated++
+				interrupted++
 			}
 		}
 		if calls += float64(len(c.rang)); wrong {
 			twice++
-			w.d.Say("%s was called at %v: %+v", c.name, c.rang, r)
+			w.drill.Say("%s was called at %v: %+v", c.name, c.rang, r)
 		}
+		// A person with a duty must have confirmed or, if there is a deputy, be covered by the deputy.
 		if c.duty != "" && (c.deputy == nil && r.Confirmed.At == 0 || c.deputy != nil && r.Covered == 0) {
 			unconfirmed++
-			w.d.Say("%s (%s) hasn't confirmed: %+v", c.name, c.duty, r)
+			w.drill.Say("%s (%s) hasn't confirmed: %+v", c.name, c.duty, r)
 		}
 	}
-	w.d.Figure("calls", calls)
-	w.d.AtLeast("calls_interrupted", repeated, 1)
-	w.d.AtMost("called_twice", twice, 0)
-	w.d.AtMost("duty_unconfirmed", unconfirmed, 0)
+	w.drill.Figure("calls", calls)
+	w.drill.AtLeast("calls_interrupted", interrupted, 1)
+	w.drill.AtMost("called_twice", twice, 0)
+	w.drill.AtMost("duty_unconfirmed", unconfirmed, 0)
 }
 
 func (w *warningDrill) checkOutlets(outlets []state.NoticeOutlet) {
@@ -119,21 +120,21 @@ func (w *warningDrill) checkOutlets(outlets []state.NoticeOutlet) {
 	kept := len(packets) == 1 && slices.ContainsFunc(outlets, func(o state.NoticeOutlet) bool {
 		return o.Means == state.ByOutlet && slices.Equal(o.References, []string{packets[0].Warning.ID.Identifier})
 	})
-	w.d.Check("the broadcast", "one signed packet, whose EBMID the record has",
+	w.drill.Check("the broadcast", "one signed packet, whose EBMID the record has",
 		fmt.Sprintf("%d packets, kept: %t", len(packets), kept), kept)
-	w.d.AtLeast("radio_speech_s", w.radio.Ear.Sounded().Seconds(), 3)
+	w.drill.AtLeast("radio_speech_s", w.radio.Ear.Sounded().Seconds(), 3)
 }
 
 // compareSites checks that the province has the county's evidence. Calls go on, so both may have to be read
 // more than once.
 func (w *warningDrill) compareSites(ctx context.Context) error {
-	return w.d.Soon(ctx, "the evidence is equal at county and province", 3*time.Minute, func() (bool, error) {
-		below, err := w.atCounty.Notice(ctx, w.id)
+	return w.drill.Soon(ctx, "the evidence is equal at county and province", 3*time.Minute, func() (bool, error) {
+		county, err := w.atCounty.Notice(ctx, w.id)
 		if err != nil {
 			return false, err
 		}
-		above, err := w.atProvince.Notice(ctx, w.id)
-		if err != nil || above.Tally != below.Tally {
+		province, err := w.atProvince.Notice(ctx, w.id)
+		if err != nil || province.Tally != county.Tally {
 			return false, err
 		}
 		ours, err := w.atCounty.Recipients(ctx, w.id, nil)
@@ -141,7 +142,7 @@ func (w *warningDrill) compareSites(ctx context.Context) error {
 			return false, err
 		}
 		for i := range ours {
-			r := &ours[i] // these stay at the county
+			r := &ours[i] // clear the fields that stay at the county
 			r.Attempts, r.StandIn, r.Calls, r.Unplaced = nil, state.StandIn{}, r.Calls-r.Unplaced, 0
 		}
 		theirs, err := w.atProvince.Recipients(ctx, w.id, nil)

@@ -22,12 +22,13 @@ import (
 )
 
 const (
-	townships     = 20
-	pagesEach     = 9    // villagers of a township who have the phone page
-	refusedShare  = 0.1  // of the texts, by the operator's gateway
-	switchedOff   = 0.02 // of the mobile telephones
-	textTakes     = 300 * time.Millisecond
-	listensBefore = 3 * time.Second // a person presses the key after so long
+	townships        = 20
+	pagesEach        = 9    // villagers of a township who have the phone page
+	refusedShare     = 0.1  // of the texts, by the operator's gateway
+	switchedOffShare = 0.02 // of the mobile telephones
+	textDelay        = 300 * time.Millisecond
+	keyDelay         = 3 * time.Second // a person presses the key after so long
+	firstCitizen     = 2000            // local number of citizens[0]
 )
 
 // citizen is a person of the county, with what really reached them.
@@ -64,8 +65,9 @@ func (w *warningDrill) populate() {
 	add := func(c citizen, numbered bool) *citizen {
 		c.name = fmt.Sprint("居民", len(w.citizens))
 		if numbered {
-			c.unit = harness.Local(uint16(2000 + len(w.citizens)))
+			c.unit = harness.Local(uint16(firstCitizen + len(w.citizens)))
 		}
+		// Deputies, and people without an extension, have a mobile number.
 		if c.telephone == noTelephone || c.duty == "" && c.telephone != inGroup {
 			c.mobile = fmt.Sprintf("139%08d", len(w.citizens))
 			w.byMobile[c.mobile] = &c
@@ -89,7 +91,7 @@ func (w *warningDrill) populate() {
 		}
 	}
 	for len(w.citizens) < w.people {
-		add(citizen{township: len(w.citizens) % townships, off: w.chance.Float64() < switchedOff}, false)
+		add(citizen{township: len(w.citizens) % townships, off: w.rand.Float64() < switchedOffShare}, false)
 	}
 }
 
@@ -132,7 +134,7 @@ func (w *warningDrill) enterPeople(ctx context.Context) error {
 	}
 	admin := w.admin()
 	job, err := admin.BeginImport(ctx, "people.csv", list)
-	until := func(want string) error {
+	awaitState := func(want string) error {
 		return harness.Poll(ctx, 200*time.Millisecond, func() (_ bool, err error) {
 			if job, err = admin.GetImport(ctx, job.ID); err == nil && (job.Errors > 0 || job.Error != "" || job.State == "stopped") {
 				rows, _ := admin.ImportRows(ctx, job.ID, true) // only for the message
@@ -144,33 +146,33 @@ func (w *warningDrill) enterPeople(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := until("checked"); err != nil {
+	if err := awaitState("checked"); err != nil {
 		return err
 	}
 	if _, err := admin.StartImport(ctx, job.ID); err != nil {
 		return err
 	}
-	if err := until("done"); err != nil {
+	if err := awaitState("done"); err != nil {
 		return err
 	}
-	w.d.Say("%d people are in the address book", job.Done)
+	w.drill.Say("%d people are in the address book", job.Done)
 	sheets, err := admin.AccountSheets(ctx, job.ID)
 	for _, s := range sheets {
-		w.citizens[s.Number.Local()-2000].account = peer.Account{User: s.Username, Password: s.Secret}
+		w.citizens[s.Number.Local()-firstCitizen].account = peer.Account{User: s.Username, Password: s.Secret}
 	}
 	return err
 }
 
 // connectPeople opens the pages and registers the telephones.
 func (w *warningDrill) connectPeople(ctx context.Context) (err error) {
-	admin, stays := w.admin(), w.county.Others(w.county.Leader())
+	admin, followers := w.admin(), w.county.Others(w.county.Leader())
 	var pages []*sdk.Roamer
 	for i, c := range w.citizens {
 		if c.deputy != nil && err == nil {
 			err = w.nameDeputy(ctx, c)
 		}
 		if c.telephone != noTelephone && err == nil {
-			err = w.connectTelephone(ctx, c, stays[i%len(stays)].SIP)
+			err = w.connectTelephone(ctx, c, followers[i%len(followers)].SIP)
 		}
 		if c.page && err == nil {
 			var page *sdk.Roamer
@@ -181,7 +183,7 @@ func (w *warningDrill) connectPeople(ctx context.Context) (err error) {
 			return fmt.Errorf("%s: %w", c.name, err)
 		}
 	}
-	return w.d.Soon(ctx, fmt.Sprintf("%d pages are connected", len(pages)), time.Minute, func() (bool, error) {
+	return w.drill.Soon(ctx, fmt.Sprintf("%d pages are connected", len(pages)), time.Minute, func() (bool, error) {
 		for _, p := range pages {
 			if p.Session() == nil {
 				return false, nil
@@ -216,18 +218,18 @@ func (w *warningDrill) openPage(ctx context.Context, admin *sdk.Client, c *citiz
 	if err != nil {
 		return nil, err
 	}
-	page := client.Roam(sdk.RoamConfig{After: -1, Handler: sdk.Handler{Event: func(e sdk.Event) {
+	page := client.Roam(sdk.RoamConfig{After: newEventsOnly, Handler: sdk.Handler{Event: func(e sdk.Event) {
 		var n wire.OwnNotice
-		if e.Type == "own_notice" && json.Unmarshal(e.Data, &n) == nil && w.first(&c.shown) {
-			w.acting.Go(func() { w.answerOnPage(client, c, n.ID) })
+		if e.Type == "own_notice" && json.Unmarshal(e.Data, &n) == nil && w.stampOnce(&c.shown) {
+			w.background.Go(func() { w.answerOnPage(client, c, n.ID) })
 		}
 	}}})
-	w.acting.Go(func() { _ = page.Run(w.life) }) // connectPeople notices a page that can't connect
+	w.background.Go(func() { _ = page.Run(w.life) }) // connectPeople notices a page that can't connect
 	return page, nil
 }
 
-// first sets a time of a citizen unless it is set, and reports whether it did.
-func (w *warningDrill) first(at *time.Time) bool {
+// stampOnce sets *at to now, and reports whether it did. It doesn't if *at is set or no warning is issued yet.
+func (w *warningDrill) stampOnce(at *time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !at.IsZero() || w.issued.IsZero() {
@@ -238,13 +240,13 @@ func (w *warningDrill) first(at *time.Time) bool {
 }
 
 func (w *warningDrill) answerOnPage(client *sdk.Client, c *citizen, id fusion.ID) {
-	say := func(step state.FindingKind) {
+	sendReceipt := func(step state.FindingKind) {
 		for client.NoticeReceipt(w.life, id, step) != nil && harness.Pause(w.life, time.Second) == nil {
 		}
 	}
-	if say(state.FoundDelivered); c.confirmsOnPage {
+	if sendReceipt(state.FoundDelivered); c.confirmsOnPage {
 		harness.Sleep(w.life, time.Duration(c.township)*2*time.Second)
-		say(state.FoundConfirmed)
+		sendReceipt(state.FoundConfirmed)
 	}
 }
 
@@ -256,7 +258,7 @@ func (w *warningDrill) connectTelephone(ctx context.Context, c *citizen, server 
 		Password: c.account.Password, Rings: time.Second}, ""
 	config.Hear = func(pcm []int16) {
 		if harness.IsAudible(pcm) {
-			w.first(&c.heard)
+			w.stampOnce(&c.heard)
 		}
 	}
 	switch c.telephone {
@@ -269,14 +271,14 @@ func (w *warningDrill) connectTelephone(ctx context.Context, c *citizen, server 
 	if err != nil {
 		return err
 	}
-	w.d.AtEnd(phone.Close)
-	w.acting.Go(func() {
+	w.drill.AtEnd(phone.Close)
+	w.background.Go(func() {
 		for {
 			select {
 			case <-w.life.Done():
 				return
 			case <-phone.Rang:
-				w.rings(c, func() error { return phone.Key(w.life, '1') })
+				w.onRing(c, func() error { return phone.Key(w.life, '1') })
 			}
 		}
 	})
@@ -284,28 +286,28 @@ func (w *warningDrill) connectTelephone(ctx context.Context, c *citizen, server 
 }
 
 func (w *warningDrill) connectBaresip(ctx context.Context, c *citizen, server string) error {
-	b, err := w.d.NewBeeper(ctx, &peer.Server{SIP: server}, filepath.Join("telephones", c.user()), 0, c.unit, c.account)
+	b, err := w.drill.NewBeeper(ctx, &peer.Server{SIP: server}, filepath.Join("telephones", c.user()), 0, c.unit, c.account)
 	if err != nil {
 		return err
 	}
-	w.acting.Go(func() {
-		// It records each call in a file of its own.
+	w.background.Go(func() {
+		// baresip records each call in a file of its own.
 		for calls := 1; harness.Poll(w.life, 200*time.Millisecond,
 			func() (bool, error) { return len(b.Phone.Heard()) >= calls, nil }) == nil; calls++ {
-			w.first(&c.heard)
-			w.rings(c, func() error { return b.Phone.Press("1", 150*time.Millisecond) })
+			w.stampOnce(&c.heard)
+			w.onRing(c, func() error { return b.Phone.Press("1", 150*time.Millisecond) })
 		}
 	})
 	return nil
 }
 
-// rings notes a call, and has the person press the key a little later.
-func (w *warningDrill) rings(c *citizen, press func() error) {
+// onRing notes a call, and has the person press the key a little later.
+func (w *warningDrill) onRing(c *citizen, press func() error) {
 	w.mu.Lock()
 	c.rang = append(c.rang, time.Now())
 	w.mu.Unlock()
-	w.acting.Go(func() {
-		if c.telephone != unanswered && harness.Pause(w.life, listensBefore) == nil {
+	w.background.Go(func() {
+		if c.telephone != unanswered && harness.Pause(w.life, keyDelay) == nil {
 			_ = press() // the call's node may be dead; the record shows what counted
 		}
 	})
@@ -313,11 +315,11 @@ func (w *warningDrill) rings(c *citizen, press func() error) {
 
 // carryText is the operator's network. It sends its report to every node, since only the sending one takes it.
 func (w *warningDrill) carryText(t outside.Text) string {
-	time.Sleep(textTakes * 2000 / time.Duration(max(w.people, 2000)))
+	time.Sleep(textDelay * 2000 / time.Duration(max(w.people, 2000)))
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c := w.byMobile[t.To]
-	if c == nil || w.chance.Float64() < refusedShare {
+	if c == nil || w.rand.Float64() < refusedShare {
 		return "refused"
 	}
 	if !c.off {
@@ -325,7 +327,7 @@ func (w *warningDrill) carryText(t outside.Text) string {
 			c.texted = time.Now()
 		}
 	}
-	w.acting.Go(func() {
+	w.background.Go(func() {
 		for _, n := range w.county.Nodes {
 			_ = outside.Callback{Client: w.reports, URL: "https://" + n.HTTP + "/gateways/" + smsGateway}.Report(w.life, t, !c.off) // a node may be dead
 		}

@@ -11,7 +11,7 @@ type Report struct {
 	Lost     int                  `json:"lost"`   // messages that did not arrive
 	Unacked  int                  `json:"unacked"`
 	Bulletin float64              `json:"bulletin"` // seconds for 2 kB by shortwave, with an outage
-	Again    float64              `json:"again"`    // share of octets that the outage made necessary again
+	Again    float64              `json:"again"`    // share of octets that were sent again because of the outage
 	// Idle is the share of time in which the frequency was used although there was nothing to send.
 	Idle      float64  `json:"idle"`
 	IdleSent  int      `json:"idle_sent"` // Beidou messages in that time

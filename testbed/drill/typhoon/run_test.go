@@ -30,8 +30,8 @@ func bulletin() string {
 
 // Run runs the scenario.
 func Run(ctx context.Context, c Config) (*Report, error) {
-	s, err := begin(ctx, c.Seed, 0.2)
-	defer s.end()
+	s, err := startStorm(ctx, c.Seed, 0.2)
+	defer s.close()
 	if err != nil {
 		return nil, err
 	}
@@ -44,27 +44,33 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		shortwave bool
 		satphone  bool
 		talk      bool
-	}{{"satphone", false, false, true, false}, {"beidou", true, false, false, false}, {"shortwave", false, true, false, false}, {"beside speech", false, true, false, true}, {"both", true, true, false, false}} {
-		s.beidouWorks(part.beidou)
-		s.phonesWork(part.satphone)
+	}{
+		{"satphone", false, false, true, false},
+		{"beidou", true, false, false, false},
+		{"shortwave", false, true, false, false},
+		{"beside speech", false, true, false, true},
+		{"both", true, true, false, false},
+	} {
+		s.setBeidouWorking(part.beidou)
+		s.setPhonesWorking(part.satphone)
 		s.air.Cut(!part.shortwave)
 		time.Sleep(10 * time.Minute)
-		heard := func() float64 { return 0 }
+		stopChat := func() float64 { return 0 }
 		if part.talk {
-			heard = s.chat()
+			stopChat = s.chat()
 		}
-		if err := s.flash(c, r, rnd, part.name); err != nil {
+		if err := s.measureFlash(c, r, rnd, part.name); err != nil {
 			return nil, err
 		}
 		if part.talk {
-			r.Speech = heard()
+			r.Speech = stopChat()
 		}
 	}
-	s.beidouWorks(false)
-	if err := s.bulletin(r); err != nil {
+	s.setBeidouWorking(false)
+	if err := s.measureBulletin(r); err != nil {
 		return nil, err
 	}
-	s.beidouWorks(true)
+	s.setBeidouWorking(true)
 	time.Sleep(30 * time.Minute) // the last messages arrive
 	busy, _ := s.air.Used()
 	sent := len(s.sky.Log())
@@ -78,8 +84,9 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		}
 		r.Unacked += st[0].Waiting
 	}
+	const tooEarly = 1 // the card refused to send, because its period wasn't over
 	for _, x := range s.sky.Log() {
-		if x.Reason == 1 {
+		if x.Reason == tooEarly {
 			r.Broken++
 		}
 	}
@@ -87,8 +94,8 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	return r, nil
 }
 
-// flash sends flash texts from the island at random times, while priority messages are sent both ways.
-func (s *storm) flash(c Config, r *Report, rnd *rand.Rand, name string) error {
+// measureFlash sends flash texts from the island at random times, while priority messages are sent both ways.
+func (s *storm) measureFlash(c Config, r *Report, rnd *rand.Rand, name string) error {
 	lines := thin.Messages()
 	for i := range c.Texts {
 		time.Sleep(time.Duration(60+rnd.IntN(300)) * time.Second)
@@ -98,7 +105,7 @@ func (s *storm) flash(c Config, r *Report, rnd *rand.Rand, name string) error {
 			}
 		}
 		text := lines[rnd.IntN(len(lines))]
-		took, why, err := s.passes(fusion.Flash, text, 30*time.Minute)
+		took, why, err := s.deliver(fusion.Flash, text, 30*time.Minute)
 		if err != nil {
 			return err
 		}
@@ -114,9 +121,9 @@ func (s *storm) flash(c Config, r *Report, rnd *rand.Rand, name string) error {
 	return nil
 }
 
-// passes sends a message from the island. It returns how long the message took, or 0 if it didn't arrive
+// deliver sends a message from the island. It returns how long the message took, or 0 if it didn't arrive
 // within limit, and why it took its bearer.
-func (s *storm) passes(level fusion.Precedence, text string, limit time.Duration) (took time.Duration, why string, err error) {
+func (s *storm) deliver(level fusion.Precedence, text string, limit time.Duration) (took time.Duration, why string, err error) {
 	began := time.Now()
 	id, err := s.sites[1].Write(level, text)
 	if err != nil {
@@ -124,18 +131,18 @@ func (s *storm) passes(level fusion.Precedence, text string, limit time.Duration
 	}
 	for time.Since(began) < limit {
 		time.Sleep(time.Second)
-		if w, there, err := s.sites[1].Relay.Way(id, city); err == nil && there && why == "" {
+		if w, found, err := s.sites[1].Relay.Way(id, city); err == nil && found && why == "" {
 			why = w.Explained
 		}
-		if got, yes := s.sites[0].Has(id); yes && got == text {
+		if got, ok := s.sites[0].Has(id); ok && got == text {
 			return time.Since(began), why, nil
 		}
 	}
 	return 0, why, nil
 }
 
-// bulletin sends 2 kB by shortwave twice. The second time the frequency fails for ten minutes in the middle.
-func (s *storm) bulletin(r *Report) error {
+// measureBulletin sends 2 kB by shortwave twice. The second time the frequency fails for ten minutes in the middle.
+func (s *storm) measureBulletin(r *Report) error {
 	var octets [2]int64
 	for i := range octets {
 		_, before := s.air.Used()
@@ -143,7 +150,7 @@ func (s *storm) bulletin(r *Report) error {
 			time.AfterFunc(20*time.Second, func() { s.air.Cut(true) }) // ten seconds after the link is up
 			time.AfterFunc(620*time.Second, func() { s.air.Cut(false) })
 		}
-		took, why, err := s.passes(fusion.Priority, bulletin(), 2*time.Hour)
+		took, why, err := s.deliver(fusion.Priority, bulletin(), 2*time.Hour)
 		if err != nil {
 			return err
 		}

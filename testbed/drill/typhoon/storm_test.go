@@ -49,8 +49,8 @@ type storm struct {
 	running sync.WaitGroup
 }
 
-// begin starts both sites with their devices. Fading is the share of the time in which shortwave is gone.
-func begin(ctx context.Context, seed uint64, fading float64) (*storm, error) {
+// startStorm starts both sites with their devices. Fading is the share of the time in which shortwave is gone.
+func startStorm(ctx context.Context, seed uint64, fading float64) (*storm, error) {
 	ctx, stop := context.WithCancel(ctx)
 	s := &storm{stop: stop, air: hf.New(hf.Config{Rate: 300, Loss: fading, Fade: 10 * time.Second, Seed: seed}),
 		sky: peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: 5 * time.Second, DelayMax: time.Minute, Loss: 0.004, Seed: seed}), mobile: peer.NewATNetwork(seed, 0.2, 15*time.Second)}
@@ -74,15 +74,15 @@ func begin(ctx context.Context, seed uint64, fading float64) (*storm, error) {
 		}
 		s.plugIn(ctx, i)
 	}
-	return s, errors.Join(s.desks[0].sit(ctx), s.desks[1].sit(ctx))
+	return s, errors.Join(s.desks[0].start(ctx), s.desks[1].start(ctx))
 }
 
 // plugIn connects the radio, the Beidou card and the satellite phone of a site, and runs them.
 func (s *storm) plugIn(ctx context.Context, i int) {
-	calls, other := [2]string{"BY4ZS", "BY4SS"}, s.sites[1-i].Number
+	callSigns, other := [2]string{"BY4ZS", "BY4SS"}, s.sites[1-i].Number
 	modem := s.air.Modem()
 	s.modems[i] = modem
-	radio := shortwave.New(shortwave.Config{Call: calls[i], Stations: []shortwave.Station{{Site: other, Call: calls[1-i]}}, Rate: 300, Lowest: fusion.Routine, Nets: s.desks[i].nets, Net: frequency,
+	radio := shortwave.New(shortwave.Config{Call: callSigns[i], Stations: []shortwave.Station{{Site: other, Call: callSigns[1-i]}}, Rate: 300, Lowest: fusion.Routine, Nets: s.desks[i].nets, Net: frequency,
 		Open:     func(context.Context) (serial.Port, error) { return port{modem.Data()}, nil },
 		Commands: func(context.Context) (serial.Port, error) { return port{modem.Commands()}, nil }})
 	numbers := [2]beidou.Number{4216930, 4216931}
@@ -119,15 +119,15 @@ func (s *storm) phone(i int, other fusion.Site) *satphone.Phone {
 	})
 }
 
-// phonesWork decides whether the satellite phones find a network.
-func (s *storm) phonesWork(yes bool) {
+// setPhonesWorking decides whether the satellite phones find a network.
+func (s *storm) setPhonesWorking(works bool) {
 	for _, p := range s.phones {
-		p.Change(func(q *peer.ATQuirks) { q.NoNetwork = !yes })
+		p.Change(func(q *peer.ATQuirks) { q.NoNetwork = !works })
 	}
 }
 
-// end ends everything.
-func (s *storm) end() {
+// close stops the sites and their devices.
+func (s *storm) close() {
 	s.stop()
 	s.air.Close()
 	s.running.Wait()
@@ -139,11 +139,12 @@ func (s *storm) end() {
 	}
 }
 
-// beidouWorks decides whether the Beidou cards can send. Under a roof they can't.
-func (s *storm) beidouWorks(yes bool) {
+// setBeidouWorking decides whether the Beidou cards can send. Under a roof they can't.
+func (s *storm) setBeidouWorking(works bool) {
 	reason := 0
-	if !yes {
-		reason = 4
+	if !works {
+		const noSignal = 4
+		reason = noSignal
 	}
 	for _, c := range s.cards {
 		c.Change(func(c *peer.BeidouCard) { c.Refusal = reason })

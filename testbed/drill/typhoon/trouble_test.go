@@ -12,20 +12,20 @@ import (
 // onShortwave runs a test between two sites that have only shortwave, without fading.
 func onShortwave(t *testing.T, test func(t *testing.T, s *storm)) {
 	bubble.Test(t, func(t *testing.T) {
-		s, err := begin(t.Context(), 1, 0)
-		defer s.end()
+		s, err := startStorm(t.Context(), 1, 0)
+		defer s.close()
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.beidouWorks(false)
-		s.phonesWork(false)
+		s.setBeidouWorking(false)
+		s.setPhonesWorking(false)
 		time.Sleep(30 * time.Minute) // new neighbours introduce themselves
 		test(t, s)
 	})
 }
 
-// writes has a site write a message that is less urgent than flash.
-func (s *storm) writes(t *testing.T, site int) {
+// writePriority has a site write a message that is less urgent than flash.
+func (s *storm) writePriority(t *testing.T, site int) {
 	t.Helper()
 	if _, err := s.sites[site].Write(fusion.Priority, "物资已装车"); err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func (s *storm) writes(t *testing.T, site int) {
 // flashWithin sends a flash text from the island, which must arrive within limit.
 func (s *storm) flashWithin(t *testing.T, limit time.Duration) {
 	t.Helper()
-	took, _, err := s.passes(fusion.Flash, "堤坝决口，请求增援", 30*time.Minute)
+	took, _, err := s.deliver(fusion.Flash, "堤坝决口，请求增援", 30*time.Minute)
 	if err != nil || took == 0 || took > limit {
 		t.Errorf("flash took %v, want at most %v (%v)", took, limit, err)
 	}
@@ -47,7 +47,7 @@ func TestFlashCallsFirstWhenATalkerStops(t *testing.T) {
 		onShortwave(t, func(t *testing.T, s *storm) {
 			s.running.Go(func() { s.desks[talker].say(10 * time.Second) })
 			time.Sleep(2 * time.Second)
-			s.writes(t, 0)
+			s.writePriority(t, 0)
 			s.flashWithin(t, 40*time.Second)
 		})
 	}
@@ -55,11 +55,11 @@ func TestFlashCallsFirstWhenATalkerStops(t *testing.T) {
 
 // Unanswered calls for other messages have made the pause between calls minutes long.
 func TestFlashDoesNotWaitForThePauseOfOtherCalls(t *testing.T) {
-	for _, away := range []time.Duration{30 * time.Minute, 32 * time.Minute, 34 * time.Minute} {
+	for _, outage := range []time.Duration{30 * time.Minute, 32 * time.Minute, 34 * time.Minute} {
 		onShortwave(t, func(t *testing.T, s *storm) {
 			s.air.Cut(true)
-			s.writes(t, 1)
-			time.Sleep(away)
+			s.writePriority(t, 1)
+			time.Sleep(outage)
 			s.air.Cut(false)
 			s.flashWithin(t, time.Minute)
 		})
@@ -71,16 +71,16 @@ func TestMessagesFindTheBearerThatWorks(t *testing.T) {
 	for _, works := range []string{"beidou", "satphone", "shortwave"} {
 		t.Run(works, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				s, err := begin(t.Context(), 1, 0)
-				defer s.end()
+				s, err := startStorm(t.Context(), 1, 0)
+				defer s.close()
 				if err != nil {
 					t.Fatal(err)
 				}
-				s.beidouWorks(works == "beidou")
-				s.phonesWork(works == "satphone")
+				s.setBeidouWorking(works == "beidou")
+				s.setPhonesWorking(works == "satphone")
 				s.air.Cut(works != "shortwave")
 				for i := range 4 {
-					took, why, err := s.passes(fusion.Priority, fmt.Sprint("物资已装车，第", i, "批"), 6*time.Hour)
+					took, why, err := s.deliver(fusion.Priority, fmt.Sprint("物资已装车，第", i, "批"), 6*time.Hour)
 					if err != nil || took == 0 {
 						t.Fatalf("message %d has not arrived (%v): %s", i, err, why)
 					}

@@ -39,10 +39,12 @@ func TestMessagesArriveDuringTheTyphoon(t *testing.T) {
 			return
 		}
 		t.Logf("%+v", *r)
-		if r.Lost != 0 || r.Unacked != 0 || r.Broken != 0 || r.Idle > 0.1 || r.Again > 0.2 || !(hearing.Quantile(r.Flash["beidou"], 0.95) <= 180) || !(hearing.Quantile(r.Flash["shortwave"], 0.95) <= 240) ||
-			// Without texts Quantile returns NaN, which fails.
+		// The comparisons are negated because Quantile returns NaN without texts, which must fail too.
+		if r.Lost != 0 || r.Unacked != 0 || r.Broken != 0 || r.Idle > 0.1 || r.Again > 0.2 ||
+			!(hearing.Quantile(r.Flash["beidou"], 0.95) <= 180) ||
+			!(hearing.Quantile(r.Flash["shortwave"], 0.95) <= 240) ||
 			!(hearing.Quantile(r.Flash["beside speech"], 0.95) <= 240) || r.Speech < 0.5 {
-			t.Error("it is not heard as it should be")
+			t.Error("a figure of the report logged above is outside its limit")
 		}
 	})
 }
