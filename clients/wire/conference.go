@@ -8,8 +8,8 @@ import (
 // ConferenceRequest opens a conference (会商).
 type ConferenceRequest struct {
 	Name string `json:"name"`
-	// Line names the candidates for the chair. The first who is present leads. If it is empty, whoever opens
-	// the conference does.
+	// Line lists the candidates for the chair, in order: the first who is present takes it. If Line is empty,
+	// the user who opens the conference is the chair.
 	Line   []fusion.Number `json:"line,omitempty"`
 	Units  []fusion.Number `json:"units,omitempty"`  // people to call
 	Groups []fusion.Number `json:"groups,omitempty"` // groups whose members are called too
@@ -23,15 +23,15 @@ type ConferenceInfo struct {
 	Minutes    []state.Minute   `json:"minutes"`
 }
 
-// ConferenceDeed is an action in a conference. state.Act explains which members each action uses.
+// ConferenceDeed is an action in a conference. state.Act explains which fields each action uses.
 type ConferenceDeed struct {
 	Act state.Act `json:"act"`
 	On  bool      `json:"on,omitempty"`
-	Who string    `json:"who,omitempty"` // with hand: whose; empty: one's own
-	// Units are the people to call (with call). Those at no console are called by telephone.
+	Who string    `json:"who,omitempty"` // for the act "hand": whose hand it is; empty: the caller's
+	// Units are the people to call, for the act "call". Those who aren't at a console are called by telephone.
 	Units []fusion.Number `json:"units,omitempty"`
-	// Number is a typed number (with call): of a unit, a position or a camera (its unit's number or its GB/T
-	// 28181 ID), else an outside telephone. A camera is shown to everybody.
+	// Number is a typed number, for the act "call". It names a unit, a position, a camera (by its unit's number
+	// or its GB/T 28181 ID), or else an outside telephone. A camera is shown to everybody.
 	Number string    `json:"number,omitempty"`
 	Digits string    `json:"digits,omitempty"`
 	Trunk  string    `json:"trunk,omitempty"` // for outside digits

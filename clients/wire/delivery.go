@@ -6,15 +6,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// UnarrivedReport is a report that this site has signed, and of which nobody above has said yet that they have it.
+// UnarrivedReport is a report that this site has signed, but whose arrival the level above hasn't confirmed.
 type UnarrivedReport struct {
 	Report   fusion.ID         `json:"report"`
 	Incident fusion.ID         `json:"incident"`
 	Title    string            `json:"title"`
 	Stage    state.ReportStage `json:"stage"`
-	Number   int               `json:"number,omitempty"` // of a follow-up
+	Number   int               `json:"number,omitempty"` // which follow-up it is
 	Signed   state.Millis      `json:"signed"`
-	Due      state.Millis      `json:"due,omitempty"` // its deadline, which only its arrival meets
+	Due      state.Millis      `json:"due,omitempty"` // deadline for its arrival; signing doesn't meet it
 	To       fusion.Site       `json:"to,omitempty"`  // 0: it goes on paper
 	ToName   string            `json:"to_name,omitempty"`
 	Exercise string            `json:"exercise,omitempty"`

@@ -15,7 +15,8 @@ type Edits struct {
 	// Shared tells which other sites have a group. Speech in groups that are patched to it is heard there
 	// too.
 	Shared []state.GroupSharing `json:"shared"`
-	// Gaps tell which sites don't reach each other in a shared group: this site's own, and all in its own groups.
+	// Gaps list the sites that can't reach each other in a shared group: the gaps that involve this site, and
+	// all gaps in the groups that it owns.
 	Gaps []state.SharingGap `json:"gaps"`
 	// Sites names the sites in Gaps, also those that aren't enrolled here.
 	Sites []SiteName `json:"sites"`

@@ -39,12 +39,12 @@ type GatewayChannel struct {
 	Groups  []fusion.Number `json:"groups"`             // the most important first
 	Nets    []string        `json:"nets"`               // the radio net of each group
 	OwnKind bool            `json:"own_kind,omitempty"` // it can only carry speech of its own vocoder
-	// Heard is the name of whoever is talking there now, by their own account (未鉴权).
+	// Heard is the unverified name (未鉴权) of the radio user who is talking on the channel now.
 	Heard   string        `json:"heard,omitempty"`
-	Sends   string        `json:"sends,omitempty"`  // whose speech is being sent there now
+	Sends   string        `json:"sends,omitempty"`  // the talker whose speech is being transmitted now
 	Group   fusion.Number `json:"group,omitempty"`  // the group in which Heard or Sends is talking
-	Closed  string        `json:"closed,omitempty"` // why the talker there isn't heard here
-	Last    state.Millis  `json:"last,omitempty"`   // when somebody was last heard there
+	Closed  string        `json:"closed,omitempty"` // why the radio user isn't heard in the group
+	Last    state.Millis  `json:"last,omitempty"`   // when the channel last received speech
 	Bursts  uint64        `json:"bursts"`
 	Refused uint64        `json:"refused"`
 	Sent    uint64        `json:"sent"`

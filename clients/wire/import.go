@@ -21,7 +21,7 @@ type ImportOmission struct {
 	// (the person is imported from an earlier row), or more (further omissions, only counted).
 	Reason  string `json:"reason"`
 	Sheet   string `json:"sheet,omitempty"`
-	Column  string `json:"column,omitempty"` // its letters
+	Column  string `json:"column,omitempty"` // as a spreadsheet names it, such as AB
 	Head    string `json:"head,omitempty"`
 	Line    int    `json:"line"`    // the first row
 	Example string `json:"example"` // the beginning of the first text
@@ -45,9 +45,9 @@ type ImportRow struct {
 	// Left are the parts that another administrator must import: unit, contact, extension, groups, user.
 	Left     []string `json:"left,omitempty"`
 	User     string   `json:"user,omitempty"`
-	Password string   `json:"password,omitempty"` // the user's, if it was made
+	Password string   `json:"password,omitempty"` // the user's password, if one was generated
 	Username string   `json:"username,omitempty"` // the extension's user name
-	Secret   string   `json:"secret,omitempty"`   // the extension's password, if it was made
+	Secret   string   `json:"secret,omitempty"`   // the extension's password, if one was generated
 }
 
 // ImportWarning names something that is imported but may be a mistake.

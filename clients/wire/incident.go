@@ -34,8 +34,8 @@ type DeskIncident struct {
 	Incident fusion.ID `json:"incident"`
 }
 
-// IncidentInfo is an incident with everything filed there. Items without an object in the lists aren't over
-// yet, or the site has deleted them by age.
+// IncidentInfo is an incident with everything filed under it. An entry of Items has no match in the other
+// lists if it is still in progress, or if the site has deleted it by age.
 type IncidentInfo struct {
 	Incident    state.Incident       `json:"incident"`
 	Items       []state.IncidentItem `json:"items"`

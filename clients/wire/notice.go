@@ -7,24 +7,25 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// NoticeInfo is a warning or a call list with how far it got. Lists leave Sites, Outlets and Silent out.
+// NoticeInfo is a warning or a call list with its delivery progress. In a list of notices, Sites, Outlets,
+// Silent, Unlisted, Stalled and Newer are omitted.
 type NoticeInfo struct {
 	state.Notice
 	Tally   state.Tally          `json:"tally"`
 	Sites   []state.SiteTally    `json:"sites,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"`
-	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people
-	// Unlisted are sites that count unreached people, whose names are overdue. Lists leave it out.
+	Silent  []SilentSite         `json:"silent,omitempty"` // their recipients aren't counted in Tally
+	// Unlisted are sites that have reported a count of unreached people, but are late in sending the names.
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
-	// Stalled are sites that have stopped sending. Their people count as unreachable. Lists leave it out.
+	// Stalled are sites that have stopped sending. Their people count as unreachable.
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
-	// Foreign are members at other sites of the groups that it names. It doesn't reach them.
+	// Foreign are the members of the addressed groups who belong to other sites. The notice doesn't reach them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
-	// Newer are the warnings in force that came after this cancellation or expiry. Lists leave it out.
+	// Newer are the warnings in force that came after this cancellation or expiry.
 	Newer []fusion.ID `json:"newer,omitempty"`
 }
 
-// SilentSite is a site at any depth below that was sent a notice, and hasn't said that it got it in time.
+// SilentSite is a subordinate site, at any depth, that hasn't confirmed the timely arrival of a notice.
 type SilentSite struct {
 	state.SentSite
 	// Reason is link_down, no_word or expelled; flash_sent or flash_read for an older release, which gets a flash message
@@ -61,7 +62,7 @@ type OwnNotice struct {
 	Confirmed   state.Millis     `json:"confirmed,omitempty"`
 }
 
-// NoticeReceipt is a page's word that a notice was delivered, read or confirmed.
+// NoticeReceipt is sent by a page when a notice was delivered, read or confirmed.
 type NoticeReceipt struct {
 	State state.FindingKind `json:"state"`
 }
@@ -84,7 +85,7 @@ type WarningPreview struct {
 	Exercise string          `json:"exercise,omitempty"`
 	Notes    warning.Notes   `json:"notes,omitempty"`
 	People   int             `json:"people"`
-	Unknown  int             `json:"unknown"` // those of them who get it because nothing shows that they are outside
+	Unknown  int             `json:"unknown"` // of People: included because they aren't known to be outside the area
 	notify.Forecast
 }
 

@@ -20,7 +20,7 @@ type PhoneReply struct {
 	Unit   fusion.Number `json:"unit"`
 	Name   string        `json:"name"`           // of the unit
 	Ends   state.Millis  `json:"ends,omitempty"` // when the enrolment ends; 0: when it is revoked
-	// Group is the one to begin in: the invitation's first, or else the first that the user is a member of.
+	// Group is the phone's initial group: the invitation's first group, or else the user's first.
 	Group fusion.Number `json:"group,omitempty"`
 }
 
@@ -46,7 +46,7 @@ type PhoneInvitation struct {
 	Code string `json:"code,omitempty"`
 	// Links are what the QR code may hold, the most suitable first: one for each address of the site.
 	Links []string   `json:"links,omitempty"`
-	Local bool       `json:"local,omitempty"` // phones can hardly reach any of them: the site announces no other
+	Local bool       `json:"local,omitempty"` // all Links are local addresses, which phones can hardly reach
 	Trust *SiteTrust `json:"trust,omitempty"` // absent if the console's certificate isn't from the site's CA
 }
 
@@ -56,12 +56,13 @@ type SiteTrust struct {
 	Fingerprint string `json:"fingerprint"`    // SHA-256 of the CA's certificate, for people to compare
 }
 
-// PhoneTelephone answers GET and PUT /phones/telephone: what rings when something is urgent and the page is silent.
+// PhoneTelephone answers GET and PUT /phones/telephone. It describes the telephone that is called when
+// something is urgent and the phone's page doesn't respond.
 type PhoneTelephone struct {
 	Extension bool   `json:"extension"` // the user's extension rings, and no other telephone
 	Outside   bool   `json:"outside"`   // the site can call mobile numbers
-	Number    string `json:"number"`    // the one that it calls; empty: none
-	MayEnter  bool   `json:"may_enter"` // the phone's user may change it
+	Number    string `json:"number"`    // the mobile number that the site calls; empty: none
+	MayEnter  bool   `json:"may_enter"` // the phone's user may change Number
 }
 
 // PhoneTelephoneRequest is the body of PUT /phones/telephone.
@@ -92,6 +93,6 @@ type PushKeys struct {
 type PushMessage struct {
 	ID   fusion.ID `json:"id"`   // of the order, alert, message or notice
 	Kind string    `json:"kind"` // order, alert, message or notice
-	Text string    `json:"text"` // its beginning
+	Text string    `json:"text"` // the beginning of the text
 	From string    `json:"from"` // the name of the unit
 }

@@ -7,7 +7,7 @@ import (
 
 // PlanRequest saves a plan (预案).
 type PlanRequest struct {
-	Version int               `json:"version,omitempty"` // the one that was changed; 0 for a new plan
+	Version int               `json:"version,omitempty"` // the version that was edited; 0 for a new plan
 	Content state.PlanContent `json:"content"`
 }
 
@@ -20,7 +20,7 @@ type PlanVersion struct {
 	Steps   int          `json:"steps"`
 }
 
-// PlanGap tells which names of a step mean nobody at this site now.
+// PlanGap lists the names in a step that currently match nobody at this site.
 type PlanGap struct {
 	Step    int      `json:"step"` // from 1
 	Missing []string `json:"missing"`
@@ -31,7 +31,8 @@ type RunRequest struct {
 	Plan  fusion.ID `json:"plan,omitzero"`
 	Level uint8     `json:"level"` // 4 (IV) to 1
 	Note  string    `json:"note,omitempty"`
-	// Exercise is the one that the starter believes to go on; "": none. If it is given and wrong, nothing starts.
+	// Exercise is the exercise that the caller expects to be running; "": none. On a mismatch nothing starts.
+	// Nil skips the check.
 	Exercise *string `json:"exercise,omitempty"`
 }
 
@@ -51,11 +52,11 @@ type TaskAnswer struct {
 type ExerciseRequest struct {
 	Name     string   `json:"name"`
 	Gateways []string `json:"gateways,omitempty"` // those that take part
-	Minutes  int      `json:"minutes,omitempty"`  // it ends by itself then; 0: 240
+	Minutes  int      `json:"minutes,omitempty"`  // time until it ends automatically; 0: 240
 	Scenario []byte   `json:"scenario,omitempty"` // the file of a double-blind exercise
 }
 
-// ExerciseGateway is a way out that may take part in an exercise.
+// ExerciseGateway is a gateway to an outside system that may take part in an exercise.
 type ExerciseGateway struct {
 	Name string `json:"name"`
 	Kind string `json:"kind"`

@@ -49,7 +49,7 @@ type RecordState struct {
 	Asked bool `json:"asked"` // a user has asked for it; otherwise the configuration decides
 }
 
-// KeepRecording protects the recordings of a time from deletion by age, or ends that.
+// KeepRecording protects the recordings of a period from deletion by age, or lifts that protection.
 type KeepRecording struct {
 	From state.Millis `json:"from"`
 	To   state.Millis `json:"to"`

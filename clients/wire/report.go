@@ -30,7 +30,7 @@ type ReportNote struct {
 	Text string `json:"text"`
 }
 
-// ReportMerge names the incident that goes on.
+// ReportMerge names the incident that remains after a merge.
 type ReportMerge struct {
 	Into fusion.ID `json:"into"`
 }
@@ -38,9 +38,10 @@ type ReportMerge struct {
 // FieldReportRequest is a unit's report to its site.
 type FieldReportRequest struct {
 	Thread fusion.ID         `json:"thread,omitzero"` // ID of the unit's first report about the incident
-	Stage  state.ReportStage `json:"stage,omitempty"` // empty: first without a thread, otherwise follow_up
+	Stage  state.ReportStage `json:"stage,omitempty"` // default: "first", or "follow_up" if Thread is set
 	Form   state.ReportForm  `json:"form"`
-	// Age is how many milliseconds ago it was written, at most a week. It stays real if an exercise has begun since.
+	// Age is how many milliseconds ago the report was written, at most a week. A report that was written before
+	// an exercise began isn't marked as part of it.
 	Age int64 `json:"age_ms,omitempty"`
 }
 

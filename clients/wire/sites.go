@@ -23,9 +23,10 @@ type SiteState struct {
 	Queue    []SiteQueue   `json:"queue"`              // the same by precedence, flash override first
 	Acked    uint64        `json:"acked"`
 	Taken    uint64        `json:"taken"` // ops from it that are in our record
-	// Stalled is since when it has acknowledged nothing, although ops wait and a fast link is up; 0 for the first 30 s.
+	// Stalled is when the site stopped acknowledging, although ops wait and a fast link is up. It stays 0 for
+	// the first 30 s.
 	Stalled state.Millis `json:"stalled,omitempty"`
-	// Blocked counts those of Taken that wait for another op, which hasn't arrived.
+	// Blocked counts the ops in Taken that wait for another op, which hasn't arrived.
 	Blocked   int    `json:"blocked,omitempty"`
 	OnTheWay  int    `json:"on_the_way,omitempty"` // other sites' ops that we are forwarding to it
 	Explained string `json:"explained,omitempty"`  // why the most urgent message takes its route
@@ -38,18 +39,19 @@ type SiteState struct {
 
 	Lost *state.Lost `json:"lost,omitempty"` // a person's report that the site is lost (失联); Heard ends it
 
-	// Release is the program that it runs. Releases before cluster version 10 don't tell.
+	// Release is the site's software release. Releases before cluster version 10 don't report it.
 	Release string `json:"release,omitempty"`
-	// ClusterVersion is what it has told, or else the least that its traffic proves; 0: unknown.
+	// ClusterVersion is the version that the site reported, or else the lowest that fits its traffic; 0: unknown.
 	ClusterVersion uint32        `json:"cluster_version,omitempty"`
 	ShowsWarnings  bool          `json:"shows_warnings,omitempty"`   // it is known to show warnings and incident reports
 	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is known to show texts above 8192 octets
-	Unshown        state.Unshown `json:"unshown,omitzero"`           // what it was sent and isn't known to show
+	Unshown        state.Unshown `json:"unshown,omitzero"`           // items sent to it that its release may not show
 
 	Incarnation string      `json:"incarnation,omitempty"` // the one that we follow, such as 2-9f86d081
 	Rivals      []SiteRival `json:"rivals,omitempty"`      // its other incarnations that are running too
 	OurRivals   []string    `json:"our_rivals,omitempty"`  // other incarnations of our site that it hears
-	// Missing counts its ops that a restored copy of our site may have taken. Its release won't send them again.
+	// Missing counts the site's ops that may have gone to a restored copy of our site instead of to us. The
+	// site's release won't send them again.
 	Missing uint64 `json:"missing,omitempty"`
 }
 
@@ -60,8 +62,8 @@ type SiteRival struct {
 	Address     string       `json:"address,omitempty"`
 }
 
-// LostRequest is the body of POST /sites/{site}/lost. Tried are the means by which nobody there answered,
-// Lacking those that aren't available. Together they must be all of state.Means.
+// LostRequest is the body of POST /sites/{site}/lost. Tried lists the means of contact that got no answer,
+// and Lacking those that aren't available. Together they must be all of state.Means.
 type LostRequest struct {
 	Tried   []string `json:"tried"`
 	Lacking []string `json:"lacking,omitempty"`

@@ -33,12 +33,12 @@ type SituationItem struct {
 	By    string       `json:"by,omitempty"`    // who is dealing with it
 	Since state.Millis `json:"since,omitempty"`
 	Count int          `json:"count,omitempty"` // how many haven't confirmed, or are waiting
-	Of    int          `json:"of,omitempty"`
+	Of    int          `json:"of,omitempty"`    // the total that Count is part of
 	Names []string     `json:"names,omitempty"` // the first of those in Count
 	// ToCall counts those who are still to be called for a warning, and Overdue those of them whose time is up.
 	ToCall  int `json:"to_call,omitempty"`
 	Overdue int `json:"overdue,omitempty"`
-	// Exercise is the one that an alert, incident, order, warning, call or burst belongs to.
+	// Exercise names the exercise that an alert, incident, order, warning, call or burst belongs to.
 	Exercise string `json:"exercise,omitempty"`
 	// SignalOnly names the first telephones and radios that have confirmed an order without its text.
 	SignalOnly []string `json:"signal_only,omitempty"`

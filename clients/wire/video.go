@@ -64,7 +64,7 @@ type VideoClip struct {
 // VideoPlay changes a running replay.
 type VideoPlay struct {
 	Speed float64 `json:"speed"`           // 1: normal; 0: paused
-	At    *int64  `json:"at_ms,omitempty"` // time from the clip's beginning; absent: the present one
+	At    *int64  `json:"at_ms,omitempty"` // offset to seek to, from the clip's beginning; absent: don't seek
 }
 
 // VideoReplay is the new source that shows a clip. It ends by itself.

@@ -153,7 +153,8 @@ type MessageRequest struct {
 	Precedence  fusion.Precedence  `json:"precedence"`
 	Lifetime    int                `json:"lifetime,omitempty"` // seconds
 	Sign        bool               `json:"sign,omitempty"`
-	// Age is how many milliseconds ago it was written, at most a week. It stays real if an exercise has begun since.
+	// Age is how many milliseconds ago the message was written, at most a week. A message that was written
+	// before an exercise began isn't marked as part of it.
 	Age int64 `json:"age_ms,omitempty"`
 }
 
@@ -186,7 +187,7 @@ type TalkState struct {
 	Burst     fusion.ID     `json:"burst,omitzero"`
 	Since     state.Millis  `json:"since,omitempty"`
 	Emergency bool          `json:"emergency,omitempty"` // the talker has an emergency call
-	// Exercise is the one that the burst belongs to. It may be another site's.
+	// Exercise names the exercise that the burst belongs to. It may be another site's.
 	Exercise string `json:"exercise,omitempty"`
 	// Net is the talker's radio net. The talker's name is unverified then (未鉴权).
 	Net     string          `json:"net,omitempty"`
@@ -213,8 +214,8 @@ type Placing struct {
 	Trunk  string        `json:"trunk,omitempty"`
 	Group  fusion.Number `json:"group,omitempty"` // joins this group when answered
 	Floor  bool          `json:"floor,omitempty"` // half-duplex: a key is pressed to talk
-	// Notice is the warning or call list that the call is about. If that is real, so is the call, even during
-	// an exercise.
+	// Notice is the warning or call list that the call is about. A call about a real notice is never marked as
+	// part of an exercise.
 	Notice fusion.ID `json:"notice,omitzero"`
 
 	// Deprecated: Private has no effect. A call is private unless it names a Group.
@@ -356,14 +357,15 @@ type Refusal struct {
 	Error Fault `json:"error"`
 }
 
-// UserPut is the body of PUT /users/{name} and its answer. Only the answer that made a password contains it.
+// UserPut is the body of PUT /users/{name} and its answer. An answer contains the password only if that
+// request generated it.
 type UserPut struct {
 	User     state.User `json:"user"`
 	Password string     `json:"password,omitempty"`
 }
 
-// ExtensionPut is the body of PUT /extensions/{unit} and its answer. Only the answer that made a password
-// contains it.
+// ExtensionPut is the body of PUT /extensions/{unit} and its answer. An answer contains the password only
+// if that request generated it.
 type ExtensionPut struct {
 	Extension state.Extension `json:"extension"`
 	Password  string          `json:"password,omitempty"`
