@@ -20,9 +20,9 @@ var (
 // Link is a connection to one neighbour through one bearer. The neighbour is authenticated before there is a
 // Link.
 //
-// Frames arrive complete, once, and in order within a level. A more urgent frame may overtake less urgent
-// ones. A less urgent frame overtakes a more urgent one only if that was lost and is being sent again. If a
-// link can't keep this, it ends, and the frames that haven't arrived are lost.
+// Frames arrive complete, once, and in order within a precedence. A more urgent frame may overtake less urgent
+// ones. A less urgent frame overtakes a more urgent one only if that was lost and is being sent again. A link
+// that can't keep these guarantees ends, and the frames that haven't arrived are lost.
 //
 // Send and Receive may each be used by one goroutine at a time. Close is safe for concurrent use.
 type Link interface {
@@ -65,8 +65,8 @@ type BundleLink interface {
 	Clear() bool
 	// Outgoing reports whether this end dialled.
 	Outgoing() bool
-	// SendBundle sends a bundle under a number that the caller chooses, and returns when there is room for
-	// the next one. Or it answers a received bundle, without waiting. The caller may reuse the bundle.
+	// SendBundle sends a bundle under a transfer number that the caller chooses, and returns when there is room
+	// for the next one. If p is an answer to a received bundle, it doesn't wait. The caller may reuse p.
 	SendBundle(p bearer.Bundle) error
 	// ReceiveBundle returns the next received bundle, with a number for the answer, or the answer to a sent
 	// one.
@@ -111,8 +111,8 @@ type Pictures interface {
 type Bearer interface {
 	// Name is the bearer's name in profiles, decisions and metrics.
 	Name() string
-	// Run dials and accepts until ctx ends. It calls up for each new link, one call at a time. Up must not
-	// block.
+	// Run dials and accepts until ctx ends. It calls up for each new link, one call at a time. The callback
+	// must not block.
 	Run(ctx context.Context, up func(Link)) error
 }
 

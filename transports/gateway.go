@@ -35,7 +35,7 @@ type GatewayState struct {
 	Signal string    // in the device's own terms: "-97 dBm", "beam 4: 44 dBHz"
 	Bars   int       // Signal from 0 to 5; -1: not known
 	Fault  string    // one of the Fault… constants; empty: no fault
-	Why    string    // the fault in one line of plain words, with what helps
+	Why    string    // the fault and its remedy, in one line of plain words
 
 	Channels []radio.State     // channels for speech, with their groups and who is heard
 	Facts    []Fact            // properties that only this kind has: a card's number, its period, a frequency
@@ -68,9 +68,9 @@ const (
 // Tester may be implemented by a Gateway. It allows testing a device before people rely on it (guantong
 // gateway test).
 type Tester interface {
-	// Test tests the device while the gateway runs, and returns its findings. Say receives lines about the
-	// progress. An error means that the test wasn't possible. Faults of the device are findings.
-	Test(ctx context.Context, t Trial, say func(line string)) ([]Finding, error)
+	// Test tests the device while the gateway runs, and returns its findings. It calls progress with status
+	// lines. An error means that the test wasn't possible. Faults of the device are findings.
+	Test(ctx context.Context, t Trial, progress func(line string)) ([]Finding, error)
 }
 
 // Trial says what to test.

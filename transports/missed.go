@@ -21,8 +21,8 @@ const (
 	MissedFailed     MissCause = "failed"      // the call broke off before it was set up
 )
 
-// missedFor is how long a missed call counts as a fault of its gateway.
-const missedFor = 10 * time.Minute
+// missedFaultDuration is how long a missed call counts as a fault of its gateway.
+const missedFaultDuration = 10 * time.Minute
 
 // MissedCall is the last call from outside that a gateway couldn't take. The zero value means none.
 type MissedCall struct {
@@ -39,7 +39,7 @@ func (m MissedCall) Show(s *GatewayState, now time.Time) {
 	}
 	value := m.At.In(fusion.Beijing()).Format("01-02 15:04") + " " + m.Number + " " + m.Detail
 	s.Facts = append(s.Facts, Fact{Name: "missed_" + string(m.Cause), Value: strings.TrimSpace(value)})
-	if s.Fault == "" && now.Sub(m.At) < missedFor {
+	if s.Fault == "" && now.Sub(m.At) < missedFaultDuration {
 		s.Fault, s.Why, s.Since = FaultMissedCall, "a call couldn't be taken: "+string(m.Cause), m.At
 	}
 }

@@ -5,16 +5,16 @@ import (
 	"sync"
 )
 
-// Packets holds the packets that came by a thin link and weren't received yet. A ThinLink embeds it.
+// Packets is the receive queue of a thin link. A ThinLink embeds it.
 type Packets struct {
 	in   chan []byte
 	done chan struct{}
 	once sync.Once
 }
 
-// NewPackets returns a queue with room for most packets.
-func NewPackets(most int) *Packets {
-	return &Packets{in: make(chan []byte, most), done: make(chan struct{})}
+// NewPackets returns a queue with the given capacity in packets.
+func NewPackets(capacity int) *Packets {
+	return &Packets{in: make(chan []byte, capacity), done: make(chan struct{})}
 }
 
 // Hear adds a packet. If there is no room, the oldest one is dropped.

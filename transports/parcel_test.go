@@ -11,38 +11,38 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// echo is a link as a program for release b87ba9f writes it. It receives the last parcel that it sent.
-type echo struct {
+// echoLink implements ParcelLink, the interface of release b87ba9f. It receives the last parcel that it sent.
+type echoLink struct {
 	transports.ParcelLink
 	last relay.Parcel
 	err  error
 }
 
-func (e *echo) SendParcel(p relay.Parcel) error                     { e.last = p; return e.err }
-func (e *echo) ReceiveParcel(context.Context) (relay.Parcel, error) { return e.last, e.err }
+func (e *echoLink) SendParcel(p relay.Parcel) error                     { e.last = p; return e.err }
+func (e *echoLink) ReceiveParcel(context.Context) (relay.Parcel, error) { return e.last, e.err }
 
 func TestLinksOfTheEarlierFormCarryBundlesAndAnswers(t *testing.T) {
-	old := new(echo)
+	old := new(echoLink)
 	link := transports.FromParcelLink(old)
-	again := transports.AsParcelLink(link)
+	roundTrip := transports.AsParcelLink(link)
 	for kind, answer := range map[relay.ParcelKind]bearer.Answer{
 		relay.ParcelBundle: bearer.NoAnswer, relay.ParcelTaken: bearer.Taken,
 		relay.ParcelLater: bearer.Later, relay.ParcelRefused: bearer.Refused,
 	} {
 		parcel := relay.Parcel{Kind: kind, Transfer: 7, Bundle: []byte{1}}
-		if err := again.SendParcel(parcel); err != nil || !reflect.DeepEqual(old.last, parcel) {
+		if err := roundTrip.SendParcel(parcel); err != nil || !reflect.DeepEqual(old.last, parcel) {
 			t.Errorf("sent %v as %v: %v", parcel, old.last, err)
 		}
 		want := bearer.Bundle{Answer: answer, Transfer: 7, Data: []byte{1}}
 		if got, err := link.ReceiveBundle(t.Context()); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("received %v as the bundle %v: %v", parcel, got, err)
 		}
-		if got, err := again.ReceiveParcel(t.Context()); err != nil || !reflect.DeepEqual(got, parcel) {
+		if got, err := roundTrip.ReceiveParcel(t.Context()); err != nil || !reflect.DeepEqual(got, parcel) {
 			t.Errorf("received %v as %v: %v", parcel, got, err)
 		}
 	}
 	old.err = transports.ErrClosed
-	if _, err := again.ReceiveParcel(t.Context()); !errors.Is(err, transports.ErrClosed) {
+	if _, err := roundTrip.ReceiveParcel(t.Context()); !errors.Is(err, transports.ErrClosed) {
 		t.Errorf("a closed link gives %v", err)
 	}
 }

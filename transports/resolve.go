@@ -26,7 +26,7 @@ func Resolve(ctx context.Context, address string) ([]netip.AddrPort, error) {
 	out := make([]netip.AddrPort, 0, len(found))
 	for _, a := range found {
 		ip, _ := netip.AddrFromSlice(a.IP)
-		out = append(out, anyZone(netip.AddrPortFrom(ip.Unmap().WithZone(a.Zone), uint16(port)))...)
+		out = append(out, zoneCandidates(netip.AddrPortFrom(ip.Unmap().WithZone(a.Zone), uint16(port)))...)
 	}
 	if len(out) == 0 {
 		return nil, fusion.E(fusion.CutOff, "no_address", "%s has no address that this machine reaches", host)

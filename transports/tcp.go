@@ -10,11 +10,11 @@ import (
 const maxSegment = 1280 - 40 - 20
 
 // ListenTCP listens with segments that fit every path, in both directions. Some tunnels drop large packets
-// silently, and Linux doesn't look for them by itself. A handshake with certificates would never finish
-// there.
+// silently, and Linux doesn't probe the path MTU by default. A handshake with certificates would never
+// finish there.
 func ListenTCP(ctx context.Context, address string) (net.Listener, error) {
 	c := net.ListenConfig{Control: ShortSegments}
-	// Its sockets forget the zone of fe80::1%eth0, and older kernels don't limit their segments.
+	// Multipath TCP sockets lose the zone of fe80::1%eth0, and older kernels don't limit their segment size.
 	c.SetMultipathTCP(false)
 	return c.Listen(ctx, "tcp", address)
 }

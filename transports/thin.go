@@ -46,7 +46,7 @@ type ThinLink interface {
 }
 
 // ThinBearer makes links for packets, as a Bearer makes links for frames: one for each neighbour while the
-// device works, also after it was reconnected. A link that is closed from above comes again after about half
+// device works, also after it was reconnected. A link that its user closes is offered again after about half
 // a minute, because the neighbour may have been enrolled meanwhile.
 type ThinBearer interface {
 	Name() string

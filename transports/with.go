@@ -5,20 +5,20 @@ import (
 	"sync"
 )
 
-// With returns a gateway whose Run also runs another part.
-func With(gw Gateway, part func(context.Context)) Gateway { return with{gw, part} }
+// With returns a gateway that runs task in the background for as long as gw.Run runs.
+func With(gw Gateway, task func(context.Context)) Gateway { return gatewayWithTask{gw, task} }
 
-type with struct {
+type gatewayWithTask struct {
 	Gateway
-	part func(context.Context)
+	task func(context.Context)
 }
 
 // Run implements Gateway.
-func (w with) Run(ctx context.Context) error {
+func (w gatewayWithTask) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
-	running.Go(func() { w.part(ctx) })
+	running.Go(func() { w.task(ctx) })
 	return w.Gateway.Run(ctx)
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-type device struct {
+type fakeGateway struct {
 	transports.Gateway
 	err error
 }
 
-func (d device) Run(ctx context.Context) error {
+func (d fakeGateway) Run(ctx context.Context) error {
 	if d.err == nil {
 		<-ctx.Done()
 	}
@@ -23,19 +23,21 @@ func (d device) Run(ctx context.Context) error {
 
 func TestAPartRunsAsLongAsItsGateway(t *testing.T) {
 	began, ended := make(chan struct{}), make(chan struct{})
-	part := func(ctx context.Context) {
+	task := func(ctx context.Context) {
 		close(began)
 		<-ctx.Done()
 		close(ended)
 	}
-	stop := leaks.New(t).Run(transports.With(device{}, part).Run)
+	stop := leaks.New(t).Run(transports.With(fakeGateway{}, task).Run)
 	<-began
 	stop()
 	<-ended
+
+	// The task also ends when the gateway fails.
 	began, ended = make(chan struct{}), make(chan struct{})
 	unplugged := errors.New("unplugged")
-	if err := transports.With(device{err: unplugged}, part).Run(t.Context()); !errors.Is(err, unplugged) {
-		t.Errorf("%v", err)
+	if err := transports.With(fakeGateway{err: unplugged}, task).Run(t.Context()); !errors.Is(err, unplugged) {
+		t.Errorf("Run returned %v, want the gateway's error", err)
 	}
 	<-ended
 }

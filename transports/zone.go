@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// anyZone returns the ways to an address. A link-local one (fe80::1%eth0) contains the name of an interface,
-// often that of the machine that announced it. If this machine has no such interface, all of its interfaces
-// are tried.
-func anyZone(a netip.AddrPort) []netip.AddrPort {
+// zoneCandidates returns the addresses to try in order to reach a. A link-local address (fe80::1%eth0) names an
+// interface, often one of the machine that announced it. If this machine has no such interface, all of its
+// interfaces are tried.
+func zoneCandidates(a netip.AddrPort) []netip.AddrPort {
 	if !a.Addr().Is6() || !a.Addr().IsLinkLocalUnicast() {
 		return []netip.AddrPort{a}
 	}
@@ -38,29 +38,29 @@ func DialTCP(ctx context.Context, address string) (net.Conn, error) {
 		return Dialer().DialContext(ctx, "tcp", address) // a host name: Dialer tries all its addresses
 	}
 	err = errors.New("no interface for " + address)
-	ways := anyZone(at)
-	for i, way := range ways {
-		conn, failed := dialPart(ctx, way, len(ways)-i)
-		if failed == nil {
+	candidates := zoneCandidates(at)
+	for i, candidate := range candidates {
+		conn, dialErr := dialAttempt(ctx, candidate, len(candidates)-i)
+		if dialErr == nil {
 			return conn, nil
 		}
-		err = failed
+		err = dialErr
 	}
 	return nil, err
 }
 
-// dialPart tries one address. It takes an equal part of the time that ctx leaves for the left attempts.
-func dialPart(ctx context.Context, to netip.AddrPort, left int) (net.Conn, error) {
-	ctx, cancel := Part(ctx, left)
+// dialAttempt tries one address, within its share of the time until ctx's deadline.
+func dialAttempt(ctx context.Context, to netip.AddrPort, attemptsLeft int) (net.Conn, error) {
+	ctx, cancel := Part(ctx, attemptsLeft)
 	defer cancel()
 	return Dialer().DialContext(ctx, "tcp", to.String())
 }
 
-// Part returns the context for one of left attempts, with an equal part of the time that ctx leaves.
-func Part(ctx context.Context, left int) (context.Context, context.CancelFunc) {
+// Part returns the context for one attempt. Its timeout is the time left in ctx divided by attemptsLeft.
+func Part(ctx context.Context, attemptsLeft int) (context.Context, context.CancelFunc) {
 	deadline, ok := ctx.Deadline()
 	if !ok {
 		return context.WithCancel(ctx)
 	}
-	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(left))
+	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(attemptsLeft))
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/transports/serial"
 )
 
-// Config configures a Gateway. Sound is raw PCM: 16 kHz, mono, signed 16-bit, little-endian.
+// Config configures a Gateway. Sound is raw PCM: 16 kHz, mono, signed 16-bit, little-endian. Defaults are in
+// square brackets.
 type Config struct {
 	Name   string          `yaml:"name"`
 	Unit   fusion.Number   `yaml:"unit"`   // the channel's own number; 0: none
@@ -95,8 +96,8 @@ func (c Config) Check() error {
 	return errors.Join(errs...)
 }
 
-// hearsOnly reports whether the radio has no transmitter.
-func (c Config) hearsOnly() bool { return c.Key == "" }
+// receiveOnly reports whether the radio has no transmitter.
+func (c Config) receiveOnly() bool { return c.Key == "" }
 
 // control is a parsed Key or Squelch.
 type control struct {
@@ -108,15 +109,15 @@ type control struct {
 func (t control) line() serial.Line { return serial.Line(t.kind) }
 
 func parseControl(s string, kinds []string) (t control, err error) {
-	rest, reverse := strings.CutPrefix(s, "!")
-	t.inverted = reverse
+	rest, inverted := strings.CutPrefix(s, "!")
+	t.inverted = inverted
 	t.kind, t.address, _ = strings.Cut(rest, ":")
 	if !slices.Contains(kinds, t.kind) {
 		return t, fmt.Errorf("%q: one of %s", s, strings.Join(slices.DeleteFunc(slices.Clone(kinds), func(k string) bool { return k == "" }), ", "))
 	}
 	switch t.kind {
 	case "", "vox", "level", "voice":
-		if t.address != "" || reverse {
+		if t.address != "" || inverted {
 			return t, fmt.Errorf("%q: %s stands alone", s, t.kind)
 		}
 	case "rig":

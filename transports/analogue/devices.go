@@ -19,8 +19,8 @@ import (
 type ports struct {
 	open func(name string) (serial.Port, error)
 
-	mu   sync.Mutex
-	list map[string]serial.Port
+	mu     sync.Mutex
+	byName map[string]serial.Port
 }
 
 func openPort(name string) (serial.Port, error) {
@@ -30,17 +30,17 @@ func openPort(name string) (serial.Port, error) {
 func (p *ports) lines(name string) (serial.Lines, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if l := p.list[name]; l != nil {
+	if l := p.byName[name]; l != nil {
 		return l, nil
 	}
 	l, err := p.open(name)
 	if err != nil {
 		return nil, err
 	}
-	if p.list == nil {
-		p.list = make(map[string]serial.Port)
+	if p.byName == nil {
+		p.byName = make(map[string]serial.Port)
 	}
-	p.list[name] = l
+	p.byName[name] = l
 	return l, nil
 }
 
@@ -48,16 +48,16 @@ func (p *ports) lines(name string) (serial.Lines, error) {
 func (p *ports) drop(name string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if l := p.list[name]; l != nil {
+	if l := p.byName[name]; l != nil {
 		_ = l.Close() // it is broken
-		delete(p.list, name)
+		delete(p.byName, name)
 	}
 }
 
 func (p *ports) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, l := range p.list {
+	for _, l := range p.byName {
 		_ = l.Close() // drops RTS and DTR too
 	}
 }
@@ -83,20 +83,20 @@ func (k rigKey) close()                                   { _ = k.Close() }
 type lineKey struct {
 	control
 	ports  *ports
-	worked bool // if not, the port may have no such line
+	worked bool // a press has succeeded before; until then, the port may lack the line and isn't reopened
 }
 
 func (k *lineKey) press(_ context.Context, on bool) error {
-	err := k.put(on)
+	err := k.setLine(on)
 	if err != nil && k.worked {
 		k.ports.drop(k.address)
-		err = k.put(on)
+		err = k.setLine(on)
 	}
 	k.worked = k.worked || err == nil
 	return err
 }
 
-func (k *lineKey) put(on bool) error {
+func (k *lineKey) setLine(on bool) error {
 	l, err := k.ports.lines(k.address)
 	if err != nil {
 		return err
@@ -106,14 +106,14 @@ func (k *lineKey) put(on bool) error {
 
 func (*lineKey) close() {} // ports.close does it
 
-// errHearsOnly is returned if a radio without a key is to transmit.
-var errHearsOnly = errors.New("this radio only hears")
+// errReceiveOnly is returned if a radio without a key is to transmit.
+var errReceiveOnly = errors.New("this radio only hears")
 
 type noKey struct{}
 
 func (noKey) press(_ context.Context, on bool) error {
 	if on {
-		return errHearsOnly
+		return errReceiveOnly
 	}
 	return nil
 }
@@ -134,33 +134,33 @@ func newKey(t control, p *ports) (key, error) {
 
 // squelch detects received signals, frame by frame.
 type squelch interface {
-	// heard takes the last 20 ms of sound, and reports whether there is a signal.
-	heard(pcm *frame) (bool, error)
-	// early returns how many frames from before the detection belong to the first syllable.
-	early() int
+	// detect takes the last 20 ms of sound, and reports whether there is a signal.
+	detect(pcm *frame) (bool, error)
+	// preRollFrames returns how many frames from before the detection belong to the first syllable.
+	preRollFrames() int
 }
 
-// levelSquelch opens above a level, and closes after hold quieter frames.
+// levelSquelch opens above a threshold, and closes after s.hold consecutive frames below it.
 type levelSquelch struct {
-	threshold float64 // dBm0
-	hold      int     // frames
-	loud      int
-	quiet     int
-	open      bool
+	threshold   float64 // dBm0
+	hold        int     // frames
+	loudFrames  int
+	quietFrames int
+	open        bool
 }
 
-func (s *levelSquelch) early() int { return 10 }
+func (s *levelSquelch) preRollFrames() int { return 10 }
 
-func (s *levelSquelch) heard(pcm *frame) (bool, error) {
+func (s *levelSquelch) detect(pcm *frame) (bool, error) {
 	if tone.Level(pcm[:]) >= s.threshold {
-		s.loud, s.quiet = s.loud+1, 0
+		s.loudFrames, s.quietFrames = s.loudFrames+1, 0
 	} else {
-		s.loud, s.quiet = 0, s.quiet+1
+		s.loudFrames, s.quietFrames = 0, s.quietFrames+1
 	}
 	switch {
-	case s.loud >= 2:
+	case s.loudFrames >= 2:
 		s.open = true
-	case s.quiet >= s.hold:
+	case s.quietFrames >= s.hold:
 		s.open = false
 	}
 	return s.open, nil
@@ -168,14 +168,14 @@ func (s *levelSquelch) heard(pcm *frame) (bool, error) {
 
 // voiceSquelch detects a voice in the constant noise of shortwave.
 type voiceSquelch struct {
-	voice *tone.Voice
-	spare []int16
+	voice   *tone.Voice
+	scratch []int16
 }
 
-func (s *voiceSquelch) early() int { return 10 }
+func (s *voiceSquelch) preRollFrames() int { return 10 }
 
-func (s *voiceSquelch) heard(pcm *frame) (bool, error) {
-	s.spare = s.voice.Feed(s.spare[:0], pcm)
+func (s *voiceSquelch) detect(pcm *frame) (bool, error) {
+	s.scratch = s.voice.Feed(s.scratch[:0], pcm)
 	return s.voice.Active(), nil
 }
 
@@ -184,9 +184,9 @@ type lineSquelch struct {
 	ports *ports
 }
 
-func (s lineSquelch) early() int { return 0 } // before the signal there is only noise
+func (s lineSquelch) preRollFrames() int { return 0 } // before the signal there is only noise
 
-func (s lineSquelch) heard(*frame) (bool, error) {
+func (s lineSquelch) detect(*frame) (bool, error) {
 	l, err := s.ports.lines(s.address) // the key may have opened the port again
 	if err != nil {
 		return false, err
@@ -202,13 +202,13 @@ type rigSquelch struct {
 	failed   atomic.Pointer[error]
 }
 
-// rigEvery is the interval between two questions to rigctld. Frames are kept for that long, so the first
-// syllable is complete.
-const rigEvery = 60 * time.Millisecond
+// rigPollInterval is the time between two queries to rigctld. The pre-roll covers it, so the first syllable
+// is complete.
+const rigPollInterval = 60 * time.Millisecond
 
-func (s *rigSquelch) early() int { return 5 }
+func (s *rigSquelch) preRollFrames() int { return 5 }
 
-func (s *rigSquelch) heard(*frame) (bool, error) {
+func (s *rigSquelch) detect(*frame) (bool, error) {
 	if err := s.failed.Load(); err != nil {
 		return false, *err
 	}
@@ -217,7 +217,7 @@ func (s *rigSquelch) heard(*frame) (bool, error) {
 
 func (s *rigSquelch) poll(ctx context.Context, r *rig.Rig) {
 	defer func() { _ = r.Close() }()
-	for range jobs.NowAndEvery(ctx, rigEvery) {
+	for range jobs.NowAndEvery(ctx, rigPollInterval) {
 		open, err := r.Open(ctx)
 		if err != nil && ctx.Err() == nil {
 			s.failed.Store(&err)

@@ -36,8 +36,8 @@ type Gateway struct {
 	fault   string
 	why     string
 	meter   meter
-	dropped uint64 // frames that the sound card did not take
-	trial   chan<- sample
+	dropped uint64        // frames that the sound card did not take
+	trial   chan<- sample // receives samples while Test runs; otherwise nil
 }
 
 const (
@@ -46,7 +46,8 @@ const (
 	// soundTimeout without incoming sound. Silence is sound too.
 	idleRelease  = 2 * time.Second
 	soundTimeout = 2 * time.Second
-	maxMissed    = 5 // times in a row that sound is missing before a command is started again
+	maxMissed    = 5  // times in a row that sound is missing before a command is started again
+	unknownBars  = -1 // see transports.GatewayState.Bars
 )
 
 // New returns the gateway of a radio.
@@ -58,7 +59,7 @@ func New(cfg Config, d radio.Deps) (*Gateway, error) {
 	g := &Gateway{cfg: cfg, deps: d, open: openPort, key: ptt.New(idleRelease), created: time.Now(),
 		soundTimeout: soundTimeout, since: time.Now()}
 	c := radio.Config{
-		Name: cfg.Name, Unit: cfg.Unit, Format: codec.L16, Lead: cfg.Lead, Tail: cfg.Tail, Hang: cfg.Hang, Echo: cfg.Echo, Wait: cfg.Wait, Duplex: cfg.Duplex, HearsOnly: cfg.hearsOnly(),
+		Name: cfg.Name, Unit: cfg.Unit, Format: codec.L16, Lead: cfg.Lead, Tail: cfg.Tail, Hang: cfg.Hang, Echo: cfg.Echo, Wait: cfg.Wait, Duplex: cfg.Duplex, HearsOnly: cfg.receiveOnly(),
 	}
 	for i, group := range cfg.Groups {
 		c.Routes = append(c.Routes, radio.Route{Group: group, Net: cfg.Net, Priority: uint8(len(cfg.Groups) - i)})
@@ -73,14 +74,14 @@ func (g *Gateway) Name() string { return g.cfg.Name }
 
 // Run implements transports.Gateway.
 func (g *Gateway) Run(ctx context.Context) error {
-	var channel sync.WaitGroup
+	var workers sync.WaitGroup
 	ctx, stop := context.WithCancel(ctx)
-	defer channel.Wait()
+	defer workers.Wait()
 	defer stop()
-	channel.Go(func() { _ = g.channel.Run(ctx) })
-	// A serial line drops when the process ends.
+	workers.Go(func() { _ = g.channel.Run(ctx) })
+	// Only rigctld needs a guard process: a serial line drops by itself when this process ends.
 	if key, _ := parseControl(g.cfg.Key, []string{"rig"}); key.kind == "rig" && g.cfg.Guard != nil {
-		channel.Go(func() { g.key.Guard(ctx, g.deps.Log.With("radio", g.cfg.Name), g.cfg.Guard, key.address) })
+		workers.Go(func() { g.key.Guard(ctx, g.deps.Log.With("radio", g.cfg.Name), g.cfg.Guard, key.address) })
 	}
 	for ctx.Err() == nil {
 		err := g.serve(ctx)
@@ -88,14 +89,14 @@ func (g *Gateway) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			break
 		}
-		g.failed(err)
+		g.noteDown(err)
 		jobs.Pause(ctx, retryAfter)
 	}
 	return nil
 }
 
-// failed records why the radio doesn't work, for the console.
-func (g *Gateway) failed(err error) {
+// noteDown records why the radio doesn't work, for the console.
+func (g *Gateway) noteDown(err error) {
 	fault := transports.FaultNoAnswer
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) || errors.Is(err, errEnded) || errors.Is(err, serial.ErrAbsent) {
 		fault = transports.FaultUnplugged
@@ -122,7 +123,8 @@ func (g *Gateway) State() transports.GatewayState {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	s := transports.GatewayState{
-		Name: g.cfg.Name, Kind: "analogue", Port: strings.Join(g.cfg.Record, " "), Up: g.up, Since: g.since, Bars: -1, Fault: g.fault, Why: g.why,
+		Name: g.cfg.Name, Kind: "analogue", Port: strings.Join(g.cfg.Record, " "), Up: g.up, Since: g.since,
+		Bars: unknownBars, Fault: g.fault, Why: g.why,
 		Channels: []radio.State{g.channel.State()},
 		Facts:    []transports.Fact{{Name: "net", Value: g.cfg.Net}, {Name: "key", Value: g.cfg.Key}, {Name: "squelch", Value: g.cfg.Squelch}},
 		Bad:      map[string]uint64{},
@@ -147,7 +149,7 @@ type meter struct {
 	clipped uint64  // frames
 }
 
-func (m *meter) take(level float64, clipped int) {
+func (m *meter) update(level float64, clipped int) {
 	m.shown = max(level, m.shown-1)
 	if clipped > 0 {
 		m.clipped++

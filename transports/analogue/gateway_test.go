@@ -31,20 +31,20 @@ const group fusion.Number = 10001
 
 // exchange is a real talk.Exchange, with a dispatcher in the group.
 type exchange struct {
-	x    *talk.Exchange
-	d    radio.Deps
-	seat talk.Seat
+	talks *talk.Exchange
+	deps  radio.Deps
+	seat  talk.Seat
 
-	mu    sync.Mutex
-	heard int // frames with the tone
-	told  []talk.Kind
+	mu          sync.Mutex
+	heard       int // frames with the tone
+	indications []talk.Kind
 }
 
-type quiet struct{}
+type nopRecorder struct{}
 
-func (quiet) Begin(talk.BurstInfo) talk.Recording { return quiet{} }
-func (quiet) Packet(*voice.Packet)                {}
-func (quiet) End(string, time.Time)               {}
+func (nopRecorder) Begin(talk.BurstInfo) talk.Recording { return nopRecorder{} }
+func (nopRecorder) Packet(*voice.Packet)                {}
+func (nopRecorder) End(string, time.Time)               {}
 
 func newExchange(t *testing.T) *exchange {
 	t.Helper()
@@ -55,16 +55,16 @@ func newExchange(t *testing.T) *exchange {
 	}
 	log := slog.New(slog.DiscardHandler)
 	sw := voice.New(voice.Config{}, voice.Deps{})
-	e := &exchange{x: talk.New(talk.Deps{
-		Switch: sw, Recorder: quiet{}, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
+	e := &exchange{talks: talk.New(talk.Deps{
+		Switch: sw, Recorder: nopRecorder{}, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Exercise: func() string { return "" }, NewID: newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: log,
 	})}
-	e.d = radio.Deps{Talks: e.x, Nets: radio.NewNets("n1"), NewID: newID, Log: log}
+	e.deps = radio.Deps{Talks: e.talks, Nets: radio.NewNets("n1"), NewID: newID, Log: log}
 	var err error
-	if e.seat, err = e.x.Join(t.Context(), fusion.GroupTalk(group), e, talk.JoinOptions{Name: "desk", MayTalk: true}); err != nil {
+	if e.seat, err = e.talks.Join(t.Context(), fusion.GroupTalk(group), e, talk.JoinOptions{Name: "desk", MayTalk: true}); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { e.x.Close(); sw.Close() })
+	t.Cleanup(func() { e.talks.Close(); sw.Close() })
 	return e
 }
 
@@ -78,7 +78,7 @@ func (e *exchange) End(voice.Info, int)          {}
 func (e *exchange) Indicate(i talk.Indication) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.told = append(e.told, i.Kind)
+	e.indications = append(e.indications, i.Kind)
 }
 
 func (e *exchange) Deliver(p *voice.Packet, _ []voice.Target) {
@@ -106,31 +106,31 @@ func beep(n int) []byte {
 // machine.
 func run(t *testing.T, c Config, e *exchange) *Gateway {
 	t.Helper()
-	g, err := New(c, e.d)
+	g, err := New(c, e.deps)
 	if err != nil {
 		t.Fatal(err)
 	}
 	g.soundTimeout = time.Minute
-	begin(t, g)
-	until(t, "it is up", func() bool { return g.State().Up && g.State().Channels[0].Up })
+	start(t, g)
+	waitFor(t, "it is up", func() bool { return g.State().Up && g.State().Channels[0].Up })
 	return g
 }
 
-func begin(t *testing.T, g *Gateway) {
+func start(t *testing.T, g *Gateway) {
 	t.Helper()
 	leaks.New(t).Run(g.Run)
 }
 
-// until waits for up to half a minute, because the machine may be busy.
-func until(t *testing.T, what string, is func() bool) {
+// waitFor waits for up to half a minute, because the machine may be busy.
+func waitFor(t *testing.T, what string, cond func() bool) {
 	t.Helper()
 	for range 1500 {
-		if is() {
+		if cond() {
 			return
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	t.Fatalf("not in half a minute: %s", what)
+	t.Fatalf("timed out after 30 s waiting until %s", what)
 }
 
 func fifo(t *testing.T, name string) (path string, f *os.File) {
@@ -156,13 +156,14 @@ func TestRadioReceivesAndTransmits(t *testing.T) {
 	address := peer.Rigctld(t, "-P", "RIG")
 	g := run(t, Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"cat", from}, Play: []string{"file:" + to}, Key: "rig:" + address, Hold: 100 * time.Millisecond}, e)
 	r := rig.New(address)
+	// From the radio to the desk.
 	for n := range 50 {
 		if _, err := in.Write(beep(n)); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(frameTime)
 	}
-	until(t, "the desk hears the radio", func() bool { e.mu.Lock(); defer e.mu.Unlock(); return e.heard >= 45 })
+	waitFor(t, "the desk hears the radio", func() bool { e.mu.Lock(); defer e.mu.Unlock(); return e.heard >= 45 })
 	if on, err := r.Transmits(t.Context()); err != nil || on {
 		t.Errorf("transmits what it hears: %v, %v", on, err)
 	}
@@ -171,8 +172,9 @@ func TestRadioReceivesAndTransmits(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	until(t, "they have let go", func() bool { return g.State().Channels[0].Heard == "" })
+	waitFor(t, "they have let go", func() bool { return g.State().Channels[0].Heard == "" })
 
+	// From the desk to the radio.
 	var heard atomic.Int64
 	go func() {
 		var pcm frame
@@ -198,8 +200,8 @@ func TestRadioReceivesAndTransmits(t *testing.T) {
 		time.Sleep(frameTime)
 	}
 	e.seat.Release()
-	until(t, "the radio sends what the desk says", func() bool { return heard.Load() >= 45 })
-	until(t, "the transmitter is let go", func() bool { on, err := r.Transmits(t.Context()); return err == nil && !on })
+	waitFor(t, "the radio sends what the desk says", func() bool { return heard.Load() >= 45 })
+	waitFor(t, "the transmitter is let go", func() bool { on, err := r.Transmits(t.Context()); return err == nil && !on })
 	if s := g.State(); !keyed || s.Fault != "" || s.Channels[0].Sent != 1 {
 		t.Errorf("keyed: %v, %+v", keyed, s)
 	}
@@ -217,8 +219,8 @@ func TestTransmitterFaultIsReportedAtOnce(t *testing.T) {
 	}
 	e.seat.Request(talk.Request{ID: fusion.ID{9}, Ordinary: true})
 	e.seat.Push(&voice.Packet{Codec: codec.L16, Marker: true, Payload: make([]byte, frameOctets), Arrived: time.Now()})
-	until(t, "who talks sees that the radio does not hear", func() bool {
-		s, _ := e.x.State(fusion.GroupTalk(group))
+	waitFor(t, "who talks sees that the radio does not hear", func() bool {
+		s, _ := e.talks.State(fusion.GroupTalk(group))
 		return slices.Equal(s.Deaf, []string{"vehicle"})
 	})
 	if s := g.State(); s.Fault != transports.FaultTransmitter || !s.Up || s.Channels[0].Failed == 0 {
@@ -236,12 +238,12 @@ func TestRestartReleasesTheTransmitter(t *testing.T) {
 	if err := r.Transmit(t.Context(), true); err != nil {
 		t.Fatal(err)
 	}
-	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"file:/nowhere"}, Play: []string{"file:/nowhere"}, Key: "rig:" + address}, newExchange(t).d)
+	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"file:/nowhere"}, Play: []string{"file:/nowhere"}, Key: "rig:" + address}, newExchange(t).deps)
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin(t, g)
-	until(t, "the transmitter is let go", func() bool { on, err := r.Transmits(t.Context()); return err == nil && !on })
+	start(t, g)
+	waitFor(t, "the transmitter is let go", func() bool { on, err := r.Transmits(t.Context()); return err == nil && !on })
 }
 
 func TestSoundCardWorksAfterReconnecting(t *testing.T) {
@@ -260,11 +262,11 @@ func TestSoundCardWorksAfterReconnecting(t *testing.T) {
 	if err := os.Remove(card); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "it is missed", func() bool { return g.State().Fault == transports.FaultUnplugged })
+	waitFor(t, "it is missed", func() bool { return g.State().Fault == transports.FaultUnplugged })
 	if err := os.WriteFile(card, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "it works again", func() bool { return g.State().Up })
+	waitFor(t, "it works again", func() bool { return g.State().Up })
 }
 
 // TestMissingSoundEndsTheSignal stops the sound in the middle of a word, as when the writer of a
@@ -274,11 +276,11 @@ func TestMissingSoundEndsTheSignal(t *testing.T) {
 	e := newExchange(t)
 	from, in := fifo(t, "in")
 	to, _ := fifo(t, "out")
-	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"file:" + from}, Play: []string{"file:" + to}, Key: "vox"}, e.d)
+	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"file:" + from}, Play: []string{"file:" + to}, Key: "vox"}, e.deps)
 	if err != nil {
 		t.Fatal(err)
 	}
-	begin(t, g)
+	start(t, g)
 	for n := range 20 {
 		if _, err := in.Write(beep(n)); err != nil {
 			t.Fatal(err)
@@ -287,11 +289,11 @@ func TestMissingSoundEndsTheSignal(t *testing.T) {
 	if _, err := in.Write(beep(20)[:99]); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the desk hears the radio", func() bool { e.mu.Lock(); defer e.mu.Unlock(); return e.heard > 0 })
-	until(t, "nobody is heard any more", func() bool { return g.State().Channels[0].Heard == "" })
+	waitFor(t, "the desk hears the radio", func() bool { e.mu.Lock(); defer e.mu.Unlock(); return e.heard > 0 })
+	waitFor(t, "nobody is heard any more", func() bool { return g.State().Channels[0].Heard == "" })
 	e.seat.Request(talk.Request{ID: fusion.ID{9}, Ordinary: true})
 	p := voice.Packet{Codec: codec.L16, Marker: true, Payload: make([]byte, frameOctets)}
-	until(t, "the radio sends what the desk says", func() bool {
+	waitFor(t, "the radio sends what the desk says", func() bool {
 		p.Arrived = time.Now()
 		e.seat.Push(&p)
 		p.Seq, p.Time, p.Marker = p.Seq+1, p.Time+codec.FrameSamples, false
@@ -301,14 +303,14 @@ func TestMissingSoundEndsTheSignal(t *testing.T) {
 
 func TestHungCommandIsRestarted(t *testing.T) {
 	t.Parallel()
-	begun := filepath.Join(t.TempDir(), "begun")
-	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"sh", "-c", "echo >>" + begun + "; exec sleep 600"}}, newExchange(t).d)
+	startLog := filepath.Join(t.TempDir(), "begun")
+	g, err := New(Config{Name: "vehicle", Groups: []fusion.Number{group}, Record: []string{"sh", "-c", "echo >>" + startLog + "; exec sleep 600"}}, newExchange(t).deps)
 	if err != nil {
 		t.Fatal(err)
 	}
 	g.soundTimeout = 100 * time.Millisecond
-	begin(t, g)
-	until(t, "it is begun a second time", func() bool { b, _ := os.ReadFile(begun); return len(b) > 1 })
+	start(t, g)
+	waitFor(t, "it is begun a second time", func() bool { b, _ := os.ReadFile(startLog); return len(b) > 1 })
 }
 
 // Outgoing sound comes back as incoming sound, as through a cable.
@@ -325,7 +327,7 @@ func TestTrialMeasuresLeadAndTail(t *testing.T) {
 	if last := found[len(found)-1]; last.Name != "way round" || !strings.Contains(last.Value, "heard") || !last.Good {
 		t.Errorf("%+v", found)
 	}
-	until(t, "it is in service again", func() bool { return g.State().Channels[0].Up })
+	waitFor(t, "it is in service again", func() bool { return g.State().Channels[0].Up })
 }
 
 func TestInvertedSquelchIsReported(t *testing.T) {
@@ -354,7 +356,7 @@ func TestInvalidConfigurationsAreReported(t *testing.T) {
 		c := good
 		spoil(&c)
 		if c.Check() == nil {
-			t.Errorf("%s: nothing is found", name)
+			t.Errorf("%s: Check accepts the invalid configuration", name)
 		}
 	}
 }

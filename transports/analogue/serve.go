@@ -26,15 +26,15 @@ var (
 
 // devices holds the open devices of a radio.
 type devices struct {
-	in, out *stream // nil if the radio only receives
-	ports   ports
-	key     key
-	squelch squelch
-	run     func(context.Context)
+	in, out     *stream // out is nil if the radio only receives
+	ports       ports
+	key         key
+	squelch     squelch
+	pollSquelch func(context.Context) // nil unless the squelch needs a goroutine
 
-	broken atomic.Pointer[error] // why the outgoing sound has failed
-	sentAt atomic.Int64          // when the last frame was sent, since Gateway.created
-	raw    [frameOctets]byte
+	playErr atomic.Pointer[error] // why the outgoing sound has failed
+	sentAt  atomic.Int64          // when the last frame was sent, since Gateway.created
+	raw     [frameOctets]byte
 }
 
 // openDevices opens all devices. The key comes first, because an earlier process may have left the
@@ -58,13 +58,13 @@ func (g *Gateway) openDevices(ctx context.Context) (_ *devices, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.squelch, s.run, err = newSquelch(g.cfg, q, &s.ports); err != nil {
+	if s.squelch, s.pollSquelch, err = newSquelch(g.cfg, q, &s.ports); err != nil {
 		return nil, err
 	}
 	if s.in, err = open(ctx, g.cfg.Record, false); err != nil {
 		return nil, fmt.Errorf("record: %w", err)
 	}
-	if !g.cfg.hearsOnly() {
+	if !g.cfg.receiveOnly() {
 		if s.out, err = open(ctx, g.cfg.Play, true); err != nil {
 			return nil, fmt.Errorf("play: %w", err)
 		}
@@ -93,44 +93,44 @@ func (g *Gateway) serve(ctx context.Context) error {
 		return err
 	}
 	ctx, stop := context.WithCancel(ctx)
-	var beside sync.WaitGroup
+	var workers sync.WaitGroup
 	defer func() {
-		g.use(nil)
+		g.setDevices(nil)
 		g.key.Release() // even if everything else has failed
 		stop()
-		beside.Wait()
+		workers.Wait()
 		g.closeDevices(s)
 	}()
-	beside.Go(func() { g.key.Watch(ctx) })
-	if s.run != nil {
-		beside.Go(func() { s.run(ctx) })
+	workers.Go(func() { g.key.Watch(ctx) })
+	if s.pollSquelch != nil {
+		workers.Go(func() { s.pollSquelch(ctx) })
 	}
 	if s.out != nil {
-		beside.Go(func() { g.feedSilence(ctx, s) })
+		workers.Go(func() { g.feedSilence(ctx, s) })
 	}
-	over := context.AfterFunc(ctx, func() { _ = s.in.SetReadDeadline(time.Now()) })
-	defer over()
-	g.use(s)
+	stopInterrupt := context.AfterFunc(ctx, func() { _ = s.in.SetReadDeadline(time.Now()) })
+	defer stopInterrupt()
+	g.setDevices(s)
 	g.noteUp()
 	g.channel.Up(true)
 	return g.listen(ctx, s)
 }
 
-func (g *Gateway) use(s *devices) {
+func (g *Gateway) setDevices(s *devices) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.devices = s
 }
 
-// next reads the next 20 ms of received sound. It returns os.ErrDeadlineExceeded if they don't come within
+// nextFrame reads the next 20 ms of received sound. It returns os.ErrDeadlineExceeded if they don't come within
 // limit.
-func (s *devices) next(ctx context.Context, sound *bufio.Reader, limit time.Duration, pcm *frame) error {
+func (s *devices) nextFrame(ctx context.Context, sound *bufio.Reader, limit time.Duration, pcm *frame) error {
 	_ = s.in.SetReadDeadline(time.Now().Add(limit)) // regular files have no deadline and don't block
-	// The end of ctx sets a deadline too, which this may have replaced.
+	// Check ctx afterwards: cancelling it sets a deadline too, which the line above may have overwritten.
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if why := s.broken.Load(); why != nil {
+	if why := s.playErr.Load(); why != nil {
 		return fmt.Errorf("play: %w", *why)
 	}
 	err := readFrame(sound, pcm)
@@ -140,16 +140,16 @@ func (s *devices) next(ctx context.Context, sound *bufio.Reader, limit time.Dura
 	return err
 }
 
-// listen passes the received sound to the channel until the sound ends. If it only stops, a received signal
-// counts as over, or nobody else could talk on the channel.
+// listen passes the received sound to the channel until the stream ends. If the stream merely stalls, the
+// current signal counts as over, because otherwise nobody else could talk on the channel.
 func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	sound, missed := bufio.NewReaderSize(s.in, frameOctets), 0
 	var raw [frameOctets]byte
 	var pcm frame
-	var before [][frameOctets]byte // frames that may belong to the first syllable
+	var preRoll [][frameOctets]byte // frames that may belong to the first syllable
 	factor, open := gain(g.cfg.ReceiveGain), false
 	for {
-		err := s.next(ctx, sound, g.soundTimeout, &pcm)
+		err := s.nextFrame(ctx, sound, g.soundTimeout, &pcm)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			if open {
 				open = false
@@ -157,7 +157,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 			}
 			missed++
 			// Only a command can hang. A file may be a FIFO without a writer.
-			if missed >= maxMissed && s.in.end != nil && g.channel.State().Sends == "" {
+			if missed >= maxMissed && s.in.stopCommand != nil && g.channel.State().Sends == "" {
 				return errHangs
 			}
 			continue
@@ -167,7 +167,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 		}
 		missed = 0
 		clipped := amplify(pcm[:], factor)
-		heard, err := s.squelch.heard(&pcm)
+		heard, err := s.squelch.detect(&pcm)
 		if err != nil {
 			return fmt.Errorf("squelch: %w", err)
 		}
@@ -178,20 +178,20 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 		switch {
 		case heard && !open:
 			g.channel.Carrier(radio.Call{})
-			for i := range before {
-				g.channel.Speech(before[i][:], 0)
+			for i := range preRoll {
+				g.channel.Speech(preRoll[i][:], 0)
 			}
-			before = before[:0]
+			preRoll = preRoll[:0]
 		case !heard && open:
 			g.channel.Gone()
 		}
 		if open = heard; open {
 			g.channel.Speech(raw[:], 0)
-		} else if n := s.squelch.early(); n > 0 {
-			if len(before) == n {
-				before = append(before[:0], before[1:]...)
+		} else if n := s.squelch.preRollFrames(); n > 0 {
+			if len(preRoll) == n {
+				preRoll = append(preRoll[:0], preRoll[1:]...)
 			}
-			before = append(before, raw)
+			preRoll = append(preRoll, raw)
 		}
 	}
 }
@@ -201,7 +201,7 @@ func (g *Gateway) measure(pcm *frame, clipped int, heard bool) {
 	level := tone.Level(pcm[:])
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.meter.take(level, clipped)
+	g.meter.update(level, clipped)
 	if g.trial != nil {
 		select {
 		case g.trial <- sample{at: time.Now(), level: level, clipped: clipped, heard: heard, tone: tonality(pcm)}:
@@ -236,7 +236,7 @@ func (g *Gateway) write(s *devices, b []byte) {
 	g.dropped++
 	g.mu.Unlock()
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
-		s.broken.Store(&err)
+		s.playErr.Store(&err)
 		_ = s.in.SetReadDeadline(time.Now()) // ends listen
 	}
 }

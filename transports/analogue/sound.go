@@ -25,19 +25,19 @@ type frame = [codec.FrameSamples]int16
 // stream is sound from or to a command or a file. Close ends the command.
 type stream struct {
 	*os.File
-	end func() error
+	stopCommand func() error // nil for a file
 }
 
 func (s *stream) Close() error {
 	err := s.File.Close()
-	if s.end != nil {
-		err = errors.Join(err, s.end())
+	if s.stopCommand != nil {
+		err = errors.Join(err, s.stopCommand())
 	}
 	return err
 }
 
-// open starts a command or opens a file. out says that sound is written to it.
-func open(ctx context.Context, command []string, out bool) (*stream, error) {
+// open starts a command or opens a file.
+func open(ctx context.Context, command []string, forWriting bool) (*stream, error) {
 	if path, ok := strings.CutPrefix(command[0], "file:"); ok && len(command) == 1 {
 		f, err := os.OpenFile(path, os.O_RDWR, 0) // O_RDWR: a FIFO without another end doesn't block
 		if err != nil {
@@ -53,7 +53,7 @@ func open(ctx context.Context, command []string, out bool) (*stream, error) {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.WaitDelay = time.Second
 	ours, theirs := r, w
-	if out {
+	if forWriting {
 		ours, theirs = w, r
 		cmd.Stdin = r
 		shorten(w)
@@ -64,7 +64,7 @@ func open(ctx context.Context, command []string, out bool) (*stream, error) {
 		stop()
 		return nil, errors.Join(fmt.Errorf("%s: %w", command[0], err), ours.Close())
 	}
-	return &stream{File: ours, end: func() error {
+	return &stream{File: ours, stopCommand: func() error {
 		stop()
 		_ = cmd.Wait() // it was killed, so its result doesn't matter
 		return nil
@@ -84,7 +84,7 @@ func readFrame(r *bufio.Reader, pcm *frame) error {
 	return err
 }
 
-// gain converts decibels to a factor in Q12.
+// gain converts decibels to a fixed-point factor with 12 fractional bits (Q12).
 func gain(db float64) int32 { return int32(math.Round(4096 * math.Pow(10, db/20))) }
 
 // amplify applies a gain, and returns how many samples were clipped.

@@ -6,6 +6,7 @@ import (
 )
 
 func TestASoundCardsOffsetIsNoSignal(t *testing.T) {
+	const dcOffset = 330
 	for _, kind := range []string{"level", "voice"} {
 		s, _, err := newSquelch(Config{Level: -40, Hold: 5 * frameTime}, control{kind: kind}, nil)
 		if err != nil {
@@ -14,10 +15,10 @@ func TestASoundCardsOffsetIsNoSignal(t *testing.T) {
 		opens := func(amplitude float64) (open bool) {
 			var pcm frame
 			for i := range pcm {
-				pcm[i] = 330 + int16(amplitude*math.Sin(float64(i)*math.Pi/8))
+				pcm[i] = dcOffset + int16(amplitude*math.Sin(float64(i)*math.Pi/8))
 			}
 			for range 25 {
-				open, _ = s.heard(&pcm) // these squelches never fail
+				open, _ = s.detect(&pcm) // these squelches never fail
 			}
 			return open
 		}

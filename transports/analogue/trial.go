@@ -34,7 +34,7 @@ const (
 var errBusy = errors.New("somebody is heard on the frequency: try when it is free")
 
 // Test implements transports.Tester.
-func (g *Gateway) Test(ctx context.Context, t transports.Trial, say func(string)) ([]transports.Finding, error) {
+func (g *Gateway) Test(ctx context.Context, t transports.Trial, progress func(string)) ([]transports.Finding, error) {
 	samples := make(chan sample, 64)
 	g.mu.Lock()
 	s := g.devices
@@ -52,7 +52,7 @@ func (g *Gateway) Test(ctx context.Context, t transports.Trial, say func(string)
 		g.trial = nil
 		g.mu.Unlock()
 	}()
-	heard, err := g.listenFor(ctx, samples, t.Listen, say)
+	heard, err := g.listenFor(ctx, samples, t.Listen, progress)
 	if err != nil {
 		return nil, err
 	}
@@ -60,12 +60,12 @@ func (g *Gateway) Test(ctx context.Context, t transports.Trial, say func(string)
 	if !t.Transmit {
 		return found, nil
 	}
-	more, err := g.tryTransmitter(ctx, s, samples, say)
+	more, err := g.tryTransmitter(ctx, s, samples, progress)
 	return append(found, more...), err
 }
 
 // listenFor collects samples for a while, and shows the level.
-func (g *Gateway) listenFor(ctx context.Context, samples <-chan sample, d time.Duration, say func(string)) (list []sample, err error) {
+func (g *Gateway) listenFor(ctx context.Context, samples <-chan sample, d time.Duration, progress func(string)) (list []sample, err error) {
 	end := time.After(d)
 	shown := time.Now()
 	for {
@@ -78,14 +78,14 @@ func (g *Gateway) listenFor(ctx context.Context, samples <-chan sample, d time.D
 			list = append(list, x)
 			if x.at.Sub(shown) >= 200*time.Millisecond {
 				shown = x.at
-				say(bar(x))
+				progress(levelBar(x))
 			}
 		}
 	}
 }
 
-// bar is a level meter of one line, from -60 to 0 dBm0.
-func bar(x sample) string {
+// levelBar is a level meter of one line, from -60 to 0 dBm0.
+func levelBar(x sample) string {
 	n := int(max(0, min(x.level+60, 60))) / 2
 	state := "closed"
 	if x.heard {
@@ -116,12 +116,13 @@ func (g *Gateway) judge(list []sample, d time.Duration) []transports.Finding {
 		}
 	}
 	slices.Sort(levels)
-	quiet, loud := levels[len(levels)/10], levels[len(levels)*95/100]
+	quiet, loud := levels[len(levels)/10], levels[len(levels)*95/100] // 10th and 95th percentile
 	return append(found, g.judgeLevel(quiet, loud, clipped), g.judgeSquelch(quiet, loud, float64(open)/float64(len(list))))
 }
 
 func (g *Gateway) judgeLevel(quiet, loud float64, clipped int) transports.Finding {
 	f := transports.Finding{Name: "level in", Value: fmt.Sprintf("%.0f to %.0f dBm0, %d frames clipped", quiet, loud, clipped), Good: true}
+	// The gain is wrong if sound was clipped, or if there was a signal and it is more than 6 dB off.
 	if off := wantLevel - loud; loud > g.cfg.Level && math.Abs(off) > 6 || clipped > 0 {
 		f.Good = false
 		f.Advice = fmt.Sprintf("when that was speech: receive_gain: %.0f", math.Round(g.cfg.ReceiveGain+off))
@@ -129,19 +130,19 @@ func (g *Gateway) judgeLevel(quiet, loud float64, clipped int) transports.Findin
 	return f
 }
 
-func (g *Gateway) judgeSquelch(quiet, loud, open float64) transports.Finding {
-	f := transports.Finding{Name: "squelch", Value: fmt.Sprintf("open %.0f %% of the time", 100*open), Good: true}
-	other := "!" + g.cfg.Squelch
+func (g *Gateway) judgeSquelch(quiet, loud, openShare float64) transports.Finding {
+	f := transports.Finding{Name: "squelch", Value: fmt.Sprintf("open %.0f %% of the time", 100*openShare), Good: true}
+	inverted := "!" + g.cfg.Squelch
 	if rest, ok := strings.CutPrefix(g.cfg.Squelch, "!"); ok {
-		other = rest
+		inverted = rest
 	}
-	byLine := strings.Contains(g.cfg.Squelch, ":")
+	external := strings.Contains(g.cfg.Squelch, ":") // a serial line or rigctld, not the sound
 	switch {
-	case open > 0.95 && loud < g.cfg.Level && byLine:
-		f.Good, f.Advice = false, fmt.Sprintf("open while nothing is heard; if nobody talked, it is the wrong way round: squelch: %q", other)
-	case open < 0.05 && loud > g.cfg.Level+10 && byLine:
-		f.Good, f.Advice = false, fmt.Sprintf("closed while something is heard; if somebody talked, it is the wrong way round: squelch: %q", other)
-	case open > 0.95 && !byLine:
+	case openShare > 0.95 && loud < g.cfg.Level && external:
+		f.Good, f.Advice = false, fmt.Sprintf("open while nothing is heard; if nobody talked, it is the wrong way round: squelch: %q", inverted)
+	case openShare < 0.05 && loud > g.cfg.Level+10 && external:
+		f.Good, f.Advice = false, fmt.Sprintf("closed while something is heard; if somebody talked, it is the wrong way round: squelch: %q", inverted)
+	case openShare > 0.95 && !external:
 		f.Good, f.Advice = false, fmt.Sprintf("always open; if nobody talked, that is noise: level: %.0f", loud+6)
 	}
 	return f
@@ -150,8 +151,8 @@ func (g *Gateway) judgeSquelch(quiet, loud, open float64) transports.Finding {
 // tryTransmitter transmits a tone. If the radio, a second receiver or a cable brings the tone back, it also
 // measures the delays.
 func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan sample,
-	say func(string)) ([]transports.Finding, error) {
-	if g.cfg.hearsOnly() {
+	progress func(string)) ([]transports.Finding, error) {
+	if g.cfg.receiveOnly() {
 		return []transports.Finding{{Name: "transmitter", Value: "none: the radio only hears", Good: true}}, nil
 	}
 	if st := g.channel.State(); st.Sends != "" || st.Heard != "" {
@@ -164,7 +165,7 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan
 		defer g.mu.Unlock()
 		g.channel.Up(g.devices == s) // the devices may be gone
 	}()
-	say("transmits a tone of 1 kHz")
+	progress("transmits a tone of 1 kHz")
 	began := time.Now()
 	if err := g.key.Press(); err != nil {
 		return []transports.Finding{{Name: "transmitter", Value: err.Error(), Advice: "key: is it the right line, and does the radio let itself be keyed by it?"}}, nil
@@ -174,18 +175,18 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan
 	if !found[0].Good {
 		found[0].Advice = "it answers slowly: a line of a serial port keys at once"
 	}
-	came, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, true)
+	firstHeard, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, true)
 	if err != nil {
 		return found, err
 	}
 	stopped := time.Now()
 	_, last, err := g.sendTone(ctx, s, samples, stopped, trialToneTime, false)
-	return append(found, g.judgeDelays(came, last)), err
+	return append(found, g.judgeDelays(firstHeard, last)), err
 }
 
 // sendTone sends the tone, or silence, for a while. It returns when the tone was first and last received,
-// counted from since, or -1 if it wasn't.
-func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sample, since time.Time, d time.Duration,
+// relative to start, or -1 if it wasn't.
+func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sample, start time.Time, d time.Duration,
 	on bool) (first, last time.Duration, err error) {
 	first, last = -1, -1
 	tick := time.NewTicker(frameTime)
@@ -198,7 +199,7 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 			return first, last, ctx.Err()
 		case x := <-samples:
 			if x.tone > 0.5 && x.level > -50 {
-				last = x.at.Sub(since)
+				last = x.at.Sub(start)
 				if first < 0 {
 					first = last
 				}
@@ -218,8 +219,8 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 	return first, last, nil
 }
 
-// judgeDelays checks lead and tail by the tone's delays: first since the key was pressed, last since the tone
-// ended.
+// judgeDelays checks the settings Lead and Tail. first is the time from keying until the tone was heard back,
+// and last is how long it was still heard after it had ended.
 func (g *Gateway) judgeDelays(first, last time.Duration) transports.Finding {
 	f := transports.Finding{Name: "way round", Good: true}
 	if first < 0 {

@@ -18,9 +18,9 @@ type Peer struct {
 }
 
 const (
-	minPacket = 32 // octets; a card with smaller messages carries only texts
-	delay     = 20 * time.Second
-	maxHeld   = 64 // received packets that wait for a reader
+	minPacket    = 32 // octets; a card with smaller messages carries only texts
+	typicalDelay = 20 * time.Second
+	maxHeld      = 64 // received packets that wait for a reader
 	// reofferAfter is the pause before a link that its user has closed is reported again. The peer may not be
 	// enrolled yet.
 	reofferAfter = 10 * time.Second
@@ -48,13 +48,13 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 		for _, l := range b.terminal.updateLinks(card) {
 			up(l)
 		}
-		again := time.NewTimer(reofferAfter)
+		retry := time.NewTimer(reofferAfter)
 		select {
 		case <-ctx.Done():
 		case <-b.terminal.changed:
-		case <-again.C:
+		case <-retry.C:
 		}
-		again.Stop()
+		retry.Stop()
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -64,8 +64,8 @@ func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 // signalChange makes Bearer check what the terminal can do now.
 func (t *Terminal) signalChange() { jobs.Poke(t.changed) }
 
-// updateLinks closes the links of a card that is no longer there, and returns new links for the present one.
-func (t *Terminal) updateLinks(card Card) (begin []*link) {
+// updateLinks closes the links of any other card, and returns new links for this one. The zero Card closes all.
+func (t *Terminal) updateLinks(card Card) (added []*link) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for n, l := range t.links {
@@ -75,7 +75,7 @@ func (t *Terminal) updateLinks(card Card) (begin []*link) {
 		}
 		select {
 		case <-l.Done():
-			if t.cfg.Now().Sub(l.begun) >= reofferAfter {
+			if t.cfg.Now().Sub(l.createdAt) >= reofferAfter {
 				delete(t.links, n)
 			}
 		default:
@@ -88,22 +88,22 @@ func (t *Terminal) updateLinks(card Card) (begin []*link) {
 		if t.links[p.Card] != nil || p.Card == card.Number {
 			continue
 		}
-		l := &link{terminal: t, peer: p, card: card, begun: t.cfg.Now(), Packets: transports.NewPackets(maxHeld)}
+		l := &link{terminal: t, peer: p, card: card, createdAt: t.cfg.Now(), Packets: transports.NewPackets(maxHeld)}
 		if t.links == nil {
 			t.links = make(map[Number]*link)
 		}
 		t.links[p.Card] = l
-		begin = append(begin, l)
+		added = append(added, l)
 	}
-	return begin
+	return added
 }
 
 // link is the link to a peer. It implements transports.ThinLink.
 type link struct {
-	terminal *Terminal
-	peer     Peer
-	card     Card // our card
-	begun    time.Time
+	terminal  *Terminal
+	peer      Peer
+	card      Card // our card
+	createdAt time.Time
 	*transports.Packets
 }
 
@@ -113,7 +113,8 @@ func (l *link) Neighbour() fusion.Site { return l.peer.Site }
 // Profile implements transports.ThinLink.
 func (l *link) Profile() transports.Profile {
 	octets := l.card.Octets(Code)
-	return transports.Profile{Name: "beidou", Rate: max(int64(float64(octets*8)/l.card.Period.Seconds()), 1), Delay: delay, Frame: octets, Lowest: fusion.Routine, Period: l.card.Period}
+	return transports.Profile{Name: "beidou", Rate: max(int64(float64(octets*8)/l.card.Period.Seconds()), 1),
+		Delay: typicalDelay, Frame: octets, Lowest: fusion.Routine, Period: l.card.Period}
 }
 
 // Remote implements transports.ThinLink.
@@ -140,7 +141,7 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 		return transports.ErrNotSent
 	}
 	result := make(chan error, 1)
-	back, err := l.terminal.Send(Message{To: l.peer.Card, Level: level, Packet: append([]byte(nil), packet...),
+	cancelSend, err := l.terminal.Send(Message{To: l.peer.Card, Level: level, Packet: append([]byte(nil), packet...),
 		Done: func(err error) { result <- err }})
 	if err != nil {
 		return errors.Join(transports.ErrNotSent, err)
@@ -148,10 +149,10 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 	select {
 	case err = <-result:
 	case <-ctx.Done():
-		back()
+		cancelSend()
 		err = <-result
 	case <-l.Done():
-		back()
+		cancelSend()
 		<-result
 		return transports.ErrClosed
 	}

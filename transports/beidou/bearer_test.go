@@ -16,12 +16,13 @@ import (
 	"github.com/guantong-net/guantong/transports/contract"
 )
 
-// linked runs a terminal whose peer is the other card, and returns its first link.
-func linked(t *testing.T, device *peer.BeidouTerminal, other beidou.Peer, known time.Time) (transports.ThinLink, *beidou.Terminal) {
+// startLink runs a terminal with one peer, and returns its first link. The clock of its Cards stands still at
+// cardClock, so with the zero time the card may always send.
+func startLink(t *testing.T, device *peer.BeidouTerminal, other beidou.Peer, cardClock time.Time) (transports.ThinLink, *beidou.Terminal) {
 	t.Helper()
-	x := beidou.New(beidou.Config{
+	terminal := beidou.New(beidou.Config{
 		Name: "test", Peers: []beidou.Peer{other},
-		Cards: beidou.NewCards("", func() (string, time.Duration, bool) { return "", 0, false }, func() time.Time { return known }),
+		Cards: beidou.NewCards("", func() (string, time.Duration, bool) { return "", 0, false }, func() time.Time { return cardClock }),
 		Open: func(context.Context) (io.ReadWriteCloser, error) {
 			host, end := net.Pipe()
 			go func() { _ = device.Serve(end) }()
@@ -30,10 +31,10 @@ func linked(t *testing.T, device *peer.BeidouTerminal, other beidou.Peer, known 
 	})
 	ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 	up, ended := make(chan transports.ThinLink, 8), make(chan error, 2)
-	go func() { ended <- x.Run(ctx) }()
-	go func() { ended <- x.Bearer().Run(ctx, func(l transports.ThinLink) { up <- l }) }()
+	go func() { ended <- terminal.Run(ctx) }()
+	go func() { ended <- terminal.Bearer().Run(ctx, func(l transports.ThinLink) { up <- l }) }()
 	t.Cleanup(func() { cancel(); <-ended; <-ended })
-	return <-up, x
+	return <-up, terminal
 }
 
 func TestContract(t *testing.T) {
@@ -41,8 +42,8 @@ func TestContract(t *testing.T) {
 		sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
 		a := sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Period: time.Millisecond, Level: 3, Bits: 628})
 		b := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Period: time.Millisecond, Level: 3, Bits: 628})
-		atA, _ := linked(t, a, beidou.Peer{Site: 2, Card: 4216930}, time.Time{})
-		atB, _ := linked(t, b, beidou.Peer{Site: 1, Card: 242286}, time.Time{})
+		atA, _ := startLink(t, a, beidou.Peer{Site: 2, Card: 4216930}, time.Time{})
+		atB, _ := startLink(t, b, beidou.Peer{Site: 1, Card: 242286}, time.Time{})
 		return atA, atB
 	})
 }
@@ -51,21 +52,22 @@ func TestPacketCanBeTakenBackBeforeItsSlot(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
 		device := sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Period: time.Minute, Level: 3, Bits: 628})
-		l, x := linked(t, device, beidou.Peer{Site: 2, Card: 7}, time.Now())
+		l, terminal := startLink(t, device, beidou.Peer{Site: 2, Card: 7}, time.Now())
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
-		if err := l.SendPacket(ctx, fusion.Routine, []byte("soon stale")); !errors.Is(err, transports.ErrNotSent) || x.Status().Waiting != 0 {
-			t.Errorf("%v, and %+v", err, x.Status())
+		if err := l.SendPacket(ctx, fusion.Routine, []byte("soon stale")); !errors.Is(err, transports.ErrNotSent) || terminal.Status().Waiting != 0 {
+			t.Errorf("%v, and %+v", err, terminal.Status())
 		}
 		if p := l.Profile(); p.Frame != 78 || p.Period != time.Minute || p.Rate != 10 {
 			t.Errorf("%+v", p)
 		}
+		// Removing the card closes the link.
 		device.Change(func(c *peer.BeidouCard) { c.Number = 0; c.Missing = true })
 		time.Sleep(2 * time.Minute)
 		select {
 		case <-l.Done():
 		default:
-			t.Error("the card is out and the link is there")
+			t.Error("the link is still open after the card was removed")
 		}
 	})
 }

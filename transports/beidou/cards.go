@@ -22,26 +22,25 @@ import (
 // machine nothing is known. Cards is safe for concurrent use.
 type Cards struct {
 	file string
-	boot func() (id string, up time.Duration, ok bool)
+	boot func() (id string, uptime time.Duration, ok bool)
 	now  func() time.Time
 
 	mu    sync.Mutex
-	known map[Number]*card
+	known map[Number]*cardTiming
 
-	writing sync.Mutex // held while the file is written
+	fileMu sync.Mutex // held while the file is written
 }
 
-// card is a card that is, or was, in one of our terminals.
-type card struct {
-	holder *Terminal
-	last   time.Time // when it last sent, with a monotonic reading
-	before time.Time // when it sent before that
-	until  time.Time // when it may send again, according to the terminal
+// cardTiming holds the send times of a card that is, or was, in one of our terminals.
+type cardTiming struct {
+	holder       *Terminal
+	lastSent     time.Time // has a monotonic reading
+	previousSent time.Time // restored if the terminal refuses the last message
+	blockedUntil time.Time // when it may send again, according to the terminal
 }
 
-// record is the content of the file: for each card the seconds between the start of the machine and its last
-// message.
-type record struct {
+// cardsFile is the content of the file: for each card, the machine's uptime in seconds at its last message.
+type cardsFile struct {
 	Boot string             `json:"boot"`
 	Sent map[Number]float64 `json:"sent"`
 }
@@ -49,16 +48,16 @@ type record struct {
 // NewCards reads the file of an earlier process. Without a readable file, every card first waits for one
 // period. boot is BootTime, except in tests.
 func NewCards(file string, boot func() (string, time.Duration, bool), now func() time.Time) *Cards {
-	c := &Cards{file: file, boot: boot, now: now, known: make(map[Number]*card)}
+	c := &Cards{file: file, boot: boot, now: now, known: make(map[Number]*cardTiming)}
 	b, err := os.ReadFile(file)
-	var r record
-	id, up, ok := boot()
+	var r cardsFile
+	id, uptime, ok := boot()
 	if err != nil || json.Unmarshal(b, &r) != nil || !ok || r.Boot != id {
 		return c
 	}
 	for n, at := range r.Sent {
-		if ago := up - time.Duration(at*float64(time.Second)); ago >= 0 {
-			c.known[n] = &card{last: now().Add(-ago)}
+		if ago := uptime - time.Duration(at*float64(time.Second)); ago >= 0 {
+			c.known[n] = &cardTiming{lastSent: now().Add(-ago)}
 		}
 	}
 	return c
@@ -66,10 +65,10 @@ func NewCards(file string, boot func() (string, time.Duration, bool), now func()
 
 // BootTime returns an ID of this run of the machine, and how long it has been running, including suspended
 // time. ok is false if the system doesn't report them.
-func BootTime() (id string, up time.Duration, ok bool) {
+func BootTime() (id string, uptime time.Duration, ok bool) {
 	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	text, bad := os.ReadFile("/proc/uptime")
-	if err != nil || bad != nil {
+	text, uptimeErr := os.ReadFile("/proc/uptime")
+	if err != nil || uptimeErr != nil {
 		return "", 0, false
 	}
 	first, _, _ := strings.Cut(string(text), " ")
@@ -78,24 +77,24 @@ func BootTime() (id string, up time.Duration, ok bool) {
 }
 
 // claim records that a card is in a terminal. It returns false if another terminal already has that card.
-func (c *Cards) claim(n Number, by *Terminal) bool {
+func (c *Cards) claim(n Number, terminal *Terminal) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.known[n]
 	if k == nil {
-		k = &card{last: c.now()}
+		k = &cardTiming{lastSent: c.now()}
 		c.known[n] = k
 	}
-	k.holder = cmp.Or(k.holder, by)
-	return k.holder == by
+	k.holder = cmp.Or(k.holder, terminal)
+	return k.holder == terminal
 }
 
 // release gives up the cards of a terminal.
-func (c *Cards) release(by *Terminal) {
+func (c *Cards) release(terminal *Terminal) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, k := range c.known {
-		if k.holder == by {
+		if k.holder == terminal {
 			k.holder = nil
 		}
 	}
@@ -106,9 +105,9 @@ func (c *Cards) next(n Number, period time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.known[n]
-	at := k.last.Add(period)
-	if k.until.After(at) {
-		return k.until
+	at := k.lastSent.Add(period)
+	if k.blockedUntil.After(at) {
+		return k.blockedUntil
 	}
 	return at
 }
@@ -118,7 +117,7 @@ func (c *Cards) next(n Number, period time.Duration) time.Time {
 func (c *Cards) sent(n Number) error {
 	c.mu.Lock()
 	k := c.known[n]
-	k.before, k.last, k.until = k.last, c.now(), time.Time{}
+	k.previousSent, k.lastSent, k.blockedUntil = k.lastSent, c.now(), time.Time{}
 	c.mu.Unlock()
 	return c.save()
 }
@@ -127,24 +126,24 @@ func (c *Cards) sent(n Number) error {
 func (c *Cards) refused(n Number, d time.Duration) error {
 	c.mu.Lock()
 	k := c.known[n]
-	k.last, k.until = k.before, c.now().Add(d)
+	k.lastSent, k.blockedUntil = k.previousSent, c.now().Add(d)
 	c.mu.Unlock()
 	return c.save()
 }
 
 // save writes the file. If that fails, it removes the old one, since no file is better than a wrong one.
 func (c *Cards) save() error {
-	c.writing.Lock()
-	defer c.writing.Unlock()
-	id, up, ok := c.boot()
+	c.fileMu.Lock()
+	defer c.fileMu.Unlock()
+	id, uptime, ok := c.boot()
 	if !ok || c.file == "" {
 		return nil
 	}
-	r := record{Boot: id, Sent: make(map[Number]float64)}
+	r := cardsFile{Boot: id, Sent: make(map[Number]float64)}
 	c.mu.Lock()
 	now := c.now()
 	for n, k := range c.known {
-		r.Sent[n] = (up - now.Sub(k.last)).Seconds()
+		r.Sent[n] = (uptime - now.Sub(k.lastSent)).Seconds()
 	}
 	c.mu.Unlock()
 	b, err := json.Marshal(r)
@@ -154,8 +153,8 @@ func (c *Cards) save() error {
 	if err == nil {
 		return nil
 	}
-	if gone := os.Remove(c.file); gone != nil && !errors.Is(gone, fs.ErrNotExist) {
-		err = errors.Join(err, gone)
+	if removeErr := os.Remove(c.file); removeErr != nil && !errors.Is(removeErr, fs.ErrNotExist) {
+		err = errors.Join(err, removeErr)
 	}
 	return fmt.Errorf("keep when cards sent: %w", err)
 }

@@ -102,19 +102,19 @@ func TestRawTextWithAHalfCharacter(t *testing.T) {
 }
 
 func TestSplitterFindsCompleteSentences(t *testing.T) {
-	const card, icr = "$BDICI,0242286,00242286,0000011,6,60,3,N,0*38", "$CCICR,0,00*68"
-	lines := string(Sentence{"BDTXR", [][]byte{[]byte("1"), []byte("7"), []byte("0"), nil, []byte("a\nb$c")}}.Append(nil))
+	const card, query = "$BDICI,0242286,00242286,0000011,6,60,3,N,0*38", "$CCICR,0,00*68"
+	withLineFeed := string(Sentence{"BDTXR", [][]byte{[]byte("1"), []byte("7"), []byte("0"), nil, []byte("a\nb$c")}}.Append(nil))
 	for name, c := range map[string]struct {
 		in   string
 		want []string
 		bad  int
 	}{
-		"whole":                {card + "\r\n\r\n" + icr + "\r\n", []string{card, icr}, 0},
+		"whole":                {card + "\r\n\r\n" + query + "\r\n", []string{card, query}, 0},
 		"a half one before it": {"$BDTXR,1,42" + card + "\r\n", []string{card}, 1},
 		"a half line before":   {"$BDTXR,1,42\r\n" + card + "\r\n", []string{card}, 1},
 		"a wrong checksum":     {"$BDICI,0242286,00242286,0000011,6,60,3,N,0*39\r\n" + card + "\r\n", []string{card}, 1},
 		"noise":                {"\x00\xff\xfe*\r\n" + card + "\r\n", []string{card}, 1},
-		"a line feed in words": {lines, []string{strings.TrimRight(lines, "\r\n")}, 0},
+		"a line feed in words": {withLineFeed, []string{strings.TrimRight(withLineFeed, "\r\n")}, 0},
 		"a flood":              {strings.Repeat("$BDTXR,", 3000) + "\r\n" + card + "\r\n", []string{card}, 1},
 		"no end":               {card, nil, 0},
 	} {
@@ -128,17 +128,17 @@ func TestSplitterFindsCompleteSentences(t *testing.T) {
 
 func TestRequestsFollowGenerationAndDialect(t *testing.T) {
 	for _, c := range []struct {
-		g    Generation
-		d    Dialect
-		c    Coding
-		want string
+		generation Generation
+		dialect    Dialect
+		coding     Coding
+		want       string
 	}{
 		{2, Dialect{}, Code, "$CCTXA,0247718,1,1,3132333435*70"},
 		{2, Dialect{}, Mixed, "$CCTXA,0247718,1,2,A43132333435*06"},
 		{3, Dialect{}, Code, "$CCTCQ,0247718,2,1,2,3132333435,0*7A"},
 		{3, Dialect{PayloadLast: true, Frequency: 3}, Code, "$CCTCQ,0247718,3,1,2,,3132333435*4B"},
 	} {
-		if got := strings.TrimSpace(string(c.d.request(c.g, 247718, c.c, []byte("12345")).Append(nil))); got != c.want {
+		if got := strings.TrimSpace(string(c.dialect.request(c.generation, 247718, c.coding, []byte("12345")).Append(nil))); got != c.want {
 			t.Errorf("%s, not %s", got, c.want)
 		}
 	}
@@ -168,8 +168,8 @@ func FuzzRead(f *testing.F) {
 		f.Add([]byte(s), "")
 	}
 	f.Add([]byte("BDTXR,1,7,2,,A4B2"), "x")
-	f.Fuzz(func(t *testing.T, b []byte, body string) {
-		if body != "" { // a sentence with a valid checksum
+	f.Fuzz(func(t *testing.T, b []byte, addChecksum string) {
+		if addChecksum != "" { // a sentence with a valid checksum
 			b = fmt.Appendf(nil, "$%s*%02X\r\n", b, checksum(b))
 		}
 		var s Splitter

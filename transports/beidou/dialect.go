@@ -33,28 +33,29 @@ var (
 	codings3 = []Coding{1: Chinese, 2: Code, 3: Mixed, 4: Compressed, 5: Compressed}
 )
 
-// messages holds the layouts of messages from other cards. Of several with the same name the longest comes
-// first.
-var messages = []layout{
+// messageLayouts holds the layouts of messages from other cards. Of several with the same name the longest
+// comes first.
+var messageLayouts = []layout{
+	// name, number of fields; positions of from, to, clock, coding, payload; codings
 	{"BDTXR", 5, 1, absent, 3, 2, 4, codings2},
 	{"BDTCI", 7, 0, 1, 3, 4, 6, codings3},
 	{"BDTCI", 6, 0, 1, 3, 4, 5, codings3}, // without the reserved field
 }
 
-// cards holds the layouts of card information.
-var cards = []struct {
-	name                            string
-	fields                          int
-	number, period, level, enciphed int
-	generation                      Generation
+// cardLayouts holds the layouts of card information.
+var cardLayouts = []struct {
+	name                             string
+	fields                           int
+	number, period, level, encrypted int // field positions
+	generation                       Generation
 }{
 	{"BDICI", 8, 0, 4, 5, 6, 2},
 	{"BDICP", 15, 0, 13, 14, 5, 3},
 }
 
-// The capacities are the bits of a message by the card's level. BDS-2 has other values for encrypted cards.
-// The levels of BDS-3 hold about 43, 114, 323, 498 and 1000 Chinese characters of 14 bits; there level 0 is
-// the highest, too.
+// These tables give a message's size in bits, indexed by the card's level. BDS-2 has other values for
+// encrypted cards. The levels of BDS-3 hold about 43, 114, 323, 498 and 1000 Chinese characters of 14 bits;
+// its level 0 is the same as level 5.
 var (
 	capacity2       = []int{1: 110, 2: 408, 3: 628, 4: 848}
 	capacity2Cipher = []int{1: 140, 2: 360, 3: 580, 4: 1680}
@@ -91,5 +92,5 @@ type Dialect struct {
 	PayloadLast bool   // BDS-3: the repeat field is before the payload instead of after it
 }
 
-// minPeriod is used for a card that reports no period.
-const minPeriod = time.Minute
+// defaultPeriod is used for a card that reports no period.
+const defaultPeriod = time.Minute

@@ -10,34 +10,35 @@ func (s *session) handleReport(x any) {
 	s.status.Heard = now
 	switch x := x.(type) {
 	case Card:
-		s.card(now, x)
+		s.handleCard(now, x)
 	case Beams:
 		s.status.Beams = x
 	case Feedback:
-		switch sends := x.Command == "TXA" || x.Command == "TCQ"; {
-		case sends && s.out != nil:
-			s.answered(x)
-		// It sent a message that it had first refused.
-		case sends && x.Reason == Sent && s.status.Condition.works():
-			s.sent(s.late, s.status.Card)
+		switch aboutSend := x.Command == "TXA" || x.Command == "TCQ"; { // the send commands of BDS-2 and BDS-3
+		case aboutSend && s.inFlight != nil:
+			s.handleFeedback(x)
+			// The terminal sent a message that it had first refused.
+		case aboutSend && x.Reason == Sent && s.status.Condition.works():
+			s.handleSent(s.late, s.status.Card)
 			s.late = nil
 		}
 	case Received:
-		s.received(x)
+		s.handleMessage(x)
 	case Report:
 		if s.cfg.Located != nil {
-			s.todo = append(s.todo, func() { s.cfg.Located(x, x.measured(now)) })
+			s.deferred = append(s.deferred, func() { s.cfg.Located(x, x.measuredAt(now)) })
 		}
 	}
 }
 
-// card handles a report about the card. The caller holds mu.
-func (s *session) card(now time.Time, c Card) {
+// handleCard handles a report about the card. The caller holds mu.
+func (s *session) handleCard(now time.Time, c Card) {
 	if s.cfg.Bits > 0 && c.Number != 0 {
 		c.Bits = s.cfg.Bits
 	}
-	if is := s.status.Card; c.Number == 0 && c.Generation != is.Generation && (is.Number != 0 || is.Generation == 3) {
-		return // a card doesn't answer questions of the other generation
+	// Ignore a "no card" in the other generation's sentence: a card answers only queries of its own.
+	if current := s.status.Card; c.Number == 0 && c.Generation != current.Generation && (current.Number != 0 || current.Generation == 3) {
+		return
 	}
 	if c.Number != s.status.Card.Number {
 		s.cfg.Cards.release(s.Terminal)
@@ -55,18 +56,18 @@ func (s *session) card(now time.Time, c Card) {
 	if s.status.Condition != was {
 		s.log.Info("a Beidou terminal speaks", "condition", string(s.status.Condition), "card", c.Number.String(), "period", c.Period, "bits", c.Bits)
 		if s.status.Condition == Ready {
-			s.ask = now.Add(checkEvery)
+			s.nextCardQuery = now.Add(checkEvery)
 		}
 	}
 	s.signalChange()
 }
 
-// received handles a message. The caller holds mu.
-func (s *session) received(m Received) {
+// handleMessage handles a message. The caller holds mu.
+func (s *session) handleMessage(m Received) {
 	s.status.Received++
 	if m.Coding != Code {
 		if s.cfg.Words != nil {
-			s.todo = append(s.todo, func() { s.cfg.Words(m.From, m.Text()) })
+			s.deferred = append(s.deferred, func() { s.cfg.Words(m.From, m.Text()) })
 		}
 		return
 	}
@@ -77,10 +78,10 @@ func (s *session) received(m Received) {
 	s.status.Strange++
 }
 
-// sent records that the card has sent the next part of a message, or one that this program doesn't know
-// (nil). The caller holds mu.
-func (s *session) sent(q *queued, card Card) {
-	s.note(card) // the period starts now, since the terminal sent before it reported that
+// handleSent records that the card has sent the next part of q. If q is nil, the card has sent a message
+// that this program doesn't know. The caller holds mu.
+func (s *session) handleSent(q *queued, card Card) {
+	s.recordSend(card) // the period starts now, since the terminal sent before it reported that
 	s.status.Sent++
 	s.setCondition(Ready)
 	s.status.Why = Sent
@@ -92,25 +93,25 @@ func (s *session) sent(q *queued, card Card) {
 	}
 }
 
-// answered handles the terminal's answer to the part that it was given. Only a message that can never be sent
-// is dropped. The caller holds mu.
-func (s *session) answered(f Feedback) {
-	q, card := s.out, s.outCard
-	s.out = nil
+// handleFeedback handles the terminal's answer to the part that it was given. Only a message that can never
+// be sent is dropped. The caller holds mu.
+func (s *session) handleFeedback(f Feedback) {
+	q, card := s.inFlight, s.inFlightCard
+	s.inFlight = nil
 	if f.Reason == Sent {
-		s.sent(q, card)
+		s.handleSent(q, card)
 		return
 	}
 	s.status.Refused++
 	s.log.Info("a Beidou terminal did not send", "reason", f.Reason, "wait", f.Wait)
-	if q.unwanted {
+	if q.cancelled {
 		s.done(q, ErrTakenBack)
 	}
 	wait := card.Period
 	switch f.Reason {
 	case PeriodNotOver:
 		if wait = f.Wait + time.Second; card.Generation == 3 { // the terminal reports whole seconds
-			s.late, wait = q, f.Wait+lateFor
+			s.late, wait = q, f.Wait+lateSendWindow
 		}
 	case Garbled:
 		if q.tries++; q.tries < maxGarbled {
@@ -121,21 +122,21 @@ func (s *session) answered(f Feedback) {
 		wait = 0
 	case NoCard:
 		s.setCondition(Cardless)
-		s.ask = s.cfg.Now()
+		s.nextCardQuery = s.cfg.Now()
 	case Inhibited, Silence, NoSignal, LowPower:
 		s.setCondition(Held)
 		s.status.Why = f.Reason
-		if wait = heldFor; f.Reason == NoSignal {
-			wait = noSignalFor
+		if wait = heldPause; f.Reason == NoSignal {
+			wait = noSignalPause
 		}
-	// It may have been sent: the card's period starts, but the message is repeated, after others of its
-	// level.
+	// The outcome is unknown. The card's period starts in case the message was sent, and the message is
+	// repeated after the others of its level in case it wasn't.
 	default:
-		s.note(card)
+		s.recordSend(card)
 		if s.outbox.remove(q) {
 			s.outbox.add(q)
 		}
 		return
 	}
-	s.todo = append(s.todo, func() { s.kept(s.cfg.Cards.refused(card.Number, wait)) })
+	s.deferred = append(s.deferred, func() { s.logSaveError(s.cfg.Cards.refused(card.Number, wait)) })
 }

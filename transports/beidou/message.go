@@ -33,9 +33,9 @@ type Card struct {
 func (c Card) Octets(coding Coding) int {
 	switch coding {
 	case Mixed:
-		return max(c.Bits/8-1, 0)
+		return max(c.Bits/8-1, 0) // less the prefix A4
 	case Chinese:
-		return c.Bits / 14 * 2
+		return c.Bits / 14 * 2 // a character has 14 bits on air, and 2 octets here
 	}
 	return c.Bits / 8
 }
@@ -91,7 +91,7 @@ func Read(s Sentence) (any, error) {
 	return nil, nil
 }
 
-// number reads a numeric field. An empty one counts as 0.
+// number reads field i as a number from 0 to limit. An empty field counts as 0.
 func (s Sentence) number(i, limit int) (int, error) {
 	if i >= len(s.Fields) {
 		return 0, fmt.Errorf("%w: %s has no field %d", ErrField, s.Name, i+1)
@@ -112,21 +112,21 @@ func (s Sentence) card(i int) (Number, error) {
 }
 
 func readCard(s Sentence) (any, error) {
-	for _, l := range cards {
+	for _, l := range cardLayouts {
 		if l.name != s.Name || len(s.Fields) < l.fields {
 			continue
 		}
 		number, err := s.card(l.number)
-		period, bad := s.number(l.period, 24*3600)
-		level, worse := s.number(l.level, 9)
-		if err := errors.Join(err, bad, worse); err != nil {
+		period, periodErr := s.number(l.period, 24*3600)
+		level, levelErr := s.number(l.level, 9)
+		if err := errors.Join(err, periodErr, levelErr); err != nil {
 			return nil, err
 		}
 		c := Card{Number: number, Generation: l.generation, Period: time.Duration(period) * time.Second, Level: level}
-		c.Period = cmp.Or(c.Period, minPeriod)
+		c.Period = cmp.Or(c.Period, defaultPeriod)
 		table := capacity3
 		if l.generation == 2 {
-			if table = capacity2; string(s.Fields[l.enciphed]) == "E" {
+			if table = capacity2; string(s.Fields[l.encrypted]) == "E" {
 				table = capacity2Cipher
 			}
 		}
@@ -138,6 +138,7 @@ func readCard(s Sentence) (any, error) {
 	return nil, fmt.Errorf("%w: %s has %d fields", ErrField, s.Name, len(s.Fields))
 }
 
+// readFeedback reads $BDFKI. In BDS-3 its fields are time, command, success, reason and the seconds to wait.
 func readFeedback(s Sentence) (any, error) {
 	if len(s.Fields) < 4 {
 		return nil, fmt.Errorf("%w: %s has %d fields", ErrField, s.Name, len(s.Fields))
@@ -145,15 +146,15 @@ func readFeedback(s Sentence) (any, error) {
 	if len(s.Fields) == 4 { // some terminals omit the waiting time if there is none
 		s.Fields = append(s.Fields[:4:4], nil)
 	}
-	if c := s.Fields[0]; len(c) == 3 && c[0] >= 'A' {
+	if c := s.Fields[0]; len(c) == 3 && c[0] >= 'A' { // BDS-2 begins with the command's three letters
 		return readFeedback2(s)
 	}
 	code, err := s.number(3, 99)
-	left, bad := s.number(4, 24*3600)
-	if err := errors.Join(err, bad); err != nil {
+	waitSeconds, waitErr := s.number(4, 24*3600)
+	if err := errors.Join(err, waitErr); err != nil {
 		return nil, err
 	}
-	f := Feedback{Command: string(s.Fields[1]), Wait: time.Duration(left) * time.Second}
+	f := Feedback{Command: string(s.Fields[1]), Wait: time.Duration(waitSeconds) * time.Second}
 	if string(s.Fields[2]) != "Y" {
 		f.Reason = Unexplained
 		if r, known := reasons3[code]; known {
@@ -166,18 +167,18 @@ func readFeedback(s Sentence) (any, error) {
 // readFeedback2 reads the feedback of BDS-2: command, success, period set, inhibition, and the waiting time
 // as minutes and seconds.
 func readFeedback2(s Sentence) (any, error) {
-	why, err := s.number(3, 9)
-	wait, bad := s.number(4, 9999)
-	if err := errors.Join(err, bad); err != nil {
+	inhibition, err := s.number(3, 9)
+	wait, waitErr := s.number(4, 9999)
+	if err := errors.Join(err, waitErr); err != nil {
 		return nil, err
 	}
 	f := Feedback{Command: string(s.Fields[0]), Wait: time.Duration(wait/100)*time.Minute + time.Duration(wait%100)*time.Second}
 	if string(s.Fields[1]) == "Y" {
 		return f, nil
 	}
-	f.Reason = reasons2[why]
+	f.Reason = reasons2[inhibition]
 	switch {
-	case f.Reason != Sent:
+	case f.Reason != Sent: // the inhibition field gave the reason
 	case f.Wait > 0:
 		f.Reason = PeriodNotOver
 	default:
@@ -186,7 +187,7 @@ func readFeedback2(s Sentence) (any, error) {
 	return f, nil
 }
 
-// readBeams2 reads the response beam, the difference beam, and the signal strength of ten beams.
+// readBeams2 skips the response beam and the difference beam, and reads the signal strength of ten beams.
 func readBeams2(s Sentence) (any, error) {
 	var out Beams
 	for i := 2; i < len(s.Fields) && i < 12; i++ {
@@ -199,10 +200,11 @@ func readBeams2(s Sentence) (any, error) {
 	return out, nil
 }
 
-// readBeams3 reads two lists: the beams of BDS-2 with three fields each, and those of BDS-3 with four.
+// readBeams3 reads two lists, each preceded by its length: the beams of BDS-2 with three fields each, and
+// those of BDS-3 with four.
 func readBeams3(s Sentence) (any, error) {
 	out := Beams{}
-	for i, size := 1, 3; size <= 4; size++ {
+	for i, fieldsPerBeam := 1, 3; fieldsPerBeam <= 4; fieldsPerBeam++ {
 		n, err := s.number(i, 64)
 		if err != nil {
 			return nil, err
@@ -210,12 +212,12 @@ func readBeams3(s Sentence) (any, error) {
 		i++
 		for range n {
 			id, err := s.number(i, 99)
-			signal, bad := s.number(i+1, 99)
-			if err := errors.Join(err, bad); err != nil {
+			signal, signalErr := s.number(i+1, 99)
+			if err := errors.Join(err, signalErr); err != nil {
 				return nil, err
 			}
 			out = append(out, Beam{id, signal})
-			i += size
+			i += fieldsPerBeam
 		}
 	}
 	return out, nil

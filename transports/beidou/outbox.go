@@ -38,9 +38,9 @@ type queued struct {
 	parts    [][]byte // the parts still to be sent with the present card; nil if not split yet
 	splitFor Card     // the card for which it was split
 	tries    int      // attempts for the first part
-	// unwanted says that the message was taken back while the terminal had it. If the terminal didn't send
+	// cancelled says that the message was taken back while the terminal had it. If the terminal didn't send
 	// it, it isn't repeated.
-	unwanted bool
+	cancelled bool
 }
 
 // outbox holds the waiting messages. In each slot the most urgent goes first, and within a level the oldest.
@@ -81,11 +81,11 @@ func (o *outbox) remove(q *queued) bool {
 }
 
 // evict removes the latest of the least urgent messages to make room for a more urgent one. It returns nil if
-// there is none. The message that the terminal has (out) stays.
-func (o *outbox) evict(level fusion.Precedence, out *queued) *queued {
+// there is none. It never removes inFlight, which the terminal already has.
+func (o *outbox) evict(level fusion.Precedence, inFlight *queued) *queued {
 	for l := fusion.Routine; level.Above(l); l-- {
 		for _, q := range slices.Backward(o.levels[l]) {
-			if q != out {
+			if q != inFlight {
 				o.remove(q)
 				return q
 			}
@@ -94,12 +94,12 @@ func (o *outbox) evict(level fusion.Precedence, out *queued) *queued {
 	return nil
 }
 
-// take removes and returns all messages for which over returns true.
-func (o *outbox) take(over func(*queued) bool) (out []*queued) {
+// removeIf removes and returns all messages that match.
+func (o *outbox) removeIf(match func(*queued) bool) (out []*queued) {
 	for i, l := range o.levels {
 		keep := l[:0]
 		for _, q := range l {
-			if over(q) {
+			if match(q) {
 				out = append(out, q)
 			} else {
 				keep = append(keep, q)

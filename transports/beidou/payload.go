@@ -12,15 +12,22 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
+const (
+	mixedPrefix  = 0xa4 // first octet of a Mixed payload
+	asciiDEL     = 0x7f
+	minLeadOctet = 0x81 // in GB 18030, from here on an octet begins a character of 2 or 4 octets
+	maxParts     = 99   // part numbers have two digits
+)
+
 // readMessage finds the sentence's layout and decodes the payload.
 func readMessage(s Sentence) (any, error) {
-	for _, l := range messages {
+	for _, l := range messageLayouts {
 		if l.name != s.Name || len(s.Fields) < l.fields {
 			continue
 		}
 		from, err := s.card(l.from)
-		coding, bad := s.number(l.coding, len(l.codings)-1)
-		if err := errors.Join(err, bad); err != nil {
+		coding, codingErr := s.number(l.coding, len(l.codings)-1)
+		if err := errors.Join(err, codingErr); err != nil {
 			return nil, err
 		}
 		m := Received{From: from, Coding: l.codings[coding]}
@@ -40,7 +47,7 @@ func payload(c Coding, field []byte) []byte {
 	if out == nil {
 		out = bytes.Clone(field)
 	}
-	if c == Mixed && len(out) > 0 && out[0] == 0xa4 {
+	if c == Mixed && len(out) > 0 && out[0] == mixedPrefix {
 		out = out[1:]
 	}
 	return out
@@ -78,7 +85,7 @@ func (m Received) Text() string {
 		text = shorter
 	}
 	return strings.Map(func(r rune) rune {
-		if r < ' ' && r != '\n' || r == 0x7f {
+		if r < ' ' && r != '\n' || r == asciiDEL {
 			return -1
 		}
 		return r
@@ -92,7 +99,7 @@ var fullWidth = strings.NewReplacer(",", "，", "*", "＊", "$", "＄", "\r", ""
 func encodeText(c Coding, text string) ([]byte, error) {
 	if c == Chinese {
 		text = strings.Map(func(r rune) rune {
-			if r > ' ' && r < 0x7f {
+			if r > ' ' && r < asciiDEL {
 				return r + 0xfee0 // its full-width form
 			}
 			if r == ' ' {
@@ -113,7 +120,7 @@ func cutText(b []byte, room int) int {
 	n := 0
 	for n < len(b) {
 		size := 1
-		if b[n] >= 0x81 {
+		if b[n] >= minLeadOctet {
 			if size = 2; n+1 < len(b) && b[n+1] >= '0' && b[n+1] <= '9' {
 				size = 4
 			}
@@ -126,21 +133,21 @@ func cutText(b []byte, room int) int {
 	return n
 }
 
-// cutWords splits a text into payloads at whole characters. If there are several, each starts with its
+// splitText splits a text into payloads at whole characters. If there are several, each starts with its
 // number.
-func cutWords(c Coding, text string, room int) ([][]byte, error) {
-	words, err := encodeText(c, text)
-	if err != nil || len(words) <= room {
-		return [][]byte{words}, err
+func splitText(c Coding, text string, room int) ([][]byte, error) {
+	encoded, err := encodeText(c, text)
+	if err != nil || len(encoded) <= room {
+		return [][]byte{encoded}, err
 	}
-	const head = 8 // "12/34 "; in full width it has half as many characters
+	const prefixRoom = 8 // "12/34 "; in full width it has half as many characters
 	var parts [][]byte
-	for len(words) > 0 {
-		n := cutText(words, room-head)
-		if n == 0 || len(parts) == 99 {
+	for len(encoded) > 0 {
+		n := cutText(encoded, room-prefixRoom)
+		if n == 0 || len(parts) == maxParts {
 			return nil, ErrTooLarge
 		}
-		parts, words = append(parts, words[:n]), words[n:]
+		parts, encoded = append(parts, encoded[:n]), encoded[n:]
 	}
 	for i, p := range parts {
 		mark := fmt.Sprintf("%d/%d ", i+1, len(parts))
@@ -166,7 +173,7 @@ func (d Dialect) request(g Generation, to Number, c Coding, octets []byte) Sente
 		field = fmt.Sprintf("A4%X", octets)
 	}
 	if g == 2 {
-		// 1: ordinary; 0 is urgent, and has 188 bits only.
+		// Category "1" is an ordinary message. An urgent one ("0") would hold only 188 bits.
 		return NewSentence("CCTXA", to.String(), "1", strconv.Itoa(int(c)-int(Chinese)), field)
 	}
 	frequency := cmp.Or(d.Frequency, 2)

@@ -8,29 +8,30 @@ import (
 	"time"
 )
 
-// readReport reads a position. In $BDDWR the card's number follows the type, in $BDWAA there is a frequency
-// in between. From the time on both are alike.
+// readReport reads a location. In $BDDWR the card's number follows the type; $BDWAA has a frequency in
+// between. Both continue with time, latitude, N or S, longitude, and E or W.
 func readReport(s Sentence) (any, error) {
-	at := 1
+	cardField := 1
 	if s.Name == "BDWAA" {
-		at = 2
+		cardField = 2
 	}
-	if len(s.Fields) < at+6 {
+	if len(s.Fields) < cardField+6 {
 		return nil, fmt.Errorf("%w: %s has %d fields", ErrField, s.Name, len(s.Fields))
 	}
-	card, err := s.card(at)
-	clock, bad := clockOf(string(s.Fields[at+1]))
-	lat, worse := degrees(string(s.Fields[at+2]), string(s.Fields[at+3]), "NS", 90)
-	lon, worst := degrees(string(s.Fields[at+4]), string(s.Fields[at+5]), "EW", 180)
-	if err := errors.Join(err, bad, worse, worst); err != nil {
+	card, err := s.card(cardField)
+	clock, clockErr := clockOf(string(s.Fields[cardField+1]))
+	lat, latErr := degrees(string(s.Fields[cardField+2]), string(s.Fields[cardField+3]), "NS", 90)
+	lon, lonErr := degrees(string(s.Fields[cardField+4]), string(s.Fields[cardField+5]), "EW", 180)
+	if err := errors.Join(err, clockErr, latErr, lonErr); err != nil {
 		return nil, err
 	}
 	r := Report{Card: card, Lat: lat, Lon: lon, Clock: clock}
 	if s.Name == "BDDWR" {
-		if string(s.Fields[0]) == "1" {
+		const typeField, accuracyField = 0, 11
+		if string(s.Fields[typeField]) == "1" { // the terminal's own location
 			r.Card = 0
 		}
-		if r.Accuracy = 20; len(s.Fields) > 11 && string(s.Fields[11]) == "1" {
+		if r.Accuracy = 20; len(s.Fields) > accuracyField && string(s.Fields[accuracyField]) == "1" {
 			r.Accuracy = 100
 		}
 	}
@@ -51,15 +52,15 @@ func clockOf(f string) (time.Duration, error) {
 	return time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(sec)*time.Second + time.Duration((v-float64(whole))*1000)*time.Millisecond, nil
 }
 
-// degrees reads an angle as ddmm.mmmm. With the second of the two directions it is negative.
-func degrees(f, direction, directions string, most float64) (float64, error) {
+// degrees reads an angle as ddmm.mmmm. directions is "NS" or "EW"; its second letter makes the angle negative.
+func degrees(f, direction, directions string, limit float64) (float64, error) {
 	v, err := strconv.ParseFloat(f, 64)
 	if err != nil || !(v >= 0) || len(direction) != 1 || direction[0] != directions[0] && direction[0] != directions[1] {
 		return 0, fmt.Errorf("%w: angle %q %q", ErrField, f, direction)
 	}
 	whole, minutes := math.Trunc(v/100), math.Mod(v, 100)
 	out := whole + minutes/60
-	if minutes >= 60 || out > most {
+	if minutes >= 60 || out > limit {
 		return 0, fmt.Errorf("%w: angle %q", ErrField, f)
 	}
 	if direction[0] == directions[1] {
@@ -68,8 +69,8 @@ func degrees(f, direction, directions string, most float64) (float64, error) {
 	return out, nil
 }
 
-// measured returns when the position was measured: the reported time of day on the date nearest to now.
-func (r Report) measured(now time.Time) time.Time {
+// measuredAt returns when the position was measured: the reported time of day on the date nearest to now.
+func (r Report) measuredAt(now time.Time) time.Time {
 	midnight := now.UTC().Truncate(24 * time.Hour)
 	at := midnight.Add(r.Clock)
 	switch d := at.Sub(now); {

@@ -51,8 +51,8 @@ func checksum(b []byte) (sum byte) {
 // ParseSentence parses a sentence from '$' to its checksum. The result refers to line.
 func ParseSentence(line []byte) (Sentence, error) {
 	line = bytes.TrimRight(line, "\r\n")
-	star := len(line) - 3
-	if star < 6 || line[0] != '$' || line[star] != '*' {
+	star := len(line) - len("*hh")
+	if star < len("$BDTXR") || line[0] != '$' || line[star] != '*' {
 		return Sentence{}, ErrSentence
 	}
 	high, low := hexDigit(line[star+1]), hexDigit(line[star+2])
@@ -84,13 +84,13 @@ func hexDigit(c byte) int {
 // Splitter finds the sentences in the data of a serial port. The data may come in any pieces, and contain
 // fragments, noise and an echo.
 type Splitter struct {
-	line []byte
-	lost bool // the line was too long, so the rest of it is ignored
-	Bad  int  // lines without a sentence, or with something before it
+	line       []byte
+	overflowed bool // the line was too long, so the rest of it is ignored
+	Bad        int  // lines without a sentence, or with something before it
 }
 
-// Feed adds data and calls take with each complete sentence. The sentence is valid only during the call.
-func (s *Splitter) Feed(b []byte, take func(Sentence)) {
+// Feed adds data and calls handle with each complete sentence. The sentence is valid only during the call.
+func (s *Splitter) Feed(b []byte, handle func(Sentence)) {
 	for len(b) > 0 {
 		end := bytes.IndexByte(b, '\n')
 		piece := b
@@ -98,51 +98,50 @@ func (s *Splitter) Feed(b []byte, take func(Sentence)) {
 			piece = b[:end]
 		}
 		b = b[len(piece):]
-		if s.lost = s.lost || len(s.line)+len(piece) > maxSentence; !s.lost {
+		if s.overflowed = s.overflowed || len(s.line)+len(piece) > maxSentence; !s.overflowed {
 			s.line = append(s.line, piece...)
 		}
 		if end < 0 {
 			return
 		}
 		b = b[1:]
-		s.end(take)
+		s.endLine(handle)
 	}
 }
 
-// end handles the end of a line. A line that starts a sentence but doesn't complete it is kept, because a
+// endLine handles the end of a line. A line that starts a sentence but doesn't complete it is kept, because a
 // message may contain line feeds.
-func (s *Splitter) end(take func(Sentence)) {
+func (s *Splitter) endLine(handle func(Sentence)) {
 	line := bytes.TrimRight(s.line, "\r")
-	begun := bytes.IndexByte(line, '$')
-	if !s.lost && begun >= 0 && !closed(line) {
+	dollar := bytes.IndexByte(line, '$')
+	if !s.overflowed && dollar >= 0 && !endsWithChecksum(line) {
 		s.line = append(s.line, '\n')
 		return
 	}
 	from := -1
-	if !s.lost {
-		from = opening(line)
+	if !s.overflowed {
+		from = sentenceStart(line)
 	}
 	if found, err := ParseSentence(line[max(from, 0):]); from >= 0 && err == nil {
-		take(found)
+		handle(found)
 	} else {
 		from = -1
 	}
-	if from != 0 && (s.lost || len(line) > 0) {
+	if from != 0 && (s.overflowed || len(line) > 0) { // a line that is neither empty nor exactly one sentence
 		s.Bad++
 	}
-	s.line, s.lost = s.line[:0], false
+	s.line, s.overflowed = s.line[:0], false
 }
 
-// closed tells whether a line ends with a checksum.
-func closed(line []byte) bool {
+func endsWithChecksum(line []byte) bool {
 	n := len(line)
 	return n > 3 && line[n-3] == '*' && hexDigit(line[n-2]) >= 0 && hexDigit(line[n-1]) >= 0
 }
 
-// opening returns the position of the first '$' from which the checksum is right, or -1. A fragment of
+// sentenceStart returns the position of the first '$' from which the checksum is right, or -1. A fragment of
 // another sentence may precede it.
-func opening(line []byte) int {
-	if !closed(line) {
+func sentenceStart(line []byte) int {
+	if !endsWithChecksum(line) {
 		return -1
 	}
 	n, at := len(line)-3, -1

@@ -8,30 +8,30 @@ import (
 )
 
 const (
-	askEvery     = 5 * time.Second  // until the card has been reported
-	checkEvery   = time.Minute      // to notice a changed card
-	silentFor    = 3 * time.Minute  // after this time without data the port is reopened
-	answerWithin = 15 * time.Second // limit for the answer to a request to send
-	maxGarbled   = 3
-	heldFor      = time.Minute // pause for a card that may not send
-	noSignalFor  = 10 * time.Second
+	askEvery        = 5 * time.Second  // until the card has been reported
+	checkEvery      = time.Minute      // to notice a changed card
+	silenceTimeout  = 3 * time.Minute  // after this time without data the port is reopened
+	feedbackTimeout = 15 * time.Second // limit for the answer to a request to send
+	maxGarbled      = 3
+	heldPause       = time.Minute // pause for a card that may not send
+	noSignalPause   = 10 * time.Second
 	// Time after the period in which the terminal may send a refused message itself.
-	lateFor = 10 * time.Second
+	lateSendWindow = 10 * time.Second
 )
 
 // session is the connection to a plugged-in terminal. One goroutine runs it, another one reads.
 type session struct {
 	*Terminal
-	port  io.ReadWriteCloser
-	heard chan any
-	gone  chan error
+	port    io.ReadWriteCloser
+	reports chan any
+	readErr chan error
 
-	ask     time.Time // when to ask for the card again
-	outCard Card      // the card that has the message out
-	limit   time.Time // until when its answer is awaited
-	late    *queued   // refused because the period wasn't over; the terminal may still send it
-	todo    []func()  // actions that run does without the lock: writing and callbacks
-	failed  error     // the port's error
+	nextCardQuery    time.Time
+	inFlightCard     Card      // the card that is sending inFlight
+	feedbackDeadline time.Time // for inFlight
+	late             *queued   // refused because the period wasn't over; the terminal may still send it
+	deferred         []func()  // actions that run does without the lock: writing and callbacks
+	portErr          error
 }
 
 // read passes the terminal's reports to run.
@@ -41,13 +41,13 @@ func (s *session) read(ctx context.Context) error {
 	for {
 		n, err := s.port.Read(buf)
 		split.Feed(buf[:n], func(x Sentence) {
-			said, bad := Read(x)
-			if bad != nil {
+			report, decodeErr := Read(x)
+			if decodeErr != nil {
 				split.Bad++
 				return
 			}
 			select {
-			case s.heard <- said:
+			case s.reports <- report:
 			case <-ctx.Done():
 			}
 		})
@@ -61,27 +61,27 @@ func (s *session) read(ctx context.Context) error {
 	}
 }
 
-// run asks and sends whatever is due.
+// run is the session's event loop. It returns when ctx ends or the port fails.
 func (s *session) run(ctx context.Context) error {
 	s.mu.Lock()
 	s.setCondition(Mute)
-	s.status.Heard, s.ask = s.cfg.Now(), s.cfg.Now()
+	s.status.Heard, s.nextCardQuery = s.cfg.Now(), s.cfg.Now()
 	s.mu.Unlock()
 	for {
-		next := s.due()
-		s.carryOut()
-		if s.failed != nil {
-			return s.failed
+		next := s.doDueWork()
+		s.runDeferred()
+		if s.portErr != nil {
+			return s.portErr
 		}
 		timer := time.NewTimer(max(next.Sub(s.cfg.Now()), 0))
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case err := <-s.gone:
+		case err := <-s.readErr:
 			return errors.Join(errGone, err)
-		case x := <-s.heard:
+		case x := <-s.reports:
 			s.handleReport(x)
-			s.carryOut()
+			s.runDeferred()
 		case <-s.poke:
 		case <-timer.C:
 		}
@@ -89,21 +89,21 @@ func (s *session) run(ctx context.Context) error {
 	}
 }
 
-func (s *session) carryOut() {
-	for _, f := range s.todo {
+func (s *session) runDeferred() {
+	for _, f := range s.deferred {
 		f()
 	}
-	s.todo = s.todo[:0]
+	s.deferred = s.deferred[:0]
 }
 
-func (s *session) write(x ...Sentence) {
+func (s *session) write(sentences ...Sentence) {
 	var b []byte
-	for _, x := range x {
+	for _, x := range sentences {
 		b = x.Append(b)
 	}
-	s.todo = append(s.todo, func() {
+	s.deferred = append(s.deferred, func() {
 		if _, err := s.port.Write(b); err != nil {
-			s.failed = err
+			s.portErr = err
 		}
 	})
 }
@@ -111,34 +111,34 @@ func (s *session) write(x ...Sentence) {
 // done removes a message and tells its sender, unless that was done before.
 func (s *session) done(q *queued, err error) {
 	if s.outbox.remove(q) {
-		s.todo = append(s.todo, func() { q.done(err) })
+		s.deferred = append(s.deferred, func() { q.done(err) })
 	}
 }
 
-// due does whatever is due and returns when it has to be called again.
-func (s *session) due() (next time.Time) {
+// doDueWork handles timeouts, queries the card and sends. It returns when it has to be called again.
+func (s *session) doDueWork() (next time.Time) {
 	now := s.cfg.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	silent := s.status.Heard.Add(silentFor)
-	if !now.Before(silent) {
-		s.failed = errSilent
+	silenceDeadline := s.status.Heard.Add(silenceTimeout)
+	if !now.Before(silenceDeadline) {
+		s.portErr = errSilent
 		return now
 	}
-	if !now.Before(s.ask) {
+	if !now.Before(s.nextCardQuery) {
 		s.askCard(now)
 	}
-	next = earlier(silent, s.ask)
-	for _, q := range s.outbox.take(func(q *queued) bool {
-		return q != s.out && !q.Expires.IsZero() && now.After(q.Expires)
+	next = earlier(silenceDeadline, s.nextCardQuery)
+	for _, q := range s.outbox.removeIf(func(q *queued) bool {
+		return q != s.inFlight && !q.Expires.IsZero() && now.After(q.Expires)
 	}) {
-		s.todo = append(s.todo, func() { q.done(ErrExpired) })
+		s.deferred = append(s.deferred, func() { q.done(ErrExpired) })
 	}
-	if s.out != nil && now.Before(s.limit) {
-		return earlier(next, s.limit)
+	if s.inFlight != nil && now.Before(s.feedbackDeadline) {
+		return earlier(next, s.feedbackDeadline)
 	}
-	if s.out != nil {
-		s.answered(Feedback{Reason: Unexplained})
+	if s.inFlight != nil {
+		s.handleFeedback(Feedback{Reason: Unexplained})
 		return now
 	}
 	if !s.status.Condition.works() {
@@ -168,17 +168,17 @@ func earlier(a, b time.Time) time.Time {
 // known, it asks in the sentences of both generations.
 func (s *session) askCard(now time.Time) {
 	g, known := s.status.Card.Generation, s.status.Card.Number != 0
-	if s.ask = now.Add(askEvery); s.status.Condition.works() {
-		s.ask = now.Add(checkEvery)
+	if s.nextCardQuery = now.Add(askEvery); s.status.Condition.works() {
+		s.nextCardQuery = now.Add(checkEvery)
 	}
 	if g != 3 || !known {
-		s.write(NewSentence("CCICA", "0", "00"))
+		s.write(NewSentence("CCICA", "0", "00")) // BDS-2: query the card
 	}
 	if g != 2 || !known {
-		s.write(NewSentence("CCICR", "0", "00"))
+		s.write(NewSentence("CCICR", "0", "00")) // BDS-3: query the card
 	}
 	if g == 2 {
-		s.write(NewSentence("CCRMO", "BSI", "2", "0"))
+		s.write(NewSentence("CCRMO", "BSI", "2", "0")) // request the beams
 	}
 }
 
@@ -191,29 +191,29 @@ func (s *session) send(now time.Time) {
 			return
 		}
 	}
-	s.out, s.outCard, s.limit, s.late = q, card, now.Add(answerWithin), nil
+	s.inFlight, s.inFlightCard, s.feedbackDeadline, s.late = q, card, now.Add(feedbackTimeout), nil
 	coding := Code
 	if q.Text != "" {
-		coding = s.cfg.Dialect.words()
+		coding = s.cfg.Dialect.textCoding()
 	}
 	// Before writing: if the process dies in between, the card waits instead of sending too early.
-	s.note(card)
+	s.recordSend(card)
 	s.write(s.cfg.Dialect.request(card.Generation, q.To, coding, q.parts[0]))
 }
 
-// note records that the card sends now.
-func (s *session) note(c Card) {
-	s.todo = append(s.todo, func() { s.kept(s.cfg.Cards.sent(c.Number)) })
+// recordSend records that the card sends now.
+func (s *session) recordSend(c Card) {
+	s.deferred = append(s.deferred, func() { s.logSaveError(s.cfg.Cards.sent(c.Number)) })
 }
 
-func (s *session) kept(err error) {
+func (s *session) logSaveError(err error) {
 	if err != nil {
 		s.log.Warn("a restart will make the Beidou card wait", "error", err)
 	}
 }
 
-// words returns the coding of texts for people.
-func (d Dialect) words() Coding {
+// textCoding returns the coding of texts for people.
+func (d Dialect) textCoding() Coding {
 	if d.Text == 0 {
 		return Mixed
 	}
@@ -224,8 +224,8 @@ func (d Dialect) words() Coding {
 func (s *session) split(q *queued, card Card) (err error) {
 	q.splitFor = card
 	if q.Text != "" {
-		coding := s.cfg.Dialect.words()
-		q.parts, err = cutWords(coding, q.Text, card.Octets(coding))
+		coding := s.cfg.Dialect.textCoding()
+		q.parts, err = splitText(coding, q.Text, card.Octets(coding))
 		return err
 	}
 	if len(q.Packet) > card.Octets(Code) || len(q.Packet) == 0 {

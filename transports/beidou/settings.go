@@ -29,6 +29,7 @@ type peerSettings struct {
 // the site's other terminals.
 func (s Settings) Check(here fusion.Site, cards map[Number]bool) (err error) {
 	for _, p := range s.Peers {
+		// A peer needs a unique card, and either a unit or another valid site, but not both.
 		if p.Card == 0 || cards[p.Card] || (p.Site == 0) == (p.Unit == 0) || p.Site == here || p.Site > fusion.MaxSite {
 			err = errors.Join(err, fmt.Errorf("peer with card %s: a card of its own, and another site or a unit that is a field terminal", p.Card))
 		}

@@ -8,13 +8,15 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// whys maps a reason to the fault and its explanation for people.
-var whys = map[Reason][2]string{
+// heldFaults maps a reason to the fault and its explanation for people.
+var heldFaults = map[Reason][2]string{
 	Inhibited: {transports.FaultTransmitter, "the system has told this card to be silent (发射抑制)"},
 	Silence:   {transports.FaultTransmitter, "the terminal is set to radio silence (无线电静默)"},
 	NoSignal:  {transports.FaultNoSignal, "no beam is locked: the terminal needs a free view to the south"},
 	LowPower:  {transports.FaultTransmitter, "the terminal's battery is too low to send"},
 }
+
+const unknownBars = -1 // see transports.GatewayState.Bars
 
 var _ transports.Gateway = (*Terminal)(nil)
 
@@ -24,7 +26,10 @@ func (t *Terminal) Name() string { return t.cfg.Name }
 // State implements transports.Gateway.
 func (t *Terminal) State() transports.GatewayState {
 	s := t.Status()
-	out := transports.GatewayState{Name: s.Name, Kind: "beidou", Port: t.cfg.Port, Up: s.Condition == Ready, Since: s.Since, Bars: -1, Bad: map[string]uint64{"sentences": s.Bad, "strange_cards": s.Strange, "refused": s.Refused}}
+	out := transports.GatewayState{
+		Name: s.Name, Kind: "beidou", Port: t.cfg.Port, Up: s.Condition == Ready, Since: s.Since, Bars: unknownBars,
+		Bad: map[string]uint64{"sentences": s.Bad, "strange_cards": s.Strange, "refused": s.Refused},
+	}
 	if s.Card.Number != 0 {
 		out.Device = fmt.Sprintf("BDS-%d", s.Card.Generation)
 		out.Facts = []transports.Fact{
@@ -43,7 +48,7 @@ func (t *Terminal) State() transports.GatewayState {
 	}
 	if s.Beams != nil {
 		out.Signal, out.Bars = fmt.Sprintf("beam %d: %d", best.ID, best.Signal), min(best.Signal, 5)
-		if s.Card.Generation == 3 {
+		if s.Card.Generation == 3 { // one bar for every 4 dB above 32 dBHz
 			out.Signal, out.Bars = fmt.Sprintf("beam %d: %d dBHz", best.ID, best.Signal), max(0, min((best.Signal-32)/4, 5))
 		}
 	}
@@ -57,7 +62,7 @@ func (t *Terminal) State() transports.GatewayState {
 	case Doubled:
 		out.Fault, out.Why = transports.FaultDoubled, "another terminal here has a card of the number "+s.Card.Number.String()
 	case Held:
-		out.Fault, out.Why = whys[s.Why][0], whys[s.Why][1]
+		out.Fault, out.Why = heldFaults[s.Why][0], heldFaults[s.Why][1]
 	}
 	return out
 }

@@ -24,8 +24,8 @@ type Config struct {
 	Cards   *Cards // shared by all terminals of the machine
 	Now     func() time.Time
 	Log     *slog.Logger
-	// Peers are the cards of our other sites and field terminals. Codes from them are packets of the relay,
-	// and Bearer makes links to them.
+	// Peers are the cards of our other sites and field terminals. Their messages in the coding Code are
+	// packets of the relay, and Bearer makes links to them.
 	Peers []Peer
 	// Words is called for each text, and Located for each position with its time. They must not block. May be
 	// nil.
@@ -62,7 +62,7 @@ type Status struct {
 	Received  uint64
 	Refused   uint64 // messages that the terminal refused to send
 	Bad       uint64 // lines without a valid sentence
-	Strange   uint64 // codes from cards that aren't peers
+	Strange   uint64 // messages in the coding Code from cards that aren't peers
 	Heard     time.Time
 	Since     time.Time // since when it has been ready, or not
 	Fault     string
@@ -74,13 +74,13 @@ type Terminal struct {
 	log  *slog.Logger
 	poke chan struct{}
 
-	mu      sync.Mutex
-	status  Status
-	outbox  outbox
-	out     *queued // the message whose first part the terminal has, without an answer yet
-	stopped bool
-	links   map[Number]*link // links to the peers, while it can send
-	changed chan struct{}    // signals Bearer that the condition has changed
+	mu       sync.Mutex
+	status   Status
+	outbox   outbox
+	inFlight *queued // the message whose first part the terminal has, without an answer yet
+	stopped  bool
+	links    map[Number]*link // links to the peers, while it can send
+	changed  chan struct{}    // signals Bearer that the condition has changed
 }
 
 // New returns a terminal. It accepts messages, but does nothing before Run.
@@ -105,46 +105,46 @@ func (t *Terminal) Status() Status {
 	return s
 }
 
-// Send queues a message; in each slot the most urgent goes first. After an error Done isn't called. back
-// takes the message back, unless the terminal has it already: Done then gets ErrTakenBack. If the queue is
-// full, a less urgent message makes room, and its Done gets ErrFull.
-func (t *Terminal) Send(m Message) (back func(), err error) {
+// Send queues a message; in each slot the most urgent goes first. After an error Done isn't called. Calling
+// cancel removes the message and passes ErrTakenBack to Done, unless the terminal has it already. If the queue
+// is full, a less urgent message makes room, and its Done gets ErrFull.
+func (t *Terminal) Send(m Message) (cancel func(), err error) {
 	q := &queued{Message: m}
-	less, err := t.queue(q)
+	evicted, err := t.enqueue(q)
 	if err != nil {
 		return nil, err
 	}
-	if less != nil {
-		less.done(ErrFull)
+	if evicted != nil {
+		evicted.done(ErrFull)
 	}
 	return func() { t.takeBack(q) }, nil
 }
 
-// queue returns the message that had to make room, or nil.
-func (t *Terminal) queue(q *queued) (less *queued, err error) {
+// enqueue adds a message to the outbox. It returns the message that had to make room, or nil.
+func (t *Terminal) enqueue(q *queued) (evicted *queued, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.stopped {
 		return nil, ErrStopped
 	}
 	if t.outbox.waiting() >= maxWaiting {
-		if less = t.outbox.evict(q.Level, t.out); less == nil {
+		if evicted = t.outbox.evict(q.Level, t.inFlight); evicted == nil {
 			return nil, ErrFull
 		}
 	}
 	t.outbox.add(q)
 	t.wake()
-	return less, nil
+	return evicted, nil
 }
 
 func (t *Terminal) takeBack(q *queued) {
 	t.mu.Lock()
-	there := q != t.out && t.outbox.remove(q)
-	if q == t.out {
-		q.unwanted = true
+	removed := q != t.inFlight && t.outbox.remove(q)
+	if q == t.inFlight {
+		q.cancelled = true
 	}
 	t.mu.Unlock()
-	if there {
+	if removed {
 		q.done(ErrTakenBack)
 	}
 }
@@ -169,20 +169,20 @@ func (t *Terminal) work(ctx context.Context) {
 				wait = reopenAfter
 			}
 		}
-		t.unplugged(ctx, err)
+		t.markUnplugged(ctx, err)
 		jobs.Pause(ctx, wait)
 	}
 }
 
-func (t *Terminal) unplugged(ctx context.Context, err error) {
+func (t *Terminal) markUnplugged(ctx context.Context, err error) {
 	t.mu.Lock()
-	if q := t.out; q != nil && q.unwanted && t.outbox.remove(q) {
-		defer q.done(ErrTakenBack)
+	if q := t.inFlight; q != nil && q.cancelled && t.outbox.remove(q) {
+		defer q.done(ErrTakenBack) // runs after the unlock
 	}
 	defer t.mu.Unlock()
 	was := t.status.Condition
 	t.setCondition(Unplugged)
-	t.status.Condition, t.status.Card, t.status.Beams, t.status.Fault, t.out = Unplugged, Card{}, nil, "", nil
+	t.status.Condition, t.status.Card, t.status.Beams, t.status.Fault, t.inFlight = Unplugged, Card{}, nil, "", nil
 	t.signalChange()
 	if err != nil && ctx.Err() == nil {
 		t.status.Fault = err.Error()
@@ -203,7 +203,7 @@ func (t *Terminal) setCondition(c Condition) {
 func (t *Terminal) finish() {
 	t.mu.Lock()
 	t.stopped = true
-	left := t.outbox.take(func(*queued) bool { return true })
+	left := t.outbox.removeIf(func(*queued) bool { return true })
 	t.mu.Unlock()
 	for _, q := range left {
 		q.done(ErrStopped)
@@ -225,12 +225,12 @@ var (
 // serve runs one session, until the port is closed or fails.
 func (t *Terminal) serve(ctx context.Context, port io.ReadWriteCloser) error {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &session{Terminal: t, port: port, heard: make(chan any, 16), gone: make(chan error, 1)}
-	var closing sync.WaitGroup
-	closing.Go(func() { <-ctx.Done(); _ = port.Close() }) // this ends both a pending read and a blocked write
-	closing.Go(func() { s.gone <- s.read(ctx) })
+	s := &session{Terminal: t, port: port, reports: make(chan any, 16), readErr: make(chan error, 1)}
+	var workers sync.WaitGroup
+	workers.Go(func() { <-ctx.Done(); _ = port.Close() }) // this ends both a pending read and a blocked write
+	workers.Go(func() { s.readErr <- s.read(ctx) })
 	err := s.run(ctx)
 	cancel()
-	closing.Wait()
+	workers.Wait()
 	return err
 }

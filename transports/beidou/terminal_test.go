@@ -26,10 +26,10 @@ type station struct {
 	device *peer.BeidouTerminal
 	stop   func()
 
-	mu    sync.Mutex
-	words []string
-	plug  net.Conn
-	out   bool // unplugged
+	mu        sync.Mutex
+	texts     []string
+	plug      net.Conn
+	unplugged bool
 }
 
 // boot returns a BootTime for a machine that was started an hour before began.
@@ -45,7 +45,7 @@ func newStation(t *testing.T, device *peer.BeidouTerminal, cards *beidou.Cards) 
 		Open: func(context.Context) (io.ReadWriteCloser, error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if s.out {
+			if s.unplugged {
 				return nil, errors.New("no such port")
 			}
 			host, end := net.Pipe()
@@ -53,17 +53,16 @@ func newStation(t *testing.T, device *peer.BeidouTerminal, cards *beidou.Cards) 
 			go func() { _ = device.Serve(end) }()
 			return host, nil
 		},
-		Words: func(_ beidou.Number, w string) { s.mu.Lock(); defer s.mu.Unlock(); s.words = append(s.words, w) },
+		Words: func(_ beidou.Number, w string) { s.mu.Lock(); defer s.mu.Unlock(); s.texts = append(s.texts, w) },
 	})
 	s.stop = leaks.New(t).Run(s.Run)
 	return s
 }
 
-// pull unplugs the device, or plugs it in again.
-func (s *station) pull(out bool) {
+func (s *station) setUnplugged(unplugged bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.out = out; out {
+	if s.unplugged = unplugged; unplugged {
 		_ = s.plug.Close()
 	}
 }
@@ -71,7 +70,7 @@ func (s *station) pull(out bool) {
 func (s *station) got() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Clone(s.words)
+	return slices.Clone(s.texts)
 }
 
 // send sends a text and returns a channel for the result.
@@ -93,15 +92,16 @@ func pair(t *testing.T, sky *peer.BeidouSky, file string) (a, b *station) {
 	return a, b
 }
 
-// kept fails if a card tried to send before its period was over. It returns the number of messages sent.
-func kept(t *testing.T, sky *peer.BeidouSky, period time.Duration) (sent int) {
+// checkPeriod fails if a card tried to send before its period was over. It returns the number of messages sent.
+func checkPeriod(t *testing.T, sky *peer.BeidouSky, period time.Duration) (sent int) {
+	const accepted, periodNotOver = 0, 1 // reason codes of BDS-3
 	t.Helper()
 	last := make(map[uint32]time.Time)
 	for _, x := range sky.Log() {
-		if x.Reason == 1 || x.Reason == 0 && !last[x.From].IsZero() && x.At.Sub(last[x.From]) < period {
+		if x.Reason == periodNotOver || x.Reason == accepted && !last[x.From].IsZero() && x.At.Sub(last[x.From]) < period {
 			t.Errorf("card %d asked to send %s after its last message: %+v", x.From, x.At.Sub(last[x.From]), x)
 		}
-		if x.Reason == 0 {
+		if x.Reason == accepted {
 			last[x.From] = x.At
 			sent++
 		}
@@ -131,7 +131,7 @@ func TestThePeriodIsKeptAndFlashGoesFirst(t *testing.T) {
 		if got := strings.Join(b.got(), " "); got != "堤 逃 药 菜 油 1/2 "+strings.Repeat("水", 34)+" 2/2 "+strings.Repeat("水", 16) {
 			t.Errorf("they came as %s", got)
 		}
-		if n := kept(t, sky, time.Minute); n != 7 {
+		if n := checkPeriod(t, sky, time.Minute); n != 7 {
 			t.Errorf("%d messages", n)
 		}
 		sky.Wait()
@@ -149,7 +149,7 @@ func TestFullQueueAcceptsAMoreUrgentMessage(t *testing.T) {
 			last = a.send(t, 4216930, fusion.Routine, "菜")
 		}
 		if _, err := a.Send(beidou.Message{To: 4216930, Level: fusion.Routine, Text: "油"}); !errors.Is(err, beidou.ErrFull) {
-			t.Error("more was taken than may wait:", err)
+			t.Error("a full queue didn't return ErrFull:", err)
 		}
 		flash := a.send(t, 4216930, fusion.Flash, "堤")
 		if len(last) != 1 || !errors.Is(<-last, beidou.ErrFull) || a.Status().Waiting != 256 {
@@ -169,30 +169,30 @@ func TestARestartKeepsThePeriod(t *testing.T) {
 		sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
 		device := sky.Terminal(peer.BeidouCard{Number: 242286, Generation: 2, Period: time.Minute, Level: 3, Bits: 628})
 		began := time.Now()
-		life := func(file string, boot func() (string, time.Duration, bool), runs time.Duration) {
+		runProcess := func(file string, boot func() (string, time.Duration, bool), duration time.Duration) {
 			s := newStation(t, device, beidou.NewCards(file, boot, time.Now))
 			s.send(t, 1, fusion.Flash, "x")
-			time.Sleep(runs)
+			time.Sleep(duration)
 			s.stop()
 		}
 		file := filepath.Join(t.TempDir(), "cards.json")
-		life(file, boot(began), 70*time.Second) // an unknown card waits first
-		if n := kept(t, sky, time.Minute); n != 1 {
+		runProcess(file, boot(began), 70*time.Second) // an unknown card waits first
+		if n := checkPeriod(t, sky, time.Minute); n != 1 {
 			t.Fatalf("%d messages", n)
 		}
 		// Sent at 60 s, restarted at 70 s: the next message goes at 120 s.
-		life(file, boot(began), 55*time.Second)
-		if n := kept(t, sky, time.Minute); n != 2 {
+		runProcess(file, boot(began), 55*time.Second)
+		if n := checkPeriod(t, sky, time.Minute); n != 2 {
 			t.Errorf("a restart within the period: %d messages", n)
 		}
-		again := func() (string, time.Duration, bool) { return "boot-2", time.Minute, true }
-		life(file, again, 59*time.Second) // after a restart of the machine nothing is known for certain
-		if n := kept(t, sky, time.Minute); n != 2 {
+		rebooted := func() (string, time.Duration, bool) { return "boot-2", time.Minute, true }
+		runProcess(file, rebooted, 59*time.Second) // after a restart of the machine nothing is known for certain
+		if n := checkPeriod(t, sky, time.Minute); n != 2 {
 			t.Errorf("a restart of the machine: %d messages", n)
 		}
-		back := func() (string, time.Duration, bool) { return "boot-2", time.Second, true }
-		life(file, back, 59*time.Second)
-		if n := kept(t, sky, time.Minute); n != 2 {
+		earlierUptime := func() (string, time.Duration, bool) { return "boot-2", time.Second, true }
+		runProcess(file, earlierUptime, 59*time.Second)
+		if n := checkPeriod(t, sky, time.Minute); n != 2 {
 			t.Errorf("a time that goes backwards: %d messages", n)
 		}
 	})
@@ -201,8 +201,8 @@ func TestARestartKeepsThePeriod(t *testing.T) {
 func TestRefusedMessageIsSentLater(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		odd    func(*peer.BeidouCard)
-		better func(*peer.BeidouCard)
+		inject func(*peer.BeidouCard)
+		repair func(*peer.BeidouCard)
 		want   beidou.Condition
 		why    beidou.Reason
 	}{
@@ -216,7 +216,7 @@ func TestRefusedMessageIsSentLater(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				sky := peer.NewBeidouSky(peer.BeidouSkyConfig{})
 				device := sky.Terminal(peer.BeidouCard{Number: 4216930, Generation: 3, Period: time.Minute, Level: 3, Bits: 628})
-				device.Change(c.odd)
+				device.Change(c.inject)
 				s := newStation(t, device, beidou.NewCards("", boot(time.Now()), time.Now))
 				defer s.stop()
 				sent := s.send(t, 4216930, fusion.Flash, "水位上涨")
@@ -224,14 +224,14 @@ func TestRefusedMessageIsSentLater(t *testing.T) {
 				if st := s.Status(); st.Condition != c.want || st.Why != c.why {
 					t.Errorf("it is %s, %d", st.Condition, st.Why)
 				}
-				device.Change(c.better)
+				device.Change(c.repair)
 				time.Sleep(3 * time.Minute)
 				sky.Wait()
 				synctest.Wait()
-				if words := s.got(); len(sent) != 1 || <-sent != nil || len(words) != 1 || words[0] != "水位上涨" {
-					t.Errorf("%q came: %+v", words, s.Status())
+				if texts := s.got(); len(sent) != 1 || <-sent != nil || len(texts) != 1 || texts[0] != "水位上涨" {
+					t.Errorf("%q came: %+v", texts, s.Status())
 				}
-				kept(t, sky, time.Minute)
+				checkPeriod(t, sky, time.Minute)
 			})
 		})
 	}
@@ -309,19 +309,20 @@ func TestDuplicateCardNumberIsRefused(t *testing.T) {
 		if a, b := first.Status().Condition, second.Status().Condition; a != beidou.Ready || b != beidou.Doubled {
 			t.Errorf("they are %s and %s", a, b)
 		}
+		// The second terminal gets the card number when the first is unplugged. The first keeps its queue.
 		for range 2 {
 			first.send(t, 1, fusion.Flash, "x")
 		}
 		time.Sleep(time.Second)
-		first.pull(true)
+		first.setUnplugged(true)
 		time.Sleep(20 * time.Second)
 		if a, b := first.Status().Condition, second.Status().Condition; a != beidou.Unplugged || b != beidou.Ready {
 			t.Errorf("with the first pulled out they are %s and %s", a, b)
 		}
-		second.pull(true)
-		first.pull(false)
+		second.setUnplugged(true)
+		first.setUnplugged(false)
 		time.Sleep(2 * time.Minute)
-		if n := kept(t, sky, time.Minute); n != 2 {
+		if n := checkPeriod(t, sky, time.Minute); n != 2 {
 			t.Errorf("%d messages", n)
 		}
 	})
@@ -339,9 +340,9 @@ func TestMissingFeedbackBlocksNoOtherMessage(t *testing.T) {
 		}
 		time.Sleep(3 * time.Minute)
 		sky.Wait()
-		if words := b.got(); len(words) < 2 || words[0] != "one" || words[1] != "two" {
-			t.Errorf("%q came", words)
+		if texts := b.got(); len(texts) < 2 || texts[0] != "one" || texts[1] != "two" {
+			t.Errorf("%q came", texts)
 		}
-		kept(t, sky, time.Minute)
+		checkPeriod(t, sky, time.Minute)
 	})
 }

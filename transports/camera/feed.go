@@ -19,9 +19,9 @@ type Feed struct {
 // NewFeed makes the feed of a source.
 func NewFeed(s *video.Source) *Feed { return &Feed{source: s} }
 
-// Push passes on the next picture. If its codec isn't the one that viewers were told, Push ends their views
-// as codec_changed and returns false. Then stop the camera; new viewers get the right codec. A Second only
-// returns false.
+// Push passes on the next picture. If its codec isn't the one announced to viewers, Push ends their views as
+// codec_changed and returns false. The caller then stops the camera; new viewers get the right codec. If
+// f.Second is set, Push returns false without ending any view.
 func (f *Feed) Push(c video.Codec, pic frame.Picture) bool {
 	if f.packer == nil || c != f.codec {
 		f.codec, f.packer = c, frame.NewPacker(c)
@@ -30,10 +30,10 @@ func (f *Feed) Push(c video.Codec, pic frame.Picture) bool {
 				f.packer = nil
 				return false
 			}
-			told := info.Codec
+			announced := info.Codec
 			info.Codec = c
 			f.source.Change(info)
-			if told != 0 {
+			if announced != 0 {
 				f.source.Fail("codec_changed")
 				return false
 			}

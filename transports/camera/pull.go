@@ -17,13 +17,15 @@ import (
 
 // Times of a camera that we call.
 const (
-	lookEvery  = time.Minute // how often an unwatched camera is checked
-	againFirst = time.Second // pause after a failure; it doubles with each further one
-	againMost  = time.Minute
-	patience   = 2 // failures in a row before viewers are told
-	// After this long without a key frame the console shows it, since nobody can begin to watch.
-	noKey = 20 * time.Second
+	probeInterval        = time.Minute // how often an unwatched camera is checked
+	minBackoff           = time.Second // pause after a failure; it doubles with each further one
+	maxBackoff           = time.Minute
+	failuresUntilOffline = 2 // failures in a row before viewers are told
+	// After this long without a key frame the console shows a fault, since nobody can begin to watch.
+	keyFrameTimeout = 20 * time.Second
 )
+
+const unknownBars = -1 // see transports.GatewayState.Bars
 
 // Found is what a camera reports about itself.
 type Found struct {
@@ -80,20 +82,20 @@ type Pull struct {
 	wake   chan struct{}
 	second *Second // nil: the camera has only one stream
 
-	mu      sync.Mutex
-	want    bool
-	hangUp  context.CancelFunc // ends the running stream
-	up      bool
-	since   time.Time
-	trouble *Trouble
-	found   Found
-	streams bool
-	key     time.Time // when the last key frame came, or the stream began
-	counts  map[string]uint64
+	mu           sync.Mutex
+	watched      bool
+	hangUp       context.CancelFunc // ends the running stream
+	up           bool
+	since        time.Time
+	trouble      *Trouble
+	found        Found
+	streaming    bool
+	lastKeyFrame time.Time // when the last key frame came, or the stream began
+	counts       map[string]uint64
 }
 
-// NewPull makes a camera's gateway and adds its source to the switch. make returns its Caller.
-func NewPull(cfg PullConfig, sw *video.Switch, make func(*Pull) Caller) (*Pull, error) {
+// NewPull makes a camera's gateway and adds its source to the switch.
+func NewPull(cfg PullConfig, sw *video.Switch, newCaller func(*Pull) Caller) (*Pull, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
@@ -103,7 +105,7 @@ func NewPull(cfg PullConfig, sw *video.Switch, make func(*Pull) Caller) (*Pull, 
 	if p.source, err = sw.Add(cfg.Info, p); err != nil {
 		return nil, err
 	}
-	p.caller = make(p)
+	p.caller = newCaller(p)
 	return p, nil
 }
 
@@ -115,7 +117,7 @@ func (p *Pull) Source() *video.Source { return p.source }
 // Start implements video.Origin.
 func (p *Pull) Start() {
 	p.mu.Lock()
-	p.want = true
+	p.watched = true
 	p.mu.Unlock()
 	jobs.Poke(p.wake)
 }
@@ -124,7 +126,7 @@ func (p *Pull) Start() {
 func (p *Pull) Stop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.want = false
+	p.watched = false
 	if p.second != nil {
 		p.second.Rate(0) // the next viewers report their need again
 	}
@@ -159,50 +161,50 @@ func (p *Pull) Count(reason string, n uint64) {
 func (p *Pull) KeySeen() {
 	now := p.cfg.Now()
 	p.mu.Lock()
-	p.key = now
+	p.lastKeyFrame = now
 	p.mu.Unlock()
 }
 
 // Run implements transports.Gateway.
 func (p *Pull) Run(ctx context.Context) error {
-	defer p.settle(&Trouble{Fault: transports.FaultNoAnswer, Why: "the server is stopping"}, true)
+	defer p.setState(&Trouble{Fault: transports.FaultNoAnswer, Why: "the server is stopping"}, true)
 	if p.second != nil {
 		var small sync.WaitGroup
 		small.Go(func() { p.second.Run(ctx) })
 		defer small.Wait()
 	}
 	for failures := 0; ctx.Err() == nil; {
-		err := p.once(ctx)
+		err := p.streamOrProbe(ctx)
 		if ctx.Err() != nil {
 			break
 		}
-		pause := lookEvery
+		pause := probeInterval
 		if err != nil {
 			failures++
-			pause = min(againFirst<<min(failures-1, 10), againMost)
-			// So that a hundred cameras behind one link don't return at the same moment.
+			pause = min(minBackoff<<min(failures-1, 10), maxBackoff)
+			// Jitter, so that a hundred cameras behind one link don't reconnect at the same moment.
 			pause += rand.N(pause / 4)
 		} else {
 			failures = 0
 		}
-		p.settle(err, failures >= patience || !p.wanted())
+		p.setState(err, failures >= failuresUntilOffline || !p.isWatched())
 		p.sleep(ctx, pause, err == nil)
 	}
 	return nil
 }
 
-func (p *Pull) wanted() bool {
+func (p *Pull) isWatched() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.want
+	return p.watched
 }
 
-// sleep waits for d. A new viewer ends the pause if wakes is set, which it isn't after a failure.
-func (p *Pull) sleep(ctx context.Context, d time.Duration, wakes bool) {
+// sleep waits for d. If it is interruptible, a new viewer ends the pause early.
+func (p *Pull) sleep(ctx context.Context, d time.Duration, interruptible bool) {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	wake := p.wake
-	if !wakes {
+	if !interruptible {
 		wake = nil
 	}
 	select {
@@ -212,17 +214,17 @@ func (p *Pull) sleep(ctx context.Context, d time.Duration, wakes bool) {
 	}
 }
 
-// once receives pictures while somebody watches, or else checks the camera.
-func (p *Pull) once(ctx context.Context) error {
+// streamOrProbe receives pictures while somebody watches, or else checks the camera.
+func (p *Pull) streamOrProbe(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	p.mu.Lock()
-	want := p.want
-	if want {
+	watched := p.watched
+	if watched {
 		p.hangUp = cancel
 	}
 	p.mu.Unlock()
-	if !want {
+	if !watched {
 		found, err := p.caller.Look(ctx)
 		if err == nil {
 			err = p.begin(found, false)
@@ -241,44 +243,44 @@ func (p *Pull) once(ctx context.Context) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.hangUp, p.streams = nil, false
-	if ctx.Err() != nil || errors.Is(err, errRecoded) {
+	p.hangUp, p.streaming = nil, false
+	if ctx.Err() != nil || errors.Is(err, errCodecChanged) {
 		return nil // nobody watches any more
 	}
 	return cmp.Or(err, error(&Trouble{Fault: transports.FaultNoAnswer, Why: "the camera ended the stream"}))
 }
 
-var errRecoded = errors.New("camera: it is coded otherwise than before")
+var errCodecChanged = errors.New("camera: it is coded otherwise than before")
 
 // begin takes what a camera reports about itself. If its codec isn't the one that viewers were told, their
 // views end and they must watch again.
-func (p *Pull) begin(f Found, streams bool) error {
+func (p *Pull) begin(f Found, streaming bool) error {
 	f.Facts = SoundFacts(f.Facts, f.Sound, p.cfg.Ears)
 	p.mu.Lock()
-	p.found, p.streams, p.key = f, streams, p.cfg.Now()
+	p.found, p.streaming, p.lastKeyFrame = f, streaming, p.cfg.Now()
 	p.mu.Unlock()
 	info := p.source.Info()
-	told, powers := info.Codec, info.Powers
+	announced, powers := info.Codec, info.Powers
 	info.Codec, info.Powers = f.Codec, WithSound(info.Powers, f.Sound, p.cfg.Ears)
-	if info.Codec != told || info.Powers != powers {
+	if info.Codec != announced || info.Powers != powers {
 		p.source.Change(info)
 	}
-	p.settle(nil, false) // after the codec, since whoever sees the camera online may watch at once
-	if told == f.Codec {
+	p.setState(nil, false) // after setting the codec: a viewer may join as soon as the camera is online
+	if announced == f.Codec {
 		return nil
 	}
-	if told == 0 || !streams {
+	if announced == 0 || !streaming {
 		return nil
 	}
 	p.mu.Lock()
-	p.want = false
+	p.watched = false
 	p.mu.Unlock()
 	p.source.Fail("codec_changed")
-	return errRecoded
+	return errCodecChanged
 }
 
-// settle records the camera's state. gone says whether to tell viewers of a failure.
-func (p *Pull) settle(err error, gone bool) {
+// setState records whether the camera works. An error takes its source offline only if markOffline is true.
+func (p *Pull) setState(err error, markOffline bool) {
 	now := p.cfg.Now()
 	var t *Trouble
 	if err != nil && !errors.As(err, &t) {
@@ -293,7 +295,7 @@ func (p *Pull) settle(err error, gone bool) {
 	}
 	p.trouble = t
 	p.mu.Unlock()
-	if info := p.source.Info(); info.Online != (err == nil) && (err == nil || gone) {
+	if info := p.source.Info(); info.Online != (err == nil) && (err == nil || markOffline) {
 		info.Online = err == nil
 		p.source.Change(info)
 	}
@@ -308,7 +310,8 @@ func (p *Pull) State() transports.GatewayState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	st := transports.GatewayState{
-		Name: p.cfg.Name, Kind: p.cfg.Kind, Port: p.cfg.Port, Device: p.found.Device, Up: p.up, Since: p.since, Bars: -1, Bad: make(map[string]uint64, len(p.counts)),
+		Name: p.cfg.Name, Kind: p.cfg.Kind, Port: p.cfg.Port, Device: p.found.Device, Up: p.up, Since: p.since,
+		Bars: unknownBars, Bad: make(map[string]uint64, len(p.counts)),
 	}
 	for k, n := range p.counts {
 		st.Bad[k] = n
@@ -320,7 +323,7 @@ func (p *Pull) State() transports.GatewayState {
 	switch {
 	case p.trouble != nil:
 		st.Fault, st.Why = p.trouble.Fault, p.trouble.Error()
-	case p.streams && now.Sub(p.key) > noKey:
+	case p.streaming && now.Sub(p.lastKeyFrame) > keyFrameTimeout:
 		st.Fault, st.Why = transports.FaultNoPictures, "it sends, but no key frame: nobody can begin to watch. Set its key frame interval to 2 s"
 	}
 	return st

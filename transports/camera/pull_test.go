@@ -17,8 +17,8 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// line is a connection to a camera that fails when the test says so.
-type line struct {
+// fakeCaller is a connection to a camera that fails when the test says so.
+type fakeCaller struct {
 	mu    sync.Mutex
 	dead  bool
 	codec video.Codec
@@ -29,7 +29,7 @@ type line struct {
 
 var errDead = errors.New("no route to host")
 
-func (l *line) Look(context.Context) (Found, error) {
+func (l *fakeCaller) Look(context.Context) (Found, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.looks++
@@ -39,7 +39,7 @@ func (l *line) Look(context.Context) (Found, error) {
 	return Found{Codec: l.codec}, nil
 }
 
-func (l *line) Stream(ctx context.Context, begin func(Found) error) error {
+func (l *fakeCaller) Stream(ctx context.Context, begin func(Found) error) error {
 	found, err := l.Look(ctx)
 	if err != nil {
 		return err
@@ -60,7 +60,8 @@ func (l *line) Stream(ctx context.Context, begin func(Found) error) error {
 	}
 }
 
-func (l *line) set(dead bool, codec video.Codec) {
+// set changes the camera's state, and breaks its open connection.
+func (l *fakeCaller) set(dead bool, codec video.Codec) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.dead, l.codec = dead, codec
@@ -70,38 +71,38 @@ func (l *line) set(dead bool, codec video.Codec) {
 	}
 }
 
-func (l *line) counts() (looks, calls int) {
+func (l *fakeCaller) counts() (looks, calls int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.looks, l.calls
 }
 
-// pass advances the time and lets all goroutines do what is due.
-func pass(d time.Duration) {
+// advance advances the time and lets all goroutines do what is due.
+func advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-type eye struct {
+type fakeViewer struct {
 	mu     sync.Mutex
 	ended  []string
 	octets atomic.Int64
 }
 
-func (e *eye) Outlet() video.Outlet         { return e }
-func (e *eye) Begin(video.Info) (int, bool) { return 0, true }
-func (e *eye) Show(int, video.Shown)        {}
-func (e *eye) Deliver(p *video.Packet, _ []video.Target) {
+func (e *fakeViewer) Outlet() video.Outlet         { return e }
+func (e *fakeViewer) Begin(video.Info) (int, bool) { return 0, true }
+func (e *fakeViewer) Show(int, video.Shown)        {}
+func (e *fakeViewer) Deliver(p *video.Packet, _ []video.Target) {
 	e.octets.Add(int64(len(p.Payload)))
 }
-func (e *eye) End(_ int, why string) {
+func (e *fakeViewer) End(_ int, why string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.ended = append(e.ended, why)
 }
 
-// end returns why its views ended, in order.
-func (e *eye) end() string {
+// endReasons returns why its views ended, in order.
+func (e *fakeViewer) endReasons() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return strings.Join(e.ended, ",")
@@ -111,7 +112,7 @@ func (e *eye) end() string {
 // back, and changes its codec.
 func TestACameraIsCalledWhileSomebodyWatches(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		sw, l, id := video.New(video.Deps{}), &line{codec: video.H264}, fusion.ID{1}
+		sw, l, id := video.New(video.Deps{}), &fakeCaller{codec: video.H264}, fusion.ID{1}
 		p, err := NewPull(PullConfig{Name: "dam", Kind: "rtsp", Info: video.Info{ID: id}}, sw, func(*Pull) Caller { return l })
 		if err != nil {
 			t.Fatal(err)
@@ -124,47 +125,47 @@ func TestACameraIsCalledWhileSomebodyWatches(t *testing.T) {
 		defer leaks.New(t).Run(p.Run)()
 		calls := func() int { _, n := l.counts(); return n }
 		looks := func() int { n, _ := l.counts(); return n }
-		expect := func(what string, is bool) {
+		expect := func(what string, ok bool) {
 			t.Helper()
-			if !is {
-				t.Errorf("%s: not so; %d calls, %+v", what, calls(), p.State())
+			if !ok {
+				t.Errorf("expected: %s; got %d calls, %+v", what, calls(), p.State())
 			}
 		}
-		watch := func(e *eye) {
+		watch := func(e *fakeViewer) {
 			t.Helper()
 			if _, err := sw.Watch(id, e); err != nil {
 				t.Fatal(err)
 			}
-			pass(time.Second)
+			advance(time.Second)
 		}
-		pass(time.Second)
+		advance(time.Second)
 		expect("it is there, and nobody has called it", p.State().Up && calls() == 0 && sw.Source(id).Info().Codec == video.H264)
-		e := &eye{}
+		e := &fakeViewer{}
 		watch(e)
 		expect("it is called", calls() == 1)
-		pass(noKey + time.Second)
+		advance(keyFrameTimeout + time.Second)
 		expect("that it sends no key frame is said", p.State().Up && p.State().Fault == transports.FaultNoPictures)
 		p.KeySeen()
 		expect("it has sent one", p.State().Fault == "")
 		l.set(false, video.H264)
-		pass(3 * time.Second)
-		expect("one that breaks off is called again, and nobody is dismissed", calls() == 2 && e.end() == "")
+		advance(3 * time.Second)
+		expect("one that breaks off is called again, and nobody is dismissed", calls() == 2 && e.endReasons() == "")
 		l.set(true, video.H264)
-		pass(10 * time.Second)
-		expect("who watches is told that it is away", e.end() == "offline" && p.State().Fault == transports.FaultNoAnswer)
+		advance(10 * time.Second)
+		expect("who watches is told that it is away", e.endReasons() == "offline" && p.State().Fault == transports.FaultNoAnswer)
 		before := looks()
-		pass(time.Hour)
+		advance(time.Hour)
 		expect("it is tried about once a minute", looks()-before > 40 && looks()-before < 70)
 		l.set(false, video.H264)
-		pass(2 * time.Minute)
+		advance(2 * time.Minute)
 		expect("it is back", p.State().Up && sw.Source(id).Info().Online)
-		again := &eye{}
-		watch(again)
+		secondViewer := &fakeViewer{}
+		watch(secondViewer)
 		l.set(false, video.H265)
-		pass(5 * time.Second)
-		expect("who watches is told that it is coded otherwise", again.end() == "codec_changed" && sw.Source(id).Info().Codec == video.H265)
+		advance(5 * time.Second)
+		expect("who watches is told that it is coded otherwise", secondViewer.endReasons() == "codec_changed" && sw.Source(id).Info().Codec == video.H265)
 		last := calls()
-		pass(time.Minute)
+		advance(time.Minute)
 		expect("nobody calls it in vain", calls() == last)
 	})
 }

@@ -15,44 +15,44 @@ const (
 	LargeLayer = 1
 )
 
-// settles is how long the smaller stream must be needed before it is called. When somebody begins to watch,
-// all layers are needed for a moment.
-const settles = 600 * time.Millisecond
+// startDelay is how long the smaller stream must be needed before it is called. When somebody begins to
+// watch, all layers are needed for a moment.
+const startDelay = 600 * time.Millisecond
 
 // Second is the smaller stream (子码流) of a camera that sends two sizes. It is called while somebody needs it
 // and the larger stream is running.
 type Second struct {
-	call func(context.Context) error
+	stream func(context.Context) error
 
-	mu     sync.Mutex
-	wanted bool
-	beside bool // the larger stream is running
-	turned chan struct{}
+	mu          sync.Mutex
+	wanted      bool
+	mainRunning bool // the larger stream is running
+	changed     chan struct{}
 }
 
-// NewSecond makes a Second. call receives its pictures until ctx ends or something fails. Run calls it, once
-// at a time.
-func NewSecond(call func(ctx context.Context) error) *Second {
-	return &Second{call: call, turned: newWake()}
+// NewSecond makes a Second. The function stream receives its pictures until ctx ends or something fails.
+// Run never calls it concurrently.
+func NewSecond(stream func(ctx context.Context) error) *Second {
+	return &Second{stream: stream, changed: newWake()}
 }
 
 // Rate takes the value of video.Origin.Rate for SmallLayer.
-func (s *Second) Rate(bps uint64) { s.turn(func() { s.wanted = bps > 0 }) }
+func (s *Second) Rate(bps uint64) { s.update(func() { s.wanted = bps > 0 }) }
 
-// Beside says whether the larger stream is running.
-func (s *Second) Beside(is bool) { s.turn(func() { s.beside = is }) }
+// Beside tells s whether the larger stream is running.
+func (s *Second) Beside(running bool) { s.update(func() { s.mainRunning = running }) }
 
-func (s *Second) turn(f func()) {
+func (s *Second) update(f func()) {
 	s.mu.Lock()
 	f()
 	s.mu.Unlock()
-	jobs.Poke(s.turned)
+	jobs.Poke(s.changed)
 }
 
 func (s *Second) needed() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.wanted && s.beside
+	return s.wanted && s.mainRunning
 }
 
 // Run calls the stream and hangs up as needed until ctx ends. After failures the pauses grow like those of a
@@ -60,25 +60,25 @@ func (s *Second) needed() bool {
 func (s *Second) Run(ctx context.Context) {
 	var due <-chan time.Time // when to call; nil: not needed, or running
 	hangUp, done := func() {}, make(chan error, 1)
-	calls, failures := false, 0
+	running, failures := false, 0
 	for {
 		select {
 		case <-ctx.Done():
-			if hangUp(); calls {
+			if hangUp(); running {
 				<-done
 			}
 			return
-		case <-s.turned:
+		case <-s.changed:
 		case <-due:
-			var one context.Context
-			one, hangUp = context.WithCancel(ctx)
-			due, calls = nil, true
-			go func() { done <- s.call(one) }()
+			var callCtx context.Context
+			callCtx, hangUp = context.WithCancel(ctx)
+			due, running = nil, true
+			go func() { done <- s.stream(callCtx) }()
 		case <-done:
 			hangUp()
-			calls = false
+			running = false
 			if s.needed() {
-				due = time.After(min(againFirst<<min(failures, 10), againMost))
+				due = time.After(min(minBackoff<<min(failures, 10), maxBackoff))
 				failures++
 			}
 		}
@@ -86,8 +86,8 @@ func (s *Second) Run(ctx context.Context) {
 		case !needed:
 			hangUp()
 			due, failures = nil, 0
-		case !calls && due == nil:
-			due = time.After(settles)
+		case !running && due == nil:
+			due = time.After(startDelay)
 		}
 	}
 }
@@ -101,7 +101,7 @@ func (p *Pull) Double(small Caller) {
 			p.mu.Unlock()
 			if f.Codec != codec {
 				p.Count("second_coded_otherwise", 1)
-				return errRecoded
+				return errCodecChanged
 			}
 			return nil
 		})

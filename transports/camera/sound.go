@@ -9,8 +9,8 @@ import (
 )
 
 // WithSound returns a source's powers with Sounds set if a microphone with this codec can be heard.
-func WithSound(p video.Power, c sound.Coding, ears *sound.Helper) video.Power {
-	if c.Heard(ears) {
+func WithSound(p video.Power, c sound.Coding, decoder *sound.Helper) video.Power {
+	if c.Heard(decoder) {
 		return p | video.Sounds
 	}
 	return p &^ video.Sounds
@@ -18,11 +18,11 @@ func WithSound(p video.Power, c sound.Coding, ears *sound.Helper) video.Power {
 
 // SoundFacts adds the microphone's codec for the console's gateway page. It marks one that we can't decode,
 // since an operator can change the camera's setting.
-func SoundFacts(facts []transports.Fact, c sound.Coding, ears *sound.Helper) []transports.Fact {
+func SoundFacts(facts []transports.Fact, c sound.Coding, decoder *sound.Helper) []transports.Fact {
 	switch {
 	case c == 0:
 		return facts
-	case !c.Heard(ears):
+	case !c.Heard(decoder):
 		return append(facts, transports.Fact{Name: "sound_unheard", Value: c.String()})
 	}
 	return append(facts, transports.Fact{Name: "sound", Value: c.String()})
