@@ -13,44 +13,45 @@ import (
 	"github.com/guantong-net/guantong/transports/vsat"
 )
 
-// weather describes one direction of the simulated link.
-type weather struct {
-	rate   int64 // bit/s; 0: no limit
-	delay  time.Duration
-	jitter time.Duration
-	queue  time.Duration // of the modem; longer waits are dropped; 0: 500 ms
-	loss   float64
-	twice  float64 // chance that a datagram arrives twice
-	flip   float64 // chance that one of its bits is wrong
+// conditions describes one direction of the simulated link.
+type conditions struct {
+	rate      int64 // bit/s; 0: no limit
+	delay     time.Duration
+	jitter    time.Duration
+	queue     time.Duration // of the modem; longer waits are dropped; 0: 500 ms
+	loss      float64
+	duplicate float64 // chance that a datagram arrives twice
+	corrupt   float64 // chance that one of its bits is wrong
 }
 
-// wire is a link that loses nothing and keeps the order, even if the receiver is slow.
-var wire = weather{}
+// perfectLink is a link that loses nothing and keeps the order, even if the receiver is slow.
+var perfectLink = conditions{}
 
-// air is a simulated network in the bubble's time.
-type air struct {
-	mu    sync.Mutex
-	rand  *rand.Rand
-	seats map[netip.AddrPort]*seat
-	to    map[netip.AddrPort]weather // by receiver
-	free  map[netip.AddrPort]time.Time
-	cut   bool
-	sent  map[netip.AddrPort]*tally // by sender
-	spy   func(from, to netip.AddrPort, b []byte)
+// network is a simulated network that runs in virtual time.
+type network struct {
+	mu           sync.Mutex
+	rand         *rand.Rand
+	sockets      map[netip.AddrPort]*socket
+	conditionsTo map[netip.AddrPort]conditions // by receiver
+	freeAt       map[netip.AddrPort]time.Time
+	cut          bool
+	sent         map[netip.AddrPort]*sendStats // by sender
+	spy          func(from, to netip.AddrPort, b []byte)
 }
 
-// tally counts what a seat has sent.
-type tally struct {
+// sendStats counts what a socket has sent.
+type sendStats struct {
 	first           time.Time
 	packets, octets int
 	dropped         int // in the modem's queue
 	queued          time.Duration
 }
 
-func newAir(t *testing.T, seed uint64) *air {
+func newNetwork(t *testing.T, seed uint64) *network {
 	t.Logf("seed %d", seed)
-	return &air{rand: rand.New(rand.NewPCG(seed, 7)), seats: make(map[netip.AddrPort]*seat), to: make(map[netip.AddrPort]weather),
-		free: make(map[netip.AddrPort]time.Time), sent: make(map[netip.AddrPort]*tally)}
+	return &network{rand: rand.New(rand.NewPCG(seed, 7)), sockets: make(map[netip.AddrPort]*socket),
+		conditionsTo: make(map[netip.AddrPort]conditions), freeAt: make(map[netip.AddrPort]time.Time),
+		sent: make(map[netip.AddrPort]*sendStats)}
 }
 
 type datagram struct {
@@ -58,24 +59,24 @@ type datagram struct {
 	from netip.AddrPort
 }
 
-// seat is a socket on the simulated network.
-type seat struct {
-	air  *air
-	at   netip.AddrPort
-	in   chan datagram
-	done chan struct{}
-	once sync.Once
+// socket is a vsat.Conn on the simulated network.
+type socket struct {
+	network *network
+	address netip.AddrPort
+	in      chan datagram
+	done    chan struct{}
+	once    sync.Once
 }
 
-func (a *air) seat(at string, w weather) *seat {
+func (a *network) newSocket(address string, w conditions) *socket {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := &seat{air: a, at: netip.MustParseAddrPort(at), in: make(chan datagram, 4096), done: make(chan struct{})}
-	a.seats[s.at], a.to[s.at], a.sent[s.at] = s, w, &tally{}
+	s := &socket{network: a, address: netip.MustParseAddrPort(address), in: make(chan datagram, 4096), done: make(chan struct{})}
+	a.sockets[s.address], a.conditionsTo[s.address], a.sent[s.address] = s, w, &sendStats{}
 	return s
 }
 
-func (s *seat) ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error) {
+func (s *socket) ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error) {
 	select {
 	case d := <-s.in:
 		return copy(b, d.data), d.from, nil
@@ -84,20 +85,20 @@ func (s *seat) ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error) {
 	}
 }
 
-func (s *seat) Close() error {
+func (s *socket) Close() error {
 	s.once.Do(func() { close(s.done) })
 	return nil
 }
 
-func (s *seat) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
-	s.air.carry(s.at, to, append([]byte(nil), b...))
+func (s *socket) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
+	s.network.carry(s.address, to, append([]byte(nil), b...))
 	return len(b), nil
 }
 
-// carry delivers a datagram under the present weather.
-func (a *air) carry(from, to netip.AddrPort, data []byte) {
+// carry delivers a datagram under the present conditions.
+func (a *network) carry(from, to netip.AddrPort, data []byte) {
 	a.mu.Lock()
-	if s := a.seats[to]; s != nil && a.to[to] == wire && !a.cut {
+	if s := a.sockets[to]; s != nil && a.conditionsTo[to] == perfectLink && !a.cut {
 		a.mu.Unlock()
 		select {
 		case s.in <- datagram{data, from}:
@@ -106,7 +107,7 @@ func (a *air) carry(from, to netip.AddrPort, data []byte) {
 		return
 	}
 	defer a.mu.Unlock()
-	now, w, size := time.Now(), a.to[to], len(data)+28
+	now, w, size := time.Now(), a.conditionsTo[to], len(data)+28 // with IP and UDP headers
 	if a.spy != nil {
 		a.spy(from, to, data)
 	}
@@ -118,43 +119,43 @@ func (a *air) carry(from, to netip.AddrPort, data []byte) {
 	t.octets += size
 	wait := time.Duration(0)
 	if w.rate > 0 {
-		start := a.free[to]
+		start := a.freeAt[to]
 		if start.Before(now) {
 			start = now
 		}
-		most := w.queue
-		if most == 0 {
-			most = 500 * time.Millisecond
+		maxQueue := w.queue
+		if maxQueue == 0 {
+			maxQueue = 500 * time.Millisecond
 		}
-		if start.Sub(now) > most {
+		if start.Sub(now) > maxQueue {
 			t.dropped++
 			return
 		}
 		t.queued = max(t.queued, start.Sub(now))
-		a.free[to] = start.Add(time.Duration(float64(size*8) / float64(w.rate) * float64(time.Second)))
-		wait = a.free[to].Sub(now)
+		a.freeAt[to] = start.Add(time.Duration(float64(size*8) / float64(w.rate) * float64(time.Second)))
+		wait = a.freeAt[to].Sub(now)
 	}
 	if a.cut || a.rand.Float64() < w.loss {
 		return
 	}
-	if a.rand.Float64() < w.flip {
+	if a.rand.Float64() < w.corrupt {
 		data[a.rand.IntN(len(data))] ^= 1 << a.rand.IntN(8)
 	}
 	for copies := 1; copies > 0; copies-- {
-		if a.rand.Float64() < w.twice && copies < 3 {
+		if a.rand.Float64() < w.duplicate && copies < 3 {
 			copies++
 		}
-		late := wait + w.delay
+		delay := wait + w.delay
 		if w.jitter > 0 {
-			late += time.Duration(a.rand.Int64N(int64(w.jitter)))
+			delay += time.Duration(a.rand.Int64N(int64(w.jitter)))
 		}
-		time.AfterFunc(late, func() { a.land(to, datagram{append([]byte(nil), data...), from}) })
+		time.AfterFunc(delay, func() { a.deliver(to, datagram{append([]byte(nil), data...), from}) })
 	}
 }
 
-func (a *air) land(to netip.AddrPort, d datagram) {
+func (a *network) deliver(to netip.AddrPort, d datagram) {
 	a.mu.Lock()
-	s, cut := a.seats[to], a.cut
+	s, cut := a.sockets[to], a.cut
 	a.mu.Unlock()
 	if s == nil || cut {
 		return
@@ -165,57 +166,57 @@ func (a *air) land(to netip.AddrPort, d datagram) {
 	}
 }
 
-func (a *air) set(to *seat, w weather) {
+func (a *network) set(to *socket, w conditions) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.to[to.at] = w
+	a.conditionsTo[to.address] = w
 }
 
-func (a *air) block(cut bool) {
+func (a *network) block(cut bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.cut = cut
 }
 
-func (a *air) tally(s *seat) tally {
+func (a *network) sendStats(s *socket) sendStats {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return *a.sent[s.at]
+	return *a.sent[s.address]
 }
 
 // geo is a geostationary link with a rate in bit/s.
-func geo(rate int64, loss float64) weather {
-	return weather{rate: rate, delay: 280 * time.Millisecond, jitter: 20 * time.Millisecond, loss: loss}
+func geo(rate int64, loss float64) conditions {
+	return conditions{rate: rate, delay: 280 * time.Millisecond, jitter: 20 * time.Millisecond, loss: loss}
 }
 
 // pair is two sites with a link between them. The first one dialled.
 type pair struct {
-	air    *air
-	seats  [2]*seat
-	sites  [2]*site
-	links  [2]transports.Link
-	upTook time.Duration
+	network       *network
+	sockets       [2]*socket
+	sites         [2]*site
+	links         [2]transports.Link
+	handshakeTime time.Duration
 }
 
-// inBubble connects two sites in virtual time. there is the weather from site 1 to site 2, back the reverse.
-func inBubble(t *testing.T, seed uint64, there, back weather, test func(t *testing.T, p *pair)) {
+// inBubble connects two sites in virtual time. The forward direction is from site 1 to site 2.
+func inBubble(t *testing.T, seed uint64, forward, back conditions, test func(t *testing.T, p *pair)) {
 	bubble.Test(t, func(t *testing.T) {
-		p := &pair{air: newAir(t, seed)}
-		p.seats[0], p.seats[1] = p.air.seat("10.0.0.1:7401", back), p.air.seat("10.0.0.2:7401", there)
-		for i, s := range p.seats {
-			up, down := there.rate, back.rate
+		p := &pair{network: newNetwork(t, seed)}
+		p.sockets[0], p.sockets[1] = p.network.newSocket("10.0.0.1:7401", back), p.network.newSocket("10.0.0.2:7401", forward)
+		for i, s := range p.sockets {
+			up, down := forward.rate, back.rate
 			if i == 1 {
-				up, down = back.rate, there.rate
+				up, down = back.rate, forward.rate
 			}
-			p.sites[i] = openSite(t, []fusionSite{1, 2}[i], newAuthority(t), s, s.at, func(c *vsat.Config) {
+			p.sites[i] = openSite(t, []fusionSite{1, 2}[i], newAuthority(t), s, s.address, func(c *vsat.Config) {
 				c.Up, c.Down, c.Every = up, down, 0
 			})
 		}
 		p.sites[1].enrol(p.sites[0], false)
 		p.sites[0].enrol(p.sites[1], true)
-		p.links[0] = p.sites[0].link(t)
-		p.upTook = time.Since(p.air.tally(p.seats[0]).first)
-		p.links[1] = p.sites[1].link(t)
+		p.links[0] = p.sites[0].awaitLink(t)
+		p.handshakeTime = time.Since(p.network.sendStats(p.sockets[0]).first)
+		p.links[1] = p.sites[1].awaitLink(t)
 		test(t, p)
 		p.sites[0].stop()
 		p.sites[1].stop()
@@ -223,15 +224,15 @@ func inBubble(t *testing.T, seed uint64, there, back weather, test func(t *testi
 }
 
 // watch calls spy for every datagram.
-func (a *air) watch(spy func(from, to netip.AddrPort, b []byte)) {
+func (a *network) watch(spy func(from, to netip.AddrPort, b []byte)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.spy = spy
 }
 
-// tell allows datagrams from an address without a seat.
-func (a *air) tell(at netip.AddrPort) {
+// addSender allows datagrams from an address without a socket.
+func (a *network) addSender(address netip.AddrPort) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.sent[at] = &tally{}
+	a.sent[address] = &sendStats{}
 }

@@ -4,10 +4,10 @@ import "time"
 
 const (
 	tick         = 100 * time.Microsecond // unit of the times in acknowledgements
-	ackEvery     = 75 * time.Millisecond  // shortest time between two
-	liveAckDelay = 500 * time.Millisecond // if only live frames came, for which nobody waits
+	ackEvery     = 75 * time.Millisecond  // shortest time between two acknowledgements
+	liveAckDelay = 500 * time.Millisecond // if only live frames came; their sender doesn't wait for an ack
 	maxAckWait   = 2 * time.Second
-	ackShare     = 50 // acknowledgements take at most this fraction of the return rate
+	ackShare     = 50 // acknowledgements take at most 1/ackShare of the return rate
 	keptSpans    = 256
 	ackRepeats   = 8 // number of acknowledgements that name a packet, so that several in a row may be lost
 )
@@ -21,21 +21,21 @@ type arrivals struct {
 
 	largestAt     time.Time
 	began         time.Time
-	returnRate    int64         // bit/s towards the other end
-	every         time.Duration // between two acknowledgements
+	returnRate    int64 // bit/s towards the other end
+	ackInterval   time.Duration
 	recentLargest [ackRepeats]uint64
 	ackedAt       time.Time
 	dueAt         time.Time // zero if nothing has to be acknowledged
 }
 
-func newArrivals(now time.Time, back int64) arrivals {
-	return arrivals{began: now, returnRate: back, every: ackEvery}
+func newArrivals(now time.Time, returnRate int64) arrivals {
+	return arrivals{began: now, returnRate: returnRate, ackInterval: ackEvery}
 }
 
 // paceAcks sets the time until the next acknowledgement by the size of the last one, so that they take a
 // small share of the return rate.
 func (a *arrivals) paceAcks(octets int) {
-	a.every = min(max(ackEvery, airTime(octets*ackShare, a.returnRate)), maxAckWait)
+	a.ackInterval = min(max(ackEvery, airTime(octets*ackShare, a.returnRate)), maxAckWait)
 }
 
 // expected returns the highest received number plus one.
@@ -98,9 +98,9 @@ func (a *arrivals) add(now time.Time, number uint64, size int) {
 
 // scheduleAck requests an acknowledgement, either soon or later.
 func (a *arrivals) scheduleAck(now time.Time, soon bool) {
-	at := a.ackedAt.Add(a.every)
+	at := a.ackedAt.Add(a.ackInterval)
 	if !soon {
-		at = now.Add(max(liveAckDelay, a.every))
+		at = now.Add(max(liveAckDelay, a.ackInterval))
 	}
 	if at.Before(now) {
 		at = now
@@ -114,7 +114,7 @@ func (a *arrivals) scheduleAck(now time.Time, soon bool) {
 func (a *arrivals) fillAck(now time.Time, out *ack) {
 	// The transmitter may have read the clock before the reader did.
 	out.arrived, out.held = uint64(max(a.largestAt.Sub(a.began), 0)/tick), uint64(max(now.Sub(a.largestAt), 0)/tick)
-	out.interval, out.octets = uint64(a.every/time.Millisecond), a.octets
+	out.interval, out.octets = uint64(a.ackInterval/time.Millisecond), a.octets
 	oldest := a.recentLargest[ackRepeats-1]
 	limit := min(a.count, maxSpans)
 	for out.count = 0; out.count < limit && (out.count == 0 || a.spans[out.count].hi >= oldest); out.count++ {

@@ -39,7 +39,7 @@ type Config struct {
 	Down        int64                    `yaml:"down"`
 	Packet      int                      `yaml:"packet"`  // largest UDP payload in octets; default 1232
 	Silence     time.Duration            `yaml:"silence"` // after this time without a packet a link ends; default 15 s
-	Every       time.Duration            `yaml:"-"`       // between two attempts; default 2 s
+	Every       time.Duration            `yaml:"-"`       // between two attempts to dial; default 2 s
 	Now         func() time.Time         `yaml:"-"`
 	Log         *slog.Logger             `yaml:"-"`
 }
@@ -71,7 +71,7 @@ type Bearer struct {
 	resetAt    time.Time // when a reset was last sent
 	failed     uint64
 	refused    uint64
-	past       Stats // of ended sessions
+	endedStats Stats // of ended sessions
 	running    sync.WaitGroup
 	ctx        context.Context // that of Run; nil before it
 	stopped    chan struct{}   // closed when nothing more is sent
@@ -108,7 +108,7 @@ func random8() (t [8]byte) {
 // Name implements transports.Bearer.
 func (b *Bearer) Name() string { return Name }
 
-// parameters returns this end's parameters for the association with the number local.
+// parameters returns this end's parameters for the session with the given local number.
 func (b *Bearer) parameters(local uint32) parameters {
 	window := uint64(float64(b.cfg.Down) / 8 * windowTime.Seconds())
 	return parameters{window: min(max(window, minWindow), maxWindow), rate: b.cfg.Down, packet: maxPacket,
@@ -146,9 +146,9 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 	stop()
 	<-sent
 	close(b.stopped)
-	if closed := b.conn.Close(); err == nil {
+	if closeErr := b.conn.Close(); err == nil {
 		<-read
-		err = closed
+		err = closeErr
 	}
 	b.running.Wait()
 	if errors.Is(err, net.ErrClosed) {
@@ -211,20 +211,20 @@ func (b *Bearer) receive(packet []byte, from netip.AddrPort) {
 	case len(packet) == resetLength && packet[0] == markReset:
 		for _, s := range b.all() {
 			if s.remote == binary.BigEndian.Uint32(packet[1:]) {
-				s.handleReset(packet[5:])
+				s.handleReset(packet[afterSessionNumber:])
 			}
 		}
 	case len(packet) > 0 && packet[0] == markHello:
 		h, ok := readHello(slices.Clone(packet))
 		if !ok {
-			b.refuse()
+			b.countRefused()
 			return
 		}
 		b.handleHello(h, from, len(packet))
 	}
 }
 
-func (b *Bearer) refuse() {
+func (b *Bearer) countRefused() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.refused++
@@ -234,13 +234,14 @@ func (b *Bearer) refuse() {
 func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if g := b.findHandshake(h, from); g != nil {
+	if hs := b.findHandshake(h, from); hs != nil {
 		select {
-		case g.inbox <- h:
+		case hs.inbox <- h:
 		default: // the other end repeats it
 		}
 		return
 	}
+	// Only a padded initial packet may begin a handshake, and only while the bearer runs.
 	if h.to != 0 || h.kind != kindInitial || size < minHelloSize || b.ctx == nil || b.ctx.Err() != nil {
 		b.refused++
 		return
@@ -250,11 +251,11 @@ func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 	case refused:
 		b.refused++
 	case needsCookie:
-		b.transmit.send(hello{kind: kindCookie, to: h.from, token: b.gate.cookie(from, h.from, 0)}.append(nil), from)
+		b.transmit.send(hello{kind: kindCookie, to: h.from, token: b.gate.cookie(from, h.from, currentSecret)}.append(nil), from)
 	case admitted:
-		g := b.newHandshake(0, from)
-		g.from, g.validated, g.received = h.from, len(h.token) > 0, size
-		b.running.Go(func() { _ = b.runHandshake(g, &h) })
+		hs := b.newHandshake(0, from)
+		hs.from, hs.validated, hs.received = h.from, len(h.token) > 0, size
+		b.running.Go(func() { _ = b.runHandshake(hs, &h) })
 	}
 }
 
@@ -263,9 +264,9 @@ func (b *Bearer) findHandshake(h hello, from netip.AddrPort) *handshake {
 	if h.to != 0 {
 		return b.handshakes[h.to]
 	}
-	for _, g := range b.handshakes {
-		if !g.outgoing() && g.from == h.from && g.to == from {
-			return g
+	for _, hs := range b.handshakes {
+		if !hs.outgoing() && hs.from == h.from && hs.to == from {
+			return hs
 		}
 	}
 	return nil
@@ -274,10 +275,10 @@ func (b *Bearer) findHandshake(h hello, from netip.AddrPort) *handshake {
 // countIncoming counts the incoming handshakes in progress, all of them and those from one address. The
 // caller holds mu.
 func (b *Bearer) countIncoming(from netip.Addr) (all, same int) {
-	for _, g := range b.handshakes {
-		if !g.outgoing() {
+	for _, hs := range b.handshakes {
+		if !hs.outgoing() {
 			all++
-			if g.to.Addr() == from {
+			if hs.to.Addr() == from {
 				same++
 			}
 		}
@@ -292,15 +293,15 @@ func (b *Bearer) newHandshake(want fusion.Site, to netip.AddrPort) *handshake {
 		r := random8()
 		id = binary.BigEndian.Uint32(r[:])
 	}
-	g := &handshake{bearer: b, want: want, to: to, inbox: make(chan hello, 16), tls: &tlsHandshake{local: id}}
-	b.handshakes[id] = g
-	return g
+	hs := &handshake{bearer: b, wantSite: want, to: to, inbox: make(chan hello, 16), tls: &tlsHandshake{local: id}}
+	b.handshakes[id] = hs
+	return hs
 }
 
 // runHandshake performs a handshake and removes it afterwards.
-func (b *Bearer) runHandshake(g *handshake, first *hello) error {
-	local := g.tls.local
-	err := g.run(b.ctx, first)
+func (b *Bearer) runHandshake(hs *handshake, first *hello) error {
+	local := hs.tls.local
+	err := hs.run(b.ctx, first)
 	b.mu.Lock()
 	delete(b.handshakes, local)
 	if err != nil {
@@ -308,7 +309,7 @@ func (b *Bearer) runHandshake(g *handshake, first *hello) error {
 	}
 	b.mu.Unlock()
 	if err != nil && b.ctx.Err() == nil {
-		b.cfg.Log.Debug("a handshake over the satellite failed", "address", g.to, "outgoing", g.outgoing(), "error", err)
+		b.cfg.Log.Debug("a handshake over the satellite failed", "address", hs.to, "outgoing", hs.outgoing(), "error", err)
 	}
 	return err
 }

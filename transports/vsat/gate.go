@@ -16,6 +16,12 @@ const (
 	cookieTime      = 20 * time.Second
 )
 
+// The indexes of handshakeGate.secrets.
+const (
+	currentSecret  = 0
+	previousSecret = 1
+)
+
 // verdict says what happens to a new handshake.
 type verdict uint8
 
@@ -34,37 +40,38 @@ type handshakeGate struct {
 }
 
 func newHandshakeGate(now func() time.Time) *handshakeGate {
-	d := &handshakeGate{now: now, rotatedAt: now()}
-	_, _ = rand.Read(d.secrets[0][:])
-	_, _ = rand.Read(d.secrets[1][:])
-	return d
+	g := &handshakeGate{now: now, rotatedAt: now()}
+	_, _ = rand.Read(g.secrets[currentSecret][:])
+	_, _ = rand.Read(g.secrets[previousSecret][:])
+	return g
 }
 
-// cookie returns the value that proves an address. age 0 uses the present secret, 1 the previous one.
-func (d *handshakeGate) cookie(from netip.AddrPort, number uint32, age int) []byte {
-	m := hmac.New(sha256.New, d.secrets[age][:])
+// cookie returns the value that proves an address. age is currentSecret or previousSecret.
+func (g *handshakeGate) cookie(from netip.AddrPort, number uint32, age int) []byte {
+	m := hmac.New(sha256.New, g.secrets[age][:])
 	at := from.Addr().As16()
 	m.Write(at[:])
 	m.Write(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(nil, from.Port()), number))
 	return m.Sum(nil)[:tokenSize]
 }
 
-func (d *handshakeGate) rotateSecrets() {
-	if now := d.now(); now.Sub(d.rotatedAt) > cookieTime {
-		d.secrets[1], d.rotatedAt = d.secrets[0], now
-		_, _ = rand.Read(d.secrets[0][:])
+func (g *handshakeGate) rotateSecrets() {
+	if now := g.now(); now.Sub(g.rotatedAt) > cookieTime {
+		g.secrets[previousSecret], g.rotatedAt = g.secrets[currentSecret], now
+		_, _ = rand.Read(g.secrets[currentSecret][:])
 	}
 }
 
-// admit decides about the first packet of a handshake. all and same are the handshakes in progress, in total
-// and from this address.
-func (d *handshakeGate) admit(from netip.AddrPort, h hello, all, same int) verdict {
-	d.rotateSecrets()
-	known := len(h.token) > 0 && (hmac.Equal(h.token, d.cookie(from, h.from, 0)) || hmac.Equal(h.token, d.cookie(from, h.from, 1)))
+// admit decides about the first packet of a handshake. Its last two arguments count the handshakes in
+// progress: in total, and from this address.
+func (g *handshakeGate) admit(from netip.AddrPort, h hello, all, fromAddress int) verdict {
+	g.rotateSecrets()
+	validCookie := len(h.token) > 0 && (hmac.Equal(h.token, g.cookie(from, h.from, currentSecret)) ||
+		hmac.Equal(h.token, g.cookie(from, h.from, previousSecret)))
 	switch {
-	case same >= maxPerAddress || all >= maxHandshakes:
+	case fromAddress >= maxPerAddress || all >= maxHandshakes:
 		return refused
-	case known || all < cookieThreshold && len(h.token) == 0:
+	case validCookie || all < cookieThreshold && len(h.token) == 0:
 		return admitted
 	}
 	return needsCookie

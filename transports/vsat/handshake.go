@@ -12,7 +12,7 @@ import (
 
 const (
 	handshakeRetry    = time.Second     // until a packet is repeated
-	maxHandshakeRetry = 2 * time.Second // the same, after a few attempts
+	maxHandshakeRetry = 2 * time.Second // the longest that this pause grows to
 	handshakeTimeout  = 10 * time.Second
 	minAnswerInterval = 200 * time.Millisecond // shortest time between two identical answers
 	// An unproved address gets at most this many times the octets that came from it (RFC 9000 §8.1).
@@ -22,11 +22,11 @@ const (
 // handshake is a handshake in progress.
 type handshake struct {
 	bearer    *Bearer
-	want      fusion.Site // the expected site; 0 accepts any enrolled one
+	wantSite  fusion.Site // the expected site; 0 accepts any enrolled one
 	to        netip.AddrPort
 	inbox     chan hello
 	tls       *tlsHandshake
-	from      uint32 // the number that the other end has chosen
+	from      uint32 // the session number that the other end has chosen
 	received  int    // octets received
 	sent      int
 	validated bool // whether the address is proved
@@ -39,83 +39,83 @@ var (
 )
 
 // run performs the handshake. It registers the resulting session.
-func (g *handshake) run(ctx context.Context, first *hello) error {
+func (hs *handshake) run(ctx context.Context, first *hello) error {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	conf := g.bearer.border.Server()
-	if g.outgoing() {
-		conf = g.bearer.border.Client(g.want)
+	conf := hs.bearer.border.Server()
+	if hs.outgoing() {
+		conf = hs.bearer.border.Client(hs.wantSite)
 	}
-	local := g.tls.local
-	x, err := newTLSHandshake(ctx, conf, g.outgoing(), g.bearer.parameters(local))
+	local := hs.tls.local
+	tlsState, err := newTLSHandshake(ctx, conf, hs.outgoing(), hs.bearer.parameters(local))
 	if err != nil {
 		return err
 	}
-	defer func() { _ = x.conn.Close() }()
-	x.local, x.remote, g.tls = local, g.from, x
+	defer func() { _ = tlsState.conn.Close() }()
+	tlsState.local, tlsState.remote, hs.tls = local, hs.from, tlsState
 	if first != nil {
-		if _, err := x.receive(*first); err != nil {
+		if _, err := tlsState.receive(*first); err != nil {
 			return err
 		}
 	}
-	return g.exchangePackets(ctx)
+	return hs.exchangePackets(ctx)
 }
 
-func (g *handshake) outgoing() bool { return g.want != 0 }
+func (hs *handshake) outgoing() bool { return hs.wantSite != 0 }
 
 // exchangePackets sends and receives until the session is confirmed.
-func (g *handshake) exchangePackets(ctx context.Context) error {
+func (hs *handshake) exchangePackets(ctx context.Context) error {
 	var s *session
 	var confirmed chan struct{}
 	pause := handshakeRetry
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
-	if err := g.sendFlight(true); err != nil {
+	if err := hs.sendFlight(true); err != nil {
 		return err
 	}
 	for {
-		if s == nil && g.tls.done {
+		if s == nil && hs.tls.done {
 			var err error
-			if s, err = g.session(); err != nil {
+			if s, err = hs.session(); err != nil {
 				return err
 			}
 			confirmed = s.confirmed
-			if !g.outgoing() {
-				g.bearer.adopt(s) // the session's packets tell the other end that the handshake is complete
-			} else if err := g.sendFlight(true); err != nil {
+			if !hs.outgoing() {
+				hs.bearer.adopt(s) // the session's packets tell the other end that the handshake is complete
+			} else if err := hs.sendFlight(true); err != nil {
 				return err
 			}
 		}
 		select {
-		case h := <-g.inbox:
-			if err := g.receive(h, s); err != nil {
+		case h := <-hs.inbox:
+			if err := hs.receive(h, s); err != nil {
 				return err
 			}
 		case <-confirmed:
-			if g.outgoing() {
-				g.bearer.adopt(s)
+			if hs.outgoing() {
+				hs.bearer.adopt(s)
 			}
 			return nil
 		case <-timer.C:
 			pause = min(pause*3/2, maxHandshakeRetry)
 			timer.Reset(pause)
-			if g.outgoing() {
-				if err := g.sendFlight(true); err != nil {
+			if hs.outgoing() {
+				if err := hs.sendFlight(true); err != nil {
 					return err
 				}
 			}
 		case <-ctx.Done():
-			return g.timeoutError(s)
+			return hs.timeoutError(s)
 		}
 	}
 }
 
 // timeoutError returns the error for a handshake that timed out.
-func (g *handshake) timeoutError(s *session) error {
+func (hs *handshake) timeoutError(s *session) error {
 	switch {
 	case s == nil:
 		return errTimeout
-	case g.outgoing():
+	case hs.outgoing():
 		s.mu.Lock()
 		s.end(errRefused.Error(), 0)
 		s.mu.Unlock()
@@ -125,77 +125,78 @@ func (g *handshake) timeoutError(s *session) error {
 }
 
 // receive handles a packet of the other end.
-func (g *handshake) receive(h hello, s *session) error {
+func (hs *handshake) receive(h hello, s *session) error {
 	if h.kind == kindCookie {
-		if g.outgoing() && g.tls.remote == 0 && len(h.token) == tokenSize {
-			g.tls.token = append([]byte(nil), h.token...)
-			return g.sendFlight(true)
+		if hs.outgoing() && hs.tls.remote == 0 && len(h.token) == tokenSize {
+			hs.tls.token = append([]byte(nil), h.token...)
+			return hs.sendFlight(true)
 		}
 		return nil
 	}
-	g.received += len(h.head) + len(h.body)
-	g.tls.remote = cmp.Or(g.tls.remote, h.from)
-	if h.from != g.tls.remote {
+	hs.received += len(h.head) + len(h.body)
+	hs.tls.remote = cmp.Or(hs.tls.remote, h.from)
+	if h.from != hs.tls.remote {
 		return nil
 	}
-	before := g.tls.outputSize()
-	news, err := g.tls.receive(h)
+	before := hs.tls.outputSize()
+	hadNewData, err := hs.tls.receive(h)
 	switch {
 	case err != nil:
 		return err
-	case g.tls.outputSize() > before && !g.tls.done:
-		return g.sendFlight(true)
-	case !news && !g.outgoing() && s != nil:
+	case hs.tls.outputSize() > before && !hs.tls.done:
+		return hs.sendFlight(true)
+	case !hadNewData && !hs.outgoing() && s != nil:
 		s.mu.Lock()
-		s.ping = true // it doesn't know yet that the handshake is complete
+		s.ping = true // the other end doesn't know yet that the handshake is complete
 		s.mu.Unlock()
 		s.wake()
-	case !news && !g.outgoing():
-		return g.sendFlight(false)
+	case !hadNewData && !hs.outgoing():
+		return hs.sendFlight(false)
 	}
 	return nil
 }
 
-// sendFlight sends everything that this end has to say. Without must it doesn't repeat it within a short
-// time.
-func (g *handshake) sendFlight(must bool) error {
-	now := g.bearer.now()
-	if !must && now.Sub(g.sentAt) < minAnswerInterval {
+// sendFlight sends all handshake data of this end. Unless force is set, it does nothing within
+// minAnswerInterval of the last flight.
+func (hs *handshake) sendFlight(force bool) error {
+	now := hs.bearer.now()
+	if !force && now.Sub(hs.sentAt) < minAnswerInterval {
 		return nil
 	}
-	packets, err := g.tls.flight()
+	packets, err := hs.tls.flight()
 	if err != nil {
 		return err
 	}
-	g.sentAt = now
+	hs.sentAt = now
 	for _, p := range packets {
-		if !g.outgoing() && !g.validated && g.sent+len(p) > maxAmplification*g.received {
+		if !hs.outgoing() && !hs.validated && hs.sent+len(p) > maxAmplification*hs.received {
 			return nil
 		}
-		g.sent += len(p)
-		g.bearer.transmit.send(p, g.to)
+		hs.sent += len(p)
+		hs.bearer.transmit.send(p, hs.to)
 	}
 	return nil
 }
 
 // session creates the session after the handshake.
-func (g *handshake) session() (*session, error) {
-	x := g.tls
-	name, err := g.bearer.border.Verify(x.conn.ConnectionState())
+func (hs *handshake) session() (*session, error) {
+	tlsState := hs.tls
+	name, err := hs.bearer.border.Verify(tlsState.conn.ConnectionState())
 	if err != nil { // the site was removed during the handshake
 		return nil, err
 	}
-	if !x.hasParameters || x.appTx == nil || x.appRx == nil {
+	if !tlsState.hasParameters || tlsState.appTx == nil || tlsState.appRx == nil {
 		return nil, errHello
 	}
-	rate := g.bearer.cfg.Up
-	if x.theirs.rate > 0 {
-		rate = min(rate, x.theirs.rate)
+	rate := hs.bearer.cfg.Up
+	if tlsState.theirs.rate > 0 {
+		rate = min(rate, tlsState.theirs.rate)
 	}
 	s := newSession(sessionConfig{
-		local: x.local, remote: x.remote, peer: name, outgoing: g.outgoing(), to: g.to, tx: x.appTx, rx: x.appRx,
-		packet: min(g.bearer.cfg.Packet, x.theirs.packet), rate: rate, ours: x.ours, theirs: x.theirs,
-		silence: g.bearer.cfg.Silence, token: random8, wake: g.bearer.transmit.wake,
-	}, g.bearer.now())
-	return s, g.bearer.register(g, s)
+		local: tlsState.local, remote: tlsState.remote, peer: name, outgoing: hs.outgoing(), to: hs.to,
+		tx: tlsState.appTx, rx: tlsState.appRx, packet: min(hs.bearer.cfg.Packet, tlsState.theirs.packet),
+		rate: rate, ours: tlsState.ours, theirs: tlsState.theirs,
+		silence: hs.bearer.cfg.Silence, token: random8, wake: hs.bearer.transmit.wake,
+	}, hs.bearer.now())
+	return s, hs.bearer.register(hs, s)
 }

@@ -26,14 +26,20 @@ const (
 	minHelloSize    = 1200 // first packets are padded to this size, so that forging an address doesn't pay
 	maxTLS          = 16 << 10
 	maxHeld         = 8 // packets that arrived before their keys
-	helloLevels     = 2
-	handshakeBit    = 1
+	dataHeaderSize  = 4 // before the TLS octets in a body: offset (2), length (2)
+)
+
+// The encryption levels of the handshake, as indexes of tlsHandshake.levels.
+const (
+	initialLevel   = 0
+	handshakeLevel = 1
+	helloLevels    = 2
 )
 
 // hello is a packet of the handshake.
 type hello struct {
 	kind     kind
-	to, from uint32
+	to, from uint32 // the receiver's and the sender's session number; to is 0 until it is known
 	number   uint16
 	token    []byte
 	head     []byte // everything before the body
@@ -44,13 +50,14 @@ func readHello(b []byte) (h hello, ok bool) {
 	if len(b) < helloHeaderSize || b[0] != markHello || b[1] != version || b[2] > byte(kindCookie) {
 		return h, false
 	}
-	n := int(b[13])
+	n := int(b[helloHeaderSize-1]) // length of the token
 	if n > tokenSize || len(b) < helloHeaderSize+n {
 		return h, false
 	}
 	return hello{
-		kind: kind(b[2]), to: binary.BigEndian.Uint32(b[3:]), from: binary.BigEndian.Uint32(b[7:]), number: binary.BigEndian.Uint16(b[11:]),
-		token: b[helloHeaderSize : helloHeaderSize+n], head: b[:helloHeaderSize+n], body: b[helloHeaderSize+n:],
+		kind: kind(b[2]), to: binary.BigEndian.Uint32(b[3:]), from: binary.BigEndian.Uint32(b[7:]),
+		number: binary.BigEndian.Uint16(b[11:]),
+		token:  b[helloHeaderSize : helloHeaderSize+n], head: b[:helloHeaderSize+n], body: b[helloHeaderSize+n:],
 	}, true
 }
 
@@ -61,35 +68,35 @@ func (h hello) append(b []byte) []byte {
 	return append(append(append(b, byte(len(h.token))), h.token...), h.body...)
 }
 
-// crypto holds the TLS data of one level, in both directions.
-type crypto struct {
-	out   []byte
-	in    []byte
-	known []bool
-	taken int // octets of in that were passed to TLS
+// cryptoStream holds the TLS data of one level, in both directions.
+type cryptoStream struct {
+	out      []byte
+	in       []byte
+	received []bool // for each octet of in
+	taken    int    // octets of in that were passed to TLS
 }
 
 var errHello = errors.New("vsat: a handshake that cannot be read, or is too long")
 
 // add adds received data and returns what can be passed to TLS now.
-func (c *crypto) add(body []byte) ([]byte, error) {
-	if len(body) < 4 {
+func (c *cryptoStream) add(body []byte) ([]byte, error) {
+	if len(body) < dataHeaderSize {
 		return nil, errHello
 	}
 	offset, n := int(binary.BigEndian.Uint16(body)), int(binary.BigEndian.Uint16(body[2:]))
-	if n > len(body)-4 || offset+n > maxTLS {
+	if n > len(body)-dataHeaderSize || offset+n > maxTLS {
 		return nil, errHello
 	}
 	for len(c.in) < offset+n {
-		c.in, c.known = append(c.in, 0), append(c.known, false)
+		c.in, c.received = append(c.in, 0), append(c.received, false)
 	}
-	for i, b := range body[4 : 4+n] {
-		if !c.known[offset+i] {
-			c.in[offset+i], c.known[offset+i] = b, true
+	for i, b := range body[dataHeaderSize : dataHeaderSize+n] {
+		if !c.received[offset+i] {
+			c.in[offset+i], c.received[offset+i] = b, true
 		}
 	}
 	from := c.taken
-	for c.taken < len(c.in) && c.known[c.taken] {
+	for c.taken < len(c.in) && c.received[c.taken] {
 		c.taken++
 	}
 	return c.in[from:c.taken], nil
@@ -101,7 +108,7 @@ type tlsHandshake struct {
 	client        bool
 	local, remote uint32
 	token         []byte
-	levels        [helloLevels]crypto
+	levels        [helloLevels]cryptoStream
 	sent          uint16     // packets
 	initial       *direction // the publicly known key
 	tx, rx        *direction
@@ -114,11 +121,11 @@ type tlsHandshake struct {
 }
 
 func newTLSHandshake(ctx context.Context, conf *tls.Config, client bool, ours parameters) (*tlsHandshake, error) {
-	open, err := newDirection(tls.TLS_AES_128_GCM_SHA256, []byte("guantong vsat initial, version 1"))
+	initialKey, err := newDirection(tls.TLS_AES_128_GCM_SHA256, []byte("guantong vsat initial, version 1"))
 	if err != nil {
 		return nil, err
 	}
-	e := &tlsHandshake{client: client, ours: ours, initial: open}
+	e := &tlsHandshake{client: client, ours: ours, initial: initialKey}
 	q := &tls.QUICConfig{TLSConfig: conf}
 	if client {
 		e.conn = tls.QUICClient(q)
@@ -143,7 +150,7 @@ func readParameters(b []byte) (t parameters, err error) {
 	r := reader{rest: b}
 	t.window = r.number()
 	rate, packet := r.number(), r.number()
-	copy(t.reset[:], r.take(resetSize))
+	copy(t.reset[:], r.take(resetTokenSize))
 	if r.bad || t.window < minWindow || t.window > maxWindow || rate > 1<<40 || packet < minPacket || packet > 1<<16 {
 		return t, errHello
 	}
@@ -161,10 +168,10 @@ func (e *tlsHandshake) events() (err error) {
 		case tls.QUICErrorEvent:
 			return ev.Err
 		case tls.QUICWriteData:
-			if l := &e.levels[handshakeBit]; ev.Level == tls.QUICEncryptionLevelHandshake {
+			if l := &e.levels[handshakeLevel]; ev.Level == tls.QUICEncryptionLevelHandshake {
 				l.out = append(l.out, ev.Data...)
 			} else if ev.Level == tls.QUICEncryptionLevelInitial {
-				e.levels[0].out = append(e.levels[0].out, ev.Data...)
+				e.levels[initialLevel].out = append(e.levels[initialLevel].out, ev.Data...)
 			}
 		case tls.QUICSetReadSecret:
 			err = e.secret(ev, &e.rx, &e.appRx)
@@ -192,27 +199,27 @@ func (e *tlsHandshake) secret(ev tls.QUICEvent, handshake, application **directi
 	return err
 }
 
-// receive handles a packet. news tells whether it contained anything new.
-func (e *tlsHandshake) receive(h hello) (news bool, err error) {
-	if news, err = e.handlePacket(h); err != nil {
-		return news, err
+// receive handles a packet, and then the packets that were held for lack of keys.
+func (e *tlsHandshake) receive(h hello) (hadNewData bool, err error) {
+	if hadNewData, err = e.handlePacket(h); err != nil {
+		return hadNewData, err
 	}
 	held := e.held
 	e.held = nil
 	for _, b := range held {
 		if again, ok := readHello(b); ok {
 			more, err := e.handlePacket(again)
-			news = news || more
+			hadNewData = hadNewData || more
 			if err != nil {
-				return news, err
+				return hadNewData, err
 			}
 		}
 	}
-	return news, nil
+	return hadNewData, nil
 }
 
-func (e *tlsHandshake) handlePacket(h hello) (news bool, err error) {
-	key, level, at := e.initial, 0, tls.QUICEncryptionLevelInitial
+func (e *tlsHandshake) handlePacket(h hello) (hadNewData bool, err error) {
+	key, level, tlsLevel := e.initial, initialLevel, tls.QUICEncryptionLevelInitial
 	if h.kind == kindHandshake {
 		if e.rx == nil {
 			if len(e.held) < maxHeld {
@@ -220,7 +227,7 @@ func (e *tlsHandshake) handlePacket(h hello) (news bool, err error) {
 			}
 			return false, nil
 		}
-		key, level, at = e.rx, handshakeBit, tls.QUICEncryptionLevelHandshake
+		key, level, tlsLevel = e.rx, handshakeLevel, tls.QUICEncryptionLevelHandshake
 	}
 	body, err := key.open(h.head, append([]byte(nil), h.body...), uint64(h.number))
 	if err != nil {
@@ -230,16 +237,16 @@ func (e *tlsHandshake) handlePacket(h hello) (news bool, err error) {
 	if err != nil || len(data) == 0 {
 		return false, err
 	}
-	if err := e.conn.HandleData(at, data); err != nil {
+	if err := e.conn.HandleData(tlsLevel, data); err != nil {
 		return true, fmt.Errorf("vsat: handshake: %w", err)
 	}
 	return true, e.events()
 }
 
-// flight returns packets with everything that this end has to say now.
+// flight returns packets with all TLS data that this end has to send now.
 func (e *tlsHandshake) flight() (packets [][]byte, err error) {
 	for level := range helloLevels {
-		if e.client && level == 0 && e.done {
+		if e.client && level == initialLevel && e.done {
 			continue
 		}
 		out := e.levels[level].out
@@ -263,15 +270,15 @@ func (e *tlsHandshake) packet(level, offset int, data []byte) ([]byte, error) {
 	body := binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(nil, uint16(offset)), uint16(len(data)))
 	body = append(body, data...)
 	key := e.initial
-	if level == handshakeBit {
+	if level == handshakeLevel {
 		h.kind, key = kindHandshake, e.tx
-	} else if short := minHelloSize - helloHeaderSize - len(h.token) - tagSize - len(body); e.client && short > 0 {
-		body = append(body, make([]byte, short)...)
+	} else if padding := minHelloSize - helloHeaderSize - len(h.token) - tagSize - len(body); e.client && padding > 0 {
+		body = append(body, make([]byte, padding)...)
 	}
 	return key.seal(h.append(nil), body, uint64(e.sent))
 }
 
-// outputSize returns how many octets this end has to say in total.
+// outputSize returns how many octets of TLS data this end has produced.
 func (e *tlsHandshake) outputSize() int {
-	return len(e.levels[0].out) + len(e.levels[handshakeBit].out)
+	return len(e.levels[initialLevel].out) + len(e.levels[handshakeLevel].out)
 }

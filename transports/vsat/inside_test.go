@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-var here, there = netip.MustParseAddrPort("10.0.0.1:1"), netip.MustParseAddrPort("10.0.0.2:2")
+var addrA, addrB = netip.MustParseAddrPort("10.0.0.1:1"), netip.MustParseAddrPort("10.0.0.2:2")
 
-// ends returns two sessions with matching keys, without a handshake.
-func ends(t *testing.T, now time.Time) (a, b *session) {
+// sessionPair returns two sessions with matching keys, without a handshake.
+func sessionPair(t *testing.T, now time.Time) (a, b *session) {
 	t.Helper()
 	key := func(i int) *direction {
 		d, err := newDirection(tls.TLS_AES_128_GCM_SHA256, bytes.Repeat([]byte{byte(i)}, 32))
@@ -24,18 +24,18 @@ func ends(t *testing.T, now time.Time) (a, b *session) {
 		return d
 	}
 	c := sessionConfig{
-		local: 1, remote: 2, outgoing: true, to: there, tx: key(0), rx: key(1), packet: 1350, rate: 10_000_000,
+		local: 1, remote: 2, outgoing: true, to: addrB, tx: key(0), rx: key(1), packet: 1350, rate: 10_000_000,
 		ours:   parameters{window: minWindow, packet: maxPacket},
 		theirs: parameters{window: minWindow, packet: maxPacket}, silence: 15 * time.Second, token: random8,
 		wake: func() {},
 	}
 	a = newSession(c, now)
-	c.local, c.remote, c.outgoing, c.to, c.tx, c.rx = 2, 1, false, here, key(1), key(0)
+	c.local, c.remote, c.outgoing, c.to, c.tx, c.rx = 2, 1, false, addrA, key(1), key(0)
 	return a, newSession(c, now)
 }
 
-// says encrypts a packet of chunks as the other end of the session would.
-func says(t *testing.T, from *session, number uint64, plain []byte) []byte {
+// sealPacket encrypts a packet of chunks as the other end of the session would.
+func sealPacket(t *testing.T, from *session, number uint64, plain []byte) []byte {
 	t.Helper()
 	head := append(binary.BigEndian.AppendUint32([]byte{markData}, from.remote), byte(number>>16), byte(number>>8), byte(number))
 	p, err := from.tx.seal(head, plain, number)
@@ -45,7 +45,7 @@ func says(t *testing.T, from *session, number uint64, plain []byte) []byte {
 	return p
 }
 
-func over(s *session) bool {
+func hasEnded(s *session) bool {
 	select {
 	case <-s.done:
 		return true
@@ -79,50 +79,50 @@ func TestInvalidPacketsEndTheLink(t *testing.T) {
 		"acknowledges nothing":                  {chunkAck, 0, 0, 0, 0, 0, 0, 0},
 		"says a number that is longer than any": append([]byte{chunkLive}, bytes.Repeat([]byte{0xff}, 12)...),
 	} {
-		a, b := ends(t, now)
-		b.receive(now, says(t, a, 0, plain), here)
-		if !over(b) {
-			t.Errorf("one who %s keeps the link", name)
+		a, b := sessionPair(t, now)
+		b.receive(now, sealPacket(t, a, 0, plain), addrA)
+		if !hasEnded(b) {
+			t.Errorf("a peer that %s keeps the link", name)
 		}
 		if p, _ := b.build(now, nil); p == nil {
-			t.Errorf("one who %s is not told", name)
-		} else if a.receive(now, p, there); !over(a) {
-			t.Errorf("one who %s does not hear it", name)
+			t.Errorf("a peer that %s is sent no close packet", name)
+		} else if a.receive(now, p, addrB); !hasEnded(a) {
+			t.Errorf("a peer that %s keeps its session after the close packet", name)
 		}
 	}
 }
 
 func TestTooManyPiecesEndTheLink(t *testing.T) {
 	now := time.Now()
-	a, b := ends(t, now)
+	a, b := sessionPair(t, now)
 	n := uint64(0)
-	for ; !over(b) && n < 2*maxSegments; n++ {
+	for ; !hasEnded(b) && n < 2*maxSegments; n++ {
 		plain := binary.AppendUvarint([]byte{chunkData | 4}, 3+n*2)
-		b.receive(now, says(t, a, n, append(append(plain, 1), 'x')), here)
+		b.receive(now, sealPacket(t, a, n, append(append(plain, 1), 'x')), addrA)
 	}
-	if !over(b) || len(b.in[4].early) > maxSegments {
+	if !hasEnded(b) || len(b.in[4].early) > maxSegments {
 		t.Errorf("%d pieces are kept", len(b.in[4].early))
 	}
 }
 
 func TestForgedAndRepeatedPacketsAreIgnored(t *testing.T) {
 	now := time.Now()
-	a, b := ends(t, now)
-	p := says(t, a, 0, []byte{chunkPing})
+	a, b := sessionPair(t, now)
+	p := sealPacket(t, a, 0, []byte{chunkPing})
 	for i := range p {
 		bad := slices.Clone(p)
 		bad[i] ^= 4
 		if i == 0 || i >= 1 && i <= 4 {
 			continue // the bearer checks these octets
 		}
-		b.receive(now, bad, here)
+		b.receive(now, bad, addrA)
 	}
-	b.receive(now, p[:headerSize+3], here)
-	if b.stats.Received != 0 || b.stats.Forged == 0 || over(b) {
+	b.receive(now, p[:headerSize+3], addrA)
+	if b.stats.Received != 0 || b.stats.Forged == 0 || hasEnded(b) {
 		t.Errorf("%+v", b.stats)
 	}
-	b.receive(now, slices.Clone(p), here)
-	b.receive(now, slices.Clone(p), here)
+	b.receive(now, slices.Clone(p), addrA)
+	b.receive(now, slices.Clone(p), addrA)
 	if b.stats.Received != 1 || b.stats.Replayed != 1 {
 		t.Errorf("%+v", b.stats)
 	}
@@ -130,28 +130,28 @@ func TestForgedAndRepeatedPacketsAreIgnored(t *testing.T) {
 
 func TestNewAddressIsUsedOnceItAnswers(t *testing.T) {
 	now := time.Now()
-	a, b := ends(t, now)
+	a, b := sessionPair(t, now)
 	moved := netip.MustParseAddrPort("192.0.2.9:9")
-	b.receive(now, says(t, a, 0, []byte{chunkPing}), moved)
+	b.receive(now, sealPacket(t, a, 0, []byte{chunkPing}), moved)
 	p, to := b.build(now, nil)
-	if to != moved || b.to != here {
-		t.Fatalf("the question goes to %v; what else there is to %v", to, b.to)
+	if to != moved || b.to != addrA {
+		t.Fatalf("the challenge goes to %v, want the new address; other packets go to %v, want the old one", to, b.to)
 	}
 	token := b.migration.token
 	answer := append([]byte{chunkResponse}, token[:]...)
-	b.receive(now, says(t, a, 1, answer), here) // from the old address it proves nothing
-	b.receive(now, says(t, a, 2, append([]byte{chunkResponse}, make([]byte, 8)...)), moved)
-	if b.to != here {
-		t.Error("it follows an address from which no answer came")
+	b.receive(now, sealPacket(t, a, 1, answer), addrA) // from the old address it proves nothing
+	b.receive(now, sealPacket(t, a, 2, append([]byte{chunkResponse}, make([]byte, 8)...)), moved)
+	if b.to != addrA {
+		t.Error("the session moved to an address without a valid response")
 	}
-	a.flights.sent(now, 0, false, nil) // skip the packet numbers already used
-	a.flights.sent(now, 0, false, nil)
-	a.flights.sent(now, 0, false, nil)
-	a.receive(now, p, there)
-	said, _ := a.build(now, nil)
-	b.receive(now, said, moved)
+	a.sentPackets.sent(now, 0, false, nil) // skip the packet numbers already used
+	a.sentPackets.sent(now, 0, false, nil)
+	a.sentPackets.sent(now, 0, false, nil)
+	a.receive(now, p, addrB)
+	response, _ := a.build(now, nil)
+	b.receive(now, response, moved)
 	if b.to != moved || b.stats.Moved != 1 {
-		t.Errorf("it stays at %v: %+v", b.to, b.stats)
+		t.Errorf("after a valid response the session stays at %v: %+v", b.to, b.stats)
 	}
 }
 
@@ -176,12 +176,12 @@ func TestKeysChangeByThePacketsNumber(t *testing.T) {
 			}
 			if n == change {
 				if got, err := rx.open(head, late[len(head):], change-1); err != nil || string(got) != "late" {
-					t.Errorf("what came late: %q, %v", got, err)
+					t.Errorf("a late packet with the previous key: %q, %v", got, err)
 				}
 			}
 		}
 		if _, err := rx.open(head, late[len(head):], 9*change); err == nil {
-			t.Error("a key that cannot be")
+			t.Error("a packet number several keys ahead was accepted")
 		}
 	}
 }
@@ -201,16 +201,16 @@ func TestArrivalsRememberReceivedPackets(t *testing.T) {
 	now := time.Now()
 	r := mathrand.New(mathrand.NewPCG(2, 2))
 	a := newArrivals(now, 1_000_000)
-	came := make(map[uint64]bool)
+	received := make(map[uint64]bool)
 	for n := range uint64(5000) {
 		x := n + r.Uint64N(40)
 		if r.IntN(10) == 0 || a.has(x) {
 			continue
 		}
-		if came[x] {
+		if received[x] {
 			t.Fatalf("%d has come, and is taken again", x)
 		}
-		came[x] = true
+		received[x] = true
 		a.add(now, x, 100)
 		for i := range a.count - 1 {
 			if s, below := a.spans[i], a.spans[i+1]; s.lo > s.hi || below.hi+1 >= s.lo {
@@ -231,25 +231,25 @@ func TestCookieIsValidForOneAddressAndATime(t *testing.T) {
 	d := newHandshakeGate(func() time.Time { return now })
 	h := hello{from: 7}
 	for range cookieThreshold {
-		if d.admit(here, h, 0, 0) != admitted {
-			t.Fatal("the first are let in")
+		if d.admit(addrA, h, 0, 0) != admitted {
+			t.Fatal("a handshake below the cookie threshold wasn't admitted")
 		}
 	}
-	if d.admit(here, h, cookieThreshold, 0) != needsCookie || d.admit(here, h, maxHandshakes, 0) != refused ||
-		d.admit(here, h, 0, maxPerAddress) != refused {
-		t.Error("the door stands open")
+	if d.admit(addrA, h, cookieThreshold, 0) != needsCookie || d.admit(addrA, h, maxHandshakes, 0) != refused ||
+		d.admit(addrA, h, 0, maxPerAddress) != refused {
+		t.Error("the gate doesn't enforce one of its limits")
 	}
-	h.token = d.cookie(here, 7, 0)
-	if d.admit(here, h, cookieThreshold, 0) != admitted || d.admit(there, h, cookieThreshold, 0) == admitted {
-		t.Error("a cookie is for one address")
-	}
-	now = now.Add(cookieTime + time.Second)
-	if d.admit(here, h, cookieThreshold, 0) != admitted {
-		t.Error("a cookie outlives one change")
+	h.token = d.cookie(addrA, 7, 0)
+	if d.admit(addrA, h, cookieThreshold, 0) != admitted || d.admit(addrB, h, cookieThreshold, 0) == admitted {
+		t.Error("a cookie must be valid for its own address, and for no other")
 	}
 	now = now.Add(cookieTime + time.Second)
-	if d.admit(here, h, cookieThreshold, 0) == admitted {
-		t.Error("a cookie lives for ever")
+	if d.admit(addrA, h, cookieThreshold, 0) != admitted {
+		t.Error("the cookie is invalid after one rotation of the secret")
+	}
+	now = now.Add(cookieTime + time.Second)
+	if d.admit(addrA, h, cookieThreshold, 0) == admitted {
+		t.Error("the cookie is still valid after two rotations of the secret")
 	}
 }
 
@@ -260,9 +260,9 @@ func FuzzSession(f *testing.F) {
 	f.Add([]byte{chunkLive, 0, 1, 'x', chunkChallenge, 1, 2, 3, 4, 5, 6, 7, 8}, []byte{chunkClose, 'b', 'y', 'e'})
 	now := time.Unix(1e9, 0)
 	f.Fuzz(func(t *testing.T, one, two []byte) {
-		a, b := ends(t, now)
+		a, b := sessionPair(t, now)
 		for i, plain := range [][]byte{one, two} {
-			b.receive(now, says(t, a, uint64(i), plain), here)
+			b.receive(now, sealPacket(t, a, uint64(i), plain), addrA)
 		}
 		for step := range 4 {
 			at := now.Add(time.Duration(step) * time.Second)
@@ -281,9 +281,9 @@ func FuzzHello(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(h.append(nil), b) {
-			t.Error("it is written otherwise")
+			t.Error("the re-encoded packet differs from the input")
 		}
-		var c crypto
+		var c cryptoStream
 		_, _ = c.add(h.body)
 		_, _ = readParameters(h.body)
 	})

@@ -5,20 +5,21 @@ import (
 	"time"
 )
 
+// A leap is a change of the sending rate straight to an estimate, instead of in steps.
 const (
-	leapSamples        = 8
-	leapInterval       = 300 * time.Millisecond
-	leapDecay          = 0.75 // weight of older samples at the next evaluation
-	leapStandardErrors = 2.0  // standard errors
-	maxLeapUncertainty = 0.6  // largest uncertainty for a leap up
-	fastPart           = 0.7  // of the expected transmission time; below it the link is faster
-	slowPart           = 1.1  // above it the link is slower
-	leapGain           = 0.75 // part of the measured rate that is used when it is higher
-	maxLeap            = 4
-	minLeap            = 0.5
-	leapProof          = 2                    // of the present rate
-	clocksDrift        = 4 * time.Millisecond // of the two clocks against each other, within baseTime
-	leapBackoff        = time.Minute          // after a failed leap up, then doubled
+	leapSamples        = 8                      // fewest samples for an estimate
+	leapInterval       = 300 * time.Millisecond // between two estimates
+	leapDecay          = 0.75                   // weight of older samples at the next evaluation
+	leapStandardErrors = 2.0                    // a slope's uncertainty, in standard errors
+	maxLeapUncertainty = 0.6                    // largest uncertainty for a leap up
+	fastSlope          = 0.7                    // measured over expected transmission time; below it the link is faster
+	slowSlope          = 1.1                    // above it the link is slower
+	leapGain           = 0.75                   // part of the measured rate that is used when it is higher
+	maxLeap            = 4                      // largest factor of a leap
+	minLeap            = 0.5                    // smallest factor of a leap
+	leapProof          = 2                      // a single packet causes a leap if it proves this multiple of the present rate
+	clocksDrift        = 4 * time.Millisecond   // of the two clocks against each other, within baseTime
+	leapBackoff        = time.Minute            // after a failed leap up, then doubled
 	maxLeapBackoff     = 16 * time.Minute
 )
 
@@ -30,32 +31,32 @@ type leap struct {
 	regression            // fits the delays over the transmission times
 	confirmedAt time.Time // when the link last seemed to be no faster
 
-	at           time.Time     // time of the last leap up
+	lastLeapUp   time.Time
 	blockedUntil time.Time     // no leap up before this time
 	backoff      time.Duration // the next pause after a failed one
 }
 
 // fastPacket is a packet that hardly queued: its delay, measured with two unsynchronised clocks, and its
 // longest possible transmission time.
-type fastPacket struct{ delay, air time.Duration }
+type fastPacket struct{ delay, transmitTime time.Duration }
 
-// faster returns the one with the shorter time.
+// faster returns the packet with the smaller sum of delay and transmission time.
 func (n fastPacket) faster(o fastPacket) fastPacket {
-	if o.delay+o.air < n.delay+n.air {
+	if o.delay+o.transmitTime < n.delay+n.transmitTime {
 		return o
 	}
 	return n
 }
 
-// proves returns a lower limit for the link's rate, as a multiple of the present one, from one packet with
-// the transmission time own. Disturbances only delay packets, so an early one proves that the link is fast.
-func (n fastPacket) proves(delay, own time.Duration) float64 {
-	return own.Seconds() / (max(delay-n.delay+n.air, 0) + clocksDrift).Seconds()
+// provenFactor returns a lower limit for the link's rate, as a multiple of the present one, by comparing
+// another packet with n. Disturbances only delay packets, so an early one proves that the link is fast.
+func (n fastPacket) provenFactor(delay, transmitTime time.Duration) float64 {
+	return transmitTime.Seconds() / (max(delay-n.delay+n.transmitTime, 0) + clocksDrift).Seconds()
 }
 
 func (l *leap) reset(now time.Time) { l.evaluatedAt, l.regression = now, regression{} }
 
-// regression is a linear regression over points in ms.
+// regression is a linear regression over points in ms. It holds their count and the sums of x, y, x², xy, y².
 type regression struct{ n, x, y, xx, xy, yy float64 }
 
 func (l *regression) add(dx, dy time.Duration) {
@@ -63,15 +64,15 @@ func (l *regression) add(dx, dy time.Duration) {
 	l.n, l.x, l.y, l.xx, l.xy, l.yy = l.n+1, l.x+x, l.y+y, l.xx+x*x, l.xy+x*y, l.yy+y*y
 }
 
-// fade reduces the weight of older points.
-func (l *regression) fade() {
+// decay reduces the weight of older points.
+func (l *regression) decay() {
 	for _, sum := range []*float64{&l.n, &l.x, &l.y, &l.xx, &l.xy, &l.yy} {
 		*sum *= leapDecay
 	}
 }
 
 // slope returns the slope and its uncertainty.
-func (l *regression) slope() (slope, doubt float64) {
+func (l *regression) slope() (slope, uncertainty float64) {
 	sxx, sxy, syy := l.xx-l.x*l.x/l.n, l.xy-l.x*l.y/l.n, l.yy-l.y*l.y/l.n
 	if sxx < 1 {
 		return 1, math.Inf(1)
@@ -82,39 +83,40 @@ func (l *regression) slope() (slope, doubt float64) {
 
 // sample adds a packet's delay above the shortest one, and its transmission time at the present rate. It
 // returns the link's estimated rate as a multiple of the present one, or 0 if there is no new estimate.
-func (l *leap) sample(now time.Time, delay, own time.Duration) float64 {
-	l.add(own, delay)
+func (l *leap) sample(now time.Time, delay, transmitTime time.Duration) float64 {
+	l.add(transmitTime, delay)
 	if now.Sub(l.evaluatedAt) < leapInterval || l.n < leapSamples {
 		return 0
 	}
 	l.evaluatedAt = now
-	part, doubt := l.slope()
+	slope, uncertainty := l.slope()
 	switch {
-	case part+doubt < fastPart && doubt < maxLeapUncertainty && !now.Before(l.blockedUntil):
+	case slope+uncertainty < fastSlope && uncertainty < maxLeapUncertainty && !now.Before(l.blockedUntil):
 		l.reset(now)
-		return min(leapGain/max(part, 0.01), maxLeap)
-	case part-doubt > slowPart:
+		return min(leapGain/max(slope, 0.01), maxLeap)
+	case slope-uncertainty > slowSlope:
 		l.reset(now)
 		l.confirmedAt = now
-		return max(1/part, minLeap)
-	case part-doubt > fastPart:
+		return max(1/slope, minLeap)
+	case slope-uncertainty > fastSlope:
 		l.confirmedAt = now
 	}
-	l.fade()
+	l.decay()
 	return 0
 }
 
 // failed records that the rate was lowered because of a queue.
 func (l *leap) failed(now time.Time, srtt time.Duration) {
 	l.reset(now)
-	if l.at.IsZero() {
+	if l.lastLeapUp.IsZero() {
 		return
 	}
-	if now.Sub(l.at) < 3*srtt+2*time.Second {
+	// A queue this soon after a leap up means that the leap was wrong.
+	if now.Sub(l.lastLeapUp) < 3*srtt+2*time.Second {
 		l.backoff = min(max(2*l.backoff, leapBackoff), maxLeapBackoff)
 		l.blockedUntil = now.Add(l.backoff)
 	} else {
 		l.backoff = 0
 	}
-	l.at = time.Time{}
+	l.lastLeapUp = time.Time{}
 }

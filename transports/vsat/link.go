@@ -33,7 +33,7 @@ func (l *link) Profile() transports.Profile {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	frame := min(max(int(float64(l.rate.max)/8*frameTime.Seconds()), 1024), maxLinkFrame)
-	return transports.Profile{Name: Name, Rate: l.rate.current, Delay: l.flights.srtt / 2, Frame: frame,
+	return transports.Profile{Name: Name, Rate: l.rate.current, Delay: l.sentPackets.srtt / 2, Frame: frame,
 		Lowest: fusion.Routine, Live: l.liveProfile()}
 }
 
@@ -57,7 +57,7 @@ func (l *link) Close(reason string) {
 	l.end(reason, closeRepeats)
 }
 
-func (l *link) ended() error {
+func (l *link) closedError() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return fmt.Errorf("%w: %s", transports.ErrClosed, l.reason)
@@ -71,7 +71,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	l.mu.Lock()
 	if l.isEnded {
 		l.mu.Unlock()
-		return l.ended()
+		return l.closedError()
 	}
 	l.out[level].add(frame)
 	l.wake()
@@ -83,10 +83,10 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 		}
 		l.mu.Lock()
 	}
-	over := l.isEnded
+	isEnded := l.isEnded
 	l.mu.Unlock()
-	if over {
-		return l.ended()
+	if isEnded {
+		return l.closedError()
 	}
 	return nil
 }
@@ -94,10 +94,10 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 // Receive implements transports.Link.
 func (l *link) Receive(ctx context.Context) ([]byte, error) {
 	for {
-		if f, over := l.take(); f != nil {
+		if f, isEnded := l.take(); f != nil {
 			return f, nil
-		} else if over {
-			return nil, l.ended()
+		} else if isEnded {
+			return nil, l.closedError()
 		}
 		select {
 		case <-l.readable:
@@ -109,7 +109,7 @@ func (l *link) Receive(ctx context.Context) ([]byte, error) {
 }
 
 // take returns the most urgent received frame and makes room for more.
-func (l *link) take() (frame []byte, over bool) {
+func (l *link) take() (frame []byte, isEnded bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.isEnded {
@@ -120,6 +120,7 @@ func (l *link) take() (frame []byte, over bool) {
 		if frame = s.take(); frame == nil {
 			continue
 		}
+		// Tell the sender once the window has moved on by a quarter.
 		if s.limit()-l.sentLimits[i] >= s.window/4 {
 			l.arrivals.scheduleAck(l.now(), true)
 			l.wake()
@@ -149,14 +150,14 @@ func (l *link) SendLive(datagram []byte) error {
 func (l *link) ReceiveLive(ctx context.Context) ([]byte, error) {
 	for {
 		l.mu.Lock()
-		d, over := l.live.receive(), l.isEnded
+		d, isEnded := l.live.receive(), l.isEnded
 		if len(l.live.in) > 0 {
 			signal(l.liveReadable) // there may be several readers
 		}
 		l.mu.Unlock()
 		switch {
-		case over:
-			return nil, l.ended()
+		case isEnded:
+			return nil, l.closedError()
 		case d != nil:
 			return d, nil
 		}

@@ -14,16 +14,16 @@ import (
 const (
 	linger       = 500 * time.Millisecond // how long an ended session stays, so that the other end is told
 	refusedPause = 30 * time.Second       // pause before a site that refused the link is dialled again
-	maxAssocs    = 1024
+	maxSessions  = 1024
 )
 
 var errFull = errors.New("vsat: too many links")
 
 // register makes a session known, so that its packets reach it.
-func (b *Bearer) register(g *handshake, s *session) error {
+func (b *Bearer) register(hs *handshake, s *session) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.sessions) >= maxAssocs {
+	if len(b.sessions) >= maxSessions {
 		return errFull
 	}
 	b.sessions[s.local] = s
@@ -51,7 +51,7 @@ func (b *Bearer) removeAfterEnd(s *session) {
 	defer b.mu.Unlock()
 	delete(b.sessions, s.local)
 	b.list = slices.DeleteFunc(slices.Clone(b.list), func(x *session) bool { return x == s })
-	b.past.add(s.counts())
+	b.endedStats.add(s.counts())
 }
 
 // adopt keeps one link per neighbouring node and reports it. Of two links dialled from the same side it keeps
@@ -85,7 +85,7 @@ func (s *session) counts() Stats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := s.stats
-	c.LiveDropped, c.LiveMended = s.live.lost, s.live.decoder.recovered
+	c.LiveDropped, c.LiveMended = s.live.dropped, s.live.decoder.recovered
 	return c
 }
 
@@ -93,7 +93,7 @@ func (s *session) counts() Stats {
 func (b *Bearer) Stats() Stats {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	sum := b.past
+	sum := b.endedStats
 	for _, s := range b.list {
 		sum.add(s.counts())
 	}
@@ -101,7 +101,7 @@ func (b *Bearer) Stats() Stats {
 	return sum
 }
 
-func (b *Bearer) has(n fusion.Site) bool {
+func (b *Bearer) hasLinkTo(n fusion.Site) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for name := range b.links {
@@ -112,15 +112,15 @@ func (b *Bearer) has(n fusion.Site) bool {
 	return false
 }
 
-// dialling is the state of a site that has to be dialled.
-type dialling struct {
-	busy  bool
-	after time.Time // not before this time
+// dialState is the state of a site that has to be dialled.
+type dialState struct {
+	busy      bool
+	notBefore time.Time
 }
 
 // dialAll regularly dials the sites without a link.
 func (b *Bearer) dialAll(ctx context.Context) {
-	under := make(map[fusion.Site]dialling)
+	dials := make(map[fusion.Site]dialState)
 	type outcome struct {
 		site fusion.Site
 		err  error
@@ -130,10 +130,10 @@ func (b *Bearer) dialAll(ctx context.Context) {
 	defer ticker.Stop()
 	for {
 		for _, p := range b.cfg.Peers() {
-			if d := under[p.Site]; len(p.Addresses) == 0 || d.busy || b.now().Before(d.after) || b.has(p.Site) {
+			if d := dials[p.Site]; len(p.Addresses) == 0 || d.busy || b.now().Before(d.notBefore) || b.hasLinkTo(p.Site) {
 				continue
 			}
-			under[p.Site] = dialling{busy: true}
+			dials[p.Site] = dialState{busy: true}
 			b.running.Go(func() {
 				err := b.dial(ctx, p)
 				select {
@@ -144,14 +144,14 @@ func (b *Bearer) dialAll(ctx context.Context) {
 		}
 		select {
 		case o := <-ended:
-			d := dialling{}
+			d := dialState{}
 			if o.err != nil {
-				d.after = b.now().Add(b.cfg.Every / 2)
+				d.notBefore = b.now().Add(b.cfg.Every / 2)
 			}
 			if errors.Is(o.err, errRefused) {
-				d.after = b.now().Add(refusedPause)
+				d.notBefore = b.now().Add(refusedPause)
 			}
-			under[o.site] = d
+			dials[o.site] = d
 		case <-ticker.C:
 		case <-ctx.Done():
 			return
@@ -169,9 +169,9 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) (err error) {
 		}
 		for _, at := range to {
 			b.mu.Lock()
-			g := b.newHandshake(p.Site, at)
+			hs := b.newHandshake(p.Site, at)
 			b.mu.Unlock()
-			if err = b.runHandshake(g, nil); err == nil || ctx.Err() != nil {
+			if err = b.runHandshake(hs, nil); err == nil || ctx.Err() != nil {
 				return err
 			}
 		}

@@ -9,38 +9,38 @@ import (
 )
 
 const (
-	liveSize     = 1100 // octets of a datagram
-	liveWaiting  = 250 * time.Millisecond
-	liveKept     = 64
-	ackRoom      = 140                      // room that a packet keeps for an acknowledgement
-	liveOverhead = headerSize + tagSize + 8 // overhead of a datagram in its own packet, without IP and UDP
-	liveUsual    = 120                      // usual datagram in octets: 60 ms at 16 kbit/s
-	liveShare    = 2                        // speech may use at most this fraction of the rate
-	livePack     = 60 * time.Millisecond    // long, because each datagram is expensive
-	liveThin     = 256_000                  // bit/s below which a datagram holds twice as much
-	minLiveRate  = 32_000                   // bit/s that speech may use, if a fifth is left for the rest
+	liveSize         = 1100 // octets of a datagram
+	maxLiveQueueTime = 250 * time.Millisecond
+	maxUnreadLive    = 64
+	ackRoom          = 140                      // room that a packet keeps for an acknowledgement
+	liveOverhead     = headerSize + tagSize + 8 // overhead of a datagram in its own packet, without IP and UDP
+	usualLiveSize    = 120                      // usual datagram in octets: 60 ms at 16 kbit/s
+	liveShare        = 2                        // speech may use at most 1/liveShare of the rate
+	livePack         = 60 * time.Millisecond    // speech per datagram; long, because each datagram is expensive
+	slowLinkRate     = 256_000                  // bit/s below which a datagram holds twice as much
+	minLiveRate      = 32_000                   // bit/s that speech may use, if a fifth is left for the rest
 )
 
 // live handles the live datagrams of a session.
 type live struct {
 	out     [][]byte // waiting to be sent
 	octets  int
-	next    uint64
+	next    uint64 // sequence number of the next datagram
 	encoder repairEncoder
 	decoder repairDecoder
 	in      [][]byte // waiting for a reader
-	lost    uint64   // dropped here for lack of room
+	dropped uint64   // dropped here for lack of room
 }
 
 // push queues a datagram. If too much is waiting, it drops the oldest ones.
 func (l *live) push(datagram []byte, rate int64) {
 	l.out = append(l.out, slices.Clone(datagram))
 	l.octets += len(datagram) + liveOverhead
-	for len(l.out) > 1 && airTime(l.octets, rate) > liveWaiting {
+	for len(l.out) > 1 && airTime(l.octets, rate) > maxLiveQueueTime {
 		l.octets -= len(l.out[0]) + liveOverhead
 		l.out[0] = nil
 		l.out = l.out[1:]
-		l.lost++
+		l.dropped++
 	}
 }
 
@@ -50,8 +50,8 @@ func (l *live) waiting(now time.Time) bool {
 	return len(l.out) > 0 || !due.IsZero() && !due.After(now)
 }
 
-// later returns when a repair will be due, or zero if none will or one is due already.
-func (l *live) later(now time.Time) time.Time {
+// nextRepairAt returns when a repair will be due, or zero if none will or one is due already.
+func (l *live) nextRepairAt(now time.Time) time.Time {
 	if due := l.encoder.due(); due.After(now) {
 		return due
 	}
@@ -61,10 +61,10 @@ func (l *live) later(now time.Time) time.Time {
 // write adds datagrams to a packet as long as they fit. A repair gets a packet without them, or it could be
 // lost together with them.
 func (l *live) write(now time.Time, b []byte, room int) []byte {
-	if due := l.encoder.due(); !due.IsZero() && (!due.After(now) || l.encoder.count >= repairEach) {
+	if due := l.encoder.due(); !due.IsZero() && (!due.After(now) || l.encoder.count >= datagramsPerRepair) {
 		return l.encoder.write(b)
 	}
-	for first := true; len(l.out) > 0 && l.encoder.count < repairEach; first = false {
+	for first := true; len(l.out) > 0 && l.encoder.count < datagramsPerRepair; first = false {
 		d := l.out[0]
 		if !first && len(b)+len(d)+uvarintSize(l.next)+4 > room {
 			break // the first one always fits: the profile allows for it
@@ -80,15 +80,15 @@ func (l *live) write(now time.Time, b []byte, room int) []byte {
 	return b
 }
 
-// take handles a received datagram or repair. Without a reader only the latest ones are kept.
-func (l *live) take(c *chunk) {
+// handleChunk handles a received datagram or repair. Without a reader only the latest ones are kept.
+func (l *live) handleChunk(c *chunk) {
 	for _, d := range l.decoder.take(c) {
 		l.keep(d)
 	}
 }
 
-// put handles a datagram without repairs. It copies it.
-func (l *live) put(d []byte) {
+// putUnprotected queues a copy of a received datagram that no repair covers.
+func (l *live) putUnprotected(d []byte) {
 	if len(d) > 0 {
 		l.keep(slices.Clone(d))
 	}
@@ -96,23 +96,23 @@ func (l *live) put(d []byte) {
 
 func (l *live) keep(d []byte) {
 	l.in = append(l.in, d)
-	if len(l.in) > liveKept {
+	if len(l.in) > maxUnreadLive {
 		l.in[0] = nil
 		l.in = l.in[1:]
-		l.lost++
+		l.dropped++
 	}
 }
 
 // liveProfile says what speech may use at the present rate. Overhead includes the repairs for datagrams of
 // the usual length.
 func (s *session) liveProfile() bearer.Live {
-	now, pack := s.rate.current, livePack
-	if now < liveThin {
+	rate, pack := s.rate.current, livePack
+	if rate < slowLinkRate {
 		pack *= 2
 	}
 	return bearer.Live{
-		Rate: max(now/liveShare, min(now*4/5, minLiveRate)), Size: min(liveSize, s.packet-liveOverhead-ackRoom),
-		Pack: pack, Overhead: s.overhead + liveOverhead + (s.overhead+liveOverhead+liveUsual)/repairEach,
+		Rate: max(rate/liveShare, min(rate*4/5, minLiveRate)), Size: min(liveSize, s.packet-liveOverhead-ackRoom),
+		Pack: pack, Overhead: s.overhead + liveOverhead + (s.overhead+liveOverhead+usualLiveSize)/datagramsPerRepair,
 		Pictures: s.overhead + picturesOverhead,
 	}
 }

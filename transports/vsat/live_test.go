@@ -15,13 +15,13 @@ import (
 // Speech must arrive hardly later than alone, and repairs must recover most lost datagrams.
 func TestSpeechIsOnTimeBesideAFullTransfer(t *testing.T) {
 	for _, c := range []struct {
-		rate int64
-		most time.Duration
+		rate          int64
+		maxExtraDelay time.Duration
 	}{{2_000_000, 70 * time.Millisecond}, {128_000, 120 * time.Millisecond}} {
 		inBubble(t, 9, geo(c.rate, 0.01), geo(c.rate, 0.01), func(t *testing.T, p *pair) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			go pour(ctx, p.links[0], fusion.Routine, 1000)
+			go sendFrames(ctx, p.links[0], fusion.Routine, 1000)
 			go func() {
 				for {
 					if _, err := p.links[1].Receive(ctx); err != nil {
@@ -55,7 +55,7 @@ func TestSpeechIsOnTimeBesideAFullTransfer(t *testing.T) {
 			p98, last := delays[len(delays)*98/100], delays[len(delays)-1]
 			st := p.sites[1].bearer.Stats()
 			t.Logf("%d bit/s: %d of %d came, p98 %v, last %v, %d mended", c.rate, len(delays), n, p98, last, st.LiveMended)
-			if extra := p98 - 290*time.Millisecond; extra > c.most {
+			if extra := p98 - 290*time.Millisecond; extra > c.maxExtraDelay {
 				t.Errorf("%d bit/s: %v later than alone", c.rate, extra)
 			}
 			if lost := n - len(delays); lost > n/500 || st.LiveMended < n/200 {
@@ -75,6 +75,7 @@ func TestRainLowersTheRateOfSpeech(t *testing.T) {
 		defer talking.Wait()
 		defer cancel()
 		talking.Go(func() {
+			// Use the highest codec rate that fits: go down at once, and up only after 3 s.
 			rate, lowered := int64(84_000), time.Now()
 			for ctx.Err() == nil {
 				l := p.links[0].Profile().Live
@@ -107,14 +108,14 @@ func TestRainLowersTheRateOfSpeech(t *testing.T) {
 			}
 		}
 		for _, rate := range []int64{2_000_000, 64_000, 32_000, 2_000_000} {
-			p.air.set(p.seats[1], geo(rate, 0.002))
+			p.network.set(p.sockets[1], geo(rate, 0.002))
 			hear(8 * time.Second)
-			gives := p.links[0].Profile().Live.Rate
+			speechRate := p.links[0].Profile().Live.Rate
 			delays := hear(30 * time.Second)
 			usual, late := delays[len(delays)/2], delays[len(delays)*95/100]
-			t.Logf("%d bit/s: speech may take %d, %d datagrams came, p50 %v, p95 %v", rate, gives, len(delays), usual, late)
-			if gives > rate*105/100 { // without a queue the rate is known only roughly
-				t.Errorf("speech may take %d of %d bit/s", gives, rate)
+			t.Logf("%d bit/s: speech may take %d, %d datagrams came, p50 %v, p95 %v", rate, speechRate, len(delays), usual, late)
+			if speechRate > rate*105/100 { // without a queue the rate is known only roughly
+				t.Errorf("speech may take %d of %d bit/s", speechRate, rate)
 			}
 			// From time to time the bearer tests whether the rain is over.
 			if usual > 400*time.Millisecond || late > time.Second || len(delays) < 230 {
@@ -142,10 +143,10 @@ func TestBusyProcessorIsNotTakenForRain(t *testing.T) {
 		for range 5 {
 			time.Sleep(5 * time.Second)
 			for late := range time.Duration(5) {
-				p.air.set(p.seats[1], weather{rate: 2_000_000, delay: (280 + 300*late) * time.Millisecond})
+				p.network.set(p.sockets[1], conditions{rate: 2_000_000, delay: (280 + 300*late) * time.Millisecond})
 				time.Sleep(500 * time.Millisecond)
 			}
-			p.air.set(p.seats[1], geo(2_000_000, 0))
+			p.network.set(p.sockets[1], geo(2_000_000, 0))
 			time.Sleep(2 * time.Second)
 			lowest = min(lowest, p.links[0].Profile().Live.Rate)
 		}

@@ -17,8 +17,8 @@ import (
 
 type fusionSite = fusion.Site
 
-// pour sends numbered frames of a level until ctx ends.
-func pour(ctx context.Context, l transports.Link, level fusion.Precedence, size int) {
+// sendFrames sends numbered frames of a level until ctx ends.
+func sendFrames(ctx context.Context, l transports.Link, level fusion.Precedence, size int) {
 	for n := uint64(0); ctx.Err() == nil; n++ {
 		frame := bytes.Repeat([]byte{byte(n)}, size)
 		binary.BigEndian.PutUint64(frame, n)
@@ -28,8 +28,8 @@ func pour(ctx context.Context, l transports.Link, level fusion.Precedence, size 
 	}
 }
 
-// drink receives numbered frames until a time and fails at a gap. It returns the octets received.
-func drink(t *testing.T, l transports.Link, until time.Time) (octets int) {
+// receiveFrames receives numbered frames until a time and fails at a gap. It returns the octets received.
+func receiveFrames(t *testing.T, l transports.Link, until time.Time) (octets int) {
 	t.Helper()
 	ctx, cancel := context.WithDeadline(t.Context(), until)
 	defer cancel()
@@ -52,40 +52,41 @@ func drink(t *testing.T, l transports.Link, until time.Time) (octets int) {
 
 func TestLossyLinkIsUsedAtItsRate(t *testing.T) {
 	const rate = 2_000_000
-	for _, c := range []struct{ loss, least float64 }{{0, 0.94}, {0.001, 0.94}, {0.01, 0.92}, {0.05, 0.87}} {
-		there, back := geo(rate, c.loss), geo(500_000, c.loss)
-		inBubble(t, 1, there, back, func(t *testing.T, p *pair) {
+	for _, c := range []struct{ loss, minShare float64 }{{0, 0.94}, {0.001, 0.94}, {0.01, 0.92}, {0.05, 0.87}} {
+		forward, back := geo(rate, c.loss), geo(500_000, c.loss)
+		inBubble(t, 1, forward, back, func(t *testing.T, p *pair) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			go pour(ctx, p.links[0], fusion.Routine, 4000)
+			go sendFrames(ctx, p.links[0], fusion.Routine, 4000)
 			began := time.Now()
-			octets := drink(t, p.links[1], began.Add(60*time.Second))
+			octets := receiveFrames(t, p.links[1], began.Add(60*time.Second))
 			share := float64(octets) * 8 / rate / (60 - 0.3)
-			sent := p.air.tally(p.seats[1])
-			t.Logf("loss %.3f: share %.4f, up after %v, %d acknowledgements of %d octets, queue %v, %+v", c.loss, share, p.upTook, sent.packets, sent.octets, p.air.tally(p.seats[0]).queued, p.sites[0].bearer.Stats())
-			if share < c.least {
-				t.Errorf("loss %.3f: share %.4f of the road, want %.2f", c.loss, share, c.least)
+			sent := p.network.sendStats(p.sockets[1])
+			t.Logf("loss %.3f: share %.4f, up after %v, %d acknowledgements of %d octets, queue %v, %+v", c.loss, share, p.handshakeTime, sent.packets, sent.octets, p.network.sendStats(p.sockets[0]).queued, p.sites[0].bearer.Stats())
+			if share < c.minShare {
+				t.Errorf("loss %.3f: share %.4f of the link's rate, want %.2f", c.loss, share, c.minShare)
 			}
-			if took := p.air.tally(p.seats[0]); took.dropped > 0 || took.queued > 50*time.Millisecond {
-				t.Errorf("the modem's queue: %+v", took)
+			if stats := p.network.sendStats(p.sockets[0]); stats.dropped > 0 || stats.queued > 50*time.Millisecond {
+				t.Errorf("the modem's queue: %+v", stats)
 			}
 			if most := 0.02 * 500_000 / 8 * 60; float64(sent.octets) > most+4000 {
-				t.Errorf("acknowledgements of %d octets, of %.0f", sent.octets, most)
+				t.Errorf("acknowledgements took %d octets, want about %.0f at most", sent.octets, most)
 			}
 		})
 	}
 }
 
 func TestFramesSurviveABadLink(t *testing.T) {
-	bad := weather{rate: 300_000, delay: 100 * time.Millisecond, jitter: 80 * time.Millisecond, loss: 0.15, twice: 0.1, flip: 0.05}
+	bad := conditions{rate: 300_000, delay: 100 * time.Millisecond, jitter: 80 * time.Millisecond,
+		loss: 0.15, duplicate: 0.1, corrupt: 0.05}
 	for seed := range uint64(5) {
 		inBubble(t, seed, bad, bad, func(t *testing.T, p *pair) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			got := make(chan int, 2)
 			for i, l := range p.links {
-				go pour(ctx, l, fusion.Priority, 100+900*i)
-				go func() { got <- drink(t, p.links[1-i], time.Now().Add(30*time.Second)) }()
+				go sendFrames(ctx, l, fusion.Priority, 100+900*i)
+				go func() { got <- receiveFrames(t, p.links[1-i], time.Now().Add(30*time.Second)) }()
 			}
 			if a, b := <-got, <-got; min(a, b) < 300_000/8*30/3 {
 				t.Errorf("%d and %d octets", a, b)
@@ -152,8 +153,8 @@ func TestLinkSurvivesAShortOutageOnly(t *testing.T) {
 	inBubble(t, 5, geo(1_000_000, 0.002), geo(1_000_000, 0.002), func(t *testing.T, p *pair) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		go pour(ctx, p.links[0], fusion.Routine, 2000)
-		drink := func(d time.Duration) (n int) {
+		go sendFrames(ctx, p.links[0], fusion.Routine, 2000)
+		receiveFor := func(d time.Duration) (n int) {
 			ctx, cancel := context.WithTimeout(t.Context(), d)
 			defer cancel()
 			for {
@@ -163,32 +164,33 @@ func TestLinkSurvivesAShortOutageOnly(t *testing.T) {
 				n++
 			}
 		}
-		drink(5 * time.Second)
-		p.air.block(true)
-		before := p.air.tally(p.seats[0])
-		drink(10 * time.Second)
-		if spent := p.air.tally(p.seats[0]).packets - before.packets; spent > 400 {
-			t.Errorf("%d packets into nothing", spent)
+		receiveFor(5 * time.Second)
+		p.network.block(true)
+		before := p.network.sendStats(p.sockets[0])
+		receiveFor(10 * time.Second)
+		if spent := p.network.sendStats(p.sockets[0]).packets - before.packets; spent > 400 {
+			t.Errorf("%d packets were sent during the outage, want at most 400", spent)
 		}
-		p.air.block(false)
-		if n := drink(2500 * time.Millisecond); n == 0 {
+		p.network.block(false)
+		if n := receiveFor(2500 * time.Millisecond); n == 0 {
 			t.Error("nothing came within 2.5 s after a short outage")
 		}
-		p.air.block(true)
+		// A long outage ends the link, and a new one is made soon afterwards.
+		p.network.block(true)
 		for _, l := range p.links {
 			<-l.Done()
 		}
 		time.Sleep(60 * time.Second) // in virtual time
-		p.air.block(false)
+		p.network.block(false)
 		back := time.Now()
-		p.sites[0].link(t)
-		p.sites[1].link(t)
-		t.Logf("back after %v; the first link took %v", time.Since(back), p.upTook)
+		p.sites[0].awaitLink(t)
+		p.sites[1].awaitLink(t)
+		t.Logf("back after %v; the first link took %v", time.Since(back), p.handshakeTime)
 		if time.Since(back) > 5*time.Second {
 			t.Errorf("it took %v to come back", time.Since(back))
 		}
-		if p.upTook > 1300*time.Millisecond {
-			t.Errorf("the handshake took %v: more than two round trips", p.upTook)
+		if p.handshakeTime > 1300*time.Millisecond {
+			t.Errorf("the handshake took %v: more than two round trips", p.handshakeTime)
 		}
 	})
 }
@@ -198,29 +200,29 @@ func TestRestartedNodeIsLinkedAgainSoon(t *testing.T) {
 	inBubble(t, 10, geo(1_000_000, 0), geo(1_000_000, 0), func(t *testing.T, p *pair) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		go pour(ctx, p.links[0], fusion.Routine, 1000)
-		p.air.block(true) // so that its farewell is lost
+		go sendFrames(ctx, p.links[0], fusion.Routine, 1000)
+		p.network.block(true) // so that the close packets are lost
 		p.sites[1].stop()
-		fresh := p.air.seat(p.seats[1].at.String(), geo(1_000_000, 0))
-		again := openSite(t, 2, p.sites[1].authority, fresh, fresh.at, func(c *vsat.Config) {
+		fresh := p.network.newSocket(p.sockets[1].address.String(), geo(1_000_000, 0))
+		restarted := openSite(t, 2, p.sites[1].authority, fresh, fresh.address, func(c *vsat.Config) {
 			c.Up, c.Down, c.Every, c.Certificate = 1_000_000, 1_000_000, 0, p.sites[1].cert
 		})
-		again.enrol(p.sites[0], false)
-		p.air.block(false)
+		restarted.enrol(p.sites[0], false)
+		p.network.block(false)
 		began := time.Now()
-		again.link(t)
+		restarted.awaitLink(t)
 		t.Logf("a link again after %v", time.Since(began))
 		if took := time.Since(began); took > 6*time.Second {
 			t.Errorf("it took %v", took)
 		}
-		again.stop()
+		restarted.stop()
 	})
 }
 
-// Otherwise data for that node would wait for ever.
+// If the link stayed up, data for a node that never acknowledges would wait for ever.
 func TestMissingAcknowledgementsEndTheLink(t *testing.T) {
 	inBubble(t, 11, geo(1_000_000, 0), geo(1_000_000, 0), func(t *testing.T, p *pair) {
-		p.air.set(p.seats[0], weather{loss: 1})
+		p.network.set(p.sockets[0], conditions{loss: 1})
 		if err := p.links[0].Send(fusion.Routine, []byte("x")); err != nil {
 			t.Fatal(err)
 		}
@@ -232,12 +234,14 @@ func TestMissingAcknowledgementsEndTheLink(t *testing.T) {
 	})
 }
 
-// The flood may cost others one more round trip.
+// A flood of forged handshakes may cost a real site one more round trip.
 func TestForgedHandshakesDoNotBlockOthers(t *testing.T) {
 	inBubble(t, 12, geo(10_000_000, 0), geo(10_000_000, 0), func(t *testing.T, p *pair) {
+		// Capture the first packet of a real handshake, to replay it from many addresses.
+		const minHelloSize, markHello = 1200, 'H'
 		first := make(chan []byte, 1)
-		p.air.watch(func(_, to netip.AddrPort, b []byte) {
-			if to == p.seats[1].at && len(b) >= 1200 && b[0] == 'H' {
+		p.network.watch(func(_, to netip.AddrPort, b []byte) {
+			if to == p.sockets[1].address && len(b) >= minHelloSize && b[0] == markHello {
 				select {
 				case first <- append([]byte(nil), b...):
 				default:
@@ -245,28 +249,28 @@ func TestForgedHandshakesDoNotBlockOthers(t *testing.T) {
 			}
 		})
 		p.links[0].Close("test")
-		p.links[0] = p.sites[0].link(t)
+		p.links[0] = p.sites[0].awaitLink(t)
 		<-p.links[1].Done()
-		p.sites[1].link(t)
-		p.air.watch(nil)
-		greeting := <-first
-		answered := p.air.tally(p.seats[1])
+		p.sites[1].awaitLink(t)
+		p.network.watch(nil)
+		hello := <-first
+		answered := p.network.sendStats(p.sockets[1])
 		const n = 1000
 		for i := range n {
 			from := netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 9, byte(i >> 8), byte(i)}), 4000)
-			p.air.tell(from)
-			p.air.carry(from, p.seats[1].at, append([]byte(nil), greeting...))
+			p.network.addSender(from)
+			p.network.carry(from, p.sockets[1].address, append([]byte(nil), hello...))
 			time.Sleep(time.Millisecond) // in virtual time
 		}
 		time.Sleep(time.Second)
-		after := p.air.tally(p.seats[1])
+		after := p.network.sendStats(p.sockets[1])
 		if sent := after.octets - answered.octets; sent > n*100+40_000 {
-			t.Errorf("%d octets in answer to %d forged greetings", sent, n)
+			t.Errorf("%d octets in answer to %d forged hellos", sent, n)
 		}
 		p.links[0].Close("test")
 		began := time.Now()
-		p.sites[0].link(t)
-		p.sites[1].link(t)
+		p.sites[0].awaitLink(t)
+		p.sites[1].awaitLink(t)
 		t.Logf("a link after %v; %+v", time.Since(began), p.sites[1].bearer.Stats())
 		if took := time.Since(began); took > 5*time.Second {
 			t.Errorf("it took %v", took)

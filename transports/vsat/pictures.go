@@ -32,9 +32,9 @@ func (l *link) SendPictures(datagram []byte) bool {
 }
 
 // picturesAt returns when a picture datagram may be sent: after the modem's queue has drained, and not while
-// nothing comes back. Zero means that none is waiting, or that flash goes first.
+// the link is stalled. Zero means that none is waiting, or that data of flash precedence or above goes first.
 func (s *session) picturesAt(now time.Time) (at time.Time) {
-	if len(s.pictures) == 0 || s.flights.stalled(now) {
+	if len(s.pictures) == 0 || s.sentPackets.stalled(now) {
 		return at
 	}
 	for level := range s.out[:fusion.Flash+1] {

@@ -10,44 +10,51 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+// The first octet tells the tests' datagrams apart.
+const (
+	speechMark  = 1
+	pictureMark = 0x41
+)
+
 // Pictures must use their share, while speech arrives hardly later than alone.
 func TestPicturesDoNotDelaySpeech(t *testing.T) {
 	for _, rate := range []int64{2_000_000, 512_000, 128_000} {
-		inBubble(t, 12, calm(rate, 0.002), calm(rate, 0.002), func(t *testing.T, p *pair) {
-			alone := speechLate(t, p)
+		inBubble(t, 12, steadyGeo(rate, 0.002), steadyGeo(rate, 0.002), func(t *testing.T, p *pair) {
+			alone := speechDelayP99(t, p)
 			ctx, cancel := context.WithCancel(t.Context())
 			done := make(chan int)
 			go func() {
-				// 10 ms, as fusion/talk/intersite cuts them.
-				film, went := append([]byte{0x41}, make([]byte, max(rate/8/100, 200))...), 0
+				// A datagram takes 10 ms to transmit, like those of fusion/talk/intersite.
+				picture, sent := append([]byte{pictureMark}, make([]byte, max(rate/8/100, 200))...), 0
 				for ctx.Err() == nil {
-					if p.links[0].(transports.Pictures).SendPictures(film) {
-						went++
+					if p.links[0].(transports.Pictures).SendPictures(picture) {
+						sent++
 					}
-					time.Sleep(time.Duration(float64(len(film)*8) / float64(rate/3) * 1e9))
+					time.Sleep(time.Duration(float64(len(picture)*8) / float64(rate/3) * 1e9))
 				}
-				done <- went
+				done <- sent
 			}()
-			beside := speechLate(t, p)
+			withPictures := speechDelayP99(t, p)
 			cancel()
-			went := <-done
-			t.Logf("%d bit/s: p99 of speech is %v later than the first, and %v beside %d datagrams of pictures", rate, alone, beside, went)
-			if beside-alone > 20*time.Millisecond || went < 1000 {
-				t.Errorf("%d bit/s: %v later beside %d datagrams", rate, beside-alone, went)
+			sent := <-done
+			t.Logf("%d bit/s: p99 delay of speech is %v alone, and %v beside %d picture datagrams",
+				rate, alone, withPictures, sent)
+			if withPictures-alone > 20*time.Millisecond || sent < 1000 {
+				t.Errorf("%d bit/s: %v later beside %d datagrams", rate, withPictures-alone, sent)
 			}
 		})
 	}
 }
 
-// speechLate speaks for 50 s and returns how much later than the fastest datagram 99 % of them arrive.
-func speechLate(t *testing.T, p *pair) time.Duration {
+// speechDelayP99 speaks for 50 s and returns how much later than the fastest datagram 99 % of them arrive.
+func speechDelayP99(t *testing.T, p *pair) time.Duration {
 	ctx, cancel := context.WithTimeout(t.Context(), 52*time.Second)
 	defer cancel()
-	said := make(chan struct{})
+	done := make(chan struct{})
 	go func() {
-		defer close(said)
+		defer close(done)
 		for range 50_000 / 60 {
-			d := binary.BigEndian.AppendUint64([]byte{1}, uint64(time.Now().UnixNano()))
+			d := binary.BigEndian.AppendUint64([]byte{speechMark}, uint64(time.Now().UnixNano()))
 			if p.links[0].(transports.Live).SendLive(append(d, make([]byte, 100)...)) != nil {
 				return
 			}
@@ -60,17 +67,17 @@ func speechLate(t *testing.T, p *pair) time.Duration {
 		if err != nil {
 			break
 		}
-		if d[0] == 1 {
+		if d[0] == speechMark {
 			delays = append(delays, time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(d[1:])))))
 		}
 	}
-	<-said
+	<-done
 	slices.Sort(delays)
 	return delays[len(delays)*99/100] - delays[0]
 }
 
-// calm is a satellite link with steady delays.
-func calm(rate int64, loss float64) weather {
+// steadyGeo is a satellite link with steady delays.
+func steadyGeo(rate int64, loss float64) conditions {
 	w := geo(rate, loss)
 	w.jitter = 3 * time.Millisecond
 	return w
@@ -78,17 +85,17 @@ func calm(rate int64, loss float64) weather {
 
 // The rate drops by 6 dB in ten seconds, as in real rain.
 func TestSlowRainMakesNoQueue(t *testing.T) {
-	inBubble(t, 14, calm(2_000_000, 0.002), calm(2_000_000, 0.002), func(t *testing.T, p *pair) {
-		stop := film(t, p)
+	inBubble(t, 14, steadyGeo(2_000_000, 0.002), steadyGeo(2_000_000, 0.002), func(t *testing.T, p *pair) {
+		stop := sendPictures(t, p)
 		defer stop()
 		time.Sleep(5 * time.Second)
 		go func() {
 			for rate := 2_000_000.0; rate > 512_000; rate *= 0.87 {
-				p.air.set(p.seats[1], calm(int64(rate), 0.002))
+				p.network.set(p.sockets[1], steadyGeo(int64(rate), 0.002))
 				time.Sleep(time.Second)
 			}
 		}()
-		late := speechLate(t, p)
+		late := speechDelayP99(t, p)
 		t.Logf("p99 of speech is %v later than the first, the rate is %d", late, p.links[0].Profile().Rate)
 		if late > 60*time.Millisecond {
 			t.Errorf("p99 of speech is %v later than the first", late)
@@ -98,9 +105,9 @@ func TestSlowRainMakesNoQueue(t *testing.T) {
 
 // Only pictures are sent, in their half of the rate.
 func TestPicturesAloneShowTheRateInRain(t *testing.T) {
-	const clear = 2_000_000
-	inBubble(t, 13, calm(clear, 0.002), calm(clear, 0.002), func(t *testing.T, p *pair) {
-		stop := film(t, p)
+	const fullRate = 2_000_000
+	inBubble(t, 13, steadyGeo(fullRate, 0.002), steadyGeo(fullRate, 0.002), func(t *testing.T, p *pair) {
+		stop := sendPictures(t, p)
 		defer stop()
 		go func() {
 			for {
@@ -110,8 +117,8 @@ func TestPicturesAloneShowTheRateInRain(t *testing.T) {
 			}
 		}()
 		time.Sleep(10 * time.Second)
-		for _, rate := range []int64{512_000, 128_000, 512_000, clear} {
-			p.air.set(p.seats[1], calm(rate, 0.002))
+		for _, rate := range []int64{512_000, 128_000, 512_000, fullRate} {
+			p.network.set(p.sockets[1], steadyGeo(rate, 0.002))
 			time.Sleep(7 * time.Second)
 			lowest, highest := int64(1<<40), int64(0)
 			for range 30 {
@@ -122,7 +129,7 @@ func TestPicturesAloneShowTheRateInRain(t *testing.T) {
 			t.Logf("%d bit/s: the rate is %d to %d", rate, lowest, highest)
 			// Speech and pictures together may use half of it.
 			if lowest < rate*55/100 || highest/2 > rate*90/100 {
-				t.Errorf("%d bit/s: 7 s later and on the rate is %d to %d", rate, lowest, highest)
+				t.Errorf("%d bit/s: from 7 s after the change, the rate ranges from %d to %d", rate, lowest, highest)
 			}
 		}
 	})
@@ -131,37 +138,37 @@ func TestPicturesAloneShowTheRateInRain(t *testing.T) {
 // One person talks and nothing else is sent. After the rain others must get room again. The time depends on
 // which packets are lost: of 300 seeds half took 8 s, one in ten 35 s, and the longest 73 s.
 func TestSpeechAloneShowsTheEndOfRain(t *testing.T) {
-	const soon, late = 20, 120 // seconds
+	const soon, limit = 20, 120 // seconds
 	inTime, seeds := 0, uint64(15)
 	for seed := range seeds {
-		took := rainEnds(t, seed, late)
+		took := secondsToRecover(t, seed, limit)
 		if took <= soon {
 			inTime++
 		}
-		if took == late {
-			t.Errorf("seed %d: the end of the rain is not heard", seed)
+		if took == limit {
+			t.Errorf("seed %d: the rate didn't recover after the rain", seed)
 		}
 	}
 	if inTime < int(seeds)/2 {
-		t.Errorf("the end of the rain was heard within %d s in %d of %d runs", soon, inTime, seeds)
+		t.Errorf("the rate recovered within %d s in only %d of %d runs", soon, inTime, seeds)
 	}
 }
 
-// rainEnds returns after how many seconds the rate is high again, up to most.
-func rainEnds(t *testing.T, seed uint64, most int) (seconds int) {
-	clear := calm(2_000_000, 0.002)
-	inBubble(t, seed, clear, clear, func(t *testing.T, p *pair) {
-		p.air.set(p.seats[1], calm(128_000, 0.002))
-		stop := film(t, p)
+// secondsToRecover returns how long after the end of rain the rate is high again. It gives up at the limit.
+func secondsToRecover(t *testing.T, seed uint64, limit int) (seconds int) {
+	clearSky := steadyGeo(2_000_000, 0.002)
+	inBubble(t, seed, clearSky, clearSky, func(t *testing.T, p *pair) {
+		p.network.set(p.sockets[1], steadyGeo(128_000, 0.002))
+		stop := sendPictures(t, p)
 		time.Sleep(10 * time.Second)
 		stop()
-		go speechLate(t, p)
+		go speechDelayP99(t, p)
 		time.Sleep(5 * time.Second)
 		if before := p.links[0].Profile().Rate; before > 200_000 {
 			t.Errorf("seed %d: the rate is %d bit/s in the rain", seed, before)
 		}
-		p.air.set(p.seats[1], clear)
-		for ; p.links[0].Profile().Rate < 800_000 && seconds < most; seconds++ {
+		p.network.set(p.sockets[1], clearSky)
+		for ; p.links[0].Profile().Rate < 800_000 && seconds < limit; seconds++ {
 			time.Sleep(time.Second)
 		}
 		time.Sleep(50 * time.Second)
@@ -169,8 +176,8 @@ func rainEnds(t *testing.T, seed uint64, most int) (seconds int) {
 	return seconds
 }
 
-// film sends as many pictures as fit, until stop is called.
-func film(t *testing.T, p *pair) (stop func()) {
+// sendPictures sends as many pictures as fit, until stop is called.
+func sendPictures(t *testing.T, p *pair) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() {
@@ -181,7 +188,7 @@ func film(t *testing.T, p *pair) (stop func()) {
 			if n%3 == 2 { // the last datagram of a picture is shorter
 				size /= 2 + n%4
 			}
-			p.links[0].(transports.Pictures).SendPictures(append([]byte{0x41}, make([]byte, size-1)...))
+			p.links[0].(transports.Pictures).SendPictures(append([]byte{pictureMark}, make([]byte, size-1)...))
 			time.Sleep(time.Duration(float64((size+l.Pictures)*8) / float64(l.Rate) * 1e9))
 		}
 	}()
@@ -195,26 +202,26 @@ func film(t *testing.T, p *pair) (stop func()) {
 // delays.
 func TestRateIsFoundSoonAfterAnOutage(t *testing.T) {
 	for _, jitter := range []time.Duration{3 * time.Millisecond, 20 * time.Millisecond} {
-		w := func(rate int64) weather {
+		w := func(rate int64) conditions {
 			w := geo(rate, 0.002)
 			w.jitter = jitter
 			return w
 		}
 		inBubble(t, 16, w(2_000_000), w(2_000_000), func(t *testing.T, p *pair) {
-			p.air.set(p.seats[1], w(128_000))
-			stop := film(t, p)
+			p.network.set(p.sockets[1], w(128_000))
+			stop := sendPictures(t, p)
 			time.Sleep(12 * time.Second)
 			stop()
 			before := p.links[0].Profile().Rate
-			p.air.block(true)
-			for range 16 { // somebody who speaks tests whether the link is back
+			p.network.block(true)
+			for range 16 { // live data makes the session test whether the link is back
 				if err := p.links[0].(transports.Live).SendLive(make([]byte, 60)); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(500 * time.Millisecond)
 			}
-			p.air.block(false)
-			p.air.set(p.seats[1], w(2_000_000))
+			p.network.block(false)
+			p.network.set(p.sockets[1], w(2_000_000))
 			var rates []int64
 			for k := range 24 {
 				if k%2 == 0 {
@@ -233,7 +240,7 @@ func TestRateIsFoundSoonAfterAnOutage(t *testing.T) {
 
 // Steady speech leaves no gaps, so each long packet of the search follows a datagram closely.
 func TestRateIsFoundAfterAnOutageBesideSteadySpeech(t *testing.T) {
-	w := func(rate int64) weather {
+	w := func(rate int64) conditions {
 		w := geo(rate, 0.002)
 		w.jitter = 10 * time.Millisecond
 		return w
@@ -246,14 +253,14 @@ func TestRateIsFoundAfterAnOutageBesideSteadySpeech(t *testing.T) {
 					time.Sleep(20 * time.Millisecond)
 				}
 			}
-			p.air.set(p.seats[1], w(128_000))
-			stop := film(t, p)
+			p.network.set(p.sockets[1], w(128_000))
+			stop := sendPictures(t, p)
 			time.Sleep(130 * time.Second) // delays from before the rain are forgotten
 			stop()
-			p.air.block(true)
+			p.network.block(true)
 			talk(8 * time.Second)
-			p.air.block(false)
-			p.air.set(p.seats[1], w(2_000_000))
+			p.network.block(false)
+			p.network.set(p.sockets[1], w(2_000_000))
 			talk(8 * time.Second)
 			if rate := p.links[0].Profile().Rate; rate < 500_000 {
 				t.Errorf("%d bit/s after 8 s", rate)

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	repairEach = 3 // live datagrams per repair; one of them may be lost
-	// Then a repair covers fewer datagrams, because the talker may have stopped.
+	datagramsPerRepair = 3 // a repair recovers one of them
+	// After repairWait a repair is sent for fewer datagrams, because the talker may have stopped.
 	repairWait     = 150 * time.Millisecond
 	repairKept     = 64 // datagrams that a receiver remembers
 	repairOpen     = 8  // repairs that a receiver remembers
@@ -33,15 +33,15 @@ func (m *repairEncoder) add(now time.Time, sequence uint64, datagram []byte) {
 	m.data = xorInto(m.data, datagram)
 }
 
-// xorInto XORs with into into. The shorter one counts as padded with zeros.
-func xorInto(into, with []byte) []byte {
-	for len(into) < len(with) {
-		into = append(into, 0)
+// xorInto XORs src into dst. The shorter one counts as padded with zeros.
+func xorInto(dst, src []byte) []byte {
+	for len(dst) < len(src) {
+		dst = append(dst, 0)
 	}
-	for i, b := range with {
-		into[i] ^= b
+	for i, b := range src {
+		dst[i] ^= b
 	}
-	return into
+	return dst
 }
 
 // due returns when the next repair has to be sent, or zero.
@@ -49,7 +49,7 @@ func (m *repairEncoder) due() time.Time {
 	switch {
 	case m.count == 0:
 		return time.Time{}
-	case m.count >= repairEach:
+	case m.count >= datagramsPerRepair:
 		return m.since
 	}
 	return m.since.Add(repairWait)

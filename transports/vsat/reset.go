@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// A restarted node doesn't know its old associations. If somebody still sends to one, it answers with a token
+// A restarted node doesn't know its old sessions. If a neighbour still sends to one, it answers with a token
 // from the handshake, which it can calculate again from its own key (as in RFC 9000 §10.3). So a new link is
 // made at once, without waiting for the silence limit.
 const (
-	resetSize   = 16
-	resetLength = 5 + resetSize
-	resetEvery  = 100 * time.Millisecond // between two resets, so that they can't be used for a flood
+	resetTokenSize = 16
+	resetLength    = afterSessionNumber + resetTokenSize
+	resetEvery     = 100 * time.Millisecond // between two resets, so that they can't be used for a flood
 )
 
 // resetSecret returns the key of the tokens, derived from the node's private key. If that isn't readable, it
@@ -32,26 +32,26 @@ func resetSecret(c *tls.Certificate) []byte {
 	return m.Sum(nil)
 }
 
-// resetToken returns the token that tells the other end that the association local is gone.
-func (b *Bearer) resetToken(local uint32) (t [resetSize]byte) {
+// resetToken returns the token that tells the other end that the session with this local number is gone.
+func (b *Bearer) resetToken(local uint32) (t [resetTokenSize]byte) {
 	m := hmac.New(sha256.New, b.secret)
 	m.Write(binary.BigEndian.AppendUint32(nil, local))
 	copy(t[:], m.Sum(nil))
 	return t
 }
 
-// sendReset answers a packet of an unknown association. The answer repeats the association's number from the
+// sendReset answers a packet of an unknown session. The answer repeats the session's number from the
 // packet, and the other end recognizes the token.
 func (b *Bearer) sendReset(packet []byte, from netip.AddrPort) {
 	local := binary.BigEndian.Uint32(packet[1:])
 	b.mu.Lock()
 	now := b.now()
-	soon := now.Sub(b.resetAt) < resetEvery || b.handshakes[local] != nil
-	if !soon {
+	suppress := now.Sub(b.resetAt) < resetEvery || b.handshakes[local] != nil
+	if !suppress {
 		b.resetAt = now
 	}
 	b.mu.Unlock()
-	if soon || len(packet) <= resetLength {
+	if suppress || len(packet) <= resetLength {
 		// An answer is never longer than the packet, so two ends without a session don't answer each other
 		// for ever.
 		return

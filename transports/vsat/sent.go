@@ -30,7 +30,7 @@ type sentPacket struct {
 	previousSize int           // size of the previous packet
 	model        modelTimes    // how long it would take on slower links, if it rains
 	pieces       []*piece
-	wantsAck     bool // for an acknowledgement
+	wantsAck     bool
 	state        packetState
 }
 
@@ -54,7 +54,7 @@ type sentPackets struct {
 	srtt, rttVar time.Duration // smoothed round trip and its variation (RFC 6298)
 	reorder      time.Duration // how much later than others a packet may arrive
 	ackDelay     time.Duration // how long the other end delays acknowledgements
-	spurious     uint64
+	spurious     uint64        // packets that were acknowledged after they had counted as lost
 }
 
 const (
@@ -109,30 +109,30 @@ func (f *sentPackets) ack(now time.Time, a *ack) (largest sentPacket, known bool
 	return largest, known, nil
 }
 
-func (f *sentPackets) arrived(now time.Time, x *sentPacket) {
+func (f *sentPackets) arrived(now time.Time, packet *sentPacket) {
 	switch {
-	case x.state == acked:
+	case packet.state == acked:
 		return
-	case x.state == lost:
+	case packet.state == lost:
 		f.spurious++
 		f.reorder = min(f.reorder*2, maxReorder)
-	case x.wantsAck:
+	case packet.wantsAck:
 		f.awaitingAck--
 	}
-	x.state, f.progressAt, f.backoff = acked, now, 0
-	for _, p := range x.pieces {
+	packet.state, f.progressAt, f.backoff = acked, now, 0
+	for _, p := range packet.pieces {
 		p.acked = true
 	}
-	x.pieces = nil
-	if x.at.After(f.largestAt) {
-		f.largestAt = x.at
+	packet.pieces = nil
+	if packet.at.After(f.largestAt) {
+		f.largestAt = packet.at
 	}
 }
 
 // sample adds a measured round trip (RFC 6298 §2).
 func (f *sentPackets) sample(rtt time.Duration) {
 	rtt = max(rtt, time.Millisecond)
-	if f.srtt == firstRTT && f.rttVar == firstRTT/4 {
+	if f.srtt == firstRTT && f.rttVar == firstRTT/4 { // the first measurement
 		f.srtt, f.rttVar = rtt, rtt/2
 		return
 	}
@@ -140,35 +140,35 @@ func (f *sentPackets) sample(rtt time.Duration) {
 	f.srtt += (rtt - f.srtt) / 8
 }
 
-// missing returns the pieces of packets that count as lost now: packets sent sufficiently later have arrived,
-// or their time is over.
-func (f *sentPackets) missing(now time.Time, pieces []*piece) []*piece {
+// detectLosses returns the pieces of packets that count as lost now: packets sent sufficiently later have
+// arrived, or their time is over.
+func (f *sentPackets) detectLosses(now time.Time, pieces []*piece) []*piece {
 	f.lossAt = time.Time{}
 	for i := range f.list {
-		x := &f.list[i]
-		if !x.at.Before(f.largestAt) {
+		packet := &f.list[i]
+		if !packet.at.Before(f.largestAt) {
 			break
 		}
-		if x.state != inFlight {
+		if packet.state != inFlight {
 			continue
 		}
-		due := x.at.Add(f.srtt + f.ackDelay + f.reorder)
-		if f.largestAt.Sub(x.at) < f.reorder && now.Before(due) {
-			if x.wantsAck && (f.lossAt.IsZero() || due.Before(f.lossAt)) {
+		due := packet.at.Add(f.srtt + f.ackDelay + f.reorder)
+		if f.largestAt.Sub(packet.at) < f.reorder && now.Before(due) {
+			if packet.wantsAck && (f.lossAt.IsZero() || due.Before(f.lossAt)) {
 				f.lossAt = due
 			}
 			continue
 		}
-		x.state = lost
-		if x.wantsAck {
+		packet.state = lost
+		if packet.wantsAck {
 			f.awaitingAck--
 		}
-		for _, p := range x.pieces {
+		for _, p := range packet.pieces {
 			if !p.acked {
 				pieces = append(pieces, p)
 			}
 		}
-		x.pieces = nil
+		packet.pieces = nil
 	}
 	f.prune(now)
 	return pieces
@@ -179,8 +179,9 @@ func (f *sentPackets) missing(now time.Time, pieces []*piece) []*piece {
 func (f *sentPackets) prune(now time.Time) {
 	n := 0
 	for ; n < len(f.list); n++ {
-		x := &f.list[n]
-		if x.state != acked && (x.state == inFlight && x.wantsAck || now.Sub(x.at) < 2*f.srtt+time.Second) {
+		packet := &f.list[n]
+		// Stop at the first unacknowledged packet that is still awaited, or is recent.
+		if packet.state != acked && (packet.state == inFlight && packet.wantsAck || now.Sub(packet.at) < 2*f.srtt+time.Second) {
 			break
 		}
 	}
@@ -188,7 +189,7 @@ func (f *sentPackets) prune(now time.Time) {
 	f.list = f.list[n:]
 }
 
-// timer returns when missing or probe is due, or zero if nothing is awaited.
+// timer returns when detectLosses or probe must be called, or zero if nothing is awaited.
 func (f *sentPackets) timer() time.Time {
 	if f.awaitingAck == 0 {
 		return time.Time{}

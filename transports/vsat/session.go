@@ -18,12 +18,12 @@ type parameters struct {
 	window uint64 // octets of each level that it accepts before they are read
 	rate   int64  // bit/s that it can receive; 0 if it doesn't say
 	packet int    // largest UDP payload that it accepts
-	reset  [resetSize]byte
+	reset  [resetTokenSize]byte
 }
 
 // sessionConfig holds the results of the handshake.
 type sessionConfig struct {
-	local, remote uint32 // numbers of the association; each end chose the one by which it receives
+	local, remote uint32 // the session's numbers; each end chose the one by which it receives
 	peer          pki.NodeName
 	outgoing      bool
 	to            netip.AddrPort
@@ -45,41 +45,41 @@ type session struct {
 	room, readable, liveReadable chan struct{} // wake senders and readers
 	done, confirmed              chan struct{}
 
-	mu           sync.Mutex
-	flights      sentPackets
-	arrivals     arrivals
-	out          [levels]outStream
-	in           [levels]inStream
-	sentLimits   [levels]uint64 // limits that were sent to the other end
-	live         live
-	pictures     [][]byte // waiting to be sent
-	rate         rate
-	nextSendAt   time.Time // when the next packet may be sent
-	drainUntil   time.Time // until then only live data is sent
-	heardAt      time.Time
-	sentAt       time.Time
-	liveAt       time.Time // when live data was last to be sent
-	rateTestAt   time.Time // when the link's rate was last tested, see testsRate
-	rateTests    int       // number of these tests
-	resumedAt    time.Time // when something came back after an interruption
-	testWithLive bool      // the next live datagram asks for an acknowledgement
-	ping         bool
-	answer       []byte // to a challenge
-	migration    migration
-	reason       string // why the session ended
-	closesLeft   int    // how often the other end still has to be told of the end
-	isEnded      bool
-	stats        Stats
-	plain        []byte // buffer of build
-	lostNow      []*piece
+	mu                sync.Mutex
+	sentPackets       sentPackets
+	arrivals          arrivals
+	out               [levels]outStream
+	in                [levels]inStream
+	sentLimits        [levels]uint64 // limits that were sent to the other end
+	live              live
+	pictures          [][]byte // waiting to be sent
+	rate              rate
+	nextSendAt        time.Time // when the next packet may be sent
+	drainUntil        time.Time // until then only live data is sent
+	heardAt           time.Time
+	sentAt            time.Time
+	liveAt            time.Time // when live data was last to be sent
+	rateTestAt        time.Time // when the link's rate was last tested, see testsRate
+	rateTests         int       // number of these tests
+	resumedAt         time.Time // when something came back after an interruption
+	testWithLive      bool      // the next live datagram asks for an acknowledgement
+	ping              bool
+	challengeResponse []byte
+	migration         migration
+	reason            string // why the session ended
+	closesLeft        int    // how often the other end still has to be told of the end
+	isEnded           bool
+	stats             Stats
+	plain             []byte // buffer of build
+	lostNow           []*piece
 }
 
 // migration is an address to which the other end may have moved.
 type migration struct {
-	to     netip.AddrPort
-	token  [8]byte
-	asking bool
-	askAt  time.Time
+	to           netip.AddrPort
+	token        [8]byte
+	challengeDue bool
+	challengedAt time.Time
 }
 
 const (
@@ -91,20 +91,22 @@ const (
 	closeRepeats     = 2
 	windowPingEvery  = time.Second // between two pings of an end that may not send because its window is full
 	rateTestEvery    = 150 * time.Millisecond
-	rateTestFor      = time.Second
-	searchFor        = 2 * time.Second
-	maxOpenRateTests = 16 // unanswered tests
+	rateTestFor      = time.Second     // rate tests continue this long after the last live data
+	searchFor        = 2 * time.Second // a search (see isSearching) continues this long after an interruption
+	maxOpenRateTests = 16              // unanswered tests
+	ipv4Overhead     = 28              // octets of IP and UDP headers
+	ipv6Overhead     = 48
 )
 
 func newSession(c sessionConfig, now time.Time) *session {
 	s := &session{
-		sessionConfig: c, overhead: 28, flights: newSentPackets(now), arrivals: newArrivals(now, c.rate),
+		sessionConfig: c, overhead: ipv4Overhead, sentPackets: newSentPackets(now), arrivals: newArrivals(now, c.rate),
 		rate: newRate(c.rate, now), heardAt: now, sentAt: now, nextSendAt: now, ping: true,
 		room: make(chan struct{}, 1), readable: make(chan struct{}, 1), liveReadable: make(chan struct{}, 1),
 		done: make(chan struct{}), confirmed: make(chan struct{}),
 	}
 	if !c.to.Addr().Unmap().Is4() {
-		s.overhead = 48
+		s.overhead = ipv6Overhead
 	}
 	for i := range levels {
 		s.out[i].limit, s.in[i].window, s.sentLimits[i] = c.theirs.window, c.ours.window, c.ours.window
@@ -114,12 +116,12 @@ func newSession(c sessionConfig, now time.Time) *session {
 
 func signal(c chan struct{}) { jobs.Poke(c) }
 
-// end ends the session and tells the other end so several times. The caller holds mu.
-func (s *session) end(reason string, tell int) {
+// end ends the session and schedules that many close packets for the other end. The caller holds mu.
+func (s *session) end(reason string, closePackets int) {
 	if s.isEnded {
 		return
 	}
-	s.isEnded, s.reason, s.closesLeft = true, reason, tell
+	s.isEnded, s.reason, s.closesLeft = true, reason, closePackets
 	close(s.done)
 	s.wake()
 }
@@ -143,7 +145,7 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 		s.stats.Forged++
 		return
 	}
-	low := uint64(packet[5])<<16 | uint64(binary.BigEndian.Uint16(packet[6:]))
+	low := uint64(packet[afterSessionNumber])<<16 | uint64(binary.BigEndian.Uint16(packet[afterSessionNumber+1:]))
 	number := expand(low, s.arrivals.expected())
 	if s.arrivals.has(number) {
 		s.stats.Replayed++
@@ -179,8 +181,8 @@ func (s *session) receive(now time.Time, packet []byte, from netip.AddrPort) {
 
 // challenge challenges a new address from which the other end seems to send.
 func (s *session) challenge(now time.Time, from netip.AddrPort) {
-	if s.migration.to != from || now.Sub(s.migration.askAt) > time.Second {
-		s.migration = migration{to: from, token: s.token(), asking: true, askAt: now}
+	if s.migration.to != from || now.Sub(s.migration.challengedAt) > time.Second {
+		s.migration = migration{to: from, token: s.token(), challengeDue: true, challengedAt: now}
 	}
 }
 
@@ -188,11 +190,11 @@ func (s *session) challenge(now time.Time, from netip.AddrPort) {
 func (s *session) handleChunks(now time.Time, plain []byte, from netip.AddrPort) error {
 	r := reader{rest: plain}
 	var c chunk
-	soon, late := false, false
+	ackSoon, ackLater := false, false
 	for r.next(&c) {
 		switch c.kind {
 		case chunkPing:
-			soon = true
+			ackSoon = true
 		case chunkAck:
 			if err := s.handleAck(now, &c.ack); err != nil {
 				return err
@@ -201,14 +203,14 @@ func (s *session) handleChunks(now time.Time, plain []byte, from netip.AddrPort)
 			s.end(bearer.OtherEnd+printable(c.data), 0)
 			return nil
 		case chunkChallenge:
-			s.answer, soon = append([]byte(nil), c.data...), true
+			s.challengeResponse, ackSoon = append([]byte(nil), c.data...), true
 		case chunkResponse:
 			if s.migration.to == from && s.migration.to.IsValid() && string(c.data) == string(s.migration.token[:]) {
 				s.to, s.migration = from, migration{}
 				s.stats.Moved++
 			}
 		case chunkData:
-			soon = true
+			ackSoon = true
 			n, err := s.in[c.level].add(c.offset, c.data)
 			if err != nil {
 				return err
@@ -217,20 +219,20 @@ func (s *session) handleChunks(now time.Time, plain []byte, from netip.AddrPort)
 				signal(s.readable)
 			}
 		case chunkLive, chunkRepair:
-			late = true
-			s.live.take(&c)
+			ackLater = true
+			s.live.handleChunk(&c)
 			signal(s.liveReadable)
 		case chunkPictures:
-			soon = true // there are many, and they show the state of the link
-			s.live.put(c.data)
+			ackSoon = true // there are many, and they show the state of the link
+			s.live.putUnprotected(c.data)
 			signal(s.liveReadable)
 		}
 	}
 	if r.bad {
 		return errMalformed
 	}
-	if soon || late {
-		s.arrivals.scheduleAck(now, soon)
+	if ackSoon || ackLater {
+		s.arrivals.scheduleAck(now, ackSoon)
 	}
 	return nil
 }
@@ -249,18 +251,18 @@ func printable(b []byte) string {
 
 // handleAck handles an acknowledgement.
 func (s *session) handleAck(now time.Time, a *ack) error {
-	cut := s.flights.stalled(now)
-	f, known, err := s.flights.ack(now, a)
+	wasStalled := s.sentPackets.stalled(now)
+	f, known, err := s.sentPackets.ack(now, a)
 	if err != nil {
 		return err
 	}
-	if cut && !s.flights.stalled(now) {
+	if wasStalled && !s.sentPackets.stalled(now) {
 		s.rate.resume(now)
 		s.resumedAt = now
 	}
 	if known {
-		if rest := s.rate.sample(now, f, a, s.flights.srtt); rest > 0 {
-			s.drainUntil = now.Add(rest)
+		if drainTime := s.rate.sample(now, f, a, s.sentPackets.srtt); drainTime > 0 {
+			s.drainUntil = now.Add(drainTime)
 		}
 	}
 	for i, limit := range a.limits {
@@ -272,7 +274,7 @@ func (s *session) handleAck(now time.Time, a *ack) error {
 
 // requeueLost queues the pieces of lost packets again.
 func (s *session) requeueLost(now time.Time) {
-	s.lostNow = s.flights.missing(now, s.lostNow[:0])
+	s.lostNow = s.sentPackets.detectLosses(now, s.lostNow[:0])
 	for _, p := range s.lostNow {
 		s.out[p.level].requeue(p)
 		s.stats.Again++
@@ -319,7 +321,7 @@ func (s *session) urgency(now time.Time) (urgency int, at time.Time) {
 		}
 		return urgencyNone, time.Time{}
 	}
-	s.timers(now)
+	s.runTimers(now)
 	if s.isEnded {
 		return urgencyNone, time.Time{}
 	}
@@ -338,7 +340,7 @@ func (s *session) next(now time.Time) (urgency int, at time.Time) {
 	if s.live.waiting(now) {
 		return urgencyLive, s.nextSendAt
 	}
-	if s.flights.stalled(now) {
+	if s.sentPackets.stalled(now) {
 		return urgencyNone, at
 	}
 	if at := s.picturesAt(now); !at.IsZero() {
@@ -356,7 +358,8 @@ func (s *session) next(now time.Time) (urgency int, at time.Time) {
 }
 
 func (s *session) hasControl(now time.Time) bool {
-	return s.ping || s.answer != nil || s.migration.asking || !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now)
+	return s.ping || s.challengeResponse != nil || s.migration.challengeDue ||
+		!s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now)
 }
 
 // wakeAt returns when to ask again even if nothing happens.
@@ -365,7 +368,7 @@ func (s *session) wakeAt(now time.Time) time.Time {
 	if s.testsRate(now) {
 		at = s.rateTestAt.Add(s.rateTestInterval(now))
 	}
-	for _, t := range []time.Time{s.arrivals.dueAt, s.flights.timer(), s.live.later(now), s.sentAt.Add(s.keepAlive())} {
+	for _, t := range []time.Time{s.arrivals.dueAt, s.sentPackets.timer(), s.live.nextRepairAt(now), s.sentAt.Add(s.keepAlive())} {
 		if !t.IsZero() && t.Before(at) {
 			at = t
 		}
@@ -375,26 +378,26 @@ func (s *session) wakeAt(now time.Time) time.Time {
 
 // keepAlive is the time after which something is sent even if there is nothing to say.
 func (s *session) keepAlive() time.Duration {
-	if s.flights.awaitingAck == 0 && s.pending() > 0 {
+	if s.sentPackets.awaitingAck == 0 && s.pending() > 0 {
 		return windowPingEvery // an acknowledgement with a larger window may have been lost
 	}
 	return s.silence / 3
 }
 
-// timers does whatever is due.
-func (s *session) timers(now time.Time) {
+// runTimers does whatever is due.
+func (s *session) runTimers(now time.Time) {
 	if now.Sub(s.heardAt) >= s.silence {
 		s.end("the other end is silent", 0)
 		return
 	}
-	if s.flights.awaitingAck > 0 && now.Sub(s.flights.progressAt) >= s.silence {
+	if s.sentPackets.awaitingAck > 0 && now.Sub(s.sentPackets.progressAt) >= s.silence {
 		s.end("nothing is acknowledged", closeRepeats)
 		return
 	}
-	if t := s.flights.timer(); !t.IsZero() && !t.After(now) {
+	if t := s.sentPackets.timer(); !t.IsZero() && !t.After(now) {
 		s.requeueLost(now)
-		if t = s.flights.timer(); !t.IsZero() && !t.After(now) {
-			if p := s.flights.probe(); p != nil {
+		if t = s.sentPackets.timer(); !t.IsZero() && !t.After(now) {
+			if p := s.sentPackets.probe(); p != nil {
 				s.out[p.level].requeue(p)
 			}
 			s.ping = true
@@ -404,10 +407,11 @@ func (s *session) timers(now time.Time) {
 	if now.Sub(s.sentAt) >= s.keepAlive() {
 		s.ping = true
 	}
-	// Alternately a short packet alone and a longer one with the next datagram. A search needs only its own.
+	// Rate tests alternate between a short packet with only a ping, and a ping added to the next live
+	// datagram. A search uses only pings, which build pads.
 	if s.testsRate(now) && now.Sub(s.rateTestAt) >= s.rateTestInterval(now) {
 		s.rateTestAt, s.rateTests = now, s.rateTests+1
-		if s.testWithLive = s.rateTests%2 == 0 && !s.searches(now); !s.testWithLive {
+		if s.testWithLive = s.rateTests%2 == 0 && !s.isSearching(now); !s.testWithLive {
 			s.ping = true
 		}
 	}
@@ -417,19 +421,19 @@ func (s *session) timers(now time.Time) {
 // pictures to send. See leap.
 func (s *session) testsRate(now time.Time) bool {
 	return s.rate.current < s.rate.max && now.Sub(s.liveAt) < rateTestFor &&
-		(s.flights.awaitingAck < maxOpenRateTests || s.flights.stalled(now))
+		(s.sentPackets.awaitingAck < maxOpenRateTests || s.sentPackets.stalled(now))
 }
 
-// searches reports whether the tests use packets of full length: while nothing comes back, and shortly
+// isSearching reports whether the tests use packets of full length: while nothing comes back, and shortly
 // afterwards. A long packet that arrives soon proves that the link is fast.
-func (s *session) searches(now time.Time) bool {
-	return s.rate.current < s.rate.max && (s.flights.stalled(now) || now.Sub(s.resumedAt) < searchFor)
+func (s *session) isSearching(now time.Time) bool {
+	return s.rate.current < s.rate.max && (s.sentPackets.stalled(now) || now.Sub(s.resumedAt) < searchFor)
 }
 
 // searchLength is the length of a search's packets. The longer they are, the less unsteady delays hide, so
 // they are twice as long as usual while nothing comes back.
 func (s *session) searchLength(now time.Time) int {
-	if s.flights.stalled(now) {
+	if s.sentPackets.stalled(now) {
 		return min(s.packet, 2*s.packetLength())
 	}
 	return s.packetLength()
@@ -438,7 +442,7 @@ func (s *session) searchLength(now time.Time) int {
 // rateTestInterval is the time between two tests. They use a fiftieth of the rate. A search uses an eighth,
 // and up to a quarter while nothing comes back.
 func (s *session) rateTestInterval(now time.Time) time.Duration {
-	if s.searches(now) {
+	if s.isSearching(now) {
 		return max(rateTestEvery, 8*airTime(s.packetLength(), s.rate.current))
 	}
 	return max(rateTestEvery, 50*airTime(headerSize+tagSize+1+s.overhead, s.rate.current))
@@ -456,7 +460,7 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		s.closesLeft--
 		b = append(append(b, chunkClose), fusion.Shorten(s.reason, maxReason)...)
 	} else {
-		long := s.ping && s.searches(now)
+		long := s.ping && s.isSearching(now)
 		b, pieces, wantsAck, to = s.fill(now, b)
 		if room := s.searchLength(now) - headerSize - tagSize; long && len(b) < room {
 			b = append(b, make([]byte, room-len(b))...) // filled with chunkPadding
@@ -466,7 +470,7 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		return nil, to
 	}
 	s.plain = b
-	number := s.flights.next()
+	number := s.sentPackets.next()
 	buf = append(binary.BigEndian.AppendUint32(append(buf[:0], markData), s.remote), byte(number>>16), byte(number>>8), byte(number))
 	packet, err := s.tx.seal(buf, b, number)
 	if err != nil {
@@ -474,8 +478,8 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 		return nil, to
 	}
 	size := len(packet) + s.overhead
-	s.flights.sent(now, size, wantsAck, pieces)
-	s.flights.list[len(s.flights.list)-1].model = s.rate.model.add(now, size, s.rate.current)
+	s.sentPackets.sent(now, size, wantsAck, pieces)
+	s.sentPackets.list[len(s.sentPackets.list)-1].model = s.rate.model.add(now, size, s.rate.current)
 	if earliest := now.Add(-pacingCredit); s.nextSendAt.Before(earliest) {
 		s.nextSendAt = earliest
 	}
@@ -493,12 +497,12 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wa
 	if !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now) && s.arrivals.count > 0 {
 		b = s.writeAck(now, b)
 	}
-	if s.answer != nil {
-		b = append(append(b, chunkResponse), s.answer...)
-		s.answer = nil
+	if s.challengeResponse != nil {
+		b = append(append(b, chunkResponse), s.challengeResponse...)
+		s.challengeResponse = nil
 	}
-	if s.migration.asking {
-		s.migration.asking = false
+	if s.migration.challengeDue {
+		s.migration.challengeDue = false
 		return append(append(b, chunkChallenge), s.migration.token[:]...), nil, true, s.migration.to
 	}
 	probing := s.ping
@@ -517,7 +521,8 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wa
 	if len(b) > before && s.testWithLive {
 		b, wantsAck, s.testWithLive = append(b, chunkPing), true, false
 	}
-	if len(b) > before && s.liveGoesAlone() || (s.flights.stalled(now) || s.drainUntil.After(now)) && !probing {
+	// Add no stream data if it would delay live data. On a stalled or draining link only a probe carries any.
+	if len(b) > before && s.liveGoesAlone() || (s.sentPackets.stalled(now) || s.drainUntil.After(now)) && !probing {
 		return b, nil, wantsAck, to
 	}
 	for i := range s.out {
@@ -562,8 +567,9 @@ func (s *session) writeAck(now time.Time, b []byte) []byte {
 	var a ack
 	s.arrivals.fillAck(now, &a)
 	for i := range s.in {
+		// Report the window only of levels that have been used.
 		if s.in[i].next > 0 || len(s.in[i].early) > 0 || s.in[i].limit() != s.ours.window {
-			a.has |= 1 << i
+			a.limitMask |= 1 << i
 			a.limits[i] = s.in[i].limit()
 			s.sentLimits[i] = a.limits[i]
 		}

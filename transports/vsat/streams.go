@@ -118,20 +118,21 @@ func (s *inStream) add(offset uint64, data []byte) (frames int, err error) {
 		s.early[0] = segment{}
 		s.early = s.early[1:]
 	}
-	return s.cut()
+	return s.extractFrames()
 }
 
 // keep stores a piece that arrived too early.
 func (s *inStream) keep(offset uint64, data []byte) error {
-	i, there := slices.BinarySearchFunc(s.early, offset, func(e segment, o uint64) int { return cmp.Compare(e.offset, o) })
-	if there && len(s.early[i].data) >= len(data) || i > 0 && s.early[i-1].end() >= offset+uint64(len(data)) {
+	i, found := slices.BinarySearchFunc(s.early, offset, func(e segment, o uint64) int { return cmp.Compare(e.offset, o) })
+	// Ignore data that a stored segment already covers.
+	if found && len(s.early[i].data) >= len(data) || i > 0 && s.early[i-1].end() >= offset+uint64(len(data)) {
 		return nil
 	}
 	if len(s.early) >= maxSegments {
 		return errTooMuch
 	}
 	kept := segment{offset, slices.Clone(data)}
-	if there {
+	if found {
 		s.early[i] = kept
 		return nil
 	}
@@ -139,8 +140,8 @@ func (s *inStream) keep(offset uint64, data []byte) error {
 	return nil
 }
 
-// cut moves complete frames out of the data received in order.
-func (s *inStream) cut() (frames int, err error) {
+// extractFrames moves complete frames out of the data received in order.
+func (s *inStream) extractFrames() (frames int, err error) {
 	rest := s.assembled
 	for {
 		n, size := binary.Uvarint(rest)

@@ -10,8 +10,8 @@ import (
 // of all sessions goes first.
 type transmitter struct {
 	conn     Conn
-	rate     int64 // bit/s of the modem
-	free     time.Time
+	rate     int64     // bit/s of the modem
+	freeAt   time.Time // when the modem has sent all earlier packets
 	kick     chan struct{}
 	sessions func() []*session
 	now      func() time.Time
@@ -33,7 +33,7 @@ func (t *transmitter) run(ctx context.Context) {
 		if s != nil && !at.After(now) {
 			if packet, to := s.build(now, t.buf); packet != nil {
 				t.buf = packet
-				t.spent(now, len(packet)+s.overhead)
+				t.addAirTime(now, len(packet)+s.overhead)
 				_, _ = t.conn.WriteToUDPAddrPort(packet, to) // what the kernel refuses counts as lost
 			}
 			continue
@@ -48,11 +48,11 @@ func (t *transmitter) run(ctx context.Context) {
 	}
 }
 
-func (t *transmitter) spent(now time.Time, octets int) {
-	if earliest := now.Add(-pacingCredit); t.free.Before(earliest) {
-		t.free = earliest
+func (t *transmitter) addAirTime(now time.Time, octets int) {
+	if earliest := now.Add(-pacingCredit); t.freeAt.Before(earliest) {
+		t.freeAt = earliest
 	}
-	t.free = t.free.Add(airTime(octets, t.rate))
+	t.freeAt = t.freeAt.Add(airTime(octets, t.rate))
 }
 
 // pick returns the session with the most urgent data to send now. If there is none, at says when to check
@@ -64,8 +64,8 @@ func (t *transmitter) pick(now time.Time) (best *session, at time.Time) {
 	for i := range list {
 		s := list[(i+t.turn)%len(list)]
 		u, when := s.urgency(now)
-		if u > urgencyControl && when.Before(t.free) {
-			when = t.free
+		if u > urgencyControl && when.Before(t.freeAt) {
+			when = t.freeAt
 		}
 		if u != urgencyNone && !when.After(now) {
 			if best == nil || u < urgency {

@@ -59,7 +59,7 @@ func openSite(t *testing.T, number fusion.Site, a *pki.Authority, conn vsat.Conn
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := vsat.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Peers: s.known, Up: 100_000_000, Down: 100_000_000}
+	cfg := vsat.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Peers: s.enrolledPeers, Up: 100_000_000, Down: 100_000_000}
 	if change != nil {
 		change(&cfg)
 	}
@@ -79,7 +79,7 @@ func newSite(t *testing.T, number fusion.Site) *site {
 	return openSite(t, number, newAuthority(t), conn, conn.LocalAddr().(*net.UDPAddr).AddrPort(), nil)
 }
 
-func (s *site) known() []transports.Peer {
+func (s *site) enrolledPeers() []transports.Peer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.peers)
@@ -96,8 +96,7 @@ func (s *site) enrol(o *site, dial bool) {
 	s.peers = append(s.peers, p)
 }
 
-// forget stops the site from dialling.
-func (s *site) forget() {
+func (s *site) stopDialling() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range s.peers {
@@ -105,7 +104,7 @@ func (s *site) forget() {
 	}
 }
 
-func (s *site) link(t *testing.T) transports.Link {
+func (s *site) awaitLink(t *testing.T) transports.Link {
 	t.Helper()
 	select {
 	case l := <-s.links:
@@ -120,22 +119,22 @@ func (s *site) link(t *testing.T) transports.Link {
 // frames overtake one another.
 func TestContract(t *testing.T) {
 	contract.Test(t, func(t *testing.T) (transports.Link, transports.Link) {
-		air := newAir(t, 1)
-		sa, sb := air.seat("10.0.0.1:7401", wire), air.seat("10.0.0.2:7401", wire)
-		a, b := openSite(t, 1, newAuthority(t), sa, sa.at, nil), openSite(t, 2, newAuthority(t), sb, sb.at, nil)
+		air := newNetwork(t, 1)
+		sa, sb := air.newSocket("10.0.0.1:7401", perfectLink), air.newSocket("10.0.0.2:7401", perfectLink)
+		a, b := openSite(t, 1, newAuthority(t), sa, sa.address, nil), openSite(t, 2, newAuthority(t), sb, sb.address, nil)
 		b.enrol(a, false)
 		a.enrol(b, true)
-		la, lb := a.link(t), b.link(t)
-		a.forget()
+		la, lb := a.awaitLink(t), b.awaitLink(t)
+		a.stopDialling()
 		return la, lb
 	})
 }
 
-func none(t *testing.T, s *site) {
+func expectNoLink(t *testing.T, s *site) {
 	t.Helper()
 	select {
 	case l := <-s.links:
-		t.Errorf("a link of site %d", l.Neighbour())
+		t.Errorf("unexpected link to site %d", l.Neighbour())
 	case <-time.After(500 * time.Millisecond):
 	}
 }
@@ -143,27 +142,27 @@ func none(t *testing.T, s *site) {
 func TestUnknownSiteGetsNoLink(t *testing.T) {
 	a, b := newSite(t, 1), newSite(t, 2)
 	a.enrol(b, true)
-	none(t, a)
-	none(t, b)
+	expectNoLink(t, a)
+	expectNoLink(t, b)
 }
 
 func TestSiteWithAForeignCAGetsNoLink(t *testing.T) {
-	a, b, false1 := newSite(t, 1), newSite(t, 2), newSite(t, 1)
+	a, b, impostor := newSite(t, 1), newSite(t, 2), newSite(t, 1)
 	b.enrol(a, false)
-	false1.enrol(b, true)
-	none(t, b)
-	none(t, false1)
+	impostor.enrol(b, true)
+	expectNoLink(t, b)
+	expectNoLink(t, impostor)
 }
 
 func TestLinkComesBack(t *testing.T) {
 	a, b := newSite(t, 1), newSite(t, 2)
 	b.enrol(a, false)
 	a.enrol(b, true)
-	la := a.link(t)
-	b.link(t)
+	la := a.awaitLink(t)
+	b.awaitLink(t)
 	la.Close("test")
-	a.link(t)
-	if l := b.link(t); l.Neighbour() != 1 {
+	a.awaitLink(t)
+	if l := b.awaitLink(t); l.Neighbour() != 1 {
 		t.Error(l.Neighbour())
 	}
 }
@@ -174,7 +173,7 @@ func TestBothEndsKeepTheSameOfTwoLinks(t *testing.T) {
 	a.enrol(b, true)
 	b.enrol(a, true)
 	last := func(s *site) transports.Link {
-		l := s.link(t)
+		l := s.awaitLink(t)
 		for {
 			select {
 			case l = <-s.links:

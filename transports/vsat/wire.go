@@ -15,10 +15,11 @@ const (
 )
 
 const (
-	headerSize = 8  // of a data packet: mark, number of the association (4), number of the packet (3)
-	tagSize    = 16 // of AES-GCM and ChaCha20-Poly1305
-	numberBits = 24
-	levels     = int(fusion.Routine) + 1
+	headerSize         = 8  // of a data packet: mark, number of the session (4), number of the packet (3)
+	afterSessionNumber = 5  // offset of a data packet's number, or of a reset's token
+	tagSize            = 16 // of AES-GCM and ChaCha20-Poly1305
+	numberBits         = 24
+	levels             = int(fusion.Routine) + 1
 
 	minPacket = 576 // smallest UDP payload that a link may be configured with
 	maxPacket = 9000
@@ -39,6 +40,8 @@ const (
 	chunkLive      = 0x20 // sequence, length, octets
 	chunkRepair    = 0x21 // first sequence, count, XOR of the lengths, length, XOR of the octets
 	chunkPictures  = 0x22 // length, octets
+
+	levelMask = 7 // the level's bits in the kind of a data chunk
 )
 
 var errMalformed = errors.New("vsat: a packet that cannot be read")
@@ -59,14 +62,14 @@ type span struct{ lo, hi uint64 }
 
 // ack is an acknowledgement.
 type ack struct {
-	arrived  uint64 // arrival of the highest number, in 100 µs since the start, by the sender's clock
-	held     uint64 // time from then until this was written, in 100 µs
-	interval uint64 // shortest time between two acknowledgements, in ms
-	octets   uint64 // octets received, with all headers
-	has      byte   // bit mask of the levels that have a limit
-	limits   [levels]uint64
-	spans    [maxSpans]span // newest first
-	count    int
+	arrived   uint64 // arrival of the highest number, in 100 µs since the start, by the sender's clock
+	held      uint64 // time from then until this was written, in 100 µs
+	interval  uint64 // shortest time between two acknowledgements, in ms
+	octets    uint64 // octets received, with all headers
+	limitMask byte   // bit mask of the levels that have a limit
+	limits    [levels]uint64
+	spans     [maxSpans]span // newest first
+	count     int
 }
 
 // maxTicks is the longest valid time: three years.
@@ -82,9 +85,9 @@ func (a *ack) append(b []byte) []byte {
 	for _, v := range []uint64{a.arrived, a.held, a.interval, a.octets} {
 		b = binary.AppendUvarint(b, v)
 	}
-	b = append(b, a.has)
+	b = append(b, a.limitMask)
 	for i, limit := range a.limits {
-		if a.has&(1<<i) != 0 {
+		if a.limitMask&(1<<i) != 0 {
 			b = binary.AppendUvarint(b, limit)
 		}
 	}
@@ -92,7 +95,7 @@ func (a *ack) append(b []byte) []byte {
 	b = binary.AppendUvarint(b, a.spans[0].hi)
 	for i, s := range a.spans[:a.count] {
 		if i > 0 {
-			b = binary.AppendUvarint(b, a.spans[i-1].lo-s.hi-2)
+			b = binary.AppendUvarint(b, a.spans[i-1].lo-s.hi-2) // the gap; adjacent spans are at least 2 apart
 		}
 		b = binary.AppendUvarint(b, s.hi-s.lo)
 	}
@@ -133,14 +136,14 @@ func (r *reader) octet() byte {
 }
 
 func (r *reader) ack(a *ack) {
-	*a = ack{arrived: r.number(), held: r.number(), interval: r.number(), octets: r.number(), has: r.octet()}
+	*a = ack{arrived: r.number(), held: r.number(), interval: r.number(), octets: r.number(), limitMask: r.octet()}
 	for i := range a.limits {
-		if a.has&(1<<i) != 0 {
+		if a.limitMask&(1<<i) != 0 {
 			a.limits[i] = r.number()
 		}
 	}
 	a.count = int(r.octet())
-	if a.count < 1 || a.count > maxSpans || a.has>>levels != 0 || max(a.arrived, a.held, a.interval) > maxTicks ||
+	if a.count < 1 || a.count > maxSpans || a.limitMask>>levels != 0 || max(a.arrived, a.held, a.interval) > maxTicks ||
 		a.octets > 1<<62 {
 		r.bad = true
 		return
@@ -190,8 +193,8 @@ func (r *reader) next(c *chunk) bool {
 	case c.kind == chunkRepair:
 		c.offset, c.count, c.lengthXOR = r.number(), int(r.octet()), r.number()
 		c.data = r.take(r.number())
-	case c.kind >= chunkData && c.kind < chunkDataEnd+byte(levels) && c.kind&7 < byte(levels):
-		c.level, c.offset = int(c.kind&7), r.number()
+	case c.kind >= chunkData && c.kind < chunkDataEnd+byte(levels) && c.kind&levelMask < byte(levels):
+		c.level, c.offset = int(c.kind&levelMask), r.number()
 		if c.kind >= chunkDataEnd {
 			c.data = r.take(uint64(len(r.rest)))
 		} else {
