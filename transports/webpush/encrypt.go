@@ -13,21 +13,23 @@ import (
 
 const (
 	recordSize = 4096 // of the encrypted part, as push services accept it
+	headerSize = 86   // salt (16), record size (4), key length (1), public key (65)
+	tagSize    = 16
 	// MaxPayload leaves room for the header, the padding's delimiter and the tag.
-	MaxPayload = recordSize - 86 - 1 - 16
+	MaxPayload = recordSize - headerSize - 1 - tagSize
 )
 
-// encrypt encrypts a message for a subscription (RFC 8291 §3.4, RFC 8188). own and salt are used once.
-func encrypt(to Subscription, payload []byte, own *ecdh.PrivateKey, salt []byte) ([]byte, error) {
+// encrypt encrypts a message for a subscription (RFC 8291 §3.4, RFC 8188). Use each key and salt only once.
+func encrypt(to Subscription, payload []byte, ephemeralKey *ecdh.PrivateKey, salt []byte) ([]byte, error) {
 	theirs, err := ecdh.P256().NewPublicKey(to.Key)
 	if err != nil {
 		return nil, fmt.Errorf("subscription's key: %w", err)
 	}
-	shared, err := own.ECDH(theirs)
+	shared, err := ephemeralKey.ECDH(theirs)
 	if err != nil {
 		return nil, fmt.Errorf("subscription's key: %w", err)
 	}
-	pub := own.PublicKey().Bytes()
+	pub := ephemeralKey.PublicKey().Bytes()
 	secret, err := hkdf.Key(sha256.New, shared, to.Auth, "WebPush: info\x00"+string(to.Key)+string(pub), 32)
 	if err != nil {
 		return nil, err

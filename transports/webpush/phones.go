@@ -31,14 +31,14 @@ type Phones struct {
 
 // NewPhones returns Phones. name gives the name of a unit.
 func NewPhones(s *Sender, r Record, name func(fusion.Number) string, log *slog.Logger) *Phones {
-	return &Phones{sender: s, record: r, name: name, log: log, slots: make(chan struct{}, pushesMost)}
+	return &Phones{sender: s, record: r, name: name, log: log, slots: make(chan struct{}, maxConcurrentPushes)}
 }
 
 const (
-	pushLife   = 30 * time.Minute // how long a push service keeps a message for a phone that is away
-	pushesMost = 16               // messages that are sent at once
-	pushText   = 300              // octets
-	pushWait   = 2 * time.Minute  // how long a message waits while others are sent
+	pushTTL             = 30 * time.Minute // how long a push service keeps a message for a phone that is away
+	maxConcurrentPushes = 16
+	maxPushText         = 300             // octets
+	pushWait            = 2 * time.Minute // how long a message waits while others are sent
 
 	forgetWithin = 30 * time.Second // for removing a subscription that is gone
 )
@@ -53,7 +53,7 @@ func subscription(x state.PhoneSubscription) Subscription {
 	return Subscription{Endpoint: x.Endpoint, Key: x.Key, Auth: x.Auth}
 }
 
-// Push tells the phones of a unit of something urgent. It waits for nothing; without internet nothing comes of it.
+// Push sends an urgent notification to a unit's phones, in the background. Without internet it is lost.
 func (p *Phones) Push(ctx context.Context, unit fusion.Number, x silentphone.Thing) {
 	list, err := state.Look(p.record, func(v *state.View) ([]state.PhoneSubscription, error) {
 		return v.PhoneSubscriptions(unit, state.Millis(time.Now().UnixMilli()))
@@ -61,7 +61,7 @@ func (p *Phones) Push(ctx context.Context, unit fusion.Number, x silentphone.Thi
 	if err != nil || len(list) == 0 {
 		return
 	}
-	text, err := json.Marshal(wire.PushMessage{ID: x.ID, Kind: string(x.Kind), Text: fusion.Shorten(x.Text, pushText), From: p.name(x.From)})
+	text, err := json.Marshal(wire.PushMessage{ID: x.ID, Kind: string(x.Kind), Text: fusion.Shorten(x.Text, maxPushText), From: p.name(x.From)})
 	if err != nil {
 		return
 	}
@@ -72,15 +72,15 @@ func (p *Phones) Push(ctx context.Context, unit fusion.Number, x silentphone.Thi
 			select {
 			case p.slots <- struct{}{}:
 				defer func() { <-p.slots }()
-				p.one(ctx, to, text, x.ID)
+				p.sendOne(ctx, to, text, x.ID)
 			case <-wait.Done(): // the push services don't answer
 			}
 		}()
 	}
 }
 
-func (p *Phones) one(ctx context.Context, to state.PhoneSubscription, text []byte, id fusion.ID) {
-	err := p.sender.Send(ctx, subscription(to), text, id.String(), pushLife)
+func (p *Phones) sendOne(ctx context.Context, to state.PhoneSubscription, text []byte, id fusion.ID) {
+	err := p.sender.Send(ctx, subscription(to), text, id.String(), pushTTL)
 	if errors.Is(err, ErrGone) {
 		ctx, cancel := context.WithTimeout(ctx, forgetWithin)
 		defer cancel()

@@ -33,7 +33,7 @@ type Config struct {
 	Contact string   // mailto: or https: address for the operators of push services
 	Secret  []byte   // 32 octets from which the site's key is made
 	Now     func() time.Time
-	Client  *http.Client // [one that follows no redirects]
+	Client  *http.Client // optional; redirects are never followed
 }
 
 // Sender sends push messages. It is safe for concurrent use.
@@ -86,22 +86,22 @@ func (s *Sender) Check(to Subscription) error {
 	return nil
 }
 
-// Send sends a message, which waits at the push service for as long as life if the phone is away. A later message
+// Send sends a message. If the phone is offline, the push service keeps the message for ttl. A later message
 // with the same topic replaces it there.
-func (s *Sender) Send(ctx context.Context, to Subscription, payload []byte, topic string, life time.Duration) error {
+func (s *Sender) Send(ctx context.Context, to Subscription, payload []byte, topic string, ttl time.Duration) error {
 	if err := s.Check(to); err != nil {
 		return err
 	}
 	if len(payload) > MaxPayload {
 		return fmt.Errorf("webpush: %d octets are too many", len(payload))
 	}
-	own, err := ecdh.P256().GenerateKey(rand.Reader)
+	ephemeralKey, err := ecdh.P256().GenerateKey(rand.Reader)
 	if err != nil {
 		return err
 	}
 	salt := make([]byte, 16)
 	_, _ = rand.Read(salt) // never fails
-	body, err := encrypt(to, payload, own, salt)
+	body, err := encrypt(to, payload, ephemeralKey, salt)
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func (s *Sender) Send(ctx context.Context, to Subscription, payload []byte, topi
 	r.Header.Set("Authorization", proof)
 	r.Header.Set("Content-Encoding", "aes128gcm")
 	r.Header.Set("Content-Type", "application/octet-stream")
-	r.Header.Set("TTL", strconv.Itoa(int(life.Seconds())))
+	r.Header.Set("TTL", strconv.Itoa(int(ttl.Seconds())))
 	r.Header.Set("Urgency", "high")
 	r.Header.Set("Topic", topic)
 	return s.post(r)
@@ -124,8 +124,8 @@ func (s *Sender) Send(ctx context.Context, to Subscription, payload []byte, topi
 
 func (s *Sender) post(r *http.Request) error {
 	res, err := s.cfg.Client.Do(r)
-	if address := (*url.Error)(nil); errors.As(err, &address) {
-		err = address.Err // without the address, which is secret
+	if urlErr := (*url.Error)(nil); errors.As(err, &urlErr) {
+		err = urlErr.Err // without the address, which is secret
 	}
 	if err != nil {
 		return fmt.Errorf("webpush: %w", err)

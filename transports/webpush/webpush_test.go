@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-func octets(t *testing.T, text string) []byte {
+func decodeBase64(t *testing.T, text string) []byte {
 	t.Helper()
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
@@ -31,12 +31,15 @@ func octets(t *testing.T, text string) []byte {
 
 // The values are those of RFC 8291, section 5.
 func TestEncryptionIsThatOfTheStandard(t *testing.T) {
-	own, err := ecdh.P256().NewPrivateKey(octets(t, "yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw"))
+	own, err := ecdh.P256().NewPrivateKey(decodeBase64(t, "yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	to := Subscription{Key: octets(t, "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4"), Auth: octets(t, "BTBZMqHH6r4Tts7J_aSIgg")}
-	got, err := encrypt(to, []byte("When I grow up, I want to be a watermelon"), own, octets(t, "DGv6ra1nlYgDCS1FRnbzlw"))
+	to := Subscription{
+		Key:  decodeBase64(t, "BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4bjyPjs7Vd8pZGH6SRpkNtoIAiw4"),
+		Auth: decodeBase64(t, "BTBZMqHH6r4Tts7J_aSIgg"),
+	}
+	got, err := encrypt(to, []byte("When I grow up, I want to be a watermelon"), own, decodeBase64(t, "DGv6ra1nlYgDCS1FRnbzlw"))
 	want := "DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27mlmlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A_yl95bQpu6cVPTpK4Mqgkf1CXztLVBSt2Ks3oZwbuwXPXLWyouBWLVWGNWQexSgSxsj_Qulcy4a-fN"
 	if text := base64.RawURLEncoding.EncodeToString(got); err != nil || text != want {
 		t.Errorf("got %s, %v", text, err)
@@ -74,7 +77,8 @@ func TestAPushServiceCanTellWhoSends(t *testing.T) {
 	if err := s.Send(t.Context(), to, []byte("撤离"), "abc", time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if got.Header.Get("TTL") != "3600" || got.Header.Get("Urgency") != "high" || got.Header.Get("Topic") != "abc" || len(body) < 86 {
+	if got.Header.Get("TTL") != "3600" || got.Header.Get("Urgency") != "high" || got.Header.Get("Topic") != "abc" ||
+		len(body) < headerSize {
 		t.Errorf("sent %v", got.Header)
 	}
 	token, key, ok := strings.Cut(strings.TrimPrefix(got.Header.Get("Authorization"), "vapid t="), ", k=")
@@ -82,12 +86,12 @@ func TestAPushServiceCanTellWhoSends(t *testing.T) {
 	if !ok || key != s.Key() || len(parts) != 3 {
 		t.Fatalf("authorization %q", got.Header.Get("Authorization"))
 	}
-	sum, sign := sha256.Sum256([]byte(parts[0]+"."+parts[1])), octets(t, parts[2])
+	sum, sign := sha256.Sum256([]byte(parts[0]+"."+parts[1])), decodeBase64(t, parts[2])
 	if !ecdsa.Verify(&s.key.PublicKey, sum[:], new(big.Int).SetBytes(sign[:32]), new(big.Int).SetBytes(sign[32:])) {
 		t.Error("the signature is wrong")
 	}
 	var claims struct{ Aud, Sub string }
-	if err := json.Unmarshal(octets(t, parts[1]), &claims); err != nil || claims.Aud != "https://"+got.Host || claims.Sub != "mailto:duty@county.example" {
+	if err := json.Unmarshal(decodeBase64(t, parts[1]), &claims); err != nil || claims.Aud != "https://"+got.Host || claims.Sub != "mailto:duty@county.example" {
 		t.Errorf("claims %+v, %v", claims, err)
 	}
 }

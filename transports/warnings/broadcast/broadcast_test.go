@@ -112,7 +112,7 @@ func TestOnlyTheSignersUnchangedPacketIsValid(t *testing.T) {
 }
 
 func TestADataFileIsRead(t *testing.T) {
-	for _, x := range []struct{ find, put, want string }{
+	for _, x := range []struct{ find, replacement, want string }{
 		{"", "", "Identifier:43311230000000103010101202606190007 Sent:2026-06-19 00:29:00 +0800"},
 		{"", "", "Hazard:11B03 Colour:red"},
 		{"", "", "Divisions:[331123100000 331123102000]"},
@@ -125,14 +125,14 @@ func TestADataFileIsRead(t *testing.T) {
 		{"MsgContent", "Other", "warning_empty"},
 		{"331123102000", "3311", "LostDivisions:true"},
 	} {
-		p, err := Read(bytes.ReplaceAll(testdata("data.xml"), []byte(x.find), []byte(x.put)))
+		p, err := Read(bytes.ReplaceAll(testdata("data.xml"), []byte(x.find), []byte(x.replacement)))
 		got := fmt.Sprint(err)
 		if err == nil {
 			p.Warning.Original.Data = nil
 			got = fmt.Sprintf("%+v", p.Warning)
 		}
 		if !strings.Contains(got, x.want) {
-			t.Errorf("%s: no %s in %s", x.put, x.want, got)
+			t.Errorf("%s: no %s in %s", x.replacement, x.want, got)
 		}
 	}
 }

@@ -18,19 +18,23 @@ const (
 	resourceDigits  = 23
 	messageDigits   = 35
 	maxPacketNumber = 9999_9999_9999_9999
+	ordinaryPacket  = "10" // begins the ID of every packet that isn't a heartbeat
 )
 
 // ParseResource reads a resource's ID.
 func ParseResource(s string) (Resource, error) {
 	id := input.Code(s)
-	if !digits(id, resourceDigits) || id[0] < '1' || id[0] > '6' {
+	if !isDigits(id, resourceDigits) || id[0] < '1' || id[0] > '6' {
 		return "", refuse("bad_resource", "%.40q is not a resource ID (EBRID): 23 digits, of which the first is the level, 1 to 6", s)
 	}
 	return Resource(id), nil
 }
 
 // isPlatform reports whether the resource is a platform, and not a transmitter or a loudspeaker.
-func (r Resource) isPlatform() bool { return r[13:15] == "01" }
+func (r Resource) isPlatform() bool {
+	const typeOffset, platformType = 13, "01"
+	return r[typeOffset:typeOffset+2] == platformType
+}
 
 // packetID returns an EBDID. 10 marks every packet that isn't a heartbeat.
 func (r Resource) packetID(number uint64) string { return fmt.Sprintf("10%s%016d", r, number) }
@@ -40,7 +44,7 @@ func (r Resource) messageID(day time.Time, number uint64) string {
 	return fmt.Sprintf("%s%s%04d", r, day.In(warning.Beijing()).Format("20060102"), number%10_000)
 }
 
-func digits(s string, n int) bool { return len(s) == n && strings.Trim(s, "0123456789") == "" }
+func isDigits(s string, n int) bool { return len(s) == n && strings.Trim(s, "0123456789") == "" }
 
 func refuse(reason, detail string, args ...any) error {
 	return fusion.E(fusion.BadRequest, reason, detail, args...)

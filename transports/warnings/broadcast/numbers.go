@@ -8,10 +8,10 @@ import (
 // messagesPerDay is what the last four digits of a message's ID can count.
 const messagesPerDay = 10_000
 
-const beijing, day = 8 * 3600, 24 * 3600 // seconds
+const beijingOffset, secondsPerDay = 8 * 3600, 24 * 3600 // seconds
 
 // dayOf returns a time on the day for which a number was made.
-func dayOf(number uint64) time.Time { return time.Unix(int64(number/messagesPerDay)*day, 0) }
+func dayOf(number uint64) time.Time { return time.Unix(int64(number/messagesPerDay)*secondsPerDay, 0) }
 
 // playable reports whether a number may be a message's. A platform need not play one whose ID ends in 0000
 // (GD/J 082-2018, table 2).
@@ -21,46 +21,47 @@ func playable(number uint64) bool { return number%messagesPerDay != 0 }
 // number may come twice, and no quorum is needed for one.
 //
 // Numbers follow the time of day, which survives the loss of a disk. The last one is stored, which survives a
-// clock that goes back. Each node of a site uses only its own remainder.
+// clock that goes back. Each node of a site has a lane: the numbers with one remainder modulo the node count.
 type Numbers struct {
-	Lane func() (own, of int) // this node's place among the site's nodes
+	Lane func() (own, of int) // this node's index, and the number of the site's nodes
 	Load func() (uint64, error)
 	Save func(uint64) error
 
-	mu     sync.Mutex
-	last   uint64
-	answer uint64
+	mu         sync.Mutex
+	last       uint64
+	lastAnswer uint64
 }
 
 // next returns the number for a message. An error of the disk comes with a number that is still good to use.
 func (n *Numbers) next(now time.Time) (uint64, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var unread error
+	var loadErr error
 	if n.last == 0 {
-		n.last, unread = n.Load()
+		n.last, loadErr = n.Load()
 	}
-	n.last = n.inLane(max(n.last+1, uint64(now.Unix()+beijing)*messagesPerDay/day))
+	n.last = n.inLane(max(n.last+1, uint64(now.Unix()+beijingOffset)*messagesPerDay/secondsPerDay))
 	for !playable(n.last) {
 		n.last = n.inLane(n.last + 1)
 	}
 	if err := n.Save(n.last); err != nil {
 		return n.last, err
 	}
-	return n.last, unread
+	return n.last, loadErr
 }
 
 // nextAnswer returns the number for an answer. These are far above those of messages, and don't use them up.
 func (n *Numbers) nextAnswer(now time.Time) uint64 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.answer = n.inLane(max(n.answer+1, uint64(now.UnixMicro())))
-	return n.answer
+	n.lastAnswer = n.inLane(max(n.lastAnswer+1, uint64(now.UnixMicro())))
+	return n.lastAnswer
 }
 
+// inLane rounds a number up to this node's lane.
 func (n *Numbers) inLane(least uint64) uint64 {
-	own, of := n.Lane()
-	for least%uint64(of) != uint64(own) {
+	lane, lanes := n.Lane()
+	for least%uint64(lanes) != uint64(lane) {
 		least++
 	}
 	return least

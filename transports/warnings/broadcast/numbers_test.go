@@ -10,9 +10,9 @@ func TestMessageIDsSurviveNodesRestartsAndClocks(t *testing.T) {
 	var disks [3]uint64
 	for _, event := range []func(){
 		func() {}, func() {}, // a restart within the same second
-		func() { now = now.Add(-time.Hour) },
-		func() { now = now.Add(61 * time.Minute) }, // midnight in Beijing
-		func() { now, disks = now.Add(time.Hour), [3]uint64{} },
+		func() { now = now.Add(-time.Hour) },                    // the clock goes back
+		func() { now = now.Add(61 * time.Minute) },              // midnight in Beijing
+		func() { now, disks = now.Add(time.Hour), [3]uint64{} }, // all disks are lost
 	} {
 		event()
 		for node := range disks {
@@ -48,10 +48,12 @@ func TestNoMessageIDEndsInFourZeros(t *testing.T) {
 			}
 		}
 	}
+	// Write also skips such a number between two parts of a warning.
+	const counterOffset = messageDigits - 4
 	w, e := rainstorm()
 	w.Parts, e.Number, e.Sound = append(w.Parts[:1], w.Parts[0]), 9999, nil
 	packets, _, err := Write(w, e)
-	if err != nil || packets[0].MessageID[31:] != "9999" || packets[1].MessageID[31:] != "0001" {
+	if err != nil || packets[0].MessageID[counterOffset:] != "9999" || packets[1].MessageID[counterOffset:] != "0001" {
 		t.Errorf("%+v, %v", packets, err)
 	}
 }

@@ -45,8 +45,8 @@ type Platform struct {
 	requests  *rate.Limiter
 	failures  chan Result
 
-	mu   sync.Mutex
-	made []*step // the newest last
+	mu     sync.Mutex
+	recent []*outgoingPacket // the newest last
 }
 
 // NewPlatform reads the keys.
@@ -56,7 +56,7 @@ func NewPlatform(s Settings, d Deps) (p *Platform, err error) {
 	}
 	p = &Platform{
 		Filter: notify.Filter{Lowest: s.Lowest}, deps: d, heartbeat: cmp.Or(s.Heartbeat, 30*time.Second),
-		requests: rate.NewLimiter(requestsPerSecond, 10*requestsPerSecond), failures: make(chan Result, maxMade),
+		requests: rate.NewLimiter(requestsPerSecond, 10*requestsPerSecond), failures: make(chan Result, maxRecent),
 	}
 	p.divisions, _ = s.divisions()
 	if p.envelope, p.key, err = s.keys(); err != nil {
@@ -73,7 +73,7 @@ func (p *Platform) Run(ctx context.Context) error {
 	marking.Go(func() { p.markFailures(ctx) })
 	if p.heartbeat > 0 {
 		for now := range jobs.NowAndEvery(ctx, p.heartbeat) {
-			if err := p.beat(ctx, now); ctx.Err() == nil {
+			if err := p.sendHeartbeat(ctx, now); ctx.Err() == nil {
 				p.Result(err)
 			}
 		}
@@ -81,8 +81,8 @@ func (p *Platform) Run(ctx context.Context) error {
 	return p.Link.Run(ctx)
 }
 
-func (p *Platform) beat(ctx context.Context, now time.Time) error {
-	packet, err := writeHeartbeat(p.at(now, 0))
+func (p *Platform) sendHeartbeat(ctx context.Context, now time.Time) error {
+	packet, err := writeHeartbeat(p.envelopeAt(now, 0))
 	if err != nil {
 		return err
 	}
@@ -90,10 +90,10 @@ func (p *Platform) beat(ctx context.Context, now time.Time) error {
 	if err != nil || len(answer) == 0 { // some platforms answer heartbeats without a packet
 		return err
 	}
-	return p.accepted(answer, packet, false)
+	return p.checkAnswer(answer, packet, false)
 }
 
-func (p *Platform) at(now time.Time, number uint64) Envelope {
+func (p *Platform) envelopeAt(now time.Time, number uint64) Envelope {
 	e := p.envelope
 	e.Now, e.Number = now, number
 	return e
@@ -116,16 +116,16 @@ func (p *Platform) post(ctx context.Context, packet Written) ([]byte, error) {
 // errRefused means that the platform has certainly not taken a packet.
 var errRefused = fusion.E(fusion.BadRequest, "broadcast_refused", "")
 
-// accepted reads the platform's answer. Status 200 alone says nothing, since refusals have it too.
-func (p *Platform) accepted(answer []byte, to Written, signed bool) error {
+// checkAnswer reads the platform's answer. Status 200 alone says nothing, since refusals have it too.
+func (p *Platform) checkAnswer(answer []byte, sent Written, verifySignature bool) error {
 	n, err := ReadNotice(answer)
-	if err == nil && signed && p.key != nil {
+	if err == nil && verifySignature && p.key != nil {
 		err = n.Verify(p.key)
 	}
 	switch {
 	case err != nil:
 		return refuse("broadcast_uncertain", "%s may have taken the packet, but its answer is unusable: %s", p.Name(), fusion.DetailOf(err))
-	case n.Type != TypeAnswer || n.Code < 0 || n.Answers != "" && "EBDT_"+n.Answers+".tar" != to.Name:
+	case n.Type != TypeAnswer || n.Code < 0 || n.Answers != "" && "EBDT_"+n.Answers+".tar" != sent.Name:
 		return refuse("broadcast_uncertain", "%s may have taken the packet, but sent no answer to it", p.Name())
 	case n.Code == CodeReceived, n.Code == CodeDone:
 		return nil

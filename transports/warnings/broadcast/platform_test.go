@@ -46,11 +46,11 @@ func gateway(t *testing.T, to *outside.Platform, change func(*broadcast.Settings
 	return g, results
 }
 
-func asItIs(*broadcast.Settings) {}
+func noChange(*broadcast.Settings) {}
 
 func TestAnUpdatePlaysTheNewTextAndCancelsTheOld(t *testing.T) {
 	p := platform(t)
-	g, _ := gateway(t, p, asItIs)
+	g, _ := gateway(t, p, noChange)
 	first := outside.Rainstorm("a", time.Now())
 	var playing []string
 	for i, w := range []warning.Warning{first, outside.Following(first, warning.Update), outside.Following(first, warning.Cancel)} {
@@ -72,15 +72,15 @@ func TestAnUpdatePlaysTheNewTextAndCancelsTheOld(t *testing.T) {
 
 func TestALostAnswerRepeatsTheSamePacket(t *testing.T) {
 	p := platform(t)
-	g, _ := gateway(t, p, asItIs)
+	g, _ := gateway(t, p, noChange)
 	x := notify.Publication{Warning: outside.Rainstorm("a", time.Now())}
 	p.Lose.Store(1)
-	maybe, err := g.Publish(t.Context(), x)
-	if fusion.FaultOf(err) != fusion.Busy || len(maybe) != 1 || g.State().Up {
-		t.Fatalf("%v, %v, %+v", maybe, err, g.State())
+	maybePlaying, err := g.Publish(t.Context(), x)
+	if fusion.FaultOf(err) != fusion.Busy || len(maybePlaying) != 1 || g.State().Up {
+		t.Fatalf("%v, %v, %+v", maybePlaying, err, g.State())
 	}
 	for range 2 {
-		if playing, err := g.Publish(t.Context(), x); err != nil || !slices.Equal(playing, maybe) {
+		if playing, err := g.Publish(t.Context(), x); err != nil || !slices.Equal(playing, maybePlaying) {
 			t.Errorf("%v, %v", playing, err)
 		}
 	}
@@ -107,7 +107,7 @@ func TestADrawnAreaIsBroadcastOnlyWithConfiguredDivisions(t *testing.T) {
 	p, w := platform(t), outside.Rainstorm("a", time.Now())
 	part := &w.Parts[0]
 	part.Hazard, part.Period.Expires, part.Area = "", time.Time{}, warning.Area{{Circles: []warning.Circle{{Metres: 500}}}}
-	g, _ := gateway(t, p, asItIs)
+	g, _ := gateway(t, p, noChange)
 	if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); fusion.ReasonOf(err) != "no_divisions" {
 		t.Errorf("without divisions: %v", err)
 	}
@@ -122,10 +122,10 @@ func TestADrawnAreaIsBroadcastOnlyWithConfiguredDivisions(t *testing.T) {
 
 func TestOnlySignedResultsOfOurMessagesAreTaken(t *testing.T) {
 	p, stranger := platform(t), platform(t)
-	g, results := gateway(t, p, asItIs)
-	door := httptest.NewServer(g)
-	defer door.Close()
-	to := outside.Callback{Client: door.Client(), URL: door.URL}
+	g, results := gateway(t, p, noChange)
+	server := httptest.NewServer(g)
+	defer server.Close()
+	to := outside.Callback{Client: server.Client(), URL: server.URL}
 	r := broadcast.Result{MessageID: string(outside.SenderID) + "202612010007", State: broadcast.Played, Coverage: 0.98}
 	if code, _ := stranger.Report(t.Context(), to, r); code != broadcast.CodeBadSignature {
 		t.Errorf("a stranger's result: code %d", code)
@@ -140,15 +140,15 @@ func TestOnlySignedResultsOfOurMessagesAreTaken(t *testing.T) {
 
 func TestALateRefusalIsTakenAlsoByANodeThatDidNotSend(t *testing.T) {
 	p := platform(t)
-	sender, _ := gateway(t, p, asItIs)
+	sender, _ := gateway(t, p, noChange)
 	playing, err := sender.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())})
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, results := gateway(t, p, asItIs)
-	door := httptest.NewServer(other)
-	defer door.Close()
-	to := outside.Callback{Client: door.Client(), URL: door.URL}
+	other, results := gateway(t, p, noChange)
+	server := httptest.NewServer(other)
+	defer server.Close()
+	to := outside.Callback{Client: server.Client(), URL: server.URL}
 	if code, _ := p.RefuseLater(t.Context(), to, "10123"); code != broadcast.CodeIncomplete {
 		t.Errorf("another sender's packet: code %d", code)
 	}
@@ -165,6 +165,7 @@ func TestHeartbeatsShowADeadPlatform(t *testing.T) {
 	p := platform(t)
 	g, _ := gateway(t, p, func(s *broadcast.Settings) { s.Heartbeat = time.Second })
 	leaks.New(t).Run(g.Run)
+	// Wait for the first heartbeat. Then close the platform, and wait until the gateway is down.
 	for _, wanted := range []func() bool{func() bool { return p.Heartbeats.Load() > 0 }, func() bool { p.Close(); return !g.State().Up }} {
 		for began := time.Now(); !wanted(); time.Sleep(10 * time.Millisecond) {
 			if time.Since(began) > time.Minute {

@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	withoutEnd = time.Hour // how long a warning is played that names no end
-	maxMade    = 256
-	maxSound   = 4 << 20
+	defaultPlayTime = time.Hour // how long a warning is played that names no end
+	maxRecent       = 256
+	maxSound        = 4 << 20
 )
 
-// cancelled marks the reference of a packet that cancels. It is kept only for the platform's verdict.
-const cancelled = "cancel "
+// cancelPrefix marks the reference of a packet that cancels. It is kept only for the platform's verdict.
+const cancelPrefix = "cancel "
 
-// step is one packet of a publication. It is kept so that another attempt sends the same IDs, and a platform
-// whose answer was lost doesn't play the warning twice.
-type step struct {
+// outgoingPacket is one packet of a publication. It is kept so that another attempt sends the same IDs, and
+// a platform whose answer was lost doesn't play the warning twice.
+type outgoingPacket struct {
 	id fusion.ID
 	// Platform.mu guards these two, so a verdict never waits for the packet's own request.
 	number    uint64
@@ -41,54 +41,54 @@ type step struct {
 
 // Publish implements notify.Outlet. Broadcasts have no updates, so it plays the new text and then cancels the
 // old one. If the new one fails, the old one goes on.
-func (p *Platform) Publish(ctx context.Context, x notify.Publication) (playing []string, err error) {
-	x.Earlier = slices.DeleteFunc(slices.Clone(x.Earlier), func(r string) bool { return strings.HasPrefix(r, cancelled) })
-	for i, part := range x.Warning.Parts {
-		if x.Warning.Lifts() || part.AllClear || !p.Severe(part) {
+func (p *Platform) Publish(ctx context.Context, pub notify.Publication) (playing []string, err error) {
+	pub.Earlier = slices.DeleteFunc(slices.Clone(pub.Earlier), func(r string) bool { return strings.HasPrefix(r, cancelPrefix) })
+	for i, part := range pub.Warning.Parts {
+		if pub.Warning.Lifts() || part.AllClear || !p.Severe(part) {
 			continue
 		}
-		id, failed := p.send(ctx, x.ID.Derive("play "+strconv.Itoa(i)), func(e Envelope) (warning.Warning, Envelope) {
-			w := x.Warning
-			w.Parts = []warning.Part{p.completed(part, e.Now)}
-			if len(x.Warning.Parts) == 1 {
-				e.Sound = p.sound(ctx, x.Recording)
+		id, sendErr := p.send(ctx, pub.ID.Derive("play "+strconv.Itoa(i)), func(e Envelope) (warning.Warning, Envelope) {
+			w := pub.Warning
+			w.Parts = []warning.Part{p.withDefaults(part, e.Now)}
+			if len(pub.Warning.Parts) == 1 {
+				e.Sound = p.sound(ctx, pub.Recording)
 			}
 			return w, e
 		})
 		if id != "" {
 			playing = append(playing, id)
 		}
-		err = worse(err, failed)
+		err = preferRetryable(err, sendErr)
 	}
 	if err != nil {
-		return append(playing, x.Earlier...), err
+		return append(playing, pub.Earlier...), err
 	}
-	for _, earlier := range x.Earlier {
-		id, failed := p.send(ctx, x.ID.Derive("cancel "+earlier), func(e Envelope) (warning.Warning, Envelope) {
-			w := x.Warning
+	for _, earlier := range pub.Earlier {
+		id, sendErr := p.send(ctx, pub.ID.Derive("cancel "+earlier), func(e Envelope) (warning.Warning, Envelope) {
+			w := pub.Warning
 			w.Kind, w.Scope, e.Cancels = warning.Cancel, warning.Public, earlier
 			return w, e
 		})
-		if failed != nil {
+		if sendErr != nil {
 			playing = append(playing, earlier)
 		} else {
-			playing = append(playing, cancelled+id)
+			playing = append(playing, cancelPrefix+id)
 		}
-		err = worse(err, failed)
+		err = preferRetryable(err, sendErr)
 	}
 	return playing, err
 }
 
-// worse prefers the error after which the publication is tried again.
-func worse(first, second error) error {
+// preferRetryable returns the error after which the publication is tried again, or else the first one.
+func preferRetryable(first, second error) error {
 	if httpgate.Passing(second) && !httpgate.Passing(first) {
 		return second
 	}
 	return cmp.Or(first, second)
 }
 
-// completed adds what a broadcast needs and a warning may lack.
-func (p *Platform) completed(part warning.Part, now time.Time) warning.Part {
+// withDefaults adds what a broadcast needs and a warning may lack.
+func (p *Platform) withDefaults(part warning.Part, now time.Time) warning.Part {
 	for _, t := range part.Texts {
 		part.Hazard = cmp.Or(part.Hazard, warning.HazardNamed(t.Event))
 	}
@@ -96,7 +96,7 @@ func (p *Platform) completed(part warning.Part, now time.Time) warning.Part {
 		part.Period.Effective = now
 	}
 	if part.Period.End().IsZero() {
-		part.Period.Expires = slices.MaxFunc([]time.Time{now, part.Period.Effective}, time.Time.Compare).Add(withoutEnd)
+		part.Period.Expires = slices.MaxFunc([]time.Time{now, part.Period.Effective}, time.Time.Compare).Add(defaultPlayTime)
 	}
 	uncoded := func(z warning.Zone) bool { return len(z.Divisions) == 0 || z.LostDivisions }
 	if len(p.divisions) > 0 && (len(part.Area) == 0 || slices.ContainsFunc(part.Area, uncoded)) {
@@ -125,7 +125,7 @@ func (p *Platform) sound(ctx context.Context, hash string) []byte {
 // send posts one packet unless the platform has it. It returns the message's ID if the platform has it or may
 // have.
 func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelope) (warning.Warning, Envelope)) (string, error) {
-	s := p.step(id)
+	s := p.packetFor(id)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.taken {
@@ -137,7 +137,7 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 		if err != nil {
 			p.deps.Log.WarnContext(ctx, "a broadcast's number may be used again after a restart", "error", err)
 		}
-		packets, _, err := Write(describe(p.at(now, number)))
+		packets, _, err := Write(describe(p.envelopeAt(now, number)))
 		if err != nil {
 			p.Refused("a warning", err)
 			return "", err
@@ -149,7 +149,7 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 	}
 	answer, err := p.post(ctx, s.packet)
 	if err == nil {
-		err = p.accepted(answer, s.packet, true)
+		err = p.checkAnswer(answer, s.packet, true)
 	}
 	p.Sent(ctx, err)
 	if s.taken = err == nil; s.taken {
@@ -161,13 +161,13 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 	return s.packet.MessageID, err
 }
 
-func (p *Platform) step(id fusion.ID) *step {
+func (p *Platform) packetFor(id fusion.ID) *outgoingPacket {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if i := slices.IndexFunc(p.made, func(s *step) bool { return s.id == id }); i >= 0 {
-		return p.made[i]
+	if i := slices.IndexFunc(p.recent, func(s *outgoingPacket) bool { return s.id == id }); i >= 0 {
+		return p.recent[i]
 	}
-	s := &step{id: id}
-	p.made = append(slices.Delete(p.made, 0, max(0, len(p.made)+1-maxMade)), s)
+	s := &outgoingPacket{id: id}
+	p.recent = append(slices.Delete(p.recent, 0, max(0, len(p.recent)+1-maxRecent)), s)
 	return s
 }

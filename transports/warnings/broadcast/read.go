@@ -35,10 +35,10 @@ func Read(data []byte) (*Packet, error) {
 	if kind := root.Text("EBDType"); kind != "EBM" {
 		return nil, refuse(warning.ErrNotAWarning.Reason, "the packet's type is %.40q, so it has no message to play or cancel", kind)
 	}
-	if err := p.message(root.Child("EBM")); err != nil {
+	if err := p.readMessage(root.Child("EBM")); err != nil {
 		return nil, err
 	}
-	if err := p.contents(root.Child("EBM"), members); err != nil {
+	if err := p.readContents(root.Child("EBM"), members); err != nil {
 		return nil, err
 	}
 	p.Warning.Original = warning.Original{Format: "emergency broadcast", Data: data, Signed: p.signature != nil}
@@ -89,7 +89,7 @@ func number(e *xmlfile.Element, name string) int {
 	return n
 }
 
-func (p *Packet) message(e *xmlfile.Element) error {
+func (p *Packet) readMessage(e *xmlfile.Element) error {
 	basics := e.Child("MsgBasicInfo")
 	w := warning.Warning{Kind: warning.Alert, Status: warning.Actual, Scope: warning.Public}
 	w.ID = warning.ID{Sender: cmp.Or(code(basics, "SenderCode"), p.From), Identifier: code(e, "EBMID"), Sent: p.time(basics, "SendTime")}
@@ -124,8 +124,8 @@ func (p *Packet) message(e *xmlfile.Element) error {
 	return nil
 }
 
-// contents reads the texts. Those for the same area become one part.
-func (p *Packet) contents(e *xmlfile.Element, members []member) error {
+// readContents reads the texts. Those for the same area become one part.
+func (p *Packet) readContents(e *xmlfile.Element, members []member) error {
 	basics, contents, w := e.Child("MsgBasicInfo"), e.All("MsgContent"), &p.Warning
 	if len(contents) > maxContents {
 		return refuse("packet_too_large", "the message has more than %d texts", maxContents)
@@ -143,6 +143,7 @@ func (p *Packet) contents(e *xmlfile.Element, members []member) error {
 		if text.For() == "" && w.Kind != warning.Cancel {
 			return refuse("warning_empty", "a <MsgContent> has neither a title nor a text")
 		}
+		// Look for a part with the same area that lacks this language.
 		i := slices.IndexFunc(w.Parts, func(q warning.Part) bool {
 			return slices.Equal(q.Area.Divisions(), part.Area.Divisions()) &&
 				!slices.ContainsFunc(q.Texts, func(t warning.Text) bool { return t.Language == text.Language })

@@ -38,20 +38,20 @@ func (p *Platform) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		n, err = ReadNotice(data)
 	}
-	code, answers, text := CodeUnreadable, "", "ok"
+	code, requestID, text := CodeUnreadable, "", "ok"
 	if err == nil {
-		answers = n.ID
+		requestID = n.ID
 		code, err = p.take(r.Context(), n)
 	}
 	if err != nil {
 		p.Refused("a packet", err)
 		text = fusion.ReasonOf(err)
 	}
-	if !digits(answers, len(answers)) { // we sign the answer, so it repeats nothing but a number
-		answers = ""
+	if !isDigits(requestID, len(requestID)) { // we sign the answer, so it repeats nothing but a number
+		requestID = ""
 	}
 	now := time.Now()
-	answer, err := WriteAnswer(p.at(now, p.deps.Numbers.nextAnswer(now)), answers, code, text)
+	answer, err := WriteAnswer(p.envelopeAt(now, p.deps.Numbers.nextAnswer(now)), requestID, code, text)
 	if err != nil {
 		httpgate.Refuse(w, err)
 		return
@@ -101,21 +101,21 @@ func (p *Platform) takeVerdict(ctx context.Context, n Notice) (code int, err err
 // messageIn returns the ID of the message in one of our packets, or "". A packet of another node, or from
 // before a restart, is known only by its number, which follows the time of day.
 func (p *Platform) messageIn(packet string) string {
-	written, ours := strings.CutPrefix(packet, "10"+string(p.envelope.From))
-	number, err := strconv.ParseUint(written, 10, 64)
+	suffix, ours := strings.CutPrefix(packet, ordinaryPacket+string(p.envelope.From))
+	number, err := strconv.ParseUint(suffix, 10, 64)
 	if !ours || err != nil {
 		return ""
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if i := slices.IndexFunc(p.made, func(s *step) bool { return s.number == number }); i >= 0 {
-		return p.made[i].messageID
+	if i := slices.IndexFunc(p.recent, func(s *outgoingPacket) bool { return s.number == number }); i >= 0 {
+		return p.recent[i].messageID
 	}
 	return p.envelope.From.messageID(dayOf(number), number)
 }
 
 func (p *Platform) takeResult(ctx context.Context, r Result) (code int, err error) {
-	if !digits(r.MessageID, messageDigits) || !strings.HasPrefix(r.MessageID, string(p.envelope.From)) || r.State < Untouched {
+	if !isDigits(r.MessageID, messageDigits) || !strings.HasPrefix(r.MessageID, string(p.envelope.From)) || r.State < Untouched {
 		return CodeIncomplete, refuse("bad_result", "the result has no state, or names none of our messages")
 	}
 	if err := p.deps.Played(ctx, p.Name(), r); err != nil {
@@ -134,8 +134,8 @@ func (p *Platform) takeResult(ctx context.Context, r Result) (code int, err erro
 	return CodeDone, nil
 }
 
-// markFailures tells the record of failed broadcasts. This can't be part of the platform's request, because the
-// platform may make that before it answers ours.
+// markFailures stores failed broadcasts in the record. ServeHTTP can't do that itself, because the platform
+// may report a failure before it has answered our request to play.
 func (p *Platform) markFailures(ctx context.Context) {
 	for {
 		select {
@@ -154,5 +154,5 @@ func (p *Platform) markFailure(ctx context.Context, r Result) error {
 	defer cancel()
 	cause := refuse(errRefused.Reason, "%s answered: %s", p.Name(), cmp.Or(r.Text, r.State.Name()))
 	return cmp.Or(p.deps.Failed(ctx, p.Name(), r.MessageID, cause),
-		p.deps.Failed(ctx, p.Name(), cancelled+r.MessageID, cause))
+		p.deps.Failed(ctx, p.Name(), cancelPrefix+r.MessageID, cause))
 }

@@ -118,7 +118,7 @@ func (out *writer) play(p warning.Part) (messageXML, error) {
 }
 
 func (out *writer) cancel() (messageXML, error) {
-	if !digits(out.Cancels, messageDigits) {
+	if !isDigits(out.Cancels, messageDigits) {
 		return messageXML{}, refuse("no_message_id", "a cancellation needs the 35-digit ID (EBMID) of the broadcast that it stops")
 	}
 	var p warning.Part

@@ -20,7 +20,7 @@ const (
 )
 
 // setAside moves a handled file away. A refused one gets a text file beside it that says why.
-func (d *Directory) setAside(f *watched, now time.Time) error {
+func (d *Directory) setAside(f *watchedFile, now time.Time) error {
 	from := filepath.Join(d.path, f.info.Name())
 	if info, err := os.Lstat(from); err != nil || !sameVersion(f.info, info) {
 		return nil // another node has moved it, or a new file has its name
@@ -47,14 +47,14 @@ func (d *Directory) setAside(f *watched, now time.Time) error {
 
 // prune deletes the folders of old days, once an hour.
 func (d *Directory) prune(now time.Time) (err error) {
-	if now.Sub(d.pruned) < time.Hour {
+	if now.Sub(d.prunedAt) < time.Hour {
 		return nil
 	}
-	d.pruned = now
+	d.prunedAt = now
 	for _, kind := range []string{doneFolder, refusedFolder} {
 		days, _ := osdir.Read(filepath.Join(d.path, kind)) // it exists only after the first file
 		for _, e := range days {
-			if day, bad := time.Parse(time.DateOnly, e.Name()); bad == nil && day.AddDate(0, 0, keepDays+1).Before(now) {
+			if day, parseErr := time.Parse(time.DateOnly, e.Name()); parseErr == nil && day.AddDate(0, 0, keepDays+1).Before(now) {
 				err = errors.Join(err, os.RemoveAll(filepath.Join(d.path, kind, e.Name())))
 			}
 		}

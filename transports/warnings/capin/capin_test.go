@@ -31,10 +31,10 @@ func must[T any](v T, err error) T {
 
 // record takes each warning once, as the real one does.
 type record struct {
-	mu    sync.Mutex
-	taken []string
-	calls int
-	away  bool
+	mu       sync.Mutex
+	taken    []string
+	calls    int
+	noQuorum bool
 }
 
 func (r *record) deps() Deps { return Deps{Receive: r.receive, Log: slog.New(slog.DiscardHandler)} }
@@ -42,7 +42,7 @@ func (r *record) deps() Deps { return Deps{Receive: r.receive, Log: slog.New(slo
 func (r *record) receive(_ context.Context, x notify.Received) (notify.Taken, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.away {
+	if r.noQuorum {
 		return notify.Taken{}, fusion.E(fusion.CutOff, "no_quorum", "no quorum")
 	}
 	r.calls++
@@ -53,13 +53,13 @@ func (r *record) receive(_ context.Context, x notify.Received) (notify.Taken, er
 	return notify.Taken{Repeated: repeated}, nil
 }
 
-func (r *record) setAway(away bool) {
+func (r *record) setNoQuorum(noQuorum bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.away = away
+	r.noQuorum = noQuorum
 }
 
-func (r *record) has() string {
+func (r *record) identifiers() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return strings.Join(r.taken, " ")
@@ -72,7 +72,7 @@ func capOf(w warning.Warning) []byte {
 
 func rainstorm(identifier string) []byte { return capOf(outside.Rainstorm(identifier, time.Now())) }
 
-const national = `<alert xmlns="http://com.icss.amp"><identifier>33112441600000_20261201083000</identifier><sender>县气象台</sender>
+const nationalXML = `<alert xmlns="http://com.icss.amp"><identifier>33112441600000_20261201083000</identifier><sender>县气象台</sender>
 <senderCode>33112441600000</senderCode><sendTime>2026-12-01 08:30:00+08:00</sendTime><status>Actual</status><msgType>Alert</msgType>
 <scope>Public</scope><info><eventType>11B03</eventType><severity>Red</severity><headline>暴雨红色预警</headline></info></alert>`
 
@@ -95,33 +95,35 @@ func TestASenderLearnsWhatBecameOfItsFile(t *testing.T) {
 	s := must(NewSender(SenderSettings{Name: "weather", TokenFile: must(outside.TokenFile(t.TempDir()))}, r.deps()))
 	var form bytes.Buffer
 	parts := multipart.NewWriter(&form)
-	must(must(parts.CreateFormFile("upload", "a.zip")).Write(zipped("A_ALERT.XML", national)))
+	must(must(parts.CreateFormFile("upload", "a.zip")).Write(zipped("A_ALERT.XML", nationalXML)))
 	must(0, parts.Close())
 	heartbeat := bytes.Replace(rainstorm("beat"), []byte("Actual"), []byte("System"), 1)
 	for _, c := range []struct {
 		name, token, kind string
 		body              []byte
-		away              bool
+		noQuorum          bool
 		status            int
-		says              string
+		wantBody          string
 	}{
-		{name: "no token", body: rainstorm("a"), status: 401, says: "wrong_token"},
-		{name: "no quorum", token: outside.Token, body: rainstorm("a"), away: true, status: 503, says: "no_quorum"},
-		{name: "CAP", token: outside.Token, body: rainstorm("a"), status: 200, says: `"taken"`},
-		{name: "the same again", token: outside.Token, body: rainstorm("a"), status: 200, says: `"repeated"`},
-		{name: "a ZIP in a form", token: outside.Token, kind: parts.FormDataContentType(), body: form.Bytes(), status: 200, says: `"taken"`},
-		{name: "a heartbeat", token: outside.Token, body: heartbeat, status: 200, says: `"ignored"`},
-		{name: "no time", token: outside.Token, body: []byte("<alert><identifier>x</identifier></alert>"), status: 422, says: `"refused"`},
-		{name: "half a file", token: outside.Token, body: rainstorm("b")[:300], status: 400, says: "xml"},
+		{name: "no token", body: rainstorm("a"), status: 401, wantBody: "wrong_token"},
+		{name: "no quorum", token: outside.Token, body: rainstorm("a"), noQuorum: true, status: 503, wantBody: "no_quorum"},
+		{name: "CAP", token: outside.Token, body: rainstorm("a"), status: 200, wantBody: `"taken"`},
+		{name: "the same again", token: outside.Token, body: rainstorm("a"), status: 200, wantBody: `"repeated"`},
+		{name: "a ZIP in a form", token: outside.Token, kind: parts.FormDataContentType(), body: form.Bytes(),
+			status: 200, wantBody: `"taken"`},
+		{name: "a heartbeat", token: outside.Token, body: heartbeat, status: 200, wantBody: `"ignored"`},
+		{name: "no time", token: outside.Token, body: []byte("<alert><identifier>x</identifier></alert>"), status: 422, wantBody: `"refused"`},
+		{name: "half a file", token: outside.Token, body: rainstorm("b")[:300], status: 400, wantBody: "xml"},
 	} {
-		r.setAway(c.away)
+		r.setNoQuorum(c.noQuorum)
 		w, request := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/", bytes.NewReader(c.body))
 		request.Header = http.Header{"Authorization": {"Bearer " + c.token}, "Content-Type": {c.kind}}
-		if s.ServeHTTP(w, request); w.Code != c.status || !strings.Contains(w.Body.String(), c.says) {
+		if s.ServeHTTP(w, request); w.Code != c.status || !strings.Contains(w.Body.String(), c.wantBody) {
 			t.Errorf("%s: %d %s", c.name, w.Code, w.Body)
 		}
 	}
-	if r.has() != "a 33112441600000_20261201083000" || fact(s.State(), "received") != "2" || s.State().Bad["wrong_token"] != 1 {
-		t.Errorf("the record has %q; %+v", r.has(), s.State())
+	if r.identifiers() != "a 33112441600000_20261201083000" || fact(s.State(), "received") != "2" ||
+		s.State().Bad["wrong_token"] != 1 {
+		t.Errorf("the record has %q; %+v", r.identifiers(), s.State())
 	}
 }

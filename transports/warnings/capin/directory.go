@@ -35,23 +35,23 @@ func (s DirectorySettings) Check() error {
 
 const (
 	// The directory is polled, because network file systems don't announce the files of other machines.
-	lookEvery    = 500 * time.Millisecond
-	filesPerLook = 20
+	scanInterval = 500 * time.Millisecond
+	filesPerScan = 20
 	maxWatched   = 10_000
-	// A file that can't be read may be an upload that has stalled.
-	stalledFor = 2 * time.Minute
+	// An unreadable file is refused only after this time, since it may be an upload that has stalled.
+	stalledUploadGrace = 2 * time.Minute
 )
 
 // Directory takes the files that another program puts into a directory, for example by FTP.
 type Directory struct {
 	intake
-	path   string
-	files  map[string]*watched
-	pruned time.Time
+	path     string
+	files    map[string]*watchedFile
+	prunedAt time.Time
 }
 
-// watched is one version of a file.
-type watched struct {
+// watchedFile is one version of a file.
+type watchedFile struct {
 	info    fs.FileInfo
 	since   time.Time // when it was first seen like this
 	err     error     // why it can't be read
@@ -65,7 +65,7 @@ func NewDirectory(s DirectorySettings, d Deps) *Directory {
 
 // Run implements transports.Gateway.
 func (d *Directory) Run(ctx context.Context) error {
-	for now := range jobs.NowAndEvery(ctx, lookEvery) {
+	for now := range jobs.NowAndEvery(ctx, scanInterval) {
 		ready, err := d.list(now)
 		if err != nil {
 			d.Fail(transports.FaultUnplugged, err.Error())
@@ -78,13 +78,13 @@ func (d *Directory) Run(ctx context.Context) error {
 	return nil
 }
 
-// list returns the files that haven't changed since the last look, the oldest first.
-func (d *Directory) list(now time.Time) (ready []*watched, err error) {
+// list returns the files that haven't changed since the last scan, the oldest first.
+func (d *Directory) list(now time.Time) (ready []*watchedFile, err error) {
 	entries, err := osdir.Read(d.path)
 	if err != nil {
 		return nil, err
 	}
-	files := make(map[string]*watched)
+	files := make(map[string]*watchedFile)
 	for _, e := range entries {
 		if !e.Type().IsRegular() || unfinished(e.Name()) || len(files) == maxWatched {
 			continue
@@ -97,12 +97,12 @@ func (d *Directory) list(now time.Time) (ready []*watched, err error) {
 		if f != nil && sameVersion(f.info, info) {
 			ready = append(ready, f)
 		} else {
-			f = &watched{info: info, since: now}
+			f = &watchedFile{info: info, since: now}
 		}
 		files[e.Name()] = f
 	}
 	d.files = files
-	slices.SortStableFunc(ready, func(a, b *watched) int { return a.info.ModTime().Compare(b.info.ModTime()) })
+	slices.SortStableFunc(ready, func(a, b *watchedFile) int { return a.info.ModTime().Compare(b.info.ModTime()) })
 	return ready, nil
 }
 
@@ -117,15 +117,15 @@ func sameVersion(a, b fs.FileInfo) bool {
 }
 
 // takeAll returns the first error of the record or the disk. One bad file doesn't hold up the others.
-func (d *Directory) takeAll(ctx context.Context, ready []*watched, now time.Time) (first error) {
-	room := filesPerLook
+func (d *Directory) takeAll(ctx context.Context, ready []*watchedFile, now time.Time) (first error) {
+	room := filesPerScan
 	for _, f := range ready {
 		var err error
 		if !f.handled && f.err == nil && room > 0 {
 			room--
 			err = d.takeOne(ctx, f)
 		}
-		if !f.handled && f.err != nil && now.Sub(f.since) >= stalledFor {
+		if !f.handled && f.err != nil && now.Sub(f.since) >= stalledUploadGrace {
 			d.refuse(f.info.Name(), f.err)
 			f.handled = true
 		}
@@ -139,12 +139,12 @@ func (d *Directory) takeAll(ctx context.Context, ready []*watched, now time.Time
 	return first
 }
 
-func (d *Directory) takeOne(ctx context.Context, f *watched) error {
+func (d *Directory) takeOne(ctx context.Context, f *watchedFile) error {
 	data, err := readFile(filepath.Join(d.path, f.info.Name()))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
-	case err != nil && time.Since(f.since) < stalledFor:
+	case err != nil && time.Since(f.since) < stalledUploadGrace:
 		return err // some uploaders lock a file, or set its permissions last
 	case err != nil:
 		f.err = fusion.E(fusion.BadRequest, "file_unreadable", "%v", err)

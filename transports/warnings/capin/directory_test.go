@@ -25,20 +25,20 @@ func count(dir, pattern string) int { return len(must(filepath.Glob(filepath.Joi
 func TestAHalfWrittenFileIsTakenWhenItIsWhole(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		dir, r := t.TempDir(), new(record)
-		d, whole := watch(t, dir, r), zipped("A.XML", national)
+		d, whole := watch(t, dir, r), zipped("A.XML", nationalXML)
 		put(dir, "a.zip", whole[:100])
 		put(dir, "b.xml.part", rainstorm("b"))
 		put(dir, "c.xml", nil)
 		time.Sleep(time.Minute)
-		if r.has() != "" || count(dir, "refused") > 0 {
-			t.Fatalf("the record has %q, or a file was set aside", r.has())
+		if r.identifiers() != "" || count(dir, "refused") > 0 {
+			t.Fatalf("the record has %q, or a file was set aside", r.identifiers())
 		}
 		put(dir, "a.zip", whole)
 		time.Sleep(2 * time.Second)
 		must(0, os.Rename(filepath.Join(dir, "b.xml.part"), filepath.Join(dir, "c.xml")))
 		time.Sleep(5 * time.Minute)
-		if r.has() != "33112441600000_20261201083000 b" || count(dir, "done/*/*") != 2 || len(d.State().Bad) > 0 {
-			t.Errorf("the record has %q; %+v", r.has(), d.State())
+		if r.identifiers() != "33112441600000_20261201083000 b" || count(dir, "done/*/*") != 2 || len(d.State().Bad) > 0 {
+			t.Errorf("the record has %q; %+v", r.identifiers(), d.State())
 		}
 	})
 }
@@ -53,10 +53,10 @@ func TestAnUnreadableFileIsSetAsideWithItsCause(t *testing.T) {
 		put(dir, "bad.xml", []byte("<html></html>"))
 		put(dir, "good.xml", rainstorm("good"))
 		time.Sleep(2 * time.Second)
-		if r.has() != "good" {
-			t.Errorf("behind a bad file the record got %q", r.has())
+		if r.identifiers() != "good" {
+			t.Errorf("behind a bad file the record got %q", r.identifiers())
 		}
-		time.Sleep(stalledFor)
+		time.Sleep(stalledUploadGrace)
 		why := must(filepath.Glob(filepath.Join(dir, "refused/*/*bad.xml.why.txt")))
 		if len(why) != 1 || !strings.Contains(string(must(os.ReadFile(why[0]))), "is not a warning") || count(dir, "refused/*/*") != 2 {
 			t.Errorf("the causes are in %v", why)
@@ -69,7 +69,7 @@ func TestAnUnreadableFileIsSetAsideWithItsCause(t *testing.T) {
 
 func TestNodesShareADirectoryAndKeepFilesWithoutAQuorum(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		dir, r := filepath.Join(t.TempDir(), "mounted later"), &record{away: true}
+		dir, r := filepath.Join(t.TempDir(), "mounted later"), &record{noQuorum: true}
 		nodes := []*Directory{watch(t, dir, r), watch(t, dir, r), watch(t, dir, r)}
 		time.Sleep(time.Second)
 		if s := nodes[0].State(); s.Fault != transports.FaultUnplugged {
@@ -79,15 +79,15 @@ func TestNodesShareADirectoryAndKeepFilesWithoutAQuorum(t *testing.T) {
 		for _, name := range []string{"a", "b", "c"} {
 			put(dir, name+".xml", rainstorm(name))
 		}
-		time.Sleep(stalledFor + time.Minute)
+		time.Sleep(stalledUploadGrace + time.Minute)
 		if count(dir, "*.xml") != 3 || nodes[0].State().Up {
 			t.Errorf("without a quorum: %d files, %+v", count(dir, "*.xml"), nodes[0].State())
 		}
-		r.setAway(false)
+		r.setNoQuorum(false)
 		time.Sleep(2 * time.Second)
 		for _, d := range nodes {
-			if len(strings.Fields(r.has())) != 3 || count(dir, "done/*/*") != 3 || count(dir, "*.xml") > 0 || !d.State().Up {
-				t.Errorf("the record has %q; %+v", r.has(), d.State())
+			if len(strings.Fields(r.identifiers())) != 3 || count(dir, "done/*/*") != 3 || count(dir, "*.xml") > 0 || !d.State().Up {
+				t.Errorf("the record has %q; %+v", r.identifiers(), d.State())
 			}
 		}
 	})

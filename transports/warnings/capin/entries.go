@@ -43,20 +43,21 @@ func entriesOf(root *xmlfile.Element, base *url.URL) (list []entry) {
 
 // linkOf picks the link to the CAP file. Many entries also link to a page for people.
 func linkOf(e *xmlfile.Element) (best string) {
+	const otherLink, nonHTMLLink, capExtension, capMediaType = 1, 2, 3, 4 // ranks; the highest wins
 	bestRank := 0
 	for _, l := range slices.Concat(e.All("link"), e.All("enclosure"), e.All("id"), e.All("guid")) {
 		link, kind := cmp.Or(l.Attribute("href"), l.Attribute("url"), l.Text()), strings.ToLower(l.Attribute("type"))
 		u, err := url.Parse(link)
-		rank := 1
+		rank := otherLink
 		switch {
 		case err != nil || link == "" || (l.Is("id") || l.Is("guid")) && !strings.HasPrefix(u.Scheme, "http"):
 			continue
 		case strings.Contains(kind, "cap+xml"), strings.Contains(kind, "common-alerting-protocol"):
-			rank = 4
+			rank = capMediaType
 		case slices.Contains([]string{".cap", ".xml", ".zip"}, strings.ToLower(path.Ext(u.Path))):
-			rank = 3
+			rank = capExtension
 		case l.Is("link") && !strings.Contains(kind, "html"):
-			rank = 2
+			rank = nonHTMLLink
 		}
 		if rank > bestRank {
 			best, bestRank = link, rank

@@ -39,13 +39,13 @@ type Feed struct {
 	client *httpgate.Client
 
 	polls          int
-	etag, modified string           // of the last version whose entries were all handled
-	seen           map[digest]known // entries and files
-	news           time.Time        // when the newest message was sent
+	etag, modified string              // of the last version whose entries were all handled
+	seen           map[digest]seenItem // entries and files
+	lastNewsAt     time.Time           // when the newest message was sent
 }
 
-// known is an entry or a file that needn't be read again.
-type known struct {
+// seenItem is an entry or a file that needn't be read again.
+type seenItem struct {
 	err error // why it was refused
 }
 
@@ -75,8 +75,8 @@ func (f *Feed) Run(ctx context.Context) error {
 // fault.
 func (f *Feed) show(err error, started, now time.Time) {
 	last := started
-	if !f.news.IsZero() {
-		last = f.news
+	if !f.lastNewsAt.IsZero() {
+		last = f.lastNewsAt
 		f.Show("last_news", formatTime(last))
 	}
 	if err == nil && now.Sub(last) >= f.cfg.SilentAfter {

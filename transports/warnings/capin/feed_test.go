@@ -20,8 +20,8 @@ import (
 	"github.com/guantong-net/guantong/transports/httpgate"
 )
 
-// polled is a feed with the server that it polls.
-type polled struct {
+// feedFixture is a feed with the server that it polls.
+type feedFixture struct {
 	*Feed
 	record
 	t       *testing.T
@@ -30,11 +30,11 @@ type polled struct {
 	started time.Time
 }
 
-func newPolled(t *testing.T) *polled {
-	p := &polled{t: t, started: time.Now()}
+func newFeedFixture(t *testing.T) *feedFixture {
+	p := &feedFixture{t: t, started: time.Now()}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		file, there := p.files.Load(r.URL.Path)
-		if !there {
+		file, found := p.files.Load(r.URL.Path)
+		if !found {
 			http.NotFound(w, r)
 			return
 		}
@@ -50,7 +50,7 @@ func newPolled(t *testing.T) *polled {
 	return p
 }
 
-func (p *polled) list(links ...string) {
+func (p *feedFixture) list(links ...string) {
 	text := `<feed xmlns="http://www.w3.org/2005/Atom">`
 	for _, link := range links {
 		text += `<entry><link type="text/html" href="page"/><link type="application/cap+xml" href="` + link + `"/></entry>`
@@ -59,41 +59,43 @@ func (p *polled) list(links ...string) {
 }
 
 // pollAfter polls as if some time had passed since the start.
-func (p *polled) pollAfter(d time.Duration) transports.GatewayState {
+func (p *feedFixture) pollAfter(d time.Duration) transports.GatewayState {
 	now := p.started.Add(d)
 	p.show(p.poll(p.t.Context(), now), p.started, now)
 	return p.State()
 }
 
 func TestAFeedThatRepeatsItselfCostsLittleAndIsShownAsSilent(t *testing.T) {
-	p := newPolled(t)
+	p := newFeedFixture(t)
 	p.files.Store("/a", rainstorm("a"))
 	p.files.Store("/copy", rainstorm("a"))
 	p.list("a")
 	for range 3 {
 		p.pollAfter(time.Minute)
 	}
-	if p.has() != "a" || p.sent.Load() != 2 {
-		t.Fatalf("the record has %q after %d files", p.has(), p.sent.Load())
+	if p.identifiers() != "a" || p.sent.Load() != 2 {
+		t.Fatalf("the record has %q after %d files", p.identifiers(), p.sent.Load())
 	}
+	// A feed that is empty for a moment stays up.
 	p.list()
 	if s := p.pollAfter(time.Hour); !s.Up || fact(s, "entries") != "0" {
 		t.Errorf("empty for a moment: %+v", s)
 	}
+	// A copy of an old warning is no news, so after 72 h the feed is shown as silent.
 	p.list("copy", "a")
-	if s := p.pollAfter(73 * time.Hour); s.Fault != transports.FaultNoSignal || p.has() != "a" || p.sent.Load() != 5 {
+	if s := p.pollAfter(73 * time.Hour); s.Fault != transports.FaultNoSignal || p.identifiers() != "a" || p.sent.Load() != 5 {
 		t.Errorf("after %d files: %+v", p.sent.Load(), s)
 	}
 	p.files.Store("/b", capOf(outside.Rainstorm("b", p.started.Add(73*time.Hour))))
 	p.list("b", "a")
-	if s := p.pollAfter(74 * time.Hour); !s.Up || p.has() != "a b" {
+	if s := p.pollAfter(74 * time.Hour); !s.Up || p.identifiers() != "a b" {
 		t.Errorf("with news: %+v", s)
 	}
 }
 
 func TestAFeedThatStaysEmptyIsNotSafe(t *testing.T) {
 	for _, body := range []string{"", "<rss><channel/></rss>"} {
-		p := newPolled(t)
+		p := newFeedFixture(t)
 		p.files.Store("/feed", []byte(body))
 		if !p.pollAfter(time.Hour).Up || !strings.Contains(p.pollAfter(72*time.Hour).Why, "does not mean that there is no danger") {
 			t.Errorf("%q: %+v", body, p.State())
@@ -102,7 +104,7 @@ func TestAFeedThatStaysEmptyIsNotSafe(t *testing.T) {
 }
 
 func TestNoWarningOfAFeedIsLostToAFailure(t *testing.T) {
-	p := newPolled(t)
+	p := newFeedFixture(t)
 	for _, step := range []struct {
 		name   string
 		change func()
@@ -112,55 +114,55 @@ func TestNoWarningOfAFeedIsLostToAFailure(t *testing.T) {
 		{"a login page", func() { p.files.Store("/feed", []byte("<html>请登录</html>")) }, "not a warning"},
 		{"the same page", func() {}, "not a warning"},
 		{"listed before it exists", func() { p.list("a") }, "404"},
-		{"no quorum", func() { p.files.Store("/a", rainstorm("a")); p.setAway(true) }, "quorum"},
-		{"all is well", func() { p.setAway(false) }, ""},
+		{"no quorum", func() { p.files.Store("/a", rainstorm("a")); p.setNoQuorum(true) }, "quorum"},
+		{"all is well", func() { p.setNoQuorum(false) }, ""},
 	} {
 		step.change()
 		if s := p.pollAfter(time.Minute); s.Up != (step.why == "") || !strings.Contains(s.Why, step.why) {
 			t.Errorf("%s: %+v", step.name, s)
 		}
 	}
-	if p.has() != "a" {
-		t.Errorf("the record has %q", p.has())
+	if p.identifiers() != "a" {
+		t.Errorf("the record has %q", p.identifiers())
 	}
 }
 
 func TestALinkToAnotherHostIsShownAndNotFollowed(t *testing.T) {
-	p, other := newPolled(t), outside.NewReceiver()
+	p, other := newFeedFixture(t), outside.NewReceiver()
 	defer other.Close()
 	p.files.Store("/a", rainstorm("a"))
 	p.list(other.URL+"/b", "a")
 	p.pollAfter(time.Minute)
-	if s := p.pollAfter(time.Minute); s.Up || s.Bad["host_not_configured"] != 1 || p.has() != "a" || len(other.Got()) > 0 {
-		t.Errorf("the record has %q; %+v", p.has(), s)
+	if s := p.pollAfter(time.Minute); s.Up || s.Bad["host_not_configured"] != 1 || p.identifiers() != "a" || len(other.Got()) > 0 {
+		t.Errorf("the record has %q; %+v", p.identifiers(), s)
 	}
 }
 
 func TestAWarningThatWasLiftedDuringAnOutageIsNotHandedIn(t *testing.T) {
-	p, first := newPolled(t), outside.Rainstorm("a", time.Now().Add(-time.Hour))
+	p, first := newFeedFixture(t), outside.Rainstorm("a", time.Now().Add(-time.Hour))
 	p.files.Store("/a", capOf(first))
 	p.files.Store("/cancel", capOf(outside.Following(first, warning.Cancel)))
 	p.files.Store("/feed", []byte(`<rss><channel><item><link>a</link><pubDate>Tue, 01 Dec 2026 08:30:00 +0800</pubDate></item>
 		<item><link>cancel</link><pubDate>Tue, 01 Dec 2026 00:31:00 GMT</pubDate></item></channel></rss>`))
-	if s := p.pollAfter(time.Minute); p.has() != "a-cancel" || !s.Up {
-		t.Errorf("the record has %q; %+v", p.has(), s)
+	if s := p.pollAfter(time.Minute); p.identifiers() != "a-cancel" || !s.Up {
+		t.Errorf("the record has %q; %+v", p.identifiers(), s)
 	}
 }
 
 func TestAFeedMayBeOneWarningOrContainThem(t *testing.T) {
-	p := newPolled(t)
+	p := newFeedFixture(t)
 	_, embedded, _ := strings.Cut(string(rainstorm("c")), "?>")
-	for _, body := range [][]byte{rainstorm("a"), rainstorm("b"), zipped("a.xml", national),
+	for _, body := range [][]byte{rainstorm("a"), rainstorm("b"), zipped("a.xml", nationalXML),
 		[]byte(`<feed><entry><link href="page"/><content>` + embedded + `</content></entry></feed>`)} {
 		p.files.Store("/feed", body)
-		for range freshEvery {
+		for range unconditionalEvery {
 			if s := p.pollAfter(time.Minute); !s.Up {
 				t.Fatalf("%+v", s)
 			}
 		}
 	}
-	if p.has() != "a b 33112441600000_20261201083000 c" || p.calls != 4 {
-		t.Errorf("the record has %q after %d calls", p.has(), p.calls)
+	if p.identifiers() != "a b 33112441600000_20261201083000 c" || p.calls != 4 {
+		t.Errorf("the record has %q after %d calls", p.identifiers(), p.calls)
 	}
 }
 

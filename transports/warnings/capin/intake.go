@@ -44,15 +44,15 @@ type intake struct {
 	deps Deps
 }
 
-// take hands in the messages of a file. An error that passes (httpgate.Passing) means that the file must come
+// take stores the messages of a file. A temporary error (httpgate.Passing) means that the file must come
 // again. Any other says why a message was refused; the file's other messages still count.
-func (in intake) take(ctx context.Context, what string, messages []capxml.Result) (all []outcome, refusal error) {
+func (in intake) take(ctx context.Context, source string, messages []capxml.Result) (all []outcome, refusal error) {
 	for _, m := range messages {
 		o, err := outcome{Identifier: m.Warning.ID.Identifier, Result: repeated, Notes: m.Notes}, m.Err
 		var stored notify.Taken
 		if err == nil {
-			within, cancel := context.WithTimeout(ctx, takeWithin)
-			stored, err = in.deps.Receive(within,
+			takeCtx, cancel := context.WithTimeout(ctx, takeWithin)
+			stored, err = in.deps.Receive(takeCtx,
 				notify.Received{Warning: m.Warning, Source: in.Name(), Notes: m.Notes})
 			cancel()
 		}
@@ -63,7 +63,7 @@ func (in intake) take(ctx context.Context, what string, messages []capxml.Result
 			o.Result = ignored
 		case err != nil:
 			o.Result, o.Reason, o.Detail = refused, fusion.ReasonOf(err), fusion.DetailOf(err)
-			in.refuse(what, err)
+			in.refuse(source, err)
 			refusal = errors.Join(refusal, err)
 		case !stored.Repeated:
 			o.Result = taken
@@ -74,17 +74,17 @@ func (in intake) take(ctx context.Context, what string, messages []capxml.Result
 	return all, refusal
 }
 
-// takeFile reads a file and hands in its messages.
-func (in intake) takeFile(ctx context.Context, what string, data []byte) ([]outcome, error) {
+// takeFile reads a file and stores its messages.
+func (in intake) takeFile(ctx context.Context, source string, data []byte) ([]outcome, error) {
 	messages, err := capxml.Read(data)
 	if err != nil {
-		in.refuse(what, err)
+		in.refuse(source, err)
 		return nil, err
 	}
-	return in.take(ctx, what, messages)
+	return in.take(ctx, source, messages)
 }
 
-func (in intake) refuse(what string, err error) {
-	in.Refused(what, err)
-	in.deps.Log.Warn("a warning was refused", "gateway", in.Name(), "what", what, "error", err)
+func (in intake) refuse(source string, err error) {
+	in.Refused(source, err)
+	in.deps.Log.Warn("a warning was refused", "gateway", in.Name(), "what", source, "error", err)
 }

@@ -20,25 +20,25 @@ import (
 )
 
 const (
-	linksPerPoll = 200
-	maxEntries   = 5000
-	maxMisses    = 5  // links without an answer end a poll, since each may take a minute
-	freshEvery   = 10 // polls; some caches answer "not modified" for ever
+	linksPerPoll       = 200
+	maxEntries         = 5000
+	maxMisses          = 5  // this many links without an answer end a poll, since each may take a minute
+	unconditionalEvery = 10 // polls; some caches answer "not modified" for ever
 )
 
 // round is one poll of a feed.
 type round struct {
 	*Feed
 	now      time.Time
-	current  map[digest]known
-	newer    []warning.Warning // what this round has handed in, without the originals
+	current  map[digest]seenItem
+	newer    []warning.Warning // the messages that this round has read, without the originals
 	complete bool              // no entry is left for the next round
 }
 
 // poll fetches the feed and what is new in it. The error says why some of its warnings may be missing.
 func (f *Feed) poll(ctx context.Context, now time.Time) error {
 	header := http.Header{"Cache-Control": {"no-cache"}}
-	if f.polls++; f.polls%freshEvery != 0 {
+	if f.polls++; f.polls%unconditionalEvery != 0 {
 		for name, value := range map[string]string{"If-None-Match": f.etag, "If-Modified-Since": f.modified} {
 			if value != "" {
 				header.Set(name, value)
@@ -49,14 +49,15 @@ func (f *Feed) poll(ctx context.Context, now time.Time) error {
 	if err != nil || answer.Status == http.StatusNotModified {
 		return err
 	}
-	r := round{Feed: f, now: now, current: make(map[digest]known), complete: true}
+	r := round{Feed: f, now: now, current: make(map[digest]seenItem), complete: true}
 	err = r.read(ctx, answer)
 	f.etag, f.modified = "", ""
 	if err == nil && r.complete {
 		f.etag, f.modified = answer.Header.Get("ETag"), answer.Header.Get("Last-Modified")
 	}
-	if f.seen == nil || len(f.seen) > 4*maxEntries { // otherwise it is kept, because feeds are empty now and then
-		f.seen = make(map[digest]known)
+	// Entries that have left the feed are forgotten only when there are many: feeds are empty now and then.
+	if f.seen == nil || len(f.seen) > 4*maxEntries {
+		f.seen = make(map[digest]seenItem)
 	}
 	maps.Copy(f.seen, r.current)
 	return err
@@ -88,8 +89,8 @@ func (r *round) follow(ctx context.Context, entries []entry) (fault error) {
 				r.complete = false
 				break
 			}
-			var again bool
-			if again, k.err = r.fetch(ctx, e); again {
+			var retry bool
+			if retry, k.err = r.fetch(ctx, e); retry {
 				r.complete, fault = false, cmp.Or(fault, k.err)
 				if httpgate.Passing(k.err) {
 					missed++
@@ -106,7 +107,7 @@ func (r *round) follow(ctx context.Context, entries []entry) (fault error) {
 
 // fetch takes the file of an entry. A link that fails is tried again, because feeds list files before they
 // exist.
-func (r *round) fetch(ctx context.Context, e entry) (again bool, err error) {
+func (r *round) fetch(ctx context.Context, e entry) (retry bool, err error) {
 	answer, err := r.client.Get(ctx, e.link, nil, capxml.MaxArchive)
 	if errors.Is(err, httpgate.ErrHost) || fusion.ReasonOf(err) == "answer_too_large" {
 		r.refuse("a link", err)
@@ -118,19 +119,19 @@ func (r *round) fetch(ctx context.Context, e entry) (again bool, err error) {
 	return httpgate.Passing(err), err
 }
 
-// takeOnce hands in the messages of a file, unless it was read before. A list needn't contain any.
-func (r *round) takeOnce(ctx context.Context, what string, data []byte, list bool) error {
+// takeOnce stores the messages of a file, unless it was read before. A feed's list needn't contain any.
+func (r *round) takeOnce(ctx context.Context, source string, data []byte, isFeedList bool) error {
 	sum := sha256.Sum256(data)
 	k, seen := r.seen[sum]
 	if !seen {
 		messages, err := capxml.Read(data)
 		switch {
-		case list && errors.Is(err, warning.ErrFormat):
+		case isFeedList && errors.Is(err, warning.ErrFormat):
 			return nil
 		case err != nil:
-			r.refuse(what, err)
+			r.refuse(source, err)
 		default:
-			_, err = r.take(ctx, what, r.stillValid(messages))
+			_, err = r.take(ctx, source, r.stillValid(messages))
 		}
 		if k.err = err; httpgate.Passing(err) {
 			return err
@@ -145,10 +146,11 @@ func (r *round) takeOnce(ctx context.Context, what string, data []byte, list boo
 func (r *round) stillValid(messages []capxml.Result) []capxml.Result {
 	for _, m := range messages {
 		w := m.Warning
+		// A heartbeat, or a message dated in the future, counts as news of this moment.
 		if errors.Is(m.Err, warning.ErrNotAWarning) || w.ID.Sent.After(r.now) {
-			r.news = r.now
-		} else if w.ID.Sent.After(r.news) {
-			r.news = w.ID.Sent
+			r.lastNewsAt = r.now
+		} else if w.ID.Sent.After(r.lastNewsAt) {
+			r.lastNewsAt = w.ID.Sent
 		}
 		if m.Err == nil {
 			r.newer = append(r.newer, warning.Warning{ID: w.ID, Kind: w.Kind, Refers: w.Refers, Status: w.Status})

@@ -27,15 +27,15 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// site has warnings. Those named "signed" arrived with a signature.
-type site struct {
+// fakeWarnings implements Warnings. A warning with the identifier "signed" arrived with a signature.
+type fakeWarnings struct {
 	items   []Item
 	failure error
 }
 
-func (s *site) Current() ([]Item, error) { return s.items, s.failure }
+func (s *fakeWarnings) Current() ([]Item, error) { return s.items, s.failure }
 
-func (s *site) Signed(_ context.Context, w warning.Warning) ([]byte, error) {
+func (s *fakeWarnings) Signed(_ context.Context, w warning.Warning) ([]byte, error) {
 	if w.ID.Identifier != "signed" {
 		return nil, nil
 	}
@@ -48,7 +48,7 @@ const signature = "<Signature>x</Signature>"
 func TestPostedCAPKeepsItsSignatureUnlessItIsMarked(t *testing.T) {
 	receiver := outside.NewReceiver()
 	defer receiver.Close()
-	p := must(NewPoster(PosterSettings{Peer: httpgate.Peer{Name: "cap", URL: receiver.URL}}, Deps{Warnings: &site{}, Log: leaks.New(t).Log()}))
+	p := must(NewPoster(PosterSettings{Peer: httpgate.Peer{Name: "cap", URL: receiver.URL}}, Deps{Warnings: &fakeWarnings{}, Log: leaks.New(t).Log()}))
 	defer p.Client.Close()
 	signed := outside.Rainstorm("signed", time.Now())
 	for i, w := range []warning.Warning{signed, outside.Rainstorm("a", time.Now()), notify.Marked(signed)} {
@@ -69,7 +69,7 @@ func TestTheFeedListsOnlyWhatItsReaderMaySee(t *testing.T) {
 		}
 	}
 	items[1].Warning.Scope = warning.Restricted
-	record, server := &site{items: items}, leaks.New(t)
+	record, server := &fakeWarnings{items: items}, leaks.New(t)
 	f := must(NewFeed(FeedSettings{Name: "城运", TokenFile: must(outside.TokenFile(t.TempDir()))}, Deps{
 		Site: "县", Warnings: record, Log: server.Log(),
 		Admits: func(_, exercise string) bool { return exercise == "our exercise" },
@@ -81,9 +81,9 @@ func TestTheFeedListsOnlyWhatItsReaderMaySee(t *testing.T) {
 		f.ServeHTTP(w, r)
 		return w
 	}
-	const home = "/gateways/城运"
+	const feedPath = "/gateways/城运"
 	var feed atomXML
-	list := get(home, outside.Token, "")
+	list := get(feedPath, outside.Token, "")
 	if err := xml.Unmarshal(list.Body.Bytes(), &feed); err != nil || len(feed.Entries) != 2 || feed.Entries[1].Title != "演练：暴雨红色预警" {
 		t.Fatalf("%s: %v", list.Body, err)
 	}
@@ -94,13 +94,13 @@ func TestTheFeedListsOnlyWhatItsReaderMaySee(t *testing.T) {
 		t.Errorf("the exercise is %s", w.Status)
 	}
 	for want, w := range map[int]*httptest.ResponseRecorder{
-		304: get(home, outside.Token, list.Header().Get("ETag")), 401: get(home, "", ""), 404: get(home+"/"+items[1].ID.String()+".xml", outside.Token, ""),
+		304: get(feedPath, outside.Token, list.Header().Get("ETag")), 401: get(feedPath, "", ""), 404: get(feedPath+"/"+items[1].ID.String()+".xml", outside.Token, ""),
 	} {
 		if w.Code != want {
 			t.Errorf("got %d, want %d", w.Code, want)
 		}
 	}
-	if record.failure = errors.New("the disk has failed"); get(home, outside.Token, "").Code != http.StatusServiceUnavailable {
-		t.Error("a failure looks like a list")
+	if record.failure = errors.New("the disk has failed"); get(feedPath, outside.Token, "").Code != http.StatusServiceUnavailable {
+		t.Error("a failure to read the record wasn't answered with status 503")
 	}
 }

@@ -36,6 +36,7 @@ func (d Deps) file(ctx context.Context, w warning.Warning) ([]byte, error) {
 
 // isPlainCAP reports whether a file is one message of CAP 1.2, without an archive or a wrapper.
 func isPlainCAP(file []byte) bool {
+	const zipMagic = "PK"
 	messages, err := capxml.Read(file)
-	return err == nil && !bytes.HasPrefix(file, []byte("PK")) && messages[0].Warning.Original.Format == "CAP 1.2"
+	return err == nil && !bytes.HasPrefix(file, []byte(zipMagic)) && messages[0].Warning.Original.Format == "CAP 1.2"
 }

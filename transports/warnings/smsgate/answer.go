@@ -13,16 +13,16 @@ import (
 	"github.com/guantong-net/guantong/transports/httpgate"
 )
 
-// usualWords are the fields in which operators explain a refusal.
-var usualWords = []string{"detail", "msg", "message", "Message", "errmsg", "errorMsg", "description", "desc"}
+// usualReasonFields are the fields in which operators explain a refusal.
+var usualReasonFields = []string{"detail", "msg", "message", "Message", "errmsg", "errorMsg", "description", "desc"}
 
 // maxPlainParts is how many parts of a plain answer can be named.
 const maxPlainParts = 32
 
-// accepted reads an answer at any HTTP status, and returns the ID that reports will name. Some operators refuse
-// with status 200, and others say only in the body that a refusal will pass.
-func (g *Gateway) accepted(a httpgate.Answer, httpError error, ourID string) (id string, err error) {
-	if a.Status == 0 {
+// checkAnswer reads an answer at any HTTP status, and returns the ID that reports will name. Some operators
+// refuse with status 200, and others say only in the body that a refusal is temporary.
+func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) (id string, err error) {
+	if a.Status == 0 { // no response came
 		return "", httpError
 	}
 	want, answer := g.cfg.Answer, parseAnswer(a.Body)
@@ -41,23 +41,23 @@ func (g *Gateway) accepted(a httpgate.Answer, httpError error, ourID string) (id
 		}
 		return field(answer, want.ID), nil
 	}
-	words := field(answer, want.Words)
-	for _, name := range usualWords {
-		words = cmp.Or(words, field(answer, name))
+	explanation := field(answer, want.Words)
+	for _, name := range usualReasonFields {
+		explanation = cmp.Or(explanation, field(answer, name))
 	}
-	if words == "" {
-		words, _ = input.Text(a.Body)
+	if explanation == "" {
+		explanation, _ = input.Text(a.Body)
 	} else {
-		words = status + " " + words
+		explanation = status + " " + explanation
 	}
-	words = g.Client.Quote(words, g.secret)
+	explanation = g.Client.Quote(explanation, g.secret)
 	switch {
 	case slices.Contains(want.Later, status):
-		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), words)
+		return "", fusion.E(fusion.Busy, "sms_later", "%s answered: %s", g.Name(), explanation)
 	case httpError == nil, status != "" && fusion.FaultOf(httpError) == fusion.BadRequest:
-		return "", fusion.E(fusion.BadRequest, "sms_refused", "%s answered: %s", g.Name(), words)
+		return "", fusion.E(fusion.BadRequest, "sms_refused", "%s answered: %s", g.Name(), explanation)
 	}
-	return "", fusion.E(fusion.FaultOf(httpError), fusion.ReasonOf(httpError), "%s: %s", fusion.DetailOf(httpError), words)
+	return "", fusion.E(fusion.FaultOf(httpError), fusion.ReasonOf(httpError), "%s: %s", fusion.DetailOf(httpError), explanation)
 }
 
 // parseAnswer reads JSON, XML or plain text into the values that field looks through.
@@ -96,7 +96,7 @@ func parsePlain(text string) map[string]any {
 	fields, n := make(map[string]any), 0
 	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;:|&", r) }
 	for part := range strings.FieldsFuncSeq(text, separates) {
-		if key, value, is := strings.Cut(part, "="); is {
+		if key, value, ok := strings.Cut(part, "="); ok {
 			fields[key] = value
 		}
 		fields[strconv.Itoa(n)] = part

@@ -15,12 +15,12 @@ import (
 
 func TestAnAnswerIsReadAtAnyStatusAndInAnyForm(t *testing.T) {
 	for _, c := range []struct {
-		status                     int
-		body, field, reason, words string
+		status                             int
+		body, statusField, reason, wantWhy string
 	}{
 		{400, `{"code":22,"msg":"发送太频繁"}`, "code", "sms_later", "22 发送太频繁"},
 		{400, `{"code":3,"msg":"账户余额不足"}`, "code", "sms_refused", "3 账户余额不足"},
-		{200, "{\"code\":3,\"msg\":\"\xd3\xe0\xb6\xee\xb2\xbb\xd7\xe3\"}", "code", "sms_refused", "3 余额不足"},
+		{200, "{\"code\":3,\"msg\":\"\xd3\xe0\xb6\xee\xb2\xbb\xd7\xe3\"}", "code", "sms_refused", "3 余额不足"}, // GBK
 		{401, `{"code":9,"msg":"key ` + outside.Token + ` is wrong"}`, "code", "peer_denied", "key … is wrong"},
 		{503, `{"code":0}`, "code", "peer_busy", "503"},
 		{200, `<?xml version="1.0"?><r><head><code>0</code></head></r>`, "head.code", "", ""},
@@ -41,14 +41,14 @@ func TestAnAnswerIsReadAtAnyStatusAndInAnyForm(t *testing.T) {
 			_, _ = w.Write([]byte(c.body))
 		}))
 		s := Settings{Peer: httpgate.Peer{Name: "sms", URL: operator.URL, TokenFile: must(outside.TokenFile(t.TempDir()))}}
-		if c.field != "" {
-			s.Answer = AnswerSettings{Status: c.field, Taken: []string{"0"}, Later: []string{"22"}}
+		if c.statusField != "" {
+			s.Answer = AnswerSettings{Status: c.statusField, Taken: []string{"0"}, Later: []string{"22"}}
 		}
 		g := start(t, s, nil)
 		err := g.Send(t.Context(), notify.Text{To: "13900001111", Text: "撤离"})
 		wrong := (err == nil) != (c.reason == "") || err != nil && fusion.ReasonOf(err) != c.reason
-		if wrong || !strings.Contains(g.State().Why, c.words) {
-			t.Errorf("%d %s: %v, want %s with %q", c.status, c.body, err, c.reason, c.words)
+		if wrong || !strings.Contains(g.State().Why, c.wantWhy) {
+			t.Errorf("%d %s: %v, want %s with %q", c.status, c.body, err, c.reason, c.wantWhy)
 		}
 		operator.Close()
 	}
@@ -60,6 +60,8 @@ func TestOneRefusedNumberDoesNotMakeTheGatewayDown(t *testing.T) {
 	var s Settings
 	must(0, yamlfile.Decode([]byte(operator.Settings("sms", must(outside.TokenFile(t.TempDir())))), &s))
 	g := start(t, s, nil)
+	// The operator answers each text with its content. The third different number refused in a row marks the
+	// gateway as down, and a success brings it up again.
 	for _, c := range []struct {
 		to, answer string
 		up         bool

@@ -34,6 +34,7 @@ func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		items, err := itemsOf(body, r.URL.RawQuery)
 		for _, item := range items {
+			// Keep the first error, but prefer a temporary one, so that the operator sends the callback again.
 			if failed := g.take(r.Context(), item); err == nil || httpgate.Passing(failed) {
 				err = failed
 			}
@@ -73,15 +74,15 @@ func itemsOf(body []byte, query string) ([]any, error) {
 func (g *Gateway) take(ctx context.Context, item any) error {
 	c := g.cfg.Callback
 	id, status, from, text := field(item, c.ID), field(item, c.Status), field(item, c.From), field(item, c.Text)
-	among := func(values []string) bool {
+	statusIn := func(values []string) bool {
 		return slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, status) })
 	}
 	switch {
 	case len(id) > 128 || len(from) > 32 || len(text) > maxField:
 		return errCallback
 	case id != "" && status != "": // some reports repeat the number and the text
-		if !among(c.Pending) {
-			g.reports.settle(id, among(c.Delivered))
+		if !statusIn(c.Pending) {
+			g.reports.settle(id, statusIn(c.Delivered))
 		}
 		return nil
 	case from == "" || text == "":

@@ -77,8 +77,8 @@ func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
 	g.reports.forget(t.ID.String()) // a late report on an earlier attempt says nothing about this one
 	header, body := g.request(t)
 	answer, err := g.Client.Post(ctx, header, body)
-	id, err := g.accepted(answer, err, t.ID.String())
-	if g.refusals.ofOneNumber(t.To, err, time.Now()) {
+	id, err := g.checkAnswer(answer, err, t.ID.String())
+	if g.refusals.concernsOnlyNumber(t.To, err, time.Now()) {
 		g.Refused("a message", err)
 	} else {
 		g.Sent(ctx, err)

@@ -56,6 +56,7 @@ func TestEachTextHasItsOwnResultAndReport(t *testing.T) {
 			t.Errorf("%s: %v, %+v", c.answer, err, g.State())
 		}
 	}
+	// Each text gets one final report. Pending, repeated and unknown reports are ignored.
 	sent := operator.Got()
 	status := callBack(g, "/", `[{"id":"`+sent[0].ID+`","status":"ENROUTE"},{"id":"`+sent[0].ID+`","status":"DELIVRD"},
 		{"id":"`+sent[0].ID+`","status":"DELIVRD"},{"id":"`+sent[1].ID+`","status":"UNDELIV"},{"id":"other","status":"DELIVRD"}]`)
@@ -132,7 +133,7 @@ func FuzzCallbacksStayWithinTheLimit(f *testing.F) {
 		items, _ := itemsOf([]byte(body), "")
 		for i, item := range items {
 			if len(field(item, path)) > 4*len(body) || i >= maxItems {
-				t.Errorf("item %d is too much", i)
+				t.Errorf("item %d exceeds the limit on size or count", i)
 			}
 		}
 	})

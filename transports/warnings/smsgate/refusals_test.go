@@ -8,22 +8,22 @@ import (
 )
 
 func TestRetriesToBarredNumbersSayNothingOfTheGateway(t *testing.T) {
-	refused := func(words string) error { return fusion.E(fusion.Conflict, "sms_refused", "%s", words) }
+	refused := func(detail string) error { return fusion.E(fusion.Conflict, "sms_refused", "%s", detail) }
 	var r refusals
 	now, barred := time.Unix(1_800_000_000, 0), []string{"1", "2", "3", "4"}
 	for _, number := range barred {
-		r.ofOneNumber(number, refused("黑名单"), now)
-		r.ofOneNumber("9", nil, now)
+		r.concernsOnlyNumber(number, refused("黑名单"), now)
+		r.concernsOnlyNumber("9", nil, now)
 	}
 	for range 12 {
 		now = now.Add(15 * time.Minute)
 		for _, number := range barred {
-			if !r.ofOneNumber(number, refused("黑名单"), now) {
+			if !r.concernsOnlyNumber(number, refused("黑名单"), now) {
 				t.Fatalf("the retry to %s at %v counts against the gateway", number, now)
 			}
 		}
 	}
-	if r.ofOneNumber("1", refused("余额不足"), now) {
-		t.Error("an empty account counts against one number")
+	if r.concernsOnlyNumber("1", refused("余额不足"), now) {
+		t.Error("a refusal for lack of credit was blamed on the number, not the gateway")
 	}
 }

@@ -13,20 +13,21 @@ type reports struct {
 	order []string
 }
 
+// report is either a sent text that awaits its delivery report, or a delivery report that awaits its text.
 type report struct {
-	tell      func(delivered bool) // nil: the report came first
+	onReport  func(delivered bool) // nil: the report came first
 	delivered bool
 }
 
-func (r *reports) expect(id string, tell func(bool)) {
-	if early, met := r.meet(id, report{tell: tell}); met {
-		tell(early.delivered)
+func (r *reports) expect(id string, onReport func(bool)) {
+	if early, matched := r.match(id, report{onReport: onReport}); matched {
+		onReport(early.delivered)
 	}
 }
 
 func (r *reports) settle(id string, delivered bool) {
-	if text, met := r.meet(id, report{delivered: delivered}); met {
-		text.tell(delivered)
+	if text, matched := r.match(id, report{delivered: delivered}); matched {
+		text.onReport(delivered)
 	}
 }
 
@@ -36,16 +37,16 @@ func (r *reports) forget(id string) {
 	delete(r.byID, id)
 }
 
-// meet returns the other half if it is there, and otherwise keeps this one.
-func (r *reports) meet(id string, half report) (other report, met bool) {
+// match removes and returns the entry's counterpart. If there is none yet, it stores the entry.
+func (r *reports) match(id string, entry report) (other report, matched bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	other, there := r.byID[id]
-	if there && (other.tell == nil) != (half.tell == nil) {
+	other, found := r.byID[id]
+	if found && (other.onReport == nil) != (entry.onReport == nil) {
 		delete(r.byID, id)
 		return other, true
 	}
-	if r.byID[id] = half; !there {
+	if r.byID[id] = entry; !found {
 		r.order = append(r.order, id)
 	}
 	if len(r.order) > maxReports {

@@ -22,7 +22,7 @@ type Settings struct {
 	Rate       int               `yaml:"rate"`       // texts a second [20]
 	Answer     AnswerSettings    `yaml:"answer"`
 	Callback   CallbackSettings  `yaml:"callback"`
-	Unit       fusion.Number     `yaml:"unit"`  // in whose name strangers write; 0: in nobody's
+	Unit       fusion.Number     `yaml:"unit"`  // the sender of texts from unknown numbers; 0: none
 	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到
 }
 

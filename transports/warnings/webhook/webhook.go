@@ -37,12 +37,12 @@ func (s Settings) Check() (err error) {
 	return errors.Join(s.Peer.Check(), s.Filter.Check(), err)
 }
 
-// robotHosts take only their own form of a message, and refuse ours with status 200.
-var robotHosts = []string{"oapi.dingtalk.com", "qyapi.weixin.qq.com", "open.feishu.cn", "open.larksuite.com"}
+// chatBotHosts take only their own form of a message, and refuse ours with status 200.
+var chatBotHosts = []string{"oapi.dingtalk.com", "qyapi.weixin.qq.com", "open.feishu.cn", "open.larksuite.com"}
 
 // Flaw reports a webhook that would take no warning. The server starts anyway, with this gateway down.
 func (s Settings) Flaw() error {
-	if u, err := url.Parse(s.URL); err == nil && slices.Contains(robotHosts, strings.ToLower(u.Hostname())) {
+	if u, err := url.Parse(s.URL); err == nil && slices.Contains(chatBotHosts, strings.ToLower(u.Hostname())) {
 		return fusion.E(fusion.BadRequest, "robot_webhook",
 			"url: the group robots of %s don't take this webhook's JSON: put an adapter in between", u.Hostname())
 	}
@@ -61,7 +61,7 @@ type Hook struct {
 func New(s Settings, log *slog.Logger) (*Hook, error) {
 	secret, err := httpgate.ReadSecret(s.SecretFile)
 	key := []byte(secret)
-	if coded, is := strings.CutPrefix(secret, "whsec_"); is && err == nil {
+	if coded, ok := strings.CutPrefix(secret, "whsec_"); ok && err == nil {
 		key, err = base64.StdEncoding.DecodeString(coded)
 	}
 	if err != nil {

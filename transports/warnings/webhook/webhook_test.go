@@ -65,7 +65,7 @@ func hookTo(t *testing.T, url string) *Hook {
 }
 
 func TestARefusalInTheBodyIsAFailure(t *testing.T) {
-	for body, words := range map[string]string{
+	for body, wantWhy := range map[string]string{
 		`{"errcode":40008,"errmsg":"invalid message type"}`: "errcode 40008 invalid message type",
 		`{"success":false,"msg":"签名错误"}`:                    "签名错误",
 		`{"errcode":0,"errmsg":"ok"}`:                       "",
@@ -80,7 +80,7 @@ func TestARefusalInTheBodyIsAFailure(t *testing.T) {
 		}))
 		h := hookTo(t, receiver.URL)
 		_, err := h.Publish(t.Context(), notify.Publication{Warning: outside.Rainstorm("a", time.Now())})
-		if s := h.State(); (err == nil) != (words == "") || s.Up != (words == "") || !strings.Contains(s.Why, words) {
+		if s := h.State(); (err == nil) != (wantWhy == "") || s.Up != (wantWhy == "") || !strings.Contains(s.Why, wantWhy) {
 			t.Errorf("%s: %v, %+v", body, err, s)
 		}
 		receiver.Close()
@@ -123,7 +123,7 @@ func TestAWebPageIsNoReceipt(t *testing.T) {
 
 // Nothing is sent to these hosts: the webhooks are only made.
 func TestAGroupRobotIsDownFromTheStart(t *testing.T) {
-	for _, host := range robotHosts {
+	for _, host := range chatBotHosts {
 		if h := hookTo(t, "https://"+host+"/robot/send"); h.State().Up || fusion.ReasonOf(h.flaw) != "robot_webhook" {
 			t.Errorf("%s: %+v", host, h.State())
 		}
