@@ -56,7 +56,7 @@ func (l *Ledger) Audit(ctx context.Context, a *peer.API, s Scope) (out Audit, er
 	for _, e := range entries {
 		written[e.Sum] = true
 	}
-	for _, m := range twice { // others may write the same text several times
+	for _, m := range twice { // only the ledger's texts are unique; other writers may repeat theirs
 		if written[m.Text] {
 			out.Twice = append(out.Twice, fmt.Sprintf("%s %.60q", m.ID, m.Text))
 		}
@@ -86,15 +86,15 @@ func (l *Ledger) Audit(ctx context.Context, a *peer.API, s Scope) (out Audit, er
 			if err != nil {
 				return out, err
 			}
-			m, there := out.Messages[id]
-			if !there {
+			m, found := out.Messages[id]
+			if !found {
 				why = "is not there"
 			} else if m.Text != e.Sum {
 				why, altered = fmt.Sprintf("says %q", m.Text), true
 			}
 		case Burst:
-			b, there := bursts[e.ID]
-			if !there {
+			b, found := bursts[e.ID]
+			if !found {
 				why = "is not there"
 				break
 			}

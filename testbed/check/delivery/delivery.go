@@ -37,7 +37,7 @@ type Ledger struct {
 	Repeats atomic.Int64 // requests that were repeated
 
 	mu      sync.Mutex
-	f       *os.File // nil: only in memory
+	file    *os.File // nil: only in memory
 	entries []Entry
 	known   map[string]bool
 }
@@ -50,14 +50,14 @@ func New() *Ledger { return &Ledger{known: make(map[string]bool)} }
 
 // Open opens or creates a ledger in a file. It removes an incomplete last line, which nobody has relied on.
 func Open(path string) (*Ledger, error) {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrLedger, err)
 	}
 	l := New()
-	l.f = f
-	good := int64(0)
-	r := bufio.NewReader(f)
+	l.file = file
+	validSize := int64(0)
+	r := bufio.NewReader(file)
 	for {
 		line, err := r.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
@@ -68,14 +68,14 @@ func Open(path string) (*Ledger, error) {
 			err = json.Unmarshal(line, &e)
 		}
 		if err != nil {
-			return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), f.Close())
+			return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), file.Close())
 		}
-		good += int64(len(line))
+		validSize += int64(len(line))
 		l.enter(e)
 	}
-	_, seek := f.Seek(good, io.SeekStart)
-	if err := errors.Join(f.Truncate(good), seek); err != nil {
-		return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), f.Close())
+	_, seekErr := file.Seek(validSize, io.SeekStart)
+	if err := errors.Join(file.Truncate(validSize), seekErr); err != nil {
+		return nil, errors.Join(fmt.Errorf("%w: %w", ErrLedger, err), file.Close())
 	}
 	return l, nil
 }
@@ -91,12 +91,12 @@ func (l *Ledger) Acknowledged(e Entry) error {
 	if l.known[string(e.Kind)+e.ID] {
 		return nil
 	}
-	if l.f != nil {
+	if l.file != nil {
 		raw, err := json.Marshal(e)
 		if err == nil {
-			_, err = l.f.Write(append(raw, '\n'))
+			_, err = l.file.Write(append(raw, '\n'))
 		}
-		if err = errors.Join(err, l.f.Sync()); err != nil {
+		if err = errors.Join(err, l.file.Sync()); err != nil {
 			return fmt.Errorf("%w: %w", ErrLedger, err)
 		}
 	}
@@ -123,8 +123,8 @@ func (l *Ledger) Count(k Kind) (n int) {
 
 // Close closes the file.
 func (l *Ledger) Close() error {
-	if l.f == nil {
+	if l.file == nil {
 		return nil
 	}
-	return l.f.Close()
+	return l.file.Close()
 }

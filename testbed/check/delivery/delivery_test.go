@@ -27,7 +27,7 @@ func TestLedgerSurvivesAnIncompleteLine(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := l.f.WriteString(`{"kind":"mess`); err != nil {
+	if _, err := l.file.WriteString(`{"kind":"mess`); err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Close(); err != nil {
@@ -44,15 +44,15 @@ func TestLedgerSurvivesAnIncompleteLine(t *testing.T) {
 	}
 }
 
-// book is a server that stores messages. Tests delete and duplicate some.
-type book struct {
-	mu       sync.Mutex
-	messages []state.Message
-	fail     int // every n-th message is stored, but not acknowledged
-	asked    int
+// fakeServer stores messages, and loses all files. Tests delete and duplicate some messages.
+type fakeServer struct {
+	mu        sync.Mutex
+	messages  []state.Message
+	failEvery int // every n-th message is stored, but not acknowledged
+	posts     int
 }
 
-func (b *book) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (b *fakeServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	answer := func(v any) { _ = json.NewEncoder(w).Encode(v) }
@@ -72,7 +72,7 @@ func (b *book) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (b *book) post(w http.ResponseWriter, r *http.Request, answer func(any)) {
+func (b *fakeServer) post(w http.ResponseWriter, r *http.Request, answer func(any)) {
 	var m wire.MessageRequest
 	if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
 		w.WriteHeader(http.StatusBadRequest)
@@ -87,7 +87,7 @@ func (b *book) post(w http.ResponseWriter, r *http.Request, answer func(any)) {
 	if !known {
 		b.messages = append(b.messages, stored)
 	}
-	if b.asked++; b.fail > 0 && b.asked%b.fail == 0 {
+	if b.posts++; b.failEvery > 0 && b.posts%b.failEvery == 0 {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
@@ -95,7 +95,7 @@ func (b *book) post(w http.ResponseWriter, r *http.Request, answer func(any)) {
 }
 
 func TestAuditFindsLossesAndDuplicates(t *testing.T) {
-	b := &book{fail: 3}
+	b := &fakeServer{failEvery: 3}
 	server := httptest.NewTLSServer(b)
 	defer server.Close()
 	l, m := New(), wire.MessageRequest{To: []fusion.Number{10001}}
@@ -118,12 +118,12 @@ func TestAuditFindsLossesAndDuplicates(t *testing.T) {
 	}
 	b.messages = append(b.messages[1:], b.messages[5])
 	if a := audit(); len(a.Lost) != 1 || len(a.Twice) != 1 {
-		t.Errorf("one lost and one doubled, and the audit is %+v", a)
+		t.Errorf("audit is %+v, want one lost and one duplicated message", a)
 	}
 	if _, err := l.SendFile(t.Context(), m, "drill.bin", []byte("x"), at); err != nil {
 		t.Fatal(err)
 	}
 	if a := audit(); len(a.Lost) != 2 || a.Count(File) != 1 {
-		t.Errorf("a file that is not there, and the audit is %+v", a)
+		t.Errorf("audit is %+v, want the lost message and the lost file", a)
 	}
 }

@@ -21,41 +21,41 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// Place is where somebody writes: the API of a server, for instance site.Node.Admin. It may change when the
-// server is started again.
+// Place returns the API of the server to write to, for instance site.Node.Admin. It is a function because
+// the API may change when the server is started again.
 type Place = func() *peer.API
 
 const (
-	patience  = 5 * time.Second // for one attempt
-	elsewhere = 2 * time.Second // if another place can be tried
-	retry     = 50 * time.Millisecond
+	attemptTimeout  = 5 * time.Second
+	failoverTimeout = 2 * time.Second // replaces attemptTimeout if another place can be tried
+	retryPause      = 50 * time.Millisecond
 )
 
-// errWrong marks answers that a server must never give.
-var errWrong = errors.New("ledger: the server is wrong")
+// errInvalidAnswer marks answers that a server must never give.
+var errInvalidAnswer = errors.New("ledger: the server is wrong")
 
 // Patiently repeats a request until it is answered, or refused for good.
 func Patiently(ctx context.Context, f func(context.Context) error) error {
 	for {
-		one, cancel := context.WithTimeout(ctx, patience)
-		err := f(one)
+		attemptCtx, cancel := context.WithTimeout(ctx, attemptTimeout)
+		err := f(attemptCtx)
 		cancel()
-		if err == nil || ctx.Err() != nil || final(err) {
+		if err == nil || ctx.Err() != nil || isPermanent(err) {
 			return err
 		}
-		if err := Pause(ctx, retry); err != nil {
+		if err := Pause(ctx, retryPause); err != nil {
 			return err
 		}
 	}
 }
 
-// final reports whether a repetition would fail too. It wouldn't if the server is down, busy or starting.
-func final(err error) bool {
+// isPermanent reports whether a repetition would fail too. It wouldn't if the server is down, busy or starting.
+func isPermanent(err error) bool {
 	var r *peer.Refusal
 	if errors.As(err, &r) {
 		return r.Status < 500 && r.Status != http.StatusUnauthorized && r.Status != http.StatusTooManyRequests && r.Status != http.StatusConflict
 	}
-	return errors.Is(err, errWrong)
+	return errors.Is(err, errInvalidAnswer)
 }
 
 // Post sends a message once. A node without a leader accepts it only on its own disk, and the answer has no
@@ -63,19 +63,19 @@ func final(err error) bool {
 func Post(ctx context.Context, a *peer.API, id fusion.ID, m wire.MessageRequest) (got state.Message, err error) {
 	err = a.CallAs(ctx, id, http.MethodPost, "/messages", m, &got)
 	if err == nil && got.ID != id {
-		err = fmt.Errorf("%w: message %s was answered with ID %s", errWrong, id, got.ID)
+		err = fmt.Errorf("%w: message %s was answered with ID %s", errInvalidAnswer, id, got.ID)
 	}
 	return got, err
 }
 
-// repeat calls f patiently, with the number of earlier attempts.
-func (l *Ledger) repeat(ctx context.Context, f func(ctx context.Context, turn int) error) error {
-	turn := -1
-	return Patiently(ctx, func(one context.Context) error {
-		if turn++; turn > 0 {
+// repeat retries f as Patiently does, passes it the number of earlier attempts, and counts the repeats.
+func (l *Ledger) repeat(ctx context.Context, f func(ctx context.Context, attempt int) error) error {
+	attempt := -1
+	return Patiently(ctx, func(attemptCtx context.Context) error {
+		if attempt++; attempt > 0 {
 			l.Repeats.Add(1)
 		}
-		return f(one, turn)
+		return f(attemptCtx, attempt)
 	})
 }
 
@@ -86,14 +86,14 @@ func (l *Ledger) Send(ctx context.Context, m wire.MessageRequest, places ...Plac
 	if m.Text == "" {
 		m.Text = "演练 drill " + id.String()
 	}
-	err = l.repeat(ctx, func(one context.Context, turn int) error {
+	err = l.repeat(ctx, func(attemptCtx context.Context, attempt int) error {
 		if len(places) == 1 {
-			got, err = Post(one, places[0](), id, m)
+			got, err = Post(attemptCtx, places[0](), id, m)
 			return err
 		}
-		one, cancel := context.WithTimeout(one, elsewhere)
+		attemptCtx, cancel := context.WithTimeout(attemptCtx, failoverTimeout)
 		defer cancel()
-		if got, err = Post(one, places[turn%len(places)](), id, m); err != nil {
+		if got, err = Post(attemptCtx, places[attempt%len(places)](), id, m); err != nil {
 			return errors.New(err.Error()) // the next place may accept what this one refuses
 		}
 		return nil
@@ -107,8 +107,8 @@ func (l *Ledger) Send(ctx context.Context, m wire.MessageRequest, places ...Plac
 // SendFile stores a file, writes a message with it, and enters both.
 func (l *Ledger) SendFile(ctx context.Context, m wire.MessageRequest, name string, content []byte, at Place) (state.Message, error) {
 	var file *state.Attachment
-	err := l.repeat(ctx, func(one context.Context, _ int) (err error) {
-		file, err = upload(one, at(), name, content)
+	err := l.repeat(ctx, func(attemptCtx context.Context, _ int) (err error) {
+		file, err = upload(attemptCtx, at(), name, content)
 		return err
 	})
 	if err != nil {
@@ -131,7 +131,7 @@ func upload(ctx context.Context, a *peer.API, name string, content []byte) (*sta
 	for !u.Done {
 		before := u.Offset
 		if before < 0 || before >= int64(len(content)) {
-			return nil, fmt.Errorf("%w: upload at %d of %d is not done", errWrong, before, len(content))
+			return nil, fmt.Errorf("%w: upload at %d of %d is not done", errInvalidAnswer, before, len(content))
 		}
 		end := min(int64(len(content)), before+int64(len(content)+1)/2)
 		header := http.Header{"Upload-Offset": {fmt.Sprint(before)}, "Content-Type": {"application/octet-stream"}}
@@ -143,11 +143,11 @@ func upload(ctx context.Context, a *peer.API, name string, content []byte) (*sta
 			return nil, fmt.Errorf("ledger: upload: %w", err)
 		}
 		if !u.Done && u.Offset <= before {
-			return nil, fmt.Errorf("%w: upload does not move from %d", errWrong, before)
+			return nil, fmt.Errorf("%w: upload does not move from %d", errInvalidAnswer, before)
 		}
 	}
 	if u.File == nil {
-		return nil, fmt.Errorf("%w: upload is done and names no file", errWrong)
+		return nil, fmt.Errorf("%w: upload is done and names no file", errInvalidAnswer)
 	}
 	return u.File, nil
 }

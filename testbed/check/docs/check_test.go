@@ -18,8 +18,8 @@ var (
 	pathInText  = regexp.MustCompile(`[\w./-]*\w/[\w*./-]*[\w*]`)
 )
 
-// elsewhere lists the beginnings of cited paths that aren't in the repository.
-var elsewhere = []string{
+// externalPrefixes lists the beginnings of cited paths that aren't in the repository.
+var externalPrefixes = []string{
 	"bin/",                                         // build output
 	"data/", "record/ballast", "done/", "refused/", // a server's data
 	"text/csv", // a media type
@@ -74,7 +74,7 @@ func (tr *tree) linkFault(from, target string) string {
 func (tr *tree) spanFault(from, code string) string {
 	switch {
 	case testName.MatchString(code):
-		if len(tr.names.homes[code]) == 0 {
+		if len(tr.names.declaredIn[code]) == 0 {
 			return "no test " + code
 		}
 	case goName.MatchString(code), sourceFile.MatchString(code), nestedPath.MatchString(code):
@@ -122,8 +122,8 @@ func (tr *tree) nameFault(from, name string) string {
 
 func (tr *tree) hasPath(from, name string) bool {
 	beside := path.Join(path.Dir(from), name)
-	isElsewhere := func(prefix string) bool {
+	hasPrefix := func(prefix string) bool {
 		return strings.HasPrefix(name+"/", prefix) || strings.HasPrefix(beside, prefix)
 	}
-	return tr.has(beside) || tr.hasEnding(name) || tr.names.imports[name] || slices.ContainsFunc(elsewhere, isElsewhere)
+	return tr.has(beside) || tr.hasEnding(name) || tr.names.imports[name] || slices.ContainsFunc(externalPrefixes, hasPrefix)
 }

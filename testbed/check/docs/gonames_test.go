@@ -14,18 +14,18 @@ const module = "github.com/guantong-net/guantong/"
 
 // goNames holds what the Go files declare. Packages are known by name, so two of one name count as one.
 type goNames struct {
-	packages map[string]bool
-	imports  map[string]bool     // paths of imported packages of other modules and of the standard library
-	foreign  map[string]bool     // their names
-	declared map[string]bool     // "pkg.Name" and "pkg.Type.Member"
-	homes    map[string][]string // the packages that declare a name
-	embedded map[string][]string // the types whose members a type has too, both as "pkg.Type"
+	packages   map[string]bool
+	imports    map[string]bool     // paths of imported packages of other modules and of the standard library
+	foreign    map[string]bool     // their names
+	declared   map[string]bool     // "pkg.Name" and "pkg.Type.Member"
+	declaredIn map[string][]string // the packages that declare a name
+	embedded   map[string][]string // the types whose members a type has too, both as "pkg.Type"
 }
 
 func newGoNames() goNames {
 	return goNames{
 		packages: map[string]bool{}, imports: map[string]bool{}, foreign: map[string]bool{},
-		declared: map[string]bool{}, homes: map[string][]string{}, embedded: map[string][]string{},
+		declared: map[string]bool{}, declaredIn: map[string][]string{}, embedded: map[string][]string{},
 	}
 }
 
@@ -83,7 +83,7 @@ func (g goNames) addSpec(pkg string, spec ast.Spec) {
 
 func (g goNames) declare(pkg, name string) {
 	g.declared[pkg+"."+name] = true
-	g.homes[name] = append(g.homes[name], pkg)
+	g.declaredIn[name] = append(g.declaredIn[name], pkg)
 }
 
 func (g goNames) addMembers(pkg, owner string, members *ast.FieldList) {
@@ -127,7 +127,7 @@ func (g goNames) has(name string) bool {
 		return g.hasMember(first+"."+second, parts[2], nil)
 	}
 	isMember := func(pkg string) bool { return g.hasMember(pkg+"."+first, second, nil) }
-	return g.declared[name] || slices.ContainsFunc(g.homes[first], isMember)
+	return g.declared[name] || slices.ContainsFunc(g.declaredIn[first], isMember)
 }
 
 // hasMember also looks into embedded types. Types may embed one another, so visited ends the search.

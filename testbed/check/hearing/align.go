@@ -23,35 +23,35 @@ func Align(ref, rec speech.Sound) []Place {
 	if len(a) == 0 || len(b) == 0 {
 		return nil
 	}
-	like := likeness(a, b)
+	similarity := normalisedCorrelation(a, b)
 	inside := func(i int) bool { lag := i - len(a) + 1; return lag >= 0 && lag+len(a) <= len(b) }
 	var out []Place
 	for len(out) < 3 {
 		best := 0
-		for i, v := range like {
-			if v > like[best] && (len(out) == 0 || inside(i)) {
+		for i, v := range similarity {
+			if v > similarity[best] && (len(out) == 0 || inside(i)) {
 				best = i
 			}
 		}
-		if like[best] == 0 || len(out) > 0 && like[best] < out[0].Like/10 {
+		if similarity[best] == 0 || len(out) > 0 && similarity[best] < out[0].Like/10 {
 			break
 		}
-		out = append(out, Place{Start: float64(best-len(a)+1) / alignRate, Like: like[best]})
-		clear(like[max(0, best-len(a)/2):min(len(like), best+len(a)/2)])
+		out = append(out, Place{Start: float64(best-len(a)+1) / alignRate, Like: similarity[best]})
+		clear(similarity[max(0, best-len(a)/2):min(len(similarity), best+len(a)/2)])
 	}
 	return out
 }
 
-// likeness returns the normalised cross-correlation for each lag from -len(a)+1 on.
-func likeness(a, b []float64) []float64 {
+// normalisedCorrelation returns the normalised cross-correlation for each lag from -len(a)+1 on.
+func normalisedCorrelation(a, b []float64) []float64 {
 	c, sums := correlate(a, b), runningEnergy(b)
-	whole := math.Sqrt(energy(a))
+	refNorm := math.Sqrt(energy(a))
 	out := make([]float64, 0, len(a)+len(b))
 	for lag := -len(a) + 1; lag < len(b); lag++ {
 		from, to := max(0, lag), min(len(b), lag+len(a))
 		// Divided by the reference's whole energy, so that a short overlap cannot win.
 		local := math.Sqrt(sums[to]-sums[from]) + 1e-3*math.Sqrt(sums[len(b)])
-		out = append(out, math.Abs(c[(lag+len(c))%len(c)])/(whole*local+1e-12))
+		out = append(out, math.Abs(c[(lag+len(c))%len(c)])/(refNorm*local+1e-12))
 	}
 	return out
 }
@@ -94,7 +94,7 @@ const (
 	lagStep   = 0.08
 	lagReach  = 0.1 // on either side of the whole sentence's lag
 
-	patientReach = 0.6
+	pauseReach = 0.6 // replaces lagReach if pauses within the sentence are accepted
 )
 
 // lags follows the lag through the reference, near the lag of the whole. It leaves out windows without
@@ -109,16 +109,16 @@ func lags(ref, rec speech.Sound, start, within float64) []Lag {
 		if energy(part) < quiet {
 			continue
 		}
-		lag, like := localLag(part, b, at+int(start*alignRate), reach)
-		if like >= 0.5 {
-			out = append(out, Lag{float64(at+window/2) / alignRate, float64(lag-at) / alignRate, like})
+		lag, similarity := localLag(part, b, at+int(start*alignRate), reach)
+		if similarity >= 0.5 {
+			out = append(out, Lag{float64(at+window/2) / alignRate, float64(lag-at) / alignRate, similarity})
 		}
 	}
 	return smooth(out)
 }
 
 // localLag finds part in b within reach of an expected place.
-func localLag(part, b []float64, expect, reach int) (place int, like float64) {
+func localLag(part, b []float64, expect, reach int) (place int, similarity float64) {
 	from, to := max(0, expect-reach), min(len(b), expect+reach+len(part))
 	if to-from < len(part) {
 		return expect, 0
@@ -127,11 +127,11 @@ func localLag(part, b []float64, expect, reach int) (place int, like float64) {
 	c, sums, own := correlate(part, search), runningEnergy(search), energy(part)
 	for i := 0; i+len(part) <= len(search); i++ {
 		v := c[i] / math.Sqrt(own*(sums[i+len(part)]-sums[i])+1e-12)
-		if v > like {
-			place, like = from+i, v
+		if v > similarity {
+			place, similarity = from+i, v
 		}
 	}
-	return place, like
+	return place, similarity
 }
 
 // smooth takes the median of three, because speech is periodic, and a window can match one pitch period away.

@@ -53,27 +53,28 @@ func bandPass(s speech.Sound, band Band) []float64 {
 	return waveform(x)[:len(s.Samples)]
 }
 
+// clipped returns the ms from the reference's first audible frame to the first run of frames that were heard.
 func clipped(ref, heard []float64) float64 {
 	n := min(len(ref), len(heard))
 	top := peak(ref[:n])
 	gain := peak(heard[:n]) - top
-	first, run, since := -1, 0, 0
+	firstAudible, run, runStart := -1, 0, 0
 	for i := range n {
 		if ref[i] < top-clipAudible {
 			continue
 		}
-		if first < 0 {
-			first = i
+		if firstAudible < 0 {
+			firstAudible = i
 		}
 		if heard[i] <= ref[i]+gain-clipLost {
 			run = 0
 			continue
 		}
 		if run == 0 {
-			since = i
+			runStart = i
 		}
 		if run++; run == clipRun {
-			return float64(since-first) * clipHop * 1000
+			return float64(runStart-firstAudible) * clipHop * 1000
 		}
 	}
 	return float64(n) * clipHop * 1000

@@ -30,7 +30,7 @@ func Compare(ref, rec speech.Sound, band Band) Verdict { return compare(ref, rec
 // ComparePatiently also accepts pauses of up to 0.6 s within a sentence. A jitter buffer makes them while
 // packets are late. People hear a pause, but lose no syllable.
 func ComparePatiently(ref, rec speech.Sound, band Band) Verdict {
-	return compare(ref, rec, band, patientReach)
+	return compare(ref, rec, band, pauseReach)
 }
 
 func compare(ref, rec speech.Sound, band Band, reach float64) Verdict {

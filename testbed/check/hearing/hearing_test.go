@@ -81,11 +81,11 @@ func TestSTOIMatchesAnotherImplementation(t *testing.T) {
 
 func TestSTOIIgnoresLoudness(t *testing.T) {
 	s := load(t, "pilot")
-	half := speech.Sound{Rate: s.Rate}
+	quiet := speech.Sound{Rate: s.Rate}
 	for _, v := range s.Samples {
-		half.Samples = append(half.Samples, v/10)
+		quiet.Samples = append(quiet.Samples, v/10)
 	}
-	if got := STOI(s, half); math.Abs(got-1) > 1e-6 {
+	if got := STOI(s, quiet); math.Abs(got-1) > 1e-6 {
 		t.Errorf("%v", got)
 	}
 }
@@ -145,7 +145,7 @@ func TestLostSyllablesAreFound(t *testing.T) {
 			clear(cut[int(y.From*16000):int(y.To*16000)])
 			got := Syllables(s, speech.Sound{Rate: s.Rate, Samples: cut}, Telephone())
 			if got[i].Present {
-				t.Errorf("%s: syllable %d (%.2f–%.2f s) cut out and not missed: %+v", n, i, y.From, y.To, got[i])
+				t.Errorf("%s: syllable %d (%.2f–%.2f s) was cut out, but is reported present: %+v", n, i, y.From, y.To, got[i])
 			}
 		}
 	}
@@ -178,11 +178,11 @@ func TestCompareChoosesTheCompleteSentence(t *testing.T) {
 	rec.Samples = append(rec.Samples, make([]float64, rec.Rate*6/10)...)
 	for at := 0.0; at < ref.Seconds(); at += 0.5 {
 		part := ref.Cut(at, min(at+0.5, ref.Seconds()))
-		// 4 ms more.
+		// Stretch each part by repeating its last 4 ms.
 		rec.Samples = append(append(rec.Samples, part.Samples...), part.Samples[len(part.Samples)-rec.Rate/250:]...)
 	}
 	if v := Compare(ref, rec, Telephone()); v.Head > 20 || v.Tail > 20 || len(v.Missing) > 0 || v.Spectral < 0.8 {
-		t.Errorf("the whole saying is not found: %s", v)
+		t.Errorf("the complete sentence is not found: %s", v)
 	}
 }
 
@@ -223,12 +223,12 @@ func TestPercentile(t *testing.T) {
 		}
 	}
 	if got := Percentile(nil, 95); !math.IsNaN(got) {
-		t.Errorf("nothing was measured, and it gives %v", got)
+		t.Errorf("the percentile of no values is %v, want NaN", got)
 	}
 }
 
 // TestPauseIsNoLostSyllable inserts a pause, like a jitter buffer while packets are late. A
-// part that is cut out must still be missed.
+// part that is cut out must still be reported as missing.
 func TestPauseIsNoLostSyllable(t *testing.T) {
 	for _, n := range names() {
 		s := load(t, n)

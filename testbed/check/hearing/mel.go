@@ -95,15 +95,17 @@ func Spectral(ref, heard speech.Sound, band Band) float64 {
 }
 
 // spectral compares the frames that both have.
+// Frames quieter than speechRange aren't speech, and levels below floorRange are raised to it.
 func spectral(a, b melGram) float64 {
+	const speechRange, floorRange = 40, 60 // dB below the peak
 	level := a.loudness()
 	top, topB := peak(level), peak(b.loudness())
 	var xs, ys []float64
 	for j := range melBands {
 		var x, y []float64
 		for i := range min(len(a), len(b)) {
-			if level[i] > top-40 {
-				x, y = append(x, math.Max(a[i][j], top-60)), append(y, math.Max(b[i][j], topB-60))
+			if level[i] > top-speechRange {
+				x, y = append(x, math.Max(a[i][j], top-floorRange)), append(y, math.Max(b[i][j], topB-floorRange))
 			}
 		}
 		mx, my := mean(x), mean(y)

@@ -15,11 +15,11 @@ type Syllable struct {
 }
 
 const (
-	syllableDip   = 3.0 // depth in dB that separates two peaks into two syllables
-	syllableFloor = 25  // dB below the loudest; quieter peaks are breath
-	lostLevel     = 12  // in dB; a syllable that lost more than this against the others is missing
-	lostLike      = 0.35
-	near          = 3 // frames by which a jitter buffer may move a syllable from the lag
+	syllableDip   = 3.0  // depth in dB that separates two peaks into two syllables
+	syllableFloor = 25   // dB below the loudest; quieter peaks are breath
+	lostLevel     = 12   // in dB; a syllable that lost more than this against the others is missing
+	minSimilarity = 0.35 // a syllable whose spectral correlation is no higher is missing
+	maxShift      = 3    // frames by which a jitter buffer may move a syllable from the lag
 )
 
 // Syllables finds the syllables of the reference by their peaks of loudness (after Mermelstein). For each it
@@ -27,22 +27,22 @@ const (
 // shape.
 func Syllables(ref, heard speech.Sound, band Band) []Syllable {
 	a, b := newMelGram(ref, band), newMelGram(heard, band)
-	la, lb := soften(a.loudness()), soften(b.loudness())
-	spans := split(la)
-	gain := medianGain(la, lb, spans)
+	refLevels, heardLevels := movingAverage(a.loudness()), movingAverage(b.loudness())
+	spans := split(refLevels)
+	gain := medianGain(refLevels, heardLevels, spans)
 	var out []Syllable
 	for _, s := range spans {
 		y := Syllable{From: float64(s[0]) * melHop / melRate, To: float64(s[1]) * melHop / melRate}
-		y.Level = levelLost(la, lb, s, gain)
-		y.Like = likeNear(a, b, s)
-		y.Present = y.Level < lostLevel && y.Like > lostLike
+		y.Level = levelLost(refLevels, heardLevels, s, gain)
+		y.Like = bestSimilarity(a, b, s)
+		y.Present = y.Level < lostLevel && y.Like > minSimilarity
 		out = append(out, y)
 	}
 	return out
 }
 
-// soften averages over 50 ms, so that pitch periods are not syllables.
-func soften(x []float64) []float64 {
+// movingAverage averages over 50 ms, so that pitch periods are not syllables.
+func movingAverage(x []float64) []float64 {
 	out := make([]float64, len(x))
 	for i := range x {
 		out[i] = mean(x[max(0, i-2):min(len(x), i+3)])
@@ -89,20 +89,20 @@ func loudest(level []float64, s [2]int) int {
 	return at
 }
 
-func medianGain(la, lb []float64, spans [][2]int) float64 {
+func medianGain(refLevels, heardLevels []float64, spans [][2]int) float64 {
 	var gains []float64
 	for _, s := range spans {
-		if at := loudest(la, s); at < len(lb) {
-			gains = append(gains, lb[at]-la[at])
+		if at := loudest(refLevels, s); at < len(heardLevels) {
+			gains = append(gains, heardLevels[at]-refLevels[at])
 		}
 	}
 	return Percentile(gains, 50)
 }
 
-// likeNear compares the spectral shape of a syllable with the best match near its place.
-func likeNear(a, b melGram, s [2]int) float64 {
+// bestSimilarity compares the spectral shape of a syllable with the best match near its place.
+func bestSimilarity(a, b melGram, s [2]int) float64 {
 	best := math.Inf(-1)
-	for d := -near; d <= near; d++ {
+	for d := -maxShift; d <= maxShift; d++ {
 		from, to := max(s[0], -d), min(s[1], len(a), len(b)-d)
 		if to > from {
 			best = math.Max(best, spectral(a[from:to], b[from+d:to+d]))
@@ -112,9 +112,9 @@ func likeNear(a, b melGram, s [2]int) float64 {
 }
 
 // levelLost compares the peak of a syllable with the best level near it in the recording.
-func levelLost(la, lb []float64, s [2]int, gain float64) float64 {
-	at := loudest(la, s)
-	to := min(at+near+1, len(lb))
-	best := peak(lb[min(max(0, at-near), to):to])
-	return la[at] + gain - best
+func levelLost(refLevels, heardLevels []float64, s [2]int, gain float64) float64 {
+	at := loudest(refLevels, s)
+	to := min(at+maxShift+1, len(heardLevels))
+	best := peak(heardLevels[min(max(0, at-maxShift), to):to])
+	return refLevels[at] + gain - best
 }

@@ -15,9 +15,9 @@ import (
 
 // Server is a server under test.
 type Server struct {
-	t     testing.TB
-	label string // of every goroutine that it starts
-	over  atomic.Bool
+	t        testing.TB
+	label    string      // of every goroutine that it starts
+	returned atomic.Bool // Run has returned
 }
 
 // New returns a Server. Its Log and its Run belong to the same server under test.
@@ -29,13 +29,13 @@ func New(t testing.TB) *Server {
 
 // Log returns a logger for the server. A line that is logged after Run has returned fails the test.
 func (s *Server) Log() *slog.Logger {
-	return slog.New(slog.NewTextHandler(logged{s}, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	return slog.New(slog.NewTextHandler(logWriter{s}, &slog.HandlerOptions{Level: slog.LevelDebug}))
 }
 
-type logged struct{ s *Server }
+type logWriter struct{ s *Server }
 
-func (l logged) Write(line []byte) (int, error) {
-	if l.s.over.Load() {
+func (l logWriter) Write(line []byte) (int, error) {
+	if l.s.returned.Load() {
 		l.s.t.Errorf("logged after Run has returned: %s", line)
 	}
 	return l.s.t.Output().Write(line)
@@ -47,10 +47,10 @@ func (s *Server) Run(run func(context.Context) error) (stop func()) {
 	s.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	s.over.Store(false)
+	s.returned.Store(false)
 	go pprof.Do(ctx, pprof.Labels("server", s.label), func(ctx context.Context) {
 		err := run(ctx)
-		s.over.Store(true)
+		s.returned.Store(true)
 		ended <- err
 	})
 	stop = sync.OnceFunc(func() {
@@ -64,25 +64,25 @@ func (s *Server) Run(run func(context.Context) error) (stop func()) {
 	return stop
 }
 
-// patience is how long goroutines that have done their work may take to end.
-const patience = time.Minute
+// exitTimeout is how long goroutines that have done their work may take to end.
+const exitTimeout = time.Minute
 
 func (s *Server) check() {
 	for start := time.Now(); ; time.Sleep(5 * time.Millisecond) {
-		left := s.left()
+		left := s.remainingStacks()
 		if left == "" {
 			return
 		}
-		if time.Since(start) > patience {
+		if time.Since(start) > exitTimeout {
 			s.t.Errorf("still there after Run has returned:\n%s", left)
 			return
 		}
 	}
 }
 
-// left returns the stacks of the server's goroutines. A goroutine inherits the labels of the one that started
-// it.
-func (s *Server) left() string {
+// remainingStacks returns the stacks of the server's goroutines. A goroutine inherits the labels of the one
+// that started it.
+func (s *Server) remainingStacks() string {
 	var all bytes.Buffer
 	if err := pprof.Lookup("goroutine").WriteTo(&all, 1); err != nil {
 		return err.Error()

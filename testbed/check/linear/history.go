@@ -22,8 +22,8 @@ type History struct {
 
 // Pending is an operation without an answer.
 type Pending struct {
-	h  *History
-	op porcupine.Operation
+	history *History
+	op      porcupine.Operation
 }
 
 func newHistory(m porcupine.Model) *History { return &History{begun: time.Now(), model: m} }
@@ -32,12 +32,12 @@ func (h *History) now() int64 { return int64(time.Since(h.begun)) }
 
 // ask records a request that a client makes now.
 func (h *History) ask(client int, input any) *Pending {
-	return &Pending{h: h, op: porcupine.Operation{ClientId: client, Input: input, Call: h.now(), Return: math.MaxInt64}}
+	return &Pending{history: h, op: porcupine.Operation{ClientId: client, Input: input, Call: h.now(), Return: math.MaxInt64}}
 }
 
 // answer records the answer, which has just arrived.
 func (p *Pending) answer(output any) {
-	p.op.Output, p.op.Return = output, p.h.now()
+	p.op.Output, p.op.Return = output, p.history.now()
 	p.keep()
 }
 
@@ -48,9 +48,9 @@ func (p *Pending) lost(output any) {
 }
 
 func (p *Pending) keep() {
-	p.h.mu.Lock()
-	defer p.h.mu.Unlock()
-	p.h.ops = append(p.h.ops, p.op)
+	p.history.mu.Lock()
+	defer p.history.mu.Unlock()
+	p.history.ops = append(p.history.ops, p.op)
 }
 
 // Len returns the number of operations.
@@ -81,14 +81,14 @@ func (h *History) Check(limit time.Duration) error {
 	return nil
 }
 
-// described is the largest number of operations in an error.
-const described = 40
+// maxDescribed is the largest number of operations in an error.
+const maxDescribed = 40
 
 // describe lists operations in the order of their requests.
 func describe(ops []porcupine.Operation) string {
 	ops = slices.SortedFunc(slices.Values(ops), func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
 	out := ""
-	for _, op := range ops[:min(len(ops), described)] {
+	for _, op := range ops[:min(len(ops), maxDescribed)] {
 		end := "…"
 		if op.Return != math.MaxInt64 {
 			end = fmt.Sprintf("%.3f", time.Duration(op.Return).Seconds())

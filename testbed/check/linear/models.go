@@ -10,12 +10,12 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// apart splits a history by object, so that each object is checked separately.
-func apart(of func(input any) string) func([]porcupine.Operation) [][]porcupine.Operation {
+// partitionBy splits a history by object, so that each object is checked separately.
+func partitionBy(objectOf func(input any) string) func([]porcupine.Operation) [][]porcupine.Operation {
 	return func(all []porcupine.Operation) [][]porcupine.Operation {
 		byObject := make(map[string][]porcupine.Operation)
 		for _, op := range all {
-			object := of(op.Input)
+			object := objectOf(op.Input)
 			byObject[object] = append(byObject[object], op)
 		}
 		return slices.Collect(maps.Values(byObject))
@@ -58,7 +58,7 @@ const (
 // NewRegister returns an empty history. Every object starts as "".
 func NewRegister() Register {
 	m := porcupine.NondeterministicModel{
-		Partition: apart(func(in any) string { return in.(swap).object }),
+		Partition: partitionBy(func(in any) string { return in.(swap).object }),
 		Init:      func() []any { return []any{""} },
 		Step: func(state, input, output any) []any {
 			s, now := input.(swap), state.(string)
@@ -74,6 +74,7 @@ func NewRegister() Register {
 				}
 				return nil
 			}
+			// The outcome is unknown: the change may or may not have happened.
 			if now == s.from {
 				return []any{now, s.to}
 			}
@@ -84,7 +85,7 @@ func NewRegister() Register {
 }
 
 // Swap is a requested change.
-type Swap struct{ p *Pending }
+type Swap struct{ pending *Pending }
 
 // Swap records that a client asks to change an object that it saw as from. Each value may be used only once.
 func (r Register) Swap(client int, object, from, to string) Swap {
@@ -94,14 +95,14 @@ func (r Register) Swap(client int, object, from, to string) Swap {
 // Done records the answer: the object was changed, or somebody else had changed it before.
 func (s Swap) Done(changed bool) {
 	if changed {
-		s.p.answer(done)
+		s.pending.answer(done)
 	} else {
-		s.p.answer(refused)
+		s.pending.answer(refused)
 	}
 }
 
 // Lost records that there was no answer.
-func (s Swap) Lost() { s.p.lost(unknown) }
+func (s Swap) Lost() { s.pending.lost(unknown) }
 
 // Ratchet is a history of objects that only move forward.
 type Ratchet struct{ *History }
@@ -114,11 +115,11 @@ type push struct {
 // NewRatchet returns an empty history. Every object starts at 0.
 func NewRatchet() Ratchet {
 	return Ratchet{newHistory(porcupine.Model{
-		Partition: apart(func(in any) string { return in.(push).object }),
+		Partition: partitionBy(func(in any) string { return in.(push).object }),
 		Init:      func() any { return 0 },
 		Step: func(state, input, output any) (bool, any) {
 			at := max(state.(int), input.(push).to)
-			return output.(int) < 0 || output.(int) == at, at
+			return output.(int) < 0 || output.(int) == at, at // a negative output means no answer
 		},
 	})}
 }
@@ -147,22 +148,22 @@ type hold struct {
 // NewLock returns an empty history. Nobody holds anything.
 func NewLock() Lock {
 	return Lock{newHistory(porcupine.Model{
-		Partition: apart(func(in any) string { return in.(hold).object }),
+		Partition: partitionBy(func(in any) string { return in.(hold).object }),
 		Init:      func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
-			h, has := input.(hold), state.(string)
+			h, holder := input.(hold), state.(string)
 			if h.take {
-				return has == "", h.holder
+				return holder == "", h.holder
 			}
-			return has == h.holder, ""
+			return holder == h.holder, ""
 		},
 	})}
 }
 
 // Hold is the time during which a client holds an object.
 type Hold struct {
-	l   Lock
-	end *Pending
+	lock Lock
+	end  *Pending
 }
 
 // Take records that a client asks for an object. The function must be called when that is granted. A refusal
@@ -171,12 +172,12 @@ func (l Lock) Take(client int, object, holder string) (granted func() *Hold) {
 	p := l.ask(client, hold{object, holder, true})
 	return func() *Hold {
 		p.answer(nil)
-		return &Hold{l: l, end: l.ask(client, hold{object, holder, false})}
+		return &Hold{lock: l, end: l.ask(client, hold{object, holder, false})}
 	}
 }
 
 // Releasing records that the holder is about to release the object. It held the object at least until now.
-func (h *Hold) Releasing() { h.end.op.Call = h.l.now() }
+func (h *Hold) Releasing() { h.end.op.Call = h.lock.now() }
 
 // Ended records that the holder knows that it no longer holds the object.
 func (h *Hold) Ended() { h.end.answer(nil) }
@@ -196,8 +197,8 @@ func (d Double) String() string {
 	return fmt.Sprintf("%s: client %d (%.8s) and client %d (%.8s) from %.3f to %.3f s", d.Object, d.Clients[0], d.First, d.Clients[1], d.Second, d.At.Seconds(), d.Until.Seconds())
 }
 
-// Doubles finds them. It finds less than Check, because it only compares two clients at a time, but it names
-// them.
+// Doubles returns the times at which two clients held the same object. It finds less than Check, because it
+// only compares two clients at a time, but it names them.
 func (l Lock) Doubles() []Double {
 	type span struct {
 		hold

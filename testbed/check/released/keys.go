@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Keys reads each release's file with every key of its configuration, which has one element in each list. For
-// a new release, it first writes that file from the present configuration type, to which config must point.
+// Keys checks that each release's sample configuration can still be read. A sample has every key, and one
+// element in each list. For a new release it is first written from the struct to which config points.
 func Keys(t *testing.T, config any, read func([]byte) error) {
 	t.Helper()
 	fill(reflect.ValueOf(config).Elem())

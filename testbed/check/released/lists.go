@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-var write = flag.String("release", "", "write down what this release promises, under its name")
+var newRelease = flag.String("release", "", "write down what this release promises, under its name")
 
 // folder contains the releases, relative to the tested package.
 const folder = "testdata/releases"
@@ -22,14 +22,14 @@ type Lists map[string][]string
 // writes today's lists.
 func Hold(t *testing.T, file string, today Lists) {
 	t.Helper()
-	if *write != "" {
+	if *newRelease != "" {
 		Write(t, file, today.text())
 	}
 	for _, name := range Files(t, file) {
 		release := filepath.Base(filepath.Dir(name))
 		for subject, items := range read(t, name) {
-			now, there := today[subject]
-			if !there {
+			now, found := today[subject]
+			if !found {
 				t.Errorf("%s of release %s is gone: programs of users need it; keep it beside the new one", subject, release)
 				continue
 			}
@@ -53,15 +53,15 @@ func Files(t *testing.T, file string) []string {
 }
 
 // Making reports whether a release is the one that the flag -release names.
-func Making(release string) bool { return release == *write }
+func Making(release string) bool { return release == *newRelease }
 
 // Write writes a file into the folder of the new release. Without the flag -release it does nothing.
 func Write(t *testing.T, file string, text []byte) {
 	t.Helper()
-	if *write == "" {
+	if *newRelease == "" {
 		return
 	}
-	dir := filepath.Join(folder, *write)
+	dir := filepath.Join(folder, *newRelease)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -87,15 +87,15 @@ func read(t *testing.T, name string) Lists {
 	return lists
 }
 
-const widest = 110
+const maxLineWidth = 110
 
 func (l Lists) text() []byte {
 	var out strings.Builder
 	for _, subject := range slices.Sorted(maps.Keys(l)) {
 		out.WriteString(subject)
-		column := widest
+		column := maxLineWidth
 		for _, item := range slices.Compact(slices.Sorted(slices.Values(l[subject]))) {
-			if column += 1 + len(item); column > widest {
+			if column += 1 + len(item); column > maxLineWidth {
 				out.WriteString("\n ")
 				column = 2 + len(item)
 			}

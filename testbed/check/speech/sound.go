@@ -61,23 +61,23 @@ func (s Sound) Resample(rate int) Sound {
 		return s
 	}
 	ratio := float64(rate) / float64(s.Rate)
-	cut := math.Min(1, ratio) * 0.95 // of the input's half rate
-	half := 32 / cut
+	cutoff := math.Min(1, ratio) * 0.95 // of the input's half rate
+	halfWidth := 32 / cutoff
 	out := make([]float64, int(float64(len(s.Samples))*ratio))
-	up, down := lowest(rate, s.Rate)
+	up, down := reduceFraction(rate, s.Rate)
 	taps := make([][]float64, up)
 	for i := range out {
 		pos := i * down
 		at, phase := pos/up, pos%up
 		if taps[phase] == nil {
-			taps[phase] = kernel(float64(phase)/float64(up), cut, half)
+			taps[phase] = kernel(float64(phase)/float64(up), cutoff, halfWidth)
 		}
 		out[i] = convolve(s.Samples, at, taps[phase])
 	}
 	return Sound{rate, out}
 }
 
-func lowest(a, b int) (int, int) {
+func reduceFraction(a, b int) (int, int) {
 	x, y := a, b
 	for y != 0 {
 		x, y = y, x%y
@@ -86,16 +86,17 @@ func lowest(a, b int) (int, int) {
 }
 
 // kernel returns the filter for an output sample that lies frac after an input sample.
-func kernel(frac, cut, half float64) []float64 {
-	n := int(half)
+func kernel(frac, cutoff, halfWidth float64) []float64 {
+	const kaiserBeta = 8
+	n := int(halfWidth)
 	k := make([]float64, 2*n+1)
 	for j := -n; j <= n; j++ {
 		x := float64(j) - frac
-		r := x / half
+		r := x / halfWidth
 		if r <= -1 || r >= 1 {
 			continue
 		}
-		k[j+n] = cut * sinc(cut*x) * bessel0(8*math.Sqrt(1-r*r)) / bessel0(8)
+		k[j+n] = cutoff * sinc(cutoff*x) * bessel0(kaiserBeta*math.Sqrt(1-r*r)) / bessel0(kaiserBeta)
 	}
 	return k
 }

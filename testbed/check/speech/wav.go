@@ -13,6 +13,12 @@ import (
 // ErrWAV means that a file isn't 16-bit PCM in RIFF/WAVE form.
 var ErrWAV = errors.New("speech: not a 16-bit PCM WAV file")
 
+// The format tags of a WAV file.
+const (
+	formatPCM        = 1
+	formatExtensible = 0xFFFE
+)
+
 // maxWAV limits the data that is read: ten minutes at 48 kHz.
 const maxWAV = 10 * 60 * 48000 * 2
 
@@ -60,7 +66,8 @@ func readFormat(r io.Reader, size int64) (channels, rate int, err error) {
 	channels = int(binary.LittleEndian.Uint16(b[2:]))
 	rate = int(binary.LittleEndian.Uint32(b[4:]))
 	bits := binary.LittleEndian.Uint16(b[14:])
-	if (format != 1 && format != 0xFFFE) || bits != 16 || channels < 1 || channels > 8 || rate < 1000 || rate > 384000 {
+	if (format != formatPCM && format != formatExtensible) || bits != 16 ||
+		channels < 1 || channels > 8 || rate < 1000 || rate > 384000 {
 		return 0, 0, ErrWAV
 	}
 	return channels, rate, nil
@@ -93,15 +100,15 @@ func WriteWAV(w io.Writer, s Sound) error {
 	var b []byte
 	n := uint32(2 * len(s.Samples))
 	b = append(b, "RIFF"...)
-	b = binary.LittleEndian.AppendUint32(b, 36+n)
+	b = binary.LittleEndian.AppendUint32(b, 36+n) // the rest of the header, and the data
 	b = append(b, "WAVEfmt "...)
-	b = binary.LittleEndian.AppendUint32(b, 16)
-	b = binary.LittleEndian.AppendUint16(b, 1)
-	b = binary.LittleEndian.AppendUint16(b, 1)
+	b = binary.LittleEndian.AppendUint32(b, 16) // size of the format chunk
+	b = binary.LittleEndian.AppendUint16(b, formatPCM)
+	b = binary.LittleEndian.AppendUint16(b, 1) // channels
 	b = binary.LittleEndian.AppendUint32(b, uint32(s.Rate))
-	b = binary.LittleEndian.AppendUint32(b, uint32(2*s.Rate))
-	b = binary.LittleEndian.AppendUint16(b, 2)
-	b = binary.LittleEndian.AppendUint16(b, 16)
+	b = binary.LittleEndian.AppendUint32(b, uint32(2*s.Rate)) // octets per second
+	b = binary.LittleEndian.AppendUint16(b, 2)                // octets per sample
+	b = binary.LittleEndian.AppendUint16(b, 16)               // bits per sample
 	b = append(b, "data"...)
 	b = binary.LittleEndian.AppendUint32(b, n)
 	for _, v := range s.Samples {
