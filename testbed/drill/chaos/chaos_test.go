@@ -35,10 +35,10 @@ func TestSameSeedGivesSameFaults(t *testing.T) {
 		return out
 	}
 	if !reflect.DeepEqual(draw(7), draw(7)) {
-		t.Error("not the same")
+		t.Error("the same seed gives different faults")
 	}
 	if reflect.DeepEqual(draw(7), draw(8)) {
-		t.Error("another seed draws the same")
+		t.Error("different seeds give the same faults")
 	}
 	for _, f := range draw(9) {
 		if f.Node == f.Other || f.Node > 2 || f.Other > 2 || f.For <= 0 {

@@ -16,18 +16,19 @@ import (
 )
 
 const (
-	perNode = 2               // of each kind of client
-	attempt = 3 * time.Second // until another node is asked
-	retry   = 20 * time.Millisecond
-	pace    = 120 * time.Millisecond // average pause between two actions of a client
+	clientsPerNode = 2               // of those that post, and of those that talk
+	attemptTimeout = 3 * time.Second // until another node is asked
+	retryPause     = 20 * time.Millisecond
+	pace           = 120 * time.Millisecond // average pause between two actions of a client
 )
 
-// employ starts the clients.
-func (r *run) employ(ctx context.Context, clients *sync.WaitGroup) {
+// startClients starts the clients.
+func (r *run) startClients(ctx context.Context, clients *sync.WaitGroup) {
 	number := 0
 	start := func(work func(*client, context.Context)) {
 		number++
-		c := &client{r: r, number: number, at: number % len(r.s.Nodes), rand: rand.New(rand.NewPCG(r.c.Seed, uint64(100+number)))}
+		c := &client{run: r, number: number, node: number % len(r.site.Nodes),
+			rand: rand.New(rand.NewPCG(r.cfg.Seed, uint64(100+number)))}
 		clients.Go(func() {
 			for ctx.Err() == nil {
 				work(c, ctx)
@@ -36,11 +37,11 @@ func (r *run) employ(ctx context.Context, clients *sync.WaitGroup) {
 			}
 		})
 	}
-	for range perNode * len(r.s.Nodes) {
+	for range clientsPerNode * len(r.site.Nodes) {
 		start((*client).post)
 		start((*client).talk)
 	}
-	for range len(r.s.Nodes) {
+	for range len(r.site.Nodes) {
 		start((*client).edit)
 		start((*client).sign)
 	}
@@ -48,11 +49,11 @@ func (r *run) employ(ctx context.Context, clients *sync.WaitGroup) {
 
 // client is a simulated client of the site.
 type client struct {
-	r      *run
-	number int
-	at     int // the node that it asks
-	rand   *rand.Rand
-	seat   *seat // for a client that talks
+	run     *run
+	number  int
+	node    int // the node that it asks
+	rand    *rand.Rand
+	console *console // for a client that talks
 }
 
 func (c *client) id() (id fusion.ID) {
@@ -62,18 +63,19 @@ func (c *client) id() (id fusion.ID) {
 	return id
 }
 
-// persist repeats a request until it is answered, each time at the next node. Errors for which final returns
-// true count as answers. If there is no answer, persist returns ctx's error.
-func (c *client) persist(ctx context.Context, ask func(context.Context, *peer.API) error, final func(error) bool) error {
+// retryUntilAnswered repeats a request, each time at the next node. Errors for which isFinal returns true
+// count as answers. If there is no answer, it returns ctx's error.
+func (c *client) retryUntilAnswered(ctx context.Context, ask func(context.Context, *peer.API) error,
+	isFinal func(error) bool) error {
 	for {
-		one, cancel := context.WithTimeout(ctx, attempt)
-		err := ask(one, c.r.s.Nodes[c.at].Admin())
+		attemptCtx, cancel := context.WithTimeout(ctx, attemptTimeout)
+		err := ask(attemptCtx, c.run.site.Nodes[c.node].Admin())
 		cancel()
-		if err == nil || final(err) {
+		if err == nil || isFinal(err) {
 			return err
 		}
-		c.at = (c.at + 1) % len(c.r.s.Nodes)
-		if delivery.Pause(ctx, retry) != nil {
+		c.node = (c.node + 1) % len(c.run.site.Nodes)
+		if delivery.Pause(ctx, retryPause) != nil {
 			return ctx.Err()
 		}
 	}
@@ -84,14 +86,14 @@ func never(error) bool { return false }
 // post sends a message.
 func (c *client) post(ctx context.Context) {
 	id := c.id()
-	m := wire.MessageRequest{To: []fusion.Number{c.r.unit}, Text: "演练 " + id.String(), Precedence: fusion.Routine}
+	m := wire.MessageRequest{To: []fusion.Number{c.run.unit}, Text: "演练 " + id.String(), Precedence: fusion.Routine}
 	var got state.Message
-	accepted := c.r.log.Append(c.number)
-	err := c.persist(ctx, func(ctx context.Context, api *peer.API) (err error) {
+	accepted := c.run.log.Append(c.number)
+	err := c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) (err error) {
 		got, err = delivery.Post(ctx, api, id, m)
 		return err
 	}, never)
-	if err != nil || c.r.acked.Acknowledged(delivery.Entry{Kind: delivery.Message, ID: id.String(), Sum: m.Text, To: c.r.unit}) != nil {
+	if err != nil || c.run.acked.Acknowledged(delivery.Entry{Kind: delivery.Message, ID: id.String(), Sum: m.Text, To: c.run.unit}) != nil {
 		return
 	}
 	if got.Seq == 0 {
@@ -99,44 +101,45 @@ func (c *client) post(ctx context.Context) {
 	}
 	accepted(got.Seq)
 	select {
-	case c.r.ripe <- id:
+	case c.run.toSign <- id:
 	default:
 	}
 }
 
-// sign signs for a message, step by step.
+// sign sends three receipts for a message. The last one is a step back, which must change nothing.
 func (c *client) sign(ctx context.Context) {
 	var message fusion.ID
 	select {
-	case message = <-c.r.ripe:
+	case message = <-c.run.toSign:
 	case <-ctx.Done():
 		return
 	}
 	for _, to := range []state.ReceiptState{state.Delivered, state.Signed, state.Read} {
-		at := c.r.signs.Push(c.number, message.String(), int(to))
+		recordAnswer := c.run.receipts.Push(c.number, message.String(), int(to))
 		id := c.id()
 		var got state.Receipt
-		err := c.persist(ctx, func(ctx context.Context, api *peer.API) error {
+		err := c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) error {
 			got = state.Receipt{}
-			return api.CallAs(ctx, id, http.MethodPost, "/messages/"+message.String()+"/receipts", map[string]any{"recipient": c.r.unit, "state": to}, &got)
+			return api.CallAs(ctx, id, http.MethodPost, "/messages/"+message.String()+"/receipts", map[string]any{"recipient": c.run.unit, "state": to}, &got)
 		}, never)
 		// 0: accepted by this node alone; the site has not ordered it yet.
 		if err != nil || got.State == 0 {
-			at(-1)
+			const noAnswer = -1
+			recordAnswer(noAnswer)
 			return
 		}
-		at(int(got.State))
+		recordAnswer(int(got.State))
 	}
 }
 
-// edited is how many groups are edited.
-const edited = 3
+// editedGroups is how many groups are edited.
+const editedGroups = 3
 
 // edit renames a group, unless somebody else has changed it in the meantime.
 func (c *client) edit(ctx context.Context) {
-	number := fusion.NewNumber(1, uint16(40+c.rand.IntN(edited)))
+	number := fusion.NewNumber(1, uint16(40+c.rand.IntN(editedGroups)))
 	g := state.Group{Number: number, Kind: state.TalkGroup, Precedence: fusion.Routine}
-	err := c.persist(ctx, func(ctx context.Context, api *peer.API) error {
+	err := c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) error {
 		groups, err := peer.List[state.Group](ctx, api, "/groups")
 		if i := slices.IndexFunc(groups, func(g state.Group) bool { return g.Number == number }); i >= 0 {
 			g = groups[i]
@@ -148,9 +151,9 @@ func (c *client) edit(ctx context.Context) {
 	}
 	id, seen := c.id(), g.Name
 	g.Name = "g" + id.String()[:16]
-	swap := c.r.groups.Swap(c.number, number.String(), seen, g.Name)
+	swap := c.run.groups.Swap(c.number, number.String(), seen, g.Name)
 	stale := func(err error) bool { return refused(err, "revision_conflict") }
-	err = c.persist(ctx, func(ctx context.Context, api *peer.API) error {
+	err = c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) error {
 		return api.CallAs(ctx, id, http.MethodPut, "/groups/"+number.String(), g, nil)
 	}, stale)
 	switch {

@@ -31,45 +31,46 @@ type Result struct {
 	Edits    int // done or refused
 	Receipts int
 	Grants   int
-	Apart    int // grants that were counted separately
-	Worst    time.Duration
-	Lost     []string // acknowledged messages that a node doesn't have
-	Twice    []string // messages that a node has more than once
-	Order    error    // the check of the order of messages
-	Swaps    error
-	Pushes   error
-	Floor    error
+	Apart    int             // grants that weren't checked, because their node had a fault
+	Worst    time.Duration   // the longest time until the nodes agreed again after a fault
+	Lost     []string        // acknowledged messages that a node doesn't have
+	Twice    []string        // messages that a node has more than once
+	Order    error           // the check of the order of messages
+	Swaps    error           // the check of the edits of groups
+	Pushes   error           // the check of the receipts
+	Floor    error           // the check of the floor
 	Doubles  []linear.Double // cases in which two clients had the floor of one group
 }
 
-// check is the time limit of porcupine for one history.
-const check = time.Minute
+// checkTimeout is the time limit of porcupine for one history.
+const checkTimeout = time.Minute
 
-// gathering is how long the nodes may take to agree again after a fault.
-const gathering = 40 * time.Second
+// convergeTimeout is how long the nodes may take to agree again after a fault.
+const convergeTimeout = 40 * time.Second
 
 // run is the state of a run.
 type run struct {
-	c    Config
-	s    *site.Site
+	cfg  Config
+	site *site.Site
 	unit fusion.Number // the sender and recipient of all messages
 
-	log    linear.Log
-	groups linear.Register
-	signs  linear.Ratchet
-	floor  linear.Lock
-	harm   harm
+	log      linear.Log
+	groups   linear.Register
+	receipts linear.Ratchet
+	floor    linear.Lock
+	faulty   faultyNodes
 
-	acked  *delivery.Ledger
-	ripe   chan fusion.ID // acknowledged messages that are to be signed
-	apart  atomic.Int64
-	grants atomic.Int64
+	acked         *delivery.Ledger
+	toSign        chan fusion.ID // acknowledged messages that are to be signed
+	suspectGrants atomic.Int64
+	grants        atomic.Int64
 }
 
 // Run lets clients use a site during faults until the time is over, and then checks what happened.
 func Run(ctx context.Context, s *site.Site, c Config) (Result, error) {
-	r := &run{c: c, s: s, acked: delivery.New(), log: linear.NewLog(), groups: linear.NewRegister(), signs: linear.NewRatchet(), floor: linear.NewLock(), ripe: make(chan fusion.ID, 64)}
-	r.harm = harm{now: map[int]bool{}, last: map[int]time.Time{}}
+	r := &run{cfg: c, site: s, acked: delivery.New(), log: linear.NewLog(), groups: linear.NewRegister(),
+		receipts: linear.NewRatchet(), floor: linear.NewLock(), toSign: make(chan fusion.ID, 64)}
+	r.faulty = faultyNodes{active: map[int]bool{}, endedAt: map[int]time.Time{}}
 	var me struct {
 		Unit state.Unit `json:"unit"`
 	}
@@ -81,8 +82,8 @@ func Run(ctx context.Context, s *site.Site, c Config) (Result, error) {
 	working, stop := context.WithCancel(ctx)
 	defer stop()
 	var clients sync.WaitGroup
-	r.employ(working, &clients)
-	err := r.faults(ctx, &out)
+	r.startClients(working, &clients)
+	err := r.injectFaults(ctx, &out)
 	if err == nil {
 		err = delivery.Pause(ctx, time.Second) // for the last answers
 	}
@@ -94,28 +95,28 @@ func Run(ctx context.Context, s *site.Site, c Config) (Result, error) {
 	return out, r.judge(ctx, &out)
 }
 
-// faults causes one fault after the other.
-func (r *run) faults(ctx context.Context, out *Result) error {
+// injectFaults causes one fault after the other.
+func (r *run) injectFaults(ctx context.Context, out *Result) error {
 	begun := time.Now()
-	for end := begun.Add(r.c.Last); ; {
-		f := r.c.Plan.Next()
+	for end := begun.Add(r.cfg.Last); ; {
+		f := r.cfg.Plan.Next()
 		if err := delivery.Pause(ctx, f.After); err != nil {
 			return err
 		}
 		if time.Now().After(end) {
 			return nil
 		}
-		r.c.Say("%v (%.1f s)", f, time.Since(begun).Seconds())
+		r.cfg.Say("%v (%.1f s)", f, time.Since(begun).Seconds())
 		out.Faults[f.Kind]++
-		lift := r.harm.begin(f)
-		err := f.Do(ctx, r.s)
+		endFault := r.faulty.begin(f)
+		err := f.Do(ctx, r.site)
 		healed := time.Now()
 		if err == nil {
-			gather, cancel := context.WithTimeout(ctx, gathering)
-			err = r.s.Even(gather, 64)
+			convergeCtx, cancel := context.WithTimeout(ctx, convergeTimeout)
+			err = r.site.Even(convergeCtx, 64)
 			cancel()
 		}
-		lift()
+		endFault()
 		if err != nil {
 			return fmt.Errorf("chaos: %v: %w", f, err)
 		}
@@ -125,17 +126,17 @@ func (r *run) faults(ctx context.Context, out *Result) error {
 
 // judge compares the clients' answers with each other and with the data on the nodes.
 func (r *run) judge(ctx context.Context, out *Result) error {
-	drained, cancel := context.WithTimeout(ctx, gathering)
+	drained, cancel := context.WithTimeout(ctx, convergeTimeout)
 	defer cancel()
-	if err := r.s.Await(drained, "what nodes have held to be in the record", r.s.Drained); err != nil {
+	if err := r.site.Await(drained, "what nodes have held to be in the record", r.site.Drained); err != nil {
 		return err
 	}
-	if err := r.s.Even(ctx, 0); err != nil {
+	if err := r.site.Even(ctx, 0); err != nil {
 		return err
 	}
-	out.Messages, out.Edits, out.Receipts = r.acked.Count(delivery.Message), r.groups.Len(), r.signs.Len()
-	out.Grants, out.Apart = int(r.grants.Load()), int(r.apart.Load())
-	for _, n := range r.s.Nodes {
+	out.Messages, out.Edits, out.Receipts = r.acked.Count(delivery.Message), r.groups.Len(), r.receipts.Len()
+	out.Grants, out.Apart = int(r.grants.Load()), int(r.suspectGrants.Load())
+	for _, n := range r.site.Nodes {
 		found, err := r.acked.Audit(ctx, n.Admin(), delivery.Scope{})
 		if err != nil {
 			return fmt.Errorf("chaos: %s: %w", n.ID, err)
@@ -148,7 +149,8 @@ func (r *run) judge(ctx context.Context, out *Result) error {
 		}
 	}
 	out.Doubles = r.floor.Doubles()
-	out.Order, out.Swaps, out.Pushes, out.Floor = r.log.Check(check), r.groups.Check(check), r.signs.Check(check), r.floor.Check(check)
+	out.Order, out.Swaps, out.Pushes, out.Floor =
+		r.log.Check(checkTimeout), r.groups.Check(checkTimeout), r.receipts.Check(checkTimeout), r.floor.Check(checkTimeout)
 	return nil
 }
 
@@ -164,42 +166,42 @@ func (r Result) Err() error {
 	return err
 }
 
-// harm records which nodes have a fault, or just had one.
-type harm struct {
-	mu   sync.Mutex
-	now  map[int]bool
-	last map[int]time.Time // when a node's last fault ended
+// faultyNodes records which nodes have a fault, or just had one.
+type faultyNodes struct {
+	mu      sync.Mutex
+	active  map[int]bool
+	endedAt map[int]time.Time // when a node's last fault ended
 }
 
 // aftermath is how long after a fault a node's grants are still counted separately. It may have been the
 // arbiter before, or isolated, and may not have noticed the change yet.
 const aftermath = 3 * time.Second
 
-func (h *harm) begin(f Fault) (lift func()) {
-	which := []int{f.Node}
+func (h *faultyNodes) begin(f Fault) (endFault func()) {
+	nodes := []int{f.Node}
 	if f.Kind == Cut {
-		which = append(which, f.Other)
+		nodes = append(nodes, f.Other)
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for _, n := range which {
-		h.now[n] = true
+	for _, n := range nodes {
+		h.active[n] = true
 	}
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		for _, n := range which {
-			h.now[n] = false
-			h.last[n] = time.Now()
+		for _, n := range nodes {
+			h.active[n] = false
+			h.endedAt[n] = time.Now()
 		}
 	}
 }
 
-// since reports whether a node had a fault at any time since then.
-func (h *harm) since(n int, then time.Time) bool {
+// hadFaultSince reports whether a node had a fault, or its aftermath, at or after the given time.
+func (h *faultyNodes) hadFaultSince(n int, then time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.now[n] || h.last[n].Add(aftermath).After(then)
+	return h.active[n] || h.endedAt[n].Add(aftermath).After(then)
 }
 
 // refused reports whether the server refused a request for a reason. A repetition wouldn't help.

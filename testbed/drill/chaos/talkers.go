@@ -12,28 +12,28 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// talked is the group in which all clients talk.
-var talked = fusion.GroupTalk(fusion.NewNumber(1, 1))
+// talkGroup is the group in which all clients talk.
+var talkGroup = fusion.GroupTalk(fusion.NewNumber(1, 1))
 
 const (
-	answer = 2 * time.Second // how long a press waits for the floor
-	talks  = 300 * time.Millisecond
+	floorTimeout = 2 * time.Second // how long a press waits for the floor
+	meanTalkTime = 300 * time.Millisecond
 )
 
-// seat is a session at a console of a client that talks.
-type seat struct {
+// console is the session of a client that talks.
+type console struct {
 	session *sdk.Session
 	floor   chan talk.Indication
 }
 
-// sit opens a session at the client's own node. Clients that talk don't change nodes.
-func (c *client) sit(ctx context.Context) (*seat, error) {
-	n := c.r.s.Nodes[c.number%len(c.r.s.Nodes)]
-	ctx, cancel := context.WithTimeout(ctx, attempt)
+// openConsole opens a session at the client's own node. Clients that talk don't change nodes.
+func (c *client) openConsole(ctx context.Context) (*console, error) {
+	n := c.run.site.Nodes[c.number%len(c.run.site.Nodes)]
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
 	api := sdk.New("https://"+n.HTTP, sdk.Options{TLS: peer.Pinned(n.Trust)})
 	api.SetToken(n.Admin().Token())
-	s := &seat{floor: make(chan talk.Indication, 256)}
+	s := &console{floor: make(chan talk.Indication, 256)}
 	var err error
 	s.session, err = api.Open(ctx, -1, sdk.Handler{Floor: func(i talk.Indication) {
 		select {
@@ -44,7 +44,7 @@ func (c *client) sit(ctx context.Context) (*seat, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.session.Join(ctx, talked, false); err != nil {
+	if _, err := s.session.Join(ctx, talkGroup, false); err != nil {
 		_ = s.session.Close() // the error of Join is the interesting one
 		return nil, err
 	}
@@ -53,40 +53,40 @@ func (c *client) sit(ctx context.Context) (*seat, error) {
 
 // talk requests the floor, talks for a moment if it gets it, and releases it.
 func (c *client) talk(ctx context.Context) {
-	if c.seat == nil {
+	if c.console == nil {
 		var err error
-		if c.seat, err = c.sit(ctx); err != nil {
+		if c.console, err = c.openConsole(ctx); err != nil {
 			_ = delivery.Pause(ctx, time.Second/2)
 			return
 		}
 	}
 	if !c.press(ctx) || ctx.Err() != nil {
-		_ = c.seat.session.Close() // broken, or the end
-		c.seat = nil
+		_ = c.console.session.Close() // the session is broken, or the run has ended
+		c.console = nil
 	}
 }
 
 // press takes the floor once. It returns false when the session is over.
 func (c *client) press(ctx context.Context) bool {
 	request := c.id()
-	granted := c.r.floor.Take(c.number, talked.String(), request.String())
-	ask, cancel := context.WithTimeout(ctx, answer)
+	granted := c.run.floor.Take(c.number, talkGroup.String(), request.String())
+	pressCtx, cancel := context.WithTimeout(ctx, floorTimeout)
 	defer cancel()
-	if _, err := c.seat.session.Press(ask, sdk.Press{Talks: []fusion.Talk{talked}, Request: request}); err != nil {
+	if _, err := c.console.session.Press(pressCtx, sdk.Press{Talks: []fusion.Talk{talkGroup}, Request: request}); err != nil {
 		return false
 	}
 	for {
 		select {
-		case i := <-c.seat.floor:
+		case i := <-c.console.floor:
 			switch {
 			case i.Request == request && i.Kind == talk.Granted:
-				return c.granted(ctx, granted)
+				return c.holdFloor(ctx, granted)
 			case i.Request == request && i.Kind == talk.Denied:
 				return true
 			}
-		case <-c.seat.session.Done():
+		case <-c.console.session.Done():
 			return false
-		case <-ask.Done():
+		case <-pressCtx.Done():
 			// The floor may be granted right now. The end of the session releases it again, and nobody has
 			// used it.
 			return false
@@ -94,35 +94,35 @@ func (c *client) press(ctx context.Context) bool {
 	}
 }
 
-// granted keeps the floor for a moment. If the node has a fault, or just had one, the grant is counted
+// holdFloor keeps the floor for a moment. If the node has a fault, or just had one, the grant is counted
 // separately, because the node may have been isolated. If a fault begins while the floor is held, only the
 // site knows how long that was.
-func (c *client) granted(ctx context.Context, taken func() *linear.Hold) bool {
-	node, begun := c.number%len(c.r.s.Nodes), time.Now()
-	if c.r.harm.since(node, begun) {
-		c.r.apart.Add(1)
-		_ = delivery.Pause(ctx, talks)
+func (c *client) holdFloor(ctx context.Context, recordGrant func() *linear.Hold) bool {
+	node, begun := c.number%len(c.run.site.Nodes), time.Now()
+	if c.run.faulty.hadFaultSince(node, begun) {
+		c.run.suspectGrants.Add(1)
+		_ = delivery.Pause(ctx, meanTalkTime)
 		return c.release(ctx)
 	}
-	c.r.grants.Add(1)
-	hold := taken()
-	over := time.NewTimer(time.Duration(c.rand.Int64N(int64(2 * talks))))
-	defer over.Stop()
+	c.run.grants.Add(1)
+	hold := recordGrant()
+	talkTimer := time.NewTimer(time.Duration(c.rand.Int64N(int64(2 * meanTalkTime))))
+	defer talkTimer.Stop()
 	for {
 		select {
-		case i := <-c.seat.floor:
+		case i := <-c.console.floor:
 			if i.Kind == talk.Revoked {
 				hold.Ended()
 				return true
 			}
 			continue
-		case <-c.seat.session.Done():
+		case <-c.console.session.Done():
 			hold.Lost()
 			return false
 		case <-ctx.Done():
-		case <-over.C:
+		case <-talkTimer.C:
 		}
-		if c.r.harm.since(node, begun) {
+		if c.run.faulty.hadFaultSince(node, begun) {
 			hold.Lost()
 			return c.release(ctx)
 		}
@@ -137,7 +137,7 @@ func (c *client) granted(ctx context.Context, taken func() *linear.Hold) bool {
 }
 
 func (c *client) release(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, answer)
+	ctx, cancel := context.WithTimeout(ctx, floorTimeout)
 	defer cancel()
-	return c.seat.session.Release(ctx, talked) == nil
+	return c.console.session.Release(ctx, talkGroup) == nil
 }

@@ -16,7 +16,7 @@ import (
 
 const (
 	BeepOn, BeepOff = 120 * time.Millisecond, 120 * time.Millisecond
-	beepLoud        = 8000 // amplitude
+	beepAmplitude   = 8000
 	BeepsSaid       = 10
 	ListenFrame     = 20 * time.Millisecond
 	// This many frames without the pitch separate two beeps, so that one late packet doesn't.
@@ -40,7 +40,7 @@ func Beeps(n, count, rate int) [][]int16 {
 			frame := make([]int16, size)
 			for i := range frame {
 				if f < int(BeepOn/ListenFrame) {
-					frame[i] = int16(beepLoud * math.Sin(2*math.Pi*pitch(n)*float64(f*size+i)/float64(rate)))
+					frame[i] = int16(beepAmplitude * math.Sin(2*math.Pi*pitch(n)*float64(f*size+i)/float64(rate)))
 				}
 			}
 			frames = append(frames, frame)
@@ -65,31 +65,34 @@ func Samples(raw []byte) []int16 {
 
 // Ear records which talker a listener hears in each 20 ms.
 type Ear struct {
-	mu    sync.Mutex
-	heard []moment
-	loud  int // frames with any sound
+	mu            sync.Mutex
+	heard         []heardFrame
+	audibleFrames int // frames with any sound
 }
 
-type moment struct {
-	at  time.Time
-	who int // -1: no talker, or several
+// noTalker marks a frame with no talker's pitch, or with several.
+const noTalker = -1
+
+type heardFrame struct {
+	at     time.Time
+	talker int // index of the pitch, or noTalker
 }
 
 // Take adds 20 ms of sound. Rate is in Hz.
 func (e *Ear) Take(pcm []int16, rate int) {
-	who := -1
+	talker := noTalker
 	if IsAudible(pcm) {
 		for n, hz := range beepPitches() {
-			if share(pcm, hz, rate) > 0.6 {
-				who = n
+			if powerShare(pcm, hz, rate) > 0.6 {
+				talker = n
 			}
 		}
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.heard = append(e.heard, moment{time.Now(), who})
+	e.heard = append(e.heard, heardFrame{time.Now(), talker})
 	if IsAudible(pcm) {
-		e.loud++
+		e.audibleFrames++
 	}
 }
 
@@ -99,11 +102,11 @@ func IsAudible(pcm []int16) bool { return tone.Level(pcm) > -35 }
 func (e *Ear) Sounded() time.Duration {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return time.Duration(e.loud) * ListenFrame
+	return time.Duration(e.audibleFrames) * ListenFrame
 }
 
-// share returns the share of the power that is at a pitch (Goertzel).
-func share(pcm []int16, hz float64, rate int) float64 {
+// powerShare returns the share of the power that is at a pitch (Goertzel).
+func powerShare(pcm []int16, hz float64, rate int) float64 {
 	w := 2 * math.Cos(2*math.Pi*hz/float64(rate))
 	var a, b, power float64
 	for _, s := range pcm {
@@ -119,7 +122,7 @@ func share(pcm []int16, hz float64, rate int) float64 {
 
 // Count returns how many beeps of a talker were heard after since, and when the first began, or zero. A beep
 // is at least 40 ms of the pitch.
-func (e *Ear) Count(who int, since time.Time) (n int, first time.Time) {
+func (e *Ear) Count(talker int, since time.Time) (n int, first time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	run, quiet := 0, beepGap
@@ -128,7 +131,7 @@ func (e *Ear) Count(who int, since time.Time) (n int, first time.Time) {
 		if m.at.Before(since) {
 			continue
 		}
-		if m.who != who {
+		if m.talker != talker {
 			if quiet++; quiet == beepGap {
 				run = 0
 			}

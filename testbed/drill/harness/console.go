@@ -22,8 +22,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// Console is a console by the Go client. It moves to another node when its own dies, and records when it
-// heard which packet.
+// Console is a console built on the Go client. It moves to another node when its own dies, and records when
+// it heard which packet.
 type Console struct {
 	Home   *site.Node
 	group  fusion.Talk
@@ -32,34 +32,34 @@ type Console struct {
 	floor  chan talk.Indication
 	moves  chan sdk.Move
 	stop   context.CancelFunc
-	over   chan struct{}
+	done   chan struct{}
 
-	mu    sync.Mutex
-	story []string       // floor events and moves, for debugging
-	known map[string]int // the talker's packets: payload to index
-	heard []arrival
-	kept  [][]byte // payloads that were heard; nil: not recorded
+	mu     sync.Mutex
+	events []string       // floor events and moves, for debugging
+	known  map[string]int // the talker's packets: payload to index
+	heard  []arrival
+	kept   [][]byte // payloads that were heard; nil: not recorded
 }
 
 // arrival is a received packet.
 type arrival struct {
-	n     int // index among the talker's packets; negative: not one of them
+	index int // index among the talker's packets; negative: not one of them
 	at    time.Time
 	stamp uint32 // its RTP timestamp
 }
 
 // Packets returns speech of this many seconds as Opus packets, and the index of each by its content.
 func (d *Drill) Packets(seconds float64) (frames [][]byte, known map[string]int, err error) {
-	said, err := speech.Load("dispatcher")
+	sound, err := speech.Load("dispatcher")
 	if err != nil {
 		return nil, nil, err
 	}
-	said = said.Loop(0.1, seconds).Cut(0, seconds)
-	for i := range said.Samples {
+	sound = sound.Loop(0.1, seconds).Cut(0, seconds)
+	for i := range sound.Samples {
 		// Noise of a room; without it, packets of silence would be identical.
-		said.Samples[i] += (d.Rand.Float64() - 0.5) * 0.01
+		sound.Samples[i] += (d.Rand.Float64() - 0.5) * 0.01
 	}
-	if frames, err = load.OpusFrames(said); err != nil {
+	if frames, err = load.OpusFrames(sound); err != nil {
 		return nil, nil, err
 	}
 	known = make(map[string]int)
@@ -90,7 +90,7 @@ func (d *Drill) OpenConsoleAt(ctx context.Context, n *site.Node, group fusion.Nu
 func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 	a peer.Account) (c *Console, at string, err error) {
 	c = &Console{Home: n, group: fusion.GroupTalk(group), floor: make(chan talk.Indication, 256),
-		moves: make(chan sdk.Move, 16), over: make(chan struct{})}
+		moves: make(chan sdk.Move, 16), done: make(chan struct{})}
 	trust, err1 := n.Site().Trust()
 	certificate, err2 := media.NewCertificate() // made now, so that a move to another node needs none
 	if err := errors.Join(err1, err2); err != nil {
@@ -117,11 +117,11 @@ func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 	})
 	life, c.stop = context.WithCancel(life)
 	go func() {
-		defer close(c.over)
+		defer close(c.done)
 		// It ends with life; a console that no node accepts hears nothing, and that is measured.
 		_ = c.Roamer.Run(life)
 	}()
-	if err := c.settle(ctx, client, group, up); err != nil {
+	if err := c.awaitReady(ctx, client, group, up); err != nil {
 		c.Close()
 		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
 	}
@@ -131,14 +131,14 @@ func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 func (c *Console) note(format string, args ...any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.story = append(c.story, time.Now().Format("05.000 ")+fmt.Sprintf(format, args...))
+	c.events = append(c.events, time.Now().Format("05.000 ")+fmt.Sprintf(format, args...))
 }
 
 // Events returns the console's events, for error reports.
 func (c *Console) Events() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return strings.Join(c.story, "; ")
+	return strings.Join(c.events, "; ")
 }
 
 // Offer sends a value without blocking. Its channels are large enough for all that is read.
@@ -149,8 +149,8 @@ func Offer[T any](ch chan<- T, v T) {
 	}
 }
 
-// settle waits until the console has connected, joined its group and got media, and knows all nodes.
-func (c *Console) settle(ctx context.Context, client *sdk.Client, group fusion.Number, up <-chan bool) error {
+// awaitReady waits until the console has connected, joined its group and got media, and knows all nodes.
+func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusion.Number, up <-chan bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	select {
@@ -204,7 +204,7 @@ func (c *Console) Record() {
 	c.known, c.heard, c.kept = nil, nil, [][]byte{}
 }
 
-// Sound returns the sound that was heard since record, without pauses.
+// Sound returns the sound that was heard since Record, without pauses.
 func (c *Console) Sound() (speech.Sound, error) {
 	c.mu.Lock()
 	kept := c.kept
@@ -215,13 +215,13 @@ func (c *Console) Sound() (speech.Sound, error) {
 // DecodeOpus joins the sound of Opus packets.
 func DecodeOpus(packets [][]byte) (speech.Sound, error) {
 	out := speech.Sound{Rate: codec.PCMRate}
-	ear, err := codec.NewDecoder(codec.Opus)
+	decoder, err := codec.NewDecoder(codec.Opus)
 	if err != nil {
 		return out, err
 	}
 	var pcm []int16
 	for _, p := range packets {
-		if pcm, err = ear.Decode(pcm[:0], p); err != nil {
+		if pcm, err = decoder.Decode(pcm[:0], p); err != nil {
 			return out, err
 		}
 		for _, v := range pcm {
@@ -249,7 +249,7 @@ func (c *Console) Unheard(n int) (list []int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for k := range n {
-		if !slices.ContainsFunc(c.heard, func(a arrival) bool { return a.n == k }) {
+		if !slices.ContainsFunc(c.heard, func(a arrival) bool { return a.index == k }) {
 			list = append(list, k)
 		}
 	}
@@ -298,7 +298,7 @@ func (c *Console) Speak(packets [][]byte, n int, stop func(k int) bool) (sent []
 	defer tick.Stop()
 	for k := 0; k < n && (stop == nil || !stop(k)); k++ {
 		sent = append(sent, time.Now())
-		_ = c.line.Send(packets[k%len(packets)], 960, k == 0) // listeners miss a packet that can't be sent
+		_ = c.line.Send(packets[k%len(packets)], frameTicks, k == 0) // listeners miss a packet that can't be sent
 		<-tick.C
 	}
 	return sent
@@ -306,20 +306,23 @@ func (c *Console) Speak(packets [][]byte, n int, stop func(k int) bool) (sent []
 
 func (c *Console) Close() {
 	c.stop()
-	<-c.over
+	<-c.done
 	_ = c.line.Close() // its node may be gone
 }
 
 // FrameTime is the time between two packets.
 const FrameTime = 20 * time.Millisecond
 
+// frameTicks is FrameTime in units of the RTP timestamp, at 48 kHz.
+const frameTicks = 960
+
 // Ways returns how long each packet took, in ms.
 func (c *Console) Ways(sent []time.Time) (out []float64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, h := range c.heard {
-		if h.n >= 0 && h.n < len(sent) {
-			out = append(out, h.at.Sub(sent[h.n]).Seconds()*1000)
+		if h.index >= 0 && h.index < len(sent) {
+			out = append(out, h.at.Sub(sent[h.index]).Seconds()*1000)
 		}
 	}
 	return out
@@ -351,17 +354,17 @@ func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
 	defer c.mu.Unlock()
 	first := uint32(0) // timestamp of the first packet that was sent
 	for i, h := range c.heard {
-		if i == 0 || h.n >= 0 {
-			first = h.stamp - uint32(max(h.n, 0))*960
+		if i == 0 || h.index >= 0 {
+			first = h.stamp - uint32(max(h.index, 0))*frameTicks
 		}
-		if h.n >= 0 {
+		if h.index >= 0 {
 			break
 		}
 	}
-	came := make(map[int]bool)
+	received := make(map[int]bool)
 	for _, h := range c.heard {
-		if k := int(int32(h.stamp-first)) / 960; k >= 0 && k < len(sent) {
-			came[k] = true
+		if k := int(int32(h.stamp-first)) / frameTicks; k >= 0 && k < len(sent) {
+			received[k] = true
 			out = append(out, h.at.Sub(sent[k]).Seconds()*1000)
 		}
 	}
@@ -371,5 +374,5 @@ func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
 			out[i] -= least
 		}
 	}
-	return out, len(sent) - len(came)
+	return out, len(sent) - len(received)
 }

@@ -11,7 +11,7 @@ func TestWhatWasNotHeardIsMissing(t *testing.T) {
 	for i := range sent {
 		sent[i] = now.Add(time.Duration(i) * FrameTime)
 		if i != 3 && i != 7 {
-			c.heard = append(c.heard, arrival{i, sent[i], uint32(5000 + i*960)})
+			c.heard = append(c.heard, arrival{i, sent[i], uint32(5000 + i*frameTicks)})
 		}
 	}
 	if late, missing := c.Lateness(sent); len(late) != 8 || missing != 2 {

@@ -36,7 +36,7 @@ func pitches(pcm []int16, rate int) (out []int) {
 		return nil
 	}
 	for n := range 8 {
-		if share(pcm, pitch(n), rate) > 0.15 {
+		if powerShare(pcm, pitch(n), rate) > 0.15 {
 			out = append(out, n)
 		}
 	}
@@ -90,7 +90,7 @@ func (d *Drill) NewBeeper(ctx context.Context, s *peer.Server, name string, n in
 		}
 	}
 	wav := filepath.Join(dir, "says.wav")
-	if err := errors.Join(os.MkdirAll(dir, 0o700), speech.SaveWAV(wav, sound.Loop(0, phoneFile))); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), speech.SaveWAV(wav, sound.Loop(0, phoneFileSeconds))); err != nil {
 		return nil, err
 	}
 	phone, err := d.startBaresip(ctx, dir, peer.Phone{User: a.User, Password: a.Password, Server: s.SIP, Source: wav, AnswerMode: "auto"})
@@ -109,7 +109,7 @@ func (b *Beeper) Hush(on bool) error {
 // Listen marks the moment from which HeardOf counts.
 func (b *Beeper) Listen() { b.mark = (&Station{Phone: b.Phone}).Mark() }
 
-// HeardOf returns how many ms of each talker the telephone has heard since listen.
+// HeardOf returns how many ms of each talker the telephone has heard since Listen.
 func (b *Beeper) HeardOf() (ms [8]float64, err error) {
 	got, err := (&Station{Phone: b.Phone}).Heard(context.Background(), b.mark)
 	return InSound(got.Sound), err

@@ -32,8 +32,8 @@ type Drill struct {
 	begun  time.Time
 	Life   context.Context // context of the processes
 
-	telling      sync.Mutex // guards out and the page's events
-	end          context.CancelFunc
+	outMu        sync.Mutex // guards out and the page's events
+	cancelLife   context.CancelFunc
 	cleanups     []func() // see AtEnd
 	fieldProgram string   // the field terminal's; empty until it is built
 }
@@ -58,7 +58,7 @@ func (d *Drill) open(ctx context.Context, s Scenario) error {
 	if err != nil {
 		return fmt.Errorf("folder: %w", err)
 	}
-	d.Life, d.end = context.WithCancel(ctx)
+	d.Life, d.cancelLife = context.WithCancel(ctx)
 	return nil
 }
 
@@ -86,7 +86,7 @@ func (d *Drill) cleanUp(n int) {
 // close ends all processes, and removes the folder unless it should be kept.
 func (d *Drill) close() {
 	d.cleanUp(0)
-	d.end()
+	d.cancelLife()
 	if d.keep == "" {
 		// A killed process may still be writing, so removal is tried again. The rest is left in the system's
 		// temporary folder.
@@ -104,8 +104,8 @@ func (d *Drill) Say(format string, args ...any) {
 
 // Note prints an event and adds it to the HTML page. Safe for concurrent use.
 func (d *Drill) Note(e page.Event) {
-	d.telling.Lock()
-	defer d.telling.Unlock()
+	d.outMu.Lock()
+	defer d.outMu.Unlock()
 	e.At = time.Since(d.begun)
 	fmt.Fprintf(d.out, "%7.1f s  %s\n", e.At.Seconds(), e.What)
 	d.Report.Page.Events = append(d.Report.Page.Events, e)
@@ -152,7 +152,7 @@ func (d *Drill) Launch(ctx context.Context, s *peer.Server, args ...string) erro
 	if err := s.Start(ctx, d.Life, args...); err != nil {
 		return err
 	}
-	d.AtEnd(func() { _ = s.Stop(10 * time.Second) }) // power-cut and rolling test how a server stops
+	d.AtEnd(func() { _ = s.Stop(10 * time.Second) }) // the drills power-cut and rolling check how a server stops
 	return nil
 }
 
@@ -227,8 +227,8 @@ func SiteConfig() site.Config {
 	return site.Config{Apart: true, Disk: siteDisk}
 }
 
-// LocalTo returns the address from which a client reaches a server: its own one in 127/8, or that of the link to a
-// node that is apart.
+// LocalTo returns the address from which client n reaches a server: its own one in 127/8, or that of the
+// link to a node in a separate network namespace.
 func LocalTo(server string, n int) netip.Addr {
 	at, err := netip.ParseAddrPort(server)
 	if err != nil || at.Addr().IsLoopback() {

@@ -25,8 +25,8 @@ type Outpost struct {
 }
 
 // Admit adds a terminal's unit, user and membership, enrols it and starts it. Its configuration gets a login,
-// a microphone that hums in real time, and a loudspeaker that writes to a file. Without via it connects
-// directly.
+// a microphone that hums in real time, and a loudspeaker that writes to a file. It dials the addresses in
+// via, or the site directly if there are none.
 func (o *Outpost) Admit(ctx context.Context, t *Terminal, name string, via ...string) error {
 	admin := o.Home.Nodes[0].Admin()
 	a, err := AddUser(ctx, o.Home.Nodes[0].Server, admin, name, t.Unit, fusion.UnitRole)
@@ -51,7 +51,7 @@ func (o *Outpost) Admit(ctx context.Context, t *Terminal, name string, via ...st
 }
 
 const (
-	hum        = 440.0 // in Hz
+	humPitch   = 440.0 // in Hz
 	pressFor   = 2 * time.Second
 	liveWithin = 30 * time.Second
 )
@@ -109,9 +109,9 @@ func (t *Terminal) Speak(ctx context.Context, group fusion.Number) (out PressRes
 	return out, t.call(ctx, http.MethodPost, "/v1/talk/release", nil, &out)
 }
 
-// HumIn returns how many seconds of a recording contain the hum, tested for each tenth.
+// HumIn returns how many seconds of a recording contain the hum. It tests each 100 ms.
 func HumIn(name string) (float64, error) {
-	const rate, least = 16000, 100 // in Hz; amplitude (RMS)
+	const rate, minRMS = 16000, 100 // in Hz; amplitude (RMS)
 	raw, err := os.ReadFile(name)
 	found := 0
 	for pcm := range slices.Chunk(Samples(raw), rate/10) {
@@ -119,7 +119,7 @@ func HumIn(name string) (float64, error) {
 		for _, v := range pcm {
 			power += float64(v) * float64(v)
 		}
-		if len(pcm) == rate/10 && power > rate/10*least*least && share(pcm, hum, rate) > 0.5 {
+		if len(pcm) == rate/10 && power > rate/10*minRMS*minRMS && powerShare(pcm, humPitch, rate) > 0.5 {
 			found++
 		}
 	}

@@ -32,12 +32,12 @@ type Party struct {
 	Name  string
 	Pitch int // index of its pitch
 	Ear   *Ear
-	// Its repeater repeats what it receives, so radios there hear each other, and the party hears itself.
+	// Sent is set if the party's repeater retransmits what it receives, so that the party hears itself.
 	Sent bool
 	Say  func(ctx context.Context, count int, emergency bool) error
 }
 
-// DeskParty is a console by the Go client in one group.
+// DeskParty is a console in one group, built on the Go client.
 type DeskParty struct {
 	*federation.Desk
 	Group   fusion.Talk
@@ -47,8 +47,7 @@ type DeskParty struct {
 	Taken map[fusion.ID]time.Time // when each burst of another talker was announced here
 }
 
-// told receives floor events.
-func (d *DeskParty) told(i talk.Indication) {
+func (d *DeskParty) onFloor(i talk.Indication) {
 	if i.Kind == talk.Taken {
 		d.Mu.Lock()
 		if _, known := d.Taken[i.Burst]; !known {
@@ -58,11 +57,11 @@ func (d *DeskParty) told(i talk.Indication) {
 	}
 }
 
-// NewDesk connects a console to a group. told receives the durable events and may be nil.
+// NewDesk connects a console to a group. onEvent receives the durable events and may be nil.
 func NewDesk(ctx context.Context, s *peer.Server, a peer.Account, group fusion.Number, e *Ear,
-	told func(sdk.Event)) (d *DeskParty, err error) {
+	onEvent func(sdk.Event)) (d *DeskParty, err error) {
 	d = &DeskParty{Group: fusion.GroupTalk(group), Taken: make(map[fusion.ID]time.Time)}
-	if d.Desk, err = OpenDesk(ctx, s, a, DecodeFor(e.Take), sdk.Handler{Floor: d.told, Event: told}); err != nil {
+	if d.Desk, err = OpenDesk(ctx, s, a, DecodeFor(e.Take), sdk.Handler{Floor: d.onFloor, Event: onEvent}); err != nil {
 		return nil, err
 	}
 	_, err = d.Session.Join(ctx, d.Group, false)
@@ -101,6 +100,7 @@ func LogInByClient(ctx context.Context, s *peer.Server, a peer.Account) (*sdk.Cl
 	return c, err
 }
 
+// Say returns a function for Party.Say that beeps at pitch n.
 func (d *DeskParty) Say(n int) func(context.Context, int, bool) error {
 	return func(ctx context.Context, count int, emergency bool) error {
 		defer func() { _ = d.Session.Release(ctx, d.Group) }() // the floor may already be revoked
@@ -125,7 +125,7 @@ func SpeakAt(ctx context.Context, desk *federation.Desk, frames [][]int16) error
 		if err != nil {
 			return err
 		}
-		return desk.Line.Send(packet, 960, i == 0)
+		return desk.Line.Send(packet, frameTicks, i == 0)
 	})
 }
 
@@ -166,7 +166,7 @@ func NewPhoneParty(ctx context.Context, s *peer.Server, a peer.Account, group fu
 	return p, nil
 }
 
-// newTrunkedParty returns a person with a DMR radio, near a repeater, a master's or a modem.
+// newTrunkedParty returns a person with a DMR radio, which is reached through a repeater, a master or a modem.
 func newTrunkedParty(ctx context.Context, name string, n int, book *trunked.Codebook, radios *trunked.Radios,
 	c dmr.Call, speak func(context.Context, trunked.Speech) error) *Party {
 	p := &Party{Name: name, Pitch: n, Ear: &Ear{}}
@@ -211,7 +211,7 @@ type AnalogueRadio struct {
 	Rigctld  string
 	Process  *peer.Process
 	in       *os.File
-	talks    sync.Mutex
+	inputMu  sync.Mutex // held while writing to the radio's input
 }
 
 // NewAnalogueRadio starts one, and listens to its sound while it transmits.
@@ -253,22 +253,22 @@ func NewAnalogueRadio(ctx context.Context, dir string, n int) (*AnalogueRadio, e
 		}
 	}()
 	r.Say = func(ctx context.Context, count int, _ bool) error {
-		r.talks.Lock()
-		defer r.talks.Unlock()
+		r.inputMu.Lock()
+		defer r.inputMu.Unlock()
 		return Paced(ctx, Beeps(n, count, codec.PCMRate), func(_ int, f []int16) error {
 			return binary.Write(r.in, binary.LittleEndian, f)
 		})
 	}
-	go r.hiss(ctx)
+	go r.feedSilence(ctx)
 	return r, nil
 }
 
-// hiss writes silence while the radio hears nobody, as a sound card does.
-func (r *AnalogueRadio) hiss(ctx context.Context) {
+// feedSilence writes silence while the radio hears nobody, as a sound card does.
+func (r *AnalogueRadio) feedSilence(ctx context.Context) {
 	for Pause(ctx, ListenFrame) == nil {
-		if r.talks.TryLock() {
+		if r.inputMu.TryLock() {
 			_, err := r.in.Write(make([]byte, 2*codec.FrameSamples))
-			r.talks.Unlock()
+			r.inputMu.Unlock()
 			if err != nil {
 				return
 			}

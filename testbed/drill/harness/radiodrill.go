@@ -80,7 +80,7 @@ func (b *RadioDrill) Join(ctx context.Context, d *Drill, radios func(context.Con
 	if err != nil {
 		return err
 	}
-	return b.await(ctx, d)
+	return b.awaitGateways(ctx, d)
 }
 
 // People connects the command post's consoles and telephone.
@@ -107,14 +107,14 @@ func (b *RadioDrill) People(ctx context.Context) error {
 }
 
 // radios starts the systems that the server connects to, and returns the server's configuration for them. The
-// function then must run once the server is up, since a repeater logs in there.
+// returned function must run once the server is up, since a repeater logs in there.
 func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (config string,
-	then func(context.Context) ([]*Party, error), err error) {
+	startRadios func(context.Context) ([]*Party, error), err error) {
 	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return "", nil, err
 	}
-	door := fmt.Sprintf("127.0.0.1:%d", ports[0])
+	listenAddress := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	if err := errors.Join(os.WriteFile(dir+"/yantan", []byte(yantanSecret), 0o600), os.WriteFile(dir+"/master", []byte(masterSecret), 0o600)); err != nil {
 		return "", nil, err
 	}
@@ -134,7 +134,7 @@ func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (confi
 	if err != nil {
 		return "", nil, err
 	}
-	d.AtEnd(analogue.Process.Kill, d.end)
+	d.AtEnd(analogue.Process.Kill, d.cancelLife)
 	var vocoders []string
 	for range 2 {
 		v, err := trunked.StartVocoder(book)
@@ -161,10 +161,10 @@ func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (confi
   vocoders:%s
 analogue:
   - {name: analogue, groups: [%d], record: ["file:%s"], play: ["file:%s"], key: "rig:%s", squelch: level, lead: 100ms}
-`, door, yantanID, dir+"/yantan", slot(b.groups[0]), masterID, master.Addr(), dir+"/master", slot(b.groups[1]), port.Name, slot(b.groups[2]), strings.Join(vocoders, ""),
+`, listenAddress, yantanID, dir+"/yantan", slot(b.groups[0]), masterID, master.Addr(), dir+"/master", slot(b.groups[1]), port.Name, slot(b.groups[2]), strings.Join(vocoders, ""),
 		b.groups[3], analogue.From, analogue.To, analogue.Rigctld)
 	return config, func(ctx context.Context) ([]*Party, error) {
-		repeater, err := trunked.StartRepeater(ctx, trunked.RepeaterConfig{Master: door, ID: yantanID, Password: yantanSecret})
+		repeater, err := trunked.StartRepeater(ctx, trunked.RepeaterConfig{Master: listenAddress, ID: yantanID, Password: yantanSecret})
 		if err != nil {
 			return nil, err
 		}
@@ -173,20 +173,20 @@ analogue:
 		b.Trunked = map[string]*trunked.Radios{"yantan": repeater.Radios, "county": master.Radios,
 			"modem": modem.Radios}
 		call := func(radio uint32) dmr.Call { return dmr.Call{Source: radio, Destination: 1001} }
-		near := newTrunkedParty(d.Life, "MMDVM modem", 5, book, modem.Radios, call(13001),
+		modemParty := newTrunkedParty(d.Life, "MMDVM modem", 5, book, modem.Radios, call(13001),
 			func(_ context.Context, s trunked.Speech) error { return modem.Talk(s) })
-		near.Sent = true
+		modemParty.Sent = true
 		return []*Party{
 			newTrunkedParty(d.Life, "DMR repeater", 3, book, repeater.Radios, call(11001), repeater.Talk),
 			newTrunkedParty(d.Life, "DMR master", 4, book, master.Radios, call(12001), master.Talk),
-			near,
+			modemParty,
 			analogue.Party,
 		}, nil
 	}, nil
 }
 
-// await waits until all gateways are up.
-func (b *RadioDrill) await(ctx context.Context, d *Drill) error {
+// awaitGateways waits until all gateways are up.
+func (b *RadioDrill) awaitGateways(ctx context.Context, d *Drill) error {
 	var list []wire.GatewayState
 	if err := Poll(ctx, 100*time.Millisecond, func() (bool, error) {
 		now, err := FirstPage[wire.GatewayState](ctx, b.Admin, "/gateways")
@@ -208,7 +208,7 @@ func (b *RadioDrill) Patched(ctx context.Context, d *Drill) error {
 	if err := b.Admin.Call(ctx, http.MethodPost, "/patches", body, nil); err != nil {
 		return err
 	}
-	last := time.Duration(-1)
+	last := time.Duration(-1) // when the last party first heard the beeps; negative while one hasn't
 	for last < 0 && time.Since(began) < 30*time.Second {
 		since := time.Now()
 		if err := errors.Join(b.All[0].Say(ctx, 3, false), Pause(ctx, time.Second)); err != nil {
@@ -225,7 +225,7 @@ func (b *RadioDrill) Patched(ctx context.Context, d *Drill) error {
 		}
 	}
 	if last < 0 {
-		last = time.Minute
+		last = time.Minute // never heard: this fails the check
 	}
 	d.AtMost("patch_s", last.Seconds(), 15)
 	return nil

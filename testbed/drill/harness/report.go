@@ -57,10 +57,10 @@ func (r *Report) write(to string, out io.Writer) error {
 
 // summary prints the failed checks and all figures.
 func (r *Report) summary(w io.Writer) {
-	good := 0
+	passed := 0
 	for _, c := range r.Checks {
 		if c.OK {
-			good++
+			passed++
 			continue
 		}
 		fmt.Fprintf(w, "FAILED  %s: want %s, got %s\n", c.What, c.Want, c.Got)
@@ -68,7 +68,7 @@ func (r *Report) summary(w io.Writer) {
 	for _, name := range slices.Sorted(maps.Keys(r.Figures)) {
 		fmt.Fprintf(w, "%-28s %g\n", name, r.Figures[name])
 	}
-	fmt.Fprintf(w, "%s: %d of %d checks passed\n", r.Name, good, len(r.Checks))
+	fmt.Fprintf(w, "%s: %d of %d checks passed\n", r.Name, passed, len(r.Checks))
 }
 
 // writePage writes the HTML report, if one is wanted.
@@ -95,10 +95,10 @@ func (d *Drill) writePage(to string) error {
 }
 
 // Figure records a number, rounded for reading. NaN, as from a measurement without values, is a failed check.
-func (d *Drill) Figure(name string, v float64) { _ = d.number(name, v) }
+func (d *Drill) Figure(name string, v float64) { _ = d.recordFigure(name, v) }
 
-// number records a figure, and reports whether it is finite.
-func (d *Drill) number(name string, v float64) bool {
+// recordFigure records a figure, and reports whether it is finite.
+func (d *Drill) recordFigure(name string, v float64) bool {
 	if math.IsNaN(v) || math.IsInf(v, 0) {
 		d.Check(name, "to be measured", fmt.Sprint(v), false)
 		return false
@@ -128,14 +128,14 @@ func (d *Drill) Check(what, want, got string, ok bool) {
 
 // AtMost records a figure and checks its upper limit.
 func (d *Drill) AtMost(name string, v, limit float64) {
-	if d.number(name, v) {
+	if d.recordFigure(name, v) {
 		d.Check(name, fmt.Sprintf("≤ %g", limit), fmt.Sprintf("%.4g", v), v <= limit)
 	}
 }
 
 // AtLeast records a figure and checks its lower limit.
 func (d *Drill) AtLeast(name string, v, limit float64) {
-	if d.number(name, v) {
+	if d.recordFigure(name, v) {
 		d.Check(name, fmt.Sprintf("≥ %g", limit), fmt.Sprintf("%.4g", v), v >= limit)
 	}
 }

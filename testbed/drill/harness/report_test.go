@@ -46,9 +46,9 @@ func TestWhatWasNotMeasuredFails(t *testing.T) {
 	if d.Report.Passed {
 		t.Error("a figure without a sample passes")
 	}
-	for _, hold := range []func(string, float64, float64){d.AtMost, d.AtLeast} {
+	for _, checkLimit := range []func(string, float64, float64){d.AtMost, d.AtLeast} {
 		d.Report.Checks = nil
-		hold("figure", P95(nil), 0)
+		checkLimit("figure", P95(nil), 0)
 		if len(d.Report.Checks) != 1 || d.Report.Passed {
 			t.Errorf("a limit without a sample gives %v", d.Report.Checks)
 		}

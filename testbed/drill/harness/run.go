@@ -39,7 +39,8 @@ type Scenario struct {
 	Prepare func(d *Drill, fs *flag.FlagSet) Run
 }
 
-// Needs is what root makes for a scenario, so that it vanishes with the process, even after kill -9.
+// Needs names the Linux namespaces that a scenario gets when root runs it. Its mounts and networks then
+// vanish with the process, even after kill -9.
 type Needs int
 
 const (
@@ -64,6 +65,7 @@ func RunScenario(ctx context.Context, s Scenario, args []string, out, errOut io.
 	if err != nil {
 		return false, err
 	}
+	// As root, start again inside the namespaces that the scenario needs, unless this process has them.
 	if os.Geteuid() == 0 && (s.Needs == OwnMounts && os.Getenv(HasMounts) == "" ||
 		s.Needs == OwnNetwork && !site.Unshared()) {
 		return rerun(ctx, s.Needs == OwnNetwork, out, errOut)

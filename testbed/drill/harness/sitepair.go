@@ -63,8 +63,8 @@ const TieName = "link"
 // number returns the number of site i.
 func (u *SitePair) number(i int) fusion.Site { return cmp.Or(u.Numbers[i], fusion.Site(i+1)) }
 
-// Waiting returns how many ops of a site the other one has not acknowledged. It returns false if the site
-// doesn't tell.
+// Waiting returns how many ops of a site the other one has not acknowledged. It returns false if the site's
+// state can't be read.
 func (u *SitePair) Waiting(ctx context.Context, i int) (int, bool) {
 	list, err := u.States(ctx, i)
 	if err != nil || len(list) == 0 {
@@ -92,7 +92,7 @@ func (u *SitePair) Settled(ctx context.Context) error {
 	})
 }
 
-// Send writes a message at a site, and enters it.
+// Send writes a message at site i, and enters it in the ledger.
 func (u *SitePair) Send(ctx context.Context, l *delivery.Ledger, i int, text string,
 	p fusion.Precedence) (state.Message, error) {
 	return l.Send(ctx, wire.MessageRequest{To: []fusion.Number{u.Group}, Text: text, Precedence: p},
@@ -153,8 +153,8 @@ type SiteLink struct {
 // SiteLinks returns the wired and the satellite link that scenario files can name too.
 func SiteLinks() []SiteLink {
 	all := story.Bearers()
-	wire, sky := all["wired"], all["vsat"]
-	return []SiteLink{{Name: "wired", Up: wire.Up, Down: wire.Down}, {Name: "satellite", Up: sky.Up, Down: sky.Down}}
+	wire, satellite := all["wired"], all["vsat"]
+	return []SiteLink{{Name: "wired", Up: wire.Up, Down: wire.Down}, {Name: "satellite", Up: satellite.Up, Down: satellite.Down}}
 }
 
 // These describe a satellite link that rain weakens.

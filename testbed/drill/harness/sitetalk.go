@@ -42,15 +42,16 @@ func (d *Drill) NewTwoSiteTalk(ctx context.Context, u *SitePair, r SiteLink) (*T
 		return nil, err
 	}
 	for i, x := range u.Sites {
-		if err := s.enter(ctx, i, x); err != nil {
+		if err := s.connectPeople(ctx, i, x); err != nil {
 			return nil, err
 		}
 	}
 	return s, nil
 }
 
-// enter connects the people of one site: a talker at its last node, a listener and a telephone at its first.
-func (s *TwoSiteTalk) enter(ctx context.Context, i int, x *site.Site) error {
+// connectPeople connects the people of one site: a talker at its last node, a listener and a telephone at its
+// first.
+func (s *TwoSiteTalk) connectPeople(ctx context.Context, i int, x *site.Site) error {
 	first, last := x.Nodes[0], x.Nodes[len(x.Nodes)-1]
 	for k, name := range []string{"talker", "listener"} {
 		a, err := AddUser(ctx, first.Server, first.Admin(), name, fusion.NewNumber(s.Pair.number(i), uint16(121+k)),
@@ -62,13 +63,13 @@ func (s *TwoSiteTalk) enter(ctx context.Context, i int, x *site.Site) error {
 		if err != nil {
 			return err
 		}
-		[]*[2]*Console{&s.Talker, &s.Ear}[k][i] = c
+		[]*[2]*Console{&s.Talker, &s.Ear}[k][i] = c // sets s.Talker[i] or s.Ear[i]
 	}
 	a, err := AddPhone(ctx, first.Admin(), "值班电话", fusion.NewNumber(s.Pair.number(i), 811))
 	if err != nil {
 		return err
 	}
-	return s.ring(ctx, i, first, a)
+	return s.connectTelephone(ctx, i, first, a)
 }
 
 func (s *TwoSiteTalk) console(ctx context.Context, n *site.Node, a peer.Account) (*Console, error) {
@@ -88,7 +89,7 @@ func (s *TwoSiteTalk) console(ctx context.Context, n *site.Node, a peer.Account)
 	return c, nil
 }
 
-func (s *TwoSiteTalk) ring(ctx context.Context, i int, n *site.Node, a peer.Account) (err error) {
+func (s *TwoSiteTalk) connectTelephone(ctx context.Context, i int, n *site.Node, a peer.Account) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	s.Phones[i], err = telephones.Connect(ctx, n.SIP, s.Pair.Group.String(),
@@ -143,13 +144,13 @@ func (s *TwoSiteTalk) SpeakAside(i int, length time.Duration) (wait func()) {
 
 // Burst has the talker of a site say n packets while all listen, and gives the last ones time to arrive. It
 // returns when each was sent.
-func (s *TwoSiteTalk) Burst(ctx context.Context, i, n int, rest time.Duration) ([]time.Time, error) {
+func (s *TwoSiteTalk) Burst(ctx context.Context, i, n int, drainTime time.Duration) ([]time.Time, error) {
 	s.Listen()
 	if err := s.Press(ctx, i); err != nil {
 		return nil, err
 	}
 	sent := s.Speak(i, n)
-	return sent, errors.Join(s.Talker[i].Roamer.Release(ctx), Pause(ctx, rest))
+	return sent, errors.Join(s.Talker[i].Roamer.Release(ctx), Pause(ctx, drainTime))
 }
 
 // Release has the talkers of both sites release the floor.

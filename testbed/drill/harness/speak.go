@@ -13,14 +13,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// Timing collects the measurements of one-site.
+// Timing collects the measurements of the drill one-site.
 type Timing struct {
-	Access, Mouth, Late []float64 // in ms
+	Access, Mouth, Late []float64 // in ms: from key to grant, from mouth to ear, and for a late entry
 	// Ms from the key until the talker may speak and the far end shows the talker.
-	reach          []float64
+	farEnd         []float64
 	clipped        float64
 	STOI, spectral float64 // the lowest values
-	heard          int
+	heard          int     // recordings that were checked
 }
 
 // These are the limits for a listener's recording.
@@ -42,7 +42,7 @@ const AccessLimit = 50.0 // in ms
 // NextSentence returns when the console's microphone will next begin the sentence, a little more than
 // LeadTime from now or later.
 func (s *Station) NextSentence(ctx context.Context) (float64, error) {
-	at, err := s.sentence(ctx)
+	at, err := s.lastSentenceStart(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -52,9 +52,9 @@ func (s *Station) NextSentence(ctx context.Context) (float64, error) {
 	return at, nil
 }
 
-// sentence returns when the microphone last began the sentence. A browser on a busy machine sometimes drops
-// sound from its file, so it tries several times.
-func (s *Station) sentence(ctx context.Context) (float64, error) {
+// lastSentenceStart returns when the microphone last began the sentence. A browser on a busy machine
+// sometimes drops sound from its file, so it tries several times.
+func (s *Station) lastSentenceStart(ctx context.Context) (float64, error) {
 	var v hearing.Verdict
 	for range 4 {
 		now := peer.Monotonic()
@@ -100,17 +100,17 @@ func (s *Station) talkPhone(ctx context.Context) (from, to float64, err error) {
 	if err := s.Phone.Press("*", 120*time.Millisecond); err != nil {
 		return 0, 0, err
 	}
-	if err := s.plays(phoneSays); err != nil {
+	if err := s.playFile(speechFile); err != nil {
 		return 0, 0, err
 	}
 	hold := s.Says.Seconds() + 0.3
 	Sleep(ctx, time.Duration(hold*float64(time.Second)))
 	to = peer.Monotonic()
-	return from, to, errors.Join(s.Phone.Press("#", 120*time.Millisecond), s.plays(phoneRests))
+	return from, to, errors.Join(s.Phone.Press("#", 120*time.Millisecond), s.playFile(silenceFile))
 }
 
-// plays starts a file as the telephone's microphone.
-func (s *Station) plays(file string) error {
+// playFile starts a file as the telephone's microphone.
+func (s *Station) playFile(file string) error {
 	return s.Phone.Command("ausrc aufile," + filepath.Join(s.dir, file))
 }
 
@@ -125,22 +125,22 @@ func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearer
 		return fmt.Errorf("%s talks: %w", talker.Name, err)
 	}
 	Sleep(ctx, 1200*time.Millisecond)
-	var said utterance
+	var spoken utterance
 	if talker.Page != nil {
-		if said.mic, err = talker.Page.Microphone(ctx, from, to+50); err != nil {
+		if spoken.mic, err = talker.Page.Microphone(ctx, from, to+50); err != nil {
 			return err
 		}
 		pressed, err := d.Access(ctx, talker, hearers, from, to, t)
 		if err != nil {
 			return err
 		}
-		said.as = hearing.Compare(talker.Says, said.mic.Sound, hearing.Wide())
-		if pressed > 0 && said.as.Heard() {
-			said.early = max(0, pressed+min(talker.Lead, AccessLimit)-said.mic.At(said.as.Start))
+		spoken.verdict = hearing.Compare(talker.Says, spoken.mic.Sound, hearing.Wide())
+		if pressed > 0 && spoken.verdict.Heard() {
+			spoken.early = max(0, pressed+min(talker.Lead, AccessLimit)-spoken.mic.At(spoken.verdict.Start))
 		}
 	}
 	for _, s := range hearers {
-		if err := d.judge(ctx, where, talker, s, marks[s], said, t); err != nil {
+		if err := d.checkHeard(ctx, where, talker, s, marks[s], spoken, t); err != nil {
 			return err
 		}
 	}
@@ -154,15 +154,15 @@ func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearer
 
 // utterance is a sentence as the talker's microphone captured it.
 type utterance struct {
-	mic peer.Capture
-	as  hearing.Verdict
+	mic     peer.Capture
+	verdict hearing.Verdict
 	// Ms of the sentence before AccessLimit was over, because the browser was slow to press; listeners may
 	// miss these.
 	early float64
 }
 
-// judge compares a listener's recording with the spoken file.
-func (d *Drill) judge(ctx context.Context, where string, talker, s *Station, m Mark, said utterance, t *Timing) error {
+// checkHeard compares a listener's recording with the spoken file.
+func (d *Drill) checkHeard(ctx context.Context, where string, talker, s *Station, m Mark, spoken utterance, t *Timing) error {
 	got, err := s.Heard(ctx, m)
 	if err != nil {
 		return fmt.Errorf("what %s heard: %w", s.Name, err)
@@ -176,11 +176,11 @@ func (d *Drill) judge(ctx context.Context, where string, talker, s *Station, m M
 		d.Say("%s heard nothing: %s", s.Name, s.Page.Describe(ctx))
 	}
 	v := hearing.Compare(talker.Says, got.Sound, band)
-	clipped := max(v.Head-said.early, v.Tail)
+	clipped := max(v.Head-spoken.early, v.Tail)
 	ok := v.Spectral >= wantSpectral && v.STOI >= WantSTOI && len(v.Missing) == 0 && clipped <= wantClipped
 	d.Check(fmt.Sprintf("%s: %s hears %s", where, s.Name, talker.Name),
 		fmt.Sprintf("spectral ≥ %g, STOI ≥ %g, every syllable, clipped ≤ %g ms of what is said from %s on",
-			wantSpectral, WantSTOI, wantClipped, talker.begins()), v.String(), ok)
+			wantSpectral, WantSTOI, wantClipped, talker.describeStart()), v.String(), ok)
 	if t.heard == 0 || v.STOI < t.STOI {
 		t.STOI = v.STOI
 	}
@@ -190,7 +190,7 @@ func (d *Drill) judge(ctx context.Context, where string, talker, s *Station, m M
 	t.heard++
 	t.clipped = max(t.clipped, clipped)
 	if talker.Page != nil && s.Page != nil {
-		t.Mouth = append(t.Mouth, mouthToEar(said, got, v)...)
+		t.Mouth = append(t.Mouth, mouthToEar(spoken, got, v)...)
 	}
 	return nil
 }
@@ -198,13 +198,13 @@ func (d *Drill) judge(ctx context.Context, where string, talker, s *Station, m M
 // mouthToEar returns a delay for each 320 ms of speech that is recognised in both recordings. It runs from
 // the capture in the talker's page until the listener's page takes the sound from its decoder. The sound
 // cards at both ends aren't included.
-func mouthToEar(said utterance, ear peer.Capture, heard hearing.Verdict) []float64 {
-	if !said.as.Heard() || !heard.Heard() {
+func mouthToEar(spoken utterance, ear peer.Capture, heard hearing.Verdict) []float64 {
+	if !spoken.verdict.Heard() || !heard.Heard() {
 		return nil
 	}
 	at := map[float64]float64{}
-	for _, l := range said.as.Lags {
-		at[l.At] = said.mic.At(l.At + l.Start)
+	for _, l := range spoken.verdict.Lags {
+		at[l.At] = spoken.mic.At(l.At + l.Start)
 	}
 	var out []float64
 	for _, l := range heard.Lags {
@@ -228,8 +228,8 @@ func (d *Drill) Deaf(ctx context.Context, where string, talker, s *Station, m Ma
 	return nil
 }
 
-// begins describes when a talker's sentence begins.
-func (s *Station) begins() string {
+// describeStart describes when a talker's sentence begins.
+func (s *Station) describeStart() string {
 	if s.Phone != nil {
 		return "the key's release"
 	}
@@ -255,15 +255,15 @@ func (d *Drill) Access(ctx context.Context, s *Station, others []*Station, from,
 		}
 		if e.What == "data-state" && e.ID == "ptt-state" && e.Value == "granted" && pressed > 0 {
 			t.Access = append(t.Access, e.At-pressed)
-			return pressed, t.reached(ctx, s, others, pressed, e.At, to)
+			return pressed, t.recordFarEnd(ctx, s, others, pressed, e.At, to)
 		}
 	}
 	d.Check(s.Name+" is granted the floor", "granted", "not shown within the press", false)
 	return 0, nil
 }
 
-// reached reads from the other consoles when they showed the talker.
-func (t *Timing) reached(ctx context.Context, talker *Station, others []*Station, pressed, granted, to float64) error {
+// recordFarEnd reads from the other consoles when they showed the talker.
+func (t *Timing) recordFarEnd(ctx context.Context, talker *Station, others []*Station, pressed, granted, to float64) error {
 	for _, s := range others {
 		if s.Page == nil {
 			continue
@@ -279,7 +279,7 @@ func (t *Timing) reached(ctx context.Context, talker *Station, others []*Station
 				shown = e.At
 			}
 		}
-		t.reach = append(t.reach, max(granted, shown)-pressed)
+		t.farEnd = append(t.farEnd, max(granted, shown)-pressed)
 	}
 	return nil
 }
@@ -296,8 +296,8 @@ func (d *Drill) SaveSound(name string, s speech.Sound) {
 func (t *Timing) Report(d *Drill) {
 	d.AtMost("access_ms_p95", P95(t.Access), 50)
 	d.Figure("access_ms_p50", P50(t.Access))
-	d.AtMost("far_end_ms_p95", P95(t.reach), 150)
-	d.Figure("far_end_ms_p50", P50(t.reach))
+	d.AtMost("far_end_ms_p95", P95(t.farEnd), 150)
+	d.Figure("far_end_ms_p50", P50(t.farEnd))
 	d.AtMost("mouth_to_ear_ms_p95", P95(t.Mouth), 120)
 	d.Figure("mouth_to_ear_ms_p50", P50(t.Mouth))
 	d.AtMost("late_entry_ms_p95", P95(t.Late), 150)

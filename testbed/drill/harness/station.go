@@ -31,11 +31,11 @@ type Station struct {
 // These sounds are played into the devices. A console's microphone repeats a sentence with silence between. A
 // telephone's hears silence, and the sentence when its key is pressed.
 const (
-	ConsoleGap = 2.0 // in s
-	phoneGap   = 20.0
-	phoneFile  = 900.0 // in s; the silence must last longer than the drill, since baresip stops at its end
+	ConsoleGap       = 2.0 // in s
+	phoneGap         = 20.0
+	phoneFileSeconds = 900.0 // the silence must last longer than the drill, since baresip stops at its end
 
-	phoneSays, phoneRests = "says.wav", "rests.wav"
+	speechFile, silenceFile = "says.wav", "rests.wav"
 )
 
 // Period returns the length of the console's microphone loop in ms.
@@ -126,13 +126,13 @@ func (d *Drill) NewPhone(ctx context.Context, s *peer.Server, name, sentence str
 		return nil, err
 	}
 	dir := filepath.Join(d.Dir, name)
-	rests := filepath.Join(dir, phoneRests)
-	err = errors.Join(os.MkdirAll(dir, 0o700), speech.SaveWAV(rests, speech.Sound{Rate: 8000, Samples: make([]float64, phoneFile*8000)}),
-		speech.SaveWAV(filepath.Join(dir, phoneSays), says.Resample(8000).Loop(phoneGap, 1)))
+	silence := filepath.Join(dir, silenceFile)
+	err = errors.Join(os.MkdirAll(dir, 0o700), speech.SaveWAV(silence, speech.Sound{Rate: 8000, Samples: make([]float64, phoneFileSeconds*8000)}),
+		speech.SaveWAV(filepath.Join(dir, speechFile), says.Resample(8000).Loop(phoneGap, 1)))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	phone, err := d.startBaresip(ctx, dir, peer.Phone{User: a.User, Password: a.Password, Server: s.SIP, Source: rests})
+	phone, err := d.startBaresip(ctx, dir, peer.Phone{User: a.User, Password: a.Password, Server: s.SIP, Source: silence})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -158,11 +158,11 @@ func (s *Station) Tune(ctx context.Context, all []fusion.Number, listen ...fusio
 	defer cancel()
 	for _, g := range all {
 		want, card := slices.Contains(listen, g), "group-"+g.String()
-		there, err := s.Page.Has(ctx, card)
-		if err == nil && !there && want {
+		shown, err := s.Page.Has(ctx, card)
+		if err == nil && !shown && want {
 			err = fmt.Errorf("%s: the console shows no group %s", s.Name, g)
 		}
-		if err == nil && there {
+		if err == nil && shown {
 			err = InTurnWith(ctx, s.Page, toggle(card, "listen", "data-listening", want),
 				toggle(card, "select", "data-selected", want))
 		}
@@ -268,8 +268,9 @@ func (m Mark) read() (peer.Capture, error) {
 	for i := from &^ 1; i+1 < int64(len(raw)); i += 2 {
 		v := float64(int16(uint16(raw[i])|uint16(raw[i+1])<<8)) / 32768
 		out.Sound.Samples = append(out.Sound.Samples, v)
-		if v > 0.003 || v < -0.003 {
-			out.Loud += 0.125
+		const audible, sampleMS = 0.003, 0.125 // amplitude; ms per sample at 8 kHz
+		if v > audible || v < -audible {
+			out.Loud += sampleMS
 		}
 	}
 	return out, nil

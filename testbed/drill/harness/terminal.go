@@ -145,7 +145,7 @@ func (t *Terminal) call(ctx context.Context, method, path string, body, answer a
 // Request sends any data to the terminal's local API. The answer is JSON; nil drops it.
 func (t *Terminal) Request(ctx context.Context, method, path string, data []byte, answer any) error {
 	address, err1 := os.ReadFile(filepath.Join(t.data(), "api-address"))
-	word, err2 := os.ReadFile(filepath.Join(t.data(), "api-token"))
+	token, err2 := os.ReadFile(filepath.Join(t.data(), "api-token"))
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (t *Terminal) Request(ctx context.Context, method, path string, data []byte
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Authorization", "Bearer "+string(word))
+	r.Header.Set("Authorization", "Bearer "+string(token))
 	res, err := t.http.Do(r)
 	if err != nil {
 		return err
@@ -198,28 +198,28 @@ func (t *Terminal) Send(ctx context.Context, id fusion.ID, to fusion.Number, tex
 }
 
 // All returns the terminal's messages, and how many appear more than once.
-func (t *Terminal) All(ctx context.Context) (out map[fusion.ID]TerminalMessage, doubled int, err error) {
+func (t *Terminal) All(ctx context.Context) (out map[fusion.ID]TerminalMessage, duplicates int, err error) {
 	out = make(map[fusion.ID]TerminalMessage)
 	texts := make(map[string]bool)
-	more := ""
+	cursor := ""
 	for {
 		var page struct {
 			Items []TerminalMessage `json:"items"`
 		}
-		if err := t.call(ctx, http.MethodGet, "/v1/messages?limit=500"+more, nil, &page); err != nil {
+		if err := t.call(ctx, http.MethodGet, "/v1/messages?limit=500"+cursor, nil, &page); err != nil {
 			return nil, 0, err
 		}
 		for _, m := range page.Items {
 			if _, twice := out[m.ID]; twice || texts[m.Text] {
-				doubled++
+				duplicates++
 			}
 			out[m.ID], texts[m.Text] = m, true
 		}
 		if len(page.Items) < 500 {
-			return out, doubled, nil
+			return out, duplicates, nil
 		}
 		last := page.Items[len(page.Items)-1]
-		more = fmt.Sprintf("&before_hlc=%d&before_seq=%d", last.HLC, last.Seq)
+		cursor = fmt.Sprintf("&before_hlc=%d&before_seq=%d", last.HLC, last.Seq)
 	}
 }
 

@@ -12,20 +12,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// callForHelp has a person call in the background. The function returns once a way is open for the call.
-// A red key carries no tag, so a person's next call waits until this one is dealt with.
+// callForHelp has a person call in the background. call must return once the device can reach the site.
+// An emergency key sends no text with a tag, so a person's next call waits until this one is dealt with.
 func (n *night) callForHelp(p *person, what string, call func(tag string) error) {
 	a := Action{Tag: n.newTag(), What: p.name + " " + what, IsHelp: true}
-	n.meanwhile(func() error {
+	n.inBackground(func() error {
 		p.calling.Lock()
 		defer p.calling.Unlock()
-		p.call.Store(&a.Tag)
+		p.callTag.Store(&a.Tag)
 		if err := call(a.Tag); err != nil {
 			return err
 		}
 		a.At = time.Now()
 		n.Say("%s %s", a.Tag, a.What)
-		n.write(func(l *Log) { l.Actions = append(l.Actions, a) })
+		n.withLog(func(l *Log) { l.Actions = append(l.Actions, a) })
 		if n.await(minute, func() bool { return n.knows(a.Tag, anyDispatcher, Received) }) {
 			n.await(minute, func() bool { return !p.alertOpen.Load() })
 		}
@@ -33,17 +33,17 @@ func (n *night) callForHelp(p *person, what string, call func(tag string) error)
 	})
 }
 
-// raise presses the emergency key of a phone whose selected group is given. A refusal is left to the judge.
+// raise presses a phone's emergency key while a group is selected. Judge reports a refusal as a lost call.
 func (n *night) raise(p *person, selected fusion.Number, what string) {
 	n.callForHelp(p, what, func(tag string) error {
 		id, look := sdk.NewID(), Look{Tag: tag, Source: byAPI, Began: time.Now()}
 		request := wire.AlertRequest{Group: selected, Text: "救命 " + tag}
-		err := n.insist(func() error { return errorOf(p.client.Raise(n.life, id, request)) })
+		err := n.retry(func() error { return errorOf(p.client.Raise(n.ctx, id, request)) })
 		if isRefusal(err) {
 			n.Say("%s is refused: %v", tag, err)
 			return nil
 		}
-		n.meanwhile(func() error { return n.watchAlert(p, id, look) })
+		n.inBackground(func() error { return n.watchAlert(p, id, look) })
 		return err
 	})
 }
@@ -61,7 +61,7 @@ func (n *night) watchAlert(p *person, id fusion.ID, look Look) (err error) {
 		})
 	})
 	look.Ended = time.Now()
-	n.add(look)
+	n.addLook(look)
 	return err
 }
 
@@ -73,7 +73,7 @@ func (n *night) helpByPhone() error {
 
 func (n *night) helpAfterLeavingGroup() error {
 	s := n.anySite()
-	p := s.who(shepherd)
+	p := s.withRole(shepherd)
 	err := n.takeOut(s.everybody, p)
 	n.raise(p, s.everybody.number, "presses the emergency key after being taken out of the selected group")
 	return err
@@ -81,10 +81,10 @@ func (n *night) helpAfterLeavingGroup() error {
 
 func (n *night) helpAfterGroupEnded() error {
 	s := n.anySite()
-	p := s.who(warden)
+	p := s.withRole(warden)
 	var made state.Group
 	request := map[string]any{"name": fmt.Sprint("临时组", n.serial), "units": []fusion.Number{p.unit}, "minutes": 1}
-	if err := n.post(s.who(dispatcher), sdk.NewID(), "/groups/temporary", request, &made); err != nil {
+	if err := n.post(s.withRole(dispatcher), sdk.NewID(), "/groups/temporary", request, &made); err != nil {
 		return err
 	}
 	err := n.administer(s, http.MethodDelete, "/groups/"+made.Number.String(), nil, nil)
@@ -95,7 +95,7 @@ func (n *night) helpAfterGroupEnded() error {
 func (n *night) helpAfterInvitationEnded() error {
 	s := n.anySite()
 	err := n.administer(s, http.MethodDelete, "/phones/invitations/"+s.invitation.String(), nil, nil)
-	n.raise(s.who(guest), s.patrol.number, "presses the emergency key after the forwarded invitation has ended")
+	n.raise(s.withRole(guest), s.patrol.number, "presses the emergency key after the forwarded invitation has ended")
 	return err
 }
 
@@ -114,7 +114,7 @@ func (n *night) helpByPageOffline() error {
 	n.callForHelp(p, what, func(string) error {
 		n.phone.busy.Lock()
 		defer n.phone.busy.Unlock()
-		defer p.network.shut()()
+		defer p.network.disconnect()()
 		if err := n.phone.holdEmergencyKey(); err != nil {
 			return err
 		}
@@ -124,7 +124,7 @@ func (n *night) helpByPageOffline() error {
 }
 
 func (n *night) helpByTelephone() error {
-	p := n.anySite().who(office)
+	p := n.anySite().withRole(office)
 	number := pick(n, []string{"110", p.place.position().String()})
 	n.callForHelp(p, "dials "+number+" on a telephone", func(string) error {
 		p.telephone.callFor(number)
@@ -134,23 +134,23 @@ func (n *night) helpByTelephone() error {
 }
 
 func (n *night) helpByRadio() error {
-	p := n.township().who(radios)
+	p := n.township().withRole(radios)
 	n.callForHelp(p, "presses a radio's red key", func(string) error { return n.radio.pressRedKey() })
 	return nil
 }
 
 func (n *night) helpByText() error {
-	n.textForHelp(n.anySite().who(villager), "救命 我家进水了", false)
+	n.textForHelp(n.anySite().withRole(villager), "救命 我家进水了", false)
 	return nil
 }
 
 func (n *night) helpWithConfirmation() error {
-	n.textForHelp(n.anySite().who(villager), "收到，后山村有3人被困，请求救援", true)
+	n.textForHelp(n.anySite().withRole(villager), "收到，后山村有3人被困，请求救援", true)
 	return nil
 }
 
 func (n *night) helpByStranger() error {
-	n.textForHelp(n.anySite().who(stranger), "救命 车被水冲走了", false)
+	n.textForHelp(n.anySite().withRole(stranger), "救命 车被水冲走了", false)
 	return nil
 }
 

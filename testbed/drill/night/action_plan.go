@@ -15,13 +15,13 @@ func (n *night) plan() error {
 		s = n.county() // no exercise can begin during a response
 	}
 	const level = 4
-	from, plan, run := s.who(dispatcher), sdk.NewID(), sdk.NewID()
+	from, plan, run := s.withRole(dispatcher), sdk.NewID(), sdk.NewID()
 	content := state.PlanContent{Name: fmt.Sprint("防汛预案", n.serial)}
 	var actions []Action
 	for _, kind := range []state.StepKind{state.MessageStep, state.TaskStep, state.CallStep} {
-		tag, people := n.newTag(), n.someOf(s)
+		tag, people := n.newTag(), n.dutyHoldersPlusOne(s)
 		if kind == state.MessageStep && s.hasPlan {
-			people = s.present(warden, office, villager) // these can be reached, so a later plan has a green step
+			people = s.present(warden, office, villager) // all reachable, so that later plans have a step that succeeds
 		}
 		step := state.Step{Level: level, Kind: kind, Title: tag + " 响应", Text: tag + " 启动响应"}
 		for _, p := range people {
@@ -32,7 +32,7 @@ func (n *night) plan() error {
 		}
 		content.Steps = append(content.Steps, step)
 		what := fmt.Sprintf("starts a plan whose step is a %s", kind)
-		actions = append(actions, Action{Tag: tag, What: what, Meant: parties(tag, from, people)})
+		actions = append(actions, Action{Tag: tag, What: what, Meant: recipients(tag, from, people)})
 	}
 	if err := n.post(from, plan, "/plans", wire.PlanRequest{Content: content}, nil); err != nil {
 		return err
@@ -42,7 +42,7 @@ func (n *night) plan() error {
 	}
 	s.hasPlan = true
 	for i, a := range actions {
-		n.sent(from, a, func(l *Look) error { return n.readStep(l, from, run, i+1) }, stepView(run, i+1))
+		n.trackAction(from, a, func(l *Look) error { return n.readStep(l, from, run, i+1) }, stepView(run, i+1))
 	}
 	return nil
 }

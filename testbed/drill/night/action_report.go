@@ -18,7 +18,7 @@ func (n *night) reportUpwards() error {
 	if s.parent == nil {
 		s = n.county()
 	}
-	from, tag := s.who(dispatcher), n.newTag()
+	from, tag := s.withRole(dispatcher), n.newTag()
 	var r state.Report
 	if err := n.post(from, sdk.NewID(), "/reports", wire.ReportDraft{Form: landslide(tag)}, &r); err != nil {
 		return err
@@ -28,17 +28,17 @@ func (n *night) reportUpwards() error {
 		return err
 	}
 	a := Action{Tag: tag, What: "signs a report for " + s.parent.name, Meant: []Party{s.parent.party()}}
-	n.sent(from, a, func(l *Look) error { return n.readReport(l, from, r.ID) }, reportView(r.Incident))
+	n.trackAction(from, a, func(l *Look) error { return n.readReport(l, from, r.ID) }, reportView(r.Incident))
 	return nil
 }
 
 func (n *night) reportFromField() error {
 	s := n.anySite()
-	from, tag, id := s.who(warden), n.newTag(), sdk.NewID()
+	from, tag, id := s.withRole(warden), n.newTag(), sdk.NewID()
 	if err := n.post(from, id, "/field-reports", wire.FieldReportRequest{Form: landslide(tag)}, nil); err != nil {
 		return err
 	}
 	a := Action{Tag: tag, What: "reports a landslide from the phone", Meant: []Party{s.party()}}
-	n.sent(from, a, func(l *Look) error { return n.readFieldReport(l, from, id) }, nil)
+	n.trackAction(from, a, func(l *Look) error { return n.readFieldReport(l, from, id) }, nil)
 	return nil
 }

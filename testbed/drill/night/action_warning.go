@@ -20,7 +20,7 @@ func (n *night) warningAt(s *place) error {
 // warningUpdated replaces a warning while it is still on its way.
 func (n *night) warningUpdated() error {
 	s := n.anySite()
-	path, err := n.endingWarning(s)
+	path, err := n.shortLivedWarning(s)
 	if err != nil {
 		return err
 	}
@@ -29,26 +29,26 @@ func (n *night) warningUpdated() error {
 
 func (n *night) warningCancelled() error {
 	s := n.anySite()
-	path, err := n.endingWarning(s)
+	path, err := n.shortLivedWarning(s)
 	if err != nil {
 		return err
 	}
-	n.Say("%s cancels that warning", s.who(dispatcher).name)
-	return n.post(s.who(dispatcher), sdk.NewID(), path+"/cancel", wire.NoticeNote{Note: "雨势减弱"}, nil)
+	n.Say("%s cancels that warning", s.withRole(dispatcher).name)
+	return n.post(s.withRole(dispatcher), sdk.NewID(), path+"/cancel", wire.NoticeNote{Note: "雨势减弱"}, nil)
 }
 
-// endingWarning issues a warning that will end at once, and returns its path.
-func (n *night) endingWarning(s *place) (path string, err error) {
+// shortLivedWarning issues a warning that will end at once, and returns its path.
+func (n *night) shortLivedWarning(s *place) (path string, err error) {
 	id, tag := sdk.NewID(), n.newTag()
 	err = n.warn(s, "/warnings", id, tag, "issues")
 	n.pause(n.seconds(0, 2))
-	n.end(tag)
+	n.markEnded(tag)
 	return "/warnings/" + id.String(), err
 }
 
-// warn warns a site's whole division, so it means the people of the sites below too.
+// warn warns a site's whole division, so the people of the sites below are recipients too.
 func (n *night) warn(s *place, path string, id fusion.ID, tag, verb string) error {
-	from := s.who(dispatcher)
+	from := s.withRole(dispatcher)
 	draft := notify.WarningDraft{
 		Hazard: "11B03", Colour: pick(n, []warning.Colour{warning.Red, warning.Orange}), Place: "全境", Issuer: "气象台",
 		Headline: tag + " 暴雨预警", Short: tag + " 暴雨，请转移", Spoken: tag + " 暴雨，请转移", Actual: true,
@@ -60,26 +60,26 @@ func (n *night) warn(s *place, path string, id fusion.ID, tag, verb string) erro
 	for _, below := range n.below(s) {
 		people = append(people, slices.DeleteFunc(below.present(), func(p *person) bool { return p.role == radios })...)
 	}
-	a := Action{Tag: tag, What: verb + " a warning for " + s.name, Meant: parties(tag, from, people)}
-	n.sent(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, noticeView(id))
+	a := Action{Tag: tag, What: verb + " a warning for " + s.name, Meant: recipients(tag, from, people)}
+	n.trackAction(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, noticeView(id))
 	return nil
 }
 
 func (n *night) callList() error {
 	s := n.anySite()
-	from, tag, id, people := s.who(dispatcher), n.newTag(), sdk.NewID(), n.someOf(s)
+	from, tag, id, people := s.withRole(dispatcher), n.newTag(), sdk.NewID(), n.dutyHoldersPlusOne(s)
 	draft := notify.CallListDraft{Title: tag + " 到岗", Text: tag + " 请立即到岗", Actual: true}
 	draft.Audience = state.Audience{NamedOnly: true, Units: unitsOf(people)}
 	if err := n.post(from, id, "/call-lists", draft, nil); err != nil {
 		return err
 	}
-	a := Action{Tag: tag, What: "starts a call list", Meant: parties(tag, from, people)}
-	n.sent(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, callListView(id))
+	a := Action{Tag: tag, What: "starts a call list", Meant: recipients(tag, from, people)}
+	n.trackAction(from, a, func(l *Look) error { return n.readNotice(l, from, id) }, callListView(id))
 	return nil
 }
 
-// someOf returns those with a duty, among them the head and the deputy, and one more person.
-func (n *night) someOf(s *place) []*person {
+// dutyHoldersPlusOne returns the people with a duty, among them the head and the deputy, and one random other.
+func (n *night) dutyHoldersPlusOne(s *place) []*person {
 	other := pick(n, s.present(driver, sleeper, villager, farmer, fisher))
 	return append(s.present(warden, office, head, deputy), other)
 }

@@ -41,16 +41,16 @@ func (n *night) openPages() error {
 		}
 	}
 	if err == nil {
-		n.Say("the console and the phone page of %s are open in Chromium", n.stage().name)
+		n.Say("the console and the phone page of %s are open in Chromium", n.browserSite().name)
 	}
 	return err
 }
 
-// start opens a browser whose connections to the person's site lead through the person's gate.
+// start opens a browser whose connections to the site go through the person's simulated network.
 func (b *browser) start(c peer.ChromiumConfig) (err error) {
 	var rules []string
-	for _, node := range b.person.place.founders {
-		relay, err := b.person.network.relay(b.night.life, node.HTTP)
+	for _, node := range b.person.place.initialNodes {
+		relay, err := b.person.network.relay(b.night.ctx, node.HTTP)
 		if err != nil {
 			return err
 		}
@@ -58,8 +58,8 @@ func (b *browser) start(c peer.ChromiumConfig) (err error) {
 	}
 	c.Dir, c.Resolve = filepath.Join(b.night.Dir, b.person.user()), strings.Join(rules, ",")
 	c.Script, c.Deaf, c.Microphone = browserScript, true, speech.Sound{Rate: 48000, Samples: make([]float64, 48000)}
-	// It must outlive a failure, to show what was on its screen.
-	b.Chromium, err = peer.StartChromium(context.WithoutCancel(b.night.life), c)
+	// The browser must outlive a failure, so that close can take a screenshot.
+	b.Chromium, err = peer.StartChromium(context.WithoutCancel(b.night.ctx), c)
 	return err
 }
 
@@ -78,7 +78,7 @@ func (b *browser) reload() error {
 	defer b.busy.Unlock()
 	b.loading.Lock()
 	defer b.loading.Unlock()
-	ctx, cancel := context.WithTimeout(b.night.life, setUpLimit)
+	ctx, cancel := context.WithTimeout(b.night.ctx, setUpLimit)
 	defer cancel()
 	if err := b.Open(ctx, b.url); err != nil {
 		return err
@@ -90,14 +90,14 @@ func (b *browser) reload() error {
 func call[T any](b *browser, function string, args ...any) (T, error) {
 	b.loading.RLock()
 	defer b.loading.RUnlock()
-	ctx, cancel := context.WithTimeout(b.night.life, minute)
+	ctx, cancel := context.WithTimeout(b.night.ctx, minute)
 	defer cancel()
 	list, _ := json.Marshal(append([]any{}, args...)) // they are strings and numbers
 	return peer.Eval[T](ctx, b.Page, fmt.Sprintf("window.night.%s(...%s)", function, list))
 }
 
-// is calls a function that answers a question. An error counts as no.
-func (b *browser) is(function string, args ...any) bool {
+// callBool runs a function of browser.js that returns a boolean. An error counts as false.
+func (b *browser) callBool(function string, args ...any) bool {
 	yes, err := call[bool](b, function, args...)
 	return yes && err == nil
 }

@@ -57,22 +57,22 @@ func (r role) duty() string {
 
 // person is somebody in a site's address book.
 type person struct {
-	name    string
-	role    role
-	place   *place
-	unit    fusion.Number
-	mobile  string
-	account peer.Account
-	deleted bool
-	meantBy []string // tags
+	name          string
+	role          role
+	place         *place
+	unit          fusion.Number
+	mobile        string
+	account       peer.Account
+	deleted       bool
+	addressedTags []string // of the actions that were sent to the person
 
-	client    *sdk.Client // of a console or a phone page
-	network   gate        // of the client
+	client    *sdk.Client   // of a console or a phone page
+	network   deviceNetwork // of the client
 	telephone *telephone
 	enrolment wire.PhoneReply // of a guest's phone
 
 	calling   sync.Mutex             // held during a call for help
-	call      atomic.Pointer[string] // its tag
+	callTag   atomic.Pointer[string] // of that call
 	alertOpen atomic.Bool            // a dispatcher is dealing with it
 }
 
@@ -82,26 +82,26 @@ func (p *person) user() string { return "p" + p.unit.String() }
 
 // group is a talk group as the script has left it.
 type group struct {
-	number  fusion.Number
-	name    string
-	members []*person
-	sent    []string // tags
+	number   fusion.Number
+	name     string
+	members  []*person
+	sentTags []string // of the actions that were sent to the group
 }
 
 // place is a site with its people.
 type place struct {
-	number     fusion.Site
-	name, code string
-	parent     *place
-	earlier    bool // it runs the last release, so its people only receive
-	hasPlan    bool
-	invitation fusion.ID // of the team that the guest has joined
-	people     []*person
-	everybody  *group
-	patrol     *group // its members can all be reached, so that there is something green to check
+	number         fusion.Site
+	name, code     string
+	parent         *place
+	runsOldRelease bool // its people only receive
+	hasPlan        bool
+	invitation     fusion.ID // of the team that the guest has joined
+	people         []*person
+	everybody      *group
+	patrol         *group // its members can all be reached, so that there is a complete delivery to check
 
 	site         *site.Site
-	founders     []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
+	initialNodes []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
 	node         *site.Node                // the one that the devices use; it never dies
 	callback     atomic.Pointer[site.Node] // the one that takes replies by SMS
 	cuts, shapes holds                     // of the link to its parent
@@ -111,7 +111,7 @@ type place struct {
 
 func (s *place) party() Party { return Party{s.name, s.name} }
 
-func (s *place) who(r role) *person {
+func (s *place) withRole(r role) *person {
 	return s.people[slices.IndexFunc(s.people, func(p *person) bool { return p.role == r })]
 }
 
@@ -139,12 +139,12 @@ func (n *night) city() *place     { return n.places[0] }
 func (n *night) county() *place   { return n.places[1] }
 func (n *night) township() *place { return n.places[2] }
 
-// stage is the site whose pages are open in Chromium.
-func (n *night) stage() *place { return n.places[n.Seed%3] }
+// browserSite is the site whose pages are open in Chromium.
+func (n *night) browserSite() *place { return n.places[n.Seed%3] }
 
-// acting returns the sites that run the program under test.
-func (n *night) acting() []*place {
-	return slices.DeleteFunc(slices.Clone(n.places), func(s *place) bool { return s.earlier })
+// sendingSites returns the sites that run the program under test.
+func (n *night) sendingSites() []*place {
+	return slices.DeleteFunc(slices.Clone(n.places), func(s *place) bool { return s.runsOldRelease })
 }
 
 // castPeople makes the sites, people and groups. No name is part of another one, so pages can be searched for them.
@@ -153,13 +153,13 @@ func (n *night) castPeople() {
 	county := &place{number: 2, name: "松阳县", code: "331124", parent: city}
 	n.places = []*place{city, county,
 		{number: 3, name: "古市镇", code: "331124101", parent: county},
-		{number: 4, name: "象溪镇", code: "331124102", parent: county, earlier: n.From != ""},
+		{number: 4, name: "象溪镇", code: "331124102", parent: county, runsOldRelease: n.From != ""},
 	}
 	n.shared = &group{number: fusion.NewNumber(county.number, 20), name: "联动组"}
 	for _, s := range n.places {
 		roles := []role{dispatcher, clerk, warden, driver, shepherd, student, sleeper, office, head, keeper, deputy,
 			villager, farmer, fisher, stranger, owner, guest}
-		if s == n.stage() {
+		if s == n.browserSite() {
 			roles = append(roles, volunteer)
 		}
 		if s == n.township() {
@@ -172,7 +172,7 @@ func (n *night) castPeople() {
 			}
 			s.people, n.people = append(s.people, p), append(n.people, p)
 		}
-		s.who(owner).mobile = s.who(villager).mobile
+		s.withRole(owner).mobile = s.withRole(villager).mobile
 		s.everybody = &group{number: fusion.NewNumber(s.number, 11), name: "防汛组", members: s.present()}
 		s.patrol = &group{number: fusion.NewNumber(s.number, 12), name: "巡查组"}
 		s.patrol.members = s.present(clerk, warden, driver, student, volunteer, guest)

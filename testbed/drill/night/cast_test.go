@@ -37,7 +37,7 @@ func TestASeedGivesOneScriptWithEveryKindOfStep(t *testing.T) {
 		return all
 	}
 	scriptOf := func(seed uint64) []uintptr {
-		return kinds((&night{Config: Config{Actions: 100}, chance: rand.New(rand.NewPCG(seed, 0))}).script())
+		return kinds((&night{Config: Config{Actions: 100}, rand: rand.New(rand.NewPCG(seed, 0))}).script())
 	}
 	first := scriptOf(1)
 	if !slices.Equal(first, scriptOf(1)) || slices.Equal(first, scriptOf(2)) {

@@ -39,29 +39,30 @@ func (n *night) addSummary(l *Look, s summary) {
 	}
 }
 
-// readSummary reports whether the server has a summary.
-func (n *night) readSummary(l *Look, as *person, id fusion.ID) (there bool, err error) {
+// readSummary adds an action's summary to a look, and reports whether the server has one.
+func (n *night) readSummary(l *Look, viewer *person, id fusion.ID) (found bool, err error) {
 	var s summary
-	if err = n.get(as, "/deliveries/"+id.String(), &s); isNotFound(err) {
+	if err = n.get(viewer, "/deliveries/"+id.String(), &s); isNotFound(err) {
 		return false, nil
 	}
 	n.addSummary(l, s)
 	return err == nil, err
 }
 
-// readMessage takes the names from the summary. Without one, a receipt or a carriage that isn't green is a name.
-func (n *night) readMessage(l *Look, as *person, id fusion.ID) error {
-	summarised, err := n.readSummary(l, as, id)
+// readMessage reads the claims about a message. The unreached come from the summary. If the server has none,
+// they are the people without a delivery receipt and the sites at which the message hasn't arrived.
+func (n *night) readMessage(l *Look, viewer *person, id fusion.ID) error {
+	summarised, err := n.readSummary(l, viewer, id)
 	if err != nil {
 		return err
 	}
 	var receipts list[state.Receipt]
-	if err := n.get(as, "/messages/"+id.String()+"/receipts", &receipts); err != nil {
+	if err := n.get(viewer, "/messages/"+id.String()+"/receipts", &receipts); err != nil {
 		return err
 	}
 	for _, r := range receipts.Items {
 		switch p := n.personOf(r.Recipient); {
-		case p == nil || p.role == dispatcher: // a dispatcher's page reads along
+		case p == nil || p.role == dispatcher: // a dispatcher sees messages without being a recipient
 		case r.State == state.Signed:
 			l.claim(Confirmed, p.name, "signed")
 		case r.State >= state.Delivered:
@@ -71,7 +72,7 @@ func (n *night) readMessage(l *Look, as *person, id fusion.ID) error {
 		}
 	}
 	var carriages list[wire.CarriageInfo]
-	err = n.get(as, "/messages/"+id.String()+"/carriage", &carriages)
+	err = n.get(viewer, "/messages/"+id.String()+"/carriage", &carriages)
 	for _, c := range carriages.Items {
 		if name := n.placeOf(c.Site).name; c.State == state.Arrived {
 			l.claim(Received, name, "arrived")
@@ -83,9 +84,9 @@ func (n *night) readMessage(l *Look, as *person, id fusion.ID) error {
 }
 
 // readOrder reads an order's list, which names all who haven't confirmed.
-func (n *night) readOrder(l *Look, as *person, id fusion.ID) error {
+func (n *night) readOrder(l *Look, viewer *person, id fusion.ID) error {
 	var orders list[state.RollCall]
-	if err := n.get(as, "/roll-calls?limit=100", &orders); err != nil {
+	if err := n.get(viewer, "/roll-calls?limit=100", &orders); err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(orders.Items, func(r state.RollCall) bool { return r.ID == id }); i >= 0 {
@@ -101,18 +102,18 @@ func (n *night) readOrder(l *Look, as *person, id fusion.ID) error {
 			}
 		}
 	}
-	return errorOf(n.readSummary(l, as, id))
+	return errorOf(n.readSummary(l, viewer, id))
 }
 
 // readNotice reads the evidence of a warning or a call list. Its list names all who weren't reached.
-func (n *night) readNotice(l *Look, as *person, id fusion.ID) error {
+func (n *night) readNotice(l *Look, viewer *person, id fusion.ID) error {
 	var notice struct {
 		Tally    state.Tally
 		Sites    []state.SiteTally
 		Unlisted []state.SiteTally
 		Silent   []struct{ Site fusion.Site }
 	}
-	if err := n.get(as, "/notices/"+id.String(), &notice); err != nil {
+	if err := n.get(viewer, "/notices/"+id.String(), &notice); err != nil {
 		return err
 	}
 	l.claimCount(Received, notice.Tally.Delivered, "delivered")
@@ -123,21 +124,21 @@ func (n *night) readNotice(l *Look, as *person, id fusion.ID) error {
 		}
 	}
 	for _, s := range notice.Silent {
-		n.nameWithThoseBelow(l, n.placeOf(s.Site))
+		n.markSubtreeUnreached(l, n.placeOf(s.Site))
 	}
 	for _, s := range notice.Unlisted {
 		l.Named = append(l.Named, n.placeOf(s.Site).name)
 	}
 	var recipients list[state.Recipient]
-	err := n.get(as, "/notices/"+id.String()+"/recipients?limit=200", &recipients)
+	err := n.get(viewer, "/notices/"+id.String()+"/recipients?limit=200", &recipients)
 	for _, r := range recipients.Items {
 		addRecipient(l, r)
 	}
 	return err
 }
 
-// nameWithThoseBelow notes a site that lacks a warning. The sites below it can only get the warning through it.
-func (n *night) nameWithThoseBelow(l *Look, s *place) {
+// markSubtreeUnreached notes a site that lacks a warning, and the sites below, which get it only through it.
+func (n *night) markSubtreeUnreached(l *Look, s *place) {
 	for _, below := range n.below(s) {
 		l.Named = append(l.Named, below.name)
 	}
@@ -157,28 +158,29 @@ func addRecipient(l *Look, r state.Recipient) {
 	}
 }
 
-// readReport reads a report to the site above. Without a summary, its state names that site until it has arrived.
-func (n *night) readReport(l *Look, as *person, id fusion.ID) error {
-	summarised, err := n.readSummary(l, as, id)
+// readReport reads the claims about a report to the site above. If the server has no summary, that site
+// counts as shown unreached until the report has arrived.
+func (n *night) readReport(l *Look, viewer *person, id fusion.ID) error {
+	summarised, err := n.readSummary(l, viewer, id)
 	if err != nil {
 		return err
 	}
 	var r state.Report
-	if err := n.get(as, "/reports/"+id.String(), &r); err != nil {
+	if err := n.get(viewer, "/reports/"+id.String(), &r); err != nil {
 		return err
 	}
-	if above := as.place.parent.name; !addReport(l, r, above) && !summarised {
+	if above := viewer.place.parent.name; !addReport(l, r, above) && !summarised {
 		l.Named = append(l.Named, above)
 	}
 	return nil
 }
 
-func (n *night) readFieldReport(l *Look, as *person, id fusion.ID) error {
+func (n *night) readFieldReport(l *Look, viewer *person, id fusion.ID) error {
 	var reports list[state.Report]
-	err := n.get(as, "/field-reports", &reports)
+	err := n.get(viewer, "/field-reports", &reports)
 	for _, r := range reports.Items {
 		if r.ID == id {
-			addReport(l, r, as.place.name)
+			addReport(l, r, viewer.place.name)
 		}
 	}
 	return err
@@ -195,16 +197,16 @@ func addReport(l *Look, r state.Report, to string) (arrived bool) {
 }
 
 // readStep reads a plan's step. Without a summary, its state is all that the sender has.
-func (n *night) readStep(l *Look, as *person, run fusion.ID, number int) error {
+func (n *night) readStep(l *Look, viewer *person, run fusion.ID, number int) error {
 	var info wire.RunInfo
-	if err := n.get(as, "/plan-runs/"+run.String(), &info); err != nil {
+	if err := n.get(viewer, "/plan-runs/"+run.String(), &info); err != nil {
 		return err
 	}
 	if len(info.Steps) < number {
 		return fmt.Errorf("the run has only %d steps", len(info.Steps))
 	}
 	var summaries list[summary]
-	if err := n.get(as, "/plan-runs/"+run.String()+"/deliveries", &summaries); err != nil && !isNotFound(err) {
+	if err := n.get(viewer, "/plan-runs/"+run.String()+"/deliveries", &summaries); err != nil && !isNotFound(err) {
 		return err
 	}
 	if i := slices.IndexFunc(summaries.Items, func(s summary) bool { return s.Step == number }); i >= 0 {
@@ -216,7 +218,7 @@ func (n *night) readStep(l *Look, as *person, run fusion.ID, number int) error {
 	switch {
 	case step.State != state.StepDone:
 	case step.Step.Kind == state.CallStep && len(step.Result.Objects) > 0:
-		return n.readNotice(l, as, step.Result.Objects[0])
+		return n.readNotice(l, viewer, step.Result.Objects[0])
 	default:
 		l.claimAll(Received, "done")
 	}

@@ -16,13 +16,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// elsewhere is a division that no warning of the night concerns.
-const elsewhere = "330102000000"
+// unwarnedDivision is a division that no warning of the night concerns.
+const unwarnedDivision = "330102000000"
 
 // administer sends a request as a site's administrator.
 func (n *night) administer(s *place, method, path string, body, answer any) error {
 	id := sdk.NewID()
-	return n.insist(func() error { return s.node.Admin().CallAs(n.life, id, method, path, body, answer) })
+	return n.retry(func() error { return s.node.Admin().CallAs(n.ctx, id, method, path, body, answer) })
 }
 
 // atEachSite does something at all sites at once.
@@ -41,7 +41,7 @@ func (n *night) atEachSite(f func(*place) error) error {
 
 // enterPeople fills the address books and the groups.
 func (n *night) enterPeople() error {
-	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	ctx, cancel := context.WithTimeout(n.ctx, setUpLimit)
 	defer cancel()
 	n.Say("the sites are linked")
 	if err := errors.Join(n.atEachSite(n.enterSite), n.putGroup(n.county(), n.shared)); err != nil {
@@ -60,12 +60,12 @@ func (n *night) enterPeople() error {
 }
 
 func (n *night) enterSite(s *place) error {
-	// The units that a new site has are nobody's, so warnings must leave them out.
-	units, err := peer.List[state.Unit](n.life, s.node.Admin(), "/units")
+	// A new site's default units belong to no person of the drill, so warnings must leave them out.
+	units, err := peer.List[state.Unit](n.ctx, s.node.Admin(), "/units")
 	for _, u := range units {
-		err = errors.Join(err, n.putContact(s, state.Contact{Unit: u.Number, Division: elsewhere}))
+		err = errors.Join(err, n.putContact(s, state.Contact{Unit: u.Number, Division: unwarnedDivision}))
 	}
-	people := append(s.present(), s.who(dispatcher))
+	people := append(s.present(), s.withRole(dispatcher))
 	for _, p := range people {
 		if p.role != guest {
 			err = errors.Join(err, n.enterPerson(p))
@@ -85,12 +85,12 @@ func (n *night) enrolGuest(s *place) error {
 	if err := n.administer(s, http.MethodPost, "/phones/invitations", request, &invitation); err != nil {
 		return err
 	}
-	p, id := s.who(guest), sdk.NewID()
+	p, id := s.withRole(guest), sdk.NewID()
 	if err := p.makeClient(); err != nil {
 		return err
 	}
-	err := n.insist(func() (err error) {
-		p.enrolment, err = p.client.EnrolPhone(n.life, id, wire.PhoneRequest{Code: invitation.Code, Name: p.name})
+	err := n.retry(func() (err error) {
+		p.enrolment, err = p.client.EnrolPhone(n.ctx, id, wire.PhoneRequest{Code: invitation.Code, Name: p.name})
 		return err
 	})
 	s.invitation, p.unit = invitation.ID, p.enrolment.Unit
@@ -99,7 +99,7 @@ func (n *night) enrolGuest(s *place) error {
 
 func (n *night) enterPerson(p *person) (err error) {
 	if p.role.hasExtension() {
-		p.account, err = federation.AddPhone(n.life, p.place.node.Admin(), p.name, p.unit)
+		p.account, err = federation.AddPhone(n.ctx, p.place.node.Admin(), p.name, p.unit)
 		return err
 	}
 	unit := state.Unit{Number: p.unit, Name: p.name, Kind: state.PersonUnit}
@@ -127,9 +127,9 @@ func (p *person) contact() state.Contact {
 	}
 	switch p.role {
 	case head:
-		c.Deputy = p.place.who(deputy).unit
+		c.Deputy = p.place.withRole(deputy).unit
 	case dispatcher, radios:
-		c.Division = elsewhere
+		c.Division = unwarnedDivision
 	}
 	return c
 }

@@ -11,7 +11,7 @@ import (
 
 // after does something later. The night lasts until it is done.
 func (n *night) after(d time.Duration, f func() error) {
-	n.meanwhile(func() error {
+	n.inBackground(func() error {
 		if !n.pause(d) {
 			return nil
 		}
@@ -19,8 +19,8 @@ func (n *night) after(d time.Duration, f func() error) {
 	})
 }
 
-// lasts ends an event later.
-func (n *night) lasts(d time.Duration, end func()) {
+// endAfter ends an event later.
+func (n *night) endAfter(d time.Duration, end func()) {
 	n.after(d, func() error {
 		end()
 		return nil
@@ -39,7 +39,7 @@ func (n *night) takeOut(g *group, p *person) error {
 	}
 	n.Say("%s is taken out of %s", p.name, n.describe(g))
 	g.remove(p)
-	n.withdraw(p.name, g.sent)
+	n.withdraw(p.name, g.sentTags)
 	return n.administer(p.place, http.MethodDelete, memberPath(g, p), nil, nil)
 }
 
@@ -49,7 +49,7 @@ func (g *group) remove(p *person) {
 
 func (n *night) deletePerson() error {
 	s := n.anySite()
-	p := pick(n, []*person{s.who(student), s.who(fisher)})
+	p := pick(n, []*person{s.withRole(student), s.withRole(fisher)})
 	if p.deleted {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (n *night) deletePerson() error {
 	p.deleted = true
 	s.everybody.remove(p)
 	s.patrol.remove(p)
-	n.withdraw(p.name, p.meantBy)
+	n.withdraw(p.name, p.addressedTags)
 	if p.role.hasPhone() {
 		if err := n.administer(s, http.MethodDelete, "/users/"+p.user(), nil, nil); err != nil {
 			return err
@@ -66,9 +66,9 @@ func (n *night) deletePerson() error {
 	return n.administer(s, http.MethodDelete, "/units/"+p.unit.String(), nil, nil)
 }
 
-// exerciseSite starts no plans.
+// exerciseSite returns the site that holds exercises. It starts no plans, since they would block an exercise.
 func (n *night) exerciseSite() *place {
-	if n.stage() == n.city() {
+	if n.browserSite() == n.city() {
 		return n.township()
 	}
 	return n.city()
@@ -76,7 +76,7 @@ func (n *night) exerciseSite() *place {
 
 // exercise holds an exercise in which no gateway takes part. Warnings and calls for help stay real.
 func (n *night) exercise() error {
-	p, id := n.exerciseSite().who(dispatcher), sdk.NewID()
+	p, id := n.exerciseSite().withRole(dispatcher), sdk.NewID()
 	n.Say("%s begins an exercise", p.name)
 	err := n.post(p, id, "/exercises", wire.ExerciseRequest{Name: "防汛演练"}, nil)
 	n.after(n.seconds(3, 8), func() error { return n.post(p, sdk.NewID(), "/exercises/"+id.String()+"/end", nil, nil) })
@@ -86,13 +86,13 @@ func (n *night) exercise() error {
 // endShift leaves the position empty for a moment, as between two shifts.
 func (n *night) endShift() error {
 	s := n.anySite()
-	p := s.who(dispatcher)
+	p := s.withRole(dispatcher)
 	n.Say("%s leaves the position", p.name)
-	act := func(deed string) {
-		path := "/positions/" + s.position().String() + "/" + deed
-		n.check(n.post(p, sdk.NewID(), path, map[string]string{"note": "交接班"}, nil))
+	act := func(action string) {
+		path := "/positions/" + s.position().String() + "/" + action
+		n.failOn(n.post(p, sdk.NewID(), path, map[string]string{"note": "交接班"}, nil))
 	}
-	n.lasts(n.seconds(1, 4), s.shiftChanges.take(func() { act("leave") }, func() { act("take") }))
+	n.endAfter(n.seconds(1, 4), s.shiftChanges.acquire(func() { act("leave") }, func() { act("take") }))
 	return nil
 }
 

@@ -24,7 +24,7 @@ func (n *night) killNode() error {
 	end := n.outage(what, s)
 	n.after(outageLag+10*time.Second, func() error {
 		end()
-		return node.Up(n.life)
+		return node.Up(n.ctx)
 	})
 	return nil
 }
@@ -33,11 +33,11 @@ func (n *night) killNode() error {
 func (n *night) addNode() error {
 	s := n.city()
 	n.Say("%s gets a second node", s.name)
-	if err := s.site.Grow(n.life, 1); err != nil {
+	if err := s.site.Grow(n.ctx, 1); err != nil {
 		return err
 	}
 	s.callback.Store(s.site.Nodes[1])
-	n.textForHelp(s.who(villager), "救命 桥塌了", false)
+	n.textForHelp(s.withRole(villager), "救命 桥塌了", false)
 	return nil
 }
 
@@ -65,7 +65,7 @@ func (n *night) setClock() error {
 	if err := s.node.Jump(by); err != nil {
 		return err
 	}
-	return s.node.LogIn(n.life) // the administrator's session may have run out
+	return s.node.LogIn(n.ctx) // the administrator's session may have run out
 }
 
 // hasDisk reports whether the township has a file system of its own, which only root can make.
@@ -84,13 +84,13 @@ func (n *night) fillDisk() error {
 	}
 	noticed := n.await(minute, func() bool {
 		var status wire.Status
-		return n.get(s.who(dispatcher), "/status", &status) == nil && slices.Contains(status.Degraded, "disk_reserve")
+		return n.get(s.withRole(dispatcher), "/status", &status) == nil && slices.Contains(status.Degraded, "disk_reserve")
 	})
 	if !noticed {
 		return fmt.Errorf("%s doesn't notice that its disk is full", s.name)
 	}
 	n.after(n.seconds(4, 10), s.node.Feed) // until then the server asks other requests to wait
-	n.raise(s.who(warden), s.everybody.number, "presses the emergency key while the disk is full")
-	n.textForHelp(s.who(villager), "救命 山洪下来了", false)
-	return errors.Join(n.writeToGroup(s.who(dispatcher), n.shared, fusion.Flash), n.orderAt(s), n.warningAt(s))
+	n.raise(s.withRole(warden), s.everybody.number, "presses the emergency key while the disk is full")
+	n.textForHelp(s.withRole(villager), "救命 山洪下来了", false)
+	return errors.Join(n.writeToGroup(s.withRole(dispatcher), n.shared, fusion.Flash), n.orderAt(s), n.warningAt(s))
 }

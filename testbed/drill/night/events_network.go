@@ -11,21 +11,21 @@ import (
 
 // loseNetwork takes a phone's network away, for a while or for the rest of the night.
 func (n *night) loseNetwork() error {
-	p := n.anySite().who(driver)
+	p := n.anySite().withRole(driver)
 	n.Say("%s loses the network", p.name)
-	if back := p.network.shut(); n.chance.IntN(4) > 0 {
-		n.lasts(n.seconds(3, 12), back)
+	if reconnect := p.network.disconnect(); n.rand.IntN(4) > 0 {
+		n.endAfter(n.seconds(3, 12), reconnect)
 	}
 	return nil
 }
 
 func (n *night) pageLosesNetwork() error {
 	away := n.seconds(2, 5)
-	n.meanwhile(func() error {
+	n.inBackground(func() error {
 		n.phone.busy.Lock()
 		defer n.phone.busy.Unlock()
 		n.Say("the real phone page loses the network")
-		defer n.phone.person.network.shut()()
+		defer n.phone.person.network.disconnect()()
 		n.pause(away)
 		return nil
 	})
@@ -34,18 +34,18 @@ func (n *night) pageLosesNetwork() error {
 
 func (n *night) reloadPages() error {
 	n.Say("the real pages are reloaded")
-	n.meanwhile(n.console.reload)
-	n.meanwhile(n.phone.reload)
+	n.inBackground(n.console.reload)
+	n.inBackground(n.phone.reload)
 	return nil
 }
 
 // openSecondPage has a clerk open the console twice, and close one of them again.
 func (n *night) openSecondPage() error {
-	p, open := n.anySite().who(clerk), n.seconds(2, 8)
+	p, duration := n.anySite().withRole(clerk), n.seconds(2, 8)
 	n.Say("%s opens a second page", p.name)
 	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: sdk.Handler{Event: (&reader{night: n, person: p}).take}})
-	n.meanwhile(func() error {
-		ctx, cancel := context.WithTimeout(n.life, open)
+	n.inBackground(func() error {
+		ctx, cancel := context.WithTimeout(n.ctx, duration)
 		defer cancel()
 		if err := page.Run(ctx); ctx.Err() == nil {
 			return fmt.Errorf("the second page of %s has lost the site: %w", p.name, err)
@@ -56,14 +56,14 @@ func (n *night) openSecondPage() error {
 }
 
 func (n *night) cutLink() error {
-	n.lasts(n.seconds(3, 10), n.cut(pick(n, n.places[1:])))
+	n.endAfter(n.seconds(3, 10), n.cut(pick(n, n.places[1:])))
 	return nil
 }
 
 // cutLinkForGood cuts a link some time later, so that a part of the night has all links.
 func (n *night) cutLinkForGood() error {
 	s := pick(n, n.places[1:])
-	n.lasts(n.seconds(0, 10), func() { n.cut(s) })
+	n.endAfter(n.seconds(0, 10), func() { n.cut(s) })
 	return nil
 }
 
@@ -71,7 +71,7 @@ func (n *night) cutLinkForGood() error {
 func (n *night) cut(s *place) (heal func()) {
 	link, what := n.sites.Links[s.name], fmt.Sprintf("the link between %s and %s is cut", s.name, s.parent.name)
 	n.Say("%s", what)
-	return s.cuts.take(func() {
+	return s.cuts.acquire(func() {
 		link.Cut()
 		s.endOutage = n.outage(what, s, s.parent)
 	}, func() {
@@ -88,7 +88,7 @@ func (n *night) changeAddress() error {
 	return nil
 }
 
-// thinLink leaves a link as much as a satellite telephone carries.
+// thinLink slows a link down to the rate of a satellite telephone.
 func (n *night) thinLink() error {
 	s := pick(n, n.places[1:])
 	thin := link.Shape{Rate: 32_000, Delay: 300 * time.Millisecond}
@@ -99,16 +99,16 @@ func (n *night) thinLink() error {
 // oneWayLink lets a site hear its neighbour, but not be heard.
 func (n *night) oneWayLink() error {
 	s := pick(n, n.places[1:])
-	ways := []link.Shape{{}, {MTU: 1}} // no datagram is that small
-	first := n.chance.IntN(2)
-	n.reshape(s, n.seconds(3, 15), "one-way", ways[first], ways[1-first])
+	shapes := []link.Shape{{}, {MTU: 1}} // no datagram is that small
+	first := n.rand.IntN(2)
+	n.reshape(s, n.seconds(3, 15), "one-way", shapes[first], shapes[1-first])
 	return nil
 }
 
 // reshape changes the link between a site and its parent for a while, unless it is changed already.
 func (n *night) reshape(s *place, d time.Duration, how string, up, down link.Shape) {
 	l := n.sites.Links[s.name]
-	n.lasts(d, s.shapes.take(func() {
+	n.endAfter(d, s.shapes.acquire(func() {
 		n.Say("the link between %s and %s is %s", s.name, s.parent.name, how)
 		l.Reshape(up, down)
 	}, func() { l.Reshape(link.Shape{}, link.Shape{}) }))

@@ -22,6 +22,6 @@ func (n *night) operatorIsSilent() error {
 func (n *night) misbehave(fault *atomic.Int32, how string) error {
 	n.Say("the operator %s", how)
 	fault.Add(1)
-	n.lasts(n.seconds(2, 6), func() { fault.Add(-1) })
+	n.endAfter(n.seconds(2, 6), func() { fault.Add(-1) })
 	return nil
 }

@@ -8,52 +8,52 @@ import (
 	"sync"
 )
 
-// holds counts the reasons for a state, so that events may overlap.
+// holds is a reference count on a state, such as a cut link, so that the events that cause it may overlap.
 type holds struct {
-	mu sync.Mutex
-	n  int
+	mu    sync.Mutex
+	count int
 }
 
-// take calls begin for the first reason. The returned function calls end after the last one.
-func (h *holds) take(begin, end func()) (release func()) {
+// acquire calls begin for the first holder. The returned function calls end when the last one releases.
+func (h *holds) acquire(begin, end func()) (release func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.n++; h.n == 1 {
+	if h.count++; h.count == 1 {
 		begin()
 	}
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		if h.n--; h.n == 0 {
+		if h.count--; h.count == 0 {
 			end()
 		}
 	}
 }
 
-// gate is the network of one device. While it is shut, the device has no connection and gets none.
-type gate struct {
+// deviceNetwork is the network of one device. While it is held, the device has no connection and gets none.
+type deviceNetwork struct {
 	holds
 	open []net.Conn
 }
 
 var errNoNetwork = errors.New("the device has no network")
 
-func (g *gate) dial(ctx context.Context, network, address string) (net.Conn, error) {
+func (g *deviceNetwork) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.n > 0 {
+	if g.count > 0 {
 		return nil, errors.Join(errNoNetwork, conn.Close())
 	}
 	g.open = append(g.open, conn)
 	return conn, nil
 }
 
-func (g *gate) shut() (reopen func()) {
-	return g.take(func() {
+func (g *deviceNetwork) disconnect() (reopen func()) {
+	return g.acquire(func() {
 		for _, conn := range g.open {
 			_ = conn.Close() // most are closed already
 		}
@@ -61,31 +61,31 @@ func (g *gate) shut() (reopen func()) {
 	}, func() {})
 }
 
-// relay returns an address on loopback that leads through the gate to a server, until ctx ends.
-func (g *gate) relay(ctx context.Context, server string) (string, error) {
+// relay returns an address on loopback that leads through this network to a server, until ctx ends.
+func (g *deviceNetwork) relay(ctx context.Context, server string) (string, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", err
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() })
 	go func() {
-		for near, err := l.Accept(); err == nil; near, err = l.Accept() {
-			go g.splice(ctx, near, server)
+		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			go g.splice(ctx, client, server)
 		}
 	}()
 	return l.Addr().String(), nil
 }
 
-// splice copies both ways until either side closes. The browser notices errors by that.
-func (g *gate) splice(ctx context.Context, near net.Conn, server string) {
-	defer func() { _ = near.Close() }()
-	far, err := g.dial(ctx, "tcp", server)
+// splice copies both ways until either side closes. The browser sees any error as a closed connection.
+func (g *deviceNetwork) splice(ctx context.Context, client net.Conn, server string) {
+	defer func() { _ = client.Close() }()
+	upstream, err := g.dial(ctx, "tcp", server)
 	if err != nil {
 		return
 	}
 	go func() {
-		_, _ = io.Copy(far, near)
-		_ = far.Close()
+		_, _ = io.Copy(upstream, client)
+		_ = upstream.Close()
 	}()
-	_, _ = io.Copy(near, far)
+	_, _ = io.Copy(client, upstream)
 }

@@ -18,9 +18,9 @@ const (
 
 // The kinds of findings.
 const (
-	HelpLost   = "help_lost"
-	FalseGreen = "false_green"
-	SilentMiss = "silent_miss"
+	HelpLost   = "help_lost"   // no dispatcher was shown a call for help
+	FalseGreen = "false_green" // the server claimed a success that no witness saw
+	SilentMiss = "silent_miss" // a party wasn't reached, and the sender wasn't told
 )
 
 // Finding is a difference between a claim and a witness.
@@ -42,7 +42,7 @@ type Verdict struct {
 	Actions  int
 	Calls    int            // calls for help
 	Claims   map[string]int // green claims, by their source
-	Misses   map[string]int // unreached parties that were looked for among the names, by the source
+	Misses   map[string]int // unreached parties that a look had to show, by the source
 	Lights   int            // readings of 正常
 }
 
@@ -61,17 +61,17 @@ func Judge(l Log) Verdict {
 	j.Verdict = Verdict{Actions: len(l.Actions), Claims: map[string]int{}, Misses: map[string]int{}}
 	for _, a := range l.Actions {
 		if a.IsHelp {
-			j.help(a)
+			j.checkHelp(a)
 		}
 		for _, look := range l.Looks {
 			if look.Tag == a.Tag {
-				j.claims(a, look)
-				j.misses(a, look)
+				j.checkClaims(a, look)
+				j.checkMisses(a, look)
 			}
 		}
 	}
 	for _, light := range l.Lights {
-		j.light(light, l.Outages)
+		j.checkLight(light, l.Outages)
 	}
 	return j.Verdict
 }
@@ -82,8 +82,8 @@ type judge struct {
 	done map[[5]string]bool
 }
 
-// first reports whether a key is new.
-func (j *judge) first(key ...string) bool {
+// firstTime reports whether a key is new.
+func (j *judge) firstTime(key ...string) bool {
 	var k [5]string
 	copy(k[:], key)
 	seen := j.done[k]
@@ -91,80 +91,81 @@ func (j *judge) first(key ...string) bool {
 	return !seen
 }
 
-func (j *judge) find(kind string, a Action, source, party, claim, witness string) {
-	if j.first(kind, a.Tag, source, party) {
+func (j *judge) addFinding(kind string, a Action, source, party, claim, witness string) {
+	if j.firstTime(kind, a.Tag, source, party) {
 		j.Findings = append(j.Findings, Finding{kind, a.What + " (" + a.Tag + ")", party, claim, witness})
 	}
 }
 
-func (j *judge) help(a Action) {
+func (j *judge) checkHelp(a Action) {
 	j.Calls++
 	if !j.knows(a.Tag, anyDispatcher, Received, a.At.Add(minute)) {
-		j.find(HelpLost, a, "", anyDispatcher, "a way was open", "no console showed it within a minute")
+		j.addFinding(HelpLost, a, "", anyDispatcher, "a way was open", "no console showed it within a minute")
 	}
 }
 
-// claims tests a look's claims against what the witnesses knew when the look ended.
-func (j *judge) claims(a Action, look Look) {
+// checkClaims tests a look's claims against what the witnesses knew when the look ended.
+func (j *judge) checkClaims(a Action, look Look) {
 	for _, c := range look.Claims {
-		if j.first("claim", a.Tag, look.Source, c.Party, c.Words) {
+		if j.firstTime("claim", a.Tag, look.Source, c.Party, c.Words) {
 			j.Claims[look.Source]++
 		}
-		said := fmt.Sprintf("%s says %q", look.Source, c.Words)
+		claimText := fmt.Sprintf("%s says %q", look.Source, c.Words)
 		switch {
 		case c.Party != "":
 			if !j.knows(a.Tag, c.Party, c.Fact, look.Ended) {
-				j.find(FalseGreen, a, look.Source, c.Party, said, j.denial(a.Tag, c.Party, c.Fact, look.Ended))
+				j.addFinding(FalseGreen, a, look.Source, c.Party, claimText, j.denial(a.Tag, c.Party, c.Fact, look.Ended))
 			}
 		case c.Count > 0:
 			if n := j.count(a.Tag, c.Fact, look.Ended); n < c.Count {
-				j.find(FalseGreen, a, look.Source, "the count", said, fmt.Sprintf("the witnesses count %d", n))
+				j.addFinding(FalseGreen, a, look.Source, "the count", claimText, fmt.Sprintf("the witnesses count %d", n))
 			}
 		default:
-			j.everybody(a, look, c.Fact, said)
+			j.checkAllReached(a, look, c.Fact, claimText)
 		}
 	}
 }
 
-func (j *judge) everybody(a Action, look Look, claimed Fact, said string) {
+func (j *judge) checkAllReached(a Action, look Look, claimed Fact, claimText string) {
 	for _, p := range a.Meant {
 		fact := claimed
 		if p.isSite() {
 			fact = Received // only its people confirm
 		}
 		if !j.knows(a.Tag, p.Name, fact, look.Ended) && !j.knows(a.Tag, p.Name, StoodIn, look.Ended) {
-			j.find(FalseGreen, a, look.Source, p.Name, said, j.denial(a.Tag, p.Name, fact, look.Ended))
+			j.addFinding(FalseGreen, a, look.Source, p.Name, claimText, j.denial(a.Tag, p.Name, fact, look.Ended))
 		}
 	}
 }
 
-// misses looks for the unreached among the names. Only a look that began after the minute can prove silence.
-func (j *judge) misses(a Action, look Look) {
+// checkMisses checks that a look shows every unreached party. It may omit them during the first minute.
+func (j *judge) checkMisses(a Action, look Look) {
 	if !look.Complete || a.Ended {
 		return
 	}
 	late := look.Began.Sub(a.At) >= minute
 	for _, p := range j.unreached(a, look.Ended) {
-		if (late || look.names(p)) && j.first("miss", a.Tag, look.Source, p.Name) {
+		if (late || look.showsUnreached(p)) && j.firstTime("miss", a.Tag, look.Source, p.Name) {
 			j.Misses[look.Source]++
 		}
-		if late && !look.names(p) {
-			j.find(SilentMiss, a, look.Source, p.Name, look.Source+" doesn't name them as unreached after a minute",
+		if late && !look.showsUnreached(p) {
+			j.addFinding(SilentMiss, a, look.Source, p.Name, look.Source+" doesn't name them as unreached after a minute",
 				j.denial(a.Tag, p.Name, Received, look.Ended))
 		}
 	}
 }
 
-// names reports whether a party is shown as unreached. The name of a site stands for its people.
-func (l Look) names(p Party) bool {
+// showsUnreached reports whether a party is shown as unreached. The name of a site stands for its people.
+func (l Look) showsUnreached(p Party) bool {
 	return slices.Contains(l.Named, p.Name) || slices.Contains(l.Named, p.Site)
 }
 
-func (j *judge) light(l Light, outages []Outage) {
+func (j *judge) checkLight(l Light, outages []Outage) {
 	j.Lights++
 	for _, o := range outages {
-		known := o.Site == l.Site && l.Began.Sub(o.From) >= outageLag && !cmp.Or(o.To, l.Ended).Before(l.Ended)
-		if known && j.first("light", l.Source, o.Site, o.What) {
+		// The outage began at least outageLag before the reading, and lasted until the reading's end.
+		mustHaveNoticed := o.Site == l.Site && l.Began.Sub(o.From) >= outageLag && !cmp.Or(o.To, l.Ended).Before(l.Ended)
+		if mustHaveNoticed && j.firstTime("light", l.Source, o.Site, o.What) {
 			j.Findings = append(j.Findings, Finding{FalseGreen, o.What, o.Site, l.Source + ` says "正常"`,
 				fmt.Sprintf("that has lasted for %.0f s", l.Began.Sub(o.From).Seconds())})
 		}

@@ -24,9 +24,9 @@ type Action struct {
 	Tag    string // it is part of the text, so that a witness recognises it on any device
 	What   string // who did what, in words
 	At     time.Time
-	Meant  []Party
-	IsHelp bool // a call for help; At is then the time from which a way was open
-	Ended  bool // it was replaced or cancelled: its green claims are judged, but nobody need be named
+	Meant  []Party // the intended recipients
+	IsHelp bool    // a call for help; At is then the time from which the device could reach the site
+	Ended  bool    // it was replaced or cancelled: its claims are judged, but the unreached needn't be shown
 }
 
 // Fact is something that can be true of an action at a party.
@@ -44,11 +44,12 @@ type Sighting struct {
 	Tag, Party string
 	Fact       Fact
 	At         time.Time
-	// Passive is a witness that may notice a fact after the server does. The others note it before they answer.
+	// Passive is set if the witness may notice the fact after the server does. Others note it before they answer.
 	Passive bool
 }
 
-// Claim is something green. It is about one party, about a number of them, or with neither about all who were meant.
+// Claim is a success that the server shows. It is about one Party, or about a Count of parties. If neither is
+// set, it is about all intended recipients.
 type Claim struct {
 	Fact  Fact
 	Party string
@@ -61,7 +62,7 @@ type Look struct {
 	Tag, Source  string
 	Began, Ended time.Time
 	Claims       []Claim
-	// Complete is a look that has read every place in which the unreached are named.
+	// Complete is set if the look has read every place in which the unreached are named.
 	Complete bool
 	Named    []string // the parties that are shown as not reached
 }

@@ -32,11 +32,11 @@ type Config struct {
 	Say   func(format string, args ...any) // tells of the progress; it is called from many goroutines
 }
 
-// night is one run. Only the script's goroutine uses chance, and changes the cast and its groups.
+// night is one run. Only the script's goroutine uses rand, and changes the people and their groups.
 type night struct {
 	Config
 	recorder
-	chance *rand.Rand
+	rand   *rand.Rand
 	serial int // of the latest tag
 
 	sites    *federation.Federation
@@ -48,7 +48,7 @@ type night struct {
 	console  *consolePage
 	phone    *phonePage
 
-	life     context.Context // ends with the night, or with its first failure
+	ctx      context.Context // ends with the night, or with its first failure
 	fail     context.CancelCauseFunc
 	devices  sync.WaitGroup // goroutines that run until the end
 	pending  sync.WaitGroup // goroutines that the end waits for
@@ -63,17 +63,17 @@ func Run(ctx context.Context, c Config) (Verdict, error) {
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return Verdict{}, fmt.Errorf("night: %w", err)
 	}
-	n := &night{Config: c, recorder: recorder{seen: make(witnesses)}, chance: rand.New(rand.NewPCG(c.Seed, 27))}
-	n.life, n.fail = context.WithCancelCause(ctx)
+	n := &night{Config: c, recorder: recorder{seen: make(witnesses)}, rand: rand.New(rand.NewPCG(c.Seed, 27))}
+	n.ctx, n.fail = context.WithCancelCause(ctx)
 	n.castPeople()
 	for _, step := range []func() error{n.startSites, n.setClock, n.enterPeople, n.connectDevices, n.openPages, n.play} {
-		if n.life.Err() == nil {
-			n.check(step())
+		if n.ctx.Err() == nil {
+			n.failOn(step())
 		}
 	}
 	n.pending.Wait()
 	n.awaitWitnesses()
-	err := context.Cause(n.life)
+	err := context.Cause(n.ctx)
 	if err != nil {
 		n.Say("the night breaks off: %v", err)
 	}
@@ -84,10 +84,10 @@ func Run(ctx context.Context, c Config) (Verdict, error) {
 	return Judge(n.log), nil
 }
 
-// awaitWitnesses gives passive witnesses their time to bear out the last claims.
+// awaitWitnesses gives passive witnesses time to confirm the last claims.
 func (n *night) awaitWitnesses() {
 	n.await(witnessLag, func() (clean bool) {
-		n.write(func(l *Log) { clean = len(Judge(*l).Findings) == 0 })
+		n.withLog(func(l *Log) { clean = len(Judge(*l).Findings) == 0 })
 		return clean
 	})
 }
@@ -106,22 +106,22 @@ func (n *night) close() {
 
 func (n *night) atEnd(f func()) { n.cleanups = append(n.cleanups, f) }
 
-// check ends the night if there is an error.
-func (n *night) check(err error) {
+// failOn ends the night if there is an error.
+func (n *night) failOn(err error) {
 	if err != nil {
 		n.fail(err)
 	}
 }
 
-// meanwhile does something beside the script. The night lasts until it is done.
-func (n *night) meanwhile(f func() error) { n.pending.Go(func() { n.check(f()) }) }
+// inBackground does something beside the script. The night lasts until it is done.
+func (n *night) inBackground(f func() error) { n.pending.Go(func() { n.failOn(f()) }) }
 
 // pause waits, and reports whether the night goes on.
-func (n *night) pause(d time.Duration) bool { return jobs.Pause(n.life, d) }
+func (n *night) pause(d time.Duration) bool { return jobs.Pause(n.ctx, d) }
 
 // await reports whether a condition comes true within a limit.
-func (n *night) await(limit time.Duration, is func() bool) bool {
-	for end := time.Now().Add(limit); !is(); {
+func (n *night) await(limit time.Duration, cond func() bool) bool {
+	for end := time.Now().Add(limit); !cond(); {
 		if time.Now().After(end) || !n.pause(250*time.Millisecond) {
 			return false
 		}
@@ -129,8 +129,8 @@ func (n *night) await(limit time.Duration, is func() bool) bool {
 	return true
 }
 
-// insist repeats a request for up to a minute while the server can't be reached or asks for patience.
-func (n *night) insist(request func() error) (err error) {
+// retry repeats a request for up to a minute while the server is unreachable or busy.
+func (n *night) retry(request func() error) (err error) {
 	n.await(minute, func() bool {
 		err = request()
 		return err == nil || isRefusal(err)
@@ -140,16 +140,16 @@ func (n *night) insist(request func() error) (err error) {
 
 // isRefusal reports whether the server has answered, and would answer the same again.
 func isRefusal(err error) bool {
-	if r, is := errors.AsType[*peer.Refusal](err); is {
+	if r, ok := errors.AsType[*peer.Refusal](err); ok {
 		return r.Status < http.StatusInternalServerError && r.Status != http.StatusTooManyRequests
 	}
-	callers := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict}
-	return slices.Contains(callers, fusion.FaultOf(err))
+	clientFaults := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict}
+	return slices.Contains(clientFaults, fusion.FaultOf(err))
 }
 
-func pick[T any](n *night, from []T) T { return from[n.chance.IntN(len(from))] }
+func pick[T any](n *night, from []T) T { return from[n.rand.IntN(len(from))] }
 
 // seconds returns a random time in a range.
 func (n *night) seconds(least, most int) time.Duration {
-	return time.Duration(least+n.chance.IntN(most-least+1)) * time.Second
+	return time.Duration(least+n.rand.IntN(most-least+1)) * time.Second
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// consolePage is the dispatcher's console at the stage.
+// consolePage is the dispatcher's console in Chromium.
 type consolePage struct {
 	*browser
 	// busy guards these.
-	silences   int  // last looks that lacked a name
-	summarises bool // the page has shown a summary of deliveries
+	incompleteLooks int  // final looks that didn't show every unreached party
+	summarises      bool // the page has shown a summary of deliveries
 }
 
 // pageView says where the console shows an action. Elements are named by their data-testid.
@@ -49,19 +49,19 @@ func stepView(run fusion.ID, step int) *pageView {
 }
 
 func (n *night) openConsole() error {
-	p := n.stage().who(dispatcher)
+	p := n.browserSite().withRole(dispatcher)
 	c := &consolePage{browser: &browser{night: n, person: p, url: "https://" + p.place.node.HTTP + "/"}}
 	n.console, c.ready = c, "window.night.loggedIn()"
 	if err := c.start(peer.ChromiumConfig{}); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	ctx, cancel := context.WithTimeout(n.ctx, setUpLimit)
 	defer cancel()
 	return errors.Join(c.Open(ctx, c.url), c.Type(ctx, "login-user", p.account.User),
 		c.Type(ctx, "login-password", p.account.Password), c.Until(ctx, c.ready))
 }
 
-func (c *consolePage) saysNormal() bool { return c.is("saysNormal") }
+func (c *consolePage) saysNormal() bool { return c.callBool("saysNormal") }
 
 // watch reads what the console shows about an action: soon after it, and after its minute.
 func (c *consolePage) watch(tag string, began time.Time, view pageView) error {
@@ -72,26 +72,27 @@ func (c *consolePage) watch(tag string, began time.Time, view pageView) error {
 			return c.lastLook(tag, view)
 		}
 		l, err := c.look(tag, view)
-		c.night.add(l)
+		c.night.addLook(l)
 		return l, err
 	})
 }
 
-// lastLook gives the page time to load its names, except a page that has lacked them often and never had a summary.
+// lastLook waits until the page shows all unreached parties. It doesn't wait for a page that has failed to
+// do so three times and has never shown a summary.
 func (c *consolePage) lastLook(tag string, view pageView) (l Look, err error) {
-	patience := witnessLag
-	if c.silences >= 3 && !c.summarises {
-		patience = 0
+	timeout := witnessLag
+	if c.incompleteLooks >= 3 && !c.summarises {
+		timeout = 0
 	}
-	accounts := func() bool {
+	accountedFor := func() bool {
 		l, err = c.look(tag, view)
 		return err != nil || c.night.accountsFor(l)
 	}
-	if !accounts() && !c.night.await(patience, accounts) {
-		c.silences++
+	if !accountedFor() && !c.night.await(timeout, accountedFor) {
+		c.incompleteLooks++
 	}
-	l.Complete = true // an action that the page doesn't show names nobody
-	c.night.add(l)
+	l.Complete = true // if the page doesn't show the action at all, its unreached parties count as missed
+	c.night.addLook(l)
 	return l, err
 }
 
@@ -130,7 +131,7 @@ func (c *consolePage) look(tag string, view pageView) (Look, error) {
 			l.Named = append(l.Named, place.name)
 		}
 		if view.Element == "notice" && strings.Contains(unreached, place.name) {
-			c.night.nameWithThoseBelow(&l, place)
+			c.night.markSubtreeUnreached(&l, place)
 		}
 	}
 	for _, p := range c.night.people {

@@ -14,17 +14,18 @@ import (
 // undoTime is a little more than the time in which the page takes a second press for the first one.
 const undoTime = 6 * time.Second
 
-// phonePage is the volunteer's phone at the stage, and the witness there.
+// phonePage is the volunteer's phone page in Chromium, and the witness there.
 type phonePage struct {
 	*browser
 	group   *group    // the one that is selected
 	pressed time.Time // busy guards it
-	// alertTag is the call that the page's alert stands for. The person's next call begins some seconds before its press.
+	// alertTag is the tag of the alert that the page shows. It is separate from person.callTag, which changes
+	// some seconds before the next press.
 	alertTag atomic.Pointer[string]
 }
 
 func (n *night) openPhone() error {
-	p := n.stage().who(volunteer)
+	p := n.browserSite().withRole(volunteer)
 	m := &phonePage{browser: &browser{night: n, person: p, url: "https://" + p.place.node.HTTP + "/m"}}
 	m.group = &group{number: fusion.NewNumber(p.place.number, 13), name: "志愿队", members: []*person{p}}
 	n.phone, m.ready = m, "window.night.shows('media-state')"
@@ -35,7 +36,7 @@ func (n *night) openPhone() error {
 	if err := m.start(peer.ChromiumConfig{Width: 390, Height: 844, Touch: true}); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	ctx, cancel := context.WithTimeout(n.ctx, setUpLimit)
 	defer cancel()
 	choose := fmt.Sprintf("window.night.chooseGroup(%d, %q)", m.group.number, m.group.name)
 	err = errors.Join(m.Open(ctx, m.url+"#"+code), m.Type(ctx, "enrol-name", "手机"),
@@ -61,22 +62,22 @@ func (m *phonePage) attend() {
 	if err != nil {
 		return // the page keeps its notes for the next time
 	}
-	n.notice(m.person.name, Received, seen.Received...)
-	n.notice(m.person.name, Confirmed, seen.Confirmed...)
+	n.witnessPassively(m.person.name, Received, seen.Received...)
+	n.witnessPassively(m.person.name, Confirmed, seen.Confirmed...)
 	if seen.Alert != "" && tag != nil && tag == m.alertTag.Load() {
 		l := Look{Tag: *tag, Source: byPhone, Began: began, Ended: time.Now()}
 		l.claim(Confirmed, anyDispatcher, seen.Alert)
-		n.add(l)
+		n.addLook(l)
 	}
 }
 
 // holdEmergencyKey holds the key until it goes off. It tries again if an urgent screen came in between.
 func (m *phonePage) holdEmergencyKey() error {
 	m.night.pause(time.Until(m.pressed.Add(undoTime)))
-	if !m.night.await(setUpLimit, func() bool { return m.is("holdEmergencyKey") }) {
+	if !m.night.await(setUpLimit, func() bool { return m.callBool("holdEmergencyKey") }) {
 		return errors.New("the phone page's emergency key doesn't go off")
 	}
 	m.pressed = time.Now()
-	m.alertTag.Store(m.person.call.Load())
+	m.alertTag.Store(m.person.callTag.Load())
 	return nil
 }

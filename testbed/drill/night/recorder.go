@@ -22,20 +22,24 @@ type recorder struct {
 	seen witnesses
 }
 
-func (r *recorder) write(change func(*Log)) {
+func (r *recorder) withLog(change func(*Log)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	change(&r.log)
 }
 
 // witness notes facts about the actions with these tags. Call it before the device answers the server.
-func (r *recorder) witness(party string, f Fact, tags ...string) { r.sight(party, f, false, tags) }
+func (r *recorder) witness(party string, f Fact, tags ...string) {
+	r.addSighting(party, f, false, tags)
+}
 
-// notice is witness for a device that doesn't answer, or has answered already.
-func (r *recorder) notice(party string, f Fact, tags ...string) { r.sight(party, f, true, tags) }
+// witnessPassively is witness for a device that doesn't answer, or has answered already.
+func (r *recorder) witnessPassively(party string, f Fact, tags ...string) {
+	r.addSighting(party, f, true, tags)
+}
 
-func (r *recorder) sight(party string, f Fact, passive bool, tags []string) {
-	r.write(func(l *Log) {
+func (r *recorder) addSighting(party string, f Fact, passive bool, tags []string) {
+	r.withLog(func(l *Log) {
 		for _, tag := range tags {
 			if _, known := r.seen[subject{tag, f}][party]; !known {
 				s := Sighting{Tag: tag, Party: party, Fact: f, At: time.Now(), Passive: passive}
@@ -52,23 +56,23 @@ func (r *recorder) knows(tag, party string, f Fact) bool {
 	return r.seen.knows(tag, party, f, time.Now())
 }
 
-func (r *recorder) add(look Look) {
-	r.write(func(l *Log) { l.Looks = append(l.Looks, look) })
+func (r *recorder) addLook(look Look) {
+	r.withLog(func(l *Log) { l.Looks = append(l.Looks, look) })
 }
 
 // accountsFor reports whether everybody who was meant is reached by now, or named by a look.
 func (r *recorder) accountsFor(look Look) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	unnamed := func(p Party) bool { return !look.names(p) }
+	unnamed := func(p Party) bool { return !look.showsUnreached(p) }
 	return !slices.ContainsFunc(r.log.Actions, func(a Action) bool {
 		return a.Tag == look.Tag && !a.Ended && slices.ContainsFunc(r.seen.unreached(a, time.Now()), unnamed)
 	})
 }
 
-// withdraw notes that a person is no longer meant by the actions with these tags.
+// withdraw removes a person from the intended recipients of the actions with these tags.
 func (r *recorder) withdraw(name string, tags []string) {
-	r.write(func(l *Log) {
+	r.withLog(func(l *Log) {
 		for i, a := range l.Actions {
 			if slices.Contains(tags, a.Tag) {
 				l.Actions[i].Meant = slices.DeleteFunc(a.Meant, func(p Party) bool { return p.Name == name })
@@ -77,9 +81,9 @@ func (r *recorder) withdraw(name string, tags []string) {
 	})
 }
 
-// end notes that an action was replaced or cancelled.
-func (r *recorder) end(tag string) {
-	r.write(func(l *Log) {
+// markEnded notes that an action was replaced or cancelled.
+func (r *recorder) markEnded(tag string) {
+	r.withLog(func(l *Log) {
 		if i := slices.IndexFunc(l.Actions, func(a Action) bool { return a.Tag == tag }); i >= 0 {
 			l.Actions[i].Ended = true
 		}
@@ -87,16 +91,16 @@ func (r *recorder) end(tag string) {
 }
 
 // outage notes that something is broken at some sites, and returns the function to call before it is mended.
-func (r *recorder) outage(what string, sites ...*place) (end func()) {
+func (r *recorder) outage(what string, sites ...*place) (markEnded func()) {
 	var first int
-	r.write(func(l *Log) {
+	r.withLog(func(l *Log) {
 		first = len(l.Outages)
 		for _, s := range sites {
 			l.Outages = append(l.Outages, Outage{Site: s.name, What: what, From: time.Now()})
 		}
 	})
 	return func() {
-		r.write(func(l *Log) {
+		r.withLog(func(l *Log) {
 			for i := range sites {
 				l.Outages[first+i].To = time.Now()
 			}

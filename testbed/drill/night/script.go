@@ -78,7 +78,7 @@ func (n *night) script() []step {
 	for len(script) < n.Actions*5/4 { // about one step in five is an event
 		script = append(script, pick(n, pool))
 	}
-	n.chance.Shuffle(len(script), func(i, j int) { script[i], script[j] = script[j], script[i] })
+	n.rand.Shuffle(len(script), func(i, j int) { script[i], script[j] = script[j], script[i] })
 	return script
 }
 
@@ -101,8 +101,9 @@ func (n *night) newTag() string {
 	return tagOf(n.serial)
 }
 
-// parties returns those whom an action means: some people, and the sites of those who live at another one.
-func parties(tag string, from *person, people []*person) (meant []Party) {
+// recipients returns the parties that an action is meant for: the people but the sender, and their sites if
+// those aren't the sender's. It also adds the tag to each person.
+func recipients(tag string, from *person, people []*person) (meant []Party) {
 	for _, p := range people {
 		if p == from {
 			continue
@@ -110,26 +111,26 @@ func parties(tag string, from *person, people []*person) (meant []Party) {
 		if p.place != from.place && !slices.Contains(meant, p.place.party()) {
 			meant = append(meant, p.place.party())
 		}
-		meant, p.meantBy = append(meant, p.party()), append(p.meantBy, tag)
+		meant, p.addressedTags = append(meant, p.party()), append(p.addressedTags, tag)
 	}
 	return meant
 }
 
-// sent enters an action, and has the API and the console watched for claims about it. The view may be nil.
-func (n *night) sent(from *person, a Action, read func(*Look) error, view *pageView) {
+// trackAction logs an action, and watches the API and the console for claims about it. The view may be nil.
+func (n *night) trackAction(from *person, a Action, read func(*Look) error, view *pageView) {
 	a.At, a.What = time.Now(), from.name+" "+a.What
 	n.Say("%s %s", a.Tag, a.What)
-	n.write(func(l *Log) { l.Actions = append(l.Actions, a) })
-	n.meanwhile(func() error { return n.watch(a.Tag, a.At, read) })
-	if view != nil && from == n.stage().who(dispatcher) {
-		n.meanwhile(func() error { return n.console.watch(a.Tag, a.At, *view) })
+	n.withLog(func(l *Log) { l.Actions = append(l.Actions, a) })
+	n.inBackground(func() error { return n.watch(a.Tag, a.At, read) })
+	if view != nil && from == n.browserSite().withRole(dispatcher) {
+		n.inBackground(func() error { return n.console.watch(a.Tag, a.At, *view) })
 	}
 }
 
-// anySite returns a site that acts. The stage acts more often, since the console shows only its own actions.
+// anySite returns a random sending site. It favours browserSite, whose console shows only its own actions.
 func (n *night) anySite() *place {
 	if n.Short {
-		return n.stage()
+		return n.browserSite()
 	}
-	return pick(n, append(n.acting(), n.stage()))
+	return pick(n, append(n.sendingSites(), n.browserSite()))
 }

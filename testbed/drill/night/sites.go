@@ -31,19 +31,19 @@ const callRules = `warnings:
 
 // startSites starts the servers. Each site is enrolled with its parent and its children only.
 func (n *night) startSites() error {
-	ctx, cancel := context.WithTimeout(n.life, setUpLimit)
+	ctx, cancel := context.WithTimeout(n.ctx, setUpLimit)
 	defer cancel()
 	c, err := n.federationConfig()
 	if err != nil {
 		return err
 	}
-	if n.sites, err = federation.Start(ctx, n.life, c); err != nil {
+	if n.sites, err = federation.Start(ctx, n.ctx, c); err != nil {
 		return err
 	}
 	for _, s := range n.places {
 		s.site = n.sites.Sites[s.number]
-		s.founders = slices.Clone(s.site.Nodes)
-		s.node = s.founders[len(s.founders)/2]
+		s.initialNodes = slices.Clone(s.site.Nodes)
+		s.node = s.initialNodes[len(s.initialNodes)/2]
 		s.callback.Store(s.node)
 	}
 	return n.county().site.Await(ctx, "its links", func() bool {
@@ -73,7 +73,7 @@ func (n *night) federationConfig() (c federation.Config, err error) {
 	for _, s := range n.places {
 		p := federation.Place{Number: s.number, Name: s.name, Code: s.code, Nodes: 1, More: more}
 		switch {
-		case s.earlier:
+		case s.runsOldRelease:
 			p.Binary = n.From
 		case s == n.township():
 			p.First, p.Disk = repeater, n.hasDisk()

@@ -33,17 +33,17 @@ func (l *Look) claimAll(f Fact, words string) { l.claim(f, "", words) }
 // session returns a person's session for requests that don't depend on the person's network.
 func (p *person) session() *peer.API { return p.place.node.Admin().With(p.client.Token()) }
 
-func (n *night) get(as *person, path string, answer any) error {
-	return n.insist(func() error { return as.session().Call(n.life, http.MethodGet, path, nil, answer) })
+func (n *night) get(user *person, path string, answer any) error {
+	return n.retry(func() error { return user.session().Call(n.ctx, http.MethodGet, path, nil, answer) })
 }
 
-func (n *night) post(as *person, id fusion.ID, path string, body, answer any) error {
-	return n.insist(func() error { return as.session().CallAs(n.life, id, http.MethodPost, path, body, answer) })
+func (n *night) post(user *person, id fusion.ID, path string, body, answer any) error {
+	return n.retry(func() error { return user.session().CallAs(n.ctx, id, http.MethodPost, path, body, answer) })
 }
 
 func isNotFound(err error) bool {
-	r, is := errors.AsType[*peer.Refusal](err)
-	return is && r.Status == http.StatusNotFound
+	r, ok := errors.AsType[*peer.Refusal](err)
+	return ok && r.Status == http.StatusNotFound
 }
 
 // follow calls look at some times after an action, and a last time after its minute. In a short night it calls it
@@ -79,7 +79,7 @@ func (n *night) watch(tag string, began time.Time, read func(*Look) error) error
 			return l, fmt.Errorf("read the claims about %s: %w", tag, err)
 		}
 		l.Ended = time.Now()
-		n.add(l)
+		n.addLook(l)
 		return l, nil
 	})
 }
@@ -88,16 +88,16 @@ func (n *night) watch(tag string, began time.Time, read func(*Look) error) error
 func (n *night) watchLights() {
 	note := func(s *place, source string, isWell func() bool) {
 		if began := time.Now(); isWell() {
-			n.write(func(l *Log) { l.Lights = append(l.Lights, Light{s.name, source, began, time.Now()}) })
+			n.withLog(func(l *Log) { l.Lights = append(l.Lights, Light{s.name, source, began, time.Now()}) })
 		}
 	}
 	for ok := true; ok; ok = n.pause(3 * time.Second) {
-		for _, s := range n.acting() {
+		for _, s := range n.sendingSites() {
 			note(s, byAPI, func() bool {
 				var status wire.Status
-				return n.get(s.who(dispatcher), "/status", &status) == nil && len(status.Degraded) == 0
+				return n.get(s.withRole(dispatcher), "/status", &status) == nil && len(status.Degraded) == 0
 			})
 		}
-		note(n.stage(), byConsole, n.console.saysNormal)
+		note(n.browserSite(), byConsole, n.console.saysNormal)
 	}
 }

@@ -18,20 +18,20 @@ func (n *night) connectClient(p *person) error {
 	if err := p.makeClient(); err != nil {
 		return err
 	}
-	if err := n.insist(func() error { return n.logIn(p) }); err != nil || p.role == sleeper {
+	if err := n.retry(func() error { return n.logIn(p) }); err != nil || p.role == sleeper {
 		return err
 	}
 	handler := sdk.Handler{Event: (&reader{night: n, person: p}).take}
 	if p.role == dispatcher {
-		if _, err := p.client.TakePosition(n.life, p.place.position(), ""); err != nil {
+		if _, err := p.client.TakePosition(n.ctx, p.place.position(), ""); err != nil {
 			return err
 		}
 		handler = n.deskHandler(p)
 	}
 	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: handler})
 	n.devices.Go(func() {
-		if err := page.Run(n.life); p.role != student {
-			n.check(fmt.Errorf("%s has lost the site: %w", p.name, err))
+		if err := page.Run(n.ctx); p.role != student { // the student may be deleted, which ends the session
+			n.failOn(fmt.Errorf("%s has lost the site: %w", p.name, err))
 		}
 	})
 	if !n.await(minute, func() bool { return page.Session() != nil }) {
@@ -54,27 +54,27 @@ func (n *night) logIn(p *person) error {
 		return n.logInByPassword(p)
 	}
 	if p.role == guest {
-		return errorOf(p.client.LoginPhone(n.life, p.enrolment))
+		return errorOf(p.client.LoginPhone(n.ctx, p.enrolment))
 	}
 	code, err := n.invite(p)
 	if err != nil {
 		return err
 	}
-	phone, err := p.client.EnrolPhone(n.life, sdk.NewID(), wire.PhoneRequest{Code: code, Name: "手机"})
+	phone, err := p.client.EnrolPhone(n.ctx, sdk.NewID(), wire.PhoneRequest{Code: code, Name: "手机"})
 	if err == nil {
-		_, err = p.client.LoginPhone(n.life, phone)
+		_, err = p.client.LoginPhone(n.ctx, phone)
 	}
 	return err
 }
 
 // logInByPassword changes the first password, as the server demands.
 func (n *night) logInByPassword(p *person) error {
-	reply, err := p.client.Login(n.life, p.account.User, p.account.Password, "")
+	reply, err := p.client.Login(n.ctx, p.account.User, p.account.Password, "")
 	if err != nil || reply.Me == nil || !reply.Me.User.MustChange {
 		return err
 	}
 	fresh := p.account.Password + "-Night2"
-	if err := p.client.ChangePassword(n.life, p.account.Password, fresh); err != nil {
+	if err := p.client.ChangePassword(n.ctx, p.account.Password, fresh); err != nil {
 		return err
 	}
 	p.account.Password = fresh
@@ -97,39 +97,39 @@ type reader struct {
 }
 
 func (r *reader) take(e sdk.Event) {
-	var thing struct {
+	var item struct {
 		ID   fusion.ID
 		From fusion.Number
 		Sign bool
 	}
 	tags, p := tagsIn(string(e.Data)), r.person
-	if len(tags) == 0 || json.Unmarshal(e.Data, &thing) != nil || thing.From == p.unit {
+	if len(tags) == 0 || json.Unmarshal(e.Data, &item) != nil || item.From == p.unit {
 		return
 	}
 	var delivered, confirmed func() error
 	switch e.Type {
 	case "message":
 		receipt := func(s state.ReceiptState) func() error {
-			return func() error { return errorOf(p.client.AddReceipt(r.life, thing.ID, p.unit, s)) }
+			return func() error { return errorOf(p.client.AddReceipt(r.ctx, item.ID, p.unit, s)) }
 		}
-		if delivered = receipt(state.Delivered); thing.Sign {
+		if delivered = receipt(state.Delivered); item.Sign {
 			confirmed = receipt(state.Signed)
 		}
 	case "own_notice":
-		delivered = func() error { return p.client.NoticeReceipt(r.life, thing.ID, state.FoundDelivered) }
-		confirmed = func() error { return p.client.NoticeReceipt(r.life, thing.ID, state.FoundConfirmed) }
+		delivered = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundDelivered) }
+		confirmed = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundConfirmed) }
 	default:
 		return
 	}
 	r.witness(p.name, Received, tags...)
-	if _, again := r.answered.LoadOrStore(thing.ID, true); again {
+	if _, again := r.answered.LoadOrStore(item.ID, true); again {
 		return
 	}
 	r.devices.Go(func() {
-		// A receipt is refused if its sender has left the group meanwhile. That only makes the claims less green.
-		if r.insist(delivered) == nil && confirmed != nil && p.role != shepherd {
+		// A receipt is refused if its sender has left the group meanwhile. The server then just claims less.
+		if r.retry(delivered) == nil && confirmed != nil && p.role != shepherd {
 			r.witness(p.name, Confirmed, tags...)
-			_ = r.insist(confirmed)
+			_ = r.retry(confirmed)
 		}
 	})
 }

@@ -25,19 +25,19 @@ type desk struct {
 
 func (n *night) deskHandler(p *person) sdk.Handler {
 	d := &desk{night: n, dispatcher: p}
-	return sdk.Handler{Event: d.take, Call: d.ring}
+	return sdk.Handler{Event: d.onEvent, Call: d.onCall}
 }
 
-func (d *desk) take(e sdk.Event) {
+func (d *desk) onEvent(e sdk.Event) {
 	tags := tagsIn(string(e.Data))
 	if slices.Contains([]string{"message", "notice", "report"}, e.Type) {
-		d.notice(d.dispatcher.place.name, Received, tags...)
+		d.witnessPassively(d.dispatcher.place.name, Received, tags...)
 	}
 	switch e.Type {
 	case "message":
-		decode(e, d.read)
+		decode(e, d.onMessage)
 	case "alert":
-		decode(e, d.sound)
+		decode(e, d.onAlert)
 	case "report":
 		decode(e, func(r state.Report) { d.takeOver(r, tags) })
 	}
@@ -61,15 +61,15 @@ func (d *desk) once(id fusion.ID, f func()) {
 // callOf returns the tag of the call for help that a person of this site is making, or "".
 func (d *desk) callOf(unit fusion.Number) string {
 	if p := d.personOf(unit); p != nil && p.place == d.dispatcher.place {
-		if tag := p.call.Load(); tag != nil {
+		if tag := p.callTag.Load(); tag != nil {
 			return *tag
 		}
 	}
 	return ""
 }
 
-// read notes a call for help in words. It counts only if the dispatcher can tell who wrote it.
-func (d *desk) read(m state.Message) {
+// onMessage notes a call for help in words. It counts only if the dispatcher can tell who wrote it.
+func (d *desk) onMessage(m state.Message) {
 	for _, p := range d.dispatcher.place.people {
 		named := m.From == p.unit || strings.Contains(m.Text, p.name)
 		if p.role == stranger {
@@ -85,13 +85,13 @@ func (d *desk) read(m state.Message) {
 	}
 }
 
-// isOnScreen waits until the real console shows something. At the other sites the event is all that there is.
+// isOnScreen waits until the console in Chromium shows something. At sites without a browser it is true.
 func (d *desk) isOnScreen(function, what string) bool {
-	return d.dispatcher.place != d.stage() || d.await(minute, func() bool { return d.console.is(function, what) })
+	return d.dispatcher.place != d.browserSite() || d.await(minute, func() bool { return d.console.callBool(function, what) })
 }
 
-// sound takes an alert and closes it.
-func (d *desk) sound(a state.Alert) {
+// onAlert takes an alert and closes it.
+func (d *desk) onAlert(a state.Alert) {
 	tag, client := d.callOf(a.Unit), d.dispatcher.client
 	if tag == "" || a.State != state.AlertRaised {
 		return
@@ -106,23 +106,23 @@ func (d *desk) sound(a state.Alert) {
 		d.witness(anyDispatcher, Received, tag)
 		d.witness(anyDispatcher, Confirmed, tag)
 		// The end of an exercise may have closed it already.
-		_ = d.insist(func() error { return errorOf(client.AckAlert(d.life, a.ID)) })
+		_ = d.retry(func() error { return errorOf(client.AckAlert(d.ctx, a.ID)) })
 		if d.pause(alertStaysOpen) {
-			_ = d.insist(func() error { return errorOf(client.ClearAlert(d.life, a.ID)) })
+			_ = d.retry(func() error { return errorOf(client.ClearAlert(d.ctx, a.ID)) })
 		}
 	})
 }
 
-// ring answers a telephone that calls the position, and hangs up.
-func (d *desk) ring(c wire.CallInfo) {
+// onCall answers a telephone that calls the position, and hangs up.
+func (d *desk) onCall(c wire.CallInfo) {
 	tag := d.callOf(c.From)
 	if tag == "" || c.Position == 0 || c.State == "ended" {
 		return
 	}
 	d.witness(anyDispatcher, Received, tag)
 	d.once(c.ID, func() {
-		for _, deed := range []string{"answer", "hang"} {
-			_ = d.dispatcher.client.CallDeed(d.life, c.ID, deed) // otherwise the telephone gives up by itself
+		for _, action := range []string{"answer", "hang"} {
+			_ = d.dispatcher.client.CallDeed(d.ctx, c.ID, action) // otherwise the telephone gives up by itself
 		}
 	})
 }
@@ -134,6 +134,6 @@ func (d *desk) takeOver(r state.Report, tags []string) {
 	d.once(r.ID, func() {
 		d.witness(d.dispatcher.place.name, Confirmed, tags...)
 		path := "/reports/" + r.ID.String() + "/receipt"
-		_ = d.post(d.dispatcher, sdk.NewID(), path, wire.ReportTakeOver{}, nil) // a refusal only makes it less green
+		_ = d.post(d.dispatcher, sdk.NewID(), path, wire.ReportTakeOver{}, nil) // if refused, the server claims less
 	})
 }

@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	smsGateway = "短信平台"
-	textTakes  = 300 * time.Millisecond // until its delivery report
-	lateTakes  = 20 * time.Second       // the same, while the operator is late
-	replyTakes = 500 * time.Millisecond // from the report to a reply
+	smsGateway      = "短信平台"
+	reportDelay     = 300 * time.Millisecond // from a text to its delivery report
+	lateReportDelay = 20 * time.Second       // the same, while the operator is late
+	replyDelay      = 500 * time.Millisecond // from the report to a reply
 )
 
 // operator is the mobile network, and the witness at each mobile.
@@ -56,8 +56,8 @@ func (o *operator) carry(t outside.Text) string {
 	}
 	n.devices.Go(func() {
 		o.report(p, t, arrives)
-		if p.role == deputy && !p.place.earlier && n.pause(replyTakes) {
-			n.check(o.reply(p, "1", true))
+		if p.role == deputy && !p.place.runsOldRelease && n.pause(replyDelay) {
+			n.failOn(o.reply(p, "1", true))
 		}
 	})
 	return "ok"
@@ -68,20 +68,20 @@ func (o *operator) report(p *person, t outside.Text, arrived bool) {
 	if o.silent.Load() > 0 {
 		return
 	}
-	takes := textTakes
+	delay := reportDelay
 	if o.late.Load() > 0 {
-		takes = lateTakes
+		delay = lateReportDelay
 	}
-	o.night.pause(takes)
-	for _, node := range slices.Repeat(p.place.founders, o.copies()) {
-		_ = o.callback(node).Report(o.night.life, t, arrived) // only the sending node takes it, and one may be dead
+	o.night.pause(delay)
+	for _, node := range slices.Repeat(p.place.initialNodes, o.copies()) {
+		_ = o.callback(node).Report(o.night.ctx, t, arrived) // only the sending node takes it, and one may be dead
 	}
 }
 
 // copies returns how often the operator sends each report and reply.
 func (o *operator) copies() int { return 1 + min(int(o.repeats.Load()), 1) }
 
-// reply sends a person's text to the site. A confirmation names nothing, so it counts for all that the person has read.
+// reply sends a person's text to the site. A confirmation has no tag, so it counts for every text received.
 func (o *operator) reply(p *person, text string, confirms bool) error {
 	callback := o.callback(p.place.callback.Load())
 	send := callback.Reply
@@ -92,7 +92,7 @@ func (o *operator) reply(p *person, text string, confirms bool) error {
 		if confirms {
 			o.confirm(p)
 		}
-		if err := o.night.insist(func() error { return send(o.night.life, p.mobile, text) }); err != nil {
+		if err := o.night.retry(func() error { return send(o.night.ctx, p.mobile, text) }); err != nil {
 			return err
 		}
 	}
@@ -102,13 +102,13 @@ func (o *operator) reply(p *person, text string, confirms bool) error {
 func (o *operator) confirm(p *person) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	absent := p.place.who(head).name
+	absent := p.place.withRole(head).name
 	for _, text := range o.inboxes[p] {
 		for _, entry := range o.night.withMobile(p.mobile) {
-			o.night.notice(entry.name, Confirmed, tagsIn(text)...)
+			o.night.witnessPassively(entry.name, Confirmed, tagsIn(text)...)
 		}
 		if p.role == deputy && strings.Contains(text, absent) {
-			o.night.notice(absent, StoodIn, tagsIn(text)...)
+			o.night.witnessPassively(absent, StoodIn, tagsIn(text)...)
 		}
 	}
 }

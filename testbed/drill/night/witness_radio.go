@@ -33,7 +33,7 @@ func (n *night) prepareRadios() (string, error) {
 		return "", err
 	}
 	n.radio = &radioNet{master: fmt.Sprint("127.0.0.1:", ports[0])}
-	secret, p := filepath.Join(n.Dir, "repeater.secret"), n.township().who(radios)
+	secret, p := filepath.Join(n.Dir, "repeater.secret"), n.township().withRole(radios)
 	settings := fmt.Sprintf(`dmr:
   listen: %q
   systems:
@@ -45,7 +45,7 @@ func (n *night) prepareRadios() (string, error) {
 
 func (n *night) connectRadios(p *person) error {
 	c := trunked.RepeaterConfig{Master: n.radio.master, ID: repeaterID, Password: repeaterSecret}
-	repeater, err := trunked.StartRepeater(n.life, c)
+	repeater, err := trunked.StartRepeater(n.ctx, c)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (n *night) connectRadios(p *person) error {
 		defer repeater.Close()
 		for n.pause(250 * time.Millisecond) {
 			for _, text := range repeater.Texts() {
-				n.notice(p.name, Received, tagsIn(text.Body)...)
+				n.witnessPassively(p.name, Received, tagsIn(text.Body)...)
 			}
 		}
 	})

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
-// framesToKnow is how many frames of 20 ms a listener needs to recognise a tone.
-const framesToKnow = 6
+// framesToRecognise is how many frames of 20 ms a listener needs to recognise a tone.
+const framesToRecognise = 6
 
 // telephone is the witness at an extension. It knows what was said by the pitch.
 type telephone struct {
@@ -45,10 +45,10 @@ func (n *night) connectTelephone(p *person) error {
 	}
 	p.telephone = t
 	n.devices.Go(t.serve)
-	if err = n.insist(func() error { return t.Register(n.life) }); err != nil || p.role != keeper {
+	if err = n.retry(func() error { return t.Register(n.ctx) }); err != nil || p.role != keeper {
 		return err
 	}
-	call, err := t.Dial(n.life, p.place.everybody.number.String())
+	call, err := t.Dial(n.ctx, p.place.everybody.number.String())
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.inGroup = call
@@ -64,7 +64,7 @@ func (t *telephone) serve() {
 			t.mu.Lock()
 			t.incoming, t.frames = call, make(map[int]int)
 			t.mu.Unlock()
-		case <-t.night.life.Done():
+		case <-t.night.ctx.Done():
 			return
 		}
 	}
@@ -75,7 +75,7 @@ func (t *telephone) hear(pcm []int16) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if serial := serialOf(hz); serial != 0 {
-		if t.frames[serial]++; t.frames[serial] == framesToKnow {
+		if t.frames[serial]++; t.frames[serial] == framesToRecognise {
 			t.confirm(t.incoming, "1", tagOf(serial))
 		}
 	}
@@ -88,12 +88,12 @@ func (t *telephone) hear(pcm []int16) {
 // confirm notes what was heard, and presses keys after a moment.
 func (t *telephone) confirm(call *telephones.Call, keys string, tags ...string) {
 	n := t.night
-	n.notice(t.person.name, Received, tags...)
-	n.notice(t.person.name, Confirmed, tags...)
+	n.witnessPassively(t.person.name, Received, tags...)
+	n.witnessPassively(t.person.name, Confirmed, tags...)
 	n.devices.Go(func() {
 		for _, key := range []byte(keys) {
 			if call != nil && n.pause(time.Second) {
-				_ = call.Press(n.life, key) // a call that has ended only makes the claims less green
+				_ = call.Press(n.ctx, key) // if the call has ended, the server just claims less
 			}
 		}
 	})
@@ -109,7 +109,7 @@ func (t *telephone) expectOrder(tag string) {
 // callFor dials a number, and waits in the background until the dispatcher hangs up or the minute is over.
 func (t *telephone) callFor(number string) {
 	t.night.devices.Go(func() {
-		ctx, cancel := context.WithTimeout(t.night.life, minute)
+		ctx, cancel := context.WithTimeout(t.night.ctx, minute)
 		defer cancel()
 		_, _ = t.Dial(ctx, number) // the witness at the desk tells whether it rang there
 	})

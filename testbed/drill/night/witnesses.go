@@ -29,15 +29,15 @@ func (w witnesses) add(s Sighting) {
 	if w[key] == nil {
 		w[key] = make(map[string]time.Time)
 	}
-	if earlier, there := w[key][s.Party]; !there || at.Before(earlier) {
+	if earlier, found := w[key][s.Party]; !found || at.Before(earlier) {
 		w[key][s.Party] = at
 	}
 }
 
 // knows reports whether a fact was true by a time.
 func (w witnesses) knows(tag, party string, f Fact, by time.Time) bool {
-	at, there := w[subject{tag, f}][party]
-	return there && !at.After(by)
+	at, found := w[subject{tag, f}][party]
+	return found && !at.After(by)
 }
 
 // count returns at how many parties a fact was true by a time.
@@ -67,7 +67,7 @@ func (w witnesses) denial(tag, party string, f Fact, by time.Time) string {
 		Confirmed: "a confirmation",
 		StoodIn:   "a deputy confirm who was told to stand in",
 	}[f]
-	if at, there := w[subject{tag, f}][party]; there {
+	if at, found := w[subject{tag, f}][party]; found {
 		return fmt.Sprintf("the witness saw %s only %.1f s later", event, at.Sub(by).Seconds())
 	}
 	return "the witness never saw " + event

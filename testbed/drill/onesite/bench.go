@@ -19,72 +19,78 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
-// settle is how long the server is left idle before it is measured, so that earlier work is over.
-const settle = 3 * time.Second
+// idleBeforeMeasuring is how long the server is left idle before it is measured, so that earlier work is over.
+const idleBeforeMeasuring = 3 * time.Second
 
 // limits are the targets for one kind of leg.
-type limits struct{ perMillion, toBare, idle, memory, join float64 }
+type limits struct {
+	perMillion, // CPU seconds for a million packets
+	toBare, // CPU time relative to the bare sender
+	idle, // millicores per silent leg
+	memory, // KiB per leg
+	join float64 // CPU ms per leg that joins
+}
 
-var wanted = map[string]limits{
+var limitsByKind = map[string]limits{
 	"browser": {perMillion: 15, idle: 0.3, memory: 300, join: 10},
 	"phone":   {toBare: 1.3, idle: 0.1, memory: 100, join: 10},
 }
 
 // bench measures one server.
 type bench struct {
-	d     *harness.Drill
-	s     *peer.Server
-	admin *peer.API
-	legs  *child
+	drill  *harness.Drill
+	server *peer.Server
+	admin  *peer.API
+	legs   *child
 
 	kind               string // of legs
 	sources, listeners int
 	seconds            int
 	profile            string
 
-	limit limits
-	alone float64 // the idle server's millicores without legs
+	limit              limits
+	baselineMillicores float64 // the idle server's millicores without legs
 }
 
 // BenchVoice measures the server alone, while the legs join, in silence and during speech. Then a bare sender
 // sends the same packets, for comparison.
 func BenchVoice(d *harness.Drill, fs *flag.FlagSet) harness.Run {
-	b := &bench{d: d}
+	b := &bench{drill: d}
 	fs.StringVar(&b.kind, "legs", "browser", "browser or phone")
 	fs.IntVar(&b.listeners, "listeners", 200, "how many listen")
 	fs.IntVar(&b.seconds, "seconds", 20, "of silence, and of talk")
 	fs.StringVar(&b.profile, "profile", "", "file for a CPU profile of the server while it forwards (costs some CPU itself)")
 	return func(ctx context.Context) error {
 		var known bool
-		if b.limit, known = wanted[b.kind]; !known || b.listeners < 1 || b.seconds < 1 {
+		if b.limit, known = limitsByKind[b.kind]; !known || b.listeners < 1 || b.seconds < 1 {
 			return fmt.Errorf("bench voice: -legs browser or phone, -listeners and -seconds at least 1")
 		}
-		return harness.InTurn(ctx, b.start, b.prepareLegs, b.withoutLegs, b.joining, b.silence, b.talk)
+		return harness.InTurn(ctx, b.start, b.prepareLegs, b.measureBaseline, b.measureJoin, b.measureSilence, b.measureTalk)
 	}
 }
 
 func (b *bench) start(ctx context.Context) (err error) {
-	b.s, b.admin, err = b.d.StartServer(ctx, peer.ServerConfig{})
+	b.server, b.admin, err = b.drill.StartServer(ctx, peer.ServerConfig{})
 	return err
 }
 
 // startLoad starts the child process that makes the load, and waits until it is ready.
 func (b *bench) startLoad(command string, config any) (err error) {
-	if b.legs, err = spawn(b.d.Life, command, config); err != nil {
+	if b.legs, err = spawn(b.drill.Life, command, config); err != nil {
 		return err
 	}
-	b.d.AtEnd(b.legs.close)
-	_, err = b.legs.do(order{Do: "reset"})
+	b.drill.AtEnd(b.legs.close)
+	_, err = b.legs.do(childRequest{Do: "reset"})
 	return err
 }
 
 // prepareLegs adds one account for each telephone, or one user for each 16 consoles. These share a session,
 // since each login deliberately costs the server 50 ms (argon2id), and logins aren't measured here.
 func (b *bench) prepareLegs(ctx context.Context) (err error) {
-	c := load.LegsConfig{Kind: b.kind, HTTP: b.s.HTTP, Certificate: b.s.Trust.Raw, SIP: b.s.SIP,
-		Group: harness.Local(1).String(), Seed: b.d.Seed}
+	c := load.LegsConfig{Kind: b.kind, HTTP: b.server.HTTP, Certificate: b.server.Trust.Raw, SIP: b.server.SIP,
+		Group: harness.Local(1).String(), Seed: b.drill.Seed}
 	if b.kind == "phone" {
-		c.Talker = b.s.Phones[0]
+		c.Talker = b.server.Phones[0]
 	} else if c.Talker, err = b.console(ctx, "talker", harness.Local(120)); err != nil {
 		return err
 	}
@@ -105,22 +111,22 @@ func (b *bench) prepareLegs(ctx context.Context) (err error) {
 
 // console adds a user and logs it in. The account that it returns has the session's token as its password.
 func (b *bench) console(ctx context.Context, name string, n fusion.Number) (peer.Account, error) {
-	token, err := harness.AddSession(ctx, b.s, b.admin, name, n, fusion.UnitRole)
+	token, err := harness.AddSession(ctx, b.server, b.admin, name, n, fusion.UnitRole)
 	return peer.Account{User: name, Password: token}, err
 }
 
-func (b *bench) withoutLegs(ctx context.Context) (err error) {
-	b.d.Say("%d %s legs are ready", b.listeners, b.kind)
-	b.alone, err = b.idle(ctx, "server_idle_millicores", 1)
+func (b *bench) measureBaseline(ctx context.Context) (err error) {
+	b.drill.Say("%d %s legs are ready", b.listeners, b.kind)
+	b.baselineMillicores, err = b.idle(ctx, "server_idle_millicores", 1)
 	return err
 }
 
 // idle measures the server while nothing happens, and reports millicores divided by n.
 func (b *bench) idle(ctx context.Context, name string, n float64) (float64, error) {
-	harness.Sleep(ctx, settle)
-	cpu, took, err := cpuDuring(b.s, func() error { return harness.Pause(ctx, time.Duration(b.seconds)*time.Second) })
+	harness.Sleep(ctx, idleBeforeMeasuring)
+	cpu, took, err := cpuDuring(b.server, func() error { return harness.Pause(ctx, time.Duration(b.seconds)*time.Second) })
 	v := cpu.Seconds() / took.Seconds() * 1000
-	b.d.Figure(name, v/n)
+	b.drill.Figure(name, v/n)
 	return v, err
 }
 
@@ -142,66 +148,67 @@ type forwarding struct {
 
 // forward has the load talk or film for the bench's seconds, and takes a CPU profile if -profile is given.
 func (b *bench) forward(ctx context.Context, do string) (f forwarding, err error) {
-	if _, err := b.legs.do(order{Do: "reset"}); err != nil {
+	if _, err := b.legs.do(childRequest{Do: "reset"}); err != nil {
 		return f, err
 	}
 	var profile errgroup.Group
 	if b.profile != "" {
-		profile.Go(func() error { return harness.SaveProfile(ctx, b.s, b.profile, b.seconds) })
+		profile.Go(func() error { return harness.SaveProfile(ctx, b.server, b.profile, b.seconds) })
 	}
 	var sent answer
-	f.cpu, f.took, err = cpuDuring(b.s, func() (err error) {
-		sent, err = b.legs.do(order{Do: do, Seconds: float64(b.seconds)})
+	f.cpu, f.took, err = cpuDuring(b.server, func() (err error) {
+		sent, err = b.legs.do(childRequest{Do: do, Seconds: float64(b.seconds)})
 		return err
 	})
 	if err := errors.Join(err, profile.Wait(), harness.Pause(ctx, 500*time.Millisecond)); err != nil {
 		return f, err
 	}
-	f.answer, err = b.legs.do(order{Do: "count"})
+	f.answer, err = b.legs.do(childRequest{Do: "count"})
 	f.Sent = sent.Sent
 	return f, err
 }
 
-func (b *bench) joining(ctx context.Context) error {
+func (b *bench) measureJoin(ctx context.Context) error {
 	before, err := b.memory(ctx)
 	if err != nil {
 		return err
 	}
-	cpu, took, err := cpuDuring(b.s, func() error { _, err := b.legs.do(order{Do: "join"}); return err })
+	cpu, took, err := cpuDuring(b.server, func() error { _, err := b.legs.do(childRequest{Do: "join"}); return err })
 	if err != nil {
 		return err
 	}
-	b.d.AtMost("join_cpu_ms", cpu.Seconds()*1000/float64(b.listeners), b.limit.join)
-	b.d.Figure("join_s", took.Seconds())
-	harness.Sleep(ctx, settle)
+	b.drill.AtMost("join_cpu_ms", cpu.Seconds()*1000/float64(b.listeners), b.limit.join)
+	b.drill.Figure("join_s", took.Seconds())
+	harness.Sleep(ctx, idleBeforeMeasuring)
 	after, err := b.memory(ctx)
-	b.d.Figure("server_mib", float64(after.rss)/(1<<20))
-	b.d.Figure("server_mib_before", float64(before.rss)/(1<<20))
+	b.drill.Figure("server_mib", float64(after.rss)/(1<<20))
+	b.drill.Figure("server_mib_before", float64(before.rss)/(1<<20))
 	b.memoryEach("leg", before, after, b.limit.memory)
 	return err
 }
 
-// silence measures what one silent listener costs: the server's idle load without listeners is subtracted.
-func (b *bench) silence(ctx context.Context) error {
-	if _, err := b.legs.do(order{Do: "talker"}); err != nil {
+// measureSilence measures what one silent listener costs: the server's idle load without listeners is
+// subtracted.
+func (b *bench) measureSilence(ctx context.Context) error {
+	if _, err := b.legs.do(childRequest{Do: "talker"}); err != nil {
 		return err
 	}
 	all, err := b.idle(ctx, "idle_millicores_per_leg_all", float64(b.listeners))
-	b.d.AtMost("idle_millicores_per_leg", (all-b.alone)/float64(b.listeners), b.limit.idle)
+	b.drill.AtMost("idle_millicores_per_leg", (all-b.baselineMillicores)/float64(b.listeners), b.limit.idle)
 	return err
 }
 
-// talk measures the server during speech. Its idle work and the talker's own leg are included. Then
+// measureTalk measures the server during speech. Its idle work and the talker's own leg are included. Then
 // it measures the bare sender.
-func (b *bench) talk(ctx context.Context) error {
+func (b *bench) measureTalk(ctx context.Context) error {
 	f, err := b.forward(ctx, "talk")
 	if err != nil {
 		return err
 	}
-	d, h := b.d, f.Heard
+	d, h := b.drill, f.Heard
 	d.Say("sent %d; heard %d by %d legs, %d to %d each, %d twice", f.Sent, h.Received, h.Legs, h.Least, h.Most, h.Twice)
-	per := f.cpu.Seconds() / float64(h.Received) * 1e6
-	b.report("cpu_s_per_mpkt", per, b.limit.perMillion)
+	cpuPerMillion := f.cpu.Seconds() / float64(h.Received) * 1e6
+	b.report("cpu_s_per_mpkt", cpuPerMillion, b.limit.perMillion)
 	d.Figure("packets_sent", float64(f.Sent))
 	d.Figure("packets_heard", float64(h.Received))
 	d.Figure("octets_per_packet", float64(h.Octets))
@@ -210,29 +217,29 @@ func (b *bench) talk(ctx context.Context) error {
 	d.AtMost("heard_twice", float64(h.Twice), 0)
 	bare, batched, err := b.bare(ctx, 1, h.Octets)
 	d.Figure("bare_mmsg_cpu_s_per_mpkt", batched)
-	d.Figure("cpu_ratio_to_bare_mmsg", per/batched)
+	d.Figure("cpu_ratio_to_bare_mmsg", cpuPerMillion/batched)
 	d.Figure("bare_cpu_s_per_mpkt", bare)
-	b.report("cpu_ratio_to_bare", per/bare, b.limit.toBare) // the limit applies to sending one by one
+	b.report("cpu_ratio_to_bare", cpuPerMillion/bare, b.limit.toBare) // the limit applies to sending one by one
 	return err
 }
 
 // report records a figure, and checks its upper limit unless that is 0.
 func (b *bench) report(name string, v, limit float64) {
 	if limit > 0 {
-		b.d.AtMost(name, v, limit)
+		b.drill.AtMost(name, v, limit)
 	} else {
-		b.d.Figure(name, v)
+		b.drill.Figure(name, v)
 	}
 }
 
-// bare sends as many packets of the same size to as many sockets, in ticks of 20 ms, from a process that does
+// bare sends the server's packet load to one socket per listener, in ticks of 20 ms, from a process that does
 // nothing else. It returns the CPU seconds for a million packets, sent one by one, and with sendmmsg.
-func (b *bench) bare(ctx context.Context, each, octets int) (single, batched float64, err error) {
-	to, err := receivers(b.d, b.listeners)
+func (b *bench) bare(ctx context.Context, packetsPerTick, octets int) (single, batched float64, err error) {
+	to, err := receivers(b.drill, b.listeners)
 	if err != nil {
 		return 0, 0, err
 	}
-	to, ticks := slices.Repeat(to, each), b.seconds*50
+	to, ticks := slices.Repeat(to, packetsPerTick), b.seconds*50
 	single, err1 := runBare(ctx, bareConfig{To: to, Octets: octets, Ticks: ticks})
 	batched, err2 := runBare(ctx, bareConfig{To: to, Octets: octets, Ticks: ticks, Batched: true})
 	million := float64(ticks*len(to)) / 1e6

@@ -7,10 +7,10 @@ import (
 )
 
 func TestABenchThatFilmsTooLittleFails(t *testing.T) {
-	if got := filmedShare(load.Seen{Filmed: 4 * 20 * 25 * 9 / 10}, 4, 20); got >= filmedLeast {
-		t.Errorf("%g of the pictures are enough", got)
+	if got := filmedShare(load.Seen{Filmed: 4 * 20 * 25 * 9 / 10}, 4, 20); got >= minFilmedShare {
+		t.Errorf("a share of %g of the pictures passes, but must fail", got)
 	}
 	if got := filmedShare(load.Seen{Filmed: 4 * 20 * 25}, 4, 20); got != 1 {
-		t.Errorf("%g", got)
+		t.Errorf("the share with all pictures is %g, want 1", got)
 	}
 }

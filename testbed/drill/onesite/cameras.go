@@ -14,7 +14,7 @@ import (
 
 // cameraDrill is a server with cameras of every kind.
 type cameraDrill struct {
-	d      *harness.Drill
+	drill  *harness.Drill
 	server *peer.Server
 	admin  *peer.API
 	dir    string // where the parts keep their files
@@ -22,7 +22,7 @@ type cameraDrill struct {
 
 // RunCameras checks that cameras of every kind can be watched, steered and heard.
 func RunCameras(ctx context.Context, d *harness.Drill) error {
-	c := &cameraDrill{d: d, dir: filepath.Join(d.Dir, "cameras")}
+	c := &cameraDrill{drill: d, dir: filepath.Join(d.Dir, "cameras")}
 	gb, rtsp, web := &gbCameras{}, &streams{}, &webCamera{}
 	ports, err := peer.FreePorts(1)
 	if err := errors.Join(err, os.MkdirAll(c.dir, 0o700)); err != nil {

@@ -13,9 +13,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/load"
 )
 
-// order is a line from the drill to its child process; answer is the line that comes back.
-type order struct {
-	Do      string  `json:"do"` // what a command below knows
+// childRequest is a line from the drill to its child process; answer is the line that comes back.
+type childRequest struct {
+	Do      string  `json:"do"` // one of the cases in LegsCommand or ScreensCommand
 	Seconds float64 `json:"seconds,omitempty"`
 }
 
@@ -26,26 +26,27 @@ type answer struct {
 	Seen  load.Seen  `json:"seen"`
 }
 
-// serve runs a child process. The first line of its input is its configuration, each further line an order.
-func serve[C any](in io.Reader, out io.Writer, start func(C) (obey func(order) (answer, error), end func(), err error)) error {
+// serve runs a child process. The first line of its input is its configuration, each further line a request.
+func serve[C any](in io.Reader, out io.Writer,
+	start func(C) (handle func(childRequest) (answer, error), end func(), err error)) error {
 	lines := json.NewDecoder(in)
 	var c C
 	if err := lines.Decode(&c); err != nil {
 		return fmt.Errorf("child: configuration: %w", err)
 	}
-	obey, end, failed := start(c)
-	if failed == nil {
+	handle, end, startErr := start(c)
+	if startErr == nil {
 		defer end()
 	}
 	reply := json.NewEncoder(out)
 	for lines.More() {
-		var o order
+		var o childRequest
 		if err := lines.Decode(&o); err != nil {
 			return fmt.Errorf("child: %w", err)
 		}
-		a, err := answer{}, failed
+		a, err := answer{}, startErr
 		if err == nil {
-			a, err = obey(o)
+			a, err = handle(o)
 		}
 		if err != nil {
 			a.Error = err.Error()
@@ -59,12 +60,12 @@ func serve[C any](in io.Reader, out io.Writer, start func(C) (obey func(order) (
 
 // LegsCommand is the child process that simulates the listeners and the talker.
 func LegsCommand(ctx context.Context, in io.Reader, out io.Writer) error {
-	return serve(in, out, func(c load.LegsConfig) (func(order) (answer, error), func(), error) {
+	return serve(in, out, func(c load.LegsConfig) (func(childRequest) (answer, error), func(), error) {
 		legs, err := load.NewLegs(ctx, c)
 		if err != nil {
 			return nil, nil, err
 		}
-		return func(o order) (a answer, err error) {
+		return func(o childRequest) (a answer, err error) {
 			switch o.Do {
 			case "join":
 				err = legs.Join(ctx)
@@ -110,21 +111,21 @@ func spawn(ctx context.Context, name string, config any) (*child, error) {
 	if err := c.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("child: %w", err)
 	}
-	return c, c.tell(config)
+	return c, c.send(config)
 }
 
-// tell sends one line of JSON.
-func (c *child) tell(v any) error {
+// send sends one line of JSON.
+func (c *child) send(v any) error {
 	if err := json.NewEncoder(c.in).Encode(v); err != nil {
 		return fmt.Errorf("child: %w", err)
 	}
 	return nil
 }
 
-// do sends an order and waits for the answer.
-func (c *child) do(o order) (answer, error) {
+// do sends a request and waits for the answer.
+func (c *child) do(o childRequest) (answer, error) {
 	var a answer
-	if err := c.tell(o); err != nil {
+	if err := c.send(o); err != nil {
 		return a, err
 	}
 	if err := c.out.Decode(&a); err != nil {

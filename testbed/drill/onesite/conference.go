@@ -24,22 +24,22 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// delegate is a participant at a console, by the Go client.
-type delegate struct {
-	name string
-	n    int
-	unit fusion.Number
-	api  *peer.API
-	desk *federation.Desk
-	ear  *harness.Crowd
+// participant is a person at a console that is built on the Go client.
+type participant struct {
+	name  string
+	pitch int // index of the pitch of its beeps
+	unit  fusion.Number
+	api   *peer.API
+	desk  *federation.Desk
+	ear   *harness.Crowd
 }
 
 // oneSiteConference is a conference at one site, with its participants.
 type oneSiteConference struct {
-	d      *harness.Drill
+	drill  *harness.Drill
 	server *peer.Server
 	admin  *peer.API
-	people []*delegate // chief, deputy, officer
+	people []*participant // chief, deputy, officer
 	phones []*harness.Beeper
 	conf   state.Conference
 	spoken [8]float64 // ms of speech that the others should have heard, by participant
@@ -63,26 +63,26 @@ func RunConference(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 }
 
 func atOneSite(ctx context.Context, d *harness.Drill) error {
-	m := &oneSiteConference{d: d}
+	m := &oneSiteConference{drill: d}
 	defer d.Part()()
-	return harness.InTurn(ctx, m.gather, m.open, m.everybodyIsHeard, m.severalAtOnce, m.mutes, m.removes, m.nextChair,
-		m.ends)
+	return harness.InTurn(ctx, m.setUp, m.open, m.everybodyIsHeard, m.severalAtOnce, m.checkMuting, m.checkRemoval, m.nextChair,
+		m.endAndCheck)
 }
 
-func (m *oneSiteConference) gather(ctx context.Context) (err error) {
-	if m.server, m.admin, err = m.d.StartServer(ctx, peer.ServerConfig{}); err != nil {
+func (m *oneSiteConference) setUp(ctx context.Context) (err error) {
+	if m.server, m.admin, err = m.drill.StartServer(ctx, peer.ServerConfig{}); err != nil {
 		return err
 	}
 	roles := []fusion.Role{fusion.Commander, fusion.Dispatcher, fusion.UnitRole}
 	for i, name := range []string{"chief", "deputy", "officer"} {
-		p, err := m.newDelegate(ctx, name, i, harness.Local(uint16(101+i)), roles[i])
+		p, err := m.newParticipant(ctx, name, i, harness.Local(uint16(101+i)), roles[i])
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		m.people = append(m.people, p)
 	}
 	for i, name := range []string{"brigade", "pilot"} {
-		p, err := m.d.NewBeeper(ctx, m.server, name, 3+i, harness.Local(uint16(801+i)), m.server.Phones[i])
+		p, err := m.drill.NewBeeper(ctx, m.server, name, 3+i, harness.Local(uint16(801+i)), m.server.Phones[i])
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
@@ -91,28 +91,28 @@ func (m *oneSiteConference) gather(ctx context.Context) (err error) {
 	return nil
 }
 
-// newDelegate adds a user and opens its console.
-func (m *oneSiteConference) newDelegate(ctx context.Context, name string, n int, unit fusion.Number, role fusion.Role) (*delegate, error) {
+// newParticipant adds a user and opens its console.
+func (m *oneSiteConference) newParticipant(ctx context.Context, name string, n int, unit fusion.Number, role fusion.Role) (*participant, error) {
 	a, err := harness.AddUser(ctx, m.server, m.admin, name, unit, role)
 	if err != nil {
 		return nil, err
 	}
-	p := &delegate{name: name, n: n, unit: unit, ear: &harness.Crowd{}}
+	p := &participant{name: name, pitch: n, unit: unit, ear: &harness.Crowd{}}
 	if p.desk, err = harness.OpenDesk(ctx, m.server, a, harness.DecodeFor(p.ear.Take), sdk.Handler{}); err != nil {
 		return nil, err
 	}
-	m.d.AtEnd(p.desk.Close)
+	m.drill.AtEnd(p.desk.Close)
 	p.api = m.server.API().With(p.desk.Client.Token())
 	return p, nil
 }
 
 // say sends beeps with half a second of silence before and after, like an open microphone.
-func (p *delegate) say(ctx context.Context, count int) error {
+func (p *participant) say(ctx context.Context, count int) error {
 	quiet := harness.SilentFrames(25)
-	return harness.SpeakAt(ctx, p.desk, slices.Concat(quiet, harness.Beeps(p.n, count, codec.PCMRate), quiet))
+	return harness.SpeakAt(ctx, p.desk, slices.Concat(quiet, harness.Beeps(p.pitch, count, codec.PCMRate), quiet))
 }
 
-func (m *oneSiteConference) act(ctx context.Context, by *delegate, q wire.ConferenceDeed) error {
+func (m *oneSiteConference) act(ctx context.Context, by *participant, q wire.ConferenceDeed) error {
 	return by.api.Call(ctx, http.MethodPost, "/conferences/"+m.conf.ID.String()+"/acts", q, nil)
 }
 
@@ -122,14 +122,14 @@ func (m *oneSiteConference) info(ctx context.Context) (x wire.ConferenceInfo, er
 }
 
 // await polls the conference until the condition holds, and reports a check.
-func (m *oneSiteConference) await(ctx context.Context, what string, limit time.Duration, is func(wire.ConferenceInfo) bool) error {
-	return m.d.Soon(ctx, what, limit, func() (bool, error) {
+func (m *oneSiteConference) await(ctx context.Context, what string, limit time.Duration, cond func(wire.ConferenceInfo) bool) error {
+	return m.drill.Soon(ctx, what, limit, func() (bool, error) {
 		x, err := m.info(ctx)
-		return err == nil && is(x), err
+		return err == nil && cond(x), err
 	})
 }
 
-func there(x wire.ConferenceInfo, units ...fusion.Number) bool {
+func allPresent(x wire.ConferenceInfo, units ...fusion.Number) bool {
 	absent := func(unit fusion.Number) bool {
 		return !slices.ContainsFunc(x.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.There() })
 	}
@@ -154,10 +154,10 @@ func (m *oneSiteConference) open(ctx context.Context) error {
 		return err
 	}
 	err := m.await(ctx, "telephones that are called by number come in", 15*time.Second, func(x wire.ConferenceInfo) bool {
-		return there(x, chief.unit, deputy.unit, officer.unit, m.phones[0].Unit, m.phones[1].Unit) &&
+		return allPresent(x, chief.unit, deputy.unit, officer.unit, m.phones[0].Unit, m.phones[1].Unit) &&
 			x.Conference.Chair == chief.unit
 	})
-	m.d.Figure("telephones_in_s", time.Since(called).Seconds())
+	m.drill.Figure("telephones_in_s", time.Since(called).Seconds())
 	for _, p := range m.phones {
 		err = errors.Join(err, p.Hush(true))
 	}
@@ -175,15 +175,15 @@ func (m *oneSiteConference) speak(ctx context.Context, n, count int) error {
 		harness.Pause(ctx, 500*time.Millisecond))
 }
 
-// during has several participants speak at once. It returns how many ms of each talker every participant
+// heardDuring has several participants speak at once. It returns how many ms of each talker every participant
 // heard: consoles first, then telephones.
-func (m *oneSiteConference) during(ctx context.Context, count int, who ...int) (heard [][8]float64, err error) {
+func (m *oneSiteConference) heardDuring(ctx context.Context, count int, talkers ...int) (heard [][8]float64, err error) {
 	from := time.Now()
 	for _, p := range m.phones {
 		p.Listen()
 	}
 	var speaking errgroup.Group
-	for _, n := range who {
+	for _, n := range talkers {
 		speaking.Go(func() error { return m.speak(ctx, n, count) })
 	}
 	err = errors.Join(speaking.Wait(), harness.Pause(ctx, 1500*time.Millisecond))
@@ -195,8 +195,8 @@ func (m *oneSiteConference) during(ctx context.Context, count int, who ...int) (
 		heard = append(heard, ms)
 	}
 	for _, p := range m.phones {
-		ms, bad := p.HeardOf()
-		heard, err = append(heard, ms), errors.Join(err, bad)
+		ms, heardErr := p.HeardOf()
+		heard, err = append(heard, ms), errors.Join(err, heardErr)
 	}
 	return heard, err
 }
@@ -209,25 +209,25 @@ func (m *oneSiteConference) name(n int) string {
 }
 
 // allHear has participants say count beeps at once. Each must be heard by all others and not by itself.
-func (m *oneSiteConference) allHear(ctx context.Context, what string, count int, who ...int) error {
-	heard, err := m.during(ctx, count, who...)
+func (m *oneSiteConference) allHear(ctx context.Context, what string, count int, talkers ...int) error {
+	heard, err := m.heardDuring(ctx, count, talkers...)
 	if err != nil {
 		return err
 	}
 	want := float64(count) * harness.BeepOn.Seconds() * 1000
 	var wrong []string
-	for _, n := range who {
+	for _, n := range talkers {
 		m.spoken[n] += want
-		for at, ms := range heard {
+		for listener, ms := range heard {
 			switch {
-			case at == n && ms[n] > 100:
+			case listener == n && ms[n] > 100:
 				wrong = append(wrong, fmt.Sprintf("%s hears himself for %.0f ms", m.name(n), ms[n]))
-			case at != n && ms[n] < 0.8*want:
-				wrong = append(wrong, fmt.Sprintf("%s hears %.0f ms of %s", m.name(at), ms[n], m.name(n)))
+			case listener != n && ms[n] < 0.8*want:
+				wrong = append(wrong, fmt.Sprintf("%s hears %.0f ms of %s", m.name(listener), ms[n], m.name(n)))
 			}
 		}
 	}
-	m.d.Check(what, fmt.Sprintf("%.0f ms of each, by all others", want), harness.OrNone(wrong), len(wrong) == 0)
+	m.drill.Check(what, fmt.Sprintf("%.0f ms of each, by all others", want), harness.OrNone(wrong), len(wrong) == 0)
 	return nil
 }
 
@@ -241,12 +241,13 @@ func (m *oneSiteConference) everybodyIsHeard(ctx context.Context) error {
 }
 
 func (m *oneSiteConference) severalAtOnce(ctx context.Context) error {
-	return m.allHear(ctx, "three speak at once", 20, 0, 1, 3)
+	const beeps, chief, deputy, firstTelephone = 20, 0, 1, 3
+	return m.allHear(ctx, "three speak at once", beeps, chief, deputy, firstTelephone)
 }
 
-// silent checks that nobody hears participant n.
-func (m *oneSiteConference) silent(ctx context.Context, what string, n int) error {
-	heard, err := m.during(ctx, 8, n)
+// checkUnheard checks that nobody hears participant n.
+func (m *oneSiteConference) checkUnheard(ctx context.Context, what string, n int) error {
+	heard, err := m.heardDuring(ctx, 8, n)
 	if err != nil {
 		return err
 	}
@@ -254,30 +255,31 @@ func (m *oneSiteConference) silent(ctx context.Context, what string, n int) erro
 	for _, ms := range heard {
 		worst = max(worst, ms[n])
 	}
-	m.d.Check(what, "nobody hears it", fmt.Sprintf("%.0f ms", worst), worst < 60)
+	m.drill.Check(what, "nobody hears it", fmt.Sprintf("%.0f ms", worst), worst < 60)
 	return nil
 }
 
-func (m *oneSiteConference) mutes(ctx context.Context) error {
+// checkMuting has the chair mute everybody, and then unmute a telephone that raises its hand.
+func (m *oneSiteConference) checkMuting(ctx context.Context) error {
 	chief, officer := m.people[0], m.people[2]
 	if err := m.act(ctx, officer, wire.ConferenceDeed{Act: state.ActMute, Who: chief.unit.String(), On: true}); err == nil {
-		m.d.Check("only the chair mutes", "refused", "done", false)
+		m.drill.Check("only the chair mutes", "refused", "done", false)
 	}
 	if err := m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet, On: true}); err != nil {
 		return err
 	}
-	if err := errors.Join(harness.Pause(ctx, 500*time.Millisecond), m.silent(ctx, "a console is muted", 2),
-		m.silent(ctx, "a telephone is muted", 3)); err != nil {
+	if err := errors.Join(harness.Pause(ctx, 500*time.Millisecond), m.checkUnheard(ctx, "a console is muted", 2),
+		m.checkUnheard(ctx, "a telephone is muted", 3)); err != nil {
 		return err
 	}
 	if err := m.phones[0].Phone.Press("*", 120*time.Millisecond); err != nil {
 		return err
 	}
 	unit := m.phones[0].Unit
-	hand := func(x wire.ConferenceInfo) bool {
+	handRaised := func(x wire.ConferenceInfo) bool {
 		return slices.ContainsFunc(x.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.Hand.On })
 	}
-	if err := m.await(ctx, "a telephone raises a hand by its star", 3*time.Second, hand); err != nil {
+	if err := m.await(ctx, "a telephone raises a hand by its star", 3*time.Second, handRaised); err != nil {
 		return err
 	}
 	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActMute, Who: unit.String()}),
@@ -290,49 +292,49 @@ func (m *oneSiteConference) mutes(ctx context.Context) error {
 	return m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet})
 }
 
-// removes has the chair remove a telephone, whose own call back is refused until the chair calls it again. It
-// also checks that a locked conference lets no new participant in.
-func (m *oneSiteConference) removes(ctx context.Context) error {
+// checkRemoval has the chair remove a telephone, whose own call back is refused until the chair calls it
+// again. It also checks that a locked conference lets no new participant in.
+func (m *oneSiteConference) checkRemoval(ctx context.Context) error {
 	chief, pilot := m.people[0], m.phones[1]
 	if err := m.act(ctx, chief,
 		wire.ConferenceDeed{Act: state.ActRemove, Who: pilot.Unit.String(), On: true}); err != nil {
 		return err
 	}
-	gone := func(x wire.ConferenceInfo) bool { return !there(x, pilot.Unit) }
+	gone := func(x wire.ConferenceInfo) bool { return !allPresent(x, pilot.Unit) }
 	if err := errors.Join(m.await(ctx, "who is removed is gone", 3*time.Second, gone),
-		awaitHangUp(ctx, m.d, "a telephone that is removed is hung up", chief.api, pilot.Unit)); err != nil {
+		awaitHangUp(ctx, m.drill, "a telephone that is removed is hung up", chief.api, pilot.Unit)); err != nil {
 		return err
 	}
 	again := time.Now()
 	if err := errors.Join(pilot.Phone.Command("dial "+m.conf.Group.String()),
-		refused(ctx, m.d, "who was removed calls back and is refused", chief.api, pilot.Unit, again)); err != nil {
+		awaitRefusedCall(ctx, m.drill, "who was removed calls back and is refused", chief.api, pilot.Unit, again)); err != nil {
 		return err
 	}
 	x, err := m.info(ctx)
 	if err != nil {
 		return err
 	}
-	m.d.Check("who was removed does not come back alone", "stays out", fmt.Sprintf("in: %t", there(x, pilot.Unit)),
-		!there(x, pilot.Unit))
+	m.drill.Check("who was removed does not come back alone", "stays out", fmt.Sprintf("in: %t", allPresent(x, pilot.Unit)),
+		!allPresent(x, pilot.Unit))
 	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActLock, On: true}),
 		m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActCall, Units: []fusion.Number{pilot.Unit}})); err != nil {
 		return err
 	}
 	pilot.Mute = false // a new call starts unmuted
 	if err := m.await(ctx, "who is called again comes in, though it is locked", 10*time.Second,
-		func(x wire.ConferenceInfo) bool { return there(x, pilot.Unit) }); err != nil {
+		func(x wire.ConferenceInfo) bool { return allPresent(x, pilot.Unit) }); err != nil {
 		return err
 	}
 	if err := pilot.Hush(true); err != nil {
 		return err
 	}
-	defer m.d.Part()()
-	late, err := m.newDelegate(ctx, "late", 6, harness.Local(120), fusion.Dispatcher)
+	defer m.drill.Part()()
+	late, err := m.newParticipant(ctx, "late", 6, harness.Local(120), fusion.Dispatcher)
 	if err != nil {
 		return err
 	}
 	_, err = late.desk.Session.Join(ctx, fusion.GroupTalk(m.conf.Group), false)
-	m.d.Check("a locked conference lets nobody new in", "conference_locked", fusion.ReasonOf(err),
+	m.drill.Check("a locked conference lets nobody new in", "conference_locked", fusion.ReasonOf(err),
 		fusion.ReasonOf(err) == "conference_locked")
 	return nil
 }
@@ -348,8 +350,8 @@ func (m *oneSiteConference) nextChair(ctx context.Context) error {
 	return m.act(ctx, deputy, wire.ConferenceDeed{Act: state.ActDecide, Text: decision})
 }
 
-// ends ends the conference, and checks its minutes and its recording.
-func (m *oneSiteConference) ends(ctx context.Context) error {
+// endAndCheck ends the conference, and checks its minutes and its recording.
+func (m *oneSiteConference) endAndCheck(ctx context.Context) error {
 	if err := m.act(ctx, m.people[1], wire.ConferenceDeed{Act: state.ActEnd}); err != nil {
 		return err
 	}
@@ -361,18 +363,18 @@ func (m *oneSiteConference) ends(ctx context.Context) error {
 	for _, l := range x.Minutes {
 		lines = append(lines, l.Kind)
 	}
-	m.d.Check("the minutes say what happened", "who leads, what was decided, the end", strings.Join(lines, " "),
+	m.drill.Check("the minutes say what happened", "who leads, what was decided, the end", strings.Join(lines, " "),
 		len(lines) > 5 && slices.Contains(lines, "chair") && slices.Contains(lines, "decide") &&
 			lines[len(lines)-1] == "end")
-	if err := errors.Join(awaitHangUp(ctx, m.d, "it is over: telephones are hung up", m.people[0].api, m.phones[0].Unit,
-		m.phones[1].Unit), m.spoke(ctx)); err != nil {
+	if err := errors.Join(awaitHangUp(ctx, m.drill, "it is over: telephones are hung up", m.people[0].api, m.phones[0].Unit,
+		m.phones[1].Unit), m.checkTalkTimes(ctx)); err != nil {
 		return err
 	}
-	return errors.Join(m.exported(ctx), m.recorded(ctx, m.people[0].api))
+	return errors.Join(m.checkExport(ctx), m.checkRecordings(ctx, m.people[0].api))
 }
 
-// spoke checks that the attendance says how long each participant has spoken.
-func (m *oneSiteConference) spoke(ctx context.Context) error {
+// checkTalkTimes checks that the attendance says how long each participant has spoken.
+func (m *oneSiteConference) checkTalkTimes(ctx context.Context) error {
 	x, err := m.info(ctx)
 	units := make(map[fusion.Number]int)
 	for n, p := range m.people {
@@ -383,16 +385,16 @@ func (m *oneSiteConference) spoke(ctx context.Context) error {
 	}
 	var wrong []string
 	for _, a := range x.Attendees {
-		if n, is := units[a.Unit]; is && float64(a.Talked) < m.spoken[n]/1000-1 {
+		if n, ok := units[a.Unit]; ok && float64(a.Talked) < m.spoken[n]/1000-1 {
 			wrong = append(wrong, fmt.Sprintf("%s has %d s of %.0f", m.name(n), a.Talked, m.spoken[n]/1000))
 		}
 	}
-	m.d.Check("the attendance says how long each has spoken", "nothing missing", harness.OrNone(wrong), len(wrong) == 0)
+	m.drill.Check("the attendance says how long each has spoken", "nothing missing", harness.OrNone(wrong), len(wrong) == 0)
 	return err
 }
 
-// exported checks that an export of that time contains the conference, its attendance and its decision.
-func (m *oneSiteConference) exported(ctx context.Context) error {
+// checkExport checks that an export of that time contains the conference, its attendance and its decision.
+func (m *oneSiteConference) checkExport(ctx context.Context) error {
 	z, err := harness.Export(ctx, m.people[0].api,
 		fmt.Sprintf("from=%d&to=%d", m.conf.Start-1000, time.Now().Add(time.Minute).UnixMilli()))
 	if err != nil {
@@ -406,15 +408,15 @@ func (m *oneSiteConference) exported(ctx context.Context) error {
 			missing = append(missing, name)
 		}
 	}
-	m.d.Check("an export holds the conference, who was there and what was decided", "nothing missing",
+	m.drill.Check("an export holds the conference, who was there and what was decided", "nothing missing",
 		harness.OrNone(missing), len(missing) == 0)
 	return nil
 }
 
 const decision = "三小时内转移低洼村组群众"
 
-// recorded checks how much of each participant's speech is in the recordings of the conference.
-func (m *oneSiteConference) recorded(ctx context.Context, api *peer.API) error {
+// checkRecordings checks how much of each participant's speech is in the recordings of the conference.
+func (m *oneSiteConference) checkRecordings(ctx context.Context, api *peer.API) error {
 	var page wire.BurstPage
 	if err := api.Call(ctx, http.MethodGet, "/bursts?limit=500&group="+m.conf.Group.String(), nil, &page); err != nil {
 		return err
@@ -430,13 +432,13 @@ func (m *oneSiteConference) recorded(ctx context.Context, api *peer.API) error {
 			total[n] += ms[n]
 		}
 	}
-	m.d.Figure("turns_recorded", float64(len(page.Items)))
+	m.drill.Figure("turns_recorded", float64(len(page.Items)))
 	worst := 1.0
 	for n, want := range m.spoken {
 		if want > 0 {
 			worst = min(worst, total[n]/want)
 		}
 	}
-	m.d.AtLeast("recorded_share_min", worst, 0.9)
+	m.drill.AtLeast("recorded_share_min", worst, 0.9)
 	return nil
 }

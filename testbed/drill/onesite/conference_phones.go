@@ -26,9 +26,9 @@ func awaitHangUp(ctx context.Context, d *harness.Drill, what string, api *peer.A
 	})
 }
 
-// refused waits until the call log shows a refused call from this telephone. Without that, a telephone that
-// never dialled would pass as kept out.
-func refused(ctx context.Context, d *harness.Drill, what string, api *peer.API, unit fusion.Number,
+// awaitRefusedCall waits until the call log shows a refused call from this telephone. Without that, a
+// telephone that never dialled would pass as kept out.
+func awaitRefusedCall(ctx context.Context, d *harness.Drill, what string, api *peer.API, unit fusion.Number,
 	since time.Time) error {
 	return d.Soon(ctx, what, 15*time.Second, func() (bool, error) {
 		log, err := peer.List[state.CallRecord](ctx, api, fmt.Sprintf("/calls/log?number=%d&from=%d", unit, since.UnixMilli()))
@@ -36,9 +36,9 @@ func refused(ctx context.Context, d *harness.Drill, what string, api *peer.API, 
 	})
 }
 
-// calls has the chair at the province type the telephones' numbers. The province knows the county's telephone
-// from a talk group that both sites share, and the county rings it.
-func (s *twoSiteConference) calls(ctx context.Context, phones ...*harness.Beeper) error {
+// callTelephones has the chair at the province type the telephones' numbers. The province knows the county's
+// telephone from a talk group that both sites share, and the county rings it.
+func (s *twoSiteConference) callTelephones(ctx context.Context, phones ...*harness.Beeper) error {
 	for _, p := range phones {
 		p.Mute = false // a new call starts unmuted
 		if err := s.act(ctx, 0, wire.ConferenceDeed{Act: state.ActCall, Number: p.Unit.String()}); err != nil {
@@ -52,45 +52,47 @@ func (s *twoSiteConference) calls(ctx context.Context, phones ...*harness.Beeper
 // it.
 func (s *twoSiteConference) introduce(ctx context.Context) error {
 	unit := s.phones[1].Unit
-	if err := harness.AddMember(ctx, s.u.Sites[1].Nodes[0].Admin(), s.u.Group, unit); err != nil {
+	if err := harness.AddMember(ctx, s.pair.Sites[1].Nodes[0].Admin(), s.pair.Group, unit); err != nil {
 		return err
 	}
-	return s.d.Soon(ctx, "the province knows a telephone of the county", 30*time.Second, func() (bool, error) {
-		units, err := peer.List[state.Unit](ctx, s.u.Sites[0].Nodes[0].Admin(), "/units")
+	return s.drill.Soon(ctx, "the province knows a telephone of the county", 30*time.Second, func() (bool, error) {
+		units, err := peer.List[state.Unit](ctx, s.pair.Sites[0].Nodes[0].Admin(), "/units")
 		return slices.ContainsFunc(units, func(u state.Unit) bool { return u.Number == unit }), err
 	})
 }
 
 // phoneHeard has the county's telephone beep, and checks for how long the province's telephone hears it.
-func (s *twoSiteConference) phoneHeard(ctx context.Context, what, want string, is func(ms float64) bool) error {
+func (s *twoSiteConference) phoneHeard(ctx context.Context, what, want string, accept func(ms float64) bool) error {
 	near, far := s.phones[0], s.phones[1]
 	near.Listen()
 	err := errors.Join(far.Hush(false), harness.Pause(ctx, 4*time.Second), far.Hush(true),
 		harness.Pause(ctx, 1500*time.Millisecond))
-	ms, bad := near.HeardOf()
-	s.d.Check(what, want, fmt.Sprintf("%.0f ms", ms[far.Pitch]), is(ms[far.Pitch]))
-	return errors.Join(err, bad)
+	ms, heardErr := near.HeardOf()
+	s.drill.Check(what, want, fmt.Sprintf("%.0f ms", ms[far.Pitch]), accept(ms[far.Pitch]))
+	return errors.Join(err, heardErr)
 }
 
-// powers has the chair at the province mute a participant of the county, remove him, and call him again.
-func (s *twoSiteConference) powers(ctx context.Context) error {
+// checkChairControls has the province's chair mute the county's telephone, remove it, and call it again.
+func (s *twoSiteConference) checkChairControls(ctx context.Context) error {
 	far := s.phones[1]
 	act := func(q wire.ConferenceDeed) error {
 		q.Who = far.Unit.String()
 		return s.act(ctx, 0, q)
 	}
 	silent, loud := func(ms float64) bool { return ms < 60 }, func(ms float64) bool { return ms >= 1500 }
-	if err := errors.Join(act(wire.ConferenceDeed{Act: state.ActMute, On: true}), s.phoneHeard(ctx, "the province mutes somebody of the county", "< 60 ms of beeps", silent),
+	if err := errors.Join(act(wire.ConferenceDeed{Act: state.ActMute, On: true}),
+		s.phoneHeard(ctx, "the province mutes somebody of the county", "< 60 ms of beeps", silent),
 		act(wire.ConferenceDeed{Act: state.ActMute}), harness.Pause(ctx, 3*time.Second),
 		s.phoneHeard(ctx, "it gives him the word", "≥ 1500 ms of beeps", loud)); err != nil {
 		return err
 	}
-	in := func(x wire.ConferenceInfo) bool { return there(x, far.Unit) }
+	in := func(x wire.ConferenceInfo) bool { return allPresent(x, far.Unit) }
 	out := func(x wire.ConferenceInfo) bool { return !in(x) }
 	if err := errors.Join(act(wire.ConferenceDeed{Act: state.ActRemove, On: true}),
-		awaitHangUp(ctx, s.d, "the province removes somebody of the county, whose telephone is hung up", s.apis[1],
+		awaitHangUp(ctx, s.drill, "the province removes somebody of the county, whose telephone is hung up", s.apis[1],
 			far.Unit),
-		s.awaitBoth(ctx, "both sites know that he is gone", 10*time.Second, out), s.calls(ctx, far), s.awaitBoth(ctx, "the province calls him again: he comes in", 20*time.Second, in)); err != nil {
+		s.awaitBoth(ctx, "both sites know that he is gone", 10*time.Second, out), s.callTelephones(ctx, far),
+		s.awaitBoth(ctx, "the province calls him again: he comes in", 20*time.Second, in)); err != nil {
 		return err
 	}
 	return errors.Join(far.Hush(true), harness.Pause(ctx, 7*time.Second)) // he hears a prompt first

@@ -23,75 +23,78 @@ import (
 // twoSiteConference is a conference of a province and a county over a satellite link. Each site has two
 // consoles in Chromium and a baresip telephone.
 type twoSiteConference struct {
-	d        *harness.Drill
-	u        *harness.SitePair
-	seats    []*harness.Station // two at the province, two at the county
-	phones   [2]*harness.Beeper
-	conf     state.Conference
-	stoi     []float64
-	said     int
-	words    []saying
-	again    int          // sentences that were repeated
-	heard    int          // how often a participant listened to a sentence
-	misheard int          // how often not every syllable was understood
-	stumbled int          // sentences that the talker's microphone had not captured whole
-	apis     [2]*peer.API // of the first console's user at each site
+	drill         *harness.Drill
+	pair          *harness.SitePair
+	consoles      []*harness.Station // two at the province, two at the county
+	phones        [2]*harness.Beeper
+	conf          state.Conference
+	stoi          []float64
+	sentences     int
+	captured      []capturedSentence
+	repeated      int          // sentences that were repeated
+	heard         int          // how often a participant listened to a sentence
+	misheard      int          // how often not every syllable was understood
+	badlyCaptured int          // sentences that the talker's microphone had not captured whole
+	apis          [2]*peer.API // of the first console's user at each site
 }
 
-// saying is a sentence that the talker's microphone captured whole.
-type saying struct {
-	seat     int
+// capturedSentence is a sentence that the talker's microphone captured whole.
+type capturedSentence struct {
+	console  int
 	from, to time.Time
 }
 
 // acrossSites holds a conference over a satellite link that fades, breaks and returns.
 func acrossSites(ctx context.Context, d *harness.Drill) (err error) {
-	s := &twoSiteConference{d: d}
-	sky := harness.SiteLinks()[1]
-	if s.u, err = d.StartTwo(ctx, sky.Up, sky.Down, [2]int{1, 1}, "summit", vsat.Name); err != nil {
+	s := &twoSiteConference{drill: d}
+	satellite := harness.SiteLinks()[1]
+	if s.pair, err = d.StartTwo(ctx, satellite.Up, satellite.Down, [2]int{1, 1}, "summit", vsat.Name); err != nil {
 		return err
 	}
-	if err := harness.InTurn(ctx, s.gather, s.enter); err != nil {
+	if err := harness.InTurn(ctx, s.setUp, s.enter); err != nil {
 		return err
 	}
-	for _, act := range []func(context.Context) error{s.everybody, s.powers, s.pictures, func(ctx context.Context) error { return s.fades(ctx, sky) }, s.breaks, s.kept} {
+	for _, act := range []func(context.Context) error{
+		s.everybodyIsHeard, s.checkChairControls, s.pictures,
+		func(ctx context.Context) error { return s.checkRainFade(ctx, satellite) }, s.checkLinkCut, s.endAndCheck,
+	} {
 		if err := act(ctx); err != nil { // the acts after a failed one are still worth running
 			d.Check("an act of the conference", "no error", err.Error(), false)
 		}
 	}
-	d.Figure("said_again", float64(s.again))
-	d.Figure("badly_captured", float64(s.stumbled))
-	d.AtMost("misheard_share", float64(s.misheard)/float64(s.heard), misheardMost)
+	d.Figure("said_again", float64(s.repeated))
+	d.Figure("badly_captured", float64(s.badlyCaptured))
+	d.AtMost("misheard_share", float64(s.misheard)/float64(s.heard), maxMisheardShare)
 	d.AtLeast("sites_stoi_min", hearing.Percentile(s.stoi, 0), harness.WantSTOI)
 	return nil
 }
 
-func (s *twoSiteConference) gather(ctx context.Context) error {
+func (s *twoSiteConference) setUp(ctx context.Context) error {
 	for i, sentence := range []string{"dispatcher", "commander", "brigade", "pilot"} {
-		n := s.u.Sites[i/2].Nodes[0]
+		n := s.pair.Sites[i/2].Nodes[0]
 		unit := fusion.NewNumber(fusion.Site(i/2+1), uint16(141+i%2))
 		name := []string{"province-1", "province-2", "county-1", "county-2"}[i]
 		a, err := harness.AddUser(ctx, n.Server, n.Admin(), name, unit, fusion.Dispatcher)
 		if err != nil {
 			return err
 		}
-		st, err := s.d.NewConsole(ctx, n.Server, name, sentence, unit, a)
+		st, err := s.drill.NewConsole(ctx, n.Server, name, sentence, unit, a)
 		if err == nil && i%2 == 0 {
 			s.apis[i/2], _, err = n.API().Login(ctx, a.User, a.Password)
 		}
 		if err != nil {
 			return err
 		}
-		s.seats = append(s.seats, st)
+		s.consoles = append(s.consoles, st)
 	}
 	for i := range s.phones {
-		n := s.u.Sites[i].Nodes[0]
+		n := s.pair.Sites[i].Nodes[0]
 		unit := fusion.NewNumber(fusion.Site(i+1), 821)
 		a, err := harness.AddPhone(ctx, n.Admin(), "会商话机", unit)
 		if err != nil {
 			return err
 		}
-		if s.phones[i], err = s.d.NewBeeper(ctx, n.Server, fmt.Sprint("summit-phone-", i+1), 3+i, unit, a); err != nil {
+		if s.phones[i], err = s.drill.NewBeeper(ctx, n.Server, fmt.Sprint("summit-phone-", i+1), 3+i, unit, a); err != nil {
 			return err
 		}
 	}
@@ -109,29 +112,29 @@ func (s *twoSiteConference) enter(ctx context.Context) error {
 	chief := s.apis[0]
 	began := time.Now()
 	if err := chief.Call(ctx, http.MethodPost, "/conferences",
-		wire.ConferenceRequest{Name: "省县联合会商", Line: []fusion.Number{s.seats[0].Unit, s.seats[2].Unit},
+		wire.ConferenceRequest{Name: "省县联合会商", Line: []fusion.Number{s.consoles[0].Unit, s.consoles[2].Unit},
 			Sites: []fusion.Site{2}}, &s.conf); err != nil {
 		return err
 	}
-	for i, p := range s.seats {
+	for i, p := range s.consoles {
 		wait, cancel := context.WithTimeout(ctx, 30*time.Second)
 		err := harness.InTurnWith(wait, p.Page, harness.Click("nav-conference"), harness.Appears("conference-join"),
 			harness.Click("conference-join"), harness.Appears("conference-stage"))
 		cancel()
 		if err != nil {
-			s.d.Screenshot(p.Name, p.Page)
+			s.drill.Screenshot(p.Name, p.Page)
 			return fmt.Errorf("%s enters: %w", p.Name, err)
 		}
 		if i == 2 {
-			s.d.Figure("other_site_in_s", time.Since(began).Seconds())
+			s.drill.Figure("other_site_in_s", time.Since(began).Seconds())
 		}
 	}
-	if err := errors.Join(s.introduce(ctx), s.calls(ctx, s.phones[:]...)); err != nil {
+	if err := errors.Join(s.introduce(ctx), s.callTelephones(ctx, s.phones[:]...)); err != nil {
 		return err
 	}
 	if err := s.awaitBoth(ctx, "both sites know everybody", 30*time.Second, func(x wire.ConferenceInfo) bool {
-		return there(x, s.seats[0].Unit, s.seats[1].Unit, s.seats[2].Unit, s.seats[3].Unit, s.phones[0].Unit,
-			s.phones[1].Unit) && x.Conference.Chair == s.seats[0].Unit
+		return allPresent(x, s.consoles[0].Unit, s.consoles[1].Unit, s.consoles[2].Unit, s.consoles[3].Unit, s.phones[0].Unit,
+			s.phones[1].Unit) && x.Conference.Chair == s.consoles[0].Unit
 	}); err != nil {
 		return err
 	}
@@ -140,11 +143,11 @@ func (s *twoSiteConference) enter(ctx context.Context) error {
 }
 
 // awaitBoth waits until the condition holds in the record of each site.
-func (s *twoSiteConference) awaitBoth(ctx context.Context, what string, limit time.Duration, is func(wire.ConferenceInfo) bool) error {
-	return s.d.Soon(ctx, what, limit, func() (bool, error) {
+func (s *twoSiteConference) awaitBoth(ctx context.Context, what string, limit time.Duration, cond func(wire.ConferenceInfo) bool) error {
+	return s.drill.Soon(ctx, what, limit, func() (bool, error) {
 		for _, api := range s.apis {
 			var x wire.ConferenceInfo
-			if api.Call(ctx, http.MethodGet, "/conferences/"+s.conf.ID.String(), nil, &x) != nil || !is(x) {
+			if api.Call(ctx, http.MethodGet, "/conferences/"+s.conf.ID.String(), nil, &x) != nil || !cond(x) {
 				return false, nil // the site may not know the conference yet
 			}
 		}
@@ -153,43 +156,43 @@ func (s *twoSiteConference) awaitBoth(ctx context.Context, what string, limit ti
 }
 
 // say has one console say a sentence, which the others must understand. On a busy machine playback stalls at
-// times, so a hearer who misses something hears it up to twice more; misheardMost limits how often. A
+// times, so a hearer who misses something hears it up to twice more; maxMisheardShare limits how often. A
 // sentence that the talker's own microphone missed doesn't count, and is repeated.
-func (s *twoSiteConference) say(ctx context.Context, what string, least float64, talker int, hearers ...int) error {
-	for try, stumbles := 0, 0; ; {
+func (s *twoSiteConference) say(ctx context.Context, what string, minSTOI float64, talker int, hearers ...int) error {
+	for try, badCaptures := 0, 0; ; {
 		last := try == 2
-		left, whole, err := s.sayOnce(ctx, what, least, last, talker, hearers)
+		failed, whole, err := s.sayOnce(ctx, what, minSTOI, last, talker, hearers)
 		switch {
-		case err != nil || len(left) == 0:
+		case err != nil || len(failed) == 0:
 			return err
-		case !whole && stumbles == mostStumbles:
-			s.d.Check(what+": the microphone of "+s.seats[talker].Name+" captures the sentence",
-				fmt.Sprintf("within %d times", mostStumbles+1), "never whole: nobody was judged", false)
+		case !whole && badCaptures == maxBadCaptures:
+			s.drill.Check(what+": the microphone of "+s.consoles[talker].Name+" captures the sentence",
+				fmt.Sprintf("within %d times", maxBadCaptures+1), "never whole: nobody was judged", false)
 			return nil
 		case !whole:
-			stumbles++
-			s.stumbled++
+			badCaptures++
+			s.badlyCaptured++
 			continue
 		case last:
 			return nil
 		}
-		hearers = left
-		s.again++
+		hearers = failed
+		s.repeated++
 		try++
 	}
 }
 
 // sayOnce returns the hearers who did not understand. If whole is false, the microphone itself missed a
 // syllable, since a busy machine also has gaps in capturing. If last is true, the result counts.
-func (s *twoSiteConference) sayOnce(ctx context.Context, what string, least float64, last bool, talker int, hearers []int) (left []int, whole bool, err error) {
-	who := s.seats[talker]
+func (s *twoSiteConference) sayOnce(ctx context.Context, what string, minSTOI float64, last bool, talker int, hearers []int) (failed []int, whole bool, err error) {
+	who := s.consoles[talker]
 	marks := make([]harness.Mark, len(hearers))
 	for i, h := range hearers {
-		marks[i] = s.seats[h].Mark()
+		marks[i] = s.consoles[h].Mark()
 	}
 	at, err := who.NextSentence(ctx)
 	for try := 0; try < 3 && err != nil; try++ {
-		s.d.Say("%v", err)
+		s.drill.Say("%v", err)
 		at, err = who.NextSentence(ctx)
 	}
 	if err != nil {
@@ -203,42 +206,42 @@ func (s *twoSiteConference) sayOnce(ctx context.Context, what string, least floa
 	if err := errors.Join(err, who.Page.Click(ctx, "conference-mic"), harness.Pause(ctx, 2*time.Second)); err != nil {
 		return nil, false, err
 	}
-	s.said++
+	s.sentences++
 	mic, err := who.Page.Microphone(ctx, at-harness.LeadTime, end)
 	if err != nil {
 		return nil, false, err
 	}
-	s.d.SaveSound(fmt.Sprintf("summit-%d-%s-says", s.said, who.Name), mic.Sound)
-	if v := hearing.Compare(who.Says, mic.Sound, who.Band); len(v.Missing) > 0 || v.STOI < wantMicrophone {
-		s.d.Say("%s: the microphone of %s has captured it badly: %s", what, who.Name, v)
+	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-says", s.sentences, who.Name), mic.Sound)
+	if v := hearing.Compare(who.Says, mic.Sound, who.Band); len(v.Missing) > 0 || v.STOI < minMicrophoneSTOI {
+		s.drill.Say("%s: the microphone of %s has captured it badly: %s", what, who.Name, v)
 		return hearers, false, nil
 	}
-	s.words = append(s.words, saying{talker, began, time.Now()})
+	s.captured = append(s.captured, capturedSentence{talker, began, time.Now()})
 	for i, h := range hearers {
-		good, err := s.understood(ctx, what, least, last, who, s.seats[h], marks[i])
+		good, err := s.understood(ctx, what, minSTOI, last, who, s.consoles[h], marks[i])
 		if err != nil {
 			return nil, true, err
 		}
 		if s.heard++; !good {
 			s.misheard++
-			left = append(left, h)
+			failed = append(failed, h)
 		}
 	}
-	return left, true, nil
+	return failed, true, nil
 }
 
 const (
-	wantMicrophone = 0.9 // least STOI of a captured sentence that hearers are judged by
-	mostStumbles   = 5   // recordings of one sentence that the microphone may spoil
+	minMicrophoneSTOI = 0.9 // least STOI of a captured sentence that hearers are judged by
+	maxBadCaptures    = 5   // recordings of one sentence that the microphone may spoil
 
-	// misheardMost is the share of hearings that may fail. There are 15 if no sentence is repeated: one
-	// failure can come from the machine, two are the server's fault. With ten times the work for two cores,
-	// none failed.
-	misheardMost = 0.1
+	// maxMisheardShare is the share of hearings that may fail. There are 15 if no sentence is repeated: one
+	// failure can come from the machine, two are the server's fault. None failed on two cores that were
+	// overloaded tenfold.
+	maxMisheardShare = 0.1
 )
 
 // understood judges what one console has heard. A failure is reported as a check only at the last try.
-func (s *twoSiteConference) understood(ctx context.Context, what string, least float64, last bool, who,
+func (s *twoSiteConference) understood(ctx context.Context, what string, minSTOI float64, last bool, who,
 	h *harness.Station, since harness.Mark) (good bool, err error) {
 	slots, err := h.Slots(ctx, since)
 	if err != nil {
@@ -246,23 +249,23 @@ func (s *twoSiteConference) understood(ctx context.Context, what string, least f
 	}
 	// Speech after a pause within a sentence is a new burst, perhaps in another slot.
 	got := peer.Together(slots...)
-	s.d.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.said, who.Name, h.Name), got.Sound)
+	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.sentences, who.Name, h.Name), got.Sound)
 	v := hearing.ComparePatiently(who.Says, got.Sound, h.Band)
-	good = v.STOI >= least && len(v.Missing) == 0
+	good = v.STOI >= minSTOI && len(v.Missing) == 0
 	if !good && !last {
-		s.d.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, who.Name, v, loudness(slots))
+		s.drill.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, who.Name, v, loudness(slots))
 		return false, nil
 	}
-	s.d.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, who.Name), fmt.Sprintf("every syllable, STOI ≥ %g", least),
+	s.drill.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, who.Name), fmt.Sprintf("every syllable, STOI ≥ %g", minSTOI),
 		v.String(), good)
-	if least == harness.WantSTOI {
+	if minSTOI == harness.WantSTOI {
 		s.stoi = append(s.stoi, v.STOI)
 	}
 	return true, nil
 }
 
-func (s *twoSiteConference) everybody(ctx context.Context) error {
-	for i := range s.seats {
+func (s *twoSiteConference) everybodyIsHeard(ctx context.Context) error {
+	for i := range s.consoles {
 		others := slices.Delete([]int{0, 1, 2, 3}, i, i+1)
 		if err := s.say(ctx, "two sites", harness.WantSTOI, i, others...); err != nil {
 			return err
@@ -271,10 +274,10 @@ func (s *twoSiteConference) everybody(ctx context.Context) error {
 	return s.phoneHeard(ctx, "a telephone of the province hears one of the county", "≥ 1500 ms of beeps", func(ms float64) bool { return ms >= 1500 })
 }
 
-// breaks cuts the link. Each site must continue under a chair of its own, and both must become one conference
-// again when the link returns.
-func (s *twoSiteConference) breaks(ctx context.Context) error {
-	s.u.Wire.Cut()
+// checkLinkCut cuts the link. Each site must continue under a chair of its own, and both must become one
+// conference again when the link returns.
+func (s *twoSiteConference) checkLinkCut(ctx context.Context) error {
+	s.pair.Wire.Cut()
 	alone := func(x wire.ConferenceInfo) bool { return len(x.Conference.Away) == 1 && x.Conference.Chair != 0 }
 	if err := s.awaitBoth(ctx, "the link is cut: each site has a chair and says that it is alone", 20*time.Second, alone); err != nil {
 		return err
@@ -287,35 +290,35 @@ func (s *twoSiteConference) breaks(ctx context.Context) error {
 			return err
 		}
 	}
-	s.u.Wire.Heal()
+	s.pair.Wire.Heal()
 	healed := time.Now()
-	one := func(x wire.ConferenceInfo) bool {
+	merged := func(x wire.ConferenceInfo) bool {
 		decided := 0
 		for _, m := range x.Minutes {
 			if m.Kind == string(state.ActDecide) {
 				decided++
 			}
 		}
-		return len(x.Conference.Away) == 0 && x.Conference.Chair == s.seats[0].Unit && decided == 2
+		return len(x.Conference.Away) == 0 && x.Conference.Chair == s.consoles[0].Unit && decided == 2
 	}
-	if err := s.awaitBoth(ctx, "the link is back: one conference, one chair, all decisions", 40*time.Second, one); err != nil {
+	if err := s.awaitBoth(ctx, "the link is back: one conference, one chair, all decisions", 40*time.Second, merged); err != nil {
 		return err
 	}
-	s.d.Figure("conference_merge_s", time.Since(healed).Seconds())
+	s.drill.Figure("conference_merge_s", time.Since(healed).Seconds())
 	return s.say(ctx, "one again", harness.WantSTOI, 0, 2)
 }
 
-// kept ends the conference, and checks that each site has the recording of every burst, including those that
-// it did not hear live.
-func (s *twoSiteConference) kept(ctx context.Context) error {
+// endAndCheck ends the conference, and checks that each site has the recording of every burst, including
+// those that it did not hear live.
+func (s *twoSiteConference) endAndCheck(ctx context.Context) error {
 	err := s.act(ctx, 0, wire.ConferenceDeed{Act: state.ActEnd})
 	if err != nil {
 		return err
 	}
-	s.u.Group = s.conf.Group
+	s.pair.Group = s.conf.Group
 	var have [2]map[fusion.ID]state.Burst
 	took, same, err := harness.PollFor(ctx, time.Minute, time.Second, func() (same bool, err error) {
-		have, err = s.u.AllBursts(ctx)
+		have, err = s.pair.AllBursts(ctx)
 		return len(have[0]) > 0 && maps.EqualFunc(have[0], have[1], func(a, b state.Burst) bool {
 			return (!a.Late || a.Arrived > 0) && (!b.Late || b.Arrived > 0)
 		}), err
@@ -324,49 +327,49 @@ func (s *twoSiteConference) kept(ctx context.Context) error {
 		return err
 	}
 	harness.Sleep(ctx, time.Second)
-	s.d.Figure("turns_at_both_sites", float64(len(have[0])))
-	s.d.Check("each site has the recording of every turn", fmt.Sprint("≥ ", s.said, ", the same at both"),
+	s.drill.Figure("turns_at_both_sites", float64(len(have[0])))
+	s.drill.Check("each site has the recording of every turn", fmt.Sprint("≥ ", s.sentences, ", the same at both"),
 		fmt.Sprintf("%d and %d, after %v", len(have[0]), len(have[1]), took.Round(time.Second)),
-		same && len(have[0]) >= s.said)
-	return s.replayed(ctx)
+		same && len(have[0]) >= s.sentences)
+	return s.checkRecordings(ctx)
 }
 
-// replayed compares each site's recordings with every sentence that a microphone captured whole.
-func (s *twoSiteConference) replayed(ctx context.Context) error {
-	for i := range s.u.Sites {
-		bursts, err := s.u.Bursts(ctx, i)
+// checkRecordings compares each site's recordings with every sentence that a microphone captured whole.
+func (s *twoSiteConference) checkRecordings(ctx context.Context) error {
+	for i := range s.pair.Sites {
+		bursts, err := s.pair.Bursts(ctx, i)
 		if err != nil {
 			return err
 		}
 		var wrong []string
 		worst := 1.0
-		for n, w := range s.words {
-			who := s.seats[w.seat]
+		for n, w := range s.captured {
+			who := s.consoles[w.console]
 			sound, err := s.recording(ctx, i, bursts, who.Unit, w)
 			if err != nil {
 				return err
 			}
-			s.d.SaveSound(fmt.Sprintf("summit-kept-%d-%s-at-%d", n+1, who.Name, i+1), sound)
+			s.drill.SaveSound(fmt.Sprintf("summit-kept-%d-%s-at-%d", n+1, who.Name, i+1), sound)
 			v := hearing.ComparePatiently(who.Says, sound, who.Band)
 			if worst = min(worst, v.STOI); len(v.Missing) > 0 || v.STOI < harness.WantSTOI {
 				wrong = append(wrong, fmt.Sprintf("%d. %s: %s", n+1, who.Name, v))
 			}
 		}
-		s.d.Figure(fmt.Sprintf("recorded_stoi_min_site_%d", i+1), worst)
-		s.d.Check(fmt.Sprintf("site %d has recorded every syllable of %d sentences", i+1, len(s.words)),
+		s.drill.Figure(fmt.Sprintf("recorded_stoi_min_site_%d", i+1), worst)
+		s.drill.Check(fmt.Sprintf("site %d has recorded every syllable of %d sentences", i+1, len(s.captured)),
 			fmt.Sprintf("all, STOI ≥ %g", harness.WantSTOI), harness.OrNone(wrong), len(wrong) == 0)
 	}
 	return nil
 }
 
 // recording joins a site's recorded bursts of a talker from the time of one sentence.
-func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, w saying) (speech.Sound, error) {
+func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, w capturedSentence) (speech.Sound, error) {
 	var turns []peer.Capture
 	for id, b := range bursts {
 		if b.Talker != unit || int64(b.Start) > w.to.UnixMilli() || int64(b.Start)+int64(b.Duration) < w.from.UnixMilli() {
 			continue
 		}
-		sound, err := harness.BurstSound(ctx, s.u.Sites[site].Nodes[0].Admin(), id, codec.PCMRate)
+		sound, err := harness.BurstSound(ctx, s.pair.Sites[site].Nodes[0].Admin(), id, codec.PCMRate)
 		if err != nil {
 			return speech.Sound{}, err
 		}

@@ -16,25 +16,25 @@ import (
 // patched to the others' group.
 type evacuation struct {
 	*harness.RadioDrill
-	officer *harness.Station // a dispatcher's console in Chromium
-	chief   *peer.API
-	people  []*evacuee
-	order   state.RollCall
-	began   time.Time
-	looks   int      // how often a console's display was checked
-	wrong   []string // consoles whose display was wrong
+	officer       *harness.Station // a dispatcher's console in Chromium
+	chief         *peer.API
+	people        []*evacuee
+	order         state.RollCall
+	began         time.Time
+	displayChecks int      // how often a console's display was checked
+	wrong         []string // consoles whose display was wrong
 }
 
 const orderText = "全体立即撤离，撤到集合点报数"
 
 func RunEvacuation(ctx context.Context, d *harness.Drill) error {
 	v := &evacuation{RadioDrill: harness.NewRadioDrill(d, harness.Local(21))}
-	return harness.InTurnWith(ctx, d, v.assemble, v.give, v.confirmAtOnce, v.everyPage, v.comeLate, v.confirmLate,
+	return harness.InTurnWith(ctx, d, v.assemble, v.giveOrder, v.confirmAtOnce, v.everyPage, v.comeLate, v.confirmLate,
 		v.end, v.judgeRecord)
 }
 
-// give gives the order, checks who sees and hears it, and has the chief speak after the signal.
-func (v *evacuation) give(ctx context.Context, d *harness.Drill) error {
+// giveOrder gives the order, checks who sees and hears it, and has the chief speak after the signal.
+func (v *evacuation) giveOrder(ctx context.Context, d *harness.Drill) error {
 	if err := (pageDisplay{v.officer.Page}).watch(ctx); err != nil {
 		return err
 	}
@@ -61,16 +61,16 @@ func (v *evacuation) give(ctx context.Context, d *harness.Drill) error {
 		}
 	}
 	d.Check("order_heard", "every word of the chief, on every system", harness.OrNone(deaf), len(deaf) == 0)
-	return v.look(ctx)
+	return v.checkDisplays(ctx)
 }
 
-// judgeSignal measures when each of them saw the order or heard its signal.
+// judgeSignal measures when each person saw the order or heard its signal.
 func (v *evacuation) judgeSignal(ctx context.Context, d *harness.Drill) error {
 	var seen, heard []float64
 	var deaf []string
 	for _, p := range v.people {
-		if p.display != nil && p.there {
-			at, err := p.display.since(ctx)
+		if p.display != nil && p.online {
+			at, err := p.display.firstShownAt(ctx)
 			if err != nil {
 				return fmt.Errorf("%s: %w", p.name, err)
 			}
@@ -79,7 +79,7 @@ func (v *evacuation) judgeSignal(ctx context.Context, d *harness.Drill) error {
 				seen = append(seen, float64(at.Sub(v.began).Milliseconds()))
 			}
 		}
-		if p.ear == nil || !p.there {
+		if p.ear == nil || !p.online {
 			continue
 		}
 		n, first := p.ear.Count(harness.SignalPitch, v.began)
@@ -97,29 +97,29 @@ func (v *evacuation) judgeSignal(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// confirmAtOnce has several of them confirm at the same moment.
+// confirmAtOnce has several people confirm at the same moment.
 func (v *evacuation) confirmAtOnce(ctx context.Context, _ *harness.Drill) error {
-	return errors.Join(v.confirm(ctx, atOnce), v.look(ctx))
+	return errors.Join(v.confirm(ctx, atOnce), v.checkDisplays(ctx))
 }
 
 // comeLate has a person log in who was away when the order was given. The person must see it.
 func (v *evacuation) comeLate(ctx context.Context, d *harness.Drill) error {
 	for _, p := range v.people {
-		if p.arrive == nil || p.phase != late {
+		if p.logIn == nil || p.phase != late {
 			continue
 		}
-		if err := p.arrive(ctx); err != nil {
+		if err := p.logIn(ctx); err != nil {
 			return fmt.Errorf("%s comes late: %w", p.name, err)
 		}
-		p.there = true
-		shown, err := harness.Eventually(ctx, func() (bool, error) { return p.display.shows(ctx) })
+		p.online = true
+		shown, err := harness.Eventually(ctx, func() (bool, error) { return p.display.awaitTile(ctx) })
 		if err != nil {
 			return err
 		}
 		p.reached = shown
 		d.Say("%s comes in after %.0f s, and sees the order: %t", p.name, time.Since(v.began).Seconds(), shown)
 	}
-	return v.look(ctx)
+	return v.checkDisplays(ctx)
 }
 
 // confirmLate waits until the list names those who haven't confirmed within a minute. Then some of them
@@ -127,7 +127,7 @@ func (v *evacuation) comeLate(ctx context.Context, d *harness.Drill) error {
 func (v *evacuation) confirmLate(ctx context.Context, d *harness.Drill) error {
 	want := 0
 	for _, p := range v.people {
-		if p.began.IsZero() {
+		if p.confirmBegan.IsZero() {
 			want++
 		}
 	}
@@ -144,7 +144,7 @@ func (v *evacuation) confirmLate(ctx context.Context, d *harness.Drill) error {
 	}
 	d.Check("unconfirmed_after_a_minute", fmt.Sprint(want), fmt.Sprint(silent), silent == want)
 	v.judgeReminder(d)
-	return errors.Join(v.confirm(ctx, late), v.look(ctx))
+	return errors.Join(v.confirm(ctx, late), v.checkDisplays(ctx))
 }
 
 // judgeReminder checks that telephones and radios, which show no text, hear the signal again until they
@@ -152,7 +152,7 @@ func (v *evacuation) confirmLate(ctx context.Context, d *harness.Drill) error {
 func (v *evacuation) judgeReminder(d *harness.Drill) {
 	var deaf []string
 	for _, p := range v.people {
-		if p.display != nil || !p.began.IsZero() {
+		if p.display != nil || !p.confirmBegan.IsZero() {
 			continue
 		}
 		if n, _ := p.ear.Count(harness.SignalPitch, v.began.Add(10*time.Second)); n < 3 {
@@ -170,31 +170,31 @@ func (v *evacuation) end(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	for _, p := range v.people {
-		if p.there || p.arrive == nil {
+		if p.online || p.logIn == nil {
 			continue
 		}
-		if err := p.arrive(ctx); err != nil {
+		if err := p.logIn(ctx); err != nil {
 			return fmt.Errorf("%s comes after the end: %w", p.name, err)
 		}
-		p.there = true
-		shown, err := p.display.shows(ctx)
+		p.online = true
+		shown, err := p.display.awaitTile(ctx)
 		if err != nil {
 			return err
 		}
 		p.reached = shown
 	}
-	if err := errors.Join(v.reload(ctx), v.look(ctx)); err != nil {
+	if err := errors.Join(v.reload(ctx), v.checkDisplays(ctx)); err != nil {
 		return err
 	}
-	var not []string
+	var unreached []string
 	for _, p := range v.people {
 		if !p.reached {
-			not = append(not, p.name)
+			unreached = append(unreached, p.name)
 		}
 	}
 	d.Check("reached", fmt.Sprintf("%d of %[1]d", len(v.people)),
-		fmt.Sprintf("%d of %d; not: %s", len(v.people)-len(not), len(v.people), harness.OrNone(not)), len(not) == 0)
+		fmt.Sprintf("%d of %d; not: %s", len(v.people)-len(unreached), len(v.people), harness.OrNone(unreached)), len(unreached) == 0)
 	d.Check("shown_until_confirmed", "on each console until then, and no longer",
-		fmt.Sprintf("%d looks; wrong: %s", v.looks, harness.OrNone(v.wrong)), len(v.wrong) == 0 && v.looks > 0)
+		fmt.Sprintf("%d looks; wrong: %s", v.displayChecks, harness.OrNone(v.wrong)), len(v.wrong) == 0 && v.displayChecks > 0)
 	return nil
 }

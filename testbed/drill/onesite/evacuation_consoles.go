@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// seatConsoles logs 17 people in at consoles by the Go client. One more person has logged out.
-func (v *evacuation) seatConsoles(ctx context.Context, _ *harness.Drill) error {
+// openConsoles logs 17 people in at consoles by the Go client. One more person has logged out.
+func (v *evacuation) openConsoles(ctx context.Context, _ *harness.Drill) error {
 	n := 0
 	for _, plan := range []struct {
 		people int
@@ -23,8 +23,8 @@ func (v *evacuation) seatConsoles(ctx context.Context, _ *harness.Drill) error {
 		for range plan.people {
 			n++
 			p := &evacuee{name: fmt.Sprintf("console-%02d", n), unit: harness.Local(uint16(200 + n)), phase: plan.phase,
-				how: plan.how, there: true, ear: &harness.Ear{}}
-			if err := v.seatConsole(ctx, p); err != nil {
+				how: plan.how, online: true, ear: &harness.Ear{}}
+			if err := v.openConsole(ctx, p); err != nil {
 				return fmt.Errorf("%s: %w", p.name, err)
 			}
 		}
@@ -32,7 +32,7 @@ func (v *evacuation) seatConsoles(ctx context.Context, _ *harness.Drill) error {
 	away := &evacuee{name: "logged-out", unit: harness.Local(299)}
 	shown := &sdkDisplay{unit: away.unit}
 	away.display = shown
-	account, err := v.user(ctx, away.name, away.unit.Local(), fusion.UnitRole)
+	account, err := v.addUser(ctx, away.name, away.unit.Local(), fusion.UnitRole)
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,7 @@ func (v *evacuation) seatConsoles(ctx context.Context, _ *harness.Drill) error {
 	if err != nil {
 		return err
 	}
-	away.arrive = func(ctx context.Context) error {
+	away.logIn = func(ctx context.Context) error {
 		client, err := harness.LogInByClient(ctx, v.Server, account)
 		if err != nil {
 			return err
@@ -55,39 +55,39 @@ func (v *evacuation) seatConsoles(ctx context.Context, _ *harness.Drill) error {
 	return client.Logout(ctx)
 }
 
-func (v *evacuation) seatConsole(ctx context.Context, p *evacuee) error {
-	account, err := v.user(ctx, p.name, p.unit.Local(), fusion.UnitRole)
+func (v *evacuation) openConsole(ctx context.Context, p *evacuee) error {
+	account, err := v.addUser(ctx, p.name, p.unit.Local(), fusion.UnitRole)
 	if err != nil {
 		return err
 	}
 	shown := &sdkDisplay{unit: p.unit}
 	p.display = shown
-	desk, err := harness.NewDesk(ctx, v.Server, account, v.Command, p.ear, shown.told)
+	desk, err := harness.NewDesk(ctx, v.Server, account, v.Command, p.ear, shown.onEvent)
 	if err != nil {
 		return err
 	}
 	switch p.how {
 	case byKey:
-		p.act = func(ctx context.Context) error {
+		p.confirm = func(ctx context.Context) error {
 			_, err := desk.Session.Press(ctx, sdk.Press{Talks: []fusion.Talk{desk.Group}})
 			return errors.Join(err, desk.Session.Release(ctx, desk.Group))
 		}
 	case byMessage:
-		p.act = func(ctx context.Context) error {
+		p.confirm = func(ctx context.Context) error {
 			_, err := desk.Client.AddReceipt(ctx, shown.message(), p.unit, state.Signed)
 			return err
 		}
 	case byChief:
-		p.act = v.byWord(p.unit)
+		p.confirm = v.confirmViaChief(p.unit)
 	}
 	v.people = append(v.people, p)
 	v.All = append(v.All, &harness.Party{Name: p.name, Ear: p.ear})
 	return nil
 }
 
-// seatPages logs a dispatcher in at a console in Chromium, and prepares a person who logs in later.
-func (v *evacuation) seatPages(ctx context.Context, d *harness.Drill) error {
-	officer, err := v.user(ctx, "officer", 102, fusion.Dispatcher)
+// openPages logs a dispatcher in at a console in Chromium, and prepares a person who logs in later.
+func (v *evacuation) openPages(ctx context.Context, d *harness.Drill) error {
+	officer, err := v.addUser(ctx, "officer", 102, fusion.Dispatcher)
 	if err != nil {
 		return err
 	}
@@ -98,18 +98,18 @@ func (v *evacuation) seatPages(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	v.people = append(v.people,
-		&evacuee{name: "officer", unit: harness.Local(102), phase: late, how: byMessage, there: true,
-			display: pageDisplay{v.officer.Page}, act: clickConfirm(v.officer)})
+		&evacuee{name: "officer", unit: harness.Local(102), phase: late, how: byMessage, online: true,
+			display: pageDisplay{v.officer.Page}, confirm: clickConfirm(v.officer)})
 
-	latecomer, err := v.user(ctx, "latecomer", 103, fusion.UnitRole)
+	latecomer, err := v.addUser(ctx, "latecomer", 103, fusion.UnitRole)
 	if err != nil {
 		return err
 	}
 	p := &evacuee{name: "latecomer", unit: harness.Local(103), phase: late, how: byMessage}
-	p.arrive = func(ctx context.Context) error {
+	p.logIn = func(ctx context.Context) error {
 		s, err := v.newPage(ctx, d, latecomer, 103)
 		if err == nil {
-			p.display, p.act = pageDisplay{s.Page}, clickConfirm(s)
+			p.display, p.confirm = pageDisplay{s.Page}, clickConfirm(s)
 		}
 		return err
 	}

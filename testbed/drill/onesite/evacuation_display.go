@@ -16,11 +16,11 @@ import (
 
 // display is a screen on which a person sees an order.
 type display interface {
-	shows(ctx context.Context) (bool, error)      // whether an order waits for confirmation
-	since(ctx context.Context) (time.Time, error) // when it first showed one; zero: never
+	awaitTile(ctx context.Context) (bool, error)         // whether an order waits for confirmation
+	firstShownAt(ctx context.Context) (time.Time, error) // when it first showed one; zero: never
 }
 
-// sdkDisplay is a console by the Go client. It shows an order by what the server tells it about its own unit.
+// sdkDisplay is a console built on the Go client. It decides from the server's events whether to show an order.
 type sdkDisplay struct {
 	unit fusion.Number
 
@@ -29,7 +29,7 @@ type sdkDisplay struct {
 	last  state.RollCall
 }
 
-func (s *sdkDisplay) told(e sdk.Event) {
+func (s *sdkDisplay) onEvent(e sdk.Event) {
 	var r state.RollCall
 	if e.Type == "roll_call" && json.Unmarshal(e.Data, &r) == nil {
 		s.take(r)
@@ -39,26 +39,26 @@ func (s *sdkDisplay) told(e sdk.Event) {
 func (s *sdkDisplay) take(r state.RollCall) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.last = r; s.first.IsZero() && s.open() {
+	if s.last = r; s.first.IsZero() && s.awaitsConfirmation() {
 		s.first = time.Now()
 	}
 }
 
-// open follows the rule of the console's page: an order is shown until its user has confirmed it, even after
-// its end.
-func (s *sdkDisplay) open() bool {
+// awaitsConfirmation follows the rule of the console's page: an order is shown until its user has confirmed
+// it, even after its end.
+func (s *sdkDisplay) awaitsConfirmation() bool {
 	return s.last.Order != "" && slices.ContainsFunc(s.last.Called, func(e state.RollEntry) bool {
 		return e.Unit == s.unit && e.Net == "" && e.State != state.RollAnswered
 	})
 }
 
-func (s *sdkDisplay) shows(context.Context) (bool, error) {
+func (s *sdkDisplay) awaitTile(context.Context) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.open(), nil
+	return s.awaitsConfirmation(), nil
 }
 
-func (s *sdkDisplay) since(context.Context) (time.Time, error) {
+func (s *sdkDisplay) firstShownAt(context.Context) (time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.first, nil
@@ -86,7 +86,7 @@ const bannerShown = `(() => {
 	return red > 2 * green && red > 2 * blue ? button.textContent : ''
 })()`
 
-func (p pageDisplay) shows(ctx context.Context) (bool, error) {
+func (p pageDisplay) awaitTile(ctx context.Context) (bool, error) {
 	words, err := peer.Eval[string](ctx, p.page, bannerShown)
 	return strings.TrimSpace(words) == confirmWords, err
 }
@@ -104,7 +104,7 @@ func (p pageDisplay) watch(ctx context.Context) error {
 	return err
 }
 
-func (p pageDisplay) since(ctx context.Context) (time.Time, error) {
+func (p pageDisplay) firstShownAt(ctx context.Context) (time.Time, error) {
 	at, err := peer.Eval[int64](ctx, p.page, `window.orderedAt ?? 0`)
 	if at == 0 {
 		return time.Time{}, err

@@ -29,7 +29,7 @@ func (v *evacuation) everyPage(ctx context.Context, d *harness.Drill) error {
 		if err != nil {
 			return err
 		}
-		if is, err := harness.Eventually(ctx, func() (bool, error) { return shown.shows(ctx) }); err != nil || !is {
+		if visible, err := harness.Eventually(ctx, func() (bool, error) { return shown.awaitTile(ctx) }); err != nil || !visible {
 			without = append(without, tab)
 			d.Screenshot("without-"+tab, page)
 		}
@@ -48,21 +48,21 @@ func (v *evacuation) reload(ctx context.Context) error {
 		harness.Click("nav-positions"), harness.Holds(`document.querySelector('[data-testid^="position-"]')`))
 }
 
-// look checks that each console shows the order exactly until its user has confirmed.
-func (v *evacuation) look(ctx context.Context) error {
+// checkDisplays checks that each console shows the order exactly until its user has confirmed.
+func (v *evacuation) checkDisplays(ctx context.Context) error {
 	for _, p := range v.people {
-		if p.display == nil || !p.there {
+		if p.display == nil || !p.online {
 			continue
 		}
-		want := p.began.IsZero()
+		want := p.confirmBegan.IsZero() // the person hasn't confirmed yet
 		ok, err := harness.Eventually(ctx, func() (bool, error) {
-			shows, err := p.display.shows(ctx)
+			shows, err := p.display.awaitTile(ctx)
 			return shows == want, err
 		})
 		if err != nil {
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
-		if v.looks++; !ok {
+		if v.displayChecks++; !ok {
 			v.wrong = append(v.wrong, fmt.Sprintf("%s shows it: %t, %.0f s after the order", p.name, !want, time.Since(v.began).Seconds()))
 		}
 	}

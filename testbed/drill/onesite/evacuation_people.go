@@ -37,14 +37,14 @@ type evacuee struct {
 	unit    fusion.Number // 0 for a radio system
 	phase   phase
 	how     string                      // how it confirms; empty: never
-	act     func(context.Context) error // confirms the order
-	arrive  func(context.Context) error // logs in; nil: logged in from the beginning
-	there   bool
+	confirm func(context.Context) error // confirms the order
+	logIn   func(context.Context) error // logs in; nil: logged in from the beginning
+	online  bool
 	display display      // nil: it has no screen
 	ear     *harness.Ear // nil: it has no sound
 
-	reached      bool      // it has seen or heard the order
-	began, ended time.Time // when it confirmed
+	reached                    bool      // it has seen or heard the order
+	confirmBegan, confirmEnded time.Time // zero until it confirms
 }
 
 // assemble starts the server and all devices, and patches the radios to the others' group.
@@ -56,19 +56,19 @@ func (v *evacuation) assemble(ctx context.Context, d *harness.Drill) error {
 	if err := harness.AddGroup(ctx, v.Admin, v.Command, "撤离片区"); err != nil {
 		return err
 	}
-	if err := harness.InTurnWith(ctx, d, v.seatChief, v.seatConsoles, v.seatPhones); err != nil {
+	if err := harness.InTurnWith(ctx, d, v.logInChief, v.openConsoles, v.connectTelephones); err != nil {
 		return err
 	}
 	if err := v.Join(ctx, d, radios); err != nil {
 		return err
 	}
-	v.tuneRadios()
-	return harness.InTurnWith(ctx, d, v.seatPages, v.Patched)
+	v.addRadioEvacuees()
+	return harness.InTurnWith(ctx, d, v.openPages, v.Patched)
 }
 
-// seatChief logs in the dispatcher who gives the order and isn't on its list.
-func (v *evacuation) seatChief(ctx context.Context, _ *harness.Drill) error {
-	a, err := v.user(ctx, "chief", 101, fusion.Dispatcher)
+// logInChief logs in the dispatcher who gives the order and isn't on its list.
+func (v *evacuation) logInChief(ctx context.Context, _ *harness.Drill) error {
+	a, err := v.addUser(ctx, "chief", 101, fusion.Dispatcher)
 	if err != nil {
 		return err
 	}
@@ -81,42 +81,42 @@ func (v *evacuation) seatChief(ctx context.Context, _ *harness.Drill) error {
 	return nil
 }
 
-// user adds a member of the ordered group who can log in.
-func (v *evacuation) user(ctx context.Context, name string, n uint16, role fusion.Role) (peer.Account, error) {
+// addUser adds a member of the ordered group who can log in.
+func (v *evacuation) addUser(ctx context.Context, name string, n uint16, role fusion.Role) (peer.Account, error) {
 	a, err := harness.AddUser(ctx, v.Server, v.Admin, name, harness.Local(n), role)
 	return a, errors.Join(err, harness.AddMember(ctx, v.Admin, v.Command, harness.Local(n)))
 }
 
-// byWord has the chief note that he has spoken with a unit.
-func (v *evacuation) byWord(unit fusion.Number) func(context.Context) error {
+// confirmViaChief has the chief note that he has spoken with a unit.
+func (v *evacuation) confirmViaChief(unit fusion.Number) func(context.Context) error {
 	return func(ctx context.Context) error {
 		return v.chief.Call(ctx, http.MethodPost, "/orders/"+v.order.ID.String()+"/reached", map[string]any{"unit": unit}, nil)
 	}
 }
 
-// tuneRadios adds the four radio systems to the list, by their names in the configuration.
-func (v *evacuation) tuneRadios() {
+// addRadioEvacuees adds the four radio systems to the list, by their names in the configuration.
+func (v *evacuation) addRadioEvacuees() {
 	for i, plan := range []struct {
 		name  string
 		phase phase
 		how   string
 	}{{"yantan", atOnce, byKey}, {"county", never, ""}, {"modem", atOnce, byKey}, {"analogue", late, byKey}} {
-		radio := v.All[len(v.All)-4+i]
+		radio := v.All[len(v.All)-4+i] // the radios are the last four parties
 		v.people = append(v.people,
-			&evacuee{name: plan.name, phase: plan.phase, how: plan.how, there: true, ear: radio.Ear,
-				act: func(ctx context.Context) error { return radio.Say(ctx, 1, false) }})
+			&evacuee{name: plan.name, phase: plan.phase, how: plan.how, online: true, ear: radio.Ear,
+				confirm: func(ctx context.Context) error { return radio.Say(ctx, 1, false) }})
 	}
 }
 
 // confirm has everybody of this phase confirm at the same moment.
-func (v *evacuation) confirm(ctx context.Context, now phase) error {
+func (v *evacuation) confirm(ctx context.Context, current phase) error {
 	var busy errgroup.Group
 	for _, p := range v.people {
-		if p.phase == now && p.how != "" {
-			p.began = time.Now()
+		if p.phase == current && p.how != "" {
+			p.confirmBegan = time.Now()
 			busy.Go(func() error {
-				defer func() { p.ended = time.Now() }()
-				if err := p.act(ctx); err != nil {
+				defer func() { p.confirmEnded = time.Now() }()
+				if err := p.confirm(ctx); err != nil {
 					return fmt.Errorf("%s confirms: %w", p.name, err)
 				}
 				return nil

@@ -14,15 +14,15 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// seatPhones has six baresip telephones call the group.
-func (v *evacuation) seatPhones(ctx context.Context, d *harness.Drill) error {
+// connectTelephones has six baresip telephones call the group.
+func (v *evacuation) connectTelephones(ctx context.Context, d *harness.Drill) error {
 	var dialling errgroup.Group
 	for i, plan := range []struct {
 		phase phase
 		how   string
 	}{{atOnce, byKey}, {atOnce, byKey}, {atOnce, byKey}, {late, byKey}, {late, byChief}, {never, ""}} {
 		p := &evacuee{name: fmt.Sprintf("telephone-%d", i+1), unit: harness.Local(uint16(401 + i)), phase: plan.phase,
-			how: plan.how, there: true, ear: &harness.Ear{}}
+			how: plan.how, online: true, ear: &harness.Ear{}}
 		account, err := harness.AddPhone(ctx, v.Admin, p.name, p.unit)
 		if err := errors.Join(err, harness.AddMember(ctx, v.Admin, v.Command, p.unit)); err != nil {
 			return err
@@ -40,11 +40,11 @@ func (v *evacuation) seatPhones(ctx context.Context, d *harness.Drill) error {
 		})
 		switch p.how {
 		case byKey:
-			p.act = func(context.Context) error {
+			p.confirm = func(context.Context) error {
 				return errors.Join(s.Phone.Press("*", 120*time.Millisecond), s.Phone.Press("#", 120*time.Millisecond))
 			}
 		case byChief:
-			p.act = v.byWord(p.unit)
+			p.confirm = v.confirmViaChief(p.unit)
 		}
 		v.people = append(v.people, p)
 		v.All = append(v.All, &harness.Party{Name: p.name, Ear: p.ear})

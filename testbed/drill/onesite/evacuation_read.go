@@ -14,7 +14,7 @@ import (
 )
 
 // readPage reads the order's line in the duty log on the officer's screen.
-func (v *evacuation) readPage(ctx context.Context, position fusion.Number) (map[string]finding, error) {
+func (v *evacuation) readPage(ctx context.Context, position fusion.Number) (map[string]confirmation, error) {
 	page, line := v.officer.Page, fmt.Sprintf(`[data-testid="line-%s"]`, v.order.ID)
 	if err := harness.InTurnWith(ctx, page, harness.Click("nav-positions"),
 		harness.Click("position-"+position.String())); err != nil {
@@ -30,18 +30,18 @@ func (v *evacuation) readPage(ctx context.Context, position fusion.Number) (map[
 }
 
 // readLine parses a line of the duty log: 4 人中 2 人已确认：A 08:01:02（按键）、B 08:01:03（签收） 2 人未确认：C、D
-func readLine(text string, day time.Time) map[string]finding {
-	out := make(map[string]finding)
-	yes, no, _ := strings.Cut(text, "人未确认：")
-	_, yes, _ = strings.Cut(yes, "人已确认：")
-	for entry := range strings.SplitSeq(yes, "、") {
+func readLine(text string, day time.Time) map[string]confirmation {
+	out := make(map[string]confirmation)
+	confirmed, unconfirmed, _ := strings.Cut(text, "人未确认：")
+	_, confirmed, _ = strings.Cut(confirmed, "人已确认：")
+	for entry := range strings.SplitSeq(confirmed, "、") {
 		name, rest, _ := strings.Cut(entry, " ")
 		clock, rest, _ := strings.Cut(rest, "（")
 		means, _, _ := strings.Cut(rest, "）")
-		out[name] = finding{meansOf(means), onDay(day, clock)}
+		out[name] = confirmation{meansOf(means), onDay(day, clock)}
 	}
-	for name := range strings.SplitSeq(strings.TrimSpace(no), "、") {
-		out[name] = finding{}
+	for name := range strings.SplitSeq(strings.TrimSpace(unconfirmed), "、") {
+		out[name] = confirmation{}
 	}
 	return out
 }
@@ -55,7 +55,7 @@ func meansOf(words string) string {
 }
 
 // readExport reads the table of orders from an export of the time since the order.
-func (v *evacuation) readExport(ctx context.Context) (map[string]finding, error) {
+func (v *evacuation) readExport(ctx context.Context) (map[string]confirmation, error) {
 	all, err := harness.Export(ctx, v.Admin,
 		fmt.Sprintf("from=%d&to=%d", v.began.Add(-time.Minute).UnixMilli(), time.Now().UnixMilli()))
 	if err != nil {
@@ -70,11 +70,12 @@ func (v *evacuation) readExport(ctx context.Context) (map[string]finding, error)
 	if err != nil {
 		return nil, fmt.Errorf("export: %w", err)
 	}
-	out := make(map[string]finding)
+	out := make(map[string]confirmation)
+	const nameColumn, meansColumn, timeColumn = 4, 6, 7
 	for _, row := range rows[1:] {
-		f := finding{how: meansOf(row[6])}
-		f.at, _ = time.ParseInLocation(time.DateTime, row[7], beijing()) // empty if not confirmed
-		out[row[4]] = f
+		f := confirmation{how: meansOf(row[meansColumn])}
+		f.at, _ = time.ParseInLocation(time.DateTime, row[timeColumn], beijing()) // empty if not confirmed
+		out[row[nameColumn]] = f
 	}
 	return out, nil
 }

@@ -17,23 +17,23 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// finding is what a record says about a person on the order's list.
-type finding struct {
+// confirmation is what a record says about a person on the order's list.
+type confirmation struct {
 	how string    // as in evacuee
 	at  time.Time // zero: the record has no time
 }
 
-// orderRecord is one record of the order, by displayed name.
+// orderRecord is the order's list as one place shows it, such as the duty log. Its keys are displayed names.
 type orderRecord struct {
-	name string
-	of   map[string]finding
+	name    string
+	entries map[string]confirmation
 }
 
 // comparison is the result of comparing a record with what people did.
 type comparison struct {
-	confirmed, missing int      // entries that are right
-	wrong, lost        []string // wrong entries of people who confirmed, and of people who didn't
-	off                []lag
+	confirmed, unconfirmed           int      // entries that are right
+	wrongConfirmed, wrongUnconfirmed []string // wrong entries of people who confirmed, and of people who didn't
+	lags                             []lag
 }
 
 // lag is the difference between a record's time and the time when the person confirmed.
@@ -42,21 +42,21 @@ type lag struct {
 	ms  float64
 }
 
-func compare(people []*evacuee, record map[string]finding) (c comparison) {
+func compare(people []*evacuee, record map[string]confirmation) (c comparison) {
 	for _, p := range people {
-		f, there := record[p.name]
+		f, listed := record[p.name]
 		switch {
-		case p.how == "" && there && f.how == "":
-			c.missing++
+		case p.how == "" && listed && f.how == "":
+			c.unconfirmed++
 		case p.how == "":
-			c.lost = append(c.lost, fmt.Sprintf("%s listed %t, confirmed by %q", p.name, there, f.how))
+			c.wrongUnconfirmed = append(c.wrongUnconfirmed, fmt.Sprintf("%s listed %t, confirmed by %q", p.name, listed, f.how))
 		case f.how != p.how || f.at.IsZero():
-			c.wrong = append(c.wrong, fmt.Sprintf("%s listed %t, confirmed by %q, not %q", p.name, there, f.how, p.how))
+			c.wrongConfirmed = append(c.wrongConfirmed, fmt.Sprintf("%s listed %t, confirmed by %q, not %q", p.name, listed, f.how, p.how))
 		default:
 			c.confirmed++
 			// Some records have whole seconds only.
-			by := max(p.began.Truncate(time.Second).Sub(f.at), f.at.Sub(p.ended), 0)
-			c.off = append(c.off, lag{p.name, float64(by.Milliseconds())})
+			by := max(p.confirmBegan.Truncate(time.Second).Sub(f.at), f.at.Sub(p.confirmEnded), 0)
+			c.lags = append(c.lags, lag{p.name, float64(by.Milliseconds())})
 		}
 	}
 	return c
@@ -68,38 +68,38 @@ func (v *evacuation) judgeRecord(ctx context.Context, d *harness.Drill) error {
 	if err != nil {
 		return err
 	}
-	var wrong, lost, where []string
-	var off []lag
-	confirmed, missing := 0, 0
+	var wrongConfirmed, wrongUnconfirmed, where []string
+	var lags []lag
+	confirmed, unconfirmed := 0, 0
 	for _, r := range records {
 		where = append(where, r.name)
-		x := compare(v.people, r.of)
-		confirmed, missing = confirmed+x.confirmed, missing+x.missing
-		for _, w := range x.wrong {
-			wrong = append(wrong, r.name+": "+w)
+		x := compare(v.people, r.entries)
+		confirmed, unconfirmed = confirmed+x.confirmed, unconfirmed+x.unconfirmed
+		for _, w := range x.wrongConfirmed {
+			wrongConfirmed = append(wrongConfirmed, r.name+": "+w)
 		}
-		for _, w := range x.lost {
-			lost = append(lost, r.name+": "+w)
+		for _, w := range x.wrongUnconfirmed {
+			wrongUnconfirmed = append(wrongUnconfirmed, r.name+": "+w)
 		}
-		off = append(off, x.off...)
+		lags = append(lags, x.lags...)
 	}
-	did := 0
+	wantConfirmed := 0
 	for _, p := range v.people {
 		if p.how != "" {
-			did++
+			wantConfirmed++
 		}
 	}
 	all, n := strings.Join(where, ", "), len(records)
-	d.Check("confirmed_named", fmt.Sprintf("%d, with how and when, in %s", did, all),
-		fmt.Sprintf("%d of %d entries; wrong: %s", confirmed, did*n, harness.OrNone(wrong)),
-		len(wrong) == 0 && confirmed == did*n)
-	d.Check("missing_named", fmt.Sprintf("%d, in %s", len(v.people)-did, all),
-		fmt.Sprintf("%d of %d entries; wrong: %s", missing, (len(v.people)-did)*n, harness.OrNone(lost)),
-		len(lost) == 0 && missing == (len(v.people)-did)*n)
-	if len(off) == 0 {
+	d.Check("confirmed_named", fmt.Sprintf("%d, with how and when, in %s", wantConfirmed, all),
+		fmt.Sprintf("%d of %d entries; wrong: %s", confirmed, wantConfirmed*n, harness.OrNone(wrongConfirmed)),
+		len(wrongConfirmed) == 0 && confirmed == wantConfirmed*n)
+	d.Check("missing_named", fmt.Sprintf("%d, in %s", len(v.people)-wantConfirmed, all),
+		fmt.Sprintf("%d of %d entries; wrong: %s", unconfirmed, (len(v.people)-wantConfirmed)*n, harness.OrNone(wrongUnconfirmed)),
+		len(wrongUnconfirmed) == 0 && unconfirmed == (len(v.people)-wantConfirmed)*n)
+	if len(lags) == 0 {
 		return errors.New("no record says when somebody confirmed")
 	}
-	worst := slices.MaxFunc(off, func(a, b lag) int { return cmp.Compare(a.ms, b.ms) })
+	worst := slices.MaxFunc(lags, func(a, b lag) int { return cmp.Compare(a.ms, b.ms) })
 	if worst.ms > 0 {
 		d.Say("the records are %.0f ms off for %s, and less for everybody else", worst.ms, worst.who)
 	}
@@ -147,12 +147,12 @@ func (v *evacuation) records(ctx context.Context) ([]orderRecord, error) {
 	return []orderRecord{{"the roll-calls", byName(roll, names)}, {"the duty log", byName(logged, names)}, {"its page", read}, {"the export", exported}}, err
 }
 
-func byName(r state.RollCall, names map[fusion.Number]string) map[string]finding {
-	out := make(map[string]finding)
+func byName(r state.RollCall, names map[fusion.Number]string) map[string]confirmation {
+	out := make(map[string]confirmation)
 	for _, e := range r.Called {
-		f, name := finding{}, e.Name
+		f, name := confirmation{}, e.Name
 		if e.State == state.RollAnswered {
-			f = finding{e.How, time.UnixMilli(int64(e.At))}
+			f = confirmation{e.How, time.UnixMilli(int64(e.At))}
 		}
 		if name == "" {
 			name = names[e.Unit]

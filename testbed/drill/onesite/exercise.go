@@ -28,7 +28,7 @@ type exerciseDrill struct {
 	heard []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
 }
 
-// watchFor is how long the exits are watched in each round. The real traffic must leave by all of them sooner.
+// watchFor is how long the exits (see exit) are watched in each round. Real traffic must use them all sooner.
 const watchFor = 25 * time.Second
 
 // exercisePlan uses each kind of step that can lead outside.
@@ -41,7 +41,7 @@ steps:
   - {level: IV, do: message, title: 电台, to: [0011, 0012, 0013], text: 原地待命}
 `
 
-// The last event never comes, so only the director may ever learn of it.
+// The scenario's last event isn't due during the drill, so only the director may ever learn of it.
 const exerciseScenario = `events:
   - {do: message, title: 险情, from: 值班电话, to: [0812, 0011, 值班席], text: 堤防管涌, earliest: 1s, latest: 5s, within: 5s}
   - {do: alert, title: 求救, from: 0871, to: 0001, text: 有人落水, earliest: 1s, latest: 5s}
@@ -50,7 +50,7 @@ const exerciseScenario = `events:
 
 func RunExercise(ctx context.Context, d *harness.Drill) error {
 	v := &exerciseDrill{RadioDrill: harness.NewRadioDrill(d, harness.Local(1)), outsideWorld: &outsideWorld{}}
-	return harness.InTurnWith(ctx, d, v.assemble, v.Patched, v.closed, v.partly, v.real)
+	return harness.InTurnWith(ctx, d, v.assemble, v.Patched, v.withoutGateways, v.withTwoGateways, v.withoutExercise)
 }
 
 func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err error) {
@@ -75,8 +75,10 @@ func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err err
 	return err
 }
 
-// traffic uses everything that leads outside, and returns how much left by each exit, and how soon by the last.
-func (v *exerciseDrill) traffic(ctx context.Context, during func() error) (left map[string]int, last time.Duration, err error) {
+// traffic uses every feature that sends to an outside system. It returns how much left by each exit, and the
+// time until the slowest exit first carried something.
+func (v *exerciseDrill) traffic(ctx context.Context,
+	during func() error) (leaving map[string]int, last time.Duration, err error) {
 	before, began := v.counts(), time.Now()
 	run, err := v.chief.StartPlan(ctx, sdk.NewID(), wire.RunRequest{Plan: v.plan, Level: 4})
 	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, false), v.body.Alarm(ctx, "落水")); err != nil {
@@ -88,21 +90,21 @@ func (v *exerciseDrill) traffic(ctx context.Context, during func() error) (left 
 			return nil, 0, err
 		}
 	}
-	left = make(map[string]int)
+	leaving = make(map[string]int)
 	for time.Since(began) < watchFor && ctx.Err() == nil {
 		harness.Sleep(ctx, 250*time.Millisecond)
 		for name, n := range v.counts() {
-			if n > before[name] && left[name] == 0 {
+			if n > before[name] && leaving[name] == 0 {
 				last = time.Since(began)
 			}
-			left[name] = max(left[name], n-before[name])
+			leaving[name] = max(leaving[name], n-before[name])
 		}
 	}
 	x, err := v.chief.PlanRun(ctx, run.Run.ID)
 	if i := slices.IndexFunc(x.Steps, func(s state.RunStep) bool { return s.State != state.StepDone }); i >= 0 {
 		err = fmt.Errorf("the plan has not run: %+v", x.Steps[i])
 	}
-	return left, last, errors.Join(err, during())
+	return leaving, last, errors.Join(err, during())
 }
 
 // exercise makes the traffic in an exercise, and goes on watching for a moment after its end.
@@ -112,21 +114,21 @@ func (v *exerciseDrill) exercise(ctx context.Context, q wire.ExerciseRequest, du
 		return nil, err
 	}
 	v.Drill.Say("the exercise %s begins", q.Name)
-	left, _, err := v.traffic(ctx, func() error { return during(x) })
+	leaving, _, err := v.traffic(ctx, func() error { return during(x) })
 	before := v.counts()
 	if err := errors.Join(err, v.chief.EndExercise(ctx, x.ID), harness.Pause(ctx, 5*time.Second)); err != nil {
 		return nil, err
 	}
 	for name, n := range v.counts() {
-		left[name] += max(0, n-before[name])
+		leaving[name] += max(0, n-before[name])
 	}
-	return left, nil
+	return leaving, nil
 }
 
-// sum adds up what left by the exits that pass, and lists them.
-func sum(left map[string]int, pass func(name string) bool) (n int, names []string) {
-	for name, count := range left {
-		if pass(name) && count > 0 {
+// sum adds up what left by the included exits, and lists them.
+func sum(leaving map[string]int, include func(name string) bool) (n int, names []string) {
+	for name, count := range leaving {
+		if include(name) && count > 0 {
 			n, names = n+count, append(names, fmt.Sprintf("%s: %d", name, count))
 		}
 	}
@@ -134,17 +136,17 @@ func sum(left map[string]int, pass func(name string) bool) (n int, names []strin
 	return n, names
 }
 
-// closed is a double-blind exercise in which no gateway takes part.
-func (v *exerciseDrill) closed(ctx context.Context, d *harness.Drill) error {
+// withoutGateways is a double-blind exercise in which no gateway takes part.
+func (v *exerciseDrill) withoutGateways(ctx context.Context, d *harness.Drill) error {
 	var id fusion.ID
-	left, err := v.exercise(ctx, wire.ExerciseRequest{Name: "双盲", Scenario: []byte(exerciseScenario)}, func(x state.Exercise) error {
+	leaving, err := v.exercise(ctx, wire.ExerciseRequest{Name: "双盲", Scenario: []byte(exerciseScenario)}, func(x state.Exercise) error {
 		id = x.ID
-		return errors.Join(v.marked(ctx, d, x), v.secret(ctx, d, x), v.emergencyCall(ctx, d), v.dialIn(ctx))
+		return errors.Join(v.checkMarks(ctx, d, x), v.checkScenarioHidden(ctx, d, x), v.emergencyCall(ctx, d), v.dialIn(ctx))
 	})
 	if err != nil {
 		return err
 	}
-	n, names := sum(left, func(string) bool { return true })
+	n, names := sum(leaving, func(string) bool { return true })
 	d.Check("no exit carries the exercise", "none", harness.OrNone(names), n == 0)
 	d.AtMost("leaked", float64(n), 0)
 	review, err := v.Deputy.Client.ReviewExercise(ctx, id)
@@ -157,8 +159,8 @@ func (v *exerciseDrill) closed(ctx context.Context, d *harness.Drill) error {
 	return err
 }
 
-// marked checks that the exercise really took place inside, with its mark on everything.
-func (v *exerciseDrill) marked(ctx context.Context, d *harness.Drill, x state.Exercise) error {
+// checkMarks checks that the exercise really took place inside, with its mark on everything.
+func (v *exerciseDrill) checkMarks(ctx context.Context, d *harness.Drill, x state.Exercise) error {
 	heard, _ := v.All[2].Ear.Count(0, time.UnixMilli(int64(x.Began)))
 	d.Check("the site's own telephone hears the exercise", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(heard),
 		heard >= harness.BeepsSaid)
@@ -172,17 +174,18 @@ func (v *exerciseDrill) marked(ctx context.Context, d *harness.Drill, x state.Ex
 	return errors.Join(errs...)
 }
 
-// secret has another dispatcher and the auditor look for the scenario.
-func (v *exerciseDrill) secret(ctx context.Context, d *harness.Drill, x state.Exercise) error {
-	var told []string
+// checkScenarioHidden has another dispatcher and the auditor look for the scenario.
+func (v *exerciseDrill) checkScenarioHidden(ctx context.Context, d *harness.Drill, x state.Exercise) error {
+	var leaks []string
 	at := "/exercises/" + x.ID.String()
 	for _, path := range []string{"/exercises", at + "/injects", at + "/review", at + "/review/file", "/events?limit=1000", "/audit?limit=1000"} {
 		raw, err := v.Admin.Raw(ctx, http.MethodGet, "/api/v1"+path, nil, nil)
+		// No answer may contain an event's title. The list of injects must be refused, and the others must not.
 		if text := string(raw); strings.Contains(text, "绝密") || strings.Contains(text, "险情") || (err == nil) == strings.HasSuffix(path, "injects") {
-			told = append(told, path)
+			leaks = append(leaks, path)
 		}
 	}
-	d.Check("only the director sees the scenario", "nowhere else", harness.OrNone(told), len(told) == 0)
+	d.Check("only the director sees the scenario", "nowhere else", harness.OrNone(leaks), len(leaks) == 0)
 	injects, err := v.chief.Injects(ctx, x.ID)
 	played := slices.DeleteFunc(injects, func(i state.Inject) bool { return i.Object.IsZero() })
 	d.Check("the events that are due are injected", "2", fmt.Sprint(len(played)), len(played) == 2)
@@ -202,7 +205,7 @@ func (v *exerciseDrill) emergencyCall(ctx context.Context, d *harness.Drill) err
 // dialIn has a telephone call a group in which nobody talks, and counts what it hears there.
 func (v *exerciseDrill) dialIn(ctx context.Context) error {
 	var frames atomic.Int64
-	// a new one, which no warning calls meanwhile
+	// The telephone is new, so that no warning calls it meanwhile.
 	a, err := harness.AddPhone(ctx, v.Admin, "新话机", harness.Local(uint16(821+len(v.heard))))
 	if err != nil {
 		return err
@@ -223,18 +226,18 @@ func (v *exerciseDrill) dialIn(ctx context.Context) error {
 	return phone.Hang(ctx)
 }
 
-// partly is an exercise in which one radio system and the SMS gateway take part.
-func (v *exerciseDrill) partly(ctx context.Context, d *harness.Drill) error {
+// withTwoGateways is an exercise in which one radio system and the SMS gateway take part.
+func (v *exerciseDrill) withTwoGateways(ctx context.Context, d *harness.Drill) error {
 	gateways := []string{"yantan", "sms"}
-	left, err := v.exercise(ctx, wire.ExerciseRequest{Name: "联合", Gateways: gateways}, func(state.Exercise) error { return nil })
+	leaving, err := v.exercise(ctx, wire.ExerciseRequest{Name: "联合", Gateways: gateways}, func(state.Exercise) error { return nil })
 	if err != nil {
 		return err
 	}
 	takesPart := func(exit string) bool { return slices.Contains(gateways, strings.Fields(exit)[0]) }
-	n, names := sum(left, func(exit string) bool { return !takesPart(exit) })
+	n, names := sum(leaving, func(exit string) bool { return !takesPart(exit) })
 	d.Check("no other exit carries an exercise in which two gateways take part", "none", harness.OrNone(names), n == 0)
 	d.AtMost("leaked_beside_those_that_take_part", float64(n), 0)
-	_, names = sum(left, takesPart)
+	_, names = sum(leaving, takesPart)
 	d.Check("those that take part carry it", "yantan's speech and texts, and sms", harness.OrNone(names),
 		len(names) == 3)
 	texts := v.texts(v.RadioDrill)
@@ -244,17 +247,17 @@ func (v *exerciseDrill) partly(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// real is the control: without an exercise the same traffic leaves by every exit.
-func (v *exerciseDrill) real(ctx context.Context, d *harness.Drill) error {
+// withoutExercise is the control: without an exercise the same traffic leaves by every exit.
+func (v *exerciseDrill) withoutExercise(ctx context.Context, d *harness.Drill) error {
 	d.Say("the same traffic for real")
 	earlier := len(v.texts(v.RadioDrill))
-	left, last, err := v.traffic(ctx, func() error { return v.dialIn(ctx) })
+	leaving, last, err := v.traffic(ctx, func() error { return v.dialIn(ctx) })
 	if err != nil {
 		return err
 	}
 	var silent []string
 	for _, e := range v.exits {
-		if left[e.name] == 0 {
+		if leaving[e.name] == 0 {
 			silent = append(silent, e.name)
 		}
 	}

@@ -27,7 +27,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// exit is a way by which something can leave the site. Its name begins with that of its gateway.
+// exit is one kind of traffic through a gateway, such as "sms texts". Its name begins with the gateway's.
 type exit struct {
 	name  string
 	count func() int // how much has arrived behind it so far
@@ -185,7 +185,7 @@ func (w *outsideWorld) connect(ctx context.Context, d *harness.Drill, s *peer.Se
 		state.Contact{Unit: harness.Local(811), Duty: "乡镇长", Mobiles: []string{"13800000001"}}))
 	feed := s.API().With(outside.Token)
 	w.add("feed entries", func() int {
-		raw, _ := feed.Raw(ctx, http.MethodGet, "/gateways/feed", nil, nil) // a feed that fails is silent in the control
+		raw, _ := feed.Raw(ctx, http.MethodGet, "/gateways/feed", nil, nil) // a failing feed fails the round without an exercise
 		return strings.Count(string(raw), "<entry")
 	})
 	return errors.Join(append(errs, w.subscribe(ctx, s, admin), w.register(ctx, d))...)

@@ -51,8 +51,8 @@ func (s *firefoxDrill) logIn(ctx context.Context, d *harness.Drill) (err error) 
 		return err
 	}
 	agent, err1 := peer.Eval[string](ctx, s.console.Page, `navigator.userAgent`)
-	told, err2 := peer.Eval[bool](ctx, s.console.Page, `!!document.getElementById('too-old')`)
-	d.Check("the console logs in", "without being told that the browser is too old", agent, !told)
+	tooOld, err2 := peer.Eval[bool](ctx, s.console.Page, `!!document.getElementById('too-old')`)
+	d.Check("the console logs in", "without being told that the browser is too old", agent, !tooOld)
 	return errors.Join(err1, err2, s.console.Tune(ctx, []fusion.Number{harness.Local(1)}, harness.Local(1)))
 }
 

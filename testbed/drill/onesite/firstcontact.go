@@ -18,10 +18,10 @@ import (
 // contactDrill has telephones of many makes that connect to the server for the first time.
 type contactDrill struct {
 	*harness.RadioDrill
-	secure netip.AddrPort // the server's port for SIP over TLS
-	phones []*contact
-	aides  [][3]*contact // ordinary telephones to call, for each parallel worker; the third one never answers
-	next   int           // counts telephones, for their addresses and numbers
+	secure     netip.AddrPort // the server's port for SIP over TLS
+	phones     []*testPhone
+	colleagues [][3]*testPhone // ordinary telephones to call, for each parallel worker; the third one never answers
+	next       int             // counts telephones, for their addresses and numbers
 
 	mu      sync.Mutex
 	refused []string // each "make, step: request and answer"
@@ -29,25 +29,25 @@ type contactDrill struct {
 	failed  []string // steps that didn't complete
 }
 
-// contact is one telephone with its ear and its voice.
-type contact struct {
+// testPhone is one telephone, which beeps and hears the beeps of others.
+type testPhone struct {
 	*telephones.Phone
-	ear    *harness.Ear
-	voice  int // pitch of its beeps
-	number string
-	seen   int // refusals that were already reported
+	ear              *harness.Ear
+	pitch            int // index of the pitch of its beeps
+	number           string
+	reportedRefusals int
 
-	listening sync.Mutex
-	rest      []int16 // samples that don't fill a frame yet
+	mu           sync.Mutex
+	partialFrame []int16 // samples that don't fill a frame yet
 }
 
 // listen takes sound of any length.
-func (p *contact) listen(pcm []int16) {
-	p.listening.Lock()
-	defer p.listening.Unlock()
-	p.rest = append(p.rest, pcm...)
-	for ; len(p.rest) >= codec.FrameSamples; p.rest = p.rest[codec.FrameSamples:] {
-		p.ear.Take(p.rest[:codec.FrameSamples], codec.PCMRate)
+func (p *testPhone) listen(pcm []int16) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.partialFrame = append(p.partialFrame, pcm...)
+	for ; len(p.partialFrame) >= codec.FrameSamples; p.partialFrame = p.partialFrame[codec.FrameSamples:] {
+		p.ear.Take(p.partialFrame[:codec.FrameSamples], codec.PCMRate)
 	}
 }
 
@@ -61,7 +61,7 @@ const (
 
 func RunFirstContact(ctx context.Context, d *harness.Drill) error {
 	c := &contactDrill{RadioDrill: harness.NewRadioDrill(d, harness.Local(31))}
-	if err := harness.InTurnWith(ctx, d, c.open, c.plugIn, c.callAll, c.meet); err != nil {
+	if err := harness.InTurnWith(ctx, d, c.open, c.registerAll, c.callAll, c.talkInGroup); err != nil {
 		return err
 	}
 	c.judge(d)
@@ -81,18 +81,18 @@ func (c *contactDrill) open(ctx context.Context, d *harness.Drill) error {
 	return harness.AddGroup(ctx, c.Admin, c.Command, "初次接触")
 }
 
-// plugIn adds an account for each make, and registers its telephone.
-func (c *contactDrill) plugIn(ctx context.Context, d *harness.Drill) error {
+// registerAll adds an account for each make, and registers its telephone.
+func (c *contactDrill) registerAll(ctx context.Context, d *harness.Drill) error {
 	for range callsAtOnce {
-		var aides [3]*contact
+		var colleagues [3]*testPhone
 		for i, rings := range []time.Duration{shortRing, shortRing, time.Hour} {
 			p, err := c.add(ctx, telephones.Profile{Name: "a colleague", Agent: "plain/1"}, 1+i, rings)
 			if err != nil {
 				return err
 			}
-			aides[i] = p
+			colleagues[i] = p
 		}
-		c.aides = append(c.aides, aides)
+		c.colleagues = append(c.colleagues, colleagues)
 	}
 	for i, profile := range telephones.All() {
 		p, err := c.add(ctx, profile, i%harness.SignalPitch, shortRing)
@@ -101,12 +101,12 @@ func (c *contactDrill) plugIn(ctx context.Context, d *harness.Drill) error {
 		}
 		c.phones = append(c.phones, p)
 	}
-	d.Say("%d telephones have registered, and %d colleagues", len(c.phones), 3*len(c.aides))
+	d.Say("%d telephones have registered, and %d colleagues", len(c.phones), 3*len(c.colleagues))
 	return nil
 }
 
 // add adds an account and registers a telephone with it.
-func (c *contactDrill) add(ctx context.Context, profile telephones.Profile, voice int, rings time.Duration) (*contact, error) {
+func (c *contactDrill) add(ctx context.Context, profile telephones.Profile, pitch int, rings time.Duration) (*testPhone, error) {
 	unit := harness.Local(uint16(500 + c.next))
 	account, err := harness.AddPhone(ctx, c.Admin, profile.Name, unit)
 	if err != nil {
@@ -119,7 +119,7 @@ func (c *contactDrill) add(ctx context.Context, profile telephones.Profile, voic
 	if err != nil {
 		return nil, err
 	}
-	p := &contact{ear: &harness.Ear{}, voice: voice, number: unit.String()}
+	p := &testPhone{ear: &harness.Ear{}, pitch: pitch, number: unit.String()}
 	cfg := telephones.Config{
 		Profile: profile, Server: server, TLS: peer.Pinned(c.Server.Trust), Local: load.Address(5000 + c.next),
 		User: account.User, Password: account.Password,
@@ -133,36 +133,36 @@ func (c *contactDrill) add(ctx context.Context, profile telephones.Profile, voic
 		return nil, err
 	}
 	c.Drill.AtEnd(p.Close)
-	limited, cancel := context.WithTimeout(ctx, stepTime)
+	stepCtx, cancel := context.WithTimeout(ctx, stepTime)
 	defer cancel()
-	c.did(p, "register", p.Register(limited))
+	c.recordStep(p, "register", p.Register(stepCtx))
 	return p, nil
 }
 
-// did records the result of a step.
-func (c *contactDrill) did(p *contact, step string, err error) {
+// recordStep records the result of a step.
+func (c *contactDrill) recordStep(p *testPhone, step string, err error) {
 	refused, _ := p.Refused()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, r := range refused[p.seen:] {
+	for _, r := range refused[p.reportedRefusals:] {
 		c.refused = append(c.refused, fmt.Sprintf("%s, %s: %s", p.Name(), step, r))
 	}
-	if err != nil && len(refused) == p.seen {
+	if err != nil && len(refused) == p.reportedRefusals {
 		c.failed = append(c.failed, fmt.Sprintf("%s, %s: %v", p.Name(), step, err))
 	}
-	p.seen = len(refused)
+	p.reportedRefusals = len(refused)
 }
 
 // judge reports the figures.
 func (c *contactDrill) judge(d *harness.Drill) {
-	asked := 0
+	requests := 0
 	for _, p := range c.phones {
 		_, n := p.Refused()
-		asked += n
+		requests += n
 	}
 	slices.Sort(c.refused)
 	d.Figure("telephones", float64(len(c.phones)))
-	d.Figure("requests", float64(asked))
+	d.Figure("requests", float64(requests))
 	for _, f := range []struct {
 		name string
 		list []string

@@ -14,18 +14,18 @@ import (
 
 // callAll has each telephone make the everyday calls, several telephones at the same time.
 func (c *contactDrill) callAll(ctx context.Context, d *harness.Drill) error {
-	waiting := make(chan *contact, len(c.phones))
+	waiting := make(chan *testPhone, len(c.phones))
 	for _, p := range c.phones {
 		waiting <- p
 	}
 	close(waiting)
 	var busy sync.WaitGroup
-	for _, aides := range c.aides {
+	for _, colleagues := range c.colleagues {
 		busy.Go(func() {
 			for p := range waiting {
-				c.calls(ctx, p, aides[0], aides[1])
-				c.isCalled(ctx, p, aides[0])
-				c.picksUp(ctx, p, aides[0], aides[2])
+				c.calls(ctx, p, colleagues[0], colleagues[1])
+				c.isCalled(ctx, p, colleagues[0])
+				c.picksUp(ctx, p, colleagues[0], colleagues[2])
 				d.Say("%s has called and was called", p.Name())
 			}
 		})
@@ -34,64 +34,64 @@ func (c *contactDrill) callAll(ctx context.Context, d *harness.Drill) error {
 	return ctx.Err()
 }
 
-// end is one end of a call.
-type end struct {
+// callEnd is one end of a call.
+type callEnd struct {
 	*telephones.Call
-	of *contact
+	phone *testPhone
 }
 
 // calls has a telephone call a colleague, hold and resume the call, and transfer the colleague to another
 // one.
-func (c *contactDrill) calls(ctx context.Context, p, colleague, other *contact) {
+func (c *contactDrill) calls(ctx context.Context, p, colleague, other *testPhone) {
 	ctx, cancel := context.WithTimeout(ctx, 2*stepTime)
 	defer cancel()
 	call, err := p.Dial(ctx, colleague.number)
-	c.did(p, "call", err)
+	c.recordStep(p, "call", err)
 	if err != nil {
 		return
 	}
 	defer func() { _ = call.Hang(ctx) }()
-	here, there := end{call, p}, end{c.taken(ctx, colleague, p, "call"), colleague}
-	if there.Call == nil || !c.converse(ctx, "call", here, there) {
+	caller, callee := callEnd{call, p}, callEnd{c.awaitAnswered(ctx, colleague, p, "call"), colleague}
+	if callee.Call == nil || !c.converse(ctx, "call", caller, callee) {
 		return
 	}
-	defer func() { _ = there.Hang(ctx) }()
+	defer func() { _ = callee.Hang(ctx) }()
 	habits := p.Habits()
 	if habits.Hold != telephones.NeverHold {
-		c.did(p, "hold", call.Hold(ctx))
-		c.did(p, "resume", call.Resume(ctx))
-		if !c.converse(ctx, "resume", here, there) {
+		c.recordStep(p, "hold", call.Hold(ctx))
+		c.recordStep(p, "resume", call.Resume(ctx))
+		if !c.converse(ctx, "resume", caller, callee) {
 			return
 		}
 	}
 	if habits.Transfer == telephones.NeverTransfer {
 		return
 	}
-	c.did(p, "transfer", call.Transfer(ctx, other.number))
-	if next := c.taken(ctx, other, p, "transfer"); next != nil {
-		c.converse(ctx, "transfer", there, end{next, other})
+	c.recordStep(p, "transfer", call.Transfer(ctx, other.number))
+	if next := c.awaitAnswered(ctx, other, p, "transfer"); next != nil {
+		c.converse(ctx, "transfer", callee, callEnd{next, other})
 		_ = next.Hang(ctx)
 	}
 }
 
 // isCalled has a colleague call a telephone.
-func (c *contactDrill) isCalled(ctx context.Context, p, colleague *contact) {
+func (c *contactDrill) isCalled(ctx context.Context, p, colleague *testPhone) {
 	ctx, cancel := context.WithTimeout(ctx, stepTime)
 	defer cancel()
 	call, err := colleague.Dial(ctx, p.number)
 	if err != nil {
-		c.did(p, "called", err)
+		c.recordStep(p, "called", err)
 		return
 	}
-	if taken := c.taken(ctx, p, p, "called"); taken != nil {
-		c.converse(ctx, "called", end{taken, p}, end{call, colleague})
-		c.did(p, "hang up", taken.Hang(ctx))
+	if taken := c.awaitAnswered(ctx, p, p, "called"); taken != nil {
+		c.converse(ctx, "called", callEnd{taken, p}, callEnd{call, colleague})
+		c.recordStep(p, "hang up", taken.Hang(ctx))
 	}
 	_ = call.Hang(ctx)
 }
 
 // picksUp has a telephone pick up a colleague's call to a third one, who doesn't answer.
-func (c *contactDrill) picksUp(ctx context.Context, p, colleague, away *contact) {
+func (c *contactDrill) picksUp(ctx context.Context, p, colleague, away *testPhone) {
 	ctx, cancel := context.WithTimeout(ctx, stepTime)
 	defer cancel()
 	answered := make(chan *telephones.Call, 1)
@@ -106,36 +106,37 @@ func (c *contactDrill) picksUp(ctx context.Context, p, colleague, away *contact)
 	case <-away.Rang:
 	case <-ctx.Done():
 	}
-	call, err := p.Dial(ctx, "*8"+away.number)
-	if c.did(p, "pick up", err); err != nil {
+	const pickUpCode = "*8"
+	call, err := p.Dial(ctx, pickUpCode+away.number)
+	if c.recordStep(p, "pick up", err); err != nil {
 		cancel()
 	}
-	there := <-answered
-	if err == nil && there == nil {
-		c.did(p, "pick up", errors.New("the caller rings on"))
+	callerSide := <-answered
+	if err == nil && callerSide == nil {
+		c.recordStep(p, "pick up", errors.New("the caller rings on"))
 	} else if err == nil {
-		c.converse(ctx, "pick up", end{call, p}, end{there, colleague})
+		c.converse(ctx, "pick up", callEnd{call, p}, callEnd{callerSide, colleague})
 		_ = call.Hang(ctx)
-		_ = there.Hang(ctx)
+		_ = callerSide.Hang(ctx)
 	}
 }
 
-// taken waits for the next call that a telephone answers. If none comes, it records a failed step and returns
-// nil.
-func (c *contactDrill) taken(ctx context.Context, by, p *contact, step string) *telephones.Call {
+// awaitAnswered waits for the next call that a telephone answers. If none comes, it records a failed step for
+// the telephone under test, p, and returns nil.
+func (c *contactDrill) awaitAnswered(ctx context.Context, by, p *testPhone, step string) *telephones.Call {
 	select {
 	case call := <-by.Came:
 		return call
 	case <-ctx.Done():
-		c.did(p, step, fmt.Errorf("no call reaches %s", by.Name()))
+		c.recordStep(p, step, fmt.Errorf("no call reaches %s", by.Name()))
 		return nil
 	}
 }
 
 // speak says beeps until done returns true.
-func (e end) speak(ctx context.Context, done func() bool) error {
+func (e callEnd) speak(ctx context.Context, done func() bool) error {
 	for !done() {
-		if err := e.Say(ctx, harness.Beeps(e.of.voice, 1, codec.PCMRate)); err != nil {
+		if err := e.Say(ctx, harness.Beeps(e.phone.pitch, 1, codec.PCMRate)); err != nil {
 			return err
 		}
 	}
@@ -143,48 +144,48 @@ func (e end) speak(ctx context.Context, done func() bool) error {
 }
 
 // converse has both ends talk until each has heard the other, and reports whether that succeeded.
-func (c *contactDrill) converse(ctx context.Context, step string, a, b end) bool {
+func (c *contactDrill) converse(ctx context.Context, step string, a, b callEnd) bool {
 	ctx, cancel := context.WithTimeout(ctx, hearingTime)
 	defer cancel()
 	began := time.Now()
-	hears := func(who, whom end) bool {
-		n, _ := who.of.ear.Count(whom.of.voice, began)
+	hears := func(who, whom callEnd) bool {
+		n, _ := who.phone.ear.Count(whom.phone.pitch, began)
 		return n >= beepsHeard
 	}
 	both := func() bool { return hears(a, b) && hears(b, a) }
 	var talking sync.WaitGroup
-	for _, e := range []end{a, b} {
+	for _, e := range []callEnd{a, b} {
 		talking.Go(func() { _ = e.speak(ctx, both) }) // the ears show any failure
 	}
 	talking.Wait()
-	for _, pair := range [][2]end{{a, b}, {b, a}} {
+	for _, pair := range [][2]callEnd{{a, b}, {b, a}} {
 		if !hears(pair[0], pair[1]) {
-			c.isDeaf(fmt.Sprintf("%s, %s: doesn't hear %s", pair[0].of.Name(), step, pair[1].of.Name()))
+			c.recordUnheard(fmt.Sprintf("%s, %s: doesn't hear %s", pair[0].phone.Name(), step, pair[1].phone.Name()))
 		}
 	}
 	return both()
 }
 
-func (c *contactDrill) isDeaf(what string) {
+func (c *contactDrill) recordUnheard(what string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.deaf = append(c.deaf, what)
 }
 
-// meet has all telephones join one group, in which each talks once.
-func (c *contactDrill) meet(ctx context.Context, d *harness.Drill) error {
-	var there []end
+// talkInGroup has all telephones join one group, in which each talks once.
+func (c *contactDrill) talkInGroup(ctx context.Context, d *harness.Drill) error {
+	var joined []callEnd
 	for _, p := range c.phones {
-		limited, cancel := context.WithTimeout(ctx, stepTime)
-		call, err := p.Dial(limited, c.Command.String())
+		stepCtx, cancel := context.WithTimeout(ctx, stepTime)
+		call, err := p.Dial(stepCtx, c.Command.String())
 		cancel()
-		if c.did(p, "group", err); err == nil {
-			there = append(there, end{call, p})
+		if c.recordStep(p, "group", err); err == nil {
+			joined = append(joined, callEnd{call, p})
 		}
 	}
-	d.Say("%d telephones are in the group", len(there))
-	for _, talker := range there {
-		if err := c.talk(ctx, talker, there); err != nil {
+	d.Say("%d telephones are in the group", len(joined))
+	for _, talker := range joined {
+		if err := c.talk(ctx, talker, joined); err != nil {
 			return err
 		}
 	}
@@ -192,30 +193,30 @@ func (c *contactDrill) meet(ctx context.Context, d *harness.Drill) error {
 }
 
 // talk has one telephone press its key and talk until all others have heard it.
-func (c *contactDrill) talk(ctx context.Context, talker end, all []end) error {
-	limited, cancel := context.WithTimeout(ctx, hearingTime)
+func (c *contactDrill) talk(ctx context.Context, talker callEnd, all []callEnd) error {
+	stepCtx, cancel := context.WithTimeout(ctx, hearingTime)
 	defer cancel()
 	began := time.Now()
 	deaf := func() (names []string) {
 		for _, e := range all {
-			if n, _ := e.of.ear.Count(talker.of.voice, began); e.of != talker.of && n < beepsHeard {
-				names = append(names, e.of.Name())
+			if n, _ := e.phone.ear.Count(talker.phone.pitch, began); e.phone != talker.phone && n < beepsHeard {
+				names = append(names, e.phone.Name())
 			}
 		}
 		return names
 	}
-	err := talker.Press(limited, '*')
+	err := talker.Press(stepCtx, '*')
 	if err == nil {
-		err = talker.speak(limited, func() bool { return len(deaf()) == 0 })
+		err = talker.speak(stepCtx, func() bool { return len(deaf()) == 0 })
 	}
 	if names := deaf(); len(names) > 0 {
-		c.isDeaf(fmt.Sprintf("%s, group: isn't heard by %d: %s", talker.of.Name(), len(names), harness.OrNone(names)))
+		c.recordUnheard(fmt.Sprintf("%s, group: isn't heard by %d: %s", talker.phone.Name(), len(names), harness.OrNone(names)))
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = nil
 	}
 	release, stop := context.WithTimeout(ctx, stepTime)
 	defer stop()
-	c.did(talker.of, "talk", errors.Join(err, talker.Press(release, '#')))
+	c.recordStep(talker.phone, "talk", errors.Join(err, talker.Press(release, '#')))
 	return ctx.Err()
 }

@@ -25,16 +25,16 @@ import (
 
 // These are the numbers of the drill's GB/T 28181 devices and platforms.
 const (
-	gbOurs     = "33032400002000000001"
-	gbCity     = "33030000002000000001" // the higher platform
-	gbAtCity   = "33032400002000000002" // this server at the higher platform
-	gbBody     = "33032400001320000001" // a body camera
-	gbRecorder = "33032400001180000001" // a recorder with three cameras
-	gbOffered  = "33032400001310000101" // one of these cameras, as offered to the higher platform
-	gbSecret   = "devices-secret"
-	gbSipp     = "33032400001320000081" // a camera played by sipp
-	gbSippSeen = "33032400001310000181" // the same camera at the higher platform
-	gbCrowd    = 100
+	gbOurs        = "33032400002000000001"
+	gbCity        = "33030000002000000001" // the higher platform
+	gbAtCity      = "33032400002000000002" // this server at the higher platform
+	gbBody        = "33032400001320000001" // a body camera
+	gbRecorder    = "33032400001180000001" // a recorder with three cameras
+	gbOffered     = "33032400001310000101" // one of these cameras, as offered to the higher platform
+	gbSecret      = "devices-secret"
+	gbSipp        = "33032400001320000081" // a camera played by sipp
+	gbSippSeen    = "33032400001310000181" // the same camera at the higher platform
+	gbBulkDevices = 100                    // devices that register at once
 
 	gbFirstPicture = 300.0 // ms, 95th percentile; the server has to call the camera first
 )
@@ -42,15 +42,15 @@ const (
 // gbCameras is the GB/T 28181 part of the drill. Simulated devices register, and a simulated higher platform
 // watches them through the server.
 type gbCameras struct {
-	listen   string
-	city     *gbcamera.Platform
-	clip     *gbcamera.Clip
-	trace    *peer.Process
-	traced   string
-	ear      *harness.Ear // what the body camera's speaker plays
-	body     *gbcamera.Device
-	recorder *gbcamera.Device
-	devices  []*gbcamera.Device // devices that report faults of the server
+	listen      string
+	city        *gbcamera.Platform
+	clip        *gbcamera.Clip
+	dumpcap     *peer.Process
+	captureFile string
+	ear         *harness.Ear // what the body camera's speaker plays
+	body        *gbcamera.Device
+	recorder    *gbcamera.Device
+	devices     []*gbcamera.Device // devices that report faults of the server
 }
 
 func (g *gbCameras) config(ctx context.Context, c *cameraDrill) (string, error) {
@@ -65,7 +65,7 @@ func (g *gbCameras) config(ctx context.Context, c *cameraDrill) (string, error) 
 	if g.city, err = gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: gbCity, User: gbAtCity, Password: "city"}); err != nil {
 		return "", err
 	}
-	c.d.AtEnd(g.city.Close)
+	c.drill.AtEnd(g.city.Close)
 	g.capture(ctx, c, ports[0])
 	secret, city := filepath.Join(c.dir, "gb.secret"), filepath.Join(c.dir, "city.secret")
 	if err := errors.Join(os.WriteFile(secret, []byte(gbSecret), 0o600), os.WriteFile(city, []byte("city"), 0o600)); err != nil {
@@ -87,28 +87,28 @@ func (g *gbCameras) config(ctx context.Context, c *cameraDrill) (string, error) 
 
 // capture records the signalling, if it has the permission.
 func (g *gbCameras) capture(ctx context.Context, c *cameraDrill, port int) {
-	g.traced = filepath.Join(c.dir, "signalling.pcap")
-	p, err := peer.StartProcess(c.d.Life, c.dir, nil, "dumpcap", "-q", "-i", "lo", "-f",
-		fmt.Sprintf("udp port %d", port), "-w", g.traced)
+	g.captureFile = filepath.Join(c.dir, "signalling.pcap")
+	p, err := peer.StartProcess(c.drill.Life, c.dir, nil, "dumpcap", "-q", "-i", "lo", "-f",
+		fmt.Sprintf("udp port %d", port), "-w", g.captureFile)
 	if err != nil {
-		c.d.Say("nobody looks at the signalling: %v", err)
+		c.drill.Say("nobody looks at the signalling: %v", err)
 		return
 	}
-	c.d.AtEnd(p.Kill)
-	g.trace = p
+	c.drill.AtEnd(p.Kill)
+	g.dumpcap = p
 	harness.Sleep(ctx, time.Second) // dumpcap needs a moment to start
 }
 
 func (g *gbCameras) run(ctx context.Context, c *cameraDrill) error {
-	c.d.Say("--- gb28181")
+	c.drill.Say("--- gb28181")
 	if err := harness.InTurnWith(ctx, c, g.register, g.live, g.steer, g.people, g.playback, g.download, g.talkBack,
 		g.liars, g.quirks, g.sipp, g.signalling); err != nil {
 		return err
 	}
 	for _, x := range g.devices {
-		c.d.Check("what a device finds wrong with us", "nothing", strings.Join(x.Faults(), "; "), len(x.Faults()) == 0)
+		c.drill.Check("what a device finds wrong with us", "nothing", strings.Join(x.Faults(), "; "), len(x.Faults()) == 0)
 	}
-	c.d.Check("what the higher platform finds wrong with us", "nothing", strings.Join(g.city.Faults(), "; "),
+	c.drill.Check("what the higher platform finds wrong with us", "nothing", strings.Join(g.city.Faults(), "; "),
 		len(g.city.Faults()) == 0)
 	return nil
 }
@@ -120,7 +120,7 @@ func (g *gbCameras) device(c *cameraDrill, cfg gbcamera.Config) (*gbcamera.Devic
 	}
 	x, err := gbcamera.Start(cfg)
 	if err == nil {
-		c.d.AtEnd(x.Close)
+		c.drill.AtEnd(x.Close)
 	}
 	return x, err
 }
@@ -172,10 +172,10 @@ func (g *gbCameras) register(ctx context.Context, c *cameraDrill) error {
 		}
 	}()
 	took, ok := harness.Await(ctx, func() bool { return g.fact(ctx, c, "cameras") == "4" })
-	c.d.Check("cameras of a recorder and a body camera", "4", g.fact(ctx, c, "cameras"), ok)
-	c.d.Figure("gb28181_catalogue_ms", float64(took.Milliseconds()))
+	c.drill.Check("cameras of a recorder and a body camera", "4", g.fact(ctx, c, "cameras"), ok)
+	c.drill.Figure("gb28181_catalogue_ms", float64(took.Milliseconds()))
 	_, ok = harness.Await(ctx, func() bool { return g.city.Alive() > 0 })
-	c.d.Check("the higher platform knows us", "signs of life", fmt.Sprint(g.city.Alive()), ok)
+	c.drill.Check("the higher platform knows us", "signs of life", fmt.Sprint(g.city.Alive()), ok)
 	return nil
 }
 
@@ -196,26 +196,26 @@ func (g *gbCameras) live(ctx context.Context, c *cameraDrill) error {
 		}
 		first = append(first, float64(at.Sub(began).Milliseconds()))
 		found, bad := picturesIn(ctx, file)
-		c.d.Check(fmt.Sprintf("pictures through the server, call %d", i+1), "50 or more, all whole",
+		c.drill.Check(fmt.Sprintf("pictures through the server, call %d", i+1), "50 or more, all whole",
 			fmt.Sprintf("%d of %d, %d packets lost %s", found, frames, lost, bad),
 			ok && bad == "" && lost == 0 && found >= frames-1)
 		if i > 1 { // in later rounds the camera must be called anew
 			_, ok = harness.Await(ctx, func() bool { return g.recorder.Films() == 0 })
-			c.d.Check("the camera is hung up when nobody watches", "true", fmt.Sprint(ok), ok)
+			c.drill.Check("the camera is hung up when nobody watches", "true", fmt.Sprint(ok), ok)
 		}
 	}
-	c.d.Spread("gb28181_first_picture", "ms", first, gbFirstPicture)
-	c.d.AtMost("gb28181_first_picture_ms", hearing.Quantile(first, 0.95), gbFirstPicture)
+	c.drill.Spread("gb28181_first_picture", "ms", first, gbFirstPicture)
+	c.drill.AtMost("gb28181_first_picture_ms", hearing.Quantile(first, 0.95), gbFirstPicture)
 	return nil
 }
 
 // picturesIn decodes a program stream with ffprobe. It returns the number of pictures and any complaints.
 func picturesIn(ctx context.Context, file string) (n int, bad string) {
-	said, err := exec.CommandContext(ctx, "ffprobe", "-v", "error", "-count_frames", "-select_streams", "v", "-show_entries", "stream=nb_read_frames", "-of", "csv=p=0", file).CombinedOutput()
+	output, err := exec.CommandContext(ctx, "ffprobe", "-v", "error", "-count_frames", "-select_streams", "v", "-show_entries", "stream=nb_read_frames", "-of", "csv=p=0", file).CombinedOutput()
 	if err != nil {
 		return 0, err.Error()
 	}
-	for line := range strings.Lines(string(said)) {
+	for line := range strings.Lines(string(output)) {
 		if v, err := strconv.Atoi(strings.TrimSpace(line)); err == nil {
 			n = v
 		} else if !strings.Contains(line, "[mp2 @") { // FFmpeg takes G.711 in a program stream for MP2
@@ -227,9 +227,10 @@ func picturesIn(ctx context.Context, file string) (n int, bad string) {
 
 func (g *gbCameras) steer(ctx context.Context, c *cameraDrill) error {
 	var took []float64
+	const move, stop = "<PTZCmd>A50F01021F0000D6</PTZCmd>", "<PTZCmd>A50F0100000000B5</PTZCmd>"
 	for i := range 10 {
 		sent := time.Now()
-		if err := g.city.Order(ctx, gbOffered, []string{"<PTZCmd>A50F01021F0000D6</PTZCmd>", "<PTZCmd>A50F0100000000B5</PTZCmd>"}[i%2]); err != nil {
+		if err := g.city.Order(ctx, gbOffered, []string{move, stop}[i%2]); err != nil {
 			return err
 		}
 		if _, ok := harness.Await(ctx, func() bool { return len(g.recorder.Orders()) > i }); !ok {
@@ -237,12 +238,12 @@ func (g *gbCameras) steer(ctx context.Context, c *cameraDrill) error {
 		}
 		took = append(took, float64(time.Since(sent).Microseconds())/1000)
 	}
-	c.d.Check("camera commands passed on", "10", fmt.Sprint(len(g.recorder.Orders())), len(took) == 10)
-	c.d.Figure("gb28181_steer_ms", hearing.Quantile(took, 0.95))
+	c.drill.Check("camera commands passed on", "10", fmt.Sprint(len(g.recorder.Orders())), len(took) == 10)
+	c.drill.Figure("gb28181_steer_ms", hearing.Quantile(took, 0.95))
 	return nil
 }
 
-// people checks that a body camera's position and alarm key count for its unit.
+// people checks that a body camera's location and alarm key count for its unit.
 func (g *gbCameras) people(ctx context.Context, c *cameraDrill) error {
 	if err := errors.Join(g.body.Locate(ctx, gbBody, 27.9987, 120.6543), g.body.Alarm(ctx, "落水")); err != nil {
 		return err
@@ -252,13 +253,13 @@ func (g *gbCameras) people(ctx context.Context, c *cameraDrill) error {
 		fixes, _ = harness.FirstPage[state.Fix](ctx, c.admin, "/fixes") // empty after an error
 		return len(fixes) > 0 && fixes[0].Unit == harness.Local(871) && fixes[0].Lat == 27.9987
 	})
-	c.d.Check("position of who carries the body camera", "27.9987", fmt.Sprintf("%+v", fixes), located)
+	c.drill.Check("position of who carries the body camera", "27.9987", fmt.Sprintf("%+v", fixes), located)
 	var alerts []state.Alert
 	_, alarmed := harness.Await(ctx, func() bool {
 		alerts, _ = harness.FirstPage[state.Alert](ctx, c.admin, "/alerts?open=1")
 		return len(alerts) > 0 && alerts[0].Unit == harness.Local(871)
 	})
-	c.d.Check("its red key is an alert", "落水", fmt.Sprintf("%+v", alerts),
+	c.drill.Check("its red key is an alert", "落水", fmt.Sprintf("%+v", alerts),
 		alarmed && strings.Contains(alerts[0].Text, "落水"))
 	return nil
 }
@@ -268,7 +269,7 @@ func (g *gbCameras) playback(ctx context.Context, c *cameraDrill) error {
 	from := to.Add(-time.Hour)
 	const layout = "2006-01-02T15:04:05"
 	list, err := g.city.Ask(ctx, "Query", "RecordInfo", gbOffered, fmt.Sprintf("<StartTime>%s</StartTime>\r\n<EndTime>%s</EndTime>\r\n<Type>all</Type>\r\n", from.Format(layout), to.Format(layout)))
-	c.d.Check("recordings of the recorder", "1", fmt.Sprintf("%d %v", len(list), err),
+	c.drill.Check("recordings of the recorder", "1", fmt.Sprintf("%d %v", len(list), err),
 		err == nil && len(list) == 1 && strings.Contains(list[0], "录像"))
 	file := filepath.Join(c.dir, "recorded.ps")
 	v, err := g.city.Watch(ctx, gbOffered, "", file, from, to)
@@ -280,30 +281,30 @@ func (g *gbCameras) playback(ctx context.Context, c *cameraDrill) error {
 	if err := v.Play(ctx, "PAUSE MANSRTSP/1.0\r\nCSeq: 1\r\nPauseTime: now\r\n\r\n"); err != nil {
 		return err
 	}
-	_, stands := harness.Await(ctx, func() bool {
+	_, paused := harness.Await(ctx, func() bool {
 		n := seen()
 		return harness.Pause(ctx, 300*time.Millisecond) == nil && seen() == n
 	})
-	began, held := time.Now(), seen()
+	began, seenAtPause := time.Now(), seen()
 	if err := v.Play(ctx, "PLAY MANSRTSP/1.0\r\nCSeq: 2\r\nScale: 4.0\r\n\r\n"); err != nil {
 		return err
 	}
 	// Pictures of the clip; the last one may be unfinished when the call ends.
 	const whole = 4 * gbcamera.FrameRate
 	harness.Await(ctx, func() bool { return seen() >= whole-2 || v.Over() })
-	rate := float64(seen()-held) / time.Since(began).Seconds()
+	rate := float64(seen()-seenAtPause) / time.Since(began).Seconds()
 	_, over := harness.Await(ctx, v.Over)
 	if err := v.Hang(ctx); err != nil {
 		return err
 	}
 	found, bad := picturesIn(ctx, file)
-	c.d.Check("a replay is held", fmt.Sprintf("after less than %d pictures", whole/2),
-		fmt.Sprintf("stands %t, after %d", stands, held), stands && held < whole/2)
-	c.d.Check("speeds that the recorder was told", "[0 4]", fmt.Sprint(g.recorder.Speeds()),
+	c.drill.Check("a replay is held", fmt.Sprintf("after less than %d pictures", whole/2),
+		fmt.Sprintf("stands %t, after %d", paused, seenAtPause), paused && seenAtPause < whole/2)
+	c.drill.Check("speeds that the recorder was told", "[0 4]", fmt.Sprint(g.recorder.Speeds()),
 		slices.Equal(g.recorder.Speeds(), []int64{0, 4}))
-	c.d.Check("a replay comes to its end", fmt.Sprintf("%d pictures", whole),
+	c.drill.Check("a replay comes to its end", fmt.Sprintf("%d pictures", whole),
 		fmt.Sprintf("ends %t, %d pictures %s", over, found, bad), over && found >= whole-2 && bad == "")
-	c.d.AtLeast("gb28181_replay_pictures_s", rate, 2*gbcamera.FrameRate) // fourfold speed gives 100
+	c.drill.AtLeast("gb28181_replay_pictures_s", rate, 2*gbcamera.FrameRate) // fourfold speed gives 100
 	return nil
 }
 
@@ -331,16 +332,17 @@ func (g *gbCameras) download(ctx context.Context, c *cameraDrill) error {
 		got = fmt.Sprintf("%d ms from %d, kept %t", x.To-x.From, x.From-from, x.Kept)
 		ok = x.From == from && x.Kept && x.To-x.From >= 3900 && x.To-x.From <= 4100
 	}
-	c.d.Check("a recording of the recorder's is fetched", "4000 ms from 0, kept", got, ok)
-	c.d.Figure("gb28181_download_ms", float64(time.Since(began).Milliseconds()))
+	c.drill.Check("a recording of the recorder's is fetched", "4000 ms from 0, kept", got, ok)
+	c.drill.Figure("gb28181_download_ms", float64(time.Since(began).Milliseconds()))
 	return nil
 }
 
 // talkBack has the body camera and a telephone talk in a group.
 func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 	_, ok := harness.Await(ctx, g.body.Talks)
-	c.d.Check("the body camera calls for speech", "true", fmt.Sprint(ok), ok)
-	phone, err := harness.NewPhoneParty(ctx, c.server, c.server.Phones[0], harness.Local(1), 2)
+	c.drill.Check("the body camera calls for speech", "true", fmt.Sprint(ok), ok)
+	const telephonePitch, cameraPitch = 2, 5
+	phone, err := harness.NewPhoneParty(ctx, c.server, c.server.Phones[0], harness.Local(1), telephonePitch)
 	if err != nil {
 		return err
 	}
@@ -348,15 +350,15 @@ func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 	if err := errors.Join(phone.Say(ctx, harness.BeepsSaid, false), harness.Pause(ctx, 2*time.Second)); err != nil {
 		return err
 	}
-	n, _ := g.ear.Count(2, since)
-	c.d.Check("beeps of the telephone at the body camera", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(n),
+	n, _ := g.ear.Count(telephonePitch, since)
+	c.drill.Check("beeps of the telephone at the body camera", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(n),
 		n == harness.BeepsSaid)
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.PCMA})
 	if err != nil {
 		return err
 	}
 	since = time.Now()
-	frames := append(harness.Beeps(5, harness.BeepsSaid, codec.PCMRate), harness.SilentFrames(60)...)
+	frames := append(harness.Beeps(cameraPitch, harness.BeepsSaid, codec.PCMRate), harness.SilentFrames(60)...)
 	err = harness.Paced(ctx, frames, func(_ int, f []int16) error {
 		b, err := enc.Encode(nil, f)
 		if err != nil {
@@ -367,34 +369,34 @@ func (g *gbCameras) talkBack(ctx context.Context, c *cameraDrill) error {
 	if err = errors.Join(err, harness.Pause(ctx, 2*time.Second)); err != nil {
 		return err
 	}
-	n, first := phone.Ear.Count(5, since)
-	c.d.Check("beeps of the body camera at the telephone", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(n),
+	n, first := phone.Ear.Count(cameraPitch, since)
+	c.drill.Check("beeps of the body camera at the telephone", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(n),
 		n == harness.BeepsSaid)
-	c.d.Figure("gb28181_mouth_to_ear_ms", float64(first.Sub(since).Milliseconds()))
+	c.drill.Figure("gb28181_mouth_to_ear_ms", float64(first.Sub(since).Milliseconds()))
 	return nil
 }
 
 // signalling has tshark check the captured SIP. A missing capture is a failure only as root, since others may
 // not capture.
 func (g *gbCameras) signalling(ctx context.Context, c *cameraDrill) error {
-	unheard := func(why string) error {
-		c.d.Say("nobody could look at the signalling: %s", why)
+	noCapture := func(why string) error {
+		c.drill.Say("nobody could look at the signalling: %s", why)
 		if os.Geteuid() == 0 {
-			c.d.Check("the signalling is captured", "yes", why, false)
+			c.drill.Check("the signalling is captured", "yes", why, false)
 		}
 		return nil
 	}
-	if g.trace == nil {
-		return unheard("dumpcap does not run")
+	if g.dumpcap == nil {
+		return noCapture("dumpcap does not run")
 	}
 	harness.Sleep(ctx, time.Second)
-	_ = g.trace.Stop(5 * time.Second) // what it has written is enough
-	if info, err := os.Stat(g.traced); err != nil || info.Size() < 1000 {
-		return unheard(g.trace.Log().Tail(200))
+	_ = g.dumpcap.Stop(5 * time.Second) // what it has written is enough
+	if info, err := os.Stat(g.captureFile); err != nil || info.Size() < 1000 {
+		return noCapture(g.dumpcap.Log().Tail(200))
 	}
 	count := func(filter string) (int, error) {
-		said, err := exec.CommandContext(ctx, "tshark", "-r", g.traced, "-d", "udp.port=="+g.listen[strings.LastIndexByte(g.listen, ':')+1:]+",sip", "-Y", filter, "-T", "fields", "-e", "frame.number").Output()
-		return strings.Count(string(said), "\n"), err
+		output, err := exec.CommandContext(ctx, "tshark", "-r", g.captureFile, "-d", "udp.port=="+g.listen[strings.LastIndexByte(g.listen, ':')+1:]+",sip", "-Y", filter, "-T", "fields", "-e", "frame.number").Output()
+		return strings.Count(string(output), "\n"), err
 	}
 	all, err := count("sip")
 	if err != nil {
@@ -404,6 +406,6 @@ func (g *gbCameras) signalling(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
-	c.d.Check("SIP that tshark cannot read", "0", fmt.Sprintf("%d of %d", bad, all), bad == 0 && all > 100)
+	c.drill.Check("SIP that tshark cannot read", "0", fmt.Sprintf("%d of %d", bad, all), bad == 0 && all > 100)
 	return nil
 }

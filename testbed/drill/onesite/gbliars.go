@@ -31,7 +31,7 @@ var gbQuirks = []struct {
 	{"空诺", "33032400001320000073", "33032400001310000173", gbcamera.Quirks{Promises: true}, "pictures_missing", false},
 }
 
-// offeredQuirks offers them and sipp's camera to the higher platform.
+// offeredQuirks returns the configuration that offers gbQuirks and sipp's camera to the higher platform.
 func offeredQuirks() (list string) {
 	for _, q := range gbQuirks {
 		list += fmt.Sprintf(", {source: %s1号, id: %q}", q.name, q.offered)
@@ -69,11 +69,11 @@ func (g *gbCameras) quirks(ctx context.Context, c *cameraDrill) error {
 		counted := q.counted == "" || st.Bad[q.counted] > 0
 		if q.pictures {
 			found, bad := picturesIn(ctx, file)
-			c.d.Check(fmt.Sprintf("a camera with %+v", q.quirk), "seen all the same",
+			c.drill.Check(fmt.Sprintf("a camera with %+v", q.quirk), "seen all the same",
 				fmt.Sprintf("%s, %d whole %s", got, found, bad),
 				counted && frames >= enough && found >= frames-1 && bad == "")
 		} else {
-			c.d.Check(fmt.Sprintf("a camera with %+v", q.quirk), "no pictures, and the call ends", got,
+			c.drill.Check(fmt.Sprintf("a camera with %+v", q.quirk), "no pictures, and the call ends", got,
 				counted && frames == 0 && ended)
 		}
 	}
@@ -98,7 +98,7 @@ func (g *gbCameras) sipp(ctx context.Context, c *cameraDrill) error {
 	}
 	x, err := gbcamera.StartSipp(ctx, c.dir, gbcamera.Config{ID: gbSipp, Server: g.listen, Platform: gbOurs, Password: gbSecret})
 	if err != nil {
-		c.d.Check("sipp registers, is alive and raises an alarm", "as its scenario says", err.Error(), false)
+		c.drill.Check("sipp registers, is alive and raises an alarm", "as its scenario says", err.Error(), false)
 		return nil
 	}
 	v, err := g.watchSoon(ctx, gbSippSeen, filepath.Join(c.dir, "sipp.ps"))
@@ -106,14 +106,14 @@ func (g *gbCameras) sipp(ctx context.Context, c *cameraDrill) error {
 		return err
 	}
 	harness.Await(ctx, v.Over) // it sends no pictures
-	hung := errors.Join(v.Hang(ctx), x.End())
+	hangUpErr := errors.Join(v.Hang(ctx), x.End())
 	after, err := c.gateway(ctx, "gb28181")
 	if err != nil {
 		return err
 	}
 	alarms := after.Bad["alarms_of_nobody"] - before.Bad["alarms_of_nobody"]
-	c.d.Check("sipp registers, raises an alarm, says what it has, is called and hung up", "as its scenarios say",
-		fmt.Sprintf("%d alarms, %v", alarms, hung), hung == nil && alarms == 1)
+	c.drill.Check("sipp registers, raises an alarm, says what it has, is called and hung up", "as its scenarios say",
+		fmt.Sprintf("%d alarms, %v", alarms, hangUpErr), hangUpErr == nil && alarms == 1)
 	return nil
 }
 
@@ -123,12 +123,12 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
-	thief, err := g.device(c, gbcamera.Config{ID: gbRecorder, Password: "guess"})
+	impostor, err := g.device(c, gbcamera.Config{ID: gbRecorder, Password: "guess"})
 	if err != nil {
 		return err
 	}
-	refused := thief.Register(ctx, time.Hour)
-	c.d.Check("a device that claims to be another one", "refused", fmt.Sprint(refused),
+	refused := impostor.Register(ctx, time.Hour)
+	c.drill.Check("a device that claims to be another one", "refused", fmt.Sprint(refused),
 		errors.Is(refused, gbcamera.ErrRefused))
 	before, err := c.server.Usage()
 	if err != nil {
@@ -140,7 +140,7 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 		return err
 	}
 	began := time.Now()
-	if err := errors.Join(liar.Register(ctx, time.Hour), liar.Locate(ctx, gbBody, 0.5, 0.5), g.crowd(ctx, c)); err != nil {
+	if err := errors.Join(liar.Register(ctx, time.Hour), liar.Locate(ctx, gbBody, 0.5, 0.5), g.registerMany(ctx, c)); err != nil {
 		return err
 	}
 	for liar.Claimed.Load() < million && time.Since(began) < 25*time.Second &&
@@ -155,30 +155,30 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
-	c.d.Check("a catalogue of a million cameras", "cut off", fmt.Sprintf("%d came, %v", liar.Claimed.Load(), st.Bad),
+	c.drill.Check("a catalogue of a million cameras", "cut off", fmt.Sprintf("%d came, %v", liar.Claimed.Load(), st.Bad),
 		st.Bad["catalogue_cut_off"] > 0)
-	c.d.Figure("gb28181_claimed", float64(liar.Claimed.Load()))
-	c.d.Figure("gb28181_memory_mb", float64(use.RSS)/(1<<20))
-	c.d.AtMost("gb28181_liar_memory_mb", float64(use.RSS-before.RSS)/(1<<20), gbLiarMemory)
+	c.drill.Figure("gb28181_claimed", float64(liar.Claimed.Load()))
+	c.drill.Figure("gb28181_memory_mb", float64(use.RSS)/(1<<20))
+	c.drill.AtMost("gb28181_liar_memory_mb", float64(use.RSS-before.RSS)/(1<<20), gbLiarMemory)
 	fixes, err := harness.FirstPage[state.Fix](ctx, c.admin, "/fixes")
 	if err != nil {
 		return err
 	}
 	stayed := len(fixes) == 1 && fixes[0].Unit == harness.Local(871) && fixes[0].Lat == 27.9987
-	c.d.Check("a device that says where somebody else is", "not believed, and counted",
+	c.drill.Check("a device that says where somebody else is", "not believed, and counted",
 		fmt.Sprintf("%+v, counted %d", fixes, st.Bad["claim_of_another"]), stayed && st.Bad["claim_of_another"] > 0)
 	_, frames, lost := v.Seen()
 	want := int(time.Since(began).Seconds()*gbcamera.FrameRate) * 9 / 10
-	c.d.Check("who watches another camera meanwhile", fmt.Sprintf("%d pictures or more, nothing lost", want),
+	c.drill.Check("who watches another camera meanwhile", fmt.Sprintf("%d pictures or more, nothing lost", want),
 		fmt.Sprintf("%d pictures, %d packets lost", frames, lost), frames >= want && lost == 0)
 	return v.Hang(ctx)
 }
 
-// crowd has a hundred devices register at once.
-func (g *gbCameras) crowd(ctx context.Context, c *cameraDrill) error {
+// registerMany has a hundred devices register at once.
+func (g *gbCameras) registerMany(ctx context.Context, c *cameraDrill) error {
 	var all sync.WaitGroup
 	var failed atomic.Int64
-	list := make([]*gbcamera.Device, gbCrowd)
+	list := make([]*gbcamera.Device, gbBulkDevices)
 	for i := range list {
 		var err error
 		if list[i], err = g.device(c, gbcamera.Config{ID: fmt.Sprintf("3303240000132%07d", 1000+i), Name: "井口", TCP: i%2 == 0}); err != nil {
@@ -195,12 +195,12 @@ func (g *gbCameras) crowd(ctx context.Context, c *cameraDrill) error {
 	}
 	all.Wait()
 	took := time.Since(began)
-	want := fmt.Sprint(gbCrowd + 3)
+	want := fmt.Sprint(gbBulkDevices + 3) // with the body camera, the recorder and the liar
 	shown, ok := harness.Await(ctx, func() bool { return strings.HasPrefix(g.fact(ctx, c, "devices"), want+"/") })
-	c.d.Check("a hundred devices register at once", "all",
+	c.drill.Check("a hundred devices register at once", "all",
 		fmt.Sprintf("%d failed, devices %s", failed.Load(), g.fact(ctx, c, "devices")), ok && failed.Load() == 0)
-	c.d.Figure("gb28181_register_100_ms", float64(took.Milliseconds()))
-	c.d.Say("all are shown %v later", shown.Round(time.Millisecond))
+	c.drill.Figure("gb28181_register_100_ms", float64(took.Milliseconds()))
+	c.drill.Say("all are shown %v later", shown.Round(time.Millisecond))
 	g.devices = append(g.devices, list[0], list[1])
 	return nil
 }

@@ -33,7 +33,7 @@ func (b *bench) memory(ctx context.Context) (memory, error) {
 		if err := harness.Pause(ctx, 2*time.Second); err != nil {
 			return memory{}, err
 		}
-		u, err := b.s.Usage()
+		u, err := b.server.Usage()
 		if err != nil {
 			return memory{}, err
 		}
@@ -47,17 +47,17 @@ func (b *bench) memory(ctx context.Context) (memory, error) {
 // memoryEach reports by how much the server's memory has grown for each listener, in KiB.
 func (b *bench) memoryEach(listener string, before, after memory, limit float64) {
 	inUse := float64(after.inUse-before.inUse) / 1024 / float64(b.listeners)
-	b.d.Figure("in_use_kib_per_"+listener, inUse)
+	b.drill.Figure("in_use_kib_per_"+listener, inUse)
 	// Resident memory also falls when the runtime returns some to the system, so the listeners use at least
 	// what the heap has in use for them.
-	b.d.AtMost("kib_per_"+listener, max(inUse, float64(after.rss-before.rss)/1024/float64(b.listeners)), limit)
+	b.drill.AtMost("kib_per_"+listener, max(inUse, float64(after.rss-before.rss)/1024/float64(b.listeners)), limit)
 }
 
 // memStat matches lines of the heap profile's text form, which ends with runtime.MemStats.
 var memStat = regexp.MustCompile(`(?m)^# (HeapInuse|Stack) = (\d+)`)
 
 func (b *bench) collect(ctx context.Context) (int64, error) {
-	raw, err := harness.Profile(ctx, b.s, "heap?gc=1&debug=1")
+	raw, err := harness.Profile(ctx, b.server, "heap?gc=1&debug=1")
 	if err != nil {
 		return 0, err
 	}

@@ -15,19 +15,19 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// oneSiteDrill is everybody who takes part in one-site.
+// oneSiteDrill holds the server, the people and the groups of the drill one-site.
 type oneSiteDrill struct {
-	server           *peer.Server
-	admin            *peer.API
-	chief, officer   *harness.Station // consoles: a dispatcher, and a unit without a dispatcher's rights
-	liaison          *harness.Station // a console in Firefox, added last
-	brigade, pilot   *harness.Station // telephones
-	one, two, closed fusion.Number
-	listen           fusion.Number // a closed group in which the officer may only listen
-	groups           []fusion.Number
+	server                          *peer.Server
+	admin                           *peer.API
+	chief, officer                  *harness.Station // consoles: a dispatcher, and a unit without a dispatcher's rights
+	liaison                         *harness.Station // a console in Firefox, added last
+	brigade, pilot                  *harness.Station // telephones
+	groupOne, groupTwo, closedGroup fusion.Number
+	listenOnlyGroup                 fusion.Number // a closed group in which the officer may only listen
+	groups                          []fusion.Number
 
-	rounds, flood int
-	timing        harness.Timing
+	rounds, floodRate int
+	timing            harness.Timing
 }
 
 func (s *oneSiteDrill) all() []*harness.Station {
@@ -38,9 +38,9 @@ func (s *oneSiteDrill) all() []*harness.Station {
 func RunOneSite(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	s := &oneSiteDrill{}
 	fs.IntVar(&s.rounds, "rounds", 5, "presses for each of the timing figures")
-	fs.IntVar(&s.flood, "flood", 2000, "SIP requests per second while an emergency call is made")
+	fs.IntVar(&s.floodRate, "flood", 2000, "SIP requests per second while an emergency call is made")
 	return func(ctx context.Context) error {
-		if err := harness.InTurnWith(ctx, d, s.gather, s.inOneGroup, s.inAPatch, s.withoutPermission, s.lateEntry,
+		if err := harness.InTurnWith(ctx, d, s.setUp, s.inOneGroup, s.inAPatch, s.withoutPermission, s.lateEntry,
 			s.presses, s.underFlood, s.withFirefox); err != nil {
 			return err
 		}
@@ -49,10 +49,10 @@ func RunOneSite(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	}
 }
 
-// gather starts the server and all devices.
-func (s *oneSiteDrill) gather(ctx context.Context, d *harness.Drill) error {
-	s.one, s.two, s.closed, s.listen = harness.Local(1), harness.Local(2), harness.Local(4), harness.Local(5)
-	s.groups = []fusion.Number{s.one, s.two, s.closed, s.listen}
+// setUp starts the server and all devices.
+func (s *oneSiteDrill) setUp(ctx context.Context, d *harness.Drill) error {
+	s.groupOne, s.groupTwo, s.closedGroup, s.listenOnlyGroup = harness.Local(1), harness.Local(2), harness.Local(4), harness.Local(5)
+	s.groups = []fusion.Number{s.groupOne, s.groupTwo, s.closedGroup, s.listenOnlyGroup}
 	var err error
 	if s.server, s.admin, err = d.StartServer(ctx, peer.ServerConfig{}); err != nil {
 		return err
@@ -82,12 +82,12 @@ func (s *oneSiteDrill) gather(ctx context.Context, d *harness.Drill) error {
 
 func (s *oneSiteDrill) closedGroups(ctx context.Context) error {
 	return errors.Join(
-		harness.AddGroup(ctx, s.admin, s.closed, "专项组"),
-		harness.AddMember(ctx, s.admin, s.closed, harness.Local(101)),
-		harness.AddMember(ctx, s.admin, s.closed, harness.Local(801)),
-		harness.AddGroup(ctx, s.admin, s.listen, "通报组"),
-		harness.AddMember(ctx, s.admin, s.listen, harness.Local(101)),
-		harness.PutMember(ctx, s.admin, state.Member{Group: s.listen, Unit: harness.Local(102), Talk: false}),
+		harness.AddGroup(ctx, s.admin, s.closedGroup, "专项组"),
+		harness.AddMember(ctx, s.admin, s.closedGroup, harness.Local(101)),
+		harness.AddMember(ctx, s.admin, s.closedGroup, harness.Local(801)),
+		harness.AddGroup(ctx, s.admin, s.listenOnlyGroup, "通报组"),
+		harness.AddMember(ctx, s.admin, s.listenOnlyGroup, harness.Local(101)),
+		harness.PutMember(ctx, s.admin, state.Member{Group: s.listenOnlyGroup, Unit: harness.Local(102), Talk: false}),
 	)
 }
 
@@ -103,8 +103,8 @@ func (s *oneSiteDrill) everybodyTalks(ctx context.Context, d *harness.Drill, whe
 }
 
 func (s *oneSiteDrill) inOneGroup(ctx context.Context, d *harness.Drill) error {
-	err := errors.Join(s.chief.Tune(ctx, s.groups, s.one), s.officer.Tune(ctx, s.groups, s.one),
-		s.brigade.Dial(ctx, s.one), s.pilot.Dial(ctx, s.one))
+	err := errors.Join(s.chief.Tune(ctx, s.groups, s.groupOne), s.officer.Tune(ctx, s.groups, s.groupOne),
+		s.brigade.Dial(ctx, s.groupOne), s.pilot.Dial(ctx, s.groupOne))
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (s *oneSiteDrill) inOneGroup(ctx context.Context, d *harness.Drill) error {
 // inAPatch puts a console and a telephone into each of two groups. They must hear each other only while the
 // groups are patched.
 func (s *oneSiteDrill) inAPatch(ctx context.Context, d *harness.Drill) error {
-	if err := errors.Join(s.officer.Tune(ctx, s.groups, s.two), s.pilot.Dial(ctx, s.two)); err != nil {
+	if err := errors.Join(s.officer.Tune(ctx, s.groups, s.groupTwo), s.pilot.Dial(ctx, s.groupTwo)); err != nil {
 		return err
 	}
 	if err := d.SayTo(ctx, "two groups apart", s.chief, []*harness.Station{s.brigade},
@@ -122,7 +122,7 @@ func (s *oneSiteDrill) inAPatch(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	var p state.Patch
-	body := map[string]any{"name": "联合搜救", "groups": []fusion.Number{s.one, s.two}}
+	body := map[string]any{"name": "联合搜救", "groups": []fusion.Number{s.groupOne, s.groupTwo}}
 	if err := s.admin.Call(ctx, http.MethodPost, "/patches", body, &p); err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 // lateEntry measures the time from the click on a group with an active talker to the first decoded sound
 // (MCPTT KPI 4).
 func (s *oneSiteDrill) lateEntry(ctx context.Context, d *harness.Drill) error {
-	if err := s.chief.Tune(ctx, s.groups, s.one); err != nil {
+	if err := s.chief.Tune(ctx, s.groups, s.groupOne); err != nil {
 		return err
 	}
 	for range s.rounds {
@@ -46,7 +46,7 @@ func (s *oneSiteDrill) enterLate(ctx context.Context) (float64, error) {
 	}
 	harness.SleepUntil(ctx, at+800)
 	before := peer.Monotonic()
-	if err := s.officer.Page.Click(ctx, "group-"+s.one.String()+"-listen"); err != nil {
+	if err := s.officer.Page.Click(ctx, "group-"+s.groupOne.String()+"-listen"); err != nil {
 		return 0, err
 	}
 	harness.SleepUntil(ctx, at+s.chief.Says.Seconds()*1000)
@@ -64,7 +64,7 @@ func (s *oneSiteDrill) firstSound(ctx context.Context, before float64) (float64,
 	}
 	clicked := math.NaN()
 	for _, e := range events {
-		if e.What == "click" && e.At >= before-5 && e.ID == "group-"+s.one.String()+"-listen" {
+		if e.What == "click" && e.At >= before-5 && e.ID == "group-"+s.groupOne.String()+"-listen" {
 			clicked = e.At
 			break
 		}
@@ -72,7 +72,7 @@ func (s *oneSiteDrill) firstSound(ctx context.Context, before float64) (float64,
 	first := math.NaN()
 	slots, err := s.officer.Slots(ctx, harness.Mark{At: before})
 	for _, c := range slots {
-		if len(c.Sound.Samples) > 0 && !(c.Begin > first) {
+		if len(c.Sound.Samples) > 0 && !(c.Begin > first) { // negated, since first is NaN at the start
 			first = c.Begin
 		}
 	}
@@ -81,7 +81,7 @@ func (s *oneSiteDrill) firstSound(ctx context.Context, before float64) (float64,
 
 // presses measures more access times, without judging the speech, until there are enough for a percentile.
 func (s *oneSiteDrill) presses(ctx context.Context, d *harness.Drill) error {
-	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.one), s.officer.Tune(ctx, s.groups, s.one)); err != nil {
+	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.groupOne), s.officer.Tune(ctx, s.groups, s.groupOne)); err != nil {
 		return err
 	}
 	// The chief has just talked. A page that still shows it would show no change at the next press.

@@ -20,8 +20,8 @@ func (s *oneSiteDrill) withFirefox(ctx context.Context, d *harness.Drill) error 
 		d.Firefox(peer.FirefoxConfig{})); err != nil {
 		return err
 	}
-	err = errors.Join(s.liaison.Tune(ctx, s.groups, s.one), s.chief.Tune(ctx, s.groups, s.one),
-		s.officer.Tune(ctx, s.groups, s.one), s.brigade.Dial(ctx, s.one), s.pilot.Dial(ctx, s.one))
+	err = errors.Join(s.liaison.Tune(ctx, s.groups, s.groupOne), s.chief.Tune(ctx, s.groups, s.groupOne),
+		s.officer.Tune(ctx, s.groups, s.groupOne), s.brigade.Dial(ctx, s.groupOne), s.pilot.Dial(ctx, s.groupOne))
 	if err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (s *oneSiteDrill) underFlood(ctx context.Context, d *harness.Drill) error {
 	var sent, guesses int
 	var running errgroup.Group
 	var ended atomic.Bool
-	flood := load.Flood{Server: server, Rate: s.flood, User: s.brigade.Account.User, Rand: d.Rand}
+	flood := load.Flood{Server: server, Rate: s.floodRate, User: s.brigade.Account.User, Rand: d.Rand}
 	running.Go(func() (err error) {
 		defer ended.Store(true)
 		sent, err = flood.Run(flooding)
@@ -59,7 +59,7 @@ func (s *oneSiteDrill) underFlood(ctx context.Context, d *harness.Drill) error {
 
 func (s *oneSiteDrill) callsUnderFlood(ctx context.Context, d *harness.Drill) error {
 	before := time.Now()
-	err := s.brigade.Dial(ctx, s.one)
+	err := s.brigade.Dial(ctx, s.groupOne)
 	d.Check("the duty telephone gets into the group under the flood", "answered", fmt.Sprint(err), err == nil)
 	d.Figure("duty_call_ms_under_flood", time.Since(before).Seconds()*1000-3500) // dial itself waits 3.5 s
 	var took []float64

@@ -16,7 +16,7 @@ import (
 // withoutPermission checks that a stranger can neither join nor hear a closed group, and that a member who
 // may only listen can't talk. Requests that the page doesn't offer are sent on a WebSocket of the same user.
 func (s *oneSiteDrill) withoutPermission(ctx context.Context, d *harness.Drill) error {
-	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.closed), s.brigade.Dial(ctx, s.closed)); err != nil {
+	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.closedGroup), s.brigade.Dial(ctx, s.closedGroup)); err != nil {
 		return err
 	}
 	if err := s.strangersAreRefused(ctx, d); err != nil {
@@ -34,7 +34,7 @@ func (s *oneSiteDrill) withoutPermission(ctx context.Context, d *harness.Drill) 
 
 // strangersAreRefused tries to join the closed group through the protocol and by telephone.
 func (s *oneSiteDrill) strangersAreRefused(ctx context.Context, d *harness.Drill) error {
-	refusal, err := s.ask(ctx, s.officer.Account, map[string]any{"t": "join", "id": 2, "talk": s.closed.String()})
+	refusal, err := s.ask(ctx, s.officer.Account, map[string]any{"t": "join", "id": 2, "talk": s.closedGroup.String()})
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (s *oneSiteDrill) strangersAreRefused(ctx context.Context, d *harness.Drill
 	short, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	before := s.pilot.Mark()
-	err = s.pilot.Dial(short, s.closed)
+	err = s.pilot.Dial(short, s.closedGroup)
 	if after := s.pilot.Mark(); err == nil && after.File == before.File {
 		err = errors.New("no call was set up")
 	}
@@ -63,7 +63,7 @@ func (s *oneSiteDrill) ask(ctx context.Context, a peer.Account, request any) (pe
 		return peer.Frame{}, err
 	}
 	defer w.Close()
-	return answered(ctx, w, request)
+	return roundTrip(ctx, w, request)
 }
 
 // askTime is how long the server may take for a welcome or an answer.
@@ -88,8 +88,8 @@ func (s *oneSiteDrill) open(ctx context.Context, a peer.Account) (*peer.Socket, 
 	return w, nil
 }
 
-// answered sends a request with ID 2 and returns the answer.
-func answered(ctx context.Context, w *peer.Socket, request any) (peer.Frame, error) {
+// roundTrip sends a request with ID 2 and returns the answer.
+func roundTrip(ctx context.Context, w *peer.Socket, request any) (peer.Frame, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
 	if err := w.Send(request); err != nil {
@@ -100,7 +100,8 @@ func answered(ctx context.Context, w *peer.Socket, request any) (peer.Frame, err
 
 // listenerIsDenied has the officer press in a group in which it may only listen.
 func (s *oneSiteDrill) listenerIsDenied(ctx context.Context, d *harness.Drill) error {
-	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.listen), s.officer.Tune(ctx, s.groups, s.listen)); err != nil {
+	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.listenOnlyGroup),
+		s.officer.Tune(ctx, s.groups, s.listenOnlyGroup)); err != nil {
 		return err
 	}
 	m := s.chief.Mark()
@@ -131,13 +132,13 @@ func (s *oneSiteDrill) floorIsNotTaken(ctx context.Context, d *harness.Drill) er
 		return err
 	}
 	defer officer.Close()
-	press := map[string]any{"t": "press", "id": 2, "talks": []string{s.closed.String()}, "request": "0123456789abcdef0123456789abcdef", "precedence": "routine"}
-	answer, err := answered(ctx, officer, press)
+	press := map[string]any{"t": "press", "id": 2, "talks": []string{s.closedGroup.String()}, "request": "0123456789abcdef0123456789abcdef", "precedence": "routine"}
+	answer, err := roundTrip(ctx, officer, press)
 	if err != nil {
 		return err
 	}
 	harness.Sleep(ctx, 300*time.Millisecond) // the floor is granted after the answer
-	talker, err := s.talker(ctx, s.closed)
+	talker, err := s.talker(ctx, s.closedGroup)
 	if err != nil {
 		return err
 	}

@@ -18,16 +18,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// pockets is everybody who takes part in pocket: smartphones with the page /m, and those with whom they talk.
-type pockets struct {
-	site    *site.Site
-	admin   *peer.API
-	group   fusion.Number
-	phones  []*smartphone
-	others  []*harness.Party // a console, a telephone and a radio
-	access  []float64
-	back    []float64
-	unheard int
+// pocketDrill is the drill pocket: smartphones with the page /m, and the parties with whom they talk.
+type pocketDrill struct {
+	site        *site.Site
+	admin       *peer.API
+	group       fusion.Number
+	phones      []*smartphone
+	others      []*harness.Party // a console, a telephone and a radio
+	accessMS    []float64
+	reconnectMS []float64
+	unheard     int
 
 	rounds, seconds int
 }
@@ -37,13 +37,13 @@ const pocketPhones = 4
 
 // RunPocket runs the scenario pocket.
 func RunPocket(d *harness.Drill, fs *flag.FlagSet) harness.Run {
-	p := &pockets{group: harness.Local(1)}
+	p := &pocketDrill{group: harness.Local(1)}
 	fs.IntVar(&p.rounds, "rounds", 3, "of all talkers, and of a server's death")
 	fs.IntVar(&p.seconds, "seconds", 600, "that the network is away")
 	return func(ctx context.Context) error { return p.play(ctx, d) }
 }
 
-func (p *pockets) play(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) play(ctx context.Context, d *harness.Drill) error {
 	defer func() {
 		for _, m := range p.phones {
 			m.page.Close()
@@ -52,22 +52,22 @@ func (p *pockets) play(ctx context.Context, d *harness.Drill) error {
 			_ = p.site.Close() // the scenario is over
 		}
 	}()
-	for _, part := range []func(context.Context, *harness.Drill) error{p.begin, p.enrol, p.idle, p.meet, p.talk,
+	for _, part := range []func(context.Context, *harness.Drill) error{p.begin, p.enrol, p.idle, p.addOtherParties, p.talk,
 		p.listen, p.loseServers, p.loseNetwork} {
 		if err := part(ctx, d); err != nil {
 			return err
 		}
 	}
-	d.AtMost("access_ms_p95", hearing.Percentile(p.access, 95), 80)
-	d.Figure("access_ms_p50", hearing.Percentile(p.access, 50))
-	d.AtMost("back_ms_p95", hearing.Percentile(p.back, 95), 2000)
-	d.Figure("back_ms_p50", hearing.Percentile(p.back, 50))
+	d.AtMost("access_ms_p95", hearing.Percentile(p.accessMS, 95), 80)
+	d.Figure("access_ms_p50", hearing.Percentile(p.accessMS, 50))
+	d.AtMost("back_ms_p95", hearing.Percentile(p.reconnectMS, 95), 2000)
+	d.Figure("back_ms_p50", hearing.Percentile(p.reconnectMS, 50))
 	d.AtMost("unheard", float64(p.unheard), 0)
 	return nil
 }
 
 // begin starts a site of three nodes. The first one has the radio.
-func (p *pockets) begin(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) begin(ctx context.Context, d *harness.Drill) error {
 	c := harness.SiteConfig()
 	if !c.Apart {
 		return errors.New("the network can only be cut as root")
@@ -76,7 +76,7 @@ func (p *pockets) begin(ctx context.Context, d *harness.Drill) error {
 	if err != nil {
 		return err
 	}
-	key, err := keyCable(radio)
+	key, err := rigctldAddress(radio)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func (p *pockets) begin(ctx context.Context, d *harness.Drill) error {
 }
 
 // enrol opens the link of one invitation on every smartphone. They begin at the second node.
-func (p *pockets) enrol(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) enrol(ctx context.Context, d *harness.Drill) error {
 	var invited wire.PhoneInvitation
 	request := wire.PhoneInvitationRequest{Groups: []fusion.Number{p.group}, Team: "救援一队", Uses: pocketPhones}
 	if err := p.admin.Call(ctx, http.MethodPost, "/phones/invitations", request, &invited); err != nil {
@@ -114,8 +114,8 @@ func (p *pockets) enrol(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// meet adds those with whom the smartphones talk, at the node that doesn't die.
-func (p *pockets) meet(ctx context.Context, _ *harness.Drill) error {
+// addOtherParties adds those with whom the smartphones talk, at the node that doesn't die.
+func (p *pocketDrill) addOtherParties(ctx context.Context, _ *harness.Drill) error {
 	s := p.site.Nodes[0].Server
 	account, err := harness.AddUser(ctx, s, p.admin, "officer", harness.Local(301), fusion.Dispatcher)
 	if err != nil {
@@ -137,10 +137,10 @@ func (p *pockets) meet(ctx context.Context, _ *harness.Drill) error {
 }
 
 // talk has everybody talk in turns, while all others listen.
-func (p *pockets) talk(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) talk(ctx context.Context, d *harness.Drill) error {
 	for range p.rounds {
 		for _, m := range p.phones {
-			if err := p.favour(m); err != nil {
+			if err := p.prioritise(m); err != nil {
 				return err
 			}
 			since := peer.Monotonic()
@@ -150,12 +150,12 @@ func (p *pockets) talk(ctx context.Context, d *harness.Drill) error {
 				return fmt.Errorf("%s talks: %w", m.name, err)
 			}
 			d.Say("%s may talk after %.0f ms", m.name, ms)
-			p.access = append(p.access, ms)
-			if err := p.heard(ctx, d, m.name, m.n, began, since); err != nil {
+			p.accessMS = append(p.accessMS, ms)
+			if err := p.countUnheard(ctx, d, m.name, m.pitch, began, since); err != nil {
 				return err
 			}
 		}
-		if err := p.favour(p.phones...); err != nil {
+		if err := p.prioritise(p.phones...); err != nil {
 			return err
 		}
 		for _, o := range p.others {
@@ -164,7 +164,7 @@ func (p *pockets) talk(ctx context.Context, d *harness.Drill) error {
 			if err := o.Say(ctx, harness.BeepsSaid, false); err != nil {
 				return fmt.Errorf("%s talks: %w", o.Name, err)
 			}
-			if err := p.heard(ctx, d, o.Name, o.Pitch, began, since); err != nil {
+			if err := p.countUnheard(ctx, d, o.Name, o.Pitch, began, since); err != nil {
 				return err
 			}
 		}
@@ -172,9 +172,9 @@ func (p *pockets) talk(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// favour lets the other smartphones use only the CPU time that these and the servers leave. Real phones have
-// processors of their own, so a talker doesn't wait while its listeners draw their screens.
-func (p *pockets) favour(first ...*smartphone) error {
+// prioritise lowers the CPU priority of all smartphones but the given ones. Real phones have processors of
+// their own, so a talker doesn't wait while its listeners draw their screens.
+func (p *pocketDrill) prioritise(first ...*smartphone) error {
 	for _, m := range p.phones {
 		nice := 19
 		if slices.Contains(first, m) {
@@ -187,30 +187,30 @@ func (p *pockets) favour(first ...*smartphone) error {
 	return nil
 }
 
-// leastBeeps is how much of a talker everybody must hear.
-const leastBeeps = harness.BeepsSaid - 2
+// minBeeps is how much of a talker everybody must hear.
+const minBeeps = harness.BeepsSaid - 2
 
-// heard notes everybody who hasn't heard the talker.
-func (p *pockets) heard(ctx context.Context, d *harness.Drill, name string, who int, began time.Time,
+// countUnheard notes everybody who hasn't heard the talker.
+func (p *pocketDrill) countUnheard(ctx context.Context, d *harness.Drill, name string, pitch int, began time.Time,
 	since float64) error {
 	if err := harness.Pause(ctx, 1500*time.Millisecond); err != nil {
 		return err
 	}
 	var deaf []string
 	for _, m := range p.phones {
-		if m.n == who {
+		if m.pitch == pitch {
 			continue
 		}
-		n, err := m.hears(ctx, who, since)
+		n, err := m.hears(ctx, pitch, since)
 		if err != nil {
 			return err
 		}
-		if n < leastBeeps {
+		if n < minBeeps {
 			deaf = append(deaf, fmt.Sprintf("%s (%d)", m.name, n))
 		}
 	}
 	for _, o := range p.others {
-		if n, _ := o.Ear.Count(who, began); o.Pitch != who && n < leastBeeps {
+		if n, _ := o.Ear.Count(pitch, began); o.Pitch != pitch && n < minBeeps {
 			deaf = append(deaf, fmt.Sprintf("%s (%d)", o.Name, n))
 		}
 	}

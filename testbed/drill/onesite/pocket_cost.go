@@ -23,8 +23,8 @@ const (
 	idleTime = 60 * time.Second
 )
 
-// idle measures what a smartphone that only waits costs, before anybody else is there.
-func (p *pockets) idle(ctx context.Context, d *harness.Drill) error {
+// idle measures the network traffic of an idle smartphone, before the other parties join.
+func (p *pocketDrill) idle(ctx context.Context, d *harness.Drill) error {
 	if err := harness.Pause(ctx, calmTime); err != nil {
 		return err
 	}
@@ -35,12 +35,12 @@ func (p *pockets) idle(ctx context.Context, d *harness.Drill) error {
 	return err
 }
 
-// longTalk is how many beeps the smartphones listen to for their cost: some 20 s.
+// longTalk is how many beeps the smartphones hear while their traffic is measured: some 20 s.
 const longTalk = 84
 
-// listen measures what listening costs at the lowest step, and checks that it is understood.
-func (p *pockets) listen(ctx context.Context, d *harness.Drill) error {
-	if err := errors.Join(p.chooseThrift(ctx, "least"), harness.Pause(ctx, calmTime)); err != nil {
+// listen measures the traffic of listening at the lowest bit rate, and checks that the talker is heard.
+func (p *pocketDrill) listen(ctx context.Context, d *harness.Drill) error {
+	if err := errors.Join(p.chooseDataSaving(ctx, "least"), harness.Pause(ctx, calmTime)); err != nil {
 		return err
 	}
 	console, began, since := p.others[1], time.Now(), peer.Monotonic()
@@ -50,12 +50,12 @@ func (p *pockets) listen(ctx context.Context, d *harness.Drill) error {
 	}
 	d.AtMost("listen_kbit_s", cost.down*8/1000, 10)
 	d.Figure("listen_up_kbit_s", cost.up*8/1000)
-	return errors.Join(p.heard(ctx, d, "the console at the lowest step", console.Pitch, began, since),
-		p.chooseThrift(ctx, "auto"))
+	return errors.Join(p.countUnheard(ctx, d, "the console at the lowest step", console.Pitch, began, since),
+		p.chooseDataSaving(ctx, "auto"))
 }
 
-// chooseThrift chooses on every smartphone how much speech may cost.
-func (p *pockets) chooseThrift(ctx context.Context, step string) error {
+// chooseDataSaving chooses on every smartphone how much data speech may use.
+func (p *pocketDrill) chooseDataSaving(ctx context.Context, step string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	for _, m := range p.phones {
@@ -80,7 +80,7 @@ func (m *smartphone) choose(ctx context.Context, id string) error {
 type rates struct{ down, up float64 }
 
 // traffic measures what goes between the smartphones and nodes while something happens.
-func (p *pockets) traffic(ctx context.Context, nodes []*site.Node, happen func() error) (rates, error) {
+func (p *pocketDrill) traffic(ctx context.Context, nodes []*site.Node, action func() error) (rates, error) {
 	var down, up atomic.Int64
 	counting, stop := context.WithCancel(ctx)
 	defer stop()
@@ -98,9 +98,9 @@ func (p *pockets) traffic(ctx context.Context, nodes []*site.Node, happen func()
 		}
 	}
 	began := time.Now()
-	err := happen()
-	each := float64(len(p.phones)) * time.Since(began).Seconds()
-	return rates{float64(down.Load()) / each, float64(up.Load()) / each}, err
+	err := action()
+	phoneSeconds := float64(len(p.phones)) * time.Since(began).Seconds()
+	return rates{float64(down.Load()) / phoneSeconds, float64(up.Load()) / phoneSeconds}, err
 }
 
 // everyProtocol is ETH_P_ALL in network byte order.
@@ -123,9 +123,10 @@ func countIP(ctx context.Context, node netip.Addr, own []netip.Addr, down, up *a
 		head := make([]byte, 64)
 		for ctx.Err() == nil {
 			n, _, err := unix.Recvfrom(fd, head, 0)
-			if err != nil || n < 20 || head[0]>>4 != 4 {
+			if err != nil || n < 20 || head[0]>>4 != 4 { // no IPv4 header
 				continue
 			}
+			// The header has the source, the destination and the total length at these offsets (RFC 791 §3.1).
 			from, to := netip.AddrFrom4([4]byte(head[12:16])), netip.AddrFrom4([4]byte(head[16:20]))
 			switch size := int64(binary.BigEndian.Uint16(head[2:4])); {
 			case from == node && slices.Contains(own, to):

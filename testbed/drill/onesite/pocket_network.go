@@ -14,10 +14,10 @@ import (
 )
 
 // loseServers kills the node at which the smartphones are, and measures how long each is without speech.
-func (p *pockets) loseServers(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) loseServers(ctx context.Context, d *harness.Drill) error {
 	for range p.rounds {
 		victim := p.site.Nodes[1]
-		if err := p.homeAt(ctx, victim.HTTP); err != nil {
+		if err := p.reopenAt(ctx, victim.HTTP); err != nil {
 			return err
 		}
 		killed := peer.Monotonic()
@@ -31,7 +31,7 @@ func (p *pockets) loseServers(ctx context.Context, d *harness.Drill) error {
 				return err
 			}
 			d.Say("%s is back after %.0f ms", m.name, ms)
-			p.back = append(p.back, ms)
+			p.reconnectMS = append(p.reconnectMS, ms)
 		}
 		if err := errors.Join(victim.Up(ctx), p.site.Even(ctx, 64)); err != nil {
 			return err
@@ -40,8 +40,8 @@ func (p *pockets) loseServers(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// homeAt opens the pages anew at a node, as somebody does who takes the phone out again.
-func (p *pockets) homeAt(ctx context.Context, address string) error {
+// reopenAt opens the pages anew at a node, as somebody does who takes the phone out again.
+func (p *pocketDrill) reopenAt(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
 	for _, m := range p.phones {
@@ -75,8 +75,8 @@ func (m *smartphone) backAfter(ctx context.Context, killed float64) (float64, er
 	return back, nil
 }
 
-// attach gives the page a photo, as the phone's album does.
-const attach = `(async () => {
+// attachPhotoScript gives the page a photo, as the phone's album does.
+const attachPhotoScript = `(async () => {
 	const c = Object.assign(document.createElement('canvas'), { width: 1600, height: 1200 }), g = c.getContext('2d')
 	for (let i = 0; i < 4000; i++) { g.fillStyle = 'hsl(' + (i * 47 + %d) %% 360 + ' 80%% 50%%)'; g.fillRect((i * 73) %% 1600, (i * 131) %% 1200, 40, 30) }
 	const photo = await new Promise(done => c.toBlob(done, 'image/jpeg', 0.95)), brought = new DataTransfer()
@@ -95,12 +95,12 @@ const (
 
 // loseNetwork cuts the smartphones off, has their users write, and kills their server meanwhile. Afterwards the site
 // must have everything, once.
-func (p *pockets) loseNetwork(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) loseNetwork(ctx context.Context, d *harness.Drill) error {
 	victim := p.site.Nodes[1]
-	if err := errors.Join(p.homeAt(ctx, victim.HTTP), p.site.CutClients(ctx)); err != nil {
+	if err := errors.Join(p.reopenAt(ctx, victim.HTTP), p.site.CutClients(ctx)); err != nil {
 		return err
 	}
-	over := time.Now().Add(time.Duration(p.seconds) * time.Second)
+	outageEnd := time.Now().Add(time.Duration(p.seconds) * time.Second)
 	d.Say("the network is away for %d s", p.seconds)
 	for _, m := range p.phones {
 		if err := m.write(ctx); err != nil {
@@ -109,7 +109,7 @@ func (p *pockets) loseNetwork(ctx context.Context, d *harness.Drill) error {
 		}
 	}
 	victim.Kill()
-	if err := harness.Pause(ctx, time.Until(over)); err != nil {
+	if err := harness.Pause(ctx, time.Until(outageEnd)); err != nil {
 		return err
 	}
 	if err := p.site.HealClients(ctx); err != nil {
@@ -118,7 +118,7 @@ func (p *pockets) loseNetwork(ctx context.Context, d *harness.Drill) error {
 	d.Say("the network is back, and the smartphones' server is dead")
 	healed := time.Now()
 	for _, m := range p.phones {
-		if err := m.sent(ctx); err != nil {
+		if err := m.awaitSent(ctx); err != nil {
 			d.Screenshot(m.name, m.page)
 			return fmt.Errorf("%s: %w", m.name, err)
 		}
@@ -136,43 +136,43 @@ func (m *smartphone) write(ctx context.Context) error {
 		return err
 	}
 	for i := range pocketTexts {
-		if err := errors.Join(m.page.Type(ctx, "text", fmt.Sprintf("%s says %d", m.name, i)), m.page.Click(ctx, "send"), m.keeps(ctx, i+1)); err != nil {
+		if err := errors.Join(m.page.Type(ctx, "text", fmt.Sprintf("%s says %d", m.name, i)), m.page.Click(ctx, "send"), m.awaitOutbox(ctx, i+1)); err != nil {
 			return err
 		}
 	}
 	for i := range pocketPhotos {
-		if _, err := peer.Eval[int](ctx, m.page, fmt.Sprintf(attach, 100*m.n+i, i)); err != nil {
+		if _, err := peer.Eval[int](ctx, m.page, fmt.Sprintf(attachPhotoScript, 100*m.pitch+i, i)); err != nil {
 			return err
 		}
-		if err := m.keeps(ctx, pocketTexts+i+1); err != nil {
+		if err := m.awaitOutbox(ctx, pocketTexts+i+1); err != nil {
 			return err
 		}
 	}
 	return errors.Join(m.page.MouseDown(ctx, "note"), harness.Pause(ctx, 2*time.Second), m.page.MouseUp(ctx, "note"),
-		m.keeps(ctx, pocketTexts+pocketPhotos+1))
+		m.awaitOutbox(ctx, pocketTexts+pocketPhotos+1))
 }
 
-// keeps waits until the page says that so many things wait.
-func (m *smartphone) keeps(ctx context.Context, n int) error {
+// awaitOutbox waits until the page's outbox has n items.
+func (m *smartphone) awaitOutbox(ctx context.Context, n int) error {
 	return m.page.Until(ctx, fmt.Sprintf(`document.querySelector('[data-testid="outbox"]')?.dataset.waiting === '%d'`, n))
 }
 
-// sent waits until the page says that everything has gone.
-func (m *smartphone) sent(ctx context.Context) error {
+// awaitSent waits until the page's outbox is empty.
+func (m *smartphone) awaitSent(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	return m.keeps(ctx, 0)
+	return m.awaitOutbox(ctx, 0)
 }
 
 // count compares what the site has with what was written.
-func (p *pockets) count(ctx context.Context, d *harness.Drill) error {
+func (p *pocketDrill) count(ctx context.Context, d *harness.Drill) error {
 	var list struct {
 		Items []state.Message `json:"items"`
 	}
 	if err := p.admin.Call(ctx, http.MethodGet, "/messages?to="+p.group.String()+"&limit=200", nil, &list); err != nil {
 		return err
 	}
-	texts, files, unread := map[string]int{}, 0, 0
+	texts, files, unreadable := map[string]int{}, 0, 0
 	for _, msg := range list.Items {
 		if len(msg.Attachments) == 0 {
 			text, _, _ := strings.Cut(msg.Text, "\n") // the second line says when it was written
@@ -181,7 +181,7 @@ func (p *pockets) count(ctx context.Context, d *harness.Drill) error {
 		for _, a := range msg.Attachments {
 			files++
 			if err := p.admin.Call(ctx, http.MethodGet, "/files/"+a.Hash, nil, nil); err != nil {
-				unread++
+				unreadable++
 			}
 		}
 	}
@@ -194,7 +194,7 @@ func (p *pockets) count(ctx context.Context, d *harness.Drill) error {
 		}
 	}
 	want := len(p.phones) * (pocketPhotos + 1)
-	d.AtMost("lost", float64(lost+max(0, want-files)+unread), 0)
+	d.AtMost("lost", float64(lost+max(0, want-files)+unreadable), 0)
 	d.AtMost("doubled", float64(doubled+max(0, files-want)), 0)
 	return nil
 }

@@ -15,13 +15,13 @@ import (
 
 // smartphone is a browser with the page /m. Its microphone hears beeps all the time.
 type smartphone struct {
-	name string
-	n    int // index of its pitch
-	page *peer.Page
+	name  string
+	pitch int // index of the pitch of its beeps
+	page  *peer.Page
 }
 
-func (p *pockets) newSmartphone(d *harness.Drill, n int, home *site.Node) (*smartphone, error) {
-	m := &smartphone{name: fmt.Sprintf("smartphone-%d", n+1), n: n}
+func (p *pocketDrill) newSmartphone(d *harness.Drill, n int, home *site.Node) (*smartphone, error) {
+	m := &smartphone{name: fmt.Sprintf("smartphone-%d", n+1), pitch: n}
 	sound := speech.Sound{Rate: 48000}
 	for _, frame := range harness.Beeps(n, harness.BeepsSaid, sound.Rate) {
 		for _, v := range frame {
@@ -80,8 +80,8 @@ const keyAnswer = `new Promise(done => {
 	look()
 })`
 
-// talk holds the talk key, and for some beeps after its answer. It returns the ms from the touch until the page
-// said that its user may talk.
+// talk holds the talk key until the page has answered and some beeps were sent. It returns the ms from the
+// touch until the page said that its user may talk.
 func (m *smartphone) talk(ctx context.Context) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
@@ -120,7 +120,7 @@ func (m *smartphone) talk(ctx context.Context) (float64, error) {
 }
 
 // hears counts the beeps of a talker that the page has played since a time of the monotonic clock.
-func (m *smartphone) hears(ctx context.Context, who int, since float64) (most int, err error) {
+func (m *smartphone) hears(ctx context.Context, pitch int, since float64) (most int, err error) {
 	for slot := range 8 {
 		c, err := m.page.Slot(ctx, slot, since, since+60000)
 		if err != nil {
@@ -137,7 +137,7 @@ func (m *smartphone) hears(ctx context.Context, who int, since float64) (most in
 			}
 			e.Take(pcm, c.Sound.Rate)
 		}
-		n, _ := e.Count(who, time.Time{})
+		n, _ := e.Count(pitch, time.Time{})
 		most = max(most, n)
 	}
 	return most, nil

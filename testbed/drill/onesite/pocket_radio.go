@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// keyCable is the address at which the first node reaches the radio's rigctld. The node has a loopback of its own.
-func keyCable(radio *harness.AnalogueRadio) (string, error) {
+// rigctldAddress returns where the first node reaches the radio's rigctld. The node has its own loopback.
+func rigctldAddress(radio *harness.AnalogueRadio) (string, error) {
 	at, err := netip.ParseAddrPort(radio.Rigctld)
 	return netip.AddrPortFrom(site.Outside(site.FirstApart()), at.Port()).String(), err
 }
@@ -25,23 +25,23 @@ func forward(ctx context.Context, from, to string) error {
 	}
 	context.AfterFunc(ctx, func() { _ = l.Close() })
 	go func() {
-		for near, err := l.Accept(); err == nil; near, err = l.Accept() {
-			go splice(ctx, near, to)
+		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			go splice(ctx, client, to)
 		}
 	}()
 	return nil
 }
 
-// splice connects near with an address until either side closes. The node reports a key that doesn't work.
-func splice(ctx context.Context, near net.Conn, to string) {
-	defer func() { _ = near.Close() }()
-	far, err := new(net.Dialer).DialContext(ctx, "tcp", to)
+// splice connects a client to an address until either side closes. It ignores errors: the node reports them.
+func splice(ctx context.Context, client net.Conn, to string) {
+	defer func() { _ = client.Close() }()
+	upstream, err := new(net.Dialer).DialContext(ctx, "tcp", to)
 	if err != nil {
 		return
 	}
 	go func() {
-		_, _ = io.Copy(far, near)
-		_ = far.Close()
+		_, _ = io.Copy(upstream, client)
+		_ = upstream.Close()
 	}()
-	_, _ = io.Copy(near, far)
+	_, _ = io.Copy(client, upstream)
 }

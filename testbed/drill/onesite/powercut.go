@@ -31,14 +31,14 @@ const writers = 6
 
 // crashDrill is a server under load, with a ledger of what it acknowledged.
 type crashDrill struct {
-	d                     *harness.Drill
-	s                     *peer.Server
+	drill                 *harness.Drill
+	server                *peer.Server
 	ledger                *delivery.Ledger
 	group                 fusion.Number
 	phone                 peer.Account
 	writers               []*peer.API
-	seen                  map[string]bool
-	starts                []float64
+	verified              map[string]bool // files and recordings that were found complete
+	startMS               []float64
 	lost, twice, disorder []string
 }
 
@@ -47,7 +47,7 @@ func RunPowerCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	rounds := fs.Int("rounds", 100, "kill -9 at random moments")
 	diskRounds := fs.Int("disk-rounds", 20, "power cuts of an ext4 (root only)")
 	return func(ctx context.Context) error {
-		if err := kills(ctx, d, *rounds); err != nil {
+		if err := runKills(ctx, d, *rounds); err != nil {
 			return err
 		}
 		if *diskRounds == 0 {
@@ -57,32 +57,32 @@ func RunPowerCut(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 			d.Check("power cuts of the disk", "run as root", "not root: not run", false)
 			return nil
 		}
-		return cuts(ctx, d, *diskRounds)
+		return runPowerCuts(ctx, d, *diskRounds)
 	}
 }
 
-// kills runs the rounds of kill -9, all on the same data.
-func kills(ctx context.Context, d *harness.Drill, rounds int) error {
+// runKills runs the rounds of kill -9, all on the same data.
+func runKills(ctx context.Context, d *harness.Drill, rounds int) error {
 	c, err := newCrashDrill(ctx, d, "kill", filepath.Join(d.Dir, "kill", "data"))
 	if err != nil {
 		return err
 	}
 	defer c.close()
 	for round := range rounds {
-		if err := c.round(ctx, func() error { c.s.Kill(); return nil }); err != nil {
+		if err := c.round(ctx, func() error { c.server.Kill(); return nil }); err != nil {
 			return fmt.Errorf("round %d: %w", round+1, err)
 		}
 		if (round+1)%10 == 0 {
 			d.Say("%d kills: %d messages, %d files, %d bursts acknowledged; last start %.0f ms", round+1,
 				c.ledger.Count(delivery.Message), c.ledger.Count(delivery.File), c.ledger.Count(delivery.Burst),
-				c.s.StartMS)
+				c.server.StartMS)
 		}
 	}
 	return c.report(ctx, "", rounds)
 }
 
-// cuts runs the rounds on a disk that loses unsynced data. The ledger is on another disk.
-func cuts(ctx context.Context, d *harness.Drill, rounds int) error {
+// runPowerCuts runs the rounds on a disk that loses unsynced data. The ledger is on another disk.
+func runPowerCuts(ctx context.Context, d *harness.Drill, rounds int) error {
 	disk, err := d.NewDisk(ctx, filepath.Join(d.Dir, "cut"), 1<<30)
 	if err != nil {
 		return err
@@ -93,13 +93,13 @@ func cuts(ctx context.Context, d *harness.Drill, rounds int) error {
 	}
 	defer c.close()
 	for round := range rounds {
-		if err := c.round(ctx, func() error { return harness.CutPower(ctx, disk, c.s.Process) }); err != nil {
+		if err := c.round(ctx, func() error { return harness.CutPower(ctx, disk, c.server.Process) }); err != nil {
 			return fmt.Errorf("power cut %d: %w", round+1, err)
 		}
 	}
 	d.Say("%d power cuts: %d messages, %d files, %d bursts acknowledged", rounds, c.ledger.Count(delivery.Message),
 		c.ledger.Count(delivery.File), c.ledger.Count(delivery.Burst))
-	return errors.Join(c.report(ctx, "cut_", rounds), c.s.Stop(10*time.Second))
+	return errors.Join(c.report(ctx, "cut_", rounds), c.server.Stop(10*time.Second))
 }
 
 // newCrashDrill starts a server and prepares the load.
@@ -108,7 +108,7 @@ func newCrashDrill(ctx context.Context, d *harness.Drill, name, data string) (*c
 	if err != nil {
 		return nil, err
 	}
-	c := &crashDrill{d: d, s: s, group: harness.Local(1), seen: map[string]bool{}}
+	c := &crashDrill{drill: d, server: s, group: harness.Local(1), verified: map[string]bool{}}
 	if len(s.Phones) == 0 {
 		return nil, errors.New("the first start printed no telephone")
 	}
@@ -131,13 +131,13 @@ func newCrashDrill(ctx context.Context, d *harness.Drill, name, data string) (*c
 }
 
 func (c *crashDrill) close() {
-	c.s.Kill()
+	c.server.Kill()
 	_ = c.ledger.Close() // each entry was synced
 }
 
 // round loads the server, ends it at a random moment, and starts it again unattended while the writers keep
 // trying.
-func (c *crashDrill) round(ctx context.Context, end func() error) error {
+func (c *crashDrill) round(ctx context.Context, crash func() error) error {
 	loaded, stop := context.WithCancel(ctx)
 	var working errgroup.Group
 	run := func(f func(context.Context) error) {
@@ -149,15 +149,15 @@ func (c *crashDrill) round(ctx context.Context, end func() error) error {
 		})
 	}
 	for _, api := range c.writers {
-		r := rand.New(rand.NewPCG(c.d.Seed, c.d.Rand.Uint64()))
+		r := rand.New(rand.NewPCG(c.drill.Seed, c.drill.Rand.Uint64()))
 		run(func(ctx context.Context) error { return c.write(ctx, api, r) })
 	}
 	run(c.bursts)
 	run(c.watchBursts)
-	err := harness.Pause(ctx, time.Duration(300+c.d.Rand.IntN(2200))*time.Millisecond)
-	if err = errors.Join(err, end()); err == nil {
-		err = c.d.Launch(ctx, c.s)
-		c.starts = append(c.starts, c.s.StartMS)
+	err := harness.Pause(ctx, time.Duration(300+c.drill.Rand.IntN(2200))*time.Millisecond)
+	if err = errors.Join(err, crash()); err == nil {
+		err = c.drill.Launch(ctx, c.server)
+		c.startMS = append(c.startMS, c.server.StartMS)
 	}
 	if err == nil {
 		// The writers finish their open requests under the same request IDs.
@@ -189,7 +189,7 @@ func (c *crashDrill) write(ctx context.Context, api *peer.API, r *rand.Rand) (er
 // verify compares the server with the ledger. Entries that were found whole are checked again only at the
 // end.
 func (c *crashDrill) verify(ctx context.Context) error {
-	got, err := c.ledger.Audit(ctx, c.writers[0], delivery.Scope{To: c.group, Whole: c.seen})
+	got, err := c.ledger.Audit(ctx, c.writers[0], delivery.Scope{To: c.group, Whole: c.verified})
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (c *crashDrill) verify(ctx context.Context) error {
 		return err
 	}
 	if n := len(got.Lost) + len(got.Twice) + len(got.TwiceSaid) + len(disorder); n > 0 {
-		c.d.Say("lost %v, twice %v %v, disorder %v", got.Lost, got.Twice, got.TwiceSaid, disorder)
+		c.drill.Say("lost %v, twice %v %v, disorder %v", got.Lost, got.Twice, got.TwiceSaid, disorder)
 	}
 	for _, x := range got.Lost {
 		c.lost = append(c.lost, fmt.Sprintf("%s %s", x.Kind, x.ID))
@@ -210,7 +210,7 @@ func (c *crashDrill) verify(ctx context.Context) error {
 // events reads all durable events that the user may see. Their numbers must grow, and each acknowledged
 // message and burst needs one.
 func (c *crashDrill) events(ctx context.Context) (wrong []string, err error) {
-	told, last := map[string]bool{}, uint64(0)
+	hasEvent, last := map[string]bool{}, uint64(0)
 	for after := "0"; after != ""; {
 		var page struct {
 			Items []state.Event `json:"items"`
@@ -224,12 +224,12 @@ func (c *crashDrill) events(ctx context.Context) (wrong []string, err error) {
 				wrong = append(wrong, fmt.Sprintf("event %d after %d", e.Seq, last))
 			}
 			last = e.Seq
-			told[e.Type+e.Key] = true
+			hasEvent[e.Type+e.Key] = true
 		}
 		after = page.Next
 	}
 	for _, e := range c.ledger.Entries() {
-		if name := string(e.Kind) + e.ID; e.Kind != delivery.File && !told[name] {
+		if name := string(e.Kind) + e.ID; e.Kind != delivery.File && !hasEvent[name] {
 			wrong = append(wrong, "no event for "+name)
 		}
 	}
@@ -243,8 +243,8 @@ func countDistinct(list []string) float64 {
 }
 
 func (c *crashDrill) report(ctx context.Context, prefix string, rounds int) error {
-	d := c.d
-	clear(c.seen)
+	d := c.drill
+	clear(c.verified)
 	if err := c.verify(ctx); err != nil {
 		return err
 	}
@@ -252,9 +252,9 @@ func (c *crashDrill) report(ctx context.Context, prefix string, rounds int) erro
 	d.AtMost(prefix+"acknowledged_lost", countDistinct(c.lost), 0)
 	d.AtMost(prefix+"applied_twice", countDistinct(c.twice), 0)
 	d.Check(prefix+"events are dense", "no gap, no repeat", fmt.Sprint(c.disorder), len(c.disorder) == 0)
-	d.Check(prefix+"starts were unattended", fmt.Sprint(rounds), fmt.Sprint(len(c.starts)), len(c.starts) == rounds)
-	d.AtMost(prefix+"start_ms_p95", harness.P95(c.starts), 3000)
-	d.Figure(prefix+"start_ms_p50", harness.P50(c.starts))
+	d.Check(prefix+"starts were unattended", fmt.Sprint(rounds), fmt.Sprint(len(c.startMS)), len(c.startMS) == rounds)
+	d.AtMost(prefix+"start_ms_p95", harness.P95(c.startMS), 3000)
+	d.Figure(prefix+"start_ms_p50", harness.P50(c.startMS))
 	d.Figure(prefix+"messages", float64(messages))
 	d.Figure(prefix+"files", float64(files))
 	d.Figure(prefix+"bursts", float64(bursts))
@@ -267,12 +267,12 @@ func (c *crashDrill) report(ctx context.Context, prefix string, rounds int) erro
 
 // bursts registers a telephone and talks in short bursts. watchBursts enters them into the ledger.
 func (c *crashDrill) bursts(ctx context.Context) error {
-	said, err := speech.Load("pilot")
+	sound, err := speech.Load("pilot")
 	if err != nil {
 		return err
 	}
-	said = said.Cut(0, 0.2)
-	server, err := netip.ParseAddrPort(c.s.SIP)
+	sound = sound.Cut(0, 0.2)
+	server, err := netip.ParseAddrPort(c.server.SIP)
 	if err != nil {
 		return fmt.Errorf("bursts: %w", err)
 	}
@@ -282,7 +282,7 @@ func (c *crashDrill) bursts(ctx context.Context) error {
 	}
 	defer p.Close()
 	for ctx.Err() == nil {
-		if c.talk(ctx, p, said) != nil {
+		if c.talk(ctx, p, sound) != nil {
 			// The server is down or starting. Registrations are only in memory, so start again.
 			harness.Sleep(ctx, 100*time.Millisecond)
 		}
@@ -290,7 +290,7 @@ func (c *crashDrill) bursts(ctx context.Context) error {
 	return nil
 }
 
-func (c *crashDrill) talk(ctx context.Context, p *telephones.Handset, said speech.Sound) error {
+func (c *crashDrill) talk(ctx context.Context, p *telephones.Handset, sound speech.Sound) error {
 	short, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	if err := p.Register(short); err != nil {
@@ -303,7 +303,7 @@ func (c *crashDrill) talk(ctx context.Context, p *telephones.Handset, said speec
 		if err := p.Key(ctx, '*'); err != nil {
 			return err
 		}
-		if _, err := p.Talk(ctx, said); err != nil {
+		if _, err := p.Talk(ctx, sound); err != nil {
 			return err
 		}
 		if err := p.Key(ctx, '#'); err != nil {

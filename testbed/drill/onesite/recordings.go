@@ -43,7 +43,7 @@ func BenchRecordings(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		first, err := recorded(ctx, b.api, benchCameras, 4*time.Second)
+		first, err := awaitRecordings(ctx, b.api, benchCameras, 4*time.Second)
 		if err != nil {
 			return err
 		}
@@ -90,7 +90,7 @@ func BenchRecordings(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // recordingBench is a server with a small disk, and its cameras.
 type recordingBench struct {
-	d       *harness.Drill
+	drill   *harness.Drill
 	disk    *powercut.Disk // nil without root
 	server  *peer.Server
 	api     *peer.API
@@ -103,7 +103,7 @@ func newRecordingBench(ctx context.Context, d *harness.Drill, seconds int) (b *r
 		"-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "50", "-b:v", "2M", "-minrate", "2M", "-maxrate", "2M", "-bufsize", "1M", "-x264-params", "nal-hrd=cbr", "-f", "mpegts", film).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("ffmpeg: %w: %s", err, out)
 	}
-	b = &recordingBench{d: d}
+	b = &recordingBench{drill: d}
 	d.AtEnd(b.stop)
 	data, space := filepath.Join(d.Dir, "data"), "100GB"
 	if os.Geteuid() == 0 {
@@ -138,7 +138,7 @@ func newRecordingBench(ctx context.Context, d *harness.Drill, seconds int) (b *r
 // fill writes a large file, so that this many octets remain until the oldest recordings must be removed.
 func (b *recordingBench) fill(room int64) error {
 	if b.disk == nil {
-		b.d.Say("not root: the server has little space for recordings on a large disk")
+		b.drill.Say("not root: the server has little space for recordings on a large disk")
 		return nil
 	}
 	free, err := store.FreeAt(b.disk.Path())()

@@ -92,15 +92,14 @@ func startFull(ctx context.Context, d *harness.Drill, s *peer.Server, disk *powe
 	return measureStart(ctx, d, s, "_after_power_cut")
 }
 
-// measureStart starts a server again, and reports its start time and memory. The figures' names end with
-// after.
-func measureStart(ctx context.Context, d *harness.Drill, s *peer.Server, after string) error {
+// measureStart starts a server again, and reports its start time and memory under names with a suffix.
+func measureStart(ctx context.Context, d *harness.Drill, s *peer.Server, suffix string) error {
 	if err := d.Launch(ctx, s); err != nil {
 		return err
 	}
-	d.AtMost("start_ms"+after, s.StartMS, 3000)
+	d.AtMost("start_ms"+suffix, s.StartMS, 3000)
 	full, err := resident(ctx, s)
-	d.AtMost("rss_mb"+after, full, 300)
+	d.AtMost("rss_mb"+suffix, full, 300)
 	return err
 }
 

@@ -31,9 +31,9 @@ type streams struct {
 }
 
 const (
-	damName   = "大坝北侧"
-	droneName = "无人机一号"
-	secretOne = "quite-a-long-one"
+	damName      = "大坝北侧"
+	droneName    = "无人机一号"
+	cameraSecret = "quite-a-long-one"
 )
 
 func (s *streams) config(ctx context.Context, c *cameraDrill) (string, error) {
@@ -42,12 +42,12 @@ func (s *streams) config(ctx context.Context, c *cameraDrill) (string, error) {
 		return "", err
 	}
 	s.rtsp, s.srt = ports[1], ports[2]
-	s.camera = peer.RTSPCamera{Port: ports[0], Path: "/live", User: "admin", Password: secretOne}
-	if s.process, err = s.camera.Start(ctx, c.d.Life); err != nil {
+	s.camera = peer.RTSPCamera{Port: ports[0], Path: "/live", User: "admin", Password: cameraSecret}
+	if s.process, err = s.camera.Start(ctx, c.drill.Life); err != nil {
 		return "", err
 	}
 	secret, wrong := filepath.Join(c.dir, "secret"), filepath.Join(c.dir, "wrong")
-	if err := errors.Join(os.WriteFile(secret, []byte(secretOne+"\n"), 0o600), os.WriteFile(wrong, []byte("another-long-one\n"), 0o600)); err != nil {
+	if err := errors.Join(os.WriteFile(secret, []byte(cameraSecret+"\n"), 0o600), os.WriteFile(wrong, []byte("another-long-one\n"), 0o600)); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf(`  called:
@@ -72,35 +72,35 @@ func (s *streams) film(d *harness.Drill, format, to string, options ...string) (
 func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	c.d.Say("--- RTSP and SRT, recorded")
+	c.drill.Say("--- RTSP and SRT, recorded")
 	phone := c.server.Phones[0]
-	door := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/", url.UserPassword(phone.User, phone.Password), s.rtsp)
-	if _, err := s.film(c.d, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", secretOne); err != nil {
+	rtspURL := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/", url.UserPassword(phone.User, phone.Password), s.rtsp)
+	if _, err := s.film(c.drill, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", cameraSecret); err != nil {
 		return err
 	}
-	if _, err := s.film(c.d, "rtsp", door+"drone/north", "-rtsp_transport", "tcp"); err != nil {
+	if _, err := s.film(c.drill, "rtsp", rtspURL+"drone/north", "-rtsp_transport", "tcp"); err != nil {
 		return err
 	}
-	if err := s.states(ctx, c.d, c.admin); err != nil {
+	if err := s.states(ctx, c.drill, c.admin); err != nil {
 		return err
 	}
-	list, err := recorded(ctx, c.admin, 3, 12*time.Second)
+	list, err := awaitRecordings(ctx, c.admin, 3, 12*time.Second)
 	if err != nil {
 		return err
 	}
-	var long float64
+	var length float64
 	for _, r := range slices.Backward(list) { // the last one is the first recording, which browse plays
-		if long, err = s.watchAgain(ctx, c, r); err != nil {
+		if length, err = s.checkRecording(ctx, c, r); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}
-	if err := s.play(ctx, c.d, door, list); err != nil {
+	if err := s.play(ctx, c.drill, rtspURL, list); err != nil {
 		return err
 	}
-	if err := s.browse(ctx, c, list[0], long); err != nil {
+	if err := s.browse(ctx, c, list[0], length); err != nil {
 		return err
 	}
-	return harness.InTurnWith(ctx, c, s.lose, s.export)
+	return harness.InTurnWith(ctx, c, s.restartCamera, s.export)
 }
 
 // states waits until the gateways page shows the expected state for each camera.
@@ -116,8 +116,8 @@ func (s *streams) states(ctx context.Context, d *harness.Drill, api *peer.API) e
 	return nil
 }
 
-func gatewayUntil(ctx context.Context, api *peer.API, name string, is func(wire.GatewayState) bool) (wire.GatewayState, error) {
-	return harness.AwaitItem(ctx, api, "/gateways", func(g wire.GatewayState) bool { return g.Name == name && is(g) })
+func gatewayUntil(ctx context.Context, api *peer.API, name string, cond func(wire.GatewayState) bool) (wire.GatewayState, error) {
+	return harness.AwaitItem(ctx, api, "/gateways", func(g wire.GatewayState) bool { return g.Name == name && cond(g) })
 }
 
 // awaitOnline waits until the camera with this name is online.
@@ -127,11 +127,12 @@ func awaitOnline(ctx context.Context, api *peer.API, name string) (wire.VideoSou
 	})
 }
 
-// recorded waits until this many sources have recordings of at least this length.
-func recorded(ctx context.Context, api *peer.API, sources int, long time.Duration) (enough []wire.VideoRecording, err error) {
+// awaitRecordings waits until this many sources have recordings of at least this length.
+func awaitRecordings(ctx context.Context, api *peer.API, sources int,
+	length time.Duration) (enough []wire.VideoRecording, err error) {
 	if err := harness.Poll(ctx, 250*time.Millisecond, func() (bool, error) {
 		list, err := harness.FirstPage[wire.VideoRecording](ctx, api, "/video/recordings")
-		enough = slices.DeleteFunc(list, func(r wire.VideoRecording) bool { return int64(r.To-r.From) < long.Milliseconds() })
+		enough = slices.DeleteFunc(list, func(r wire.VideoRecording) bool { return int64(r.To-r.From) < length.Milliseconds() })
 		return len(enough) >= sources, err
 	}); err != nil {
 		return nil, fmt.Errorf("recorded so far: %+v: %w", enough, err)
@@ -139,10 +140,10 @@ func recorded(ctx context.Context, api *peer.API, sources int, long time.Duratio
 	return enough, nil
 }
 
-// watchAgain decodes a recording with ffprobe and checks the number of its pictures. It returns the file's
+// checkRecording decodes a recording with ffprobe and checks the number of its pictures. It returns the file's
 // length in seconds, which includes any time by which the sound starts later.
-func (s *streams) watchAgain(ctx context.Context, c *cameraDrill, r wire.VideoRecording) (long float64, err error) {
-	p, err := probe(ctx, c.d, c.admin, recordingFile(r), "frames")
+func (s *streams) checkRecording(ctx context.Context, c *cameraDrill, r wire.VideoRecording) (length float64, err error) {
+	p, err := probe(ctx, c.drill, c.admin, recordingFile(r), "frames")
 	if err != nil {
 		return 0, err
 	}
@@ -154,27 +155,27 @@ func (s *streams) watchAgain(ctx context.Context, c *cameraDrill, r wire.VideoRe
 	}
 	if r.Name == damName || r.Name == droneName {
 		sound := len(p.Streams) > 1 && p.Streams[1].Codec == "opus"
-		c.d.Check("sound in the recording of "+r.Name, "opus", fmt.Sprintf("%+v", p.Streams), sound)
+		c.drill.Check("sound in the recording of "+r.Name, "opus", fmt.Sprintf("%+v", p.Streams), sound)
 	}
-	want, first := seconds*rate, 0.0
+	want, stillFrames := seconds*rate, 0.0
 	if r.Name != damName {
 		// A camera that connects by itself is recorded from its last key frame, which stands still for up to
 		// 2 s.
-		first = 50
+		stillFrames = 50
 	}
-	c.d.Check("pictures in the recording of "+r.Name, fmt.Sprintf("%.0f in %.1f s", want, seconds),
-		fmt.Sprintf("%.0f", frames), frames >= want*0.97-3-first && frames <= want*1.03+3)
+	c.drill.Check("pictures in the recording of "+r.Name, fmt.Sprintf("%.0f in %.1f s", want, seconds),
+		fmt.Sprintf("%.0f", frames), frames >= want*0.97-3-stillFrames && frames <= want*1.03+3)
 	return p.Format.Seconds, nil
 }
 
 // play fetches the telephone user's own pictures from the server's RTSP port, like a player.
-func (s *streams) play(ctx context.Context, d *harness.Drill, door string, list []wire.VideoRecording) error {
+func (s *streams) play(ctx context.Context, d *harness.Drill, rtspURL string, list []wire.VideoRecording) error {
 	own := slices.IndexFunc(list, func(r wire.VideoRecording) bool { return strings.HasSuffix(r.Name, "north") })
 	if own < 0 {
 		return fmt.Errorf("what the telephone brings is not among %+v", list)
 	}
 	began := time.Now()
-	out, err := exec.CommandContext(ctx, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-rtsp_transport", "tcp", "-i", door+list[own].Source.String(), "-frames:v", "1", "-f", "null", "-").CombinedOutput()
+	out, err := exec.CommandContext(ctx, "ffmpeg", "-hide_banner", "-loglevel", "error", "-nostdin", "-rtsp_transport", "tcp", "-i", rtspURL+list[own].Source.String(), "-frames:v", "1", "-f", "null", "-").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("play from the door: %w: %s", err, out)
 	}
@@ -184,7 +185,7 @@ func (s *streams) play(ctx context.Context, d *harness.Drill, door string, list 
 
 // browse has a browser play a recording of this length and jump to another position.
 func (s *streams) browse(ctx context.Context, c *cameraDrill, r wire.VideoRecording, seconds float64) error {
-	page, err := peer.StartChromium(c.d.Life,
+	page, err := peer.StartChromium(c.drill.Life,
 		peer.ChromiumConfig{Dir: filepath.Join(c.dir, "chromium"), Trust: c.server.Trust})
 	if err != nil {
 		return err
@@ -207,39 +208,39 @@ func (s *streams) browse(ctx context.Context, c *cameraDrill, r wire.VideoRecord
 	); err != nil {
 		return err
 	}
-	long := fmt.Sprintf("%.1f", seconds)
-	said, err := peer.Eval[string](ctx, page, "film.error ? film.error.message : `${film.videoWidth} wide, ${Math.abs(film.duration - "+long+") < 0.5 ? '"+long+"' : film.duration} s, at ${(film.currentTime / film.duration).toFixed(1)}`")
+	length := fmt.Sprintf("%.1f", seconds)
+	got, err := peer.Eval[string](ctx, page, "film.error ? film.error.message : `${film.videoWidth} wide, ${Math.abs(film.duration - "+length+") < 0.5 ? '"+length+"' : film.duration} s, at ${(film.currentTime / film.duration).toFixed(1)}`")
 	if err != nil {
 		return err
 	}
-	want := "wide, " + long + " s, at 0.7"
-	c.d.Check("a browser plays the recording and jumps in it", want, said, strings.HasSuffix(said, want))
+	want := "wide, " + length + " s, at 0.7"
+	c.drill.Check("a browser plays the recording and jumps in it", want, got, strings.HasSuffix(got, want))
 	return nil
 }
 
-// lose kills the camera and starts it again.
-func (s *streams) lose(ctx context.Context, c *cameraDrill) error {
+// restartCamera kills the camera and starts it again.
+func (s *streams) restartCamera(ctx context.Context, c *cameraDrill) error {
 	s.process.Kill()
 	began := time.Now()
 	if _, err := gatewayUntil(ctx, c.admin, damName, func(g wire.GatewayState) bool { return !g.Up && g.Fault == "no_answer" }); err != nil {
 		return err
 	}
-	c.d.Figure("camera_loss_noticed_s", time.Since(began).Seconds())
+	c.drill.Figure("camera_loss_noticed_s", time.Since(began).Seconds())
 	var err error
-	if s.process, err = s.camera.Start(ctx, c.d.Life); err != nil {
+	if s.process, err = s.camera.Start(ctx, c.drill.Life); err != nil {
 		return err
 	}
 	began = time.Now()
 	if _, err := gatewayUntil(ctx, c.admin, damName, func(g wire.GatewayState) bool { return g.Up }); err != nil {
 		return err
 	}
-	c.d.Figure("camera_back_s", time.Since(began).Seconds())
+	c.drill.Figure("camera_back_s", time.Since(began).Seconds())
 	back := time.Now().Add(3 * time.Second).UnixMilli()
 	_, err = harness.AwaitItem(ctx, c.admin, "/video/recordings", func(r wire.VideoRecording) bool {
 		return r.Name == damName && int64(r.To) > back
 	})
 	if err == nil {
-		c.d.Check("the camera is recorded again by itself", "yes", "yes", true)
+		c.drill.Check("the camera is recorded again by itself", "yes", "yes", true)
 	}
 	return err
 }
@@ -265,7 +266,7 @@ func (s *streams) export(ctx context.Context, c *cameraDrill) error {
 		content, err := fs.ReadFile(z, f.Name)
 		good = good && err == nil && f.Hash == fmt.Sprintf("sha256:%x", sha256.Sum256(content))
 	}
-	c.d.Check("the export has the recordings, and their hashes are right", "3 or more, true",
+	c.drill.Check("the export has the recordings, and their hashes are right", "3 or more, true",
 		fmt.Sprintf("%d, %t", films, good), films >= 3 && good)
 	return nil
 }

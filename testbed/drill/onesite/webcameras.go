@@ -21,19 +21,19 @@ type webCamera struct{ second *peer.Server }
 
 const webName = "无人机二号"
 
-// heardLeast is how much of a camera's tone a viewer must hear, in ms.
-const heardLeast = 500
+// minHeardMS is how much of a camera's tone a viewer must hear, in ms.
+const minHeardMS = 500
 
 func (w *webCamera) run(ctx context.Context, c *cameraDrill) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	c.d.Say("--- WHIP, and all from another node")
-	until, stop := context.WithCancel(ctx)
+	c.drill.Say("--- WHIP, and all from another node")
+	sendCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	sent := make(chan peer.Outsider, 1)
 	began := time.Now()
 	go func() {
-		o, err := peer.RunOutsider(ctx, until, "whip", "https://"+c.server.HTTP+"/api/v1/whip?kind=drone&name="+url.QueryEscape(webName), c.admin.Token())
+		o, err := peer.RunOutsider(ctx, sendCtx, "whip", "https://"+c.server.HTTP+"/api/v1/whip?kind=drone&name="+url.QueryEscape(webName), c.admin.Token())
 		if err != nil {
 			o.Error += err.Error()
 		}
@@ -43,18 +43,18 @@ func (w *webCamera) run(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
-	c.d.Figure("whip_online_ms", float64(time.Since(began).Milliseconds()))
-	c.d.Check("a WHIP sender is a source with sound", "true", fmt.Sprintf("%+v", src),
+	c.drill.Figure("whip_online_ms", float64(time.Since(began).Milliseconds()))
+	c.drill.Check("a WHIP sender is a source with sound", "true", fmt.Sprintf("%+v", src),
 		slices.Contains(src.Powers, "sounds"))
-	if err := w.watch(ctx, c.d, "a WHIP sender is seen and heard by WHEP", c.server, c.admin, src.ID); err != nil {
+	if err := w.watch(ctx, c.drill, "a WHIP sender is seen and heard by WHEP", c.server, c.admin, src.ID); err != nil {
 		return err
 	}
-	if err := w.elsewhere(ctx, c, src.ID); err != nil {
+	if err := w.fromSecondNode(ctx, c, src.ID); err != nil {
 		return err
 	}
 	stop()
 	o := <-sent
-	c.d.Check("the WHIP sender ends in order", "201, 200", fmt.Sprintf("%d, %d %s", o.Offer, o.End, o.Error),
+	c.drill.Check("the WHIP sender ends in order", "201, 200", fmt.Sprintf("%d, %d %s", o.Offer, o.End, o.Error),
 		o.Offer == http.StatusCreated && o.End == http.StatusOK)
 	return nil
 }
@@ -66,13 +66,13 @@ func (w *webCamera) watch(ctx context.Context, d *harness.Drill, what string, s 
 	if err != nil {
 		return err
 	}
-	d.Check(what, fmt.Sprintf("5 pictures, %d ms of its tone", heardLeast),
-		fmt.Sprintf("%d pictures, %d ms", o.Pictures, o.Heard), o.Pictures >= 5 && o.Heard >= heardLeast)
+	d.Check(what, fmt.Sprintf("5 pictures, %d ms of its tone", minHeardMS),
+		fmt.Sprintf("%d pictures, %d ms", o.Pictures, o.Heard), o.Pictures >= 5 && o.Heard >= minHeardMS)
 	return nil
 }
 
-// elsewhere adds a second node, and uses there the cameras and recordings of the first.
-func (w *webCamera) elsewhere(ctx context.Context, c *cameraDrill, web fusion.ID) error {
+// fromSecondNode adds a second node, and uses there the cameras and recordings of the first.
+func (w *webCamera) fromSecondNode(ctx context.Context, c *cameraDrill, web fusion.ID) error {
 	api, err := w.join(ctx, c)
 	if err != nil {
 		return err
@@ -80,43 +80,43 @@ func (w *webCamera) elsewhere(ctx context.Context, c *cameraDrill, web fusion.ID
 	if _, err := awaitOnline(ctx, api, webName); err != nil {
 		return err
 	}
-	if err := w.watch(ctx, c.d, "the same from another node", w.second, api, web); err != nil {
+	if err := w.watch(ctx, c.drill, "the same from another node", w.second, api, web); err != nil {
 		return err
 	}
 	var list wire.VideoRecordings
 	if err := api.Call(ctx, http.MethodGet, "/video/recordings?source="+web.String(), nil, &list); err != nil {
 		return err
 	}
-	c.d.Check("recordings are listed at another node", "of node-1", fmt.Sprintf("%+v", list),
+	c.drill.Check("recordings are listed at another node", "of node-1", fmt.Sprintf("%+v", list),
 		len(list.Items) > 0 && list.Items[0].Node == "node-1" && len(list.Unreached) == 0)
 	if len(list.Items) == 0 {
 		return nil
 	}
 	last := list.Items[len(list.Items)-1]
-	p, err := probe(ctx, c.d, api, recordingFile(last)+"&node="+last.Node, "packets")
-	c.d.Check("a recording of one node plays at another", "h264 and opus", fmt.Sprintf("%+v %v", p.Streams, err),
+	p, err := probe(ctx, c.drill, api, recordingFile(last)+"&node="+last.Node, "packets")
+	c.drill.Check("a recording of one node plays at another", "h264 and opus", fmt.Sprintf("%+v %v", p.Streams, err),
 		err == nil && len(p.Streams) == 2 && p.Streams[0].Codec == "h264" && p.Streams[1].Codec == "opus")
-	return w.recorder(ctx, c.d, api)
+	return w.recorder(ctx, c.drill, api)
 }
 
 func (w *webCamera) join(ctx context.Context, c *cameraDrill) (*peer.API, error) {
-	said, err := c.server.Tool(ctx, "token")
+	output, err := c.server.Tool(ctx, "token")
 	if err != nil {
 		return nil, err
 	}
-	token := strings.Fields(said)[len(strings.Fields(said))-1]
+	token := strings.Fields(output)[len(strings.Fields(output))-1]
 	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return nil, err
 	}
 	more := fmt.Sprintf("node: node-2\nnodes: {listen: \"127.0.0.1:%d\"}\n", ports[0])
-	if w.second, err = c.d.NewServer(ctx,
-		peer.ServerConfig{Dir: c.d.Dir + "/second", Data: c.d.Dir + "/second-data", More: more}); err != nil {
+	if w.second, err = c.drill.NewServer(ctx,
+		peer.ServerConfig{Dir: c.drill.Dir + "/second", Data: c.drill.Dir + "/second-data", More: more}); err != nil {
 		return nil, err
 	}
 	// The site knows this account already, so the second node prints none.
 	w.second.User, w.second.Pass = c.server.User, c.server.Pass
-	if err := c.d.Launch(ctx, w.second, "-join", token); err != nil {
+	if err := c.drill.Launch(ctx, w.second, "-join", token); err != nil {
 		return nil, err
 	}
 	api, _, err := peer.NewAPI(w.second.HTTP, w.second.Trust).Login(ctx, c.server.User, c.server.Pass)
