@@ -19,13 +19,13 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// Options say how a Client reaches its site.
+// Options say how a Client reaches its site. Defaults are in brackets.
 type Options struct {
 	TLS      *tls.Config   // usually with the site's CA; nil: the system's CAs
 	HTTP     *http.Client  // used instead of TLS and Dial
 	Dial     Dial          // opens connections; nil: as the system does
 	Nodes    []string      // further nodes of the site; nodes that answer name the others too
-	Patience time.Duration // with a node that doesn't answer a request, if there are others [20 s]
+	Patience time.Duration // how long to wait for a node's answer, if there are other nodes [20 s]
 	Pace     time.Duration // how often a server sends something on a WebSocket, 400 ms to 30 s [its own choice]
 }
 
@@ -36,18 +36,18 @@ type Dial func(ctx context.Context, network, address string) (net.Conn, error)
 // Client sends requests to a site through one of its nodes. If that node doesn't answer, it uses the next
 // one. Any goroutine may call its methods.
 type Client struct {
-	http     *http.Client
-	tls      *tls.Config
-	dial     Dial
-	patience time.Duration
-	pace     time.Duration
+	http          *http.Client
+	tls           *tls.Config
+	dial          Dial
+	answerTimeout time.Duration
+	pace          time.Duration
 
 	mu          sync.Mutex
 	token       string
-	incarnation uint64   // the site's, from the last welcome
-	nodes       []*place // the present one comes first
+	incarnation uint64      // the site's, from the last welcome
+	nodes       []*endpoint // the present one comes first
 
-	lapses lapses
+	silences silenceHistory
 }
 
 // New makes a client that begins with the node at base ("https://host:8443"). It sends nothing yet.
@@ -60,12 +60,12 @@ func New(base string, opt Options) *Client {
 	if t, ok := hc.Transport.(*http.Transport); ok && tc == nil {
 		tc = t.TLSClientConfig
 	}
-	c := &Client{http: hc, tls: tc, dial: opt.Dial, patience: opt.Patience, pace: opt.Pace}
-	if c.patience <= 0 {
-		c.patience = 20 * time.Second
+	c := &Client{http: hc, tls: tc, dial: opt.Dial, answerTimeout: opt.Patience, pace: opt.Pace}
+	if c.answerTimeout <= 0 {
+		c.answerTimeout = 20 * time.Second
 	}
 	for _, url := range append([]string{base}, opt.Nodes...) {
-		c.know(url)
+		c.addNode(url)
 	}
 	return c
 }
@@ -93,12 +93,12 @@ func (c *Client) SetToken(token string) {
 
 // request is one HTTP request.
 type request struct {
-	method, path string
-	query        url.Values
-	body         any // encoded as JSON, unless it is an io.Reader
-	kind         string
-	key          fusion.ID // Idempotency-Key, or zero
-	header       http.Header
+	method, path   string
+	query          url.Values
+	body           any // encoded as JSON, unless it is an io.Reader
+	contentType    string
+	idempotencyKey fusion.ID // zero: none
+	header         http.Header
 }
 
 // do sends a request and decodes the answer into out, which may be nil.
@@ -118,8 +118,8 @@ func (c *Client) do(ctx context.Context, q request, out any) error {
 	return nil
 }
 
-// at sends a request to one node and returns a successful response, whose body the caller must close.
-func (c *Client) at(ctx context.Context, node *place, q request) (*http.Response, error) {
+// sendTo sends a request to one node and returns a successful response, whose body the caller must close.
+func (c *Client) sendTo(ctx context.Context, node *endpoint, q request) (*http.Response, error) {
 	body, err := q.reader()
 	if err != nil {
 		return nil, err
@@ -133,13 +133,13 @@ func (c *Client) at(ctx context.Context, node *place, q request) (*http.Response
 		return nil, fmt.Errorf("%s %s: %w", q.method, q.path, err)
 	}
 	maps.Copy(r.Header, q.header)
-	if q.kind != "" {
-		r.Header.Set("Content-Type", q.kind)
+	if q.contentType != "" {
+		r.Header.Set("Content-Type", q.contentType)
 	} else if q.body != nil {
 		r.Header.Set("Content-Type", "application/json")
 	}
-	if !q.key.IsZero() {
-		r.Header.Set("Idempotency-Key", q.key.String())
+	if !q.idempotencyKey.IsZero() {
+		r.Header.Set("Idempotency-Key", q.idempotencyKey.String())
 	}
 	if t := c.Token(); t != "" {
 		r.Header.Set("Authorization", "Bearer "+t)
@@ -155,9 +155,9 @@ func (c *Client) at(ctx context.Context, node *place, q request) (*http.Response
 		}
 		return nil, cut
 	}
-	if res.StatusCode >= 400 {
+	if res.StatusCode >= http.StatusBadRequest {
 		defer func() { _ = res.Body.Close() }()
-		return nil, refusal(res)
+		return nil, readRefusal(res)
 	}
 	return res, nil
 }
@@ -176,8 +176,8 @@ func (q request) reader() (io.Reader, error) {
 	return bytes.NewReader(data), nil
 }
 
-// refusal reads the server's error from a response.
-func refusal(res *http.Response) error {
+// readRefusal reads the server's error from a response.
+func readRefusal(res *http.Response) error {
 	var body wire.Refusal
 	data, err := io.ReadAll(io.LimitReader(res.Body, 64<<10))
 	if err == nil && json.Unmarshal(data, &body) == nil && body.Error.Fault != "" {
@@ -204,7 +204,7 @@ func (c *Client) Login(ctx context.Context, user, password, code string) (wire.L
 	if err == nil && out.Token != "" {
 		c.SetToken(out.Token)
 	}
-	c.learn(out.Nodes)
+	c.learnNodes(out.Nodes)
 	return out, err
 }
 
@@ -265,10 +265,10 @@ func list[T any](ctx context.Context, c *Client, path string, q url.Values, limi
 
 // put creates or changes an object and returns its new state.
 func put[T any](ctx context.Context, c *Client, path string, body any) (T, error) {
-	return call[T](ctx, c, request{method: "PUT", path: v1 + path, body: body, key: NewID()})
+	return call[T](ctx, c, request{method: "PUT", path: v1 + path, body: body, idempotencyKey: NewID()})
 }
 
 // post sends a request under the given ID.
 func post[T any](ctx context.Context, c *Client, path string, id fusion.ID, body any) (T, error) {
-	return call[T](ctx, c, request{method: "POST", path: v1 + path, body: body, key: id})
+	return call[T](ctx, c, request{method: "POST", path: v1 + path, body: body, idempotencyKey: id})
 }

@@ -31,5 +31,5 @@ func (c *Client) Act(ctx context.Context, conference, id fusion.ID, d wire.Confe
 
 // Mic turns the microphone on or off for a full-duplex conversation. It is on at first.
 func (s *Session) Mic(ctx context.Context, t fusion.Talk, on bool) error {
-	return s.ask(ctx, map[string]any{"t": "mic", "talk": t, "on": on}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "mic", "talk": t, "on": on}, nil)
 }

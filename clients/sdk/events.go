@@ -9,14 +9,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// Events calls f with every durable event that follows the number after, in order and once, through any
-// number of broken connections. -1 means only new events. It returns when ctx ends, when f returns an error,
-// when the session isn't valid any more, or with the conflict events_trimmed if the server no longer has the
-// next events. Then start again from the lists.
+// Events calls f, in order and once, with every durable event whose number is above the argument after (-1: only
+// new events). It reconnects until ctx ends, f returns an error or the session isn't valid any more. The conflict
+// events_trimmed means that the server no longer has the next events: then start again from the lists.
 func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) error {
 	pause := 100 * time.Millisecond
 	for {
-		node := c.here()
+		node := c.currentNode()
 		last, err := c.follow(ctx, after, f)
 		if last > after {
 			pause = 100 * time.Millisecond
@@ -26,11 +25,12 @@ func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) e
 			return ctx.Err()
 		}
 		if unanswered(err) {
-			c.leave(node)
+			c.abandonNode(node)
 		}
-		if own, ok := errors.AsType[stopped](err); ok {
-			return own.error
+		if fromCallback, ok := errors.AsType[callbackError](err); ok {
+			return fromCallback.error
 		}
+		// Try again only after a lost connection or a busy node. A revoked session also ends with CutOff.
 		if fault := fusion.FaultOf(err); fault != fusion.CutOff && fault != fusion.Busy || fusion.ReasonOf(err) == "revoked" {
 			return err
 		}
@@ -44,12 +44,12 @@ func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) e
 // follow reads events from one connection until that breaks, and gives the last one's number.
 func (c *Client) follow(ctx context.Context, after int64, f func(Event) error) (last int64, err error) {
 	events := make(chan Event)
-	over := make(chan struct{})
-	defer close(over)
+	returned := make(chan struct{})
+	defer close(returned)
 	s, err := c.Open(ctx, after, Handler{Event: func(e Event) {
 		select {
 		case events <- e:
-		case <-over:
+		case <-returned:
 		}
 	}})
 	if err != nil {
@@ -66,7 +66,7 @@ func (c *Client) follow(ctx context.Context, after int64, f func(Event) error) (
 				continue
 			}
 			if err := f(e); err != nil {
-				return after, stopped{err}
+				return after, callbackError{err}
 			}
 			after = int64(e.Seq)
 		case <-s.Done():
@@ -77,7 +77,7 @@ func (c *Client) follow(ctx context.Context, after int64, f func(Event) error) (
 	}
 }
 
-// stopped marks an error that f returned, so that no fault in it counts as the connection's.
-type stopped struct{ error }
+// callbackError marks an error that f returned, so that no fault in it counts as the connection's.
+type callbackError struct{ error }
 
-func (s stopped) Unwrap() error { return s.error }
+func (s callbackError) Unwrap() error { return s.error }

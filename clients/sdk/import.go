@@ -12,7 +12,7 @@ import (
 // BeginImport uploads a list of people as CSV or .xlsx. The server checks it in the background; GetImport
 // gives the progress.
 func (c *Client) BeginImport(ctx context.Context, name string, file io.Reader) (wire.Import, error) {
-	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports", query: url.Values{"name": {name}}, body: file, kind: "application/octet-stream", key: NewID()})
+	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports", query: url.Values{"name": {name}}, body: file, contentType: "application/octet-stream", idempotencyKey: NewID()})
 }
 
 // Imports lists running imports, and those whose account sheets are still to be printed.
@@ -25,10 +25,10 @@ func (c *Client) GetImport(ctx context.Context, id fusion.ID) (wire.Import, erro
 	return get[wire.Import](ctx, c, "/imports/"+id.String(), nil)
 }
 
-// ImportRows lists a list's rows, or with wrong only those with an error or a warning.
-func (c *Client) ImportRows(ctx context.Context, id fusion.ID, wrong bool) ([]wire.ImportLine, error) {
+// ImportRows lists an import's rows. If problemsOnly is true, it lists only those with an error or a warning.
+func (c *Client) ImportRows(ctx context.Context, id fusion.ID, problemsOnly bool) ([]wire.ImportLine, error) {
 	q := url.Values{}
-	if wrong {
+	if problemsOnly {
 		q.Set("wrong", "1")
 	}
 	return list[wire.ImportLine](ctx, c, "/imports/"+id.String()+"/rows", q, 0)
@@ -36,12 +36,12 @@ func (c *Client) ImportRows(ctx context.Context, id fusion.ID, wrong bool) ([]wi
 
 // StartImport imports a checked list.
 func (c *Client) StartImport(ctx context.Context, id fusion.ID) (wire.Import, error) {
-	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports/" + id.String() + "/start", key: NewID()})
+	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports/" + id.String() + "/start", idempotencyKey: NewID()})
 }
 
 // DropImport stops an import, or drops a list that isn't being imported.
 func (c *Client) DropImport(ctx context.Context, id fusion.ID) error {
-	return c.do(ctx, request{method: "DELETE", path: v1 + "/imports/" + id.String(), key: NewID()}, nil)
+	return c.do(ctx, request{method: "DELETE", path: v1 + "/imports/" + id.String(), idempotencyKey: NewID()}, nil)
 }
 
 // AccountSheets lists an import's account sheets with their passwords, until SheetsPrinted is called.
@@ -51,5 +51,5 @@ func (c *Client) AccountSheets(ctx context.Context, id fusion.ID) ([]wire.Accoun
 
 // SheetsPrinted notes that the sheets are printed. They can't be read again.
 func (c *Client) SheetsPrinted(ctx context.Context, id fusion.ID) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/imports/" + id.String() + "/printed", key: NewID()}, nil)
+	return c.do(ctx, request{method: "POST", path: v1 + "/imports/" + id.String() + "/printed", idempotencyKey: NewID()}, nil)
 }

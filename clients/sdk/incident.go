@@ -33,12 +33,12 @@ func (c *Client) OpenIncident(ctx context.Context, id fusion.ID, q wire.Incident
 
 // ChangeIncident changes the fields that are present. Closing an incident needs a result.
 func (c *Client) ChangeIncident(ctx context.Context, id fusion.ID, q wire.IncidentPatch) (state.Incident, error) {
-	return call[state.Incident](ctx, c, request{method: "PATCH", path: v1 + "/incidents/" + id.String(), body: q, key: NewID()})
+	return call[state.Incident](ctx, c, request{method: "PATCH", path: v1 + "/incidents/" + id.String(), body: q, idempotencyKey: NewID()})
 }
 
 // FileUnder files something under an incident.
 func (c *Client) FileUnder(ctx context.Context, incident fusion.ID, thing wire.IncidentThing) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/incidents/" + incident.String() + "/items", body: thing, key: NewID()}, nil)
+	return c.do(ctx, request{method: "POST", path: v1 + "/incidents/" + incident.String() + "/items", body: thing, idempotencyKey: NewID()}, nil)
 }
 
 // Unfile removes something that was filed by mistake.
@@ -56,7 +56,7 @@ func (c *Client) Write(ctx context.Context, id fusion.ID, e wire.EntryRequest) (
 	return post[state.Entry](ctx, c, "/entries", id, e)
 }
 
-// ShiftLog tells what happened at a position in [from, to). With 0 it covers the last twelve hours.
+// ShiftLog tells what happened at a position in [from, to). If both are 0, it covers the last twelve hours.
 func (c *Client) ShiftLog(ctx context.Context, desk fusion.Number, from, to state.Millis) (wire.ShiftLog, error) {
 	q := url.Values{"from": {strconv.FormatInt(int64(from), 10)}, "to": {strconv.FormatInt(int64(to), 10)}}
 	return get[wire.ShiftLog](ctx, c, "/positions/"+desk.String()+"/log", q)

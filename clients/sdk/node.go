@@ -17,101 +17,101 @@ import (
 // maxNodes is the number of nodes that a client remembers.
 const maxNodes = 16
 
-// place is a node that a client knows. Its context ends when the client gives up on the node, which ends the
+// endpoint is a node that a client knows. Its context ends when the client gives up on the node, which ends the
 // requests that are still running there.
-type place struct {
-	url  string
-	lost context.Context
-	lose context.CancelFunc
+type endpoint struct {
+	url       string
+	abandoned context.Context
+	abandon   context.CancelFunc
 }
 
-func newPlace(url string) *place {
-	lost, lose := context.WithCancel(context.Background())
-	return &place{url, lost, lose}
+func newEndpoint(url string) *endpoint {
+	abandoned, abandon := context.WithCancel(context.Background())
+	return &endpoint{url, abandoned, abandon}
 }
 
-// know adds a node to the end of the list.
-func (c *Client) know(url string) {
+// addNode adds a node to the end of the list.
+func (c *Client) addNode(url string) {
 	url = strings.TrimSuffix(url, "/")
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	known := slices.ContainsFunc(c.nodes, func(n *place) bool { return n.url == url })
+	known := slices.ContainsFunc(c.nodes, func(n *endpoint) bool { return n.url == url })
 	if !known && len(c.nodes) < maxNodes {
-		c.nodes = append(c.nodes, newPlace(url))
+		c.nodes = append(c.nodes, newEndpoint(url))
 	}
 }
 
-// learn adds the nodes that a node names. Nodes that it doesn't name stay in the list, since it may only be
+// learnNodes adds the nodes that a node names. Nodes that it doesn't name stay in the list, since it may only be
 // cut off from them.
-func (c *Client) learn(list []wire.NodeInfo) {
+func (c *Client) learnNodes(list []wire.NodeInfo) {
 	for _, n := range list {
 		if strings.HasPrefix(n.URL, "https://") {
-			c.know(n.URL)
+			c.addNode(n.URL)
 		}
 	}
 }
 
 // Node gives the URL of the present node.
-func (c *Client) Node() string { return c.here().url }
+func (c *Client) Node() string { return c.currentNode().url }
 
 // KnownNodes gives the URLs of all known nodes, the present one first.
 func (c *Client) KnownNodes() []string {
 	var out []string
-	for _, n := range c.places() {
+	for _, n := range c.endpoints() {
 		out = append(out, n.url)
 	}
 	return out
 }
 
-func (c *Client) here() *place {
+func (c *Client) currentNode() *endpoint {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.nodes[0]
 }
 
-func (c *Client) places() []*place {
+func (c *Client) endpoints() []*endpoint {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return append([]*place(nil), c.nodes...)
+	return append([]*endpoint(nil), c.nodes...)
 }
 
-// leave gives up on a node that didn't answer: its running requests end, and the next node is used. It does
+// abandonNode gives up on a node that didn't answer: its running requests end, and the next node is used. It does
 // nothing if the client has already moved or knows no other node.
-func (c *Client) leave(n *place) {
+func (c *Client) abandonNode(n *endpoint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.nodes) < 2 || c.nodes[0] != n {
 		return
 	}
-	n.lose()
-	c.nodes = append(c.nodes[1:], newPlace(n.url))
+	n.abandon()
+	c.nodes = append(c.nodes[1:], newEndpoint(n.url))
 }
 
-// settle makes a node the present one.
-func (c *Client) settle(n *place) {
+// switchTo makes a node the present one.
+func (c *Client) switchTo(n *endpoint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	left := c.nodes[0]
-	if left == n || !slices.Contains(c.nodes, n) {
+	previous := c.nodes[0]
+	if previous == n || !slices.Contains(c.nodes, n) {
 		return
 	}
-	left.lose()
-	rest := slices.DeleteFunc(slices.Clone(c.nodes[1:]), func(x *place) bool { return x == n })
-	c.nodes = append(append([]*place{n}, rest...), newPlace(left.url))
+	previous.abandon()
+	rest := slices.DeleteFunc(slices.Clone(c.nodes[1:]), func(x *endpoint) bool { return x == n })
+	c.nodes = append(append([]*endpoint{n}, rest...), newEndpoint(previous.url))
 }
 
 // send sends a request and returns a successful response, whose body the caller must close. If a node doesn't
 // answer, it tries the next one, unless repeating the request could do harm. Requests that change something
 // carry an ID, so they are carried out once.
 func (c *Client) send(ctx context.Context, q request) (*http.Response, error) {
-	for tries := len(c.places()); ; tries-- {
-		node := c.here()
+	for tries := len(c.endpoints()); ; tries-- {
+		node := c.currentNode()
 		res, err := c.try(ctx, node, q, tries > 1)
 		if err == nil || ctx.Err() != nil || !unanswered(err) {
 			return res, err
 		}
-		c.leave(node)
-		if tries <= 1 || !q.again() && !neverSent(err) {
+		c.abandonNode(node)
+		if tries <= 1 || !q.repeatable() && !neverSent(err) {
 			return nil, err
 		}
 	}
@@ -139,43 +139,43 @@ func dialFailed(err error) bool {
 	return errors.As(err, &op) && op.Op == "dial"
 }
 
-// again reports whether a request may be sent twice.
-func (q request) again() bool {
+// repeatable reports whether a request may be sent twice.
+func (q request) repeatable() bool {
 	if _, stream := q.body.(io.Reader); stream {
 		return false
 	}
-	return q.method == http.MethodGet || !q.key.IsZero() || q.path == v1+"/login"
+	return q.method == http.MethodGet || !q.idempotencyKey.IsZero() || q.path == v1+"/login"
 }
 
-// try sends a request to one node. If limited, it gives the node only c.patience to answer.
-func (c *Client) try(ctx context.Context, node *place, q request, limited bool) (*http.Response, error) {
+// try sends a request to one node. If withTimeout is true, the node has only c.answerTimeout to answer.
+func (c *Client) try(ctx context.Context, node *endpoint, q request, withTimeout bool) (*http.Response, error) {
 	inner, cancel := context.WithCancel(ctx)
-	unlink := context.AfterFunc(node.lost, cancel)
-	end := func() { unlink(); cancel() }
-	if limited {
+	unlink := context.AfterFunc(node.abandoned, cancel)
+	release := func() { unlink(); cancel() }
+	if withTimeout {
 		// The limit is for the beginning of the answer, not for its body.
-		defer time.AfterFunc(c.patience, cancel).Stop()
+		defer time.AfterFunc(c.answerTimeout, cancel).Stop()
 	}
-	res, err := c.at(inner, node, q)
+	res, err := c.sendTo(inner, node, q)
 	if err != nil {
 		if ctx.Err() == nil && inner.Err() != nil {
 			err = fusion.E(fusion.CutOff, "unreachable", "%s %s: the node did not answer", q.method, q.path)
 		}
-		end()
+		release()
 		return nil, err
 	}
-	res.Body = &body{res.Body, end}
+	res.Body = &releasingBody{res.Body, release}
 	return res, nil
 }
 
-// body releases a request's context when its answer is closed.
-type body struct {
+// releasingBody releases a request's context when its answer is closed.
+type releasingBody struct {
 	io.ReadCloser
-	end func()
+	release func()
 }
 
-func (b *body) Close() error {
+func (b *releasingBody) Close() error {
 	err := b.ReadCloser.Close()
-	b.end()
+	b.release()
 	return err
 }

@@ -12,7 +12,8 @@ import (
 
 func noticePath(id fusion.ID) string { return "/notices/" + id.String() }
 
-// Warn issues a warning (预警). Repeated with the same ID, it gives the same one. So do the next four.
+// Warn issues a warning (预警). Repeated with the same ID, it gives the same one, as do UpdateWarning,
+// ExtendWarning, CancelWarning and CallList.
 func (c *Client) Warn(ctx context.Context, id fusion.ID, d notify.WarningDraft) (wire.NoticeInfo, error) {
 	return post[wire.NoticeInfo](ctx, c, "/warnings", id, d)
 }
@@ -57,7 +58,7 @@ func (c *Client) Coverage(ctx context.Context, id fusion.ID, level string) ([]st
 	return list[state.PlaceTally](ctx, c, noticePath(id)+"/places", url.Values{"level": {level}}, 0)
 }
 
-// ConfirmFor notes that a person has confirmed a notice by word.
+// ConfirmFor notes that a person has confirmed a notice orally.
 func (c *Client) ConfirmFor(ctx context.Context, id fusion.ID, unit fusion.Number, note string) (state.Recipient, error) {
 	return post[state.Recipient](ctx, c, noticePath(id)+"/recipients/"+unit.String()+"/confirm", NewID(), wire.NoticeNote{Note: note})
 }

@@ -48,7 +48,7 @@ func (c *Client) DeleteGroup(ctx context.Context, n fusion.Number) error {
 }
 
 func (c *Client) delete(ctx context.Context, path string) error {
-	return c.do(ctx, request{method: "DELETE", path: v1 + path, key: NewID()}, nil)
+	return c.do(ctx, request{method: "DELETE", path: v1 + path, idempotencyKey: NewID()}, nil)
 }
 
 // Members lists the members of a group.
@@ -82,14 +82,14 @@ func (c *Client) Users(ctx context.Context) ([]state.User, error) {
 }
 
 // PutUser creates or changes a user. If a new user has no password, the server makes one and returns it.
-func (c *Client) PutUser(ctx context.Context, u state.User, password string) (made string, err error) {
+func (c *Client) PutUser(ctx context.Context, u state.User, password string) (generated string, err error) {
 	out, err := put[wire.UserPut](ctx, c, "/users/"+url.PathEscape(u.Name), wire.UserPut{User: u, Password: password})
 	return out.Password, err
 }
 
 // PutExtension creates or changes a telephone's account. If a new one has no password, the server makes one
 // and returns it.
-func (c *Client) PutExtension(ctx context.Context, e state.Extension, password string) (made string, err error) {
+func (c *Client) PutExtension(ctx context.Context, e state.Extension, password string) (generated string, err error) {
 	out, err := put[wire.ExtensionPut](ctx, c, "/extensions/"+e.Unit.String(), wire.ExtensionPut{Extension: e, Password: password})
 	return out.Password, err
 }
@@ -141,13 +141,13 @@ func (c *Client) Part(ctx context.Context, id fusion.ID) error {
 	return c.delete(ctx, "/patches/"+id.String())
 }
 
-// Import imports people from a CSV file. With check it changes nothing.
-func (c *Client) Import(ctx context.Context, csv io.Reader, check bool) (wire.ImportReply, error) {
+// Import imports people from a CSV file. If dryRun is true, it only checks the file.
+func (c *Client) Import(ctx context.Context, csv io.Reader, dryRun bool) (wire.ImportReply, error) {
 	q := url.Values{}
-	if check {
+	if dryRun {
 		q.Set("check", "1")
 	}
-	return call[wire.ImportReply](ctx, c, request{method: "POST", path: v1 + "/import", query: q, body: csv, kind: "text/csv", key: NewID()})
+	return call[wire.ImportReply](ctx, c, request{method: "POST", path: v1 + "/import", query: q, body: csv, contentType: "text/csv", idempotencyKey: NewID()})
 }
 
 // Messages lists messages, the newest first: those of one number, or (0) all that the user may see.
@@ -232,7 +232,7 @@ func (c *Client) Bursts(ctx context.Context, f BurstFilter) ([]state.Burst, erro
 	return list[state.Burst](ctx, c, "/bursts", q, f.Limit)
 }
 
-// Audio opens a recording as Ogg Opus, or with raw as it is stored. The caller must close it.
+// Audio opens a recording as Ogg Opus, or in its stored format if raw is true. The caller must close it.
 func (c *Client) Audio(ctx context.Context, burst fusion.ID, raw bool) (io.ReadCloser, error) {
 	q := url.Values{}
 	if raw {
@@ -276,14 +276,14 @@ func (c *Client) Place(ctx context.Context, p Place) (wire.CallInfo, error) {
 	return post[wire.CallInfo](ctx, c, "/calls", NewID(), p)
 }
 
-// CallDeed does something with a call: answer, hang, hold, resume, pickup or dismiss.
-func (c *Client) CallDeed(ctx context.Context, id fusion.ID, deed string) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/" + deed, body: struct{}{}, key: NewID()}, nil)
+// CallDeed carries out an action on a call: answer, hang, hold, resume, pickup or dismiss.
+func (c *Client) CallDeed(ctx context.Context, id fusion.ID, action string) error {
+	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/" + action, body: struct{}{}, idempotencyKey: NewID()}, nil)
 }
 
 // Admit adds a call to a group.
 func (c *Client) Admit(ctx context.Context, id fusion.ID, group fusion.Number) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/admit", body: map[string]any{"group": group}, key: NewID()}, nil)
+	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/admit", body: map[string]any{"group": group}, idempotencyKey: NewID()}, nil)
 }
 
 // Audit lists audit entries, beginning with a sequence number.

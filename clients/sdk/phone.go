@@ -34,7 +34,7 @@ func (c *Client) LoginPhone(ctx context.Context, p wire.PhoneReply) (wire.LoginR
 	if err == nil {
 		c.SetToken(out.Token)
 	}
-	c.learn(out.Nodes)
+	c.learnNodes(out.Nodes)
 	return out, err
 }
 
@@ -53,7 +53,7 @@ func (c *Client) PhoneTelephone(ctx context.Context) (wire.PhoneTelephone, error
 	return get[wire.PhoneTelephone](ctx, c, "/phones/telephone", nil)
 }
 
-// EnterTelephone enters the mobile number that rings then. An empty one removes it.
+// EnterTelephone sets the mobile number that rings when this phone's page is silent. An empty one removes it.
 func (c *Client) EnterTelephone(ctx context.Context, number string) (wire.PhoneTelephone, error) {
 	return put[wire.PhoneTelephone](ctx, c, "/phones/telephone", wire.PhoneTelephoneRequest{Number: number})
 }

@@ -15,12 +15,12 @@ import (
 )
 
 const (
-	nextAfter  = 300 * time.Millisecond // time for a node's welcome before the next node is tried too
-	welcomeMin = 3 * time.Second        // for one attempt in the first round
-	welcomeMax = 12 * time.Second       // for one attempt in later rounds
-	slowest    = 2 * time.Second        // longest pause between rounds
-	patientFor = 4                      // rounds that may fail because no node knows the session
-	mediaAgain = 500 * time.Millisecond // pause before media is negotiated again
+	dialStagger       = 300 * time.Millisecond // time for a node's welcome before the next node is tried too
+	minWelcomeTimeout = 3 * time.Second        // for one attempt in the first round
+	maxWelcomeTimeout = 12 * time.Second       // for one attempt in later rounds
+	maxRoundPause     = 2 * time.Second        // longest pause between rounds
+	maxLoginRefusals  = 4                      // rounds that may fail because no node knows the session
+	mediaRetryDelay   = 500 * time.Millisecond // pause before media is negotiated again
 )
 
 // RoamConfig configures a Roamer. Set After: with 0 the events begin with the very first one, which an older
@@ -48,131 +48,132 @@ type Move struct {
 // in its conversations, with the next event, and talking if it was. Any goroutine may call its methods. Run
 // does the work.
 type Roamer struct {
-	c   *Client
-	cfg RoamConfig
+	client *Client
+	cfg    RoamConfig
 	// open is Client.openAt, which a test replaces.
-	open func(ctx context.Context, node *place, after int64, h Handler, alert bool) (*Session, error)
+	open func(ctx context.Context, node *endpoint, after int64, h Handler, watchdog bool) (*Session, error)
 
-	mu     sync.Mutex
-	s      *Session // nil while there is no node
-	came   chan struct{}
-	last   int64
-	joined map[fusion.Talk]bool // conversations, and whether the client monitors them
-	press  *Press               // the caller's present press
-	asked  fusion.ID            // its request at this node
-	held   map[fusion.Talk]bool // conversations where it was granted
-	// spoke is the request with which we talked at the lost node, until that burst continues.
-	spoke fusion.ID
+	mu          sync.Mutex
+	session     *Session      // nil while there is no node
+	connected   chan struct{} // closed when session is set
+	lastEvent   int64
+	joined      map[fusion.Talk]bool // conversations, and whether the client monitors them
+	press       *Press               // the caller's present press
+	nodeRequest fusion.ID            // the ID of that press at the present node
+	held        map[fusion.Talk]bool // conversations where it was granted
+	// resume is the request with which we talked at the lost node, until that burst continues.
+	resume fusion.ID
 }
 
 // Roam makes a Roamer; Run starts it.
 func (c *Client) Roam(cfg RoamConfig) *Roamer {
-	return &Roamer{c: c, cfg: cfg, open: c.openAt, last: cfg.After, came: make(chan struct{}), joined: make(map[fusion.Talk]bool)}
+	return &Roamer{client: c, cfg: cfg, open: c.openAt, lastEvent: cfg.After, connected: make(chan struct{}), joined: make(map[fusion.Talk]bool)}
 }
 
 // Run keeps the client at its site until ctx ends or no node accepts its session any more. It also returns if
 // the site no longer has the next events (a conflict). Then start again from the lists.
 func (r *Roamer) Run(ctx context.Context) error {
-	pause, refused, patience := time.Duration(0), 0, welcomeMin
+	pause, loginRefusals, timeout := time.Duration(0), 0, minWelcomeTimeout
 	var move Move
-	lost := time.Now()
+	lostAt := time.Now()
 	for {
-		s, err := r.arrive(ctx, patience)
+		s, err := r.connectAny(ctx, timeout)
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
 		case err == nil:
-			pause, refused, patience = 0, 0, welcomeMin
-			move.Node, move.Took = s.node.url, time.Since(lost)
-			move, lost = r.stay(ctx, s, move), time.Now()
+			pause, loginRefusals, timeout = 0, 0, minWelcomeTimeout
+			move.Node, move.Took = s.node.url, time.Since(lostAt)
+			move, lostAt = r.runSession(ctx, s, move), time.Now()
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			if letGo(move.Why) {
+			if loginEnded(move.Why) {
 				return move.Why
 			}
 			continue
 		// A node that has just started may not know the session yet.
-		case fusion.ReasonOf(err) == "login" && refused < patientFor:
-			refused++
+		case fusion.ReasonOf(err) == "login" && loginRefusals < maxLoginRefusals:
+			loginRefusals++
 		case fusion.FaultOf(err) != fusion.CutOff && fusion.FaultOf(err) != fusion.Busy:
 			return err
 		}
-		pause, patience = min(max(2*pause, 100*time.Millisecond), slowest), longer(patience)
+		pause, timeout = min(max(2*pause, 100*time.Millisecond), maxRoundPause), nextTimeout(timeout)
 		if !jobs.Pause(ctx, pause) {
 			return ctx.Err()
 		}
 	}
 }
 
-// longer gives the time for an attempt in the next round. On a satellite telephone, the four round trips of
+// nextTimeout gives the time for an attempt in the next round. On a satellite telephone, the four round trips of
 // TCP, TLS, upgrade and hello take longer than a client should wait for a node on a good link.
-func longer(d time.Duration) time.Duration { return min(2*d, welcomeMax) }
+func nextTimeout(d time.Duration) time.Duration { return min(2*d, maxWelcomeTimeout) }
 
-// arrive opens a session at the first node that welcomes the client, beginning with the present one. If a
-// node is slow, the next one is tried at the same time. No attempt takes longer than patience.
-func (r *Roamer) arrive(ctx context.Context, patience time.Duration) (*Session, error) {
+// connectAny opens a session at the first node that welcomes the client, beginning with the present one. If a
+// node is slow, the next one is tried at the same time. The timeout applies to each attempt.
+func (r *Roamer) connectAny(ctx context.Context, timeout time.Duration) (*Session, error) {
 	type result struct {
 		s   *Session
 		err error
 	}
-	all := r.c.places()
+	all := r.client.endpoints()
 	results := make(chan result, len(all))
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	open := func(n *place) {
-		one, stop := context.WithTimeout(ctx, patience)
+	open := func(n *endpoint) {
+		attempt, stop := context.WithTimeout(ctx, timeout)
 		defer stop()
-		s, err := r.open(one, n, r.Last(), r.handler(), true)
+		s, err := r.open(attempt, n, r.Last(), r.handler(), true)
 		if errors.Is(err, context.DeadlineExceeded) { // a busy node may welcome the client in the next round
-			err = fusion.E(fusion.CutOff, "unreachable", "no welcome within %v", patience)
+			err = fusion.E(fusion.CutOff, "unreachable", "no welcome within %v", timeout)
 		}
 		results <- result{s, err}
 	}
 	next := time.NewTimer(0)
 	defer next.Stop()
-	var first error
-	for begun, over := 0, 0; over < len(all); {
+	var firstErr error
+	for begun, finished := 0, 0; finished < len(all); {
 		select {
 		case <-next.C:
 			if begun < len(all) {
 				go open(all[begun])
 				begun++
-				next.Reset(nextAfter)
+				next.Reset(dialStagger)
 			}
 		case x := <-results:
-			over++
+			finished++
 			if x.err == nil {
 				go func() { // close sessions that come too late
-					for range begun - over {
+					for range begun - finished {
 						if late := <-results; late.s != nil {
 							_ = late.s.Close()
 						}
 					}
 				}()
-				r.c.settle(x.s.node)
+				r.client.switchTo(x.s.node)
 				return x.s, nil
 			}
-			if first == nil || fusion.FaultOf(first) == fusion.CutOff {
-				first = x.err
+			// A node's refusal says more than another node's silence.
+			if firstErr == nil || fusion.FaultOf(firstErr) == fusion.CutOff {
+				firstErr = x.err
 			}
 			next.Reset(0)
 		}
 	}
-	return nil, first
+	return nil, firstErr
 }
 
-// letGo reports whether the site has ended the session, so that no node will accept it.
-func letGo(why error) bool {
+// loginEnded reports whether the site has ended the session, so that no node will accept it.
+func loginEnded(why error) bool {
 	reason := fusion.ReasonOf(why)
 	return reason == "revoked" || reason == "logged_out"
 }
 
-// stay keeps the client at a node until the session ends, and gives the beginning of its next move.
-func (r *Roamer) stay(ctx context.Context, s *Session, move Move) Move {
+// runSession keeps the client at a node until the session ends. It returns From and Why of the next Move.
+func (r *Roamer) runSession(ctx context.Context, s *Session, move Move) Move {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	media := r.settleIn(ctx, s, &move)
+	mediaDone := r.restore(ctx, s, &move)
 	if r.cfg.Moved != nil {
 		r.cfg.Moved(move)
 	}
@@ -183,49 +184,49 @@ func (r *Roamer) stay(ctx context.Context, s *Session, move Move) Move {
 	_ = s.Close()
 	cancel()
 	r.mu.Lock()
-	r.s, r.came = nil, make(chan struct{})
+	r.session, r.connected = nil, make(chan struct{})
 	r.mu.Unlock()
-	<-media
+	<-mediaDone
 	why := s.Err()
 	if why == nil {
 		why = fusion.E(fusion.CutOff, "unreachable", "the session was closed")
 	}
-	if !letGo(why) { // after a log-out this node still answers requests
-		r.c.leave(s.node)
+	if !loginEnded(why) { // after a log-out this node still answers requests
+		r.client.abandonNode(s.node)
 	}
 	return Move{From: s.node.url, Why: why}
 }
 
-// settleIn restores conversations, the floor and media in a new session. It sends everything at once, and the
+// restore restores conversations, the floor and media in a new session. It sends everything at once, and the
 // server answers in order.
-func (r *Roamer) settleIn(ctx context.Context, s *Session, move *Move) (media chan struct{}) {
-	media = make(chan struct{})
+func (r *Roamer) restore(ctx context.Context, s *Session, move *Move) (mediaDone chan struct{}) {
+	mediaDone = make(chan struct{})
 	go func() {
-		defer close(media)
+		defer close(mediaDone)
 		r.attach(ctx, s)
 	}()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.last < 0 {
-		r.last = int64(s.Welcome.Seq)
+	if r.lastEvent < 0 {
+		r.lastEvent = int64(s.Welcome.Seq)
 	}
 	for t, monitor := range r.joined {
 		r.rejoin(ctx, s, t, monitor)
 	}
 	if p := r.press; p != nil {
 		if len(r.held) > 0 {
-			r.spoke, move.Spoke = r.asked, true
+			r.resume, move.Spoke = r.nodeRequest, true
 		}
-		r.ask(ctx, s, *p)
+		r.pressAgain(ctx, s, *p)
 	}
-	r.s = s
-	close(r.came)
-	return media
+	r.session = s
+	close(r.connected)
+	return mediaDone
 }
 
 // rejoin joins a conversation again, or drops it if that is refused. r.mu is held.
 func (r *Roamer) rejoin(ctx context.Context, s *Session, t fusion.Talk, monitor bool) {
-	answer, err := s.begin(map[string]any{"t": "join", "talk": t, "monitor": monitor})
+	answer, err := s.startRequest(map[string]any{"t": "join", "talk": t, "monitor": monitor})
 	if err != nil {
 		return // the session has already ended
 	}
@@ -244,27 +245,27 @@ func (r *Roamer) rejoin(ctx context.Context, s *Session, t fusion.Talk, monitor 
 		r.mu.Lock()
 		delete(r.joined, t)
 		r.mu.Unlock()
-		r.floor(talk.Indication{Talk: t, Kind: talk.Ended, Cause: fusion.ReasonOf(err)})
+		r.onFloor(talk.Indication{Talk: t, Kind: talk.Ended, Cause: fusion.ReasonOf(err)})
 	}()
 }
 
-// ask presses again at this node. r.mu is held.
-func (r *Roamer) ask(ctx context.Context, s *Session, again Press) {
-	again.Request, again.Resume = NewID(), r.spoke
-	r.asked, r.held = again.Request, nil
-	if answer, err := s.begin(again.message()); err == nil {
-		go r.refused(ctx, s, answer, again)
+// pressAgain presses again at this node. r.mu is held.
+func (r *Roamer) pressAgain(ctx context.Context, s *Session, p Press) {
+	p.Request, p.Resume = NewID(), r.resume
+	r.nodeRequest, r.held = p.Request, nil
+	if answer, err := s.startRequest(p.message()); err == nil {
+		go r.reportIfRefused(ctx, s, answer, p)
 	}
 }
 
-// refused tells the caller if the node refuses the repeated press.
-func (r *Roamer) refused(ctx context.Context, s *Session, answer chan incoming, p Press) {
+// reportIfRefused tells the caller if the node refuses the repeated press.
+func (r *Roamer) reportIfRefused(ctx context.Context, s *Session, answer chan incoming, p Press) {
 	_, err := s.wait(ctx, answer)
 	if err == nil || ctx.Err() != nil || fusion.FaultOf(err) == fusion.CutOff {
 		return
 	}
 	for _, t := range p.Talks {
-		r.floor(talk.Indication{Talk: t, Kind: talk.Denied, Request: p.Request, Cause: fusion.ReasonOf(err)})
+		r.onFloor(talk.Indication{Talk: t, Kind: talk.Denied, Request: p.Request, Cause: fusion.ReasonOf(err)})
 	}
 }
 
@@ -274,8 +275,8 @@ func (r *Roamer) attach(ctx context.Context, s *Session) {
 		return
 	}
 	for ctx.Err() == nil {
-		one, cancel := context.WithTimeout(ctx, 5*time.Second)
-		err := r.cfg.Attach(one, s)
+		attempt, cancel := context.WithTimeout(ctx, 5*time.Second)
+		err := r.cfg.Attach(attempt, s)
 		cancel()
 		if err == nil {
 			return
@@ -284,7 +285,7 @@ func (r *Roamer) attach(ctx context.Context, s *Session) {
 		case <-ctx.Done():
 		case <-s.Done():
 			return
-		case <-time.After(mediaAgain):
+		case <-time.After(mediaRetryDelay):
 		}
 	}
 }
@@ -294,16 +295,16 @@ func (r *Roamer) handler() Handler {
 	h := r.cfg.Handler
 	h.Event = func(e Event) {
 		r.mu.Lock()
-		fresh := int64(e.Seq) > r.last
+		fresh := int64(e.Seq) > r.lastEvent
 		if fresh {
-			r.last = int64(e.Seq)
+			r.lastEvent = int64(e.Seq)
 		}
 		r.mu.Unlock()
 		if fresh && r.cfg.Handler.Event != nil {
 			r.cfg.Handler.Event(e)
 		}
 	}
-	h.Floor = r.floor
+	h.Floor = r.onFloor
 	h.Media = func(connected bool) {
 		if r.cfg.Handler.Media != nil {
 			r.cfg.Handler.Media(connected)
@@ -312,7 +313,7 @@ func (r *Roamer) handler() Handler {
 			go func() {
 				ctx, cancel := context.WithCancel(context.Background())
 				defer cancel()
-				defer context.AfterFunc(s.node.lost, cancel)()
+				defer context.AfterFunc(s.node.abandoned, cancel)()
 				r.attach(ctx, s)
 			}()
 		}
@@ -320,18 +321,18 @@ func (r *Roamer) handler() Handler {
 	return h
 }
 
-// floor notes where the client has the floor, and passes the message on with the request ID that the caller
+// onFloor notes where the client has the floor, and passes the message on with the request ID that the caller
 // knows.
-func (r *Roamer) floor(i talk.Indication) {
+func (r *Roamer) onFloor(i talk.Indication) {
 	r.mu.Lock()
-	mine := r.press != nil && i.Request == r.asked && !i.Request.IsZero()
+	mine := r.press != nil && i.Request == r.nodeRequest && !i.Request.IsZero()
 	switch {
 	case mine && i.Kind == talk.Granted:
 		if r.held == nil {
 			r.held = make(map[fusion.Talk]bool)
 		}
 		r.held[i.Talk] = true
-		r.spoke = fusion.ID{}
+		r.resume = fusion.ID{}
 	case i.Kind == talk.Revoked || i.Kind == talk.Ended || mine && i.Kind == talk.Denied:
 		delete(r.held, i.Talk)
 	}
@@ -351,27 +352,27 @@ func (r *Roamer) floor(i talk.Indication) {
 func (r *Roamer) Session() *Session {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.s
+	return r.session
 }
 
 // Last gives the number of the last durable event that the caller got.
 func (r *Roamer) Last() int64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.last
+	return r.lastEvent
 }
 
-// there waits until the client is at a node.
-func (r *Roamer) there(ctx context.Context) (*Session, error) {
+// awaitSession waits until the client is at a node.
+func (r *Roamer) awaitSession(ctx context.Context) (*Session, error) {
 	for {
 		r.mu.Lock()
-		s, came := r.s, r.came
+		s, connected := r.session, r.connected
 		r.mu.Unlock()
 		if s != nil {
 			return s, nil
 		}
 		select {
-		case <-came:
+		case <-connected:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -381,7 +382,7 @@ func (r *Roamer) there(ctx context.Context) (*Session, error) {
 // Join joins a conversation, also at all later nodes. It waits if there is no node at present.
 func (r *Roamer) Join(ctx context.Context, t fusion.Talk, monitor bool) (wire.TalkState, error) {
 	for {
-		s, err := r.there(ctx)
+		s, err := r.awaitSession(ctx)
 		if err != nil {
 			return wire.TalkState{}, err
 		}
@@ -389,7 +390,7 @@ func (r *Roamer) Join(ctx context.Context, t fusion.Talk, monitor bool) (wire.Ta
 		if err == nil {
 			r.mu.Lock()
 			r.joined[t] = monitor
-			moved := r.s != s
+			moved := r.session != s
 			r.mu.Unlock()
 			if !moved {
 				return st, nil
@@ -414,7 +415,7 @@ func (r *Roamer) Joined() map[fusion.Talk]bool {
 func (r *Roamer) Leave(ctx context.Context, t fusion.Talk) error {
 	r.mu.Lock()
 	delete(r.joined, t)
-	s := r.s
+	s := r.session
 	r.mu.Unlock()
 	if s == nil {
 		return nil
@@ -429,8 +430,8 @@ func (r *Roamer) Press(ctx context.Context, p Press) (fusion.ID, error) {
 		p.Request = NewID()
 	}
 	r.mu.Lock()
-	r.press, r.asked, r.held, r.spoke = &p, p.Request, nil, fusion.ID{}
-	s := r.s
+	r.press, r.nodeRequest, r.held, r.resume = &p, p.Request, nil, fusion.ID{}
+	s := r.session
 	r.mu.Unlock()
 	if s == nil {
 		return p.Request, nil
@@ -440,13 +441,13 @@ func (r *Roamer) Press(ctx context.Context, p Press) (fusion.ID, error) {
 		return p.Request, nil // the next node gets the press again
 	}
 	if err != nil {
-		r.forget(p.Request)
+		r.forgetPress(p.Request)
 	}
 	return p.Request, err
 }
 
-// forget drops a press that was refused.
-func (r *Roamer) forget(request fusion.ID) {
+// forgetPress drops a press that was refused.
+func (r *Roamer) forgetPress(request fusion.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.press != nil && r.press.Request == request {
@@ -458,7 +459,7 @@ func (r *Roamer) forget(request fusion.ID) {
 func (r *Roamer) Release(ctx context.Context) error {
 	r.mu.Lock()
 	r.press, r.held = nil, nil
-	s := r.s
+	s := r.session
 	r.mu.Unlock()
 	if s == nil {
 		return nil

@@ -26,70 +26,70 @@ func login(t *testing.T, h *apitest.House, user string, opt sdk.Options) *sdk.Cl
 	return c
 }
 
-// dweller is a Roamer with channels for what it gets.
-type dweller struct {
+// testRoamer is a Roamer with channels for what it gets.
+type testRoamer struct {
 	*sdk.Roamer
 	moves chan sdk.Move
 	floor chan talk.Indication
 	seen  chan string // IDs of messages
-	over  chan error
+	done  chan error
 }
 
-func dwell(t *testing.T, c *sdk.Client) *dweller {
+func startRoamer(t *testing.T, c *sdk.Client) *testRoamer {
 	t.Helper()
-	d := &dweller{moves: make(chan sdk.Move, 16), floor: make(chan talk.Indication, 256), seen: make(chan string, 256), over: make(chan error, 1)}
-	d.Roamer = c.Roam(sdk.RoamConfig{After: -1, Moved: func(m sdk.Move) { d.moves <- m }, Handler: sdk.Handler{
-		Floor: func(i talk.Indication) { d.floor <- i },
+	r := &testRoamer{moves: make(chan sdk.Move, 16), floor: make(chan talk.Indication, 256), seen: make(chan string, 256), done: make(chan error, 1)}
+	r.Roamer = c.Roam(sdk.RoamConfig{After: -1, Moved: func(m sdk.Move) { r.moves <- m }, Handler: sdk.Handler{
+		Floor: func(i talk.Indication) { r.floor <- i },
 		Event: func(e sdk.Event) {
 			if e.Type == "message" {
-				d.seen <- e.Key
+				r.seen <- e.Key
 			}
 		},
 	}})
 	ctx, cancel := context.WithCancel(context.Background())
-	go func() { d.over <- d.Run(ctx) }()
+	go func() { r.done <- r.Run(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-d.over; err != nil && !errors.Is(err, context.Canceled) {
+		if err := <-r.done; err != nil && !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
 	})
-	d.move(t)
-	return d
+	r.awaitMove(t)
+	return r
 }
 
-func (d *dweller) move(t *testing.T) sdk.Move {
+func (r *testRoamer) awaitMove(t *testing.T) sdk.Move {
 	t.Helper()
 	select {
-	case m := <-d.moves:
+	case m := <-r.moves:
 		return m
 	case <-time.After(20 * time.Second):
-		t.Fatal("the client is at no node")
+		t.Fatal("timed out waiting for the client to reach a node")
 		return sdk.Move{}
 	}
 }
 
-func (d *dweller) await(t *testing.T, kind talk.Kind) talk.Indication {
+func (r *testRoamer) await(t *testing.T, kind talk.Kind) talk.Indication {
 	t.Helper()
 	limit := time.After(20 * time.Second)
 	for {
 		select {
-		case i := <-d.floor:
+		case i := <-r.floor:
 			if i.Kind == kind {
 				return i
 			}
 		case <-limit:
-			t.Fatalf("no %s", kind)
+			t.Fatalf("timed out waiting for the indication %s", kind)
 		}
 	}
 }
 
-// sees fails unless exactly these messages arrive, in this order.
-func (d *dweller) sees(t *testing.T, want []string) {
+// wantMessages fails unless exactly these messages arrive, in this order.
+func (r *testRoamer) wantMessages(t *testing.T, want []string) {
 	t.Helper()
 	for _, id := range want {
 		select {
-		case got := <-d.seen:
+		case got := <-r.seen:
 			if got != id {
 				t.Errorf("saw %s, want %s", got, id)
 			}
@@ -97,8 +97,8 @@ func (d *dweller) sees(t *testing.T, want []string) {
 			t.Fatalf("did not see %s", id)
 		}
 	}
-	if len(d.seen) > 0 {
-		t.Errorf("saw more: %s", <-d.seen)
+	if len(r.seen) > 0 {
+		t.Errorf("saw more: %s", <-r.seen)
 	}
 }
 
@@ -119,35 +119,35 @@ func TestAClientWhoseNodeDiesGoesOnAtAnother(t *testing.T) {
 			a := apitest.New(t, apitest.Options{})
 			b := apitest.New(t, apitest.Options{Beside: a})
 			writer := login(t, b, "bob", sdk.Options{})
-			d := dwell(t, login(t, a, "alice", sdk.Options{}))
-			if _, err := d.Join(t.Context(), group, false); err != nil {
+			r := startRoamer(t, login(t, a, "alice", sdk.Options{}))
+			if _, err := r.Join(t.Context(), group, false); err != nil {
 				t.Fatal(err)
 			}
-			press, err := d.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}})
+			press, err := r.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if i := d.await(t, talk.Granted); i.Request != press {
+			if i := r.await(t, talk.Granted); i.Request != press {
 				t.Errorf("granted %v, pressed %v", i.Request, press)
 			}
 			want := []string{post(t, writer).ID.String()}
 			began := time.Now()
 			die(a)
 			want = append(want, post(t, writer).ID.String(), post(t, writer).ID.String())
-			m := d.move(t)
+			m := r.awaitMove(t)
 			t.Logf("at %s %.0f ms after the death; noticed %.0f ms before", m.Node, float64(time.Since(began).Microseconds())/1000, float64(m.Took.Microseconds())/1000)
 			if m.Node != b.URL || m.From != a.URL || !m.Spoke {
 				t.Errorf("%+v", m)
 			}
-			if i := d.await(t, talk.Granted); i.Request != press {
+			if i := r.await(t, talk.Granted); i.Request != press {
 				t.Errorf("after the move granted %v, pressed %v", i.Request, press)
 			}
 			want = append(want, post(t, writer).ID.String())
-			d.sees(t, want)
-			if err := d.Release(t.Context()); err != nil {
+			r.wantMessages(t, want)
+			if err := r.Release(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			d.await(t, talk.Idle)
+			r.await(t, talk.Idle)
 		})
 	}
 }
@@ -158,12 +158,12 @@ func TestAClientThatIsSentAwayGoesOnAtAnotherNode(t *testing.T) {
 	var away atomic.Bool
 	a := apitest.New(t, apitest.Options{Away: away.Load})
 	b := apitest.New(t, apitest.Options{Beside: a})
-	d := dwell(t, login(t, a, "alice", sdk.Options{}))
+	r := startRoamer(t, login(t, a, "alice", sdk.Options{}))
 	away.Store(true)
-	if m := d.move(t); m.Node != b.URL || m.From != a.URL || fusion.ReasonOf(m.Why) != "behind" {
+	if m := r.awaitMove(t); m.Node != b.URL || m.From != a.URL || fusion.ReasonOf(m.Why) != "behind" {
 		t.Errorf("%+v", m)
 	}
-	d.sees(t, []string{post(t, login(t, b, "bob", sdk.Options{})).ID.String()})
+	r.wantMessages(t, []string{post(t, login(t, b, "bob", sdk.Options{})).ID.String()})
 }
 
 // Requests to a node that has stopped are sent to another one under the same ID, and carried out once.
@@ -180,11 +180,13 @@ func TestARequestWithoutAnAnswerIsMadeAgainAtTheNextNode(t *testing.T) {
 	if c.Node() != b.URL {
 		t.Error("still at", c.Node())
 	}
+	// The same ID, sent again, gives the same message.
 	a.Kill()
 	again, err := patient.Send(t.Context(), first.ID, sdk.Message{To: []fusion.Number{11001}, Text: "x"})
 	if err != nil || again.Seq != first.Seq {
 		t.Error(again.Seq, first.Seq, err)
 	}
+	// With no node left, a request fails.
 	b.Kill()
 	_, err = c.Groups(t.Context())
 	if fusion.FaultOf(err) != fusion.CutOff {
@@ -197,34 +199,34 @@ func TestWhatIsUnderWayAtALostNodeEnds(t *testing.T) {
 	a := apitest.New(t, apitest.Options{})
 	apitest.New(t, apitest.Options{Beside: a})
 	c := login(t, a, "alice", sdk.Options{Patience: time.Minute})
-	d := dwell(t, c)
+	r := startRoamer(t, c)
 	a.Freeze()
 	began := time.Now()
 	post(t, c) // waits for node a until the session notices that a is dead
 	if took := time.Since(began); took > 15*time.Second {
 		t.Errorf("took %v", took)
 	}
-	d.move(t)
+	r.awaitMove(t)
 }
 
 func TestARevokedLogInEndsTheStay(t *testing.T) {
 	a := apitest.New(t, apitest.Options{})
 	apitest.New(t, apitest.Options{Beside: a})
 	c := login(t, a, "alice", sdk.Options{})
-	over := make(chan error, 1)
+	done := make(chan error, 1)
 	up := make(chan sdk.Move, 4)
 	r := c.Roam(sdk.RoamConfig{After: -1, Moved: func(m sdk.Move) { up <- m }})
-	go func() { over <- r.Run(t.Context()) }()
+	go func() { done <- r.Run(t.Context()) }()
 	<-up
 	if err := c.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	select {
-	case err := <-over:
+	case err := <-done:
 		if fusion.ReasonOf(err) != "logged_out" {
 			t.Error(err)
 		}
 	case <-time.After(10 * time.Second):
-		t.Error("it stays")
+		t.Error("Run didn't return after the log-out")
 	}
 }

@@ -18,9 +18,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// silence is how long a server may be silent before a session without a Roamer takes it for dead: two
+// silenceTimeout is how long a server may be silent before a session without a Roamer takes it for dead: two
 // heartbeats, and some time for a busy machine.
-const silence = 3 * time.Second
+const silenceTimeout = 3 * time.Second
 
 // Event is a durable event. Data is the object's JSON.
 type Event struct {
@@ -63,36 +63,39 @@ type Handler struct {
 type Session struct {
 	Welcome Welcome
 
-	node *place
-	ws   *websocket.Conn
-	h    Handler
-	last atomic.Uint64
+	node      *endpoint
+	ws        *websocket.Conn
+	handler   Handler
+	lastEvent atomic.Uint64
 
-	learn func([]wire.NodeInfo)
-	heard atomic.Int64 // when something was last received, in Unix ns
-	again atomic.Int64 // ns until the server's next message, as its last ping said
+	learnNodes   func([]wire.NodeInfo)
+	lastReceived atomic.Int64 // Unix ns
+	beatInterval atomic.Int64 // ns until the server's next message, as its last ping said
 
-	writing sync.Mutex
-	mu      sync.Mutex
-	next    int64
-	waiting map[int64]chan incoming
-	bye     string
-	err     error
-	done    chan struct{}
+	writeMu       sync.Mutex
+	mu            sync.Mutex
+	lastRequestID int64
+	waiting       map[int64]chan incoming
+	byeReason     string
+	err           error
+	done          chan struct{}
 
-	patience time.Duration // with a silent server
+	readTimeout time.Duration
 
-	ponged time.Time // the last answer to a ping; only for the reader
+	lastPong time.Time // only the reader uses it
 }
 
-// pongEvery is the shortest time between answers to pings. A server disconnects clients that are silent for 5
-// s.
+// pongEvery is the shortest time between answers to pings. A server disconnects clients that are silent
+// for 5 s.
 const pongEvery = 1500 * time.Millisecond
+
+// helloID is the ID of a session's first request, which the welcome answers.
+const helloID = 0
 
 // incoming is any message from the server.
 type incoming struct {
-	T      string `json:"t"`
-	Re     *int64 `json:"re"`
+	T      string `json:"t"`  // the type
+	Re     *int64 `json:"re"` // the ID of the request that it answers
 	Reason string `json:"reason"`
 	Next   int64  `json:"next"` // with a ping: ms until the next message
 	raw    []byte
@@ -101,56 +104,57 @@ type incoming struct {
 // Open opens a WebSocket at the present node. after is the last durable event that the caller knows; -1 means
 // only new events. The session ends with its node; use Roam to continue at the next one.
 func (c *Client) Open(ctx context.Context, after int64, h Handler) (*Session, error) {
-	return c.openAt(ctx, c.here(), after, h, false)
+	return c.openAt(ctx, c.currentNode(), after, h, false)
 }
 
-// openAt opens a WebSocket at a node. If alert, the session ends after two missing heartbeats. Otherwise it
-// uses a read deadline, which needs no timer.
-func (c *Client) openAt(ctx context.Context, node *place, after int64, h Handler, alert bool) (*Session, error) {
+// openAt opens a WebSocket at a node. With a watchdog, the session ends after two missing heartbeats.
+// Otherwise it uses a read deadline, which needs no timer.
+func (c *Client) openAt(ctx context.Context, node *endpoint, after int64, h Handler, watchdog bool) (*Session, error) {
 	d := websocket.Dialer{TLSClientConfig: c.tls, NetDialContext: c.dial, HandshakeTimeout: 10 * time.Second, Proxy: http.ProxyFromEnvironment}
 	address := "ws" + strings.TrimPrefix(node.url, "http") + v1 + "/ws"
 	ws, res, err := d.DialContext(ctx, address, http.Header{"Authorization": {"Bearer " + c.Token()}})
 	if err != nil {
-		if res != nil && res.StatusCode >= 400 {
+		if res != nil && res.StatusCode >= http.StatusBadRequest {
 			defer func() { _ = res.Body.Close() }()
-			return nil, refusal(res)
+			return nil, readRefusal(res)
 		}
 		return nil, fusion.E(fusion.CutOff, "unreachable", "open WebSocket: %v", err)
 	}
-	s := &Session{node: node, ws: ws, h: h, learn: c.learn, waiting: make(map[int64]chan incoming), done: make(chan struct{}), patience: max(silence, 3*c.pace)}
-	s.last.Store(uint64(max(0, after)))
+	s := &Session{node: node, ws: ws, handler: h, learnNodes: c.learnNodes, waiting: make(map[int64]chan incoming),
+		done: make(chan struct{}), readTimeout: max(silenceTimeout, 3*c.pace)}
+	s.lastEvent.Store(uint64(max(0, after)))
 	welcomed := make(chan incoming, 1)
-	s.waiting[0] = welcomed
-	if alert {
-		s.heard.Store(time.Now().UnixNano())
-		s.again.Store(int64(max(beatEvery, c.pace)))
-		go s.listen(&c.lapses)
+	s.waiting[helloID] = welcomed
+	if watchdog {
+		s.lastReceived.Store(time.Now().UnixNano())
+		s.beatInterval.Store(int64(max(beatEvery, c.pace)))
+		go s.runWatchdog(&c.silences)
 	}
-	go s.read(!alert)
-	hello := map[string]any{"t": "hello", "id": 0, "after": after, "client": "sdk"}
+	go s.read(!watchdog)
+	hello := map[string]any{"t": "hello", "id": helloID, "after": after, "client": "sdk"}
 	if c.pace > 0 {
 		hello["pace"] = c.pace.Milliseconds()
 	}
-	if n := c.history(); n != 0 && after >= 0 {
+	if n := c.knownIncarnation(); n != 0 && after >= 0 {
 		hello["incarnation"] = n
 	}
 	if err := s.hello(ctx, hello, welcomed); err != nil {
 		_ = s.Close()
 		return nil, err
 	}
-	c.welcomed(s.Welcome.Site)
+	c.noteWelcome(s.Welcome.Site)
 	return s, nil
 }
 
-// history gives the site's incarnation from the last welcome.
-func (c *Client) history() uint64 {
+// knownIncarnation gives the site's incarnation from the last welcome.
+func (c *Client) knownIncarnation() uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.incarnation
 }
 
-func (c *Client) welcomed(site wire.SiteInfo) {
-	c.learn(site.Nodes)
+func (c *Client) noteWelcome(site wire.SiteInfo) {
+	c.learnNodes(site.Nodes)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.incarnation = site.Incarnation
@@ -171,7 +175,7 @@ func (s *Session) hello(ctx context.Context, hello map[string]any, welcomed chan
 }
 
 // Last gives the number of the last durable event that Handler got, or after which the session began.
-func (s *Session) Last() uint64 { return s.last.Load() }
+func (s *Session) Last() uint64 { return s.lastEvent.Load() }
 
 // Done is closed when the session has ended. Err then gives the reason.
 func (s *Session) Done() <-chan struct{} { return s.done }
@@ -180,8 +184,8 @@ func (s *Session) Done() <-chan struct{} { return s.done }
 func (s *Session) Err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.bye != "" {
-		return fusion.E(fusion.CutOff, s.bye, "the server ended the session")
+	if s.byeReason != "" {
+		return fusion.E(fusion.CutOff, s.byeReason, "the server ended the session")
 	}
 	return s.err
 }
@@ -194,9 +198,9 @@ func (s *Session) Close() error {
 }
 
 func (s *Session) write(v any) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
-	if err := s.ws.SetWriteDeadline(time.Now().Add(silence)); err != nil {
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
+	if err := s.ws.SetWriteDeadline(time.Now().Add(silenceTimeout)); err != nil {
 		return err
 	}
 	if err := s.ws.WriteJSON(v); err != nil {
@@ -205,9 +209,9 @@ func (s *Session) write(v any) error {
 	return nil
 }
 
-// ask sends a request and decodes its answer into out, which may be nil.
-func (s *Session) ask(ctx context.Context, m map[string]any, out any) error {
-	answer, err := s.begin(m)
+// roundTrip sends a request and decodes its answer into out, which may be nil.
+func (s *Session) roundTrip(ctx context.Context, m map[string]any, out any) error {
+	answer, err := s.startRequest(m)
 	if err != nil {
 		return err
 	}
@@ -221,12 +225,12 @@ func (s *Session) ask(ctx context.Context, m map[string]any, out any) error {
 	return nil
 }
 
-// begin sends a request and gives the channel for its answer.
-func (s *Session) begin(m map[string]any) (chan incoming, error) {
+// startRequest sends a request and gives the channel for its answer.
+func (s *Session) startRequest(m map[string]any) (chan incoming, error) {
 	answer := make(chan incoming, 1)
 	s.mu.Lock()
-	s.next++
-	id := s.next
+	s.lastRequestID++
+	id := s.lastRequestID
 	s.waiting[id] = answer
 	s.mu.Unlock()
 	m["id"] = id
@@ -254,16 +258,16 @@ func (s *Session) wait(ctx context.Context, answer chan incoming) (incoming, err
 	}
 }
 
-// Join joins a conversation. With monitor, the user listens without being listed.
+// Join joins a conversation. If monitor is true, the user listens without being listed.
 func (s *Session) Join(ctx context.Context, t fusion.Talk, monitor bool) (wire.TalkState, error) {
 	var out wire.TalkState
-	err := s.ask(ctx, map[string]any{"t": "join", "talk": t, "monitor": monitor}, &out)
+	err := s.roundTrip(ctx, map[string]any{"t": "join", "talk": t, "monitor": monitor}, &out)
 	return out, err
 }
 
 // Leave leaves a conversation.
 func (s *Session) Leave(ctx context.Context, t fusion.Talk) error {
-	return s.ask(ctx, map[string]any{"t": "leave", "talk": t}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "leave", "talk": t}, nil)
 }
 
 // Press is a request for the floor.
@@ -294,22 +298,22 @@ func (s *Session) Press(ctx context.Context, p Press) (fusion.ID, error) {
 	if p.Request.IsZero() {
 		p.Request = NewID()
 	}
-	return p.Request, s.ask(ctx, p.message(), nil)
+	return p.Request, s.roundTrip(ctx, p.message(), nil)
 }
 
 // Release releases the floor in the given conversations, or in all.
 func (s *Session) Release(ctx context.Context, talks ...fusion.Talk) error {
-	return s.ask(ctx, map[string]any{"t": "release", "talks": talks}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "release", "talks": talks}, nil)
 }
 
 // ForceClear takes the floor from whoever is talking (收回话权).
 func (s *Session) ForceClear(ctx context.Context, t fusion.Talk) error {
-	return s.ask(ctx, map[string]any{"t": "force_clear", "talk": t}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "force_clear", "talk": t}, nil)
 }
 
 // EndEmergency ends the emergency in a conversation.
 func (s *Session) EndEmergency(ctx context.Context, t fusion.Talk) error {
-	return s.ask(ctx, map[string]any{"t": "end_emergency", "talk": t}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "end_emergency", "talk": t}, nil)
 }
 
 // Offer takes an SDP offer to the server and gives its answer. Use it as the Signal of media.Dial.
@@ -328,16 +332,16 @@ func (s *Session) negotiate(ctx context.Context, m map[string]any) (answer strin
 	var a struct {
 		SDP string `json:"sdp"`
 	}
-	err = s.ask(ctx, m, &a)
+	err = s.roundTrip(ctx, m, &a)
 	return a.SDP, err
 }
 
-func (s *Session) read(deadline bool) {
+func (s *Session) read(useDeadline bool) {
 	defer close(s.done)
 	defer func() { _ = s.ws.Close() }()
 	for {
-		if deadline {
-			_ = s.ws.SetReadDeadline(time.Now().Add(s.patience)) // a read shows any error
+		if useDeadline {
+			_ = s.ws.SetReadDeadline(time.Now().Add(s.readTimeout)) // a read shows any error
 		}
 		_, data, err := s.ws.ReadMessage()
 		if err != nil {
@@ -346,7 +350,7 @@ func (s *Session) read(deadline bool) {
 			s.mu.Unlock()
 			return
 		}
-		s.heard.Store(time.Now().UnixNano())
+		s.lastReceived.Store(time.Now().UnixNano())
 		var m incoming
 		if json.Unmarshal(data, &m) != nil {
 			continue
@@ -359,15 +363,15 @@ func (s *Session) read(deadline bool) {
 // beatEvery is the time between a server's messages until its first ping says otherwise.
 const beatEvery = 400 * time.Millisecond
 
-// lookEvery is how often a session checks whether its server has fallen silent.
-const lookEvery = 50 * time.Millisecond
+// watchdogTick is how often a session checks whether its server has fallen silent.
+const watchdogTick = 50 * time.Millisecond
 
-// listen ends the session if the server is silent for twice the time that it announced. If a check itself is
+// runWatchdog ends the session if the server is silent for twice the time that it announced. If a check itself is
 // late, this program or machine stood still, so the server gets more time.
-func (s *Session) listen(earlier *lapses) {
-	tick := time.NewTicker(lookEvery)
+func (s *Session) runWatchdog(earlier *silenceHistory) {
+	tick := time.NewTicker(watchdogTick)
 	defer tick.Stop()
-	looked, fresh := time.Now(), time.Now()
+	lastCheck, countFrom := time.Now(), time.Now()
 	for {
 		select {
 		case <-s.done:
@@ -375,13 +379,13 @@ func (s *Session) listen(earlier *lapses) {
 		case <-tick.C:
 		}
 		now := time.Now()
-		patience := 2 * time.Duration(s.again.Load())
-		if now.Sub(looked) > 5*lookEvery {
-			fresh = now.Add(-patience / 2)
+		timeout := 2 * time.Duration(s.beatInterval.Load())
+		if now.Sub(lastCheck) > 5*watchdogTick {
+			countFrom = now.Add(-timeout / 2)
 		}
-		looked = now
-		silent := min(now.Sub(time.Unix(0, s.heard.Load())), now.Sub(fresh))
-		if silent > patience && silent > patience+earlier.grace(now) {
+		lastCheck = now
+		silent := min(now.Sub(time.Unix(0, s.lastReceived.Load())), now.Sub(countFrom))
+		if silent > timeout && silent > timeout+earlier.grace(now) {
 			earlier.add(now)
 			_ = s.ws.Close()
 			return
@@ -393,16 +397,16 @@ func (s *Session) handle(m incoming) {
 	switch m.T {
 	case "ping":
 		if m.Next > 0 {
-			s.again.Store(int64(min(time.Duration(m.Next)*time.Millisecond, s.patience)))
+			s.beatInterval.Store(int64(min(time.Duration(m.Next)*time.Millisecond, s.readTimeout)))
 		}
-		if now := time.Now(); now.Sub(s.ponged) >= pongEvery {
-			s.ponged = now
+		if now := time.Now(); now.Sub(s.lastPong) >= pongEvery {
+			s.lastPong = now
 			_ = s.write(map[string]string{"t": "pong"}) // if it fails, so does the next read
 		}
 		return
 	case "bye":
 		s.mu.Lock()
-		s.bye = m.Reason
+		s.byeReason = m.Reason
 		s.mu.Unlock()
 		return
 	}
@@ -416,51 +420,51 @@ func (s *Session) handle(m incoming) {
 		}
 		return
 	}
-	s.tell(m)
+	s.dispatch(m)
 }
 
-// told decodes a message for its handler.
-func told[T any](raw []byte, f func(T)) {
+// decodeAndCall decodes a message for its handler.
+func decodeAndCall[T any](raw []byte, f func(T)) {
 	var v T
 	if f != nil && json.Unmarshal(raw, &v) == nil {
 		f(v)
 	}
 }
 
-func (s *Session) tell(m incoming) {
+func (s *Session) dispatch(m incoming) {
 	switch m.T {
 	case "event":
-		told(m.raw, func(e Event) {
-			if s.h.Event != nil {
-				s.h.Event(e)
+		decodeAndCall(m.raw, func(e Event) {
+			if s.handler.Event != nil {
+				s.handler.Event(e)
 			}
-			s.last.Store(e.Seq)
+			s.lastEvent.Store(e.Seq)
 		})
 	case "floor":
-		told(m.raw, s.h.Floor)
+		decodeAndCall(m.raw, s.handler.Floor)
 	case "talk":
-		told(m.raw, s.h.Talk)
+		decodeAndCall(m.raw, s.handler.Talk)
 	case "call":
-		told(m.raw, s.h.Call)
+		decodeAndCall(m.raw, s.handler.Call)
 	case "held":
-		told(m.raw, s.h.Held)
+		decodeAndCall(m.raw, s.handler.Held)
 	case "status":
-		told(m.raw, s.status)
+		decodeAndCall(m.raw, s.status)
 	case "slot", "presence", "sound", "media":
-		told(m.raw, s.small)
+		decodeAndCall(m.raw, s.dispatchWrapped)
 	case "video_slot":
-		told(m.raw, s.h.VideoSlot)
+		decodeAndCall(m.raw, s.handler.VideoSlot)
 	case "video_rate":
-		told(m.raw, s.h.VideoRate)
+		decodeAndCall(m.raw, s.handler.VideoRate)
 	case "sources":
-		if s.h.Sources != nil {
-			s.h.Sources()
+		if s.handler.Sources != nil {
+			s.handler.Sources()
 		}
 	}
 }
 
-// small handles the smallest messages.
-func (s *Session) small(x struct {
+// dispatchWrapped handles the messages whose handlers get single fields instead of the whole message.
+func (s *Session) dispatchWrapped(x struct {
 	T         string          `json:"t"`
 	Slot      int             `json:"slot"`
 	Stream    *Stream         `json:"stream"`
@@ -469,22 +473,22 @@ func (s *Session) small(x struct {
 	Connected bool            `json:"connected"`
 }) {
 	switch {
-	case x.T == "slot" && s.h.Slot != nil:
-		s.h.Slot(x.Slot, x.Stream)
-	case x.T == "presence" && s.h.Presence != nil:
-		s.h.Presence(x.Presence)
-	case x.T == "sound" && s.h.Sound != nil:
-		s.h.Sound(x.Alert)
-	case x.T == "media" && s.h.Media != nil:
-		s.h.Media(x.Connected)
+	case x.T == "slot" && s.handler.Slot != nil:
+		s.handler.Slot(x.Slot, x.Stream)
+	case x.T == "presence" && s.handler.Presence != nil:
+		s.handler.Presence(x.Presence)
+	case x.T == "sound" && s.handler.Sound != nil:
+		s.handler.Sound(x.Alert)
+	case x.T == "media" && s.handler.Media != nil:
+		s.handler.Media(x.Connected)
 	}
 }
 
 func (s *Session) status(st wire.Status) {
-	if s.learn != nil {
-		s.learn(st.Nodes)
+	if s.learnNodes != nil {
+		s.learnNodes(st.Nodes)
 	}
-	if s.h.Status != nil {
-		s.h.Status(st)
+	if s.handler.Status != nil {
+		s.handler.Status(st)
 	}
 }

@@ -14,24 +14,24 @@ import (
 func TestASlowLinkIsWaitedForLongerRoundAfterRound(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := New("https://a.test", Options{}).Roam(RoamConfig{After: -1})
-		var given []time.Duration
-		r.open = func(ctx context.Context, _ *place, _ int64, _ Handler, _ bool) (*Session, error) {
+		var timeouts []time.Duration
+		r.open = func(ctx context.Context, _ *endpoint, _ int64, _ Handler, _ bool) (*Session, error) {
 			begun := time.Now()
 			select {
 			case <-time.After(4 * 1200 * time.Millisecond):
 				return nil, fusion.E(fusion.NotAllowed, "reached", "the node has answered")
 			case <-ctx.Done():
-				given = append(given, time.Since(begun))
+				timeouts = append(timeouts, time.Since(begun))
 				return nil, fusion.E(fusion.CutOff, "unreachable", "too late")
 			}
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if err := r.Run(ctx); fusion.ReasonOf(err) != "reached" {
-			t.Errorf("in a minute: %v", err)
+			t.Errorf("the node wasn't reached within a minute: %v", err)
 		}
-		if len(given) != 1 || given[0] != 3*time.Second {
-			t.Errorf("given up after %v", given)
+		if len(timeouts) != 1 || timeouts[0] != 3*time.Second {
+			t.Errorf("attempts timed out after %v, want one after 3s", timeouts)
 		}
 	})
 }
@@ -41,7 +41,7 @@ func TestAWelcomeThatComesTooLateIsNoReasonToGiveUp(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := New("https://a.test", Options{}).Roam(RoamConfig{After: -1})
 		attempts := 0
-		r.open = func(ctx context.Context, _ *place, _ int64, _ Handler, _ bool) (*Session, error) {
+		r.open = func(ctx context.Context, _ *endpoint, _ int64, _ Handler, _ bool) (*Session, error) {
 			if attempts++; attempts == 3 {
 				return nil, fusion.E(fusion.NotAllowed, "reached", "the node has answered")
 			}

@@ -14,27 +14,28 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// chunk is how many octets of a file one request carries.
-const chunk = 256 << 10
+// chunkSize is how many octets of a file one request carries.
+const chunkSize = 256 << 10
 
 // Upload stores a file and gives the attachment for a message. Called again after a failure, it continues
 // where it stopped.
-func (c *Client) Upload(ctx context.Context, name, kind string, r io.ReadSeeker) (state.Attachment, error) {
+func (c *Client) Upload(ctx context.Context, name, mediaType string, r io.ReadSeeker) (state.Attachment, error) {
 	h := sha256.New()
 	size, err := io.Copy(h, r)
 	if err != nil {
 		return state.Attachment{}, fmt.Errorf("upload %s: %w", name, err)
 	}
-	a := state.Attachment{Hash: "sha256:" + hex.EncodeToString(h.Sum(nil)), Name: name, Type: kind, Size: size}
-	for tries := len(c.places()); ; tries-- {
+	a := state.Attachment{Hash: "sha256:" + hex.EncodeToString(h.Sum(nil)), Name: name, Type: mediaType, Size: size}
+	for tries := len(c.endpoints()); ; tries-- {
 		u, err := c.BeginUpload(ctx, NewID(), a)
 		for err == nil && !u.Done {
 			if _, err = r.Seek(u.Offset, io.SeekStart); err == nil {
-				u, err = c.AppendUpload(ctx, u.ID, u.Offset, io.LimitReader(r, chunk))
+				u, err = c.AppendUpload(ctx, u.ID, u.Offset, io.LimitReader(r, chunkSize))
 			}
 		}
 		// Each node keeps unfinished uploads to itself, so the next one begins again.
-		if moved := unanswered(err) || fusion.ReasonOf(err) == "upload_unknown"; err == nil || !moved || tries <= 1 || ctx.Err() != nil {
+		if nodeChanged := unanswered(err) || fusion.ReasonOf(err) == "upload_unknown"; err == nil || !nodeChanged ||
+			tries <= 1 || ctx.Err() != nil {
 			return a, err
 		}
 	}
@@ -48,5 +49,5 @@ func (c *Client) BeginUpload(ctx context.Context, id fusion.ID, a state.Attachme
 // AppendUpload sends the file's octets from offset on.
 func (c *Client) AppendUpload(ctx context.Context, id fusion.ID, offset int64, r io.Reader) (wire.Upload, error) {
 	h := http.Header{"Upload-Offset": {strconv.FormatInt(offset, 10)}}
-	return call[wire.Upload](ctx, c, request{method: "PATCH", path: v1 + "/uploads/" + id.String(), body: r, kind: "application/octet-stream", header: h})
+	return call[wire.Upload](ctx, c, request{method: "PATCH", path: v1 + "/uploads/" + id.String(), body: r, contentType: "application/octet-stream", header: h})
 }

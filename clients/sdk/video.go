@@ -20,12 +20,12 @@ func (s *Session) OfferVideo(ctx context.Context, offer string) (answer string, 
 // Watch shows a source on a slot, with pictures of at most the given layer (video.MaxLayers-1 is the
 // largest). Handler.VideoSlot tells what the slot shows.
 func (s *Session) Watch(ctx context.Context, slot int, source fusion.ID, layer int) error {
-	return s.ask(ctx, map[string]any{"t": "watch", "slot": slot, "source": source, "layer": layer}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "watch", "slot": slot, "source": source, "layer": layer}, nil)
 }
 
 // Unwatch frees a slot.
 func (s *Session) Unwatch(ctx context.Context, slot int) error {
-	return s.ask(ctx, map[string]any{"t": "unwatch", "slot": slot}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "unwatch", "slot": slot}, nil)
 }
 
 // Film makes this client's camera or screen a source for groups. Without groups, only dispatchers may watch
@@ -34,11 +34,11 @@ func (s *Session) Film(ctx context.Context, what string, groups ...fusion.Number
 	var filming struct {
 		Source fusion.ID `json:"source"`
 	}
-	err = s.ask(ctx, map[string]any{"t": "film", "what": what, "groups": groups}, &filming)
+	err = s.roundTrip(ctx, map[string]any{"t": "film", "what": what, "groups": groups}, &filming)
 	return filming.Source, err
 }
 
 // Unfilm ends the source.
 func (s *Session) Unfilm(ctx context.Context, what string) error {
-	return s.ask(ctx, map[string]any{"t": "unfilm", "what": what}, nil)
+	return s.roundTrip(ctx, map[string]any{"t": "unfilm", "what": what}, nil)
 }

@@ -35,27 +35,27 @@ func TestOneExampleHearsWhatAnotherSays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	over := make(chan error, 1)
+	done := make(chan error, 1)
 	ctx, cancel := context.WithCancel(context.Background())
-	go func() { over <- server.Run(ctx) }()
+	go func() { done <- server.Run(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-over; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
 	h := apitest.New(t, apitest.Options{Media: func(ctx context.Context, offer string, e webrtc.Events) (participant.Session, string, error) {
 		return server.Open(ctx, offer, e)
 	}})
-	usual := http.DefaultTransport
+	original := http.DefaultTransport
 	http.DefaultTransport = h.Client.Transport // it trusts the server's certificate
-	t.Cleanup(func() { http.DefaultTransport = usual })
+	t.Cleanup(func() { http.DefaultTransport = original })
 
 	heard := make(chan *rtp.Packet, 100)
 	alice := connect(t, h.URL, "alice", func(p *rtp.Packet) { heard <- p })
 	bob := connect(t, h.URL, "bob", func(*rtp.Packet) {})
-	within(t, alice.ready, bob.ready)
-	frame := []byte{0xf8, 0xff, 0xfe}
+	awaitReady(t, alice.ready, bob.ready)
+	frame := []byte{0xf8, 0xff, 0xfe} // 20 ms of silence in Opus
 	if err := bob.talk("00000000000000000000000000000001", [][]byte{frame, frame, frame, frame, frame}); err != nil {
 		t.Fatal(err)
 	}
@@ -90,13 +90,13 @@ func connect(t *testing.T, site, user string, hear func(*rtp.Packet)) *Client {
 	return c
 }
 
-func within(t *testing.T, all ...chan bool) {
+func awaitReady(t *testing.T, all ...chan bool) {
 	t.Helper()
 	for _, ready := range all {
 		select {
 		case <-ready:
 		case <-time.After(10 * time.Second):
-			t.Fatal("no media")
+			t.Fatal("timed out waiting for media to connect")
 		}
 	}
 }

@@ -27,9 +27,12 @@ import (
 )
 
 const (
-	opusType    = 111
-	checkEvery  = 50 * time.Millisecond // until a candidate answers
-	datagramMax = 2048
+	opusPayloadType = 111
+	checkEvery      = 50 * time.Millisecond // until a candidate answers
+	datagramMax     = 2048
+	ssrcOffset      = 8 // in an RTP header
+	rtpHeaderSize   = 12
+	minusOne        = ^uint64(0) // to decrement a counter
 )
 
 // Packet is one packet of speech from the server. Its Payload is valid only during the call.
@@ -66,28 +69,28 @@ type Stats struct {
 
 // Conn is a client's media connection. Any goroutine may call its methods.
 type Conn struct {
-	cfg    Config
-	sock   atomic.Pointer[net.UDPConn]
-	reader chan struct{} // closed when sock's reader has ended; guarded by mu
-	cert   *tls.Certificate
-	answer answer
-	ufrag  string
-	dtls   *dtls.Conn
-	pipe   *pipe.Conn[struct{}]
-	remote atomic.Pointer[netip.AddrPort]
+	cfg        Config
+	sock       atomic.Pointer[net.UDPConn]
+	readerDone chan struct{} // closed when sock's reader has ended; guarded by mu
+	cert       *tls.Certificate
+	answer     answer
+	ufrag      string
+	dtls       *dtls.Conn
+	pipe       *pipe.Conn[struct{}]
+	remote     atomic.Pointer[netip.AddrPort]
 
-	done   chan struct{}
-	ended  sync.Once
-	wg     sync.WaitGroup
-	in     atomic.Pointer[srtp.Context] // only for the reader
-	next   map[int]uint16               // next sequence number of each slot; only for the reader
-	mu     sync.Mutex
-	out    *srtp.Context
-	ssrc   uint32
-	seq    uint16
-	ts     uint32
-	counts struct{ received, lost, late, bad atomic.Uint64 }
-	video  *Video // nil for speech
+	done     chan struct{}
+	doneOnce sync.Once
+	wg       sync.WaitGroup
+	srtpIn   atomic.Pointer[srtp.Context] // only for the reader
+	nextSeq  map[int]uint16               // by slot; only for the reader
+	mu       sync.Mutex
+	srtpOut  *srtp.Context
+	ssrc     uint32
+	seq      uint16
+	ts       uint32
+	counts   struct{ received, lost, late, bad atomic.Uint64 }
+	video    *Video // nil for speech
 }
 
 // Dial connects a client and returns when it can send and receive. It fails if ctx ends first.
@@ -122,7 +125,7 @@ func open(cfg Config) (*Conn, error) {
 	if cfg.Consent <= 0 {
 		cfg.Consent = 2500 * time.Millisecond
 	}
-	c := &Conn{cfg: cfg, cert: cfg.Certificate, done: make(chan struct{}), next: make(map[int]uint16)}
+	c := &Conn{cfg: cfg, cert: cfg.Certificate, done: make(chan struct{}), nextSeq: make(map[int]uint16)}
 	if c.cert == nil {
 		var err error
 		if c.cert, err = NewCertificate(); err != nil {
@@ -166,15 +169,15 @@ func (c *Conn) connect(ctx context.Context) error {
 			_ = c.write(data, *to) // to DTLS an error is like a lost datagram
 		}
 	})
-	c.listen(found)
-	if err := c.find(ctx, found); err != nil {
+	c.startReader(found)
+	if err := c.findCandidate(ctx, found); err != nil {
 		return err
 	}
-	c.wg.Go(c.keep)
-	if err := c.shake(ctx); err != nil {
+	c.wg.Go(c.renewConsent)
+	if err := c.handshake(ctx); err != nil {
 		return err
 	}
-	c.wg.Go(c.watch)
+	c.wg.Go(c.awaitCloseNotify)
 	return nil
 }
 
@@ -187,11 +190,11 @@ func (c *Conn) write(data []byte, to netip.AddrPort) error {
 	return err
 }
 
-// listen starts the socket's reader.
-func (c *Conn) listen(found chan<- netip.AddrPort) {
+// startReader starts the socket's reader.
+func (c *Conn) startReader(found chan<- netip.AddrPort) {
 	ended := make(chan struct{})
 	c.mu.Lock()
-	c.reader = ended
+	c.readerDone = ended
 	c.mu.Unlock()
 	c.wg.Go(func() {
 		defer close(ended)
@@ -207,17 +210,17 @@ func (c *Conn) Rebind() error {
 		return fmt.Errorf("media: rebind: %w", err)
 	}
 	c.mu.Lock()
-	ended := c.reader
+	ended := c.readerDone
 	c.mu.Unlock()
 	err = c.sock.Swap(sock).Close()
 	<-ended
-	c.listen(make(chan netip.AddrPort, 1))
+	c.startReader(make(chan netip.AddrPort, 1))
 	c.check(*c.remote.Load())
 	return err
 }
 
-// find sends checks to all candidates until one answers.
-func (c *Conn) find(ctx context.Context, found <-chan netip.AddrPort) error {
+// findCandidate sends checks to all candidates until one answers.
+func (c *Conn) findCandidate(ctx context.Context, found <-chan netip.AddrPort) error {
 	t := time.NewTicker(checkEvery)
 	defer t.Stop()
 	for {
@@ -247,8 +250,8 @@ func (c *Conn) check(a netip.AddrPort) {
 	}
 }
 
-// keep sends the checks that renew the server's consent.
-func (c *Conn) keep() {
+// renewConsent sends the checks that renew the server's consent.
+func (c *Conn) renewConsent() {
 	t := time.NewTicker(c.cfg.Consent)
 	defer t.Stop()
 	for {
@@ -261,7 +264,7 @@ func (c *Conn) keep() {
 	}
 }
 
-func (c *Conn) shake(ctx context.Context) error {
+func (c *Conn) handshake(ctx context.Context) error {
 	conn, err := dtls.ClientWithOptions(c.pipe, &net.UDPAddr{},
 		dtls.WithCertificates(*c.cert), dtls.WithInsecureSkipVerify(true),
 		dtls.WithExtendedMasterSecret(dtls.RequireExtendedMasterSecret),
@@ -287,10 +290,10 @@ func (c *Conn) shake(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.in.Store(in)
+	c.srtpIn.Store(in)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.out, err = srtp.CreateContext(k.Keys.LocalMasterKey, k.Keys.LocalMasterSalt, k.Profile)
+	c.srtpOut, err = srtp.CreateContext(k.Keys.LocalMasterKey, k.Keys.LocalMasterSalt, k.Profile)
 	return err
 }
 
@@ -305,12 +308,12 @@ func (a *answer) verify(raw [][]byte, _ [][]*x509.Certificate) error {
 	return nil
 }
 
-// watch ends the connection when the server says goodbye.
-func (c *Conn) watch() {
+// awaitCloseNotify ends the connection when the server closes DTLS.
+func (c *Conn) awaitCloseNotify() {
 	var b [64]byte
 	for {
 		if _, err := c.dtls.Read(b[:]); err != nil {
-			c.ended.Do(func() { close(c.done) })
+			c.doneOnce.Do(func() { close(c.done) })
 			return
 		}
 	}
@@ -328,38 +331,39 @@ func (c *Conn) read(sock *net.UDPConn, found chan<- netip.AddrPort) {
 		if err != nil || n == 0 {
 			continue
 		}
+		// The first octet tells the protocols apart (RFC 7983).
 		switch b := buf[0]; {
-		case b <= 3:
-			if c.answered(buf[:n]) {
+		case b <= 3: // STUN
+			if c.isCheckResponse(buf[:n]) {
 				select {
 				case found <- from:
 				default:
 				}
 			}
-		case b >= 20 && b <= 63:
+		case b >= 20 && b <= 63: // DTLS
 			c.pipe.Push(buf[:n], struct{}{})
-		case n >= 12 && b >= 128 && b <= 191:
-			reports := buf[1]&0x7F >= 64 && buf[1]&0x7F <= 95 // RFC 5761 §4
+		case n >= rtpHeaderSize && b >= 128 && b <= 191: // RTP or RTCP
+			isRTCP := buf[1]&0x7F >= 64 && buf[1]&0x7F <= 95 // RFC 5761 §4
 			switch {
-			case c.video != nil && reports:
-				c.video.report(plain[:0], buf[:n])
+			case c.video != nil && isRTCP:
+				c.video.handleRTCP(plain[:0], buf[:n])
 			case c.video != nil:
-				c.video.take(plain[:0], buf[:n], &h)
-			case !reports:
-				c.take(plain[:0], buf[:n], &h)
+				c.video.handleRTP(plain[:0], buf[:n], &h)
+			case !isRTCP:
+				c.handleRTP(plain[:0], buf[:n], &h)
 			}
 		}
 	}
 }
 
-func (c *Conn) answered(data []byte) bool {
+func (c *Conn) isCheckResponse(data []byte) bool {
 	m := &stun.Message{Raw: append([]byte(nil), data...)}
 	return m.Decode() == nil && m.Type == stun.BindingSuccess && stun.NewShortTermIntegrity(c.answer.pwd).Check(m) == nil
 }
 
-func (c *Conn) take(plain, data []byte, h *rtp.Header) {
-	in := c.in.Load()
-	slot, known := c.answer.slots[binary.BigEndian.Uint32(data[8:])]
+func (c *Conn) handleRTP(plain, data []byte, h *rtp.Header) {
+	in := c.srtpIn.Load()
+	slot, known := c.answer.slots[binary.BigEndian.Uint32(data[ssrcOffset:])]
 	if in == nil || !known {
 		c.counts.bad.Add(1)
 		return
@@ -369,17 +373,17 @@ func (c *Conn) take(plain, data []byte, h *rtp.Header) {
 		c.counts.bad.Add(1)
 		return
 	}
-	if next, ok := c.next[slot]; ok {
+	if next, ok := c.nextSeq[slot]; ok {
 		switch gap := int16(h.SequenceNumber - next); {
 		case gap >= 0:
 			c.counts.lost.Add(uint64(gap))
-			c.next[slot] = h.SequenceNumber + 1
+			c.nextSeq[slot] = h.SequenceNumber + 1
 		default: // late: it was counted as lost
-			c.counts.lost.Add(^uint64(0))
+			c.counts.lost.Add(minusOne)
 			c.counts.late.Add(1)
 		}
 	} else {
-		c.next[slot] = h.SequenceNumber + 1
+		c.nextSeq[slot] = h.SequenceNumber + 1
 	}
 	c.counts.received.Add(1)
 	if c.cfg.Receive != nil {
@@ -391,7 +395,9 @@ func (c *Conn) take(plain, data []byte, h *rtp.Header) {
 // first one after silence.
 func (c *Conn) Send(payload []byte, samples uint32, marker bool) error {
 	return c.send(func(out *srtp.Context) ([]byte, error) {
-		p := rtp.Packet{Header: rtp.Header{Version: 2, Marker: marker, PayloadType: opusType, SequenceNumber: c.seq, Timestamp: c.ts, SSRC: c.ssrc}, Payload: payload}
+		p := rtp.Packet{Header: rtp.Header{
+			Version: 2, Marker: marker, PayloadType: opusPayloadType, SequenceNumber: c.seq, Timestamp: c.ts, SSRC: c.ssrc,
+		}, Payload: payload}
 		c.seq++
 		c.ts += samples
 		plain, err := p.Marshal()
@@ -407,10 +413,10 @@ func (c *Conn) send(f func(*srtp.Context) ([]byte, error)) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	to := c.remote.Load()
-	if c.out == nil || to == nil {
+	if c.srtpOut == nil || to == nil {
 		return net.ErrClosed
 	}
-	data, err := f(c.out)
+	data, err := f(c.srtpOut)
 	if err == nil {
 		err = c.write(data, *to)
 	}
@@ -420,7 +426,7 @@ func (c *Conn) send(f func(*srtp.Context) ([]byte, error)) error {
 	return nil
 }
 
-// Done is closed after the server has said goodbye or Close was called.
+// Done is closed after the server has closed the connection or Close was called.
 func (c *Conn) Done() <-chan struct{} { return c.done }
 
 // Stats gives the counters.
@@ -428,11 +434,11 @@ func (c *Conn) Stats() Stats {
 	return Stats{Received: c.counts.received.Load(), Lost: c.counts.lost.Load(), Late: c.counts.late.Load(), Bad: c.counts.bad.Load()}
 }
 
-// Close says goodbye and frees everything. It may be called more than once.
+// Close sends close_notify and frees everything. It may be called more than once.
 func (c *Conn) Close() error {
-	c.ended.Do(func() { close(c.done) })
+	c.doneOnce.Do(func() { close(c.done) })
 	if c.dtls != nil {
-		_ = c.dtls.Close() // the server needn't get the goodbye
+		_ = c.dtls.Close() // the server needn't get the close_notify
 	}
 	if c.pipe != nil {
 		c.pipe.Farewell(false)

@@ -21,7 +21,7 @@ type answer struct {
 	ufrag, pwd, fingerprint string
 	candidates              []netip.AddrPort
 	slots                   map[uint32]int // slots by SSRC
-	again                   map[uint32]int // slots by the SSRC for repeated packets
+	rtxSlots                map[uint32]int // slots by the SSRC of their retransmissions (RTX)
 }
 
 // offer writes the same offer as a console: the microphone with slot 0, and the other slots.
@@ -33,9 +33,9 @@ func (c *Conn) offer() string {
 	}
 	fmt.Fprintf(&b, "v=0\r\no=- %d 1 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\na=group:BUNDLE %s\r\n", c.ssrc>>1, strings.Join(mids, " "))
 	for i := range mids {
-		fmt.Fprintf(&b, "m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%d\r\na=rtcp-mux\r\na=rtcp-rsize\r\n", opusType, i)
+		fmt.Fprintf(&b, "m=audio 9 UDP/TLS/RTP/SAVPF %d\r\nc=IN IP4 0.0.0.0\r\na=mid:%d\r\na=rtcp-mux\r\na=rtcp-rsize\r\n", opusPayloadType, i)
 		c.transportLines(&b)
-		fmt.Fprintf(&b, "a=rtpmap:%d opus/48000/2\r\na=fmtp:%d minptime=10;useinbandfec=1\r\n", opusType, opusType)
+		fmt.Fprintf(&b, "a=rtpmap:%d opus/48000/2\r\na=fmtp:%d minptime=10;useinbandfec=1\r\n", opusPayloadType, opusPayloadType)
 		if i > 0 {
 			b.WriteString("a=recvonly\r\n")
 			continue
@@ -53,7 +53,7 @@ func (c *Conn) transportLines(b *strings.Builder) {
 
 // parseAnswer reads the server's answer.
 func parseAnswer(text string) (answer, error) {
-	a := answer{slots: make(map[uint32]int), again: make(map[uint32]int)}
+	a := answer{slots: make(map[uint32]int), rtxSlots: make(map[uint32]int)}
 	if len(text) > answerMax {
 		return a, fmt.Errorf("longer than %d bytes", answerMax)
 	}
@@ -63,11 +63,11 @@ func parseAnswer(text string) (answer, error) {
 	}
 	slots := 0
 	for _, m := range d.MediaDescriptions {
-		if m.MediaName.Port.Value == 0 {
+		if m.MediaName.Port.Value == 0 { // a rejected m-line
 			continue
 		}
-		a.medium(m)
-		if a.sources(m, slots) {
+		a.readTransport(m)
+		if a.readSSRCs(m, slots) {
 			slots++
 		}
 	}
@@ -77,8 +77,9 @@ func parseAnswer(text string) (answer, error) {
 	return a, nil
 }
 
-// sources reads the SSRCs of an m-line's slot: the first is for packets, the second for repeated ones.
-func (a *answer) sources(m *sdp.MediaDescription, slot int) bool {
+// readSSRCs reads the SSRCs of an m-line's slot: the first is for packets, the second for retransmissions.
+// It reports whether there was one.
+func (a *answer) readSSRCs(m *sdp.MediaDescription, slot int) bool {
 	found := false
 	for _, attr := range m.Attributes {
 		ssrc, _, _ := strings.Cut(attr.Value, " ")
@@ -90,7 +91,7 @@ func (a *answer) sources(m *sdp.MediaDescription, slot int) bool {
 			continue
 		}
 		if found {
-			a.again[uint32(n)] = slot
+			a.rtxSlots[uint32(n)] = slot
 		} else {
 			a.slots[uint32(n)] = slot
 		}
@@ -99,8 +100,8 @@ func (a *answer) sources(m *sdp.MediaDescription, slot int) bool {
 	return found
 }
 
-// medium reads the transport attributes of an m-line.
-func (a *answer) medium(m *sdp.MediaDescription) {
+// readTransport reads the transport attributes of an m-line.
+func (a *answer) readTransport(m *sdp.MediaDescription) {
 	for _, attr := range m.Attributes {
 		switch attr.Key {
 		case "ice-ufrag":
@@ -121,7 +122,7 @@ func (a *answer) medium(m *sdp.MediaDescription) {
 
 // parseCandidate reads a UDP host candidate (RFC 8839 §5.1).
 func parseCandidate(s string) (netip.AddrPort, bool) {
-	f := strings.Fields(s)
+	f := strings.Fields(s) // foundation, component, transport, priority, address, port, "typ", type
 	if len(f) < 8 || f[1] != "1" || !strings.EqualFold(f[2], "udp") {
 		return netip.AddrPort{}, false
 	}

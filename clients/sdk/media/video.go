@@ -25,8 +25,8 @@ const (
 	feedbackEvery = 100 * time.Millisecond
 	keptPackets   = 512 // sent packets kept for each layer, to repeat them
 	maxGap        = 64  // after a longer gap the client asks for a key frame instead of the packets
-	askEvery      = 50 * time.Millisecond
-	askTries      = 20
+	nackEvery     = 50 * time.Millisecond
+	maxNACKs      = 20
 )
 
 // VideoConfig configures a client for pictures. Defaults for zero members are in brackets.
@@ -58,38 +58,38 @@ type VideoStats struct {
 // Video is a client's connection for pictures, with slots for watching and layers that it sends. Any
 // goroutine may call its methods.
 type Video struct {
-	cfg     VideoConfig
-	conn    *Conn
-	again   atomic.Uint64
-	panes   []pane // only for the reader
-	arrived *twcc.Recorder
-	told    time.Time
+	cfg             VideoConfig
+	conn            *Conn
+	retransmissions atomic.Uint64
+	slots           []slotState // only for the reader
+	arrivals        *twcc.Recorder
+	lastFeedback    time.Time
 
 	mu     sync.Mutex // never locked while Conn.mu is held
-	layers []filmed
+	layers []sentLayer
 }
 
-// pane is the reader's state of a slot.
-type pane struct {
-	ssrc  uint32
-	begun bool
-	next  uint16
+// slotState is the reader's state of a slot.
+type slotState struct {
+	ssrc    uint32
+	begun   bool
+	nextSeq uint16
 
 	missing []missing
 }
 
-// missing is a packet that the client asks for until it arrives, up to askTries times.
+// missing is a packet that the client asks for until it arrives, up to maxNACKs times.
 type missing struct {
-	seq   uint16
-	tries int
-	at    time.Time
+	seq      uint16
+	tries    int
+	lastNACK time.Time
 }
 
-// filmed is a layer that the client sends.
-type filmed struct {
-	ssrc, again uint32
-	againSeq    uint16
-	kept        [keptPackets]keptPacket
+// sentLayer is a layer that the client sends.
+type sentLayer struct {
+	ssrc, rtxSSRC uint32
+	rtxSeq        uint16
+	kept          [keptPackets]keptPacket
 }
 
 type keptPacket struct {
@@ -108,11 +108,13 @@ func DialVideo(ctx context.Context, cfg VideoConfig, signal Signal) (*Video, err
 	if err != nil {
 		return nil, fmt.Errorf("media: open: %w", err)
 	}
-	v := &Video{cfg: cfg, conn: c, panes: make([]pane, cfg.Screens), arrived: twcc.NewRecorder(c.ssrc), layers: make([]filmed, cfg.Layers)}
+	v := &Video{cfg: cfg, conn: c, slots: make([]slotState, cfg.Screens), arrivals: twcc.NewRecorder(c.ssrc), layers: make([]sentLayer, cfg.Layers)}
 	for i := range v.layers {
 		var b [10]byte
 		_, _ = rand.Read(b[:]) // never fails
-		v.layers[i].ssrc, v.layers[i].again, v.layers[i].againSeq = binary.BigEndian.Uint32(b[:])|1, binary.BigEndian.Uint32(b[4:])&^1, binary.BigEndian.Uint16(b[8:])&0x7FFF
+		// One SSRC is odd and the other even, so they differ.
+		v.layers[i].ssrc, v.layers[i].rtxSSRC, v.layers[i].rtxSeq =
+			binary.BigEndian.Uint32(b[:])|1, binary.BigEndian.Uint32(b[4:])&^1, binary.BigEndian.Uint16(b[8:])&0x7FFF
 	}
 	c.video = v
 	if err := c.negotiate(ctx, v.offer(), signal); err != nil {
@@ -121,16 +123,16 @@ func DialVideo(ctx context.Context, cfg VideoConfig, signal Signal) (*Video, err
 	return v, nil
 }
 
-// Close says goodbye and frees everything.
+// Close sends close_notify and frees everything.
 func (v *Video) Close() error { return v.conn.Close() }
 
-// Done is closed after the server has said goodbye or Close was called.
+// Done is closed after the server has closed the connection or Close was called.
 func (v *Video) Done() <-chan struct{} { return v.conn.Done() }
 
 // Stats gives the counters.
 func (v *Video) Stats() VideoStats {
 	st := v.conn.Stats()
-	return VideoStats{Received: st.Received, Lost: st.Lost, Again: v.again.Load(), Bad: st.Bad}
+	return VideoStats{Received: st.Received, Lost: st.Lost, Again: v.retransmissions.Load(), Bad: st.Bad}
 }
 
 // Send sends one packet of a layer with the packet's own number and timestamp. frame.Packer makes such
@@ -145,13 +147,13 @@ func (v *Video) Send(p *video.Packet) error {
 	k.Packet, k.used = *p, true
 	k.Payload = append([]byte(nil), p.Payload...)
 	v.mu.Unlock()
-	return v.write(p, l.ssrc, p.Seq, videoType(v.cfg.Codec), extRid, p.Payload)
+	return v.write(p, l.ssrc, p.Seq, payloadTypeOf(v.cfg.Codec), extRid, p.Payload)
 }
 
 // write sends a packet with header extensions that name its m-line and layer (RFC 8852, RFC 9143).
-func (v *Video) write(p *video.Packet, ssrc uint32, seq uint16, pt, rid uint8, payload []byte) error {
+func (v *Video) write(p *video.Packet, ssrc uint32, seq uint16, pt, ridExtension uint8, payload []byte) error {
 	h := rtp.Header{Version: 2, Marker: p.Marker, PayloadType: pt, SequenceNumber: seq, Timestamp: p.Time, SSRC: ssrc}
-	err := errors.Join(h.SetExtension(extMid, []byte(v.filmMid())), h.SetExtension(rid, []byte{'0' + p.Layer}))
+	err := errors.Join(h.SetExtension(extMid, []byte(v.sendMid())), h.SetExtension(ridExtension, []byte{'0' + p.Layer}))
 	if err != nil {
 		return fmt.Errorf("media: video: %w", err)
 	}
@@ -162,7 +164,7 @@ func (v *Video) write(p *video.Packet, ssrc uint32, seq uint16, pt, rid uint8, p
 	return v.conn.send(func(out *srtp.Context) ([]byte, error) { return out.EncryptRTP(nil, plain, nil) })
 }
 
-func (v *Video) tell(packets ...rtcp.Packet) {
+func (v *Video) sendRTCP(packets ...rtcp.Packet) {
 	b, err := rtcp.Marshal(packets)
 	if err != nil || len(packets) == 0 {
 		return
@@ -173,22 +175,22 @@ func (v *Video) tell(packets ...rtcp.Packet) {
 
 // AskKeyFrame asks for a key frame, without which a slot can't continue. Call it only in Receive.
 func (v *Video) AskKeyFrame(slot int) {
-	v.tell(&rtcp.PictureLossIndication{SenderSSRC: v.conn.ssrc, MediaSSRC: v.panes[slot].ssrc})
+	v.sendRTCP(&rtcp.PictureLossIndication{SenderSSRC: v.conn.ssrc, MediaSSRC: v.slots[slot].ssrc})
 }
 
-// take handles one packet of a slot. Only the reader calls it.
-func (v *Video) take(plain, data []byte, h *rtp.Header) {
+// handleRTP handles one packet of a slot. Only the reader calls it.
+func (v *Video) handleRTP(plain, data []byte, h *rtp.Header) {
 	c := v.conn
 	if v.cfg.DropInbound != nil && v.cfg.DropInbound(data) {
 		return
 	}
-	in, ssrc := c.in.Load(), binary.BigEndian.Uint32(data[8:])
+	in, ssrc := c.srtpIn.Load(), binary.BigEndian.Uint32(data[ssrcOffset:])
 	slot, known := c.answer.slots[ssrc]
-	repeated := false
+	isRTX := false
 	if !known {
-		slot, repeated = c.answer.again[ssrc]
+		slot, isRTX = c.answer.rtxSlots[ssrc]
 	}
-	if in == nil || !known && !repeated || slot >= len(v.panes) {
+	if in == nil || !known && !isRTX || slot >= len(v.slots) {
 		c.counts.bad.Add(1)
 		return
 	}
@@ -197,27 +199,27 @@ func (v *Video) take(plain, data []byte, h *rtp.Header) {
 		c.counts.bad.Add(1)
 		return
 	}
-	v.note(h)
+	v.recordArrival(h)
 	payload, seq := plain[h.MarshalSize():], h.SequenceNumber
-	if repeated {
+	if isRTX { // the payload begins with the original sequence number (RFC 4588 §4)
 		if len(payload) <= 2 {
 			return
 		}
 		seq, payload = binary.BigEndian.Uint16(payload), payload[2:]
-		v.again.Add(1)
+		v.retransmissions.Add(1)
 	} else {
-		v.panes[slot].ssrc = ssrc
+		v.slots[slot].ssrc = ssrc
 	}
-	if v.count(slot, seq) && v.cfg.Receive != nil {
+	if v.trackSequence(slot, seq) && v.cfg.Receive != nil {
 		v.cfg.Receive(slot, &video.Packet{Marker: h.Marker, Seq: seq, Time: h.Timestamp, Payload: payload, Codec: codecOf(h.PayloadType)})
 	}
 }
 
-// count finds gaps and asks for missing packets. It reports whether this packet is new.
-func (v *Video) count(slot int, seq uint16) bool {
-	p, n := &v.panes[slot], &v.conn.counts
-	defer v.askAgain(p)
-	gap := int16(seq - p.next)
+// trackSequence finds gaps and asks for missing packets. It reports whether this packet is new.
+func (v *Video) trackSequence(slot int, seq uint16) bool {
+	p, n := &v.slots[slot], &v.conn.counts
+	defer v.sendNACKs(p)
+	gap := int16(seq - p.nextSeq)
 	switch {
 	case !p.begun:
 		p.begun = true
@@ -228,7 +230,7 @@ func (v *Video) count(slot int, seq uint16) bool {
 		}
 		p.missing = slices.Delete(p.missing, i, i+1)
 		n.received.Add(1)
-		n.lost.Add(^uint64(0))
+		n.lost.Add(minusOne)
 		n.late.Add(1)
 		return true
 	case gap > 0:
@@ -237,51 +239,51 @@ func (v *Video) count(slot int, seq uint16) bool {
 			v.AskKeyFrame(slot)
 			break
 		}
-		for m := p.next; m != seq; m++ {
+		for m := p.nextSeq; m != seq; m++ {
 			p.missing = append(p.missing, missing{seq: m})
 		}
 	}
-	p.next = seq + 1
+	p.nextSeq = seq + 1
 	n.received.Add(1)
 	return true
 }
 
-// askAgain asks for missing packets, each several times (RFC 4585 §6.2.1).
-func (v *Video) askAgain(p *pane) {
+// sendNACKs asks for missing packets, each several times (RFC 4585 §6.2.1).
+func (v *Video) sendNACKs(p *slotState) {
 	if len(p.missing) == 0 {
 		return
 	}
 	now := time.Now()
 	var due []uint16
 	for i := range p.missing {
-		if m := &p.missing[i]; now.Sub(m.at) >= askEvery {
-			m.at, m.tries = now, m.tries+1
+		if m := &p.missing[i]; now.Sub(m.lastNACK) >= nackEvery {
+			m.lastNACK, m.tries = now, m.tries+1
 			due = append(due, m.seq)
 		}
 	}
-	p.missing = slices.DeleteFunc(p.missing, func(m missing) bool { return m.tries > askTries })
+	p.missing = slices.DeleteFunc(p.missing, func(m missing) bool { return m.tries > maxNACKs })
 	if len(due) > 0 {
-		v.tell(&rtcp.TransportLayerNack{SenderSSRC: v.conn.ssrc, MediaSSRC: p.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due)})
+		v.sendRTCP(&rtcp.TransportLayerNack{SenderSSRC: v.conn.ssrc, MediaSSRC: p.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due)})
 	}
 }
 
-// note notes when a packet arrived, and regularly reports that to the server, as browsers do.
-func (v *Video) note(h *rtp.Header) {
-	b := h.GetExtension(extNumbers)
+// recordArrival notes when a packet arrived, and regularly reports that to the server, as browsers do.
+func (v *Video) recordArrival(h *rtp.Header) {
+	b := h.GetExtension(extTransportSeq)
 	if len(b) != 2 {
 		return
 	}
 	now := time.Now()
-	v.arrived.Record(h.SSRC, binary.BigEndian.Uint16(b), now.UnixMicro())
-	if now.Sub(v.told) >= feedbackEvery {
-		v.told = now
-		v.tell(v.arrived.BuildFeedbackPacket()...)
+	v.arrivals.Record(h.SSRC, binary.BigEndian.Uint16(b), now.UnixMicro())
+	if now.Sub(v.lastFeedback) >= feedbackEvery {
+		v.lastFeedback = now
+		v.sendRTCP(v.arrivals.BuildFeedbackPacket()...)
 	}
 }
 
-// report handles the server's reports on the pictures that this client sends. Only the reader calls it.
-func (v *Video) report(plain, data []byte) {
-	in := v.conn.in.Load()
+// handleRTCP handles the server's reports on the pictures that this client sends. Only the reader calls it.
+func (v *Video) handleRTCP(plain, data []byte) {
+	in := v.conn.srtpIn.Load()
 	if in == nil {
 		return
 	}
@@ -298,14 +300,14 @@ func (v *Video) report(plain, data []byte) {
 	for _, p := range packets {
 		switch p := p.(type) {
 		case *rtcp.PictureLossIndication:
-			if i := v.layer(p.MediaSSRC); i >= 0 && v.cfg.KeyFrame != nil {
+			if i := v.layerOf(p.MediaSSRC); i >= 0 && v.cfg.KeyFrame != nil {
 				v.cfg.KeyFrame(uint8(i))
 			}
 		case *rtcp.TransportLayerNack:
-			if i := v.layer(p.MediaSSRC); i >= 0 {
+			if i := v.layerOf(p.MediaSSRC); i >= 0 {
 				for _, pair := range p.Nacks {
 					for _, seq := range pair.PacketList() {
-						v.repeat(&v.layers[i], seq)
+						v.retransmit(&v.layers[i], seq)
 					}
 				}
 			}
@@ -313,7 +315,7 @@ func (v *Video) report(plain, data []byte) {
 	}
 }
 
-func (v *Video) layer(ssrc uint32) int {
+func (v *Video) layerOf(ssrc uint32) int {
 	for i := range v.layers {
 		if v.layers[i].ssrc == ssrc {
 			return i
@@ -322,18 +324,18 @@ func (v *Video) layer(ssrc uint32) int {
 	return -1
 }
 
-// repeat sends a packet again (RFC 4588 §4).
-func (v *Video) repeat(l *filmed, seq uint16) {
+// retransmit sends a packet again (RFC 4588 §4).
+func (v *Video) retransmit(l *sentLayer, seq uint16) {
 	v.mu.Lock()
 	k := l.kept[seq%keptPackets]
-	l.againSeq++
-	number := l.againSeq
+	l.rtxSeq++
+	number := l.rtxSeq
 	v.mu.Unlock()
 	if !k.used || k.Seq != seq {
 		return
 	}
-	v.again.Add(1)
+	v.retransmissions.Add(1)
 	payload := append([]byte{byte(seq >> 8), byte(seq)}, k.Payload...)
 	// The server asks again if it is lost.
-	_ = v.write(&k.Packet, l.again, number, videoType(v.cfg.Codec)+1, extRepaired, payload)
+	_ = v.write(&k.Packet, l.rtxSSRC, number, payloadTypeOf(v.cfg.Codec)+1, extRepairedRid, payload)
 }

@@ -10,13 +10,13 @@ import (
 
 // Numbers of the header extensions in the offer.
 const (
-	extNumbers  = 4
-	extMid      = 9
-	extRid      = 10
-	extRepaired = 11
+	extTransportSeq = 4
+	extMid          = 9
+	extRid          = 10
+	extRepairedRid  = 11
 )
 
-// videoCodecs are the offered payload types. The number after each is for repeated packets.
+// videoCodecs are the offered codecs. The payload type pt+1 is for a codec's retransmissions (RTX).
 var videoCodecs = [...]struct {
 	codec video.Codec
 	pt    uint8
@@ -28,7 +28,7 @@ var videoCodecs = [...]struct {
 	{video.H265, 104, "H265", ""},
 }
 
-func videoType(c video.Codec) uint8 {
+func payloadTypeOf(c video.Codec) uint8 {
 	for _, x := range videoCodecs {
 		if x.codec == c {
 			return x.pt
@@ -46,9 +46,9 @@ func codecOf(pt uint8) video.Codec {
 	return 0
 }
 
-func (v *Video) filmMid() string { return strconv.Itoa(v.cfg.Screens) }
+func (v *Video) sendMid() string { return strconv.Itoa(v.cfg.Screens) }
 
-// offer writes the same offer for pictures as a console: first the slots, then what it films.
+// offer writes the same offer for pictures as a console: an m-line for each slot, then one for sending.
 func (v *Video) offer() string {
 	var b strings.Builder
 	lines := v.cfg.Screens
@@ -61,11 +61,11 @@ func (v *Video) offer() string {
 	}
 	b.WriteString("\r\n")
 	for i := range lines {
-		films := i == v.cfg.Screens
+		sends := i == v.cfg.Screens
 		b.WriteString("m=video 9 UDP/TLS/RTP/SAVPF")
 		var formats strings.Builder
 		for _, x := range videoCodecs {
-			if films && x.codec != v.cfg.Codec {
+			if sends && x.codec != v.cfg.Codec {
 				continue
 			}
 			fmt.Fprintf(&b, " %d %d", x.pt, x.pt+1)
@@ -78,9 +78,9 @@ func (v *Video) offer() string {
 		fmt.Fprintf(&b, "\r\nc=IN IP4 0.0.0.0\r\na=mid:%d\r\na=rtcp-mux\r\na=rtcp-rsize\r\n", i)
 		v.conn.transportLines(&b)
 		b.WriteString(formats.String())
-		fmt.Fprintf(&b, "a=extmap:%d http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01\r\n", extNumbers)
-		if films {
-			v.filmLines(&b)
+		fmt.Fprintf(&b, "a=extmap:%d http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01\r\n", extTransportSeq)
+		if sends {
+			v.simulcastLines(&b)
 		} else {
 			b.WriteString("a=recvonly\r\n")
 		}
@@ -88,10 +88,10 @@ func (v *Video) offer() string {
 	return b.String()
 }
 
-// filmLines writes the layers, the smallest first.
-func (v *Video) filmLines(b *strings.Builder) {
+// simulcastLines writes the layers, the smallest first.
+func (v *Video) simulcastLines(b *strings.Builder) {
 	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:mid\r\na=extmap:%d urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id\r\n", extMid, extRid)
-	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id\r\na=sendonly\r\na=msid:film film\r\n", extRepaired)
+	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id\r\na=sendonly\r\na=msid:film film\r\n", extRepairedRid)
 	rids := make([]string, v.cfg.Layers)
 	for i := range rids {
 		rids[i] = strconv.Itoa(i)
