@@ -14,8 +14,8 @@ import (
 const arrivesWithin = state.Millis(30_000)
 
 // reports lists the signed reports that haven't arrived at the site above.
-func (g *gathering) reports() error {
-	all, err := g.v.UnarrivedReports()
+func (g *collector) reports() error {
+	all, err := g.view.UnarrivedReports()
 	var items []wire.SituationItem
 	for _, r := range all {
 		s, err := g.reader.Report(r)
@@ -27,16 +27,16 @@ func (g *gathering) reports() error {
 				What: state.MarkedText(r.Exercise, r.Form.Title), Where: r.ToName, Since: r.Signed})
 		}
 	}
-	g.add("report", longest(items))
+	g.add("report", oldestFirst(items))
 	return err
 }
 
 // warnings lists the open warnings and call lists that haven't reached somebody, or still wait for a confirmation.
-func (g *gathering) warnings() error {
-	open, err := g.v.OpenNotices()
+func (g *collector) warnings() error {
+	open, err := g.view.OpenNotices()
 	var warnings, callLists []wire.SituationItem
 	for _, id := range open {
-		n, err := g.v.Notice(id)
+		n, err := g.view.Notice(id)
 		if err != nil {
 			return err
 		}
@@ -44,32 +44,32 @@ func (g *gathering) warnings() error {
 			continue
 		}
 		s, err := g.reader.Notice(n)
-		tally, uncounted := g.v.NoticeTally(id)
-		if err := cmp.Or(err, uncounted); err != nil {
+		tally, tallyErr := g.view.NoticeTally(id)
+		if err := cmp.Or(err, tallyErr); err != nil {
 			return err
 		}
-		x := wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
+		item := wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
 			Count: s.People.Unreachable + s.Sites.Unreachable, Names: namesOf(s.Unreached),
 			ToCall: tally.ToCall, Overdue: tally.Overdue}
 		switch {
-		case x.Count+x.ToCall == 0:
+		case item.Count+item.ToCall == 0: // nothing to show
 		case n.Kind.Warns():
-			warnings = append(warnings, x)
+			warnings = append(warnings, item)
 		default:
-			callLists = append(callLists, x)
+			callLists = append(callLists, item)
 		}
 	}
 	// A plan starts many call lists, which would push a new warning off the screen.
-	g.add("warning", append(longest(warnings), longest(callLists)...))
+	g.add("warning", append(oldestFirst(warnings), oldestFirst(callLists)...))
 	return err
 }
 
 // steps lists the steps of running plans that haven't reached somebody.
-func (g *gathering) steps() error {
-	runs, err := g.v.OpenRuns()
+func (g *collector) steps() error {
+	runs, err := g.view.OpenRuns()
 	var items []wire.SituationItem
 	for _, run := range runs {
-		steps, err := g.v.RunSteps(run.ID)
+		steps, err := g.view.RunSteps(run.ID)
 		if err != nil {
 			return err
 		}
@@ -89,27 +89,28 @@ func (g *gathering) steps() error {
 				Since: step.Began, Count: len(s.Unreached) + s.More, Names: namesOf(s.Unreached)})
 		}
 	}
-	g.add("step", longest(items))
+	g.add("step", oldestFirst(items))
 	return err
 }
 
 // stillCounts reports whether a step has acted at the present level, and wasn't repeated since.
 func stillCounts(step state.RunStep, run state.PlanRun, all []state.RunStep) bool {
 	acted := step.State == state.StepDone || step.State == state.StepAsked
+	// Level 1 is the highest, and includes the steps of the levels with greater numbers.
 	return acted && step.Step.Level >= run.Level &&
 		!slices.ContainsFunc(all, func(other state.RunStep) bool { return other.Repeats == step.N })
 }
 
 // addBeyondList adds what an order's list doesn't show: the sites that aren't reached, and people it has no room for.
-func (g *gathering) addBeyondList(x *wire.SituationItem, order state.RollCall) error {
+func (g *collector) addBeyondList(item *wire.SituationItem, order state.RollCall) error {
 	s, err := g.reader.Order(order)
 	sites := slices.DeleteFunc(s.Unreached, func(u delivery.Unreached) bool { return u.Site == 0 })
-	x.Of, x.Count = s.People.Meant(), s.People.Meant()-s.People.Confirmed
-	x.SignalOnly = s.SignalOnly[:min(len(s.SignalOnly), mostNames)]
-	if x.Names = append(namesOf(sites), x.Names...); len(sites) > 0 {
-		x.State = "late"
+	item.Of, item.Count = s.People.Meant(), s.People.Meant()-s.People.Confirmed
+	item.SignalOnly = s.SignalOnly[:min(len(s.SignalOnly), maxNames)]
+	if item.Names = append(namesOf(sites), item.Names...); len(sites) > 0 {
+		item.State = "late"
 	} else if s.Done {
-		x.State = "confirmed"
+		item.State = "confirmed"
 	}
 	return err
 }

@@ -5,9 +5,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// marks tells of each alert, incident and order whether it belongs to an exercise. During an exercise it also
-// names the real warnings in force. It runs after the items are gathered.
-func (g *gathering) marks() error {
+// markExercises notes for each alert, incident and order the exercise that it belongs to, if any. During an
+// exercise it also lists the real warnings in force. It runs after the items are gathered.
+func (g *collector) markExercises() error {
 	for i := range g.out.Items {
 		if err := g.mark(&g.out.Items[i]); err != nil {
 			return err
@@ -16,33 +16,33 @@ func (g *gathering) marks() error {
 	if g.out.Exercise == "" {
 		return nil
 	}
-	open, err := g.v.OpenNotices()
+	open, err := g.view.OpenNotices()
 	for _, id := range open {
-		n, err := g.v.Notice(id)
+		n, err := g.view.Notice(id)
 		if err != nil {
 			return err
 		}
 		inForce := n.Kind.Warns() && !n.Elsewhere && n.Watched == 0
-		if inForce && n.Exercise == "" && len(g.out.RealWarnings) < mostNames {
+		if inForce && n.Exercise == "" && len(g.out.RealWarnings) < maxNames {
 			g.out.RealWarnings = append(g.out.RealWarnings, shortened(n.Title))
 		}
 	}
 	return err
 }
 
-func (g *gathering) mark(item *wire.SituationItem) error {
+func (g *collector) mark(item *wire.SituationItem) error {
 	id, _ := fusion.ParseID(item.ID) // the items of these kinds have their object's ID
 	switch item.Kind {
 	case "alert":
-		a, err := g.v.Alert(id)
+		a, err := g.view.Alert(id)
 		item.Exercise = a.Exercise
 		return err
 	case "incident":
-		x, err := g.v.Incident(id)
+		x, err := g.view.Incident(id)
 		item.Exercise = x.Exercise
 		return err
 	case "order":
-		r, _, err := g.v.RollCall(id)
+		r, _, err := g.view.RollCall(id)
 		item.Exercise = r.Exercise
 		return err
 	}

@@ -18,7 +18,7 @@ var faultWords = []struct{ kind, word string }{
 // Faults lists the nodes, sites, gateways and links that should work and don't, the most serious first. A
 // situation screen shows the same items.
 func Faults(live Live) []wire.SituationItem {
-	g := &gathering{Live: live, out: &wire.Situation{Counts: map[string]int{}}}
+	g := &collector{Live: live, out: &wire.Situation{Counts: map[string]int{}}}
 	g.sites()
 	g.nodes()
 	g.gateways()

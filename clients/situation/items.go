@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	mostItems = 50 // items of one kind
-	mostNames = 12 // names in one item
-	mostText  = 80 // characters of a text that a screen has room for
+	maxItems      = 50 // items of one kind
+	maxNames      = 12 // names in one item
+	maxTextLength = 80 // characters of a text that a screen has room for
 )
 
-// Live is what the record doesn't have.
+// Live is the state that is kept in memory, not in the record.
 type Live struct {
 	Sites     []wire.SiteState
-	Nodes     []wire.NodeState // with the status of the one that answers
+	Nodes     []wire.NodeState // including the status of the node that serves the request
 	Gateways  []wire.GatewayState
 	Calls     []wire.CallInfo
 	Talks     []wire.TalkState // groups in which somebody talks
@@ -30,14 +30,14 @@ type Live struct {
 	LoggedOut map[string]bool // users who left on purpose
 }
 
-type gathering struct {
+type collector struct {
 	Live
-	v      *state.View
+	view   *state.View
 	out    *wire.Situation
 	reader *delivery.Reader
 }
 
-// Gather adds the present situation to out, which has its time already.
+// Gather fills a Situation with the present items. The caller has set out.Time.
 func Gather(v *state.View, live Live, out *wire.Situation) error {
 	site, err := v.Site()
 	if err != nil {
@@ -45,8 +45,8 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	}
 	out.Site, out.Exercise = site.Name, site.Exercise
 	out.Items, out.Counts = []wire.SituationItem{}, map[string]int{}
-	g := &gathering{live, v, out, delivery.NewReader(v, live.Reach)}
-	g.reader.Names = mostNames
+	g := &collector{live, v, out, delivery.NewReader(v, live.Reach)}
+	g.reader.Names = maxNames
 	g.sites()
 	g.nodes()
 	g.gateways()
@@ -56,18 +56,18 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 			return err
 		}
 	}
-	return g.marks()
+	return g.markExercises()
 }
 
 // add adds the items of a kind, which are sorted by urgency. It counts all, but adds only the first ones.
-func (g *gathering) add(kind string, items []wire.SituationItem) {
+func (g *collector) add(kind string, items []wire.SituationItem) {
 	if len(items) == 0 {
 		return
 	}
 	g.out.Counts[kind] = len(items)
-	for _, x := range items[:min(len(items), mostItems)] {
+	for _, x := range items[:min(len(items), maxItems)] {
 		x.Kind, x.What = kind, shortened(x.What)
-		x.Names = x.Names[:min(len(x.Names), mostNames)]
+		x.Names = x.Names[:min(len(x.Names), maxNames)]
 		g.out.Items = append(g.out.Items, x)
 	}
 }
@@ -75,38 +75,38 @@ func (g *gathering) add(kind string, items []wire.SituationItem) {
 // shortened gives the beginning of a text in one line. Nobody reads whole messages on a situation screen.
 func shortened(text string) string {
 	runes := []rune(strings.Join(strings.Fields(text), " "))
-	if len(runes) <= mostText {
+	if len(runes) <= maxTextLength {
 		return string(runes)
 	}
-	return string(runes[:mostText-1]) + "…"
+	return string(runes[:maxTextLength-1]) + "…"
 }
 
 // name gives the name of a unit, group or position, or its number if it is unknown here.
-func (g *gathering) name(n fusion.Number) string {
+func (g *collector) name(n fusion.Number) string {
 	if n == 0 {
 		return ""
 	}
-	if u, err := g.v.Unit(n); err == nil {
+	if u, err := g.view.Unit(n); err == nil {
 		return u.Name
 	}
-	if x, err := g.v.Group(n); err == nil {
+	if x, err := g.view.Group(n); err == nil {
 		return x.Name
 	}
-	if p, err := g.v.Position(n); err == nil {
+	if p, err := g.view.Position(n); err == nil {
 		return p.Name
 	}
 	return n.String()
 }
 
-// nameWithSite tells another site's person from one of ours who has the same name.
-func (g *gathering) nameWithSite(n fusion.Number) string {
-	if p, err := g.v.Peer(n.Site()); err == nil {
+// nameWithSite puts the site's name before that of another site's person, who may have a namesake here.
+func (g *collector) nameWithSite(n fusion.Number) string {
+	if p, err := g.view.Peer(n.Site()); err == nil {
 		return p.Name + " " + g.name(n)
 	}
 	return g.name(n)
 }
 
-func (g *gathering) names(list []fusion.Number) string {
+func (g *collector) names(list []fusion.Number) string {
 	var out []string
 	for _, n := range list {
 		out = append(out, g.name(n))
@@ -116,21 +116,21 @@ func (g *gathering) names(list []fusion.Number) string {
 
 // person gives the name of a user's unit. A user of another site, such as "wang@3", is shown with that site's
 // name.
-func (g *gathering) person(user string) string {
+func (g *collector) person(user string) string {
 	if name, number, other := strings.Cut(user, "@"); other {
 		site, _ := strconv.ParseUint(number, 10, 16)
-		if p, err := g.v.Peer(fusion.Site(site)); err == nil {
+		if p, err := g.view.Peer(fusion.Site(site)); err == nil {
 			return p.Name + " " + name
 		}
 	}
-	if u, err := g.v.User(user); err == nil {
+	if u, err := g.view.User(user); err == nil {
 		return g.name(u.Unit)
 	}
 	return user
 }
 
-func (g *gathering) alerts() error {
-	open, err := g.v.OpenAlerts()
+func (g *collector) alerts() error {
+	open, err := g.view.OpenAlerts()
 	slices.SortFunc(open, func(a, b state.Alert) int {
 		return cmp.Or(cmp.Compare(alertRank(a), alertRank(b)), cmp.Compare(b.Raised, a.Raised))
 	})
@@ -152,10 +152,10 @@ func alertRank(a state.Alert) int {
 	return 1
 }
 
-// incidents lists open incidents, the gravest first. Unrated ones (level 0) come last, since 0-1 wraps
-// around.
-func (g *gathering) incidents() error {
-	open, err := g.v.OpenIncidents()
+// incidents lists open incidents, the gravest first. Unrated ones (level 0) come last, since the unsigned
+// Level-1 wraps around.
+func (g *collector) incidents() error {
+	open, err := g.view.OpenIncidents()
 	slices.SortStableFunc(open, func(a, b state.Incident) int { return cmp.Compare(a.Level-1, b.Level-1) })
 	var items []wire.SituationItem
 	for _, x := range open {
@@ -170,8 +170,8 @@ func (g *gathering) incidents() error {
 }
 
 // orders lists the open orders, with the people who haven't confirmed.
-func (g *gathering) orders() error {
-	all, err := g.v.RollCalls(0)
+func (g *collector) orders() error {
+	all, err := g.view.RollCalls(0)
 	var items []wire.SituationItem
 	for _, r := range all {
 		if r.Order == "" || r.End != 0 {
@@ -196,7 +196,7 @@ func (g *gathering) orders() error {
 }
 
 // calls lists waiting calls, the longest first.
-func (g *gathering) calls() error {
+func (g *collector) calls() error {
 	var items []wire.SituationItem
 	for _, c := range g.Calls {
 		if c.State != "queued" && c.State != "ringing" {
@@ -209,12 +209,12 @@ func (g *gathering) calls() error {
 		}
 		items = append(items, x)
 	}
-	g.add("call", longest(items))
+	g.add("call", oldestFirst(items))
 	return nil
 }
 
 // talks lists who is talking. Patched groups are one conversation.
-func (g *gathering) talks() error {
+func (g *collector) talks() error {
 	var items []wire.SituationItem
 	for _, st := range g.Talks {
 		group := g.name(st.Talk.Group)
@@ -229,6 +229,7 @@ func (g *gathering) talks() error {
 		}
 		items = append(items, x)
 	}
+	// Emergencies come first.
 	slices.SortStableFunc(items, func(a, b wire.SituationItem) int {
 		return cmp.Or(-cmp.Compare(a.State, b.State), cmp.Compare(a.Since, b.Since))
 	})
@@ -237,32 +238,32 @@ func (g *gathering) talks() error {
 }
 
 // requests lists other sites' requests to edit our groups that a dispatcher must still answer.
-func (g *gathering) requests() error {
-	all, err := g.v.GroupRequests()
+func (g *collector) requests() error {
+	all, err := g.view.GroupRequests()
 	var items []wire.SituationItem
 	for _, r := range all {
 		if r.State != state.EditPending {
 			continue
 		}
 		x := wire.SituationItem{ID: r.ID.String(), Where: g.name(r.Group), Since: r.At}
-		if p, err := g.v.Peer(r.Site); err == nil {
+		if p, err := g.view.Peer(r.Site); err == nil {
 			x.Who = p.Name
 		}
 		items = append(items, x)
 	}
-	g.add("request", longest(items))
+	g.add("request", oldestFirst(items))
 	return err
 }
 
 // unsigned counts the messages that each position must still sign for.
-func (g *gathering) unsigned() error {
-	desks, err := g.v.Positions()
+func (g *collector) unsigned() error {
+	desks, err := g.view.Positions()
 	if err != nil {
 		return err
 	}
 	var items []wire.SituationItem
 	for _, p := range desks {
-		waiting, err := g.v.Unsigned(p.Number)
+		waiting, err := g.view.Unsigned(p.Number)
 		if err != nil {
 			return err
 		}
@@ -270,6 +271,6 @@ func (g *gathering) unsigned() error {
 			items = append(items, wire.SituationItem{ID: p.Number.String(), Who: g.name(waiting[0].From), Where: p.Name, Since: waiting[0].At, Count: len(waiting)})
 		}
 	}
-	g.add("unsigned", longest(items))
+	g.add("unsigned", oldestFirst(items))
 	return nil
 }

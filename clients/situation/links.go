@@ -10,14 +10,15 @@ import (
 )
 
 // sites lists the sites that can't be reached, and broken links to the others.
-func (g *gathering) sites() {
-	var away, links []wire.SituationItem
+func (g *collector) sites() {
+	var unreachable, links []wire.SituationItem
 	for _, x := range g.Sites {
 		if x.State == "expelled" {
 			continue
 		}
 		if x.State == "cut_off" {
 			urgent := 0
+			// The queue is indexed by precedence; count flash override and flash.
 			for _, q := range x.Queue[:min(len(x.Queue), int(fusion.Immediate))] {
 				urgent += q.Count
 			}
@@ -25,11 +26,11 @@ func (g *gathering) sites() {
 			if x.Lost != nil && x.Lost.Heard == 0 {
 				item.State = "lost"
 			}
-			away = append(away, item)
+			unreachable = append(unreachable, item)
 			continue
 		}
 		if x.Stalled != 0 {
-			away = append(away, wire.SituationItem{ID: siteID(x), State: "stalled", Who: x.Name, Since: x.Stalled})
+			unreachable = append(unreachable, wire.SituationItem{ID: siteID(x), State: "stalled", Who: x.Name, Since: x.Stalled})
 		}
 		for _, l := range x.Links {
 			if l.Down != 0 {
@@ -37,17 +38,17 @@ func (g *gathering) sites() {
 			}
 		}
 	}
-	g.add("site", longest(away))
-	g.add("link", longest(links))
+	g.add("site", oldestFirst(unreachable))
+	g.add("link", oldestFirst(links))
 }
 
 // nodes lists this site's nodes that aren't serving, and the troubles of the others.
-func (g *gathering) nodes() {
-	var ill, troubles []wire.SituationItem
+func (g *collector) nodes() {
+	var faulty, troubles []wire.SituationItem
 	for _, n := range g.Nodes {
 		if n.State != "serving" && n.State != "removed" {
-			// Heard is 0 for the node that answers.
-			ill = append(ill, wire.SituationItem{ID: n.Node, State: n.State, Who: n.Node, Since: n.Heard})
+			// Heard is 0 for the node that serves the request.
+			faulty = append(faulty, wire.SituationItem{ID: n.Node, State: n.State, Who: n.Node, Since: n.Heard})
 		}
 		if n.Status == nil || !n.Reachable {
 			continue
@@ -56,13 +57,13 @@ func (g *gathering) nodes() {
 			troubles = append(troubles, wire.SituationItem{ID: n.Node + "/" + why, State: why, Where: n.Node})
 		}
 	}
-	g.add("node", longest(ill))
+	g.add("node", oldestFirst(faulty))
 	g.add("trouble", troubles)
 }
 
 // gateways lists the gateways that don't work or report a fault.
-func (g *gathering) gateways() {
-	var ill []wire.SituationItem
+func (g *collector) gateways() {
+	var faulty []wire.SituationItem
 	for _, x := range g.Gateways {
 		if x.Up && x.Fault == "" {
 			continue
@@ -71,13 +72,13 @@ func (g *gathering) gateways() {
 		if !x.Up {
 			item.State = "down"
 		}
-		ill = append(ill, item)
+		faulty = append(faulty, item)
 	}
-	g.add("gateway", longest(ill))
+	g.add("gateway", oldestFirst(faulty))
 }
 
-// longest sorts by duration, the longest first. So new items move the others least.
-func longest(items []wire.SituationItem) []wire.SituationItem {
+// oldestFirst sorts items by their beginning, so that new items move the others least.
+func oldestFirst(items []wire.SituationItem) []wire.SituationItem {
 	slices.SortStableFunc(items, func(a, b wire.SituationItem) int {
 		return cmp.Or(cmp.Compare(a.Since, b.Since), cmp.Compare(a.ID, b.ID))
 	})

@@ -11,7 +11,7 @@ import (
 
 func TestWhatIsOutOfTouchIsNamedOnce(t *testing.T) {
 	down := []wire.SiteLink{{Node: "a", Bearer: "vsat", Down: 70}, {Node: "a", Bearer: "tcp"}}
-	g := gathering{out: &wire.Situation{Counts: map[string]int{}}}
+	g := collector{out: &wire.Situation{Counts: map[string]int{}}}
 	g.Gateways = []wire.GatewayState{{Name: "good", Up: true}, {Name: "dmr", Up: true, Fault: "no_signal", Since: 9}, {Name: "beidou", Fault: "unplugged", Since: 5}}
 	g.Sites = []wire.SiteState{
 		{Site: 2, Name: "reached", State: "reachable", Links: down},
@@ -26,6 +26,7 @@ func TestWhatIsOutOfTouchIsNamedOnce(t *testing.T) {
 	for _, x := range g.out.Items {
 		got = append(got, fmt.Sprint(x.Kind, " ", x.State, " ", x.Who, " ", x.Since, " ", x.Count))
 	}
+	// Each item reads: kind, state, name, since, count.
 	want := "site lost lost 50 0, site cut_off cut 60 3, site cut_off heard again 80 0, link  reached 70 0, gateway down beidou 5 0, gateway faulty dmr 9 0"
 	if all := strings.Join(got, ", "); all != want {
 		t.Errorf("got  %s\nwant %s", all, want)

@@ -15,15 +15,15 @@ const absentFor = state.Millis(12 * time.Hour / time.Millisecond)
 
 // people lists people who have lost their connection, the latest first. Those who logged out left on purpose,
 // so they aren't listed.
-func (g *gathering) people() error {
+func (g *collector) people() error {
 	last, err := g.lastSeen()
 	if err != nil {
 		return err
 	}
-	left := make(map[fusion.Number]bool)
+	loggedOut := make(map[fusion.Number]bool)
 	for user := range g.LoggedOut {
-		if u, err := g.v.User(user); err == nil {
-			left[u.Unit] = true
+		if u, err := g.view.User(user); err == nil {
+			loggedOut[u.Unit] = true
 		}
 	}
 	var items []wire.SituationItem
@@ -32,10 +32,10 @@ func (g *gathering) people() error {
 		if s.Here || s.At+absentFor < g.out.Time || s.Via == "beidou" || s.Via == "satellite" {
 			continue
 		}
-		if s.Via == "console" && left[n] {
+		if s.Via == "console" && loggedOut[n] {
 			continue
 		}
-		u, err := g.v.Unit(n)
+		u, err := g.view.Unit(n)
 		if err != nil || u.Revoked || u.Kind == state.GatewayUnit {
 			continue
 		}
@@ -49,10 +49,10 @@ func (g *gathering) people() error {
 }
 
 // lastSeen tells when units were last online: as this node knows it, else as the record does.
-func (g *gathering) lastSeen() (map[fusion.Number]state.Seen, error) {
+func (g *collector) lastSeen() (map[fusion.Number]state.Seen, error) {
 	out := make(map[fusion.Number]state.Seen)
-	kept, err := g.v.Seen()
-	for _, s := range kept {
+	recorded, err := g.view.Seen()
+	for _, s := range recorded {
 		out[s.Unit] = s
 	}
 	for _, s := range g.Seen {

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// mostTexts is how many unread texts are counted.
-const mostTexts = state.MaxLimit
+// maxTexts is how many unread texts are counted.
+const maxTexts = state.MaxLimit
 
 // A thread is shown when a message has waited unopenedAfter, and for a shift after its last one.
 const (
@@ -19,8 +19,8 @@ const (
 
 // texts lists the texts from outside and the pleas that no dispatcher has read. Their words and numbers stay off the
 // screen, which visitors see. Likely calls for help come first, since few rows fit.
-func (g *gathering) texts() error {
-	unread, err := g.v.UnreadTexts(0, mostTexts)
+func (g *collector) texts() error {
+	unread, err := g.view.UnreadTexts(0, maxTexts)
 	var pleas, others []wire.SituationItem
 	for _, m := range unread {
 		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}
@@ -40,8 +40,8 @@ func (g *gathering) texts() error {
 }
 
 // unopened lists the threads with messages that have waited some minutes for a dispatcher.
-func (g *gathering) unopened() error {
-	threads, err := g.v.UnopenedThreads()
+func (g *collector) unopened() error {
+	threads, err := g.view.UnopenedThreads()
 	var items []wire.SituationItem
 	for _, t := range threads {
 		if g.out.Time-t.Since < unopenedAfter || g.out.Time-t.Latest > unopenedFor {
@@ -53,6 +53,6 @@ func (g *gathering) unopened() error {
 		}
 		items = append(items, x)
 	}
-	g.add("unopened", longest(items))
+	g.add("unopened", oldestFirst(items))
 	return err
 }

@@ -83,11 +83,13 @@ func TestChromiumTrustsTheSiteByWhatThePageSays(t *testing.T) {
 	}
 	const result = `document.querySelector('[data-result]:not([hidden]):not([data-result=busy], [data-result=silent])')?.dataset.result`
 
+	// Without the CA the check fails.
 	read, quit := open(t.TempDir(), fmt.Sprintf("http://site.example:%d/", plain))
 	read(`(document.getElementById('check').click(), 'clicked')`)
 	if got := read(result); got != "refused" {
 		t.Fatalf("without the CA the check says %s", got)
 	}
+	// Install the CA as the page says.
 	command := read(`[...document.querySelectorAll('code')].find((c) => c.textContent.includes('certutil')).textContent`)
 	res, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d%s", plain, read(`document.querySelector('a.button').pathname`)))
 	must(err)
@@ -100,10 +102,11 @@ func TestChromiumTrustsTheSiteByWhatThePageSays(t *testing.T) {
 	quit()
 	install := exec.CommandContext(ctx, "sh", "-c", command)
 	install.Dir, install.Env = home, append(os.Environ(), "HOME="+home)
-	if said, err := install.CombinedOutput(); err != nil {
-		t.Fatalf("%s: %v: %s", command, err, said)
+	if output, err := install.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v: %s", command, err, output)
 	}
 
+	// With the CA the check passes, and the microphone opens.
 	read, _ = open(home, fmt.Sprintf("https://site.example:%d/trust/#checked", secure))
 	if got := read(result); got != "trusted" {
 		t.Fatalf("with the CA the check says %s", got)

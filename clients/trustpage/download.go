@@ -30,9 +30,9 @@ func fileName(ca *x509.Certificate) string {
 
 // download is a file that the page offers.
 type download struct {
-	kind   string
-	saveAs string // empty: the browser opens it
-	body   []byte
+	contentType string
+	saveAs      string // empty: the browser opens it
+	body        []byte
 }
 
 // downloads returns the files by the last part of their paths.
@@ -48,7 +48,7 @@ func downloads(ca *x509.Certificate) map[string]download {
 
 // ServeHTTP implements http.Handler.
 func (d download) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", d.kind)
+	w.Header().Set("Content-Type", d.contentType)
 	if d.saveAs != "" {
 		w.Header().Set("Content-Disposition", `attachment; filename="`+d.saveAs+`"`)
 	}
@@ -119,7 +119,7 @@ func registryFile(ca *x509.Certificate) []byte {
 	return fmt.Appendf(nil, "REGEDIT4\r\n\r\n[%s]\r\n\"Blob\"=hex:%s\r\n\r\n", key, strings.Join(lines, ",\\\r\n  "))
 }
 
-// property returns an ID, the constant 1, a length and a value.
+// property encodes one property of the registry's blob: its ID, the constant 1, the length and the value.
 func property(id uint32, value []byte) (b []byte) {
 	for _, n := range []uint32{id, 1, uint32(len(value))} {
 		b = binary.LittleEndian.AppendUint32(b, n)

@@ -23,9 +23,9 @@ type Settings struct {
 
 // Limits of the plain listener. A visit makes four requests.
 const (
-	mostConnections = 512
-	requestRate     = 100 // a second
-	requestsAtOnce  = 2000
+	maxConnections = 512
+	requestRate    = 100 // per second
+	requestBurst   = 2000
 )
 
 // Listener serves plain HTTP. A nil Listener serves nothing.
@@ -78,21 +78,21 @@ func (l *Listener) Serve(ctx context.Context, h http.Handler) error {
 		return nil
 	}
 	srv := &http.Server{
-		Handler: limited(h, rate.NewLimiter(requestRate, requestsAtOnce)), MaxHeaderBytes: 16 << 10,
+		Handler: rateLimited(h, rate.NewLimiter(requestRate, requestBurst)), MaxHeaderBytes: 16 << 10,
 		ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, ErrorLog: slog.NewLogLogger(l.log.Handler(), slog.LevelDebug),
 	}
 	srv.SetKeepAlivesEnabled(false) // idle browsers would use up the connections
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()
-	if err := srv.Serve(netutil.LimitListener(l.socket, mostConnections)); !errors.Is(err, http.ErrServerClosed) {
+	if err := srv.Serve(netutil.LimitListener(l.socket, maxConnections)); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve the certificate page: %w", err)
 	}
 	return nil
 }
 
-func limited(next http.Handler, room *rate.Limiter) http.Handler {
+func rateLimited(next http.Handler, limiter *rate.Limiter) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !room.Allow() {
+		if !limiter.Allow() {
 			w.Header().Set("Retry-After", "1")
 			http.Error(w, "请求过多，请稍后再试。Too many requests: try again in a moment.", http.StatusTooManyRequests)
 			return

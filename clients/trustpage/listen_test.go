@@ -13,8 +13,8 @@ import (
 )
 
 func TestABusyPortStopsOnlyASiteThatAskedForIt(t *testing.T) {
-	var said bytes.Buffer
-	log := slog.New(slog.NewTextHandler(&said, nil))
+	var logged bytes.Buffer
+	log := slog.New(slog.NewTextHandler(&logged, nil))
 	first, err := Settings{Listen: ":0"}.Open(t.Context(), "127.0.0.1:8443", false, log)
 	if err != nil {
 		t.Fatal(err)
@@ -24,16 +24,16 @@ func TestABusyPortStopsOnlyASiteThatAskedForIt(t *testing.T) {
 		t.Errorf("the console listens on loopback only, and the page at %s", at)
 	}
 	same := Settings{Listen: fmt.Sprintf(":%d", first.Port())}
-	if l, err := same.Open(t.Context(), "127.0.0.1:8443", true, log); l.Port() != 0 || err != nil || !strings.Contains(said.String(), "trust.listen") {
-		t.Errorf("an optional port: %v, %v, log %q", l, err, &said)
+	if l, err := same.Open(t.Context(), "127.0.0.1:8443", true, log); l.Port() != 0 || err != nil || !strings.Contains(logged.String(), "trust.listen") {
+		t.Errorf("an optional port: %v, %v, log %q", l, err, &logged)
 	}
 	if _, err := same.Open(t.Context(), "127.0.0.1:8443", false, log); err == nil || !strings.Contains(err.Error(), "trust.listen") {
-		t.Errorf("a chosen port: %v", err)
+		t.Errorf("a busy port that is required: %v, want an error about trust.listen", err)
 	}
 }
 
 func TestRequestsAboveTheRateAreRefused(t *testing.T) {
-	h := limited(newPage(t).Alone(), rate.NewLimiter(0, 1))
+	h := rateLimited(newPage(t).Alone(), rate.NewLimiter(0, 1))
 	if first, second := get(h, "/").Code, get(h, "/").Code; first != http.StatusOK || second != http.StatusTooManyRequests {
 		t.Error(first, second)
 	}

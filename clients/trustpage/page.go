@@ -66,7 +66,7 @@ func (p *Page) Beside(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		protect(w.Header())
+		setSecurityHeaders(w.Header())
 		p.files.ServeHTTP(w, r)
 	})
 }
@@ -78,7 +78,7 @@ func (p *Page) Alone() http.Handler {
 	return p.Beside(root)
 }
 
-func protect(h http.Header) {
+func setSecurityHeaders(h http.Header) {
 	// A policy can't name an IPv6 address, so the check may connect to any HTTPS host.
 	h.Set("Content-Security-Policy", "default-src 'self'; connect-src https:; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -119,34 +119,34 @@ func (p *Page) show(w http.ResponseWriter, r *http.Request) {
 	}
 	v.Console = "https://" + r.Host
 	if r.TLS == nil {
-		v.Console = p.console(host)
+		v.Console = p.consoleOrigin(host)
 	}
 	if insideApp(r.UserAgent()) {
 		v.Notes = append(v.Notes, v.Words["inside_app"])
 	}
-	if why := p.obstacle(host); why != "" {
-		v.Notes = append(v.Notes, v.Words[why])
+	if key := p.certificateProblem(host); key != "" {
+		v.Notes = append(v.Notes, v.Words[key])
 	}
 	var page bytes.Buffer
 	if err := p.layout.ExecuteTemplate(&page, "page.html", v); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	protect(w.Header())
+	setSecurityHeaders(w.Header())
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	_, _ = w.Write(page.Bytes()) // it fails only if the browser is gone
 }
 
-// console returns the console's origin at the host by which the browser has reached this page.
-func (p *Page) console(host string) string {
+// consoleOrigin returns the console's origin at the host by which the browser has reached this page.
+func (p *Page) consoleOrigin(host string) string {
 	if u, err := url.Parse(p.site.Announced); err == nil && strings.EqualFold(u.Hostname(), host) {
 		return p.site.Announced
 	}
 	return "https://" + net.JoinHostPort(host, strconv.Itoa(p.site.Port))
 }
 
-// obstacle names the text that says why the site's CA won't help at this host, if so.
-func (p *Page) obstacle(host string) string {
+// certificateProblem returns the key of the text that says why the site's CA won't help at this host, or "".
+func (p *Page) certificateProblem(host string) string {
 	leaf := p.site.Shown(host).Leaf
 	switch {
 	case leaf.VerifyHostname(host) != nil:

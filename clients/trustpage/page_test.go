@@ -93,11 +93,11 @@ func TestTheGuideFitsTheDevice(t *testing.T) {
 
 func TestChineseIsForEverybodyWhoReadsIt(t *testing.T) {
 	h := newPage(t).Alone()
-	for _, c := range []struct{ query, known, want string }{
+	for _, c := range []struct{ query, accepted, want string }{
 		{"", "", "zh"}, {"", "en-US,en;q=0.9,zh;q=0.8", "zh"}, {"", "en-GB", "en"}, {"?lang=zh", "en-GB", "zh"}, {"?lang=en", "zh-CN", "en"},
 	} {
-		if page := get(h, "http://site.example/"+c.query, "Accept-Language", c.known).Body.String(); !strings.Contains(page, `data-lang="`+c.want+`"`) {
-			t.Errorf("%+v: another language", c)
+		if page := get(h, "http://site.example/"+c.query, "Accept-Language", c.accepted).Body.String(); !strings.Contains(page, `data-lang="`+c.want+`"`) {
+			t.Errorf("%+v: the page is in the wrong language", c)
 		}
 	}
 }
@@ -153,7 +153,7 @@ func TestThePageSaysWhenInstallingWouldNotHelp(t *testing.T) {
 	} {
 		page := get(p.Alone(), "http://"+c.host+"/", "User-Agent", c.agent).Body.String()
 		if !strings.Contains(page, `role="alert">`+p.languages["zh"].Words[c.want]+"<") {
-			t.Errorf("%+v: the page doesn't say it", c)
+			t.Errorf("%+v: the page lacks the warning", c)
 		}
 	}
 }
@@ -195,8 +195,9 @@ func TestTheDownloadsHoldTheCA(t *testing.T) {
 
 	key, value, _ := strings.Cut(get(p.Alone(), "/trust/ca.reg").Body.String(), "]\r\n\"Blob\"=hex:")
 	blob, err := hex.DecodeString(strings.NewReplacer(",", "", "\\\r\n  ", "").Replace(strings.TrimSpace(value)))
-	last := binary.LittleEndian.AppendUint32([]byte{32, 0, 0, 0, 1, 0, 0, 0}, uint32(len(ca.Raw)))
-	if err != nil || !bytes.HasSuffix(blob, append(last, ca.Raw...)) || !strings.HasSuffix(key, fmt.Sprintf(`\ROOT\Certificates\%X`, sha1.Sum(ca.Raw))) {
+	// The last property is the certificate: its ID (32), the constant 1, and its length.
+	certHeader := binary.LittleEndian.AppendUint32([]byte{32, 0, 0, 0, 1, 0, 0, 0}, uint32(len(ca.Raw)))
+	if err != nil || !bytes.HasSuffix(blob, append(certHeader, ca.Raw...)) || !strings.HasSuffix(key, fmt.Sprintf(`\ROOT\Certificates\%X`, sha1.Sum(ca.Raw))) {
 		t.Errorf("ca.reg: %s: %x, %v", key, blob, err)
 	}
 }
