@@ -53,11 +53,11 @@ func (s *Server) listPastAlerts(r *http.Request) (page[state.Alert], error) {
 	if q.err != nil {
 		return page[state.Alert]{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Alert], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Alert], error) {
 		read := func(before fusion.ID) ([]state.Alert, error) {
 			return v.Alerts(state.AlertFilter{Before: before, Limit: limit})
 		}
-		return seenPage(read, alertID, before, limit, st.alert)
+		return visiblePage(read, alertID, before, limit, st.alert)
 	})
 }
 
@@ -88,13 +88,13 @@ func (s *Server) changeAlert(t command.Type) handler {
 		if t != command.AlertClear || version < state.DutyLogSince {
 			q.Result = ""
 		}
-		return set(s, r, t, state.AlertChange{ID: id, Position: q.Position, Result: q.Result}, (*state.View).Alert, id)
+		return changeAndGet(s, r, t, state.AlertChange{ID: id, Position: q.Position, Result: q.Result}, (*state.View).Alert, id)
 	})
 }
 
-// mistakeTime is how long people can end an alert that they raised by mistake. The page offers it for some seconds; a
-// thin link takes longer.
-const mistakeTime = time.Minute
+// undoWindow is how long people can end an alert that they raised by mistake. The page offers it for some
+// seconds; a thin link takes longer.
+const undoWindow = time.Minute
 
 // ifMayClear lets dispatchers end an alert. Other people may undo their own as long as nobody has taken it.
 func (s *Server) ifMayClear(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
@@ -107,7 +107,7 @@ func (s *Server) ifMayClear(w http.ResponseWriter, r *http.Request, serve serveF
 		if err != nil || a.Unit == 0 || a.Unit != c.unit.Number {
 			return c.need(identity.TalkAnywhere)
 		}
-		late := s.d.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > mistakeTime.Milliseconds()
+		late := s.d.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > undoWindow.Milliseconds()
 		late = late || a.Presses > 1                                                     // undoing one press must not end the others
 		if a.State == state.AlertAcknowledged || late && a.State != state.AlertCleared { // a repeated request changes nothing
 			return fusion.E(fusion.NotAllowed, "alert_taken", "tell the dispatcher that it was a mistake")
@@ -117,5 +117,5 @@ func (s *Server) ifMayClear(w http.ResponseWriter, r *http.Request, serve serveF
 }
 
 func (s *visibility) alert(a state.Alert) bool {
-	return s.seesAll() || s.own(a.Unit) || a.Group != 0 && s.groups[a.Group]
+	return s.seesAll() || s.isOwn(a.Unit) || a.Group != 0 && s.groups[a.Group]
 }

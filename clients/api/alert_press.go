@@ -15,19 +15,20 @@ import (
 // An emergency press raises an alert unless the client raises its own: no dispatcher may be listening.
 
 const (
-	// ownPages is the client in the hello of our pages. They keep their alert until the site has it.
-	ownPages = "guantong-page"
+	// pageClientName is what our own pages call themselves in their hello. They retry their alert until the
+	// site has it.
+	pageClientName = "guantong-page"
 
-	ownAlertWait   = 2 * time.Second  // how long after its press a client's own alert is waited for
-	ownAlertBefore = 30 * time.Second // how long before the press it may have come
-	pressAlertPace = 5 * time.Second  // between two attempts to record the alert
-	pressAlertTime = 30 * time.Second // limits each attempt
+	ownAlertWait      = 2 * time.Second  // how long after its press a client's own alert is waited for
+	ownAlertBefore    = 30 * time.Second // how long before the press it may have come
+	pressAlertRetry   = 5 * time.Second  // between two attempts to record the alert
+	pressAlertTimeout = 30 * time.Second // limits each attempt
 )
 
 // pressAlerts is what a connection knows about the alerts for its emergency presses.
 type pressAlerts struct {
-	byClient bool        // the client raises them; only the reader uses it
-	busy     atomic.Bool // one is under way
+	byClient bool        // the client raises them; only the reading goroutine uses it
+	busy     atomic.Bool // an alert is being raised
 	done     atomic.Bool // an earlier press has its alert
 }
 
@@ -36,39 +37,40 @@ type emergencyPress struct {
 	by      *caller
 	group   fusion.Number
 	at      state.Millis
-	goingOn bool // the unit's emergency call began with an earlier press
+	ongoing bool // the unit's emergency call began with an earlier press
 }
 
-// alertForPress sees to the alert of an emergency press, whether or not that gets the floor. It doesn't wait.
+// alertForPress raises an emergency press's alert in the background, whether or not the press gets the floor.
 func (c *conn) alertForPress(ctx context.Context, st *visibility, talks []fusion.Talk) {
 	p := emergencyPress{by: st.caller, at: msOf(c.s.d.Now())}
 	for _, t := range talks {
 		now, _ := c.s.d.Talks.State(t)
-		p.goingOn = p.goingOn || slices.Contains(now.Alarms, st.unit.Number)
+		p.ongoing = p.ongoing || slices.Contains(now.Alarms, st.unit.Number)
 		if p.group == 0 {
 			p.group = t.Group
 		}
 	}
-	x := &c.pressAlerts
-	if x.byClient || p.goingOn && x.done.Load() || !x.busy.CompareAndSwap(false, true) {
+	alerts := &c.pressAlerts
+	// Skip if the client raises the alert, this emergency has one already, or one is being raised.
+	if alerts.byClient || p.ongoing && alerts.done.Load() || !alerts.busy.CompareAndSwap(false, true) {
 		return
 	}
 	c.s.tasks.Go(func() {
-		defer x.busy.Store(false)
-		x.done.Store(c.s.raiseForPress(ctx, p))
+		defer alerts.busy.Store(false)
+		alerts.done.Store(c.s.raiseForPress(ctx, p))
 	})
 }
 
 // raiseForPress reports whether the press has an alert in the end. It makes a last attempt when ctx ends.
 func (s *Server) raiseForPress(ctx context.Context, p emergencyPress) bool {
 	id := s.d.NewID()
-	for wait := ownAlertWait; ; wait = pressAlertPace {
+	for wait := ownAlertWait; ; wait = pressAlertRetry {
 		connected := jobs.Pause(ctx, wait)
 		if has, _ := view(s, p.hasAlert); has { // false after an error
 			return true
 		}
-		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), pressAlertTime)
-		_, err := s.raise(within, p.by, id, wire.AlertRequest{Group: p.group, Age: int64(msOf(s.d.Now()) - p.at)})
+		attemptCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pressAlertTimeout)
+		_, err := s.raise(attemptCtx, p.by, id, wire.AlertRequest{Group: p.group, Age: int64(msOf(s.d.Now()) - p.at)})
 		cancel()
 		if err == nil || !connected {
 			return err == nil
@@ -95,6 +97,6 @@ func (p emergencyPress) hasAlert(v *state.View) (bool, error) {
 		case a.State == state.AlertCleared:
 			return a.ClearedAt > p.at
 		}
-		return p.goingOn || max(a.Raised, a.Pressed, a.Came) >= p.at-state.Millis(ownAlertBefore.Milliseconds())
+		return p.ongoing || max(a.Raised, a.Pressed, a.Came) >= p.at-state.Millis(ownAlertBefore.Milliseconds())
 	}), err
 }

@@ -36,7 +36,7 @@ func (s *Server) raise(
 	for range alertAttempts {
 		var held bool
 		a = s.alertOf(c, q)
-		held, err = s.keepFor(ctx, c, id, command.AlertRaise, a)
+		held, err = s.submitFor(ctx, c, id, command.AlertRaise, a)
 		if held {
 			s.soundFor(c, id, a)
 			return holdable[state.Alert]{held: id}, nil
@@ -71,8 +71,8 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
-	version, _ := see(s, c, func(v *state.View, st *visibility) (uint32, error) {
-		if _, err := v.Group(q.Group); err == nil && st.joins(q.Group) {
+	version, _ := viewAs(s, c, func(v *state.View, st *visibility) (uint32, error) {
+		if _, err := v.Group(q.Group); err == nil && st.mayJoin(q.Group) {
 			a.Group = q.Group
 		}
 		return v.ClusterVersion()
@@ -80,8 +80,8 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	return a.Mended().ForVersion(version)
 }
 
-// deviceOf names the device whose presses are gathered. A dispatcher's alert with a text is about somebody
-// else, so each one stands alone.
+// deviceOf returns the key by which repeated presses are merged into one alert. A dispatcher's alert with a
+// text is about somebody else, so it has no key and stays separate.
 func deviceOf(c *caller, q wire.AlertRequest) string {
 	switch {
 	case !c.session.Phone.IsZero():

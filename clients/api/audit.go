@@ -19,29 +19,30 @@ import (
 // refusals. Nobody waits for it, since a break-in must not depend on a quorum. Without one, entries are held
 // on this node's disk.
 type auditor struct {
-	s    *Server
-	mu   sync.Mutex
-	list []command.Command
-	same map[sameKey]*repeated
-	poke chan struct{}
+	s       *Server
+	mu      sync.Mutex
+	queue   []command.Command
+	repeats map[refusalKey]*repeatedRefusal
+	wake    chan struct{}
 }
 
-type sameKey struct{ by, action, result, from string }
+type refusalKey struct{ by, action, result, from string }
 
-type repeated struct {
+type repeatedRefusal struct {
 	entry state.Audit
-	more  int
+	more  int // repetitions since the entry was written
 }
 
 const (
 	maxAudit      = 8192 // waiting entries
+	maxAuditBatch = 64   // entries in one command
 	maxRepeated   = 1024 // kinds of refusal with their own count
 	refusalPeriod = 10 * time.Second
-	holdLimit     = 5 * time.Second // for writing entries to this node's disk
+	holdTimeout   = 5 * time.Second // for writing entries to this node's disk
 )
 
 func newAuditor(s *Server) *auditor {
-	return &auditor{s: s, same: make(map[sameKey]*repeated), poke: make(chan struct{}, 1)}
+	return &auditor{s: s, repeats: make(map[refusalKey]*repeatedRefusal), wake: make(chan struct{}, 1)}
 }
 
 // note queues an audit entry. It doesn't block.
@@ -55,20 +56,20 @@ func (a *auditor) note(e state.Audit) {
 	}
 	cmd.From = e.From
 	a.mu.Lock()
-	lost := len(a.list) >= maxAudit
+	lost := len(a.queue) >= maxAudit
 	if !lost {
-		a.list = append(a.list, cmd)
+		a.queue = append(a.queue, cmd)
 	}
 	a.mu.Unlock()
 	if lost {
-		a.s.count.auditLost.Inc()
+		a.s.counters.auditLost.Inc()
 		a.s.d.Log.Error("audit entry lost: the record does not take any", "by", e.By, "action", e.Action, "target", e.Target, "result", e.Result)
 	}
-	jobs.Poke(a.poke)
+	jobs.Poke(a.wake)
 }
 
-// did notes an action of a caller.
-func (a *auditor) did(c *caller, action, target, detail string) {
+// action notes an action of a caller.
+func (a *auditor) action(c *caller, action, target, detail string) {
 	a.note(state.Audit{By: c.user.Name, Action: action, Target: input.Excerpt(target), Result: "ok", From: c.address,
 		Detail: input.Excerpt(detail)})
 }
@@ -81,17 +82,17 @@ func (a *auditor) refused(c *caller, r *http.Request, err error) {
 
 // refusal writes a refusal once, and counts its repetitions.
 func (a *auditor) refusal(e state.Audit) {
-	key := sameKey{e.By, e.Action, e.Result, subscriber(e.From)}
+	key := refusalKey{e.By, e.Action, e.Result, subscriber(e.From)}
 	a.mu.Lock()
-	x := a.same[key]
-	if x == nil && len(a.same) >= maxRepeated {
-		key = sameKey{action: e.Action, result: e.Result}
+	x := a.repeats[key]
+	if x == nil && len(a.repeats) >= maxRepeated {
+		key = refusalKey{action: e.Action, result: e.Result}
 		e = state.Audit{By: "system", Action: e.Action, Result: e.Result, Detail: "from many addresses"}
-		x = a.same[key]
+		x = a.repeats[key]
 	}
 	first := x == nil
 	if first {
-		a.same[key] = &repeated{entry: e}
+		a.repeats[key] = &repeatedRefusal{entry: e}
 	} else {
 		x.more++
 	}
@@ -104,8 +105,8 @@ func (a *auditor) refusal(e state.Audit) {
 // flush writes how often refusals were repeated.
 func (a *auditor) flush() {
 	a.mu.Lock()
-	old := a.same
-	a.same = make(map[sameKey]*repeated)
+	old := a.repeats
+	a.repeats = make(map[refusalKey]*repeatedRefusal)
 	a.mu.Unlock()
 	for _, x := range old {
 		if x.more > 0 {
@@ -123,31 +124,31 @@ func (a *auditor) run(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
-			a.last(ctx)
+			a.drain(ctx)
 			return
 		case <-tick.C:
 			a.flush()
 		case <-retry.C:
-		case <-a.poke:
+		case <-a.wake:
 		}
 		a.write(ctx)
 	}
 }
 
-// last writes the waiting entries when the server stops, or has them held on this node's disk.
-func (a *auditor) last(ctx context.Context) {
+// drain writes the waiting entries when the server stops, or has them held on this node's disk.
+func (a *auditor) drain(ctx context.Context) {
 	a.flush()
-	try, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
+	tryCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
 	defer cancel()
-	a.write(try)
-	end, cancel := context.WithTimeout(context.WithoutCancel(ctx), holdLimit)
+	a.write(tryCtx)
+	holdCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), holdTimeout)
 	defer cancel()
 	a.mu.Lock()
-	left := a.list
-	a.list = nil
+	left := a.queue
+	a.queue = nil
 	a.mu.Unlock()
-	if n, err := a.hold(end, left); err != nil {
-		a.s.count.auditLost.Add(float64(len(left) - n))
+	if n, err := a.hold(holdCtx, left); err != nil {
+		a.s.counters.auditLost.Add(float64(len(left) - n))
 		a.s.d.Log.Error("audit entries lost", "number", len(left)-n, "error", err)
 	}
 }
@@ -168,21 +169,21 @@ func (a *auditor) hold(ctx context.Context, list []command.Command) (safe int, e
 func (a *auditor) write(ctx context.Context) {
 	for {
 		a.mu.Lock()
-		batch := append([]command.Command(nil), a.list[:min(len(a.list), 64)]...)
+		batch := append([]command.Command(nil), a.queue[:min(len(a.queue), maxAuditBatch)]...)
 		a.mu.Unlock()
 		if len(batch) == 0 {
 			return
 		}
 		safe, err := len(batch), a.propose(ctx, batch)
 		if err != nil && ctx.Err() == nil {
-			try, cancel := context.WithTimeout(ctx, holdLimit)
-			safe, err = a.hold(try, batch)
+			tryCtx, cancel := context.WithTimeout(ctx, holdTimeout)
+			safe, err = a.hold(tryCtx, batch)
 			cancel()
 		} else if err != nil {
 			return
 		}
 		a.mu.Lock()
-		a.list = a.list[safe:]
+		a.queue = a.queue[safe:]
 		a.mu.Unlock()
 		if err != nil {
 			if ctx.Err() == nil {
@@ -202,14 +203,14 @@ func (a *auditor) propose(ctx context.Context, batch []command.Command) error {
 			return err
 		}
 	}
-	try, cancel := context.WithTimeout(ctx, 5*time.Second)
+	tryCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	res, err := a.s.d.Record.Propose(try, cmd)
+	res, err := a.s.d.Record.Propose(tryCtx, cmd)
 	if err != nil {
 		return err
 	}
 	if err := res.Err(); err != nil {
-		a.s.count.auditLost.Add(float64(len(batch)))
+		a.s.counters.auditLost.Add(float64(len(batch)))
 		a.s.d.Log.Error("audit entries refused", "number", len(batch), "error", err)
 	}
 	return nil
@@ -226,5 +227,7 @@ func (a *auditor) login(user, address string, err error) {
 	a.refusal(e)
 }
 
-// used notes that a caller has used a right in a live conversation.
-func (a *auditor) used(c *caller, r identity.Right, target string) { a.did(c, string(r), target, "") }
+// rightUsed notes that a caller has used a right in a live conversation.
+func (a *auditor) rightUsed(c *caller, r identity.Right, target string) {
+	a.action(c, string(r), target, "")
+}

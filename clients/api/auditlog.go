@@ -35,9 +35,9 @@ func (s *Server) listAudit(r *http.Request) (page[state.Audit], error) {
 	if q.err != nil {
 		return page[state.Audit]{}, q.err
 	}
-	looks := who != "" || f.Actions != nil || f.Since != 0 || f.Until != 0 || q.flag("newest")
+	isSearch := who != "" || f.Actions != nil || f.Since != 0 || f.Until != 0 || q.flag("newest")
 	return view(s, func(v *state.View) (page[state.Audit], error) {
-		if !looks {
+		if !isSearch {
 			return auditChain(v, max(from, f.Before), f.Limit)
 		}
 		if who != "" {

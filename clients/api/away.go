@@ -11,27 +11,27 @@ import (
 
 const (
 	awayEvery = 500 * time.Millisecond
-	// backWithin is how long a client may take to try every other node. If it returns within that time, it
+	// returnWindow is how long a client may take to try every other node. If it returns within that time, it
 	// found none and may stay: a node without new events is better than none.
-	backWithin = 30 * time.Second
-	whyAway    = "behind"
+	returnWindow = 30 * time.Second
+	reasonBehind = "behind"
 )
 
 // away tells whether clients should continue at another node. The hub's lock guards it.
 type away struct {
-	on   bool
-	told map[*identity.Session]time.Time // when each session was sent away
+	on     bool
+	sentAt map[*identity.Session]time.Time // when each session was sent away
 }
 
 // refuses reports whether a new client is sent to another node.
 func (a *away) refuses(c *conn, now time.Time) bool {
 	session := c.caller.session
-	at, told := a.told[session]
-	c.stays = told && now.Sub(at) < backWithin
+	at, wasSent := a.sentAt[session]
+	c.stays = wasSent && now.Sub(at) < returnWindow
 	if !a.on || c.stays {
 		return false
 	}
-	a.told[session] = now
+	a.sentAt[session] = now
 	return true
 }
 
@@ -39,11 +39,11 @@ func (a *away) refuses(c *conn, now time.Time) bool {
 // ends.
 func (h *hub) sendAway(ctx context.Context) {
 	for range jobs.Every(ctx, awayEvery) {
-		h.dismiss(h.leaving(h.s.d.Away()), whyAway)
+		h.dismiss(h.leaving(h.s.d.Away()), reasonBehind)
 	}
 }
 
-// leaving notes whether clients are to leave, and gives those that must.
+// leaving switches sending away on or off, and returns the clients that must leave.
 func (h *hub) leaving(on bool) (list []*conn) {
 	now := time.Now()
 	h.mu.Lock()
@@ -55,13 +55,13 @@ func (h *hub) leaving(on bool) (list []*conn) {
 		h.s.d.Log.Info("clients are taken again")
 	}
 	h.away.on = on
-	maps.DeleteFunc(h.away.told, func(_ *identity.Session, at time.Time) bool { return now.Sub(at) >= backWithin })
+	maps.DeleteFunc(h.away.sentAt, func(_ *identity.Session, at time.Time) bool { return now.Sub(at) >= returnWindow })
 	if !on {
 		return nil
 	}
 	for c := range h.conns {
 		if !c.stays {
-			h.away.told[c.caller.session] = now
+			h.away.sentAt[c.caller.session] = now
 			list = append(list, c)
 		}
 	}

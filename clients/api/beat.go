@@ -16,17 +16,17 @@ import (
 type pace struct {
 	// promise is the time within which the server normally sends something. After twice as long, a client
 	// takes it for dead.
-	promise time.Duration
-	rest    time.Duration // no ping is needed for so long after a message
+	promise    time.Duration
+	quietAfter time.Duration // no ping is needed for so long after a message
 }
 
 // paceOf gives the pace of a site. With several nodes it is fast, so that clients soon move to another one.
 // At a lone node they have nowhere to go, so it is slower.
 func paceOf(every time.Duration, lone bool) pace {
 	if !lone {
-		return pace{promise: every, rest: every / 2}
+		return pace{promise: every, quietAfter: every / 2}
 	}
-	return pace{promise: every * 15 / 4, rest: every * 5 / 2}
+	return pace{promise: every * 15 / 4, quietAfter: every * 5 / 2}
 }
 
 // beat pings the clients that have heard nothing for a while. One goroutine serves them all; see "Heartbeats"
@@ -35,19 +35,19 @@ func (h *hub) beat(ctx context.Context) {
 	every := h.s.cfg.Heartbeat
 	var all []*conn
 	var ping []byte
-	var at pace
+	var current pace
 	for range jobs.Every(ctx, every) {
-		if p := paceOf(every, h.lone.Load()); p != at {
+		if p := paceOf(every, h.lone.Load()); p != current {
 			var err error
 			if ping, err = encodeFrame(pingFrame{"ping", p.promise.Milliseconds()}); err != nil {
 				h.s.d.Log.Error("no heartbeat", "error", err)
 				return
 			}
-			at = p
+			current = p
 		}
 		all = h.appendAll(all[:0])
 		for _, c := range all {
-			c.beat(ping, at)
+			c.beat(ping, current)
 		}
 		clear(all)
 	}
@@ -62,61 +62,59 @@ func (h *hub) appendAll(list []*conn) []*conn {
 	return list
 }
 
-// asks is how many pings a client gets within Config.Patience, even if it hears other messages.
-const asks = 4
+// pingsPerPatience is how many pings a client gets within Config.Patience, even if it hears other messages.
+const pingsPerPatience = 4
 
 // beat sends a ping if the client has heard nothing for a while, doesn't know the present pace, or must
-// answer again. It never waits: a client that is being written to, or whose socket is full, gets those data
-// instead. It reads the clock itself, since the tick may be long past after the machine stood still, and so
-// would the deadline.
-func (c *conn) beat(ping []byte, at pace) {
-	now, ask := time.Now(), c.s.cfg.Patience/asks
-	if own := c.own.every(); own != 0 {
-		at, ask = pace{promise: own, rest: own - c.s.cfg.Heartbeat}, own
+// answer again. It never waits: it skips a client that is being written to, or whose socket is full.
+func (c *conn) beat(ping []byte, current pace) {
+	// The tick's time won't do: after a pause of the machine it is long past, and so would the deadline be.
+	now, pingEvery := time.Now(), c.s.cfg.Patience/pingsPerPatience
+	if own := c.pace.every(); own != 0 {
+		current, pingEvery = pace{promise: own, quietAfter: own - c.s.cfg.Heartbeat}, own
 	}
-	quiet := now.UnixNano()-c.sent.Load() >= int64(at.rest)
-	asked := now.Sub(c.pinged) < ask
-	if c.promised == at.promise && !quiet && asked || !c.writing.TryLock() {
+	quiet := now.UnixNano()-c.lastSent.Load() >= int64(current.quietAfter)
+	pingedRecently := now.Sub(c.pinged) < pingEvery
+	if c.promised == current.promise && !quiet && pingedRecently || !c.writeMu.TryLock() {
 		return
 	}
-	defer c.writing.Unlock()
-	if c.ended || !c.room.free() {
+	defer c.writeMu.Unlock()
+	if c.ended || !c.socket.writable() {
 		return
 	}
-	if c.own.every() != 0 {
-		ping = fmt.Appendf(nil, `{"t":"ping","next":%d}`, at.promise.Milliseconds())
+	if c.pace.every() != 0 {
+		ping = fmt.Appendf(nil, `{"t":"ping","next":%d}`, current.promise.Milliseconds())
 	}
 	c.pinged = now
 	if c.ws.SetWriteDeadline(now.Add(writeWait)) != nil || c.ws.WriteMessage(websocket.TextMessage, ping) != nil {
-		c.room.cut()
+		c.socket.abort()
 		c.stop()
 		return
 	}
-	c.promised = at.promise
-	c.sent.Store(now.UnixNano())
+	c.promised = current.promise
+	c.lastSent.Store(now.UnixNano())
 }
 
-// outgoing is the TCP socket below TLS.
-type outgoing struct {
-	free func() bool // whether it takes data without waiting
-	cut  func()      // closes it without TLS's farewell
+// rawSocket is the TCP socket below TLS.
+type rawSocket struct {
+	writable func() bool // whether it takes data without waiting
+	abort    func()      // closes it without TLS's close_notify
 }
 
-// outgoingOf finds the socket below TLS. If the socket can't be asked, it counts as free.
-//
-// A connection must be cut after a failed write. crypto/tls has counted a record that wasn't sent completely,
-// and would still send its farewell, which the client could only take for a forgery.
-func outgoingOf(c net.Conn) outgoing {
+// rawSocketOf finds the socket below TLS. If the socket can't be polled, it counts as writable.
+// Abort the connection after a failed write: crypto/tls has counted a record that wasn't sent completely, and
+// would still send its close_notify, which the client could only take for a forgery.
+func rawSocketOf(c net.Conn) rawSocket {
 	for {
 		switch below := c.(type) {
 		case *tls.Conn:
 			c = below.NetConn()
-		case *counted:
+		case *countedConn:
 			c = below.Conn
 		case *net.TCPConn:
-			return outgoing{writable(below), func() { _ = below.Close() }}
+			return rawSocket{writable(below), func() { _ = below.Close() }}
 		default:
-			return outgoing{func() bool { return true }, func() { _ = below.Close() }}
+			return rawSocket{func() bool { return true }, func() { _ = below.Close() }}
 		}
 	}
 }

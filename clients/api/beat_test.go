@@ -66,7 +66,7 @@ func socketOf(t *testing.T) (*conn, *websocket.Conn) {
 		t.Fatal(err)
 	}
 	ours := <-upgraded
-	c := &conn{s: &Server{cfg: Config{}.withDefaults()}, ws: ours, room: outgoingOf(ours.NetConn())}
+	c := &conn{s: &Server{cfg: Config{}.withDefaults()}, ws: ours, socket: rawSocketOf(ours.NetConn())}
 	_, c.stop = context.WithCancel(t.Context())
 	return c, theirs
 }
@@ -108,7 +108,7 @@ func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 			}
 			last = at
 		}
-		if n < 4 || n > 3*asks {
+		if n < 4 || n > 3*pingsPerPatience {
 			t.Errorf("asked %d times", n)
 		}
 	})
@@ -144,7 +144,7 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 		}()
 		every := c.s.cfg.Heartbeat
 		easy, brisk := paceOf(every, true), paceOf(every, false)
-		c.sent.Store(time.Now().UnixNano())
+		c.lastSent.Store(time.Now().UnixNano())
 		c.pinged = time.Now()
 		c.beat([]byte("what to expect"), easy) // it doesn't know the pace yet
 		time.Sleep(every)
@@ -165,7 +165,7 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 				t.Fatalf("heard %q, want %q", got, want)
 			}
 		}
-		if 2*easy.promise <= easy.rest+every || 2*brisk.promise <= brisk.rest+every {
+		if 2*easy.promise <= easy.quietAfter+every || 2*brisk.promise <= brisk.quietAfter+every {
 			t.Error("a client may take a server for dead that keeps its pace")
 		}
 	})
@@ -189,7 +189,7 @@ func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 				heard <- time.Now()
 			}
 		}()
-		c.own.set(20_000)
+		c.pace.set(20_000)
 		every := c.s.cfg.Heartbeat
 		for begun := time.Now(); time.Since(begun) < 10*time.Minute; time.Sleep(every) {
 			c.beat([]byte(ping), paceOf(every, false))
@@ -205,8 +205,8 @@ func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 		if n < 30 || n > 32 {
 			t.Errorf("%d pings in 10 minutes", n)
 		}
-		if c.patience() != time.Minute {
-			t.Errorf("taken for dead after %v", c.patience())
+		if c.readTimeout() != time.Minute {
+			t.Errorf("taken for dead after %v", c.readTimeout())
 		}
 	})
 }

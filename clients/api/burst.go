@@ -43,9 +43,9 @@ func (s *Server) burstSubject() subject {
 					"files, and a table with names and Beijing time. `talker` limits that to one unit."},
 		},
 		events: eventRules{
-			"burst": seenIf((*visibility).burst),
+			"burst": seenIf((*visibility).seesBurst),
 		},
-		files: filesOf((*state.View).Burst, (*visibility).burst),
+		files: filesOf((*state.View).Burst, (*visibility).seesBurst),
 	}
 }
 
@@ -56,18 +56,18 @@ func (s *Server) listBursts(r *http.Request) (wire.BurstPage, error) {
 	if q.err != nil {
 		return wire.BurstPage{}, q.err
 	}
-	ways := q.flag("carriages")
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (out wire.BurstPage, err error) {
+	withCarriages := q.flag("carriages")
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (out wire.BurstPage, err error) {
 		if f.Before, err = q.burstBefore(v); err != nil {
 			return out, err
 		}
 		if f.Group != 0 && !st.seesAll() && !st.groups[f.Group] {
 			return out, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", f.Group)
 		}
-		found, err := bursts(v, st, f, func(b state.Burst) bool { return call.IsZero() || b.Call == call })
+		found, err := burstPage(v, st, f, func(b state.Burst) bool { return call.IsZero() || b.Call == call })
 		out.Items, out.Next = found.Items, found.Next
 		for _, b := range found.Items {
-			if err != nil || !ways {
+			if err != nil || !withCarriages {
 				break
 			}
 			var some []state.Carriage
@@ -84,7 +84,7 @@ func (q *query) burstBefore(v *state.View) (fusion.ID, error) {
 	if text == "" {
 		return fusion.ID{}, nil
 	}
-	if id, err := fusion.ParseID(text); len(text) == 32 && err == nil {
+	if id, err := fusion.ParseID(text); len(text) == idDigits && err == nil {
 		return id, nil
 	}
 	seq, err := strconv.ParseUint(text, 10, 64)
@@ -103,32 +103,32 @@ func (q *query) burstBefore(v *state.View) (fusion.ID, error) {
 	return fusion.ID{}, bad("bad_query", "event %d is no burst", seq)
 }
 
-func bursts(v *state.View, st *visibility, f state.BurstFilter, pass func(state.Burst) bool) (page[state.Burst], error) {
+func burstPage(v *state.View, st *visibility, f state.BurstFilter, match func(state.Burst) bool) (page[state.Burst], error) {
 	read := func(before fusion.ID) ([]state.Burst, error) {
 		f.Before = before
 		return v.Bursts(f)
 	}
-	return seenPage(read, burstID, f.Before, f.Limit, func(b state.Burst) bool { return st.burst(b) && pass(b) })
+	return visiblePage(read, burstID, f.Before, f.Limit, func(b state.Burst) bool { return st.seesBurst(b) && match(b) })
 }
 
 func burstID(b state.Burst) fusion.ID { return b.ID }
 
-func seenBurst(v *state.View, st *visibility, id fusion.ID) (state.Burst, error) {
+func visibleBurst(v *state.View, st *visibility, id fusion.ID) (state.Burst, error) {
 	b, err := v.Burst(id)
-	if err == nil && !st.burst(b) {
+	if err == nil && !st.seesBurst(b) {
 		err = fusion.E(fusion.NotFound, "burst_unknown", "there is no such burst")
 	}
 	return b, err
 }
 
 func (s *Server) getBurst(r *http.Request, id fusion.ID) (state.Burst, error) {
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (state.Burst, error) { return seenBurst(v, st, id) })
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Burst, error) { return visibleBurst(v, st, id) })
 }
 
 // burstCarriage tells which other sites heard a burst live, got it later, or don't have it yet.
 func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
-		b, err := seenBurst(v, st, id)
+	return s.carriagePage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
+		b, err := visibleBurst(v, st, id)
 		if err != nil {
 			return nil, err
 		}
@@ -142,10 +142,10 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	c := callerOf(r)
-	b, err := see(s, c, func(v *state.View, st *visibility) (state.Burst, error) {
-		b, err := seenBurst(v, st, id)
+	b, err := viewAs(s, c, func(v *state.View, st *visibility) (state.Burst, error) {
+		b, err := visibleBurst(v, st, id)
 		if err == nil && b.OnItsWay() {
-			err = onItsWay(v, b.File)
+			err = transferError(v, b.File)
 		}
 		return b, err
 	})
@@ -153,9 +153,9 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := query{r: r}
-	raw, as := q.flag("raw"), q.text("as")
-	if as != "" && as != "mp4" || as != "" && raw {
-		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(as))
+	raw, format := q.flag("raw"), q.text("as")
+	if format != "" && format != "mp4" || format != "" && raw {
+		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(format))
 	}
 	f, kind, err := s.d.Journal.Audio(r.Context(), b, raw)
 	if err != nil {
@@ -163,24 +163,25 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer func() { _ = f.Close() }()
 	sound := io.ReadSeeker(f)
-	if as == "mp4" {
+	if format == "mp4" {
 		data, err := mp4.FromOgg(f)
 		if err != nil {
 			return err
 		}
 		sound, kind = bytes.NewReader(data), mp4.Type
 	}
+	// Audit each replay once, not each of its range requests.
 	if r.Header.Get("Range") == "" || strings.HasPrefix(r.Header.Get("Range"), "bytes=0-") {
-		s.audit.did(c, "replay", id.String(), "")
+		s.audit.action(c, "replay", id.String(), "")
 	}
 	h := w.Header()
 	h.Set("Content-Type", kind)
 	h.Set("Cache-Control", "private, max-age=3600")
-	h.Set("ETag", strconv.Quote(b.File+strconv.FormatBool(raw)+as))
+	h.Set("ETag", strconv.Quote(b.File+strconv.FormatBool(raw)+format))
 	http.ServeContent(w, r, "", time.UnixMilli(int64(b.Start)), sound)
 	return nil
 }
 
-func (s *visibility) burst(b state.Burst) bool {
-	return s.seesAll() || s.own(b.Talker) || s.hearsAny(b.Groups)
+func (s *visibility) seesBurst(b state.Burst) bool {
+	return s.seesAll() || s.isOwn(b.Talker) || s.hearsAny(b.Groups)
 }

@@ -21,14 +21,14 @@ func (s *Server) callSubject() subject {
 				summary: "Place a call."},
 		}, s.callActionRoutes()...),
 		events: eventRules{
-			"call": seenIf((*visibility).call),
+			"call": seenIf((*visibility).seesCallRecord),
 		},
 	}
 }
 
 func (s *Server) listCalls(r *http.Request) (page[wire.CallInfo], error) {
 	all := s.d.Desk.Calls()
-	calls, err := see(s, callerOf(r), func(_ *state.View, st *visibility) ([]wire.CallInfo, error) { return keep(all, st.live), nil })
+	calls, err := viewAs(s, callerOf(r), func(_ *state.View, st *visibility) ([]wire.CallInfo, error) { return filter(all, st.seesLiveCall), nil })
 	return pageOf(calls), err
 }
 
@@ -45,7 +45,7 @@ func (s *Server) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, erro
 	if err != nil {
 		return wire.CallInfo{}, err
 	}
-	s.audit.did(c, "call.place", p.To.String()+p.Digits, call.ID.String())
+	s.audit.action(c, "call.place", p.To.String()+p.Digits, call.ID.String())
 	return call, nil
 }
 
@@ -80,23 +80,23 @@ type callBody struct {
 
 // callAction is an action on a live call.
 type callAction struct {
-	name       string
-	summary    string
-	dispatcher bool // only dispatchers
-	do         func(Desk, context.Context, fusion.ID, Actor, callBody) error
+	name           string
+	summary        string
+	dispatcherOnly bool
+	do             func(Desk, context.Context, fusion.ID, Actor, callBody) error
 }
 
 func callActions() []callAction {
-	plain := func(f func(Desk, context.Context, fusion.ID, Actor) error) func(Desk, context.Context, fusion.ID, Actor, callBody) error {
+	withoutBody := func(f func(Desk, context.Context, fusion.ID, Actor) error) func(Desk, context.Context, fusion.ID, Actor, callBody) error {
 		return func(d Desk, ctx context.Context, id fusion.ID, a Actor, _ callBody) error { return f(d, ctx, id, a) }
 	}
 	return []callAction{
-		{"answer", "Answer a call that rings for the caller.", false, plain(Desk.Answer)},
-		{"hang", "Hang up.", false, plain(Desk.Hang)},
-		{"hold", "Put a call on hold.", false, plain(Desk.Hold)},
-		{"resume", "Resume a call that is on hold.", false, plain(Desk.Resume)},
-		{"pickup", "Answer a call that rings or waits for somebody else.", true, plain(Desk.PickUp)},
-		{"dismiss", "Remove a call from the talk group that it was let into, and end it.", true, plain(Desk.Dismiss)},
+		{"answer", "Answer a call that rings for the caller.", false, withoutBody(Desk.Answer)},
+		{"hang", "Hang up.", false, withoutBody(Desk.Hang)},
+		{"hold", "Put a call on hold.", false, withoutBody(Desk.Hold)},
+		{"resume", "Resume a call that is on hold.", false, withoutBody(Desk.Resume)},
+		{"pickup", "Answer a call that rings or waits for somebody else.", true, withoutBody(Desk.PickUp)},
+		{"dismiss", "Remove a call from the talk group that it was let into, and end it.", true, withoutBody(Desk.Dismiss)},
 		{"transfer", "Transfer a call to the number `to`.", true,
 			func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {
 				if b.To == 0 {
@@ -114,28 +114,28 @@ func callActions() []callAction {
 	}
 }
 
-func (s *Server) actOnCall(d callAction) handler {
+func (s *Server) actOnCall(action callAction) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, b callBody) (callReply, error) {
 		c := callerOf(r)
-		call, there := s.d.Desk.Call(id)
-		allowed, err := see(s, c, func(_ *state.View, st *visibility) (bool, error) {
-			there = there && st.live(call)
+		call, exists := s.d.Desk.Call(id)
+		allowed, err := viewAs(s, c, func(_ *state.View, st *visibility) (bool, error) {
+			exists = exists && st.seesLiveCall(call)
 			return mayAct(st, call), nil
 		})
 		switch {
 		case err != nil:
 			return callReply{}, err
-		case !there:
+		case !exists:
 			return callReply{}, fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
-		case !allowed || d.dispatcher && !c.may(identity.AdmitCall):
+		case !allowed || action.dispatcherOnly && !c.may(identity.AdmitCall):
 			return callReply{}, forbidden(string(identity.AdmitCall))
 		}
-		if err := d.do(s.d.Desk, r.Context(), id, c.actor(), b); err != nil {
+		if err := action.do(s.d.Desk, r.Context(), id, c.actor(), b); err != nil {
 			return callReply{}, err
 		}
-		s.audit.did(c, "call."+d.name, id.String(), "")
-		call, there = s.d.Desk.Call(id)
-		return callReply{call: call, ended: !there}, nil
+		s.audit.action(c, "call."+action.name, id.String(), "")
+		call, exists = s.d.Desk.Call(id)
+		return callReply{call: call, ended: !exists}, nil
 	})
 }
 
@@ -155,7 +155,7 @@ func (x callReply) form() any {
 }
 
 // mayAct reports whether the caller may act on a call: as a party to it, or as a dispatcher.
-func mayAct(st *visibility, c wire.CallInfo) bool { return st.party(c) || st.may(identity.AdmitCall) }
+func mayAct(st *visibility, c wire.CallInfo) bool { return st.isParty(c) || st.may(identity.AdmitCall) }
 
 func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	q := query{r: r}
@@ -163,7 +163,7 @@ func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	if q.err != nil {
 		return page[state.CallRecord]{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.CallRecord], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.CallRecord], error) {
 		if f.Number == 0 && !st.seesAll() && !st.may(identity.AdmitCall) {
 			f.Number = st.unit.Number
 		}
@@ -171,7 +171,7 @@ func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 			f.Before = before
 			return v.Calls(f)
 		}
-		return seenPage(read, callID, f.Before, f.Limit, st.call)
+		return visiblePage(read, callID, f.Before, f.Limit, st.seesCallRecord)
 	})
 }
 
@@ -185,16 +185,16 @@ func (s *Server) callActionRoutes() (routes []route) {
 	return routes
 }
 
-func (s *visibility) call(c state.CallRecord) bool {
-	return s.seesAll() || s.may(identity.AdmitCall) || s.own(c.From) || s.own(c.To) || s.own(c.Position) ||
+func (s *visibility) seesCallRecord(c state.CallRecord) bool {
+	return s.seesAll() || s.may(identity.AdmitCall) || s.isOwn(c.From) || s.isOwn(c.To) || s.isOwn(c.Position) ||
 		c.By == s.user.Name
 }
 
-func (s *visibility) live(c wire.CallInfo) bool {
-	return s.may(identity.AdmitCall) || s.own(c.From) || s.own(c.To) || s.own(c.Position) || c.By == s.user.Name
+func (s *visibility) seesLiveCall(c wire.CallInfo) bool {
+	return s.may(identity.AdmitCall) || s.isOwn(c.From) || s.isOwn(c.To) || s.isOwn(c.Position) || c.By == s.user.Name
 }
 
-// party reports whether the caller takes part in a call.
-func (s *visibility) party(c wire.CallInfo) bool {
+// isParty reports whether the caller takes part in a call.
+func (s *visibility) isParty(c wire.CallInfo) bool {
 	return c.By == s.user.Name || s.unit.Number != 0 && (c.From == s.unit.Number || c.To == s.unit.Number)
 }

@@ -24,7 +24,7 @@ type caller struct {
 	unit     state.Unit
 	position *state.Position // the position that the user has taken
 	rights   identity.Rights
-	source   string // for limits
+	source   string // the address range to which rate limits apply
 	address  string // for the audit
 	cookie   bool   // the session came in a cookie, so the Origin must be ours
 }
@@ -128,11 +128,11 @@ func (s *Server) refresh(c *caller) error {
 			return err
 		}
 		c.user, c.unit = u, unit
-		if !c.session.Phone.IsZero() { // a phone logs in without password or second factor, so it is only a radio
+		if !c.session.Phone.IsZero() { // a phone logs in without password or second factor, so it gets no rights
 			return nil
 		}
 		c.rights = identity.RightsOf(u.Roles)
-		c.position, err = seatOf(v, u.Name)
+		c.position, err = positionOf(v, u.Name)
 		return err
 	})
 	switch {
@@ -157,17 +157,19 @@ func accountOf(v *state.View, name string) (u state.User, unit state.Unit, err e
 	return u, unit, err
 }
 
-// epochOf is the first epoch in which a user's sessions are valid. For a user who may not log in, it is the
-// last one possible.
+// maxEpoch is later than the epoch of any session, so it ends them all.
+const maxEpoch = ^uint64(0)
+
+// epochOf returns the first epoch in which a user's sessions are valid; raising it ends the older sessions.
 func epochOf(u state.User, unit state.Unit) uint64 {
 	if u.Disabled || unit.Revoked {
-		return ^uint64(0)
+		return maxEpoch
 	}
 	return u.Epoch
 }
 
-// seatOf gives the position that a user has taken, or nil.
-func seatOf(v *state.View, user string) (*state.Position, error) {
+// positionOf gives the position that a user has taken, or nil.
+func positionOf(v *state.View, user string) (*state.Position, error) {
 	positions, err := v.Positions()
 	if err != nil {
 		return nil, err
@@ -192,6 +194,7 @@ func (s *Server) checkOrigin(r *http.Request) error {
 		return foreign
 	}
 	u, err := url.Parse(origin)
+	// The Origin must name this host, and use HTTPS unless the client is on this machine.
 	if err != nil || u.Host == "" || u.Scheme != "https" && !isLoopback(r.RemoteAddr) || !strings.EqualFold(u.Host, r.Host) {
 		return foreign
 	}

@@ -80,10 +80,10 @@ func (s *Server) steer(r *http.Request, read bodyReader[wire.VideoSteer]) (empty
 	}
 	name := src.Info().Name
 	if began {
-		s.audit.used(c, identity.Steer, name)
+		s.audit.rightUsed(c, identity.Steer, name)
 	}
 	if cmd.Preset != 0 && cmd.Do != video.GoTo {
-		s.audit.did(c, "preset", name, q.Do)
+		s.audit.action(c, "preset", name, q.Do)
 	}
 	return empty{}, nil
 }
@@ -96,6 +96,7 @@ func commandOf(q wire.VideoSteer) (video.Steer, error) {
 		}
 	}
 	moves := q.Pan != 0 || q.Tilt != 0 || q.Zoom != 0
+	// A command has either speeds or a preset, and "do" needs a preset.
 	if q.Preset < 0 || q.Preset > maxPreset || q.Preset != 0 && moves || q.Preset == 0 && q.Do != "" {
 		return cmd, bad("bad_preset", "a command has speeds, or a preset from 1 to %d", maxPreset)
 	}
@@ -172,8 +173,8 @@ func (s *Server) clip(
 	return src, clip, nil
 }
 
-// downloadClip copies a device's recording to this node's own, so that it is played, kept and exported like
-// them.
+// downloadClip copies a device's recording into this node's recordings, so that it is played, kept and
+// exported like them.
 func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) (wire.VideoClip, error) {
 	src, clip, err := s.clip(r, read)
 	if err != nil {
@@ -185,7 +186,7 @@ func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) 
 	if clip, err = s.d.Recordings.Fetch(r.Context(), src, clip); err != nil {
 		return wire.VideoClip{}, err
 	}
-	s.audit.did(callerOf(r), "download", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
+	s.audit.action(callerOf(r), "download", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
 	return wire.VideoClip{Name: clip.Name, From: msOf(clip.From), To: msOf(clip.To)}, nil
 }
 
@@ -199,7 +200,7 @@ func (s *Server) replayClip(r *http.Request, read bodyReader[wire.VideoClip]) (w
 	if err != nil {
 		return wire.VideoReplay{}, err
 	}
-	s.audit.did(callerOf(r), "replay", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
+	s.audit.action(callerOf(r), "replay", src.Info().Name, clip.From.UTC().Format(time.RFC3339))
 	return wire.VideoReplay{Source: id}, nil
 }
 
@@ -213,7 +214,8 @@ func (s *Server) play(r *http.Request, read bodyReader[wire.VideoPlay]) (empty, 
 	if err := read(&q); err != nil {
 		return empty{}, err
 	}
-	at := time.Duration(-1)
+	const noSeek = -1
+	at := time.Duration(noSeek)
 	if q.At != nil {
 		if *q.At < 0 || *q.At > maxSpan.Milliseconds() {
 			return empty{}, bad("bad_query", "at_ms is from the beginning of the clip")

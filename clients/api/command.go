@@ -27,12 +27,13 @@ func (s *Server) requestID(r *http.Request) (fusion.ID, error) {
 	return id, nil
 }
 
-// generator gives random octets that depend on the request ID, so that a repeated request makes the same
+// derivedRand gives random octets that depend on the request ID, so that a repeated request makes the same
 // password.
-func (s *Server) generator(id fusion.ID, what string) io.Reader {
-	return &keyStream{key: s.secret, label: append(id[:], what...)}
+func (s *Server) derivedRand(id fusion.ID, label string) io.Reader {
+	return &keyStream{key: s.secret, label: append(id[:], label...)}
 }
 
+// keyStream is HMAC-SHA-256 in counter mode. left is the unread rest of the current block.
 type keyStream struct {
 	key, label, left []byte
 	block            byte
@@ -51,7 +52,7 @@ func (g *keyStream) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func (s *Server) build(c *caller, id fusion.ID, t command.Type, payload any) (command.Command, error) {
+func (s *Server) newCommand(c *caller, id fusion.ID, t command.Type, payload any) (command.Command, error) {
 	hlc, at := s.d.Stamp()
 	cmd, err := command.New(t, id, hlc, at, c.user.Name, payload)
 	cmd.From = c.address
@@ -60,7 +61,7 @@ func (s *Server) build(c *caller, id fusion.ID, t command.Type, payload any) (co
 
 // propose commits a command of the caller. A refusal by the state is an error.
 func (s *Server) propose(ctx context.Context, c *caller, id fusion.ID, t command.Type, payload any) (state.Result, error) {
-	cmd, err := s.build(c, id, t, payload)
+	cmd, err := s.newCommand(c, id, t, payload)
 	if err != nil {
 		return state.Result{}, err
 	}
@@ -84,14 +85,14 @@ type batch struct {
 	err  error
 }
 
-// add adds a command. what tells it from the others of the request.
-func (b *batch) add(what string, t command.Type, payload any) {
-	cmd, err := b.s.build(b.c, b.id.Derive(what), t, payload)
+// add adds a command. Its ID is derived from label, which must be unique within the request.
+func (b *batch) add(label string, t command.Type, payload any) {
+	cmd, err := b.s.newCommand(b.c, b.id.Derive(label), t, payload)
 	b.list, b.err = append(b.list, cmd), cmp.Or(b.err, err)
 }
 
-// members adds units to a group.
-func (b *batch) members(group fusion.Number, units []fusion.Number) {
+// addMembers adds units to a group.
+func (b *batch) addMembers(group fusion.Number, units []fusion.Number) {
 	for _, u := range units {
 		b.add("member"+u.String(), command.MemberSet, state.Member{Group: group, Unit: u, Talk: true})
 	}
@@ -104,26 +105,26 @@ func (b *batch) commit(ctx context.Context) error {
 	return b.err
 }
 
-// keep proposes a command that only adds something, under the request's ID. Without a quorum this node holds
+// submit proposes a command that only adds something, under the request's ID. Without a quorum this node holds
 // it.
-func (s *Server) keep(r *http.Request, t command.Type, payload any) (id fusion.ID, held bool, err error) {
+func (s *Server) submit(r *http.Request, t command.Type, payload any) (id fusion.ID, held bool, err error) {
 	if id, err = s.requestID(r); err != nil {
 		return id, false, err
 	}
-	held, err = s.keepAs(r, id, t, payload)
+	held, err = s.submitAs(r, id, t, payload)
 	return id, held, err
 }
 
-func (s *Server) keepAs(r *http.Request, id fusion.ID, t command.Type, payload any) (held bool, err error) {
-	return s.keepFor(r.Context(), callerOf(r), id, t, payload)
+func (s *Server) submitAs(r *http.Request, id fusion.ID, t command.Type, payload any) (held bool, err error) {
+	return s.submitFor(r.Context(), callerOf(r), id, t, payload)
 }
 
-// keepFor is keepAs without an HTTP request.
-func (s *Server) keepFor(ctx context.Context, c *caller, id fusion.ID, t command.Type, payload any) (bool, error) {
+// submitFor is submitAs without an HTTP request.
+func (s *Server) submitFor(ctx context.Context, c *caller, id fusion.ID, t command.Type, payload any) (bool, error) {
 	if err := s.perPhone.write(c, t); err != nil {
 		return false, err
 	}
-	cmd, err := s.build(c, id, t, payload)
+	cmd, err := s.newCommand(c, id, t, payload)
 	if err != nil {
 		return false, err
 	}
@@ -149,8 +150,8 @@ func view[T any](s *Server, f func(*state.View) (T, error)) (T, error) {
 	return state.Look(s.d.Record, f)
 }
 
-// see runs a query that needs to know what the caller may see.
-func see[T any](s *Server, c *caller, f func(*state.View, *visibility) (T, error)) (T, error) {
+// viewAs runs a query that needs to know what the caller may see.
+func viewAs[T any](s *Server, c *caller, f func(*state.View, *visibility) (T, error)) (T, error) {
 	return view(s, func(v *state.View) (T, error) {
 		st, err := visibilityOf(v, c)
 		if err != nil {

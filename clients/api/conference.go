@@ -26,9 +26,9 @@ func (s *Server) conferenceSubject() subject {
 					"note or end. Everybody may raise their own hand; the rest is for the chair."},
 		},
 		events: eventRules{
-			"conference": seenIf((*visibility).conference),
-			"attendee":   seenIf((*visibility).attendee),
-			"minute":     seenIf((*visibility).minute),
+			"conference": seenIf((*visibility).seesConference),
+			"attendee":   seenIf((*visibility).seesAttendee),
+			"minute":     seenIf((*visibility).seesMinute),
 		},
 	}
 }
@@ -39,12 +39,12 @@ func (s *Server) listConferences(r *http.Request) (page[state.Conference], error
 	if q.err != nil {
 		return page[state.Conference]{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Conference], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Conference], error) {
 		all, err := v.Conferences(state.MaxLimit) // the record keeps fewer
 		if err != nil {
 			return page[state.Conference]{}, err
 		}
-		return seenPage(behind(all, conferenceID), conferenceID, before, limit, st.conference)
+		return visiblePage(sliceReader(all, conferenceID), conferenceID, before, limit, st.seesConference)
 	})
 }
 
@@ -56,17 +56,17 @@ func (s *Server) getConference(r *http.Request, id fusion.ID) (wire.ConferenceIn
 
 // conference reads a conference that the caller may see.
 func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error) {
-	return see(s, c, func(v *state.View, st *visibility) (x wire.ConferenceInfo, err error) {
+	return viewAs(s, c, func(v *state.View, st *visibility) (x wire.ConferenceInfo, err error) {
 		if x.Conference, err = v.Conference(id); err != nil {
 			return x, err
 		}
-		if !st.conference(x.Conference) {
+		if !st.seesConference(x.Conference) {
 			return x, fusion.E(fusion.NotFound, "conference_unknown", "there is no such conference")
 		}
 		if x.Attendees, err = v.Attendees(id); err == nil {
 			x.Minutes, err = v.Minutes(id)
 		}
-		x.Attendees, x.Minutes = pageOf(x.Attendees).Items, pageOf(x.Minutes).Items
+		x.Attendees, x.Minutes = pageOf(x.Attendees).Items, pageOf(x.Minutes).Items // [] instead of null in JSON
 		return x, err
 	})
 }
@@ -75,15 +75,15 @@ func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error
 // conference, all in one command.
 func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (state.Conference, error) {
 	c := callerOf(r)
-	own, err := s.known(q.Line) // chairs at other sites may be unknown here
+	own, err := s.knownUnits(q.Line) // chairs at other sites may be unknown here
 	if err != nil {
 		return state.Conference{}, err
 	}
-	g, units, again, err := s.planTemporary(c, id, Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: longestGroup})
+	g, units, repeated, err := s.planTemporary(c, id, Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: maxGroupMinutes})
 	if err != nil {
 		return state.Conference{}, err
 	}
-	if !again {
+	if !repeated {
 		if err := s.proposeConference(r, id, q, g, units); err != nil {
 			return state.Conference{}, err
 		}
@@ -91,8 +91,8 @@ func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.Conference
 	return view(s, func(v *state.View) (state.Conference, error) { return v.Conference(id.Derive("conference")) })
 }
 
-// known gives those of the units that are in this site's record.
-func (s *Server) known(units []fusion.Number) ([]fusion.Number, error) {
+// knownUnits gives those of the units that are in this site's record.
+func (s *Server) knownUnits(units []fusion.Number) ([]fusion.Number, error) {
 	return view(s, func(v *state.View) (out []fusion.Number, err error) {
 		for _, n := range units {
 			kind, err := v.KindOf(n)
@@ -111,7 +111,7 @@ func (s *Server) proposeConference(r *http.Request, id fusion.ID, q wire.Confere
 	c := callerOf(r)
 	b := &batch{s: s, c: c, id: id}
 	b.add("group", command.GroupSet, g)
-	b.members(g.Number, units)
+	b.addMembers(g.Number, units)
 	if len(q.Sites) > 0 {
 		b.add("share", command.GroupShare, state.GroupSharing{Group: g.Number, Sites: q.Sites})
 	}
@@ -169,7 +169,7 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 	if err != nil {
 		return state.Conference{}, err
 	}
-	return object(s, (*state.View).Conference, id)
+	return getObject(s, (*state.View).Conference, id)
 }
 
 // mayEnd refuses to end another site's conference for everybody while some of its sites are cut off. The
@@ -223,9 +223,11 @@ func (s *Server) shownTo(st *visibility) map[fusion.ID]bool {
 	return out
 }
 
-func (s *visibility) conference(x state.Conference) bool { return s.hearsAny([]fusion.Number{x.Group}) }
-func (s *visibility) minute(x state.Minute) bool         { return s.hearsAny([]fusion.Number{x.Group}) }
+func (s *visibility) seesConference(x state.Conference) bool {
+	return s.hearsAny([]fusion.Number{x.Group})
+}
+func (s *visibility) seesMinute(x state.Minute) bool { return s.hearsAny([]fusion.Number{x.Group}) }
 
-func (s *visibility) attendee(x state.Attendee) bool {
+func (s *visibility) seesAttendee(x state.Attendee) bool {
 	return x.Who == s.person() || s.hearsAny([]fusion.Number{x.Group})
 }

@@ -17,16 +17,16 @@ import (
 // People who can't be reached stay called and may come later. Cameras are shown to everybody.
 func (s *Server) callToConference(r *http.Request, id fusion.ID, x state.Conference, q wire.ConferenceDeed) error {
 	c := callerOf(r)
-	cameras, err := s.typed(c, &q)
+	cameras, err := s.resolveNumber(c, &q)
 	if err != nil {
 		return err
 	}
-	here, err := s.known(q.Units) // other sites add their members themselves
+	local, err := s.knownUnits(q.Units) // other sites add their members themselves
 	if err != nil {
 		return err
 	}
 	b := &batch{s: s, c: c, id: id}
-	b.members(x.Group, here)
+	b.addMembers(x.Group, local)
 	if len(q.Units) > 0 {
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: q.Units})
 	}
@@ -49,8 +49,8 @@ func (s *Server) callToConference(r *http.Request, id fusion.ID, x state.Confere
 	return nil
 }
 
-// ringFor rings those who are at no console. It returns an error only if a single one was called: of several,
-// the console shows who is called and hasn't come.
+// ringFor rings the called people who are at no console. It reports a failure only if one person was called;
+// with several, the console shows who hasn't come.
 func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wire.ConferenceDeed) (failed error) {
 	c := callerOf(r)
 	place := func(what string, p wire.Placing) {
@@ -59,14 +59,14 @@ func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wi
 			failed = err
 			return
 		}
-		s.audit.did(c, "call.place", what, x.ID.String())
+		s.audit.action(c, "call.place", what, x.ID.String())
 	}
-	elsewhere, failed := s.heldElsewhere(x)
+	sites, failed := s.otherSites(x)
 	for _, u := range q.Units {
-		switch holds := slices.Contains(elsewhere, u.Site()); {
-		case holds && slices.Contains(x.Away, u.Site()):
+		switch takesPart := slices.Contains(sites, u.Site()); {
+		case takesPart && slices.Contains(x.Away, u.Site()):
 			failed = fusion.E(fusion.Busy, "not_reachable", "the site of %s is not heard now", u)
-		case holds || s.d.Presence.There(u, "console"): // its own site rings it
+		case takesPart || s.d.Presence.There(u, "console"): // its own site rings it
 		default:
 			place(u.String(), wire.Placing{To: u})
 		}
@@ -80,8 +80,8 @@ func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wi
 	return failed
 }
 
-// heldElsewhere lists the other sites that take part in a conference.
-func (s *Server) heldElsewhere(x state.Conference) ([]fusion.Site, error) {
+// otherSites lists the other sites that take part in a conference.
+func (s *Server) otherSites(x state.Conference) ([]fusion.Site, error) {
 	return view(s, func(v *state.View) ([]fusion.Site, error) {
 		self, err := v.Site()
 		if err != nil {
@@ -93,12 +93,13 @@ func (s *Server) heldElsewhere(x state.Conference) ([]fusion.Site, error) {
 }
 
 const (
-	gbDigits    = 20 // length of a GB/T 28181 ID
-	camerasMost = 4  // shown for one number: a recorder has more, and nobody means them all
+	gbDigits   = 20 // length of a GB/T 28181 ID
+	maxCameras = 4  // for one number; with more, as on a recorder, the caller must choose
 )
 
-// typed finds what a typed number means. It adds a unit or outside digits to the deed, and returns cameras.
-func (s *Server) typed(c *caller, q *wire.ConferenceDeed) (cameras []video.Info, err error) {
+// resolveNumber interprets q.Number as it was typed. It adds a unit or outside digits to q, and returns the
+// cameras that the number stands for.
+func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []video.Info, err error) {
 	// Emergency numbers come before our own numbers with the same digits.
 	if n := s.cfg.Emergency.Emergency(q.Number); n != "" {
 		q.Digits = n
@@ -115,7 +116,7 @@ func (s *Server) typed(c *caller, q *wire.ConferenceDeed) (cameras []video.Info,
 	if err != nil {
 		return nil, err
 	}
-	unit, err := s.reached(text)
+	unit, err := s.unitForNumber(text)
 	if err != nil {
 		return nil, err
 	}
@@ -135,9 +136,9 @@ func (s *Server) typed(c *caller, q *wire.ConferenceDeed) (cameras []video.Info,
 	return cameras, nil
 }
 
-// reached gives the unit behind a number of this federation, or 0 if nobody has it. For a position that is
+// unitForNumber gives the unit behind a number of this federation, or 0 if nobody has it. For a position that is
 // the unit of whoever sits there, else its first telephone.
-func (s *Server) reached(text string) (unit fusion.Number, err error) {
+func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 	return view(s, func(v *state.View) (fusion.Number, error) {
 		site, err := v.Site()
 		if err != nil {
@@ -174,16 +175,16 @@ func (s *Server) reached(text string) (unit fusion.Number, err error) {
 // it. Consoles are left out, since people there show themselves.
 func (s *Server) camerasBy(st *visibility, text string, unit fusion.Number) ([]video.Info, error) {
 	shown := s.shownTo(st)
-	found := keep(s.d.Video.List(), func(i video.Info) bool {
-		mine := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen
-		return (mine || slices.Contains(i.Numbers, text)) && (st.watches(i) || shown[i.ID])
+	found := filter(s.d.Video.List(), func(i video.Info) bool {
+		ofUnit := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen
+		return (ofUnit || slices.Contains(i.Numbers, text)) && (st.mayWatch(i) || shown[i.ID])
 	})
-	there := keep(found, func(i video.Info) bool { return i.Online })
+	online := filter(found, func(i video.Info) bool { return i.Online })
 	switch {
-	case len(there) > camerasMost:
-		return nil, fusion.E(fusion.Conflict, "many_cameras", "%s has %d cameras: choose from the list", text, len(there))
-	case len(there) == 0 && len(found) > 0 && unit == 0:
+	case len(online) > maxCameras:
+		return nil, fusion.E(fusion.Conflict, "many_cameras", "%s has %d cameras: choose from the list", text, len(online))
+	case len(online) == 0 && len(found) > 0 && unit == 0:
 		return nil, fusion.E(fusion.Busy, "source_offline", "%s is not online", found[0].Name)
 	}
-	return there, nil
+	return online, nil
 }

@@ -16,7 +16,7 @@ import (
 func (s *Server) contactSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /contacts", handler: listOf(s, (*state.View).Contacts, (*visibility).contact, nil),
+			{pattern: "GET /contacts", handler: listOf(s, (*state.View).Contacts, (*visibility).seesContact, nil),
 				summary: "The address book, with telephone numbers and duties. Dispatchers and administrators get " +
 					"all entries, others their own."},
 			{pattern: "GET /contacts/export", handler: download("text/csv", s.exportContacts), right: identity.Export,
@@ -27,15 +27,15 @@ func (s *Server) contactSubject() subject {
 				summary: "Replace the telephone numbers and the duty of a unit."},
 		},
 		events: eventRules{
-			"contact": seenIf((*visibility).contact),
+			"contact": seenIf((*visibility).seesContact),
 		},
 	}
 }
 
-// contact reports whether the caller sees a unit's telephone numbers. They are personal data, like its
+// seesContact reports whether the caller sees a unit's telephone numbers. They are personal data, like its
 // location: for those who call people, for administrators who write them down, and for the person.
-func (s *visibility) contact(x state.Contact) bool {
-	return s.seesContacts() || s.own(x.Unit)
+func (s *visibility) seesContact(x state.Contact) bool {
+	return s.seesContacts() || s.isOwn(x.Unit)
 }
 
 // seesContacts reports whether the caller sees everybody's telephone numbers. The right to replay isn't
@@ -49,8 +49,8 @@ func (s *Server) getContact(r *http.Request) (state.Contact, error) {
 	if err != nil {
 		return state.Contact{}, err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (state.Contact, error) {
-		if !st.contact(state.Contact{Unit: n}) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Contact, error) {
+		if !st.seesContact(state.Contact{Unit: n}) {
 			return state.Contact{}, st.need(identity.TalkAnywhere)
 		}
 		return v.Contact(n)
@@ -69,7 +69,7 @@ func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (st
 	}
 	// A client that doesn't know these fields must not erase them.
 	x := state.Contact{Division: old.Division, Deputy: old.Deputy, Superior: old.Superior}
-	if _, err = putNumbered(r, read, &x, func(x *state.Contact) *fusion.Number { return &x.Unit }); err != nil {
+	if _, err = readNumbered(r, read, &x, func(x *state.Contact) *fusion.Number { return &x.Unit }); err != nil {
 		return state.Contact{}, err
 	}
 	if x.Division, err = roster.ReadDivision(string(x.Division)); err != nil {
@@ -79,7 +79,7 @@ func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (st
 		return state.Contact{}, err
 	}
 	x.Duty = input.Visible(x.Duty)
-	return set(s, r, command.ContactSet, x, (*state.View).Contact, n)
+	return changeAndGet(s, r, command.ContactSet, x, (*state.View).Contact, n)
 }
 
 // replaceInBook gives a real number to a person who is only in the address book, so that there can be a

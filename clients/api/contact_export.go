@@ -39,20 +39,20 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.audit.did(callerOf(r), "contacts.export", "", "")
+	s.audit.action(callerOf(r), "contacts.export", "", "")
 	w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	w.Header().Set("Content-Disposition", `attachment; filename="contacts.csv"`)
-	if _, err := w.Write([]byte("\uFEFF")); err != nil {
+	if _, err := w.Write([]byte("\uFEFF")); err != nil { // the BOM tells spreadsheets that this is UTF-8
 		return nil // the client has gone
 	}
 	out := csv.NewWriter(w)
-	heads := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码"}
-	if last := len(heads) - 1; !slices.ContainsFunc(rows, func(row []string) bool { return row[last] != "" }) {
-		heads = heads[:last] // a site without divisions gets the table that it always got
+	header := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码"}
+	if last := len(header) - 1; !slices.ContainsFunc(rows, func(row []string) bool { return row[last] != "" }) {
+		header = header[:last] // omit the division column if it is empty
 	}
-	_ = out.Write(heads)
+	_ = out.Write(header)
 	for _, row := range rows {
-		row = row[:len(heads)]
+		row = row[:len(header)]
 		for i := range row {
 			row[i] = input.ToCell(row[i])
 		}

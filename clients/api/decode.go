@@ -22,6 +22,10 @@ const maxBody = 64 << 10
 // maxDepth is how deep JSON may be nested.
 const maxDepth = 16
 
+// idDigits is the length of a fusion.ID in hexadecimal.
+const idDigits = 32
+
+// bad returns a BadRequest error.
 func bad(reason, detail string, args ...any) error {
 	return fusion.E(fusion.BadRequest, reason, detail, args...)
 }
@@ -74,22 +78,22 @@ func decodeJSON(data []byte, v any) error {
 
 // depth returns the depth of nested brackets outside strings.
 func depth(data []byte) int {
-	now, most, inside := 0, 0, false
+	level, deepest, inString := 0, 0, false
 	for i := 0; i < len(data); i++ {
 		switch c := data[i]; {
-		case inside && c == '\\':
+		case inString && c == '\\':
 			i++
 		case c == '"':
-			inside = !inside
-		case inside:
+			inString = !inString
+		case inString:
 		case c == '{' || c == '[':
-			now++
-			most = max(most, now)
+			level++
+			deepest = max(deepest, level)
 		case c == '}' || c == ']':
-			now--
+			level--
 		}
 	}
-	return most
+	return deepest
 }
 
 // query reads typed values from a query string. err keeps the first one that is wrong.
@@ -168,7 +172,7 @@ func (q *query) id(name string) fusion.ID {
 	return id
 }
 
-// cursor reads behind which object a page begins. It is zero for the first page.
+// cursor reads the ID of the object after which a page begins. It is zero for the first page.
 func (q *query) cursor() fusion.ID {
 	if q.text("cursor") == "" {
 		return fusion.ID{}

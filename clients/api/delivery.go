@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// deliverySubject tells who has got something, and who isn't reached.
+// deliverySubject reports who has received a message, order or report, and who can't be reached.
 func (s *Server) deliverySubject() subject {
 	return subject{
 		routes: []route{
@@ -29,7 +29,7 @@ func (s *Server) deliverySubject() subject {
 	}
 }
 
-// Limits of GET /deliveries, which pages repeat for all that they show.
+// Limits of GET /deliveries. They are low because pages poll it for every item on the screen.
 const (
 	maxDeliveries = 50
 	namesInList   = 20
@@ -98,7 +98,7 @@ func (s *Server) listDeliveries(r *http.Request) (page[delivery.Summary], error)
 // summaryOf summarises the message, report or order with an ID. The caller needs the right to see all its receipts.
 func summaryOf(v *state.View, reader *delivery.Reader, st *visibility, id fusion.ID) (none delivery.Summary, _ error) {
 	m, err := v.Message(id)
-	if err == nil && st.receipt(m, state.Receipt{}) {
+	if err == nil && st.seesReceipt(m, state.Receipt{}) {
 		return reader.Message(m)
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
@@ -109,8 +109,8 @@ func summaryOf(v *state.View, reader *delivery.Reader, st *visibility, id fusion
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
 	}
-	order, there, err := v.RollCall(id)
-	if there && order.Order != "" && st.rollCall(order) {
+	order, found, err := v.RollCall(id)
+	if found && order.Order != "" && st.seesRollCall(order) {
 		return reader.Order(order)
 	} else if err != nil {
 		return none, err

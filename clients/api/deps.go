@@ -83,7 +83,7 @@ type Desk interface {
 
 // OrderBacklog knows the orders that only this node's memory has: they sound without a disk or a quorum.
 type OrderBacklog interface {
-	// Recorded waits a moment for an order that was just given.
+	// Recorded waits briefly for a new order to reach the record, and reports whether it did.
 	Recorded(ctx context.Context, id fusion.ID) bool
 	Unrecorded() []state.RollCall
 }
@@ -91,7 +91,7 @@ type OrderBacklog interface {
 // Orders gives orders that everybody in a group confirms, such as to withdraw (撤离).
 type Orders interface {
 	Give(ctx context.Context, id fusion.ID, by Actor, groups []fusion.Number, text string) (state.RollCall, error)
-	// Reached notes that somebody on an order's list has confirmed by word.
+	// Reached notes that somebody on an order's list has confirmed by voice.
 	Reached(id fusion.ID, by Actor, who state.RollEntry) error
 }
 
@@ -146,7 +146,7 @@ type Deps struct {
 	RefusedPlea func(fusion.ID, state.Message)
 	// Warnings stores and distributes a warning from a file.
 	Warnings func(context.Context, notify.Received) (notify.Taken, error)
-	// Forecast says whom a warning wouldn't reach. Nil means that nothing is known of the ways.
+	// Forecast predicts whom a warning wouldn't reach. If it is nil, previews have no forecast.
 	Forecast func(*state.View, state.Notice) (notify.Forecast, error)
 	// Current is like Record.View, but includes everything that any node has accepted before. Nil means that this
 	// is the only node.
@@ -156,8 +156,9 @@ type Deps struct {
 	Stamp  func() (hlc uint64, at int64)
 	Status func() wire.Status // the node's own state; this package adds consoles, calls and talkers
 	Nodes  func() []wire.NodeState
-	// Sites gives the state of the links to other sites. Ways adds how waiting messages will travel.
-	Sites         func() ([]wire.SiteState, error)
+	// Sites gives the state of the links to other sites.
+	Sites func() ([]wire.SiteState, error)
+	// Ways fills in the routes of the messages in list that are still waiting.
 	Ways          func(ctx context.Context, list []wire.CarriageInfo) error
 	Others        Others // reaches the site's other nodes; nil means that there are none
 	Recordings    Recordings
@@ -193,7 +194,7 @@ type Config struct {
 	RatePerSource float64               // requests a second [500]
 	Burst         int                   // requests at once, above that rate [2000]
 	Heartbeat     time.Duration         // [400 ms]
-	Patience      time.Duration         // with a silent client [5 s]
+	Patience      time.Duration         // how long a client may be silent [5 s]
 	PhoneTime     time.Duration         // how long phones stay enrolled; 0: until they are revoked
 	TeamPlaces    bool                  // people see where the members of their groups are
 	HSTS          bool                  // send Strict-Transport-Security

@@ -7,7 +7,7 @@ import (
 )
 
 func TestACrowdIsSentAwayInTurns(t *testing.T) {
-	all := make([]int, socketsMost)
+	all := make([]int, maxSockets)
 	for i := range all {
 		all[i] = i
 	}
@@ -27,7 +27,7 @@ func TestACrowdIsSentAwayInTurns(t *testing.T) {
 	if got := turns(all[:20], talks, false); len(got) != 4 || got[0].pause != 0 || got[1].pause != turnPause {
 		t.Errorf("20 clients of whom none talks: %v", got)
 	}
-	if got := turns(all[len(all)-crowd:], talks, false); len(got) != 1 {
+	if got := turns(all[len(all)-maxAtOnce:], talks, false); len(got) != 1 {
 		t.Errorf("a few clients: %v", got)
 	}
 	if got := turns(all, talks, true); len(got) != 1 {

@@ -24,27 +24,27 @@ import (
 type Others interface {
 	// Names lists them, reachable or not.
 	Names() []string
-	// Has tells which of them has a source. It is empty if none has it, or this node.
+	// Has returns the other node that has a source. It is empty if none has it, or this node does.
 	Has(source fusion.ID) string
 	// Ask sends a request to one of them, where ForNodes handles it. The URL has only a path and a query.
 	Ask(node string, r *http.Request) (*http.Response, error)
 }
 
 const (
-	fromHeader = "Guantong-From"  // the client's address, as the asking node sees it
-	asHeader   = "Guantong-As"    // the client's session (identity.Saved), which may be new to the other node
-	onlyFor    = "/api/v1/video/" // only these paths are passed on
-	listWithin = 3 * time.Second  // for other nodes to list their recordings
-	listMost   = 16 << 20         // octets of such a list
+	fromHeader      = "Guantong-From"  // the client's address, as the asking node sees it
+	sessionHeader   = "Guantong-As"    // the client's session (identity.Saved), which may be new to the other node
+	forwardedPrefix = "/api/v1/video/" // only these paths are passed on
+	nodeListTimeout = 3 * time.Second  // for other nodes to list their recordings
+	maxNodeList     = 16 << 20         // octets of such a list
 )
 
-type passedKey struct{}
+type forwardedKey struct{}
 
 // ForNodes handles requests that other nodes pass on for their clients. Use it only for connections that are
 // proved to come from a node of this site.
 func (s *Server) ForNodes() http.Handler {
-	return s.recovered(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !strings.HasPrefix(r.URL.Path, onlyFor) {
+	return s.recoverPanics(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.URL.Path, forwardedPrefix) {
 			s.refuse(w, r, errNotFound)
 			return
 		}
@@ -53,21 +53,21 @@ func (s *Server) ForNodes() http.Handler {
 				r.RemoteAddr = a.String()
 			}
 		}
-		var as identity.Saved
-		if v := r.Header.Get(asHeader); v != "" && json.Unmarshal([]byte(v), &as) == nil {
-			s.d.Sessions.Merge([]identity.Saved{as})
+		var session identity.Saved
+		if v := r.Header.Get(sessionHeader); v != "" && json.Unmarshal([]byte(v), &session) == nil {
+			s.d.Sessions.Merge([]identity.Saved{session})
 		}
-		s.calls.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), passedKey{}, true)))
+		s.apiMux.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), forwardedKey{}, true)))
 	}))
 }
 
-// passed reports whether another node has passed the request on. Then it must be answered here.
-func passed(r *http.Request) bool { return r.Context().Value(passedKey{}) != nil }
+// isForwarded reports whether another node has passed the request on. Then it must be answered here.
+func isForwarded(r *http.Request) bool { return r.Context().Value(forwardedKey{}) != nil }
 
-// elsewhere gives the other node that must answer a request: the one that it names, else the one that has the
+// targetNode gives the other node that must answer a request: the one that it names, else the one that has the
 // source. It is empty if that is this node.
-func (s *Server) elsewhere(r *http.Request, source fusion.ID) (string, error) {
-	if s.d.Others == nil || passed(r) {
+func (s *Server) targetNode(r *http.Request, source fusion.ID) (string, error) {
+	if s.d.Others == nil || isForwarded(r) {
 		return "", nil
 	}
 	node := r.URL.Query().Get("node")
@@ -89,31 +89,31 @@ func (s *Server) atSource(h handler) handler {
 		if err != nil {
 			return err
 		}
-		return s.at(id, serve, w, r)
+		return s.serveOrForward(id, serve, w, r)
 	})
 }
 
 // atNode serves a route at the node that its query names.
 func (s *Server) atNode(h handler) handler {
 	return h.through(func(w http.ResponseWriter, r *http.Request, serve serveFunc) error {
-		return s.at(fusion.ID{}, serve, w, r)
+		return s.serveOrForward(fusion.ID{}, serve, w, r)
 	})
 }
 
-func (s *Server) at(source fusion.ID, serve serveFunc, w http.ResponseWriter, r *http.Request) error {
-	node, err := s.elsewhere(r, source)
+func (s *Server) serveOrForward(source fusion.ID, serve serveFunc, w http.ResponseWriter, r *http.Request) error {
+	node, err := s.targetNode(r, source)
 	switch {
 	case err != nil:
 		return err
 	case node != "":
-		return s.pass(w, r, node)
+		return s.forward(w, r, node)
 	}
 	return serve(w, r)
 }
 
-// pass lets another node answer.
-func (s *Server) pass(w http.ResponseWriter, r *http.Request, node string) error {
-	res, err := s.ask(r.Context(), r, node, r.Method, r.URL.RequestURI(), r.Body)
+// forward proxies a request to another node.
+func (s *Server) forward(w http.ResponseWriter, r *http.Request, node string) error {
+	res, err := s.askNode(r.Context(), r, node, r.Method, r.URL.RequestURI(), r.Body)
 	if err != nil {
 		return err
 	}
@@ -130,8 +130,8 @@ func (s *Server) pass(w http.ResponseWriter, r *http.Request, node string) error
 	return nil
 }
 
-// ask sends a request to another node on behalf of the client that made r.
-func (s *Server) ask(ctx context.Context, r *http.Request, node, method, uri string, body io.Reader) (*http.Response, error) {
+// askNode sends a request to another node on behalf of the client that made r.
+func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri string, body io.Reader) (*http.Response, error) {
 	q, err := http.NewRequestWithContext(ctx, method, uri, body)
 	if err != nil {
 		return nil, fmt.Errorf("ask node %s: %w", node, err)
@@ -139,8 +139,8 @@ func (s *Server) ask(ctx context.Context, r *http.Request, node, method, uri str
 	tok, _ := token(r)
 	q.Header.Set("Authorization", "Bearer "+tok)
 	q.Header.Set(fromHeader, r.RemoteAddr)
-	if as, err := json.Marshal(s.d.Sessions.SavedOf(callerOf(r).session)); err == nil {
-		q.Header.Set(asHeader, string(as))
+	if session, err := json.Marshal(s.d.Sessions.SavedOf(callerOf(r).session)); err == nil {
+		q.Header.Set(sessionHeader, string(session))
 	}
 	for _, name := range []string{"Content-Type", "Idempotency-Key", "Range", "If-Range"} {
 		if v := r.Header.Get(name); v != "" && uri == r.URL.RequestURI() {

@@ -16,9 +16,9 @@ var (
 	errNotFound = fusion.E(fusion.NotFound, "no_such_call", "there is nothing at this address")
 )
 
-// shown turns any error into a fault. It leaves out the details of internal errors, which could reveal too
+// wireFault turns any error into a fault. It leaves out the details of internal errors, which could reveal too
 // much.
-func shown(err error) wire.Fault {
+func wireFault(err error) wire.Fault {
 	var e *fusion.Error
 	switch {
 	case errors.As(err, &e) && e.Fault != fusion.Broken:
@@ -60,9 +60,9 @@ func statusOf(f wire.Fault) int {
 
 // refuse answers with an error.
 func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	f := shown(err)
+	f := wireFault(err)
 	code := statusOf(f)
-	s.count.refused.WithLabelValues(f.Fault).Inc()
+	s.counters.refused.WithLabelValues(f.Fault).Inc()
 	switch code {
 	case http.StatusTooManyRequests:
 		w.Header().Set("Retry-After", strconv.Itoa(retryAfter(err)))

@@ -29,7 +29,7 @@ func TestNobodyTakesAllTickets(t *testing.T) {
 			given++
 		}
 	}
-	if given != userMost || !all.add("one", of("bob"), now) {
+	if given != maxUserTickets || !all.add("one", of("bob"), now) {
 		t.Errorf("%d of one user, and then none for another", given)
 	}
 }

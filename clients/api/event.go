@@ -14,7 +14,7 @@ func (s *Server) eventSubject() subject {
 				summary: "The stored events after a sequence number. A list shorter than `limit` ends with the " +
 					"newest event."},
 			{pattern: "GET /ws", handler: stream(raw{status: http.StatusSwitchingProtocols}, s.socket),
-				timeout: -1, query: "gather",
+				timeout: noTimeout, query: "gather",
 				summary: "Open the WebSocket. PROTOCOL.md describes its messages."},
 		},
 	}
@@ -29,7 +29,7 @@ func (s *Server) listEvents(r *http.Request) (page[state.Event], error) {
 	if q.err != nil {
 		return page[state.Event]{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Event], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Event], error) {
 		return s.events(v, st, after, limit)
 	})
 }
@@ -48,13 +48,14 @@ func (s *Server) events(v *state.View, st *visibility, after uint64, limit int) 
 			if err != nil {
 				return out, err
 			}
+			// A caller who may not see the whole event may still get its own part of a notice or an order.
 			if !seen {
 				if e, seen, err = st.ownNoticeEvent(v, e); err != nil {
 					return out, err
 				}
 			}
 			if !seen {
-				if e, seen = st.ownEvent(e); !seen {
+				if e, seen = st.ownOrderEvent(e); !seen {
 					continue
 				}
 			}

@@ -27,7 +27,7 @@ func (s *Server) exerciseSubject() subject {
 			{pattern: "POST /exercises", handler: withKey(s, s.beginExercise),
 				right: identity.Exercise, limit: 2 * plan.MaxFile,
 				summary: "Begin an exercise. With a scenario it is double-blind, and the caller is its director."},
-			{pattern: "GET /exercises/gateways", handler: answer(s.listWaysOut), right: identity.Exercise,
+			{pattern: "GET /exercises/gateways", handler: answer(s.listExerciseGateways), right: identity.Exercise,
 				summary: "The gateways that may take part in an exercise."},
 			{pattern: "GET /exercises/example", handler: example("双盲演练脚本.yaml", plan.ExampleScenario),
 				right:   identity.Exercise,
@@ -71,8 +71,8 @@ func (s *Server) listExercises(r *http.Request) (page[state.Exercise], error) {
 	return listSpan(s, r, (*state.View).Exercises, func(x state.Exercise) fusion.ID { return x.ID })
 }
 
-// waysOut lists what may take part in an exercise, at any node.
-func (s *Server) waysOut() (list []wire.ExerciseGateway) {
+// exerciseGateways lists the gateways, at any node, that may take part in an exercise.
+func (s *Server) exerciseGateways() (list []wire.ExerciseGateway) {
 	add := func(name, kind string) {
 		if !slices.ContainsFunc(list, func(g wire.ExerciseGateway) bool { return g.Name == name }) {
 			list = append(list, wire.ExerciseGateway{Name: name, Kind: kind})
@@ -90,8 +90,8 @@ func (s *Server) waysOut() (list []wire.ExerciseGateway) {
 	return list
 }
 
-func (s *Server) listWaysOut(*http.Request) (page[wire.ExerciseGateway], error) {
-	return pageOf(s.waysOut()), nil
+func (s *Server) listExerciseGateways(*http.Request) (page[wire.ExerciseGateway], error) {
+	return pageOf(s.exerciseGateways()), nil
 }
 
 func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseRequest) (state.Exercise, error) {
@@ -99,9 +99,9 @@ func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseReq
 	if minutes < 0 || minutes > state.MaxExercise/60 {
 		return state.Exercise{}, bad("bad_minutes", "an exercise lasts 1 to %d minutes", state.MaxExercise/60)
 	}
-	ways := s.waysOut()
+	gateways := s.exerciseGateways()
 	for _, name := range q.Gateways {
-		if !slices.ContainsFunc(ways, func(g wire.ExerciseGateway) bool { return g.Name == name }) {
+		if !slices.ContainsFunc(gateways, func(g wire.ExerciseGateway) bool { return g.Name == name }) {
 			return state.Exercise{}, fusion.E(fusion.NotFound, "gateway_unknown", "no gateway %.64q", name)
 		}
 	}
@@ -113,10 +113,10 @@ func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseReq
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.ExerciseBegin, x); err != nil {
 		return state.Exercise{}, err
 	}
-	return object(s, (*state.View).Exercise, id)
+	return getObject(s, (*state.View).Exercise, id)
 }
 
-// drawScenario reads a scenario, if there is one, and draws the times of its events.
+// drawScenario reads a scenario, if there is one, and picks random times for its events.
 func (s *Server) drawScenario(file []byte, lasts time.Duration) ([]state.Inject, error) {
 	if file == nil {
 		return nil, nil
@@ -154,7 +154,7 @@ func (s *Server) listInjects(r *http.Request, id fusion.ID) (page[state.Inject],
 // changeInject lets the director play an inject before its time, or drop it.
 func (s *Server) changeInject(drop bool) handler {
 	return withID(func(r *http.Request, id fusion.ID) (empty, error) {
-		n, err := pathCount(r, "inject")
+		n, err := pathIndex(r, "inject")
 		if err = cmp.Or(s.needDirector(r, id), err); err != nil {
 			return empty{}, err
 		}
@@ -162,7 +162,7 @@ func (s *Server) changeInject(drop bool) handler {
 	})
 }
 
-// reviewExercise shows others than the director which events were injected only after the end.
+// reviewExercise reviews an exercise. Until it ends, only its director sees the injected events.
 func (s *Server) reviewExercise(r *http.Request, id fusion.ID) (plan.Review, error) {
 	return view(s, func(v *state.View) (plan.Review, error) {
 		x, err := v.Exercise(id)

@@ -45,7 +45,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 		if q.flag("sound") {
 			return gatherSound(v, &set, talker)
 		}
-		return gather(v, &set)
+		return gatherExport(v, &set)
 	})
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	if q.flag("video") {
 		s.exportPictures(r, &set)
 	}
-	s.audit.did(c, "export", q.text("groups"), fmt.Sprintf("from %d to %d", set.From, set.To))
+	s.audit.action(c, "export", q.text("groups"), fmt.Sprintf("from %d to %d", set.From, set.To))
 	h := w.Header()
 	h.Set("Content-Type", "application/zip")
 	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="guantong-%d-%d.zip"`, set.From, set.To))
@@ -64,14 +64,14 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// isAbout reports whether an export includes what belongs to some groups.
-func isAbout(set *journal.ExportSet, ns []fusion.Number) bool {
-	return among(set.Groups, ns)
+// exportCovers reports whether an export includes any of the groups.
+func exportCovers(set *journal.ExportSet, groups []fusion.Number) bool {
+	return anyChosen(set.Groups, groups)
 }
 
-// gather reads the objects of an export.
-func gather(v *state.View, set *journal.ExportSet) (err error) {
-	chosen := func(ns []fusion.Number) bool { return isAbout(set, ns) }
+// gatherExport reads the objects of an export.
+func gatherExport(v *state.View, set *journal.ExportSet) (err error) {
+	chosen := func(groups []fusion.Number) bool { return exportCovers(set, groups) }
 	if set.Names, err = sheetOf(v); err != nil {
 		return err
 	}
@@ -96,10 +96,11 @@ func gather(v *state.View, set *journal.ExportSet) (err error) {
 	if set.RollCalls, err = rollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
 		return err
 	}
+	// An export of chosen groups ends with the alerts, since the rest belongs to no group.
 	if set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) }); err != nil || len(set.Groups) > 0 {
 		return err
 	}
-	if set.Incidents, err = spanOf(v, (*state.View).Incidents, set.From, set.To, incidentID, every); err != nil {
+	if set.Incidents, err = spanOf(v, (*state.View).Incidents, set.From, set.To, incidentID, matchAll); err != nil {
 		return err
 	}
 	for _, x := range set.Incidents {
@@ -109,10 +110,10 @@ func gather(v *state.View, set *journal.ExportSet) (err error) {
 		}
 		set.Reports = append(set.Reports, reports...)
 	}
-	if set.Entries, err = spanOf(v, (*state.View).Entries, set.From, set.To, entryID, every); err != nil {
+	if set.Entries, err = spanOf(v, (*state.View).Entries, set.From, set.To, entryID, matchAll); err != nil {
 		return err
 	}
-	set.Calls, err = callsIn(v, state.CallFilter{From: set.From, To: set.To}, every)
+	set.Calls, err = callsIn(v, state.CallFilter{From: set.From, To: set.To}, matchAll)
 	return err
 }
 
@@ -139,7 +140,7 @@ func gatherConferences(v *state.View, set *journal.ExportSet, chosen func([]fusi
 
 // gatherSound reads an export for people: only recordings, with names instead of numbers.
 func gatherSound(v *state.View, set *journal.ExportSet, talker fusion.Number) (err error) {
-	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker}, func(b state.Burst) bool { return isAbout(set, b.Groups) }); err != nil {
+	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker}, func(b state.Burst) bool { return exportCovers(set, b.Groups) }); err != nil {
 		return err
 	}
 	slices.Reverse(set.Bursts) // the oldest first
@@ -154,11 +155,11 @@ func sheetOf(v *state.View) (*journal.Sheet, error) {
 	for _, u := range units {
 		names[u.Number] = u.Name
 	}
-	groups, noGroups := v.Groups()
+	groups, groupsErr := v.Groups()
 	for _, g := range groups {
 		names[g.Number] = g.Name
 	}
-	users, noUsers := v.Users()
+	users, usersErr := v.Users()
 	for _, u := range users {
 		people[u.Name] = names[u.Unit]
 	}
@@ -166,5 +167,5 @@ func sheetOf(v *state.View) (*journal.Sheet, error) {
 		Zone:   fusion.Beijing(),
 		Name:   func(n fusion.Number) string { return cmp.Or(names[n], n.String()) },
 		Person: func(user string) string { return cmp.Or(people[user], user) },
-	}, cmp.Or(err, noGroups, noUsers)
+	}, cmp.Or(err, groupsErr, usersErr)
 }

@@ -44,7 +44,7 @@ func (s *Server) putExtension(r *http.Request, n fusion.Number, q wire.Extension
 	if err != nil {
 		return extensionReply{}, err
 	}
-	made, err := s.fillExtension(id, &q)
+	generated, err := s.fillExtension(id, &q)
 	if err != nil {
 		return extensionReply{}, err
 	}
@@ -59,7 +59,7 @@ func (s *Server) putExtension(r *http.Request, n fusion.Number, q wire.Extension
 	if err != nil {
 		return extensionReply{}, err
 	}
-	return extensionReply{Extension: e, Password: made}, nil
+	return extensionReply{Extension: e, Password: generated}, nil
 }
 
 // extensionReply is the extension alone, unless the server has made a password.
@@ -75,16 +75,16 @@ func (x extensionReply) form() any {
 }
 
 // fillExtension gives a new extension a user name and a password if they are missing.
-func (s *Server) fillExtension(id fusion.ID, q *wire.ExtensionPut) (made string, err error) {
+func (s *Server) fillExtension(id fusion.ID, q *wire.ExtensionPut) (generated string, err error) {
 	if q.Extension.Revision != 0 {
 		return "", nil
 	}
 	q.Extension.Username = cmp.Or(q.Extension.Username, localName(q.Extension.Unit))
 	if q.Password == "" {
-		made, err = identity.NewPassword(s.generator(id, "extension"+q.Extension.Unit.String()))
-		q.Password = made
+		generated, err = identity.NewPassword(s.derivedRand(id, "extension"+q.Extension.Unit.String()))
+		q.Password = generated
 	}
-	return made, err
+	return generated, err
 }
 
 // extensionChange makes the command's payload. The stored digests contain user name and realm, so a new user

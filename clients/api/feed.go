@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	feedBatch  = 64       // events sent before urgent messages get their turn
-	joinedSize = 64 << 10 // largest message of several events; a single event may be larger
-	// Fixes (locations of units) wait for others, for a time from gatherLeast to gatherMost.
-	gatherLeast = 750 * time.Millisecond
-	gatherMost  = time.Second
+	feedBatch     = 64       // events sent before urgent messages get their turn
+	maxJoinedSize = 64 << 10 // largest message of several events; a single event may be larger
+	// Fixes (locations of units) are delayed by a time in this range, to be sent in batches.
+	minFixDelay = 750 * time.Millisecond
+	maxFixDelay = time.Second
 )
 
 // eventFeed knows how far one client has read the durable events. Nothing is queued: the next events are read
@@ -27,45 +27,45 @@ const (
 type eventFeed struct {
 	wake    chan struct{}
 	mu      sync.Mutex
-	after   uint64
+	after   uint64 // sequence number of the last event that was handled
 	started bool
-	timer   *time.Timer // runs while fixes wait for others
+	timer   *time.Timer // runs while fixes are delayed
 
 	urgent bool // something urgent was sent; only the writer uses it
 
 	idle atomic.Bool // nobody looks at the client's page: it doesn't need locations
 
-	gathers time.Duration // how long fixes may wait for others; 0: the client wants them at once
+	fixDelay time.Duration // 0: the client wants fixes at once
 
-	told map[fusion.ID]state.RollCall // orders to the client itself, as last sent; only the writer uses it
+	sentOrders map[fusion.ID]state.RollCall // orders to the client itself, as last sent; only the writer uses it
 }
 
-func newEventFeed(gathers time.Duration) *eventFeed {
-	return &eventFeed{wake: make(chan struct{}, 1), gathers: gathers, told: make(map[fusion.ID]state.RollCall)}
+func newEventFeed(fixDelay time.Duration) *eventFeed {
+	return &eventFeed{wake: make(chan struct{}, 1), fixDelay: fixDelay, sentOrders: make(map[fusion.ID]state.RollCall)}
 }
 
-// patience is how long fixes wait for others at a client that wants them together. It depends on the client's
+// fixDelayFor returns the delay of fixes for a client that wants them in batches. It depends on the client's
 // ID, so that the server doesn't write to all clients at the same moment.
-func patience(client fusion.ID) time.Duration {
-	return gatherLeast + (gatherMost-gatherLeast)*time.Duration(client[len(client)-1])/256
+func fixDelayFor(client fusion.ID) time.Duration {
+	return minFixDelay + (maxFixDelay-minFixDelay)*time.Duration(client[len(client)-1])/256
 }
 
-// poke tells the feed that there may be new events. Fixes alone may wait for others, since thousands of units
-// report all the time.
-func (f *eventFeed) poke(positions bool) {
+// poke tells the feed that there may be new events. If all are fixes they may be delayed, since thousands of
+// units report all the time.
+func (f *eventFeed) poke(onlyFixes bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
 	case !f.started:
-	case !positions || f.gathers == 0:
-		f.rouse()
+	case !onlyFixes || f.fixDelay == 0:
+		f.wakeWriter()
 	case f.timer == nil:
-		f.timer = time.AfterFunc(f.gathers, func() { f.poke(false) })
+		f.timer = time.AfterFunc(f.fixDelay, func() { f.poke(false) })
 	}
 }
 
-// rouse makes the writer look for events. Waiting fixes go with them, so that the order stays.
-func (f *eventFeed) rouse() {
+// wakeWriter makes the writer look for events. Waiting fixes go with them, so that the order stays.
+func (f *eventFeed) wakeWriter() {
 	if f.timer != nil {
 		f.timer.Stop()
 		f.timer = nil
@@ -86,7 +86,7 @@ func (f *eventFeed) begun() bool {
 	return f.started
 }
 
-// next gives the messages of the next events that the client may see, and moves on behind them. more tells
+// next gives the messages of the next events that the client may see, and advances past them. more tells
 // that further events may follow. Only the connection's writer calls it.
 func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool, err error) {
 	f.mu.Lock()
@@ -120,8 +120,9 @@ func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool,
 			case concerns:
 				frames = appendFrame(frames, frameOf(own))
 			default:
-				frames = appendFrame(frames, f.order(st, e.Event))
+				frames = appendFrame(frames, f.ownOrderFrame(st, e.Event))
 			}
+			// Note if a recent urgent event goes out, so that conn.probe checks that the client is alive.
 			f.urgent = f.urgent || len(frames) > before && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge)
 		}
 		return nil
@@ -132,7 +133,7 @@ func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool,
 	f.mu.Lock()
 	f.after = after
 	f.mu.Unlock()
-	if f.gathers > 0 {
+	if f.fixDelay > 0 {
 		frames = joinFrames(frames)
 	}
 	return frames, len(list) == feedBatch, nil
@@ -142,7 +143,7 @@ func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool,
 func joinFrames(frames [][]byte) (out [][]byte) {
 	for len(frames) > 0 {
 		n, size := 1, len(frames[0])
-		for n < len(frames) && size+len(frames[n]) <= joinedSize {
+		for n < len(frames) && size+len(frames[n]) <= maxJoinedSize {
 			size += len(frames[n])
 			n++
 		}
@@ -156,15 +157,15 @@ func joinFrames(frames [][]byte) (out [][]byte) {
 	return out
 }
 
-// order gives the message that tells a client about an order to itself, or nil. It leaves out who else has
+// ownOrderFrame gives the message that tells a client about an order to itself, or nil. It leaves out who else has
 // confirmed: that may be hundreds a minute, and links may be thin.
-func (f *eventFeed) order(st *visibility, e state.Event) []byte {
-	own, is := st.ownEvent(e)
+func (f *eventFeed) ownOrderFrame(st *visibility, e state.Event) []byte {
+	own, is := st.ownOrderEvent(e)
 	r, _ := own.Data.(state.RollCall)
-	if !is || reflect.DeepEqual(f.told[r.ID], r) {
+	if !is || reflect.DeepEqual(f.sentOrders[r.ID], r) {
 		return nil
 	}
-	f.told[r.ID] = r
+	f.sentOrders[r.ID] = r
 	return frameOf(own)
 }
 
@@ -177,7 +178,7 @@ func appendFrame(frames [][]byte, f []byte) [][]byte {
 }
 
 // fromRecord reads events that the hub no longer keeps.
-func fromRecord(v *state.View, after uint64) ([]encoded, error) {
+func fromRecord(v *state.View, after uint64) ([]encodedEvent, error) {
 	events, err := v.Events(after, feedBatch)
 	if fusion.ReasonOf(err) == "events_ahead" {
 		return nil, nil // this node is behind the one from which the client came
@@ -185,9 +186,9 @@ func fromRecord(v *state.View, after uint64) ([]encoded, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := make([]encoded, 0, len(events))
+	list := make([]encodedEvent, 0, len(events))
 	for _, e := range events {
-		one := encode(e)
+		one := newEncodedEvent(e)
 		if one.frame() == nil {
 			return nil, fusion.E(fusion.Broken, "internal", "event %d cannot be encoded", e.Seq)
 		}

@@ -11,13 +11,13 @@ import (
 
 func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		f := newEventFeed(gatherMost)
+		f := newEventFeed(maxFixDelay)
 		f.begin(0)
 		<-f.wake
 		began := time.Now()
 		f.poke(true)
 		f.poke(true)
-		if <-f.wake; time.Since(began) != gatherMost {
+		if <-f.wake; time.Since(began) != maxFixDelay {
 			t.Errorf("positions went after %v", time.Since(began))
 		}
 		began = time.Now()
@@ -37,7 +37,7 @@ func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {
 }
 
 func TestSeveralEventsBecomeMessagesOfBoundedSize(t *testing.T) {
-	large := []byte(`"` + strings.Repeat("x", joinedSize) + `"`)
+	large := []byte(`"` + strings.Repeat("x", maxJoinedSize) + `"`)
 	got := joinFrames([][]byte{[]byte(`1`), []byte(`2`), large, []byte(`3`)})
 	if len(got) != 3 || string(got[0]) != `{"t":"events","events":[1,2]}` || string(got[2]) != `3` {
 		t.Fatalf("%d messages: %.99s", len(got), got)

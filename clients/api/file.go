@@ -24,11 +24,11 @@ func (s *Server) fileSubject() subject {
 				summary: "Begin an upload, or resume one with the same content."},
 			{pattern: "GET /uploads/{id}", handler: withID(s.uploadState),
 				summary: "The progress of an upload."},
-			{pattern: "PATCH /uploads/{id}", handler: upload(octets, withID(s.appendUpload)),
+			{pattern: "PATCH /uploads/{id}", handler: upload(mediaOctets, withID(s.appendUpload)),
 				limit: maxChunk, timeout: uploadTimeout,
 				summary: "Send a part of the file, from the position in the header Upload-Offset. Acknowledged " +
 					"octets are on disk."},
-			{pattern: "GET /files/{hash}", handler: download(octets, s.getFile),
+			{pattern: "GET /files/{hash}", handler: download(mediaOctets, s.getFile),
 				timeout: downloadTimeout, query: "name type",
 				summary: "Download a file. Range requests work."},
 			{pattern: "GET /contents", handler: answer(s.listContents),
@@ -36,7 +36,7 @@ func (s *Server) fileSubject() subject {
 					"progress."},
 		},
 		events: eventRules{
-			"content": seenIfFound((*visibility).content),
+			"content": seenIfFound((*visibility).seesContent),
 		},
 	}
 }
@@ -62,8 +62,8 @@ func (s *Server) uploaded(r *http.Request, u files.Upload) (wire.Upload, error) 
 	out := wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}
 	if u.Done {
 		a := state.Attachment{Hash: u.Hash, Name: u.Name, Type: u.Type, Size: u.Size}
-		// If it is held, so is any message that names the file.
-		if _, err := s.keepAs(r, s.d.NewID(), command.FileStored, a); err != nil {
+		// If this command is held for lack of a quorum, so is any message that names the file.
+		if _, err := s.submitAs(r, s.d.NewID(), command.FileStored, a); err != nil {
 			return wire.Upload{}, err
 		}
 		out.File = &a
@@ -114,18 +114,18 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	hash := r.PathValue("hash")
 	q := query{r: r}
 	name, kind := q.text("name"), q.text("type")
-	_, err := see(s, callerOf(r), func(v *state.View, st *visibility) (bool, error) {
-		x, there, err := v.Content(hash)
+	_, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) (bool, error) {
+		x, inTransfer, err := v.Content(hash)
 		if err != nil {
 			return false, err
 		}
-		if !there {
+		if !inTransfer {
 			return true, s.maySeeFile(v, st, hash)
 		}
-		if seen, err := st.content(v, x); err != nil || !seen {
+		if seen, err := st.seesContent(v, x); err != nil || !seen {
 			return false, errors.Join(err, fusion.E(fusion.NotFound, "file_unknown", "there is no such file"))
 		}
-		return false, onItsWay(v, hash)
+		return false, transferError(v, hash)
 	})
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	disposition, kind := shownAs(kind)
+	disposition, kind := dispositionFor(kind)
 	h := w.Header()
 	h.Set("Content-Type", kind)
 	if v := mime.FormatMediaType(disposition, map[string]string{"filename": input.FileName(name, state.MaxFileName)}); name != "" && v != "" {
@@ -149,8 +149,8 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// shownAs lets a browser show file types that can't run anything. It must save all others.
-func shownAs(kind string) (disposition, shown string) {
+// dispositionFor lets a browser show file types that can't run anything. It must save all others.
+func dispositionFor(kind string) (disposition, shown string) {
 	base, _, err := mime.ParseMediaType(kind)
 	if err != nil {
 		return "attachment", "application/octet-stream"
@@ -169,14 +169,14 @@ func shownAs(kind string) (disposition, shown string) {
 
 // listContents lists the files of other sites that are still being transferred.
 func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
-	found, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Content, error) {
+	found, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Content, error) {
 		all, err := v.Contents(state.MaxLimit)
 		if err != nil {
 			return nil, err
 		}
 		list := []state.Content{}
 		for _, x := range all {
-			seen, err := st.content(v, x)
+			seen, err := st.seesContent(v, x)
 			if err != nil {
 				return nil, err
 			}
@@ -189,12 +189,12 @@ func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
 	return pageOf(found), err
 }
 
-// onItsWay gives the reason why a file isn't here: it is still being transferred, or its site has deleted it.
+// transferError gives the reason why a file isn't here: it is still being transferred, or its site has deleted it.
 // It gives nil if no transfer is known.
-func onItsWay(v *state.View, hash string) error {
-	x, there, err := v.Content(hash)
+func transferError(v *state.View, hash string) error {
+	x, inTransfer, err := v.Content(hash)
 	switch {
-	case err != nil || !there:
+	case err != nil || !inTransfer:
 		return err
 	case x.Gone:
 		return fusion.E(fusion.NotFound, "file_gone", "site %d, whose file it is, has it no more", x.From)
@@ -202,14 +202,14 @@ func onItsWay(v *state.View, hash string) error {
 	return fusion.E(fusion.NotFound, "file_on_its_way", "it is on its way from site %d: %d of %d octets are here", x.From, x.Have, x.Size)
 }
 
-// content reports whether the caller may see a file that is still being transferred: it must see something
+// seesContent reports whether the caller may see a file that is still being transferred: it must see something
 // that names the file.
-func (s *visibility) content(v *state.View, x state.Content) (bool, error) {
+func (s *visibility) seesContent(v *state.View, x state.Content) (bool, error) {
 	if s.seesAll() {
 		return true, nil
 	}
 	for _, id := range x.Of {
-		seen, err := s.messageOrBurst(v, id)
+		seen, err := s.seesMessageOrBurst(v, id)
 		if err != nil || seen {
 			return seen, err
 		}

@@ -20,38 +20,38 @@ func (s *Server) fixSubject() subject {
 					"`cursor` for pages."},
 		},
 		events: eventRules{
-			"fix": seenIf((*visibility).fix),
+			"fix": seenIf((*visibility).seesFix),
 		},
 	}
 }
 
-// listFixes lists where units were last. Others than dispatchers see themselves, and their teams if the site allows
-// it.
+// listFixes lists the last locations of units. Callers who aren't dispatchers see their own, and their
+// teammates' if the site allows it.
 func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
-	list, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Fix, error) {
+	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Fix, error) {
 		all, err := v.Fixes()
 		if err != nil {
 			return nil, err
 		}
-		mates, err := s.mates(v, st)
-		return keep(all, func(f state.Fix) bool { return st.fix(f) || mates[f.Unit] }), err
+		mates, err := s.teammates(v, st)
+		return filter(all, func(f state.Fix) bool { return st.seesFix(f) || mates[f.Unit] }), err
 	})
 	if err != nil {
 		return page[state.Fix]{}, err
 	}
-	return choose(r, list, fixRow)
+	return pageByQuery(r, list, fixRow)
 }
 
-// mates returns the members of the caller's groups. Open groups don't count, since anybody may join them.
-func (s *Server) mates(v *state.View, st *visibility) (map[fusion.Number]bool, error) {
+// teammates returns the members of the caller's groups. Open groups don't count, since anybody may join them.
+func (s *Server) teammates(v *state.View, st *visibility) (map[fusion.Number]bool, error) {
 	if !s.cfg.TeamPlaces || st.seesAll() {
 		return nil, nil
 	}
 	own, err := v.MembershipsOf(st.unit.Number)
 	mates := make(map[fusion.Number]bool)
 	for _, m := range own {
-		members, failed := v.Members(m.Group)
-		err = errors.Join(err, failed)
+		members, membersErr := v.Members(m.Group)
+		err = errors.Join(err, membersErr)
 		for _, other := range members {
 			mates[other.Unit] = true
 		}
@@ -59,13 +59,13 @@ func (s *Server) mates(v *state.View, st *visibility) (map[fusion.Number]bool, e
 	return mates, err
 }
 
-// fix reports whether the caller sees where a unit is: its own, or all if it may see everything.
-func (s *visibility) fix(f state.Fix) bool { return s.seesAll() || s.own(f.Unit) }
+// seesFix reports whether the caller sees where a unit is: its own, or all if it may see everything.
+func (s *visibility) seesFix(f state.Fix) bool { return s.seesAll() || s.isOwn(f.Unit) }
 
 // putFix sets where a unit is. The unit itself may do that, or a dispatcher who was told.
 func (s *Server) putFix(r *http.Request, read bodyReader[state.Fix]) (state.Fix, error) {
 	var f state.Fix
-	n, err := putNumbered(r, read, &f, func(f *state.Fix) *fusion.Number { return &f.Unit })
+	n, err := readNumbered(r, read, &f, func(f *state.Fix) *fusion.Number { return &f.Unit })
 	if err != nil {
 		return state.Fix{}, err
 	}
@@ -74,5 +74,5 @@ func (s *Server) putFix(r *http.Request, read bodyReader[state.Fix]) (state.Fix,
 		return state.Fix{}, fusion.E(fusion.NotAllowed, "not_yours", "unit %s is another one", n)
 	}
 	f.Exercise = ""
-	return set(s, r, command.FixSet, f, (*state.View).Fix, n)
+	return changeAndGet(s, r, command.FixSet, f, (*state.View).Fix, n)
 }

@@ -12,9 +12,9 @@ import (
 )
 
 // clientFrame is any message of a client. Each type uses only some members.
-type clientFrame struct {
+type clientFrame struct { // the message's type
 	T     string `json:"t"`
-	ID    *int64 `json:"id"`
+	ID    *int64 `json:"id"` // echoed as "re" in the reply
 	After *int64 `json:"after"`
 	// Incarnation is the site's incarnation as another node told it. That node's events may be ahead of ours.
 	Incarnation uint64        `json:"incarnation"`
@@ -36,9 +36,9 @@ type clientFrame struct {
 	Layer      int                `json:"layer"`
 	What       string             `json:"what"`
 	Groups     []fusion.Number    `json:"groups"`
-	Pace       int64              `json:"pace"`  // ms
-	MS         int64              `json:"ms"`    // of pace
-	Ptime      int                `json:"ptime"` // ms
+	Pace       int64              `json:"pace"`  // ms; the heartbeat interval in "hello"
+	MS         int64              `json:"ms"`    // the same in "pace"
+	Ptime      int                `json:"ptime"` // ms of speech in each packet
 }
 
 // maxFrame is the largest message of a client. A browser's offer for pictures has up to 5 KiB for each of 18
@@ -62,7 +62,7 @@ func decodeFrame(data []byte) (clientFrame, error) {
 	return f, nil
 }
 
-// The messages of the server.
+// The messages of the server. T is the type, and Re the ID of the client's message that is answered.
 type (
 	replyFrame struct {
 		T     string      `json:"t"`

@@ -12,7 +12,7 @@ import (
 func (s *Server) groupSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /groups", handler: listOf(s, (*state.View).Groups, (*visibility).defined, groupRow),
+			{pattern: "GET /groups", handler: listOf(s, (*state.View).Groups, (*visibility).seesGroupObject, groupRow),
 				query: "limit cursor q",
 				summary: "The groups that you may see. Use `limit` and `cursor` for pages, and `q` to search names " +
 					"and numbers."},
@@ -33,24 +33,24 @@ func (s *Server) groupSubject() subject {
 				summary: "Create a temporary group from units and from the members of other groups."},
 		},
 		events: eventRules{
-			"group":  seenIf((*visibility).defined),
-			"member": seenIf((*visibility).member),
+			"group":  seenIf((*visibility).seesGroupObject),
+			"member": seenIf((*visibility).seesMember),
 		},
 	}
 }
 
 func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.Group, error) {
 	g := state.Group{Precedence: fusion.Routine, Kind: state.TalkGroup}
-	n, err := putNumbered(r, read, &g, func(g *state.Group) *fusion.Number { return &g.Number })
+	n, err := readNumbered(r, read, &g, func(g *state.Group) *fusion.Number { return &g.Number })
 	if err != nil {
 		return state.Group{}, err
 	}
-	return set(s, r, command.GroupSet, g, (*state.View).Group, n)
+	return changeAndGet(s, r, command.GroupSet, g, (*state.View).Group, n)
 }
 
 func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
-	members, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Member, error) {
-		if !st.group(n) {
+	members, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Member, error) {
+		if !st.seesGroup(n) {
 			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
 		}
 		if _, err := v.Group(n); err != nil {
@@ -61,7 +61,7 @@ func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Membe
 	if err != nil {
 		return page[state.Member]{}, err
 	}
-	return choose(r, members, memberRow)
+	return pageByQuery(r, members, memberRow)
 }
 
 // memberOf reads the group and the unit in the path.
@@ -100,11 +100,13 @@ func (s *Server) deleteMember(r *http.Request) (empty, error) {
 	return s.do(r, command.MemberDelete, state.Member{Group: group, Unit: unit})
 }
 
-// group reports whether the caller may see a group's definition.
-func (s *visibility) group(n fusion.Number) bool {
+// seesGroup reports whether the caller may see a group's definition.
+func (s *visibility) seesGroup(n fusion.Number) bool {
 	return s.groups[n] || s.seesAll() || s.may(identity.AdminObjects)
 }
 
-func (s *visibility) defined(g state.Group) bool { return s.group(g.Number) }
+func (s *visibility) seesGroupObject(g state.Group) bool { return s.seesGroup(g.Number) }
 
-func (s *visibility) member(m state.Member) bool { return m.Unit == s.unit.Number || s.group(m.Group) }
+func (s *visibility) seesMember(m state.Member) bool {
+	return m.Unit == s.unit.Number || s.seesGroup(m.Group)
+}

@@ -53,6 +53,7 @@ func (s *Server) listEdits(_ *http.Request) (wire.Edits, error) {
 	return out, err
 }
 
+// addGaps adds the sites that a shared group doesn't reach, or may not reach, with their names.
 func addGaps(v *state.View, out *wire.Edits) error {
 	gaps, err := v.SharingGaps()
 	out.Gaps, out.Sites = pageOf(gaps).Items, []wire.SiteName{}

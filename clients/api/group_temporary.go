@@ -17,9 +17,9 @@ type Temporary struct {
 }
 
 const (
-	firstTemporary = state.FirstTemporary
-	lastTemporary  = 9999
-	longestGroup   = 7 * 24 * 60 // minutes
+	firstTemporary  = state.FirstTemporary
+	lastTemporary   = 9999
+	maxGroupMinutes = 7 * 24 * 60
 )
 
 func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (state.Group, error) {
@@ -27,32 +27,32 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (stat
 	if err := read(&q); err != nil {
 		return state.Group{}, err
 	}
-	if q.Minutes < 1 || q.Minutes > longestGroup {
-		return state.Group{}, bad("bad_minutes", "a temporary group lasts 1 to %d minutes", longestGroup)
+	if q.Minutes < 1 || q.Minutes > maxGroupMinutes {
+		return state.Group{}, bad("bad_minutes", "a temporary group lasts 1 to %d minutes", maxGroupMinutes)
 	}
 	id, err := s.requestID(r)
 	if err != nil {
 		return state.Group{}, err
 	}
 	c := callerOf(r)
-	g, units, again, err := s.planTemporary(c, id, q)
+	g, units, repeated, err := s.planTemporary(c, id, q)
 	if err != nil {
 		return state.Group{}, err
 	}
-	if again {
+	if repeated {
 		return g, nil
 	}
 	b := &batch{s: s, c: c, id: id}
 	b.add("group", command.GroupSet, g)
-	b.members(g.Number, units)
+	b.addMembers(g.Number, units)
 	if err := b.commit(r.Context()); err != nil {
 		return state.Group{}, err
 	}
-	return object(s, (*state.View).Group, g.Number)
+	return getObject(s, (*state.View).Group, g.Number)
 }
 
-// planTemporary finds a free number and all members. again says that this request has already made the group.
-func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Group, units []fusion.Number, again bool, err error) {
+// planTemporary finds a free number and all members. repeated is true if this request has made the group before.
+func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Group, units []fusion.Number, repeated bool, err error) {
 	err = s.d.Record.View(func(v *state.View) error {
 		site, err := v.Site()
 		if err != nil {
@@ -62,12 +62,13 @@ func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Gr
 		if err != nil {
 			return err
 		}
-		if again = known && res.Err() == nil; known && !again {
+		if repeated = known && res.Err() == nil; known && !repeated {
 			return res.Err()
 		}
 		if units, err = membersOf(v, c, q); err != nil {
 			return err
 		}
+		// The search starts at a number derived from the ID, so a repeated request finds its group again.
 		span := lastTemporary - firstTemporary + 1
 		for i := range span {
 			n := fusion.NewNumber(site.Number, uint16(firstTemporary+(int(id[0])<<8+int(id[1])+i)%span))
@@ -75,12 +76,12 @@ func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Gr
 			if err != nil {
 				return err
 			}
-			if again && kind == "group" {
+			if repeated && kind == "group" {
 				if g, err = v.Group(n); err != nil || g.Name == q.Name {
 					return err
 				}
 			}
-			if !again && kind == "" {
+			if !repeated && kind == "" {
 				ends := s.d.Now().UnixMilli() + int64(q.Minutes)*60_000
 				g = state.Group{Number: n, Name: q.Name, Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: state.Millis(ends)}
 				return nil
@@ -88,7 +89,7 @@ func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Gr
 		}
 		return fusion.E(fusion.Busy, "no_number", "all numbers of temporary groups are taken")
 	})
-	return g, units, again, err
+	return g, units, repeated, err
 }
 
 func membersOf(v *state.View, c *caller, q Temporary) ([]fusion.Number, error) {

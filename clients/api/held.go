@@ -2,13 +2,13 @@ package api
 
 import "github.com/guantong-net/guantong/fusion/state"
 
-// heldAtOnce is how many held messages a client is told of when it connects.
-const heldAtOnce = 200
+// maxHeldOnConnect is how many held messages a client is told of when it connects.
+const maxHeldOnConnect = 200
 
-// tellHeld sends a client the messages that this node has accepted without a quorum, so that it can read them
+// sendHeld sends a client the messages that this node has accepted without a quorum, so that it can read them
 // now. Messages that the site already has come as events with the same ID.
-func (c *conn) tellHeld() {
-	list, err := c.s.d.Held.Messages(heldAtOnce)
+func (c *conn) sendHeld() {
+	list, err := c.s.d.Held.Messages(maxHeldOnConnect)
 	if err != nil {
 		c.s.d.Log.Warn("what is held here cannot be told", "error", err)
 		return

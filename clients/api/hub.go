@@ -23,17 +23,17 @@ import (
 // ringSize is how many of the latest events are kept in memory.
 const ringSize = 2048
 
-// encoded is a durable event with its message, which is encoded once for all connections.
-type encoded struct {
+// encodedEvent is a durable event with its message, which is encoded once for all connections.
+type encodedEvent struct {
 	state.Event
 	once *sync.Once
 	data *[]byte
 }
 
-func encode(e state.Event) encoded { return encoded{e, new(sync.Once), new([]byte)} }
+func newEncodedEvent(e state.Event) encodedEvent { return encodedEvent{e, new(sync.Once), new([]byte)} }
 
 // frame gives the message, or nil if the event can't be encoded.
-func (e encoded) frame() []byte {
+func (e encodedEvent) frame() []byte {
 	e.once.Do(func() { *e.data = frameOf(e.Event) })
 	return *e.data
 }
@@ -45,23 +45,23 @@ type hub struct {
 	sockets *tally // per source
 	users   *tally // per user
 
-	mu     sync.Mutex
-	conns  map[*conn]bool
-	closed string // why new connections are refused; empty while serving
-	away   away
+	mu          sync.Mutex
+	conns       map[*conn]bool
+	closeReason string // why new connections are refused; empty while serving
+	away        away
 
 	lone atomic.Bool // clients have no other node to go to
 
-	ringMu sync.RWMutex
-	ring   []encoded // consecutive
-	last   uint64    // the last event that was read
-	unit   uint64    // the last event that may have changed the list of units
+	ringMu         sync.RWMutex
+	ring           []encodedEvent // consecutive
+	last           uint64         // the last event that was read
+	lastUnitChange uint64         // the last event that may have changed the list of units
 
 	removed map[string]state.Mark // only for react: people removed from conferences, by the event's key
 }
 
 func newHub(s *Server) *hub {
-	return &hub{s: s, conns: make(map[*conn]bool), away: away{told: make(map[*identity.Session]time.Time)}, sockets: newTally(socketsSource, socketsMost), users: newTally(socketsUser, socketsMost)}
+	return &hub{s: s, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)}, sockets: newTally(maxSocketsPerSource, maxSockets), users: newTally(maxSocketsPerUser, maxSockets)}
 }
 
 func (h *hub) len() int {
@@ -73,26 +73,27 @@ func (h *hub) len() int {
 // admit counts a new connection, if the limits allow it.
 func (h *hub) admit(c *caller) (leave func(), err error) {
 	busy := fusion.E(fusion.Busy, "too_many_connections", "too many connections are open")
-	source, ok := h.sockets.enter(c.source)
+	leaveSource, ok := h.sockets.enter(c.source)
 	if !ok {
 		return nil, busy
 	}
-	user, ok := h.users.enter(c.user.Name)
+	leaveUser, ok := h.users.enter(c.user.Name)
 	if !ok {
-		source()
+		leaveSource()
 		return nil, busy
 	}
-	return func() { source(); user() }, nil
+	return func() { leaveSource(); leaveUser() }, nil
 }
 
-func (h *hub) add(c *conn) (closed string) {
+// add registers a connection. It returns the reason if the connection is refused.
+func (h *hub) add(c *conn) (closeReason string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case h.closed != "":
-		return h.closed
+	case h.closeReason != "":
+		return h.closeReason
 	case h.away.refuses(c, time.Now()):
-		return whyAway
+		return reasonBehind
 	}
 	h.conns[c] = true
 	return ""
@@ -104,11 +105,11 @@ func (h *hub) remove(c *conn) {
 	delete(h.conns, c)
 }
 
-// has reports whether a user has a page here with another session than the given one. Pages whose session has
+// hasOtherPage reports whether a user has a page here with another session than the given one. Pages whose session has
 // ended don't count, though they stay connected for a moment.
-func (h *hub) has(user string, but *identity.Session) bool {
+func (h *hub) hasOtherPage(user string, except *identity.Session) bool {
 	return slices.ContainsFunc(h.all(), func(c *conn) bool {
-		return c.caller.user.Name == user && c.caller.session != but && c.caller.session.Why() == ""
+		return c.caller.user.Name == user && c.caller.session != except && c.caller.session.Why() == ""
 	})
 }
 
@@ -117,16 +118,16 @@ func (h *hub) all() []*conn { return h.appendAll(nil) }
 // closeAll refuses new connections, disconnects all clients and waits up to 2 s for them to go.
 func (h *hub) closeAll(why string) {
 	h.mu.Lock()
-	h.closed = why
+	h.closeReason = why
 	h.mu.Unlock()
 	all := h.all()
 	h.dismiss(all, why)
-	patience := time.NewTimer(2 * time.Second)
-	defer patience.Stop()
+	timeout := time.NewTimer(2 * time.Second)
+	defer timeout.Stop()
 	for _, c := range all {
 		select {
-		case <-c.gone:
-		case <-patience.C:
+		case <-c.done:
+		case <-timeout.C:
 			return
 		}
 	}
@@ -144,7 +145,7 @@ func (h *hub) run(ctx context.Context) {
 		defer cancel()
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { h.tellStatus(ctx) })
+	wg.Go(func() { h.broadcastStatus(ctx) })
 	wg.Go(func() { h.beat(ctx) })
 	wg.Go(func() { h.sendAway(ctx) })
 	defer wg.Wait()
@@ -175,7 +176,7 @@ func (h *hub) follow(ctx context.Context) error {
 			return err
 		}
 		h.ringMu.Lock()
-		h.last, h.unit, h.ring = last, last, []encoded{}
+		h.last, h.lastUnitChange, h.ring = last, last, []encodedEvent{}
 		h.ringMu.Unlock()
 		h.each(func(c *conn) { c.events.poke(false) })
 	}
@@ -185,8 +186,8 @@ func (h *hub) follow(ctx context.Context) error {
 	}
 	h.append(fresh)
 	h.react(fresh)
-	positions := !slices.ContainsFunc(fresh, func(e state.Event) bool { return e.Type != "fix" })
-	h.each(func(c *conn) { c.events.poke(positions) })
+	onlyFixes := !slices.ContainsFunc(fresh, func(e state.Event) bool { return e.Type != "fix" })
+	h.each(func(c *conn) { c.events.poke(onlyFixes) })
 	return nil
 }
 
@@ -194,14 +195,14 @@ func (h *hub) append(fresh []state.Event) {
 	h.ringMu.Lock()
 	defer h.ringMu.Unlock()
 	for _, e := range fresh {
-		if e.Type == "unit" || e.Seq != h.last+1 {
-			h.unit = e.Seq
+		if e.Type == "unit" || e.Seq != h.last+1 { // a gap may hide a change of units
+			h.lastUnitChange = e.Seq
 		}
-		h.ring = append(h.ring, encode(e))
+		h.ring = append(h.ring, newEncodedEvent(e))
 		h.last = e.Seq
 	}
 	if len(h.ring) > ringSize {
-		h.ring = append([]encoded(nil), h.ring[len(h.ring)-ringSize*3/4:]...)
+		h.ring = append([]encodedEvent(nil), h.ring[len(h.ring)-ringSize*3/4:]...)
 	}
 }
 
@@ -209,11 +210,11 @@ func (h *hub) append(fresh []state.Event) {
 func (h *hub) sameUnits(before, after uint64) bool {
 	h.ringMu.RLock()
 	defer h.ringMu.RUnlock()
-	return h.ring != nil && h.unit <= before && before <= after && after <= h.last
+	return h.ring != nil && h.lastUnitChange <= before && before <= after && after <= h.last
 }
 
 // after gives the kept events that follow seq. ok is false if some of them are no longer kept.
-func (h *hub) after(seq uint64, limit int) (list []encoded, ok bool) {
+func (h *hub) after(seq uint64, limit int) (list []encodedEvent, ok bool) {
 	h.ringMu.RLock()
 	defer h.ringMu.RUnlock()
 	if h.ring == nil || seq > h.last {
@@ -244,29 +245,29 @@ func frameOf(e state.Event) []byte {
 // react carries out what an event requires besides being sent: it sounds alerts, and checks sessions and
 // seats when rights change.
 func (h *hub) react(fresh []state.Event) {
-	rights, nodes := false, false
+	rightsChanged, nodesChanged := false, false
 	for _, e := range fresh {
-		nodes = nodes || e.Type == "node"
-		rights = rights || changesVisibility(e) || h.removes(e)
+		nodesChanged = nodesChanged || e.Type == "node"
+		rightsChanged = rightsChanged || changesVisibility(e) || h.changesRemoval(e)
 		a, isAlert := e.Data.(state.Alert)
 		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 {
 			h.each(func(c *conn) { c.sound(a) })
 		}
 	}
-	if nodes {
-		news := h.s.statusNews()
-		h.each(func(c *conn) { c.live.status(news) })
+	if nodesChanged {
+		encoded := h.s.currentStatus()
+		h.each(func(c *conn) { c.live.status(encoded) })
 	}
-	if !rights {
+	if !rightsChanged {
 		return
 	}
 	h.s.checkSessions()
-	h.each(func(c *conn) { c.stale() })
+	h.each(func(c *conn) { c.recheckRights() })
 }
 
-// tellStatus sends the node's status regularly, and at once when something has become better or worse.
-func (h *hub) tellStatus(ctx context.Context) {
-	var told time.Time
+// broadcastStatus sends the node's status regularly, and at once when something has become better or worse.
+func (h *hub) broadcastStatus(ctx context.Context) {
+	var sentAt time.Time
 	degraded := ""
 	for range jobs.Every(ctx, 500*time.Millisecond) {
 		if h.len() == 0 {
@@ -274,34 +275,34 @@ func (h *hub) tellStatus(ctx context.Context) {
 		}
 		st := h.s.status()
 		h.lone.Store(len(st.Nodes) <= 1)
-		now := strings.Join(st.Degraded, "\n")
-		if time.Since(told) < statusPeriod && now == degraded {
+		current := strings.Join(st.Degraded, "\n")
+		if time.Since(sentAt) < statusPeriod && current == degraded {
 			continue
 		}
-		told, degraded = time.Now(), now
-		news := h.s.newsOf(st)
-		h.each(func(c *conn) { c.live.status(news) })
+		sentAt, degraded = time.Now(), current
+		encoded := h.s.encodeStatus(st)
+		h.each(func(c *conn) { c.live.status(encoded) })
 	}
 }
 
-// statusNews is a status message, encoded once for many clients.
-type statusNews struct {
-	all  []byte // the full status, for those who may see it
-	some []byte // for all others: everybody may know that something is wrong
-	says string // what an idle client must know: troubles, and the nodes
+// encodedStatus is a status message, encoded once for many clients.
+type encodedStatus struct {
+	full    []byte // for callers who may see the status
+	reduced []byte // for all others: everybody may know that something is wrong
+	digest  string // the troubles and the nodes; an idle client gets the status only when this changes
 }
 
-func (s *Server) statusNews() *statusNews { return s.newsOf(s.status()) }
+func (s *Server) currentStatus() *encodedStatus { return s.encodeStatus(s.status()) }
 
-func (s *Server) newsOf(st wire.Status) *statusNews {
-	some := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum, Degraded: st.Degraded, Nodes: st.Nodes}
-	n := &statusNews{says: strings.Join(st.Degraded, "\n")}
+func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
+	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum, Degraded: st.Degraded, Nodes: st.Nodes}
+	n := &encodedStatus{digest: strings.Join(st.Degraded, "\n")}
 	for _, x := range st.Nodes {
-		n.says += fmt.Sprintln(x.URL, x.Down)
+		n.digest += fmt.Sprintln(x.URL, x.Down)
 	}
 	var errs [2]error
-	n.all, errs[0] = encodeFrame(statusFrame{"status", st})
-	n.some, errs[1] = encodeFrame(statusFrame{"status", some})
+	n.full, errs[0] = encodeFrame(statusFrame{"status", st})
+	n.reduced, errs[1] = encodeFrame(statusFrame{"status", reduced})
 	if err := errors.Join(errs[:]...); err != nil {
 		s.d.Log.Error("status not sent", "error", err)
 		return nil
@@ -309,9 +310,9 @@ func (s *Server) newsOf(st wire.Status) *statusNews {
 	return n
 }
 
-func (n *statusNews) frame(c *caller) []byte {
+func (n *encodedStatus) frame(c *caller) []byte {
 	if c.may(identity.SeeStatus) {
-		return n.all
+		return n.full
 	}
-	return n.some
+	return n.reduced
 }

@@ -37,7 +37,7 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	}
 	id, err := s.requestID(r)
 	if err == nil {
-		err = s.notOfList(id)
+		err = s.checkKeyUnused(id)
 	}
 	if err != nil {
 		return wire.ImportReply{}, err
@@ -61,9 +61,9 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	return s.importRows(r.Context(), c, im, q.flag("check"))
 }
 
-// notOfList refuses the key of a background import. Using it again would make the same passwords as on its
+// checkKeyUnused refuses the key of a background import. Using it again would make the same passwords as on its
 // printed account sheets.
-func (s *Server) notOfList(id fusion.ID) error {
+func (s *Server) checkKeyUnused(id fusion.ID) error {
 	begun, err := view(s, func(v *state.View) (bool, error) { return v.Used(id.Derive("begin")) })
 	if err == nil && begun {
 		err = fusion.E(fusion.Conflict, "key_used", "another import has this Idempotency-Key")
@@ -84,7 +84,7 @@ func mayImport(c *caller) error {
 func (s *Server) importRows(
 	ctx context.Context, c *caller, im roster.Import, checkOnly bool,
 ) (out wire.ImportReply, err error) {
-	note := func(results []roster.Result) {
+	collect := func(results []roster.Result) {
 		for _, x := range results {
 			if out.Rows = append(out.Rows, x.Row); x.Row.Error != "" {
 				out.Errors++
@@ -92,23 +92,23 @@ func (s *Server) importRows(
 		}
 	}
 	// A check isn't audited, so it must not reveal the passwords of an earlier import.
-	hide := func(results []roster.Result) {
+	collectRedacted := func(results []roster.Result) {
 		for i := range results {
 			results[i].Row.Password, results[i].Row.Secret = "", ""
 		}
-		note(results)
+		collect(results)
 	}
 	out.Rows, out.Omitted = []wire.ImportRow{}, im.List.Omitted()
-	if err := im.Check(ctx, hide); err != nil || out.Errors > 0 || checkOnly {
+	if err := im.Check(ctx, collectRedacted); err != nil || out.Errors > 0 || checkOnly {
 		return out, err
 	}
 	out = wire.ImportReply{Rows: []wire.ImportRow{}, Applied: true, Omitted: out.Omitted}
-	err = im.Apply(ctx, nil, note)
-	s.audit.did(c, "import", "", "")
+	err = im.Apply(ctx, nil, collect)
+	s.audit.action(c, "import", "", "")
 	return out, err
 }
 
-// madePassword gives the password that the server makes for a request. It is the same each time.
-func (s *Server) madePassword(id fusion.ID, what string) (string, error) {
-	return identity.NewPassword(s.generator(id, what))
+// derivedPassword gives the password that the server makes for a request. It is the same each time.
+func (s *Server) derivedPassword(id fusion.ID, what string) (string, error) {
+	return identity.NewPassword(s.derivedRand(id, what))
 }

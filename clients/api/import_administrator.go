@@ -13,7 +13,7 @@ func (s *Server) newImport(c *caller, id fusion.ID, list *roster.List) roster.Im
 	return roster.Import{
 		Server: roster.Server{
 			Record: s.d.Record, Machine: s.machine, Emergency: s.cfg.Emergency, Classes: s.cfg.Classes,
-			Password: s.madePassword, Hash: s.d.Hasher.HashMade, Fault: shown,
+			Password: s.derivedPassword, Hash: s.d.Hasher.HashMade, Fault: wireFault,
 		},
 		ID: id, List: list,
 		Administrator: func(v *state.View) (roster.Administrator, error) { return s.administratorNow(v, c) },
@@ -28,26 +28,26 @@ type administrator struct {
 
 // administratorNow gives the caller with its user's present rights.
 func (s *Server) administratorNow(v *state.View, c *caller) (administrator, error) {
-	now := *c
+	current := *c
 	var err error
-	now.user, now.unit, err = accountOf(v, c.user.Name)
+	current.user, current.unit, err = accountOf(v, c.user.Name)
 	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return administrator{}, err
 	}
-	now.rights = identity.RightsOf(now.user.Roles)
-	if err != nil || now.user.Disabled || now.unit.Revoked {
-		now.rights = nil
+	current.rights = identity.RightsOf(current.user.Roles)
+	if err != nil || current.user.Disabled || current.unit.Revoked {
+		current.rights = nil
 	}
-	return administrator{s, &now}, mayImport(&now)
+	return administrator{s, &current}, mayImport(&current)
 }
 
 func (a administrator) May(r identity.Right) bool   { return a.c.may(r) }
 func (a administrator) Need(r identity.Right) error { return a.c.need(r) }
 
 func (a administrator) MayGiveRoles(u state.User, site state.Site) error {
-	return a.c.ownRoles(u, site)
+	return a.c.checkOwnRoles(u, site)
 }
 
 func (a administrator) Command(id fusion.ID, t command.Type, payload any) (command.Command, error) {
-	return a.s.build(a.c, id, t, payload)
+	return a.s.newCommand(a.c, id, t, payload)
 }

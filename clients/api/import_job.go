@@ -17,17 +17,17 @@ import (
 // importJob is a list in this node's memory. It is read and checked, and imported when its user asks for
 // that.
 type importJob struct {
-	s    *Server
-	c    *caller // the list's user, with the rights that apply
-	ctx  context.Context
-	stop context.CancelFunc
+	s      *Server
+	caller *caller // the list's user, with the rights that apply
+	ctx    context.Context
+	stop   context.CancelFunc
 
-	mu   sync.Mutex
-	info wire.Import
-	list *roster.List
-	rows []verdict
-	said map[string]*wire.ImportRow // texts that many rows share; see verdict
-	used time.Time                  // when somebody last asked for the list
+	mu       sync.Mutex
+	info     wire.Import
+	list     *roster.List
+	rows     []verdict
+	outcomes map[string]*wire.ImportRow // shared by all rows with the same result; see verdict
+	lastUsed time.Time                  // when somebody last asked for the list
 }
 
 // change changes the job's state under its lock.
@@ -43,14 +43,14 @@ func (j *importJob) state() wire.Import {
 	return j.info
 }
 
-// over reports whether nothing more will happen to the list. j.mu is held.
-func (j *importJob) over() bool {
+// finished reports whether nothing more will happen to the list. j.mu is held.
+func (j *importJob) finished() bool {
 	return j.info.State == "done" || j.info.State == "refused" || j.info.State == "stopped"
 }
 
 // refuse ends the job because the whole list can't be used.
 func (j *importJob) refuse(err error) {
-	f := shown(err)
+	f := wireFault(err)
 	if f.Reason == "internal" {
 		j.s.d.Log.Error("import", "error", err)
 	}
@@ -58,14 +58,14 @@ func (j *importJob) refuse(err error) {
 }
 
 func (j *importJob) newImport() roster.Import {
-	im := j.s.newImport(j.c, j.info.ID, j.list)
-	im.OwnParts, im.Again = true, j.wait
+	im := j.s.newImport(j.caller, j.info.ID, j.list)
+	im.OwnParts, im.Again = true, j.waitToRetry
 	return im
 }
 
 // check reads the file and finds out what an import would do with each row.
 func (j *importJob) check(file []byte) {
-	defer j.s.imports.spare()()
+	defer j.s.imports.lowerGCPercent()()
 	list, err := roster.Read(file, maxPeople, func(rows int) { j.change(func(i *wire.Import) { i.Rows = rows }) })
 	if err != nil {
 		j.refuse(err)
@@ -78,7 +78,7 @@ func (j *importJob) check(file []byte) {
 		}
 		j.list, j.rows = list, make([]verdict, 0, list.Len())
 	})
-	if err := j.newImport().Check(j.ctx, j.note); err != nil {
+	if err := j.newImport().Check(j.ctx, j.addResults); err != nil {
 		j.refuse(err)
 		return
 	}
@@ -87,45 +87,45 @@ func (j *importJob) check(file []byte) {
 
 // verdict is the result for a row. Rows with the same result share its text, which saves memory.
 type verdict struct {
-	number fusion.Number
-	said   *wire.ImportRow
+	number  fusion.Number
+	outcome *wire.ImportRow
 }
 
 func (j *importJob) verdict(r *wire.ImportRow) verdict {
-	said := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning, Warnings: r.Warnings, Left: r.Left}
-	key := fmt.Sprint(said)
-	if j.said[key] == nil {
-		j.said[key] = &said
+	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning, Warnings: r.Warnings, Left: r.Left}
+	key := fmt.Sprint(outcome)
+	if j.outcomes[key] == nil {
+		j.outcomes[key] = &outcome
 	}
-	return verdict{r.Number, j.said[key]}
+	return verdict{r.Number, j.outcomes[key]}
 }
 
 // row gives a row with its result.
 func (j *importJob) row(i int) wire.ImportLine {
 	x, v := j.list.At(i), j.rows[i]
-	out := wire.ImportLine{ImportRow: *v.said, Cells: x.Named()}
+	out := wire.ImportLine{ImportRow: *v.outcome, Cells: x.Named()}
 	out.Sheet, out.Line, out.Number, out.Name = x.Sheet, x.Line, v.number, x.Name()
 	return out
 }
 
-// note keeps the results of some rows. It keeps no passwords: they are made again for the account sheets.
-func (j *importJob) note(results []roster.Result) {
+// addResults keeps the results of some rows. It keeps no passwords: they are made again for the account sheets.
+func (j *importJob) addResults(results []roster.Result) {
 	j.change(func(i *wire.Import) {
 		for _, x := range results {
 			r := &x.Row
 			j.rows = append(j.rows, j.verdict(r))
 			i.Done++
-			count(&i.New, r.Action == "create")
-			count(&i.Changed, r.Action == "change")
-			count(&i.Errors, r.Error != "")
-			count(&i.Warned, len(r.Warnings) > 0)
-			count(&i.Left, len(r.Left) > 0)
+			countIf(&i.New, r.Action == "create")
+			countIf(&i.Changed, r.Action == "change")
+			countIf(&i.Errors, r.Error != "")
+			countIf(&i.Warned, len(r.Warnings) > 0)
+			countIf(&i.Left, len(r.Left) > 0)
 		}
 	})
 }
 
-func count(n *int, one bool) {
-	if one {
+func countIf(n *int, cond bool) {
+	if cond {
 		*n++
 	}
 }
@@ -141,7 +141,7 @@ func (j *importJob) begin(c *caller) error {
 		return fusion.E(fusion.Conflict, "import_not_ready", "only a list in which nothing is wrong can be imported, and once")
 	}
 	i := &j.info
-	j.c = c
+	j.caller = c
 	i.State, i.Done, i.New, i.Changed, i.Warned, i.Left, j.rows = "running", 0, 0, 0, 0, 0, j.rows[:0]
 	if !j.s.tasks.Go(j.run) {
 		return fusion.E(fusion.Busy, "shutting_down", "this node stops")
@@ -152,66 +152,66 @@ func (j *importJob) begin(c *caller) error {
 // run imports the list. The record notes the progress, so that another node can report it if this one dies.
 func (j *importJob) run() {
 	defer j.stop()
-	defer j.s.imports.spare()()
-	defer j.change(func(*wire.Import) { j.used = j.s.d.Now() })
+	defer j.s.imports.lowerGCPercent()()
+	defer j.change(func(*wire.Import) { j.lastUsed = j.s.d.Now() })
 	err := j.makeRoom()
 	if err == nil {
-		err = j.tell(false)
+		err = j.commitProgress(false)
 	}
 	if err != nil && j.ctx.Err() == nil {
 		j.refuse(err)
 		return
 	}
 	if err == nil {
-		err = j.newImport().Apply(j.ctx, j.step, j.note)
+		err = j.newImport().Apply(j.ctx, j.step, j.addResults)
 	}
 	if err == nil {
-		err = j.tell(true)
+		err = j.commitProgress(true)
 	}
-	j.s.audit.did(j.c, "import", j.info.Name, "")
+	j.s.audit.action(j.caller, "import", j.info.Name, "")
 	if err != nil {
-		f := shown(err)
+		f := wireFault(err)
 		j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "stopped", f.Reason, f.Detail })
 		return
 	}
 	j.change(func(i *wire.Import) { i.State = "done" })
 }
 
-// tell notes the import's progress in the record.
-func (j *importJob) tell(ended bool) error {
+// commitProgress notes the import's progress in the record.
+func (j *importJob) commitProgress(ended bool) error {
 	what := "begin"
 	if ended {
 		what = "end"
 	}
 	for {
-		ctx, cancel := context.WithTimeout(j.ctx, callTimeout)
-		_, err := j.s.propose(ctx, j.c, j.info.ID.Derive(what), command.PeopleImport, state.ImportStep{Import: j.record(0, ended)})
+		ctx, cancel := context.WithTimeout(j.ctx, requestTimeout)
+		_, err := j.s.propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport, state.ImportStep{Import: j.progress(0, ended)})
 		cancel()
-		if err == nil || !j.wait(err) {
+		if err == nil || !j.waitToRetry(err) {
 			return err
 		}
 	}
 }
 
-func (j *importJob) record(more int, ended bool) state.PeopleImport {
+func (j *importJob) progress(extraRows int, ended bool) state.PeopleImport {
 	i := j.state()
-	return state.PeopleImport{ID: i.ID, Name: i.Name, Rows: i.Rows, Done: i.Done + more, Failed: i.Errors, Ended: ended}
+	return state.PeopleImport{ID: i.ID, Name: i.Name, Rows: i.Rows, Done: i.Done + extraRows, Failed: i.Errors, Ended: ended}
 }
 
 // step gives the command that notes some rows and the sheets of their new accounts.
 func (j *importJob) step(results []roster.Result) (command.Command, error) {
-	x := state.ImportStep{Import: j.record(len(results), false)}
+	x := state.ImportStep{Import: j.progress(len(results), false)}
 	for _, r := range results {
 		if r.Sheet.User != "" || r.Sheet.Username != "" {
 			x.Sheets = append(x.Sheets, r.Sheet)
 		}
 	}
-	return j.s.build(j.c, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))), command.PeopleImport, x)
+	return j.s.newCommand(j.caller, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))), command.PeopleImport, x)
 }
 
-// wait reports whether to try again after an error, and waits a second first. It tries again while the site
+// waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the site
 // has no quorum.
-func (j *importJob) wait(err error) bool {
+func (j *importJob) waitToRetry(err error) bool {
 	fault := fusion.FaultOf(err)
 	if fault != fusion.CutOff && fault != fusion.Busy && !errors.Is(err, context.DeadlineExceeded) {
 		return false

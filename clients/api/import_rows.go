@@ -8,9 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// here finds an import whose list is at this node.
-func (s *Server) here(r *http.Request) (*importJob, error) {
-	j, info, err := s.imported(r)
+// localImport finds an import whose list is at this node.
+func (s *Server) localImport(r *http.Request) (*importJob, error) {
+	j, info, err := s.findImport(r)
 	if err == nil && j == nil {
 		err = fusion.E(fusion.NotFound, "list_gone", "the list %q is at no node any more: choose the file again", info.Name)
 	}
@@ -19,7 +19,7 @@ func (s *Server) here(r *http.Request) (*importJob, error) {
 
 // startImport imports a checked list in the background.
 func (s *Server) startImport(r *http.Request) (wire.Import, error) {
-	j, err := s.here(r)
+	j, err := s.localImport(r)
 	if err != nil {
 		return wire.Import{}, err
 	}
@@ -31,7 +31,7 @@ func (s *Server) startImport(r *http.Request) (wire.Import, error) {
 
 // dropImport stops an import, or drops a list that isn't being imported.
 func (s *Server) dropImport(r *http.Request) (empty, error) {
-	j, err := s.here(r)
+	j, err := s.localImport(r)
 	if err != nil {
 		return empty{}, err
 	}
@@ -41,12 +41,12 @@ func (s *Server) dropImport(r *http.Request) (empty, error) {
 
 // listImportRows gives rows of a list. With wrong=1 it gives only those with an error or a warning.
 func (s *Server) listImportRows(r *http.Request) (page[wire.ImportLine], error) {
-	j, err := s.here(r)
+	j, err := s.localImport(r)
 	if err != nil {
 		return page[wire.ImportLine]{}, err
 	}
 	q := query{r: r}
-	after, limit, wrong := int(q.integer("cursor")), q.limit(), q.flag("wrong")
+	after, limit, onlyWrong := int(q.integer("cursor")), q.limit(), q.flag("wrong")
 	if q.err != nil {
 		return page[wire.ImportLine]{}, q.err
 	}
@@ -54,7 +54,7 @@ func (s *Server) listImportRows(r *http.Request) (page[wire.ImportLine], error) 
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for i, row := range j.rows {
-		if i < after || wrong && row.said.Error == "" && len(row.said.Warnings) == 0 {
+		if i < after || onlyWrong && row.outcome.Error == "" && len(row.outcome.Warnings) == 0 {
 			continue
 		}
 		if len(out.Items) == limit {

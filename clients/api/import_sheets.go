@@ -16,14 +16,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// countAge is how old the number of account sheets in a list of imports may be. Consoles ask for that list
+// sheetCountTTL is how old the number of account sheets in a list of imports may be. Consoles ask for that list
 // all the time during an import, and there may be 100,000 sheets.
-const countAge = 10 * time.Second
+const sheetCountTTL = 10 * time.Second
 
 // sheetCount is how many account sheets of an import were still to be printed at a moment.
 type sheetCount struct {
-	at                     time.Time
-	users, telephones, any int
+	at                       time.Time
+	users, telephones, total int
 }
 
 // of gives the number of sheets with accounts that the caller administers.
@@ -34,22 +34,22 @@ func (n sheetCount) of(c *caller) int {
 	case !c.may(identity.AdminObjects):
 		return n.users
 	}
-	return n.any
+	return n.total
 }
 
-// sheetsFor counts the sheets of an import that the caller can print. exactly forbids an older count.
-func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, exactly bool) (int, error) {
+// sheetsFor counts the sheets of an import that the caller can print. recount bypasses the cached count.
+func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, recount bool) (int, error) {
 	s.imports.mu.Lock()
 	n, known := s.imports.sheets[id]
 	s.imports.mu.Unlock()
-	if age := s.d.Now().Sub(n.at); known && !exactly && age >= 0 && age < countAge {
+	if age := s.d.Now().Sub(n.at); known && !recount && age >= 0 && age < sheetCountTTL {
 		return n.of(c), nil
 	}
 	n = sheetCount{at: s.d.Now()}
 	err := v.EachAccountSheet(id, 0, func(x state.AccountSheet) bool {
-		n.any++
-		count(&n.users, x.User != "")
-		count(&n.telephones, x.Username != "")
+		n.total++
+		countIf(&n.users, x.User != "")
+		countIf(&n.telephones, x.Username != "")
 		return true
 	})
 	s.imports.mu.Lock()
@@ -58,9 +58,9 @@ func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, exactly bool)
 	return n.of(c), err
 }
 
-// ownPart removes the accounts that the caller doesn't administer from a sheet, and reports whether any are
+// keepAdministered removes the accounts that the caller doesn't administer from a sheet, and reports whether any are
 // left.
-func ownPart(c *caller, x *state.AccountSheet) bool {
+func keepAdministered(c *caller, x *state.AccountSheet) bool {
 	if !c.may(identity.AdminUsers) {
 		x.User = ""
 	}
@@ -73,7 +73,7 @@ func ownPart(c *caller, x *state.AccountSheet) bool {
 // listSheets gives account sheets with their passwords until somebody says that they are printed. Any node
 // can make the passwords again from the request ID and the site's key.
 func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
-	_, info, err := s.imported(r)
+	_, info, err := s.findImport(r)
 	if err != nil {
 		return page[wire.AccountSheet]{}, err
 	}
@@ -86,7 +86,7 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 	err = s.d.Record.View(func(v *state.View) error {
 		var failed error
 		err := v.EachAccountSheet(info.ID, after, func(x state.AccountSheet) bool {
-			if !ownPart(c, &x) {
+			if !keepAdministered(c, &x) {
 				return true
 			}
 			var sheet wire.AccountSheet
@@ -101,7 +101,7 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 	if err != nil {
 		return page[wire.AccountSheet]{}, err
 	}
-	s.audit.did(c, "import.sheets", info.Name, fmt.Sprint(len(out.Items)))
+	s.audit.action(c, "import.sheets", info.Name, fmt.Sprint(len(out.Items)))
 	return out, nil
 }
 
@@ -110,31 +110,31 @@ func (s *Server) accountSheet(v *state.View, x state.AccountSheet) (wire.Account
 	u, err := v.Unit(x.Unit)
 	out.Name = u.Name
 	if err == nil && x.User != "" {
-		out.Password, err = s.madePassword(x.Request, "user")
+		out.Password, err = s.derivedPassword(x.Request, "user")
 	}
 	if err == nil && x.Username != "" {
-		out.Secret, err = s.madePassword(x.Request, "extension")
+		out.Secret, err = s.derivedPassword(x.Request, "extension")
 	}
 	return out, err
 }
 
-// putSheetsAway notes that the sheets are printed. Their passwords are never shown again.
-func (s *Server) putSheetsAway(r *http.Request) (empty, error) {
-	_, info, err := s.imported(r)
+// markSheetsPrinted notes that the sheets are printed. Their passwords are never shown again.
+func (s *Server) markSheetsPrinted(r *http.Request) (empty, error) {
+	_, info, err := s.findImport(r)
 	if err != nil {
 		return empty{}, err
 	}
-	if goesOn(info) { // it still makes new sheets
+	if isImporting(info) { // it still makes new sheets
 		return empty{}, fusion.E(fusion.Conflict, "import_running",
 			"the list %q is still being imported: print its sheets afterwards", info.Name)
 	}
 	c := callerOf(r)
 	x := state.SheetsPrinted{Import: info.ID, Users: c.may(identity.AdminUsers), Telephones: c.may(identity.AdminObjects)}
-	return empty{}, s.putAway(r.Context(), c, x)
+	return empty{}, s.removeSheets(r.Context(), c, x)
 }
 
-// putAway removes sheets from the record. Each command removes only some, so it repeats until none is left.
-func (s *Server) putAway(ctx context.Context, c *caller, x state.SheetsPrinted) error {
+// removeSheets removes sheets from the record. Each command removes only some, so it repeats until none is left.
+func (s *Server) removeSheets(ctx context.Context, c *caller, x state.SheetsPrinted) error {
 	for {
 		left, err := view(s, func(v *state.View) (bool, error) { return v.SheetsLeft(x) })
 		if err != nil || !left {
@@ -159,12 +159,12 @@ func (j *importJob) makeRoom() error {
 			return err
 		}
 		for _, x := range slices.Backward(all) {
-			if goesOn(j.s.importOf(x)) {
+			if isImporting(j.s.importOf(x)) {
 				continue // it may still make new sheets
 			}
-			good := false
-			err := v.EachAccountSheet(x.ID, 0, func(state.AccountSheet) bool { good = true; return false })
-			if err != nil || !good {
+			hasSheets := false
+			err := v.EachAccountSheet(x.ID, 0, func(state.AccountSheet) bool { hasSheets = true; return false })
+			if err != nil || !hasSheets {
 				stale = x.ID
 				return err
 			}
@@ -175,8 +175,8 @@ func (j *importJob) makeRoom() error {
 		return err
 	}
 	for {
-		err := j.s.putAway(j.ctx, j.c, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
-		if err == nil || !j.wait(err) {
+		err := j.s.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
+		if err == nil || !j.waitToRetry(err) {
 			return err
 		}
 	}

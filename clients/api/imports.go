@@ -24,7 +24,7 @@ func (s *Server) importSubject() subject {
 		routes: []route{
 			{pattern: "GET /imports", handler: answer(s.listImports),
 				summary: "The imports that are under way, and those whose account sheets aren't printed yet."},
-			{pattern: "POST /imports", handler: upload(octets, answer(s.beginImport)),
+			{pattern: "POST /imports", handler: upload(mediaOctets, answer(s.beginImport)),
 				limit: maxList, timeout: uploadTimeout, query: "name",
 				summary: "Upload a list of people: CSV or .xlsx, with up to 100,000 rows. It is checked in the " +
 					"background, but not imported yet."},
@@ -40,7 +40,7 @@ func (s *Server) importSubject() subject {
 			{pattern: "GET /imports/{id}/sheets", handler: answer(s.listSheets), query: "cursor limit",
 				summary: "The account sheets of an import, with passwords. They can be fetched until they are marked " +
 					"as printed."},
-			{pattern: "POST /imports/{id}/printed", handler: answer(s.putSheetsAway), limit: 1 << 10,
+			{pattern: "POST /imports/{id}/printed", handler: answer(s.markSheetsPrinted), limit: 1 << 10,
 				summary: "Mark the account sheets as printed. Their passwords can't be fetched again."},
 			{pattern: "POST /import", handler: upload("text/csv", answer(s.importNow)),
 				limit: maxImport, timeout: importTimeout, query: "check own",
@@ -56,37 +56,37 @@ const (
 	maxPeople = 100_000
 	maxList   = 32 << 20 // octets of the file
 	// maxLists is how many lists a node keeps in memory. One with 100,000 people takes some 30 MB.
-	maxLists = 3
-	listIdle = time.Hour
-	overIdle = 10 * time.Minute // for a list that is imported or refused
-	lineage  = 30 * time.Second // another node's import counts as stopped after so long without progress
+	maxLists           = 3
+	idleListTTL        = time.Hour        // for a list that nobody asks for
+	finishedListTTL    = 10 * time.Minute // for a list that is imported or refused
+	importStallTimeout = 30 * time.Second // another node's import counts as stopped after so long without progress
 )
 
 // imports holds the lists that this node has in memory.
 type imports struct {
-	mu     sync.Mutex
-	jobs   map[fusion.ID]*importJob
-	sheets map[fusion.ID]sheetCount
-	busy   int // lists being read or imported
-	usual  int // the garbage collector's usual percentage
+	mu             sync.Mutex
+	jobs           map[fusion.ID]*importJob
+	sheets         map[fusion.ID]sheetCount
+	busy           int // lists being read or imported
+	usualGCPercent int
 }
 
-// thrifty is the garbage collector's percentage while a list is read or imported.
-const thrifty = 50
+// importGCPercent is the garbage collector's percentage while a list is read or imported.
+const importGCPercent = 50
 
-// spare makes the garbage collector run more often until end is called. A long list makes gigabytes of
-// garbage, and small machines run other programs too.
-func (m *imports) spare() (end func()) {
+// lowerGCPercent makes the garbage collector run more often until restore is called. A long list makes
+// gigabytes of garbage, and small machines run other programs too.
+func (m *imports) lowerGCPercent() (restore func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.busy++; m.busy == 1 {
-		m.usual = debug.SetGCPercent(thrifty)
+		m.usualGCPercent = debug.SetGCPercent(importGCPercent)
 	}
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if m.busy--; m.busy == 0 {
-			debug.SetGCPercent(m.usual)
+			debug.SetGCPercent(m.usualGCPercent)
 		}
 	}
 }
@@ -114,7 +114,7 @@ func (m *imports) add(j *importJob) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forget(func(old *importJob) bool {
-		return old.info.By == j.info.By || old.over() || j.used.Sub(old.used) > listIdle
+		return old.info.By == j.info.By || old.finished() || j.lastUsed.Sub(old.lastUsed) > idleListTTL
 	})
 	if len(m.jobs) >= maxLists {
 		return fusion.E(fusion.Busy, "imports_busy", "%d lists are being imported: try again later", maxLists)
@@ -123,11 +123,11 @@ func (m *imports) add(j *importJob) error {
 	return nil
 }
 
-// forget drops lists that aren't being imported. m.mu is held.
-func (m *imports) forget(which func(*importJob) bool) {
+// forget drops the matching lists, unless they are being imported. m.mu is held.
+func (m *imports) forget(match func(*importJob) bool) {
 	for id, j := range m.jobs {
 		j.mu.Lock()
-		idle := !goesOn(j.info) && which(j)
+		idle := !isImporting(j.info) && match(j)
 		j.mu.Unlock()
 		if idle {
 			j.stop()
@@ -141,10 +141,10 @@ func (m *imports) sweep(now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forget(func(j *importJob) bool {
-		age := now.Sub(j.used)
-		return age > listIdle || age > overIdle && j.over()
+		age := now.Sub(j.lastUsed)
+		return age > idleListTTL || age > finishedListTTL && j.finished()
 	})
-	maps.DeleteFunc(m.sheets, func(_ fusion.ID, n sheetCount) bool { return now.Sub(n.at) > countAge })
+	maps.DeleteFunc(m.sheets, func(_ fusion.ID, n sheetCount) bool { return now.Sub(n.at) > sheetCountTTL })
 }
 
 // drop drops a list. If it is being imported, the import stops, but the list stays to show its progress.
@@ -155,14 +155,14 @@ func (m *imports) drop(id fusion.ID) {
 	if j == nil {
 		return
 	}
-	if !goesOn(j.state()) {
+	if !isImporting(j.state()) {
 		delete(m.jobs, id)
 	}
 	j.stop()
 }
 
-// goesOn reports whether a list is being imported.
-func goesOn(i wire.Import) bool { return i.State == "running" || i.State == "waiting" }
+// isImporting reports whether a list is being imported.
+func isImporting(i wire.Import) bool { return i.State == "running" || i.State == "waiting" }
 
 // stopAll stops all imports because the node stops.
 func (m *imports) stopAll() {
@@ -193,7 +193,7 @@ func (s *Server) beginImport(r *http.Request) (wire.Import, error) {
 	if _, err := io.Copy(&file, r.Body); err != nil {
 		return wire.Import{}, readError(err)
 	}
-	j := &importJob{s: s, c: c, used: s.d.Now(), said: make(map[string]*wire.ImportRow)}
+	j := &importJob{s: s, caller: c, lastUsed: s.d.Now(), outcomes: make(map[string]*wire.ImportRow)}
 	j.info = wire.Import{ID: id, Name: fileName(r), By: c.user.Name, At: state.Millis(s.d.Now().UnixMilli()), State: "reading"}
 	j.ctx, j.stop = context.WithCancel(context.WithoutCancel(r.Context()))
 	if err := s.imports.add(j); err != nil {
@@ -212,8 +212,8 @@ func fileName(r *http.Request) string {
 	return string(name[max(0, len(name)-40):])
 }
 
-// imported finds an import at this node or in the record.
-func (s *Server) imported(r *http.Request) (*importJob, wire.Import, error) {
+// findImport finds an import at this node or in the record.
+func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	if err := mayImport(callerOf(r)); err != nil {
 		return nil, wire.Import{}, err
 	}
@@ -231,15 +231,15 @@ func (s *Server) imported(r *http.Request) (*importJob, wire.Import, error) {
 	}
 	j := s.imports.find(id)
 	if j != nil {
-		j.change(func(*wire.Import) { j.used = s.d.Now() })
+		j.change(func(*wire.Import) { j.lastUsed = s.d.Now() })
 	}
 	return j, all[i], nil
 }
 
-// allImports lists the imports in the record and this node's lists, the newest first. If only is set, others
-// may be missing.
-func (s *Server) allImports(c *caller, only fusion.ID) ([]wire.Import, error) {
-	here := s.imports.states() // read first: then the record has the sheets of all that have ended
+// allImports lists the imports in the record and this node's lists, the newest first. If onlyID isn't zero,
+// the record's other imports are skipped, and the sheets are counted afresh.
+func (s *Server) allImports(c *caller, onlyID fusion.ID) ([]wire.Import, error) {
+	local := s.imports.states() // read first: then the record has the sheets of all that have ended
 	known := make(map[fusion.ID]wire.Import)
 	err := s.d.Record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
@@ -247,18 +247,18 @@ func (s *Server) allImports(c *caller, only fusion.ID) ([]wire.Import, error) {
 			if err != nil {
 				return err
 			}
-			if x.ID != only && !only.IsZero() {
+			if x.ID != onlyID && !onlyID.IsZero() {
 				continue
 			}
 			i := s.importOf(x)
-			if !goesOn(i) { // its sheets can't be printed yet
-				i.Sheets, err = s.sheetsFor(v, c, x.ID, !only.IsZero())
+			if !isImporting(i) { // sheets can be printed only after the import
+				i.Sheets, err = s.sheetsFor(v, c, x.ID, !onlyID.IsZero())
 			}
 			known[x.ID] = i
 		}
 		return err
 	})
-	for id, i := range here {
+	for id, i := range local {
 		i.Sheets = known[id].Sheets
 		known[id] = i
 	}
@@ -270,7 +270,7 @@ func (s *Server) importOf(x state.PeopleImport) wire.Import {
 	i := wire.Import{ID: x.ID, Name: x.Name, By: x.By, At: x.At, State: "done", Rows: x.Rows, Done: x.Done, Errors: x.Failed}
 	if !x.Ended {
 		i.State = "running"
-		if s.d.Now().UnixMilli()-int64(x.Last) > lineage.Milliseconds() {
+		if s.d.Now().UnixMilli()-int64(x.Last) > importStallTimeout.Milliseconds() {
 			i.State = "stopped"
 		}
 	}
@@ -286,6 +286,6 @@ func (s *Server) listImports(r *http.Request) (page[wire.Import], error) {
 }
 
 func (s *Server) getImport(r *http.Request) (wire.Import, error) {
-	_, info, err := s.imported(r)
+	_, info, err := s.findImport(r)
 	return info, err
 }

@@ -13,7 +13,7 @@ func TestListsDontStayInMemory(t *testing.T) {
 	begun := time.Unix(1e9, 0)
 	m := imports{jobs: make(map[fusion.ID]*importJob)}
 	for n, state := range []string{"done", "refused", "stopped", "checked", "running"} {
-		m.jobs[fusion.ID{byte(n)}] = &importJob{info: wire.Import{State: state}, used: begun, stop: func() {}}
+		m.jobs[fusion.ID{byte(n)}] = &importJob{info: wire.Import{State: state}, lastUsed: begun, stop: func() {}}
 	}
 	for _, step := range []struct {
 		after time.Duration
@@ -33,9 +33,9 @@ func TestGarbageIsCollectedSoonerWhileListsAreImported(t *testing.T) {
 	}
 	var m imports
 	usual := percent()
-	first, second := m.spare(), m.spare()
+	first, second := m.lowerGCPercent(), m.lowerGCPercent()
 	first()
-	if percent() != thrifty {
+	if percent() != importGCPercent {
 		t.Errorf("while a list is imported: %d %%", percent())
 	}
 	second()

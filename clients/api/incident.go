@@ -69,8 +69,8 @@ func (c *caller) needSeesAll() error {
 	return forbidden(string(identity.ReplayAll))
 }
 
-// desk gives the caller's position, or 0.
-func (c *caller) desk() fusion.Number { return c.actor().Position }
+// positionNumber gives the caller's position, or 0.
+func (c *caller) positionNumber() fusion.Number { return c.actor().Position }
 
 func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
 	q := query{r: r}
@@ -85,7 +85,7 @@ func (s *Server) listIncidents(r *http.Request) (page[state.Incident], error) {
 		return page[state.Incident]{}, q.err
 	}
 	open, err := view(s, (*state.View).OpenIncidents)
-	return pick(open, incidentRow, q.text("q"), q.text("cursor"), cmp.Or(limit, state.MaxLimit)), err
+	return searchPage(open, incidentRow, q.text("q"), q.text("cursor"), cmp.Or(limit, state.MaxLimit)), err
 }
 
 // listOpenItems lists what belongs to all open incidents. A page has only whole incidents.
@@ -122,14 +122,15 @@ func entryID(e state.Entry) fusion.ID       { return e.ID }
 
 func (s *Server) openIncident(r *http.Request, q wire.IncidentRequest) (state.Incident, error) {
 	id, err := s.change(r, command.IncidentOpen, state.IncidentOpening{Title: q.Title, Place: q.Place, Level: q.Level,
-		Kind: q.Kind, Key: q.Key, Position: callerOf(r).desk(), RealCall: q.Kind == state.CallItem && s.isRealCall(q.Key)})
+		Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber(), RealCall: q.Kind == state.CallItem && s.isRealCall(q.Key)})
 	if err != nil {
 		return state.Incident{}, err
 	}
-	return object(s, (*state.View).Incident, id)
+	return getObject(s, (*state.View).Incident, id)
 }
 
-// isRealCall reports whether a call goes on without an exercise's mark. It is false until every node can be told so.
+// isRealCall reports whether a call is in progress and has no exercise's mark. It is always false before the
+// cluster version that can record this.
 func (s *Server) isRealCall(key string) bool {
 	id, _ := fusion.ParseID(key)
 	version, _ := view(s, (*state.View).ClusterVersion)
@@ -138,8 +139,8 @@ func (s *Server) isRealCall(key string) bool {
 }
 
 func (s *Server) changeIncident(r *http.Request, id fusion.ID, q wire.IncidentPatch) (state.Incident, error) {
-	x := state.IncidentChange{ID: id, Title: q.Title, Place: q.Place, Level: q.Level, State: q.State, Result: q.Result, Position: callerOf(r).desk()}
-	return set(s, r, command.IncidentSet, x, (*state.View).Incident, id)
+	x := state.IncidentChange{ID: id, Title: q.Title, Place: q.Place, Level: q.Level, State: q.State, Result: q.Result, Position: callerOf(r).positionNumber()}
+	return changeAndGet(s, r, command.IncidentSet, x, (*state.View).Incident, id)
 }
 
 func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentItem], error) {
@@ -151,7 +152,7 @@ func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentIt
 }
 
 func (s *Server) fileItem(r *http.Request, id fusion.ID, q wire.IncidentThing) (empty, error) {
-	return s.do(r, command.IncidentFile, state.IncidentItem{Incident: id, Kind: q.Kind, Key: q.Key, Position: callerOf(r).desk()})
+	return s.do(r, command.IncidentFile, state.IncidentItem{Incident: id, Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber()})
 }
 
 func (s *Server) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
@@ -159,27 +160,27 @@ func (s *Server) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
 }
 
 func (s *Server) setDeskIncident(r *http.Request, n fusion.Number, q wire.DeskIncident) (state.Position, error) {
-	if callerOf(r).desk() != n {
+	if callerOf(r).positionNumber() != n {
 		return state.Position{}, fusion.E(fusion.NotAllowed, "not_yours", "you do not sit at position %s", n)
 	}
-	return set(s, r, command.PositionIncident, state.PositionIncidentChange{Position: n, Incident: q.Incident}, (*state.View).Position, n)
+	return changeAndGet(s, r, command.PositionIncident, state.PositionIncidentChange{Position: n, Incident: q.Incident}, (*state.View).Position, n)
 }
 
 func (s *Server) addEntry(r *http.Request, q wire.EntryRequest) (holdable[state.Entry], error) {
-	if err := s.named(q); err != nil {
+	if err := s.checkReferences(q); err != nil {
 		return holdable[state.Entry]{}, err
 	}
-	e := state.Entry{Kind: state.NoteEntry, Text: q.Text, Incident: q.Incident, Corrects: q.Corrects, Position: callerOf(r).desk()}
-	id, held, err := s.keep(r, command.EntryAdd, e)
+	e := state.Entry{Kind: state.NoteEntry, Text: q.Text, Incident: q.Incident, Corrects: q.Corrects, Position: callerOf(r).positionNumber()}
+	id, held, err := s.submit(r, command.EntryAdd, e)
 	if err != nil {
 		return holdable[state.Entry]{}, err
 	}
 	return added(s, id, held, (*state.View).Entry)
 }
 
-// named refuses an entry that refers to a missing incident or entry. The record would accept it without the
+// checkReferences refuses an entry that refers to a missing incident or entry. The record would accept it without the
 // reference.
-func (s *Server) named(q wire.EntryRequest) error {
+func (s *Server) checkReferences(q wire.EntryRequest) error {
 	return s.d.Record.View(func(v *state.View) (err error) {
 		if !q.Incident.IsZero() {
 			_, err = v.Incident(q.Incident)
@@ -203,7 +204,7 @@ func (s *Server) getIncident(r *http.Request, id fusion.ID) (wire.IncidentInfo, 
 		if err != nil {
 			return x, err
 		}
-		chosen, err := choose(r, items, itemRow)
+		chosen, err := pageByQuery(r, items, itemRow)
 		if x.Items, x.Next = chosen.Items, chosen.Next; err == nil {
 			err = gatherItems(v, &x)
 		}

@@ -23,7 +23,7 @@ func (s *Server) layerSubject() subject {
 				right: identity.AdminObjects, limit: 4 << 10, timeout: importTimeout,
 				summary: "Add a layer from a map file that was uploaded or read before. Anything but GeoJSON (RFC " +
 					"7946) in WGS 84 is converted to that."},
-			{pattern: "POST /layers/file", handler: upload(octets, answer(s.readMap)),
+			{pattern: "POST /layers/file", handler: upload(mediaOctets, answer(s.readMap)),
 				right: identity.AdminObjects, limit: drawing.MaxFile, timeout: uploadTimeout,
 				query: "datum meridian file",
 				summary: "Read a map file and describe it. POST /layers then adds it by its hash. `datum=gcj02` is " +
@@ -40,8 +40,10 @@ func (s *Server) layerSubject() subject {
 	}
 }
 
-// drawable is the largest layer that a console on an ordinary PC can load and draw.
-func drawable() drawing.Limits { return drawing.Limits{Octets: state.MaxLayerSize, Points: 600_000} }
+// drawableLimits is the largest layer that a console on an ordinary PC can load and draw.
+func drawableLimits() drawing.Limits {
+	return drawing.Limits{Octets: state.MaxLayerSize, Points: 600_000}
+}
 
 // readMap turns a map in any known format into GeoJSON and tells what it contains. POST /layers then adds it.
 func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
@@ -58,15 +60,15 @@ func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 		return wire.LayerFile{}, err
 	}
 	if file.id.IsZero() {
-		defer func() { _ = file.f.Close() }()
+		defer func() { _ = file.file.Close() }()
 	} else {
 		defer s.maps.put(callerOf(r).user.Name, file)
 	}
-	d, err := s.draw(r.Context(), file.f, o)
+	d, err := s.parseMap(r.Context(), file.file, o)
 	if err != nil {
 		return wire.LayerFile{}, err
 	}
-	a, err := s.keepDrawing(r, d)
+	a, err := s.storeDrawing(r, d)
 	return wire.LayerFile{Hash: a.Hash, Size: a.Size, Summary: d.Summary}, err
 }
 
@@ -83,7 +85,7 @@ func (s *Server) sentMap(r *http.Request, q *query) (sentMap, error) {
 		}
 	}
 	f, err := s.d.Files.Scratch(mapBody{r.Body}, drawing.MaxFile)
-	x.f = f
+	x.file = f
 	return x, err
 }
 
@@ -107,11 +109,11 @@ func (b mapBody) Read(p []byte) (int, error) {
 	return n, readError(err)
 }
 
-// draw reads one map at a time, since a large one takes a whole core and much memory.
-func (s *Server) draw(ctx context.Context, f io.ReadSeeker, o drawing.Options) (*drawing.Drawing, error) {
+// parseMap reads one map at a time, since a large one takes a whole core and much memory.
+func (s *Server) parseMap(ctx context.Context, f io.ReadSeeker, o drawing.Options) (*drawing.Drawing, error) {
 	select {
-	case s.drawing <- struct{}{}:
-		defer func() { <-s.drawing }()
+	case s.mapSlot <- struct{}{}:
+		defer func() { <-s.mapSlot }()
 	case <-ctx.Done():
 		return nil, fusion.E(fusion.Busy, "layer_busy", "other maps are being read: try again")
 	}
@@ -119,11 +121,11 @@ func (s *Server) draw(ctx context.Context, f io.ReadSeeker, o drawing.Options) (
 	if err != nil {
 		return nil, err
 	}
-	return d, d.Fit(drawable())
+	return d, d.Fit(drawableLimits())
 }
 
-// keepDrawing stores a drawing's GeoJSON as if the caller had uploaded it.
-func (s *Server) keepDrawing(r *http.Request, d *drawing.Drawing) (state.Attachment, error) {
+// storeDrawing stores a drawing's GeoJSON as if the caller had uploaded it.
+func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attachment, error) {
 	out, in := io.Pipe()
 	var size int64
 	go func() {
@@ -137,32 +139,32 @@ func (s *Server) keepDrawing(r *http.Request, d *drawing.Drawing) (state.Attachm
 		return state.Attachment{}, err
 	}
 	a := state.Attachment{Hash: hash, Name: "layer.geojson", Type: "application/geo+json", Size: size}
-	if _, err := s.keepAs(r, s.d.NewID(), command.FileStored, a); err != nil {
+	if _, err := s.submitAs(r, s.d.NewID(), command.FileStored, a); err != nil {
 		return a, err
 	}
 	s.owners.add(callerOf(r).user.Name, a.Hash)
-	s.drawn.add("", a.Hash)
+	s.convertedMaps.add("", a.Hash)
 	return a, nil
 }
 
-// redraw reads an uploaded map. If consoles can't draw the file itself, it stores a drawing of it instead.
-func (s *Server) redraw(r *http.Request, file state.Attachment) (state.Attachment, error) {
+// convertMap reads an uploaded map. If consoles can't draw the file itself, it stores a drawing of it instead.
+func (s *Server) convertMap(r *http.Request, file state.Attachment) (state.Attachment, error) {
 	f, err := s.d.Files.Open(r.Context(), file.Hash)
 	if err != nil {
 		return file, err
 	}
 	defer func() { _ = f.Close() }()
 	// Copy the file first: another node may send it slowly, and only one map is read at a time.
-	near, err := s.d.Files.Scratch(f, file.Size)
+	localCopy, err := s.d.Files.Scratch(f, file.Size)
 	if err != nil {
 		return file, err
 	}
-	defer func() { _ = near.Close() }()
-	d, err := s.draw(r.Context(), near, drawing.Options{})
-	if err != nil || d.Plain(file.Size, drawable()) {
+	defer func() { _ = localCopy.Close() }()
+	d, err := s.parseMap(r.Context(), localCopy, drawing.Options{})
+	if err != nil || d.Plain(file.Size, drawableLimits()) {
 		return file, err
 	}
-	return s.keepDrawing(r, d)
+	return s.storeDrawing(r, d)
 }
 
 // addLayer shows a map on all consoles, below the units.
@@ -171,8 +173,8 @@ func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, er
 	if err != nil {
 		return state.Layer{}, err
 	}
-	if !s.drawn.has("", q.Hash) {
-		if file, err = s.redraw(r, file); err != nil {
+	if !s.convertedMaps.has("", q.Hash) {
+		if file, err = s.convertMap(r, file); err != nil {
 			return state.Layer{}, err
 		}
 	}
@@ -180,5 +182,5 @@ func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, er
 	if err != nil {
 		return state.Layer{}, err
 	}
-	return object(s, (*state.View).Layer, id)
+	return getObject(s, (*state.View).Layer, id)
 }

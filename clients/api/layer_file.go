@@ -21,9 +21,9 @@ type sentMaps struct {
 }
 
 type sentMap struct {
-	id fusion.ID // chosen by the client
-	f  io.ReadSeekCloser
-	at time.Time
+	id   fusion.ID // chosen by the client
+	file io.ReadSeekCloser
+	at   time.Time
 }
 
 // take gives a file to one request, which puts it back afterwards.
@@ -31,11 +31,11 @@ func (m *sentMaps) take(user string, id fusion.ID) (sentMap, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	x := m.all[user]
-	if x.f == nil || x.id != id {
+	if x.file == nil || x.id != id {
 		return sentMap{}, fusion.E(fusion.NotFound, "layer_gone", "the file isn't at this node any more: send it again")
 	}
 	delete(m.all, user)
-	_, err := x.f.Seek(0, io.SeekStart)
+	_, err := x.file.Seek(0, io.SeekStart)
 	return x, err
 }
 
@@ -43,22 +43,22 @@ func (m *sentMaps) take(user string, id fusion.ID) (sentMap, error) {
 func (m *sentMaps) put(user string, x sentMap) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	oldest := user
-	if _, there := m.all[user]; !there && len(m.all) >= maxSentMaps {
+	evict := user
+	if _, ok := m.all[user]; !ok && len(m.all) >= maxSentMaps {
 		for u, other := range m.all {
-			if oldest == user || other.at.Before(m.all[oldest].at) {
-				oldest = u
+			if evict == user || other.at.Before(m.all[evict].at) {
+				evict = u
 			}
 		}
 	}
-	m.drop(oldest)
+	m.drop(evict)
 	m.all[user] = x
 }
 
 // drop closes a file. m.mu is held.
 func (m *sentMaps) drop(user string) {
-	if x, there := m.all[user]; there {
-		_ = x.f.Close() // it was only read
+	if x, ok := m.all[user]; ok {
+		_ = x.file.Close() // it was only read
 		delete(m.all, user)
 	}
 }

@@ -27,22 +27,22 @@ const maxHeld = 1000
 // live holds changes that are still to be sent to one client and aren't durable. It keeps only the newest
 // state of each thing, so it can't grow without limit.
 type live struct {
-	mu      sync.Mutex
-	wake    chan struct{}
-	talks   map[fusion.Talk]talk.State
-	told    map[fusion.Talk]time.Time
-	units   map[fusion.Number]presence.Entry
-	calls   map[fusion.ID]wire.CallInfo
-	held    map[fusion.ID]heldFrame
-	current *statusNews
-	sources bool // the list of cameras has changed
-	listed  time.Time
-	gather  time.Duration // how long presence waits for more, since an idle client's radio sleeps
-	met     time.Time     // when presence was last taken
+	mu             sync.Mutex
+	wake           chan struct{}
+	talks          map[fusion.Talk]talk.State
+	talkSentAt     map[fusion.Talk]time.Time
+	units          map[fusion.Number]presence.Entry
+	calls          map[fusion.ID]wire.CallInfo
+	held           map[fusion.ID]heldFrame
+	newStatus      *encodedStatus
+	sourcesChanged bool // the list of cameras has changed
+	sourcesSentAt  time.Time
+	presenceDelay  time.Duration // batches presence for an idle client, whose radio sleeps
+	presenceSentAt time.Time
 }
 
 func newLive() *live {
-	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]talk.State), told: make(map[fusion.Talk]time.Time),
+	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]talk.State), talkSentAt: make(map[fusion.Talk]time.Time),
 		units: make(map[fusion.Number]presence.Entry), calls: make(map[fusion.ID]wire.CallInfo), held: make(map[fusion.ID]heldFrame)}
 }
 
@@ -56,8 +56,8 @@ func (l *live) set(f func()) {
 func (l *live) talk(st talk.State)        { l.set(func() { l.talks[st.Talk] = st }) }
 func (l *live) presence(e presence.Entry) { l.set(func() { l.units[e.Unit] = e }) }
 func (l *live) call(i wire.CallInfo)      { l.set(func() { l.calls[i.ID] = i }) }
-func (l *live) status(st *statusNews)     { l.set(func() { l.current = st }) }
-func (l *live) cameras()                  { l.set(func() { l.sources = true }) }
+func (l *live) status(st *encodedStatus)  { l.set(func() { l.newStatus = st }) }
+func (l *live) cameras()                  { l.set(func() { l.sourcesChanged = true }) }
 
 // hold queues a held message for the client. If too many wait already, the client gets this one when the site
 // has it.
@@ -69,46 +69,46 @@ func (l *live) hold(m state.Message, refused string) {
 	})
 }
 
-// due is what must be sent now.
-type due struct {
+// dueUpdates is the live state that must be sent now.
+type dueUpdates struct {
 	talks  []talk.State
 	units  []presence.Entry
 	calls  []wire.CallInfo
 	held   []heldFrame // ordered by their clock
-	status *statusNews
-	// sources says that the client should read the list of cameras again.
-	sources bool
-	again   time.Duration // when something that had to wait may be sent; 0: nothing waits
+	status *encodedStatus
+	// sourcesChanged says that the client should read the list of cameras again.
+	sourcesChanged bool
+	retryIn        time.Duration // when something that had to wait may be sent; 0: nothing waits
 }
 
 // take removes and gives what is due. Conversations wait if they were sent within talkEvery.
-func (l *live) take(now time.Time) due {
+func (l *live) take(now time.Time) dueUpdates {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	var d due
+	var d dueUpdates
 	for t, st := range l.talks {
-		if left := talkEvery - now.Sub(l.told[t]); left > 0 {
-			if d.again == 0 || left < d.again {
-				d.again = left
+		if left := talkEvery - now.Sub(l.talkSentAt[t]); left > 0 {
+			if d.retryIn == 0 || left < d.retryIn {
+				d.retryIn = left
 			}
 			continue
 		}
 		d.talks = append(d.talks, st)
-		l.told[t] = now
+		l.talkSentAt[t] = now
 		delete(l.talks, t)
 	}
-	if left := sourcesEvery - now.Sub(l.listed); l.sources && left <= 0 {
-		d.sources, l.sources, l.listed = true, false, now
-	} else if l.sources && (d.again == 0 || left < d.again) {
-		d.again = left
+	if left := sourcesEvery - now.Sub(l.sourcesSentAt); l.sourcesChanged && left <= 0 {
+		d.sourcesChanged, l.sourcesChanged, l.sourcesSentAt = true, false, now
+	} else if l.sourcesChanged && (d.retryIn == 0 || left < d.retryIn) {
+		d.retryIn = left
 	}
-	maps.DeleteFunc(l.told, func(_ fusion.Talk, at time.Time) bool { return now.Sub(at) > time.Minute })
-	if left := l.gather - now.Sub(l.met); len(l.units) > 0 && left > 0 {
-		if d.again == 0 || left < d.again {
-			d.again = left
+	maps.DeleteFunc(l.talkSentAt, func(_ fusion.Talk, at time.Time) bool { return now.Sub(at) > time.Minute })
+	if left := l.presenceDelay - now.Sub(l.presenceSentAt); len(l.units) > 0 && left > 0 {
+		if d.retryIn == 0 || left < d.retryIn {
+			d.retryIn = left
 		}
 	} else if len(l.units) > 0 {
-		l.met = now
+		l.presenceSentAt = now
 		d.units = slices.Collect(maps.Values(l.units))
 		clear(l.units)
 	}
@@ -116,7 +116,7 @@ func (l *live) take(now time.Time) due {
 	d.held = slices.SortedFunc(maps.Values(l.held), func(a, b heldFrame) int { return cmp.Compare(a.Message.HLC, b.Message.HLC) })
 	clear(l.calls)
 	clear(l.held)
-	d.status, l.current = l.current, nil
+	d.status, l.newStatus = l.newStatus, nil
 	return d
 }
 

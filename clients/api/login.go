@@ -76,33 +76,33 @@ func (s *Server) login(
 	if len(q.User) > 64 || len(q.TOTP) > 16 {
 		return wire.LoginReply{}, bad("bad_login", "user name or code is too long")
 	}
-	c, needsCode, err := s.proven(r, q)
+	c, needsCode, err := s.authenticate(r, q)
 	if err != nil {
 		return wire.LoginReply{}, err
 	}
 	if needsCode {
 		return wire.LoginReply{NeedsTOTP: true}, nil
 	}
-	return s.open(w, r, c, fusion.ID{})
+	return s.openSession(w, r, c, fusion.ID{})
 }
 
-// checkPage refuses a log-in by a page of another site. Programs name no page.
+// checkPage refuses a log-in by a page of another site. Programs other than browsers send neither header.
 func (s *Server) checkPage(r *http.Request) error {
-	if r.Header.Get("Origin") == "" && r.Header.Get("Sec-Fetch-Site") == "" || s.ofSite(r.Header.Get("Origin")) {
+	if r.Header.Get("Origin") == "" && r.Header.Get("Sec-Fetch-Site") == "" || s.isSiteOrigin(r.Header.Get("Origin")) {
 		return nil
 	}
 	return s.checkOrigin(r)
 }
 
-// proven checks a log-in and writes the result to the audit log.
-func (s *Server) proven(r *http.Request, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
+// authenticate checks a log-in and writes the result to the audit log.
+func (s *Server) authenticate(r *http.Request, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
 	address := addressOf(r.RemoteAddr)
-	if c, needsCode, err = s.prove(r.Context(), address, q); needsCode {
+	if c, needsCode, err = s.verifyCredentials(r.Context(), address, q); needsCode {
 		return nil, true, nil
 	}
 	s.audit.login(q.User, address, err)
 	if err != nil {
-		s.count.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
+		s.counters.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
 	}
 	return c, false, err
 }
@@ -120,18 +120,18 @@ func (s *Server) renew(
 		return wire.RenewReply{}, bad("bad_login", "the code is too long")
 	}
 	c := callerOf(r)
-	_, needsCode, err := s.proven(r, wire.LoginRequest{User: c.user.Name, Password: q.Password, TOTP: q.TOTP})
+	_, needsCode, err := s.authenticate(r, wire.LoginRequest{User: c.user.Name, Password: q.Password, TOTP: q.TOTP})
 	if err != nil {
 		return wire.RenewReply{}, err
 	}
 	if needsCode {
 		return wire.RenewReply{NeedsTOTP: true}, nil
 	}
-	expires, there := s.d.Sessions.Extend(c.session)
-	if !there {
+	expires, ok := s.d.Sessions.Extend(c.session)
+	if !ok {
 		return wire.RenewReply{}, errLogin
 	}
-	s.count.logins.WithLabelValues("ok").Inc()
+	s.counters.logins.WithLabelValues("ok").Inc()
 	if c.cookie { // the browser would drop it at the old time
 		tok, _ := token(r)
 		http.SetCookie(w, s.cookie(r, tok, expires))
@@ -139,8 +139,8 @@ func (s *Server) renew(
 	return wire.RenewReply{Expires: msOf(expires)}, nil
 }
 
-// open begins a session for a caller who has proved its password, or for an enrolled phone.
-func (s *Server) open(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) (wire.LoginReply, error) {
+// openSession begins a session for a caller who has proved its password, or for an enrolled phone.
+func (s *Server) openSession(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) (wire.LoginReply, error) {
 	tok, session, err := s.d.Sessions.OpenPhone(c.user.Name, c.user.Epoch, phone)
 	if err != nil {
 		return wire.LoginReply{}, err
@@ -156,7 +156,7 @@ func (s *Server) welcome(
 	if err := s.refresh(c); err != nil {
 		return wire.LoginReply{}, err
 	}
-	s.count.logins.WithLabelValues("ok").Inc()
+	s.counters.logins.WithLabelValues("ok").Inc()
 	expires := s.d.Sessions.ExpiresOf(session)
 	http.SetCookie(w, s.cookie(r, tok, expires))
 	me := c.me()
@@ -168,9 +168,9 @@ func (s *Server) cookie(r *http.Request, value string, expires time.Time) *http.
 		SameSite: http.SameSiteStrictMode}
 }
 
-// prove checks password and code. It does the same work for missing users, so that the time doesn't reveal
+// verifyCredentials checks password and code. It does the same work for missing users, so that the time doesn't reveal
 // who exists.
-func (s *Server) prove(ctx context.Context, address string, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
+func (s *Server) verifyCredentials(ctx context.Context, address string, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
 	source := subscriber(address)
 	if wait := s.d.Throttle.Allow(source, q.User); wait > 0 {
 		return nil, false, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
@@ -179,13 +179,13 @@ func (s *Server) prove(ctx context.Context, address string, q wire.LoginRequest)
 	if err != nil {
 		return nil, false, err
 	}
-	wait, cancel := context.WithTimeout(ctx, 5*time.Second) // for others whose passwords are being checked
+	hashCtx, cancel := context.WithTimeout(ctx, 5*time.Second) // the hasher may be busy with other passwords
 	defer cancel()
-	fits, err := s.d.Hasher.Verify(wait, secret.Password, q.Password, s.d.Throttle.Known(source, q.User))
+	matches, err := s.d.Hasher.Verify(hashCtx, secret.Password, q.Password, s.d.Throttle.Known(source, q.User))
 	if err != nil {
 		return nil, false, err
 	}
-	if !fits {
+	if !matches {
 		return nil, false, errWrongPassword
 	}
 	if user.Disabled || unit.Revoked {
@@ -196,7 +196,7 @@ func (s *Server) prove(ctx context.Context, address string, q wire.LoginRequest)
 			s.d.Throttle.Forgive(source, q.User)
 			return nil, true, nil
 		}
-		if err := s.proveCode(ctx, user, secret, q.TOTP); err != nil {
+		if err := s.verifyCode(ctx, user, secret, q.TOTP); err != nil {
 			return nil, false, err
 		}
 	}
@@ -218,9 +218,9 @@ func (s *Server) account(name string) (user state.User, unit state.Unit, secret 
 	return user, unit, secret, err
 }
 
-// proveCode checks a one-time code and notes in the record that it was used. If this node can't write the
+// verifyCode checks a one-time code and notes in the record that it was used. If this node can't write the
 // record, it still lets the user in and remembers the code itself.
-func (s *Server) proveCode(ctx context.Context, u state.User, secret state.UserSecret, code string) error {
+func (s *Server) verifyCode(ctx context.Context, u state.User, secret state.UserSecret, code string) error {
 	step, err := identity.CheckTOTP(secret.TOTP, code, s.d.Now(), secret.LastTOTPStep)
 	if err != nil {
 		return err
@@ -230,7 +230,7 @@ func (s *Server) proveCode(ctx context.Context, u state.User, secret state.UserS
 	}
 	secret.LastTOTPStep = step
 	hlc, at := s.d.Stamp()
-	change, err := s.secretOf(u, secret)
+	change, err := s.secretChange(u, secret)
 	if err != nil {
 		return err
 	}
@@ -238,9 +238,9 @@ func (s *Server) proveCode(ctx context.Context, u state.User, secret state.UserS
 	if err != nil {
 		return err
 	}
-	try, cancel := context.WithTimeout(ctx, 3*time.Second)
+	tryCtx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	res, err := s.d.Record.Propose(try, cmd)
+	res, err := s.d.Record.Propose(tryCtx, cmd)
 	if err != nil {
 		s.d.Log.Warn("one-time code remembered on this node only", "user", u.Name, "error", err)
 		return nil
@@ -251,38 +251,38 @@ func (s *Server) proveCode(ctx context.Context, u state.User, secret state.UserS
 func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (empty, error) {
 	c := callerOf(r)
 	s.d.Sessions.End(c.session, "logged_out")
-	s.audit.did(c, "logout", "", "")
-	s.leaveSeat(r.Context(), c)
-	gone := s.cookie(r, "", time.Unix(1, 0))
-	gone.MaxAge = -1
-	http.SetCookie(w, gone)
+	s.audit.action(c, "logout", "", "")
+	s.leavePosition(r.Context(), c)
+	expired := s.cookie(r, "", time.Unix(1, 0))
+	expired.MaxAge = -1
+	http.SetCookie(w, expired)
 	return empty{}, nil
 }
 
-// leaveSeat frees the position of a caller who logs out, unless the same user has another page open.
-func (s *Server) leaveSeat(ctx context.Context, c *caller) {
-	if c.position == nil || s.hub.has(c.user.Name, c.session) || s.d.Presence.Away(c.unit.Number, "console") {
+// leavePosition frees the position of a caller who logs out, unless the same user has another page open.
+func (s *Server) leavePosition(ctx context.Context, c *caller) {
+	if c.position == nil || s.hub.hasOtherPage(c.user.Name, c.session) || s.d.Presence.Away(c.unit.Number, "console") {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 	defer cancel()
-	if err := s.free(ctx, c); err != nil {
+	if err := s.freePosition(ctx, c); err != nil {
 		s.d.Log.Warn("a position is not freed at log-out", "position", c.position.Number.String(), "error", err)
 	}
 }
 
-// free frees the caller's position. If somebody had already taken it over, which this node didn't know yet,
+// freePosition frees the caller's position. If somebody had already taken it over, which this node didn't know yet,
 // it gives the position back to them.
-func (s *Server) free(ctx context.Context, c *caller) error {
+func (s *Server) freePosition(ctx context.Context, c *caller) error {
 	n, id := c.position.Number, s.d.NewID()
 	if _, err := s.propose(ctx, c, id, command.PositionTake, state.HandoverChange{Position: n}); err != nil {
 		return err
 	}
-	sat, err := view(s, func(v *state.View) (string, error) { return v.Displaced(n, id, c.user.Name) })
-	if err != nil || sat == "" {
+	displaced, err := view(s, func(v *state.View) (string, error) { return v.Displaced(n, id, c.user.Name) })
+	if err != nil || displaced == "" {
 		return err
 	}
-	_, err = s.propose(ctx, c, s.d.NewID(), command.PositionTake, state.HandoverChange{Position: n, To: sat})
+	_, err = s.propose(ctx, c, s.d.NewID(), command.PositionTake, state.HandoverChange{Position: n, To: displaced})
 	return err
 }
 

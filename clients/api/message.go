@@ -34,10 +34,10 @@ func (s *Server) messageSubject() subject {
 				summary: "A message's progress to each other site that gets it."},
 		},
 		events: eventRules{
-			"message": seenIf((*visibility).message),
-			"receipt": seenIfFound((*visibility).receiptEvent),
+			"message": seenIf((*visibility).seesMessage),
+			"receipt": seenIfFound((*visibility).seesReceiptEvent),
 		},
-		files: filesOf((*state.View).Message, (*visibility).message),
+		files: filesOf((*state.View).Message, (*visibility).seesMessage),
 	}
 }
 
@@ -57,7 +57,7 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	}
 	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
 		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age)}
-	if m.DutyRoom = !c.session.Phone.IsZero() && s.siteHas(state.DutyRoomSince); m.DutyRoom {
+	if m.DutyRoom = !c.session.Phone.IsZero() && s.hasClusterVersion(state.DutyRoomSince); m.DutyRoom {
 		if len(m.To) == 0 {
 			m.To = []fusion.Number{state.DutyRoom(m.From)}
 		}
@@ -71,12 +71,12 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	}
 	id, err := s.requestID(r)
 	if err == nil && q.Precedence.Above(fusion.Immediate) {
-		err = s.flash.take(c.user.Name, id, s.d.Now())
+		err = s.flash.take(c.user.Name, id, s.deps.Now())
 	}
 	if err != nil {
 		return holdable[state.Message]{}, err
 	}
-	held, err := s.keepAs(r, id, command.MessagePost, m)
+	held, err := s.submitAs(r, id, command.MessagePost, m)
 	if err != nil {
 		s.alertIfPlea(c, id, m, err)
 		return holdable[state.Message]{}, err
@@ -97,29 +97,29 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 // alertIfPlea turns a typed call for help into an alert if the disk has refused it.
 func (s *Server) alertIfPlea(c *caller, id fusion.ID, m state.Message, refusal error) {
 	atDesk := c.session.Phone.IsZero() && c.may(identity.TalkAnywhere)
-	if fusion.FaultOf(refusal) == fusion.Full && m.CallsForHelp() && !atDesk && s.d.RefusedPlea != nil {
-		s.d.RefusedPlea(id, m)
+	if fusion.FaultOf(refusal) == fusion.Full && m.CallsForHelp() && !atDesk && s.deps.RefusedPlea != nil {
+		s.deps.RefusedPlea(id, m)
 	}
 }
 
 // writtenAt returns when something of this age was written. It is 0 without an age, or if the site can't store it.
 func (s *Server) writtenAt(age int64) state.Millis {
-	if age <= 0 || !s.siteHas(state.WrittenSince) {
+	if age <= 0 || !s.hasClusterVersion(state.WrittenSince) {
 		return 0
 	}
-	return msOf(s.d.Now()) - state.Millis(min(age, maxAge.Milliseconds()))
+	return msOf(s.deps.Now()) - state.Millis(min(age, maxAge.Milliseconds()))
 }
 
-// siteHas reports whether the site is known to have reached a cluster version.
-func (s *Server) siteHas(version uint32) bool {
-	has, err := view(s, (*state.View).ClusterVersion)
-	return err == nil && has >= version
+// hasClusterVersion reports whether the site is known to have reached a cluster version.
+func (s *Server) hasClusterVersion(version uint32) bool {
+	current, err := view(s, (*state.View).ClusterVersion)
+	return err == nil && current >= version
 }
 
 // mayWriteTo checks that the caller may write to each group and may see each attached file. It runs for every
 // message, so it reads only what the message names.
 func (s *Server) mayWriteTo(c *caller, q wire.MessageRequest) error {
-	return s.d.Record.View(func(v *state.View) error {
+	return s.deps.Record.View(func(v *state.View) error {
 		for _, to := range q.To {
 			if err := mayWrite(v, c, to); err != nil {
 				return err
@@ -148,6 +148,7 @@ func mayWrite(v *state.View, c *caller, to fusion.Number) error {
 		return nil
 	}
 	g, err := v.Group(to)
+	// The recipient is no group, or an open one.
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil || err == nil && g.Open {
 		return nil
 	}
@@ -160,23 +161,23 @@ func mayWrite(v *state.View, c *caller, to fusion.Number) error {
 	return err
 }
 
-// seenMessage gives a message that the caller may see. Any other one is reported as missing.
-func seenMessage(v *state.View, st *visibility, id fusion.ID) (state.Message, error) {
+// visibleMessage gives a message that the caller may see. Any other one is reported as missing.
+func visibleMessage(v *state.View, st *visibility, id fusion.ID) (state.Message, error) {
 	m, err := v.Message(id)
-	if err == nil && !st.message(m) {
+	if err == nil && !st.seesMessage(m) {
 		err = fusion.E(fusion.NotFound, "message_unknown", "there is no such message")
 	}
 	return m, err
 }
 
 func (s *Server) listReceipts(r *http.Request, id fusion.ID) (page[state.Receipt], error) {
-	receipts, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Receipt, error) {
-		m, err := seenMessage(v, st, id)
+	receipts, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Receipt, error) {
+		m, err := visibleMessage(v, st, id)
 		if err != nil {
 			return nil, err
 		}
 		all, err := v.Receipts(id)
-		return keep(all, func(x state.Receipt) bool { return st.receipt(m, x) }), err
+		return filter(all, func(x state.Receipt) bool { return st.seesReceipt(m, x) }), err
 	})
 	return pageOf(receipts), err
 }
@@ -192,16 +193,16 @@ func (s *Server) addReceipt(r *http.Request, id fusion.ID, q receiptBody) (holda
 	if q.State < state.Delivered || !q.State.Valid() {
 		return holdable[state.Receipt]{}, bad("bad_state", "a receipt says delivered, read or signed")
 	}
-	_, err := see(s, c, func(v *state.View, st *visibility) (state.Message, error) {
-		if !st.own(q.Recipient) {
+	_, err := viewAs(s, c, func(v *state.View, st *visibility) (state.Message, error) {
+		if !st.isOwn(q.Recipient) {
 			return state.Message{}, fusion.E(fusion.NotAllowed, "not_yours", "number %s is neither your unit nor your desk", q.Recipient)
 		}
-		return seenMessage(v, st, id)
+		return visibleMessage(v, st, id)
 	})
 	if err != nil {
 		return holdable[state.Receipt]{}, err
 	}
-	_, held, err := s.keep(r, command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: q.Recipient, State: q.State})
+	_, held, err := s.submit(r, command.ReceiptAdd, state.ReceiptChange{Message: id, Recipient: q.Recipient, State: q.State})
 	if err != nil {
 		return holdable[state.Receipt]{}, err
 	}
@@ -218,21 +219,21 @@ func (s *Server) keepObject(r *http.Request, id fusion.ID, q keepBody) (empty, e
 	return s.do(r, command.ObjectKeep, state.KeepChange{ID: id, Keep: q.Keep})
 }
 
-func (s *visibility) message(m state.Message) bool {
-	return s.seesAll() || s.own(m.From) || m.By == s.user.Name || slices.ContainsFunc(m.To, s.own) ||
+func (s *visibility) seesMessage(m state.Message) bool {
+	return s.seesAll() || s.isOwn(m.From) || m.By == s.user.Name || slices.ContainsFunc(m.To, s.isOwn) ||
 		s.hearsAny(m.To) || slices.ContainsFunc(s.former, m.IsFor)
 }
 
-// receipt reports whether the caller may see a receipt: as the message's writer, as the recipient, or because
+// seesReceipt reports whether the caller may see a receipt: as the message's writer, as the recipient, or because
 // it may see everything.
-func (s *visibility) receipt(m state.Message, r state.Receipt) bool {
-	return s.seesAll() || s.own(m.From) || m.By == s.user.Name || s.own(r.Recipient)
+func (s *visibility) seesReceipt(m state.Message, r state.Receipt) bool {
+	return s.seesAll() || s.isOwn(m.From) || m.By == s.user.Name || s.isOwn(r.Recipient)
 }
 
-func (s *visibility) receiptEvent(v *state.View, r state.Receipt) (bool, error) {
+func (s *visibility) seesReceiptEvent(v *state.View, r state.Receipt) (bool, error) {
 	m, err := v.Message(r.Message)
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
 		return false, nil
 	}
-	return err == nil && s.receipt(m, r), err
+	return err == nil && s.seesReceipt(m, r), err
 }

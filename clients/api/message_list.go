@@ -13,8 +13,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// mailCursor tells where the next page begins: "hlc.seq" of this page's last message.
-func mailCursor(m state.Message) string {
+// messageCursor tells where the next page begins: "hlc.seq" of this page's last message.
+func messageCursor(m state.Message) string {
 	return strconv.FormatUint(m.HLC, 10) + "." + strconv.FormatUint(m.Seq, 10)
 }
 
@@ -24,18 +24,18 @@ func (q *query) before(v *state.View, f *state.MessageFilter) error {
 	if text == "" {
 		return nil
 	}
-	if id, err := fusion.ParseID(text); len(text) == 32 && err == nil {
+	if id, err := fusion.ParseID(text); len(text) == idDigits && err == nil {
 		m, err := v.Message(id)
 		f.BeforeHLC, f.BeforeSeq = m.HLC, m.Seq
 		return err
 	}
-	hlc, seq, both := strings.Cut(text, ".")
+	hlc, seq, hasSeq := strings.Cut(text, ".")
 	n, err := strconv.ParseUint(hlc, 10, 64)
 	if err != nil || n == 0 {
 		return bad("bad_query", "before=%q cannot be read", text)
 	}
 	switch {
-	case both:
+	case hasSeq:
 		f.BeforeHLC = n
 		if f.BeforeSeq, err = strconv.ParseUint(seq, 10, 64); err != nil {
 			return bad("bad_query", "before=%q cannot be read", text)
@@ -51,12 +51,12 @@ func (q *query) before(v *state.View, f *state.MessageFilter) error {
 func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
 	q := query{r: r}
 	limit, receipts := q.limit(), q.flag("receipts")
-	with := q.number(s, "to")
+	party := q.number(s, "to")
 	if q.err != nil {
 		return wire.MessagePage{}, q.err
 	}
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (wire.MessagePage, error) {
-		some, err := q.messages(v, st, with, limit)
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (wire.MessagePage, error) {
+		some, err := q.messages(v, st, party, limit)
 		out := wire.MessagePage{Items: some.Items, Next: some.Next}
 		if err == nil && receipts {
 			out.Receipts, err = receiptsFor(v, st, some.Items)
@@ -68,15 +68,15 @@ func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
 	})
 }
 
-// messages gives a page of search results or of a list.
-func (q *query) messages(v *state.View, st *visibility, with fusion.Number, limit int) (page[state.Message], error) {
+// messages gives a page of search results or of a list. party, unless 0, is the sender or a recipient.
+func (q *query) messages(v *state.View, st *visibility, party fusion.Number, limit int) (page[state.Message], error) {
 	if text := q.text("q"); text != "" {
-		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, with)
+		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, party)
 	}
 	if q.flag("unread_texts") {
 		return q.unreadTexts(v, st, limit)
 	}
-	f := state.MessageFilter{With: with, Limit: limit}
+	f := state.MessageFilter{With: party, Limit: limit}
 	if err := q.before(v, &f); err != nil {
 		return page[state.Message]{}, err
 	}
@@ -93,7 +93,7 @@ func (q *query) unreadTexts(v *state.View, st *visibility, limit int) (page[stat
 	if len(list) > 0 && len(list) == limit {
 		next = strconv.FormatUint(list[len(list)-1].Seq, 10)
 	}
-	out := pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.message(m) }))
+	out := pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.seesMessage(m) }))
 	out.Next = next
 	return out, err
 }
@@ -110,12 +110,12 @@ func receiptsFor(v *state.View, st *visibility, list []state.Message) ([]state.R
 		if err != nil {
 			return nil, err
 		}
-		sent := st.own(m.From) || m.By == st.user.Name
+		sent := st.isOwn(m.From) || m.By == st.user.Name
 		for _, r := range all {
 			if len(out) == maxReceipts {
 				return out, nil
 			}
-			if sent || st.own(r.Recipient) {
+			if sent || st.isOwn(r.Recipient) {
 				out = append(out, r)
 			}
 		}
@@ -162,7 +162,7 @@ func messages(v *state.View, st *visibility, f state.MessageFilter) (page[state.
 	})
 	out := pageOf(all[:min(len(all), f.Limit)])
 	if len(all) >= f.Limit {
-		out.Next = mailCursor(out.Items[len(out.Items)-1])
+		out.Next = messageCursor(out.Items[len(out.Items)-1])
 	}
 	return out, nil
 }
@@ -190,7 +190,7 @@ func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Mess
 			return nil, err
 		}
 		for _, m := range some {
-			if st.message(m) && len(out) < f.Limit {
+			if st.seesMessage(m) && len(out) < f.Limit {
 				out = append(out, m)
 			}
 		}
@@ -204,12 +204,12 @@ func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Mess
 }
 
 // search finds messages that the caller may see. A page may be short or even empty and still have a next one.
-func (q *query) search(v *state.View, st *visibility, s state.Query, with fusion.Number) (page[state.Message], error) {
+func (q *query) search(v *state.View, st *visibility, s state.Query, party fusion.Number) (page[state.Message], error) {
 	if q.err != nil {
 		return page[state.Message]{}, q.err
 	}
 	s.Keep = func(m state.Message) bool {
-		return st.message(m) && (with == 0 || m.From == with || slices.Contains(m.To, with))
+		return st.seesMessage(m) && (party == 0 || m.From == party || slices.Contains(m.To, party))
 	}
 	found, next, err := v.Search(s)
 	out := pageOf(found)

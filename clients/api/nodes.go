@@ -59,9 +59,9 @@ func (s *Server) listNodes(_ *http.Request) (page[wire.NodeState], error) {
 	return pageOf(list), nil
 }
 
-// pages lists the origins of the site's pages: the announced addresses of its nodes, and all names by which
+// pageOrigins lists the origins of the site's pages: the announced addresses of its nodes, and all names by which
 // people open the console.
-func (s *Server) pages() (list []string) {
+func (s *Server) pageOrigins() (list []string) {
 	for _, n := range s.nodes() {
 		list = append(list, n.URL)
 	}
@@ -70,9 +70,9 @@ func (s *Server) pages() (list []string) {
 	return slices.Compact(list)
 }
 
-// ofSite reports whether an Origin belongs to this site's pages.
-func (s *Server) ofSite(origin string) bool {
-	return origin != "" && slices.Contains(s.pages(), origin)
+// isSiteOrigin reports whether an Origin belongs to this site's pages.
+func (s *Server) isSiteOrigin(origin string) bool {
+	return origin != "" && slices.Contains(s.pageOrigins(), origin)
 }
 
 // cors lets pages of the site's other nodes call here. They send a token, so their browsers need no cookie.
@@ -85,7 +85,7 @@ func (s *Server) cors(next http.Handler) http.Handler {
 		}
 		h := w.Header()
 		h.Add("Vary", "Origin")
-		if s.ofSite(origin) {
+		if s.isSiteOrigin(origin) {
 			h.Set("Access-Control-Allow-Origin", origin)
 			h.Set("Access-Control-Expose-Headers", "Retry-After, Upload-Offset, Content-Range, Content-Disposition")
 			if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
@@ -104,10 +104,10 @@ func (s *Server) cors(next http.Handler) http.Handler {
 // opened: the frame's policy names them, so the frame makes those requests.
 const reachPage = "/reach.html"
 
-// reach serves the empty page. Browsers must not cache it, since the policy changes with the nodes.
-func (s *Server) reach(w http.ResponseWriter, r *http.Request) {
+// serveReachPage serves the empty page. Browsers must not cache it, since the policy changes with the nodes.
+func (s *Server) serveReachPage(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
-	h.Set("Content-Security-Policy", "default-src 'none'; connect-src 'self'"+s.others(r)+"; frame-ancestors 'self'")
+	h.Set("Content-Security-Policy", "default-src 'none'; connect-src 'self'"+s.otherOrigins(r)+"; frame-ancestors 'self'")
 	h.Set("X-Frame-Options", "SAMEORIGIN")
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", "text/html; charset=utf-8")
@@ -119,13 +119,13 @@ func (s *Server) policy(r *http.Request) string {
 	if strings.HasPrefix(r.URL.Path, "/api/") {
 		return fmt.Sprintf(contentPolicy, "")
 	}
-	return fmt.Sprintf(contentPolicy, s.others(r))
+	return fmt.Sprintf(contentPolicy, s.otherOrigins(r))
 }
 
-// others lists the site's other origins for a policy's connect-src.
-func (s *Server) others(r *http.Request) string {
+// otherOrigins lists the site's other origins for a policy's connect-src.
+func (s *Server) otherOrigins(r *http.Request) string {
 	var list strings.Builder
-	for _, page := range s.pages() {
+	for _, page := range s.pageOrigins() {
 		host, secure := strings.CutPrefix(page, "https://")
 		if secure && host != r.Host && !strings.ContainsAny(host, " ;,'\"[") { // a policy can't name an IPv6 address
 			list.WriteString(" " + page + " wss://" + host)

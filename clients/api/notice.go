@@ -42,7 +42,7 @@ func (s *Server) noticeSubject() subject {
 					"unreachable, reached, unconfirmed, confirmed, answered (also by a deputy), to_call, calling or " +
 					"overdue. `q` searches names and duties. Continue while `next` is given, even after a short " +
 					"page."},
-			{pattern: "POST /notices/{id}/recipients/{unit}/confirm", handler: withIDBody(s.confirmByWord),
+			{pattern: "POST /notices/{id}/recipients/{unit}/confirm", handler: withIDBody(s.confirmByVoice),
 				right: identity.Warn, limit: 4 << 10,
 				summary: "Record that a person of this site has confirmed by voice."},
 			{pattern: "POST /notices/{id}/recipients/{unit}/take", handler: withID(s.takeCall),
@@ -69,17 +69,17 @@ func (s *Server) noticeSubject() subject {
 // draftBody is the largest body with a warning. It may have a drawn area.
 const draftBody = 256 << 10
 
-// addNotice commits the notice that write makes under the request's ID. A repeated request gets the first one.
-func (s *Server) addNotice(r *http.Request, write func(notify.Writer) (state.Notice, error)) (wire.NoticeInfo, error) {
+// addNotice commits the result of compose under the request's ID. A repeated request gets the first notice.
+func (s *Server) addNotice(r *http.Request, compose func(notify.Writer) (state.Notice, error)) (wire.NoticeInfo, error) {
 	id, err := s.requestID(r)
 	if err != nil {
 		return wire.NoticeInfo{}, err
 	}
-	if info, err := object(s, noticeInfo, id); err == nil {
+	if info, err := getObject(s, noticeInfo, id); err == nil {
 		return info, nil
 	}
 	n, err := view(s, func(v *state.View) (state.Notice, error) {
-		return write(notify.Writer{View: v, ID: id, Now: s.d.Now()})
+		return compose(notify.Writer{View: v, ID: id, Now: s.d.Now()})
 	})
 	if err != nil {
 		return wire.NoticeInfo{}, err
@@ -87,7 +87,7 @@ func (s *Server) addNotice(r *http.Request, write func(notify.Writer) (state.Not
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.NoticeAdd, n); err != nil {
 		return wire.NoticeInfo{}, err
 	}
-	return object(s, noticeInfo, id)
+	return getObject(s, noticeInfo, id)
 }
 
 func (s *Server) startCallList(r *http.Request, d notify.CallListDraft) (wire.NoticeInfo, error) {
@@ -95,7 +95,7 @@ func (s *Server) startCallList(r *http.Request, d notify.CallListDraft) (wire.No
 }
 
 func (s *Server) stopNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, error) {
-	return set(s, r, command.NoticeEnd, state.NoticeEnding{ID: id, Cause: state.NoticeStopped}, noticeInfo, id)
+	return changeAndGet(s, r, command.NoticeEnd, state.NoticeEnding{ID: id, Cause: state.NoticeStopped}, noticeInfo, id)
 }
 
 func noticeInfo(v *state.View, id fusion.ID) (x wire.NoticeInfo, err error) {

@@ -15,8 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// recipientsRead limits how many recipients one request looks at. A province may have a million.
-const recipientsRead = 50_000
+// maxRecipientsScanned limits how many recipients one request looks at. A province may have a million.
+const maxRecipientsScanned = 50_000
 
 // recipientStates are the values of the query's state.
 var recipientStates = map[string]func(state.Recipient) bool{
@@ -61,7 +61,7 @@ func readRecipientQuery(r *http.Request) (x recipientQuery, err error) {
 	return x, err
 }
 
-func (x recipientQuery) chooses(r state.Recipient) bool {
+func (x recipientQuery) matches(r state.Recipient) bool {
 	return x.state(r) && (x.division == "" || x.division.Contains(r.Division)) &&
 		(strings.Contains(r.Name, x.text) || strings.Contains(r.Duty, x.text) || r.Unit.String() == x.text)
 }
@@ -83,10 +83,10 @@ func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recip
 			switch read++; {
 			case q.site != 0 && x.Site != q.site:
 				return false
-			case len(out.Items) == q.limit || read > recipientsRead:
+			case len(out.Items) == q.limit || read > maxRecipientsScanned:
 				out.Next = fmt.Sprintf("%d/%d", x.Site, x.Unit)
 				return false
-			case q.chooses(x):
+			case q.matches(x):
 				out.Items = append(out.Items, x)
 			}
 			return true
@@ -105,6 +105,7 @@ func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.Pla
 		return page[state.PlaceTally]{}, err
 	}
 	level := warning.Township
+	// Cycle through the levels until one has this name, or the cycle is back at its start.
 	for name := q.text("level"); name != "" && level.String() != name; {
 		if level = (level + 1) % (warning.Village + 1); level == warning.Township {
 			return page[state.PlaceTally]{}, bad("bad_query", "level is province, city, county, township or village")
@@ -125,15 +126,15 @@ func ownRecipient(v *state.View, id fusion.ID, unit fusion.Number) (state.Recipi
 	if err != nil {
 		return state.Recipient{}, err
 	}
-	x, there, err := v.Recipient(id, site.Number, unit)
-	if err == nil && !there {
+	x, found, err := v.Recipient(id, site.Number, unit)
+	if err == nil && !found {
 		err = fusion.E(fusion.NotFound, "not_on_the_list", "unit %s isn't among this site's recipients of the notice", unit)
 	}
 	return x, err
 }
 
-// aboutRecipient commits and audits a dispatcher's finding about the recipient in the path.
-func (s *Server) aboutRecipient(r *http.Request, f state.Finding, action string) (x state.Recipient, err error) {
+// recordFinding commits and audits a dispatcher's finding about the recipient in the path.
+func (s *Server) recordFinding(r *http.Request, f state.Finding, action string) (x state.Recipient, err error) {
 	if f.Unit, err = pathNumber(r, "unit"); err != nil {
 		return x, err
 	}
@@ -145,18 +146,18 @@ func (s *Server) aboutRecipient(r *http.Request, f state.Finding, action string)
 	if _, err = s.change(r, command.NoticeFind, state.Findings{Items: []state.Finding{f}}); err != nil {
 		return x, err
 	}
-	s.audit.did(callerOf(r), action, f.Unit.String(), f.Notice.String())
+	s.audit.action(callerOf(r), action, f.Unit.String(), f.Notice.String())
 	return view(s, read)
 }
 
-func (s *Server) confirmByWord(r *http.Request, id fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
+func (s *Server) confirmByVoice(r *http.Request, id fusion.ID, q wire.NoticeNote) (state.Recipient, error) {
 	f := state.Finding{Notice: id, What: state.FoundConfirmed, Means: state.ByOperator, Note: notify.Label(q.Note)}
-	return s.aboutRecipient(r, f, "notice.confirm")
+	return s.recordFinding(r, f, "notice.confirm")
 }
 
 func (s *Server) takeCall(r *http.Request, id fusion.ID) (state.Recipient, error) {
 	c := callerOf(r)
-	x, err := s.aboutRecipient(r, state.Finding{Notice: id, What: state.FoundTaken, Other: c.unit.Number}, "notice.take")
+	x, err := s.recordFinding(r, state.Finding{Notice: id, What: state.FoundTaken, Other: c.unit.Number}, "notice.take")
 	switch {
 	case err != nil:
 		return state.Recipient{}, err
@@ -169,7 +170,7 @@ func (s *Server) takeCall(r *http.Request, id fusion.ID) (state.Recipient, error
 }
 
 func (s *Server) releaseCall(r *http.Request, id fusion.ID) (state.Recipient, error) {
-	return s.aboutRecipient(r, state.Finding{Notice: id, What: state.FoundReleased}, "notice.release")
+	return s.recordFinding(r, state.Finding{Notice: id, What: state.FoundReleased}, "notice.release")
 }
 
 func (s *Server) listDivisions(r *http.Request) (page[notify.KnownDivision], error) {

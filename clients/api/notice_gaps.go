@@ -11,14 +11,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// silentSites lists the sites that haven't said that they got a notice in time, each with the likely reason.
+// silentSites lists the sites that haven't acknowledged a notice in time, each with the likely reason.
 func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
 	silent, err := delivery.SilentSites(v, n, msOf(s.d.Now()), s.answersAreDue(n))
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
-		flash, flashed, failed := v.NoticeFlash(n.ID, site.Site)
-		err = cmp.Or(err, failed)
+		flash, flashed, readErr := v.NoticeFlash(n.ID, site.Site)
+		err = cmp.Or(err, readErr)
 		switch {
 		case flash.Receipt >= state.Read:
 			x.Reason = "flash_read"
@@ -33,13 +33,15 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 		}
 		list = append(list, x)
 	}
-	late, failed := v.LateSites(n)
+	late, readErr := v.LateSites(n)
 	for _, site := range late {
 		list = append(list, wire.SilentSite{SentSite: site, Reason: "expired_there"})
 	}
-	return list, cmp.Or(err, failed)
+	return list, cmp.Or(err, readErr)
 }
 
+// answersAreDue reports whether sites should have acknowledged a notice by now. A time equally far in the
+// future counts too.
 func (s *Server) answersAreDue(n state.Notice) bool {
 	age := msOf(s.d.Now()) - n.At
 	return max(age, -age) >= delivery.SiteAnswersWithin

@@ -59,8 +59,8 @@ func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], er
 // checkReceived stands in for Deps.Warnings, and stores nothing.
 func (s *Server) checkReceived(_ context.Context, r notify.Received) (notify.Taken, error) {
 	id := state.NoticeID(r.Warning)
-	known, there := state.Find(s.d.Record, (*state.View).Notice, id)
-	return notify.Taken{ID: id, Repeated: there && known.Watched == 0}, nil
+	known, found := state.Find(s.d.Record, (*state.View).Notice, id)
+	return notify.Taken{ID: id, Repeated: found && known.Watched == 0}, nil
 }
 
 // importedTitle names a message so that nobody takes a test or a cancellation for a real warning.

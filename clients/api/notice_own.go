@@ -13,10 +13,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// ownNotice returns a notice as one of its recipients sees it. there is false for anybody else.
-func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, there bool, err error) {
-	r, there, err := v.Recipient(id, unit.Site(), unit)
-	if err != nil || !there {
+// ownNotice returns a notice as one of its recipients sees it. found is false for anybody else.
+func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
+	r, found, err := v.Recipient(id, unit.Site(), unit)
+	if err != nil || !found {
 		return x, false, err
 	}
 	n, err := v.Notice(id)
@@ -32,13 +32,13 @@ func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotic
 		x.Kind = state.WarningCancelled
 	}
 	if err == nil && x.Cause == "" {
-		x.Cause, err = overtaken(v, n, unit)
+		x.Cause, err = supersededCause(v, n, unit)
 	}
 	return x, err == nil, err
 }
 
-// overtaken ends a cancellation or an expiry for somebody who is under a newer warning.
-func overtaken(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeEnd, error) {
+// supersededCause returns NoticeReplaced for a cancellation or an expiry if the unit is under a newer warning.
+func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeEnd, error) {
 	newer, err := v.NewerWarnings(n)
 	for i := 0; i < len(newer) && err == nil; i++ {
 		var r state.Recipient
@@ -49,7 +49,7 @@ func overtaken(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeE
 	return "", err
 }
 
-// ownNoticeEvent gives the event that tells the caller of a notice for itself, if e is one.
+// ownNoticeEvent rewrites e as the caller's own view of a notice. It reports false unless e concerns the caller.
 func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
 	c, is := e.Data.(state.Concerned)
 	if !is || !c.Includes(s.unit.Number) {
@@ -59,23 +59,23 @@ func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, 
 	if c.StandIn {
 		read = ownStandIn
 	}
-	own, there, err := read(v, c.Notice, s.unit.Number)
-	if there {
+	own, found, err := read(v, c.Notice, s.unit.Number)
+	if found {
 		e.Key, e.Data = own.ID.String(), own
 	}
-	return e, there, err
+	return e, found, err
 }
 
 func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
 	list, err := view(s, func(v *state.View) (list []wire.OwnNotice, err error) {
 		ids, err := v.OpenNotices()
 		for _, id := range ids {
-			x, there, err1 := ownNotice(v, id, callerOf(r).unit.Number)
+			x, found, err1 := ownNotice(v, id, callerOf(r).unit.Number)
 			request, asked, err2 := ownStandIn(v, id, callerOf(r).unit.Number)
 			if err := cmp.Or(err1, err2); err != nil {
 				return nil, err
 			}
-			if there {
+			if found {
 				list = append(list, x)
 			}
 			if asked && request.Cause == "" {
@@ -90,6 +90,7 @@ func (s *Server) listOwnNotices(r *http.Request) (page[wire.OwnNotice], error) {
 
 func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeReceipt) (empty, error) {
 	unit := callerOf(r).unit.Number
+	// The ID may be that of a request to stand in. Confirming such a request means agreeing to it.
 	notice, err := view(s, func(v *state.View) (fusion.ID, error) { return standInNotice(v, id, unit) })
 	switch {
 	case err != nil:

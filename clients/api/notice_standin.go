@@ -9,7 +9,7 @@ import (
 
 // ownStandIn returns the request that a unit stand in for somebody, in the form of a call list. It has its own ID,
 // so that a late confirmation of the warning itself isn't taken for an agreement.
-func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, there bool, err error) {
+func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
 	r, _, err := v.Recipient(id, unit.Site(), unit)
 	if err != nil || r.StandIn.Round == 0 {
 		return x, false, err
@@ -27,14 +27,15 @@ func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNoti
 	return x, err == nil, err
 }
 
-// standInNotice returns the open notice that a unit's request with an ID belongs to, or zero.
+// standInNotice returns the open notice to which a unit's request to stand in belongs, or zero if the ID is
+// no such request.
 func standInNotice(v *state.View, request fusion.ID, unit fusion.Number) (fusion.ID, error) {
 	if _, err := v.Notice(request); err == nil {
 		return fusion.ID{}, nil
 	}
 	ids, err := v.OpenNotices()
 	for _, id := range ids {
-		if x, there, err := ownStandIn(v, id, unit); err != nil || there && x.ID == request {
+		if x, found, err := ownStandIn(v, id, unit); err != nil || found && x.ID == request {
 			return id, err
 		}
 	}

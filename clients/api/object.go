@@ -8,20 +8,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// keep gives the items that pass, in a new slice.
-func keep[T any](items []T, pass func(T) bool) []T {
+// filter gives the matching items in a new slice.
+func filter[T any](items []T, match func(T) bool) []T {
 	out := make([]T, 0, len(items))
 	for _, v := range items {
-		if pass(v) {
+		if match(v) {
 			out = append(out, v)
 		}
 	}
 	return out
 }
 
-// putNumbered reads the object of a PUT whose path has its number. If the body has a number too, it must be
+// readNumbered reads the object of a PUT whose path has its number. If the body has a number too, it must be
 // the same.
-func putNumbered[T any](
+func readNumbered[T any](
 	r *http.Request, read bodyReader[T], v *T, number func(*T) *fusion.Number,
 ) (fusion.Number, error) {
 	n, err := pathNumber(r, "n")
@@ -60,17 +60,17 @@ func (s *Server) do(r *http.Request, t command.Type, payload any) (empty, error)
 // finder reads an object by its key.
 type finder[K, T any] = func(*state.View, K) (T, error)
 
-// set commits a command, and gives the object that it has changed.
-func set[K, T any](s *Server, r *http.Request, t command.Type, payload any, find finder[K, T], key K) (T, error) {
+// changeAndGet commits a command, and gives the object that it has changed.
+func changeAndGet[K, T any](s *Server, r *http.Request, t command.Type, payload any, find finder[K, T], key K) (T, error) {
 	if _, err := s.change(r, t, payload); err != nil {
 		var none T
 		return none, err
 	}
-	return object(s, find, key)
+	return getObject(s, find, key)
 }
 
-// object gives an object as it is now.
-func object[K, T any](s *Server, find finder[K, T], key K) (T, error) {
+// getObject gives an object as it is now.
+func getObject[K, T any](s *Server, find finder[K, T], key K) (T, error) {
 	return view(s, func(v *state.View) (T, error) { return find(v, key) })
 }
 
@@ -79,34 +79,34 @@ func added[T any](s *Server, id fusion.ID, held bool, find finder[fusion.ID, T])
 	if held {
 		return holdable[T]{held: id}, nil
 	}
-	recorded, err := object(s, find, id)
+	recorded, err := getObject(s, find, id)
 	return holdable[T]{recorded: recorded}, err
 }
 
 // lister reads all objects of a kind.
 type lister[T any] = func(*state.View) ([]T, error)
 
-// visibleList gives the objects that the caller may see (seen nil: all), or the part of them that the query
-// chooses (row nil: it can't).
+// visibleList gives the objects that pass visible, or all if that is nil. If row isn't nil, the request's query
+// can search and page them.
 func visibleList[T any](
-	s *Server, r *http.Request, read lister[T], seen func(*visibility, T) bool, row func(T) entry,
+	s *Server, r *http.Request, read lister[T], visible func(*visibility, T) bool, row func(T) entry,
 ) (page[T], error) {
-	items, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]T, error) {
+	items, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]T, error) {
 		all, err := read(v)
-		if seen == nil {
+		if visible == nil {
 			return all, err
 		}
-		return keep(all, func(x T) bool { return seen(st, x) }), err
+		return filter(all, func(x T) bool { return visible(st, x) }), err
 	})
 	if err != nil || row == nil {
 		return pageOf(items), err
 	}
-	return choose(r, items, row)
+	return pageByQuery(r, items, row)
 }
 
 // listOf serves a visibleList.
-func listOf[T any](s *Server, read lister[T], seen func(*visibility, T) bool, row func(T) entry) handler {
-	return answer(func(r *http.Request) (page[T], error) { return visibleList(s, r, read, seen, row) })
+func listOf[T any](s *Server, read lister[T], visible func(*visibility, T) bool, row func(T) entry) handler {
+	return answer(func(r *http.Request) (page[T], error) { return visibleList(s, r, read, visible, row) })
 }
 
 // byID serves a command that needs only the ID in the path.

@@ -83,7 +83,7 @@ func (s schemas) operation(rt route) node {
 	bearer, cookie := node{"bearer": []any{}}, node{"cookie": []any{}}
 	d := node{"summary": rt.summary, "responses": s.responses(rt.handler.replies)}
 	d["security"] = map[guard][]node{
-		anybody: {}, linked: {bearer}, loggedIn: {bearer, cookie}, settled: {bearer, cookie},
+		anybody: {}, screenLink: {bearer}, loggedIn: {bearer, cookie}, passwordOK: {bearer, cookie},
 	}[rt.guard]
 	if rt.right != "" {
 		d["description"] = "Needs the right `" + string(rt.right) + "`."
@@ -108,7 +108,7 @@ func parameters(rt route) (list []node) {
 	for name := range strings.FieldsSeq(rt.query) {
 		list = append(list, node{"name": name, "in": "query", "schema": text})
 	}
-	if changes(method) && (rt.guard != anybody || rt.pattern == "POST /phones") {
+	if isMutating(method) && (rt.guard != anybody || rt.pattern == "POST /phones") {
 		key := node{"type": "string", "pattern": "^[0-9a-f]{32}$"}
 		list = append(list, node{"name": "Idempotency-Key", "in": "header", "schema": key})
 	}

@@ -18,8 +18,8 @@ type orderRequest struct {
 	Text   string          `json:"text"`
 }
 
-// to lists the groups without duplicates.
-func (q orderRequest) to() (groups []fusion.Number) {
+// allGroups lists the groups without duplicates.
+func (q orderRequest) allGroups() (groups []fusion.Number) {
 	for _, n := range append([]fusion.Number{q.Group}, q.Groups...) {
 		if n != 0 && !slices.Contains(groups, n) {
 			groups = append(groups, n)
@@ -31,7 +31,7 @@ func (q orderRequest) to() (groups []fusion.Number) {
 // giveOrder gives an order in the caller's name. It has the request's ID, and the roll-calls show who has
 // confirmed it.
 func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (orderReply, error) {
-	groups := q.to()
+	groups := q.allGroups()
 	if len(groups) > state.MaxRecipients {
 		return orderReply{}, bad("too_many_groups", "an order goes to at most %d groups", state.MaxRecipients)
 	}
@@ -40,7 +40,7 @@ func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (order
 		return orderReply{}, err
 	}
 	for _, n := range groups {
-		s.audit.did(callerOf(r), "order.give", n.String(), q.Text)
+		s.audit.action(callerOf(r), "order.give", n.String(), q.Text)
 	}
 	return orderReply{RollCall: given, Unrecorded: s.d.Backlog != nil && !s.d.Backlog.Recorded(r.Context(), id)}, nil
 }
@@ -54,7 +54,7 @@ func (x orderReply) form() any  { return wire.GivenOrder(x) }
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
 func (s *Server) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
 	var list []state.RollCall
-	if st := (&visibility{caller: callerOf(r)}); s.d.Backlog != nil && st.rollCall(state.RollCall{}) {
+	if st := (&visibility{caller: callerOf(r)}); s.d.Backlog != nil && st.seesRollCall(state.RollCall{}) {
 		list = s.d.Backlog.Unrecorded()
 	}
 	return pageOf(list), nil
@@ -78,6 +78,6 @@ func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (
 	if err := s.d.Orders.Reached(id, callerOf(r).actor(), state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net}); err != nil {
 		return empty{}, err
 	}
-	s.audit.did(callerOf(r), "order.reached", id.String(), cmp.Or(q.Name, q.Unit.String()))
+	s.audit.action(callerOf(r), "order.reached", id.String(), cmp.Or(q.Name, q.Unit.String()))
 	return empty{}, nil
 }

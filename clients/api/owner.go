@@ -6,8 +6,8 @@ import "sync"
 // It is lost at a restart. Uploading again is then quick, since the content is already stored.
 type owners struct {
 	mu   sync.Mutex
-	set  map[[2]string]bool
-	ring [][2]string
+	set  map[[2]string]bool // user and file hash
+	ring [][2]string        // the same keys; when it is full, the oldest is replaced
 	next int
 }
 

@@ -29,7 +29,7 @@ func fixRow(f state.Fix) entry             { return numbered(f.Unit) }
 func userRow(u state.User) entry           { return entry{u.Name, u.Name + " " + u.Unit.String()} }
 func personRow(p wire.Person) entry        { return entry{p.User, p.User + " " + p.Unit.String()} }
 
-// newestFirst gives the key of an object of which the newest comes first.
+// newestFirst gives a sort key that puts newer objects first.
 func newestFirst(at state.Millis, id fusion.ID) string {
 	return fmt.Sprintf("%019d%s", math.MaxInt64-int64(at), id)
 }
@@ -49,9 +49,9 @@ func itemRow(i state.IncidentItem) entry {
 	return entry{fmt.Sprintf("%019d%s/%s", math.MaxInt64-int64(i.At), i.Kind, i.Key), i.Key}
 }
 
-// choose gives the items that q, limit and cursor choose. Without a limit it gives all, since released clients
-// expect that.
-func choose[T any](r *http.Request, items []T, of func(T) entry) (page[T], error) {
+// pageByQuery applies the query parameters q, limit and cursor. Without a limit it gives all items, since
+// released clients expect that.
+func pageByQuery[T any](r *http.Request, items []T, entryOf func(T) entry) (page[T], error) {
 	q := query{r: r}
 	limit := int(min(q.integer("limit"), state.MaxLimit))
 	if q.err != nil {
@@ -60,12 +60,12 @@ func choose[T any](r *http.Request, items []T, of func(T) entry) (page[T], error
 	if limit == 0 && q.text("q") == "" {
 		return pageOf(items), nil
 	}
-	return pick(items, of, q.text("q"), q.text("cursor"), limit), nil
+	return searchPage(items, entryOf, q.text("q"), q.text("cursor"), limit), nil
 }
 
-// pick gives the items that contain text. With a limit they are sorted, and begin after the key last. A limit
-// of 0 gives all.
-func pick[T any](items []T, of func(T) entry, text, last string, limit int) page[T] {
+// searchPage gives the items that contain text. With a limit they are sorted, and begin after afterKey. A
+// limit of 0 gives all.
+func searchPage[T any](items []T, entryOf func(T) entry, text, afterKey string, limit int) page[T] {
 	text = search.Fold(text)
 	type row struct {
 		entry
@@ -73,7 +73,7 @@ func pick[T any](items []T, of func(T) entry, text, last string, limit int) page
 	}
 	rows := make([]row, 0, len(items))
 	for _, v := range items {
-		if e := of(v); (text == "" || strings.Contains(search.Fold(e.text), text)) && (limit == 0 || e.key > last) {
+		if e := entryOf(v); (text == "" || strings.Contains(search.Fold(e.text), text)) && (limit == 0 || e.key > afterKey) {
 			rows = append(rows, row{e, v})
 		}
 	}
@@ -95,9 +95,9 @@ func pick[T any](items []T, of func(T) entry, text, last string, limit int) page
 // maxPages limits how many pages one request reads while it looks for objects that the caller may see.
 const maxPages = 20
 
-// seenPage gives the objects that the caller may see, the newest first, from behind the object before. It may
-// give fewer than limit and still have a next page.
-func seenPage[T any](read func(before fusion.ID) ([]T, error), id func(T) fusion.ID, before fusion.ID, limit int, seen func(T) bool) (page[T], error) {
+// visiblePage gives the visible objects that are older than the one with the ID before, the newest first. It
+// may give fewer than limit and still have a next page.
+func visiblePage[T any](read func(before fusion.ID) ([]T, error), id func(T) fusion.ID, before fusion.ID, limit int, visible func(T) bool) (page[T], error) {
 	out := pageOf[T](nil)
 	for range maxPages {
 		some, err := read(before)
@@ -109,7 +109,7 @@ func seenPage[T any](read func(before fusion.ID) ([]T, error), id func(T) fusion
 				out.Next = before.String()
 				return out, nil
 			}
-			if before = id(x); seen(x) {
+			if before = id(x); visible(x) {
 				out.Items = append(out.Items, x)
 			}
 		}
@@ -121,8 +121,8 @@ func seenPage[T any](read func(before fusion.ID) ([]T, error), id func(T) fusion
 	return out, nil
 }
 
-// behind gives a function for seenPage that reads a whole list.
-func behind[T any](all []T, id func(T) fusion.ID) func(fusion.ID) ([]T, error) {
+// sliceReader lets visiblePage read from a list that is already in memory.
+func sliceReader[T any](all []T, id func(T) fusion.ID) func(fusion.ID) ([]T, error) {
 	return func(before fusion.ID) ([]T, error) {
 		last := slices.IndexFunc(all, func(x T) bool { return id(x) == before })
 		if last < 0 && !before.IsZero() { // deleted meanwhile, as is everything older

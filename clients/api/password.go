@@ -10,8 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// reprove checks a logged-in user's password again before its credentials change.
-func (s *Server) reprove(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
+// recheckPassword checks a logged-in user's password again before its credentials change.
+func (s *Server) recheckPassword(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
 	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
 		return state.UserSecret{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
 	}
@@ -19,11 +19,11 @@ func (s *Server) reprove(ctx context.Context, c *caller, password string) (state
 	if err != nil {
 		return secret, err
 	}
-	fits, err := s.d.Hasher.Verify(ctx, secret.Password, password, true)
+	matches, err := s.d.Hasher.Verify(ctx, secret.Password, password, true)
 	if err != nil {
 		return secret, err
 	}
-	if !fits {
+	if !matches {
 		return secret, errWrongPassword
 	}
 	s.d.Throttle.Forgive(c.source, c.user.Name)
@@ -37,7 +37,7 @@ type changeBody struct {
 
 func (s *Server) changePassword(r *http.Request, q changeBody) (empty, error) {
 	c := callerOf(r)
-	secret, err := s.reprove(r.Context(), c, q.Old)
+	secret, err := s.recheckPassword(r.Context(), c, q.Old)
 	if err != nil {
 		return empty{}, err
 	}
@@ -60,8 +60,8 @@ func (s *Server) replacePassword(r *http.Request, secret state.UserSecret) error
 	if err := s.setSecret(r, secret, func(x *state.UserSecretChange) { x.MustChange = false }); err != nil {
 		return err
 	}
-	is, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(secret.Name) })
-	if err == nil && is.Password != secret.Password {
+	stored, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(secret.Name) })
+	if err == nil && stored.Password != secret.Password {
 		err = fusion.E(fusion.Conflict, "id_taken", "this request ID belongs to an earlier request, or the password was changed again since")
 	}
 	return err
@@ -79,7 +79,7 @@ func (s *Server) beginTOTP(r *http.Request, q passwordBody) (TOTPReply, error) {
 		return TOTPReply{}, fusion.E(fusion.Conflict, "totp_set",
 			"a second factor is set up already; take it away first")
 	}
-	secret, err := s.reprove(r.Context(), c, q.Password)
+	secret, err := s.recheckPassword(r.Context(), c, q.Password)
 	if err != nil {
 		return TOTPReply{}, err
 	}
@@ -131,7 +131,7 @@ func (s *Server) confirmTOTP(r *http.Request, q codeBody) (empty, error) {
 
 func (s *Server) endTOTP(r *http.Request, q passwordBody) (empty, error) {
 	c := callerOf(r)
-	secret, err := s.reprove(r.Context(), c, q.Password)
+	secret, err := s.recheckPassword(r.Context(), c, q.Password)
 	if err != nil {
 		return empty{}, err
 	}
@@ -139,12 +139,15 @@ func (s *Server) endTOTP(r *http.Request, q passwordBody) (empty, error) {
 	return empty{}, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = false })
 }
 
-// secretOf makes the change of a user's secret. It fails if the user was changed since u was read: a new code
+// secretRevisionSince is the cluster version from which a change of a secret carries the user's revision.
+const secretRevisionSince = 4
+
+// secretChange makes the change of a user's secret. It fails if the user was changed since u was read: a new code
 // or second factor must not restore a password that was just replaced.
-func (s *Server) secretOf(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
+func (s *Server) secretChange(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
 	x := state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP}
 	version, err := view(s, (*state.View).ClusterVersion)
-	if version >= 4 {
+	if version >= secretRevisionSince {
 		x.Revision = u.Revision
 	}
 	return x, err
@@ -152,7 +155,7 @@ func (s *Server) secretOf(u state.User, secret state.UserSecret) (state.UserSecr
 
 // setSecret changes the caller's own secret. edit sets what else changes with it.
 func (s *Server) setSecret(r *http.Request, secret state.UserSecret, edit func(*state.UserSecretChange)) error {
-	x, err := s.secretOf(callerOf(r).user, secret)
+	x, err := s.secretChange(callerOf(r).user, secret)
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 func (s *Server) patchSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /patches", handler: listOf(s, (*state.View).Patches, (*visibility).patch, nil),
+			{pattern: "GET /patches", handler: listOf(s, (*state.View).Patches, (*visibility).seesPatch, nil),
 				summary: "The current patches."},
 			{pattern: "POST /patches", handler: withBody(s.addPatch), right: identity.Patch,
 				summary: "Patch groups together, so that they share one floor."},
@@ -21,7 +21,7 @@ func (s *Server) patchSubject() subject {
 				summary: "End a patch."},
 		},
 		events: eventRules{
-			"patch": seenIf((*visibility).patch),
+			"patch": seenIf((*visibility).seesPatch),
 		},
 	}
 }
@@ -36,9 +36,11 @@ func (s *Server) addPatch(r *http.Request, q patchBody) (state.Patch, error) {
 	if err != nil {
 		return state.Patch{}, err
 	}
-	return object(s, (*state.View).Patch, id)
+	return getObject(s, (*state.View).Patch, id)
 }
 
-func (s *visibility) patch(p state.Patch) bool { return s.anyGroup(p.Groups) }
+func (s *visibility) seesPatch(p state.Patch) bool { return s.seesAnyGroup(p.Groups) }
 
-func (s *visibility) anyGroup(ns []fusion.Number) bool { return slices.ContainsFunc(ns, s.group) }
+func (s *visibility) seesAnyGroup(ns []fusion.Number) bool {
+	return slices.ContainsFunc(ns, s.seesGroup)
+}

@@ -21,17 +21,17 @@ func (s *Server) peerSubject() subject {
 				summary: "The state of the other sites and of the links to them."},
 			{pattern: "GET /sites/{site}/name", handler: answer(s.siteName),
 				summary: "The name of another site. Every user may ask."},
-			{pattern: "POST /sites/{site}/lost", handler: withReader(s.loseSite),
+			{pattern: "POST /sites/{site}/lost", handler: withReader(s.reportSiteLost),
 				right: identity.TalkAnywhere, limit: 64 << 10,
 				summary: "Report a site as lost (失联): nobody there answers by any available means. The report ends " +
 					"when the site is heard again."},
-			{pattern: "DELETE /sites/{site}/lost", handler: answer(s.findSite), right: identity.TalkAnywhere,
+			{pattern: "DELETE /sites/{site}/lost", handler: answer(s.reportSiteFound), right: identity.TalkAnywhere,
 				summary: "Withdraw the report that a site is lost."},
 		},
 		events: eventRules{
 			"peer":     seenBy[state.Peer](holderOf(identity.SeeStatus)),
 			"lost":     seenBy[state.Lost](holderOf(identity.SeeStatus)),
-			"carriage": seenIfFound((*visibility).carriage),
+			"carriage": seenIfFound((*visibility).seesCarriage),
 			"refused":  seenBy[state.SendRefusal](nobody),
 		},
 	}
@@ -77,9 +77,9 @@ func (s *Server) siteName(r *http.Request) (wire.SiteName, error) {
 	})
 }
 
-// loseSite notes a person's report that nobody at a site answers by any means (失联). It refuses that for a
+// reportSiteLost notes a person's report that nobody at a site answers by any means (失联). It refuses that for a
 // site that we can reach.
-func (s *Server) loseSite(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
+func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return empty{}, err
@@ -100,8 +100,8 @@ func (s *Server) loseSite(r *http.Request, read bodyReader[wire.LostRequest]) (e
 	return s.do(r, command.SiteLost, state.Lost{Site: site, Tried: q.Tried, Lacking: q.Lacking, Note: q.Note})
 }
 
-// findSite withdraws such a report.
-func (s *Server) findSite(r *http.Request) (empty, error) {
+// reportSiteFound withdraws such a report.
+func (s *Server) reportSiteFound(r *http.Request) (empty, error) {
 	site, err := pathSite(r)
 	if err != nil {
 		return empty{}, err
@@ -111,8 +111,8 @@ func (s *Server) findSite(r *http.Request) (empty, error) {
 
 // listCarriage tells how far a message has come on its way to each other site.
 func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
-		m, err := seenMessage(v, st, id)
+	return s.carriagePage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
+		m, err := visibleMessage(v, st, id)
 		if err != nil {
 			return nil, err
 		}
@@ -120,12 +120,13 @@ func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.Carriage
 	})
 }
 
-// carriage adds the sites' names and the routes to the carriages that read finds.
-func (s *Server) carriage(
+// carriagePage calls read, and adds the sites' names and the routes. A carriage is the progress of a message or
+// burst towards one other site.
+func (s *Server) carriagePage(
 	r *http.Request, read func(*state.View, *visibility) ([]state.Carriage, error),
 ) (page[wire.CarriageInfo], error) {
 	names := make(map[fusion.Site]string)
-	found, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Carriage, error) {
+	found, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Carriage, error) {
 		found, err := read(v, st)
 		for i := 0; i < len(found) && err == nil; i++ {
 			names[found[i].Site], err = v.SiteName(found[i].Site)
@@ -147,6 +148,6 @@ func (s *Server) carriage(
 	return pageOf(list), err
 }
 
-func (s *visibility) carriage(v *state.View, c state.Carriage) (bool, error) {
-	return s.messageOrBurst(v, c.Message)
+func (s *visibility) seesCarriage(v *state.View, c state.Carriage) (bool, error) {
+	return s.seesMessageOrBurst(v, c.Message)
 }

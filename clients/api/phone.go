@@ -58,37 +58,37 @@ func (s *Server) phoneSubject() subject {
 		},
 		events: eventRules{
 			"phone":            seenIf((*visibility).managesPhone).deletionSeenBy(managesPhones),
-			"phone_invitation": seenIf((*visibility).invites).deletionSeenBy(managesPhones),
+			"phone_invitation": seenIf((*visibility).mayInvite).deletionSeenBy(managesPhones),
 		},
 	}
 }
 
-// surely finds what belongs to a code or a phone's ID. Its "not found" is the site's answer: a node that is behind
-// asks the others before it sends a phone away for good.
-func surely[T any](s *Server, r *http.Request, what string, f func(*state.View) (T, error)) (T, error) {
+// lookupSiteWide looks up an invitation or a phone. If this node doesn't know it, it repeats the query on the
+// site's current state: this node may be behind, and "not found" sends a phone away for good.
+func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f func(*state.View) (T, error)) (T, error) {
 	out, err := view(s, f)
 	if err == nil || fusion.FaultOf(err) != fusion.NotFound {
 		return out, err
 	}
-	if busy := s.wrong(r, what); busy != nil || s.d.Current == nil {
+	if busy := s.countWrongGuess(r, throttleKey); busy != nil || s.d.Current == nil {
 		return out, cmp.Or(busy, err)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second)
 	defer cancel()
-	var found error
-	if err := s.d.Current(ctx, func(v *state.View) error { out, found = f(v); return nil }); err != nil {
-		found = fusion.E(fusion.CutOff, "not_known_here", "this node is cut off and doesn't know it; try another one")
+	var lookupErr error
+	if err := s.d.Current(ctx, func(v *state.View) error { out, lookupErr = f(v); return nil }); err != nil {
+		lookupErr = fusion.E(fusion.CutOff, "not_known_here", "this node is cut off and doesn't know it; try another one")
 	}
-	if found == nil || fusion.FaultOf(found) != fusion.NotFound {
-		s.guesses.Forgive(sourceOf(r.RemoteAddr), what)
+	if lookupErr == nil || fusion.FaultOf(lookupErr) != fusion.NotFound {
+		s.guesses.Forgive(sourceOf(r.RemoteAddr), throttleKey)
 	}
-	return out, found
+	return out, lookupErr
 }
 
-// wrong counts a wrong code or secret, and refuses to look at more of them for a while if there were many. Right
-// ones never wait: they are too long to be guessed, and a whole team may come from one address.
-func (s *Server) wrong(r *http.Request, what string) error {
-	if wait := s.guesses.Allow(sourceOf(r.RemoteAddr), what); wait > 0 {
+// countWrongGuess counts a wrong code or secret, and returns an error for a while after many. Correct ones are
+// never throttled: they are too long to be guessed, and a whole team may come from one address.
+func (s *Server) countWrongGuess(r *http.Request, throttleKey string) error {
+	if wait := s.guesses.Allow(sourceOf(r.RemoteAddr), throttleKey); wait > 0 {
 		return waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
 	}
 	return nil
@@ -108,9 +108,9 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
-	id = id.Derive("phone") // lists show a phone's ID, and whoever knows the request's gets the secret
+	id = id.Derive("phone") // lists show the phone's ID, so it must not reveal the request ID, which yields the secret
 	hash := hashOfCode(q.Code)
-	i, err := surely(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) { return v.PhoneInvitation(hash) })
+	i, err := lookupSiteWide(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) { return v.PhoneInvitation(hash) })
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
@@ -190,7 +190,7 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 	return p, err
 }
 
-// teamNumbers gives free numbers for a new unit. There are many, since others may enrol at the same moment.
+// teamNumbers gives many free numbers for one new unit, since other phones may enrol at the same moment.
 func (s *Server) teamNumbers() (list []fusion.Number, err error) {
 	f, err := view(s, func(v *state.View) (*roster.FreeNumbers, error) {
 		return roster.NewFreeNumbers(v, s.cfg.Emergency, "unit")
@@ -208,7 +208,7 @@ func (s *Server) teamNumbers() (list []fusion.Number, err error) {
 
 func (s *Server) phoneSecret(id fusion.ID) (string, error) {
 	var raw [32]byte
-	if _, err := io.ReadFull(s.generator(id, "phone"), raw[:]); err != nil {
+	if _, err := io.ReadFull(s.derivedRand(id, "phone"), raw[:]); err != nil {
 		return "", fmt.Errorf("make a phone's secret: %w", err)
 	}
 	return base64.RawURLEncoding.EncodeToString(raw[:]), nil
@@ -226,26 +226,26 @@ func (s *Server) phoneSession(
 	if err := read(&q); err != nil {
 		return wire.LoginReply{}, err
 	}
-	c, err := s.provePhone(r, q)
+	c, err := s.authenticatePhone(r, q)
 	if err != nil {
-		s.count.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
+		s.counters.logins.WithLabelValues(fusion.ReasonOf(err)).Inc()
 		return wire.LoginReply{}, err
 	}
 	if tok, _ := token(r); tok != "" {
 		if old, ok := s.d.Sessions.Find(tok); ok && old.Phone == q.ID {
-			if _, there := s.d.Sessions.Extend(old); there {
+			if _, ok := s.d.Sessions.Extend(old); ok {
 				return s.welcome(w, r, c, tok, old)
 			}
 		}
 	}
-	s.audit.did(c, "phone.login", q.ID.String(), "")
-	return s.open(w, r, c, q.ID)
+	s.audit.action(c, "phone.login", q.ID.String(), "")
+	return s.openSession(w, r, c, q.ID)
 }
 
-// provePhone checks a phone's secret, and whether the phone and its user may log in.
-func (s *Server) provePhone(r *http.Request, q wire.PhoneLogin) (*caller, error) {
+// authenticatePhone checks a phone's secret, and whether the phone and its user may log in.
+func (s *Server) authenticatePhone(r *http.Request, q wire.PhoneLogin) (*caller, error) {
 	var secret []byte
-	p, err := surely(s, r, "phone", func(v *state.View) (p state.EnrolledPhone, err error) {
+	p, err := lookupSiteWide(s, r, "phone", func(v *state.View) (p state.EnrolledPhone, err error) {
 		if secret, err = v.PhoneSecret(q.ID); err != nil {
 			return p, err
 		}
@@ -255,7 +255,7 @@ func (s *Server) provePhone(r *http.Request, q wire.PhoneLogin) (*caller, error)
 		return nil, err
 	}
 	if sum := sha256.Sum256([]byte(q.Secret)); subtle.ConstantTimeCompare(sum[:], secret) != 1 {
-		return nil, cmp.Or(s.wrong(r, "phone"), error(errPhoneUnknown))
+		return nil, cmp.Or(s.countWrongGuess(r, "phone"), error(errPhoneUnknown))
 	}
 	if p.Ended(msOf(s.d.Now())) != 0 {
 		return nil, errPhoneRevoked

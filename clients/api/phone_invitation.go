@@ -19,13 +19,16 @@ import (
 
 // Defaults of an invitation.
 const (
-	teamUses       = 20
-	invitationTime = 24 * 60 // minutes
+	defaultTeamUses          = 20
+	defaultInvitationMinutes = 24 * 60
 )
 
 // codeLetters writes 5 bits as one letter or digit. It leaves out i, l, o and u, which people mistake for
 // others when they type a code.
 const codeLetters = "0123456789abcdefghjkmnpqrstvwxyz"
+
+// codeLength is the number of letters in a code.
+const codeLength = 26
 
 // hashOfCode gives the hash by which the record knows a code, however somebody typed it.
 func hashOfCode(code string) []byte {
@@ -38,15 +41,15 @@ func hashOfCode(code string) []byte {
 // though the record has only its hash.
 func (s *Server) phoneCode(id fusion.ID) (string, error) {
 	var raw [20]byte
-	if _, err := io.ReadFull(s.generator(id, "phone invitation"), raw[:]); err != nil {
+	if _, err := io.ReadFull(s.derivedRand(id, "phone invitation"), raw[:]); err != nil {
 		return "", fmt.Errorf("make an invitation's code: %w", err)
 	}
-	return base32.NewEncoding(codeLetters).EncodeToString(raw[:])[:26], nil
+	return base32.NewEncoding(codeLetters).EncodeToString(raw[:])[:codeLength], nil
 }
 
-// invites reports whether the caller may make or end an invitation. People are invited by
+// mayInvite reports whether the caller may make or end an invitation. People are invited by
 // callers who manage users, teams by callers who may make temporary groups.
-func (c *caller) invites(i state.PhoneInvitation) bool { return c.may(rightToInvite(i)) }
+func (c *caller) mayInvite(i state.PhoneInvitation) bool { return c.may(rightToInvite(i)) }
 
 func rightToInvite(i state.PhoneInvitation) identity.Right {
 	if i.User != "" {
@@ -101,12 +104,13 @@ func (s *Server) invitationOf(q wire.PhoneInvitationRequest) (state.PhoneInvitat
 	if i.Uses == 0 {
 		i.Uses = 1
 		if i.User == "" {
-			i.Uses = teamUses
+			i.Uses = defaultTeamUses
 		}
 	}
-	q.Minutes = cmp.Or(q.Minutes, invitationTime)
+	q.Minutes = cmp.Or(q.Minutes, defaultInvitationMinutes)
 	i.Ends = msOf(s.d.Now().Add(time.Duration(q.Minutes) * time.Minute))
 	i.Lasts = state.Millis(s.cfg.PhoneTime.Milliseconds())
+	// The request may shorten the site's term of enrolment, but not extend it.
 	if days := state.Millis(q.Days) * 24 * 3600e3; days != 0 && (i.Lasts == 0 || days < i.Lasts) {
 		i.Lasts = days
 	}
@@ -135,7 +139,7 @@ func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitati
 		return out, nil
 	}
 	out.Code = code
-	pages, local := phonePages(r.Host, s.nodes(), s.pages())
+	pages, local := phonePages(r.Host, s.nodes(), s.pageOrigins())
 	for _, page := range pages {
 		out.Links = append(out.Links, page+"/m#"+code)
 	}
@@ -147,7 +151,7 @@ func (s *Server) listPhoneInvitations(r *http.Request) (page[wire.PhoneInvitatio
 	c := callerOf(r)
 	list, err := view(s, func(v *state.View) (out []wire.PhoneInvitation, err error) {
 		all, err := v.PhoneInvitations()
-		for _, i := range keep(all, c.invites) {
+		for _, i := range filter(all, c.mayInvite) {
 			shown, err := s.withLinks(r, v, i)
 			if err != nil {
 				return nil, err
@@ -174,7 +178,7 @@ func (s *Server) endPhoneInvitation(r *http.Request, id fusion.ID) (empty, error
 	return s.do(r, command.PhoneInviteEnd, state.IDKey{ID: id})
 }
 
-// phoneRow sorts the phone that enrolled last first.
+// phoneRow sorts the newest phone first.
 func phoneRow(p state.EnrolledPhone) entry {
 	return entry{newestFirst(p.At, p.ID), p.Name + " " + p.User + " " + p.Unit.String()}
 }

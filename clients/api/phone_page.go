@@ -11,32 +11,34 @@ import (
 	"github.com/guantong-net/guantong/clients/wire"
 )
 
-// mostPhonePages limits the addresses among which people choose.
-const mostPhonePages = 8
+// maxPhonePages limits the addresses among which people choose.
+const maxPhonePages = 8
 
 // phonePages lists the site's addresses that a phone may reach, the most suitable first. local says that phones
 // can hardly reach any: the site announces only this machine's own addresses or its short name.
-func phonePages(here string, nodes []wire.NodeInfo, pages []string) (list []string, local bool) {
+func phonePages(requestHost string, nodes []wire.NodeInfo, pages []string) (list []string, local bool) {
 	announced := func(page string) bool {
 		return slices.ContainsFunc(nodes, func(n wire.NodeInfo) bool { return n.URL == page })
 	}
+	// Lower is better. The kind of host weighs most, then being the request's own host, then being announced.
 	rank := func(page string) int {
 		kind := kindOfHost(page)
 		r := 4 * int(kind)
 		if !announced(page) {
 			r++
 		}
-		if !strings.EqualFold(strings.TrimPrefix(page, "https://"), here) {
+		if !strings.EqualFold(strings.TrimPrefix(page, "https://"), requestHost) {
 			r += 2
 		}
 		return r
 	}
 	list = slices.DeleteFunc(slices.Clone(pages), func(page string) bool { return !strings.HasPrefix(page, "https://") })
 	slices.SortStableFunc(list, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
+	// Drop loopback addresses, unless there are no others.
 	if i := slices.IndexFunc(list, func(page string) bool { return kindOfHost(page) == loopbackHost }); i > 0 {
 		list = list[:i]
 	}
-	return list[:min(len(list), mostPhonePages)], len(list) == 0 || kindOfHost(list[0]) >= machineName
+	return list[:min(len(list), maxPhonePages)], len(list) == 0 || kindOfHost(list[0]) >= machineName
 }
 
 // hostKind says how likely a phone finds a host; the best comes first.
@@ -44,7 +46,7 @@ type hostKind int
 
 const (
 	fullName     hostKind = iota // guantong.example: one name may serve for all nodes
-	address                      // 192.0.2.10
+	ipAddress                    // 192.0.2.10
 	machineName                  // server-1: only some networks know it
 	loopbackHost                 // localhost: only this machine itself
 )
@@ -59,7 +61,7 @@ func kindOfHost(page string) hostKind {
 		if ip.IsLoopback() || ip.IsUnspecified() || ip.IsLinkLocalUnicast() {
 			return loopbackHost
 		}
-		return address
+		return ipAddress
 	}
 	switch {
 	case host == "localhost" || strings.HasSuffix(host, ".localhost") || host == "" || net.ParseIP(host) != nil:

@@ -13,7 +13,7 @@ import (
 
 // Push tells how phones subscribe to push messages.
 type Push interface {
-	Key() string // what browsers need for it
+	Key() string // the public key with which browsers subscribe
 	// Check refuses subscriptions at push services to which the site sends nothing.
 	Check(state.PhoneSubscription) error
 }
@@ -25,14 +25,14 @@ func (s *Server) pushKey(*http.Request) (wire.PushKey, error) {
 	return wire.PushKey{Key: s.d.Push.Key()}, nil
 }
 
-// subscribePhone notes where the phone that asks gets push messages.
+// subscribePhone stores the calling phone's push subscription.
 func (s *Server) subscribePhone(r *http.Request, q wire.PushSubscription) (empty, error) {
 	x := state.PhoneSubscription{Phone: callerOf(r).session.Phone, Endpoint: q.Endpoint}
 	if x.Phone.IsZero() {
 		return empty{}, fusion.E(fusion.Conflict, "no_phone", "only an enrolled phone gets push messages")
 	}
 	if x.Endpoint != "" {
-		x.Key, x.Auth = keyText(q.Keys.P256dh), keyText(q.Keys.Auth)
+		x.Key, x.Auth = decodeKey(q.Keys.P256dh), decodeKey(q.Keys.Auth)
 		if s.d.Push == nil {
 			return empty{}, fusion.E(fusion.Conflict, "no_push", "this site sends no push messages")
 		}
@@ -43,8 +43,8 @@ func (s *Server) subscribePhone(r *http.Request, q wire.PushSubscription) (empty
 	return s.do(r, command.PhonePush, x)
 }
 
-// keyText reads base64url with or without padding; nil if it is something else.
-func keyText(text string) []byte {
+// decodeKey reads base64url with or without padding; nil if it is something else.
+func decodeKey(text string) []byte {
 	b, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
 	if err != nil {
 		return nil

@@ -13,9 +13,9 @@ import (
 
 // Limits of one phone at each node. A phone may be a stranger's, who got a forwarded invitation.
 const (
-	phoneUploads = 300 << 20 // octets in phoneDay, whether the files are attached to anything or not
-	phoneDay     = 24 * time.Hour
-	leastUpload  = 256 << 10 // octets that each file counts at least, which limits their number
+	phoneUploadQuota = 300 << 20 // octets in phoneDay, whether the files are attached to anything or not
+	phoneDay         = 24 * time.Hour
+	minUploadCharge  = 256 << 10 // octets that each file counts at least, which limits their number
 
 	// A phone may write phoneBurst messages at once, as after a day without a network, and then one in each
 	// phoneEvery. Its reports and files are counted in the same way, each kind by itself.
@@ -28,10 +28,10 @@ type phoneQuota struct {
 	writes *limiter
 
 	mu      sync.Mutex
-	uploads map[string]map[promised]time.Time // by user: when each upload began
+	uploads map[string]map[uploadKey]time.Time // by user: when each upload began
 }
 
-type promised struct {
+type uploadKey struct {
 	hash string
 	size int64
 }
@@ -39,7 +39,7 @@ type promised struct {
 func newPhoneQuota(now func() time.Time) *phoneQuota {
 	return &phoneQuota{
 		writes:  newLimiter(1/phoneEvery.Seconds(), phoneBurst, now),
-		uploads: make(map[string]map[promised]time.Time),
+		uploads: make(map[string]map[uploadKey]time.Time),
 	}
 }
 
@@ -57,21 +57,21 @@ func (q *phoneQuota) write(c *caller, t command.Type) error {
 func (q *phoneQuota) upload(c *caller, p files.Promise, now time.Time) (undo func(), err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	own, file := q.uploads[c.user.Name], promised{p.Hash, p.Size}
-	maps.DeleteFunc(own, func(_ promised, at time.Time) bool { return now.Sub(at).Abs() >= phoneDay })
+	own, file := q.uploads[c.user.Name], uploadKey{p.Hash, p.Size}
+	maps.DeleteFunc(own, func(_ uploadKey, at time.Time) bool { return now.Sub(at).Abs() >= phoneDay })
 	if _, counted := own[file]; counted || !c.onPhone() {
 		return func() {}, nil
 	}
-	left := int64(phoneUploads)
+	left := int64(phoneUploadQuota)
 	for other := range own {
-		left -= max(other.size, leastUpload)
+		left -= max(other.size, minUploadCharge)
 	}
-	if max(p.Size, leastUpload) > left {
+	if max(p.Size, minUploadCharge) > left {
 		return nil, fusion.E(fusion.NotAllowed, "phone_quota", "a phone uploads at most %d MiB in a day; send text instead",
-			phoneUploads>>20)
+			phoneUploadQuota>>20)
 	}
 	if own == nil {
-		own = make(map[promised]time.Time)
+		own = make(map[uploadKey]time.Time)
 		q.uploads[c.user.Name] = own
 	}
 	own[file] = now

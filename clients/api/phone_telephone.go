@@ -18,7 +18,7 @@ type Ringing func(unit fusion.Number) (extension, outside bool)
 // mobileNumber matches mainland mobile numbers. People may enter no others, since the site pays for the calls.
 var mobileNumber = regexp.MustCompile(`^(?:\+86|0086)?(1[3-9]\d{9})$`)
 
-// ownPhone returns the phone that asks, and its user's entry in the address book.
+// ownPhone returns the calling phone, and its user's entry in the address book.
 func (s *Server) ownPhone(c *caller) (p state.EnrolledPhone, entry state.Contact, err error) {
 	if c.session.Phone.IsZero() {
 		return p, entry, fusion.E(fusion.Conflict, "no_phone", "only an enrolled phone may ask this")
@@ -64,7 +64,7 @@ func (s *Server) enterTelephone(r *http.Request, q wire.PhoneTelephoneRequest) (
 		return wire.PhoneTelephone{}, err
 	}
 	entry.Unit = c.unit.Number
-	entry.Mobiles = append(first, entry.Mobiles[min(1, len(entry.Mobiles)):]...)
+	entry.Mobiles = append(first, entry.Mobiles[min(1, len(entry.Mobiles)):]...) // replaces the first number
 	if _, err := s.change(r, command.ContactSet, entry); err != nil {
 		return wire.PhoneTelephone{}, err
 	}

@@ -18,19 +18,19 @@ func (s *Server) pictureRequestSubject() subject {
 			{pattern: "POST /video/sources/{id}/fetch", handler: withReader(s.fetchPictures), limit: 32 << 10,
 				summary: "Ask for a still or a clip. It arrives as a message to a group, as soon as the links allow."},
 			{pattern: "GET /video/requests",
-				handler: listOf(s, (*state.View).PictureRequests, (*visibility).fetched, nil),
+				handler: listOf(s, (*state.View).PictureRequests, (*visibility).seesPictureRequest, nil),
 				summary: "The requests for stills and clips, with their progress or the reason for a refusal. " +
 					"Dispatchers and auditors get all, others their own."},
 		},
 		events: eventRules{
-			"picture": seenIf((*visibility).fetched),
+			"picture": seenIf((*visibility).seesPictureRequest),
 		},
 	}
 }
 
-// fetched reports whether the caller sees a request for pictures: its own, or all if it may see everything.
-func (s *visibility) fetched(r state.PictureRequest) bool {
-	return s.seesAll() || s.own(r.Unit) || r.By == s.user.Name
+// seesPictureRequest reports whether the caller sees a request for pictures: its own, or all if it may see everything.
+func (s *visibility) seesPictureRequest(r state.PictureRequest) bool {
+	return s.seesAll() || s.isOwn(r.Unit) || r.By == s.user.Name
 }
 
 // fetchPictures asks for a still or a clip. If the source is at another site, that site decides whether the
@@ -80,14 +80,14 @@ func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (f
 		}
 		return info.Site, nil
 	}
-	site, failed := view(s, (*state.View).Site)
-	if failed != nil {
-		return 0, failed
+	site, siteErr := view(s, (*state.View).Site)
+	if siteErr != nil {
+		return 0, siteErr
 	}
 	if s.d.Video.Source(source) == nil && q.Site != 0 && q.Site != site.Number {
 		return q.Site, nil
 	}
-	if info, there := s.d.Recordings.Source(source); there && st.pictures(info) {
+	if info, recorded := s.d.Recordings.Source(source); recorded && st.seesRecording(info) {
 		return 0, nil
 	}
 	return 0, err

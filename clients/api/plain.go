@@ -13,12 +13,12 @@ const (
 	// refusedPlain is net/http's answer to plain HTTP on an HTTPS port.
 	refusedPlain = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server"
 
-	plainMost = 16 << 10        // octets that are read of a plain request
-	plainWait = 2 * time.Second // for the rest of its head, which may come in several packets
+	maxPlainRequest = 16 << 10        // octets that are read of a plain request
+	plainWait       = 2 * time.Second // for the rest of its head, which may come in several packets
 )
 
 // Read remembers what comes on a connection without TLS: somebody typed http:// or no scheme into a browser.
-func (c *counted) Read(p []byte) (int, error) {
+func (c *countedConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 && (c.plain != "" || !c.begun && p[0] != tlsRecord) {
 		c.plain += string(p[:n])
@@ -31,10 +31,10 @@ func (c *counted) Read(p []byte) (int, error) {
 
 // Write redirects such a browser to the same page by HTTPS, in place of an error that its user wouldn't
 // understand.
-func (c *counted) Write(p []byte) (int, error) {
+func (c *countedConn) Write(p []byte) (int, error) {
 	if c.plain != "" && strings.HasPrefix(string(p), refusedPlain) {
 		_ = c.SetReadDeadline(time.Now().Add(plainWait)) // if that fails, so does the read
-		if to := securely(io.MultiReader(strings.NewReader(c.plain), c.Conn)); to != "" {
+		if to := httpsURL(io.MultiReader(strings.NewReader(c.plain), c.Conn)); to != "" {
 			_, err := io.WriteString(c.Conn, "HTTP/1.1 307 Temporary Redirect\r\nLocation: "+to+"\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")
 			return len(p), err
 		}
@@ -42,9 +42,9 @@ func (c *counted) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// securely gives the HTTPS address for a plain request, or "" if that can't be told.
-func securely(plain io.Reader) string {
-	r, err := http.ReadRequest(bufio.NewReader(io.LimitReader(plain, plainMost)))
+// httpsURL gives the HTTPS address for a plain request, or "" if that can't be told.
+func httpsURL(plain io.Reader) string {
+	r, err := http.ReadRequest(bufio.NewReader(io.LimitReader(plain, maxPlainRequest)))
 	if err != nil || r.Method != http.MethodGet && r.Method != http.MethodHead || !strings.HasPrefix(r.RequestURI, "/") {
 		return ""
 	}

@@ -75,7 +75,7 @@ func (s *Server) planSubject() subject {
 		events: eventRules{
 			"plan":      seenBy[state.Plan]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
 			"plan_run":  seenBy[state.PlanRun]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
-			"plan_step": seenIf((*visibility).step),
+			"plan_step": seenIf((*visibility).seesStep),
 		},
 	}
 }
@@ -87,14 +87,14 @@ func (s *Server) addPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (sta
 	if _, err := s.propose(r.Context(), callerOf(r), id, command.PlanSet, state.PlanChange{Content: q.Content}); err != nil {
 		return state.Plan{}, err
 	}
-	return object(s, (*state.View).Plan, id)
+	return getObject(s, (*state.View).Plan, id)
 }
 
 func (s *Server) putPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (state.Plan, error) {
 	if err := plan.Check(q.Content); err != nil {
 		return state.Plan{}, err
 	}
-	return set(s, r, command.PlanSet, state.PlanChange{ID: id, Version: q.Version, Content: q.Content}, (*state.View).Plan, id)
+	return changeAndGet(s, r, command.PlanSet, state.PlanChange{ID: id, Version: q.Version, Content: q.Content}, (*state.View).Plan, id)
 }
 
 // readPlan reads the file of a plan, and saves nothing: people look at it first.
@@ -106,7 +106,7 @@ func readPlan(r *http.Request) (state.PlanContent, error) {
 	return plan.Read(file)
 }
 
-// checkPlan lists the names in a plan that mean nobody at this site now.
+// checkPlan lists the names in a plan that match nobody at this site now.
 func (s *Server) checkPlan(r *http.Request, q wire.PlanRequest) (page[wire.PlanGap], error) {
 	if err := plan.Check(q.Content); err != nil {
 		return page[wire.PlanGap]{}, err
@@ -166,7 +166,7 @@ func (s *Server) planFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	s.audit.did(callerOf(r), "plan.export", p.ID.String(), "")
+	s.audit.action(callerOf(r), "plan.export", p.ID.String(), "")
 	asDownload(w, "application/yaml", fmt.Sprintf("%s-v%d.yaml", p.Content.Name, p.Version))
 	_, _ = w.Write(file) // an error means that the client has gone
 	return nil

@@ -27,7 +27,7 @@ func (s *Server) getRun(_ *http.Request, id fusion.ID) (wire.RunInfo, error) {
 		if x.Run, err = v.PlanRun(id); err == nil {
 			x.Steps, err = v.RunSteps(id)
 		}
-		x.Steps = pageOf(x.Steps).Items
+		x.Steps = pageOf(x.Steps).Items // [] instead of null in JSON
 		return x, err
 	})
 }
@@ -37,7 +37,7 @@ func (s *Server) startPlan(r *http.Request, id fusion.ID, q wire.RunRequest) (wi
 }
 
 func (s *Server) setRunLevel(r *http.Request, run fusion.ID, q wire.RunRequest) (wire.RunInfo, error) {
-	if q.Level == state.AtEnd { // a forgotten member must not end a response
+	if q.Level == state.AtEnd { // a request that omits the level must not end the run
 		return wire.RunInfo{}, bad("bad_level", "a response level is 1 to 4")
 	}
 	return s.changeRun(r, state.RunChange{ID: run, Level: q.Level, Note: q.Note})
@@ -61,20 +61,20 @@ func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x st
 	if _, err := s.propose(r.Context(), c, id, t, x); err != nil {
 		return wire.RunInfo{}, err
 	}
-	now, err := view(s, func(v *state.View) (state.PlanRun, error) { return v.PlanRun(run) })
+	current, err := view(s, func(v *state.View) (state.PlanRun, error) { return v.PlanRun(run) })
 	if err != nil {
 		return wire.RunInfo{}, err
 	}
-	text := "《" + now.Name + "》调整为" + plan.LevelName(x.Level) + "响应"
+	text := "《" + current.Name + "》调整为" + plan.LevelName(x.Level) + "响应"
 	if t == command.PlanStart {
-		text = "启动《" + now.Name + "》" + plan.LevelName(x.Level) + "响应"
+		text = "启动《" + current.Name + "》" + plan.LevelName(x.Level) + "响应"
 	} else if x.Level == state.AtEnd {
-		text = "结束《" + now.Name + "》应急响应"
+		text = "结束《" + current.Name + "》应急响应"
 	}
 	if x.Note != "" {
 		text += "：" + x.Note
 	}
-	if _, err := s.keepAs(r, id.Derive("entry"), command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: text, Position: c.desk()}); err != nil {
+	if _, err := s.submitAs(r, id.Derive("entry"), command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: text, Position: c.positionNumber()}); err != nil {
 		s.d.Log.Warn("a response level is missing from the duty log", "run", run.String(), "error", err)
 	}
 	return s.getRun(r, run)
@@ -90,13 +90,13 @@ func (s *Server) addStep(r *http.Request, run fusion.ID, step state.Step) (empty
 
 // changeStep commits a command about the step in the path.
 func (s *Server) changeStep(r *http.Request, t command.Type, x state.StepChange) (_ empty, err error) {
-	if x.N, err = pathCount(r, "step"); err != nil {
+	if x.N, err = pathIndex(r, "step"); err != nil {
 		return empty{}, err
 	}
 	return s.do(r, t, x)
 }
 
-func pathCount(r *http.Request, name string) (int, error) {
+func pathIndex(r *http.Request, name string) (int, error) {
 	n, err := strconv.ParseUint(r.PathValue(name), 10, 16)
 	if err != nil {
 		return 0, bad("bad_number", "%q is no number", r.PathValue(name))
@@ -115,17 +115,17 @@ func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 // answerStep reports a task as done. People answer for themselves, dispatchers also for those who have told them.
 func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
 	st := &visibility{caller: callerOf(r)}
-	n, err := pathCount(r, "step")
+	n, err := pathIndex(r, "step")
 	if err != nil {
 		return empty{}, err
 	}
 	if q.Who == 0 {
 		step, _ := view(s, func(v *state.View) (state.RunStep, error) { return v.RunStep(run, n) })
-		if q.Who = st.owes(step); q.Who == 0 {
+		if q.Who = st.owedBy(step); q.Who == 0 {
 			q.Who = st.unit.Number // the record tells why that is refused
 		}
 	}
-	if !st.own(q.Who) {
+	if !st.isOwn(q.Who) {
 		if err := st.need(identity.Plans); err != nil {
 			return empty{}, err
 		}
@@ -133,17 +133,17 @@ func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (
 	return s.do(r, command.StepAnswer, state.StepChange{Run: run, N: n, Who: q.Who, Text: q.Text})
 }
 
-func (s *visibility) step(x state.RunStep) bool { return s.seesAll() || s.askedBy(x) }
+func (s *visibility) seesStep(x state.RunStep) bool { return s.seesAll() || s.askedBy(x) }
 
 // askedBy reports whether a step is a task for the caller or its position.
 func (s *visibility) askedBy(step state.RunStep) bool {
-	return step.Step.Kind == state.TaskStep && slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.own(a.Number) })
+	return step.Step.Kind == state.TaskStep && slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.isOwn(a.Number) })
 }
 
-// owes returns the caller's unit or position if a task still waits for its answer, or 0.
-func (s *visibility) owes(step state.RunStep) fusion.Number {
+// owedBy returns the caller's unit or position if a task still waits for its answer, or 0.
+func (s *visibility) owedBy(step state.RunStep) fusion.Number {
 	for _, a := range step.Result.Asked {
-		if step.State == state.StepAsked && a.Answered == 0 && s.own(a.Number) {
+		if step.State == state.StepAsked && a.Answered == 0 && s.isOwn(a.Number) {
 			return a.Number
 		}
 	}
@@ -160,7 +160,7 @@ func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
 			if err != nil {
 				return nil, err
 			}
-			tasks = append(tasks, keep(steps, func(x state.RunStep) bool { return st.owes(x) != 0 })...)
+			tasks = append(tasks, filter(steps, func(x state.RunStep) bool { return st.owedBy(x) != 0 })...)
 		}
 		return tasks, err
 	})
@@ -203,7 +203,7 @@ func (s *Server) reviewAsFile(review reviewer) handler {
 		if err != nil {
 			return err
 		}
-		s.audit.did(callerOf(r), "review.export", id.String(), "")
+		s.audit.action(callerOf(r), "review.export", id.String(), "")
 		asDownload(w, "text/csv", x.Name+"-复盘.csv")
 		_ = x.WriteCSV(w) // an error means that the client has gone
 		return nil

@@ -15,14 +15,14 @@ import (
 // stepWork is one attempt to do a step of a plan. It uses the same code as the user's own requests, with the
 // same rights, limits and audit.
 type stepWork struct {
-	s    *Server
-	c    *caller
-	r    *http.Request // carries the caller and the context
-	id   fusion.ID     // the step's request ID
-	step state.RunStep
-	run  state.PlanRun
-	all  []state.RunStep // of the run
-	text string
+	s        *Server
+	caller   *caller
+	request  *http.Request // carries the caller and the context
+	id       fusion.ID     // the step's request ID
+	step     state.RunStep
+	run      state.PlanRun
+	runSteps []state.RunStep // of the run
+	text     string          // the step's text with the run's details filled in
 
 	roles   []state.PlanRole
 	to      []fusion.Number // what the step names
@@ -57,12 +57,12 @@ func stepKinds() map[state.StepKind]stepKind {
 // DoStep does a step of a plan with the rights that its user has now. Every node derives the same request IDs
 // for a step, so nothing happens twice if it is done again.
 func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutcome, error) {
-	w := &stepWork{s: s, c: &caller{}, step: step}
+	w := &stepWork{s: s, caller: &caller{}, step: step}
 	// The site's secret goes into the ID: somebody who could guess it could use it up, and so stop the step.
-	if _, err := io.ReadFull(s.generator(step.ID(), "step"), w.id[:]); err != nil {
+	if _, err := io.ReadFull(s.derivedRand(step.ID(), "step"), w.id[:]); err != nil {
 		return w.out, err
 	}
-	w.r = new(http.Request).WithContext(withCaller(ctx, w.c))
+	w.request = new(http.Request).WithContext(withCaller(ctx, w.caller))
 	if err := s.d.Record.View(w.read); err != nil {
 		return w.out, err
 	}
@@ -71,7 +71,7 @@ func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutc
 		return w.out, bad("bad_step_kind", "no kind of step %q", step.Step.Kind)
 	}
 	for _, right := range []identity.Right{identity.Plans, kind.right} {
-		if err := w.c.need(right); err != nil {
+		if err := w.caller.need(right); err != nil {
 			return w.out, err
 		}
 	}
@@ -82,20 +82,20 @@ func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutc
 
 // read finds the step's user, its run, and whom it names.
 func (w *stepWork) read(v *state.View) (err error) {
-	if w.c.user, w.c.unit, err = accountOf(v, w.step.By); err != nil {
+	if w.caller.user, w.caller.unit, err = accountOf(v, w.step.By); err != nil {
 		return err
 	}
-	if w.c.user.Disabled || w.c.unit.Revoked {
+	if w.caller.user.Disabled || w.caller.unit.Revoked {
 		return fusion.E(fusion.NotAllowed, "user_disabled", "%s may no longer act: repeat the step", w.step.By)
 	}
-	w.c.rights = identity.RightsOf(w.c.user.Roles)
-	if w.c.position, err = seatOf(v, w.step.By); err != nil {
+	w.caller.rights = identity.RightsOf(w.caller.user.Roles)
+	if w.caller.position, err = positionOf(v, w.step.By); err != nil {
 		return err
 	}
 	if w.run, err = v.PlanRun(w.step.Run); err != nil {
 		return err
 	}
-	if w.all, err = v.RunSteps(w.step.Run); err != nil {
+	if w.runSteps, err = v.RunSteps(w.step.Run); err != nil {
 		return err
 	}
 	content, err := v.RunContent(w.step.Run)
@@ -107,7 +107,7 @@ func (w *stepWork) read(v *state.View) (err error) {
 	if err != nil {
 		return err
 	}
-	names.Opened(w.all)
+	names.Opened(w.runSteps)
 	w.to, w.out.Missing = names.Find(w.step.Step)
 	w.members, w.units, w.group = names.Members(w.to), names.Units(w.to), names.Group(w.step.Step.Title)
 	w.names = make(map[fusion.Number]string)
@@ -119,8 +119,8 @@ func (w *stepWork) read(v *state.View) (err error) {
 
 var errNobody = fusion.E(fusion.NotFound, "nobody_named", "the step names nobody who can be reached here")
 
-// numbered leaves out people who are only in the address book, and notes them as missing.
-func (w *stepWork) numbered(list []fusion.Number) (out []fusion.Number) {
+// dropBookOnly leaves out people who are only in the address book, and notes them as missing.
+func (w *stepWork) dropBookOnly(list []fusion.Number) (out []fusion.Number) {
 	for _, n := range list {
 		if n.InBook() {
 			w.out.Missing = append(w.out.Missing, w.names[n])
@@ -133,11 +133,11 @@ func (w *stepWork) numbered(list []fusion.Number) (out []fusion.Number) {
 
 // propose commits the step's one command.
 func (w *stepWork) propose(t command.Type, payload any) error {
-	_, err := w.s.propose(w.r.Context(), w.c, w.id, t, payload)
+	_, err := w.s.propose(w.request.Context(), w.caller, w.id, t, payload)
 	return err
 }
 
-func (w *stepWork) batch() *batch { return &batch{s: w.s, c: w.c, id: w.id} }
+func (w *stepWork) batch() *batch { return &batch{s: w.s, c: w.caller, id: w.id} }
 
 // committed reports whether an earlier attempt has committed the step's command.
 func (w *stepWork) committed() bool {
@@ -145,11 +145,11 @@ func (w *stepWork) committed() bool {
 	return known && res.Err() == nil
 }
 
-// earlier lists what the run's steps of a kind have made, the latest first. If title isn't empty, only steps with
+// earlierObjects lists what the run's steps of a kind have made, the latest first. If title isn't empty, only steps with
 // that title count.
-func (w *stepWork) earlier(kind state.StepKind, title string) (ids []fusion.ID) {
-	for i := len(w.all) - 1; i >= 0; i-- {
-		if x := w.all[i]; x.Step.Kind == kind && x.State == state.StepDone && (title == "" || x.Step.Title == title) {
+func (w *stepWork) earlierObjects(kind state.StepKind, title string) (ids []fusion.ID) {
+	for i := len(w.runSteps) - 1; i >= 0; i-- {
+		if x := w.runSteps[i]; x.Step.Kind == kind && x.State == state.StepDone && (title == "" || x.Step.Title == title) {
 			ids = append(ids, x.Result.Objects...)
 		}
 	}

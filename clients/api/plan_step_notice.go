@@ -28,7 +28,7 @@ func (w *stepWork) callList() error {
 	}
 	err = w.addNotice(func(x notify.Writer) (state.Notice, error) { return x.CallList(d) })
 	if err == nil {
-		w.ask(w.units)
+		w.noteAsked(w.units)
 	}
 	return err
 }
@@ -69,10 +69,10 @@ func (w *stepWork) warn() error {
 }
 
 // addNotice commits a notice with the run's mark, even if the exercise ends at this moment.
-func (w *stepWork) addNotice(write func(notify.Writer) (state.Notice, error)) error {
+func (w *stepWork) addNotice(compose func(notify.Writer) (state.Notice, error)) error {
 	if !w.committed() {
 		n, err := view(w.s, func(v *state.View) (state.Notice, error) {
-			return write(notify.Writer{View: v, ID: w.id, Now: w.s.d.Now()})
+			return compose(notify.Writer{View: v, ID: w.id, Now: w.s.d.Now()})
 		})
 		if err != nil {
 			return err

@@ -11,18 +11,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// stepCallRule gives a text a minute before the telephone rings, and leaves the person to the dispatchers after three
-// rounds. Somebody to whom no text has gone is called at once.
+// stepCallRule rings a person one minute after the text, and leaves them to the dispatchers after three
+// rounds. A person who got no text is called at once.
 func stepCallRule(confirm bool) state.CallRule {
 	return state.CallRule{Name: "预案通知", Confirm: confirm, Unread: 60, Read: 60, Again: 120, Rounds: 3}
 }
 
-// noteMeant keeps whom the step is for, since groups change and end before the review is written.
-func (w *stepWork) noteMeant(called []fusion.Number) error {
+// noteRecipients stores whom the step is for, since groups change and end before the review is written.
+func (w *stepWork) noteRecipients(called []fusion.Number) error {
 	version, err := view(w.s, (*state.View).ClusterVersion)
 	if version >= state.DeliverySince && len(w.members) <= state.MaxNamed {
-		w.out.Meant = keep(w.members, func(n fusion.Number) bool {
-			return n != w.c.unit.Number && (!n.InBook() || slices.Contains(called, n))
+		w.out.Meant = filter(w.members, func(n fusion.Number) bool {
+			return n != w.caller.unit.Number && (!n.InBook() || slices.Contains(called, n))
 		})
 	}
 	return err
@@ -32,7 +32,7 @@ func (w *stepWork) noteMeant(called []fusion.Number) error {
 // is for. If the record refuses it, the step goes on and its delivery names them.
 func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, error) {
 	id := w.id.Derive("notice")
-	n, err := readDeliveries(w.s, w.c, func(v *state.View, reader *delivery.Reader) (state.Notice, error) {
+	n, err := readDeliveries(w.s, w.caller, func(v *state.View, reader *delivery.Reader) (state.Notice, error) {
 		if earlier, err := v.Notice(id); err == nil || fusion.FaultOf(err) != fusion.NotFound {
 			return earlier, err
 		}
@@ -43,7 +43,7 @@ func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, err
 	}
 	if n.At == 0 { // no earlier attempt has made it
 		n.Exercise, n.Rules = w.step.Exercise, []state.CallRule{stepCallRule(confirm)}
-		_, err = w.s.propose(w.r.Context(), w.c, id, command.NoticeAdd, n)
+		_, err = w.s.propose(w.request.Context(), w.caller, id, command.NoticeAdd, n)
 	}
 	refusals := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict, fusion.Full}
 	if err != nil && slices.Contains(refusals, fusion.FaultOf(err)) {
@@ -59,7 +59,7 @@ func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, err
 // draftCallList returns a zero notice if nobody needs one, or if the step's user or the site can't start it.
 func (w *stepWork) draftCallList(v *state.View, reader *delivery.Reader, id fusion.ID, title string) (state.Notice, error) {
 	version, err := v.ClusterVersion()
-	if err != nil || version < state.DeliverySince || !w.c.may(identity.Warn) {
+	if err != nil || version < state.DeliverySince || !w.caller.may(identity.Warn) {
 		return state.Notice{}, err
 	}
 	units, err := reader.NeedTextOrCall(w.units)

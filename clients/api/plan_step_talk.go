@@ -15,21 +15,21 @@ import (
 
 // openGroup opens a temporary group. If the run has one with this title, it adds the members there.
 func (w *stepWork) openGroup() error {
-	units := w.numbered(w.units)
+	units := w.dropBookOnly(w.units)
 	if len(units) == 0 {
 		return errNobody
 	}
 	b, group := w.batch(), w.group
 	if group == 0 {
-		g, all, _, err := w.s.planTemporary(w.c, w.id, Temporary{Name: plan.Title(w.step), Units: units})
+		g, all, _, err := w.s.planTemporary(w.caller, w.id, Temporary{Name: plan.Title(w.step), Units: units})
 		if err != nil {
 			return err
 		}
 		g.Ends, group, units = w.step.Began+state.RunGroupLife, g.Number, all
 		b.add("group", command.GroupSet, g)
 	}
-	b.members(group, units)
-	if err := b.commit(w.r.Context()); err != nil {
+	b.addMembers(group, units)
+	if err := b.commit(w.request.Context()); err != nil {
 		return err
 	}
 	w.out.Groups = []fusion.Number{group}
@@ -47,11 +47,11 @@ func (w *stepWork) patch() error {
 				continue
 			}
 			named++
-			old, there, err := v.PatchOf(n)
+			old, patched, err := v.PatchOf(n)
 			switch {
 			case err != nil:
 				return err
-			case !there:
+			case !patched:
 				added = append(added, n)
 			case len(p.Groups) > 0 && p.ID != old.ID:
 				return fusion.E(fusion.Conflict, "group_patched", "the groups are in two patches, %s and %s", p.Name, old.Name)
@@ -78,10 +78,10 @@ func (w *stepWork) patch() error {
 	return err
 }
 
-// held returns the run's latest conference that is still held. If title isn't empty, it must have that title.
-func (w *stepWork) held(title string) (state.Conference, bool) {
-	for _, id := range w.earlier(state.ConferenceStep, title) {
-		if x, there := state.Find(w.s.d.Record, (*state.View).Conference, id); there && x.End == 0 {
+// runningConference returns the run's latest conference that hasn't ended. A title, if given, must match.
+func (w *stepWork) runningConference(title string) (state.Conference, bool) {
+	for _, id := range w.earlierObjects(state.ConferenceStep, title) {
+		if x, found := state.Find(w.s.d.Record, (*state.View).Conference, id); found && x.End == 0 {
 			return x, true
 		}
 	}
@@ -94,21 +94,21 @@ func (w *stepWork) confer() (err error) {
 		return errNobody
 	}
 	units := slices.DeleteFunc(slices.Clone(w.units), fusion.Number.InBook)
-	x, there := w.held(w.step.Step.Title)
-	if there && len(units) > 0 {
+	x, running := w.runningConference(w.step.Step.Title)
+	if running && len(units) > 0 {
 		b := w.batch()
-		b.members(x.Group, units)
+		b.addMembers(x.Group, units)
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: units})
-		err = b.commit(w.r.Context())
-	} else if !there {
-		x, err = w.s.openConference(w.r, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
+		err = b.commit(w.request.Context())
+	} else if !running {
+		x, err = w.s.openConference(w.request, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
 	}
 	if err != nil {
 		return err
 	}
 	w.out.Objects, w.out.Groups = []fusion.ID{x.ID}, []fusion.Number{x.Group}
 	for _, n := range w.units {
-		if n != w.c.unit.Number && w.ring(x, n) != nil {
+		if n != w.caller.unit.Number && w.ring(x, n) != nil {
 			w.out.Missing = append(w.out.Missing, w.names[n])
 		}
 	}
@@ -120,7 +120,7 @@ func (w *stepWork) ring(x state.Conference, unit fusion.Number) error {
 	id := w.id.Derive(unit.String())
 	err := error(errNobody)
 	if !unit.InBook() {
-		err = w.s.ringFor(w.r, id, x, wire.ConferenceDeed{Units: []fusion.Number{unit}})
+		err = w.s.ringFor(w.request, id, x, wire.ConferenceDeed{Units: []fusion.Number{unit}})
 	}
 	if fusion.ReasonOf(err) == "request_used" { // an earlier attempt has rung, and the call is over
 		return nil
@@ -129,11 +129,11 @@ func (w *stepWork) ring(x state.Conference, unit fusion.Number) error {
 	if err == nil || len(contact.Mobiles) == 0 || len(w.s.cfg.Trunks) == 0 {
 		return err
 	}
-	deed := wire.ConferenceDeed{Digits: contact.Mobiles[0]}
-	if err := w.s.mayPlace(w.c, wire.Placing{Digits: deed.Digits}); err != nil {
+	call := wire.ConferenceDeed{Digits: contact.Mobiles[0]}
+	if err := w.s.mayPlace(w.caller, wire.Placing{Digits: call.Digits}); err != nil {
 		return err
 	}
-	if err := w.s.callToConference(w.r, id, x, deed); fusion.ReasonOf(err) != "request_used" {
+	if err := w.s.callToConference(w.request, id, x, call); fusion.ReasonOf(err) != "request_used" {
 		return err
 	}
 	return nil
@@ -144,7 +144,7 @@ func (s *Server) camerasNamed(roles []state.PlanRole, names []string) (found []v
 	all := s.d.Video.List()
 	for _, name := range plan.Expand(roles, names) {
 		word := input.Compact(name)
-		some := keep(all, func(i video.Info) bool {
+		some := filter(all, func(i video.Info) bool {
 			return input.Compact(i.Name) == word || slices.Contains(i.Numbers, word) || input.Compact(i.Folder) == word
 		})
 		if len(some) == 0 {
@@ -159,8 +159,8 @@ func (s *Server) camerasNamed(roles []state.PlanRole, names []string) (found []v
 	return found, missing
 }
 
-// stepCameras is how many cameras one step shows.
-const stepCameras = 9
+// maxStepCameras is how many cameras one step shows.
+const maxStepCameras = 9
 
 // showCameras puts cameras on the board, and shows them in the run's conference if it holds one.
 func (w *stepWork) showCameras() error {
@@ -168,17 +168,17 @@ func (w *stepWork) showCameras() error {
 	if w.out.Missing = missing; len(found) == 0 {
 		return fusion.E(fusion.NotFound, "camera_unknown", "the step names no camera that is known here")
 	}
-	x, there := w.held("")
+	x, running := w.runningConference("")
 	b := w.batch()
 	for n, i := range found {
-		if n >= stepCameras {
+		if n >= maxStepCameras {
 			w.out.Missing = append(w.out.Missing, fusion.Label(cmp.Or(input.Visible(i.Name), i.ID.String()), state.MaxName))
 			continue
 		}
 		w.out.Objects = append(w.out.Objects, i.ID)
-		if there && !slices.Contains(x.Sources, i.ID) {
+		if running && !slices.Contains(x.Sources, i.ID) {
 			b.add("show"+i.ID.String(), command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActShow, On: true, Source: i.ID, Text: i.Name})
 		}
 	}
-	return b.commit(w.r.Context())
+	return b.commit(w.request.Context())
 }

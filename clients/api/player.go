@@ -45,9 +45,9 @@ type Player interface {
 // playTimeout limits one request of a player. A request for a playlist waits for new pictures.
 const playTimeout = time.Minute
 
-// shown finds a source that the caller may watch.
-func (s *Server) shown(c *caller, id fusion.ID) (video.Info, error) {
-	return see(s, c, func(_ *state.View, st *visibility) (video.Info, error) {
+// watchableSource finds a source that the caller may watch.
+func (s *Server) watchableSource(c *caller, id fusion.ID) (video.Info, error) {
+	return viewAs(s, c, func(_ *state.View, st *visibility) (video.Info, error) {
 		src, err := s.source(st, id)
 		if err != nil {
 			return video.Info{}, err
@@ -61,7 +61,7 @@ func (s *Server) playSource(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.shown(callerOf(r), id); err != nil {
+	if _, err := s.watchableSource(callerOf(r), id); err != nil {
 		return err
 	}
 	return s.d.Player.Serve(w, r, id)
@@ -76,9 +76,9 @@ type ticket struct {
 }
 
 const (
-	ticketLife = 7 * 24 * time.Hour // video walls run for days
-	maxTickets = 4096
-	userMost   = 256 // tickets of one user: enough for a large wall, and others still get some
+	ticketLife     = 7 * 24 * time.Hour // video walls run for days
+	maxTickets     = 4096
+	maxUserTickets = 256 // tickets of one user: enough for a large wall, and others still get some
 )
 
 // tickets holds this node's tickets. After a restart players need new ones. A ticket outlives the session
@@ -88,40 +88,40 @@ type tickets struct {
 	all map[string]ticket
 }
 
-func (t *tickets) add(key string, one ticket, now time.Time) bool {
+func (t *tickets) add(key string, tkt ticket, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	own := 0
 	for k, old := range t.all {
 		if now.After(old.until) {
 			delete(t.all, k)
-		} else if old.caller.session.User == one.caller.session.User {
+		} else if old.caller.session.User == tkt.caller.session.User {
 			own++
 		}
 	}
-	if len(t.all) >= maxTickets || own >= userMost {
+	if len(t.all) >= maxTickets || own >= maxUserTickets {
 		return false
 	}
 	if t.all == nil {
 		t.all = make(map[string]ticket)
 	}
-	t.all[key] = one
+	t.all[key] = tkt
 	return true
 }
 
 func (t *tickets) find(key string, now time.Time) (ticket, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	one, there := t.all[key]
-	return one, there && now.Before(one.until)
+	tkt, ok := t.all[key]
+	return tkt, ok && now.Before(tkt.until)
 }
 
 // end revokes a source's tickets: those of one user, or all if user is empty.
 func (t *tickets) end(source fusion.ID, user string) (n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for key, one := range t.all {
-		if one.source == source && (user == "" || one.caller.session.User == user) {
+	for key, tkt := range t.all {
+		if tkt.source == source && (user == "" || tkt.caller.session.User == user) {
 			delete(t.all, key)
 			n++
 		}
@@ -138,14 +138,14 @@ func (s *Server) endTickets(r *http.Request, id fusion.ID) (empty, error) {
 		user = ""
 	}
 	if n := s.tickets.end(id, user); n > 0 {
-		s.audit.did(c, "player_ticket_end", id.String(), strconv.Itoa(n))
+		s.audit.action(c, "player_ticket_end", id.String(), strconv.Itoa(n))
 	}
 	return empty{}, nil
 }
 
 func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, error) {
 	c := callerOf(r)
-	info, err := s.shown(c, id)
+	info, err := s.watchableSource(c, id)
 	if err != nil {
 		return wire.VideoTicket{}, err
 	}
@@ -153,25 +153,25 @@ func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, er
 	if _, err := io.ReadFull(s.d.Rand, key[:]); err != nil {
 		return wire.VideoTicket{}, fmt.Errorf("ticket: %w", err)
 	}
-	one := ticket{source: id, caller: &caller{session: c.session, source: c.source, address: c.address}, until: s.d.Now().Add(ticketLife)}
-	if !s.tickets.add(hex.EncodeToString(key[:]), one, s.d.Now()) {
+	tkt := ticket{source: id, caller: &caller{session: c.session, source: c.source, address: c.address}, until: s.d.Now().Add(ticketLife)}
+	if !s.tickets.add(hex.EncodeToString(key[:]), tkt, s.d.Now()) {
 		return wire.VideoTicket{}, fusion.E(fusion.Busy, "too_many_tickets", "")
 	}
-	s.audit.did(c, "player_ticket", info.Name, "")
-	return wire.VideoTicket{Path: "/hls/" + hex.EncodeToString(key[:]) + "/index.m3u8", Until: state.Millis(one.until.UnixMilli())}, nil
+	s.audit.action(c, "player_ticket", info.Name, "")
+	return wire.VideoTicket{Path: "/hls/" + hex.EncodeToString(key[:]) + "/index.m3u8", Until: state.Millis(tkt.until.UnixMilli())}, nil
 }
 
 func (s *Server) playTicket(w http.ResponseWriter, r *http.Request) error {
-	one, there := s.tickets.find(r.PathValue("ticket"), s.d.Now())
-	if !there {
+	tkt, ok := s.tickets.find(r.PathValue("ticket"), s.d.Now())
+	if !ok {
 		return errLogin
 	}
-	c := *one.caller
+	c := *tkt.caller
 	if err := s.refresh(&c); err != nil {
 		return err
 	}
-	if _, err := s.shown(&c, one.source); err != nil {
+	if _, err := s.watchableSource(&c, tkt.source); err != nil {
 		return err
 	}
-	return s.d.Player.Serve(w, r, one.source)
+	return s.d.Player.Serve(w, r, tkt.source)
 }

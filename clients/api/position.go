@@ -25,9 +25,9 @@ func (s *Server) positionSubject() subject {
 					"and for administrators."},
 			{pattern: "PUT /positions/{n}/groups", handler: withReader(s.putPositionGroups),
 				summary: "Set the groups that a position's console listens to."},
-			{pattern: "POST /positions/{n}/take", handler: s.sit(true), right: identity.AdmitCall,
+			{pattern: "POST /positions/{n}/take", handler: s.takeOrLeave(true), right: identity.AdmitCall,
 				summary: "Take a position."},
-			{pattern: "POST /positions/{n}/leave", handler: s.sit(false), right: identity.AdmitCall,
+			{pattern: "POST /positions/{n}/leave", handler: s.takeOrLeave(false), right: identity.AdmitCall,
 				summary: "Leave a position."},
 			{pattern: "GET /positions/{n}/handovers", handler: withNumber(s.listHandovers),
 				right: identity.ReplayAll, query: "limit cursor",
@@ -38,33 +38,33 @@ func (s *Server) positionSubject() subject {
 		},
 		events: eventRules{
 			"position": seenBy[state.Position](everybody),
-			"handover": seenIf((*visibility).handover),
+			"handover": seenIf((*visibility).seesHandover),
 		},
 	}
 }
 
 func (s *Server) putPosition(r *http.Request, read bodyReader[state.Position]) (state.Position, error) {
 	var p state.Position
-	n, err := putNumbered(r, read, &p, func(p *state.Position) *fusion.Number { return &p.Number })
+	n, err := readNumbered(r, read, &p, func(p *state.Position) *fusion.Number { return &p.Number })
 	if err != nil {
 		return state.Position{}, err
 	}
 	p.Incident = fusion.ID{} // only the position itself chooses it
-	return set(s, r, command.PositionSet, p, (*state.View).Position, n)
+	return changeAndGet(s, r, command.PositionSet, p, (*state.View).Position, n)
 }
 
 type noteBody struct {
 	Note string `json:"note"`
 }
 
-// sit lets the caller take a position or leave it.
-func (s *Server) sit(down bool) handler {
+// takeOrLeave lets the caller take a position or leave it.
+func (s *Server) takeOrLeave(take bool) handler {
 	return withNumberBody(func(r *http.Request, n fusion.Number, q noteBody) (state.Position, error) {
 		x := state.HandoverChange{Position: n, Note: q.Note}
-		if down {
+		if take {
 			x.To = callerOf(r).user.Name
 		}
-		return set(s, r, command.PositionTake, x, (*state.View).Position, n)
+		return changeAndGet(s, r, command.PositionTake, x, (*state.View).Position, n)
 	})
 }
 
@@ -79,10 +79,10 @@ func (s *Server) listHandovers(r *http.Request, n fusion.Number) (page[state.Han
 			return page[state.Handover]{}, err
 		}
 		read := func(before fusion.ID) ([]state.Handover, error) { return v.Handovers(n, before, limit) }
-		return seenPage(read, handoverID, before, limit, every)
+		return visiblePage(read, handoverID, before, limit, matchAll)
 	})
 }
 
 func handoverID(h state.Handover) fusion.ID { return h.ID }
 
-func (s *visibility) handover(h state.Handover) bool { return s.seesAll() || s.own(h.Position) }
+func (s *visibility) seesHandover(h state.Handover) bool { return s.seesAll() || s.isOwn(h.Position) }

@@ -27,7 +27,7 @@ func (s *Server) getPositionGroups(r *http.Request) (state.PositionGroups, error
 	if err != nil {
 		return state.PositionGroups{}, err
 	}
-	return object(s, (*state.View).PositionGroups, n)
+	return getObject(s, (*state.View).PositionGroups, n)
 }
 
 func (s *Server) putPositionGroups(
@@ -37,9 +37,9 @@ func (s *Server) putPositionGroups(
 		return state.PositionGroups{}, err
 	}
 	var p state.PositionGroups
-	n, err := putNumbered(r, read, &p, func(p *state.PositionGroups) *fusion.Number { return &p.Position })
+	n, err := readNumbered(r, read, &p, func(p *state.PositionGroups) *fusion.Number { return &p.Position })
 	if err != nil {
 		return state.PositionGroups{}, err
 	}
-	return set(s, r, command.PositionGroups, p, (*state.View).PositionGroups, n)
+	return changeAndGet(s, r, command.PositionGroups, p, (*state.View).PositionGroups, n)
 }

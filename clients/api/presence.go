@@ -16,8 +16,8 @@ func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 	if q.err != nil {
 		return page[wire.Presence]{}, q.err
 	}
-	list, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]wire.Presence, error) {
-		if group != 0 && !st.group(group) {
+	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]wire.Presence, error) {
+		if group != 0 && !st.seesGroup(group) {
 			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
 		}
 		units, err := v.Units()
@@ -72,7 +72,7 @@ func (s *Server) presenceIn(v *state.View, st *visibility, u state.Unit) (wire.P
 		return p, err
 	}
 	last, err := v.Bursts(state.BurstFilter{Talker: u.Number, Limit: 1})
-	if len(last) > 0 && st.burst(last[0]) {
+	if len(last) > 0 && st.seesBurst(last[0]) {
 		p.Heard = last[0].Start + state.Millis(last[0].Duration)
 	}
 	return p, err

@@ -10,13 +10,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// pushFor is how long a message lets its recipients watch a source.
-const pushFor = 24 * time.Hour
+// pushGrantLife is how long a message lets its recipients watch a source.
+const pushGrantLife = 24 * time.Hour
 
-// pushed finds a source that a dispatcher has pushed to the caller. The message itself grants the right: it
-// contains "video:" and the source's ID, and the right ends with the message's lifetime, after pushFor at the
-// latest.
-func (s *Server) pushed(st *visibility, source, message fusion.ID) (*video.Source, error) {
+// pushedSource finds a source that a dispatcher has pushed to the caller. The message itself grants the
+// right: it contains "video:" and the source's ID. The right ends with the message's lifetime, or after
+// pushGrantLife at the latest.
+func (s *Server) pushedSource(st *visibility, source, message fusion.ID) (*video.Source, error) {
 	refused := fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
 	err := s.d.Record.View(func(v *state.View) error {
 		m, err := v.Message(message)
@@ -24,11 +24,13 @@ func (s *Server) pushed(st *visibility, source, message fusion.ID) (*video.Sourc
 			return err
 		}
 		age := s.d.Now().Sub(timeOf(m.At))
-		if !st.message(m) || m.Expired || age > pushFor || m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second || !strings.Contains(m.Text, "video:"+source.String()) {
+		if !st.seesMessage(m) || m.Expired ||
+			age > pushGrantLife || m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second ||
+			!strings.Contains(m.Text, "video:"+source.String()) {
 			return refused
 		}
-		by, err := v.User(m.By)
-		if err == nil && !identity.RightsOf(by.Roles).Has(identity.TalkAnywhere) {
+		sender, err := v.User(m.By)
+		if err == nil && !identity.RightsOf(sender.Roles).Has(identity.TalkAnywhere) {
 			err = refused
 		}
 		return err

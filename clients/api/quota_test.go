@@ -8,7 +8,7 @@ import (
 )
 
 func TestFlashMessagesHaveAQuota(t *testing.T) {
-	q := quota{each: 2}
+	q := flashQuota{perHour: 2}
 	now := time.Unix(1_800_000_000, 0)
 	for i, x := range []struct {
 		user  string
@@ -23,7 +23,7 @@ func TestFlashMessagesHaveAQuota(t *testing.T) {
 			t.Errorf("%d: %v", i, err)
 		}
 	}
-	if err := (&quota{}).take("wang", fusion.ID{1}, now); err != nil {
+	if err := (&flashQuota{}).take("wang", fusion.ID{1}, now); err != nil {
 		t.Error(err)
 	}
 }

@@ -19,40 +19,40 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// maxStretches is how many recordings a page of a list has at most.
-const maxStretches = 5000
+// maxRecordingsPerPage is how many recordings a page of a list has at most.
+const maxRecordingsPerPage = 5000
 
-// recordingPage is a list of recordings while its next page is chosen.
+// recordingPage merges the nodes' lists of recordings into one page.
 type recordingPage struct {
 	list      []wire.VideoRecording
 	unreached []string
-	// down is the time down to which all nodes have listed theirs; 0: all are listed.
-	down state.Millis
+	// cutoff is the time before which some node has more recordings than it has listed; 0: none has.
+	cutoff state.Millis
 }
 
 // add adds a node's page.
 func (s *recordingPage) add(p wire.VideoRecordings) {
 	s.list = append(s.list, p.Items...)
 	if p.Next != "" && len(p.Items) > 0 {
-		s.down = max(s.down, p.Items[len(p.Items)-1].From)
+		s.cutoff = max(s.cutoff, p.Items[len(p.Items)-1].From)
 	}
 }
 
 // page gives the newest recordings that begin before a time (0: now). Those that begin together stay on one
 // page, since the time is the next page's cursor.
 func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecordings {
-	list := slices.DeleteFunc(s.list, func(x wire.VideoRecording) bool { return x.From < s.down || before > 0 && x.From >= before })
+	list := slices.DeleteFunc(s.list, func(x wire.VideoRecording) bool { return x.From < s.cutoff || before > 0 && x.From >= before })
 	slices.SortStableFunc(list, func(a, b wire.VideoRecording) int { return cmp.Compare(b.From, a.From) })
-	n, down := min(len(list), limit), s.down
+	n, cutoff := min(len(list), limit), s.cutoff
 	for n > 0 && n < len(list) && list[n].From == list[n-1].From {
 		n++
 	}
 	if n < len(list) {
-		down = list[n-1].From
+		cutoff = list[n-1].From
 	}
 	out := wire.VideoRecordings{Items: append([]wire.VideoRecording{}, list[:n]...), Unreached: s.unreached}
-	if down > 0 {
-		out.Next = strconv.FormatInt(int64(down), 10)
+	if cutoff > 0 {
+		out.Next = strconv.FormatInt(int64(cutoff), 10)
 	}
 	return out
 }
@@ -61,10 +61,10 @@ func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecording
 func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 	q := query{r: r}
 	from, to := time.UnixMilli(q.integer("from")), time.UnixMilli(q.integer("to"))
-	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxStretches))
-	var only fusion.ID
+	before, limit := q.millis("cursor"), int(min(q.integer("limit"), maxRecordingsPerPage))
+	var onlySource fusion.ID
 	if q.text("source") != "" {
-		only = q.id("source")
+		onlySource = q.id("source")
 	}
 	if q.err != nil {
 		return wire.VideoRecordings{}, q.err
@@ -72,19 +72,19 @@ func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 	if to.UnixMilli() == 0 {
 		to = s.d.Now().Add(time.Minute)
 	}
-	seen, err := see(s, callerOf(r), func(_ *state.View, st *visibility) ([]video.Info, error) {
-		return keep(s.d.Recordings.Sources(), st.pictures), nil
+	seen, err := viewAs(s, callerOf(r), func(_ *state.View, st *visibility) ([]video.Info, error) {
+		return filter(s.d.Recordings.Sources(), st.seesRecording), nil
 	})
 	if err != nil {
 		return wire.VideoRecordings{}, err
 	}
 	all := s.recordedElsewhere(r, r.URL.Query())
 	for _, info := range seen {
-		if only.IsZero() || info.ID == only {
+		if onlySource.IsZero() || info.ID == onlySource {
 			all.list = append(all.list, s.recordedHere(info, from, to)...)
 		}
 	}
-	return all.page(before, cmp.Or(limit, maxStretches)), nil
+	return all.page(before, cmp.Or(limit, maxRecordingsPerPage)), nil
 }
 
 // recordedHere lists this node's recordings of a source.
@@ -106,10 +106,10 @@ func (s *Server) recordedHere(info video.Info, from, to time.Time) (list []wire.
 
 // recordedElsewhere lists other nodes' recordings of pictures: one page of each node.
 func (s *Server) recordedElsewhere(r *http.Request, q url.Values) (all recordingPage) {
-	if s.d.Others == nil || passed(r) {
+	if s.d.Others == nil || isForwarded(r) {
 		return all
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), listWithin)
+	ctx, cancel := context.WithTimeout(r.Context(), nodeListTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var nodes sync.WaitGroup
@@ -134,7 +134,7 @@ func (s *Server) allRecordedElsewhere(r *http.Request) (list []wire.VideoRecordi
 	q, before := r.URL.Query(), state.Millis(0)
 	for {
 		some := s.recordedElsewhere(r, q)
-		page := some.page(before, maxStretches)
+		page := some.page(before, maxRecordingsPerPage)
 		list, unreached = append(list, page.Items...), append(unreached, page.Unreached...)
 		if page.Next == "" || len(page.Items) == 0 {
 			slices.Sort(unreached)
@@ -147,7 +147,7 @@ func (s *Server) allRecordedElsewhere(r *http.Request) (list []wire.VideoRecordi
 
 // recordedAtNode asks one node for a page of its recordings.
 func (s *Server) recordedAtNode(ctx context.Context, r *http.Request, node string, q url.Values) (page wire.VideoRecordings, err error) {
-	res, err := s.ask(ctx, r, node, http.MethodGet, "/api/v1/video/recordings?"+q.Encode(), nil)
+	res, err := s.askNode(ctx, r, node, http.MethodGet, "/api/v1/video/recordings?"+q.Encode(), nil)
 	if err != nil {
 		return page, err
 	}
@@ -155,7 +155,7 @@ func (s *Server) recordedAtNode(ctx context.Context, r *http.Request, node strin
 	if res.StatusCode != http.StatusOK {
 		return page, fmt.Errorf("node %s: %s", node, res.Status)
 	}
-	if err := json.NewDecoder(io.LimitReader(res.Body, listMost)).Decode(&page); err != nil {
+	if err := json.NewDecoder(io.LimitReader(res.Body, maxNodeList)).Decode(&page); err != nil {
 		return wire.VideoRecordings{}, fmt.Errorf("node %s: %w", node, err)
 	}
 	for i := range page.Items {

@@ -55,7 +55,7 @@ type Recordings interface {
 	Record(source fusion.ID, on bool) error
 	Recording(source fusion.ID) (now, asked bool)
 	Sources() []video.Info
-	Source(fusion.ID) (info video.Info, there bool)
+	Source(fusion.ID) (info video.Info, recorded bool)
 	Spans(source fusion.ID, from, to time.Time) []recorder.Span
 	Open(source fusion.ID, from, to time.Time) (*recorder.Clip, error)
 	Keep(source fusion.ID, from, to time.Time, keep bool) error
@@ -65,9 +65,9 @@ type Recordings interface {
 	Age() time.Duration // after which recordings are deleted; 0: never
 }
 
-// pictures reports whether the caller may see recorded pictures of a source.
-func (s *visibility) pictures(i video.Info) bool {
-	return s.seesAll() || s.own(i.Unit) || s.hearsAny(i.Groups)
+// seesRecording reports whether the caller may see recorded pictures of a source.
+func (s *visibility) seesRecording(i video.Info) bool {
+	return s.seesAll() || s.isOwn(i.Unit) || s.hearsAny(i.Groups)
 }
 
 func (s *Server) recordSource(on bool) handler {
@@ -80,7 +80,7 @@ func (s *Server) recordSource(on bool) handler {
 		if err := s.d.Recordings.Record(id, on); err != nil {
 			return empty{}, err
 		}
-		s.audit.did(callerOf(r), "record_pictures", id.String(), strconv.FormatBool(on))
+		s.audit.action(callerOf(r), "record_pictures", id.String(), strconv.FormatBool(on))
 		return empty{}, nil
 	})
 }
@@ -97,8 +97,8 @@ func (s *Server) recordState(r *http.Request, id fusion.ID) (wire.RecordState, e
 // recordable checks that the caller may watch a source. It may be offline if this node has recorded it
 // before.
 func (s *Server) recordable(c *caller, id fusion.ID) error {
-	_, err := see(s, c, func(_ *state.View, st *visibility) (bool, error) {
-		if info, was := s.d.Recordings.Source(id); was && st.pictures(info) {
+	_, err := viewAs(s, c, func(_ *state.View, st *visibility) (bool, error) {
+		if info, recorded := s.d.Recordings.Source(id); recorded && st.seesRecording(info) {
 			return true, nil
 		}
 		_, err := s.source(st, id)
@@ -107,9 +107,9 @@ func (s *Server) recordable(c *caller, id fusion.ID) error {
 	return err
 }
 
-// recordedAt reads the source and the time in a request for a recording, and checks that the caller may see
+// requestedRecording reads the source and the time in a request for a recording, and checks that the caller may see
 // it.
-func (s *Server) recordedAt(r *http.Request) (info video.Info, from, to time.Time, err error) {
+func (s *Server) requestedRecording(r *http.Request) (info video.Info, from, to time.Time, err error) {
 	id, err := pathID(r, "source")
 	if err != nil {
 		return info, from, to, err
@@ -119,9 +119,9 @@ func (s *Server) recordedAt(r *http.Request) (info video.Info, from, to time.Tim
 	if q.err != nil {
 		return info, from, to, q.err
 	}
-	_, err = see(s, callerOf(r), func(_ *state.View, st *visibility) (bool, error) {
-		var there bool
-		if info, there = s.d.Recordings.Source(id); !there || !st.pictures(info) {
+	_, err = viewAs(s, callerOf(r), func(_ *state.View, st *visibility) (bool, error) {
+		var recorded bool
+		if info, recorded = s.d.Recordings.Source(id); !recorded || !st.seesRecording(info) {
 			return false, fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source")
 		}
 		return true, nil
@@ -129,18 +129,18 @@ func (s *Server) recordedAt(r *http.Request) (info video.Info, from, to time.Tim
 	return info, from, to, err
 }
 
-// fresh is how old the end of a recording may be if it still grows.
-const fresh = 30 * time.Second
+// growingWithin: a recording that ends less than this long ago may still be growing.
+const growingWithin = 30 * time.Second
 
 // recordingFile gives a recording as one MP4 file, in any range. If the recording still grows, it redirects
 // to an address with an end, so that all ranges belong to the same file.
 func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
-	info, from, to, err := s.recordedAt(r)
+	info, from, to, err := s.requestedRecording(r)
 	if err != nil {
 		return err
 	}
-	open := to.UnixMilli() == 0
-	if open {
+	openEnded := to.UnixMilli() == 0
+	if openEnded {
 		to = s.d.Now().Add(time.Minute)
 	}
 	clip, err := s.d.Recordings.Open(info.ID, from, to)
@@ -148,7 +148,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer func() { _ = clip.Close() }()
-	if to.After(clip.To) && (open || s.d.Now().Sub(clip.To) < fresh) {
+	if to.After(clip.To) && (openEnded || s.d.Now().Sub(clip.To) < growingWithin) {
 		q := url.Values{"from": {fmt.Sprint(clip.From.UnixMilli())}, "to": {fmt.Sprint(clip.To.UnixMilli())}}
 		if node := r.URL.Query().Get("node"); node != "" {
 			q.Set("node", node)
@@ -158,7 +158,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 		return nil
 	}
 	if rg := r.Header.Get("Range"); rg == "" || rg == "bytes=0-" {
-		s.audit.did(callerOf(r), "replay", info.Name, clip.From.UTC().Format(time.RFC3339))
+		s.audit.action(callerOf(r), "replay", info.Name, clip.From.UTC().Format(time.RFC3339))
 	}
 	h := w.Header()
 	h.Set("Content-Type", "video/mp4")
@@ -171,7 +171,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 
 // keepRecording protects a recording from deletion by age, or ends that.
 func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecording]) (empty, error) {
-	info, _, _, err := s.recordedAt(r)
+	info, _, _, err := s.requestedRecording(r)
 	if err != nil {
 		return empty{}, err
 	}
@@ -183,7 +183,7 @@ func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecordi
 	if err := s.d.Recordings.Keep(info.ID, from, to, q.Keep); err != nil {
 		return empty{}, err
 	}
-	s.audit.did(callerOf(r), "keep_pictures", info.Name, fmt.Sprintf("from %d to %d: %t", q.From, q.To, q.Keep))
+	s.audit.action(callerOf(r), "keep_pictures", info.Name, fmt.Sprintf("from %d to %d: %t", q.From, q.To, q.Keep))
 	return empty{}, nil
 }
 
@@ -201,7 +201,7 @@ func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
 		}
 	}
 	for _, x := range list {
-		if isAbout(set, x.Groups) {
+		if exportCovers(set, x.Groups) {
 			s.exportClips(r, set, x)
 		}
 	}
@@ -209,12 +209,12 @@ func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
 
 // exportClips adds a recording to an export. Another node's is copied from there.
 func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.VideoRecording) {
-	name, most, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
+	name, maxClip, end := x.Name, state.Millis(recorder.MaxClip.Milliseconds()), min(x.To, set.To)
 	if x.Node != "" {
 		name += "@" + x.Node
 	}
-	for begin := max(x.From, set.From); begin < end; begin += most {
-		to := min(begin+most, end)
+	for begin := max(x.From, set.From); begin < end; begin += maxClip {
+		to := min(begin+maxClip, end)
 		set.More = append(set.More, journal.ExportFile{
 			Name: fmt.Sprintf("video/%s-%s.mp4", timeOf(begin).UTC().Format("20060102T150405.000Z"), name), At: timeOf(begin),
 			Write: func(w io.Writer) error {
@@ -231,7 +231,7 @@ func (s *Server) exportClips(r *http.Request, set *journal.ExportSet, x wire.Vid
 // an address with an end.
 func (s *Server) copyFrom(w io.Writer, r *http.Request, node, uri string) error {
 	for range 2 {
-		res, err := s.ask(r.Context(), r, node, http.MethodGet, uri, nil)
+		res, err := s.askNode(r.Context(), r, node, http.MethodGet, uri, nil)
 		if err != nil {
 			return err
 		}

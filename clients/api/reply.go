@@ -18,17 +18,17 @@ type raw struct {
 	mediaType string // "": no body
 }
 
-// octets is the media type of a file of any kind.
-const octets = "application/octet-stream"
+// mediaOctets is the media type of a file of any kind.
+const mediaOctets = "application/octet-stream"
 
-// varying is a reply that has several forms.
-type varying interface {
+// multiForm is a reply that has several forms.
+type multiForm interface {
 	forms() []any // an example of each
 	form() any    // the one to send
 }
 
 func formsOf(reply any) []any {
-	if v, is := reply.(varying); is {
+	if v, is := reply.(multiForm); is {
 		return v.forms()
 	}
 	return []any{reply}
@@ -67,7 +67,7 @@ func replyStatus(form any) int {
 }
 
 func writeReply(w http.ResponseWriter, reply any) {
-	if v, is := reply.(varying); is {
+	if v, is := reply.(multiForm); is {
 		reply = v.form()
 	}
 	if status := replyStatus(reply); status == http.StatusNoContent {

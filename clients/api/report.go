@@ -67,11 +67,11 @@ func (s *Server) reportSubject() subject {
 				summary: "Add uploaded photos to one of your unit's reports."},
 		},
 		events: eventRules{
-			"report":       seenIf((*visibility).report).deletionSeenBy((*caller).seesAll),
+			"report":       seenIf((*visibility).seesReport).deletionSeenBy((*caller).seesAll),
 			"report_chain": seenBy[state.ReportChain]((*caller).seesAll).deletionSeenBy((*caller).seesAll),
 			"report_rules": seenBy[state.ReportRules]((*caller).seesReportRules),
 		},
-		files: filesOf((*state.View).Report, (*visibility).report),
+		files: filesOf((*state.View).Report, (*visibility).seesReport),
 	}
 }
 
@@ -79,7 +79,7 @@ func (s *Server) reportSubject() subject {
 // sixteen photos with their names.
 const reportBody = 192 << 10
 
-func (s *visibility) report(r state.Report) bool { return s.seesAll() || s.own(r.Unit) }
+func (s *visibility) seesReport(r state.Report) bool { return s.seesAll() || s.isOwn(r.Unit) }
 
 func (c *caller) seesReportRules() bool { return c.seesAll() || c.may(identity.AdminObjects) }
 
@@ -126,17 +126,17 @@ func (s *Server) listReports(r *http.Request, id fusion.ID) (wire.IncidentReport
 }
 
 func (s *Server) setReportTimes(r *http.Request, id fusion.ID, q state.ReportTimes) (state.ReportChain, error) {
-	return set(s, r, command.ReportTimes, state.ReportTiming{Incident: id, Times: q}, (*state.View).ReportChain, id)
+	return changeAndGet(s, r, command.ReportTimes, state.ReportTiming{Incident: id, Times: q}, (*state.View).ReportChain, id)
 }
 
 func (s *Server) noteOfChain(t command.Type) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, q wire.ReportNote) (state.ReportChain, error) {
-		return set(s, r, t, state.ReportNote{Incident: id, Text: q.Text}, (*state.View).ReportChain, id)
+		return changeAndGet(s, r, t, state.ReportNote{Incident: id, Text: q.Text}, (*state.View).ReportChain, id)
 	})
 }
 
 func (s *Server) mergeReports(r *http.Request, id fusion.ID, q wire.ReportMerge) (state.ReportChain, error) {
-	return set(s, r, command.ReportMerge, state.ReportMerging{Incident: id, Into: q.Into}, (*state.View).ReportChain, q.Into)
+	return changeAndGet(s, r, command.ReportMerge, state.ReportMerging{Incident: id, Into: q.Into}, (*state.View).ReportChain, q.Into)
 }
 
 func (s *Server) beginReport(r *http.Request, q wire.ReportDraft) (state.Report, error) {
@@ -144,18 +144,18 @@ func (s *Server) beginReport(r *http.Request, q wire.ReportDraft) (state.Report,
 	if err != nil {
 		return state.Report{}, err
 	}
-	return object(s, (*state.View).Report, id)
+	return getObject(s, (*state.View).Report, id)
 }
 
 func (s *Server) changeReport(r *http.Request, id fusion.ID, q wire.ReportDraft) (state.Report, error) {
-	return set(s, r, command.ReportDraft, state.ReportDrafting{ID: id, Revision: q.Revision, Final: q.Final, Form: q.Form}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportDraft, state.ReportDrafting{ID: id, Revision: q.Revision, Final: q.Final, Form: q.Form}, (*state.View).Report, id)
 }
 
 // getReport answers for a report that the caller may not see as for a missing one.
 func (s *Server) getReport(r *http.Request, id fusion.ID) (state.Report, error) {
-	return see(s, callerOf(r), func(v *state.View, st *visibility) (state.Report, error) {
+	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Report, error) {
 		x, err := v.Report(id)
-		if err == nil && !st.report(x) {
+		if err == nil && !st.seesReport(x) {
 			return state.Report{}, fusion.E(fusion.NotFound, "report_unknown", "there is no such report")
 		}
 		return x, err
@@ -171,9 +171,9 @@ func (s *Server) signReport(r *http.Request, id fusion.ID, q wire.ReportSignatur
 		return state.Report{}, fusion.E(fusion.NotAllowed, "not_a_signer",
 			"the site's rules name other users to sign reports")
 	}
-	return set(s, r, command.ReportSign, state.ReportSigning{ID: id, Revision: q.Revision, Signer: q.Signer}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportSign, state.ReportSigning{ID: id, Revision: q.Revision, Signer: q.Signer}, (*state.View).Report, id)
 }
 
 func (s *Server) receiveReport(r *http.Request, id fusion.ID, q wire.ReportTakeOver) (state.Report, error) {
-	return set(s, r, command.ReportReceive, state.ReportReceiving{ID: id, Name: q.Name, Note: q.Note}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportReceive, state.ReportReceiving{ID: id, Name: q.Name, Note: q.Note}, (*state.View).Report, id)
 }

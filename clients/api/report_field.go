@@ -36,7 +36,7 @@ func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (holdabl
 	if err := cmp.Or(x.Stage.Check(), x.Form.Check(), s.mayAttach(r, q.Form.Photos)); err != nil {
 		return holdable[state.Report]{}, err
 	}
-	id, held, err := s.keep(r, command.ReportGive, x)
+	id, held, err := s.submit(r, command.ReportGive, x)
 	if err != nil {
 		s.alertIfPlea(callerOf(r), id, state.Message{From: x.Unit, Text: x.Form.AsText()}, err)
 	}
@@ -49,7 +49,7 @@ func (s *Server) addReportPhotos(
 	if err := s.mayAttach(r, q.Photos); err != nil {
 		return holdable[state.Report]{}, err
 	}
-	_, held, err := s.keep(r, command.ReportAttach, state.ReportPhotos{ID: id, Unit: callerOf(r).unit.Number, Photos: q.Photos})
+	_, held, err := s.submit(r, command.ReportAttach, state.ReportPhotos{ID: id, Unit: callerOf(r).unit.Number, Photos: q.Photos})
 	return s.ownReport(r, id, held, err)
 }
 

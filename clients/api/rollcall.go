@@ -37,7 +37,7 @@ func (s *Server) rollCallSubject() subject {
 					"disk is full or it has no quorum."},
 		},
 		events: eventRules{
-			"roll_call": seenIf((*visibility).rollCall),
+			"roll_call": seenIf((*visibility).seesRollCall),
 		},
 	}
 }
@@ -59,13 +59,13 @@ func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	}
 	newest := from == 0 && to == 0 && before.IsZero()
 	to = cmp.Or(to, math.MaxInt64)
-	list, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.RollCall, error) {
-		whole := st.rollCall(state.RollCall{})
-		if whole && newest {
+	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.RollCall, error) {
+		seesAll := st.seesRollCall(state.RollCall{})
+		if seesAll && newest {
 			return v.RollCalls(limit + 1) // the last one only shows that there are more
 		}
-		all, err := rollCallsIn(v, from, to, every)
-		if whole {
+		all, err := rollCallsIn(v, from, to, matchAll)
+		if seesAll {
 			return all, err
 		}
 		var own []state.RollCall
@@ -79,7 +79,7 @@ func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	if err != nil {
 		return page[state.RollCall]{}, err
 	}
-	return seenPage(behind(list, rollCallID), rollCallID, before, limit, every)
+	return visiblePage(sliceReader(list, rollCallID), rollCallID, before, limit, matchAll)
 }
 
 func rollCallID(r state.RollCall) fusion.ID { return r.ID }
@@ -100,7 +100,7 @@ func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (st
 	if err != nil {
 		return state.RollCall{}, err
 	}
-	s.audit.did(callerOf(r), "roll_call.start", q.Group.String(), call.ID.String())
+	s.audit.action(callerOf(r), "roll_call.start", q.Group.String(), call.ID.String())
 	return call, nil
 }
 
@@ -119,11 +119,13 @@ func (s *Server) stopRollCall(r *http.Request, id fusion.ID) (empty, error) {
 	if err := s.d.RollCalls.Stop(id); err != nil {
 		return empty{}, err
 	}
-	s.audit.did(callerOf(r), "roll_call.stop", id.String(), "")
+	s.audit.action(callerOf(r), "roll_call.stop", id.String(), "")
 	return empty{}, nil
 }
 
-func (s *visibility) rollCall(r state.RollCall) bool { return s.seesAll() || s.may(identity.AdmitCall) }
+func (s *visibility) seesRollCall(r state.RollCall) bool {
+	return s.seesAll() || s.may(identity.AdmitCall)
+}
 
 // ownOrder gives the part of an order that everybody on its list may see: the order and their own entry.
 // A leader's phone sees the whole list, so that they know who is still missing.
@@ -134,15 +136,16 @@ func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
 	if r.Order == "" || i < 0 {
 		return state.RollCall{}, false
 	}
+	// Ask the user's roles, since a phone's session has no rights of its own.
 	if !identity.RightsOf(s.user.Roles).Has(identity.AdmitCall) {
 		r.Called = []state.RollEntry{r.Called[i]}
 	}
 	return r, true
 }
 
-// ownEvent gives an order's event with only the caller's own entry, for a caller who may not see the whole
+// ownOrderEvent gives an order's event with only the caller's own entry, for a caller who may not see the whole
 // order.
-func (s *visibility) ownEvent(e state.Event) (state.Event, bool) {
+func (s *visibility) ownOrderEvent(e state.Event) (state.Event, bool) {
 	r, is := e.Data.(state.RollCall)
 	if !is {
 		return e, false

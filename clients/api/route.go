@@ -15,10 +15,10 @@ import (
 type guard uint8
 
 const (
-	settled  guard = iota // logged in, with a password that needn't be changed; the default
-	loggedIn              // logged in, even if the password must be changed first
-	linked                // a situation screen, by its link's secret
-	anybody               // no log-in needed
+	passwordOK guard = iota // logged in, with a password that needn't be changed; the default
+	loggedIn                // logged in, even if the password must be changed first
+	screenLink              // a situation screen, by its link's secret
+	anybody                 // no log-in needed
 )
 
 // route is one address of the API. openapi.yaml and the console's types are generated from the routes.
@@ -31,7 +31,7 @@ type route struct {
 	guard   guard
 	right   identity.Right // "" for none
 	limit   int64          // octets of the body; 0: maxBody; -1: the handler limits it
-	timeout time.Duration  // 0: callTimeout; -1: none
+	timeout time.Duration  // 0: requestTimeout; or noTimeout
 	root    bool           // the path isn't below apiRoot
 }
 
@@ -46,14 +46,17 @@ func (rt route) address() (method, path string) {
 	return method, path
 }
 
-// callTimeout is how long a request may take, including its commit.
-const callTimeout = 15 * time.Second
+// requestTimeout is how long a request may take, including its commit.
+const requestTimeout = 15 * time.Second
 
-// changes reports whether a request may change something.
-func changes(method string) bool { return method != http.MethodGet && method != http.MethodHead }
+// noTimeout lets a route run for as long as it needs.
+const noTimeout = -1
 
-// run checks who may use a route, serves it, and answers errors.
-func (s *Server) run(rt route) http.Handler {
+// isMutating reports whether a request may change something.
+func isMutating(method string) bool { return method != http.MethodGet && method != http.MethodHead }
+
+// routeHandler checks who may use a route, serves it, and answers errors.
+func (s *Server) routeHandler(rt route) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := s.serve(rt, w, r); err != nil {
 			s.refuse(w, r, err)
@@ -62,7 +65,7 @@ func (s *Server) run(rt route) http.Handler {
 }
 
 func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
-	limit, timeout := cmp.Or(rt.limit, maxBody), cmp.Or(rt.timeout, callTimeout)
+	limit, timeout := cmp.Or(rt.limit, maxBody), cmp.Or(rt.timeout, requestTimeout)
 	if limit > 0 {
 		r.Body = http.MaxBytesReader(w, r.Body, limit)
 	}
@@ -75,7 +78,7 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		_ = rc.SetReadDeadline(deadline) // an httptest.ResponseRecorder doesn't support it
 		_ = rc.SetWriteDeadline(deadline.Add(5 * time.Second))
 	}
-	if rt.guard == linked {
+	if rt.guard == screenLink {
 		if err := s.admitScreen(r); err != nil {
 			return err
 		}
@@ -90,7 +93,7 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 		r = r.WithContext(withCaller(r.Context(), c))
 	}
 	err := rt.handler.serve(w, r)
-	if c := callerOf(r); c != nil && err != nil && changes(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {
+	if c := callerOf(r); c != nil && err != nil && isMutating(r.Method) && fusion.FaultOf(err) == fusion.NotAllowed {
 		s.audit.refused(c, r, err)
 	}
 	return err
@@ -100,16 +103,16 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 func (s *Server) admit(rt route, r *http.Request, c *caller) error {
 	var err error
 	switch {
-	case c.cookie && changes(r.Method):
+	case c.cookie && isMutating(r.Method):
 		err = s.checkOrigin(r)
 	}
-	if err == nil && rt.guard == settled && c.mustChange() {
+	if err == nil && rt.guard == passwordOK && c.mustChange() {
 		err = fusion.E(fusion.NotAllowed, "must_change", "change your password first")
 	}
 	if err == nil && rt.right != "" {
 		err = c.need(rt.right)
 	}
-	if err != nil && changes(r.Method) {
+	if err != nil && isMutating(r.Method) {
 		s.audit.refused(c, r, err)
 	}
 	return err
@@ -120,15 +123,15 @@ func (s *Server) mux() http.Handler {
 	mux := http.NewServeMux()
 	for _, rt := range s.routes {
 		method, path := rt.address()
-		mux.Handle(method+" "+path, s.run(rt))
+		mux.Handle(method+" "+path, s.routeHandler(rt))
 	}
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
-	s.calls = mux
-	mux.HandleFunc("GET "+reachPage, s.reach)
+	s.apiMux = mux
+	mux.HandleFunc("GET "+reachPage, s.serveReachPage)
 	if s.d.Console != nil {
 		mux.Handle("/", s.d.Console)
 	} else {
 		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	}
-	return s.tasks.Handler(s.limited(s.headers(s.cors(s.recovered(mux)))))
+	return s.tasks.Handler(s.rateLimit(s.securityHeaders(s.cors(s.recoverPanics(mux)))))
 }

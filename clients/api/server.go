@@ -24,41 +24,46 @@ import (
 type Server struct {
 	offer
 
-	findings *notify.Batcher // receipts of notices
-	cfg      Config
-	d        Deps
-	handler  http.Handler
-	calls    http.Handler // only the API's routes
-	tickets  tickets
-	rate     *limiter
-	conns    *tally
-	count    *counts
-	audit    *auditor
-	hub      *hub
-	codes    *usedCodes
-	guesses  *identity.Throttle // of phones' codes and secrets; apart from passwords, so that a crowd with an old code locks nobody out
-	owners   *owners
-	drawn    *owners // maps that were made here, so that they needn't be read again
-	exports  *tally  // running exports
-	outside  outsiders
-	flash    quota
-	perPhone *phoneQuota
-	tasks    jobs.Group // requests, WebSockets and the goroutines that they started
-	machine  *state.Machine
-	drawing  chan struct{} // full while a map is being read
-	secret   []byte        // passwords are made from it and the request ID
+	findings      *notify.Batcher // receipts of notices
+	cfg           Config
+	d             Deps
+	handler       http.Handler
+	apiMux        http.Handler // only the API's routes
+	tickets       tickets
+	rate          *limiter
+	conns         *tally
+	counters      *counters
+	audit         *auditor
+	hub           *hub
+	codes         *usedCodes
+	guesses       *identity.Throttle // of phones' codes and secrets; apart from passwords, so that a crowd with an old code locks nobody out
+	owners        *owners
+	convertedMaps *owners // maps that were made here, so that they needn't be read again
+	exports       *tally  // running exports
+	whipSessions  whipSessions
+	flash         flashQuota
+	perPhone      *phoneQuota
+	tasks         jobs.Group // requests, WebSockets and the goroutines that they started
+	machine       *state.Machine
+	mapSlot       chan struct{} // full while a map is being read
+	secret        []byte        // passwords are made from it and the request ID
 
 	speech     participant.Deps
 	pictures   pictures.Deps
 	situations situations
 	imports    imports
-	units      wholeUnits
+	units      unitListCache
 	maps       sentMaps
 }
 
 // New makes a Server. It starts nothing; Run does.
 func New(cfg Config, d Deps) (*Server, error) {
-	s := &Server{cfg: cfg.withDefaults(), d: d, codes: newUsedCodes(), guesses: identity.NewThrottle(identity.ThrottleConfig{Now: d.Now}), owners: newOwners(), drawn: newOwners(), exports: newTally(2, 2), machine: state.New(), drawing: make(chan struct{}, 1), secret: d.Secret}
+	s := &Server{
+		cfg: cfg.withDefaults(), d: d, codes: newUsedCodes(),
+		guesses: identity.NewThrottle(identity.ThrottleConfig{Now: d.Now}),
+		owners:  newOwners(), convertedMaps: newOwners(), exports: newTally(2, 2), machine: state.New(),
+		mapSlot: make(chan struct{}, 1), secret: d.Secret,
+	}
 	if len(s.secret) == 0 {
 		s.secret = make([]byte, 32)
 		if _, err := io.ReadFull(d.Rand, s.secret); err != nil {
@@ -68,19 +73,19 @@ func New(cfg Config, d Deps) (*Server, error) {
 	s.imports = imports{jobs: make(map[fusion.ID]*importJob), sheets: make(map[fusion.ID]sheetCount)}
 	s.maps.all = make(map[string]sentMap)
 	s.perPhone = newPhoneQuota(d.Now)
-	s.flash.each = s.cfg.FlashHour
+	s.flash.perHour = s.cfg.FlashHour
 	s.rate = newLimiter(s.cfg.RatePerSource, s.cfg.Burst, d.Now)
 	s.situations.rate = newLimiter(situationRate, situationBurst, d.Now)
-	s.conns = newTally(connsSource, connsMost)
+	s.conns = newTally(maxConnsPerSource, maxConns)
 	s.audit = newAuditor(s)
 	s.findings = notify.NewBatcher(s.commitFindings)
-	s.outside.all = make(map[fusion.ID]*outsider)
+	s.whipSessions.all = make(map[fusion.ID]*whipSession)
 	s.hub = newHub(s)
 	var err error
-	if s.count, err = newCounts(s, d.Metrics); err != nil {
+	if s.counters, err = newCounters(s, d.Metrics); err != nil {
 		return nil, fmt.Errorf("new API server: %w", err)
 	}
-	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go, Stray: s.count.uplink.Inc}
+	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go, Stray: s.counters.strayPackets.Inc}
 	s.pictures = pictures.Deps{Switch: d.Video, Media: d.Pictures, Go: s.tasks.Go}
 	s.offer = offerOf(s.subjects())
 	s.handler = s.mux()
@@ -103,14 +108,14 @@ func (s *Server) Run(ctx context.Context) error {
 		go func() { f(inner); done <- struct{}{} }()
 	}
 	<-ctx.Done()
-	s.outside.closeAll()
+	s.whipSessions.closeAll()
 	s.imports.stopAll()
 	s.hub.closeAll("shutting_down")
 	stop()
 	for range 3 {
 		<-done
 	}
-	s.maps.sweep(s.d.Now().Add(time.Hour))
+	s.maps.sweep(s.d.Now().Add(time.Hour)) // drops all of them
 	return nil
 }
 
@@ -154,9 +159,9 @@ const idleWait = 2 * time.Minute
 // Serve serves a listener until ctx ends, and returns when no request is running. Run must be running too.
 // TLS is 1.3 only. A nil config serves without TLS, which is only for tests.
 func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) error {
-	ln = &listener{Listener: ln, open: s.conns, over: s.count.overConns.Inc}
-	requests, giveUp := context.WithCancel(context.WithoutCancel(ctx))
-	defer giveUp()
+	ln = &listener{Listener: ln, open: s.conns, onRefused: s.counters.refusedConns.Inc}
+	requests, cancelRequests := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancelRequests()
 	srv := &http.Server{
 		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
 		ErrorLog:    slog.NewLogLogger(s.d.Log.Handler(), slog.LevelDebug),
@@ -180,7 +185,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 	if err := srv.Shutdown(grace); err != nil {
 		_ = srv.Close()
 	}
-	giveUp()
+	cancelRequests()
 	_ = s.tasks.Wait(context.WithoutCancel(ctx)) // also waits for WebSockets, which Shutdown doesn't know
 	if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve API: %w", err)
@@ -193,7 +198,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 const contentPolicy = "default-src 'self'; connect-src 'self'%s; img-src 'self' data: blob:; media-src 'self' blob:; " +
 	"style-src 'self' 'unsafe-inline'; worker-src 'self' blob:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 
-func (s *Server) headers(next http.Handler) http.Handler {
+func (s *Server) securityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("X-Content-Type-Options", "nosniff")
@@ -213,8 +218,8 @@ func (s *Server) headers(next http.Handler) http.Handler {
 	})
 }
 
-// recovered answers a panic with an error, so that it ends one request and not the server.
-func (s *Server) recovered(next http.Handler) http.Handler {
+// recoverPanics answers a panic with an error, so that it ends one request and not the server.
+func (s *Server) recoverPanics(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
 			p := recover()
@@ -224,7 +229,7 @@ func (s *Server) recovered(next http.Handler) http.Handler {
 			if p == http.ErrAbortHandler {
 				panic(p)
 			}
-			s.count.panics.Inc()
+			s.counters.panics.Inc()
 			s.refuse(w, r, fmt.Errorf("panic: %v", p))
 		}()
 		next.ServeHTTP(w, r)

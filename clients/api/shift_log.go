@@ -33,11 +33,12 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, erro
 			if err != nil {
 				return err
 			}
-			l.To = max(msOf(s.d.Now()), state.Millis(last>>16)) + 1
+			const hlcCounterBits = 16 // below the milliseconds
+			l.To = max(msOf(s.d.Now()), state.Millis(last>>hlcCounterBits)) + 1
 		}
 		l.From = cmp.Or(l.From, l.To-12*3600*1000)
-		x := &shift{v: v, n: n, log: &l, live: live, emergency: s.cfg.Emergency}
-		x.addresses = callerOf(r).may(identity.ReadAudit)
+		x := &shift{view: v, position: n, log: &l, live: live, emergency: s.cfg.Emergency}
+		x.showAddresses = callerOf(r).may(identity.ReadAudit)
 		return x.gather()
 	})
 	return l, err
@@ -46,13 +47,13 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, erro
 // shift collects the log of one position. Alerts, texts from outside, orders, incidents, patches, conferences and
 // outages are included for the whole site.
 type shift struct {
-	v         *state.View
-	n         fusion.Number
-	log       *wire.ShiftLog
-	sat       []string // users who had the position during that time
-	live      delivery.Live
-	emergency emergency.Plan
-	addresses bool // the caller may see from where people logged in
+	view          *state.View
+	position      fusion.Number
+	log           *wire.ShiftLog
+	occupants     []string // users who had the position during that time
+	live          delivery.Live
+	emergency     emergency.Plan
+	showAddresses bool // the caller may see from where people logged in
 }
 
 func (x *shift) gather() error {
@@ -63,6 +64,7 @@ func (x *shift) gather() error {
 		}
 	}
 	l := x.log
+	// Empty lists must be [] in JSON, not null.
 	l.Alerts, l.RollCalls, l.Receipts = pageOf(l.Alerts).Items, pageOf(l.RollCalls).Items, pageOf(l.Receipts).Items
 	l.Messages, l.Calls, l.Unsigned = pageOf(l.Messages).Items, pageOf(l.Calls).Items, pageOf(l.Unsigned).Items
 	l.Entries, l.Conferences, l.Logins = pageOf(l.Entries).Items, pageOf(l.Conferences).Items, pageOf(l.Logins).Items
@@ -73,26 +75,28 @@ func (x *shift) within(at state.Millis) bool { return at >= x.log.From && at < x
 
 // handovers also finds out who had the position, including the user who took it last before that time.
 func (x *shift) handovers() error {
-	all, err := wholly(handoverID, func(before fusion.ID) ([]state.Handover, error) { return x.v.Handovers(x.n, before, state.MaxLimit) }, every)
+	all, err := readAllPages(handoverID, func(before fusion.ID) ([]state.Handover, error) {
+		return x.view.Handovers(x.position, before, state.MaxLimit)
+	}, matchAll)
 	if err != nil {
 		return err
 	}
-	x.log.Handovers = keep(all, func(h state.Handover) bool { return x.within(h.At) })
+	x.log.Handovers = filter(all, func(h state.Handover) bool { return x.within(h.At) })
 	for _, h := range x.log.Handovers {
-		x.sat = append(x.sat, h.From, h.To)
+		x.occupants = append(x.occupants, h.From, h.To)
 	}
 	if i := slices.IndexFunc(all, func(h state.Handover) bool { return h.At < x.log.From }); i >= 0 {
-		x.sat = append(x.sat, all[i].To)
+		x.occupants = append(x.occupants, all[i].To)
 	}
-	x.sat = slices.DeleteFunc(x.sat, func(user string) bool { return user == "" })
+	x.occupants = slices.DeleteFunc(x.occupants, func(user string) bool { return user == "" })
 	return nil
 }
 
 // messages lists the messages to the position, those written there, and all pleas and texts from outside.
 func (x *shift) messages() (err error) {
 	l := x.log
-	l.Messages, err = messagesIn(x.v, state.MessageFilter{Since: l.From, Before: l.To}, func(m state.Message) bool {
-		return m.Outside != nil || m.Plea != nil || m.Position == x.n || slices.Contains(m.To, x.n)
+	l.Messages, err = messagesIn(x.view, state.MessageFilter{Since: l.From, Before: l.To}, func(m state.Message) bool {
+		return m.Outside != nil || m.Plea != nil || m.Position == x.position || slices.Contains(m.To, x.position)
 	})
 	for _, m := range l.Messages {
 		if err != nil {
@@ -100,21 +104,21 @@ func (x *shift) messages() (err error) {
 		}
 		if m.Sign {
 			var some []state.Receipt
-			some, err = x.v.Receipts(m.ID)
+			some, err = x.view.Receipts(m.ID)
 			l.Receipts = append(l.Receipts, some...)
 		}
 	}
 	if err == nil {
-		l.Unsigned, err = x.v.Unsigned(x.n)
+		l.Unsigned, err = x.view.Unsigned(x.position)
 	}
 	return err
 }
 
 // calls lists the calls of the position and of its users, and all calls to emergency numbers.
 func (x *shift) calls() (err error) {
-	x.log.Calls, err = callsIn(x.v, state.CallFilter{From: x.log.From, To: x.log.To}, func(c state.CallRecord) bool {
-		_, urgent := x.emergency[c.ToDigits]
-		return urgent || c.Position == x.n || c.To == x.n || slices.Contains(x.sat, c.By)
+	x.log.Calls, err = callsIn(x.view, state.CallFilter{From: x.log.From, To: x.log.To}, func(c state.CallRecord) bool {
+		_, isEmergency := x.emergency[c.ToDigits]
+		return isEmergency || c.Position == x.position || c.To == x.position || slices.Contains(x.occupants, c.By)
 	})
 	return err
 }
@@ -122,12 +126,12 @@ func (x *shift) calls() (err error) {
 // site lists what concerns every position.
 func (x *shift) site() error {
 	l := x.log
-	var failed [4]error
-	l.Alerts, failed[0] = alertsIn(x.v, l.From, l.To, every)
-	l.RollCalls, failed[1] = rollCallsIn(x.v, l.From, l.To, every)
-	l.Conferences, failed[2] = conferencesIn(x.v, l.From, l.To, every)
-	l.Entries, failed[3] = spanOf(x.v, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool { return e.Kind != state.NoteEntry || e.Position == x.n })
-	return cmp.Or(failed[:]...)
+	var errs [4]error
+	l.Alerts, errs[0] = alertsIn(x.view, l.From, l.To, matchAll)
+	l.RollCalls, errs[1] = rollCallsIn(x.view, l.From, l.To, matchAll)
+	l.Conferences, errs[2] = conferencesIn(x.view, l.From, l.To, matchAll)
+	l.Entries, errs[3] = spanOf(x.view, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool { return e.Kind != state.NoteEntry || e.Position == x.position })
+	return cmp.Or(errs[:]...)
 }
 
 // namesInLog limits the names in one line of the log.
@@ -136,51 +140,51 @@ const namesInLog = 100
 // deliveries lists the warnings and call lists, and the people and sites that they and the orders haven't reached.
 func (x *shift) deliveries() error {
 	l := x.log
-	notices, err := spanOf(x.v, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, every)
+	notices, err := spanOf(x.view, (*state.View).Notices, l.From, l.To, func(n state.Notice) fusion.ID { return n.ID }, matchAll)
 	if err != nil {
 		return err
 	}
 	l.Notices = []wire.LoggedNotice{}
 	for _, n := range notices {
-		tally, uncounted := x.v.NoticeTally(n.ID)
-		foreign, err := x.v.ForeignMembers(n)
-		if err := cmp.Or(uncounted, err); err != nil {
+		tally, tallyErr := x.view.NoticeTally(n.ID)
+		foreign, err := x.view.ForeignMembers(n)
+		if err := cmp.Or(tallyErr, err); err != nil {
 			return err
 		}
 		tally.Listed, tally.Unreachable = tally.Listed+len(foreign), tally.Unreachable+len(foreign)
 		l.Notices = append(l.Notices,
 			wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise, Tally: tally})
 	}
-	reader := delivery.NewReader(x.v, x.live)
+	reader := delivery.NewReader(x.view, x.live)
 	reader.Names = namesInLog
 	if l.Shortfalls, err = reader.Shortfalls(l.RollCalls, notices); err != nil {
 		return err
 	}
 	steps, err := x.steps()
-	ofSteps, unread := reader.StepShortfalls(steps)
+	ofSteps, shortfallErr := reader.StepShortfalls(steps)
 	l.Shortfalls = append(l.Shortfalls, ofSteps...)
-	return cmp.Or(err, unread)
+	return cmp.Or(err, shortfallErr)
 }
 
 // steps lists the steps of plans that began during that time. Their run may have begun long before.
 func (x *shift) steps() (began []state.RunStep, _ error) {
-	runs, err := x.v.PlanRuns(0, x.log.To, fusion.ID{}, state.MaxLimit)
+	runs, err := x.view.PlanRuns(0, x.log.To, fusion.ID{}, state.MaxLimit)
 	for _, run := range runs {
 		if run.Ended != 0 && run.Ended < x.log.From {
 			continue
 		}
-		all, err := x.v.RunSteps(run.ID)
+		all, err := x.view.RunSteps(run.ID)
 		if err != nil {
 			return nil, err
 		}
-		began = append(began, keep(all, func(s state.RunStep) bool { return x.within(s.Began) })...)
+		began = append(began, filter(all, func(s state.RunStep) bool { return x.within(s.Began) })...)
 	}
 	return began, err
 }
 
 // signals names the telephones and radios that have confirmed only an order's signal.
 func (x *shift) signals() error {
-	reader := delivery.NewReader(x.v, x.live)
+	reader := delivery.NewReader(x.view, x.live)
 	for _, o := range x.log.RollCalls {
 		if o.Order == "" {
 			continue
@@ -198,9 +202,9 @@ func (x *shift) signals() error {
 
 // exercises lists when exercises began and ended. One that ended during that time may have begun long before.
 func (x *shift) exercises() error {
-	all, err := x.v.Exercises(0, x.log.To, fusion.ID{}, state.MaxLimit)
+	all, err := x.view.Exercises(0, x.log.To, fusion.ID{}, state.MaxLimit)
 	for _, e := range all {
-		x.log.Exercises = append(x.log.Exercises, keep([]wire.ExerciseChange{
+		x.log.Exercises = append(x.log.Exercises, filter([]wire.ExerciseChange{
 			{ID: e.ID, Name: e.Name, At: e.Began, By: e.Director},
 			{ID: e.ID, Name: e.Name, At: e.Ended, By: e.EndedBy, Ended: true},
 		}, func(c wire.ExerciseChange) bool { return c.At != 0 && x.within(c.At) })...)
@@ -210,16 +214,16 @@ func (x *shift) exercises() error {
 
 // logins lists the users' log-ins from the audit log.
 func (x *shift) logins() error {
-	return x.v.AuditBetween(x.log.From, x.log.To, func(a state.Audit) error {
-		if a.Result == "ok" && (a.Action == "login" || a.Action == "logout") && slices.Contains(x.sat, a.By) {
+	return x.view.AuditBetween(x.log.From, x.log.To, func(a state.Audit) error {
+		if a.Result == "ok" && (a.Action == "login" || a.Action == "logout") && slices.Contains(x.occupants, a.By) {
 			login := wire.DeskLogin{At: a.At, User: a.By, Action: a.Action}
-			if x.addresses {
+			if x.showAddresses {
 				login.From = a.From
 			}
 			x.log.Logins = append(x.log.Logins, login)
 		}
 		if len(x.log.Logins) > maxExport {
-			return errExport
+			return errSpanTooLong
 		}
 		return nil
 	})

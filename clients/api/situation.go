@@ -21,7 +21,7 @@ import (
 func (s *Server) situationSubject() subject {
 	return subject{
 		routes: []route{
-			{pattern: "GET /situation", handler: answer(s.getSituation), guard: linked,
+			{pattern: "GET /situation", handler: answer(s.getSituation), guard: screenLink,
 				summary: "The content of a situation screen. The bearer token is the secret of the screen's link, " +
 					"which is valid for nothing else."},
 			{pattern: "GET /situation/links", handler: listOf(s, (*state.View).SituationLinks, nil, nil),
@@ -77,7 +77,7 @@ func (s *Server) admitScreen(r *http.Request) error {
 // asks the next node.
 func (s *Server) getSituation(_ *http.Request) (wire.Situation, error) {
 	if s.d.Away() {
-		return wire.Situation{}, fusion.E(fusion.CutOff, whyAway, "this node cannot show what is new")
+		return wire.Situation{}, fusion.E(fusion.CutOff, reasonBehind, "this node cannot show what is new")
 	}
 	return s.situation()
 }
@@ -90,7 +90,7 @@ func (s *Server) situation() (wire.Situation, error) {
 	if age := now.Sub(c.at); age >= 0 && age < situationAge {
 		return c.last, nil
 	}
-	fresh, err := s.gather()
+	fresh, err := s.gatherSituation()
 	if err == nil {
 		c.last, c.at = fresh, now
 	}
@@ -103,7 +103,7 @@ func (s *Server) addSituationLink(
 	r *http.Request, id fusion.ID, q wire.SituationLinkRequest,
 ) (wire.SituationLinkReply, error) {
 	var raw [32]byte
-	if _, err := io.ReadFull(s.generator(id, "situation link"), raw[:]); err != nil {
+	if _, err := io.ReadFull(s.derivedRand(id, "situation link"), raw[:]); err != nil {
 		return wire.SituationLinkReply{}, fmt.Errorf("make link: %w", err)
 	}
 	secret := base64.RawURLEncoding.EncodeToString(raw[:])
@@ -118,9 +118,9 @@ func (s *Server) addSituationLink(
 	})
 }
 
-// gather collects the present situation. It reads the live parts before it opens the record, since some of
+// gatherSituation collects the present situation. It reads the live parts before it opens the record, since some of
 // them read the record too.
-func (s *Server) gather() (out wire.Situation, err error) {
+func (s *Server) gatherSituation() (out wire.Situation, err error) {
 	out = wire.Situation{Node: s.cfg.Node, Version: s.cfg.Version, Time: msOf(s.d.Now()), Nodes: s.nodes()}
 	live := situation.Live{Nodes: s.nodeStates(), Gateways: s.d.Gateways(), Calls: s.d.Desk.Calls(), LoggedOut: s.d.Sessions.LoggedOut()}
 	if live.Sites, err = s.siteStates(); err != nil {
@@ -141,7 +141,7 @@ func (s *Server) gather() (out wire.Situation, err error) {
 		return out, err
 	}
 	for _, g := range groups {
-		if st, there := s.d.Talks.State(fusion.GroupTalk(g.Number)); there && !st.Burst.IsZero() {
+		if st, ok := s.d.Talks.State(fusion.GroupTalk(g.Number)); ok && !st.Burst.IsZero() {
 			live.Talks = append(live.Talks, talkState(st))
 		}
 	}

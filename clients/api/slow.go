@@ -20,84 +20,84 @@ const (
 	slowestPace  = 30 * time.Second
 )
 
-// ownPace is how often one client wants to hear from the server; 0: as all do.
-type ownPace struct{ atomic.Int64 }
+// clientPace is the heartbeat interval that one client has asked for; 0 means the default.
+type clientPace struct{ atomic.Int64 }
 
-func (p *ownPace) set(ms int64) {
+func (p *clientPace) set(ms int64) {
 	p.Store(int64(min(max(time.Duration(ms)*time.Millisecond, quickestPace), slowestPace)))
 }
 
-func (p *ownPace) every() time.Duration { return time.Duration(p.Load()) }
+func (p *clientPace) every() time.Duration { return time.Duration(p.Load()) }
 
-func (p *ownPace) idle() bool { return p.every() >= idlePace }
+func (p *clientPace) idle() bool { return p.every() >= idlePace }
 
-// patience is how long a client may be silent.
-func (c *conn) patience() time.Duration { return max(c.s.cfg.Patience, 3*c.own.every()) }
+// readTimeout is how long a client may be silent.
+func (c *conn) readTimeout() time.Duration { return max(c.s.cfg.Patience, 3*c.pace.every()) }
 
-// changePace carries out a client's message. A client that was idle gets the live state again, since it has
+// changePace handles the message "pace". A client that was idle gets the live state again, since it has
 // missed some.
 func (c *conn) changePace(_ context.Context, f clientFrame) error {
 	if f.MS <= 0 {
 		return bad("bad_message", "ms says how often the server sends something")
 	}
-	was := c.own.idle()
-	c.own.set(f.MS)
-	c.calm()
-	if was && !c.own.idle() {
-		c.tellLive(true)
+	wasIdle := c.pace.idle()
+	c.pace.set(f.MS)
+	c.applyPace()
+	if wasIdle && !c.pace.idle() {
+		c.sendLiveState(true)
 	}
 	return nil
 }
 
-// calm tells the parts of the connection whether the client is idle.
-func (c *conn) calm() {
-	idle := c.own.idle()
+// applyPace tells the parts of the connection whether the client is idle.
+func (c *conn) applyPace() {
+	idle := c.pace.idle()
 	c.events.idle.Store(idle)
 	every := time.Duration(0)
 	if idle {
-		every = c.own.every()
+		every = c.pace.every()
 	}
-	c.live.set(func() { c.live.gather = every })
+	c.live.set(func() { c.live.presenceDelay = every })
 }
 
-// needed leaves out what an idle client doesn't need: conversations that it isn't in and the names of all who
-// are, units that share no group with it, and a status that says nothing new.
-func (c *conn) needed(st *visibility, d due) (due, error) {
-	if !c.own.idle() {
+// trimForIdle drops what an idle client doesn't need: conversations that it isn't in, the lists of
+// participants, units that share no group with it, and an unchanged status.
+func (c *conn) trimForIdle(st *visibility, d dueUpdates) (dueUpdates, error) {
+	if !c.pace.idle() {
 		return d, nil
 	}
-	d.sources = false
-	d.talks = keep(d.talks, func(x talk.State) bool { return c.speech.In(x.Talk) })
+	d.sourcesChanged = false
+	d.talks = filter(d.talks, func(x talk.State) bool { return c.speech.In(x.Talk) })
 	for i := range d.talks {
 		d.talks[i].Seats = nil
 	}
-	if d.status != nil && d.status.says == c.told {
+	if d.status != nil && d.status.digest == c.sentDigest {
 		d.status = nil
 	} else if d.status != nil {
-		c.told = d.status.says
+		c.sentDigest = d.status.digest
 	}
 	if len(d.units) == 0 {
 		return d, nil
 	}
-	known := d.units[:0]
+	kept := d.units[:0]
 	err := c.s.d.Record.View(func(v *state.View) error {
 		for _, e := range d.units {
-			mate, err := st.mate(v, e.Unit)
+			sharesGroup, err := st.sharesGroup(v, e.Unit)
 			if err != nil {
 				return err
 			}
-			if mate {
-				known = append(known, e)
+			if sharesGroup {
+				kept = append(kept, e)
 			}
 		}
 		return nil
 	})
-	d.units = known
+	d.units = kept
 	return d, err
 }
 
-// mate reports whether a unit shares a group with the caller.
-func (s *visibility) mate(v *state.View, unit fusion.Number) (bool, error) {
+// sharesGroup reports whether a unit shares a group with the caller.
+func (s *visibility) sharesGroup(v *state.View, unit fusion.Number) (bool, error) {
 	members, err := v.MembershipsOf(unit)
 	for _, m := range members {
 		if s.groups[m.Group] {
@@ -119,11 +119,11 @@ func (c *conn) probe() bool {
 		return true
 	}
 	c.events.urgent = false
-	if !c.own.idle() {
+	if !c.pace.idle() {
 		return true
 	}
 	_ = c.ws.SetReadDeadline(time.Now().Add(2 * c.s.cfg.Patience)) // a read shows any error
-	return c.putFrame(pingFrame{"ping", c.own.every().Milliseconds()})
+	return c.putFrame(pingFrame{"ping", c.pace.every().Milliseconds()})
 }
 
 // withPtime adds the length of packets that a client wants to its offer, in the form in which other programs
@@ -132,5 +132,6 @@ func withPtime(sdp string, ms int) string {
 	if ms <= 0 {
 		return sdp
 	}
-	return strings.TrimRight(sdp, "\r\n") + "\r\na=ptime:" + strconv.Itoa(min(ms, 120)) + "\r\n"
+	const maxPtime = 120 // ms
+	return strings.TrimRight(sdp, "\r\n") + "\r\na=ptime:" + strconv.Itoa(min(ms, maxPtime)) + "\r\n"
 }

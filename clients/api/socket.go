@@ -33,41 +33,42 @@ const (
 // conn is one WebSocket, with one goroutine that reads and one that writes. Answers and floor messages wait
 // in a bounded queue, live state waits as its newest value, and events stay in the record.
 type conn struct {
-	s        *Server
-	ws       *websocket.Conn
-	id       fusion.ID // identifies the device in conversations
-	out      chan []byte
-	live     *live
-	events   *eventFeed
-	speech   *participant.Participant
-	wall     *pictures.Wall
-	gone     chan struct{} // closed when the connection has ended
-	room     outgoing
-	sent     atomic.Int64  // when something was last sent, in Unix ns
-	pinged   time.Time     // the last ping; only the heartbeat uses pinged and promised
-	promised time.Duration // what the last ping said about the next
-	stays    bool          // it was sent away but found no other node; guarded by the hub
-	own      ownPace
-	told     string // the status that an idle client knows; only the writer uses it
+	s          *Server
+	ws         *websocket.Conn
+	id         fusion.ID // identifies the device in conversations
+	out        chan []byte
+	live       *live
+	events     *eventFeed
+	speech     *participant.Participant
+	wall       *pictures.Wall
+	done       chan struct{} // closed when the connection has ended
+	socket     rawSocket
+	lastSent   atomic.Int64  // when something was last sent, in Unix ns
+	pinged     time.Time     // the last ping; only the heartbeat uses pinged and promised
+	promised   time.Duration // what the last ping said about the next
+	stays      bool          // it was sent away but found no other node; guarded by the hub
+	pace       clientPace
+	sentDigest string // the status that an idle client knows; only the writer uses it
 
 	pressAlerts pressAlerts
 
-	writing sync.Mutex // held while something is sent
+	writeMu sync.Mutex // held while something is sent
 	ended   bool       // the goodbye was sent, and nothing may follow
 
-	mu         sync.Mutex
-	caller     *caller
-	visibility *visibility
-	old        bool // caller and visibility must be read again
-	end        string
-	stop       context.CancelFunc
-	alerts     []fusion.ID // alerts that sounded before they were recorded
+	mu          sync.Mutex
+	caller      *caller
+	visibility  *visibility
+	rightsStale bool // caller and visibility must be read again
+	closeReason string
+	stop        context.CancelFunc
+	earlyAlerts []fusion.ID // alerts that sounded before they were recorded
 }
 
 // socket accepts a WebSocket. With a cookie it must come from one of our own pages.
 func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	c := callerOf(r)
-	if origin := r.Header.Get("Origin"); c.cookie || origin != "" && !s.ofSite(origin) {
+	// A page of another node of this site may connect with a token. Any other page must be this node's own.
+	if origin := r.Header.Get("Origin"); c.cookie || origin != "" && !s.isSiteOrigin(origin) {
 		if err := s.checkOrigin(r); err != nil {
 			return err
 		}
@@ -94,17 +95,17 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *caller, gathers bool) {
+func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *caller, batchFixes bool) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	id, wait := s.d.NewID(), time.Duration(0)
-	if gathers {
-		wait = patience(id)
+	if batchFixes {
+		wait = fixDelayFor(id)
 	}
-	c := &conn{s: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(wait), gone: make(chan struct{}),
-		room: outgoingOf(ws.NetConn()), caller: who, old: true, stop: stop}
+	c := &conn{s: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(wait), done: make(chan struct{}),
+		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
-	defer close(c.gone)
+	defer close(c.done)
 	defer func() { _ = ws.Close() }()
 	if why := s.hub.add(c); why != "" {
 		c.bye(why)
@@ -130,7 +131,7 @@ func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *calle
 // close ends the connection and tells the client why. It doesn't block and may be called more than once.
 func (c *conn) close(why string) {
 	c.mu.Lock()
-	c.end = cmp.Or(c.end, why)
+	c.closeReason = cmp.Or(c.closeReason, why)
 	c.mu.Unlock()
 	c.stop()
 }
@@ -171,14 +172,14 @@ func (c *conn) send(v any) {
 	select {
 	case c.out <- data:
 	default:
-		c.s.count.slow.Inc()
+		c.s.counters.slowClients.Inc()
 		c.close("too_slow")
 	}
 }
 
 func (c *conn) reply(id *int64, err error) {
 	if err != nil {
-		f := shown(err)
+		f := wireFault(err)
 		if f.Fault == fusion.Broken.String() {
 			c.s.d.Log.Error("message of a client failed", "error", err)
 		}
@@ -190,10 +191,10 @@ func (c *conn) reply(id *int64, err error) {
 	}
 }
 
-// stale makes the connection read its rights again, and ends what they no longer allow.
-func (c *conn) stale() {
+// recheckRights makes the connection read its rights again, and ends what they no longer allow.
+func (c *conn) recheckRights() {
 	c.mu.Lock()
-	c.old = true
+	c.rightsStale = true
 	c.mu.Unlock()
 	c.s.tasks.Go(func() {
 		if c.speech.Check(c.rights) != nil {
@@ -203,11 +204,11 @@ func (c *conn) stale() {
 	})
 }
 
-// who gives the caller with its present rights.
-func (c *conn) who() (*visibility, error) {
+// currentVisibility gives the caller with its present rights.
+func (c *conn) currentVisibility() (*visibility, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.old && c.visibility != nil {
+	if !c.rightsStale && c.visibility != nil {
 		return c.visibility, nil
 	}
 	fresh := &caller{session: c.caller.session, source: c.caller.source, address: c.caller.address, cookie: c.caller.cookie}
@@ -218,7 +219,7 @@ func (c *conn) who() (*visibility, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.visibility, c.old = st, false
+	c.visibility, c.rightsStale = st, false
 	return st, nil
 }
 
@@ -235,18 +236,18 @@ func (c *conn) sound(a state.Alert) {
 // soundEarly sounds an alert that isn't recorded yet, once for each connection.
 func (c *conn) soundEarly(a state.Alert) {
 	c.mu.Lock()
-	again := c.visibility == nil || slices.Contains(c.alerts, a.ID)
-	if !again {
-		c.alerts = append(c.alerts[max(0, len(c.alerts)-earlyMost):], a.ID)
+	skip := c.visibility == nil || slices.Contains(c.earlyAlerts, a.ID)
+	if !skip {
+		c.earlyAlerts = append(c.earlyAlerts[max(0, len(c.earlyAlerts)-maxEarlyAlerts):], a.ID)
 	}
 	c.mu.Unlock()
-	if !again {
+	if !skip {
 		c.sound(a)
 	}
 }
 
-// earlyMost limits the alerts that a connection remembers.
-const earlyMost = 1024
+// maxEarlyAlerts limits the alerts that a connection remembers.
+const maxEarlyAlerts = 1024
 
 // read handles the client's messages until the client leaves, is silent for too long, or breaks the limits.
 func (c *conn) read(ctx context.Context) {
@@ -257,29 +258,29 @@ func (c *conn) read(ctx context.Context) {
 	c.ws.SetReadLimit(maxFrame)
 	rate := newLimiter(frameRate, frameBurst, c.s.d.Now)
 	for ctx.Err() == nil {
-		if err := c.ws.SetReadDeadline(time.Now().Add(c.patience())); err != nil || ctx.Err() != nil {
+		if err := c.ws.SetReadDeadline(time.Now().Add(c.readTimeout())); err != nil || ctx.Err() != nil {
 			return
 		}
 		kind, data, err := c.ws.ReadMessage()
 		if err != nil {
 			if errors.Is(err, websocket.ErrReadLimit) { // close code 1009 has told the client
-				c.s.count.frames.WithLabelValues("bad").Inc()
+				c.s.counters.frames.WithLabelValues("bad").Inc()
 			}
 			return
 		}
 		if !rate.allow("") {
-			c.s.count.frames.WithLabelValues("bad").Inc()
+			c.s.counters.frames.WithLabelValues("bad").Inc()
 			c.close("too_many_messages")
 			return
 		}
 		if kind != websocket.TextMessage {
-			c.s.count.frames.WithLabelValues("bad").Inc()
+			c.s.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(nil, bad("bad_message", "messages are text"))
 			continue
 		}
 		f, err := decodeFrame(data)
 		if err != nil {
-			c.s.count.frames.WithLabelValues("bad").Inc()
+			c.s.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(f.ID, err)
 			continue
 		}
@@ -287,10 +288,10 @@ func (c *conn) read(ctx context.Context) {
 	}
 }
 
-// knowing passes a handler what the client may see and do now.
-func knowing(f func(*conn, context.Context, clientFrame, *visibility) error) func(*conn, context.Context, clientFrame) error {
+// withVisibility passes a handler what the client may see and do now.
+func withVisibility(f func(*conn, context.Context, clientFrame, *visibility) error) func(*conn, context.Context, clientFrame) error {
 	return func(c *conn, ctx context.Context, m clientFrame) error {
-		st, err := c.who()
+		st, err := c.currentVisibility()
 		if err != nil {
 			return err
 		}
@@ -300,9 +301,9 @@ func knowing(f func(*conn, context.Context, clientFrame, *visibility) error) fun
 
 // handlers are the functions for the messages of clients, by type.
 var handlers = map[string]func(*conn, context.Context, clientFrame) error{
-	"hello": (*conn).hello, "offer": (*conn).offer, "join": knowing((*conn).join), "press": knowing((*conn).press),
-	"pace": (*conn).changePace, "force_clear": knowing((*conn).forceClear), "end_emergency": knowing((*conn).endEmergency),
-	"video_offer": (*conn).videoOffer, "watch": (*conn).watch, "film": knowing((*conn).film),
+	"hello": (*conn).hello, "offer": (*conn).offer, "join": withVisibility((*conn).join), "press": withVisibility((*conn).press),
+	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear), "end_emergency": withVisibility((*conn).endEmergency),
+	"video_offer": (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
 	"leave":   func(c *conn, _ context.Context, f clientFrame) error { c.speech.Leave(f.Talk); return nil },
 	"mic":     func(c *conn, _ context.Context, f clientFrame) error { return c.speech.Mic(f.Talk, f.On) },
 	"release": func(c *conn, _ context.Context, f clientFrame) error { c.speech.Release(f.Talks); return nil },
@@ -319,11 +320,11 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 func (c *conn) handle(ctx context.Context, f clientFrame) {
 	h := handlers[f.T]
 	if h == nil {
-		c.s.count.frames.WithLabelValues("bad").Inc()
+		c.s.counters.frames.WithLabelValues("bad").Inc()
 		c.reply(f.ID, bad("bad_message", "there is no message %q", input.Excerpt(f.T)))
 		return
 	}
-	c.s.count.frames.WithLabelValues(f.T).Inc()
+	c.s.counters.frames.WithLabelValues(f.T).Inc()
 	if f.T != "hello" && f.T != "pong" && !c.events.begun() {
 		c.reply(f.ID, bad("no_hello", "the first message is hello"))
 		return
@@ -352,7 +353,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if c.events.begun() {
 		return fusion.E(fusion.Conflict, "hello_twice", "hello was said already")
 	}
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	if err != nil {
 		return err
 	}
@@ -376,22 +377,22 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if err != nil {
 		return err
 	}
-	c.pressAlerts.byClient = f.Client == ownPages
+	c.pressAlerts.byClient = f.Client == pageClientName
 	if f.Pace > 0 {
-		c.own.set(f.Pace)
-		c.calm()
+		c.pace.set(f.Pace)
+		c.applyPace()
 	}
 	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: last, Site: info, Me: st.me(), Time: msOf(c.s.d.Now())}})
-	c.tellAll()
+	c.sendInitialState()
 	c.events.begin(last)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello
 	return nil
 }
 
-// tellAll queues the whole live state, and what waits for a person.
-func (c *conn) tellAll() {
-	c.tellLive(false)
-	c.tellHeld()
+// sendInitialState queues the whole live state, the held messages, and the alerts that nobody has taken.
+func (c *conn) sendInitialState() {
+	c.sendLiveState(false)
+	c.sendHeld()
 	open, err := view(c.s, (*state.View).OpenAlerts)
 	if err != nil {
 		return
@@ -403,11 +404,11 @@ func (c *conn) tellAll() {
 	}
 }
 
-// tellLive queues presence, calls, conversations and the status. With ended it also says who left and what
-// ended, for a client that may have missed it.
-func (c *conn) tellLive(ended bool) {
+// sendLiveState queues presence, calls, conversations and the status. includeEnded adds units that left and
+// conversations that ended, for a client that may have missed that.
+func (c *conn) sendLiveState(includeEnded bool) {
 	units := c.s.d.Presence.Online()
-	if ended {
+	if includeEnded {
 		units = c.s.d.Presence.Known()
 	}
 	for _, e := range units {
@@ -419,15 +420,15 @@ func (c *conn) tellLive(ended bool) {
 	groups, err := view(c.s, (*state.View).Groups)
 	if err == nil {
 		for _, g := range groups {
-			if x, ok := c.s.d.Talks.State(fusion.GroupTalk(g.Number)); ok || ended {
+			if x, ok := c.s.d.Talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
 				c.live.talk(x)
 			}
 		}
 	}
-	if ended {
+	if includeEnded {
 		c.live.cameras()
 	}
-	c.live.status(c.s.statusNews())
+	c.live.status(c.s.currentStatus())
 }
 
 func (c *conn) forceClear(_ context.Context, f clientFrame, st *visibility) error {
@@ -437,7 +438,7 @@ func (c *conn) forceClear(_ context.Context, f clientFrame, st *visibility) erro
 	if err := c.s.d.Talks.ForceClear(f.Talk, st.user.Name); err != nil {
 		return err
 	}
-	c.s.audit.used(st.caller, identity.ForceClear, f.Talk.String())
+	c.s.audit.rightUsed(st.caller, identity.ForceClear, f.Talk.String())
 	return nil
 }
 
@@ -449,15 +450,15 @@ func (c *conn) endEmergency(_ context.Context, f clientFrame, st *visibility) er
 	if err := c.s.d.Talks.EndEmergency(f.Talk, whose, st.user.Name); err != nil {
 		return err
 	}
-	c.s.audit.did(st.caller, "end_emergency", f.Talk.String(), "")
+	c.s.audit.action(st.caller, "end_emergency", f.Talk.String(), "")
 	return nil
 }
 
 // write sends answers and floor messages first, then live state, then events. The hub sends pings in between.
 func (c *conn) write(ctx context.Context) {
 	defer c.stop()
-	again := time.NewTimer(time.Hour)
-	defer again.Stop()
+	retry := time.NewTimer(time.Hour)
+	defer retry.Stop()
 	for {
 		select { // the queue comes first
 		case data := <-c.out:
@@ -469,18 +470,18 @@ func (c *conn) write(ctx context.Context) {
 		}
 		select {
 		case <-ctx.Done():
-			c.farewell()
+			c.flushAndBye()
 			return
 		case data := <-c.out:
 			if !c.put(data) {
 				return
 			}
 		case <-c.live.wake:
-			if !c.putLive(again) {
+			if !c.putLive(retry) {
 				return
 			}
-		case <-again.C:
-			if !c.putLive(again) {
+		case <-retry.C:
+			if !c.putLive(retry) {
 				return
 			}
 		case <-c.events.wake:
@@ -492,15 +493,15 @@ func (c *conn) write(ctx context.Context) {
 }
 
 func (c *conn) put(data []byte) bool {
-	c.writing.Lock()
-	defer c.writing.Unlock()
+	c.writeMu.Lock()
+	defer c.writeMu.Unlock()
 	now := time.Now()
 	if err := c.ws.SetWriteDeadline(now.Add(writeWait)); err != nil {
 		return false
 	}
-	c.sent.Store(now.UnixNano())
+	c.lastSent.Store(now.UnixNano())
 	if c.ws.WriteMessage(websocket.TextMessage, data) != nil {
-		c.room.cut()
+		c.socket.abort()
 		return false
 	}
 	return true
@@ -516,22 +517,22 @@ func (c *conn) putFrame(v any) bool {
 }
 
 // putLive sends the changes that the client may see.
-func (c *conn) putLive(again *time.Timer) bool {
+func (c *conn) putLive(retry *time.Timer) bool {
 	if !c.events.begun() {
 		return true // hello will send everything
 	}
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	if err != nil {
 		c.expel("revoked")
 		return true
 	}
-	d, err := c.needed(st, c.live.take(time.Now()))
+	d, err := c.trimForIdle(st, c.live.take(time.Now()))
 	if err != nil {
 		c.s.d.Log.Warn("live state cannot be sent", "error", err)
 		return true
 	}
-	if d.again > 0 {
-		again.Reset(d.again)
+	if d.retryIn > 0 {
+		retry.Reset(d.retryIn)
 	}
 	for _, x := range d.talks {
 		if c.mayHearOf(st, x.Talk) && !c.putFrame(talkFrame{"talk", talkState(x)}) {
@@ -539,16 +540,16 @@ func (c *conn) putLive(again *time.Timer) bool {
 		}
 	}
 	for _, i := range d.calls {
-		if st.live(i) && !c.putFrame(callFrame{"call", i}) {
+		if st.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
 			return false
 		}
 	}
 	for _, f := range d.held {
-		if st.message(f.Message) && !c.putFrame(f) {
+		if st.seesMessage(f.Message) && !c.putFrame(f) {
 			return false
 		}
 	}
-	if d.sources && !c.putFrame(bareFrame{"sources"}) {
+	if d.sourcesChanged && !c.putFrame(bareFrame{"sources"}) {
 		return false
 	}
 	if len(d.units) > 0 {
@@ -564,12 +565,12 @@ func (c *conn) putLive(again *time.Timer) bool {
 }
 
 func (c *conn) mayHearOf(st *visibility, t fusion.Talk) bool {
-	return t.Group != 0 && st.joins(t.Group) || c.speech.In(t)
+	return t.Group != 0 && st.mayJoin(t.Group) || c.speech.In(t)
 }
 
 // putEvents sends the next events. If there are more, the queue and live state get their turn first.
 func (c *conn) putEvents() bool {
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	if err != nil {
 		c.expel("revoked")
 		return true
@@ -591,8 +592,8 @@ func (c *conn) putEvents() bool {
 	return c.probe()
 }
 
-// farewell sends what is queued, and the reason for the end.
-func (c *conn) farewell() {
+// flushAndBye sends what is queued, and the reason for the end.
+func (c *conn) flushAndBye() {
 	for {
 		select {
 		case data := <-c.out:
@@ -605,7 +606,7 @@ func (c *conn) farewell() {
 		break
 	}
 	c.mu.Lock()
-	why := c.end
+	why := c.closeReason
 	c.mu.Unlock()
 	if why != "" {
 		c.bye(why)
@@ -614,9 +615,9 @@ func (c *conn) farewell() {
 
 func (c *conn) bye(why string) {
 	sent := c.putFrame(byeFrame{"bye", why})
-	c.writing.Lock()
+	c.writeMu.Lock()
 	c.ended = true
-	c.writing.Unlock()
+	c.writeMu.Unlock()
 	if sent {
 		_ = c.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseNormalClosure, why), time.Now().Add(time.Second))
 	}

@@ -41,10 +41,10 @@ func isLoopback(remote string) bool {
 	return err == nil && ap.Addr().Unmap().IsLoopback()
 }
 
-// The most connections at once.
+// Limits of simultaneous WebSockets and TCP connections. A source is an address range; see sourceOf.
 const (
-	socketsSource, socketsUser, socketsMost = 512, 16, 2000 // WebSockets from one address, of one user, in all
-	connsSource, connsMost                  = 1024, 8192    // TCP connections from one address, in all
+	maxSocketsPerSource, maxSocketsPerUser, maxSockets = 512, 16, 2000
+	maxConnsPerSource, maxConns                        = 1024, 8192
 )
 
 // maxSources is how many addresses a limiter remembers.
@@ -52,11 +52,11 @@ const maxSources = 10000
 
 // limiter limits the requests of each address.
 type limiter struct {
-	rate  rate.Limit
-	burst int
-	now   func() time.Time
-	mu    sync.Mutex
-	each  map[string]*bucket
+	rate    rate.Limit
+	burst   int
+	now     func() time.Time
+	mu      sync.Mutex
+	buckets map[string]*bucket
 }
 
 type bucket struct {
@@ -65,20 +65,20 @@ type bucket struct {
 }
 
 func newLimiter(perSecond float64, burst int, now func() time.Time) *limiter {
-	return &limiter{rate: rate.Limit(perSecond), burst: burst, now: now, each: make(map[string]*bucket)}
+	return &limiter{rate: rate.Limit(perSecond), burst: burst, now: now, buckets: make(map[string]*bucket)}
 }
 
 func (l *limiter) allow(source string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.now()
-	b := l.each[source]
+	b := l.buckets[source]
 	if b == nil {
-		if len(l.each) >= maxSources {
+		if len(l.buckets) >= maxSources {
 			l.forget(now)
 		}
 		b = &bucket{Limiter: rate.NewLimiter(l.rate, l.burst)}
-		l.each[source] = b
+		l.buckets[source] = b
 	}
 	b.seen = now
 	return b.AllowN(now, 1)
@@ -87,37 +87,37 @@ func (l *limiter) allow(source string) bool {
 // forget drops addresses whose bucket is full again, since a new bucket would be the same.
 func (l *limiter) forget(now time.Time) {
 	refill := time.Duration(float64(l.burst) / float64(l.rate) * float64(time.Second))
-	maps.DeleteFunc(l.each, func(_ string, b *bucket) bool { return now.Sub(b.seen) > refill })
-	for s := range l.each { // all are busy: drop any of them
-		if len(l.each) < maxSources {
+	maps.DeleteFunc(l.buckets, func(_ string, b *bucket) bool { return now.Sub(b.seen) > refill })
+	for s := range l.buckets { // all are busy: drop any of them
+		if len(l.buckets) < maxSources {
 			return
 		}
-		delete(l.each, s)
+		delete(l.buckets, s)
 	}
 }
 
 // tally counts what is open, with a limit for each key and one for all.
 type tally struct {
-	mu     sync.Mutex
-	each   map[string]int
-	all    int
-	perKey int
-	total  int
+	mu        sync.Mutex
+	byKey     map[string]int
+	all       int
+	maxPerKey int
+	maxTotal  int
 }
 
-func newTally(perKey, all int) *tally {
-	return &tally{each: make(map[string]int), perKey: perKey, total: all}
+func newTally(maxPerKey, all int) *tally {
+	return &tally{byKey: make(map[string]int), maxPerKey: maxPerKey, maxTotal: all}
 }
 
 // enter counts one more. ok is false if that exceeds a limit. leave may be called more than once.
 func (t *tally) enter(key string) (leave func(), ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.all >= t.total || t.each[key] >= t.perKey {
+	if t.all >= t.maxTotal || t.byKey[key] >= t.maxPerKey {
 		return nil, false
 	}
 	t.all++
-	t.each[key]++
+	t.byKey[key]++
 	var once sync.Once
 	return func() { once.Do(func() { t.drop(key) }) }, true
 }
@@ -126,16 +126,16 @@ func (t *tally) drop(key string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.all--
-	if t.each[key]--; t.each[key] == 0 {
-		delete(t.each, key)
+	if t.byKey[key]--; t.byKey[key] == 0 {
+		delete(t.byKey, key)
 	}
 }
 
 // listener closes connections beyond the limits before they cost a TLS handshake.
 type listener struct {
 	net.Listener
-	open *tally
-	over func()
+	open      *tally
+	onRefused func()
 }
 
 func (l *listener) Accept() (net.Conn, error) {
@@ -146,14 +146,14 @@ func (l *listener) Accept() (net.Conn, error) {
 		}
 		leave, ok := l.open.enter(sourceOf(c.RemoteAddr().String()))
 		if !ok {
-			l.over()
+			l.onRefused()
 			_ = c.Close()
 			continue
 		}
 		if tcp, ok := c.(*net.TCPConn); ok {
 			_ = tcp.SetKeepAlivePeriod(keepAliveAfter) // if that fails, the probes come sooner
 		}
-		return &counted{Conn: c, leave: leave}, nil
+		return &countedConn{Conn: c, leave: leave}, nil
 	}
 }
 
@@ -161,21 +161,22 @@ func (l *listener) Accept() (net.Conn, error) {
 // so probes don't wake a phone's radio.
 const keepAliveAfter = idleWait + 30*time.Second
 
-type counted struct {
+// countedConn leaves the tally when it is closed. It also redirects plain HTTP; see plain.go.
+type countedConn struct {
 	net.Conn
 	leave func()
 
-	begun bool
+	begun bool   // the first octet has been read
 	plain string // what has been read, if it isn't TLS
 }
 
-func (c *counted) Close() error {
+func (c *countedConn) Close() error {
 	c.leave()
 	return c.Conn.Close()
 }
 
-// limited refuses requests from an address that sends too many, before it reads anything of them.
-func (s *Server) limited(next http.Handler) http.Handler {
+// rateLimit refuses requests from an address that sends too many, before it reads anything of them.
+func (s *Server) rateLimit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !s.rate.allow(rateKey(r)) {
 			s.refuse(w, r, fusion.E(fusion.Busy, "too_many_requests", "this address asks too much"))

@@ -7,77 +7,76 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-var errExport = fusion.E(fusion.BadRequest, "span_too_long", "the span holds more than %d objects; ask for it in parts", maxExport)
+var errSpanTooLong = fusion.E(fusion.BadRequest, "span_too_long", "the span holds more than %d objects; ask for it in parts", maxExport)
 
-// wholly reads a list to its end, page by page, and gives the chosen objects. It fails rather than give an
+// readAllPages reads a list to its end, and gives the matching objects. It fails rather than give an
 // incomplete export.
-func wholly[T any](id func(T) fusion.ID, read func(before fusion.ID) ([]T, error), chosen func(T) bool) (out []T, err error) {
+func readAllPages[T any](id func(T) fusion.ID, read func(before fusion.ID) ([]T, error), match func(T) bool) (out []T, err error) {
 	for before := (fusion.ID{}); ; {
 		some, err := read(before)
 		if err != nil {
 			return nil, err
 		}
-		if out = append(out, keep(some, chosen)...); len(some) < state.MaxLimit {
+		if out = append(out, filter(some, match)...); len(some) < state.MaxLimit {
 			return out, nil
 		}
 		if len(out) > maxExport {
-			return nil, errExport
+			return nil, errSpanTooLong
 		}
 		before = id(some[len(some)-1])
 	}
 }
 
-// every chooses everything.
-func every[T any](T) bool { return true }
+func matchAll[T any](T) bool { return true }
 
 // spanOf reads everything that was made in a span of time, page by page.
-func spanOf[T any](v *state.View, read spanReader[T], from, to state.Millis, id func(T) fusion.ID, chosen func(T) bool) ([]T, error) {
-	return wholly(id, func(before fusion.ID) ([]T, error) { return read(v, from, to, before, state.MaxLimit) }, chosen)
+func spanOf[T any](v *state.View, read spanReader[T], from, to state.Millis, id func(T) fusion.ID, match func(T) bool) ([]T, error) {
+	return readAllPages(id, func(before fusion.ID) ([]T, error) { return read(v, from, to, before, state.MaxLimit) }, match)
 }
 
-func burstsIn(v *state.View, f state.BurstFilter, chosen func(state.Burst) bool) ([]state.Burst, error) {
+func burstsIn(v *state.View, f state.BurstFilter, match func(state.Burst) bool) ([]state.Burst, error) {
 	f.Limit = state.MaxLimit
-	return wholly(burstID, func(before fusion.ID) ([]state.Burst, error) {
+	return readAllPages(burstID, func(before fusion.ID) ([]state.Burst, error) {
 		f.Before = before
 		return v.Bursts(f)
-	}, chosen)
+	}, match)
 }
 
-func messagesIn(v *state.View, f state.MessageFilter, chosen func(state.Message) bool) ([]state.Message, error) {
+func messagesIn(v *state.View, f state.MessageFilter, match func(state.Message) bool) ([]state.Message, error) {
 	f.Limit = state.MaxLimit
 	next := func(m state.Message) (none fusion.ID) { // messages are paged by their clock
 		f.BeforeHLC, f.BeforeSeq = m.HLC, m.Seq
 		return none
 	}
-	return wholly(next, func(fusion.ID) ([]state.Message, error) { return v.Messages(f) }, chosen)
+	return readAllPages(next, func(fusion.ID) ([]state.Message, error) { return v.Messages(f) }, match)
 }
 
-func alertsIn(v *state.View, from, to state.Millis, chosen func(state.Alert) bool) ([]state.Alert, error) {
+func alertsIn(v *state.View, from, to state.Millis, match func(state.Alert) bool) ([]state.Alert, error) {
 	f := state.AlertFilter{From: from, To: to, Limit: state.MaxLimit}
-	return wholly(alertID, func(before fusion.ID) ([]state.Alert, error) {
+	return readAllPages(alertID, func(before fusion.ID) ([]state.Alert, error) {
 		f.Before = before
 		return v.Alerts(f)
-	}, chosen)
+	}, match)
 }
 
-func callsIn(v *state.View, f state.CallFilter, chosen func(state.CallRecord) bool) ([]state.CallRecord, error) {
+func callsIn(v *state.View, f state.CallFilter, match func(state.CallRecord) bool) ([]state.CallRecord, error) {
 	f.Limit = state.MaxLimit
-	return wholly(callID, func(before fusion.ID) ([]state.CallRecord, error) {
+	return readAllPages(callID, func(before fusion.ID) ([]state.CallRecord, error) {
 		f.Before = before
 		return v.Calls(f)
-	}, chosen)
+	}, match)
 }
 
 // rollCallsIn lists the roll-calls and orders that were open during a span of time.
-func rollCallsIn(v *state.View, from, to state.Millis, chosen func(state.RollCall) bool) ([]state.RollCall, error) {
+func rollCallsIn(v *state.View, from, to state.Millis, match func(state.RollCall) bool) ([]state.RollCall, error) {
 	all, err := v.RollCalls(state.MaxLimit)
-	return keep(all, func(r state.RollCall) bool { return r.Start < to && (r.End == 0 || r.End >= from) && chosen(r) }), err
+	return filter(all, func(r state.RollCall) bool { return r.Start < to && (r.End == 0 || r.End >= from) && match(r) }), err
 }
 
 // conferencesIn lists the conferences that were held during a span of time.
-func conferencesIn(v *state.View, from, to state.Millis, chosen func(state.Conference) bool) ([]state.Conference, error) {
+func conferencesIn(v *state.View, from, to state.Millis, match func(state.Conference) bool) ([]state.Conference, error) {
 	all, err := v.Conferences(state.MaxLimit)
-	return keep(all, func(x state.Conference) bool { return x.Start < to && (x.End == 0 || x.End >= from) && chosen(x) }), err
+	return filter(all, func(x state.Conference) bool { return x.Start < to && (x.End == 0 || x.End >= from) && match(x) }), err
 }
 
 // listSpan gives a page of what was made in a span of time. Only callers who may see everything get it.

@@ -24,13 +24,13 @@ func (c *conn) Slot(slot int, info *voice.Info) { c.send(slotOf(slot, info)) }
 
 // rights gives what the caller may do in conversations now.
 func (c *conn) rights() (participant.Rights, error) {
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	return func(t fusion.Talk, monitor bool) (talk.JoinOptions, bool, error) {
 		return c.joinOptions(st, t, monitor)
 	}, err
 }
 
-func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, open bool, err error) {
+func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, fullDuplex bool, err error) {
 	opt = talk.JoinOptions{Name: st.unit.Name, Via: "console", Terminal: c.id, Priority: identity.FloorPriority(st.user.Roles),
 		Dispatcher: st.may(identity.BreakIn), Monitor: monitor}
 	if monitor {
@@ -46,12 +46,12 @@ func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt tal
 			return err
 		}
 		_, err := v.ConferenceOf(t.Group)
-		if open = err == nil && opt.MayTalk; err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		if fullDuplex = err == nil && opt.MayTalk; err != nil && fusion.FaultOf(err) != fusion.NotFound {
 			return err
 		}
 		return nil
 	})
-	return opt, open, err
+	return opt, fullDuplex, err
 }
 
 func groupOptions(v *state.View, st *visibility, n fusion.Number, opt *talk.JoinOptions) error {
@@ -68,6 +68,7 @@ func groupOptions(v *state.View, st *visibility, n fusion.Number, opt *talk.Join
 	if !member && !g.Open && !anywhere {
 		return fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", n)
 	}
+	// Dispatchers talk anywhere, members if their membership says so, others in open groups except broadcasts.
 	opt.MayTalk = !opt.Monitor && (anywhere || member && m.Talk || !member && g.Open && g.Kind != state.BroadcastGroup)
 	opt.MayEmergency = !opt.Monitor
 	opt.Priority = max(opt.Priority, m.Priority)
@@ -77,10 +78,10 @@ func groupOptions(v *state.View, st *visibility, n fusion.Number, opt *talk.Join
 func (s *Server) callOptions(st *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
 	unknown := fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
 	call, ok := s.d.Desk.Call(t.Call)
-	if !ok || !st.live(call) {
+	if !ok || !st.seesLiveCall(call) {
 		return opt, false, unknown
 	}
-	if !st.party(call) && !opt.Monitor {
+	if !st.isParty(call) && !opt.Monitor {
 		return opt, false, fusion.E(fusion.NotAllowed, "not_yours", "you take no part in this call; you may monitor it")
 	}
 	opt.MayTalk = !opt.Monitor
@@ -103,16 +104,16 @@ func (c *conn) join(ctx context.Context, f clientFrame, st *visibility) error {
 	if f.Talk.IsZero() {
 		return bad("bad_message", "talk says which conversation")
 	}
-	opt, open, err := c.joinOptions(st, f.Talk, f.Monitor)
+	opt, fullDuplex, err := c.joinOptions(st, f.Talk, f.Monitor)
 	if err != nil {
 		return err
 	}
-	fresh, err := c.speech.Join(ctx, f.Talk, opt, open)
+	newlyJoined, err := c.speech.Join(ctx, f.Talk, opt, fullDuplex)
 	if err != nil {
 		return err
 	}
-	if fresh && f.Monitor {
-		c.s.audit.used(st.caller, identity.Monitor, f.Talk.String())
+	if newlyJoined && f.Monitor {
+		c.s.audit.rightUsed(st.caller, identity.Monitor, f.Talk.String())
 	}
 	state, _ := c.s.d.Talks.State(f.Talk)
 	c.send(joinedFrame{T: "joined", Re: f.ID, TalkState: talkState(state)})
@@ -145,7 +146,7 @@ func (c *conn) press(ctx context.Context, f clientFrame, st *visibility) error {
 	})
 	if f.BreakIn {
 		for _, t := range asked {
-			c.s.audit.used(st.caller, identity.BreakIn, t.String())
+			c.s.audit.rightUsed(st.caller, identity.BreakIn, t.String())
 		}
 	}
 	return err
@@ -161,9 +162,9 @@ func (s *Server) floorRequest(st *visibility, t fusion.Talk, f clientFrame) (q t
 	return q, err
 }
 
-// pressOf gives the press ID that listeners see. It depends on the unit, so that no client can speak under
-// the ID of another's burst, which would replace its recording, or under an ID used for something else, which
-// would prevent one.
+// pressOf gives the press ID that listeners see. It depends on the unit, so that a client can't choose the ID
+// of another's burst, which would replace that recording, or any other used ID, which would prevent its own
+// burst from being recorded.
 func pressOf(request fusion.ID, st *visibility) fusion.ID {
 	return request.Derive("pressed by " + st.unit.Number.String())
 }
@@ -176,19 +177,19 @@ func burstOf(request fusion.ID, st *visibility, t fusion.Talk) fusion.ID {
 // pressPrecedence gives the precedence of a press: the group's own, unless the client names another. Only
 // dispatchers and emergencies may go above the group's.
 func (s *Server) pressPrecedence(st *visibility, t fusion.Talk, f clientFrame) (fusion.Precedence, error) {
-	own := fusion.Routine
+	usual := fusion.Routine
 	if t.Group != 0 {
 		g, err := view(s, func(v *state.View) (state.Group, error) { return v.Group(t.Group) })
 		if err != nil {
-			return own, err
+			return usual, err
 		}
-		own = g.Precedence
+		usual = g.Precedence
 	}
 	if f.Precedence == nil {
-		return own, nil
+		return usual, nil
 	}
-	if f.Precedence.Above(own) && !f.Emergency && !st.may(identity.TalkAnywhere) {
-		return own, fusion.E(fusion.NotAllowed, "precedence", "you talk with precedence %s here", own)
+	if f.Precedence.Above(usual) && !f.Emergency && !st.may(identity.TalkAnywhere) {
+		return usual, fusion.E(fusion.NotAllowed, "precedence", "you talk with precedence %s here", usual)
 	}
 	return *f.Precedence, nil
 }

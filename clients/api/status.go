@@ -84,27 +84,27 @@ func (s *Server) describe(w http.ResponseWriter, _ *http.Request) error {
 
 func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
 	tok, _ := token(r)
-	known := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
-	if !known && !isLoopback(r.RemoteAddr) {
+	tokenOK := s.cfg.MetricsToken != "" && subtle.ConstantTimeCompare([]byte(tok), []byte(s.cfg.MetricsToken)) == 1
+	if !tokenOK && !isLoopback(r.RemoteAddr) {
 		return fusion.E(fusion.NotAllowed, "metrics", "metrics are for this machine, or for who has the token")
 	}
 	promhttp.HandlerFor(s.d.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
 }
 
-// counts holds the API's metrics.
-type counts struct {
-	refused   *prometheus.CounterVec // by fault
-	logins    *prometheus.CounterVec // by result
-	overConns prometheus.Counter
-	auditLost prometheus.Counter
-	panics    prometheus.Counter
-	frames    *prometheus.CounterVec // WebSocket messages from clients, by type
-	slow      prometheus.Counter
-	uplink    prometheus.Counter // speech packets without a floor
+// counters holds the API's metrics.
+type counters struct {
+	refused      *prometheus.CounterVec // by fault
+	logins       *prometheus.CounterVec // by result
+	refusedConns prometheus.Counter
+	auditLost    prometheus.Counter
+	panics       prometheus.Counter
+	frames       *prometheus.CounterVec // WebSocket messages from clients, by type
+	slowClients  prometheus.Counter
+	strayPackets prometheus.Counter // speech packets without a floor
 }
 
-func newCounts(s *Server, reg *prometheus.Registry) (*counts, error) {
+func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 	counter := func(name, help string) prometheus.Counter {
 		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "guantong", Subsystem: "api", Name: name, Help: help})
 	}
@@ -114,17 +114,17 @@ func newCounts(s *Server, reg *prometheus.Registry) (*counts, error) {
 	gauge := func(name, help string, f func() int) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: "guantong", Subsystem: "api", Name: name, Help: help}, func() float64 { return float64(f()) })
 	}
-	c := &counts{
-		refused:   vec("refused_total", "Requests that were refused, by whose fault it was.", "fault"),
-		logins:    vec("logins_total", "Attempts to log in, by result.", "result"),
-		overConns: counter("connections_refused_total", "TCP connections closed because there were too many."),
-		auditLost: counter("audit_lost_total", "Audit entries that could not be written."),
-		panics:    counter("panics_total", "Requests that met a defect of ours."),
-		frames:    vec("ws_messages_total", "WebSocket messages from clients.", "t"),
-		slow:      counter("ws_slow_total", "WebSockets closed because the client did not keep up."),
-		uplink:    counter("uplink_without_floor_total", "Speech packets dropped because their sender held no floor."),
+	c := &counters{
+		refused:      vec("refused_total", "Requests that were refused, by whose fault it was.", "fault"),
+		logins:       vec("logins_total", "Attempts to log in, by result.", "result"),
+		refusedConns: counter("connections_refused_total", "TCP connections closed because there were too many."),
+		auditLost:    counter("audit_lost_total", "Audit entries that could not be written."),
+		panics:       counter("panics_total", "Requests that met a defect of ours."),
+		frames:       vec("ws_messages_total", "WebSocket messages from clients.", "t"),
+		slowClients:  counter("ws_slow_total", "WebSockets closed because the client did not keep up."),
+		strayPackets: counter("uplink_without_floor_total", "Speech packets dropped because their sender held no floor."),
 	}
-	for _, m := range []prometheus.Collector{c.refused, c.logins, c.overConns, c.auditLost, c.panics, c.frames, c.slow, c.uplink,
+	for _, m := range []prometheus.Collector{c.refused, c.logins, c.refusedConns, c.auditLost, c.panics, c.frames, c.slowClients, c.strayPackets,
 		gauge("sessions", "Log-ins that are valid now.", s.d.Sessions.Len), gauge("websockets", "WebSockets that are open now.", s.hub.len)} {
 		if err := reg.Register(m); err != nil {
 			return nil, err

@@ -11,13 +11,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// longestTurn is how long before a recording a turn may have begun and still be heard in it.
+// longestTurn is how long before a recording a talk burst may have begun and still be heard in it.
 const longestTurn = time.Hour
 
 // recordingTurns lists what was said during a recording, with times in the file that has the same from and
 // to. That file begins with a key frame, and only this node knows which one.
 func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
-	info, from, to, err := s.recordedAt(r)
+	info, from, to, err := s.requestedRecording(r)
 	if err != nil {
 		return wire.VideoTurns{}, err
 	}
@@ -39,10 +39,10 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 		return wire.VideoTurns{}, err
 	}
 	out := wire.VideoTurns{From: state.Millis(clip.From.UnixMilli()), To: state.Millis(clip.To.UnixMilli()), Items: []wire.VideoTurn{}}
-	bursts, err := see(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Burst, error) {
+	bursts, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Burst, error) {
 		f := state.BurstFilter{From: out.From - state.Millis(longestTurn.Milliseconds()), To: out.To}
 		return burstsIn(v, f, func(b state.Burst) bool {
-			return b.Start+state.Millis(b.Duration) > out.From && among(groups, b.Groups) && st.burst(b)
+			return b.Start+state.Millis(b.Duration) > out.From && anyChosen(groups, b.Groups) && st.seesBurst(b)
 		})
 	})
 	if err != nil {
@@ -75,7 +75,7 @@ func (s *Server) groupsIn(r *http.Request) (list []fusion.Number, err error) {
 	return list, q.err
 }
 
-// among reports whether any of the groups ns is chosen. If no groups are chosen, all are.
-func among(chosen, ns []fusion.Number) bool {
-	return len(chosen) == 0 || slices.ContainsFunc(ns, func(n fusion.Number) bool { return slices.Contains(chosen, n) })
+// anyChosen reports whether any of the groups is in chosen. An empty chosen stands for all groups.
+func anyChosen(chosen, groups []fusion.Number) bool {
+	return len(chosen) == 0 || slices.ContainsFunc(groups, func(n fusion.Number) bool { return slices.Contains(chosen, n) })
 }

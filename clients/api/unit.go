@@ -45,7 +45,7 @@ func (s *Server) wholeOrPage(w http.ResponseWriter, r *http.Request, servePage s
 
 func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Unit, error) {
 	u := state.Unit{Kind: state.PersonUnit}
-	n, err := putNumbered(r, read, &u, func(u *state.Unit) *fusion.Number { return &u.Number })
+	n, err := readNumbered(r, read, &u, func(u *state.Unit) *fusion.Number { return &u.Number })
 	if err != nil {
 		return state.Unit{}, err
 	}
@@ -57,7 +57,7 @@ func (s *Server) putUnit(r *http.Request, read bodyReader[state.Unit]) (state.Un
 	if err != nil {
 		return state.Unit{}, err
 	}
-	return object(s, (*state.View).Unit, n)
+	return getObject(s, (*state.View).Unit, n)
 }
 
 // freeNumber suggests a number for a new unit, group or position.

@@ -12,52 +12,52 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// wholeUnits is the list of all units that consoles get at log-in. It is encoded once for all: after a power
+// unitListCache is the list of all units that consoles get at log-in. It is encoded once for all: after a power
 // cut hundreds log in at the same moment, and each list would cost tens of milliseconds.
-type wholeUnits struct {
-	mu           sync.Mutex
-	built        bool
-	seq          uint64 // the last event that it includes
-	body, packed []byte
+type unitListCache struct {
+	mu            sync.Mutex
+	built         bool
+	seq           uint64 // the last event that it includes
+	body, gzipped []byte
 }
 
 // get gives the present list, plain and compressed.
-func (u *wholeUnits) get(s *Server) (body, packed []byte, err error) {
+func (u *unitListCache) get(s *Server) (body, gzipped []byte, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	err = s.d.Record.View(func(v *state.View) error {
-		now, err := v.LastEvent()
-		if err != nil || u.built && s.hub.sameUnits(u.seq, now) {
+		lastEvent, err := v.LastEvent()
+		if err != nil || u.built && s.hub.sameUnits(u.seq, lastEvent) {
 			return err
 		}
 		units, err := v.Units()
 		if err != nil {
 			return err
 		}
-		u.built, u.seq = true, now
+		u.built, u.seq = true, lastEvent
 		return u.encode(units)
 	})
-	return u.body, u.packed, err
+	return u.body, u.gzipped, err
 }
 
-func (u *wholeUnits) encode(units []state.Unit) error {
+func (u *unitListCache) encode(units []state.Unit) error {
 	body, err := json.Marshal(pageOf(units))
 	if err != nil {
 		return err
 	}
-	var packed bytes.Buffer
-	z, err := gzip.NewWriterLevel(&packed, gzip.BestSpeed)
+	var gzipped bytes.Buffer
+	z, err := gzip.NewWriterLevel(&gzipped, gzip.BestSpeed)
 	if err != nil {
 		return err
 	}
 	_, _ = z.Write(body) // writing to a buffer never fails
 	_ = z.Close()
-	u.body, u.packed = body, packed.Bytes()
+	u.body, u.gzipped = body, gzipped.Bytes()
 	return nil
 }
 
-func (u *wholeUnits) serve(s *Server, w http.ResponseWriter, r *http.Request) error {
-	body, packed, err := u.get(s)
+func (u *unitListCache) serve(s *Server, w http.ResponseWriter, r *http.Request) error {
+	body, gzipped, err := u.get(s)
 	if err != nil {
 		return err
 	}
@@ -66,7 +66,7 @@ func (u *wholeUnits) serve(s *Server, w http.ResponseWriter, r *http.Request) er
 	h.Add("Vary", "Accept-Encoding")
 	if strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
 		h.Set("Content-Encoding", "gzip")
-		body = packed
+		body = gzipped
 	}
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	_, _ = w.Write(body) // it fails only if the client is gone

@@ -26,7 +26,7 @@ func (s *Server) userSubject() subject {
 				summary: "Delete a user, and end the user's sessions."},
 		},
 		events: eventRules{
-			"user": seenIf((*visibility).account).deletionSeenBy(holderOf(identity.AdminUsers)),
+			"user": seenIf((*visibility).seesUser).deletionSeenBy(holderOf(identity.AdminUsers)),
 		},
 	}
 }
@@ -57,12 +57,12 @@ func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
 		return userReply{}, err
 	}
 	change := state.UserChange{User: q.User}
-	made := ""
+	generated := ""
 	if q.User.Revision == 0 && q.Password == "" {
-		if made, err = identity.NewPassword(s.generator(id, "user")); err != nil {
+		if generated, err = identity.NewPassword(s.derivedRand(id, "user")); err != nil {
 			return userReply{}, err
 		}
-		q.Password = made
+		q.Password = generated
 	}
 	if q.Password != "" {
 		if change.Secret, err = s.newSecret(r, q.Password, name); err != nil {
@@ -77,7 +77,7 @@ func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
 	if err != nil {
 		return userReply{}, err
 	}
-	return userReply{User: u, Password: made}, nil
+	return userReply{User: u, Password: generated}, nil
 }
 
 // userReply is the user alone, unless the server has made a password.
@@ -96,8 +96,8 @@ func (s *Server) newSecret(r *http.Request, password, user string) (*state.UserS
 	if err := identity.CheckPassword(password, user); err != nil {
 		return nil, err
 	}
-	phc, err := s.d.Hasher.Hash(r.Context(), password, true)
-	return &state.UserSecret{Name: user, Password: phc}, err
+	hash, err := s.d.Hasher.Hash(r.Context(), password, true)
+	return &state.UserSecret{Name: user, Password: hash}, err
 }
 
 // checkOwnRoles prevents administrators from giving themselves more roles, except on a trial node, where
@@ -110,13 +110,13 @@ func (s *Server) checkOwnRoles(c *caller, u state.User) error {
 	if err != nil {
 		return err
 	}
-	return c.ownRoles(u, site)
+	return c.checkOwnRoles(u, site)
 }
 
-// ownRoles does the same if the site was already read.
-func (c *caller) ownRoles(u state.User, site state.Site) error {
-	more := slices.ContainsFunc(u.Roles, func(r fusion.Role) bool { return !slices.Contains(c.user.Roles, r) })
-	if u.Name == c.user.Name && more && !site.Trial {
+// checkOwnRoles is Server.checkOwnRoles for a site that was already read.
+func (c *caller) checkOwnRoles(u state.User, site state.Site) error {
+	addsRoles := slices.ContainsFunc(u.Roles, func(r fusion.Role) bool { return !slices.Contains(c.user.Roles, r) })
+	if u.Name == c.user.Name && addsRoles && !site.Trial {
 		return fusion.E(fusion.NotAllowed, "own_roles", "another administrator has to give you roles")
 	}
 	return nil
@@ -130,10 +130,10 @@ func (s *Server) deleteUser(r *http.Request) (empty, error) {
 	if _, err := s.change(r, command.UserDelete, state.NameKey{Name: name}); err != nil {
 		return empty{}, err
 	}
-	s.d.Sessions.EndUser(name, ^uint64(0), "revoked")
+	s.d.Sessions.EndUser(name, maxEpoch, "revoked")
 	return empty{}, nil
 }
 
-func (s *visibility) account(u state.User) bool {
+func (s *visibility) seesUser(u state.User) bool {
 	return s.may(identity.AdminUsers) || u.Name == s.user.Name
 }

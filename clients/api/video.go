@@ -24,12 +24,12 @@ func (s *Server) videoSubject() subject {
 			{pattern: "POST /whep/{id}", handler: upload(mediaSDP, stream(raw{http.StatusCreated, mediaSDP}, s.whep)),
 				limit: offerLimit, query: "layer",
 				summary: "Watch a source by WHEP. `layer=0` is the smallest picture."},
-			{pattern: "DELETE /whip/sessions/{id}", handler: download("text/plain", s.endOutsider),
+			{pattern: "DELETE /whip/sessions/{id}", handler: download("text/plain", s.endWHIPSession),
 				summary: "End a WHIP session."},
 			{pattern: "PATCH /whip/sessions/{id}",
 				handler: upload(mediaCandidates, stream(raw{status: http.StatusNoContent}, s.trickle)), limit: 16 << 10,
 				summary: "Send ICE candidates. They are ignored, since the server has a fixed address."},
-			{pattern: "DELETE /whep/sessions/{id}", handler: download("text/plain", s.endOutsider),
+			{pattern: "DELETE /whep/sessions/{id}", handler: download("text/plain", s.endWHIPSession),
 				summary: "End a WHEP session."},
 			{pattern: "PATCH /whep/sessions/{id}",
 				handler: upload(mediaCandidates, stream(raw{status: http.StatusNoContent}, s.trickle)), limit: 16 << 10,
@@ -38,10 +38,10 @@ func (s *Server) videoSubject() subject {
 	}
 }
 
-// watches reports whether the caller may watch a source. Dispatchers may watch all; everybody else, their own
-// and those for one of their groups.
-func (s *visibility) watches(i video.Info) bool {
-	return s.may(identity.TalkAnywhere) || s.own(i.Unit) || slices.ContainsFunc(i.Groups, func(g fusion.Number) bool { return s.groups[g] })
+// mayWatch reports whether the caller may watch a source. Dispatchers may watch all. Others may watch their own
+// sources and those shown to one of their groups.
+func (s *visibility) mayWatch(i video.Info) bool {
+	return s.may(identity.TalkAnywhere) || s.isOwn(i.Unit) || slices.ContainsFunc(i.Groups, func(g fusion.Number) bool { return s.groups[g] })
 }
 
 // visibilityFor gives what a caller may see now.
@@ -51,7 +51,7 @@ func (s *Server) visibilityFor(c *caller) (*visibility, error) {
 
 // source finds a source that the caller may watch. Any other one is reported as missing.
 func (s *Server) source(st *visibility, id fusion.ID) (*video.Source, error) {
-	if src := s.d.Video.Source(id); src != nil && (st.watches(src.Info()) || s.shownTo(st)[id]) {
+	if src := s.d.Video.Source(id); src != nil && (st.mayWatch(src.Info()) || s.shownTo(st)[id]) {
 		return src, nil
 	}
 	return nil, fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
@@ -64,7 +64,7 @@ func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
 	}
 	shown, list := s.shownTo(st), []wire.VideoSource{}
 	for _, i := range s.d.Video.List() {
-		if st.watches(i) || shown[i.ID] {
+		if st.mayWatch(i) || shown[i.ID] {
 			list = append(list, videoOf(i))
 		}
 	}

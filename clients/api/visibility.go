@@ -40,11 +40,11 @@ func visibilityOf(v *state.View, c *caller) (*visibility, error) {
 	}
 	// People who were removed from a conference stay members of its group, but see and hear no more of it.
 	for n := range s.groups {
-		out, err := v.RemovedFrom(n, s.person())
+		removed, err := v.RemovedFrom(n, s.person())
 		if err != nil {
 			return nil, err
 		}
-		if out {
+		if removed {
 			delete(s.groups, n)
 		}
 	}
@@ -54,24 +54,26 @@ func visibilityOf(v *state.View, c *caller) (*visibility, error) {
 // person gives the caller's name in a conference.
 func (c *caller) person() string { return state.Person(c.unit.Number, c.user.Name) }
 
-// joins reports whether the caller may join a group.
-func (s *visibility) joins(n fusion.Number) bool { return s.groups[n] || s.may(identity.TalkAnywhere) }
+// mayJoin reports whether the caller may join a group.
+func (s *visibility) mayJoin(n fusion.Number) bool {
+	return s.groups[n] || s.may(identity.TalkAnywhere)
+}
 
 // hearsAny reports whether the caller may see what is said in any of these groups.
 func (s *visibility) hearsAny(ns []fusion.Number) bool {
 	return s.seesAll() || slices.ContainsFunc(ns, func(n fusion.Number) bool { return s.groups[n] })
 }
 
-// own reports whether a number is the caller's unit or position.
-func (s *visibility) own(n fusion.Number) bool {
+// isOwn reports whether a number is the caller's unit or position.
+func (s *visibility) isOwn(n fusion.Number) bool {
 	return n != 0 && (n == s.unit.Number || s.position != nil && n == s.position.Number)
 }
 
-// messageOrBurst reports whether a message or a burst exists and the caller may see it.
-func (s *visibility) messageOrBurst(v *state.View, id fusion.ID) (bool, error) {
+// seesMessageOrBurst reports whether a message or a burst exists and the caller may see it.
+func (s *visibility) seesMessageOrBurst(v *state.View, id fusion.ID) (bool, error) {
 	m, err := v.Message(id)
 	if err == nil {
-		return s.message(m), nil
+		return s.seesMessage(m), nil
 	}
 	if fusion.FaultOf(err) != fusion.NotFound {
 		return false, err
@@ -80,7 +82,7 @@ func (s *visibility) messageOrBurst(v *state.View, id fusion.ID) (bool, error) {
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		return false, nil
 	}
-	return err == nil && s.burst(b), err
+	return err == nil && s.seesBurst(b), err
 }
 
 // changesVisibility reports whether an event may change what callers see or may do.
@@ -93,9 +95,9 @@ func changesVisibility(e state.Event) bool {
 	return is && p.Revoked != 0
 }
 
-// removes reports whether an event removes somebody from a conference or admits them again. An attendee's
+// changesRemoval reports whether an event removes somebody from a conference or admits them again. An attendee's
 // other events are frequent and change no rights. It takes no lock, since only hub.react calls it.
-func (h *hub) removes(e state.Event) bool {
+func (h *hub) changesRemoval(e state.Event) bool {
 	a, is := e.Data.(state.Attendee)
 	if !is || a.Removed == h.removed[e.Key] {
 		return false

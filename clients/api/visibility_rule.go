@@ -13,7 +13,7 @@ type eventRules map[string]eventRule
 
 type eventRule struct {
 	object   func(s *visibility, v *state.View, object any) (bool, error)
-	deletion func(*caller) bool // the object is gone by then, so it must pass all who may have a copy
+	deletion func(*caller) bool // the object is gone by then, so this must admit every caller who may have a copy
 }
 
 // errNoRule means that nobody has decided who may see a type of event.

@@ -22,24 +22,24 @@ var (
 
 // May implements pictures.Client.
 func (c *conn) May(source, message fusion.ID) (*video.Source, error) {
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	if err != nil {
 		return nil, err
 	}
 	src, err := c.s.source(st, source)
 	if err != nil && !message.IsZero() {
-		return c.s.pushed(st, source, message)
+		return c.s.pushedSource(st, source, message)
 	}
 	return src, err
 }
 
 // Groups implements pictures.Client.
 func (c *conn) Groups(all []fusion.Number) []fusion.Number {
-	st, err := c.who()
+	st, err := c.currentVisibility()
 	if err != nil {
 		return all
 	}
-	return keep(all, st.joins)
+	return filter(all, st.mayJoin)
 }
 
 // Screen implements pictures.Client.
@@ -75,7 +75,7 @@ func (c *conn) film(_ context.Context, f clientFrame, st *visibility) error {
 		return bad("bad_message", "what is camera or screen, for %d groups at the most", maxTalks)
 	}
 	for _, g := range f.Groups {
-		if !st.joins(g) {
+		if !st.mayJoin(g) {
 			return fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", g)
 		}
 	}

@@ -25,7 +25,7 @@ func (s *Server) warningSubject() subject {
 				right: identity.Warn, limit: draftBody,
 				summary: "Preview a warning: its texts, how many people of this site it is for, and whom it wouldn't " +
 					"reach. Nothing is sent."},
-			{pattern: "POST /warnings/import", handler: upload(octets, answer(s.importWarnings)),
+			{pattern: "POST /warnings/import", handler: upload(mediaOctets, answer(s.importWarnings)),
 				right: identity.Warn, limit: capxml.MaxArchive, timeout: 2 * time.Minute, query: "check",
 				summary: "Send the warnings in a file: CAP or the national layout, also zipped. `check=1` only lists " +
 					"them."},

@@ -29,65 +29,65 @@ import (
 const (
 	mediaSDP        = "application/sdp"
 	mediaCandidates = "application/trickle-ice-sdpfrag"
-	maxOutsiders    = 16 // sessions of one user
-	outsideCheck    = 10 * time.Second
+	maxWHIPSessions = 16 // sessions of one user
+	whipCheckEvery  = 10 * time.Second
 	offerLimit      = 160 << 10
 )
 
-// outsiders holds the sessions of such programs.
-type outsiders struct {
+// whipSessions holds the WHIP and WHEP sessions.
+type whipSessions struct {
 	mu     sync.Mutex
 	closed bool // no new session may begin
-	all    map[fusion.ID]*outsider
+	all    map[fusion.ID]*whipSession
 }
 
-// outsider is one program with what it sends or watches. It is a pictures.Client.
-type outsider struct {
-	s     *Server
-	id    fusion.ID // the session's ID in its URL
-	who   *caller
-	ufrag string // from its offer
-	wall  *pictures.Wall
-	gone  chan struct{}
-	end   func()
+// whipSession is one program's WHIP or WHEP session. It is a pictures.Client.
+type whipSession struct {
+	s      *Server
+	id     fusion.ID // the session's ID in its URL
+	caller *caller
+	ufrag  string // the ICE user name in its offer
+	wall   *pictures.Wall
+	done   chan struct{}
+	end    func() // calls leave once
 }
 
 // whip receives a program's pictures. They are a source until the program ends.
 func (s *Server) whip(w http.ResponseWriter, r *http.Request) error {
-	o, offer, err := s.outsider(r)
+	sess, offer, err := s.newWHIPSession(r)
 	if err != nil {
 		return err
 	}
-	info, err := s.filmedBy(r, o.who)
+	info, err := s.whipSource(r, sess.caller)
 	if err != nil {
 		return err
 	}
-	o.id = info.ID
-	if old := s.outside.find(info.ID); old != nil { // an earlier session of the same program
+	sess.id = info.ID
+	if old := s.whipSessions.find(info.ID); old != nil { // an earlier session of the same program
 		old.end()
 	}
-	if _, err = o.wall.Film(0, info); err != nil {
+	if _, err = sess.wall.Film(0, info); err != nil {
 		return err
 	}
-	return s.admitOutsider(w, r, o, webrtc.VideoOffer{SDP: offer, Tracks: 1, Microphone: true}, "whip")
+	return s.startWHIPSession(w, r, sess, webrtc.VideoOffer{SDP: offer, Tracks: 1, Microphone: true}, "whip")
 }
 
-// kinds are the kinds of sources that may come by WHIP.
-var kinds = map[string]video.Kind{"": video.Mobile, "mobile": video.Mobile, "body": video.Body, "drone": video.Drone, "fixed": video.Fixed, "screen": video.Screen, "console": video.Console}
+// whipKinds are the kinds of sources that may come by WHIP.
+var whipKinds = map[string]video.Kind{"": video.Mobile, "mobile": video.Mobile, "body": video.Body, "drone": video.Drone, "fixed": video.Fixed, "screen": video.Screen, "console": video.Console}
 
-// filmedBy describes the source from the query. The same unit and name give the same source, so that viewers
+// whipSource describes the source from the query. The same unit and name give the same source, so that viewers
 // continue after the program has restarted.
-func (s *Server) filmedBy(r *http.Request, c *caller) (info video.Info, err error) {
+func (s *Server) whipSource(r *http.Request, c *caller) (info video.Info, err error) {
 	q := query{r: r}
 	name, kind := cmp.Or(q.text("name"), c.unit.Name), q.text("kind")
-	if _, known := kinds[kind]; !known || len(name) > 64 {
+	if _, known := whipKinds[kind]; !known || len(name) > 64 {
 		return info, bad("bad_query", "kind is mobile, body, drone, fixed, screen or console, and a name has 64 octets at the most")
 	}
 	st, err := s.visibilityFor(c)
 	if err != nil {
 		return info, err
 	}
-	info = video.Info{Name: name, Kind: kinds[kind], Unit: c.unit.Number}
+	info = video.Info{Name: name, Kind: whipKinds[kind], Unit: c.unit.Number}
 	for text := range strings.SplitSeq(q.text("groups"), ",") {
 		if text == "" {
 			continue
@@ -96,7 +96,7 @@ func (s *Server) filmedBy(r *http.Request, c *caller) (info video.Info, err erro
 		if err != nil || len(info.Groups) >= maxTalks {
 			return info, bad("bad_query", "groups are numbers with commas between them, %d at the most", maxTalks)
 		}
-		if !st.joins(g) {
+		if !st.mayJoin(g) {
 			return info, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", g)
 		}
 		info.Groups = append(info.Groups, g)
@@ -112,7 +112,7 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	o, offer, err := s.outsider(r)
+	sess, offer, err := s.newWHIPSession(r)
 	if err != nil {
 		return err
 	}
@@ -124,15 +124,15 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil || layer < 0 || layer >= video.MaxLayers {
 		return bad("bad_query", "layer is 0 to %d", video.MaxLayers-1)
 	}
-	o.id = s.d.NewID()
-	if err := errors.Join(o.wall.Watch(0, id, uint8(layer), fusion.ID{}), o.wall.Listen(0, true)); err != nil {
+	sess.id = s.d.NewID()
+	if err := errors.Join(sess.wall.Watch(0, id, uint8(layer), fusion.ID{}), sess.wall.Listen(0, true)); err != nil {
 		return err
 	}
-	return s.admitOutsider(w, r, o, webrtc.VideoOffer{SDP: offer, Screens: 1}, "whep")
+	return s.startWHIPSession(w, r, sess, webrtc.VideoOffer{SDP: offer, Screens: 1}, "whep")
 }
 
-// outsider reads a program's offer.
-func (s *Server) outsider(r *http.Request) (*outsider, string, error) {
+// newWHIPSession reads a program's offer, and returns a session that hasn't started yet.
+func (s *Server) newWHIPSession(r *http.Request) (*whipSession, string, error) {
 	if kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";"); kind != mediaSDP {
 		return nil, "", bad("bad_offer", "the body is an offer, of the type %s", mediaSDP)
 	}
@@ -140,41 +140,41 @@ func (s *Server) outsider(r *http.Request) (*outsider, string, error) {
 	if err != nil {
 		return nil, "", bad("bad_offer", "%v", err)
 	}
-	o := &outsider{s: s, who: callerOf(r), ufrag: attribute(string(offer), "ice-ufrag"), gone: make(chan struct{})}
-	o.end = sync.OnceFunc(o.leave)
-	o.wall = pictures.New(&s.pictures, o, func() { s.tasks.Go(o.end) })
-	return o, string(offer), nil
+	sess := &whipSession{s: s, caller: callerOf(r), ufrag: sdpAttribute(string(offer), "ice-ufrag"), done: make(chan struct{})}
+	sess.end = sync.OnceFunc(sess.leave)
+	sess.wall = pictures.New(&s.pictures, sess, func() { s.tasks.Go(sess.end) })
+	return sess, string(offer), nil
 }
 
-// attribute gives the first value of an SDP attribute.
-func attribute(text, name string) string {
+// sdpAttribute gives the first value of an SDP attribute.
+func sdpAttribute(text, name string) string {
 	_, rest, _ := strings.Cut(text, "a="+name+":")
 	value, _, _ := strings.Cut(rest, "\n")
 	return strings.TrimSpace(value)
 }
 
-// admitOutsider opens the media session and sends its answer.
-func (s *Server) admitOutsider(w http.ResponseWriter, r *http.Request, o *outsider, q webrtc.VideoOffer, kind string) error {
-	answer, err := "", s.outside.enter(o)
+// startWHIPSession opens the media session and sends its answer.
+func (s *Server) startWHIPSession(w http.ResponseWriter, r *http.Request, sess *whipSession, q webrtc.VideoOffer, kind string) error {
+	answer, err := "", s.whipSessions.enter(sess)
 	if err == nil {
-		q.Near = reachedBy(r)
-		answer, err = o.wall.Offer(r.Context(), q)
+		q.Near = localAddr(r)
+		answer, err = sess.wall.Offer(r.Context(), q)
 	}
 	if err != nil {
-		o.end()
+		sess.end()
 		return err
 	}
-	s.tasks.Go(o.watchOver)
+	s.tasks.Go(sess.supervise)
 	w.Header().Set("Content-Type", mediaSDP)
-	w.Header().Set("Location", "/api/v1/"+kind+"/sessions/"+o.id.String())
+	w.Header().Set("Location", "/api/v1/"+kind+"/sessions/"+sess.id.String())
 	w.WriteHeader(http.StatusCreated)
 	// A program that doesn't get the answer never connects, and its session ends by itself.
 	_, _ = io.WriteString(w, answer)
 	return nil
 }
 
-// reachedBy gives our address on which a request arrived, or the zero value if that is unknown.
-func reachedBy(r *http.Request) netip.Addr {
+// localAddr gives our address on which a request arrived, or the zero value if that is unknown.
+func localAddr(r *http.Request) netip.Addr {
 	if a, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok {
 		if at, err := netip.ParseAddrPort(a.String()); err == nil {
 			return at.Addr().Unmap()
@@ -183,7 +183,7 @@ func reachedBy(r *http.Request) netip.Addr {
 	return netip.Addr{}
 }
 
-func (a *outsiders) enter(o *outsider) error {
+func (a *whipSessions) enter(sess *whipSession) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed {
@@ -191,113 +191,113 @@ func (a *outsiders) enter(o *outsider) error {
 	}
 	n := 0
 	for _, x := range a.all {
-		if x.who.user.Name == o.who.user.Name {
+		if x.caller.user.Name == sess.caller.user.Name {
 			n++
 		}
 	}
-	if n >= maxOutsiders {
+	if n >= maxWHIPSessions {
 		return fusion.E(fusion.Busy, "too_many_sessions", "you have %d of them", n)
 	}
-	a.all[o.id] = o
+	a.all[sess.id] = sess
 	return nil
 }
 
-func (a *outsiders) find(id fusion.ID) *outsider {
+func (a *whipSessions) find(id fusion.ID) *whipSession {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.all[id]
 }
 
 // closeAll ends all sessions and allows no new ones.
-func (a *outsiders) closeAll() {
+func (a *whipSessions) closeAll() {
 	a.mu.Lock()
 	a.closed = true
 	list := slices.Collect(maps.Values(a.all))
 	a.mu.Unlock()
-	for _, o := range list {
-		o.end()
+	for _, sess := range list {
+		sess.end()
 	}
 }
 
 // leave ends a session. Call it only through end, which runs it once.
-func (o *outsider) leave() {
-	close(o.gone)
-	all := &o.s.outside
-	all.mu.Lock()
-	if all.all[o.id] == o {
-		delete(all.all, o.id)
+func (sess *whipSession) leave() {
+	close(sess.done)
+	sessions := &sess.s.whipSessions
+	sessions.mu.Lock()
+	if sessions.all[sess.id] == sess {
+		delete(sessions.all, sess.id)
 	}
-	all.mu.Unlock()
-	o.wall.End()
+	sessions.mu.Unlock()
+	sess.wall.End()
 }
 
-// watchOver keeps the log-in alive while there are pictures. It ends them when the log-in or the right to
+// supervise keeps the log-in alive while there are pictures. It ends them when the log-in or the right to
 // them ends.
-func (o *outsider) watchOver() {
-	tick := time.NewTicker(outsideCheck)
+func (sess *whipSession) supervise() {
+	tick := time.NewTicker(whipCheckEvery)
 	defer tick.Stop()
 	for {
 		select {
-		case <-o.gone:
+		case <-sess.done:
 			return
-		case <-o.who.session.Done():
-			o.end()
+		case <-sess.caller.session.Done():
+			sess.end()
 			return
 		case <-tick.C:
 		}
-		o.s.d.Sessions.Touch(o.who.session)
-		if _, err := o.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
-			o.end()
+		sess.s.d.Sessions.Touch(sess.caller.session)
+		if _, err := sess.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
+			sess.end()
 			return
 		}
-		o.wall.Check()
+		sess.wall.Check()
 	}
 }
 
 // visibility gives what the program's user may see now.
-func (o *outsider) visibility() (*visibility, error) {
-	fresh := &caller{session: o.who.session, source: o.who.source, address: o.who.address}
-	if err := o.s.refresh(fresh); err != nil {
+func (sess *whipSession) visibility() (*visibility, error) {
+	fresh := &caller{session: sess.caller.session, source: sess.caller.source, address: sess.caller.address}
+	if err := sess.s.refresh(fresh); err != nil {
 		return nil, err
 	}
-	return o.s.visibilityFor(fresh)
+	return sess.s.visibilityFor(fresh)
 }
 
 // May implements pictures.Client.
-func (o *outsider) May(source, _ fusion.ID) (*video.Source, error) {
-	st, err := o.visibility()
+func (sess *whipSession) May(source, _ fusion.ID) (*video.Source, error) {
+	st, err := sess.visibility()
 	if err != nil {
 		return nil, err
 	}
-	return o.s.source(st, source)
+	return sess.s.source(st, source)
 }
 
 // Groups implements pictures.Client.
-func (o *outsider) Groups(all []fusion.Number) []fusion.Number {
-	st, err := o.visibility()
+func (sess *whipSession) Groups(all []fusion.Number) []fusion.Number {
+	st, err := sess.visibility()
 	if err != nil {
 		return all
 	}
-	return keep(all, st.joins)
+	return filter(all, st.mayJoin)
 }
 
 // Screen implements pictures.Client. Such a program isn't told details, but notices that its session has ended.
-func (o *outsider) Screen(now wire.VideoSlot) {
+func (sess *whipSession) Screen(now wire.VideoSlot) {
 	if now.Source.IsZero() {
-		o.s.tasks.Go(o.end)
+		sess.s.tasks.Go(sess.end)
 	}
 }
 
 // Rate implements pictures.Client. The program's encoder follows the reports on its own link instead.
-func (o *outsider) Rate(int, uint8, uint64) {}
+func (sess *whipSession) Rate(int, uint8, uint64) {}
 
-// endOutsider ends a session by its URL (RFC 9725 §4.2).
-func (s *Server) endOutsider(w http.ResponseWriter, r *http.Request) error {
-	o, err := s.ownOutsider(r)
+// endWHIPSession ends a session by its URL (RFC 9725 §4.2).
+func (s *Server) endWHIPSession(w http.ResponseWriter, r *http.Request) error {
+	sess, err := s.ownWHIPSession(r)
 	if err != nil {
 		return err
 	}
-	o.end()
+	sess.end()
 	w.WriteHeader(http.StatusOK)
 	return nil
 }
@@ -305,7 +305,7 @@ func (s *Server) endOutsider(w http.ResponseWriter, r *http.Request) error {
 // trickle accepts candidates and ignores them, since the server has a fixed address. An ICE restart needs a
 // new session (RFC 9725 §4.3).
 func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
-	o, err := s.ownOutsider(r)
+	sess, err := s.ownWHIPSession(r)
 	if err != nil {
 		return err
 	}
@@ -313,7 +313,7 @@ func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return bad("bad_offer", "%v", err)
 	}
-	if ufrag := attribute(string(text), "ice-ufrag"); ufrag != "" && ufrag != o.ufrag {
+	if ufrag := sdpAttribute(string(text), "ice-ufrag"); ufrag != "" && ufrag != sess.ufrag {
 		w.WriteHeader(http.StatusUnprocessableEntity)
 		return nil
 	}
@@ -321,13 +321,13 @@ func (s *Server) trickle(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-func (s *Server) ownOutsider(r *http.Request) (*outsider, error) {
+func (s *Server) ownWHIPSession(r *http.Request) (*whipSession, error) {
 	id, err := pathID(r, "id")
 	if err != nil {
 		return nil, err
 	}
-	if o := s.outside.find(id); o != nil && o.who.user.Name == callerOf(r).user.Name {
-		return o, nil
+	if sess := s.whipSessions.find(id); sess != nil && sess.caller.user.Name == callerOf(r).user.Name {
+		return sess, nil
 	}
 	return nil, fusion.E(fusion.NotFound, "session_unknown", "there is no such session of yours")
 }

@@ -12,12 +12,12 @@ func writable(c *net.TCPConn) func() bool {
 	if err != nil {
 		return func() bool { return true }
 	}
-	ask := []unix.PollFd{{Events: unix.POLLOUT}}
+	fds := []unix.PollFd{{Events: unix.POLLOUT}}
 	var free bool
 	poll := func(fd uintptr) {
-		ask[0].Fd, ask[0].Revents = int32(fd), 0
-		n, err := unix.Poll(ask, 0)
-		free = err == nil && n > 0 && ask[0].Revents&unix.POLLOUT != 0
+		fds[0].Fd, fds[0].Revents = int32(fd), 0
+		n, err := unix.Poll(fds, 0)
+		free = err == nil && n > 0 && fds[0].Revents&unix.POLLOUT != 0
 	}
 	return func() bool {
 		free = false
