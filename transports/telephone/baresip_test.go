@@ -64,8 +64,8 @@ func TestBaresipTalksInAGroup(t *testing.T) {
 		{"udp G722", "udp", "G722/16000/1", "16000"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			b := newBoard(t)
-			s := serve(t, Config{UDP: "127.0.0.1:0", TCP: "127.0.0.1:0"}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
+			b := newSwitchboard(t)
+			s := serve(t, Config{UDP: "127.0.0.1:0", TCP: "127.0.0.1:0"}, accountList{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 			addr := s.Addr(tc.transport).String()
 			talker := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: addr, Transport: tc.transport, Codecs: []string{tc.codec}, Source: toneFile(t, tc.rate)})
 			listener := phone(t, peer.Phone{User: "1002", Password: "pw-1002", Server: addr, Transport: tc.transport, Codecs: []string{tc.codec}, Source: toneFile(t, tc.rate)})

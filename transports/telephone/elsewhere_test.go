@@ -11,13 +11,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// siteBook holds the registrations that the nodes of a test tell one another.
-type siteBook struct {
+// siteContacts holds the registrations that the nodes of a test tell one another.
+type siteContacts struct {
 	mu     sync.Mutex
 	byNode map[string]map[fusion.Number][]Contact
 }
 
-func (b *siteBook) told(node string) func(fusion.Number, []Contact) {
+func (b *siteContacts) told(node string) func(fusion.Number, []Contact) {
 	return func(unit fusion.Number, list []Contact) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -28,7 +28,7 @@ func (b *siteBook) told(node string) func(fusion.Number, []Contact) {
 	}
 }
 
-func (b *siteBook) elsewhere(self string) func(fusion.Number) []Contact {
+func (b *siteContacts) elsewhere(self string) func(fusion.Number) []Contact {
 	return func(unit fusion.Number) (list []Contact) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -44,9 +44,9 @@ func (b *siteBook) elsewhere(self string) func(fusion.Number) []Contact {
 func TestATelephoneOfAnotherNodeIsCalledFromHere(t *testing.T) {
 	for _, transport := range []string{"udp", "tcp"} {
 		t.Run(transport, func(t *testing.T) {
-			site := &siteBook{byNode: make(map[string]map[fusion.Number][]Contact)}
-			here, there := newBoard(t), newBoard(t)
-			accounts := book{extension(11001, "1001")}
+			site := &siteContacts{byNode: make(map[string]map[fusion.Number][]Contact)}
+			here, there := newSwitchboard(t), newSwitchboard(t)
+			accounts := accountList{extension(11001, "1001")}
 			cfg := Config{UDP: "127.0.0.1:0", TCP: "127.0.0.1:0"}
 			a := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: here, Events: here, Told: site.told("a"), Elsewhere: site.elsewhere("a")})
 			b := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: there, Events: there, Told: site.told("b"), Elsewhere: site.elsewhere("b")})
@@ -68,7 +68,7 @@ func TestATelephoneOfAnotherNodeIsCalledFromHere(t *testing.T) {
 func TestATelephoneAtTwoNodesIsCalledOnce(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	flow := netip.MustParseAddrPort("10.0.0.7:5060")
-	s := serveWith(t, Config{UDP: "127.0.0.1:0"}, Deps{Accounts: book{}, Incoming: newBoard(t), Events: newBoard(t), Now: func() time.Time { return now }, Elsewhere: func(fusion.Number) []Contact {
+	s := serveWith(t, Config{UDP: "127.0.0.1:0"}, Deps{Accounts: accountList{}, Incoming: newSwitchboard(t), Events: newSwitchboard(t), Now: func() time.Time { return now }, Elsewhere: func(fusion.Number) []Contact {
 		one := Contact{Key: "<urn:uuid:1>/1", URI: "sip:1001@10.0.0.7:5060", Transport: "UDP", Flow: flow, Expires: now.Add(time.Hour)}
 		two, old, tls, nat, bad := one, one, one, one, one
 		// The same instance with its second flow.

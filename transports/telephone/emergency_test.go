@@ -58,7 +58,7 @@ func (o *office) Ended(l switchboard.Line, c switchboard.Cause) { o.switchboard.
 type silentTalks struct{}
 
 func (silentTalks) Join(context.Context, fusion.Talk, talk.Leg, talk.JoinOptions) (talk.Seat, error) {
-	return &ear{}, nil
+	return &recordingSeat{}, nil
 }
 func (silentTalks) OpenCall(id fusion.ID, _ bool) fusion.Talk { return fusion.CallTalk(id) }
 func (silentTalks) CloseCall(fusion.Talk, string)             {}
@@ -72,16 +72,16 @@ func newOffice(t *testing.T, cfg Config, exchange *Server, accounts ...Account) 
 		Talks: silentTalks{}, Dialler: o, Directory: o, Log: slog.New(slog.DiscardHandler), Record: func(r state.CallRecord) { o.records <- r },
 		NewID: func() (id fusion.ID) { _, _ = rand.Read(id[:]); return id },
 	})
-	o.Server = serveWith(t, cfg, Deps{Accounts: book(accounts), Incoming: o, Events: o, Colleagues: o.Colleagues})
+	o.Server = serveWith(t, cfg, Deps{Accounts: accountList(accounts), Incoming: o, Events: o, Colleagues: o.Colleagues})
 	close(o.ready)
 	t.Cleanup(o.switchboard.Close)
 	return o
 }
 
 func TestATelephoneThatDials110ReachesThePoliceAndNotTheColleague(t *testing.T) {
-	police := newBoard(t)
+	police := newSwitchboard(t)
 	// Another address than the telephones'.
-	exchange := serve(t, Config{UDP: "127.0.0.2:0"}, book{extension(11001, "1001")}, police, police)
+	exchange := serve(t, Config{UDP: "127.0.0.2:0"}, accountList{extension(11001, "1001")}, police, police)
 	o := newOffice(t, Config{}, exchange, extension(10801, "801"), extension(10110, "wang"))
 	caller := phone(t, peer.Phone{User: "801", Password: "pw-801", Server: o.Addr("udp").String()})
 	colleague := phone(t, peer.Phone{User: "wang", Password: "pw-wang", Server: o.Addr("udp").String(), AnswerMode: "auto"})
@@ -112,9 +112,9 @@ func TestATelephoneThatDials110ReachesThePoliceAndNotTheColleague(t *testing.T) 
 // may ring.
 func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 	const limit = time.Second
-	police := newBoard(t)
+	police := newSwitchboard(t)
 	var free atomic.Bool
-	police.manual = func(l switchboard.Line, _ string) {
+	police.onIncoming = func(l switchboard.Line, _ string) {
 		if !free.Load() {
 			l.Hang(switchboard.Overloaded)
 			return
@@ -122,7 +122,7 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 		l.Ringing()
 	}
 	// Another address than the telephones'.
-	exchange := serve(t, Config{UDP: "127.0.0.2:0"}, book{extension(11001, "1001")}, police, police)
+	exchange := serve(t, Config{UDP: "127.0.0.2:0"}, accountList{extension(11001, "1001")}, police, police)
 	o := newOffice(t, Config{Timers: Timers{Setup: limit, PeerSilence: 500 * time.Millisecond}}, exchange, extension(10801, "801"))
 	caller := phone(t, peer.Phone{User: "801", Password: "pw-801", Server: o.Addr("udp").String()})
 	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
@@ -135,6 +135,7 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 	if c := o.switchboard.Calls(); len(c) != 1 || c[0].Status != switchboard.StatusQueued || !c[0].Answered.IsZero() {
 		t.Fatalf("%+v", c)
 	}
+	// Now the exchange has a free line, but the police don't answer yet.
 	free.Store(true)
 	changes := make(chan switchboard.Call, 100)
 	defer o.switchboard.Subscribe(func(c switchboard.Call) { changes <- c })()
@@ -167,7 +168,7 @@ func TestAnEmergencyCallThatWaitsIsKeptAndHearsWhy(t *testing.T) {
 	if err := caller.Log().Wait(ctx, containsAll("terminated (duration")); err != nil {
 		t.Fatal(err)
 	}
-	if !loud(t, caller) {
+	if !heardSound(t, caller) {
 		t.Error("the caller heard nothing while it waited")
 	}
 }
@@ -181,15 +182,16 @@ func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer func() { _ = conn.Close() }()
-		near := newBoard(t)
+		near := newSwitchboard(t)
 		s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: 50 * time.Millisecond, Setup: time.Millisecond},
-			Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, book{}, near, near)
+			Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, accountList{}, near, near)
 		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
 			t.Fatal(err)
 		}
 		branches, buf := make(map[string]int), make([]byte, 8192)
-		say := func(code int, reason string) {}
-		for asked := 0; asked < 6 && !(gone && asked > maxUnanswered); asked++ {
+		reply := func(code int, reason string) {}
+		// Read the INVITE and its repetitions. An exchange that is gone answers only the first.
+		for invites := 0; invites < 6 && !(gone && invites > maxUnanswered); invites++ {
 			n, from, err := conn.ReadFrom(buf)
 			if err != nil {
 				t.Fatal(err)
@@ -201,13 +203,13 @@ func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
 			invite := m.(*sip.Request)
 			branch, _ := invite.Via().Params.Get("branch")
 			branches[branch]++
-			say = func(code int, reason string) {
+			reply = func(code int, reason string) {
 				if _, err := conn.WriteTo([]byte(sip.NewResponseFromRequest(invite, code, reason, nil).String()), from); err != nil {
 					t.Fatal(err)
 				}
 			}
-			if !gone || asked == 0 {
-				say(180, "Ringing")
+			if !gone || invites == 0 {
+				reply(180, "Ringing")
 			}
 		}
 		if len(branches) != 1 {
@@ -216,15 +218,15 @@ func TestAFarEndThatRingsForLongIsAskedWhetherItIsStillThere(t *testing.T) {
 		if gone {
 			near.wait("the end", near.has("ended no_answer"))
 			if n, _, err := conn.ReadFrom(buf); err != nil || !strings.HasPrefix(string(buf[:n]), "CANCEL ") {
-				t.Errorf("after the last question: %q, %v", buf[:n], err)
+				t.Errorf("after the last probe came %q, %v, want a CANCEL", buf[:n], err)
 			}
 			continue
 		}
 		near.wait("the ringing", near.has("early"))
 		if s.Calls() != 1 {
-			t.Error("it was given up")
+			t.Error("the call was given up although the exchange answers")
 		}
-		say(486, "Busy Here")
+		reply(486, "Busy Here")
 		near.wait("the end", near.has("ended busy"))
 	}
 }
@@ -236,9 +238,9 @@ func TestAnExchangeThatOnlyTriesIsGivenUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	near := newBoard(t)
+	near := newSwitchboard(t)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: 50 * time.Millisecond, Setup: 200 * time.Millisecond},
-		Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, book{}, near, near)
+		Trunks: []Trunk{{Name: "x", Hosts: []string{conn.LocalAddr().String()}}}}, accountList{}, near, near)
 	answered := make(chan error, 1)
 	go func() { answered <- alwaysTrying(conn) }()
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110", Patient: true}); err != nil {
@@ -271,8 +273,8 @@ func alwaysTrying(conn net.PacketConn) error {
 	}
 }
 
-// loud reports whether a telephone heard anything but silence.
-func loud(t *testing.T, p *peer.Baresip) bool {
+// heardSound reports whether a telephone heard anything but silence.
+func heardSound(t *testing.T, p *peer.Baresip) bool {
 	t.Helper()
 	for _, file := range p.Heard() {
 		wav, err := os.ReadFile(file)
@@ -280,7 +282,8 @@ func loud(t *testing.T, p *peer.Baresip) bool {
 			t.Fatal(err)
 		}
 		n := 0
-		for i := 44; i+1 < len(wav); i += 2 {
+		const wavHeader = 44
+		for i := wavHeader; i+1 < len(wav); i += 2 {
 			if v := int16(binary.LittleEndian.Uint16(wav[i:])); v > 2000 || v < -2000 {
 				n++
 			}

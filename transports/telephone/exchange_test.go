@@ -18,24 +18,24 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// byTrunk returns a server with one trunk to a gateway.
-func byTrunk(t *testing.T, cfg Trunk) (*gateway, *board, *Server) {
+// serveTrunk returns a server with one trunk to a gateway.
+func serveTrunk(t *testing.T, cfg Trunk) (*gateway, *fakeSwitchboard, *Server) {
 	t.Helper()
-	g, b := newGateway(t), newBoard(t)
+	g, b := newGateway(t), newSwitchboard(t)
 	cfg.Name, cfg.Hosts = "x", []string{g.addr}
-	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{cfg}}, book{}, b, b)
-	t.Cleanup(func() { g.over.Store(true) })
+	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{cfg}}, accountList{}, b, b)
+	t.Cleanup(func() { g.acceptAll.Store(true) })
 	return g, b, s
 }
 
 // Most carriers refuse requests that aren't for their own domain.
 func TestATrunkIsAddressedByItsDomain(t *testing.T) {
-	g, _, s := byTrunk(t, Trunk{User: "8000", Password: "secret", Domain: "carrier.example", Register: true})
-	req, say := g.next(t, sip.REGISTER)
+	g, _, s := serveTrunk(t, Trunk{User: "8000", Password: "secret", Domain: "carrier.example", Register: true})
+	req, reply := g.next(t, sip.REGISTER)
 	if !containsAll("REGISTER sip:carrier.example SIP/2.0\r\n", "To: <sip:8000@carrier.example>", "From: <sip:8000@carrier.example>")(req.String()) {
 		t.Errorf("registered by\n%s", req)
 	}
-	say(200, "Contact: "+req.Contact().Value()+";expires=600\n", "")
+	reply(200, "Contact: "+req.Contact().Value()+";expires=600\n", "")
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
@@ -67,17 +67,17 @@ func TestOnlyOurOwnContactsTimeCounts(t *testing.T) {
 
 // With four proxies and a header or two from each, an answer is longer than a packet.
 func TestAnAnswerMayBeLongerThanAPacket(t *testing.T) {
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	far := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
-	hangUp(t, s)
+	hangUpOnCleanup(t, s)
 	var headers strings.Builder
 	for range 4 {
 		headers.WriteString("Via: SIP/2.0/UDP 192.0.2.9;branch=z9hG4bK" + strings.Repeat("x", 200) + "\r\nRecord-Route: <sip:192.0.2.9;lr;ftag=" + strings.Repeat("y", 200) + ">\r\n")
 	}
-	far.ask("INVITE", 1, headers.String(), speechAt("127.0.0.1", 4000))
-	far.ask("INVITE", 2, headers.String()+far.login("INVITE"), speechAt("127.0.0.1", 4000))
-	if res := far.taken(2); len(res.String()) < 1500 {
+	far.send("INVITE", 1, headers.String(), sdpAt("127.0.0.1", 4000))
+	far.send("INVITE", 2, headers.String()+far.login("INVITE"), sdpAt("127.0.0.1", 4000))
+	if res := far.awaitOKAndAck(2); len(res.String()) < 1500 {
 		t.Errorf("%d octets are no long answer", len(res.String()))
 	}
 	b.wait("a seat", b.has("seated"))
@@ -85,10 +85,10 @@ func TestAnAnswerMayBeLongerThanAPacket(t *testing.T) {
 
 // If the connection ends without an answer, the call goes over UDP.
 func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
-	for _, has := range []bool{true, false} {
-		g, _, s := byTrunk(t, Trunk{Headers: map[string]string{"X-Site": strings.Repeat("x", 1000)}})
-		came := make(chan string, 1)
-		if has {
+	for _, listensTCP := range []bool{true, false} {
+		g, _, s := serveTrunk(t, Trunk{Headers: map[string]string{"X-Site": strings.Repeat("x", 1000)}})
+		overTCP := make(chan string, 1)
+		if listensTCP {
 			l, err := net.Listen("tcp", g.addr)
 			if err != nil {
 				t.Skip("the port is taken by TCP: ", err)
@@ -98,7 +98,7 @@ func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
 				if conn, err := l.Accept(); err == nil {
 					buf := make([]byte, 4096)
 					n, _ := conn.Read(buf)
-					came <- string(buf[:n])
+					overTCP <- string(buf[:n])
 					_ = conn.Close()
 				}
 			}()
@@ -106,14 +106,14 @@ func TestALongRequestGoesByTCPWhereTheExchangeHasIt(t *testing.T) {
 		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 			t.Fatal(err)
 		}
-		if !has {
+		if !listensTCP {
 			if req, _ := g.next(t, sip.INVITE); len(req.String()) < longRequest {
 				t.Errorf("%d octets are no long request", len(req.String()))
 			}
 			continue
 		}
 		select {
-		case text := <-came:
+		case text := <-overTCP:
 			if !containsAll("INVITE sip:110@", "Via: SIP/2.0/TCP ")(text) {
 				t.Errorf("%q came by TCP", text)
 			}
@@ -158,67 +158,67 @@ func TestTheCallerOfATrunk(t *testing.T) {
 
 // Small sites run the exchange on the machine of this server and a telephone.
 func TestAnExchangeMayShareItsAddressWithATelephone(t *testing.T) {
-	outside := newBoard(t)
-	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, outside, outside)
-	d := desktop{t, newOffice(t, Config{}, exchange, extension(11001, "1001"))}
-	for !d.o.TrunkUp("exchange") {
+	outside := newSwitchboard(t)
+	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, outside, outside)
+	d := officeTest{t, newOffice(t, Config{}, exchange, extension(11001, "1001"))}
+	for !d.office.TrunkUp("exchange") {
 		time.Sleep(time.Millisecond)
 	}
 	far := d.colleague("1001")
 	far.to, far.id = "<sip:119@127.0.0.1>", "call"
-	far.ask("INVITE", 10, "", speechAt("127.0.0.1", 4000))
-	far.ask("INVITE", 11, far.login("INVITE"), speechAt("127.0.0.1", 4000))
+	far.send("INVITE", 10, "", sdpAt("127.0.0.1", 4000))
+	far.send("INVITE", 11, far.login("INVITE"), sdpAt("127.0.0.1", 4000))
 	outside.wait("the call", outside.has("incoming 119"))
 }
 
 func TestAForwardedTelephoneHasTheOtherOneRing(t *testing.T) {
-	d := newDesktop(t)
+	d := newOfficeTest(t)
 	second, third := d.colleague("1002"), d.colleague("1003")
 	first := d.call("first", "1002")
-	invite := second.rung()
+	invite := second.awaitInvite()
 	res := sip.NewResponseFromRequest(invite, 302, "Moved", nil)
 	res.AppendHeader(sip.NewHeader("Contact", "<sip:1003@127.0.0.1>"))
 	if _, err := second.conn.Write([]byte(res.String())); err != nil {
 		t.Fatal(err)
 	}
-	third.accept(third.rung())
-	first.taken(2)
+	third.accept(third.awaitInvite())
+	first.awaitOKAndAck(2)
 }
 
 // If an exchange redirects to another number, that is called through the same exchange, even if the answer
 // names another host.
 func TestATrunkMayNameAnotherNumber(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{})
+	g, b, s := serveTrunk(t, Trunk{})
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "12345"}); err != nil {
 		t.Fatal(err)
 	}
-	_, say := g.next(t, sip.INVITE)
-	say(302, "Contact: <sip:67890@192.0.2.99>\n", "")
-	req, say := g.next(t, sip.INVITE)
+	_, reply := g.next(t, sip.INVITE)
+	reply(302, "Contact: <sip:67890@192.0.2.99>\n", "")
+	req, reply := g.next(t, sip.INVITE)
 	if !strings.HasPrefix(req.String(), "INVITE sip:67890@127.0.0.1:") {
 		t.Errorf("called by\n%s", req)
 	}
-	say(302, "Contact: <sip:67890@192.0.2.99>\n", "") // the same redirection again
+	reply(302, "Contact: <sip:67890@192.0.2.99>\n", "") // the same redirection again
 	b.wait("the end", func() bool { return strings.Contains(strings.Join(b.events, ","), "ended") })
 }
 
 func TestAnotherNumberIsProvenAnew(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{User: "8000", Password: "secret"})
+	g, b, s := serveTrunk(t, Trunk{User: "8000", Password: "secret"})
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "12345"}); err != nil {
 		t.Fatal(err)
 	}
 	for i, number := range []string{"12345", "67890"} {
-		_, say := g.next(t, sip.INVITE)
-		say(407, fmt.Sprintf("Proxy-Authenticate: Digest realm=\"exchange\", nonce=\"n%d\", algorithm=MD5, qop=\"auth\"\n", i), "")
-		req, say := g.next(t, sip.INVITE)
+		_, reply := g.next(t, sip.INVITE)
+		reply(407, fmt.Sprintf("Proxy-Authenticate: Digest realm=\"exchange\", nonce=\"n%d\", algorithm=MD5, qop=\"auth\"\n", i), "")
+		req, reply := g.next(t, sip.INVITE)
 		if !containsAll(fmt.Sprintf(`nonce="n%d"`, i), `uri="sip:`+number+"@")(req.String()) {
-			t.Fatalf("the call to %s is proven by\n%s", number, req)
+			t.Fatalf("the INVITE to %s lacks its own credentials:\n%s", number, req)
 		}
 		if i == 0 {
-			say(302, "Contact: <sip:67890@192.0.2.99>\n", "")
+			reply(302, "Contact: <sip:67890@192.0.2.99>\n", "")
 			continue
 		}
-		say(200, "", speechBy(4000, "8"))
+		reply(200, "", sdpWith(4000, "8"))
 	}
 	b.wait("the answer", b.has("answered"))
 }
@@ -231,8 +231,9 @@ func TestATrunkIsUpAgainWhenItsNameIsFound(t *testing.T) {
 		t.Errorf("%v", x.fault.err)
 	}
 	if x.recordCheck(nil); x.fault.err != nil {
-		t.Errorf("it has an address, and %v", x.fault.err)
+		t.Errorf("the trunk has an address, but still the fault %v", x.fault.err)
 	}
+	// A good check doesn't clear a refusal of calls.
 	x.recordAnswer(401, true)
 	if x.recordCheck(nil); !errors.Is(x.fault.err, errPassword) {
 		t.Errorf("calls are refused, and the fault is %v", x.fault.err)
@@ -240,11 +241,11 @@ func TestATrunkIsUpAgainWhenItsNameIsFound(t *testing.T) {
 }
 
 func TestATrunkSaysWhyItIsOfNoUse(t *testing.T) {
-	g, _, s := byTrunk(t, Trunk{User: "8000", Password: "secret", Register: true})
-	const asks = "WWW-Authenticate: Digest realm=\"x\", nonce=\"n\", qop=\"auth\"\n"
+	g, _, s := serveTrunk(t, Trunk{User: "8000", Password: "secret", Register: true})
+	const challenge = "WWW-Authenticate: Digest realm=\"x\", nonce=\"n\", qop=\"auth\"\n"
 	for range 2 {
-		_, say := g.next(t, sip.REGISTER)
-		say(401, asks, "")
+		_, reply := g.next(t, sip.REGISTER)
+		reply(401, challenge, "")
 	}
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
 		st := s.Trunks()[0]
@@ -287,18 +288,18 @@ func TestAnExchangeThatIsAwayIsMissedWithoutARegistration(t *testing.T) {
 	for _, answers := range []bool{true, false} {
 		var up atomic.Bool
 		up.Store(answers)
-		var asked atomic.Int32
+		var probes atomic.Int32
 		far := exchange(t, func(req *sip.Request, send func(*sip.Response)) {
-			asked.Add(1)
+			probes.Add(1)
 			if up.Load() {
 				send(sip.NewResponseFromRequest(req, 404, "Not Found", nil)) // counts as an answer
 			}
 		})
-		b := newBoard(t)
+		b := newSwitchboard(t)
 		s := serve(t, Config{
 			UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}},
 			Timers: Timers{TrunkCheck: 100 * time.Millisecond, PingTimeout: time.Second},
-		}, book{}, b, b)
+		}, accountList{}, b, b)
 		until := func(what string, ok func(transports.GatewayState) bool) {
 			t.Helper()
 			for deadline := time.Now().Add(20 * time.Second); !ok(s.Trunks()[0]); time.Sleep(time.Millisecond) {
@@ -307,7 +308,7 @@ func TestAnExchangeThatIsAwayIsMissedWithoutARegistration(t *testing.T) {
 				}
 			}
 		}
-		until("asked", func(transports.GatewayState) bool { return asked.Load() >= 3 })
+		until("asked", func(transports.GatewayState) bool { return probes.Load() >= 3 })
 		if st := s.Trunks()[0]; !st.Up {
 			t.Errorf("%+v", st)
 		}
@@ -332,6 +333,6 @@ func TestATrunkKeepsToTheHostThatAnswers(t *testing.T) {
 		t.Errorf("calls go to %v", got)
 	}
 	if got := x.inOrder(); !slices.Equal(got, []netip.AddrPort{first, second}) {
-		t.Errorf("looked for at %v", got)
+		t.Errorf("checks go to %v, want the configured order", got)
 	}
 }

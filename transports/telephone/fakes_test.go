@@ -16,10 +16,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
-// book implements Accounts with a list.
-type book []Account
+// accountList implements Accounts with a list.
+type accountList []Account
 
-func (b book) ByUser(user string) (Account, bool) {
+func (b accountList) ByUser(user string) (Account, bool) {
 	for _, a := range b {
 		if a.User == user {
 			return a, true
@@ -28,7 +28,7 @@ func (b book) ByUser(user string) (Account, bool) {
 	return Account{}, false
 }
 
-func (b book) ByUnit(unit fusion.Number) (Account, bool) {
+func (b accountList) ByUnit(unit fusion.Number) (Account, bool) {
 	for _, a := range b {
 		if a.Unit == unit {
 			return a, true
@@ -42,24 +42,26 @@ func extension(unit fusion.Number, user string) Account {
 	return Account{Unit: unit, User: user, Name: "分机" + user, HA1MD5: s.MD5, HA1SHA256: s.SHA256, Class: "local"}
 }
 
-// board is a switchboard that answers every call. All its callers hear one another, and those who press the
-// key may talk.
-type board struct {
-	t      *testing.T
-	full   bool
-	manual func(switchboard.Line, string)
+// fakeSwitchboard answers every call, and records what happens as events. All its callers hear one another,
+// and those who press the key may talk.
+type fakeSwitchboard struct {
+	t          *testing.T
+	fullDuplex bool
+	onIncoming func(switchboard.Line, string) // if set, it handles incoming calls instead
 
 	mu     sync.Mutex
 	lines  []switchboard.Line
 	seats  []*seat
 	digits []string
 	events []string
-	change chan struct{}
+	change chan struct{} // closed and replaced at each event
 }
 
-func newBoard(t *testing.T) *board { return &board{t: t, change: make(chan struct{})} }
+func newSwitchboard(t *testing.T) *fakeSwitchboard {
+	return &fakeSwitchboard{t: t, change: make(chan struct{})}
+}
 
-func (b *board) note(e string) {
+func (b *fakeSwitchboard) note(e string) {
 	b.mu.Lock()
 	b.events = append(b.events, e)
 	close(b.change)
@@ -68,7 +70,7 @@ func (b *board) note(e string) {
 }
 
 // wait waits until ok reports true about the recorded events.
-func (b *board) wait(what string, ok func() bool) {
+func (b *fakeSwitchboard) wait(what string, ok func() bool) {
 	b.t.Helper()
 	deadline := time.After(20 * time.Second)
 	for {
@@ -86,7 +88,7 @@ func (b *board) wait(what string, ok func() bool) {
 	}
 }
 
-func (b *board) has(e string) func() bool {
+func (b *fakeSwitchboard) has(e string) func() bool {
 	return func() bool {
 		for _, x := range b.events {
 			if x == e {
@@ -97,7 +99,7 @@ func (b *board) has(e string) func() bool {
 	}
 }
 
-func (b *board) count(e string) (n int) {
+func (b *fakeSwitchboard) count(e string) (n int) {
 	for _, x := range b.events {
 		if x == e {
 			n++
@@ -106,14 +108,14 @@ func (b *board) count(e string) (n int) {
 	return n
 }
 
-func (b *board) Incoming(l switchboard.Line, digits string) {
+func (b *fakeSwitchboard) Incoming(l switchboard.Line, digits string) {
 	b.mu.Lock()
 	b.lines = append(b.lines, l)
 	b.digits = append(b.digits, digits)
 	b.mu.Unlock()
 	b.note("incoming " + digits)
-	if b.manual != nil {
-		b.manual(l, digits)
+	if b.onIncoming != nil {
+		b.onIncoming(l, digits)
 		return
 	}
 	go func() {
@@ -128,16 +130,16 @@ func (b *board) Incoming(l switchboard.Line, digits string) {
 	}()
 }
 
-func (b *board) sit(l switchboard.Line) {
-	s := &seat{b: b, leg: l}
+func (b *fakeSwitchboard) sit(l switchboard.Line) {
+	s := &seat{board: b, leg: l}
 	b.mu.Lock()
 	b.seats = append(b.seats, s)
 	b.mu.Unlock()
-	l.Sit(s, b.full)
+	l.Sit(s, b.fullDuplex)
 	b.note("seated")
 }
 
-func (b *board) Answered(l switchboard.Line, early bool) {
+func (b *fakeSwitchboard) Answered(l switchboard.Line, early bool) {
 	if early {
 		b.note("early")
 		return
@@ -146,38 +148,40 @@ func (b *board) Answered(l switchboard.Line, early bool) {
 	b.note("answered")
 }
 
-func (b *board) Held(_ switchboard.Line, held bool) {
+func (b *fakeSwitchboard) Held(_ switchboard.Line, held bool) {
 	if held {
 		b.note("held")
 	} else {
 		b.note("resumed")
 	}
 }
-func (b *board) Transfer(l switchboard.Line, digits string) {
+func (b *fakeSwitchboard) Transfer(l switchboard.Line, digits string) {
 	b.note("transfer " + digits)
 	l.Hang(switchboard.Normal)
 }
-func (b *board) Join(l, with switchboard.Line) {
+func (b *fakeSwitchboard) Join(l, with switchboard.Line) {
 	b.note("join")
 	with.Hang(switchboard.Normal)
 	l.Hang(switchboard.Normal)
 }
-func (b *board) TakeOver(l, old switchboard.Line) {
+func (b *fakeSwitchboard) TakeOver(l, old switchboard.Line) {
 	b.note("taken over")
 	old.Hang(switchboard.Normal)
 	b.Incoming(l, "")
 }
-func (b *board) Ended(_ switchboard.Line, cause switchboard.Cause) { b.note("ended " + string(cause)) }
+func (b *fakeSwitchboard) Ended(_ switchboard.Line, cause switchboard.Cause) {
+	b.note("ended " + string(cause))
+}
 
 // seat grants the floor at once and sends its speech to all other seats of the board.
 type seat struct {
-	b       *board
-	leg     switchboard.Line
-	mu      sync.Mutex
-	talking bool
-	packets int
-	strange int // packets in another codec than the line's
-	bytes   int
+	board      *fakeSwitchboard
+	leg        switchboard.Line
+	mu         sync.Mutex
+	talking    bool
+	packets    int
+	wrongCodec int // packets in another codec than the line's
+	bytes      int
 }
 
 func (s *seat) Request(r talk.Request) {
@@ -188,13 +192,13 @@ func (s *seat) Request(r talk.Request) {
 		o.leg.Begin(voice.Info{})
 	}
 	s.leg.Indicate(talk.Indication{Kind: talk.Granted, Request: r.ID, Hearing: 1})
-	s.b.note("request")
+	s.board.note("request")
 }
 
 func (s *seat) others() (out []*seat) {
-	s.b.mu.Lock()
-	defer s.b.mu.Unlock()
-	for _, o := range s.b.seats {
+	s.board.mu.Lock()
+	defer s.board.mu.Unlock()
+	for _, o := range s.board.seats {
 		if o != s {
 			out = append(out, o)
 		}
@@ -209,7 +213,7 @@ func (s *seat) Release() {
 	for _, o := range s.others() {
 		o.leg.End(voice.Info{}, 0)
 	}
-	s.b.note("release")
+	s.board.note("release")
 }
 
 func (s *seat) Push(p *voice.Packet) {
@@ -217,9 +221,9 @@ func (s *seat) Push(p *voice.Packet) {
 	s.packets++
 	s.bytes += len(p.Payload)
 	if p.Codec != s.leg.Format().ID {
-		s.strange++
+		s.wrongCodec++
 	}
-	talking := s.talking || s.b.full
+	talking := s.talking || s.board.fullDuplex
 	s.mu.Unlock()
 	if !talking {
 		return
@@ -230,7 +234,7 @@ func (s *seat) Push(p *voice.Packet) {
 		}
 	}
 	if s.count() == 50 {
-		s.b.note("pushed 50")
+		s.board.note("pushed 50")
 	}
 }
 
@@ -241,12 +245,12 @@ func (s *seat) count() int {
 }
 func (s *seat) Hold(h bool) {
 	if h {
-		s.b.note("seat held")
+		s.board.note("seat held")
 	} else {
-		s.b.note("seat resumed")
+		s.board.note("seat resumed")
 	}
 }
-func (s *seat) Leave() { s.b.note("left") }
+func (s *seat) Leave() { s.board.note("left") }
 
 // rtpRanges gives each test its own ports, below those that the system assigns.
 var rtpRanges = struct {

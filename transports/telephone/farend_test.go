@@ -18,15 +18,15 @@ import (
 // farEnd is a telephone or an exchange whose messages the test writes itself. It has one call and accepts
 // every request.
 type farEnd struct {
-	t      testing.TB
-	conn   net.Conn
-	heard  chan sip.Message // closed with the connection
-	toTag  string           // our tag, once the call is answered
-	to     string           // the address it calls; empty: 110
-	user   string           // the user it logs in as; empty: 1001
-	id     string           // Call-ID; empty: far
-	name   string           // the display name in From, as it is written
-	manual bool             // the test answers INVITEs itself
+	t        testing.TB
+	conn     net.Conn
+	received chan sip.Message // closed with the connection
+	toTag    string           // our tag, once the call is answered
+	to       string           // the address it calls; empty: 110
+	user     string           // the user it logs in as; empty: 1001
+	id       string           // Call-ID; empty: far
+	name     string           // the display name in From, as it is written
+	manual   bool             // the test answers INVITEs itself
 }
 
 // newFarEnd sends from the given address, at any port.
@@ -40,7 +40,7 @@ func newFarEnd(t testing.TB, network, addr, from string) *farEnd {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &farEnd{t: t, conn: conn, heard: make(chan sip.Message, 100)}
+	f := &farEnd{t: t, conn: conn, received: make(chan sip.Message, 100)}
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -54,7 +54,7 @@ func newFarEnd(t testing.TB, network, addr, from string) *farEnd {
 }
 
 func (f *farEnd) read() {
-	defer close(f.heard)
+	defer close(f.received)
 	stream, buf := sipstack.Parser().NewSIPStream(), make([]byte, 8192)
 	for {
 		n, err := f.conn.Read(buf)
@@ -65,14 +65,14 @@ func (f *farEnd) read() {
 			if req, ok := m.(*sip.Request); ok && req.Method != sip.ACK && (req.Method != sip.INVITE || !f.manual) {
 				_, _ = f.conn.Write([]byte(sip.NewResponseFromRequest(req, 200, "OK", nil).String()))
 			}
-			f.heard <- m
+			f.received <- m
 		})
 	}
 }
 
-// hangUp ends all calls of a server at the end of a test while the far ends still answer. Otherwise the
-// server would wait for them.
-func hangUp(t testing.TB, s *Server) {
+// hangUpOnCleanup ends all calls of a server at the end of a test while the far ends still answer. Otherwise
+// the server would wait for them.
+func hangUpOnCleanup(t testing.TB, s *Server) {
 	t.Cleanup(func() {
 		for _, c := range s.calls.all() {
 			c.Hang(switchboard.Normal)
@@ -85,8 +85,8 @@ func hangUp(t testing.TB, s *Server) {
 // target returns the address that its requests are for.
 func (f *farEnd) target() string { return cmp.Or(strings.Trim(f.to, "<>"), "sip:110@127.0.0.1") }
 
-// ask sends a request of the call. Each header in headers ends with a line break.
-func (f *farEnd) ask(method string, seq int, headers, body string) {
+// send sends a request of the call. Each header in headers ends with a line break.
+func (f *farEnd) send(method string, seq int, headers, body string) {
 	f.t.Helper()
 	to, user, local := cmp.Or(f.to, "<sip:110@127.0.0.1>"), cmp.Or(f.user, "1001"), f.conn.LocalAddr()
 	if f.toTag != "" {
@@ -111,7 +111,7 @@ func (f *farEnd) await(words ...string) sip.Message {
 	deadline := time.After(20 * time.Second)
 	for {
 		select {
-		case m, ok := <-f.heard:
+		case m, ok := <-f.received:
 			if !ok {
 				f.t.Fatalf("the connection ended before %q", words)
 			}
@@ -124,16 +124,16 @@ func (f *farEnd) await(words ...string) sip.Message {
 	}
 }
 
-// taken acknowledges the answer to the INVITE with this CSeq.
-func (f *farEnd) taken(seq int) *sip.Response {
+// awaitOKAndAck waits for the 200 to the INVITE with this CSeq, and acknowledges it.
+func (f *farEnd) awaitOKAndAck(seq int) *sip.Response {
 	f.t.Helper()
 	res := f.await("SIP/2.0 200 ", fmt.Sprintf("CSeq: %d INVITE", seq)).(*sip.Response)
 	f.toTag, _ = res.To().Params.Get("tag")
-	f.ask("ACK", seq, "", "")
+	f.send("ACK", seq, "", "")
 	return res
 }
 
-// login answers the challenge to a request with this method.
+// login waits for the challenge to a request with this method, and returns the Authorization header for it.
 func (f *farEnd) login(method string) string {
 	f.t.Helper()
 	res := f.await("SIP/2.0 401 ", method).(*sip.Response)
@@ -148,7 +148,7 @@ func (f *farEnd) login(method string) string {
 	return "Authorization: " + cred.String() + "\r\n"
 }
 
-// speechAt describes PCMA speech at an address.
-func speechAt(host string, port int) string {
+// sdpAt describes PCMA speech at an address.
+func sdpAt(host string, port int) string {
 	return fmt.Sprintf("v=0\r\no=- 1 1 IN IP4 %s\r\ns=-\r\nc=IN IP4 %s\r\nt=0 0\r\nm=audio %d RTP/AVP 8\r\n", host, host, port)
 }

@@ -34,8 +34,8 @@ Content-Length: 0
 // registered telephone calls.
 func TestAFloodDoesNotKeepAPhoneOut(t *testing.T) {
 	needs.Programs(t, "sipp")
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0", DutyUnits: []fusion.Number{11001}}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0", DutyUnits: []fusion.Number{11001}}, accountList{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 	duty := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String(), Source: toneFile(t, "8000")})
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
@@ -110,8 +110,8 @@ func rubbish(ctx context.Context, t *testing.T, addr string) {
 // stack doesn't learn of it.
 func TestAStrangerIsAnsweredWithoutMemory(t *testing.T) {
 	needs.Programs(t, "sipp")
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	dir := t.TempDir()
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()

@@ -78,7 +78,7 @@ func FuzzStranger(f *testing.F) {
 	}
 	f.Add([]byte("INVITE sip:x SIP/2.0\r\nv: SIP/2.0/UDP 1.1.1.1;branch=z9hG4bKx\r\nf: <sip:a@b>;tag=1\r\nt: <sip:a@b>\r\ni: 1\r\nCSeq: 1 INVITE\r\nAuthorization: Digest username=\"x\", nonce=\"y\", response=\"z\"\r\n\r\n"))
 	s := &Server{now: time.Now, calls: newCalls(), nonces: sipstack.NewNonces(time.Minute, 100)}
-	s.deps.Accounts = book{extension(11001, "1001")}
+	s.deps.Accounts = accountList{extension(11001, "1001")}
 	src := netip.MustParseAddrPort("192.0.2.1:5060")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := sip.ParseMessage(b)
@@ -91,7 +91,7 @@ func FuzzStranger(f *testing.F) {
 		}
 		pass, answer := s.stranger(req, src)
 		if pass {
-			t.Fatal("a request that proves nothing went on")
+			t.Fatal("a request without a valid nonce passed the screen")
 		}
 		if answer != nil {
 			_ = answer.String()

@@ -27,8 +27,8 @@ type kamailio struct {
 const kamailioProgram = "/usr/sbin/kamailio"
 
 // startKamailio starts an exchange with its files in dir. It has its own address, so that its calls can be
-// told from those of telephones. It ends with live.
-func startKamailio(ctx, live context.Context, dir string) (*kamailio, error) {
+// told from those of telephones. ctx limits the start; the process runs until lifetime ends.
+func startKamailio(ctx, lifetime context.Context, dir string) (*kamailio, error) {
 	ports, err := peer.FreePorts(2)
 	if err != nil {
 		return nil, err
@@ -37,13 +37,13 @@ func startKamailio(ctx, live context.Context, dir string) (*kamailio, error) {
 		return nil, fmt.Errorf("kamailio: %w", err)
 	}
 	k := &kamailio{Trunks: fmt.Sprintf("127.0.0.2:%d", ports[0]), Phones: fmt.Sprintf("127.0.0.2:%d", ports[1]), dir: dir}
-	return k, k.Start(ctx, live)
+	return k, k.Start(ctx, lifetime)
 }
 
 // Start starts it again at the same ports. It has lost all registrations.
-func (k *kamailio) Start(ctx, live context.Context) (err error) {
+func (k *kamailio) Start(ctx, lifetime context.Context) (err error) {
 	// On SIGTERM it also ends its child processes, if this process dies.
-	k.Process, err = peer.StartProcess(live, k.dir, nil, "setpriv", "--pdeathsig", "TERM", kamailioProgram, "-DD", "-E",
+	k.Process, err = peer.StartProcess(lifetime, k.dir, nil, "setpriv", "--pdeathsig", "TERM", kamailioProgram, "-DD", "-E",
 		"-f", filepath.Join(k.dir, "kamailio.cfg"), "-w", k.dir, "-Y", k.dir, "-m", "16", "-M", "4",
 		"-l", "udp:"+k.Trunks, "-l", "udp:"+k.Phones)
 	if err != nil {

@@ -15,17 +15,17 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// town is a server with a trunk to a real exchange (Kamailio), and a telephone of that exchange.
-type town struct {
+// kamailioTest is a server with a trunk to a real exchange (Kamailio), and a telephone of that exchange.
+type kamailioTest struct {
 	*testing.T
 	ctx      context.Context // for the whole test
-	board    *board
+	board    *fakeSwitchboard
 	server   *Server
 	exchange *kamailio
 	phone    *peer.Baresip
 }
 
-func newTown(t *testing.T) *town {
+func newKamailioTest(t *testing.T) *kamailioTest {
 	t.Helper()
 	needs.Programs(t, kamailioProgram)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -40,19 +40,19 @@ func newTown(t *testing.T) *town {
 			t.Logf("kamailio: %s", k.Log().Tail(3000))
 		}
 	})
-	o := &town{T: t, ctx: ctx, board: newBoard(t), exchange: k}
-	o.board.full = true // everybody may talk at any time
+	o := &kamailioTest{T: t, ctx: ctx, board: newSwitchboard(t), exchange: k}
+	o.board.fullDuplex = true // everybody may talk at any time
 	o.server = serve(t, Config{
 		UDP: "127.0.0.1:0", Timers: Timers{TrunkCheck: 500 * time.Millisecond, PingTimeout: 2 * time.Second},
 		Trunks: []Trunk{{Name: "town", Hosts: []string{k.Trunks}, Register: true, User: "8000", Password: "pw-8000", Codecs: []codec.ID{codec.PCMA}}},
-	}, book{}, o.board, o.board)
+	}, accountList{}, o.board, o.board)
 	o.phone = phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: k.Phones, Source: toneFile(t, "8000")})
 	return o
 }
 
 func TestATrunkToKamailio(t *testing.T) {
-	o := newTown(t)
-	o.state("up", func(s transports.GatewayState) bool { return s.Up })
+	o := newKamailioTest(t)
+	o.awaitState("up", func(s transports.GatewayState) bool { return s.Up })
 	o.callIn()
 	o.cancel()
 	o.callOut()
@@ -63,13 +63,13 @@ func TestATrunkToKamailio(t *testing.T) {
 	o.outage()
 }
 
-// state waits until the trunk's state is as the console's gateway page should show it.
-func (o *town) state(what string, ok func(transports.GatewayState) bool) {
+// awaitState waits until the trunk's state is as the console's gateway page should show it.
+func (o *kamailioTest) awaitState(what string, ok func(transports.GatewayState) bool) {
 	o.Helper()
 	o.until(what, func() bool { return ok(o.server.Trunks()[0]) })
 }
 
-func (o *town) until(what string, ok func() bool) {
+func (o *kamailioTest) until(what string, ok func() bool) {
 	o.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
@@ -83,7 +83,7 @@ func (o *town) until(what string, ok func() bool) {
 }
 
 // do gives the telephone a command and waits for the switchboard's event that follows.
-func (o *town) do(command, event string) {
+func (o *kamailioTest) do(command, event string) {
 	o.Helper()
 	before := o.board.seen(event)
 	if err := o.phone.Command(command); err != nil {
@@ -94,7 +94,7 @@ func (o *town) do(command, event string) {
 
 // change is like do for a command that changes a call, and also waits for the telephone's ACK. Until then the
 // telephone rightly refuses a change of ours with 491.
-func (o *town) change(c *call, command, event string) {
+func (o *kamailioTest) change(c *call, command, event string) {
 	o.Helper()
 	before := c.lastAckSeq.Load()
 	o.do(command, event)
@@ -102,14 +102,14 @@ func (o *town) change(c *call, command, event string) {
 }
 
 // seen counts an event.
-func (b *board) seen(event string) int {
+func (b *fakeSwitchboard) seen(event string) int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.count(event)
 }
 
 // last returns the newest incoming call.
-func (b *board) last() *call {
+func (b *fakeSwitchboard) last() *call {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.lines[len(b.lines)-1].(*call)
@@ -117,7 +117,7 @@ func (b *board) last() *call {
 
 // callIn makes the telephone call one of our numbers. The exchange knows us as 8000 and puts the dialled
 // number into To.
-func (o *town) callIn() {
+func (o *kamailioTest) callIn() {
 	o.do("dial 110", "seated")
 	if o.board.seen("incoming 110") == 0 {
 		o.Errorf("the number is lost: %v", o.board.events)
@@ -137,7 +137,7 @@ func (o *town) callIn() {
 }
 
 // dial calls through the trunk and returns when the telephone rings.
-func (o *town) dial(digits string) switchboard.Line {
+func (o *kamailioTest) dial(digits string) switchboard.Line {
 	o.Helper()
 	before := o.board.seen("early")
 	line, err := o.server.Dial(o.ctx, switchboard.Target{Trunk: "town", Digits: digits, From: "8000"})
@@ -148,8 +148,8 @@ func (o *town) dial(digits string) switchboard.Line {
 	return line
 }
 
-// hung waits until the telephone knows that a call has ended.
-func (o *town) hung(hang func()) {
+// hangAndWait calls hang, and waits until the telephone knows that the call has ended.
+func (o *kamailioTest) hangAndWait(hang func()) {
 	o.Helper()
 	const closed = "session closed"
 	before := strings.Count(o.phone.Log().String(), closed)
@@ -159,46 +159,46 @@ func (o *town) hung(hang func()) {
 	}
 }
 
-func (o *town) cancel() {
+func (o *kamailioTest) cancel() {
 	line := o.dial("1001")
-	o.hung(func() { line.Hang(switchboard.NoAnswer) })
+	o.hangAndWait(func() { line.Hang(switchboard.NoAnswer) })
 	o.board.wait("the end", o.board.has("ended no_answer"))
 }
 
-func (o *town) callOut() {
+func (o *kamailioTest) callOut() {
 	line := o.dial("1001")
 	o.do("accept", "answered")
-	o.hung(func() { line.Hang(switchboard.Normal) })
+	o.hangAndWait(func() { line.Hang(switchboard.Normal) })
 }
 
 // forwardAndTransfer calls a number that the exchange forwards. The telephone that answers then transfers the
 // call.
-func (o *town) forwardAndTransfer() {
+func (o *kamailioTest) forwardAndTransfer() {
 	o.dial("3021001")
 	o.do("accept", "answered")
 	o.do("transfer 1002", "ended normal")
 	if o.board.seen("transfer 1002") == 0 {
 		o.Error("we weren't asked for the transfer")
 	}
-	o.quiet()
+	o.awaitNoCalls()
 }
 
-// quiet waits until no call is in progress.
-func (o *town) quiet() {
+// awaitNoCalls waits until no call is in progress.
+func (o *kamailioTest) awaitNoCalls() {
 	o.Helper()
 	o.until("without a call", func() bool { return o.server.Calls() == 0 })
 }
 
 // outage stops the exchange and starts it again. It has then forgotten our registration.
-func (o *town) outage() {
+func (o *kamailioTest) outage() {
 	o.exchange.Kill()
-	o.state("away", func(s transports.GatewayState) bool {
+	o.awaitState("away", func(s transports.GatewayState) bool {
 		return !s.Up && s.Fault == transports.FaultNoAnswer && s.Why == errSilent.Error()
 	})
 	if err := o.exchange.Start(o.ctx, context.WithoutCancel(o.ctx)); err != nil {
 		o.Fatal(err)
 	}
-	o.state("up again", func(s transports.GatewayState) bool {
+	o.awaitState("up again", func(s transports.GatewayState) bool {
 		return s.Up && s.Fault == "" && len(s.Facts) == 1 && s.Facts[0].Name == "silent_last"
 	})
 	o.do("dial 120", "incoming 120")

@@ -37,31 +37,31 @@ func TestANewLampTakesThePlaceOfTheTelephonesOldestOne(t *testing.T) {
 
 // A telephone was out of reach, or too busy, when its lamp changed.
 func TestALampIsToldAgain(t *testing.T) {
-	g, b := newGateway(t), newBoard(t)
-	t.Cleanup(func() { g.over.Store(true) })
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{}, b, b)
+	g, b := newGateway(t), newSwitchboard(t)
+	t.Cleanup(func() { g.acceptAll.Store(true) })
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{}, b, b)
 	at, uri := netip.MustParseAddrPort(g.addr), sip.Uri{Scheme: "sip", User: "1002", Host: "127.0.0.1"}
 	x := &lamp{owner: 11002, shows: 11003, expires: s.now().Add(time.Hour), dialog: &dialog{
 		callID: "lamp", localTag: "a", remoteTag: "b", local: party{"", uri}, remote: party{"", uri}, target: uri, transport: "UDP", dest: at,
 	}}
 	s.lamps.add(x)
-	over := make(chan struct{})
+	done := make(chan struct{})
 	s.background.Go(func() {
-		defer close(over)
+		defer close(done)
 		s.notifyLamp(x, false)
 	})
-	first, say := g.next(t, sip.NOTIFY)
-	say(503, "", "")
-	<-over
+	first, reply := g.next(t, sip.NOTIFY)
+	reply(503, "", "")
+	<-done
 	s.retryLamps(s.now().Add(maxLampRetry))
-	second, say := g.next(t, sip.NOTIFY)
+	second, reply := g.next(t, sip.NOTIFY)
 	for second.CSeq().SeqNo == first.CSeq().SeqNo { // the first one was sent twice
-		second, say = g.next(t, sip.NOTIFY)
+		second, reply = g.next(t, sip.NOTIFY)
 	}
-	say(200, "", "")
+	reply(200, "", "")
 	x.notifying.Lock()
 	defer x.notifying.Unlock()
 	if again := s.lamps.due(s.now().Add(time.Hour)); !x.confirmed || len(again) > 0 {
-		t.Errorf("it knows: %t; %d lamps are told a third time", x.confirmed, len(again))
+		t.Errorf("confirmed: %t; %d lamps would be notified a third time", x.confirmed, len(again))
 	}
 }

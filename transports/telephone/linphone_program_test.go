@@ -23,9 +23,9 @@ type linphoneProgram struct {
 	console *os.File
 }
 
-// startLinphone starts a telephone with its files in dir, and waits until it has registered. It ends with
-// live. It uses only the Phone's user, password, server and source.
-func startLinphone(ctx, live context.Context, dir string, p peer.Phone) (*linphoneProgram, error) {
+// startLinphone starts a telephone with its files in dir, and waits until it has registered. It runs until
+// lifetime ends. It uses only the Phone's user, password, server and source.
+func startLinphone(ctx, lifetime context.Context, dir string, p peer.Phone) (*linphoneProgram, error) {
 	config := strings.NewReplacer("USER", p.User, "PASSWORD", p.Password, "SERVER", p.Server).Replace(linphoneConfig)
 	if err := os.WriteFile(filepath.Join(dir, "linphonerc"), []byte(config), 0o600); err != nil {
 		return nil, fmt.Errorf("linphone: %w", err)
@@ -39,7 +39,7 @@ func startLinphone(ctx, live context.Context, dir string, p peer.Phone) (*linpho
 		return nil, fmt.Errorf("linphone: %w", err)
 	}
 	defer func() { _ = input.Close() }()
-	proc, err := peer.StartProcessWith(live, dir, []string{"HOME=" + dir}, input, "linphonec", "-c", "linphonerc")
+	proc, err := peer.StartProcessWith(lifetime, dir, []string{"HOME=" + dir}, input, "linphonec", "-c", "linphonerc")
 	if err != nil {
 		return nil, errors.Join(err, console.Close())
 	}
@@ -57,12 +57,12 @@ func startLinphone(ctx, live context.Context, dir string, p peer.Phone) (*linpho
 
 // Do sends a command and waits until the telephone prints these words again. During a call, each command must
 // wait for the previous one.
-func (l *linphoneProgram) Do(ctx context.Context, command, says string) error {
-	before := strings.Count(l.Log().String(), says)
+func (l *linphoneProgram) Do(ctx context.Context, command, output string) error {
+	before := strings.Count(l.Log().String(), output)
 	if err := l.Command(command); err != nil {
 		return err
 	}
-	return l.Log().Wait(ctx, func(s string) bool { return strings.Count(s, says) > before })
+	return l.Log().Wait(ctx, func(s string) bool { return strings.Count(s, output) > before })
 }
 
 // Command sends a command: "call sip:2000@host", "answer", "pause", "resume", "terminate". A line of digits

@@ -34,21 +34,21 @@ func linphone(t *testing.T, p peer.Phone) *linphoneProgram {
 	return l
 }
 
-// alone runs the test again in a network namespace that has only loopback, and reports whether this is that
-// run. Whatever its configuration says, linphone chooses its address by the route to a public one.
-func alone(t *testing.T) bool {
+// inOwnNetwork runs the test again in a network namespace that has only loopback, and reports whether this is
+// that run. Whatever its configuration says, linphone chooses its address by the route to a public one.
+func inOwnNetwork(t *testing.T) bool {
 	t.Helper()
 	needs.Namespaces(t)
 	const mark = "GUANTONG_TEST_ALONE"
 	if os.Getenv(mark) != "" {
 		return true
 	}
-	place := []string{"--net"}
+	flags := []string{"--net"}
 	if os.Geteuid() != 0 {
-		place = append(place, "--map-root-user")
+		flags = append(flags, "--map-root-user")
 	}
 	run := func(args ...string) ([]byte, error) {
-		cmd := exec.CommandContext(t.Context(), "unshare", append(place, args...)...)
+		cmd := exec.CommandContext(t.Context(), "unshare", append(flags, args...)...)
 		cmd.Env = append(os.Environ(), mark+"=1")
 		return cmd.CombinedOutput()
 	}
@@ -93,27 +93,28 @@ func keysIn(t *testing.T, file string) (keys string) {
 
 // Each of two telephones plays the tone of its own key, so the recordings show who was heard.
 func TestLinphoneTalksInAGroup(t *testing.T) {
-	if !alone(t) {
+	if !inOwnNetwork(t) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 	server := s.Addr("udp").String()
 	// It plays the tone of key 5.
 	l := linphone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: server, Source: synth(t, "8000", "sine", "770", "sine", "mix", "1336")})
-	do := func(give func() error, event string) {
+	do := func(action func() error, event string) {
 		t.Helper()
 		before := b.seen(event)
-		if err := give(); err != nil {
+		if err := action(); err != nil {
 			t.Fatal(err)
 		}
 		b.wait(event, func() bool { return b.count(event) > before })
 	}
-	call := func(command, says string) func() error { return func() error { return l.Do(ctx, command, says) } }
+	call := func(command, output string) func() error { return func() error { return l.Do(ctx, command, output) } }
 	press := func(key string) func() error { return func() error { return l.Command(key) } }
 
+	// First we call linphone.
 	line, err := s.Dial(ctx, switchboard.Target{Unit: 11001, From: "2000"})
 	if err != nil {
 		t.Fatal(err)
@@ -123,7 +124,7 @@ func TestLinphoneTalksInAGroup(t *testing.T) {
 	line.Hang(switchboard.Normal)
 	b.wait("the end", b.has("ended normal"))
 
-	// It plays the tone of key 0.
+	// Then linphone and baresip call the group. baresip plays the tone of key 0.
 	other := phone(t, peer.Phone{User: "1002", Password: "pw-1002", Server: server, Source: synth(t, "8000", "sine", "941", "sine", "mix", "1336")})
 	do(func() error { return other.Dial(ctx, "2000") }, "seated")
 	do(call("call sip:2000@"+server, "Media streams established"), "seated")

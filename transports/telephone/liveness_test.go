@@ -16,11 +16,11 @@ import (
 )
 
 // silentCall lets a real telephone without sound call. It sends no RTP, so it is asked by OPTIONS after a second.
-func silentCall(t *testing.T, pingTimeout time.Duration) (*Server, *board, *peer.Baresip) {
+func silentCall(t *testing.T, pingTimeout time.Duration) (*Server, *fakeSwitchboard, *peer.Baresip) {
 	t.Helper()
-	b := newBoard(t)
+	b := newSwitchboard(t)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: time.Second, PingTimeout: pingTimeout}},
-		book{extension(11001, "1001")}, b, b)
+		accountList{extension(11001, "1001")}, b, b)
 	p := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String()})
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
@@ -31,7 +31,7 @@ func silentCall(t *testing.T, pingTimeout time.Duration) (*Server, *board, *peer
 	return s, b, p
 }
 
-// Two questions without an answer would end the call, so the test waits for two answers.
+// Two unanswered OPTIONS would end the call, so the test waits for two answers.
 func TestSilenceEndsNoCall(t *testing.T) {
 	t.Parallel()
 	s, b, _ := silentCall(t, 20*time.Second)
@@ -58,55 +58,55 @@ func TestTheCallOfATelephoneThatHangsEnds(t *testing.T) {
 	}
 	b.wait("the end of a peer that hangs", b.has("ended failed"))
 	if s.counters.CallsSilent.Load() != 1 {
-		t.Error("not counted")
+		t.Error("the ended call isn't counted in CallsSilent")
 	}
 }
 
-// settable is the system's clock as somebody sets it. The monotonic reading in each time continues.
-type settable struct{ back atomic.Int64 } // seconds
+// settableClock is a wall clock that can be set back. The monotonic reading in each time continues.
+type settableClock struct{ back atomic.Int64 } // seconds
 
-func (c *settable) now() time.Time {
+func (c *settableClock) now() time.Time {
 	t := time.Now()
-	// The wall clock's seconds are above 30 bits of nanoseconds.
+	// The first word of a time.Time has the wall clock's seconds above 30 bits of nanoseconds.
 	*(*uint64)(unsafe.Pointer(&t)) -= uint64(c.back.Load()) << 30
 	return t
 }
 
 // The call of a telephone that dies after the clock was set back ends as soon as any other.
 func TestAClockThatIsSetBackKeepsNoDeadTelephone(t *testing.T) {
-	b, clock := newBoard(t), &settable{}
+	b, clock := newSwitchboard(t), &settableClock{}
 	s := serveWith(t, Config{UDP: "127.0.0.1:0", Timers: Timers{PeerSilence: 500 * time.Millisecond, PingTimeout: 500 * time.Millisecond}},
-		Deps{Accounts: book{extension(11001, "1001")}, Incoming: b, Events: b, Now: clock.now})
+		Deps{Accounts: accountList{extension(11001, "1001")}, Incoming: b, Events: b, Now: clock.now})
 	far := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
-	far.ask("INVITE", 1, "", speechAt("127.0.0.1", 4000))
-	far.ask("INVITE", 2, far.login("INVITE"), speechAt("127.0.0.1", 4000))
-	far.taken(2)
+	far.send("INVITE", 1, "", sdpAt("127.0.0.1", 4000))
+	far.send("INVITE", 2, far.login("INVITE"), sdpAt("127.0.0.1", 4000))
+	far.awaitOKAndAck(2)
 	b.wait("a seat", b.has("seated"))
 	c := b.lines[0].(*call)
-	if !newMouth(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.media.lastReceived.Load() != 0 }) {
-		t.Fatal("it is not heard")
+	if !newRTPSender(t, "127.0.0.1", c).speak(20*time.Second, func() bool { return c.media.lastReceived.Load() != 0 }) {
+		t.Fatal("the telephone's RTP doesn't arrive")
 	}
 	before := clock.now()
 	clock.back.Store(3600)
 	if d := before.Round(0).Sub(clock.now().Round(0)); d < 59*time.Minute || clock.now().Before(before) {
-		t.Fatalf("this is no clock that was set back: %v", d)
+		t.Fatalf("only the wall clock should go back, by an hour; it went back by %v", d)
 	}
 	_ = far.conn.Close()
 	b.wait("the end of a peer that is dead", b.has("ended failed"))
 }
 
-// ear is a seat that keeps the speech it gets.
-type ear struct {
+// recordingSeat is a seat that keeps the speech it gets.
+type recordingSeat struct {
 	talk.Seat
 	requests, releases int
 	dec                codec.Decoder
 	pcm                []int16
 }
 
-func (e *ear) Request(talk.Request) { e.requests++ }
-func (e *ear) Release()             { e.releases++ }
-func (e *ear) Leave()               {}
-func (e *ear) Push(p *voice.Packet) {
+func (e *recordingSeat) Request(talk.Request) { e.requests++ }
+func (e *recordingSeat) Release()             { e.releases++ }
+func (e *recordingSeat) Leave()               {}
+func (e *recordingSeat) Push(p *voice.Packet) {
 	if p.Codec != codec.PCMA { // the codec that the conversation knows; it drops any other
 		return
 	}
@@ -143,7 +143,7 @@ func dtmf(t *testing.T, digits string) []int16 {
 func TestKeysHeardInTheSpeechAreNotPassedOn(t *testing.T) {
 	_, targets := legs(t, farEnds(t, 1), false)
 	c := targets[0].Sink.(*call)
-	e := &ear{}
+	e := &recordingSeat{}
 	c.Sit(e, false)
 	var seq uint16
 	speak(t, c, &seq, dtmf(t, "*"))
@@ -173,7 +173,7 @@ func TestVoicePressesOnlyWhereItIsSwitchedOn(t *testing.T) {
 		c := targets[0].Sink.(*call)
 		c.account.VAD = vad
 		c.keysAsEvents = true
-		e := &ear{}
+		e := &recordingSeat{}
 		c.Sit(e, false)
 		var seq uint16
 		speak(t, c, &seq, synthesize([]note{{0, 500}, {350, 700}}))

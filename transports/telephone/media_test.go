@@ -13,15 +13,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// numbers records the sequence numbers with which speech is passed on.
-type numbers struct {
+// seqRecorder records the sequence numbers with which speech is passed on.
+type seqRecorder struct {
 	seq  []uint16
 	keys int
 }
 
-func (n *numbers) audio(p *voice.Packet) { n.seq = append(n.seq, p.Seq) }
-func (n *numbers) event(event, uint32)   { n.keys++ }
-func (n *numbers) streamEnded()          {}
+func (n *seqRecorder) audio(p *voice.Packet) { n.seq = append(n.seq, p.Seq) }
+func (n *seqRecorder) event(event, uint32)   { n.keys++ }
+func (n *seqRecorder) streamEnded()          {}
 
 // TestAKeyIsNoGapInTheSpeech checks the numbering of speech around key presses. A telephone that sends speech
 // while a key is down numbers both in one sequence (baresip does), and a listener conceals each missing
@@ -29,8 +29,8 @@ func (n *numbers) streamEnded()          {}
 func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 	const speech, keys = 8, 101
 	from := netip.MustParseAddrPort("127.0.0.2:4000")
-	on := &numbers{}
-	m := &media{counters: &Counters{}, now: time.Now, sink: on, ready: true, latched: true, peer: from,
+	rec := &seqRecorder{}
+	m := &media{counters: &Counters{}, now: time.Now, sink: rec, ready: true, latched: true, peer: from,
 		agreed: session{codec: codec.PCMA, pt: speech, event: keys, hasEvent: true, recv: true}}
 	var p voice.Packet
 	for _, x := range []struct {
@@ -46,8 +46,8 @@ func TestAKeyIsNoGapInTheSpeech(t *testing.T) {
 		m.handleDatagram(b, from, &p)
 	}
 	// The listener has concealed the late packet already, so the gap before 4 stays.
-	if want := []uint16{65533, 65534, 65535, 1, 2}; !slices.Equal(on.seq, want) || on.keys != 5 {
-		t.Errorf("speech is numbered %v, want %v; %d keys", on.seq, want, on.keys)
+	if want := []uint16{65533, 65534, 65535, 1, 2}; !slices.Equal(rec.seq, want) || rec.keys != 5 {
+		t.Errorf("speech is numbered %v, want %v; %d keys", rec.seq, want, rec.keys)
 	}
 }
 
@@ -87,37 +87,37 @@ func TestAKeyThatStaysKeepsItsPlace(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer m.close()
-			on := &numbers{}
-			m.sink = on
+			rec := &seqRecorder{}
+			m.sink = rec
 			theirs := newCrypto("1", suite)
 			ours := newCrypto("1", suite)
-			seals, err := newSRTP(theirs, false)
+			encrypter, err := newSRTP(theirs, false)
 			if err != nil {
 				t.Fatal(err)
 			}
-			opens, err := newSRTP(ours, true)
+			decrypter, err := newSRTP(ours, true)
 			if err != nil {
 				t.Fatal(err)
 			}
 			from := far.LocalAddr().(*net.UDPAddr).AddrPort()
-			agreed := func() { // from a description that was read again
+			renegotiate := func() { // the same keys, as from a re-INVITE
 				in, out := theirs, ours
 				in.key, out.key = bytes.Clone(in.key), bytes.Clone(out.key)
 				if err := m.apply(session{codec: codec.PCMA, pt: 8, addr: from, send: true, recv: true, in: &in, out: &out}); err != nil {
 					t.Fatal(err)
 				}
 			}
-			agreed()
+			renegotiate()
 			m.seq = 65530
 			seq, buf := uint16(65530), make([]byte, rtpMax)
 			for i := range 20 {
 				if i == 10 {
-					agreed()
+					renegotiate()
 				}
 				seq++
 				plain := make([]byte, rtpHeader+160)
 				voice.PutRTPHeader(plain, 8, false, seq, uint32(i)*160, 9)
-				sealed, err := seals.seal(nil, plain)
+				sealed, err := encrypter.seal(nil, plain)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -128,12 +128,12 @@ func TestAKeyThatStaysKeepsItsPlace(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, err := opens.open(buf[:n]); err != nil {
+				if _, err := decrypter.open(buf[:n]); err != nil {
 					t.Fatalf("packet %d to the telephone: %v", i, err)
 				}
 			}
-			if len(on.seq) != 20 {
-				t.Errorf("%d of 20 packets of the telephone were understood", len(on.seq))
+			if len(rec.seq) != 20 {
+				t.Errorf("%d of 20 packets of the telephone were understood", len(rec.seq))
 			}
 		})
 	}
@@ -141,14 +141,14 @@ func TestAKeyThatStaysKeepsItsPlace(t *testing.T) {
 
 // TestSpeechGoesOnFromAnotherPort checks a call whose port a NAT changes without the telephone's knowledge.
 func TestSpeechGoesOnFromAnotherPort(t *testing.T) {
-	now, on := time.Now(), &numbers{}
+	now, rec := time.Now(), &seqRecorder{}
 	low, high := rtpRange(2)
 	m, err := newMedia(newPorts(low, high), &Counters{}, func() time.Time { return now }, func() uint64 { return 7 })
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer m.close()
-	m.sink = on
+	m.sink = rec
 	described := netip.MustParseAddrPort("127.0.0.1:4000")
 	if err := m.apply(session{codec: codec.PCMA, pt: 8, addr: described, send: true, recv: true}); err != nil {
 		t.Fatal(err)
@@ -158,17 +158,21 @@ func TestSpeechGoesOnFromAnotherPort(t *testing.T) {
 		pause time.Duration // before it
 		heard bool
 	}{
-		{"127.0.0.1:4000", 0, true}, {"127.0.0.1:4010", time.Second, false}, {"127.0.0.1:4000", 0, true},
-		{"127.0.0.2:4000", 3 * time.Second, false}, {"127.0.0.1:4010", 0, true}, {"127.0.0.1:4000", time.Second, false},
+		{"127.0.0.1:4000", 0, true},
+		{"127.0.0.1:4010", time.Second, false}, // another port, too soon
+		{"127.0.0.1:4000", 0, true},
+		{"127.0.0.2:4000", 3 * time.Second, false}, // another host
+		{"127.0.0.1:4010", 0, true},                // another port after quietTime
+		{"127.0.0.1:4000", time.Second, false},     // the old port, too soon
 		{"127.0.0.1:4000", 5 * time.Second, true},
 	} {
 		now = now.Add(c.pause)
 		m.loosen(now)
-		b, before := make([]byte, rtpHeader+160), len(on.seq)
+		b, before := make([]byte, rtpHeader+160), len(rec.seq)
 		voice.PutRTPHeader(b, 8, false, uint16(i), uint32(160*i), 9)
 		from := netip.MustParseAddrPort(c.from)
 		m.handleDatagram(b, from, new(voice.Packet))
-		if heard := len(on.seq) > before; heard != c.heard || heard && m.peer != from {
+		if heard := len(rec.seq) > before; heard != c.heard || heard && m.peer != from {
 			t.Errorf("packet %d from %s: heard %v; speech goes to %s", i, from, heard, m.peer)
 		}
 	}

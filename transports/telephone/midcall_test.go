@@ -15,22 +15,22 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// speechBy describes speech at an address with these payload types.
-func speechBy(port int, formats string) string {
-	return strings.Replace(speechAt("127.0.0.1", port), "RTP/AVP 8\r\n", "RTP/AVP "+formats+"\r\n", 1)
+// sdpWith describes speech at a local port with these payload types: 8 is PCMA, 0 is PCMU.
+func sdpWith(port int, formats string) string {
+	return strings.Replace(sdpAt("127.0.0.1", port), "RTP/AVP 8\r\n", "RTP/AVP "+formats+"\r\n", 1)
 }
 
 // inCall puts extension 1001 into a call with the board and returns both ends of it.
-func inCall(t *testing.T, formats string) (*board, *farEnd, *call) {
+func inCall(t *testing.T, formats string) (*fakeSwitchboard, *farEnd, *call) {
 	t.Helper()
-	b := newBoard(t)
-	b.full = true
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	b.fullDuplex = true
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	far := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
-	hangUp(t, s)
-	far.ask("INVITE", 1, "", speechBy(4000, formats))
-	far.ask("INVITE", 2, far.login("INVITE"), speechBy(4000, formats))
-	far.taken(2)
+	hangUpOnCleanup(t, s)
+	far.send("INVITE", 1, "", sdpWith(4000, formats))
+	far.send("INVITE", 2, far.login("INVITE"), sdpWith(4000, formats))
+	far.awaitOKAndAck(2)
 	b.wait("a seat", b.has("seated"))
 	return b, far, b.lines[0].(*call)
 }
@@ -38,13 +38,13 @@ func inCall(t *testing.T, formats string) (*board, *farEnd, *call) {
 // An exchange has connected another telephone, which only has another codec.
 func TestATelephoneMayChangeItsCodec(t *testing.T) {
 	_, far, c := inCall(t, "8 0")
-	ear, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	listener, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = ear.Close() }()
-	far.ask("INVITE", 3, "", speechBy(ear.LocalAddr().(*net.UDPAddr).Port, "0"))
-	if res := far.taken(3); !strings.Contains(string(res.Body()), "RTP/AVP 0\r\n") {
+	defer func() { _ = listener.Close() }()
+	far.send("INVITE", 3, "", sdpWith(listener.LocalAddr().(*net.UDPAddr).Port, "0"))
+	if res := far.awaitOKAndAck(3); !strings.Contains(string(res.Body()), "RTP/AVP 0\r\n") {
 		t.Fatalf("answered %s", res.Body())
 	}
 	if c.Format().ID != codec.PCMA {
@@ -55,9 +55,9 @@ func TestATelephoneMayChangeItsCodec(t *testing.T) {
 		c.Outlet().Deliver(&voice.Packet{Codec: codec.PCMA, Seq: uint16(i), Time: uint32(240 * i), Payload: make([]byte, 240)}, []voice.Target{{Sink: c}})
 	}
 	buf, last := make([]byte, rtpMax), rtpPacket{}
-	_ = ear.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = listener.SetReadDeadline(time.Now().Add(20 * time.Second))
 	for i := range 4 {
-		n, err := ear.Read(buf)
+		n, err := listener.Read(buf)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -87,8 +87,8 @@ func TestAViaProvesNoTelephone(t *testing.T) {
 
 func TestATelephoneThatNamesItsHostMayChangeItsPort(t *testing.T) {
 	_, far, c := inCall(t, "8")
-	far.ask("INVITE", 3, "", strings.Replace(speechBy(5000, "8"), "c=IN IP4 127.0.0.1", "c=IN IP4 desk-7.example", 1))
-	far.taken(3)
+	far.send("INVITE", 3, "", strings.Replace(sdpWith(5000, "8"), "c=IN IP4 127.0.0.1", "c=IN IP4 desk-7.example", 1))
+	far.awaitOKAndAck(3)
 	if at := c.media.session().addr; at.String() != "127.0.0.1:5000" {
 		t.Errorf("speech goes to %s", at)
 	}
@@ -97,19 +97,19 @@ func TestATelephoneThatNamesItsHostMayChangeItsPort(t *testing.T) {
 // Exchanges join two calls with an INVITE without a description. The answer to our offer comes in the ACK.
 func TestTheAnswerInALaterACKIsTaken(t *testing.T) {
 	b, far, c := inCall(t, "8")
-	for i, last := range []string{"", "a=sendonly\r\n", ""} {
+	for i, direction := range []string{"", "a=sendonly\r\n", ""} {
 		seq := 3 + i
-		far.ask("INVITE", seq, "", "")
+		far.send("INVITE", seq, "", "")
 		res := far.await("SIP/2.0 200 ", fmt.Sprintf("CSeq: %d INVITE", seq)).(*sip.Response)
 		if offer := string(res.Body()); !strings.Contains(offer, "opus") || !strings.Contains(offer, "a=sendrecv") {
 			t.Fatalf("offered %s", offer)
 		}
-		far.ask("ACK", seq, "", speechBy(5000+2*i, "0")+last)
+		far.send("ACK", seq, "", sdpWith(5000+2*i, "0")+direction)
 		b.wait("the new address", func() bool { return c.media.session().addr.Port() == uint16(5000+2*i) })
 		if c.media.session().codec != codec.PCMU {
 			t.Errorf("speech goes out as %v", c.media.session().codec)
 		}
-		if last != "" {
+		if direction != "" {
 			b.wait("hold", b.has("held"))
 		}
 	}
@@ -119,9 +119,9 @@ func TestTheAnswerInALaterACKIsTaken(t *testing.T) {
 // A telephone sends with the payload types of our offer, whatever its answer contains.
 func TestALaterAnswerMayHaveNumbersOfItsOwn(t *testing.T) {
 	b, far, c := inCall(t, "8")
-	far.ask("INVITE", 3, "", "")
+	far.send("INVITE", 3, "", "")
 	far.await("SIP/2.0 200 ", "CSeq: 3 INVITE", "a=rtpmap:96 opus/48000/2")
-	far.ask("ACK", 3, "", speechBy(5000, "107")+"a=rtpmap:107 opus/48000/2\r\n")
+	far.send("ACK", 3, "", sdpWith(5000, "107")+"a=rtpmap:107 opus/48000/2\r\n")
 	b.wait("the new address", func() bool { return c.media.session().addr.Port() == 5000 })
 	s := c.media.session()
 	for _, pt := range []uint8{96, 107} {
@@ -134,7 +134,7 @@ func TestALaterAnswerMayHaveNumbersOfItsOwn(t *testing.T) {
 // Speech in another codec than the one that the conversation knows is converted.
 func TestAnyAgreedCodecIsHeard(t *testing.T) {
 	b, _, c := inCall(t, "8 0")
-	m := newMouth(t, "127.0.0.1", c)
+	m := newRTPSender(t, "127.0.0.1", c)
 	for _, pt := range []uint8{8, 0} {
 		m.pt = pt
 		before := b.seats[0].count()
@@ -142,36 +142,36 @@ func TestAnyAgreedCodecIsHeard(t *testing.T) {
 			t.Fatalf("payload type %d is not heard", pt)
 		}
 	}
-	if b.seats[0].strange > 0 {
-		t.Errorf("%d packets came in a codec that a conversation drops", b.seats[0].strange)
+	if b.seats[0].wrongCodec > 0 {
+		t.Errorf("%d packets came in a codec that a conversation drops", b.seats[0].wrongCodec)
 	}
 }
 
 // gateway is a trunk's far end. The test decides how it answers.
 type gateway struct {
-	addr  string
-	asked chan *sip.Request // all requests but ACKs
-	acks  chan *sip.Request
-	over  atomic.Bool              // the test is over: accept everything
-	says  chan func(*sip.Response) // answers the next request
+	addr      string
+	requests  chan *sip.Request // all requests but ACKs
+	acks      chan *sip.Request
+	acceptAll atomic.Bool              // set when the test is over
+	repliers  chan func(*sip.Response) // for each of requests, the function that answers it
 }
 
 func newGateway(t *testing.T) *gateway { return newGatewayAt(t, "127.0.0.1") }
 
 func newGatewayAt(t *testing.T, ip string) *gateway {
 	t.Helper()
-	g := &gateway{asked: make(chan *sip.Request, 100), acks: make(chan *sip.Request, 100), says: make(chan func(*sip.Response), 100)}
+	g := &gateway{requests: make(chan *sip.Request, 100), acks: make(chan *sip.Request, 100), repliers: make(chan func(*sip.Response), 100)}
 	g.addr = exchangeAt(t, ip, func(req *sip.Request, send func(*sip.Response)) {
 		if req.Method == sip.ACK {
 			g.acks <- req
 			return
 		}
-		if g.over.Load() {
+		if g.acceptAll.Load() {
 			send(sip.NewResponseFromRequest(req, 200, "OK", nil))
 			return
 		}
-		g.asked <- req
-		g.says <- send
+		g.requests <- req
+		g.repliers <- send
 	})
 	return g
 }
@@ -183,8 +183,8 @@ func (g *gateway) next(t *testing.T, method sip.RequestMethod) (*sip.Request, fu
 	deadline := time.After(20 * time.Second)
 	for {
 		select {
-		case req := <-g.asked:
-			send := <-g.says
+		case req := <-g.requests:
+			send := <-g.repliers
 			if req.Method != method {
 				send(sip.NewResponseFromRequest(req, 200, "OK", nil))
 				continue
@@ -210,23 +210,23 @@ func (g *gateway) next(t *testing.T, method sip.RequestMethod) (*sip.Request, fu
 
 // Some gateways send their session description while ringing and don't repeat it.
 func TestADescriptionWhileItRingsCountsWhenTheCallIsTaken(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{})
+	g, b, s := serveTrunk(t, Trunk{})
 	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := line.(*call)
-	_, say := g.next(t, sip.INVITE)
-	say(180, "", "")
+	_, reply := g.next(t, sip.INVITE)
+	reply(180, "", "")
 	b.wait("the ringing", b.has("early"))
-	say(183, "", speechBy(4000, "8"))
+	reply(183, "", sdpWith(4000, "8"))
 	deadline := time.Now().Add(20 * time.Second)
 	for ; c.media.session().addr.Port() != 4000; time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatal("what it says while it rings isn't read")
+			t.Fatal("the session description in the 183 isn't used")
 		}
 	}
-	say(200, "", "")
+	reply(200, "", "")
 	b.wait("the answer", b.has("answered"))
 	if c.media.session().addr.Port() != 4000 || c.Format().ID != codec.PCMA {
 		t.Errorf("%+v", c.media.session())
@@ -235,16 +235,16 @@ func TestADescriptionWhileItRingsCountsWhenTheCallIsTaken(t *testing.T) {
 
 // An extension rings at several telephones, and one of them sends its media address late.
 func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{})
+	g, b, s := serveTrunk(t, Trunk{})
 	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, say := g.next(t, sip.INVITE)
-	say(200, "", speechBy(4000, "8"))
+	_, reply := g.next(t, sip.INVITE)
+	reply(200, "", sdpWith(4000, "8"))
 	b.wait("the answer", b.has("answered"))
 	late := sip.NewResponse(183, "Session Progress")
-	setSDP(late, []byte(speechBy(5000, "8")))
+	setSDP(late, []byte(sdpWith(5000, "8")))
 	c := line.(*call)
 	c.progress(late, &dialog{}, false)
 	if port := c.media.session().addr.Port(); port != 4000 {
@@ -254,23 +254,23 @@ func TestATelephoneThatStillRingsDoesNotTakeSpeechAway(t *testing.T) {
 
 // Some exchanges ask for a password even to end a call, and a proxy before them for another one.
 func TestARequestInACallIsProvenWhereItIsAsked(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{User: "8000", Password: "secret"})
+	g, b, s := serveTrunk(t, Trunk{User: "8000", Password: "secret"})
 	line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	const asks = `Digest realm="exchange", nonce="n%d", algorithm=MD5, qop="auth-int, auth"%s`
-	_, say := g.next(t, sip.INVITE)
-	say(407, "Proxy-Authenticate: "+fmt.Sprintf(asks, 1, "")+"\n", "")
-	_, say = g.next(t, sip.INVITE)
-	say(407, "Proxy-Authenticate: "+fmt.Sprintf(asks, 2, ", stale=true")+"\n", "")
-	_, say = g.next(t, sip.INVITE)
-	say(401, "WWW-Authenticate: "+fmt.Sprintf(asks, 3, "")+"\n", "")
-	req, say := g.next(t, sip.INVITE)
+	const challenge = `Digest realm="exchange", nonce="n%d", algorithm=MD5, qop="auth-int, auth"%s`
+	_, reply := g.next(t, sip.INVITE)
+	reply(407, "Proxy-Authenticate: "+fmt.Sprintf(challenge, 1, "")+"\n", "")
+	_, reply = g.next(t, sip.INVITE)
+	reply(407, "Proxy-Authenticate: "+fmt.Sprintf(challenge, 2, ", stale=true")+"\n", "")
+	_, reply = g.next(t, sip.INVITE)
+	reply(401, "WWW-Authenticate: "+fmt.Sprintf(challenge, 3, "")+"\n", "")
+	req, reply := g.next(t, sip.INVITE)
 	if !containsAll(`nonce="n2"`, `nonce="n3"`)(req.String()) {
 		t.Fatalf("the credentials are not both there:\n%s", req)
 	}
-	say(200, "Contact: <sip:gw@"+g.addr+">\n", speechBy(4000, "8"))
+	reply(200, "Contact: <sip:gw@"+g.addr+">\n", sdpWith(4000, "8"))
 	b.wait("the answer", b.has("answered"))
 	for ack := range g.acks {
 		if ack.CSeq().SeqNo == req.CSeq().SeqNo { // the others belong to the refusals
@@ -281,11 +281,11 @@ func TestARequestInACallIsProvenWhereItIsAsked(t *testing.T) {
 		}
 	}
 	line.Hang(switchboard.Normal)
-	_, say = g.next(t, sip.BYE)
-	say(407, "Proxy-Authenticate: "+fmt.Sprintf(asks, 4, "")+"\n", "")
-	req, say = g.next(t, sip.BYE)
+	_, reply = g.next(t, sip.BYE)
+	reply(407, "Proxy-Authenticate: "+fmt.Sprintf(challenge, 4, "")+"\n", "")
+	req, reply = g.next(t, sip.BYE)
 	if !strings.Contains(req.String(), `nonce="n4"`) {
-		t.Errorf("the far end stays up:\n%s", req)
+		t.Errorf("the repeated BYE lacks credentials:\n%s", req)
 	}
-	say(200, "", "")
+	reply(200, "", "")
 }

@@ -34,11 +34,11 @@ func request(method string, n int, without string) string {
 // Requests without required headers are refused and break nothing, whether a stranger sends them over TCP or
 // a trunk over UDP.
 func TestRequestsWithoutTheirHeaders(t *testing.T) {
-	b := newBoard(t)
+	b := newSwitchboard(t)
 	s := serve(t, Config{
 		UDP: "127.0.0.1:0", TCP: "127.0.0.1:0", Limits: Limits{PhoneRate: 1e4, PhoneBurst: 1e4, ConnsPerAddr: 1000},
 		Trunks: []Trunk{{Name: "x", Hosts: []string{"127.0.0.1:9"}}},
-	}, book{}, b, b)
+	}, accountList{}, b, b)
 	for !s.guard.Knows(netip.MustParseAddrPort("127.0.0.1:9")) { // until the trunk's addresses are resolved
 		time.Sleep(time.Millisecond)
 	}
@@ -65,7 +65,7 @@ func TestRequestsWithoutTheirHeaders(t *testing.T) {
 		}
 	}
 	if s.counters.Malformed.Load() == 0 {
-		t.Error("they are not counted")
+		t.Error("the requests aren't counted as malformed")
 	}
 }
 
@@ -111,14 +111,14 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 				send(res)
 			}
 		})
-		b := newBoard(t)
-		s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, book{}, b, b)
+		b := newSwitchboard(t)
+		s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, accountList{}, b, b)
 		if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 			t.Fatal(err)
 		}
 		b.wait("the end of a call without "+without, func() bool { return strings.Contains(strings.Join(b.events, ","), "ended") })
 		if s.counters.Malformed.Load() == 0 {
-			t.Error("it is not counted")
+			t.Error("the answer isn't counted as malformed")
 		}
 	}
 }
@@ -126,23 +126,23 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 // A trunk that didn't get our ACK repeats its answer and gets the ACK again.
 func TestALostACKIsRepeated(t *testing.T) {
 	acks := make(chan struct{}, 10)
-	var taken *sip.Response
+	var accepted *sip.Response
 	far := exchange(t, func(req *sip.Request, send func(*sip.Response)) {
 		switch req.Method {
 		case sip.INVITE:
-			taken = sip.NewResponseFromRequest(req, 200, "OK", []byte("v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 8\r\n"))
-			send(taken)
+			accepted = sip.NewResponseFromRequest(req, 200, "OK", []byte("v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 9 RTP/AVP 8\r\n"))
+			send(accepted)
 		case sip.ACK:
 			acks <- struct{}{}
 			if len(acks) == 1 {
-				send(taken)
+				send(accepted)
 			}
 		default:
 			send(sip.NewResponseFromRequest(req, 200, "OK", nil))
 		}
 	})
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, book{}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{far}}}}, accountList{}, b, b)
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
@@ -151,16 +151,16 @@ func TestALostACKIsRepeated(t *testing.T) {
 	for len(acks) < 2 {
 		select {
 		case <-deadline:
-			t.Fatal("one ACK, and no more")
+			t.Fatal("the repeated 200 got no second ACK")
 		case <-time.After(time.Millisecond):
 		}
 	}
 }
 
-// answers receives the answers to a request. It implements sip.ServerTransaction.
-type answers struct{ sip.ServerTransaction }
+// discardTx is a sip.ServerTransaction that formats each answer and drops it.
+type discardTx struct{ sip.ServerTransaction }
 
-func (answers) Respond(res *sip.Response) error {
+func (discardTx) Respond(res *sip.Response) error {
 	_ = res.String()
 	return nil
 }
@@ -171,14 +171,14 @@ func FuzzRequest(f *testing.F) {
 		f.Add([]byte(request(m, 1, "")))
 		f.Add([]byte(request(m, 1, "To")))
 	}
-	b := newBoard(&testing.T{})
-	s := serve(f, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(&testing.T{})
+	s := serve(f, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_ = sip.NewParser().NewSIPStream().ParseSIPStream(b, func(m sip.Message) {
 			if req, ok := m.(*sip.Request); ok {
 				req.SetTransport("TCP")
 				req.SetSource("192.0.2.1:5060")
-				s.handle(req, answers{})
+				s.handle(req, discardTx{})
 			}
 		})
 	})

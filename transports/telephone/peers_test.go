@@ -39,8 +39,8 @@ func selfSigned(t testing.TB, names ...string) *tls.Config {
 }
 
 func TestBaresipOverTLSWithSRTP(t *testing.T) {
-	b := newBoard(t)
-	s := serve(t, Config{TLS: "127.0.0.1:0", TLSConfig: selfSigned(t)}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{TLS: "127.0.0.1:0", TLSConfig: selfSigned(t)}, accountList{extension(11001, "1001")}, b, b)
 	p := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("tls").String(), Transport: "tls", SRTP: true, Source: toneFile(t, "8000")})
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
@@ -58,7 +58,7 @@ func TestBaresipOverTLSWithSRTP(t *testing.T) {
 		t.Fatal("the media is in the clear")
 	}
 	if n := s.counters.BadRTP.Load(); n > 2 { // packets that baresip sent before it had our key
-		t.Fatalf("%d packets did not open", n)
+		t.Fatalf("%d packets could not be decrypted", n)
 	}
 }
 
@@ -77,8 +77,8 @@ func TestPlainSignallingGetsNoSRTP(t *testing.T) {
 }
 
 func TestHoldAndTransferFromBaresip(t *testing.T) {
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	p := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String(), Source: toneFile(t, "8000")})
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Second)
 	defer cancel()
@@ -86,6 +86,7 @@ func TestHoldAndTransferFromBaresip(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.wait("seat", b.has("seated"))
+	// In baresip the key x holds a call, and X resumes it.
 	for _, step := range []struct{ key, want string }{{"x", "held"}, {"X", "resumed"}} {
 		if err := p.Press(step.key, 10*time.Millisecond); err != nil {
 			t.Fatal(err)
@@ -101,9 +102,9 @@ func TestHoldAndTransferFromBaresip(t *testing.T) {
 }
 
 func TestDialBaresip(t *testing.T) {
-	b := newBoard(t)
-	b.full = true
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001"), extension(11002, "1002")}, b, b)
+	b := newSwitchboard(t)
+	b.fullDuplex = true
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001"), extension(11002, "1002")}, b, b)
 	auto := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: s.Addr("udp").String(), Source: toneFile(t, "8000"), AnswerMode: "auto"})
 	line, err := s.Dial(t.Context(), switchboard.Target{Unit: 11001, From: "2000"})
 	if err != nil {
@@ -121,6 +122,7 @@ func TestDialBaresip(t *testing.T) {
 	if err := auto.Log().Wait(ctx, containsAll("session closed")); err != nil {
 		t.Fatal(err)
 	}
+	// A call that is given up while it rings.
 	manual := phone(t, peer.Phone{User: "1002", Password: "pw-1002", Server: s.Addr("udp").String()})
 	if line, err = s.Dial(t.Context(), switchboard.Target{Unit: 11002, From: "2000"}); err != nil {
 		t.Fatal(err)

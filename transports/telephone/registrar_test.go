@@ -14,23 +14,23 @@ import (
 func (f *farEnd) register(seq int) *sip.Response {
 	f.t.Helper()
 	const expires = "Expires: 600\r\n"
-	f.ask("REGISTER", seq, expires, "")
-	f.ask("REGISTER", seq+1, expires+f.login("REGISTER"), "")
+	f.send("REGISTER", seq, expires, "")
+	f.send("REGISTER", seq+1, expires+f.login("REGISTER"), "")
 	return f.await("SIP/2.0 ", fmt.Sprintf("CSeq: %d REGISTER", seq+1)).(*sip.Response)
 }
 
 // This telephone derives its Call-ID from its hardware address and counts from 1 after each start.
 func TestATelephoneRegistersAgainAfterAPowerCut(t *testing.T) {
 	for _, last := range []int{40, 1} {
-		b := newBoard(t)
-		s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+		b := newSwitchboard(t)
+		s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 		far := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
 		far.to = "<sip:1001@127.0.0.1>"
 		if res := far.register(last); res.StatusCode != 200 {
 			t.Fatalf("the first time: %d", res.StatusCode)
 		}
 		if res := far.register(1); res.StatusCode != 200 {
-			t.Errorf("after a start, with %d counted before: %d", last, res.StatusCode)
+			t.Errorf("after a restart at CSeq %d: status %d", last, res.StatusCode)
 		}
 		if n := len(s.registrar.contacts(11001, s.now())); n != 1 || !strings.Contains(s.registrar.contacts(11001, s.now())[0].contact.String(), "1001@127.0.0.1") {
 			t.Errorf("%d contacts", n)
@@ -40,10 +40,10 @@ func TestATelephoneRegistersAgainAfterAPowerCut(t *testing.T) {
 
 // This telephone sends from any port and listens at the one in its Via (RFC 3261 §18.2.2).
 func TestATelephoneWithoutRportIsAnsweredWhereItListens(t *testing.T) {
-	b := newBoard(t)
-	s := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, b, b)
+	b := newSwitchboard(t)
+	s := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, b, b)
 	listens, sends := newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1"), newFarEnd(t, "udp", s.Addr("udp").String(), "127.0.0.1")
-	hangUp(t, s)
+	hangUpOnCleanup(t, s)
 	at := listens.conn.LocalAddr().String()
 	register := func(seq int, more string) {
 		t.Helper()

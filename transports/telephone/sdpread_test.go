@@ -77,7 +77,7 @@ func TestEveryCodecOfAnAnswerIsHeard(t *testing.T) {
 	}
 	for _, pt := range []uint8{100, 101} {
 		if f, ok := s.format(pt); !ok || !f.event {
-			t.Errorf("%d is no key", pt)
+			t.Errorf("payload type %d isn't a telephone-event", pt)
 		}
 	}
 	if _, ok := s.format(9); ok {

@@ -11,14 +11,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/fake/telephones"
 )
 
-// changingBook is a book that a test replaces.
-type changingBook struct{ atomic.Pointer[book] }
+// mutableAccounts is an accountList that a test replaces.
+type mutableAccounts struct{ atomic.Pointer[accountList] }
 
-func (b *changingBook) ByUser(user string) (Account, bool)        { return b.Load().ByUser(user) }
-func (b *changingBook) ByUnit(unit fusion.Number) (Account, bool) { return b.Load().ByUnit(unit) }
+func (b *mutableAccounts) ByUser(user string) (Account, bool)        { return b.Load().ByUser(user) }
+func (b *mutableAccounts) ByUnit(unit fusion.Number) (Account, bool) { return b.Load().ByUnit(unit) }
 
-// handset registers the telephone 1001 at a server and calls.
-func handset(t *testing.T, s *Server) *telephones.Handset {
+// registerAndCall registers the telephone 1001 at a server and calls.
+func registerAndCall(t *testing.T, s *Server) *telephones.Handset {
 	t.Helper()
 	c := telephones.Config{Local: netip.MustParseAddr("127.0.0.1"), User: "1001", Password: "pw-1001"}
 	h, err := telephones.Connect(t.Context(), s.Addr("udp").String(), "2000", c)
@@ -31,13 +31,13 @@ func handset(t *testing.T, s *Server) *telephones.Handset {
 
 // A node that is gone can't withdraw what it has told the others about a telephone.
 func TestAnOldPasswordIsWorthNothingAtAnotherNode(t *testing.T) {
-	acc, accounts := extension(11001, "1001"), &changingBook{}
-	accounts.Store(&book{acc})
-	site := &siteBook{byNode: make(map[string]map[fusion.Number][]Contact)}
-	old, next, cfg := newBoard(t), newBoard(t), Config{UDP: "127.0.0.1:0"}
+	acc, accounts := extension(11001, "1001"), &mutableAccounts{}
+	accounts.Store(&accountList{acc})
+	site := &siteContacts{byNode: make(map[string]map[fusion.Number][]Contact)}
+	old, next, cfg := newSwitchboard(t), newSwitchboard(t), Config{UDP: "127.0.0.1:0"}
 	a := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: old, Events: old, Told: site.told("a")})
 	b := serveWith(t, cfg, Deps{Accounts: accounts, Incoming: next, Events: next, Elsewhere: site.elsewhere("b")})
-	handset(t, a)
+	registerAndCall(t, a)
 	old.wait("a seat", old.has("seated"))
 	carried := old.lines[0].(switchboard.Carrier).Carry()
 	old.lines[0].Hang(switchboard.Moved)
@@ -47,7 +47,7 @@ func TestAnOldPasswordIsWorthNothingAtAnotherNode(t *testing.T) {
 
 	secret := identity.ExtensionSecret("1001", "guantong", "another password")
 	acc.HA1MD5, acc.HA1SHA256 = secret.MD5, secret.SHA256
-	accounts.Store(&book{acc})
+	accounts.Store(&accountList{acc})
 	if b.Registered(11001) {
 		t.Error("the telephone can still be called")
 	}

@@ -9,34 +9,34 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// passOn sends what one call receives to another.
-type passOn struct {
-	numbers
+// forwarder sends what one call receives to another.
+type forwarder struct {
+	seqRecorder
 	outlet *outlet
 	to     []voice.Target
 }
 
-func (x *passOn) audio(p *voice.Packet) { x.outlet.Deliver(p, x.to) }
+func (x *forwarder) audio(p *voice.Packet) { x.outlet.Deliver(p, x.to) }
 
 func TestSpeechGoesOnAfterItsSourceChanges(t *testing.T) {
 	from := netip.MustParseAddrPort("127.0.0.2:4000")
 	for name, c := range map[string]struct {
 		ssrc uint32
-		back uint16
+		back uint16 // how far the sequence number jumps back
 	}{"a new SSRC": {2, 8000}, "a new SSRC with near numbers": {2, 30}, "one source counts anew": {1, 500}} {
 		for _, talker := range []session{{codec: codec.PCMA, pt: 8, recv: true}, {codec: codec.PCMU, pt: 0, recv: true}} {
 			o, to := legs(t, farEnds(t, 1), false)
 			m := &media{counters: &Counters{}, now: time.Now, ready: true, latched: true, peer: from, agreed: talker}
-			m.sink = &passOn{outlet: o, to: to}
-			say := func(ssrc uint32, first uint16) {
+			m.sink = &forwarder{outlet: o, to: to}
+			send50 := func(ssrc uint32, first uint16) {
 				for seq := first; seq != first+50; seq++ {
 					b := make([]byte, rtpHeader+160)
 					voice.PutRTPHeader(b, talker.pt, false, seq, uint32(seq)*160, ssrc)
 					m.handleDatagram(b, from, new(voice.Packet))
 				}
 			}
-			say(1, 9000)
-			say(c.ssrc, 9050-c.back)
+			send50(1, 9000)
+			send50(c.ssrc, 9050-c.back)
 			if sent := to[0].Sink.(*call).server.counters.PacketsOut.Load(); sent != 100 {
 				t.Errorf("%s, in %v: the listener got %d of 100 packets", name, talker.codec, sent)
 			}

@@ -15,8 +15,8 @@ import (
 func TestAnotherNodeGoesOnWithACallOfBaresip(t *testing.T) {
 	for _, tc := range []struct{ transport, codec, rate string }{{"udp", "PCMA", "8000"}, {"tcp", "opus/48000/2", "48000"}} {
 		t.Run(tc.transport, func(t *testing.T) {
-			old, next := newBoard(t), newBoard(t)
-			accounts := book{extension(11001, "1001")}
+			old, next := newSwitchboard(t), newSwitchboard(t)
+			accounts := accountList{extension(11001, "1001")}
 			cfg := Config{UDP: "127.0.0.1:0", TCP: "127.0.0.1:0"}
 			a, b := serve(t, cfg, accounts, old, old), serve(t, cfg, accounts, next, next)
 			talker := phone(t, peer.Phone{User: "1001", Password: "pw-1001", Server: a.Addr(tc.transport).String(), Transport: tc.transport, Codecs: []string{tc.codec}, Source: toneFile(t, tc.rate)})
@@ -28,7 +28,7 @@ func TestAnotherNodeGoesOnWithACallOfBaresip(t *testing.T) {
 			old.wait("a seat", old.has("seated"))
 			carried := old.lines[0].(switchboard.Carrier).Carry()
 			if carried == "" {
-				t.Fatal("nobody else can go on with the call")
+				t.Fatal("Carry returns nothing for the call")
 			}
 			old.lines[0].Hang(switchboard.Moved) // as if its node had died: the telephone isn't told
 			old.wait("the end", old.has("ended moved"))
@@ -41,7 +41,7 @@ func TestAnotherNodeGoesOnWithACallOfBaresip(t *testing.T) {
 				t.Errorf("unit %v, format %+v", line.Unit(), line.Format())
 			}
 			if !line.(*call).formatFixed {
-				t.Error("when the telephone changes its codec, the conversation is not understood any more")
+				t.Error("the format isn't fixed, so a change of codec would break the conversation")
 			}
 			next.sit(line)
 			if err := talker.Press("*", 200*time.Millisecond); err != nil {
@@ -67,10 +67,10 @@ func FuzzTakeUp(f *testing.F) {
 	f.Add(`{"unit":11001,"call_id":"x","local_tag":"a","remote_tag":"b","local":{"uri":"sip:1@127.0.0.1"},"remote":{"uri":"sip:2@127.0.0.1"},"target":"sip:2@127.0.0.1:9",` +
 		`"transport":"UDP","hop":"127.0.0.1:9","media":"127.0.0.1:9","control":"127.0.0.1:10","codec":2,"payload":8}`)
 	f.Add(strings.Repeat("{", 100))
-	s := &Server{deps: Deps{Accounts: book{}}}
+	s := &Server{deps: Deps{Accounts: accountList{}}}
 	f.Fuzz(func(t *testing.T, carried string) {
 		if _, err := s.TakeUp(t.Context(), carried); err == nil {
-			t.Error("nobody has the number")
+			t.Error("a call was taken up although no account exists")
 		}
 	})
 }
@@ -78,12 +78,12 @@ func FuzzTakeUp(f *testing.F) {
 // A telephone that hangs up at a node that is gone leaves a call behind. Such calls must cost it neither the
 // call that it is in, nor a new one.
 func TestCallsThatAreTakenOverDontCountAgainstTheirExtension(t *testing.T) {
-	old, next := newBoard(t), newBoard(t)
-	accounts := book{extension(11001, "1001")}
+	old, next := newSwitchboard(t), newSwitchboard(t)
+	accounts := accountList{extension(11001, "1001")}
 	a := serve(t, Config{UDP: "127.0.0.1:0"}, accounts, old, old)
 	b := serve(t, Config{UDP: "127.0.0.1:0", Limits: Limits{CallsPerAccount: 1}}, accounts, next, next)
 	takeOver := func(n int) {
-		handset(t, a)
+		registerAndCall(t, a)
 		old.wait("a seat", func() bool { return old.count("seated") == n+1 })
 		carried := old.lines[n].(switchboard.Carrier).Carry()
 		old.lines[n].Hang(switchboard.Moved)
@@ -92,7 +92,7 @@ func TestCallsThatAreTakenOverDontCountAgainstTheirExtension(t *testing.T) {
 		}
 	}
 	takeOver(0)
-	handset(t, b)
+	registerAndCall(t, b)
 	takeOver(1)
-	hangUp(t, b)
+	hangUpOnCleanup(t, b)
 }

@@ -9,30 +9,30 @@ import (
 
 // An exchange may refuse a short session interval at first, and set another one later (RFC 4028 §7).
 func TestTheFarEndSetsTheSessionInterval(t *testing.T) {
-	g, b, s := byTrunk(t, Trunk{})
-	_, say := g.called(t, s)
-	say(422, "Min-SE: 1800\n", "")
-	invite, say := g.next(t, sip.INVITE)
+	g, b, s := serveTrunk(t, Trunk{})
+	_, reply := g.dial(t, s)
+	reply(422, "Min-SE: 1800\n", "")
+	invite, reply := g.next(t, sip.INVITE)
 	if !containsAll("Min-SE: 1800\r\n", "Session-Expires: 1800;refresher=uac\r\n")(invite.String()) {
 		t.Errorf("called again by\n%s", invite)
 	}
-	say(200, "Session-Expires: 1800;refresher=uac\n", speechBy(4000, "8"))
+	reply(200, "Session-Expires: 1800;refresher=uac\n", sdpWith(4000, "8"))
 	b.wait("the answer", b.has("answered"))
 	c := s.calls.all()[0]
 
-	over := make(chan struct{})
+	done := make(chan struct{})
 	s.background.Go(func() {
-		defer close(over)
+		defer close(done)
 		c.refresh()
 	})
-	_, say = g.next(t, sip.INVITE)
-	say(422, "Min-SE: 3600\n", "")
-	refresh, say := g.next(t, sip.INVITE)
+	_, reply = g.next(t, sip.INVITE)
+	reply(422, "Min-SE: 3600\n", "")
+	refresh, reply := g.next(t, sip.INVITE)
 	if !containsAll("Min-SE: 3600\r\n", "Session-Expires: 3600;refresher=uac\r\n")(refresh.String()) {
 		t.Errorf("refreshed by\n%s", refresh)
 	}
-	say(200, "Session-Expires: 120;refresher=uas\n", speechBy(4000, "8"))
-	<-over
+	reply(200, "Session-Expires: 120;refresher=uas\n", sdpWith(4000, "8"))
+	<-done
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.timer.interval != 2*time.Minute || c.timer.weRefresh {

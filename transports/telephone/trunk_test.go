@@ -20,13 +20,13 @@ import (
 // TestATrunkRegistersAndCalls connects two gateways: one is the exchange, and the other registers with it as
 // a subscriber.
 func TestATrunkRegistersAndCalls(t *testing.T) {
-	far, near := newBoard(t), newBoard(t)
-	near.full, far.full = true, true
-	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
+	far, near := newSwitchboard(t), newSwitchboard(t)
+	near.fullDuplex, far.fullDuplex = true, true
+	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, far, far)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{
 		Name: "exchange", Hosts: []string{"127.0.0.1:9", exchange.Addr("udp").String()}[1:], Register: true, User: "1001", Password: "pw-1001",
 		Codecs: []codec.ID{codec.PCMA}, Headers: map[string]string{"X-Site": "1"},
-	}}}, book{}, near, near)
+	}}}, accountList{}, near, near)
 	deadline := time.After(10 * time.Second)
 	for !s.TrunkUp("exchange") {
 		select {
@@ -68,32 +68,32 @@ func TestATrunkRegistersAndCalls(t *testing.T) {
 }
 
 func TestATrunkThatRefusesSaysWhy(t *testing.T) {
-	far, near := newBoard(t), newBoard(t)
-	far.manual = func(l switchboard.Line, _ string) { l.Hang(switchboard.BusyHere) }
-	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
+	far, near := newSwitchboard(t), newSwitchboard(t)
+	far.onIncoming = func(l switchboard.Line, _ string) { l.Hang(switchboard.BusyHere) }
+	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, far, far)
 	s := serve(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{
 		Name: "x", Hosts: []string{exchange.Addr("udp").String()}, User: "1001", Password: "pw-1001",
-	}}}, book{}, near, near)
+	}}}, accountList{}, near, near)
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
 	near.wait("busy", near.has("ended busy"))
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "sip:evil"}); err == nil {
-		t.Fatal("digits that are none were dialled")
+		t.Fatal("invalid digits were dialled")
 	}
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "y", Digits: "110"}); err == nil {
-		t.Fatal("a trunk that is none was dialled")
+		t.Fatal("an unknown trunk was dialled")
 	}
 }
 
 // After a power cut the name server comes back later than this server.
 func TestATrunkIsFoundByItsName(t *testing.T) {
-	far, near := newBoard(t), newBoard(t)
-	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
+	far, near := newSwitchboard(t), newSwitchboard(t)
+	exchange := serve(t, Config{UDP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, far, far)
 	_, port, _ := net.SplitHostPort(exchange.Addr("udp").String())
 	var asked atomic.Int32
 	s := serveWith(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{"exchange.example:" + port}, User: "1001", Password: "pw-1001"}}}, Deps{
-		Accounts: book{}, Incoming: near, Events: near, Resolve: func(_ context.Context, host string) ([]netip.Addr, error) {
+		Accounts: accountList{}, Incoming: near, Events: near, Resolve: func(_ context.Context, host string) ([]netip.Addr, error) {
 			if asked.Add(1) == 1 || host != "exchange.example" {
 				return nil, errors.New("no name server")
 			}
@@ -104,7 +104,7 @@ func TestATrunkIsFoundByItsName(t *testing.T) {
 	for !s.TrunkUp("x") || !s.guard.Knows(netip.MustParseAddrPort("127.0.0.1:9")) {
 		select {
 		case <-deadline:
-			t.Fatal("it has no address")
+			t.Fatal("the trunk's name wasn't resolved")
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
@@ -118,9 +118,9 @@ func TestATrunkIsFoundByItsName(t *testing.T) {
 func TestATrunkByTLSShowsACertificateOfItsName(t *testing.T) {
 	for _, name := range []string{"exchange.example", "other.example"} {
 		t.Run(name, func(t *testing.T) {
-			far, near := newBoard(t), newBoard(t)
+			far, near := newSwitchboard(t), newSwitchboard(t)
 			cert := selfSigned(t, name)
-			exchange := serve(t, Config{TLS: "127.0.0.1:0", TLSConfig: cert}, book{extension(11001, "1001")}, far, far)
+			exchange := serve(t, Config{TLS: "127.0.0.1:0", TLSConfig: cert}, accountList{extension(11001, "1001")}, far, far)
 			_, port, _ := net.SplitHostPort(exchange.Addr("tls").String())
 			leaf, err := x509.ParseCertificate(cert.Certificates[0].Certificate[0])
 			if err != nil {
@@ -131,7 +131,7 @@ func TestATrunkByTLSShowsACertificateOfItsName(t *testing.T) {
 			ours.RootCAs.AddCert(leaf)
 			s := serveWith(t, Config{TLS: "127.0.0.1:0", TLSConfig: ours, Trunks: []Trunk{{
 				Name: "x", Hosts: []string{"exchange.example:" + port}, Transport: "tls", User: "1001", Password: "pw-1001",
-			}}}, Deps{Accounts: book{}, Incoming: near, Events: near, Resolve: func(context.Context, string) ([]netip.Addr, error) {
+			}}}, Deps{Accounts: accountList{}, Incoming: near, Events: near, Resolve: func(context.Context, string) ([]netip.Addr, error) {
 				return []netip.Addr{netip.MustParseAddr("127.0.0.1")}, nil
 			}})
 			line, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"})
@@ -152,10 +152,10 @@ func TestATrunkByTLSShowsACertificateOfItsName(t *testing.T) {
 // A router that has forgotten a connection drops its packets silently. The kernel must end such a connection
 // soon.
 func TestAConnectionToATrunkEndsWhenNothingArrives(t *testing.T) {
-	far, near := newBoard(t), newBoard(t)
-	exchange := serve(t, Config{TCP: "127.0.0.1:0"}, book{extension(11001, "1001")}, far, far)
+	far, near := newSwitchboard(t), newSwitchboard(t)
+	exchange := serve(t, Config{TCP: "127.0.0.1:0"}, accountList{extension(11001, "1001")}, far, far)
 	addr := exchange.Addr("tcp").String()
-	s := serve(t, Config{TCP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{addr}, Transport: "tcp", User: "1001", Password: "pw-1001"}}}, book{}, near, near)
+	s := serve(t, Config{TCP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{addr}, Transport: "tcp", User: "1001", Password: "pw-1001"}}}, accountList{}, near, near)
 	if _, err := s.Dial(t.Context(), switchboard.Target{Trunk: "x", Digits: "110"}); err != nil {
 		t.Fatal(err)
 	}
@@ -175,6 +175,6 @@ func TestAConnectionToATrunkEndsWhenNothingArrives(t *testing.T) {
 	}
 	var ms int
 	if e := raw.Control(func(fd uintptr) { ms, err = unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT) }); e != nil || err != nil || ms != 20000 {
-		t.Errorf("it ends after %d ms: %v, %v", ms, e, err)
+		t.Errorf("TCP_USER_TIMEOUT is %d ms, want 20000: %v, %v", ms, e, err)
 	}
 }

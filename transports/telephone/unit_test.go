@@ -20,7 +20,7 @@ func TestWrongPasswordsSlowDownTheirSourceOnly(t *testing.T) {
 		f.failed(bad, now)
 	}
 	if !f.blocked(bad, now) || f.blocked(bad, now.Add(10*time.Minute)) {
-		t.Error("not blocked, or for ever")
+		t.Error("the guesser isn't blocked, or is still blocked after 10 minutes")
 	}
 	if f.blocked(failKey{netip.MustParseAddr("198.51.100.1"), "1001"}, now) {
 		t.Error("the telephone itself is locked out")
@@ -32,13 +32,13 @@ func TestANetworkOfIPv6GuessesAsOne(t *testing.T) {
 	var l Limits
 	l.defaults()
 	now := time.Unix(1000, 0)
-	s := &Server{deps: Deps{Accounts: book{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.guardLimits(), time.Now), nil)}
+	s := &Server{deps: Deps{Accounts: accountList{extension(11001, "1001")}}, registrar: newRegistrar(sipstack.NewGuard(l.guardLimits(), time.Now), nil)}
 	f, at := newFailures(5, 100), func(i int) netip.Addr { return netip.AddrFrom16([16]byte{0x20, 1, 15: byte(i)}) }
 	for i := range 6 {
 		f.failed(s.failKeyOf(at(i), "1001"), now)
 	}
 	if !f.blocked(s.failKeyOf(at(9), "1001"), now) {
-		t.Error("it isn't slowed down")
+		t.Error("another address of the same network isn't blocked")
 	}
 	phone := netip.AddrPortFrom(at(9), 5060)
 	if err := s.registrar.add(&binding{unit: 11001, flow: phone, source: phone}, 5, 10); err != nil {
@@ -54,14 +54,14 @@ func TestOnePressHeardTwoWaysIsOne(t *testing.T) {
 	now := time.Unix(1000, 0)
 	for i, c := range []struct {
 		key  byte
-		by   dtmfMode
+		mode dtmfMode
 		at   time.Duration
 		want bool
 	}{
 		{'*', byEvent, 0, true}, {'*', byInfo, 100 * time.Millisecond, false}, {'*', byTone, 300 * time.Millisecond, false},
 		{'#', byTone, 350 * time.Millisecond, true}, {'#', byTone, 600 * time.Millisecond, true}, {'#', byEvent, 2 * time.Second, true},
 	} {
-		if got := k.fresh(c.key, c.by, now.Add(c.at)); got != c.want {
+		if got := k.fresh(c.key, c.mode, now.Add(c.at)); got != c.want {
 			t.Errorf("press %d: %v", i, got)
 		}
 	}
@@ -96,7 +96,7 @@ func TestAnswerKeepsTheOffersOrderAndLines(t *testing.T) {
 		t.Fatalf("PCMA: %+v %v", s, err)
 	}
 	if _, err = agree(d, []codec.ID{codec.G722}, false); err == nil {
-		t.Fatal("agreed on nothing")
+		t.Fatal("an offer without a common codec is accepted")
 	}
 }
 
@@ -124,7 +124,7 @@ func TestSessionTimer(t *testing.T) {
 	}
 	st.weRefresh = true
 	if refresh, expired := st.due(now.Add(46 * time.Second)); !refresh || expired {
-		t.Error("our refresh is not due at half")
+		t.Error("our refresh isn't due after half the interval")
 	}
 }
 
