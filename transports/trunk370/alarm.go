@@ -20,31 +20,31 @@ type Alarm struct {
 
 const (
 	// Radios repeat an alarm until it is acknowledged; after such a pause it is a new one.
-	alarmAgain = 30 * time.Second
+	newAlarmAfter = 30 * time.Second
 	// A radio in an emergency marks each of its calls; after such a pause it is a new emergency.
-	emergencyAgain = 5 * time.Minute
-	maxAlarms      = 1024 // radios of a slot whose alarms are remembered
+	newEmergencyAfter = 5 * time.Minute
+	maxAlarms         = 1024 // radios of a slot whose alarms are remembered
 )
 
 // alarms tells new alarms from repetitions.
 type alarms map[uint32]time.Time // by radio: when its last alarm came
 
-// fresh reports whether a radio's alarm is a new one: its last one is longer ago than pause. If too many radios
-// are remembered, each alarm of another one counts as new.
-func (a alarms) fresh(from uint32, now time.Time, pause time.Duration) bool {
-	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > emergencyAgain })
+// fresh reports whether a radio's alarm is a new one: more than minGap has passed since its last. If too many
+// radios are remembered, each alarm of another one counts as new.
+func (a alarms) fresh(from uint32, now time.Time, minGap time.Duration) bool {
+	maps.DeleteFunc(a, func(_ uint32, last time.Time) bool { return now.Sub(last) > newEmergencyAfter })
 	last, known := a[from]
 	if known || len(a) < maxAlarms {
 		a[from] = now
 	}
-	return !known || now.Sub(last) > pause
+	return !known || now.Sub(last) > minGap
 }
 
 // Alarm implements radio.Alarmer.
 func (s *slot) Alarm(call radio.Call, group fusion.Number) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.raise(call.Unit, group, time.Now(), emergencyAgain)
+	s.raise(call.Unit, group, time.Now(), newEmergencyAfter)
 }
 
 // control handles a control block. Only alarms matter here. s.mu is held.
@@ -54,16 +54,16 @@ func (s *slot) control(t *dmr.Traffic, now time.Time) {
 		return
 	}
 	address, from := dmr.CSBK(block).Parties()
-	s.raise(from, s.groupAt(address), now, alarmAgain)
+	s.raise(from, s.groupAt(address), now, newAlarmAfter)
 }
 
-// raise reports a radio's emergency, unless it repeats one within pause. s.mu is held.
-func (s *slot) raise(from uint32, group fusion.Number, now time.Time, pause time.Duration) {
+// raise reports a radio's emergency, unless it repeats one within minGap. s.mu is held.
+func (s *slot) raise(from uint32, group fusion.Number, now time.Time, minGap time.Duration) {
 	if !s.cfg.Emergency || s.gateway.deps.Alarm == nil {
 		s.gateway.count("alarm_not_wanted")
 		return
 	}
-	if s.alarms.fresh(from, now, pause) {
+	if s.alarms.fresh(from, now, minGap) {
 		s.gateway.deps.Alarm(Alarm{Gateway: s.gateway.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from})
 	}
 }

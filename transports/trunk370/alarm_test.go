@@ -29,7 +29,7 @@ func TestAnEmergencyCallRaisesAnAlarmEvenIfNobodyCanHearIt(t *testing.T) {
 			{Source: 2003, Destination: 11001, Options: dmr.Emergency | dmr.Privacy},
 		} {
 			a.talk(trunked.Speech{Slot: 1, Call: call, Frames: frames(1, 36)}, uint32(i+1))
-			time.Sleep(2 * alarmAgain)
+			time.Sleep(2 * newAlarmAfter)
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -42,7 +42,7 @@ func TestAnEmergencyCallRaisesAnAlarmEvenIfNobodyCanHearIt(t *testing.T) {
 func TestNoAlarmIsDroppedWhenManyRadiosAreInAnEmergency(t *testing.T) {
 	known, now := make(alarms), time.Now()
 	for radio := range uint32(maxAlarms + 10) {
-		if !known.fresh(radio, now, alarmAgain) {
+		if !known.fresh(radio, now, newAlarmAfter) {
 			t.Fatalf("the alarm of radio %d is dropped", radio)
 		}
 	}

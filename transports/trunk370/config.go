@@ -23,7 +23,7 @@ type Config struct {
 	// sent to it.
 	Radio uint32
 	Slots []Slot
-	// OwnKind says that the node has no external vocoder.
+	// OwnKind says that the node has no external vocoder, so speech passes only between DMR systems.
 	OwnKind bool
 	Dialect dmr.Dialect // how texts to the radios are written
 	// Modem says that our bursts go on the air unchanged, so we send a text's preambles ourselves. Otherwise

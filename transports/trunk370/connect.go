@@ -21,7 +21,7 @@ func (c Settings) Bank(log *slog.Logger) *vocoder.Bank {
 	var ports []*vocoder.Port
 	for _, v := range c.Vocoders {
 		open := v.port().Open
-		if address, is := strings.CutPrefix(v.Address, udpScheme); is {
+		if address, isUDP := strings.CutPrefix(v.Address, udpScheme); isUDP {
 			open = func(ctx context.Context) (io.ReadWriteCloser, error) {
 				return (&net.Dialer{}).DialContext(ctx, "udp", address)
 			}
@@ -44,11 +44,11 @@ type Connector struct {
 // repeaterHooks connect a repeater's account to its gateway. The accounts must exist before the gateways do.
 // The functions are set before anything runs.
 type repeaterHooks struct {
-	heard func(*dmr.Traffic)
-	told  func(homebrew.Notice)
+	onBurst  func(*dmr.Traffic)
+	onNotice func(homebrew.Notice)
 }
 
-// NewConnector reads the passwords of the repeaters. Masters are told node as our location.
+// NewConnector reads the passwords of the repeaters. node, this node's name, is sent to masters as our location.
 func NewConnector(s Settings, node string, log *slog.Logger) (*Connector, error) {
 	c := &Connector{settings: s, node: node, log: log, repeaters: make(map[uint32]*repeaterHooks)}
 	var accounts []homebrew.Account
@@ -64,7 +64,7 @@ func NewConnector(s Settings, node string, log *slog.Logger) (*Connector, error)
 		h := &repeaterHooks{}
 		c.repeaters[system.ID] = h
 		accounts = append(accounts, homebrew.Account{ID: system.ID, Password: password, From: from,
-			Heard: func(t *dmr.Traffic) { h.heard(t) }, Told: func(n homebrew.Notice) { h.told(n) }})
+			Heard: func(t *dmr.Traffic) { h.onBurst(t) }, Told: func(n homebrew.Notice) { h.onNotice(n) }})
 	}
 	c.Master = homebrew.NewMaster(homebrew.MasterConfig{Listen: s.Listen, Accounts: accounts, Log: log})
 	return c, nil
@@ -76,27 +76,30 @@ func (c *Connector) Gateway(s SystemSettings, d Deps) (*Gateway, error) {
 	switch s.By {
 	case "repeater":
 		hooks := c.repeaters[s.ID]
-		gw, err := New(cfg, d, func(heard func(*dmr.Traffic)) System {
-			hooks.heard = heard
+		gw, err := New(cfg, d, func(onBurst func(*dmr.Traffic)) System {
+			hooks.onBurst = onBurst
 			return Repeater(c.Master.Station(s.ID))
 		})
-		hooks.told = gw.Told
+		hooks.onNotice = gw.Told
 		return gw, err
 	case "master":
 		password, err := transports.PasswordIn(s.PasswordFile)
 		if err != nil {
 			return nil, fmt.Errorf("DMR system %q: %w", s.Name, err)
 		}
-		return New(cfg, d, func(heard func(*dmr.Traffic)) System {
+		const bothSlots = 3
+		return New(cfg, d, func(onBurst func(*dmr.Traffic)) System {
 			return Master(homebrew.NewPeer(homebrew.PeerConfig{
-				Master: s.Address, ID: s.ID, Password: password, Options: s.Options, Heard: heard, Log: c.log,
-				Is: homebrew.Description{Call: "GUANTONG", Colour: s.Colour, Location: c.node, Slots: 3, Software: "guantong", Package: "guantong"},
+				Master: s.Address, ID: s.ID, Password: password, Options: s.Options, Heard: onBurst, Log: c.log,
+				Is: homebrew.Description{
+					Call: "GUANTONG", Colour: s.Colour, Location: c.node, Slots: bothSlots, Software: "guantong", Package: "guantong",
+				},
 			}), s.Address)
 		})
 	}
-	return New(cfg, d, func(heard func(*dmr.Traffic)) System {
+	return New(cfg, d, func(onBurst func(*dmr.Traffic)) System {
 		m := s.Modem.Config
-		m.Open, m.Heard, m.Log, m.Colour = s.port().Open, heard, c.log, s.Colour
+		m.Open, m.Heard, m.Log, m.Colour = s.port().Open, onBurst, c.log, s.Colour
 		m.ReceiveLevel, m.TransmitLevel, m.Power = cmp.Or(m.ReceiveLevel, 50), cmp.Or(m.TransmitLevel, 50), cmp.Or(m.Power, 100)
 		return Modem(mmdvm.New(m), s.Address)
 	})

@@ -32,7 +32,7 @@ type Gateway struct {
 	slots  [2]*slot // nil: slot not used
 
 	mu  sync.Mutex
-	bad map[string]uint64
+	bad map[string]uint64 // counts what was dropped or failed, by reason
 }
 
 // New makes a gateway. It fails if the Config can't work. connect makes the System and gets the function for
@@ -47,7 +47,7 @@ func New(cfg Config, d Deps, connect func(heard func(*dmr.Traffic)) System) (*Ga
 	}
 	g := &Gateway{cfg: cfg, deps: d, bad: make(map[string]uint64)}
 	for _, s := range cfg.Slots {
-		slot := &slot{gateway: g, cfg: s, texts: make(chan dmr.Packet, textsWait), alarms: make(alarms)}
+		slot := &slot{gateway: g, cfg: s, texts: make(chan dmr.Packet, maxQueuedTexts), alarms: make(alarms)}
 		var err error
 		if slot.channel, err = radio.NewChannel(cfg.channel(s), d.Radio, slot); err != nil {
 			return nil, err
@@ -80,7 +80,7 @@ func (g *Gateway) State() transports.GatewayState {
 }
 
 // How often to look for calls without an end, and at the system's state.
-const lookEvery = 200 * time.Millisecond
+const pollEvery = 200 * time.Millisecond
 
 // Run implements transports.Gateway.
 func (g *Gateway) Run(ctx context.Context) error {
@@ -88,15 +88,15 @@ func (g *Gateway) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
-	over := make(chan error, 1)
-	running.Go(func() { over <- g.system.Run(ctx) })
+	done := make(chan error, 1)
+	running.Go(func() { done <- g.system.Run(ctx) })
 	for _, s := range g.slots {
 		if s != nil {
 			running.Go(func() { _ = s.channel.Run(ctx) }) // it returns when ctx ends
 			running.Go(func() { s.write(ctx) })
 		}
 	}
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
 	for {
 		up := g.system.State().Up
@@ -107,7 +107,7 @@ func (g *Gateway) Run(ctx context.Context) error {
 			}
 		}
 		select {
-		case err := <-over:
+		case err := <-done:
 			return err
 		case <-tick.C:
 		}
@@ -123,8 +123,8 @@ func (g *Gateway) heard(t *dmr.Traffic) {
 	g.slots[t.Slot-1].handleBurst(t, time.Now())
 }
 
-func (g *Gateway) count(what string) {
+func (g *Gateway) count(reason string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.bad[what]++
+	g.bad[reason]++
 }

@@ -27,17 +27,17 @@ import (
 
 // site is a node's conversations without a journal.
 type site struct {
-	t     *testing.T
-	sw    *voice.Switch
-	talks *talk.Exchange
-	nets  *radio.Nets
-	who   *Talkers
-	ids   atomic.Uint64
-	stops []func() // end its gateways
+	t       *testing.T
+	sw      *voice.Switch
+	talks   *talk.Exchange
+	nets    *radio.Nets
+	talkers *Talkers
+	ids     atomic.Uint64
+	stops   []func() // end its gateways
 }
 
 func newSite(t *testing.T) *site {
-	s := &site{t: t, nets: radio.NewNets("n1"), who: NewTalkers(), sw: voice.New(voice.Config{}, voice.Deps{})}
+	s := &site{t: t, nets: radio.NewNets("n1"), talkers: NewTalkers(), sw: voice.New(voice.Config{}, voice.Deps{})}
 	s.talks = talk.New(talk.Deps{
 		Switch: s.sw, Recorder: noRecorder{}, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Exercise: func() string { return "" }, NewID: s.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
@@ -64,31 +64,31 @@ func (noRecorder) Begin(talk.BurstInfo) talk.Recording { return noRecorder{} }
 func (noRecorder) Packet(*voice.Packet)                {}
 func (noRecorder) End(string, time.Time)               {}
 
-// wire is a radio system that is connected without delay.
-type wire struct {
+// fakeSystem is a radio system that is connected without delay.
+type fakeSystem struct {
 	*trunked.Radios
 	heard func(*dmr.Traffic)
-	away  atomic.Bool
-	host  host
+	down  atomic.Bool
+	host  hostQueue
 }
 
-// host is the queue of MMDVMHost at the far end, which sends one burst every 60 ms.
-type host struct {
-	mu    sync.Mutex
-	empty time.Time     // when everything is sent
-	most  time.Duration // the longest queue so far
+// hostQueue is the queue of MMDVMHost at the far end, which sends one burst every 60 ms.
+type hostQueue struct {
+	mu      sync.Mutex
+	empty   time.Time     // when everything is sent
+	longest time.Duration // the longest queue so far
 }
 
 // hostRoom is the size of MMDVMHost's queue.
 const hostRoom = 138 * burstTime
 
-func (h *host) take(t *dmr.Traffic) {
+func (h *hostQueue) take(t *dmr.Traffic) {
 	bursts := 1
 	switch {
 	case t.Data && t.Type == dmr.Control:
-		bursts = 15
+		bursts = 15 // MMDVMHost makes 15 preambles out of one
 	case t.Data && t.Type == dmr.DataHeader:
-		bursts = 3
+		bursts = 3 // and adds two pauses
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -96,24 +96,26 @@ func (h *host) take(t *dmr.Traffic) {
 		h.empty = now
 	}
 	h.empty = h.empty.Add(time.Duration(bursts) * burstTime)
-	h.most = max(h.most, time.Until(h.empty))
+	h.longest = max(h.longest, time.Until(h.empty))
 }
 
-func (w *wire) Run(ctx context.Context) error {
+func (w *fakeSystem) Run(ctx context.Context) error {
 	<-ctx.Done()
 	return nil
 }
 
-func (w *wire) Send(t *dmr.Traffic) error {
+func (w *fakeSystem) Send(t *dmr.Traffic) error {
 	w.host.take(t)
 	w.Hear(*t, true)
 	return nil
 }
 
-func (w *wire) State() transports.GatewayState { return transports.GatewayState{Up: !w.away.Load()} }
+func (w *fakeSystem) State() transports.GatewayState {
+	return transports.GatewayState{Up: !w.down.Load()}
+}
 
 // talk sends a call, and returns at its end.
-func (w *wire) talk(s trunked.Speech, stream uint32) {
+func (w *fakeSystem) talk(s trunked.Speech, stream uint32) {
 	voice := -1
 	for _, t := range s.Bursts(stream) {
 		if !t.Data {
@@ -127,8 +129,8 @@ func (w *wire) talk(s trunked.Speech, stream uint32) {
 	}
 }
 
-// radio adds a system whose slot 1 is in the given groups.
-func (s *site) radio(name string, texts func(Text), groups ...fusion.Number) (*Gateway, *wire) {
+// radio adds a system whose slot 1 is in the given groups. Radios know group 10001 as 11001, and so on.
+func (s *site) radio(name string, texts func(Text), groups ...fusion.Number) (*Gateway, *fakeSystem) {
 	s.t.Helper()
 	var routes []radio.Route
 	for i, g := range groups {
@@ -138,12 +140,12 @@ func (s *site) radio(name string, texts func(Text), groups ...fusion.Number) (*G
 }
 
 // slot adds a system with one slot.
-func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gateway, *wire) {
+func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gateway, *fakeSystem) {
 	s.t.Helper()
-	w := &wire{Radios: trunked.NewRadios()}
+	w := &fakeSystem{Radios: trunked.NewRadios()}
 	slot := Slot{Number: 1, Emergency: true, Routes: routes}
 	g, err := New(Config{Name: name, Colour: 1, Radio: 9999, Slots: []Slot{slot}, OwnKind: true}, Deps{
-		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)}, Text: texts, Talkers: s.who,
+		Radio: radio.Deps{Talks: s.talks, Nets: s.nets, NewID: s.newID, Log: slog.New(slog.DiscardHandler)}, Text: texts, Talkers: s.talkers,
 	}, func(heard func(*dmr.Traffic)) System {
 		w.heard = heard
 		return w
@@ -157,17 +159,17 @@ func (s *site) slot(name string, texts func(Text), routes ...radio.Route) (*Gate
 }
 
 // frames makes vocoder frames that name their speaker.
-func frames(who byte, n int) (list []dmr.Frame) {
+func frames(speaker byte, n int) (list []dmr.Frame) {
 	for i := range n {
-		list = append(list, dmr.Frame{0x55, who, byte(i >> 8), byte(i)})
+		list = append(list, dmr.Frame{0x55, speaker, byte(i >> 8), byte(i)})
 	}
 	return list
 }
 
-// spoken returns one speaker's frames of a call.
-func spoken(c trunked.Heard, who byte) (list []dmr.Frame) {
+// framesOf returns one speaker's frames of a call.
+func framesOf(c trunked.Heard, speaker byte) (list []dmr.Frame) {
 	for _, f := range c.Frames {
-		if f[0] == 0x55 && f[1] == who {
+		if f[0] == 0x55 && f[1] == speaker {
 			list = append(list, f)
 		}
 	}
@@ -180,12 +182,12 @@ func TestSpeechPassesUntouchedBetweenDMRSystems(t *testing.T) {
 		defer s.close()
 		_, a := s.radio("a", nil, 10001)
 		_, b := s.radio("b", nil, 10001)
-		said := frames(1, 60)
-		a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11001, Options: dmr.Emergency}, Name: "岩坦一号", Frames: said}, 7)
+		sent := frames(1, 60)
+		a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11001, Options: dmr.Emergency}, Name: "岩坦一号", Frames: sent}, 7)
 		time.Sleep(3 * time.Second)
 		calls := b.Calls()
-		if len(calls) != 1 || !slices.Equal(spoken(calls[0], 1), said) || calls[0].Ended.IsZero() {
-			t.Fatalf("%d calls; of %d frames %d came", len(calls), len(said), len(spoken(calls[0], 1)))
+		if len(calls) != 1 || !slices.Equal(framesOf(calls[0], 1), sent) || calls[0].Ended.IsZero() {
+			t.Fatalf("%d calls; of %d frames %d came", len(calls), len(sent), len(framesOf(calls[0], 1)))
 		}
 		if c := calls[0]; c.Call.Destination != 11001 || c.Call.Options&dmr.Emergency == 0 || c.Name == "" {
 			t.Errorf("%+v, called %q", c.Call, c.Name)
@@ -206,12 +208,12 @@ func TestOtherSystemsShowWhoTalksAndWhere(t *testing.T) {
 		_, a := s.radio("a", nil, 10001)
 		_, b := s.radio("b", nil, 10001)
 		place := dmr.Place{Latitude: 28.125, Longitude: 112.5, Accuracy: 20} // exact in the units of DMR
-		say := func(stream uint32, name string, frames []dmr.Frame) {
+		sendCall := func(stream uint32, name string, frames []dmr.Frame) {
 			a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11001}, Name: name, Place: place, Frames: frames}, stream)
 			time.Sleep(3 * time.Second)
 		}
-		say(1, "李四", frames(1, 250)) // his name comes in the middle of the call
-		say(2, "", frames(2, 250))   // his name is known by now
+		sendCall(1, "李四", frames(1, 250)) // his name comes in the middle of the call
+		sendCall(2, "", frames(2, 250))   // his name is known by now
 		calls := b.Calls()
 		if len(calls) != 2 {
 			t.Fatalf("%d calls", len(calls))
@@ -271,7 +273,7 @@ func TestCallWithoutItsHeaderOrEndIsHeard(t *testing.T) {
 			t.Fatalf("%d calls", len(calls))
 		}
 		for i, c := range calls {
-			if got := spoken(c, byte(i)); len(got) != 30 || c.Ended.IsZero() {
+			if got := framesOf(c, byte(i)); len(got) != 30 || c.Ended.IsZero() {
 				t.Errorf("call %d: %d frames, ended %v", i, len(got), c.Ended)
 			}
 		}
@@ -290,8 +292,8 @@ func TestAWeakCallerIsNotTakenForAnEncryptedOne(t *testing.T) {
 		defer s.close()
 		g, a := s.radio("a", nil, 10001)
 		_, b := s.radio("b", nil, 10001)
-		// say sends a call without its header. private says which voice bursts claim to be encrypted.
-		say := func(stream uint32, private func(n int) bool) {
+		// sendCall sends a call without its header. private says which voice bursts claim to be encrypted.
+		sendCall := func(stream uint32, private func(n int) bool) {
 			n := 0
 			for _, x := range (trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11001}, Frames: frames(byte(stream), 54)}).Bursts(stream) {
 				if !x.Data {
@@ -308,14 +310,14 @@ func TestAWeakCallerIsNotTakenForAnEncryptedOne(t *testing.T) {
 			}
 			time.Sleep(5 * time.Second)
 		}
-		say(1, func(n int) bool { return n%6 == 2 || n%6 == 3 })
-		say(2, func(int) bool { return true })
+		sendCall(1, func(n int) bool { return n%6 == 2 || n%6 == 3 })
+		sendCall(2, func(int) bool { return true })
 		calls := b.Calls()
-		if len(calls) == 0 || len(spoken(calls[0], 1)) != 54 {
+		if len(calls) == 0 || len(framesOf(calls[0], 1)) != 54 {
 			t.Errorf("%d calls; the weak caller is cut off", len(calls))
 		}
-		if len(calls) > 1 && len(spoken(calls[1], 2)) > 12 {
-			t.Errorf("noise is heard: %d frames", len(spoken(calls[1], 2)))
+		if len(calls) > 1 && len(framesOf(calls[1], 2)) > 12 {
+			t.Errorf("noise is heard: %d frames", len(framesOf(calls[1], 2)))
 		}
 		if n := g.State().Bad["encrypted"]; n != 1 {
 			t.Errorf("%d encrypted calls", n)
@@ -332,7 +334,7 @@ func TestRadioChoosesItsGroup(t *testing.T) {
 		_, two := s.radio("two", nil, 10002)
 		a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11002}, Frames: frames(1, 18)}, 1)
 		time.Sleep(5 * time.Second)
-		// No talk group has this number.
+		// These reach nobody: a number without a talk group, an unused slot, an encrypted call.
 		a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 777}, Frames: frames(2, 18)}, 2)
 		a.talk(trunked.Speech{Slot: 2, Call: dmr.Call{Source: 2001, Destination: 11002}, Frames: frames(2, 18)}, 3)
 		a.talk(trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: 11002, Options: dmr.Privacy}, Frames: frames(2, 18)}, 4)
@@ -366,8 +368,8 @@ func TestManyTextsInARowReachTheRadios(t *testing.T) {
 		if got = slices.Compact(got); !slices.Equal(got, want) {
 			t.Errorf("%q arrived", got)
 		}
-		if a.host.most > hostRoom/2 {
-			t.Errorf("%v wait at the repeater, which has room for %v", a.host.most, hostRoom)
+		if a.host.longest > hostRoom/2 {
+			t.Errorf("%v wait at the repeater, which has room for %v", a.host.longest, hostRoom)
 		}
 	})
 }
@@ -384,14 +386,14 @@ func TestATextWaitsUntilTheSlotIsQuiet(t *testing.T) {
 		}
 		time.Sleep(400 * time.Millisecond)
 		a.host.mu.Lock()
-		early := a.host.most > 0
+		early := a.host.longest > 0
 		a.host.mu.Unlock()
 		if early {
-			t.Error("it is sent right after another transmission, where hblink3 drops it")
+			t.Error("the text is sent right after another transmission, where hblink3 drops it")
 		}
 		time.Sleep(20 * time.Second)
 		if texts := a.Texts(); len(texts) == 0 {
-			t.Error("it isn't sent at all")
+			t.Error("the text isn't sent at all")
 		}
 	})
 }
@@ -404,8 +406,8 @@ func TestTheTalkersAliasAndPositionAreTaken(t *testing.T) {
 		var fixes []Fix
 		g.deps.Located = func(f Fix) { fixes = append(fixes, f) }
 		place := dmr.Place{Latitude: 28.125, Longitude: 112.5, Accuracy: 20} // exact in the units of DMR
-		// say sends a call with a position in its speech, the way MMDVMHost passes it on.
-		say := func(stream uint32, from uint32, embedded []dmr.LC) {
+		// sendCall sends a call with a position in its speech, the way MMDVMHost passes it on.
+		sendCall := func(stream uint32, from uint32, embedded []dmr.LC) {
 			n, parts := 0, [4][4]byte{}
 			for _, x := range (trunked.Speech{Slot: 1, Call: dmr.Call{Source: from, Destination: 11001}, Frames: frames(1, 72)}).Bursts(stream) {
 				if emb, _, ok := x.Burst.Embedded(); !x.Data && ok && x.Index > 0 && x.Index < 5 && n/6 < len(embedded) {
@@ -419,11 +421,12 @@ func TestTheTalkersAliasAndPositionAreTaken(t *testing.T) {
 				time.Sleep(burstTime)
 			}
 		}
-		say(1, 2001, []dmr.LC{place.LC(), place.LC()})
+		sendCall(1, 2001, []dmr.LC{place.LC(), place.LC()})
 		if want := []Fix{{"a", 2001, place}}; !slices.Equal(fixes, want) {
 			t.Errorf("%+v", fixes)
 		}
-		go say(2, 2002, nil)
+		// During the next call, alias and position come as the repeater's notices.
+		go sendCall(2, 2002, nil)
 		time.Sleep(time.Second)
 		for _, lc := range dmr.Alias("Li Si") {
 			g.Told(homebrew.Notice{Radio: 2001, LC: lc}) // from another radio
@@ -448,6 +451,7 @@ func TestTextsGoBothWaysAndOnce(t *testing.T) {
 		defer s.close()
 		var got []Text
 		g, a := s.radio("a", func(text Text) { got = append(got, text) }, 10001)
+		// From radios, each twice: to a group, to the gateway, and to another radio.
 		for i, to := range []dmr.Address{{Source: 2001, Destination: 11001, Group: true}, {Source: 2002, Destination: 9999}, {Source: 2003, Destination: 5}} {
 			for again := range 2 {
 				p, err := dmr.Text{Address: to, Dialect: dmr.Dialect(i), Body: "水位上涨"}.Packet(1)
@@ -470,6 +474,7 @@ func TestTextsGoBothWaysAndOnce(t *testing.T) {
 		if want := []Text{{"a", 1, 10001, 2001, "水位上涨"}, {"a", 1, 0, 2002, "水位上涨"}}; !slices.Equal(got, want) {
 			t.Errorf("%+v", got)
 		}
+		// To radios: to the group, and to one radio.
 		if err := g.Write(1, 10001, 0, 10811, "撤离到学校"); err != nil {
 			t.Fatal(err)
 		}
@@ -504,9 +509,9 @@ func TestARadioRaisesAnAlarmWithoutAWord(t *testing.T) {
 		}
 		press(2001, 11001)
 		press(2002, 777)
-		time.Sleep(alarmAgain / 2)
+		time.Sleep(newAlarmAfter / 2)
 		press(2001, 11001) // a repetition, since nobody has acknowledged the alarm
-		time.Sleep(2 * alarmAgain)
+		time.Sleep(2 * newAlarmAfter)
 		press(2001, 11001)
 		if want := []Alarm{{"a", 0, 10001, 2001}, {"a", 0, 0, 2002}, {"a", 0, 10001, 2001}}; !slices.Equal(got, want) {
 			t.Errorf("%+v", got)
@@ -520,7 +525,7 @@ func TestACallToNobodyIsNoFault(t *testing.T) {
 		defer s.close()
 		_, a := s.radio("a", nil, 10001)
 		g, b := s.slot("b", nil, radio.Route{Group: 10001, Net: "b", Address: 9999 | UnitCall})
-		talk := func(from *wire, call dmr.Call, stream uint32) {
+		talk := func(from *fakeSystem, call dmr.Call, stream uint32) {
 			from.talk(trunked.Speech{Slot: 1, Call: call, Frames: frames(byte(stream), 60)}, stream)
 			time.Sleep(5 * time.Second)
 		}
@@ -588,11 +593,11 @@ func TestACallWaitsForTheEndOfTheOneBefore(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		calls := c.Calls()
-		if len(calls) != 2 || calls[1].Call.Options != dmr.Emergency || len(spoken(calls[1], 2)) != 96-6 {
+		if len(calls) != 2 || calls[1].Call.Options != dmr.Emergency || len(framesOf(calls[1], 2)) != 96-6 {
 			t.Fatalf("%d calls, the last one %+v", len(calls), calls[len(calls)-1].Call)
 		}
 		if pause := calls[1].Began.Sub(calls[0].Ended); pause < hostDelay*burstTime {
-			t.Errorf("it begins %v after the end of the one before", pause)
+			t.Errorf("the second call begins only %v after the end of the first", pause)
 		}
 		if faults := c.Faults(); len(faults) > 0 {
 			t.Error(faults)
@@ -615,7 +620,7 @@ func TestTwoCallsOfOneTalkerInARowAreTwo(t *testing.T) {
 			t.Fatalf("%d calls", len(calls))
 		}
 		for i, c := range calls {
-			if n := len(spoken(c, byte(i))); n != 36 || c.Ended.IsZero() {
+			if n := len(framesOf(c, byte(i))); n != 36 || c.Ended.IsZero() {
 				t.Errorf("call %d: %d frames, ended %v", i, n, c.Ended)
 			}
 		}

@@ -14,25 +14,25 @@ type slot struct {
 	cfg     Slot
 	channel *radio.Channel
 
-	mu           sync.Mutex
-	talking      bool // a radio is talking
-	call         dmr.Call
-	name         string
-	stream       uint32
-	last         time.Time // when the last burst of the call came
-	heard        time.Time // when the last burst of any kind came
-	seq          byte
-	index        byte
-	encrypted    bool
-	encryptedRun int  // bursts in a row that claim to be encrypted
-	colour       byte // the colour code of the last of them
-	parts        dmr.Collector
-	names        dmr.Namer
-	positionAt   time.Time // when the caller's position was last passed on
-	data         dmr.Assembler
-	caller       uint32 // the last radio that made a unit call here
-	text         lastText
-	alarms       alarms
+	mu            sync.Mutex
+	talking       bool // a radio is talking
+	call          dmr.Call
+	name          string // the talker's alias
+	stream        uint32
+	lastCallBurst time.Time
+	lastAnyBurst  time.Time
+	seq           byte // of the call's last burst
+	index         byte // that burst's place in its superframe
+	encrypted     bool
+	encryptedRun  int  // bursts in a row that claim to be encrypted
+	colour        byte // the colour code of the last of them
+	parts         dmr.Collector
+	names         dmr.Namer
+	positionAt    time.Time // when the caller's position was last passed on
+	data          dmr.Assembler
+	caller        uint32 // the last radio that made a unit call here
+	text          lastText
+	alarms        alarms
 
 	air   air
 	texts chan dmr.Packet
@@ -49,17 +49,20 @@ const encryptedAfter = 3
 // maxLostBursts is how many missing bursts in a row are made up for.
 const maxLostBursts = 8
 
+// frameOctets is the length of a vocoder frame. A burst carries three.
+const frameOctets = 9
+
 // handleBurst handles a burst from the radio system.
 func (s *slot) handleBurst(t *dmr.Traffic, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.heard = now
+	s.lastAnyBurst = now
 	switch {
 	case !t.Data:
 		s.speech(t, now)
 	case t.Type == dmr.VoiceHeader:
 		if lc, ok := t.Burst.VoiceLC(t.Type); ok {
-			if call, is := lc.Call(); is && call.Source == t.Call.Source && call.Destination == t.Call.Destination {
+			if call, isCall := lc.Call(); isCall && call.Source == t.Call.Source && call.Destination == t.Call.Destination {
 				t.Call.Options = call.Options
 			}
 		}
@@ -83,13 +86,13 @@ func (s *slot) begin(t *dmr.Traffic, now time.Time) {
 	if s.talking && s.stream != t.Stream {
 		s.end() // the end of the last call was lost
 	}
-	s.last = now
+	s.lastCallBurst = now
 	if s.talking {
 		return
 	}
 	s.talking, s.call, s.stream, s.seq, s.index = true, t.Call, t.Stream, t.Seq, dmr.Superframe-1
 	s.encrypted, s.encryptedRun = false, 0
-	s.name = s.gateway.deps.Talkers.of(t.Call.Source, now).name // from its last call
+	s.name = s.gateway.deps.Talkers.profileOf(t.Call.Source, now).name // from its last call
 	s.parts, s.names, s.positionAt = dmr.Collector{}, dmr.Namer{}, time.Time{}
 	if t.Call.Options&dmr.Privacy != 0 {
 		s.muteEncrypted()
@@ -118,7 +121,7 @@ func (s *slot) muteEncrypted() {
 		s.encrypted = true
 		s.gateway.count("encrypted")
 		if s.call.Options&dmr.Emergency != 0 { // its speech is lost, but not its call for help
-			s.raise(s.call.Source, s.groupAt(s.call.Destination), s.last, emergencyAgain)
+			s.raise(s.call.Source, s.groupAt(s.call.Destination), s.lastCallBurst, newEmergencyAfter)
 		}
 		s.channel.Gone()
 	}
@@ -143,9 +146,9 @@ func (s *slot) speech(t *dmr.Traffic, now time.Time) {
 	if s.encrypted {
 		return
 	}
-	var payload [27]byte
+	var payload [3 * frameOctets]byte
 	for i, f := range t.Burst.Frames() {
-		copy(payload[9*i:], f[:])
+		copy(payload[frameOctets*i:], f[:])
 	}
 	s.channel.Speech(payload[:], missing)
 }
@@ -163,7 +166,7 @@ func (s *slot) missing(t *dmr.Traffic) int {
 func (s *slot) expireCall(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.talking && now.Sub(s.last) > callTimeout {
+	if s.talking && now.Sub(s.lastCallBurst) > callTimeout {
 		s.gateway.count("without_end")
 		s.end()
 	}

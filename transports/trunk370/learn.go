@@ -23,7 +23,7 @@ func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 	if missing > 0 {
 		s.parts.Lose()
 	}
-	if t.Index == 0 {
+	if t.Index == 0 { // the first burst of a superframe has the sync word instead
 		return
 	}
 	emb, fragment, ok := t.Burst.Embedded()
@@ -51,16 +51,16 @@ func (s *slot) embedded(t *dmr.Traffic, missing int, now time.Time) {
 func (s *slot) handleLinkControl(lc dmr.LC, now time.Time) {
 	if name, ok := s.names.Add(lc); ok && name != s.name && s.talking {
 		s.name = name
-		s.gateway.deps.Talkers.named(s.call.Source, name)
+		s.gateway.deps.Talkers.setName(s.call.Source, name)
 		s.reportTalker()
 	}
-	if call, is := lc.Call(); is && call.Source == s.call.Source && call.Options != s.call.Options {
+	if call, isCall := lc.Call(); isCall && call.Source == s.call.Source && call.Options != s.call.Options {
 		// The header was lost, or the talker pressed the red key during the call.
 		s.call.Options = call.Options
 		s.reportTalker()
 	}
 	if place, ok := lc.Place(); ok {
-		s.gateway.deps.Talkers.located(s.call.Source, place, now)
+		s.gateway.deps.Talkers.setPlace(s.call.Source, place, now)
 		if now.Sub(s.positionAt) >= placeEvery {
 			s.positionAt = now
 			s.gateway.located(Fix{s.gateway.cfg.Name, s.call.Source, place})

@@ -13,36 +13,36 @@ import (
 type air struct {
 	mu     sync.Mutex
 	writer *dmr.Writer // the call on the air; nil: none
-	stream traffic
-	// clear is when a repeater has sent all of the last call. If a new call begins earlier, MMDVMHost drops
+	stream outStream
+	// drainedAt is when a repeater has sent all of the last call. If a new call begins earlier, MMDVMHost drops
 	// the rest.
-	clear time.Time
+	drainedAt time.Time
 
 	name string // the talker's name from Transmission
 
 	// For a caller on a radio of another system.
-	channel string
-	caller  radio.Call
-	told    profile // what the bursts say about the caller
+	channel   string
+	caller    radio.Call
+	announced profile // what the bursts say about the caller
 }
 
-// traffic numbers the bursts of a stream.
-type traffic struct {
+// outStream numbers the bursts of a stream.
+type outStream struct {
 	slot   byte
 	call   dmr.Call
 	stream uint32
 	seq    byte
 }
 
-// headers is how often the header is sent, since one may get lost.
-const headers = 2
+// headerRepeats is how often the header is sent, since one may get lost.
+const headerRepeats = 2
 
 // hostDelay is the delay of MMDVMHost in bursts. It buffers 360 ms, and sends the header more often than we
 // do.
 const hostDelay = 8
 
 // send numbers a burst and sends it.
-func (n *traffic) send(system System, t *dmr.Traffic) error {
+func (n *outStream) send(system System, t *dmr.Traffic) error {
 	t.Slot, t.Call, t.Stream, t.Seq = n.slot, n.call, n.stream, n.seq
 	n.seq++
 	return system.Send(t)
@@ -56,25 +56,25 @@ func (s *slot) Key(t radio.Transmission) error {
 	if err != nil {
 		return err
 	}
-	if s.air.goesOn(call, t.Name, s.gateway.cfg.Radio) {
+	if s.air.upgradeToEmergency(call, t.Name, s.gateway.cfg.Radio) {
 		return nil
 	}
 	s.air.mu.Lock()
 	defer s.air.mu.Unlock()
 	s.finish()
-	if !t.Emergency && time.Now().Before(s.air.clear) {
-		return radio.Later{At: s.air.clear}
+	if !t.Emergency && time.Now().Before(s.air.drainedAt) {
+		return radio.Later{At: s.air.drainedAt}
 	}
-	s.air.stream = traffic{slot: s.cfg.Number, call: call, stream: rand.Uint32()}
+	s.air.stream = outStream{slot: s.cfg.Number, call: call, stream: rand.Uint32()}
 	s.air.name = t.Name
 	alias := t.Name
-	var spoken bool
-	if s.air.channel, s.air.caller, spoken = radio.Caller(t.Name); spoken {
+	var fromRadio bool
+	if s.air.channel, s.air.caller, fromRadio = radio.Caller(t.Name); fromRadio {
 		alias = radio.Alias(s.air.channel, s.air.caller)
 	}
-	s.air.told = profile{}
+	s.air.announced = profile{}
 	w := dmr.NewWriter(dmr.Base, s.gateway.cfg.Colour, call, alias)
-	for range headers {
+	for range headerRepeats {
 		if err := s.put(dmr.Traffic{Data: true, Type: dmr.VoiceHeader, Burst: w.Header()}); err != nil {
 			return err
 		}
@@ -83,14 +83,15 @@ func (s *slot) Key(t radio.Transmission) error {
 	return nil
 }
 
-// goesOn continues the current call if its talker has only raised an emergency, since a new call would cut
-// off their last words. Talkers without a number all use the gateway's, so these are told apart by name.
-func (a *air) goesOn(next dmr.Call, name string, gateway uint32) bool {
+// upgradeToEmergency continues the current call if its talker has only raised an emergency, since a new call
+// would cut off their last words, and reports whether it did. Talkers without a number all use the gateway's,
+// so these are told apart by name.
+func (a *air) upgradeToEmergency(next dmr.Call, name string, gateway uint32) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	now := a.stream.call
-	now.Options |= dmr.Emergency
-	raised := now == next && a.stream.call != next
+	upgraded := a.stream.call
+	upgraded.Options |= dmr.Emergency
+	raised := upgraded == next && a.stream.call != next
 	if a.writer == nil || !raised || next.Source == gateway && name != a.name {
 		return false
 	}
@@ -99,23 +100,23 @@ func (a *air) goesOn(next dmr.Call, name string, gateway uint32) bool {
 	return true
 }
 
-// introduce adds to a call what its radio has said about itself by now. It allocates only if there is news,
-// because speech waits for it.
-func (a *air) introduce(w *dmr.Writer, known *Talkers) {
+// updateTalkerInfo embeds the calling radio's latest alias and position in the call. It allocates only if they
+// have changed, because speech waits for it.
+func (a *air) updateTalkerInfo(w *dmr.Writer, known *Talkers) {
 	if a.caller.Unit == 0 {
 		return
 	}
-	about := known.of(a.caller.Unit, time.Now())
-	if about == a.told {
+	info := known.profileOf(a.caller.Unit, time.Now())
+	if info == a.announced {
 		return
 	}
-	a.told = about
-	if about.name != "" {
-		a.caller.Name = about.name
+	a.announced = info
+	if info.name != "" {
+		a.caller.Name = info.name
 	}
 	parts := dmr.Alias(radio.Alias(a.channel, a.caller))
-	if about.place != (dmr.Place{}) {
-		parts = append(parts, about.place.LC())
+	if info.place != (dmr.Place{}) {
+		parts = append(parts, info.place.LC())
 	}
 	w.Tell(parts...)
 }
@@ -148,7 +149,7 @@ func (s *slot) callFor(t radio.Transmission) (call dmr.Call, err error) {
 func (s *slot) Send(payload []byte) {
 	var frames [3]dmr.Frame
 	for i := range frames {
-		copy(frames[i][:], payload[9*i:])
+		copy(frames[i][:], payload[frameOctets*i:])
 	}
 	s.air.mu.Lock()
 	defer s.air.mu.Unlock()
@@ -160,7 +161,7 @@ func (s *slot) voice(frames [3]dmr.Frame) {
 		return
 	}
 	if s.air.writer.Whole() {
-		s.air.introduce(s.air.writer, s.gateway.deps.Talkers)
+		s.air.updateTalkerInfo(s.air.writer, s.gateway.deps.Talkers)
 	}
 	b, index := s.air.writer.Voice(frames)
 	if err := s.put(dmr.Traffic{Index: byte(index), Burst: b}); err != nil {
@@ -186,7 +187,7 @@ func (s *slot) finish() {
 		s.voice([3]dmr.Frame{silence, silence, silence})
 	}
 	if !s.gateway.cfg.Modem {
-		s.air.clear = time.Now().Add(hostDelay * burstTime)
+		s.air.drainedAt = time.Now().Add(hostDelay * burstTime)
 	}
 	if err := s.put(dmr.Traffic{Data: true, Type: dmr.Terminator, Burst: w.End()}); err != nil {
 		s.gateway.count("not_sent")

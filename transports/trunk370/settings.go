@@ -56,8 +56,8 @@ type slotSettings struct {
 
 type groupSettings struct {
 	Group    fusion.Number `yaml:"group"`
-	Radios   uint32        `yaml:"radios"`
-	Calls    uint32        `yaml:"calls"`
+	Radios   uint32        `yaml:"radios"` // the group's number in the radio system
+	Calls    uint32        `yaml:"calls"`  // or a radio's number: see UnitCall
 	Net      string        `yaml:"net"`
 	Priority uint8         `yaml:"priority"`
 }
@@ -93,7 +93,9 @@ func (c Settings) Check() (errs []error) {
 		ids[s.ID] = s.By == "repeater"
 	}
 	for i, v := range c.Vocoders {
-		if _, _, err := net.SplitHostPort(strings.TrimPrefix(v.Address, udpScheme)); strings.HasPrefix(v.Address, udpScheme) && err == nil && v.Name != "" {
+		// A vocoder on the network needs no serial port.
+		if _, _, err := net.SplitHostPort(strings.TrimPrefix(v.Address, udpScheme)); strings.HasPrefix(v.Address, udpScheme) &&
+			err == nil && v.Name != "" {
 			continue
 		}
 		if err := v.port().Check(); err != nil || v.Name == "" {
@@ -187,8 +189,8 @@ func (c Settings) Idle() (errs []error) {
 	return errs
 }
 
-// silent returns the slots without a unit. Texts pass there in neither direction.
-func (s SystemSettings) silent() (slots []byte) {
+// slotsWithoutUnit returns the slots that should carry texts but can't, because they have no unit.
+func (s SystemSettings) slotsWithoutUnit() (slots []byte) {
 	for _, slot := range s.Slots {
 		if s.Texts != "" && slot.Unit == 0 {
 			slots = append(slots, slot.Slot)
@@ -199,17 +201,17 @@ func (s SystemSettings) silent() (slots []byte) {
 
 // Notes describes what works only in part. The rest of the system works, so a configuration that is in use
 // must not be refused for it.
-func (c Settings) Notes() (said []string) {
+func (c Settings) Notes() (notes []string) {
 	for i, s := range c.Systems {
-		for _, slot := range s.silent() {
-			said = append(said, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit that writes for its radios, so no text goes either way there", i, slot))
+		for _, slot := range s.slotsWithoutUnit() {
+			notes = append(notes, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit that writes for its radios, so no text goes either way there", i, slot))
 		}
 		for _, slot := range s.Slots {
 			if slot.Emergency && slot.Unit == 0 {
-				said = append(said, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit, so the red key of a radio "+
+				notes = append(notes, fmt.Sprintf("dmr.systems[%d]: slot %d has no unit, so the red key of a radio "+
 					"that isn't listed in units raises an alert without a name", i, slot.Slot))
 			}
 		}
 	}
-	return said
+	return notes
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/vocoder"
 )
 
+// barsUnknown is GatewayState.Bars for a gateway without a signal strength.
+const barsUnknown = -1
+
 // Repeater makes the System of a repeater that logs in to our master.
 func Repeater(s *homebrew.Station) System { return repeater{s} }
 
@@ -35,11 +38,11 @@ func (r repeater) State() transports.GatewayState {
 	case homebrew.Doubled:
 		st.Fault, st.Why = transports.FaultDoubled, "another repeater claims its number; the first one stays"
 	}
-	if is := s.Is; is.Call != "" {
-		st.Device = fmt.Sprintf("%s %s %s", is.Call, is.Package, is.Software)
+	if desc := s.Is; desc.Call != "" {
+		st.Device = fmt.Sprintf("%s %s %s", desc.Call, desc.Package, desc.Software)
 		st.Facts = []transports.Fact{
-			{Name: "receives", Value: hertz(is.Receives)}, {Name: "transmits", Value: hertz(is.Transmits)}, {Name: "power", Value: fmt.Sprintf("%d W", is.Power)},
-			{Name: "colour_code", Value: fmt.Sprint(is.Colour)}, {Name: "location", Value: is.Location},
+			{Name: "receives", Value: hertz(desc.Receives)}, {Name: "transmits", Value: hertz(desc.Transmits)}, {Name: "power", Value: fmt.Sprintf("%d W", desc.Power)},
+			{Name: "colour_code", Value: fmt.Sprint(desc.Colour)}, {Name: "location", Value: desc.Location},
 		}
 	}
 	return st
@@ -74,7 +77,7 @@ func (m master) State() transports.GatewayState {
 }
 
 func stationState(s homebrew.State) transports.GatewayState {
-	st := transports.GatewayState{Kind: "dmr", Up: s.Up, Since: s.Since, Bars: -1, Bad: s.Bad}
+	st := transports.GatewayState{Kind: "dmr", Up: s.Up, Since: s.Since, Bars: barsUnknown, Bad: s.Bad}
 	if s.Address != (netip.AddrPort{}) {
 		st.Port = "udp " + s.Address.String()
 	}
@@ -107,27 +110,32 @@ func (d *Door) Run(ctx context.Context) error {
 
 // State implements transports.Gateway.
 func (d *Door) State() transports.GatewayState {
-	st := transports.GatewayState{Name: d.name, Kind: "dmr_master", Port: "udp " + d.listen, Up: d.master.Listening(), Bars: -1, Bad: d.master.Strangers()}
+	st := transports.GatewayState{
+		Name: d.name, Kind: "dmr_master", Port: "udp " + d.listen, Up: d.master.Listening(), Bars: barsUnknown,
+		Bad: d.master.Strangers(),
+	}
 	if !st.Up {
 		st.Fault, st.Why = transports.FaultNoAnswer, "its port cannot be opened: perhaps another program has it"
 	}
-	for way, name := range []string{homebrew.ByLogin: "unknown_repeater", homebrew.ByHost: "without_dmrgateway", homebrew.ByTrunking: "trunking_enabled"} {
-		if who := d.refusedFor(homebrew.Way(way)); who != "" {
-			st.Facts = append(st.Facts, transports.Fact{Name: name, Value: who})
+	for protocol, name := range []string{
+		homebrew.ByLogin: "unknown_repeater", homebrew.ByHost: "without_dmrgateway", homebrew.ByTrunking: "trunking_enabled",
+	} {
+		if repeaters := d.refusedFor(homebrew.Way(protocol)); repeaters != "" {
+			st.Facts = append(st.Facts, transports.Fact{Name: name, Value: repeaters})
 		}
 	}
 	return st
 }
 
-// refusedFor lists the repeaters that were refused for one reason.
-func (d *Door) refusedFor(way homebrew.Way) string {
-	var who []string
+// refusedFor lists the refused repeaters that tried to log in with one protocol.
+func (d *Door) refusedFor(protocol homebrew.Way) string {
+	var repeaters []string
 	for _, s := range d.master.Unknown() {
-		if s.Way == way {
-			who = append(who, fmt.Sprintf("%d (%s)", s.ID, s.From))
+		if s.Way == protocol {
+			repeaters = append(repeaters, fmt.Sprintf("%d (%s)", s.ID, s.From))
 		}
 	}
-	return strings.Join(who, ", ")
+	return strings.Join(repeaters, ", ")
 }
 
 // Modem makes the System of an MMDVM modem. port is the name of its serial port.
@@ -141,7 +149,9 @@ type modem struct {
 // State implements System.
 func (m modem) State() transports.GatewayState {
 	s := m.Modem.State()
-	st := transports.GatewayState{Kind: "mmdvm", Device: s.Device, Port: m.port, Up: s.Up, Since: s.Since, Bars: -1, Bad: s.Bad, Why: s.Why}
+	st := transports.GatewayState{
+		Kind: "mmdvm", Device: s.Device, Port: m.port, Up: s.Up, Since: s.Since, Bars: barsUnknown, Bad: s.Bad, Why: s.Why,
+	}
 	switch {
 	case s.Up:
 		st.Why = ""
@@ -171,7 +181,10 @@ func (v *Vocoder) Run(ctx context.Context) error { return v.port.Run(ctx) }
 // State implements transports.Gateway.
 func (v *Vocoder) State() transports.GatewayState {
 	s := v.port.State()
-	st := transports.GatewayState{Name: v.name, Kind: "vocoder", Device: s.Product, Port: v.address, Up: s.Up, Since: s.Since, Bars: -1, Bad: map[string]uint64{"lost": s.Lost}}
+	st := transports.GatewayState{
+		Name: v.name, Kind: "vocoder", Device: s.Product, Port: v.address, Up: s.Up, Since: s.Since, Bars: barsUnknown,
+		Bad: map[string]uint64{"lost": s.Lost},
+	}
 	if !s.Up {
 		st.Fault, st.Why = transports.FaultNoAnswer, s.Why
 	}

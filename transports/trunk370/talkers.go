@@ -18,7 +18,7 @@ type Talkers struct {
 // talker is what a radio has said about itself.
 type talker struct {
 	profile
-	placed time.Time
+	locatedAt time.Time
 }
 
 // profile is what other radios can display about a talker.
@@ -32,26 +32,26 @@ const (
 	placeLife  = 2 * time.Minute // how long a position is sent with the talker's speech
 )
 
-// NewTalkers knows nobody yet.
+// NewTalkers returns an empty Talkers.
 func NewTalkers() *Talkers { return &Talkers{known: make(map[uint32]talker)} }
 
-// of returns what is known about a radio.
-func (t *Talkers) of(radio uint32, now time.Time) profile {
+// profileOf returns what is known about a radio.
+func (t *Talkers) profileOf(radio uint32, now time.Time) profile {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	who := t.known[radio]
-	if now.Sub(who.placed) > placeLife {
-		who.place = dmr.Place{}
+	entry := t.known[radio]
+	if now.Sub(entry.locatedAt) > placeLife {
+		entry.place = dmr.Place{}
 	}
-	return who.profile
+	return entry.profile
 }
 
-func (t *Talkers) named(radio uint32, name string) {
-	t.change(radio, func(who *talker) { who.name = name })
+func (t *Talkers) setName(radio uint32, name string) {
+	t.change(radio, func(entry *talker) { entry.name = name })
 }
 
-func (t *Talkers) located(radio uint32, place dmr.Place, now time.Time) {
-	t.change(radio, func(who *talker) { who.place, who.placed = place, now })
+func (t *Talkers) setPlace(radio uint32, place dmr.Place, now time.Time) {
+	t.change(radio, func(entry *talker) { entry.place, entry.locatedAt = place, now })
 }
 
 func (t *Talkers) change(radio uint32, edit func(*talker)) {
@@ -60,7 +60,7 @@ func (t *Talkers) change(radio uint32, edit func(*talker)) {
 	if len(t.known) >= maxTalkers {
 		clear(t.known) // radios send it again in their next call
 	}
-	who := t.known[radio]
-	edit(&who)
-	t.known[radio] = who
+	entry := t.known[radio]
+	edit(&entry)
+	t.known[radio] = entry
 }

@@ -17,11 +17,11 @@ import (
 const (
 	preambles = 6 // they wake radios that sleep between two looks at the channel
 	// Bursts that MMDVMHost adds to a text: it makes 15 preambles out of one, and adds two pauses.
-	hostAdds   = 16
-	textsWait  = 16
-	textTimes  = 2                // how often an unacknowledged text is sent; radios show it once
-	sameWithin = 10 * time.Second // after this time, the same text again is a new one
-	freeWithin = 2 * time.Minute  // how long a text waits for a busy slot
+	hostExtraBursts = 16
+	maxQueuedTexts  = 16
+	textRepeats     = 2                // how often an unacknowledged text is sent; radios show it once
+	duplicateWindow = 10 * time.Second // after this time, the same text again is a new one
+	maxSlotWait     = 2 * time.Minute  // how long a text waits for a busy slot
 	// How long the slot must have been quiet before a text. hblink3 drops what begins within 0.36 s of
 	// another transmission, and with it all that follows in the next 5 s.
 	quietBefore = 500 * time.Millisecond
@@ -39,10 +39,10 @@ type lastText struct {
 // repeatedBy reports whether a packet repeats the last text. If a person writes the same words twice, the
 // second packet has a different sequence number.
 func (l *lastText) repeatedBy(p *dmr.Packet) bool {
-	return p.Address == l.Address && p.Sequence == l.Sequence && bytes.Equal(p.Body, l.Body) && time.Since(l.at) < sameWithin
+	return p.Address == l.Address && p.Sequence == l.Sequence && bytes.Equal(p.Body, l.Body) && time.Since(l.at) < duplicateWindow
 }
 
-// Write sends a text to the radios of a group on a slot. If to isn't 0, it goes only to that radio. It
+// Write sends a text to the radios of a group on a slot, or only to the radio numbered to if that isn't 0. It
 // returns when the text is queued.
 func (g *Gateway) Write(slot byte, group fusion.Number, to uint32, from fusion.Number, body string) error {
 	for _, s := range g.slots {
@@ -75,7 +75,7 @@ func (s *slot) queue(p dmr.Packet) error {
 	case s.texts <- p:
 		return nil
 	default:
-		return fmt.Errorf("%w: %d wait already", ErrTexts, textsWait)
+		return fmt.Errorf("%w: %d wait already", ErrTexts, maxQueuedTexts)
 	}
 }
 
@@ -113,6 +113,7 @@ func (s *slot) packet(t *dmr.Traffic) {
 			out.Group = r.Group
 		}
 	}
+	// A text is for us if it has a route here, or is addressed to the gateway's own number.
 	if s.gateway.deps.Text == nil || out.Group == 0 && (text.Group || text.Destination != s.gateway.cfg.Radio) {
 		s.gateway.count("other_text")
 		return
@@ -127,7 +128,7 @@ func (s *slot) write(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case p := <-s.texts:
-			times := textTimes
+			times := textRepeats
 			if p.Format == dmr.Response {
 				times = 1
 			}
@@ -141,20 +142,20 @@ func (s *slot) write(ctx context.Context) {
 
 // transmit sends a packet, and starts again if speech interrupts it.
 func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
-	lead := preambles
+	preambleCount := preambles
 	if p.Format == dmr.Response {
-		lead = 0 // the receiver is awake, since it waits for the answer
+		preambleCount = 0 // the receiver is awake, since it waits for the answer
 	} else if !s.gateway.cfg.Modem {
-		lead = 1
+		preambleCount = 1
 	}
-	bursts, err := p.Bursts(dmr.Base.Data(), s.gateway.cfg.Colour, lead)
+	bursts, err := p.Bursts(dmr.Base.Data(), s.gateway.cfg.Colour, preambleCount)
 	if err != nil {
 		s.gateway.count("not_sent")
 		return
 	}
 	tick := time.NewTicker(burstTime)
 	defer tick.Stop()
-	n := traffic{slot: s.cfg.Number, call: dmr.Call{Source: p.Source, Destination: p.Destination, Unit: !p.Group}, stream: rand.Uint32()}
+	out := outStream{slot: s.cfg.Number, call: dmr.Call{Source: p.Source, Destination: p.Destination, Unit: !p.Group}, stream: rand.Uint32()}
 	began := time.Now()
 	for i := 0; i < len(bursts); {
 		select {
@@ -162,15 +163,15 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 			return
 		case <-tick.C:
 		}
-		if time.Since(began) > freeWithin {
+		if time.Since(began) > maxSlotWait {
 			s.gateway.count("not_sent")
 			return
 		}
-		if i == 0 && lead > 0 && !s.quiet() {
+		if i == 0 && preambleCount > 0 && !s.quiet() {
 			continue
 		}
-		if !s.sendDataBurst(&n, &bursts[i]) {
-			i, n.stream, n.seq = 0, rand.Uint32(), 0
+		if !s.sendDataBurst(&out, &bursts[i]) {
+			i, out.stream, out.seq = 0, rand.Uint32(), 0
 			continue
 		}
 		i++
@@ -181,7 +182,7 @@ func (s *slot) transmit(ctx context.Context, p dmr.Packet) {
 func (s *slot) quiet() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return time.Since(s.heard) >= quietBefore
+	return time.Since(s.lastAnyBurst) >= quietBefore
 }
 
 // awaitRepeater waits while a repeater sends what it has added to a text. The repeater's queue holds about 8
@@ -190,11 +191,11 @@ func (s *slot) awaitRepeater(ctx context.Context, p dmr.Packet) {
 	if s.gateway.cfg.Modem || p.Format == dmr.Response {
 		return
 	}
-	jobs.Pause(ctx, hostAdds*burstTime)
+	jobs.Pause(ctx, hostExtraBursts*burstTime)
 }
 
 // sendDataBurst sends a burst of data. It returns false if somebody talks on the slot or the system is away.
-func (s *slot) sendDataBurst(n *traffic, b *dmr.Burst) bool {
+func (s *slot) sendDataBurst(out *outStream, b *dmr.Burst) bool {
 	s.mu.Lock()
 	busy := s.talking
 	s.mu.Unlock()
@@ -205,5 +206,5 @@ func (s *slot) sendDataBurst(n *traffic, b *dmr.Burst) bool {
 	}
 	typ, _ := b.SlotType()
 	t := dmr.Traffic{Data: true, Type: typ.Type, Burst: *b}
-	return n.send(s.gateway.system, &t) == nil
+	return out.send(s.gateway.system, &t) == nil
 }

@@ -100,19 +100,25 @@ func (b *Burst) SetSlotType(t SlotType) {
 	b[20] = b[20]&0x03 | byte(word<<2)
 }
 
+// The payload of a data burst has two halves. The sync word and the slot type lie between them.
+const (
+	halfPayloadBits = 98
+	secondHalfAt    = 166
+)
+
 // payload returns the 196 bits of a data burst.
 func (b *Burst) payload() (out [fec.BurstBits]byte) {
 	all := fec.Unpack(b[:])
-	copy(out[:98], all)
-	copy(out[98:], all[166:])
+	copy(out[:halfPayloadBits], all)
+	copy(out[halfPayloadBits:], all[secondHalfAt:])
 	return out
 }
 
 // data makes a data burst from 196 bits.
 func data(sync Sync, t SlotType, payload [fec.BurstBits]byte) (b Burst) {
 	all := make([]byte, 8*len(b))
-	copy(all, payload[:98])
-	copy(all[166:], payload[98:])
+	copy(all, payload[:halfPayloadBits])
+	copy(all[secondHalfAt:], payload[halfPayloadBits:])
 	copy(b[:], fec.Pack(all))
 	b.SetSync(sync)
 	b.SetSlotType(t)

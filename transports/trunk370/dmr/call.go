@@ -38,10 +38,10 @@ type Writer struct {
 	privacy bool
 	// embedded is what the superframes carry in turn: the call, and between that the parts of the talker's
 	// alias and position.
-	embedded [][4][4]byte
-	voice    int // voice bursts so far
-	told     int // superframes sent before the last Tell
-	becomes  *LC // the call's options from the next superframe on; nil: unchanged
+	embedded    [][4][4]byte
+	voiceBursts int // made so far
+	cycleStart  int // superframes sent before the last Tell
+	nextCall    *LC // the call's options from the next superframe on; nil: unchanged
 }
 
 // NewWriter begins a call. alias is the talker's name, or empty.
@@ -56,13 +56,13 @@ func NewWriter(side Side, colour byte, call Call, alias string) *Writer {
 // emergency.
 func (w *Writer) Become(call Call) {
 	lc := call.LC()
-	w.becomes = &lc
+	w.nextCall = &lc
 }
 
 // Tell replaces what the call says about its talker: the parts of an alias, a position. Call it only between
 // two superframes. It starts with the first part, or radios would mix old and new parts.
 func (w *Writer) Tell(about ...LC) {
-	w.embedded, w.told = w.embedded[:1], w.voice/Superframe
+	w.embedded, w.cycleStart = w.embedded[:1], w.voiceBursts/Superframe
 	for i, part := range about {
 		if i > 0 {
 			w.embedded = append(w.embedded, w.embedded[0]) // the call again, so that radios can join late
@@ -78,10 +78,10 @@ func (w *Writer) Header() Burst {
 
 // Voice makes the next voice burst and returns its position in the superframe, 0 to 5.
 func (w *Writer) Voice(frames [3]Frame) (b Burst, index int) {
-	index = w.voice % Superframe
+	index = w.voiceBursts % Superframe
 	b.SetFrames(frames)
 	w.Mark(&b, index)
-	w.voice++
+	w.voiceBursts++
 	return b, index
 }
 
@@ -89,8 +89,8 @@ func (w *Writer) Voice(frames [3]Frame) (b Burst, index int) {
 // speech stays the same.
 func (w *Writer) Mark(b *Burst, index int) {
 	if index == 0 {
-		if w.becomes != nil {
-			w.change(*w.becomes)
+		if w.nextCall != nil {
+			w.change(*w.nextCall)
 		}
 		b.SetSync(w.side.Voice())
 		return
@@ -98,24 +98,24 @@ func (w *Writer) Mark(b *Burst, index int) {
 	emb, fragment := EMB{Colour: w.colour, Privacy: w.privacy}, [4]byte{}
 	if index < Superframe-1 {
 		emb.Part = [...]Part{First, Continued, Continued, Last}[index-1]
-		fragment = w.embedded[(w.voice/Superframe-w.told)%len(w.embedded)][index-1]
+		fragment = w.embedded[(w.voiceBursts/Superframe-w.cycleStart)%len(w.embedded)][index-1]
 	}
 	b.SetEmbedded(emb, fragment)
 }
 
 func (w *Writer) change(call LC) {
-	old, now := w.embedded[0], fec.EncodeEmbedded(call)
+	old, updated := w.embedded[0], fec.EncodeEmbedded(call)
 	for i, part := range w.embedded {
 		if part == old {
-			w.embedded[i] = now
+			w.embedded[i] = updated
 		}
 	}
-	w.call, w.becomes = call, nil
+	w.call, w.nextCall = call, nil
 }
 
 // Whole reports whether the last superframe is complete. A call must end with a complete one (clause
 // 5.1.2.3), so the caller fills it with silence.
-func (w *Writer) Whole() bool { return w.voice%Superframe == 0 }
+func (w *Writer) Whole() bool { return w.voiceBursts%Superframe == 0 }
 
 // End makes the terminator.
 func (w *Writer) End() Burst {

@@ -13,6 +13,13 @@ const (
 	OpActivate  byte = 0x38 // a radio asks a repeater to wake up
 )
 
+// Flags of a control block.
+const (
+	csbkLastBlock   = 0x80 // in octet 0
+	preambleForData = 0x80 // in octet 2
+	preambleToGroup = 0x40 // in octet 2
+)
+
 // Opcode returns the kind of the block.
 func (c CSBK) Opcode() byte { return c[0] & 0x3F }
 
@@ -21,9 +28,9 @@ func (c CSBK) Parties() (destination, source uint32) { return get24(c[4:]), get2
 
 // Preamble announces that more bursts follow, and that the last of them are data.
 func Preamble(to Address, follow byte) CSBK {
-	c := CSBK{0: 0x80 | OpPreamble, 2: 0x80, 3: follow}
+	c := CSBK{0: csbkLastBlock | OpPreamble, 2: preambleForData, 3: follow}
 	if to.Group {
-		c[2] |= 0x40
+		c[2] |= preambleToGroup
 	}
 	put24(c[4:], to.Destination)
 	put24(c[7:], to.Source)
@@ -32,7 +39,7 @@ func Preamble(to Address, follow byte) CSBK {
 
 // EmergencyAlarm makes the alarm of a radio in a group.
 func EmergencyAlarm(radio, group uint32) CSBK {
-	c := CSBK{0: 0x80 | OpEmergency, 1: motorola, 2: 0x80}
+	c := CSBK{0: csbkLastBlock | OpEmergency, 1: motorola, 2: 0x80}
 	put24(c[4:], group)
 	put24(c[7:], radio)
 	return c
@@ -71,5 +78,5 @@ func Parties(t DataType, block [10]byte) (destination, source uint32, group bool
 		return p.Destination, p.Source, p.Group
 	}
 	destination, source = CSBK(block).Parties()
-	return destination, source, CSBK(block).Opcode() == OpPreamble && block[2]&0x40 != 0
+	return destination, source, CSBK(block).Opcode() == OpPreamble && block[2]&preambleToGroup != 0
 }

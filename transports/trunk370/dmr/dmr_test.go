@@ -53,10 +53,10 @@ func TestCallGoesThrough(t *testing.T) {
 			t.Fatal(typ, ok)
 		}
 		lc, ok := header.VoiceLC(VoiceHeader)
-		if got, is := lc.Call(); !ok || !is || got != call {
+		if got, isCall := lc.Call(); !ok || !isCall || got != call {
 			t.Fatal(got, ok)
 		}
-		var late Collector
+		var collector Collector
 		var names Namer
 		name, calls := "", 0
 		for i := range 8 * Superframe {
@@ -76,8 +76,8 @@ func TestCallGoesThrough(t *testing.T) {
 			if !ok || emb.Colour != 7 {
 				t.Fatal(emb, ok)
 			}
-			if lc, ok := late.Add(emb, fragment); ok {
-				if got, is := lc.Call(); is && got == call {
+			if lc, ok := collector.Add(emb, fragment); ok {
+				if got, isCall := lc.Call(); isCall && got == call {
 					calls++
 				}
 				if n, whole := names.Add(lc); whole {
@@ -86,7 +86,7 @@ func TestCallGoesThrough(t *testing.T) {
 			}
 		}
 		if calls < 4 || name != "指挥一号" || !w.Whole() {
-			t.Errorf("late entry %d times, called %q", calls, name)
+			t.Errorf("the speech carries the call %d times, and the alias %q", calls, name)
 		}
 		end := w.End()
 		if lc, ok := end.VoiceLC(Terminator); !ok || lc != call.LC() {
@@ -213,6 +213,7 @@ func TestConfirmedPacketIsCompletedByItsRepetition(t *testing.T) {
 	if got, ok := assemble(bursts); !ok || string(got.Body) != string(sent.Body) || got.Sequence != 5 || !got.Wanted {
 		t.Fatalf("%+v %v", got, ok)
 	}
+	// The packet is sent twice, each time with another block damaged.
 	first, second := append([]Burst(nil), bursts...), append([]Burst(nil), bursts...)
 	for i := range 12 {
 		first[2][i], second[4][i] = 0xA5, 0x5A
@@ -294,7 +295,7 @@ func FuzzBurst(f *testing.F) {
 			frames := b.Frames()
 			before := b
 			if b.SetFrames(frames); b != before {
-				t.Fatal("speech is not where it was")
+				t.Fatal("SetFrames(Frames()) changes the burst")
 			}
 		}
 	})

@@ -49,7 +49,8 @@ func (c Call) LC() LC {
 
 // Opcode returns the kind, or 0xFF for a manufacturer's own formats, which we can't read.
 func (l LC) Opcode() Opcode {
-	if l[0]&0x80 != 0 || l[1] != 0 && l[1] != motorola {
+	const protectFlag = 0x80
+	if l[0]&protectFlag != 0 || l[1] != 0 && l[1] != motorola { // l[1] is the feature set; 0 is the standard one
 		return 0xFF
 	}
 	return Opcode(l[0] & 0x3F)

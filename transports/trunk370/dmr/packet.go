@@ -67,7 +67,7 @@ func (p Packet) Bursts(sync Sync, colour byte, preambles int) ([]Burst, error) {
 	if p.Format != Response {
 		blocks = (len(p.Body) + checkOctets + size - 1) / size
 	}
-	if blocks > maxBlocks || p.Format == ShortData && blocks >= 64 {
+	if blocks > maxBlocks || p.Format == ShortData && blocks >= 64 { // short data counts its blocks in 6 bits
 		return nil, ErrTooLong
 	}
 	out := make([]Burst, 0, preambles+1+blocks)
@@ -106,13 +106,22 @@ func (p Packet) blockSize(t DataType) int {
 	return size
 }
 
+// Flags of a data header.
+const (
+	headerGroup          = 0x80 // in octet 0
+	headerResponseWanted = 0x40 // in octet 0
+	headerFullMessage    = 0x80 // in octet 8
+)
+
+// header encodes a data header. One count is split over octets 0 and 1: that of the blocks for short data, and
+// otherwise that of the padding octets.
 func (p Packet) header(blocks, pad int) (h [10]byte) {
 	h[0] = byte(p.Format)
 	if p.Group {
-		h[0] |= 0x80
+		h[0] |= headerGroup
 	}
 	if p.Wanted {
-		h[0] |= 0x40
+		h[0] |= headerResponseWanted
 	}
 	h[1] = byte(p.Service) << 4
 	put24(h[2:], p.Destination)
@@ -127,7 +136,7 @@ func (p Packet) header(blocks, pad int) (h [10]byte) {
 	default:
 		h[0] |= byte(pad) & 0x10
 		h[1] |= byte(pad) & 0x0F
-		h[8] = 0x80 | byte(blocks)
+		h[8] = headerFullMessage | byte(blocks)
 		if p.Format == Confirmed {
 			h[9] = p.Sequence & 7 << 4
 		}
@@ -139,8 +148,8 @@ func (p Packet) header(blocks, pad int) (h [10]byte) {
 // padding octets at their end.
 func readHeader(h [10]byte) (p Packet, blocks, pad int) {
 	p = Packet{
-		Address: Address{Destination: get24(h[2:]), Source: get24(h[5:]), Group: h[0]&0x80 != 0},
-		Format:  Format(h[0] & 0xF), Service: Service(h[1] >> 4), Wanted: h[0]&0x40 != 0,
+		Address: Address{Destination: get24(h[2:]), Source: get24(h[5:]), Group: h[0]&headerGroup != 0},
+		Format:  Format(h[0] & 0xF), Service: Service(h[1] >> 4), Wanted: h[0]&headerResponseWanted != 0,
 	}
 	switch p.Format {
 	case ShortData, RawData:
@@ -192,8 +201,9 @@ func (a *Assembler) begin(h [10]byte) (Packet, bool) {
 		a.Drop()
 		return p, p.Format == Response || p.Format == RawData
 	}
-	again := p.Format == Confirmed && p.Address == a.packet.Address && p.Sequence == a.packet.Sequence && p.Format == a.packet.Format && blocks == a.blocks
-	if !again {
+	retransmitted := p.Format == Confirmed && p.Address == a.packet.Address && p.Sequence == a.packet.Sequence &&
+		p.Format == a.packet.Format && blocks == a.blocks
+	if !retransmitted {
 		*a = Assembler{packet: p, blocks: blocks, pad: pad, parts: make([][]byte, blocks)}
 	}
 	a.next = 0
@@ -222,7 +232,7 @@ func (a *Assembler) part(t DataType, b *Burst) (part []byte, serial int, ok bool
 	if a.packet.Format != Confirmed {
 		return whole, a.next, ok
 	}
-	head := binary.BigEndian.Uint16(whole)
+	head := binary.BigEndian.Uint16(whole) // 7 bits of serial number, 9 of checksum
 	mask := map[DataType]uint16{Rate12: fec.MaskRate12, Rate34: fec.MaskRate34, Rate1: fec.MaskRate1}[t]
 	return whole[2:], int(head >> 9), ok && fec.CRC9(whole[2:], byte(head>>9))^mask == head&0x1FF
 }
@@ -235,7 +245,7 @@ func (b *Burst) dataBlock(t DataType) (octets []byte, ok bool) {
 		return data[:], true
 	case Rate1:
 		bits := b.payload()
-		return fec.Pack(append(bits[:96:96], bits[100:]...)), true
+		return fec.Pack(append(bits[:96:96], bits[100:]...)), true // without the 4 padding bits in the middle
 	}
 	info, ok := b.Info()
 	return info[:], ok

@@ -10,18 +10,19 @@ type Place struct {
 
 // The units of a position, and the accuracy code that makes it useless.
 const (
-	latitudeStep  = 180.0 / (1 << 24)
-	longitudeStep = 360.0 / (1 << 25)
-	anywhere      = 6 // over 200 km
+	latitudeStep    = 180.0 / (1 << 24)
+	longitudeStep   = 360.0 / (1 << 25)
+	accuracyUseless = 6 // over 200 km
 )
 
 // Place reads a position (TS 102 361-2 clause 7.1.1.3). ok is false if there is none: radios without a fix
 // send zeros.
 func (l LC) Place() (p Place, ok bool) {
 	accuracy := l[2] >> 1 & 7
+	// The shifts extend the signs of a 25-bit longitude and a 24-bit latitude.
 	longitude := int32(uint32(l[2]&1)<<31|uint32(get24(l[3:]))<<7) >> 7
 	latitude := int32(get24(l[6:])<<8) >> 8
-	if l.Opcode() != Position || accuracy == anywhere || longitude == 0 && latitude == 0 {
+	if l.Opcode() != Position || accuracy == accuracyUseless || longitude == 0 && latitude == 0 {
 		return p, false
 	}
 	metres := [8]float64{2, 20, 200, 2e3, 2e4, 2e5}
@@ -31,8 +32,8 @@ func (l LC) Place() (p Place, ok bool) {
 // LC encodes the position as a link control.
 func (p Place) LC() LC {
 	accuracy := byte(7) // unknown
-	for i, most := range []float64{2, 20, 200, 2e3, 2e4, 2e5} {
-		if p.Accuracy > 0 && p.Accuracy <= most {
+	for i, limit := range []float64{2, 20, 200, 2e3, 2e4, 2e5} {
+		if p.Accuracy > 0 && p.Accuracy <= limit {
 			accuracy = byte(i)
 			break
 		}

@@ -13,7 +13,7 @@ import (
 func plain(name string) string {
 	before := rune(0)
 	return norm.NFC.String(strings.Map(func(r rune) rune {
-		accent := r >= 0x300 && r < 0x370 && before < utf8.RuneSelf
+		accent := r >= 0x300 && r < 0x370 && before < utf8.RuneSelf // a combining mark on an ASCII letter
 		if !accent {
 			before = r
 		}

@@ -33,11 +33,13 @@ const (
 )
 
 const (
-	portStandard = 5016
-	portMotorola = 4007
-	airNetwork   = 12 // the first octet of a radio's IP address; the others are its number
-	ipHeader     = 20
-	udpHeader    = 8
+	portStandard  = 5016
+	portMotorola  = 4007
+	airNetwork    = 12 // the first octet of a radio's IP address; the others are its number
+	ipHeader      = 20
+	udpHeader     = 8
+	ipv4NoOptions = 0x45 // the first octet of an IP header
+	protocolUDP   = 17
 )
 
 // MaxText is the maximum length of a text in UTF-16 units. It fits into 63 blocks in every dialect.
@@ -59,7 +61,7 @@ func (t Text) Packet(sequence byte) (Packet, error) {
 	p := Packet{Address: t.Address, Format: Unconfirmed, Service: IP}
 	switch t.Dialect {
 	case Motorola:
-		head := []byte{0, 0, 0xA0, 0, 0x80 | sequence&0x1F, 0x04, '\r', 0, '\n', 0}
+		head := []byte{0, 0, 0xA0, 0, 0x80 | sequence&0x1F, 0x04, '\r', 0, '\n', 0} // see readTMS
 		binary.BigEndian.PutUint16(head, uint16(len(head)-2+2*len(units)))
 		p.Body = t.datagram(portMotorola, putUnits(head, binary.LittleEndian, units), sequence)
 	case Hytera:
@@ -81,7 +83,7 @@ func putUnits(b []byte, order binary.AppendByteOrder, units []uint16) []byte {
 // datagram wraps a text in IPv4 and UDP, with the two radios' addresses.
 func (t Text) datagram(port uint16, body []byte, sequence byte) []byte {
 	d := make([]byte, ipHeader+udpHeader, ipHeader+udpHeader+len(body))
-	d[0], d[5], d[8], d[9] = 0x45, sequence, 1, 17
+	d[0], d[5], d[8], d[9] = ipv4NoOptions, sequence, 1, protocolUDP // version, identification, TTL, protocol
 	binary.BigEndian.PutUint16(d[2:], uint16(cap(d)))
 	binary.BigEndian.PutUint32(d[12:], airNetwork<<24|t.Source)
 	network := uint32(airNetwork)
@@ -95,7 +97,7 @@ func (t Text) datagram(port uint16, body []byte, sequence byte) []byte {
 	binary.BigEndian.PutUint16(udp[2:], port)
 	binary.BigEndian.PutUint16(udp[4:], uint16(udpHeader+len(body)))
 	d = append(d, body...)
-	pseudo := 17 + uint32(udpHeader+len(body)) + uint32(sum16(d[12:ipHeader], 0))
+	pseudo := protocolUDP + uint32(udpHeader+len(body)) + uint32(sum16(d[12:ipHeader], 0))
 	binary.BigEndian.PutUint16(d[ipHeader+6:], ^sum16(d[ipHeader:], pseudo))
 	return d
 }
@@ -129,7 +131,7 @@ func ReadText(p Packet) (t Text, ok bool) {
 }
 
 func readDatagram(d []byte) (dialect Dialect, text string, ok bool) {
-	if len(d) < ipHeader+udpHeader || d[0] != 0x45 || d[9] != 17 {
+	if len(d) < ipHeader+udpHeader || d[0] != ipv4NoOptions || d[9] != protocolUDP {
 		return 0, "", false
 	}
 	udp := d[ipHeader:]
@@ -196,14 +198,14 @@ func readEither(b []byte) string {
 		b = b[4:]
 	}
 	big, little := readUnits(binary.BigEndian, b), readUnits(binary.LittleEndian, b)
-	if written(little) > written(big) {
+	if countCommonChars(little) > countCommonChars(big) {
 		return little
 	}
 	return big
 }
 
-// written counts ASCII and Chinese characters.
-func written(text string) (n int) {
+// countCommonChars counts ASCII, Chinese punctuation, Chinese characters and full-width forms.
+func countCommonChars(text string) (n int) {
 	for _, r := range text {
 		if r < utf8.RuneSelf || r >= 0x3000 && r < 0x3020 || r >= 0x4E00 && r < 0xA000 || r >= 0xFF00 && r < 0xFFF0 {
 			n++

@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	number   = 4600101
-	password = "永嘉 370"
+	repeaterID = 4600101
+	password   = "永嘉 370"
 )
 
-// within waits for something that happens in other goroutines, which may take long on a busy machine.
-func within(t *testing.T, what string, ok func() bool) {
+// waitFor waits for something that happens in other goroutines, which may take long on a busy machine.
+func waitFor(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -34,7 +34,7 @@ func within(t *testing.T, what string, ok func() bool) {
 func serve(t *testing.T, a Account, now func() time.Time) (*Master, <-chan dmr.Traffic) {
 	t.Helper()
 	heard := make(chan dmr.Traffic, 1000)
-	a.ID, a.Password = number, password
+	a.ID, a.Password = repeaterID, password
 	a.Heard = func(t *dmr.Traffic) { heard <- *t }
 	m := NewMaster(MasterConfig{Listen: "127.0.0.1:0", Accounts: []Account{a}, Now: now})
 	if err := m.Open(t.Context()); err != nil {
@@ -46,7 +46,7 @@ func serve(t *testing.T, a Account, now func() time.Time) (*Master, <-chan dmr.T
 
 func logIn(t *testing.T, m *Master, cfg trunked.RepeaterConfig) (*trunked.Repeater, error) {
 	t.Helper()
-	cfg.Master, cfg.ID = m.Addr().String(), number
+	cfg.Master, cfg.ID = m.Addr().String(), repeaterID
 	if cfg.Password == "" {
 		cfg.Password = password
 	}
@@ -75,7 +75,7 @@ func speech(n int) trunked.Speech {
 func TestRepeaterLogsInAndTalksBothWays(t *testing.T) {
 	m, heard := serve(t, Account{}, nil)
 	r := mustLogIn(t, m, trunked.RepeaterConfig{Every: 20 * time.Millisecond})
-	station := m.Station(number)
+	station := m.Station(repeaterID)
 	if s := station.State(); !s.Up || s.Fault != NoFault || s.Is.Call != "BG5TST" || s.Is.Receives != 366512500 || s.Is.Location != "Yantan" {
 		t.Errorf("%+v", s)
 	}
@@ -96,6 +96,7 @@ func TestRepeaterLogsInAndTalksBothWays(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 
+	// The other direction.
 	w := dmr.NewWriter(dmr.Base, 1, dmr.Call{Source: 5, Destination: 6, Unit: true}, "")
 	answer := []dmr.Traffic{{Data: true, Type: dmr.VoiceHeader, Burst: w.Header()}, {Data: true, Type: dmr.Terminator, Burst: w.End()}}
 	for i := range answer {
@@ -104,12 +105,12 @@ func TestRepeaterLogsInAndTalksBothWays(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	within(t, "the repeater hears a call", func() bool { c := r.Calls(); return len(c) == 1 && !c[0].Ended.IsZero() })
+	waitFor(t, "the repeater hears a call", func() bool { c := r.Calls(); return len(c) == 1 && !c[0].Ended.IsZero() })
 	if faults := r.Faults(); len(faults) > 0 {
 		t.Error(faults)
 	}
 	r.Close()
-	within(t, "the repeater is gone", func() bool { return !station.State().Up })
+	waitFor(t, "the repeater is gone", func() bool { return !station.State().Up })
 	if err := station.Send(&answer[0]); !errors.Is(err, ErrAway) {
 		t.Error(err)
 	}
@@ -118,15 +119,16 @@ func TestRepeaterLogsInAndTalksBothWays(t *testing.T) {
 // Besides speech, repeaters send names and positions. DMRGateway cuts them short, and MMDVMHost without it
 // leaves out its number.
 func TestARepeaterStaysInWhateverItsRadiosSay(t *testing.T) {
-	told := make(chan Notice, 10)
-	m, heard := serve(t, Account{Told: func(n Notice) { told <- n }}, nil)
+	notices := make(chan Notice, 10)
+	m, heard := serve(t, Account{Told: func(n Notice) { notices <- n }}, nil)
 	r := mustLogIn(t, m, trunked.RepeaterConfig{Every: 20 * time.Millisecond})
-	id := string(command("", number))
+	id := string(command("", repeaterID))
 	alias := dmr.Alias("BG5ABC")[0]
 	place := dmr.Place{Latitude: 28.0235, Longitude: 120.5012}.LC()
 	for _, packet := range []string{
 		// Cut short or unknown.
 		"DMRA" + id + "\x46\x38\x91\x00\x5C\x42\x47", "DMRG" + id + "\x46\x38\x91\x0E\x55\xAB", "DMRB", "DTCG?", "DMRG",
+		// Complete: an alias without and with the repeater's number, a radio's position, the repeater's.
 		"DMRA\x46\x38\x91\x00" + string(alias[2:]), "DMRA" + id + "\x46\x38\x91\x00" + string(alias[2:]),
 		"DMRG\x46\x38\x91" + string(place[2:]), "RPTG" + id + "+28.0235+120.5012",
 	} {
@@ -136,7 +138,7 @@ func TestARepeaterStaysInWhateverItsRadiosSay(t *testing.T) {
 	}
 	const radio = 0x463891
 	for i, want := range []Notice{{Radio: radio, LC: alias}, {Radio: radio, LC: alias}, {Radio: radio, LC: place}, {Place: dmr.Place{Latitude: 28.0235, Longitude: 120.5012}}} {
-		if got := <-told; got != want {
+		if got := <-notices; got != want {
 			t.Errorf("%d: %+v, want %+v", i, got, want)
 		}
 	}
@@ -144,7 +146,7 @@ func TestARepeaterStaysInWhateverItsRadiosSay(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-heard
-	if s := m.Station(number).State(); !s.Up || r.Lost() || s.Bad["not_understood"] != 3 {
+	if s := m.Station(repeaterID).State(); !s.Up || r.Lost() || s.Bad["not_understood"] != 3 {
 		t.Errorf("thrown out: %v; %+v", r.Lost(), s)
 	}
 }
@@ -154,27 +156,27 @@ func TestUnknownRepeatersAreNamed(t *testing.T) {
 	at := netip.MustParseAddrPort("192.0.2.1:62031")
 	id := string(command("", 4600777))
 	for _, packet := range []string{"RPTL" + id, "RPTL" + id, "DTCL" + id, "DMRC" + id + "BG5TST  and so on", "RPTPING" + id, "x"} {
-		m.take([]byte(packet), at)
+		m.handlePacket([]byte(packet), at)
 	}
 	if got, want := m.Unknown(), []Stranger{{4600777, at.Addr(), ByHost}, {4600777, at.Addr(), ByTrunking}, {4600777, at.Addr(), ByLogin}}; !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
-	for i := range 2 * strangersMost {
-		m.take(command(login, uint32(i)), at)
+	for i := range 2 * maxStrangers {
+		m.handlePacket(command(cmdLogin, uint32(i)), at)
 	}
-	if n := len(m.Unknown()); n != strangersMost {
+	if n := len(m.Unknown()); n != maxStrangers {
 		t.Errorf("%d are remembered", n)
 	}
 }
 
 func TestARepeaterThatIsLetInIsUnknownNoMore(t *testing.T) {
-	m := NewMaster(MasterConfig{Accounts: []Account{{ID: number}}})
+	m := NewMaster(MasterConfig{Accounts: []Account{{ID: repeaterID}}})
 	at := netip.MustParseAddrPort("192.0.2.1:62031")
-	m.take([]byte(hostLogin+string(command("", number))+"BG5TST"), at)
+	m.handlePacket([]byte(hostLogin+string(command("", repeaterID))+"BG5TST"), at)
 	before := len(m.Unknown())
-	m.admit(m.hosts[number], Description{}, at, time.Now())
+	m.admit(m.hosts[repeaterID], Description{}, at, time.Now())
 	if after := len(m.Unknown()); before != 1 || after != 0 {
-		t.Errorf("%d before, %d after", before, after)
+		t.Errorf("%d unknown repeaters before the log-in and %d after it, want 1 and 0", before, after)
 	}
 }
 
@@ -183,12 +185,12 @@ func TestWrongPasswordAndStrangersAreRefused(t *testing.T) {
 	if _, err := logIn(t, m, trunked.RepeaterConfig{Password: "guess"}); !errors.Is(err, trunked.ErrRefused) {
 		t.Error(err)
 	}
-	if s := m.Station(number).State(); s.Up || s.Fault != Password || s.Bad["wrong_password"] == 0 {
+	if s := m.Station(repeaterID).State(); s.Up || s.Fault != Password || s.Bad["wrong_password"] == 0 {
 		t.Errorf("%+v", s)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	if _, err := trunked.StartRepeater(ctx, trunked.RepeaterConfig{Master: m.Addr().String(), ID: number + 1, Password: password}); !errors.Is(err, trunked.ErrRefused) {
+	if _, err := trunked.StartRepeater(ctx, trunked.RepeaterConfig{Master: m.Addr().String(), ID: repeaterID + 1, Password: password}); !errors.Is(err, trunked.ErrRefused) {
 		t.Error(err)
 	}
 	if m.Strangers()["not_listed"] == 0 {
@@ -206,19 +208,19 @@ func TestRepeaterFromElsewhereIsRefused(t *testing.T) {
 }
 
 func TestTwoRepeatersWithOneNumber(t *testing.T) {
-	var past atomic.Int64
-	m, _ := serve(t, Account{}, func() time.Time { return time.Now().Add(time.Duration(past.Load())) })
+	var clockOffset atomic.Int64
+	m, _ := serve(t, Account{}, func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) })
 	first := mustLogIn(t, m, trunked.RepeaterConfig{Local: "127.0.0.2:0"})
 	if _, err := logIn(t, m, trunked.RepeaterConfig{Local: "127.0.0.3:0"}); !errors.Is(err, trunked.ErrRefused) {
 		t.Error(err)
 	}
-	if s := m.Station(number).State(); !s.Up || s.Fault != Doubled || s.Address.Addr().String() != "127.0.0.2" || first.Lost() {
+	if s := m.Station(repeaterID).State(); !s.Up || s.Fault != Doubled || s.Address.Addr().String() != "127.0.0.2" || first.Lost() {
 		t.Errorf("%+v", s)
 	}
 	first.Die() // without logging out: its number becomes free after a long silence
-	past.Store(int64(Away + 2*movesWithin))
+	clockOffset.Store(int64(Away + 2*movesWithin))
 	second := mustLogIn(t, m, trunked.RepeaterConfig{Local: "127.0.0.3:0"})
-	if s := m.Station(number).State(); !s.Up || s.Fault != NoFault || second.Lost() {
+	if s := m.Station(repeaterID).State(); !s.Up || s.Fault != NoFault || second.Lost() {
 		t.Errorf("%+v", s)
 	}
 }
@@ -229,7 +231,7 @@ func TestRepeaterThatBeginsAnewIsLetIn(t *testing.T) {
 		mustLogIn(t, m, trunked.RepeaterConfig{}).Die()
 	}
 	if _, err := logIn(t, m, trunked.RepeaterConfig{}); !errors.Is(err, trunked.ErrRefused) {
-		t.Errorf("another one again and again: %v", err)
+		t.Errorf("a log-in after too many changes of port isn't refused: %v", err)
 	}
 }
 
@@ -243,8 +245,8 @@ func TestAnAddressIsOfTheRepeaterThatCameLast(t *testing.T) {
 	one.state.Up = false
 	m.admit(two, Description{}, before, now)
 	m.admit(one, Description{}, after, now)
-	if m.at[before] != two || m.at[after] != one || len(m.at) != 2 {
-		t.Errorf("%v", m.at)
+	if m.byAddress[before] != two || m.byAddress[after] != one || len(m.byAddress) != 2 {
+		t.Errorf("%v", m.byAddress)
 	}
 }
 
@@ -256,7 +258,7 @@ func TestFloodIsCutAndCounted(t *testing.T) {
 	if err := r.Talk(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
-	within(t, "bursts are refused", func() bool { return m.Station(number).State().Bad["flood"] > 0 })
+	waitFor(t, "bursts are refused", func() bool { return m.Station(repeaterID).State().Bad["flood"] > 0 })
 	if n := len(heard); n != 2*stationRate {
 		t.Errorf("%d bursts were taken", n)
 	}
@@ -266,7 +268,7 @@ func TestSieveDropsWhatCameTwiceOrLate(t *testing.T) {
 	var got []byte
 	s := newStation(1, func(t *dmr.Traffic) { got = append(got, t.Seq) }, nil, time.Now)
 	for _, seq := range []byte{254, 255, 255, 0, 3, 2, 4} {
-		s.take(AppendTraffic(nil, 1, &dmr.Traffic{Slot: 1, Stream: 7, Seq: seq, Index: 1, Burst: dmr.Burst{seq}}))
+		s.handleTraffic(AppendTraffic(nil, 1, &dmr.Traffic{Slot: 1, Stream: 7, Seq: seq, Index: 1, Burst: dmr.Burst{seq}}))
 	}
 	if !bytes.Equal(got, []byte{254, 255, 0, 3, 4}) {
 		t.Error(got)
@@ -277,37 +279,37 @@ func TestSieveDropsWhatCameTwiceOrLate(t *testing.T) {
 }
 
 func TestPeerLogsInToAMasterOfOthers(t *testing.T) {
-	master, err := trunked.StartMaster(number, password)
+	master, err := trunked.StartMaster(repeaterID, password)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer master.Close()
 	heard := make(chan dmr.Traffic, 100)
 	peer := NewPeer(PeerConfig{
-		Master: master.Addr(), ID: number, Password: password, Again: time.Millisecond, Is: Description{Call: "BG5GW", Slots: 3, Latitude: 28.1},
+		Master: master.Addr(), ID: repeaterID, Password: password, Again: time.Millisecond, Is: Description{Call: "BG5GW", Slots: 3, Latitude: 28.1},
 		Heard: func(t *dmr.Traffic) { heard <- *t },
 	})
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- peer.Run(ctx) }()
-	within(t, "the peer is logged in", func() bool { return peer.State().Up })
-	master.Sign(number + 1) // XLXD and DMR+ send another repeater's number
+	waitFor(t, "the peer is logged in", func() bool { return peer.State().Up })
+	master.Sign(repeaterID + 1) // XLXD and DMR+ send another repeater's number
 	if err := master.Talk(t.Context(), speech(3)); err != nil {
 		t.Fatal(err)
 	}
-	for range 9 {
+	for range 9 { // two headers, a superframe, the terminator
 		<-heard
 	}
 	w := dmr.NewWriter(dmr.Base, 1, dmr.Call{Source: 5, Destination: 6}, "")
 	if err := peer.Send(&dmr.Traffic{Slot: 1, Stream: 1, Data: true, Type: dmr.VoiceHeader, Burst: w.Header()}); err != nil {
 		t.Fatal(err)
 	}
-	within(t, "the master hears a call", func() bool { return len(master.Calls()) == 1 })
+	waitFor(t, "the master hears a call", func() bool { return len(master.Calls()) == 1 })
 	stop()
 	if err := <-done; err != nil {
 		t.Error(err)
 	}
-	within(t, "the peer logs out", func() bool { return !master.LoggedIn() })
+	waitFor(t, "the peer logs out", func() bool { return !master.LoggedIn() })
 	if faults := master.Faults(); len(faults) > 0 {
 		t.Error(faults)
 	}
@@ -331,27 +333,27 @@ func TestPeerIsBackSoonAfterItsMasterRestarted(t *testing.T) {
 		}
 	}
 	if got := p.pause(now.Add(time.Minute)); got != 10*time.Second {
-		t.Errorf("it stays away: waits %v", got)
+		t.Errorf("a minute after the master went away, the peer waits %v", got)
 	}
 }
 
 func TestPeerSaysWhyItIsNotIn(t *testing.T) {
-	master, err := trunked.StartMaster(number, password)
+	master, err := trunked.StartMaster(repeaterID, password)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer master.Close()
 	for want, cfg := range map[Fault]PeerConfig{
-		Password: {Master: master.Addr(), ID: number, Password: "guess"},
-		Refused:  {Master: master.Addr(), ID: number + 1, Password: password},
-		Silent:   {Master: "127.0.0.1:9", ID: number, Password: password},
-		Unknown:  {Master: "nowhere.invalid:62031", ID: number, Password: password},
+		Password: {Master: master.Addr(), ID: repeaterID, Password: "guess"},
+		Refused:  {Master: master.Addr(), ID: repeaterID + 1, Password: password},
+		Silent:   {Master: "127.0.0.1:9", ID: repeaterID, Password: password},
+		Unknown:  {Master: "nowhere.invalid:62031", ID: repeaterID, Password: password},
 	} {
 		peer := NewPeer(cfg)
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
 		go func() { done <- peer.Run(ctx) }()
-		within(t, "the reason", func() bool { s := peer.State(); return s.Fault == want && !s.Since.IsZero() })
+		waitFor(t, "the reason", func() bool { s := peer.State(); return s.Fault == want && !s.Since.IsZero() })
 		stop()
 		<-done
 	}
@@ -363,10 +365,10 @@ func TestWireIsReadAsItWasWritten(t *testing.T) {
 		{Slot: 2, Index: 5, Call: dmr.Call{Destination: 0xFFFFFF, Unit: true}},
 		{Slot: 2, Data: true, Type: dmr.Rate34, Burst: dmr.Burst{1, 32: 2}},
 	} {
-		b := AppendTraffic(nil, number, &in)
+		b := AppendTraffic(nil, repeaterID, &in)
 		for _, length := range []int{shortTraffic, fullTraffic, trunkTraffic} {
 			whole := append(b, make([]byte, 16)...)[:length]
-			if id, out, err := ParseTraffic(whole); err != nil || id != number || out != in {
+			if id, out, err := ParseTraffic(whole); err != nil || id != repeaterID || out != in {
 				t.Errorf("%d octets: %d %+v %v", length, id, out, err)
 			}
 		}
@@ -381,19 +383,19 @@ func TestWireIsReadAsItWasWritten(t *testing.T) {
 }
 
 func FuzzMaster(f *testing.F) {
-	id := command("", number)
-	for _, b := range [][]byte{command(login, number), append(append([]byte(proof), id...), make([]byte, 32)...), Description{}.packet(number), command(ping, number), command(closing, number), command(repeaterMove, number), command(aliasNotice, number), AppendTraffic(nil, number, &dmr.Traffic{Slot: 1})} {
+	id := command("", repeaterID)
+	for _, b := range [][]byte{command(cmdLogin, repeaterID), append(append([]byte(cmdProof), id...), make([]byte, 32)...), Description{}.packet(repeaterID), command(cmdPing, repeaterID), command(cmdLogout, repeaterID), command(repeaterMove, repeaterID), command(aliasNotice, repeaterID), AppendTraffic(nil, repeaterID, &dmr.Traffic{Slot: 1})} {
 		f.Add(b, true)
 		f.Add(b, false)
 	}
-	f.Fuzz(func(t *testing.T, b []byte, in bool) {
-		m := NewMaster(MasterConfig{Accounts: []Account{{ID: number, Heard: func(*dmr.Traffic) {}}}})
+	f.Fuzz(func(t *testing.T, b []byte, loggedIn bool) {
+		m := NewMaster(MasterConfig{Accounts: []Account{{ID: repeaterID, Heard: func(*dmr.Traffic) {}}}})
 		at := netip.MustParseAddrPort("192.0.2.1:62031")
-		if in {
-			m.hosts[number].state.Up, m.hosts[number].state.Address, m.at[at] = true, at, m.hosts[number]
+		if loggedIn {
+			m.hosts[repeaterID].state.Up, m.hosts[repeaterID].state.Address, m.byAddress[at] = true, at, m.hosts[repeaterID]
 		}
 		if len(b) <= maxPacket {
-			m.take(b, at)
+			m.handlePacket(b, at)
 			parseDescription(b)
 		}
 	})

@@ -24,10 +24,10 @@ import (
 
 // Limits of the master.
 const (
-	Away       = 35 * time.Second // log-out after so long without a ping; repeaters send one every 5 to 10 s
-	sweepEvery = 5 * time.Second
-	saltLife   = 30 * time.Second
-	doorRate   = 20 // packets a second that are handled from addresses that aren't logged in, all together
+	Away         = 35 * time.Second // log-out after so long without a ping; repeaters send one every 5 to 10 s
+	sweepEvery   = 5 * time.Second
+	saltLife     = 30 * time.Second
+	strangerRate = 20 // packets a second that are handled from addresses that aren't logged in, all together
 )
 
 // Account is a repeater that may log in.
@@ -49,12 +49,12 @@ type MasterConfig struct {
 
 // Master accepts the log-ins of repeaters.
 type Master struct {
-	cfg   MasterConfig
-	conn  atomic.Pointer[net.UDPConn]
-	key   [32]byte // makes the salts, so that a log-in takes no memory
-	door  gate     // used only by Run's goroutine
-	hosts map[uint32]*host
-	at    map[netip.AddrPort]*host // by the address where each last logged in; used only by Run's goroutine
+	cfg           MasterConfig
+	conn          atomic.Pointer[net.UDPConn]
+	key           [32]byte    // makes the salts, so that a log-in takes no memory
+	strangerLimit tokenBucket // used only by Run's goroutine
+	hosts         map[uint32]*host
+	byAddress     map[netip.AddrPort]*host // by the address where each last logged in; used only by Run's goroutine
 
 	mu        sync.Mutex
 	strangers map[string]uint64
@@ -67,10 +67,10 @@ type host struct {
 	account Account
 
 	// Only Run's goroutine uses what follows.
-	proved  netip.AddrPort // it proved the password from this address, and hasn't described itself yet
-	moved   time.Time      // when it last logged in from a different address
-	moves   int            // how often it did so in quick succession
-	claimed time.Time      // when another repeater last claimed its number
+	provedFrom netip.AddrPort // it proved the password from this address, and hasn't described itself yet
+	movedAt    time.Time      // when it last logged in from a different address
+	moves      int            // how often it did so in quick succession
+	claimedAt  time.Time      // when another repeater last claimed its number
 }
 
 // NewMaster makes a master.
@@ -80,12 +80,13 @@ func NewMaster(cfg MasterConfig) *Master {
 		cfg.Now = time.Now
 	}
 	m := &Master{
-		cfg: cfg, hosts: make(map[uint32]*host), at: make(map[netip.AddrPort]*host), door: gate{rate: doorRate, most: 2 * doorRate}, strangers: make(map[string]uint64),
+		cfg: cfg, hosts: make(map[uint32]*host), byAddress: make(map[netip.AddrPort]*host),
+		strangerLimit: tokenBucket{rate: strangerRate, capacity: 2 * strangerRate}, strangers: make(map[string]uint64),
 	}
 	_, _ = rand.Read(m.key[:]) // Read never fails
 	for _, a := range cfg.Accounts {
 		m.hosts[a.ID] = &host{Station: newStation(a.ID, a.Heard, m.send, cfg.Now), account: a}
-		m.hosts[a.ID].told = a.Told
+		m.hosts[a.ID].onNotice = a.Told
 	}
 	return m
 }
@@ -137,7 +138,7 @@ func (m *Master) send(b []byte, to netip.AddrPort) error {
 // Run serves until ctx ends, and then logs the repeaters out. Call Open first.
 func (m *Master) Run(ctx context.Context) error {
 	conn := m.conn.Load()
-	defer m.leave()
+	defer m.shutDown()
 	buf, swept := make([]byte, maxPacket+1), time.Time{}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
 	defer stop()
@@ -159,21 +160,21 @@ func (m *Master) Run(ctx context.Context) error {
 			swept = time.Time{}
 			continue
 		case n > maxPacket:
-			m.stranger("too_long")
+			m.countStranger("too_long")
 			continue
 		}
-		m.take(buf[:n], netip.AddrPortFrom(from.Addr().Unmap(), from.Port()))
+		m.handlePacket(buf[:n], netip.AddrPortFrom(from.Addr().Unmap(), from.Port()))
 	}
 	return nil
 }
 
-func (m *Master) leave() {
+func (m *Master) shutDown() {
 	for id, h := range m.hosts {
 		h.mu.Lock()
 		if h.state.Up {
 			// If this gets lost, the repeater finds out by its pings.
-			_ = m.send(command(closed, id), h.state.Address)
-			h.turn(false, Silent)
+			_ = m.send(command(cmdMasterClose, id), h.state.Address)
+			h.setState(false, Silent)
 		}
 		h.mu.Unlock()
 	}
@@ -184,110 +185,110 @@ func (m *Master) leave() {
 func (m *Master) sweep(now time.Time) {
 	for id, h := range m.hosts {
 		h.mu.Lock()
-		if h.state.Up && now.Sub(h.last) > Away {
-			h.turn(false, Silent)
+		if h.state.Up && now.Sub(h.lastPacket) > Away {
+			h.setState(false, Silent)
 			m.cfg.Log.Warn("a DMR repeater is silent", "repeater", id, "address", h.state.Address)
 		}
-		if h.state.Fault == Doubled && now.Sub(h.claimed) > movesWithin {
+		if h.state.Fault == Doubled && now.Sub(h.claimedAt) > movesWithin {
 			h.state.Fault = NoFault
 		}
 		h.mu.Unlock()
 	}
 }
 
-func (m *Master) stranger(why string) {
+func (m *Master) countStranger(why string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.strangers[why]++
 }
 
-// take handles a packet. Packets from the address of a repeater that is logged in belong to that repeater,
-// whatever number they contain.
-func (m *Master) take(b []byte, from netip.AddrPort) {
-	in := m.at[from]
-	if in != nil && !in.at(from) {
-		in = nil
+// handlePacket handles a packet. Packets from the address of a repeater that is logged in belong to that
+// repeater, whatever number they contain.
+func (m *Master) handlePacket(b []byte, from netip.AddrPort) {
+	loggedIn := m.byAddress[from]
+	if loggedIn != nil && !loggedIn.touch(from) {
+		loggedIn = nil
 	}
-	if in != nil && len(b) >= 4 && string(b[:4]) == traffic {
-		in.take(b)
+	if loggedIn != nil && len(b) >= 4 && string(b[:4]) == cmdTraffic {
+		loggedIn.handleTraffic(b)
 		return
 	}
 	word, id := m.word(b)
 	h := m.hosts[id]
-	if in != nil && (in == h || word == "") && m.known(in, word, b, from) {
+	if loggedIn != nil && (loggedIn == h || word == "") && m.handleLoggedIn(loggedIn, word, b, from) {
 		return
 	}
-	if !m.door.lets(m.cfg.Now()) {
-		m.stranger("flood")
+	if !m.strangerLimit.allow(m.cfg.Now()) {
+		m.countStranger("flood")
 		return
 	}
-	if h != nil && word != "" && !h.mayBe(from) {
-		m.stranger("wrong_address")
-		m.reply(refused, id, from)
+	if h != nil && word != "" && !h.allowedFrom(from) {
+		m.countStranger("wrong_address")
+		m.reply(cmdNak, id, from)
 		return
 	}
 	if h == nil || word == "" {
-		m.stranger("not_listed")
+		m.countStranger("not_listed")
 		m.remember(b, from)
-		m.reply(refused, id, from)
+		m.reply(cmdNak, id, from)
 		return
 	}
-	m.knock(h, word, b, from)
+	m.loginStep(h, word, b, from)
 }
 
 // word returns a packet's command and its repeater's number. Bursts from unknown addresses have a number too,
 // so that the sender can be told that it isn't logged in.
 func (m *Master) word(b []byte) (word string, id uint32) {
-	for _, word := range []string{closing, ping, login, proof, describe, options} {
+	for _, word := range []string{cmdLogout, cmdPing, cmdLogin, cmdProof, cmdDescribe, cmdOptions} {
 		id, ok := idAfter(b, word)
 		// A longer one is a description (RPTC) whose number begins with the letter L.
-		if ok && (word != closing || len(b) == len(closing)+4) {
+		if ok && (word != cmdLogout || len(b) == len(cmdLogout)+4) {
 			return word, id
 		}
 	}
-	if len(b) >= 15 && string(b[:4]) == traffic {
-		return traffic, binary.BigEndian.Uint32(b[11:])
+	if len(b) >= repeaterAt+4 && string(b[:4]) == cmdTraffic {
+		return cmdTraffic, binary.BigEndian.Uint32(b[repeaterAt:])
 	}
 	return "", 0
 }
 
 func (m *Master) reply(word string, id uint32, to netip.AddrPort) { _ = m.send(command(word, id), to) }
 
-// at reports whether the repeater is logged in from an address, and notes that it is alive.
-func (h *host) at(from netip.AddrPort) bool {
+// touch reports whether the repeater is logged in from an address, and notes that it is alive.
+func (h *host) touch(from netip.AddrPort) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.state.Up || h.state.Address != from {
 		return false
 	}
-	h.last = h.now()
+	h.lastPacket = h.now()
 	return true
 }
 
-func (h *host) mayBe(from netip.AddrPort) bool {
+func (h *host) allowedFrom(from netip.AddrPort) bool {
 	return len(h.account.From) == 0 || slices.ContainsFunc(h.account.From, func(p netip.Prefix) bool { return p.Contains(from.Addr().WithZone("")) })
 }
 
-// known handles a packet from a repeater that is logged in. It returns false for a new log-in.
-func (m *Master) known(h *host, word string, b []byte, from netip.AddrPort) bool {
+// handleLoggedIn handles a packet from a repeater that is logged in. It returns false for a new log-in.
+func (m *Master) handleLoggedIn(h *host, word string, b []byte, from netip.AddrPort) bool {
 	switch word {
-	case ping:
-		m.reply(pong, h.id, from)
-	case closing:
+	case cmdPing:
+		m.reply(cmdPong, h.id, from)
+	case cmdLogout:
 		h.mu.Lock()
-		h.turn(false, Silent)
+		h.setState(false, Silent)
 		h.mu.Unlock()
 		m.cfg.Log.Info("a DMR repeater has logged out", "repeater", h.id)
-	case describe:
-		if is, err := parseDescription(b); err == nil {
+	case cmdDescribe:
+		if desc, err := parseDescription(b); err == nil {
 			h.mu.Lock()
-			h.state.Is = is
+			h.state.Is = desc
 			h.mu.Unlock()
 		}
-		m.reply(granted, h.id, from) // the first answer may have been lost
-	case options:
-		m.reply(granted, h.id, from)
-	case login, proof:
+		m.reply(cmdAck, h.id, from) // the first answer may have been lost
+	case cmdOptions:
+		m.reply(cmdAck, h.id, from)
+	case cmdLogin, cmdProof:
 		return false
 	default: // the repeater stays logged in, whatever it sends
 		h.notice(b)
@@ -295,18 +296,18 @@ func (m *Master) known(h *host, word string, b []byte, from netip.AddrPort) bool
 	return true
 }
 
-// knock handles one step of a log-in.
-func (m *Master) knock(h *host, word string, b []byte, from netip.AddrPort) {
+// loginStep handles one step of a log-in.
+func (m *Master) loginStep(h *host, word string, b []byte, from netip.AddrPort) {
 	now := m.cfg.Now()
 	switch word {
-	case login:
+	case cmdLogin:
 		salt := m.salt(h.id, from, now)
-		_ = m.send(append([]byte(granted), salt[:]...), from)
+		_ = m.send(append([]byte(cmdAck), salt[:]...), from)
 		return
-	case proof:
-		if m.proves(h, b, from, now) {
-			h.proved = from
-			m.reply(granted, h.id, from)
+	case cmdProof:
+		if m.validProof(h, b, from, now) {
+			h.provedFrom = from
+			m.reply(cmdAck, h.id, from)
 			return
 		}
 		m.cfg.Log.Warn("a DMR repeater has a wrong password", "repeater", h.id, "address", from)
@@ -316,22 +317,22 @@ func (m *Master) knock(h *host, word string, b []byte, from netip.AddrPort) {
 			h.state.Fault, h.state.Address = Password, from
 		}
 		h.mu.Unlock()
-	case describe:
-		is, err := parseDescription(b)
-		if err == nil && h.proved == from && m.admit(h, is, from, now) {
-			m.reply(granted, h.id, from)
+	case cmdDescribe:
+		desc, err := parseDescription(b)
+		if err == nil && h.provedFrom == from && m.admit(h, desc, from, now) {
+			m.reply(cmdAck, h.id, from)
 			return
 		}
 	}
-	m.reply(refused, h.id, from) // the repeater then starts its log-in again
+	m.reply(cmdNak, h.id, from) // the repeater then starts its log-in again
 }
 
-func (m *Master) proves(h *host, b []byte, from netip.AddrPort, now time.Time) bool {
-	if len(b) != len(proof)+4+sha256.Size {
+func (m *Master) validProof(h *host, b []byte, from netip.AddrPort, now time.Time) bool {
+	if len(b) != len(cmdProof)+4+sha256.Size {
 		return false
 	}
 	for _, at := range []time.Time{now, now.Add(-saltLife)} {
-		want := answer(m.salt(h.id, from, at), h.account.Password)
+		want := passwordHash(m.salt(h.id, from, at), h.account.Password)
 		if subtle.ConstantTimeCompare(want[:], b[len(b)-sha256.Size:]) == 1 {
 			return true
 		}
@@ -358,27 +359,27 @@ const (
 
 // admit logs a repeater in after it has proved the password. If its number is in use, the first repeater
 // keeps it. A repeater on the same machine may have restarted, so it gets in, but not again and again.
-func (m *Master) admit(h *host, is Description, from netip.AddrPort, now time.Time) bool {
+func (m *Master) admit(h *host, desc Description, from netip.AddrPort, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.state.Up && h.state.Address != from {
-		if now.Sub(h.moved) > movesWithin {
+		if now.Sub(h.movedAt) > movesWithin {
 			h.moves = 0
 		}
 		if h.state.Address.Addr() != from.Addr() || h.moves >= manyMoves {
 			h.state.Bad["number_taken"]++
-			h.state.Fault, h.claimed = Doubled, now
+			h.state.Fault, h.claimedAt = Doubled, now
 			m.cfg.Log.Warn("two DMR repeaters claim one number", "repeater", h.id, "first", h.state.Address, "second", from)
 			return false
 		}
-		h.moves, h.moved = h.moves+1, now
+		h.moves, h.movedAt = h.moves+1, now
 	}
 	m.forget(h.id)
-	maps.DeleteFunc(m.at, func(_ netip.AddrPort, other *host) bool { return other == h })
-	m.at[from] = h
-	h.proved = netip.AddrPort{}
-	h.state.Address, h.state.Is, h.last = from, is, now
-	h.turn(true, NoFault)
-	m.cfg.Log.Info("a DMR repeater has logged in", "repeater", h.id, "address", from, "call", is.Call, "software", is.Software)
+	maps.DeleteFunc(m.byAddress, func(_ netip.AddrPort, other *host) bool { return other == h })
+	m.byAddress[from] = h
+	h.provedFrom = netip.AddrPort{}
+	h.state.Address, h.state.Is, h.lastPacket = from, desc, now
+	h.setState(true, NoFault)
+	m.cfg.Log.Info("a DMR repeater has logged in", "repeater", h.id, "address", from, "call", desc.Call, "software", desc.Software)
 	return true
 }

@@ -19,11 +19,11 @@ import (
 
 // Times of a peer.
 const (
-	pingEvery   = 5 * time.Second
-	masterAway  = 30 * time.Second // the master is away after so long without an answer to a ping
-	answerAfter = 2 * time.Second  // then a step of the log-in is repeated
-	answerTries = 3
-	againAfter  = 10 * time.Second // pause before a new log-in
+	pingEvery         = 5 * time.Second
+	masterTimeout     = 30 * time.Second // the master is away after so long without an answer to a ping
+	answerTimeout     = 2 * time.Second  // then a step of the log-in is repeated
+	answerTries       = 3
+	defaultRetryPause = 10 * time.Second // pause before a new log-in
 )
 
 // PeerConfig configures a peer.
@@ -41,9 +41,9 @@ type PeerConfig struct {
 // Peer logs in to a foreign master as a repeater.
 type Peer struct {
 	*Station
-	cfg  PeerConfig
-	conn atomic.Pointer[net.UDPConn]
-	lost time.Time // when a long session last ended; used only by Run's goroutine
+	cfg    PeerConfig
+	conn   atomic.Pointer[net.UDPConn]
+	lostAt time.Time // when a long session last ended; used only by Run's goroutine
 }
 
 var (
@@ -56,7 +56,7 @@ var (
 func NewPeer(cfg PeerConfig) *Peer {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	if cfg.Again <= 0 {
-		cfg.Again = againAfter
+		cfg.Again = defaultRetryPause
 	}
 	p := &Peer{cfg: cfg}
 	p.Station = newStation(cfg.ID, cfg.Heard, p.write, time.Now)
@@ -80,10 +80,10 @@ func (p *Peer) Run(ctx context.Context) error {
 			return nil
 		}
 		p.mu.Lock()
-		told, wait := p.state.Fault == fault && !p.state.Up, p.pause(p.now())
-		p.turn(false, fault)
+		alreadyLogged, wait := p.state.Fault == fault && !p.state.Up, p.pause(p.now())
+		p.setState(false, fault)
 		p.mu.Unlock()
-		if !told {
+		if !alreadyLogged {
 			p.cfg.Log.Warn("the DMR master is away", "master", p.cfg.Master, "error", err)
 		}
 		if !jobs.Pause(ctx, wait) {
@@ -93,13 +93,13 @@ func (p *Peer) Run(ctx context.Context) error {
 }
 
 // pause returns how long to wait before the next log-in. After a long session the first attempts follow
-// quickly, since a master that restarts is back within seconds. A short session gives no such right, or two
+// quickly, since a master that restarts is back within seconds. After a short session they don't, or two
 // stations with the same number would log each other out all the time.
 func (p *Peer) pause(now time.Time) time.Duration {
 	if p.state.Up && now.Sub(p.state.Since) > p.cfg.Again {
-		p.lost = now
+		p.lostAt = now
 	}
-	if now.Sub(p.lost) < p.cfg.Again {
+	if now.Sub(p.lostAt) < p.cfg.Again {
 		return p.cfg.Again / 10
 	}
 	return p.cfg.Again
@@ -114,7 +114,7 @@ func (p *Peer) session(ctx context.Context) (Fault, error) {
 	conn := c.(*net.UDPConn)
 	p.conn.Store(conn)
 	defer func() {
-		_, _ = conn.Write(command(closing, p.id)) // if this gets lost, the master finds out by missing pings
+		_, _ = conn.Write(command(cmdLogout, p.id)) // if this gets lost, the master finds out by missing pings
 		p.conn.Store(nil)
 		_ = conn.Close()
 	}()
@@ -124,22 +124,22 @@ func (p *Peer) session(ctx context.Context) (Fault, error) {
 	}
 	p.mu.Lock()
 	p.state.Address = c.RemoteAddr().(*net.UDPAddr).AddrPort()
-	p.turn(true, NoFault)
+	p.setState(true, NoFault)
 	p.mu.Unlock()
 	p.cfg.Log.Info("logged in to the DMR master", "master", p.cfg.Master)
 	return p.listen(ctx, conn)
 }
 
 func (p *Peer) logIn(ctx context.Context, conn *net.UDPConn) (Fault, error) {
-	salt, err := p.ask(ctx, conn, command(login, p.id))
+	salt, err := p.ask(ctx, conn, command(cmdLogin, p.id))
 	if err != nil {
 		return faultOf(err, Refused), err
 	}
 	if len(salt) != 4 {
 		return Refused, fmt.Errorf("the master's salt: %w", ErrMalformed)
 	}
-	hash := answer([4]byte(salt), p.cfg.Password)
-	if _, err := p.ask(ctx, conn, append(command(proof, p.id), hash[:]...)); err != nil {
+	hash := passwordHash([4]byte(salt), p.cfg.Password)
+	if _, err := p.ask(ctx, conn, append(command(cmdProof, p.id), hash[:]...)); err != nil {
 		return faultOf(err, Password), err
 	}
 	if _, err := p.ask(ctx, conn, p.cfg.Is.packet(p.id)); err != nil {
@@ -148,7 +148,7 @@ func (p *Peer) logIn(ctx context.Context, conn *net.UDPConn) (Fault, error) {
 	if p.cfg.Options == "" {
 		return NoFault, nil
 	}
-	_, err = p.ask(ctx, conn, append(command(options, p.id), p.cfg.Options...))
+	_, err = p.ask(ctx, conn, append(command(cmdOptions, p.id), p.cfg.Options...))
 	return faultOf(err, Refused), err
 }
 
@@ -164,7 +164,7 @@ func (p *Peer) ask(ctx context.Context, conn *net.UDPConn, packet []byte) (rest 
 	buf := make([]byte, maxPacket)
 	for range answerTries {
 		_, _ = conn.Write(packet) // if nobody is there, reading reports it
-		until := time.Now().Add(answerAfter)
+		until := time.Now().Add(answerTimeout)
 		for {
 			n, err := p.read(ctx, conn, buf, until)
 			if errors.Is(err, os.ErrDeadlineExceeded) {
@@ -173,7 +173,7 @@ func (p *Peer) ask(ctx context.Context, conn *net.UDPConn, packet []byte) (rest 
 			if err != nil {
 				return nil, err
 			}
-			if rest, ok := strings.CutPrefix(string(buf[:n]), granted); ok {
+			if rest, ok := strings.CutPrefix(string(buf[:n]), cmdAck); ok {
 				return []byte(rest), nil
 			}
 		}
@@ -194,9 +194,9 @@ func (p *Peer) read(ctx context.Context, conn *net.UDPConn, buf []byte, until ti
 	switch packet := string(buf[:n]); {
 	case err != nil:
 		return 0, err
-	case strings.HasPrefix(packet, refused):
+	case strings.HasPrefix(packet, cmdNak):
 		return n, errRefused
-	case strings.HasPrefix(packet, closed):
+	case strings.HasPrefix(packet, cmdMasterClose):
 		return n, errClosed
 	}
 	return n, nil
@@ -204,27 +204,27 @@ func (p *Peer) read(ctx context.Context, conn *net.UDPConn, buf []byte, until ti
 
 // listen handles packets from the master, and pings it.
 func (p *Peer) listen(ctx context.Context, conn *net.UDPConn) (Fault, error) {
-	buf, heard, next := make([]byte, maxPacket), time.Now(), time.Now()
+	buf, lastHeard, nextPing := make([]byte, maxPacket), time.Now(), time.Now()
 	for {
-		if now := time.Now(); !now.Before(next) {
-			if now.Sub(heard) > masterAway {
+		if now := time.Now(); !now.Before(nextPing) {
+			if now.Sub(lastHeard) > masterTimeout {
 				return Silent, errSilent
 			}
-			_, _ = conn.Write(command(ping, p.id)) // if nobody is there, the answers stop
-			next = now.Add(pingEvery)
+			_, _ = conn.Write(command(cmdPing, p.id)) // if nobody is there, the answers stop
+			nextPing = now.Add(pingEvery)
 		}
-		n, err := p.read(ctx, conn, buf, next)
+		n, err := p.read(ctx, conn, buf, nextPing)
 		switch packet := buf[:n]; {
 		case errors.Is(err, os.ErrDeadlineExceeded) && ctx.Err() == nil:
 		case err != nil:
 			return faultOf(err, Refused), err
-		case strings.HasPrefix(string(packet), pong):
-			heard = time.Now()
-		case strings.HasPrefix(string(packet), traffic):
-			heard = time.Now()
-			p.take(packet)
+		case strings.HasPrefix(string(packet), cmdPong):
+			lastHeard = time.Now()
+		case strings.HasPrefix(string(packet), cmdTraffic):
+			lastHeard = time.Now()
+			p.handleTraffic(packet)
 		// Nothing to do: the transmitter itself sends its call sign.
-		case strings.HasPrefix(string(packet), beacon), strings.HasPrefix(string(packet), granted):
+		case strings.HasPrefix(string(packet), cmdBeacon), strings.HasPrefix(string(packet), cmdAck):
 		default:
 			p.notice(packet)
 		}

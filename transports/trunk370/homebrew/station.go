@@ -39,17 +39,17 @@ const (
 // Station is the far end: a repeater that logs in to us, or the master that we log in to. All methods are
 // safe for concurrent use.
 type Station struct {
-	heard func(*dmr.Traffic)
-	told  func(Notice) // may be nil
-	send  func([]byte, netip.AddrPort) error
-	id    uint32 // the repeater's number, at either end
-	now   func() time.Time
+	onBurst  func(*dmr.Traffic)
+	onNotice func(Notice) // may be nil
+	send     func([]byte, netip.AddrPort) error
+	id       uint32 // the repeater's number, at either end
+	now      func() time.Time
 
-	mu    sync.Mutex
-	state State
-	last  time.Time // when its last packet came
-	gate  gate
-	slots [2]track
+	mu         sync.Mutex
+	state      State
+	lastPacket time.Time // when its last packet came
+	limit      tokenBucket
+	slots      [2]track
 }
 
 // track follows the sequence numbers of a slot.
@@ -60,9 +60,9 @@ type track struct {
 	begun  bool
 }
 
-func newStation(id uint32, heard func(*dmr.Traffic), send func([]byte, netip.AddrPort) error, now func() time.Time) *Station {
-	s := &Station{heard: heard, send: send, id: id, now: now, state: State{Fault: Silent, Bad: make(map[string]uint64)}}
-	s.gate = gate{rate: stationRate, most: 2 * stationRate}
+func newStation(id uint32, onBurst func(*dmr.Traffic), send func([]byte, netip.AddrPort) error, now func() time.Time) *Station {
+	s := &Station{onBurst: onBurst, send: send, id: id, now: now, state: State{Fault: Silent, Bad: make(map[string]uint64)}}
+	s.limit = tokenBucket{rate: stationRate, capacity: 2 * stationRate}
 	return s
 }
 
@@ -90,8 +90,8 @@ func (s *Station) Send(t *dmr.Traffic) error {
 	return s.send(AppendTraffic(room[:0], s.id, t), to)
 }
 
-// turn records that the station is up or down. s.mu is held.
-func (s *Station) turn(up bool, fault Fault) {
+// setState records that the station is up or down. s.mu is held.
+func (s *Station) setState(up bool, fault Fault) {
 	if s.state.Up != up || s.state.Since.IsZero() {
 		s.state.Since = s.now()
 	}
@@ -108,14 +108,14 @@ func (s *Station) bad(reason string) {
 	s.state.Bad[reason]++
 }
 
-// take handles a burst from the station's address. It ignores the repeater's number in the packet, since XLXD
+// handleTraffic handles a burst from the station's address. It ignores the repeater's number in the packet, since XLXD
 // and DMR+ masters send a different one.
-func (s *Station) take(b []byte) {
+func (s *Station) handleTraffic(b []byte) {
 	_, t, err := ParseTraffic(b)
 	if err != nil {
 		s.bad("malformed")
 	} else if s.fresh(&t) {
-		s.heard(&t)
+		s.onBurst(&t)
 	}
 }
 
@@ -126,10 +126,10 @@ func (s *Station) notice(b []byte) {
 		return
 	}
 	s.mu.Lock()
-	lets := s.gate.lets(s.now())
+	allowed := s.limit.allow(s.now())
 	s.mu.Unlock()
-	if n, ok := parseNotice(b, s.id); ok && lets && s.told != nil {
-		s.told(n)
+	if n, ok := parseNotice(b, s.id); ok && allowed && s.onNotice != nil {
+		s.onNotice(n)
 	}
 }
 
@@ -138,7 +138,7 @@ func (s *Station) notice(b []byte) {
 func (s *Station) fresh(t *dmr.Traffic) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.gate.lets(s.now()) {
+	if !s.limit.allow(s.now()) {
 		s.state.Bad["flood"]++
 		return false
 	}
@@ -163,21 +163,21 @@ func (track) next(t *dmr.Traffic) track {
 	return track{stream: t.Stream, seq: t.Seq, burst: t.Burst, begun: true}
 }
 
-// gate limits a rate, with a small reserve for packets that come together.
-type gate struct {
-	rate, most, room float64
-	last             time.Time
+// tokenBucket limits a rate, with a small reserve for packets that come together.
+type tokenBucket struct {
+	rate, capacity, tokens float64
+	last                   time.Time
 }
 
-func (g *gate) lets(now time.Time) bool {
+func (g *tokenBucket) allow(now time.Time) bool {
 	if g.last.IsZero() {
-		g.room = g.most
+		g.tokens = g.capacity
 	}
-	g.room = min(g.most, g.room+g.rate*max(0, now.Sub(g.last).Seconds()))
+	g.tokens = min(g.capacity, g.tokens+g.rate*max(0, now.Sub(g.last).Seconds()))
 	g.last = now
-	if g.room < 1 {
+	if g.tokens < 1 {
 		return false
 	}
-	g.room--
+	g.tokens--
 	return true
 }

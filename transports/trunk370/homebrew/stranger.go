@@ -28,7 +28,7 @@ const (
 	trunkingLogin = "DTCL"
 )
 
-const strangersMost = 8 // how many are remembered, the newest first
+const maxStrangers = 8 // how many are remembered, the newest first
 
 // Unknown lists the repeaters that were refused last.
 func (m *Master) Unknown() []Stranger {
@@ -39,8 +39,9 @@ func (m *Master) Unknown() []Stranger {
 
 // remember records a refused repeater, so that people see which number to add.
 func (m *Master) remember(b []byte, from netip.AddrPort) {
-	for way, word := range []string{ByLogin: login, ByHost: hostLogin, ByTrunking: trunkingLogin} {
+	for way, word := range []string{ByLogin: cmdLogin, ByHost: hostLogin, ByTrunking: trunkingLogin} {
 		id, ok := idAfter(b, word)
+		// A log-in ends after the number; only MMDVMHost's has more.
 		if !ok || len(b) != len(word)+4 && Way(way) != ByHost {
 			continue
 		}
@@ -48,7 +49,7 @@ func (m *Master) remember(b []byte, from netip.AddrPort) {
 		m.mu.Lock()
 		m.unknown = slices.DeleteFunc(m.unknown, func(o Stranger) bool { return o == s })
 		m.unknown = slices.Insert(m.unknown, 0, s)
-		m.unknown = m.unknown[:min(len(m.unknown), strangersMost)]
+		m.unknown = m.unknown[:min(len(m.unknown), maxStrangers)]
 		m.mu.Unlock()
 		return
 	}

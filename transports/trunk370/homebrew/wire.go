@@ -14,18 +14,18 @@ import (
 
 // The first octets of each packet. In those from a repeater, its number follows.
 const (
-	login    = "RPTL"    // a repeater asks for a salt
-	proof    = "RPTK"    // the repeater answers the salt
-	describe = "RPTC"    // the repeater describes itself
-	options  = "RPTO"    // the repeater's options for the master, as text
-	ping     = "RPTPING" // the repeater is alive
-	closing  = "RPTCL"   // the repeater logs out
-	granted  = "RPTACK"  // the master accepts the last step; the first such answer contains the salt
-	refused  = "MSTNAK"  // the master refuses
-	pong     = "MSTPONG" // the master answers a ping
-	closed   = "MSTCL"   // the master shuts down
-	traffic  = "DMRD"
-	beacon   = "RPTSBKN" // the master asks the repeater to send its call sign on the air
+	cmdLogin       = "RPTL"    // a repeater asks for a salt
+	cmdProof       = "RPTK"    // the repeater answers the salt
+	cmdDescribe    = "RPTC"    // the repeater describes itself
+	cmdOptions     = "RPTO"    // the repeater's options for the master, as text
+	cmdPing        = "RPTPING" // the repeater is alive
+	cmdLogout      = "RPTCL"   // the repeater logs out
+	cmdAck         = "RPTACK"  // the master accepts the last step; the first such answer contains the salt
+	cmdNak         = "MSTNAK"  // the master refuses
+	cmdPong        = "MSTPONG" // the master answers a ping
+	cmdMasterClose = "MSTCL"   // the master shuts down
+	cmdTraffic     = "DMRD"
+	cmdBeacon      = "RPTSBKN" // the master asks the repeater to send its call sign on the air
 )
 
 // Lengths of a packet with a burst: the burst alone, with bit errors and signal strength, and with 16 more
@@ -41,6 +41,18 @@ const (
 // ErrMalformed reports an unreadable packet.
 var ErrMalformed = errors.New("homebrew: malformed packet")
 
+// Offsets in a packet with a burst.
+const (
+	seqAt         = 4
+	sourceAt      = 5
+	destinationAt = 8
+	repeaterAt    = 11
+	flagsAt       = 15
+	streamAt      = 16
+	burstAt       = 20
+)
+
+// The flags. The low four bits are the data type, or the position in the superframe.
 const (
 	bitSlot2 = 0x80
 	bitUnit  = 0x40 // some documents have this the other way round, but repeaters do it like this
@@ -63,7 +75,7 @@ func AppendTraffic(b []byte, repeater uint32, t *dmr.Traffic) []byte {
 	if t.Call.Unit {
 		bits |= bitUnit
 	}
-	b = append(b, traffic...)
+	b = append(b, cmdTraffic...)
 	b = append(b, t.Seq, byte(t.Call.Source>>16), byte(t.Call.Source>>8), byte(t.Call.Source))
 	b = append(b, byte(t.Call.Destination>>16), byte(t.Call.Destination>>8), byte(t.Call.Destination))
 	b = binary.BigEndian.AppendUint32(b, repeater)
@@ -75,15 +87,17 @@ func AppendTraffic(b []byte, repeater uint32, t *dmr.Traffic) []byte {
 
 // ParseTraffic decodes a burst. It fails with ErrMalformed.
 func ParseTraffic(b []byte) (repeater uint32, t dmr.Traffic, err error) {
-	if n := len(b); n != shortTraffic && n != fullTraffic && n != trunkTraffic || string(b[:4]) != traffic {
+	if n := len(b); n != shortTraffic && n != fullTraffic && n != trunkTraffic || string(b[:4]) != cmdTraffic {
 		return 0, t, ErrMalformed
 	}
-	bits := b[15]
+	bits := b[flagsAt]
 	t = dmr.Traffic{
-		Slot: 1 + bits>>7, Seq: b[4], Stream: binary.BigEndian.Uint32(b[16:]), Burst: dmr.Burst(b[20:53]),
+		Slot: 1 + bits>>7, Seq: b[seqAt], Stream: binary.BigEndian.Uint32(b[streamAt:]),
+		Burst: dmr.Burst(b[burstAt:shortTraffic]),
 		Call: dmr.Call{
-			Source:      uint32(b[5])<<16 | uint32(b[6])<<8 | uint32(b[7]),
-			Destination: uint32(b[8])<<16 | uint32(b[9])<<8 | uint32(b[10]), Unit: bits&bitUnit != 0,
+			Source:      uint32(b[sourceAt])<<16 | uint32(b[sourceAt+1])<<8 | uint32(b[sourceAt+2]),
+			Destination: uint32(b[destinationAt])<<16 | uint32(b[destinationAt+1])<<8 | uint32(b[destinationAt+2]),
+			Unit:        bits&bitUnit != 0,
 		},
 	}
 	switch low := bits & 0xF; {
@@ -95,7 +109,7 @@ func ParseTraffic(b []byte) (repeater uint32, t dmr.Traffic, err error) {
 	default:
 		t.Index = low
 	}
-	return binary.BigEndian.Uint32(b[11:]), t, nil
+	return binary.BigEndian.Uint32(b[repeaterAt:]), t, nil
 }
 
 // command makes a packet from a command and a repeater's number.
@@ -111,7 +125,7 @@ func idAfter(b []byte, word string) (id uint32, ok bool) {
 	return binary.BigEndian.Uint32(b[len(word):]), true
 }
 
-func answer(salt [4]byte, password string) [sha256.Size]byte {
+func passwordHash(salt [4]byte, password string) [sha256.Size]byte {
 	return sha256.Sum256(append(salt[:], password...))
 }
 
@@ -142,7 +156,7 @@ func (d Description) packet(id uint32) []byte {
 		fmt.Sprintf("%08.4f", d.Latitude), fmt.Sprintf("%09.4f", d.Longitude), fmt.Sprintf("%03d", min(max(d.Height, 0), 999)), d.Location, d.Text,
 		strconv.Itoa(int(d.Slots)), d.URL, d.Software, d.Package,
 	}
-	b := command(describe, id)
+	b := command(cmdDescribe, id)
 	for i, width := range widths {
 		field := fusion.Shorten(fields[i], width)
 		b = append(append(b, field...), strings.Repeat(" ", width-len(field))...)
@@ -156,7 +170,7 @@ func parseDescription(b []byte) (d Description, err error) {
 	if len(b) != describeLength {
 		return d, ErrMalformed
 	}
-	b = b[8:]
+	b = b[8:] // skip the command and the number
 	var fields [len(widths)]string
 	for i, width := range widths {
 		fields[i] = printable(b[:width])

@@ -8,102 +8,102 @@ import (
 
 // callTracker finds out who calls whom on one slot, and numbers the bursts.
 type callTracker struct {
-	heard  func(*dmr.Traffic)
-	known  bool // a call is in progress, and its parties are known
-	call   dmr.Call
-	stream uint32
-	seq    byte
-	parts  dmr.Collector
-	kept   []dmr.Traffic // speech of a call whose parties aren't known yet
-	packet dmr.Address   // the parties of the last data packet
+	onBurst func(*dmr.Traffic)
+	known   bool // a call is in progress, and its parties are known
+	call    dmr.Call
+	stream  uint32
+	seq     byte
+	parts   dmr.Collector
+	kept    []dmr.Traffic // speech of a call whose parties aren't known yet
+	packet  dmr.Address   // the parties of the last data packet
 }
 
 // maxKept limits the speech that is kept until the parties are known. Two superframes contain at least one
 // complete link control.
 const maxKept = 2 * dmr.Superframe
 
-func (e *callTracker) begin(call dmr.Call) {
-	e.known, e.call, e.stream, e.seq, e.parts = true, call, rand.Uint32(), 0, dmr.Collector{}
+func (c *callTracker) begin(call dmr.Call) {
+	c.known, c.call, c.stream, c.seq, c.parts = true, call, rand.Uint32(), 0, dmr.Collector{}
 }
 
-func (e *callTracker) pass(t dmr.Traffic) {
-	t.Call, t.Stream, t.Seq = e.call, e.stream, e.seq
-	e.seq++
-	e.heard(&t)
+func (c *callTracker) pass(t dmr.Traffic) {
+	t.Call, t.Stream, t.Seq = c.call, c.stream, c.seq
+	c.seq++
+	c.onBurst(&t)
 }
 
 // lost ends the call because the carrier is gone.
-func (e *callTracker) lost(slot byte) {
-	if e.known {
-		e.pass(dmr.Traffic{Slot: slot, Data: true, Type: dmr.Terminator})
+func (c *callTracker) lost(slot byte) {
+	if c.known {
+		c.pass(dmr.Traffic{Slot: slot, Data: true, Type: dmr.Terminator})
 	}
-	e.known, e.kept = false, e.kept[:0]
+	c.known, c.kept = false, c.kept[:0]
 }
 
 // handleBurst handles a burst.
-func (e *callTracker) handleBurst(t dmr.Traffic) {
+func (c *callTracker) handleBurst(t dmr.Traffic) {
 	switch {
 	case !t.Data:
-		e.speech(t)
+		c.speech(t)
 	case t.Type == dmr.VoiceHeader:
 		lc, ok := t.Burst.VoiceLC(t.Type)
-		call, is := lc.Call()
-		if !ok || !is {
+		call, isCall := lc.Call()
+		if !ok || !isCall {
 			return // the header is repeated
 		}
-		if !e.known || e.call != call {
-			e.lost(t.Slot)
-			e.begin(call)
+		if !c.known || c.call != call {
+			c.lost(t.Slot)
+			c.begin(call)
 		}
-		e.pass(t)
+		c.pass(t)
 	case t.Type == dmr.Terminator:
-		e.lost(t.Slot)
+		c.lost(t.Slot)
 	case t.Type == dmr.Idle:
 	default:
-		e.data(t)
+		c.data(t)
 	}
 }
 
-func (e *callTracker) speech(t dmr.Traffic) {
-	if e.known {
-		e.pass(t)
+func (c *callTracker) speech(t dmr.Traffic) {
+	if c.known {
+		c.pass(t)
 		return
 	}
-	if len(e.kept) == maxKept {
-		e.kept = append(e.kept[:0], e.kept[1:]...)
+	if len(c.kept) == maxKept {
+		c.kept = append(c.kept[:0], c.kept[1:]...)
 	}
-	e.kept = append(e.kept, t)
+	c.kept = append(c.kept, t)
 	if t.Index == 0 {
 		return
 	}
 	emb, fragment, ok := t.Burst.Embedded()
 	if !ok {
-		e.parts.Lose()
+		c.parts.Lose()
 		return
 	}
-	lc, ok := e.parts.Add(emb, fragment)
-	if call, is := lc.Call(); ok && is {
-		e.begin(call)
-		for _, k := range e.kept {
-			e.pass(k)
+	lc, ok := c.parts.Add(emb, fragment)
+	if call, isCall := lc.Call(); ok && isCall {
+		c.begin(call)
+		for _, k := range c.kept {
+			c.pass(k)
 		}
-		e.kept = e.kept[:0]
+		c.kept = c.kept[:0]
 	}
 }
 
 // data passes control blocks and data on. Each packet becomes a stream of its own.
-func (e *callTracker) data(t dmr.Traffic) {
+func (c *callTracker) data(t dmr.Traffic) {
 	if t.Type == dmr.Control || t.Type == dmr.DataHeader {
 		block, ok := t.Burst.ControlBlock(t.Type)
 		if !ok {
 			return
 		}
 		to, from, group := dmr.Parties(t.Type, block)
-		if address := (dmr.Address{Source: from, Destination: to, Group: group}); address != e.packet || e.known {
-			e.packet = address
-			e.begin(dmr.Call{Source: from, Destination: to, Unit: !group})
-			e.known = false
+		if address := (dmr.Address{Source: from, Destination: to, Group: group}); address != c.packet || c.known {
+			c.packet = address
+			c.begin(dmr.Call{Source: from, Destination: to, Unit: !group})
+			c.known = false
 		}
 	}
-	e.pass(t)
+	c.pass(t)
 }

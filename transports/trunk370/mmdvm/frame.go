@@ -158,18 +158,21 @@ func parseVersion(p []byte) (v version, err error) {
 
 // status is the modem's answer to getStatus.
 type status struct {
-	sends    bool
-	overflow bool   // more bursts came than it had room for, or its receiver is overdriven
-	space    [2]int // the number of bursts that it has room for, by slot
+	transmitting bool
+	overflow     bool   // more bursts came than it had room for, or its receiver is overdriven
+	space        [2]int // the number of bursts that it has room for, by slot
 }
 
 func parseStatus(protocol byte, p []byte) (s status, err error) {
-	flags := 2
+	flagsAt := 2
 	if protocol >= 2 {
-		flags = 1
+		flagsAt = 1
 	}
 	if len(p) < 6 {
 		return s, errBroken
 	}
-	return status{sends: p[flags]&1 != 0, overflow: p[flags]&0x2E != 0, space: [2]int{int(p[4]), int(p[5])}}, nil
+	const transmitBit, overflowBits = 0x01, 0x2E
+	return status{
+		transmitting: p[flagsAt]&transmitBit != 0, overflow: p[flagsAt]&overflowBits != 0, space: [2]int{int(p[4]), int(p[5])},
+	}, nil
 }

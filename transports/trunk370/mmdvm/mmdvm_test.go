@@ -19,21 +19,21 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// bench is a serial port from which the modem can be unplugged.
-type bench struct {
+// fakePort is a serial port from which the modem can be unplugged.
+type fakePort struct {
 	modem *trunked.Modem
 
-	mu    sync.Mutex
-	plug  net.Conn
-	empty bool
-	wg    sync.WaitGroup
-	heard []dmr.Traffic
+	mu        sync.Mutex
+	plug      net.Conn
+	unplugged bool
+	wg        sync.WaitGroup
+	heard     []dmr.Traffic
 }
 
-func (b *bench) open(context.Context) (io.ReadWriteCloser, error) {
+func (b *fakePort) open(context.Context) (io.ReadWriteCloser, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.empty {
+	if b.unplugged {
 		return nil, errors.New("no such port")
 	}
 	ours, theirs := net.Pipe()
@@ -42,16 +42,16 @@ func (b *bench) open(context.Context) (io.ReadWriteCloser, error) {
 	return ours, nil
 }
 
-func (b *bench) pull(out bool) {
+func (b *fakePort) setUnplugged(out bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.empty = out
+	b.unplugged = out
 	if out {
 		_ = b.plug.Close()
 	}
 }
 
-func (b *bench) hear(t *dmr.Traffic) {
+func (b *fakePort) hear(t *dmr.Traffic) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.heard = append(b.heard, *t)
@@ -59,7 +59,7 @@ func (b *bench) hear(t *dmr.Traffic) {
 
 // calls lists the calls that were heard: who called whom, and the number of voice bursts between beginning
 // and end.
-func (b *bench) calls() (list []dmr.Call, voice []int) {
+func (b *fakePort) calls() (list []dmr.Call, voice []int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	last := uint32(0)
@@ -75,9 +75,9 @@ func (b *bench) calls() (list []dmr.Call, voice []int) {
 }
 
 // plugIn runs our driver with an emulated modem until the test ends.
-func plugIn(t *testing.T, version trunked.ModemConfig, cfg Config, test func(*bench, *Modem)) {
+func plugIn(t *testing.T, version trunked.ModemConfig, cfg Config, test func(*fakePort, *Modem)) {
 	bubble.Test(t, func(t *testing.T) {
-		b := &bench{modem: trunked.NewModem(version)}
+		b := &fakePort{modem: trunked.NewModem(version)}
 		cfg.Open, cfg.Heard = b.open, b.hear
 		m := New(cfg)
 		stop := leaks.New(t).Run(m.Run)
@@ -95,8 +95,9 @@ func plugIn(t *testing.T, version trunked.ModemConfig, cfg Config, test func(*be
 }
 
 var (
-	old  = trunked.ModemConfig{Protocol: 1, Version: "MMDVM_HS_Hat-v1.4.17 14.7456MHz ADF7021 FW"}
-	long = trunked.ModemConfig{Protocol: 2, Version: "MMDVM 20261217 " + strings.Repeat("TCXO ", 60)}
+	modemV1 = trunked.ModemConfig{Protocol: 1, Version: "MMDVM_HS_Hat-v1.4.17 14.7456MHz ADF7021 FW"}
+	// Its version text needs a frame with an extended length.
+	modemV2 = trunked.ModemConfig{Protocol: 2, Version: "MMDVM 20261217 " + strings.Repeat("TCXO ", 60)}
 )
 
 func frames(n int) (list []dmr.Frame) {
@@ -107,7 +108,7 @@ func frames(n int) (list []dmr.Frame) {
 }
 
 func TestRepeaterSendsOnWhatItHears(t *testing.T) {
-	plugIn(t, long, Config{Duplex: true, Colour: 1}, func(b *bench, m *Modem) {
+	plugIn(t, modemV2, Config{Duplex: true, Colour: 1}, func(b *fakePort, m *Modem) {
 		call := dmr.Call{Source: 2001, Destination: 1001}
 		if err := b.modem.Talk(trunked.Speech{Slot: 1, Call: call, Frames: frames(36)}); err != nil {
 			t.Fatal(err)
@@ -116,22 +117,22 @@ func TestRepeaterSendsOnWhatItHears(t *testing.T) {
 		if calls, voice := b.calls(); !slices.Equal(calls, []dmr.Call{call}) || !slices.Equal(voice, []int{12}) {
 			t.Errorf("%+v %v", calls, voice)
 		}
-		if on := b.modem.Calls(); len(on) != 1 || !slices.Equal(on[0].Frames, frames(36)) || on[0].Ended.IsZero() {
-			t.Errorf("the radios around heard %d calls", len(on))
+		if onAir := b.modem.Calls(); len(onAir) != 1 || !slices.Equal(onAir[0].Frames, frames(36)) || onAir[0].Ended.IsZero() {
+			t.Errorf("the radios around heard %d calls", len(onAir))
 		}
 		if !m.State().Sends {
-			t.Error("the carrier went at once")
+			t.Error("the carrier went off before the hang time")
 		}
-		time.Sleep(2 * hang)
+		time.Sleep(2 * hangTime)
 		if m.State().Sends {
-			t.Error("the carrier stays")
+			t.Error("the carrier stays on after the hang time")
 		}
 	})
 }
 
 func TestLateEntryLosesNoSpeech(t *testing.T) {
-	for _, version := range []trunked.ModemConfig{old, long} {
-		plugIn(t, version, Config{Colour: 1}, func(b *bench, _ *Modem) {
+	for _, version := range []trunked.ModemConfig{modemV1, modemV2} {
+		plugIn(t, version, Config{Colour: 1}, func(b *fakePort, _ *Modem) {
 			call := dmr.Call{Source: 2001, Destination: 1001}
 			for range 2 {
 				if err := b.modem.Talk(trunked.Speech{Slot: 2, Call: call, Frames: frames(54), NoHeader: true, NoEnd: true}); err != nil {
@@ -148,10 +149,10 @@ func TestLateEntryLosesNoSpeech(t *testing.T) {
 
 // The emulated modem refuses a longer delay, and fails if it is configured before its frequencies are set.
 func TestModemTakesItsSettings(t *testing.T) {
-	for _, version := range []trunked.ModemConfig{old, long} {
-		plugIn(t, version, Config{Delay: time.Second, Receives: 433e6, Transmits: 433e6}, func(*bench, *Modem) {})
+	for _, version := range []trunked.ModemConfig{modemV1, modemV2} {
+		plugIn(t, version, Config{Delay: time.Second, Receives: 433e6, Transmits: 433e6}, func(*fakePort, *Modem) {})
 	}
-	for want, reason := range map[error][]byte{errTuned: {setFreq, 4}, errDuplex: {setConfig, noReceiver}, errRefused: {setConfig, 4}} {
+	for want, reason := range map[error][]byte{errFrequency: {setFreq, 4}, errDuplex: {setConfig, noReceiver}, errRefused: {setConfig, 4}} {
 		if err := refusal(reason[0], reason[1:]); !errors.Is(err, want) {
 			t.Errorf("%x: %v", reason, err)
 		}
@@ -159,7 +160,7 @@ func TestModemTakesItsSettings(t *testing.T) {
 }
 
 func TestHotSpotSendsAsRadiosDo(t *testing.T) {
-	plugIn(t, old, Config{Colour: 3}, func(b *bench, m *Modem) {
+	plugIn(t, modemV1, Config{Colour: 3}, func(b *fakePort, m *Modem) {
 		call := dmr.Call{Source: 2001, Destination: 1001}
 		// All at once: the driver keeps bursts until the modem has room for them.
 		for _, s := range (trunked.Speech{Slot: 2, Call: call, Frames: frames(90)}).Bursts(1) {
@@ -171,19 +172,19 @@ func TestHotSpotSendsAsRadiosDo(t *testing.T) {
 			t.Error(err)
 		}
 		time.Sleep(5 * time.Second)
-		if on := b.modem.Calls(); len(on) != 1 || !slices.Equal(on[0].Frames, frames(90)) || on[0].Call != call {
-			t.Errorf("%d calls", len(on))
+		if onAir := b.modem.Calls(); len(onAir) != 1 || !slices.Equal(onAir[0].Frames, frames(90)) || onAir[0].Call != call {
+			t.Errorf("%d calls", len(onAir))
 		}
 	})
 }
 
 func TestModemThatIsPulledOutInMidCall(t *testing.T) {
-	plugIn(t, old, Config{Colour: 1}, func(b *bench, m *Modem) {
+	plugIn(t, modemV1, Config{Colour: 1}, func(b *fakePort, m *Modem) {
 		go func() {
 			_ = b.modem.Talk(trunked.Speech{Slot: 2, Call: dmr.Call{Source: 1, Destination: 2}, Frames: frames(180)})
 		}()
 		time.Sleep(time.Second)
-		b.pull(true)
+		b.setUnplugged(true)
 		time.Sleep(time.Second)
 		if s := m.State(); s.Up || s.Open || s.Why == "" {
 			t.Errorf("%+v", s)
@@ -193,10 +194,10 @@ func TestModemThatIsPulledOutInMidCall(t *testing.T) {
 			t.Errorf("the call goes on: %+v", last.Type)
 		}
 		b.mu.Unlock()
-		b.pull(false)
+		b.setUnplugged(false)
 		time.Sleep(10 * time.Second)
 		if !m.State().Up {
-			t.Error("it is not back")
+			t.Error("the modem isn't up after it was plugged in again")
 		}
 	})
 }
@@ -223,7 +224,7 @@ func FuzzModem(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line []byte) {
 		m := New(Config{Duplex: true, Heard: func(*dmr.Traffic) {}})
 		for i := range m.trackers {
-			m.trackers[i].heard = m.repeat
+			m.trackers[i].onBurst = m.repeat
 		}
 		r, buf := bufio.NewReader(bytes.NewReader(line)), make([]byte, maxFrame)
 		for {

@@ -26,7 +26,7 @@ const (
 	sendEvery     = 10 * time.Millisecond
 	reopenAfter   = 3 * time.Second
 	maxQueued     = 64              // bursts that may wait for a slot: 4 s
-	hang          = 4 * time.Second // how long a repeater's carrier stays on after the last burst
+	hangTime      = 4 * time.Second // how long a repeater's carrier stays on after the last burst
 )
 
 // Config configures a modem.
@@ -72,11 +72,11 @@ var (
 	ErrAway = errors.New("mmdvm: the modem is not there")
 	ErrFull = errors.New("mmdvm: too much waits for the modem")
 
-	errSilent  = errors.New("the modem does not answer")
-	errRefused = errors.New("the modem refuses its configuration")
-	errTuned   = errors.New("the modem refuses its frequencies: most hot spots take 144 to 148, 219 to 225, 420 to 475 and 842 to 950 MHz, except those of amateur satellites")
-	errDuplex  = errors.New("the modem has one receiver only: set duplex to false")
-	errNoDMR   = errors.New("the modem has no DMR")
+	errSilent    = errors.New("the modem does not answer")
+	errRefused   = errors.New("the modem refuses its configuration")
+	errFrequency = errors.New("the modem refuses its frequencies: most hot spots take 144 to 148, 219 to 225, 420 to 475 and 842 to 950 MHz, except those of amateur satellites")
+	errDuplex    = errors.New("the modem has one receiver only: set duplex to false")
+	errNoDMR     = errors.New("the modem has no DMR")
 )
 
 // Modem is an MMDVM modem. All methods are safe for concurrent use.
@@ -90,7 +90,7 @@ type Modem struct {
 
 	// Only the session's goroutine uses what follows.
 	trackers [2]callTracker
-	space    [2]int
+	space    [2]int    // the bursts that the modem has room for, by slot
 	sentAt   time.Time // when something was last sent
 }
 
@@ -113,10 +113,10 @@ func (m *Modem) State() State {
 	return s
 }
 
-func (m *Modem) count(what string) {
+func (m *Modem) count(reason string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.state.Bad[what]++
+	m.state.Bad[reason]++
 }
 
 // Send queues a burst. It fails with ErrAway or ErrFull.
@@ -169,21 +169,21 @@ func (m *Modem) session(ctx context.Context) error {
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
-	frames, over := make(chan frame, 16), make(chan struct{})
+	frames, readDone := make(chan frame, 16), make(chan struct{})
 	defer func() {
 		cancel(nil)
 		_ = port.Close()
-		<-over
+		<-readDone
 	}()
 	go func() {
-		defer close(over)
+		defer close(readDone)
 		cancel(read(ctx, port, frames))
 	}()
 	m.mu.Lock()
 	m.state.Open = true
 	m.mu.Unlock()
 	for i := range m.trackers {
-		m.trackers[i] = callTracker{heard: m.repeat}
+		m.trackers[i] = callTracker{onBurst: m.repeat}
 	}
 	m.mu.Lock()
 	m.slots = [2]slotArbiter{}
@@ -257,13 +257,13 @@ func ask(ctx context.Context, port io.Writer, f []byte, frames <-chan frame) ([]
 	for {
 		select {
 		case got := <-frames:
-			about := len(got.payload) > 0 && got.payload[0] == command
+			forCommand := len(got.payload) > 0 && got.payload[0] == command
 			switch {
-			case got.command == command && command <= getStatus:
+			case got.command == command && command <= getStatus: // getVersion and getStatus are answered with data
 				return got.payload, nil
-			case got.command == ack && about:
+			case got.command == ack && forCommand:
 				return nil, nil
-			case got.command == nak && about:
+			case got.command == nak && forCommand:
 				return nil, refusal(command, got.payload[1:])
 			}
 		case <-timer.C:

@@ -20,7 +20,7 @@ func TestModemAtASerialPortIsPulledOutAndPutBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	device := trunked.NewModem(long)
+	device := trunked.NewModem(modemV2)
 	var serving sync.WaitGroup
 	plug := func() { serving.Go(func() { _ = device.Serve(port) }) } // serves until the modem is unplugged
 	plug()

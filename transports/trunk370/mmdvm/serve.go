@@ -9,11 +9,17 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// The arguments of dmrStart.
+const (
+	transmitterOff = 0
+	transmitterOn  = 1
+)
+
 // serve handles the modem's frames and sends it the queued bursts.
 func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, protocol byte) error {
 	tick := time.NewTicker(sendEvery)
 	defer tick.Stop()
-	heard, asked, keyed := time.Now(), time.Time{}, false
+	lastStatus, lastPoll, keyed := time.Now(), time.Time{}, false
 	m.space, m.sentAt = [2]int{}, time.Time{}
 	for {
 		select {
@@ -21,19 +27,19 @@ func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, 
 			if f.command == getStatus {
 				s, err := parseStatus(protocol, f.payload)
 				if err == nil {
-					heard = time.Now()
+					lastStatus = time.Now()
 					m.handleStatus(s)
 				}
 				continue
 			}
 			m.handleFrame(f)
 		case now := <-tick.C:
-			if now.Sub(heard) > statusTimeout {
+			if now.Sub(lastStatus) > statusTimeout {
 				return errSilent
 			}
 			out := m.next(now, &keyed)
-			if now.Sub(asked) >= statusEvery {
-				asked = now
+			if now.Sub(lastPoll) >= statusEvery {
+				lastPoll = now
 				out = appendFrame(out, getStatus)
 			}
 			if len(out) == 0 {
@@ -45,7 +51,7 @@ func (m *Modem) serve(ctx context.Context, port io.Writer, frames <-chan frame, 
 		case <-ctx.Done():
 			if keyed {
 				// Take the transmitter off the air, if the modem is still there.
-				_, _ = port.Write(appendFrame(nil, dmrStart, 0))
+				_, _ = port.Write(appendFrame(nil, dmrStart, transmitterOff))
 			}
 			return context.Cause(ctx)
 		}
@@ -56,7 +62,7 @@ func (m *Modem) handleStatus(s status) {
 	m.space = s.space
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.state.Sends = s.sends
+	m.state.Sends = s.transmitting
 	if s.overflow {
 		m.state.Bad["overflow"]++
 	}
@@ -74,7 +80,7 @@ func (m *Modem) next(now time.Time, keyed *bool) (out []byte) {
 		}
 		if m.cfg.Duplex && !*keyed {
 			*keyed = true
-			out = appendFrame(out, dmrStart, 1)
+			out = appendFrame(out, dmrStart, transmitterOn)
 		}
 		t := (*q)[0]
 		*q = append((*q)[:0], (*q)[1:]...)
@@ -83,9 +89,9 @@ func (m *Modem) next(now time.Time, keyed *bool) (out []byte) {
 		m.setSync(&t)
 		out = appendBurst(out, &t)
 	}
-	if *keyed && now.Sub(m.sentAt) > hang {
+	if *keyed && now.Sub(m.sentAt) > hangTime {
 		*keyed = false
-		out = appendFrame(out, dmrStart, 0)
+		out = appendFrame(out, dmrStart, transmitterOff)
 	}
 	return out
 }
@@ -147,9 +153,9 @@ func (m *Modem) handleActivation(t *dmr.Traffic) bool {
 }
 
 // boundary makes the header or terminator for the call of a burst.
-func (m *Modem) boundary(t dmr.Traffic, of dmr.DataType) dmr.Traffic {
-	t.Data, t.Type, t.Index = true, of, 0
-	t.Burst = dmr.NewVoiceLC(dmr.BaseData, dmr.SlotType{Colour: m.cfg.Colour, Type: of}, t.Call.LC())
+func (m *Modem) boundary(t dmr.Traffic, kind dmr.DataType) dmr.Traffic {
+	t.Data, t.Type, t.Index = true, kind, 0
+	t.Burst = dmr.NewVoiceLC(dmr.BaseData, dmr.SlotType{Colour: m.cfg.Colour, Type: kind}, t.Call.LC())
 	return t
 }
 

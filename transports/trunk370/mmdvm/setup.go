@@ -13,7 +13,7 @@ const (
 	flagInvertPTT      = 0x04
 	flagSimplex        = 0x80
 	canDMR             = 0x02
-	middle             = 128 // a direct current offset of zero
+	zeroOffset         = 128 // a direct current offset of zero
 )
 
 // MostDelay is the longest Config.Delay that modems accept. A longer delay is cut to it.
@@ -26,7 +26,7 @@ const noReceiver = 6
 func refusal(command byte, reason []byte) error {
 	switch {
 	case command == setFreq:
-		return errTuned
+		return errFrequency
 	case command == setConfig && len(reason) > 0 && reason[0] == noReceiver:
 		return errDuplex
 	}
@@ -50,10 +50,10 @@ func (m *Modem) configuration(protocol byte) []byte {
 	}
 	delay, receive, transmit := byte(min(m.cfg.Delay, MostDelay)/(10*time.Millisecond)), level(m.cfg.ReceiveLevel), level(m.cfg.TransmitLevel)
 	if protocol < 2 {
-		p := [23]byte{0: flags, 1: canDMR, 2: delay, 4: receive, 5: transmit, 6: m.cfg.Colour, 8: middle, 10: transmit, 13: middle, 14: middle}
+		p := [23]byte{0: flags, 1: canDMR, 2: delay, 4: receive, 5: transmit, 6: m.cfg.Colour, 8: zeroOffset, 10: transmit, 13: zeroOffset, 14: zeroOffset}
 		return appendFrame(nil, setConfig, p[:]...)
 	}
-	p := [37]byte{0: flags, 1: canDMR, 3: delay, 5: middle, 6: middle, 7: receive, 8: transmit, 10: transmit, 26: m.cfg.Colour, 28: middle}
+	p := [37]byte{0: flags, 1: canDMR, 3: delay, 5: zeroOffset, 6: zeroOffset, 7: receive, 8: transmit, 10: transmit, 26: m.cfg.Colour, 28: zeroOffset}
 	return appendFrame(nil, setConfig, p[:]...)
 }
 

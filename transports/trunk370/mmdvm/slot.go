@@ -20,61 +20,63 @@ type slotArbiter struct {
 }
 
 // makeBoundary makes the header or terminator for the call of a burst.
-type makeBoundary func(t dmr.Traffic, of dmr.DataType) dmr.Traffic
+type makeBoundary func(t dmr.Traffic, kind dmr.DataType) dmr.Traffic
 
 // streamTimeout is how long a stream without an end counts as active.
 const streamTimeout = time.Second
 
 // send takes one of our bursts, and returns the bursts to send now.
-func (l *slotArbiter) send(t dmr.Traffic, now time.Time, edge makeBoundary) (out []dmr.Traffic) {
-	if now.Sub(l.oursAt) > streamTimeout {
-		l.held = nil // these bursts are too old to send
+func (a *slotArbiter) send(t dmr.Traffic, now time.Time, boundary makeBoundary) (out []dmr.Traffic) {
+	if now.Sub(a.oursAt) > streamTimeout {
+		a.held = nil // these bursts are too old to send
 	}
-	if l.radio != 0 && now.Sub(l.radioAt) > streamTimeout {
-		out = append(append(out, edge(l.last, dmr.Terminator)), l.held...)
-		l.muted, l.radio, l.held = l.radio, 0, nil
+	if a.radio != 0 && now.Sub(a.radioAt) > streamTimeout {
+		out = append(append(out, boundary(a.last, dmr.Terminator)), a.held...)
+		a.muted, a.radio, a.held = a.radio, 0, nil
 	}
-	if l.oursAt = now; !t.Data || t.Type == dmr.VoiceHeader {
-		l.ours = t.Stream
+	if a.oursAt = now; !t.Data || t.Type == dmr.VoiceHeader {
+		a.ours = t.Stream
 	} else if t.Type == dmr.Terminator {
-		l.ours = 0
+		a.ours = 0
 	}
-	if l.radio != 0 {
-		l.held = append(l.held, t)
+	if a.radio != 0 {
+		a.held = append(a.held, t)
 		return nil
 	}
 	return append(out, t)
 }
 
 // repeat takes a radio's burst, and returns the bursts to send now.
-func (l *slotArbiter) repeat(t dmr.Traffic, now time.Time, edge makeBoundary) []dmr.Traffic {
-	if l.ours != 0 && now.Sub(l.oursAt) > streamTimeout {
-		l.ours = 0
+func (a *slotArbiter) repeat(t dmr.Traffic, now time.Time, boundary makeBoundary) []dmr.Traffic {
+	if a.ours != 0 && now.Sub(a.oursAt) > streamTimeout {
+		a.ours = 0
 	}
-	if t.Stream == l.muted && l.ours == 0 && t.Call.Options&dmr.Emergency != 0 && !t.Data && t.Index == dmr.Superframe-1 {
+	// A muted emergency call is let through once our call is over.
+	if t.Stream == a.muted && a.ours == 0 && t.Call.Options&dmr.Emergency != 0 && !t.Data && t.Index == dmr.Superframe-1 {
 		// Begin with the next superframe, since radios can't join before.
-		l.muted, t = 0, edge(t, dmr.VoiceHeader)
+		a.muted, t = 0, boundary(t, dmr.VoiceHeader)
 	}
 	speech := !t.Data || t.Type == dmr.VoiceHeader || t.Type == dmr.Terminator
 	switch {
-	case t.Stream == l.muted:
+	case t.Stream == a.muted:
 		return nil
-	case t.Stream != l.radio && l.ours != 0:
-		l.muted = t.Stream
+	case t.Stream != a.radio && a.ours != 0:
+		a.muted = t.Stream
 		return nil
 	case !speech:
 		return []dmr.Traffic{t}
 	}
-	l.radio, l.last, l.radioAt = t.Stream, t, now
+	a.radio, a.last, a.radioAt = t.Stream, t, now
 	out := []dmr.Traffic{t}
-	over := t.Data && t.Type == dmr.Terminator
-	if !over && len(l.held) > 0 && !t.Data && t.Index == dmr.Superframe-1 {
-		over, l.muted = true, t.Stream
-		out = append(out, edge(t, dmr.Terminator))
+	ended := t.Data && t.Type == dmr.Terminator
+	// Our bursts are waiting, so cut the radio off at the end of its superframe.
+	if !ended && len(a.held) > 0 && !t.Data && t.Index == dmr.Superframe-1 {
+		ended, a.muted = true, t.Stream
+		out = append(out, boundary(t, dmr.Terminator))
 	}
-	if over {
-		out = append(out, l.held...)
-		l.radio, l.held = 0, nil
+	if ended {
+		out = append(out, a.held...)
+		a.radio, a.held = 0, nil
 	}
 	return out
 }

@@ -7,8 +7,13 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// say makes burst n of a call: a header, speech, a terminator.
-func say(stream uint32, n, last int) dmr.Traffic {
+const (
+	radioStream, ourStream, ourNextStream = 7, 8, 9
+	lastBurst                             = 19 // a call has a header, three superframes and a terminator
+)
+
+// burstOf makes burst n of a call: a header, speech, a terminator.
+func burstOf(stream uint32, n, last int) dmr.Traffic {
 	t := dmr.Traffic{Slot: 1, Stream: stream, Index: byte((n + dmr.Superframe - 1) % dmr.Superframe)}
 	if n == 0 || n == last {
 		t.Data, t.Type, t.Index = true, dmr.VoiceHeader, 0
@@ -20,71 +25,71 @@ func say(stream uint32, n, last int) dmr.Traffic {
 }
 
 func TestOneCallAtATimeGoesOutInASlot(t *testing.T) {
-	edge := func(t dmr.Traffic, of dmr.DataType) dmr.Traffic {
-		t.Data, t.Type, t.Index = true, of, 0
+	boundary := func(t dmr.Traffic, kind dmr.DataType) dmr.Traffic {
+		t.Data, t.Type, t.Index = true, kind, 0
 		return t
 	}
 	now := time.Now()
 	for _, x := range []struct {
-		name               string
-		ours, radio        int // when each begins, in bursts
-		wantOurs, wantThem int // bursts sent
-		lost, emergency    bool
+		name                string
+		ours, radio         int // when each begins, in bursts
+		wantOurs, wantRadio int // bursts sent
+		lost, emergency     bool
 	}{
 		{name: "a radio that is refused", ours: 0, radio: 5, wantOurs: 20},
-		{name: "a call that takes the floor", ours: 9, radio: 0, wantOurs: 20, wantThem: 14},
-		{name: "one after the other", ours: 25, radio: 0, wantOurs: 20, wantThem: 20},
-		{name: "a radio that is lost", ours: 25, radio: 0, wantOurs: 20, wantThem: 4, lost: true},
+		{name: "a call that takes the floor", ours: 9, radio: 0, wantOurs: 20, wantRadio: 14},
+		{name: "one after the other", ours: 25, radio: 0, wantOurs: 20, wantRadio: 20},
+		{name: "a radio that is lost", ours: 25, radio: 0, wantOurs: 20, wantRadio: 4, lost: true},
 		// A header, a superframe, a terminator.
-		{name: "a radio in need that ends our call", ours: 0, radio: 12, wantOurs: 20, wantThem: 8, emergency: true},
+		{name: "a radio in need that ends our call", ours: 0, radio: 12, wantOurs: 20, wantRadio: 8, emergency: true},
 	} {
 		var l slotArbiter
 		var out []dmr.Traffic
 		for i := range 60 {
 			at := now.Add(time.Duration(i) * 60 * time.Millisecond)
 			if n := i - x.radio; n >= 0 && n < 20 && (!x.lost || n < 3) {
-				b := say(7, n, 19)
+				b := burstOf(radioStream, n, lastBurst)
 				if x.emergency {
 					b.Call.Options = dmr.Emergency
 				}
-				out = append(out, l.repeat(b, at, edge)...)
+				out = append(out, l.repeat(b, at, boundary)...)
 			}
 			if n := i - x.ours; n >= 0 && n < 20 {
-				out = append(out, l.send(say(8, n, 19), at, edge)...)
+				out = append(out, l.send(burstOf(ourStream, n, lastBurst), at, boundary)...)
 			}
 		}
-		count, on, index := map[uint32]int{}, uint32(0), 0
+		count, current, voiceBursts := map[uint32]int{}, uint32(0), 0
 		for _, b := range out {
 			count[b.Stream]++
-			if on != 0 && b.Stream != on {
-				t.Errorf("%s: stream %d in the middle of %d", x.name, b.Stream, on)
+			if current != 0 && b.Stream != current {
+				t.Errorf("%s: stream %d in the middle of %d", x.name, b.Stream, current)
 			}
-			if on == 0 && (!b.Data || b.Type != dmr.VoiceHeader) {
+			if current == 0 && (!b.Data || b.Type != dmr.VoiceHeader) {
 				t.Errorf("%s: stream %d begins without a header", x.name, b.Stream)
 			}
-			if on = b.Stream; b.Data && b.Type == dmr.Terminator {
-				if on = 0; index%dmr.Superframe != 0 && !x.lost {
-					t.Errorf("%s: ends after %d bursts", x.name, index)
+			if current = b.Stream; b.Data && b.Type == dmr.Terminator {
+				if current = 0; voiceBursts%dmr.Superframe != 0 && !x.lost {
+					t.Errorf("%s: ends after %d bursts", x.name, voiceBursts)
 				}
-				index = 0
+				voiceBursts = 0
 			} else if !b.Data {
-				index++
+				voiceBursts++
 			}
 		}
-		if count[8] != x.wantOurs || count[7] != x.wantThem {
-			t.Errorf("%s: %d of ours and %d of the radio's go out", x.name, count[8], count[7])
+		if count[ourStream] != x.wantOurs || count[radioStream] != x.wantRadio {
+			t.Errorf("%s: %d of our bursts and %d of the radio's go out", x.name, count[ourStream], count[radioStream])
 		}
 	}
 }
 
 func TestSpeechThatWaitedTooLongIsNotSent(t *testing.T) {
-	edge := func(t dmr.Traffic, _ dmr.DataType) dmr.Traffic { return t }
+	boundary := func(t dmr.Traffic, _ dmr.DataType) dmr.Traffic { return t }
 	var l slotArbiter
 	now := time.Now()
-	l.repeat(say(7, 0, 19), now, edge)
-	l.send(say(8, 0, 19), now, edge) // then the radio gets lost, and no more of our bursts come
-	for _, b := range l.send(say(9, 0, 19), now.Add(time.Minute), edge) {
-		if b.Stream == 8 {
+	l.repeat(burstOf(radioStream, 0, lastBurst), now, boundary)
+	l.send(burstOf(ourStream, 0, lastBurst), now, boundary) // then the radio gets lost, and no more of our bursts come
+	for _, b := range l.send(burstOf(ourNextStream, 0, lastBurst), now.Add(time.Minute), boundary) {
+		if b.Stream == ourStream {
 			t.Error("speech of a minute ago goes out")
 		}
 	}

@@ -11,9 +11,9 @@ import (
 // redirect sends a radio's message to the dispatchers' positions if its group or its slot's unit is gone. The
 // record would refuse it, and it may be a call for help.
 func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state.Message, error) {
-	_, noGroup := v.Group(m.To[0])
-	writer, noUnit := v.Unit(m.From)
-	if noGroup == nil && noUnit == nil && !writer.Revoked {
+	_, groupErr := v.Group(m.To[0])
+	writer, unitErr := v.Unit(m.From)
+	if groupErr == nil && unitErr == nil && !writer.Revoked {
 		return m, nil
 	}
 	positions, err := v.Positions()
@@ -25,7 +25,7 @@ func (r *Texts) redirect(v *state.View, m state.Message, t trunk370.Text) (state
 		m.To = append(m.To, p.Number)
 	}
 	version, err := v.ClusterVersion()
-	if err != nil || version < state.OutsideSince {
+	if err != nil || version < state.OutsideSince { // older nodes don't know texts from outside
 		return m, err
 	}
 	m.Outside = &state.Outside{Number: strconv.FormatUint(uint64(t.Radio), 10)}

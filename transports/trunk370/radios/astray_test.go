@@ -19,7 +19,7 @@ func TestARadiosTextReachesTheDeskWhenItsGroupAndUnitAreGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := NewTexts(site, state.Exercise{}.Admits, slog.New(slog.DiscardHandler))
-	r.ways = []route{{&writer{}, 1, 10870, 10001}}
+	r.routes = []route{{&writer{}, 1, 10870, 10001}}
 	if err := errors.Join(
 		site.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}),
 		site.Do(command.PositionSet, state.Position{Number: 10200, Name: "值班席"}),

@@ -12,31 +12,31 @@ import (
 
 // Namesakes decides whether a radio belongs to the unit with the same number. A number proves nothing: it may
 // match by chance, and anybody can set it. So the unit must be a member of one of the radio system's groups,
-// and its position must not come from another source, such as the app on its telephone.
+// and its location must not come from another source, such as the app on its phone.
 //
-// The nodes tell each other which positions came from radios, since a radio may move to the repeater of
-// another node.
+// The nodes tell each other which fixes came from radios, since a radio may move to the repeater of another
+// node.
 type Namesakes struct {
 	record state.Record
-	began  state.Millis                // the source of older positions is unknown
-	told   *gossip.Table[state.Millis] // by unit: when a radio last reported its position here
+	began  state.Millis                // the source of older fixes is unknown
+	shared *gossip.Table[state.Millis] // by unit: when a radio last reported its location here
 
-	mu    sync.Mutex
-	moved map[fusion.Number][]state.Millis // when radios reported a unit's position at any node, in order
+	mu         sync.Mutex
+	radioFixes map[fusion.Number][]state.Millis // when radios reported a unit's location at any node, in order
 }
 
 const (
-	// ownPlace is how long a position from another source keeps radios from moving the unit.
-	ownPlace = 10 * time.Minute
-	// movesKept limits the positions that are remembered for each unit.
-	movesKept = 16
+	// otherSourceHold is how long a fix from another source keeps radios from moving the unit.
+	otherSourceHold = 10 * time.Minute
+	// maxFixesKept limits the fixes that are remembered for each unit.
+	maxFixesKept = 16
 )
 
 // NewNamesakes makes Namesakes. open opens the topic that the nodes share.
 func NewNamesakes(r state.Record, now time.Time, open gossip.Open) *Namesakes {
-	n := &Namesakes{record: r, began: state.Millis(now.UnixMilli()), moved: make(map[fusion.Number][]state.Millis)}
-	n.told = gossip.NewTable[state.Millis](gossip.TableConfig{Open: open, Name: "radio positions"})
-	n.told.Subscribe(func(c gossip.Change[state.Millis]) {
+	n := &Namesakes{record: r, began: state.Millis(now.UnixMilli()), radioFixes: make(map[fusion.Number][]state.Millis)}
+	n.shared = gossip.NewTable[state.Millis](gossip.TableConfig{Open: open, Name: "radio positions"})
+	n.shared.Subscribe(func(c gossip.Change[state.Millis]) {
 		if unit, err := fusion.ParseNumber(c.Key, 0); err == nil && !c.Gone {
 			n.add(unit, c.Value)
 		}
@@ -44,37 +44,37 @@ func NewNamesakes(r state.Record, now time.Time, open gossip.Open) *Namesakes {
 	return n
 }
 
-// note remembers that a position came from a radio.
+// note remembers that a fix came from a radio.
 func (n *Namesakes) note(f state.Fix) {
 	n.add(f.Unit, f.At)
-	n.told.Set(f.Unit.String(), f.At)
+	n.shared.Set(f.Unit.String(), f.At)
 }
 
 func (n *Namesakes) add(unit fusion.Number, at state.Millis) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	list := append(n.moved[unit], at)
+	list := append(n.radioFixes[unit], at)
 	slices.Sort(list)
-	if len(list) > movesKept {
+	if len(list) > maxFixesKept {
 		list = slices.Delete(list, 1, 2) // the first one may be the last that the record accepted
 	}
-	n.moved[unit] = list
+	n.radioFixes[unit] = list
 }
 
 // carries reports whether a unit is assumed to carry the radio with its number, in a system with these
 // groups.
 func (n *Namesakes) carries(unit fusion.Number, groups []fusion.Number, now time.Time) bool {
-	in, _ := state.Find(n.record, (*state.View).MembershipsOf, unit)
-	if !slices.ContainsFunc(in, func(m state.Member) bool { return slices.Contains(groups, m.Group) }) {
+	memberships, _ := state.Find(n.record, (*state.View).MembershipsOf, unit)
+	if !slices.ContainsFunc(memberships, func(m state.Member) bool { return slices.Contains(groups, m.Group) }) {
 		return false
 	}
 	last, known := state.Find(n.record, (*state.View).Fix, unit)
-	if !known || last.At <= n.began || now.Sub(time.UnixMilli(int64(last.At))) > ownPlace {
+	if !known || last.At <= n.began || now.Sub(time.UnixMilli(int64(last.At))) > otherSourceHold {
 		return true
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	// The record accepts only newer positions, so older ones don't matter any more.
-	n.moved[unit] = slices.DeleteFunc(n.moved[unit], func(at state.Millis) bool { return at < last.At })
-	return slices.Contains(n.moved[unit], last.At)
+	// The record accepts only newer fixes, so older ones don't matter any more.
+	n.radioFixes[unit] = slices.DeleteFunc(n.radioFixes[unit], func(at state.Millis) bool { return at < last.At })
+	return slices.Contains(n.radioFixes[unit], last.At)
 }

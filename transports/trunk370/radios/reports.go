@@ -28,37 +28,37 @@ type Reports struct {
 	cfg     trunk370.Config
 	carried map[uint32]fusion.Number // the units that the configuration names, by radio
 	deps    Deps
-	places  chan trunk370.Fix
+	fixes   chan trunk370.Fix
 }
 
-// placesWait limits the positions that wait to be recorded. Further ones are dropped, since newer ones follow.
-const placesWait = 64
+// maxQueuedFixes limits the fixes that wait to be recorded. Further ones are dropped: newer ones follow.
+const maxQueuedFixes = 64
 
-// recordWithin limits how long the record may take for a position.
-const recordWithin = 30 * time.Second
+// recordTimeout limits how long the record may take for a position.
+const recordTimeout = 30 * time.Second
 
 // NewReports makes the Reports of a system of this site. carried has the units that are known to carry a
 // radio, by its number.
 func NewReports(site fusion.Site, cfg trunk370.Config, carried map[uint32]fusion.Number, d Deps) *Reports {
-	return &Reports{site: site, cfg: cfg, carried: carried, deps: d, places: make(chan trunk370.Fix, placesWait)}
+	return &Reports{site: site, cfg: cfg, carried: carried, deps: d, fixes: make(chan trunk370.Fix, maxQueuedFixes)}
 }
 
 // Located takes a position that a radio or repeater reports. It doesn't wait.
-func (w *Reports) Located(f trunk370.Fix) {
+func (r *Reports) Located(f trunk370.Fix) {
 	select {
-	case w.places <- f:
+	case r.fixes <- f:
 	default:
 	}
 }
 
 // Run records the positions that radios report as those of their units.
-func (w *Reports) Run(ctx context.Context) {
+func (r *Reports) Run(ctx context.Context) {
 	for {
 		select {
-		case f := <-w.places:
-			for _, unit := range w.at(f.Radio) {
-				if err := w.move(ctx, unit, f); err != nil {
-					w.deps.Log.Warn("a radio's position was not taken", "gateway", w.cfg.Name, "radio", f.Radio,
+		case f := <-r.fixes:
+			for _, unit := range r.unitsAt(f.Radio) {
+				if err := r.move(ctx, unit, f); err != nil {
+					r.deps.Log.Warn("a radio's position was not taken", "gateway", r.cfg.Name, "radio", f.Radio,
 						"unit", unit, "error", err)
 				}
 			}
@@ -68,15 +68,15 @@ func (w *Reports) Run(ctx context.Context) {
 	}
 }
 
-// at returns the units that are where a radio is. Radio 0 is the repeater, where the units of its slots are.
-func (w *Reports) at(radio uint32) (units []fusion.Number) {
+// unitsAt returns the units that share a radio's location. Radio 0 is the repeater, with its slots' units.
+func (r *Reports) unitsAt(radio uint32) (units []fusion.Number) {
 	if radio != 0 {
-		if unit := w.carrier(radio); unit != 0 {
+		if unit := r.unitCarrying(radio); unit != 0 {
 			return []fusion.Number{unit}
 		}
 		return nil
 	}
-	for _, slot := range w.cfg.Slots {
+	for _, slot := range r.cfg.Slots {
 		if slot.Unit != 0 && !slices.Contains(units, slot.Unit) {
 			units = append(units, slot.Unit)
 		}
@@ -84,42 +84,42 @@ func (w *Reports) at(radio uint32) (units []fusion.Number) {
 	return units
 }
 
-// carrier returns the unit that carries a radio, or 0 if that is unknown.
-func (w *Reports) carrier(radio uint32) fusion.Number {
-	if unit := w.carried[radio]; unit != 0 {
+// unitCarrying returns the unit that carries a radio, or 0 if that is unknown.
+func (r *Reports) unitCarrying(radio uint32) fusion.Number {
+	if unit := r.carried[radio]; unit != 0 {
 		return unit
 	}
-	if n := fusion.Number(radio); n.Valid() && n.Site() == w.site &&
-		w.deps.Namesakes.carries(n, w.groups(), time.Now()) {
+	if n := fusion.Number(radio); n.Valid() && n.Site() == r.site &&
+		r.deps.Namesakes.carries(n, r.groups(), time.Now()) {
 		return n
 	}
 	return 0
 }
 
 // move records a unit's position, if the unit exists.
-func (w *Reports) move(ctx context.Context, unit fusion.Number, f trunk370.Fix) error {
-	if _, there := state.Find(w.deps.Record, (*state.View).Unit, unit); !there {
+func (r *Reports) move(ctx context.Context, unit fusion.Number, f trunk370.Fix) error {
+	if _, exists := state.Find(r.deps.Record, (*state.View).Unit, unit); !exists {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, recordWithin)
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	fix := state.Fix{Unit: unit, Lat: f.Latitude, Lon: f.Longitude, Accuracy: f.Accuracy, At: state.Millis(time.Now().UnixMilli())}
-	w.deps.Namesakes.note(fix)
-	return w.deps.Record.WriteOrHold(ctx, command.FixSet, fusion.ID{}, fix)
+	r.deps.Namesakes.note(fix)
+	return r.deps.Record.WriteOrHold(ctx, command.FixSet, fusion.ID{}, fix)
 }
 
 // Alarmed raises an alert for a radio's alarm.
-func (w *Reports) Alarmed(a trunk370.Alarm) {
-	w.deps.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return w.alert(a) })
+func (r *Reports) Alarmed(a trunk370.Alarm) {
+	r.deps.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return r.alert(a) })
 }
 
 // alert returns the alert for the unit that carries the radio, or else for the unit of the slot. If the record
 // knows neither, another slot's unit stands for the radio.
-func (w *Reports) alert(a trunk370.Alarm) state.Alert {
+func (r *Reports) alert(a trunk370.Alarm) state.Alert {
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
 	out.Device = fmt.Sprintf("radio %d %s", a.Radio, a.Gateway)
-	for _, unit := range append([]fusion.Number{w.carrier(a.Radio), a.Unit}, w.at(0)...) {
-		if _, there := state.Find(w.deps.Record, (*state.View).Unit, unit); there {
+	for _, unit := range append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(0)...) {
+		if _, exists := state.Find(r.deps.Record, (*state.View).Unit, unit); exists {
 			out.Unit = unit
 			return out
 		}
@@ -128,8 +128,8 @@ func (w *Reports) alert(a trunk370.Alarm) state.Alert {
 	return out
 }
 
-func (w *Reports) groups() (list []fusion.Number) {
-	for _, slot := range w.cfg.Slots {
+func (r *Reports) groups() (list []fusion.Number) {
+	for _, slot := range r.cfg.Slots {
 		for _, g := range slot.Routes {
 			list = append(list, g.Group)
 		}

@@ -66,7 +66,7 @@ func TestAPositionIsOfTheUnitThatCarriesTheRadio(t *testing.T) {
 		"one with the number of another site":     {20821, nil},
 		"one with a number that no unit can have": {7, nil},
 	} {
-		if got := w.at(test.radio); !slices.Equal(got, test.want) {
+		if got := w.unitsAt(test.radio); !slices.Equal(got, test.want) {
 			t.Errorf("%s, %d: %v, want %v", name, test.radio, got, test.want)
 		}
 	}
@@ -78,7 +78,7 @@ func TestAPositionThatTheRecordDidNotTakeHoldsUpNoneAfterIt(t *testing.T) {
 	do(command.FixSet, fix)
 	for range 3 { // only the first one is in the record
 		w.deps.Namesakes.note(fix)
-		if got := w.at(10823); !slices.Equal(got, []fusion.Number{10823}) {
+		if got := w.unitsAt(10823); !slices.Equal(got, []fusion.Number{10823}) {
 			t.Fatalf("%v", got)
 		}
 		fix.At++
@@ -136,9 +136,9 @@ func TestEveryNodeKnowsWhichPositionsCameFromRadios(t *testing.T) {
 	a, b := NewNamesakes(w.deps.Record, began, site.open), NewNamesakes(w.deps.Record, began, site.open)
 	now := time.Now()
 	fix := state.Fix{Unit: 10821, Lat: 28, Lon: 120, At: state.Millis(now.Add(-time.Second).UnixMilli())}
-	for range 2 * movesKept { // only the first one is in the record
+	for range 2 * maxFixesKept { // only the first one is in the record
 		a.note(fix)
-		if len(b.moved[10821]) == 1 {
+		if len(b.radioFixes[10821]) == 1 {
 			do(command.FixSet, fix)
 		}
 		if !a.carries(10821, w.groups(), now) || !b.carries(10821, w.groups(), now) {

@@ -21,15 +21,15 @@ var errNoWriter = errors.New("its slot has no unit that writes for it")
 // message of its slot's unit and names the radio, whose number is only a claim. An answer to that unit goes to
 // the radio that wrote last.
 type Texts struct {
-	record Record
-	admits func(gateway, mark string) bool
-	log    *slog.Logger
-	heard  chan trunk370.Text
-	newest uint64 // the Seq of the newest message seen; only follow uses it
+	record   Record
+	admits   func(gateway, mark string) bool
+	log      *slog.Logger
+	incoming chan trunk370.Text
+	newest   uint64 // the Seq of the newest message seen; only follow uses it
 
-	mu    sync.Mutex
-	ways  []route
-	wrote map[fusion.Number]author // by the unit of a slot: the radio that wrote last
+	mu         sync.Mutex
+	routes     []route
+	lastAuthor map[fusion.Number]author // by the unit of a slot: the radio that wrote last
 }
 
 // gateway sends texts to radios. *trunk370.Gateway implements it.
@@ -54,7 +54,7 @@ type author struct {
 // NewTexts makes Texts. Call Add before Run. admits reports whether a message with an exercise's mark may leave
 // through a gateway.
 func NewTexts(r Record, admits func(gateway, mark string) bool, log *slog.Logger) *Texts {
-	return &Texts{record: r, admits: admits, log: log, heard: make(chan trunk370.Text, 64), wrote: make(map[fusion.Number]author)}
+	return &Texts{record: r, admits: admits, log: log, incoming: make(chan trunk370.Text, 64), lastAuthor: make(map[fusion.Number]author)}
 }
 
 // Add adds the groups of a system. A slot without a unit can't write, so it is left out.
@@ -62,7 +62,7 @@ func (r *Texts) Add(g *trunk370.Gateway, c trunk370.Config) {
 	for _, slot := range c.Slots {
 		for _, group := range slot.Routes {
 			if slot.Unit != 0 {
-				r.ways = append(r.ways, route{gateway: g, slot: slot.Number, unit: slot.Unit, group: group.Group})
+				r.routes = append(r.routes, route{gateway: g, slot: slot.Number, unit: slot.Unit, group: group.Group})
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func (r *Texts) Add(g *trunk370.Gateway, c trunk370.Config) {
 // Hear queues a text from a gateway, without waiting.
 func (r *Texts) Hear(t trunk370.Text) {
 	select {
-	case r.heard <- t:
+	case r.incoming <- t:
 	default:
 		r.log.Warn("a radio's text is dropped: too many wait", "gateway", t.Gateway, "radio", t.Radio)
 	}
@@ -79,7 +79,7 @@ func (r *Texts) Hear(t trunk370.Text) {
 
 // Run carries texts both ways until ctx ends.
 func (r *Texts) Run(ctx context.Context) error {
-	if len(r.ways) == 0 {
+	if len(r.routes) == 0 {
 		return nil
 	}
 	var out sync.WaitGroup
@@ -87,7 +87,7 @@ func (r *Texts) Run(ctx context.Context) error {
 	out.Go(func() { r.follow(ctx) })
 	for {
 		select {
-		case t := <-r.heard:
+		case t := <-r.incoming:
 			if err := r.post(ctx, t); err != nil {
 				r.log.Warn("a radio's text is not taken", "gateway", t.Gateway, "radio", t.Radio, "error", err)
 			}
@@ -99,14 +99,14 @@ func (r *Texts) Run(ctx context.Context) error {
 
 // post turns a radio's text into a message to the group that it was sent to.
 func (r *Texts) post(ctx context.Context, t trunk370.Text) error {
-	w, ok := r.routeOf(t)
+	rt, ok := r.routeOf(t)
 	if !ok {
 		return errNoWriter
 	}
 	r.mu.Lock()
-	r.wrote[w.unit] = author{w, t.Radio}
+	r.lastAuthor[rt.unit] = author{rt, t.Radio}
 	r.mu.Unlock()
-	m := state.Message{From: w.unit, To: []fusion.Number{w.group}, Text: fmt.Sprintf("电台 %d：%s", t.Radio, t.Body), Precedence: fusion.Routine}
+	m := state.Message{From: rt.unit, To: []fusion.Number{rt.group}, Text: fmt.Sprintf("电台 %d：%s", t.Radio, t.Body), Precedence: fusion.Routine}
 	m, err := state.Look(r.record, func(v *state.View) (state.Message, error) { return r.redirect(v, m, t) })
 	if err != nil {
 		return err
@@ -116,20 +116,20 @@ func (r *Texts) post(ctx context.Context, t trunk370.Text) error {
 
 // routeOf finds the group of a radio's text. A text to our own number goes to the first group of the slot.
 func (r *Texts) routeOf(t trunk370.Text) (route, bool) {
-	i := slices.IndexFunc(r.ways, func(w route) bool {
-		return w.gateway.Name() == t.Gateway && w.slot == t.Slot && (t.Group == 0 || w.group == t.Group)
+	i := slices.IndexFunc(r.routes, func(rt route) bool {
+		return rt.gateway.Name() == t.Gateway && rt.slot == t.Slot && (t.Group == 0 || rt.group == t.Group)
 	})
 	if i < 0 {
 		return route{}, false
 	}
-	return r.ways[i], true
+	return r.routes[i], true
 }
 
 // follow sends new messages to radios.
 func (r *Texts) follow(ctx context.Context) {
 	for {
 		err := r.record.Follow(ctx, func() error { return nil }, func(e state.Event) {
-			if m, is := e.Data.(state.Message); is && r.isNew(m) {
+			if m, ok := e.Data.(state.Message); ok && r.isNew(m) {
 				r.send(m)
 			}
 		})
@@ -140,40 +140,40 @@ func (r *Texts) follow(ctx context.Context) {
 	}
 }
 
-// isNew is false when the record tells of a message again, because it has expired, was read or got its files. On
-// the air that would look like a new order.
+// isNew is false for a further event about a known message: it has expired, was read or got its files. Sent
+// again, it would look like a new instruction.
 func (r *Texts) isNew(m state.Message) bool {
 	fresh := m.Seq > r.newest && !m.Expired && !m.Keep && !m.ReadAtDesk()
 	r.newest = max(r.newest, m.Seq)
 	return fresh
 }
 
-// send sends a message to the radios of its groups, and to those that wrote as the units that it is addressed
-// to.
+// send sends a message to the radios of its groups. A message to a slot's unit goes to the radio that wrote
+// last on that slot.
 func (r *Texts) send(m state.Message) {
 	if m.Text == "" {
 		return
 	}
-	for _, w := range r.ways {
-		if m.From != w.unit && slices.Contains(m.To, w.group) {
-			r.write(w, 0, m)
+	for _, rt := range r.routes {
+		if m.From != rt.unit && slices.Contains(m.To, rt.group) {
+			r.write(rt, 0, m)
 		}
 	}
 	for _, to := range m.To {
 		r.mu.Lock()
-		w, ok := r.wrote[to]
+		rt, ok := r.lastAuthor[to]
 		r.mu.Unlock()
-		if ok && m.From != to && !slices.Contains(m.To, w.group) {
-			r.write(w.route, w.radio, m)
+		if ok && m.From != to && !slices.Contains(m.To, rt.group) {
+			r.write(rt.route, rt.radio, m)
 		}
 	}
 }
 
-func (r *Texts) write(w route, radio uint32, m state.Message) {
-	if !r.admits(w.gateway.Name(), m.Exercise) {
+func (r *Texts) write(rt route, radio uint32, m state.Message) {
+	if !r.admits(rt.gateway.Name(), m.Exercise) {
 		return
 	}
-	if err := w.gateway.Write(w.slot, w.group, radio, m.From, state.MarkedText(m.Exercise, m.Text)); err != nil {
-		r.log.Warn("a message does not go to the radios", "gateway", w.gateway.Name(), "message", m.ID, "error", err)
+	if err := rt.gateway.Write(rt.slot, rt.group, radio, m.From, state.MarkedText(m.Exercise, m.Text)); err != nil {
+		r.log.Warn("a message does not go to the radios", "gateway", rt.gateway.Name(), "message", m.ID, "error", err)
 	}
 }

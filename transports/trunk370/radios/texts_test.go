@@ -24,7 +24,7 @@ func (w *writer) Write(slot byte, group fusion.Number, to uint32, _ fusion.Numbe
 // textSlots has two slots with units of their own, and a group that both of them carry.
 func textSlots(w *writer) *Texts {
 	r := NewTexts(nil, state.Exercise{}.Admits, slog.New(slog.DiscardHandler))
-	r.ways = []route{{w, 1, 10870, 10001}, {w, 1, 10870, 10003}, {w, 2, 10880, 10002}, {w, 2, 10880, 10003}}
+	r.routes = []route{{w, 1, 10870, 10001}, {w, 1, 10870, 10003}, {w, 2, 10880, 10002}, {w, 2, 10880, 10003}}
 	return r
 }
 
@@ -49,10 +49,10 @@ func TestARadiosTextBelongsToItsSlot(t *testing.T) {
 func TestAMessageGoesToTheRadiosOfEachSlotOnce(t *testing.T) {
 	w := &writer{}
 	r := textSlots(w)
-	r.wrote[10880] = author{r.ways[3], 2001}
-	r.send(state.Message{From: 10801, To: []fusion.Number{10880}, Text: "收到"})
-	r.send(state.Message{From: 10801, To: []fusion.Number{10870}, Text: "没有人写过"})
-	r.send(state.Message{From: 10801, To: []fusion.Number{10003, 10880}, Text: "撤离"})
+	r.lastAuthor[10880] = author{r.routes[3], 2001}
+	r.send(state.Message{From: 10801, To: []fusion.Number{10880}, Text: "收到"})        // answers radio 2001
+	r.send(state.Message{From: 10801, To: []fusion.Number{10870}, Text: "没有人写过"})     // dropped: no radio has written on slot 1
+	r.send(state.Message{From: 10801, To: []fusion.Number{10003, 10880}, Text: "撤离"}) // radio 2001 gets it once, with its group
 	if want := []string{"2 10003 2001 收到", "1 10003 0 撤离", "2 10003 0 撤离"}; !slices.Equal(w.sent, want) {
 		t.Errorf("%q", w.sent)
 	}

@@ -20,21 +20,21 @@ const maxFrames = 6
 // pipe is a stream's connection to one half of a chip. It takes a half when there is speech, and keeps it
 // while speech continues.
 type pipe struct {
-	ports []*Port
-	of    func(*Port) *half // chooses a chip's encoding or decoding half
-	half  *half             // nil: none yet
-	begin int               // frames until the first answer is due
-	lead  int               // how many of these are still to come
-	late  int               // answers that weren't ready in time, and so come later than planned
+	ports       []*Port
+	pickHalf    func(*Port) *half // chooses a chip's encoding or decoding half
+	half        *half             // nil: none yet
+	initialLead int               // frames until the first answer is due
+	lead        int               // how many of these are still to come
+	late        int               // answers that weren't ready in time, and so come later than planned
 }
 
-// hold gets a half if the pipe has none. It returns false if all are in use.
-func (p *pipe) hold() bool {
+// acquire gets a half if the pipe has none. It returns false if all are in use.
+func (p *pipe) acquire() bool {
 	now := time.Now()
 	if p.half != nil {
-		if ok, begun := p.half.take(p, now); ok {
-			if begun {
-				p.lead, p.late = p.begin, 0
+		if ok, isNew := p.half.take(p, now); ok {
+			if isNew {
+				p.lead, p.late = p.initialLead, 0
 			}
 			return true
 		}
@@ -43,8 +43,8 @@ func (p *pipe) hold() bool {
 		if !port.up() {
 			continue
 		}
-		if ok, _ := p.of(port).take(p, now); ok {
-			p.half, p.lead, p.late = p.of(port), p.begin, 0
+		if ok, _ := p.pickHalf(port).take(p, now); ok {
+			p.half, p.lead, p.late = p.pickHalf(port), p.initialLead, 0
 			return true
 		}
 	}
@@ -96,7 +96,7 @@ func newEncoder(ports []*Port) (codec.Encoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &pipe{ports: ports, of: func(port *Port) *half { return port.encode }}
+	p := &pipe{ports: ports, pickHalf: func(port *Port) *half { return port.encode }}
 	return &encoder{pipe: p, down: down, pcm: make([]int16, 0, 4*frameSamples)}, nil
 }
 
@@ -109,7 +109,7 @@ func (e *encoder) Encode(dst []byte, pcm []int16) ([]byte, error) {
 	if !anyUp(e.ports) {
 		return dst, ErrAway
 	}
-	if !e.hold() {
+	if !e.acquire() {
 		return dst, ErrBusy
 	}
 	e.pcm = e.down.Append(e.pcm, pcm)
@@ -144,7 +144,7 @@ func newDecoder(ports []*Port) (codec.Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &pipe{ports: ports, of: func(port *Port) *half { return port.decode }, begin: decodingLead}
+	p := &pipe{ports: ports, pickHalf: func(port *Port) *half { return port.decode }, initialLead: decodingLead}
 	return &decoder{pipe: p, up: up, fifo: make([]int16, 0, 2*codec.MaxPacketSamples)}, nil
 }
 
@@ -157,12 +157,12 @@ func (d *decoder) Decode(dst []int16, payload []byte) ([]int16, error) {
 	if !anyUp(d.ports) {
 		return dst, ErrAway
 	}
-	if !d.hold() {
+	if !d.acquire() {
 		return dst, ErrBusy
 	}
 	for ; len(payload) > 0; payload = payload[octets:] {
 		d.exchange(dmr.Frame(payload[:octets]))
-		dst = d.give(dst, codec.FrameSamples)
+		dst = d.takeSamples(dst, codec.FrameSamples)
 	}
 	return dst, nil
 }
@@ -175,9 +175,9 @@ func (d *decoder) Conceal(dst []int16, n int) []int16 {
 			d.exchange(dmr.Silence())
 		}
 		part := min(n, max(len(d.fifo), 1))
-		dst, n = d.give(dst, part), n-part
+		dst, n = d.takeSamples(dst, part), n-part
 	}
-	return d.give(dst, n)
+	return d.takeSamples(dst, n)
 }
 
 // exchange sends a frame to the chip, and takes the samples that are due.
@@ -194,8 +194,8 @@ func (d *decoder) exchange(f dmr.Frame) {
 	d.fifo = d.up.Append(d.fifo, pcm[:])
 }
 
-// give moves n samples to dst, and fills up with silence.
-func (d *decoder) give(dst []int16, n int) []int16 {
+// takeSamples moves n samples to dst, and fills up with silence.
+func (d *decoder) takeSamples(dst []int16, n int) []int16 {
 	have := min(n, len(d.fifo))
 	dst = append(dst, d.fifo[:have]...)
 	d.fifo = d.fifo[:copy(d.fifo, d.fifo[have:])]

@@ -17,45 +17,45 @@ func (b *block) bytes() []byte { return b.octets[:b.n] }
 
 // half is the encoding or decoding half of a chip, with its queued packets and answers.
 type half struct {
-	init     byte // the argument of fieldInit that clears its state
-	in       chan block
-	out      chan block
-	outLater chan block // like out, for a user who can wait
+	initArg     byte // the argument of fieldInit that clears its state
+	in          chan block
+	out         chan block
+	outYielding chan block // replaces out while yields is set
 
-	// await counts the answers that are due, and stale those of them that belong to the last user. Only the
+	// pending counts the answers that are due, and stale those of them that belong to the last user. Only the
 	// port's goroutine uses them.
-	await, stale int
+	pending, stale int
 
-	mu     sync.Mutex
-	user   any
-	used   time.Time
-	yields bool // the user gives way to others, and reads from outLater
+	mu       sync.Mutex
+	user     any
+	lastUsed time.Time
+	yields   bool // the user gives way to others, as the decoder of a recording does
 }
 
 // keepFor is how long a user keeps the half after their last speech if somebody else wants it. It is short, so
 // that an immediate answer is heard.
 const keepFor = 100 * time.Millisecond
 
-func newHalf(init byte) *half {
-	return &half{init: init, in: make(chan block, waiting), out: make(chan block, waiting), outLater: make(chan block, waiting)}
+func newHalf(initArg byte) *half {
+	return &half{initArg: initArg, in: make(chan block, queueLength), out: make(chan block, queueLength), outYielding: make(chan block, queueLength)}
 }
 
-// take lends the half to a user, or extends the loan. ok is false while somebody else talks through it. begun
-// says that the user is new.
-func (h *half) take(user any, now time.Time) (ok, begun bool) {
+// take lends the half to a user, or extends the loan. ok is false while somebody else talks through it. isNew
+// says that the user didn't have it before.
+func (h *half) take(user any, now time.Time) (ok, isNew bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.user == user {
-		h.used = now
+		h.lastUsed = now
 		return true, false
 	}
-	if h.user != nil && now.Sub(h.used) < keepFor && !h.yields {
+	if h.user != nil && now.Sub(h.lastUsed) < keepFor && !h.yields {
 		return false, false
 	}
-	h.user, h.used, h.yields = user, now, false
+	h.user, h.lastUsed, h.yields = user, now, false
 	drain(h.in)
 	var b block
-	b.n = len(packet(b.octets[:0], typeControl, fieldInit, h.init))
+	b.n = len(packet(b.octets[:0], typeControl, fieldInit, h.initArg))
 	select {
 	case h.in <- b:
 	default: // the queue is full, so the chip keeps the last user's state, which does little harm
@@ -106,7 +106,7 @@ func drain(c <-chan block) {
 
 // next returns the queue to send from, or nil while the chip has enough to do.
 func (h *half) next() <-chan block {
-	if h.await >= window {
+	if h.pending >= window {
 		return nil
 	}
 	return h.in
@@ -114,8 +114,8 @@ func (h *half) next() <-chan block {
 
 // answered handles an answer. If nobody fetches answers, the oldest one is dropped.
 func (h *half) answered(b *block) {
-	if h.await > 0 {
-		h.await--
+	if h.pending > 0 {
+		h.pending--
 	}
 	if h.stale > 0 {
 		h.stale--
@@ -124,7 +124,7 @@ func (h *half) answered(b *block) {
 	h.mu.Lock()
 	out := h.out
 	if h.yields {
-		out = h.outLater
+		out = h.outYielding
 	}
 	h.mu.Unlock()
 	select {
@@ -151,15 +151,15 @@ func (h *half) put(b *block) bool {
 // send sends a packet to the chip. A packet that clears the chip's state also makes the answers that are
 // still due worthless.
 func (h *half) send(conn io.Writer, b *block) error {
-	if b.octets[3] == typeControl {
-		h.stale = h.await
+	if b.octets[typeAt] == typeControl {
+		h.stale = h.pending
 		drain(h.out)
-		drain(h.outLater)
+		drain(h.outYielding)
 	} else {
-		h.await++
+		h.pending++
 	}
 	_, err := conn.Write(b.bytes())
 	return err
 }
 
-func (h *half) reset() { h.await, h.stale = 0, 0 }
+func (h *half) reset() { h.pending, h.stale = 0, 0 }

@@ -17,6 +17,7 @@ const frameSamples = 160
 const (
 	start       = 0x61
 	headLength  = 4
+	typeAt      = 3 // the offset of the type
 	maxFields   = 512
 	typeControl = 0
 	typeChannel = 1 // vocoder frames
@@ -25,21 +26,21 @@ const (
 
 // Fields (§6.6 to §6.9).
 const (
-	fieldSpeech  = 0x00 // the number of samples, then the samples
-	fieldChannel = 0x01 // the number of bits, then the bits
-	fieldRate    = 0x09 // an index in the built-in table of rates
-	fieldInit    = 0x0B // clear the state: 1 of encoding, 2 of decoding
-	fieldParity  = 0x2F // ends each packet if parity is on
-	fieldProduct = 0x30
-	fieldReset   = 0x33
-	fieldReady   = 0x39 // sent after a reset
-	fieldNoCheck = 0x3F // turns parity on or off
-	fieldChip0   = 0x40 // says which of the three chips in a package is meant
-	fieldChip2   = 0x42
+	fieldSpeech     = 0x00 // the number of samples, then the samples
+	fieldChannel    = 0x01 // the number of bits, then the bits
+	fieldRate       = 0x09 // an index in the built-in table of rates
+	fieldInit       = 0x0B // clear the state: 1 of encoding, 2 of decoding
+	fieldParity     = 0x2F // ends each packet if parity is on
+	fieldProduct    = 0x30
+	fieldReset      = 0x33
+	fieldReady      = 0x39 // sent after a reset
+	fieldParityMode = 0x3F // turns parity on or off
+	fieldChip0      = 0x40 // says which of the three chips in a package is meant
+	fieldChip2      = 0x42
 
-	rateDMR  = 33 // 2450 bit/s for speech and 1150 for error correction
-	coding   = 1
-	decoding = 2
+	rateDMR     = 33 // 2450 bit/s for speech and 1150 for error correction
+	initEncoder = 1
+	initDecoder = 2
 )
 
 // errNoise reports data that isn't a valid packet.
@@ -54,7 +55,7 @@ func packet(b []byte, kind byte, fields ...byte) []byte {
 
 // parityOff makes a packet that chips accept with or without parity.
 func parityOff() []byte {
-	b := packet(nil, typeControl, fieldNoCheck, 0, fieldParity)
+	b := packet(nil, typeControl, fieldParityMode, 0, fieldParity)
 	b[2]++ // includes the parity field
 	parity := byte(0)
 	for _, octet := range b[1:] {
@@ -65,7 +66,7 @@ func parityOff() []byte {
 
 func speechPacket(b []byte, pcm []int16) []byte {
 	b = packet(b, typeSpeech, fieldSpeech, frameSamples)
-	binary.BigEndian.PutUint16(b[len(b)-5:], 2+2*frameSamples)
+	binary.BigEndian.PutUint16(b[len(b)-5:], 2+2*frameSamples) // correct the length
 	for _, sample := range pcm {
 		b = binary.BigEndian.AppendUint16(b, uint16(sample))
 	}
@@ -74,7 +75,7 @@ func speechPacket(b []byte, pcm []int16) []byte {
 
 func framePacket(b []byte, f dmr.Frame) []byte {
 	b = packet(b, typeChannel, fieldChannel, 8*byte(len(f)))
-	binary.BigEndian.PutUint16(b[len(b)-5:], uint16(2+len(f)))
+	binary.BigEndian.PutUint16(b[len(b)-5:], uint16(2+len(f))) // correct the length
 	return append(b, f[:]...)
 }
 
@@ -87,11 +88,11 @@ func readPacket(r *bufio.Reader, buf []byte) (kind byte, fields []byte, err erro
 			return 0, nil, fmt.Errorf("read from the vocoder: %w", err)
 		}
 		n := int(binary.BigEndian.Uint16(head[1:]))
-		if head[0] != start || n == 0 || n > maxFields || head[3] > typeSpeech {
+		if head[0] != start || n == 0 || n > maxFields || head[typeAt] > typeSpeech {
 			_, _ = r.Discard(1) // can't fail after Peek
 			continue
 		}
-		kind = head[3]
+		kind = head[typeAt]
 		_, _ = r.Discard(headLength)
 		if _, err := io.ReadFull(r, buf[:n]); err != nil {
 			return 0, nil, fmt.Errorf("read from the vocoder: %w", err)

@@ -17,13 +17,13 @@ import (
 
 // Times and limits of a port.
 const (
-	answerIn   = time.Second            // for a control packet
-	speechIn   = 500 * time.Millisecond // for speech; a chip needs about 20 ms
-	againAfter = 3 * time.Second        // pause before the port is opened again
+	controlTimeout = time.Second
+	speechTimeout  = 500 * time.Millisecond // a chip needs about 20 ms
+	reopenAfter    = 3 * time.Second
 	// After so long without an answer, the chip is asked for a sign of life.
-	askEvery = 10 * time.Second
-	window   = 2 // packets of one half that are in the chip at a time
-	waiting  = 8 // packets that may wait for the chip
+	probeAfter  = 10 * time.Second
+	window      = 2 // packets of one half that are in the chip at a time
+	queueLength = 8 // packets that may wait for the chip
 )
 
 // ErrAway reports a vocoder that isn't connected or doesn't answer.
@@ -61,9 +61,9 @@ type Port struct {
 func New(cfg Config) *Port {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	if cfg.Again <= 0 {
-		cfg.Again = againAfter
+		cfg.Again = reopenAfter
 	}
-	return &Port{cfg: cfg, encode: newHalf(coding), decode: newHalf(decoding)}
+	return &Port{cfg: cfg, encode: newHalf(initEncoder), decode: newHalf(initDecoder)}
 }
 
 // State returns the port's state.
@@ -119,14 +119,14 @@ func (p *Port) session(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	// There is room for all answers that can be due, so writing to the chip never waits for reading.
-	answers, over := make(chan answer, 4*window), make(chan struct{})
+	answers, readDone := make(chan answer, 4*window), make(chan struct{})
 	defer func() {
 		cancel(nil)
 		_ = conn.Close()
-		<-over
+		<-readDone
 	}()
 	go func() {
-		defer close(over)
+		defer close(readDone)
 		cancel(read(ctx, conn, answers))
 	}()
 	product, err := greet(ctx, conn, answers)
@@ -161,16 +161,16 @@ func read(ctx context.Context, conn io.Reader, to chan<- answer) error {
 // greet identifies the chip and sets it up for DMR. If it doesn't answer properly, greet resets it and tries
 // again.
 func greet(ctx context.Context, conn io.Writer, answers <-chan answer) (product string, err error) {
-	for _, first := range [][]byte{nil, packet(nil, typeControl, fieldReset)} {
-		if first != nil {
-			if _, err := conn.Write(first); err != nil {
+	for _, reset := range [][]byte{nil, packet(nil, typeControl, fieldReset)} {
+		if reset != nil {
+			if _, err := conn.Write(reset); err != nil {
 				return "", fmt.Errorf("write to the vocoder: %w", err)
 			}
 			// No answer is no error: without parity the chip may say nothing, and the next questions will
 			// tell.
 			_, _ = ask(ctx, nil, conn, fieldReady, answers)
 		}
-		if _, err = ask(ctx, parityOff(), conn, fieldNoCheck, answers); err != nil {
+		if _, err = ask(ctx, parityOff(), conn, fieldParityMode, answers); err != nil {
 			continue
 		}
 		name, err := ask(ctx, packet(nil, typeControl, fieldProduct), conn, fieldProduct, answers)
@@ -191,7 +191,7 @@ func ask(ctx context.Context, question []byte, conn io.Writer, field byte, answe
 	if _, err := conn.Write(question); err != nil {
 		return "", fmt.Errorf("write to the vocoder: %w", err)
 	}
-	timer := time.NewTimer(answerIn)
+	timer := time.NewTimer(controlTimeout)
 	defer timer.Stop()
 	for {
 		select {
@@ -211,8 +211,8 @@ func ask(ctx context.Context, question []byte, conn io.Writer, field byte, answe
 func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer) error {
 	p.encode.reset()
 	p.decode.reset()
-	timer, heard, asked := time.NewTicker(speechIn/2), time.Now(), time.Time{}
-	moved := heard // when the last answer came, or none was due
+	timer, lastAnswer, lastProbe := time.NewTicker(speechTimeout/2), time.Now(), time.Time{}
+	lastProgress := lastAnswer // when the last answer came, or none was due
 	defer timer.Stop()
 	for {
 		var err error
@@ -222,8 +222,8 @@ func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer)
 		case b := <-p.decode.next():
 			err = p.decode.send(conn, &b)
 		case a := <-answers:
-			heard = time.Now()
-			moved = heard
+			lastAnswer = time.Now()
+			lastProgress = lastAnswer
 			switch a.kind {
 			case typeChannel:
 				p.encode.answered(&a.block)
@@ -231,11 +231,11 @@ func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer)
 				p.decode.answered(&a.block)
 			}
 		case now := <-timer.C:
-			due := p.encode.await + p.decode.await
+			due := p.encode.pending + p.decode.pending
 			if due == 0 {
-				moved = now
+				lastProgress = now
 			}
-			lost := now.Sub(moved) > speechIn
+			lost := now.Sub(lastProgress) > speechTimeout
 			if lost {
 				p.mu.Lock()
 				p.state.Lost += uint64(due)
@@ -244,11 +244,11 @@ func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer)
 				p.decode.reset()
 			}
 			// A chip that has restarted checks parity again, and ignores our packets.
-			switch doubted := asked.After(heard); {
-			case doubted && now.Sub(asked) > answerIn:
+			switch probing := lastProbe.After(lastAnswer); {
+			case probing && now.Sub(lastProbe) > controlTimeout:
 				return ErrAway
-			case !doubted && (now.Sub(heard) > askEvery || lost):
-				asked = now
+			case !probing && (now.Sub(lastAnswer) > probeAfter || lost):
+				lastProbe = now
 				_, err = conn.Write(packet(nil, typeControl, fieldProduct))
 			}
 		case <-ctx.Done():

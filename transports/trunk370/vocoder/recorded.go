@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	patience = 30 * time.Second       // how long a recording waits for a free chip
-	retry    = 100 * time.Millisecond // pause between two attempts to get one
+	maxChipWait = 30 * time.Second       // how long a recording waits for a free chip
+	retryEvery  = 100 * time.Millisecond // pause between two attempts to get one
 )
 
 // Recordings decodes recorded speech. Its decoder waits for each answer of the chip, and gives the chip up
@@ -59,22 +59,22 @@ func (d *recordingDecoder) Decode(dst []int16, payload []byte) ([]int16, error) 
 func (d *recordingDecoder) exchange(f dmr.Frame) (pcm [frameSamples]int16, err error) {
 	var b block
 	b.n = len(framePacket(b.octets[:0], f))
-	for end := time.Now().Add(patience); time.Now().Before(end); {
-		if !d.hold() {
-			time.Sleep(retry)
+	for end := time.Now().Add(maxChipWait); time.Now().Before(end); {
+		if !d.acquire() {
+			time.Sleep(retryEvery)
 			continue
 		}
 		d.half.put(&b)
 		select {
-		case got := <-d.half.outLater:
+		case got := <-d.half.outYielding:
 			return readSpeech(got.bytes())
-		case <-time.After(speechIn):
+		case <-time.After(speechTimeout):
 		}
 	}
 	return pcm, ErrBusy
 }
 
-func (d *recordingDecoder) hold() bool {
+func (d *recordingDecoder) acquire() bool {
 	now := time.Now()
 	if d.half != nil && d.half.has(d) {
 		return d.half.takeIfFree(d, now)

@@ -19,7 +19,7 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-func within(t *testing.T, what string, ok func() bool) {
+func waitFor(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
@@ -28,18 +28,18 @@ func within(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// bench has a chip that can be unplugged.
-type bench struct {
-	mu    sync.Mutex
-	chip  *trunked.Chip
-	plug  net.Conn
-	empty bool
+// fakePort has a chip that can be unplugged.
+type fakePort struct {
+	mu        sync.Mutex
+	chip      *trunked.Chip
+	plug      net.Conn
+	unplugged bool
 }
 
-func (b *bench) open(context.Context) (io.ReadWriteCloser, error) {
+func (b *fakePort) open(context.Context) (io.ReadWriteCloser, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.empty {
+	if b.unplugged {
 		return nil, errors.New("no such port")
 	}
 	ours, theirs := net.Pipe()
@@ -48,20 +48,20 @@ func (b *bench) open(context.Context) (io.ReadWriteCloser, error) {
 	return ours, nil
 }
 
-func (b *bench) pull(out bool) {
+func (b *fakePort) setUnplugged(out bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.empty = out
+	b.unplugged = out
 	if out {
 		_ = b.plug.Close()
 	}
 }
 
-func plugIn(t *testing.T, b *bench) *Port {
+func plugIn(t *testing.T, b *fakePort) *Port {
 	t.Helper()
 	p := New(Config{Open: b.open, Again: time.Millisecond})
 	leaks.New(t).Run(p.Run)
-	within(t, "the chip is there", func() bool { return p.State().Up })
+	waitFor(t, "the chip is there", func() bool { return p.State().Up })
 	return p
 }
 
@@ -69,9 +69,9 @@ func plugIn(t *testing.T, b *bench) *Port {
 // end, from the first frame to the last.
 func TestSpeechComesBackWhole(t *testing.T) {
 	chip := trunked.NewChip(new(trunked.Codebook))
-	p := plugIn(t, &bench{chip: chip})
+	p := plugIn(t, &fakePort{chip: chip})
 	if got := p.State().Product; got != "AMBE3000F" {
-		t.Errorf("it calls itself %q", got)
+		t.Errorf("the chip's product name is %q", got)
 	}
 	bank := NewBank(p)
 	enc, err := bank.NewEncoder(codec.Params{ID: codec.AMBE2})
@@ -82,6 +82,7 @@ func TestSpeechComesBackWhole(t *testing.T) {
 		t.Error(err)
 	}
 	const frames = 30
+	const frameOctets, burstOctets = 9, 27
 	var coded []byte
 	for i := range frames + 2 {
 		pcm := make([]int16, codec.FrameSamples)
@@ -91,7 +92,7 @@ func TestSpeechComesBackWhole(t *testing.T) {
 		if coded, err = enc.Encode(coded, pcm); err != nil {
 			t.Fatal(err)
 		}
-		within(t, "answers", func() bool { return len(coded)/9+len(p.encode.out) >= i })
+		waitFor(t, "answers", func() bool { return len(coded)/frameOctets+len(p.encode.out) >= i })
 	}
 	codec.Close(enc)
 
@@ -100,13 +101,13 @@ func TestSpeechComesBackWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	var heard []int16
-	for packet := coded; len(packet) > 0; packet = packet[min(27, len(packet)):] {
-		within(t, "answers", func() bool { return len(p.decode.out) >= 3 || len(heard) == 0 })
-		if heard, err = dec.Decode(heard, packet[:min(27, len(packet))]); err != nil {
+	for packet := coded; len(packet) > 0; packet = packet[min(burstOctets, len(packet)):] {
+		waitFor(t, "answers", func() bool { return len(p.decode.out) >= 3 || len(heard) == 0 })
+		if heard, err = dec.Decode(heard, packet[:min(burstOctets, len(packet))]); err != nil {
 			t.Fatal(err)
 		}
 	}
-	within(t, "answers", func() bool { return len(p.decode.out) >= decodingLead-1 })
+	waitFor(t, "answers", func() bool { return len(p.decode.out) >= decodingLead-1 })
 	heard = dec.Conceal(heard, 3*codec.FrameSamples)
 	loud := 0
 	for i := 0; i+codec.FrameSamples <= len(heard); i += codec.FrameSamples {
@@ -126,7 +127,7 @@ func TestSpeechComesBackWhole(t *testing.T) {
 // chip.
 func TestARecordingIsDecodedWholeAndGivesWayToWhoTalks(t *testing.T) {
 	book := new(trunked.Codebook)
-	p := plugIn(t, &bench{chip: trunked.NewChip(book)})
+	p := plugIn(t, &fakePort{chip: trunked.NewChip(book)})
 	bank := NewBank(p)
 	const frames = 40
 	var coded [][]byte
@@ -155,7 +156,7 @@ func TestARecordingIsDecodedWholeAndGivesWayToWhoTalks(t *testing.T) {
 		}
 		if i == frames/2 { // somebody presses the key and says a word
 			if _, err := live.Decode(nil, f); err != nil {
-				t.Errorf("who talks is not heard while a recording is replayed: %v", err)
+				t.Errorf("a live talker isn't decoded while a recording is replayed: %v", err)
 			}
 			codec.Close(live)
 		}
@@ -179,14 +180,14 @@ func power(pcm []int16) (sum float64) {
 }
 
 func TestChipThatIsPulledOutAndPutBackWorksAgain(t *testing.T) {
-	b := &bench{chip: trunked.NewChip(new(trunked.Codebook))}
+	b := &fakePort{chip: trunked.NewChip(new(trunked.Codebook))}
 	p := plugIn(t, b)
 	enc, err := newEncoder([]*Port{p})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b.pull(true)
-	within(t, "it is gone", func() bool { return !p.State().Up })
+	b.setUnplugged(true)
+	waitFor(t, "it is gone", func() bool { return !p.State().Up })
 	if _, err := enc.Encode(nil, make([]int16, codec.FrameSamples)); !errors.Is(err, ErrAway) {
 		t.Error(err)
 	}
@@ -194,17 +195,17 @@ func TestChipThatIsPulledOutAndPutBackWorksAgain(t *testing.T) {
 		t.Error(err)
 	}
 	if p.State().Why == "" {
-		t.Error("it does not say why")
+		t.Error("the state gives no reason for the missing chip")
 	}
-	b.pull(false)
-	within(t, "it is back", func() bool { return p.State().Up })
+	b.setUnplugged(false)
+	waitFor(t, "it is back", func() bool { return p.State().Up })
 	if _, err := enc.Encode(nil, make([]int16, codec.FrameSamples)); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestChipGoesFromOneTalkerToTheNext(t *testing.T) {
-	h := newHalf(decoding)
+	h := newHalf(initDecoder)
 	first, second, now := new(int), new(int), time.Now()
 	for _, step := range []struct {
 		user *int
@@ -217,20 +218,20 @@ func TestChipGoesFromOneTalkerToTheNext(t *testing.T) {
 	}
 	h.free(first) // it no longer has the half
 	if !h.has(second) {
-		t.Error("the last user took it back")
+		t.Error("the previous user's free took the half from the current user")
 	}
 }
 
 func TestChipThatBeganAnewIsSetUpAgain(t *testing.T) {
 	chip := trunked.NewChip(new(trunked.Codebook))
-	p := plugIn(t, &bench{chip: chip})
+	p := plugIn(t, &fakePort{chip: chip})
 	enc, err := newEncoder([]*Port{p})
 	if err != nil {
 		t.Fatal(err)
 	}
 	chip.Reset()
 	before := chip.Coded()
-	within(t, "it codes again", func() bool {
+	waitFor(t, "it codes again", func() bool {
 		_, _ = enc.Encode(nil, make([]int16, codec.FrameSamples)) // fails while the chip is away
 		return chip.Coded() > before
 	})

@@ -18,14 +18,14 @@ func Pack(bits []byte) []byte {
 	return octets
 }
 
-func join(bits []byte) (word uint32) {
+func bitsToWord(bits []byte) (word uint32) {
 	for _, bit := range bits {
 		word = word<<1 | uint32(bit&1)
 	}
 	return word
 }
 
-func spread(word uint32, n int) []byte {
+func wordToBits(word uint32, n int) []byte {
 	bits := make([]byte, n)
 	for i := range bits {
 		bits[i] = byte(word >> (n - 1 - i) & 1)

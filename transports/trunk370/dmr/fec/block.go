@@ -2,9 +2,9 @@ package fec
 
 // Block is a systematic linear code: a word is the data followed by its parity.
 type Block struct {
-	data   int // bits
-	parity int // bits
-	power  int // the number of wrong bits that it always corrects
+	data        int // bits
+	parity      int // bits
+	correctable int // the number of wrong bits that it always corrects
 	// rows has the parity that each data bit contributes, first bit first: the right half of the generator
 	// matrix.
 	rows []uint32
@@ -26,9 +26,9 @@ var (
 )
 
 // Encode returns the data followed by its parity.
-func (c Block) Encode(data uint32) uint32 { return data<<c.parity | c.check(data) }
+func (c Block) Encode(data uint32) uint32 { return data<<c.parity | c.parityOf(data) }
 
-func (c Block) check(data uint32) (parity uint32) {
+func (c Block) parityOf(data uint32) (parity uint32) {
 	for i, row := range c.rows {
 		if data>>(c.data-1-i)&1 == 1 {
 			parity ^= row
@@ -40,8 +40,8 @@ func (c Block) check(data uint32) (parity uint32) {
 // Decode returns the data of the nearest code word and the number of wrong bits. ok is false if no word is
 // near enough.
 func (c Block) Decode(word uint32) (data uint32, wrong int, ok bool) {
-	syndrome := c.check(word>>c.parity) ^ word&(1<<c.parity-1)
-	for wrong = 0; wrong <= c.power; wrong++ {
+	syndrome := c.parityOf(word>>c.parity) ^ word&(1<<c.parity-1)
+	for wrong = 0; wrong <= c.correctable; wrong++ {
 		if errors, ok := c.locate(syndrome, wrong, 0); ok {
 			return (word ^ errors) >> c.parity, wrong, true
 		}

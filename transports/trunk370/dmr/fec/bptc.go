@@ -93,14 +93,14 @@ func columnOf(m [][bptcColumns]byte, c int) []byte {
 
 // fill writes the parity after the data in bits.
 func fill(c Block, bits []byte) {
-	copy(bits, spread(c.Encode(join(bits[:c.data])), len(bits)))
+	copy(bits, wordToBits(c.Encode(bitsToWord(bits[:c.data])), len(bits)))
 }
 
 // correct repairs bits if possible.
 func correct(c Block, bits []byte) (wrong int, ok bool) {
-	data, wrong, ok := c.Decode(join(bits))
+	data, wrong, ok := c.Decode(bitsToWord(bits))
 	if wrong > 0 {
-		copy(bits, spread(c.Encode(data), len(bits)))
+		copy(bits, wordToBits(c.Encode(data), len(bits)))
 	}
 	return wrong, ok
 }
@@ -109,7 +109,7 @@ func correct(c Block, bits []byte) (wrong int, ok bool) {
 // each, with the variable length BPTC of clause B.2.1.
 func EncodeEmbedded(lc [9]byte) (fragments [4][4]byte) {
 	var m [embeddedRows][embeddedColumns]byte
-	bits, sum := Unpack(lc[:]), spread(uint32(Checksum5(lc)), 5)
+	bits, sum := Unpack(lc[:]), wordToBits(uint32(Checksum5(lc)), 5)
 	for r := range embeddedRows - 1 {
 		n := infoColumns
 		if r >= 2 { // rows 3 to 7 end with one bit of the checksum
@@ -169,7 +169,7 @@ func DecodeEmbedded(fragments [4][4]byte) (lc [9]byte, wrong int, ok bool) {
 		bits = append(bits, m[r][:n]...)
 	}
 	copy(lc[:], Pack(bits))
-	return lc, wrong, byte(join(sum)) == Checksum5(lc)
+	return lc, wrong, byte(bitsToWord(sum)) == Checksum5(lc)
 }
 
 // rebuild restores a row from the other rows and the parity of the columns.

@@ -29,7 +29,7 @@ func TestBlocksCorrectUpToTheirPower(t *testing.T) {
 		for first := range n {
 			for second := range n {
 				errors := uint32(1)<<first | uint32(1)<<second // one wrong bit if both are the same
-				if bits.OnesCount32(errors) > c.power {
+				if bits.OnesCount32(errors) > c.correctable {
 					continue
 				}
 				if got, wrong, ok := c.Decode(c.Encode(data) ^ errors); !ok || got != data || wrong != bits.OnesCount32(errors) {

@@ -2,7 +2,6 @@ package fec
 
 // field is the polynomial x^8+x^4+x^3+x^2+1 of GF(256). The Reed-Solomon code (12,9) of clause B.3.6 uses it,
 // with a generator whose roots are 2, 4 and 8.
-
 const field = 0x11D
 
 func multiply(a, b byte) (product byte) {
@@ -47,13 +46,13 @@ func DecodeRS(word [12]byte, mask byte) (lc [9]byte, wrong int, ok bool) {
 		return [9]byte(word[:9]), 0, true
 	}
 	// 2 to the power of the position, counted from the end; each syndrome is the one before times this.
-	at := byte(1)
+	locator := byte(1)
 	for place := len(word) - 1; place >= 0; place-- {
-		if multiply(syndromes[0], at) == syndromes[1] && multiply(syndromes[1], at) == syndromes[2] && syndromes[0] != 0 {
-			word[place] ^= divide(syndromes[0], at)
+		if multiply(syndromes[0], locator) == syndromes[1] && multiply(syndromes[1], locator) == syndromes[2] && syndromes[0] != 0 {
+			word[place] ^= divide(syndromes[0], locator)
 			return [9]byte(word[:9]), 1, true
 		}
-		at = multiply(at, 2)
+		locator = multiply(locator, 2)
 	}
 	return [9]byte(word[:9]), 0, false
 }

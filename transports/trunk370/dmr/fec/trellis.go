@@ -38,8 +38,8 @@ func trellisPlace(i int) int {
 func EncodeTrellis(data [18]byte) (burst [BurstBits]byte) {
 	in, state := append(Unpack(data[:]), 0, 0, 0), uint32(0)
 	for step := range trellisSteps {
-		next := join(in[3*step : 3*step+3])
-		symbols := spread(uint32(trellisSymbols[trellisPoints[state][next]]), 4)
+		next := bitsToWord(in[3*step : 3*step+3])
+		symbols := wordToBits(uint32(trellisSymbols[trellisPoints[state][next]]), 4)
 		copy(burst[2*trellisPlace(2*step):], symbols[:2])
 		copy(burst[2*trellisPlace(2*step+1):], symbols[2:])
 		state = next
@@ -50,17 +50,17 @@ func EncodeTrellis(data [18]byte) (burst [BurstBits]byte) {
 // DecodeTrellis finds the data whose burst is nearest (Viterbi), and returns the number of bits in which it
 // differs.
 func DecodeTrellis(burst [BurstBits]byte) (data [18]byte, wrong int) {
-	const far = 1 << 20
-	cost := [states]int{1: far, far, far, far, far, far, far}
+	const unreachable = 1 << 20
+	cost := [states]int{1: unreachable, unreachable, unreachable, unreachable, unreachable, unreachable, unreachable}
 	var from [trellisSteps][states]byte
 	for step := range trellisSteps {
 		a, b := 2*trellisPlace(2*step), 2*trellisPlace(2*step+1)
-		heard := byte(join([]byte{burst[a], burst[a+1], burst[b], burst[b+1]}))
+		received := byte(bitsToWord([]byte{burst[a], burst[a+1], burst[b], burst[b+1]}))
 		var next [states]int
 		for to := range states {
-			next[to] = far
+			next[to] = unreachable
 			for state := range states {
-				sum := cost[state] + bits.OnesCount8(heard^trellisSymbols[trellisPoints[state][to]])
+				sum := cost[state] + bits.OnesCount8(received^trellisSymbols[trellisPoints[state][to]])
 				if sum < next[to] {
 					next[to], from[step][to] = sum, byte(state)
 				}
@@ -70,7 +70,7 @@ func DecodeTrellis(burst [BurstBits]byte) (data [18]byte, wrong int) {
 	}
 	out, state := make([]byte, 3*trellisSteps), byte(0)
 	for step := trellisSteps - 1; step >= 0; step-- {
-		copy(out[3*step:], spread(uint32(state), 3))
+		copy(out[3*step:], wordToBits(uint32(state), 3))
 		state = from[step][state]
 	}
 	copy(data[:], Pack(out[:len(data)*8]))
