@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// silentEvents is an owner that does nothing.
+// silentEvents implements Events, and does nothing.
 type silentEvents struct{}
 
 func (silentEvents) Connected()            {}
@@ -18,7 +18,7 @@ func (silentEvents) Packet(*voice.Packet)  {}
 func (silentEvents) Slot(int, *voice.Info) {}
 func (silentEvents) Closed(string)         {}
 
-// keyedSession is a session with keys as after a handshake, whose client is nobody.
+// keyedSession makes a session with keys as after a handshake. It sends to the server's own socket.
 func keyedSession(t testing.TB, s *Server) *Session {
 	t.Helper()
 	o, err := parseOffer(goldenOffer, 8)
@@ -34,8 +34,8 @@ func keyedSession(t testing.TB, s *Server) *Session {
 			t.Fatal(err)
 		}
 	}
-	nobody := origin{remote: netip.AddrPortFrom(s.Addr().Addr(), s.Addr().Port()), local: s.Addr().Addr()}
-	x.at, x.remote, x.ready = nobody, newDestination(s.sock.family, nobody), true
+	self := origin{remote: netip.AddrPortFrom(s.Addr().Addr(), s.Addr().Port()), local: s.Addr().Addr()}
+	x.remoteAddrs, x.remote, x.ready = self, newDestination(s.sock.family, self), true
 	x.connected.Store(true)
 	return x
 }
@@ -57,9 +57,10 @@ func TestThePathOfAPacketAllocatesNothing(t *testing.T) {
 	}); n > 0 {
 		t.Errorf("Deliver to %d allocates %v times", len(to), n)
 	}
-	if st := s.Stats(); st.Sent != 51*100 || st.SendErrors != 0 {
+	if st := s.Stats(); st.Sent != 51*100 || st.SendErrors != 0 { // AllocsPerRun adds a warm-up run
 		t.Errorf("%+v", st)
 	}
+	// The same for a packet that comes from a talker.
 	talker, r := keyedSession(t, s), new(reader)
 	out, err := srtp.CreateContext(make([]byte, 16), make([]byte, 12), srtp.ProtectionProfileAeadAes128Gcm)
 	if err != nil {
@@ -67,8 +68,8 @@ func TestThePathOfAPacketAllocatesNothing(t *testing.T) {
 	}
 	var packets [][]byte
 	for i := range 60 {
-		b := make([]byte, rtpHeader+80)
-		voice.PutRTPHeader(b, 111, false, uint16(i), uint32(960*i), 7)
+		b := make([]byte, rtpHeaderSize+80)
+		voice.PutRTPHeader(b, opusPT, false, uint16(i), uint32(960*i), 7)
 		data, err := out.EncryptRTP(nil, b, nil)
 		if err != nil {
 			t.Fatal(err)

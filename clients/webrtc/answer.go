@@ -88,8 +88,8 @@ func (s *Server) answerMedia(line func(string, ...any), x *Session, m offeredMed
 	}
 	line("a=fmtp:%d minptime=10;useinbandfec=1;usedtx=1%s", m.pt, rate)
 	line("a=ptime:%d", x.offer.ptime)
-	if m.receive && x.offer.levels != 0 {
-		line("a=extmap:%d %s", x.offer.levels, levelURI)
+	if m.receive && x.offer.levelExtension != 0 {
+		line("a=extmap:%d %s", x.offer.levelExtension, levelURI)
 	}
 }
 
@@ -100,15 +100,17 @@ func (s *Server) transportLines(line func(string, ...any), x *Session, m offered
 	line("a=ice-ufrag:%s", x.ufrag)
 	line("a=ice-pwd:%s", []byte(x.pwd)) // its String method writes something else
 	line("a=fingerprint:sha-256 %s", s.fingerprint)
-	line("a=setup:%s", map[bool]string{false: "passive", true: "active"}[x.offer.passive])
+	line("a=setup:%s", map[bool]string{false: "passive", true: "active"}[x.offer.passive]) // the opposite of the client's
 	line("a=mid:%s", m.mid)
-	line("a=%s", map[[2]bool]string{{true, true}: "sendrecv", {true, false}: "sendonly", {false, true}: "recvonly"}[[2]bool{m.send, m.receive}])
+	line("a=%s", map[[2]bool]string{
+		{true, true}: "sendrecv", {true, false}: "sendonly", {false, true}: "recvonly",
+	}[[2]bool{m.send, m.receive}])
 	line("a=rtcp-mux")
 	line("a=rtcp-rsize")
 	if !first { // the bundle's first m-line counts for all (RFC 9143 §7.1.3)
 		return
 	}
-	for _, c := range s.candidates(x.near) {
+	for _, c := range s.candidates(x.reachedAt) {
 		line("a=candidate:%s", c)
 	}
 	line("a=end-of-candidates")
@@ -128,24 +130,24 @@ func randomNumber(random io.Reader) (uint32, error) {
 
 // hostList caches the machine's addresses: reading them for each offer would cost more than the answer.
 type hostList struct {
-	mu    sync.Mutex
-	at    time.Time
-	addrs []netip.Addr
+	mu     sync.Mutex
+	readAt time.Time
+	addrs  []netip.Addr
 }
 
-const hostAge = 5 * time.Second
+const hostListTTL = 5 * time.Second
 
 func (h *hostList) get(now time.Time) []netip.Addr {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.addrs != nil && now.Sub(h.at) < hostAge {
+	if h.addrs != nil && now.Sub(h.readAt) < hostListTTL {
 		return h.addrs
 	}
 	list, err := net.InterfaceAddrs()
 	if err != nil {
 		return h.addrs
 	}
-	h.at, h.addrs = now, h.addrs[:0:0]
+	h.readAt, h.addrs = now, h.addrs[:0:0]
 	for _, a := range list {
 		n, ok := a.(*net.IPNet)
 		if !ok {
@@ -175,15 +177,15 @@ func rank(a netip.Addr) int {
 
 // candidates lists the addresses of this server, the best first (RFC 8839 §5.1). FFmpeg tries only the first
 // one, so that is the one by which the client has already reached us, or one of the same family.
-func (s *Server) candidates(near netip.Addr) []string {
+func (s *Server) candidates(reachedAt netip.Addr) []string {
 	list := slices.Clone(s.reachable())
-	if near = near.Unmap(); near.IsValid() {
+	if reachedAt = reachedAt.Unmap(); reachedAt.IsValid() {
 		distance := func(a netip.AddrPort) int {
 			switch {
 			// A loopback address may only mean a proxy on this machine.
-			case a.Addr() == near && !near.IsLoopback():
+			case a.Addr() == reachedAt && !reachedAt.IsLoopback():
 				return 0
-			case a.Addr().Is4() == near.Is4():
+			case a.Addr().Is4() == reachedAt.Is4():
 				return 1
 			}
 			return 2

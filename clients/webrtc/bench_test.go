@@ -23,7 +23,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// clientsEnv makes the test's binary the process of the clients: the server's CPU time must be its own.
+// clientsEnv makes the test binary run the clients. They have a process of their own, so that the benchmark
+// measures only the server's CPU time.
 const clientsEnv = "GUANTONG_MEDIA_CLIENTS"
 
 func TestMain(m *testing.M) {
@@ -37,12 +38,12 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// benchLine is a line between the two processes.
-type benchLine struct {
+// benchMessage is a line of JSON between the two processes.
+type benchMessage struct {
 	ID       int      `json:"id,omitempty"`
 	SDP      string   `json:"sdp,omitempty"`
 	Ready    bool     `json:"ready,omitempty"`
-	Bare     []string `json:"bare,omitempty"` // sockets that only swallow
+	Bare     []string `json:"bare,omitempty"` // sockets that discard what bareSender sends
 	Talk     int      `json:"talk,omitempty"` // packets to send
 	Talked   bool     `json:"talked,omitempty"`
 	Received uint64   `json:"received,omitempty"`
@@ -57,7 +58,7 @@ func serveClients(n int, in io.Reader, out io.Writer) error {
 	for i := range answers {
 		answers[i] = make(chan string, 1)
 	}
-	tell := func(l benchLine) error {
+	send := func(l benchMessage) error {
 		mu.Lock()
 		defer mu.Unlock()
 		return enc.Encode(l)
@@ -66,7 +67,7 @@ func serveClients(n int, in io.Reader, out io.Writer) error {
 	go func() {
 		defer close(talk)
 		for {
-			var l benchLine
+			var l benchMessage
 			if dec.Decode(&l) != nil {
 				return
 			}
@@ -78,7 +79,7 @@ func serveClients(n int, in io.Reader, out io.Writer) error {
 		}
 	}()
 	conns, err := dialAll(n+1, func(ctx context.Context, id int, offer string) (string, error) {
-		if err := tell(benchLine{ID: id, SDP: offer}); err != nil {
+		if err := send(benchMessage{ID: id, SDP: offer}); err != nil {
 			return "", err
 		}
 		select {
@@ -91,24 +92,24 @@ func serveClients(n int, in io.Reader, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	bare, err := swallow(n)
+	bare, err := openDiscardSockets(n)
 	if err != nil {
 		return err
 	}
-	if err := tell(benchLine{Ready: true, Bare: bare}); err != nil {
+	if err := send(benchMessage{Ready: true, Bare: bare}); err != nil {
 		return err
 	}
 	for count := range talk {
 		if err := speak(conns[0], count); err != nil {
 			return err
 		}
-		l := benchLine{Talked: true}
+		l := benchMessage{Talked: true}
 		for _, c := range conns[1:] {
 			st := c.Stats()
 			l.Received += st.Received
 			l.Late += st.Late
 		}
-		if err := tell(l); err != nil {
+		if err := send(l); err != nil {
 			return err
 		}
 	}
@@ -134,8 +135,8 @@ func dialAll(n int, signal func(ctx context.Context, id int, offer string) (stri
 	return conns, nil
 }
 
-// swallow opens n sockets for the bare sender.
-func swallow(n int) ([]string, error) {
+// openDiscardSockets opens n sockets for the bare sender.
+func openDiscardSockets(n int) ([]string, error) {
 	var addrs []string
 	for range n {
 		c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv6loopback})
@@ -172,33 +173,33 @@ func speak(c *media.Conn, count int) error {
 	return nil
 }
 
-// hall is the owner of all sessions of the benchmark: what the first says, all others hear.
-type hall struct {
+// fanOut forwards the first session's speech to all others.
+type fanOut struct {
 	server *Server
 	mu     sync.Mutex
 	to     []voice.Target
 	conns  int
 }
 
-type seatInHall struct {
-	hall *hall
-	sink voice.Sink
-	id   int
+type fanOutMember struct {
+	fanOut *fanOut
+	sink   voice.Sink
+	id     int
 }
 
-func (h *seatInHall) Connected() {
-	h.hall.mu.Lock()
-	defer h.hall.mu.Unlock()
-	h.hall.conns++
+func (h *fanOutMember) Connected() {
+	h.fanOut.mu.Lock()
+	defer h.fanOut.mu.Unlock()
+	h.fanOut.conns++
 	if h.id > 0 {
 		handle, _ := h.sink.Begin(burst(1, 4))
-		h.hall.to = append(h.hall.to, voice.Target{Sink: h.sink, Handle: handle})
+		h.fanOut.to = append(h.fanOut.to, voice.Target{Sink: h.sink, Handle: handle})
 	}
 }
 
-func (h *seatInHall) Packet(p *voice.Packet) { h.hall.server.Deliver(p, h.hall.to) }
-func (*seatInHall) Slot(int, *voice.Info)    {}
-func (*seatInHall) Closed(string)            {}
+func (h *fanOutMember) Packet(p *voice.Packet) { h.fanOut.server.Deliver(p, h.fanOut.to) }
+func (*fanOutMember) Slot(int, *voice.Info)    {}
+func (*fanOutMember) Closed(string)            {}
 
 // cpuTime is what this process has used, all threads.
 func cpuTime(b testing.TB) time.Duration {
@@ -210,8 +211,8 @@ func cpuTime(b testing.TB) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// resident is this process's memory in KiB.
-func resident(b testing.TB) float64 {
+// residentKiB is this process's memory in KiB.
+func residentKiB(b testing.TB) float64 {
 	b.Helper()
 	runtime.GC()
 	text, err := os.ReadFile("/proc/self/status")
@@ -256,34 +257,34 @@ func startClients(b *testing.B, n int) *clients {
 	return &clients{enc: json.NewEncoder(in), dec: json.NewDecoder(bufio.NewReader(out))}
 }
 
-// seat answers offers until every client is there.
-func (c *clients) seat(b *testing.B, s *Server, h *hall) []string {
+// answerOffers answers offers until every client is there.
+func (c *clients) answerOffers(b *testing.B, s *Server, h *fanOut) []string {
 	b.Helper()
 	for {
-		var l benchLine
+		var l benchMessage
 		if err := c.dec.Decode(&l); err != nil {
 			b.Fatal(err)
 		}
 		if l.Ready {
 			return l.Bare
 		}
-		seat := &seatInHall{hall: h, id: l.ID}
-		x, answer, err := s.Open(context.Background(), l.SDP, seat)
+		member := &fanOutMember{fanOut: h, id: l.ID}
+		x, answer, err := s.Open(context.Background(), l.SDP, member)
 		if err != nil {
 			b.Fatal(err)
 		}
-		seat.sink = x.Sink("bench")
-		if err := c.enc.Encode(benchLine{ID: l.ID, SDP: answer}); err != nil {
+		member.sink = x.Sink("bench")
+		if err := c.enc.Encode(benchMessage{ID: l.ID, SDP: answer}); err != nil {
 			b.Fatal(err)
 		}
 	}
 }
 
 // talk lets the talker say count packets.
-func (c *clients) talk(b *testing.B, count int) benchLine {
+func (c *clients) talk(b *testing.B, count int) benchMessage {
 	b.Helper()
-	var l benchLine
-	if err := c.enc.Encode(benchLine{Talk: count}); err != nil {
+	var l benchMessage
+	if err := c.enc.Encode(benchMessage{Talk: count}); err != nil {
 		b.Fatal(err)
 	}
 	if err := c.dec.Decode(&l); err != nil {
@@ -292,7 +293,8 @@ func (c *clients) talk(b *testing.B, count int) benchLine {
 	return l
 }
 
-// bareSender sends the same packets to as many sockets with nothing around it, and gives CPU-s for a million.
+// bareSender is the baseline: it sends packets of the same size by plain UDP writes, and returns the CPU
+// seconds for a million.
 func bareSender(b *testing.B, addrs []string, ticks int) float64 {
 	b.Helper()
 	conn, err := net.ListenUDP("udp", nil)
@@ -304,7 +306,7 @@ func bareSender(b *testing.B, addrs []string, ticks int) float64 {
 	for _, a := range addrs {
 		to = append(to, netip.MustParseAddrPort(a))
 	}
-	packet := make([]byte, rtpHeader+80+rtpTrailer)
+	packet := make([]byte, rtpHeaderSize+80+srtpTagSize)
 	t := time.NewTicker(20 * time.Millisecond)
 	defer t.Stop()
 	before := cpuTime(b)
@@ -324,20 +326,20 @@ func bareSender(b *testing.B, addrs []string, ticks int) float64 {
 func BenchmarkListeners(b *testing.B) {
 	const listeners, packets = 200, 750
 	for b.Loop() {
-		s := start(b, Config{Listen: "[::]:0"})
-		h := &hall{server: s}
-		mem, cpu := resident(b), cpuTime(b)
+		s := startServer(b, Config{Listen: "[::]:0"})
+		h := &fanOut{server: s}
+		mem, cpu := residentKiB(b), cpuTime(b)
 		c := startClients(b, listeners)
-		bare := c.seat(b, s, h)
+		bare := c.answerOffers(b, s, h)
 		join := cpuTime(b) - cpu
 		eventually(b, "all connected and quiet", func() bool {
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			return h.conns == listeners+1
 		})
-		pause(10 * time.Second) // the DTLS machines retire
+		pause(10 * time.Second) // until the DTLS connections are retired
 		eventually(b, "no DTLS machine is left", func() bool { return runtime.NumGoroutine() < 40 })
-		legs := (resident(b) - mem) / (listeners + 1)
+		kibPerLeg := (residentKiB(b) - mem) / (listeners + 1)
 		before := cpuTime(b)
 		pause(10 * time.Second)
 		idle := (cpuTime(b) - before).Seconds() / 10
@@ -345,14 +347,14 @@ func BenchmarkListeners(b *testing.B) {
 		heard := c.talk(b, packets)
 		busy := (cpuTime(b) - before).Seconds()
 		sent := float64(s.Stats().Sent)
-		floor := bareSender(b, bare, packets/3)
-		all := busy / sent * 1e6
-		b.ReportMetric(all, "cpu_s/Mpkt")
+		bareCost := bareSender(b, bare, packets/3)
+		cost := busy / sent * 1e6
+		b.ReportMetric(cost, "cpu_s/Mpkt")
 		b.ReportMetric((busy-idle*packets*0.02)/sent*1e6, "cpu_s/Mpkt-without-idle")
-		b.ReportMetric(floor, "bare_cpu_s/Mpkt")
-		b.ReportMetric(all/floor, "ratio-to-bare")
+		b.ReportMetric(bareCost, "bare_cpu_s/Mpkt")
+		b.ReportMetric(cost/bareCost, "ratio-to-bare")
 		b.ReportMetric(idle/(listeners+1)*1e3, "idle-millicores/leg")
-		b.ReportMetric(legs, "KiB/leg")
+		b.ReportMetric(kibPerLeg, "KiB/leg")
 		b.ReportMetric(float64(join.Microseconds())/(listeners+1)/1e3, "cpu_ms/join")
 		b.ReportMetric(sent-float64(heard.Received), "lost")
 		b.ReportMetric(float64(heard.Late), "late")
@@ -363,5 +365,5 @@ func BenchmarkListeners(b *testing.B) {
 	}
 }
 
-// pause lets real time pass: what is measured is what the system does in it.
+// pause sleeps in real time, while the benchmark measures.
 func pause(d time.Duration) { <-time.After(d) }

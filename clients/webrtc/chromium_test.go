@@ -31,13 +31,13 @@ func fakeMicrophone(t *testing.T) string {
 	t.Helper()
 	const rate, n = 48000, 480000
 	b := []byte("RIFF....WAVEfmt ")
-	b = binary.LittleEndian.AppendUint32(b, 16)
-	b = binary.LittleEndian.AppendUint16(b, 1)
-	b = binary.LittleEndian.AppendUint16(b, 1)
+	b = binary.LittleEndian.AppendUint32(b, 16) // size of the format chunk
+	b = binary.LittleEndian.AppendUint16(b, 1)  // PCM
+	b = binary.LittleEndian.AppendUint16(b, 1)  // channels
 	b = binary.LittleEndian.AppendUint32(b, rate)
-	b = binary.LittleEndian.AppendUint32(b, 2*rate)
-	b = binary.LittleEndian.AppendUint16(b, 2)
-	b = binary.LittleEndian.AppendUint16(b, 16)
+	b = binary.LittleEndian.AppendUint32(b, 2*rate) // octets per second
+	b = binary.LittleEndian.AppendUint16(b, 2)      // octets per sample
+	b = binary.LittleEndian.AppendUint16(b, 16)     // bits per sample
 	b = append(b, "data"...)
 	b = binary.LittleEndian.AppendUint32(b, 2*n)
 	binary.LittleEndian.PutUint32(b[4:], 2*n+36)
@@ -64,14 +64,14 @@ type signalling struct {
 
 // consolePage is a page's session; it forwards its uplink to the others.
 type consolePage struct {
-	*watcher
-	name    string
-	sig     *signalling
-	session *Session
-	sink    voice.Sink
-	up      bool
-	to      []voice.Target // who hears it
-	silent  int            // packets that do not say how loud they are
+	*eventRecorder
+	name         string
+	sig          *signalling
+	session      *Session
+	sink         voice.Sink
+	up           bool
+	to           []voice.Target // its listeners
+	withoutLevel int            // packets that lack the audio level
 }
 
 func (c *consolePage) Connected() {
@@ -84,7 +84,7 @@ func (c *consolePage) Connected() {
 			other.hear(c)
 		}
 	}
-	c.watcher.Connected()
+	c.eventRecorder.Connected()
 }
 
 // hear puts another page's speech on a slot. signalling.mu is held.
@@ -100,7 +100,7 @@ func (c *consolePage) Packet(p *voice.Packet) {
 	c.sig.mu.Lock()
 	to := c.to
 	if p.Level == 0 {
-		c.silent++
+		c.withoutLevel++
 	}
 	c.sig.mu.Unlock()
 	c.sig.server.Deliver(p, to)
@@ -116,7 +116,7 @@ func (g *signalling) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	c := &consolePage{watcher: newWatcher(), name: strings.TrimPrefix(r.URL.Path, "/"), sig: g}
+	c := &consolePage{eventRecorder: newEventRecorder(), name: strings.TrimPrefix(r.URL.Path, "/"), sig: g}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	x, answer, err := g.server.Open(r.Context(), string(offer), c)
@@ -166,7 +166,7 @@ func browser(t *testing.T) context.Context {
 
 // evaluate runs an asynchronous function of the page and reads its JSON.
 func evaluate(ctx context.Context, script string, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*patience)
+	ctx, cancel := context.WithTimeout(ctx, 2*testTimeout)
 	defer cancel()
 	text, err := chromedp.Run(ctx, chromedp.Evaluate[string](script, chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -176,7 +176,7 @@ func evaluate(ctx context.Context, script string, into any) error {
 }
 
 func TestTwoChromiumPagesHearEachOther(t *testing.T) {
-	s := start(t, Config{Listen: "[::]:0"})
+	s := startServer(t, Config{Listen: "[::]:0"})
 	g := &signalling{t: t, server: s, pages: make(map[string]*consolePage)}
 	web := httptest.NewServer(g)
 	t.Cleanup(web.Close)
@@ -184,7 +184,7 @@ func TestTwoChromiumPagesHearEachOther(t *testing.T) {
 	first := browser(t)
 	second, stop := chromedp.NewContext(first)
 	t.Cleanup(stop)
-	tabs := map[string]context.Context{"a": first, "bb": second}
+	tabs := map[string]context.Context{"a": first, "bb": second} // a name's length is its talker's number
 	for _, name := range []string{"a", "bb"} {
 		if err := chromedp.Do(tabs[name], chromedp.Navigate(url+"/"+name)); err != nil {
 			t.Fatal(err)
@@ -213,15 +213,15 @@ func TestTwoChromiumPagesHearEachOther(t *testing.T) {
 			t.Errorf("page %s: state %s, SRTP %s", name, r.State, r.SRTP)
 		}
 	}
-	secondJoins(t, second)
+	rejoinRepeatedly(t, second)
 	if err := evaluate(first, `hangUp()`, new(string)); err != nil {
 		t.Fatal(err)
 	}
 	g.mu.Lock()
-	n := g.pages["a"].silent
+	n := g.pages["a"].withoutLevel
 	g.mu.Unlock()
 	if n != 0 {
-		t.Errorf("of %d packets Chromium does not say how loud they are", n)
+		t.Errorf("%d of Chromium's packets lack the audio level", n)
 	}
 	if reason := await(t, "Closed", g.pages["a"].closed); reason != "peer_closed" {
 		t.Errorf("closed: %s", reason)
@@ -229,8 +229,9 @@ func TestTwoChromiumPagesHearEachOther(t *testing.T) {
 	t.Logf("server: %+v", s.Stats())
 }
 
-// secondJoins has a page come again and again while the other one talks, and hear it each time. How soon is judged by guantong-drill.
-func secondJoins(t *testing.T, tab context.Context) {
+// rejoinRepeatedly reconnects a page several times while the other one talks, and waits for speech each time.
+// It only logs the delay; guantong-drill checks it.
+func rejoinRepeatedly(t *testing.T, tab context.Context) {
 	t.Helper()
 	var times []float64
 	for range 5 {

@@ -11,29 +11,29 @@ import (
 )
 
 const (
-	rtpHeader  = 12
-	rtpTrailer = 16 // the tag of AES-GCM; AES-CM has a shorter one
+	rtpHeaderSize = 12
+	srtpTagSize   = 16 // the tag of AES-GCM; AES-CM has a shorter one
 	// payloadMax keeps a packet within one frame on all networks that browsers use.
 	payloadMax = 1400
 )
 
-// sender has the buffers for one Deliver.
-type sender struct {
+// sendBuffers has the buffers for one Deliver.
+type sendBuffers struct {
 	batch  *batch
-	plain  [videoRoom + payloadMax]byte
-	packed [rtpHeader + payloadMax]byte // for clients with long packets
+	plain  [videoHeaderRoom + payloadMax]byte
+	packed [rtpHeaderSize + payloadMax]byte // for clients with long packets
 	header rtp.Header
 }
 
-// batchPool keeps as many senders as Deliver ever needed at once. A sync.Pool would drop them at each garbage
-// collection.
+// batchPool keeps as many sendBuffers as Deliver ever needed at once. A sync.Pool would drop them at each
+// garbage collection.
 type batchPool struct {
 	sock *socket
 	mu   sync.Mutex
-	free []*sender
+	free []*sendBuffers
 }
 
-func (p *batchPool) get() *sender {
+func (p *batchPool) get() *sendBuffers {
 	p.mu.Lock()
 	if n := len(p.free); n > 0 {
 		b := p.free[n-1]
@@ -42,10 +42,10 @@ func (p *batchPool) get() *sender {
 		return b
 	}
 	p.mu.Unlock()
-	return &sender{batch: newBatch(p.sock)}
+	return &sendBuffers{batch: newBatch(p.sock)}
 }
 
-func (p *batchPool) put(b *sender) {
+func (p *batchPool) put(b *sendBuffers) {
 	p.mu.Lock()
 	p.free = append(p.free, b)
 	p.mu.Unlock()
@@ -59,7 +59,7 @@ func (s *Server) Deliver(p *voice.Packet, to []voice.Target) {
 	}
 	now := s.cfg.Now()
 	w := s.batches.get()
-	n := copy(w.plain[rtpHeader:], p.Payload) + rtpHeader
+	n := copy(w.plain[rtpHeaderSize:], p.Payload) + rtpHeaderSize
 	var sent, failed, octets int
 	for i := range to {
 		k, ok := to[i].Sink.(*sink)
@@ -87,10 +87,10 @@ func (s *Server) Deliver(p *voice.Packet, to []voice.Target) {
 
 // protect adds this session's packet to the batch, and gives its length. w.plain[:n] has room for the header,
 // then the payload.
-func (x *Session) protect(w *sender, p *voice.Packet, n, index, handle int, now time.Time) int {
+func (x *Session) protect(w *sendBuffers, p *voice.Packet, n, index, handle int, now time.Time) int {
 	c := &x.server.count
-	x.out.Lock()
-	defer x.out.Unlock()
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
 	if index >= len(x.slots) || !x.slots[index].owns(handle) {
 		c.stale.Add(1)
 		return 0
@@ -103,22 +103,22 @@ func (x *Session) protect(w *sender, p *voice.Packet, n, index, handle int, now 
 	if t.pack == nil {
 		return x.seal(w, t, p, w.plain[:n], now)
 	}
-	whole, size := t.pack.add(p, w.packed[rtpHeader:])
+	joined, size := t.pack.add(p, w.packed[rtpHeaderSize:])
 	if size == 0 {
 		return 0
 	}
-	return x.seal(w, t, &whole, w.packed[:rtpHeader+size], now)
+	return x.seal(w, t, &joined, w.packed[:rtpHeaderSize+size], now)
 }
 
-// seal numbers and encrypts a packet of a slot and adds it to the batch. x.out is held.
-func (x *Session) seal(w *sender, t *slot, p *voice.Packet, plain []byte, now time.Time) int {
+// seal numbers and encrypts a packet of a slot and adds it to the batch. x.outMu is held.
+func (x *Session) seal(w *sendBuffers, t *slot, p *voice.Packet, plain []byte, now time.Time) int {
 	c := &x.server.count
 	seq, ts, marker, ok := t.stamp(p, now)
 	if !ok {
 		c.duplicate.Add(1)
 		return 0
 	}
-	voice.PutRTPHeader(plain[:rtpHeader], t.pt, marker, seq, ts, t.ssrc)
+	voice.PutRTPHeader(plain[:rtpHeaderSize], t.pt, marker, seq, ts, t.ssrc)
 	out, err := x.outCtx.EncryptRTP(w.batch.next(), plain, &w.header)
 	if err != nil {
 		c.sendErrors.Add(1)
@@ -126,18 +126,18 @@ func (x *Session) seal(w *sender, t *slot, p *voice.Packet, plain []byte, now ti
 	}
 	w.batch.add(len(out), &x.remote)
 	t.packets++
-	t.octets += uint32(len(plain) - rtpHeader)
+	t.octets += uint32(len(plain) - rtpHeaderSize)
 	x.sent++
 	return len(plain)
 }
 
-// finish sends the frames of an ended stream that still wait for a full packet. x.out is held.
-func (x *Session) finish(w *sender, t *slot, now time.Time) {
+// flushPacker sends the frames of an ended stream that still wait for a full packet. x.outMu is held.
+func (x *Session) flushPacker(w *sendBuffers, t *slot, now time.Time) {
 	if !x.ready || !x.connected.Load() {
-		t.pack.n = 0
+		t.pack.count = 0
 		return
 	}
-	if whole, size := t.pack.take(w.packed[rtpHeader:]); size > 0 {
-		x.seal(w, t, &whole, w.packed[:rtpHeader+size], now)
+	if joined, size := t.pack.flush(w.packed[rtpHeaderSize:]); size > 0 {
+		x.seal(w, t, &joined, w.packed[:rtpHeaderSize+size], now)
 	}
 }

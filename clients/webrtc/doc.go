@@ -10,7 +10,7 @@
 // them.
 //
 // What always holds:
-//   - Deliver and the way of a talker's packet allocate nothing, and wait for nothing but the socket.
+//   - Deliver and the path of a talker's packet allocate nothing, and wait for nothing but the socket.
 //   - A silent session has no goroutine of its own, and the number of handshakes at once is limited.
 //   - DTLS and SRTP are accepted only from an address that passed an authenticated STUN check, and media is sent only
 //     with fresh consent (RFC 7675).

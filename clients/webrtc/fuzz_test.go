@@ -17,7 +17,7 @@ func FuzzOffer(f *testing.F) {
 		if err != nil {
 			return
 		}
-		x, err := s.newSession(o, newWatcher())
+		x, err := s.newSession(o, newEventRecorder())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -27,30 +27,31 @@ func FuzzOffer(f *testing.F) {
 	})
 }
 
-// FuzzDatagram throws anything at the socket's entry, from an address that has a session with keys.
+// FuzzDatagram feeds any datagram to Server.handle, from an address that has a session with keys.
 func FuzzDatagram(f *testing.F) {
 	s := newTestServer(f)
 	o, err := parseOffer(goldenOffer, 8)
 	if err != nil {
 		f.Fatal(err)
 	}
-	x, err := s.newSession(o, newWatcher())
+	x, err := s.newSession(o, newEventRecorder())
 	if err != nil {
 		f.Fatal(err)
 	}
 	if err := s.admit(x); err != nil {
 		f.Fatal(err)
 	}
-	x.events.(*watcher).connected = make(chan struct{}, 1)
+	x.events.(*eventRecorder).connected = make(chan struct{}, 1)
 	if x.inCtx, err = srtp.CreateContext(make([]byte, 16), make([]byte, 12), srtp.ProtectionProfileAeadAes128Gcm, srtp.SRTPReplayProtection(64), srtp.SRTCPReplayProtection(64)); err != nil {
 		f.Fatal(err)
 	}
 	from := origin{remote: netip.MustParseAddrPort("127.0.0.1:9")}
-	x.dtls.stage = stageRetired // no handshake goroutines here: pion fuzzes its own machine
+	x.dtls.stage = stageRetired // no handshake goroutines here: pion fuzzes its own DTLS
 	s.mu.Lock()
 	x.pathFrom(from)
 	s.mu.Unlock()
 	m := stun.MustBuild(stun.TransactionID, stun.BindingRequest, stun.NewUsername(x.ufrag+":abcd"), x.pwd, stun.Fingerprint)
+	// Seeds: STUN, RTP, RTP with an overlong extension, an RTCP receiver report, a DTLS handshake record.
 	f.Add(m.Raw)
 	f.Add([]byte{0x80, 111, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
 	f.Add([]byte{0x90, 111, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0xBE, 0xDE, 0xFF, 0xFF})
@@ -62,12 +63,13 @@ func FuzzDatagram(f *testing.F) {
 			return
 		}
 		s.handle(r, append([]byte(nil), data...), from)
-		_, _ = speech(data)
+		_, _ = rtpPayload(data)
 	})
 }
 
 func FuzzControlMessage(f *testing.F) {
-	d := newDestination(10, origin{remote: netip.MustParseAddrPort("[::1]:1"), local: netip.MustParseAddr("::1")})
+	const afInet6 = 10
+	d := newDestination(afInet6, origin{remote: netip.MustParseAddrPort("[::1]:1"), local: netip.MustParseAddr("::1")})
 	f.Add(d.control[:])
 	f.Fuzz(func(_ *testing.T, data []byte) { packetInfo(data) })
 }

@@ -20,39 +20,39 @@ import (
 )
 
 const (
-	handshakeLimit = 10 * time.Second
-	replayWindow   = 128
-	// quiet is how long the client must not have repeated a part of the handshake to count as connected.
-	quiet = 100 * time.Millisecond
+	handshakeTimeout = 10 * time.Second
+	replayWindow     = 128
+	// settleTime is how long after its last handshake record a client counts as connected.
+	settleTime = 100 * time.Millisecond
 	// retireAfter is when the DTLS state is released although the client has sent no media.
 	retireAfter = 10 * time.Second
 	// The most handshakes at once, and those of one IP address.
-	shakesMost, shakesEach = 64, 32
+	maxHandshakes, maxHandshakesPerIP = 64, 32
 
-	alertLimit   = 2 * time.Second // the least time between two alerts that are read
-	recordAlert  = 21              // RFC 6347 §4.1, content types
-	recordShake  = 22
-	recordHeader = 13
+	minAlertInterval = 2 * time.Second // the least time between two alerts that are read
+	recordAlert      = 21              // RFC 6347 §4.1, content types
+	recordHandshake  = 22
+	recordHeaderSize = 13
 )
 
 // Stages of an association.
 const (
 	stageNone = iota
-	stageShaking
+	stageHandshake
 	stageUp      // repeated handshake messages are still answered
 	stageRetired // no goroutine is left; only alerts are still read
 )
 
 // association is the DTLS part of a session. Server.mu guards it.
 type association struct {
-	stage   int
-	pipe    *pipe.Conn[origin]
-	conn    *dtls.Conn
-	profile string
-	resume  *dtls.State
-	upAt    time.Time
-	record  time.Time // last handshake record
-	alertAt time.Time
+	stage           int
+	pipe            *pipe.Conn[origin]
+	conn            *dtls.Conn
+	profile         string
+	savedState      *dtls.State // to read alerts once retired
+	upAt            time.Time
+	lastHandshakeAt time.Time // of the client's last handshake record
+	alertAt         time.Time
 }
 
 // handleDTLS handles a DTLS record, if it comes from an address that passed a STUN check.
@@ -61,76 +61,77 @@ func (s *Server) handleDTLS(data []byte, from origin) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := s.byAddr[from.remote]
-	if x == nil || len(data) < recordHeader {
+	if x == nil || len(data) < recordHeaderSize {
 		s.count.badDTLS.Add(1)
 		return
 	}
 	d := &x.dtls
-	if data[0] == recordShake {
-		d.record = now
+	if data[0] == recordHandshake {
+		d.lastHandshakeAt = now
 	}
 	switch {
-	case d.stage == stageNone && data[0] == recordShake && !x.offer.passive && s.mayShake(from):
-		s.begin(x, from)
+	case d.stage == stageNone && data[0] == recordHandshake && !x.offer.passive && s.reserveHandshake(from):
+		s.startHandshake(x, from)
 		d.pipe.Push(data, from)
-	case (d.stage == stageShaking || d.stage == stageUp) && d.pipe.Push(data, from):
-	case d.stage == stageRetired && data[0] == recordAlert && now.Sub(d.alertAt) >= alertLimit && d.resume != nil:
+	case (d.stage == stageHandshake || d.stage == stageUp) && d.pipe.Push(data, from): // the DTLS connection has taken it
+	case d.stage == stageRetired && data[0] == recordAlert && now.Sub(d.alertAt) >= minAlertInterval && d.savedState != nil:
 		d.alertAt = now
 		s.wg.Add(1)
-		go s.readAlert(x, d.resume, append([]byte(nil), data...), from)
+		go s.readAlert(x, d.savedState, append([]byte(nil), data...), from)
 	default:
 		s.count.badDTLS.Add(1)
 	}
 }
 
-// greet starts the handshake with a client that waits for it, at an address that has passed a STUN check.
-func (s *Server) greet(x *Session, from origin) {
+// initiateHandshake starts the handshake with a client that waits for it, at an address that has passed a
+// STUN check.
+func (s *Server) initiateHandshake(x *Session, from origin) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if x.dtls.stage == stageNone && !x.closed.Load() && s.mayShake(from) {
-		s.begin(x, from)
+	if x.dtls.stage == stageNone && !x.closed.Load() && s.reserveHandshake(from) {
+		s.startHandshake(x, from)
 	}
 }
 
-// begin starts a handshake. Server.mu is held.
-func (s *Server) begin(x *Session, from origin) {
-	x.dtls.stage, x.dtls.pipe = stageShaking, pipe.New(udpAddr(from), s.sendRecord)
+// startHandshake starts a handshake. Server.mu is held.
+func (s *Server) startHandshake(x *Session, from origin) {
+	x.dtls.stage, x.dtls.pipe = stageHandshake, pipe.New(udpAddr(from), s.sendRecord)
 	x.dtls.pipe.Aim(from)
 	s.wg.Add(1)
-	go s.shake(x, x.dtls.pipe, from)
+	go s.runHandshake(x, x.dtls.pipe, from)
 }
 
 func (s *Server) sendRecord(data []byte, to origin) {
 	s.sock.send(data, newDestination(s.sock.family, to))
 }
 
-// mayShake counts a new handshake if the limits allow it. Server.mu is held.
-func (s *Server) mayShake(from origin) bool {
+// reserveHandshake counts a new handshake if the limits allow it. Server.mu is held.
+func (s *Server) reserveHandshake(from origin) bool {
 	ip := from.remote.Addr()
-	if s.closed || s.handshakes >= shakesMost || s.perAddress[ip] >= shakesEach {
+	if s.closed || s.handshakes >= maxHandshakes || s.handshakesByIP[ip] >= maxHandshakesPerIP {
 		return false // the client will try again
 	}
 	s.handshakes++
-	s.perAddress[ip]++
+	s.handshakesByIP[ip]++
 	return true
 }
 
-// shaken uncounts an ended handshake.
-func (s *Server) shaken(from origin) {
+// releaseHandshake undoes reserveHandshake when the handshake has ended.
+func (s *Server) releaseHandshake(from origin) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ip := from.remote.Addr()
 	s.handshakes--
-	if s.perAddress[ip]--; s.perAddress[ip] <= 0 {
-		delete(s.perAddress, ip)
+	if s.handshakesByIP[ip]--; s.handshakesByIP[ip] <= 0 {
+		delete(s.handshakesByIP, ip)
 	}
 }
 
-// shake runs one handshake in its own goroutine.
-func (s *Server) shake(x *Session, p *pipe.Conn[origin], from origin) {
+// runHandshake runs one handshake in its own goroutine.
+func (s *Server) runHandshake(x *Session, p *pipe.Conn[origin], from origin) {
 	defer s.wg.Done()
 	err := s.establish(x, p, from)
-	s.shaken(from)
+	s.releaseHandshake(from)
 	if err != nil {
 		s.count.failed.Add(1)
 		s.cfg.Log.Debug("dtls handshake failed", "ufrag", x.ufrag, "remote", from.remote, "err", err)
@@ -141,11 +142,11 @@ func (s *Server) shake(x *Session, p *pipe.Conn[origin], from origin) {
 }
 
 func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error {
-	conn, err := s.machine(x, p, from)
+	conn, err := s.newDTLSConn(x, p, from)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), handshakeLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), handshakeTimeout)
 	defer cancel()
 	if err := conn.HandshakeContext(ctx); err != nil {
 		p.Silence()
@@ -156,12 +157,13 @@ func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error 
 	if !ok || !chosen {
 		return errors.Join(errors.New("no SRTP profile"), conn.Close())
 	}
-	if err := x.key(&state, srtp.ProtectionProfile(profile)); err != nil {
+	if err := x.installKeys(&state, srtp.ProtectionProfile(profile)); err != nil {
 		return errors.Join(err, conn.Close())
 	}
 	s.mu.Lock()
 	d := &x.dtls
-	d.stage, d.conn, d.profile, d.upAt, d.resume = stageUp, conn, srtp.ProtectionProfile(profile).String(), s.cfg.Now(), &state
+	d.stage, d.conn, d.profile, d.upAt, d.savedState =
+		stageUp, conn, srtp.ProtectionProfile(profile).String(), s.cfg.Now(), &state
 	p.OnFarewell(func() { _ = conn.Close() }) // sends close_notify
 	closed := x.closed.Load()
 	s.mu.Unlock()
@@ -170,13 +172,13 @@ func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error 
 		return nil
 	}
 	s.wg.Add(1)
-	go s.watch(x, conn)
+	go s.awaitClose(x, conn)
 	return nil
 }
 
-// machine makes this side of the DTLS connection.
-func (s *Server) machine(x *Session, p *pipe.Conn[origin], from origin) (*dtls.Conn, error) {
-	both := []dtls.Option{
+// newDTLSConn makes this side of the DTLS connection.
+func (s *Server) newDTLSConn(x *Session, p *pipe.Conn[origin], from origin) (*dtls.Conn, error) {
+	common := []dtls.Option{
 		dtls.WithCertificates(s.cert),
 		dtls.WithInsecureSkipVerify(true), // the fingerprint from the offer is checked instead
 		dtls.WithVerifyPeerCertificate(func(raw [][]byte, _ [][]*x509.Certificate) error { return x.offer.verify(raw) }),
@@ -187,8 +189,8 @@ func (s *Server) machine(x *Session, p *pipe.Conn[origin], from origin) (*dtls.C
 		dtls.WithLoggerFactory(noLog),
 	}
 	if x.offer.passive {
-		options := make([]dtls.ClientOption, len(both))
-		for i, o := range both {
+		options := make([]dtls.ClientOption, len(common))
+		for i, o := range common {
 			options[i] = o
 		}
 		return dtls.ClientWithOptions(p, udpAddr(from), options...)
@@ -197,7 +199,7 @@ func (s *Server) machine(x *Session, p *pipe.Conn[origin], from origin) (*dtls.C
 		dtls.WithClientAuth(dtls.RequireAnyClientCert),
 		dtls.WithInsecureSkipVerifyHello(true), // the STUN check has already proved the address
 	}
-	for _, o := range both {
+	for _, o := range common {
 		options = append(options, o)
 	}
 	return dtls.ServerWithOptions(p, udpAddr(from), options...)
@@ -226,8 +228,8 @@ func (o *offer) verify(raw [][]byte) error {
 	return nil
 }
 
-// key creates the SRTP contexts.
-func (x *Session) key(state *dtls.State, profile srtp.ProtectionProfile) error {
+// installKeys creates the SRTP contexts.
+func (x *Session) installKeys(state *dtls.State, profile srtp.ProtectionProfile) error {
 	c := srtp.Config{Profile: profile}
 	if err := c.ExtractSessionKeysFromDTLS(state, x.offer.passive); err != nil {
 		return fmt.Errorf("srtp keys: %w", err)
@@ -241,17 +243,17 @@ func (x *Session) key(state *dtls.State, profile srtp.ProtectionProfile) error {
 	if err != nil {
 		return fmt.Errorf("srtp out: %w", err)
 	}
-	x.in.Lock()
+	x.inMu.Lock()
 	x.inCtx = in
-	x.in.Unlock()
-	x.out.Lock()
-	defer x.out.Unlock()
+	x.inMu.Unlock()
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
 	x.outCtx, x.ready = out, true
 	return nil
 }
 
-// watch ends the session when the client closes it. It runs as long as the DTLS connection.
-func (s *Server) watch(x *Session, conn *dtls.Conn) {
+// awaitClose ends the session when the client closes it. It runs as long as the DTLS connection.
+func (s *Server) awaitClose(x *Session, conn *dtls.Conn) {
 	defer s.wg.Done()
 	var b [datagramMax]byte
 	for {

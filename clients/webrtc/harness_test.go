@@ -14,10 +14,20 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/leaks"
 )
 
-const patience = 30 * time.Second
+const testTimeout = 30 * time.Second
 
-// watcher is an owner of sessions that keeps what it was told.
-type watcher struct {
+// opusPT is the payload type of Opus in goldenOffer.
+const opusPT = 111
+
+// First octets of H.264 payloads (RFC 6184).
+const (
+	nalSlice = 0x41 // of a picture that isn't a key frame
+	nalIDR   = 0x65 // of a key frame
+	nalFUA   = 28   // a fragment; the next octet has the start bit and the unit's type
+)
+
+// eventRecorder implements Events, and records the calls.
+type eventRecorder struct {
 	connected chan struct{}
 	closed    chan string
 	onPacket  atomic.Pointer[func(p *voice.Packet)]
@@ -34,13 +44,13 @@ type heardPacket struct {
 	payload string
 }
 
-func newWatcher() *watcher {
-	return &watcher{connected: make(chan struct{}, 1), closed: make(chan string, 1), slots: make(map[int]*voice.Info)}
+func newEventRecorder() *eventRecorder {
+	return &eventRecorder{connected: make(chan struct{}, 1), closed: make(chan string, 1), slots: make(map[int]*voice.Info)}
 }
 
-func (w *watcher) Connected() { w.connected <- struct{}{} }
+func (w *eventRecorder) Connected() { w.connected <- struct{}{} }
 
-func (w *watcher) Packet(p *voice.Packet) {
+func (w *eventRecorder) Packet(p *voice.Packet) {
 	if f := w.onPacket.Load(); f != nil {
 		(*f)(p)
 		return
@@ -50,16 +60,16 @@ func (w *watcher) Packet(p *voice.Packet) {
 	w.heard = append(w.heard, heardPacket{p.Seq, p.Time, p.Marker, string(p.Payload)})
 }
 
-func (w *watcher) Slot(slot int, info *voice.Info) {
+func (w *eventRecorder) Slot(slot int, info *voice.Info) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.slots[slot] = info
 }
 
-func (w *watcher) Closed(reason string) { w.closed <- reason }
+func (w *eventRecorder) Closed(reason string) { w.closed <- reason }
 
-// start runs a server on the loopback until the test ends.
-func start(t testing.TB, cfg Config) *Server {
+// startServer runs a server on the loopback until the test ends.
+func startServer(t testing.TB, cfg Config) *Server {
 	t.Helper()
 	if cfg.Listen == "" {
 		cfg.Listen = "[::1]:0"
@@ -74,7 +84,7 @@ func start(t testing.TB, cfg Config) *Server {
 
 // peer is one session with the native client at its other end.
 type peer struct {
-	*watcher
+	*eventRecorder
 	session *Session
 	conn    *media.Conn
 	sink    voice.Sink
@@ -82,11 +92,11 @@ type peer struct {
 
 func dial(t testing.TB, s *Server, cfg media.Config) *peer {
 	t.Helper()
-	p := &peer{watcher: newWatcher()}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	p := &peer{eventRecorder: newEventRecorder()}
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	conn, err := media.Dial(ctx, cfg, func(ctx context.Context, offer string) (string, error) {
-		x, answer, err := s.Open(ctx, offer, p.watcher)
+		x, answer, err := s.Open(ctx, offer, p.eventRecorder)
 		p.session = x
 		return answer, err
 	})
@@ -109,8 +119,8 @@ func await[T any](t testing.TB, what string, c <-chan T) T {
 	select {
 	case v := <-c:
 		return v
-	case <-time.After(patience):
-		t.Fatalf("no %s", what)
+	case <-time.After(testTimeout):
+		t.Fatalf("timed out waiting for %s", what)
 		panic("unreachable")
 	}
 }
@@ -120,7 +130,7 @@ func eventually(t testing.TB, what string, cond func() bool) {
 	t.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	limit := time.After(patience)
+	limit := time.After(testTimeout)
 	for !cond() {
 		select {
 		case <-tick.C:
@@ -130,6 +140,7 @@ func eventually(t testing.TB, what string, cond func() bool) {
 	}
 }
 
+// burst describes talker n's burst. Precedence 4 is routine, and smaller values are more urgent.
 func burst(n byte, precedence fusion.Precedence) voice.Info {
 	return voice.Info{Burst: fusion.ID{n}, Talk: fusion.GroupTalk(10001), Talker: fusion.Number(10000 + int(n)), Precedence: precedence}
 }

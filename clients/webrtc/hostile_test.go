@@ -19,7 +19,7 @@ func TestWithoutConsentTheSessionEnds(t *testing.T) {
 	const consent = time.Minute
 	var skipped atomic.Int64
 	now := func() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
-	s := start(t, Config{Consent: consent, Now: now})
+	s := startServer(t, Config{Consent: consent, Now: now})
 	p := dial(t, s, media.Config{Consent: time.Hour})
 	eventually(t, "the end of the session", func() bool {
 		skipped.Add(int64(consent)) // each time, since a check of the handshake may still arrive
@@ -31,8 +31,8 @@ func TestWithoutConsentTheSessionEnds(t *testing.T) {
 }
 
 func TestASessionThatNobodyComesForEnds(t *testing.T) {
-	s := start(t, Config{Setup: 200 * time.Millisecond})
-	w := newWatcher()
+	s := startServer(t, Config{Setup: 200 * time.Millisecond})
+	w := newEventRecorder()
 	if _, _, err := s.Open(context.Background(), goldenOffer, w); err != nil {
 		t.Fatal(err)
 	}
@@ -42,29 +42,30 @@ func TestASessionThatNobodyComesForEnds(t *testing.T) {
 }
 
 func TestTooManySessionsAreRefused(t *testing.T) {
-	s := start(t, Config{MaxSessions: 1})
-	if _, _, err := s.Open(context.Background(), goldenOffer, newWatcher()); err != nil {
+	s := startServer(t, Config{MaxSessions: 1})
+	if _, _, err := s.Open(context.Background(), goldenOffer, newEventRecorder()); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := s.Open(context.Background(), goldenOffer, newWatcher()); fusion.FaultOf(err) != fusion.Busy {
-		t.Errorf("the second: %v", err)
+	if _, _, err := s.Open(context.Background(), goldenOffer, newEventRecorder()); fusion.FaultOf(err) != fusion.Busy {
+		t.Errorf("the second session: %v, want Busy", err)
 	}
 }
 
 func TestAnotherCertificateThanTheOffersIsRefused(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	cert, err := media.NewCertificate()
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWatcher()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	w := newEventRecorder()
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	_, err = media.Dial(ctx, media.Config{Certificate: &tls.Certificate{Certificate: cert.Certificate, PrivateKey: cert.PrivateKey}},
 		func(ctx context.Context, offer string) (string, error) {
 			at := strings.Index(offer, "a=fingerprint:sha-256 ") + len("a=fingerprint:sha-256 ")
 			forged := offer[:at] + "00:00" + offer[at+5:]
-			forged = strings.ReplaceAll(forged, offer[at:at+95], forged[at:at+95])
+			const size = 95 // 32 octets in hex, with colons
+			forged = strings.ReplaceAll(forged, offer[at:at+size], forged[at:at+size])
 			_, answer, err := s.Open(ctx, forged, w)
 			return answer, err
 		})
@@ -80,17 +81,17 @@ func TestDTLSIsIgnoredFromAnAddressWithoutACheck(t *testing.T) {
 	s := newTestServer(t)
 	r := new(reader)
 	from := origin{remote: netip.MustParseAddrPort("192.0.2.1:5000")}
-	s.handle(r, []byte{22, 254, 253, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1}, from)
-	s.handle(r, []byte{0x80, 111, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, from)
+	s.handle(r, []byte{22, 254, 253, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 1}, from) // a DTLS handshake record
+	s.handle(r, []byte{0x80, 111, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, from)       // RTP
 	s.handle(r, nil, from)
-	s.handle(r, []byte{255}, from)
+	s.handle(r, []byte{255}, from) // no known protocol
 	if st := s.Stats(); st.BadDTLS != 1 || st.Unknown != 3 || st.Handshakes != 0 {
 		t.Errorf("%+v", st)
 	}
 }
 
 func TestAReplayedPacketIsHeardOnce(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	var sent []byte
 	p := dial(t, s, media.Config{Drop: func(b []byte) bool { sent = append(sent[:0], b...); return false }})
 	if err := p.conn.Send([]byte("once"), 960, true); err != nil {
@@ -104,6 +105,7 @@ func TestAReplayedPacketIsHeardOnce(t *testing.T) {
 	for range 3 {
 		s.handle(r, append([]byte(nil), sent...), from)
 	}
+	// With another sequence number and a damaged tag, the packet counts as bad instead of replayed.
 	sent[len(sent)-1] ^= 1
 	sent[3]++
 	s.handle(r, sent, from)
@@ -113,7 +115,7 @@ func TestAReplayedPacketIsHeardOnce(t *testing.T) {
 }
 
 func TestANominationFromAnotherAddressMovesTheSession(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	p := dial(t, s, media.Config{})
 	before := p.session.Stats().Remote
 	if err := p.conn.Rebind(); err != nil {
@@ -136,7 +138,7 @@ func TestANominationFromAnotherAddressMovesTheSession(t *testing.T) {
 }
 
 func TestAWrongPasswordMovesNothing(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	p := dial(t, s, media.Config{})
 	before := p.session.Stats().Remote
 	m, err := stun.Build(stun.TransactionID, stun.BindingRequest, stun.NewUsername(p.session.ufrag+":x"), stun.RawAttribute{Type: stun.AttrUseCandidate},

@@ -2,14 +2,14 @@ package webrtc
 
 import "time"
 
-// heard notes authenticated media, so the client has its keys. FFmpeg checks its path only once: for it,
+// noteMedia notes authenticated media, so the client has its keys. FFmpeg checks its path only once: for it,
 // media counts as consent.
-func (x *Session) heard() {
+func (x *Session) noteMedia() {
 	if x.offer.passive {
 		x.consented.Store(x.server.cfg.Now().UnixNano())
 	}
-	if !x.media.Load() {
-		x.media.Store(true)
+	if !x.gotMedia.Load() {
+		x.gotMedia.Store(true)
 	}
 	if !x.connected.Load() {
 		x.server.connect(x)
@@ -24,39 +24,44 @@ func (s *Server) connect(x *Session) {
 	x.events.Connected()
 }
 
-// raise handles the sessions that are being set up. It reports whether any is left.
-func (s *Server) raise() bool {
+// advancePending handles the sessions that are being set up. It reports whether any is left.
+func (s *Server) advancePending() bool {
 	now := s.cfg.Now()
 	s.mu.Lock()
-	var late, up, done []*Session
-	keep := s.young[:0]
-	for _, x := range s.young {
+	var timedOut, toConnect, toRetire []*Session
+	keep := s.pending[:0]
+	for _, x := range s.pending {
 		d := &x.dtls
 		switch {
 		case x.closed.Load():
 			continue
-		case d.stage == stageUp && x.connected.Load() && (x.media.Load() || now.Sub(d.upAt) > retireAfter) && now.Sub(d.record) > time.Second:
-			done = append(done, x)
+			// DTLS isn't needed any more once the client has sent media or had time to, and repeats no
+			// handshake record.
+		case d.stage == stageUp && x.connected.Load() && (x.gotMedia.Load() || now.Sub(d.upAt) > retireAfter) &&
+			now.Sub(d.lastHandshakeAt) > time.Second:
+			toRetire = append(toRetire, x)
 			continue
-		case d.stage == stageUp && !x.connected.Load() && now.Sub(d.upAt) >= quiet && now.Sub(d.record) >= quiet:
-			up = append(up, x)
+			// The client has repeated nothing since the handshake ended, so it has its keys.
+		case d.stage == stageUp && !x.connected.Load() &&
+			now.Sub(d.upAt) >= settleTime && now.Sub(d.lastHandshakeAt) >= settleTime:
+			toConnect = append(toConnect, x)
 		case !x.connected.Load() && now.Sub(x.opened) >= s.cfg.Setup:
-			late = append(late, x)
+			timedOut = append(timedOut, x)
 			continue
 		}
 		keep = append(keep, x)
 	}
-	clear(s.young[len(keep):])
-	s.young = keep
+	clear(s.pending[len(keep):])
+	s.pending = keep
 	more := len(keep) > 0
 	s.mu.Unlock()
-	for _, x := range up {
+	for _, x := range toConnect {
 		s.connect(x)
 	}
-	for _, x := range late {
+	for _, x := range timedOut {
 		s.end(x, "setup_timeout")
 	}
-	for _, x := range done {
+	for _, x := range toRetire {
 		s.retire(x)
 	}
 	return more
@@ -83,9 +88,9 @@ func (s *Server) sweep() {
 	}
 	for _, x := range live {
 		if x.video != nil {
-			x.video.tellReports(now)
+			x.video.sendDueReports(now)
 		} else {
-			x.tellReports(now)
+			x.sendDueReports(now)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestSpeechGoesUpAndComesDownOnASlot(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	got := make(chan media.Packet, 100)
 	listener := dial(t, s, media.Config{Receive: func(p media.Packet) {
 		p.Payload = append([]byte(nil), p.Payload...)
@@ -42,7 +42,7 @@ func TestSpeechGoesUpAndComesDownOnASlot(t *testing.T) {
 }
 
 func TestTheClientSaysGoodbye(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	p := dial(t, s, media.Config{})
 	if err := p.conn.Close(); err != nil {
 		t.Fatal(err)
@@ -56,7 +56,7 @@ func TestTheClientSaysGoodbye(t *testing.T) {
 }
 
 func TestAGoodbyeIsReadAfterTheDTLSMachineHasGone(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	p := dial(t, s, media.Config{})
 	if err := p.conn.Send([]byte("x"), 960, true); err != nil {
 		t.Fatal(err)
@@ -75,7 +75,7 @@ func TestAGoodbyeIsReadAfterTheDTLSMachineHasGone(t *testing.T) {
 }
 
 func TestTheServerSaysGoodbye(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	p := dial(t, s, media.Config{})
 	p.session.Close()
 	if reason := await(t, "Closed", p.closed); reason != "closed" {
@@ -87,12 +87,12 @@ func TestTheServerSaysGoodbye(t *testing.T) {
 func TestAHandshakeSurvivesLostFlights(t *testing.T) {
 	for nth := 2; nth <= 4; nth++ {
 		t.Run(fmt.Sprintf("every %d", nth), func(t *testing.T) {
-			s := start(t, Config{})
+			s := startServer(t, Config{})
 			n := 0
 			began := time.Now()
 			p := dial(t, s, media.Config{Drop: func(b []byte) bool {
 				if b[0] > 63 {
-					return false // media
+					return false // not DTLS (RFC 7983)
 				}
 				n++
 				return n%nth == 0

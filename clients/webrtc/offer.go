@@ -14,21 +14,22 @@ import (
 )
 
 const (
-	offerMax    = 64 << 10
-	mediaMax    = 2 * maxSlots
-	mediaTokens = 64 // the longest mid that is accepted
+	offerMax       = 64 << 10
+	mediaMax       = 2 * maxSlots
+	maxMidLength   = 64
+	maxExtensionID = 14 // in the one-octet form of header extensions (RFC 8285 §4.2)
 )
 
 // offer has what is needed of a page's SDP.
 type offer struct {
-	ufrag, hash string
-	fingerprint []byte
-	passive     bool // the client is the DTLS server, so this side starts
-	media       []offeredMedia
-	uplink      bool
-	uplinkPT    uint8
-	ptime       int   // length of packets in ms, both ways
-	levels      uint8 // the header extension with the microphone's level; 0: none
+	ufrag, hash    string
+	fingerprint    []byte
+	passive        bool // the client is the DTLS server, so this side starts
+	media          []offeredMedia
+	hasUplink      bool // an m-line has the microphone
+	uplinkPT       uint8
+	ptime          int   // length of packets in ms, both ways
+	levelExtension uint8 // ID of the header extension with the microphone's level; 0: none
 }
 
 // offeredMedia is one m-line and how it is answered.
@@ -45,7 +46,7 @@ type offeredMedia struct {
 // parseOffer reads a page's offer (RFC 8829) and decides about each m-line. The first one that sends is the
 // microphone; those that receive get a slot each. Others are refused with port 0.
 func parseOffer(text string, slots int) (offer, error) {
-	o := offer{ptime: usualPacket}
+	o := offer{ptime: defaultPtime}
 	if len(text) > offerMax {
 		return o, fmt.Errorf("longer than %d bytes", offerMax)
 	}
@@ -56,7 +57,7 @@ func parseOffer(text string, slots int) (offer, error) {
 	if len(d.MediaDescriptions) == 0 || len(d.MediaDescriptions) > mediaMax {
 		return o, fmt.Errorf("%d m-lines; 1 to %d are taken", len(d.MediaDescriptions), mediaMax)
 	}
-	if err := o.transport(&d); err != nil {
+	if err := o.readTransport(&d); err != nil {
 		return o, err
 	}
 	if o.passive {
@@ -64,7 +65,7 @@ func parseOffer(text string, slots int) (offer, error) {
 	}
 	mids := make(map[string]bool, len(d.MediaDescriptions))
 	for _, m := range d.MediaDescriptions {
-		om, err := o.medium(m, &slots)
+		om, err := o.decideMLine(m, &slots)
 		if err != nil {
 			return o, err
 		}
@@ -74,15 +75,15 @@ func parseOffer(text string, slots int) (offer, error) {
 		mids[om.mid] = true
 		o.media = append(o.media, om)
 	}
-	if !o.uplink && o.slots() == 0 {
+	if !o.hasUplink && o.slots() == 0 {
 		return o, errors.New("no Opus audio over UDP/TLS/RTP/SAVPF that could be sent or received")
 	}
 	return o, nil
 }
 
-// transport reads what a bundle has once: ICE, fingerprint, role. It may be in the session part or in the
+// readTransport reads what a bundle has once: ICE, fingerprint, role. It may be in the session part or in the
 // first m-line.
-func (o *offer) transport(d *sdp.SessionDescription) error {
+func (o *offer) readTransport(d *sdp.SessionDescription) error {
 	get := func(key string) string {
 		if v, ok := d.MediaDescriptions[0].Attribute(key); ok {
 			return v
@@ -91,7 +92,7 @@ func (o *offer) transport(d *sdp.SessionDescription) error {
 		return v
 	}
 	o.ufrag = get("ice-ufrag")
-	if n, p := len(o.ufrag), len(get("ice-pwd")); n < 4 || n > 256 || p < 22 || p > 256 {
+	if n, p := len(o.ufrag), len(get("ice-pwd")); n < 4 || n > 256 || p < 22 || p > 256 { // RFC 8839 §5.4
 		return errors.New("no usable a=ice-ufrag and a=ice-pwd")
 	}
 	switch get("setup") {
@@ -111,11 +112,11 @@ func (o *offer) transport(d *sdp.SessionDescription) error {
 	return nil
 }
 
-// mediumOf reads what every m-line must have.
-func mediumOf(m *sdp.MediaDescription) (offeredMedia, error) {
+// parseMLine reads what every m-line must have.
+func parseMLine(m *sdp.MediaDescription) (offeredMedia, error) {
 	mid, _ := m.Attribute("mid")
 	om := offeredMedia{kind: m.MediaName.Media, mid: mid, formats: m.MediaName.Formats}
-	if mid == "" || len(mid) > mediaTokens || strings.ContainsAny(mid, " \t") {
+	if mid == "" || len(mid) > maxMidLength || strings.ContainsAny(mid, " \t") {
 		return om, errors.New("an m-line without a usable a=mid")
 	}
 	if len(om.formats) == 0 {
@@ -124,8 +125,8 @@ func mediumOf(m *sdp.MediaDescription) (offeredMedia, error) {
 	return om, nil
 }
 
-func (o *offer) medium(m *sdp.MediaDescription, slots *int) (offeredMedia, error) {
-	om, err := mediumOf(m)
+func (o *offer) decideMLine(m *sdp.MediaDescription, slots *int) (offeredMedia, error) {
+	om, err := parseMLine(m)
 	if err != nil {
 		return om, err
 	}
@@ -136,8 +137,8 @@ func (o *offer) medium(m *sdp.MediaDescription, slots *int) (offeredMedia, error
 	}
 	om.pt = pt
 	theySend, theyReceive := direction(m)
-	if theySend && !o.uplink {
-		om.receive, o.uplink, o.uplinkPT, o.levels = true, true, pt, audioLevel(m)
+	if theySend && !o.hasUplink {
+		om.receive, o.hasUplink, o.uplinkPT, o.levelExtension = true, true, pt, audioLevel(m)
 	}
 	if theyReceive && *slots > 0 {
 		om.send = true
@@ -147,7 +148,7 @@ func (o *offer) medium(m *sdp.MediaDescription, slots *int) (offeredMedia, error
 	// Chromium writes a=ptime:20 itself, so a client's wish comes as a second line.
 	for _, a := range m.Attributes {
 		if a.Key == "ptime" {
-			asked, _ := strconv.Atoi(strings.TrimSpace(a.Value)) // unreadable: as usual
+			asked, _ := strconv.Atoi(strings.TrimSpace(a.Value)) // 0 if unreadable, which gives the default
 			o.ptime = max(o.ptime, packetTime(asked))
 		}
 	}
@@ -165,7 +166,7 @@ func audioLevel(m *sdp.MediaDescription) uint8 {
 		id, rest, _ := strings.Cut(a.Value, " ")
 		uri, _, _ := strings.Cut(rest, " ")
 		n, err := strconv.ParseUint(id, 10, 8) // fails for one with a direction, which isn't for us
-		if uri == levelURI && err == nil && n >= 1 && n <= 14 {
+		if uri == levelURI && err == nil && n >= 1 && n <= maxExtensionID {
 			return uint8(n)
 		}
 	}
@@ -240,9 +241,9 @@ func newSlots(random io.Reader, o offer, now time.Time) ([]slot, error) {
 		// The first number is in the lower half, so that losing the first packet can't hide a rollover (RFC
 		// 3711 §3.3.1).
 		high := binary.BigEndian.Uint16(b[8:]) & 0x7FFF
-		t := slot{ssrc: ssrc, pt: m.pt, mid: m.mid, high: high, last: ts, anchor: now, anchorTS: ts}
-		if o.ptime > usualPacket {
-			t.pack = &packer{most: o.ptime / usualPacket}
+		t := slot{ssrc: ssrc, pt: m.pt, mid: m.mid, highestSeq: high, highestTS: ts, anchor: now, anchorTS: ts}
+		if o.ptime > defaultPtime {
+			t.pack = &packer{maxFrames: o.ptime / defaultPtime}
 		}
 		slots = append(slots, t)
 	}

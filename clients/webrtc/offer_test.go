@@ -20,7 +20,8 @@ func TestChromiumsOfferGetsEightSlotsAndAMicrophone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o.slots() != 8 || !o.uplink || o.uplinkPT != 111 || o.levels != 1 || o.hash != "sha-256" || len(o.fingerprint) != 32 {
+	if o.slots() != 8 || !o.hasUplink || o.uplinkPT != 111 || o.levelExtension != 1 || o.hash != "sha-256" ||
+		len(o.fingerprint) != 32 {
 		t.Errorf("%+v", o)
 	}
 	for i, m := range o.media {
@@ -31,8 +32,8 @@ func TestChromiumsOfferGetsEightSlotsAndAMicrophone(t *testing.T) {
 }
 
 func TestMoreMLinesThanSlotsAreRefusedByPortZero(t *testing.T) {
-	s := start(t, Config{Slots: 3})
-	_, answer, err := s.Open(t.Context(), goldenOffer, newWatcher())
+	s := startServer(t, Config{Slots: 3})
+	_, answer, err := s.Open(t.Context(), goldenOffer, newEventRecorder())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +58,7 @@ func TestMoreMLinesThanSlotsAreRefusedByPortZero(t *testing.T) {
 }
 
 func TestOffersThatCannotWorkAreTheCallersFault(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	for name, offer := range map[string]string{
 		"empty":          "",
 		"not SDP":        "hello",
@@ -71,7 +72,7 @@ func TestOffersThatCannotWorkAreTheCallersFault(t *testing.T) {
 		"no mid":         strings.ReplaceAll(goldenOffer, "a=mid:", "a=mud:"),
 		"no media":       goldenOffer[:strings.Index(goldenOffer, "m=audio")],
 	} {
-		if _, _, err := s.Open(t.Context(), offer, newWatcher()); fusion.FaultOf(err) != fusion.BadRequest {
+		if _, _, err := s.Open(t.Context(), offer, newEventRecorder()); fusion.FaultOf(err) != fusion.BadRequest {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	paceEvery  = 5 * time.Millisecond
-	paceAtOnce = 20 * time.Millisecond  // of the client's rate may be sent without a pause
-	overdue    = 400 * time.Millisecond // pictures that would wait so long are dropped for a key frame
-	standsFor  = 1500 * time.Millisecond
-	stands     = 300 * time.Millisecond // a wait that never gets shorter during standsFor: too much is sent
-	queueFirst = 64                     // packets
-	queueMost  = 1024                   // the largest key frame that is kept has 700
+	paceEvery        = 5 * time.Millisecond
+	paceBurst        = 20 * time.Millisecond  // this much of the client's rate may be sent without a pause
+	maxQueueDelay    = 400 * time.Millisecond // pictures that would wait so long are dropped for a key frame
+	backlogWindow    = 1500 * time.Millisecond
+	backlogThreshold = 300 * time.Millisecond // a delay that stays above this for a whole window means that too much is sent
+	initialQueueSize = 64                     // packets
+	maxQueueSize     = 1024                   // the largest key frame that is kept has 700
 )
 
 // picturePacket is a numbered packet of a picture on its way to a client.
@@ -25,7 +25,7 @@ type picturePacket struct {
 	slot    uint8
 	codec   video.Codec
 	marker  bool
-	repeat  bool
+	isRTX   bool // a retransmission
 	key     bool // part of a key frame
 	seq     uint16
 	time    uint32
@@ -33,30 +33,31 @@ type picturePacket struct {
 }
 
 // queue has the packets that wait because the client's link has a limit, so that pictures don't fill a
-// modem's buffer in front of speech. Session.out guards it.
+// modem's buffer in front of speech. Session.outMu guards it.
 type queue struct {
-	ring     []picturePacket
-	first, n int
-	octets   int
-	free     time.Time // when the next packet may be sent
-	served   bool      // the server's pacer handles it
+	ring      []picturePacket
+	first, n  int
+	octets    int
+	nextSend  time.Time // when the next packet may be sent
+	scheduled bool      // the server's pacer handles it
 
-	// The shortest wait of moving pictures in this span and in the last one; 0: there were none.
-	least, stood time.Duration
-	spanned      time.Time
+	// The shortest delay of pictures other than key frames, in this backlogWindow and the last; 0: there were
+	// none.
+	minDelay, lastMinDelay time.Duration
+	windowStart            time.Time
 }
 
 func (q *queue) at(i int) *picturePacket { return &q.ring[(q.first+i)%len(q.ring)] }
 
-// add queues a copy of a packet. A repeated packet goes first, and only once. It is false if there is no
-// room.
+// add queues a copy of a packet. A retransmission goes to the front, and only once. It returns false if there
+// is no room.
 func (q *queue) add(e picturePacket) bool {
 	if q.n == len(q.ring) && !q.grow() {
 		return false
 	}
 	to := q.n
-	if e.repeat {
-		for i := 0; i < q.n && q.at(i).repeat; i++ {
+	if e.isRTX {
+		for i := 0; i < q.n && q.at(i).isRTX; i++ {
 			if o := q.at(i); o.slot == e.slot && o.seq == e.seq {
 				return true
 			}
@@ -72,10 +73,10 @@ func (q *queue) add(e picturePacket) bool {
 }
 
 func (q *queue) grow() bool {
-	if len(q.ring) == queueMost {
+	if len(q.ring) == maxQueueSize {
 		return false
 	}
-	ring := make([]picturePacket, max(queueFirst, 2*len(q.ring)))
+	ring := make([]picturePacket, max(initialQueueSize, 2*len(q.ring)))
 	for i := range q.n {
 		ring[i] = *q.at(i)
 	}
@@ -88,8 +89,8 @@ func (q *queue) pop() {
 	q.first, q.n = (q.first+1)%len(q.ring), q.n-1
 }
 
-// keep drops all packets for which f is false.
-func (q *queue) keep(f func(*picturePacket) bool) {
+// filter drops all packets for which f is false.
+func (q *queue) filter(f func(*picturePacket) bool) {
 	kept := 0
 	for i := range q.n {
 		e := q.at(i)
@@ -104,111 +105,112 @@ func (q *queue) keep(f func(*picturePacket) bool) {
 	q.n = kept
 }
 
-// goes reports whether a packet may be sent now.
-func (q *queue) goes(now time.Time) bool {
-	if earliest := now.Add(-paceAtOnce); q.free.Before(earliest) {
-		q.free = earliest
+// maySend reports whether a packet may be sent now.
+func (q *queue) maySend(now time.Time) bool {
+	if earliest := now.Add(-paceBurst); q.nextSend.Before(earliest) {
+		q.nextSend = earliest
 	}
-	return !q.free.After(now)
+	return !q.nextSend.After(now)
 }
 
-// took notes that a packet was sent.
-func (q *queue) took(octets int, rate uint64) {
-	q.free = q.free.Add(time.Duration(uint64(octets) * 8 * uint64(time.Second) / rate))
+// noteSent notes that a packet was sent.
+func (q *queue) noteSent(octets int, rate uint64) {
+	q.nextSend = q.nextSend.Add(time.Duration(uint64(octets) * 8 * uint64(time.Second) / rate))
 }
 
-// behind gives the time that the waiting packets will take.
-func (q *queue) behind(rate uint64) time.Duration {
+// drainTime gives the time that the waiting packets will take.
+func (q *queue) drainTime(rate uint64) time.Duration {
 	return time.Duration(uint64(q.octets) * 8 * uint64(time.Second) / rate)
 }
 
-// judge ends a span. It reports whether moving pictures have begun or stopped to fill the queue.
-func (q *queue) judge(now time.Time) (changed bool) {
-	if now.Sub(q.spanned) < standsFor {
+// endWindow starts a new backlogWindow if it is time. It reports whether backlogged has changed.
+func (q *queue) endWindow(now time.Time) (changed bool) {
+	if now.Sub(q.windowStart) < backlogWindow {
 		return false
 	}
-	was := q.stands()
-	q.stood, q.least, q.spanned = q.least, 0, now
-	return was != q.stands()
+	was := q.backlogged()
+	q.lastMinDelay, q.minDelay, q.windowStart = q.minDelay, 0, now
+	return was != q.backlogged()
 }
 
-func (q *queue) stands() bool { return q.stood > stands }
+func (q *queue) backlogged() bool { return q.lastMinDelay > backlogThreshold }
 
-// forPictures gives the bit rate that is left for pictures beside speech; never 0.
-func (w *way) forPictures() uint64 {
-	if w.limit == 0 {
-		return limitMost
+// videoRate gives the bit rate that is left for pictures beside speech; never 0.
+func (e *bandwidthEstimator) videoRate() uint64 {
+	if e.limit == 0 {
+		return maxLimit
 	}
-	return max(w.limit-min(speechRoom, w.limit/2), 1)
+	return max(e.limit-min(speechReserve, e.limit/2), 1)
 }
 
-// paces reports whether packets may have to wait. Session.out is held.
-func (v *VideoSession) paces() bool { return v.way.limit != 0 || v.queue.n > 0 }
+// isPacing reports whether packets may have to wait. Session.outMu is held.
+func (v *VideoSession) isPacing() bool { return v.bandwidth.limit != 0 || v.queue.n > 0 }
 
 // admits reports whether a packet may join the queue. A key frame replaces what waits before it. After a lack
-// of room no picture is accepted until the next key frame. Session.out is held.
-func (v *VideoSession) admits(slot int, p *video.Packet, begins bool) bool {
-	a := &v.panes[slot]
-	if !begins {
-		return !a.skips
+// of room no picture is accepted until the next key frame. Session.outMu is held.
+func (v *VideoSession) admits(slot int, p *video.Packet, newPicture bool) bool {
+	pn := &v.panes[slot]
+	if !newPicture {
+		return !pn.awaitsKey
 	}
-	wait := v.queue.behind(v.way.forPictures())
-	if a.key = p.Codec.Begins(p.Payload); !a.key {
-		if q := &v.queue; q.least == 0 || wait < q.least {
-			q.least = max(wait, 1)
+	wait := v.queue.drainTime(v.bandwidth.videoRate())
+	if pn.key = p.Codec.Begins(p.Payload); !pn.key {
+		if q := &v.queue; q.minDelay == 0 || wait < q.minDelay {
+			q.minDelay = max(wait, 1)
 		}
-		return !a.skips
+		return !pn.awaitsKey
 	}
-	if a.skips || wait > overdue {
-		v.forget(slot, false)
-		a.skips = false
+	if pn.awaitsKey || wait > maxQueueDelay {
+		v.dropQueued(slot, false)
+		pn.awaitsKey = false
 	}
 	return true
 }
 
-// wait queues a numbered packet. If the queue is full, the slot's pictures are dropped until the next key
-// frame. Session.out is held.
-func (v *VideoSession) wait(e picturePacket) {
+// enqueue queues a numbered packet. If the queue is full, the slot's pictures are dropped until the next key
+// frame. Session.outMu is held.
+func (v *VideoSession) enqueue(e picturePacket) {
 	q := &v.queue
 	if !q.add(e) {
-		if !e.repeat {
-			v.forget(int(e.slot), false)
-			v.panes[e.slot].skips = true
+		if !e.isRTX {
+			v.dropQueued(int(e.slot), false)
+			v.panes[e.slot].awaitsKey = true
 		}
 		return
 	}
-	if !q.served {
-		q.served = true
-		v.x.server.pacer.add(v)
+	if !q.scheduled {
+		q.scheduled = true
+		v.session.server.pacer.add(v)
 	}
 }
 
-// forget drops a slot's waiting packets, except the rest of a picture that is half sent; with all, every
-// packet. Their numbers are used again, since nothing was encrypted with them. Session.out is held.
-func (v *VideoSession) forget(slot int, all bool) {
-	a := &v.panes[slot]
-	high := a.left
-	v.queue.keep(func(e *picturePacket) bool {
+// dropQueued drops a slot's waiting packets. Unless dropAll is set, it keeps retransmissions and the rest of a
+// half-sent picture. The dropped sequence numbers are used again, since nothing was encrypted with them.
+// Session.outMu is held.
+func (v *VideoSession) dropQueued(slot int, dropAll bool) {
+	pn := &v.panes[slot]
+	high := pn.sentSeq
+	v.queue.filter(func(e *picturePacket) bool {
 		if int(e.slot) != slot {
 			return true
 		}
-		if all || !e.repeat && (!a.half || e.time != a.leftTime) {
+		if dropAll || !e.isRTX && (!pn.midPicture || e.time != pn.sentTime) {
 			return false
 		}
-		if !e.repeat && int16(e.seq-high) > 0 {
+		if !e.isRTX && int16(e.seq-high) > 0 {
 			high = e.seq
 		}
 		return true
 	})
-	for n := a.high; n != high; n-- {
-		// Now stands for the number one round earlier, which counts as used.
-		a.sent[n%sentBits/64] |= 1 << (n % 64)
+	for n := pn.highestSeq; n != high; n-- {
+		// The bit now stands for the number n-sentBits, which counts as used.
+		pn.used[n%sentBits/64] |= 1 << (n % 64)
 	}
-	a.high, a.started = high, false
+	pn.highestSeq, pn.started = high, false
 }
 
-// coming reports whether a key frame is already on its way to a slot. Session.out is held.
-func (v *VideoSession) coming(slot int) bool {
+// keyFrameQueued reports whether a key frame is already on its way to a slot. Session.outMu is held.
+func (v *VideoSession) keyFrameQueued(slot int) bool {
 	for i := range v.queue.n {
 		if e := v.queue.at(i); e.key && int(e.slot) == slot {
 			return true
@@ -217,17 +219,17 @@ func (v *VideoSession) coming(slot int) bool {
 	return false
 }
 
-// release sends the packets whose time has come. It reports whether more wait.
-func (v *VideoSession) release(w *sender, now time.Time) (sent, failed int, more bool) {
-	x, q := v.x, &v.queue
-	x.out.Lock()
-	defer x.out.Unlock()
+// sendDue sends the packets whose time has come. It reports whether more wait.
+func (v *VideoSession) sendDue(w *sendBuffers, now time.Time) (sent, failed int, more bool) {
+	x, q := v.session, &v.queue
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
 	if !x.ready {
 		q.n = 0
 	}
-	for q.n > 0 && q.goes(now) {
+	for q.n > 0 && q.maySend(now) {
 		e := q.at(0)
-		if v.seal(w, videoRoom+copy(w.plain[videoRoom:], e.payload), e, now) {
+		if v.seal(w, videoHeaderRoom+copy(w.plain[videoHeaderRoom:], e.payload), e, now) {
 			sent++
 		}
 		q.pop()
@@ -238,18 +240,18 @@ func (v *VideoSession) release(w *sender, now time.Time) (sent, failed int, more
 	if q.n > 0 {
 		return sent, failed, true
 	}
-	q.served, q.octets = false, 0
-	if v.way.limit == 0 {
+	q.scheduled, q.octets = false, 0
+	if v.bandwidth.limit == 0 {
 		q.ring = nil
 	}
 	return sent, failed, false
 }
 
-// starved lists the views that need a key frame because their pictures had no room. Session.out is held.
+// starved lists the views that need a key frame because their pictures had no room. Session.outMu is held.
 func (v *VideoSession) starved() (views []*video.View) {
 	for i := range v.panes {
-		if a := &v.panes[i]; a.skips && a.on != nil && v.queue.behind(v.way.forPictures()) < overdue {
-			if view := a.on.view.Load(); view != nil {
+		if pn := &v.panes[i]; pn.awaitsKey && pn.screen != nil && v.queue.drainTime(v.bandwidth.videoRate()) < maxQueueDelay {
+			if view := pn.screen.view.Load(); view != nil {
 				views = append(views, view)
 			}
 		}
@@ -261,47 +263,47 @@ func (v *VideoSession) starved() (views []*video.View) {
 type pacer struct {
 	woken chan struct{}
 	mu    sync.Mutex
-	fresh []*VideoSession
+	added []*VideoSession
 	busy  []*VideoSession // for the pacer's goroutine only
 }
 
 func (p *pacer) add(v *VideoSession) {
 	p.mu.Lock()
-	p.fresh = append(p.fresh, v)
+	p.added = append(p.added, v)
 	p.mu.Unlock()
 	jobs.Poke(p.woken)
 }
 
 // pace runs the pacer until ctx ends.
 func (s *Server) pace(ctx context.Context) {
-	clock := newWorkClock(paceEvery)
+	clock := newPausableTicker(paceEvery)
 	defer clock.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.pacer.woken:
-			clock.wake()
+			clock.resume()
 		case <-clock.C:
-			if !s.releaseAll(s.cfg.Now()) {
-				clock.rest()
+			if !s.sendAllDue(s.cfg.Now()) {
+				clock.pause()
 			}
 		}
 	}
 }
 
-// releaseAll does so for every session. It reports whether packets still wait anywhere.
-func (s *Server) releaseAll(now time.Time) bool {
+// sendAllDue calls sendDue for every scheduled session. It reports whether packets still wait anywhere.
+func (s *Server) sendAllDue(now time.Time) bool {
 	p := &s.pacer
 	p.mu.Lock()
-	p.busy = append(p.busy, p.fresh...)
-	clear(p.fresh)
-	p.fresh = p.fresh[:0]
+	p.busy = append(p.busy, p.added...)
+	clear(p.added)
+	p.added = p.added[:0]
 	p.mu.Unlock()
 	w := s.batches.get()
 	sent, failed := 0, 0
 	p.busy = slices.DeleteFunc(p.busy, func(v *VideoSession) bool {
-		n, lost, more := v.release(w, now)
+		n, lost, more := v.sendDue(w, now)
 		sent, failed = sent+n, failed+lost
 		return !more
 	})

@@ -11,125 +11,131 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// modem is a client behind a line with a queue, in a clock of its own: what leaves the server is read from its socket at once.
-type modem struct {
-	*liar
-	t     *testing.T
-	now   time.Time
-	sw    *video.Switch
-	src   *video.Source
-	view  *video.View
-	rate  int       // bit/s that the line carries
-	free  time.Time // when its queue is empty
-	worst time.Duration
-	opens *srtp.Context
-	read  uint64
-	came  []rtp.Packet
-	seq   uint16
-	time  uint32
+// keyFramePackets is the size of every key frame in these tests.
+const keyFramePackets = 80
+
+// slowLink simulates a client behind a link with a queue, on a fake clock. The server sends to its own socket,
+// from which the test reads at once.
+type slowLink struct {
+	*rawClient
+	t          *testing.T
+	now        time.Time
+	sw         *video.Switch
+	src        *video.Source
+	view       *video.View
+	rate       int       // bit/s that the link carries
+	idleAt     time.Time // when its queue is empty
+	worstDelay time.Duration
+	decrypter  *srtp.Context
+	read       uint64 // packets read from the socket
+	received   []rtp.Packet
+	seq        uint16
+	time       uint32
 }
 
-func newModem(t *testing.T, rate int, limit uint64) *modem {
-	m := &modem{liar: newLiar(t), t: t, now: time.Unix(1000, 0), rate: rate}
-	x := m.v.x
-	x.server.cfg.Now = func() time.Time { return m.now }
+func newSlowLink(t *testing.T, rate int, limit uint64) *slowLink {
+	link := &slowLink{rawClient: newRawClient(t), t: t, now: time.Unix(1000, 0), rate: rate}
+	x := link.video.session
+	x.server.cfg.Now = func() time.Time { return link.now }
 	x.ready = true
 	x.connected.Store(true)
 	x.remote = newDestination(x.server.sock.family, origin{remote: x.server.sock.local})
-	m.v.way.limit = limit
+	link.video.bandwidth.limit = limit
 	var err error
-	if m.opens, err = srtp.CreateContext(make([]byte, 16), make([]byte, 12), srtp.ProtectionProfileAeadAes128Gcm); err != nil {
+	if link.decrypter, err = srtp.CreateContext(make([]byte, 16), make([]byte, 12),
+		srtp.ProtectionProfileAeadAes128Gcm); err != nil {
 		t.Fatal(err)
 	}
-	m.sw = video.New(video.Deps{Now: x.server.cfg.Now})
-	if m.src, err = m.sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, &studio{}); err != nil {
+	link.sw = video.New(video.Deps{Now: x.server.cfg.Now})
+	if link.src, err = link.sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, &fakeOrigin{}); err != nil {
 		t.Fatal(err)
 	}
-	screen := m.v.Screen(0, newSpectator())
-	if m.view, err = m.sw.Watch(fusion.ID{1}, screen); err != nil {
+	screen := link.video.Screen(0, newVideoRecorder())
+	if link.view, err = link.sw.Watch(fusion.ID{1}, screen); err != nil {
 		t.Fatal(err)
 	}
-	screen.view.Store(m.view) // without limits to it: what is looked at is what comes in spite of them
-	return m
+	screen.view.Store(link.view) // not Attach, which would limit the view: the pacer is to get too much
+	return link
 }
 
-// film pushes a picture of so many packets.
-func (m *modem) film(packets int, key bool) {
-	m.time += 3600
+// pushPicture pushes a picture with the given number of packets.
+func (link *slowLink) pushPicture(packets int, key bool) {
+	link.time += 3600
 	for i := range packets {
-		p := video.Packet{Seq: m.seq, Time: m.time, Marker: i == packets-1, Payload: make([]byte, 1200)}
-		p.Payload[0], p.Payload[1] = 0x41, byte(packets)
+		p := video.Packet{Seq: link.seq, Time: link.time, Marker: i == packets-1, Payload: make([]byte, 1200)}
+		p.Payload[0], p.Payload[1] = nalSlice, byte(packets) // the count is for checkComplete
 		if key {
-			p.Payload[0], p.Payload[1] = 28, 5 // a part of it
+			p.Payload[0], p.Payload[1] = nalFUA, 5 // a fragment of an IDR slice
 			if i == 0 {
-				p.Payload[1] |= 0x80
+				p.Payload[1] |= 0x80 // the start bit
 			}
 		}
-		m.seq++
-		m.src.Push(&p)
-		m.take()
+		link.seq++
+		link.src.Push(&p)
+		link.receive()
 	}
 }
 
-// pass lets time go by, up to d or until nothing waits.
-func (m *modem) pass(d time.Duration) {
-	for end := m.now.Add(d); m.now.Before(end); {
-		m.now = m.now.Add(paceEvery)
-		more := m.v.x.server.releaseAll(m.now)
-		if m.take(); !more {
-			m.now = end
+// advance moves the clock forward by d, and runs the pacer while packets wait.
+func (link *slowLink) advance(d time.Duration) {
+	for end := link.now.Add(d); link.now.Before(end); {
+		link.now = link.now.Add(paceEvery)
+		more := link.video.session.server.sendAllDue(link.now)
+		if link.receive(); !more {
+			link.now = end
 		}
 	}
 }
 
-// take reads what has left, and puts it into the line's queue.
-func (m *modem) take() {
-	m.t.Helper()
+// receive reads the packets that the server has sent, and puts them into the link's queue.
+func (link *slowLink) receive() {
+	link.t.Helper()
 	var b [datagramMax]byte
-	for ; m.read < m.v.x.sent; m.read++ {
-		n, _, err := m.v.x.server.sock.read(b[:], nil)
+	for ; link.read < link.video.session.sent; link.read++ {
+		n, _, err := link.video.session.server.sock.read(b[:], nil)
 		if err != nil {
-			m.t.Fatal(err)
+			link.t.Fatal(err)
 		}
-		plain, err := m.opens.DecryptRTP(nil, b[:n], nil)
+		plain, err := link.decrypter.DecryptRTP(nil, b[:n], nil)
 		if err != nil {
-			m.t.Fatal(err)
+			link.t.Fatal(err)
 		}
 		var p rtp.Packet
 		if err := p.Unmarshal(plain); err != nil {
-			m.t.Fatal(err)
+			link.t.Fatal(err)
 		}
-		m.came = append(m.came, p)
-		if m.free.Before(m.now) {
-			m.free = m.now
+		link.received = append(link.received, p)
+		if link.idleAt.Before(link.now) {
+			link.idleAt = link.now
 		}
-		m.free = m.free.Add(time.Duration(n*8) * time.Second / time.Duration(m.rate))
-		m.worst = max(m.worst, m.free.Sub(m.now))
+		link.idleAt = link.idleAt.Add(time.Duration(n*8) * time.Second / time.Duration(link.rate))
+		link.worstDelay = max(link.worstDelay, link.idleAt.Sub(link.now))
 	}
 }
 
-// whole fails when a number is missing or comes twice, or a picture is torn.
-func (m *modem) whole() (keys, others int) {
-	m.t.Helper()
+// checkComplete counts the received pictures. It fails if a sequence number is missing or comes twice, or a
+// picture is incomplete.
+func (link *slowLink) checkComplete() (keys, others int) {
+	link.t.Helper()
 	left := 0
-	for i, p := range m.came {
-		if i > 0 && p.SequenceNumber != m.came[i-1].SequenceNumber+1 {
-			m.t.Fatalf("%d after %d", p.SequenceNumber, m.came[i-1].SequenceNumber)
+	for i, p := range link.received {
+		if i > 0 && p.SequenceNumber != link.received[i-1].SequenceNumber+1 {
+			link.t.Fatalf("%d after %d", p.SequenceNumber, link.received[i-1].SequenceNumber)
 		}
-		if i > 0 && left > 0 && p.Timestamp != m.came[i-1].Timestamp {
-			m.t.Fatalf("packet %d begins a picture, and the one before lacks %d", i, left)
+		if i > 0 && left > 0 && p.Timestamp != link.received[i-1].Timestamp {
+			link.t.Fatalf("packet %d begins a picture, and the one before lacks %d", i, left)
 		}
-		key := p.Payload[0] == 28
+		key := p.Payload[0] == nalFUA
 		if left == 0 {
 			if left = int(p.Payload[1]); key {
-				left = 80
+				left = keyFramePackets
 				keys++
 			} else {
 				others++
 			}
 		}
 		if left--; p.Marker != (left == 0) {
-			m.t.Fatalf("packet %d: marker %t, %d are missing", i, p.Marker, left)
+			link.t.Fatalf("packet %d: marker %t, %d are missing", i, p.Marker, left)
 		}
 	}
 	return keys, others
@@ -137,106 +143,106 @@ func (m *modem) whole() (keys, others int) {
 
 // Speech to a laptop on 128 kbit/s waits behind one packet of a picture, and not behind 100 KB.
 func TestAStillLeavesTheWayToSpeech(t *testing.T) {
-	m := newModem(t, 128_000, 128_000)
-	m.film(80, true)
-	m.pass(time.Minute)
-	if keys, _ := m.whole(); keys != 1 || len(m.came) != 80 {
-		t.Fatalf("%d key frames in %d packets", keys, len(m.came))
+	link := newSlowLink(t, 128_000, 128_000)
+	link.pushPicture(keyFramePackets, true)
+	link.advance(time.Minute)
+	if keys, _ := link.checkComplete(); keys != 1 || len(link.received) != 80 {
+		t.Fatalf("%d key frames in %d packets", keys, len(link.received))
 	}
-	if most := 2 * 1260 * 8 * time.Second / 128_000; m.worst > most {
-		t.Errorf("the line's queue was %v long", m.worst)
+	if limit := 2 * 1260 * 8 * time.Second / 128_000; link.worstDelay > limit {
+		t.Errorf("the line's queue was %v long", link.worstDelay)
 	}
 }
 
-// More pictures come than the way carries: what waits goes whole when a key frame comes, and the numbers have no gap.
+// The source sends more than the link carries. A key frame drops whole waiting pictures, and the sequence
+// numbers have no gap.
 func TestAKeyFrameTakesThePlaceOfWhatWaits(t *testing.T) {
-	m := newModem(t, 2_000_000, 1_000_000)
+	link := newSlowLink(t, 2_000_000, 1_000_000)
 	for i := range 500 { // 20 s of 3 Mbit/s
 		if i%50 == 0 {
-			m.film(80, true)
+			link.pushPicture(keyFramePackets, true)
 		} else {
-			m.film(11, false)
+			link.pushPicture(11, false)
 		}
-		for end := m.now.Add(40 * time.Millisecond); m.now.Before(end); {
-			m.pass(paceEvery)
+		for end := link.now.Add(40 * time.Millisecond); link.now.Before(end); {
+			link.advance(paceEvery)
 		}
 	}
-	if most := paceAtOnce + 10*time.Millisecond; m.worst > most {
-		t.Errorf("the line's queue was %v long", m.worst)
+	if limit := paceBurst + 10*time.Millisecond; link.worstDelay > limit {
+		t.Errorf("the line's queue was %v long", link.worstDelay)
 	}
-	m.pass(time.Minute)
-	if keys, others := m.whole(); keys < 8 || others < 20 {
+	link.advance(time.Minute)
+	if keys, others := link.checkComplete(); keys < 8 || others < 20 {
 		t.Errorf("%d key frames and %d other pictures", keys, others)
 	}
-	if m.v.queue.judge(m.now); !m.v.queue.stands() {
-		t.Error("nobody is told that more comes than goes")
+	if link.video.queue.endWindow(link.now); !link.video.queue.backlogged() {
+		t.Error("the queue doesn't report a backlog")
 	}
 }
 
 // A queue that is full takes no more pictures until the next key frame, and asks for one.
 func TestAFullQueueWaitsForAKeyFrame(t *testing.T) {
-	m := newModem(t, 1_000_000, 500_000)
-	m.film(80, true)
+	link := newSlowLink(t, 1_000_000, 500_000)
+	link.pushPicture(keyFramePackets, true)
 	for range 130 {
-		m.film(10, false)
+		link.pushPicture(10, false)
 	}
-	if n := m.v.queue.n; n > queueMost || !m.v.panes[0].skips {
+	if n := link.video.queue.n; n > maxQueueSize || !link.video.panes[0].awaitsKey {
 		t.Fatalf("%d packets wait", n)
 	}
-	m.pass(time.Minute)
-	if views := m.v.starved(); len(views) != 1 || views[0] != m.view {
-		t.Errorf("a key frame is asked for %v", views)
+	link.advance(time.Minute)
+	if views := link.video.starved(); len(views) != 1 || views[0] != link.view {
+		t.Errorf("views that need a key frame: %v, want the only view", views)
 	}
-	m.film(10, false)
-	m.film(80, true)
-	m.film(10, false)
-	m.pass(time.Minute)
-	if keys, others := m.whole(); keys != 2 || others != 1 {
+	link.pushPicture(10, false)
+	link.pushPicture(keyFramePackets, true)
+	link.pushPicture(10, false)
+	link.advance(time.Minute)
+	if keys, others := link.checkComplete(); keys != 2 || others != 1 {
 		t.Errorf("%d key frames and %d other pictures", keys, others)
 	}
 }
 
-// What the client has lost goes before what waits, and once though it is asked for twice.
+// A retransmission overtakes the waiting packets, and is sent once even if it is requested twice.
 func TestWhatWasLostGoesFirst(t *testing.T) {
-	m := newModem(t, 1_000_000, 500_000)
-	m.film(80, true)
-	m.pass(100 * time.Millisecond)
-	sent := len(m.came)
-	lost := m.came[1].SequenceNumber - m.v.panes[0].shift
-	m.view.Lost(lost)
-	m.view.Lost(lost)
-	m.pass(time.Minute)
-	again := 0
-	for i, p := range m.came {
-		if p.SSRC == m.v.panes[0].again {
-			if again++; i > sent {
-				t.Errorf("it is packet %d, after %d", i, sent)
+	link := newSlowLink(t, 1_000_000, 500_000)
+	link.pushPicture(keyFramePackets, true)
+	link.advance(100 * time.Millisecond)
+	sent := len(link.received)
+	lost := link.received[1].SequenceNumber - link.video.panes[0].seqOffset
+	link.view.Lost(lost)
+	link.view.Lost(lost)
+	link.advance(time.Minute)
+	retransmitted := 0
+	for i, p := range link.received {
+		if p.SSRC == link.video.panes[0].rtxSSRC {
+			if retransmitted++; i > sent {
+				t.Errorf("the retransmission is packet %d, want %d", i, sent)
 			}
 		}
 	}
-	if again != 1 || len(m.came) != 81 {
-		t.Errorf("it came %d times, among %d packets", again, len(m.came))
+	if retransmitted != 1 || len(link.received) != 81 {
+		t.Errorf("%d retransmissions among %d packets, want 1 among 81", retransmitted, len(link.received))
 	}
 }
 
-// To wait for a turn allocates nothing.
 func TestPacingAllocatesNothing(t *testing.T) {
-	m := newModem(t, 1_000_000_000, 7_500_000)
+	link := newSlowLink(t, 1_000_000_000, 7_500_000)
 	p := video.Packet{Payload: make([]byte, 1200)}
 	push := func() {
-		p.Payload[0] = 0x41
+		p.Payload[0] = nalSlice
 		if p.Seq == 0 {
-			p.Payload[0] = 0x65
+			p.Payload[0] = nalIDR
 		}
 		p.Time += 90
 		for i := range 40 {
 			p.Marker = i == 39
-			m.src.Push(&p)
+			link.src.Push(&p)
 			p.Seq++
 		}
 		for range 12 {
-			m.now = m.now.Add(paceEvery)
-			m.v.x.server.releaseAll(m.now)
+			link.now = link.now.Add(paceEvery)
+			link.video.session.server.sendAllDue(link.now)
 		}
 	}
 	for range 500 {
@@ -245,7 +251,7 @@ func TestPacingAllocatesNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(500, push); n > 0.1 {
 		t.Errorf("%v allocations for forty packets", n)
 	}
-	if m.v.x.sent < 39_000 || m.v.queue.ring == nil {
-		t.Errorf("%d packets sent", m.v.x.sent)
+	if link.video.session.sent < 39_000 || link.video.queue.ring == nil {
+		t.Errorf("%d packets sent", link.video.session.sent)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// spoken encodes some frames of a tone as the voice switch does for a thin link.
-func spoken(t *testing.T, ptime, frames int) []*voice.Packet {
+// encodeTone encodes some frames of a tone as the voice switch does for a thin link.
+func encodeTone(t *testing.T, ptime, frames int) []*voice.Packet {
 	t.Helper()
 	e, err := codec.NewEncoder(formatOf(ptime))
 	if err != nil {
@@ -48,9 +48,9 @@ func decoded(t *testing.T, payloads [][]byte) (pcm []int16) {
 }
 
 func TestLongPacketsSoundLikeTheFramesInThem(t *testing.T) {
-	for _, ptime := range []int{longPacket, longestOne} {
-		frames := spoken(t, ptime, 20)
-		k, dst := &packer{most: ptime / usualPacket}, make([]byte, payloadMax)
+	for _, ptime := range []int{longPtime, longestPtime} {
+		frames := encodeTone(t, ptime, 20)
+		k, dst := &packer{maxFrames: ptime / defaultPtime}, make([]byte, payloadMax)
 		var single, joined [][]byte
 		var seqs []uint16
 		keep := func(p voice.Packet, n int) {
@@ -62,7 +62,7 @@ func TestLongPacketsSoundLikeTheFramesInThem(t *testing.T) {
 			single = append(single, p.Payload)
 			keep(k.add(p, dst))
 		}
-		keep(k.take(dst)) // the burst's end
+		keep(k.flush(dst)) // the burst's end
 		if d, err := codec.OpusDuration(joined[0]); err != nil || d != time.Duration(ptime)*time.Millisecond {
 			t.Errorf("packets of %v, %v", d, err)
 		}
@@ -78,19 +78,20 @@ func TestLongPacketsSoundLikeTheFramesInThem(t *testing.T) {
 		// IPv4, UDP, RTP and AES-GCM add 56 octets.
 		rate := 8 * 1000 / ptime * (len(joined[1]) + 56)
 		t.Logf("%d ms: %d bit/s with all headers", ptime, rate)
-		if most := map[int]int{longPacket: 20_000, longestOne: 10_000}[ptime]; rate > most {
+		if maxRate := map[int]int{longPtime: 20_000, longestPtime: 10_000}[ptime]; rate > maxRate {
 			t.Errorf("packets of %d ms take %d bit/s", ptime, rate)
 		}
 	}
 }
 
 func TestAPauseEndsALongPacket(t *testing.T) {
-	frames := spoken(t, longPacket, 4)
+	frames := encodeTone(t, longPtime, 4)
 	frames[2].Time += 10 * opusFrame
 	frames[3].Time += 10 * opusFrame
-	k, dst := &packer{most: 3}, make([]byte, payloadMax)
+	k, dst := &packer{maxFrames: 3}, make([]byte, payloadMax)
 	var lengths []time.Duration
-	for _, p := range append(frames, &voice.Packet{Time: 99, Payload: []byte{0xff, 3, 1, 2, 3}}, frames[0]) { // one of three frames
+	// Two frames, a pause, two frames, a packet that already has three frames, and a frame to push that out.
+	for _, p := range append(frames, &voice.Packet{Time: 99, Payload: []byte{0xff, 3, 1, 2, 3}}, frames[0]) {
 		if _, n := k.add(p, dst); n > 0 {
 			d, err := codec.OpusDuration(dst[:n])
 			if err != nil {

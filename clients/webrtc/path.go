@@ -14,8 +14,8 @@ const maxPaths = 16
 // the Go client nominate the path that they use every 2.5 s; Firefox and pion check theirs every 2 to 6 s
 // without nominating it.
 const (
-	quietNominated = 8 * time.Second
-	quietPlain     = 3 * time.Second
+	idleAfterNomination = 8 * time.Second
+	idleAfterCheck      = 3 * time.Second
 )
 
 // path is a pair of addresses: the client's and one of ours.
@@ -27,11 +27,11 @@ type path struct {
 
 func (o origin) same(other origin) bool { return o.remote == other.remote && o.local == other.local }
 
-// quiet reports whether the client has stopped using a path.
-func (p *path) quiet(now time.Time) bool {
-	limit := quietPlain
+// idle reports whether the client has stopped using a path.
+func (p *path) idle(now time.Time) bool {
+	limit := idleAfterCheck
 	if p.nominated.Equal(p.checked) {
-		limit = quietNominated
+		limit = idleAfterNomination
 	}
 	return now.Sub(p.checked) > limit
 }
@@ -40,14 +40,14 @@ func (p *path) quiet(now time.Time) bool {
 // at once. A later one counts only if p wasn't nominated since the previous one: some clients nominate
 // several paths in turn.
 func (p *path) yields(to *path, nominated bool, now time.Time) bool {
-	if p.quiet(now) {
+	if p.idle(now) {
 		return true
 	}
 	return nominated && (to.nominated.IsZero() || p.nominated.Before(to.nominated))
 }
 
-// consent notes an authenticated check, and moves media to the path that the client uses.
-func (x *Session) consent(from origin, nominated bool) {
+// noteConsent notes an authenticated check, and moves media to the path that the client uses.
+func (x *Session) noteConsent(from origin, nominated bool) {
 	s := x.server
 	now := s.cfg.Now()
 	x.consented.Store(now.UnixNano())
@@ -58,7 +58,7 @@ func (x *Session) consent(from origin, nominated bool) {
 	}
 	p, used := x.pathFrom(from), x.usedPath()
 	if used == nil || used != p && used.yields(p, nominated, now) {
-		x.follow(from)
+		x.redirectMedia(from)
 	}
 	p.checked = now
 	if nominated {
@@ -66,23 +66,23 @@ func (x *Session) consent(from origin, nominated bool) {
 	}
 }
 
-// follow sends media to another address from now on. Server.mu is held.
-func (x *Session) follow(to origin) {
-	x.out.Lock()
-	defer x.out.Unlock()
-	if x.at.same(to) {
+// redirectMedia sends media to another address from now on. Server.mu is held.
+func (x *Session) redirectMedia(to origin) {
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
+	if x.remoteAddrs.same(to) {
 		return
 	}
-	if x.at.remote.IsValid() && x.connected.Load() {
+	if x.remoteAddrs.remote.IsValid() && x.connected.Load() {
 		x.server.count.rebound.Add(1)
 	}
-	x.at, x.remote = to, newDestination(x.server.sock.family, to)
+	x.remoteAddrs, x.remote = to, newDestination(x.server.sock.family, to)
 }
 
 // usedPath gives the path that media takes; nil before the first check. Server.mu is held.
 func (x *Session) usedPath() *path {
 	for _, p := range x.paths {
-		if p.same(x.at) {
+		if p.same(x.remoteAddrs) {
 			return p
 		}
 	}
@@ -105,7 +105,7 @@ func (x *Session) pathFrom(from origin) *path {
 		old.paths = slices.DeleteFunc(old.paths, func(p *path) bool { return p.remote == from.remote })
 	}
 	if len(x.paths) == maxPaths {
-		x.forget(slices.MinFunc(x.paths, func(a, b *path) int { return a.checked.Compare(b.checked) }))
+		x.removePath(slices.MinFunc(x.paths, func(a, b *path) int { return a.checked.Compare(b.checked) }))
 	}
 	p := &path{origin: from}
 	x.paths = append(x.paths, p)
@@ -113,16 +113,16 @@ func (x *Session) pathFrom(from origin) *path {
 	return p
 }
 
-// forget removes a path, and its address if no other path uses it. Server.mu is held.
-func (x *Session) forget(gone *path) {
+// removePath removes a path, and its address if no other path uses it. Server.mu is held.
+func (x *Session) removePath(gone *path) {
 	x.paths = slices.DeleteFunc(x.paths, func(p *path) bool { return p == gone })
 	if !slices.ContainsFunc(x.paths, func(p *path) bool { return p.remote == gone.remote }) {
-		x.release(gone.remote)
+		x.releaseAddress(gone.remote)
 	}
 }
 
-// release removes an address, unless another session has it now. Server.mu is held.
-func (x *Session) release(a netip.AddrPort) {
+// releaseAddress removes an address, unless another session has it now. Server.mu is held.
+func (x *Session) releaseAddress(a netip.AddrPort) {
 	if x.server.byAddr[a] == x {
 		delete(x.server.byAddr, a)
 	}

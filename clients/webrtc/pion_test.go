@@ -14,7 +14,7 @@ import (
 
 // pionPeer is a full PeerConnection of pion/webrtc as a console's page would make it.
 type pionPeer struct {
-	*watcher
+	*eventRecorder
 	session *Session
 	pc      *pion.PeerConnection
 	mic     *pion.TrackLocalStaticRTP
@@ -34,7 +34,7 @@ func dialPion(t *testing.T, s *Server) *pionPeer {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &pionPeer{watcher: newWatcher(), pc: pc, heard: make(chan *rtp.Packet, 1000)}
+	p := &pionPeer{eventRecorder: newEventRecorder(), pc: pc, heard: make(chan *rtp.Packet, 1000)}
 	t.Cleanup(func() { _ = pc.Close() })
 	pc.OnTrack(func(track *pion.TrackRemote, _ *pion.RTPReceiver) {
 		for {
@@ -71,7 +71,7 @@ func (p *pionPeer) negotiate(t *testing.T, s *Server) {
 	if err = p.pc.SetLocalDescription(offer); err != nil {
 		t.Fatal(err)
 	}
-	x, answer, err := s.Open(context.Background(), p.pc.LocalDescription().SDP, p.watcher)
+	x, answer, err := s.Open(context.Background(), p.pc.LocalDescription().SDP, p.eventRecorder)
 	if err != nil {
 		t.Fatalf("Open: %v\n%s", err, offer.SDP)
 	}
@@ -83,7 +83,7 @@ func (p *pionPeer) negotiate(t *testing.T, s *Server) {
 }
 
 func TestAPionPeerConnectionTalksAndListensAndComesBack(t *testing.T) {
-	s := start(t, Config{Listen: "127.0.0.1:0"})
+	s := startServer(t, Config{Listen: "127.0.0.1:0"})
 	for round := range 2 { // the second is a reconnect
 		p := dialPion(t, s)
 		sink := p.session.Sink("test")

@@ -59,7 +59,7 @@ func (s *Server) handle(r *reader, data []byte, from origin) {
 		s.handleSTUN(r, data, from)
 	case b >= 20 && b <= 63:
 		s.handleDTLS(data, from)
-	case b >= 128 && b <= 191 && len(data) >= 8:
+	case b >= 128 && b <= 191 && len(data) >= 8: // SRTP or SRTCP
 		x := s.sessionAt(from.remote)
 		if x == nil {
 			s.count.unknown.Add(1)
@@ -67,11 +67,11 @@ func (s *Server) handle(r *reader, data []byte, from origin) {
 		}
 		// RFC 5761 §4: payload types 64 to 95 with the marker's bit are RTCP.
 		pt := data[1] & 0x7F
-		reports := pt >= 64 && pt <= 95
+		isRTCP := pt >= 64 && pt <= 95
 		switch {
-		case reports && x.video != nil:
+		case isRTCP && x.video != nil:
 			x.video.handleSRTCP(r, data)
-		case reports:
+		case isRTCP:
 			x.handleSRTCP(r, data)
 		case x.video != nil:
 			x.video.handleSRTP(r, data)

@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	tick        = 50 * time.Millisecond // between checks of sessions that are being set up
-	sweepEvery  = time.Second           // between checks of all sessions
-	datagramMax = 2048
-	socketSpace = 4 << 20 // SO_RCVBUF and SO_SNDBUF, in octets; the kernel may give less
+	pendingTick  = 50 * time.Millisecond // between checks of sessions that are being set up
+	sweepEvery   = time.Second           // between checks of all sessions
+	datagramMax  = 2048
+	socketBuffer = 4 << 20 // SO_RCVBUF and SO_SNDBUF, in octets; the kernel may give less
 )
 
 // Server serves all browsers over one UDP socket. It implements voice.Outlet.
@@ -33,18 +33,18 @@ type Server struct {
 	fingerprint string
 	hosts       hostList
 	batches     batchPool
-	pictures    *pictures
+	pictures    *videoOutlet
 	pacer       pacer
 	count       counters
 
-	mu         sync.RWMutex
-	closed     bool
-	byUfrag    map[string]*Session
-	byAddr     map[netip.AddrPort]*Session
-	young      []*Session    // not connected yet
-	hatched    chan struct{} // wakes Run for the first of them
-	handshakes int
-	perAddress map[netip.Addr]int // present handshakes
+	mu             sync.RWMutex
+	closed         bool
+	byUfrag        map[string]*Session
+	byAddr         map[netip.AddrPort]*Session
+	pending        []*Session    // sessions that are being set up
+	pendingAdded   chan struct{} // wakes housekeeping
+	handshakes     int           // in progress
+	handshakesByIP map[netip.Addr]int
 
 	wg sync.WaitGroup
 }
@@ -56,8 +56,8 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		cfg: cfg, hatched: make(chan struct{}, 1),
-		byUfrag: make(map[string]*Session), byAddr: make(map[netip.AddrPort]*Session), perAddress: make(map[netip.Addr]int),
+		cfg: cfg, pendingAdded: make(chan struct{}, 1),
+		byUfrag: make(map[string]*Session), byAddr: make(map[netip.AddrPort]*Session), handshakesByIP: make(map[netip.Addr]int),
 	}
 	if s.cert, err = pipe.Certificate(cfg.Rand, cfg.Now()); err != nil {
 		return nil, fmt.Errorf("webrtc: certificate: %w", err)
@@ -67,11 +67,11 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("webrtc: listen on %s: %w", cfg.Listen, err)
 	}
-	if s.sock, err = newSocket(conn, socketSpace); err != nil {
+	if s.sock, err = newSocket(conn, socketBuffer); err != nil {
 		return nil, errors.Join(fmt.Errorf("webrtc: socket: %w", err), conn.Close())
 	}
 	s.batches.sock = s.sock
-	s.pictures, s.pacer.woken = &pictures{server: s}, make(chan struct{}, 1)
+	s.pictures, s.pacer.woken = &videoOutlet{server: s}, make(chan struct{}, 1)
 	return s, nil
 }
 
@@ -104,16 +104,16 @@ func (s *Server) Run(ctx context.Context) error {
 	s.wg.Go(func() { failed <- s.read() })
 	pacing, stop := context.WithCancel(ctx)
 	s.wg.Go(func() { s.pace(pacing) })
-	err := s.keepHouse(ctx, failed)
+	err := s.housekeeping(ctx, failed)
 	stop()
-	s.shut()
+	s.closeAll()
 	return errors.Join(err, s.sock.close(&s.wg))
 }
 
-// keepHouse checks all sessions once a second, and those that are being set up more often. So an idle server
+// housekeeping checks all sessions once a second, and those that are being set up more often. So an idle server
 // hardly wakes up.
-func (s *Server) keepHouse(ctx context.Context, failed <-chan error) error {
-	slow, fast := time.NewTicker(sweepEvery), newWorkClock(tick)
+func (s *Server) housekeeping(ctx context.Context, failed <-chan error) error {
+	slow, fast := time.NewTicker(sweepEvery), newPausableTicker(pendingTick)
 	defer slow.Stop()
 	defer fast.Stop()
 	for {
@@ -122,11 +122,11 @@ func (s *Server) keepHouse(ctx context.Context, failed <-chan error) error {
 			return nil
 		case err := <-failed:
 			return fmt.Errorf("webrtc: read: %w", err)
-		case <-s.hatched:
-			fast.wake()
+		case <-s.pendingAdded:
+			fast.resume()
 		case <-fast.C:
-			if !s.raise() {
-				fast.rest()
+			if !s.advancePending() {
+				fast.pause()
 			}
 		case <-slow.C:
 			s.sweep()
@@ -134,33 +134,33 @@ func (s *Server) keepHouse(ctx context.Context, failed <-chan error) error {
 	}
 }
 
-// workClock is a clock that ticks only while there is something to do.
-type workClock struct {
+// pausableTicker ticks only while there is something to do. It starts paused.
+type pausableTicker struct {
 	*time.Ticker
-	every time.Duration
-	awake bool
+	every   time.Duration
+	running bool
 }
 
-func newWorkClock(every time.Duration) *workClock {
-	r := &workClock{Ticker: time.NewTicker(every), every: every}
+func newPausableTicker(every time.Duration) *pausableTicker {
+	r := &pausableTicker{Ticker: time.NewTicker(every), every: every}
 	r.Stop()
 	return r
 }
 
-func (r *workClock) wake() {
-	if !r.awake {
-		r.awake = true
+func (r *pausableTicker) resume() {
+	if !r.running {
+		r.running = true
 		r.Reset(r.every)
 	}
 }
 
-func (r *workClock) rest() {
-	r.awake = false
+func (r *pausableTicker) pause() {
+	r.running = false
 	r.Stop()
 }
 
-// shut closes every session and accepts no more.
-func (s *Server) shut() {
+// closeAll closes every session and accepts no more.
+func (s *Server) closeAll() {
 	s.mu.Lock()
 	s.closed = true
 	all := slices.Collect(maps.Values(s.byUfrag))
@@ -230,8 +230,8 @@ func (s *Server) admit(x *Session) error {
 		return fusion.E(fusion.Busy, "too_many_sessions", "at most %d", s.cfg.MaxSessions)
 	}
 	s.byUfrag[x.ufrag] = x
-	s.young = append(s.young, x)
-	jobs.Poke(s.hatched)
+	s.pending = append(s.pending, x)
+	jobs.Poke(s.pendingAdded)
 	s.count.opened.Add(1)
 	return nil
 }
@@ -244,17 +244,17 @@ func (s *Server) end(x *Session, reason string) {
 	s.mu.Lock()
 	delete(s.byUfrag, x.ufrag)
 	for _, p := range x.paths {
-		x.release(p.remote)
+		x.releaseAddress(p.remote)
 	}
 	dtls := x.dtls.pipe
-	x.dtls.resume = nil
+	x.dtls.savedState = nil
 	s.mu.Unlock()
 	if dtls != nil {
-		dtls.Farewell(reason != "peer_closed" && reason != "consent_lost")
+		dtls.Farewell(reason != "peer_closed" && reason != "consent_lost") // no close_notify to a client that has gone
 	}
-	x.out.Lock()
+	x.outMu.Lock()
 	x.ready = false
-	x.out.Unlock()
+	x.outMu.Unlock()
 	s.cfg.Log.Debug("session closed", "ufrag", x.ufrag, "reason", reason)
 	x.events.Closed(reason)
 }

@@ -15,26 +15,26 @@ import (
 // Session is one page's media. Server.Open makes it; Close or the client ends it. Its methods may be called
 // from any goroutine.
 //
-// Locks, in this order: in (speech from the client, held while Events.Packet runs), slotMu (Begin and End,
-// held while Events.Slot runs), Server.mu, out, pacer.mu.
+// Locks, in this order: inMu (speech from the client, held while Events.Packet runs), slotMu (Begin and End,
+// held while Events.Slot runs), Server.mu, outMu, pacer.mu.
 type Session struct {
-	server *Server
-	events Events
-	offer  offer
-	ufrag  string
-	pwd    stun.MessageIntegrity
-	opened time.Time
-	near   netip.Addr // our address by which the client has reached us; zero: unknown
+	server    *Server
+	events    Events
+	offer     offer
+	ufrag     string
+	pwd       stun.MessageIntegrity
+	opened    time.Time
+	reachedAt netip.Addr // our address by which the client has reached us; zero: unknown
 
 	closed    atomic.Bool
 	connected atomic.Bool
-	media     atomic.Bool  // the client has sent authenticated media
+	gotMedia  atomic.Bool  // the client has sent authenticated media
 	consented atomic.Int64 // last authenticated STUN request, Unix ns
 
 	paths []*path     // those that passed a STUN check; guarded by Server.mu
 	dtls  association // guarded by Server.mu
 
-	in      sync.Mutex
+	inMu    sync.Mutex
 	inCtx   *srtp.Context
 	ssrcs   []uint32 // the client's sources, up to the capacity
 	uplink  uplinkState
@@ -43,14 +43,14 @@ type Session struct {
 
 	slotMu sync.Mutex
 
-	out    sync.Mutex
-	ready  bool // outCtx and remote are set
-	outCtx *srtp.Context
-	remote destination
-	at     origin // remote as addresses; written only with Server.mu held, too
-	slots  []slot
-	report reports
-	sent   uint64
+	outMu       sync.Mutex
+	ready       bool // outCtx and remote are set
+	outCtx      *srtp.Context
+	remote      destination
+	remoteAddrs origin // the addresses in remote; written only with Server.mu held, too
+	slots       []slot
+	report      reports
+	sent        uint64 // media packets
 }
 
 // Sink gives a sink for the voice switch. Its streams get a free slot, or that of a less urgent stream:
@@ -67,15 +67,15 @@ func (x *Session) Stats() SessionStats {
 	x.server.mu.RLock()
 	st.Profile = x.dtls.profile
 	x.server.mu.RUnlock()
-	x.out.Lock()
-	defer x.out.Unlock()
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
 	st.Sent, st.RTT = x.sent, x.report.rtt
 	for i := range x.slots {
 		st.ReportedLost += x.report.lost[i]
 		st.Jitter = max(st.Jitter, x.report.jitter[i])
 	}
-	if x.at.remote.IsValid() {
-		st.Remote = x.at.remote.String()
+	if x.remoteAddrs.remote.IsValid() {
+		st.Remote = x.remoteAddrs.remote.String()
 	}
 	return st
 }

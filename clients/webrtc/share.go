@@ -4,46 +4,46 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// speechRoom is the bit rate that is kept free for speech, which uses the same link through another session.
-const speechRoom = 64_000
+// speechReserve is the bit rate that is kept free for speech, which uses the same link through another session.
+const speechReserve = 64_000
 
 // Want says which layer is the largest that the client wants on the slot.
 func (k *Screen) Want(layer uint8) {
-	x := k.session.x
-	x.out.Lock()
+	x := k.owner.session
+	x.outMu.Lock()
 	k.layer = min(layer, video.MaxLayers-1)
-	x.out.Unlock()
+	x.outMu.Unlock()
 	if view := k.view.Load(); view != nil {
 		view.Most(layer)
 	}
-	k.session.limit()
+	k.owner.shareBandwidth()
 }
 
-// limit divides the client's bit rate among its slots. For each larger layer that is wanted, a slot gets four
-// times as much.
-func (v *VideoSession) limit() {
-	v.limiting.Lock()
-	defer v.limiting.Unlock()
+// shareBandwidth divides the client's bit rate among its slots. For each larger layer that is wanted, a slot
+// gets four times as much.
+func (v *VideoSession) shareBandwidth() {
+	v.limitMu.Lock()
+	defer v.limitMu.Unlock()
 	var views []*video.View
 	var weights []uint64
-	all := uint64(0)
-	v.x.out.Lock()
-	total := v.way.limit
+	weightSum := uint64(0)
+	v.session.outMu.Lock()
+	total := v.bandwidth.limit // 0: unlimited
 	if total != 0 {
-		total = v.way.forPictures()
-		if v.queue.stands() {
+		total = v.bandwidth.videoRate()
+		if v.queue.backlogged() {
 			total -= total / 4 // until the queue is empty
 		}
 	}
 	for i := range v.panes {
-		on := v.panes[i].on
-		if on == nil || on.view.Load() == nil {
+		screen := v.panes[i].screen
+		if screen == nil || screen.view.Load() == nil {
 			continue
 		}
-		w := uint64(1) << (2 * on.layer)
-		views, weights, all = append(views, on.view.Load()), append(weights, w), all+w
+		w := uint64(1) << (2 * screen.layer)
+		views, weights, weightSum = append(views, screen.view.Load()), append(weights, w), weightSum+w
 	}
-	v.x.out.Unlock()
+	v.session.outMu.Unlock()
 	if total == 0 && !v.limited {
 		return
 	}
@@ -52,7 +52,7 @@ func (v *VideoSession) limit() {
 		if total == 0 {
 			view.Limit(video.Unlimited)
 		} else {
-			view.Limit(total * weights[i] / all)
+			view.Limit(total * weights[i] / weightSum)
 		}
 	}
 }

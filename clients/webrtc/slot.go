@@ -15,8 +15,8 @@ const (
 	// maxJump is the largest gap in the talker's numbering that is passed on as a loss; a larger one counts
 	// as a new beginning.
 	maxJump = 500
-	// stillGap is the pause after which the talker's timestamp is compared with the clock.
-	stillGap = 200 * time.Millisecond
+	// pauseThreshold is the pause after which the talker's timestamp is compared with the clock.
+	pauseThreshold = 200 * time.Millisecond
 )
 
 // slot is one receive stream of the page. It is always the same RTP stream, whoever talks: sequence numbers
@@ -31,17 +31,17 @@ type slot struct {
 	info  voice.Info
 	freed time.Time
 
-	started  bool   // the stream has sent a packet
-	seqOff   uint16 // out = in + seqOff
-	timeOff  uint32
-	inSeq    uint16 // the stream's highest number
-	inTime   uint32
-	arrived  time.Time
-	high     uint16 // the highest sequence number sent
-	sentMask uint64 // bit i: high-i was sent
-	last     uint32 // the highest timestamp sent
-	anchor   time.Time
-	anchorTS uint32
+	started    bool   // the stream has sent a packet
+	seqOff     uint16 // out = in + seqOff
+	timeOff    uint32
+	inSeq      uint16 // the stream's highest number
+	inTime     uint32
+	arrived    time.Time
+	highestSeq uint16    // sent so far
+	sentMask   uint64    // bit i: highestSeq-i was sent
+	highestTS  uint32    // sent so far
+	anchor     time.Time // the moment at which the timestamp was anchorTS
+	anchorTS   uint32
 
 	pack *packer // nil: packets go out as they come
 
@@ -61,10 +61,10 @@ func (t *slot) owns(handle int) bool {
 
 const genMask = 1<<22 - 1 // so that a handle fits into 31 bits, and into int everywhere
 
-func (t *slot) take(info voice.Info) {
+func (t *slot) assign(info voice.Info) {
 	t.busy, t.info, t.started = true, info, false
 	if t.pack != nil {
-		t.pack.n = 0 // what a stolen stream has left
+		t.pack.count = 0 // drop the frames of a stream that lost this slot
 	}
 	t.gen = (t.gen + 1) & genMask
 }
@@ -86,15 +86,15 @@ func (t *slot) stamp(p *voice.Packet, now time.Time) (seq uint16, ts uint32, mar
 		t.begin(p, now)
 		marker = true
 	case jump > 0:
-		t.keepTime(p)
+		t.advanceOverPause(p)
 		t.inSeq, t.inTime, t.arrived = p.Seq, p.Time, p.Arrived
 	}
 	seq, ts = p.Seq+t.seqOff, p.Time+t.timeOff
-	if !t.use(seq) {
+	if !t.markSent(seq) {
 		return 0, 0, false, false
 	}
-	if int32(ts-t.last) > 0 {
-		t.last = ts
+	if int32(ts-t.highestTS) > 0 {
+		t.highestTS = ts
 	}
 	return seq, ts, marker, true
 }
@@ -104,36 +104,36 @@ func (t *slot) begin(p *voice.Packet, now time.Time) {
 	ts := t.clock(now)
 	frames := uint32(1)
 	if t.pack != nil {
-		frames = uint32(t.pack.most)
+		frames = uint32(t.pack.maxFrames)
 	}
-	if next := t.last + frames*opusFrame; int32(ts-next) < 0 {
+	if next := t.highestTS + frames*opusFrame; int32(ts-next) < 0 {
 		ts = next
 	}
 	t.started = true
-	t.seqOff, t.timeOff = t.high+1-p.Seq, ts-p.Time
+	t.seqOff, t.timeOff = t.highestSeq+1-p.Seq, ts-p.Time
 	t.inSeq, t.inTime, t.arrived = p.Seq, p.Time, p.Arrived
 }
 
-// keepTime advances the timestamps if the talker's stood still during a pause. If arrival times and
+// advanceOverPause advances the timestamps if the talker's stood still during a pause. If arrival times and
 // timestamps differ, a browser keeps the difference as delay.
-func (t *slot) keepTime(p *voice.Packet) {
+func (t *slot) advanceOverPause(p *voice.Packet) {
 	wall := p.Arrived.Sub(t.arrived)
-	if wall < stillGap || wall > time.Hour {
+	if wall < pauseThreshold || wall > time.Hour {
 		return
 	}
 	passed := uint32(int64(wall) * (opusClock / 1000) / int64(time.Millisecond))
-	if stood := int32(p.Time - t.inTime); int64(stood) < int64(passed)/2 {
-		t.timeOff += passed - uint32(stood)
+	if advanced := int32(p.Time - t.inTime); int64(advanced) < int64(passed)/2 {
+		t.timeOff += passed - uint32(advanced)
 	}
 }
 
-// use marks a sequence number as sent. It is false if it was sent already or is too old to tell.
-func (t *slot) use(seq uint16) bool {
-	ahead := int16(seq - t.high)
+// markSent marks a sequence number as sent. It is false if it was sent already or is too old to tell.
+func (t *slot) markSent(seq uint16) bool {
+	ahead := int16(seq - t.highestSeq)
 	switch {
 	case ahead > 0:
 		t.sentMask = t.sentMask<<uint(ahead) | 1
-		t.high = seq
+		t.highestSeq = seq
 		return true
 	case ahead <= -64 || t.sentMask&(1<<uint(-ahead)) != 0:
 		return false
@@ -150,9 +150,9 @@ func lessUrgent(a, b *voice.Info) bool {
 	return a.Precedence > b.Precedence
 }
 
-// pick finds a slot for a stream: the one that was free the longest, else the least urgent one if it is less
+// pickSlot finds a slot for a stream: the one that was free the longest, else the least urgent one if it is less
 // urgent than the new stream. It gives -1 if there is none.
-func pick(slots []slot, info *voice.Info) (index int, stolen bool) {
+func pickSlot(slots []slot, info *voice.Info) (index int, stolen bool) {
 	free, least := -1, -1
 	for i := range slots {
 		t := &slots[i]
@@ -191,17 +191,17 @@ func (k *sink) Begin(info voice.Info) (handle int, ok bool) {
 	if x.closed.Load() {
 		return 0, false
 	}
-	x.out.Lock()
-	i, stolen := pick(x.slots, &info)
+	x.outMu.Lock()
+	i, stolen := pickSlot(x.slots, &info)
 	if i < 0 {
-		x.out.Unlock()
+		x.outMu.Unlock()
 		x.server.count.full.Add(1)
 		return 0, false
 	}
 	t := &x.slots[i]
-	t.take(info)
+	t.assign(info)
 	handle = handleOf(i, t.gen)
-	x.out.Unlock()
+	x.outMu.Unlock()
 	if stolen {
 		x.server.count.stolen.Add(1)
 	}
@@ -217,17 +217,17 @@ func (k *sink) End(_ voice.Info, handle int) {
 	i, now := slotOf(handle), x.server.cfg.Now()
 	w := x.server.batches.get()
 	defer x.server.batches.put(w)
-	x.out.Lock()
+	x.outMu.Lock()
 	if i >= len(x.slots) || !x.slots[i].owns(handle) {
-		x.out.Unlock()
+		x.outMu.Unlock()
 		return
 	}
 	t := &x.slots[i]
 	if t.pack != nil {
-		x.finish(w, t, now)
+		x.flushPacker(w, t, now)
 	}
 	t.busy, t.info, t.freed = false, voice.Info{}, now
-	x.out.Unlock()
+	x.outMu.Unlock()
 	w.batch.flush()
 	if !x.closed.Load() {
 		x.events.Slot(i, nil)

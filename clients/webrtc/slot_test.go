@@ -9,7 +9,7 @@ import (
 )
 
 func testSlot(now time.Time) *slot {
-	return &slot{high: 65530, last: 1 << 31, anchor: now, anchorTS: 1 << 31}
+	return &slot{highestSeq: 65530, highestTS: 1 << 31, anchor: now, anchorTS: 1 << 31}
 }
 
 func TestSequenceNumbersGoOnAcrossBurstsAndTimestampsFollowTheClock(t *testing.T) {
@@ -17,9 +17,10 @@ func TestSequenceNumbersGoOnAcrossBurstsAndTimestampsFollowTheClock(t *testing.T
 	s := testSlot(now)
 	want, lastTS := uint16(65531), uint32(0)
 	for b := range 3 {
-		s.take(burst(byte(b), 4))
+		s.assign(burst(byte(b), 4))
 		for i := range 10 {
 			p := speechPacket(i, "x")
+			// Each burst's talker starts with another sequence number and timestamp.
 			p.Seq, p.Time = p.Seq*uint16(7*b+1), p.Time*uint32(b+3)+uint32(960*i)
 			if i > 0 {
 				p.Seq = speechPacket(0, "").Seq*uint16(7*b+1) + uint16(i)
@@ -45,13 +46,20 @@ func TestSequenceNumbersGoOnAcrossBurstsAndTimestampsFollowTheClock(t *testing.T
 func TestLossAndDisorderPassThroughButNoNumberIsUsedTwice(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	s := testSlot(now)
-	s.take(burst(1, 4))
-	base := s.high + 1
+	s.assign(burst(1, 4))
+	base := s.highestSeq + 1
 	used := make(map[uint16]bool)
 	for _, c := range []struct {
 		in int
 		ok bool
-	}{{0, true}, {1, true}, {4, true}, {3, true}, {3, false}, {0, false}, {2, true}, {100, true}, {5, false}, {99, true}, {-3, false}} {
+	}{
+		{0, true}, {1, true}, {4, true},
+		{3, true},              // late
+		{3, false}, {0, false}, // duplicates
+		{2, true}, {100, true},
+		{5, false}, // more than 64 behind
+		{99, true}, {-3, false},
+	} {
 		seq, _, _, ok := s.stamp(speechPacket(c.in, "x"), now)
 		if ok != c.ok {
 			t.Fatalf("packet %d: ok %v, want %v", c.in, ok, c.ok)
@@ -69,7 +77,7 @@ func TestLossAndDisorderPassThroughButNoNumberIsUsedTwice(t *testing.T) {
 func TestAnotherNumberingInABurstGoesOnAfterTheLast(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	s := testSlot(now)
-	s.take(burst(1, 4))
+	s.assign(burst(1, 4))
 	first, _, _, _ := s.stamp(speechPacket(0, "x"), now)
 	second, _, marker, ok := s.stamp(speechPacket(20000, "x"), now)
 	if !ok || !marker || second != first+1 {
@@ -80,7 +88,7 @@ func TestAnotherNumberingInABurstGoesOnAfterTheLast(t *testing.T) {
 func TestTimestampsThatStoodStillOverAPauseAreMovedOn(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	s := testSlot(now)
-	s.take(burst(1, 4))
+	s.assign(burst(1, 4))
 	_, before, _, _ := s.stamp(speechPacket(0, "x"), now)
 	p := speechPacket(1, "x")
 	p.Arrived = p.Arrived.Add(2 * time.Second)
@@ -92,7 +100,7 @@ func TestTimestampsThatStoodStillOverAPauseAreMovedOn(t *testing.T) {
 
 func TestTheLeastUrgentStreamGivesItsSlotToAMoreUrgentOne(t *testing.T) {
 	s := newTestServer(t)
-	w := newWatcher()
+	w := newEventRecorder()
 	x := &Session{server: s, events: w, slots: make([]slot, 2)}
 	k := x.Sink("test")
 	routine, _ := k.Begin(burst(1, 4))
@@ -108,11 +116,11 @@ func TestTheLeastUrgentStreamGivesItsSlotToAMoreUrgentOne(t *testing.T) {
 	}
 	k.End(burst(1, 4), routine)
 	if w.slots[slotOf(handle)] == nil || !w.slots[slotOf(handle)].Emergency {
-		t.Error("the end of the stream that had lost its slot freed it")
+		t.Error("ending the displaced stream freed the emergency's slot")
 	}
 	s.Deliver(speechPacket(0, "x"), []voice.Target{{Sink: k, Handle: routine}})
 	if n := s.Stats().Stale; n != 1 {
-		t.Errorf("%d packets of the stream that had lost its slot counted, want 1", n)
+		t.Errorf("%d stale packets of the displaced stream, want 1", n)
 	}
 	k.End(burst(2, 1), flash)
 	if w.slots[slotOf(flash)] != nil {

@@ -25,8 +25,8 @@ type socket struct {
 	local  netip.AddrPort
 	family int
 
-	mu  sync.Mutex // guards one
-	one *batch
+	mu     sync.Mutex // guards single
+	single *batch     // for send
 }
 
 func newSocket(conn *net.UDPConn, buffer int) (*socket, error) {
@@ -37,21 +37,21 @@ func newSocket(conn *net.UDPConn, buffer int) (*socket, error) {
 	k := &socket{conn: conn, raw: raw, local: conn.LocalAddr().(*net.UDPAddr).AddrPort()}
 	// The kernel may grant less; that is no reason not to serve.
 	_, _ = conn.SetReadBuffer(buffer), conn.SetWriteBuffer(buffer)
-	var opt error
+	var optErr error
 	err = raw.Control(func(fd uintptr) {
-		if k.family, opt = unix.GetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DOMAIN); opt != nil {
+		if k.family, optErr = unix.GetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DOMAIN); optErr != nil {
 			return
 		}
 		if k.family == unix.AF_INET6 {
-			opt = unix.SetsockoptInt(int(fd), unix.IPPROTO_IPV6, unix.IPV6_RECVPKTINFO, 1)
+			optErr = unix.SetsockoptInt(int(fd), unix.IPPROTO_IPV6, unix.IPV6_RECVPKTINFO, 1)
 		} else {
-			opt = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_PKTINFO, 1)
+			optErr = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_PKTINFO, 1)
 		}
 	})
-	if err = errors.Join(err, opt); err != nil {
+	if err = errors.Join(err, optErr); err != nil {
 		return nil, os.NewSyscallError("setsockopt", err)
 	}
-	k.one = newBatch(k)
+	k.single = newBatch(k)
 	return k, nil
 }
 
@@ -83,9 +83,9 @@ func packetInfo(oob []byte) (netip.Addr, uint32) {
 		switch {
 		case h.Level == unix.IPPROTO_IPV6 && h.Type == unix.IPV6_PKTINFO && len(data) >= unix.SizeofInet6Pktinfo:
 			a := netip.AddrFrom16([16]byte(data[:16])).Unmap()
-			return a, *(*uint32)(unsafe.Pointer(&data[16]))
+			return a, *(*uint32)(unsafe.Pointer(&data[16])) // in6_pktinfo: the address, then the interface
 		case h.Level == unix.IPPROTO_IP && h.Type == unix.IP_PKTINFO && len(data) >= unix.SizeofInet4Pktinfo:
-			return netip.AddrFrom4([4]byte(data[8:12])), 0
+			return netip.AddrFrom4([4]byte(data[8:12])), 0 // in_pktinfo.ipi_addr
 		}
 		oob = rest
 	}
@@ -107,23 +107,23 @@ func newDestination(family int, to origin) destination {
 	if family == unix.AF_INET6 {
 		sa := (*unix.RawSockaddrInet6)(unsafe.Pointer(&d.name))
 		sa.Family, sa.Addr = unix.AF_INET6, to.remote.Addr().As16()
-		d.name[2], d.name[3] = byte(port>>8), byte(port)
+		d.name[2], d.name[3] = byte(port>>8), byte(port) // the port, in network byte order
 		if to.remote.Addr().IsLinkLocalUnicast() && to.remote.Addr().Is6() {
 			sa.Scope_id = to.index
 		}
 		d.nameLen = unix.SizeofSockaddrInet6
-		d.from6(to)
+		d.setSource6(to)
 		return d
 	}
 	sa := (*unix.RawSockaddrInet4)(unsafe.Pointer(&d.name))
 	sa.Family, sa.Addr = unix.AF_INET, to.remote.Addr().As4()
 	d.name[2], d.name[3] = byte(port>>8), byte(port)
 	d.nameLen = unix.SizeofSockaddrInet4
-	d.from4(to)
+	d.setSource4(to)
 	return d
 }
 
-func (d *destination) from6(to origin) {
+func (d *destination) setSource6(to origin) {
 	if !to.local.IsValid() {
 		return
 	}
@@ -138,7 +138,7 @@ func (d *destination) from6(to origin) {
 	d.controlLen = unix.CmsgSpace(unix.SizeofInet6Pktinfo)
 }
 
-func (d *destination) from4(to origin) {
+func (d *destination) setSource4(to origin) {
 	if !to.local.Is4() {
 		return
 	}
@@ -159,14 +159,14 @@ type mmsghdr struct {
 // batch collects datagrams for one sendmmsg. It is for one goroutine at a time.
 type batch struct {
 	sock     *socket
-	n, from  int
+	n, from  int // datagrams in the batch, and those of them that flush has handled
 	failed   int
 	hdrs     [batchSize]mmsghdr
 	iovs     [batchSize]unix.Iovec
 	names    [batchSize][unix.SizeofSockaddrInet6]byte
 	controls [batchSize][controlSize]byte
 	bufs     [batchSize][datagramMax]byte
-	fn       func(fd uintptr) bool
+	fn       func(fd uintptr) bool // attempt, bound once so that flush doesn't allocate
 }
 
 func newBatch(k *socket) *batch {
@@ -240,7 +240,7 @@ func (k *socket) send(data []byte, d destination) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	n := copy(k.one.next()[:datagramMax], data)
-	k.one.add(n, &d)
-	k.one.flush()
+	n := copy(k.single.next()[:datagramMax], data)
+	k.single.add(n, &d)
+	k.single.flush()
 }

@@ -28,11 +28,11 @@ func (s *Server) handleSTUN(r *reader, data []byte, from origin) {
 	}
 	if !claimsControlled {
 		_, nominated := m.Attributes.Get(stun.AttrUseCandidate)
-		x.consent(from, nominated)
+		x.noteConsent(from, nominated)
 	}
 	s.sock.send(reply, newDestination(s.sock.family, from))
 	if x.offer.passive && !claimsControlled {
-		s.greet(x, from)
+		s.initiateHandshake(x, from)
 	}
 }
 

@@ -1,84 +1,89 @@
 package webrtc
 
-// trend tells from arrival times whether packets queue up on their way to the client. It is the trendline
-// filter of libwebrtc, after draft-ietf-rmcat-gcc-02 §5. Times come in µs and are in ms inside.
+// Parameters of trend.
 const (
-	groupSpan     = 5_000 // µs: packets sent within it are one group
-	trendWindow   = 20    // groups
-	trendSmooth   = 0.9
-	trendGain     = 4.0
-	trendMost     = 60 // groups, for the gain
-	overuseAfter  = 10.0
-	thresholdMin  = 6.0
-	thresholdMax  = 600.0
-	thresholdUp   = 0.0087
-	thresholdDown = 0.039
-	thresholdSkip = 15.0 // values so far above the threshold don't change it
+	groupSpan        = 5_000 // µs: packets sent within it are one group
+	trendWindow      = 20    // groups
+	trendSmooth      = 0.9
+	trendGain        = 4.0
+	maxGainGroups    = 60   // the gain grows with the number of groups, up to this
+	overuseAfter     = 10.0 // ms
+	thresholdMin     = 6.0
+	thresholdMax     = 600.0
+	thresholdUp      = 0.0087
+	thresholdDown    = 0.039
+	thresholdSkip    = 15.0 // values so far above the threshold don't change it
+	thresholdInitial = 12.5
+	maxBurstSpan     = 100_000 // µs
 )
 
-// group is packets that were sent together: the distance between them says nothing about the link.
-type group struct {
+// packetGroup is packets that were sent together: the distance between them says nothing about the link.
+type packetGroup struct {
 	first, last uint32 // departure times
 	arrived     int64
-	any         bool
+	started     bool
 }
 
+// trend tells from arrival times whether packets queue up on their way to the client. It is the trendline
+// filter of libwebrtc, after draft-ietf-rmcat-gcc-02 §5. Times come in µs and are in ms inside.
 type trend struct {
-	now, before group
+	current, previous packetGroup
 
-	count        int
-	first        int64 // arrival
-	sum, smooth  float64
-	x, y         [trendWindow]float64
-	last         float64 // the previous slope
-	threshold    float64
-	overFor      float64 // ms
-	overs        int
-	thresholdSet int64 // when it was last changed, µs
+	count                int // groups so far
+	firstArrival         int64
+	delay, smoothedDelay float64              // accumulated
+	x, y                 [trendWindow]float64 // arrival time and smoothed delay of the last groups
+	lastSlope            float64
+	threshold            float64
+	overuseTime          float64 // ms
+	overuseCount         int
+	adaptedAt            int64 // when the threshold was last changed, µs
 }
 
 // add adds one packet. It reports whether a queue is building up.
-func (t *trend) add(departed uint32, arrived int64) (over bool) {
-	if t.now.any && departed-t.now.first > 1<<31 {
+func (t *trend) add(departed uint32, arrived int64) (overuse bool) {
+	if t.current.started && departed-t.current.first > 1<<31 {
 		return false // out of order
 	}
-	if t.now.any && departed-t.now.first > groupSpan && !t.burst(departed, arrived) {
-		if t.before.any {
-			over = t.step(float64(int32(t.now.last-t.before.last))/1000, float64(t.now.arrived-t.before.arrived)/1000, t.now.arrived)
+	if t.current.started && departed-t.current.first > groupSpan && !t.inBurst(departed, arrived) {
+		if t.previous.started {
+			overuse = t.step(float64(int32(t.current.last-t.previous.last))/1000,
+				float64(t.current.arrived-t.previous.arrived)/1000, t.current.arrived)
 		}
-		t.before, t.now = t.now, group{}
+		t.previous, t.current = t.current, packetGroup{}
 	}
-	if !t.now.any {
-		t.now = group{first: departed, any: true}
+	if !t.current.started {
+		t.current = packetGroup{first: departed, started: true}
 	}
-	t.now.last, t.now.arrived = departed, max(arrived, t.now.arrived)
-	return over
+	t.current.last, t.current.arrived = departed, max(arrived, t.current.arrived)
+	return overuse
 }
 
-// burst reports whether a packet caught up with its group because something on the way held both back.
-func (t *trend) burst(departed uint32, arrived int64) bool {
-	gap := arrived - t.now.arrived
-	return gap <= groupSpan && gap < int64(int32(departed-t.now.last)) && arrived-t.now.arrived >= 0 && departed-t.now.first < 100_000
+// inBurst reports whether a packet caught up with its group because something on the way held both back.
+func (t *trend) inBurst(departed uint32, arrived int64) bool {
+	gap := arrived - t.current.arrived
+	return gap <= groupSpan && gap < int64(int32(departed-t.current.last)) && arrived-t.current.arrived >= 0 &&
+		departed-t.current.first < maxBurstSpan
 }
 
 // step compares the distance between two groups, in ms, at departure and at arrival.
-func (t *trend) step(sent, came float64, at int64) bool {
-	if came < 0 || came > 10_000 || sent > 10_000 { // a clock was changed
+func (t *trend) step(sendDelta, arrivalDelta float64, at int64) bool {
+	if arrivalDelta < 0 || arrivalDelta > 10_000 || sendDelta > 10_000 { // a clock was changed
 		*t = trend{}
 		return false
 	}
 	if t.count == 0 {
-		t.first, t.threshold = at, 12.5
+		t.firstArrival, t.threshold = at, thresholdInitial
 	}
-	t.sum += came - sent
-	t.smooth = trendSmooth*t.smooth + (1-trendSmooth)*t.sum
-	t.x[t.count%trendWindow], t.y[t.count%trendWindow] = float64(at-t.first)/1000, t.smooth
+	t.delay += arrivalDelta - sendDelta
+	t.smoothedDelay = trendSmooth*t.smoothedDelay + (1-trendSmooth)*t.delay
+	t.x[t.count%trendWindow], t.y[t.count%trendWindow] = float64(at-t.firstArrival)/1000, t.smoothedDelay
 	t.count++
-	slope := t.last
+	slope := t.lastSlope
 	if t.count >= trendWindow {
 		slope = t.slope()
 	}
-	return t.judge(slope, sent, at)
+	return t.detectOveruse(slope, sendDelta, at)
 }
 
 // slope gives the slope of the line through the last points, by least squares.
@@ -93,31 +98,32 @@ func (t *trend) slope() float64 {
 		den += (t.x[i] - mx) * (t.x[i] - mx)
 	}
 	if den == 0 {
-		return t.last
+		return t.lastSlope
 	}
 	return num / den
 }
 
-func (t *trend) judge(slope, sent float64, at int64) (over bool) {
-	value := float64(min(t.count, trendMost)) * slope * trendGain
+// detectOveruse reports whether the scaled slope has stayed above the threshold for a while, and isn't falling.
+func (t *trend) detectOveruse(slope, sendDelta float64, at int64) (overuse bool) {
+	value := float64(min(t.count, maxGainGroups)) * slope * trendGain
 	if value > t.threshold {
-		t.overFor += sent
-		t.overs++
-		if t.overFor > overuseAfter && t.overs > 1 && slope >= t.last {
-			t.overFor, t.overs, over = 0, 0, true
+		t.overuseTime += sendDelta
+		t.overuseCount++
+		if t.overuseTime > overuseAfter && t.overuseCount > 1 && slope >= t.lastSlope {
+			t.overuseTime, t.overuseCount, overuse = 0, 0, true
 		}
 	} else {
-		t.overFor, t.overs = 0, 0
+		t.overuseTime, t.overuseCount = 0, 0
 	}
-	t.last = slope
+	t.lastSlope = slope
 	t.adapt(max(value, -value), at)
-	return over
+	return overuse
 }
 
 // adapt moves the threshold towards what is usual on this link.
 func (t *trend) adapt(value float64, at int64) {
-	passed := min(float64(at-t.thresholdSet)/1000, 100)
-	t.thresholdSet = at
+	passed := min(float64(at-t.adaptedAt)/1000, 100)
+	t.adaptedAt = at
 	if value > t.threshold+thresholdSkip {
 		return
 	}

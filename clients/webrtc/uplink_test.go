@@ -28,8 +28,8 @@ func TestANewSourceOfTheClientContinuesItsStream(t *testing.T) {
 		ssrc uint32
 		seq  uint16
 	}{{7, 9000}, {7, 9001}, {8, 1000}, {8, 1001}} {
-		b := make([]byte, rtpHeader+80)
-		voice.PutRTPHeader(b, 111, false, x.seq, 960*uint32(x.seq), x.ssrc)
+		b := make([]byte, rtpHeaderSize+80)
+		voice.PutRTPHeader(b, opusPT, false, x.seq, 960*uint32(x.seq), x.ssrc)
 		data, err := out.EncryptRTP(nil, b, nil)
 		if err != nil {
 			t.Fatal(err)

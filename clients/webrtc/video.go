@@ -26,40 +26,40 @@ type VideoEvents interface {
 	Closed(reason string)
 }
 
-// quietEvents are the events of a session without speech.
-type quietEvents struct{ VideoEvents }
+// noSpeechEvents are the events of a session without speech.
+type noSpeechEvents struct{ VideoEvents }
 
-func (quietEvents) Packet(*voice.Packet)  {}
-func (quietEvents) Slot(int, *voice.Info) {}
+func (noSpeechEvents) Packet(*voice.Packet)  {}
+func (noSpeechEvents) Slot(int, *voice.Info) {}
 
 // VideoOffer is a client's offer for pictures.
 type VideoOffer struct {
 	SDP     string
 	Screens int // how many slots it may get, up to MaxScreens; 0: it only sends
 	Tracks  int // how many cameras and screens it may send, up to MaxTracks; 0: it only watches
-	// Microphone allows sound beside its pictures. Whoever watches may always hear.
+	// Microphone lets the client send sound beside its pictures. A client that watches may always hear.
 	Microphone bool
 	Near       netip.Addr // our address by which the client has reached us; zero: unknown
 
-	vp8 bool // the client should send VP8 if it can: somebody who watches has no H.264
+	preferVP8 bool // the client should send VP8 if it can: somebody who watches has no H.264
 }
 
 // VideoSession has the pictures of one client: slots on which it watches, and tracks that it sends. It is a
 // separate peer connection beside the one for speech. Its methods may be called from any goroutine.
 type VideoSession struct {
-	x      *Session // the peer connection
-	panes  []pane   // the slots; guarded by x.out
-	tracks []*track
-	way    way         // the link to the client; guarded by x.out
-	queue  queue       // packets that wait for it
-	heard  arrivalLog  // when its packets arrived
-	ear    soundStream // the stream for the sound of a source; guarded by x.out, except pt, which doesn't change
-	mic    microphone
+	session   *Session // the peer connection
+	panes     []pane   // the slots; guarded by Session.outMu
+	tracks    []*track
+	bandwidth bandwidthEstimator // of the link to the client; guarded by Session.outMu
+	queue     queue              // packets that wait for that link
+	arrivals  arrivalLog         // when the client's packets arrived
+	sound     soundStream        // of a watched source; guarded by Session.outMu, except pt, which doesn't change
+	mic       microphone
 
 	noH264 bool // it watches, and can show only VP8
 
-	limiting sync.Mutex // held while limits are given to its views
-	limited  bool       // the views have limits
+	limitMu sync.Mutex // held while limits are given to its views
+	limited bool       // the views have limits
 }
 
 // OpenVideo answers a client's offer of pictures with a session, as Open does for speech.
@@ -71,7 +71,7 @@ func (s *Server) OpenVideo(ctx context.Context, offer VideoOffer, events VideoEv
 		s.count.refused.Add(1)
 		return nil, "", fusion.E(fusion.Busy, "too_many_sessions", "at most %d", s.cfg.MaxSessions)
 	}
-	offer.vp8 = s.lackH264()
+	offer.preferVP8 = s.viewerLacksH264()
 	o, err := parseVideoOffer(offer)
 	if err != nil {
 		s.count.refused.Add(1)
@@ -81,20 +81,20 @@ func (s *Server) OpenVideo(ctx context.Context, offer VideoOffer, events VideoEv
 	if err != nil {
 		return nil, "", fmt.Errorf("webrtc: open video: %w", err)
 	}
-	v.x.near = offer.Near
+	v.session.reachedAt = offer.Near
 	answer, err := s.answerVideo(v, o)
 	if err != nil {
 		return nil, "", fmt.Errorf("webrtc: answer video: %w", err)
 	}
-	if err := s.admit(v.x); err != nil {
+	if err := s.admit(v.session); err != nil {
 		return nil, "", err
 	}
 	return v, answer, nil
 }
 
-// lackH264 reports whether somebody watches with a browser that has no H.264, such as a Firefox without its
-// plug-in.
-func (s *Server) lackH264() bool {
+// viewerLacksH264 reports whether somebody watches with a browser that has no H.264, such as a Firefox
+// without its plug-in.
+func (s *Server) viewerLacksH264() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	for _, x := range s.byUfrag {
@@ -140,11 +140,11 @@ func (v *VideoSession) KeyFrame(track int, layer uint8) {
 		v.askKeyFrame(ssrc)
 		return
 	}
-	t.refresh.Or(1 << layer) // the layer hasn't sent yet
+	t.keyFrameWanted.Or(1 << layer) // the layer hasn't sent yet
 }
 
 // Close ends the session.
-func (v *VideoSession) Close() { v.x.server.end(v.x, "closed") }
+func (v *VideoSession) Close() { v.session.server.end(v.session, "closed") }
 
 // Stats gives the counters of the session.
-func (v *VideoSession) Stats() SessionStats { return v.x.Stats() }
+func (v *VideoSession) Stats() SessionStats { return v.session.Stats() }

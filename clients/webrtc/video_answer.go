@@ -9,17 +9,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// newVideoSession makes a session for an offer, with one SSRC for each slot and another for its repeated
-// packets.
+// newVideoSession makes a session for an offer, with one SSRC for each slot and another for its
+// retransmissions (RTX).
 func (s *Server) newVideoSession(o videoOffer, events VideoEvents) (*VideoSession, error) {
-	x, err := s.newSession(o.bare(), quietEvents{events})
+	x, err := s.newSession(o.withoutMedia(), noSpeechEvents{events})
 	if err != nil {
 		return nil, err
 	}
-	v := &VideoSession{x: x}
+	v := &VideoSession{session: x}
 	x.video, x.ssrcs = v, make([]uint32, 0, maxVideoSSRCs)
 	used := map[uint32]bool{0: true}
-	number := func() (n uint32) {
+	uniqueRandom := func() (n uint32) {
 		for used[n] && err == nil {
 			var b [4]byte
 			_, err = io.ReadFull(s.cfg.Rand, b[:])
@@ -28,31 +28,37 @@ func (s *Server) newVideoSession(o videoOffer, events VideoEvents) (*VideoSessio
 		used[n] = true
 		return n
 	}
-	v.heard.own = number()
+	v.arrivals.localSSRC = uniqueRandom()
 	for i, m := range o.media {
-		switch w := &o.video[i]; {
+		switch medium := &o.video[i]; {
 		case m.kind == "audio" && m.send:
 			// The first number is in the lower half, for the reason below.
-			v.ear = soundStream{ssrc: number(), pt: m.pt, seq: uint16(number()) & 0x7FFF, time: number(), at: s.cfg.Now()}
+			v.sound = soundStream{
+				ssrc: uniqueRandom(), pt: m.pt, seq: uint16(uniqueRandom()) & 0x7FFF, time: uniqueRandom(), at: s.cfg.Now(),
+			}
 		case m.kind == "audio" && m.receive:
 			v.mic.pt = m.pt
 		case m.send:
-			p := pane{ssrc: number(), again: number(), formats: w.formats, numbers: w.ext[extNumbers]}
+			p := pane{
+				ssrc: uniqueRandom(), rtxSSRC: uniqueRandom(), formats: medium.formats,
+				transportSeqID: medium.ext[extTransportSeq],
+			}
 			// The first number is in the lower half, so that losing the first packet can't hide a rollover
 			// (RFC 3711 §3.3.1).
-			p.high, p.againSeq, p.time, p.at = uint16(number())&0x7FFF, uint16(number())&0x7FFF, number(), s.cfg.Now()
-			p.left = p.high
+			p.highestSeq, p.rtxSeq, p.time, p.at =
+				uint16(uniqueRandom())&0x7FFF, uint16(uniqueRandom())&0x7FFF, uniqueRandom(), s.cfg.Now()
+			p.sentSeq = p.highestSeq
 			v.panes = append(v.panes, p)
-			v.noH264 = w.formats.of(video.H264).pt == 0 && w.formats.of(video.VP8).pt != 0
+			v.noH264 = medium.formats.of(video.H264).pt == 0 && medium.formats.of(video.VP8).pt != 0
 		case m.receive:
-			v.tracks = append(v.tracks, newTrack(m.mid, w))
+			v.tracks = append(v.tracks, newTrack(m.mid, medium))
 		}
 	}
 	return v, err
 }
 
-// bare is the offer without its m-lines: a video session has no slots for speech.
-func (o *videoOffer) bare() offer {
+// withoutMedia is the offer without its m-lines: a video session has no slots for speech.
+func (o *videoOffer) withoutMedia() offer {
 	b := o.offer
 	b.media = nil
 	return b
@@ -71,32 +77,32 @@ func (s *Server) answerVideo(v *VideoSession, o videoOffer) (string, error) {
 			b.refuse(m)
 			continue
 		}
-		w := &o.video[i]
+		medium := &o.video[i]
 		if m.kind == "audio" {
 			b.line("m=audio 9 UDP/TLS/RTP/SAVPF %d", m.pt)
-			s.transportLines(b.line, v.x, m, first)
-			b.sound(m, &v.ear)
+			s.transportLines(b.line, v.session, m, first)
+			b.sound(m, &v.sound)
 			first = false
 			continue
 		}
-		b.line("m=video 9 UDP/TLS/RTP/SAVPF%s", w.formats.list())
-		s.transportLines(b.line, v.x, m, first)
+		b.line("m=video 9 UDP/TLS/RTP/SAVPF%s", medium.formats.list())
+		s.transportLines(b.line, v.session, m, first)
 		first = false
-		wanted := []string{extNumbers}
+		wanted := []string{extTransportSeq}
 		if m.receive {
-			wanted = []string{extNumbers, extMid, extRid, extRepaired}
+			wanted = []string{extTransportSeq, extMid, extRid, extRepairedRid}
 		}
 		for _, uri := range wanted {
-			if n := w.ext[uri]; n != 0 {
+			if n := medium.ext[uri]; n != 0 {
 				b.line("a=extmap:%d %s", n, uri)
 			}
 		}
-		b.formats(&w.formats)
+		b.formats(&medium.formats)
 		if m.send {
 			b.pane(&v.panes[next], next)
 			next++
 		}
-		b.simulcast(w.rids)
+		b.simulcast(medium.rids)
 	}
 	return b.String(), nil
 }
@@ -107,7 +113,7 @@ var preferred = [...]video.Codec{video.H264, video.VP8, video.H265}
 func (f *formats) list() string {
 	var b strings.Builder
 	for _, c := range preferred {
-		for _, pt := range []uint8{f[c].pt, f[c].again} {
+		for _, pt := range []uint8{f[c].pt, f[c].rtxPT} {
 			if pt != 0 {
 				b.WriteString(" " + strconv.Itoa(int(pt)))
 			}
@@ -116,7 +122,7 @@ func (f *formats) list() string {
 	return b.String()
 }
 
-var names = map[video.Codec]string{video.H264: "H264", video.VP8: "VP8", video.H265: "H265"}
+var codecNames = map[video.Codec]string{video.H264: "H264", video.VP8: "VP8", video.H265: "H265"}
 
 func (b *answerText) formats(f *formats) {
 	for _, c := range preferred {
@@ -124,37 +130,37 @@ func (b *answerText) formats(f *formats) {
 		if x.pt == 0 {
 			continue
 		}
-		b.line("a=rtpmap:%d %s/90000", x.pt, names[c])
+		b.line("a=rtpmap:%d %s/90000", x.pt, codecNames[c])
 		if x.fmtp != "" {
 			b.line("a=fmtp:%d %s", x.pt, x.fmtp)
 		}
-		for _, fb := range x.fb {
+		for _, fb := range x.feedback {
 			switch fb {
 			case "transport-cc", "nack", "nack pli", "ccm fir":
 				b.line("a=rtcp-fb:%d %s", x.pt, fb)
 			}
 		}
-		if x.again != 0 {
-			b.line("a=rtpmap:%d rtx/90000", x.again)
-			b.line("a=fmtp:%d apt=%d", x.again, x.pt)
+		if x.rtxPT != 0 {
+			b.line("a=rtpmap:%d rtx/90000", x.rtxPT)
+			b.line("a=fmtp:%d apt=%d", x.rtxPT, x.pt)
 		}
 	}
 }
 
 func (b *answerText) pane(p *pane, index int) {
 	b.line("a=msid:pane%d pane%d", index, index)
-	repeats := p.formats.repeats()
-	if repeats {
-		b.line("a=ssrc-group:FID %d %d", p.ssrc, p.again)
+	hasRTX := p.formats.hasRTX()
+	if hasRTX {
+		b.line("a=ssrc-group:FID %d %d", p.ssrc, p.rtxSSRC)
 	}
 	b.line("a=ssrc:%d cname:guantong", p.ssrc) // Chromium takes the first one for the pictures
-	if repeats {
-		b.line("a=ssrc:%d cname:guantong", p.again)
+	if hasRTX {
+		b.line("a=ssrc:%d cname:guantong", p.rtxSSRC)
 	}
 }
 
-func (f *formats) repeats() bool {
-	return slices.ContainsFunc(f[:], func(x format) bool { return x.again != 0 })
+func (f *formats) hasRTX() bool {
+	return slices.ContainsFunc(f[:], func(x format) bool { return x.rtxPT != 0 })
 }
 
 func (b *answerText) simulcast(rids []string) {

@@ -11,86 +11,87 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// liar is a video session with keys, and what encrypts for it: a client that says whatever it likes.
-type liar struct {
-	v   *VideoSession
-	out *srtp.Context
-	r   *reader
-	got []video.Packet
+// rawClient has a video session with keys, and encrypts any packet for it, as a misbehaving client could.
+type rawClient struct {
+	video  *VideoSession
+	out    *srtp.Context
+	reader *reader
+	got    []video.Packet
 }
 
-func newLiar(t testing.TB) *liar {
+func newRawClient(t testing.TB) *rawClient {
 	t.Helper()
 	s := newTestServer(t)
 	o, err := parseVideoOffer(VideoOffer{SDP: goldenVideo, Screens: 1, Tracks: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := s.newVideoSession(o, newSpectator())
+	v, err := s.newVideoSession(o, newVideoRecorder())
 	if err != nil {
 		t.Fatal(err)
 	}
 	key, salt := make([]byte, 16), make([]byte, 12)
-	make1 := func() *srtp.Context {
+	newContext := func() *srtp.Context {
 		c, err := srtp.CreateContext(key, salt, srtp.ProtectionProfileAeadAes128Gcm)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return c
 	}
-	l := &liar{v: v, out: make1(), r: new(reader)}
-	v.x.inCtx, v.x.outCtx = make1(), make1()
+	l := &rawClient{video: v, out: newContext(), reader: new(reader)}
+	v.session.inCtx, v.session.outCtx = newContext(), newContext()
 	v.Film(0, func(p *video.Packet) { l.got = append(l.got, *p) })
 	return l
 }
 
-// say sends one packet of a layer by an SSRC, with or without its name.
-func (l *liar) say(t testing.TB, ssrc uint32, seq uint16, rid string, payload ...byte) {
+// send sends one packet. Unless rid is empty, header extensions name its m-line and layer.
+func (l *rawClient) send(t testing.TB, ssrc uint32, seq uint16, rid string, payload ...byte) {
 	t.Helper()
-	h := rtp.Header{Version: 2, PayloadType: 108, SSRC: ssrc, SequenceNumber: seq}
+	const h264PT, midID, ridID = 108, 9, 10 // as in goldenVideo
+	h := rtp.Header{Version: 2, PayloadType: h264PT, SSRC: ssrc, SequenceNumber: seq}
 	if rid != "" {
-		_ = h.SetExtension(9, []byte("1"))
-		_ = h.SetExtension(10, []byte(rid))
+		_ = h.SetExtension(midID, []byte("1"))
+		_ = h.SetExtension(ridID, []byte(rid))
 	}
 	plain, err := (&rtp.Packet{Header: h, Payload: payload}).Marshal()
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.raw(t, plain)
+	l.sendRaw(t, plain)
 }
 
-func (l *liar) raw(t testing.TB, plain []byte) {
+func (l *rawClient) sendRaw(t testing.TB, plain []byte) {
 	t.Helper()
 	if data, err := l.out.EncryptRTP(nil, plain, nil); err == nil && len(data) <= datagramMax {
-		l.v.handleSRTP(l.r, data)
+		l.video.handleSRTP(l.reader, data)
 	}
 }
 
-// Streams that were not agreed on reach nobody, however many there are; the one that was goes on.
+// Streams that weren't negotiated are dropped, however many there are. The negotiated one continues.
 func TestStreamsOutOfNowhereReachNobody(t *testing.T) {
-	l := newLiar(t)
-	l.say(t, 1, 1, "0", 0x65, 1)
+	l := newRawClient(t)
+	l.send(t, 1, 1, "0", nalIDR, 1)
 	for i := range uint32(100) {
-		l.say(t, 1000+i, 1, "", 0x65, 2)
-		l.say(t, 2000+i, 1, "7", 0x65, 2)
+		l.send(t, 1000+i, 1, "", nalIDR, 2)  // no layer
+		l.send(t, 2000+i, 1, "7", nalIDR, 2) // an unknown layer
 	}
-	l.say(t, 1, 2, "", 0x41, 3)
+	l.send(t, 1, 2, "", nalSlice, 3)
 	if len(l.got) != 2 || l.got[1].Seq != 2 {
 		t.Errorf("%+v", l.got)
 	}
-	if n := len(l.v.x.ssrcs); n > maxVideoSSRCs {
+	if n := len(l.video.session.ssrcs); n > maxVideoSSRCs {
 		t.Errorf("%d sources are remembered", n)
 	}
 }
 
-// Padding takes numbers that no picture has: they are closed up, so that nobody asks for them.
+// Padding packets use up sequence numbers. The gaps are closed, so that no viewer takes them for losses.
 func TestPaddingLeavesNoGap(t *testing.T) {
-	l := newLiar(t)
+	l := newRawClient(t)
 	seq := uint16(65530)
 	for range 20 {
-		l.say(t, 1, seq, "0", 0x41, byte(seq))
-		l.say(t, 1, seq+1, "")
-		l.say(t, 1, seq+2, "")
+		l.send(t, 1, seq, "0", nalSlice, byte(seq))
+		l.send(t, 1, seq+1, "")
+		l.send(t, 1, seq+2, "")
 		seq += 3
 	}
 	for i := 1; i < len(l.got); i++ {
@@ -98,39 +99,43 @@ func TestPaddingLeavesNoGap(t *testing.T) {
 			t.Fatalf("%d after %d", l.got[i].Seq, l.got[i-1].Seq)
 		}
 	}
-	if len(l.got) != 20 || len(l.v.tracks[0].layers[0].missing) != 0 {
+	if len(l.got) != 20 || len(l.video.tracks[0].layers[0].missing) != 0 {
 		t.Errorf("%d packets", len(l.got))
 	}
 }
 
 func FuzzFilmedPacket(f *testing.F) {
+	// Seeds: a packet with mid and rid, and a retransmission.
 	f.Add([]byte{0x90, 108, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0xBE, 0xDE, 0, 1, 0x90, '1', 0xA0, '0', 0x65, 1, 2})
 	f.Add([]byte{0x90, 109, 0, 1, 0, 0, 0, 0, 0, 0, 0, 2, 0xBE, 0xDE, 0, 1, 0x90, '1', 0xB0, '0', 0, 1, 2})
-	l := newLiar(f)
-	f.Fuzz(func(t *testing.T, plain []byte) { l.raw(t, plain) })
+	l := newRawClient(f)
+	f.Fuzz(func(t *testing.T, plain []byte) { l.sendRaw(t, plain) })
 }
 
 func FuzzVideoReport(f *testing.F) {
-	l := newLiar(f)
+	l := newRawClient(f)
 	sw := video.New(video.Deps{})
-	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, &studio{})
+	src, err := sw.Add(video.Info{ID: fusion.ID{1}, Codec: video.H264, Online: true}, &fakeOrigin{})
 	if err != nil {
 		f.Fatal(err)
 	}
-	screen := l.v.Screen(0, newSpectator())
+	screen := l.video.Screen(0, newVideoRecorder())
 	view, err := sw.Watch(fusion.ID{1}, screen)
 	if err != nil {
 		f.Fatal(err)
 	}
 	screen.Attach(view)
-	l.v.x.ready = true
-	l.v.x.connected.Store(true)
+	l.video.session.ready = true
+	l.video.session.connected.Store(true)
 	for i := range uint16(50) {
-		src.Push(&video.Packet{Seq: i, Marker: true, Payload: []byte{0x65, 1}})
+		src.Push(&video.Packet{Seq: i, Marker: true, Payload: []byte{nalIDR, 1}})
 	}
-	ssrc := l.v.panes[0].ssrc
+	ssrc := l.video.panes[0].ssrc
 	for _, p := range []rtcp.Packet{
-		&rtcp.TransportLayerNack{MediaSSRC: ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers([]uint16{l.v.panes[0].high, l.v.panes[0].high - 3})},
+		&rtcp.TransportLayerNack{
+			MediaSSRC: ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers([]uint16{l.video.panes[0].highestSeq,
+				l.video.panes[0].highestSeq - 3}),
+		},
 		&rtcp.PictureLossIndication{MediaSSRC: ssrc}, &rtcp.FullIntraRequest{FIR: []rtcp.FIREntry{{SSRC: ssrc}}},
 		&rtcp.ReceiverReport{Reports: []rtcp.ReceptionReport{{SSRC: ssrc, FractionLost: 200}}},
 	} {
@@ -145,30 +150,30 @@ func FuzzVideoReport(f *testing.F) {
 			return
 		}
 		if data, err := l.out.EncryptRTCP(nil, plain, nil); err == nil {
-			l.v.handleSRTCP(l.r, data)
+			l.video.handleSRTCP(l.reader, data)
 		}
 	})
 }
 
 // A source of another site may name any codec: the slot refuses what was not agreed upon.
 func TestASlotRefusesACodecThatNobodyKnows(t *testing.T) {
-	v := &VideoSession{x: &Session{}, panes: make([]pane, 1)}
+	v := &VideoSession{session: &Session{}, panes: make([]pane, 1)}
 	for _, c := range []video.Codec{video.H265, video.VP8 + 1, 255} {
-		if v.Screen(0, newSpectator()).Takes(c) {
+		if v.Screen(0, newVideoRecorder()).Takes(c) {
 			t.Errorf("codec %d is taken", c)
 		}
 	}
 }
 
-// A client pads once, at the beginning, and films for long: its numbers come round, and every picture goes on.
+// After one padding packet at the beginning, every packet is forwarded, also when the numbers wrap around.
 func TestOnePaddingPacketHidesNothing(t *testing.T) {
 	var l inbound
-	if _, ok := l.number(99, true); ok {
-		t.Error("padding is given on")
+	if _, ok := l.renumber(99, true); ok {
+		t.Error("a padding packet is forwarded")
 	}
 	for n := range 200_000 {
 		seq := uint16(100 + n)
-		if got, ok := l.number(seq, false); !ok || got != seq-1 {
+		if got, ok := l.renumber(seq, false); !ok || got != seq-1 {
 			t.Fatalf("packet %d is %d, %t", n, got, ok)
 		}
 	}

@@ -20,19 +20,19 @@ const (
 
 // Header extensions that are used if the client offers them.
 const (
-	extSendTime = "http://www.webrtc.org/experiments/rtp-hdrext/abs-send-time"
-	extNumbers  = "http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01"
-	extMid      = "urn:ietf:params:rtp-hdrext:sdes:mid"
-	extRid      = "urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id"
-	extRepaired = "urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id"
+	extSendTime     = "http://www.webrtc.org/experiments/rtp-hdrext/abs-send-time"
+	extTransportSeq = "http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01"
+	extMid          = "urn:ietf:params:rtp-hdrext:sdes:mid"
+	extRid          = "urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id"
+	extRepairedRid  = "urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id"
 )
 
 // format says how one codec uses an m-line.
 type format struct {
-	pt    uint8    // 0: it doesn't
-	again uint8    // for repeated packets (RFC 4588); 0: none
-	fmtp  string   // as offered
-	fb    []string // the feedback that is offered
+	pt       uint8    // payload type; 0: the codec isn't used
+	rtxPT    uint8    // for retransmissions (RFC 4588); 0: none
+	fmtp     string   // as offered
+	feedback []string // as offered
 }
 
 // formats has the format of each codec, by video.Codec.
@@ -50,10 +50,10 @@ func (f *formats) of(c video.Codec) format {
 // videoMedium is one m-line for pictures and how it is answered.
 type videoMedium struct {
 	formats formats
-	ext     map[string]uint8
-	rids    []string // simulcast layers, the smallest first
-	ssrc    uint32   // as the client names it; 0: it doesn't
-	again   uint32
+	ext     map[string]uint8 // IDs of header extensions, by URI
+	rids    []string         // simulcast layers, the smallest first
+	ssrc    uint32           // as the client announces it; 0: not announced
+	rtxSSRC uint32
 }
 
 // videoOffer is an offer with the details of its m-lines for pictures.
@@ -76,12 +76,15 @@ func parseVideoOffer(q VideoOffer) (videoOffer, error) {
 	if len(d.MediaDescriptions) == 0 || len(d.MediaDescriptions) > videoMediaMax {
 		return o, fmt.Errorf("%d m-lines; 1 to %d are taken", len(d.MediaDescriptions), videoMediaMax)
 	}
-	if err := o.transport(&d); err != nil {
+	if err := o.readTransport(&d); err != nil {
 		return o, err
 	}
-	w, mids := videoAllowance{screens: min(q.Screens, MaxScreens), tracks: min(q.Tracks, MaxTracks), ear: q.Screens > 0, microphone: q.Microphone, vp8: q.vp8}, make(map[string]bool)
+	allowance, mids := videoAllowance{
+		screens: min(q.Screens, MaxScreens), tracks: min(q.Tracks, MaxTracks), sound: q.Screens > 0,
+		microphone: q.Microphone, vp8: q.preferVP8,
+	}, make(map[string]bool)
 	for _, m := range d.MediaDescriptions {
-		om, v, err := videoLine(m, &w)
+		om, v, err := videoLine(m, &allowance)
 		if err != nil {
 			return o, err
 		}
@@ -99,13 +102,13 @@ func parseVideoOffer(q VideoOffer) (videoOffer, error) {
 
 // videoAllowance says what a client may still get.
 type videoAllowance struct {
-	screens, tracks int
-	ear, microphone bool
-	vp8             bool // rather than H.264
+	screens, tracks   int
+	sound, microphone bool
+	vp8               bool // rather than H.264
 }
 
 func videoLine(m *sdp.MediaDescription, q *videoAllowance) (offeredMedia, videoMedium, error) {
-	om, err := mediumOf(m)
+	om, err := parseMLine(m)
 	if err != nil {
 		return om, videoMedium{}, err
 	}
@@ -122,21 +125,21 @@ func videoLine(m *sdp.MediaDescription, q *videoAllowance) (offeredMedia, videoM
 	v := videoMedium{ext: extensions(m)}
 	switch {
 	case theyReceive && q.screens > 0:
-		v.formats = readFormats(m, profileShown)
+		v.formats = readFormats(m, rankForViewer)
 		if !v.formats.any() {
 			return om, v, nil
 		}
 		q.screens--
 		om.send = true
 	case theySend && q.tracks > 0:
-		v.formats = readFormats(m, profileFilmed).best(q.vp8)
+		v.formats = readFormats(m, rankForSender).best(q.vp8)
 		if !v.formats.any() {
 			return om, v, nil
 		}
 		q.tracks--
 		om.receive = true
 		v.rids = simulcast(m)
-		v.ssrc, v.again = announced(m)
+		v.ssrc, v.rtxSSRC = announcedSSRCs(m)
 	}
 	om.accepted = om.send || om.receive
 	return om, v, nil
@@ -162,17 +165,26 @@ func (f formats) best(vp8 bool) (one formats) {
 	return one
 }
 
-// The ranks of H.264 profiles, by profile_idc. A decoder for a higher profile can show all lower ones; what a
-// page sends should be for everybody.
-func profileShown(fmtp string) int {
-	return map[string]int{"42": 1, "4d": 2, "f4": 0, "64": 4}[profileOf(fmtp)[:2]]
+// H.264 profiles, as the beginning of a profile-level-id.
+const (
+	profileBaseline            = "42"
+	profileConstrainedBaseline = "42e0"
+	profileMain                = "4d"
+	profileHigh                = "64"
+	profileHigh444             = "f4"
+)
+
+// rankForViewer prefers high H.264 profiles, since their decoders can show all lower ones.
+func rankForViewer(fmtp string) int {
+	return map[string]int{profileBaseline: 1, profileMain: 2, profileHigh444: 0, profileHigh: 4}[profileOf(fmtp)[:2]]
 }
 
-func profileFilmed(fmtp string) int {
-	if p := profileOf(fmtp); p[:4] == "42e0" {
+// rankForSender prefers low H.264 profiles, which every viewer can show.
+func rankForSender(fmtp string) int {
+	if p := profileOf(fmtp); p[:4] == profileConstrainedBaseline {
 		return 5
 	}
-	return map[string]int{"42": 4, "4d": 3, "64": 2}[profileOf(fmtp)[:2]]
+	return map[string]int{profileBaseline: 4, profileMain: 3, profileHigh: 2}[profileOf(fmtp)[:2]]
 }
 
 // profileOf gives the profile-level-id, or the default of RFC 6184 §8.1.
@@ -195,13 +207,13 @@ func parameter(fmtp, name string) string {
 // offeredFormat is a payload type as an m-line describes it.
 type offeredFormat struct {
 	name, fmtp string
-	fb         []string
+	feedback   []string
 }
 
 // readFormats finds the best payload type for each codec, and the one for its repeated packets.
 func readFormats(m *sdp.MediaDescription, rank func(fmtp string) int) formats {
 	offered := make(map[uint8]*offeredFormat)
-	of := func(value string) (*offeredFormat, string) {
+	lookup := func(value string) (*offeredFormat, string) {
 		pt, rest, _ := strings.Cut(value, " ")
 		n, err := strconv.ParseUint(pt, 10, 8)
 		// 64 to 95 would look like RTCP (RFC 5761 §4).
@@ -214,14 +226,14 @@ func readFormats(m *sdp.MediaDescription, rank func(fmtp string) int) formats {
 		return offered[uint8(n)], rest
 	}
 	for _, a := range m.Attributes {
-		f, rest := of(a.Value)
+		f, rest := lookup(a.Value)
 		switch a.Key {
 		case "rtpmap":
 			f.name = strings.ToLower(strings.TrimSpace(rest))
 		case "fmtp":
 			f.fmtp = rest
 		case "rtcp-fb":
-			f.fb = append(f.fb, rest)
+			f.feedback = append(f.feedback, rest)
 		}
 	}
 	return choose(offered, rank)
@@ -234,19 +246,19 @@ func choose(offered map[uint8]*offeredFormat, rank func(string) int) (out format
 		if f == nil {
 			continue
 		}
-		c, value := video.Codec(0), 1
+		c, score := video.Codec(0), 1
 		switch f.name {
 		case "h264/90000":
 			if parameter(f.fmtp, "packetization-mode") == "1" {
-				c, value = video.H264, 1+rank(f.fmtp)
+				c, score = video.H264, 1+rank(f.fmtp)
 			}
 		case "h265/90000":
 			c = video.H265
 		case "vp8/90000":
 			c = video.VP8
 		}
-		if c != 0 && value > best[c] {
-			best[c], out[c] = value, format{pt: pt, fmtp: f.fmtp, fb: f.fb}
+		if c != 0 && score > best[c] {
+			best[c], out[c] = score, format{pt: pt, fmtp: f.fmtp, feedback: f.feedback}
 		}
 	}
 	for pt, f := range offered {
@@ -255,7 +267,7 @@ func choose(offered map[uint8]*offeredFormat, rank func(string) int) (out format
 		}
 		for c := range out {
 			if out[c].pt != 0 && parameter(f.fmtp, "apt") == strconv.Itoa(int(out[c].pt)) {
-				out[c].again = pt
+				out[c].rtxPT = pt
 			}
 		}
 	}
@@ -272,9 +284,9 @@ func extensions(m *sdp.MediaDescription) map[string]uint8 {
 		id, uri, _ := strings.Cut(a.Value, " ")
 		id, _, _ = strings.Cut(id, "/")
 		uri, _, _ = strings.Cut(uri, " ")
-		if n, err := strconv.ParseUint(id, 10, 8); err == nil && n >= 1 && n <= 14 {
+		if n, err := strconv.ParseUint(id, 10, 8); err == nil && n >= 1 && n <= maxExtensionID {
 			switch uri {
-			case extSendTime, extNumbers, extMid, extRid, extRepaired:
+			case extSendTime, extTransportSeq, extMid, extRid, extRepairedRid:
 				ext[uri] = uint8(n)
 			}
 		}
@@ -303,8 +315,8 @@ func simulcast(m *sdp.MediaDescription) (rids []string) {
 	return rids
 }
 
-// announced reads the SSRC that the client names, and the one for repeated packets (RFC 5576 §4).
-func announced(m *sdp.MediaDescription) (ssrc, again uint32) {
+// announcedSSRCs reads the SSRC that the client names, and the one for repeated packets (RFC 5576 §4).
+func announcedSSRCs(m *sdp.MediaDescription) (ssrc, rtxSSRC uint32) {
 	number := func(s string) uint32 {
 		n, _ := strconv.ParseUint(s, 10, 32)
 		return uint32(n)

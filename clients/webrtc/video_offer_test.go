@@ -17,8 +17,10 @@ import (
 var goldenVideo string
 
 func TestChromiumsPicturesAreAnswered(t *testing.T) {
-	s := start(t, Config{})
-	v, answer, err := s.OpenVideo(t.Context(), VideoOffer{SDP: goldenVideo, Screens: MaxScreens, Tracks: MaxTracks}, newSpectator())
+	s := startServer(t, Config{})
+	v, answer, err := s.OpenVideo(t.Context(), VideoOffer{
+		SDP: goldenVideo, Screens: MaxScreens, Tracks: MaxTracks,
+	}, newVideoRecorder())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,46 +45,46 @@ func TestChromiumsPicturesAreAnswered(t *testing.T) {
 }
 
 func TestAPageFilmsInVP8WhileAFirefoxWithoutH264Watches(t *testing.T) {
-	s := start(t, Config{})
-	films := func() video.Codec {
+	s := startServer(t, Config{})
+	senderCodec := func() video.Codec {
 		t.Helper()
-		v, _, err := s.OpenVideo(t.Context(), VideoOffer{SDP: goldenVideo, Tracks: 1}, newSpectator())
+		v, _, err := s.OpenVideo(t.Context(), VideoOffer{SDP: goldenVideo, Tracks: 1}, newVideoRecorder())
 		if err != nil {
 			t.Fatal(err)
 		}
 		return v.Tracks()[0]
 	}
 	firefox := VideoOffer{SDP: strings.ReplaceAll(goldenVideo, "H264/", "H261/"), Screens: 1}
-	v, _, err := s.OpenVideo(t.Context(), firefox, newSpectator())
+	v, _, err := s.OpenVideo(t.Context(), firefox, newVideoRecorder())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := films(); c != video.VP8 {
-		t.Errorf("it films in %s", c)
+	if c := senderCodec(); c != video.VP8 {
+		t.Errorf("the page sends %s, want VP8", c)
 	}
 	v.Close()
-	if c := films(); c != video.H264 {
-		t.Errorf("when the Firefox has gone, it films in %s", c)
+	if c := senderCodec(); c != video.H264 {
+		t.Errorf("after the Firefox has left, the page sends %s, want H.264", c)
 	}
 }
 
-// Who only films gets no slot, and who only watches no track, whatever it offers.
+// Whatever it offers, a client that may only send gets no slot, and one that may only watch gets no track.
 func TestAnOfferGetsNoMoreThanIsGranted(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	both := strings.ReplaceAll(strings.ReplaceAll(goldenVideo, "a=recvonly", "a=sendrecv"), "a=sendonly", "a=sendrecv")
 	for _, q := range []struct{ screens, tracks, wantScreens, wantTracks int }{{0, 1, 0, 1}, {1, 0, 1, 0}, {2, 0, 2, 0}, {99, 99, 2, 0}} {
-		v, _, err := s.OpenVideo(t.Context(), VideoOffer{SDP: both, Screens: q.screens, Tracks: q.tracks}, newSpectator())
+		v, _, err := s.OpenVideo(t.Context(), VideoOffer{SDP: both, Screens: q.screens, Tracks: q.tracks}, newVideoRecorder())
 		if err != nil {
 			t.Fatal(err)
 		}
 		if v.Screens() != q.wantScreens || len(v.Tracks()) != q.wantTracks {
-			t.Errorf("%+v: %d and %d", q, v.Screens(), len(v.Tracks()))
+			t.Errorf("%+v: got %d slots and %d tracks", q, v.Screens(), len(v.Tracks()))
 		}
 	}
 }
 
 func TestOffersOfPicturesThatCannotWorkAreTheCallersFault(t *testing.T) {
-	s := start(t, Config{})
+	s := startServer(t, Config{})
 	for name, offer := range map[string]string{
 		"empty":       "",
 		"too long":    goldenVideo + strings.Repeat("a=x\r\n", 40000),
@@ -91,7 +93,9 @@ func TestOffersOfPicturesThatCannotWorkAreTheCallersFault(t *testing.T) {
 		"same mid":    strings.ReplaceAll(goldenVideo, "a=mid:1\r\n", "a=mid:0\r\n"),
 		"40 m-lines":  goldenVideo + strings.Repeat(goldenVideo[strings.Index(goldenVideo, "m=video"):], 20),
 	} {
-		if _, _, err := s.OpenVideo(t.Context(), VideoOffer{SDP: offer, Screens: 1, Tracks: 1}, newSpectator()); fusion.FaultOf(err) != fusion.BadRequest {
+		if _, _, err := s.OpenVideo(t.Context(), VideoOffer{
+			SDP: offer, Screens: 1, Tracks: 1,
+		}, newVideoRecorder()); fusion.FaultOf(err) != fusion.BadRequest {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -109,7 +113,7 @@ func FuzzVideoOffer(f *testing.F) {
 		if err != nil {
 			return
 		}
-		v, err := s.newVideoSession(o, newSpectator())
+		v, err := s.newVideoSession(o, newVideoRecorder())
 		if err != nil {
 			t.Fatal(err)
 		}

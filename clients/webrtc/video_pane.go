@@ -10,74 +10,74 @@ import (
 )
 
 const (
-	sentBits = 1024 // how many of a slot's used numbers are remembered
-	// leap is the largest gap in the numbers that is passed on as a loss. A larger one is shortened to one
+	sentBits = 1024 // how many of a slot's used sequence numbers are remembered
+	// maxSeqGap is the largest gap in the numbers that is passed on as a loss. A larger one is shortened to one
 	// packet, which makes the client ask for a key frame.
-	leap = sentBits / 2
+	maxSeqGap = sentBits / 2
 )
 
 // pane is one slot of the client's wall. It is always the same RTP stream, whatever source is shown: numbers
 // without a gap, and timestamps that follow the clock.
 type pane struct {
-	ssrc, again uint32 // again: for repeated packets (RFC 4588)
-	formats     formats
-	numbers     uint8 // the header extension with transport-wide numbers; 0: none
+	ssrc, rtxSSRC  uint32 // RTX: retransmissions (RFC 4588)
+	formats        formats
+	transportSeqID uint8 // the header extension with transport-wide sequence numbers; 0: none
 
-	on      *Screen // nil: free
-	started bool    // it has sent
-	fresh   bool    // nothing has come from the source yet
-	skips   bool    // there was no room: nothing is sent until the next key frame
-	picture uint32  // the view's timestamp of the last picture
-	key     bool    // the last picture is a key frame; known only while packets wait
-	shift   uint16  // the slot's number = the view's + shift
-	begun   uint16  // the slot's first number with this shift
-	ahead   uint32  // the same for timestamps
+	screen      *Screen // nil: free
+	started     bool    // the offsets are set
+	fresh       bool    // nothing has come from the source yet
+	awaitsKey   bool    // the queue was full: nothing is sent until the next key frame
+	pictureTime uint32  // the view's timestamp of the last picture
+	key         bool    // the last picture is a key frame; known only while packets wait
+	seqOffset   uint16  // the slot's sequence number = the view's + seqOffset
+	firstSeq    uint16  // the slot's first number with this offset
+	timeOffset  uint32  // like seqOffset, for timestamps
 
-	high     uint16 // the highest number that was assigned
-	left     uint16 // the highest number that was sent, and the timestamp of its picture
-	leftTime uint32
-	half     bool // more packets of that picture follow
-	sent     [sentBits / 64]uint64
-	againSeq uint16
-	time     uint32 // the last timestamp
-	at       time.Time
+	highestSeq uint16 // the highest number that was assigned
+	sentSeq    uint16 // the highest number that was sent, and the timestamp of its picture
+	sentTime   uint32
+	midPicture bool                  // more packets of that picture follow
+	used       [sentBits / 64]uint64 // a bit for each of the last sequence numbers
+	rtxSeq     uint16
+	time       uint32    // the last timestamp
+	at         time.Time // when that was assigned
 
-	packets, octets, reported uint32
-	flow                      flow
+	packets, octets, reported uint32 // for sender reports; reported is packets at the last one
+	rate                      rateMeter
 }
 
-// stamp gives a packet the slot's number and timestamp. With repeat it was sent before, and may go only as a
-// repetition: under one key and SSRC no number is ever used twice.
-func (p *pane) stamp(t *video.Target, now time.Time) (seq uint16, ts uint32, repeat, ok bool) {
-	seq = t.Seq + p.shift
-	gap := int16(seq - p.high)
-	if !p.started || gap > leap {
-		next := p.high + 1
+// stamp gives a packet the slot's sequence number and timestamp. If isRTX is true, the packet was sent before
+// and may go only as a retransmission: under one key and SSRC no number is ever used twice.
+func (p *pane) stamp(t *video.Target, now time.Time) (seq uint16, ts uint32, isRTX, ok bool) {
+	seq = t.Seq + p.seqOffset
+	gap := int16(seq - p.highestSeq)
+	if !p.started || gap > maxSeqGap {
+		next := p.highestSeq + 1
 		if p.started {
 			next++
 		}
-		p.shift, p.begun, p.started = next-t.Seq, next, true
-		p.ahead = max(p.clock(now)-p.time, 1) + p.time - t.Time
-		seq, gap = next, int16(next-p.high)
+		p.seqOffset, p.firstSeq, p.started = next-t.Seq, next, true
+		p.timeOffset = max(p.clock(now)-p.time, 1) + p.time - t.Time
+		seq, gap = next, int16(next-p.highestSeq)
 	}
-	if p.high-p.begun > 1<<15 {
-		p.begun = p.high - 1<<14 // numbers wrap around
+	if p.highestSeq-p.firstSeq > 1<<15 {
+		p.firstSeq = p.highestSeq - 1<<14 // numbers wrap around
 	}
-	ts = t.Time + p.ahead
+	ts = t.Time + p.timeOffset
 	switch {
 	case gap > 0:
-		for n := p.high + 1; n != seq; n++ {
-			p.sent[n%sentBits/64] &^= 1 << (n % 64)
+		for n := p.highestSeq + 1; n != seq; n++ {
+			p.used[n%sentBits/64] &^= 1 << (n % 64)
 		}
-		p.high, p.time, p.at = seq, ts, now
-	// From before the shift: now it would get another packet's number.
-	case -int(gap) >= sentBits, seq-p.begun > p.high-p.begun:
+		p.highestSeq, p.time, p.at = seq, ts, now
+	// Too old to tell, or from before the offset changed: it could get another packet's number.
+	case -int(gap) >= sentBits, seq-p.firstSeq > p.highestSeq-p.firstSeq:
 		return 0, 0, false, false
 	default:
-		repeat = p.sent[seq%sentBits/64]&(1<<(seq%64)) != 0
+		isRTX = p.used[seq%sentBits/64]&(1<<(seq%64)) != 0
 	}
-	p.sent[seq%sentBits/64] |= 1 << (seq % 64)
-	return seq, ts, repeat, true
+	p.used[seq%sentBits/64] |= 1 << (seq % 64)
+	return seq, ts, isRTX, true
 }
 
 // clock gives the timestamp for a moment after the last packet.
@@ -93,49 +93,49 @@ type Viewer interface {
 
 // Screen is a slot that shows a source: a video.Sink for one use.
 type Screen struct {
-	session *VideoSession
-	slot    int
-	viewer  Viewer
-	layer   uint8 // the largest layer that is wanted; guarded by Session.out
-	view    atomic.Pointer[video.View]
+	owner  *VideoSession
+	slot   int
+	viewer Viewer
+	layer  uint8 // the largest layer that is wanted; guarded by Session.outMu
+	view   atomic.Pointer[video.View]
 }
 
 var _ video.Choosy = (*Screen)(nil)
 
 // Screen gives a slot for one source. The previous Screen on it must have been closed.
 func (v *VideoSession) Screen(slot int, viewer Viewer) *Screen {
-	return &Screen{session: v, slot: slot, viewer: viewer, layer: video.MaxLayers - 1}
+	return &Screen{owner: v, slot: slot, viewer: viewer, layer: video.MaxLayers - 1}
 }
 
 // Attach connects the screen to its view, which then learns what the client has lost and what its link
 // carries.
 func (k *Screen) Attach(view *video.View) {
 	k.view.Store(view)
-	k.session.limit()
+	k.owner.shareBandwidth()
 }
 
 // Outlet implements video.Sink.
-func (k *Screen) Outlet() video.Outlet { return k.session.x.server.pictures }
+func (k *Screen) Outlet() video.Outlet { return k.owner.session.server.pictures }
 
 // Takes implements video.Choosy: it accepts the codecs that the client agreed to.
 func (k *Screen) Takes(c video.Codec) bool {
-	x := k.session.x
-	x.out.Lock()
-	defer x.out.Unlock()
-	return k.slot < 0 || k.slot >= len(k.session.panes) || k.session.panes[k.slot].formats.of(c).pt != 0
+	x := k.owner.session
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
+	return k.slot < 0 || k.slot >= len(k.owner.panes) || k.owner.panes[k.slot].formats.of(c).pt != 0
 }
 
 // Begin implements video.Sink.
 func (k *Screen) Begin(video.Info) (handle int, ok bool) {
-	x := k.session.x
-	x.out.Lock()
-	defer x.out.Unlock()
-	if x.closed.Load() || k.slot < 0 || k.slot >= len(k.session.panes) {
+	x := k.owner.session
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
+	if x.closed.Load() || k.slot < 0 || k.slot >= len(k.owner.panes) {
 		return 0, false
 	}
-	p := &k.session.panes[k.slot]
-	k.session.forget(k.slot, true)
-	p.on, p.fresh, p.skips = k, true, false
+	p := &k.owner.panes[k.slot]
+	k.owner.dropQueued(k.slot, true)
+	p.screen, p.fresh, p.awaitsKey = k, true, false
 	return k.slot, true
 }
 
@@ -144,38 +144,38 @@ func (k *Screen) Show(_ int, now video.Shown) { k.viewer.Show(now) }
 
 // End implements video.Sink.
 func (k *Screen) End(_ int, reason string) {
-	x := k.session.x
-	x.out.Lock()
-	if p := &k.session.panes[k.slot]; p.on == k {
-		k.session.forget(k.slot, true)
-		p.on = nil
+	x := k.owner.session
+	x.outMu.Lock()
+	if p := &k.owner.panes[k.slot]; p.screen == k {
+		k.owner.dropQueued(k.slot, true)
+		p.screen = nil
 	}
-	x.out.Unlock()
+	x.outMu.Unlock()
 	k.viewer.End(reason)
 }
 
-// pictures is the outlet for all video sessions of a server.
-type pictures struct{ server *Server }
+// videoOutlet is the outlet for all video sessions of a server.
+type videoOutlet struct{ server *Server }
 
 const (
-	numbersSize = 8 // the header extension with its frame (RFC 8285 §4.2)
-	repeatSize  = 2 // the original number (RFC 4588 §4)
-	videoRoom   = rtpHeader + numbersSize + repeatSize
+	transportSeqSize = 8 // the header extension with its frame (RFC 8285 §4.2)
+	rtxHeaderSize    = 2 // the original number (RFC 4588 §4)
+	videoHeaderRoom  = rtpHeaderSize + transportSeqSize + rtxHeaderSize
 )
 
 // Deliver implements video.Outlet.
-func (o *pictures) Deliver(p *video.Packet, to []video.Target) {
+func (o *videoOutlet) Deliver(p *video.Packet, to []video.Target) {
 	if len(p.Payload) == 0 || len(p.Payload) > video.MaxPayload || len(to) == 0 {
 		return
 	}
 	s := o.server
 	now := s.cfg.Now()
 	w := s.batches.get()
-	n := copy(w.plain[videoRoom:], p.Payload) + videoRoom
+	n := copy(w.plain[videoHeaderRoom:], p.Payload) + videoHeaderRoom
 	var sent, failed int
 	for i := range to {
 		k, ok := to[i].Sink.(*Screen)
-		if !ok || !k.session.protect(w, p, n, &to[i], k, now) {
+		if !ok || !k.owner.protect(w, p, n, &to[i], k, now) {
 			continue
 		}
 		sent++
@@ -193,12 +193,12 @@ func (o *pictures) Deliver(p *video.Packet, to []video.Target) {
 
 // protect adds a client's packet to the batch, or queues it. w.plain[:n] has room for the headers, then the
 // payload.
-func (v *VideoSession) protect(w *sender, p *video.Packet, n int, t *video.Target, k *Screen, now time.Time) bool {
-	x, c := v.x, &v.x.server.count
-	x.out.Lock()
-	defer x.out.Unlock()
-	a := &v.panes[k.slot]
-	if a.on != k {
+func (v *VideoSession) protect(w *sendBuffers, p *video.Packet, n int, t *video.Target, k *Screen, now time.Time) bool {
+	x, c := v.session, &v.session.server.count
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
+	pn := &v.panes[k.slot]
+	if pn.screen != k {
 		c.stale.Add(1)
 		return false
 	}
@@ -206,56 +206,58 @@ func (v *VideoSession) protect(w *sender, p *video.Packet, n int, t *video.Targe
 		c.early.Add(1)
 		return false
 	}
-	f := a.formats.of(p.Codec)
+	f := pn.formats.of(p.Codec)
 	if f.pt == 0 {
 		return false
 	}
-	begins := a.fresh || int32(t.Time-a.picture) > 0
-	if begins {
-		a.fresh, a.picture = false, t.Time
+	newPicture := pn.fresh || int32(t.Time-pn.pictureTime) > 0
+	if newPicture {
+		pn.fresh, pn.pictureTime = false, t.Time
 	}
-	paces := v.paces()
-	if (paces || a.skips) && !v.admits(k.slot, p, begins) {
+	pacing := v.isPacing()
+	if (pacing || pn.awaitsKey) && !v.admits(k.slot, p, newPicture) {
 		return false
 	}
-	seq, ts, repeat, ok := a.stamp(t, now)
-	if !ok || repeat && f.again == 0 {
+	seq, ts, isRTX, ok := pn.stamp(t, now)
+	if !ok || isRTX && f.rtxPT == 0 {
 		c.duplicate.Add(1)
 		return false
 	}
-	e := picturePacket{slot: uint8(k.slot), codec: p.Codec, marker: p.Marker, repeat: repeat, key: a.key && !repeat, seq: seq, time: ts}
-	if paces && (v.queue.n > 0 || !v.queue.goes(now)) {
+	e := picturePacket{
+		slot: uint8(k.slot), codec: p.Codec, marker: p.Marker, isRTX: isRTX, key: pn.key && !isRTX, seq: seq, time: ts,
+	}
+	if pacing && (v.queue.n > 0 || !v.queue.maySend(now)) {
 		e.payload = p.Payload
-		v.wait(e)
+		v.enqueue(e)
 		return false
 	}
 	return v.seal(w, n, &e, now)
 }
 
-// seal encrypts a packet into the batch, to be sent now. Session.out is held.
-func (v *VideoSession) seal(w *sender, n int, e *picturePacket, now time.Time) bool {
-	x, a := v.x, &v.panes[e.slot]
-	f := &a.formats[e.codec]
-	from, pt, ssrc, number := videoRoom, f.pt, a.ssrc, e.seq
-	if e.repeat {
-		from -= repeatSize
+// seal encrypts a packet into the batch, to be sent now. Session.outMu is held.
+func (v *VideoSession) seal(w *sendBuffers, n int, e *picturePacket, now time.Time) bool {
+	x, pn := v.session, &v.panes[e.slot]
+	f := &pn.formats[e.codec]
+	from, pt, ssrc, seq := videoHeaderRoom, f.pt, pn.ssrc, e.seq
+	if e.isRTX {
+		from -= rtxHeaderSize
 		binary.BigEndian.PutUint16(w.plain[from:], e.seq)
-		a.againSeq++
-		pt, ssrc, number = f.again, a.again, a.againSeq
-	} else if int16(e.seq-a.left) > 0 {
-		a.left, a.leftTime, a.half = e.seq, e.time, !e.marker
+		pn.rtxSeq++
+		pt, ssrc, seq = f.rtxPT, pn.rtxSSRC, pn.rtxSeq
+	} else if int16(e.seq-pn.sentSeq) > 0 {
+		pn.sentSeq, pn.sentTime, pn.midPicture = e.seq, e.time, !e.marker
 	}
-	if a.numbers != 0 {
-		from -= numbersSize
-		v.way.number(w.plain[from:from+numbersSize], a.numbers, n-from, now)
+	if pn.transportSeqID != 0 {
+		from -= transportSeqSize
+		v.bandwidth.stampTransportSeq(w.plain[from:from+transportSeqSize], pn.transportSeqID, n-from, now)
 	}
-	if v.way.limit != 0 {
-		v.queue.took(n-from, v.way.forPictures())
+	if v.bandwidth.limit != 0 {
+		v.queue.noteSent(n-from, v.bandwidth.videoRate())
 	}
-	from -= rtpHeader
-	voice.PutRTPHeader(w.plain[from:from+rtpHeader], pt, e.marker, number, e.time, ssrc)
-	if a.numbers != 0 {
-		w.plain[from] |= 0x10
+	from -= rtpHeaderSize
+	voice.PutRTPHeader(w.plain[from:from+rtpHeaderSize], pt, e.marker, seq, e.time, ssrc)
+	if pn.transportSeqID != 0 {
+		w.plain[from] |= rtpExtensionBit
 	}
 	out, err := x.outCtx.EncryptRTP(w.batch.next(), w.plain[from:n], &w.header)
 	if err != nil {
@@ -263,9 +265,9 @@ func (v *VideoSession) seal(w *sender, n int, e *picturePacket, now time.Time) b
 		return false
 	}
 	w.batch.add(len(out), &x.remote)
-	a.packets++
-	a.octets += uint32(n - videoRoom)
-	a.flow.add(now, n-from)
+	pn.packets++
+	pn.octets += uint32(n - videoHeaderRoom)
+	pn.rate.add(now, n-from)
 	x.sent++
 	return true
 }

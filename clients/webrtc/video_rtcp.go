@@ -9,71 +9,71 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-const maxAgain = 256 // packets that one report may ask for
+const maxNACKed = 256 // packets that one report may ask for
 
 // handleSRTCP handles the client's reports: lost packets, missing key frames, arrival times.
 func (v *VideoSession) handleSRTCP(r *reader, data []byte) {
-	v.x.in.Lock()
-	defer v.x.in.Unlock()
-	packets, _ := v.x.openReports(r, data)
-	now := v.x.server.cfg.Now()
+	v.session.inMu.Lock()
+	defer v.session.inMu.Unlock()
+	packets, _ := v.session.decryptRTCP(r, data)
+	now := v.session.server.cfg.Now()
 	for _, p := range packets {
-		v.report(p, now)
+		v.handleReport(p, now)
 	}
 }
 
-func (v *VideoSession) report(p rtcp.Packet, now time.Time) {
+func (v *VideoSession) handleReport(p rtcp.Packet, now time.Time) {
 	switch p := p.(type) {
 	case *rtcp.TransportLayerNack:
-		v.lost(p)
+		v.handleNACK(p)
 	case *rtcp.PictureLossIndication:
-		v.blind(p.MediaSSRC)
+		v.handleKeyFrameRequest(p.MediaSSRC)
 	case *rtcp.FullIntraRequest:
 		for _, e := range p.FIR {
-			v.blind(e.SSRC)
+			v.handleKeyFrameRequest(e.SSRC)
 		}
 	case *rtcp.TransportLayerCC:
-		v.x.out.Lock()
-		changed := v.way.feedback(p, now)
-		v.x.out.Unlock()
+		v.session.outMu.Lock()
+		changed := v.bandwidth.onFeedback(p, now)
+		v.session.outMu.Unlock()
 		if changed {
-			v.limit()
+			v.shareBandwidth()
 		}
 	case *rtcp.ReceiverReport:
-		v.received(p.Reports, now)
+		v.noteReception(p.Reports, now)
 	case *rtcp.SenderReport:
-		v.filmed(p, now)
-		v.received(p.Reports, now)
+		v.noteSenderReport(p, now)
+		v.noteReception(p.Reports, now)
 	}
 }
 
-// shown finds the view on a slot by its SSRC, and how the slot's numbers relate to the view's.
-func (v *VideoSession) shown(ssrc uint32) (view *video.View, shift, begun, high uint16) {
-	v.x.out.Lock()
-	defer v.x.out.Unlock()
+// viewBySSRC finds the view on a slot by its SSRC, and how the slot's numbers relate to the view's.
+func (v *VideoSession) viewBySSRC(ssrc uint32) (view *video.View, seqOffset, firstSeq, highestSeq uint16) {
+	v.session.outMu.Lock()
+	defer v.session.outMu.Unlock()
 	for i := range v.panes {
-		if p := &v.panes[i]; p.ssrc == ssrc && p.on != nil && p.started {
-			return p.on.view.Load(), p.shift, p.begun, p.high
+		if p := &v.panes[i]; p.ssrc == ssrc && p.screen != nil && p.started {
+			return p.screen.view.Load(), p.seqOffset, p.firstSeq, p.highestSeq
 		}
 	}
 	return nil, 0, 0, 0
 }
 
-// lost has packets sent again.
-func (v *VideoSession) lost(p *rtcp.TransportLayerNack) {
-	view, shift, begun, high := v.shown(p.MediaSSRC)
+// handleNACK asks the view to send lost packets again.
+func (v *VideoSession) handleNACK(p *rtcp.TransportLayerNack) {
+	view, seqOffset, firstSeq, highestSeq := v.viewBySSRC(p.MediaSSRC)
 	if view == nil {
 		return
 	}
-	var list [maxAgain]uint16
+	var list [maxNACKed]uint16
 	n := 0
 	for _, pair := range p.Nacks {
 		pair.Range(func(seq uint16) bool {
-			if seq-begun <= high-begun && n < maxAgain {
-				list[n] = seq - shift
+			if seq-firstSeq <= highestSeq-firstSeq && n < maxNACKed {
+				list[n] = seq - seqOffset
 				n++
 			}
-			return n < maxAgain
+			return n < maxNACKed
 		})
 	}
 	if n > 0 {
@@ -81,42 +81,45 @@ func (v *VideoSession) lost(p *rtcp.TransportLayerNack) {
 	}
 }
 
-// blind asks for a key frame for a client that can't continue without one, unless one is already on its way.
-func (v *VideoSession) blind(ssrc uint32) {
-	v.x.out.Lock()
-	coming := slices.ContainsFunc(v.panes, func(p pane) bool { return p.ssrc == ssrc && p.on != nil && v.coming(p.on.slot) })
-	v.x.out.Unlock()
-	if view, _, _, _ := v.shown(ssrc); view != nil && !coming {
+// handleKeyFrameRequest asks for a key frame for a client that can't continue without one, unless one is
+// already on its way.
+func (v *VideoSession) handleKeyFrameRequest(ssrc uint32) {
+	v.session.outMu.Lock()
+	queued := slices.ContainsFunc(v.panes, func(p pane) bool {
+		return p.ssrc == ssrc && p.screen != nil && v.keyFrameQueued(p.screen.slot)
+	})
+	v.session.outMu.Unlock()
+	if view, _, _, _ := v.viewBySSRC(ssrc); view != nil && !queued {
 		view.KeyFrame()
 	}
 }
 
-// received handles the client's reports about how much has arrived.
-func (v *VideoSession) received(blocks []rtcp.ReceptionReport, now time.Time) {
-	x, worst := v.x, uint8(0)
-	x.out.Lock()
+// noteReception handles the client's reports about how much has arrived.
+func (v *VideoSession) noteReception(blocks []rtcp.ReceptionReport, now time.Time) {
+	x, worst := v.session, uint8(0)
+	x.outMu.Lock()
 	for _, b := range blocks {
 		for i := range v.panes {
 			if v.panes[i].ssrc != b.SSRC {
 				continue
 			}
 			worst = max(worst, b.FractionLost)
-			x.report.roundTrip(b, now)
+			x.report.updateRTT(b, now)
 		}
 	}
-	sent := uint64(0)
+	sendRate := uint64(0)
 	for i := range v.panes {
-		sent += v.panes[i].flow.now(now)
+		sendRate += v.panes[i].rate.current(now)
 	}
-	changed := v.way.loss(worst, sent, now)
-	x.out.Unlock()
+	changed := v.bandwidth.onLoss(worst, sendRate, now)
+	x.outMu.Unlock()
 	if changed {
-		v.limit()
+		v.shareBandwidth()
 	}
 }
 
-// filmed notes a report about the client's own streams. Session.in is held.
-func (v *VideoSession) filmed(p *rtcp.SenderReport, now time.Time) {
+// noteSenderReport notes a report about the client's own streams. Session.inMu is held.
+func (v *VideoSession) noteSenderReport(p *rtcp.SenderReport, now time.Time) {
 	for _, t := range v.tracks {
 		for i := range t.layers {
 			if l := &t.layers[i]; l.ssrc.Load() == p.SSRC {
@@ -128,51 +131,51 @@ func (v *VideoSession) filmed(p *rtcp.SenderReport, now time.Time) {
 
 // send sends reports at once.
 func (v *VideoSession) send(packets ...rtcp.Packet) {
-	v.x.out.Lock()
-	defer v.x.out.Unlock()
-	v.x.sendReports(packets)
+	v.session.outMu.Lock()
+	defer v.session.outMu.Unlock()
+	v.session.sendReports(packets)
 }
 
-// tellReports sends the reports of each second: a sender report for each slot that was used since the last
+// sendDueReports sends the reports of each second: a sender report for each slot that was used since the last
 // one, and what arrived of each track.
-func (v *VideoSession) tellReports(now time.Time) {
-	x := v.x
-	if !x.in.TryLock() { // packets are being handled: the next sweep will do it
+func (v *VideoSession) sendDueReports(now time.Time) {
+	x := v.session
+	if !x.inMu.TryLock() { // packets are being handled: the next sweep will do it
 		return
 	}
-	defer x.in.Unlock()
+	defer x.inMu.Unlock()
 	var all []rtcp.Packet
-	sent := func(ssrc, clock, packets, octets uint32, reported *uint32) {
+	addSenderReport := func(ssrc, clock, packets, octets uint32, reported *uint32) {
 		if packets != *reported {
 			*reported = packets
 			all = append(all, &rtcp.SenderReport{SSRC: ssrc, NTPTime: ntp(now.UnixNano()), RTPTime: clock, PacketCount: packets, OctetCount: octets})
 		}
 	}
-	x.out.Lock()
+	x.outMu.Lock()
 	for i := range v.panes {
 		p := &v.panes[i]
-		sent(p.ssrc, p.clock(now), p.packets, p.octets, &p.reported)
+		addSenderReport(p.ssrc, p.clock(now), p.packets, p.octets, &p.reported)
 	}
-	e := &v.ear
-	sent(e.ssrc, e.clock(now), e.packets, e.octets, &e.reported)
-	changed := v.way.rest(now)
-	changed = v.queue.judge(now) || changed
+	e := &v.sound
+	addSenderReport(e.ssrc, e.clock(now), e.packets, e.octets, &e.reported)
+	changed := v.bandwidth.increase(now)
+	changed = v.queue.endWindow(now) || changed
 	starved := v.starved()
-	x.out.Unlock()
-	heard := x.uplink.report(now)
+	x.outMu.Unlock()
+	blocks := x.uplink.report(now)
 	for _, t := range v.tracks {
 		for i := range t.layers {
-			heard = append(heard, t.layers[i].state.report(now)...)
+			blocks = append(blocks, t.layers[i].state.report(now)...)
 		}
 	}
-	if heard != nil {
-		all = append(all, &rtcp.ReceiverReport{SSRC: v.heard.own, Reports: heard})
+	if blocks != nil {
+		all = append(all, &rtcp.ReceiverReport{SSRC: v.arrivals.localSSRC, Reports: blocks})
 	}
 	if all != nil {
-		v.send(append(all, rtcp.NewCNAMESourceDescription(v.heard.own, "guantong"))...)
+		v.send(append(all, rtcp.NewCNAMESourceDescription(v.arrivals.localSSRC, "guantong"))...)
 	}
 	if changed {
-		v.limit()
+		v.shareBandwidth()
 	}
 	for _, view := range starved {
 		view.KeyFrame()

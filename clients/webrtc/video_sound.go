@@ -11,15 +11,16 @@ import (
 )
 
 // soundStream is the one stream by which a client hears a source that it watches. It has nothing to do with the slots
-// for speech, which are in another session. Session.out guards it.
+// for speech, which are in another session. Session.outMu guards it.
 type soundStream struct {
 	ssrc uint32
 	pt   uint8 // 0: the client didn't offer to hear
 
-	on     *Screen // the source of the last sound
-	in     uint16  // its highest number
+	screen *Screen // the source of the last sound
+	inSeq  uint16  // the source's highest sequence number
 	inTime uint32
 
+	// The last packet that was sent.
 	seq  uint16
 	time uint32
 	at   time.Time
@@ -33,8 +34,8 @@ type microphone struct {
 	to atomic.Pointer[func(*video.Sound)]
 }
 
-// soundLine decides about an m-line for sound: the first one that receives is the ear, the first one that
-// sends the microphone, if the client may have one.
+// soundLine decides about an m-line for sound: the first one that receives gets the soundStream, and the first
+// one that sends is the microphone, if the client may have one.
 func soundLine(m *sdp.MediaDescription, om offeredMedia, q *videoAllowance) offeredMedia {
 	pt, ok := opusType(m)
 	if !ok {
@@ -42,8 +43,8 @@ func soundLine(m *sdp.MediaDescription, om offeredMedia, q *videoAllowance) offe
 	}
 	theySend, theyReceive := direction(m)
 	switch {
-	case theyReceive && q.ear:
-		q.ear, om.send = false, true
+	case theyReceive && q.sound:
+		q.sound, om.send = false, true
 	case theySend && q.microphone:
 		q.microphone, om.receive = false, true
 	}
@@ -61,14 +62,14 @@ func (b *answerText) sound(m offeredMedia, e *soundStream) {
 	}
 }
 
-// leapSound is the largest gap in a source's numbers that is passed on as a loss.
-const leapSound = 50
+// maxSoundGap is the largest gap in a source's numbers that is passed on as a loss.
+const maxSoundGap = 50
 
 // stamp numbers a packet. Late ones are left out, so that no number is used twice.
-func (e *soundStream) stamp(k *Screen, s *video.Sound, now time.Time) (seq uint16, ts uint32, begins, ok bool) {
-	switch ahead := int16(s.Seq - e.in); {
-	case e.on != k || ahead > leapSound || ahead < -leapSound:
-		e.on, begins = k, true
+func (e *soundStream) stamp(k *Screen, s *video.Sound, now time.Time) (seq uint16, ts uint32, marker, ok bool) {
+	switch ahead := int16(s.Seq - e.inSeq); {
+	case e.screen != k || ahead > maxSoundGap || ahead < -maxSoundGap:
+		e.screen, marker = k, true
 		e.seq++
 		e.time += max(opusFrame, uint32(min(now.Sub(e.at), time.Hour).Milliseconds()*(opusClock/1000)))
 	case ahead <= 0:
@@ -77,8 +78,8 @@ func (e *soundStream) stamp(k *Screen, s *video.Sound, now time.Time) (seq uint1
 		e.seq += uint16(ahead)
 		e.time += s.Time - e.inTime
 	}
-	e.in, e.inTime, e.at = s.Seq, s.Time, now
-	return e.seq, e.time, begins, true
+	e.inSeq, e.inTime, e.at = s.Seq, s.Time, now
+	return e.seq, e.time, marker, true
 }
 
 // clock gives the present timestamp.
@@ -88,27 +89,27 @@ func (e *soundStream) clock(now time.Time) uint32 {
 
 // Hear implements video.Listener.
 func (k *Screen) Hear(_ int, s *video.Sound) {
-	v := k.session
-	x, c := v.x, &v.x.server.count
+	v := k.owner
+	x, c := v.session, &v.session.server.count
 	if len(s.Payload) == 0 || len(s.Payload) > video.MaxSound {
 		return
 	}
 	w := x.server.batches.get()
 	defer x.server.batches.put(w)
-	n := rtpHeader + copy(w.plain[rtpHeader:], s.Payload)
-	x.out.Lock()
-	defer x.out.Unlock()
-	e := &v.ear
-	if e.pt == 0 || !x.ready || !x.connected.Load() || v.panes[k.slot].on != k {
+	n := rtpHeaderSize + copy(w.plain[rtpHeaderSize:], s.Payload)
+	x.outMu.Lock()
+	defer x.outMu.Unlock()
+	e := &v.sound
+	if e.pt == 0 || !x.ready || !x.connected.Load() || v.panes[k.slot].screen != k {
 		c.early.Add(1)
 		return
 	}
-	seq, ts, begins, ok := e.stamp(k, s, x.server.cfg.Now())
+	seq, ts, marker, ok := e.stamp(k, s, x.server.cfg.Now())
 	if !ok {
 		c.duplicate.Add(1)
 		return
 	}
-	voice.PutRTPHeader(w.plain[:rtpHeader], e.pt, begins, seq, ts, e.ssrc)
+	voice.PutRTPHeader(w.plain[:rtpHeaderSize], e.pt, marker, seq, ts, e.ssrc)
 	out, err := x.outCtx.EncryptRTP(w.batch.next(), w.plain[:n], &w.header)
 	if err != nil {
 		c.sendErrors.Add(1)
@@ -119,12 +120,12 @@ func (k *Screen) Hear(_ int, s *video.Sound) {
 		c.sendErrors.Add(1)
 	}
 	e.packets++
-	e.octets += uint32(n - rtpHeader)
+	e.octets += uint32(n - rtpHeaderSize)
 	x.sent++
 }
 
 // Hears reports whether the client can hear what it watches.
-func (v *VideoSession) Hears() bool { return v.ear.pt != 0 }
+func (v *VideoSession) Hears() bool { return v.sound.pt != 0 }
 
 // Record passes the sound that the client sends beside its pictures to a function from now on, or (nil) to
 // nobody. It reports whether there will be any.
@@ -137,10 +138,10 @@ func (v *VideoSession) Record(to func(*video.Sound)) bool {
 	return v.mic.pt != 0
 }
 
-// hear handles a decrypted packet of the microphone. Session.in is held.
-func (v *VideoSession) hear(r *reader, payload []byte, now time.Time) {
+// handleMicrophone handles a decrypted packet of the microphone. Session.inMu is held.
+func (v *VideoSession) handleMicrophone(r *reader, payload []byte, now time.Time) {
 	h := &r.header
-	v.x.uplink.note(h.SSRC, h.SequenceNumber, h.Timestamp, opusClock, now)
+	v.session.uplink.note(h.SSRC, h.SequenceNumber, h.Timestamp, opusClock, now)
 	if to := v.mic.to.Load(); to != nil && len(payload) > 0 {
 		r.sound = video.Sound{Seq: h.SequenceNumber, Time: h.Timestamp, Payload: payload}
 		(*to)(&r.sound)
