@@ -96,7 +96,9 @@ func newDevice(t *testing.T) *device {
 func (d *device) start() {
 	d.t.Helper()
 	var err error
-	if d.terminal, err = field.New(d.t.Context(), field.Config{Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Files: d.files}); err != nil {
+	if d.terminal, err = field.New(d.t.Context(), field.Config{
+		Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Files: d.files,
+	}); err != nil {
 		d.t.Fatal(err)
 	}
 	d.api = field.NewAPI(d.terminal, "word", field.Extras{}, slog.New(slog.DiscardHandler))
@@ -129,7 +131,8 @@ const messageBody = `{"id":"000102030405060708090a0b0c0d0e0f","to":[10001],"text
 func TestAMessageIsAcceptedHereOnceAndSurvivesARestart(t *testing.T) {
 	d := newDevice(t)
 	for range 2 {
-		if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusOK || m["where"] != "accepted_here" || m["by"] != "王" {
+		if code, m := d.call("POST", "/v1/messages", messageBody); code != http.StatusOK ||
+			m["where"] != "accepted_here" || m["by"] != "王" {
 			t.Fatal(code, m)
 		}
 		d.start()
@@ -219,7 +222,9 @@ func TestAFullDiskRefusesAndIsTriedAgainABrokenOneIsNot(t *testing.T) {
 
 func TestAnotherTerminalsRecordIsNotTakenUp(t *testing.T) {
 	d := newDevice(t)
-	if _, err := field.New(t.Context(), field.Config{Credential: d.credential, Incarnation: 2<<32 | 1, Store: d.store}); err == nil {
+	if _, err := field.New(t.Context(), field.Config{
+		Credential: d.credential, Incarnation: 2<<32 | 1, Store: d.store,
+	}); err == nil {
 		t.Fatal("the terminal opened the record of another incarnation")
 	}
 }
@@ -232,7 +237,9 @@ func TestAClockFromBeforeTheCredentialIsNotBelieved(t *testing.T) {
 	last := d.messages()[0].At
 	wrong := time.UnixMilli(0) // as if the clock's battery were empty
 	var err error
-	d.terminal, err = field.New(t.Context(), field.Config{Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Now: func() time.Time { return wrong }})
+	d.terminal, err = field.New(t.Context(), field.Config{
+		Credential: d.credential, Incarnation: 1<<32 | 9, Store: d.store, Now: func() time.Time { return wrong },
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

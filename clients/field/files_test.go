@@ -56,7 +56,8 @@ func TestAFileGoesWithItsMessageOnceAndSurvivesARestart(t *testing.T) {
 		t.Error(err)
 	}
 	for name, data := range map[string][]byte{"empty": nil, "too large": make([]byte, 5<<20)} {
-		if _, err := d.terminal.Send(t.Context(), "", field.Draft{To: draft.To}, field.Enclosed{Name: "x", Data: data}); fusion.FaultOf(err) != fusion.BadRequest {
+		if _, err := d.terminal.Send(t.Context(), "", field.Draft{To: draft.To},
+			field.Enclosed{Name: "x", Data: data}); fusion.FaultOf(err) != fusion.BadRequest {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -138,7 +138,8 @@ func (l *Locator) report(ctx context.Context, f state.Fix) error {
 	now := l.cfg.Now()
 	l.failureLogged = false
 	since := now.Sub(l.reportedAt)
-	if !l.reportedAt.IsZero() && (since < l.cfg.Every || distance(l.last, f) < l.cfg.Moved && since < stationaryIntervals*l.cfg.Every) {
+	if !l.reportedAt.IsZero() &&
+		(since < l.cfg.Every || distance(l.last, f) < l.cfg.Moved && since < stationaryIntervals*l.cfg.Every) {
 		return nil
 	}
 	f.At = state.Millis(now.UnixMilli())

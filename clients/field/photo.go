@@ -175,7 +175,8 @@ func ScaleApart(ctx context.Context, command []string, photo io.Reader) ([]byte,
 	cmd.Stdout = &limitedWriter{w: &out, left: maxSentFile + 1}
 	cmd.Stderr = &limitedWriter{w: &stderr, left: 1000}
 	if err := cmd.Run(); err != nil {
-		return nil, fusion.E(fusion.BadRequest, "bad_photo", "%s", errors.Join(err, fmt.Errorf("%s", bytes.TrimSpace(stderr.Bytes()))).Error())
+		return nil, fusion.E(fusion.BadRequest, "bad_photo", "%s",
+			errors.Join(err, fmt.Errorf("%s", bytes.TrimSpace(stderr.Bytes()))).Error())
 	}
 	if out.Len() == 0 || out.Len() > maxSentFile {
 		return nil, fusion.E(fusion.BadRequest, "bad_photo", "the command made a file of %d octets", out.Len())

@@ -82,7 +82,10 @@ const (
 
 // NewTalk creates a Talk. Run logs in.
 func NewTalk(cfg TalkConfig) *Talk {
-	t := &Talk{cfg: cfg, speaker: newSpeaker(cfg.Play, cfg.Log), floors: make(map[fusion.Talk]talk.Indication), notLiveReason: "not logged in yet"}
+	t := &Talk{
+		cfg: cfg, speaker: newSpeaker(cfg.Play, cfg.Log), floors: make(map[fusion.Talk]talk.Indication),
+		notLiveReason: "not logged in yet",
+	}
 	if len(cfg.Camera.Command) > 0 {
 		cfg.Camera.Log = cfg.Log
 		t.camera = newCamera(cfg.Camera)

@@ -60,38 +60,38 @@ func (s *sound) newTracks() []*gohlslib.Track {
 
 // packSound packs a packet of sound. It uses the microphone's clock unless that differs too much from the
 // pictures'.
-func (l *packager) packSound(p video.Sound) {
-	s := &l.sound
+func (pk *packager) packSound(p video.Sound) {
+	s := &pk.sound
 	s.arrived = true
 	d, err := codec.OpusDuration(p.Payload)
 	if err != nil || s.track == nil {
 		return
 	}
-	at, now := s.start+int64(int32(p.Time-s.lastRTPTime)), l.pictureTime()
+	at, now := s.start+int64(int32(p.Time-s.lastRTPTime)), pk.pictureTime()
 	if at < now-soundSlack || at > now+soundSlack {
 		at = now
 	}
 	s.lastRTPTime = p.Time
-	l.writeSound(at, codec.Opus.Ticks(d), p.Payload)
+	pk.writeSound(at, codec.Opus.Ticks(d), p.Payload)
 }
 
 // pictureTime gives the time of the last picture in ticks of video.SoundClock.
-func (l *packager) pictureTime() int64 { return l.pts * video.SoundClock / video.ClockRate }
+func (pk *packager) pictureTime() int64 { return pk.pts * video.SoundClock / video.ClockRate }
 
-func (l *packager) writeSound(at int64, ticks uint32, payload []byte) {
-	s := &l.sound
+func (pk *packager) writeSound(at int64, ticks uint32, payload []byte) {
+	s := &pk.sound
 	s.start = max(at, s.end)
 	s.end = s.start + int64(ticks)
-	_ = l.mux.WriteOpus(s.track, time.Now(), s.start, [][]byte{payload}) // errors are ignored as in pack
+	_ = pk.mux.WriteOpus(s.track, time.Now(), s.start, [][]byte{payload}) // errors are ignored as in pack
 }
 
 // fillSilence adds silence while the microphone sends nothing.
-func (l *packager) fillSilence() {
-	s := &l.sound
-	if now := l.pictureTime(); s.track != nil && s.end < now-maxSoundLag {
+func (pk *packager) fillSilence() {
+	s := &pk.sound
+	if now := pk.pictureTime(); s.track != nil && s.end < now-maxSoundLag {
 		s.end = max(s.end, now-2*maxSoundLag)
 		for s.end < now-maxSoundLag/2 {
-			l.writeSound(s.end, silenceTicks, silence)
+			pk.writeSound(s.end, silenceTicks, silence)
 		}
 	}
 }

@@ -64,7 +64,10 @@ type Wall struct {
 // New makes the wall of a client. onLost is for programs, which make only one offer: it is called when that
 // media session has ended, and must not block. Pages make a new offer, so they pass nil.
 func New(d *Deps, client Client, onLost func()) *Wall {
-	return &Wall{deps: d, client: client, onLost: onLost, subscriptions: make(map[int]*subscription), publications: make(map[int]*publication)}
+	return &Wall{
+		deps: d, client: client, onLost: onLost, subscriptions: make(map[int]*subscription),
+		publications: make(map[int]*publication),
+	}
 }
 
 // media is one media session for pictures.

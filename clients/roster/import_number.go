@@ -31,7 +31,10 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	if err != nil {
 		return nil, err
 	}
-	m := &numbering{site: site, free: free, units: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool), lastInBook: fusion.FirstInBook - 1}
+	m := &numbering{
+		site: site, free: free, units: make(map[string][]fusion.Number), taken: make(map[fusion.Number]bool),
+		lastInBook: fusion.FirstInBook - 1,
+	}
 	unnumbered := 0
 	for i := range list.Len() {
 		person := list.At(i)

@@ -173,8 +173,8 @@ func (p *rowPlan) markChanged() {
 	}
 }
 
-// mayChange reports whether the administrator may change a part of the row. If not, it notes the part that is left to
-// another administrator.
+// mayChange reports whether the administrator may change a part of the row. If not, it notes the part that is
+// left to another administrator.
 func (p *rowPlan) mayChange(r identity.Right, part string) bool {
 	if !p.admin.May(r) && p.OwnParts && !slices.Contains(p.reply.Left, part) {
 		p.reply.Left = append(p.reply.Left, part)

@@ -119,8 +119,8 @@ func (l *layout) assignOwners(c column) {
 	}
 }
 
-// pairsWithNames reports whether there is a column for each name, and each stands before its name or all stand behind
-// the last one.
+// pairsWithNames reports whether there is a column for each name, and each stands before its name or all
+// stand behind the last one.
 func (l *layout) pairsWithNames(at []int) bool {
 	if len(at) != len(l.nameColumns) {
 		return false

@@ -28,8 +28,8 @@ type part struct {
 	hasOrgAndDept  bool // it has a column for each
 }
 
-// maxAverageRowSize is how many octets a row may have on average. This limits memory, since all cells of a workbook may
-// share one long text.
+// maxAverageRowSize is how many octets a row may have on average. This limits memory, since all cells of a
+// workbook may share one long text.
 const maxAverageRowSize = 1 << 10
 
 // packedRow is a person with all cells in one text.
@@ -130,7 +130,10 @@ var unnamedSheet = regexp.MustCompile(`(?i)^(sheet|table|工作表|表)\s*\d*`)
 func (l *List) At(i int) *Person {
 	r := l.rows[i]
 	p := l.parts[r.part]
-	x := &Person{Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming, hasOrgAndDept: p.hasOrgAndDept}
+	x := &Person{
+		Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming,
+		hasOrgAndDept: p.hasOrgAndDept,
+	}
 	if len(l.Sheets) > 1 {
 		if x.Sheet = p.sheet; x.Section == "" && !unnamedSheet.MatchString(p.sheet) {
 			x.Section = p.sheet

@@ -204,8 +204,8 @@ func (r *tableReader) endSection() {
 	}
 }
 
-// isTotalsRow recognises a row of totals by its first word or its name. Other cells don't count, since a remark may
-// contain the same word.
+// isTotalsRow recognises a row of totals by its first word or its name. Other cells don't count, since a
+// remark may contain the same word.
 func (r *tableReader) isTotalsRow(cells []string) bool {
 	first := slices.IndexFunc(cells, func(cell string) bool { return cell != "" })
 	return first >= 0 && (isTotal(cells[first]) || isTotal(cellAt(cells, r.layout.nameColumns[0])))

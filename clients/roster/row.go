@@ -35,7 +35,8 @@ func (r *tableReader) add(row spreadsheet.Row) {
 				r.omit("second_value", row.Number, i, cell)
 			}
 			// In a row for several people, a duty or a shared column alone doesn't show that the person exists.
-			x.hasOwnData = x.hasOwnData || !copied(i) && (len(l.nameColumns) == 1 || !l.columns[i].isShared() && l.columns[i] != Duty)
+			x.hasOwnData = x.hasOwnData ||
+				!copied(i) && (len(l.nameColumns) == 1 || !l.columns[i].isShared() && l.columns[i] != Duty)
 		}
 	}
 }
@@ -43,7 +44,10 @@ func (r *tableReader) add(row spreadsheet.Row) {
 func (r *tableReader) newPerson(line, k int) *Person {
 	r.sectionUsed = true
 	hasOrgAndDept := slices.Contains(r.layout.columns, Org) && slices.Contains(r.layout.columns, Department)
-	return &Person{Sheet: r.sheet, Line: line, Section: cellAt(r.section.Cells, 0), Role: r.layout.roles[k], hasOrgAndDept: hasOrgAndDept}
+	return &Person{
+		Sheet: r.sheet, Line: line, Section: cellAt(r.section.Cells, 0), Role: r.layout.roles[k],
+		hasOrgAndDept: hasOrgAndDept,
+	}
 }
 
 func (r *tableReader) noteUnknownHeadings() {

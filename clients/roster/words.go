@@ -80,7 +80,8 @@ func (x *Person) Reached() bool {
 // Named gives the filled cells by the API's names of their columns, and the duty that a heading names.
 func (x *Person) Named() map[string]string {
 	out := make(map[string]string)
-	for c, name := range [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org", Department: "department", Duty: "duty",
+	for c, name := range [numColumns]string{Number: "number", Name: "name", Kind: "kind", Org: "org",
+		Department: "department", Duty: "duty",
 		Mobile: "mobile", User: "user", Roles: "roles", Extension: "extension", Class: "class", Groups: "groups", Division: "division"} {
 		if name != "" && x.Cells[c] != "" {
 			out[name] = x.Cells[c]

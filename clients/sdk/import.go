@@ -12,7 +12,10 @@ import (
 // BeginImport uploads a list of people as CSV or .xlsx. The server checks it in the background; GetImport
 // gives the progress.
 func (c *Client) BeginImport(ctx context.Context, name string, file io.Reader) (wire.Import, error) {
-	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports", query: url.Values{"name": {name}}, body: file, contentType: "application/octet-stream", idempotencyKey: NewID()})
+	return call[wire.Import](ctx, c, request{
+		method: "POST", path: v1 + "/imports", query: url.Values{"name": {name}}, body: file,
+		contentType: "application/octet-stream", idempotencyKey: NewID(),
+	})
 }
 
 // Imports lists running imports, and those whose account sheets are still to be printed.
@@ -36,7 +39,9 @@ func (c *Client) ImportRows(ctx context.Context, id fusion.ID, problemsOnly bool
 
 // StartImport imports a checked list.
 func (c *Client) StartImport(ctx context.Context, id fusion.ID) (wire.Import, error) {
-	return call[wire.Import](ctx, c, request{method: "POST", path: v1 + "/imports/" + id.String() + "/start", idempotencyKey: NewID()})
+	return call[wire.Import](ctx, c, request{
+		method: "POST", path: v1 + "/imports/" + id.String() + "/start", idempotencyKey: NewID(),
+	})
 }
 
 // DropImport stops an import, or drops a list that isn't being imported.

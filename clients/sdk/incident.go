@@ -33,12 +33,16 @@ func (c *Client) OpenIncident(ctx context.Context, id fusion.ID, q wire.Incident
 
 // ChangeIncident changes the fields that are present. Closing an incident needs a result.
 func (c *Client) ChangeIncident(ctx context.Context, id fusion.ID, q wire.IncidentPatch) (state.Incident, error) {
-	return call[state.Incident](ctx, c, request{method: "PATCH", path: v1 + "/incidents/" + id.String(), body: q, idempotencyKey: NewID()})
+	return call[state.Incident](ctx, c, request{
+		method: "PATCH", path: v1 + "/incidents/" + id.String(), body: q, idempotencyKey: NewID(),
+	})
 }
 
 // FileUnder files something under an incident.
 func (c *Client) FileUnder(ctx context.Context, incident fusion.ID, thing wire.IncidentThing) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/incidents/" + incident.String() + "/items", body: thing, idempotencyKey: NewID()}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: v1 + "/incidents/" + incident.String() + "/items", body: thing, idempotencyKey: NewID(),
+	}, nil)
 }
 
 // Unfile removes something that was filed by mistake.

@@ -13,7 +13,9 @@ import (
 // ReadMap lets the server read a map in any known format and tells what it contains. AddLayer needs its hash.
 // The options are the query parameters of POST /layers/file.
 func (c *Client) ReadMap(ctx context.Context, r io.Reader, options url.Values) (wire.LayerFile, error) {
-	return call[wire.LayerFile](ctx, c, request{method: "POST", path: v1 + "/layers/file", query: options, body: r, contentType: "application/octet-stream"})
+	return call[wire.LayerFile](ctx, c, request{
+		method: "POST", path: v1 + "/layers/file", query: options, body: r, contentType: "application/octet-stream",
+	})
 }
 
 // AddLayer shows a map on all consoles, below the units.

@@ -147,7 +147,9 @@ func (c *Client) Import(ctx context.Context, csv io.Reader, dryRun bool) (wire.I
 	if dryRun {
 		q.Set("check", "1")
 	}
-	return call[wire.ImportReply](ctx, c, request{method: "POST", path: v1 + "/import", query: q, body: csv, contentType: "text/csv", idempotencyKey: NewID()})
+	return call[wire.ImportReply](ctx, c, request{
+		method: "POST", path: v1 + "/import", query: q, body: csv, contentType: "text/csv", idempotencyKey: NewID(),
+	})
 }
 
 // Messages lists messages, the newest first: those of one number, or (0) all that the user may see.
@@ -278,12 +280,17 @@ func (c *Client) Place(ctx context.Context, p Place) (wire.CallInfo, error) {
 
 // CallDeed carries out an action on a call: answer, hang, hold, resume, pickup or dismiss.
 func (c *Client) CallDeed(ctx context.Context, id fusion.ID, action string) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/" + action, body: struct{}{}, idempotencyKey: NewID()}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: v1 + "/calls/" + id.String() + "/" + action, body: struct{}{}, idempotencyKey: NewID(),
+	}, nil)
 }
 
 // Admit adds a call to a group.
 func (c *Client) Admit(ctx context.Context, id fusion.ID, group fusion.Number) error {
-	return c.do(ctx, request{method: "POST", path: v1 + "/calls/" + id.String() + "/admit", body: map[string]any{"group": group}, idempotencyKey: NewID()}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: v1 + "/calls/" + id.String() + "/admit", body: map[string]any{"group": group},
+		idempotencyKey: NewID(),
+	}, nil)
 }
 
 // Audit lists audit entries, beginning with a sequence number.

@@ -17,12 +17,17 @@ func (c *Client) Contacts(ctx context.Context) ([]state.Contact, error) {
 
 // PutContact replaces a unit's entry in the address book.
 func (c *Client) PutContact(ctx context.Context, x state.Contact) (state.Contact, error) {
-	return call[state.Contact](ctx, c, request{method: "PUT", path: v1 + "/contacts/" + x.Unit.String(), body: x, idempotencyKey: NewID()})
+	return call[state.Contact](ctx, c, request{
+		method: "PUT", path: v1 + "/contacts/" + x.Unit.String(), body: x, idempotencyKey: NewID(),
+	})
 }
 
 // NumberPerson gives a real number to a person who was only in the address book.
 func (c *Client) NumberPerson(ctx context.Context, inBook fusion.Number, u state.Unit) (state.Unit, error) {
-	return call[state.Unit](ctx, c, request{method: "PUT", path: v1 + "/units/" + u.Number.String(), query: url.Values{"instead": {inBook.String()}}, body: u, idempotencyKey: NewID()})
+	return call[state.Unit](ctx, c, request{
+		method: "PUT", path: v1 + "/units/" + u.Number.String(), query: url.Values{"instead": {inBook.String()}},
+		body: u, idempotencyKey: NewID(),
+	})
 }
 
 // Presence tells which units of a group are online, and since when the others aren't. Group 0 means all units.
@@ -33,5 +38,8 @@ func (c *Client) Presence(ctx context.Context, group fusion.Number) ([]wire.Pres
 // ImportOwn imports the parts of a CSV file that the user may change, and tells what other administrators
 // must still import.
 func (c *Client) ImportOwn(ctx context.Context, csv io.Reader) (wire.ImportReply, error) {
-	return call[wire.ImportReply](ctx, c, request{method: "POST", path: v1 + "/import", query: url.Values{"own": {"1"}}, body: csv, contentType: "text/csv", idempotencyKey: NewID()})
+	return call[wire.ImportReply](ctx, c, request{
+		method: "POST", path: v1 + "/import", query: url.Values{"own": {"1"}}, body: csv, contentType: "text/csv",
+		idempotencyKey: NewID(),
+	})
 }

@@ -13,7 +13,9 @@ import (
 
 // ImportPlan saves the file of a plan (预案) as a new plan.
 func (c *Client) ImportPlan(ctx context.Context, id fusion.ID, file []byte) (state.Plan, error) {
-	content, err := call[state.PlanContent](ctx, c, request{method: "POST", path: v1 + "/plans/read", body: bytes.NewReader(file), contentType: "application/yaml"})
+	content, err := call[state.PlanContent](ctx, c, request{
+		method: "POST", path: v1 + "/plans/read", body: bytes.NewReader(file), contentType: "application/yaml",
+	})
 	if err != nil {
 		return state.Plan{}, err
 	}
@@ -53,7 +55,9 @@ func (c *Client) EndRun(ctx context.Context, id, run fusion.ID) (wire.RunInfo, e
 
 // RepeatStep does a step again, as a new step.
 func (c *Client) RepeatStep(ctx context.Context, id, run fusion.ID, n int) error {
-	return c.do(ctx, request{method: "POST", path: fmt.Sprintf("%s/plan-runs/%s/steps/%d/repeat", v1, run, n), idempotencyKey: id}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: fmt.Sprintf("%s/plan-runs/%s/steps/%d/repeat", v1, run, n), idempotencyKey: id,
+	}, nil)
 }
 
 // Tasks lists the tasks that wait for the caller.
@@ -63,7 +67,10 @@ func (c *Client) Tasks(ctx context.Context) ([]state.RunStep, error) {
 
 // AnswerTask reports a task as done.
 func (c *Client) AnswerTask(ctx context.Context, run fusion.ID, n int, a wire.TaskAnswer) error {
-	return c.do(ctx, request{method: "POST", path: fmt.Sprintf("%s/plan-runs/%s/steps/%d/answer", v1, run, n), body: a, idempotencyKey: NewID()}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: fmt.Sprintf("%s/plan-runs/%s/steps/%d/answer", v1, run, n), body: a,
+		idempotencyKey: NewID(),
+	}, nil)
 }
 
 // ReviewRun tells how a run went.

@@ -67,7 +67,10 @@ type Roamer struct {
 
 // Roam makes a Roamer; Run starts it.
 func (c *Client) Roam(cfg RoamConfig) *Roamer {
-	return &Roamer{client: c, cfg: cfg, open: c.openAt, lastEvent: cfg.After, connected: make(chan struct{}), joined: make(map[fusion.Talk]bool)}
+	return &Roamer{
+		client: c, cfg: cfg, open: c.openAt, lastEvent: cfg.After, connected: make(chan struct{}),
+		joined: make(map[fusion.Talk]bool),
+	}
 }
 
 // Run keeps the client at its site until ctx ends or no node accepts its session any more. It also returns if

@@ -37,7 +37,10 @@ type testRoamer struct {
 
 func startRoamer(t *testing.T, c *sdk.Client) *testRoamer {
 	t.Helper()
-	r := &testRoamer{moves: make(chan sdk.Move, 16), floor: make(chan talk.Indication, 256), seen: make(chan string, 256), done: make(chan error, 1)}
+	r := &testRoamer{
+		moves: make(chan sdk.Move, 16), floor: make(chan talk.Indication, 256), seen: make(chan string, 256),
+		done: make(chan error, 1),
+	}
 	r.Roamer = c.Roam(sdk.RoamConfig{After: -1, Moved: func(m sdk.Move) { r.moves <- m }, Handler: sdk.Handler{
 		Floor: func(i talk.Indication) { r.floor <- i },
 		Event: func(e sdk.Event) {

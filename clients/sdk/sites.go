@@ -21,12 +21,17 @@ func (c *Client) Edits(ctx context.Context) (wire.Edits, error) {
 
 // AnswerEdit accepts or refuses another site's request to edit a group of this one.
 func (c *Client) AnswerEdit(ctx context.Context, group fusion.Number, site fusion.Site, a wire.EditAnswer) error {
-	return c.do(ctx, request{method: "POST", path: fmt.Sprintf("%s/groups/%s/requests/%d", v1, group, site), body: a, idempotencyKey: NewID()}, nil)
+	return c.do(ctx, request{
+		method: "POST", path: fmt.Sprintf("%s/groups/%s/requests/%d", v1, group, site), body: a,
+		idempotencyKey: NewID(),
+	}, nil)
 }
 
 // PutFix sets where a unit is, and gives the newest known location.
 func (c *Client) PutFix(ctx context.Context, f state.Fix) (state.Fix, error) {
-	return call[state.Fix](ctx, c, request{method: "PUT", path: v1 + "/units/" + f.Unit.String() + "/fix", body: f, idempotencyKey: NewID()})
+	return call[state.Fix](ctx, c, request{
+		method: "PUT", path: v1 + "/units/" + f.Unit.String() + "/fix", body: f, idempotencyKey: NewID(),
+	})
 }
 
 // Fixes lists where units were last.

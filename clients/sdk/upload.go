@@ -49,5 +49,8 @@ func (c *Client) BeginUpload(ctx context.Context, id fusion.ID, a state.Attachme
 // AppendUpload sends the file's octets from offset on.
 func (c *Client) AppendUpload(ctx context.Context, id fusion.ID, offset int64, r io.Reader) (wire.Upload, error) {
 	h := http.Header{"Upload-Offset": {strconv.FormatInt(offset, 10)}}
-	return call[wire.Upload](ctx, c, request{method: "PATCH", path: v1 + "/uploads/" + id.String(), body: r, contentType: "application/octet-stream", header: h})
+	return call[wire.Upload](ctx, c, request{
+		method: "PATCH", path: v1 + "/uploads/" + id.String(), body: r, contentType: "application/octet-stream",
+		header: h,
+	})
 }

@@ -24,7 +24,8 @@ func TestABusyPortStopsOnlyASiteThatAskedForIt(t *testing.T) {
 		t.Errorf("the console listens on loopback only, and the page at %s", at)
 	}
 	same := Settings{Listen: fmt.Sprintf(":%d", first.Port())}
-	if l, err := same.Open(t.Context(), "127.0.0.1:8443", true, log); l.Port() != 0 || err != nil || !strings.Contains(logged.String(), "trust.listen") {
+	if l, err := same.Open(t.Context(), "127.0.0.1:8443", true, log); l.Port() != 0 || err != nil ||
+		!strings.Contains(logged.String(), "trust.listen") {
 		t.Errorf("an optional port: %v, %v, log %q", l, err, &logged)
 	}
 	if _, err := same.Open(t.Context(), "127.0.0.1:8443", false, log); err == nil || !strings.Contains(err.Error(), "trust.listen") {

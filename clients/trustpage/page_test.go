@@ -96,7 +96,8 @@ func TestChineseIsForEverybodyWhoReadsIt(t *testing.T) {
 	for _, c := range []struct{ query, accepted, want string }{
 		{"", "", "zh"}, {"", "en-US,en;q=0.9,zh;q=0.8", "zh"}, {"", "en-GB", "en"}, {"?lang=zh", "en-GB", "zh"}, {"?lang=en", "zh-CN", "en"},
 	} {
-		if page := get(h, "http://site.example/"+c.query, "Accept-Language", c.accepted).Body.String(); !strings.Contains(page, `data-lang="`+c.want+`"`) {
+		if page := get(h, "http://site.example/"+c.query, "Accept-Language",
+			c.accepted).Body.String(); !strings.Contains(page, `data-lang="`+c.want+`"`) {
 			t.Errorf("%+v: the page is in the wrong language", c)
 		}
 	}
@@ -197,7 +198,8 @@ func TestTheDownloadsHoldTheCA(t *testing.T) {
 	blob, err := hex.DecodeString(strings.NewReplacer(",", "", "\\\r\n  ", "").Replace(strings.TrimSpace(value)))
 	// The last property is the certificate: its ID (32), the constant 1, and its length.
 	certHeader := binary.LittleEndian.AppendUint32([]byte{32, 0, 0, 0, 1, 0, 0, 0}, uint32(len(ca.Raw)))
-	if err != nil || !bytes.HasSuffix(blob, append(certHeader, ca.Raw...)) || !strings.HasSuffix(key, fmt.Sprintf(`\ROOT\Certificates\%X`, sha1.Sum(ca.Raw))) {
+	if err != nil || !bytes.HasSuffix(blob, append(certHeader, ca.Raw...)) ||
+		!strings.HasSuffix(key, fmt.Sprintf(`\ROOT\Certificates\%X`, sha1.Sum(ca.Raw))) {
 		t.Errorf("ca.reg: %s: %x, %v", key, blob, err)
 	}
 }

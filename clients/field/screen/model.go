@@ -86,7 +86,10 @@ func New(ctx context.Context, d Device, speech Speech, language string, now func
 	if w == nil {
 		w = languages()["zh"]
 	}
-	return &Model{ctx: ctx, device: d, speech: speech, texts: w, now: now, zone: zone, precedence: fusion.Routine, width: 80, height: 24, note: w.help}
+	return &Model{
+		ctx: ctx, device: d, speech: speech, texts: w, now: now, zone: zone, precedence: fusion.Routine, width: 80,
+		height: 24, note: w.help,
+	}
 }
 
 // Init implements tea.Model.
@@ -326,8 +329,8 @@ func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 	})
 }
 
-// toggleTalkKey presses the key to talk or releases it, in turn, because most terminal emulators don't report when
-// a key is released.
+// toggleTalkKey presses the key to talk or releases it, in turn, because most terminal emulators don't report
+// when a key is released.
 func (m *Model) toggleTalkKey() tea.Cmd {
 	if m.speech == nil {
 		m.note = fmt.Sprintf(m.texts.failed, m.texts.reasons["no_speech"])

@@ -126,7 +126,8 @@ func TestAReportIsTypedAsOneLine(t *testing.T) {
 	f.typeLine("/report")
 	f.wantShown("如：/report 洪水")
 	f.typeLine("/report 地震 被困3 学校倒塌")
-	if r := f.device.reports; len(r) != 1 || r[0].Kind != "QUAKE" || r[0].Counts["trapped"] != 3 || r[0].Text != "学校倒塌" || r[0].To[0] != 10001 {
+	if r := f.device.reports; len(r) != 1 || r[0].Kind != "QUAKE" || r[0].Counts["trapped"] != 3 ||
+		r[0].Text != "学校倒塌" || r[0].To[0] != 10001 {
 		t.Errorf("%+v", r)
 	}
 }
@@ -299,7 +300,10 @@ func TestTheKeyIsPressedAndReleased(t *testing.T) {
 func TestTheScreenFitsWhateverItsSize(t *testing.T) {
 	f := newFixture(t, "zh")
 	for i := range 50 {
-		f.device.messages = append(f.device.messages, field.Entry{Message: state.Message{ID: fusion.ID{byte(i)}, From: 10801, To: []fusion.Number{10001}, Text: strings.Repeat("水位上涨", i), Precedence: fusion.Routine}, Where: field.Received})
+		f.device.messages = append(f.device.messages, field.Entry{
+			Message: state.Message{ID: fusion.ID{byte(i)}, From: 10801, To: []fusion.Number{10001},
+				Text: strings.Repeat("水位上涨", i), Precedence: fusion.Routine}, Where: field.Received,
+		})
 	}
 	f.send(screen.Changed{})
 	for _, size := range []tea.WindowSizeMsg{{Width: 20, Height: 6}, {Width: 80, Height: 24}, {Width: 200, Height: 60}, {Width: 12, Height: 3}} {

@@ -87,7 +87,8 @@ func (m *Model) top() []string {
 		if i == maxAlertsShown {
 			break
 		}
-		line := fmt.Sprintf(" %s %s %s %s %s", m.withExerciseMark(m.texts.alert, a.Exercise), m.formatTime(a.Raised), m.name(a.Unit),
+		line := fmt.Sprintf(" %s %s %s %s %s", m.withExerciseMark(m.texts.alert, a.Exercise), m.formatTime(a.Raised),
+			m.name(a.Unit),
 			m.texts.alertState[a.State], sanitize(a.Text))
 		if a.Lat != nil && a.Lon != nil {
 			line += fmt.Sprintf(" %.5f %.5f", *a.Lat, *a.Lon)
@@ -143,8 +144,8 @@ func (m *Model) isOrder(e field.Entry) bool {
 	return e.Where == field.Received && e.Sign && e.Precedence == fusion.Flash && !slices.Contains(e.To, m.status.Unit)
 }
 
-// signaturePrompt returns the lines that ask for a signature. They show the latest order, or else the latest message.
-// An exercise's message never hides a real one.
+// signaturePrompt returns the lines that ask for a signature. They show the latest order, or else the latest
+// message. An exercise's message never hides a real one.
 func (m *Model) signaturePrompt() []string {
 	unsigned := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
 		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed || e.ExerciseOver

@@ -23,8 +23,11 @@ type catalog struct {
 
 func languages() map[string]*catalog {
 	return map[string]*catalog{
-		"zh": {link: "链路", noLink: "链路中断", waits: "待发 %d 条", live: "话音实时", stored: "话音存储", talking: "讲话", awaitingFloor: "等待话权", recordingOver: "已停止录音，请松开后重按", press: "按住讲话", release: "松开", denied: "未获话权",
-			to: "发往", alert: "紧急呼叫", exercise: "演练", by: "由", unknown: "不认识的命令 %s；Esc 清除，/help 看用法", failed: "不行：%s", sent: "本机已存", speechKept: "已存 %.0f 秒话音，有链路时补发", files: "附件", you: "本机",
+		"zh": {link: "链路", noLink: "链路中断", waits: "待发 %d 条", live: "话音实时", stored: "话音存储",
+			talking: "讲话", awaitingFloor: "等待话权", recordingOver: "已停止录音，请松开后重按", press: "按住讲话",
+			release: "松开", denied: "未获话权",
+			to: "发往", alert: "紧急呼叫", exercise: "演练", by: "由", unknown: "不认识的命令 %s；Esc 清除，/help 看用法",
+			failed: "不行：%s", sent: "本机已存", speechKept: "已存 %.0f 秒话音，有链路时补发", files: "附件", you: "本机",
 			where: map[field.Where]string{field.Here: "本机已存", field.AtHome: "站点已收",
 				field.Refused: "被拒", field.Expired: "已过期", field.Evicted: "已丢弃", field.Received: ""},
 			receipt: map[state.ReceiptState]string{state.Accepted: "已受理", state.Delivered: "已送达",
@@ -55,8 +58,13 @@ func languages() map[string]*catalog {
 			report:        "如：/report 洪水 失联7 被困35 道路中断 请派冲锋舟；以后 /report 续报 死亡2，最后 /report 终报",
 			help: "回车 发送 · Tab 换组 · F2 讲话/松开 · F4 紧急呼叫（按两次）· /report 报灾 · /to 号码（0：值班室）· " +
 				"/p 特提|特急|加急|平急|普通 · /read · /sign · /pos 纬度 经度 · /quit 退出"},
-		"en": {link: "link", noLink: "no link", waits: "%d waiting", live: "speech live", stored: "speech stored", talking: "talking", awaitingFloor: "waiting for the floor", recordingOver: "records no more: release and press again", press: "talk", release: "release", denied: "floor refused",
-			to: "to", alert: "EMERGENCY", exercise: "EXERCISE", by: "by", unknown: "no command %s; Esc clears, /help explains", failed: "no: %s", sent: "kept here", speechKept: "%.0f s of speech are kept, and go when there is a link", files: "files", you: "this terminal",
+		"en": {link: "link", noLink: "no link", waits: "%d waiting", live: "speech live", stored: "speech stored",
+			talking: "talking", awaitingFloor: "waiting for the floor",
+			recordingOver: "records no more: release and press again", press: "talk", release: "release",
+			denied: "floor refused",
+			to:     "to", alert: "EMERGENCY", exercise: "EXERCISE", by: "by",
+			unknown: "no command %s; Esc clears, /help explains", failed: "no: %s", sent: "kept here",
+			speechKept: "%.0f s of speech are kept, and go when there is a link", files: "files", you: "this terminal",
 			where: map[field.Where]string{field.Here: "kept here", field.AtHome: "at the site",
 				field.Refused: "refused", field.Expired: "expired", field.Evicted: "dropped", field.Received: ""},
 			receipt: map[state.ReceiptState]string{state.Accepted: "accepted", state.Delivered: "delivered",

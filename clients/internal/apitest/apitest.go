@@ -407,7 +407,10 @@ func (h *House) populateSite(hasher *identity.Hasher) {
 	} {
 		n := fusion.Number(12001 + i)
 		h.Do(command.UnitSet, state.Unit{Number: n, Name: u.name, Kind: state.PersonUnit})
-		h.Do(command.UserSet, state.UserChange{User: state.User{Name: u.name, Unit: n, Roles: u.roles}, Secret: &state.UserSecret{Name: u.name, Password: passwordHash}})
+		h.Do(command.UserSet, state.UserChange{
+			User:   state.User{Name: u.name, Unit: n, Roles: u.roles},
+			Secret: &state.UserSecret{Name: u.name, Password: passwordHash},
+		})
 		if u.group != 0 {
 			h.Do(command.MemberSet, state.Member{Group: u.group, Unit: n, Talk: true})
 		}

@@ -29,7 +29,10 @@ type Conn[T any] struct {
 
 // New makes a Conn. DTLS sees peer as the other side's address.
 func New[T any](peer net.Addr, send func(data []byte, to T)) *Conn[T] {
-	return &Conn[T]{peer: peer, in: make(chan []byte, queueDepth), done: make(chan struct{}), expired: make(chan struct{}), send: send}
+	return &Conn[T]{
+		peer: peer, in: make(chan []byte, queueDepth), done: make(chan struct{}), expired: make(chan struct{}),
+		send: send,
+	}
 }
 
 // Push passes a record to DTLS. It gives false if the record was dropped because too many wait.

@@ -108,7 +108,10 @@ func DialVideo(ctx context.Context, cfg VideoConfig, signal Signal) (*Video, err
 	if err != nil {
 		return nil, fmt.Errorf("media: open: %w", err)
 	}
-	v := &Video{cfg: cfg, conn: c, slots: make([]slotState, cfg.Screens), arrivals: twcc.NewRecorder(c.ssrc), layers: make([]sentLayer, cfg.Layers)}
+	v := &Video{
+		cfg: cfg, conn: c, slots: make([]slotState, cfg.Screens), arrivals: twcc.NewRecorder(c.ssrc),
+		layers: make([]sentLayer, cfg.Layers),
+	}
 	for i := range v.layers {
 		var b [10]byte
 		_, _ = rand.Read(b[:]) // never fails
@@ -263,7 +266,9 @@ func (v *Video) sendNACKs(p *slotState) {
 	}
 	p.missing = slices.DeleteFunc(p.missing, func(m missing) bool { return m.tries > maxNACKs })
 	if len(due) > 0 {
-		v.sendRTCP(&rtcp.TransportLayerNack{SenderSSRC: v.conn.ssrc, MediaSSRC: p.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due)})
+		v.sendRTCP(&rtcp.TransportLayerNack{
+			SenderSSRC: v.conn.ssrc, MediaSSRC: p.ssrc, Nacks: rtcp.NackPairsFromSequenceNumbers(due),
+		})
 	}
 }
 

@@ -78,7 +78,8 @@ func (v *Video) offer() string {
 		fmt.Fprintf(&b, "\r\nc=IN IP4 0.0.0.0\r\na=mid:%d\r\na=rtcp-mux\r\na=rtcp-rsize\r\n", i)
 		v.conn.transportLines(&b)
 		b.WriteString(formats.String())
-		fmt.Fprintf(&b, "a=extmap:%d http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01\r\n", extTransportSeq)
+		fmt.Fprintf(&b, "a=extmap:%d http://www.ietf.org/id/draft-holmer-rmcat-transport-wide-cc-extensions-01\r\n",
+			extTransportSeq)
 		if sends {
 			v.simulcastLines(&b)
 		} else {
@@ -91,7 +92,8 @@ func (v *Video) offer() string {
 // simulcastLines writes the layers, the smallest first.
 func (v *Video) simulcastLines(b *strings.Builder) {
 	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:mid\r\na=extmap:%d urn:ietf:params:rtp-hdrext:sdes:rtp-stream-id\r\n", extMid, extRid)
-	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id\r\na=sendonly\r\na=msid:film film\r\n", extRepairedRid)
+	fmt.Fprintf(b, "a=extmap:%d urn:ietf:params:rtp-hdrext:sdes:repaired-rtp-stream-id\r\na=sendonly\r\na=msid:film film\r\n",
+		extRepairedRid)
 	rids := make([]string, v.cfg.Layers)
 	for i := range rids {
 		rids[i] = strconv.Itoa(i)
