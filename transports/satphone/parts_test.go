@@ -16,7 +16,9 @@ func TestPartsOfATextAreShownSoonAndCompletedLater(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{})
 		defer s.stop()
 		text := strings.Repeat("水", 134) + "速派船"
-		showsIncomplete := func() bool { return slices.Contains(s.State().Facts, transports.Fact{Name: "incomplete", Value: "1"}) }
+		showsIncomplete := func() bool {
+			return slices.Contains(s.State().Facts, transports.Fact{Name: "incomplete", Value: "1"})
+		}
 		if err := s.modem.Text("139", text, 2); err != nil { // the last of three parts is lost
 			t.Fatal(err)
 		}

@@ -209,7 +209,10 @@ func TestRefusedTextDoesNotDelayOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newStation(t, peer.ATQuirks{})
 		defer s.stop()
-		s.errBySender = map[string]error{"10001": fusion.E(fusion.NotAllowed, "stranger", ""), "10002": errors.New("a defect of ours")}
+		s.errBySender = map[string]error{
+			"10001": fusion.E(fusion.NotAllowed, "stranger", ""), // permanent
+			"10002": errors.New("a defect of ours"),              // temporary
+		}
 		for _, from := range []string{"10001", "10002", "139"} {
 			if err := s.modem.Text(from, "救命"); err != nil {
 				t.Fatal(err)

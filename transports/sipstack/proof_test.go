@@ -91,7 +91,8 @@ func TestEveryChallengeIsAnswered(t *testing.T) {
 				return last
 			}, s.answer)
 			if err != nil || res.StatusCode != c.code || s.requests != c.requests || len(Proved(last)) != c.added {
-				t.Errorf("%s, %s: %v, %v after %d requests, %d credentials", name, method, res, err, s.requests, len(Proved(last)))
+				t.Errorf("%s, %s: %v, %v after %d requests, %d credentials",
+					name, method, res, err, s.requests, len(Proved(last)))
 			}
 		}
 	}

@@ -20,7 +20,7 @@ func sdpWith(port int, formats string) string {
 	return strings.Replace(sdpAt("127.0.0.1", port), "RTP/AVP 8\r\n", "RTP/AVP "+formats+"\r\n", 1)
 }
 
-// inCall puts extension 1001 into a call with the board and returns both ends of it.
+// inCall puts extension 1001 into a call with the fake switchboard and returns both ends of it.
 func inCall(t *testing.T, formats string) (*fakeSwitchboard, *farEnd, *call) {
 	t.Helper()
 	b := newSwitchboard(t)

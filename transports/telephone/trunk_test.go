@@ -93,7 +93,8 @@ func TestATrunkIsFoundByItsName(t *testing.T) {
 	_, port, _ := net.SplitHostPort(exchange.Addr("udp").String())
 	var asked atomic.Int32
 	s := serveWith(t, Config{UDP: "127.0.0.1:0", Trunks: []Trunk{{Name: "x", Hosts: []string{"exchange.example:" + port}, User: "1001", Password: "pw-1001"}}}, Deps{
-		Accounts: accountList{}, Incoming: near, Events: near, Resolve: func(_ context.Context, host string) ([]netip.Addr, error) {
+		Accounts: accountList{}, Incoming: near, Events: near,
+		Resolve: func(_ context.Context, host string) ([]netip.Addr, error) {
 			if asked.Add(1) == 1 || host != "exchange.example" {
 				return nil, errors.New("no name server")
 			}

@@ -48,7 +48,7 @@ type repeaterHooks struct {
 	onNotice func(homebrew.Notice)
 }
 
-// NewConnector reads the passwords of the repeaters. node, this node's name, is sent to masters as our location.
+// NewConnector reads the passwords of the repeaters. The node's name is sent to masters as our location.
 func NewConnector(s Settings, node string, log *slog.Logger) (*Connector, error) {
 	c := &Connector{settings: s, node: node, log: log, repeaters: make(map[uint32]*repeaterHooks)}
 	var accounts []homebrew.Account

@@ -214,7 +214,8 @@ func TestTwoRepeatersWithOneNumber(t *testing.T) {
 	if _, err := logIn(t, m, trunked.RepeaterConfig{Local: "127.0.0.3:0"}); !errors.Is(err, trunked.ErrRefused) {
 		t.Error(err)
 	}
-	if s := m.Station(repeaterID).State(); !s.Up || s.Fault != Doubled || s.Address.Addr().String() != "127.0.0.2" || first.Lost() {
+	if s := m.Station(repeaterID).State(); !s.Up || s.Fault != Doubled || s.Address.Addr().String() != "127.0.0.2" ||
+		first.Lost() {
 		t.Errorf("%+v", s)
 	}
 	first.Die() // without logging out: its number becomes free after a long silence

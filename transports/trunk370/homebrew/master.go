@@ -380,6 +380,7 @@ func (m *Master) admit(h *host, desc Description, from netip.AddrPort, now time.
 	h.provedFrom = netip.AddrPort{}
 	h.state.Address, h.state.Is, h.lastPacket = from, desc, now
 	h.setState(true, NoFault)
-	m.cfg.Log.Info("a DMR repeater has logged in", "repeater", h.id, "address", from, "call", desc.Call, "software", desc.Software)
+	m.cfg.Log.Info("a DMR repeater has logged in", "repeater", h.id, "address", from,
+		"call", desc.Call, "software", desc.Software)
 	return true
 }

@@ -108,8 +108,8 @@ func (s *Station) bad(reason string) {
 	s.state.Bad[reason]++
 }
 
-// handleTraffic handles a burst from the station's address. It ignores the repeater's number in the packet, since XLXD
-// and DMR+ masters send a different one.
+// handleTraffic handles a burst from the station's address. It ignores the repeater's number in the packet,
+// since XLXD and DMR+ masters send a different one.
 func (s *Station) handleTraffic(b []byte) {
 	_, t, err := ParseTraffic(b)
 	if err != nil {

@@ -54,7 +54,10 @@ type author struct {
 // NewTexts makes Texts. Call Add before Run. admits reports whether a message with an exercise's mark may leave
 // through a gateway.
 func NewTexts(r Record, admits func(gateway, mark string) bool, log *slog.Logger) *Texts {
-	return &Texts{record: r, admits: admits, log: log, incoming: make(chan trunk370.Text, 64), lastAuthor: make(map[fusion.Number]author)}
+	return &Texts{
+		record: r, admits: admits, log: log,
+		incoming: make(chan trunk370.Text, 64), lastAuthor: make(map[fusion.Number]author),
+	}
 }
 
 // Add adds the groups of a system. A slot without a unit can't write, so it is left out.

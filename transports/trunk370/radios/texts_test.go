@@ -51,8 +51,8 @@ func TestAMessageGoesToTheRadiosOfEachSlotOnce(t *testing.T) {
 	r := textSlots(w)
 	r.lastAuthor[10880] = author{r.routes[3], 2001}
 	r.send(state.Message{From: 10801, To: []fusion.Number{10880}, Text: "收到"})        // answers radio 2001
-	r.send(state.Message{From: 10801, To: []fusion.Number{10870}, Text: "没有人写过"})     // dropped: no radio has written on slot 1
-	r.send(state.Message{From: 10801, To: []fusion.Number{10003, 10880}, Text: "撤离"}) // radio 2001 gets it once, with its group
+	r.send(state.Message{From: 10801, To: []fusion.Number{10870}, Text: "没有人写过"})     // no radio wrote on slot 1
+	r.send(state.Message{From: 10801, To: []fusion.Number{10003, 10880}, Text: "撤离"}) // radio 2001 gets it once
 	if want := []string{"2 10003 2001 收到", "1 10003 0 撤离", "2 10003 0 撤离"}; !slices.Equal(w.sent, want) {
 		t.Errorf("%q", w.sent)
 	}

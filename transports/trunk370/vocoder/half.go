@@ -37,7 +37,10 @@ type half struct {
 const keepFor = 100 * time.Millisecond
 
 func newHalf(initArg byte) *half {
-	return &half{initArg: initArg, in: make(chan block, queueLength), out: make(chan block, queueLength), outYielding: make(chan block, queueLength)}
+	return &half{
+		initArg: initArg, in: make(chan block, queueLength),
+		out: make(chan block, queueLength), outYielding: make(chan block, queueLength),
+	}
 }
 
 // take lends the half to a user, or extends the loan. ok is false while somebody else talks through it. isNew

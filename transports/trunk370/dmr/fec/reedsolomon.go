@@ -48,7 +48,8 @@ func DecodeRS(word [12]byte, mask byte) (lc [9]byte, wrong int, ok bool) {
 	// 2 to the power of the position, counted from the end; each syndrome is the one before times this.
 	locator := byte(1)
 	for place := len(word) - 1; place >= 0; place-- {
-		if multiply(syndromes[0], locator) == syndromes[1] && multiply(syndromes[1], locator) == syndromes[2] && syndromes[0] != 0 {
+		if multiply(syndromes[0], locator) == syndromes[1] && multiply(syndromes[1], locator) == syndromes[2] &&
+			syndromes[0] != 0 {
 			word[place] ^= divide(syndromes[0], locator)
 			return [9]byte(word[:9]), 1, true
 		}
