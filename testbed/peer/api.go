@@ -109,11 +109,11 @@ func (a *API) Call(ctx context.Context, method, path string, body, out any) erro
 // CallAs is Call with a request ID (Idempotency-Key).
 func (a *API) CallAs(ctx context.Context, request fusion.ID, method, path string, body, out any) error {
 	var in io.Reader
-	kind := "application/json"
+	contentType := "application/json"
 	switch b := body.(type) {
 	case nil:
 	case []byte:
-		in, kind = bytes.NewReader(b), "application/octet-stream"
+		in, contentType = bytes.NewReader(b), "application/octet-stream"
 	default:
 		raw, err := json.Marshal(b)
 		if err != nil {
@@ -121,7 +121,7 @@ func (a *API) CallAs(ctx context.Context, request fusion.ID, method, path string
 		}
 		in = bytes.NewReader(raw)
 	}
-	header := http.Header{"Content-Type": {kind}}
+	header := http.Header{"Content-Type": {contentType}}
 	if !request.IsZero() {
 		header.Set("Idempotency-Key", request.String())
 	}
@@ -154,11 +154,11 @@ const maxAnswer = 64 << 20
 // repeats only GET and HEAD, when the server allows it.
 func (a *API) Raw(ctx context.Context, method, path string, header http.Header, body io.Reader) ([]byte, error) {
 	for tries := 0; ; tries++ {
-		raw, after, err := a.once(ctx, method, path, header, body)
-		if after == 0 || tries == maxTries || (method != http.MethodGet && method != http.MethodHead) {
+		raw, retryAfter, err := a.sendOnce(ctx, method, path, header, body)
+		if retryAfter == 0 || tries == maxTries || (method != http.MethodGet && method != http.MethodHead) {
 			return raw, err
 		}
-		if !jobs.Pause(ctx, after) {
+		if !jobs.Pause(ctx, retryAfter) {
 			return nil, errors.Join(err, ctx.Err())
 		}
 	}
@@ -166,8 +166,9 @@ func (a *API) Raw(ctx context.Context, method, path string, header http.Header, 
 
 const maxTries = 20
 
-// once sends a request once. If the server was busy, after is the time to wait before the next attempt.
-func (a *API) once(ctx context.Context, method, path string, header http.Header, body io.Reader) (raw []byte, after time.Duration, err error) {
+// sendOnce sends a request once. retryAfter is 0 unless the server was busy.
+func (a *API) sendOnce(ctx context.Context, method, path string, header http.Header,
+	body io.Reader) (raw []byte, retryAfter time.Duration, err error) {
 	req, err := http.NewRequestWithContext(ctx, method, a.base+path, body)
 	if err != nil {
 		return nil, 0, fmt.Errorf("peer: %s %s: %w", method, path, err)
@@ -188,15 +189,16 @@ func (a *API) once(ctx context.Context, method, path string, header http.Header,
 	if res.StatusCode/100 == 2 {
 		return raw, 0, nil
 	}
-	var said struct {
+	var refusal struct {
 		Error struct{ Fault, Reason, Detail string }
 	}
-	_ = json.Unmarshal(raw, &said) // if the answer isn't JSON, only its status is known
+	_ = json.Unmarshal(raw, &refusal) // if the answer isn't JSON, only its status is known
 	if res.StatusCode == http.StatusTooManyRequests {
 		seconds, _ := strconv.Atoi(res.Header.Get("Retry-After")) // without the header, the minimum applies
-		after = max(200*time.Millisecond, time.Duration(min(seconds, 5))*time.Second)
+		retryAfter = max(200*time.Millisecond, time.Duration(min(seconds, 5))*time.Second)
 	}
-	return nil, after, fmt.Errorf("peer: %s %s: %w", method, path, &Refusal{res.StatusCode, said.Error.Fault, said.Error.Reason, said.Error.Detail})
+	return nil, retryAfter, fmt.Errorf("peer: %s %s: %w", method, path,
+		&Refusal{res.StatusCode, refusal.Error.Fault, refusal.Error.Reason, refusal.Error.Detail})
 }
 
 // List returns the items of all pages of a list.
@@ -211,11 +213,11 @@ func List[T any](ctx context.Context, a *API, path string) ([]T, error) {
 			Items []T    `json:"items"`
 			Next  string `json:"next"`
 		}
-		at := path
+		pagePath := path
 		if cursor != "" {
-			at += sep + "before=" + cursor
+			pagePath += sep + "before=" + cursor
 		}
-		if err := a.Call(ctx, http.MethodGet, at, nil, &page); err != nil {
+		if err := a.Call(ctx, http.MethodGet, pagePath, nil, &page); err != nil {
 			return nil, err
 		}
 		out = append(out, page.Items...)

@@ -20,23 +20,23 @@ import (
 // ATModem emulates a satellite phone with AT commands (3GPP 27.005, 27.007) and the network behind it. It is
 // strict: a command before the PIN, a PDU of the wrong length, or a second call is an ERROR.
 type ATModem struct {
-	mu      sync.Mutex
-	quirks  ATQuirks
-	port    io.Writer
-	echo    bool
-	pduMode bool
-	notify  bool
-	locked  bool
-	card    map[string]map[int]string // PDUs in hexadecimal, by memory and index
-	memory  string                    // the memory that commands refer to
-	ref     byte
-	wrong   int // wrong PINs
-	sent    []ATText
-	joins   map[string][]*tpdu.TPDU // the parts of unfinished texts, by recipient
-	call    *ATCall
-	dialled chan *ATCall
-	network *ATNetwork // nil: there are no other phones
-	number  string
+	mu        sync.Mutex
+	quirks    ATQuirks
+	port      io.Writer
+	echo      bool
+	pduMode   bool
+	notify    bool                      // it announces new messages (AT+CNMI)
+	locked    bool                      // it waits for the PIN
+	storage   map[string]map[int]string // PDUs in hexadecimal, by memory and index
+	memory    string                    // the memory that commands refer to
+	ref       byte                      // reference number of the last message sent
+	wrongPINs int
+	sent      []ATText
+	partial   map[string][]*tpdu.TPDU // the parts of unfinished texts, by recipient
+	call      *ATCall
+	dialled   chan *ATCall
+	network   *ATNetwork // nil: there are no other phones
+	number    string
 
 	submitted int // messages that the host has given it
 }
@@ -64,21 +64,36 @@ type ATText struct {
 	Segments int
 }
 
+// States of a call, as AT+CLCC reports them.
+const (
+	callActive   = 0
+	callAlerting = 3
+	callIncoming = 4
+)
+
+const (
+	escape = 0x1b // cancels the input
+	ctrlZ  = 0x1a // ends a PDU
+	noPDU  = -1   // in place of a length: no PDU is expected
+	noSMSC = "00" // begins a PDU without the address of a message centre
+)
+
 // ATCall is a call between the phone and a distant party.
 type ATCall struct {
-	Number   string // of the distant party
-	Incoming bool   // towards the phone
-	Up       chan struct{}
-	Over     chan struct{}
+	Number   string        // of the distant party
+	Incoming bool          // towards the phone
+	Up       chan struct{} // closed when the call is answered
+	Over     chan struct{} // closed when it has ended
 
 	modem *ATModem
-	state int // as in CLCC: 0 active, 2 dialling, 3 alerting, 4 incoming
+	state int
 	once  sync.Once
 }
 
 // NewATModem returns a phone that is switched on.
 func NewATModem(q ATQuirks) *ATModem {
-	return &ATModem{joins: make(map[string][]*tpdu.TPDU), quirks: q, echo: true, locked: q.PIN != "", card: map[string]map[int]string{"SM": {}, "ME": {}}, memory: "SM", dialled: make(chan *ATCall, 1)}
+	return &ATModem{partial: make(map[string][]*tpdu.TPDU), quirks: q, echo: true, locked: q.PIN != "",
+		storage: map[string]map[int]string{"SM": {}, "ME": {}}, memory: "SM", dialled: make(chan *ATCall, 1)}
 }
 
 // Change changes the modem's quirks.
@@ -97,7 +112,7 @@ func (m *ATModem) Restart() {
 
 func (m *ATModem) restart() {
 	m.echo, m.pduMode, m.notify, m.locked, m.quirks.Hung, m.memory = true, false, false, m.quirks.PIN != "", false, "SM"
-	m.say("RDY")
+	m.respond("RDY")
 }
 
 // Sent returns the texts that the network received.
@@ -111,14 +126,14 @@ func (m *ATModem) Sent() []ATText {
 func (m *ATModem) WrongPINs() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.wrong
+	return m.wrongPINs
 }
 
 // Stored returns the number of messages in the modem's memories.
 func (m *ATModem) Stored() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.card["SM"]) + len(m.card["ME"])
+	return len(m.storage["SM"]) + len(m.storage["ME"])
 }
 
 // Text sends a text to the phone. Lost lists the parts that never arrive, from 0.
@@ -140,27 +155,27 @@ func (m *ATModem) Text(from, text string, lost ...int) error {
 			return err
 		}
 		if !slices.Contains(lost, i) {
-			m.store("00" + strings.ToUpper(hex.EncodeToString(b)))
+			m.store(noSMSC + strings.ToUpper(hex.EncodeToString(b)))
 		}
 	}
 	return nil
 }
 
 func (m *ATModem) store(pdu string) {
-	memory, place := "SM", 1
+	memory, index := "SM", 1
 	if m.quirks.Memory != "" {
-		memory, place = m.quirks.Memory, 0
+		memory, index = m.quirks.Memory, 0
 	}
-	for m.card[memory][place] != "" {
-		place++
+	for m.storage[memory][index] != "" {
+		index++
 	}
-	m.card[memory][place] = pdu
+	m.storage[memory][index] = pdu
 	if m.notify {
-		m.say(fmt.Sprintf(`+CMTI: "%s",%d`, memory, place))
+		m.respond(fmt.Sprintf(`+CMTI: "%s",%d`, memory, index))
 	}
 }
 
-func (m *ATModem) say(lines ...string) {
+func (m *ATModem) respond(lines ...string) {
 	if m.port == nil || m.quirks.Hung {
 		return
 	}
@@ -171,15 +186,16 @@ func (m *ATModem) say(lines ...string) {
 
 // Ring calls the phone. It rings until Up or Over is closed.
 func (m *ATModem) Ring(from string) *ATCall {
-	c := &ATCall{Number: from, Incoming: true, Up: make(chan struct{}), Over: make(chan struct{}), modem: m, state: 4}
+	c := &ATCall{Number: from, Incoming: true, Up: make(chan struct{}), Over: make(chan struct{}), modem: m,
+		state: callIncoming}
 	m.mu.Lock()
 	m.call = c
 	m.mu.Unlock()
 	go func() {
 		for {
 			m.mu.Lock()
-			if m.call == c && c.state == 4 {
-				m.say("RING", fmt.Sprintf(`+CLIP: "%s",129,"",0,"",0`, from))
+			if m.call == c && c.state == callIncoming {
+				m.respond("RING", fmt.Sprintf(`+CLIP: "%s",129,"",0,"",0`, from))
 			}
 			m.mu.Unlock()
 			select {
@@ -201,7 +217,7 @@ func (m *ATModem) Dialled() <-chan *ATCall { return m.dialled }
 func (c *ATCall) Take() {
 	c.modem.mu.Lock()
 	defer c.modem.mu.Unlock()
-	c.state = 0
+	c.state = callActive
 	close(c.Up)
 }
 
@@ -210,7 +226,7 @@ func (c *ATCall) HangUp() {
 	c.modem.mu.Lock()
 	defer c.modem.mu.Unlock()
 	if c.modem.call == c {
-		c.modem.say("NO CARRIER")
+		c.modem.respond("NO CARRIER")
 	}
 	c.end()
 }
@@ -235,17 +251,17 @@ func (m *ATModem) Serve(port io.ReadWriter) error {
 		m.mu.Unlock()
 	}()
 	var line []byte
-	want := -1 // expected octets of a PDU; -1: no PDU is expected
+	want := noPDU // octets of the expected PDU
 	buf := make([]byte, 1024)
 	for {
 		n, err := port.Read(buf)
 		for _, c := range buf[:n] {
 			switch {
-			case c == 0x1b:
-				line, want = line[:0], -1
-			case want >= 0 && c == 0x1a:
+			case c == escape:
+				line, want = line[:0], noPDU
+			case want >= 0 && c == ctrlZ:
 				m.submit(string(line), want)
-				line, want = line[:0], -1
+				line, want = line[:0], noPDU
 			case want < 0 && c == '\r':
 				want = m.command(string(line))
 				line = line[:0]
@@ -267,50 +283,50 @@ func (m *ATModem) ServePTY(ctx context.Context) (path string, err error) {
 	return servePTY(ctx, func(port io.ReadWriter) { _ = m.Serve(port) })
 }
 
-// command executes a line. It returns the length of the PDU that must follow, or -1.
+// command executes a line. It returns the length of the PDU that must follow, or noPDU.
 func (m *ATModem) command(line string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.quirks.Hung && line != "AT+CFUN=1,1" {
-		return -1
+		return noPDU
 	}
 	if m.echo || m.quirks.Echo {
 		_, _ = io.WriteString(m.port, line+"\r\n")
 	}
 	name, rest, _ := strings.Cut(line, "=")
 	if m.locked && !slices.Contains([]string{"AT", "ATE0", "AT+CMEE", "AT+CPIN?", "AT+CPIN", "AT+CFUN"}, name) {
-		m.say("+CME ERROR: 11")
-		return -1
+		m.respond("+CME ERROR: 11") // SIM PIN required
+		return noPDU
 	}
 	if n, ok := strings.CutPrefix(line, "ATD"); ok {
 		m.dial(strings.TrimSuffix(n, ";"))
-		return -1
+		return noPDU
 	}
 	switch name {
 	case "AT", "AT+CMEE", "AT+CLIP", "AT+CRC":
-		m.say("OK")
+		m.respond("OK")
 	case "ATE0":
 		m.echo = false
-		m.say("OK")
+		m.respond("OK")
 	case "AT+CPIN?":
-		m.say("+CPIN: "+map[bool]string{true: "SIM PIN", false: "READY"}[m.locked], "OK")
+		m.respond("+CPIN: "+map[bool]string{true: "SIM PIN", false: "READY"}[m.locked], "OK")
 	case "AT+CPIN":
 		if m.locked = rest != `"`+m.quirks.PIN+`"`; m.locked {
-			m.wrong++
-			m.say("+CME ERROR: 16")
+			m.wrongPINs++
+			m.respond("+CME ERROR: 16") // incorrect password
 		} else {
-			m.say("OK")
+			m.respond("OK")
 		}
 	case "AT+CREG?", "AT+CEREG?", "AT+CGREG?":
-		m.tellNetwork(strings.Trim(name, "AT+?"))
+		m.reportRegistration(strings.Trim(name, "AT+?"))
 	case "AT+CSQ":
-		m.say("+CSQ: 17,99", "OK")
+		m.respond("+CSQ: 17,99", "OK")
 	case "AT+CMGF":
 		m.pduMode = rest == "0"
-		m.say("OK")
+		m.respond("OK")
 	case "AT+CNMI":
 		m.notify = true
-		m.say("OK")
+		m.respond("OK")
 	case "AT+CFUN":
 		m.restart()
 	case "AT+CMGS":
@@ -318,102 +334,102 @@ func (m *ATModem) command(line string) int {
 			_, _ = io.WriteString(m.port, "\r\n> ")
 			return n
 		}
-		m.say("+CMS ERROR: 304")
+		m.respond("+CMS ERROR: 304") // invalid PDU mode parameter
 	case "AT+CMGL", "AT+CMGR", "AT+CMGD":
-		m.cardCommand(name, rest)
+		m.storageCommand(name, rest)
 	case "AT+CPMS":
-		if m.quirks.OneMemory || m.card[strings.Trim(rest, `"`)] == nil {
-			m.say("+CMS ERROR: 302")
+		if m.quirks.OneMemory || m.storage[strings.Trim(rest, `"`)] == nil {
+			m.respond("+CMS ERROR: 302") // operation not allowed
 			break
 		}
 		m.memory = strings.Trim(rest, `"`)
-		m.say("+CPMS: 0,20,0,20,0,20", "OK")
+		m.respond("+CPMS: 0,20,0,20,0,20", "OK")
 	case "AT+CLCC", "ATA", "ATH", "AT+CHUP":
 		m.callCommand(name)
 	default:
-		m.say("ERROR")
+		m.respond("ERROR")
 	}
-	return -1
+	return noPDU
 }
 
-func (m *ATModem) tellNetwork(name string) {
+func (m *ATModem) reportRegistration(name string) {
 	state := m.quirks.Networks[name]
 	if m.quirks.Networks == nil && name == "CREG" {
-		state = map[bool]string{true: "2", false: "1"}[m.quirks.NoNetwork]
+		state = map[bool]string{true: "2", false: "1"}[m.quirks.NoNetwork] // searching, or registered at home
 	}
 	if state == "" {
-		m.say("ERROR")
+		m.respond("ERROR")
 		return
 	}
-	m.say("+"+name+": 0,"+state, "OK")
+	m.respond("+"+name+": 0,"+state, "OK")
 }
 
-func (m *ATModem) cardCommand(name, rest string) {
+func (m *ATModem) storageCommand(name, rest string) {
 	if !m.pduMode {
-		m.say("+CMS ERROR: 302")
+		m.respond("+CMS ERROR: 302") // operation not allowed
 		return
 	}
 	n, _ := strconv.Atoi(rest)
-	card := m.card[m.memory]
+	messages := m.storage[m.memory]
 	if m.quirks.OneMemory && m.quirks.Memory != "" {
-		card = m.card[m.quirks.Memory]
+		messages = m.storage[m.quirks.Memory]
 	}
 	switch name {
 	case "AT+CMGL":
 		for i := range 200 {
-			if p := card[i]; p != "" {
-				m.say(fmt.Sprintf("+CMGL: %d,0,,%d", i, len(p)/2-1), p)
+			if p := messages[i]; p != "" {
+				m.respond(fmt.Sprintf("+CMGL: %d,0,,%d", i, len(p)/2-1), p)
 			}
 		}
 	case "AT+CMGR":
-		if card[n] == "" {
-			m.say("+CMS ERROR: 321")
+		if messages[n] == "" {
+			m.respond("+CMS ERROR: 321") // invalid memory index
 			return
 		}
-		m.say(fmt.Sprintf("+CMGR: 0,,%d", len(card[n])/2-1), card[n])
+		m.respond(fmt.Sprintf("+CMGR: 0,,%d", len(messages[n])/2-1), messages[n])
 	case "AT+CMGD":
-		delete(card, n)
+		delete(messages, n)
 	}
-	m.say("OK")
+	m.respond("OK")
 }
 
 func (m *ATModem) callCommand(name string) {
 	c := m.call
 	switch {
 	case name == "AT+CLCC" && m.quirks.NoCLCC:
-		m.say("ERROR")
+		m.respond("ERROR")
 		return
 	case name == "AT+CLCC" && c != nil:
-		way := 0
+		direction := 0
 		if c.Incoming {
-			way = 1
+			direction = 1
 		}
-		m.say(fmt.Sprintf(`+CLCC: 1,%d,%d,0,0,"%s",129`, way, c.state, c.Number))
-	case name == "ATA" && (c == nil || c.state != 4):
-		m.say("NO CARRIER")
+		m.respond(fmt.Sprintf(`+CLCC: 1,%d,%d,0,0,"%s",129`, direction, c.state, c.Number))
+	case name == "ATA" && (c == nil || c.state != callIncoming):
+		m.respond("NO CARRIER")
 		return
 	case name == "ATA":
-		c.state = 0
+		c.state = callActive
 		close(c.Up)
 	case name != "AT+CLCC" && c != nil:
 		c.end()
 	}
-	m.say("OK")
+	m.respond("OK")
 }
 
 func (m *ATModem) dial(number string) {
 	if m.call != nil || number == "" {
-		m.say("+CME ERROR: 3")
+		m.respond("+CME ERROR: 3") // operation not allowed
 		return
 	}
-	c := &ATCall{Number: number, Up: make(chan struct{}), Over: make(chan struct{}), modem: m, state: 3}
+	c := &ATCall{Number: number, Up: make(chan struct{}), Over: make(chan struct{}), modem: m, state: callAlerting}
 	m.call = c
 	select {
 	case m.dialled <- c:
 	default:
 	}
 	if !m.quirks.NoCLCC {
-		m.say("OK")
+		m.respond("OK")
 		return
 	}
 	go func() { // such a modem says OK when the call is answered
@@ -421,7 +437,7 @@ func (m *ATModem) dial(number string) {
 		case <-c.Up:
 			m.mu.Lock()
 			defer m.mu.Unlock()
-			m.say("OK")
+			m.respond("OK")
 		case <-c.Over:
 		}
 	}()
@@ -446,7 +462,7 @@ func (m *ATModem) submit(pdu string, octets int) {
 	}
 	p, err := pdumode.UnmarshalHexString(pdu)
 	if err != nil || len(p.TPDU) != octets {
-		m.say("+CMS ERROR: 304")
+		m.respond("+CMS ERROR: 304") // invalid PDU mode parameter
 		return
 	}
 	t, err := sms.Unmarshal(p.TPDU, sms.AsMO)
@@ -457,22 +473,22 @@ func (m *ATModem) submit(pdu string, octets int) {
 		refuse = 304
 	}
 	if refuse != 0 {
-		m.say(fmt.Sprintf("+CMS ERROR: %d", refuse))
+		m.respond(fmt.Sprintf("+CMS ERROR: %d", refuse))
 		return
 	}
 	m.ref++
-	m.say(fmt.Sprintf("+CMGS: %d", m.ref), "OK")
+	m.respond(fmt.Sprintf("+CMGS: %d", m.ref), "OK")
 	if m.network != nil && m.network.carry(m.number, t) {
 		return
 	}
 	to, parts := t.DA.Number(), []*tpdu.TPDU{t}
 	if all, part, _, ok := t.ConcatInfo(); ok {
-		parts = append(m.joins[to], t)
-		if m.joins[to] = parts; part < all {
+		parts = append(m.partial[to], t)
+		if m.partial[to] = parts; part < all {
 			m.report(t, m.ref)
 			return
 		}
-		delete(m.joins, to)
+		delete(m.partial, to)
 	}
 	words, err := sms.Decode(parts)
 	if err != nil {
@@ -496,5 +512,5 @@ func (m *ATModem) report(t *tpdu.TPDU, ref byte) {
 	if err != nil {
 		return
 	}
-	m.say(fmt.Sprintf("+CDS: %d", len(b)), "00"+strings.ToUpper(hex.EncodeToString(b)))
+	m.respond(fmt.Sprintf("+CDS: %d", len(b)), noSMSC+strings.ToUpper(hex.EncodeToString(b)))
 }

@@ -64,7 +64,7 @@ func (n *ATNetwork) carry(from string, t *tpdu.TPDU) bool {
 		}
 		to.mu.Lock()
 		defer to.mu.Unlock()
-		to.store("00" + strings.ToUpper(hex.EncodeToString(b)))
+		to.store(noSMSC + strings.ToUpper(hex.EncodeToString(b)))
 	})
 	return true
 }

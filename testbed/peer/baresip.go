@@ -31,17 +31,17 @@ type Phone struct {
 // Baresip is a running baresip, controlled by its console. It records what it hears in WAV files.
 type Baresip struct {
 	*Process
-	dir  string
-	mu   sync.Mutex
-	cons net.Conn
+	dir     string
+	mu      sync.Mutex
+	console net.Conn
 }
 
 // ErrNoBaresip names the missing packages.
 var ErrNoBaresip = errors.New("peer: baresip is missing: install the Debian packages baresip-core and baresip")
 
 // StartBaresip starts a telephone with its files in dir, and waits until it has registered or ctx ends. The
-// telephone ends with live.
-func StartBaresip(ctx, live context.Context, dir string, p Phone) (*Baresip, error) {
+// telephone runs until the context life ends.
+func StartBaresip(ctx, life context.Context, dir string, p Phone) (*Baresip, error) {
 	if _, err := exec.LookPath("baresip"); err != nil {
 		return nil, ErrNoBaresip
 	}
@@ -52,14 +52,14 @@ func StartBaresip(ctx, live context.Context, dir string, p Phone) (*Baresip, err
 	if err := writeBaresip(dir, p, ports[0]); err != nil {
 		return nil, err
 	}
-	proc, err := StartProcess(live, dir, []string{"HOME=" + dir}, "baresip", "-f", dir)
+	proc, err := StartProcess(life, dir, []string{"HOME=" + dir}, "baresip", "-f", dir)
 	if err != nil {
 		return nil, err
 	}
 	b := &Baresip{Process: proc, dir: dir}
 	addr := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	err = await(ctx, "baresip's console", func() bool {
-		b.cons, err = net.Dial("tcp", addr)
+		b.console, err = net.Dial("tcp", addr)
 		return err == nil
 	})
 	if err == nil {
@@ -73,7 +73,7 @@ func StartBaresip(ctx, live context.Context, dir string, p Phone) (*Baresip, err
 	return b, nil
 }
 
-func writeBaresip(dir string, p Phone, cons int) error {
+func writeBaresip(dir string, p Phone, consolePort int) error {
 	modules := []string{"g711", "g722", "opus", "sndfile", "cons", "srtp"}
 	if p.Source != "" { // without an audio source it sends no packets at all
 		modules = append(modules, "aufile")
@@ -84,7 +84,7 @@ func writeBaresip(dir string, p Phone, cons int) error {
 		fmt.Fprintf(&b, "module %s.so\n", m)
 	}
 	b.WriteString("module_tmp account.so\nmodule_app menu.so\n")
-	fmt.Fprintf(&b, "cons_listen 127.0.0.1:%d\nsip_listen 127.0.0.1:0\nsnd_path %s\n", cons, dir)
+	fmt.Fprintf(&b, "cons_listen 127.0.0.1:%d\nsip_listen 127.0.0.1:0\nsnd_path %s\n", consolePort, dir)
 	b.WriteString("poll_method epoll\nrtp_tos 184\nrtcp_mux no\njitter_buffer_delay 1-5\nnet_interface 127.0.0.1\nmenu_bell no\n")
 	if p.Source != "" {
 		fmt.Fprintf(&b, "audio_source aufile,%s\n", p.Source)
@@ -109,7 +109,7 @@ func account(p Phone) string {
 
 // drain copies the console's output to the log, so that the console never blocks.
 func (b *Baresip) drain() {
-	r := bufio.NewReader(b.cons)
+	r := bufio.NewReader(b.console)
 	for {
 		line, err := r.ReadString('\n')
 		if err != nil {
@@ -122,7 +122,7 @@ func (b *Baresip) drain() {
 func (b *Baresip) write(s string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if _, err := b.cons.Write([]byte(s)); err != nil {
+	if _, err := b.console.Write([]byte(s)); err != nil {
 		return fmt.Errorf("peer: baresip's console: %w", err)
 	}
 	return nil
@@ -138,7 +138,8 @@ func (b *Baresip) Press(keys string, hold time.Duration) error {
 			return err
 		}
 		time.Sleep(hold)
-		if err := b.write("\x04"); err != nil {
+		const releaseKey = "\x04"
+		if err := b.write(releaseKey); err != nil {
 			return err
 		}
 	}

@@ -45,6 +45,17 @@ type BeidouSent struct {
 	Payload  []byte        // as in the sentence
 }
 
+// Values of BeidouSent.Reason.
+const (
+	reasonSent         = 0
+	reasonTooEarly     = 1
+	reasonInhibited    = 2
+	reasonSilence      = 3
+	reasonNoSignal     = 4
+	reasonNoCard       = 5
+	reasonNoPermission = 6
+)
+
 // BeidouCard is a terminal with its card and its quirks.
 type BeidouCard struct {
 	Number     uint32
@@ -91,10 +102,10 @@ func (s *BeidouSky) Log() []BeidouSent {
 type BeidouTerminal struct {
 	sky *BeidouSky
 
-	mu   sync.Mutex
-	card BeidouCard
-	port io.Writer // nil: no host is connected
-	last time.Time // when the card last sent
+	mu       sync.Mutex
+	card     BeidouCard
+	port     io.Writer // nil: no host is connected
+	lastSent time.Time
 }
 
 // Terminal adds a terminal. Its card may send at once.
@@ -130,7 +141,7 @@ func (t *BeidouTerminal) Serve(port io.ReadWriter) error {
 		var answers []beidou.Sentence
 		split.Feed(buf[:n], func(x beidou.Sentence) { answers = append(answers, t.answer(x)...) })
 		for _, a := range answers {
-			t.say(a)
+			t.write(a)
 		}
 		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrClosedPipe) {
 			return nil
@@ -141,8 +152,8 @@ func (t *BeidouTerminal) Serve(port io.ReadWriter) error {
 	}
 }
 
-// say writes a sentence to the host.
-func (t *BeidouTerminal) say(x beidou.Sentence) {
+// write writes a sentence to the host.
+func (t *BeidouTerminal) write(x beidou.Sentence) {
 	t.mu.Lock()
 	port, c := t.port, t.card
 	t.mu.Unlock()
@@ -156,6 +167,8 @@ func (t *BeidouTerminal) say(x beidou.Sentence) {
 	_, _ = port.Write(b)
 }
 
+// answer returns the replies to a sentence. CCICA (generation 2) and CCICR (3) ask about the card, CCTXA (2)
+// and CCTCQ (3) send a message, and CCRMO gets the signal strengths.
 func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -196,60 +209,61 @@ func (t *BeidouTerminal) request(command string, dest []byte, coding string, pay
 	to, err := strconv.ParseUint(string(dest), 10, 32)
 	bits := map[string]int{"0": 7, "1": 4, "2": 4}[coding] * len(payload)
 	left := time.Duration(0)
-	if !t.last.IsZero() {
-		left = c.Period + c.Slower - now.Sub(t.last)
+	if !t.lastSent.IsZero() {
+		left = c.Period + c.Slower - now.Sub(t.lastSent)
 	}
 	reason := c.Refusal
 	switch {
 	case c.Missing:
-		reason = 5
-	case reason != 0:
+		reason = reasonNoCard
+	case reason != reasonSent:
 	case left > 0:
-		reason = 1
-	case err != nil || len(payload) == 0 || bits > c.Bits || coding != "0" && strings.Trim(string(payload), "0123456789ABCDEF") != "":
-		reason = 6
+		reason = reasonTooEarly
+	case err != nil || len(payload) == 0 || bits > c.Bits ||
+		coding != "0" && strings.Trim(string(payload), "0123456789ABCDEF") != "": // all but Chinese is hexadecimal
+		reason = reasonNoPermission
 	}
-	if reason == 0 {
-		t.last = now
+	if reason == reasonSent {
+		t.lastSent = now
 	}
-	if reason == 1 && c.Keeps {
+	if reason == reasonTooEarly && c.Keeps {
 		t.sky.running.Go(func() {
 			time.Sleep(left)
 			t.mu.Lock()
-			said := t.request(command, dest, coding, payload)
+			feedback := t.request(command, dest, coding, payload)
 			t.mu.Unlock()
-			for _, x := range said {
-				t.say(x)
+			for _, x := range feedback {
+				t.write(x)
 			}
 		})
 	}
 	t.sky.send(BeidouSent{At: now, From: c.Number, To: uint32(to), Bits: bits, Reason: reason, Payload: append([]byte(nil), payload...)}, coding)
-	if reason == 0 && c.NoFeedback {
+	if reason == reasonSent && c.NoFeedback {
 		return nil
 	}
 	wait := int(max(left, 0).Seconds())
-	yes := "Y"
-	if reason != 0 {
-		yes = "N"
+	accepted := "Y"
+	if reason != reasonSent {
+		accepted = "N"
 	}
 	if c.Generation == 3 {
-		return []beidou.Sentence{beidou.NewSentence("BDFKI", now.UTC().Format("150405"), command, yes, strconv.Itoa(reason), strconv.Itoa(wait))}
+		return []beidou.Sentence{beidou.NewSentence("BDFKI", now.UTC().Format("150405"), command, accepted, strconv.Itoa(reason), strconv.Itoa(wait))}
 	}
-	inhibited := cmp.Or(map[int]string{2: "1", 3: "3", 4: "4"}[reason], "0")
-	return []beidou.Sentence{beidou.NewSentence("BDFKI", command, yes, "Y", inhibited, fmt.Sprintf("%02d%02d", wait/60, wait%60))}
+	inhibited := cmp.Or(map[int]string{reasonInhibited: "1", reasonSilence: "3", reasonNoSignal: "4"}[reason], "0")
+	return []beidou.Sentence{beidou.NewSentence("BDFKI", command, accepted, "Y", inhibited, fmt.Sprintf("%02d%02d", wait/60, wait%60))}
 }
 
 // send logs a request, and delivers an accepted message after its delay.
 func (s *BeidouSky) send(x BeidouSent, coding string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x.Lost = x.Reason == 0 && s.random.Float64() < s.cfg.Loss
+	x.Lost = x.Reason == reasonSent && s.random.Float64() < s.cfg.Loss
 	if x.Delay = s.cfg.DelayMin; s.cfg.DelayMax > x.Delay {
 		x.Delay += time.Duration(s.random.Int64N(int64(s.cfg.DelayMax - x.Delay)))
 	}
 	s.log = append(s.log, x)
 	to := s.terminals[x.To]
-	if x.Reason != 0 || x.Lost || to == nil {
+	if x.Reason != reasonSent || x.Lost || to == nil {
 		return
 	}
 	s.running.Go(func() {
@@ -271,7 +285,7 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 	}
 	source := []byte(fmt.Sprintf("%07d", from))
 	if c.Generation == 2 {
-		t.say(beidou.Sentence{Name: "BDTXR", Fields: [][]byte{[]byte("1"), source, []byte(coding), nil, payload}})
+		t.write(beidou.Sentence{Name: "BDTXR", Fields: [][]byte{[]byte("1"), source, []byte(coding), nil, payload}})
 		return
 	}
 	kind, _ := strconv.Atoi(coding)
@@ -279,7 +293,7 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 	if c.FieldsFewer {
 		fields = append(fields[:5], payload)
 	}
-	t.say(beidou.Sentence{Name: "BDTCI", Fields: fields})
+	t.write(beidou.Sentence{Name: "BDTCI", Fields: fields})
 }
 
 // Type sends a text in GB 18030 to another card, as from a handset without a host.
@@ -295,7 +309,7 @@ func (t *BeidouTerminal) Report(from uint32, at time.Time, lat, lon float64) {
 		whole := int(v)
 		return fmt.Sprintf("%0*d%07.4f", width, whole, (v-float64(whole))*60)
 	}
-	t.say(beidou.NewSentence("BDDWR", "3", fmt.Sprintf("%07d", from), at.UTC().Format("150405.00"), angle(lat, 2), "N", angle(lon, 3), "E", "61", "M", "0", "M", "0", "V", "V", "L"))
+	t.write(beidou.NewSentence("BDDWR", "3", fmt.Sprintf("%07d", from), at.UTC().Format("150405.00"), angle(lat, 2), "N", angle(lon, 3), "E", "61", "M", "0", "M", "0", "V", "V", "L"))
 }
 
 // ServePTY serves on a pseudoterminal until ctx ends, and returns its path, such as /dev/pts/7.

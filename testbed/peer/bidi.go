@@ -15,7 +15,7 @@ type bidi struct {
 	done chan struct{}
 
 	mu      sync.Mutex
-	last    int
+	lastID  int
 	waiting map[int]chan bidiReply
 }
 
@@ -58,8 +58,8 @@ func (b *bidi) read() {
 func (b *bidi) call(ctx context.Context, method string, params, out any) error {
 	answer := make(chan bidiReply, 1)
 	b.mu.Lock()
-	b.last++
-	id := b.last
+	b.lastID++
+	id := b.lastID
 	b.waiting[id] = answer
 	err := b.conn.WriteJSON(map[string]any{"id": id, "method": method, "params": params})
 	b.mu.Unlock()

@@ -25,7 +25,7 @@ import (
 )
 
 //go:embed chromium.js
-var chromiumEar string
+var chromiumRecorder string
 
 // ChromiumConfig configures a browser.
 type ChromiumConfig struct {
@@ -71,7 +71,7 @@ func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 	if err := errors.Join(os.MkdirAll(c.Dir, 0o700), speech.SaveWAV(wav, c.Microphone.Resample(48000))); err != nil {
 		return nil, fmt.Errorf("peer: chromium: %w", err)
 	}
-	if err := install(ctx, c); err != nil {
+	if err := installCA(ctx, c); err != nil {
 		return nil, err
 	}
 	b := &Chromium{touch: c.Touch}
@@ -84,11 +84,11 @@ func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 	tab, stopTab := chromedp.NewContext(alloc)
 	b.ctx = tab
 	b.stop = func() { stopTab(); stopAlloc() }
-	ear := chromiumEar
+	recorder := chromiumRecorder
 	if c.Deaf {
-		ear = "async () => {}"
+		recorder = "async () => {}"
 	}
-	steps := []chromedp.Action[chromedp.Void]{inject(tap(ear, c.Sparing))}
+	steps := []chromedp.Action[chromedp.Void]{inject(tap(recorder, c.Sparing))}
 	if c.Script != "" {
 		steps = append(steps, inject(c.Script))
 	}
@@ -105,8 +105,8 @@ func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 	return b, nil
 }
 
-// install adds the CA to the certificate store of the browser's user.
-func install(ctx context.Context, c ChromiumConfig) error {
+// installCA adds the CA to the certificate store of the browser's user.
+func installCA(ctx context.Context, c ChromiumConfig) error {
 	if c.Authority == "" {
 		return nil
 	}
@@ -114,10 +114,10 @@ func install(ctx context.Context, c ChromiumConfig) error {
 	if err := os.MkdirAll(store, 0o700); err != nil {
 		return fmt.Errorf("peer: install a CA: %w", err)
 	}
-	for _, words := range [][]string{{"-N", "--empty-password"}, {"-A", "-n", "site", "-t", "C,,", "-i", c.Authority}} {
-		cmd := exec.CommandContext(ctx, "certutil", append([]string{"-d", "sql:" + store}, words...)...)
-		if said, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("peer: install a CA: certutil: %w: %s", err, said)
+	for _, args := range [][]string{{"-N", "--empty-password"}, {"-A", "-n", "site", "-t", "C,,", "-i", c.Authority}} {
+		cmd := exec.CommandContext(ctx, "certutil", append([]string{"-d", "sql:" + store}, args...)...)
+		if output, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("peer: install a CA: certutil: %w: %s", err, output)
 		}
 	}
 	return nil
@@ -164,17 +164,19 @@ func inject(script string) chromedp.Action[chromedp.Void] {
 	}
 }
 
-// asPhone gives the tab the screen and the fingers of a smartphone.
+// asPhone gives the tab the screen size and the touch input of a smartphone.
 func asPhone(width, height int64) chromedp.Action[chromedp.Void] {
 	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
-		_, screen := cdp.Call(ctx, t, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{Width: width, Height: height, DeviceScaleFactor: 1, Mobile: true})
-		_, fingers := cdp.Call(ctx, t, emulation.SetTouchEmulationEnabled, emulation.SetTouchEmulationEnabledParams{Enabled: true, MaxTouchPoints: 5})
-		return chromedp.Void{}, errors.Join(screen, fingers)
+		_, screenErr := cdp.Call(ctx, t, emulation.SetDeviceMetricsOverride,
+			emulation.SetDeviceMetricsOverrideParams{Width: width, Height: height, DeviceScaleFactor: 1, Mobile: true})
+		_, touchErr := cdp.Call(ctx, t, emulation.SetTouchEmulationEnabled,
+			emulation.SetTouchEmulationEnabledParams{Enabled: true, MaxTouchPoints: 5})
+		return chromedp.Void{}, errors.Join(screenErr, touchErr)
 	}
 }
 
-// finger touches the page, or lets it go.
-func finger(down bool, x, y float64) chromedp.Action[chromedp.Void] {
+// touchEvent starts or ends a touch.
+func touchEvent(down bool, x, y float64) chromedp.Action[chromedp.Void] {
 	return func(ctx context.Context, t *chromedp.Target) (chromedp.Void, error) {
 		p := input.DispatchTouchEventParams{Type: input.DispatchTouchEventTypeTouchEnd, TouchPoints: []*input.TouchPoint{}}
 		if down {
@@ -226,7 +228,7 @@ func (b *Chromium) click(ctx context.Context, id string) error {
 
 func (b *Chromium) mouse(ctx context.Context, down bool, x, y float64) error {
 	if b.touch {
-		return b.do(ctx, "touch", finger(down, x, y))
+		return b.do(ctx, "touch", touchEvent(down, x, y))
 	}
 	what := input.DispatchMouseEventTypeMouseReleased
 	if down {

@@ -39,12 +39,12 @@ func TestAPageIsHeardThroughItsTap(t *testing.T) {
 	defer server.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 60*time.Second)
 	defer cancel()
-	said, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var trust *x509.Certificate = server.Certificate()
-	b, err := StartChromium(ctx, ChromiumConfig{Dir: t.TempDir(), Microphone: said.Loop(1.5, 12), Trust: trust})
+	b, err := StartChromium(ctx, ChromiumConfig{Dir: t.TempDir(), Microphone: sentence.Loop(1.5, 12), Trust: trust})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func TestAPageIsHeardThroughItsTap(t *testing.T) {
 		t.Fatal("the page is no secure context: ", err)
 	}
 	start := Monotonic()
-	pressAndSee(ctx, t, b)
+	checkEventTimes(ctx, t, b)
 	if err := await(ctx, "a loop of speech", func() bool { return Monotonic() > start+13000 }); err != nil {
 		t.Fatal(err)
 	}
@@ -68,13 +68,14 @@ func TestAPageIsHeardThroughItsTap(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said1, heard1 := hearing.Compare(said, mouth.Sound, hearing.Wide()), hearing.Compare(said, ear.Sound, hearing.Wide())
-	delay := ear.At(heard1.Start) - mouth.At(said1.Start)
-	period := 1000 * said.Loop(1.5, 1).Seconds()
-	delay = math.Mod(delay+10*period, period)
-	t.Logf("mouth %.0f ms from %.0f: %v", mouth.Sound.Seconds()*1000, mouth.Begin-start, said1)
-	t.Logf("ear %.0f ms from %.0f: %v; %.1f ms mouth to ear", ear.Sound.Seconds()*1000, ear.Begin-start, heard1, delay)
-	if !said1.Heard() || !heard1.Heard() || delay <= 0 || delay > 500 {
+	atMouth, atEar := hearing.Compare(sentence, mouth.Sound, hearing.Wide()),
+		hearing.Compare(sentence, ear.Sound, hearing.Wide())
+	delay := ear.At(atEar.Start) - mouth.At(atMouth.Start)
+	period := 1000 * sentence.Loop(1.5, 1).Seconds()
+	delay = math.Mod(delay+10*period, period) // the two matches may be in different repetitions
+	t.Logf("mouth %.0f ms from %.0f: %v", mouth.Sound.Seconds()*1000, mouth.Begin-start, atMouth)
+	t.Logf("ear %.0f ms from %.0f: %v; %.1f ms mouth to ear", ear.Sound.Seconds()*1000, ear.Begin-start, atEar, delay)
+	if !atMouth.Heard() || !atEar.Heard() || delay <= 0 || delay > 500 {
 		t.Errorf("not heard, or %.1f ms from mouth to ear", delay)
 	}
 	if mouth.Begin < start-2000 || ear.Begin < mouth.Begin || ear.Begin > start+2000 {
@@ -82,7 +83,7 @@ func TestAPageIsHeardThroughItsTap(t *testing.T) {
 	}
 }
 
-func pressAndSee(ctx context.Context, t *testing.T, b *Chromium) {
+func checkEventTimes(ctx context.Context, t *testing.T, b *Chromium) {
 	clock := b.Clock()
 	before := Monotonic()
 	if err := b.MouseDown(ctx, "ptt"); err != nil {
@@ -106,8 +107,9 @@ func pressAndSee(ctx context.Context, t *testing.T, b *Chromium) {
 			t.Error(e.Value)
 		}
 	}
-	t.Logf("pressed %.1f ms after the order, shown %.1f ms later; clock ±%.1f ms", pressed-before, granted-pressed, clock.Doubt)
+	t.Logf("pressed %.1f ms after MouseDown, shown %.1f ms later; clock ±%.1f ms", pressed-before, granted-pressed,
+		clock.Doubt)
 	if pressed < before-clock.Doubt-1 || granted < pressed || granted > Monotonic() {
-		t.Errorf("order %.1f, pressed %.1f, granted %.1f", before, pressed, granted)
+		t.Errorf("times out of order: MouseDown %.1f, pressed %.1f, granted %.1f", before, pressed, granted)
 	}
 }

@@ -22,7 +22,7 @@ import (
 
 var (
 	//go:embed firefox.js
-	firefoxEar string
+	firefoxRecorder string
 	//go:embed devices.js
 	firefoxDevices string
 	//go:embed firefox-prefs.js
@@ -104,7 +104,7 @@ func installInProfile(ctx context.Context, c FirefoxConfig, profile string) erro
 	if c.Authority == "" {
 		return nil
 	}
-	if err := install(ctx, ChromiumConfig{Dir: c.Dir, Authority: c.Authority}); err != nil {
+	if err := installCA(ctx, ChromiumConfig{Dir: c.Dir, Authority: c.Authority}); err != nil {
 		return err
 	}
 	move := func(name string) error {
@@ -137,7 +137,7 @@ func (b *Firefox) prepare(ctx context.Context, c FirefoxConfig) error {
 		pcm = binary.LittleEndian.AppendUint16(pcm, uint16(int16(v*32767)))
 	}
 	devices := fmt.Sprintf("(%s)(%q)", firefoxDevices, base64.StdEncoding.EncodeToString(pcm))
-	for _, script := range []string{devices, tap(firefoxEar, c.Sparing)} {
+	for _, script := range []string{devices, tap(firefoxRecorder, c.Sparing)} {
 		if err := b.remote.call(ctx, "script.addPreloadScript", map[string]any{"functionDeclaration": "() => {" + script + "}"}, nil); err != nil {
 			return err
 		}

@@ -18,15 +18,15 @@ import (
 var consoleTap string
 
 //go:embed sparing.js
-var sparingEar string
+var sparingRecorder string
 
-// tap returns the script that a page runs before its own. Ear is the browser's way to record the sound of a
-// track.
-func tap(ear string, sparing bool) string {
+// tap returns the script that records a page's sound and events, and that runs before the page's own.
+// recorder is this browser's JavaScript function for recording a track.
+func tap(recorder string, sparing bool) string {
 	if sparing {
-		ear = "(" + sparingEar + ")(" + ear + ")"
+		recorder = "(" + sparingRecorder + ")(" + recorder + ")"
 	}
-	return "(" + consoleTap + ")(" + ear + ")"
+	return "(" + consoleTap + ")(" + recorder + ")"
 }
 
 // driver controls a browser's only page.
@@ -149,15 +149,15 @@ func (p *Page) MouseDown(ctx context.Context, id string) error { return p.mouseO
 func (p *Page) MouseUp(ctx context.Context, id string) error { return p.mouseOn(ctx, id, false) }
 
 func (p *Page) mouseOn(ctx context.Context, id string, down bool) error {
-	x, y, err := p.middle(ctx, id)
+	x, y, err := p.centre(ctx, id)
 	if err != nil {
 		return err
 	}
 	return p.driver.mouse(ctx, down, x, y)
 }
 
-// middle returns the centre of an element in the window.
-func (p *Page) middle(ctx context.Context, id string) (x, y float64, err error) {
+// centre returns the centre of an element in the window.
+func (p *Page) centre(ctx context.Context, id string) (x, y float64, err error) {
 	at, err := Eval[[]float64](ctx, p, fmt.Sprintf(`(() => { const r = document.querySelector(%q)?.getBoundingClientRect(); return r ? [r.x + r.width/2, r.y + r.height/2] : [] })()`, selector(id)))
 	if err != nil {
 		return 0, 0, err
@@ -202,7 +202,7 @@ func (p *Page) Silence(ctx context.Context) (float64, error) {
 
 // Describe returns the state of the page's taps and peer connections, to explain why a drill heard nothing.
 func (p *Page) Describe(ctx context.Context) string {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second) // it is asked when time has run out
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second) // ctx has often expired already
 	defer cancel()
 	s, err := Eval[string](ctx, p, `window.__drill.describe()`)
 	if err != nil {
@@ -251,7 +251,7 @@ func Monotonic() float64 {
 // Microphone returns what the page's newest microphone captured between two times, in ms of the monotonic
 // clock.
 func (p *Page) Microphone(ctx context.Context, from, to float64) (Capture, error) {
-	all, err := p.take(ctx, "mic", 0, from, to)
+	all, err := p.captures(ctx, "mic", 0, from, to)
 	if err != nil || len(all) == 0 {
 		return Capture{}, err
 	}
@@ -261,7 +261,7 @@ func (p *Page) Microphone(ctx context.Context, from, to float64) (Capture, error
 // Slot returns what a receive slot played. If the page has made several peer connections, it returns the
 // loudest sound.
 func (p *Page) Slot(ctx context.Context, slot int, from, to float64) (Capture, error) {
-	all, err := p.take(ctx, "slot", slot, from, to)
+	all, err := p.captures(ctx, "slot", slot, from, to)
 	var best Capture
 	for _, c := range all {
 		if c.Loud > best.Loud {
@@ -271,7 +271,7 @@ func (p *Page) Slot(ctx context.Context, slot int, from, to float64) (Capture, e
 	return best, err
 }
 
-func (p *Page) take(ctx context.Context, kind string, slot int, from, to float64) ([]Capture, error) {
+func (p *Page) captures(ctx context.Context, kind string, slot int, from, to float64) ([]Capture, error) {
 	taps, err := Eval[[]rawTap](ctx, p, fmt.Sprintf(`window.__drill.take(%q, %d, %f, %f)`, kind, slot, from-p.clock.Offset, to-p.clock.Offset))
 	if err != nil {
 		return nil, err

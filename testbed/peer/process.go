@@ -116,7 +116,7 @@ func (p *Process) Usage() (Usage, error) {
 	if err != nil {
 		return Usage{}, fmt.Errorf("peer: usage: %w", err)
 	}
-	f := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	f := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:])) // f[0] is field 3
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", pid))
 	m := strings.Fields(string(statm))
 	if err != nil || len(f) < 13 || len(m) < 2 {
@@ -130,9 +130,9 @@ func (p *Process) Usage() (Usage, error) {
 
 // Log keeps the last 4 MiB of a process's output.
 type Log struct {
-	mu   sync.Mutex
-	text []byte
-	more chan struct{}
+	mu    sync.Mutex
+	text  []byte
+	grown chan struct{} // closed by the next Write; nil if nobody waits
 }
 
 const maxLog = 4 << 20
@@ -145,9 +145,9 @@ func (l *Log) Write(b []byte) (int, error) {
 	if over := len(l.text) - maxLog; over > 0 {
 		l.text = l.text[over:]
 	}
-	if l.more != nil {
-		close(l.more)
-		l.more = nil
+	if l.grown != nil {
+		close(l.grown)
+		l.grown = nil
 	}
 	return len(b), nil
 }
@@ -169,16 +169,16 @@ func (l *Log) Tail(n int) string {
 func (l *Log) Wait(ctx context.Context, found func(text string) bool) error {
 	for {
 		l.mu.Lock()
-		if l.more == nil {
-			l.more = make(chan struct{})
+		if l.grown == nil {
+			l.grown = make(chan struct{})
 		}
-		text, more := string(l.text), l.more
+		text, grown := string(l.text), l.grown
 		l.mu.Unlock()
 		if found(text) {
 			return nil
 		}
 		select {
-		case <-more:
+		case <-grown:
 		case <-ctx.Done():
 			return fmt.Errorf("peer: not in the log: %w; it ends: %q", ctx.Err(), l.Tail(400))
 		}

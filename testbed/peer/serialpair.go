@@ -10,7 +10,7 @@ import (
 // real cable, the device can always write, even if the host is writing too.
 func SerialPair() (host io.ReadWriteCloser, device io.ReadWriter) {
 	host, end := net.Pipe()
-	l := &cable{Conn: end, out: make(chan []byte, 1024), over: make(chan struct{})}
+	l := &cable{Conn: end, out: make(chan []byte, 1024), closed: make(chan struct{})}
 	go l.write()
 	return host, l
 }
@@ -18,9 +18,9 @@ func SerialPair() (host io.ReadWriteCloser, device io.ReadWriter) {
 // cable is the device's end. It can be read until the host closes its end.
 type cable struct {
 	net.Conn
-	out  chan []byte
-	over chan struct{}
-	once sync.Once
+	out    chan []byte
+	closed chan struct{}
+	once   sync.Once
 }
 
 func (l *cable) write() {
@@ -28,7 +28,7 @@ func (l *cable) write() {
 		select {
 		case b := <-l.out:
 			_, _ = l.Conn.Write(b) // the host may be gone
-		case <-l.over:
+		case <-l.closed:
 			return
 		}
 	}
@@ -47,7 +47,7 @@ func (l *cable) Write(b []byte) (int, error) {
 func (l *cable) Read(b []byte) (int, error) {
 	n, err := l.Conn.Read(b)
 	if err != nil {
-		l.once.Do(func() { close(l.over) })
+		l.once.Do(func() { close(l.closed) })
 	}
 	return n, err
 }

@@ -31,7 +31,7 @@ type Server struct {
 	Phones  []Account // extensions that the first start created
 	StartMS float64   // ms from exec to the first 200 of /readyz
 
-	c        ServerConfig
+	cfg      ServerConfig
 	launched time.Time
 	media    string
 	rtpLow   int
@@ -62,8 +62,8 @@ func BuildServer(ctx context.Context, dir string) (string, error) {
 	out := filepath.Join(dir, "guantong")
 	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", out, "github.com/guantong-net/guantong/cmd/guantong")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // as in releases
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("peer: build the server: %w: %s", err, said)
+	if output, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("peer: build the server: %w: %s", err, output)
 	}
 	return out, nil
 }
@@ -81,11 +81,11 @@ func NewServerAt(c ServerConfig) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{c: c}
-	s.HTTP, s.SIP, s.media = s.at(ports[0]), s.at(ports[1]), s.at(ports[3])
+	s := &Server{cfg: c}
+	s.HTTP, s.SIP, s.media = s.address(ports[0]), s.address(ports[1]), s.address(ports[3])
 	s.Profile = fmt.Sprintf("127.0.0.1:%d", ports[2])
 	// Two servers on one machine rarely share a range.
-	s.rtpLow = speechPorts + ports[0]%speechParts*speechPart
+	s.rtpLow = firstRTPPort + ports[0]%rtpRanges*rtpRangeSize
 	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("peer: server: %w", err)
 	}
@@ -95,30 +95,30 @@ func NewServerAt(c ServerConfig) (*Server, error) {
 	return s, nil
 }
 
-func (s *Server) at(port int) string { return net.JoinHostPort(s.c.Host, strconv.Itoa(port)) }
+func (s *Server) address(port int) string { return net.JoinHostPort(s.cfg.Host, strconv.Itoa(port)) }
 
-func (s *Server) configPath() string { return filepath.Join(s.c.Dir, "guantong.yaml") }
+func (s *Server) configPath() string { return filepath.Join(s.cfg.Dir, "guantong.yaml") }
 
 // Data returns the server's data folder.
-func (s *Server) Data() string { return s.c.Data }
+func (s *Server) Data() string { return s.cfg.Data }
 
 // Host returns the server's address.
-func (s *Server) Host() string { return s.c.Host }
+func (s *Server) Host() string { return s.cfg.Host }
 
 // Start starts the process with these additional arguments, and waits until it is ready. Each start has a new
 // log; Earlier returns the previous ones.
-func (s *Server) Start(ctx, life context.Context, more ...string) error {
-	if err := s.Launch(life, more...); err != nil {
+func (s *Server) Start(ctx, life context.Context, args ...string) error {
+	if err := s.Launch(life, args...); err != nil {
 		return err
 	}
 	return s.Ready(ctx)
 }
 
 // Launch starts the process without waiting.
-func (s *Server) Launch(life context.Context, more ...string) error {
+func (s *Server) Launch(life context.Context, args ...string) error {
 	s.launched = time.Now()
-	words := slices.Concat(s.c.Within, []string{s.c.Binary, "serve", "-config", s.configPath()}, more)
-	p, err := StartProcess(life, s.c.Dir, nil, words[0], words[1:]...)
+	argv := slices.Concat(s.cfg.Within, []string{s.cfg.Binary, "serve", "-config", s.configPath()}, args)
+	p, err := StartProcess(life, s.cfg.Dir, nil, argv[0], argv[1:]...)
 	if err != nil {
 		return err
 	}
@@ -157,13 +157,13 @@ func (s *Server) Earlier() string {
 
 // Tool runs a command of the program with the server's configuration, such as "recover", "-force". It returns
 // the command's output.
-func (s *Server) Tool(ctx context.Context, name string, more ...string) (string, error) {
-	words := slices.Concat(s.c.Within, []string{s.c.Binary, name, "-config", s.configPath()}, more)
-	said, err := exec.CommandContext(ctx, words[0], words[1:]...).CombinedOutput()
+func (s *Server) Tool(ctx context.Context, name string, args ...string) (string, error) {
+	argv := slices.Concat(s.cfg.Within, []string{s.cfg.Binary, name, "-config", s.configPath()}, args)
+	output, err := exec.CommandContext(ctx, argv[0], argv[1:]...).CombinedOutput()
 	if err != nil {
-		return string(said), fmt.Errorf("peer: guantong %s: %w: %s", name, err, said)
+		return string(output), fmt.Errorf("peer: guantong %s: %w: %s", name, err, output)
 	}
-	return string(said), nil
+	return string(output), nil
 }
 
 func (s *Server) ready(ctx context.Context) error {
@@ -185,11 +185,11 @@ func (s *Server) ready(ctx context.Context) error {
 
 // Replace sets another program for the next start, as in an upgrade.
 func (s *Server) Replace(binary string) error {
-	s.c.Binary = binary
-	if !s.c.Earlier {
+	s.cfg.Binary = binary
+	if !s.cfg.Earlier {
 		return nil
 	}
-	s.c.Earlier = false
+	s.cfg.Earlier = false
 	text, err := os.ReadFile(s.configPath())
 	if err != nil {
 		return fmt.Errorf("peer: server: %w", err)
@@ -244,11 +244,11 @@ func (s *Server) FirstLogin(ctx context.Context) (*API, error) {
 	if reply.Me == nil || !reply.Me.User.MustChange {
 		return session, nil
 	}
-	fresh := s.Pass + "-drill-2"
-	if err := session.Call(ctx, http.MethodPost, "/me/password", map[string]string{"old": s.Pass, "new": fresh}, nil); err != nil {
+	newPassword := s.Pass + "-drill-2"
+	if err := session.Call(ctx, http.MethodPost, "/me/password", map[string]string{"old": s.Pass, "new": newPassword}, nil); err != nil {
 		return nil, err
 	}
-	s.Pass = fresh
+	s.Pass = newPassword
 	session, _, err = s.API().Login(ctx, s.User, s.Pass)
 	return session, err
 }

@@ -12,8 +12,8 @@ const noPlainPort = "trust:\n  listen: \"\"\n"
 // config returns the configuration of a drill's server: one address and its own ports. Everything else has
 // its default.
 func (s *Server) config() string {
-	more := s.c.More
-	if !s.c.Earlier {
+	more := s.cfg.More
+	if !s.cfg.Earlier {
 		more = noPlainPort + more
 	}
 	return fmt.Sprintf(`# Made by guantong-drill.
@@ -35,5 +35,5 @@ telephone:
 desk:
   flash_hour: 0 # a load of messages is of all precedences
 profile: %q
-%s`, s.Data(), s.HTTP, strings.Join(append([]string{strconv.Quote(s.c.Host)}, s.c.Names...), ", "), s.media, s.SIP, s.SIP, s.c.SecureSIP, s.rtpLow, s.rtpLow+1999, s.c.Telephone, s.Profile, more)
+%s`, s.Data(), s.HTTP, strings.Join(append([]string{strconv.Quote(s.cfg.Host)}, s.cfg.Names...), ", "), s.media, s.SIP, s.SIP, s.cfg.SecureSIP, s.rtpLow, s.rtpLow+1999, s.cfg.Telephone, s.Profile, more)
 }

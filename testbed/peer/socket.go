@@ -21,12 +21,12 @@ type Frame struct {
 
 // Socket is a client's WebSocket.
 type Socket struct {
-	conn   *websocket.Conn
-	write  sync.Mutex
-	frames chan Frame
-	done   chan struct{}
-	err    error
-	ponged time.Time // pings are answered at most once a second
+	conn     *websocket.Conn
+	writeMu  sync.Mutex
+	frames   chan Frame
+	done     chan struct{}
+	err      error
+	lastPong time.Time // pings are answered at most once a second
 }
 
 // Dial opens the WebSocket, says hello, and answers pings until it is closed. After is the last durable event
@@ -62,10 +62,10 @@ func (s *Socket) read() {
 		}
 		if f.T == "ping" {
 			now := time.Now()
-			if now.Sub(s.ponged) < time.Second {
+			if now.Sub(s.lastPong) < time.Second {
 				continue
 			}
-			s.ponged = now
+			s.lastPong = now
 			if err := s.Send(map[string]string{"t": "pong"}); err != nil {
 				s.err = err
 				return
@@ -83,8 +83,8 @@ func (s *Socket) read() {
 
 // Send writes a message.
 func (s *Socket) Send(v any) error {
-	s.write.Lock()
-	defer s.write.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if err := s.conn.WriteJSON(v); err != nil {
 		return fmt.Errorf("peer: WebSocket: %w", err)
 	}

@@ -13,12 +13,12 @@ import (
 // rawTap is the recording of a tap, as console.js returns it.
 type rawTap struct {
 	Rate  int       `json:"rate"`
-	Size  int       `json:"size"`
+	Size  int       `json:"size"` // samples in a frame
 	Count int       `json:"count"`
 	Last  float64   `json:"last"`
-	N     []int     `json:"n"`
-	At    []float64 `json:"at"`
-	PCM   string    `json:"pcm"`
+	N     []int     `json:"n"`   // number of each frame
+	At    []float64 `json:"at"`  // time of each frame, in ms
+	PCM   string    `json:"pcm"` // 16-bit samples in base64
 }
 
 // Capture is recorded sound with its time on the machine's monotonic clock.
@@ -54,7 +54,7 @@ func Together(list ...Capture) Capture {
 
 // capture puts the frames on one timeline. Their numbers give exact positions. The beginning is the median
 // over all frames' times, since single times vary when a thread wakes late. If the tap has dropped frames
-// without counting them, places corrects the numbers.
+// without counting them, positions corrects the numbers.
 func (r rawTap) capture() (Capture, error) {
 	if len(r.N) == 0 || r.Size == 0 || r.Rate == 0 {
 		return Capture{}, nil
@@ -63,33 +63,34 @@ func (r rawTap) capture() (Capture, error) {
 	if err != nil || len(raw) != 2*r.Size*len(r.N) || len(r.At) != len(r.N) {
 		return Capture{}, fmt.Errorf("peer: a tap of %d frames has %d octets: %w", len(r.N), len(raw), err)
 	}
-	frame := 1000 * float64(r.Size) / float64(r.Rate) // in ms
-	places := r.places(frame)
-	first, last := places[0], places[len(places)-1]
-	out := Capture{Sound: speech.Sound{Rate: r.Rate, Samples: make([]float64, (last-first+1)*r.Size)}, Loud: float64(len(r.N)) * frame}
+	frameMS := 1000 * float64(r.Size) / float64(r.Rate) // in ms
+	positions := r.positions(frameMS)
+	first, last := positions[0], positions[len(positions)-1]
+	out := Capture{Sound: speech.Sound{Rate: r.Rate, Samples: make([]float64, (last-first+1)*r.Size)},
+		Loud: float64(len(r.N)) * frameMS}
 	var begins []float64
-	for i, p := range places {
+	for i, p := range positions {
 		at := (p - first) * r.Size
 		for k := range r.Size {
 			out.Sound.Samples[at+k] = float64(int16(binary.LittleEndian.Uint16(raw[2*(i*r.Size+k):]))) / 32768
 		}
-		begins = append(begins, r.At[i]-float64(p-first)*frame)
+		begins = append(begins, r.At[i]-float64(p-first)*frameMS)
 	}
 	slices.Sort(begins)
 	out.Begin = begins[len(begins)/2]
 	return out, nil
 }
 
-// places returns the position of each frame. If the times jump ahead of the numbers by more than five frames,
-// and stay ahead, the numbers have a gap.
-func (r rawTap) places(frame float64) []int {
+// positions returns the position of each frame. If the times jump ahead of the numbers by more than five
+// frames, and stay ahead, the numbers have a gap.
+func (r rawTap) positions(frameMS float64) []int {
 	out := make([]int, len(r.N))
 	shift := 0
 	for i, n := range r.N {
 		if i > 0 {
-			drift := (r.At[i] - r.At[i-1]) - float64(n-r.N[i-1])*frame
-			if drift > 5*frame && r.lasts(i, drift, frame) {
-				shift += int(drift/frame + 0.5)
+			drift := (r.At[i] - r.At[i-1]) - float64(n-r.N[i-1])*frameMS
+			if drift > 5*frameMS && r.isGap(i, drift, frameMS) {
+				shift += int(drift/frameMS + 0.5)
 			}
 		}
 		out[i] = n + shift
@@ -97,10 +98,10 @@ func (r rawTap) places(frame float64) []int {
 	return out
 }
 
-// lasts reports whether a jump is a gap. After a thread that woke late, the next frames come faster to catch
+// isGap reports whether a jump is a gap. After a thread that woke late, the next frames come faster to catch
 // up.
-func (r rawTap) lasts(i int, drift, frame float64) bool {
+func (r rawTap) isGap(i int, drift, frameMS float64) bool {
 	end := min(i+10, len(r.N)-1)
-	took, should := r.At[end]-r.At[i], float64(r.N[end]-r.N[i])*frame
-	return took > should-drift/2
+	took, expected := r.At[end]-r.At[i], float64(r.N[end]-r.N[i])*frameMS
+	return took > expected-drift/2
 }

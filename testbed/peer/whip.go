@@ -31,14 +31,14 @@ func RunOutsider(ctx, until context.Context, kind, url, token string) (o Outside
 		return o, err
 	}
 	defer context.AfterFunc(until, func() { _ = in.Close() })()
-	var told strings.Builder
-	cmd.Stderr = &told
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err == nil {
 		err = json.Unmarshal(out, &o)
 	}
-	said := told.String()
-	if o.Error += said[:min(len(said), 2000)]; err != nil {
+	errText := stderr.String()
+	if o.Error += errText[:min(len(errText), 2000)]; err != nil {
 		return o, fmt.Errorf("peer: %s: %w: %s", kind, err, o.Error)
 	}
 	if o.Error != "" && o.Pictures == 0 {

@@ -28,18 +28,18 @@ type Config struct {
 // Network is a public mobile network. It is safe for concurrent use.
 type Network struct {
 	cfg   Config
-	all   []*cell
+	cells []*cell
 	dials atomic.Int64
 
-	mu     sync.Mutex
-	rand   *rand.Rand
-	adrift []net.Conn // given up in dark cells; closing them would tell their other ends
+	mu        sync.Mutex
+	rand      *rand.Rand
+	abandoned []net.Conn // given up in dark cells; closing them would tell their other ends
 }
 
 type cell struct {
-	address net.IP
-	dark    chan struct{} // closed when the cell goes dark
-	since   time.Time     // when it went dark; set before dark is closed
+	address   net.IP
+	dark      chan struct{} // closed when the cell goes dark
+	darkSince time.Time     // when it went dark; set before dark is closed
 }
 
 // New returns a network in which all cells work.
@@ -49,7 +49,7 @@ func New(c Config) (*Network, error) {
 	}
 	n := &Network{cfg: c, rand: rand.New(rand.NewPCG(c.Seed, 3))}
 	for i := range c.Cells {
-		n.all = append(n.all, &cell{address: net.IPv4(127, 1, 0, byte(i+1)), dark: make(chan struct{})})
+		n.cells = append(n.cells, &cell{address: net.IPv4(127, 1, 0, byte(i+1)), dark: make(chan struct{})})
 	}
 	return n, nil
 }
@@ -61,7 +61,7 @@ func (n *Network) Darken(cells int) {
 	live := n.live()
 	n.rand.Shuffle(len(live), func(i, j int) { live[i], live[j] = live[j], live[i] })
 	for _, c := range live[:min(cells, len(live))] {
-		c.since = time.Now()
+		c.darkSince = time.Now()
 		close(c.dark)
 	}
 }
@@ -70,10 +70,10 @@ func (n *Network) Darken(cells int) {
 func (n *Network) Close() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, c := range n.adrift {
+	for _, c := range n.abandoned {
 		_ = c.Close() // nobody uses it
 	}
-	n.adrift = nil
+	n.abandoned = nil
 }
 
 // Dials returns how many connections were dialled in working cells.
@@ -81,15 +81,15 @@ func (n *Network) Dials() int64 { return n.dials.Load() }
 
 // live returns the cells that work. The caller holds n.mu.
 func (n *Network) live() (list []*cell) {
-	for _, c := range n.all {
-		if !c.lost() {
+	for _, c := range n.cells {
+		if !c.isDark() {
 			list = append(list, c)
 		}
 	}
 	return list
 }
 
-func (c *cell) lost() bool {
+func (c *cell) isDark() bool {
 	select {
 	case <-c.dark:
 		return true
@@ -100,19 +100,19 @@ func (c *cell) lost() bool {
 
 // Phone is a telephone of the network.
 type Phone struct {
-	n *Network
+	network *Network
 
-	mu    sync.Mutex
-	cell  *cell
-	left  time.Time // when its previous cell went dark
-	found time.Time // when it found another cell, or will
+	mu      sync.Mutex
+	cell    *cell
+	lostAt  time.Time // when its previous cell went dark
+	foundAt time.Time // when it found another cell, or will
 }
 
 // Phone returns a new telephone, in a working cell if there is one.
 func (n *Network) Phone() *Phone {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	p := &Phone{n: n, cell: n.all[0]}
+	p := &Phone{network: n, cell: n.cells[0]}
 	if live := n.live(); len(live) > 0 {
 		p.cell = live[n.rand.IntN(len(live))]
 	}
@@ -124,10 +124,10 @@ func (n *Network) Phone() *Phone {
 func (p *Phone) Lost() time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.cell.lost() {
-		return p.cell.since
+	if p.cell.isDark() {
+		return p.cell.darkSince
 	}
-	return p.left
+	return p.lostAt
 }
 
 // Dial opens a connection through the telephone's cell.
@@ -136,56 +136,56 @@ func (p *Phone) Dial(ctx context.Context, network, address string) (net.Conn, er
 	if err != nil {
 		return nil, err
 	}
-	p.n.dials.Add(1)
+	p.network.dials.Add(1)
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: c.address}}
 	conn, err := d.DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
-	return &line{Conn: conn, n: p.n, cell: c, over: make(chan struct{})}, nil
+	return &cellConn{Conn: conn, network: p.network, cell: c, closed: make(chan struct{})}, nil
 }
 
 // attach returns the telephone's cell. If that is dark, attach looks for another one.
 func (p *Phone) attach(now time.Time) (*cell, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.cell.lost() {
+	if !p.cell.isDark() {
 		return p.cell, nil
 	}
-	p.n.mu.Lock()
-	defer p.n.mu.Unlock()
-	if p.found.Before(p.cell.since) {
-		least, most := p.n.cfg.Search[0], p.n.cfg.Search[1]
-		p.found = p.cell.since.Add(least + time.Duration(p.n.rand.Int64N(int64(most-least)+1)))
+	p.network.mu.Lock()
+	defer p.network.mu.Unlock()
+	if p.foundAt.Before(p.cell.darkSince) {
+		least, most := p.network.cfg.Search[0], p.network.cfg.Search[1]
+		p.foundAt = p.cell.darkSince.Add(least + time.Duration(p.network.rand.Int64N(int64(most-least)+1)))
 	}
-	live := p.n.live()
-	if now.Before(p.found) || len(live) == 0 {
+	live := p.network.live()
+	if now.Before(p.foundAt) || len(live) == 0 {
 		return nil, ErrNoNetwork
 	}
-	p.left, p.cell = p.cell.since, live[p.n.rand.IntN(len(live))]
+	p.lostAt, p.cell = p.cell.darkSince, live[p.network.rand.IntN(len(live))]
 	return p.cell, nil
 }
 
-// line is a connection through a cell. When the cell is dark, nothing arrives, and everything written is
+// cellConn is a connection through a cell. When the cell is dark, nothing arrives, and everything written is
 // lost.
-type line struct {
+type cellConn struct {
 	net.Conn
-	n    *Network
-	cell *cell
-	once sync.Once
-	over chan struct{}
+	network *Network
+	cell    *cell
+	once    sync.Once
+	closed  chan struct{}
 }
 
 // Read implements net.Conn.
-func (l *line) Read(b []byte) (int, error) {
+func (l *cellConn) Read(b []byte) (int, error) {
 	n, err := l.Conn.Read(b)
-	if !l.cell.lost() {
+	if !l.cell.isDark() {
 		return n, err
 	}
-	// In a dark cell a read ends only when the line is closed or its deadline passes.
+	// In a dark cell a read ends only when the connection is closed or its deadline passes.
 	for {
 		select {
-		case <-l.over:
+		case <-l.closed:
 			return 0, net.ErrClosed
 		case <-time.After(50 * time.Millisecond):
 		}
@@ -197,24 +197,24 @@ func (l *line) Read(b []byte) (int, error) {
 }
 
 // Write implements net.Conn.
-func (l *line) Write(b []byte) (int, error) {
-	if l.cell.lost() {
+func (l *cellConn) Write(b []byte) (int, error) {
+	if l.cell.isDark() {
 		return len(b), nil
 	}
 	return l.Conn.Write(b)
 }
 
 // Close implements net.Conn.
-func (l *line) Close() (err error) {
+func (l *cellConn) Close() (err error) {
 	l.once.Do(func() {
-		close(l.over)
-		if !l.cell.lost() {
+		close(l.closed)
+		if !l.cell.isDark() {
 			err = l.Conn.Close()
 			return
 		}
-		l.n.mu.Lock()
-		defer l.n.mu.Unlock()
-		l.n.adrift = append(l.n.adrift, l.Conn)
+		l.network.mu.Lock()
+		defer l.network.mu.Unlock()
+		l.network.abandoned = append(l.network.abandoned, l.Conn)
 		err = l.Conn.SetReadDeadline(time.Unix(1, 0)) // ends a pending Read
 	})
 	return err

@@ -15,14 +15,14 @@ func TestDarkCellDropsConnectionsSilently(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	came := make(chan net.Conn, 2)
+	accepted := make(chan net.Conn, 2)
 	go func() {
 		for {
 			c, err := l.Accept()
 			if err != nil {
 				return
 			}
-			came <- c
+			accepted <- c
 		}
 	}()
 	n, err := New(Config{Cells: 2, Seed: 1, Search: [2]time.Duration{time.Hour, time.Hour}})
@@ -32,43 +32,45 @@ func TestDarkCellDropsConnectionsSilently(t *testing.T) {
 	defer n.Close()
 	p := n.Phone()
 	first := p.cell
-	a, err := p.Dial(t.Context(), "tcp4", l.Addr().String())
+	client, err := p.Dial(t.Context(), "tcp4", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	there := <-came
-	defer there.Close()
-	if got := there.RemoteAddr().(*net.TCPAddr).IP; !got.Equal(first.address) {
-		t.Errorf("it comes from %v, not from its cell's address", got)
+	server := <-accepted
+	defer server.Close()
+	if got := server.RemoteAddr().(*net.TCPAddr).IP; !got.Equal(first.address) {
+		t.Errorf("the connection comes from %v, not from the cell's address", got)
 	}
+	// In a dark cell, writes succeed but nothing arrives.
 	n.Darken(2)
-	if _, err := a.Write([]byte("lost")); err != nil {
-		t.Errorf("a telephone does not know that its cell is dark: %v", err)
+	if _, err := client.Write([]byte("lost")); err != nil {
+		t.Errorf("a write in a dark cell must seem to succeed: %v", err)
 	}
-	if _, err := there.Write([]byte("lost")); err != nil {
+	if _, err := server.Write([]byte("lost")); err != nil {
 		t.Error(err)
 	}
-	if err := a.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
+	if err := client.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := a.Read(make([]byte, 8)); !errors.Is(err, os.ErrDeadlineExceeded) {
+	if n, err := client.Read(make([]byte, 8)); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("the telephone got %d octets, %v", n, err)
 	}
-	if err := a.SetReadDeadline(time.Time{}); err != nil {
+	if err := client.SetReadDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
 	}
+	// Close ends a pending read, and the other end doesn't notice it.
 	read := make(chan error, 1)
-	go func() { _, err := a.Read(make([]byte, 8)); read <- err }()
-	if err := a.Close(); err != nil {
+	go func() { _, err := client.Read(make([]byte, 8)); read <- err }()
+	if err := client.Close(); err != nil {
 		t.Error(err)
 	}
 	if err := <-read; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("read: %v", err)
 	}
-	if err := there.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
+	if err := server.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := there.Read(make([]byte, 8)); !errors.Is(err, os.ErrDeadlineExceeded) {
+	if n, err := server.Read(make([]byte, 8)); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("the other end got %d octets, %v", n, err)
 	}
 	if _, err := p.Dial(t.Context(), "tcp4", l.Addr().String()); !errors.Is(err, ErrNoNetwork) {
@@ -91,7 +93,7 @@ func TestPhoneFindsAnotherCell(t *testing.T) {
 	if _, err := p.attach(since.Add(999 * time.Millisecond)); !errors.Is(err, ErrNoNetwork) {
 		t.Errorf("too soon: %v", err)
 	}
-	if c, err := p.attach(since.Add(3 * time.Second)); err != nil || c.lost() || !p.Lost().Equal(since) {
+	if c, err := p.attach(since.Add(3 * time.Second)); err != nil || c.isDark() || !p.Lost().Equal(since) {
 		t.Errorf("after three seconds: %v", err)
 	}
 }

@@ -52,42 +52,49 @@ type Quirks struct {
 	Without string // header that its answers lack
 }
 
+const (
+	domainDigits = 10 // an ID begins with its SIP domain
+	payloadPCMA  = 8  // RTP payload type of G.711 A-law
+	payloadPS    = 96 // RTP payload type of a program stream
+	speechSSRC   = 200009999
+)
+
 // Device is a GB/T 28181 device.
 type Device struct {
 	*endpoint
 	cfg    Config
 	server netip.AddrPort
 	life   context.Context
-	end    context.CancelFunc
+	cancel context.CancelFunc
 	jobs   sync.WaitGroup
 
-	Sent    atomic.Int64 // sent pictures
-	Reports atomic.Int64 // received RTCP reports about its stream
-	Claimed atomic.Int64 // sent catalogue entries of cameras that don't exist
-	Smaller atomic.Int64 // calls for its smaller stream
-	restart atomic.Bool
+	Sent           atomic.Int64 // sent pictures
+	Reports        atomic.Int64 // received RTCP reports about its stream
+	Claimed        atomic.Int64 // sent catalogue entries of cameras that don't exist
+	Smaller        atomic.Int64 // calls for its smaller stream
+	keyFrameWanted atomic.Bool
 
-	state     sync.Mutex
-	calls     map[string]*filming // by Call-ID
-	orders    []string            // PTZCmd values, in order
-	asked     []string            // kinds of calls for pictures, in order, with the speed of a download
-	speeds    []int64             // playback speeds that were requested, in order
-	followers map[string]string   // Call-ID of each subscription, by CmdType
-	voice     *voiceCall
+	stateMu       sync.Mutex
+	calls         map[string]*videoCall // by Call-ID
+	ptzCommands   []string              // PTZCmd values, in order
+	callKinds     []string              // kinds of calls for pictures, in order, with the speed of a download
+	speeds        []int64               // playback speeds that were requested, in order
+	subscriptions map[string]string     // Call-ID of each subscription, by CmdType
+	voice         *voiceCall
 }
 
-type filming struct {
+type videoCall struct {
 	stop  context.CancelFunc
 	speed atomic.Int64
-	start func() // starts the stream when the call is acknowledged
-	lost  atomic.Int32
+	start func()       // starts the stream when the call is acknowledged
+	acks  atomic.Int32 // ACKs so far; the first Quirks.Loses of them are ignored
 }
 
 type voiceCall struct {
-	call   *call
-	stream *stream
-	ssrc   uint32
-	at     uint32
+	call      *call
+	stream    *stream
+	ssrc      uint32
+	timestamp uint32
 }
 
 // ErrRefused means that the platform refuses a device.
@@ -99,23 +106,23 @@ func Start(cfg Config) (*Device, error) {
 	if err != nil {
 		return nil, fmt.Errorf("gbcamera: %w", err)
 	}
-	d := &Device{cfg: cfg, server: server, calls: make(map[string]*filming), followers: make(map[string]string)}
+	d := &Device{cfg: cfg, server: server, calls: make(map[string]*videoCall), subscriptions: make(map[string]string)}
 	if len(cfg.Cameras) == 0 {
 		d.cfg.Cameras = []string{cfg.ID}
 	}
-	d.life, d.end = context.WithCancel(context.Background())
-	d.endpoint, err = dial(cfg.ID, cfg.Platform[:10], cfg.Server, cfg.TCP, d.handle)
+	d.life, d.cancel = context.WithCancel(context.Background())
+	d.endpoint, err = dial(cfg.ID, cfg.Platform[:domainDigits], cfg.Server, cfg.TCP, d.handle)
 	if err != nil {
 		return nil, err
 	}
-	d.without.Store(&d.cfg.Quirks.Without)
-	d.deaf.Store(int32(d.cfg.Quirks.Loses))
+	d.omitHeader.Store(&d.cfg.Quirks.Without)
+	d.answersToDrop.Store(int32(d.cfg.Quirks.Loses))
 	return d, nil
 }
 
 // Close ends the device without notice.
 func (d *Device) Close() {
-	d.end()
+	d.cancel()
 	d.endpoint.close()
 	d.jobs.Wait()
 }
@@ -141,7 +148,7 @@ func (d *Device) Register(ctx context.Context, life time.Duration) error {
 	uri, user := fmt.Sprintf("sip:%s@%s", d.cfg.Platform, d.domain), cmp.Or(d.cfg.User, d.cfg.ID)
 	response := md5hex(md5hex(user+":"+realm+":"+d.cfg.Password) + ":" + nonce + ":" + md5hex("REGISTER:"+uri))
 	auth := fmt.Sprintf(`Authorization: Digest username="%s", realm="%s", nonce="%s", uri="%s", response="%s", algorithm=MD5`+"\r\n", user, realm, nonce, uri, response)
-	if res, err = d.demand(ctx, c, "REGISTER", expires+auth, "", "", d.server); err != nil {
+	if res, err = d.requestOK(ctx, c, "REGISTER", expires+auth, "", "", d.server); err != nil {
 		return err
 	}
 	if res.GetHeader("Date") == nil {
@@ -150,8 +157,8 @@ func (d *Device) Register(ctx context.Context, life time.Duration) error {
 	return nil
 }
 
-// say sends a document and returns the answer's status code.
-func (d *Device) say(ctx context.Context, text string) (int, error) {
+// sendDocument sends a document and returns the answer's status code.
+func (d *Device) sendDocument(ctx context.Context, text string) (int, error) {
 	text = "<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n" + text
 	if !d.cfg.Quirks.Charset {
 		coded, err := simplifiedchinese.GBK.NewEncoder().String(text)
@@ -169,7 +176,7 @@ func (d *Device) say(ctx context.Context, text string) (int, error) {
 
 // Alive sends a keep-alive. It returns ErrRefused if the platform doesn't know the device any more.
 func (d *Device) Alive(ctx context.Context) error {
-	code, err := d.say(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>Keepalive</CmdType>\r\n<SN>1</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Status>OK</Status>\r\n</Notify>\r\n", d.cfg.ID))
+	code, err := d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>Keepalive</CmdType>\r\n<SN>1</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Status>OK</Status>\r\n</Notify>\r\n", d.cfg.ID))
 	if err == nil && code != 200 {
 		err = fmt.Errorf("%w: %d", ErrRefused, code)
 	}
@@ -178,14 +185,14 @@ func (d *Device) Alive(ctx context.Context) error {
 
 // Locate reports a position, for this device's ID or another one's.
 func (d *Device) Locate(ctx context.Context, id string, lat, lon float64) error {
-	_, err := d.say(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MobilePosition</CmdType>\r\n<SN>2</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Time>%s</Time>\r\n<Longitude>%.6f</Longitude>\r\n<Latitude>%.6f</Latitude>\r\n"+
+	_, err := d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MobilePosition</CmdType>\r\n<SN>2</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Time>%s</Time>\r\n<Longitude>%.6f</Longitude>\r\n<Latitude>%.6f</Latitude>\r\n"+
 		"<Speed>1.0</Speed>\r\n<Direction>0</Direction>\r\n<Altitude>20</Altitude>\r\n</Notify>\r\n", id, time.Now().In(time.FixedZone("", 8*3600)).Format("2006-01-02T15:04:05"), lon, lat))
 	return err
 }
 
 // Alarm reports the alarm key.
 func (d *Device) Alarm(ctx context.Context, text string) error {
-	_, err := d.say(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>Alarm</CmdType>\r\n<SN>3</SN>\r\n<DeviceID>%s</DeviceID>\r\n<AlarmPriority>1</AlarmPriority>\r\n<AlarmMethod>2</AlarmMethod>\r\n"+
+	_, err := d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>Alarm</CmdType>\r\n<SN>3</SN>\r\n<DeviceID>%s</DeviceID>\r\n<AlarmPriority>1</AlarmPriority>\r\n<AlarmMethod>2</AlarmMethod>\r\n"+
 		"<AlarmTime>%s</AlarmTime>\r\n<AlarmDescription>%s</AlarmDescription>\r\n<Longitude>121.47</Longitude>\r\n<Latitude>31.23</Latitude>\r\n</Notify>\r\n",
 		d.cfg.ID, time.Now().In(time.FixedZone("", 8*3600)).Format("2006-01-02T15:04:05"), text))
 	return err
@@ -194,9 +201,9 @@ func (d *Device) Alarm(ctx context.Context, text string) error {
 // Change reports a change in the catalogue (ON, OFF, VLOST, DEFECT, ADD, DEL, UPDATE) to a platform that has
 // subscribed.
 func (d *Device) Change(ctx context.Context, camera, event string) error {
-	d.state.Lock()
-	id := d.followers["Catalog"]
-	d.state.Unlock()
+	d.stateMu.Lock()
+	id := d.subscriptions["Catalog"]
+	d.stateMu.Unlock()
 	if id == "" {
 		return errors.New("gbcamera: nobody follows the catalogue")
 	}
@@ -204,42 +211,43 @@ func (d *Device) Change(ctx context.Context, camera, event string) error {
 	c.id = id
 	text := fmt.Sprintf("<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n<Notify>\r\n<CmdType>Catalog</CmdType>\r\n<SN>4</SN>\r\n<DeviceID>%s</DeviceID>\r\n<SumNum>1</SumNum>\r\n<DeviceList Num=\"1\">\r\n"+
 		"<Item>\r\n<DeviceID>%s</DeviceID>\r\n<Event>%s</Event>\r\n</Item>\r\n</DeviceList>\r\n</Notify>\r\n", d.cfg.ID, camera, event)
-	_, err := d.demand(ctx, c, "NOTIFY", "Event: Catalog\r\nSubscription-State: active;expires=3600\r\n", "Application/MANSCDP+xml", text, d.server)
+	_, err := d.requestOK(ctx, c, "NOTIFY", "Event: Catalog\r\nSubscription-State: active;expires=3600\r\n",
+		"Application/MANSCDP+xml", text, d.server)
 	return err
 }
 
 // Orders returns the camera commands received, in order, as 16 digits each.
 func (d *Device) Orders() []string {
-	d.state.Lock()
-	defer d.state.Unlock()
-	return append([]string(nil), d.orders...)
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
+	return append([]string(nil), d.ptzCommands...)
 }
 
 // Calls returns the calls for pictures received, in order: "Play", "Playback", "Download 4".
 func (d *Device) Calls() []string {
-	d.state.Lock()
-	defer d.state.Unlock()
-	return append([]string(nil), d.asked...)
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
+	return append([]string(nil), d.callKinds...)
 }
 
 // Speeds returns the playback speeds requested, in order; 0 is a pause.
 func (d *Device) Speeds() []int64 {
-	d.state.Lock()
-	defer d.state.Unlock()
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
 	return append([]int64(nil), d.speeds...)
 }
 
 // Follows reports whether the platform has subscribed to Catalog, MobilePosition or Alarm.
 func (d *Device) Follows(what string) bool {
-	d.state.Lock()
-	defer d.state.Unlock()
-	return d.followers[what] != ""
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
+	return d.subscriptions[what] != ""
 }
 
 // Films returns the number of present calls for pictures.
 func (d *Device) Films() int {
-	d.state.Lock()
-	defer d.state.Unlock()
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
 	return len(d.calls)
 }
 
@@ -249,20 +257,20 @@ func (d *Device) handle(req *sip.Request, _ netip.AddrPort) reply {
 	}
 	switch req.Method {
 	case sip.MESSAGE:
-		return d.document(req)
+		return d.handleDocument(req)
 	case sip.SUBSCRIBE:
-		what := between(string(req.Body()), "CmdType")
+		what := xmlValue(string(req.Body()), "CmdType")
 		if req.GetHeader("Event") == nil || req.GetHeader("Expires") == nil {
 			d.fault("SUBSCRIBE without Event or Expires")
 		}
-		d.state.Lock()
-		d.followers[what] = req.CallID().Value()
-		d.state.Unlock()
-		return reply{code: 200, reason: "OK", more: "Expires: 3600\r\n"}
+		d.stateMu.Lock()
+		d.subscriptions[what] = req.CallID().Value()
+		d.stateMu.Unlock()
+		return reply{code: 200, reason: "OK", headers: "Expires: 3600\r\n"}
 	case sip.INVITE:
-		return d.invited(req)
+		return d.handleInvite(req)
 	case sip.ACK:
-		if f := d.filming(req); f != nil && f.lost.Add(1) > int32(d.cfg.Quirks.Loses) {
+		if f := d.videoCallOf(req); f != nil && f.acks.Add(1) > int32(d.cfg.Quirks.Loses) {
 			f.start()
 		}
 		return reply{}
@@ -274,22 +282,22 @@ func (d *Device) handle(req *sip.Request, _ netip.AddrPort) reply {
 	return reply{code: 405, reason: "Method Not Allowed"}
 }
 
-func (d *Device) filming(req *sip.Request) *filming {
-	d.state.Lock()
-	defer d.state.Unlock()
+func (d *Device) videoCallOf(req *sip.Request) *videoCall {
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
 	return d.calls[req.CallID().Value()]
 }
 
 func (d *Device) bye(req *sip.Request) reply {
 	id := req.CallID().Value()
-	d.state.Lock()
+	d.stateMu.Lock()
 	f, v := d.calls[id], d.voice
 	delete(d.calls, id)
 	if v != nil && v.call.id == id {
 		d.voice = nil
 		v.stream.close()
 	}
-	d.state.Unlock()
+	d.stateMu.Unlock()
 	if f != nil {
 		f.stop()
 	} else if v == nil || v.call.id != id {
@@ -300,13 +308,13 @@ func (d *Device) bye(req *sip.Request) reply {
 
 var commandDigits = regexp.MustCompile(`^A50F[0-9A-F]{12}$`)
 
-// document answers a query or an order of the platform.
-func (d *Device) document(req *sip.Request) reply {
+// handleDocument answers a query or an order of the platform.
+func (d *Device) handleDocument(req *sip.Request) reply {
 	if t := req.ContentType(); t == nil || !strings.EqualFold(t.Value(), "Application/MANSCDP+xml") {
 		d.fault("a document of type %v", t)
 	}
 	text := string(req.Body())
-	kind, sn, id := between(text, "CmdType"), between(text, "SN"), between(text, "DeviceID")
+	kind, sn, id := xmlValue(text, "CmdType"), xmlValue(text, "SN"), xmlValue(text, "DeviceID")
 	if _, err := strconv.Atoi(sn); err != nil || kind == "" {
 		d.fault("a document without CmdType or SN: %q", text)
 	}
@@ -326,7 +334,7 @@ func (d *Device) document(req *sip.Request) reply {
 	}
 	answer := func(rest string) reply {
 		return later(func(ctx context.Context) {
-			_, _ = d.say(ctx, fmt.Sprintf("<Response>\r\n<CmdType>%s</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</Response>\r\n", kind, sn, id, rest))
+			_, _ = d.sendDocument(ctx, fmt.Sprintf("<Response>\r\n<CmdType>%s</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</Response>\r\n", kind, sn, id, rest))
 		})
 	}
 	switch kind {
@@ -338,23 +346,24 @@ func (d *Device) document(req *sip.Request) reply {
 		return answer("<PresetList Num=\"1\">\r\n<Item><PresetID>1</PresetID><PresetName>大门</PresetName></Item>\r\n</PresetList>\r\n")
 	case "RecordInfo":
 		return answer(fmt.Sprintf("<Name>x</Name><SumNum>1</SumNum>\r\n<RecordList Num=\"1\">\r\n<Item>\r\n<DeviceID>%s</DeviceID>\r\n<Name>录像</Name>\r\n<StartTime>%s</StartTime>\r\n<EndTime>%s</EndTime>\r\n<Secrecy>0</Secrecy>\r\n</Item>\r\n</RecordList>\r\n",
-			id, between(text, "StartTime"), between(text, "EndTime")))
+			id, xmlValue(text, "StartTime"), xmlValue(text, "EndTime")))
 	case "DeviceControl":
-		d.order(text)
+		d.handleControl(text)
 	case "Broadcast":
-		if between(text, "TargetID") != d.cfg.ID || between(text, "SourceID") == "" {
-			d.fault("a broadcast for %s by %s", between(text, "TargetID"), between(text, "SourceID"))
+		if xmlValue(text, "TargetID") != d.cfg.ID || xmlValue(text, "SourceID") == "" {
+			d.fault("a broadcast for %s by %s", xmlValue(text, "TargetID"), xmlValue(text, "SourceID"))
 		}
 		return later(func(ctx context.Context) {
-			_, _ = d.say(ctx, fmt.Sprintf("<Response>\r\n<CmdType>Broadcast</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Result>OK</Result>\r\n</Response>\r\n", sn, d.cfg.ID))
-			d.callForSpeech(ctx, between(text, "SourceID"))
+			_, _ = d.sendDocument(ctx, fmt.Sprintf("<Response>\r\n<CmdType>Broadcast</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n<Result>OK</Result>\r\n</Response>\r\n", sn, d.cfg.ID))
+			d.callForSpeech(ctx, xmlValue(text, "SourceID"))
 		})
 	}
 	return ok
 }
 
-func (d *Device) order(text string) {
-	if cmd := between(text, "PTZCmd"); cmd != "" {
+// handleControl handles a request for a key frame, or a PTZ command: 8 octets, the last of them a checksum.
+func (d *Device) handleControl(text string) {
+	if cmd := xmlValue(text, "PTZCmd"); cmd != "" {
 		sum, raw := 0, make([]int64, 8)
 		if commandDigits.MatchString(cmd) {
 			for i := range raw {
@@ -367,13 +376,13 @@ func (d *Device) order(text string) {
 		if !commandDigits.MatchString(cmd) || int64(sum%256) != raw[7] {
 			d.fault("camera command %q", cmd)
 		}
-		d.state.Lock()
-		d.orders = append(d.orders, cmd)
-		d.state.Unlock()
+		d.stateMu.Lock()
+		d.ptzCommands = append(d.ptzCommands, cmd)
+		d.stateMu.Unlock()
 		return
 	}
-	if between(text, "IFameCmd") == "Send" || between(text, "IFrameCmd") == "Send" {
-		d.restart.Store(true)
+	if xmlValue(text, "IFameCmd") == "Send" || xmlValue(text, "IFrameCmd") == "Send" {
+		d.keyFrameWanted.Store(true)
 	}
 }
 
@@ -385,7 +394,7 @@ func (d *Device) catalogue(ctx context.Context, sn string) {
 			id, name, d.cfg.ID[:6], d.cfg.ID)
 	}
 	send := func(items string, n int) bool {
-		code, err := d.say(ctx, fmt.Sprintf("<Response>\r\n<CmdType>Catalog</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n<SumNum>%d</SumNum>\r\n<DeviceList Num=\"%d\">\r\n%s</DeviceList>\r\n</Response>\r\n", sn, d.cfg.ID, total, n, items))
+		code, err := d.sendDocument(ctx, fmt.Sprintf("<Response>\r\n<CmdType>Catalog</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n<SumNum>%d</SumNum>\r\n<DeviceList Num=\"%d\">\r\n%s</DeviceList>\r\n</Response>\r\n", sn, d.cfg.ID, total, n, items))
 		return err == nil && code == 200
 	}
 	for i := 0; i < len(d.cfg.Cameras); i += 2 {
@@ -398,42 +407,43 @@ func (d *Device) catalogue(ctx context.Context, sn string) {
 			return
 		}
 	}
-	const each = 100
-	for i := 0; i < d.cfg.Quirks.Claims; i += each {
+	const batchSize = 100
+	for i := 0; i < d.cfg.Quirks.Claims; i += batchSize {
 		var items strings.Builder
-		for n := range each {
-			items.WriteString(item(fmt.Sprintf("%s131%07d", d.cfg.ID[:10], i+n), "假"))
+		for n := range batchSize {
+			items.WriteString(item(fmt.Sprintf("%s131%07d", d.cfg.ID[:domainDigits], i+n), "假"))
 		}
-		if !send(items.String(), each) {
+		if !send(items.String(), batchSize) {
 			return
 		}
-		d.Claimed.Add(each)
+		d.Claimed.Add(batchSize)
 	}
 }
 
 var subject = regexp.MustCompile(`^(\d{20}):(\d{10}),(\d{20}):\d+$`)
 
-// invited answers a call for pictures. They start when the platform has acknowledged the answer.
-func (d *Device) invited(req *sip.Request) reply {
+// handleInvite answers a call for pictures. They start when the platform has acknowledged the answer.
+func (d *Device) handleInvite(req *sip.Request) reply {
 	offer := string(req.Body())
 	host, port, media := hostPort(offer)
-	y := line(offer, "y=")
+	y := sdpValue(offer, "y=") // the SSRC in 10 digits; the first is 1 for a recording
 	s := req.GetHeader("Subject")
 	if s == nil || !subject.MatchString(s.Value()) || subject.FindStringSubmatch(s.Value())[2] != y {
 		d.fault("Subject %v with y=%s", s, y)
 	}
-	kind := line(offer, "s=")
-	if recorded := kind != "Play"; len(y) != 10 || (y[0] == '1') != recorded || media != "video" || !strings.Contains(offer, "a=recvonly") || !strings.Contains(offer, "a=rtpmap:96 PS/90000") {
+	kind := sdpValue(offer, "s=")
+	if recorded := kind != "Play"; len(y) != 10 || (y[0] == '1') != recorded || media != "video" ||
+		!strings.Contains(offer, "a=recvonly") || !strings.Contains(offer, "a=rtpmap:96 PS/90000") {
 		d.fault("an offer that is not as it should be: %q", offer)
 	}
-	if line(offer, "a=streamnumber:") == "1" {
+	if sdpValue(offer, "a=streamnumber:") == "1" {
 		d.Smaller.Add(1)
 	}
 	if d.cfg.Clip == nil {
 		return reply{code: 488, reason: "No camera"}
 	}
-	way := map[string]string{"active": "passive", "passive": "active"}[line(offer, "a=setup:")]
-	out, own, err := openStream(way)
+	tcpRole := map[string]string{"active": "passive", "passive": "active"}[sdpValue(offer, "a=setup:")]
+	out, ownPort, err := openStream(tcpRole)
 	if err != nil {
 		return reply{code: 500, reason: "No port"}
 	}
@@ -442,10 +452,10 @@ func (d *Device) invited(req *sip.Request) reply {
 		ssrc += 7
 	}
 	ctx, stop := context.WithCancel(d.life)
-	f := &filming{stop: stop}
+	f := &videoCall{stop: stop}
 	f.speed.Store(1)
 	if kind == "Download" {
-		n, err := strconv.ParseInt(line(offer, "a=downloadspeed:"), 10, 64)
+		n, err := strconv.ParseInt(sdpValue(offer, "a=downloadspeed:"), 10, 64)
 		if err != nil || n < 1 {
 			d.fault("a download without its speed: %q", offer)
 		}
@@ -456,19 +466,19 @@ func (d *Device) invited(req *sip.Request) reply {
 		close(acked)
 		d.jobs.Go(func() {
 			defer out.close()
-			if d.cfg.Quirks.Promises || out.meet(way, host, port) != nil {
+			if d.cfg.Quirks.Promises || out.connect(tcpRole, host, port) != nil {
 				<-ctx.Done()
 				return
 			}
-			d.jobs.Go(func() { out.reports(func(b []byte, from int) { d.told(b, uint32(ssrc), from, port) }) })
-			d.film(ctx, out, uint32(ssrc), kind == "Play", &f.speed)
+			d.jobs.Go(func() { out.reports(func(b []byte, from int) { d.checkReport(b, uint32(ssrc), from, port) }) })
+			d.sendClip(ctx, out, uint32(ssrc), kind == "Play", &f.speed)
 			if kind != "Play" && ctx.Err() == nil {
-				_, _ = d.say(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MediaStatus</CmdType>\r\n<SN>9</SN>\r\n<DeviceID>%s</DeviceID>\r\n<NotifyType>121</NotifyType>\r\n</Notify>\r\n", req.To().Address.User))
+				_, _ = d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MediaStatus</CmdType>\r\n<SN>9</SN>\r\n<DeviceID>%s</DeviceID>\r\n<NotifyType>121</NotifyType>\r\n</Notify>\r\n", req.To().Address.User))
 			}
 			<-ctx.Done()
 		})
 	})
-	again := func(send func()) { // RFC 3261 §13.3.1.4
+	retransmit := func(send func()) { // RFC 3261 §13.3.1.4
 		d.jobs.Go(func() {
 			for wait := 500 * time.Millisecond; ; wait = min(2*wait, 4*time.Second) {
 				select {
@@ -482,21 +492,21 @@ func (d *Device) invited(req *sip.Request) reply {
 			}
 		})
 	}
-	d.state.Lock()
-	d.asked = append(d.asked, strings.TrimSpace(kind+" "+line(offer, "a=downloadspeed:")))
+	d.stateMu.Lock()
+	d.callKinds = append(d.callKinds, strings.TrimSpace(kind+" "+sdpValue(offer, "a=downloadspeed:")))
 	d.calls[req.CallID().Value()] = f
-	d.state.Unlock()
+	d.stateMu.Unlock()
 	transport, setup := "RTP/AVP", ""
-	if way != "" {
-		transport, setup = "TCP/RTP/AVP", "a=setup:"+way+"\r\na=connection:new\r\n"
+	if tcpRole != "" {
+		transport, setup = "TCP/RTP/AVP", "a=setup:"+tcpRole+"\r\na=connection:new\r\n"
 	}
-	sdp := fmt.Sprintf("v=0\r\no=%s 0 0 IN IP4 127.0.0.1\r\ns=%s\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=video %d %s 96\r\na=sendonly\r\na=rtpmap:96 PS/90000\r\n%sy=%s\r\n", d.cfg.ID, kind, own, transport, setup, y)
-	return reply{code: 200, reason: "OK", kind: "application/sdp", body: sdp, again: again}
+	sdp := fmt.Sprintf("v=0\r\no=%s 0 0 IN IP4 127.0.0.1\r\ns=%s\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=video %d %s 96\r\na=sendonly\r\na=rtpmap:96 PS/90000\r\n%sy=%s\r\n", d.cfg.ID, kind, ownPort, transport, setup, y)
+	return reply{code: 200, reason: "OK", contentType: "application/sdp", body: sdp, retransmit: retransmit}
 }
 
 // play handles playback control.
 func (d *Device) play(req *sip.Request) reply {
-	f, text := d.filming(req), string(req.Body())
+	f, text := d.videoCallOf(req), string(req.Body())
 	if f == nil {
 		return reply{code: 481, reason: "Unknown"}
 	}
@@ -505,30 +515,30 @@ func (d *Device) play(req *sip.Request) reply {
 		f.speed.Store(0)
 	case strings.HasPrefix(text, "PLAY "):
 		f.speed.Store(1)
-		if v, err := strconv.ParseFloat(line(text, "Scale:"), 64); err == nil {
+		if v, err := strconv.ParseFloat(sdpValue(text, "Scale:"), 64); err == nil {
 			f.speed.Store(int64(v))
 		}
 	default:
 		d.fault("INFO %q", text)
 	}
-	d.state.Lock()
+	d.stateMu.Lock()
 	d.speeds = append(d.speeds, f.speed.Load())
-	d.state.Unlock()
+	d.stateMu.Unlock()
 	return reply{code: 200, reason: "OK"}
 }
 
 // callForSpeech calls the source of a broadcast and listens to it.
 func (d *Device) callForSpeech(ctx context.Context, source string) {
-	by := d.cfg.Quirks.Speech
-	s, port, err := openStream(by)
+	tcpRole := d.cfg.Quirks.Speech
+	s, port, err := openStream(tcpRole)
 	if err != nil {
 		return
 	}
 	transport, setup := "RTP/AVP", ""
-	if by != "" {
-		transport, setup = "TCP/RTP/AVP", "a=setup:"+by+"\r\na=connection:new\r\n"
+	if tcpRole != "" {
+		transport, setup = "TCP/RTP/AVP", "a=setup:"+tcpRole+"\r\na=connection:new\r\n"
 	}
-	const y = "0200009999"
+	const y = "0200009999" // speechSSRC
 	offer := fmt.Sprintf("v=0\r\no=%s 0 0 IN IP4 127.0.0.1\r\ns=Play\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio %d %s 8\r\na=sendrecv\r\n%sa=rtpmap:8 PCMA/8000\r\ny=%s\r\nf=v/////a/1/8/1\r\n", d.cfg.ID, port, transport, setup, y)
 	c := d.newCall(source)
 	res, err := d.request(ctx, c, "INVITE", fmt.Sprintf("Subject: %s:%s,%s:1\r\n", source, y, d.cfg.ID), "APPLICATION/SDP", offer, d.server)
@@ -540,22 +550,22 @@ func (d *Device) callForSpeech(ctx context.Context, source string) {
 		return
 	}
 	host, to, media := hostPort(string(res.Body()))
-	if media != "audio" || line(string(res.Body()), "y=") != y {
+	if media != "audio" || sdpValue(string(res.Body()), "y=") != y {
 		d.fault("the answer to a call for speech: %q", res.Body())
 	}
-	if theirs := line(string(res.Body()), "a=setup:"); theirs != map[string]string{"": "", "active": "passive", "passive": "active"}[by] {
-		d.fault("a call for speech with setup %q is answered with %q", by, theirs)
+	if theirs := sdpValue(string(res.Body()), "a=setup:"); theirs != map[string]string{"": "", "active": "passive", "passive": "active"}[tcpRole] {
+		d.fault("a call for speech with setup %q is answered with %q", tcpRole, theirs)
 	}
-	if err := s.meet(by, host, to); err != nil { // over UDP this only stores the address
+	if err := s.connect(tcpRole, host, to); err != nil { // over UDP this only stores the address
 		d.fault("speech by TCP: %v", err)
 		return
 	}
-	d.state.Lock()
-	d.voice = &voiceCall{call: c, stream: s, ssrc: 200009999}
-	d.state.Unlock()
+	d.stateMu.Lock()
+	d.voice = &voiceCall{call: c, stream: s, ssrc: speechSSRC}
+	d.stateMu.Unlock()
 	d.jobs.Go(func() {
 		_ = s.receive(func(p *rtp.Packet) {
-			if p.PayloadType != 8 || p.SSRC != 200009999 {
+			if p.PayloadType != payloadPCMA || p.SSRC != speechSSRC {
 				d.fault("speech of type %d and SSRC %d", p.PayloadType, p.SSRC)
 			}
 			if d.cfg.Heard != nil {
@@ -571,19 +581,19 @@ func (d *Device) callForSpeech(ctx context.Context, source string) {
 
 // Talks reports whether it has a call for speech.
 func (d *Device) Talks() bool {
-	d.state.Lock()
-	defer d.state.Unlock()
+	d.stateMu.Lock()
+	defer d.stateMu.Unlock()
 	return d.voice != nil
 }
 
 // Speak sends 20 ms of speech: 160 octets of G.711 A-law.
 func (d *Device) Speak(pcma []byte) error {
-	d.state.Lock()
+	d.stateMu.Lock()
 	v := d.voice
-	d.state.Unlock()
+	d.stateMu.Unlock()
 	if v == nil {
 		return errors.New("gbcamera: no call for speech")
 	}
-	v.at += 160
-	return v.stream.send(8, v.ssrc, v.at, false, pcma)
+	v.timestamp += 160
+	return v.stream.send(payloadPCMA, v.ssrc, v.timestamp, false, pcma)
 }

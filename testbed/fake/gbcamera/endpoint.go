@@ -19,33 +19,33 @@ import (
 
 // endpoint sends and receives SIP on a UDP socket, or on one TCP connection to the server.
 type endpoint struct {
-	id     string // own ID
-	domain string
-	udp    *net.UDPConn
-	tcp    net.Conn
-	handle func(*sip.Request, netip.AddrPort) reply
-	over   sync.WaitGroup
+	id      string // own ID
+	domain  string
+	udp     *net.UDPConn
+	tcp     net.Conn
+	handle  func(*sip.Request, netip.AddrPort) reply
+	readers sync.WaitGroup
 
-	without atomic.Pointer[string] // header that its answers lack; nil: none
-	deaf    atomic.Int32           // number of lost answers to its calls
+	omitHeader    atomic.Pointer[string] // header that its answers lack; nil: none
+	answersToDrop atomic.Int32           // so many 2xx answers to its INVITEs are still to be ignored
 
 	mu       sync.Mutex
 	waiting  map[string]chan *sip.Response // by branch
 	answered map[string]string             // answers by branch, for repeated requests
-	order    []string
+	order    []string                      // keys of answered, the oldest first
 	faults   []string
 }
 
 // reply is the answer to a request. Code 0 means no answer.
 type reply struct {
-	code   int
-	reason string
-	more   string // more header lines
-	kind   string // type of the body
-	body   string
-	then   func() // runs after sending
+	code        int
+	reason      string
+	headers     string // additional lines
+	contentType string
+	body        string
+	then        func() // runs after sending
 	// Repeats the answer until it is acknowledged; nil: only a repeated request gets it again.
-	again func(send func())
+	retransmit func(send func())
 }
 
 // dial opens an endpoint for a server.
@@ -56,14 +56,14 @@ func dial(id, domain, server string, tcp bool, handle func(*sip.Request, netip.A
 		if e.tcp, err = net.Dial("tcp", server); err != nil {
 			return nil, fmt.Errorf("gbcamera: %w", err)
 		}
-		e.over.Go(e.readTCP)
+		e.readers.Go(e.readTCP)
 		return e, nil
 	}
 	if e.udp, err = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}); err != nil {
 		return nil, fmt.Errorf("gbcamera: %w", err)
 	}
 	_ = e.udp.SetReadBuffer(1 << 20)
-	e.over.Go(e.readUDP)
+	e.readers.Go(e.readUDP)
 	return e, nil
 }
 
@@ -74,7 +74,7 @@ func (e *endpoint) close() {
 	if e.tcp != nil {
 		_ = e.tcp.Close()
 	}
-	e.over.Wait()
+	e.readers.Wait()
 }
 
 func (e *endpoint) fault(format string, args ...any) {
@@ -134,7 +134,7 @@ func (e *endpoint) readUDP() {
 			e.fault("a datagram of %d octets that is no SIP: %v", n, err)
 			continue
 		}
-		e.take(m, netip.AddrPortFrom(from.Addr().Unmap(), from.Port()))
+		e.dispatch(m, netip.AddrPortFrom(from.Addr().Unmap(), from.Port()))
 	}
 }
 
@@ -147,7 +147,7 @@ func (e *endpoint) readTCP() {
 		if err != nil {
 			return
 		}
-		err = stream.ParseSIPStream(buf[:n], func(m sip.Message) { e.take(m, from) })
+		err = stream.ParseSIPStream(buf[:n], func(m sip.Message) { e.dispatch(m, from) })
 		if err != nil && !errors.Is(err, sip.ErrParseSipPartial) {
 			e.fault("a stream that is no SIP: %v", err)
 			return
@@ -155,7 +155,7 @@ func (e *endpoint) readTCP() {
 	}
 }
 
-func (e *endpoint) take(m sip.Message, from netip.AddrPort) {
+func (e *endpoint) dispatch(m sip.Message, from netip.AddrPort) {
 	via := m.Via()
 	if via == nil || m.CallID() == nil || m.CSeq() == nil || m.From() == nil || m.To() == nil {
 		e.fault("a message without Via, Call-ID, CSeq, From or To")
@@ -166,7 +166,7 @@ func (e *endpoint) take(m sip.Message, from netip.AddrPort) {
 		e.fault("branch %q", branch)
 	}
 	if res, ok := m.(*sip.Response); ok {
-		if res.IsSuccess() && res.CSeq().MethodName == sip.INVITE && e.deaf.Add(-1) >= 0 {
+		if res.IsSuccess() && res.CSeq().MethodName == sip.INVITE && e.answersToDrop.Add(-1) >= 0 {
 			return
 		}
 		e.mu.Lock()
@@ -183,11 +183,11 @@ func (e *endpoint) take(m sip.Message, from netip.AddrPort) {
 	req := m.(*sip.Request)
 	key := branch + string(req.Method)
 	e.mu.Lock()
-	before, again := e.answered[key]
+	cached, repeated := e.answered[key]
 	e.mu.Unlock()
-	if again {
-		if before != "" {
-			e.write(before, from)
+	if repeated {
+		if cached != "" {
+			e.write(cached, from)
 		}
 		return
 	}
@@ -214,8 +214,8 @@ func (e *endpoint) answer(req *sip.Request, from netip.AddrPort, key string) {
 	if r.then != nil {
 		r.then()
 	}
-	if r.again != nil {
-		r.again(func() { e.write(text, from) })
+	if r.retransmit != nil {
+		r.retransmit(func() { e.write(text, from) })
 	}
 }
 
@@ -229,19 +229,20 @@ func (e *endpoint) response(req *sip.Request, r reply) string {
 	if tag, _ := req.To().Params.Get("tag"); tag == "" {
 		to += ";tag=" + e.id[len(e.id)-6:]
 	}
-	fmt.Fprintf(&b, "From: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %s\r\n%s", req.From().Value(), to, req.CallID().Value(), req.CSeq().Value(), r.more)
-	if r.kind != "" {
-		fmt.Fprintf(&b, "Contact: <sip:%s@%s>\r\nContent-Type: %s\r\n", e.id, e.local(), r.kind)
+	fmt.Fprintf(&b, "From: %s\r\nTo: %s\r\nCall-ID: %s\r\nCSeq: %s\r\n%s", req.From().Value(), to, req.CallID().Value(),
+		req.CSeq().Value(), r.headers)
+	if r.contentType != "" {
+		fmt.Fprintf(&b, "Contact: <sip:%s@%s>\r\nContent-Type: %s\r\n", e.id, e.local(), r.contentType)
 	}
 	fmt.Fprintf(&b, "Content-Length: %d\r\n\r\n%s", len(r.body), r.body)
-	if name := e.without.Load(); name != nil && *name != "" {
-		return without(b.String(), *name)
+	if name := e.omitHeader.Load(); name != nil && *name != "" {
+		return withoutHeader(b.String(), *name)
 	}
 	return b.String()
 }
 
-// without removes a header from a message.
-func without(text, name string) string {
+// withoutHeader removes a header from a message.
+func withoutHeader(text, name string) string {
 	before, rest, found := strings.Cut(text, "\r\n"+name+": ")
 	if !found {
 		return text
@@ -252,16 +253,16 @@ func without(text, name string) string {
 
 // call is a dialog that this side started, or a single request.
 type call struct {
-	id, tag, theirs string
-	to              string // called user
-	seq             int
+	id, tag, remoteTag string
+	to                 string // called user
+	seq                int
 }
 
-// holds reports whether a request of the other side belongs to the dialog.
-func (c *call) holds(req *sip.Request) bool {
+// matches reports whether a request of the other side belongs to the dialog.
+func (c *call) matches(req *sip.Request) bool {
 	from, _ := req.From().Params.Get("tag")
 	to, _ := req.To().Params.Get("tag")
-	return req.CallID().Value() == c.id && from == c.theirs && to == c.tag
+	return req.CallID().Value() == c.id && from == c.remoteTag && to == c.tag
 }
 
 func (e *endpoint) newCall(to string) *call {
@@ -269,10 +270,11 @@ func (e *endpoint) newCall(to string) *call {
 }
 
 // request sends a request and waits for the final answer. Over UDP it repeats the request (RFC 3261 §17.1.2).
-func (e *endpoint) request(ctx context.Context, c *call, method, more, kind, body string, server netip.AddrPort) (*sip.Response, error) {
+func (e *endpoint) request(ctx context.Context, c *call, method, headers, contentType, body string,
+	server netip.AddrPort) (*sip.Response, error) {
 	c.seq++
 	branch := fmt.Sprintf("z9hG4bK%016x", rand.Uint64())
-	text := e.text(c, method, c.seq, branch, more, kind, body)
+	text := e.formatRequest(c, method, c.seq, branch, headers, contentType, body)
 	ch := make(chan *sip.Response, 4)
 	e.mu.Lock()
 	e.waiting[branch] = ch
@@ -284,56 +286,58 @@ func (e *endpoint) request(ctx context.Context, c *call, method, more, kind, bod
 	}()
 	e.write(text, server)
 	wait := 500 * time.Millisecond
-	var again <-chan time.Time
+	var retransmit <-chan time.Time
 	if e.tcp == nil {
-		again = time.After(wait)
+		retransmit = time.After(wait)
 	}
 	for {
 		select {
 		case res := <-ch:
 			if res.StatusCode < 200 {
-				again = nil
+				retransmit = nil
 				continue
 			}
 			if method == "INVITE" {
-				c.theirs, _ = res.To().Params.Get("tag")
-				e.write(e.text(c, "ACK", c.seq, fmt.Sprintf("z9hG4bK%016x", rand.Uint64()), "", "", ""), server)
+				c.remoteTag, _ = res.To().Params.Get("tag")
+				e.write(e.formatRequest(c, "ACK", c.seq, fmt.Sprintf("z9hG4bK%016x", rand.Uint64()), "", "", ""), server)
 			}
 			return res, nil
 		case <-ctx.Done():
 			return nil, fmt.Errorf("gbcamera: %s: %w", method, ctx.Err())
-		case <-again:
+		case <-retransmit:
 			e.write(text, server)
 			wait = min(2*wait, 4*time.Second)
-			again = time.After(wait)
+			retransmit = time.After(wait)
 		}
 	}
 }
 
-// demand is request for callers that only accept 200. Any other answer is ErrRefused.
-func (e *endpoint) demand(ctx context.Context, c *call, method, more, kind, body string, server netip.AddrPort) (*sip.Response, error) {
-	res, err := e.request(ctx, c, method, more, kind, body, server)
+// requestOK is request for callers that only accept 200. Any other answer is ErrRefused.
+func (e *endpoint) requestOK(ctx context.Context, c *call, method, headers, contentType, body string,
+	server netip.AddrPort) (*sip.Response, error) {
+	res, err := e.request(ctx, c, method, headers, contentType, body, server)
 	if err == nil && res.StatusCode != 200 {
 		err = fmt.Errorf("%w: %d", ErrRefused, res.StatusCode)
 	}
 	return res, err
 }
 
-func (e *endpoint) text(c *call, method string, seq int, branch, more, kind, body string) string {
+func (e *endpoint) formatRequest(c *call, method string, seq int, branch, headers, contentType, body string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s sip:%s@%s SIP/2.0\r\nVia: SIP/2.0/%s %s;rport;branch=%s\r\n", method, c.to, e.domain, e.transport(), e.local(), branch)
 	their := ""
-	if c.theirs != "" {
-		their = ";tag=" + c.theirs
+	if c.remoteTag != "" {
+		their = ";tag=" + c.remoteTag
 	}
 	to := c.to
 	if method == "REGISTER" {
 		to = e.id
 	}
-	fmt.Fprintf(&b, "From: <sip:%s@%s>;tag=%s\r\nTo: <sip:%s@%s>%s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n", e.id, e.id[:10], c.tag, to, e.domain, their, c.id, seq, method)
-	fmt.Fprintf(&b, "Contact: <sip:%s@%s>\r\nMax-Forwards: 70\r\nUser-Agent: gbcamera\r\n%s", e.id, e.local(), more)
-	if kind != "" {
-		fmt.Fprintf(&b, "Content-Type: %s\r\n", kind)
+	fmt.Fprintf(&b, "From: <sip:%s@%s>;tag=%s\r\nTo: <sip:%s@%s>%s\r\nCall-ID: %s\r\nCSeq: %d %s\r\n",
+		e.id, e.id[:domainDigits], c.tag, to, e.domain, their, c.id, seq, method)
+	fmt.Fprintf(&b, "Contact: <sip:%s@%s>\r\nMax-Forwards: 70\r\nUser-Agent: gbcamera\r\n%s", e.id, e.local(), headers)
+	if contentType != "" {
+		fmt.Fprintf(&b, "Content-Type: %s\r\n", contentType)
 	}
 	fmt.Fprintf(&b, "Content-Length: %d\r\n\r\n%s", len(body), body)
 	return b.String()
@@ -351,17 +355,17 @@ func param(header, name string) string {
 	return value
 }
 
-// between returns the content of an XML element.
-func between(text, element string) string {
+// xmlValue returns the content of an XML element.
+func xmlValue(text, element string) string {
 	_, rest, _ := strings.Cut(text, "<"+element+">")
 	value, _, _ := strings.Cut(rest, "</"+element+">")
 	return strings.TrimSpace(value)
 }
 
-// line returns the value of an SDP line.
-func line(sdp, kind string) string {
+// sdpValue returns the value of an SDP line.
+func sdpValue(sdp, prefix string) string {
 	for l := range strings.Lines(sdp) {
-		if v, ok := strings.CutPrefix(l, kind); ok {
+		if v, ok := strings.CutPrefix(l, prefix); ok {
 			return strings.TrimSpace(v)
 		}
 	}

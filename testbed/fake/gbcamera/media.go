@@ -21,23 +21,23 @@ import (
 
 // stream sends or receives RTP over UDP, or over TCP with length prefixes (RFC 4571).
 type stream struct {
-	udp  *net.UDPConn
-	rtcp *net.UDPConn // on the next port
-	tcp  net.Conn
-	list net.Listener
-	mu   sync.Mutex
-	to   *net.UDPAddr
-	seq  uint16
+	udp      *net.UDPConn
+	rtcp     *net.UDPConn // on the next port
+	tcp      net.Conn
+	listener net.Listener
+	mu       sync.Mutex
+	to       *net.UDPAddr
+	seq      uint16
 }
 
-// openStream opens one side of a stream. Way is its role over TCP, active or passive; empty means UDP.
-func openStream(way string) (s *stream, port int, err error) {
+// openStream opens one side of a stream. tcpRole is "active" or "passive"; empty means UDP.
+func openStream(tcpRole string) (s *stream, port int, err error) {
 	s = &stream{}
-	if way == "passive" {
-		if s.list, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
+	if tcpRole == "passive" {
+		if s.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 			return nil, 0, fmt.Errorf("gbcamera: %w", err)
 		}
-		return s, s.list.Addr().(*net.TCPAddr).Port, nil
+		return s, s.listener.Addr().(*net.TCPAddr).Port, nil
 	}
 	for range 100 { // until the next port is free too
 		if s.udp, err = net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}); err != nil {
@@ -55,15 +55,15 @@ func openStream(way string) (s *stream, port int, err error) {
 	return s, s.udp.LocalAddr().(*net.UDPAddr).Port, nil
 }
 
-// meet connects to the other side or waits for its connection.
-func (s *stream) meet(way, host string, port int) (err error) {
+// connect connects to the other side or waits for its connection.
+func (s *stream) connect(tcpRole, host string, port int) (err error) {
 	var c net.Conn // nil over UDP
-	switch way {
+	switch tcpRole {
 	case "active":
 		c, err = net.DialTimeout("tcp", net.JoinHostPort(host, strconv.Itoa(port)), 5*time.Second)
 	case "passive":
-		_ = s.list.(*net.TCPListener).SetDeadline(time.Now().Add(5 * time.Second))
-		c, err = s.list.Accept()
+		_ = s.listener.(*net.TCPListener).SetDeadline(time.Now().Add(5 * time.Second))
+		c, err = s.listener.Accept()
 	}
 	if err != nil {
 		return fmt.Errorf("gbcamera: media: %w", err)
@@ -84,16 +84,17 @@ func (s *stream) close() {
 	if s.tcp != nil {
 		_ = s.tcp.Close()
 	}
-	if s.list != nil {
-		_ = s.list.Close()
+	if s.listener != nil {
+		_ = s.listener.Close()
 	}
 }
 
 // send sends one RTP packet.
-func (s *stream) send(kind uint8, ssrc, at uint32, mark bool, payload []byte) error {
+func (s *stream) send(payloadType uint8, ssrc, timestamp uint32, mark bool, payload []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p := rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: kind, SSRC: ssrc, Timestamp: at, Marker: mark, SequenceNumber: s.seq}, Payload: payload}
+	p := rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: payloadType, SSRC: ssrc, Timestamp: timestamp,
+		Marker: mark, SequenceNumber: s.seq}, Payload: payload}
 	s.seq++
 	b, err := p.Marshal()
 	if err != nil {
@@ -124,7 +125,7 @@ func (s *stream) read(udp *net.UDPConn, buf []byte) (n, from int, err error) {
 }
 
 // receive passes on each RTP packet until the stream is closed.
-func (s *stream) receive(each func(*rtp.Packet)) error {
+func (s *stream) receive(handle func(*rtp.Packet)) error {
 	buf := make([]byte, 65_535)
 	for {
 		n, _, err := s.read(s.udp, buf)
@@ -138,24 +139,24 @@ func (s *stream) receive(each func(*rtp.Packet)) error {
 		if err := p.Unmarshal(buf[:n]); err != nil {
 			return errors.New("gbcamera: what came is no RTP")
 		}
-		each(&p)
+		handle(&p)
 	}
 }
 
 // reports passes on each RTCP packet about a stream that this side sends, until it is closed.
-func (s *stream) reports(each func(b []byte, from int)) {
+func (s *stream) reports(handle func(b []byte, from int)) {
 	buf := make([]byte, 65_535)
 	for {
 		n, from, err := s.read(s.rtcp, buf)
 		if err != nil {
 			return
 		}
-		each(buf[:n], from)
+		handle(buf[:n], from)
 	}
 }
 
-// told checks the platform's report about the stream (RFC 3550 §6.4.2).
-func (d *Device) told(b []byte, ssrc uint32, from, port int) {
+// checkReport checks the platform's report about the stream (RFC 3550 §6.4.2).
+func (d *Device) checkReport(b []byte, ssrc uint32, from, port int) {
 	list, err := rtcp.Unmarshal(b)
 	if err != nil || len(list) < 2 {
 		d.fault("a report that is none: %x, %v", b, err)
@@ -165,28 +166,27 @@ func (d *Device) told(b []byte, ssrc uint32, from, port int) {
 	switch {
 	case !ok || len(r.Reports) > 1 || len(r.Reports) == 1 && r.Reports[0].SSRC != ssrc:
 		d.fault("a report of something else: %v", list)
-	case from != 0 && (from != port+1 || port%2 != 0):
+	case from != 0 && (from != port+1 || port%2 != 0): // over UDP, RTP has an even port and RTCP the next one
 		d.fault("a report from port %d, of what goes to port %d", from, port)
 	case len(r.Reports) == 1:
 		d.Reports.Add(1)
 	}
 }
 
-// burst is the number of packets sent at once.
-const burst = 16
+const packetsAtOnce = 16
 
-// film sends a clip until ctx ends. If again is false, it also ends with the clip. Speed 0 is a pause.
-func (d *Device) film(ctx context.Context, s *stream, ssrc uint32, again bool, speed *atomic.Int64) {
+// sendClip sends the clip until ctx ends: repeatedly if loop is set, otherwise once. Speed 0 is a pause.
+func (d *Device) sendClip(ctx context.Context, s *stream, ssrc uint32, loop bool, speed *atomic.Int64) {
 	c, q := d.cfg.Clip, d.cfg.Quirks
 	w := ps.Writer{Video: ps.H264}
 	if d.cfg.Sound != nil {
 		w.Sound = ps.G711A
 	}
 	var buf []byte
-	var shown uint32 = 90_000 // timestamp in the clip
+	var timestamp uint32 = 90_000 // 90 kHz
 	tick := time.NewTicker(time.Second / FrameRate)
 	defer tick.Stop()
-	for i := 0; again || i < len(c.Pictures); {
+	for i := 0; loop || i < len(c.Pictures); {
 		select {
 		case <-ctx.Done():
 			return
@@ -194,33 +194,33 @@ func (d *Device) film(ctx context.Context, s *stream, ssrc uint32, again bool, s
 		}
 		for range speed.Load() {
 			n := i % len(c.Pictures)
-			if d.restart.Swap(false) { // a key frame was requested
+			if d.keyFrameWanted.Swap(false) { // a key frame was requested
 				i, n = i+len(c.Pictures)-n, 0
 			}
-			buf = w.Picture(buf[:0], c.Pictures[n], uint64(shown), c.Key[n] && !q.NoMap)
+			buf = w.Picture(buf[:0], c.Pictures[n], uint64(timestamp), c.Key[n] && !q.NoMap)
 			if d.cfg.Sound != nil {
-				buf = w.Speech(buf, d.cfg.Sound(), uint64(shown))
+				buf = w.Speech(buf, d.cfg.Sound(), uint64(timestamp))
 			}
 			for b, sent := buf, 1; len(b) > 0; sent++ {
 				m := min(len(b), 1400)
-				if sent%burst == 0 { // a camera's network isn't faster
+				if sent%packetsAtOnce == 0 { // no faster than a real camera's network
 					time.Sleep(time.Millisecond)
 				}
-				if s.send(96, ssrc, shown, m == len(b) && !q.NoMarks, b[:m]) != nil {
+				if s.send(payloadPS, ssrc, timestamp, m == len(b) && !q.NoMarks, b[:m]) != nil {
 					return
 				}
 				b = b[m:]
 			}
 			d.Sent.Add(1)
-			shown += 90_000 / FrameRate
+			timestamp += 90_000 / FrameRate
 			i++
 		}
 	}
 }
 
 func hostPort(sdp string) (host string, port int, media string) {
-	fields := strings.Fields(line(sdp, "m="))
-	c := strings.Fields(line(sdp, "c="))
+	fields := strings.Fields(sdpValue(sdp, "m="))
+	c := strings.Fields(sdpValue(sdp, "c="))
 	if len(fields) < 4 || len(c) < 3 {
 		return "", 0, ""
 	}

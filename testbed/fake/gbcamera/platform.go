@@ -35,39 +35,39 @@ type Platform struct {
 	cfg   PlatformConfig
 	nonce string
 
-	state   sync.Mutex
-	at      netip.AddrPort // address of the registered user
-	alive   int
-	signed  int                 // number of registrations
-	answers map[string][]string // received documents, by SN
-	notes   map[string][]string // documents from subscriptions, by CmdType
-	follows map[string]bool     // subscriptions, by Call-ID
-	views   map[string]*View
-	came    chan struct{} // closed and replaced at each document
+	stateMu       sync.Mutex
+	userAddr      netip.AddrPort // address of the registered user
+	keepAlives    int
+	registrations int
+	answers       map[string][]string // received documents, by SN
+	notes         map[string][]string // documents from subscriptions, by CmdType
+	subscriptions map[string]bool     // by Call-ID
+	views         map[string]*View
+	newDocument   chan struct{} // closed and replaced at each document
 }
 
 // View is a call for pictures.
 type View struct {
-	p      *Platform
-	call   *call
-	stream *stream
-	file   *os.File
-	done   chan struct{}
+	platform *Platform
+	call     *call
+	stream   *stream
+	file     *os.File
+	done     chan struct{}
 
-	mu     sync.Mutex
-	first  time.Time // when the first packet came
-	frames int       // packets with the RTP marker
-	part   []byte    // since the last marker; the file gets only whole pictures, since a call may end within one
-	lost   int
-	next   uint16
-	hung   bool
+	mu      sync.Mutex
+	first   time.Time // when the first packet came
+	frames  int       // packets with the RTP marker
+	part    []byte    // since the last marker; the file gets only whole pictures, since a call may end within one
+	lost    int
+	nextSeq uint16
+	hungUp  bool
 }
 
 // StartPlatform starts a platform that waits for a registration.
 func StartPlatform(cfg PlatformConfig) (*Platform, error) {
-	p := &Platform{cfg: cfg, nonce: fmt.Sprintf("%016x", rand.Uint64()), answers: make(map[string][]string), notes: make(map[string][]string), follows: make(map[string]bool), views: make(map[string]*View), came: make(chan struct{})}
+	p := &Platform{cfg: cfg, nonce: fmt.Sprintf("%016x", rand.Uint64()), answers: make(map[string][]string), notes: make(map[string][]string), subscriptions: make(map[string]bool), views: make(map[string]*View), newDocument: make(chan struct{})}
 	var err error
-	p.endpoint, err = dial(cfg.ID, cfg.User[:10], "", false, p.handle)
+	p.endpoint, err = dial(cfg.ID, cfg.User[:domainDigits], "", false, p.handle)
 	return p, err
 }
 
@@ -79,27 +79,27 @@ func (p *Platform) Close() { p.endpoint.close() }
 
 // Alive returns the number of keep-alives received, or -1 if nobody is registered.
 func (p *Platform) Alive() int {
-	p.state.Lock()
-	defer p.state.Unlock()
-	if !p.at.IsValid() {
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	if !p.userAddr.IsValid() {
 		return -1
 	}
-	return p.alive
+	return p.keepAlives
 }
 
 // Registered returns the number of registrations.
 func (p *Platform) Registered() int {
-	p.state.Lock()
-	defer p.state.Unlock()
-	return p.signed
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	return p.registrations
 }
 
 func (p *Platform) handle(req *sip.Request, from netip.AddrPort) reply {
-	if u := req.From().Address.User; u != p.cfg.User && !p.offered(req) {
+	if u := req.From().Address.User; u != p.cfg.User && !p.inOwnCall(req) {
 		p.fault("%s from %s", req.Method, u)
 	}
 	if p.cfg.Asks || req.Method == sip.REGISTER {
-		if refusal, ok := p.proved(req); !ok {
+		if refusal, ok := p.authenticate(req); !ok {
 			return refusal
 		}
 	}
@@ -111,19 +111,19 @@ func (p *Platform) handle(req *sip.Request, from netip.AddrPort) reply {
 		if plain, err := simplifiedchinese.GB18030.NewDecoder().String(text); err == nil {
 			text = plain
 		}
-		p.take(req, text)
+		p.storeDocument(req, text)
 		return reply{code: 200, reason: "OK"}
 	case sip.NOTIFY:
 		return p.notified(req)
 	case sip.BYE:
-		p.state.Lock()
+		p.stateMu.Lock()
 		v := p.views[req.CallID().Value()]
-		p.state.Unlock()
+		p.stateMu.Unlock()
 		if v == nil {
 			return reply{code: 481, reason: "Unknown"}
 		}
 		v.mu.Lock()
-		v.hung = true
+		v.hungUp = true
 		v.mu.Unlock()
 		v.stream.close()
 		return reply{code: 200, reason: "OK"}
@@ -131,21 +131,23 @@ func (p *Platform) handle(req *sip.Request, from netip.AddrPort) reply {
 	return reply{code: 405, reason: "Method Not Allowed"}
 }
 
-// offered reports whether a request from a camera belongs to one of this platform's calls.
-func (p *Platform) offered(req *sip.Request) bool {
-	p.state.Lock()
-	defer p.state.Unlock()
+// inOwnCall reports whether a request from a camera belongs to one of this platform's calls.
+func (p *Platform) inOwnCall(req *sip.Request) bool {
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
 	return p.views[req.CallID().Value()] != nil
 }
 
-// proved reports whether a request has the right digest. If not, refusal is the answer.
-func (p *Platform) proved(req *sip.Request) (refusal reply, ok bool) {
+// authenticate reports whether a request has the right digest. If not, refusal is the answer.
+func (p *Platform) authenticate(req *sip.Request) (refusal reply, ok bool) {
 	h := req.GetHeader("Authorization")
 	if h == nil {
-		return reply{code: 401, reason: "Unauthorized", more: fmt.Sprintf("WWW-Authenticate: Digest realm=\"%s\", nonce=\"%s\", algorithm=MD5\r\n", p.cfg.ID[:10], p.nonce)}, false
+		return reply{code: 401, reason: "Unauthorized", headers: fmt.Sprintf(
+			"WWW-Authenticate: Digest realm=\"%s\", nonce=\"%s\", algorithm=MD5\r\n", p.cfg.ID[:domainDigits], p.nonce)}, false
 	}
 	v := h.Value()
-	want := md5hex(md5hex(p.cfg.User+":"+p.cfg.ID[:10]+":"+p.cfg.Password) + ":" + p.nonce + ":" + md5hex(string(req.Method)+":"+param(v, "uri")))
+	want := md5hex(md5hex(p.cfg.User+":"+p.cfg.ID[:domainDigits]+":"+p.cfg.Password) + ":" + p.nonce + ":" +
+		md5hex(string(req.Method)+":"+param(v, "uri")))
 	if param(v, "username") != p.cfg.User || param(v, "nonce") != p.nonce || param(v, "response") != want {
 		p.fault("%s with a wrong digest: %s", req.Method, v)
 		return reply{code: 403, reason: "Forbidden"}, false
@@ -159,58 +161,59 @@ func (p *Platform) register(req *sip.Request, from netip.AddrPort) reply {
 		p.fault("REGISTER without Expires")
 		return reply{code: 400, reason: "Expires"}
 	}
-	p.state.Lock()
-	defer p.state.Unlock()
-	p.at = from
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	p.userAddr = from
 	if expires.Value() == "0" {
-		p.at = netip.AddrPort{}
+		p.userAddr = netip.AddrPort{}
 	}
-	if p.at.IsValid() {
-		p.signed++
+	if p.userAddr.IsValid() {
+		p.registrations++
 	}
-	if p.cfg.Grants > 0 && p.at.IsValid() {
-		return reply{code: 200, reason: "OK", more: fmt.Sprintf("Contact: <sip:%s@%s>;expires=%d\r\n", p.cfg.User, from, p.cfg.Grants)}
+	if p.cfg.Grants > 0 && p.userAddr.IsValid() {
+		return reply{code: 200, reason: "OK",
+			headers: fmt.Sprintf("Contact: <sip:%s@%s>;expires=%d\r\n", p.cfg.User, from, p.cfg.Grants)}
 	}
-	return reply{code: 200, reason: "OK", more: "Expires: " + expires.Value() + "\r\n"}
+	return reply{code: 200, reason: "OK", headers: "Expires: " + expires.Value() + "\r\n"}
 }
 
-func (p *Platform) take(req *sip.Request, text string) {
-	p.state.Lock()
-	defer p.state.Unlock()
-	switch between(text, "CmdType") {
+func (p *Platform) storeDocument(req *sip.Request, text string) {
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	switch xmlValue(text, "CmdType") {
 	case "Keepalive":
-		p.alive++
+		p.keepAlives++
 	case "MediaStatus":
-		if v := p.views[req.CallID().Value()]; v == nil || !v.call.holds(req) {
+		if v := p.views[req.CallID().Value()]; v == nil || !v.call.matches(req) {
 			p.fault("the end of a recording is reported outside its call")
 		}
 	default:
-		sn := between(text, "SN")
+		sn := xmlValue(text, "SN")
 		p.answers[sn] = append(p.answers[sn], text)
 	}
-	close(p.came)
-	p.came = make(chan struct{})
+	close(p.newDocument)
+	p.newDocument = make(chan struct{})
 }
 
 // Ask sends a query. It waits until the answers contain as many entries as they announce, or for the only
 // answer.
 func (p *Platform) Ask(ctx context.Context, root, kind, id, rest string) ([]string, error) {
-	sn, err := p.tell(ctx, root, kind, id, rest)
+	sn, err := p.sendDocument(ctx, root, kind, id, rest)
 	if err != nil {
 		return nil, err
 	}
 	for {
-		p.state.Lock()
-		list, came := append([]string(nil), p.answers[sn]...), p.came
-		p.state.Unlock()
+		p.stateMu.Lock()
+		list, newDocument := append([]string(nil), p.answers[sn]...), p.newDocument
+		p.stateMu.Unlock()
 		if len(list) > 0 {
-			total, err := strconv.Atoi(between(list[0], "SumNum"))
+			total, err := strconv.Atoi(xmlValue(list[0], "SumNum"))
 			if n := strings.Count(strings.Join(list, ""), "<Item>"); err != nil || n >= total {
 				return list, nil
 			}
 		}
 		select {
-		case <-came:
+		case <-newDocument:
 		case <-ctx.Done():
 			return list, fmt.Errorf("gbcamera: %s: %w", kind, ctx.Err())
 		}
@@ -219,16 +222,17 @@ func (p *Platform) Ask(ctx context.Context, root, kind, id, rest string) ([]stri
 
 // Follow subscribes to Catalog, MobilePosition or Alarm for this many seconds; 0 ends the subscription. To
 // refresh or end a subscription, pass the value that Follow returned.
-func (p *Platform) Follow(ctx context.Context, before any, event, kind, rest string, expires int) (any, error) {
-	c, again := before.(*call)
-	if !again {
+func (p *Platform) Follow(ctx context.Context, subscription any, event, kind, rest string, expires int) (any, error) {
+	c, existing := subscription.(*call)
+	if !existing {
 		c = p.newCall(p.cfg.User)
 	}
-	p.state.Lock()
-	p.follows[c.id] = true
-	p.state.Unlock()
+	p.stateMu.Lock()
+	p.subscriptions[c.id] = true
+	p.stateMu.Unlock()
 	text := fmt.Sprintf("<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n<Query>\r\n<CmdType>%s</CmdType>\r\n<SN>%d</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</Query>\r\n", kind, 1+rand.IntN(1e8), p.cfg.User, rest)
-	res, err := p.demand(ctx, c, "SUBSCRIBE", fmt.Sprintf("Event: %s\r\nExpires: %d\r\n", event, expires), "Application/MANSCDP+xml", text, p.server())
+	res, err := p.requestOK(ctx, c, "SUBSCRIBE", fmt.Sprintf("Event: %s\r\nExpires: %d\r\n", event, expires),
+		"Application/MANSCDP+xml", text, p.server())
 	if err == nil && res.GetHeader("Expires") == nil {
 		p.fault("a subscription is taken without Expires")
 	}
@@ -237,15 +241,15 @@ func (p *Platform) Follow(ctx context.Context, before any, event, kind, rest str
 
 // Notes returns the documents received through subscriptions.
 func (p *Platform) Notes(kind string) []string {
-	p.state.Lock()
-	defer p.state.Unlock()
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
 	return append([]string(nil), p.notes[kind]...)
 }
 
 func (p *Platform) notified(req *sip.Request) reply {
-	p.state.Lock()
-	defer p.state.Unlock()
-	if !p.follows[req.CallID().Value()] {
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	if !p.subscriptions[req.CallID().Value()] {
 		return reply{code: 481, reason: "Unknown"}
 	}
 	if req.GetHeader("Event") == nil || req.GetHeader("Subscription-State") == nil {
@@ -255,36 +259,38 @@ func (p *Platform) notified(req *sip.Request) reply {
 	if plain, err := simplifiedchinese.GB18030.NewDecoder().String(text); err == nil {
 		text = plain
 	}
-	p.notes[between(text, "CmdType")] = append(p.notes[between(text, "CmdType")], text)
+	p.notes[xmlValue(text, "CmdType")] = append(p.notes[xmlValue(text, "CmdType")], text)
 	return reply{code: 200, reason: "OK"}
 }
 
 // Order sends a control document, which has no answer document.
 func (p *Platform) Order(ctx context.Context, id, rest string) error {
-	_, err := p.tell(ctx, "Control", "DeviceControl", id, rest)
+	_, err := p.sendDocument(ctx, "Control", "DeviceControl", id, rest)
 	return err
 }
 
 func (p *Platform) server() netip.AddrPort {
-	p.state.Lock()
-	defer p.state.Unlock()
-	return p.at
+	p.stateMu.Lock()
+	defer p.stateMu.Unlock()
+	return p.userAddr
 }
 
-func (p *Platform) tell(ctx context.Context, root, kind, id, rest string) (sn string, err error) {
+func (p *Platform) sendDocument(ctx context.Context, root, kind, id, rest string) (sn string, err error) {
 	sn = fmt.Sprint(1 + rand.IntN(1e8))
 	text := fmt.Sprintf("<?xml version=\"1.0\" encoding=\"GB2312\"?>\r\n<%s>\r\n<CmdType>%s</CmdType>\r\n<SN>%s</SN>\r\n<DeviceID>%s</DeviceID>\r\n%s</%s>\r\n", root, kind, sn, id, rest, root)
-	_, err = p.demand(ctx, p.newCall(id), "MESSAGE", "", "Application/MANSCDP+xml", text, p.server())
+	_, err = p.requestOK(ctx, p.newCall(id), "MESSAGE", "", "Application/MANSCDP+xml", text, p.server())
 	return sn, err
 }
 
-// Watch calls a camera and writes its program stream to a file. Way is this side's role over TCP, "active" or
-// "passive"; empty means UDP. From and to select a recording; zero means live.
-func (p *Platform) Watch(ctx context.Context, id, way, file string, from, to time.Time) (*View, error) {
-	s, port, err := openStream(way)
+// Watch calls a camera and writes its program stream to a file. tcpRole is "active" or "passive"; empty means
+// UDP. The two times select a recording; zero means live.
+func (p *Platform) Watch(ctx context.Context, id, tcpRole, file string, from, to time.Time) (*View, error) {
+	s, port, err := openStream(tcpRole)
 	if err != nil {
 		return nil, err
 	}
+	// y, t and u are for the SDP lines of those names. y is the SSRC: 0 (live) or 1 (a recording), five
+	// digits of the platform's ID, and a serial number.
 	kind, y, t, u := "Play", "0"+p.cfg.ID[3:8]+"0001", "0 0", ""
 	if !from.IsZero() {
 		kind, y, t, u = "Playback", "1"+y[1:], fmt.Sprintf("%d %d", from.Unix(), to.Unix()), "u="+id+":0\r\n"
@@ -293,32 +299,33 @@ func (p *Platform) Watch(ctx context.Context, id, way, file string, from, to tim
 	if !from.IsZero() && p.cfg.Speed > 0 {
 		kind, setup = "Download", fmt.Sprintf("a=downloadspeed:%d\r\n", p.cfg.Speed)
 	}
-	if way != "" {
+	if tcpRole != "" {
 		transport = "TCP/RTP/AVP"
-		setup += "a=setup:" + way + "\r\na=connection:new\r\n"
+		setup += "a=setup:" + tcpRole + "\r\na=connection:new\r\n"
 	}
 	offer := fmt.Sprintf("v=0\r\no=%s 0 0 IN IP4 127.0.0.1\r\ns=%s\r\n%sc=IN IP4 127.0.0.1\r\nt=%s\r\nm=video %d %s 96 98\r\na=rtpmap:96 PS/90000\r\na=rtpmap:98 H264/90000\r\n%sa=recvonly\r\n",
 		p.cfg.ID, kind, u, t, port, transport, setup)
 	if !p.cfg.NoSSRC {
 		offer += "y=" + y + "\r\n"
 	}
-	whom := id
+	callee := id
 	if p.cfg.Subject {
-		whom = p.cfg.User
+		callee = p.cfg.User
 	}
-	v := &View{p: p, call: p.newCall(whom), stream: s, done: make(chan struct{})}
+	v := &View{platform: p, call: p.newCall(callee), stream: s, done: make(chan struct{})}
 	if v.file, err = os.Create(file); err != nil {
 		return nil, err
 	}
-	p.state.Lock()
+	p.stateMu.Lock()
 	p.views[v.call.id] = v
-	p.state.Unlock()
-	res, err := p.demand(ctx, v.call, "INVITE", fmt.Sprintf("Subject: %s:%s,%s:0\r\n", id, y, p.cfg.ID), "APPLICATION/SDP", offer, p.server())
+	p.stateMu.Unlock()
+	res, err := p.requestOK(ctx, v.call, "INVITE", fmt.Sprintf("Subject: %s:%s,%s:0\r\n", id, y, p.cfg.ID),
+		"APPLICATION/SDP", offer, p.server())
 	if err != nil {
 		return nil, err
 	}
-	host, theirs, media := hostPort(string(res.Body()))
-	agreed := line(string(res.Body()), "y=")
+	host, remotePort, media := hostPort(string(res.Body()))
+	agreed := sdpValue(string(res.Body()), "y=")
 	if p.cfg.NoSSRC {
 		y = agreed
 	}
@@ -329,29 +336,29 @@ func (p *Platform) Watch(ctx context.Context, id, way, file string, from, to tim
 	go func() {
 		defer close(v.done)
 		defer func() { _ = v.file.Close() }()
-		if way == "active" {
+		if tcpRole == "active" {
 			time.Sleep(p.cfg.Slow)
 		}
-		if way != "" && s.meet(way, host, theirs) != nil {
+		if tcpRole != "" && s.connect(tcpRole, host, remotePort) != nil {
 			return
 		}
-		_ = s.receive(func(r *rtp.Packet) { v.take(r, uint32(ssrc)) })
+		_ = s.receive(func(r *rtp.Packet) { v.addPacket(r, uint32(ssrc)) })
 	}()
 	return v, nil
 }
 
-func (v *View) take(r *rtp.Packet, ssrc uint32) {
+func (v *View) addPacket(r *rtp.Packet, ssrc uint32) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if r.SSRC != ssrc || r.PayloadType != 96 {
-		v.p.fault("media of SSRC %d and type %d", r.SSRC, r.PayloadType)
+	if r.SSRC != ssrc || r.PayloadType != payloadPS {
+		v.platform.fault("media of SSRC %d and type %d", r.SSRC, r.PayloadType)
 	}
 	if v.first.IsZero() {
 		v.first = time.Now()
 	} else {
-		v.lost += int(r.SequenceNumber - v.next)
+		v.lost += int(r.SequenceNumber - v.nextSeq)
 	}
-	v.next = r.SequenceNumber + 1
+	v.nextSeq = r.SequenceNumber + 1
 	v.part = append(v.part, r.Payload...)
 	if r.Marker {
 		v.frames++
@@ -371,12 +378,12 @@ func (v *View) Seen() (first time.Time, frames, lost int) {
 func (v *View) Over() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.hung
+	return v.hungUp
 }
 
 // Play sends playback control (MANSRTSP).
 func (v *View) Play(ctx context.Context, text string) error {
-	_, err := v.p.demand(ctx, v.call, "INFO", "", "Application/MANSRTSP", text, v.p.server())
+	_, err := v.platform.requestOK(ctx, v.call, "INFO", "", "Application/MANSRTSP", text, v.platform.server())
 	return err
 }
 
@@ -384,7 +391,7 @@ func (v *View) Play(ctx context.Context, text string) error {
 func (v *View) Hang(ctx context.Context) error {
 	var err error
 	if !v.Over() {
-		_, err = v.p.demand(ctx, v.call, "BYE", "", "", "", v.p.server())
+		_, err = v.platform.requestOK(ctx, v.call, "BYE", "", "", "", v.platform.server())
 	}
 	v.stream.close()
 	<-v.done

@@ -19,7 +19,7 @@ var (
 // Sipp is a camera played by sipp, so that its SIP is independent of our libraries. A Device uses the same
 // SIP parser as the server. It has no pictures.
 type Sipp struct {
-	answers *peer.Process
+	responder *peer.Process
 }
 
 // StartSipp has sipp register a camera, send a keep-alive and raise an alarm. Then the camera answers
@@ -30,27 +30,28 @@ func StartSipp(ctx context.Context, dir string, cfg Config) (*Sipp, error) {
 		return nil, err
 	}
 	s := peer.Sipp{
-		Target: cfg.Server, Port: ports[0], User: cfg.ID, AuthUser: cfg.ID, Password: cfg.Password, Keys: map[string]string{"platform": cfg.Platform, "domain": cfg.Platform[:10]},
+		Target: cfg.Server, Port: ports[0], User: cfg.ID, AuthUser: cfg.ID, Password: cfg.Password,
+		Keys: map[string]string{"platform": cfg.Platform, "domain": cfg.Platform[:domainDigits]},
 	}
-	speaks, err := s.Start(ctx, dir, sippSpeaks)
+	sender, err := s.Start(ctx, dir, sippSpeaks)
 	if err != nil {
 		return nil, err
 	}
-	if err := speaks.Err(); err != nil {
-		return nil, fmt.Errorf("gbcamera: sipp: %w: %s", err, speaks.Log().Tail(2000))
+	if err := sender.Err(); err != nil {
+		return nil, fmt.Errorf("gbcamera: sipp: %w: %s", err, sender.Log().Tail(2000))
 	}
 	s.Calls = 1000
-	answers, err := s.Start(ctx, dir, sippAnswers)
-	return &Sipp{answers}, err
+	responder, err := s.Start(ctx, dir, sippAnswers)
+	return &Sipp{responder}, err
 }
 
 // End lets the camera complete its open calls, and returns an error if anything deviated from the scenario.
 func (s *Sipp) End() error {
-	if err := s.answers.Signal(syscall.SIGUSR1); err != nil {
+	if err := s.responder.Signal(syscall.SIGUSR1); err != nil {
 		return err
 	}
-	if err := s.answers.Err(); err != nil {
-		return fmt.Errorf("gbcamera: sipp: %w: %s", err, s.answers.Log().Tail(4000))
+	if err := s.responder.Err(); err != nil {
+		return fmt.Errorf("gbcamera: sipp: %w: %s", err, s.responder.Log().Tail(4000))
 	}
 	return nil
 }

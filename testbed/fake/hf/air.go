@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Config configures an Air. Zero means the default that is named last.
+// Config configures an Air. A field's comment ends with its default, which applies if the field is zero.
 type Config struct {
 	Rate     int64         // bit/s while it sends; 300
 	Frame    time.Duration // a frame's duration; each is received whole or lost; 2 s
@@ -33,20 +33,20 @@ type Air struct {
 	cfg  Config
 	runs sync.WaitGroup
 
-	sensing sync.Mutex // guards the order of BUSY notices
-	mu      sync.Mutex
-	rnd     *rand.Rand
-	modems  []*Modem
-	fading  bool
-	until   time.Time // when the present state ends
-	down    bool
-	senders map[*Modem]int // what each modem has on the air
-	speech  int            // transmitters that send speech
-	data    int            // modems that transmit data
-	clash   int            // counts collisions, in which nothing is received
-	busy    time.Duration  // total time with a transmission
-	octets  int64          // delivered octets
-	faults  int
+	senseMu    sync.Mutex // guards the order of BUSY notices
+	mu         sync.Mutex
+	rnd        *rand.Rand
+	modems     []*Modem
+	fading     bool
+	until      time.Time // when fading changes next
+	down       bool
+	senders    map[*Modem]int // number of transmissions that each modem has on the air
+	speech     int            // transmitters that send speech
+	data       int            // modems that transmit data
+	collisions int            // nothing is received in a collision
+	busy       time.Duration  // total time with a transmission
+	octets     int64          // delivered octets
+	faults     int
 }
 
 // New returns an unused frequency.
@@ -90,8 +90,8 @@ func (m *Modem) Speak(on bool) {
 
 // sense tells each modem when the frequency becomes busy or free for it (BUSY).
 func (a *Air) sense() {
-	a.sensing.Lock()
-	defer a.sensing.Unlock()
+	a.senseMu.Lock()
+	defer a.senseMu.Unlock()
 	a.mu.Lock()
 	var changed []*Modem
 	for _, m := range a.modems {
@@ -106,7 +106,7 @@ func (a *Air) sense() {
 	}
 	a.mu.Unlock()
 	for _, m := range changed {
-		m.tell("BUSY %s", map[bool]string{true: "ON", false: "OFF"}[m.busy])
+		m.notify("BUSY %s", map[bool]string{true: "ON", false: "OFF"}[m.busy])
 	}
 }
 
@@ -131,8 +131,8 @@ func (a *Air) Faults() int {
 	return a.faults
 }
 
-// fades reports whether the channel is in a fade. The caller holds mu.
-func (a *Air) fades(now time.Time) bool {
+// inFade reports whether the channel is in a fade. The caller holds mu.
+func (a *Air) inFade(now time.Time) bool {
 	for a.cfg.Loss > 0 && !now.Before(a.until) {
 		if a.until.IsZero() {
 			a.until = now
@@ -147,14 +147,14 @@ func (a *Air) fades(now time.Time) bool {
 	return a.fading && a.cfg.Loss > 0
 }
 
-// sends transmits a frame, and reports whether it is received.
-func (a *Air) sends(from *Modem, length time.Duration) bool {
+// transmit transmits a frame, and reports whether it is received.
+func (a *Air) transmit(from *Modem, length time.Duration) bool {
 	a.mu.Lock()
 	if a.data++; a.data > 1 {
-		a.clash++
+		a.collisions++
 	}
 	a.senders[from]++
-	lost, clash := a.down || a.fades(time.Now()) || a.speech > 0 || a.data > 1, a.clash
+	lost, collisions := a.down || a.inFade(time.Now()) || a.speech > 0 || a.data > 1, a.collisions
 	a.busy += length
 	a.mu.Unlock()
 	a.sense()
@@ -162,7 +162,7 @@ func (a *Air) sends(from *Modem, length time.Duration) bool {
 	a.mu.Lock()
 	a.data--
 	a.senders[from]--
-	heard := !lost && !a.down && a.speech == 0 && a.clash == clash
+	heard := !lost && !a.down && a.speech == 0 && a.collisions == collisions
 	a.mu.Unlock()
 	a.sense()
 	return heard
@@ -181,20 +181,20 @@ func (a *Air) find(call string) *Modem {
 	return nil
 }
 
-func (a *Air) wrong() {
+func (a *Air) countFault() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.faults++
 }
 
-// converse transfers data between two modems until one ends the link or too many frames are lost.
-func (a *Air) converse(from, to *Modem) {
+// runLink transfers data between two modems until one ends the link or too many frames are lost.
+func (a *Air) runLink(from, to *Modem) {
 	lost, silent := 0, 0
 	for lost < a.cfg.Patience && from.linkedTo(to) && to.linkedTo(from) {
 		data := from.next(int(a.cfg.Rate * int64(a.cfg.Frame) / int64(time.Second) / 8))
 		if len(data) == 0 { // the other modem's turn; a short frame announces it
 			if silent++; silent < 2 {
-				a.sends(from, a.cfg.Turn)
+				a.transmit(from, a.cfg.Turn)
 			} else {
 				time.Sleep(a.cfg.Turn) // both modems listen
 			}
@@ -202,7 +202,9 @@ func (a *Air) converse(from, to *Modem) {
 			continue
 		}
 		silent = 0
-		if length := max(a.cfg.Frame*time.Duration(len(data))*8/time.Duration(a.cfg.Rate*int64(a.cfg.Frame)/int64(time.Second)), a.cfg.Frame/4); !a.sends(from, length) {
+		// A frame that isn't full is shorter in proportion, down to a quarter of the full duration.
+		if length := max(a.cfg.Frame*time.Duration(len(data))*8/time.Duration(a.cfg.Rate*int64(a.cfg.Frame)/int64(time.Second)),
+			a.cfg.Frame/4); !a.transmit(from, length) {
 			lost++
 			continue
 		}
@@ -213,6 +215,6 @@ func (a *Air) converse(from, to *Modem) {
 		a.octets += int64(len(data))
 		a.mu.Unlock()
 	}
-	from.part()
-	to.part()
+	from.disconnect()
+	to.disconnect()
 }

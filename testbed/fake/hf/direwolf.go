@@ -33,9 +33,9 @@ type Sound struct {
 
 // soundEnd is one of the two modems.
 type soundEnd struct {
-	cmd    *exec.Cmd
-	hears  io.WriteCloser
-	speaks *os.File
+	cmd      *exec.Cmd
+	audioIn  io.WriteCloser
+	audioOut *os.File
 
 	mu     sync.Mutex
 	played []byte // played sound that the other modem hasn't heard yet
@@ -46,8 +46,8 @@ const (
 	soundStep = 20 * time.Millisecond
 )
 
-// Direwolves starts two modems at 300 or 1200 baud with their files in dir. Noise is its standard deviation,
-// of 32767; the modems play at about 8000.
+// Direwolves starts two modems at 300 or 1200 baud with their files in dir. The noise is given as a standard
+// deviation on a full scale of 32767; the modems play at about 8000.
 func Direwolves(ctx context.Context, dir string, baud int, noise float64) (*Sound, error) {
 	if _, err := exec.LookPath("direwolf"); err != nil {
 		return nil, ErrNoDirewolf
@@ -66,12 +66,12 @@ func Direwolves(ctx context.Context, dir string, baud int, noise float64) (*Soun
 		s.runs.Go(e.listen)
 		s.runs.Go(func() {
 			<-ctx.Done()
-			_ = e.hears.Close()
-			_ = e.speaks.Close()
+			_ = e.audioIn.Close()
+			_ = e.audioOut.Close()
 			_ = e.cmd.Wait() // it was killed
 		})
 	}
-	s.runs.Go(func() { s.join(ctx) })
+	s.runs.Go(func() { s.relaySound(ctx) })
 	return s, nil
 }
 
@@ -96,11 +96,11 @@ func startDirewolf(ctx context.Context, dir string, baud int) (*soundEnd, string
 		return nil, "", err
 	}
 	e := &soundEnd{cmd: exec.CommandContext(ctx, "direwolf", "-t", "0", "-c", conf)}
-	if e.speaks, err = os.OpenFile(pipe, os.O_RDWR, 0); err != nil {
+	if e.audioOut, err = os.OpenFile(pipe, os.O_RDWR, 0); err != nil {
 		return nil, "", err
 	}
 	e.cmd.Dir, e.cmd.Env = dir, append(os.Environ(), "ALSA_CONFIG_PATH="+alsa)
-	if e.hears, err = e.cmd.StdinPipe(); err == nil {
+	if e.audioIn, err = e.cmd.StdinPipe(); err == nil {
 		err = e.cmd.Start()
 	}
 	return e, address, err
@@ -110,7 +110,7 @@ func startDirewolf(ctx context.Context, dir string, baud int) (*soundEnd, string
 func (e *soundEnd) listen() {
 	b := make([]byte, 4096)
 	for {
-		n, err := e.speaks.Read(b)
+		n, err := e.audioOut.Read(b)
 		if err != nil {
 			return
 		}
@@ -124,32 +124,32 @@ func (e *soundEnd) listen() {
 func (e *soundEnd) next(octets int) []byte {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	n := min(octets, len(e.played)) &^ 1
+	n := min(octets, len(e.played)) &^ 1 // whole 16-bit samples
 	out := e.played[:n]
 	e.played = e.played[n:]
 	return out
 }
 
-// join plays each modem's sound to the other.
-func (s *Sound) join(ctx context.Context) {
+// relaySound plays each modem's sound to the other.
+func (s *Sound) relaySound(ctx context.Context) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	began, done := time.Now(), 0
 	for range jobs.Every(ctx, soundStep) {
 		until := int(time.Since(began).Seconds() * soundRate)
 		octets := 2 * (until - done)
 		done = until
-		said := [2][]byte{s.ends[0].next(octets), s.ends[1].next(octets)}
+		played := [2][]byte{s.ends[0].next(octets), s.ends[1].next(octets)}
 		for i, e := range s.ends {
 			heard := make([]byte, octets)
-			if len(said[i]) == 0 {
-				copy(heard, said[1-i])
+			if len(played[i]) == 0 {
+				copy(heard, played[1-i])
 			}
 			for j := 0; j < octets; j += 2 {
 				x := float64(int16(uint16(heard[j])|uint16(heard[j+1])<<8)) + rnd.NormFloat64()*s.noise
 				y := uint16(int16(max(-32767, min(32767, x))))
 				heard[j], heard[j+1] = byte(y), byte(y>>8)
 			}
-			if _, err := e.hears.Write(heard); err != nil {
+			if _, err := e.audioIn.Write(heard); err != nil {
 				return
 			}
 		}

@@ -15,11 +15,11 @@ type Modem struct {
 	busy bool // the last BUSY notice; guarded by Air.mu
 
 	mu       sync.Mutex
-	call     string
-	peers    bool // set by P2P SESSION: the other stations aren't mail servers
+	callSign string
+	p2p      bool // set by P2P SESSION: the other stations aren't mail servers
 	listens  bool
 	calling  bool
-	with     *Modem
+	peer     *Modem // the other end of the link; nil: no link
 	buffer   []byte
 	commands net.Conn
 	data     net.Conn
@@ -35,19 +35,19 @@ func (a *Air) Modem() *Modem {
 }
 
 // Commands opens the port for commands. It closes an earlier connection.
-func (m *Modem) Commands() net.Conn { return m.open(&m.commands, m.obey) }
+func (m *Modem) Commands() net.Conn { return m.open(&m.commands, m.serveCommands) }
 
 // Data opens the port for data. It closes an earlier connection.
-func (m *Modem) Data() net.Conn { return m.open(&m.data, m.take) }
+func (m *Modem) Data() net.Conn { return m.open(&m.data, m.serveData) }
 
-func (m *Modem) open(at *net.Conn, serve func(net.Conn)) net.Conn {
+func (m *Modem) open(port *net.Conn, serve func(net.Conn)) net.Conn {
 	outside, inside := net.Pipe()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if *at != nil {
-		_ = (*at).Close() // its other end notices
+	if *port != nil {
+		_ = (*port).Close() // its other end notices
 	}
-	*at = inside
+	*port = inside
 	m.air.runs.Go(func() { serve(inside) })
 	return outside
 }
@@ -61,10 +61,10 @@ func (m *Modem) Off() {
 			_ = c.Close()
 		}
 	}
-	m.with, m.buffer, m.call, m.peers, m.listens, m.calling = nil, nil, "", false, false, false
+	m.peer, m.buffer, m.callSign, m.p2p, m.listens, m.calling = nil, nil, "", false, false, false
 }
 
-func (m *Modem) tell(format string, args ...any) {
+func (m *Modem) notify(format string, args ...any) {
 	m.mu.Lock()
 	c := m.commands
 	m.mu.Unlock()
@@ -73,8 +73,8 @@ func (m *Modem) tell(format string, args ...any) {
 	}
 }
 
-// obey executes commands until the port is closed.
-func (m *Modem) obey(c net.Conn) {
+// serveCommands executes commands until the port is closed.
+func (m *Modem) serveCommands(c net.Conn) {
 	r := bufio.NewReader(c)
 	for {
 		line, err := r.ReadString('\r')
@@ -82,10 +82,10 @@ func (m *Modem) obey(c net.Conn) {
 			return
 		}
 		if m.command(strings.Fields(line)) {
-			m.tell("OK")
+			m.notify("OK")
 		} else {
-			m.air.wrong()
-			m.tell("WRONG")
+			m.air.countFault()
+			m.notify("WRONG")
 		}
 	}
 }
@@ -95,33 +95,33 @@ func (m *Modem) command(words []string) bool {
 	defer m.mu.Unlock()
 	switch {
 	case strings.Join(words, " ") == "P2P SESSION":
-		m.peers = true
+		m.p2p = true
 	case len(words) == 2 && words[0] == "MYCALL":
-		m.call = words[1]
+		m.callSign = words[1]
 	case len(words) == 2 && words[0] == "LISTEN":
 		m.listens = words[1] == "ON"
 	case len(words) == 3 && words[0] == "CONNECT":
-		if !m.peers || m.call == "" || words[1] != m.call || m.with != nil || m.calling {
+		if !m.p2p || m.callSign == "" || words[1] != m.callSign || m.peer != nil || m.calling {
 			return false
 		}
 		m.calling = true
-		m.air.runs.Go(func() { m.reach(words[2]) })
+		m.air.runs.Go(func() { m.connect(words[2]) })
 	case len(words) == 1 && words[0] == "ABORT":
-		m.calling, m.with = false, nil
+		m.calling, m.peer = false, nil
 	case len(words) == 1 && words[0] == "DISCONNECT":
-		m.with = nil // the link ends after the present frame
+		m.peer = nil // the link ends after the present frame
 	default:
 		return false
 	}
 	return true
 }
 
-// reach tries several times to call another station.
-func (m *Modem) reach(call string) {
+// connect tries several times to call another station.
+func (m *Modem) connect(callSign string) {
 	for range 5 {
-		heard := m.air.sends(m, m.air.cfg.Setup)
+		heard := m.air.transmit(m, m.air.cfg.Setup)
 		m.mu.Lock()
-		wanted, linked := m.calling, m.with != nil
+		wanted, linked := m.calling, m.peer != nil
 		m.mu.Unlock()
 		if linked { // the other station called first
 			return
@@ -129,55 +129,55 @@ func (m *Modem) reach(call string) {
 		if !wanted {
 			break
 		}
-		if other := m.air.find(call); heard && other != nil && other != m && other.accept(m) {
+		if other := m.air.find(callSign); heard && other != nil && other != m && other.accept(m) {
 			m.mu.Lock()
-			m.calling, m.with = false, other
+			m.calling, m.peer = false, other
 			m.mu.Unlock()
 			for _, x := range []*Modem{m, other} {
-				x.tell("CONNECTED %s %s 500", m.call, call)
+				x.notify("CONNECTED %s %s 500", m.callSign, callSign)
 			}
-			m.air.converse(m, other)
+			m.air.runLink(m, other)
 			return
 		}
 	}
 	m.mu.Lock()
 	m.calling = false
 	m.mu.Unlock()
-	m.tell("DISCONNECTED")
+	m.notify("DISCONNECTED")
 }
 
-func (m *Modem) answers(call string) bool {
+func (m *Modem) answers(callSign string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.call == call && m.listens
+	return m.callSign == callSign && m.listens
 }
 
-func (m *Modem) accept(by *Modem) bool {
+func (m *Modem) accept(caller *Modem) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.with != nil {
+	if m.peer != nil {
 		return false
 	}
-	m.with, m.calling = by, false
+	m.peer, m.calling = caller, false
 	return true
 }
 
 func (m *Modem) linkedTo(other *Modem) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.with == other
+	return m.peer == other
 }
 
-// part ends the link at this modem.
-func (m *Modem) part() {
+// disconnect ends the link at this modem.
+func (m *Modem) disconnect() {
 	m.mu.Lock()
-	m.with, m.buffer = nil, nil
+	m.peer, m.buffer = nil, nil
 	m.mu.Unlock()
-	m.tell("DISCONNECTED")
+	m.notify("DISCONNECTED")
 }
 
-// take reads data to send until the port is closed.
-func (m *Modem) take(c net.Conn) {
+// serveData reads data to send until the port is closed.
+func (m *Modem) serveData(c net.Conn) {
 	b := make([]byte, 1024)
 	for {
 		n, err := c.Read(b)
@@ -185,32 +185,32 @@ func (m *Modem) take(c net.Conn) {
 			return
 		}
 		m.mu.Lock()
-		linked := m.with != nil
+		linked := m.peer != nil
 		if linked {
 			m.buffer = append(m.buffer, b[:n]...)
 		}
-		waits := len(m.buffer)
+		buffered := len(m.buffer)
 		m.mu.Unlock()
 		if !linked {
-			m.air.wrong()
+			m.air.countFault()
 		}
-		m.tell("BUFFER %d", waits)
+		m.notify("BUFFER %d", buffered)
 	}
 }
 
 // next returns the next data to transmit. It stays in the buffer until it was received.
-func (m *Modem) next(most int) []byte {
+func (m *Modem) next(limit int) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return append([]byte(nil), m.buffer[:min(most, len(m.buffer))]...)
+	return append([]byte(nil), m.buffer[:min(limit, len(m.buffer))]...)
 }
 
 func (m *Modem) sent(n int) {
 	m.mu.Lock()
 	m.buffer = m.buffer[min(n, len(m.buffer)):]
-	waits := len(m.buffer)
+	buffered := len(m.buffer)
 	m.mu.Unlock()
-	m.tell("BUFFER %d", waits)
+	m.notify("BUFFER %d", buffered)
 }
 
 func (m *Modem) deliver(data []byte) {

@@ -37,7 +37,7 @@ type Platform struct {
 
 	Heartbeats atomic.Int64
 	Refuse     atomic.Bool  // messages are answered with a refusal
-	Lose       atomic.Int64 // so many messages are taken, but their answers are lost
+	Lose       atomic.Int64 // the answers to this many further messages are lost, although the messages are accepted
 
 	key    *sm2.PrivateKey
 	sender *ecdsa.PublicKey
@@ -46,16 +46,17 @@ type Platform struct {
 
 // NewPlatform starts a platform, and writes the keys that a server needs into a directory.
 func NewPlatform(dir string) (*Platform, error) {
-	ours, err := sm2.GenerateKey(rand.Reader)
-	theirs, err2 := sm2.GenerateKey(rand.Reader)
+	platformKey, err := sm2.GenerateKey(rand.Reader)
+	senderKey, err2 := sm2.GenerateKey(rand.Reader)
 	if err := errors.Join(err, err2); err != nil {
 		return nil, err
 	}
 	p := &Platform{
-		KeyFile: filepath.Join(dir, "sender.key"), PlatformKeyFile: filepath.Join(dir, "platform.pub"), key: ours, sender: &theirs.PublicKey,
+		KeyFile: filepath.Join(dir, "sender.key"), PlatformKeyFile: filepath.Join(dir, "platform.pub"),
+		key: platformKey, sender: &senderKey.PublicKey,
 	}
-	private, err := smx509.MarshalPKCS8PrivateKey(theirs)
-	public, err2 := smx509.MarshalPKIXPublicKey(&ours.PublicKey)
+	private, err := smx509.MarshalPKCS8PrivateKey(senderKey)
+	public, err2 := smx509.MarshalPKIXPublicKey(&platformKey.PublicKey)
 	if err := errors.Join(err, err2, os.WriteFile(p.KeyFile, private, 0o600), os.WriteFile(p.PlatformKeyFile, public, 0o600)); err != nil {
 		return nil, err
 	}
@@ -80,12 +81,12 @@ func (p *Platform) serve(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		data, err = io.ReadAll(file)
 	}
-	n, unread := broadcast.ReadNotice(data)
-	if err := errors.Join(err, unread); err != nil {
+	n, parseErr := broadcast.ReadNotice(data)
+	if err := errors.Join(err, parseErr); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	code := p.take(n, data)
+	code := p.handlePacket(n, data)
 	answer, err := broadcast.WriteAnswer(p.envelope(), n.ID, code, "")
 	if err != nil || n.Type != broadcast.TypeHeartbeat && p.Lose.Load() > 0 && p.Lose.Add(-1) >= 0 {
 		w.WriteHeader(http.StatusBadGateway)
@@ -94,7 +95,7 @@ func (p *Platform) serve(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(answer.Data) // the sender notices if that fails
 }
 
-func (p *Platform) take(n broadcast.Notice, data []byte) (code int) {
+func (p *Platform) handlePacket(n broadcast.Notice, data []byte) (code int) {
 	message, err := broadcast.Read(data)
 	switch {
 	case n.Type == broadcast.TypeHeartbeat:

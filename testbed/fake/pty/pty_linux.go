@@ -15,7 +15,7 @@ type Port struct {
 
 	mu     sync.Mutex
 	device *os.File
-	socket *os.File // keeps the terminal up while nobody has it open
+	host   *os.File // keeps the terminal up while nobody has it open
 }
 
 // New connects a device. Its name is a path in a directory of the caller.
@@ -38,7 +38,7 @@ func (p *Port) Plug() error {
 	if err := os.Symlink(host.Name(), p.Name); err != nil {
 		return errors.Join(fmt.Errorf("make a pseudo terminal: %w", err), host.Close(), device.Close())
 	}
-	p.device, p.socket = device, host
+	p.device, p.host = device, host
 	return nil
 }
 
@@ -49,12 +49,12 @@ func (p *Port) Pull() error {
 	if p.device == nil {
 		return nil
 	}
-	err := errors.Join(os.Remove(p.Name), p.socket.Close(), p.device.Close())
-	p.device, p.socket = nil, nil
+	err := errors.Join(os.Remove(p.Name), p.host.Close(), p.device.Close())
+	p.device, p.host = nil, nil
 	return err
 }
 
-func (p *Port) now() (*os.File, error) {
+func (p *Port) currentDevice() (*os.File, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.device == nil {
@@ -65,7 +65,7 @@ func (p *Port) now() (*os.File, error) {
 
 // Read returns what a program has written to the port.
 func (p *Port) Read(b []byte) (int, error) {
-	d, err := p.now()
+	d, err := p.currentDevice()
 	if err != nil {
 		return 0, err
 	}
@@ -74,7 +74,7 @@ func (p *Port) Read(b []byte) (int, error) {
 
 // Write sends data from the device.
 func (p *Port) Write(b []byte) (int, error) {
-	d, err := p.now()
+	d, err := p.currentDevice()
 	if err != nil {
 		return 0, err
 	}
@@ -115,10 +115,10 @@ func unlock(device *os.File) (number int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	controlled := raw.Control(func(fd uintptr) {
+	controlErr := raw.Control(func(fd uintptr) {
 		if err = unix.IoctlSetPointerInt(int(fd), unix.TIOCSPTLCK, 0); err == nil {
 			number, err = unix.IoctlGetInt(int(fd), unix.TIOCGPTN)
 		}
 	})
-	return number, errors.Join(controlled, err)
+	return number, errors.Join(controlErr, err)
 }

@@ -33,7 +33,7 @@ func Parse(b []byte) (*Message, error) {
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n ", " ", "\r\n\t", " ").Replace(head), "\r\n")
 	m := &Message{Body: body}
-	if err := m.start(lines[0]); err != nil {
+	if err := m.parseStartLine(lines[0]); err != nil {
 		return nil, err
 	}
 	for _, l := range lines[1:] {
@@ -49,7 +49,7 @@ func Parse(b []byte) (*Message, error) {
 	return m, nil
 }
 
-func (m *Message) start(line string) error {
+func (m *Message) parseStartLine(line string) error {
 	p := strings.SplitN(line, " ", 3)
 	if len(p) != 3 {
 		return errSIP

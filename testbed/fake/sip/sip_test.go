@@ -24,7 +24,7 @@ func FuzzParse(f *testing.F) {
 		if m, err := Parse(in); err == nil {
 			challengeOf(m.Get("www-authenticate"))
 			if _, err := Parse(m.Bytes()); err != nil && m.Method+m.Reason != "" && !strings.ContainsAny(m.Reason+m.URI, "\r\n") {
-				t.Errorf("what we write we cannot read: %q", m.Bytes())
+				t.Errorf("the re-encoded message doesn't parse: %q", m.Bytes())
 			}
 		}
 	})

@@ -14,34 +14,35 @@ import (
 
 // Call is an established call.
 type Call struct {
-	p             *Phone
+	phone         *Phone
 	id            string
-	invited       *sip.Message
-	local, remote string // as in From and To of this telephone's requests
+	invited       *sip.Message // the incoming INVITE; nil for an outgoing call
+	local, remote string       // as in From and To of this telephone's requests
 	target        string
 	hop           netip.AddrPort // where requests go since the other end has moved
-	over          chan struct{}  // closed when the call has ended
-	once          sync.Once
+	done          chan struct{}  // closed when the call has ended
+	endOnce       sync.Once
 	transferred   chan string // result of a transfer, such as "200 OK"
 	acked         chan struct{}
-	took          sync.Once         // for closing acked
+	ackOnce       sync.Once
 	rang          chan *sip.Message // the provisional answer that reports ringing
 
-	mu      sync.Mutex
-	seq     int
-	version int
-	rtp     *net.UDPConn
-	speech  media
-	answer  *sip.Message // this telephone's answer to an INVITE, until it is acknowledged
+	mu         sync.Mutex
+	seq        int
+	sdpVersion int
+	rtp        *net.UDPConn
+	speech     media
+	answer     *sip.Message // this telephone's answer to an INVITE, until it is acknowledged
 }
 
 // newCall adds a call. Invited is the incoming INVITE, or nil for an outgoing call.
 func (p *Phone) newCall(id string, invited *sip.Message) (*Call, error) {
-	c := &Call{p: p, id: id, invited: invited, over: make(chan struct{}), transferred: make(chan string, 16), acked: make(chan struct{}), rang: make(chan *sip.Message, 1)}
+	c := &Call{phone: p, id: id, invited: invited, done: make(chan struct{}), transferred: make(chan string, 16),
+		acked: make(chan struct{}), rang: make(chan *sip.Message, 1)}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	select {
-	case <-p.over: // Close would wait for ever for a call that it hasn't ended
+	case <-p.closed: // Close would wait for ever for a call that it hasn't ended
 		return nil, net.ErrClosed
 	default:
 	}
@@ -54,7 +55,7 @@ func (p *Phone) newCall(id string, invited *sip.Message) (*Call, error) {
 
 // relocate opens a new socket for speech and closes the old one.
 func (c *Call) relocate() error {
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: c.p.c.Local.AsSlice()})
+	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: c.phone.cfg.Local.AsSlice()})
 	if err != nil {
 		return fmt.Errorf("telephones: speech: %w", err)
 	}
@@ -64,26 +65,26 @@ func (c *Call) relocate() error {
 		_ = c.rtp.Close()
 	}
 	c.rtp = conn
-	c.p.done.Go(func() { c.hear(conn) })
+	c.phone.running.Go(func() { c.receiveRTP(conn) })
 	return nil
 }
 
 // end ends the call and removes it from the telephone.
 func (c *Call) end() {
-	c.once.Do(func() {
-		close(c.over)
+	c.endOnce.Do(func() {
+		close(c.done)
 		c.mu.Lock()
 		_ = c.rtp.Close()
 		c.mu.Unlock()
-		c.p.mu.Lock()
-		delete(c.p.calls, c.id)
-		c.p.mu.Unlock()
+		c.phone.mu.Lock()
+		delete(c.phone.calls, c.id)
+		c.phone.mu.Unlock()
 	})
 }
 
 func (c *Call) ended() bool {
 	select {
-	case <-c.over:
+	case <-c.done:
 		return true
 	default:
 		return false
@@ -91,27 +92,27 @@ func (c *Call) ended() bool {
 }
 
 // describe returns the next session description.
-func (c *Call) describe(list []format, way string, answers bool) string {
+func (c *Call) describe(list []format, direction string, isAnswer bool) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.version++
-	at := c.p.shown(c.rtp.LocalAddr().(*net.UDPAddr).AddrPort())
-	if way == "" { // the old way to hold a call
-		at, way = netip.AddrPortFrom(netip.IPv4Unspecified(), at.Port()), "sendrecv"
+	c.sdpVersion++
+	at := c.phone.advertised(c.rtp.LocalAddr().(*net.UDPAddr).AddrPort())
+	if direction == "" { // the old form of hold, by the address 0.0.0.0
+		at, direction = netip.AddrPortFrom(netip.IPv4Unspecified(), at.Port()), "sendrecv"
 	}
 	c.speech.ours = list
-	return c.p.c.describe(at, c.version, list, way, answers)
+	return c.phone.cfg.describe(at, c.sdpVersion, list, direction, isAnswer)
 }
 
-// take applies the server's session description.
-func (c *Call) take(text string) error {
-	to, list, err := read(text)
+// applySDP applies the server's session description.
+func (c *Call) applySDP(text string) error {
+	to, list, err := parseSDP(text)
 	if err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.speech.agree(to, list, c.p.c.Several)
+	return c.speech.negotiate(to, list, c.phone.cfg.Several)
 }
 
 // Dial calls a number, and returns the call once it is answered.
@@ -125,35 +126,35 @@ func (p *Phone) dial(ctx context.Context, number, description string) (*Call, er
 	if err != nil {
 		return nil, err
 	}
-	c.local, c.remote, c.target = "<"+p.identity(p.c.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
+	c.local, c.remote, c.target = "<"+p.identity(p.cfg.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
 	m := c.request("INVITE")
-	m.Header = append(m.Header, p.c.Invite...)
-	if p.c.Reliable {
+	m.Header = append(m.Header, p.cfg.Invite...)
+	if p.cfg.Reliable {
 		m.Add("require", "100rel")
 	}
-	if !p.c.NoOffer {
-		p.enclose(m, cmp.Or(description, c.describe(p.c.offers(), "sendrecv", false)))
+	if !p.cfg.NoOffer {
+		p.attachSDP(m, cmp.Or(description, c.describe(p.cfg.offers(), "sendrecv", false)))
 	}
-	if err := c.invite(ctx, m, !p.c.NoOffer); err != nil {
+	if err := c.invite(ctx, m, !p.cfg.NoOffer); err != nil {
 		c.end()
 		return nil, fmt.Errorf("calls %s: %w", number, err)
 	}
-	if p.c.Settles {
-		if err := c.change(ctx, "sendrecv", c.chosen()); err != nil {
+	if p.cfg.Settles {
+		if err := c.reinvite(ctx, "sendrecv", c.chosen()); err != nil {
 			return c, err
 		}
 	}
-	if p.c.Asks != nil {
-		m := c.request(p.c.Asks.Method)
-		m.Header, m.Body = append(m.Header, p.c.Asks.Header...), p.c.Asks.Body
-		_, _, err = p.ask(ctx, m, &c.seq)
+	if p.cfg.Asks != nil {
+		m := c.request(p.cfg.Asks.Method)
+		m.Header, m.Body = append(m.Header, p.cfg.Asks.Header...), p.cfg.Asks.Body
+		_, _, err = p.sendRequest(ctx, m, &c.seq)
 	}
 	return c, err
 }
 
 // invite sends an INVITE and acknowledges the answer. If the INVITE has no description, the ACK has one.
-func (c *Call) invite(ctx context.Context, m *sip.Message, offers bool) error {
-	sent, res, err := c.p.ask(ctx, m, &c.seq)
+func (c *Call) invite(ctx context.Context, m *sip.Message, hasOffer bool) error {
+	sent, res, err := c.phone.sendRequest(ctx, m, &c.seq)
 	switch {
 	case err != nil:
 		return err
@@ -163,19 +164,19 @@ func (c *Call) invite(ctx context.Context, m *sip.Message, offers bool) error {
 	c.mu.Lock()
 	c.remote, c.target, c.hop = res.Get("to"), sip.Angled(res.Get("contact")), netip.AddrPort{}
 	c.mu.Unlock()
-	ack := follow(sent, res, "ACK", c.p.via())
-	if !offers {
-		_, theirs, err := read(res.Body)
+	ack := relatedRequest(sent, res, "ACK", c.phone.via())
+	if !hasOffer {
+		_, theirs, err := parseSDP(res.Body)
 		if err != nil {
 			return err
 		}
-		ack.Body = c.describe(c.p.c.takes(theirs), "sendrecv", true)
+		ack.Body = c.describe(c.phone.cfg.answerFormats(theirs), "sendrecv", true)
 		ack.Add("content-type", "application/sdp")
 	}
-	if err := c.take(res.Body); err != nil {
+	if err := c.applySDP(res.Body); err != nil {
 		return err
 	}
-	return errors.Join(c.p.write(ack), c.murmur(ctx))
+	return errors.Join(c.phone.write(ack), c.sendSilence(ctx))
 }
 
 // request returns a new request within the call.
@@ -184,14 +185,14 @@ func (c *Call) request(method string) *sip.Message {
 	defer c.mu.Unlock()
 	m := &sip.Message{Method: method, URI: c.target, Peer: c.hop, Header: []sip.Field{{Name: "from", Value: c.local}, {Name: "to", Value: c.remote}, {Name: "call-id", Value: c.id}}}
 	if method != "BYE" {
-		m.Add("contact", c.p.contact())
+		m.Add("contact", c.phone.contact())
 	}
 	return m
 }
 
-// enclose adds a session description to a message. Some makes send it as one part of several.
-func (p *Phone) enclose(m *sip.Message, description string) {
-	if !p.c.Parts {
+// attachSDP adds a session description to a message. Some makes send it as one part of several.
+func (p *Phone) attachSDP(m *sip.Message, description string) {
+	if !p.cfg.Parts {
 		m.Header, m.Body = append(m.Header, sip.Field{Name: "content-type", Value: "application/sdp"}), description
 		return
 	}
@@ -200,29 +201,29 @@ func (p *Phone) enclose(m *sip.Message, description string) {
 		"--part\r\nContent-Type: application/sdp\r\n\r\n" + description + "\r\n--part--\r\n"
 }
 
-// change sends a new session description.
-func (c *Call) change(ctx context.Context, way string, list []format) error {
+// reinvite sends a new session description.
+func (c *Call) reinvite(ctx context.Context, direction string, list []format) error {
 	m := c.request("INVITE")
-	c.p.enclose(m, c.describe(list, way, false))
+	c.phone.attachSDP(m, c.describe(list, direction, false))
 	return c.invite(ctx, m, true)
 }
 
 // Hold puts the other end on hold.
 func (c *Call) Hold(ctx context.Context) error {
-	return c.change(ctx, map[Hold]string{SendOnly: "sendonly", Inactive: "inactive"}[c.p.c.Hold], c.chosen())
+	return c.reinvite(ctx, map[Hold]string{SendOnly: "sendonly", Inactive: "inactive"}[c.phone.cfg.Hold], c.chosen())
 }
 
 // Resume ends the hold.
 func (c *Call) Resume(ctx context.Context) error {
-	if c.p.c.Relocate {
+	if c.phone.cfg.Relocate {
 		if err := c.relocate(); err != nil {
 			return err
 		}
 	}
-	if c.p.c.BareResume {
+	if c.phone.cfg.BareResume {
 		return c.invite(ctx, c.request("INVITE"), false)
 	}
-	return c.change(ctx, "sendrecv", c.chosen())
+	return c.reinvite(ctx, "sendrecv", c.chosen())
 }
 
 // Hang hangs up.
@@ -231,6 +232,6 @@ func (c *Call) Hang(ctx context.Context) error {
 	if c.ended() {
 		return nil
 	}
-	_, _, err := c.p.ask(ctx, c.request("BYE"), &c.seq)
+	_, _, err := c.phone.sendRequest(ctx, c.request("BYE"), &c.seq)
 	return err
 }

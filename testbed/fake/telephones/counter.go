@@ -14,32 +14,32 @@ type Count struct {
 
 // counter counts the packets of a telephone. It follows the sequence numbers of one SSRC (RFC 3550 §5.1).
 type counter struct {
-	mu   sync.Mutex
-	c    Count
-	ssrc uint32
-	next uint16
-	seen [1024]bool // by number modulo 1024, before next
-	any  bool
+	mu      sync.Mutex
+	total   Count
+	ssrc    uint32
+	next    uint16
+	seen    [1024]bool // by number modulo 1024, before next
+	started bool
 }
 
 func (c *counter) count() Count {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.c
+	return c.total
 }
 
 func (c *counter) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.c, c.any = Count{}, false
+	c.total, c.started = Count{}, false
 }
 
 func (c *counter) add(packet []byte) {
 	seq, ssrc := binary.BigEndian.Uint16(packet[2:]), binary.BigEndian.Uint32(packet[8:])
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.any || ssrc != c.ssrc {
-		c.any, c.ssrc, c.next = true, ssrc, seq
+	if !c.started || ssrc != c.ssrc {
+		c.started, c.ssrc, c.next = true, ssrc, seq
 		c.seen = [1024]bool{}
 	}
 	ahead := int16(seq - c.next)
@@ -48,14 +48,14 @@ func (c *counter) add(packet []byte) {
 		for n := c.next; n != seq; n++ {
 			c.seen[n%1024] = false
 		}
-		c.c.Missing += int(ahead)
+		c.total.Missing += int(ahead)
 		c.next = seq + 1
 	case c.seen[seq%1024]:
-		c.c.Twice++
+		c.total.Twice++
 		return
 	default:
-		c.c.Missing--
+		c.total.Missing-- // a late packet, which was counted as missing
 	}
 	c.seen[seq%1024] = true
-	c.c.Packets++
+	c.total.Packets++
 }

@@ -43,36 +43,36 @@ func (s Speech) offers() (list []format) {
 	return list
 }
 
-// takes returns the formats of its answer to an offer: the first common codec and the keys, or all common
-// codecs.
-func (s Speech) takes(theirs []format) (list []format) {
-	ours, speech := s.offers(), false
+// answerFormats returns the formats of its answer to an offer: the first common codec and the keys, or all
+// common codecs.
+func (s Speech) answerFormats(theirs []format) (list []format) {
+	ours, haveCodec := s.offers(), false
 	for _, f := range theirs {
 		known := slices.ContainsFunc(ours, func(o format) bool { return o.id == f.id })
-		if !known || f.id != codec.None && speech && !s.Several {
+		if !known || f.id != codec.None && haveCodec && !s.Several {
 			continue
 		}
-		speech = speech || f.id != codec.None
+		haveCodec = haveCodec || f.id != codec.None
 		list = append(list, f)
 	}
 	return list
 }
 
 // describe writes a session description for speech at an address.
-func (s Speech) describe(at netip.AddrPort, version int, list []format, way string, answers bool) string {
+func (s Speech) describe(at netip.AddrPort, version int, list []format, direction string, isAnswer bool) string {
 	family := "IP4"
 	if at.Addr().Is6() {
 		family = "IP6"
 	}
 	unknown := s.Unknown
-	if answers {
+	if isAnswer {
 		unknown = nil
 	}
-	where := fmt.Sprintf("c=IN %s %s\n", family, at.Addr())
+	connectionLine := fmt.Sprintf("c=IN %s %s\n", family, at.Addr())
 	var b strings.Builder
 	fmt.Fprintf(&b, "v=0\no=- 20001 %d IN %s %s\ns=-\n", version, family, at.Addr())
 	if !s.LateC {
-		b.WriteString(where)
+		b.WriteString(connectionLine)
 	}
 	b.WriteString("t=0 0\n")
 	section := func(profile, more string) {
@@ -86,7 +86,7 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, way stri
 		}
 		b.WriteString("\n")
 		if s.LateC {
-			b.WriteString(where)
+			b.WriteString(connectionLine)
 		}
 		for _, f := range list {
 			fmt.Fprintf(&b, "a=rtpmap:%s\n", f)
@@ -94,9 +94,9 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, way stri
 		for _, u := range unknown {
 			fmt.Fprintf(&b, "a=rtpmap:%s\n", u)
 		}
-		fmt.Fprintf(&b, "%sa=ptime:%d\na=%s\n", more, s.ptime(), way)
+		fmt.Fprintf(&b, "%sa=ptime:%d\na=%s\n", more, s.ptime(), direction)
 	}
-	if s.Secure && !answers {
+	if s.Secure && !isAnswer {
 		section("RTP/SAVP", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:dEqpO7RgmMamQxQ8S8WFAVE5FOaOEsexwRz74Ql5\n")
 	}
 	more := ""
@@ -104,7 +104,7 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, way stri
 		more += l + "\n"
 	}
 	section("RTP/AVP", more)
-	if !answers || s.Adds {
+	if !isAnswer || s.Adds {
 		for _, o := range s.Others {
 			b.WriteString(o + "\n")
 		}
@@ -114,8 +114,8 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, way stri
 
 func (s Speech) ptime() int { return cmp.Or(s.Ptime, 20) }
 
-// read returns the server's address for speech, and its formats.
-func read(text string) (to netip.AddrPort, list []format, err error) {
+// parseSDP returns the server's address for speech, and its formats.
+func parseSDP(text string) (to netip.AddrPort, list []format, err error) {
 	var host netip.Addr
 	port, names := 0, make(map[string]string)
 	var numbers []string

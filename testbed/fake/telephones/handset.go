@@ -12,14 +12,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
-// Never is the time for which a telephone rings when nobody answers it.
+// Never is a value for Config.Rings that makes a telephone ring without answering.
 const Never = 24 * time.Hour
 
 // Handset is an ordinary telephone for G.711 A-law that has one call at a time. It counts what it hears.
 type Handset struct {
 	*Phone
-	heard counter
-	now   atomic.Pointer[Call]
+	heard   counter
+	current atomic.Pointer[Call]
 }
 
 var errNoCall = errors.New("telephones: there is no call")
@@ -38,7 +38,7 @@ func NewHandset(c Config) (*Handset, error) {
 	if h.Phone, err = New(c); err != nil {
 		return nil, err
 	}
-	h.done.Go(h.take)
+	h.running.Go(h.trackIncoming)
 	return h, nil
 }
 
@@ -60,13 +60,13 @@ func Connect(ctx context.Context, server, number string, c Config) (h *Handset, 
 	return h, nil
 }
 
-// take makes each call that the telephone has answered the present one.
-func (h *Handset) take() {
+// trackIncoming makes each call that the telephone has answered the present one.
+func (h *Handset) trackIncoming() {
 	for {
 		select {
 		case c := <-h.Came:
-			h.now.Store(c)
-		case <-h.over:
+			h.current.Store(c)
+		case <-h.closed:
 			return
 		}
 	}
@@ -80,25 +80,25 @@ func (h *Handset) Dial(ctx context.Context, number string) error { return h.Dial
 
 // DialWith calls with a session description of any content.
 func (h *Handset) DialWith(ctx context.Context, number, description string) error {
-	if old := h.now.Swap(nil); old != nil {
+	if old := h.current.Swap(nil); old != nil {
 		old.end()
 	}
 	c, err := h.dial(ctx, number, description)
 	if err == nil {
-		h.now.Store(c)
+		h.current.Store(c)
 	}
 	return err
 }
 
 // Ended reports whether there is no call, perhaps because the other end has hung up.
 func (h *Handset) Ended() bool {
-	c := h.now.Load()
+	c := h.current.Load()
 	return c == nil || c.ended()
 }
 
 // Hang hangs up.
 func (h *Handset) Hang(ctx context.Context) error {
-	if c := h.now.Swap(nil); c != nil {
+	if c := h.current.Swap(nil); c != nil {
 		return c.Hang(ctx)
 	}
 	return nil
@@ -106,7 +106,7 @@ func (h *Handset) Hang(ctx context.Context) error {
 
 // Key presses a key: 0 to 9, * or #.
 func (h *Handset) Key(ctx context.Context, key byte) error {
-	if c := h.now.Load(); c != nil {
+	if c := h.current.Load(); c != nil {
 		return c.Press(ctx, key)
 	}
 	return errNoCall
@@ -120,7 +120,7 @@ func (h *Handset) Talk(ctx context.Context, s speech.Sound) (packets int, err er
 
 // Say sends PCM at codec.PCMRate, in frames of 20 ms.
 func (h *Handset) Say(ctx context.Context, frames [][]int16) error {
-	if c := h.now.Load(); c != nil {
+	if c := h.current.Load(); c != nil {
 		return c.Say(ctx, frames)
 	}
 	return errNoCall

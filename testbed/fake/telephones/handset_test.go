@@ -14,11 +14,12 @@ import (
 func TestCounterFindsLossAndDuplicates(t *testing.T) {
 	var c counter
 	packet := func(n uint16) []byte { return []byte{0x80, 8, byte(n >> 8), byte(n), 0, 0, 0, 0, 1, 2, 3, 4, 0} }
+	// The numbers wrap around. 3 comes twice, 1 is late, and 4 to 6 are missing.
 	for _, n := range []uint16{65533, 65534, 65535, 0, 2, 3, 3, 1, 7} {
 		c.add(packet(n))
 	}
-	if c.c.Packets != 8 || c.c.Missing != 3 || c.c.Twice != 1 {
-		t.Errorf("%+v", c.c)
+	if c.total.Packets != 8 || c.total.Missing != 3 || c.total.Twice != 1 {
+		t.Errorf("%+v", c.total)
 	}
 }
 
@@ -63,8 +64,9 @@ func (r *registrar) echo() {
 		if err != nil {
 			return
 		}
-		if buf[1]&0x7f == 101 && buf[13]&0x80 != 0 {
-			r.keys <- buf[12]
+		const telephoneEvent, endBit = 101, 0x80 // RFC 4733
+		if buf[1]&rtpTypeMask == telephoneEvent && buf[rtpHeader+1]&endBit != 0 {
+			r.keys <- buf[rtpHeader]
 			continue
 		}
 		if _, err := r.rtp.WriteToUDPAddrPort(buf[:n], from); err != nil {

@@ -41,7 +41,7 @@ func (p *Phone) read() {
 func (p *Phone) reply(m *sip.Message, status int, reason, body string) *sip.Message {
 	r := m.Reply(status, reason, "its"+p.id)
 	r.Add("contact", p.contact())
-	r.Add("user-agent", p.c.Agent)
+	r.Add("user-agent", p.cfg.Agent)
 	if body != "" {
 		r.Header, r.Body = append(r.Header, sip.Field{Name: "content-type", Value: "application/sdp"}), body
 	}
@@ -52,18 +52,18 @@ func (p *Phone) reply(m *sip.Message, status int, reason, body string) *sip.Mess
 func (p *Phone) serve(m *sip.Message, c *Call) {
 	switch {
 	case m.Method == "INVITE" && c == nil:
-		p.called(m)
+		p.handleInvite(m)
 	case m.Method == "OPTIONS" || m.Method == "NOTIFY" && c == nil:
 		p.reply(m, 200, "OK", "")
 	case c == nil && m.Method == "ACK":
-	case c == nil || !c.holds(m):
+	case c == nil || !c.matches(m):
 		p.reply(m, 481, "Call/Transaction Does Not Exist", "")
 	case m.Method == "INVITE", m.Method == "UPDATE" && m.Body != "":
-		c.changed(m)
+		c.handleReinvite(m)
 	case m.Method == "ACK":
-		c.took.Do(func() {
+		c.ackOnce.Do(func() {
 			if m.Body != "" {
-				_ = c.take(m.Body) // an error is noticed as missing speech
+				_ = c.applySDP(m.Body) // an error is noticed as missing speech
 			}
 			close(c.acked)
 		})
@@ -84,27 +84,27 @@ func (p *Phone) serve(m *sip.Message, c *Call) {
 	}
 }
 
-// called handles a new call: the telephone rings, then answers.
-func (p *Phone) called(m *sip.Message) {
+// handleInvite handles a new call: the telephone rings, then answers.
+func (p *Phone) handleInvite(m *sip.Message) {
 	c, err := p.newCall(m.Get("call-id"), m)
 	if err != nil {
 		p.reply(m, 500, "Server Internal Error", "")
 		return
 	}
 	description := c.answerTo(m)
-	if p.c.Early {
+	if p.cfg.Early {
 		p.reply(m, 183, "Session Progress", description)
 		description = ""
 	} else {
 		p.reply(m, 180, "Ringing", "")
 	}
 	jobs.Poke(p.Rang)
-	p.done.Go(func() {
-		ring := time.NewTimer(p.c.Rings)
+	p.running.Go(func() {
+		ring := time.NewTimer(p.cfg.Rings)
 		defer ring.Stop()
 		select {
 		case <-ring.C:
-		case <-c.over:
+		case <-c.done:
 			return
 		}
 		c.mu.Lock()
@@ -118,19 +118,19 @@ func (p *Phone) called(m *sip.Message) {
 // untilAcked repeats the answer to an INVITE until it is acknowledged (RFC 3261 §13.3.1.4). Then it passes
 // the call to Came.
 func (c *Call) untilAcked() {
-	again := time.NewTicker(500 * time.Millisecond)
-	defer again.Stop()
+	retransmit := time.NewTicker(500 * time.Millisecond)
+	defer retransmit.Stop()
 	for range 20 {
 		select {
-		case <-again.C:
+		case <-retransmit.C:
 			c.mu.Lock()
-			_ = c.p.write(c.answer)
+			_ = c.phone.write(c.answer)
 			c.mu.Unlock()
 		case <-c.acked:
-			_ = c.murmur(context.Background()) // it ends by itself
-			c.p.Came <- c
+			_ = c.sendSilence(context.Background()) // it ends by itself
+			c.phone.Came <- c
 			return
-		case <-c.over:
+		case <-c.done:
 			return
 		}
 	}
@@ -139,35 +139,35 @@ func (c *Call) untilAcked() {
 // answerTo returns the session description that answers a request, or an offer if the request has none.
 func (c *Call) answerTo(m *sip.Message) string {
 	if m.Body == "" {
-		return c.describe(c.p.c.offers(), "sendrecv", false)
+		return c.describe(c.phone.cfg.offers(), "sendrecv", false)
 	}
-	_, theirs, err := read(m.Body)
+	_, theirs, err := parseSDP(m.Body)
 	if err != nil {
 		return ""
 	}
-	description := c.describe(c.p.c.takes(theirs), "sendrecv", true)
-	_ = c.take(m.Body) // read has already accepted it
+	description := c.describe(c.phone.cfg.answerFormats(theirs), "sendrecv", true)
+	_ = c.applySDP(m.Body) // read has already accepted it
 	return description
 }
 
-// changed accepts a change of the call. It answers a repeated INVITE again.
-func (c *Call) changed(m *sip.Message) {
+// handleReinvite accepts a change of the call. It answers a repeated INVITE again.
+func (c *Call) handleReinvite(m *sip.Message) {
 	c.mu.Lock()
 	answer := c.answer
 	c.mu.Unlock()
 	switch {
 	case sip.Parameter(m.Get("to"), "tag") != "":
-		c.follow(m)
-		c.p.reply(m, 200, "OK", c.answerTo(m))
+		c.updateTarget(m)
+		c.phone.reply(m, 200, "OK", c.answerTo(m))
 	case answer != nil:
-		_ = c.p.write(answer)
+		_ = c.phone.write(answer)
 	default:
-		c.p.reply(m, 180, "Ringing", "")
+		c.phone.reply(m, 180, "Ringing", "")
 	}
 }
 
-// holds reports whether a request belongs to this dialog, by its tags (RFC 3261 §12.2.2).
-func (c *Call) holds(m *sip.Message) bool {
+// matches reports whether a request belongs to this dialog, by its tags (RFC 3261 §12.2.2).
+func (c *Call) matches(m *sip.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	tag := func(value string) string { return sip.Parameter(value, "tag") }
@@ -177,8 +177,8 @@ func (c *Call) holds(m *sip.Message) bool {
 	return tag(m.Get("to")) == tag(c.local) && tag(m.Get("from")) == tag(c.remote)
 }
 
-// follow notes that the other end has moved, such as to another node of the site (§12.2.1.2).
-func (c *Call) follow(m *sip.Message) {
+// updateTarget notes that the other end has moved, such as to another node of the site (§12.2.1.2).
+func (c *Call) updateTarget(m *sip.Message) {
 	contact := sip.Angled(m.Get("contact"))
 	if contact == "" {
 		return
@@ -187,7 +187,7 @@ func (c *Call) follow(m *sip.Message) {
 	defer c.mu.Unlock()
 	c.target = contact
 	host, _, _ := strings.Cut(contact[strings.IndexAny(contact, "@:")+1:], ";")
-	if hop, err := netip.ParseAddrPort(host); err == nil && c.p.transport() == "udp" {
+	if hop, err := netip.ParseAddrPort(host); err == nil && c.phone.transport() == "udp" {
 		c.hop = hop
 	}
 }

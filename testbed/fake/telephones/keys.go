@@ -10,24 +10,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/tone"
 )
 
-// pressed is how long a key is held.
-const pressed = 120 * time.Millisecond
+// keyDuration is how long a key is held.
+const keyDuration = 120 * time.Millisecond
 
 // Press presses a key: 0 to 9, * or #.
 func (c *Call) Press(ctx context.Context, key byte) error {
-	switch c.p.c.Keys {
+	switch c.phone.cfg.Keys {
 	case ByInfo:
 		m := c.request("INFO")
 		m.Add("content-type", "application/dtmf-relay")
-		m.Body = fmt.Sprintf("Signal=%c\r\nDuration=%d\r\n", key, pressed.Milliseconds())
-		_, _, err := c.p.ask(ctx, m, &c.seq)
+		m.Body = fmt.Sprintf("Signal=%c\r\nDuration=%d\r\n", key, keyDuration.Milliseconds())
+		_, _, err := c.phone.sendRequest(ctx, m, &c.seq)
 		return err
 	case ByTone:
-		p, err := tone.DTMF(string(key), pressed, pressed)
+		p, err := tone.DTMF(string(key), keyDuration, keyDuration)
 		if err != nil {
 			return err
 		}
-		sound, frames := tone.NewGenerator(p), make([][]int16, 2*pressed/(20*time.Millisecond))
+		sound, frames := tone.NewGenerator(p), make([][]int16, 2*keyDuration/(20*time.Millisecond))
 		for i := range frames {
 			frames[i] = make([]int16, codec.FrameSamples)
 			sound.Read(frames[i])
@@ -41,19 +41,20 @@ func (c *Call) Press(ctx context.Context, key byte) error {
 // same timestamp.
 func (c *Call) event(ctx context.Context, code byte) error {
 	const updates, ends = 6, 3
-	tick := time.NewTicker(pressed / updates)
+	const endBit, volume, samplesPerUpdate = 0x80, 10, 160
+	tick := time.NewTicker(keyDuration / updates)
 	defer tick.Stop()
 	for i := range updates + ends {
-		length, end := 160*min(i+1, updates), byte(0)
+		length, end := samplesPerUpdate*min(i+1, updates), byte(0)
 		if i >= updates {
-			end = 0x80
+			end = endBit
 		}
 		c.mu.Lock()
 		if c.speech.key.number == 0 {
 			c.mu.Unlock()
 			return fmt.Errorf("the server takes no keys")
 		}
-		c.send(c.speech.key.number, i == 0, []byte{code, end | 10, byte(length >> 8), byte(length)})
+		c.send(c.speech.key.number, i == 0, []byte{code, end | volume, byte(length >> 8), byte(length)})
 		c.mu.Unlock()
 		if i >= updates {
 			continue
@@ -65,7 +66,7 @@ func (c *Call) event(ctx context.Context, code byte) error {
 		}
 	}
 	c.mu.Lock()
-	c.speech.stamp += 160 * updates
+	c.speech.stamp += samplesPerUpdate * updates
 	c.mu.Unlock()
 	return nil
 }

@@ -9,10 +9,9 @@ import (
 )
 
 // All returns thirty telephones with different habits.
-func All() []Profile { return slices.Concat(desks(), programs(), boxes()) }
+func All() []Profile { return slices.Concat(desks(), softphones(), otherDevices()) }
 
-// programs returns softphones.
-func programs() []Profile {
+func softphones() []Profile {
 	return []Profile{{
 		Name: "Linphone", Agent: "Linphone Desktop/5.2.4",
 		Registration: Registration{Contact: `;+sip.instance="<urn:uuid:33333333-0d15-4000-8000-000000000004>"`},
@@ -31,14 +30,14 @@ func programs() []Profile {
 		Speech:  Speech{Codecs: []codec.ID{codec.Opus, codec.PCMA}, Unknown: []string{"3 GSM/8000"}, Key: 101}, Habits: Habits{Transfer: Blind, Leaves: true},
 	}, {
 		Name: "baresip", Agent: "baresip v3.16.0", Registration: Registration{Events: []string{"message-summary"}},
-		Speech: Speech{Codecs: wide, Lines: []string{"a=rtcp-rsize", "a=label:1"}}, Habits: Habits{Reliable: true},
+		Speech: Speech{Codecs: wideband, Lines: []string{"a=rtcp-rsize", "a=label:1"}}, Habits: Habits{Reliable: true},
 	}, {
 		Name: "a softphone behind an address translator", Agent: "Bria 6", Network: Network{Inside: "192.168.1.20"}, Registration: Registration{Expires: 120},
 		Speech: Speech{Relocate: true},
 	}, {
 		Name: "a softphone that knows Opus only", Agent: "opus/1", Speech: Speech{Codecs: []codec.ID{codec.Opus}, Key: 96}, Habits: Habits{Hold: Inactive},
 	}, {
-		Name: "a softphone by IPv6 and TLS", Agent: "six/1", Network: Network{Transport: "tls"}, Speech: Speech{Codecs: wide},
+		Name: "a softphone by IPv6 and TLS", Agent: "six/1", Network: Network{Transport: "tls"}, Speech: Speech{Codecs: wideband},
 	}, {
 		Name: "a mobile client with its position", Agent: "IM-client/OMA1.0", Network: Network{Headers: []sip.Field{{Name: "accept-contact", Value: `*;+g.3gpp.icsi-ref="urn%3Aurn-7%3A3gpp-service.ims.icsi.mmtel"`}}},
 		Speech: Speech{Codecs: alaw, Unknown: []string{"104 AMR-WB/16000", "102 AMR/8000"}, Key: 105},
@@ -48,8 +47,8 @@ func programs() []Profile {
 	}}
 }
 
-// boxes returns adapters, cordless telephones and door stations.
-func boxes() []Profile {
+// otherDevices returns adapters, cordless telephones and door stations.
+func otherDevices() []Profile {
 	return []Profile{{
 		Name: "Grandstream HT801", Agent: "Grandstream HT801 1.0.49.2",
 		Speech: Speech{Codecs: ulaw, Keys: ByTone, Others: []string{"m=image 5004 udptl t38\na=T38FaxVersion:0"}},
@@ -58,7 +57,8 @@ func boxes() []Profile {
 		Name: "Cisco SPA112", Agent: "Cisco/SPA112-1.4.1(SR5)", Network: Network{NoRport: true},
 		Speech: Speech{Codecs: ulaw, Unknown: []string{"100 NSE/8000"}, Keys: ByInfo, Ptime: 30}, Habits: Habits{Early: true},
 	}, {
-		Name: "Gigaset N510", Agent: "N510 IP PRO/42.250", Registration: Registration{Expires: 180, Events: []string{"message-summary"}}, Speech: Speech{Codecs: wide, Several: true},
+		Name: "Gigaset N510", Agent: "N510 IP PRO/42.250", Registration: Registration{Expires: 180,
+			Events: []string{"message-summary"}}, Speech: Speech{Codecs: wideband, Several: true},
 		Habits: Habits{Hold: Inactive, Transfer: Attended},
 	}, {
 		Name: "a cordless telephone with packets of 40 ms", Agent: "wireless/1", Speech: Speech{Codecs: alaw, Ptime: 40, Key: 96},

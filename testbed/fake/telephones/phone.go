@@ -31,21 +31,21 @@ type Config struct {
 
 // Phone is a telephone. Its methods are safe for concurrent use.
 type Phone struct {
-	c    Config
-	wire wire
-	id   string        // Call-ID of its registrations
-	Came chan *Call    // answered incoming calls
-	Rang chan struct{} // receives a value when it rings
-	over chan struct{} // closed by Close
+	cfg    Config
+	wire   wire
+	id     string        // Call-ID of its registrations
+	Came   chan *Call    // answered incoming calls
+	Rang   chan struct{} // receives a value when it rings
+	closed chan struct{} // closed by Close
 
 	mu       sync.Mutex
 	waiting  map[string]chan *sip.Message // for answers, by branch
 	calls    map[string]*Call             // by Call-ID
 	login    login
 	seq      int
-	asked    int
+	requests int
 	refusals []string
-	done     sync.WaitGroup
+	running  sync.WaitGroup
 }
 
 // New opens a telephone. The caller must close it.
@@ -54,14 +54,15 @@ func New(c Config) (*Phone, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Phone{c: c, wire: w, id: token(), Came: make(chan *Call, 16), Rang: make(chan struct{}, 16), over: make(chan struct{}), waiting: make(map[string]chan *sip.Message), calls: make(map[string]*Call)}
-	p.done.Go(p.read)
+	p := &Phone{cfg: c, wire: w, id: token(), Came: make(chan *Call, 16), Rang: make(chan struct{}, 16),
+		closed: make(chan struct{}), waiting: make(map[string]chan *sip.Message), calls: make(map[string]*Call)}
+	p.running.Go(p.read)
 	return p, nil
 }
 
 // Close ends the telephone without notice.
 func (p *Phone) Close() {
-	close(p.over)
+	close(p.closed)
 	_ = p.wire.Close()
 	p.mu.Lock()
 	calls := slices.Collect(maps.Values(p.calls))
@@ -69,33 +70,33 @@ func (p *Phone) Close() {
 	for _, c := range calls {
 		c.end()
 	}
-	p.done.Wait()
+	p.running.Wait()
 }
 
 // Name returns the make's name.
-func (p *Phone) Name() string { return p.c.Name }
+func (p *Phone) Name() string { return p.cfg.Name }
 
 // Refused returns the requests that the server has refused, and the number of all requests.
-func (p *Phone) Refused() (refused []string, asked int) {
+func (p *Phone) Refused() (refused []string, requests int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.Clone(p.refusals), p.asked
+	return slices.Clone(p.refusals), p.requests
 }
 
 func token() string { return strconv.FormatUint(rand.Uint64(), 16) }
 
-// shown returns the address that the telephone writes into its messages.
-func (p *Phone) shown(at netip.AddrPort) netip.AddrPort {
-	if p.c.Inside != "" {
-		return netip.AddrPortFrom(netip.MustParseAddr(p.c.Inside), at.Port())
+// advertised returns the address that the telephone writes into its messages.
+func (p *Phone) advertised(at netip.AddrPort) netip.AddrPort {
+	if p.cfg.Inside != "" {
+		return netip.AddrPortFrom(netip.MustParseAddr(p.cfg.Inside), at.Port())
 	}
 	return at
 }
 
-func (p *Phone) transport() string { return cmp.Or(p.c.Transport, "udp") }
+func (p *Phone) transport() string { return cmp.Or(p.cfg.Transport, "udp") }
 
 func (p *Phone) contact() string {
-	uri := fmt.Sprintf("sip:%s@%s", p.c.User, p.shown(p.wire.at()))
+	uri := fmt.Sprintf("sip:%s@%s", p.cfg.User, p.advertised(p.wire.localAddr()))
 	if p.transport() != "udp" {
 		uri += ";transport=" + p.transport()
 	}
@@ -103,27 +104,28 @@ func (p *Phone) contact() string {
 }
 
 // identity returns a user's address at the server.
-func (p *Phone) identity(user string) string { return fmt.Sprintf("sip:%s@%s", user, p.c.Server) }
+func (p *Phone) identity(user string) string { return fmt.Sprintf("sip:%s@%s", user, p.cfg.Server) }
 
 // Register registers the telephone, and sends the subscriptions that its make sends afterwards.
 func (p *Phone) Register(ctx context.Context) error {
-	expires := cmp.Or(p.c.Expires, 3600)
-	if p.c.Clears {
+	expires := cmp.Or(p.cfg.Expires, 3600)
+	if p.cfg.Clears {
 		if err := p.register(ctx, 0, "*"); err != nil {
 			return err
 		}
 	}
-	contacts := []string{p.contact() + p.c.Contact}
-	if p.c.Replaces {
-		contacts = append(contacts, fmt.Sprintf("<sip:%s@%s:5066;ob>;expires=0", p.c.User, p.shown(p.wire.at()).Addr()))
+	contacts := []string{p.contact() + p.cfg.Contact}
+	if p.cfg.Replaces {
+		contacts = append(contacts,
+			fmt.Sprintf("<sip:%s@%s:5066;ob>;expires=0", p.cfg.User, p.advertised(p.wire.localAddr()).Addr()))
 	}
 	if err := p.register(ctx, expires, contacts...); err != nil {
 		return err
 	}
-	p.done.Go(func() { p.renew(time.Duration(expires)*time.Second/2, expires, contacts) })
-	for _, event := range p.c.Events {
-		m := p.outside("SUBSCRIBE", sip.Field{Name: "event", Value: event}, sip.Field{Name: "expires", Value: "3600"})
-		if _, _, err := p.ask(ctx, m, &p.seq); err != nil {
+	p.running.Go(func() { p.renew(time.Duration(expires)*time.Second/2, expires, contacts) })
+	for _, event := range p.cfg.Events {
+		m := p.outOfDialogRequest("SUBSCRIBE", sip.Field{Name: "event", Value: event}, sip.Field{Name: "expires", Value: "3600"})
+		if _, _, err := p.sendRequest(ctx, m, &p.seq); err != nil {
 			return err
 		}
 	}
@@ -132,45 +134,45 @@ func (p *Phone) Register(ctx context.Context) error {
 
 // renew registers again periodically until the telephone is closed, the first time at once.
 func (p *Phone) renew(wait time.Duration, expires int, contacts []string) {
-	again := time.NewTimer(0)
-	defer again.Stop()
+	timer := time.NewTimer(0)
+	defer timer.Stop()
 	for {
 		select {
-		case <-again.C:
+		case <-timer.C:
 			ctx, cancel := context.WithTimeout(context.Background(), wait)
 			// A refusal is recorded, and the next attempt follows anyway.
 			_ = p.register(ctx, expires, contacts...)
 			cancel()
-			again.Reset(wait)
-		case <-p.over:
+			timer.Reset(wait)
+		case <-p.closed:
 			return
 		}
 	}
 }
 
 func (p *Phone) register(ctx context.Context, expires int, contacts ...string) error {
-	self := "<" + p.identity(p.c.User) + ">"
-	m := &sip.Message{Method: "REGISTER", URI: "sip:" + p.c.Server.String(), Header: []sip.Field{
+	self := "<" + p.identity(p.cfg.User) + ">"
+	m := &sip.Message{Method: "REGISTER", URI: "sip:" + p.cfg.Server.String(), Header: []sip.Field{
 		{Name: "from", Value: self + ";tag=" + token()}, {Name: "to", Value: self}, {Name: "call-id", Value: p.id},
 	}}
 	for _, c := range contacts {
 		m.Add("contact", c)
 	}
 	m.Add("expires", strconv.Itoa(expires))
-	_, res, err := p.ask(ctx, m, &p.seq)
+	_, res, err := p.sendRequest(ctx, m, &p.seq)
 	if err == nil && res.Status != 200 {
 		err = fmt.Errorf("REGISTER: %d %s", res.Status, res.Reason)
 	}
 	return err
 }
 
-// outside returns a request to its own account, outside of calls.
-func (p *Phone) outside(method string, more ...sip.Field) *sip.Message {
-	self := "<" + p.identity(p.c.User) + ">"
-	return &sip.Message{Method: method, URI: p.identity(p.c.User), Header: append([]sip.Field{
+// outOfDialogRequest returns a request to its own account, outside of calls.
+func (p *Phone) outOfDialogRequest(method string, more ...sip.Field) *sip.Message {
+	self := "<" + p.identity(p.cfg.User) + ">"
+	return &sip.Message{Method: method, URI: p.identity(p.cfg.User), Header: append([]sip.Field{
 		{Name: "from", Value: self + ";tag=" + token()}, {Name: "to", Value: self}, {Name: "call-id", Value: token()}, {Name: "contact", Value: p.contact()},
 	}, more...)}
 }
 
 // Habits returns the make's habits.
-func (p *Phone) Habits() Habits { return p.c.Habits }
+func (p *Phone) Habits() Habits { return p.cfg.Habits }

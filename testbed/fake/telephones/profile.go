@@ -33,7 +33,7 @@ type Registration struct {
 	Contact   string   // parameters of the Contact header
 	OldDigest bool     // it answers challenges without qop (RFC 2069)
 	Keeps     bool     // it reuses a nonce for the next request
-	SameCount bool     // and always counts that as the first use
+	SameCount bool     // it always sends a nonce count of 1
 	Events    []string // events that it subscribes to after registering
 }
 
@@ -46,7 +46,7 @@ type Speech struct {
 	Ptime    int      // ms in each packet; 0: 20
 	Lines    []string // more lines in the audio section
 	Others   []string // more media sections
-	Adds     bool     // they are also in its answers, although the server has offered none
+	Adds     bool     // its answers have Others too, although the server has offered none
 	Secure   bool     // it offers the same speech with SRTP first
 	LateC    bool     // the c= line comes after the m= line
 	Newline  string   // line end; empty: CR LF
@@ -63,8 +63,8 @@ type Habits struct {
 	Reliable   bool        // it requires reliable provisional answers (RFC 3262)
 	Settles    bool        // it immediately changes the call to one codec
 	Hold       Hold
-	BareResume bool // it ends a hold by an INVITE without a session description
-	Asks       *sip.Message
+	BareResume bool         // it ends a hold by an INVITE without a session description
+	Asks       *sip.Message // a request that it sends as soon as its call is answered; may be nil
 	Transfer   Transfer
 	Leaves     bool // it hangs up as soon as the server accepts a transfer
 }

@@ -13,20 +13,20 @@ func TestEachOfThirtyMakesUnderstandsItself(t *testing.T) {
 	var names []string
 	for _, p := range All() {
 		if p.Name == "" || p.Agent == "" || slices.Contains(names, p.Name) {
-			t.Errorf("%q has no name of its own", p.Name)
+			t.Errorf("profile %q lacks a unique name or a user agent", p.Name)
 		}
 		names = append(names, p.Name)
-		to, list, err := read(p.describe(at, 1, p.offers(), "sendrecv", false))
+		to, list, err := parseSDP(p.describe(at, 1, p.offers(), "sendrecv", false))
 		if err != nil || to != at {
 			t.Errorf("%s: %v, %v", p.Name, to, err)
 		}
-		answer := p.takes(list)
+		answer := p.answerFormats(list)
 		if speech := slices.IndexFunc(answer, func(f format) bool { return f.id != codec.None }); speech < 0 {
 			t.Errorf("%s answers its own offer with %v", p.Name, answer)
 		}
 	}
 	if len(names) != 30 {
-		t.Errorf("%d makes", len(names))
+		t.Errorf("%d profiles, want 30", len(names))
 	}
 }
 

@@ -18,33 +18,32 @@ type login struct {
 	count      int
 }
 
-// These are the largest numbers of times that a request is sent: after challenges, the first of which may be
-// to an old nonce, and after pauses.
+// These limit how often a request is sent.
 const (
-	logins = 3
-	tries  = 5
+	maxAuthTries  = 3 // after challenges, the first of which may be due to an old nonce
+	maxGlareTries = 5 // after 491 Request Pending
 )
 
-// ask sends a request, and answers challenges. It returns the request as it was last sent, and the final
-// answer.
-func (p *Phone) ask(ctx context.Context, m *sip.Message, seq *int) (sent, final *sip.Message, err error) {
+// sendRequest sends a request, and answers challenges. It returns the request as it was last sent, and the
+// final answer.
+func (p *Phone) sendRequest(ctx context.Context, m *sip.Message, seq *int) (sent, final *sip.Message, err error) {
 	for try := 1; ; try++ {
-		if sent, err = p.dress(m, seq, try > 1); err != nil {
+		if sent, err = p.addHeaders(m, seq, try > 1); err != nil {
 			return nil, nil, err
 		}
 		if final, err = p.exchange(ctx, sent); err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", m.Method, err)
 		}
 		switch {
-		case (final.Status == 401 || final.Status == 407) && try < logins:
+		case (final.Status == 401 || final.Status == 407) && try < maxAuthTries:
 			p.challenged(final)
 			continue
-		case final.Status == 491 && try < tries && jobs.Pause(ctx, 200*time.Millisecond):
+		case final.Status == 491 && try < maxGlareTries && jobs.Pause(ctx, 200*time.Millisecond):
 			continue // both ends changed the call at the same time
 		}
-		refused := final.Status >= 300 && !p.natural(m, final)
+		refused := final.Status >= 300 && !p.expectedRefusal(m, final)
 		p.mu.Lock()
-		p.asked++
+		p.requests++
 		if refused {
 			p.refusals = append(p.refusals, fmt.Sprintf("%s: %d %s", m.Method, final.Status, final.Reason))
 		}
@@ -53,13 +52,14 @@ func (p *Phone) ask(ctx context.Context, m *sip.Message, seq *int) (sent, final 
 	}
 }
 
-// natural reports whether a refusal is normal: a transfer has taken the call while it rang, or both ends hang
-// up at once.
-func (p *Phone) natural(m, final *sip.Message) bool {
+// expectedRefusal reports whether a refusal is normal: a transfer has taken the call while it rang, or both
+// ends hang up at once.
+func (p *Phone) expectedRefusal(m, final *sip.Message) bool {
 	p.mu.Lock()
 	c := p.calls[m.Get("call-id")]
 	p.mu.Unlock()
-	return m.Method == "INVITE" && (final.Status == 487 || final.Status == 603) || m.Method == "BYE" && final.Status == 481 && c == nil
+	return m.Method == "INVITE" && (final.Status == 487 || final.Status == 603) || // Request Terminated, Decline
+		m.Method == "BYE" && final.Status == 481 && c == nil // Call Does Not Exist
 }
 
 func (p *Phone) challenged(res *sip.Message) {
@@ -67,7 +67,7 @@ func (p *Phone) challenged(res *sip.Message) {
 	if res.Status == 407 {
 		l = login{header: "proxy-authorization", challenges: res.All("proxy-authenticate")}
 	}
-	if p.c.OldDigest {
+	if p.cfg.OldDigest {
 		for i, c := range l.challenges {
 			l.challenges[i] = strings.Replace(c, `qop="auth",`, "", 1)
 		}
@@ -77,8 +77,8 @@ func (p *Phone) challenged(res *sip.Message) {
 	p.mu.Unlock()
 }
 
-// dress adds the headers that the make sends with every request.
-func (p *Phone) dress(m *sip.Message, seq *int, prove bool) (*sip.Message, error) {
+// addHeaders adds the headers that the make sends with every request.
+func (p *Phone) addHeaders(m *sip.Message, seq *int, authorize bool) (*sip.Message, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	*seq++
@@ -86,30 +86,32 @@ func (p *Phone) dress(m *sip.Message, seq *int, prove bool) (*sip.Message, error
 	out.Header = append([]sip.Field{{Name: "via", Value: p.via()}}, m.Header...)
 	out.Add("cseq", fmt.Sprintf("%d %s", *seq, m.Method))
 	out.Add("max-forwards", "70")
-	out.Add("user-agent", p.c.Agent)
-	out.Header = append(out.Header, p.c.Headers...)
-	if len(p.login.challenges) > 0 && (prove || p.c.Keeps) {
-		if !p.c.SameCount || p.login.count == 0 {
+	out.Add("user-agent", p.cfg.Agent)
+	out.Header = append(out.Header, p.cfg.Headers...)
+	if len(p.login.challenges) > 0 && (authorize || p.cfg.Keeps) {
+		if !p.cfg.SameCount || p.login.count == 0 {
 			p.login.count++
 		}
-		proof, err := sip.Authorize(p.login.challenges, p.c.User, p.c.Password, m.Method, m.URI, token(), p.login.count)
+		credentials, err := sip.Authorize(p.login.challenges, p.cfg.User, p.cfg.Password, m.Method, m.URI, token(), p.login.count)
 		if err != nil {
 			return nil, err
 		}
-		out.Add(p.login.header, proof)
+		out.Add(p.login.header, credentials)
 	}
 	return &out, nil
 }
 
 func (p *Phone) via() string {
-	v := fmt.Sprintf("SIP/2.0/%s %s;branch=z9hG4bK%s", strings.ToUpper(p.transport()), p.shown(p.wire.at()), token())
-	if !p.c.NoRport {
+	v := fmt.Sprintf("SIP/2.0/%s %s;branch=z9hG4bK%s", strings.ToUpper(p.transport()), p.advertised(p.wire.localAddr()), token())
+	if !p.cfg.NoRport {
 		v += ";rport"
 	}
 	return v
 }
 
-func (p *Phone) write(m *sip.Message) error { return p.wire.send(m.Spelled(p.c.Spelling.name), m.Peer) }
+func (p *Phone) write(m *sip.Message) error {
+	return p.wire.send(m.Spelled(p.cfg.Spelling.name), m.Peer)
+}
 
 // exchange performs a client transaction (RFC 3261 §17.1).
 func (p *Phone) exchange(ctx context.Context, m *sip.Message) (*sip.Message, error) {
@@ -122,27 +124,27 @@ func (p *Phone) exchange(ctx context.Context, m *sip.Message) (*sip.Message, err
 		delete(p.waiting, m.Branch())
 		p.mu.Unlock()
 	}()
-	again := time.NewTicker(500 * time.Millisecond)
-	defer again.Stop()
+	retransmit := time.NewTicker(500 * time.Millisecond)
+	defer retransmit.Stop()
 	if err := p.write(m); err != nil {
 		return nil, err
 	}
-	for heard := false; ; {
+	for responded := false; ; {
 		select {
-		case <-again.C:
-			if p.transport() == "udp" && (!heard || m.Method != "INVITE") {
+		case <-retransmit.C:
+			if p.transport() == "udp" && (!responded || m.Method != "INVITE") {
 				_ = p.write(m) // the next repetition may arrive
 			}
 		case res := <-answers:
-			if heard = true; res.Status < 200 {
-				p.confirm(m, res)
+			if responded = true; res.Status < 200 {
+				p.handleProvisional(m, res)
 				continue
 			}
 			if m.Method == "INVITE" && res.Status >= 300 {
-				return res, p.write(follow(m, res, "ACK", m.Get("via")))
+				return res, p.write(relatedRequest(m, res, "ACK", m.Get("via")))
 			}
 			return res, nil
-		case <-p.over:
+		case <-p.closed:
 			return nil, errors.New("the plug is pulled")
 		case <-ctx.Done():
 			if m.Method == "INVITE" { // a provisional answer may be on its way
@@ -158,27 +160,27 @@ const cancelWait = 2 * time.Second
 
 // cancel cancels an INVITE that nobody has answered (RFC 3261 §9.1).
 func (p *Phone) cancel(invite *sip.Message, answers <-chan *sip.Message) {
-	c := follow(invite, invite, "CANCEL", invite.Get("via"))
+	c := relatedRequest(invite, invite, "CANCEL", invite.Get("via"))
 	if c.URI = invite.URI; p.write(c) != nil {
 		return
 	}
-	late := time.After(cancelWait)
+	timeout := time.After(cancelWait)
 	for {
 		select {
 		case res := <-answers:
 			if res.Status >= 200 && strings.HasSuffix(res.Get("cseq"), "INVITE") {
-				_ = p.write(follow(invite, res, "ACK", invite.Get("via"))) // if it is lost, the server repeats its answer
+				_ = p.write(relatedRequest(invite, res, "ACK", invite.Get("via"))) // if it is lost, the server repeats its answer
 				return
 			}
-		case <-late:
+		case <-timeout:
 			return
 		}
 	}
 }
 
-// confirm handles a provisional answer: it reports ringing, and acknowledges the answer if it requires that
-// (RFC 3262).
-func (p *Phone) confirm(invite, res *sip.Message) {
+// handleProvisional handles a provisional answer: it reports ringing, and acknowledges the answer if it
+// requires that (RFC 3262).
+func (p *Phone) handleProvisional(invite, res *sip.Message) {
 	p.mu.Lock()
 	c := p.calls[invite.Get("call-id")]
 	p.mu.Unlock()
@@ -194,11 +196,11 @@ func (p *Phone) confirm(invite, res *sip.Message) {
 	}
 	m := &sip.Message{Method: "PRACK", URI: sip.Angled(res.Get("contact")), Header: []sip.Field{{Name: "from", Value: invite.Get("from")}, {Name: "to", Value: res.Get("to")},
 		{Name: "call-id", Value: invite.Get("call-id")}, {Name: "rack", Value: number + " " + invite.Get("cseq")}}}
-	p.done.Go(func() { _, _, _ = p.ask(context.Background(), m, &c.seq) }) // Refused shows a refusal
+	p.running.Go(func() { _, _, _ = p.sendRequest(context.Background(), m, &c.seq) }) // Refused shows a refusal
 }
 
-// follow returns a request that belongs to an INVITE and its answer, with the same sequence number.
-func follow(invite, res *sip.Message, method, via string) *sip.Message {
+// relatedRequest returns a request that belongs to an INVITE and its answer, with the same sequence number.
+func relatedRequest(invite, res *sip.Message, method, via string) *sip.Message {
 	number, _, _ := strings.Cut(invite.Get("cseq"), " ")
 	m := &sip.Message{Method: method, URI: invite.URI, Header: []sip.Field{
 		{Name: "via", Value: via}, {Name: "from", Value: invite.Get("from")}, {Name: "to", Value: res.Get("to")}, {Name: "call-id", Value: invite.Get("call-id")},

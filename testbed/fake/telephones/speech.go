@@ -14,7 +14,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-const rtpHeader = 12
+const (
+	rtpHeader   = 12   // octets
+	rtpVersion  = 2    // in the top two bits of the first octet
+	rtpMarker   = 0x80 // in the second octet
+	rtpTypeMask = 0x7f // in the second octet
+)
 
 // media is the state of a call's media. The call's lock guards it.
 type media struct {
@@ -29,8 +34,8 @@ type media struct {
 	ssrc   uint32
 }
 
-// agree chooses the formats according to the server's description.
-func (s *media) agree(to netip.AddrPort, theirs []format, last bool) error {
+// negotiate chooses the formats according to the server's description.
+func (s *media) negotiate(to netip.AddrPort, theirs []format, useLastCodec bool) error {
 	var out []format
 	s.key = format{}
 	for _, f := range theirs {
@@ -47,7 +52,7 @@ func (s *media) agree(to netip.AddrPort, theirs []format, last bool) error {
 		return fmt.Errorf("telephones: no common codec in %v", theirs)
 	}
 	chosen := out[0]
-	if last {
+	if useLastCodec {
 		chosen = out[len(out)-1]
 	}
 	if s.ssrc == 0 {
@@ -86,32 +91,32 @@ func (c *Call) codecOf(number uint8) codec.ID {
 	return codec.None
 }
 
-// hear receives from a socket until it is closed.
-func (c *Call) hear(conn *net.UDPConn) {
+// receiveRTP receives from a socket until it is closed.
+func (c *Call) receiveRTP(conn *net.UDPConn) {
 	decoders, b := make(map[codec.ID]codec.Decoder), make([]byte, 2048)
 	for {
 		n, err := conn.Read(b)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if err != nil || n <= rtpHeader || b[0]>>6 != 2 {
+		if err != nil || n <= rtpHeader || b[0]>>6 != rtpVersion {
 			continue
 		}
-		id := c.codecOf(b[1] & 0x7f)
+		id := c.codecOf(b[1] & rtpTypeMask)
 		if id == codec.None {
 			continue
 		}
-		if c.p.c.Heard != nil {
-			c.p.c.Heard(time.Now(), b[:n])
+		if c.phone.cfg.Heard != nil {
+			c.phone.cfg.Heard(time.Now(), b[:n])
 		}
-		if c.p.c.Hear == nil {
+		if c.phone.cfg.Hear == nil {
 			continue
 		}
 		if decoders[id] == nil {
 			decoders[id], _ = codec.NewDecoder(id) // the telephone has offered it, so it is supported
 		}
 		if pcm, err := decoders[id].Decode(nil, b[rtpHeader:n]); err == nil {
-			c.p.c.Hear(pcm)
+			c.phone.cfg.Hear(pcm)
 		}
 	}
 }
@@ -132,7 +137,7 @@ func (c *Call) packets(frames [][]int16) (list [][]byte, err error) {
 		all = append(all, packet...)
 	}
 	if list == nil {
-		list = slices.Collect(slices.Chunk(all, 8*c.p.c.ptime())) // 64 kbit/s
+		list = slices.Collect(slices.Chunk(all, 8*c.phone.cfg.ptime())) // 64 kbit/s
 	}
 	return list, nil
 }
@@ -143,7 +148,7 @@ func (c *Call) Say(ctx context.Context, frames [][]int16) error {
 	if err != nil {
 		return err
 	}
-	pace := time.Duration(c.p.c.ptime()) * time.Millisecond
+	pace := time.Duration(c.phone.cfg.ptime()) * time.Millisecond
 	tick := time.NewTicker(pace)
 	defer tick.Stop()
 	for i, packet := range packets {
@@ -153,7 +158,7 @@ func (c *Call) Say(ctx context.Context, frames [][]int16) error {
 		c.mu.Unlock()
 		select {
 		case <-tick.C:
-		case <-c.over:
+		case <-c.done:
 			return errors.New("the call has ended")
 		case <-ctx.Done():
 			return ctx.Err()
@@ -162,18 +167,18 @@ func (c *Call) Say(ctx context.Context, frames [][]int16) error {
 	return nil
 }
 
-// murmur sends a moment of silence. Real telephones send all the time, and a NAT admits packets only after
-// that.
-func (c *Call) murmur(ctx context.Context) error {
+// sendSilence sends a moment of silence. Real telephones send all the time, and a NAT admits packets only
+// after that.
+func (c *Call) sendSilence(ctx context.Context) error {
 	return c.Say(ctx, [][]int16{make([]int16, codec.FrameSamples), make([]int16, codec.FrameSamples)})
 }
 
 // send sends one packet. The caller holds the lock.
 func (c *Call) send(number uint8, marker bool, payload []byte) {
 	b := make([]byte, rtpHeader, rtpHeader+len(payload))
-	b[0], b[1] = 0x80, number
+	b[0], b[1] = rtpVersion<<6, number
 	if marker {
-		b[1] |= 0x80
+		b[1] |= rtpMarker
 	}
 	binary.BigEndian.PutUint16(b[2:], c.speech.seq)
 	binary.BigEndian.PutUint32(b[4:], c.speech.stamp)

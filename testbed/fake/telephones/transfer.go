@@ -11,11 +11,11 @@ import (
 
 // Transfer transfers the other end to a colleague, in the make's way. If that succeeds, it leaves the call.
 func (c *Call) Transfer(ctx context.Context, number string) error {
-	to := c.p.identity(number)
-	if c.p.c.Transfer != Blind {
-		consult := c.p.Dial
-		if c.p.c.Transfer == WhileRinging {
-			consult = c.p.ring
+	to := c.phone.identity(number)
+	if c.phone.cfg.Transfer != Blind {
+		consult := c.phone.Dial
+		if c.phone.cfg.Transfer == WhileRinging {
+			consult = c.phone.ring
 		}
 		other, err := consult(ctx, number)
 		if err != nil {
@@ -26,15 +26,15 @@ func (c *Call) Transfer(ctx context.Context, number string) error {
 	}
 	m := c.request("REFER")
 	m.Add("refer-to", "<"+to+">")
-	m.Add("referred-by", "<"+c.p.identity(c.p.c.User)+">")
-	_, res, err := c.p.ask(ctx, m, &c.seq)
+	m.Add("referred-by", "<"+c.phone.identity(c.phone.cfg.User)+">")
+	_, res, err := c.phone.sendRequest(ctx, m, &c.seq)
 	if err != nil {
 		return err
 	}
 	if res.Status >= 300 {
 		return fmt.Errorf("REFER: %d %s", res.Status, res.Reason)
 	}
-	if c.p.c.Leaves {
+	if c.phone.cfg.Leaves {
 		return c.Hang(ctx)
 	}
 	for {
@@ -47,7 +47,7 @@ func (c *Call) Transfer(ctx context.Context, number string) error {
 				return c.Hang(ctx)
 			}
 			return fmt.Errorf("the transfer ended with %s", result)
-		case <-c.over:
+		case <-c.done:
 			return nil
 		case <-ctx.Done():
 			return fmt.Errorf("nobody says what became of the transfer: %w", ctx.Err())
@@ -66,11 +66,11 @@ func (p *Phone) ring(ctx context.Context, number string) (*Call, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.local, c.remote, c.target = "<"+p.identity(p.c.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
+	c.local, c.remote, c.target = "<"+p.identity(p.cfg.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
 	m := c.request("INVITE")
-	p.enclose(m, c.describe(p.c.offers(), "sendrecv", false))
+	p.attachSDP(m, c.describe(p.cfg.offers(), "sendrecv", false))
 	failed := make(chan error, 1)
-	p.done.Go(func() { failed <- c.invite(ctx, m, true) }) // this also fails when the transfer takes the call
+	p.running.Go(func() { failed <- c.invite(ctx, m, true) }) // this also fails when the transfer takes the call
 	select {
 	case res := <-c.rang:
 		c.mu.Lock()

@@ -15,7 +15,7 @@ import (
 type wire interface {
 	send(b []byte, to netip.AddrPort) error // zero: the server
 	receive() (b []byte, from netip.AddrPort, err error)
-	at() netip.AddrPort // its own address
+	localAddr() netip.AddrPort
 	Close() error
 }
 
@@ -33,13 +33,13 @@ func (c Config) open() (wire, error) {
 		if err != nil {
 			return nil, fmt.Errorf("telephones: %s: %w", c.Name, err)
 		}
-		return &stream{conn, bufio.NewReader(conn)}, nil
+		return &tcpWire{conn, bufio.NewReader(conn)}, nil
 	}
 	in, err := net.ListenUDP("udp", &net.UDPAddr{IP: c.Local.AsSlice()})
 	if err != nil {
 		return nil, fmt.Errorf("telephones: %s: %w", c.Name, err)
 	}
-	w := &datagrams{in: in, out: in, to: c.Server}
+	w := &udpWire{in: in, out: in, to: c.Server}
 	if c.OtherPort {
 		if w.out, err = net.ListenUDP("udp", &net.UDPAddr{IP: c.Local.AsSlice()}); err != nil {
 			_ = in.Close()
@@ -49,12 +49,12 @@ func (c Config) open() (wire, error) {
 	return w, nil
 }
 
-type datagrams struct {
+type udpWire struct {
 	in, out *net.UDPConn
 	to      netip.AddrPort
 }
 
-func (w *datagrams) send(b []byte, to netip.AddrPort) error {
+func (w *udpWire) send(b []byte, to netip.AddrPort) error {
 	if !to.IsValid() {
 		to = w.to
 	}
@@ -62,34 +62,34 @@ func (w *datagrams) send(b []byte, to netip.AddrPort) error {
 	return err
 }
 
-func (w *datagrams) receive() ([]byte, netip.AddrPort, error) {
+func (w *udpWire) receive() ([]byte, netip.AddrPort, error) {
 	b := make([]byte, 65536)
 	n, from, err := w.in.ReadFromUDPAddrPort(b)
 	return b[:n], from, err
 }
 
-func (w *datagrams) at() netip.AddrPort { return w.in.LocalAddr().(*net.UDPAddr).AddrPort() }
+func (w *udpWire) localAddr() netip.AddrPort { return w.in.LocalAddr().(*net.UDPAddr).AddrPort() }
 
 // Close implements wire.
-func (w *datagrams) Close() error {
+func (w *udpWire) Close() error {
 	if w.out != w.in {
 		_ = w.out.Close()
 	}
 	return w.in.Close()
 }
 
-type stream struct {
+type tcpWire struct {
 	net.Conn
 	r *bufio.Reader
 }
 
-func (w *stream) send(b []byte, _ netip.AddrPort) error {
+func (w *tcpWire) send(b []byte, _ netip.AddrPort) error {
 	_, err := w.Write(b)
 	return err
 }
 
 // receive reads one message. Its header ends with an empty line and contains the length of the body.
-func (w *stream) receive() (b []byte, from netip.AddrPort, err error) {
+func (w *tcpWire) receive() (b []byte, from netip.AddrPort, err error) {
 	var head strings.Builder
 	length := 0
 	for {
@@ -115,4 +115,4 @@ func (w *stream) receive() (b []byte, from netip.AddrPort, err error) {
 	return append([]byte(head.String()), body...), from, err
 }
 
-func (w *stream) at() netip.AddrPort { return w.LocalAddr().(*net.TCPAddr).AddrPort() }
+func (w *tcpWire) localAddr() netip.AddrPort { return w.LocalAddr().(*net.TCPAddr).AddrPort() }

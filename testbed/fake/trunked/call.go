@@ -31,15 +31,15 @@ type Radios struct {
 }
 
 type slot struct {
-	now    *Heard
-	lc     dmr.LC
-	stream uint32
-	seq    byte
-	voice  int // bursts with speech since the header
-	parts  dmr.Collector
-	name   dmr.Namer
-	data   dmr.Assembler
-	colour int // colour code of the call + 1
+	current     *Heard
+	lc          dmr.LC // the call's link control
+	stream      uint32
+	seq         byte
+	voiceBursts int // since the header
+	parts       dmr.Collector
+	name        dmr.Namer
+	data        dmr.Assembler
+	colour      int // colour code of the call + 1; 0: not known yet
 }
 
 // NewRadios returns radios that have heard nothing yet.
@@ -75,8 +75,8 @@ func (r *Radios) fault(format string, args ...any) {
 	r.faults = append(r.faults, fmt.Sprintf(format, args...))
 }
 
-// stumble is fault for callers that don't hold mu.
-func (r *Radios) stumble(format string, args ...any) {
+// lockAndFault is fault for callers that don't hold mu.
+func (r *Radios) lockAndFault(format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.fault(format, args...)
@@ -88,9 +88,9 @@ func (r *Radios) Hear(t dmr.Traffic, numbered bool) {
 	defer r.mu.Unlock()
 	s := &r.slots[t.Slot-1]
 	if numbered {
-		if s.now != nil && t.Stream != s.stream {
+		if s.current != nil && t.Stream != s.stream {
 			r.fault("slot %d: a new stream while a call lasts", t.Slot)
-			s.now = nil
+			s.current = nil
 		}
 		if t.Stream == s.stream && t.Seq != s.seq+1 {
 			r.fault("slot %d: sequence %d after %d", t.Slot, t.Seq, s.seq)
@@ -114,11 +114,11 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 	switch t.Type {
 	case dmr.VoiceHeader:
 		lc, ok := t.Burst.VoiceLC(t.Type)
-		call, is := lc.Call()
+		call, isCall := lc.Call()
 		switch {
-		case !ok || !is:
+		case !ok || !isCall:
 			r.fault("slot %d: a header without link control", t.Slot)
-		case s.now == nil:
+		case s.current == nil:
 			r.begin(s, t, call, false)
 		case s.lc != call.LC():
 			r.fault("slot %d: another header in a call", t.Slot)
@@ -126,7 +126,7 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 	case dmr.Terminator:
 		r.end(s, t)
 	default:
-		if s.now != nil {
+		if s.current != nil {
 			r.fault("slot %d: data (type %d) in a call", t.Slot, t.Type)
 		}
 		if p, ok := s.data.Add(t.Type, &t.Burst); ok {
@@ -138,47 +138,47 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 }
 
 func (r *Radios) begin(s *slot, t *dmr.Traffic, call dmr.Call, late bool) {
-	s.now, s.lc, s.voice, s.colour = &Heard{Slot: t.Slot, Call: call, Began: time.Now(), Late: late}, call.LC(), 0, 0
+	s.current, s.lc, s.voiceBursts, s.colour = &Heard{Slot: t.Slot, Call: call, Began: time.Now(), Late: late}, call.LC(), 0, 0
 	s.parts, s.name = dmr.Collector{}, dmr.Namer{}
-	r.calls = append(r.calls, s.now)
+	r.calls = append(r.calls, s.current)
 }
 
 func (r *Radios) end(s *slot, t *dmr.Traffic) {
 	lc, ok := t.Burst.VoiceLC(t.Type)
 	switch {
-	case s.now == nil:
+	case s.current == nil:
 		return // repeated, or without a call: real radios ignore it
 	case !ok || lc != s.lc:
 		r.fault("slot %d: a terminator of another call", t.Slot)
-	case s.voice%dmr.Superframe != 0:
-		r.fault("slot %d: a call ends in the middle of a superframe (%d bursts)", t.Slot, s.voice)
+	case s.voiceBursts%dmr.Superframe != 0:
+		r.fault("slot %d: a call ends in the middle of a superframe (%d bursts)", t.Slot, s.voiceBursts)
 	}
-	s.now.Ended = time.Now()
-	s.now = nil
+	s.current.Ended = time.Now()
+	s.current = nil
 }
 
-// ahead is how much speech a radio can buffer.
-const ahead = 10 * 60 * time.Millisecond
+// maxBuffered is how much speech a radio can buffer.
+const maxBuffered = 10 * 60 * time.Millisecond
 
 func (r *Radios) speech(s *slot, t *dmr.Traffic) {
-	if s.now == nil {
+	if s.current == nil {
 		r.fault("slot %d: speech without a header", t.Slot)
 		r.begin(s, t, t.Call, true)
 	}
-	if int(t.Index) != s.voice%dmr.Superframe {
-		r.fault("slot %d: burst %d where %d belongs", t.Slot, t.Index, s.voice%dmr.Superframe)
-		s.voice = int(t.Index)
+	if int(t.Index) != s.voiceBursts%dmr.Superframe {
+		r.fault("slot %d: burst %d where %d belongs", t.Slot, t.Index, s.voiceBursts%dmr.Superframe)
+		s.voiceBursts = int(t.Index)
 	}
-	s.voice++
+	s.voiceBursts++
 	sync, synced := t.Burst.Sync()
 	if synced != (t.Index == 0) || synced && !sync.Voice() {
 		r.fault("slot %d: burst %d and its sync word %x", t.Slot, t.Index, uint64(sync))
 	}
-	if time.Since(s.now.Began)+ahead < time.Duration(s.voice)*60*time.Millisecond {
+	if time.Since(s.current.Began)+maxBuffered < time.Duration(s.voiceBursts)*60*time.Millisecond {
 		r.fault("slot %d: speech faster than it is said", t.Slot)
 	}
 	frames := t.Burst.Frames()
-	s.now.Frames = append(s.now.Frames, frames[:]...)
+	s.current.Frames = append(s.current.Frames, frames[:]...)
 	if t.Index != 0 {
 		r.embedded(s, t)
 	}
@@ -193,29 +193,30 @@ func (r *Radios) embedded(s *slot, t *dmr.Traffic) {
 	s.colour = 1 + int(emb.Colour)
 	lc, ok := s.parts.Add(emb, fragment)
 	if !ok {
-		if t.Index == 4 && s.voice > 4 {
+		// Bursts 1 to 4 of a superframe carry the link control, so it must be complete after burst 4.
+		if t.Index == 4 && s.voiceBursts > 4 {
 			r.fault("slot %d: an embedded link control is broken", t.Slot)
 		}
 		return
 	}
-	if call, is := lc.Call(); is && call.LC() != s.lc {
+	if call, isCall := lc.Call(); isCall && call.LC() != s.lc {
 		r.change(s, t, call)
 	}
 	if name, ok := s.name.Add(lc); ok {
-		s.now.Name = name
+		s.current.Name = name
 	}
 	if place, ok := lc.Place(); ok {
-		s.now.Place = place
+		s.current.Place = place
 	}
 }
 
 // change handles link control that changes during a call. The only allowed change is to an emergency.
 func (r *Radios) change(s *slot, t *dmr.Traffic, call dmr.Call) {
-	now := s.now.Call
-	now.Options |= dmr.Emergency
-	if call != now {
+	escalated := s.current.Call
+	escalated.Options |= dmr.Emergency
+	if call != escalated {
 		r.fault("slot %d: embedded link control of another call: %+v", t.Slot, call)
 		return
 	}
-	s.now.Call, s.lc = call, call.LC()
+	s.current.Call, s.lc = call, call.LC()
 }

@@ -19,20 +19,20 @@ type Master struct {
 	id       uint32
 	password string
 	conn     *net.UDPConn
-	over     sync.WaitGroup
+	running  sync.WaitGroup
 
-	state sync.Mutex
-	salt  [4]byte
-	step  string // the last successful step of the login
-	from  *net.UDPAddr
-	signs uint32
+	stateMu sync.Mutex
+	salt    [4]byte
+	step    string // the last successful step of the login
+	from    *net.UDPAddr
+	burstID uint32 // set by Sign; 0: use id
 }
 
 // Sign changes the repeater number in the bursts that the master sends, like software that links networks.
 func (m *Master) Sign(id uint32) {
-	m.state.Lock()
-	defer m.state.Unlock()
-	m.signs = id
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
+	m.burstID = id
 }
 
 // StartMaster starts a master on a free port of loopback.
@@ -42,7 +42,7 @@ func StartMaster(id uint32, password string) (*Master, error) {
 		return nil, fmt.Errorf("trunked: listen: %w", err)
 	}
 	m := &Master{Radios: NewRadios(), id: id, password: password, conn: conn}
-	m.over.Go(m.listen)
+	m.running.Go(m.listen)
 	return m, nil
 }
 
@@ -52,7 +52,7 @@ func (m *Master) Addr() string { return m.conn.LocalAddr().String() }
 // Close ends it without notice.
 func (m *Master) Close() {
 	_ = m.conn.Close()
-	m.over.Wait()
+	m.running.Wait()
 }
 
 func (m *Master) listen() {
@@ -62,48 +62,49 @@ func (m *Master) listen() {
 		if err != nil {
 			return
 		}
-		m.state.Lock()
-		if err := m.take(buf[:n], from); err != nil {
+		m.stateMu.Lock()
+		if err := m.handle(buf[:n], from); err != nil {
 			m.step = ""
-			_, _ = m.conn.WriteToUDP(m.word("MSTNAK"), from)
-			m.stumble("%v", err)
+			_, _ = m.conn.WriteToUDP(m.message("MSTNAK"), from)
+			m.lockAndFault("%v", err)
 		}
-		m.state.Unlock()
+		m.stateMu.Unlock()
 	}
 }
 
-func (m *Master) word(word string) []byte {
+func (m *Master) message(word string) []byte {
 	return binary.BigEndian.AppendUint32([]byte(word), m.id)
 }
 
-// take checks the order of login steps as strictly as real masters.
-func (m *Master) take(b []byte, from *net.UDPAddr) error {
-	word, known := "", map[string]int{"RPTL": 8, "RPTK": 40, "RPTC": 302, "RPTPING": 11, "RPTCL": 9, "DMRD": len(b)}
-	for w, length := range known {
+// handle answers a packet. As strictly as real masters, it checks the order of the login: RPTL (request),
+// RPTK (password hash), RPTC (configuration). RPTCL logs out, and DMRD carries a burst.
+func (m *Master) handle(b []byte, from *net.UDPAddr) error {
+	command, lengths := "", map[string]int{"RPTL": 8, "RPTK": 40, "RPTC": 302, "RPTPING": 11, "RPTCL": 9, "DMRD": len(b)}
+	for w, length := range lengths {
 		if len(b) == length && string(b[:len(w)]) == w {
-			word = w
+			command = w
 		}
 	}
-	if word == "" {
+	if command == "" {
 		return fmt.Errorf("not understood: %.12q of %d octets", b, len(b))
 	}
-	if word != "DMRD" && binary.BigEndian.Uint32(b[len(word):]) != m.id {
-		return fmt.Errorf("%s of another repeater", word)
+	if command != "DMRD" && binary.BigEndian.Uint32(b[len(command):]) != m.id {
+		return fmt.Errorf("%s of another repeater", command)
 	}
-	reply := m.word("RPTACK")
+	reply := m.message("RPTACK")
 	switch {
-	case word == "RPTL":
+	case command == "RPTL":
 		_, _ = rand.Read(m.salt[:])
 		reply = append([]byte("RPTACK"), m.salt[:]...)
-	case word == "RPTK" && m.step == "RPTL":
+	case command == "RPTK" && m.step == "RPTL":
 		if sha256.Sum256(append(m.salt[:], m.password...)) != [32]byte(b[8:]) {
 			return fmt.Errorf("a wrong password")
 		}
-	case word == "RPTC" && m.step == "RPTK", word == "RPTCL":
+	case command == "RPTC" && m.step == "RPTK", command == "RPTCL":
 	case m.step != "RPTC" || from.String() != m.from.String():
-		return fmt.Errorf("%s before the log-in", word)
-	case word == "RPTPING":
-		_, _ = m.conn.WriteToUDP(m.word("MSTPONG"), from)
+		return fmt.Errorf("%s before the log-in", command)
+	case command == "RPTPING":
+		_, _ = m.conn.WriteToUDP(m.message("MSTPONG"), from)
 		return nil
 	default:
 		id, t, err := readBurst(b)
@@ -113,8 +114,8 @@ func (m *Master) take(b []byte, from *net.UDPAddr) error {
 		m.Hear(t, true)
 		return nil
 	}
-	m.step, m.from = word, from
-	if word != "RPTCL" {
+	m.step, m.from = command, from
+	if command != "RPTCL" {
 		_, _ = m.conn.WriteToUDP(reply, from)
 	}
 	return nil
@@ -122,17 +123,17 @@ func (m *Master) take(b []byte, from *net.UDPAddr) error {
 
 // LoggedIn reports whether the repeater is logged in.
 func (m *Master) LoggedIn() bool {
-	m.state.Lock()
-	defer m.state.Unlock()
+	m.stateMu.Lock()
+	defer m.stateMu.Unlock()
 	return m.step == "RPTC"
 }
 
 // Talk sends speech from another part of the master's network.
 func (m *Master) Talk(ctx context.Context, s Speech) error {
 	return talk(ctx, s, func(t dmr.Traffic) error {
-		m.state.Lock()
-		defer m.state.Unlock()
-		_, err := m.conn.WriteToUDP(burstPacket(cmp.Or(m.signs, m.id), t), m.from)
+		m.stateMu.Lock()
+		defer m.stateMu.Unlock()
+		_, err := m.conn.WriteToUDP(burstPacket(cmp.Or(m.burstID, m.id), t), m.from)
 		return err
 	})
 }

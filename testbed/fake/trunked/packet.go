@@ -8,55 +8,82 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// Offsets in a DMRD packet. Source and destination have 24 bits, so each is read and written as 32 bits
+// together with the octet before it.
+const (
+	seqAt         = 4
+	sourceAt      = 5
+	destinationAt = 8
+	repeaterAt    = 11
+	flagsAt       = 15
+	streamAt      = 16
+	burstAt       = 20
+	burstEnd      = 53
+)
+
+// The flags. The top bit is the slot; the low four bits are the data type, or the index of a voice burst.
+const (
+	flagUnitCall   = 0x40
+	frameTypeMask  = 0x30
+	frameData      = 0x20
+	frameVoiceSync = 0x10
+	frameVoice     = 0x00
+)
+
 // burstPacket encodes a burst as repeaters and masters send it, in 55 octets.
 func burstPacket(id uint32, t dmr.Traffic) []byte {
 	b := make([]byte, 55)
 	copy(b, "DMRD")
-	b[4] = t.Seq
-	binary.BigEndian.PutUint32(b[4:], uint32(t.Seq)<<24|t.Call.Source)
-	binary.BigEndian.PutUint32(b[7:], uint32(b[7])<<24|t.Call.Destination)
-	binary.BigEndian.PutUint32(b[11:], id)
-	b[15] = (t.Slot - 1) << 7
+	b[seqAt] = t.Seq
+	binary.BigEndian.PutUint32(b[sourceAt-1:], uint32(t.Seq)<<24|t.Call.Source)
+	binary.BigEndian.PutUint32(b[destinationAt-1:], uint32(b[destinationAt-1])<<24|t.Call.Destination)
+	binary.BigEndian.PutUint32(b[repeaterAt:], id)
+	b[flagsAt] = (t.Slot - 1) << 7
 	if t.Call.Unit {
-		b[15] |= 0x40
+		b[flagsAt] |= flagUnitCall
 	}
 	switch {
 	case t.Data:
-		b[15] |= 0x20 | byte(t.Type)
+		b[flagsAt] |= frameData | byte(t.Type)
 	case t.Index == 0:
-		b[15] |= 0x10
+		b[flagsAt] |= frameVoiceSync
 	default:
-		b[15] |= t.Index
+		b[flagsAt] |= t.Index
 	}
-	binary.BigEndian.PutUint32(b[16:], t.Stream)
-	copy(b[20:], t.Burst[:])
+	binary.BigEndian.PutUint32(b[streamAt:], t.Stream)
+	copy(b[burstAt:], t.Burst[:])
 	return b
 }
 
-// readBurst decodes a packet. Like repeater software, it accepts only these lengths.
+// readBurst decodes a packet. Like repeater software, it accepts only 55 or 71 octets.
 func readBurst(b []byte) (id uint32, t dmr.Traffic, err error) {
 	if len(b) != 55 && len(b) != 71 {
 		return 0, t, fmt.Errorf("a burst of %d octets", len(b))
 	}
 	t = dmr.Traffic{
-		Seq: b[4], Slot: 1 + b[15]>>7, Stream: binary.BigEndian.Uint32(b[16:]), Burst: dmr.Burst(b[20:53]),
-		Call: dmr.Call{Source: binary.BigEndian.Uint32(b[4:]) & 0xFFFFFF, Destination: binary.BigEndian.Uint32(b[7:]) & 0xFFFFFF, Unit: b[15]&0x40 != 0},
+		Seq: b[seqAt], Slot: 1 + b[flagsAt]>>7, Stream: binary.BigEndian.Uint32(b[streamAt:]),
+		Burst: dmr.Burst(b[burstAt:burstEnd]),
+		Call: dmr.Call{
+			Source:      binary.BigEndian.Uint32(b[sourceAt-1:]) & 0xFFFFFF,
+			Destination: binary.BigEndian.Uint32(b[destinationAt-1:]) & 0xFFFFFF,
+			Unit:        b[flagsAt]&flagUnitCall != 0,
+		},
 	}
-	switch b[15] & 0x30 {
-	case 0x20:
-		t.Data, t.Type = true, dmr.DataType(b[15]&0xF)
-	case 0x10:
-		if b[15]&0xF != 0 {
-			return 0, t, fmt.Errorf("a voice sync with number %d", b[15]&0xF)
+	switch b[flagsAt] & frameTypeMask {
+	case frameData:
+		t.Data, t.Type = true, dmr.DataType(b[flagsAt]&0xF)
+	case frameVoiceSync:
+		if b[flagsAt]&0xF != 0 {
+			return 0, t, fmt.Errorf("a voice sync with number %d", b[flagsAt]&0xF)
 		}
-	case 0x00:
-		if t.Index = b[15] & 0xF; t.Index == 0 || t.Index > 5 {
+	case frameVoice:
+		if t.Index = b[flagsAt] & 0xF; t.Index == 0 || t.Index > 5 {
 			return 0, t, fmt.Errorf("voice without sync has number %d", t.Index)
 		}
 	default:
 		return 0, t, fmt.Errorf("frame type 3")
 	}
-	return binary.BigEndian.Uint32(b[11:]), t, nil
+	return binary.BigEndian.Uint32(b[repeaterAt:]), t, nil
 }
 
 // Speech is what a radio sends.
@@ -76,11 +103,11 @@ type Speech struct {
 // Bursts returns the bursts of the speech. The last superframe is padded with silence. The header comes
 // twice, as from real repeaters.
 func (s Speech) Bursts(stream uint32) (out []dmr.Traffic) {
-	w, about := dmr.NewWriter(dmr.Base, 1, s.Call, ""), dmr.Alias(s.Name)
+	w, embedded := dmr.NewWriter(dmr.Base, 1, s.Call, ""), dmr.Alias(s.Name)
 	if s.Place != (dmr.Place{}) {
-		about = append(about, s.Place.LC())
+		embedded = append(embedded, s.Place.LC())
 	}
-	w.Tell(about...)
+	w.Tell(embedded...)
 	add := func(t dmr.Traffic) {
 		t.Slot, t.Call, t.Stream, t.Seq = s.Slot, s.Call, stream, byte(len(out))
 		out = append(out, t)
@@ -101,9 +128,9 @@ func (s Speech) Bursts(stream uint32) (out []dmr.Traffic) {
 }
 
 // lost reports whether a burst is lost.
-func (s Speech) lost(t *dmr.Traffic, n int) bool {
+func (s Speech) lost(t *dmr.Traffic, voiceIndex int) bool {
 	if t.Data {
 		return t.Type == dmr.VoiceHeader && s.NoHeader || t.Type == dmr.Terminator && s.NoEnd
 	}
-	return s.Lose != nil && s.Lose(n)
+	return s.Lose != nil && s.Lose(voiceIndex)
 }

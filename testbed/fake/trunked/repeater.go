@@ -31,12 +31,12 @@ var ErrRefused = errors.New("trunked: the master refuses the repeater")
 // Repeater is a DMR repeater with its radios, logged in to a master.
 type Repeater struct {
 	*Radios
-	cfg  RepeaterConfig
-	conn *net.UDPConn
-	over sync.WaitGroup
+	cfg     RepeaterConfig
+	conn    *net.UDPConn
+	running sync.WaitGroup
 
-	state sync.Mutex
-	lost  bool
+	stateMu sync.Mutex
+	lost    bool
 }
 
 // StartRepeater logs a repeater in. It returns ErrRefused if the master refuses, and another error if it
@@ -62,24 +62,26 @@ func StartRepeater(ctx context.Context, cfg RepeaterConfig) (*Repeater, error) {
 		_ = conn.Close()
 		return nil, err
 	}
-	r.over.Go(r.listen)
+	r.running.Go(r.listen)
 	return r, nil
 }
 
-func (r *Repeater) say(word string, rest ...byte) []byte {
-	return append(binary.BigEndian.AppendUint32([]byte(word), r.cfg.ID), rest...)
+func (r *Repeater) message(command string, rest ...byte) []byte {
+	return append(binary.BigEndian.AppendUint32([]byte(command), r.cfg.ID), rest...)
 }
 
 func (r *Repeater) logIn(ctx context.Context) error {
-	salt, err := r.ask(ctx, r.say("RPTL"))
+	salt, err := r.ask(ctx, r.message("RPTL"))
 	if err != nil {
 		return err
 	}
 	hash := sha256.Sum256(append(append([]byte(nil), salt...), r.cfg.Password...))
 	id := binary.BigEndian.AppendUint32(nil, r.cfg.ID)
-	about := fmt.Sprintf("%-8s%09d%09d%02d%02d%08.4f%09.4f%03d%-20s%-19s%c%-124s%-40s%-40s",
+	// Call sign, two frequencies, power, colour code, latitude, longitude, height, location, description,
+	// slots, URL, software and package.
+	config := fmt.Sprintf("%-8s%09d%09d%02d%02d%08.4f%09.4f%03d%-20s%-19s%c%-124s%-40s%-40s",
 		"BG5TST", 366512500, 356512500, 25, 1, 28.0235, 120.5012, 120, "Yantan", "emulated repeater", '3', "", "20261217", "MMDVM")
-	for _, step := range [][]byte{r.say("RPTK", hash[:]...), r.say("RPTC", []byte(about)...)} {
+	for _, step := range [][]byte{r.message("RPTK", hash[:]...), r.message("RPTC", []byte(config)...)} {
 		got, err := r.ask(ctx, step)
 		if err != nil {
 			return err
@@ -91,7 +93,7 @@ func (r *Repeater) logIn(ctx context.Context) error {
 	return nil
 }
 
-// ask waits for RPTACK and returns the four octets after it.
+// ask repeats a packet until the master answers, and returns the four octets after RPTACK.
 func (r *Repeater) ask(ctx context.Context, packet []byte) ([]byte, error) {
 	buf := make([]byte, 600)
 	for ctx.Err() == nil {
@@ -107,58 +109,58 @@ func (r *Repeater) ask(ctx context.Context, packet []byte) ([]byte, error) {
 		case strings.HasPrefix(got, "MSTNAK"):
 			return nil, ErrRefused
 		case n == 10 && strings.HasPrefix(got, "RPTACK"):
-			return buf[6:n], nil
+			return buf[len("RPTACK"):n], nil
 		}
 	}
 	return nil, fmt.Errorf("trunked: the master does not answer %.4s: %w", packet, ctx.Err())
 }
 
 func (r *Repeater) listen() {
-	buf, next := make([]byte, 600), time.Now()
+	buf, nextPing := make([]byte, 600), time.Now()
 	for {
-		if now := time.Now(); !now.Before(next) {
-			if _, err := r.conn.Write(r.say("RPTPING")); errors.Is(err, net.ErrClosed) {
+		if now := time.Now(); !now.Before(nextPing) {
+			if _, err := r.conn.Write(r.message("RPTPING")); errors.Is(err, net.ErrClosed) {
 				return
 			}
-			next = now.Add(r.cfg.Every)
+			nextPing = now.Add(r.cfg.Every)
 		}
-		_ = r.conn.SetReadDeadline(next)
+		_ = r.conn.SetReadDeadline(nextPing)
 		n, err := r.conn.Read(buf)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err == nil {
-			r.take(buf[:n])
+			r.handle(buf[:n])
 		}
 	}
 }
 
-func (r *Repeater) take(b []byte) {
-	switch word := string(b); {
-	case strings.HasPrefix(word, "DMRD"):
+func (r *Repeater) handle(b []byte) {
+	switch packet := string(b); {
+	case strings.HasPrefix(packet, "DMRD"):
 		id, t, err := readBurst(b)
 		if err == nil && id != r.cfg.ID {
 			err = fmt.Errorf("a burst for repeater %d", id)
 		}
 		if err != nil {
-			r.stumble("%v", err)
+			r.lockAndFault("%v", err)
 			return
 		}
 		r.Hear(t, true)
-	case word == string(r.say("MSTPONG")): // the expected answer to a ping
-	case strings.HasPrefix(word, "MSTNAK"), strings.HasPrefix(word, "MSTCL"):
-		r.state.Lock()
+	case packet == string(r.message("MSTPONG")): // the expected answer to a ping
+	case strings.HasPrefix(packet, "MSTNAK"), strings.HasPrefix(packet, "MSTCL"):
+		r.stateMu.Lock()
 		r.lost = true
-		r.state.Unlock()
+		r.stateMu.Unlock()
 	default:
-		r.stumble("not understood: %q", word)
+		r.lockAndFault("not understood: %q", packet)
 	}
 }
 
 // Lost reports whether the master has removed the repeater or has closed.
 func (r *Repeater) Lost() bool {
-	r.state.Lock()
-	defer r.state.Unlock()
+	r.stateMu.Lock()
+	defer r.stateMu.Unlock()
 	return r.lost
 }
 
@@ -174,12 +176,12 @@ func (r *Repeater) Talk(ctx context.Context, s Speech) error {
 func talk(ctx context.Context, s Speech, send func(dmr.Traffic) error) error {
 	ticker := time.NewTicker(cmp.Or(s.Pace, 60*time.Millisecond))
 	defer ticker.Stop()
-	voice := -1
+	voiceIndex := -1
 	for _, t := range s.Bursts(rand.Uint32()) {
 		if !t.Data {
-			voice++
+			voiceIndex++
 		}
-		if !s.lost(&t, voice) {
+		if !s.lost(&t, voiceIndex) {
 			if err := send(t); err != nil {
 				return fmt.Errorf("trunked: talk: %w", err)
 			}
@@ -240,12 +242,12 @@ func (r *Repeater) Send(packet []byte) error {
 
 // Close logs out.
 func (r *Repeater) Close() {
-	_, _ = r.conn.Write(r.say("RPTCL"))
+	_, _ = r.conn.Write(r.message("RPTCL"))
 	r.Die()
 }
 
 // Die ends the repeater without notice, like a power cut.
 func (r *Repeater) Die() {
 	_ = r.conn.Close()
-	r.over.Wait()
+	r.running.Wait()
 }

@@ -16,7 +16,7 @@ func Small(t testing.TB, size string) string {
 	t.Helper()
 	needs.Namespaces(t)
 	if os.Geteuid() != 0 {
-		t.Fatal("a disk to fill is mounted by root only")
+		t.Fatal("mounting a small disk needs root")
 	}
 	runtime.LockOSThread() // never unlocked: the thread ends with the test, and its namespace with it
 	if err := syscall.Unshare(syscall.CLONE_NEWNS); err != nil {
@@ -25,19 +25,19 @@ func Small(t testing.TB, size string) string {
 	if err := syscall.Mount("none", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
 		t.Fatal(err)
 	}
-	at := filepath.Join(t.TempDir(), "disk")
-	if err := os.Mkdir(at, 0o700); err != nil {
+	dir := filepath.Join(t.TempDir(), "disk")
+	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := syscall.Mount("tmpfs", at, "tmpfs", 0, "size="+size); err != nil {
+	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = syscall.Unmount(at, syscall.MNT_DETACH) })
-	return at
+	t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
+	return dir
 }
 
-// Fill fills the disk with a file, and leaves this many octets free. It returns the file's path.
-func Fill(t testing.TB, dir string, leave uint64) string {
+// Fill fills the disk with a file until only keepFree octets are left. It returns the file's path.
+func Fill(t testing.TB, dir string, keepFree uint64) string {
 	t.Helper()
 	var st syscall.Statfs_t
 	if err := syscall.Statfs(dir, &st); err != nil {
@@ -48,7 +48,7 @@ func Fill(t testing.TB, dir string, leave uint64) string {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if n := st.Bavail*uint64(st.Bsize) - leave; n > 0 && n < 1<<40 {
+	if n := st.Bavail*uint64(st.Bsize) - keepFree; n > 0 && n < 1<<40 { // n wraps around if less is free already
 		if err := syscall.Fallocate(int(f.Fd()), 0, 0, int64(n)); err != nil {
 			t.Fatal(err)
 		}

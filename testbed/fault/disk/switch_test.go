@@ -17,7 +17,7 @@ func TestHangingDiskDelaysOperations(t *testing.T) {
 		go func() { done <- s.Do(func() error { return nil }) }()
 		synctest.Wait()
 		if len(done) != 0 || s.Hung() != 1 {
-			t.Fatal("it did not hang")
+			t.Fatal("the operation didn't hang")
 		}
 		s.Heal()
 		if err := <-done; err != nil {
@@ -30,7 +30,7 @@ func TestFailingDiskSkipsOperations(t *testing.T) {
 	var s disk.Switch
 	broken := errors.New("I/O error")
 	s.Fail(broken)
-	err := s.Do(func() error { t.Error("carried out"); return nil })
+	err := s.Do(func() error { t.Error("the operation ran on a failing disk"); return nil })
 	if !errors.Is(err, broken) {
 		t.Fatalf("got %v", err)
 	}

@@ -23,8 +23,8 @@ type Shape struct {
 	Enter, Leave float64
 }
 
-// headers is the size of the IPv4 and UDP headers of a datagram. They use the rate too.
-const headers = 28
+// headerSize is the size of the IPv4 and UDP headers of a datagram. They count towards the rate.
+const headerSize = 28
 
 // Config configures a link.
 type Config struct {
@@ -36,7 +36,7 @@ type Config struct {
 
 // Stats counts datagrams.
 type Stats struct {
-	Passed, Lost, Dropped, Cut uint64
+	Passed, Lost, Dropped, Cut uint64 // Lost: at random; Dropped: by Queue or MTU; Cut: during a cut
 	Octets                     uint64 // of what passed
 	Offered                    uint64 // octets that were sent into the link, with headers
 }
@@ -44,8 +44,8 @@ type Stats struct {
 // Link forwards UDP. It is safe for concurrent use.
 type Link struct {
 	*duplex
-	front  *net.UDPConn
-	target *net.UDPAddr
+	listener *net.UDPConn
+	target   *net.UDPAddr
 
 	running sync.WaitGroup
 	mu      sync.Mutex
@@ -59,18 +59,18 @@ func New(cfg Config) (*Link, error) {
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	front, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	listener, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return nil, fmt.Errorf("link: %w", err)
 	}
-	_ = front.SetReadBuffer(roomy) // if the kernel gives less, more is lost
-	l := &Link{duplex: newDuplex(cfg), front: front, target: target, flows: make(map[string]*net.UDPConn)}
+	_ = listener.SetReadBuffer(socketBuffer) // if the kernel gives less, more is lost
+	l := &Link{duplex: newDuplex(cfg), listener: listener, target: target, flows: make(map[string]*net.UDPConn)}
 	l.running.Go(l.forward)
 	return l, nil
 }
 
 // Address returns the link's own address. What is sent there goes to the far end.
-func (l *Link) Address() string { return l.front.LocalAddr().String() }
+func (l *Link) Address() string { return l.listener.LocalAddr().String() }
 
 // Rebind gives each sender a new port at the far end, as a router does that has dialled in again.
 func (l *Link) Rebind() {
@@ -86,7 +86,7 @@ func (l *Link) Rebind() {
 func (l *Link) Close() error {
 	l.mu.Lock()
 	l.closed = true
-	errs := []error{l.front.Close()}
+	errs := []error{l.listener.Close()}
 	for _, c := range l.flows {
 		errs = append(errs, c.Close())
 	}
@@ -97,15 +97,15 @@ func (l *Link) Close() error {
 }
 
 const (
-	largest = 64 << 10
-	roomy   = 4 << 20 // octets of a socket's buffer; a smaller one would lose datagrams on a busy machine
+	maxDatagram  = 64 << 10
+	socketBuffer = 4 << 20 // octets; a smaller buffer would lose datagrams on a busy machine
 )
 
 // forward receives what is sent to the link's address.
 func (l *Link) forward() {
-	buf := make([]byte, largest)
+	buf := make([]byte, maxDatagram)
 	for {
-		n, from, err := l.front.ReadFromUDP(buf)
+		n, from, err := l.listener.ReadFromUDP(buf)
 		if err != nil {
 			if errors.Is(err, net.ErrClosed) {
 				return
@@ -117,7 +117,7 @@ func (l *Link) forward() {
 			return
 		}
 		data := append([]byte(nil), buf[:n]...)
-		l.up.take(len(data), func() { _, _ = out.Write(data) })
+		l.up.send(len(data), func() { _, _ = out.Write(data) })
 	}
 }
 
@@ -135,14 +135,14 @@ func (l *Link) flow(from *net.UDPAddr) (*net.UDPConn, error) {
 	if err != nil {
 		return nil, err
 	}
-	_ = c.SetReadBuffer(roomy)
+	_ = c.SetReadBuffer(socketBuffer)
 	l.flows[from.String()] = c
-	l.running.Go(func() { l.back(c, from) })
+	l.running.Go(func() { l.forwardReplies(c, from) })
 	return c, nil
 }
 
-func (l *Link) back(c *net.UDPConn, to *net.UDPAddr) {
-	buf := make([]byte, largest)
+func (l *Link) forwardReplies(c *net.UDPConn, to *net.UDPAddr) {
+	buf := make([]byte, maxDatagram)
 	for {
 		n, err := c.Read(buf)
 		if err != nil {
@@ -152,7 +152,7 @@ func (l *Link) back(c *net.UDPConn, to *net.UDPAddr) {
 			continue
 		}
 		data := append([]byte(nil), buf[:n]...)
-		l.down.take(len(data), func() { _, _ = l.front.WriteToUDP(data, to) })
+		l.down.send(len(data), func() { _, _ = l.listener.WriteToUDP(data, to) })
 	}
 }
 
@@ -196,12 +196,12 @@ type pipe struct {
 	rand  *rand.Rand
 	cut   *atomic.Bool
 
-	mu     sync.Mutex
-	free   time.Time // when everything accepted so far has been sent
-	bad    bool
-	counts Stats
-	timers map[*time.Timer]struct{}
-	over   bool
+	mu          sync.Mutex
+	busyUntil   time.Time // when everything accepted so far has been sent
+	inLossBurst bool
+	counts      Stats
+	timers      map[*time.Timer]struct{}
+	closed      bool
 }
 
 func newPipe(s Shape, r *rand.Rand, cut *atomic.Bool) *pipe {
@@ -226,20 +226,20 @@ func (p *pipe) stats() Stats {
 func (p *pipe) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.over = true
+	p.closed = true
 	for t := range p.timers {
 		t.Stop()
 	}
 }
 
-// take accepts a datagram, and delivers it later or drops it.
-func (p *pipe) take(octets int, deliver func()) {
+// send accepts a datagram, and delivers it later or drops it.
+func (p *pipe) send(octets int, deliver func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	p.counts.Offered += uint64(octets + headers)
-	wait, ok := p.fate(now, octets)
-	if !ok || p.over {
+	p.counts.Offered += uint64(octets + headerSize)
+	wait, ok := p.schedule(now, octets)
+	if !ok || p.closed {
 		return
 	}
 	if wait <= 0 {
@@ -251,7 +251,7 @@ func (p *pipe) take(octets int, deliver func()) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		delete(p.timers, t)
-		if !p.over {
+		if !p.closed {
 			p.pass(octets, deliver)
 		}
 	})
@@ -268,35 +268,35 @@ func (p *pipe) pass(octets int, deliver func()) {
 	deliver()
 }
 
-// fate returns how long a datagram is on its way, or false if it is lost.
-func (p *pipe) fate(now time.Time, octets int) (time.Duration, bool) {
+// schedule returns how long a datagram is on its way, or false if it is lost.
+func (p *pipe) schedule(now time.Time, octets int) (time.Duration, bool) {
 	s := p.shape
-	if p.bad {
-		p.bad = p.rand.Float64() >= s.Leave
+	if p.inLossBurst {
+		p.inLossBurst = p.rand.Float64() >= s.Leave
 	} else {
-		p.bad = p.rand.Float64() < s.Enter
+		p.inLossBurst = p.rand.Float64() < s.Enter
 	}
-	if p.bad {
+	if p.inLossBurst {
 		p.counts.Lost++
 		return 0, false
 	}
-	if s.MTU > 0 && octets+headers > s.MTU {
+	if s.MTU > 0 && octets+headerSize > s.MTU {
 		p.counts.Dropped++
 		return 0, false
 	}
 	if s.Rate > 0 {
-		if p.free.Before(now) {
-			p.free = now
+		if p.busyUntil.Before(now) {
+			p.busyUntil = now
 		}
-		if waiting := p.free.Sub(now).Seconds() * float64(s.Rate) / 8; int(waiting)+octets > s.Queue {
+		if waiting := p.busyUntil.Sub(now).Seconds() * float64(s.Rate) / 8; int(waiting)+octets > s.Queue {
 			p.counts.Dropped++
 			return 0, false
 		}
-		p.free = p.free.Add(time.Duration(float64(octets+headers) * 8 / float64(s.Rate) * float64(time.Second)))
+		p.busyUntil = p.busyUntil.Add(time.Duration(float64(octets+headerSize) * 8 / float64(s.Rate) * float64(time.Second)))
 	} else {
-		p.free = now
+		p.busyUntil = now
 	}
-	wait := p.free.Sub(now) + s.Delay
+	wait := p.busyUntil.Sub(now) + s.Delay
 	if s.Jitter > 0 {
 		wait += time.Duration(p.rand.Int64N(int64(s.Jitter)))
 	}

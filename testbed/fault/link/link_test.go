@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/fault/link"
 )
 
-// echoes runs a server on loopback that returns every datagram.
-func echoes(t *testing.T) string {
+// startEchoServer runs a server on loopback that returns every datagram.
+func startEchoServer(t *testing.T) string {
 	t.Helper()
 	c, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -31,7 +31,7 @@ func echoes(t *testing.T) string {
 
 func open(t *testing.T, c link.Config) (*link.Link, net.Conn) {
 	t.Helper()
-	c.To = echoes(t)
+	c.To = startEchoServer(t)
 	l, err := link.New(c)
 	if err != nil {
 		t.Fatal(err)
@@ -45,8 +45,8 @@ func open(t *testing.T, c link.Config) (*link.Link, net.Conn) {
 	return l, conn
 }
 
-// ask sends one datagram and waits for the answer.
-func ask(conn net.Conn, octets int, limit time.Duration) (time.Duration, bool) {
+// roundTrip sends one datagram and waits for the answer.
+func roundTrip(conn net.Conn, octets int, limit time.Duration) (time.Duration, bool) {
 	began := time.Now()
 	if _, err := conn.Write(make([]byte, octets)); err != nil {
 		return 0, false
@@ -59,9 +59,9 @@ func ask(conn net.Conn, octets int, limit time.Duration) (time.Duration, bool) {
 func TestDelayAndRateAreKept(t *testing.T) {
 	s := link.Shape{Rate: 80_000, Delay: 20 * time.Millisecond}
 	_, conn := open(t, link.Config{Up: s, Down: link.Shape{}})
-	took, ok := ask(conn, 972, 5*time.Second) // 1000 octets with headers: 100 ms
+	took, ok := roundTrip(conn, 972, 5*time.Second) // 1000 octets with headers: 100 ms
 	if !ok || took < 120*time.Millisecond {
-		t.Errorf("%v, %v", took, ok)
+		t.Errorf("the round trip took %v (answered: %v), want at least 120 ms", took, ok)
 	}
 }
 
@@ -103,16 +103,16 @@ func TestRebindEndsTheOldAddressAndOpensANewOne(t *testing.T) {
 
 func TestCutStopsEverythingUntilHeal(t *testing.T) {
 	l, conn := open(t, link.Config{})
-	if _, ok := ask(conn, 10, 5*time.Second); !ok {
-		t.Fatal("nothing passes")
+	if _, ok := roundTrip(conn, 10, 5*time.Second); !ok {
+		t.Fatal("no answer before the cut")
 	}
 	l.Cut()
-	if _, ok := ask(conn, 10, 100*time.Millisecond); ok {
-		t.Error("something passes a cut")
+	if _, ok := roundTrip(conn, 10, 100*time.Millisecond); ok {
+		t.Error("a datagram passed the cut link")
 	}
 	l.Heal()
-	if _, ok := ask(conn, 10, 5*time.Second); !ok {
-		t.Error("nothing passes after it")
+	if _, ok := roundTrip(conn, 10, 5*time.Second); !ok {
+		t.Error("no answer after Heal")
 	}
 	if up, _ := l.Stats(); up.Passed != 2 || up.Cut != 1 {
 		t.Errorf("%+v", up)
@@ -156,5 +156,5 @@ func TestFullQueueDrops(t *testing.T) {
 		}
 	}
 	up, _ := l.Stats()
-	t.Errorf("%+v", up)
+	t.Errorf("%+v, want 7 or 8 dropped", up)
 }

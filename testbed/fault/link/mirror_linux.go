@@ -27,8 +27,8 @@ type Mirror struct {
 // mirrorMTU is the device's MTU, including IP headers.
 const mirrorMTU = 1500
 
-// NewMirror creates the device and its addresses. C.Up shapes the packets to the port of There, and c.Down
-// those from it. C.To isn't used.
+// NewMirror creates the device and its addresses. c.Up shapes the packets to the port of There, and c.Down
+// those from it. c.To isn't used.
 func NewMirror(ctx context.Context, name string, port uint16, c Config) (*Mirror, error) {
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {
@@ -63,38 +63,40 @@ func (m *Mirror) Close() error {
 
 func (m *Mirror) run() {
 	defer close(m.ended)
-	buf := make([]byte, largest)
+	buf := make([]byte, maxDatagram)
 	for {
 		n, err := m.tun.Read(buf)
 		if err != nil {
 			return
 		}
 		p := append([]byte(nil), buf[:n]...)
-		to, ok := exchange(p)
+		to, ok := swapAddresses(p)
 		if !ok {
 			continue
 		}
-		way := m.down
+		direction := m.down
 		if to == m.port {
-			way = m.up
+			direction = m.up
 		}
-		// Take adds headers, but len(p) contains them already.
-		way.take(len(p)-headers, func() { _, _ = m.tun.Write(p) })
+		// send adds the size of the headers, but len(p) contains them already.
+		direction.send(len(p)-headerSize, func() { _, _ = m.tun.Write(p) })
 	}
 }
 
-// exchange swaps source and destination of a TCP packet, and returns its destination port. Its checksums stay
-// valid.
-func exchange(p []byte) (to uint16, ok bool) {
-	if len(p) < 40 || p[0]>>4 != 4 || p[9] != unix.IPPROTO_TCP {
+// swapAddresses swaps source and destination of a TCP packet, and returns its destination port. Its checksums
+// stay valid.
+func swapAddresses(p []byte) (to uint16, ok bool) {
+	const minIPHeader, minTCPHeader = 20, 20
+	const protocolAt, sourceAt, destinationAt = 9, 12, 16 // offsets in the IPv4 header
+	if len(p) < minIPHeader+minTCPHeader || p[0]>>4 != 4 || p[protocolAt] != unix.IPPROTO_TCP {
 		return 0, false
 	}
-	head := int(p[0]&15) * 4
-	if len(p) < head+20 {
+	ipHeader := int(p[0]&15) * 4
+	if len(p) < ipHeader+minTCPHeader {
 		return 0, false
 	}
-	for i := 12; i < 16; i++ {
+	for i := sourceAt; i < destinationAt; i++ {
 		p[i], p[i+4] = p[i+4], p[i]
 	}
-	return binary.BigEndian.Uint16(p[head+2:]), true
+	return binary.BigEndian.Uint16(p[ipHeader+2:]), true
 }

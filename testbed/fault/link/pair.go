@@ -32,20 +32,20 @@ func (p *Pair) Close() {
 
 // socket is one end of a Pair.
 type socket struct {
-	at   *net.UDPAddr
+	addr *net.UDPAddr
 	out  *pipe
 	peer *socket
 
-	mu      sync.Mutex
-	news    *sync.Cond
-	waiting [][]byte
-	late    bool // the read deadline has passed
-	closed  bool
+	mu       sync.Mutex
+	changed  *sync.Cond
+	queue    [][]byte
+	timedOut bool // the read deadline has passed
+	closed   bool
 }
 
 func newSocket(port int, out *pipe) *socket {
-	s := &socket{at: &net.UDPAddr{IP: net.IPv4(192, 0, 2, 1), Port: port}, out: out}
-	s.news = sync.NewCond(&s.mu)
+	s := &socket{addr: &net.UDPAddr{IP: net.IPv4(192, 0, 2, 1), Port: port}, out: out}
+	s.changed = sync.NewCond(&s.mu)
 	return s
 }
 
@@ -53,32 +53,32 @@ func newSocket(port int, out *pipe) *socket {
 func (s *socket) ReadFrom(b []byte) (int, net.Addr, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for len(s.waiting) == 0 && !s.late && !s.closed {
-		s.news.Wait()
+	for len(s.queue) == 0 && !s.timedOut && !s.closed {
+		s.changed.Wait()
 	}
 	switch {
 	case s.closed:
 		return 0, nil, net.ErrClosed
-	case s.late:
+	case s.timedOut:
 		return 0, nil, os.ErrDeadlineExceeded
 	}
-	n := copy(b, s.waiting[0])
-	s.waiting = s.waiting[1:]
-	return n, s.peer.at, nil
+	n := copy(b, s.queue[0])
+	s.queue = s.queue[1:]
+	return n, s.peer.addr, nil
 }
 
 // WriteTo implements net.PacketConn. There is only one place to write to.
 func (s *socket) WriteTo(b []byte, _ net.Addr) (int, error) {
 	data := append([]byte(nil), b...)
-	s.out.take(len(data), func() { s.peer.deliver(data) })
+	s.out.send(len(data), func() { s.peer.deliver(data) })
 	return len(b), nil
 }
 
 func (s *socket) deliver(data []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiting = append(s.waiting, data)
-	s.news.Signal()
+	s.queue = append(s.queue, data)
+	s.changed.Signal()
 }
 
 // SetReadDeadline implements net.PacketConn. A deadline in the past ends pending reads. One in the future has
@@ -86,8 +86,8 @@ func (s *socket) deliver(data []byte) {
 func (s *socket) SetReadDeadline(t time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.late = !t.IsZero() && !t.After(time.Now())
-	s.news.Broadcast()
+	s.timedOut = !t.IsZero() && !t.After(time.Now())
+	s.changed.Broadcast()
 	return nil
 }
 
@@ -96,12 +96,12 @@ func (s *socket) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	s.news.Broadcast()
+	s.changed.Broadcast()
 	return nil
 }
 
 // LocalAddr implements net.PacketConn.
-func (s *socket) LocalAddr() net.Addr { return s.at }
+func (s *socket) LocalAddr() net.Addr { return s.addr }
 
 // SetReadBuffer and SetWriteBuffer are called by QUIC. There is always enough room here.
 func (s *socket) SetReadBuffer(int) error { return nil }

@@ -75,11 +75,11 @@ func attach(image string) (*os.File, error) {
 		return nil, fmt.Errorf("powercut: %w", err)
 	}
 	defer control.Close()
-	back, err := os.OpenFile(image, os.O_RDWR, 0)
+	backing, err := os.OpenFile(image, os.O_RDWR, 0)
 	if err != nil {
 		return nil, fmt.Errorf("powercut: %w", err)
 	}
-	defer back.Close()
+	defer backing.Close()
 	for range 16 {
 		n, err := unix.IoctlRetInt(int(control.Fd()), unix.LOOP_CTL_GET_FREE)
 		if err != nil {
@@ -89,7 +89,7 @@ func attach(image string) (*os.File, error) {
 		if err != nil {
 			return nil, fmt.Errorf("powercut: %w", err)
 		}
-		config := unix.LoopConfig{Fd: uint32(back.Fd()), Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_AUTOCLEAR}}
+		config := unix.LoopConfig{Fd: uint32(backing.Fd()), Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_AUTOCLEAR}}
 		if err = unix.IoctlLoopConfigure(int(loop.Fd()), &config); err == nil {
 			return loop, nil
 		}

@@ -17,17 +17,18 @@ import (
 	"github.com/guantong-net/guantong/testbed/fault/powercut"
 )
 
+// The test runs itself as a child process, with these two environment variables.
 const (
-	writesTo = "GUANTONG_POWERCUT_WRITES_TO" // this test writes into that file until it is killed
-	tellsIn  = "GUANTONG_POWERCUT_TELLS_IN"  // and reports into that one how far it has synced
-	record   = 4096                          // octets
+	logFileEnv      = "GUANTONG_POWERCUT_WRITES_TO" // the child writes this file until it is killed
+	progressFileEnv = "GUANTONG_POWERCUT_TELLS_IN"  // it reports here how far it has synced
+	recordSize      = 4096                          // octets
 )
 
 // TestReportedSyncsSurviveACut cuts the power of a process that syncs again and again,
 // into blocks that are new to ext4. The last record whose sync was reported must be on the disk.
 func TestReportedSyncsSurviveACut(t *testing.T) {
-	if to := os.Getenv(writesTo); to != "" {
-		t.Fatal(keepSyncing(to, os.Getenv(tellsIn)))
+	if logPath := os.Getenv(logFileEnv); logPath != "" {
+		t.Fatal(keepSyncing(logPath, os.Getenv(progressFileEnv)))
 	}
 	needs.Root(t)
 	d, err := powercut.New(t.Context(), t.TempDir(), 64<<20)
@@ -35,25 +36,25 @@ func TestReportedSyncsSurviveACut(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	log, told := filepath.Join(d.Path(), "log"), filepath.Join(t.TempDir(), "told")
+	log, progressPath := filepath.Join(d.Path(), "log"), filepath.Join(t.TempDir(), "told")
 	for round := range 20 {
-		if err := errors.Join(os.WriteFile(told, make([]byte, 8), 0o600), os.RemoveAll(log)); err != nil {
+		if err := errors.Join(os.WriteFile(progressPath, make([]byte, 8), 0o600), os.RemoveAll(log)); err != nil {
 			t.Fatal(err)
 		}
 		c := exec.Command(os.Args[0], "-test.run", "^"+t.Name()+"$")
-		c.Env = append(os.Environ(), writesTo+"="+log, tellsIn+"="+told)
+		c.Env = append(os.Environ(), logFileEnv+"="+log, progressFileEnv+"="+progressPath)
 		c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
-		last := func() uint64 {
-			b, err := os.ReadFile(told)
+		lastSynced := func() uint64 {
+			b, err := os.ReadFile(progressPath)
 			if err != nil || len(b) != 8 {
 				t.Fatalf("%x, %v", b, err)
 			}
 			return binary.BigEndian.Uint64(b)
 		}
-		for last() == 0 {
+		for lastSynced() == 0 {
 			time.Sleep(time.Millisecond)
 		}
 		time.Sleep(time.Duration(rand.IntN(3000)) * time.Microsecond)
@@ -66,40 +67,40 @@ func TestReportedSyncsSurviveACut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		have := uint64(0)
-		for len(data) >= record && binary.BigEndian.Uint64(data) == have+1 {
-			have, data = have+1, data[record:]
+		onDisk := uint64(0)
+		for len(data) >= recordSize && binary.BigEndian.Uint64(data) == onDisk+1 {
+			onDisk, data = onDisk+1, data[recordSize:]
 		}
-		if have < last() {
-			t.Errorf("round %d: %d was synced, %d is the last one on the disk", round, last(), have)
+		if onDisk < lastSynced() {
+			t.Errorf("round %d: %d was synced, %d is the last one on the disk", round, lastSynced(), onDisk)
 		}
 	}
 }
 
 // keepSyncing writes records into new blocks, which ext4 has to enter in its journal, and reports each sync.
-func keepSyncing(to, told string) error {
-	f, err := os.OpenFile(to, os.O_CREATE|os.O_RDWR, 0o600)
+func keepSyncing(logPath, progressPath string) error {
+	f, err := os.OpenFile(logPath, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
-	tell, err := os.OpenFile(told, os.O_RDWR, 0)
+	progress, err := os.OpenFile(progressPath, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
-	b := make([]byte, record)
+	b := make([]byte, recordSize)
 	for n := uint64(1); ; n++ {
 		// Like a log that allocates its space in advance.
-		if err := unix.Fallocate(int(f.Fd()), 0, int64(n-1)*record, 1<<16); err != nil {
+		if err := unix.Fallocate(int(f.Fd()), 0, int64(n-1)*recordSize, 1<<16); err != nil {
 			return err
 		}
 		binary.BigEndian.PutUint64(b, n)
-		if _, err := f.WriteAt(b, int64(n-1)*record); err != nil {
+		if _, err := f.WriteAt(b, int64(n-1)*recordSize); err != nil {
 			return err
 		}
 		if err := f.Sync(); err != nil {
 			return err
 		}
-		if _, err := tell.WriteAt(b[:8], 0); err != nil {
+		if _, err := progress.WriteAt(b[:8], 0); err != nil {
 			return err
 		}
 	}

@@ -33,23 +33,24 @@ func Able() bool {
 		return false
 	}
 	defer mem.Close()
-	at, _, err := find(os.Getpid(), mem)
+	at, _, err := findCode(os.Getpid(), mem)
 	if err != nil {
 		return false
 	}
 	octet := make([]byte, 1)
-	_, reading := mem.ReadAt(octet, at)
-	_, writing := mem.WriteAt(octet, at)
-	return reading == nil && writing == nil
+	_, readErr := mem.ReadAt(octet, at)
+	_, writeErr := mem.WriteAt(octet, at)
+	return readErr == nil && writeErr == nil
 }
 
 // Clock is the wall clock of one process.
 type Clock struct {
-	mem *os.File
-	at  int64 // address of the offset in its memory
+	mem        *os.File
+	offsetAddr int64 // address of the offset in its memory
 }
 
-// readTime is clock_gettime(2), but adds the number of seconds after the code to CLOCK_REALTIME:
+// readTime is machine code for clock_gettime(2). To CLOCK_REALTIME it adds the offset in seconds that is
+// stored right after the code:
 //
 //	mov  eax, 228
 //	syscall
@@ -77,7 +78,7 @@ func New(pid int) (c *Clock, err error) {
 			mem.Close()
 		}
 	}()
-	from, size, err := find(pid, mem)
+	from, size, err := findCode(pid, mem)
 	if err != nil {
 		return nil, err
 	}
@@ -85,22 +86,22 @@ func New(pid int) (c *Clock, err error) {
 	if size < int64(len(code)) {
 		return nil, fmt.Errorf("%w: %s has %d octets", ErrMachine, symbol, size)
 	}
-	err = still(pid, from, size, func() error {
+	err = whileStopped(pid, from, size, func() error {
 		_, err := mem.WriteAt(code, from)
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("skew: process %d: %w", pid, err)
 	}
-	return &Clock{mem: mem, at: from + int64(len(readTime))}, nil
+	return &Clock{mem: mem, offsetAddr: from + int64(len(readTime))}, nil
 }
 
 // Set makes the clock wrong by whole seconds; a negative number makes it slow. The offset is aligned, so a
 // reader sees the old or the new one.
-func (c *Clock) Set(by time.Duration) error {
+func (c *Clock) Set(offset time.Duration) error {
 	var b [8]byte
-	binary.LittleEndian.PutUint64(b[:], uint64(int64(by/time.Second)))
-	if _, err := c.mem.WriteAt(b[:], c.at); err != nil {
+	binary.LittleEndian.PutUint64(b[:], uint64(int64(offset/time.Second)))
+	if _, err := c.mem.WriteAt(b[:], c.offsetAddr); err != nil {
 		return fmt.Errorf("skew: %w", err)
 	}
 	return nil
@@ -109,8 +110,8 @@ func (c *Clock) Set(by time.Duration) error {
 // Close releases the process. Its clock stays as it is.
 func (c *Clock) Close() error { return c.mem.Close() }
 
-// find returns the address and the length of the code that reads the time.
-func find(pid int, mem *os.File) (at, size int64, err error) {
+// findCode returns the address and the length of the code that reads the time.
+func findCode(pid int, mem *os.File) (at, size int64, err error) {
 	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", pid))
 	if err != nil {
 		return 0, 0, fmt.Errorf("skew: %w", err)
@@ -145,15 +146,15 @@ func find(pid int, mem *os.File) (at, size int64, err error) {
 	return 0, 0, fmt.Errorf("%w: no %s", ErrMachine, symbol)
 }
 
-// still calls do while the process is stopped, and no thread is inside the given code.
-func still(pid int, from, size int64, do func() error) error {
+// whileStopped calls action while the process is stopped, and no thread is inside the given code.
+func whileStopped(pid int, from, size int64, action func() error) error {
 	for range 50 {
 		if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
 			return err
 		}
-		ok, err := outside(pid, from, size)
+		ok, err := threadsOutside(pid, from, size)
 		if ok && err == nil {
-			err = do()
+			err = action()
 		}
 		if err := errors.Join(err, syscall.Kill(pid, syscall.SIGCONT)); ok || err != nil {
 			return err
@@ -163,8 +164,8 @@ func still(pid int, from, size int64, do func() error) error {
 	return ErrBusy
 }
 
-// outside reports whether all threads are stopped outside the given code.
-func outside(pid int, from, size int64) (bool, error) {
+// threadsOutside reports whether all threads are stopped outside the given code.
+func threadsOutside(pid int, from, size int64) (bool, error) {
 	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/syscall", pid))
 	if err != nil || len(tasks) == 0 {
 		return false, fmt.Errorf("no threads: %w", errors.Join(err, os.ErrNotExist))

@@ -29,23 +29,23 @@ func TestClockOfOneProcessJumps(t *testing.T) {
 	if !skew.Able() {
 		t.Skip("not on this kind of machine")
 	}
-	other := exec.CommandContext(t.Context(), os.Args[0])
-	other.Env = append(os.Environ(), "SKEW_TELLS=1")
-	in, err := other.StdinPipe()
+	child := exec.CommandContext(t.Context(), os.Args[0])
+	child.Env = append(os.Environ(), "SKEW_TELLS=1")
+	in, err := child.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := other.StdoutPipe()
+	out, err := child.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := other.Start(); err != nil {
+	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = other.Wait() }()
+	defer func() { _ = child.Wait() }()
 	defer in.Close()
 	lines := bufio.NewReader(out)
-	ask := func() (wall time.Time, mono time.Duration) {
+	readClocks := func() (wall time.Time, mono time.Duration) {
 		t.Helper()
 		if _, err := in.Write([]byte("\n")); err != nil {
 			t.Fatal(err)
@@ -56,24 +56,24 @@ func TestClockOfOneProcessJumps(t *testing.T) {
 		}
 		return time.Unix(0, w), time.Duration(m)
 	}
-	ask()
-	clock, err := skew.New(other.Process.Pid)
+	readClocks() // waits until the child runs
+	clock, err := skew.New(child.Process.Pid)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer clock.Close()
 	var before time.Duration
-	for _, by := range []time.Duration{0, time.Hour, -26 * time.Hour, 0} {
-		if err := clock.Set(by); err != nil {
+	for _, offset := range []time.Duration{0, time.Hour, -26 * time.Hour, 0} {
+		if err := clock.Set(offset); err != nil {
 			t.Fatal(err)
 		}
 		from := time.Now()
-		wall, mono := ask()
-		if at := wall.Add(-by); at.Before(from) || at.After(time.Now()) {
-			t.Errorf("by %v: it is %v there, and %v here", by, wall, from)
+		wall, mono := readClocks()
+		if at := wall.Add(-offset); at.Before(from) || at.After(time.Now()) {
+			t.Errorf("offset %v: the child's clock says %v, ours %v", offset, wall, from)
 		}
 		if mono < before || mono > before+time.Minute {
-			t.Errorf("by %v: its monotonic clock went from %v to %v", by, before, mono)
+			t.Errorf("offset %v: the child's monotonic clock went from %v to %v", offset, before, mono)
 		}
 		before = mono
 	}
@@ -81,6 +81,6 @@ func TestClockOfOneProcessJumps(t *testing.T) {
 
 func TestMissingProcess(t *testing.T) {
 	if _, err := skew.New(1 << 30); err == nil {
-		t.Error("the clock of process " + strconv.Itoa(1<<30))
+		t.Error("the clock of process " + strconv.Itoa(1<<30)) // New must fail: there is no such process
 	}
 }

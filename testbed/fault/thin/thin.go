@@ -28,7 +28,7 @@ type Config struct {
 type event struct {
 	to    int
 	at    time.Time
-	frame []byte
+	frame []byte // nil: lost
 }
 
 // span is a time during which something was on the air.
@@ -46,17 +46,17 @@ type Path struct {
 	Sent      func(from int, now time.Time, frame []byte)
 	Octets    [2]uint64 // that each end has sent
 
-	free   [2]time.Time
-	air    [2]span
-	spoilt [2]bool
-	losing [2]bool
-	flying []event // by time
+	busyUntil        [2]time.Time
+	lastTransmission [2]span
+	collided         [2]bool // the end's last transmission collided with one of the other end
+	inLossBurst      [2]bool
+	inFlight         []event // sorted by time of arrival
 }
 
 // New returns a path whose time begins at now.
 func New(cfg Config, now time.Time) *Path {
 	cfg.Burst = cmp.Or(cfg.Burst, cfg.Loss)
-	return &Path{cfg: cfg, Now: now, free: [2]time.Time{now, now}}
+	return &Path{cfg: cfg, Now: now, busyUntil: [2]time.Time{now, now}}
 }
 
 // Run advances the time to until.
@@ -73,26 +73,27 @@ func (p *Path) Run(until time.Time) {
 		if what == arrival {
 			p.arrive()
 		} else {
-			p.ask(what)
+			p.transmit(what)
 		}
 	}
 }
 
+// arrival is the event that a frame arrives. The events 0 and 1 mean that this end transmits.
 const arrival = 2
 
 // next returns the earliest event. An arrival comes before a transmission at the same time.
 func (p *Path) next() (at time.Time, what int) {
 	at, what = p.Now.Add(1<<62), arrival
-	if len(p.flying) > 0 {
-		at = p.flying[0].at
+	if len(p.inFlight) > 0 {
+		at = p.inFlight[0].at
 	}
 	for i, e := range p.End {
 		due, ok := e.Due(p.Now)
 		if !ok {
 			continue
 		}
-		if due.Before(p.free[i]) {
-			due = p.free[i]
+		if due.Before(p.busyUntil[i]) {
+			due = p.busyUntil[i]
 		}
 		if due.Before(at) {
 			at, what = due, i
@@ -101,8 +102,8 @@ func (p *Path) next() (at time.Time, what int) {
 	return at, what
 }
 
-// ask lets an end send a frame.
-func (p *Path) ask(from int) {
+// transmit lets an end send a frame.
+func (p *Path) transmit(from int) {
 	f := p.End[from].Next(p.Now, 1<<16)
 	if f == nil {
 		if due, ok := p.End[from].Due(p.Now); ok && !due.After(p.Now) {
@@ -115,29 +116,31 @@ func (p *Path) ask(from int) {
 	}
 	p.Octets[from] += uint64(len(f))
 	ends := p.Now.Add(time.Duration(len(f)) * 8 * time.Second / time.Duration(p.cfg.Rate))
-	p.free[from] = ends
-	other := p.air[1-from]
+	p.busyUntil[from] = ends
+	other := p.lastTransmission[1-from]
 	lost := p.lose(from) || p.Down
 	if p.cfg.HalfDuplex && p.Now.Before(other.until) {
-		lost, p.spoilt[1-from] = true, true
+		lost, p.collided[1-from] = true, true
 	}
-	p.air[from], p.spoilt[from] = span{p.Now, ends}, false
+	p.lastTransmission[from], p.collided[from] = span{p.Now, ends}, false
 	e := event{to: 1 - from, at: ends.Add(p.cfg.Delay), frame: f}
 	if lost {
 		e.frame = nil
 	}
-	at := len(p.flying)
-	for at > 0 && p.flying[at-1].at.After(e.at) {
+	at := len(p.inFlight)
+	for at > 0 && p.inFlight[at-1].at.After(e.at) {
 		at--
 	}
-	p.flying = slices.Insert(p.flying, at, e)
+	p.inFlight = slices.Insert(p.inFlight, at, e)
 }
 
 func (p *Path) arrive() {
-	e := p.flying[0]
-	p.flying = p.flying[1:]
+	e := p.inFlight[0]
+	p.inFlight = p.inFlight[1:]
 	from := 1 - e.to
-	if spoilt := p.spoilt[from] && p.Now.Equal(p.air[from].until.Add(p.cfg.Delay)); e.frame == nil || spoilt || p.Down {
+	// The collision flag applies only if this frame is the sender's last transmission.
+	if collided := p.collided[from] &&
+		p.Now.Equal(p.lastTransmission[from].until.Add(p.cfg.Delay)); e.frame == nil || collided || p.Down {
 		return
 	}
 	if p.cfg.Alter > 0 && p.cfg.Rand.Float64() < p.cfg.Alter {
@@ -158,9 +161,9 @@ func (p *Path) lose(from int) bool {
 		return false
 	}
 	chance := p.cfg.Loss * (1 - p.cfg.Burst) / (1 - p.cfg.Loss)
-	if p.losing[from] {
+	if p.inLossBurst[from] {
 		chance = p.cfg.Burst
 	}
-	p.losing[from] = p.cfg.Rand.Float64() < chance
-	return p.losing[from]
+	p.inLossBurst[from] = p.cfg.Rand.Float64() < chance
+	return p.inLossBurst[from]
 }

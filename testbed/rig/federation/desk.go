@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// Desk is a console by the Go client that stays at one node.
+// Desk is a console, played by the Go client, that stays at one node.
 type Desk struct {
 	Client  *sdk.Client
 	Session *sdk.Session
@@ -28,14 +28,15 @@ func OpenDesk(ctx context.Context, client *sdk.Client, receive func(media.Packet
 		return nil, err
 	}
 	up, floor := make(chan bool, 16), h.Floor
-	h.Media = func(connected bool) { offer(up, connected) }
+	h.Media = func(connected bool) { sendOrDrop(up, connected) }
 	h.Floor = func(i talk.Indication) {
 		if floor != nil {
 			floor(i)
 		}
-		offer(d.floor, i)
+		sendOrDrop(d.floor, i)
 	}
-	if d.Session, err = client.Open(ctx, -1, h); err == nil {
+	const newEventsOnly = -1
+	if d.Session, err = client.Open(ctx, newEventsOnly, h); err == nil {
 		err = d.Line.Attach(ctx, d.Session.Offer)
 	}
 	wait, cancel := context.WithTimeout(ctx, time.Minute)
@@ -54,9 +55,9 @@ func OpenDesk(ctx context.Context, client *sdk.Client, receive func(media.Packet
 	return d, nil
 }
 
-// offer passes a value on. If the reader is far behind, the value is dropped, because nobody waits for it any
-// more.
-func offer[T any](to chan T, v T) {
+// sendOrDrop passes a value on. If the reader is far behind, the value is dropped, because nobody waits for
+// it any more.
+func sendOrDrop[T any](to chan T, v T) {
 	select {
 	case to <- v:
 	default:

@@ -26,7 +26,7 @@ type Place struct {
 	Up     int64       // bit/s that its satellite modem sends, if a Tie needs one; 0: 100 Mbit/s
 	Down   int64       // bit/s that the modem receives
 	More   string      // further lines of its configuration
-	First  string      // more of them for its first node
+	First  string      // further lines for its first node only
 	Disk   bool        // each node has a file system of its own; only root can make one
 	Binary string      // its own program, such as an earlier release; empty: the Config's
 }
@@ -69,19 +69,19 @@ func Start(ctx, life context.Context, c Config) (*Federation, error) {
 		if err != nil {
 			return f, err
 		}
-		at := site.Config{Binary: cmp.Or(p.Binary, c.Binary), Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)),
+		config := site.Config{Binary: cmp.Or(p.Binary, c.Binary), Dir: filepath.Join(c.Dir, fmt.Sprint("site-", p.Number)),
 			Nodes: p.Nodes, More: more, First: p.First}
 		if p.Disk {
-			at.Disk = diskSize
+			config.Disk = diskSize
 		}
-		s, err := site.Start(ctx, life, at)
+		s, err := site.Start(ctx, life, config)
 		if err != nil {
 			return f, fmt.Errorf("federation: %s: %w", p.Name, err)
 		}
 		f.Sites[p.Number] = s
 	}
 	for _, t := range c.Ties {
-		if err := f.lay(t); err != nil {
+		if err := f.openLink(t); err != nil {
 			return f, err
 		}
 	}
@@ -96,17 +96,17 @@ func (f *Federation) configure(p Place) (string, error) {
 	if !slices.ContainsFunc(f.cfg.Ties, func(t Tie) bool { return t.Bearer == vsat.Name && (t.From == p.Number || t.To == p.Number) }) {
 		return more, nil
 	}
-	at, err := modem(p.Nodes)
+	address, err := modemAddress(p.Nodes)
 	if err != nil {
 		return "", err
 	}
-	f.modems[p.Number] = at
-	return more + fmt.Sprintf("vsat:\n  listen: %s\n  up: %d\n  down: %d\n", at, modemRate(p.Up), modemRate(p.Down)), nil
+	f.modems[p.Number] = address
+	return more + fmt.Sprintf("vsat:\n  listen: %s\n  up: %d\n  down: %d\n", address, modemRate(p.Up), modemRate(p.Down)), nil
 }
 
-// modem returns the address on which a site's nodes listen for satellite links. If there are several nodes,
-// each finds a free port, because they only dial.
-func modem(nodes int) (string, error) {
+// modemAddress returns the address on which a site's nodes listen for satellite links. If there are several
+// nodes, each finds a free port, because they only dial.
+func modemAddress(nodes int) (string, error) {
 	if nodes > 1 {
 		return "127.0.0.1:0", nil
 	}
@@ -120,8 +120,8 @@ func modem(nodes int) (string, error) {
 // modemRate returns the modem's setting for a rate, where 0 means no limit.
 func modemRate(rate int64) int64 { return cmp.Or(rate, 100_000_000) }
 
-// lay opens a link to the address on which its second site listens.
-func (f *Federation) lay(t Tie) (err error) {
+// openLink opens a link to the address on which its second site listens.
+func (f *Federation) openLink(t Tie) (err error) {
 	to := f.modems[t.To]
 	if t.Bearer != vsat.Name {
 		to = f.Sites[t.To].Leader().Port()
@@ -153,8 +153,8 @@ func (f *Federation) enrol(ctx context.Context) error {
 			if a.Number == b.Number {
 				continue
 			}
-			if way := f.way(a.Number, b.Number); way != "" {
-				if err := Insist(ctx, f.Sites[a.Number], "site admit "+cards[b.Number]+" "+way); err != nil {
+			if route := f.route(a.Number, b.Number); route != "" {
+				if err := Insist(ctx, f.Sites[a.Number], "site admit "+cards[b.Number]+" "+route); err != nil {
 					return err
 				}
 			}
@@ -163,11 +163,11 @@ func (f *Federation) enrol(ctx context.Context) error {
 	return nil
 }
 
-// way returns how one site reaches another: by addresses that it dials, by waiting until the other one dials,
-// or through sites that are connected to both. It is empty if there is no way.
-func (f *Federation) way(from, to fusion.Site) string {
+// route returns the arguments of "site admit" that say how one site reaches another: by dialling addresses,
+// by waiting for the other one to dial, or through common neighbours. It is empty if there is no route.
+func (f *Federation) route(from, to fusion.Site) string {
 	var words, via []string
-	near := make(map[[2]fusion.Site]bool) // pairs of connected sites
+	neighbours := make(map[[2]fusion.Site]bool) // pairs of connected sites
 	for _, t := range f.cfg.Ties {
 		scheme := ""
 		if t.Bearer == vsat.Name {
@@ -179,10 +179,10 @@ func (f *Federation) way(from, to fusion.Site) string {
 		case t.From == to && t.To == from:
 			words = append(words, "wait")
 		}
-		near[[2]fusion.Site{t.From, t.To}], near[[2]fusion.Site{t.To, t.From}] = true, true
+		neighbours[[2]fusion.Site{t.From, t.To}], neighbours[[2]fusion.Site{t.To, t.From}] = true, true
 	}
 	for _, p := range f.cfg.Places {
-		if near[[2]fusion.Site{p.Number, from}] && near[[2]fusion.Site{p.Number, to}] {
+		if neighbours[[2]fusion.Site{p.Number, from}] && neighbours[[2]fusion.Site{p.Number, to}] {
 			via = append(via, fmt.Sprint(p.Number))
 		}
 	}

@@ -18,6 +18,9 @@ import (
 // FrameTime is the length of speech in one packet.
 const FrameTime = 20 * time.Millisecond
 
+// frameSamples is FrameTime at Opus's 48 kHz.
+const frameSamples = 960
+
 // AddUser creates a unit and a user with one role, and returns the login. If the server wants a new password
 // at first use, AddUser sets one.
 func AddUser(ctx context.Context, s *peer.Server, admin *peer.API, name string, n fusion.Number, role fusion.Role) (peer.Account, error) {
@@ -25,20 +28,21 @@ func AddUser(ctx context.Context, s *peer.Server, admin *peer.API, name string, 
 		return peer.Account{}, err
 	}
 	body := map[string]any{"user": state.User{Name: name, Unit: n, Roles: []fusion.Role{role}}}
-	var made struct {
+	var created struct {
 		Password string `json:"password"`
 	}
-	if err := admin.Call(ctx, http.MethodPut, "/users/"+name, body, &made); err != nil {
+	if err := admin.Call(ctx, http.MethodPut, "/users/"+name, body, &created); err != nil {
 		return peer.Account{}, err
 	}
-	session, reply, err := s.API().Login(ctx, name, made.Password)
+	session, reply, err := s.API().Login(ctx, name, created.Password)
 	if err != nil {
 		return peer.Account{}, err
 	}
-	account := peer.Account{User: name, Password: made.Password}
+	account := peer.Account{User: name, Password: created.Password}
 	if reply.Me != nil && reply.Me.User.MustChange {
 		account.Password += "-Drill2"
-		err = session.Call(ctx, http.MethodPost, "/me/password", map[string]string{"old": made.Password, "new": account.Password}, nil)
+		err = session.Call(ctx, http.MethodPost, "/me/password",
+			map[string]string{"old": created.Password, "new": account.Password}, nil)
 	}
 	return account, err
 }
@@ -55,11 +59,11 @@ func AddPhone(ctx context.Context, admin *peer.API, name string, n fusion.Number
 	}
 	user := fmt.Sprintf("%04d", n.Local())
 	body := map[string]any{"extension": state.Extension{Unit: n, Username: user}}
-	var made struct {
+	var created struct {
 		Password string `json:"password"`
 	}
-	err := admin.Call(ctx, http.MethodPut, "/extensions/"+n.String(), body, &made)
-	return peer.Account{User: user, Password: made.Password}, err
+	err := admin.Call(ctx, http.MethodPut, "/extensions/"+n.String(), body, &created)
+	return peer.Account{User: user, Password: created.Password}, err
 }
 
 // Speaker is a person at a console who talks in one group.
@@ -72,12 +76,12 @@ type Speaker struct {
 // NewSpeaker opens a console at a node with the login of api, and waits until it can talk. Each call of Say
 // then lasts this many seconds.
 func NewSpeaker(ctx context.Context, n *site.Node, api *peer.API, group fusion.Number, seconds float64) (s *Speaker, err error) {
-	said, err := speech.Load("dispatcher")
+	sentence, err := speech.Load("dispatcher")
 	if err != nil {
 		return nil, err
 	}
 	s = &Speaker{group: fusion.GroupTalk(group)}
-	if s.frames, err = load.OpusFrames(said.Loop(0.1, seconds).Cut(0, seconds)); err != nil {
+	if s.frames, err = load.OpusFrames(sentence.Loop(0.1, seconds).Cut(0, seconds)); err != nil {
 		return nil, err
 	}
 	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: peer.Pinned(n.Trust)})
@@ -103,7 +107,7 @@ func (s *Speaker) Say(ctx context.Context) (burst fusion.ID, access time.Duratio
 	tick := time.NewTicker(FrameTime)
 	defer tick.Stop()
 	for i, f := range s.frames {
-		if err := s.Line.Send(f, 960, i == 0); err != nil {
+		if err := s.Line.Send(f, frameSamples, i == 0); err != nil {
 			return burst, access, err
 		}
 		<-tick.C

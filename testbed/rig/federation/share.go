@@ -15,15 +15,15 @@ import (
 
 // States returns what a node reports about other sites.
 func States(ctx context.Context, n *site.Node) ([]wire.SiteState, error) {
-	return ask[wire.SiteState](ctx, n, "/sites")
+	return getItems[wire.SiteState](ctx, n, "/sites")
 }
 
 // Contents returns the files and speech of other sites that are on their way to a node's site.
 func Contents(ctx context.Context, n *site.Node) ([]state.Content, error) {
-	return ask[state.Content](ctx, n, "/contents")
+	return getItems[state.Content](ctx, n, "/contents")
 }
 
-func ask[T any](ctx context.Context, n *site.Node, path string) ([]T, error) {
+func getItems[T any](ctx context.Context, n *site.Node, path string) ([]T, error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	var page struct {
@@ -41,7 +41,7 @@ func (f *Federation) Share(ctx context.Context, group fusion.Number, with []fusi
 	}
 	for _, to := range with {
 		if err := f.Sites[to].Await(ctx, "the shared group", func() bool {
-			list, err := ask[state.Group](ctx, f.Sites[to].Nodes[0], "/groups")
+			list, err := getItems[state.Group](ctx, f.Sites[to].Nodes[0], "/groups")
 			return err == nil && slices.ContainsFunc(list, func(g state.Group) bool { return g.Number == group })
 		}); err != nil {
 			return err

@@ -45,33 +45,33 @@ func TestSpeechCrossesATunnel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, six := range map[string]bool{"IPv4": false, "IPv6": true} {
+	for name, ipv6 := range map[string]bool{"IPv4": false, "IPv6": true} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 			defer cancel()
 			before := tooLarge(t)
-			c := site.Config{Binary: binary, Nodes: 2, Apart: true, Tunnel: true, IPv6: six}
+			c := site.Config{Binary: binary, Nodes: 2, Apart: true, Tunnel: true, IPv6: ipv6}
 			province := start(ctx, t, c, 1)
 			c.Nodes, c.Beside = 1, province
 			county := start(ctx, t, c, 2)
-			group := tie(ctx, t, province, county)
+			group := connectSites(ctx, t, province, county)
 
 			talker, err := federation.NewSpeaker(ctx, province.Nodes[0], province.Nodes[0].Admin(), group, seconds)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer talker.Close()
-			ears := []*telephones.Handset{
+			listeners := []*telephones.Handset{
 				callFrom(ctx, t, province.Nodes[1], fusion.NewNumber(1, 812), group),
 				callFrom(ctx, t, county.Nodes[0], fusion.NewNumber(2, 811), group),
 			}
 			if _, _, err := talker.Say(ctx); err != nil {
 				t.Fatal(err)
 			}
-			const said = int(seconds * time.Second / federation.FrameTime)
-			for i, p := range ears {
-				if heard := p.Count().Packets; heard < said*9/10 {
-					t.Errorf("telephone %d heard %d of %d packets", i+1, heard, said)
+			const sent = int(seconds * time.Second / federation.FrameTime)
+			for i, p := range listeners {
+				if heard := p.Count().Packets; heard < sent*9/10 {
+					t.Errorf("telephone %d heard %d of %d packets", i+1, heard, sent)
 				}
 			}
 			if n := tooLarge(t) - before; n != 0 {
@@ -96,8 +96,8 @@ func start(ctx context.Context, t *testing.T, c site.Config, number fusion.Site)
 	return s
 }
 
-// tie enrols site 2 at site 1, and returns a group that they share and hear live.
-func tie(ctx context.Context, t *testing.T, one, two *site.Site) fusion.Number {
+// connectSites enrols site 2 at site 1, and returns a group that they share and hear live.
+func connectSites(ctx context.Context, t *testing.T, one, two *site.Site) fusion.Number {
 	t.Helper()
 	var invitation string
 	if err := one.Await(ctx, "an invitation", func() (ok bool) {
@@ -140,7 +140,7 @@ func callFrom(ctx context.Context, t *testing.T, n *site.Node, number, group fus
 	}
 	t.Cleanup(p.Close)
 	// The node may not know the new extension yet.
-	if err := delivery.Patiently(ctx, func(one context.Context) error { return p.Register(one) }); err != nil {
+	if err := delivery.Patiently(ctx, func(attempt context.Context) error { return p.Register(attempt) }); err != nil {
 		t.Fatal(err)
 	}
 	if err := p.Dial(ctx, group.String()); err != nil {
@@ -163,6 +163,7 @@ func tooLarge(t *testing.T) int {
 	}
 	lines := strings.Split(string(v4), "\n") // the first two are the names and the values of IP
 	names, values := strings.Fields(lines[0]), strings.Fields(lines[1])
+	// Append the IPv4 counters in the format of snmp6: a name and a value on each line.
 	for i, name := range names {
 		v6 = fmt.Appendf(v6, "%s %s\n", name, values[i])
 	}

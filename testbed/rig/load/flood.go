@@ -71,8 +71,8 @@ func (f Flood) Guess(ctx context.Context) (int, error) {
 	for i := range guessers {
 		guessing.Go(func() {
 			for n := i; errs[i] == nil && delivery.Pause(ctx, guessPace) == nil; n += guessers {
-				var no bool
-				if no, errs[i] = f.guess(ctx, n); no {
+				var wasRefused bool
+				if wasRefused, errs[i] = f.guess(ctx, n); wasRefused {
 					refused.Add(1)
 				}
 			}

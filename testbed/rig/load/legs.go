@@ -20,6 +20,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
+// newEventsOnly, given as the last known event, opens a WebSocket that replays no earlier events.
+const newEventsOnly = -1
+
 // LegsConfig says who listens and who talks. It is passed to a child process as JSON.
 type LegsConfig struct {
 	Kind        string         `json:"kind"` // "browser" or "phone"
@@ -64,7 +67,7 @@ type leg interface {
 
 // Legs are many listeners and one talker in one process.
 type Legs struct {
-	c         LegsConfig
+	cfg       LegsConfig
 	listeners []leg
 	talker    leg
 }
@@ -72,8 +75,8 @@ type Legs struct {
 // NewLegs prepares all legs: telephones register, and consoles open their WebSocket. Nobody joins the group
 // yet.
 func NewLegs(ctx context.Context, c LegsConfig) (*Legs, error) {
-	l := &Legs{c: c}
-	make1 := l.phone
+	l := &Legs{cfg: c}
+	newLeg := l.phone
 	if c.Kind == "browser" {
 		certificate, err := media.NewCertificate()
 		if err != nil {
@@ -83,16 +86,16 @@ func NewLegs(ctx context.Context, c LegsConfig) (*Legs, error) {
 		if err != nil {
 			return nil, fmt.Errorf("load: legs: %w", err)
 		}
-		make1 = func(ctx context.Context, n int, a peer.Account) (leg, error) {
+		newLeg = func(ctx context.Context, n int, a peer.Account) (leg, error) {
 			return &browserLeg{api: peer.NewAPI(c.HTTP, trust).With(a.Password), certificate: certificate, granted: make(chan struct{}, 1)}, nil
 		}
 	}
 	var err error
-	if l.talker, err = make1(ctx, 0, c.Talker); err != nil {
+	if l.talker, err = newLeg(ctx, 0, c.Talker); err != nil {
 		return nil, err
 	}
 	for i, a := range c.Listeners {
-		p, err := make1(ctx, i+1, a)
+		p, err := newLeg(ctx, i+1, a)
 		if err != nil {
 			l.Close()
 			return nil, fmt.Errorf("load: leg %d: %w", i+1, err)
@@ -103,7 +106,7 @@ func NewLegs(ctx context.Context, c LegsConfig) (*Legs, error) {
 }
 
 func (l *Legs) phone(ctx context.Context, n int, a peer.Account) (leg, error) {
-	server, err := netip.ParseAddrPort(l.c.SIP)
+	server, err := netip.ParseAddrPort(l.cfg.SIP)
 	if err != nil {
 		return nil, fmt.Errorf("load: legs: %w", err)
 	}
@@ -133,14 +136,14 @@ func (l *Legs) Join(ctx context.Context) error {
 		joining.Go(func() error {
 			ctx, cancel := context.WithTimeout(ctx, joinTime)
 			defer cancel()
-			return p.join(ctx, l.c.Group)
+			return p.join(ctx, l.cfg.Group)
 		})
 	}
 	return joining.Wait()
 }
 
 // JoinTalker lets the talker join the group.
-func (l *Legs) JoinTalker(ctx context.Context) error { return l.talker.join(ctx, l.c.Group) }
+func (l *Legs) JoinTalker(ctx context.Context) error { return l.talker.join(ctx, l.cfg.Group) }
 
 // Talk lets the talker talk, and returns how many packets of speech it sent.
 func (l *Legs) Talk(ctx context.Context, seconds float64) (int, error) {
@@ -178,36 +181,37 @@ func (l *Legs) Close() {
 	}
 }
 
-type phoneLeg struct{ p *telephones.Handset }
+type phoneLeg struct{ handset *telephones.Handset }
 
-func (l *phoneLeg) join(ctx context.Context, group string) error { return l.p.Dial(ctx, group) }
+func (l *phoneLeg) join(ctx context.Context, group string) error { return l.handset.Dial(ctx, group) }
 
 func (l *phoneLeg) count() (int, int, int) {
-	c := l.p.Count()
-	return c.Packets, c.Twice, c.Packets * (rtpHeader + 160)
+	c := l.handset.Count()
+	const g711Payload = 160 // octets in 20 ms
+	return c.Packets, c.Twice, c.Packets * (rtpHeader + g711Payload)
 }
 
-func (l *phoneLeg) reset() { l.p.Reset() }
+func (l *phoneLeg) reset() { l.handset.Reset() }
 
-func (l *phoneLeg) close() { l.p.Close() }
+func (l *phoneLeg) close() { l.handset.Close() }
 
 func (l *phoneLeg) talk(ctx context.Context, seconds float64) (int, error) {
-	said, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		return 0, err
 	}
-	if err := l.p.Key(ctx, '*'); err != nil {
+	if err := l.handset.Key(ctx, '*'); err != nil {
 		return 0, err
 	}
 	// A person speaks after the tone for the granted floor.
 	if err := delivery.Pause(ctx, 400*time.Millisecond); err != nil {
 		return 0, err
 	}
-	sent, err := l.p.Talk(ctx, said.Loop(0.1, seconds).Cut(0, seconds))
+	sent, err := l.handset.Talk(ctx, sentence.Loop(0.1, seconds).Cut(0, seconds))
 	if err != nil {
 		return 0, err
 	}
-	return sent, l.p.Key(ctx, '#')
+	return sent, l.handset.Key(ctx, '#')
 }
 
 // browserLeg is a console without a page. It uses the WebSocket and the media of clients/sdk.
@@ -219,7 +223,7 @@ type browserLeg struct {
 	received    atomic.Int64
 	octets      atomic.Int64
 	twice       atomic.Int64
-	last        [8]atomic.Uint32 // sequence number + 1 of each slot
+	lastSeq     [8]atomic.Uint32 // sequence number + 1 of each slot
 	granted     chan struct{}
 	group       string
 }
@@ -227,7 +231,7 @@ type browserLeg struct {
 func (l *browserLeg) join(ctx context.Context, group string) error {
 	var err error
 	l.group = group
-	if l.socket, err = l.api.Dial(ctx, -1); err != nil {
+	if l.socket, err = l.api.Dial(ctx, newEventsOnly); err != nil {
 		return err
 	}
 	if _, err := l.socket.Until(ctx, func(f peer.Frame) bool { return f.T == "welcome" }); err != nil {
@@ -284,10 +288,10 @@ func (l *browserLeg) drain(ctx context.Context) {
 }
 
 func (l *browserLeg) hear(p media.Packet) {
-	if p.Slot >= len(l.last) {
+	if p.Slot >= len(l.lastSeq) {
 		return
 	}
-	if before := l.last[p.Slot].Swap(uint32(p.Seq) + 1); before == uint32(p.Seq)+1 {
+	if before := l.lastSeq[p.Slot].Swap(uint32(p.Seq) + 1); before == uint32(p.Seq)+1 {
 		l.twice.Add(1)
 		return
 	}

@@ -31,11 +31,11 @@ func OpusFrames(s speech.Sound) ([][]byte, error) {
 
 // talk requests the floor, waits until it is granted, and sends 50 packets a second.
 func (l *browserLeg) talk(ctx context.Context, seconds float64) (int, error) {
-	said, err := speech.Load("pilot")
+	sentence, err := speech.Load("pilot")
 	if err != nil {
 		return 0, err
 	}
-	frames, err := OpusFrames(said.Loop(0.1, min(seconds, 5)))
+	frames, err := OpusFrames(sentence.Loop(0.1, min(seconds, 5)))
 	if err != nil {
 		return 0, err
 	}
@@ -53,8 +53,9 @@ func (l *browserLeg) talk(ctx context.Context, seconds float64) (int, error) {
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	total := int(seconds * 50)
+	const frameSamples = 960 // 20 ms at 48 kHz
 	for i := range total {
-		if err := l.media.Send(frames[i%len(frames)], 960, i == 0); err != nil {
+		if err := l.media.Send(frames[i%len(frames)], frameSamples, i == 0); err != nil {
 			return i, err
 		}
 		select {

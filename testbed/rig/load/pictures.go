@@ -43,26 +43,34 @@ type Seen struct {
 // Pictures are cameras and viewers in one process. Each has a WebSocket and a media session, like a console's
 // page.
 type Pictures struct {
-	c       PicturesConfig
+	cfg     PicturesConfig
 	cameras []*camera
 	viewers []*viewer
 }
 
 const (
-	pictureHead  = 9 // NAL unit header, number of the picture, of the packet, of all packets
-	packetOctets = 1180
-	headOctets   = 12 + 8 + 16 // of RTP, of its extension, and the tag
+	// A payload begins with a NAL unit header, and then has three numbers at these offsets.
+	pictureNumberAt = 1
+	packetIndexAt   = 5
+	packetCountAt   = 7
+	pictureHead     = 9 // octets of all that
+
+	nalSlice    = 0x41
+	nalIDRSlice = 0x65
+
+	packetOctets   = 1180
+	packetOverhead = 12 + 8 + 16 // RTP header, its extension, and the SRTP tag
 )
 
 // camera films synthetic pictures. Each packet contains its number and that of its picture.
 type camera struct {
-	session *sdk.Session
-	media   *media.Video
-	source  fusion.ID
-	key     atomic.Bool
-	picture uint32 // the last one
-	before  uint32 // the last one before the last Reset
-	seq     uint16
+	session        *sdk.Session
+	media          *media.Video
+	source         fusion.ID
+	keyFrameWanted atomic.Bool
+	picture        uint32 // number of the last picture
+	lastAtReset    uint32
+	seq            uint16
 }
 
 // viewer watches every camera.
@@ -78,15 +86,15 @@ type viewer struct {
 
 // stream counts the packets that a viewer received of each recent picture of one camera.
 type stream struct {
-	came   [256]uint16
-	at     [256]uint32
-	before uint32 // pictures up to this one don't count
-	whole  int
+	packets     [256]uint16 // received so far, indexed by picture number modulo 256
+	pictures    [256]uint32 // the picture that each entry of packets counts
+	lastAtReset uint32      // pictures up to this one don't count
+	complete    int
 }
 
 // NewPictures opens all sessions. Nobody watches yet.
 func NewPictures(ctx context.Context, c PicturesConfig) (*Pictures, error) {
-	p := &Pictures{c: c}
+	p := &Pictures{cfg: c}
 	trust, err := x509.ParseCertificate(c.Certificate)
 	if err != nil {
 		return nil, fmt.Errorf("load: pictures: %w", err)
@@ -99,16 +107,16 @@ func NewPictures(ctx context.Context, c PicturesConfig) (*Pictures, error) {
 	open := func(token string, h sdk.Handler) (*sdk.Session, error) {
 		client := sdk.New("https://"+c.HTTP, sdk.Options{HTTP: web})
 		client.SetToken(token)
-		return client.Open(ctx, -1, h)
+		return client.Open(ctx, newEventsOnly, h)
 	}
 	for _, token := range c.Cameras {
 		k := &camera{}
-		k.key.Store(true)
+		k.keyFrameWanted.Store(true)
 		if k.session, err = open(token, sdk.Handler{}); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
 		p.cameras = append(p.cameras, k)
-		if k.media, err = media.DialVideo(ctx, media.VideoConfig{Layers: 1, Certificate: certificate, KeyFrame: func(uint8) { k.key.Store(true) }}, k.session.OfferVideo); err != nil {
+		if k.media, err = media.DialVideo(ctx, media.VideoConfig{Layers: 1, Certificate: certificate, KeyFrame: func(uint8) { k.keyFrameWanted.Store(true) }}, k.session.OfferVideo); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
 		if k.source, err = k.session.Film(ctx, "camera"); err != nil {
@@ -146,7 +154,7 @@ func (p *Pictures) Watch(ctx context.Context) error {
 
 // Film lets all cameras film for a while, and returns how many packets they sent.
 func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err error) {
-	tick := time.NewTicker(time.Second / time.Duration(p.c.Rate))
+	tick := time.NewTicker(time.Second / time.Duration(p.cfg.Rate))
 	defer tick.Stop()
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		select {
@@ -155,7 +163,7 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 			return sent, ctx.Err()
 		}
 		for _, k := range p.cameras {
-			n, err := k.film(p.c.Octets, uint32(video.ClockRate/p.c.Rate))
+			n, err := k.film(p.cfg.Octets, uint32(video.ClockRate/p.cfg.Rate))
 			if sent += n; err != nil {
 				return sent, err
 			}
@@ -167,17 +175,17 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 // film sends one picture. It is a key frame if one was requested.
 func (k *camera) film(octets int, ticks uint32) (int, error) {
 	k.picture++
-	kind := byte(0x41)
-	if k.key.Swap(false) {
-		kind = 0x65
+	kind := byte(nalSlice)
+	if k.keyFrameWanted.Swap(false) {
+		kind = nalIDRSlice
 	}
 	n := max(1, octets/packetOctets)
 	payload := make([]byte, packetOctets)
 	for i := range n {
 		payload[0] = kind
-		binary.BigEndian.PutUint32(payload[1:], k.picture)
-		binary.BigEndian.PutUint16(payload[5:], uint16(i))
-		binary.BigEndian.PutUint16(payload[7:], uint16(n))
+		binary.BigEndian.PutUint32(payload[pictureNumberAt:], k.picture)
+		binary.BigEndian.PutUint16(payload[packetIndexAt:], uint16(i))
+		binary.BigEndian.PutUint16(payload[packetCountAt:], uint16(n))
 		k.seq++
 		if err := k.media.Send(&video.Packet{Marker: i == n-1, Seq: k.seq, Time: k.picture * ticks, Payload: payload}); err != nil {
 			return i, err
@@ -191,34 +199,34 @@ func (v *viewer) see(slot int, p *video.Packet) {
 	if len(p.Payload) < pictureHead || slot >= len(v.slots) {
 		return
 	}
-	picture, of := binary.BigEndian.Uint32(p.Payload[1:]), binary.BigEndian.Uint16(p.Payload[7:])
+	picture, total := binary.BigEndian.Uint32(p.Payload[pictureNumberAt:]), binary.BigEndian.Uint16(p.Payload[packetCountAt:])
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.count++
-	v.octets += len(p.Payload) + headOctets
+	v.octets += len(p.Payload) + packetOverhead
 	s := &v.slots[slot]
-	if picture <= s.before {
+	if picture <= s.lastAtReset {
 		return
 	}
-	i := picture % uint32(len(s.came))
-	if s.at[i] != picture {
-		s.at[i], s.came[i] = picture, 0
+	i := picture % uint32(len(s.packets))
+	if s.pictures[i] != picture {
+		s.pictures[i], s.packets[i] = picture, 0
 	}
-	if s.came[i]++; s.came[i] == of {
-		s.whole++
+	if s.packets[i]++; s.packets[i] == total {
+		s.complete++
 	}
 }
 
 // Reset sets all counters to zero. Pictures that were filmed before don't count any more.
 func (p *Pictures) Reset() {
 	for _, k := range p.cameras {
-		k.before = k.picture
+		k.lastAtReset = k.picture
 	}
 	for _, v := range p.viewers {
 		v.mu.Lock()
 		clear(v.slots)
 		for i, k := range p.cameras {
-			v.slots[i].before = k.before
+			v.slots[i].lastAtReset = k.lastAtReset
 		}
 		v.count, v.octets = 0, 0
 		v.mu.Unlock()
@@ -228,19 +236,19 @@ func (p *Pictures) Reset() {
 // Count returns the sums of all viewers.
 func (p *Pictures) Count() (out Seen) {
 	for _, k := range p.cameras {
-		out.Filmed += int(k.picture - k.before)
+		out.Filmed += int(k.picture - k.lastAtReset)
 	}
 	for _, v := range p.viewers {
 		v.mu.Lock()
 		out.Packets += v.count
 		out.Octets += v.octets
 		for i, k := range p.cameras {
-			whole := v.slots[i].whole
-			if whole > 0 {
+			complete := v.slots[i].complete
+			if complete > 0 {
 				out.Streams++
 			}
-			out.Pictures += whole
-			out.Lost += int(k.picture-k.before) - whole
+			out.Pictures += complete
+			out.Lost += int(k.picture-k.lastAtReset) - complete
 		}
 		v.mu.Unlock()
 		if v.media != nil {
@@ -256,17 +264,17 @@ func (p *Pictures) Count() (out Seen) {
 // Close ends all sessions.
 func (p *Pictures) Close() error {
 	var errs []error
-	one := func(s *sdk.Session, m *media.Video) {
+	closeClient := func(s *sdk.Session, m *media.Video) {
 		if m != nil {
 			errs = append(errs, m.Close())
 		}
 		_ = s.Close() // nothing depends on it any more
 	}
 	for _, k := range p.cameras {
-		one(k.session, k.media)
+		closeClient(k.session, k.media)
 	}
 	for _, v := range p.viewers {
-		one(v.session, v.media)
+		closeClient(v.session, v.media)
 	}
 	return errors.Join(errs...)
 }

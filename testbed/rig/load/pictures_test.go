@@ -14,14 +14,15 @@ func TestStoppedStreamLosesPictures(t *testing.T) {
 	see := func(v *viewer, picture uint32) {
 		for i := range 2 {
 			payload := make([]byte, pictureHead)
-			binary.BigEndian.PutUint32(payload[1:], picture)
-			binary.BigEndian.PutUint16(payload[5:], uint16(i))
-			binary.BigEndian.PutUint16(payload[7:], 2)
+			binary.BigEndian.PutUint32(payload[pictureNumberAt:], picture)
+			binary.BigEndian.PutUint16(payload[packetIndexAt:], uint16(i))
+			binary.BigEndian.PutUint16(payload[packetCountAt:], 2)
 			v.see(0, &video.Packet{Payload: payload})
 		}
 	}
 	p.Reset()
 	see(all, 7) // filmed before Reset
+	// Of ten more pictures, the three viewers get ten, four and none.
 	for k.picture < 17 {
 		k.picture++
 		see(all, k.picture)

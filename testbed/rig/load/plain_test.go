@@ -18,12 +18,12 @@ func TestPlainPicturesCanBeDecoded(t *testing.T) {
 		}
 	}
 	c := exec.Command("ffmpeg", "-v", "error", "-xerror", "-f", "h264", "-i", "-", "-f", "rawvideo", "-pix_fmt", "yuv420p", "-")
-	var said bytes.Buffer
-	c.Stdin, c.Stderr = bytes.NewReader(film), &said
+	var stderr bytes.Buffer
+	c.Stdin, c.Stderr = bytes.NewReader(film), &stderr
 	raw, err := c.Output()
 	want := append(bytes.Repeat([]byte{200}, 32*16), bytes.Repeat([]byte{128}, 32*16/2)...)
-	if err != nil || said.Len() > 0 || !bytes.Equal(raw, bytes.Repeat(want, 3)) {
-		t.Errorf("%d octets, %v\n%s", len(raw), err, said.String())
+	if err != nil || stderr.Len() > 0 || !bytes.Equal(raw, bytes.Repeat(want, 3)) {
+		t.Errorf("%d octets, %v\n%s", len(raw), err, stderr.String())
 	}
 }
 

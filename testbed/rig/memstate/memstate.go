@@ -43,7 +43,7 @@ func (r *Record) View(f func(*state.View) error) error {
 	return f(state.NewView(r.mem))
 }
 
-// Command builds a command of the present time. A zero id stands for a new one.
+// Command builds a command with the current time. If id is zero, it makes a new one.
 func (r *Record) Command(t command.Type, id fusion.ID, by string, payload any) (command.Command, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -54,7 +54,7 @@ func (r *Record) Command(t command.Type, id fusion.ID, by string, payload any) (
 	return command.New(t, id, uint64(now)<<16+r.index, now, by, payload)
 }
 
-// ProposeOrHold applies a command. It holds none.
+// ProposeOrHold applies a command at once, so held is always false.
 func (r *Record) ProposeOrHold(_ context.Context, cmd command.Command) (res state.Result, held bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -76,12 +76,12 @@ func (r *Record) Write(ctx context.Context, t command.Type, id fusion.ID, payloa
 	return res.Err()
 }
 
-// WriteOrHold does the same.
+// WriteOrHold is the same as Write.
 func (r *Record) WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error {
 	return r.Write(ctx, t, id, payload)
 }
 
-// Follow never sees an event.
+// Follow calls begin and waits until ctx ends. It reports no events.
 func (r *Record) Follow(ctx context.Context, begin func() error, _ func(state.Event)) error {
 	if err := begin(); err != nil {
 		return err

@@ -22,19 +22,19 @@ import (
 
 // Site is one small site.
 type Site struct {
-	Number fusion.Site
-	Record *field.Record
-	Relay  *relay.Relay
-	letter ed25519.PrivateKey
-	box    *ecdh.PrivateKey
+	Number     fusion.Site
+	Record     *field.Record
+	Relay      *relay.Relay
+	signingKey ed25519.PrivateKey
+	boxKey     *ecdh.PrivateKey
 }
 
 // New returns a site with one person. Its keys are derived from its number.
 func New(n fusion.Site, texts *relay.Texts, log *slog.Logger) (*Site, error) {
 	seed := sha256.Sum256(fmt.Append(nil, "outpost ", n))
-	s := &Site{Number: n, letter: ed25519.NewKeyFromSeed(seed[:])}
+	s := &Site{Number: n, signingKey: ed25519.NewKeyFromSeed(seed[:])}
 	var err error
-	if s.box, err = ecdh.X25519().NewPrivateKey(seed[:]); err != nil {
+	if s.boxKey, err = ecdh.X25519().NewPrivateKey(seed[:]); err != nil {
 		return nil, err
 	}
 	if s.Record, err = field.OpenRecord(&store{}, time.Now, 0, rand.NewChaCha8(seed)); err != nil {
@@ -53,7 +53,8 @@ func New(n fusion.Site, texts *relay.Texts, log *slog.Logger) (*Site, error) {
 			return nil, err
 		}
 	}
-	s.Relay = relay.New(relay.Config{Self: n, Key: op.Key(s.letter), Box: s.box, Record: s.Record, Texts: texts, Log: log})
+	s.Relay = relay.New(relay.Config{Self: n, Key: op.Key(s.signingKey), Box: s.boxKey, Record: s.Record,
+		Texts: texts, Log: log})
 	return s, nil
 }
 
@@ -72,7 +73,8 @@ func (s *Site) Do(t command.Type, payload any) error {
 // Enrol enrols two sites with each other.
 func Enrol(a, b *Site) error {
 	for _, x := range [][2]*Site{{a, b}, {b, a}} {
-		p := state.Peer{Site: x[1].Number, Name: fmt.Sprint("站点", x[1].Number), CA: []byte{1}, Key: x[1].letter.Public().(ed25519.PublicKey), Box: x[1].box.PublicKey().Bytes()}
+		p := state.Peer{Site: x[1].Number, Name: fmt.Sprint("站点", x[1].Number), CA: []byte{1},
+			Key: x[1].signingKey.Public().(ed25519.PublicKey), Box: x[1].boxKey.PublicKey().Bytes()}
 		if err := x[0].Do(command.PeerSet, p); err != nil {
 			return err
 		}
@@ -104,11 +106,11 @@ func (s *Site) Write(level fusion.Precedence, text string) (fusion.ID, error) {
 }
 
 // Has reports whether the site has a message, and returns the message's text.
-func (s *Site) Has(id fusion.ID) (text string, yes bool) {
+func (s *Site) Has(id fusion.ID) (text string, ok bool) {
 	_ = s.Record.View(func(v *state.View) error {
 		m, err := v.Message(id)
-		text, yes = m.Text, err == nil
+		text, ok = m.Text, err == nil
 		return nil
 	})
-	return text, yes
+	return text, ok
 }

@@ -57,16 +57,16 @@ func (s *snapshot) Scan(prefix, from []byte, reverse bool, visit func(key, value
 
 // store keeps the site's state in memory.
 type store struct {
-	mu  sync.Mutex
-	now snapshot
+	mu      sync.Mutex
+	current snapshot
 }
 
 // View implements field.Store.
 func (s *store) View(f func(kv.Reader) error) error {
 	s.mu.Lock()
-	now := s.now
+	current := s.current
 	s.mu.Unlock()
-	return f(&now)
+	return f(&current)
 }
 
 // Update implements field.Store.
@@ -74,8 +74,8 @@ func (s *store) Update(f func(kv.Tx) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	mem := kv.NewMemory()
-	for i, k := range s.now.keys {
-		if err := mem.Set(k, s.now.values[i]); err != nil {
+	for i, k := range s.current.keys {
+		if err := mem.Set(k, s.current.values[i]); err != nil {
 			return err
 		}
 	}
@@ -88,7 +88,7 @@ func (s *store) Update(f func(kv.Tx) error) error {
 		return true, nil
 	})
 	if err == nil {
-		s.now = next
+		s.current = next
 	}
 	return err
 }

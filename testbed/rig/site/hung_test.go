@@ -45,28 +45,29 @@ func TestSingleNodeTalksWhileItsDiskHangs(t *testing.T) {
 		t.Fatal(err)
 	}
 	floor := make(chan talk.Indication, 64)
-	x, err := c.Open(ctx, -1, sdk.Handler{Floor: func(i talk.Indication) { floor <- i }})
+	const newEventsOnly = -1
+	session, err := c.Open(ctx, newEventsOnly, sdk.Handler{Floor: func(i talk.Indication) { floor <- i }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	group := fusion.GroupTalk(10001)
-	if _, err := x.Join(ctx, group, false); err != nil {
+	if _, err := session.Join(ctx, group, false); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.Hang(); err != nil {
 		t.Fatal(err)
 	}
 	begun := time.Now()
-	one, stop := context.WithTimeout(ctx, 5*time.Second)
+	limited, stop := context.WithTimeout(ctx, 5*time.Second)
 	defer stop()
-	if err := post(one, n); err == nil {
+	if err := post(limited, n); err == nil {
 		t.Error("a message was accepted by a disk that hangs")
 	}
 	if err := s.Await(ctx, "the log to fail", func() bool { return n.Status().Record.Fault != "" }); err != nil {
 		t.Fatal(err)
 	}
 	for round := range 4 {
-		id, err := x.Press(ctx, sdk.Press{Talks: []fusion.Talk{group}})
+		id, err := session.Press(ctx, sdk.Press{Talks: []fusion.Talk{group}})
 		if err != nil {
 			t.Fatalf("round %d: %v", round, err)
 		}
@@ -78,23 +79,23 @@ func TestSingleNodeTalksWhileItsDiskHangs(t *testing.T) {
 			}
 			return false
 		}
-		one, stop := context.WithTimeout(ctx, 5*time.Second)
-		err = s.Await(one, "the floor", granted)
+		limited, stop := context.WithTimeout(ctx, 5*time.Second)
+		err = s.Await(limited, "the floor", granted)
 		stop()
 		if err != nil {
 			t.Fatalf("round %d: %v", round, err)
 		}
-		if err := x.Release(ctx); err != nil {
+		if err := session.Release(ctx); err != nil {
 			t.Fatal(err)
 		}
-		pause, over := context.WithTimeout(ctx, time.Second)
+		pause, cancelPause := context.WithTimeout(ctx, time.Second)
 		<-pause.Done()
-		over()
+		cancelPause()
 	}
-	t.Logf("it talks %v after its disk hung", time.Since(begun))
+	t.Logf("the node still grants the floor %v after its disk hung", time.Since(begun))
 	select {
-	case <-x.Done():
-		t.Errorf("the session ended: %v", x.Err())
+	case <-session.Done():
+		t.Errorf("the session ended: %v", session.Err())
 	case <-n.Done():
 		t.Error("the process ended")
 	default:

@@ -11,11 +11,11 @@ import (
 	"syscall"
 )
 
-// ownPlace is set in the environment of processes that Unshare has put into separate namespaces.
-const ownPlace = "GUANTONG_DRILL_OWN_PLACE"
+// unsharedEnv is set in the environment of processes that Unshare has put into separate namespaces.
+const unsharedEnv = "GUANTONG_DRILL_OWN_PLACE"
 
 // Unshared reports whether this process is in separate namespaces, made by Unshare.
-func Unshared() bool { return os.Getenv(ownPlace) != "" }
+func Unshared() bool { return os.Getenv(unsharedEnv) != "" }
 
 // Unshare prepares a command to run in separate network and mount namespaces, with private mounts. It needs
 // root.
@@ -23,45 +23,45 @@ func Unshare(cmd *exec.Cmd) {
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Env = append(cmd.Env, ownPlace+"=1")
+	cmd.Env = append(cmd.Env, unsharedEnv+"=1")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM}
 }
 
 // network connects the nodes' namespaces through that of this process.
 type network struct {
 	nodes  int
-	six    bool // IPv6 only
+	ipv6   bool // IPv6 only
 	tunnel bool // between any two nodes
 }
 
 // tunnelMTU is the smallest MTU that IPv6 allows. WireGuard and similar tunnels often use it.
 const tunnelMTU = 1280
 
-// namesDir is where iproute2 keeps the names of namespaces. In our mount namespace it is a separate file
+// netnsDir is where iproute2 keeps the names of namespaces. In our mount namespace it is a separate file
 // system.
-const namesDir = "/run/netns"
+const netnsDir = "/run/netns"
 
 func newNetwork(ctx context.Context, c Config) (*network, error) {
 	if !Unshared() {
 		return nil, errors.New("links can only be cut in namespaces of our own")
 	}
-	if err := os.MkdirAll(namesDir, 0o755); err != nil {
+	if err := os.MkdirAll(netnsDir, 0o755); err != nil {
 		return nil, fmt.Errorf("namespaces: %w", err)
 	}
-	if err := syscall.Mount("names", namesDir, "tmpfs", 0, "mode=755"); err != nil {
+	if err := syscall.Mount("names", netnsDir, "tmpfs", 0, "mode=755"); err != nil {
 		return nil, fmt.Errorf("namespaces: %w", err)
 	}
-	w := &network{six: c.IPv6, tunnel: c.Tunnel}
+	w := &network{ipv6: c.IPv6, tunnel: c.Tunnel}
 	if err := w.ip(ctx, "link set lo up"); err != nil {
 		return nil, err
 	}
 	if w.tunnel {
-		if err := w.silence(ctx, "add"); err != nil {
+		if err := w.blockICMP(ctx, "add"); err != nil {
 			return nil, err
 		}
 	}
 	forwarding := "/proc/sys/net/ipv4/ip_forward"
-	if w.six {
+	if w.ipv6 {
 		forwarding = "/proc/sys/net/ipv6/conf/all/forwarding"
 	}
 	if err := os.WriteFile(forwarding, []byte("1"), 0o644); err != nil {
@@ -74,28 +74,28 @@ func newNetwork(ctx context.Context, c Config) (*network, error) {
 func (w *network) grow(ctx context.Context, nodes int) error {
 	for range nodes {
 		w.nodes++
-		if err := w.wire(ctx, w.nodes-1); err != nil {
+		if err := w.addNode(ctx, w.nodes-1); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// wire creates a node's namespace and its link to this process.
-func (w *network) wire(ctx context.Context, i int) error {
-	bits, kind, outside := 24, "", Outside(w.address(i))
-	if w.six {
-		bits, kind = 64, "nodad"
+// addNode creates a node's namespace and its link to this process.
+func (w *network) addNode(ctx context.Context, i int) error {
+	bits, flags, outside := 24, "", Outside(w.address(i))
+	if w.ipv6 {
+		bits, flags = 64, "nodad"
 	}
 	own := netip.PrefixFrom(w.address(i), bits)
 	lines := []string{
 		fmt.Sprintf("netns add %s", w.name(i)),
 		fmt.Sprintf("link add %s type veth peer name eth0 netns %s", w.link(i), w.name(i)),
 		fmt.Sprintf("link set %s up", w.link(i)),
-		fmt.Sprintf("address add %s/%d dev %s %s", outside, bits, w.link(i), kind),
+		fmt.Sprintf("address add %s/%d dev %s %s", outside, bits, w.link(i), flags),
 		fmt.Sprintf("-n %s link set lo up", w.name(i)),
 		fmt.Sprintf("-n %s link set eth0 up", w.name(i)),
-		fmt.Sprintf("-n %s address add %s dev eth0 %s", w.name(i), own, kind),
+		fmt.Sprintf("-n %s address add %s dev eth0 %s", w.name(i), own, flags),
 		fmt.Sprintf("-n %s route add default via %s", w.name(i), outside),
 	}
 	if w.tunnel {
@@ -109,12 +109,12 @@ func (w *network) wire(ctx context.Context, i int) error {
 	return nil
 }
 
-// silence blocks our ICMP messages to the nodes, so that they don't learn that a packet is too large for the
-// tunnel.
-func (w *network) silence(ctx context.Context, deed string) error {
+// blockICMP blocks our ICMP messages to the nodes, so that they don't learn that a packet is too large for
+// the tunnel. verb is "add" to block them, or "del" to let them pass again.
+func (w *network) blockICMP(ctx context.Context, verb string) error {
 	return errors.Join(
-		w.ip(ctx, fmt.Sprintf("rule %s iif lo ipproto icmp blackhole priority 50", deed)),
-		w.ip(ctx, fmt.Sprintf("-6 rule %s iif lo ipproto ipv6-icmp blackhole priority 50", deed)),
+		w.ip(ctx, fmt.Sprintf("rule %s iif lo ipproto icmp blackhole priority 50", verb)),
+		w.ip(ctx, fmt.Sprintf("-6 rule %s iif lo ipproto ipv6-icmp blackhole priority 50", verb)),
 	)
 }
 
@@ -126,9 +126,9 @@ func (w *network) close() error {
 		errs = append(errs, w.ip(ctx, "link del "+w.link(i)), w.ip(ctx, "netns del "+w.name(i)))
 	}
 	if w.tunnel {
-		errs = append(errs, w.silence(ctx, "del"))
+		errs = append(errs, w.blockICMP(ctx, "del"))
 	}
-	if err := syscall.Unmount(namesDir, 0); err != nil {
+	if err := syscall.Unmount(netnsDir, 0); err != nil {
 		errs = append(errs, fmt.Errorf("namespaces: %w", err))
 	}
 	return errors.Join(errs...)
@@ -138,7 +138,7 @@ func (w *network) name(i int) string { return fmt.Sprintf("node%d", i+1) }
 func (w *network) link(i int) string { return fmt.Sprintf("to-node%d", i+1) }
 
 func (w *network) address(i int) netip.Addr {
-	if w.six {
+	if w.ipv6 {
 		return netip.AddrFrom16([16]byte{0: 0xfd, 1: 0x77, 7: byte(i + 1), 15: 2})
 	}
 	return netip.AddrFrom4([4]byte{10, 77, byte(i + 1), 2})
@@ -150,10 +150,10 @@ func FirstApart() netip.Addr { return new(network).address(0) }
 // Outside returns the caller's address on the link to a node, which is the address that the node sees.
 func Outside(node netip.Addr) netip.Addr { return node.Prev() }
 
-// within returns the command that runs another one in a node's namespace. That one replaces it, so the
+// within returns the prefix that runs a command in a node's namespace. nsenter execs the command, so the
 // process ID stays the same.
 func (w *network) within(i int) []string {
-	return []string{"nsenter", "--net=" + namesDir + "/" + w.name(i), "--"}
+	return []string{"nsenter", "--net=" + netnsDir + "/" + w.name(i), "--"}
 }
 
 func (w *network) ip(ctx context.Context, line string) error {
@@ -164,15 +164,15 @@ func (w *network) ip(ctx context.Context, line string) error {
 	return nil
 }
 
-// cut silently drops everything between two nodes if deed is "add", and lets it pass again if deed is "del".
-func (w *network) cut(ctx context.Context, deed string, a, b int) error {
+// cut silently drops everything between two nodes if verb is "add", and lets it pass again if verb is "del".
+func (w *network) cut(ctx context.Context, verb string, a, b int) error {
 	family := ""
-	if w.six {
+	if w.ipv6 {
 		family = "-6 "
 	}
 	return errors.Join(
-		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, deed, w.address(a), w.address(b))),
-		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, deed, w.address(b), w.address(a))),
+		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, verb, w.address(a), w.address(b))),
+		w.ip(ctx, fmt.Sprintf("%srule %s from %s to %s blackhole priority 100", family, verb, w.address(b), w.address(a))),
 	)
 }
 
@@ -183,7 +183,7 @@ func (s *Site) Cut(ctx context.Context, a, b *Node) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.cut(ctx, "add", s.at+a.index, s.at+b.index)
+	return s.net.cut(ctx, "add", s.firstIndex+a.index, s.firstIndex+b.index)
 }
 
 // Heal restores a link that was cut.
@@ -191,30 +191,30 @@ func (s *Site) Heal(ctx context.Context, a, b *Node) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.cut(ctx, "del", s.at+a.index, s.at+b.index)
+	return s.net.cut(ctx, "del", s.firstIndex+a.index, s.firstIndex+b.index)
 }
 
 // CutClients silently cuts all clients of this process from all nodes, as a failing radio network does. The nodes
 // still reach each other.
-func (s *Site) CutClients(ctx context.Context) error { return s.clients(ctx, "add") }
+func (s *Site) CutClients(ctx context.Context) error { return s.cutClients(ctx, "add") }
 
 // HealClients is the opposite of CutClients.
-func (s *Site) HealClients(ctx context.Context) error { return s.clients(ctx, "del") }
+func (s *Site) HealClients(ctx context.Context) error { return s.cutClients(ctx, "del") }
 
-func (s *Site) clients(ctx context.Context, deed string) error {
+func (s *Site) cutClients(ctx context.Context, verb string) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
 	family := ""
-	if s.net.six {
+	if s.net.ipv6 {
 		family = "-6 "
 	}
 	var errs []error
 	for _, n := range s.Nodes {
-		i := s.at + n.index
+		i := s.firstIndex + n.index
 		errs = append(errs,
-			s.net.ip(ctx, fmt.Sprintf("%srule %s iif lo to %s blackhole priority 90", family, deed, s.net.address(i))),
-			s.net.ip(ctx, fmt.Sprintf("-n %s %srule %s to %s blackhole priority 90", s.net.name(i), family, deed, Outside(s.net.address(i)))))
+			s.net.ip(ctx, fmt.Sprintf("%srule %s iif lo to %s blackhole priority 90", family, verb, s.net.address(i))),
+			s.net.ip(ctx, fmt.Sprintf("-n %s %srule %s to %s blackhole priority 90", s.net.name(i), family, verb, Outside(s.net.address(i)))))
 	}
 	return errors.Join(errs...)
 }
@@ -229,10 +229,10 @@ func (s *Site) plug(ctx context.Context, n *Node, state string) error {
 	if s.net == nil {
 		return errOneNetwork
 	}
-	return s.net.ip(ctx, fmt.Sprintf("link set %s %s", s.net.link(s.at+n.index), state))
+	return s.net.ip(ctx, fmt.Sprintf("link set %s %s", s.net.link(s.firstIndex+n.index), state))
 }
 
-// Rerun runs this program again in separate namespaces, with the same arguments, if it is root's and not
+// Rerun runs this program again in separate namespaces, with the same arguments, if it runs as root and isn't
 // there yet. If done is true, the program has finished, and status is its exit status. Tests that need
 // namespaces call Rerun in their TestMain.
 func Rerun() (status int, done bool) {

@@ -20,14 +20,14 @@ type Node struct {
 	*peer.Server
 	ID string
 
-	site    *Site
-	index   int
-	port    string // host:port of the node port
-	disk    *powercut.Disk
-	frozen  bool        // its disk hangs
-	stopped bool        // by SIGSTOP
-	clock   *skew.Clock // of the process; nil if it was never changed
-	admin   atomic.Pointer[peer.API]
+	site     *Site
+	index    int
+	port     string // host:port of the node port
+	disk     *powercut.Disk
+	diskHung bool
+	stopped  bool        // by SIGSTOP
+	clock    *skew.Clock // of the process; nil if it was never changed
+	admin    atomic.Pointer[peer.API]
 }
 
 // makeDisk returns the folder for a node's data. If size isn't 0, the folder is on a file system of its own.
@@ -53,15 +53,15 @@ func (n *Node) Admin() *peer.API { return n.admin.Load() }
 // LogIn opens a new session for Admin.
 func (n *Node) LogIn(ctx context.Context) error {
 	var err error
-	waited := n.site.Await(ctx, "a log-in at "+n.ID, func() bool {
+	waitErr := n.site.Await(ctx, "a log-in at "+n.ID, func() bool {
 		var api *peer.API
 		if api, _, err = n.API().Login(ctx, n.User, n.Pass); err == nil {
 			n.admin.Store(api)
 		}
 		return err == nil
 	})
-	if waited != nil {
-		return errors.Join(waited, err)
+	if waitErr != nil {
+		return errors.Join(waitErr, err)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (n *Node) Up(ctx context.Context) error {
 	if n.Running() {
 		return nil
 	}
-	n.forget()
+	n.closeClock()
 	if err := n.Server.Start(ctx, n.site.life); err != nil {
 		return fmt.Errorf("site: %s: %w", n.ID, err)
 	}
@@ -86,11 +86,11 @@ func (n *Node) Kill() {
 	_ = n.Thaw()
 	n.Process.Kill()
 	n.stopped = false
-	n.forget()
+	n.closeClock()
 }
 
-// forget closes the clock of a process that has ended.
-func (n *Node) forget() {
+// closeClock closes the clock of a process that has ended.
+func (n *Node) closeClock() {
 	if n.clock != nil {
 		_ = n.clock.Close()
 		n.clock = nil
@@ -137,24 +137,24 @@ func (n *Node) Hang() error {
 	if n.disk == nil {
 		return errNoDisk
 	}
-	if n.frozen {
+	if n.diskHung {
 		return nil
 	}
-	n.frozen = true
+	n.diskHung = true
 	return n.disk.Freeze()
 }
 
 // Thaw ends Hang.
 func (n *Node) Thaw() error {
-	if !n.frozen {
+	if !n.diskHung {
 		return nil
 	}
-	n.frozen = false
+	n.diskHung = false
 	return n.disk.Thaw()
 }
 
-// filling is the file that fills a node's disk.
-func (n *Node) filling() string { return filepath.Join(n.disk.Path(), "filling") }
+// fillerPath is the file that fills a node's disk.
+func (n *Node) fillerPath() string { return filepath.Join(n.disk.Path(), "filling") }
 
 // Starve fills the node's disk until only this many octets are free.
 func (n *Node) Starve(left int64) error {
@@ -165,16 +165,16 @@ func (n *Node) Starve(left int64) error {
 	if err := syscall.Statfs(n.disk.Path(), &fs); err != nil {
 		return fmt.Errorf("site: starve %s: %w", n.ID, err)
 	}
-	f, err := os.OpenFile(n.filling(), os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(n.fillerPath(), os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("site: starve %s: %w", n.ID, err)
 	}
 	defer f.Close()
-	take := int64(fs.Bavail)*fs.Bsize - left
-	if take <= 0 {
+	size := int64(fs.Bavail)*fs.Bsize - left
+	if size <= 0 {
 		return nil
 	}
-	if err := syscall.Fallocate(int(f.Fd()), 0, 0, take); err != nil {
+	if err := syscall.Fallocate(int(f.Fd()), 0, 0, size); err != nil {
 		return fmt.Errorf("site: starve %s: %w", n.ID, err)
 	}
 	return nil
@@ -185,7 +185,7 @@ func (n *Node) Feed() error {
 	if n.disk == nil {
 		return nil
 	}
-	if err := os.Remove(n.filling()); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.Remove(n.fillerPath()); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("site: feed %s: %w", n.ID, err)
 	}
 	return nil

@@ -37,20 +37,21 @@ func TestBlackoutLosesNoAcknowledgedMessage(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	book := delivery.New()
+	ledger := delivery.New()
 	writing, stop := context.WithCancel(ctx)
 	var writers sync.WaitGroup
 	for i := range 8 {
 		writers.Go(func() {
 			for turn := i; writing.Err() == nil; turn++ {
 				m := wire.MessageRequest{To: []fusion.Number{10001}, Precedence: fusion.Routine}
-				_, _ = book.Send(writing, m, s.Nodes[turn%3].Admin, s.Nodes[(turn+1)%3].Admin, s.Nodes[(turn+2)%3].Admin) // it fails only at the end
+				// Send fails only when the writers are stopped.
+				_, _ = ledger.Send(writing, m, s.Nodes[turn%3].Admin, s.Nodes[(turn+1)%3].Admin, s.Nodes[(turn+2)%3].Admin)
 			}
 		})
 	}
 	for round := range 2 {
-		before := book.Count(delivery.Message)
-		if err := s.Await(ctx, "messages", func() bool { return book.Count(delivery.Message) > before+50 }); err != nil {
+		before := ledger.Count(delivery.Message)
+		if err := s.Await(ctx, "messages", func() bool { return ledger.Count(delivery.Message) > before+50 }); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Blackout(); err != nil {
@@ -72,7 +73,7 @@ func TestBlackoutLosesNoAcknowledgedMessage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, n := range s.Nodes {
-		found, err := book.Audit(ctx, n.Admin(), delivery.Scope{To: 10001})
+		found, err := ledger.Audit(ctx, n.Admin(), delivery.Scope{To: 10001})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -80,5 +81,5 @@ func TestBlackoutLosesNoAcknowledgedMessage(t *testing.T) {
 			t.Errorf("%s: lost %v, twice %q", n.ID, found.Lost, found.Twice)
 		}
 	}
-	t.Logf("%d messages acknowledged", book.Count(delivery.Message))
+	t.Logf("%d messages acknowledged", ledger.Count(delivery.Message))
 }

@@ -39,21 +39,21 @@ type Config struct {
 type Site struct {
 	Nodes []*Node
 
-	c    Config
-	life context.Context
-	net  *network // nil on loopback
-	at   int      // index of the site's first node in net
+	cfg        Config
+	life       context.Context
+	net        *network // nil on loopback
+	firstIndex int      // index of the site's first node in net
 }
 
 // startLimit is the time limit for a node to become ready, and for the site until all nodes vote.
 const startLimit = 60 * time.Second
 
-// Start founds a site and lets the other nodes join. It returns when all vote. The processes live as long as
-// life.
+// Start founds a site and lets the other nodes join. It returns when all vote. The processes run until the
+// context life ends.
 func Start(ctx, life context.Context, c Config) (*Site, error) {
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
-	s := &Site{c: c, life: life}
+	s := &Site{cfg: c, life: life}
 	if err := s.start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("site: %w", err), s.Close())
 	}
@@ -64,7 +64,7 @@ func (s *Site) start(ctx context.Context) error {
 	if err := s.connect(ctx); err != nil {
 		return err
 	}
-	return s.join(ctx, s.c.Nodes)
+	return s.join(ctx, s.cfg.Nodes)
 }
 
 // Grow adds nodes to a site on loopback. It returns when all vote.
@@ -88,7 +88,7 @@ func (s *Site) join(ctx context.Context, nodes int) error {
 			return err
 		}
 		s.Nodes = append(s.Nodes, n)
-		if err := s.enter(ctx, n); err != nil {
+		if err := s.firstStart(ctx, n); err != nil {
 			return fmt.Errorf("%s: %w", n.ID, err)
 		}
 	}
@@ -99,12 +99,12 @@ func (s *Site) join(ctx context.Context, nodes int) error {
 // connect creates the network, or joins that of another site.
 func (s *Site) connect(ctx context.Context) (err error) {
 	switch {
-	case s.c.Beside != nil:
-		s.net = s.c.Beside.net
-		s.at = s.net.nodes
-		return s.net.grow(ctx, s.c.Nodes)
-	case s.c.Apart:
-		s.net, err = newNetwork(ctx, s.c)
+	case s.cfg.Beside != nil:
+		s.net = s.cfg.Beside.net
+		s.firstIndex = s.net.nodes
+		return s.net.grow(ctx, s.cfg.Nodes)
+	case s.cfg.Apart:
+		s.net, err = newNetwork(ctx, s.cfg)
 	}
 	return err
 }
@@ -112,33 +112,35 @@ func (s *Site) connect(ctx context.Context) (err error) {
 // prepare creates a node's folder and configuration.
 func (s *Site) prepare(ctx context.Context, i int) (*Node, error) {
 	n := &Node{ID: fmt.Sprintf("node-%d", i+1), site: s, index: i}
-	dir := filepath.Join(s.c.Dir, n.ID)
+	dir := filepath.Join(s.cfg.Dir, n.ID)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
-	data, err := n.makeDisk(ctx, dir, s.c.Disk)
+	data, err := n.makeDisk(ctx, dir, s.cfg.Disk)
 	if err != nil {
 		return nil, err
 	}
-	c := peer.ServerConfig{Binary: s.c.Binary, Dir: dir, Data: data, Host: "127.0.0.1", Names: s.c.Names, Earlier: s.c.Earlier}
+	c := peer.ServerConfig{Binary: s.cfg.Binary, Dir: dir, Data: data, Host: "127.0.0.1", Names: s.cfg.Names,
+		Earlier: s.cfg.Earlier}
 	if s.net != nil {
-		c.Host, c.Within = s.net.address(s.at+i).String(), s.net.within(s.at+i)
+		c.Host, c.Within = s.net.address(s.firstIndex+i).String(), s.net.within(s.firstIndex+i)
 	}
 	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return nil, err
 	}
 	n.port = net.JoinHostPort(c.Host, strconv.Itoa(ports[0]))
-	c.More = fmt.Sprintf("node: %s\nnodes:\n  listen: %q\n%s", n.ID, n.port, s.c.More)
+	c.More = fmt.Sprintf("node: %s\nnodes:\n  listen: %q\n%s", n.ID, n.port, s.cfg.More)
 	if i == 0 {
-		c.More += s.c.First
+		c.More += s.cfg.First
 	}
 	n.Server, err = peer.NewServerAt(c)
 	return n, err
 }
 
-// enter starts a node for the first time. The first one founds the site, and the others join it with a token.
-func (s *Site) enter(ctx context.Context, n *Node) error {
+// firstStart starts a node for the first time. The first one founds the site, and the others join it with a
+// token.
+func (s *Site) firstStart(ctx context.Context, n *Node) error {
 	if n.index == 0 {
 		if err := n.Server.Start(ctx, s.life); err != nil {
 			return err
@@ -211,8 +213,8 @@ func (s *Site) Drained() bool {
 }
 
 // Others returns all nodes except one.
-func (s *Site) Others(but *Node) []*Node {
-	return slices.DeleteFunc(slices.Clone(s.Nodes), func(n *Node) bool { return n == but })
+func (s *Site) Others(except *Node) []*Node {
+	return slices.DeleteFunc(slices.Clone(s.Nodes), func(n *Node) bool { return n == except })
 }
 
 // Await waits until ok returns true.
@@ -222,10 +224,10 @@ func (s *Site) Await(ctx context.Context, what string, ok func() bool) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("site: waiting for %s: %w%s", what, ctx.Err(), s.tails())
+	return fmt.Errorf("site: waiting for %s: %w%s", what, ctx.Err(), s.logTails())
 }
 
-func (s *Site) tails() string {
+func (s *Site) logTails() string {
 	out := ""
 	for _, n := range s.Nodes {
 		if n.Process != nil {
@@ -236,9 +238,9 @@ func (s *Site) tails() string {
 }
 
 // Even waits until every node runs, all follow one leader, and their applied entries differ by at most
-// within. Like a service manager, it restarts nodes that have ended. A node whose disk hung may end some time
+// maxLag. Like a service manager, it restarts nodes that have ended. A node whose disk hung may end some time
 // later.
-func (s *Site) Even(ctx context.Context, within uint64) error {
+func (s *Site) Even(ctx context.Context, maxLag uint64) error {
 	var failed error
 	err := s.Await(ctx, "all nodes to have the same", func() bool {
 		for _, n := range s.Nodes {
@@ -246,13 +248,13 @@ func (s *Site) Even(ctx context.Context, within uint64) error {
 				return true
 			}
 		}
-		return s.apart() <= within
+		return s.lag() <= maxLag
 	})
 	return errors.Join(err, failed)
 }
 
-// apart returns by how many entries the nodes differ. The number is huge while a node has no leader.
-func (s *Site) apart() uint64 {
+// lag returns by how many entries the nodes differ. The number is huge while a node has no leader.
+func (s *Site) lag() uint64 {
 	low, high := ^uint64(0), uint64(0)
 	for _, n := range s.Nodes {
 		st := n.Status().Record
@@ -267,7 +269,7 @@ func (s *Site) apart() uint64 {
 // Close ends all processes and removes their disks.
 func (s *Site) Close() error {
 	err := s.all((*Node).close)
-	if s.net != nil && s.c.Beside == nil {
+	if s.net != nil && s.cfg.Beside == nil {
 		err = errors.Join(err, s.net.close())
 	}
 	return err

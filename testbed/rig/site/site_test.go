@@ -34,12 +34,12 @@ func post(ctx context.Context, n *site.Node) error {
 	_, _ = rand.Read(id[:])
 	m := wire.MessageRequest{To: []fusion.Number{10001}, Text: "演练 " + id.String(), Precedence: fusion.Routine}
 	var err error
-	waited := n.Site().Await(ctx, "an answer", func() bool {
+	waitErr := n.Site().Await(ctx, "an answer", func() bool {
 		err = n.Admin().CallAs(ctx, id, http.MethodPost, "/messages", m, nil)
 		refusal, refused := errors.AsType[*peer.Refusal](err)
 		return !refused || refusal.Status != http.StatusTooManyRequests
 	})
-	return errors.Join(waited, err)
+	return errors.Join(waitErr, err)
 }
 
 func TestSiteSurvivesEachFault(t *testing.T) {
@@ -62,12 +62,13 @@ func TestSiteSurvivesEachFault(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	anew := func(what string, not *site.Node) *site.Node {
+	// awaitLeader waits for a leader other than old, which may be nil, and checks that a message is accepted.
+	awaitLeader := func(what string, old *site.Node) *site.Node {
 		t.Helper()
 		var leader *site.Node
 		posted := make(chan error, 1) // a hanging disk has no effect until something is written
-		go func() { posted <- post(ctx, s.Others(not)[0]) }()
-		if err := s.Await(ctx, "another leader "+what, func() bool { leader = s.Leader(); return leader != nil && leader != not }); err != nil {
+		go func() { posted <- post(ctx, s.Others(old)[0]) }()
+		if err := s.Await(ctx, "another leader "+what, func() bool { leader = s.Leader(); return leader != nil && leader != old }); err != nil {
 			t.Fatal(err)
 		}
 		if err := <-posted; err != nil {
@@ -75,57 +76,59 @@ func TestSiteSurvivesEachFault(t *testing.T) {
 		}
 		return leader
 	}
-	whole := func(what string, err error) {
+	awaitRecovery := func(what string, err error) {
 		t.Helper()
 		if err = errors.Join(err, s.Even(ctx, 8)); err != nil {
 			t.Fatalf("%s: %v", what, err)
 		}
 	}
 
-	leader := anew("at all", nil)
+	leader := awaitLeader("at all", nil)
 	leader.Kill()
-	anew("after kill -9", leader)
-	whole("after kill -9", nil)
+	awaitLeader("after kill -9", leader)
+	awaitRecovery("after kill -9", nil)
 
-	leader = anew("at all", nil)
+	leader = awaitLeader("at all", nil)
 	err = leader.Freeze()
-	anew("after SIGSTOP", leader)
-	whole("after SIGCONT", err)
+	awaitLeader("after SIGSTOP", leader)
+	awaitRecovery("after SIGCONT", err)
 
-	leader = anew("at all", nil)
+	leader = awaitLeader("at all", nil)
 	err = leader.Hang()
-	anew("while the disk hangs", leader)
-	whole("after the thaw", errors.Join(err, leader.Thaw()))
+	awaitLeader("while the disk hangs", leader)
+	awaitRecovery("after the thaw", errors.Join(err, leader.Thaw()))
 
-	leader = anew("at all", nil)
+	leader = awaitLeader("at all", nil)
 	follower := s.Others(leader)[0]
 	if err := s.Cut(ctx, leader, follower); err != nil {
 		t.Fatal(err)
 	}
 	if err := post(ctx, s.Others(follower)[0]); err != nil {
-		t.Errorf("a cut link beside: %v", err)
+		t.Errorf("posting while one follower is cut from the leader: %v", err)
 	}
-	whole("after the link was mended", s.Heal(ctx, leader, follower))
+	awaitRecovery("after the link was mended", s.Heal(ctx, leader, follower))
 
-	leader = anew("at all", nil)
+	leader = awaitLeader("at all", nil)
 	err = s.Unplug(ctx, leader)
-	anew("while its cable is out", leader)
-	whole("after the cable was put back", errors.Join(err, s.Plug(ctx, leader)))
+	awaitLeader("while its cable is out", leader)
+	awaitRecovery("after the cable was put back", errors.Join(err, s.Plug(ctx, leader)))
 
-	leader = anew("at all", nil)
+	// A leader whose disk is full hands over, and messages through it are still accepted.
+	leader = awaitLeader("at all", nil)
 	if err := leader.Starve(12 << 20); err != nil { // the reserve is 16 MiB
 		t.Fatal(err)
 	}
-	handed := func() bool {
+	handedOver := func() bool {
 		if err := post(ctx, leader); err != nil {
-			t.Errorf("by the node whose disk is full: %v", err)
+			t.Errorf("posting through the node whose disk is full: %v", err)
 		}
-		now := s.Leader()
-		return now != nil && now != leader
+		current := s.Leader()
+		return current != nil && current != leader
 	}
-	if err := s.Await(ctx, "a leader that has room", handed); err != nil {
+	if err := s.Await(ctx, "a leader that has room", handedOver); err != nil {
 		t.Fatal(err)
 	}
+	// When all disks are full, messages are refused until there is space again.
 	for _, n := range s.Others(leader) {
 		if err := n.Starve(12 << 20); err != nil {
 			t.Fatal(err)
@@ -141,7 +144,7 @@ func TestSiteSurvivesEachFault(t *testing.T) {
 	for _, n := range s.Nodes {
 		err = errors.Join(err, n.Feed())
 	}
-	whole("after the disks have room", err)
+	awaitRecovery("after the disks have room", err)
 	if err := s.Await(ctx, "room to be noticed", func() bool { return post(ctx, leader) == nil }); err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ const statusLimit = 300 * time.Millisecond
 func (n *Node) Status() (st Status) {
 	ctx, cancel := context.WithTimeout(context.Background(), statusLimit)
 	defer cancel()
-	if n.say(ctx, "status", &st) != nil {
+	if n.control(ctx, "status", &st) != nil {
 		return Status{}
 	}
 	return st
@@ -46,7 +46,7 @@ func (n *Node) Status() (st Status) {
 // Command runs an operator's command at the node, as guantong NAME does, and returns the answer.
 func (n *Node) Command(ctx context.Context, line string) (string, error) {
 	var answer struct{ Text, Error string }
-	if err := n.say(ctx, line, &answer); err != nil {
+	if err := n.control(ctx, line, &answer); err != nil {
 		return "", err
 	}
 	if answer.Error != "" {
@@ -55,8 +55,8 @@ func (n *Node) Command(ctx context.Context, line string) (string, error) {
 	return answer.Text, nil
 }
 
-// say sends a line to the control socket in the node's data folder. That needs no network.
-func (n *Node) say(ctx context.Context, line string, answer any) error {
+// control sends a line to the control socket in the node's data folder. That needs no network.
+func (n *Node) control(ctx context.Context, line string, answer any) error {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "unix", filepath.Join(n.Data(), "control.sock"))
 	if err != nil {

@@ -61,7 +61,9 @@ func write(messages io.Reader, to io.Writer) error {
 
 // frameOf returns the frame for a message from the first site's first unit to the second site's.
 func frameOf(s *compact.Sealer, seq uint64, words string) ([]byte, error) {
-	payload, err := command.Marshal(map[int]any{1: fusion.NewNumber(1, 1), 3: []fusion.Number{fusion.NewNumber(2, 1)}, 4: words})
+	const senderKey, recipientsKey, textKey = 1, 3, 4
+	payload, err := command.Marshal(map[int]any{senderKey: fusion.NewNumber(1, 1),
+		recipientsKey: []fusion.Number{fusion.NewNumber(2, 1)}, textKey: words})
 	if err != nil {
 		return nil, err
 	}
