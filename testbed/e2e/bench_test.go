@@ -131,8 +131,8 @@ func ownServer(t *testing.T) *bench {
 // trunkAddress is the address of the telephone exchange in the configuration.
 const trunkAddress = "127.0.77.1"
 
-// startBench prepares and starts a server, and logs its administrator in. The configuration has TLS for telephones,
-// a trunk and a class of service.
+// startBench prepares and starts a server, and logs its administrator in. The configuration has TLS for
+// telephones, a trunk and a class of service.
 func startBench(life context.Context, dir, data string) (*bench, error) {
 	s, err := peer.NewServer(program, dir, data)
 	if err != nil {

@@ -170,7 +170,8 @@ func converse(t *testing.T, b *bench) *conversation {
 	t.Helper()
 	g := b.group(t, true)
 	c := &conversation{group: g, sent: make(chan int, 1), stop: make(chan struct{})}
-	c.talker, c.listener = openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
+	c.talker, c.listener = openConsole(t, b.sdk(t, b.person(t, fusion.Operator))),
+		openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
 	c.phone = b.phone(t)
 	c.listener.join(t, g)
 	c.talker.join(t, g)
@@ -216,7 +217,8 @@ func (c *conversation) check(t *testing.T) {
 		}
 	}
 	if n := c.listener.heard.Load(); n != int64(sent) || c.listener.duplicates.Load() != 0 || sent < 10 {
-		t.Errorf("the console heard %d of %d packets, %d twice; %+v", n, sent, c.listener.duplicates.Load(), c.listener.media.Stats())
+		t.Errorf("the console heard %d of %d packets, %d twice; %+v", n, sent, c.listener.duplicates.Load(),
+			c.listener.media.Stats())
 	}
 	if err := c.talker.session.Release(t.Context()); err != nil {
 		t.Error(err)
@@ -245,7 +247,8 @@ func (b *bench) phone(t *testing.T) *telephones.Handset {
 func (b *bench) extension(t *testing.T, n fusion.Number, class string) peer.Account {
 	t.Helper()
 	user := fusion.Number(n.Local()).String()
-	b.mustCall(t, "PUT", "/units/"+n.String(), map[string]any{"number": n, "name": "电话" + user, "kind": "phone", "revision": 0}, nil)
+	b.mustCall(t, "PUT", "/units/"+n.String(),
+		map[string]any{"number": n, "name": "电话" + user, "kind": "phone", "revision": 0}, nil)
 	var created struct {
 		Password string `json:"password"`
 	}

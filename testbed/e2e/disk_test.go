@@ -24,7 +24,8 @@ func TestFullDiskRefusesWritesButNotTalk(t *testing.T) {
 	}
 	t.Cleanup(b.Kill)
 	g := b.group(t, true)
-	listener, talker := openConsole(t, b.sdk(t, b.person(t, fusion.Operator))), openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
+	listener, talker := openConsole(t, b.sdk(t, b.person(t, fusion.Operator))),
+		openConsole(t, b.sdk(t, b.person(t, fusion.Operator)))
 	listener.join(t, g)
 	talker.join(t, g)
 	write := func() error {

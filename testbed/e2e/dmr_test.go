@@ -127,7 +127,8 @@ func TestTelephoneAndRepeatersShareAGroup(t *testing.T) {
 	sentence = sentence.Cut(0, 2)
 	frames := book.Say(sentence)
 	eventually(t, "the slots are in the group that was just made, and the telephone hears them by this vocoder", func() bool {
-		short, before := trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: dmrTalkgroup}, Frames: frames[:3]}, endedCalls(far)
+		short, before := trunked.Speech{Slot: 1, Call: dmr.Call{Source: 2001, Destination: dmrTalkgroup},
+			Frames: frames[:3]}, endedCalls(far)
 		return near.Talk(t.Context(), short) == nil && endsSoon(far, before) && vocoder.Coded() > 0
 	})
 	ear.reset()

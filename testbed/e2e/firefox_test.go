@@ -136,7 +136,8 @@ func (f *firefoxPage) talks(listener *console) {
 	f.must(f.MouseDown(f.ctx, "ptt"))
 	f.must(f.Until(f.ctx, `document.querySelector('[data-testid="ptt-state"][data-state="granted"]')`))
 	f.checkNoOverflow(`[data-testid="ptt"]`)
-	// The microphone repeats the sentence after a second, so two rounds contain it whole. A second has 50 packets.
+	// The microphone repeats the sentence after a second, so two rounds contain it whole. A second has 50
+	// packets.
 	minPackets := int(2*(f.sentence.Seconds()+1)*50) + 50
 	eventually(f.t, "Firefox is heard", func() bool { return ear.heard() > minPackets })
 	f.must(f.MouseUp(f.ctx, "ptt"))

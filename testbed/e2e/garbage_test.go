@@ -88,22 +88,24 @@ func TestInvalidPacketsDoNotDisturbSpeech(t *testing.T) {
 	media := b.configured(t, "media", "listen")
 	for i, prefix := range [][]byte{{}, {0, 1, 0, 8, 0x21, 0x12, 0xA4, 0x42}, {22, 0xFE, 0xFD, 0, 0}, {0x80, 111, 0, 1}, {0x80, 200, 0, 1}, {0xC0, 0xFF}} {
 		for j := range 20 {
-			sendUDP(t, fmt.Sprintf("127.0.32.%d", 1+i), media, append(append([]byte{}, prefix...), random(uint64(i*100+j), j*60)...))
+			sendUDP(t, fmt.Sprintf("127.0.32.%d", 1+i), media,
+				append(append([]byte{}, prefix...), random(uint64(i*100+j), j*60)...))
 		}
 	}
 	b.awaitMetricAbove(t, "guantong_media_bad_stun_total", stun)
 	b.awaitMetricAbove(t, "guantong_media_bad_dtls_total", dtls)
 	b.awaitMetricAbove(t, "guantong_media_unknown_total", unknown)
 
-	// All media ports of the telephones, including the call's, get noise, RTP from an unknown source, truncated
-	// RTCP and a truncated telephone event.
+	// All media ports of the telephones, including the call's, get noise, RTP from an unknown source,
+	// truncated RTCP and a truncated telephone event.
 	low, err := strconv.Atoi(b.configured(t, "telephone", "rtp_low"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for port := low; port < low+2000; port++ {
 		at := "127.0.0.1:" + strconv.Itoa(port)
-		sendUDP(t, "127.0.33.1", at, random(uint64(port), 172), []byte{0x80, 8, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 1, 2, 3}, []byte{0x80, 200}, []byte{0x80, 101, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 200, 0xFF, 0xFF})
+		sendUDP(t, "127.0.33.1", at, random(uint64(port), 172), []byte{0x80, 8, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 1, 2, 3},
+			[]byte{0x80, 200}, []byte{0x80, 101, 0, 1, 0, 0, 0, 0, 9, 9, 9, 9, 200, 0xFF, 0xFF})
 	}
 	b.awaitMetricAbove(t, "guantong_rtp_", rtp+1)
 	c.check(t)

@@ -93,8 +93,8 @@ func (b *sixRadioDrill) checkUnconfirmed(ctx context.Context, d *harness.Drill, 
 	return nil
 }
 
-// checkRecordings compares the recordings of all systems with what the deputy's console showed while they were
-// spoken.
+// checkRecordings compares the recordings of all systems with what the deputy's console showed while they
+// were spoken.
 func (b *sixRadioDrill) checkRecordings(ctx context.Context, d *harness.Drill) error {
 	bursts, err := harness.FirstPage[state.Burst](ctx, b.Admin, "/bursts?limit=500")
 	if err != nil {

@@ -142,8 +142,8 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 	return s.checkCustody(ctx)
 }
 
-// measureJitter has both sites talk in turn, for this many bursts or until enough returns true. It returns the
-// spread of packet delays in each burst, in ms, and the share of packets that were not heard.
+// measureJitter has both sites talk in turn, for this many bursts or until enough returns true. It returns
+// the spread of packet delays in each burst, in ms, and the share of packets that were not heard.
 func (s *vehicleDrill) measureJitter(ctx context.Context, bursts int,
 	enough func() bool) (spreads []float64, missing float64, err error) {
 	spoken, lost := 0, 0

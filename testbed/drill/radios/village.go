@@ -109,8 +109,8 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	}
 }
 
-// awaitIdleCard waits until the village's card may send at once. The card may have sent what was on its way when the
-// wire was cut.
+// awaitIdleCard waits until the village's card may send at once. The card may have sent what was on its way
+// when the wire was cut.
 func (v *village) awaitIdleCard(ctx context.Context) error {
 	for {
 		last := v.pluggedInAt // a newly inserted card counts as having just sent
@@ -401,8 +401,8 @@ func (v *village) checkCardPeriods(_ context.Context, d *harness.Drill) error {
 	return nil
 }
 
-// restoreLinks restores all wires. In the end the village's terminal, the province and the county must have the same
-// messages, each once, and all must be acknowledged.
+// restoreLinks restores all wires. In the end the village's terminal, the province and the county must have
+// the same messages, each once, and all must be acknowledged.
 func (v *village) restoreLinks(ctx context.Context, d *harness.Drill) error {
 	v.villageLink.Heal()
 	if err := v.vehicle.fibreReturns(ctx); err != nil {

@@ -53,7 +53,8 @@ func dialNATS(ctx context.Context, address string, tc *tls.Config) (*natsConn, e
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("nats: %w", err), plain.Close())
 	}
-	c := &natsConn{conn: conn, in: bufio.NewReaderSize(conn, 64<<10), out: make(chan []byte, 1024), closed: make(chan struct{}), waiting: make(map[uint64]chan []byte)}
+	c := &natsConn{conn: conn, in: bufio.NewReaderSize(conn, 64<<10), out: make(chan []byte, 1024),
+		closed: make(chan struct{}), waiting: make(map[uint64]chan []byte)}
 	if _, err := fmt.Fprintf(conn, "CONNECT {\"verbose\":false,\"pedantic\":false,\"tls_required\":true,\"headers\":true,\"no_responders\":true,\"lang\":\"go\",\"protocol\":1}\r\nSUB %s.* 1\r\nPING\r\n", inbox); err != nil {
 		return nil, errors.Join(fmt.Errorf("nats: %w", err), conn.Close())
 	}
@@ -118,8 +119,8 @@ func (c *natsConn) read() {
 	}
 }
 
-// readMessage reads the body of MSG subject sid [reply] octets, and passes it to the waiting request. HMSG has
-// the length of the headers before the last number.
+// readMessage reads the body of MSG subject sid [reply] octets, and passes it to the waiting request. HMSG
+// has the length of the headers before the last number.
 func (c *natsConn) readMessage(words []string) error {
 	if len(words) < 3 {
 		return errors.New("nats: a short MSG")

@@ -44,8 +44,8 @@ type Places struct {
 	Data []string // one for each node; they must exist
 }
 
-// makeSynchronous sets an attribute of a folder (chattr +S) that new files inherit: each write to them returns
-// only when it is on the disk.
+// makeSynchronous sets an attribute of a folder (chattr +S) that new files inherit: each write to them
+// returns only when it is on the disk.
 func makeSynchronous(folder string) error {
 	f, err := os.Open(folder)
 	if err != nil {

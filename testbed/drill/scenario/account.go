@@ -16,7 +16,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// tally records what was done in a drill, so that it can be checked at the end. It is safe for concurrent use.
+// tally records what was done in a drill, so that it can be checked at the end. It is safe for concurrent
+// use.
 type tally struct {
 	*delivery.Ledger
 
@@ -60,7 +61,8 @@ func (b *tally) addAlarm(id fusion.ID, site, group string, ended bool) {
 // compares the figures with the limits.
 func (p *player) evaluate(ctx context.Context) error {
 	figures := map[string]float64{
-		"calls_refused": float64(p.tally.denied), "phones_deaf": float64(len(p.tally.deaf)), "groups_without_an_owner": float64(p.ownerless(ctx)),
+		"calls_refused": float64(p.tally.denied), "phones_deaf": float64(len(p.tally.deaf)),
+		"groups_without_an_owner": float64(p.ownerless(ctx)),
 	}
 	if err := errors.Join(p.countEntries(ctx, figures), p.countAlarms(ctx, figures)); err != nil {
 		return err
@@ -100,7 +102,8 @@ func (p *player) reportFigures(figures map[string]float64) {
 		if c.Most != nil {
 			limits[c.Figure] = *c.Most
 		}
-		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got, ok && (c.Most == nil || v <= *c.Most) && (c.Least == nil || v >= *c.Least))
+		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got,
+			ok && (c.Most == nil || v <= *c.Most) && (c.Least == nil || v >= *c.Least))
 	}
 	p.Book.Spread("按键到准许发言", "毫秒", p.tally.values["access"], limits["access_ms_p95"])
 	p.Book.Spread("本地消息确认", "毫秒", p.tally.values["write"], limits["write_ms_p95"])
@@ -141,7 +144,8 @@ func (p *player) countEntries(ctx context.Context, figures map[string]float64) e
 		owed, _ := p.waiting(ctx, s.Name)
 		for name, n := range map[string]int{
 			"lost": found.Count(delivery.Message), "photos_lost": found.Count(delivery.File), "bursts_lost": found.Count(delivery.Burst),
-			"doubled": len(found.Twice), "bursts_doubled": len(found.TwiceSaid), "still_owed": owed, "out_of_order": p.countOutOfOrder(s.Name, found.Messages),
+			"doubled": len(found.Twice), "bursts_doubled": len(found.TwiceSaid), "still_owed": owed,
+			"out_of_order": p.countOutOfOrder(s.Name, found.Messages),
 		} {
 			figures[name] += float64(n)
 		}

@@ -111,7 +111,8 @@ func (d Flash) play(ctx context.Context, p *player, _ Event) error {
 func (d Late) play(ctx context.Context, p *player, _ Event) error {
 	sites, heard := p.sharers(d.Group), make(map[string]map[fusion.ID]state.Burst)
 	for _, site := range sites {
-		list, err := peer.List[state.Burst](ctx, p.firstNode(site).Admin(), fmt.Sprintf("/bursts?group=%d&limit=500", p.groupNumber(d.Group)))
+		list, err := peer.List[state.Burst](ctx, p.firstNode(site).Admin(),
+			fmt.Sprintf("/bursts?group=%d&limit=500", p.groupNumber(d.Group)))
 		if err != nil {
 			return err
 		}

@@ -150,7 +150,8 @@ func (d Write) play(ctx context.Context, p *player, e Event) error {
 }
 
 func (p *player) writeOne(ctx context.Context, d Write) error {
-	m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)}, Text: delivery.Filler(fmt.Sprintf("%s %d", d.At, p.tally.nextNumber()), p.randomInt(d.Size))}
+	m := wire.MessageRequest{To: []fusion.Number{p.groupNumber(d.Group)},
+		Text: delivery.Filler(fmt.Sprintf("%s %d", d.At, p.tally.nextNumber()), p.randomInt(d.Size))}
 	if d.Urgency != nil {
 		m.Precedence = *d.Urgency
 	} else {
@@ -251,7 +252,8 @@ func (d Answer) play(ctx context.Context, p *player, e Event) error {
 		if err != nil || i < 0 {
 			return false, fmt.Sprint("there is none at ", home, " ", err)
 		}
-		err = p.firstNode(home).Admin().Call(ctx, http.MethodPost, fmt.Sprintf("/groups/%d/requests/%d", n, from), wire.EditAnswer{ID: e.Requests[i].ID, Accept: d.Accept}, nil)
+		err = p.firstNode(home).Admin().Call(ctx, http.MethodPost, fmt.Sprintf("/groups/%d/requests/%d", n, from),
+			wire.EditAnswer{ID: e.Requests[i].ID, Accept: d.Accept}, nil)
 		return err == nil, fmt.Sprint(err)
 	})
 }
@@ -263,7 +265,8 @@ func (d Member) play(ctx context.Context, p *player, _ Event) error {
 		if d.Out {
 			return p.firstNode(d.At).Admin().Call(attempt, http.MethodDelete, path, nil, nil)
 		}
-		return p.firstNode(d.At).Admin().Call(attempt, http.MethodPut, path, state.Member{Group: p.groupNumber(d.Group), Unit: a.unit, Talk: true}, nil)
+		return p.firstNode(d.At).Admin().Call(attempt, http.MethodPut, path,
+			state.Member{Group: p.groupNumber(d.Group), Unit: a.unit, Talk: true}, nil)
 	})
 }
 
@@ -272,7 +275,8 @@ func (d Alarm) play(ctx context.Context, p *player, _ Event) error {
 	api := p.firstNode(d.At).Admin()
 	for i := range d.Alarms {
 		var alert state.Alert
-		err := api.Call(ctx, http.MethodPost, "/alerts", wire.AlertRequest{Group: p.groupNumber(d.Group), Text: fmt.Sprintf("%s 告警 %d", d.At, i+1)}, &alert)
+		err := api.Call(ctx, http.MethodPost, "/alerts",
+			wire.AlertRequest{Group: p.groupNumber(d.Group), Text: fmt.Sprintf("%s 告警 %d", d.At, i+1)}, &alert)
 		if err == nil && i < d.End {
 			err = api.Call(ctx, http.MethodPost, "/alerts/"+alert.ID.String()+"/clear", nil, nil)
 		}

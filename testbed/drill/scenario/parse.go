@@ -48,7 +48,8 @@ func Parse(file []byte, set map[string]string) (*Scenario, error) {
 	parts := make(map[string]*yaml.Node)
 	keep := func(key string) func(*yaml.Node) { return func(n *yaml.Node) { parts[key] = n } }
 	p.fields(doc, "a scenario", map[string]func(*yaml.Node){
-		"name": p.text(&p.scenario.Name), "title": p.text(&p.scenario.Title), "about": p.text(&p.scenario.About), "seed": p.seed, "pace": p.duration(&p.scenario.Pace, time.Second, 24*time.Hour),
+		"name": p.text(&p.scenario.Name), "title": p.text(&p.scenario.Title), "about": p.text(&p.scenario.About),
+		"seed": p.seed, "pace": p.duration(&p.scenario.Pace, time.Second, 24*time.Hour),
 		"sites": keep("sites"), "links": keep("links"), "groups": keep("groups"), "people": keep("people"), "timeline": keep("timeline"), "checks": keep("checks"),
 		"values": func(*yaml.Node) {}, "figures": p.figures,
 	})
@@ -110,7 +111,8 @@ func (p *parser) sites(n *yaml.Node) {
 	p.named(n, "sites", func(name, value *yaml.Node) {
 		x := Site{Name: name.Value, Nodes: 1}
 		p.fields(value, "a site", map[string]func(*yaml.Node){
-			"nodes": p.nodes(&x.Nodes), "disk": p.boolean(&x.Disk), "under": p.oneOf(&x.Under, "site", all), "code": p.text(&x.Code), "clock": p.duration(&x.Clock, -24*time.Hour, 24*time.Hour),
+			"nodes": p.nodes(&x.Nodes), "disk": p.boolean(&x.Disk), "under": p.oneOf(&x.Under, "site", all),
+			"code": p.text(&x.Code), "clock": p.duration(&x.Clock, -24*time.Hour, 24*time.Hour),
 		})
 		p.scenario.Sites = append(p.scenario.Sites, x)
 	})
@@ -134,8 +136,9 @@ func (p *parser) links(n *yaml.Node) {
 		var between []string
 		kind, custom := "", link.Shape{Rate: -1} // a negative rate means that the file gives none
 		p.fields(value, "a link", map[string]func(*yaml.Node){
-			"between": p.someOf(&between, "site", p.scenario.siteNames()), "bearer": p.oneOf(&kind, "bearer", strings.Split(joinKeys(Bearers()), ", ")),
-			"rate": p.number(&custom.Rate, rates()), "delay": p.duration(&custom.Delay, 0, 10*time.Second),
+			"between": p.someOf(&between, "site", p.scenario.siteNames()),
+			"bearer":  p.oneOf(&kind, "bearer", strings.Split(joinKeys(Bearers()), ", ")),
+			"rate":    p.number(&custom.Rate, rates()), "delay": p.duration(&custom.Delay, 0, 10*time.Second),
 		})
 		var known bool
 		if x.Bearer, known = Bearers()[kind]; custom.Rate >= 0 {
@@ -177,7 +180,8 @@ func (p *parser) people(n *yaml.Node) {
 		x := Person{Name: name.Value}
 		by := "console"
 		p.fields(value, "a person", map[string]func(*yaml.Node){
-			"at": p.oneOf(&x.At, "site", p.scenario.siteNames()), "group": p.oneOf(&x.Group, "group", p.scenario.groupNames()), "by": p.oneOf(&by, "device", []string{"console", "telephone"}),
+			"at": p.oneOf(&x.At, "site", p.scenario.siteNames()), "group": p.oneOf(&x.Group, "group",
+				p.scenario.groupNames()), "by": p.oneOf(&by, "device", []string{"console", "telephone"}),
 			"away": p.boolean(&x.Away),
 		})
 		x.Phone = by == "telephone"

@@ -168,7 +168,8 @@ func (p *player) complete(ctx context.Context) (bool, string) {
 }
 
 // checkEventually is a check that may need some time to succeed. The event may give it another name.
-func (p *player) checkEventually(ctx context.Context, what, want string, probe func(context.Context) (ok bool, got string)) error {
+func (p *player) checkEventually(ctx context.Context, what, want string,
+	probe func(context.Context) (ok bool, got string)) error {
 	limited, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	got := ""

@@ -110,10 +110,12 @@ func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 	}
 }
 
-// value returns a function that reads a deed's field. kind is the field's "is" tag, and to points to the field.
+// value returns a function that reads a deed's field. kind is the field's "is" tag, and to points to the
+// field.
 func (p *parser) value(kind string, to any) func(*yaml.Node) {
 	choices := map[string]func() []string{
-		"site": p.scenario.siteNames, "group": p.scenario.groupNames, "link": p.scenario.linkNames, "person": p.scenario.peopleNames,
+		"site": p.scenario.siteNames, "group": p.scenario.groupNames, "link": p.scenario.linkNames,
+		"person":            p.scenario.peopleNames,
 		"state to wait for": func() []string { return slices.Sorted(maps.Keys(waits())) },
 	}[kind]
 	switch to := to.(type) {

@@ -14,8 +14,8 @@ const (
 	smallBacklog  = 50              // up to this many owed entries don't disturb the measurement
 )
 
-// monitorLinks watches links that have come back, until end is called. It records which sites claim a group as
-// theirs, and how much of a link the recordings use.
+// monitorLinks watches links that have come back, until end is called. It records which sites claim a group
+// as theirs, and how much of a link the recordings use.
 func (p *player) monitorLinks() (end func()) {
 	watching, stop := context.WithCancel(p.life)
 	done, catchingUp := make(chan struct{}), p.owedAtMend > smallBacklog

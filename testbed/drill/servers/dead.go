@@ -42,8 +42,9 @@ func deaths() []death {
 
 // gaps are the interruptions that the deaths caused, in ms.
 type gaps struct {
-	// Gaps in speech by what failed: a third node (other), the listener's node (own), the talker's (ownTalker),
-	// either of the two by freezing (silent), a link or a disk. commit is the time until the next commit.
+	// Gaps in speech by what failed: a third node (other), the listener's node (own), the talker's
+	// (ownTalker), either of the two by freezing (silent), a link or a disk. commit is the time until the
+	// next commit.
 	other, own, ownTalker, silent, link, disk, commit []float64
 	phone                                             []float64 // until a telephone heard speech again, in s
 	redialled                                         int       // telephones that had to call again
@@ -164,7 +165,8 @@ func (t *deathDrill) report() {
 }
 
 // injectFault harms the victim and returns the function that undoes it.
-func (t *deathDrill) injectFault(ctx context.Context, x death, victim, from *site.Node) (undo func(context.Context) error, err error) {
+func (t *deathDrill) injectFault(ctx context.Context, x death, victim,
+	from *site.Node) (undo func(context.Context) error, err error) {
 	noop := func(context.Context) error { return nil }
 	switch {
 	case x.link:

@@ -42,8 +42,8 @@ func pagesOpened() []*openedPage {
 	}
 }
 
-// testPageFailover opens consoles in browsers in every way that people use, and kills their node. The pages are
-// tried one after the other: each dispatcher has a computer, but here all browsers would compete for one
+// testPageFailover opens consoles in browsers in every way that people use, and kills their node. The pages
+// are tried one after the other: each dispatcher has a computer, but here all browsers would compete for one
 // processor.
 func (t *deathDrill) testPageFailover(ctx context.Context) error {
 	s, err := t.drill.StartSite(ctx, site.Config{Nodes: 1, Names: []string{consoleHost}, Dir: "pages"})
@@ -65,7 +65,8 @@ func (t *deathDrill) testPageFailover(ctx context.Context) error {
 }
 
 // tryPage opens a page at the first node, kills that node, and starts it again.
-func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, listenerAccount, talkerAccount peer.Account) error {
+func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, listenerAccount,
+	talkerAccount peer.Account) error {
 	home := s.Nodes[0]
 	if err := t.openPage(ctx, p, home, listenerAccount); err != nil {
 		return err
@@ -118,8 +119,8 @@ func (t *deathDrill) openPage(ctx context.Context, p *openedPage, n *site.Node, 
 		harness.Click("group-"+group+"-listen"), harness.AttributeIs("group-"+group, "data-joined", true))
 }
 
-// checkFailoverNotice waits until the page has tested whether it could move to another node, and checks that its notice
-// is right.
+// checkFailoverNotice waits until the page has tested whether it could move to another node, and checks that
+// its notice is right.
 func (t *deathDrill) checkFailoverNotice(ctx context.Context, p *openedPage) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()

@@ -99,7 +99,8 @@ func (p *phone) watch(ctx context.Context) {
 	}
 }
 
-// recovery returns how long after the death the telephone heard packets again, and whether it had to call again.
+// recovery returns how long after the death the telephone heard packets again, and whether it had to call
+// again.
 func (p *phone) recovery() (after time.Duration, redialled, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -89,8 +89,8 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	return undo(context.WithoutCancel(ctx))
 }
 
-// chooseNodes chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so that
-// speech and floor both lose their direct route.
+// chooseNodes chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so
+// that speech and floor both lose their direct route.
 func (t *deathDrill) chooseNodes(x death, leader *site.Node) *scene {
 	others := t.site.Others(leader)
 	sc := &scene{victim: others[0], talkerNode: leader}

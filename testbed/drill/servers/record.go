@@ -150,8 +150,8 @@ func (d *recordBench) places(name string) (rival.Places, error) {
 	return p, nil
 }
 
-// startGuantong starts a Guantong site. Each writer is a client with its own address. The first connects to the
-// leader, the others are spread over all nodes.
+// startGuantong starts a Guantong site. Each writer is a client with its own address. The first connects to
+// the leader, the others are spread over all nodes.
 func (d *recordBench) startGuantong(ctx context.Context, maxWriters int) (*contender, error) {
 	s, err := d.StartSite(ctx, site.Config{Nodes: d.nodes})
 	if err != nil {

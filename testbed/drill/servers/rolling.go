@@ -26,7 +26,8 @@ func RunRolling(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.IntVar(&r.nodes, "nodes", 3, "of the site")
 	fs.IntVar(&r.rounds, "rounds", 2, "of restarts of all nodes")
 	fs.IntVar(&r.blackouts, "blackouts", 3, "power cuts of all nodes at once")
-	fs.StringVar(&r.oldBinary, "from", "", "an earlier release's guantong: the nodes begin with it, and their first restarts are the upgrade")
+	fs.StringVar(&r.oldBinary, "from", "",
+		"an earlier release's guantong: the nodes begin with it, and their first restarts are the upgrade")
 	return r.play
 }
 

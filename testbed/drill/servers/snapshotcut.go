@@ -32,8 +32,8 @@ const (
 	// lacks more of them needs a snapshot.
 	logReach    = 10_240 + 500
 	fillWriters = 64 // write while the node is off
-	// largeEntries is the number of 60 kB entries that fill the first file of the write-ahead log, since that is
-	// only removed as a whole.
+	// largeEntries is the number of 60 kB entries that fill the first file of the write-ahead log, since that
+	// is only removed as a whole.
 	largeEntries    = 300
 	deathsAtMost    = 5
 	requestInterval = 200 * time.Millisecond
@@ -255,8 +255,8 @@ func (i *installation) awaitRecovery(ctx context.Context, u *user) error {
 	return i.await(ctx, "the console to go on", func() bool { return u.reads.Load() > 0 && u.writes.Load() > 0 })
 }
 
-// speedUpCatchUp waits until the node answers, then has another node take over the lead. A leader tries a node that
-// was away only every ten seconds, but a new leader tries at once.
+// speedUpCatchUp waits until the node answers, then has another node take over the lead. A leader tries a
+// node that was away only every ten seconds, but a new leader tries at once.
 func (i *installation) speedUpCatchUp(ctx context.Context) error {
 	if err := i.await(ctx, "the node to answer", func() bool { return i.stale.Status().Record.Applied > 0 }); err != nil {
 		return err

@@ -25,7 +25,7 @@ const (
 
 // transfers is the exchange between two sites of which one or the other is killed.
 type transfers struct {
-	d            *harness.Drill
+	drill        *harness.Drill
 	pair         *harness.SitePair
 	rounds       int // number of kills to reach
 	ledger       *delivery.Ledger
@@ -46,7 +46,7 @@ func RunKillTransfer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		t := &transfers{d: d, pair: pair, rounds: *rounds, ledger: delivery.New()}
+		t := &transfers{drill: d, pair: pair, rounds: *rounds, ledger: delivery.New()}
 		for round := 1; t.kills < *rounds; round++ {
 			if round > 2**rounds+10 {
 				return fmt.Errorf("in %d rounds something was under way only %d times", round-1, t.kills)
@@ -65,7 +65,7 @@ func RunKillTransfer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // round has both sites write, injects a fault, and waits until each site has everything.
 func (t *transfers) round(ctx context.Context) error {
-	d, pair := t.d, t.pair
+	d, pair := t.drill, t.pair
 	for i := range pair.Sites {
 		for range transferBatch {
 			t.messageCount++
@@ -105,10 +105,10 @@ func (t *transfers) round(ctx context.Context) error {
 	return nil
 }
 
-// injectFault kills one end and starts it again, as a service manager does. After each fourth kill it cuts the link
-// for a while instead. If no transfer is running, it does nothing.
+// injectFault kills one end and starts it again, as a service manager does. After each fourth kill it cuts
+// the link for a while instead. If no transfer is running, it does nothing.
 func (t *transfers) injectFault(ctx context.Context) (what string, err error) {
-	d, pair := t.d, t.pair
+	d, pair := t.drill, t.pair
 	if t.cuts < t.kills/4 {
 		t.cuts++
 		pair.Wire.Cut()
@@ -133,7 +133,7 @@ func (t *transfers) injectFault(ctx context.Context) (what string, err error) {
 
 // audit checks that each site has every message once and unaltered.
 func (t *transfers) audit(ctx context.Context) error {
-	d, pair := t.d, t.pair
+	d, pair := t.drill, t.pair
 	lost, doubled, altered := 0, 0, 0
 	missing := make(map[string]bool) // files
 	for i := range pair.Sites {

@@ -237,8 +237,8 @@ func (s *twoSiteDrill) auditMessages(ctx context.Context, f *twoSiteFigures, sen
 	return nil
 }
 
-// checkRecordings checks the recordings. A burst that was heard live must be at both sites under one ID. A burst that
-// lost the floor must say so.
+// checkRecordings checks the recordings. A burst that was heard live must be at both sites under one ID. A
+// burst that lost the floor must say so.
 func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) error {
 	var bad string
 	var all [2]map[fusion.ID]state.Burst

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// realDevices has a real console in Chromium and a real field terminal at each site talk over the satellite. The
-// sound that comes out of the devices is judged.
+// realDevices has a real console in Chromium and a real field terminal at each site talk over the satellite.
+// The sound that comes out of the devices is judged.
 func (s *twoSiteDrill) realDevices(ctx context.Context, f *twoSiteFigures) error {
 	if s.Link.Name == "wired" {
 		return nil

@@ -30,8 +30,8 @@ var filmClient string
 const (
 	stepLimit = 5.0              // in s; a viewer must be on the right step by then
 	coldAfter = 12 * time.Second // pause without viewers, so that the camera is idle
-	// The highest load of a fading link, as a share of its capacity. The sender learns of a fade only a second
-	// later, by its losses.
+	// The highest load of a fading link, as a share of its capacity. The sender learns of a fade only a
+	// second later, by its losses.
 	fadeLimit = 1.3
 )
 
@@ -289,7 +289,8 @@ func (c *videoDrill) rain(ctx context.Context) error {
 		if talkErr != nil {
 			return fmt.Errorf("%s: %w", p.name, talkErr)
 		}
-		s, err := eval[viewerLog](ctx, c, 1, "return JSON.stringify({ steps: x.steps, pictures: x.pictures, received: x.received })")
+		s, err := eval[viewerLog](ctx, c, 1,
+			"return JSON.stringify({ steps: x.steps, pictures: x.pictures, received: x.received })")
 		if err != nil {
 			return err
 		}

@@ -52,8 +52,8 @@ func peakLoad(list []linkLoad, changes []rateChange) (peak float64) {
 // which hides shorter peaks.
 const fadeSpan = 3 * time.Second
 
-// peakLoadWhileFading returns the highest load of the link in a period in which its rate fell, as a share of what
-// it carried.
+// peakLoadWhileFading returns the highest load of the link in a period in which its rate fell, as a share of
+// what it carried.
 func peakLoadWhileFading(list []linkLoad, changes []rateChange) (peak float64) {
 	for i, to := range list {
 		for _, from := range list[:i] {

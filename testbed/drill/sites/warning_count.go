@@ -61,7 +61,8 @@ func (w *warningDrill) countDeliveries(record map[string]state.Recipient, receiv
 		if c.texts > 1 {
 			twice++
 		}
-		actual := map[state.Medium]time.Time{state.ByPage: c.shown, state.ByText: c.texted, state.ByCall: c.heard, state.ByRadio: c.heard}
+		actual := map[state.Medium]time.Time{state.ByPage: c.shown, state.ByText: c.texted, state.ByCall: c.heard,
+			state.ByRadio: c.heard}
 		switch byMedium[r.Delivered.Means]++; {
 		case r.Reached() && actual[r.Delivered.Means].IsZero():
 			unproved++

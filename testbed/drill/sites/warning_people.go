@@ -228,7 +228,8 @@ func (w *warningDrill) openPage(ctx context.Context, admin *sdk.Client, c *citiz
 	return page, nil
 }
 
-// stampOnce sets *at to now, and reports whether it did. It doesn't if *at is set or no warning is issued yet.
+// stampOnce sets *at to now, and reports whether it did. It doesn't if *at is set or no warning is issued
+// yet.
 func (w *warningDrill) stampOnce(at *time.Time) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -141,7 +141,8 @@ func (s *storm) deliver(level fusion.Precedence, text string, limit time.Duratio
 	return 0, why, nil
 }
 
-// measureBulletin sends 2 kB by shortwave twice. The second time the frequency fails for ten minutes in the middle.
+// measureBulletin sends 2 kB by shortwave twice. The second time the frequency fails for ten minutes in the
+// middle.
 func (s *storm) measureBulletin(r *Report) error {
 	var octets [2]int64
 	for i := range octets {

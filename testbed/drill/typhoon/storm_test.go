@@ -49,7 +49,8 @@ type storm struct {
 	running sync.WaitGroup
 }
 
-// startStorm starts both sites with their devices. Fading is the share of the time in which shortwave is gone.
+// startStorm starts both sites with their devices. Fading is the share of the time in which shortwave is
+// gone.
 func startStorm(ctx context.Context, seed uint64, fading float64) (*storm, error) {
 	ctx, stop := context.WithCancel(ctx)
 	s := &storm{stop: stop, air: hf.New(hf.Config{Rate: 300, Loss: fading, Fade: 10 * time.Second, Seed: seed}),

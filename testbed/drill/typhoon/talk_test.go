@@ -48,12 +48,14 @@ func (d *desk) newID() (id fusion.ID) {
 func newDesk(s *storm, i int) (*desk, error) {
 	d := &desk{storm: s, index: i, nets: radio.NewNets("n1"), voiceSwitch: voice.New(voice.Config{}, voice.Deps{})}
 	d.exchange = talk.New(talk.Deps{
-		Switch: d.voiceSwitch, Recorder: noopRecorder{}, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
+		Switch: d.voiceSwitch, Recorder: noopRecorder{},
+		Groups:   func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Exercise: func() string { return "" }, NewID: d.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: fusion.Site(i + 1), Log: slog.New(slog.DiscardHandler),
 	})
 	var err error
 	d.channel, err = radio.NewChannel(radio.Config{
-		Name: "短波电台", Routes: []radio.Route{{Group: radioGroup, Net: frequency}}, Format: codec.AMBE2, Frame: packetTime, Lead: 200 * time.Millisecond, Wait: 40 * time.Second,
+		Name: "短波电台", Routes: []radio.Route{{Group: radioGroup, Net: frequency}}, Format: codec.AMBE2,
+		Frame: packetTime, Lead: 200 * time.Millisecond, Wait: 40 * time.Second,
 	}, radio.Deps{Talks: d.exchange, Nets: d.nets, NewID: d.newID, Log: slog.New(slog.DiscardHandler)}, d)
 	return d, err
 }
