@@ -53,11 +53,11 @@ func (s *Server) listPastAlerts(r *http.Request) (page[state.Alert], error) {
 	if q.err != nil {
 		return page[state.Alert]{}, q.err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Alert], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.Alert], error) {
 		read := func(before fusion.ID) ([]state.Alert, error) {
 			return v.Alerts(state.AlertFilter{Before: before, Limit: limit})
 		}
-		return visiblePage(read, alertID, before, limit, st.alert)
+		return visiblePage(read, alertID, before, limit, vis.alert)
 	})
 }
 
@@ -67,7 +67,7 @@ func alertID(a state.Alert) fusion.ID { return a.ID }
 // to reach consoles that have connected since: the others don't get it again.
 func (s *Server) Sound(a state.Alert) {
 	a.State, a.Stage = state.AlertRaised, 1
-	a.Raised = cmp.Or(a.Raised, state.Millis(s.d.Now().UnixMilli()))
+	a.Raised = cmp.Or(a.Raised, state.Millis(s.deps.Now().UnixMilli()))
 	s.hub.each(func(c *conn) { c.soundEarly(a) })
 }
 
@@ -107,7 +107,7 @@ func (s *Server) ifMayClear(w http.ResponseWriter, r *http.Request, serve serveF
 		if err != nil || a.Unit == 0 || a.Unit != c.unit.Number {
 			return c.need(identity.TalkAnywhere)
 		}
-		late := s.d.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > undoWindow.Milliseconds()
+		late := s.deps.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > undoWindow.Milliseconds()
 		late = late || a.Presses > 1                                                     // undoing one press must not end the others
 		if a.State == state.AlertAcknowledged || late && a.State != state.AlertCleared { // a repeated request changes nothing
 			return fusion.E(fusion.NotAllowed, "alert_taken", "tell the dispatcher that it was a mistake")

@@ -14,36 +14,38 @@ import (
 )
 
 func TestAnAlertByMistakeIsUndoneByWhoeverRaisedIt(t *testing.T) {
-	began, passed := time.Now(), new(atomic.Int64)
-	h := apitest.New(t, apitest.Options{Now: func() time.Time { return began.Add(time.Duration(passed.Load())) }})
+	began, elapsed := time.Now(), new(atomic.Int64)
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return began.Add(time.Duration(elapsed.Load())) }})
 	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
 	raise := func() fusion.ID {
-		return must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: 11001})).ID
+		return must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: group1})).ID
 	}
 
 	mistaken := raise()
 	_, err := bob.ClearAlert(t.Context(), mistaken)
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	if got := must[state.Alert](t)(alice.ClearAlert(t.Context(), mistaken)); got.State != state.AlertCleared || got.ClearedBy != "alice" {
 		t.Errorf("undone: %+v", got)
 	}
 
+	// It is too late once a dispatcher has taken the alert.
 	taken := raise()
 	must[state.Alert](t)(dora.AckAlert(t.Context(), taken))
 	_, err = alice.ClearAlert(t.Context(), taken)
-	wants(t, err, "alert_taken")
+	wantReason(t, err, "alert_taken")
 
+	// It is also too late after a minute.
 	old := raise()
-	passed.Store(int64(2 * time.Minute))
+	elapsed.Store(int64(2 * time.Minute))
 	_, err = alice.ClearAlert(t.Context(), old)
-	wants(t, err, "alert_taken")
+	wantReason(t, err, "alert_taken")
 }
 
 func TestATeamSeesWhereItsMembersAreIfTheSiteAllows(t *testing.T) {
 	for _, allowed := range []bool{false, true} {
 		h := apitest.New(t, apitest.Options{Config: api.Config{TeamPlaces: allowed}})
 		alice, bob, carol := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "carol")
-		must[state.Fix](t)(bob.PutFix(t.Context(), state.Fix{Unit: 12002, Lat: 30.57, Lon: 104.06}))
+		must[state.Fix](t)(bob.PutFix(t.Context(), state.Fix{Unit: bobUnit, Lat: 30.57, Lon: 104.06}))
 		if got := must[[]state.Fix](t)(alice.Fixes(t.Context())); len(got) == 1 != allowed {
 			t.Errorf("allowed %v: alice, of the same group, sees %v", allowed, got)
 		}

@@ -41,11 +41,11 @@ type emergencyPress struct {
 }
 
 // alertForPress raises an emergency press's alert in the background, whether or not the press gets the floor.
-func (c *conn) alertForPress(ctx context.Context, st *visibility, talks []fusion.Talk) {
-	p := emergencyPress{by: st.caller, at: msOf(c.s.d.Now())}
+func (c *conn) alertForPress(ctx context.Context, vis *visibility, talks []fusion.Talk) {
+	p := emergencyPress{by: vis.caller, at: msOf(c.server.deps.Now())}
 	for _, t := range talks {
-		now, _ := c.s.d.Talks.State(t)
-		p.ongoing = p.ongoing || slices.Contains(now.Alarms, st.unit.Number)
+		now, _ := c.server.deps.Talks.State(t)
+		p.ongoing = p.ongoing || slices.Contains(now.Alarms, vis.unit.Number)
 		if p.group == 0 {
 			p.group = t.Group
 		}
@@ -55,22 +55,22 @@ func (c *conn) alertForPress(ctx context.Context, st *visibility, talks []fusion
 	if alerts.byClient || p.ongoing && alerts.done.Load() || !alerts.busy.CompareAndSwap(false, true) {
 		return
 	}
-	c.s.tasks.Go(func() {
+	c.server.tasks.Go(func() {
 		defer alerts.busy.Store(false)
-		alerts.done.Store(c.s.raiseForPress(ctx, p))
+		alerts.done.Store(c.server.raiseForPress(ctx, p))
 	})
 }
 
 // raiseForPress reports whether the press has an alert in the end. It makes a last attempt when ctx ends.
 func (s *Server) raiseForPress(ctx context.Context, p emergencyPress) bool {
-	id := s.d.NewID()
+	id := s.deps.NewID()
 	for wait := ownAlertWait; ; wait = pressAlertRetry {
 		connected := jobs.Pause(ctx, wait)
 		if has, _ := view(s, p.hasAlert); has { // false after an error
 			return true
 		}
 		attemptCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pressAlertTimeout)
-		_, err := s.raise(attemptCtx, p.by, id, wire.AlertRequest{Group: p.group, Age: int64(msOf(s.d.Now()) - p.at)})
+		_, err := s.raise(attemptCtx, p.by, id, wire.AlertRequest{Group: p.group, Age: int64(msOf(s.deps.Now()) - p.at)})
 		cancel()
 		if err == nil || !connected {
 			return err == nil

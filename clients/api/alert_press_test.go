@@ -17,23 +17,24 @@ func TestAnEmergencyPressRaisesOneAlertWithOrWithoutTheClientsOwn(t *testing.T) 
 	for _, version := range []uint32{state.GatherSince - 1, state.ClusterVersion} {
 		h := apitest.New(t, apitest.Options{})
 		h.Do(command.VersionRaise, state.VersionChange{Version: version})
-		group := fusion.GroupTalk(11001)
+		group := fusion.GroupTalk(group1)
 		press := sdk.Press{Talks: []fusion.Talk{group}, Emergency: true}
 		alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
-		own := must[state.Alert](t)(bob.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: 11001}))
+		// bob raises his own alert before he presses; alice only presses. Each must end up with one alert.
+		own := must[state.Alert](t)(bob.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: group1}))
 		for _, c := range []*sdk.Client{bob, alice} {
-			s := must[*sdk.Session](t)(c.Open(t.Context(), -1, sdk.Handler{}))
+			s := must[*sdk.Session](t)(c.Open(t.Context(), newEventsOnly, sdk.Handler{}))
 			must[wire.TalkState](t)(s.Join(t.Context(), group, false))
 			for range 3 {
 				must[fusion.ID](t)(s.Press(t.Context(), press))
 			}
 			if c == bob {
-				_ = s.Close() // ends the wait for his own alert, so that a second one would come before hers
+				_ = s.Close() // ends the server's wait for bob's own alert, so that a duplicate would appear before alice's
 			}
 		}
 		open := awaitAlertOf(t, dora, "alice")
 		for _, a := range open {
-			if len(open) != 2 || a.Presses != 0 || a.Group != 11001 || (a.By == "bob") != (a.ID == own.ID) {
+			if len(open) != 2 || a.Presses != 0 || a.Group != group1 || (a.By == "bob") != (a.ID == own.ID) {
 				t.Errorf("version %d, one of %d: %+v", version, len(open), a)
 			}
 		}
@@ -42,9 +43,9 @@ func TestAnEmergencyPressRaisesOneAlertWithOrWithoutTheClientsOwn(t *testing.T) 
 
 func TestAnEmergencyPressThatGetsNoFloorRaisesAnAlertEvenIfItsClientIsGone(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, sdk.Handler{}))
+	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	_, err := s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(11999)}, Emergency: true})
-	wants(t, err, "not_joined")
+	wantReason(t, err, "not_joined")
 	_ = s.Close()
 	if open := awaitAlertOf(t, login(t, h, "dora"), "alice"); len(open) != 1 || open[0].Group != 0 {
 		t.Errorf("%+v", open)

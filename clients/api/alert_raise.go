@@ -67,12 +67,12 @@ func (s *Server) soundFor(c *caller, id fusion.ID, a state.Alert) {
 func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	a := state.Alert{Unit: c.unit.Number, Text: q.Text, Lat: q.Lat, Lon: q.Lon, Device: deviceOf(c, q)}
 	if q.Age > 0 {
-		a.Came = msOf(s.d.Now())
+		a.Came = msOf(s.deps.Now())
 		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
-	version, _ := viewAs(s, c, func(v *state.View, st *visibility) (uint32, error) {
-		if _, err := v.Group(q.Group); err == nil && st.mayJoin(q.Group) {
+	version, _ := viewAs(s, c, func(v *state.View, vis *visibility) (uint32, error) {
+		if _, err := v.Group(q.Group); err == nil && vis.mayJoin(q.Group) {
 			a.Group = q.Group
 		}
 		return v.ClusterVersion()

@@ -25,7 +25,7 @@ func TestAnAlertIsNeverRefusedForItsDetails(t *testing.T) {
 			id fusion.ID
 			q  wire.AlertRequest
 		}{
-			"a group that was left":  {alice, sdk.NewID(), wire.AlertRequest{Group: 11002}},
+			"a group that was left":  {alice, sdk.NewID(), wire.AlertRequest{Group: group2}},
 			"a group that has ended": {dora, sdk.NewID(), wire.AlertRequest{Group: 11999, Text: "溃口"}},
 			"half a place":           {alice, sdk.NewID(), wire.AlertRequest{Lat: new(28.0)}},
 			"a control character":    {alice, sdk.NewID(), wire.AlertRequest{Text: "救\x07命", Age: -5}},
@@ -46,20 +46,20 @@ func TestAUserWhoMustChangeThePasswordCanCallForHelp(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	resetPassword(t, h, "alice")
 	alice := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
-	must[wire.LoginReply](t)(alice.Login(t.Context(), "alice", resetTo, ""))
+	must[wire.LoginReply](t)(alice.Login(t.Context(), "alice", resetPasswordText, ""))
 	_, err := alice.Groups(t.Context())
-	wants(t, err, "must_change")
+	wantReason(t, err, "must_change")
 	must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{}))
 }
 
-const resetTo = "from-the-administrator"
+const resetPasswordText = "from-the-administrator"
 
 func resetPassword(t *testing.T, h *apitest.House, name string) {
 	t.Helper()
 	dave := login(t, h, "dave")
 	users := must[[]state.User](t)(dave.Users(t.Context()))
 	u := users[slices.IndexFunc(users, func(u state.User) bool { return u.Name == name })]
-	must[string](t)(dave.PutUser(t.Context(), u, resetTo))
+	must[string](t)(dave.PutUser(t.Context(), u, resetPasswordText))
 }
 
 func TestAnAlertPassesFromAnAddressThatHasAskedTooMuch(t *testing.T) {
@@ -89,20 +89,20 @@ func TestAnAlertThatWaitedOnThePhoneTellsWhenItWasPressed(t *testing.T) {
 	if a.Raised != state.MillisOf(now.Add(-time.Hour)) || a.Came != state.MillisOf(now) {
 		t.Errorf("pressed at %d, came at %d, now is %d", a.Raised, a.Came, now.UnixMilli())
 	}
-	must[state.Alert](t)(alice.ClearAlert(t.Context(), a.ID)) // its undo has waited as long
+	must[state.Alert](t)(alice.ClearAlert(t.Context(), a.ID)) // the time to undo it runs from its arrival
 }
 
 func TestAPhonesPressesAreGatheredAndSoundAgain(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
 	dora := login(t, h, "dora")
-	phone, _ := enrolled(t, h, invited(t, dora, wire.PhoneInvitationRequest{Groups: []fusion.Number{11001}}).Code, "王芳")
+	phone, _ := enrolPhone(t, h, invite(t, dora, wire.PhoneInvitationRequest{Groups: []fusion.Number{group1}}).Code, "王芳")
 	sounds := make(chan state.Alert, 256)
-	must[*sdk.Session](t)(dora.Open(t.Context(), -1, sdk.Handler{Sound: func(a state.Alert) { sounds <- a }}))
+	must[*sdk.Session](t)(dora.Open(t.Context(), newEventsOnly, sdk.Handler{Sound: func(a state.Alert) { sounds <- a }}))
 	var a state.Alert
 	for range 20 {
 		id := sdk.NewID()
-		for range 2 { // the answer was lost
-			a = must[state.Alert](t)(phone.Raise(t.Context(), id, wire.AlertRequest{Group: 11001}))
+		for range 2 { // each request is repeated, as if its answer was lost
+			a = must[state.Alert](t)(phone.Raise(t.Context(), id, wire.AlertRequest{Group: group1}))
 		}
 	}
 	if open := must[[]state.Alert](t)(dora.Alerts(t.Context())); len(open) != 1 || open[0].ID != a.ID || a.Presses != 20 {
@@ -117,8 +117,9 @@ func TestAPhonesPressesAreGatheredAndSoundAgain(t *testing.T) {
 		}
 	}
 	_, err := phone.ClearAlert(t.Context(), a.ID)
-	wants(t, err, "alert_taken")
+	wantReason(t, err, "alert_taken")
 
+	// A dispatcher's alerts with a text stay separate.
 	for _, text := range []string{"一号闸", "二号闸"} {
 		if a := must[state.Alert](t)(dora.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Text: text})); a.Text != text {
 			t.Errorf("a dispatcher's reports were gathered: %q", a.Text)

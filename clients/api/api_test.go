@@ -23,6 +23,22 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
+// The site that apitest.New sets up. alice and bob are members of group1, and carol of group2. dora is a
+// dispatcher, and dave an administrator.
+const (
+	group1       = 11001
+	group2       = 11002
+	aliceUnit    = 12001
+	bobUnit      = 12002
+	carolUnit    = 12003
+	doraUnit     = 12004
+	daveUnit     = 12005
+	dutyPosition = 18001
+)
+
+// newEventsOnly opens a WebSocket without replaying earlier events.
+const newEventsOnly = -1
+
 // patientClient returns a client whose sessions outlast a pause of the machine.
 func patientClient(h *apitest.House) *sdk.Client {
 	return sdk.New(h.URL, sdk.Options{HTTP: h.Client, Dial: peer.DialPatiently})
@@ -37,8 +53,8 @@ func login(t *testing.T, h *apitest.House, user string) *sdk.Client {
 	return c
 }
 
-// wants fails unless err has the given reason.
-func wants(t *testing.T, err error, reason string) {
+// wantReason fails unless err has the given reason.
+func wantReason(t *testing.T, err error, reason string) {
 	t.Helper()
 	if err == nil || fusion.ReasonOf(err) != reason {
 		t.Errorf("got %v, want %s", err, reason)
@@ -58,7 +74,7 @@ func must[T any](t *testing.T) func(T, error) T {
 func TestAUnitSeesOnlyWhatIsForIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, carol, dora := login(t, h, "alice"), login(t, h, "carol"), login(t, h, "dora")
-	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "集合"}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "集合"}))
 	if got := must[[]state.Message](t)(carol.Messages(t.Context(), 0, 0)); len(got) != 0 {
 		t.Errorf("carol sees %v", got)
 	}
@@ -66,50 +82,52 @@ func TestAUnitSeesOnlyWhatIsForIt(t *testing.T) {
 		t.Errorf("carol finds %v", got)
 	}
 	_, err := carol.Receipts(t.Context(), m.ID)
-	wants(t, err, "message_unknown")
+	wantReason(t, err, "message_unknown")
 	if got := must[[]state.Message](t)(dora.Messages(t.Context(), 0, 0)); len(got) != 1 || got[0].ID != m.ID {
 		t.Errorf("the dispatcher sees %v", got)
 	}
-	if got := must[[]state.Group](t)(carol.Groups(t.Context())); len(got) != 1 || got[0].Number != 11002 {
+	if got := must[[]state.Group](t)(carol.Groups(t.Context())); len(got) != 1 || got[0].Number != group2 {
 		t.Errorf("carol sees the groups %v", got)
 	}
-	_, err = carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
-	wants(t, err, "not_a_member")
-	_, err = carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11002}, Text: "x", Precedence: new(fusion.Flash)})
-	wants(t, err, "precedence")
+	_, err = carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "x"})
+	wantReason(t, err, "not_a_member")
+	_, err = carol.Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{group2}, Text: "x", Precedence: new(fusion.Flash)})
+	wantReason(t, err, "precedence")
 	_, err = carol.PutGroup(t.Context(), state.Group{Number: 11003, Name: "x", Kind: state.TalkGroup})
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	_, err = carol.Users(t.Context())
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 }
 
 func TestARequestIsCarriedOutOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")
-	id, q := sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "一次"}
+	id, q := sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "一次"}
 	first := must[state.Message](t)(alice.Send(t.Context(), id, q))
 	again := must[state.Message](t)(alice.Send(t.Context(), id, q))
 	if first.ID != id || again.Seq != first.Seq {
 		t.Errorf("posted as %v and %v", first, again)
 	}
 	_, err := bob.Send(t.Context(), id, q)
-	wants(t, err, "id_taken")
+	wantReason(t, err, "id_taken")
 }
 
 func TestAdministrationAndSecretsOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
 	must[state.Unit](t)(dave.PutUnit(t.Context(), state.Unit{Number: 12100, Name: "新", Kind: state.PersonUnit}))
-	made := must[string](t)(dave.PutUser(t.Context(), state.User{Name: "erin", Unit: 12100, Roles: []fusion.Role{fusion.UnitRole}}, ""))
-	if len(made) < 16 {
-		t.Fatalf("made the password %q", made)
+	generated := must[string](t)(dave.PutUser(t.Context(),
+		state.User{Name: "erin", Unit: 12100, Roles: []fusion.Role{fusion.UnitRole}}, ""))
+	if len(generated) < 16 {
+		t.Fatalf("made the password %q", generated)
 	}
 	erin := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
-	must[wire.LoginReply](t)(erin.Login(t.Context(), "erin", made, ""))
+	must[wire.LoginReply](t)(erin.Login(t.Context(), "erin", generated, ""))
 	_, err := erin.Groups(t.Context())
-	wants(t, err, "must_change")
-	wants(t, erin.ChangePassword(t.Context(), made, "short"), "weak_password")
-	if err := erin.ChangePassword(t.Context(), made, "a-good-long-one"); err != nil {
+	wantReason(t, err, "must_change")
+	wantReason(t, erin.ChangePassword(t.Context(), generated, "short"), "weak_password")
+	if err := erin.ChangePassword(t.Context(), generated, "a-good-long-one"); err != nil {
 		t.Fatal(err)
 	}
 	must[[]state.Group](t)(erin.Groups(t.Context()))
@@ -121,11 +139,12 @@ func TestAdministrationAndSecretsOnce(t *testing.T) {
 	if len(users) != 6 {
 		t.Errorf("%d users", len(users))
 	}
+	// A change that names an outdated revision is refused.
 	g := must[state.Group](t)(dave.PutGroup(t.Context(), state.Group{Number: 11009, Name: "三组", Kind: state.TalkGroup, Precedence: fusion.Routine}))
 	g.Name = "四组"
 	must[state.Group](t)(dave.PutGroup(t.Context(), g))
 	_, err = dave.PutGroup(t.Context(), g)
-	wants(t, err, "revision_conflict")
+	wantReason(t, err, "revision_conflict")
 	entries := must[[]state.Audit](t)(dave.Audit(t.Context(), 1, 0))
 	if !slices.ContainsFunc(entries, func(a state.Audit) bool { return a.Action == "user.set" && a.By == "dave" && a.Target == "erin" }) {
 		t.Error("the new user is not in the audit")
@@ -135,20 +154,20 @@ func TestAdministrationAndSecretsOnce(t *testing.T) {
 func TestRevokedSessionsEndAtOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	bob := login(t, h, "bob")
-	s := must[*sdk.Session](t)(bob.Open(t.Context(), -1, sdk.Handler{}))
-	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(11001), false))
+	s := must[*sdk.Session](t)(bob.Open(t.Context(), newEventsOnly, sdk.Handler{}))
+	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(group1), false))
 	h.Do(command.UserEndSessions, state.NameKey{Name: "bob"})
 	select {
 	case <-s.Done():
 	case <-time.After(5 * time.Second):
 		t.Fatal("the WebSocket is still there")
 	}
-	wants(t, s.Err(), "revoked")
-	if st, _ := h.Talks.State(fusion.GroupTalk(11001)); len(st.Seats) != 0 {
+	wantReason(t, s.Err(), "revoked")
+	if st, _ := h.Talks.State(fusion.GroupTalk(group1)); len(st.Seats) != 0 {
 		t.Errorf("still seated: %v", st.Seats)
 	}
 	_, err := bob.Me(t.Context())
-	wants(t, err, "login")
+	wantReason(t, err, "login")
 }
 
 func TestAThousandWrongPasswordsShutNobodyElseOut(t *testing.T) {
@@ -240,11 +259,11 @@ func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
 	data := bytes.Repeat([]byte("照片"), 100_000)
 	a := must[state.Attachment](t)(alice.Upload(t.Context(), "现场.jpg", "image/jpeg", bytes.NewReader(data)))
 	_, err := bob.File(t.Context(), a.Hash, 0)
-	wants(t, err, "file_unknown")
+	wantReason(t, err, "file_unknown")
 	must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(),
-		sdk.Message{To: []fusion.Number{11001}, Text: "看", Attachments: []state.Attachment{a}}))
+		sdk.Message{To: []fusion.Number{group1}, Text: "看", Attachments: []state.Attachment{a}}))
 	_, err = carol.File(t.Context(), a.Hash, 0)
-	wants(t, err, "file_unknown")
+	wantReason(t, err, "file_unknown")
 	f := must[io.ReadCloser](t)(bob.File(t.Context(), a.Hash, 100))
 	got, err := io.ReadAll(f)
 	_ = f.Close()
@@ -252,34 +271,36 @@ func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
 		t.Errorf("bob got %d octets, %v", len(got), err)
 	}
 
+	// An upload must match the offset, size, owner and hash that were announced.
 	sum := sha256.Sum256([]byte("truth"))
-	lie := state.Attachment{Hash: "sha256:" + hex.EncodeToString(sum[:]), Name: "x", Type: "text/plain", Size: 5}
-	u := must[wire.Upload](t)(alice.BeginUpload(t.Context(), sdk.NewID(), lie))
+	promised := state.Attachment{Hash: "sha256:" + hex.EncodeToString(sum[:]), Name: "x", Type: "text/plain", Size: 5}
+	u := must[wire.Upload](t)(alice.BeginUpload(t.Context(), sdk.NewID(), promised))
 	_, err = alice.AppendUpload(t.Context(), u.ID, 3, strings.NewReader("th"))
-	wants(t, err, "wrong_offset")
+	wantReason(t, err, "wrong_offset")
 	_, err = alice.AppendUpload(t.Context(), u.ID, 0, strings.NewReader("truth and more"))
-	wants(t, err, "too_long")
+	wantReason(t, err, "too_long")
 	_, err = bob.AppendUpload(t.Context(), u.ID, 0, strings.NewReader("truth"))
-	wants(t, err, "upload_unknown")
+	wantReason(t, err, "upload_unknown")
 	_, err = alice.AppendUpload(t.Context(), u.ID, 0, strings.NewReader("lying"))
-	wants(t, err, "hash_mismatch")
+	wantReason(t, err, "hash_mismatch")
 	_, err = alice.AppendUpload(t.Context(), u.ID, 0, strings.NewReader("truth"))
-	wants(t, err, "upload_unknown")
-	_, err = alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Attachments: []state.Attachment{lie}})
-	wants(t, err, "file_unknown")
+	wantReason(t, err, "upload_unknown")
+	_, err = alice.Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{group1}, Attachments: []state.Attachment{promised}})
+	wantReason(t, err, "file_unknown")
 }
 
 func TestAlertsAreTakenByDispatchers(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, carol, dora := login(t, h, "alice"), login(t, h, "carol"), login(t, h, "dora")
 	sounded := make(chan state.Alert, 4)
-	must[*sdk.Session](t)(dora.Open(t.Context(), -1, sdk.Handler{Sound: func(a state.Alert) { sounded <- a }}))
-	a := must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: 11001, Text: "滑坡"}))
+	must[*sdk.Session](t)(dora.Open(t.Context(), newEventsOnly, sdk.Handler{Sound: func(a state.Alert) { sounded <- a }}))
+	a := must[state.Alert](t)(alice.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{Group: group1, Text: "滑坡"}))
 	if got := must[[]state.Alert](t)(carol.Alerts(t.Context())); len(got) != 0 {
 		t.Errorf("carol sees %v", got)
 	}
 	_, err := alice.AckAlert(t.Context(), a.ID)
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	h.Do(command.AlertEscalate, state.AlertChange{ID: a.ID, Stage: 1})
 	select {
 	case got := <-sounded:
@@ -299,13 +320,13 @@ func TestALogInWorksWithoutTheRecord(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Record.Answers(fusion.E(fusion.CutOff, "no_quorum", ""), false)
 	alice := login(t, h, "alice")
-	_, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
-	wants(t, err, "no_quorum")
+	_, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "x"})
+	wantReason(t, err, "no_quorum")
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
-	s := must[*sdk.Session](t)(alice.Open(ctx, -1, sdk.Handler{}))
-	must[wire.TalkState](t)(s.Join(ctx, fusion.GroupTalk(11001), false))
-	must[fusion.ID](t)(s.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(11001)}}))
+	s := must[*sdk.Session](t)(alice.Open(ctx, newEventsOnly, sdk.Handler{}))
+	must[wire.TalkState](t)(s.Join(ctx, fusion.GroupTalk(group1), false))
+	must[fusion.ID](t)(s.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group1)}}))
 }
 
 func TestARepeatedRequestIDDoesNotLetASessionOutliveTheNextPassword(t *testing.T) {
@@ -327,13 +348,14 @@ func TestARepeatedRequestIDDoesNotLetASessionOutliveTheNextPassword(t *testing.T
 	}
 	must[wire.Me](t)(bob.Me(t.Context()))
 	if got := change(key, "first-new-password", "second-new-password"); got != 409 {
-		t.Errorf("a change that was none is answered with %d", got)
+		t.Errorf("a change with a used request ID got status %d, want 409", got)
 	}
+	// The administrator's reset must still end the session.
 	u := must[[]state.User](t)(dave.Users(t.Context()))
 	i := slices.IndexFunc(u, func(u state.User) bool { return u.Name == "bob" })
 	must[string](t)(dave.PutUser(t.Context(), u[i], "from-the-administrator"))
 	_, err := bob.Me(t.Context())
-	wants(t, err, "login")
+	wantReason(t, err, "login")
 }
 
 func TestWhatWaitsForTheAuditOutlivesANodeWithoutAQuorum(t *testing.T) {
@@ -349,7 +371,7 @@ func TestWhatWaitsForTheAuditOutlivesANodeWithoutAQuorum(t *testing.T) {
 	}
 	h.Kill()
 	if got := h.Record.Kept(); !slices.Equal(got, []command.Type{command.AuditAdd}) {
-		t.Errorf("held are %v", got)
+		t.Errorf("the node holds %v, want one audit entry", got)
 	}
 }
 
@@ -371,6 +393,6 @@ func TestAMadePasswordIsTheSameHoweverOftenItIsAskedFor(t *testing.T) {
 	_, first, _ := strings.Cut(put(a), `"password":"`)
 	_, again, _ := strings.Cut(put(b), `"password":"`)
 	if first == "" || first != again {
-		t.Errorf("told %q, then %q", first, again)
+		t.Errorf("the first request got the password %q, the repeated one %q", first, again)
 	}
 }

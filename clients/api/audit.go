@@ -19,7 +19,7 @@ import (
 // refusals. Nobody waits for it, since a break-in must not depend on a quorum. Without one, entries are held
 // on this node's disk.
 type auditor struct {
-	s       *Server
+	server  *Server
 	mu      sync.Mutex
 	queue   []command.Command
 	repeats map[refusalKey]*repeatedRefusal
@@ -42,16 +42,16 @@ const (
 )
 
 func newAuditor(s *Server) *auditor {
-	return &auditor{s: s, repeats: make(map[refusalKey]*repeatedRefusal), wake: make(chan struct{}, 1)}
+	return &auditor{server: s, repeats: make(map[refusalKey]*repeatedRefusal), wake: make(chan struct{}, 1)}
 }
 
 // note queues an audit entry. It doesn't block.
 func (a *auditor) note(e state.Audit) {
-	hlc, at := a.s.d.Stamp()
+	hlc, at := a.server.deps.Stamp()
 	e.At = state.Millis(at)
-	cmd, err := command.New(command.AuditAdd, a.s.d.NewID(), hlc, at, e.By, e)
+	cmd, err := command.New(command.AuditAdd, a.server.deps.NewID(), hlc, at, e.By, e)
 	if err != nil {
-		a.s.d.Log.Error("audit entry lost", "action", e.Action, "error", err)
+		a.server.deps.Log.Error("audit entry lost", "action", e.Action, "error", err)
 		return
 	}
 	cmd.From = e.From
@@ -62,8 +62,9 @@ func (a *auditor) note(e state.Audit) {
 	}
 	a.mu.Unlock()
 	if lost {
-		a.s.counters.auditLost.Inc()
-		a.s.d.Log.Error("audit entry lost: the record does not take any", "by", e.By, "action", e.Action, "target", e.Target, "result", e.Result)
+		a.server.counters.auditLost.Inc()
+		a.server.deps.Log.Error("audit entry lost: the record does not take any", "by", e.By, "action", e.Action,
+			"target", e.Target, "result", e.Result)
 	}
 	jobs.Poke(a.wake)
 }
@@ -148,8 +149,8 @@ func (a *auditor) drain(ctx context.Context) {
 	a.queue = nil
 	a.mu.Unlock()
 	if n, err := a.hold(holdCtx, left); err != nil {
-		a.s.counters.auditLost.Add(float64(len(left) - n))
-		a.s.d.Log.Error("audit entries lost", "number", len(left)-n, "error", err)
+		a.server.counters.auditLost.Add(float64(len(left) - n))
+		a.server.deps.Log.Error("audit entries lost", "number", len(left)-n, "error", err)
 	}
 }
 
@@ -157,7 +158,7 @@ func (a *auditor) drain(ctx context.Context) {
 // many are safe.
 func (a *auditor) hold(ctx context.Context, list []command.Command) (safe int, err error) {
 	for i, cmd := range list {
-		if _, _, err := a.s.d.Record.ProposeOrHold(ctx, cmd); err != nil {
+		if _, _, err := a.server.deps.Record.ProposeOrHold(ctx, cmd); err != nil {
 			return i, err
 		}
 	}
@@ -187,7 +188,7 @@ func (a *auditor) write(ctx context.Context) {
 		a.mu.Unlock()
 		if err != nil {
 			if ctx.Err() == nil {
-				a.s.d.Log.Warn("audit entries wait", "number", len(batch)-safe, "error", err)
+				a.server.deps.Log.Warn("audit entries wait", "number", len(batch)-safe, "error", err)
 			}
 			return
 		}
@@ -197,21 +198,22 @@ func (a *auditor) write(ctx context.Context) {
 func (a *auditor) propose(ctx context.Context, batch []command.Command) error {
 	cmd := batch[0]
 	if len(batch) > 1 {
-		hlc, at := a.s.d.Stamp()
+		hlc, at := a.server.deps.Stamp()
 		var err error
-		if cmd, err = command.New(command.Batch, a.s.d.NewID(), hlc, at, "system", state.BatchChange{Commands: batch}); err != nil {
+		if cmd, err = command.New(command.Batch, a.server.deps.NewID(), hlc, at, "system",
+			state.BatchChange{Commands: batch}); err != nil {
 			return err
 		}
 	}
 	tryCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	res, err := a.s.d.Record.Propose(tryCtx, cmd)
+	res, err := a.server.deps.Record.Propose(tryCtx, cmd)
 	if err != nil {
 		return err
 	}
 	if err := res.Err(); err != nil {
-		a.s.counters.auditLost.Add(float64(len(batch)))
-		a.s.d.Log.Error("audit entries refused", "number", len(batch), "error", err)
+		a.server.counters.auditLost.Add(float64(len(batch)))
+		a.server.deps.Log.Error("audit entries refused", "number", len(batch), "error", err)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (a *away) refuses(c *conn, now time.Time) bool {
 // ends.
 func (h *hub) sendAway(ctx context.Context) {
 	for range jobs.Every(ctx, awayEvery) {
-		h.dismiss(h.leaving(h.s.d.Away()), reasonBehind)
+		h.dismiss(h.leaving(h.server.deps.Away()), reasonBehind)
 	}
 }
 
@@ -50,9 +50,9 @@ func (h *hub) leaving(on bool) (list []*conn) {
 	defer h.mu.Unlock()
 	switch {
 	case on && !h.away.on:
-		h.s.d.Log.Warn("clients are sent to another node: this one cannot show them what is new", "clients", len(h.conns))
+		h.server.deps.Log.Warn("clients are sent to another node: this one cannot show them what is new", "clients", len(h.conns))
 	case !on && h.away.on:
-		h.s.d.Log.Info("clients are taken again")
+		h.server.deps.Log.Info("clients are taken again")
 	}
 	h.away.on = on
 	maps.DeleteFunc(h.away.sentAt, func(_ *identity.Session, at time.Time) bool { return now.Sub(at) >= returnWindow })

@@ -13,15 +13,15 @@ import (
 // A client that is sent away may return if it finds no other node.
 func TestClientsAreSentAwayWhileTheyWouldMissWhatIsNew(t *testing.T) {
 	var away atomic.Bool
-	looks := make(chan struct{})
+	polled := make(chan struct{})
 	h := apitest.New(t, apitest.Options{Away: func() bool {
 		select {
-		case looks <- struct{}{}:
+		case polled <- struct{}{}:
 		default:
 		}
 		return away.Load()
 	}})
-	ended := func(s *sdk.Session, within time.Duration) error {
+	awaitEnd := func(s *sdk.Session, within time.Duration) error {
 		defer func() { _ = s.Close() }()
 		select {
 		case <-s.Done():
@@ -31,23 +31,25 @@ func TestClientsAreSentAwayWhileTheyWouldMissWhatIsNew(t *testing.T) {
 		}
 	}
 	dora, alice := login(t, h, "dora"), login(t, h, "alice")
-	s := must[*sdk.Session](t)(dora.Open(t.Context(), -1, sdk.Handler{}))
+	s := must[*sdk.Session](t)(dora.Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	away.Store(true)
-	wants(t, ended(s, 10*time.Second), "behind")
+	wantReason(t, awaitEnd(s, 10*time.Second), "behind")
 	// It may be disconnected before it can read why.
-	if _, err := alice.Open(t.Context(), -1, sdk.Handler{}); fusion.FaultOf(err) != fusion.CutOff {
+	if _, err := alice.Open(t.Context(), newEventsOnly, sdk.Handler{}); fusion.FaultOf(err) != fusion.CutOff {
 		t.Errorf("a new client: %v", err)
 	}
 	for _, c := range []*sdk.Client{dora, alice} {
-		if err := ended(must[*sdk.Session](t)(c.Open(t.Context(), -1, sdk.Handler{})), 700*time.Millisecond); err != nil {
-			t.Errorf("who found no other node was sent away again: %v", err)
+		if err := awaitEnd(must[*sdk.Session](t)(c.Open(t.Context(), newEventsOnly, sdk.Handler{})),
+			700*time.Millisecond); err != nil {
+			t.Errorf("a client that found no other node was sent away again: %v", err)
 		}
 	}
 	away.Store(false)
-	for range 2 { // after the second look, the first has taken effect
-		<-looks
+	for range 2 { // after the second poll, the first has taken effect
+		<-polled
 	}
-	if err := ended(must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), -1, sdk.Handler{})), 600*time.Millisecond); err != nil {
-		t.Errorf("there is room again: %v", err)
+	if err := awaitEnd(must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), newEventsOnly, sdk.Handler{})),
+		600*time.Millisecond); err != nil {
+		t.Errorf("a client was sent away although the node has recovered: %v", err)
 	}
 }

@@ -32,7 +32,7 @@ func paceOf(every time.Duration, lone bool) pace {
 // beat pings the clients that have heard nothing for a while. One goroutine serves them all; see "Heartbeats"
 // in DESIGN.md.
 func (h *hub) beat(ctx context.Context) {
-	every := h.s.cfg.Heartbeat
+	every := h.server.cfg.Heartbeat
 	var all []*conn
 	var ping []byte
 	var current pace
@@ -40,7 +40,7 @@ func (h *hub) beat(ctx context.Context) {
 		if p := paceOf(every, h.lone.Load()); p != current {
 			var err error
 			if ping, err = encodeFrame(pingFrame{"ping", p.promise.Milliseconds()}); err != nil {
-				h.s.d.Log.Error("no heartbeat", "error", err)
+				h.server.deps.Log.Error("no heartbeat", "error", err)
 				return
 			}
 			current = p
@@ -69,9 +69,9 @@ const pingsPerPatience = 4
 // answer again. It never waits: it skips a client that is being written to, or whose socket is full.
 func (c *conn) beat(ping []byte, current pace) {
 	// The tick's time won't do: after a pause of the machine it is long past, and so would the deadline be.
-	now, pingEvery := time.Now(), c.s.cfg.Patience/pingsPerPatience
+	now, pingEvery := time.Now(), c.server.cfg.Patience/pingsPerPatience
 	if own := c.pace.every(); own != 0 {
-		current, pingEvery = pace{promise: own, quietAfter: own - c.s.cfg.Heartbeat}, own
+		current, pingEvery = pace{promise: own, quietAfter: own - c.server.cfg.Heartbeat}, own
 	}
 	quiet := now.UnixNano()-c.lastSent.Load() >= int64(current.quietAfter)
 	pingedRecently := now.Sub(c.pinged) < pingEvery

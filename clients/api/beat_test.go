@@ -32,8 +32,8 @@ func (h hijacked) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return h.conn, bufio.NewReadWriter(bufio.NewReader(h.conn), bufio.NewWriter(h.conn)), nil
 }
 
-// socketOf connects a conn and a client by a WebSocket over TLS. The client reads only when the test does.
-func socketOf(t *testing.T) (*conn, *websocket.Conn) {
+// socketPair connects a conn and a client by a WebSocket over TLS. The client reads only when the test does.
+func socketPair(t *testing.T) (*conn, *websocket.Conn) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -44,8 +44,9 @@ func socketOf(t *testing.T) (*conn, *websocket.Conn) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	near, far := net.Pipe()
-	server := tls.Server(near, &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}, MinVersion: tls.VersionTLS13})
+	serverEnd, clientEnd := net.Pipe()
+	server := tls.Server(serverEnd, &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der},
+		PrivateKey: key}}, MinVersion: tls.VersionTLS13})
 	upgraded := make(chan *websocket.Conn)
 	go func() {
 		r, err := http.ReadRequest(bufio.NewReader(server))
@@ -59,14 +60,14 @@ func socketOf(t *testing.T) (*conn, *websocket.Conn) {
 		upgraded <- ws
 	}()
 	// This test isn't about certificates.
-	client := tls.Client(far, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13})
+	client := tls.Client(clientEnd, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13})
 	d := websocket.Dialer{NetDialTLSContext: func(context.Context, string, string) (net.Conn, error) { return client, nil }}
 	theirs, _, err := d.DialContext(t.Context(), "wss://test/", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ours := <-upgraded
-	c := &conn{s: &Server{cfg: Config{}.withDefaults()}, ws: ours, socket: rawSocketOf(ours.NetConn())}
+	c := &conn{server: &Server{cfg: Config{}.withDefaults()}, ws: ours, socket: rawSocketOf(ours.NetConn())}
 	_, c.stop = context.WithCancel(t.Context())
 	return c, theirs
 }
@@ -76,7 +77,7 @@ const ping = `{"t":"ping"}`
 // Clients answer only pings. Without pings, a client that keeps getting other messages would seem to be gone.
 func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, client := socketOf(t)
+		c, client := socketPair(t)
 		defer func() { _ = client.Close() }()
 		pings := make(chan time.Time, 64)
 		go func() {
@@ -91,9 +92,9 @@ func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 				}
 			}
 		}()
-		every := c.s.cfg.Heartbeat
+		every := c.server.cfg.Heartbeat
 		at := paceOf(every, false)
-		for begun := time.Now(); time.Since(begun) < 2*c.s.cfg.Patience; {
+		for begun := time.Now(); time.Since(begun) < 2*c.server.cfg.Patience; {
 			if !c.put([]byte(`{"t":"event"}`)) {
 				t.Fatal("not sent")
 			}
@@ -103,22 +104,22 @@ func TestAClientThatIsSentToIsAskedToAnswerAllTheSame(t *testing.T) {
 		_ = c.ws.Close()
 		last, n := time.Time{}, 0
 		for at := range pings {
-			if n++; !last.IsZero() && at.Sub(last) > c.s.cfg.Patience/2 {
-				t.Errorf("not asked for %v", at.Sub(last))
+			if n++; !last.IsZero() && at.Sub(last) > c.server.cfg.Patience/2 {
+				t.Errorf("no ping for %v", at.Sub(last))
 			}
 			last = at
 		}
 		if n < 4 || n > 3*pingsPerPatience {
-			t.Errorf("asked %d times", n)
+			t.Errorf("got %d pings", n)
 		}
 	})
 }
 
 func TestAClientThatTakesNothingIsCutOffWithoutABadRecord(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, client := socketOf(t)
+		c, client := socketPair(t)
 		if c.put([]byte(strings.Repeat("x", 64<<10))) { // nobody reads it
-			t.Fatal("sent into nothing")
+			t.Fatal("the write succeeded although nobody reads")
 		}
 		go func() { _ = c.ws.Close() }()
 		_, _, err := client.ReadMessage()
@@ -130,7 +131,7 @@ func TestAClientThatTakesNothingIsCutOffWithoutABadRecord(t *testing.T) {
 
 func TestAClientHearsWhatItMayExpect(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, client := socketOf(t)
+		c, client := socketPair(t)
 		heard := make(chan string, 64)
 		go func() {
 			defer close(heard)
@@ -142,22 +143,22 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 				heard <- string(m)
 			}
 		}()
-		every := c.s.cfg.Heartbeat
-		easy, brisk := paceOf(every, true), paceOf(every, false)
+		every := c.server.cfg.Heartbeat
+		slow, fast := paceOf(every, true), paceOf(every, false)
 		c.lastSent.Store(time.Now().UnixNano())
 		c.pinged = time.Now()
-		c.beat([]byte("what to expect"), easy) // it doesn't know the pace yet
+		c.beat([]byte("what to expect"), slow) // it doesn't know the pace yet
 		time.Sleep(every)
-		c.beat([]byte("too soon"), easy)
+		c.beat([]byte("too soon"), slow)
 		time.Sleep(2 * every)
-		c.beat([]byte("in time"), easy)
+		c.beat([]byte("in time"), slow)
 		time.Sleep(every)
-		c.beat([]byte("too soon"), easy)
-		c.beat([]byte("there are more nodes now"), brisk)
+		c.beat([]byte("too soon"), slow)
+		c.beat([]byte("there are more nodes now"), fast)
 		time.Sleep(every / 4)
-		c.beat([]byte("too soon"), brisk)
+		c.beat([]byte("too soon"), fast)
 		time.Sleep(every)
-		c.beat([]byte("last"), brisk)
+		c.beat([]byte("last"), fast)
 		time.Sleep(time.Second)
 		_ = c.ws.Close()
 		for _, want := range []string{"what to expect", "in time", "there are more nodes now", "last"} {
@@ -165,8 +166,8 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 				t.Fatalf("heard %q, want %q", got, want)
 			}
 		}
-		if 2*easy.promise <= easy.quietAfter+every || 2*brisk.promise <= brisk.quietAfter+every {
-			t.Error("a client may take a server for dead that keeps its pace")
+		if 2*slow.promise <= slow.quietAfter+every || 2*fast.promise <= fast.quietAfter+every {
+			t.Error("the longest gap between pings is so long that a client would take the server for dead")
 		}
 	})
 }
@@ -174,7 +175,7 @@ func TestAClientHearsWhatItMayExpect(t *testing.T) {
 // A phone's radio sleeps between the pings, and each one must reach the phone in time.
 func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		c, client := socketOf(t)
+		c, client := socketPair(t)
 		heard := make(chan time.Time, 64)
 		go func() {
 			defer close(heard)
@@ -190,7 +191,7 @@ func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 			}
 		}()
 		c.pace.set(20_000)
-		every := c.s.cfg.Heartbeat
+		every := c.server.cfg.Heartbeat
 		for begun := time.Now(); time.Since(begun) < 10*time.Minute; time.Sleep(every) {
 			c.beat([]byte(ping), paceOf(every, false))
 		}
@@ -206,18 +207,18 @@ func TestAnIdlePhoneIsPingedAtItsOwnPace(t *testing.T) {
 			t.Errorf("%d pings in 10 minutes", n)
 		}
 		if c.readTimeout() != time.Minute {
-			t.Errorf("taken for dead after %v", c.readTimeout())
+			t.Errorf("the read timeout is %v, want 1m", c.readTimeout())
 		}
 	})
 }
 
 func TestNobodyWaitsForTheHubWhileOneConnectionIsTold(t *testing.T) {
 	h := &hub{conns: map[*conn]bool{{}: true}}
-	told := make(chan int, 1)
-	go h.each(func(*conn) { told <- h.len() })
+	called := make(chan int, 1)
+	go h.each(func(*conn) { called <- h.len() })
 	select {
-	case <-told:
+	case <-called:
 	case <-time.After(10 * time.Second):
-		t.Fatal("the hub is locked meanwhile")
+		t.Fatal("each holds the hub's lock while it calls its function")
 	}
 }

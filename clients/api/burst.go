@@ -57,14 +57,14 @@ func (s *Server) listBursts(r *http.Request) (wire.BurstPage, error) {
 		return wire.BurstPage{}, q.err
 	}
 	withCarriages := q.flag("carriages")
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (out wire.BurstPage, err error) {
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (out wire.BurstPage, err error) {
 		if f.Before, err = q.burstBefore(v); err != nil {
 			return out, err
 		}
-		if f.Group != 0 && !st.seesAll() && !st.groups[f.Group] {
+		if f.Group != 0 && !vis.seesAll() && !vis.groups[f.Group] {
 			return out, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", f.Group)
 		}
-		found, err := burstPage(v, st, f, func(b state.Burst) bool { return call.IsZero() || b.Call == call })
+		found, err := burstPage(v, vis, f, func(b state.Burst) bool { return call.IsZero() || b.Call == call })
 		out.Items, out.Next = found.Items, found.Next
 		for _, b := range found.Items {
 			if err != nil || !withCarriages {
@@ -103,32 +103,32 @@ func (q *query) burstBefore(v *state.View) (fusion.ID, error) {
 	return fusion.ID{}, bad("bad_query", "event %d is no burst", seq)
 }
 
-func burstPage(v *state.View, st *visibility, f state.BurstFilter, match func(state.Burst) bool) (page[state.Burst], error) {
+func burstPage(v *state.View, vis *visibility, f state.BurstFilter, match func(state.Burst) bool) (page[state.Burst], error) {
 	read := func(before fusion.ID) ([]state.Burst, error) {
 		f.Before = before
 		return v.Bursts(f)
 	}
-	return visiblePage(read, burstID, f.Before, f.Limit, func(b state.Burst) bool { return st.seesBurst(b) && match(b) })
+	return visiblePage(read, burstID, f.Before, f.Limit, func(b state.Burst) bool { return vis.seesBurst(b) && match(b) })
 }
 
 func burstID(b state.Burst) fusion.ID { return b.ID }
 
-func visibleBurst(v *state.View, st *visibility, id fusion.ID) (state.Burst, error) {
+func visibleBurst(v *state.View, vis *visibility, id fusion.ID) (state.Burst, error) {
 	b, err := v.Burst(id)
-	if err == nil && !st.seesBurst(b) {
+	if err == nil && !vis.seesBurst(b) {
 		err = fusion.E(fusion.NotFound, "burst_unknown", "there is no such burst")
 	}
 	return b, err
 }
 
 func (s *Server) getBurst(r *http.Request, id fusion.ID) (state.Burst, error) {
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Burst, error) { return visibleBurst(v, st, id) })
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (state.Burst, error) { return visibleBurst(v, vis, id) })
 }
 
 // burstCarriage tells which other sites heard a burst live, got it later, or don't have it yet.
 func (s *Server) burstCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriagePage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
-		b, err := visibleBurst(v, st, id)
+	return s.carriagePage(r, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+		b, err := visibleBurst(v, vis, id)
 		if err != nil {
 			return nil, err
 		}
@@ -142,8 +142,8 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	c := callerOf(r)
-	b, err := viewAs(s, c, func(v *state.View, st *visibility) (state.Burst, error) {
-		b, err := visibleBurst(v, st, id)
+	b, err := viewAs(s, c, func(v *state.View, vis *visibility) (state.Burst, error) {
+		b, err := visibleBurst(v, vis, id)
 		if err == nil && b.OnItsWay() {
 			err = transferError(v, b.File)
 		}
@@ -157,7 +157,7 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 	if format != "" && format != "mp4" || format != "" && raw {
 		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(format))
 	}
-	f, kind, err := s.d.Journal.Audio(r.Context(), b, raw)
+	f, kind, err := s.deps.Journal.Audio(r.Context(), b, raw)
 	if err != nil {
 		return err
 	}

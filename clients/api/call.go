@@ -27,8 +27,10 @@ func (s *Server) callSubject() subject {
 }
 
 func (s *Server) listCalls(r *http.Request) (page[wire.CallInfo], error) {
-	all := s.d.Desk.Calls()
-	calls, err := viewAs(s, callerOf(r), func(_ *state.View, st *visibility) ([]wire.CallInfo, error) { return filter(all, st.seesLiveCall), nil })
+	all := s.deps.Desk.Calls()
+	calls, err := viewAs(s, callerOf(r), func(_ *state.View, vis *visibility) ([]wire.CallInfo, error) {
+		return filter(all, vis.seesLiveCall), nil
+	})
 	return pageOf(calls), err
 }
 
@@ -41,7 +43,7 @@ func (s *Server) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, erro
 	if err != nil {
 		return wire.CallInfo{}, err
 	}
-	call, err := s.d.Desk.Place(r.Context(), id, c.actor(), p)
+	call, err := s.deps.Desk.Place(r.Context(), id, c.actor(), p)
 	if err != nil {
 		return wire.CallInfo{}, err
 	}
@@ -117,10 +119,10 @@ func callActions() []callAction {
 func (s *Server) actOnCall(action callAction) handler {
 	return withIDBody(func(r *http.Request, id fusion.ID, b callBody) (callReply, error) {
 		c := callerOf(r)
-		call, exists := s.d.Desk.Call(id)
-		allowed, err := viewAs(s, c, func(_ *state.View, st *visibility) (bool, error) {
-			exists = exists && st.seesLiveCall(call)
-			return mayAct(st, call), nil
+		call, exists := s.deps.Desk.Call(id)
+		allowed, err := viewAs(s, c, func(_ *state.View, vis *visibility) (bool, error) {
+			exists = exists && vis.seesLiveCall(call)
+			return mayAct(vis, call), nil
 		})
 		switch {
 		case err != nil:
@@ -130,11 +132,11 @@ func (s *Server) actOnCall(action callAction) handler {
 		case !allowed || action.dispatcherOnly && !c.may(identity.AdmitCall):
 			return callReply{}, forbidden(string(identity.AdmitCall))
 		}
-		if err := action.do(s.d.Desk, r.Context(), id, c.actor(), b); err != nil {
+		if err := action.do(s.deps.Desk, r.Context(), id, c.actor(), b); err != nil {
 			return callReply{}, err
 		}
 		s.audit.action(c, "call."+action.name, id.String(), "")
-		call, exists = s.d.Desk.Call(id)
+		call, exists = s.deps.Desk.Call(id)
 		return callReply{call: call, ended: !exists}, nil
 	})
 }
@@ -155,7 +157,9 @@ func (x callReply) form() any {
 }
 
 // mayAct reports whether the caller may act on a call: as a party to it, or as a dispatcher.
-func mayAct(st *visibility, c wire.CallInfo) bool { return st.isParty(c) || st.may(identity.AdmitCall) }
+func mayAct(vis *visibility, c wire.CallInfo) bool {
+	return vis.isParty(c) || vis.may(identity.AdmitCall)
+}
 
 func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	q := query{r: r}
@@ -163,15 +167,15 @@ func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	if q.err != nil {
 		return page[state.CallRecord]{}, q.err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.CallRecord], error) {
-		if f.Number == 0 && !st.seesAll() && !st.may(identity.AdmitCall) {
-			f.Number = st.unit.Number
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.CallRecord], error) {
+		if f.Number == 0 && !vis.seesAll() && !vis.may(identity.AdmitCall) {
+			f.Number = vis.unit.Number
 		}
 		read := func(before fusion.ID) ([]state.CallRecord, error) {
 			f.Before = before
 			return v.Calls(f)
 		}
-		return visiblePage(read, callID, f.Before, f.Limit, st.seesCallRecord)
+		return visiblePage(read, callID, f.Before, f.Limit, vis.seesCallRecord)
 	})
 }
 

@@ -100,7 +100,7 @@ func (s *Server) identify(r *http.Request) (*caller, error) {
 	if tok == "" {
 		return nil, errLogin
 	}
-	session, ok := s.d.Sessions.Find(tok)
+	session, ok := s.deps.Sessions.Find(tok)
 	if !ok {
 		return nil, errLogin
 	}
@@ -116,12 +116,12 @@ func (s *Server) identify(r *http.Request) (*caller, error) {
 // here alone.
 func (s *Server) refresh(c *caller) error {
 	epoch := uint64(0)
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		u, unit, err := accountOf(v, c.session.User)
 		if err != nil {
 			return err
 		}
-		if epoch = epochOf(u, unit); epoch > s.d.Sessions.EpochOf(c.session) {
+		if epoch = epochOf(u, unit); epoch > s.deps.Sessions.EpochOf(c.session) {
 			return errLogin
 		}
 		if err := s.checkPhone(v, c.session.Phone); err != nil {
@@ -137,13 +137,13 @@ func (s *Server) refresh(c *caller) error {
 	})
 	switch {
 	case err == error(errLogin):
-		s.d.Sessions.EndUser(c.session.User, epoch, "revoked")
+		s.deps.Sessions.EndUser(c.session.User, epoch, "revoked")
 		return errLogin
 	case err == error(errPhoneRevoked):
-		s.d.Sessions.EndPhone(c.session.Phone, "revoked")
+		s.deps.Sessions.EndPhone(c.session.Phone, "revoked")
 		return errLogin
 	case fusion.FaultOf(err) == fusion.NotFound && err != nil:
-		s.d.Sessions.Forget(c.session, "revoked")
+		s.deps.Sessions.Forget(c.session, "revoked")
 		return errLogin
 	}
 	return err

@@ -51,11 +51,11 @@ func (s *Server) camera(r *http.Request) (*video.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, callerOf(r)) })
+	vis, err := view(s, func(v *state.View) (*visibility, error) { return visibilityOf(v, callerOf(r)) })
 	if err != nil {
 		return nil, err
 	}
-	return s.source(st, id)
+	return s.source(vis, id)
 }
 
 // steer moves a camera. The audit log has who took control and which presets changed, not every movement.
@@ -183,7 +183,7 @@ func (s *Server) downloadClip(r *http.Request, read bodyReader[wire.VideoClip]) 
 	if clip.To.Sub(clip.From) > recorder.MaxClip {
 		return wire.VideoClip{}, bad("bad_query", "a clip has %d hours at the most", int(recorder.MaxClip.Hours()))
 	}
-	if clip, err = s.d.Recordings.Fetch(r.Context(), src, clip); err != nil {
+	if clip, err = s.deps.Recordings.Fetch(r.Context(), src, clip); err != nil {
 		return wire.VideoClip{}, err
 	}
 	s.audit.action(callerOf(r), "download", src.Info().Name, clip.From.UTC().Format(time.RFC3339))

@@ -19,32 +19,32 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// dome is a camera that remembers its commands.
-type dome struct {
-	told  []video.Steer
-	asked video.Clip
+// fakeCamera is a camera that remembers its commands.
+type fakeCamera struct {
+	commands []video.Steer
+	replayed video.Clip
 }
 
-func (d *dome) Start()                  {}
-func (d *dome) Stop()                   {}
-func (d *dome) KeyFrame(uint8)          {}
-func (d *dome) Rate(uint8, uint64)      {}
-func (d *dome) Presets() []video.Preset { return []video.Preset{{Number: 3, Name: "闸门"}} }
-func (d *dome) Steer(s video.Steer, then func(error)) {
-	d.told = append(d.told, s)
-	then(nil)
+func (d *fakeCamera) Start()                  {}
+func (d *fakeCamera) Stop()                   {}
+func (d *fakeCamera) KeyFrame(uint8)          {}
+func (d *fakeCamera) Rate(uint8, uint64)      {}
+func (d *fakeCamera) Presets() []video.Preset { return []video.Preset{{Number: 3, Name: "闸门"}} }
+func (d *fakeCamera) Steer(s video.Steer, done func(error)) {
+	d.commands = append(d.commands, s)
+	done(nil)
 }
-func (d *dome) Recordings(from, _ time.Time, then func([]video.Clip, error)) {
-	then([]video.Clip{{Name: "a", From: from, To: from.Add(time.Minute), Octets: 5}}, nil)
+func (d *fakeCamera) Recordings(from, _ time.Time, done func([]video.Clip, error)) {
+	done([]video.Clip{{Name: "a", From: from, To: from.Add(time.Minute), Octets: 5}}, nil)
 }
-func (d *dome) Replay(c video.Clip, then func(fusion.ID, error)) {
-	d.asked = c
-	then(fusion.ID{9}, nil)
+func (d *fakeCamera) Replay(c video.Clip, done func(fusion.ID, error)) {
+	d.replayed = c
+	done(fusion.ID{9}, nil)
 }
 
 func TestACameraIsSteeredByOneDispatcherAtATime(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	d, id := &dome{}, fusion.ID{7}
+	d, id := &fakeCamera{}, fusion.ID{7}
 	if _, err := h.Video.Add(video.Info{ID: id, Name: "北堤球机", Online: true, Powers: video.Steers | video.Records}, d); err != nil {
 		t.Fatal(err)
 	}
@@ -58,15 +58,16 @@ func TestACameraIsSteeredByOneDispatcherAtATime(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if want := []video.Steer{{Pan: 0.5, By: "dora"}, {Pan: 0.5, By: "dora"}, {By: "dora"}, {Preset: 3, Do: video.Set, By: "dora"}}; !slices.Equal(d.told, want) {
-		t.Errorf("the camera was told %v", d.told)
+	if want := []video.Steer{{Pan: 0.5, By: "dora"}, {Pan: 0.5, By: "dora"}, {By: "dora"},
+		{Preset: 3, Do: video.Set, By: "dora"}}; !slices.Equal(d.commands, want) {
+		t.Errorf("the camera was told %v", d.commands)
 	}
-	wants(t, steer(wire.VideoSteer{Pan: 2}), "bad_speed")
-	wants(t, steer(wire.VideoSteer{Pan: 1, Preset: 1}), "bad_preset")
-	wants(t, steer(wire.VideoSteer{Preset: 1, Do: "burn"}), "bad_preset")
-	wants(t, carol.Steer(t.Context(), id, wire.VideoSteer{Tilt: 1}), "steered_by_another")
-	wants(t, alice.Steer(t.Context(), id, wire.VideoSteer{Tilt: 1}), "right_missing")
-	wants(t, dora.Steer(t.Context(), fusion.ID{8}, wire.VideoSteer{Tilt: 1}), "source_unknown")
+	wantReason(t, steer(wire.VideoSteer{Pan: 2}), "bad_speed")
+	wantReason(t, steer(wire.VideoSteer{Pan: 1, Preset: 1}), "bad_preset")
+	wantReason(t, steer(wire.VideoSteer{Preset: 1, Do: "burn"}), "bad_preset")
+	wantReason(t, carol.Steer(t.Context(), id, wire.VideoSteer{Tilt: 1}), "steered_by_another")
+	wantReason(t, alice.Steer(t.Context(), id, wire.VideoSteer{Tilt: 1}), "right_missing")
+	wantReason(t, dora.Steer(t.Context(), fusion.ID{8}, wire.VideoSteer{Tilt: 1}), "source_unknown")
 	if got := must[[]wire.VideoPreset](t)(carol.Presets(t.Context(), id)); len(got) != 1 || got[0].Name != "闸门" {
 		t.Errorf("presets %v", got)
 	}
@@ -75,21 +76,22 @@ func TestACameraIsSteeredByOneDispatcherAtATime(t *testing.T) {
 		t.Fatalf("clips %v", clips)
 	}
 	_, err := dora.Clips(t.Context(), id, 2000, 1000)
-	wants(t, err, "bad_query")
-	if got := must[fusion.ID](t)(dora.Replay(t.Context(), id, clips[0])); got != (fusion.ID{9}) || d.asked.Name != "a" || d.asked.To.UnixMilli() != 61000 {
-		t.Errorf("%v of %v", got, d.asked)
+	wantReason(t, err, "bad_query")
+	if got := must[fusion.ID](t)(dora.Replay(t.Context(), id, clips[0])); got != (fusion.ID{9}) || d.replayed.Name != "a" ||
+		d.replayed.To.UnixMilli() != 61000 {
+		t.Errorf("Replay returned source %v; the camera was asked for %v", got, d.replayed)
 	}
 	h.Kill() // writes the waiting audit entries
-	deeds := map[string]int{}
+	audited := map[string]int{}
 	err = h.Record.View(func(v *state.View) error {
 		all, err := v.Audit(0, 100)
 		for _, a := range all {
-			deeds[a.Action+" "+a.Target]++
+			audited[a.Action+" "+a.Target]++
 		}
 		return err
 	})
-	if err != nil || deeds["steer 北堤球机"] != 1 || deeds["preset 北堤球机"] != 1 || deeds["replay 北堤球机"] != 1 {
-		t.Errorf("%v; the audit has %v", err, deeds)
+	if err != nil || audited["steer 北堤球机"] != 1 || audited["preset 北堤球机"] != 1 || audited["replay 北堤球机"] != 1 {
+		t.Errorf("%v; the audit has %v", err, audited)
 	}
 }
 
@@ -117,20 +119,26 @@ func TestWhatAUserHasArrangedIsItsOwn(t *testing.T) {
 func TestAPushedPictureIsSeenByThoseWhoGotTheMessage(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	id := fusion.ID{7}
-	if _, err := h.Video.Add(video.Info{ID: id, Name: "坝顶", Online: true}, &dome{}); err != nil {
+	if _, err := h.Video.Add(video.Info{ID: id, Name: "坝顶", Online: true}, &fakeCamera{}); err != nil {
 		t.Fatal(err)
 	}
 	alice, carol, dora := login(t, h, "alice"), login(t, h, "carol"), login(t, h, "dora")
 	post := func(c *sdk.Client) fusion.ID {
 		return must[state.Message](t)(c.Send(t.Context(), sdk.NewID(),
-			sdk.Message{To: []fusion.Number{11001}, Text: "请看 video:" + id.String()})).ID
+			sdk.Message{To: []fusion.Number{group1}, Text: "请看 video:" + id.String()})).ID
 	}
 	pushed, forged := post(dora), post(alice)
 	for _, x := range []struct {
 		who     *sdk.Client
 		message fusion.ID
 		reason  string
-	}{{alice, fusion.ID{}, "source_unknown"}, {alice, pushed, ""}, {alice, forged, "source_unknown"}, {carol, pushed, "source_unknown"}, {dora, fusion.ID{}, ""}} {
+	}{
+		{alice, fusion.ID{}, "source_unknown"}, // names no message
+		{alice, pushed, ""},
+		{alice, forged, "source_unknown"},
+		{carol, pushed, "source_unknown"}, // not a recipient
+		{dora, fusion.ID{}, ""},           // a dispatcher needs no message
+	} {
 		if got := watch(t, h, x.who, map[string]any{"source": id, "message": x.message}); got != x.reason {
 			t.Errorf("%v: %q, want %q", x.message, got, x.reason)
 		}
@@ -147,7 +155,7 @@ func watch(t *testing.T, h *apitest.House, who *sdk.Client, f map[string]any) (r
 	}
 	defer func() { _ = ws.Close() }()
 	f["t"], f["id"] = "watch", 7
-	if err := errors.Join(ws.WriteJSON(map[string]any{"t": "hello", "after": -1}), ws.WriteJSON(f)); err != nil {
+	if err := errors.Join(ws.WriteJSON(map[string]any{"t": "hello", "after": newEventsOnly}), ws.WriteJSON(f)); err != nil {
 		t.Fatal(err)
 	}
 	for {

@@ -52,12 +52,12 @@ func TestTheServerTakesAllThatTheGoClientSends(t *testing.T) {
 }
 
 // filled makes a value in which everything is set.
-func filled(t *testing.T, of reflect.Type) reflect.Value {
-	v := reflect.New(of).Elem()
-	switch of.Kind() {
+func filled(t *testing.T, typ reflect.Type) reflect.Value {
+	v := reflect.New(typ).Elem()
+	switch typ.Kind() {
 	case reflect.Interface:
 		for _, x := range []any{t.Context(), strings.NewReader("text")} {
-			if reflect.TypeOf(x).Implements(of) {
+			if reflect.TypeOf(x).Implements(typ) {
 				v.Set(reflect.ValueOf(x))
 			}
 		}
@@ -68,24 +68,24 @@ func filled(t *testing.T, of reflect.Type) reflect.Value {
 	case reflect.Float64:
 		v.SetFloat(1)
 	case reflect.Pointer:
-		v.Set(filled(t, of.Elem()).Addr())
+		v.Set(filled(t, typ.Elem()).Addr())
 	case reflect.Slice:
-		v.Set(reflect.Append(v, filled(t, of.Elem())))
+		v.Set(reflect.Append(v, filled(t, typ.Elem())))
 	case reflect.Map:
-		v.Set(reflect.MakeMap(of))
-		v.SetMapIndex(filled(t, of.Key()), filled(t, of.Elem()))
+		v.Set(reflect.MakeMap(typ))
+		v.SetMapIndex(filled(t, typ.Key()), filled(t, typ.Elem()))
 	case reflect.Array:
 		for i := range v.Len() {
-			v.Index(i).Set(filled(t, of.Elem()))
+			v.Index(i).Set(filled(t, typ.Elem()))
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if of.Field(i).IsExported() {
-				v.Field(i).Set(filled(t, of.Field(i).Type))
+			if typ.Field(i).IsExported() {
+				v.Field(i).Set(filled(t, typ.Field(i).Type))
 			}
 		}
 	default:
-		v.Set(reflect.ValueOf(1).Convert(of))
+		v.Set(reflect.ValueOf(1).Convert(typ))
 	}
 	return v
 }

@@ -18,7 +18,7 @@ import (
 func (s *Server) requestID(r *http.Request) (fusion.ID, error) {
 	key := r.Header.Get("Idempotency-Key")
 	if key == "" {
-		return s.d.NewID(), nil
+		return s.deps.NewID(), nil
 	}
 	id, err := fusion.ParseID(key)
 	if err != nil || id.IsZero() {
@@ -53,7 +53,7 @@ func (g *keyStream) Read(p []byte) (int, error) {
 }
 
 func (s *Server) newCommand(c *caller, id fusion.ID, t command.Type, payload any) (command.Command, error) {
-	hlc, at := s.d.Stamp()
+	hlc, at := s.deps.Stamp()
 	cmd, err := command.New(t, id, hlc, at, c.user.Name, payload)
 	cmd.From = c.address
 	return cmd, err
@@ -69,7 +69,7 @@ func (s *Server) propose(ctx context.Context, c *caller, id fusion.ID, t command
 }
 
 func (s *Server) commit(ctx context.Context, cmd command.Command) (state.Result, error) {
-	res, err := s.d.Record.Propose(ctx, cmd)
+	res, err := s.deps.Record.Propose(ctx, cmd)
 	if err != nil {
 		return res, fmt.Errorf("commit: %w", err)
 	}
@@ -78,16 +78,16 @@ func (s *Server) commit(ctx context.Context, cmd command.Command) (state.Result,
 
 // batch is commands that are committed together. Their IDs follow from the request's.
 type batch struct {
-	s    *Server
-	c    *caller
-	id   fusion.ID
-	list []command.Command
-	err  error
+	server *Server
+	caller *caller
+	id     fusion.ID
+	list   []command.Command
+	err    error
 }
 
 // add adds a command. Its ID is derived from label, which must be unique within the request.
 func (b *batch) add(label string, t command.Type, payload any) {
-	cmd, err := b.s.newCommand(b.c, b.id.Derive(label), t, payload)
+	cmd, err := b.server.newCommand(b.caller, b.id.Derive(label), t, payload)
 	b.list, b.err = append(b.list, cmd), cmp.Or(b.err, err)
 }
 
@@ -100,13 +100,13 @@ func (b *batch) addMembers(group fusion.Number, units []fusion.Number) {
 
 func (b *batch) commit(ctx context.Context) error {
 	if b.err == nil && len(b.list) > 0 {
-		_, b.err = b.s.propose(ctx, b.c, b.id, command.Batch, state.BatchChange{Commands: b.list})
+		_, b.err = b.server.propose(ctx, b.caller, b.id, command.Batch, state.BatchChange{Commands: b.list})
 	}
 	return b.err
 }
 
-// submit proposes a command that only adds something, under the request's ID. Without a quorum this node holds
-// it.
+// submit proposes a command that only adds something, under the request's ID. Without a quorum this node
+// holds it.
 func (s *Server) submit(r *http.Request, t command.Type, payload any) (id fusion.ID, held bool, err error) {
 	if id, err = s.requestID(r); err != nil {
 		return id, false, err
@@ -128,7 +128,7 @@ func (s *Server) submitFor(ctx context.Context, c *caller, id fusion.ID, t comma
 	if err != nil {
 		return false, err
 	}
-	res, held, err := s.d.Record.ProposeOrHold(ctx, cmd)
+	res, held, err := s.deps.Record.ProposeOrHold(ctx, cmd)
 	if err != nil {
 		return false, fmt.Errorf("commit: %w", err)
 	}
@@ -147,17 +147,17 @@ func (s *Server) change(r *http.Request, t command.Type, payload any) (fusion.ID
 
 // view runs a query and returns its result.
 func view[T any](s *Server, f func(*state.View) (T, error)) (T, error) {
-	return state.Look(s.d.Record, f)
+	return state.Look(s.deps.Record, f)
 }
 
 // viewAs runs a query that needs to know what the caller may see.
 func viewAs[T any](s *Server, c *caller, f func(*state.View, *visibility) (T, error)) (T, error) {
 	return view(s, func(v *state.View) (T, error) {
-		st, err := visibilityOf(v, c)
+		vis, err := visibilityOf(v, c)
 		if err != nil {
 			var none T
 			return none, err
 		}
-		return f(v, st)
+		return f(v, vis)
 	})
 }

@@ -39,12 +39,12 @@ func (s *Server) listConferences(r *http.Request) (page[state.Conference], error
 	if q.err != nil {
 		return page[state.Conference]{}, q.err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Conference], error) {
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.Conference], error) {
 		all, err := v.Conferences(state.MaxLimit) // the record keeps fewer
 		if err != nil {
 			return page[state.Conference]{}, err
 		}
-		return visiblePage(sliceReader(all, conferenceID), conferenceID, before, limit, st.seesConference)
+		return visiblePage(sliceReader(all, conferenceID), conferenceID, before, limit, vis.seesConference)
 	})
 }
 
@@ -56,11 +56,11 @@ func (s *Server) getConference(r *http.Request, id fusion.ID) (wire.ConferenceIn
 
 // conference reads a conference that the caller may see.
 func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error) {
-	return viewAs(s, c, func(v *state.View, st *visibility) (x wire.ConferenceInfo, err error) {
+	return viewAs(s, c, func(v *state.View, vis *visibility) (x wire.ConferenceInfo, err error) {
 		if x.Conference, err = v.Conference(id); err != nil {
 			return x, err
 		}
-		if !st.seesConference(x.Conference) {
+		if !vis.seesConference(x.Conference) {
 			return x, fusion.E(fusion.NotFound, "conference_unknown", "there is no such conference")
 		}
 		if x.Attendees, err = v.Attendees(id); err == nil {
@@ -79,7 +79,8 @@ func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.Conference
 	if err != nil {
 		return state.Conference{}, err
 	}
-	g, units, repeated, err := s.planTemporary(c, id, Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: maxGroupMinutes})
+	g, units, repeated, err := s.planTemporary(c, id,
+		Temporary{Name: q.Name, Units: append(slices.Clone(q.Units), own...), Groups: q.Groups, Minutes: maxGroupMinutes})
 	if err != nil {
 		return state.Conference{}, err
 	}
@@ -109,7 +110,7 @@ func (s *Server) knownUnits(units []fusion.Number) ([]fusion.Number, error) {
 
 func (s *Server) proposeConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest, g state.Group, units []fusion.Number) error {
 	c := callerOf(r)
-	b := &batch{s: s, c: c, id: id}
+	b := &batch{server: s, caller: c, id: id}
 	b.add("group", command.GroupSet, g)
 	b.addMembers(g.Number, units)
 	if len(q.Sites) > 0 {
@@ -141,11 +142,11 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 	}
 	switch q.Act {
 	case state.ActShow: // only what the chair may watch itself
-		st, err := s.visibilityFor(c)
+		vis, err := s.visibilityFor(c)
 		if err != nil {
 			return state.Conference{}, err
 		}
-		src, err := s.source(st, q.Source)
+		src, err := s.source(vis, q.Source)
 		if err != nil && q.On {
 			return state.Conference{}, err
 		}
@@ -200,13 +201,13 @@ func mayLead(c *caller, x state.Conference, q wire.ConferenceDeed) error {
 
 // shownTo gives the cameras that are shown in the caller's conferences. It gives nil for callers who may
 // watch every camera anyway.
-func (s *Server) shownTo(st *visibility) map[fusion.ID]bool {
-	if st.may(identity.TalkAnywhere) {
+func (s *Server) shownTo(vis *visibility) map[fusion.ID]bool {
+	if vis.may(identity.TalkAnywhere) {
 		return nil
 	}
 	out, err := view(s, func(v *state.View) (map[fusion.ID]bool, error) {
 		out := make(map[fusion.ID]bool)
-		for g := range st.groups {
+		for g := range vis.groups {
 			x, err := v.ConferenceOf(g)
 			if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 				return nil, err
@@ -218,7 +219,7 @@ func (s *Server) shownTo(st *visibility) map[fusion.ID]bool {
 		return out, nil
 	})
 	if err != nil {
-		s.d.Log.Error("cameras of conferences are not read", "error", err)
+		s.deps.Log.Error("cameras of conferences are not read", "error", err)
 	}
 	return out
 }

@@ -25,7 +25,7 @@ func (s *Server) callToConference(r *http.Request, id fusion.ID, x state.Confere
 	if err != nil {
 		return err
 	}
-	b := &batch{s: s, c: c, id: id}
+	b := &batch{server: s, caller: c, id: id}
 	b.addMembers(x.Group, local)
 	if len(q.Units) > 0 {
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: q.Units})
@@ -55,7 +55,7 @@ func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wi
 	c := callerOf(r)
 	place := func(what string, p wire.Placing) {
 		p.Group = x.Group
-		if _, err := s.d.Desk.Place(r.Context(), id.Derive("ring"+what), c.actor(), p); err != nil {
+		if _, err := s.deps.Desk.Place(r.Context(), id.Derive("ring"+what), c.actor(), p); err != nil {
 			failed = err
 			return
 		}
@@ -66,7 +66,7 @@ func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wi
 		switch takesPart := slices.Contains(sites, u.Site()); {
 		case takesPart && slices.Contains(x.Away, u.Site()):
 			failed = fusion.E(fusion.Busy, "not_reachable", "the site of %s is not heard now", u)
-		case takesPart || s.d.Presence.There(u, "console"): // its own site rings it
+		case takesPart || s.deps.Presence.There(u, "console"): // its own site rings it
 		default:
 			place(u.String(), wire.Placing{To: u})
 		}
@@ -112,7 +112,7 @@ func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []vid
 	if text == "" {
 		return nil, bad("bad_number", "%q is no number", q.Number)
 	}
-	st, err := s.visibilityFor(c)
+	vis, err := s.visibilityFor(c)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []vid
 	if err != nil {
 		return nil, err
 	}
-	if cameras, err = s.camerasBy(st, text, unit); err != nil {
+	if cameras, err = s.camerasBy(vis, text, unit); err != nil {
 		return nil, err
 	}
 	switch {
@@ -136,8 +136,8 @@ func (s *Server) resolveNumber(c *caller, q *wire.ConferenceDeed) (cameras []vid
 	return cameras, nil
 }
 
-// unitForNumber gives the unit behind a number of this federation, or 0 if nobody has it. For a position that is
-// the unit of whoever sits there, else its first telephone.
+// unitForNumber gives the unit behind a number of this federation, or 0 if nobody has it. For a position that
+// is the unit of whoever sits there, else its first telephone.
 func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 	return view(s, func(v *state.View) (fusion.Number, error) {
 		site, err := v.Site()
@@ -173,11 +173,11 @@ func (s *Server) unitForNumber(text string) (unit fusion.Number, err error) {
 
 // camerasBy finds the cameras that a number means: a camera's own number, or that of the unit that carries
 // it. Consoles are left out, since people there show themselves.
-func (s *Server) camerasBy(st *visibility, text string, unit fusion.Number) ([]video.Info, error) {
-	shown := s.shownTo(st)
-	found := filter(s.d.Video.List(), func(i video.Info) bool {
+func (s *Server) camerasBy(vis *visibility, text string, unit fusion.Number) ([]video.Info, error) {
+	shown := s.shownTo(vis)
+	found := filter(s.deps.Video.List(), func(i video.Info) bool {
 		ofUnit := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen
-		return (ofUnit || slices.Contains(i.Numbers, text)) && (st.mayWatch(i) || shown[i.ID])
+		return (ofUnit || slices.Contains(i.Numbers, text)) && (vis.mayWatch(i) || shown[i.ID])
 	})
 	online := filter(found, func(i video.Info) bool { return i.Online })
 	switch {

@@ -34,7 +34,7 @@ func TestAChairCallsByNumber(t *testing.T) {
 		{Name: "4", Numbers: []string{recorder}, Online: true}, {Name: "5", Numbers: []string{recorder}, Online: true},
 	} {
 		info.ID = fusion.ID{byte(i + 1)}
-		_ = must[*video.Source](t)(h.Video.Add(info, &dome{}))
+		_ = must[*video.Source](t)(h.Video.Add(info, &fakeCamera{}))
 	}
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商"}))
 	call := func(number string) (state.Conference, error) {
@@ -44,18 +44,18 @@ func TestAChairCallsByNumber(t *testing.T) {
 		t.Errorf("after the camera's own number %v are shown", x.Sources)
 	}
 	if x = must[state.Conference](t)(call(unit.String())); !slices.Equal(x.Sources, []fusion.ID{{1}, {2}}) {
-		t.Errorf("after the number of who carries one %v are shown", x.Sources)
+		t.Errorf("after calling a unit with a body camera, %v are shown", x.Sources)
 	}
 	info := must[wire.ConferenceInfo](t)(dora.Conference(t.Context(), x.ID))
 	if !slices.ContainsFunc(info.Attendees, func(a state.Attendee) bool { return a.Unit == unit && a.Called != 0 }) {
-		t.Errorf("who carries a camera is not called: %+v", info.Attendees)
+		t.Errorf("the camera's wearer is not called: %+v", info.Attendees)
 	}
 	if !slices.ContainsFunc(info.Minutes, func(m state.Minute) bool { return m.Kind == "show" && m.Text == "坝顶" }) {
 		t.Errorf("the minutes do not say which camera was shown: %+v", info.Minutes)
 	}
 	for number, reason := range map[string]string{"34020000001320000002": "source_offline", "34020000001320000077": "camera_unknown", recorder: "many_cameras", "11001": "whom", "坝顶": "bad_number"} {
 		_, err := call(number)
-		wants(t, err, reason)
+		wantReason(t, err, reason)
 	}
 }
 
@@ -74,20 +74,21 @@ func TestATelephoneOutsideIsCalledByTheNameThatItsLineHas(t *testing.T) {
 	}
 }
 
-// switchboard can't reach any telephone.
-type switchboard struct{ api.Desk }
+// unreachableDesk can't reach any telephone.
+type unreachableDesk struct{ api.Desk }
 
-func (switchboard) Subscribe(func(wire.CallInfo)) func() { return func() {} }
-func (switchboard) Calls() []wire.CallInfo               { return nil }
-func (switchboard) Place(context.Context, fusion.ID, api.Actor, wire.Placing) (wire.CallInfo, error) {
+func (unreachableDesk) Subscribe(func(wire.CallInfo)) func() { return func() {} }
+func (unreachableDesk) Calls() []wire.CallInfo               { return nil }
+func (unreachableDesk) Place(context.Context, fusion.ID, api.Actor, wire.Placing) (wire.CallInfo, error) {
 	return wire.CallInfo{}, fusion.E(fusion.Busy, "not_reachable", "it has no telephone that is reachable now")
 }
 
 func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Desk: switchboard{}})
+	h := apitest.New(t, apitest.Options{Desk: unreachableDesk{}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{9}, ed25519.SeedSize))
 	h.Do(command.PeerSet, state.Peer{Site: 9, Name: "县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
+	// Site 9 defines its unit 90821. The payload's keys are 1: number, 2: name, 3: kind.
 	o := op.Op{ID: fusion.ID{7}, Origin: 9, Incarnation: 1 << 32, HLC: 5, At: 5, Type: op.UnitDefined, Version: 1, Audience: []op.Sequence{{Site: 1, Seq: 1}},
 		Payload: must[[]byte](t)(op.MarshalPayload(map[int]any{1: 90821, 2: "县话机", 3: "person"}))}
 	h.Do(command.RelayTake, state.RelayTaking{From: 9, Letters: []state.RelayLetter{{Dest: 1, Data: must[[]byte](t)(op.Seal(&o, op.Key(key)))}}})
@@ -95,7 +96,8 @@ func TestATelephoneOfAnotherSiteIsLeftToThatSiteToRing(t *testing.T) {
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商", Sites: []fusion.Site{9}}))
 	call := wire.ConferenceDeed{Act: state.ActCall, Number: "90821"}
 	_ = must[state.Conference](t)(dora.Act(t.Context(), x.ID, sdk.NewID(), call))
+	// While site 9 is cut off, the call fails.
 	h.Do(command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActAway, Site: 9, On: true})
 	_, err := dora.Act(t.Context(), x.ID, sdk.NewID(), call)
-	wants(t, err, "not_reachable")
+	wantReason(t, err, "not_reachable")
 }

@@ -49,9 +49,9 @@ func (s *Server) getContact(r *http.Request) (state.Contact, error) {
 	if err != nil {
 		return state.Contact{}, err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Contact, error) {
-		if !st.seesContact(state.Contact{Unit: n}) {
-			return state.Contact{}, st.need(identity.TalkAnywhere)
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (state.Contact, error) {
+		if !vis.seesContact(state.Contact{Unit: n}) {
+			return state.Contact{}, vis.need(identity.TalkAnywhere)
 		}
 		return v.Contact(n)
 	})
@@ -97,7 +97,7 @@ func (s *Server) replaceInBook(r *http.Request, u state.Unit, from fusion.Number
 		return err
 	}
 	contact.Unit, contact.Revision = u.Number, 0
-	b := &batch{s: s, c: callerOf(r), id: id}
+	b := &batch{server: s, caller: callerOf(r), id: id}
 	b.add(fmt.Sprint(command.UnitDelete), command.UnitDelete, state.NumberKey{Number: from})
 	b.add(fmt.Sprint(command.UnitSet), command.UnitSet, u)
 	b.add(fmt.Sprint(command.ContactSet), command.ContactSet, contact)

@@ -17,7 +17,7 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 		return forbidden(string(identity.TalkAnywhere))
 	}
 	var rows [][]string
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		units, err := v.Units()
 		for _, u := range units {
 			if err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// booked makes a site that has an address book.
-func booked(t *testing.T) *apitest.House {
+// addressBookSite makes a site that has an address book.
+func addressBookSite(t *testing.T) *apitest.House {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	return h
@@ -34,29 +34,30 @@ func fetch(t *testing.T, h *apitest.House, user, path string) (int, string) {
 }
 
 func TestMobileNumbersAreForThoseWhoCallPeople(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
-	x := must[state.Contact](t)(dave.PutContact(t.Context(), state.Contact{Unit: 12001, Mobiles: []string{"138 5771-2345、0577-67222222", " ", "13857712345"}, Duty: "队长"}))
+	x := must[state.Contact](t)(dave.PutContact(t.Context(),
+		state.Contact{Unit: aliceUnit, Mobiles: []string{"138 5771-2345、0577-67222222", " ", "13857712345"}, Duty: "队长"}))
 	if !slices.Equal(x.Mobiles, []string{"13857712345", "057767222222"}) || x.Duty != "队长" {
 		t.Fatalf("%+v", x)
 	}
-	must[state.Contact](t)(dave.PutContact(t.Context(), state.Contact{Unit: 12002, Mobiles: []string{"13900000000"}}))
+	must[state.Contact](t)(dave.PutContact(t.Context(), state.Contact{Unit: bobUnit, Mobiles: []string{"13900000000"}}))
 	for user, want := range map[string]int{"dora": 2, "dave": 2, "alice": 1, "carol": 0} {
 		if got := must[[]state.Contact](t)(login(t, h, user).Contacts(t.Context())); len(got) != want {
 			t.Errorf("%s sees %+v", user, got)
 		}
 		if _, events := fetch(t, h, user, "/events?after=0&limit=1000"); strings.Count(events, `"type":"contact"`) != want {
-			t.Errorf("%s hears of others: %s", user, events)
+			t.Errorf("%s gets the wrong number of contact events: %s", user, events)
 		}
 	}
 	_, err := login(t, h, "dora").PutContact(t.Context(), x)
-	wants(t, err, "right_missing")
-	_, err = dave.PutContact(t.Context(), state.Contact{Unit: 12003, Mobiles: []string{"1.38577E+10"}})
-	wants(t, err, "bad_telephone")
+	wantReason(t, err, "right_missing")
+	_, err = dave.PutContact(t.Context(), state.Contact{Unit: carolUnit, Mobiles: []string{"1.38577E+10"}})
+	wantReason(t, err, "bad_telephone")
 }
 
 func TestTheAddressBookIsExportedByThoseWhoMayExportAndImportedAgain(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
 	must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader("号码,姓名,单位,部门,职务,手机\n2001,=alice,应急局,指挥中心,主任,13857712345、13957754321\n"), false))
 	if code, _ := fetch(t, h, "dave", "/contacts/export"); code != http.StatusForbidden {
@@ -73,25 +74,25 @@ func TestTheAddressBookIsExportedByThoseWhoMayExportAndImportedAgain(t *testing.
 }
 
 func TestWhoIsAwayIsToldWithTheTime(t *testing.T) {
-	h := booked(t)
-	h.Do(command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: 12001, Via: "phone", At: 5000}}})
-	leave := h.Presence.Enter(12002, "console")
+	h := addressBookSite(t)
+	h.Do(command.UnitsSeen, state.UnitsSeen{Units: []state.Seen{{Unit: aliceUnit, Via: "phone", At: 5000}}})
+	leave := h.Presence.Enter(bobUnit, "console")
 	defer leave()
-	h.Presence.Enter(12002, "phone")
-	got := must[[]wire.Presence](t)(login(t, h, "dora").Presence(t.Context(), 11001))
+	h.Presence.Enter(bobUnit, "phone")
+	got := must[[]wire.Presence](t)(login(t, h, "dora").Presence(t.Context(), group1))
 	if len(got) != 2 || got[0].Online || got[0].Since != 5000 || got[0].Via != "phone" || !got[1].Online || !slices.Equal(got[1].Ways, []string{"console", "phone"}) {
 		t.Errorf("%+v", got)
 	}
-	_, err := login(t, h, "carol").Presence(t.Context(), 11001)
-	wants(t, err, "group_unknown")
+	_, err := login(t, h, "carol").Presence(t.Context(), group1)
+	wantReason(t, err, "group_unknown")
 	if all := must[[]wire.Presence](t)(login(t, h, "carol").Presence(t.Context(), 0)); len(all) != 5 {
 		t.Errorf("%d units", len(all))
 	}
 }
 
 func TestAnAuditorSeesNoTelephoneNumbers(t *testing.T) {
-	h := booked(t)
-	h.Do(command.ContactSet, state.Contact{Unit: 12001, Mobiles: []string{"13857712345"}})
+	h := addressBookSite(t)
+	h.Do(command.ContactSet, state.Contact{Unit: aliceUnit, Mobiles: []string{"13857712345"}})
 	dave := login(t, h, "dave")
 	users := must[[]state.User](t)(dave.Users(t.Context()))
 	bob := users[slices.IndexFunc(users, func(u state.User) bool { return u.Name == "bob" })]
@@ -106,20 +107,21 @@ func TestAnAuditorSeesNoTelephoneNumbers(t *testing.T) {
 }
 
 func TestWhenSomebodySpokeIsToldToThoseWhoHeard(t *testing.T) {
-	h := booked(t)
-	h.Do(command.BurstIndex, state.Burst{ID: apitest.NewID(), Groups: []fusion.Number{11001}, Talker: 12001, Start: 1000, Duration: 500, File: "sha256:" + strings.Repeat("0f", 32), Size: 1, Codec: "opus", EndCause: "released"})
+	h := addressBookSite(t)
+	h.Do(command.BurstIndex, state.Burst{ID: apitest.NewID(), Groups: []fusion.Number{group1}, Talker: aliceUnit,
+		Start: 1000, Duration: 500, File: "sha256:" + strings.Repeat("0f", 32), Size: 1, Codec: "opus", EndCause: "released"})
 	for user, want := range map[string]state.Millis{"dora": 1500, "bob": 1500, "carol": 0} {
 		all := must[[]wire.Presence](t)(login(t, h, user).Presence(t.Context(), 0))
-		if i := slices.IndexFunc(all, func(p wire.Presence) bool { return p.Unit == 12001 }); all[i].Heard != want {
+		if i := slices.IndexFunc(all, func(p wire.Presence) bool { return p.Unit == aliceUnit }); all[i].Heard != want {
 			t.Errorf("%s: %+v", user, all[i])
 		}
 	}
 }
 
 func TestAnEmptyCellChangesNothing(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
-	take := func(file string) {
+	importFile := func(file string) {
 		t.Helper()
 		if out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(file), false)); out.Errors != 0 || !out.Applied {
 			t.Fatalf("%+v", out)
@@ -129,28 +131,28 @@ func TestAnEmptyCellChangesNothing(t *testing.T) {
 		units := must[[]state.Unit](t)(dave.Units(t.Context()))
 		return units[slices.IndexFunc(units, func(u state.Unit) bool { return u.Number == 13001 })].Org
 	}
-	take("号 码,姓　名,单位,部门,职务,手机号码,联系电话\n3001,张　三,水利局,防御科,科长,13857712345,0577-67222222\n")
+	importFile("号 码,姓　名,单位,部门,职务,手机号码,联系电话\n3001,张　三,水利局,防御科,科长,13857712345,0577-67222222\n")
 	for _, file := range []string{
 		"号码,姓名,单位,部门,职务,手机号码\n3001,张三,,,,\n", "号码,姓名,单位,部门\n3001,张三,水利局,\n", "号码,姓名,部门\n3001,张三,防御科\n", "号码,姓名\n3001,张三\n",
 	} {
-		take(file)
+		importFile(file)
 		c := must[[]state.Contact](t)(dave.Contacts(t.Context()))
 		if org() != "水利局/防御科" || len(c) != 1 || c[0].Duty != "科长" || !slices.Equal(c[0].Mobiles, []string{"13857712345", "057767222222"}) {
 			t.Fatalf("after %q: %s %+v", file, org(), c)
 		}
 	}
-	take("号码,姓名,单位,部门\n3001,张三,,建设科\n")
+	importFile("号码,姓名,单位,部门\n3001,张三,,建设科\n")
 	if org() != "水利局/建设科" {
 		t.Error(org())
 	}
-	take("号码,姓名,单位,部门\n3001,张三,交通局,\n")
+	importFile("号码,姓名,单位,部门\n3001,张三,交通局,\n")
 	if org() != "交通局" {
 		t.Errorf("a department of the old organisation stays: %s", org())
 	}
 }
 
 func TestMobileNumberIsThePersonsFirst(t *testing.T) {
-	dave := login(t, booked(t), "dave")
+	dave := login(t, addressBookSite(t), "dave")
 	for i, list := range []string{
 		"办公电话,手机", "值班电话,手机号码（必填）", "座机,联系手机", "电话,手机", "办公电话,联系电话", "手机,办公电话",
 		"联系方式,\n,,办公电话,手机", "Phone,Mobile",
@@ -174,7 +176,7 @@ func TestMobileNumberIsThePersonsFirst(t *testing.T) {
 }
 
 func TestAnAddressListWithoutNumbersIsImported(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
 	file := "姓名,部门,职务,手机号码\n张伟,应急局,科长,13857712345\n张伟,水利局,科员,13957754321\n李娜,应急局,主任,13600000000\n"
 	numbers := func() (out []fusion.Number) {
@@ -192,12 +194,12 @@ func TestAnAddressListWithoutNumbersIsImported(t *testing.T) {
 		t.Errorf("%v, want %v", first, want)
 	}
 	if again := numbers(); !slices.Equal(again, first) {
-		t.Errorf("the same people are new ones: %v, were %v", again, first)
+		t.Errorf("importing the same people again gave the numbers %v, want %v", again, first)
 	}
 }
 
 func TestTheCheckFindsWhatTheRecordWouldRefuse(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
 	for row, want := range map[string]string{
 		"张三,应急局,科长,1,": "bad_telephone", "张三,应急局,科长,,Qian Er": "bad_user_name", "张三," + strings.Repeat("局", 50) + ",,,": "bad_name", "张三,,,,": "",
@@ -211,9 +213,9 @@ func TestTheCheckFindsWhatTheRecordWouldRefuse(t *testing.T) {
 }
 
 func TestAnImportIsDoneInTwoStepsByTwoAdministrators(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	dave := login(t, h, "dave")
-	as := func(r fusion.Role) *sdk.Client {
+	loginWithRole := func(r fusion.Role) *sdk.Client {
 		name := strings.ReplaceAll(string(r), "_", "-")
 		made := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader("姓名,登录名,角色\n"+name+","+name+","+string(r)+"\n"), false))
 		c := sdk.New(h.URL, sdk.Options{HTTP: h.Client})
@@ -223,11 +225,11 @@ func TestAnImportIsDoneInTwoStepsByTwoAdministrators(t *testing.T) {
 		}
 		return c
 	}
-	system, security := as(fusion.SystemAdmin), as(fusion.SecurityAdmin)
+	system, security := loginWithRole(fusion.SystemAdmin), loginWithRole(fusion.SecurityAdmin)
 	file := "姓名,手机,登录名,通话组\n周晓明,13857712345,zhouxm,1001\n"
 	early := must[wire.ImportReply](t)(security.ImportOwn(t.Context(), strings.NewReader(file)))
 	if early.Applied || early.Rows[0].Error != "unit_first" {
-		t.Errorf("the second step first: %+v", early)
+		t.Errorf("importing the user before the unit exists: %+v", early)
 	}
 	one := must[wire.ImportReply](t)(system.ImportOwn(t.Context(), strings.NewReader(file)))
 	if !one.Applied || one.Rows[0].Action != "create" || !slices.Equal(one.Rows[0].Left, []string{"user"}) || one.Rows[0].Password != "" {
@@ -243,7 +245,7 @@ func TestAnImportIsDoneInTwoStepsByTwoAdministrators(t *testing.T) {
 }
 
 func TestTheNextFreeNumberIsOffered(t *testing.T) {
-	h := booked(t)
+	h := addressBookSite(t)
 	for kind, want := range map[string]string{"unit": `{"number":12006}`, "group": `{"number":11003}`, "position": `{"number":18002}`, "x": "bad_query"} {
 		if _, got := fetch(t, h, "dave", "/numbers/free?kind="+kind); !strings.Contains(got, want) {
 			t.Errorf("%s: %s, want %s", kind, got, want)

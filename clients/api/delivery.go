@@ -37,12 +37,12 @@ const (
 
 // liveReach tells what can be reached now. Call it outside of a view, since the state of the links reads the record.
 func (s *Server) liveReach() (delivery.Live, error) {
-	sites, err := s.d.Sites()
+	sites, err := s.deps.Sites()
 	return s.reachBy(sites), err
 }
 
 func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
-	live := delivery.Live{Now: msOf(s.d.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.d.Presence.Of}
+	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of}
 	for _, x := range sites {
 		live.CutOff[x.Site] = x.State == "cut_off" || x.Stalled != 0
 	}
@@ -96,21 +96,21 @@ func (s *Server) listDeliveries(r *http.Request) (page[delivery.Summary], error)
 }
 
 // summaryOf summarises the message, report or order with an ID. The caller needs the right to see all its receipts.
-func summaryOf(v *state.View, reader *delivery.Reader, st *visibility, id fusion.ID) (none delivery.Summary, _ error) {
+func summaryOf(v *state.View, reader *delivery.Reader, vis *visibility, id fusion.ID) (none delivery.Summary, _ error) {
 	m, err := v.Message(id)
-	if err == nil && st.seesReceipt(m, state.Receipt{}) {
+	if err == nil && vis.seesReceipt(m, state.Receipt{}) {
 		return reader.Message(m)
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
 	}
 	report, err := v.Report(id)
-	if err == nil && st.seesAll() && report.Signed != 0 && !report.Incoming {
+	if err == nil && vis.seesAll() && report.Signed != 0 && !report.Incoming {
 		return reader.Report(report)
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
 	}
 	order, found, err := v.RollCall(id)
-	if found && order.Order != "" && st.seesRollCall(order) {
+	if found && order.Order != "" && vis.seesRollCall(order) {
 		return reader.Order(order)
 	} else if err != nil {
 		return none, err

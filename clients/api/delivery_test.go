@@ -17,12 +17,14 @@ import (
 
 func TestOnlyTheSenderAndDispatchersLearnWhomAMessageHasNotReached(t *testing.T) {
 	h, dora := dutyHouse(t)
-	h.Do(command.ContactSet, state.Contact{Unit: 12002, Mobiles: []string{"13900000002"}})
+	h.Do(command.ContactSet, state.Contact{Unit: bobUnit, Mobiles: []string{"13900000002"}})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")
 	ctx := t.Context()
-	id := h.Do(command.MessagePost, state.Message{From: 12001, To: []fusion.Number{11001}, Text: "到岗", Precedence: fusion.Routine})
+	id := h.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{group1}, Text: "到岗",
+		Precedence: fusion.Routine})
 	for c, telephone := range map[*sdk.Client]string{alice: "", dora: "13900000002"} {
-		want := []delivery.Unreached{{Unit: 12002, Name: "bob", Reason: delivery.Offline, Advice: delivery.Call, Telephone: telephone}}
+		want := []delivery.Unreached{{Unit: bobUnit, Name: "bob", Reason: delivery.Offline, Advice: delivery.Call,
+			Telephone: telephone}}
 		if got := must[[]delivery.Summary](t)(c.Deliveries(ctx, id, sdk.NewID())); len(got) != 1 || !slices.Equal(got[0].Unreached, want) {
 			t.Errorf("%+v", got)
 		}
@@ -36,33 +38,34 @@ func TestOnlyTheSenderAndDispatchersLearnWhomAMessageHasNotReached(t *testing.T)
 	}
 }
 
-// leaders adds a person who has only a mobile and no number, and gives bob a mobile. Nobody has a connected page.
-func (r *response) leaders() (inBook fusion.Number) {
+// addMobiles adds a person who has only a mobile and no number, and gives bob a mobile. Nobody has a
+// connected page.
+func (r *planSite) addMobiles() (inBook fusion.Number) {
 	r.Do(command.UnitSet, state.Unit{Number: fusion.FirstInBook, Name: "县长", Kind: state.PersonUnit})
 	r.Do(command.ContactSet, state.Contact{Unit: fusion.FirstInBook, Mobiles: []string{"13900000001"}})
-	r.Do(command.ContactSet, state.Contact{Unit: 12002, Mobiles: []string{"13900000002"}})
+	r.Do(command.ContactSet, state.Contact{Unit: bobUnit, Mobiles: []string{"13900000002"}})
 	return fusion.FirstInBook
 }
 
-func (r *response) notice(id fusion.ID) state.Notice {
+func (r *planSite) notice(id fusion.ID) state.Notice {
 	return must[state.Notice](r.t)(state.Look(r.Record, func(v *state.View) (state.Notice, error) { return v.Notice(id) }))
 }
 
-func (r *response) reached(run fusion.ID) delivery.Summary {
+func (r *planSite) firstStepDelivery(run fusion.ID) delivery.Summary {
 	return must[[]delivery.Summary](r.t)(r.dora.StepDeliveries(r.t.Context(), run))[0]
 }
 
 func TestAStepsMessageGoesByTextOrCallAndIsDoneWhenEverybodyHasIt(t *testing.T) {
-	r := withPlan(t, "- {level: IV, do: message, title: 通报, to: [一组, 县长], text: 启动响应}")
-	head := r.leaders()
+	r := newPlanSite(t, "- {level: IV, do: message, title: 通报, to: [一组, 县长], text: 启动响应}")
+	mayor := r.addMobiles()
 	run := r.start(4)
-	result := r.steps(run, "done")[0].Result
+	result := r.runAndExpect(run, "done")[0].Result
 	list := r.notice(result.Notice)
-	if !slices.Equal(list.Audience.Units, []fusion.Number{12002, head}) || list.Text != "启动响应" ||
+	if !slices.Equal(list.Audience.Units, []fusion.Number{bobUnit, mayor}) || list.Text != "启动响应" ||
 		list.Rules[0].Confirm || result.Missing != nil {
 		t.Fatalf("%+v\n%+v", list, result)
 	}
-	x := r.reached(run)
+	x := r.firstStepDelivery(run)
 	if x.Done || x.People != (delivery.Counts{Unreachable: 1, Waiting: 2}) || x.Unreached[0].Name != "alice" {
 		t.Errorf("%+v", x)
 	}
@@ -74,51 +77,54 @@ func TestAStepsMessageGoesByTextOrCallAndIsDoneWhenEverybodyHasIt(t *testing.T) 
 		t.Errorf("the review: %s", text)
 	}
 
-	r.Do(command.MemberDelete, state.Member{Group: 11001, Unit: 12001})
-	if r.reached(run).People.Meant() != 3 {
+	// The step's recipients are fixed when it runs.
+	r.Do(command.MemberDelete, state.Member{Group: group1, Unit: aliceUnit})
+	if r.firstStepDelivery(run).People.Meant() != 3 {
 		t.Error("somebody who has left the group since no longer counts")
 	}
-	r.Do(command.MemberSet, state.Member{Group: 11001, Unit: 12001})
-	r.Do(command.ReceiptAdd, state.ReceiptChange{Message: result.Objects[0], Recipient: 12001, State: state.Delivered})
+	// The step is done once everybody has the message or the text.
+	r.Do(command.MemberSet, state.Member{Group: group1, Unit: aliceUnit})
+	r.Do(command.ReceiptAdd, state.ReceiptChange{Message: result.Objects[0], Recipient: aliceUnit, State: state.Delivered})
 	r.Do(command.NoticeList, state.NoticeListing{Notice: list.ID, Complete: true,
-		Recipients: []state.Recipient{{Unit: 12002, Rule: 1}, {Unit: head, Rule: 1}}})
+		Recipients: []state.Recipient{{Unit: bobUnit, Rule: 1}, {Unit: mayor, Rule: 1}}})
 	for _, unit := range list.Audience.Units {
-		if r.reached(run).Done {
+		if r.firstStepDelivery(run).Done {
 			t.Errorf("done before %s has it", unit)
 		}
 		found := state.Finding{Notice: list.ID, Unit: unit, What: state.FoundDelivered, Means: state.ByText}
 		r.Do(command.NoticeFind, state.Findings{Items: []state.Finding{found}})
 	}
-	if x := r.reached(run); !x.Done || x.People != (delivery.Counts{Delivered: 3}) {
+	if x := r.firstStepDelivery(run); !x.Done || x.People != (delivery.Counts{Delivered: 3}) {
 		t.Errorf("%+v", x)
 	}
 }
 
 func TestATaskIsTextedWithItsDeadlineUntilItIsAnswered(t *testing.T) {
-	r := withPlan(t, "- {level: IV, do: task, title: 渔船回港, to: [县长], text: 报告回港数量, within: 1h}")
-	head := r.leaders()
+	r := newPlanSite(t, "- {level: IV, do: task, title: 渔船回港, to: [县长], text: 报告回港数量, within: 1h}")
+	mayor := r.addMobiles()
 	run := r.start(4)
-	id := r.steps(run, "asked")[0].Result.Notice
-	if list := r.notice(id); !strings.HasPrefix(list.Title, "【任务】渔船回港（请于") || !list.Rules[0].Confirm || r.reached(run).Done {
+	id := r.runAndExpect(run, "asked")[0].Result.Notice
+	if list := r.notice(id); !strings.HasPrefix(list.Title, "【任务】渔船回港（请于") || !list.Rules[0].Confirm ||
+		r.firstStepDelivery(run).Done {
 		t.Errorf("%+v", list)
 	}
-	if err := r.dora.AnswerTask(t.Context(), run, 1, wire.TaskAnswer{Who: head}); err != nil {
+	if err := r.dora.AnswerTask(t.Context(), run, 1, wire.TaskAnswer{Who: mayor}); err != nil {
 		t.Fatal(err)
 	}
-	if x := r.reached(run); r.notice(id).Open() || !x.Done {
+	if x := r.firstStepDelivery(run); r.notice(id).Open() || !x.Done {
 		t.Errorf("after the answer: %+v\n%+v", r.notice(id), x)
 	}
 }
 
 func TestNoKindOfStepIsDoneWhileSomebodyIsMissing(t *testing.T) {
-	r := withPlan(t, `
+	r := newPlanSite(t, `
 - {level: IV, do: group, title: 协调组, to: [领导, 副县长]}
 - {level: IV, do: patch, title: 联通, to: [一组, 二组]}
 - {level: IV, do: conference, title: 会商, to: [领导]}
 - {level: IV, do: call, title: 叫应, to: [领导], text: 到岗}
 - {level: IV, do: warning, title: 避险, hazard: 台风, colour: 红色, text: 不要外出, divisions: [331124], lasts: 6h}`)
 	run := r.start(4)
-	r.steps(run, "done done done done done")
+	r.runAndExpect(run, "done done done done done")
 	var got []string
 	for _, x := range must[[]delivery.Summary](t)(r.dora.StepDeliveries(t.Context(), run)) {
 		got = append(got, fmt.Sprint(x.Step, " ", x.State, " ", x.Done))

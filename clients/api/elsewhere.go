@@ -55,7 +55,7 @@ func (s *Server) ForNodes() http.Handler {
 		}
 		var session identity.Saved
 		if v := r.Header.Get(sessionHeader); v != "" && json.Unmarshal([]byte(v), &session) == nil {
-			s.d.Sessions.Merge([]identity.Saved{session})
+			s.deps.Sessions.Merge([]identity.Saved{session})
 		}
 		s.apiMux.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), forwardedKey{}, true)))
 	}))
@@ -64,19 +64,19 @@ func (s *Server) ForNodes() http.Handler {
 // isForwarded reports whether another node has passed the request on. Then it must be answered here.
 func isForwarded(r *http.Request) bool { return r.Context().Value(forwardedKey{}) != nil }
 
-// targetNode gives the other node that must answer a request: the one that it names, else the one that has the
-// source. It is empty if that is this node.
+// targetNode gives the other node that must answer a request: the one that it names, else the one that has
+// the source. It is empty if that is this node.
 func (s *Server) targetNode(r *http.Request, source fusion.ID) (string, error) {
-	if s.d.Others == nil || isForwarded(r) {
+	if s.deps.Others == nil || isForwarded(r) {
 		return "", nil
 	}
 	node := r.URL.Query().Get("node")
 	switch {
 	case node == "" && !source.IsZero():
-		return s.d.Others.Has(source), nil
+		return s.deps.Others.Has(source), nil
 	case node == s.cfg.Node || node == "":
 		return "", nil
-	case !slices.Contains(s.d.Others.Names(), node):
+	case !slices.Contains(s.deps.Others.Names(), node):
 		return "", fusion.E(fusion.NotFound, "node_unknown", "there is no node %q", input.Excerpt(node))
 	}
 	return node, nil
@@ -139,7 +139,7 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 	tok, _ := token(r)
 	q.Header.Set("Authorization", "Bearer "+tok)
 	q.Header.Set(fromHeader, r.RemoteAddr)
-	if session, err := json.Marshal(s.d.Sessions.SavedOf(callerOf(r).session)); err == nil {
+	if session, err := json.Marshal(s.deps.Sessions.SavedOf(callerOf(r).session)); err == nil {
 		q.Header.Set(sessionHeader, string(session))
 	}
 	for _, name := range []string{"Content-Type", "Idempotency-Key", "Range", "If-Range"} {
@@ -147,9 +147,9 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 			q.Header.Set(name, v)
 		}
 	}
-	res, err := s.d.Others.Ask(node, q)
+	res, err := s.deps.Others.Ask(node, q)
 	if err != nil {
-		s.d.Log.Info("another node does not answer", "node", node, "error", err)
+		s.deps.Log.Info("another node does not answer", "node", node, "error", err)
 		return nil, fusion.E(fusion.CutOff, "node_away", "node %s does not answer", node)
 	}
 	return res, nil

@@ -22,21 +22,21 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/recorder"
 )
 
-// road connects two nodes of a site as their node ports do. Node "two" can't be reached.
-type road struct {
+// fakeNodes implements api.Others. Node "one" is a test server that has the source; "two" can't be reached.
+type fakeNodes struct {
 	to     *apitest.House
 	source fusion.ID
 }
 
-func (r *road) Names() []string { return []string{"one", "two"} }
-func (r *road) Has(id fusion.ID) string {
+func (r *fakeNodes) Names() []string { return []string{"one", "two"} }
+func (r *fakeNodes) Has(id fusion.ID) string {
 	if id == r.source {
 		return "one"
 	}
 	return ""
 }
 
-func (r *road) Ask(node string, q *http.Request) (*http.Response, error) {
+func (r *fakeNodes) Ask(node string, q *http.Request) (*http.Response, error) {
 	if node != "one" {
 		return nil, errors.New("it is away")
 	}
@@ -51,13 +51,16 @@ func (r *road) Ask(node string, q *http.Request) (*http.Response, error) {
 // TestWhatOnlyAnotherNodeHasIsServed asks one node for another node's recordings and camera.
 func TestWhatOnlyAnotherNodeHasIsServed(t *testing.T) {
 	sw, id := video.New(video.Deps{}), fusion.ID{7}
-	r, began := cinema(t, sw, id)
+	r, began := recorderWithClip(t, sw, id)
 	a := apitest.New(t, apitest.Options{Recordings: r})
-	camera := &dome{}
-	must[*video.Source](t)(a.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{11001}, Powers: video.Steers | video.Records, Online: true}, camera))
-	b := apitest.New(t, apitest.Options{Beside: a, Others: &road{a, id}, Recordings: must[*recorder.Recorder](t)(recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw}))})
-	must[*video.Source](t)(b.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{11001}, Online: true}, &dome{}))
-	ask := func(user, method, path, body string, header ...string) (*http.Response, string) {
+	camera := &fakeCamera{}
+	must[*video.Source](t)(a.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{group1},
+		Powers: video.Steers | video.Records, Online: true}, camera))
+	b := apitest.New(t, apitest.Options{Beside: a, Others: &fakeNodes{a, id},
+		Recordings: must[*recorder.Recorder](t)(recorder.Open(recorder.Config{Dir: t.TempDir(), Switch: sw}))})
+	must[*video.Source](t)(b.Video.Add(video.Info{ID: id, Name: "坝顶", Groups: []fusion.Number{group1}, Online: true},
+		&fakeCamera{}))
+	request := func(user, method, path, body string, header ...string) (*http.Response, string) {
 		t.Helper()
 		req := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, b.URL+"/api/v1/video"+path, strings.NewReader(body)))
 		req.Header.Set("Authorization", "Bearer "+login(t, b, user).Token())
@@ -69,23 +72,26 @@ func TestWhatOnlyAnotherNodeHasIsServed(t *testing.T) {
 		return res, string(must[[]byte](t)(io.ReadAll(res.Body)))
 	}
 	var list wire.VideoRecordings
-	if _, body := ask("alice", "GET", "/recordings", ""); json.Unmarshal([]byte(body), &list) != nil || len(list.Items) != 1 || list.Items[0].Node != "one" || !slices.Equal(list.Unreached, []string{"two"}) {
+	if _, body := request("alice", "GET", "/recordings", ""); json.Unmarshal([]byte(body), &list) != nil ||
+		len(list.Items) != 1 || list.Items[0].Node != "one" || !slices.Equal(list.Unreached, []string{"two"}) {
 		t.Fatalf("alice sees %s", body)
 	}
-	if _, body := ask("carol", "GET", "/recordings", ""); strings.Contains(body, "坝顶") {
+	if _, body := request("carol", "GET", "/recordings", ""); strings.Contains(body, "坝顶") {
 		t.Errorf("carol, of another group, sees %s", body)
 	}
 	file := fmt.Sprintf("/recordings/%s/file?node=one", id)
-	res, whole := ask("alice", "GET", file, "")
+	res, whole := request("alice", "GET", file, "")
 	if res.StatusCode != http.StatusOK || res.Header.Get("Content-Type") != "video/mp4" || len(whole) < 3000 {
 		t.Fatalf("%s of %s: %d octets", res.Status, res.Request.URL, len(whole))
 	}
 	path := strings.TrimPrefix(res.Request.URL.RequestURI(), "/api/v1/video")
-	if res, part := ask("alice", "GET", path, "", "Range", "bytes=1000-1999"); res.StatusCode != http.StatusPartialContent || part != whole[1000:2000] {
+	if res, part := request("alice", "GET", path, "", "Range", "bytes=1000-1999"); res.StatusCode != http.StatusPartialContent ||
+		part != whole[1000:2000] {
 		t.Errorf("a part: %s, %d octets", res.Status, len(part))
 	}
 	keep := fmt.Sprintf(`{"from":%d,"to":%d,"keep":true}`, began.UnixMilli(), began.UnixMilli()+1000)
-	if res, body := ask("dora", "POST", fmt.Sprintf("/recordings/%s/keep?node=one", id), keep); res.StatusCode != http.StatusNoContent || !r.Spans(id, began, began.Add(time.Hour))[0].Kept {
+	if res, body := request("dora", "POST", fmt.Sprintf("/recordings/%s/keep?node=one", id),
+		keep); res.StatusCode != http.StatusNoContent || !r.Spans(id, began, began.Add(time.Hour))[0].Kept {
 		t.Errorf("dora keeps it: %s %s", res.Status, body)
 	}
 	for _, q := range []struct {
@@ -99,21 +105,21 @@ func TestWhatOnlyAnotherNodeHasIsServed(t *testing.T) {
 		{"alice", "GET", fmt.Sprintf("/recordings/%s/file?node=three", id), http.StatusNotFound},
 		{"alice", "GET", fmt.Sprintf("/recordings/%s/file", id), http.StatusNotFound},
 	} {
-		if res, body := ask(q.user, q.method, q.path, ""); res.StatusCode != q.status {
+		if res, body := request(q.user, q.method, q.path, ""); res.StatusCode != q.status {
 			t.Errorf("%s %s: %s %s", q.user, q.path, res.Status, body)
 		}
 	}
 	w := httptest.NewRecorder() // other paths aren't answered
 	a.API.ForNodes().ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/api/v1/users", nil))
 	if w.Code != http.StatusNotFound {
-		t.Errorf("users are told to another node: %d", w.Code)
+		t.Errorf("ForNodes serves /users with status %d, want 404", w.Code)
 	}
 }
 
-// clerk writes only the names of an export's further files.
-type clerk struct{ api.Journal }
+// fileListJournal exports only the names of the additional files, and what is missing.
+type fileListJournal struct{ api.Journal }
 
-func (clerk) Export(_ context.Context, w io.Writer, set journal.ExportSet) error {
+func (fileListJournal) Export(_ context.Context, w io.Writer, set journal.ExportSet) error {
 	for _, f := range set.More {
 		if _, err := fmt.Fprintln(w, f.Name); err != nil {
 			return err
@@ -126,9 +132,9 @@ func (clerk) Export(_ context.Context, w io.Writer, set journal.ExportSet) error
 // TestAnExportNamesTheNodesWhosePicturesItLacks exports pictures while a node can't be reached.
 func TestAnExportNamesTheNodesWhosePicturesItLacks(t *testing.T) {
 	sw, id := video.New(video.Deps{}), fusion.ID{7}
-	r, began := cinema(t, sw, id)
+	r, began := recorderWithClip(t, sw, id)
 	a := apitest.New(t, apitest.Options{Recordings: r})
-	b := apitest.New(t, apitest.Options{Beside: a, Others: &road{a, id}, Journal: clerk{}})
+	b := apitest.New(t, apitest.Options{Beside: a, Others: &fakeNodes{a, id}, Journal: fileListJournal{}})
 	req := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), http.MethodGet, fmt.Sprintf("%s/api/v1/export?from=%d&to=%d&video=true", b.URL, began.UnixMilli(), began.UnixMilli()+10_000), nil))
 	req.Header.Set("Authorization", "Bearer "+login(t, b, "dora").Token())
 	res := must[*http.Response](t)(b.Client.Do(req))
@@ -138,14 +144,14 @@ func TestAnExportNamesTheNodesWhosePicturesItLacks(t *testing.T) {
 	}
 }
 
-// archive is a recorder whose source was recorded very often.
-type archive struct {
+// manySpans is a recorder whose source was recorded very often.
+type manySpans struct {
 	*recorder.Recorder
 	began time.Time
 	spans int
 }
 
-func (a archive) Spans(id fusion.ID, _, _ time.Time) (list []recorder.Span) {
+func (a manySpans) Spans(id fusion.ID, _, _ time.Time) (list []recorder.Span) {
 	for i := range a.spans {
 		at := a.began.Add(time.Duration(i) * time.Second)
 		list = append(list, recorder.Span{Source: id, From: at, To: at.Add(time.Second / 2)})
@@ -157,9 +163,9 @@ func (a archive) Spans(id fusion.ID, _, _ time.Time) (list []recorder.Span) {
 func TestAnExportHasAllPicturesOfAnotherNode(t *testing.T) {
 	const spans = 11_000
 	sw, id := video.New(video.Deps{}), fusion.ID{7}
-	r, began := cinema(t, sw, id)
-	a := apitest.New(t, apitest.Options{Recordings: archive{r, began, spans}})
-	b := apitest.New(t, apitest.Options{Beside: a, Others: &road{a, id}, Journal: clerk{}})
+	r, began := recorderWithClip(t, sw, id)
+	a := apitest.New(t, apitest.Options{Recordings: manySpans{r, began, spans}})
+	b := apitest.New(t, apitest.Options{Beside: a, Others: &fakeNodes{a, id}, Journal: fileListJournal{}})
 	req := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), http.MethodGet, fmt.Sprintf("%s/api/v1/export?from=%d&to=%d&video=true", b.URL, began.UnixMilli(), began.UnixMilli()+spans*1000), nil))
 	req.Header.Set("Authorization", "Bearer "+login(t, b, "dora").Token())
 	res := must[*http.Response](t)(b.Client.Do(req))

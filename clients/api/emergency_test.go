@@ -15,20 +15,20 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
-// placings is a switchboard that remembers the calls that it should make.
-type placings struct {
-	switchboard
-	asked chan wire.Placing
+// recordingDesk is a switchboard that remembers the calls that it should make.
+type recordingDesk struct {
+	unreachableDesk
+	placed chan wire.Placing
 }
 
-func (p placings) Place(_ context.Context, _ fusion.ID, _ api.Actor, x wire.Placing) (wire.CallInfo, error) {
-	p.asked <- x
+func (p recordingDesk) Place(_ context.Context, _ fusion.ID, _ api.Actor, x wire.Placing) (wire.CallInfo, error) {
+	p.placed <- x
 	return wire.CallInfo{State: "dialling"}, nil
 }
 
-func emergencyHouse(t *testing.T) (*apitest.House, placings) {
+func emergencyHouse(t *testing.T) (*apitest.House, recordingDesk) {
 	t.Helper()
-	desk := placings{asked: make(chan wire.Placing, 10)}
+	desk := recordingDesk{placed: make(chan wire.Placing, 10)}
 	h := apitest.New(t, apitest.Options{Desk: desk, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	h.Do(command.UnitSet, state.Unit{Number: 10110, Name: "王小明", Kind: state.PersonUnit})
@@ -40,12 +40,12 @@ func TestEverybodyMayCallAnEmergencyNumber(t *testing.T) {
 	alice := login(t, h, "alice") // without the right to dial out
 	for _, digits := range []string{"110", "１１０", "9110"} {
 		_ = must[wire.CallInfo](t)(alice.Place(t.Context(), sdk.Place{Digits: digits}))
-		if got := <-desk.asked; got.Digits != digits {
+		if got := <-desk.placed; got.Digits != digits {
 			t.Errorf("%s: %+v", digits, got)
 		}
 	}
 	_, err := alice.Place(t.Context(), sdk.Place{Digits: "13800000000"})
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	if info := must[wire.SiteInfo](t)(alice.Site(t.Context())); info.Emergency["9119"] != "119" {
 		t.Errorf("clients are told %v", info.Emergency)
 	}
@@ -57,7 +57,7 @@ func TestAConferenceCallsThePoliceAndNotTheColleague(t *testing.T) {
 	x := must[state.Conference](t)(dora.OpenConference(t.Context(), sdk.NewID(), wire.ConferenceRequest{Name: "会商"}))
 	for number, want := range map[string]wire.Placing{"110 ": {Digits: "110"}, "9-110": {Digits: "110"}, "10110": {To: 10110}} {
 		_ = must[state.Conference](t)(dora.Act(t.Context(), x.ID, sdk.NewID(), wire.ConferenceDeed{Act: state.ActCall, Number: number}))
-		if got := <-desk.asked; got.Digits != want.Digits || got.To != want.To {
+		if got := <-desk.placed; got.Digits != want.Digits || got.To != want.To {
 			t.Errorf("%q: %+v", number, got)
 		}
 	}

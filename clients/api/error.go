@@ -16,8 +16,8 @@ var (
 	errNotFound = fusion.E(fusion.NotFound, "no_such_call", "there is nothing at this address")
 )
 
-// wireFault turns any error into a fault. It leaves out the details of internal errors, which could reveal too
-// much.
+// wireFault turns any error into a fault. It leaves out the details of internal errors, which could reveal
+// too much.
 func wireFault(err error) wire.Fault {
 	var e *fusion.Error
 	switch {
@@ -69,7 +69,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, err error) {
 	case http.StatusServiceUnavailable:
 		w.Header().Set("Retry-After", "1")
 	case http.StatusInternalServerError:
-		s.d.Log.Error("request failed", "method", r.Method, "path", loggedPath(r), "error", err)
+		s.deps.Log.Error("request failed", "method", r.Method, "path", loggedPath(r), "error", err)
 	}
 	writeJSON(w, code, wire.Refusal{Error: f})
 }

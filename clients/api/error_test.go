@@ -20,16 +20,16 @@ func TestNoTicketGetsIntoALog(t *testing.T) {
 func TestNobodyTakesAllTickets(t *testing.T) {
 	var all tickets
 	now := time.Unix(0, 0)
-	of := func(user string) ticket {
+	ticketOf := func(user string) ticket {
 		return ticket{caller: &caller{session: &identity.Session{User: user}}, until: now.Add(ticketLife)}
 	}
 	given := 0
 	for i := range maxTickets {
-		if all.add(fmt.Sprint(i), of("alice"), now) {
+		if all.add(fmt.Sprint(i), ticketOf("alice"), now) {
 			given++
 		}
 	}
-	if given != maxUserTickets || !all.add("one", of("bob"), now) {
-		t.Errorf("%d of one user, and then none for another", given)
+	if given != maxUserTickets || !all.add("one", ticketOf("bob"), now) {
+		t.Errorf("alice got %d tickets; want her limit, and one left for bob", given)
 	}
 }

@@ -29,13 +29,13 @@ func (s *Server) listEvents(r *http.Request) (page[state.Event], error) {
 	if q.err != nil {
 		return page[state.Event]{}, q.err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (page[state.Event], error) {
-		return s.events(v, st, after, limit)
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.Event], error) {
+		return s.events(v, vis, after, limit)
 	})
 }
 
 // events lists the events that the caller may see. A list shorter than the limit reaches to the last event.
-func (s *Server) events(v *state.View, st *visibility, after uint64, limit int) (page[state.Event], error) {
+func (s *Server) events(v *state.View, vis *visibility, after uint64, limit int) (page[state.Event], error) {
 	out := pageOf[state.Event](nil)
 	for {
 		some, err := v.Events(after, limit)
@@ -44,18 +44,18 @@ func (s *Server) events(v *state.View, st *visibility, after uint64, limit int) 
 		}
 		for _, e := range some {
 			after = e.Seq
-			seen, err := s.eventRules.seen(st, v, e)
+			seen, err := s.eventRules.seen(vis, v, e)
 			if err != nil {
 				return out, err
 			}
 			// A caller who may not see the whole event may still get its own part of a notice or an order.
 			if !seen {
-				if e, seen, err = st.ownNoticeEvent(v, e); err != nil {
+				if e, seen, err = vis.ownNoticeEvent(v, e); err != nil {
 					return out, err
 				}
 			}
 			if !seen {
-				if e, seen = st.ownOrderEvent(e); !seen {
+				if e, seen = vis.ownOrderEvent(e); !seen {
 					continue
 				}
 			}

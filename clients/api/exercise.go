@@ -78,13 +78,13 @@ func (s *Server) exerciseGateways() (list []wire.ExerciseGateway) {
 			list = append(list, wire.ExerciseGateway{Name: name, Kind: kind})
 		}
 	}
-	for _, g := range s.d.Gateways() {
+	for _, g := range s.deps.Gateways() {
 		add(g.Name, g.Kind)
 	}
 	for _, name := range s.cfg.Trunks {
 		add(name, "trunk")
 	}
-	if s.d.Push != nil {
+	if s.deps.Push != nil {
 		add(PushGateway, "push")
 	}
 	return list
@@ -122,7 +122,7 @@ func (s *Server) drawScenario(file []byte, lasts time.Duration) ([]state.Inject,
 		return nil, nil
 	}
 	var seed [32]byte
-	if _, err := io.ReadFull(s.d.Rand, seed[:]); err != nil {
+	if _, err := io.ReadFull(s.deps.Rand, seed[:]); err != nil {
 		return nil, err
 	}
 	return view(s, func(v *state.View) ([]state.Inject, error) {
@@ -169,6 +169,6 @@ func (s *Server) reviewExercise(r *http.Request, id fusion.ID) (plan.Review, err
 		if err != nil {
 			return plan.Review{}, err
 		}
-		return plan.ReviewExercise(v, x, x.Ended != 0 || x.Director == callerOf(r).user.Name, state.MillisOf(s.d.Now()))
+		return plan.ReviewExercise(v, x, x.Ended != 0 || x.Director == callerOf(r).user.Name, state.MillisOf(s.deps.Now()))
 	})
 }

@@ -21,7 +21,8 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	}
 	c := callerOf(r)
 	q := query{r: r}
-	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.user.Name, At: state.Millis(s.d.Now().UnixMilli()), Floor: s.d.FloorLog}
+	set := journal.ExportSet{Site: site, From: q.millis("from"), To: q.millis("to"), By: c.user.Name,
+		At: state.Millis(s.deps.Now().UnixMilli()), Floor: s.deps.FloorLog}
 	if set.Groups, err = s.groupsIn(r); err != nil {
 		return err
 	}
@@ -41,7 +42,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 		return fusion.E(fusion.Busy, "export_busy", "other exports are under way")
 	}
 	defer leave()
-	err = s.d.Record.View(func(v *state.View) error {
+	err = s.deps.Record.View(func(v *state.View) error {
 		if q.flag("sound") {
 			return gatherSound(v, &set, talker)
 		}
@@ -57,8 +58,8 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	h := w.Header()
 	h.Set("Content-Type", "application/zip")
 	h.Set("Content-Disposition", fmt.Sprintf(`attachment; filename="guantong-%d-%d.zip"`, set.From, set.To))
-	if err := s.d.Journal.Export(r.Context(), w, set); err != nil {
-		s.d.Log.Error("export broke off", "by", c.user.Name, "error", err)
+	if err := s.deps.Journal.Export(r.Context(), w, set); err != nil {
+		s.deps.Log.Error("export broke off", "by", c.user.Name, "error", err)
 		panic(http.ErrAbortHandler) // only this tells the client that the body is incomplete
 	}
 	return nil
@@ -140,7 +141,8 @@ func gatherConferences(v *state.View, set *journal.ExportSet, chosen func([]fusi
 
 // gatherSound reads an export for people: only recordings, with names instead of numbers.
 func gatherSound(v *state.View, set *journal.ExportSet, talker fusion.Number) (err error) {
-	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker}, func(b state.Burst) bool { return exportCovers(set, b.Groups) }); err != nil {
+	if set.Bursts, err = burstsIn(v, state.BurstFilter{From: set.From, To: set.To, Talker: talker},
+		func(b state.Burst) bool { return exportCovers(set, b.Groups) }); err != nil {
 		return err
 	}
 	slices.Reverse(set.Bursts) // the oldest first

@@ -119,5 +119,5 @@ const MinExtensionPassword = 12
 func localName(n fusion.Number) string { return fusion.Number(n.Local()).String() }
 
 func (s *Server) listRegistrations(_ *http.Request) (page[wire.Registration], error) {
-	return pageOf(s.d.Registrations()), nil
+	return pageOf(s.deps.Registrations()), nil
 }

@@ -88,12 +88,12 @@ func (f *eventFeed) begun() bool {
 
 // next gives the messages of the next events that the client may see, and advances past them. more tells
 // that further events may follow. Only the connection's writer calls it.
-func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool, err error) {
+func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool, err error) {
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
 	list, ok := s.hub.after(after, feedBatch)
-	err = s.d.Record.View(func(v *state.View) error {
+	err = s.deps.Record.View(func(v *state.View) error {
 		if !ok {
 			if list, err = fromRecord(v, after); err != nil {
 				return err
@@ -104,11 +104,11 @@ func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool,
 				after = e.Seq
 				continue
 			}
-			seen, err := s.eventRules.seen(st, v, e.Event)
+			seen, err := s.eventRules.seen(vis, v, e.Event)
 			if err != nil {
 				return err
 			}
-			own, concerns, err := st.ownNoticeEvent(v, e.Event)
+			own, concerns, err := vis.ownNoticeEvent(v, e.Event)
 			if err != nil {
 				return err
 			}
@@ -120,7 +120,7 @@ func (f *eventFeed) next(s *Server, st *visibility) (frames [][]byte, more bool,
 			case concerns:
 				frames = appendFrame(frames, frameOf(own))
 			default:
-				frames = appendFrame(frames, f.ownOrderFrame(st, e.Event))
+				frames = appendFrame(frames, f.ownOrderFrame(vis, e.Event))
 			}
 			// Note if a recent urgent event goes out, so that conn.probe checks that the client is alive.
 			f.urgent = f.urgent || len(frames) > before && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge)
@@ -157,10 +157,10 @@ func joinFrames(frames [][]byte) (out [][]byte) {
 	return out
 }
 
-// ownOrderFrame gives the message that tells a client about an order to itself, or nil. It leaves out who else has
-// confirmed: that may be hundreds a minute, and links may be thin.
-func (f *eventFeed) ownOrderFrame(st *visibility, e state.Event) []byte {
-	own, is := st.ownOrderEvent(e)
+// ownOrderFrame gives the message that tells a client about an order to itself, or nil. It leaves out who
+// else has confirmed: that may be hundreds a minute, and links may be thin.
+func (f *eventFeed) ownOrderFrame(vis *visibility, e state.Event) []byte {
+	own, is := vis.ownOrderEvent(e)
 	r, _ := own.Data.(state.RollCall)
 	if !is || reflect.DeepEqual(f.sentOrders[r.ID], r) {
 		return nil

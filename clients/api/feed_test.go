@@ -10,28 +10,29 @@ import (
 )
 
 func TestPositionsWaitForOthersAndNothingElseDoes(t *testing.T) {
+	const onlyFixes, otherEvent = true, false
 	bubble.Test(t, func(t *testing.T) {
 		f := newEventFeed(maxFixDelay)
 		f.begin(0)
 		<-f.wake
 		began := time.Now()
-		f.poke(true)
-		f.poke(true)
+		f.poke(onlyFixes)
+		f.poke(onlyFixes)
 		if <-f.wake; time.Since(began) != maxFixDelay {
-			t.Errorf("positions went after %v", time.Since(began))
+			t.Errorf("fixes were sent after %v", time.Since(began))
 		}
 		began = time.Now()
-		f.poke(true)
-		f.poke(false)
+		f.poke(onlyFixes)
+		f.poke(otherEvent)
 		if <-f.wake; time.Since(began) != 0 {
-			t.Errorf("an event waited %v for positions", time.Since(began))
+			t.Errorf("another event was delayed by %v", time.Since(began))
 		}
-		old := newEventFeed(0)
-		old.begin(0)
-		<-old.wake
-		old.poke(true)
-		if <-old.wake; time.Since(began) != 0 {
-			t.Error("a client that doesn't take events together has to wait")
+		unbatched := newEventFeed(0)
+		unbatched.begin(0)
+		<-unbatched.wake
+		unbatched.poke(onlyFixes)
+		if <-unbatched.wake; time.Since(began) != 0 {
+			t.Error("fixes are delayed for a client that didn't ask for batches")
 		}
 	})
 }
@@ -43,6 +44,6 @@ func TestSeveralEventsBecomeMessagesOfBoundedSize(t *testing.T) {
 		t.Fatalf("%d messages: %.99s", len(got), got)
 	}
 	if !json.Valid(got[0]) || len(joinFrames(nil)) != 0 {
-		t.Error("not JSON, or something out of nothing")
+		t.Error("the joined message isn't valid JSON, or no input gives a message")
 	}
 }

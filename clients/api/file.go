@@ -45,11 +45,11 @@ func (s *Server) fileSubject() subject {
 const maxChunk = state.MaxFileSize + 1
 
 func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wire.Upload, error) {
-	undo, err := s.perPhone.upload(callerOf(r), p, s.d.Now())
+	undo, err := s.perPhone.upload(callerOf(r), p, s.deps.Now())
 	if err != nil {
 		return wire.Upload{}, err
 	}
-	u, err := s.d.Files.Begin(id, callerOf(r).user.Name, p)
+	u, err := s.deps.Files.Begin(id, callerOf(r).user.Name, p)
 	if err != nil {
 		undo()
 		return wire.Upload{}, err
@@ -63,7 +63,7 @@ func (s *Server) uploaded(r *http.Request, u files.Upload) (wire.Upload, error) 
 	if u.Done {
 		a := state.Attachment{Hash: u.Hash, Name: u.Name, Type: u.Type, Size: u.Size}
 		// If this command is held for lack of a quorum, so is any message that names the file.
-		if _, err := s.submitAs(r, s.d.NewID(), command.FileStored, a); err != nil {
+		if _, err := s.submitAs(r, s.deps.NewID(), command.FileStored, a); err != nil {
 			return wire.Upload{}, err
 		}
 		out.File = &a
@@ -77,7 +77,7 @@ func (s *Server) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error
 	if err != nil || offset < 0 {
 		return wire.Upload{}, bad("bad_offset", "the header Upload-Offset says where the octets belong")
 	}
-	u, err := s.d.Files.Append(r.Context(), id, callerOf(r).user.Name, offset, r.Body)
+	u, err := s.deps.Files.Append(r.Context(), id, callerOf(r).user.Name, offset, r.Body)
 	if err != nil {
 		return wire.Upload{}, err
 	}
@@ -85,7 +85,7 @@ func (s *Server) appendUpload(r *http.Request, id fusion.ID) (wire.Upload, error
 }
 
 func (s *Server) uploadState(r *http.Request, id fusion.ID) (wire.Upload, error) {
-	u, err := s.d.Files.State(id, callerOf(r).user.Name)
+	u, err := s.deps.Files.State(id, callerOf(r).user.Name)
 	return wire.Upload{ID: u.ID, Offset: u.Offset, Size: u.Size, Done: u.Done}, err
 }
 
@@ -94,8 +94,8 @@ const maxFileRefs = 1000
 
 // maySeeFile checks that the caller may have a file: it uploaded the file, or sees something that contains
 // it.
-func (s *Server) maySeeFile(v *state.View, st *visibility, hash string) error {
-	if st.seesAll() || s.owners.has(st.user.Name, hash) {
+func (s *Server) maySeeFile(v *state.View, vis *visibility, hash string) error {
+	if vis.seesAll() || s.owners.has(vis.user.Name, hash) {
 		return nil
 	}
 	ids, err := v.FileRefs(hash, maxFileRefs)
@@ -103,7 +103,7 @@ func (s *Server) maySeeFile(v *state.View, st *visibility, hash string) error {
 		return err
 	}
 	for _, id := range ids {
-		if slices.ContainsFunc(s.fileRules, func(seen fileRule) bool { return seen(st, v, id) }) {
+		if slices.ContainsFunc(s.fileRules, func(seen fileRule) bool { return seen(vis, v, id) }) {
 			return nil
 		}
 	}
@@ -114,15 +114,15 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	hash := r.PathValue("hash")
 	q := query{r: r}
 	name, kind := q.text("name"), q.text("type")
-	_, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) (bool, error) {
+	_, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (bool, error) {
 		x, inTransfer, err := v.Content(hash)
 		if err != nil {
 			return false, err
 		}
 		if !inTransfer {
-			return true, s.maySeeFile(v, st, hash)
+			return true, s.maySeeFile(v, vis, hash)
 		}
-		if seen, err := st.seesContent(v, x); err != nil || !seen {
+		if seen, err := vis.seesContent(v, x); err != nil || !seen {
 			return false, errors.Join(err, fusion.E(fusion.NotFound, "file_unknown", "there is no such file"))
 		}
 		return false, transferError(v, hash)
@@ -130,7 +130,7 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	f, err := s.d.Files.Open(r.Context(), hash)
+	f, err := s.deps.Files.Open(r.Context(), hash)
 	if err != nil {
 		return err
 	}
@@ -169,14 +169,14 @@ func dispositionFor(kind string) (disposition, shown string) {
 
 // listContents lists the files of other sites that are still being transferred.
 func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
-	found, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Content, error) {
+	found, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Content, error) {
 		all, err := v.Contents(state.MaxLimit)
 		if err != nil {
 			return nil, err
 		}
 		list := []state.Content{}
 		for _, x := range all {
-			seen, err := st.seesContent(v, x)
+			seen, err := vis.seesContent(v, x)
 			if err != nil {
 				return nil, err
 			}
@@ -189,8 +189,8 @@ func (s *Server) listContents(r *http.Request) (page[state.Content], error) {
 	return pageOf(found), err
 }
 
-// transferError gives the reason why a file isn't here: it is still being transferred, or its site has deleted it.
-// It gives nil if no transfer is known.
+// transferError gives the reason why a file isn't here: it is still being transferred, or its site has
+// deleted it. It gives nil if no transfer is known.
 func transferError(v *state.View, hash string) error {
 	x, inTransfer, err := v.Content(hash)
 	switch {
@@ -202,8 +202,8 @@ func transferError(v *state.View, hash string) error {
 	return fusion.E(fusion.NotFound, "file_on_its_way", "it is on its way from site %d: %d of %d octets are here", x.From, x.Have, x.Size)
 }
 
-// seesContent reports whether the caller may see a file that is still being transferred: it must see something
-// that names the file.
+// seesContent reports whether the caller may see a file that is still being transferred: it must see
+// something that names the file.
 func (s *visibility) seesContent(v *state.View, x state.Content) (bool, error) {
 	if s.seesAll() {
 		return true, nil

@@ -28,13 +28,13 @@ func (s *Server) fixSubject() subject {
 // listFixes lists the last locations of units. Callers who aren't dispatchers see their own, and their
 // teammates' if the site allows it.
 func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
-	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Fix, error) {
+	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Fix, error) {
 		all, err := v.Fixes()
 		if err != nil {
 			return nil, err
 		}
-		mates, err := s.teammates(v, st)
-		return filter(all, func(f state.Fix) bool { return st.seesFix(f) || mates[f.Unit] }), err
+		mates, err := s.teammates(v, vis)
+		return filter(all, func(f state.Fix) bool { return vis.seesFix(f) || mates[f.Unit] }), err
 	})
 	if err != nil {
 		return page[state.Fix]{}, err
@@ -43,11 +43,11 @@ func (s *Server) listFixes(r *http.Request) (page[state.Fix], error) {
 }
 
 // teammates returns the members of the caller's groups. Open groups don't count, since anybody may join them.
-func (s *Server) teammates(v *state.View, st *visibility) (map[fusion.Number]bool, error) {
-	if !s.cfg.TeamPlaces || st.seesAll() {
+func (s *Server) teammates(v *state.View, vis *visibility) (map[fusion.Number]bool, error) {
+	if !s.cfg.TeamPlaces || vis.seesAll() {
 		return nil, nil
 	}
-	own, err := v.MembershipsOf(st.unit.Number)
+	own, err := v.MembershipsOf(vis.unit.Number)
 	mates := make(map[fusion.Number]bool)
 	for _, m := range own {
 		members, membersErr := v.Members(m.Group)

@@ -16,20 +16,20 @@ import (
 func TestAUnitSaysWhereItIsAndADispatcherSeesIt(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	bob, carol, dora := login(t, h, "bob"), login(t, h, "carol"), login(t, h, "dora")
-	me := must[state.Fix](t)(bob.PutFix(t.Context(), state.Fix{Unit: 12002, Lat: 30.57, Lon: 104.06, Accuracy: 8}))
-	if me.At == 0 || me.Lat != 30.57 {
-		t.Fatalf("%+v", me)
+	latest := must[state.Fix](t)(bob.PutFix(t.Context(), state.Fix{Unit: bobUnit, Lat: 30.57, Lon: 104.06, Accuracy: 8}))
+	if latest.At == 0 || latest.Lat != 30.57 {
+		t.Fatalf("%+v", latest)
 	}
-	older := me
-	older.At, older.Lat = me.At-1000, 31
-	if got := must[state.Fix](t)(bob.PutFix(t.Context(), older)); got != me {
-		t.Fatalf("an older one counts: %+v", got)
+	older := latest
+	older.At, older.Lat = latest.At-1000, 31
+	if got := must[state.Fix](t)(bob.PutFix(t.Context(), older)); got != latest {
+		t.Fatalf("an older fix replaced the latest: %+v", got)
 	}
-	_, err := carol.PutFix(t.Context(), state.Fix{Unit: 12002, Lat: 1, Lon: 1})
-	wants(t, err, "not_yours")
-	_, err = bob.PutFix(t.Context(), state.Fix{Unit: 12002, Lat: 100, Lon: 1})
-	wants(t, err, "bad_position")
-	if got := must[[]state.Fix](t)(dora.Fixes(t.Context())); len(got) != 1 || got[0] != me {
+	_, err := carol.PutFix(t.Context(), state.Fix{Unit: bobUnit, Lat: 1, Lon: 1})
+	wantReason(t, err, "not_yours")
+	_, err = bob.PutFix(t.Context(), state.Fix{Unit: bobUnit, Lat: 100, Lon: 1})
+	wantReason(t, err, "bad_position")
+	if got := must[[]state.Fix](t)(dora.Fixes(t.Context())); len(got) != 1 || got[0] != latest {
 		t.Fatalf("%+v", got)
 	}
 	if got := must[[]state.Fix](t)(carol.Fixes(t.Context())); len(got) != 0 {
@@ -58,15 +58,15 @@ func TestPositionsComeTogetherAndInOrder(t *testing.T) {
 		}
 		return m
 	}
-	if err := ws.WriteJSON(map[string]any{"t": "hello", "after": -1}); err != nil {
+	if err := ws.WriteJSON(map[string]any{"t": "hello", "after": newEventsOnly}); err != nil {
 		t.Fatal(err)
 	}
 	for read().T != "welcome" {
 	}
 	for i := range 5 {
-		_ = must[state.Fix](t)(dora.PutFix(ctx, state.Fix{Unit: 12002, Lat: 30 + float64(i), Lon: 104}))
+		_ = must[state.Fix](t)(dora.PutFix(ctx, state.Fix{Unit: bobUnit, Lat: 30 + float64(i), Lon: 104}))
 	}
-	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"}))
+	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "x"}))
 	for len(got) == 0 || got[len(got)-1].Type != "message" {
 		switch m := read(); m.T {
 		case "event":

@@ -13,7 +13,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-func heard(t *testing.T, c <-chan talk.Indication, kind talk.Kind) talk.Indication {
+func awaitFloor(t *testing.T, c <-chan talk.Indication, kind talk.Kind) talk.Indication {
 	t.Helper()
 	limit := time.After(5 * time.Second)
 	for {
@@ -30,57 +30,61 @@ func heard(t *testing.T, c <-chan talk.Indication, kind talk.Kind) talk.Indicati
 
 func TestOnePressesAndTheOthersAreTold(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	group := fusion.GroupTalk(11001)
+	group := fusion.GroupTalk(group1)
 	open := func(user string) (*sdk.Session, <-chan talk.Indication) {
 		floor := make(chan talk.Indication, 64)
-		s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), -1, sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
+		s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), newEventsOnly,
+			sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
 		must[wire.TalkState](t)(s.Join(t.Context(), group, false))
 		return s, floor
 	}
 	alice, toAlice := open("alice")
 	bob, toBob := open("bob")
 	id := must[fusion.ID](t)(alice.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}}))
-	if got := heard(t, toAlice, talk.Granted); got.Request != id {
+	if got := awaitFloor(t, toAlice, talk.Granted); got.Request != id {
 		t.Errorf("granted %+v for request %s", got, id)
 	}
-	if got := heard(t, toBob, talk.Taken); got.Name != "alice" || got.Talker != 12001 {
+	if got := awaitFloor(t, toBob, talk.Taken); got.Name != "alice" || got.Talker != aliceUnit {
 		t.Errorf("taken by %+v", got)
 	}
 	must[fusion.ID](t)(bob.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}}))
 	if err := alice.Release(t.Context(), group); err != nil {
 		t.Fatal(err)
 	}
-	heard(t, toBob, talk.Granted)
+	awaitFloor(t, toBob, talk.Granted)
+	// A dispatcher breaks in.
 	dora, toDora := open("dora")
 	must[fusion.ID](t)(dora.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}, BreakIn: true}))
-	heard(t, toDora, talk.Granted)
-	heard(t, toBob, talk.Revoked)
+	awaitFloor(t, toDora, talk.Granted)
+	awaitFloor(t, toBob, talk.Revoked)
 }
 
 func TestOneRefusedGroupDoesNotBlockTheOthersOfAPress(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.GroupSet, state.Group{Number: 11003, Name: "抢险", Kind: state.TalkGroup, Precedence: fusion.Immediate})
-	h.Do(command.MemberSet, state.Member{Group: 11003, Unit: 12001, Talk: true})
-	urgent, routine, gone := fusion.GroupTalk(11003), fusion.GroupTalk(11001), fusion.GroupTalk(11009)
+	h.Do(command.MemberSet, state.Member{Group: 11003, Unit: aliceUnit, Talk: true})
+	urgent, routine, gone := fusion.GroupTalk(11003), fusion.GroupTalk(group1), fusion.GroupTalk(11009)
 	floor := make(chan talk.Indication, 64)
 	handler := sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}
-	alice := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, handler))
+	alice := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), newEventsOnly, handler))
 	must[wire.TalkState](t)(alice.Join(t.Context(), urgent, false))
 	must[wire.TalkState](t)(alice.Join(t.Context(), routine, false))
 	immediate := fusion.Immediate
 
+	// The press fails if all its groups are refused.
 	_, err := alice.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{routine, gone}, Precedence: &immediate})
-	wants(t, err, "precedence")
+	wantReason(t, err, "precedence")
 
+	// With one allowed group it succeeds, and the others are denied one by one.
 	all := sdk.Press{Talks: []fusion.Talk{gone, routine, urgent}, Precedence: &immediate}
 	press := must[fusion.ID](t)(alice.Press(t.Context(), all))
 	for _, want := range []talk.Indication{{Talk: gone, Cause: "not_joined"}, {Talk: routine, Cause: "precedence"}} {
-		if i := heard(t, floor, talk.Denied); i.Talk != want.Talk || i.Cause != want.Cause || i.Request != press {
+		if i := awaitFloor(t, floor, talk.Denied); i.Talk != want.Talk || i.Cause != want.Cause || i.Request != press {
 			t.Errorf("denied: %+v, want %s for %s", i, want.Cause, want.Talk)
 		}
 	}
-	if st, _ := h.Talks.State(urgent); st.Talker != 12001 {
-		t.Errorf("the talker in the group that may be asked is %d", st.Talker)
+	if st, _ := h.Talks.State(urgent); st.Talker != aliceUnit {
+		t.Errorf("the talker in the allowed group is %d, want alice", st.Talker)
 	}
 	if st, _ := h.Talks.State(routine); !st.Burst.IsZero() {
 		t.Errorf("%s talks where the press was refused", st.Name)
@@ -90,25 +94,26 @@ func TestOneRefusedGroupDoesNotBlockTheOthersOfAPress(t *testing.T) {
 // Nobody can speak under the ID of another's burst.
 func TestABurstIsTheTalkersOwnWhateverRequestIDIsGiven(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	group := fusion.GroupTalk(11001)
+	group := fusion.GroupTalk(group1)
 	request := sdk.NewID()
-	say := func(user string) (burst fusion.ID) {
+	talkOnce := func(user string) (burst fusion.ID) {
 		floor := make(chan talk.Indication, 64)
-		s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), -1, sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
+		s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), newEventsOnly,
+			sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
 		must[wire.TalkState](t)(s.Join(t.Context(), group, false))
 		must[fusion.ID](t)(s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}, Request: request}))
-		got := heard(t, floor, talk.Granted)
+		got := awaitFloor(t, floor, talk.Granted)
 		if got.Request != request {
 			t.Errorf("granted %+v for request %s", got, request)
 		}
 		if err := s.Release(t.Context(), group); err != nil {
 			t.Fatal(err)
 		}
-		heard(t, floor, talk.Idle)
+		awaitFloor(t, floor, talk.Idle)
 		return got.Burst
 	}
-	hers, his := say("alice"), say("bob")
-	if hers == his || hers == request || his == request {
-		t.Errorf("alice speaks as %s, bob as %s, both asked as %s", hers, his, request)
+	aliceBurst, bobBurst := talkOnce("alice"), talkOnce("bob")
+	if aliceBurst == bobBurst || aliceBurst == request || bobBurst == request {
+		t.Errorf("alice speaks as %s, bob as %s, both asked as %s", aliceBurst, bobBurst, request)
 	}
 }

@@ -20,7 +20,7 @@ func FuzzFrame(f *testing.F) {
 			t.Fatalf("%v is not the sender's fault", err)
 		}
 		if err == nil && (m.T == "" || len(m.Talks) > maxTalks) {
-			t.Fatalf("taken: %+v", m)
+			t.Fatalf("an invalid message was accepted: %+v", m)
 		}
 	})
 }

@@ -49,8 +49,8 @@ func (s *Server) putGroup(r *http.Request, read bodyReader[state.Group]) (state.
 }
 
 func (s *Server) listMembers(r *http.Request, n fusion.Number) (page[state.Member], error) {
-	members, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Member, error) {
-		if !st.seesGroup(n) {
+	members, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Member, error) {
+		if !vis.seesGroup(n) {
 			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
 		}
 		if _, err := v.Group(n); err != nil {

@@ -33,7 +33,7 @@ func (s *Server) groupEditSubject() subject {
 // edits to our groups that other sites ask for.
 func (s *Server) listEdits(_ *http.Request) (wire.Edits, error) {
 	out := wire.Edits{Overlays: []state.Overlay{}, Requests: []state.GroupRequest{}, Shared: []state.GroupSharing{}}
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		overlays, err := v.Overlays()
 		if err != nil {
 			return err

@@ -42,7 +42,7 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (stat
 	if repeated {
 		return g, nil
 	}
-	b := &batch{s: s, c: c, id: id}
+	b := &batch{server: s, caller: c, id: id}
 	b.add("group", command.GroupSet, g)
 	b.addMembers(g.Number, units)
 	if err := b.commit(r.Context()); err != nil {
@@ -51,9 +51,12 @@ func (s *Server) addTemporary(r *http.Request, read bodyReader[Temporary]) (stat
 	return getObject(s, (*state.View).Group, g.Number)
 }
 
-// planTemporary finds a free number and all members. repeated is true if this request has made the group before.
-func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Group, units []fusion.Number, repeated bool, err error) {
-	err = s.d.Record.View(func(v *state.View) error {
+// planTemporary finds a free number and all members. repeated is true if this request has made the group
+// before.
+func (s *Server) planTemporary(
+	c *caller, id fusion.ID, q Temporary,
+) (g state.Group, units []fusion.Number, repeated bool, err error) {
+	err = s.deps.Record.View(func(v *state.View) error {
 		site, err := v.Site()
 		if err != nil {
 			return err
@@ -82,7 +85,7 @@ func (s *Server) planTemporary(c *caller, id fusion.ID, q Temporary) (g state.Gr
 				}
 			}
 			if !repeated && kind == "" {
-				ends := s.d.Now().UnixMilli() + int64(q.Minutes)*60_000
+				ends := s.deps.Now().UnixMilli() + int64(q.Minutes)*60_000
 				g = state.Group{Number: n, Name: q.Name, Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: state.Millis(ends)}
 				return nil
 			}

@@ -41,7 +41,7 @@ func (e encodedEvent) frame() []byte {
 // hub knows every WebSocket. It passes on durable events when they are committed, and live state when it
 // changes.
 type hub struct {
-	s       *Server
+	server  *Server
 	sockets *tally // per source
 	users   *tally // per user
 
@@ -61,7 +61,8 @@ type hub struct {
 }
 
 func newHub(s *Server) *hub {
-	return &hub{s: s, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)}, sockets: newTally(maxSocketsPerSource, maxSockets), users: newTally(maxSocketsPerUser, maxSockets)}
+	return &hub{server: s, conns: make(map[*conn]bool), away: away{sentAt: make(map[*identity.Session]time.Time)},
+		sockets: newTally(maxSocketsPerSource, maxSockets), users: newTally(maxSocketsPerUser, maxSockets)}
 }
 
 func (h *hub) len() int {
@@ -105,8 +106,8 @@ func (h *hub) remove(c *conn) {
 	delete(h.conns, c)
 }
 
-// hasOtherPage reports whether a user has a page here with another session than the given one. Pages whose session has
-// ended don't count, though they stay connected for a moment.
+// hasOtherPage reports whether a user has a page here with another session than the given one. Pages whose
+// session has ended don't count, though they stay connected for a moment.
 func (h *hub) hasOtherPage(user string, except *identity.Session) bool {
 	return slices.ContainsFunc(h.all(), func(c *conn) bool {
 		return c.caller.user.Name == user && c.caller.session != except && c.caller.session.Why() == ""
@@ -136,11 +137,11 @@ func (h *hub) closeAll(why string) {
 // run passes changes on to all connections until ctx ends.
 func (h *hub) run(ctx context.Context) {
 	for _, cancel := range []func(){
-		h.s.d.Talks.Subscribe(func(st talk.State) { h.each(func(c *conn) { c.live.talk(st) }) }),
-		h.s.d.Presence.Subscribe(func(e presence.Entry) { h.each(func(c *conn) { c.live.presence(e) }) }),
-		h.s.d.Desk.Subscribe(func(i wire.CallInfo) { h.each(func(c *conn) { c.live.call(i) }) }),
-		h.s.d.Video.Subscribe(func() { h.each(func(c *conn) { c.live.cameras(); c.wall.Revive() }) }),
-		h.s.d.Held.Subscribe(func(m state.Message, refused string) { h.each(func(c *conn) { c.live.hold(m, refused) }) }),
+		h.server.deps.Talks.Subscribe(func(st talk.State) { h.each(func(c *conn) { c.live.talk(st) }) }),
+		h.server.deps.Presence.Subscribe(func(e presence.Entry) { h.each(func(c *conn) { c.live.presence(e) }) }),
+		h.server.deps.Desk.Subscribe(func(i wire.CallInfo) { h.each(func(c *conn) { c.live.call(i) }) }),
+		h.server.deps.Video.Subscribe(func() { h.each(func(c *conn) { c.live.cameras(); c.wall.Revive() }) }),
+		h.server.deps.Held.Subscribe(func(m state.Message, refused string) { h.each(func(c *conn) { c.live.hold(m, refused) }) }),
 	} {
 		defer cancel()
 	}
@@ -151,7 +152,7 @@ func (h *hub) run(ctx context.Context) {
 	defer wg.Wait()
 	for ctx.Err() == nil {
 		if err := h.follow(ctx); err != nil && ctx.Err() == nil {
-			h.s.d.Log.Error("events cannot be read", "error", err)
+			h.server.deps.Log.Error("events cannot be read", "error", err)
 			jobs.Pause(ctx, time.Second)
 		}
 	}
@@ -172,7 +173,7 @@ func (h *hub) follow(ctx context.Context) error {
 	h.ringMu.RUnlock()
 	if !begun {
 		var err error
-		if last, err = view(h.s, (*state.View).LastEvent); err != nil {
+		if last, err = view(h.server, (*state.View).LastEvent); err != nil {
 			return err
 		}
 		h.ringMu.Lock()
@@ -180,7 +181,7 @@ func (h *hub) follow(ctx context.Context) error {
 		h.ringMu.Unlock()
 		h.each(func(c *conn) { c.events.poke(false) })
 	}
-	fresh, err := h.s.d.Record.Next(ctx, last)
+	fresh, err := h.server.deps.Record.Next(ctx, last)
 	if err != nil {
 		return err
 	}
@@ -255,13 +256,13 @@ func (h *hub) react(fresh []state.Event) {
 		}
 	}
 	if nodesChanged {
-		encoded := h.s.currentStatus()
+		encoded := h.server.currentStatus()
 		h.each(func(c *conn) { c.live.status(encoded) })
 	}
 	if !rightsChanged {
 		return
 	}
-	h.s.checkSessions()
+	h.server.checkSessions()
 	h.each(func(c *conn) { c.recheckRights() })
 }
 
@@ -273,14 +274,14 @@ func (h *hub) broadcastStatus(ctx context.Context) {
 		if h.len() == 0 {
 			continue
 		}
-		st := h.s.status()
+		st := h.server.status()
 		h.lone.Store(len(st.Nodes) <= 1)
 		current := strings.Join(st.Degraded, "\n")
 		if time.Since(sentAt) < statusPeriod && current == degraded {
 			continue
 		}
 		sentAt, degraded = time.Now(), current
-		encoded := h.s.encodeStatus(st)
+		encoded := h.server.encodeStatus(st)
 		h.each(func(c *conn) { c.live.status(encoded) })
 	}
 }
@@ -295,7 +296,8 @@ type encodedStatus struct {
 func (s *Server) currentStatus() *encodedStatus { return s.encodeStatus(s.status()) }
 
 func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
-	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum, Degraded: st.Degraded, Nodes: st.Nodes}
+	reduced := wire.Status{Node: st.Node, Version: st.Version, Time: st.Time, Leader: st.Leader, Quorum: st.Quorum,
+		Degraded: st.Degraded, Nodes: st.Nodes}
 	n := &encodedStatus{digest: strings.Join(st.Degraded, "\n")}
 	for _, x := range st.Nodes {
 		n.digest += fmt.Sprintln(x.URL, x.Down)
@@ -304,7 +306,7 @@ func (s *Server) encodeStatus(st wire.Status) *encodedStatus {
 	n.full, errs[0] = encodeFrame(statusFrame{"status", st})
 	n.reduced, errs[1] = encodeFrame(statusFrame{"status", reduced})
 	if err := errors.Join(errs[:]...); err != nil {
-		s.d.Log.Error("status not sent", "error", err)
+		s.deps.Log.Error("status not sent", "error", err)
 		return nil
 	}
 	return n

@@ -61,8 +61,8 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	return s.importRows(r.Context(), c, im, q.flag("check"))
 }
 
-// checkKeyUnused refuses the key of a background import. Using it again would make the same passwords as on its
-// printed account sheets.
+// checkKeyUnused refuses the key of a background import. Using it again would make the same passwords as on
+// its printed account sheets.
 func (s *Server) checkKeyUnused(id fusion.ID) error {
 	begun, err := view(s, func(v *state.View) (bool, error) { return v.Used(id.Derive("begin")) })
 	if err == nil && begun {

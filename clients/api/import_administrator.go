@@ -12,8 +12,8 @@ import (
 func (s *Server) newImport(c *caller, id fusion.ID, list *roster.List) roster.Import {
 	return roster.Import{
 		Server: roster.Server{
-			Record: s.d.Record, Machine: s.machine, Emergency: s.cfg.Emergency, Classes: s.cfg.Classes,
-			Password: s.derivedPassword, Hash: s.d.Hasher.HashMade, Fault: wireFault,
+			Record: s.deps.Record, Machine: s.machine, Emergency: s.cfg.Emergency, Classes: s.cfg.Classes,
+			Password: s.derivedPassword, Hash: s.deps.Hasher.HashMade, Fault: wireFault,
 		},
 		ID: id, List: list,
 		Administrator: func(v *state.View) (roster.Administrator, error) { return s.administratorNow(v, c) },
@@ -22,8 +22,8 @@ func (s *Server) newImport(c *caller, id fusion.ID, list *roster.List) roster.Im
 
 // administrator is a caller as a roster.Administrator.
 type administrator struct {
-	s *Server
-	c *caller
+	server *Server
+	caller *caller
 }
 
 // administratorNow gives the caller with its user's present rights.
@@ -41,13 +41,13 @@ func (s *Server) administratorNow(v *state.View, c *caller) (administrator, erro
 	return administrator{s, &current}, mayImport(&current)
 }
 
-func (a administrator) May(r identity.Right) bool   { return a.c.may(r) }
-func (a administrator) Need(r identity.Right) error { return a.c.need(r) }
+func (a administrator) May(r identity.Right) bool   { return a.caller.may(r) }
+func (a administrator) Need(r identity.Right) error { return a.caller.need(r) }
 
 func (a administrator) MayGiveRoles(u state.User, site state.Site) error {
-	return a.c.checkOwnRoles(u, site)
+	return a.caller.checkOwnRoles(u, site)
 }
 
 func (a administrator) Command(id fusion.ID, t command.Type, payload any) (command.Command, error) {
-	return a.s.newCommand(a.c, id, t, payload)
+	return a.server.newCommand(a.caller, id, t, payload)
 }

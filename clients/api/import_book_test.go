@@ -12,7 +12,7 @@ import (
 )
 
 func TestALongAddressListLeavesTheNumbersToOthers(t *testing.T) {
-	dave := login(t, booked(t), "dave")
+	dave := login(t, addressBookSite(t), "dave")
 	var b strings.Builder
 	b.WriteString("姓名,手机,登录名\n")
 	for i := range 5001 {
@@ -20,7 +20,7 @@ func TestALongAddressListLeavesTheNumbersToOthers(t *testing.T) {
 	}
 	b.WriteString("孟川,13900001111,mc\n")
 	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(b.String())))
-	if i := until(t, dave, list.ID, "reading"); i.New != 5002 || i.Errors+i.Warned != 0 {
+	if i := awaitImport(t, dave, list.ID, "reading"); i.New != 5002 || i.Errors+i.Warned != 0 {
 		t.Fatalf("%+v", i)
 	}
 	rows := must[[]wire.ImportLine](t)(dave.ImportRows(t.Context(), list.ID, false))
@@ -32,7 +32,7 @@ func TestALongAddressListLeavesTheNumbersToOthers(t *testing.T) {
 // TestPeopleOfTheAddressBookGetANumberWhenTheyNeedOne imports different lists about the same person.
 func TestPeopleOfTheAddressBookGetANumberWhenTheyNeedOne(t *testing.T) {
 	const inBook = fusion.FirstInBook
-	for _, test := range []struct{ list, row, people string }{
+	for _, test := range []struct{ list, wantAction, people string }{
 		{"姓名,手机\n孟川,13900001111\n", "same", "20000001 孟川 交通局 科长"},
 		{"姓名,登录名\n孟川,mc\n", "change", "12006 孟川 交通局 科长"},
 		{"姓名,职务,通话组\n孟川,局长,1001\n", "change", "12006 孟川 交通局 局长"},
@@ -40,11 +40,11 @@ func TestPeopleOfTheAddressBookGetANumberWhenTheyNeedOne(t *testing.T) {
 		{"号码,姓名,单位\n3001,孟川,水利局\n", "create", "13001 孟川 水利局 , 20000001 孟川 交通局 科长"},
 	} {
 		t.Run(test.list, func(t *testing.T) {
-			dave := login(t, booked(t), "dave")
+			dave := login(t, addressBookSite(t), "dave")
 			must[state.Unit](t)(dave.PutUnit(t.Context(), state.Unit{Number: inBook, Name: "孟川", Kind: state.PersonUnit, Org: "交通局"}))
 			must[state.Contact](t)(dave.PutContact(t.Context(), state.Contact{Unit: inBook, Mobiles: []string{"13900001111"}, Duty: "科长"}))
 			out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(test.list), false))
-			if out.Errors != 0 || out.Rows[0].Action != test.row {
+			if out.Errors != 0 || out.Rows[0].Action != test.wantAction {
 				t.Errorf("%+v", out)
 			}
 			contacts := must[[]state.Contact](t)(dave.Contacts(t.Context()))
@@ -67,11 +67,11 @@ func TestPeopleOfTheAddressBookGetANumberWhenTheyNeedOne(t *testing.T) {
 }
 
 func TestAnAdministratorGivesSomebodyOfTheAddressBookANumber(t *testing.T) {
-	dave := login(t, booked(t), "dave")
+	dave := login(t, addressBookSite(t), "dave")
 	must[state.Unit](t)(dave.PutUnit(t.Context(), state.Unit{Number: fusion.FirstInBook, Name: "孟川", Kind: state.PersonUnit}))
 	must[state.Contact](t)(dave.PutContact(t.Context(), state.Contact{Unit: fusion.FirstInBook, Mobiles: []string{"13900001111"}}))
-	_, err := dave.PutMember(t.Context(), state.Member{Group: 11001, Unit: fusion.FirstInBook})
-	wants(t, err, "number_missing")
+	_, err := dave.PutMember(t.Context(), state.Member{Group: group1, Unit: fusion.FirstInBook})
+	wantReason(t, err, "number_missing")
 	if u := must[state.Unit](t)(dave.NumberPerson(t.Context(), fusion.FirstInBook, state.Unit{Number: 13001, Name: "孟川", Kind: state.PersonUnit})); u.Number != 13001 {
 		t.Errorf("%+v", u)
 	}
@@ -79,5 +79,5 @@ func TestAnAdministratorGivesSomebodyOfTheAddressBookANumber(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	_, err = dave.NumberPerson(t.Context(), fusion.FirstInBook, state.Unit{Number: 13002, Name: "孟川", Kind: state.PersonUnit})
-	wants(t, err, "unit_unknown")
+	wantReason(t, err, "unit_unknown")
 }

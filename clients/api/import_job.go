@@ -17,7 +17,7 @@ import (
 // importJob is a list in this node's memory. It is read and checked, and imported when its user asks for
 // that.
 type importJob struct {
-	s      *Server
+	server *Server
 	caller *caller // the list's user, with the rights that apply
 	ctx    context.Context
 	stop   context.CancelFunc
@@ -52,20 +52,20 @@ func (j *importJob) finished() bool {
 func (j *importJob) refuse(err error) {
 	f := wireFault(err)
 	if f.Reason == "internal" {
-		j.s.d.Log.Error("import", "error", err)
+		j.server.deps.Log.Error("import", "error", err)
 	}
 	j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "refused", f.Reason, f.Detail })
 }
 
 func (j *importJob) newImport() roster.Import {
-	im := j.s.newImport(j.caller, j.info.ID, j.list)
+	im := j.server.newImport(j.caller, j.info.ID, j.list)
 	im.OwnParts, im.Again = true, j.waitToRetry
 	return im
 }
 
 // check reads the file and finds out what an import would do with each row.
 func (j *importJob) check(file []byte) {
-	defer j.s.imports.lowerGCPercent()()
+	defer j.server.imports.lowerGCPercent()()
 	list, err := roster.Read(file, maxPeople, func(rows int) { j.change(func(i *wire.Import) { i.Rows = rows }) })
 	if err != nil {
 		j.refuse(err)
@@ -92,7 +92,8 @@ type verdict struct {
 }
 
 func (j *importJob) verdict(r *wire.ImportRow) verdict {
-	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning, Warnings: r.Warnings, Left: r.Left}
+	outcome := wire.ImportRow{Action: r.Action, Error: r.Error, Detail: r.Detail, Warning: r.Warning,
+		Warnings: r.Warnings, Left: r.Left}
 	key := fmt.Sprint(outcome)
 	if j.outcomes[key] == nil {
 		j.outcomes[key] = &outcome
@@ -108,7 +109,8 @@ func (j *importJob) row(i int) wire.ImportLine {
 	return out
 }
 
-// addResults keeps the results of some rows. It keeps no passwords: they are made again for the account sheets.
+// addResults keeps the results of some rows. It keeps no passwords: they are made again for the account
+// sheets.
 func (j *importJob) addResults(results []roster.Result) {
 	j.change(func(i *wire.Import) {
 		for _, x := range results {
@@ -143,7 +145,7 @@ func (j *importJob) begin(c *caller) error {
 	i := &j.info
 	j.caller = c
 	i.State, i.Done, i.New, i.Changed, i.Warned, i.Left, j.rows = "running", 0, 0, 0, 0, 0, j.rows[:0]
-	if !j.s.tasks.Go(j.run) {
+	if !j.server.tasks.Go(j.run) {
 		return fusion.E(fusion.Busy, "shutting_down", "this node stops")
 	}
 	return nil
@@ -152,8 +154,8 @@ func (j *importJob) begin(c *caller) error {
 // run imports the list. The record notes the progress, so that another node can report it if this one dies.
 func (j *importJob) run() {
 	defer j.stop()
-	defer j.s.imports.lowerGCPercent()()
-	defer j.change(func(*wire.Import) { j.lastUsed = j.s.d.Now() })
+	defer j.server.imports.lowerGCPercent()()
+	defer j.change(func(*wire.Import) { j.lastUsed = j.server.deps.Now() })
 	err := j.makeRoom()
 	if err == nil {
 		err = j.commitProgress(false)
@@ -168,7 +170,7 @@ func (j *importJob) run() {
 	if err == nil {
 		err = j.commitProgress(true)
 	}
-	j.s.audit.action(j.caller, "import", j.info.Name, "")
+	j.server.audit.action(j.caller, "import", j.info.Name, "")
 	if err != nil {
 		f := wireFault(err)
 		j.change(func(i *wire.Import) { i.State, i.Error, i.Detail = "stopped", f.Reason, f.Detail })
@@ -185,7 +187,8 @@ func (j *importJob) commitProgress(ended bool) error {
 	}
 	for {
 		ctx, cancel := context.WithTimeout(j.ctx, requestTimeout)
-		_, err := j.s.propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport, state.ImportStep{Import: j.progress(0, ended)})
+		_, err := j.server.propose(ctx, j.caller, j.info.ID.Derive(what), command.PeopleImport,
+			state.ImportStep{Import: j.progress(0, ended)})
 		cancel()
 		if err == nil || !j.waitToRetry(err) {
 			return err
@@ -206,11 +209,12 @@ func (j *importJob) step(results []roster.Result) (command.Command, error) {
 			x.Sheets = append(x.Sheets, r.Sheet)
 		}
 	}
-	return j.s.newCommand(j.caller, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))), command.PeopleImport, x)
+	return j.server.newCommand(j.caller, results[0].Sheet.Request.Derive(fmt.Sprint("step", len(results))),
+		command.PeopleImport, x)
 }
 
-// waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the site
-// has no quorum.
+// waitToRetry reports whether to try again after an error, and waits a second first. It tries again while the
+// site has no quorum.
 func (j *importJob) waitToRetry(err error) bool {
 	fault := fusion.FaultOf(err)
 	if fault != fusion.CutOff && fault != fusion.Busy && !errors.Is(err, context.DeadlineExceeded) {

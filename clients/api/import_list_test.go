@@ -29,16 +29,21 @@ func listHouse(t *testing.T) *apitest.House {
 // TestListsAsPeopleMakeThem imports each list into a new site. A verdict is the row, the action, the first
 // warning, and the reason for a refusal. A unit is its number, name and organisation.
 func TestListsAsPeopleMakeThem(t *testing.T) {
-	const heads = "号码,姓名,类型,单位,登录名,角色,分机,拨出级别,通话组\n"
+	const header = "号码,姓名,类型,单位,登录名,角色,分机,拨出级别,通话组\n"
 	for _, test := range []struct{ name, before, list, verdicts, units string }{
-		{"numbers that end like emergency numbers", "", heads + "10109,石磊,,,,,,,\n10110,方芳,,,,,,,\n", "2 create, 3 create emergency_number", "10109 石磊, 10110 方芳"},
-		{"a line break in a cell", "", heads + "3001,孟川,人员,\"交通局\n路政科\",mengchuan,,,,\n3002,江河,人员,交通局,,,,,\n", "2 create, 3 create", "13001 孟川 交通局路政科, 13002 江河 交通局"},
-		{"a blank in a log-in name", "", heads + "3001,孟川,,,,,,,\n3002,江河,,,Jiang He,,,,\n", "2 create, 3 refused bad_user_name", ""},
-		{"an extension that may have lost its zero", "", heads + "3021,门卫,话机,,,,302,,\n", "2 create zero_lost", "13021 门卫"},
+		{"numbers that end like emergency numbers", "", header + "10109,石磊,,,,,,,\n10110,方芳,,,,,,,\n",
+			"2 create, 3 create emergency_number", "10109 石磊, 10110 方芳"},
+		{"a line break in a cell", "", header + "3001,孟川,人员,\"交通局\n路政科\",mengchuan,,,,\n3002,江河,人员,交通局,,,,,\n",
+			"2 create, 3 create", "13001 孟川 交通局路政科, 13002 江河 交通局"},
+		{"a blank in a log-in name", "", header + "3001,孟川,,,,,,,\n3002,江河,,,Jiang He,,,,\n",
+			"2 create, 3 refused bad_user_name", ""},
+		{"an extension that may have lost its zero", "", header + "3021,门卫,话机,,,,302,,\n", "2 create zero_lost", "13021 门卫"},
 		{"an organisation merged over two rows", "号码,姓名,单位\n3001,孟川,交通局\n3002,江河,交通局\n", "号码,姓名,单位\n3001,孟川,交通局\n3002,江河,\n", "2 same, 3 same", "13001 孟川 交通局, 13002 江河 交通局"},
 		{"names that are aligned", "", "号码,姓名\n3001,孟　川\n3002,江 河\n3003,Anna Berg\n", "2 create, 3 create, 4 create", "13001 孟川, 13002 江河, 13003 Anna Berg"},
-		{"a class that the configuration lacks", "", heads + "3021,门卫,话机,,,,3021,长途,\n3022,食堂,话机,,,,3022,Local,\n", "2 create class_unknown, 3 create", "13021 门卫, 13022 食堂"},
-		{"blank rows above a mistake", "", heads + "3001,孟川,,,,,,,\n,,,,,,,,\n\n3002,江河,,,,,,,18888\n", "2 create, 5 refused group_unknown", ""},
+		{"a class that the configuration lacks", "", header + "3021,门卫,话机,,,,3021,长途,\n3022,食堂,话机,,,,3022,Local,\n",
+			"2 create class_unknown, 3 create", "13021 门卫, 13022 食堂"},
+		{"blank rows above a mistake", "", header + "3001,孟川,,,,,,,\n,,,,,,,,\n\n3002,江河,,,,,,,18888\n",
+			"2 create, 5 refused group_unknown", ""},
 		{"a title above the heads", "", "某镇防汛值班表,,\n制表：办公室,2026年7月,\n号码,姓名,单位\n3001,孟川,交通局\n", "4 create", "13001 孟川 交通局"},
 		{"heads with blanks and marks", "", "号 码,*姓　名,单　位（全称）\n3001,孟川,交通局\n", "2 create", "13001 孟川 交通局"},
 		{"an address list without our numbers", "", "姓名,科室,职务,手机\n孟川,路政科,科长,13900001111\n", "2 create", "12006 孟川 路政科"},
@@ -74,10 +79,13 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 		{"a mobile that lacks a digit", "", "姓名,手机\n孟川,1390000111\n", "2 create mobile_odd", "12006 孟川"},
 		{"a number twice", "", "号码,姓名\n3001,孟川\n13001,江河\n", "2 create, 3 refused twice", ""},
 		{"tabs, and a comma in a cell", "", "号码\t姓名\t单位\n3001\t孟川\t\"交通局,路政科\"\n", "2 create", "13001 孟川 交通局,路政科"},
-		{"an extension that has lost its zero", heads + "3001,孟川,,,,,0301,,\n", heads + "3001,孟川,,,,,301,,\n", "2 same", "13001 孟川"},
-		{"roles in another order", heads + "3001,孟川,,,mc,调度员;指挥员,,,\n", heads + "3001,孟川,,,mc,指挥员;调度员,,,\n", "2 same", "13001 孟川"},
+		{"an extension that has lost its zero", header + "3001,孟川,,,,,0301,,\n", header + "3001,孟川,,,,,301,,\n",
+			"2 same", "13001 孟川"},
+		{"roles in another order", header + "3001,孟川,,,mc,调度员;指挥员,,,\n", header + "3001,孟川,,,mc,指挥员;调度员,,,\n",
+			"2 same", "13001 孟川"},
 		{"a number twice, first in a wrong row", "", "号码,姓名,通话组\n3001,孟川,巡堤二组\n3001,江河,\n", "2 refused group_unknown, 3 refused twice", ""},
-		{"a correction of roles, names and telephones", heads + "3001,孟川,,,mc,终端用户,301,,\n", heads + "3001,孟山,,,mc,调度员,0301,,\n", "2 change telephone_renamed", "13001 孟山"},
+		{"a correction of roles, names and telephones", header + "3001,孟川,,,mc,终端用户,301,,\n",
+			header + "3001,孟山,,,mc,调度员,0301,,\n", "2 change telephone_renamed", "13001 孟山"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			h := listHouse(t)
@@ -97,7 +105,7 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 			}
 			var units []string
 			for _, u := range must[[]state.Unit](t)(dave.Units(t.Context())) {
-				if u.Number < 12001 || u.Number > 12005 { // these exist before the import
+				if u.Number < aliceUnit || u.Number > daveUnit { // these exist before the import
 					units = append(units, strings.TrimSpace(fmt.Sprintf("%s %s %s", u.Number, u.Name, u.Org)))
 				}
 			}
@@ -111,13 +119,13 @@ func TestListsAsPeopleMakeThem(t *testing.T) {
 func TestPeopleOfOneRowGetTheirOwnSheetsAndOmissionsAreNamed(t *testing.T) {
 	dave := login(t, listHouse(t), "dave")
 	file := strings.NewReader("姓名,手机,登录名,姓名,手机,登录名\n孟川,13900001111/661111,mc,江河,13900002222,jh\n")
-	list := until(t, dave, must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", file)).ID, "reading")
+	list := awaitImport(t, dave, must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", file)).ID, "reading")
 	want := wire.ImportOmission{Reason: "short_number", Column: "B", Head: "手机", Line: 2, Example: "661111", Count: 1}
 	if len(list.Omitted) != 1 || list.Omitted[0] != want {
 		t.Errorf("omitted: %+v", list.Omitted)
 	}
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	until(t, dave, list.ID, "running", "waiting")
+	awaitImport(t, dave, list.ID, "running", "waiting")
 	sheets := must[[]wire.AccountSheet](t)(dave.AccountSheets(t.Context(), list.ID))
 	if len(sheets) != 2 || sheets[0].User != "mc" || sheets[1].User != "jh" {
 		t.Errorf("sheets: %+v", sheets)
@@ -155,6 +163,6 @@ func TestASmallWorkbookCantFillTheMemory(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := dave.Import(t.Context(), &file, true)
-		wants(t, err, reason)
+		wantReason(t, err, reason)
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// sheetCountTTL is how old the number of account sheets in a list of imports may be. Consoles ask for that list
-// all the time during an import, and there may be 100,000 sheets.
+// sheetCountTTL is how old the number of account sheets in a list of imports may be. Consoles ask for that
+// list all the time during an import, and there may be 100,000 sheets.
 const sheetCountTTL = 10 * time.Second
 
 // sheetCount is how many account sheets of an import were still to be printed at a moment.
@@ -42,10 +42,10 @@ func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, recount bool)
 	s.imports.mu.Lock()
 	n, known := s.imports.sheets[id]
 	s.imports.mu.Unlock()
-	if age := s.d.Now().Sub(n.at); known && !recount && age >= 0 && age < sheetCountTTL {
+	if age := s.deps.Now().Sub(n.at); known && !recount && age >= 0 && age < sheetCountTTL {
 		return n.of(c), nil
 	}
-	n = sheetCount{at: s.d.Now()}
+	n = sheetCount{at: s.deps.Now()}
 	err := v.EachAccountSheet(id, 0, func(x state.AccountSheet) bool {
 		n.total++
 		countIf(&n.users, x.User != "")
@@ -58,8 +58,8 @@ func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, recount bool)
 	return n.of(c), err
 }
 
-// keepAdministered removes the accounts that the caller doesn't administer from a sheet, and reports whether any are
-// left.
+// keepAdministered removes the accounts that the caller doesn't administer from a sheet, and reports whether
+// any are left.
 func keepAdministered(c *caller, x *state.AccountSheet) bool {
 	if !c.may(identity.AdminUsers) {
 		x.User = ""
@@ -83,7 +83,7 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 		return page[wire.AccountSheet]{}, q.err
 	}
 	out := page[wire.AccountSheet]{Items: []wire.AccountSheet{}}
-	err = s.d.Record.View(func(v *state.View) error {
+	err = s.deps.Record.View(func(v *state.View) error {
 		var failed error
 		err := v.EachAccountSheet(info.ID, after, func(x state.AccountSheet) bool {
 			if !keepAdministered(c, &x) {
@@ -133,7 +133,8 @@ func (s *Server) markSheetsPrinted(r *http.Request) (empty, error) {
 	return empty{}, s.removeSheets(r.Context(), c, x)
 }
 
-// removeSheets removes sheets from the record. Each command removes only some, so it repeats until none is left.
+// removeSheets removes sheets from the record. Each command removes only some, so it repeats until none is
+// left.
 func (s *Server) removeSheets(ctx context.Context, c *caller, x state.SheetsPrinted) error {
 	for {
 		left, err := view(s, func(v *state.View) (bool, error) { return v.SheetsLeft(x) })
@@ -143,7 +144,7 @@ func (s *Server) removeSheets(ctx context.Context, c *caller, x state.SheetsPrin
 			delete(s.imports.sheets, x.Import)
 			return err
 		}
-		if _, err := s.propose(ctx, c, s.d.NewID(), command.SheetsPrinted, x); err != nil {
+		if _, err := s.propose(ctx, c, s.deps.NewID(), command.SheetsPrinted, x); err != nil {
 			return err
 		}
 	}
@@ -153,13 +154,13 @@ func (s *Server) removeSheets(ctx context.Context, c *caller, x state.SheetsPrin
 // oldest import whose passwords have all been replaced. The record drops no import that still has sheets.
 func (j *importJob) makeRoom() error {
 	var stale fusion.ID
-	err := j.s.d.Record.View(func(v *state.View) error {
+	err := j.server.deps.Record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
 		if err != nil || len(all) < state.MaxImports {
 			return err
 		}
 		for _, x := range slices.Backward(all) {
-			if isImporting(j.s.importOf(x)) {
+			if isImporting(j.server.importOf(x)) {
 				continue // it may still make new sheets
 			}
 			hasSheets := false
@@ -175,7 +176,7 @@ func (j *importJob) makeRoom() error {
 		return err
 	}
 	for {
-		err := j.s.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
+		err := j.server.removeSheets(j.ctx, j.caller, state.SheetsPrinted{Import: stale, Users: true, Telephones: true})
 		if err == nil || !j.waitToRetry(err) {
 			return err
 		}

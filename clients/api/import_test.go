@@ -66,9 +66,9 @@ func TestWrongRowsAreNamedByLineAndNothingIsDone(t *testing.T) {
 		t.Errorf("%d units", len(got))
 	}
 	_, err := dave.Import(t.Context(), strings.NewReader("number,name,gender\n1,a,b\n"), false)
-	wants(t, err, "unknown_column")
+	wantReason(t, err, "unknown_column")
 	_, err = login(t, h, "alice").Import(t.Context(), strings.NewReader(file), true)
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 }
 
 func TestACheckCountsTheMembersOfGroups(t *testing.T) {
@@ -88,13 +88,13 @@ func TestACheckCountsTheMembersOfGroups(t *testing.T) {
 func TestAnImportKeepsWhatItSaysNothingOf(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	load := func(file string) {
+	importFile := func(file string) {
 		t.Helper()
 		if out := must[wire.ImportReply](t)(dave.Import(t.Context(), strings.NewReader(file), false)); !out.Applied || out.Errors != 0 {
 			t.Fatalf("%+v", out)
 		}
 	}
-	shows := func(name, org, class string) {
+	checkUnit := func(name, org, class string) {
 		t.Helper()
 		err := h.Record.View(func(v *state.View) error {
 			u, err := v.Unit(13000)
@@ -111,10 +111,10 @@ func TestAnImportKeepsWhatItSaysNothingOf(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	load("number,name,org,extension,class\n3000,a,county,3000,national\n")
-	shows("a", "county", "national")
-	load("number,name,extension\n3000,b,3000\n")
-	shows("b", "county", "national")
-	load("number,name,org,extension,class\n3000,b,,3000,\n")
-	shows("b", "county", "national")
+	importFile("number,name,org,extension,class\n3000,a,county,3000,national\n")
+	checkUnit("a", "county", "national")
+	importFile("number,name,extension\n3000,b,3000\n")
+	checkUnit("b", "county", "national")
+	importFile("number,name,org,extension,class\n3000,b,,3000,\n")
+	checkUnit("b", "county", "national")
 }

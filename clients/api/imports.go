@@ -193,8 +193,8 @@ func (s *Server) beginImport(r *http.Request) (wire.Import, error) {
 	if _, err := io.Copy(&file, r.Body); err != nil {
 		return wire.Import{}, readError(err)
 	}
-	j := &importJob{s: s, caller: c, lastUsed: s.d.Now(), outcomes: make(map[string]*wire.ImportRow)}
-	j.info = wire.Import{ID: id, Name: fileName(r), By: c.user.Name, At: state.Millis(s.d.Now().UnixMilli()), State: "reading"}
+	j := &importJob{server: s, caller: c, lastUsed: s.deps.Now(), outcomes: make(map[string]*wire.ImportRow)}
+	j.info = wire.Import{ID: id, Name: fileName(r), By: c.user.Name, At: state.Millis(s.deps.Now().UnixMilli()), State: "reading"}
 	j.ctx, j.stop = context.WithCancel(context.WithoutCancel(r.Context()))
 	if err := s.imports.add(j); err != nil {
 		return wire.Import{}, err
@@ -231,7 +231,7 @@ func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 	}
 	j := s.imports.find(id)
 	if j != nil {
-		j.change(func(*wire.Import) { j.lastUsed = s.d.Now() })
+		j.change(func(*wire.Import) { j.lastUsed = s.deps.Now() })
 	}
 	return j, all[i], nil
 }
@@ -241,7 +241,7 @@ func (s *Server) findImport(r *http.Request) (*importJob, wire.Import, error) {
 func (s *Server) allImports(c *caller, onlyID fusion.ID) ([]wire.Import, error) {
 	local := s.imports.states() // read first: then the record has the sheets of all that have ended
 	known := make(map[fusion.ID]wire.Import)
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		all, err := v.PeopleImports()
 		for _, x := range all {
 			if err != nil {
@@ -270,7 +270,7 @@ func (s *Server) importOf(x state.PeopleImport) wire.Import {
 	i := wire.Import{ID: x.ID, Name: x.Name, By: x.By, At: x.At, State: "done", Rows: x.Rows, Done: x.Done, Errors: x.Failed}
 	if !x.Ended {
 		i.State = "running"
-		if s.d.Now().UnixMilli()-int64(x.Last) > importStallTimeout.Milliseconds() {
+		if s.deps.Now().UnixMilli()-int64(x.Last) > importStallTimeout.Milliseconds() {
 			i.State = "stopped"
 		}
 	}

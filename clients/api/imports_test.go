@@ -18,8 +18,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// until waits until an import has left the given states.
-func until(t *testing.T, c *sdk.Client, id fusion.ID, busy ...string) wire.Import {
+// awaitImport waits until an import has left the given states.
+func awaitImport(t *testing.T, c *sdk.Client, id fusion.ID, busy ...string) wire.Import {
 	t.Helper()
 	for {
 		i := must[wire.Import](t)(c.GetImport(t.Context(), id))
@@ -30,7 +30,7 @@ func until(t *testing.T, c *sdk.Client, id fusion.ID, busy ...string) wire.Impor
 	}
 }
 
-func accounts(n int) string {
+func accountsCSV(n int) string {
 	var b strings.Builder
 	b.WriteString("序号,号码,姓名,登录名,分机\n")
 	for i := range n {
@@ -42,8 +42,8 @@ func accounts(n int) string {
 func TestAccountSheetsStayUntilTheyArePrinted(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	list := must[wire.Import](t)(dave.BeginImport(t.Context(), `C:\名单\队员.csv`, strings.NewReader(accounts(120))))
-	checked := until(t, dave, list.ID, "reading")
+	list := must[wire.Import](t)(dave.BeginImport(t.Context(), `C:\名单\队员.csv`, strings.NewReader(accountsCSV(120))))
+	checked := awaitImport(t, dave, list.ID, "reading")
 	if checked.State != "checked" || checked.New != 120 || checked.Errors != 0 || checked.Name != "队员.csv" || fmt.Sprint(checked.Ignored) != "[序号]" {
 		t.Fatalf("checked: %+v", checked)
 	}
@@ -51,8 +51,9 @@ func TestAccountSheetsStayUntilTheyArePrinted(t *testing.T) {
 		t.Errorf("a check made units: %d", len(units))
 	}
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	if over := until(t, dave, list.ID, "running", "waiting"); over.State != "done" || over.Done != 120 || over.Sheets != 120 {
-		t.Fatalf("imported: %+v", over)
+	if result := awaitImport(t, dave, list.ID, "running", "waiting"); result.State != "done" || result.Done != 120 ||
+		result.Sheets != 120 {
+		t.Fatalf("imported: %+v", result)
 	}
 
 	other := login(t, apitest.New(t, apitest.Options{Beside: h}), "dave") // this node never had the list
@@ -76,22 +77,24 @@ func TestAccountSheetsStayUntilTheyArePrinted(t *testing.T) {
 func TestAnImportUnderWayCanBeStopped(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accounts(3))))
-	until(t, dave, list.ID, "reading")
+	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accountsCSV(3))))
+	awaitImport(t, dave, list.ID, "reading")
 	h.Record.Answers(fusion.E(fusion.CutOff, "no_quorum", ""), true)
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	wants(t, dave.SheetsPrinted(t.Context(), list.ID), "import_running")
+	wantReason(t, dave.SheetsPrinted(t.Context(), list.ID), "import_running")
 	if err := dave.DropImport(t.Context(), list.ID); err != nil {
 		t.Error(err)
 	}
-	if over := until(t, dave, list.ID, "running", "waiting"); over.State != "stopped" || over.Rows != 3 || over.Done != 0 {
-		t.Errorf("%+v", over)
+	if result := awaitImport(t, dave, list.ID, "running", "waiting"); result.State != "stopped" || result.Rows != 3 ||
+		result.Done != 0 {
+		t.Errorf("%+v", result)
 	}
 }
 
 func TestAListThatIsLeftAloneMakesRoom(t *testing.T) {
 	var ahead atomic.Int64
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	// Three users fill the node's memory with lists, and leave them unused.
 	for _, u := range must[[]state.User](t)(login(t, h, "dave").Users(t.Context())) {
 		if u.Name == "dave" || u.Name == "dora" {
 			continue
@@ -99,7 +102,7 @@ func TestAListThatIsLeftAloneMakesRoom(t *testing.T) {
 		u.Roles = []fusion.Role{fusion.SystemAdmin}
 		h.Do(command.UserSet, state.UserChange{User: u})
 		c := login(t, h, u.Name)
-		until(t, c, must[wire.Import](t)(c.BeginImport(t.Context(), "a.csv", strings.NewReader("姓名\n孟川\n"))).ID, "reading")
+		awaitImport(t, c, must[wire.Import](t)(c.BeginImport(t.Context(), "a.csv", strings.NewReader("姓名\n孟川\n"))).ID, "reading")
 	}
 	ahead.Add(int64(40 * time.Minute))
 	must[[]wire.Import](t)(login(t, h, "dave").Imports(t.Context())) // doesn't count as using any list
@@ -130,12 +133,13 @@ func TestPasswordsAreToldOnce(t *testing.T) {
 		t.Errorf("%+v, then %+v", first, again)
 	}
 	if check, _ := send(key, "?check=1"); len(check.Rows) != 1 || check.Rows[0].Secret+check.Rows[0].Password != "" {
-		t.Errorf("a check tells %+v", check)
+		t.Errorf("a check reveals passwords: %+v", check)
 	}
-	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accounts(2))))
-	until(t, dave, list.ID, "reading")
+	// The key of a background import can't be used again.
+	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accountsCSV(2))))
+	awaitImport(t, dave, list.ID, "reading")
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	until(t, dave, list.ID, "running", "waiting")
+	awaitImport(t, dave, list.ID, "running", "waiting")
 	if _, status := send(list.ID, ""); status != http.StatusConflict {
 		t.Errorf("the key of another import: %d", status)
 	}
@@ -144,20 +148,21 @@ func TestPasswordsAreToldOnce(t *testing.T) {
 func TestAnImportHasTheRightsOfTheMomentWhenItBegins(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accounts(3))))
-	until(t, dave, list.ID, "reading")
+	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accountsCSV(3))))
+	awaitImport(t, dave, list.ID, "reading")
 	users := must[[]state.User](t)(dave.Users(t.Context()))
-	give := func(name string, role fusion.Role) {
+	setRole := func(name string, role fusion.Role) {
 		u := users[slices.IndexFunc(users, func(u state.User) bool { return u.Name == name })]
 		u.Roles = []fusion.Role{role}
 		h.Do(command.UserSet, state.UserChange{User: u})
 	}
-	give("alice", fusion.SecurityAdmin)
-	give("dave", fusion.SystemAdmin)
+	setRole("alice", fusion.SecurityAdmin)
+	setRole("dave", fusion.SystemAdmin)
 	dave = login(t, h, "dave")
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	if over := until(t, dave, list.ID, "running", "waiting"); over.State != "done" || over.New != 3 || over.Left != 3 {
-		t.Errorf("%+v", over)
+	if result := awaitImport(t, dave, list.ID, "running", "waiting"); result.State != "done" || result.New != 3 ||
+		result.Left != 3 {
+		t.Errorf("%+v", result)
 	}
 	if users := must[[]state.User](t)(login(t, h, "alice").Users(t.Context())); len(users) != 5 {
 		t.Errorf("a system administrator made users: there are %d", len(users))
@@ -168,7 +173,7 @@ func TestAListWithAMistakeIsNotImported(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
 	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader("号码,姓名,备注\n3001,孟川,\n\n18001,江河,老\n")))
-	if i := until(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 1 || i.Rows != 2 {
+	if i := awaitImport(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 1 || i.Rows != 2 {
 		t.Errorf("%+v", i)
 	}
 	rows := must[[]wire.ImportLine](t)(dave.ImportRows(t.Context(), list.ID, true))
@@ -176,18 +181,18 @@ func TestAListWithAMistakeIsNotImported(t *testing.T) {
 		t.Errorf("%+v", rows)
 	}
 	_, err := dave.StartImport(t.Context(), list.ID)
-	wants(t, err, "import_not_ready")
+	wantReason(t, err, "import_not_ready")
 	if err := dave.DropImport(t.Context(), list.ID); err != nil {
 		t.Error(err)
 	}
 	_, err = dave.GetImport(t.Context(), list.ID)
-	wants(t, err, "import_unknown")
+	wantReason(t, err, "import_unknown")
 }
 
 func TestRowsThatAreOnlyNumberedAreLeftOut(t *testing.T) {
 	dave := login(t, apitest.New(t, apitest.Options{}), "dave")
 	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader("序号,姓名,手机\n1,孟川,\n2,,\n3,江河,\n4,,\n")))
-	if i := until(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 || i.New != 2 {
+	if i := awaitImport(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 || i.New != 2 {
 		t.Errorf("%+v", i)
 	}
 }
@@ -199,7 +204,7 @@ func TestAFileThatIsNoListIsNamed(t *testing.T) {
 		"姓名\n" + strings.Repeat("孟川\n", 100_001): "too_many_rows",
 	} {
 		list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a", strings.NewReader(file)))
-		if i := until(t, dave, list.ID, "reading"); i.State != "refused" || i.Error != reason {
+		if i := awaitImport(t, dave, list.ID, "reading"); i.State != "refused" || i.Error != reason {
 			t.Errorf("%s: %+v", reason, i)
 		}
 	}
@@ -216,7 +221,7 @@ func TestListsThatAreImportedAtOnceKeepTheirPeopleApart(t *testing.T) {
 			fmt.Fprintf(&b, "%d队队员%d\n", i, n)
 		}
 		lists[i] = must[wire.Import](t)(c.BeginImport(t.Context(), "a.csv", strings.NewReader(b.String()))).ID
-		if x := until(t, c, lists[i], "reading"); x.New != 500 {
+		if x := awaitImport(t, c, lists[i], "reading"); x.New != 500 {
 			t.Fatalf("checked: %+v", x)
 		}
 	}
@@ -224,7 +229,7 @@ func TestListsThatAreImportedAtOnceKeepTheirPeopleApart(t *testing.T) {
 		must[wire.Import](t)(c.StartImport(t.Context(), lists[i]))
 	}
 	for i, c := range nodes {
-		if x := until(t, c, lists[i], "running", "waiting"); x.State != "done" || x.New != 500 || x.Errors != 0 {
+		if x := awaitImport(t, c, lists[i], "running", "waiting"); x.State != "done" || x.New != 500 || x.Errors != 0 {
 			t.Errorf("imported: %+v", x)
 		}
 	}
@@ -238,19 +243,19 @@ func TestListsThatAreImportedAtOnceKeepTheirPeopleApart(t *testing.T) {
 func TestAPartialFailureIsToldRowByRow(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	bring := func(file string) wire.Import {
+	runImport := func(file string) wire.Import {
 		t.Helper()
 		list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(file)))
-		if i := until(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 {
+		if i := awaitImport(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 {
 			t.Fatalf("checked: %+v", i)
 		}
 		must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-		return until(t, dave, list.ID, "running", "waiting")
+		return awaitImport(t, dave, list.ID, "running", "waiting")
 	}
-	if i := bring("号码,姓名,登录名,角色\n12001,alice,alice,安全管理员\n"); i.State != "done" || i.Changed != 1 || i.Errors != 0 {
+	if i := runImport("号码,姓名,登录名,角色\n12001,alice,alice,安全管理员\n"); i.State != "done" || i.Changed != 1 || i.Errors != 0 {
 		t.Fatalf("%+v", i)
 	}
-	i := bring("号码,姓名,登录名,角色\n12001,alice,alice,终端用户\n12005,dave,dave,调度员\n")
+	i := runImport("号码,姓名,登录名,角色\n12001,alice,alice,终端用户\n12005,dave,dave,调度员\n")
 	if i.State != "done" || i.Done != 2 || i.Changed != 1 || i.Errors != 1 {
 		t.Errorf("%+v", i)
 	}
@@ -262,15 +267,15 @@ func TestAPartialFailureIsToldRowByRow(t *testing.T) {
 func TestAnImportWaitsForAQuorum(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave := login(t, h, "dave")
-	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accounts(60))))
-	until(t, dave, list.ID, "reading")
+	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(accountsCSV(60))))
+	awaitImport(t, dave, list.ID, "reading")
 	h.Record.Answers(fusion.E(fusion.CutOff, "no_quorum", "no quorum"), false)
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	if i := until(t, dave, list.ID, "running"); i.State != "waiting" {
+	if i := awaitImport(t, dave, list.ID, "running"); i.State != "waiting" {
 		t.Errorf("without a quorum: %+v", i)
 	}
 	h.Record.Answers(nil, false)
-	if i := until(t, dave, list.ID, "running", "waiting"); i.State != "done" || i.Errors != 0 || i.Sheets != 60 {
+	if i := awaitImport(t, dave, list.ID, "running", "waiting"); i.State != "done" || i.Errors != 0 || i.Sheets != 60 {
 		t.Errorf("with a quorum again: %+v", i)
 	}
 }
@@ -287,11 +292,11 @@ func TestAnImportEndsWithTheRightsOfItsUser(t *testing.T) {
 	}
 	file := "号码,姓名,登录名,角色\n12005,dave,dave,终端用户\n" + strings.Repeat(",孟川,,\n", 100)
 	list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader(file)))
-	if i := until(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 {
+	if i := awaitImport(t, dave, list.ID, "reading"); i.State != "checked" || i.Errors != 0 {
 		t.Fatalf("checked: %+v", i)
 	}
 	must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-	i := until(t, login(t, h, "alice"), list.ID, "running", "waiting")
+	i := awaitImport(t, login(t, h, "alice"), list.ID, "running", "waiting")
 	if i.State != "stopped" || i.Error != "right_missing" || i.Done >= i.Rows {
 		t.Errorf("%+v", i)
 	}
@@ -301,20 +306,20 @@ func TestSheetsOfOldPasswordsMakeRoom(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	for n := range state.MaxImports {
 		h.Do(command.PeopleImport, state.ImportStep{Import: state.PeopleImport{ID: fusion.ID{1, byte(n)}, Name: "a.csv", Ended: true},
-			Sheets: []state.AccountSheet{{Line: 2, Unit: 12001, User: "alice"}}})
+			Sheets: []state.AccountSheet{{Line: 2, Unit: aliceUnit, User: "alice"}}})
 	}
 	dave := login(t, h, "dave")
-	bring := func() wire.Import {
+	runImport := func() wire.Import {
 		list := must[wire.Import](t)(dave.BeginImport(t.Context(), "a.csv", strings.NewReader("姓名\n孟川\n")))
-		until(t, dave, list.ID, "reading")
+		awaitImport(t, dave, list.ID, "reading")
 		must[wire.Import](t)(dave.StartImport(t.Context(), list.ID))
-		return until(t, dave, list.ID, "running", "waiting")
+		return awaitImport(t, dave, list.ID, "running", "waiting")
 	}
-	if i := bring(); i.Error != "sheets_wait" {
+	if i := runImport(); i.Error != "sheets_wait" {
 		t.Errorf("while all sheets wait: %+v", i)
 	}
 	h.Do(command.UserSecretSet, state.UserSecretChange{Secret: state.UserSecret{Name: "alice", Password: "$argon2id$2"}})
-	if i := bring(); i.State != "done" {
+	if i := runImport(); i.State != "done" {
 		t.Errorf("with sheets that nobody can use: %+v", i)
 	}
 }

@@ -122,7 +122,8 @@ func entryID(e state.Entry) fusion.ID       { return e.ID }
 
 func (s *Server) openIncident(r *http.Request, q wire.IncidentRequest) (state.Incident, error) {
 	id, err := s.change(r, command.IncidentOpen, state.IncidentOpening{Title: q.Title, Place: q.Place, Level: q.Level,
-		Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber(), RealCall: q.Kind == state.CallItem && s.isRealCall(q.Key)})
+		Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber(), RealCall: q.Kind == state.CallItem &&
+			s.isRealCall(q.Key)})
 	if err != nil {
 		return state.Incident{}, err
 	}
@@ -135,11 +136,12 @@ func (s *Server) isRealCall(key string) bool {
 	id, _ := fusion.ParseID(key)
 	version, _ := view(s, (*state.View).ClusterVersion)
 	return version >= state.RealCallSince &&
-		slices.ContainsFunc(s.d.Desk.Calls(), func(c wire.CallInfo) bool { return c.ID == id && c.Exercise == "" })
+		slices.ContainsFunc(s.deps.Desk.Calls(), func(c wire.CallInfo) bool { return c.ID == id && c.Exercise == "" })
 }
 
 func (s *Server) changeIncident(r *http.Request, id fusion.ID, q wire.IncidentPatch) (state.Incident, error) {
-	x := state.IncidentChange{ID: id, Title: q.Title, Place: q.Place, Level: q.Level, State: q.State, Result: q.Result, Position: callerOf(r).positionNumber()}
+	x := state.IncidentChange{ID: id, Title: q.Title, Place: q.Place, Level: q.Level, State: q.State, Result: q.Result,
+		Position: callerOf(r).positionNumber()}
 	return changeAndGet(s, r, command.IncidentSet, x, (*state.View).Incident, id)
 }
 
@@ -152,7 +154,8 @@ func (s *Server) listItems(r *http.Request, id fusion.ID) (page[state.IncidentIt
 }
 
 func (s *Server) fileItem(r *http.Request, id fusion.ID, q wire.IncidentThing) (empty, error) {
-	return s.do(r, command.IncidentFile, state.IncidentItem{Incident: id, Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber()})
+	return s.do(r, command.IncidentFile,
+		state.IncidentItem{Incident: id, Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber()})
 }
 
 func (s *Server) unfileItem(r *http.Request, id fusion.ID) (empty, error) {
@@ -163,14 +166,16 @@ func (s *Server) setDeskIncident(r *http.Request, n fusion.Number, q wire.DeskIn
 	if callerOf(r).positionNumber() != n {
 		return state.Position{}, fusion.E(fusion.NotAllowed, "not_yours", "you do not sit at position %s", n)
 	}
-	return changeAndGet(s, r, command.PositionIncident, state.PositionIncidentChange{Position: n, Incident: q.Incident}, (*state.View).Position, n)
+	return changeAndGet(s, r, command.PositionIncident, state.PositionIncidentChange{Position: n, Incident: q.Incident},
+		(*state.View).Position, n)
 }
 
 func (s *Server) addEntry(r *http.Request, q wire.EntryRequest) (holdable[state.Entry], error) {
 	if err := s.checkReferences(q); err != nil {
 		return holdable[state.Entry]{}, err
 	}
-	e := state.Entry{Kind: state.NoteEntry, Text: q.Text, Incident: q.Incident, Corrects: q.Corrects, Position: callerOf(r).positionNumber()}
+	e := state.Entry{Kind: state.NoteEntry, Text: q.Text, Incident: q.Incident, Corrects: q.Corrects,
+		Position: callerOf(r).positionNumber()}
 	id, held, err := s.submit(r, command.EntryAdd, e)
 	if err != nil {
 		return holdable[state.Entry]{}, err
@@ -178,10 +183,10 @@ func (s *Server) addEntry(r *http.Request, q wire.EntryRequest) (holdable[state.
 	return added(s, id, held, (*state.View).Entry)
 }
 
-// checkReferences refuses an entry that refers to a missing incident or entry. The record would accept it without the
-// reference.
+// checkReferences refuses an entry that refers to a missing incident or entry. The record would accept it
+// without the reference.
 func (s *Server) checkReferences(q wire.EntryRequest) error {
-	return s.d.Record.View(func(v *state.View) (err error) {
+	return s.deps.Record.View(func(v *state.View) (err error) {
 		if !q.Incident.IsZero() {
 			_, err = v.Incident(q.Incident)
 		}

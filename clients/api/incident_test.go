@@ -24,7 +24,7 @@ func dutyHouse(t *testing.T) (*apitest.House, *sdk.Client) {
 	h := apitest.New(t, apitest.Options{Now: slow, Config: api.Config{Emergency: emergency.NewPlan(1, nil, []string{"9"})}})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	dora := login(t, h, "dora")
-	_ = must[state.Position](t)(dora.TakePosition(t.Context(), 18001, ""))
+	_ = must[state.Position](t)(dora.TakePosition(t.Context(), dutyPosition, ""))
 	return h, dora
 }
 
@@ -35,11 +35,13 @@ func TestAnIncidentGathersWhatBelongsToIt(t *testing.T) {
 	id := sdk.NewID()
 	q := wire.IncidentRequest{Title: "张村桥梁垮塌", Level: 3, Kind: state.AlertItem, Key: alert.ID.String()}
 	x := must[state.Incident](t)(dora.OpenIncident(ctx, id, q))
-	if again := must[state.Incident](t)(dora.OpenIncident(ctx, id, q)); again.ID != x.ID || x.Began != alert.Raised || x.Position != 18001 {
+	if again := must[state.Incident](t)(dora.OpenIncident(ctx, id, q)); again.ID != x.ID || x.Began != alert.Raised ||
+		x.Position != dutyPosition {
 		t.Errorf("%+v, asked again %+v", x, again)
 	}
-	_ = must[state.Position](t)(dora.WorkOn(ctx, 18001, x.ID))
-	message := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "封路", Sign: true}))
+	_ = must[state.Position](t)(dora.WorkOn(ctx, dutyPosition, x.ID))
+	message := must[state.Message](t)(dora.Send(ctx, sdk.NewID(),
+		sdk.Message{To: []fusion.Number{group1}, Text: "封路", Sign: true}))
 	entry := must[state.Entry](t)(dora.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "14:05 张村来电", Incident: x.ID}))
 	unit := wire.IncidentThing{Kind: state.UnitItem, Key: "12001"}
 	// The call isn't over, so it has no record yet.
@@ -57,7 +59,7 @@ func TestAnIncidentGathersWhatBelongsToIt(t *testing.T) {
 		t.Errorf("%+v", info)
 	}
 	_, err := dora.ChangeIncident(ctx, x.ID, wire.IncidentPatch{State: state.IncidentClosed})
-	wants(t, err, "result_missing")
+	wantReason(t, err, "result_missing")
 	if open := must[[]state.Incident](t)(dora.OpenIncidents(ctx)); len(open) != 1 {
 		t.Errorf("%+v", open)
 	}
@@ -65,9 +67,9 @@ func TestAnIncidentGathersWhatBelongsToIt(t *testing.T) {
 	if open := must[[]state.Incident](t)(dora.OpenIncidents(ctx)); len(open) != 0 {
 		t.Errorf("%+v", open)
 	}
-	struck := must[state.Entry](t)(dora.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "是李村", Corrects: entry.ID}))
-	if struck.Incident != x.ID {
-		t.Errorf("the correction is not with the entry: %+v", struck)
+	correction := must[state.Entry](t)(dora.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "是李村", Corrects: entry.ID}))
+	if correction.Incident != x.ID {
+		t.Errorf("the correction is not with the entry: %+v", correction)
 	}
 }
 
@@ -113,28 +115,28 @@ func TestIncidentsAndEntriesAreForThoseWhoSeeEverything(t *testing.T) {
 	for _, name := range []string{"alice", "dave"} {
 		c := login(t, h, name)
 		_, err := c.OpenIncidents(ctx)
-		wants(t, err, "right_missing")
+		wantReason(t, err, "right_missing")
 		_, err = c.Incident(ctx, x.ID)
-		wants(t, err, "right_missing")
+		wantReason(t, err, "right_missing")
 		_, err = c.Write(ctx, sdk.NewID(), wire.EntryRequest{Text: "x"})
-		wants(t, err, "right_missing")
+		wantReason(t, err, "right_missing")
 	}
-	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "通知"}))
-	seen := errors.New("seen")
+	_ = must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "通知"}))
+	errDone := errors.New("seen")
 	err := login(t, h, "alice").Events(ctx, 0, func(e sdk.Event) error {
 		switch e.Type {
 		case "message":
-			return seen // the last event
+			return errDone // the last event
 		case "incident", "incident_item", "entry":
 			t.Errorf("alice is told of %+v", e)
 		}
 		return nil
 	})
-	if !errors.Is(err, seen) {
+	if !errors.Is(err, errDone) {
 		t.Error(err)
 	}
 	_, err = dora.WorkOn(ctx, 18002, x.ID)
-	wants(t, err, "not_yours")
+	wantReason(t, err, "not_yours")
 }
 
 func TestAnEntryIsHeldWithoutAQuorum(t *testing.T) {
@@ -149,18 +151,19 @@ func TestAnEntryIsHeldWithoutAQuorum(t *testing.T) {
 func TestTheDutyLogTellsWhatHappenedByItself(t *testing.T) {
 	h, dora := dutyHouse(t)
 	ctx := t.Context()
-	signed := must[state.Message](t)(dora.Send(ctx, sdk.NewID(), sdk.Message{To: []fusion.Number{11001, 12001}, Text: "请签收", Sign: true}))
-	_ = must[state.Receipt](t)(login(t, h, "alice").AddReceipt(ctx, signed.ID, 12001, state.Signed))
-	patch := must[state.Patch](t)(dora.Patch(ctx, "联合", 11001, 11002))
+	signed := must[state.Message](t)(dora.Send(ctx, sdk.NewID(),
+		sdk.Message{To: []fusion.Number{group1, aliceUnit}, Text: "请签收", Sign: true}))
+	_ = must[state.Receipt](t)(login(t, h, "alice").AddReceipt(ctx, signed.ID, aliceUnit, state.Signed))
+	patch := must[state.Patch](t)(dora.Patch(ctx, "联合", group1, group2))
 	if err := dora.Part(ctx, patch.ID); err != nil {
 		t.Fatal(err)
 	}
 	h.Do(command.EntryAdd, state.Entry{Kind: state.NodeDownEntry, Text: "node-2"})
 	h.Do(command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: "别的席位"})
-	urgent := h.Do(command.CallLog, state.CallRecord{From: 12002, ToDigits: "119", Start: 1, Result: "answered"})
+	urgent := h.Do(command.CallLog, state.CallRecord{From: bobUnit, ToDigits: "119", Start: 1, Result: "answered"})
 	h.Do(command.AuditAdd, state.Audit{At: 1, By: "dora", Action: "login", Result: "ok", From: "192.0.2.7"})
 	// Includes what was written by a clock that is ahead.
-	l := must[wire.ShiftLog](t)(dora.ShiftLog(ctx, 18001, 1, 0))
+	l := must[wire.ShiftLog](t)(dora.ShiftLog(ctx, dutyPosition, 1, 0))
 	kinds := make(map[state.EntryKind]int)
 	for _, e := range l.Entries {
 		kinds[e.Kind]++
@@ -168,7 +171,8 @@ func TestTheDutyLogTellsWhatHappenedByItself(t *testing.T) {
 	if kinds[state.PatchedEntry] != 1 || kinds[state.PartedEntry] != 1 || kinds[state.NodeDownEntry] != 1 || kinds[state.NoteEntry] != 0 {
 		t.Errorf("entries: %v", kinds)
 	}
-	if len(l.Messages) != 1 || !slices.ContainsFunc(l.Receipts, func(r state.Receipt) bool { return r.Recipient == 12001 && r.State == state.Signed }) {
+	if len(l.Messages) != 1 || !slices.ContainsFunc(l.Receipts,
+		func(r state.Receipt) bool { return r.Recipient == aliceUnit && r.State == state.Signed }) {
 		t.Errorf("messages %+v, receipts %+v", l.Messages, l.Receipts)
 	}
 	if len(l.Calls) != 1 || l.Calls[0].ID != urgent || len(l.Handovers) != 1 || !slices.ContainsFunc(l.Logins, func(x wire.DeskLogin) bool { return x.User == "dora" && x.Action == "login" }) {
@@ -182,7 +186,7 @@ func TestTheDutyLogTellsWhatHappenedByItself(t *testing.T) {
 func TestWhoStaysLeavesANoteAndKeepsTheSeat(t *testing.T) {
 	_, dora := dutyHouse(t)
 	before := must[[]state.Position](t)(dora.Positions(t.Context()))[0]
-	after := must[state.Position](t)(dora.TakePosition(t.Context(), 18001, "二号泵待修"))
+	after := must[state.Position](t)(dora.TakePosition(t.Context(), dutyPosition, "二号泵待修"))
 	if after.Occupant != "dora" || after.Since != before.Since {
 		t.Errorf("%+v, then %+v", before, after)
 	}

@@ -17,8 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// otherSite enrols site 2. That site shares group 20100, sends it a message with a photo, and speaks there.
-func otherSite(t *testing.T, h *apitest.House) (message, burst fusion.ID, photo, speech string) {
+// addOtherSite enrols site 2. That site shares group 20100, sends it a message with a photo, and speaks
+// there.
+func addOtherSite(t *testing.T, h *apitest.House) (message, burst fusion.ID, photo, speech string) {
 	key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{2}, ed25519.SeedSize))
 	h.Do(command.PeerSet, state.Peer{Site: 2, Name: "县", CA: []byte{1}, Key: key.Public().(ed25519.PublicKey)})
 	message, burst = fusion.ID{2, 3}, fusion.ID{2, 9}
@@ -26,6 +27,7 @@ func otherSite(t *testing.T, h *apitest.House) (message, burst fusion.ID, photo,
 	self := must[state.Site](t)(siteOf(h))
 	var x state.RelayTaking
 	x.From = 2
+	// The payloads' keys are the CBOR field numbers of each op; see package state.
 	for i, o := range []struct {
 		kind    op.Type
 		id      fusion.ID
@@ -54,9 +56,9 @@ func siteOf(h *apitest.House) (s state.Site, err error) {
 
 func TestWhatComesFromAnotherSiteIsSaidToBeOnItsWay(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	message, burst, photo, speech := otherSite(t, h)
+	message, burst, photo, speech := addOtherSite(t, h)
 	alice := login(t, h, "alice")
-	ask := func(path string) (int, string) {
+	get := func(path string) (int, string) {
 		t.Helper()
 		req := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), http.MethodGet, h.URL+"/api/v1"+path, nil))
 		req.Header.Set("Authorization", "Bearer "+alice.Token())
@@ -64,24 +66,27 @@ func TestWhatComesFromAnotherSiteIsSaidToBeOnItsWay(t *testing.T) {
 		defer func() { _ = res.Body.Close() }()
 		return res.StatusCode, string(must[[]byte](t)(io.ReadAll(res.Body)))
 	}
-	if code, body := ask("/contents"); code != 200 || !strings.Contains(body, photo) || !strings.Contains(body, speech) || !strings.Contains(body, message.String()) {
+	if code, body := get("/contents"); code != 200 || !strings.Contains(body, photo) || !strings.Contains(body, speech) ||
+		!strings.Contains(body, message.String()) {
 		t.Errorf("%d %s", code, body)
 	}
-	if code, body := ask("/files/" + photo); code != 404 || !strings.Contains(body, "file_on_its_way") || !strings.Contains(body, "0 of 1000") {
+	if code, body := get("/files/" + photo); code != 404 || !strings.Contains(body, "file_on_its_way") ||
+		!strings.Contains(body, "0 of 1000") {
 		t.Errorf("%d %s", code, body)
 	}
-	if code, body := ask("/bursts/" + burst.String()); code != 200 || !strings.Contains(body, `"late":true`) || strings.Contains(body, "arrived") {
+	if code, body := get("/bursts/" + burst.String()); code != 200 || !strings.Contains(body, `"late":true`) ||
+		strings.Contains(body, "arrived") {
 		t.Errorf("%d %s", code, body)
 	}
 	h.Do(command.ContentGone, state.ContentKey{Hash: photo})
-	if code, body := ask("/files/" + photo); code != 404 || !strings.Contains(body, "file_gone") {
+	if code, body := get("/files/" + photo); code != 404 || !strings.Contains(body, "file_gone") {
 		t.Errorf("%d %s", code, body)
 	}
 	h.Do(command.ContentHere, state.ContentKey{Hash: speech})
-	if code, body := ask("/bursts/" + burst.String()); code != 200 || !strings.Contains(body, `"arrived":`) {
+	if code, body := get("/bursts/" + burst.String()); code != 200 || !strings.Contains(body, `"arrived":`) {
 		t.Errorf("%d %s", code, body)
 	}
-	if code, body := ask("/bursts/" + burst.String() + "/carriage"); code != 200 || strings.Contains(body, "site") {
-		t.Errorf("a burst of another site is carried by that one: %d %s", code, body)
+	if code, body := get("/bursts/" + burst.String() + "/carriage"); code != 200 || strings.Contains(body, "site") {
+		t.Errorf("another site's burst should have no carriages here: %d %s", code, body)
 	}
 }

@@ -75,7 +75,7 @@ func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 // sentMap gives the file in a request. Without a body it gives the file that was sent before under the same
 // ID.
 func (s *Server) sentMap(r *http.Request, q *query) (sentMap, error) {
-	x := sentMap{at: s.d.Now()}
+	x := sentMap{at: s.deps.Now()}
 	if q.text("file") != "" {
 		if x.id = q.id("file"); q.err != nil {
 			return x, q.err
@@ -84,7 +84,7 @@ func (s *Server) sentMap(r *http.Request, q *query) (sentMap, error) {
 			return s.maps.take(callerOf(r).user.Name, x.id)
 		}
 	}
-	f, err := s.d.Files.Scratch(mapBody{r.Body}, drawing.MaxFile)
+	f, err := s.deps.Files.Scratch(mapBody{r.Body}, drawing.MaxFile)
 	x.file = f
 	return x, err
 }
@@ -133,13 +133,13 @@ func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attach
 		size, err = d.WriteTo(in)
 		_ = in.CloseWithError(err) // a pipe's CloseWithError never fails
 	}()
-	hash, err := s.d.Files.Take(out)
+	hash, err := s.deps.Files.Take(out)
 	_ = out.Close() // nor does its Close
 	if err != nil {
 		return state.Attachment{}, err
 	}
 	a := state.Attachment{Hash: hash, Name: "layer.geojson", Type: "application/geo+json", Size: size}
-	if _, err := s.submitAs(r, s.d.NewID(), command.FileStored, a); err != nil {
+	if _, err := s.submitAs(r, s.deps.NewID(), command.FileStored, a); err != nil {
 		return a, err
 	}
 	s.owners.add(callerOf(r).user.Name, a.Hash)
@@ -147,15 +147,16 @@ func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attach
 	return a, nil
 }
 
-// convertMap reads an uploaded map. If consoles can't draw the file itself, it stores a drawing of it instead.
+// convertMap reads an uploaded map. If consoles can't draw the file itself, it stores a drawing of it
+// instead.
 func (s *Server) convertMap(r *http.Request, file state.Attachment) (state.Attachment, error) {
-	f, err := s.d.Files.Open(r.Context(), file.Hash)
+	f, err := s.deps.Files.Open(r.Context(), file.Hash)
 	if err != nil {
 		return file, err
 	}
 	defer func() { _ = f.Close() }()
 	// Copy the file first: another node may send it slowly, and only one map is read at a time.
-	localCopy, err := s.d.Files.Scratch(f, file.Size)
+	localCopy, err := s.deps.Files.Scratch(f, file.Size)
 	if err != nil {
 		return file, err
 	}

@@ -30,15 +30,17 @@ func fileOf(t *testing.T, c *sdk.Client, hash string) string {
 func TestAMapIsReadAndThenBecomesALayer(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dave, alice := login(t, h, "dave"), login(t, h, "alice")
+	// Projected coordinates in metres can't be read without a central meridian.
 	metres := strings.Replace(village, "120.7301,28.4003", "571547.9372,3143020.8948", 1)
-	ansi := must[[]byte](t)(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(metres)))
-	_, err := dave.ReadMap(t.Context(), bytes.NewReader(ansi), nil)
-	wants(t, err, "layer_meridian")
+	gbk := must[[]byte](t)(simplifiedchinese.GBK.NewEncoder().Bytes([]byte(metres)))
+	_, err := dave.ReadMap(t.Context(), bytes.NewReader(gbk), nil)
+	wantReason(t, err, "layer_meridian")
+	// A file that was sent with an ID can be read again without another upload.
 	file := sdk.NewID().String()
-	_, err = dave.ReadMap(t.Context(), bytes.NewReader(ansi), url.Values{"file": {file}})
-	wants(t, err, "layer_meridian")
+	_, err = dave.ReadMap(t.Context(), bytes.NewReader(gbk), url.Values{"file": {file}})
+	wantReason(t, err, "layer_meridian")
 	_, err = dave.ReadMap(t.Context(), http.NoBody, url.Values{"file": {sdk.NewID().String()}})
-	wants(t, err, "layer_gone")
+	wantReason(t, err, "layer_gone")
 	city := must[wire.LayerFile](t)(dave.ReadMap(t.Context(), http.NoBody, url.Values{"file": {file}, "meridian": {"120°30′"}}))
 	if city.Points != 1 || city.Projection != "CGCS2000 120.5°" {
 		t.Errorf("%+v", city)
@@ -49,13 +51,13 @@ func TestAMapIsReadAndThenBecomesALayer(t *testing.T) {
 	}
 	l := must[state.Layer](t)(dave.AddLayer(t.Context(), sdk.NewID(), wire.LayerRequest{Name: "乡镇", Hash: m.Hash}))
 	if l.Hash != m.Hash || l.Size != m.Size {
-		t.Errorf("what was read for a layer is changed again: %+v", l)
+		t.Errorf("AddLayer converted the map a second time: %+v", l)
 	}
 	if text := fileOf(t, alice, l.Hash); !strings.Contains(text, "岩坦镇") || !strings.Contains(text, "[120.7301,28.4003]") {
 		t.Errorf("consoles get %s", text)
 	}
 	_, err = alice.ReadMap(t.Context(), strings.NewReader(village), nil)
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 }
 
 func TestAnUploadedMapStaysAsItIsIfConsolesCanReadIt(t *testing.T) {
@@ -70,7 +72,7 @@ func TestAnUploadedMapStaysAsItIsIfConsolesCanReadIt(t *testing.T) {
 	}
 	a := must[state.Attachment](t)(dave.Upload(t.Context(), "a.jpg", "image/jpeg", strings.NewReader("\xff\xd8\xff")))
 	_, err := dave.AddLayer(t.Context(), sdk.NewID(), wire.LayerRequest{Name: "x", Hash: a.Hash})
-	wants(t, err, "layer_format")
+	wantReason(t, err, "layer_format")
 }
 
 // A file whose announced size is too large is refused before it is sent.

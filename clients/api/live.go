@@ -42,8 +42,9 @@ type live struct {
 }
 
 func newLive() *live {
-	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]talk.State), talkSentAt: make(map[fusion.Talk]time.Time),
-		units: make(map[fusion.Number]presence.Entry), calls: make(map[fusion.ID]wire.CallInfo), held: make(map[fusion.ID]heldFrame)}
+	return &live{wake: make(chan struct{}, 1), talks: make(map[fusion.Talk]talk.State),
+		talkSentAt: make(map[fusion.Talk]time.Time),
+		units:      make(map[fusion.Number]presence.Entry), calls: make(map[fusion.ID]wire.CallInfo), held: make(map[fusion.ID]heldFrame)}
 }
 
 func (l *live) set(f func()) {

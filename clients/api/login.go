@@ -127,7 +127,7 @@ func (s *Server) renew(
 	if needsCode {
 		return wire.RenewReply{NeedsTOTP: true}, nil
 	}
-	expires, ok := s.d.Sessions.Extend(c.session)
+	expires, ok := s.deps.Sessions.Extend(c.session)
 	if !ok {
 		return wire.RenewReply{}, errLogin
 	}
@@ -141,7 +141,7 @@ func (s *Server) renew(
 
 // openSession begins a session for a caller who has proved its password, or for an enrolled phone.
 func (s *Server) openSession(w http.ResponseWriter, r *http.Request, c *caller, phone fusion.ID) (wire.LoginReply, error) {
-	tok, session, err := s.d.Sessions.OpenPhone(c.user.Name, c.user.Epoch, phone)
+	tok, session, err := s.deps.Sessions.OpenPhone(c.user.Name, c.user.Epoch, phone)
 	if err != nil {
 		return wire.LoginReply{}, err
 	}
@@ -157,7 +157,7 @@ func (s *Server) welcome(
 		return wire.LoginReply{}, err
 	}
 	s.counters.logins.WithLabelValues("ok").Inc()
-	expires := s.d.Sessions.ExpiresOf(session)
+	expires := s.deps.Sessions.ExpiresOf(session)
 	http.SetCookie(w, s.cookie(r, tok, expires))
 	me := c.me()
 	return wire.LoginReply{Token: tok, Expires: msOf(expires), Me: &me, Nodes: s.nodes()}, nil
@@ -168,11 +168,13 @@ func (s *Server) cookie(r *http.Request, value string, expires time.Time) *http.
 		SameSite: http.SameSiteStrictMode}
 }
 
-// verifyCredentials checks password and code. It does the same work for missing users, so that the time doesn't reveal
-// who exists.
-func (s *Server) verifyCredentials(ctx context.Context, address string, q wire.LoginRequest) (c *caller, needsCode bool, err error) {
+// verifyCredentials checks password and code. It does the same work for missing users, so that the time
+// doesn't reveal who exists.
+func (s *Server) verifyCredentials(
+	ctx context.Context, address string, q wire.LoginRequest,
+) (c *caller, needsCode bool, err error) {
 	source := subscriber(address)
-	if wait := s.d.Throttle.Allow(source, q.User); wait > 0 {
+	if wait := s.deps.Throttle.Allow(source, q.User); wait > 0 {
 		return nil, false, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
 	}
 	user, unit, secret, err := s.account(q.User)
@@ -181,7 +183,7 @@ func (s *Server) verifyCredentials(ctx context.Context, address string, q wire.L
 	}
 	hashCtx, cancel := context.WithTimeout(ctx, 5*time.Second) // the hasher may be busy with other passwords
 	defer cancel()
-	matches, err := s.d.Hasher.Verify(hashCtx, secret.Password, q.Password, s.d.Throttle.Known(source, q.User))
+	matches, err := s.deps.Hasher.Verify(hashCtx, secret.Password, q.Password, s.deps.Throttle.Known(source, q.User))
 	if err != nil {
 		return nil, false, err
 	}
@@ -193,20 +195,20 @@ func (s *Server) verifyCredentials(ctx context.Context, address string, q wire.L
 	}
 	if user.TOTP {
 		if q.TOTP == "" {
-			s.d.Throttle.Forgive(source, q.User)
+			s.deps.Throttle.Forgive(source, q.User)
 			return nil, true, nil
 		}
 		if err := s.verifyCode(ctx, user, secret, q.TOTP); err != nil {
 			return nil, false, err
 		}
 	}
-	s.d.Throttle.Success(source, q.User)
+	s.deps.Throttle.Success(source, q.User)
 	return &caller{user: user, unit: unit, source: source, address: address}, false, nil
 }
 
 // account reads a user. For a missing one it gives no error, but an empty secret.
 func (s *Server) account(name string) (user state.User, unit state.Unit, secret state.UserSecret, err error) {
-	err = s.d.Record.View(func(v *state.View) (err error) {
+	err = s.deps.Record.View(func(v *state.View) (err error) {
 		if user, unit, err = accountOf(v, name); err == nil {
 			secret, err = v.UserSecret(name)
 		}
@@ -221,7 +223,7 @@ func (s *Server) account(name string) (user state.User, unit state.Unit, secret 
 // verifyCode checks a one-time code and notes in the record that it was used. If this node can't write the
 // record, it still lets the user in and remembers the code itself.
 func (s *Server) verifyCode(ctx context.Context, u state.User, secret state.UserSecret, code string) error {
-	step, err := identity.CheckTOTP(secret.TOTP, code, s.d.Now(), secret.LastTOTPStep)
+	step, err := identity.CheckTOTP(secret.TOTP, code, s.deps.Now(), secret.LastTOTPStep)
 	if err != nil {
 		return err
 	}
@@ -229,20 +231,20 @@ func (s *Server) verifyCode(ctx context.Context, u state.User, secret state.User
 		return fusion.E(fusion.NotAllowed, "wrong_code", "the one-time code is wrong, or was used already")
 	}
 	secret.LastTOTPStep = step
-	hlc, at := s.d.Stamp()
+	hlc, at := s.deps.Stamp()
 	change, err := s.secretChange(u, secret)
 	if err != nil {
 		return err
 	}
-	cmd, err := command.New(command.UserSecretSet, s.d.NewID(), hlc, at, u.Name, change)
+	cmd, err := command.New(command.UserSecretSet, s.deps.NewID(), hlc, at, u.Name, change)
 	if err != nil {
 		return err
 	}
 	tryCtx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
-	res, err := s.d.Record.Propose(tryCtx, cmd)
+	res, err := s.deps.Record.Propose(tryCtx, cmd)
 	if err != nil {
-		s.d.Log.Warn("one-time code remembered on this node only", "user", u.Name, "error", err)
+		s.deps.Log.Warn("one-time code remembered on this node only", "user", u.Name, "error", err)
 		return nil
 	}
 	return res.Err()
@@ -250,7 +252,7 @@ func (s *Server) verifyCode(ctx context.Context, u state.User, secret state.User
 
 func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (empty, error) {
 	c := callerOf(r)
-	s.d.Sessions.End(c.session, "logged_out")
+	s.deps.Sessions.End(c.session, "logged_out")
 	s.audit.action(c, "logout", "", "")
 	s.leavePosition(r.Context(), c)
 	expired := s.cookie(r, "", time.Unix(1, 0))
@@ -261,20 +263,20 @@ func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[emp
 
 // leavePosition frees the position of a caller who logs out, unless the same user has another page open.
 func (s *Server) leavePosition(ctx context.Context, c *caller) {
-	if c.position == nil || s.hub.hasOtherPage(c.user.Name, c.session) || s.d.Presence.Away(c.unit.Number, "console") {
+	if c.position == nil || s.hub.hasOtherPage(c.user.Name, c.session) || s.deps.Presence.Away(c.unit.Number, "console") {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 	defer cancel()
 	if err := s.freePosition(ctx, c); err != nil {
-		s.d.Log.Warn("a position is not freed at log-out", "position", c.position.Number.String(), "error", err)
+		s.deps.Log.Warn("a position is not freed at log-out", "position", c.position.Number.String(), "error", err)
 	}
 }
 
-// freePosition frees the caller's position. If somebody had already taken it over, which this node didn't know yet,
-// it gives the position back to them.
+// freePosition frees the caller's position. If somebody had already taken it over, which this node didn't
+// know yet, it gives the position back to them.
 func (s *Server) freePosition(ctx context.Context, c *caller) error {
-	n, id := c.position.Number, s.d.NewID()
+	n, id := c.position.Number, s.deps.NewID()
 	if _, err := s.propose(ctx, c, id, command.PositionTake, state.HandoverChange{Position: n}); err != nil {
 		return err
 	}
@@ -282,7 +284,7 @@ func (s *Server) freePosition(ctx context.Context, c *caller) error {
 	if err != nil || displaced == "" {
 		return err
 	}
-	_, err = s.propose(ctx, c, s.d.NewID(), command.PositionTake, state.HandoverChange{Position: n, To: displaced})
+	_, err = s.propose(ctx, c, s.deps.NewID(), command.PositionTake, state.HandoverChange{Position: n, To: displaced})
 	return err
 }
 
@@ -293,7 +295,7 @@ func (s *Server) whoAmI(r *http.Request) (wire.Me, error) { return callerOf(r).m
 // cookie again, because another node may have extended the session.
 func (s *Server) ownToken(w http.ResponseWriter, r *http.Request, _ bodyReader[empty]) (wire.TokenReply, error) {
 	tok, cookie := token(r)
-	expires := s.d.Sessions.ExpiresOf(callerOf(r).session)
+	expires := s.deps.Sessions.ExpiresOf(callerOf(r).session)
 	if !cookie && s.checkOrigin(r) == nil {
 		http.SetCookie(w, s.cookie(r, tok, expires))
 	}

@@ -128,12 +128,12 @@ func (s *Server) mayWriteTo(c *caller, q wire.MessageRequest) error {
 		if len(q.Attachments) == 0 {
 			return nil
 		}
-		st, err := visibilityOf(v, c)
+		vis, err := visibilityOf(v, c)
 		if err != nil {
 			return err
 		}
 		for _, a := range q.Attachments {
-			if err := s.maySeeFile(v, st, a.Hash); err != nil {
+			if err := s.maySeeFile(v, vis, a.Hash); err != nil {
 				return err
 			}
 		}
@@ -162,22 +162,22 @@ func mayWrite(v *state.View, c *caller, to fusion.Number) error {
 }
 
 // visibleMessage gives a message that the caller may see. Any other one is reported as missing.
-func visibleMessage(v *state.View, st *visibility, id fusion.ID) (state.Message, error) {
+func visibleMessage(v *state.View, vis *visibility, id fusion.ID) (state.Message, error) {
 	m, err := v.Message(id)
-	if err == nil && !st.seesMessage(m) {
+	if err == nil && !vis.seesMessage(m) {
 		err = fusion.E(fusion.NotFound, "message_unknown", "there is no such message")
 	}
 	return m, err
 }
 
 func (s *Server) listReceipts(r *http.Request, id fusion.ID) (page[state.Receipt], error) {
-	receipts, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Receipt, error) {
-		m, err := visibleMessage(v, st, id)
+	receipts, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Receipt, error) {
+		m, err := visibleMessage(v, vis, id)
 		if err != nil {
 			return nil, err
 		}
 		all, err := v.Receipts(id)
-		return filter(all, func(x state.Receipt) bool { return st.seesReceipt(m, x) }), err
+		return filter(all, func(x state.Receipt) bool { return vis.seesReceipt(m, x) }), err
 	})
 	return pageOf(receipts), err
 }
@@ -193,11 +193,11 @@ func (s *Server) addReceipt(r *http.Request, id fusion.ID, q receiptBody) (holda
 	if q.State < state.Delivered || !q.State.Valid() {
 		return holdable[state.Receipt]{}, bad("bad_state", "a receipt says delivered, read or signed")
 	}
-	_, err := viewAs(s, c, func(v *state.View, st *visibility) (state.Message, error) {
-		if !st.isOwn(q.Recipient) {
+	_, err := viewAs(s, c, func(v *state.View, vis *visibility) (state.Message, error) {
+		if !vis.isOwn(q.Recipient) {
 			return state.Message{}, fusion.E(fusion.NotAllowed, "not_yours", "number %s is neither your unit nor your desk", q.Recipient)
 		}
-		return visibleMessage(v, st, id)
+		return visibleMessage(v, vis, id)
 	})
 	if err != nil {
 		return holdable[state.Receipt]{}, err
@@ -224,8 +224,8 @@ func (s *visibility) seesMessage(m state.Message) bool {
 		s.hearsAny(m.To) || slices.ContainsFunc(s.former, m.IsFor)
 }
 
-// seesReceipt reports whether the caller may see a receipt: as the message's writer, as the recipient, or because
-// it may see everything.
+// seesReceipt reports whether the caller may see a receipt: as the message's writer, as the recipient, or
+// because it may see everything.
 func (s *visibility) seesReceipt(m state.Message, r state.Receipt) bool {
 	return s.seesAll() || s.isOwn(m.From) || m.By == s.user.Name || s.isOwn(r.Recipient)
 }

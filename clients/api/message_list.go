@@ -55,11 +55,11 @@ func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
 	if q.err != nil {
 		return wire.MessagePage{}, q.err
 	}
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (wire.MessagePage, error) {
-		some, err := q.messages(v, st, party, limit)
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (wire.MessagePage, error) {
+		some, err := q.messages(v, vis, party, limit)
 		out := wire.MessagePage{Items: some.Items, Next: some.Next}
 		if err == nil && receipts {
-			out.Receipts, err = receiptsFor(v, st, some.Items)
+			out.Receipts, err = receiptsFor(v, vis, some.Items)
 		}
 		if err == nil && receipts {
 			out.Carriages, err = carriagesFor(v, some.Items)
@@ -69,21 +69,21 @@ func (s *Server) listMessages(r *http.Request) (wire.MessagePage, error) {
 }
 
 // messages gives a page of search results or of a list. party, unless 0, is the sender or a recipient.
-func (q *query) messages(v *state.View, st *visibility, party fusion.Number, limit int) (page[state.Message], error) {
+func (q *query) messages(v *state.View, vis *visibility, party fusion.Number, limit int) (page[state.Message], error) {
 	if text := q.text("q"); text != "" {
-		return q.search(v, st, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, party)
+		return q.search(v, vis, state.Query{Text: text, Limit: limit, Before: uint64(q.integer("cursor"))}, party)
 	}
 	if q.flag("unread_texts") {
-		return q.unreadTexts(v, st, limit)
+		return q.unreadTexts(v, vis, limit)
 	}
 	f := state.MessageFilter{With: party, Limit: limit}
 	if err := q.before(v, &f); err != nil {
 		return page[state.Message]{}, err
 	}
-	return messages(v, st, f)
+	return messages(v, vis, f)
 }
 
-func (q *query) unreadTexts(v *state.View, st *visibility, limit int) (page[state.Message], error) {
+func (q *query) unreadTexts(v *state.View, vis *visibility, limit int) (page[state.Message], error) {
 	after := uint64(q.integer("cursor"))
 	if q.err != nil {
 		return page[state.Message]{}, q.err
@@ -93,7 +93,7 @@ func (q *query) unreadTexts(v *state.View, st *visibility, limit int) (page[stat
 	if len(list) > 0 && len(list) == limit {
 		next = strconv.FormatUint(list[len(list)-1].Seq, 10)
 	}
-	out := pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !st.seesMessage(m) }))
+	out := pageOf(slices.DeleteFunc(list, func(m state.Message) bool { return !vis.seesMessage(m) }))
 	out.Next = next
 	return out, err
 }
@@ -103,19 +103,19 @@ const maxReceipts = 2000
 
 // receiptsFor gives the receipts that a console needs: the caller's own, and all for messages that the caller
 // sent.
-func receiptsFor(v *state.View, st *visibility, list []state.Message) ([]state.Receipt, error) {
+func receiptsFor(v *state.View, vis *visibility, list []state.Message) ([]state.Receipt, error) {
 	var out []state.Receipt
 	for _, m := range list {
 		all, err := v.Receipts(m.ID)
 		if err != nil {
 			return nil, err
 		}
-		sent := st.isOwn(m.From) || m.By == st.user.Name
+		sent := vis.isOwn(m.From) || m.By == vis.user.Name
 		for _, r := range all {
 			if len(out) == maxReceipts {
 				return out, nil
 			}
-			if sent || st.isOwn(r.Recipient) {
+			if sent || vis.isOwn(r.Recipient) {
 				out = append(out, r)
 			}
 		}
@@ -137,16 +137,16 @@ func carriagesFor(v *state.View, list []state.Message) (out []state.Carriage, er
 }
 
 // messages lists what the caller may see, the newest first.
-func messages(v *state.View, st *visibility, f state.MessageFilter) (page[state.Message], error) {
+func messages(v *state.View, vis *visibility, f state.MessageFilter) (page[state.Message], error) {
 	mailboxes := []fusion.Number{f.With}
-	if f.With == 0 && !st.seesAll() {
-		mailboxes = st.mailboxes()
+	if f.With == 0 && !vis.seesAll() {
+		mailboxes = vis.mailboxes()
 	}
 	var all []state.Message
 	seen := make(map[fusion.ID]bool)
 	for _, n := range mailboxes {
 		f.With = n
-		some, err := mailbox(v, st, f)
+		some, err := mailbox(v, vis, f)
 		if err != nil {
 			return page[state.Message]{}, err
 		}
@@ -182,7 +182,7 @@ func (s *visibility) mailboxes() []fusion.Number {
 	return out
 }
 
-func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Message, error) {
+func mailbox(v *state.View, vis *visibility, f state.MessageFilter) ([]state.Message, error) {
 	var out []state.Message
 	for range maxPages {
 		some, err := v.Messages(f)
@@ -190,7 +190,7 @@ func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Mess
 			return nil, err
 		}
 		for _, m := range some {
-			if st.seesMessage(m) && len(out) < f.Limit {
+			if vis.seesMessage(m) && len(out) < f.Limit {
 				out = append(out, m)
 			}
 		}
@@ -204,12 +204,12 @@ func mailbox(v *state.View, st *visibility, f state.MessageFilter) ([]state.Mess
 }
 
 // search finds messages that the caller may see. A page may be short or even empty and still have a next one.
-func (q *query) search(v *state.View, st *visibility, s state.Query, party fusion.Number) (page[state.Message], error) {
+func (q *query) search(v *state.View, vis *visibility, s state.Query, party fusion.Number) (page[state.Message], error) {
 	if q.err != nil {
 		return page[state.Message]{}, q.err
 	}
 	s.Keep = func(m state.Message) bool {
-		return st.seesMessage(m) && (party == 0 || m.From == party || slices.Contains(m.To, party))
+		return vis.seesMessage(m) && (party == 0 || m.From == party || slices.Contains(m.To, party))
 	}
 	found, next, err := v.Search(s)
 	out := pageOf(found)

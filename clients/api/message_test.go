@@ -20,7 +20,7 @@ import (
 
 func TestAMessageThatIsTooLongEndsTheConnectionAndIsCounted(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, sdk.Handler{}))
+	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	if _, err := s.Offer(t.Context(), strings.Repeat("a", 200<<10)); err == nil {
 		t.Fatal("an offer of 200 KiB was answered")
 	}
@@ -38,7 +38,7 @@ func TestAMessageThatIsTooLongEndsTheConnectionAndIsCounted(t *testing.T) {
 	t.Errorf("not counted:\n%s", text)
 }
 
-// TestALongTextAndItsFilesArriveWhole also if a client writes each character as \uXXXX, as Python does.
+// A long text must also arrive if a client writes each character as \uXXXX, as Python does.
 func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
@@ -47,7 +47,7 @@ func TestALongTextAndItsFilesArriveWhole(t *testing.T) {
 	file := must[state.Attachment](t)(alice.Upload(t.Context(), name, "image/jpeg", strings.NewReader("x")))
 	text := strings.Repeat("汛", state.MaxText)
 	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(),
-		sdk.Message{To: []fusion.Number{11001}, Text: text, Attachments: []state.Attachment{file}}))
+		sdk.Message{To: []fusion.Number{group1}, Text: text, Attachments: []state.Attachment{file}}))
 	if m.Text != text || m.Attachments[0].Name != name {
 		t.Errorf("%d octets, %q", len(m.Text), m.Attachments[0].Name)
 	}
@@ -66,12 +66,12 @@ func TestUnreadCallsForHelpComeInPages(t *testing.T) {
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	want := []string{"救命 1", "救命 2", "救命 3", "救命 4", "救命 5"}
 	for _, text := range want {
-		_ = must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: text}))
+		_ = must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: text}))
 	}
 	var got []string
 	for cursor, pages := "0", 0; cursor != "" && pages < len(want); pages++ {
 		var page wire.MessagePage
-		_, text := asks(t, h, "GET", "/messages?unread_texts=1&limit=2&cursor="+cursor, dora.Token(), "")
+		_, text := bearerRequest(t, h, "GET", "/messages?unread_texts=1&limit=2&cursor="+cursor, dora.Token(), "")
 		if err := json.Unmarshal([]byte(text), &page); err != nil {
 			t.Fatal(err)
 		}
@@ -88,13 +88,14 @@ func TestUnreadCallsForHelpComeInPages(t *testing.T) {
 func TestAMailboxKnowsWhatWasReadAndHowFarOnesOwnHaveCome(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice, bob, dora := login(t, h, "alice"), login(t, h, "bob"), login(t, h, "dora")
-	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "集合", Sign: true}))
+	m := must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(),
+		sdk.Message{To: []fusion.Number{group1}, Text: "集合", Sign: true}))
 	_ = must[state.Receipt](t)(bob.AddReceipt(t.Context(), m.ID, 0, state.Signed))
 	for who, c := range map[string]struct {
 		client *sdk.Client
-		want   int
+		want   int // receipts
 	}{"the sender knows of all": {alice, 1}, "a reader of its own": {bob, 1}, "another of none": {dora, 0}} {
-		got := must[wire.MessagePage](t)(c.client.Mailbox(t.Context(), 11001))
+		got := must[wire.MessagePage](t)(c.client.Mailbox(t.Context(), group1))
 		if len(got.Items) != 1 || len(got.Receipts) != c.want {
 			t.Errorf("%s: %+v", who, got)
 		}
@@ -109,12 +110,12 @@ func TestWithoutAQuorumWhatOnlyAddsIsHeldAndSaidSo(t *testing.T) {
 	alice := login(t, h, "alice")
 	h.Record.Answers(nil, true)
 	id := sdk.NewID()
-	m := must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
+	m := must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
 	if m.ID != id || m.Seq != 0 {
 		t.Errorf("held message: %+v", m)
 	}
 	h.Record.Answers(nil, false)
-	m = must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
+	m = must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
 	if m.ID != id || m.Seq == 0 || m.Text != "断网" {
 		t.Errorf("committed message: %+v", m)
 	}
@@ -127,7 +128,7 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 	alice := login(t, h, "alice")
 	open := func(who string) (held chan sdk.HeldMessage, events chan sdk.Event) {
 		held, events = make(chan sdk.HeldMessage, 16), make(chan sdk.Event, 16)
-		must[*sdk.Session](t)(login(t, h, who).Open(t.Context(), -1, sdk.Handler{
+		must[*sdk.Session](t)(login(t, h, who).Open(t.Context(), newEventsOnly, sdk.Handler{
 			Held: func(m sdk.HeldMessage) { held <- m }, Event: func(e sdk.Event) { events <- e }}))
 		return held, events
 	}
@@ -144,7 +145,7 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 	h.Record.Answers(nil, true)
 	id := sdk.NewID()
 	write := func() {
-		must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{11001}, Text: "断网"}))
+		must[state.Message](t)(alice.Send(t.Context(), id, sdk.Message{To: []fusion.Number{group1}, Text: "断网"}))
 	}
 	write()
 	if m := next(bob); m.Message.ID != id || m.Message.Text != "断网" || m.Message.By != "alice" || m.Message.HLC == 0 || m.Message.At == 0 || m.Message.Seq != 0 || m.Refused != "" {
@@ -152,8 +153,9 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 	}
 	late, _ := open("bob")
 	if m := next(late); m.Message.ID != id {
-		t.Errorf("who came later is shown %+v", m)
+		t.Errorf("a client that connected later got %+v", m)
 	}
+	// The quorum returns. The message is committed, and new connections no longer get it as held.
 	h.Record.Answers(nil, false)
 	write()
 	for e := range events {
@@ -165,12 +167,12 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 		}
 	}
 	after, _ := open("bob")
-	h.Record.TellHeld(state.Message{ID: sdk.NewID(), To: []fusion.Number{11001}, From: 11010}, "recipient_unknown")
+	h.Record.TellHeld(state.Message{ID: sdk.NewID(), To: []fusion.Number{group1}, From: 11010}, "recipient_unknown")
 	if m := next(after); m.Refused != "recipient_unknown" {
-		t.Errorf("what the site has is shown as held: %+v", m)
+		t.Errorf("want the refused message first, not the committed one: %+v", m)
 	}
 	if len(stranger) != 0 {
-		t.Error("shown to one whom it is not for")
+		t.Error("carol got a held message of another group")
 	}
 }
 
@@ -179,7 +181,9 @@ func TestAMessageThatIsHeldIsShownAtItsNodeAtOnceAndOnce(t *testing.T) {
 func TestAnAlertThatWaitsSoundsAtTheConsolesOfThisNodeAtOnce(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	sounds := make(chan state.Alert, 4)
-	must[*sdk.Session](t)(login(t, h, "dora").Open(t.Context(), -1, sdk.Handler{Sound: func(a state.Alert) { sounds <- a }}))
+	must[*sdk.Session](t)(login(t, h, "dora").Open(t.Context(), newEventsOnly, sdk.Handler{Sound: func(a state.Alert) {
+		sounds <- a
+	}}))
 	alice := login(t, h, "alice")
 	for _, refused := range []error{nil, fusion.E(fusion.Full, "disk_reserve", "full"), fusion.E(fusion.Broken, "log_failed", "broken")} {
 		h.Record.Answers(refused, refused == nil)
@@ -201,10 +205,10 @@ func TestAnAlertThatWaitsSoundsAtTheConsolesOfThisNodeAtOnce(t *testing.T) {
 func TestAShiftLogHoldsAllOfItsTimeHoweverMuchCameSince(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dora := login(t, h, "dora")
-	first := h.Do(command.AlertRaise, state.Alert{Unit: 12001})
+	first := h.Do(command.AlertRaise, state.Alert{Unit: aliceUnit})
 	raised := must[[]state.Alert](t)(dora.Alerts(t.Context()))[0].Raised
 	for range state.MaxLimit {
-		h.Do(command.AlertRaise, state.Alert{Unit: 12001})
+		h.Do(command.AlertRaise, state.Alert{Unit: aliceUnit})
 	}
 	log := shiftLog(t, h, dora, raised, raised+1)
 	if len(log.Alerts) != 1 || log.Alerts[0].ID != first {

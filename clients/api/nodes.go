@@ -14,7 +14,7 @@ import (
 
 // nodeStates gives the state of the site's nodes, this one first.
 func (s *Server) nodeStates() []wire.NodeState {
-	list := s.d.Nodes()
+	list := s.deps.Nodes()
 	if !slices.ContainsFunc(list, func(n wire.NodeState) bool { return n.Here }) {
 		list = append(list, wire.NodeState{Node: s.cfg.Node, Here: true, Reachable: true, State: "serving"})
 	}
@@ -59,13 +59,13 @@ func (s *Server) listNodes(_ *http.Request) (page[wire.NodeState], error) {
 	return pageOf(list), nil
 }
 
-// pageOrigins lists the origins of the site's pages: the announced addresses of its nodes, and all names by which
-// people open the console.
+// pageOrigins lists the origins of the site's pages: the announced addresses of its nodes, and all names by
+// which people open the console.
 func (s *Server) pageOrigins() (list []string) {
 	for _, n := range s.nodes() {
 		list = append(list, n.URL)
 	}
-	list = append(list, s.d.Origins()...)
+	list = append(list, s.deps.Origins()...)
 	slices.Sort(list)
 	return slices.Compact(list)
 }

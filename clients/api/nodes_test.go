@@ -37,56 +37,61 @@ func TestALogInNamesTheNodesAndIsGoodAtEach(t *testing.T) {
 	c := sdk.New(a.URL, sdk.Options{HTTP: a.Client})
 	reply := must[wire.LoginReply](t)(c.Login(t.Context(), "dora", apitest.Password, ""))
 	if len(reply.Nodes) != 2 || reply.Nodes[0].URL != a.URL || reply.Nodes[1].URL != b.URL {
-		t.Errorf("told of %+v", reply.Nodes)
+		t.Errorf("the log-in lists the nodes %+v", reply.Nodes)
 	}
-	there := sdk.New(b.URL, sdk.Options{HTTP: b.Client})
-	there.SetToken(c.Token())
+	atB := sdk.New(b.URL, sdk.Options{HTTP: b.Client})
+	atB.SetToken(c.Token())
 	deadline := time.Now().Add(5 * time.Second)
 	var me wire.Me
 	var err error
 	for me.User.Name == "" && time.Now().Before(deadline) {
-		me, err = there.Me(t.Context())
+		me, err = atB.Me(t.Context())
 	}
 	if me.User.Name != "dora" {
 		t.Fatalf("%+v, %v", me, err)
 	}
-	if site := must[wire.SiteInfo](t)(there.Site(t.Context())); site.Nodes[0].URL != b.URL || site.Incarnation != 1 {
+	if site := must[wire.SiteInfo](t)(atB.Site(t.Context())); site.Nodes[0].URL != b.URL || site.Incarnation != 1 {
 		t.Errorf("%+v", site)
 	}
-	list := must[[]wire.NodeState](t)(there.Nodes(t.Context()))
+	list := must[[]wire.NodeState](t)(atB.Nodes(t.Context()))
 	if len(list) != 2 || !list[0].Here || list[0].Status == nil || list[1].Here {
 		t.Errorf("%+v", list)
 	}
-	if err := there.Logout(t.Context()); err != nil {
+	// A log-out at one node ends the session at the other.
+	if err := atB.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	for err = nil; err == nil && time.Now().Before(deadline); {
 		_, err = c.Me(t.Context())
 	}
-	wants(t, err, "login")
+	wantReason(t, err, "login")
 }
 
 func TestPagesOfOtherNodesMayCallByTokenAndNoOthersMay(t *testing.T) {
 	a := apitest.New(t, apitest.Options{})
 	b := apitest.New(t, apitest.Options{Beside: a})
 	dora := login(t, a, "dora")
-	ask := func(origin, method string, more ...string) *http.Response {
+	request := func(origin, method string, headerPairs ...string) *http.Response {
 		h := http.Header{"Origin": {origin}}
-		for i := 0; i+1 < len(more); i += 2 {
-			h.Set(more[i], more[i+1])
+		for i := 0; i+1 < len(headerPairs); i += 2 {
+			h.Set(headerPairs[i], headerPairs[i+1])
 		}
 		return send(t, a, method, "/api/v1/me", h)
 	}
-	pre := ask(b.URL, "OPTIONS", "Access-Control-Request-Method", "POST", "Access-Control-Request-Headers", "authorization")
-	if pre.StatusCode != 204 || pre.Header.Get("Access-Control-Allow-Origin") != b.URL || pre.Header.Get("Access-Control-Allow-Credentials") != "" ||
-		!strings.Contains(pre.Header.Get("Access-Control-Allow-Headers"), "Authorization") {
-		t.Errorf("preflight %d %v", pre.StatusCode, pre.Header)
+	preflight := request(b.URL, "OPTIONS", "Access-Control-Request-Method", "POST", "Access-Control-Request-Headers",
+		"authorization")
+	if preflight.StatusCode != 204 || preflight.Header.Get("Access-Control-Allow-Origin") != b.URL ||
+		preflight.Header.Get("Access-Control-Allow-Credentials") != "" ||
+		!strings.Contains(preflight.Header.Get("Access-Control-Allow-Headers"), "Authorization") {
+		t.Errorf("preflight %d %v", preflight.StatusCode, preflight.Header)
 	}
-	if res := ask(b.URL, "GET", "Authorization", "Bearer "+dora.Token()); res.StatusCode != 200 || res.Header.Get("Access-Control-Allow-Origin") != b.URL || res.Header.Get("Vary") != "Origin" {
+	if res := request(b.URL, "GET", "Authorization", "Bearer "+dora.Token()); res.StatusCode != 200 ||
+		res.Header.Get("Access-Control-Allow-Origin") != b.URL || res.Header.Get("Vary") != "Origin" {
 		t.Errorf("%d %v", res.StatusCode, res.Header)
 	}
 	for _, foreign := range []string{"https://evil.example", b.URL + ".evil.example", "null", strings.ToUpper(b.URL)} {
-		if res := ask(foreign, "OPTIONS", "Access-Control-Request-Method", "POST"); res.Header.Get("Access-Control-Allow-Origin") != "" || res.StatusCode < 400 {
+		if res := request(foreign, "OPTIONS", "Access-Control-Request-Method",
+			"POST"); res.Header.Get("Access-Control-Allow-Origin") != "" || res.StatusCode < 400 {
 			t.Errorf("%s: %d %v", foreign, res.StatusCode, res.Header)
 		}
 	}
@@ -182,7 +187,7 @@ func TestAPageOpensAWebSocketAtAnotherNodeByItsToken(t *testing.T) {
 func TestAClientMayKnowEventsThatAreStillOnTheirWay(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice := login(t, h, "alice")
-	first := must[*sdk.Session](t)(alice.Open(t.Context(), -1, sdk.Handler{}))
+	first := must[*sdk.Session](t)(alice.Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	tc := h.Client.Transport.(*http.Transport).TLSClientConfig
 	d := websocket.Dialer{TLSClientConfig: tc}
 	ws, _, err := d.DialContext(t.Context(), "wss"+strings.TrimPrefix(h.URL, "https")+"/api/v1/ws", http.Header{"Authorization": {"Bearer " + alice.Token()}})
@@ -195,7 +200,7 @@ func TestAClientMayKnowEventsThatAreStillOnTheirWay(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"}))
+		must[state.Message](t)(alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "x"}))
 	}
 	_ = ws.SetReadDeadline(time.Now().Add(10 * time.Second))
 	for {

@@ -79,7 +79,7 @@ func (s *Server) addNotice(r *http.Request, compose func(notify.Writer) (state.N
 		return info, nil
 	}
 	n, err := view(s, func(v *state.View) (state.Notice, error) {
-		return compose(notify.Writer{View: v, ID: id, Now: s.d.Now()})
+		return compose(notify.Writer{View: v, ID: id, Now: s.deps.Now()})
 	})
 	if err != nil {
 		return wire.NoticeInfo{}, err
@@ -114,7 +114,7 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, erro
 	if err := callerOf(r).needSeesAll(); err != nil {
 		return wire.NoticeInfo{}, err
 	}
-	links, err := s.d.Sites()
+	links, err := s.deps.Sites()
 	if err != nil {
 		return wire.NoticeInfo{}, err
 	}
@@ -123,7 +123,7 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, erro
 			x.Silent, err = s.silentSites(v, x.Notice, links)
 		}
 		if err == nil {
-			x.Stalled, err = v.StalledSites(x.Notice, msOf(s.d.Now()))
+			x.Stalled, err = v.StalledSites(x.Notice, msOf(s.deps.Now()))
 		}
 		if err == nil {
 			x.Newer, err = v.NewerWarnings(x.Notice)

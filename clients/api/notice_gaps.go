@@ -13,7 +13,7 @@ import (
 
 // silentSites lists the sites that haven't acknowledged a notice in time, each with the likely reason.
 func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
-	silent, err := delivery.SilentSites(v, n, msOf(s.d.Now()), s.answersAreDue(n))
+	silent, err := delivery.SilentSites(v, n, msOf(s.deps.Now()), s.answersAreDue(n))
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
@@ -43,7 +43,7 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 // answersAreDue reports whether sites should have acknowledged a notice by now. A time equally far in the
 // future counts too.
 func (s *Server) answersAreDue(n state.Notice) bool {
-	age := msOf(s.d.Now()) - n.At
+	age := msOf(s.deps.Now()) - n.At
 	return max(age, -age) >= delivery.SiteAnswersWithin
 }
 
@@ -58,7 +58,7 @@ func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) 
 	if err := callerOf(r).needSeesAll(); err != nil {
 		return page[wire.NoticeGaps]{}, err
 	}
-	links, err := s.d.Sites()
+	links, err := s.deps.Sites()
 	if err != nil {
 		return page[wire.NoticeGaps]{}, err
 	}
@@ -82,6 +82,6 @@ func (s *Server) noticeGaps(v *state.View, id fusion.ID, links []wire.SiteState)
 	outlets = slices.DeleteFunc(outlets, func(o state.NoticeOutlet) bool {
 		return o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 	})
-	stalled, err4 := v.StalledSites(n, msOf(s.d.Now()))
+	stalled, err4 := v.StalledSites(n, msOf(s.deps.Now()))
 	return wire.NoticeGaps{Notice: id, Silent: silent, Stalled: stalled, Outlets: outlets}, cmp.Or(err1, err2, err3, err4)
 }

@@ -28,7 +28,7 @@ func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], er
 	if err != nil {
 		return page[wire.ImportedWarning]{}, err
 	}
-	receive := s.d.Warnings
+	receive := s.deps.Warnings
 	if (&query{r: r}).flag("check") {
 		receive = s.checkReceived
 	}
@@ -59,7 +59,7 @@ func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], er
 // checkReceived stands in for Deps.Warnings, and stores nothing.
 func (s *Server) checkReceived(_ context.Context, r notify.Received) (notify.Taken, error) {
 	id := state.NoticeID(r.Warning)
-	known, found := state.Find(s.d.Record, (*state.View).Notice, id)
+	known, found := state.Find(s.deps.Record, (*state.View).Notice, id)
 	return notify.Taken{ID: id, Repeated: found && known.Watched == 0}, nil
 }
 

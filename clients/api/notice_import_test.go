@@ -19,7 +19,7 @@ func TestAFileIsOnlyDistributedAfterItsCheckAndByADispatcher(t *testing.T) {
 		got <- r
 		return notify.Taken{ID: state.NoticeID(r.Warning)}, nil
 	}})
-	h.Do(command.ContactSet, state.Contact{Unit: 12002, Mobiles: []string{"13900000002"}})
+	h.Do(command.ContactSet, state.Contact{Unit: bobUnit, Mobiles: []string{"13900000002"}})
 	tokens := map[string]string{"dora": login(t, h, "dora").Token(), "alice": login(t, h, "alice").Token()}
 	file := string(must[[]byte](t)(os.ReadFile("../../fusion/warning/capxml/testdata/cap.xml")))
 	for _, c := range []struct {
@@ -38,7 +38,7 @@ func TestAFileIsOnlyDistributedAfterItsCheckAndByADispatcher(t *testing.T) {
 		method, path, _ := strings.Cut(c.request, " ")
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, h.URL+"/api/v1"+path, strings.NewReader(c.body)))
 		r.Header.Set("Authorization", "Bearer "+tokens[c.user])
-		if _, body := answer(t, h, r); !strings.Contains(body, c.want) || len(got) != c.received {
+		if _, body := doRequest(t, h, r); !strings.Contains(body, c.want) || len(got) != c.received {
 			t.Fatalf("%s by %s: %s, and %d received", c.request, c.user, body, len(got))
 		}
 	}

@@ -37,7 +37,8 @@ func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotic
 	return x, err == nil, err
 }
 
-// supersededCause returns NoticeReplaced for a cancellation or an expiry if the unit is under a newer warning.
+// supersededCause returns NoticeReplaced for a cancellation or an expiry if the unit is under a newer
+// warning.
 func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeEnd, error) {
 	newer, err := v.NewerWarnings(n)
 	for i := 0; i < len(newer) && err == nil; i++ {
@@ -49,7 +50,8 @@ func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.N
 	return "", err
 }
 
-// ownNoticeEvent rewrites e as the caller's own view of a notice. It reports false unless e concerns the caller.
+// ownNoticeEvent rewrites e as the caller's own view of a notice. It reports false unless e concerns the
+// caller.
 func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
 	c, is := e.Data.(state.Concerned)
 	if !is || !c.Includes(s.unit.Number) {
@@ -118,12 +120,12 @@ func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeRe
 
 // commitFindings commits the receipts of many pages. Without a quorum this node holds them.
 func (s *Server) commitFindings(ctx context.Context, x state.Findings) error {
-	hlc, at := s.d.Stamp()
-	cmd, err := command.New(command.NoticeFind, s.d.NewID(), hlc, at, "system", x)
+	hlc, at := s.deps.Stamp()
+	cmd, err := command.New(command.NoticeFind, s.deps.NewID(), hlc, at, "system", x)
 	if err != nil {
 		return err
 	}
-	res, _, err := s.d.Record.ProposeOrHold(ctx, cmd)
+	res, _, err := s.deps.Record.ProposeOrHold(ctx, cmd)
 	if err != nil {
 		return fmt.Errorf("commit: %w", err)
 	}

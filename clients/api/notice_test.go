@@ -18,12 +18,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// warned issues a red warning and lists alice, bob and 250 people of the address book, as the sender would.
-func warned(t *testing.T) (*apitest.House, *sdk.Client, wire.NoticeInfo) {
+// siteWithWarning issues a red warning and lists alice, bob and 250 people of the address book, as the sender
+// would.
+func siteWithWarning(t *testing.T) (*apitest.House, *sdk.Client, wire.NoticeInfo) {
 	h, dora := dutyHouse(t)
 	n := must[wire.NoticeInfo](t)(dora.Warn(t.Context(), sdk.NewID(), notify.WarningDraft{Hazard: "暴雨", Colour: warning.Red, Divisions: []string{"３３１１２４"}, Place: "松阳县"}))
 	x := state.NoticeListing{Notice: n.ID, Complete: true, Rules: []state.CallRule{{Confirm: true, Rounds: 1}}, Recipients: []state.Recipient{
-		{Unit: 12001, Name: "alice", Division: "331124101201", Rule: 1}, {Unit: 12002, Name: "bob", Division: "331124101202", Rule: 1}}}
+		{Unit: aliceUnit, Name: "alice", Division: "331124101201", Rule: 1}, {Unit: bobUnit, Name: "bob",
+			Division: "331124101202", Rule: 1}}}
 	for i := range fusion.Number(250) {
 		x.Recipients = append(x.Recipients, state.Recipient{Unit: fusion.FirstInBook + i, Name: "村民", Division: "331124102000"})
 	}
@@ -32,7 +34,7 @@ func warned(t *testing.T) (*apitest.House, *sdk.Client, wire.NoticeInfo) {
 }
 
 func TestAPageSeesItsOwnWarningAndNobodyElses(t *testing.T) {
-	h, dora, n := warned(t)
+	h, dora, n := siteWithWarning(t)
 	ctx, alice, carol := t.Context(), login(t, h, "alice"), login(t, h, "carol")
 	if err := alice.NoticeReceipt(ctx, n.ID, state.FoundConfirmed); err != nil {
 		t.Fatal(err)
@@ -44,39 +46,40 @@ func TestAPageSeesItsOwnWarningAndNobodyElses(t *testing.T) {
 	if own := must[[]wire.OwnNotice](t)(carol.OwnNotices(ctx)); len(own) != 0 {
 		t.Errorf("carol has %+v", own)
 	}
-	wants(t, carol.NoticeReceipt(ctx, n.ID, state.FoundRead), "not_on_the_list")
-	wants(t, alice.NoticeReceipt(ctx, n.ID, state.FoundOverdue), "bad_state")
+	wantReason(t, carol.NoticeReceipt(ctx, n.ID, state.FoundRead), "not_on_the_list")
+	wantReason(t, alice.NoticeReceipt(ctx, n.ID, state.FoundOverdue), "bad_state")
 	_, err := alice.Recipients(ctx, n.ID, nil)
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	_, err = alice.CancelWarning(ctx, sdk.NewID(), n.ID, "")
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 
+	// Of the cancellation, alice gets only her own event.
 	_ = must[wire.NoticeInfo](t)(dora.CancelWarning(ctx, sdk.NewID(), n.ID, "雨停"))
-	ended := errors.New("ended")
+	errDone := errors.New("ended")
 	err = alice.Events(ctx, 0, func(e sdk.Event) error {
 		var x wire.OwnNotice
 		if strings.HasPrefix(e.Type, "notice") {
 			t.Errorf("alice gets %s", e.Type)
 		}
 		if e.Type == "own_notice" && json.Unmarshal(e.Data, &x) == nil && x.Cause == state.NoticeCancelled {
-			return ended
+			return errDone
 		}
 		return nil
 	})
-	if !errors.Is(err, ended) {
+	if !errors.Is(err, errDone) {
 		t.Error(err)
 	}
 }
 
 func TestAnAllClearLeavesThePageOfSomebodyUnderANewerWarning(t *testing.T) {
-	h, dora, n := warned(t)
+	h, dora, n := siteWithWarning(t)
 	list := func(notice fusion.ID, people ...state.Recipient) {
 		h.Do(command.NoticeList, state.NoticeListing{Notice: notice, Complete: true, Recipients: people})
 	}
 	allClear := must[wire.NoticeInfo](t)(dora.CancelWarning(t.Context(), sdk.NewID(), n.ID, "可以回家"))
-	list(allClear.ID, state.Recipient{Unit: 12001, Name: "alice"}, state.Recipient{Unit: 12002, Name: "bob"})
+	list(allClear.ID, state.Recipient{Unit: aliceUnit, Name: "alice"}, state.Recipient{Unit: bobUnit, Name: "bob"})
 	again := must[wire.NoticeInfo](t)(dora.Warn(t.Context(), sdk.NewID(), notify.WarningDraft{Hazard: "暴雨", Colour: warning.Red}))
-	list(again.ID, state.Recipient{Unit: 12001, Name: "alice", Why: state.InArea})
+	list(again.ID, state.Recipient{Unit: aliceUnit, Name: "alice", Why: state.InArea})
 	if x := must[wire.NoticeInfo](t)(dora.Notice(t.Context(), allClear.ID)); len(x.Newer) != 1 || x.Newer[0] != again.ID {
 		t.Errorf("the dispatcher is pointed to %v, want %v", x.Newer, again.ID)
 	}
@@ -89,16 +92,17 @@ func TestAnAllClearLeavesThePageOfSomebodyUnderANewerWarning(t *testing.T) {
 }
 
 func TestADispatcherSeesTheEvidenceAndAddsToIt(t *testing.T) {
-	_, dora, n := warned(t)
+	_, dora, n := siteWithWarning(t)
 	ctx := t.Context()
-	if r := must[state.Recipient](t)(dora.TakeCall(ctx, n.ID, 12002)); r.Taken.By != "dora" {
+	if r := must[state.Recipient](t)(dora.TakeCall(ctx, n.ID, bobUnit)); r.Taken.By != "dora" {
 		t.Errorf("%+v", r)
 	}
-	if r := must[state.Recipient](t)(dora.ConfirmFor(ctx, n.ID, 12002, "已到岗\n")); r.Confirmed.Via != "dora" || r.Confirmed.Note != "已到岗" || r.Taken.By != "" {
+	if r := must[state.Recipient](t)(dora.ConfirmFor(ctx, n.ID, bobUnit, "已到岗\n")); r.Confirmed.Via != "dora" ||
+		r.Confirmed.Note != "已到岗" || r.Taken.By != "" {
 		t.Errorf("%+v", r)
 	}
-	_, err := dora.TakeCall(ctx, n.ID, 12002)
-	wants(t, err, "already_reached")
+	_, err := dora.TakeCall(ctx, n.ID, bobUnit)
+	wantReason(t, err, "already_reached")
 	for query, want := range map[string]int{"": 252, "state=to_call": 1, "state=unreached": 251, "division=331124101": 2, "q=bo": 1, "site=2": 0} {
 		if got := must[[]state.Recipient](t)(dora.Recipients(ctx, n.ID, must[url.Values](t)(url.ParseQuery(query)))); len(got) != want {
 			t.Errorf("%q: %d recipients, want %d", query, len(got), want)
@@ -109,22 +113,22 @@ func TestADispatcherSeesTheEvidenceAndAddsToIt(t *testing.T) {
 		t.Errorf("%+v", places)
 	}
 	_, err = dora.Coverage(ctx, n.ID, "street")
-	wants(t, err, "bad_query")
+	wantReason(t, err, "bad_query")
 }
 
 func TestOnlyTheLatestMessageOfAWarningCanBeChanged(t *testing.T) {
-	_, dora, n := warned(t)
+	_, dora, n := siteWithWarning(t)
 	ctx, id := t.Context(), sdk.NewID()
 	ends := state.MillisOf(n.Warning.End()) + 3600e3
 	_, err := dora.ExtendWarning(ctx, sdk.NewID(), n.ID, ends-7200e3)
-	wants(t, err, "bad_period")
+	wantReason(t, err, "bad_period")
 	for range 2 {
 		if x := must[wire.NoticeInfo](t)(dora.ExtendWarning(ctx, id, n.ID, ends)); x.Kind != state.WarningExtended || !strings.Contains(x.Title, "延长至") {
 			t.Errorf("%+v", x)
 		}
 	}
 	_, err = dora.UpdateWarning(ctx, sdk.NewID(), n.ID, notify.WarningDraft{})
-	wants(t, err, "warning_replaced")
+	wantReason(t, err, "warning_replaced")
 	x := must[wire.NoticeInfo](t)(dora.UpdateWarning(ctx, sdk.NewID(), id, notify.WarningDraft{Colour: warning.Yellow}))
 	open := must[[]wire.NoticeInfo](t)(dora.OpenNotices(ctx))
 	if p := x.Part(0); len(open) != 1 || open[0].ID != x.ID || p.Hazard != "11B03" || p.Area.CoversDivision("331124101000") != warning.Inside || p.Text().Places[0] != "松阳县" {
@@ -146,14 +150,15 @@ func TestMistakesInADraftAreNamed(t *testing.T) {
 			d.Hazard = "11B03"
 		}
 		_, err := dora.Warn(t.Context(), sdk.NewID(), d)
-		wants(t, err, reason)
+		wantReason(t, err, reason)
 	}
 }
 
 func TestADeputysPageAgreesOnlyByTheRequestsOwnID(t *testing.T) {
-	h, dora, n := warned(t)
+	h, dora, n := siteWithWarning(t)
 	ctx, alice := t.Context(), login(t, h, "alice")
-	h.Do(command.NoticeFind, state.Findings{Items: []state.Finding{{Notice: n.ID, Unit: 12001, What: state.FoundStandIn, Other: 12002}}})
+	h.Do(command.NoticeFind, state.Findings{Items: []state.Finding{{Notice: n.ID, Unit: aliceUnit,
+		What: state.FoundStandIn, Other: bobUnit}}})
 	own := must[[]wire.OwnNotice](t)(alice.OwnNotices(ctx))
 	if len(own) != 2 || own[1].Title != "联系不上bob，请您代为处置" {
 		t.Fatalf("%+v", own)

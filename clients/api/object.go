@@ -86,17 +86,17 @@ func added[T any](s *Server, id fusion.ID, held bool, find finder[fusion.ID, T])
 // lister reads all objects of a kind.
 type lister[T any] = func(*state.View) ([]T, error)
 
-// visibleList gives the objects that pass visible, or all if that is nil. If row isn't nil, the request's query
-// can search and page them.
+// visibleList gives the objects that pass visible, or all if that is nil. If row isn't nil, the request's
+// query can search and page them.
 func visibleList[T any](
 	s *Server, r *http.Request, read lister[T], visible func(*visibility, T) bool, row func(T) entry,
 ) (page[T], error) {
-	items, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]T, error) {
+	items, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]T, error) {
 		all, err := read(v)
 		if visible == nil {
 			return all, err
 		}
-		return filter(all, func(x T) bool { return visible(st, x) }), err
+		return filter(all, func(x T) bool { return visible(vis, x) }), err
 	})
 	if err != nil || row == nil {
 		return pageOf(items), err

@@ -35,14 +35,14 @@ func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (order
 	if len(groups) > state.MaxRecipients {
 		return orderReply{}, bad("too_many_groups", "an order goes to at most %d groups", state.MaxRecipients)
 	}
-	given, err := s.d.Orders.Give(r.Context(), id, callerOf(r).actor(), groups, q.Text)
+	given, err := s.deps.Orders.Give(r.Context(), id, callerOf(r).actor(), groups, q.Text)
 	if err != nil {
 		return orderReply{}, err
 	}
 	for _, n := range groups {
 		s.audit.action(callerOf(r), "order.give", n.String(), q.Text)
 	}
-	return orderReply{RollCall: given, Unrecorded: s.d.Backlog != nil && !s.d.Backlog.Recorded(r.Context(), id)}, nil
+	return orderReply{RollCall: given, Unrecorded: s.deps.Backlog != nil && !s.deps.Backlog.Recorded(r.Context(), id)}, nil
 }
 
 // orderReply has two forms, since an order that isn't recorded has its own status.
@@ -54,8 +54,8 @@ func (x orderReply) form() any  { return wire.GivenOrder(x) }
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
 func (s *Server) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
 	var list []state.RollCall
-	if st := (&visibility{caller: callerOf(r)}); s.d.Backlog != nil && st.seesRollCall(state.RollCall{}) {
-		list = s.d.Backlog.Unrecorded()
+	if vis := (&visibility{caller: callerOf(r)}); s.deps.Backlog != nil && vis.seesRollCall(state.RollCall{}) {
+		list = s.deps.Backlog.Unrecorded()
 	}
 	return pageOf(list), nil
 }
@@ -75,7 +75,8 @@ func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (
 			return empty{}, err
 		}
 	}
-	if err := s.d.Orders.Reached(id, callerOf(r).actor(), state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net}); err != nil {
+	if err := s.deps.Orders.Reached(id, callerOf(r).actor(),
+		state.RollEntry{Unit: q.Unit, Name: q.Name, Net: q.Net}); err != nil {
 		return empty{}, err
 	}
 	s.audit.action(callerOf(r), "order.reached", id.String(), cmp.Or(q.Name, q.Unit.String()))

@@ -97,7 +97,9 @@ const maxPages = 20
 
 // visiblePage gives the visible objects that are older than the one with the ID before, the newest first. It
 // may give fewer than limit and still have a next page.
-func visiblePage[T any](read func(before fusion.ID) ([]T, error), id func(T) fusion.ID, before fusion.ID, limit int, visible func(T) bool) (page[T], error) {
+func visiblePage[T any](
+	read func(before fusion.ID) ([]T, error), id func(T) fusion.ID, before fusion.ID, limit int, visible func(T) bool,
+) (page[T], error) {
 	out := pageOf[T](nil)
 	for range maxPages {
 		some, err := read(before)

@@ -62,7 +62,7 @@ func TestOpenAlertsComeInPagesOnlyWhenThatIsSaid(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	dora := login(t, h, "dora")
 	for range 5 {
-		h.Do(command.AlertRaise, state.Alert{Unit: 12001, Group: 11001})
+		h.Do(command.AlertRaise, state.Alert{Unit: aliceUnit, Group: group1})
 	}
 	if got := listOf[state.Alert](t, h, dora, "/alerts", url.Values{"open": {"1"}, "limit": {"2"}}); len(got.Items) != 5 {
 		t.Errorf("a released client gets %d of 5 open alerts", len(got.Items))
@@ -84,13 +84,14 @@ func TestASearchFindsAllThatItsUserMaySee(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	carol := login(t, h, "carol")
 	post := func(to fusion.Number) {
-		h.Do(command.MessagePost, state.Message{From: 12001, To: []fusion.Number{to}, Text: "水位上涨", Precedence: fusion.Routine})
+		h.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{to}, Text: "水位上涨",
+			Precedence: fusion.Routine})
 	}
 	for range 3 {
-		post(11002)
+		post(group2)
 	}
 	for range state.MaxLimit { // newer messages that carol may not see
-		post(11001)
+		post(group1)
 	}
 	if got := must[[]state.Message](t)(carol.Search(t.Context(), "水位")); len(got) != 3 {
 		t.Errorf("she finds %d of her 3 messages", len(got))

@@ -19,14 +19,14 @@ func TestPagesHaveAllThatTheCallerMaySee(t *testing.T) {
 	}
 	for limit := 1; limit <= 41; limit++ {
 		for every := byte(1); every < 9; every++ {
-			seen := func(n byte) bool { return n%every == 0 || n > 30 }
+			visible := func(n byte) bool { return n%every == 0 || n > 30 }
 			read := func(before fusion.ID) ([]byte, error) {
 				rest, err := sliceReader(all, id)(before)
 				return rest[:min(len(rest), limit)], err
 			}
 			var got []byte
 			for at, next := (fusion.ID{}), "first"; next != ""; {
-				page, err := visiblePage(read, id, at, limit, seen)
+				page, err := visiblePage(read, id, at, limit, visible)
 				if err != nil || len(page.Items) > limit {
 					t.Fatalf("%d items, %v", len(page.Items), err)
 				}
@@ -34,7 +34,7 @@ func TestPagesHaveAllThatTheCallerMaySee(t *testing.T) {
 					at, _ = fusion.ParseID(next)
 				}
 			}
-			if want := filter(all, seen); !slices.Equal(got, want) {
+			if want := filter(all, visible); !slices.Equal(got, want) {
 				t.Fatalf("in pages of %d: %v, want %v", limit, got, want)
 			}
 		}

@@ -12,21 +12,21 @@ import (
 
 // recheckPassword checks a logged-in user's password again before its credentials change.
 func (s *Server) recheckPassword(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
-	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
+	if wait := s.deps.Throttle.Allow(c.source, c.user.Name); wait > 0 {
 		return state.UserSecret{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
 	}
 	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
 	if err != nil {
 		return secret, err
 	}
-	matches, err := s.d.Hasher.Verify(ctx, secret.Password, password, true)
+	matches, err := s.deps.Hasher.Verify(ctx, secret.Password, password, true)
 	if err != nil {
 		return secret, err
 	}
 	if !matches {
 		return secret, errWrongPassword
 	}
-	s.d.Throttle.Forgive(c.source, c.user.Name)
+	s.deps.Throttle.Forgive(c.source, c.user.Name)
 	return secret, nil
 }
 
@@ -47,11 +47,11 @@ func (s *Server) changePassword(r *http.Request, q changeBody) (empty, error) {
 	if q.New == q.Old {
 		return empty{}, bad("same_password", "the new password is the old one")
 	}
-	if secret.Password, err = s.d.Hasher.Hash(r.Context(), q.New, true); err != nil {
+	if secret.Password, err = s.deps.Hasher.Hash(r.Context(), q.New, true); err != nil {
 		return empty{}, err
 	}
 	// The user's other sessions end with the new epoch. This one has just proved its password and continues.
-	return empty{}, s.d.Sessions.Renew(c.session, c.user.Epoch+1, func() error { return s.replacePassword(r, secret) })
+	return empty{}, s.deps.Sessions.Renew(c.session, c.user.Epoch+1, func() error { return s.replacePassword(r, secret) })
 }
 
 // replacePassword succeeds only if the record has the new password. A request with a used ID would get the
@@ -83,7 +83,7 @@ func (s *Server) beginTOTP(r *http.Request, q passwordBody) (TOTPReply, error) {
 	if err != nil {
 		return TOTPReply{}, err
 	}
-	if secret.PendingTOTP, err = identity.NewTOTP(s.d.Rand); err != nil {
+	if secret.PendingTOTP, err = identity.NewTOTP(s.deps.Rand); err != nil {
 		return TOTPReply{}, err
 	}
 	site, err := view(s, (*state.View).Site)
@@ -109,7 +109,7 @@ type codeBody struct {
 
 func (s *Server) confirmTOTP(r *http.Request, q codeBody) (empty, error) {
 	c := callerOf(r)
-	if wait := s.d.Throttle.Allow(c.source, c.user.Name); wait > 0 {
+	if wait := s.deps.Throttle.Allow(c.source, c.user.Name); wait > 0 {
 		return empty{}, waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
 	}
 	secret, err := view(s, func(v *state.View) (state.UserSecret, error) { return v.UserSecret(c.user.Name) })
@@ -119,11 +119,11 @@ func (s *Server) confirmTOTP(r *http.Request, q codeBody) (empty, error) {
 	if len(secret.PendingTOTP) == 0 {
 		return empty{}, fusion.E(fusion.Conflict, "totp_not_begun", "no second factor waits to be confirmed")
 	}
-	step, err := identity.CheckTOTP(secret.PendingTOTP, q.Code, s.d.Now(), 0)
+	step, err := identity.CheckTOTP(secret.PendingTOTP, q.Code, s.deps.Now(), 0)
 	if err != nil {
 		return empty{}, err
 	}
-	s.d.Throttle.Forgive(c.source, c.user.Name)
+	s.deps.Throttle.Forgive(c.source, c.user.Name)
 	secret.TOTP, secret.PendingTOTP, secret.LastTOTPStep = secret.PendingTOTP, nil, step
 	s.codes.use(c.user.Name, step)
 	return empty{}, s.setSecret(r, secret, func(x *state.UserSecretChange) { x.TOTP = true })
@@ -142,8 +142,8 @@ func (s *Server) endTOTP(r *http.Request, q passwordBody) (empty, error) {
 // secretRevisionSince is the cluster version from which a change of a secret carries the user's revision.
 const secretRevisionSince = 4
 
-// secretChange makes the change of a user's secret. It fails if the user was changed since u was read: a new code
-// or second factor must not restore a password that was just replaced.
+// secretChange makes the change of a user's secret. It fails if the user was changed since u was read: a new
+// code or second factor must not restore a password that was just replaced.
 func (s *Server) secretChange(u state.User, secret state.UserSecret) (state.UserSecretChange, error) {
 	x := state.UserSecretChange{Secret: secret, MustChange: u.MustChange, TOTP: u.TOTP}
 	version, err := view(s, (*state.View).ClusterVersion)

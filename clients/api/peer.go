@@ -44,7 +44,7 @@ func (s *Server) listSites(_ *http.Request) (page[wire.SiteState], error) {
 
 // siteStates gives the state of other sites, and which of them people have reported as lost.
 func (s *Server) siteStates() ([]wire.SiteState, error) {
-	list, err := s.d.Sites()
+	list, err := s.deps.Sites()
 	if err != nil {
 		return nil, err
 	}
@@ -77,8 +77,8 @@ func (s *Server) siteName(r *http.Request) (wire.SiteName, error) {
 	})
 }
 
-// reportSiteLost notes a person's report that nobody at a site answers by any means (失联). It refuses that for a
-// site that we can reach.
+// reportSiteLost notes a person's report that nobody at a site answers by any means (失联). It refuses that for
+// a site that we can reach.
 func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostRequest]) (empty, error) {
 	site, err := pathSite(r)
 	if err != nil {
@@ -88,7 +88,7 @@ func (s *Server) reportSiteLost(r *http.Request, read bodyReader[wire.LostReques
 	if err := read(&q); err != nil {
 		return empty{}, err
 	}
-	list, err := s.d.Sites()
+	list, err := s.deps.Sites()
 	if err != nil {
 		return empty{}, err
 	}
@@ -111,8 +111,8 @@ func (s *Server) reportSiteFound(r *http.Request) (empty, error) {
 
 // listCarriage tells how far a message has come on its way to each other site.
 func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.CarriageInfo], error) {
-	return s.carriagePage(r, func(v *state.View, st *visibility) ([]state.Carriage, error) {
-		m, err := visibleMessage(v, st, id)
+	return s.carriagePage(r, func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+		m, err := visibleMessage(v, vis, id)
 		if err != nil {
 			return nil, err
 		}
@@ -120,14 +120,14 @@ func (s *Server) listCarriage(r *http.Request, id fusion.ID) (page[wire.Carriage
 	})
 }
 
-// carriagePage calls read, and adds the sites' names and the routes. A carriage is the progress of a message or
-// burst towards one other site.
+// carriagePage calls read, and adds the sites' names and the routes. A carriage is the progress of a message
+// or burst towards one other site.
 func (s *Server) carriagePage(
 	r *http.Request, read func(*state.View, *visibility) ([]state.Carriage, error),
 ) (page[wire.CarriageInfo], error) {
 	names := make(map[fusion.Site]string)
-	found, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Carriage, error) {
-		found, err := read(v, st)
+	found, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Carriage, error) {
+		found, err := read(v, vis)
 		for i := 0; i < len(found) && err == nil; i++ {
 			names[found[i].Site], err = v.SiteName(found[i].Site)
 		}
@@ -143,7 +143,7 @@ func (s *Server) carriagePage(
 		waits = waits || c.State == state.Waiting
 	}
 	if waits {
-		err = s.d.Ways(r.Context(), list)
+		err = s.deps.Ways(r.Context(), list)
 	}
 	return pageOf(list), err
 }

@@ -70,13 +70,13 @@ func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f fun
 	if err == nil || fusion.FaultOf(err) != fusion.NotFound {
 		return out, err
 	}
-	if busy := s.countWrongGuess(r, throttleKey); busy != nil || s.d.Current == nil {
+	if busy := s.countWrongGuess(r, throttleKey); busy != nil || s.deps.Current == nil {
 		return out, cmp.Or(busy, err)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), 3*time.Second)
 	defer cancel()
 	var lookupErr error
-	if err := s.d.Current(ctx, func(v *state.View) error { out, lookupErr = f(v); return nil }); err != nil {
+	if err := s.deps.Current(ctx, func(v *state.View) error { out, lookupErr = f(v); return nil }); err != nil {
 		lookupErr = fusion.E(fusion.CutOff, "not_known_here", "this node is cut off and doesn't know it; try another one")
 	}
 	if lookupErr == nil || fusion.FaultOf(lookupErr) != fusion.NotFound {
@@ -85,8 +85,8 @@ func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f fun
 	return out, lookupErr
 }
 
-// countWrongGuess counts a wrong code or secret, and returns an error for a while after many. Correct ones are
-// never throttled: they are too long to be guessed, and a whole team may come from one address.
+// countWrongGuess counts a wrong code or secret, and returns an error for a while after many. Correct ones
+// are never throttled: they are too long to be guessed, and a whole team may come from one address.
 func (s *Server) countWrongGuess(r *http.Request, throttleKey string) error {
 	if wait := s.guesses.Allow(sourceOf(r.RemoteAddr), throttleKey); wait > 0 {
 		return waitError{identity.ErrWait(wait), int(wait.Seconds()) + 1}
@@ -110,7 +110,9 @@ func (s *Server) enrolPhone(r *http.Request, read bodyReader[wire.PhoneRequest])
 	}
 	id = id.Derive("phone") // lists show the phone's ID, so it must not reveal the request ID, which yields the secret
 	hash := hashOfCode(q.Code)
-	i, err := lookupSiteWide(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) { return v.PhoneInvitation(hash) })
+	i, err := lookupSiteWide(s, r, "invitation", func(v *state.View) (state.PhoneInvitation, error) {
+		return v.PhoneInvitation(hash)
+	})
 	if err != nil {
 		return wire.PhoneReply{}, err
 	}
@@ -152,7 +154,7 @@ func firstGroup(v *state.View, i state.PhoneInvitation, unit fusion.Number) (fus
 }
 
 func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation, q wire.PhoneRequest) (p state.EnrolledPhone, err error) {
-	if err := i.Usable(msOf(s.d.Now())); err != nil {
+	if err := i.Usable(msOf(s.deps.Now())); err != nil {
 		return p, err
 	}
 	x := state.PhoneEnrolling{Code: hashOfCode(q.Code), Name: strings.TrimSpace(q.Name)}
@@ -174,7 +176,7 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 	}
 	sum := sha256.Sum256([]byte(secret))
 	x.Secret = sum[:]
-	hlc, at := s.d.Stamp()
+	hlc, at := s.deps.Stamp()
 	cmd, err := command.New(command.PhoneEnrol, id, hlc, at, "", x)
 	if err != nil {
 		return p, err
@@ -232,8 +234,8 @@ func (s *Server) phoneSession(
 		return wire.LoginReply{}, err
 	}
 	if tok, _ := token(r); tok != "" {
-		if old, ok := s.d.Sessions.Find(tok); ok && old.Phone == q.ID {
-			if _, ok := s.d.Sessions.Extend(old); ok {
+		if old, ok := s.deps.Sessions.Find(tok); ok && old.Phone == q.ID {
+			if _, ok := s.deps.Sessions.Extend(old); ok {
 				return s.welcome(w, r, c, tok, old)
 			}
 		}
@@ -257,11 +259,11 @@ func (s *Server) authenticatePhone(r *http.Request, q wire.PhoneLogin) (*caller,
 	if sum := sha256.Sum256([]byte(q.Secret)); subtle.ConstantTimeCompare(sum[:], secret) != 1 {
 		return nil, cmp.Or(s.countWrongGuess(r, "phone"), error(errPhoneUnknown))
 	}
-	if p.Ended(msOf(s.d.Now())) != 0 {
+	if p.Ended(msOf(s.deps.Now())) != 0 {
 		return nil, errPhoneRevoked
 	}
 	c := &caller{source: sourceOf(r.RemoteAddr), address: addressOf(r.RemoteAddr)}
-	err = s.d.Record.View(func(v *state.View) (err error) {
+	err = s.deps.Record.View(func(v *state.View) (err error) {
 		c.user, c.unit, err = accountOf(v, p.User)
 		return err
 	})
@@ -282,7 +284,7 @@ func (s *Server) checkPhone(v *state.View, phone fusion.ID) error {
 		return nil
 	}
 	p, err := v.EnrolledPhone(phone)
-	if err == nil && p.Ended(msOf(s.d.Now())) != 0 {
+	if err == nil && p.Ended(msOf(s.deps.Now())) != 0 {
 		err = errPhoneRevoked
 	}
 	return err
@@ -290,9 +292,9 @@ func (s *Server) checkPhone(v *state.View, phone fusion.ID) error {
 
 // checkPhones ends the sessions of phones that are no longer enrolled, at every node.
 func (s *Server) checkPhones() {
-	for _, id := range s.d.Sessions.Phones() {
-		if err := s.d.Record.View(func(v *state.View) error { return s.checkPhone(v, id) }); err == error(errPhoneRevoked) {
-			s.d.Sessions.EndPhone(id, "revoked")
+	for _, id := range s.deps.Sessions.Phones() {
+		if err := s.deps.Record.View(func(v *state.View) error { return s.checkPhone(v, id) }); err == error(errPhoneRevoked) {
+			s.deps.Sessions.EndPhone(id, "revoked")
 		}
 	}
 }

@@ -108,7 +108,7 @@ func (s *Server) invitationOf(q wire.PhoneInvitationRequest) (state.PhoneInvitat
 		}
 	}
 	q.Minutes = cmp.Or(q.Minutes, defaultInvitationMinutes)
-	i.Ends = msOf(s.d.Now().Add(time.Duration(q.Minutes) * time.Minute))
+	i.Ends = msOf(s.deps.Now().Add(time.Duration(q.Minutes) * time.Minute))
 	i.Lasts = state.Millis(s.cfg.PhoneTime.Milliseconds())
 	// The request may shorten the site's term of enrolment, but not extend it.
 	if days := state.Millis(q.Days) * 24 * 3600e3; days != 0 && (i.Lasts == 0 || days < i.Lasts) {
@@ -127,7 +127,7 @@ func (s *Server) invitationOf(q wire.PhoneInvitationRequest) (state.PhoneInvitat
 // withLinks adds the code and its links to an invitation with which phones can still enrol.
 func (s *Server) withLinks(r *http.Request, v *state.View, i state.PhoneInvitation) (wire.PhoneInvitation, error) {
 	out := wire.PhoneInvitation{PhoneInvitation: i}
-	if i.Usable(msOf(s.d.Now())) != nil {
+	if i.Usable(msOf(s.deps.Now())) != nil {
 		return out, nil
 	}
 	code, err := s.phoneCode(i.ID)
@@ -195,6 +195,6 @@ func (s *Server) revokePhone(r *http.Request, id fusion.ID) (empty, error) {
 	if _, err := s.change(r, command.PhoneRevoke, state.IDKey{ID: id}); err != nil {
 		return empty{}, err
 	}
-	s.d.Sessions.EndPhone(id, "revoked")
+	s.deps.Sessions.EndPhone(id, "revoked")
 	return empty{}, nil
 }

@@ -21,15 +21,16 @@ func postText(t *testing.T, c *sdk.Client, age time.Duration, to ...fusion.Numbe
 func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
 	const group, gone, position = fusion.Number(11001), fusion.Number(19752), fusion.Number(18001)
 	h := phoneSite(t, apitest.Options{})
-	i := invited(t, login(t, h, "dora"), wire.PhoneInvitationRequest{Groups: []fusion.Number{group}})
-	phone, p := enrolled(t, h, i.Code, "王芳")
+	i := invite(t, login(t, h, "dora"), wire.PhoneInvitationRequest{Groups: []fusion.Number{group}})
+	phone, p := enrolPhone(t, h, i.Code, "王芳")
 	m := must[state.Message](t)(postText(t, phone, 0, group))
 	if m.DutyRoom || m.PassedOn || m.Sign || !slices.Equal(m.To, []fusion.Number{group}) {
 		t.Errorf("to its group: %+v", m)
 	}
-	if m = must[state.Message](t)(postText(t, phone, 0, 12001)); m.Plea == nil || !slices.Contains(m.To, position) {
+	if m = must[state.Message](t)(postText(t, phone, 0, aliceUnit)); m.Plea == nil || !slices.Contains(m.To, position) {
 		t.Errorf("a call for help to another member: %+v", m)
 	}
+	// A message goes to the duty room if its group was left or is unknown, or if it has no recipient.
 	h.Do(command.MemberDelete, state.Member{Group: group, Unit: p.Unit})
 	for text, to := range map[string][]fusion.Number{
 		"【发往 11001 未能送达，转值班室】救命": {group},
@@ -43,12 +44,13 @@ func TestOnlyAPhonesStrayMessageGoesToTheDutyRoom(t *testing.T) {
 		}
 	}
 	_, err := phone.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{gone}})
-	wants(t, err, "empty_message")
+	wantReason(t, err, "empty_message")
+	// A console gets errors instead.
 	alice := login(t, h, "alice")
 	_, err = postText(t, alice, 0, gone)
-	wants(t, err, "recipient_unknown")
+	wantReason(t, err, "recipient_unknown")
 	_, err = postText(t, alice, 0)
-	wants(t, err, "bad_recipients")
+	wantReason(t, err, "bad_recipients")
 }
 
 func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
@@ -56,7 +58,7 @@ func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 	alice, dora := login(t, h, "alice"), login(t, h, "dora")
 	h.Do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
 	for age, want := range map[time.Duration]string{time.Hour: "", 1 << 62: "", 0: "防汛", -time.Second: "防汛"} {
-		m := must[state.Message](t)(postText(t, alice, age, 18001))
+		m := must[state.Message](t)(postText(t, alice, age, dutyPosition))
 		q := wire.FieldReportRequest{Form: state.ReportForm{Kind: "QUAKE", Title: "地震"}, Age: age.Milliseconds()}
 		r := must[state.Report](t)(alice.GiveReport(t.Context(), sdk.NewID(), q))
 		x := must[wire.IncidentReports](t)(dora.Reports(t.Context(), r.Incident))
@@ -68,7 +70,7 @@ func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 
 func TestAnAgeIsLeftOutWhileTheSiteHasOlderNodes(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), 60_000, 18001)); m.Written != 0 {
+	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), 60_000, dutyPosition)); m.Written != 0 {
 		t.Errorf("%+v", m)
 	}
 }

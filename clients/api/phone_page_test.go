@@ -10,7 +10,7 @@ import (
 func TestAPhoneIsSentToAnAddressThatItCanReach(t *testing.T) {
 	nodes := []wire.NodeInfo{{URL: "https://10.0.0.2:8443"}}
 	for _, x := range []struct {
-		here        string
+		requestHost string
 		pages, want []string
 		local       bool
 	}{
@@ -22,9 +22,9 @@ func TestAPhoneIsSentToAnAddressThatItCanReach(t *testing.T) {
 		{"localhost:8443", []string{"https://server-1:8443", "https://localhost:8443"}, []string{"https://server-1:8443"}, true},
 		{"localhost:8443", nil, nil, true},
 	} {
-		got, local := phonePages(x.here, nodes, x.pages)
+		got, local := phonePages(x.requestHost, nodes, x.pages)
 		if !slices.Equal(got, x.want) || local != x.local {
-			t.Errorf("from %s: %v, %t", x.here, got, local)
+			t.Errorf("from %s: %v, %t", x.requestHost, got, local)
 		}
 	}
 }

@@ -19,10 +19,10 @@ type Push interface {
 }
 
 func (s *Server) pushKey(*http.Request) (wire.PushKey, error) {
-	if s.d.Push == nil {
+	if s.deps.Push == nil {
 		return wire.PushKey{}, nil
 	}
-	return wire.PushKey{Key: s.d.Push.Key()}, nil
+	return wire.PushKey{Key: s.deps.Push.Key()}, nil
 }
 
 // subscribePhone stores the calling phone's push subscription.
@@ -33,10 +33,10 @@ func (s *Server) subscribePhone(r *http.Request, q wire.PushSubscription) (empty
 	}
 	if x.Endpoint != "" {
 		x.Key, x.Auth = decodeKey(q.Keys.P256dh), decodeKey(q.Keys.Auth)
-		if s.d.Push == nil {
+		if s.deps.Push == nil {
 			return empty{}, fusion.E(fusion.Conflict, "no_push", "this site sends no push messages")
 		}
-		if err := s.d.Push.Check(x); err != nil {
+		if err := s.deps.Push.Check(x); err != nil {
 			return empty{}, err
 		}
 	}

@@ -15,15 +15,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// twoPhones enrols two phones at a site whose clock moves only by pass.
-func twoPhones(t *testing.T) (one, other *sdk.Client, pass func(time.Duration)) {
-	var passed atomic.Int64
+// twoPhones enrols two phones at a site whose clock moves only when advance is called.
+func twoPhones(t *testing.T) (one, other *sdk.Client, advance func(time.Duration)) {
+	var elapsed atomic.Int64
 	began := time.Now()
-	h := phoneSite(t, apitest.Options{Now: func() time.Time { return began.Add(time.Duration(passed.Load())) }})
-	i := invited(t, login(t, h, "dora"), wire.PhoneInvitationRequest{Groups: []fusion.Number{11001}})
-	one, _ = enrolled(t, h, i.Code, "王芳")
-	other, _ = enrolled(t, h, i.Code, "李强")
-	return one, other, func(d time.Duration) { passed.Add(int64(d)) }
+	h := phoneSite(t, apitest.Options{Now: func() time.Time { return began.Add(time.Duration(elapsed.Load())) }})
+	i := invite(t, login(t, h, "dora"), wire.PhoneInvitationRequest{Groups: []fusion.Number{group1}})
+	one, _ = enrolPhone(t, h, i.Code, "王芳")
+	other, _ = enrolPhone(t, h, i.Code, "李强")
+	return one, other, func(d time.Duration) { elapsed.Add(int64(d)) }
 }
 
 func TestPhonesUploadsCountEvenIfTheyAreAttachedNowhere(t *testing.T) {
@@ -33,7 +33,7 @@ func TestPhonesUploadsCountEvenIfTheyAreAttachedNowhere(t *testing.T) {
 		_, err := c.BeginUpload(t.Context(), sdk.NewID(), file)
 		return err
 	}
-	wants(t, announce(phone, 9, 200<<20), "bad_size") // a refused file isn't counted
+	wantReason(t, announce(phone, 9, 200<<20), "bad_size") // a refused file isn't counted
 	for n := range byte(50) {
 		must[state.Attachment](t)(phone.Upload(t.Context(), "照片.jpg", "image/jpeg", bytes.NewReader([]byte{n, n})))
 	}
@@ -43,16 +43,16 @@ func TestPhonesUploadsCountEvenIfTheyAreAttachedNowhere(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	wants(t, announce(phone, 5, 38<<20), "phone_quota")
+	wantReason(t, announce(phone, 5, 38<<20), "phone_quota")
 	if err := announce(other, 5, 38<<20); err != nil {
 		t.Errorf("another phone: %v", err)
 	}
 }
 
 func TestPhonesFloodOfMessagesIsSlowedButNotItsAlert(t *testing.T) {
-	phone, other, pass := twoPhones(t)
+	phone, other, advance := twoPhones(t)
 	write := func(c *sdk.Client) error {
-		m := sdk.Message{To: []fusion.Number{11001}, Text: "水涨了", Precedence: new(fusion.Immediate)}
+		m := sdk.Message{To: []fusion.Number{group1}, Text: "水涨了", Precedence: new(fusion.Immediate)}
 		_, err := c.Send(t.Context(), sdk.NewID(), m)
 		return err
 	}
@@ -61,14 +61,14 @@ func TestPhonesFloodOfMessagesIsSlowedButNotItsAlert(t *testing.T) {
 			t.Fatalf("message %d: %v", n, err)
 		}
 	}
-	wants(t, write(phone), "too_many_requests")
+	wantReason(t, write(phone), "too_many_requests")
 	must[state.Alert](t)(phone.Raise(t.Context(), sdk.NewID(), wire.AlertRequest{}))
 	if err := write(other); err != nil {
 		t.Errorf("another phone: %v", err)
 	}
-	pass(11 * time.Second)
+	advance(11 * time.Second)
 	if err := write(phone); err != nil {
 		t.Errorf("after a pause: %v", err)
 	}
-	wants(t, write(phone), "too_many_requests")
+	wantReason(t, write(phone), "too_many_requests")
 }

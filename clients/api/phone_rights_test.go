@@ -14,22 +14,24 @@ import (
 
 func TestADispatchersPhoneHasOnlyARadiosRights(t *testing.T) {
 	h := phoneSite(t, apitest.Options{})
-	h.Do(command.MemberSet, state.Member{Group: 11001, Unit: 12004, Talk: true})
-	must[state.Position](t)(login(t, h, "dora").TakePosition(t.Context(), 18001, ""))
-	phone, _ := enrolled(t, h, invited(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "dora"}).Code, "")
+	h.Do(command.MemberSet, state.Member{Group: group1, Unit: doraUnit, Talk: true})
+	must[state.Position](t)(login(t, h, "dora").TakePosition(t.Context(), dutyPosition, ""))
+	phone, _ := enrolPhone(t, h, invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "dora"}).Code, "")
 	if me := must[wire.Me](t)(phone.Me(t.Context())); len(me.Rights) != 0 || me.Position != nil {
 		t.Errorf("the phone is %+v", me)
 	}
-	_, err := phone.Patch(t.Context(), "派接", 11001, 11002)
-	wants(t, err, "right_missing")
-	s := must[*sdk.Session](t)(phone.Open(t.Context(), -1, sdk.Handler{}))
-	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(11001), false))
-	_, err = s.Join(t.Context(), fusion.GroupTalk(11002), false)
-	wants(t, err, "not_a_member")
+	_, err := phone.Patch(t.Context(), "派接", group1, group2)
+	wantReason(t, err, "right_missing")
+	s := must[*sdk.Session](t)(phone.Open(t.Context(), newEventsOnly, sdk.Handler{}))
+	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(group1), false))
+	_, err = s.Join(t.Context(), fusion.GroupTalk(group2), false)
+	wantReason(t, err, "not_a_member")
 
-	called := []state.RollEntry{{Unit: 12001, State: state.RollWaiting}, {Unit: 12004, State: state.RollWaiting}}
+	// The phone sees only the order that lists its user, but with the whole list.
+	called := []state.RollEntry{{Unit: aliceUnit, State: state.RollWaiting}, {Unit: doraUnit, State: state.RollWaiting}}
 	for _, list := range [][]state.RollEntry{called, called[:1]} {
-		write(t, h, state.RollCall{ID: sdk.NewID(), Group: 11001, Lines: 1, By: "dora", Start: state.MillisOf(time.Now()),
+		storeRollCall(t, h, state.RollCall{ID: sdk.NewID(), Group: group1, Lines: 1, By: "dora",
+			Start: state.MillisOf(time.Now()),
 			Order: "撤离", Called: list})
 	}
 	if got := must[[]state.RollCall](t)(phone.RollCalls(t.Context())); len(got) != 1 || len(got[0].Called) != 2 {
@@ -49,17 +51,17 @@ func TestANewPasswordEndsTheUsersPhones(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := phoneSite(t, apitest.Options{})
 			dave := login(t, h, "dave")
-			i := invited(t, dave, wire.PhoneInvitationRequest{User: "dora", Uses: 2})
-			phone, p := enrolled(t, h, i.Code, "")
-			others, _ := enrolled(t, h, invited(t, dave, wire.PhoneInvitationRequest{User: "alice"}).Code, "")
+			i := invite(t, dave, wire.PhoneInvitationRequest{User: "dora", Uses: 2})
+			phone, p := enrolPhone(t, h, i.Code, "")
+			alicePhone, _ := enrolPhone(t, h, invite(t, dave, wire.PhoneInvitationRequest{User: "alice"}).Code, "")
 			renew(t, h)
 			_, err := phone.Me(t.Context())
-			wants(t, err, "login")
+			wantReason(t, err, "login")
 			_, err = phone.LoginPhone(t.Context(), p)
-			wants(t, err, "phone_revoked")
+			wantReason(t, err, "phone_revoked")
 			_, err = phone.EnrolPhone(t.Context(), sdk.NewID(), wire.PhoneRequest{Code: i.Code})
-			wants(t, err, "invitation_over")
-			must[wire.Me](t)(others.Me(t.Context()))
+			wantReason(t, err, "invitation_over")
+			must[wire.Me](t)(alicePhone.Me(t.Context()))
 		})
 	}
 }

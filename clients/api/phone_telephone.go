@@ -23,7 +23,7 @@ func (s *Server) ownPhone(c *caller) (p state.EnrolledPhone, entry state.Contact
 	if c.session.Phone.IsZero() {
 		return p, entry, fusion.E(fusion.Conflict, "no_phone", "only an enrolled phone may ask this")
 	}
-	err = s.d.Record.View(func(v *state.View) (err error) {
+	err = s.deps.Record.View(func(v *state.View) (err error) {
 		if p, err = v.EnrolledPhone(c.session.Phone); err == nil {
 			entry, err = v.Contact(c.unit.Number)
 		}
@@ -36,10 +36,10 @@ func (s *Server) ownPhone(c *caller) (p state.EnrolledPhone, entry state.Contact
 func (s *Server) phoneTelephone(r *http.Request) (wire.PhoneTelephone, error) {
 	c := callerOf(r)
 	p, entry, err := s.ownPhone(c)
-	if err != nil || s.d.Ringing == nil {
+	if err != nil || s.deps.Ringing == nil {
 		return wire.PhoneTelephone{}, err
 	}
-	extension, outside := s.d.Ringing(c.unit.Number)
+	extension, outside := s.deps.Ringing(c.unit.Number)
 	out := wire.PhoneTelephone{Extension: extension, Outside: outside, MayEnter: outside && p.Team}
 	if outside && len(entry.Mobiles) > 0 {
 		out.Number = entry.Mobiles[0]

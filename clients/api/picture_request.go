@@ -28,7 +28,8 @@ func (s *Server) pictureRequestSubject() subject {
 	}
 }
 
-// seesPictureRequest reports whether the caller sees a request for pictures: its own, or all if it may see everything.
+// seesPictureRequest reports whether the caller sees a request for pictures: its own, or all if it may see
+// everything.
 func (s *visibility) seesPictureRequest(r state.PictureRequest) bool {
 	return s.seesAll() || s.isOwn(r.Unit) || r.By == s.user.Name
 }
@@ -49,14 +50,14 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 		return state.PictureRequest{}, err
 	}
 	c := callerOf(r)
-	if err := s.d.Record.View(func(v *state.View) error { return mayWrite(v, c, q.Group) }); err != nil {
+	if err := s.deps.Record.View(func(v *state.View) error { return mayWrite(v, c, q.Group) }); err != nil {
 		return state.PictureRequest{}, err
 	}
 	if q.Site, err = s.siteOfSource(c, source, q); err != nil {
 		return state.PictureRequest{}, err
 	}
 	if q.From == 0 {
-		q.From = state.Millis(s.d.Now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
+		q.From = state.Millis(s.deps.Now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
 	}
 	x := state.PictureRequest{ID: id.Derive("pictures"), Source: source, Site: q.Site, Group: q.Group, Unit: c.unit.Number, Text: q.Text, From: q.From, Seconds: q.Seconds, Precedence: q.Precedence}
 	if _, err := s.propose(r.Context(), c, id, command.PictureAsk, x); err != nil {
@@ -68,11 +69,11 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 // siteOfSource gives the site to ask; 0 is ours. If a link has been cut for long, this site no longer knows
 // the source, and the caller names the site.
 func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (fusion.Site, error) {
-	st, err := s.visibilityFor(c)
+	vis, err := s.visibilityFor(c)
 	if err != nil {
 		return 0, err
 	}
-	src, err := s.source(st, source)
+	src, err := s.source(vis, source)
 	if err == nil {
 		info := src.Info()
 		if info.Site != 0 && !slices.Contains(info.Groups, q.Group) {
@@ -84,10 +85,10 @@ func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (f
 	if siteErr != nil {
 		return 0, siteErr
 	}
-	if s.d.Video.Source(source) == nil && q.Site != 0 && q.Site != site.Number {
+	if s.deps.Video.Source(source) == nil && q.Site != 0 && q.Site != site.Number {
 		return q.Site, nil
 	}
-	if info, recorded := s.d.Recordings.Source(source); recorded && st.seesRecording(info) {
+	if info, recorded := s.deps.Recordings.Source(source); recorded && vis.seesRecording(info) {
 		return 0, nil
 	}
 	return 0, err

@@ -46,33 +46,33 @@ func TestABrowserThatComesByPlainHTTPIsSentToHTTPS(t *testing.T) {
 	}
 }
 
-// pieces is a listener whose connections give at most so many octets at once.
-type pieces struct {
+// chunkedListener's connections return at most size octets per Read.
+type chunkedListener struct {
 	net.Listener
 	size int
 }
 
-func (l pieces) Accept() (net.Conn, error) {
+func (l chunkedListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return piecemeal{c, l.size}, err
+	return chunkedConn{c, l.size}, err
 }
 
-type piecemeal struct {
+type chunkedConn struct {
 	net.Conn
 	size int
 }
 
-func (c piecemeal) Read(p []byte) (int, error) { return c.Conn.Read(p[:min(len(p), c.size)]) }
+func (c chunkedConn) Read(p []byte) (int, error) { return c.Conn.Read(p[:min(len(p), c.size)]) }
 
 func TestAPlainRequestMayComeInPieces(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	request := "GET /map HTTP/1.1\r\nHost: a.example:8443\r\nCookie: " + strings.Repeat("c", 2000) + "\r\n\r\n"
 	for _, size := range []int{1, 5, len("GET /map HTTP/1.1"), 30, 4096} {
-		ln := pieces{must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0")), size}
+		ln := chunkedListener{must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0")), size}
 		ctx, stop := context.WithCancel(t.Context())
 		served := make(chan error, 1)
 		go func() { served <- h.API.Serve(ctx, ln, &tls.Config{Certificates: []tls.Certificate{{}}}) }()
-		ask := func(text string) string {
+		roundTrip := func(text string) string {
 			c := must[net.Conn](t)(net.Dial("tcp", ln.Addr().String()))
 			defer func() { _ = c.Close() }()
 			must[int](t)(io.WriteString(c, text))
@@ -81,11 +81,11 @@ func TestAPlainRequestMayComeInPieces(t *testing.T) {
 			}
 			return string(must[[]byte](t)(io.ReadAll(c)))
 		}
-		if answer := ask(request); !strings.Contains(answer, "\r\nLocation: https://a.example:8443/map\r\n") {
+		if answer := roundTrip(request); !strings.Contains(answer, "\r\nLocation: https://a.example:8443/map\r\n") {
 			t.Errorf("in pieces of %d: %q", size, answer)
 		}
 		for _, broken := range []string{"GET /map HTTP/1.1", "GET /map HTTP/1.1\r\nHost: a", "GET /map HTTP/1.0\r\n\r\n"} {
-			if answer := ask(broken); !strings.HasPrefix(answer, "HTTP/1.0 400") {
+			if answer := roundTrip(broken); !strings.HasPrefix(answer, "HTTP/1.0 400") {
 				t.Errorf("%q in pieces of %d: %q", broken, size, answer)
 			}
 		}

@@ -94,7 +94,8 @@ func (s *Server) putPlan(r *http.Request, id fusion.ID, q wire.PlanRequest) (sta
 	if err := plan.Check(q.Content); err != nil {
 		return state.Plan{}, err
 	}
-	return changeAndGet(s, r, command.PlanSet, state.PlanChange{ID: id, Version: q.Version, Content: q.Content}, (*state.View).Plan, id)
+	return changeAndGet(s, r, command.PlanSet, state.PlanChange{ID: id, Version: q.Version, Content: q.Content},
+		(*state.View).Plan, id)
 }
 
 // readPlan reads the file of a plan, and saves nothing: people look at it first.

@@ -74,8 +74,9 @@ func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x st
 	if x.Note != "" {
 		text += "：" + x.Note
 	}
-	if _, err := s.submitAs(r, id.Derive("entry"), command.EntryAdd, state.Entry{Kind: state.NoteEntry, Text: text, Position: c.positionNumber()}); err != nil {
-		s.d.Log.Warn("a response level is missing from the duty log", "run", run.String(), "error", err)
+	if _, err := s.submitAs(r, id.Derive("entry"), command.EntryAdd,
+		state.Entry{Kind: state.NoteEntry, Text: text, Position: c.positionNumber()}); err != nil {
+		s.deps.Log.Warn("a response level is missing from the duty log", "run", run.String(), "error", err)
 	}
 	return s.getRun(r, run)
 }
@@ -114,19 +115,19 @@ func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 
 // answerStep reports a task as done. People answer for themselves, dispatchers also for those who have told them.
 func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (empty, error) {
-	st := &visibility{caller: callerOf(r)}
+	vis := &visibility{caller: callerOf(r)}
 	n, err := pathIndex(r, "step")
 	if err != nil {
 		return empty{}, err
 	}
 	if q.Who == 0 {
 		step, _ := view(s, func(v *state.View) (state.RunStep, error) { return v.RunStep(run, n) })
-		if q.Who = st.owedBy(step); q.Who == 0 {
-			q.Who = st.unit.Number // the record tells why that is refused
+		if q.Who = vis.owedBy(step); q.Who == 0 {
+			q.Who = vis.unit.Number // the record tells why that is refused
 		}
 	}
-	if !st.isOwn(q.Who) {
-		if err := st.need(identity.Plans); err != nil {
+	if !vis.isOwn(q.Who) {
+		if err := vis.need(identity.Plans); err != nil {
 			return empty{}, err
 		}
 	}
@@ -137,7 +138,8 @@ func (s *visibility) seesStep(x state.RunStep) bool { return s.seesAll() || s.as
 
 // askedBy reports whether a step is a task for the caller or its position.
 func (s *visibility) askedBy(step state.RunStep) bool {
-	return step.Step.Kind == state.TaskStep && slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.isOwn(a.Number) })
+	return step.Step.Kind == state.TaskStep &&
+		slices.ContainsFunc(step.Result.Asked, func(a state.Asked) bool { return s.isOwn(a.Number) })
 }
 
 // owedBy returns the caller's unit or position if a task still waits for its answer, or 0.
@@ -152,7 +154,7 @@ func (s *visibility) owedBy(step state.RunStep) fusion.Number {
 
 // listTasks lists the tasks of running plans that wait for the caller.
 func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
-	st := &visibility{caller: callerOf(r)}
+	vis := &visibility{caller: callerOf(r)}
 	tasks, err := view(s, func(v *state.View) (tasks []state.RunStep, err error) {
 		runs, err := v.OpenRuns()
 		for _, run := range runs {
@@ -160,7 +162,7 @@ func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
 			if err != nil {
 				return nil, err
 			}
-			tasks = append(tasks, filter(steps, func(x state.RunStep) bool { return st.owedBy(x) != 0 })...)
+			tasks = append(tasks, filter(steps, func(x state.RunStep) bool { return vis.owedBy(x) != 0 })...)
 		}
 		return tasks, err
 	})
@@ -171,7 +173,7 @@ func (s *Server) listTasks(r *http.Request) (page[state.RunStep], error) {
 type reviewer func(*http.Request, fusion.ID) (plan.Review, error)
 
 func (s *Server) reviewRun(_ *http.Request, id fusion.ID) (plan.Review, error) {
-	return view(s, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, id, state.MillisOf(s.d.Now())) })
+	return view(s, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, id, state.MillisOf(s.deps.Now())) })
 }
 
 // reviewWithDeliveries makes a review, and adds whom its steps have reached.

@@ -15,7 +15,7 @@ import (
 // stepWork is one attempt to do a step of a plan. It uses the same code as the user's own requests, with the
 // same rights, limits and audit.
 type stepWork struct {
-	s        *Server
+	server   *Server
 	caller   *caller
 	request  *http.Request // carries the caller and the context
 	id       fusion.ID     // the step's request ID
@@ -57,13 +57,13 @@ func stepKinds() map[state.StepKind]stepKind {
 // DoStep does a step of a plan with the rights that its user has now. Every node derives the same request IDs
 // for a step, so nothing happens twice if it is done again.
 func (s *Server) DoStep(ctx context.Context, step state.RunStep) (state.StepOutcome, error) {
-	w := &stepWork{s: s, caller: &caller{}, step: step}
+	w := &stepWork{server: s, caller: &caller{}, step: step}
 	// The site's secret goes into the ID: somebody who could guess it could use it up, and so stop the step.
 	if _, err := io.ReadFull(s.derivedRand(step.ID(), "step"), w.id[:]); err != nil {
 		return w.out, err
 	}
 	w.request = new(http.Request).WithContext(withCaller(ctx, w.caller))
-	if err := s.d.Record.View(w.read); err != nil {
+	if err := s.deps.Record.View(w.read); err != nil {
 		return w.out, err
 	}
 	kind, known := stepKinds()[step.Step.Kind]
@@ -133,20 +133,20 @@ func (w *stepWork) dropBookOnly(list []fusion.Number) (out []fusion.Number) {
 
 // propose commits the step's one command.
 func (w *stepWork) propose(t command.Type, payload any) error {
-	_, err := w.s.propose(w.request.Context(), w.caller, w.id, t, payload)
+	_, err := w.server.propose(w.request.Context(), w.caller, w.id, t, payload)
 	return err
 }
 
-func (w *stepWork) batch() *batch { return &batch{s: w.s, c: w.caller, id: w.id} }
+func (w *stepWork) batch() *batch { return &batch{server: w.server, caller: w.caller, id: w.id} }
 
 // committed reports whether an earlier attempt has committed the step's command.
 func (w *stepWork) committed() bool {
-	res, known, _ := state.Get(w.s.d.Record, (*state.View).Outcome, w.id)
+	res, known, _ := state.Get(w.server.deps.Record, (*state.View).Outcome, w.id)
 	return known && res.Err() == nil
 }
 
-// earlierObjects lists what the run's steps of a kind have made, the latest first. If title isn't empty, only steps with
-// that title count.
+// earlierObjects lists what the run's steps of a kind have made, the latest first. If title isn't empty, only
+// steps with that title count.
 func (w *stepWork) earlierObjects(kind state.StepKind, title string) (ids []fusion.ID) {
 	for i := len(w.runSteps) - 1; i >= 0; i-- {
 		if x := w.runSteps[i]; x.Step.Kind == kind && x.State == state.StepDone && (title == "" || x.Step.Title == title) {

@@ -12,7 +12,7 @@ import (
 // callList has people called until each has confirmed (叫应). With a deadline, their superiors are told after it.
 // The step also waits for people of other sites, and its delivery names them as not called.
 func (w *stepWork) callList() error {
-	own, err := view(w.s, func(v *state.View) ([]fusion.Number, error) { return v.OwnUnits(w.units) })
+	own, err := view(w.server, func(v *state.View) ([]fusion.Number, error) { return v.OwnUnits(w.units) })
 	if err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func (w *stepWork) callList() error {
 		return errNobody
 	}
 	d := notify.CallListDraft{Title: w.step.Step.Title, Text: w.text, Audience: state.Audience{Units: own}}
-	if d.Audience.Groups, err = view(w.s, w.groupsWithForeignMembers); err != nil {
+	if d.Audience.Groups, err = view(w.server, w.groupsWithForeignMembers); err != nil {
 		return err
 	}
 	if within := w.step.Step.Within; within > 0 {
@@ -71,8 +71,8 @@ func (w *stepWork) warn() error {
 // addNotice commits a notice with the run's mark, even if the exercise ends at this moment.
 func (w *stepWork) addNotice(compose func(notify.Writer) (state.Notice, error)) error {
 	if !w.committed() {
-		n, err := view(w.s, func(v *state.View) (state.Notice, error) {
-			return compose(notify.Writer{View: v, ID: w.id, Now: w.s.d.Now()})
+		n, err := view(w.server, func(v *state.View) (state.Notice, error) {
+			return compose(notify.Writer{View: v, ID: w.id, Now: w.server.deps.Now()})
 		})
 		if err != nil {
 			return err

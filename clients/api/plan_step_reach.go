@@ -19,7 +19,7 @@ func stepCallRule(confirm bool) state.CallRule {
 
 // noteRecipients stores whom the step is for, since groups change and end before the review is written.
 func (w *stepWork) noteRecipients(called []fusion.Number) error {
-	version, err := view(w.s, (*state.View).ClusterVersion)
+	version, err := view(w.server, (*state.View).ClusterVersion)
 	if version >= state.DeliverySince && len(w.members) <= state.MaxNamed {
 		w.out.Meant = filter(w.members, func(n fusion.Number) bool {
 			return n != w.caller.unit.Number && (!n.InBook() || slices.Contains(called, n))
@@ -32,7 +32,7 @@ func (w *stepWork) noteRecipients(called []fusion.Number) error {
 // is for. If the record refuses it, the step goes on and its delivery names them.
 func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, error) {
 	id := w.id.Derive("notice")
-	n, err := readDeliveries(w.s, w.caller, func(v *state.View, reader *delivery.Reader) (state.Notice, error) {
+	n, err := readDeliveries(w.server, w.caller, func(v *state.View, reader *delivery.Reader) (state.Notice, error) {
 		if earlier, err := v.Notice(id); err == nil || fusion.FaultOf(err) != fusion.NotFound {
 			return earlier, err
 		}
@@ -43,11 +43,12 @@ func (w *stepWork) textAndCall(title string, confirm bool) ([]fusion.Number, err
 	}
 	if n.At == 0 { // no earlier attempt has made it
 		n.Exercise, n.Rules = w.step.Exercise, []state.CallRule{stepCallRule(confirm)}
-		_, err = w.s.propose(w.request.Context(), w.caller, id, command.NoticeAdd, n)
+		_, err = w.server.propose(w.request.Context(), w.caller, id, command.NoticeAdd, n)
 	}
 	refusals := []fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict, fusion.Full}
 	if err != nil && slices.Contains(refusals, fusion.FaultOf(err)) {
-		w.s.d.Log.Warn("a plan's step sends no texts and makes no calls", "run", w.step.Run.String(), "step", w.step.N, "error", err)
+		w.server.deps.Log.Warn("a plan's step sends no texts and makes no calls", "run", w.step.Run.String(), "step",
+			w.step.N, "error", err)
 		return nil, nil
 	}
 	if err == nil {
@@ -67,5 +68,5 @@ func (w *stepWork) draftCallList(v *state.View, reader *delivery.Reader, id fusi
 		return state.Notice{}, err
 	}
 	d := notify.CallListDraft{Title: title, Text: w.text, Audience: state.Audience{Units: units[:min(len(units), state.MaxNamed)]}}
-	return notify.Writer{View: v, ID: id, Now: w.s.d.Now()}.CallList(d)
+	return notify.Writer{View: v, ID: id, Now: w.server.deps.Now()}.CallList(d)
 }

@@ -17,7 +17,7 @@ func (w *stepWork) startReports() error {
 	x := state.ReportTiming{Title: w.run.Name, Times: state.ReportTimes{Every: w.step.Step.Every / 60, At: at}}
 	incident := w.id
 	for _, id := range w.earlierObjects(state.ReportsStep, "") {
-		if old, _ := state.Find(w.s.d.Record, (*state.View).Incident, id); old.State == state.IncidentOpen {
+		if old, _ := state.Find(w.server.deps.Record, (*state.View).Incident, id); old.State == state.IncidentOpen {
 			x.Incident, incident = id, id
 			break
 		}

@@ -21,7 +21,7 @@ func (w *stepWork) openGroup() error {
 	}
 	b, group := w.batch(), w.group
 	if group == 0 {
-		g, all, _, err := w.s.planTemporary(w.caller, w.id, Temporary{Name: plan.Title(w.step), Units: units})
+		g, all, _, err := w.server.planTemporary(w.caller, w.id, Temporary{Name: plan.Title(w.step), Units: units})
 		if err != nil {
 			return err
 		}
@@ -40,7 +40,7 @@ func (w *stepWork) openGroup() error {
 func (w *stepWork) patch() error {
 	p, added := state.Patch{ID: w.id, Name: plan.Title(w.step)}, []fusion.Number(nil)
 	named := 0
-	err := w.s.d.Record.View(func(v *state.View) error {
+	err := w.server.deps.Record.View(func(v *state.View) error {
 		for _, n := range w.to {
 			if _, err := v.Group(n); err != nil {
 				w.out.Missing = append(w.out.Missing, cmp.Or(w.names[n], n.String()))
@@ -81,7 +81,7 @@ func (w *stepWork) patch() error {
 // runningConference returns the run's latest conference that hasn't ended. A title, if given, must match.
 func (w *stepWork) runningConference(title string) (state.Conference, bool) {
 	for _, id := range w.earlierObjects(state.ConferenceStep, title) {
-		if x, found := state.Find(w.s.d.Record, (*state.View).Conference, id); found && x.End == 0 {
+		if x, found := state.Find(w.server.deps.Record, (*state.View).Conference, id); found && x.End == 0 {
 			return x, true
 		}
 	}
@@ -101,7 +101,7 @@ func (w *stepWork) confer() (err error) {
 		b.add("call", command.ConferenceAct, state.ConferenceActing{Conference: x.ID, Act: state.ActCall, Units: units})
 		err = b.commit(w.request.Context())
 	} else if !running {
-		x, err = w.s.openConference(w.request, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
+		x, err = w.server.openConference(w.request, w.id, wire.ConferenceRequest{Name: plan.Title(w.step), Units: units})
 	}
 	if err != nil {
 		return err
@@ -120,20 +120,20 @@ func (w *stepWork) ring(x state.Conference, unit fusion.Number) error {
 	id := w.id.Derive(unit.String())
 	err := error(errNobody)
 	if !unit.InBook() {
-		err = w.s.ringFor(w.request, id, x, wire.ConferenceDeed{Units: []fusion.Number{unit}})
+		err = w.server.ringFor(w.request, id, x, wire.ConferenceDeed{Units: []fusion.Number{unit}})
 	}
 	if fusion.ReasonOf(err) == "request_used" { // an earlier attempt has rung, and the call is over
 		return nil
 	}
-	contact, _ := state.Find(w.s.d.Record, (*state.View).Contact, unit)
-	if err == nil || len(contact.Mobiles) == 0 || len(w.s.cfg.Trunks) == 0 {
+	contact, _ := state.Find(w.server.deps.Record, (*state.View).Contact, unit)
+	if err == nil || len(contact.Mobiles) == 0 || len(w.server.cfg.Trunks) == 0 {
 		return err
 	}
 	call := wire.ConferenceDeed{Digits: contact.Mobiles[0]}
-	if err := w.s.mayPlace(w.caller, wire.Placing{Digits: call.Digits}); err != nil {
+	if err := w.server.mayPlace(w.caller, wire.Placing{Digits: call.Digits}); err != nil {
 		return err
 	}
-	if err := w.s.callToConference(w.request, id, x, call); fusion.ReasonOf(err) != "request_used" {
+	if err := w.server.callToConference(w.request, id, x, call); fusion.ReasonOf(err) != "request_used" {
 		return err
 	}
 	return nil
@@ -141,7 +141,7 @@ func (w *stepWork) ring(x state.Conference, unit fusion.Number) error {
 
 // camerasNamed finds cameras by their names, numbers or folders, or by a role of the plan.
 func (s *Server) camerasNamed(roles []state.PlanRole, names []string) (found []video.Info, missing []string) {
-	all := s.d.Video.List()
+	all := s.deps.Video.List()
 	for _, name := range plan.Expand(roles, names) {
 		word := input.Compact(name)
 		some := filter(all, func(i video.Info) bool {
@@ -164,7 +164,7 @@ const maxStepCameras = 9
 
 // showCameras puts cameras on the board, and shows them in the run's conference if it holds one.
 func (w *stepWork) showCameras() error {
-	found, missing := w.s.camerasNamed(w.roles, w.step.Step.To)
+	found, missing := w.server.camerasNamed(w.roles, w.step.Step.To)
 	if w.out.Missing = missing; len(found) == 0 {
 		return fusion.E(fusion.NotFound, "camera_unknown", "the step names no camera that is known here")
 	}

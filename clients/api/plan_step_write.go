@@ -63,8 +63,9 @@ func (w *stepWork) noteAsked(people []fusion.Number) {
 // write sends a text, as several messages if it has many recipients. It carries the run's mark, even if the
 // exercise ends at this moment.
 func (w *stepWork) write(to []fusion.Number, text string, sign bool) error {
-	m := state.Message{From: w.caller.unit.Number, Position: w.caller.positionNumber(), Text: text, Precedence: fusion.Immediate, Sign: sign, Exercise: w.step.Exercise}
-	if w.step.Step.Urgent && (w.committed() || w.s.flash.take(w.caller.user.Name, w.id, w.s.d.Now()) == nil) {
+	m := state.Message{From: w.caller.unit.Number, Position: w.caller.positionNumber(), Text: text,
+		Precedence: fusion.Immediate, Sign: sign, Exercise: w.step.Exercise}
+	if w.step.Step.Urgent && (w.committed() || w.server.flash.take(w.caller.user.Name, w.id, w.server.deps.Now()) == nil) {
 		m.Precedence = fusion.Flash // beyond the user's quota it still goes, as immediate
 	}
 	b := w.batch()

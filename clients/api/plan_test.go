@@ -21,46 +21,46 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// response is a site with a plan, and a runner whose rounds the test starts.
-type response struct {
+// planSite is a site with a plan, and a runner whose rounds the test starts.
+type planSite struct {
 	*apitest.House
-	t     *testing.T
-	dora  *sdk.Client
-	plan  state.Plan
-	ahead time.Duration // of the runner's clock
-	dies  bool          // the runner's node dies before it records an outcome
+	t           *testing.T
+	dora        *sdk.Client
+	plan        state.Plan
+	clockOffset time.Duration // of the runner's clock
+	dies        bool          // the runner's node dies before it records an outcome
 }
 
-func withPlan(t *testing.T, steps string) *response {
+func newPlanSite(t *testing.T, steps string) *planSite {
 	h, dora := dutyHouse(t)
-	h.Do(command.ContactSet, state.Contact{Unit: 12003, Duty: "乡镇长"})
+	h.Do(command.ContactSet, state.Contact{Unit: carolUnit, Duty: "乡镇长"})
 	p := must[state.Plan](t)(dora.ImportPlan(t.Context(), sdk.NewID(), []byte("name: 防台风\nroles: [{name: 领导, to: [alice, 2002]}]\nsteps:\n"+steps)))
-	return &response{House: h, t: t, dora: dora, plan: p}
+	return &planSite{House: h, t: t, dora: dora, plan: p}
 }
 
-func (r *response) View(f func(*state.View) error) error { return r.Record.View(f) }
+func (r *planSite) View(f func(*state.View) error) error { return r.Record.View(f) }
 
-func (r *response) now() time.Time { return time.Now().Add(time.Minute + r.ahead) }
+func (r *planSite) now() time.Time { return time.Now().Add(time.Minute + r.clockOffset) }
 
-func (r *response) WriteAs(ctx context.Context, t command.Type, _ fusion.ID, by, _ string, payload any) error {
+func (r *planSite) WriteAs(ctx context.Context, t command.Type, _ fusion.ID, by, _ string, payload any) error {
 	if x, is := payload.(state.StepChange); is && x.Outcome != nil && r.dies {
 		return errors.New("the node is dead")
 	}
-	at := time.Now().Add(r.ahead).UnixMilli()
+	at := time.Now().Add(r.clockOffset).UnixMilli()
 	res, err := r.Record.Propose(ctx, must[command.Command](r.t)(command.New(t, sdk.NewID(), uint64(at)<<16, at, by, payload)))
 	return errors.Join(err, res.Err())
 }
 
-func (r *response) round(node *apitest.House) error {
+func (r *planSite) round(node *apitest.House) error {
 	return plan.NewRunner(plan.Deps{Record: r, Leads: func() bool { return true }, Do: node.API.DoStep, Now: r.now, Log: slog.New(slog.DiscardHandler)}).Round(r.t.Context())
 }
 
-func (r *response) start(level uint8) fusion.ID {
+func (r *planSite) start(level uint8) fusion.ID {
 	return must[wire.RunInfo](r.t)(r.dora.StartPlan(r.t.Context(), sdk.NewID(), wire.RunRequest{Plan: r.plan.ID, Level: level})).Run.ID
 }
 
-// steps does what is due, and compares the states of a run's steps.
-func (r *response) steps(run fusion.ID, want string) []state.RunStep {
+// runAndExpect does what is due, and compares the states of a run's steps.
+func (r *planSite) runAndExpect(run fusion.ID, want string) []state.RunStep {
 	r.t.Helper()
 	if err := r.round(r.House); err != nil {
 		r.t.Fatal(err)
@@ -76,16 +76,16 @@ func (r *response) steps(run fusion.ID, want string) []state.RunStep {
 	return steps
 }
 
-func count[T any](r *response, read func(*state.View) ([]T, error)) int {
+func count[T any](r *planSite, read func(*state.View) ([]T, error)) int {
 	return len(must[[]T](r.t)(state.Look(r.Record, read)))
 }
 
-func (r *response) messages() []state.Message {
+func (r *planSite) messages() []state.Message {
 	return must[[]state.Message](r.t)(r.dora.Messages(r.t.Context(), 0, 0))
 }
 
 func TestStepsHappenOnceThoughTheirNodeDies(t *testing.T) {
-	r := withPlan(t, `
+	r := newPlanSite(t, `
 - {level: IV, do: group, title: 协调组, to: [领导, 乡镇长]}
 - {level: IV, do: message, title: 通报, to: [协调组], text: "执行{级别}响应"}
 - {level: III, do: patch, title: 联通, to: [协调组, 二组]}
@@ -97,7 +97,7 @@ func TestStepsHappenOnceThoughTheirNodeDies(t *testing.T) {
 	other := apitest.New(t, apitest.Options{Beside: r.House})
 	camera := video.Info{ID: sdk.NewID(), Name: "坝顶", Online: true}
 	for _, node := range []*apitest.House{r.House, other} {
-		_ = must[*video.Source](t)(node.Video.Add(camera, &dome{}))
+		_ = must[*video.Source](t)(node.Video.Add(camera, &fakeCamera{}))
 	}
 	run := r.start(3)
 	for n := range 8 { // each step is done by a node that dies, and then by the other one
@@ -110,7 +110,7 @@ func TestStepsHappenOnceThoughTheirNodeDies(t *testing.T) {
 		}
 		r.Do(command.StepProgress, state.StepChange{Run: run, N: n + 1, Outcome: &again})
 	}
-	steps := r.steps(run, "done done done done done asked done done")
+	steps := r.runAndExpect(run, "done done done done done asked done done")
 	conferences := must[[]state.Conference](t)(state.Look(r.Record, func(v *state.View) ([]state.Conference, error) { return v.Conferences(10) }))
 	if count(r, (*state.View).Groups) != 4 || count(r, (*state.View).Patches) != 1 || len(conferences) != 1 || !slices.Equal(conferences[0].Sources, []fusion.ID{camera.ID}) {
 		t.Errorf("%+v\n%+v", steps, conferences)
@@ -125,60 +125,60 @@ func TestStepsHappenOnceThoughTheirNodeDies(t *testing.T) {
 	}
 	g, _ := state.Find(r.Record, (*state.View).Group, steps[0].Result.Groups[0])
 	if count(r, (*state.View).Patches) != 0 || g.Ends > steps[0].Began+state.RunGroupLife/2 {
-		t.Errorf("the end leaves the patch, or %+v", g)
+		t.Errorf("the run's end should end the patch and shorten the group's life: %+v", g)
 	}
 }
 
 func TestTheNextLeaderFinishesARunningStep(t *testing.T) {
-	r := withPlan(t, "- {level: IV, do: message, title: 通报, to: [一组], text: 到岗}\n- {level: IV, do: message, title: 提醒, to: [一组], text: 再报, after: 1h}")
+	r := newPlanSite(t, "- {level: IV, do: message, title: 通报, to: [一组], text: 到岗}\n- {level: IV, do: message, title: 提醒, to: [一组], text: 再报, after: 1h}")
 	run := r.start(4)
-	r.ahead = -time.Hour // this leader's clock is behind that of the node which started the plan
+	r.clockOffset = -time.Hour // this leader's clock is behind that of the node which started the plan
 	if r.dies = true; r.round(r.House) == nil {
 		t.Fatal("the node didn't die")
 	}
 	r.dies = false
-	r.steps(run, "done waiting")
-	r.ahead = time.Hour
-	r.steps(run, "done done")
+	r.runAndExpect(run, "done waiting")
+	r.clockOffset = time.Hour
+	r.runAndExpect(run, "done done")
 	if m := r.messages(); len(m) != 2 {
 		t.Errorf("%+v", m)
 	}
 }
 
 func TestAStepHasTheRightsThatItsUserHasWhenItRuns(t *testing.T) {
-	r := withPlan(t, "- {level: IV, do: message, title: 通报, to: [一组], text: 到岗}")
+	r := newPlanSite(t, "- {level: IV, do: message, title: 通报, to: [一组], text: 到岗}")
 	_, err := login(t, r.House, "alice").StartPlan(t.Context(), sdk.NewID(), wire.RunRequest{Plan: r.plan.ID, Level: 4})
-	wants(t, err, "right_missing")
+	wantReason(t, err, "right_missing")
 	run := r.start(4)
 	for name, role := range map[string]fusion.Role{"dora": fusion.UnitRole, "bob": fusion.Commander} {
 		u, _ := state.Find(r.Record, (*state.View).User, name)
 		u.Roles = []fusion.Role{role}
 		r.Do(command.UserSet, state.UserChange{User: u})
 	}
-	r.steps(run, "failed:right_missing")
+	r.runAndExpect(run, "failed:right_missing")
 	if err := login(t, r.House, "bob").RepeatStep(t.Context(), sdk.NewID(), run, 1); err != nil {
 		t.Fatal(err)
 	}
-	r.steps(run, "failed:right_missing done")
+	r.runAndExpect(run, "failed:right_missing done")
 }
 
 func TestNamesThatMeanNobodyShowBeforeTheStartAndStopNoOtherStep(t *testing.T) {
-	r := withPlan(t, `
+	r := newPlanSite(t, `
 - {level: IV, do: message, title: 甲, to: [县长], text: 到岗}
 - {level: IV, do: group, title: 协调组, to: [领导, 副县长]}
 - {level: IV, do: message, title: 乙, to: [协调组], text: 到岗}`)
 	if gaps := must[[]wire.PlanGap](t)(r.dora.CheckPlan(t.Context(), r.plan.Content)); fmt.Sprint(gaps) != "[{1 [县长]} {2 [副县长]}]" {
 		t.Errorf("%v", gaps)
 	}
-	if steps := r.steps(r.start(4), "failed:nobody_named done done"); fmt.Sprint(steps[1].Result.Missing) != "[副县长]" {
+	if steps := r.runAndExpect(r.start(4), "failed:nobody_named done done"); fmt.Sprint(steps[1].Result.Missing) != "[副县长]" {
 		t.Errorf("%+v", steps[1])
 	}
 }
 
 func TestReportTimesFollowTheLevel(t *testing.T) {
-	r, ctx := withPlan(t, "- {level: IV, do: reports, title: 日报, at: [7：00]}\n- {level: II, do: reports, title: 时报, every: 1h}"), t.Context()
+	r, ctx := newPlanSite(t, "- {level: IV, do: reports, title: 日报, at: [7：00]}\n- {level: II, do: reports, title: 时报, every: 1h}"), t.Context()
 	run := r.start(2)
-	incident := r.steps(run, "done done")[1].Result.Objects[0]
+	incident := r.runAndExpect(run, "done done")[1].Result.Objects[0]
 	times := func() string {
 		chain, _ := state.Find(r.Record, (*state.View).ReportChain, incident)
 		return fmt.Sprint(chain.Times)
@@ -193,16 +193,17 @@ func TestReportTimesFollowTheLevel(t *testing.T) {
 }
 
 func TestTheReviewNamesWhoWasLate(t *testing.T) {
-	r := withPlan(t, "- {level: IV, do: task, title: =巡堤, to: [一组, 乡镇长], text: 报告水位, within: 1h}")
+	r := newPlanSite(t, "- {level: IV, do: task, title: =巡堤, to: [一组, 乡镇长], text: 报告水位, within: 1h}")
 	run, ctx := r.start(4), t.Context()
-	r.steps(run, "asked")
+	r.runAndExpect(run, "asked")
 	alice := login(t, r.House, "alice")
-	wants(t, alice.AnswerTask(ctx, run, 1, wire.TaskAnswer{Who: 12002}), "right_missing")
+	wantReason(t, alice.AnswerTask(ctx, run, 1, wire.TaskAnswer{Who: bobUnit}), "right_missing")
 	if tasks := must[[]state.RunStep](t)(alice.Tasks(ctx)); len(tasks) != 1 || alice.AnswerTask(ctx, run, 1, wire.TaskAnswer{Text: "3 米"}) != nil {
 		t.Fatalf("%+v", tasks)
 	}
-	r.ahead = 2 * time.Hour
-	if err := r.WriteAs(ctx, command.StepAnswer, fusion.ID{}, "dora", "", state.StepChange{Run: run, N: 1, Who: 12002}); err != nil {
+	r.clockOffset = 2 * time.Hour
+	if err := r.WriteAs(ctx, command.StepAnswer, fusion.ID{}, "dora", "",
+		state.StepChange{Run: run, N: 1, Who: bobUnit}); err != nil {
 		t.Fatal(err)
 	}
 	review := must[plan.Review](t)(state.Look(r.Record, func(v *state.View) (plan.Review, error) { return plan.ReviewRun(v, run, state.MillisOf(r.now())) }))
@@ -219,7 +220,7 @@ func TestTheReviewNamesWhoWasLate(t *testing.T) {
 }
 
 func TestOnlyTheDirectorKnowsTheScenario(t *testing.T) {
-	r, ctx := withPlan(t, "- {level: IV, do: warning, title: 避险, hazard: 台风, colour: red, text: 转移}"), t.Context()
+	r, ctx := newPlanSite(t, "- {level: IV, do: warning, title: 避险, hazard: 台风, colour: red, text: 转移}"), t.Context()
 	bob, _ := state.Find(r.Record, (*state.View).User, "bob")
 	bob.Roles = []fusion.Role{fusion.Commander}
 	r.Do(command.UserSet, state.UserChange{User: bob})
@@ -228,8 +229,8 @@ func TestOnlyTheDirectorKnowsTheScenario(t *testing.T) {
 - {do: message, title: 后来的秘密, from: alice, to: 值班席, text: 秘密, earliest: 2h, latest: 3h}`
 	x := must[state.Exercise](t)(r.dora.BeginExercise(ctx, sdk.NewID(), wire.ExerciseRequest{Name: "防汛", Scenario: []byte(scenario)}))
 	run := r.start(4)
-	r.ahead = 30 * time.Minute
-	notice := r.steps(run, "done")[0].Result.Objects[0]
+	r.clockOffset = 30 * time.Minute
+	notice := r.runAndExpect(run, "done")[0].Result.Objects[0]
 	at := "/exercises/" + x.ID.String()
 	for user, paths := range map[string][]string{
 		"bob":  {"/exercises", at + "/injects", at + "/review", at + "/review/file", "/events?limit=1000", "/entries", "/site"},
@@ -237,6 +238,7 @@ func TestOnlyTheDirectorKnowsTheScenario(t *testing.T) {
 	} {
 		for _, path := range paths {
 			code, body := fetch(t, r.House, user, path)
+			// Nothing may reveal the scenario, and only /injects is refused.
 			if strings.Contains(body, "秘密") || strings.Contains(body, "inject") || (code == http.StatusOK) == strings.HasSuffix(path, "injects") {
 				t.Errorf("%s gets from %s: %d %s", user, path, code, body)
 			}
@@ -248,8 +250,8 @@ func TestOnlyTheDirectorKnowsTheScenario(t *testing.T) {
 	if n, _ := state.Find(r.Record, (*state.View).Notice, notice); n.Exercise != "防汛" || !n.Open() {
 		t.Errorf("%+v", n)
 	}
-	r.ahead = 5 * time.Hour // the exercise ends by itself, and no event comes after that
-	r.steps(run, "done")
+	r.clockOffset = 5 * time.Hour // the exercise ends by itself, and no event comes after that
+	r.runAndExpect(run, "done")
 	review := must[plan.Review](t)(login(t, r.House, "bob").ReviewExercise(ctx, x.ID))
 	if len(review.Lines) != 2 || review.Ended == 0 || review.Runs[0].Ended == 0 || count(r, (*state.View).OpenNotices) != 0 ||
 		!slices.ContainsFunc(review.Lines, func(l plan.ReviewLine) bool { return l.Title == "先来的秘密" && len(l.Late) == 1 }) {

@@ -47,8 +47,8 @@ const playTimeout = time.Minute
 
 // watchableSource finds a source that the caller may watch.
 func (s *Server) watchableSource(c *caller, id fusion.ID) (video.Info, error) {
-	return viewAs(s, c, func(_ *state.View, st *visibility) (video.Info, error) {
-		src, err := s.source(st, id)
+	return viewAs(s, c, func(_ *state.View, vis *visibility) (video.Info, error) {
+		src, err := s.source(vis, id)
 		if err != nil {
 			return video.Info{}, err
 		}
@@ -64,7 +64,7 @@ func (s *Server) playSource(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.watchableSource(callerOf(r), id); err != nil {
 		return err
 	}
-	return s.d.Player.Serve(w, r, id)
+	return s.deps.Player.Serve(w, r, id)
 }
 
 // ticket lets a player watch one source on behalf of the user who asked for it, as long as that user may
@@ -150,19 +150,21 @@ func (s *Server) giveTicket(r *http.Request, id fusion.ID) (wire.VideoTicket, er
 		return wire.VideoTicket{}, err
 	}
 	var key [16]byte
-	if _, err := io.ReadFull(s.d.Rand, key[:]); err != nil {
+	if _, err := io.ReadFull(s.deps.Rand, key[:]); err != nil {
 		return wire.VideoTicket{}, fmt.Errorf("ticket: %w", err)
 	}
-	tkt := ticket{source: id, caller: &caller{session: c.session, source: c.source, address: c.address}, until: s.d.Now().Add(ticketLife)}
-	if !s.tickets.add(hex.EncodeToString(key[:]), tkt, s.d.Now()) {
+	tkt := ticket{source: id, caller: &caller{session: c.session, source: c.source, address: c.address},
+		until: s.deps.Now().Add(ticketLife)}
+	if !s.tickets.add(hex.EncodeToString(key[:]), tkt, s.deps.Now()) {
 		return wire.VideoTicket{}, fusion.E(fusion.Busy, "too_many_tickets", "")
 	}
 	s.audit.action(c, "player_ticket", info.Name, "")
-	return wire.VideoTicket{Path: "/hls/" + hex.EncodeToString(key[:]) + "/index.m3u8", Until: state.Millis(tkt.until.UnixMilli())}, nil
+	return wire.VideoTicket{Path: "/hls/" + hex.EncodeToString(key[:]) + "/index.m3u8",
+		Until: state.Millis(tkt.until.UnixMilli())}, nil
 }
 
 func (s *Server) playTicket(w http.ResponseWriter, r *http.Request) error {
-	tkt, ok := s.tickets.find(r.PathValue("ticket"), s.d.Now())
+	tkt, ok := s.tickets.find(r.PathValue("ticket"), s.deps.Now())
 	if !ok {
 		return errLogin
 	}
@@ -173,5 +175,5 @@ func (s *Server) playTicket(w http.ResponseWriter, r *http.Request) error {
 	if _, err := s.watchableSource(&c, tkt.source); err != nil {
 		return err
 	}
-	return s.d.Player.Serve(w, r, tkt.source)
+	return s.deps.Player.Serve(w, r, tkt.source)
 }

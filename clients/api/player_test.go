@@ -11,10 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// projector plays any source.
-type projector struct{}
+// fakePlayer plays any source.
+type fakePlayer struct{}
 
-func (projector) Serve(w http.ResponseWriter, _ *http.Request, _ fusion.ID) error {
+func (fakePlayer) Serve(w http.ResponseWriter, _ *http.Request, _ fusion.ID) error {
 	w.WriteHeader(http.StatusOK)
 	return nil
 }
@@ -22,10 +22,11 @@ func (projector) Serve(w http.ResponseWriter, _ *http.Request, _ fusion.ID) erro
 // TestATicketCanBeTakenBack revokes tickets as their user and as a dispatcher. A log-out doesn't revoke them,
 // since a video wall keeps running.
 func TestATicketCanBeTakenBack(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Player: projector{}})
+	h := apitest.New(t, apitest.Options{Player: fakePlayer{}})
 	id := fusion.ID{7}
-	must[*video.Source](t)(h.Video.Add(video.Info{ID: id, Name: "坝顶", Codec: video.H264, Groups: []fusion.Number{11001}, Online: true}, &dome{}))
-	ask := func(token, method, path string) *http.Response {
+	must[*video.Source](t)(h.Video.Add(video.Info{ID: id, Name: "坝顶", Codec: video.H264, Groups: []fusion.Number{group1},
+		Online: true}, &fakeCamera{}))
+	request := func(token, method, path string) *http.Response {
 		t.Helper()
 		req := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, h.URL+path, nil))
 		if token != "" {
@@ -40,27 +41,27 @@ func TestATicketCanBeTakenBack(t *testing.T) {
 	ticket := func() string {
 		t.Helper()
 		var one wire.VideoTicket
-		if err := json.NewDecoder(ask(alice, "POST", path).Body).Decode(&one); err != nil {
+		if err := json.NewDecoder(request(alice, "POST", path).Body).Decode(&one); err != nil {
 			t.Fatal(err)
 		}
 		return one.Path
 	}
-	plays := func(when, path string, want int) {
+	checkPlay := func(when, path string, want int) {
 		t.Helper()
-		if res := ask("", "GET", path); res.StatusCode != want {
+		if res := request("", "GET", path); res.StatusCode != want {
 			t.Errorf("%s: %s", when, res.Status)
 		}
 	}
 	first := ticket()
-	ask(login(t, h, "carol").Token(), "DELETE", path)
-	plays("carol has ended hers", first, http.StatusOK)
-	ask(login(t, h, "dora").Token(), "DELETE", path)
-	plays("a dispatcher has ended all", first, http.StatusUnauthorized)
+	request(login(t, h, "carol").Token(), "DELETE", path)
+	checkPlay("carol has ended hers", first, http.StatusOK)
+	request(login(t, h, "dora").Token(), "DELETE", path)
+	checkPlay("a dispatcher has ended all", first, http.StatusUnauthorized)
 	second, third := ticket(), ticket()
-	ask(alice, "DELETE", path)
-	plays("alice has ended hers", second, http.StatusUnauthorized)
-	plays("alice has ended hers", third, http.StatusUnauthorized)
+	request(alice, "DELETE", path)
+	checkPlay("alice has ended hers", second, http.StatusUnauthorized)
+	checkPlay("alice has ended hers", third, http.StatusUnauthorized)
 	last := ticket()
-	ask(alice, "POST", "/api/v1/logout")
-	plays("alice has gone home", last, http.StatusOK)
+	request(alice, "POST", "/api/v1/logout")
+	checkPlay("alice has gone home", last, http.StatusOK)
 }

@@ -13,7 +13,7 @@ func TestThePersonAtADeskSaysWhichGroupsBelongToIt(t *testing.T) {
 	const desk, group fusion.Number = 18001, 11001
 	h := apitest.New(t, apitest.Options{})
 	dora, dave := login(t, h, "dora"), login(t, h, "dave")
-	wants(t, dora.SetPositionGroups(t.Context(), desk, []fusion.Number{group}), "right_missing")
+	wantReason(t, dora.SetPositionGroups(t.Context(), desk, []fusion.Number{group}), "right_missing")
 	must[state.Position](t)(dora.TakePosition(t.Context(), desk, ""))
 	if err := dora.SetPositionGroups(t.Context(), desk, []fusion.Number{group}); err != nil {
 		t.Fatal(err)

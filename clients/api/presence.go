@@ -16,8 +16,8 @@ func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 	if q.err != nil {
 		return page[wire.Presence]{}, q.err
 	}
-	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]wire.Presence, error) {
-		if group != 0 && !st.seesGroup(group) {
+	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]wire.Presence, error) {
+		if group != 0 && !vis.seesGroup(group) {
 			return nil, fusion.E(fusion.NotFound, "group_unknown", "there is no such group")
 		}
 		units, err := v.Units()
@@ -30,7 +30,7 @@ func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 				continue // nothing shows whether they are online
 			}
 			var p wire.Presence
-			if p, err = s.presenceIn(v, st, u); err != nil {
+			if p, err = s.presenceIn(v, vis, u); err != nil {
 				return nil, err
 			}
 			out = append(out, p)
@@ -53,8 +53,8 @@ func unitsIn(v *state.View, group fusion.Number) ([]state.Unit, error) {
 }
 
 // presenceIn tells whether a unit is online. The record knows of those who left before this node started.
-func (s *Server) presenceIn(v *state.View, st *visibility, u state.Unit) (wire.Presence, error) {
-	p := presenceOf(s.d.Presence.Of(u.Number))
+func (s *Server) presenceIn(v *state.View, vis *visibility, u state.Unit) (wire.Presence, error) {
+	p := presenceOf(s.deps.Presence.Of(u.Number))
 	if p.Online {
 		return p, nil
 	}
@@ -72,7 +72,7 @@ func (s *Server) presenceIn(v *state.View, st *visibility, u state.Unit) (wire.P
 		return p, err
 	}
 	last, err := v.Bursts(state.BurstFilter{Talker: u.Number, Limit: 1})
-	if len(last) > 0 && st.seesBurst(last[0]) {
+	if len(last) > 0 && vis.seesBurst(last[0]) {
 		p.Heard = last[0].Start + state.Millis(last[0].Duration)
 	}
 	return p, err

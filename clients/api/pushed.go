@@ -16,15 +16,15 @@ const pushGrantLife = 24 * time.Hour
 // pushedSource finds a source that a dispatcher has pushed to the caller. The message itself grants the
 // right: it contains "video:" and the source's ID. The right ends with the message's lifetime, or after
 // pushGrantLife at the latest.
-func (s *Server) pushedSource(st *visibility, source, message fusion.ID) (*video.Source, error) {
+func (s *Server) pushedSource(vis *visibility, source, message fusion.ID) (*video.Source, error) {
 	refused := fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
-	err := s.d.Record.View(func(v *state.View) error {
+	err := s.deps.Record.View(func(v *state.View) error {
 		m, err := v.Message(message)
 		if err != nil {
 			return err
 		}
-		age := s.d.Now().Sub(timeOf(m.At))
-		if !st.seesMessage(m) || m.Expired ||
+		age := s.deps.Now().Sub(timeOf(m.At))
+		if !vis.seesMessage(m) || m.Expired ||
 			age > pushGrantLife || m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second ||
 			!strings.Contains(m.Text, "video:"+source.String()) {
 			return refused
@@ -41,7 +41,7 @@ func (s *Server) pushedSource(st *visibility, source, message fusion.ID) (*video
 	if err != nil {
 		return nil, err
 	}
-	if src := s.d.Video.Source(source); src != nil {
+	if src := s.deps.Video.Source(source); src != nil {
 		return src, nil
 	}
 	return nil, refused

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// flashQuota limits each user's flash messages. If everybody sent flash, none would come first, and a Beidou card
-// sends only sixty texts an hour. Each node counts separately.
+// flashQuota limits each user's flash messages. If everybody sent flash, none would come first, and a Beidou
+// card sends only sixty texts an hour. Each node counts separately.
 type flashQuota struct {
 	perHour int // 0: no limit
 
@@ -33,7 +33,8 @@ func (q *flashQuota) take(user string, id fusion.ID, now time.Time) error {
 	list := slices.DeleteFunc(q.sent[user], func(f sentFlash) bool { return now.Sub(f.at) >= time.Hour || f.at.After(now) })
 	if !slices.ContainsFunc(list, func(f sentFlash) bool { return f.id == id }) {
 		if len(list) >= q.perHour {
-			return fusion.E(fusion.Busy, "flash_quota", "%d flash messages in an hour are the most of one user; the next one in %s", q.perHour, time.Hour-now.Sub(list[0].at).Truncate(time.Minute))
+			return fusion.E(fusion.Busy, "flash_quota",
+				"%d flash messages in an hour are the most of one user; the next one in %s", q.perHour, time.Hour-now.Sub(list[0].at).Truncate(time.Minute))
 		}
 		list = append(list, sentFlash{id, now})
 	}

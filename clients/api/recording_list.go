@@ -41,7 +41,9 @@ func (s *recordingPage) add(p wire.VideoRecordings) {
 // page gives the newest recordings that begin before a time (0: now). Those that begin together stay on one
 // page, since the time is the next page's cursor.
 func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecordings {
-	list := slices.DeleteFunc(s.list, func(x wire.VideoRecording) bool { return x.From < s.cutoff || before > 0 && x.From >= before })
+	list := slices.DeleteFunc(s.list, func(x wire.VideoRecording) bool {
+		return x.From < s.cutoff || before > 0 && x.From >= before
+	})
 	slices.SortStableFunc(list, func(a, b wire.VideoRecording) int { return cmp.Compare(b.From, a.From) })
 	n, cutoff := min(len(list), limit), s.cutoff
 	for n > 0 && n < len(list) && list[n].From == list[n-1].From {
@@ -70,10 +72,10 @@ func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 		return wire.VideoRecordings{}, q.err
 	}
 	if to.UnixMilli() == 0 {
-		to = s.d.Now().Add(time.Minute)
+		to = s.deps.Now().Add(time.Minute)
 	}
-	seen, err := viewAs(s, callerOf(r), func(_ *state.View, st *visibility) ([]video.Info, error) {
-		return filter(s.d.Recordings.Sources(), st.seesRecording), nil
+	seen, err := viewAs(s, callerOf(r), func(_ *state.View, vis *visibility) ([]video.Info, error) {
+		return filter(s.deps.Recordings.Sources(), vis.seesRecording), nil
 	})
 	if err != nil {
 		return wire.VideoRecordings{}, err
@@ -89,14 +91,14 @@ func (s *Server) listRecordings(r *http.Request) (wire.VideoRecordings, error) {
 
 // recordedHere lists this node's recordings of a source.
 func (s *Server) recordedHere(info video.Info, from, to time.Time) (list []wire.VideoRecording) {
-	for _, span := range s.d.Recordings.Spans(info.ID, from, to) {
+	for _, span := range s.deps.Recordings.Spans(info.ID, from, to) {
 		x := wire.VideoRecording{
 			Source: info.ID, Name: info.Name, Folder: info.Folder, Groups: info.Groups, From: state.Millis(span.From.UnixMilli()), To: state.Millis(span.To.UnixMilli()), Size: span.Octets, Kept: span.Kept, Live: span.Live,
 		}
-		if s.d.Others != nil {
+		if s.deps.Others != nil {
 			x.Node = s.cfg.Node
 		}
-		if age := s.d.Recordings.Age(); age > 0 && !span.Kept {
+		if age := s.deps.Recordings.Age(); age > 0 && !span.Kept {
 			x.Until = state.Millis(span.To.Add(age).UnixMilli())
 		}
 		list = append(list, x)
@@ -106,14 +108,14 @@ func (s *Server) recordedHere(info video.Info, from, to time.Time) (list []wire.
 
 // recordedElsewhere lists other nodes' recordings of pictures: one page of each node.
 func (s *Server) recordedElsewhere(r *http.Request, q url.Values) (all recordingPage) {
-	if s.d.Others == nil || isForwarded(r) {
+	if s.deps.Others == nil || isForwarded(r) {
 		return all
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), nodeListTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var nodes sync.WaitGroup
-	for _, node := range s.d.Others.Names() {
+	for _, node := range s.deps.Others.Names() {
 		nodes.Go(func() {
 			page, err := s.recordedAtNode(ctx, r, node, q)
 			mu.Lock()

@@ -77,7 +77,7 @@ func (s *Server) recordSource(on bool) handler {
 				return empty{}, err
 			}
 		}
-		if err := s.d.Recordings.Record(id, on); err != nil {
+		if err := s.deps.Recordings.Record(id, on); err != nil {
 			return empty{}, err
 		}
 		s.audit.action(callerOf(r), "record_pictures", id.String(), strconv.FormatBool(on))
@@ -90,25 +90,25 @@ func (s *Server) recordState(r *http.Request, id fusion.ID) (wire.RecordState, e
 		return wire.RecordState{}, err
 	}
 	var st wire.RecordState
-	st.Now, st.Asked = s.d.Recordings.Recording(id)
+	st.Now, st.Asked = s.deps.Recordings.Recording(id)
 	return st, nil
 }
 
 // recordable checks that the caller may watch a source. It may be offline if this node has recorded it
 // before.
 func (s *Server) recordable(c *caller, id fusion.ID) error {
-	_, err := viewAs(s, c, func(_ *state.View, st *visibility) (bool, error) {
-		if info, recorded := s.d.Recordings.Source(id); recorded && st.seesRecording(info) {
+	_, err := viewAs(s, c, func(_ *state.View, vis *visibility) (bool, error) {
+		if info, recorded := s.deps.Recordings.Source(id); recorded && vis.seesRecording(info) {
 			return true, nil
 		}
-		_, err := s.source(st, id)
+		_, err := s.source(vis, id)
 		return err == nil, err
 	})
 	return err
 }
 
-// requestedRecording reads the source and the time in a request for a recording, and checks that the caller may see
-// it.
+// requestedRecording reads the source and the time in a request for a recording, and checks that the caller
+// may see it.
 func (s *Server) requestedRecording(r *http.Request) (info video.Info, from, to time.Time, err error) {
 	id, err := pathID(r, "source")
 	if err != nil {
@@ -119,9 +119,9 @@ func (s *Server) requestedRecording(r *http.Request) (info video.Info, from, to 
 	if q.err != nil {
 		return info, from, to, q.err
 	}
-	_, err = viewAs(s, callerOf(r), func(_ *state.View, st *visibility) (bool, error) {
+	_, err = viewAs(s, callerOf(r), func(_ *state.View, vis *visibility) (bool, error) {
 		var recorded bool
-		if info, recorded = s.d.Recordings.Source(id); !recorded || !st.seesRecording(info) {
+		if info, recorded = s.deps.Recordings.Source(id); !recorded || !vis.seesRecording(info) {
 			return false, fusion.E(fusion.NotFound, "nothing_recorded", "there is no recording of this source")
 		}
 		return true, nil
@@ -141,14 +141,14 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 	}
 	openEnded := to.UnixMilli() == 0
 	if openEnded {
-		to = s.d.Now().Add(time.Minute)
+		to = s.deps.Now().Add(time.Minute)
 	}
-	clip, err := s.d.Recordings.Open(info.ID, from, to)
+	clip, err := s.deps.Recordings.Open(info.ID, from, to)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = clip.Close() }()
-	if to.After(clip.To) && (openEnded || s.d.Now().Sub(clip.To) < growingWithin) {
+	if to.After(clip.To) && (openEnded || s.deps.Now().Sub(clip.To) < growingWithin) {
 		q := url.Values{"from": {fmt.Sprint(clip.From.UnixMilli())}, "to": {fmt.Sprint(clip.To.UnixMilli())}}
 		if node := r.URL.Query().Get("node"); node != "" {
 			q.Set("node", node)
@@ -180,7 +180,7 @@ func (s *Server) keepRecording(r *http.Request, read bodyReader[wire.KeepRecordi
 		return empty{}, err
 	}
 	from, to := time.UnixMilli(int64(q.From)), time.UnixMilli(int64(q.To))
-	if err := s.d.Recordings.Keep(info.ID, from, to, q.Keep); err != nil {
+	if err := s.deps.Recordings.Keep(info.ID, from, to, q.Keep); err != nil {
 		return empty{}, err
 	}
 	s.audit.action(callerOf(r), "keep_pictures", info.Name, fmt.Sprintf("from %d to %d: %t", q.From, q.To, q.Keep))
@@ -194,7 +194,7 @@ func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
 	for _, node := range unreached {
 		set.Missing = append(set.Missing, "video@"+node)
 	}
-	for _, info := range s.d.Recordings.Sources() {
+	for _, info := range s.deps.Recordings.Sources() {
 		for _, x := range s.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
 			x.Node = ""
 			list = append(list, x)
@@ -251,7 +251,7 @@ func (s *Server) copyFrom(w io.Writer, r *http.Request, node, uri string) error 
 }
 
 func (s *Server) copyPictures(w io.Writer, id fusion.ID, from, to time.Time) error {
-	clip, err := s.d.Recordings.Open(id, from, to)
+	clip, err := s.deps.Recordings.Open(id, from, to)
 	if err != nil {
 		return err
 	}

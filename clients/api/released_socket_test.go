@@ -61,7 +61,7 @@ func socketMessages(t *testing.T, lists released.Lists) {
 			}
 			if names[kind.Name] == nil {
 				t.Errorf("frames lacks %s", kind.Name)
-			} else if name := text(literal.Elts[0]); name != "" {
+			} else if name := stringLiteral(literal.Elts[0]); name != "" {
 				lists["WebSocket, server: "+name] = list(names[kind.Name])
 			}
 			return true
@@ -69,8 +69,8 @@ func socketMessages(t *testing.T, lists released.Lists) {
 	}
 }
 
-// text gives the value of a string literal, also behind a field's name, or "" for anything else.
-func text(e ast.Expr) string {
+// stringLiteral gives the value of a string literal, also behind a field's name, or "" for anything else.
+func stringLiteral(e ast.Expr) string {
 	if field, is := e.(*ast.KeyValueExpr); is {
 		e = field.Value
 	}

@@ -15,17 +15,17 @@ import (
 )
 
 // fields lists the members of a schema with their types, as path=type. A required member ends in "!".
-func fields(path string, schema, types map[string]any, within ...string) (list []string) {
+func fields(path string, schema, types map[string]any, enclosingTypes ...string) (list []string) {
 	if ref, is := schema["$ref"].(string); is {
 		name := ref[strings.LastIndex(ref, "/")+1:]
-		if slices.Contains(within, name) {
+		if slices.Contains(enclosingTypes, name) {
 			return []string{path + "=" + "…"}
 		}
-		return fields(path, types[name].(map[string]any), types, append(within, name)...)
+		return fields(path, types[name].(map[string]any), types, append(enclosingTypes, name)...)
 	}
 	if props, is := schema["properties"].(map[string]any); is {
 		for name, s := range props {
-			for _, f := range fields(path+"."+name, s.(map[string]any), types, within...) {
+			for _, f := range fields(path+"."+name, s.(map[string]any), types, enclosingTypes...) {
 				if slices.Contains(anyList(schema["required"]), name) {
 					f += "!"
 				}
@@ -36,12 +36,12 @@ func fields(path string, schema, types map[string]any, within ...string) (list [
 	}
 	if forms, is := schema["anyOf"].([]any); is {
 		for _, form := range forms {
-			list = append(list, fields(path, form.(map[string]any), types, within...)...)
+			list = append(list, fields(path, form.(map[string]any), types, enclosingTypes...)...)
 		}
 		return list
 	}
 	if items, is := schema["items"].(map[string]any); is {
-		return fields(path+"[]", items, types, within...)
+		return fields(path+"[]", items, types, enclosingTypes...)
 	}
 	for _, value := range anyList(schema["enum"]) {
 		list = append(list, path+":"+value)
@@ -59,8 +59,8 @@ func anyList(v any) (list []string) {
 }
 
 // contents lists the body of a request or an answer.
-func contents(path string, of any, types map[string]any) (list []string) {
-	body, _ := of.(map[string]any)
+func contents(path string, object any, types map[string]any) (list []string) {
+	body, _ := object.(map[string]any)
 	all, _ := body["content"].(map[string]any)
 	for kind, c := range all {
 		if schema, is := c.(map[string]any)["schema"].(map[string]any); is {

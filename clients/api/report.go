@@ -136,7 +136,8 @@ func (s *Server) noteOfChain(t command.Type) handler {
 }
 
 func (s *Server) mergeReports(r *http.Request, id fusion.ID, q wire.ReportMerge) (state.ReportChain, error) {
-	return changeAndGet(s, r, command.ReportMerge, state.ReportMerging{Incident: id, Into: q.Into}, (*state.View).ReportChain, q.Into)
+	return changeAndGet(s, r, command.ReportMerge, state.ReportMerging{Incident: id, Into: q.Into},
+		(*state.View).ReportChain, q.Into)
 }
 
 func (s *Server) beginReport(r *http.Request, q wire.ReportDraft) (state.Report, error) {
@@ -148,14 +149,15 @@ func (s *Server) beginReport(r *http.Request, q wire.ReportDraft) (state.Report,
 }
 
 func (s *Server) changeReport(r *http.Request, id fusion.ID, q wire.ReportDraft) (state.Report, error) {
-	return changeAndGet(s, r, command.ReportDraft, state.ReportDrafting{ID: id, Revision: q.Revision, Final: q.Final, Form: q.Form}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportDraft,
+		state.ReportDrafting{ID: id, Revision: q.Revision, Final: q.Final, Form: q.Form}, (*state.View).Report, id)
 }
 
 // getReport answers for a report that the caller may not see as for a missing one.
 func (s *Server) getReport(r *http.Request, id fusion.ID) (state.Report, error) {
-	return viewAs(s, callerOf(r), func(v *state.View, st *visibility) (state.Report, error) {
+	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (state.Report, error) {
 		x, err := v.Report(id)
-		if err == nil && !st.seesReport(x) {
+		if err == nil && !vis.seesReport(x) {
 			return state.Report{}, fusion.E(fusion.NotFound, "report_unknown", "there is no such report")
 		}
 		return x, err
@@ -171,9 +173,11 @@ func (s *Server) signReport(r *http.Request, id fusion.ID, q wire.ReportSignatur
 		return state.Report{}, fusion.E(fusion.NotAllowed, "not_a_signer",
 			"the site's rules name other users to sign reports")
 	}
-	return changeAndGet(s, r, command.ReportSign, state.ReportSigning{ID: id, Revision: q.Revision, Signer: q.Signer}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportSign, state.ReportSigning{ID: id, Revision: q.Revision, Signer: q.Signer},
+		(*state.View).Report, id)
 }
 
 func (s *Server) receiveReport(r *http.Request, id fusion.ID, q wire.ReportTakeOver) (state.Report, error) {
-	return changeAndGet(s, r, command.ReportReceive, state.ReportReceiving{ID: id, Name: q.Name, Note: q.Note}, (*state.View).Report, id)
+	return changeAndGet(s, r, command.ReportReceive, state.ReportReceiving{ID: id, Name: q.Name, Note: q.Note},
+		(*state.View).Report, id)
 }

@@ -19,9 +19,9 @@ func TestAUnitReportsAndOnlyASignerSigns(t *testing.T) {
 		t.Fatalf("a report that was sent twice: %+v", all)
 	}
 	_, err := bob.Report(ctx, id)
-	wants(t, err, "report_unknown")
+	wantReason(t, err, "report_unknown")
 	_, err = bob.GiveReport(ctx, id, wire.FieldReportRequest{Form: form})
-	wants(t, err, "report_unknown")
+	wantReason(t, err, "report_unknown")
 	if _, err := alice.Reports(ctx, given.Incident); err == nil {
 		t.Error("a unit reads the site's reports")
 	}
@@ -33,6 +33,7 @@ func TestAUnitReportsAndOnlyASignerSigns(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 
+	// The site's own report can be signed only by the users that the rules name.
 	draft := must[state.Report](t)(dora.DraftReport(ctx, sdk.NewID(), wire.ReportDraft{Incident: given.Incident, Form: form}))
 	rules := state.ReportRules{Limits: make([]state.ReportLimit, 5), Signers: []string{"alice"}}
 	if _, err := dora.SetReportRules(ctx, rules); err == nil {
@@ -40,7 +41,7 @@ func TestAUnitReportsAndOnlyASignerSigns(t *testing.T) {
 	}
 	h.Do(command.ReportRules, rules)
 	_, err = dora.SignReport(ctx, draft.ID, wire.ReportSignature{Revision: draft.Revision})
-	wants(t, err, "not_a_signer")
+	wantReason(t, err, "not_a_signer")
 	if ch := must[state.ReportChain](t)(dora.SetReportTimes(ctx, given.Incident, state.ReportTimes{Every: 60})); ch.Due == 0 {
 		t.Errorf("%+v", ch)
 	}

@@ -20,7 +20,7 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 	alice, carol := login(t, h, "alice"), login(t, h, "carol")
 	reader := login(t, h, "bob")
 	rnd := rand.New(rand.NewPCG(1, 2))
-	first := must[*sdk.Session](t)(reader.Open(t.Context(), -1, sdk.Handler{}))
+	first := must[*sdk.Session](t)(reader.Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	after := int64(first.Welcome.Seq)
 	if err := first.Close(); err != nil {
 		t.Log(err)
@@ -29,13 +29,13 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 	go func() {
 		defer close(posted)
 		for range total {
-			m, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11001}, Text: "x"})
+			m, err := alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: "x"})
 			if err != nil {
 				t.Error(err)
 				return
 			}
 			posted <- m.ID.String()
-			if _, err := carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{11002}, Text: "秘密"}); err != nil {
+			if _, err := carol.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group2}, Text: "秘密"}); err != nil {
 				t.Error(err)
 				return
 			}
@@ -44,16 +44,16 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 	var got []string
 	deadline := time.Now().Add(60 * time.Second)
 	for len(got) < total && time.Now().Before(deadline) {
-		quota := 1 + rnd.IntN(40)
+		eventsUntilBreak := 1 + rnd.IntN(40)
 		events := make(chan sdk.Event)
-		over := make(chan struct{})
+		done := make(chan struct{})
 		s := must[*sdk.Session](t)(reader.Open(t.Context(), after, sdk.Handler{Event: func(e sdk.Event) {
 			select {
 			case events <- e:
-			case <-over:
+			case <-done:
 			}
 		}}))
-		for range quota {
+		for range eventsUntilBreak {
 			select {
 			case e := <-events:
 				if int64(e.Seq) <= after {
@@ -69,7 +69,7 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 				break
 			}
 		}
-		close(over)
+		close(done)
 		_ = s.Close()
 	}
 	var want []string
@@ -84,26 +84,26 @@ func TestEventsComeWithoutGapOrRepeatThroughBrokenConnections(t *testing.T) {
 func TestFramesThatMakeNoSenseAreRefused(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	alice := login(t, h, "alice")
-	s := must[*sdk.Session](t)(alice.Open(t.Context(), -1, sdk.Handler{}))
-	_, err := s.Join(t.Context(), fusion.GroupTalk(11002), false)
-	wants(t, err, "not_a_member")
-	_, err = s.Join(t.Context(), fusion.GroupTalk(11001), true)
-	wants(t, err, "right_missing")
+	s := must[*sdk.Session](t)(alice.Open(t.Context(), newEventsOnly, sdk.Handler{}))
+	_, err := s.Join(t.Context(), fusion.GroupTalk(group2), false)
+	wantReason(t, err, "not_a_member")
+	_, err = s.Join(t.Context(), fusion.GroupTalk(group1), true)
+	wantReason(t, err, "right_missing")
 	_, err = s.Join(t.Context(), fusion.CallTalk(sdk.NewID()), false)
-	wants(t, err, "call_unknown")
-	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(11001)}})
-	wants(t, err, "not_joined")
-	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(11001), false))
+	wantReason(t, err, "call_unknown")
+	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group1)}})
+	wantReason(t, err, "not_joined")
+	must[wire.TalkState](t)(s.Join(t.Context(), fusion.GroupTalk(group1), false))
 	flash := fusion.Flash
-	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(11001)}, Precedence: &flash})
-	wants(t, err, "precedence")
-	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(11001)}, BreakIn: true})
-	wants(t, err, "right_missing")
-	wants(t, s.ForceClear(t.Context(), fusion.GroupTalk(11001)), "right_missing")
+	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group1)}, Precedence: &flash})
+	wantReason(t, err, "precedence")
+	_, err = s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group1)}, BreakIn: true})
+	wantReason(t, err, "right_missing")
+	wantReason(t, s.ForceClear(t.Context(), fusion.GroupTalk(group1)), "right_missing")
 	_, err = s.Offer(t.Context(), "v=0")
-	wants(t, err, "no_media")
+	wantReason(t, err, "no_media")
 	// A client without this site's incarnation can't know later events. With it, it may come from a node that
 	// is ahead.
 	_, err = login(t, h, "alice").Open(t.Context(), 1<<40, sdk.Handler{})
-	wants(t, err, "events_ahead")
+	wantReason(t, err, "events_ahead")
 }

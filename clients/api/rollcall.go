@@ -59,8 +59,8 @@ func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	}
 	newest := from == 0 && to == 0 && before.IsZero()
 	to = cmp.Or(to, math.MaxInt64)
-	list, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.RollCall, error) {
-		seesAll := st.seesRollCall(state.RollCall{})
+	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.RollCall, error) {
+		seesAll := vis.seesRollCall(state.RollCall{})
 		if seesAll && newest {
 			return v.RollCalls(limit + 1) // the last one only shows that there are more
 		}
@@ -70,7 +70,7 @@ func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 		}
 		var own []state.RollCall
 		for _, r := range all {
-			if r, is := st.ownOrder(r); is {
+			if r, is := vis.ownOrder(r); is {
 				own = append(own, r)
 			}
 		}
@@ -96,7 +96,7 @@ func (s *Server) startRollCall(r *http.Request, id fusion.ID, q rollRequest) (st
 		return state.RollCall{}, bad("nobody_to_call",
 			"group %s has no members who can be called: name the units", q.Group)
 	}
-	call, err := s.d.RollCalls.Start(r.Context(), id, callerOf(r).actor(), q.Group, q.Units, q.Lines)
+	call, err := s.deps.RollCalls.Start(r.Context(), id, callerOf(r).actor(), q.Group, q.Units, q.Lines)
 	if err != nil {
 		return state.RollCall{}, err
 	}
@@ -116,7 +116,7 @@ func callable(v *state.View, group, caller fusion.Number) (out []fusion.Number, 
 }
 
 func (s *Server) stopRollCall(r *http.Request, id fusion.ID) (empty, error) {
-	if err := s.d.RollCalls.Stop(id); err != nil {
+	if err := s.deps.RollCalls.Stop(id); err != nil {
 		return empty{}, err
 	}
 	s.audit.action(callerOf(r), "roll_call.stop", id.String(), "")
@@ -143,8 +143,8 @@ func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
 	return r, true
 }
 
-// ownOrderEvent gives an order's event with only the caller's own entry, for a caller who may not see the whole
-// order.
+// ownOrderEvent gives an order's event with only the caller's own entry, for a caller who may not see the
+// whole order.
 func (s *visibility) ownOrderEvent(e state.Event) (state.Event, bool) {
 	r, is := e.Data.(state.RollCall)
 	if !is {

@@ -128,8 +128,8 @@ func (s *Server) mux() http.Handler {
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	s.apiMux = mux
 	mux.HandleFunc("GET "+reachPage, s.serveReachPage)
-	if s.d.Console != nil {
-		mux.Handle("/", s.d.Console)
+	if s.deps.Console != nil {
+		mux.Handle("/", s.deps.Console)
 	} else {
 		mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { s.refuse(w, r, errNotFound) })
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestAMessageIsRoutineUnlessAProgramSaysOtherwise(t *testing.T) {
 	dora := login(t, apitest.New(t, apitest.Options{}), "dora")
-	to := []fusion.Number{11001}
+	to := []fusion.Number{group1}
 	for want, given := range map[fusion.Precedence]*fusion.Precedence{
 		fusion.Routine: nil, fusion.Flash: new(fusion.Flash), fusion.FlashOverride: new(fusion.FlashOverride),
 	} {
@@ -34,15 +34,16 @@ func TestTheClientMakesAndRemovesGroupsMembersAndPositions(t *testing.T) {
 	if g := must[state.Group](t)(dave.PutGroup(ctx, sdk.NewGroup(11500, "巡堤"))); g.Precedence != fusion.Routine {
 		t.Errorf("a new group's precedence is %s", g.Precedence)
 	}
-	must[state.Member](t)(dave.PutMember(ctx, state.Member{Group: 11500, Unit: 12001}))
-	if err := dave.DeleteMember(ctx, 11500, 12001); err != nil || len(must[[]state.Member](t)(dave.Members(ctx, 11500))) != 0 {
+	must[state.Member](t)(dave.PutMember(ctx, state.Member{Group: 11500, Unit: aliceUnit}))
+	if err := dave.DeleteMember(ctx, 11500, aliceUnit); err != nil ||
+		len(must[[]state.Member](t)(dave.Members(ctx, 11500))) != 0 {
 		t.Errorf("the member stays: %v", err)
 	}
 	if err := dave.DeleteGroup(ctx, 11500); err != nil {
 		t.Error(err)
 	}
 	_, err := dave.Members(ctx, 11500)
-	wants(t, err, "group_unknown")
+	wantReason(t, err, "group_unknown")
 
 	must[state.Position](t)(dave.PutPosition(ctx, state.Position{Number: 11600, Name: "水利席"}))
 	must[state.Position](t)(dora.TakePosition(ctx, 11600, ""))

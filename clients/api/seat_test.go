@@ -13,8 +13,8 @@ func TestAPositionIsFreeAtOnceAfterLogOut(t *testing.T) {
 	const desk fusion.Number = 18001
 	h := apitest.New(t, apitest.Options{})
 	first, second, bob := login(t, h, "dora"), login(t, h, "dora"), login(t, h, "bob")
-	must[*sdk.Session](t)(first.Open(t.Context(), -1, sdk.Handler{}))
-	must[*sdk.Session](t)(second.Open(t.Context(), -1, sdk.Handler{}))
+	must[*sdk.Session](t)(first.Open(t.Context(), newEventsOnly, sdk.Handler{}))
+	must[*sdk.Session](t)(second.Open(t.Context(), newEventsOnly, sdk.Handler{}))
 	must[state.Position](t)(first.TakePosition(t.Context(), desk, ""))
 	for _, c := range []struct {
 		client   *sdk.Client

@@ -26,7 +26,7 @@ type Server struct {
 
 	findings      *notify.Batcher // receipts of notices
 	cfg           Config
-	d             Deps
+	deps          Deps
 	handler       http.Handler
 	apiMux        http.Handler // only the API's routes
 	tickets       tickets
@@ -59,7 +59,7 @@ type Server struct {
 // New makes a Server. It starts nothing; Run does.
 func New(cfg Config, d Deps) (*Server, error) {
 	s := &Server{
-		cfg: cfg.withDefaults(), d: d, codes: newUsedCodes(),
+		cfg: cfg.withDefaults(), deps: d, codes: newUsedCodes(),
 		guesses: identity.NewThrottle(identity.ThrottleConfig{Now: d.Now}),
 		owners:  newOwners(), convertedMaps: newOwners(), exports: newTally(2, 2), machine: state.New(),
 		mapSlot: make(chan struct{}, 1), secret: d.Secret,
@@ -85,7 +85,8 @@ func New(cfg Config, d Deps) (*Server, error) {
 	if s.counters, err = newCounters(s, d.Metrics); err != nil {
 		return nil, fmt.Errorf("new API server: %w", err)
 	}
-	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go, Stray: s.counters.strayPackets.Inc}
+	s.speech = participant.Deps{Talks: d.Talks, Media: d.Media, NewID: d.NewID, Go: s.tasks.Go,
+		Stray: s.counters.strayPackets.Inc}
 	s.pictures = pictures.Deps{Switch: d.Video, Media: d.Pictures, Go: s.tasks.Go}
 	s.offer = offerOf(s.subjects())
 	s.handler = s.mux()
@@ -115,17 +116,17 @@ func (s *Server) Run(ctx context.Context) error {
 	for range 3 {
 		<-done
 	}
-	s.maps.sweep(s.d.Now().Add(time.Hour)) // drops all of them
+	s.maps.sweep(s.deps.Now().Add(time.Hour)) // drops all of them
 	return nil
 }
 
 // housekeep ends expired sessions and those of changed users, and drops unused lists of people and maps.
 func (s *Server) housekeep(ctx context.Context) {
 	for range jobs.Every(ctx, 10*time.Second) {
-		s.d.Sessions.Sweep()
+		s.deps.Sessions.Sweep()
 		s.checkSessions()
-		s.imports.sweep(s.d.Now())
-		s.maps.sweep(s.d.Now().Add(-sentMapAge))
+		s.imports.sweep(s.deps.Now())
+		s.maps.sweep(s.deps.Now().Add(-sentMapAge))
 	}
 }
 
@@ -133,18 +134,18 @@ func (s *Server) housekeep(ctx context.Context) {
 // users end at this node only.
 func (s *Server) checkSessions() {
 	s.checkPhones()
-	for _, name := range s.d.Sessions.Users() {
+	for _, name := range s.deps.Sessions.Users() {
 		epoch := uint64(0)
-		err := s.d.Record.View(func(v *state.View) error {
+		err := s.deps.Record.View(func(v *state.View) error {
 			u, unit, err := accountOf(v, name)
 			epoch = epochOf(u, unit)
 			return err
 		})
 		switch {
 		case err == nil:
-			s.d.Sessions.EndUser(name, epoch, "revoked")
+			s.deps.Sessions.EndUser(name, epoch, "revoked")
 		case fusion.FaultOf(err) == fusion.NotFound:
-			s.d.Sessions.ForgetUser(name, "revoked")
+			s.deps.Sessions.ForgetUser(name, "revoked")
 		}
 	}
 }
@@ -164,7 +165,7 @@ func (s *Server) Serve(ctx context.Context, ln net.Listener, tc *tls.Config) err
 	defer cancelRequests()
 	srv := &http.Server{
 		Handler: s.handler, ReadHeaderTimeout: headerWait, IdleTimeout: idleWait, MaxHeaderBytes: 16 << 10,
-		ErrorLog:    slog.NewLogLogger(s.d.Log.Handler(), slog.LevelDebug),
+		ErrorLog:    slog.NewLogLogger(s.deps.Log.Handler(), slog.LevelDebug),
 		BaseContext: func(net.Listener) context.Context { return requests },
 	}
 	if tc != nil {

@@ -24,7 +24,7 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, erro
 	if err != nil {
 		return wire.ShiftLog{}, err
 	}
-	err = s.d.Record.View(func(v *state.View) (err error) {
+	err = s.deps.Record.View(func(v *state.View) (err error) {
 		if l.Position, err = v.Position(n); err != nil {
 			return err
 		}
@@ -34,7 +34,7 @@ func (s *Server) shiftLog(r *http.Request, n fusion.Number) (wire.ShiftLog, erro
 				return err
 			}
 			const hlcCounterBits = 16 // below the milliseconds
-			l.To = max(msOf(s.d.Now()), state.Millis(last>>hlcCounterBits)) + 1
+			l.To = max(msOf(s.deps.Now()), state.Millis(last>>hlcCounterBits)) + 1
 		}
 		l.From = cmp.Or(l.From, l.To-12*3600*1000)
 		x := &shift{view: v, position: n, log: &l, live: live, emergency: s.cfg.Emergency}
@@ -130,7 +130,9 @@ func (x *shift) site() error {
 	l.Alerts, errs[0] = alertsIn(x.view, l.From, l.To, matchAll)
 	l.RollCalls, errs[1] = rollCallsIn(x.view, l.From, l.To, matchAll)
 	l.Conferences, errs[2] = conferencesIn(x.view, l.From, l.To, matchAll)
-	l.Entries, errs[3] = spanOf(x.view, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool { return e.Kind != state.NoteEntry || e.Position == x.position })
+	l.Entries, errs[3] = spanOf(x.view, (*state.View).Entries, l.From, l.To, entryID, func(e state.Entry) bool {
+		return e.Kind != state.NoteEntry || e.Position == x.position
+	})
 	return cmp.Or(errs[:]...)
 }
 

@@ -11,7 +11,7 @@ import (
 
 func TestEveryUserMayReadAnotherSitesName(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	otherSite(t, h)
+	addOtherSite(t, h)
 	token := login(t, h, "alice").Token()
 	for _, c := range []struct{ site, token, want string }{
 		{"2", token, `"name":"县"`}, {"9", token, `"name":""`}, {"x", token, "bad_peer"}, {"2", "none", `"error"`},

@@ -65,7 +65,7 @@ func (s *Server) admitScreen(r *http.Request) error {
 		return err
 	case l.Revoked != 0:
 		return fusion.E(fusion.NotAllowed, "link_revoked", "the link was revoked")
-	case l.Ended(msOf(s.d.Now())) != 0:
+	case l.Ended(msOf(s.deps.Now())) != 0:
 		return fusion.E(fusion.NotAllowed, "link_expired", "the link's time is over")
 	case !s.situations.rate.allow(l.ID.String()):
 		return fusion.E(fusion.Busy, "too_many_requests", "this link is open on too many screens")
@@ -76,7 +76,7 @@ func (s *Server) admitScreen(r *http.Request) error {
 // getSituation answers a situation screen. If this node can't show new events, it refuses, and the screen
 // asks the next node.
 func (s *Server) getSituation(_ *http.Request) (wire.Situation, error) {
-	if s.d.Away() {
+	if s.deps.Away() {
 		return wire.Situation{}, fusion.E(fusion.CutOff, reasonBehind, "this node cannot show what is new")
 	}
 	return s.situation()
@@ -86,7 +86,7 @@ func (s *Server) situation() (wire.Situation, error) {
 	c := &s.situations
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now := s.d.Now()
+	now := s.deps.Now()
 	if age := now.Sub(c.at); age >= 0 && age < situationAge {
 		return c.last, nil
 	}
@@ -118,11 +118,12 @@ func (s *Server) addSituationLink(
 	})
 }
 
-// gatherSituation collects the present situation. It reads the live parts before it opens the record, since some of
-// them read the record too.
+// gatherSituation collects the present situation. It reads the live parts before it opens the record, since
+// some of them read the record too.
 func (s *Server) gatherSituation() (out wire.Situation, err error) {
-	out = wire.Situation{Node: s.cfg.Node, Version: s.cfg.Version, Time: msOf(s.d.Now()), Nodes: s.nodes()}
-	live := situation.Live{Nodes: s.nodeStates(), Gateways: s.d.Gateways(), Calls: s.d.Desk.Calls(), LoggedOut: s.d.Sessions.LoggedOut()}
+	out = wire.Situation{Node: s.cfg.Node, Version: s.cfg.Version, Time: msOf(s.deps.Now()), Nodes: s.nodes()}
+	live := situation.Live{Nodes: s.nodeStates(), Gateways: s.deps.Gateways(), Calls: s.deps.Desk.Calls(),
+		LoggedOut: s.deps.Sessions.LoggedOut()}
 	if live.Sites, err = s.siteStates(); err != nil {
 		return out, err
 	}
@@ -133,7 +134,7 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 			live.Nodes[i].Status = &here
 		}
 	}
-	for _, e := range s.d.Presence.Known() {
+	for _, e := range s.deps.Presence.Known() {
 		live.Seen = append(live.Seen, state.Seen{Unit: e.Unit, Via: e.Via, At: msOf(e.Since), Here: e.Online})
 	}
 	groups, err := view(s, (*state.View).Groups)
@@ -141,10 +142,10 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 		return out, err
 	}
 	for _, g := range groups {
-		if st, ok := s.d.Talks.State(fusion.GroupTalk(g.Number)); ok && !st.Burst.IsZero() {
+		if st, ok := s.deps.Talks.State(fusion.GroupTalk(g.Number)); ok && !st.Burst.IsZero() {
 			live.Talks = append(live.Talks, talkState(st))
 		}
 	}
-	err = s.d.Record.View(func(v *state.View) error { return situation.Gather(v, live, &out) })
+	err = s.deps.Record.View(func(v *state.View) error { return situation.Gather(v, live, &out) })
 	return out, err
 }

@@ -23,9 +23,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// asks sends a request with a bearer token and gives the answer's status and body. Equal requests get the
-// same ID.
-func asks(t *testing.T, h *apitest.House, method, path, bearer, body string) (int, string) {
+// bearerRequest sends a request with a bearer token and gives the answer's status and body. Equal requests
+// get the same ID.
+func bearerRequest(t *testing.T, h *apitest.House, method, path, bearer, body string) (int, string) {
 	t.Helper()
 	r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, h.URL+"/api/v1"+path, strings.NewReader(body)))
 	r.Header.Set("Authorization", "Bearer "+bearer)
@@ -36,10 +36,10 @@ func asks(t *testing.T, h *apitest.House, method, path, bearer, body string) (in
 	return res.StatusCode, string(must[[]byte](t)(io.ReadAll(res.Body)))
 }
 
-// linkOf makes a link as an administrator.
-func linkOf(t *testing.T, h *apitest.House, request string) (link wire.SituationLinkReply) {
+// createLink makes a link as an administrator.
+func createLink(t *testing.T, h *apitest.House, request string) (link wire.SituationLinkReply) {
 	t.Helper()
-	code, text := asks(t, h, "POST", "/situation/links", login(t, h, "dave").Token(), request)
+	code, text := bearerRequest(t, h, "POST", "/situation/links", login(t, h, "dave").Token(), request)
 	if err := json.Unmarshal([]byte(text), &link); err != nil || code != http.StatusOK {
 		t.Fatalf("%d %s", code, text)
 	}
@@ -48,7 +48,7 @@ func linkOf(t *testing.T, h *apitest.House, request string) (link wire.Situation
 
 func situationOf(t *testing.T, h *apitest.House, secret string) (out wire.Situation) {
 	t.Helper()
-	code, text := asks(t, h, "GET", "/situation", secret, "")
+	code, text := bearerRequest(t, h, "GET", "/situation", secret, "")
 	if err := json.Unmarshal([]byte(text), &out); err != nil || code != http.StatusOK {
 		t.Fatalf("%d %s", code, text)
 	}
@@ -56,12 +56,12 @@ func situationOf(t *testing.T, h *apitest.House, secret string) (out wire.Situat
 }
 
 func TestALinkOpensTheSituationAtEveryNodeAndNothingElse(t *testing.T) {
-	var ahead atomic.Int64
-	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	var clockOffset atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
 	other := apitest.New(t, apitest.Options{Beside: h})
 	dave := login(t, h, "dave").Token()
-	link := linkOf(t, h, `{"name":"指挥大厅"}`)
-	if again := linkOf(t, h, `{"name":"指挥大厅"}`); again.Secret != link.Secret || len(link.Secret) < 40 {
+	link := createLink(t, h, `{"name":"指挥大厅"}`)
+	if again := createLink(t, h, `{"name":"指挥大厅"}`); again.Secret != link.Secret || len(link.Secret) < 40 {
 		t.Errorf("the same request gives another secret: %q, %q", link.Secret, again.Secret)
 	}
 	for _, node := range []*apitest.House{h, other} {
@@ -70,34 +70,40 @@ func TestALinkOpensTheSituationAtEveryNodeAndNothingElse(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/me", "/site", "/groups", "/messages", "/alerts", "/calls", "/events", "/status", "/nodes", "/situation/links", "/ws"} {
-		if code, text := asks(t, h, "GET", path, link.Secret, ""); code != http.StatusUnauthorized {
+		if code, text := bearerRequest(t, h, "GET", path, link.Secret, ""); code != http.StatusUnauthorized {
 			t.Errorf("the link opens %s: %d %s", path, code, text)
 		}
 	}
 	for _, bearer := range []string{"", "x", dave, link.Secret + "x"} {
-		if code, text := asks(t, h, "GET", "/situation", bearer, ""); code != http.StatusForbidden || !strings.Contains(text, "link_unknown") {
+		if code, text := bearerRequest(t, h, "GET", "/situation", bearer, ""); code != http.StatusForbidden ||
+			!strings.Contains(text, "link_unknown") {
 			t.Errorf("%q is let in: %d %s", bearer, code, text)
 		}
 	}
-	if code, _ := asks(t, h, "POST", "/situation/links", login(t, h, "dora").Token(), `{"name":"x"}`); code != http.StatusForbidden {
+	if code, _ := bearerRequest(t, h, "POST", "/situation/links", login(t, h, "dora").Token(),
+		`{"name":"x"}`); code != http.StatusForbidden {
 		t.Errorf("a dispatcher makes a link: %d", code)
 	}
-	if code, text := asks(t, h, "GET", "/situation/links", dave, ""); code != http.StatusOK || !strings.Contains(text, "指挥大厅") || strings.Contains(text, link.Secret) || strings.Contains(text, "hash") {
+	if code, text := bearerRequest(t, h, "GET", "/situation/links", dave, ""); code != http.StatusOK ||
+		!strings.Contains(text, "指挥大厅") || strings.Contains(text, link.Secret) || strings.Contains(text, "hash") {
 		t.Errorf("%d %s", code, text)
 	}
 
-	short := linkOf(t, h, fmt.Sprintf(`{"name":"演练","expires":%d}`, time.Now().Add(time.Hour).UnixMilli()))
+	// A link ends when it expires, or when it is revoked.
+	short := createLink(t, h, fmt.Sprintf(`{"name":"演练","expires":%d}`, time.Now().Add(time.Hour).UnixMilli()))
 	situationOf(t, h, short.Secret)
-	ahead.Store(int64(2 * time.Hour))
-	if _, text := asks(t, h, "GET", "/situation", short.Secret, ""); !strings.Contains(text, "link_expired") {
+	clockOffset.Store(int64(2 * time.Hour))
+	if _, text := bearerRequest(t, h, "GET", "/situation", short.Secret, ""); !strings.Contains(text, "link_expired") {
 		t.Error(text)
 	}
-	ahead.Store(0)
-	if code, text := asks(t, h, "DELETE", "/situation/links/"+link.Link.ID.String(), dave, ""); code != http.StatusNoContent {
+	clockOffset.Store(0)
+	if code, text := bearerRequest(t, h, "DELETE", "/situation/links/"+link.Link.ID.String(), dave,
+		""); code != http.StatusNoContent {
 		t.Fatal(text)
 	}
 	for _, node := range []*apitest.House{h, other} {
-		if code, text := asks(t, node, "GET", "/situation", link.Secret, ""); code != http.StatusForbidden || !strings.Contains(text, "link_revoked") {
+		if code, text := bearerRequest(t, node, "GET", "/situation", link.Secret, ""); code != http.StatusForbidden ||
+			!strings.Contains(text, "link_revoked") {
 			t.Errorf("revoked: %d %s", code, text)
 		}
 	}
@@ -106,46 +112,49 @@ func TestALinkOpensTheSituationAtEveryNodeAndNothingElse(t *testing.T) {
 func TestOneLinkCannotAskWithoutEnd(t *testing.T) {
 	now := time.Now()
 	h := apitest.New(t, apitest.Options{Now: func() time.Time { return now }})
-	busy, calm := linkOf(t, h, `{"name":"a"}`).Secret, linkOf(t, h, `{"name":"b"}`).Secret
+	busy, calm := createLink(t, h, `{"name":"a"}`).Secret, createLink(t, h, `{"name":"b"}`).Secret
 	for range 200 {
-		if code, _ := asks(t, h, "GET", "/situation", busy, ""); code == http.StatusTooManyRequests {
+		if code, _ := bearerRequest(t, h, "GET", "/situation", busy, ""); code == http.StatusTooManyRequests {
 			situationOf(t, h, calm)
 			return
 		}
 	}
-	t.Error("200 answers at one moment")
+	t.Error("200 requests at the same moment weren't limited")
 }
 
-// ringing is a switchboard with the given calls.
-type ringing struct {
+// deskWithCalls is a switchboard with the given calls.
+type deskWithCalls struct {
 	api.Desk
 	calls []wire.CallInfo
 }
 
-func (r ringing) Calls() []wire.CallInfo                      { return append([]wire.CallInfo(nil), r.calls...) }
-func (ringing) Subscribe(func(wire.CallInfo)) (cancel func()) { return func() {} }
+func (r deskWithCalls) Calls() []wire.CallInfo                      { return append([]wire.CallInfo(nil), r.calls...) }
+func (deskWithCalls) Subscribe(func(wire.CallInfo)) (cancel func()) { return func() {} }
 
 func TestTheSituationNamesWhatIsUrgentTheWorstFirst(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Desk: ringing{calls: []wire.CallInfo{
-		{ID: fusion.ID{1}, State: "queued", FromName: "渔船 13800000000", Position: 18001, Since: 2000},
+	h := apitest.New(t, apitest.Options{Desk: deskWithCalls{calls: []wire.CallInfo{
+		{ID: fusion.ID{1}, State: "queued", FromName: "渔船 13800000000", Position: dutyPosition, Since: 2000},
 		{ID: fusion.ID{2}, State: "answered", Since: 500},
 		{ID: fusion.ID{3}, State: "queued", Digits: "119", Since: 1000},
 	}}})
-	old := h.Do(command.AlertRaise, state.Alert{Unit: 12001, Group: 11001, Text: "溃口"})
-	taken := h.Do(command.AlertRaise, state.Alert{Unit: 12002})
+	old := h.Do(command.AlertRaise, state.Alert{Unit: aliceUnit, Group: group1, Text: "溃口"})
+	taken := h.Do(command.AlertRaise, state.Alert{Unit: bobUnit})
 	h.Do(command.AlertAck, state.AlertChange{ID: taken})
-	fresh := h.Do(command.AlertRaise, state.Alert{Unit: 12003, Text: strings.Repeat("水", 500)})
-	h.Do(command.MessagePost, state.Message{From: 12001, To: []fusion.Number{18001}, Text: "请示：是否转移", Sign: true, Precedence: fusion.Flash})
+	fresh := h.Do(command.AlertRaise, state.Alert{Unit: carolUnit, Text: strings.Repeat("水", 500)})
+	h.Do(command.MessagePost, state.Message{From: aliceUnit, To: []fusion.Number{dutyPosition}, Text: "请示：是否转移",
+		Sign: true, Precedence: fusion.Flash})
 	order := apitest.NewID()
-	called := []state.RollEntry{{Unit: 12001, State: state.RollAnswered}, {Unit: 12002, State: state.RollSilent}, {Name: "DMR 2", Net: "dmr", State: state.RollWaiting}}
-	h.DoAs(order, command.RollCallSet, state.RollCall{ID: order, Group: 11001, Lines: 1, Start: 5000, Order: "全体立即撤离", Called: called})
+	called := []state.RollEntry{{Unit: aliceUnit, State: state.RollAnswered}, {Unit: bobUnit, State: state.RollSilent},
+		{Name: "DMR 2", Net: "dmr", State: state.RollWaiting}}
+	h.DoAs(order, command.RollCallSet,
+		state.RollCall{ID: order, Group: group1, Lines: 1, Start: 5000, Order: "全体立即撤离", Called: called})
 
 	h.Do(command.IncidentOpen, state.IncidentOpening{Title: "未定级"})
 	h.Do(command.IncidentOpen, state.IncidentOpening{Title: "大堤溃口", Place: "江心洲", Level: 2})
-	gone := h.Presence.Enter(12003, "phone")
-	gone()
+	leave := h.Presence.Enter(carolUnit, "phone")
+	leave()
 
-	got := situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret)
+	got := situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret)
 	var list bytes.Buffer
 	for _, x := range got.Items {
 		fmt.Fprintln(&list, x.Kind, x.State, x.Who, x.Where, x.Count, x.Of, x.Names)
@@ -169,19 +178,20 @@ func TestTheSituationNamesWhatIsUrgentTheWorstFirst(t *testing.T) {
 		t.Errorf("a text of %d characters", n)
 	}
 	if strings.Contains(fmt.Sprint(got), "转移") {
-		t.Error("it tells what a message says")
+		t.Error("the situation reveals a message's text")
 	}
 }
 
 func TestTheSituationTellsWhoTalks(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	floor := make(chan talk.Indication, 64)
-	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), -1, sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
-	group := fusion.GroupTalk(11001)
+	s := must[*sdk.Session](t)(login(t, h, "alice").Open(t.Context(), newEventsOnly,
+		sdk.Handler{Floor: func(i talk.Indication) { floor <- i }}))
+	group := fusion.GroupTalk(group1)
 	must[wire.TalkState](t)(s.Join(t.Context(), group, false))
 	must[fusion.ID](t)(s.Press(t.Context(), sdk.Press{Talks: []fusion.Talk{group}}))
-	heard(t, floor, talk.Granted)
-	got := situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret).Items
+	awaitFloor(t, floor, talk.Granted)
+	got := situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret).Items
 	if len(got) != 1 || got[0].Kind != "talk" || got[0].Who != "alice" || got[0].Where != "一组" || got[0].Since == 0 {
 		t.Errorf("%+v", got)
 	}
@@ -190,25 +200,25 @@ func TestTheSituationTellsWhoTalks(t *testing.T) {
 func TestTheSituationCountsWhatItLeavesOut(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	for range 70 {
-		h.Do(command.AlertRaise, state.Alert{Unit: 12001})
+		h.Do(command.AlertRaise, state.Alert{Unit: aliceUnit})
 	}
-	got := situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret)
+	got := situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret)
 	if got.Counts["alert"] != 70 || len(got.Items) != 50 {
 		t.Errorf("%v, %d items", got.Counts, len(got.Items))
 	}
 }
 
 func TestTheScreenShowsATypedCallForHelpUntilADispatcherHasReadIt(t *testing.T) {
-	var ahead atomic.Int64
-	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	var clockOffset atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	secret := linkOf(t, h, `{"name":"大厅"}`).Secret
+	secret := createLink(t, h, `{"name":"大厅"}`).Secret
 	pleas := func() int {
-		ahead.Add(int64(2 * time.Second)) // an answer is kept for a second
+		clockOffset.Add(int64(2 * time.Second)) // an answer is kept for a second
 		return situationOf(t, h, secret).Counts["text"]
 	}
 	post := func(user, path, body string) (m state.Message) {
-		code, text := asks(t, h, "POST", path, login(t, h, user).Token(), body)
+		code, text := bearerRequest(t, h, "POST", path, login(t, h, user).Token(), body)
 		if err := json.Unmarshal([]byte(text), &struct{ ID *fusion.ID }{&m.ID}); err != nil || code != http.StatusOK {
 			t.Fatalf("%s: %d %s", path, code, text)
 		}
@@ -236,11 +246,11 @@ func TestTheScreenListsATextThatCallsForHelpBeforeOlderOnes(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	for i, text := range []string{"几点来电", "救命"} {
-		h.Do(command.MessagePost, state.Message{To: []fusion.Number{18001}, Text: text, Precedence: fusion.Immediate,
+		h.Do(command.MessagePost, state.Message{To: []fusion.Number{dutyPosition}, Text: text, Precedence: fusion.Immediate,
 			Outside: &state.Outside{Number: fmt.Sprint("1399999000", i), Name: fmt.Sprint("村民", i)}})
 	}
 	var writers []string
-	for _, x := range situationOf(t, h, linkOf(t, h, `{"name":"大厅"}`).Secret).Items {
+	for _, x := range situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret).Items {
 		if x.Kind == "text" {
 			writers = append(writers, x.Who)
 		}
@@ -251,15 +261,15 @@ func TestTheScreenListsATextThatCallsForHelpBeforeOlderOnes(t *testing.T) {
 }
 
 func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
-	var ahead atomic.Int64
-	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }})
+	var clockOffset atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
-	secret := linkOf(t, h, `{"name":"大厅"}`).Secret
+	secret := createLink(t, h, `{"name":"大厅"}`).Secret
 	after := func(d time.Duration) int {
-		ahead.Add(int64(d))
+		clockOffset.Add(int64(d))
 		return situationOf(t, h, secret).Counts["unopened"]
 	}
-	code, text := asks(t, h, "POST", "/messages", login(t, h, "alice").Token(), `{"to":[11001],"text":"水齐腰了，车动不了"}`)
+	code, text := bearerRequest(t, h, "POST", "/messages", login(t, h, "alice").Token(), `{"to":[11001],"text":"水齐腰了，车动不了"}`)
 	var m struct{ ID string }
 	if err := json.Unmarshal([]byte(text), &m); err != nil || code != http.StatusOK {
 		t.Fatal(code, text)
@@ -268,7 +278,8 @@ func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 		t.Errorf("at once the screen has %d threads, and later %d", early, late)
 	}
 	// The dispatcher is at no position, and no member of the group.
-	if code, text := asks(t, h, "POST", "/messages/"+m.ID+"/receipts", login(t, h, "dora").Token(), `{"state":"read"}`); code != http.StatusOK {
+	if code, text := bearerRequest(t, h, "POST", "/messages/"+m.ID+"/receipts", login(t, h, "dora").Token(),
+		`{"state":"read"}`); code != http.StatusOK {
 		t.Fatal(code, text)
 	}
 	if got := after(2 * time.Second); got != 0 {

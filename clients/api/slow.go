@@ -32,7 +32,7 @@ func (p *clientPace) every() time.Duration { return time.Duration(p.Load()) }
 func (p *clientPace) idle() bool { return p.every() >= idlePace }
 
 // readTimeout is how long a client may be silent.
-func (c *conn) readTimeout() time.Duration { return max(c.s.cfg.Patience, 3*c.pace.every()) }
+func (c *conn) readTimeout() time.Duration { return max(c.server.cfg.Patience, 3*c.pace.every()) }
 
 // changePace handles the message "pace". A client that was idle gets the live state again, since it has
 // missed some.
@@ -62,7 +62,7 @@ func (c *conn) applyPace() {
 
 // trimForIdle drops what an idle client doesn't need: conversations that it isn't in, the lists of
 // participants, units that share no group with it, and an unchanged status.
-func (c *conn) trimForIdle(st *visibility, d dueUpdates) (dueUpdates, error) {
+func (c *conn) trimForIdle(vis *visibility, d dueUpdates) (dueUpdates, error) {
 	if !c.pace.idle() {
 		return d, nil
 	}
@@ -80,9 +80,9 @@ func (c *conn) trimForIdle(st *visibility, d dueUpdates) (dueUpdates, error) {
 		return d, nil
 	}
 	kept := d.units[:0]
-	err := c.s.d.Record.View(func(v *state.View) error {
+	err := c.server.deps.Record.View(func(v *state.View) error {
 		for _, e := range d.units {
-			sharesGroup, err := st.sharesGroup(v, e.Unit)
+			sharesGroup, err := vis.sharesGroup(v, e.Unit)
 			if err != nil {
 				return err
 			}
@@ -110,7 +110,7 @@ func (s *visibility) sharesGroup(v *state.View, unit fusion.Number) (bool, error
 // urgentAge is how old an urgent event may be and still need an answer at once.
 const urgentAge = time.Minute
 
-func millisAgo(s *Server, d time.Duration) state.Millis { return msOf(s.d.Now().Add(-d)) }
+func millisAgo(s *Server, d time.Duration) state.Millis { return msOf(s.deps.Now().Add(-d)) }
 
 // probe asks an idle client to answer soon, because something urgent was sent. If its page is dead, the person's
 // telephone rings (package silentphone), which mustn't wait for three slow heartbeats.
@@ -122,7 +122,7 @@ func (c *conn) probe() bool {
 	if !c.pace.idle() {
 		return true
 	}
-	_ = c.ws.SetReadDeadline(time.Now().Add(2 * c.s.cfg.Patience)) // a read shows any error
+	_ = c.ws.SetReadDeadline(time.Now().Add(2 * c.server.cfg.Patience)) // a read shows any error
 	return c.putFrame(pingFrame{"ping", c.pace.every().Milliseconds()})
 }
 

@@ -33,7 +33,7 @@ const (
 // conn is one WebSocket, with one goroutine that reads and one that writes. Answers and floor messages wait
 // in a bounded queue, live state waits as its newest value, and events stay in the record.
 type conn struct {
-	s          *Server
+	server     *Server
 	ws         *websocket.Conn
 	id         fusion.ID // identifies the device in conversations
 	out        chan []byte
@@ -98,11 +98,12 @@ func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *caller, batchFixes bool) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	id, wait := s.d.NewID(), time.Duration(0)
+	id, wait := s.deps.NewID(), time.Duration(0)
 	if batchFixes {
 		wait = fixDelayFor(id)
 	}
-	c := &conn{s: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(wait), done: make(chan struct{}),
+	c := &conn{server: s, ws: ws, id: id, out: make(chan []byte, queueSize), live: newLive(), events: newEventFeed(wait),
+		done:   make(chan struct{}),
 		socket: rawSocketOf(ws.NetConn()), caller: who, rightsStale: true, stop: stop}
 	c.speech, c.wall = participant.New(&s.speech, c, who.unit.Number), pictures.New(&s.pictures, c, nil)
 	defer close(c.done)
@@ -116,7 +117,7 @@ func (s *Server) serveSocket(ctx context.Context, ws *websocket.Conn, who *calle
 	if who.onPhone() {
 		via = presence.Mobile
 	}
-	leave := s.d.Presence.Enter(who.unit.Number, via)
+	leave := s.deps.Presence.Enter(who.unit.Number, via)
 	defer leave()
 	defer c.speech.End()
 	defer c.wall.End()
@@ -156,7 +157,7 @@ func (c *conn) watchSession(ctx context.Context) {
 			c.expel(c.caller.session.Why())
 			return
 		case <-tick.C:
-			c.s.d.Sessions.Touch(c.caller.session)
+			c.server.deps.Sessions.Touch(c.caller.session)
 		}
 	}
 }
@@ -166,13 +167,13 @@ func (c *conn) watchSession(ctx context.Context) {
 func (c *conn) send(v any) {
 	data, err := encodeFrame(v)
 	if err != nil {
-		c.s.d.Log.Error("message not sent", "error", err)
+		c.server.deps.Log.Error("message not sent", "error", err)
 		return
 	}
 	select {
 	case c.out <- data:
 	default:
-		c.s.counters.slowClients.Inc()
+		c.server.counters.slowClients.Inc()
 		c.close("too_slow")
 	}
 }
@@ -181,7 +182,7 @@ func (c *conn) reply(id *int64, err error) {
 	if err != nil {
 		f := wireFault(err)
 		if f.Fault == fusion.Broken.String() {
-			c.s.d.Log.Error("message of a client failed", "error", err)
+			c.server.deps.Log.Error("message of a client failed", "error", err)
 		}
 		c.send(replyFrame{T: "error", Re: id, Error: &f})
 		return
@@ -196,7 +197,7 @@ func (c *conn) recheckRights() {
 	c.mu.Lock()
 	c.rightsStale = true
 	c.mu.Unlock()
-	c.s.tasks.Go(func() {
+	c.server.tasks.Go(func() {
 		if c.speech.Check(c.rights) != nil {
 			c.expel("revoked")
 		}
@@ -212,23 +213,23 @@ func (c *conn) currentVisibility() (*visibility, error) {
 		return c.visibility, nil
 	}
 	fresh := &caller{session: c.caller.session, source: c.caller.source, address: c.caller.address, cookie: c.caller.cookie}
-	if err := c.s.refresh(fresh); err != nil {
+	if err := c.server.refresh(fresh); err != nil {
 		return nil, err
 	}
-	st, err := view(c.s, func(v *state.View) (*visibility, error) { return visibilityOf(v, fresh) })
+	vis, err := view(c.server, func(v *state.View) (*visibility, error) { return visibilityOf(v, fresh) })
 	if err != nil {
 		return nil, err
 	}
-	c.visibility, c.rightsStale = st, false
-	return st, nil
+	c.visibility, c.rightsStale = vis, false
+	return vis, nil
 }
 
 // sound tells a dispatcher's console to sound an alert that nobody has taken.
 func (c *conn) sound(a state.Alert) {
 	c.mu.Lock()
-	st := c.visibility
+	vis := c.visibility
 	c.mu.Unlock()
-	if st != nil && st.may(identity.TalkAnywhere) {
+	if vis != nil && vis.may(identity.TalkAnywhere) {
 		c.send(soundFrame{"sound", a})
 	}
 }
@@ -256,7 +257,7 @@ func (c *conn) read(ctx context.Context) {
 		_ = c.ws.SetReadDeadline(time.Unix(1, 0))
 	}()
 	c.ws.SetReadLimit(maxFrame)
-	rate := newLimiter(frameRate, frameBurst, c.s.d.Now)
+	rate := newLimiter(frameRate, frameBurst, c.server.deps.Now)
 	for ctx.Err() == nil {
 		if err := c.ws.SetReadDeadline(time.Now().Add(c.readTimeout())); err != nil || ctx.Err() != nil {
 			return
@@ -264,23 +265,23 @@ func (c *conn) read(ctx context.Context) {
 		kind, data, err := c.ws.ReadMessage()
 		if err != nil {
 			if errors.Is(err, websocket.ErrReadLimit) { // close code 1009 has told the client
-				c.s.counters.frames.WithLabelValues("bad").Inc()
+				c.server.counters.frames.WithLabelValues("bad").Inc()
 			}
 			return
 		}
 		if !rate.allow("") {
-			c.s.counters.frames.WithLabelValues("bad").Inc()
+			c.server.counters.frames.WithLabelValues("bad").Inc()
 			c.close("too_many_messages")
 			return
 		}
 		if kind != websocket.TextMessage {
-			c.s.counters.frames.WithLabelValues("bad").Inc()
+			c.server.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(nil, bad("bad_message", "messages are text"))
 			continue
 		}
 		f, err := decodeFrame(data)
 		if err != nil {
-			c.s.counters.frames.WithLabelValues("bad").Inc()
+			c.server.counters.frames.WithLabelValues("bad").Inc()
 			c.reply(f.ID, err)
 			continue
 		}
@@ -289,21 +290,24 @@ func (c *conn) read(ctx context.Context) {
 }
 
 // withVisibility passes a handler what the client may see and do now.
-func withVisibility(f func(*conn, context.Context, clientFrame, *visibility) error) func(*conn, context.Context, clientFrame) error {
+func withVisibility(
+	f func(*conn, context.Context, clientFrame, *visibility) error,
+) func(*conn, context.Context, clientFrame) error {
 	return func(c *conn, ctx context.Context, m clientFrame) error {
-		st, err := c.currentVisibility()
+		vis, err := c.currentVisibility()
 		if err != nil {
 			return err
 		}
-		return f(c, ctx, m, st)
+		return f(c, ctx, m, vis)
 	}
 }
 
 // handlers are the functions for the messages of clients, by type.
 var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 	"hello": (*conn).hello, "offer": (*conn).offer, "join": withVisibility((*conn).join), "press": withVisibility((*conn).press),
-	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear), "end_emergency": withVisibility((*conn).endEmergency),
-	"video_offer": (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
+	"pace": (*conn).changePace, "force_clear": withVisibility((*conn).forceClear),
+	"end_emergency": withVisibility((*conn).endEmergency),
+	"video_offer":   (*conn).videoOffer, "watch": (*conn).watch, "film": withVisibility((*conn).film),
 	"leave":   func(c *conn, _ context.Context, f clientFrame) error { c.speech.Leave(f.Talk); return nil },
 	"mic":     func(c *conn, _ context.Context, f clientFrame) error { return c.speech.Mic(f.Talk, f.On) },
 	"release": func(c *conn, _ context.Context, f clientFrame) error { c.speech.Release(f.Talks); return nil },
@@ -320,18 +324,18 @@ var handlers = map[string]func(*conn, context.Context, clientFrame) error{
 func (c *conn) handle(ctx context.Context, f clientFrame) {
 	h := handlers[f.T]
 	if h == nil {
-		c.s.counters.frames.WithLabelValues("bad").Inc()
+		c.server.counters.frames.WithLabelValues("bad").Inc()
 		c.reply(f.ID, bad("bad_message", "there is no message %q", input.Excerpt(f.T)))
 		return
 	}
-	c.s.counters.frames.WithLabelValues(f.T).Inc()
+	c.server.counters.frames.WithLabelValues(f.T).Inc()
 	if f.T != "hello" && f.T != "pong" && !c.events.begun() {
 		c.reply(f.ID, bad("no_hello", "the first message is hello"))
 		return
 	}
 	err := h(c, ctx, f)
 	if err != nil && fusion.FaultOf(err) == fusion.NotAllowed {
-		c.s.audit.refusal(state.Audit{By: c.caller.user.Name, Action: "refused",
+		c.server.audit.refusal(state.Audit{By: c.caller.user.Name, Action: "refused",
 			Target: input.Excerpt(f.T + " " + f.Talk.String()), Result: fusion.ReasonOf(err), From: c.caller.address})
 	}
 	switch f.T {
@@ -353,15 +357,15 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 	if c.events.begun() {
 		return fusion.E(fusion.Conflict, "hello_twice", "hello was said already")
 	}
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	if err != nil {
 		return err
 	}
-	info, err := c.s.info()
+	info, err := c.server.info()
 	if err != nil {
 		return err
 	}
-	last, err := view(c.s, func(v *state.View) (uint64, error) {
+	last, err := view(c.server, func(v *state.View) (uint64, error) {
 		last, err := v.LastEvent()
 		if err != nil || f.After == nil || *f.After < 0 {
 			return last, err
@@ -382,7 +386,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 		c.pace.set(f.Pace)
 		c.applyPace()
 	}
-	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: last, Site: info, Me: st.me(), Time: msOf(c.s.d.Now())}})
+	c.send(welcomeFrame{"welcome", f.ID, wire.Welcome{Seq: last, Site: info, Me: vis.me(), Time: msOf(c.server.deps.Now())}})
 	c.sendInitialState()
 	c.events.begin(last)
 	c.live.set(func() {}) // wake the writer, which sends no live state before hello
@@ -393,7 +397,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 func (c *conn) sendInitialState() {
 	c.sendLiveState(false)
 	c.sendHeld()
-	open, err := view(c.s, (*state.View).OpenAlerts)
+	open, err := view(c.server, (*state.View).OpenAlerts)
 	if err != nil {
 		return
 	}
@@ -407,20 +411,20 @@ func (c *conn) sendInitialState() {
 // sendLiveState queues presence, calls, conversations and the status. includeEnded adds units that left and
 // conversations that ended, for a client that may have missed that.
 func (c *conn) sendLiveState(includeEnded bool) {
-	units := c.s.d.Presence.Online()
+	units := c.server.deps.Presence.Online()
 	if includeEnded {
-		units = c.s.d.Presence.Known()
+		units = c.server.deps.Presence.Known()
 	}
 	for _, e := range units {
 		c.live.presence(e)
 	}
-	for _, i := range c.s.d.Desk.Calls() {
+	for _, i := range c.server.deps.Desk.Calls() {
 		c.live.call(i)
 	}
-	groups, err := view(c.s, (*state.View).Groups)
+	groups, err := view(c.server, (*state.View).Groups)
 	if err == nil {
 		for _, g := range groups {
-			if x, ok := c.s.d.Talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
+			if x, ok := c.server.deps.Talks.State(fusion.GroupTalk(g.Number)); ok || includeEnded {
 				c.live.talk(x)
 			}
 		}
@@ -428,29 +432,29 @@ func (c *conn) sendLiveState(includeEnded bool) {
 	if includeEnded {
 		c.live.cameras()
 	}
-	c.live.status(c.s.currentStatus())
+	c.live.status(c.server.currentStatus())
 }
 
-func (c *conn) forceClear(_ context.Context, f clientFrame, st *visibility) error {
-	if err := st.need(identity.ForceClear); err != nil {
+func (c *conn) forceClear(_ context.Context, f clientFrame, vis *visibility) error {
+	if err := vis.need(identity.ForceClear); err != nil {
 		return err
 	}
-	if err := c.s.d.Talks.ForceClear(f.Talk, st.user.Name); err != nil {
+	if err := c.server.deps.Talks.ForceClear(f.Talk, vis.user.Name); err != nil {
 		return err
 	}
-	c.s.audit.rightUsed(st.caller, identity.ForceClear, f.Talk.String())
+	c.server.audit.rightUsed(vis.caller, identity.ForceClear, f.Talk.String())
 	return nil
 }
 
-func (c *conn) endEmergency(_ context.Context, f clientFrame, st *visibility) error {
+func (c *conn) endEmergency(_ context.Context, f clientFrame, vis *visibility) error {
 	var whose fusion.Number // 0: everybody's
-	if !st.may(identity.ForceClear) {
-		whose = st.unit.Number // everybody may end their own
+	if !vis.may(identity.ForceClear) {
+		whose = vis.unit.Number // everybody may end their own
 	}
-	if err := c.s.d.Talks.EndEmergency(f.Talk, whose, st.user.Name); err != nil {
+	if err := c.server.deps.Talks.EndEmergency(f.Talk, whose, vis.user.Name); err != nil {
 		return err
 	}
-	c.s.audit.action(st.caller, "end_emergency", f.Talk.String(), "")
+	c.server.audit.action(vis.caller, "end_emergency", f.Talk.String(), "")
 	return nil
 }
 
@@ -510,7 +514,7 @@ func (c *conn) put(data []byte) bool {
 func (c *conn) putFrame(v any) bool {
 	data, err := encodeFrame(v)
 	if err != nil {
-		c.s.d.Log.Error("message not sent", "error", err)
+		c.server.deps.Log.Error("message not sent", "error", err)
 		return true
 	}
 	return c.put(data)
@@ -521,31 +525,31 @@ func (c *conn) putLive(retry *time.Timer) bool {
 	if !c.events.begun() {
 		return true // hello will send everything
 	}
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	if err != nil {
 		c.expel("revoked")
 		return true
 	}
-	d, err := c.trimForIdle(st, c.live.take(time.Now()))
+	d, err := c.trimForIdle(vis, c.live.take(time.Now()))
 	if err != nil {
-		c.s.d.Log.Warn("live state cannot be sent", "error", err)
+		c.server.deps.Log.Warn("live state cannot be sent", "error", err)
 		return true
 	}
 	if d.retryIn > 0 {
 		retry.Reset(d.retryIn)
 	}
 	for _, x := range d.talks {
-		if c.mayHearOf(st, x.Talk) && !c.putFrame(talkFrame{"talk", talkState(x)}) {
+		if c.mayHearOf(vis, x.Talk) && !c.putFrame(talkFrame{"talk", talkState(x)}) {
 			return false
 		}
 	}
 	for _, i := range d.calls {
-		if st.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
+		if vis.seesLiveCall(i) && !c.putFrame(callFrame{"call", i}) {
 			return false
 		}
 	}
 	for _, f := range d.held {
-		if st.seesMessage(f.Message) && !c.putFrame(f) {
+		if vis.seesMessage(f.Message) && !c.putFrame(f) {
 			return false
 		}
 	}
@@ -561,23 +565,23 @@ func (c *conn) putLive(retry *time.Timer) bool {
 			return false
 		}
 	}
-	return d.status == nil || c.put(d.status.frame(st.caller))
+	return d.status == nil || c.put(d.status.frame(vis.caller))
 }
 
-func (c *conn) mayHearOf(st *visibility, t fusion.Talk) bool {
-	return t.Group != 0 && st.mayJoin(t.Group) || c.speech.In(t)
+func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
+	return t.Group != 0 && vis.mayJoin(t.Group) || c.speech.In(t)
 }
 
 // putEvents sends the next events. If there are more, the queue and live state get their turn first.
 func (c *conn) putEvents() bool {
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	if err != nil {
 		c.expel("revoked")
 		return true
 	}
-	list, more, err := c.events.next(c.s, st)
+	list, more, err := c.events.next(c.server, vis)
 	if err != nil {
-		c.s.d.Log.Warn("events cannot be sent", "error", err)
+		c.server.deps.Log.Warn("events cannot be sent", "error", err)
 		c.close("events_lost")
 		return true
 	}

@@ -7,11 +7,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-var errSpanTooLong = fusion.E(fusion.BadRequest, "span_too_long", "the span holds more than %d objects; ask for it in parts", maxExport)
+var errSpanTooLong = fusion.E(fusion.BadRequest, "span_too_long",
+	"the span holds more than %d objects; ask for it in parts", maxExport)
 
 // readAllPages reads a list to its end, and gives the matching objects. It fails rather than give an
 // incomplete export.
-func readAllPages[T any](id func(T) fusion.ID, read func(before fusion.ID) ([]T, error), match func(T) bool) (out []T, err error) {
+func readAllPages[T any](
+	id func(T) fusion.ID, read func(before fusion.ID) ([]T, error), match func(T) bool,
+) (out []T, err error) {
 	for before := (fusion.ID{}); ; {
 		some, err := read(before)
 		if err != nil {
@@ -30,7 +33,9 @@ func readAllPages[T any](id func(T) fusion.ID, read func(before fusion.ID) ([]T,
 func matchAll[T any](T) bool { return true }
 
 // spanOf reads everything that was made in a span of time, page by page.
-func spanOf[T any](v *state.View, read spanReader[T], from, to state.Millis, id func(T) fusion.ID, match func(T) bool) ([]T, error) {
+func spanOf[T any](
+	v *state.View, read spanReader[T], from, to state.Millis, id func(T) fusion.ID, match func(T) bool,
+) ([]T, error) {
 	return readAllPages(id, func(before fusion.ID) ([]T, error) { return read(v, from, to, before, state.MaxLimit) }, match)
 }
 

@@ -24,25 +24,25 @@ func (c *conn) Slot(slot int, info *voice.Info) { c.send(slotOf(slot, info)) }
 
 // rights gives what the caller may do in conversations now.
 func (c *conn) rights() (participant.Rights, error) {
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	return func(t fusion.Talk, monitor bool) (talk.JoinOptions, bool, error) {
-		return c.joinOptions(st, t, monitor)
+		return c.joinOptions(vis, t, monitor)
 	}, err
 }
 
-func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, fullDuplex bool, err error) {
-	opt = talk.JoinOptions{Name: st.unit.Name, Via: "console", Terminal: c.id, Priority: identity.FloorPriority(st.user.Roles),
-		Dispatcher: st.may(identity.BreakIn), Monitor: monitor}
+func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt talk.JoinOptions, fullDuplex bool, err error) {
+	opt = talk.JoinOptions{Name: vis.unit.Name, Via: "console", Terminal: c.id, Priority: identity.FloorPriority(vis.user.Roles),
+		Dispatcher: vis.may(identity.BreakIn), Monitor: monitor}
 	if monitor {
-		if err := st.need(identity.Monitor); err != nil {
+		if err := vis.need(identity.Monitor); err != nil {
 			return opt, false, err
 		}
 	}
 	if t.Group == 0 {
-		return c.s.callOptions(st, t, opt)
+		return c.server.callOptions(vis, t, opt)
 	}
-	err = c.s.d.Record.View(func(v *state.View) error {
-		if err := groupOptions(v, st, t.Group, &opt); err != nil {
+	err = c.server.deps.Record.View(func(v *state.View) error {
+		if err := groupOptions(v, vis, t.Group, &opt); err != nil {
 			return err
 		}
 		_, err := v.ConferenceOf(t.Group)
@@ -54,34 +54,35 @@ func (c *conn) joinOptions(st *visibility, t fusion.Talk, monitor bool) (opt tal
 	return opt, fullDuplex, err
 }
 
-func groupOptions(v *state.View, st *visibility, n fusion.Number, opt *talk.JoinOptions) error {
+func groupOptions(v *state.View, vis *visibility, n fusion.Number, opt *talk.JoinOptions) error {
 	g, err := v.Group(n)
 	if err != nil {
 		return err
 	}
-	m, err := v.Member(n, st.unit.Number)
+	m, err := v.Member(n, vis.unit.Number)
 	member := err == nil
 	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return err
 	}
-	anywhere := st.may(identity.TalkAnywhere)
+	anywhere := vis.may(identity.TalkAnywhere)
 	if !member && !g.Open && !anywhere {
 		return fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", n)
 	}
-	// Dispatchers talk anywhere, members if their membership says so, others in open groups except broadcasts.
+	// Dispatchers talk anywhere, members if their membership says so, others in open groups except
+	// broadcasts.
 	opt.MayTalk = !opt.Monitor && (anywhere || member && m.Talk || !member && g.Open && g.Kind != state.BroadcastGroup)
 	opt.MayEmergency = !opt.Monitor
 	opt.Priority = max(opt.Priority, m.Priority)
 	return nil
 }
 
-func (s *Server) callOptions(st *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
+func (s *Server) callOptions(vis *visibility, t fusion.Talk, opt talk.JoinOptions) (talk.JoinOptions, bool, error) {
 	unknown := fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
-	call, ok := s.d.Desk.Call(t.Call)
-	if !ok || !st.seesLiveCall(call) {
+	call, ok := s.deps.Desk.Call(t.Call)
+	if !ok || !vis.seesLiveCall(call) {
 		return opt, false, unknown
 	}
-	if !st.isParty(call) && !opt.Monitor {
+	if !vis.isParty(call) && !opt.Monitor {
 		return opt, false, fusion.E(fusion.NotAllowed, "not_yours", "you take no part in this call; you may monitor it")
 	}
 	opt.MayTalk = !opt.Monitor
@@ -100,11 +101,11 @@ func (c *conn) offer(ctx context.Context, f clientFrame) error {
 }
 
 // join takes part in a conversation. Joining again only gives its present state.
-func (c *conn) join(ctx context.Context, f clientFrame, st *visibility) error {
+func (c *conn) join(ctx context.Context, f clientFrame, vis *visibility) error {
 	if f.Talk.IsZero() {
 		return bad("bad_message", "talk says which conversation")
 	}
-	opt, fullDuplex, err := c.joinOptions(st, f.Talk, f.Monitor)
+	opt, fullDuplex, err := c.joinOptions(vis, f.Talk, f.Monitor)
 	if err != nil {
 		return err
 	}
@@ -113,20 +114,20 @@ func (c *conn) join(ctx context.Context, f clientFrame, st *visibility) error {
 		return err
 	}
 	if newlyJoined && f.Monitor {
-		c.s.audit.rightUsed(st.caller, identity.Monitor, f.Talk.String())
+		c.server.audit.rightUsed(vis.caller, identity.Monitor, f.Talk.String())
 	}
-	state, _ := c.s.d.Talks.State(f.Talk)
+	state, _ := c.server.deps.Talks.State(f.Talk)
 	c.send(joinedFrame{T: "joined", Re: f.ID, TalkState: talkState(state)})
 	return nil
 }
 
 // press asks for the floor in one conversation or in several at once (多选).
-func (c *conn) press(ctx context.Context, f clientFrame, st *visibility) error {
+func (c *conn) press(ctx context.Context, f clientFrame, vis *visibility) error {
 	if f.Emergency {
-		c.alertForPress(ctx, st, f.Talks)
+		c.alertForPress(ctx, vis, f.Talks)
 	}
 	if f.BreakIn {
-		if err := st.need(identity.BreakIn); err != nil {
+		if err := vis.need(identity.BreakIn); err != nil {
 			return err
 		}
 	}
@@ -134,11 +135,11 @@ func (c *conn) press(ctx context.Context, f clientFrame, st *visibility) error {
 		return bad("bad_message", "talks says where the floor is wanted")
 	}
 	if f.Request.IsZero() {
-		f.Request = c.s.d.NewID()
+		f.Request = c.server.deps.NewID()
 	}
 	var asked []fusion.Talk
 	err := c.speech.Press(f.Request, f.Talks, func(t fusion.Talk) (talk.Request, error) {
-		q, err := c.s.floorRequest(st, t, f)
+		q, err := c.server.floorRequest(vis, t, f)
 		if err == nil {
 			asked = append(asked, t)
 		}
@@ -146,37 +147,37 @@ func (c *conn) press(ctx context.Context, f clientFrame, st *visibility) error {
 	})
 	if f.BreakIn {
 		for _, t := range asked {
-			c.s.audit.rightUsed(st.caller, identity.BreakIn, t.String())
+			c.server.audit.rightUsed(vis.caller, identity.BreakIn, t.String())
 		}
 	}
 	return err
 }
 
 // floorRequest gives the request for the floor that a press makes in one conversation.
-func (s *Server) floorRequest(st *visibility, t fusion.Talk, f clientFrame) (q talk.Request, err error) {
-	q = talk.Request{ID: burstOf(f.Request, st, t), Press: pressOf(f.Request, st), Emergency: f.Emergency, BreakIn: f.BreakIn}
+func (s *Server) floorRequest(vis *visibility, t fusion.Talk, f clientFrame) (q talk.Request, err error) {
+	q = talk.Request{ID: burstOf(f.Request, vis, t), Press: pressOf(f.Request, vis), Emergency: f.Emergency, BreakIn: f.BreakIn}
 	if !f.Resume.IsZero() {
-		q.Resume = burstOf(f.Resume, st, t)
+		q.Resume = burstOf(f.Resume, vis, t)
 	}
-	q.Precedence, err = s.pressPrecedence(st, t, f)
+	q.Precedence, err = s.pressPrecedence(vis, t, f)
 	return q, err
 }
 
 // pressOf gives the press ID that listeners see. It depends on the unit, so that a client can't choose the ID
 // of another's burst, which would replace that recording, or any other used ID, which would prevent its own
 // burst from being recorded.
-func pressOf(request fusion.ID, st *visibility) fusion.ID {
-	return request.Derive("pressed by " + st.unit.Number.String())
+func pressOf(request fusion.ID, vis *visibility) fusion.ID {
+	return request.Derive("pressed by " + vis.unit.Number.String())
 }
 
 // burstOf gives the ID of a press's burst in one conversation. It is the same at every node.
-func burstOf(request fusion.ID, st *visibility, t fusion.Talk) fusion.ID {
-	return pressOf(request, st).Derive(t.String())
+func burstOf(request fusion.ID, vis *visibility, t fusion.Talk) fusion.ID {
+	return pressOf(request, vis).Derive(t.String())
 }
 
 // pressPrecedence gives the precedence of a press: the group's own, unless the client names another. Only
 // dispatchers and emergencies may go above the group's.
-func (s *Server) pressPrecedence(st *visibility, t fusion.Talk, f clientFrame) (fusion.Precedence, error) {
+func (s *Server) pressPrecedence(vis *visibility, t fusion.Talk, f clientFrame) (fusion.Precedence, error) {
 	usual := fusion.Routine
 	if t.Group != 0 {
 		g, err := view(s, func(v *state.View) (state.Group, error) { return v.Group(t.Group) })
@@ -188,7 +189,7 @@ func (s *Server) pressPrecedence(st *visibility, t fusion.Talk, f clientFrame) (
 	if f.Precedence == nil {
 		return usual, nil
 	}
-	if f.Precedence.Above(usual) && !f.Emergency && !st.may(identity.TalkAnywhere) {
+	if f.Precedence.Above(usual) && !f.Emergency && !vis.may(identity.TalkAnywhere) {
 		return usual, fusion.E(fusion.NotAllowed, "precedence", "you talk with precedence %s here", usual)
 	}
 	return *f.Precedence, nil

@@ -46,11 +46,11 @@ var openAPI []byte
 
 // status gives the node's present state.
 func (s *Server) status() wire.Status {
-	st := s.d.Status()
-	st.Node, st.Version, st.Time = s.cfg.Node, s.cfg.Version, msOf(s.d.Now())
+	st := s.deps.Status()
+	st.Node, st.Version, st.Time = s.cfg.Node, s.cfg.Version, msOf(s.deps.Now())
 	st.Consoles = s.hub.len()
-	st.Talking = s.d.Talks.Talking()
-	st.Calls = len(s.d.Desk.Calls())
+	st.Talking = s.deps.Talks.Talking()
+	st.Calls = len(s.deps.Desk.Calls())
 	if st.Degraded == nil {
 		st.Degraded = []string{}
 	}
@@ -69,7 +69,7 @@ func (s *Server) healthz(w http.ResponseWriter, _ *http.Request) error {
 }
 
 func (s *Server) readyz(w http.ResponseWriter, _ *http.Request) error {
-	if err := s.d.Ready(); err != nil {
+	if err := s.deps.Ready(); err != nil {
 		return fusion.E(fusion.CutOff, "not_ready", "%v", err)
 	}
 	_, err := w.Write([]byte("ready\n"))
@@ -88,7 +88,7 @@ func (s *Server) metrics(w http.ResponseWriter, r *http.Request) error {
 	if !tokenOK && !isLoopback(r.RemoteAddr) {
 		return fusion.E(fusion.NotAllowed, "metrics", "metrics are for this machine, or for who has the token")
 	}
-	promhttp.HandlerFor(s.d.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
+	promhttp.HandlerFor(s.deps.Metrics, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	return nil
 }
 
@@ -124,8 +124,10 @@ func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 		slowClients:  counter("ws_slow_total", "WebSockets closed because the client did not keep up."),
 		strayPackets: counter("uplink_without_floor_total", "Speech packets dropped because their sender held no floor."),
 	}
-	for _, m := range []prometheus.Collector{c.refused, c.logins, c.refusedConns, c.auditLost, c.panics, c.frames, c.slowClients, c.strayPackets,
-		gauge("sessions", "Log-ins that are valid now.", s.d.Sessions.Len), gauge("websockets", "WebSockets that are open now.", s.hub.len)} {
+	for _, m := range []prometheus.Collector{c.refused, c.logins, c.refusedConns, c.auditLost, c.panics, c.frames,
+		c.slowClients, c.strayPackets,
+		gauge("sessions", "Log-ins that are valid now.", s.deps.Sessions.Len), gauge("websockets",
+			"WebSockets that are open now.", s.hub.len)} {
 		if err := reg.Register(m); err != nil {
 			return nil, err
 		}
@@ -137,5 +139,5 @@ func newCounters(s *Server, reg *prometheus.Registry) (*counters, error) {
 const statusPeriod = 5 * time.Second
 
 func (s *Server) listGateways(_ *http.Request) (page[wire.GatewayState], error) {
-	return pageOf(s.d.Gateways()), nil
+	return pageOf(s.deps.Gateways()), nil
 }

@@ -20,7 +20,7 @@ func TestStrictTransportSecurityIsSentOnlyIfTheSiteWantsIt(t *testing.T) {
 func TestAnInvitationLeadsToTheCertificatePage(t *testing.T) {
 	want := wire.SiteTrust{Port: 8081, Fingerprint: "AB CD"}
 	h := phoneSite(t, apitest.Options{Config: api.Config{Trust: &want}})
-	if i := invited(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}); i.Trust == nil || *i.Trust != want {
+	if i := invite(t, login(t, h, "dave"), wire.PhoneInvitationRequest{User: "alice"}); i.Trust == nil || *i.Trust != want {
 		t.Errorf("the invitation is %+v", i)
 	}
 }

@@ -29,9 +29,9 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 		groups = info.Groups
 	}
 	if to.UnixMilli() == 0 {
-		to = s.d.Now().Add(time.Minute)
+		to = s.deps.Now().Add(time.Minute)
 	}
-	clip, err := s.d.Recordings.Open(info.ID, from, to)
+	clip, err := s.deps.Recordings.Open(info.ID, from, to)
 	if err != nil {
 		return wire.VideoTurns{}, err
 	}
@@ -39,10 +39,10 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 		return wire.VideoTurns{}, err
 	}
 	out := wire.VideoTurns{From: state.Millis(clip.From.UnixMilli()), To: state.Millis(clip.To.UnixMilli()), Items: []wire.VideoTurn{}}
-	bursts, err := viewAs(s, callerOf(r), func(v *state.View, st *visibility) ([]state.Burst, error) {
+	bursts, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.Burst, error) {
 		f := state.BurstFilter{From: out.From - state.Millis(longestTurn.Milliseconds()), To: out.To}
 		return burstsIn(v, f, func(b state.Burst) bool {
-			return b.Start+state.Millis(b.Duration) > out.From && anyChosen(groups, b.Groups) && st.seesBurst(b)
+			return b.Start+state.Millis(b.Duration) > out.From && anyChosen(groups, b.Groups) && vis.seesBurst(b)
 		})
 	})
 	if err != nil {

@@ -67,7 +67,7 @@ func (s sources) valuesOf(t reflect.Type) (values []string) {
 // textOf gives the text of a constant in t's package, which may be defined as another constant.
 func (s sources) textOf(t reflect.Type, value ast.Expr) string {
 	if _, is := value.(*ast.BasicLit); is {
-		return text(value)
+		return stringLiteral(value)
 	}
 	for _, spec := range s.specsOf(t) {
 		other, is := spec.(*ast.ValueSpec)

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// unitListCache is the list of all units that consoles get at log-in. It is encoded once for all: after a power
-// cut hundreds log in at the same moment, and each list would cost tens of milliseconds.
+// unitListCache is the list of all units that consoles get at log-in. It is encoded once for all: after a
+// power cut hundreds log in at the same moment, and each list would cost tens of milliseconds.
 type unitListCache struct {
 	mu            sync.Mutex
 	built         bool
@@ -25,7 +25,7 @@ type unitListCache struct {
 func (u *unitListCache) get(s *Server) (body, gzipped []byte, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	err = s.d.Record.View(func(v *state.View) error {
+	err = s.deps.Record.View(func(v *state.View) error {
 		lastEvent, err := v.LastEvent()
 		if err != nil || u.built && s.hub.sameUnits(u.seq, lastEvent) {
 			return err

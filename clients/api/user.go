@@ -96,7 +96,7 @@ func (s *Server) newSecret(r *http.Request, password, user string) (*state.UserS
 	if err := identity.CheckPassword(password, user); err != nil {
 		return nil, err
 	}
-	hash, err := s.d.Hasher.Hash(r.Context(), password, true)
+	hash, err := s.deps.Hasher.Hash(r.Context(), password, true)
 	return &state.UserSecret{Name: user, Password: hash}, err
 }
 
@@ -130,7 +130,7 @@ func (s *Server) deleteUser(r *http.Request) (empty, error) {
 	if _, err := s.change(r, command.UserDelete, state.NameKey{Name: name}); err != nil {
 		return empty{}, err
 	}
-	s.d.Sessions.EndUser(name, maxEpoch, "revoked")
+	s.deps.Sessions.EndUser(name, maxEpoch, "revoked")
 	return empty{}, nil
 }
 

@@ -38,10 +38,11 @@ func (s *Server) videoSubject() subject {
 	}
 }
 
-// mayWatch reports whether the caller may watch a source. Dispatchers may watch all. Others may watch their own
-// sources and those shown to one of their groups.
+// mayWatch reports whether the caller may watch a source. Dispatchers may watch all. Others may watch their
+// own sources and those shown to one of their groups.
 func (s *visibility) mayWatch(i video.Info) bool {
-	return s.may(identity.TalkAnywhere) || s.isOwn(i.Unit) || slices.ContainsFunc(i.Groups, func(g fusion.Number) bool { return s.groups[g] })
+	return s.may(identity.TalkAnywhere) || s.isOwn(i.Unit) ||
+		slices.ContainsFunc(i.Groups, func(g fusion.Number) bool { return s.groups[g] })
 }
 
 // visibilityFor gives what a caller may see now.
@@ -50,21 +51,21 @@ func (s *Server) visibilityFor(c *caller) (*visibility, error) {
 }
 
 // source finds a source that the caller may watch. Any other one is reported as missing.
-func (s *Server) source(st *visibility, id fusion.ID) (*video.Source, error) {
-	if src := s.d.Video.Source(id); src != nil && (st.mayWatch(src.Info()) || s.shownTo(st)[id]) {
+func (s *Server) source(vis *visibility, id fusion.ID) (*video.Source, error) {
+	if src := s.deps.Video.Source(id); src != nil && (vis.mayWatch(src.Info()) || s.shownTo(vis)[id]) {
 		return src, nil
 	}
 	return nil, fusion.E(fusion.NotFound, "source_unknown", "there is no such source for you")
 }
 
 func (s *Server) listSources(r *http.Request) (page[wire.VideoSource], error) {
-	st, err := s.visibilityFor(callerOf(r))
+	vis, err := s.visibilityFor(callerOf(r))
 	if err != nil {
 		return page[wire.VideoSource]{}, err
 	}
-	shown, list := s.shownTo(st), []wire.VideoSource{}
-	for _, i := range s.d.Video.List() {
-		if st.mayWatch(i) || shown[i.ID] {
+	shown, list := s.shownTo(vis), []wire.VideoSource{}
+	for _, i := range s.deps.Video.List() {
+		if vis.mayWatch(i) || shown[i.ID] {
 			list = append(list, videoOf(i))
 		}
 	}

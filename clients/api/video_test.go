@@ -41,30 +41,30 @@ func serveVideoPage(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(videoPage)
 }
 
-// walls is the media server for pictures.
-type walls struct{ *webrtc.Server }
+// videoServer is the media server for pictures.
+type videoServer struct{ *webrtc.Server }
 
-func (w walls) open(ctx context.Context, q webrtc.VideoOffer, events webrtc.VideoEvents) (pictures.Session, string, error) {
+func (w videoServer) open(ctx context.Context, q webrtc.VideoOffer, events webrtc.VideoEvents) (pictures.Session, string, error) {
 	return w.OpenVideo(ctx, q, events)
 }
 
-// newWalls runs such a media server until the test ends.
-func newWalls(t *testing.T) walls {
+// newVideoServer runs such a media server until the test ends.
+func newVideoServer(t *testing.T) videoServer {
 	t.Helper()
 	s, err := webrtc.New(webrtc.Config{Listen: "[::]:0"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	over := make(chan error, 1)
-	go func() { over <- s.Run(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- s.Run(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-over; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
-	return walls{s}
+	return videoServer{s}
 }
 
 type inbound struct {
@@ -87,7 +87,7 @@ type pageStats struct {
 // One page films and another watches, first in the small size and then in the large one.
 func TestOnePageFilmsAndAnotherWatches(t *testing.T) {
 	needs.Browser(t)
-	media := newWalls(t)
+	media := newVideoServer(t)
 	h := apitest.New(t, apitest.Options{Pictures: media.open, Console: http.HandlerFunc(serveVideoPage)})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -115,7 +115,7 @@ func TestOnePageFilmsAndAnotherWatches(t *testing.T) {
 		}
 		return st
 	}
-	until := func(what, who string, ok func(pageStats) bool) pageStats {
+	waitFor := func(what, who string, ok func(pageStats) bool) pageStats {
 		t.Helper()
 		for {
 			st := stats(who)
@@ -135,18 +135,19 @@ func TestOnePageFilmsAndAnotherWatches(t *testing.T) {
 		run("await sleep(10); return ''")
 	}
 	run(fmt.Sprintf(`window.began = performance.now(); await alice.ask({ t: 'watch', slot: 1, source: %q, layer: 0 }); return ''`, source))
-	small := until("small pictures", "alice", func(s pageStats) bool { return len(s.In) > 0 && seen(s).Frames > 10 })
+	small := waitFor("small pictures", "alice", func(s pageStats) bool { return len(s.In) > 0 && busiestSlot(s).Frames > 10 })
 	first := run(`return String(alice.first[1] - began)`)
 	run(fmt.Sprintf(`await alice.ask({ t: 'watch', slot: 1, source: %q, layer: 2 }); return ''`, source))
-	large := until("large pictures", "alice", func(s pageStats) bool { return seen(s).Width == 960 })
-	t.Logf("first picture after %s ms; small %+v; large %+v; camera %+v", first, seen(small), seen(large), stats("bob"))
-	if seen(small).Codec != "video/H264" || seen(small).Width != 240 {
+	large := waitFor("large pictures", "alice", func(s pageStats) bool { return busiestSlot(s).Width == 960 })
+	t.Logf("first picture after %s ms; small %+v; large %+v; camera %+v", first, busiestSlot(small),
+		busiestSlot(large), stats("bob"))
+	if busiestSlot(small).Codec != "video/H264" || busiestSlot(small).Width != 240 {
 		t.Errorf("%+v", small)
 	}
 }
 
-// seen gives the slot that received the most packets.
-func seen(s pageStats) (best inbound) {
+// busiestSlot gives the slot that received the most packets.
+func busiestSlot(s pageStats) (best inbound) {
 	for _, i := range s.In {
 		if i.Packets > best.Packets {
 			best = i
@@ -155,39 +156,40 @@ func seen(s pageStats) (best inbound) {
 	return best
 }
 
-// filmer makes a client with a camera and no page.
-func filmer(t *testing.T, h *apitest.House, user string, told sdk.Handler) (*sdk.Session, *media.Video) {
+// cameraClient makes a client with a camera and no page.
+func cameraClient(t *testing.T, h *apitest.House, user string, handler sdk.Handler) (*sdk.Session, *media.Video) {
 	t.Helper()
-	s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), -1, told))
+	s := must[*sdk.Session](t)(login(t, h, user).Open(t.Context(), newEventsOnly, handler))
 	return s, must[*media.Video](t)(media.DialVideo(t.Context(), media.VideoConfig{Layers: 1}, s.OfferVideo))
 }
 
 // Dispatchers may watch everything. Everybody else may watch what is for one of their groups, while they are
 // members.
 func TestWhoMayWatchWhat(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Pictures: newWalls(t).open})
+	h := apitest.New(t, apitest.Options{Pictures: newVideoServer(t).open})
 	rates := make(chan sdk.VideoRate, 100)
-	alice, camera := filmer(t, h, "alice", sdk.Handler{VideoRate: func(r sdk.VideoRate) { rates <- r }})
+	alice, camera := cameraClient(t, h, "alice", sdk.Handler{VideoRate: func(r sdk.VideoRate) { rates <- r }})
 	defer func() { _ = camera.Close() }()
-	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", 11001))
-	_, err := alice.Film(t.Context(), "screen", 11002)
-	wants(t, err, "not_a_member")
+	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", group1))
+	_, err := alice.Film(t.Context(), "screen", group2)
+	wantReason(t, err, "not_a_member")
 	for user, sees := range map[string]bool{"alice": true, "bob": true, "carol": false, "dora": true, "dave": false} {
 		if list := must[[]wire.VideoSource](t)(login(t, h, user).VideoSources(t.Context())); (len(list) == 1 && list[0].ID == source) != sees {
 			t.Errorf("%s sees %+v", user, list)
 		}
 	}
-	carol := must[*sdk.Session](t)(login(t, h, "carol").Open(t.Context(), -1, sdk.Handler{}))
-	wants(t, carol.Watch(t.Context(), 0, source, 0), "source_unknown")
+	carol := must[*sdk.Session](t)(login(t, h, "carol").Open(t.Context(), newEventsOnly, sdk.Handler{}))
+	wantReason(t, carol.Watch(t.Context(), 0, source, 0), "source_unknown")
 
 	slots, packets := make(chan wire.VideoSlot, 100), make(chan video.Packet, 100)
-	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), -1, sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
+	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), newEventsOnly,
+		sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
 	if err := bob.Watch(t.Context(), 3, source, 0); err != nil { // shown as soon as there is a media session
 		t.Fatal(err)
 	}
 	wall := must[*media.Video](t)(media.DialVideo(t.Context(), media.VideoConfig{Screens: 4, Receive: func(slot int, p *video.Packet) {
 		select {
-		case packets <- video.Packet{Layer: uint8(slot), Seq: p.Seq}:
+		case packets <- video.Packet{Layer: uint8(slot), Seq: p.Seq}: // Layer carries the slot here
 		default:
 		}
 	}}, bob.OfferVideo))
@@ -195,13 +197,14 @@ func TestWhoMayWatchWhat(t *testing.T) {
 	if r := <-rates; r.What != "camera" || r.Layer != 0 || r.BPS == 0 {
 		t.Errorf("%+v", r)
 	}
-	if err := camera.Send(&video.Packet{Marker: true, Payload: []byte{0x65, 1, 2, 3}}); err != nil {
+	if err := camera.Send(&video.Packet{Marker: true, Payload: []byte{0x65, 1, 2, 3}}); err != nil { // an H.264 key frame
 		t.Fatal(err)
 	}
 	if p := <-packets; p.Layer != 3 {
 		t.Errorf("a picture on slot %d", p.Layer)
 	}
-	h.Do(command.MemberDelete, state.Member{Group: 11001, Unit: 12002})
+	// bob loses the picture when he leaves the group.
+	h.Do(command.MemberDelete, state.Member{Group: group1, Unit: bobUnit})
 	for v := range slots { // the source may be reported offline until the camera's client is connected
 		if v.Why == "not_allowed" {
 			if v.Slot != 3 || !v.Source.IsZero() {
@@ -214,12 +217,13 @@ func TestWhoMayWatchWhat(t *testing.T) {
 
 // A user may remove a group from its picture while that group watches.
 func TestAPictureIsGoneWhereItIsNoMoreFor(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Pictures: newWalls(t).open})
-	alice, camera := filmer(t, h, "alice", sdk.Handler{})
+	h := apitest.New(t, apitest.Options{Pictures: newVideoServer(t).open})
+	alice, camera := cameraClient(t, h, "alice", sdk.Handler{})
 	defer func() { _ = camera.Close() }()
-	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", 11001))
+	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", group1))
 	slots := make(chan wire.VideoSlot, 100)
-	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), -1, sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
+	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), newEventsOnly,
+		sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
 	wall := must[*media.Video](t)(media.DialVideo(t.Context(), media.VideoConfig{Screens: 1}, bob.OfferVideo))
 	defer func() { _ = wall.Close() }()
 	if err := bob.Watch(t.Context(), 0, source, 0); err != nil {
@@ -233,18 +237,19 @@ func TestAPictureIsGoneWhereItIsNoMoreFor(t *testing.T) {
 				return
 			}
 		case <-time.After(10 * time.Second):
-			t.Fatal("it is shown still")
+			t.Fatal("bob still sees the picture")
 		}
 	}
 }
 
 // A camera disappears with its client. If only its network has changed, its viewers see it again.
 func TestACameraComesBackToItsViewers(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Pictures: newWalls(t).open})
-	alice, camera := filmer(t, h, "alice", sdk.Handler{})
-	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", 11001))
+	h := apitest.New(t, apitest.Options{Pictures: newVideoServer(t).open})
+	alice, camera := cameraClient(t, h, "alice", sdk.Handler{})
+	source := must[fusion.ID](t)(alice.Film(t.Context(), "camera", group1))
 	slots := make(chan wire.VideoSlot, 100)
-	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), -1, sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
+	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), newEventsOnly,
+		sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
 	wall := must[*media.Video](t)(media.DialVideo(t.Context(), media.VideoConfig{Screens: 1}, bob.OfferVideo))
 	defer func() { _ = wall.Close() }()
 	if err := bob.Watch(t.Context(), 0, source, 0); err != nil {
@@ -275,7 +280,7 @@ func TestACameraComesBackToItsViewers(t *testing.T) {
 	await("it is gone", func(v wire.VideoSlot) bool { return v.Source.IsZero() && v.Why != "" })
 }
 
-// slowSession tells late that a source has ended: when the test calls the function that it puts into ends.
+// slowSession delays the news that a source has ended, until the test calls the function from ends.
 type slowSession struct {
 	pictures.Session
 	ends chan func()
@@ -295,15 +300,16 @@ func (v slowViewer) End(reason string) { v.ends <- func() { v.Viewer.End(reason)
 // A source that was away for a moment is shown again, though its return was noticed before its end.
 func TestASourceThatIsBackAtOnceIsShownAgain(t *testing.T) {
 	ends := make(chan func(), 10)
-	server := newWalls(t)
+	server := newVideoServer(t)
 	h := apitest.New(t, apitest.Options{Pictures: func(ctx context.Context, q webrtc.VideoOffer, events webrtc.VideoEvents) (pictures.Session, string, error) {
 		s, answer, err := server.open(ctx, q, events)
 		return slowSession{s, ends}, answer, err
 	}})
-	info := video.Info{ID: fusion.ID{7}, Name: "坝顶", Codec: video.H264, Groups: []fusion.Number{11001}, Online: true}
-	src := must[*video.Source](t)(h.Video.Add(info, &dome{}))
+	info := video.Info{ID: fusion.ID{7}, Name: "坝顶", Codec: video.H264, Groups: []fusion.Number{group1}, Online: true}
+	src := must[*video.Source](t)(h.Video.Add(info, &fakeCamera{}))
 	slots := make(chan wire.VideoSlot, 100)
-	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), -1, sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
+	bob := must[*sdk.Session](t)(login(t, h, "bob").Open(t.Context(), newEventsOnly,
+		sdk.Handler{VideoSlot: func(v wire.VideoSlot) { slots <- v }}))
 	wall := must[*media.Video](t)(media.DialVideo(t.Context(), media.VideoConfig{Screens: 1}, bob.OfferVideo))
 	defer func() { _ = wall.Close() }()
 	if err := bob.Watch(t.Context(), 0, info.ID, 0); err != nil {
@@ -318,7 +324,7 @@ func TestASourceThatIsBackAtOnceIsShownAgain(t *testing.T) {
 					return
 				}
 			case <-time.After(10 * time.Second):
-				t.Fatalf("not told that it is shown: %t", shown)
+				t.Fatalf("timed out waiting for shown = %t", shown)
 			}
 		}
 	}
@@ -327,7 +333,7 @@ func TestASourceThatIsBackAtOnceIsShownAgain(t *testing.T) {
 	away.Online = false
 	src.Change(away)
 	src.Change(info)
-	wants(t, bob.Watch(t.Context(), 0, fusion.ID{8}, 0), "source_unknown") // by now the return has been noticed
+	wantReason(t, bob.Watch(t.Context(), 0, fusion.ID{8}, 0), "source_unknown") // by now the return has been noticed
 	(<-ends)()
 	await(false)
 	await(true)

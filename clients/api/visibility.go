@@ -95,8 +95,8 @@ func changesVisibility(e state.Event) bool {
 	return is && p.Revoked != 0
 }
 
-// changesRemoval reports whether an event removes somebody from a conference or admits them again. An attendee's
-// other events are frequent and change no rights. It takes no lock, since only hub.react calls it.
+// changesRemoval reports whether an event removes somebody from a conference or admits them again. An
+// attendee's other events are frequent and change no rights. It takes no lock, since only hub.react calls it.
 func (h *hub) changesRemoval(e state.Event) bool {
 	a, is := e.Data.(state.Attendee)
 	if !is || a.Removed == h.removed[e.Key] {

@@ -22,24 +22,24 @@ var (
 
 // May implements pictures.Client.
 func (c *conn) May(source, message fusion.ID) (*video.Source, error) {
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	if err != nil {
 		return nil, err
 	}
-	src, err := c.s.source(st, source)
+	src, err := c.server.source(vis, source)
 	if err != nil && !message.IsZero() {
-		return c.s.pushedSource(st, source, message)
+		return c.server.pushedSource(vis, source, message)
 	}
 	return src, err
 }
 
 // Groups implements pictures.Client.
 func (c *conn) Groups(all []fusion.Number) []fusion.Number {
-	st, err := c.currentVisibility()
+	vis, err := c.currentVisibility()
 	if err != nil {
 		return all
 	}
-	return filter(all, st.mayJoin)
+	return filter(all, vis.mayJoin)
 }
 
 // Screen implements pictures.Client.
@@ -69,17 +69,18 @@ func (c *conn) watch(_ context.Context, f clientFrame) error {
 }
 
 // film makes the page's camera or screen a source. Asked again, it only changes the groups.
-func (c *conn) film(_ context.Context, f clientFrame, st *visibility) error {
+func (c *conn) film(_ context.Context, f clientFrame, vis *visibility) error {
 	track := slices.Index(tracks, f.What)
 	if track < 0 || len(f.Groups) > maxTalks {
 		return bad("bad_message", "what is camera or screen, for %d groups at the most", maxTalks)
 	}
 	for _, g := range f.Groups {
-		if !st.mayJoin(g) {
+		if !vis.mayJoin(g) {
 			return fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", g)
 		}
 	}
-	source, err := c.wall.Film(track, video.Info{ID: c.filmID(f.What), Name: st.unit.Name, Kind: trackKinds[track], Unit: st.unit.Number, Groups: f.Groups})
+	source, err := c.wall.Film(track, video.Info{ID: c.filmID(f.What), Name: vis.unit.Name, Kind: trackKinds[track],
+		Unit: vis.unit.Number, Groups: f.Groups})
 	if err == nil {
 		c.send(filmingFrame{T: "filming", Re: f.ID, Source: source})
 	}
@@ -89,10 +90,10 @@ func (c *conn) film(_ context.Context, f clientFrame, st *visibility) error {
 // filmID gives the ID of what a page films. It stays the same when the session moves to another node, so that
 // viewers continue. A second page of the same session gets new IDs.
 func (c *conn) filmID(what string) fusion.ID {
-	sum := sha256.Sum256(fmt.Appendf(nil, "film %x %s", c.s.d.Sessions.SavedOf(c.caller.session).Key, what))
+	sum := sha256.Sum256(fmt.Appendf(nil, "film %x %s", c.server.deps.Sessions.SavedOf(c.caller.session).Key, what))
 	id := fusion.ID(sum[:16])
-	if c.s.d.Video.Source(id) != nil {
-		return c.s.d.NewID()
+	if c.server.deps.Video.Source(id) != nil {
+		return c.server.deps.NewID()
 	}
 	return id
 }

@@ -73,12 +73,12 @@ func (s *Server) cancelWarning(r *http.Request, id fusion.ID, q wire.NoticeNote)
 
 func (s *Server) previewWarning(_ *http.Request, d notify.WarningDraft) (wire.WarningPreview, error) {
 	return view(s, func(v *state.View) (p wire.WarningPreview, err error) {
-		n, err := notify.Writer{View: v, ID: s.d.NewID(), Now: s.d.Now()}.Issue(d)
+		n, err := notify.Writer{View: v, ID: s.deps.NewID(), Now: s.deps.Now()}.Issue(d)
 		if err != nil {
 			return p, err
 		}
 		n.Kind = state.WarningIssued
-		people, err := notify.Choose(v, n, notify.Config{}, s.d.Now())
+		people, err := notify.Choose(v, n, notify.Config{}, s.deps.Now())
 		p = wire.WarningPreview{Warning: n.Warning.Warning, Exercise: n.Exercise, Notes: n.Notes, People: len(people),
 			Short: notify.ShortText(n, state.Recipient{}, notify.OneSMS), Spoken: notify.SpokenText(n, 0)}
 		for _, x := range people {
@@ -86,8 +86,8 @@ func (s *Server) previewWarning(_ *http.Request, d notify.WarningDraft) (wire.Wa
 				p.Unknown++
 			}
 		}
-		if err == nil && s.d.Forecast != nil {
-			p.Forecast, err = s.d.Forecast(v, n)
+		if err == nil && s.deps.Forecast != nil {
+			p.Forecast, err = s.deps.Forecast(v, n)
 		}
 		return p, err
 	})

@@ -43,7 +43,7 @@ type whipSessions struct {
 
 // whipSession is one program's WHIP or WHEP session. It is a pictures.Client.
 type whipSession struct {
-	s      *Server
+	server *Server
 	id     fusion.ID // the session's ID in its URL
 	caller *caller
 	ufrag  string // the ICE user name in its offer
@@ -73,17 +73,18 @@ func (s *Server) whip(w http.ResponseWriter, r *http.Request) error {
 }
 
 // whipKinds are the kinds of sources that may come by WHIP.
-var whipKinds = map[string]video.Kind{"": video.Mobile, "mobile": video.Mobile, "body": video.Body, "drone": video.Drone, "fixed": video.Fixed, "screen": video.Screen, "console": video.Console}
+var whipKinds = map[string]video.Kind{"": video.Mobile, "mobile": video.Mobile, "body": video.Body, "drone": video.Drone,
+	"fixed": video.Fixed, "screen": video.Screen, "console": video.Console}
 
-// whipSource describes the source from the query. The same unit and name give the same source, so that viewers
-// continue after the program has restarted.
+// whipSource describes the source from the query. The same unit and name give the same source, so that
+// viewers continue after the program has restarted.
 func (s *Server) whipSource(r *http.Request, c *caller) (info video.Info, err error) {
 	q := query{r: r}
 	name, kind := cmp.Or(q.text("name"), c.unit.Name), q.text("kind")
 	if _, known := whipKinds[kind]; !known || len(name) > 64 {
 		return info, bad("bad_query", "kind is mobile, body, drone, fixed, screen or console, and a name has 64 octets at the most")
 	}
-	st, err := s.visibilityFor(c)
+	vis, err := s.visibilityFor(c)
 	if err != nil {
 		return info, err
 	}
@@ -96,7 +97,7 @@ func (s *Server) whipSource(r *http.Request, c *caller) (info video.Info, err er
 		if err != nil || len(info.Groups) >= maxTalks {
 			return info, bad("bad_query", "groups are numbers with commas between them, %d at the most", maxTalks)
 		}
-		if !st.mayJoin(g) {
+		if !vis.mayJoin(g) {
 			return info, fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", g)
 		}
 		info.Groups = append(info.Groups, g)
@@ -124,7 +125,7 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil || layer < 0 || layer >= video.MaxLayers {
 		return bad("bad_query", "layer is 0 to %d", video.MaxLayers-1)
 	}
-	sess.id = s.d.NewID()
+	sess.id = s.deps.NewID()
 	if err := errors.Join(sess.wall.Watch(0, id, uint8(layer), fusion.ID{}), sess.wall.Listen(0, true)); err != nil {
 		return err
 	}
@@ -140,7 +141,8 @@ func (s *Server) newWHIPSession(r *http.Request) (*whipSession, string, error) {
 	if err != nil {
 		return nil, "", bad("bad_offer", "%v", err)
 	}
-	sess := &whipSession{s: s, caller: callerOf(r), ufrag: sdpAttribute(string(offer), "ice-ufrag"), done: make(chan struct{})}
+	sess := &whipSession{server: s, caller: callerOf(r), ufrag: sdpAttribute(string(offer), "ice-ufrag"),
+		done: make(chan struct{})}
 	sess.end = sync.OnceFunc(sess.leave)
 	sess.wall = pictures.New(&s.pictures, sess, func() { s.tasks.Go(sess.end) })
 	return sess, string(offer), nil
@@ -154,7 +156,9 @@ func sdpAttribute(text, name string) string {
 }
 
 // startWHIPSession opens the media session and sends its answer.
-func (s *Server) startWHIPSession(w http.ResponseWriter, r *http.Request, sess *whipSession, q webrtc.VideoOffer, kind string) error {
+func (s *Server) startWHIPSession(
+	w http.ResponseWriter, r *http.Request, sess *whipSession, q webrtc.VideoOffer, kind string,
+) error {
 	answer, err := "", s.whipSessions.enter(sess)
 	if err == nil {
 		q.Near = localAddr(r)
@@ -222,7 +226,7 @@ func (a *whipSessions) closeAll() {
 // leave ends a session. Call it only through end, which runs it once.
 func (sess *whipSession) leave() {
 	close(sess.done)
-	sessions := &sess.s.whipSessions
+	sessions := &sess.server.whipSessions
 	sessions.mu.Lock()
 	if sessions.all[sess.id] == sess {
 		delete(sessions.all, sess.id)
@@ -245,7 +249,7 @@ func (sess *whipSession) supervise() {
 			return
 		case <-tick.C:
 		}
-		sess.s.d.Sessions.Touch(sess.caller.session)
+		sess.server.deps.Sessions.Touch(sess.caller.session)
 		if _, err := sess.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
 			sess.end()
 			return
@@ -257,34 +261,34 @@ func (sess *whipSession) supervise() {
 // visibility gives what the program's user may see now.
 func (sess *whipSession) visibility() (*visibility, error) {
 	fresh := &caller{session: sess.caller.session, source: sess.caller.source, address: sess.caller.address}
-	if err := sess.s.refresh(fresh); err != nil {
+	if err := sess.server.refresh(fresh); err != nil {
 		return nil, err
 	}
-	return sess.s.visibilityFor(fresh)
+	return sess.server.visibilityFor(fresh)
 }
 
 // May implements pictures.Client.
 func (sess *whipSession) May(source, _ fusion.ID) (*video.Source, error) {
-	st, err := sess.visibility()
+	vis, err := sess.visibility()
 	if err != nil {
 		return nil, err
 	}
-	return sess.s.source(st, source)
+	return sess.server.source(vis, source)
 }
 
 // Groups implements pictures.Client.
 func (sess *whipSession) Groups(all []fusion.Number) []fusion.Number {
-	st, err := sess.visibility()
+	vis, err := sess.visibility()
 	if err != nil {
 		return all
 	}
-	return filter(all, st.mayJoin)
+	return filter(all, vis.mayJoin)
 }
 
 // Screen implements pictures.Client. Such a program isn't told details, but notices that its session has ended.
 func (sess *whipSession) Screen(now wire.VideoSlot) {
 	if now.Source.IsZero() {
-		sess.s.tasks.Go(sess.end)
+		sess.server.tasks.Go(sess.end)
 	}
 }
 

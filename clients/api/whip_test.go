@@ -19,50 +19,52 @@ import (
 // GStreamer sends pictures by WHIP, and another GStreamer watches them by WHEP.
 func TestGStreamerSendsByWHIPAndWatchesByWHEP(t *testing.T) {
 	needs.Programs(t, "/usr/bin/python3") // with GStreamer
-	media := newWalls(t)
+	media := newVideoServer(t)
 	h := apitest.New(t, apitest.Options{Pictures: media.open})
 	alice, bob := login(t, h, "alice"), login(t, h, "bob")
 	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second)
 	defer cancel()
 	sent := make(chan peer.Outsider, 1)
-	until, stop := context.WithCancel(ctx)
+	running, stop := context.WithCancel(ctx)
 	defer stop()
 	go func() {
-		g, err := peer.RunOutsider(ctx, until, "whip", h.URL+"/api/v1/whip?name=ball&groups=11001&kind=drone", alice.Token())
+		sender, err := peer.RunOutsider(ctx, running, "whip", h.URL+"/api/v1/whip?name=ball&groups=11001&kind=drone",
+			alice.Token())
 		if err != nil {
-			g.Error += err.Error()
+			sender.Error += err.Error()
 		}
-		sent <- g
+		sent <- sender
 	}()
 	var list []wire.VideoSource
 	for len(list) == 0 || !list[0].Online {
 		list = must[[]wire.VideoSource](t)(bob.VideoSources(ctx))
 		select {
-		case g := <-sent:
-			t.Fatalf("sender: %+v, %+v", g, media.Stats())
+		case sender := <-sent:
+			t.Fatalf("sender: %+v, %+v", sender, media.Stats())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
 	if list[0].Name != "ball" || list[0].Kind != "drone" || list[0].Codec != "h264" || !slices.Contains(list[0].Powers, "sounds") {
 		t.Errorf("%+v", list[0])
 	}
-	saw, err := peer.RunOutsider(ctx, until, "whep", h.URL+"/api/v1/whep/"+list[0].ID.String(), bob.Token())
-	if err != nil || saw.Pictures == 0 || saw.Width != 320 || saw.Heard < 500 || saw.Offer != http.StatusCreated || saw.End != http.StatusOK {
-		t.Errorf("viewer: %+v, %v; %+v; %+v", saw, err, media.Stats(), h.Video.Stats())
+	viewer, err := peer.RunOutsider(ctx, running, "whep", h.URL+"/api/v1/whep/"+list[0].ID.String(), bob.Token())
+	if err != nil || viewer.Pictures == 0 || viewer.Width != 320 || viewer.Heard < 500 || viewer.Offer != http.StatusCreated ||
+		viewer.End != http.StatusOK {
+		t.Errorf("viewer: %+v, %v; %+v; %+v", viewer, err, media.Stats(), h.Video.Stats())
 	}
 	stop()
-	g := <-sent
-	if g.Pictures == 0 || g.Offer != http.StatusCreated || g.End != http.StatusOK {
-		t.Errorf("sender: %+v", g)
+	sender := <-sent
+	if sender.Pictures == 0 || sender.Offer != http.StatusCreated || sender.End != http.StatusOK {
+		t.Errorf("sender: %+v", sender)
 	}
-	t.Logf("sent %+v, seen %+v", g, saw)
+	t.Logf("sent %+v, seen %+v", sender, viewer)
 	if len(h.Video.List()) != 0 {
 		t.Errorf("%+v is still there", h.Video.List())
 	}
 }
 
 func TestWHIPTakesOffersAndNothingElse(t *testing.T) {
-	h := apitest.New(t, apitest.Options{Pictures: newWalls(t).open})
+	h := apitest.New(t, apitest.Options{Pictures: newVideoServer(t).open})
 	alice := login(t, h, "alice")
 	post := func(path, kind, body string) (int, string) {
 		t.Helper()

@@ -85,7 +85,8 @@ func TestEnrollingNeedsATokenOfThisSite(t *testing.T) {
 		t.Fatalf("refusals must be audited and enrol nobody: audited %q, enrolled %v", audited, enrolled)
 	}
 	// A valid request enrols the site.
-	if r := ask(framed(t, good)); r.Reason != "" || r.Card != "our card" || len(enrolled) != 1 || enrolled[0].Peer.Site != 9 || !bytes.Equal(enrolled[0].Hash, token.Hash()) {
+	if r := ask(framed(t, good)); r.Reason != "" || r.Card != "our card" || len(enrolled) != 1 || enrolled[0].Peer.Site != 9 ||
+		!bytes.Equal(enrolled[0].Hash, token.Hash()) {
 		t.Fatalf("%+v, %+v", r, enrolled)
 	}
 }

@@ -113,7 +113,9 @@ func adjustVoters(s Site) Step {
 		}
 	}
 	surplus := slices.Clone(s.Servers)
-	slices.SortStableFunc(surplus, func(a, b Server) int { return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID])) })
+	slices.SortStableFunc(surplus, func(a, b Server) int {
+		return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID]))
+	})
 	for _, v := range surplus { // first those that don't answer: the others are needed to agree on it
 		if v.Votes && !slices.Contains(wanted, v.ID) && v.ID != s.Self {
 			return Step{Deed: Demote, Node: v.ID}

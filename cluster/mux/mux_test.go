@@ -152,8 +152,8 @@ func TestNewConnectionsUseARenewedCertificate(t *testing.T) {
 	}
 }
 
-// awaitRefusals waits until the number of refusals is reached. The other end gets the alert a moment before the
-// refusal is counted.
+// awaitRefusals waits until the number of refusals is reached. The other end gets the alert a moment before
+// the refusal is counted.
 func awaitRefusals(t *testing.T, m *mux.Mux, want uint64) {
 	t.Helper()
 	tick := time.NewTicker(time.Millisecond)

@@ -103,7 +103,8 @@ func listenConfig(m *Mux) *quic.Config {
 
 // openPaths listens for paths on the UDP socket.
 func (m *Mux) openPaths(socket net.PacketConn) (err error) {
-	p := &paths{socket: socket, transport: &quic.Transport{Conn: socket}, ready: make(chan *Path, acceptBacklog), guests: make(map[string]*Guests)}
+	p := &paths{socket: socket, transport: &quic.Transport{Conn: socket}, ready: make(chan *Path, acceptBacklog),
+		guests: make(map[string]*Guests)}
 	if p.transport.StatelessResetKey, err = resetKey(m.cfg.Certificate()); err != nil {
 		return err
 	}

@@ -36,7 +36,8 @@ type Gateways struct {
 // NewGateways starts sharing the state of gateways. enter marks the unit of a radio channel as present.
 func NewGateways(self string, open gossip.Open, enter func(fusion.Number) (leave func()), log *slog.Logger) *Gateways {
 	return &Gateways{self: self, enter: enter, log: log,
-		table: gossip.NewTable[wire.GatewayState](gossip.TableConfig{Open: open, Name: "gateways", Grace: lostNodeGrace, Limit: 1000, Log: log})}
+		table: gossip.NewTable[wire.GatewayState](gossip.TableConfig{Open: open, Name: "gateways", Grace: lostNodeGrace,
+			Limit: 1000, Log: log})}
 }
 
 // Add adds a gateway. Call it before Run.

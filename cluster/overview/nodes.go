@@ -133,7 +133,9 @@ func (n *Nodes) All() (list []wire.NodeState) {
 	return list
 }
 
-func (n *Nodes) stateOf(x cluster.NodeStatus, path live.PeerStatus, f facts, known bool, maxCommitted uint64, leaderless bool) wire.NodeState {
+func (n *Nodes) stateOf(
+	x cluster.NodeStatus, path live.PeerStatus, f facts, known bool, maxCommitted uint64, leaderless bool,
+) wire.NodeState {
 	here := x.ID == n.self
 	out := wire.NodeState{
 		Node: x.ID, URL: x.Console, Media: x.Media, Address: x.Address, Role: string(x.Role), Wish: string(x.Wish), Why: x.Why, Here: here,

@@ -272,7 +272,8 @@ func (c *Sites) contactWith(s fusion.Site) contact {
 // keeps the one that went down last.
 func mergeLinks(links []wire.SiteLink) []wire.SiteLink {
 	slices.SortStableFunc(links, func(a, b wire.SiteLink) int {
-		return cmp.Or(cmp.Compare(a.Bearer, b.Bearer), compareBool(a.Down != 0, b.Down != 0), cmp.Compare(b.Down, a.Down), cmp.Compare(a.Node, b.Node))
+		return cmp.Or(cmp.Compare(a.Bearer, b.Bearer), compareBool(a.Down != 0, b.Down != 0), cmp.Compare(b.Down, a.Down),
+			cmp.Compare(a.Node, b.Node))
 	})
 	shown := make(map[string]bool)
 	return slices.DeleteFunc(links, func(l wire.SiteLink) bool {

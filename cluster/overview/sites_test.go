@@ -30,7 +30,8 @@ func TestABearerThatHasGoneIsShownAsDownUntilItIsBack(t *testing.T) {
 }
 
 func TestABearerThatAnotherNodeHasIsNotDown(t *testing.T) {
-	got := mergeLinks([]wire.SiteLink{{Node: "a", Bearer: "vsat", Down: 5}, {Node: "b", Bearer: "vsat", Ready: true}, {Node: "a", Bearer: "internet", Down: 7}, {Node: "b", Bearer: "internet", Down: 9}})
+	got := mergeLinks([]wire.SiteLink{{Node: "a", Bearer: "vsat", Down: 5}, {Node: "b", Bearer: "vsat", Ready: true},
+		{Node: "a", Bearer: "internet", Down: 7}, {Node: "b", Bearer: "internet", Down: 9}})
 	if len(got) != 2 || got[0].Bearer != "internet" || got[0].Down != 9 || got[1].Node != "b" || !usable(got[1]) {
 		t.Fatalf("%+v", got)
 	}
@@ -63,7 +64,8 @@ func TestTheNodeThatCarriesAMessageSaysWhenItArrives(t *testing.T) {
 		t.Fatalf("%+v", c)
 	}
 	// One node has handed the message to a site in between, another to the destination.
-	mergeAnswers(&c, []routeAnswer{{Node: "d", Ways: map[string]relay.Way{"3": {Handed: 2}}}, {Node: "e", Ways: map[string]relay.Way{"3": {Handed: 3}}}})
+	mergeAnswers(&c, []routeAnswer{{Node: "d", Ways: map[string]relay.Way{"3": {Handed: 2}}},
+		{Node: "e", Ways: map[string]relay.Way{"3": {Handed: 3}}}})
 	if c.Handed != 3 {
 		t.Fatalf("want Handed to be the destination, site 3: %+v", c)
 	}
@@ -71,7 +73,8 @@ func TestTheNodeThatCarriesAMessageSaysWhenItArrives(t *testing.T) {
 
 func TestOneNodeFetchesTheContentsOfASite(t *testing.T) {
 	linksAt := func(rate int64) []wire.SiteLink { return []wire.SiteLink{{Ready: true, Rate: rate}} }
-	nodes := map[string][]wire.SiteLink{"a": nil, "b": linksAt(2_000_000), "c": linksAt(1_900_000), "d": linksAt(9_600), "e": {{Ready: true, Rate: 1 << 40, Down: 5}}}
+	nodes := map[string][]wire.SiteLink{"a": nil, "b": linksAt(2_000_000), "c": linksAt(1_900_000), "d": linksAt(9_600),
+		"e": {{Ready: true, Rate: 1 << 40, Down: 5}}}
 	for name, links := range nodes {
 		first := len(links) > 0 && usable(links[0])
 		for other, otherLinks := range nodes {

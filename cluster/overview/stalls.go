@@ -12,7 +12,8 @@ import (
 // stalledAfter is far longer than a working site takes to acknowledge something over a fast link.
 const stalledAfter = state.Millis(30_000)
 
-// stalls finds the sites that acknowledge nothing although their links are up, as a site without a quorum does.
+// stalls finds the sites that acknowledge nothing although their links are up, as a site without a quorum
+// does.
 type stalls struct {
 	mu      sync.Mutex
 	waiting map[fusion.Site]stall

@@ -126,7 +126,9 @@ func (r *Telephones) makeRoom(x telephone.Refusal) {
 		limit = maxFailedUnknown
 	}
 	if len(sameKind) >= limit {
-		drop(slices.MinFunc(slices.Collect(maps.Keys(sameKind)), func(a, b string) int { return cmp.Compare(sameKind[a].Last.At, sameKind[b].Last.At) }))
+		drop(slices.MinFunc(slices.Collect(maps.Keys(sameKind)), func(a, b string) int {
+			return cmp.Compare(sameKind[a].Last.At, sameKind[b].Last.At)
+		}))
 	}
 }
 

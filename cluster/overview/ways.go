@@ -62,7 +62,8 @@ func (c *Sites) Hear(node string, data []byte) {
 	case c.slots <- struct{}{}:
 		go func() {
 			defer func() { <-c.slots }()
-			if data, err := json.Marshal(routeMessage{Answer: &routeAnswer{Number: m.Ask.Number, Ways: c.routes(m.Ask.Message, m.Ask.Sites)}}); err == nil {
+			if data, err := json.Marshal(routeMessage{Answer: &routeAnswer{Number: m.Ask.Number,
+				Ways: c.routes(m.Ask.Message, m.Ask.Sites)}}); err == nil {
 				c.topic.Send(node, data)
 			}
 		}()
@@ -149,8 +150,8 @@ func carriageHop(node string, h relay.Hop) wire.CarriageHop {
 	return wire.CarriageHop{Site: h.Site, Node: node, Bearer: h.Bearer, Up: h.Up, Ahead: h.Ahead, Arrives: h.Arrives}
 }
 
-// mergeAnswers combines the nodes' answers. A node that has handed the message on knows best, then one that is
-// sending it, then one that holds it for a planned contact.
+// mergeAnswers combines the nodes' answers. A node that has handed the message on knows best, then one that
+// is sending it, then one that holds it for a planned contact.
 func mergeAnswers(x *wire.CarriageInfo, answers []routeAnswer) {
 	key := strconv.Itoa(int(x.Site))
 	var planned []wire.CarriageHop

@@ -46,7 +46,8 @@ func TestLadderOnAnEmptyingBattery(t *testing.T) {
 		}
 	}
 	noThresholds := power.Ladder{}
-	if got := noThresholds.Look(power.State{Known: true, OnBattery: true, Low: true, Charge: 1, Runtime: 0}, now); got.Next != power.Everything {
+	if got := noThresholds.Look(power.State{Known: true, OnBattery: true, Low: true, Charge: 1, Runtime: 0},
+		now); got.Next != power.Everything {
 		t.Errorf("without thresholds: %+v", got)
 	}
 }

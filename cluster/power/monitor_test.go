@@ -220,7 +220,8 @@ func FuzzAnswer(f *testing.F) {
 			return
 		}
 		s, err := stateFromVars(vars)
-		if err == nil && (s.Charge < -1 || s.Charge > 100 || s.Runtime < -1 || s.Runtime > maxRuntime || len(s.Status) > maxShown) {
+		if err == nil && (s.Charge < -1 || s.Charge > 100 || s.Runtime < -1 || s.Runtime > maxRuntime ||
+			len(s.Status) > maxShown) {
 			t.Errorf("%+v", s)
 		}
 	})

@@ -55,7 +55,9 @@ func TestMonitorWithARealUPSD(t *testing.T) {
 	if err := nut.Server().Signal(syscall.SIGSTOP); err != nil {
 		t.Fatal(err)
 	}
-	waitFor("a upsd that hangs to be told", func(s power.State) bool { return !s.Known && strings.Contains(s.Fault, "no answer") })
+	waitFor("a upsd that hangs to be told", func(s power.State) bool {
+		return !s.Known && strings.Contains(s.Fault, "no answer")
+	})
 	if err := nut.Server().Signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// maxCached is how many of the newest entries stay in memory, if they fit into maxCachedOctets. Raft reads
-	// them again to send and apply them.
+	// maxCached is how many of the newest entries stay in memory, if they fit into maxCachedOctets. Raft
+	// reads them again to send and apply them.
 	maxCached       = 512
 	maxCachedOctets = 1 << 20
 	// maxRecallOctets replaces both limits between Recall and Forget.

@@ -1,3 +1,3 @@
-// Package rejoin hands a site the commands that only one node still has, when that node returns after the site
-// was recovered without it. The command "guantong rejoin" uses it.
+// Package rejoin hands a site the commands that only one node still has, when that node returns after the
+// site was recovered without it. The command "guantong rejoin" uses it.
 package rejoin

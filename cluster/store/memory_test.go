@@ -102,7 +102,8 @@ func TestCachedReadsMatchBadger(t *testing.T) {
 					continue
 				}
 				k := key.Draw(t, "read")
-				if err := open[rapid.IntRange(0, len(open)-1).Draw(t, "by")].checkCache(k, rapid.SampledFrom([]string{"", k}).Draw(t, "from"), rapid.Bool().Draw(t, "reverse")); err != nil {
+				if err := open[rapid.IntRange(0, len(open)-1).Draw(t, "by")].checkCache(k,
+					rapid.SampledFrom([]string{"", k}).Draw(t, "from"), rapid.Bool().Draw(t, "reverse")); err != nil {
 					t.Fatal(err)
 				}
 				cacheUsed = cacheUsed || s.current.cache.tables['a'].values != nil && s.current.cache.tables['b'].scans != nil
