@@ -27,11 +27,11 @@ func (d *device) handleAlarm(m message) {
 	a := Alarm{Text: strings.TrimSpace(m.AlarmDescription), At: now}
 	a.Grade, _ = strconv.Atoi(m.AlarmPriority)
 	a.Method, _ = strconv.Atoi(m.AlarmMethod)
-	if !d.address(&a, m.DeviceID) {
+	if !d.assignUnit(&a, m.DeviceID) {
 		return
 	}
 	if d.server.cfg.Alarms == 0 || a.Grade > d.server.cfg.Alarms {
-		d.server.bad.graded.Add(1)
+		d.server.bad.lowGrade.Add(1)
 		d.logUnraised(m, a, "it is of no grade that raises an alert")
 		return
 	}
@@ -44,7 +44,7 @@ func (d *device) handleAlarm(m message) {
 		d.logUnraised(m, a, "nobody carries the device, and it has no alert_unit")
 		return
 	}
-	// Method and grade are limited separately, so that motion seen by a camera never delays its red key.
+	// Each method and grade has its own rate limit, so that motion alarms never delay an emergency key.
 	if !d.rateLimit(fmt.Sprintf("alarm %d %d", min(max(a.Method, 0), 9), min(max(a.Grade, 0), 9)), a.Unit, now,
 		minAlarmInterval) {
 		d.server.bad.alarms.Add(1)
@@ -61,13 +61,13 @@ func (d *device) handleAlarm(m message) {
 	}
 }
 
-// address finds the unit and the group for an alarm's alert. The entry of the camera or alarm box itself
-// counts before that of its recorder. It reports false if the ID belongs to another device.
-func (d *device) address(a *Alarm, id ID) bool {
+// assignUnit finds the unit and the group for an alarm's alert. The settings of the camera or alarm box itself
+// take priority over those of its recorder. It reports false if the ID belongs to another device.
+func (d *device) assignUnit(a *Alarm, id ID) bool {
 	if _, cfg := d.unitOf(id); cfg.ID == "" {
 		return false
 	}
-	own := d.server.known[id]
+	own := d.server.configured[id]
 	for _, c := range []Device{own, d.cfg} {
 		if a.Unit = cmp.Or(c.Unit, c.AlertUnit); a.Unit == 0 {
 			continue

@@ -11,21 +11,21 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// desk is a gateway that isn't running, with a registered device. The test passes in its messages with say
-// and sets the time.
-type desk struct {
+// fixture is a gateway that isn't running, with a registered device. The test supplies the device's
+// messages and sets the time.
+type fixture struct {
 	t      *testing.T
 	server *Server
-	d      *device
+	device *device
 	now    time.Time
 	alarms []Alarm
 	fixes  map[fusion.Number]string
 }
 
-func newDesk(t *testing.T, cfg Config) *desk {
+func newFixture(t *testing.T, cfg Config) *fixture {
 	t.Helper()
-	x := &desk{t: t, now: time.Date(2026, 8, 1, 8, 0, 0, 0, fusion.Beijing()), fixes: make(map[fusion.Number]string)}
-	cfg.ID, cfg.Low, cfg.High = ours, 41000, 42999
+	x := &fixture{t: t, now: time.Date(2026, 8, 1, 8, 0, 0, 0, fusion.Beijing()), fixes: make(map[fusion.Number]string)}
+	cfg.ID, cfg.Low, cfg.High = serverID, 41000, 42999
 	var err error
 	x.server, err = New(cfg, Deps{
 		Video: video.New(video.Deps{}), Now: func() time.Time { return x.now }, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
@@ -37,47 +37,50 @@ func newDesk(t *testing.T, cfg Config) *desk {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := x.server.known[deviceID]
+	own := x.server.configured[deviceID]
 	own.ID = deviceID
-	x.d = &device{server: x.server, id: deviceID, cfg: own, tasks: taskQueue{server: x.server},
+	x.device = &device{server: x.server, id: deviceID, cfg: own, tasks: taskQueue{server: x.server},
 		cameras: make(map[ID]*camera), folders: make(map[ID]folder), subscriptions: make(map[string]*subscription),
 		lastAllowed: make(map[string]time.Time)}
-	x.server.devices[deviceID] = x.d
+	x.server.devices[deviceID] = x.device
 	return x
 }
 
-// say passes in a document from the device.
-func (x *desk) say(text string) {
+// receive passes in a document from the device.
+func (x *fixture) receive(text string) {
 	x.t.Helper()
 	m, _, err := decode([]byte(text))
 	if err != nil {
 		x.t.Fatal(err)
 	}
-	x.d.handleDocument(m, false)
+	x.device.handleDocument(m, false)
 }
 
 // alarm raises an alarm for the device or one behind it.
-func (x *desk) alarm(id string, grade, method int, text string) {
+func (x *fixture) alarm(id string, grade, method int, text string) {
 	x.t.Helper()
-	x.say(fmt.Sprintf("<Notify><CmdType>Alarm</CmdType><SN>1</SN><DeviceID>%s</DeviceID><AlarmPriority>%d</AlarmPriority><AlarmMethod>%d</AlarmMethod><AlarmTime>%s</AlarmTime><AlarmDescription>%s</AlarmDescription></Notify>",
+	x.receive(fmt.Sprintf("<Notify><CmdType>Alarm</CmdType><SN>1</SN><DeviceID>%s</DeviceID><AlarmPriority>%d</AlarmPriority><AlarmMethod>%d</AlarmMethod><AlarmTime>%s</AlarmTime><AlarmDescription>%s</AlarmDescription></Notify>",
 		id, grade, method, x.now.Format(timeLayout), text))
 }
 
-// Neither an alarm of too low a grade nor one of another kind may delay the red key.
+// Alarm methods; see Alarm.Method.
+const deviceAlarm, videoAlarm = 2, 5
+
+// Neither an alarm of too low a grade nor one of another method may delay the emergency (red) key.
 func TestARedKeyIsNotHeldBack(t *testing.T) {
-	x := newDesk(t, Config{Alarms: 2, Devices: []Device{{ID: deviceID, Unit: 10801}}})
-	x.alarm(deviceID, 4, 5, "移动侦测")
+	x := newFixture(t, Config{Alarms: 2, Devices: []Device{{ID: deviceID, Unit: 10801}}})
+	x.alarm(deviceID, 4, videoAlarm, "移动侦测")
 	x.now = x.now.Add(time.Second)
-	x.alarm(deviceID, 2, 5, "越界")
+	x.alarm(deviceID, 2, videoAlarm, "越界")
 	x.now = x.now.Add(time.Second)
-	x.alarm(deviceID, 1, 2, "求救")
+	x.alarm(deviceID, 1, deviceAlarm, "求救")
 	x.now = x.now.Add(time.Second)
-	x.alarm(deviceID, 1, 2, "求救") // pressed again
+	x.alarm(deviceID, 1, deviceAlarm, "求救") // pressed again
 	if len(x.alarms) != 2 || x.alarms[1].Text != "求救" || x.alarms[0].Text != "越界" {
 		t.Errorf("%+v", x.alarms)
 	}
-	if x.server.bad.graded.Load() != 1 || x.server.bad.alarms.Load() != 1 {
-		t.Errorf("%d of no grade, %d too many", x.server.bad.graded.Load(), x.server.bad.alarms.Load())
+	if x.server.bad.lowGrade.Load() != 1 || x.server.bad.alarms.Load() != 1 {
+		t.Errorf("%d of too low a grade, %d rate-limited; want 1 each", x.server.bad.lowGrade.Load(), x.server.bad.alarms.Load())
 	}
 }
 
@@ -85,10 +88,10 @@ func TestARedKeyIsNotHeldBack(t *testing.T) {
 // Without one it is counted, logged and shown.
 func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 	const box, input, foreign = "34020000001340000001", "34020000001340000002", "34020000001340000003"
-	x := newDesk(t, Config{Alarms: 4, Devices: []Device{{ID: deviceID, Name: "大坝录像机"}, {ID: input, Name: "闸门", AlertUnit: 10810, AlertGroup: group}, {ID: foreign, AlertUnit: 10811}}})
-	x.d.entry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: box})
-	x.d.entry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: input})
-	x.alarm(box, 1, 2, "水位超限")
+	x := newFixture(t, Config{Alarms: 4, Devices: []Device{{ID: deviceID, Name: "大坝录像机"}, {ID: input, Name: "闸门", AlertUnit: 10810, AlertGroup: group}, {ID: foreign, AlertUnit: 10811}}})
+	x.device.addEntry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: box})
+	x.device.addEntry(&catalogue{named: make(map[ID]bool)}, deviceItem{DeviceID: input})
+	x.alarm(box, 1, deviceAlarm, "水位超限")
 	if len(x.alarms) != 0 || x.server.bad.unitless.Load() != 1 {
 		t.Errorf("%+v, %d counted", x.alarms, x.server.bad.unitless.Load())
 	}
@@ -96,13 +99,14 @@ func TestAnAlarmOfWhatNobodyCarries(t *testing.T) {
 		Value: "大坝录像机 08-01 08:00:00 水位超限"}) {
 		t.Errorf("the gateways page says %+v", f)
 	}
-	x.alarm(foreign, 1, 2, "冒充")
-	x.alarm(input, 1, 2, "水位超限")
+	// An alarm for an ID outside the recorder's catalogue is refused; one for its own input raises the alert.
+	x.alarm(foreign, 1, deviceAlarm, "冒充")
+	x.alarm(input, 1, deviceAlarm, "水位超限")
 	if len(x.alarms) != 1 || x.alarms[0].Unit != 10810 || x.alarms[0].Group != group || x.alarms[0].Device != "闸门" ||
-		x.server.bad.claims.Load() != 1 {
-		t.Errorf("%+v, %d claims", x.alarms, x.server.bad.claims.Load())
+		x.server.bad.wrongDevice.Load() != 1 {
+		t.Errorf("%+v, %d claims", x.alarms, x.server.bad.wrongDevice.Load())
 	}
-	if _, alerts := x.d.expects(); !alerts {
-		t.Error("the recorder's alarms are not followed")
+	if _, alerts := x.device.neededReports(); !alerts {
+		t.Error("the recorder's alarms wouldn't be subscribed to")
 	}
 }

@@ -14,11 +14,11 @@ import (
 func (s *Server) acceptDialog(req *sip.Request) *dialog {
 	d := &dialog{
 		server: s, hop: hop{sip.NetworkToUpper(req.Transport()), sourceOf(req)}, callID: req.CallID().Value(),
-		localTag: sipstack.Tag(), lseq: 1, local: *req.To().Address.Clone(), remote: *req.From().Address.Clone(),
+		localTag: sipstack.Tag(), localCSeq: 1, local: *req.To().Address.Clone(), remote: *req.From().Address.Clone(),
 		target: *req.From().Address.Clone(), acked: make(chan struct{}),
 	}
 	d.ack = sync.OnceFunc(func() { close(d.acked) })
-	if u := s.upwardOf(req); u != nil {
+	if u := s.platformOf(req); u != nil {
 		d.proof = u.proof()
 	}
 	d.remoteTag, _ = req.From().Params.Get("tag")
@@ -33,8 +33,8 @@ func (s *Server) acceptDialog(req *sip.Request) *dialog {
 func (d *dialog) accept(req *sip.Request, sdp []byte) *sip.Response {
 	res := sip.NewResponseFromRequest(req, 200, "OK", sdp)
 	d.localTag, _ = res.To().Params.Get("tag")
-	if st := d.server.running(); st != nil {
-		res.AppendHeader(d.server.way(st, d.hop).Contact(sipstack.User(req.Recipient)))
+	if st := d.server.runningStack(); st != nil {
+		res.AppendHeader(d.server.routeTo(st, d.hop).Contact(sipstack.User(req.Recipient)))
 	}
 	kind := sip.ContentTypeHeader(contentSDP)
 	res.AppendHeader(&kind)
@@ -48,16 +48,16 @@ func (d *dialog) answerCall(ctx context.Context, end func(), tx sip.ServerTransa
 		return err
 	}
 	d.server.spawn(func(context.Context) {
-		if !d.repeat(ctx, tx, res) {
+		if !d.retransmit(ctx, tx, res) {
 			end()
 		}
 	})
 	return nil
 }
 
-// repeat repeats a 200 at the intervals of RFC 3261 §13.3.1.4. It reports false if no ACK came within 64·T1.
-func (d *dialog) repeat(ctx context.Context, tx sip.ServerTransaction, res *sip.Response) bool {
-	wait, given := sip.T1, time.After(64*sip.T1)
+// retransmit repeats a 200 at the intervals of RFC 3261 §13.3.1.4. It reports false without an ACK in 64·T1.
+func (d *dialog) retransmit(ctx context.Context, tx sip.ServerTransaction, res *sip.Response) bool {
+	wait, giveUp := sip.T1, time.After(64*sip.T1)
 	for {
 		select {
 		case <-d.acked:
@@ -66,7 +66,7 @@ func (d *dialog) repeat(ctx context.Context, tx sip.ServerTransaction, res *sip.
 			return true
 		case <-ctx.Done():
 			return true
-		case <-given:
+		case <-giveUp:
 			return false
 		case <-time.After(wait):
 		}

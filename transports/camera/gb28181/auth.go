@@ -35,7 +35,7 @@ func (s *Server) checkDigest(c sipstack.Credentials, id ID, password string) boo
 	return c.Prove(sipstack.Secret{MD5: secret.MD5, SHA256: secret.SHA256}, sip.REGISTER)
 }
 
-// expiresOf returns the requested lifetime of a registration, limited to a sensible range.
+// expiresOf returns the requested lifetime of a registration, from a minute to a week, or 0 to unregister.
 func expiresOf(req *sip.Request) time.Duration {
 	text := ""
 	if h := req.GetHeader("Expires"); h != nil {

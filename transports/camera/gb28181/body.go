@@ -16,13 +16,13 @@ func document(m sip.Message) []byte {
 	})
 }
 
-// described returns the session description of a message.
-func described(m sip.Message) string { return string(bodyOf(m, sipstack.SDP)) }
+// sdpOf returns the session description of a message.
+func sdpOf(m sip.Message) string { return string(bodyOf(m, sipstack.SDP)) }
 
-// bodyOf returns the part of a body that is of a kind, or the whole body if there is none: devices often give
-// no media type, or a wrong one.
-func bodyOf(m sip.Message, is sipstack.Kind) []byte {
-	if part, err := sipstack.Body(m, is); err == nil && part != nil {
+// bodyOf returns the body part of the given kind, or the whole body if there is none: devices often give no
+// media type, or a wrong one.
+func bodyOf(m sip.Message, kind sipstack.Kind) []byte {
+	if part, err := sipstack.Body(m, kind); err == nil && part != nil {
 		return part
 	}
 	return m.Body()

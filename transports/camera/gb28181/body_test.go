@@ -10,13 +10,13 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// kept is a transaction that keeps the last answer.
-type kept struct {
+// recordingTx is a transaction that keeps the last answer.
+type recordingTx struct {
 	sip.ServerTransaction
 	res *sip.Response
 }
 
-func (k *kept) Respond(res *sip.Response) error {
+func (k *recordingTx) Respond(res *sip.Response) error {
 	k.res = res
 	return nil
 }
@@ -24,7 +24,7 @@ func (k *kept) Respond(res *sip.Response) error {
 // Some devices use tel addresses for themselves and for us.
 func TestADeviceRegistersByATelAddress(t *testing.T) {
 	const id = "34020000001320000002"
-	s, p := still(t), sipstack.Proof{User: id, Password: password}
+	s, p := idleServer(t), sipstack.Proof{User: id, Password: password}
 	res, err := p.Send(func() *sip.Request {
 		m, err := sip.ParseMessage([]byte(strings.ReplaceAll(request("REGISTER", 1), "sip:"+deviceID+"@3402000000", "tel:"+id)))
 		if err != nil {
@@ -34,7 +34,7 @@ func TestADeviceRegistersByATelAddress(t *testing.T) {
 	}, func(req *sip.Request) (*sip.Response, error) {
 		req.SetTransport("TCP")
 		req.SetSource("127.0.0.1:5070")
-		tx := &kept{}
+		tx := &recordingTx{}
 		s.handle(req, tx)
 		return tx.res, nil
 	})
@@ -61,7 +61,7 @@ func TestDocumentsAndDescriptionsAmongOtherBodies(t *testing.T) {
 		}
 	}
 	for kind, body := range map[string]string{"APPLICATION/SDP": sdp, "": sdp, "application/x": sdp, "multipart/mixed;boundary=x": fmt.Sprintf(mixed, "application/sdp", sdp)} {
-		if got := described(message(kind, body)); strings.TrimSpace(got) != strings.TrimSpace(sdp) {
+		if got := sdpOf(message(kind, body)); strings.TrimSpace(got) != strings.TrimSpace(sdp) {
 			t.Errorf("%q: %q", kind, got)
 		}
 	}

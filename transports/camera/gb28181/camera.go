@@ -39,11 +39,11 @@ var (
 	_ video.Archive = (*camera)(nil)
 )
 
-// newCamera is called with Server.mu held, so it doesn't add the camera to the switch; show does.
+// newCamera is called with Server.mu held, so it doesn't add the camera to the switch; publish does.
 func newCamera(d *device, id ID) *camera { return &camera{device: d, id: id} }
 
-// describe takes a catalogue entry.
-func (c *camera) describe(it deviceItem) {
+// update applies the camera's catalogue entry.
+func (c *camera) update(it deviceItem) {
 	c.mu.Lock()
 	it.Name, it.ParentID, it.CivilCode = clip(it.Name), clip(it.ParentID), clip(it.CivilCode)
 	if it.Status == "" { // an update contains only what has changed
@@ -72,7 +72,7 @@ const fixedBox = "3"
 // info describes the camera's present state for the switch.
 func (c *camera) info() video.Info {
 	s := c.device.server
-	own := s.known[c.id]
+	cameraCfg := s.configured[c.id]
 	unit, _ := c.device.unitOf(c.id)
 	c.mu.Lock()
 	it, off := c.item, c.off
@@ -81,20 +81,20 @@ func (c *camera) info() video.Info {
 	online := c.device.online
 	folder := c.device.path(cmp.Or(it.ParentID, it.CivilCode))
 	s.mu.Unlock()
-	moves := it.PTZType
+	ptzType := it.PTZType
 	if it.Info != nil && it.Info.PTZType != "" {
-		moves = it.Info.PTZType
+		ptzType = it.Info.PTZType
 	}
 	i := video.Info{
-		ID: sourceID(c.device.id, c.id), Name: cmp.Or(own.Name, it.Name, c.device.cfg.Name, string(c.id)),
-		Kind: kindOf(own, c.device.cfg), Unit: unit, Place: cmp.Or(own.Place, c.device.cfg.Place),
-		Groups: slices.Concat(own.Watchers, c.device.cfg.Watchers), Folder: folder, Online: online && !off,
+		ID: sourceID(c.device.id, c.id), Name: cmp.Or(cameraCfg.Name, it.Name, c.device.cfg.Name, string(c.id)),
+		Kind: kindOf(cameraCfg, c.device.cfg), Unit: unit, Place: cmp.Or(cameraCfg.Place, c.device.cfg.Place),
+		Groups: slices.Concat(cameraCfg.Watchers, c.device.cfg.Watchers), Folder: folder, Online: online && !off,
 		Powers: video.Records, Numbers: slices.Compact([]string{string(c.id), string(c.device.id)}),
 	}
-	if moves != fixedBox && i.Kind != video.Body {
+	if ptzType != fixedBox && i.Kind != video.Body {
 		i.Powers |= video.Steers
 	}
-	if t := s.talkOf(c.device.id); t != nil {
+	if t := s.talkbackOf(c.device.id); t != nil {
 		i.Powers |= video.Speaks
 	}
 	return i
@@ -149,8 +149,8 @@ func (c *camera) remove() {
 	}
 }
 
-// lose ends the call to a camera whose device is lost.
-func (c *camera) lose() {
+// goOffline ends the call to a camera whose device is lost.
+func (c *camera) goOffline() {
 	c.mu.Lock()
 	n := c.live
 	c.mu.Unlock()
@@ -171,19 +171,19 @@ func (c *camera) Start() {
 		if c.second != nil {
 			v.layer, v.onFirstPicture = cameras.LargeLayer, c.noteMainStream
 		}
-		c.live = c.device.begin(c.id, c.source, c.live, v)
+		c.live = c.device.startSession(c.id, c.source, c.live, v)
 	}
 }
 
 // ended tells the viewers that there are no pictures, unless the camera has been called again.
 func (c *camera) ended(n *session, why string) {
 	c.mu.Lock()
-	mine, src := c.live == n, c.source
-	if mine {
+	current, src := c.live == n, c.source
+	if current {
 		c.endSecond()
 	}
 	c.mu.Unlock()
-	if mine && src != nil {
+	if current && src != nil {
 		src.Fail(why)
 	}
 }
@@ -205,12 +205,12 @@ const minKeyRequestEvery = time.Second
 func (c *camera) KeyFrame(uint8) {
 	now := c.device.server.deps.Now()
 	c.mu.Lock()
-	soon := now.Sub(c.keyRequestedAt) < minKeyRequestEvery || c.live == nil || !c.live.plays()
-	if !soon {
+	skip := now.Sub(c.keyRequestedAt) < minKeyRequestEvery || c.live == nil || !c.live.answered()
+	if !skip {
 		c.keyRequestedAt = now
 	}
 	c.mu.Unlock()
-	if !soon {
+	if !skip {
 		// Many cameras ignore this; their next regular key frame comes soon.
 		c.device.enqueue(func(ctx context.Context) {
 			_ = c.device.control(ctx, message{DeviceID: c.id, IFrame: "Send"})
@@ -218,26 +218,26 @@ func (c *camera) KeyFrame(uint8) {
 	}
 }
 
-func (c *camera) there() bool {
+func (c *camera) deviceOnline() bool {
 	c.device.server.mu.Lock()
 	defer c.device.server.mu.Unlock()
 	return c.device.online
 }
 
-// presetsKept is how long a list of presets is valid.
-const presetsKept = 30 * time.Second
+// presetsTTL is how long a list of presets is valid.
+const presetsTTL = 30 * time.Second
 
 // Presets implements video.Steerer. It returns the known presets, and asks the camera again if they are old.
 func (c *camera) Presets() []video.Preset {
 	now := c.device.server.deps.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if now.Sub(c.presetsAskedAt) > presetsKept {
+	if now.Sub(c.presetsAskedAt) > presetsTTL {
 		c.presetsAskedAt = now
 		c.device.enqueue(func(ctx context.Context) {
 			c.device.ask(ctx, message{CmdType: "PresetQuery", DeviceID: c.id}, func(m message, err error) bool {
 				if err == nil {
-					c.remember(m)
+					c.storePresets(m)
 				}
 				return true
 			})
@@ -246,7 +246,7 @@ func (c *camera) Presets() []video.Preset {
 	return slices.Clone(c.presets)
 }
 
-func (c *camera) remember(m message) {
+func (c *camera) storePresets(m message) {
 	var list []video.Preset
 	if m.Presets != nil {
 		for _, p := range m.Presets.Items[:min(len(m.Presets.Items), maxPreset)] {

@@ -9,12 +9,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// TestACameraIsDescribedWhileItIsAsked checks the order of the locks. In another order, describing and
-// calling a camera at the same time would deadlock.
+// TestACameraIsDescribedWhileItIsAsked checks the lock order: with a wrong one, concurrent calls of info and
+// Presets deadlock.
 func TestACameraIsDescribedWhileItIsAsked(t *testing.T) {
 	var minutes atomic.Int64
 	now := func() time.Time { return time.Unix(0, 0).Add(time.Duration(minutes.Add(1)) * time.Minute) }
-	s, err := New(Config{Name: "gb", ID: ours, Listen: "127.0.0.1:0", Low: 41000, High: 42999}, Deps{Video: video.New(video.Deps{}), Now: now})
+	s, err := New(Config{Name: "gb", ID: serverID, Listen: "127.0.0.1:0", Low: 41000, High: 42999}, Deps{Video: video.New(video.Deps{}), Now: now})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,21 +35,21 @@ func (d *device) askCatalogue(ctx context.Context) {
 	d.ask(ctx, message{CmdType: "Catalog", DeviceID: d.id}, func(m message, err error) bool {
 		if err != nil {
 			d.server.mu.Lock()
-			d.late = c
-			came := c.received // a piece may be arriving at this moment
+			d.lateCatalogue = c
+			received := c.received // a piece may be arriving at this moment
 			d.server.mu.Unlock()
-			d.complete(c, false)
-			d.server.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", came, "error", err)
+			d.finishCatalogue(c, false)
+			d.server.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", received, "error", err)
 			return true
 		}
 		return d.addEntries(c, m)
 	})
 }
 
-// takeLate takes entries that arrive after the time limit. Platforms with thousands of cameras take minutes.
-func (d *device) takeLate(m message) {
+// addLateEntries takes entries that arrive after the time limit. Platforms with thousands of cameras take minutes.
+func (d *device) addLateEntries(m message) {
 	d.server.mu.Lock()
-	c := d.late
+	c := d.lateCatalogue
 	if c == nil {
 		c = &catalogue{named: make(map[ID]bool)}
 		m.SumNum = ""
@@ -57,7 +57,7 @@ func (d *device) takeLate(m message) {
 	d.server.mu.Unlock()
 	if m.SumNum == "" { // without a total it is unknown when the catalogue is complete
 		for _, it := range m.items() {
-			d.entry(c, it)
+			d.addEntry(c, it)
 		}
 		return
 	}
@@ -67,7 +67,7 @@ func (d *device) takeLate(m message) {
 // addEntries takes some entries and reports whether the catalogue is complete.
 func (d *device) addEntries(c *catalogue, m message) bool {
 	for _, it := range m.items() {
-		d.entry(c, it)
+		d.addEntry(c, it)
 	}
 	d.server.mu.Lock()
 	c.received += len(m.items())
@@ -75,7 +75,7 @@ func (d *device) addEntries(c *catalogue, m message) bool {
 	whole := err != nil || c.received >= total
 	d.server.mu.Unlock()
 	if whole {
-		d.complete(c, true)
+		d.finishCatalogue(c, true)
 	}
 	return whole
 }
@@ -87,44 +87,44 @@ func (m *message) items() []deviceItem {
 	return m.Devices.Items
 }
 
-// entry adds one entry of a catalogue.
-func (d *device) entry(c *catalogue, it deviceItem) {
-	full := func() bool { return len(d.cameras)+len(d.folders)+len(d.boxes) >= d.server.cfg.Cameras }
+// addEntry adds one entry of a catalogue.
+func (d *device) addEntry(c *catalogue, it deviceItem) {
+	full := func() bool { return len(d.cameras)+len(d.folders)+len(d.alarmBoxes) >= d.server.cfg.Cameras }
 	d.server.mu.Lock()
 	switch {
-	case it.DeviceID == d.id && !it.DeviceID.camera():
-	case it.DeviceID.folder():
-		if _, there := d.folders[it.DeviceID]; there || !full() {
+	case it.DeviceID == d.id && !it.DeviceID.isCamera(): // the recorder or platform lists itself
+	case it.DeviceID.isFolder():
+		if _, exists := d.folders[it.DeviceID]; exists || !full() {
 			d.folders[it.DeviceID] = folder{clip(it.Name), clip(cmp.Or(it.ParentID, it.CivilCode))}
 		} else {
 			c.extra++
 			d.server.bad.catalogue.Add(1)
 		}
-	case it.DeviceID.camera():
+	case it.DeviceID.isCamera():
 		if d.cameras[it.DeviceID] == nil && full() {
 			c.extra++
 			d.server.bad.catalogue.Add(1)
 			break
 		}
 		c.named[it.DeviceID] = true
-		cam := d.find(it.DeviceID) // under the lock, since several pieces may arrive at the same time
+		cam := d.cameraLocked(it.DeviceID) // under the lock, since several pieces may arrive at the same time
 		d.server.mu.Unlock()
-		cam.describe(it)
+		cam.update(it)
 		return
 	case it.DeviceID.Valid() && !full():
-		if d.boxes == nil {
-			d.boxes = make(map[ID]bool)
+		if d.alarmBoxes == nil {
+			d.alarmBoxes = make(map[ID]bool)
 		}
-		d.boxes[it.DeviceID] = true
+		d.alarmBoxes[it.DeviceID] = true
 	}
 	d.server.mu.Unlock()
 }
 
 // clip limits the length of a device's text.
 func clip(s string) string {
-	const most = 128
-	if len(s) > most {
-		s = s[:most]
+	const maxOctets = 128
+	if len(s) > maxOctets {
+		s = s[:maxOctets]
 	}
 	return strings.ToValidUTF8(s, "")
 }
@@ -133,11 +133,11 @@ func clip(s string) string {
 func (d *device) camera(id ID) *camera {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	return d.find(id)
+	return d.cameraLocked(id)
 }
 
-// find is like camera, with Server.mu held.
-func (d *device) find(id ID) *camera {
+// cameraLocked is like camera, with Server.mu held.
+func (d *device) cameraLocked(id ID) *camera {
 	c := d.cameras[id]
 	if c == nil {
 		c = newCamera(d, id)
@@ -146,22 +146,23 @@ func (d *device) find(id ID) *camera {
 	return c
 }
 
-// complete ends a catalogue. If a device names no camera, the device itself is one.
-func (d *device) complete(c *catalogue, whole bool) {
+// finishCatalogue applies a catalogue after its last piece or a timeout. Only a whole one removes the cameras
+// that it doesn't list. If a device lists no camera, the device itself is one.
+func (d *device) finishCatalogue(c *catalogue, whole bool) {
 	d.server.mu.Lock()
-	itself := len(c.named) == 0 && (len(d.cameras) == 0 || d.cameras[d.id] != nil)
+	deviceIsCamera := len(c.named) == 0 && (len(d.cameras) == 0 || d.cameras[d.id] != nil)
 	if whole {
-		d.late = nil
+		d.lateCatalogue = nil
 	}
 	d.server.mu.Unlock()
-	if itself {
-		d.camera(d.id).describe(deviceItem{DeviceID: d.id, Name: d.cfg.Name, Status: "ON"})
+	if deviceIsCamera {
+		d.camera(d.id).update(deviceItem{DeviceID: d.id, Name: d.cfg.Name, Status: "ON"})
 	}
 	var gone []*camera
 	d.server.mu.Lock()
 	if whole {
 		for id, cam := range d.cameras {
-			if !c.named[id] && !(itself && id == d.id) {
+			if !c.named[id] && !(deviceIsCamera && id == d.id) {
 				gone = append(gone, cam)
 				delete(d.cameras, id)
 			}
@@ -171,15 +172,15 @@ func (d *device) complete(c *catalogue, whole bool) {
 	for _, cam := range gone {
 		cam.remove()
 	}
-	d.each(func(c *camera) { c.publish() }) // their folders are known now
-	d.refresh()                             // it may now be known which units carry them
-	if t := d.server.talkOf(d.id); t != nil {
-		t.wake()
+	d.eachCamera(func(c *camera) { c.publish() }) // their folders are known now
+	d.refreshSubscriptions()                      // it may now be known which units carry them
+	if t := d.server.talkbackOf(d.id); t != nil {
+		t.requestCall()
 	}
 }
 
-// changed takes a device's own report about changes of its catalogue (GB/T 28181-2022 §A.2.5.6).
-func (d *device) changed(m message) {
+// handleCatalogueChange applies a device's notification of changes (GB/T 28181-2022 §A.2.5.6).
+func (d *device) handleCatalogueChange(m message) {
 	for _, it := range m.items() {
 		switch event := strings.ToUpper(strings.TrimSpace(it.Event)); event {
 		case "DEL":
@@ -198,7 +199,7 @@ func (d *device) changed(m message) {
 				c.setOn(!isOff(event))
 			}
 		default:
-			d.entry(&catalogue{named: make(map[ID]bool)}, it)
+			d.addEntry(&catalogue{named: make(map[ID]bool)}, it)
 		}
 	}
 }
@@ -227,11 +228,11 @@ func (d *device) path(parent string) string {
 }
 
 // kindOf returns the kind of a camera.
-func kindOf(own, dev Device) video.Kind {
-	switch kind := cmp.Or(own.Kind, dev.Kind); {
+func kindOf(cameraCfg, deviceCfg Device) video.Kind {
+	switch kind := cmp.Or(cameraCfg.Kind, deviceCfg.Kind); {
 	case kind != "":
 		return kind
-	case own.Unit != 0 || dev.Unit != 0:
+	case cameraCfg.Unit != 0 || deviceCfg.Unit != 0:
 		return video.Body
 	}
 	return video.Fixed

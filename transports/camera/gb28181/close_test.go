@@ -10,7 +10,7 @@ import (
 
 // A device that hangs keeps its connection open and reads nothing. Writes to it end when the gateway stops.
 func TestADeviceThatReadsNothingDoesNotHoldUpAGatewayThatStops(t *testing.T) {
-	s := still(t)
+	s := idleServer(t)
 	st, err := s.listen()
 	if err != nil {
 		t.Fatal(err)

@@ -23,17 +23,17 @@ type Config struct {
 	Advertise netip.Addr `yaml:"-"`                          // the address that devices send to, if it isn't the one that they reach us at
 	Low       uint16     `yaml:"media_low"`                  // ports for media, UDP and TCP; each call takes two
 	High      uint16     `yaml:"media_high"`
-	Media     Media      `yaml:"media"` // of devices without an own setting [UDP]
+	Media     Media      `yaml:"media"` // default for devices that don't set it [UDP]
 
-	// Secret is the password of all devices without an own one. If it is empty, these can't register.
+	// Secret is the password of all devices that have none of their own. If it is empty, they can't register.
 	Secret  string         `yaml:"-"`
 	From    []netip.Prefix `yaml:"-"` // where devices may come from; empty: anywhere
 	Devices []Device       `yaml:"devices"`
 	Upwards []Platform     `yaml:"upwards"` // higher platforms (级联)
 
 	Silence  time.Duration `yaml:"silence"` // a device is lost after this long without a sign of life [3 min]
-	Cameras  int           `yaml:"cameras"` // most cameras of one device [2000]
-	Accepted int           `yaml:"-"`       // most devices [5000]
+	Cameras  int           `yaml:"cameras"` // maximum number of cameras of one device [2000]
+	Accepted int           `yaml:"-"`       // maximum number of devices [5000]
 	// Alarms of the grades 1 (the highest) to this one raise alerts; at most 4; 0: none.
 	Alarms int `yaml:"alarms"`
 }
@@ -90,10 +90,10 @@ type Deps struct {
 	Radio   radio.Deps
 	Located func(unit fusion.Number, lat, lon float64, at time.Time) // in WGS 84 degrees
 	Alarm   func(Alarm)
-	// Positions for higher platforms; may be nil.
+	// Where returns a unit's location, for higher platforms; may be nil.
 	Where  func(unit fusion.Number) (lat, lon float64, at time.Time, ok bool)
-	Places Places        // may be nil: then they are forgotten at each restart
-	Visits Visits        // may be nil, with the same effect
+	Places Places        // stores the networks that devices came from; nil: they are forgotten at each restart
+	Visits Visits        // stores registrations; nil: likewise
 	Ears   *sound.Helper // decodes AAC; nil: microphones with AAC can't be heard
 	Log    *slog.Logger
 	Now    func() time.Time

@@ -26,16 +26,16 @@ type device struct {
 	// Guarded by Server.mu.
 	online           bool
 	since            time.Time
-	flow             netip.AddrPort // its address
-	transport        string         // UDP or TCP
-	by               sipstack.Registration
-	heard            time.Time // time of the last sign of life
+	addr             netip.AddrPort
+	transport        string // UDP or TCP
+	registration     sipstack.Registration
+	lastHeard        time.Time // time of the last sign of life
 	info             message   // its DeviceInfo
 	cameras          map[ID]*camera
 	folders          map[ID]folder
-	boxes            map[ID]bool // other entries of its catalogue: alarm inputs and outputs
+	alarmBoxes       map[ID]bool // other entries of its catalogue: alarm inputs and outputs
 	catalogueAskedAt time.Time   // when its catalogue was last requested
-	late             *catalogue  // a catalogue that didn't complete in time; nil: none
+	lateCatalogue    *catalogue  // a catalogue that didn't complete in time; nil: none
 	limit            sipstack.Bucket
 	lastAllowed      map[string]time.Time // when something about a unit was last accepted, for rateLimit
 	subscriptions    map[string]*subscription
@@ -49,60 +49,63 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		s.send(tx, s.challenge(req, src.Addr(), false))
 		return
 	}
-	cfg, ok := s.accept(id)
+	cfg, ok := s.configFor(id)
 	if !ok {
 		s.refuse(&s.bad.unknown, id, src)
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
-	state, made := s.nonces.Check(s.deps.Now(), c.Nonce, src.Addr())
+	state, issuedAt := s.nonces.Check(s.deps.Now(), c.Nonce, src.Addr())
 	if state != sipstack.Good {
 		s.bad.stale.Add(1)
 		s.send(tx, s.challenge(req, src.Addr(), state == sipstack.Stale))
 		return
 	}
-	right := s.checkDigest(c, id, s.passwordOf(cfg))
+	digestOK := s.checkDigest(c, id, s.passwordOf(cfg))
 	s.mu.Lock()
-	counts := s.lockouts.check(s.deps.Now(), src.Addr(), id, cfg.Password == "", right)
+	allowed := s.lockouts.check(s.deps.Now(), src.Addr(), id, cfg.Password == "", digestOK)
 	s.mu.Unlock()
-	if !counts {
+	if !allowed {
 		s.bad.guesses.Add(1) // not logged, since there may be very many
 		s.answer(tx, req, 503, "Too many wrong passwords", sip.NewHeader("Retry-After", "30"))
 		return
 	}
-	if !right {
+	if !digestOK {
 		s.refuse(&s.bad.password, id, src)
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
 	// Each nonce works once, so an overheard digest is useless.
-	if s.nonces.Use(c.Nonce, made, c.Count()) != sipstack.Good {
+	if s.nonces.Use(c.Nonce, issuedAt, c.Count()) != sipstack.Good {
 		s.bad.stale.Add(1)
 		s.send(tx, s.challenge(req, src.Addr(), true))
 		return
 	}
 	life := expiresOf(req)
-	d, fresh, anew := s.admit(id, cfg, req, life)
+	d, fresh, restarted := s.admit(id, cfg, req, life)
 	if d == nil {
 		s.answer(tx, req, 503, "Full")
 		return
 	}
-	more := []sip.Header{sip.NewHeader("Date", s.deps.Now().In(fusion.Beijing()).Format("2006-01-02T15:04:05.000")), sip.NewHeader("Expires", seconds(life))}
-	if c := req.Contact(); c != nil && life > 0 {
-		more = append(more, sip.HeaderClone(c))
+	headers := []sip.Header{
+		sip.NewHeader("Date", s.deps.Now().In(fusion.Beijing()).Format("2006-01-02T15:04:05.000")),
+		sip.NewHeader("Expires", seconds(life)),
 	}
-	s.answer(tx, req, 200, "OK", more...)
+	if c := req.Contact(); c != nil && life > 0 {
+		headers = append(headers, sip.HeaderClone(c))
+	}
+	s.answer(tx, req, 200, "OK", headers...)
 	s.mu.Lock()
 	if life == 0 {
 		delete(s.visits, id)
 	} else {
-		s.visit(id, src.Addr(), s.passwordOf(cfg), s.deps.Now())
+		s.recordVisit(id, src.Addr(), s.passwordOf(cfg), s.deps.Now())
 	}
 	s.mu.Unlock()
 	switch {
 	case life == 0:
-		d.lose("it has signed off")
-	case anew:
+		d.goOffline("it has signed off")
+	case restarted:
 		d.restarted()
 		d.queryAll()
 	case fresh:
@@ -113,16 +116,16 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 // passwordOf returns a device's password. Without one the device can't register.
 func (s *Server) passwordOf(cfg Device) string { return cmp.Or(cfg.Password, s.cfg.Secret) }
 
-// accept returns the configuration for an ID, and whether it may register.
-func (s *Server) accept(id ID) (cfg Device, ok bool) {
-	cfg, listed := s.known[id]
+// configFor returns the configuration for an ID, and whether it may register.
+func (s *Server) configFor(id ID) (cfg Device, ok bool) {
+	cfg, listed := s.configured[id]
 	cfg.ID = id
 	return cfg, id.Valid() && s.passwordOf(cfg) != "" && (listed || s.cfg.Secret != "")
 }
 
 const refusalLogBurst = 20 // refusals that may be logged at once; without a limit strangers could fill the disk
 
-func toldRate() sipstack.Rate { return sipstack.Rate{Second: 0.1, Burst: refusalLogBurst} }
+func refusalLogRate() sipstack.Rate { return sipstack.Rate{Second: 0.1, Burst: refusalLogBurst} }
 
 // messageRate limits the messages of one device. It is high because catalogues arrive one entry at a time.
 func messageRate() sipstack.Rate { return sipstack.Rate{Second: 500, Burst: 5000} }
@@ -131,10 +134,10 @@ func (s *Server) refuse(counter interface{ Add(uint64) uint64 }, id ID, src neti
 	counter.Add(1)
 	who := string(id[:min(len(id), 20)]) + " at " + src.String()
 	s.mu.Lock()
-	known := s.refused == who || !s.refusalLog.Take(s.deps.Now(), 1, toldRate())
-	s.refused = who
+	suppressLog := s.lastRefused == who || !s.refusalLog.Take(s.deps.Now(), 1, refusalLogRate())
+	s.lastRefused = who
 	s.mu.Unlock()
-	if !known {
+	if !suppressLog {
 		s.deps.Log.Warn("GB/T 28181: a device is refused", "id", id, "source", src)
 	}
 }
@@ -147,9 +150,9 @@ func (s *Server) send(tx sip.ServerTransaction, res *sip.Response) {
 
 func seconds(d time.Duration) string { return strconv.Itoa(int(d / time.Second)) }
 
-// admit records a registration. fresh says that the device was offline or has a new address, anew that it has
-// restarted meanwhile. It returns nil if there are too many devices.
-func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) (d *device, fresh, anew bool) {
+// admit records a registration. fresh is true if the device was offline or has a new address, and restarted
+// if it has rebooted while it counted as online. It returns nil if there are too many devices.
+func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) (d *device, fresh, restarted bool) {
 	now, src := s.deps.Now(), sourceOf(req)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,17 +169,17 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) 
 	if life == 0 {
 		return d, false, false
 	}
-	by := sipstack.RegistrationOf(req, s.cfg.ID.Domain())
-	fresh, anew = !d.online || d.flow != src, d.online && by.Restarted(d.by)
-	d.by = by
+	registration := sipstack.RegistrationOf(req, s.cfg.ID.Domain())
+	fresh, restarted = !d.online || d.addr != src, d.online && registration.Restarted(d.registration)
+	d.registration = registration
 	if d.online {
-		s.guard.ReleaseHost(d.flow.Addr())
+		s.guard.ReleaseHost(d.addr.Addr())
 	} else {
 		d.online, d.since = true, now
 	}
 	s.guard.HoldHost(src.Addr())
-	d.flow, d.transport, d.heard = src, sip.NetworkToUpper(req.Transport()), now
-	return d, fresh, anew
+	d.addr, d.transport, d.lastHeard = src, sip.NetworkToUpper(req.Transport()), now
+	return d, fresh, restarted
 }
 
 // restarted drops what a restarted device has forgotten: its call for speech and our subscriptions.
@@ -185,7 +188,7 @@ func (d *device) restarted() {
 	clear(d.subscriptions)
 	d.server.mu.Unlock()
 	// Some devices change their Call-ID each time without restarting.
-	if t := d.server.talkOf(d.id); t != nil && !t.speaks() {
+	if t := d.server.talkbackOf(d.id); t != nil && !t.speaks() {
 		t.hangUp()
 	}
 }
@@ -194,11 +197,11 @@ func (d *device) restarted() {
 func (d *device) queryAll() {
 	d.server.deps.Log.Info("GB/T 28181: a device is there", "id", d.id)
 	d.enqueue(d.askCatalogue) // this comes first, since some devices never answer the other questions
-	d.refresh()
-	d.each(func(c *camera) { c.publish() })
+	d.refreshSubscriptions()
+	d.eachCamera(func(c *camera) { c.publish() })
 	d.server.spawn(func(ctx context.Context) { d.query(ctx, message{CmdType: "DeviceInfo", DeviceID: d.id}) })
-	if t := d.server.talkOf(d.id); t != nil && d.id.camera() { // otherwise this waits until its cameras are known
-		t.wake()
+	if t := d.server.talkbackOf(d.id); t != nil && d.id.isCamera() { // otherwise this waits until its cameras are known
+		t.requestCall()
 	}
 }
 
@@ -207,20 +210,20 @@ func (d *device) queryAll() {
 func (d *device) speaker() ID {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	if d.id.camera() || len(d.cameras) == 0 {
+	if d.id.isCamera() || len(d.cameras) == 0 {
 		return d.id
 	}
 	return slices.Min(slices.Collect(maps.Keys(d.cameras)))
 }
 
-// lose takes a device and its cameras offline.
-func (d *device) lose(why string) {
+// goOffline takes a device and its cameras offline.
+func (d *device) goOffline(why string) {
 	d.server.mu.Lock()
 	was := d.online
 	d.online = false
 	if was {
 		d.since = d.server.deps.Now()
-		d.server.guard.ReleaseHost(d.flow.Addr())
+		d.server.guard.ReleaseHost(d.addr.Addr())
 	}
 	clear(d.subscriptions)
 	d.server.mu.Unlock()
@@ -229,8 +232,8 @@ func (d *device) lose(why string) {
 	}
 	d.tasks.forget()
 	d.server.deps.Log.Warn("GB/T 28181: a device is lost", "id", d.id, "why", why)
-	d.each(func(c *camera) { c.lose() })
-	if t := d.server.talkOf(d.id); t != nil {
+	d.eachCamera(func(c *camera) { c.goOffline() })
+	if t := d.server.talkbackOf(d.id); t != nil {
 		t.hangUp()
 	}
 }
@@ -243,8 +246,8 @@ func (d *device) enqueue(f task) bool {
 	return online && d.tasks.add(f)
 }
 
-// each calls f for every camera, without holding the lock.
-func (d *device) each(f func(*camera)) {
+// eachCamera calls f for every camera, without holding the lock.
+func (d *device) eachCamera(f func(*camera)) {
 	d.server.mu.Lock()
 	list := slices.Collect(maps.Values(d.cameras))
 	d.server.mu.Unlock()
@@ -264,7 +267,7 @@ func (s *Server) sweep(now time.Time) {
 	for _, d := range s.devices {
 		switch {
 		case !d.online:
-		case now.Sub(d.heard) > s.cfg.Silence:
+		case now.Sub(d.lastHeard) > s.cfg.Silence:
 			gone = append(gone, d)
 		default:
 			due = append(due, d)
@@ -274,7 +277,7 @@ func (s *Server) sweep(now time.Time) {
 	s.savePlaces()
 	s.saveVisits(now)
 	for _, d := range gone {
-		d.lose("it gives no sign of life")
+		d.goOffline("it gives no sign of life")
 	}
 	for _, u := range s.platforms {
 		u.tick(now)
@@ -282,22 +285,22 @@ func (s *Server) sweep(now time.Time) {
 	for _, d := range due {
 		d.tick(now)
 	}
-	s.forgetQuestions(now)
+	s.expireQuestions(now)
 }
 
-// unitOf returns the unit that carries a device or one of its cameras. The camera's own entry counts first.
-// For an ID that belongs to another device it returns none, since a device may only report about itself.
+// unitOf returns the unit that carries a device or one of its cameras. The camera's own settings come first.
+// For another device's ID it returns zero values, since a device may only report about itself.
 func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
-	own, known := d.server.known[id]
+	own, known := d.server.configured[id]
 	d.server.mu.Lock()
-	mine := d.cameras[id] != nil || d.boxes[id]
+	inCatalogue := d.cameras[id] != nil || d.alarmBoxes[id]
 	_, registered := d.server.devices[id]
 	d.server.mu.Unlock()
 	switch {
-	case id == d.id || !mine && !known && !registered: // some devices write any ID there
+	case id == d.id || !inCatalogue && !known && !registered: // some devices write any ID there
 		return d.cfg.Unit, d.cfg
-	case !mine:
-		d.server.bad.claims.Add(1)
+	case !inCatalogue:
+		d.server.bad.wrongDevice.Add(1)
 		return 0, Device{}
 	case own.Unit != 0:
 		return own.Unit, own
@@ -305,8 +308,8 @@ func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
 	return d.cfg.Unit, d.cfg
 }
 
-func (s *Server) talkOf(id ID) *talkback {
-	for _, t := range s.talks {
+func (s *Server) talkbackOf(id ID) *talkback {
+	for _, t := range s.talkbacks {
 		if t.cfg.ID == id {
 			return t
 		}
@@ -316,7 +319,7 @@ func (s *Server) talkOf(id ID) *talkback {
 
 // channels returns the states of the talk-back channels.
 func (s *Server) channels() (list []radio.State) {
-	for _, t := range s.talks {
+	for _, t := range s.talkbacks {
 		list = append(list, t.channel.State())
 	}
 	return list

@@ -26,16 +26,16 @@ type dialog struct {
 	callID, localTag, remoteTag string
 	local, remote               sip.Uri
 	target                      sip.Uri
-	routes                      []string // values of the Route headers
-	bye                         func()   // called when the peer hangs up
-	finished                    func()   // called when the recording that the peer plays has ended
-	info                        func(*sip.Request) int
-	proof                       sipstack.Proof // for peers that ask for our credentials
-	acked                       chan struct{}  // for a peer's call: closed by its ACK
-	ack                         func()
+	routes                      []string               // values of the Route headers
+	onBye                       func()                 // called when the peer hangs up
+	onReplayEnd                 func()                 // called when the recording that the peer plays has ended
+	onInfo                      func(*sip.Request) int // handles an INFO and returns the status code
+	proof                       sipstack.Proof         // for peers that ask for our credentials
+	acked                       chan struct{}          // for a peer's call: closed by its ACK
+	ack                         func()                 // closes acked
 
-	mu   sync.Mutex
-	lseq uint32
+	mu        sync.Mutex
+	localCSeq uint32
 }
 
 // sourceOf returns the address at which a request's sender can be reached. Some devices send from other ports
@@ -52,7 +52,7 @@ func (s *Server) newDialog(h hop, own, id ID, domain string) *dialog {
 	host := sipstack.Host(h.to.Addr())
 	d := &dialog{
 		server: s, hop: h, callID: sipstack.Tag() + sipstack.Tag(), localTag: sipstack.Tag(),
-		lseq: uint32(sipstack.Random()>>48) + 1, local: sip.Uri{Scheme: "sip", User: string(own), Host: own.Domain()},
+		localCSeq: uint32(sipstack.Random()>>48) + 1, local: sip.Uri{Scheme: "sip", User: string(own), Host: own.Domain()},
 		remote: sip.Uri{Scheme: "sip", User: string(id), Host: domain},
 		target: sip.Uri{Scheme: "sip", User: string(id), Host: host, Port: int(h.to.Port())},
 	}
@@ -93,17 +93,17 @@ func (s *Server) dialogOf(req *sip.Request) *dialog {
 	return d
 }
 
-func (s *Server) running() *stack {
+func (s *Server) runningStack() *stack {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.stack == nil || s.stack.silent.Load() {
+	if s.stack == nil || s.stack.closing.Load() {
 		return nil
 	}
 	return s.stack
 }
 
-// way says how we send to a peer.
-func (s *Server) way(st *stack, h hop) sipstack.Way {
+// routeTo returns the transport, addresses and socket for sending to a peer.
+func (s *Server) routeTo(st *stack, h hop) sipstack.Way {
 	w := sipstack.Way{Transport: h.transport, Peer: h.to, Own: netip.AddrPortFrom(s.localAddr(h.to.Addr()), uint16(st.port))}
 	if h.transport == "UDP" {
 		w.Socket = st.udp
@@ -112,24 +112,24 @@ func (s *Server) way(st *stack, h hop) sipstack.Way {
 }
 
 // request makes the next request of a dialog. ackOf is the CSeq of the INVITE that an ACK belongs to.
-func (d *dialog) request(st *stack, method sip.RequestMethod, ackOf uint32, kind string, body []byte, more ...sip.Header) *sip.Request {
+func (d *dialog) request(st *stack, method sip.RequestMethod, ackOf uint32, contentType string, body []byte, headers ...sip.Header) *sip.Request {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	seq := ackOf
 	if method != sip.ACK {
-		d.lseq++
-		seq = d.lseq
+		d.localCSeq++
+		seq = d.localCSeq
 	}
 	req := sipstack.Request{
-		Way: d.server.way(st, d.hop), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes,
+		Way: d.server.routeTo(st, d.hop), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes,
 		CallID: d.callID, Seq: seq, User: sipstack.User(d.local), From: sipstack.Party{URI: d.local, Tag: d.localTag},
 		To: sipstack.Party{URI: d.remote, Tag: d.remoteTag},
 	}.Build()
-	for _, h := range more {
+	for _, h := range headers {
 		req.AppendHeader(h)
 	}
-	if kind != "" {
-		t := sip.ContentTypeHeader(kind)
+	if contentType != "" {
+		t := sip.ContentTypeHeader(contentType)
 		req.AppendHeader(&t)
 	}
 	req.SetBody(body)
@@ -145,14 +145,14 @@ type refusal struct {
 func (r refusal) Error() string { return fmt.Sprintf("%d %s", r.code, r.reason) }
 
 // do sends a request and waits for its final answer.
-func (d *dialog) do(ctx context.Context, method sip.RequestMethod, kind string, body []byte, more ...sip.Header) (*sip.Response, error) {
-	st := d.server.running()
+func (d *dialog) do(ctx context.Context, method sip.RequestMethod, contentType string, body []byte, headers ...sip.Header) (*sip.Response, error) {
+	st := d.server.runningStack()
 	if st == nil {
 		return nil, errNotRunning
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	build := func() *sip.Request { return d.request(st, method, 0, kind, body, more...) }
+	build := func() *sip.Request { return d.request(st, method, 0, contentType, body, headers...) }
 	res, err := d.proof.Send(build, func(req *sip.Request) (*sip.Response, error) {
 		if err := st.reach(ctx, d.hop); err != nil {
 			return nil, err
@@ -188,12 +188,12 @@ const inviteTimeout = 20 * time.Second
 
 // invite calls and returns the session description of the answer. If ctx ends first, the call is cancelled,
 // or hung up if the answer crossed the CANCEL.
-func (d *dialog) invite(ctx context.Context, offer string, more ...sip.Header) (string, error) {
-	st := d.server.running()
+func (d *dialog) invite(ctx context.Context, offer string, headers ...sip.Header) (string, error) {
+	st := d.server.runningStack()
 	if st == nil {
 		return "", errNotRunning
 	}
-	req := d.request(st, sip.INVITE, 0, contentSDP, []byte(offer), more...)
+	req := d.request(st, sip.INVITE, 0, contentSDP, []byte(offer), headers...)
 	ctx, cancel := context.WithTimeout(ctx, inviteTimeout)
 	defer cancel()
 	tx, err := st.client.TransactionRequest(context.WithoutCancel(ctx), req, sipstack.AsBuilt)
@@ -206,7 +206,7 @@ func (d *dialog) invite(ctx context.Context, offer string, more ...sip.Header) (
 			_ = d.acknowledge(st, req)
 		}
 	})
-	res, err := final(ctx, tx)
+	res, err := finalResponse(ctx, tx)
 	if err != nil {
 		defer tx.Terminate()
 		if errors.Is(err, sipstack.ErrMutilated) {
@@ -223,11 +223,11 @@ func (d *dialog) invite(ctx context.Context, offer string, more ...sip.Header) (
 	if err := d.acknowledge(st, req); err != nil {
 		return "", err
 	}
-	return described(res), nil
+	return sdpOf(res), nil
 }
 
 func (d *dialog) acknowledge(st *stack, invite *sip.Request) error {
-	if st.silent.Load() {
+	if st.closing.Load() {
 		return errNotRunning
 	}
 	if err := st.client.WriteRequest(d.request(st, sip.ACK, invite.CSeq().SeqNo, "", nil), sipstack.AsBuilt); err != nil {
@@ -236,7 +236,7 @@ func (d *dialog) acknowledge(st *stack, invite *sip.Request) error {
 	return nil
 }
 
-func final(ctx context.Context, tx sip.ClientTransaction) (*sip.Response, error) {
+func finalResponse(ctx context.Context, tx sip.ClientTransaction) (*sip.Response, error) {
 	for {
 		select {
 		case res := <-tx.Responses():
@@ -258,7 +258,7 @@ func final(ctx context.Context, tx sip.ClientTransaction) (*sip.Response, error)
 // abandon cancels a call that isn't answered yet (RFC 3261 §9.1). If an answer crosses the CANCEL, it is
 // acknowledged and the call hung up.
 func (d *dialog) abandon(st *stack, invite *sip.Request, tx sip.ClientTransaction) {
-	if st.silent.Load() {
+	if st.closing.Load() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
@@ -266,7 +266,7 @@ func (d *dialog) abandon(st *stack, invite *sip.Request, tx sip.ClientTransactio
 	if _, err := st.client.Do(ctx, sipstack.Cancel(invite), sipstack.AsBuilt); err != nil {
 		return // the peer can't be reached
 	}
-	if res, err := final(ctx, tx); err == nil && res.IsSuccess() {
+	if res, err := finalResponse(ctx, tx); err == nil && res.IsSuccess() {
 		d.confirm(res)
 		_ = d.acknowledge(st, invite)
 		d.hangUp()
@@ -290,18 +290,18 @@ func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	s.answer(tx, req, 200, "OK")
 	d.unregister()
-	if d.bye != nil {
-		d.bye()
+	if d.onBye != nil {
+		d.onBye()
 	}
 }
 
 // onInfo handles a higher platform's control of a replay (MANSRTSP).
 func (s *Server) onInfo(req *sip.Request, tx sip.ServerTransaction) {
 	d := s.dialogOf(req)
-	if d == nil || d.info == nil {
+	if d == nil || d.onInfo == nil {
 		s.answer(tx, req, 481, "Call/Transaction Does Not Exist")
 		return
 	}
-	code := d.info(req)
+	code := d.onInfo(req)
 	s.answer(tx, req, code, map[int]string{200: "OK"}[code])
 }

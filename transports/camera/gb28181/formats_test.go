@@ -34,6 +34,7 @@ func TestCameraCommands(t *testing.T) {
 			t.Errorf("%+v: %s, %v; want %s", want, p, err, text)
 		}
 	}
+	// Empty, wrong checksum, too long, unsupported code, not hexadecimal.
 	for _, bad := range []string{"", "A50F01021F0000D7", "A50F01021F0000D6D6", "A50F018900000" + "03E", "zz0F01021F0000D6"} {
 		if s, ok := steerOf(bad); ok {
 			t.Errorf("%q is %+v", bad, s)
@@ -50,8 +51,8 @@ func TestDocumentsInAnyCharset(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		head, body string
-		mistold    bool
+		head, body   string
+		wrongCharset bool
 	}{
 		{`<?xml version="1.0" encoding="GB2312"?>`, coded, false},
 		{`<?xml version="1.0" encoding="UTF-8"?>`, entry, false},
@@ -59,13 +60,13 @@ func TestDocumentsInAnyCharset(t *testing.T) {
 		{`<?xml version="1.0" encoding="UTF-8"?>`, coded, true},
 		{``, coded, false},
 	} {
-		m, mistold, err := decode([]byte(c.head + "\r\n" + c.body))
-		if err != nil || mistold != c.mistold || m.Devices == nil || m.Devices.Items[0].Name != "楠溪江·镕" || m.Devices.Items[0].DeviceID != "34020000001320000001" {
-			t.Errorf("%s: %+v, %t, %v", c.head, m, mistold, err)
+		m, wrongCharset, err := decode([]byte(c.head + "\r\n" + c.body))
+		if err != nil || wrongCharset != c.wrongCharset || m.Devices == nil || m.Devices.Items[0].Name != "楠溪江·镕" || m.Devices.Items[0].DeviceID != "34020000001320000001" {
+			t.Errorf("%s: %+v, %t, %v", c.head, m, wrongCharset, err)
 		}
 	}
 	if _, _, err := decode([]byte(`<?xml version="1.0"?><Notify><SN>1</SN></Notify>`)); err == nil {
-		t.Error("a document without a command is one")
+		t.Error("a document without CmdType was accepted")
 	}
 }
 
@@ -127,11 +128,11 @@ func TestWhatWeWriteIsReadBack(t *testing.T) {
 func TestDescriptions(t *testing.T) {
 	const answer = "v=0\no=34020000001320000001 0 0 IN IP4 192.168.1.64\ns=Play\nc=IN IP4 192.168.1.64\nt=0 0\nm=video 15060 TCP/RTP/AVP 96\na=setup:active\na=sendonly\na=rtpmap:96 PS/90000\ny=0100000001\nf=\n"
 	d, err := parseSDP(answer)
-	if err != nil || d.port != 15060 || !d.tcp || d.setup != "active" || d.ssrc != 100000001 || d.formats[96] != "PS/90000" || d.addr != netip.MustParseAddr("192.168.1.64") || answering(d) != TCPPassive {
+	if err != nil || d.port != 15060 || !d.tcp || d.setup != "active" || d.ssrc != 100000001 || d.formats[96] != "PS/90000" || d.addr != netip.MustParseAddr("192.168.1.64") || mediaForOffer(d) != TCPPassive {
 		t.Errorf("%+v, %v", d, err)
 	}
 	again, err := parseSDP(d.write("34020000002000000001"))
-	if err != nil || again.port != d.port || again.ssrc != d.ssrc || again.way != "sendonly" || again.session != "Play" {
+	if err != nil || again.port != d.port || again.ssrc != d.ssrc || again.direction != "sendonly" || again.session != "Play" {
 		t.Errorf("%+v, %v", again, err)
 	}
 	for _, bad := range []string{"", "v=0\r\nm=video 1 RTP/AVP 96\r\n", "c=IN IP4 nowhere\r\nm=video 1 RTP/AVP 96\r\n", "c=IN IP4 1.2.3.4\r\nm=video 99999 RTP/AVP 96\r\n"} {
@@ -146,7 +147,7 @@ func TestArrivals(t *testing.T) {
 	now := time.Unix(1000, 0)
 	var got []string
 	var bad counters
-	a := &reorderBuffer{ssrc: 7, bad: &bad, now: func() time.Time { return now }, each: func(p *rtp.Packet, gap bool) {
+	a := &reorderBuffer{ssrc: 7, bad: &bad, now: func() time.Time { return now }, onPacket: func(p *rtp.Packet, gap bool) {
 		mark := ""
 		if gap {
 			mark = "!"
@@ -165,14 +166,14 @@ func TestArrivals(t *testing.T) {
 	push(7, 0, "c")
 	push(7, 65535, "b")
 	push(7, 65535, "b")
-	push(9, 1, "x")
+	push(9, 1, "x") // another stream, ignored
 	push(7, 2, "e")
 	for i := range uint16(12) { // packet 1 never comes
 		push(7, 3+i, "f")
 	}
-	push(7, 30000, "g")
+	push(7, 30000, "g") // a new sequence
 	now = now.Add(2 * time.Second)
-	push(9, 5, "h")
+	push(9, 5, "h") // takes over, since the agreed stream is silent
 	if s := strings.Join(got, ""); s != "abc!e"+strings.Repeat("f", 12)+"!g!h" {
 		t.Errorf("%s", s)
 	}
@@ -185,7 +186,7 @@ func TestArrivals(t *testing.T) {
 func TestPicturesFromPackets(t *testing.T) {
 	var times []uint32
 	missing := 0
-	g := newGatherer(func(c video.Codec, p frame.Picture) {
+	g := newAssembler(func(c video.Codec, p frame.Picture) {
 		if c != video.H264 {
 			t.Errorf("codec %s", c)
 		}
@@ -197,7 +198,7 @@ func TestPicturesFromPackets(t *testing.T) {
 		b := w.Picture(nil, data, uint64(i*3600), true)
 		for n := 0; len(b) > 0; n++ {
 			size := min(1400, len(b))
-			if i != 5 || n != 2 {
+			if i != 5 || n != 2 { // packet 2 of picture 5 is lost
 				g.push(b[:size], i*3600, size == len(b), i == 5 && n == 3)
 			}
 			b = b[size:]
@@ -235,8 +236,8 @@ func FuzzDescription(f *testing.F) {
 				t.Errorf("%q: %v", d.write("x"), err)
 			}
 		}
-		if speed, _, ok := playOf(text); ok && speed < 0 {
-			t.Error("backwards")
+		if speed, _, ok := parsePlayControl(text); ok && speed < 0 {
+			t.Error("a negative speed was accepted")
 		}
 	})
 }
@@ -245,7 +246,7 @@ func FuzzPictures(f *testing.F) {
 	w := ps.Writer{Video: ps.H264}
 	f.Add(w.Picture(nil, []byte{0, 0, 0, 1, 0x65, 1}, 1, true), uint32(1), true, false)
 	f.Fuzz(func(_ *testing.T, b []byte, at uint32, mark, gap bool) {
-		g := newGatherer(func(video.Codec, frame.Picture) {}, func(byte, []byte) {}, func() {})
+		g := newAssembler(func(video.Codec, frame.Picture) {}, func(byte, []byte) {}, func() {})
 		for i := range uint32(3) {
 			g.push(b, at*i, mark, gap)
 		}

@@ -11,11 +11,11 @@ import (
 // g711Converter converts a microphone's sound from Opus to G.711, which higher platforms expect (GB/T 28181
 // §C.2.4). It is for one goroutine.
 type g711Converter struct {
-	decoder codec.Decoder
-	encoder codec.Encoder
-	pcm     []int16
-	coded   []byte
-	at      uint32 // when the next piece is played, on the pictures' clock
+	decoder  codec.Decoder
+	encoder  codec.Encoder
+	pcm      []int16
+	coded    []byte
+	nextTime uint32 // when the next piece is played, on the pictures' clock
 }
 
 const (
@@ -35,9 +35,9 @@ func newG711Converter() (h *g711Converter, err error) {
 	return h, err
 }
 
-// code returns the G.711 that a packet completes, valid until the next call, and when it is played. now is
-// the time on the pictures' clock.
-func (h *g711Converter) code(opus []byte, now uint32) (pcma []byte, at uint32) {
+// convert decodes an Opus packet. It returns the G.711 frames that are complete, valid until the next call,
+// and their timestamp. now is the time on the pictures' clock.
+func (h *g711Converter) convert(opus []byte, now uint32) (pcma []byte, at uint32) {
 	var err error
 	if h.pcm, err = h.decoder.Decode(h.pcm, opus); err != nil {
 		return nil, 0
@@ -50,26 +50,26 @@ func (h *g711Converter) code(opus []byte, now uint32) (pcma []byte, at uint32) {
 		}
 	}
 	h.pcm = append(h.pcm[:0], rest...)
-	// The microphone's clock runs differently.
-	if away := int32(now - h.at); away > maxSoundDrift || away < -maxSoundDrift {
-		h.at = now
+	// The microphone's clock drifts from the pictures' clock, so resynchronise.
+	if drift := int32(now - h.nextTime); drift > maxSoundDrift || drift < -maxSoundDrift {
+		h.nextTime = now
 	}
-	at = h.at
-	h.at += soundFrame * uint32(len(h.coded)/pcmaPacket)
+	at = h.nextTime
+	h.nextTime += soundFrame * uint32(len(h.coded)/pcmaPacket)
 	return h.coded, at
 }
 
 // silence returns as much silence as is missing, valid until the next call, and when it is played. now is the
 // time on the pictures' clock.
 func (h *g711Converter) silence(now uint32) (pcma []byte, at uint32) {
-	missing := int32(now - h.at)
+	missing := int32(now - h.nextTime)
 	if missing > maxSoundDrift || missing < -maxSoundDrift {
-		missing, h.at = soundFrame, now-soundFrame
+		missing, h.nextTime = soundFrame, now-soundFrame
 	}
-	at, h.coded = h.at, h.coded[:0]
+	at, h.coded = h.nextTime, h.coded[:0]
 	for ; missing >= soundFrame; missing -= soundFrame {
 		h.coded = append(h.coded, quietFrame[:]...)
-		h.at += soundFrame
+		h.nextTime += soundFrame
 	}
 	return h.coded, at
 }
@@ -81,34 +81,34 @@ var quietFrame = [pcmaPacket]byte(bytes.Repeat([]byte{0xD5}, pcmaPacket))
 func (w *platformCall) Hear(_ int, s *video.Sound) {
 	select {
 	case w.sounds <- append([]byte(nil), s.Payload...):
-	default: // the network is slow; drop old sound, so that listeners stay close to the present
+	default: // the network is slow: drop this packet, so that the delay doesn't grow
 	}
 }
 
 // addSound puts a piece of sound into the stream.
-func (t *program) addSound(opus []byte) error {
+func (t *programStream) addSound(opus []byte) error {
 	if t.writer.Sound == 0 || !t.begun {
 		return nil
 	}
 	t.soundAt = time.Now()
 	now := t.time + uint32(time.Since(t.shown).Milliseconds())*ticksPerMS
-	pcma, at := t.converter.code(opus, now)
+	pcma, at := t.converter.convert(opus, now)
 	return t.writeSound(pcma, at)
 }
 
 // silence fills gaps in the sound. Platforms believe the first program stream map, so it names sound from the
 // start, and players wait for a stream that is named there.
-func (t *program) silence() error {
+func (t *programStream) silence() error {
 	if t.writer.Sound == 0 || time.Since(t.soundAt) < silenceAfter {
 		return nil
 	}
 	return t.writeSound(t.converter.silence(t.time))
 }
 
-func (t *program) writeSound(pcma []byte, at uint32) error {
+func (t *programStream) writeSound(pcma []byte, at uint32) error {
 	if len(pcma) == 0 {
 		return nil
 	}
 	t.buf = t.writer.Speech(t.buf[:0], pcma, uint64(at))
-	return t.call.packets(&t.head, t.buf, at, false)
+	return t.call.sendPackets(&t.head, t.buf, at, false)
 }

@@ -13,11 +13,16 @@ const (
 	typeIPCamera = "132"
 	typeMobile   = "138"
 	typeOther    = "139"
+
+	typePlatform            = "200"
+	typeBusinessGroup       = "215"
+	typeVirtualOrganisation = "216"
 )
 
 // Valid reports whether it can be the ID of a device, a camera or a platform.
 func (id ID) Valid() bool { return len(id) == 20 && strings.Trim(string(id), "0123456789") == "" }
 
+// kind returns the three digits of the type, or "" for an invalid ID.
 func (id ID) kind() string {
 	if !id.Valid() {
 		return ""
@@ -25,8 +30,8 @@ func (id ID) kind() string {
 	return string(id[10:13])
 }
 
-// camera reports whether a catalogue entry is a camera.
-func (id ID) camera() bool {
+// isCamera reports whether a catalogue entry is a camera.
+func (id ID) isCamera() bool {
 	switch id.kind() {
 	case typeCamera, typeIPCamera, typeMobile, typeOther:
 		return true
@@ -34,11 +39,10 @@ func (id ID) camera() bool {
 	return false
 }
 
-// folder reports whether a catalogue entry contains others: a place, a platform, a business group (215) or a
-// virtual organisation (216).
-func (id ID) folder() bool {
+// isFolder reports whether a catalogue entry contains others. The short IDs of places count too.
+func (id ID) isFolder() bool {
 	switch id.kind() {
-	case "200", "215", "216":
+	case typePlatform, typeBusinessGroup, typeVirtualOrganisation:
 		return true
 	}
 	return len(id) >= 2 && len(id) <= 8 && strings.Trim(string(id), "0123456789") == ""

@@ -13,10 +13,10 @@ import (
 // common password as a whole. After some free attempts each wrong one doubles the time in which no password
 // is checked. DESIGN.md explains how known devices are protected from this. Server.mu guards it.
 type lockouts struct {
-	locks  map[lockoutKey]*lock
-	rest   lock // shared by all for whom there was no room
-	places map[ID][]netip.Prefix
-	dirty  bool // places has changed since it was saved
+	locks    map[lockoutKey]*lockout
+	overflow lockout               // shared by all further keys once locks is full
+	places   map[ID][]netip.Prefix // the address pools from which each device has registered
+	dirty    bool                  // places has changed since it was saved
 }
 
 // lockoutKey is the key of a counter: an address or pool, an ID, or both. The zero value stands for the
@@ -26,78 +26,76 @@ type lockoutKey struct {
 	id   ID
 }
 
-// lock counts wrong passwords and stays closed longer after each.
-type lock struct {
-	wrong int
-	last  time.Time
+// lockout counts wrong passwords. Each one blocks further attempts for longer.
+type lockout struct {
+	failures int
+	last     time.Time
 }
 
-// limit says how many wrong passwords are free and how long a lock can stay closed.
+// limit says how many wrong passwords cause no delay, and the longest delay after that.
 type limit struct {
-	free int
-	most time.Duration
+	freeAttempts int
+	maxDelay     time.Duration
 }
 
 const (
-	maxLockouts = 20_000        // number of locks
-	lockoutLife = 6 * time.Hour // a lock is forgotten after this long without a wrong password
+	maxLockouts = 20_000
+	lockoutLife = 6 * time.Hour // a lockout is forgotten after this long without a wrong password
 	maxPlaces   = 8             // remembered places of one device
 )
 
-// limitOf returns the limit of a lock. It is mild for an address, since hundreds of devices may be behind
-// one.
-func limitOf(k lockoutKey, known bool) limit {
+// limitOf returns the limit for a key. It is mild for an address, since hundreds of devices may be behind one.
+func limitOf(k lockoutKey, knownPlace bool) limit {
 	switch {
-	case known:
-		return limit{free: 10, most: time.Minute}
+	case knownPlace:
+		return limit{freeAttempts: 10, maxDelay: time.Minute}
 	case k.id != "":
-		return limit{free: 10, most: time.Hour}
+		return limit{freeAttempts: 10, maxDelay: time.Hour}
 	case k.from.IsValid():
-		return limit{free: 20, most: 2 * time.Minute}
+		return limit{freeAttempts: 20, maxDelay: 2 * time.Minute}
 	}
-	return limit{free: 100, most: 10 * time.Minute}
+	return limit{freeAttempts: 100, maxDelay: 10 * time.Minute}
 }
 
-func (l *lock) until(m limit) time.Time {
-	if l.wrong < m.free {
+func (l *lockout) until(m limit) time.Time {
+	if l.failures < m.freeAttempts {
 		return time.Time{}
 	}
-	return l.last.Add(min(m.most, time.Second<<min(l.wrong-m.free, 20)))
+	return l.last.Add(min(m.maxDelay, time.Second<<min(l.failures-m.freeAttempts, 20)))
 }
 
-// check reports whether a password is checked at all, and counts it if it was wrong. common says that the
-// device uses the common password.
-func (g *lockouts) check(now time.Time, from netip.Addr, id ID, common, right bool) bool {
-	known := slices.Contains(g.places[id], pool(from))
-	keys := []lockoutKey{{from: whole(identity.Subscriber(from))}, {id: id}}
-	if common {
+// check reports whether a log-in attempt is allowed now, and if so counts a wrong password.
+func (g *lockouts) check(now time.Time, from netip.Addr, id ID, usesCommon, correct bool) bool {
+	knownPlace := slices.Contains(g.places[id], pool(from))
+	keys := []lockoutKey{{from: hostPrefix(identity.Subscriber(from))}, {id: id}}
+	if usesCommon {
 		keys = append(keys, lockoutKey{})
 	}
-	if known {
+	if knownPlace {
 		keys = []lockoutKey{{pool(from), id}}
 	}
 	for _, k := range keys {
-		if l := g.lock(k, false); l != nil && now.Before(l.until(limitOf(k, known))) {
+		if l := g.find(k, false); l != nil && now.Before(l.until(limitOf(k, knownPlace))) {
 			return false
 		}
 	}
 	for _, k := range keys {
-		if !right {
-			l := g.lock(k, true)
-			l.wrong, l.last = l.wrong+1, now
+		if !correct {
+			l := g.find(k, true)
+			l.failures, l.last = l.failures+1, now
 		}
 	}
 	return true
 }
 
-// lock finds a lock. If there is none it returns nil, or a new one if make is set.
-func (g *lockouts) lock(k lockoutKey, make bool) *lock {
+// find returns a key's lockout. If there is none it returns nil, or a new one if create is set.
+func (g *lockouts) find(k lockoutKey, create bool) *lockout {
 	l := g.locks[k]
 	switch {
 	case l == nil && len(g.locks) >= maxLockouts:
-		return &g.rest
-	case l == nil && make:
-		l = &lock{}
+		return &g.overflow
+	case l == nil && create:
+		l = &lockout{}
 		g.locks[k] = l
 	}
 	return l
@@ -124,11 +122,11 @@ func (g *lockouts) commonLockedUntil(now time.Time) time.Time {
 	return time.Time{}
 }
 
-// forget drops locks that are long unused.
+// forget drops lockouts that are long unused.
 func (g *lockouts) forget(now time.Time) {
-	maps.DeleteFunc(g.locks, func(_ lockoutKey, l *lock) bool { return now.Sub(l.last) > lockoutLife })
-	if now.Sub(g.rest.last) > lockoutLife {
-		g.rest = lock{}
+	maps.DeleteFunc(g.locks, func(_ lockoutKey, l *lockout) bool { return now.Sub(l.last) > lockoutLife })
+	if now.Sub(g.overflow.last) > lockoutLife {
+		g.overflow = lockout{}
 	}
 }
 
@@ -145,4 +143,4 @@ func pool(a netip.Addr) netip.Prefix {
 	return p
 }
 
-func whole(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }
+func hostPrefix(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, a.BitLen()) }

@@ -139,25 +139,25 @@ type presetItem struct {
 
 var errNoMessage = errors.New("no MANSCDP document")
 
-// decode reads a document and ignores the charset that it names: valid UTF-8 is read as UTF-8, anything else
-// as GB 18030, which includes GB 2312. mistold reports that the named charset was wrong.
-func decode(body []byte) (m message, mistold bool, err error) {
-	body = bytes.TrimPrefix(bytes.TrimSpace(body), []byte("\xef\xbb\xbf"))
-	said := ""
+// decode reads a document and ignores the charset that it declares: valid UTF-8 is read as UTF-8, anything
+// else as GB 18030, which includes GB 2312. wrongCharset reports that the declaration was wrong.
+func decode(body []byte) (m message, wrongCharset bool, err error) {
+	body = bytes.TrimPrefix(bytes.TrimSpace(body), []byte("\xef\xbb\xbf")) // byte order mark
+	declaration := ""
 	if bytes.HasPrefix(body, []byte("<?xml")) {
 		head, rest, found := bytes.Cut(body, []byte("?>"))
 		if !found {
 			return m, false, errNoMessage
 		}
-		said, body = strings.ToUpper(string(head)), rest
+		declaration, body = strings.ToUpper(string(head)), rest
 	}
 	if !utf8.Valid(body) {
-		mistold = strings.Contains(said, "UTF-8")
+		wrongCharset = strings.Contains(declaration, "UTF-8")
 		if body, err = simplifiedchinese.GB18030.NewDecoder().Bytes(body); err != nil {
-			return m, mistold, fmt.Errorf("%w: %w", errNoMessage, err)
+			return m, wrongCharset, fmt.Errorf("%w: %w", errNoMessage, err)
 		}
-	} else if strings.Contains(said, "GB") {
-		mistold = !isASCII(body)
+	} else if strings.Contains(declaration, "GB") {
+		wrongCharset = !isASCII(body)
 	}
 	d := xml.NewDecoder(bytes.NewReader(tidy(body)))
 	d.Strict = false
@@ -165,9 +165,9 @@ func decode(body []byte) (m message, mistold bool, err error) {
 	err = d.Decode(&m)
 	m.trim()
 	if m.CmdType == "" {
-		return m, mistold, errors.Join(errNoMessage, err)
+		return m, wrongCharset, errors.Join(errNoMessage, err)
 	}
-	return m, mistold, nil // the part before an error is used
+	return m, wrongCharset, nil // the part before an error is used
 }
 
 func isASCII(b []byte) bool {
@@ -216,10 +216,10 @@ func encode(m message) ([]byte, error) {
 
 func element(name string) xml.Name { return xml.Name{Local: name} }
 
-// number reads a device's number; ok is false if it isn't a finite number.
-func number(s string) (float64, bool) {
+// parseNumber reads a device's number, and reports whether it is valid and finite.
+func parseNumber(s string) (float64, bool) {
 	v, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
-	return v, err == nil && v == v && v-v == 0
+	return v, err == nil && v == v && v-v == 0 // neither NaN nor infinite
 }
 
 // timeLayout is the format of times: without a zone, in Beijing time (GB/T 28181-2016 §A.2.1).
@@ -240,7 +240,7 @@ func parseTime(s string) (time.Time, bool) {
 // parsePosition reads a position. It reports false for an invalid one and for 0, 0, which devices send
 // without a fix.
 func parsePosition(longitude, latitude string) (lat, lon float64, ok bool) {
-	lon, a := number(longitude)
-	lat, b := number(latitude)
-	return lat, lon, a && b && (lat != 0 || lon != 0) && lat >= -90 && lat <= 90 && lon >= -180 && lon <= 180
+	lon, lonOK := parseNumber(longitude)
+	lat, latOK := parseNumber(latitude)
+	return lat, lon, lonOK && latOK && (lat != 0 || lon != 0) && lat >= -90 && lat <= 90 && lon >= -180 && lon <= 180
 }

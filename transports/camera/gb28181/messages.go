@@ -15,9 +15,9 @@ import (
 
 // question is a query whose answer comes in separate messages, perhaps in several pieces (GB/T 28181 §9.5).
 type question struct {
-	take  func(m message, err error) (done bool) // err: no more pieces will come
-	until time.Time                              // when to give up; each piece extends it
-	more  time.Duration                          // how long to wait for the next piece
+	handle       func(m message, err error) (done bool) // err: no more pieces will come
+	deadline     time.Time                              // when to give up; each piece extends it
+	pieceTimeout time.Duration                          // how long to wait for the next piece
 }
 
 const (
@@ -27,9 +27,10 @@ const (
 
 var errSilent = errors.New("the device does not answer")
 
-func askedKey(id ID, cmd, sn string) string { return string(id) + " " + cmd + " " + sn }
+func questionKey(id ID, cmd, sn string) string { return string(id) + " " + cmd + " " + sn }
 
-func (s *Server) number() string {
+// nextSN returns the serial number for our next document.
+func (s *Server) nextSN() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sn++
@@ -39,7 +40,7 @@ func (s *Server) number() string {
 func (d *device) hop() hop {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	return hop{d.transport, d.flow}
+	return hop{d.transport, d.addr}
 }
 
 // send sends a document to a device and waits for its confirmation.
@@ -58,7 +59,7 @@ func (d *device) send(ctx context.Context, m message) error {
 
 // query sends a question without waiting for the answer.
 func (d *device) query(ctx context.Context, m message) {
-	m.XMLName, m.SN = element("Query"), d.server.number()
+	m.XMLName, m.SN = element("Query"), d.server.nextSN()
 	if err := d.send(ctx, m); err != nil {
 		d.server.deps.Log.Debug("GB/T 28181: a question is not taken", "error", err)
 	}
@@ -66,43 +67,43 @@ func (d *device) query(ctx context.Context, m message) {
 
 // control sends a command.
 func (d *device) control(ctx context.Context, m message) error {
-	m.XMLName, m.CmdType, m.SN = element("Control"), "DeviceControl", d.server.number()
+	m.XMLName, m.CmdType, m.SN = element("Control"), "DeviceControl", d.server.nextSN()
 	return d.send(ctx, m)
 }
 
-// ask sends a question and calls take with each piece of the answer until take returns true. If no more
-// pieces come, it calls take with an error.
-func (d *device) ask(ctx context.Context, m message, take func(message, error) bool) {
-	m.XMLName, m.SN = element("Query"), d.server.number()
-	key := askedKey(d.id, m.CmdType, m.SN)
+// ask sends a question and calls handle with each piece of the answer until handle returns true. If no more
+// pieces come, it calls handle with an error.
+func (d *device) ask(ctx context.Context, m message, handle func(message, error) bool) {
+	m.XMLName, m.SN = element("Query"), d.server.nextSN()
+	key := questionKey(d.id, m.CmdType, m.SN)
 	d.server.mu.Lock()
-	d.server.questions[key] = &question{take: take, until: d.server.deps.Now().Add(requestTimeout + answerTime),
-		more: pieceTime}
+	d.server.questions[key] = &question{handle: handle, deadline: d.server.deps.Now().Add(requestTimeout + answerTime),
+		pieceTimeout: pieceTime}
 	d.server.mu.Unlock()
 	if err := d.send(ctx, m); err != nil {
 		d.server.mu.Lock()
-		_, there := d.server.questions[key]
+		_, pending := d.server.questions[key]
 		delete(d.server.questions, key)
 		d.server.mu.Unlock()
-		if there {
-			take(message{}, err)
+		if pending {
+			handle(message{}, err)
 		}
 	}
 }
 
-// replied passes a piece of an answer to the question that it belongs to. It reports false if there is none.
-func (d *device) replied(m message) bool {
-	key := askedKey(d.id, m.CmdType, m.SN)
+// deliverAnswer passes a piece of an answer to its question. It reports false if there is none.
+func (d *device) deliverAnswer(m message) bool {
+	key := questionKey(d.id, m.CmdType, m.SN)
 	d.server.mu.Lock()
 	q := d.server.questions[key]
 	if q != nil {
-		q.until = d.server.deps.Now().Add(q.more)
+		q.deadline = d.server.deps.Now().Add(q.pieceTimeout)
 	}
 	d.server.mu.Unlock()
 	if q == nil {
 		return false
 	}
-	if q.take(m, nil) {
+	if q.handle(m, nil) {
 		d.server.mu.Lock()
 		delete(d.server.questions, key)
 		d.server.mu.Unlock()
@@ -110,40 +111,40 @@ func (d *device) replied(m message) bool {
 	return true
 }
 
-// forgetQuestions gives up questions whose time is over.
-func (s *Server) forgetQuestions(now time.Time) {
-	var over []*question
+// expireQuestions gives up questions whose time is over.
+func (s *Server) expireQuestions(now time.Time) {
+	var expired []*question
 	s.mu.Lock()
 	for key, q := range s.questions {
-		if now.After(q.until) {
-			over = append(over, q)
+		if now.After(q.deadline) {
+			expired = append(expired, q)
 			delete(s.questions, key)
 		}
 	}
 	s.mu.Unlock()
-	for _, q := range over {
-		q.take(message{}, errSilent)
+	for _, q := range expired {
+		q.handle(message{}, errSilent)
 	}
 }
 
-// from returns the registered device that a request comes from. If it returns nil, it has answered the
+// senderOf returns the registered device that a request comes from. If it returns nil, it has answered the
 // request.
-func (s *Server) from(req *sip.Request, tx sip.ServerTransaction) *device {
+func (s *Server) senderOf(req *sip.Request, tx sip.ServerTransaction) *device {
 	src, now := sourceOf(req), s.deps.Now()
 	s.mu.Lock()
 	d := s.devices[ID(sipstack.User(req.From().Address))]
 	if d == nil { // some devices send messages in the name of one of their cameras
 		for _, other := range s.devices {
-			if other.flow == src {
+			if other.addr == src {
 				d = other
 			}
 		}
 	}
-	there := d != nil && d.online && d.flow.Addr() == src.Addr()
-	flood := there && !d.limit.Take(now, 1, messageRate())
-	if there && !flood {
-		d.heard = now
-		d.flow, d.transport = src, sip.NetworkToUpper(req.Transport()) // a NAT may have changed its port
+	registered := d != nil && d.online && d.addr.Addr() == src.Addr()
+	flood := registered && !d.limit.Take(now, 1, messageRate())
+	if registered && !flood {
+		d.lastHeard = now
+		d.addr, d.transport = src, sip.NetworkToUpper(req.Transport()) // a NAT may have changed its port
 	}
 	s.mu.Unlock()
 	switch {
@@ -151,7 +152,7 @@ func (s *Server) from(req *sip.Request, tx sip.ServerTransaction) *device {
 		s.bad.flood.Add(1)
 		s.answer(tx, req, 503, "Too many messages", sip.NewHeader("Retry-After", "10"))
 		return nil
-	case !there:
+	case !registered:
 		if d := s.revive(req, src.Addr(), now); d != nil {
 			return d
 		}
@@ -164,18 +165,18 @@ func (s *Server) from(req *sip.Request, tx sip.ServerTransaction) *device {
 
 // onMessage handles reports of devices and questions of higher platforms.
 func (s *Server) onMessage(req *sip.Request, tx sip.ServerTransaction) {
-	if u := s.upwardOf(req); u != nil {
+	if u := s.platformOf(req); u != nil {
 		u.onMessage(req, tx)
 		return
 	}
-	if d := s.from(req, tx); d != nil {
+	if d := s.senderOf(req, tx); d != nil {
 		d.handleRequest(req, tx)
 	}
 }
 
 // onNotify handles reports that we have subscribed to (GB/T 28181 §9.11).
 func (s *Server) onNotify(req *sip.Request, tx sip.ServerTransaction) {
-	if d := s.from(req, tx); d != nil {
+	if d := s.senderOf(req, tx); d != nil {
 		d.handleRequest(req, tx)
 	}
 }
@@ -185,8 +186,8 @@ func (d *device) handleRequest(req *sip.Request, tx sip.ServerTransaction) {
 		d.server.answer(tx, req, 200, "OK")
 		return
 	}
-	m, mistold, err := decode(document(req))
-	if mistold {
+	m, wrongCharset, err := decode(document(req))
+	if wrongCharset {
 		d.server.bad.charset.Add(1)
 	}
 	if err != nil {
@@ -195,7 +196,7 @@ func (d *device) handleRequest(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	d.server.answer(tx, req, 200, "OK")
-	if m.CmdType == "MediaStatus" && m.NotifyType == recordingOver && d.server.overIn(req) {
+	if m.CmdType == "MediaStatus" && m.NotifyType == recordingOver && d.server.endReplayOf(req) {
 		return
 	}
 	d.handleDocument(m, req.Method == sip.NOTIFY)
@@ -205,23 +206,23 @@ func (d *device) handleRequest(req *sip.Request, tx sip.ServerTransaction) {
 // call it a Response.
 func (d *device) handleDocument(m message, notified bool) {
 	switch m.CmdType {
-	case "Keepalive":
+	case "Keepalive": // senderOf has already noted the sign of life
 	case "Catalog":
 		switch {
 		case notified:
-			d.changed(m)
-		case d.replied(m):
+			d.handleCatalogueChange(m)
+		case d.deliverAnswer(m):
 		case m.XMLName.Local == "Notify":
-			d.changed(m)
+			d.handleCatalogueChange(m)
 		default:
-			d.takeLate(m)
+			d.addLateEntries(m)
 		}
 	case "DeviceInfo":
 		d.server.mu.Lock()
 		d.info = m
 		d.server.mu.Unlock()
 	case "MobilePosition":
-		d.located(m)
+		d.handleLocations(m)
 	case "Alarm":
 		if notified || m.XMLName.Local == "Notify" {
 			d.handleAlarm(m)
@@ -231,10 +232,10 @@ func (d *device) handleDocument(m message, notified bool) {
 			d.endReplays(m.DeviceID)
 		}
 	case "Broadcast":
-		if t := d.server.talkOf(d.id); t != nil && m.Result != "" && m.Result != "OK" {
-			t.refused("it refuses the broadcast: " + m.Result)
+		if t := d.server.talkbackOf(d.id); t != nil && m.Result != "" && m.Result != "OK" {
+			t.logRefusal("it refuses the broadcast: " + m.Result)
 		}
 	default:
-		d.replied(m) // answers to RecordInfo, PresetQuery and DeviceControl
+		d.deliverAnswer(m) // answers to RecordInfo, PresetQuery and DeviceControl
 	}
 }

@@ -19,16 +19,16 @@ var methods = []string{"REGISTER", "MESSAGE", "NOTIFY", "INVITE", "INFO", "SUBSC
 
 // request returns a request with every header but the given ones.
 func request(method string, n int, without ...string) string {
-	text := method + " sip:" + ours + "@3402000000 SIP/2.0\r\n"
+	text := method + " sip:" + serverID + "@3402000000 SIP/2.0\r\n"
 	for _, h := range []string{
-		fmt.Sprintf("Via: SIP/2.0/UDP 127.0.0.1:5060;rport;branch=z9hG4bK%s%d", method, n), "From: <sip:" + deviceID + "@3402000000>;tag=1", "To: <sip:" + ours + "@3402000000>",
+		fmt.Sprintf("Via: SIP/2.0/UDP 127.0.0.1:5060;rport;branch=z9hG4bK%s%d", method, n), "From: <sip:" + deviceID + "@3402000000>;tag=1", "To: <sip:" + serverID + "@3402000000>",
 		fmt.Sprintf("Call-ID: %s%d", method, n), "CSeq: 1 " + method, "Contact: <sip:" + deviceID + "@127.0.0.1:5060>", "Max-Forwards: 70",
 	} {
-		left := false
+		omit := false
 		for _, w := range without {
-			left = left || strings.HasPrefix(h, w+":")
+			omit = omit || strings.HasPrefix(h, w+":")
 		}
-		if !left {
+		if !omit {
 			text += h + "\r\n"
 		}
 	}
@@ -62,7 +62,7 @@ func TestRequestsWithoutTheirHeaders(t *testing.T) {
 		}
 	}
 	if x.server.bad.malformed.Load() == 0 {
-		t.Error("they are not counted")
+		t.Error("the malformed requests weren't counted")
 	}
 	x.registered(gbcamera.Config{})
 }
@@ -82,7 +82,7 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 			d := x.server.devices[deviceID]
 			x.server.mu.Unlock()
 			ended := make(chan string, 1)
-			d.begin(deviceID, src, nil, callPurpose{kind: "Play", ended: func(_ *session, why string) { ended <- why }})
+			d.startSession(deviceID, src, nil, callPurpose{kind: "Play", ended: func(_ *session, why string) { ended <- why }})
 			if why := <-ended; why != "device_silent" {
 				t.Errorf("%q", why)
 			}
@@ -90,20 +90,20 @@ func TestAnswersWithoutTheirHeaders(t *testing.T) {
 	}
 }
 
-// still returns a gateway that isn't running, with a device registered from 127.0.0.1.
-func still(t testing.TB) *Server {
-	s, err := New(Config{Name: "gb", ID: ours, Listen: "127.0.0.1:0", Low: 41000, High: 42999, Secret: password}, Deps{Video: video.New(video.Deps{})})
+// idleServer returns a gateway that isn't running, with a device registered from 127.0.0.1.
+func idleServer(t testing.TB) *Server {
+	s, err := New(Config{Name: "gb", ID: serverID, Listen: "127.0.0.1:0", Low: 41000, High: 42999, Secret: password}, Deps{Video: video.New(video.Deps{})})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if d, _, _ := s.admit(deviceID, Device{ID: deviceID}, registration("1", 1), time.Hour); d == nil {
-		t.Fatal("it is not taken")
+		t.Fatal("the device wasn't admitted")
 	}
 	return s
 }
 
 func registration(callID sip.CallIDHeader, seq uint32) *sip.Request {
-	req := sip.NewRequest(sip.REGISTER, sip.Uri{Scheme: "sip", User: ours, Host: "127.0.0.1"})
+	req := sip.NewRequest(sip.REGISTER, sip.Uri{Scheme: "sip", User: serverID, Host: "127.0.0.1"})
 	req.AppendHeader(&callID)
 	req.AppendHeader(&sip.CSeqHeader{SeqNo: seq, MethodName: sip.REGISTER})
 	req.AppendHeader(sip.NewHeader("Authorization", fmt.Sprintf(`Digest username="x", nonce="%d", response="x"`, seq)))
@@ -112,12 +112,12 @@ func registration(callID sip.CallIDHeader, seq uint32) *sip.Request {
 	return req
 }
 
-// sink receives the answers to a request. It implements sip.ServerTransaction.
-type sink struct{ sip.ServerTransaction }
+// discardingTx receives the answers to a request. It implements sip.ServerTransaction.
+type discardingTx struct{ sip.ServerTransaction }
 
-func (sink) Acks() <-chan *sip.Request { return nil }
+func (discardingTx) Acks() <-chan *sip.Request { return nil }
 
-func (sink) Respond(res *sip.Response) error {
+func (discardingTx) Respond(res *sip.Response) error {
 	_ = res.String()
 	return nil
 }
@@ -129,7 +129,7 @@ func FuzzRequest(f *testing.F) {
 		f.Add([]byte(request(m, 1, "From", "To")))
 	}
 	f.Add([]byte(strings.Replace(request("REGISTER", 1), "Max-", `Authorization: Digest username="x", realm="3402000000", nonce="x", uri="sip:x", response="0", algorithm=MD5`+"\r\nMax-", 1)))
-	s := still(f)
+	s := idleServer(f)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_ = sip.NewParser().NewSIPStream().ParseSIPStream(b, func(m sip.Message) {
 			req, ok := m.(*sip.Request)
@@ -139,7 +139,7 @@ func FuzzRequest(f *testing.F) {
 			for _, from := range []string{"127.0.0.1:5060", "192.0.2.1:5060"} {
 				req.SetTransport("TCP")
 				req.SetSource(from)
-				s.handle(req, sink{})
+				s.handle(req, discardingTx{})
 			}
 		})
 	})

@@ -14,26 +14,26 @@ import (
 // subscription is one of our subscriptions at a device (GB/T 28181 §9.11): to the state of a recorder's
 // cameras, or to the position and alarms of a carried device.
 type subscription struct {
-	dialog *dialog
-	at     hop // the device's address when we subscribed
-	again  time.Time
+	dialog  *dialog
+	at      hop // the device's address when we subscribed
+	renewAt time.Time
 }
 
 const (
 	subscriptionLife = time.Hour
 	positionEvery    = 5 * time.Second // between positions
 
-	catalogueOld = 30 * time.Minute // a catalogue older than this is requested again
+	catalogueMaxAge = 30 * time.Minute // a catalogue older than this is requested again
 )
 
-// refresh makes or renews the subscriptions that are due. Some devices don't support them: they may report
-// changes unasked, and for the others the catalogue is requested regularly.
-func (d *device) refresh() {
+// refreshSubscriptions makes or renews those that are due. Some devices don't support subscriptions: they
+// may report changes unasked, and for the others the catalogue is requested regularly.
+func (d *device) refreshSubscriptions() {
 	wanted := make(map[string]message)
-	if !d.id.camera() {
+	if !d.id.isCamera() {
 		wanted["Catalog"] = message{CmdType: "Catalog"}
 	}
-	carried, alerts := d.expects()
+	carried, alerts := d.neededReports()
 	if carried {
 		wanted["presence"] = message{CmdType: "MobilePosition", Interval: seconds(positionEvery)}
 	}
@@ -43,8 +43,8 @@ func (d *device) refresh() {
 	now, at := d.server.deps.Now(), d.hop()
 	for event, m := range wanted {
 		d.server.mu.Lock()
-		f := d.subscriptions[event]
-		due := f == nil || f.at != at || now.After(f.again)
+		sub := d.subscriptions[event]
+		due := sub == nil || sub.at != at || now.After(sub.renewAt)
 		d.server.mu.Unlock()
 		if due {
 			m.DeviceID = d.id
@@ -53,18 +53,18 @@ func (d *device) refresh() {
 	}
 }
 
-// expects reports whether somebody carries a device or a camera behind it, and whether their alarms can raise
-// alerts.
-func (d *device) expects() (carried, alerts bool) {
+// neededReports reports whether somebody carries the device or a camera behind it, and whether their alarms
+// can raise alerts.
+func (d *device) neededReports() (carried, alerts bool) {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	look := func(c Device) { carried, alerts = carried || c.Unit != 0, alerts || c.Unit != 0 || c.AlertUnit != 0 }
-	look(d.cfg)
+	include := func(c Device) { carried, alerts = carried || c.Unit != 0, alerts || c.Unit != 0 || c.AlertUnit != 0 }
+	include(d.cfg)
 	for id := range d.cameras {
-		look(d.server.known[id])
+		include(d.server.configured[id])
 	}
-	for id := range d.boxes {
-		look(d.server.known[id])
+	for id := range d.alarmBoxes {
+		include(d.server.configured[id])
 	}
 	return carried, alerts
 }
@@ -72,72 +72,72 @@ func (d *device) expects() (carried, alerts bool) {
 func (d *device) subscribe(ctx context.Context, event string, m message) {
 	at := d.hop()
 	d.server.mu.Lock()
-	f := d.subscriptions[event]
-	if f == nil || f.at != at {
-		f = &subscription{at: at}
-		d.subscriptions[event] = f
+	sub := d.subscriptions[event]
+	if sub == nil || sub.at != at {
+		sub = &subscription{at: at}
+		d.subscriptions[event] = sub
 	}
-	f.again = d.server.deps.Now().Add(subscriptionLife / 2)
+	sub.renewAt = d.server.deps.Now().Add(subscriptionLife / 2)
 	d.server.mu.Unlock()
-	if f.dialog == nil {
-		f.dialog = d.server.newDialog(at, d.server.cfg.ID, d.id, "")
+	if sub.dialog == nil {
+		sub.dialog = d.server.newDialog(at, d.server.cfg.ID, d.id, "")
 	}
-	m.XMLName, m.SN = element("Query"), d.server.number()
+	m.XMLName, m.SN = element("Query"), d.server.nextSN()
 	body, err := encode(m)
 	if err != nil {
 		return
 	}
-	res, err := f.dialog.do(ctx, sip.SUBSCRIBE, contentXML, body, sip.NewHeader("Event", event),
+	res, err := sub.dialog.do(ctx, sip.SUBSCRIBE, contentXML, body, sip.NewHeader("Event", event),
 		sip.NewHeader("Expires", seconds(subscriptionLife)))
 	if err != nil {
 		d.server.deps.Log.Info("GB/T 28181: a device cannot be followed", "id", d.id, "event", event, "error", err)
-		f.dialog = nil
+		sub.dialog = nil
 		return
 	}
-	f.dialog.confirm(res)
+	sub.dialog.confirm(res)
 }
 
 // tick renews what is due.
 func (d *device) tick(now time.Time) {
 	d.server.mu.Lock()
-	due, old := false, !d.catalogueAskedAt.IsZero() && now.Sub(d.catalogueAskedAt) > catalogueOld
-	for _, f := range d.subscriptions {
-		due = due || now.After(f.again)
+	due, old := false, !d.catalogueAskedAt.IsZero() && now.Sub(d.catalogueAskedAt) > catalogueMaxAge
+	for _, sub := range d.subscriptions {
+		due = due || now.After(sub.renewAt)
 	}
 	if old {
 		d.catalogueAskedAt = now
 	}
 	d.server.mu.Unlock()
 	if due {
-		d.refresh()
+		d.refreshSubscriptions()
 	}
 	if old {
 		d.enqueue(d.askCatalogue)
 	}
 }
 
-// located updates the positions of units from a device's report. Since 2022 positions come as a list, also
+// handleLocations updates units' locations from a device's report. Since 2022 locations come as a list, also
 // from platforms with many devices; before, there was a single one at the top level (GB/T 28181 §A.2.5.6).
-func (d *device) located(m message) {
+func (d *device) handleLocations(m message) {
 	if m.Devices == nil || len(m.Devices.Items) == 0 {
-		d.fix(m.DeviceID, m.Longitude, m.Latitude, m.Time)
+		d.recordFix(m.DeviceID, m.Longitude, m.Latitude, m.Time)
 		return
 	}
-	// If a device appears several times, the last position is the newest.
+	// Go backwards: a device's last entry is its newest, and the rate limit lets only one through.
 	for _, it := range slices.Backward(m.Devices.Items) {
-		d.fix(cmp.Or(it.DeviceID, m.DeviceID), it.Longitude, it.Latitude, cmp.Or(it.CaptureTime, m.Time))
+		d.recordFix(cmp.Or(it.DeviceID, m.DeviceID), it.Longitude, it.Latitude, cmp.Or(it.CaptureTime, m.Time))
 	}
 }
 
-// fix sets a unit's position to that of its device.
-func (d *device) fix(id ID, longitude, latitude, taken string) {
+// recordFix sets a unit's location to that of its device.
+func (d *device) recordFix(id ID, longitude, latitude, taken string) {
 	unit, _ := d.unitOf(id)
 	if unit == 0 {
 		return
 	}
 	lat, lon, ok := parsePosition(longitude, latitude)
 	if !ok {
-		if v, is := number(longitude); !is || v != 0 { // 0, 0 means that the device has no fix yet
+		if v, valid := parseNumber(longitude); !valid || v != 0 { // 0, 0 means that the device has no fix yet
 			d.server.bad.positions.Add(1)
 		}
 		return
@@ -157,11 +157,11 @@ const minFixInterval = time.Second
 
 // rateLimit reports whether enough time has passed since it last allowed the same thing for this unit. Its
 // memory is bounded, since only configured units appear in it.
-func (d *device) rateLimit(what string, unit fusion.Number, now time.Time, each time.Duration) bool {
+func (d *device) rateLimit(what string, unit fusion.Number, now time.Time, interval time.Duration) bool {
 	key := what + " " + unit.String()
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	if now.Sub(d.lastAllowed[key]) < each {
+	if now.Sub(d.lastAllowed[key]) < interval {
 		return false
 	}
 	d.lastAllowed[key] = now

@@ -10,8 +10,8 @@ import (
 // documents without one.
 func TestPositionsOfEachFormat(t *testing.T) {
 	const other = "34020000001320000002"
-	x := newDesk(t, Config{Devices: []Device{{ID: deviceID, Unit: 10801}, {ID: other, Unit: 10802}}})
-	x.d.cameras[other] = newCamera(x.d, other)
+	x := newFixture(t, Config{Devices: []Device{{ID: deviceID, Unit: 10801}, {ID: other, Unit: 10802}}})
+	x.device.cameras[other] = newCamera(x.device, other)
 	list := func(items string) string {
 		return `<?xml version="1.0" encoding="GB18030"?>
 <Notify>
@@ -28,8 +28,8 @@ func TestPositionsOfEachFormat(t *testing.T) {
 		return "<Item>\n<DeviceID>" + id + "</DeviceID>\n<CaptureTime>" + at + "</CaptureTime>\n<Longitude>" + lon + "</Longitude>\n<Latitude>" + lat + "</Latitude>\n<Speed>0.0</Speed>\n<Direction>0.0</Direction>\n<Altitude>0</Altitude>\n<Height>0</Height>\n</Item>\n"
 	}
 	for _, c := range []struct {
-		name, text, first, second string
-		bad                       uint64
+		name, text, wantFix, wantOtherFix string
+		bad                               uint64
 	}{
 		{"2016", "<Notify><CmdType>MobilePosition</CmdType><SN>1</SN><DeviceID>" + deviceID + "</DeviceID><Time>2026-08-01T07:59:50</Time><Longitude>121.44</Longitude><Latitude>31.2</Latitude></Notify>", "31.200000 121.440000 07:59:50", "", 0},
 		{"2022", list(item(deviceID, "2026-08-01T07:59:23", "121.448204", "31.204613")), "31.204613 121.448204 07:59:23", "", 0},
@@ -38,10 +38,10 @@ func TestPositionsOfEachFormat(t *testing.T) {
 		{"that is none", list(item(deviceID, "2026-08-01T07:59:23", "E121.44", "N31.2")), "", "", 1},
 	} {
 		clear(x.fixes)
-		clear(x.d.lastAllowed)
+		clear(x.device.lastAllowed)
 		before := x.server.bad.positions.Load()
-		x.say(c.text)
-		if x.fixes[10801] != c.first || x.fixes[10802] != c.second || x.server.bad.positions.Load()-before != c.bad {
+		x.receive(c.text)
+		if x.fixes[10801] != c.wantFix || x.fixes[10802] != c.wantOtherFix || x.server.bad.positions.Load()-before != c.bad {
 			t.Errorf("%s: %v, %d cannot be read", c.name, x.fixes, x.server.bad.positions.Load()-before)
 		}
 	}
@@ -53,10 +53,10 @@ func TestARecordersCamerasAreFollowed(t *testing.T) {
 	const first, second, third = "34020000001310000001", "34020000001310000002", "34020000001310000003"
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{ID: "34020000001180000001", Name: "大坝", Cameras: []string{first, second}})
-	x.sources(2)
-	x.until("its catalogue is followed", func() bool { return d.Follows("Catalog") })
+	x.waitForSources(2)
+	x.waitFor("its catalogue is followed", func() bool { return d.Follows("Catalog") })
 	if d.Follows("MobilePosition") || d.Follows("Alarm") {
-		t.Error("it is asked where it is, which nobody carries")
+		t.Error("subscribed to locations or alarms of a recorder that nobody carries")
 	}
 	for _, c := range []struct {
 		camera, event string
@@ -67,7 +67,7 @@ func TestARecordersCamerasAreFollowed(t *testing.T) {
 		if err := d.Change(t.Context(), c.camera, c.event); err != nil {
 			t.Fatal(err)
 		}
-		x.until(c.event+" of "+c.camera+" to be known", func() bool { return len(x.video.List()) == c.known })
-		x.sources(c.online)
+		x.waitFor(c.event+" of "+c.camera+" to be known", func() bool { return len(x.video.List()) == c.known })
+		x.waitForSources(c.online)
 	}
 }

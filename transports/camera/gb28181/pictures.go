@@ -12,32 +12,42 @@ import (
 // one begins. If a device marks the last packet of each picture correctly (RFC 2250 §2.1), the picture ends
 // there, which saves a frame of delay.
 type assembler struct {
-	picture func(video.Codec, frame.Picture)
+	onPicture func(video.Codec, frame.Picture)
 	// The payload is valid only during the call; nil: sound isn't needed.
-	speech  func(kind byte, payload []byte)
-	missing func() // called for a picture that is left out because it is incomplete
+	onSound   func(kind byte, payload []byte)
+	onMissing func() // called for a picture that is left out because it is incomplete
 
-	reader *ps.Reader
-	now    uint32 // RTP timestamp of the packet that is being read
-	codec  video.Codec
+	reader     *ps.Reader
+	packetTime uint32 // RTP timestamp of the packet that is being read
+	codec      video.Codec
 
-	data       []byte // the picture so far
-	open       bool
-	incomplete bool
-	time       uint32 // when it is shown
-	begun      uint32 // RTP timestamp of its first packet
-	kind       byte   // stream type in the program stream map
+	data            []byte // the picture so far
+	open            bool   // a picture is being collected
+	incomplete      bool
+	time            uint32 // when it is shown
+	firstPacketTime uint32 // RTP timestamp of its first packet
+	kind            byte   // stream type in the program stream map
 
-	marked bool // the previous packet had a marker
-	marks  int  // correct markers in a row
+	marked      bool // the previous packet had a marker
+	goodMarkers int  // correct markers in a row
 }
 
 // trustedMarkers is how many markers must have been correct before they are used.
 const trustedMarkers = 3
 
-func newGatherer(picture func(video.Codec, frame.Picture), speech func(byte, []byte), missing func()) *assembler {
-	g := &assembler{picture: picture, speech: speech, missing: missing}
-	g.reader = ps.NewReader(g.piece)
+const (
+	neverTrusted = -1 << 30 // a value of goodMarkers that stays below trustedMarkers
+	packHeader   = 0xba     // follows the start code 00 00 01 at the beginning of a pack
+
+	// NAL unit types.
+	h264SPS = 7
+	h265VPS = 32 // followed by SPS and PPS
+	h265PPS = 34
+)
+
+func newAssembler(onPicture func(video.Codec, frame.Picture), onSound func(byte, []byte), onMissing func()) *assembler {
+	g := &assembler{onPicture: onPicture, onSound: onSound, onMissing: onMissing}
+	g.reader = ps.NewReader(g.handlePiece)
 	return g
 }
 
@@ -48,36 +58,37 @@ func (g *assembler) push(payload []byte, time uint32, mark, gap bool) {
 		g.incomplete, g.marked = g.open, false
 	}
 	if g.marked {
-		if bytes.HasPrefix(payload, []byte{0, 0, 1, 0xba}) {
-			g.marks++
+		if bytes.HasPrefix(payload, []byte{0, 0, 1, packHeader}) {
+			g.goodMarkers++
 		} else {
-			g.marks = -1 << 30 // its markers mean something else
+			g.goodMarkers = neverTrusted // this device's markers don't mean the end of a picture
 		}
 	}
-	g.now, g.marked = time, mark
+	g.packetTime, g.marked = time, mark
 	g.reader.Write(payload)
-	if mark && g.marks >= trustedMarkers && g.open && !g.reader.Middle() {
+	if mark && g.goodMarkers >= trustedMarkers && g.open && !g.reader.Middle() {
 		g.finish()
 	}
 }
 
-func (g *assembler) piece(p ps.Piece) {
+func (g *assembler) handlePiece(p ps.Piece) {
 	if !p.Video {
-		if g.speech != nil && len(p.Data) > 0 {
-			g.speech(p.Type, p.Data)
+		if g.onSound != nil && len(p.Data) > 0 {
+			g.onSound(p.Type, p.Data)
 		}
 		return
 	}
 	if p.Starts {
-		at := g.now
+		at := g.packetTime
 		if p.HasPTS {
 			at = uint32(p.PTS)
 		}
-		if g.open && (g.now != g.begun || p.HasPTS && at != g.time) {
+		if g.open && (g.packetTime != g.firstPacketTime || p.HasPTS && at != g.time) { // a new timestamp begins a new picture
 			g.finish()
 		}
 		if !g.open {
-			g.open, g.begun, g.time, g.kind, g.data = true, g.now, at, p.Type, make([]byte, 0, len(g.data)+len(g.data)/4+512)
+			g.open, g.firstPacketTime, g.time, g.kind, g.data =
+				true, g.packetTime, at, p.Type, make([]byte, 0, len(g.data)+len(g.data)/4+512)
 		}
 	}
 	if !g.open || len(g.data)+len(p.Data) > frame.MaxPicture {
@@ -89,13 +100,13 @@ func (g *assembler) piece(p ps.Piece) {
 
 // finish passes on the picture so far.
 func (g *assembler) finish() {
-	data, spoilt := g.data, g.incomplete
+	data, damaged := g.data, g.incomplete
 	g.open, g.incomplete = false, false
-	if !spoilt && !bytes.HasPrefix(data, []byte{0, 0, 1}) && !bytes.HasPrefix(data, []byte{0, 0, 0, 1}) {
-		spoilt = len(data) > 0 // its beginning is missing
+	if !damaged && !bytes.HasPrefix(data, []byte{0, 0, 1}) && !bytes.HasPrefix(data, []byte{0, 0, 0, 1}) {
+		damaged = len(data) > 0 // no start code: its beginning is missing
 	}
-	if spoilt {
-		g.missing()
+	if damaged {
+		g.onMissing()
 		return
 	}
 	if c := codecOf(data); c != 0 {
@@ -106,7 +117,7 @@ func (g *assembler) finish() {
 	if g.codec == 0 || len(data) == 0 {
 		return // wait for the parameter sets, which tell the codec
 	}
-	g.picture(g.codec, frame.Picture{Time: g.time, Key: frame.Key(g.codec, data), Data: data})
+	g.onPicture(g.codec, frame.Picture{Time: g.time, Key: frame.Key(g.codec, data), Data: data})
 }
 
 // codecOf detects the codec from the parameter sets of a picture, whatever the map says. It returns 0 if
@@ -117,9 +128,11 @@ func codecOf(data []byte) video.Codec {
 			continue
 		}
 		switch kind := unit[0] >> 1 & 0x3f; {
-		case unit[0]&0x81 == 0 && unit[1] == 1 && kind >= 32 && kind <= 34:
+		// The forbidden bit, the layer and the temporal ID are 0.
+		case unit[0]&0x81 == 0 && unit[1] == 1 && kind >= h265VPS && kind <= h265PPS:
 			return video.H265
-		case unit[0]&0x9f == 7 && unit[0]&0x60 != 0:
+			// The forbidden bit is 0, and nal_ref_idc isn't.
+		case unit[0]&0x9f == h264SPS && unit[0]&0x60 != 0:
 			return video.H264
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 )
 
-// Places stores where devices have registered from, so that it survives a restart. Its methods may take their
-// time.
+// Places stores the networks that devices have registered from, so that they survive a restart. Its methods
+// may block.
 type Places interface {
 	Load() (map[ID][]netip.Prefix, error)
 	Save(map[ID][]netip.Prefix) error
@@ -33,14 +33,14 @@ func (s *Server) loadPlaces() {
 // savePlaces stores the places if they have changed.
 func (s *Server) savePlaces() {
 	s.mu.Lock()
-	news := s.lockouts.dirty && s.deps.Places != nil
+	changed := s.lockouts.dirty && s.deps.Places != nil
 	s.lockouts.dirty = false
 	var all map[ID][]netip.Prefix
-	if news {
+	if changed {
 		all = maps.Clone(s.lockouts.places) // its lists are never modified
 	}
 	s.mu.Unlock()
-	if news {
+	if changed {
 		if err := s.deps.Places.Save(all); err != nil {
 			s.deps.Log.Warn("GB/T 28181: it is not kept where devices have been", "error", err)
 		}

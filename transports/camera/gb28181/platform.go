@@ -28,7 +28,7 @@ type platformClient struct {
 	tasks  taskQueue
 
 	mu          sync.Mutex
-	at          netip.AddrPort
+	addr        netip.AddrPort
 	up          bool
 	since       time.Time
 	why         string
@@ -44,12 +44,12 @@ const (
 	firstRegisterRetry  = time.Second      // first pause after a failed registration
 	maxRegisterRetry    = 15 * time.Second // longest pause
 	linkCheckEvery      = time.Second      // between checks of the TCP connection
-	// A platform that closes the connection sooner than this twice in a row does so always.
-	linkHabit        = 5 * time.Second
+	// Some platforms always close the connection after use. Two closes in a row within this time show that.
+	quickCloseWindow = 5 * time.Second
 	maxPlatformCalls = 64 // sources that it may watch at the same time
 )
 
-func newUpward(s *Server, cfg Platform) *platformClient {
+func newPlatformClient(s *Server, cfg Platform) *platformClient {
 	cfg.Expires, cfg.Alive = cmp.Or(cfg.Expires, registerTime), cmp.Or(cfg.Alive, keepAliveEvery)
 	u := &platformClient{server: s, cfg: cfg, offers: make(map[ID]Offer), subscribers: make(map[string]*subscriber),
 		calls: make(map[*platformCall]bool), tasks: taskQueue{server: s}, since: s.deps.Now(),
@@ -63,7 +63,7 @@ func newUpward(s *Server, cfg Platform) *platformClient {
 func (u *platformClient) hop() hop {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return hop{map[bool]string{true: "TCP", false: "UDP"}[u.cfg.TCP], u.at}
+	return hop{map[bool]string{true: "TCP", false: "UDP"}[u.cfg.TCP], u.addr}
 }
 
 // run keeps us registered (GB/T 28181 §9.1) and sends signs of life (§9.6) until ctx ends. A restarting
@@ -72,7 +72,7 @@ func (u *platformClient) run(ctx context.Context) {
 	for wait := firstRegisterRetry; ctx.Err() == nil; wait = min(2*wait, maxRegisterRetry) {
 		began := u.server.deps.Now()
 		err := u.serve(ctx)
-		u.setUp(false, err)
+		u.setReachable(false, err)
 		if u.server.deps.Now().Sub(began) > maxRegisterRetry {
 			wait = firstRegisterRetry
 		}
@@ -80,9 +80,9 @@ func (u *platformClient) run(ctx context.Context) {
 	}
 }
 
-// setUp records whether the platform is reachable. If it isn't, it can't hang up any more, so its calls end
-// here.
-func (u *platformClient) setUp(up bool, err error) {
+// setReachable records whether the platform is reachable. If it isn't, it can't hang up any more, so its
+// calls end here.
+func (u *platformClient) setReachable(up bool, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.up != up {
@@ -111,38 +111,38 @@ func (u *platformClient) serve(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	u.setUp(true, nil)
-	sign, missed := time.NewTicker(u.cfg.Alive), 0
-	defer sign.Stop()
-	link := time.NewTicker(linkCheckEvery)
-	defer link.Stop()
-	used, quick := u.server.deps.Now(), 0
-	for again := time.After(life * 2 / 3); ; {
+	u.setReachable(true, nil)
+	keepAlive, missed := time.NewTicker(u.cfg.Alive), 0
+	defer keepAlive.Stop()
+	linkCheck := time.NewTicker(linkCheckEvery)
+	defer linkCheck.Stop()
+	lastUsed, quickCloses := u.server.deps.Now(), 0
+	for renew := time.After(life * 2 / 3); ; {
 		select {
 		case <-ctx.Done():
-			late, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+			graceCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			defer cancel()
-			_, _ = u.register(late, 0) // if this fails, the platform notices later by itself
+			_, _ = u.register(graceCtx, 0) // if this fails, the platform notices later by itself
 			return nil
-		case <-again:
+		case <-renew:
 			if life, err = u.register(ctx, u.cfg.Expires); err != nil {
 				return err
 			}
-			again, used = time.After(life*2/3), u.server.deps.Now()
-		case <-link.C:
-			if quick > 1 || u.linked() {
+			renew, lastUsed = time.After(life*2/3), u.server.deps.Now()
+		case <-linkCheck.C:
+			if quickCloses > 1 || u.connected() {
 				continue
 			}
-			if quick++; u.server.deps.Now().Sub(used) > linkHabit {
-				quick = 0
+			if quickCloses++; u.server.deps.Now().Sub(lastUsed) > quickCloseWindow {
+				quickCloses = 0
 			}
 			// The platform has restarted and forgotten us.
 			if life, err = u.register(ctx, u.cfg.Expires); err != nil {
 				return err
 			}
-			again, used = time.After(life*2/3), u.server.deps.Now()
-		case <-sign.C:
-			used = u.server.deps.Now()
+			renew, lastUsed = time.After(life*2/3), u.server.deps.Now()
+		case <-keepAlive.C:
+			lastUsed = u.server.deps.Now()
 			if err = u.keepAlive(ctx); err == nil {
 				missed = 0
 				continue
@@ -155,9 +155,9 @@ func (u *platformClient) serve(ctx context.Context) error {
 	}
 }
 
-// linked reports whether the TCP connection to the platform exists. Over UDP it is always true.
-func (u *platformClient) linked() bool {
-	st := u.server.running()
+// connected reports whether the TCP connection to the platform exists. Over UDP it is always true.
+func (u *platformClient) connected() bool {
+	st := u.server.runningStack()
 	if st == nil || !u.cfg.TCP {
 		return true
 	}
@@ -179,7 +179,7 @@ func (u *platformClient) resolve(ctx context.Context) error {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.at = netip.AddrPortFrom(list[0].Unmap(), uint16(n))
+	u.addr = netip.AddrPortFrom(list[0].Unmap(), uint16(n))
 	return nil
 }
 
@@ -227,7 +227,7 @@ func granted(res *sip.Response, own ID, asked time.Duration) time.Duration {
 }
 
 func (u *platformClient) keepAlive(ctx context.Context) error {
-	return u.send(ctx, message{XMLName: element("Notify"), CmdType: "Keepalive", SN: u.server.number(),
+	return u.send(ctx, message{XMLName: element("Notify"), CmdType: "Keepalive", SN: u.server.nextSN(),
 		DeviceID: u.cfg.User, Status: "OK"})
 }
 
@@ -240,14 +240,14 @@ func (u *platformClient) send(ctx context.Context, m message) error {
 	return err
 }
 
-// upwardOf finds the higher platform that a request comes from.
-func (s *Server) upwardOf(req *sip.Request) *platformClient {
+// platformOf finds the higher platform that a request comes from.
+func (s *Server) platformOf(req *sip.Request) *platformClient {
 	src, id := sourceOf(req), ID(sipstack.User(req.From().Address))
 	for _, u := range s.platforms {
 		u.mu.Lock()
-		mine := u.cfg.ID == id && u.at.Addr() == src.Addr()
+		matches := u.cfg.ID == id && u.addr.Addr() == src.Addr()
 		u.mu.Unlock()
-		if mine {
+		if matches {
 			return u
 		}
 	}
@@ -281,13 +281,13 @@ func (u *platformClient) handleCommand(ctx context.Context, m message) error {
 	r := message{XMLName: element("Response"), CmdType: m.CmdType, SN: m.SN, DeviceID: m.DeviceID}
 	switch m.CmdType {
 	case "Catalog":
-		return u.catalogue(ctx, r)
+		return u.sendCatalogue(ctx, r)
 	case "DeviceInfo":
 		r.Result, r.DeviceName, r.Manufacturer, r.Model, r.Channel = "OK", u.cfg.Name, "Guantong", "Guantong", strconv.Itoa(len(u.cfg.Cameras))
 	case "DeviceStatus":
 		r.Result, r.Online, r.Status = "OK", "ONLINE", "OK"
 	case "RecordInfo":
-		return u.recordings(ctx, m, r)
+		return u.sendRecordings(ctx, m, r)
 	case "PresetQuery":
 		r.Presets = &presetList{Num: "0"}
 		if src := u.source(m.DeviceID); src != nil {
@@ -298,21 +298,21 @@ func (u *platformClient) handleCommand(ctx context.Context, m message) error {
 			r.Presets.Num = strconv.Itoa(len(r.Presets.Items))
 		}
 	default:
-		u.server.bad.orders.Add(1)
+		u.server.bad.commands.Add(1)
 		return nil
 	}
 	return u.send(ctx, r)
 }
 
-// platformMoves is how long a movement from a platform may last. The platform sends only its start and its
-// end.
-const platformMoves = 15 * time.Second
+// platformMoveLimit is how long a camera movement from a platform may last. The platform sends only its
+// start and its end.
+const platformMoveLimit = 15 * time.Second
 
 // control steers a camera if the platform may do so, or requests a key frame.
 func (u *platformClient) control(m message) {
 	src := u.source(m.DeviceID)
 	if src == nil {
-		u.server.bad.orders.Add(1)
+		u.server.bad.commands.Add(1)
 		return
 	}
 	origin := u.server.deps.Video.Origin(src.Info().ID)
@@ -321,19 +321,19 @@ func (u *platformClient) control(m message) {
 		origin.KeyFrame(0)
 	case m.PTZCmd != "" && u.offers[m.DeviceID].Steer:
 		cmd, ok := steerOf(m.PTZCmd)
-		cmd.By, cmd.Lasts = u.cfg.Name, platformMoves
+		cmd.By, cmd.Lasts = u.cfg.Name, platformMoveLimit
 		refused := func(err error) {
 			if err != nil {
-				u.server.bad.orders.Add(1)
+				u.server.bad.commands.Add(1)
 			}
 		}
 		if !ok {
-			u.server.bad.orders.Add(1)
+			u.server.bad.commands.Add(1)
 		} else if _, err := src.Point(cmd, refused); err != nil {
 			refused(err)
 		}
 	default:
-		u.server.bad.orders.Add(1)
+		u.server.bad.commands.Add(1)
 	}
 }
 
@@ -358,8 +358,8 @@ func (u *platformClient) origin(id ID) video.Origin {
 	return nil
 }
 
-// catalogue sends the offered cameras, one in each message, since a datagram has no room for more.
-func (u *platformClient) catalogue(ctx context.Context, r message) error {
+// sendCatalogue sends the offered cameras, one in each message, since a datagram has no room for more.
+func (u *platformClient) sendCatalogue(ctx context.Context, r message) error {
 	r.SumNum = strconv.Itoa(len(u.cfg.Cameras))
 	if len(u.cfg.Cameras) == 0 {
 		r.Devices = &deviceList{Num: "0"}
@@ -386,13 +386,13 @@ func (u *platformClient) item(o Offer) deviceItem {
 	return it
 }
 
-// recordings sends the list of recordings that the camera itself has stored.
-func (u *platformClient) recordings(ctx context.Context, m, r message) error {
-	from, a := parseTime(m.StartTime)
-	to, b := parseTime(m.EndTime)
+// sendRecordings sends the list of recordings that the camera itself has stored.
+func (u *platformClient) sendRecordings(ctx context.Context, m, r message) error {
+	from, fromOK := parseTime(m.StartTime)
+	to, toOK := parseTime(m.EndTime)
 	r.SumNum, r.Records = "0", &recordList{Num: "0"}
 	archive, ok := u.origin(m.DeviceID).(video.Archive)
-	if !ok || !a || !b {
+	if !ok || !fromOK || !toOK {
 		return u.send(ctx, r)
 	}
 	archive.Recordings(from, to, func(list []video.Clip, _ error) {

@@ -26,8 +26,8 @@ import (
 // recordings. ffprobe finds every picture in what the platform received.
 func TestAHigherPlatform(t *testing.T) {
 	t.Parallel()
-	const theirs, asUser, offered = "33030000002000000001", "33032400002000000002", "33032400001310000101"
-	p, err := gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: theirs, User: asUser, Password: "city", Speed: 8, Slow: 200 * time.Millisecond, Asks: true})
+	const platformID, ourIDThere, offered = "33030000002000000001", "33032400002000000002", "33032400001310000101"
+	p, err := gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: platformID, User: ourIDThere, Password: "city", Speed: 8, Slow: 200 * time.Millisecond, Asks: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,56 +38,58 @@ func TestAHigherPlatform(t *testing.T) {
 		}
 	})
 	x := newSite(t, Config{Secret: password, Devices: []Device{{ID: deviceID, Unit: 10801, Kind: video.Fixed}}, Upwards: []Platform{{
-		Name: "市局", ID: theirs, Address: p.Addr(), User: asUser, Password: "city", Alive: 100 * time.Millisecond, Cameras: []Offer{{ID: offered, Source: "坝顶1号", Steer: true}},
+		Name: "市局", ID: platformID, Address: p.Addr(), User: ourIDThere, Password: "city", Alive: 100 * time.Millisecond, Cameras: []Offer{{ID: offered, Source: "坝顶1号", Steer: true}},
 	}}}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶", Clip: clipOf(t)})
-	x.sources(1)
-	x.until("it is registered there", func() bool { return p.Alive() > 1 })
+	x.waitForSources(1)
+	x.waitFor("it is registered there", func() bool { return p.Alive() > 1 })
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	list, err := p.Ask(ctx, "Query", "Catalog", asUser, "")
+	list, err := p.Ask(ctx, "Query", "Catalog", ourIDThere, "")
 	if err != nil || !strings.Contains(list[0], offered) || !strings.Contains(list[0], "坝顶1号") || !strings.Contains(list[0], "<Status>ON</Status>") {
 		t.Fatalf("%q, %v", list, err)
 	}
 	if err := p.Order(ctx, offered, "<PTZCmd>A50F01021F0000D6</PTZCmd>\r\n"); err != nil {
 		t.Fatal(err)
 	}
-	x.until("the order", func() bool { return len(d.Orders()) == 1 && d.Orders()[0] == "A50F01021F0000D6" })
+	x.waitFor("the order", func() bool { return len(d.Orders()) == 1 && d.Orders()[0] == "A50F01021F0000D6" })
 	file := filepath.Join(t.TempDir(), "seen.ps")
-	for _, way := range []string{"", "active", "passive"} {
-		v, err := p.Watch(ctx, offered, way, file, time.Time{}, time.Time{})
+	for _, tcpSetup := range []string{"", "active", "passive"} { // "": UDP
+		v, err := p.Watch(ctx, offered, tcpSetup, file, time.Time{}, time.Time{})
 		if err != nil {
-			t.Fatalf("%q: %v", way, err)
+			t.Fatalf("%q: %v", tcpSetup, err)
 		}
-		x.until("pictures "+way, func() bool { _, n, _ := v.Seen(); return n >= 15 })
+		x.waitFor("pictures "+tcpSetup, func() bool { _, n, _ := v.Seen(); return n >= 15 })
 		if err := v.Hang(ctx); err != nil {
-			t.Errorf("%q: %v", way, err)
+			t.Errorf("%q: %v", tcpSetup, err)
 		}
 		_, frames, lost := v.Seen()
-		if n := probed(t, file); n < frames-1 || lost != 0 {
-			t.Errorf("%q: ffprobe finds %d of %d pictures, %d packets are lost", way, n, frames, lost)
+		if n := countFrames(t, file); n < frames-1 || lost != 0 {
+			t.Errorf("%q: ffprobe finds %d of %d pictures, %d packets are lost", tcpSetup, n, frames, lost)
 		}
 	}
-	x.follows(ctx, p, d)
+	x.checkSubscriptions(ctx, p, d)
+	// The platform downloads a recording.
 	now := time.Now().Truncate(time.Second)
 	v, err := p.Watch(ctx, offered, "", file, now.Add(-time.Hour), now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.until("the recording", func() bool { _, n, _ := v.Seen(); return n >= 3 })
-	x.until("its end", v.Over)
+	x.waitFor("the recording", func() bool { _, n, _ := v.Seen(); return n >= 3 })
+	x.waitFor("its end", v.Over)
 	if _, n, _ := v.Seen(); n < 45 || !slices.Equal(d.Speeds(), []int64{8}) {
 		t.Errorf("%d pictures of two seconds, at %v times the speed", n, d.Speeds())
 	}
 	if err := v.Hang(ctx); err != nil {
 		t.Error(err)
 	}
+	// A running call ends when the platform becomes unreachable.
 	if v, err = p.Watch(ctx, offered, "", file, time.Time{}, time.Time{}); err != nil {
 		t.Fatal(err)
 	}
-	x.until("pictures", func() bool { _, n, _ := v.Seen(); return n > 0 })
-	x.server.platforms[0].setUp(false, errSilent)
-	x.until("the end of what it watched when it was lost", func() bool { return v.Over() && d.Films() == 0 })
+	x.waitFor("pictures", func() bool { _, n, _ := v.Seen(); return n > 0 })
+	x.server.platforms[0].setReachable(false, errSilent)
+	x.waitFor("the end of what it watched when it was lost", func() bool { return v.Over() && d.Films() == 0 })
 	if err := v.Hang(ctx); err != nil {
 		t.Error(err)
 	}
@@ -96,8 +98,8 @@ func TestAHigherPlatform(t *testing.T) {
 // Viewers at a higher platform hear the camera, too.
 func TestAHigherPlatformHears(t *testing.T) {
 	t.Parallel()
-	const theirs, asUser, offered = "33030000002000000001", "33032400002000000002", "33032400001310000101"
-	p, err := gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: theirs, User: asUser, Password: "city", NoSSRC: true, Subject: true})
+	const platformID, ourIDThere, offered = "33030000002000000001", "33032400002000000002", "33032400001310000101"
+	p, err := gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: platformID, User: ourIDThere, Password: "city", NoSSRC: true, Subject: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -107,25 +109,25 @@ func TestAHigherPlatformHears(t *testing.T) {
 			t.Errorf("the platform: %s", f)
 		}
 	})
-	x := newSite(t, Config{Secret: password, Upwards: []Platform{{Name: "市局", ID: theirs, Address: p.Addr(), User: asUser, Password: "city", Cameras: []Offer{{ID: offered, Source: "坝顶1号"}}}}}, 1)
-	x.until("it is registered there", func() bool { return p.Registered() > 0 })
+	x := newSite(t, Config{Secret: password, Upwards: []Platform{{Name: "市局", ID: platformID, Address: p.Addr(), User: ourIDThere, Password: "city", Cameras: []Offer{{ID: offered, Source: "坝顶1号"}}}}}, 1)
+	x.waitFor("it is registered there", func() bool { return p.Registered() > 0 })
 	if _, err := p.Watch(t.Context(), offered, "", filepath.Join(t.TempDir(), "none.ps"), time.Time{}, time.Time{}); err == nil || !strings.Contains(err.Error(), "480") {
 		t.Errorf("a camera that is not there yet: %v", err)
 	}
 	tone := bytes.Repeat([]byte{0xaa, 0xaa, 0xaa, 0xaa, 0x2a, 0x2a, 0x2a, 0x2a}, 40) // 1 kHz, near full scale
 	x.registered(gbcamera.Config{Name: "坝顶", Clip: clipOf(t), Sound: func() []byte { return tone }})
-	x.sources(1)
+	x.waitForSources(1)
 	file := filepath.Join(t.TempDir(), "heard.ps")
 	v, err := p.Watch(t.Context(), offered, "", file, time.Time{}, time.Time{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.until("its sound", func() bool {
+	x.waitFor("its sound", func() bool {
 		b, err := os.ReadFile(file)
 		loud := 0
 		r := ps.NewReader(func(p ps.Piece) {
 			if p.Type == ps.G711A && !p.Video {
-				loud += len(p.Data) - bytes.Count(p.Data, []byte{0xd5}) - bytes.Count(p.Data, []byte{0x55})
+				loud += len(p.Data) - bytes.Count(p.Data, []byte{0xd5}) - bytes.Count(p.Data, []byte{0x55}) // both are A-law silence
 			}
 		})
 		r.Write(b)
@@ -166,7 +168,7 @@ func TestAPlatformThatRestartsIsRegisteredWithAtOnce(t *testing.T) {
 	x := newSite(t, Config{Upwards: []Platform{{Name: "市局", ID: "33030000002000000001", Address: l.Addr().String(), TCP: true, User: "33032400002000000002", Password: "city"}}}, 20)
 	for range 3 {
 		c := <-registered
-		x.until("the link is used", func() bool { return x.server.platforms[0].linked() })
+		x.waitFor("the link is used", func() bool { return x.server.platforms[0].connected() })
 		if err := c.Close(); err != nil {
 			t.Error(err)
 		}
@@ -211,11 +213,11 @@ func TestAShortRegistration(t *testing.T) {
 	}
 	t.Cleanup(p.Close)
 	x := newSite(t, Config{Upwards: []Platform{{Name: "市局", ID: "33030000002000000001", Address: p.Addr(), User: "33032400002000000002", Password: "city"}}}, 1)
-	x.until("it registers again", func() bool { return p.Registered() >= 3 })
+	x.waitFor("it registers again", func() bool { return p.Registered() >= 3 })
 }
 
 func TestHowLongARegistrationLasts(t *testing.T) {
-	const own, other = "<sip:" + ours + "@192.0.2.1>", "<sip:" + deviceID + "@192.0.2.2>"
+	const own, other = "<sip:" + serverID + "@192.0.2.1>", "<sip:" + deviceID + "@192.0.2.2>"
 	for text, want := range map[string]time.Duration{
 		"Expires: 600": 10 * time.Minute, "Expires: 7200": time.Hour, "Expires: 0": time.Hour, "Expires: x": time.Hour, "X: 1": time.Hour,
 		"Expires: 600\r\nContact: " + own + ";expires=60": time.Minute, "Expires: 600\r\nContact: " + own + "\r\nContact: " + other + ";expires=60": 10 * time.Minute,
@@ -224,15 +226,15 @@ func TestHowLongARegistrationLasts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := granted(m.(*sip.Response), ours, time.Hour); got != want {
+		if got := granted(m.(*sip.Response), serverID, time.Hour); got != want {
 			t.Errorf("%q: %v", text, got)
 		}
 	}
 }
 
-// follows checks that the platform is told when a camera goes and comes back, where the unit carrying it is,
-// and of an alert.
-func (x *site) follows(ctx context.Context, p *gbcamera.Platform, d *gbcamera.Device) {
+// checkSubscriptions checks that the platform is notified of a camera's state, of the location of the unit
+// that carries it, and of that unit's alert.
+func (x *site) checkSubscriptions(ctx context.Context, p *gbcamera.Platform, d *gbcamera.Device) {
 	x.t.Helper()
 	list := make(map[string]any)
 	for kind, event := range map[string]string{"Catalog": "Catalog", "MobilePosition": "presence", "Alarm": "Alarm"} {
@@ -241,17 +243,18 @@ func (x *site) follows(ctx context.Context, p *gbcamera.Platform, d *gbcamera.De
 			x.t.Fatalf("%s: %v", kind, err)
 		}
 	}
-	x.until("how the camera is", func() bool { return strings.Contains(strings.Join(p.Notes("Catalog"), ""), "<Event>ON</Event>") })
-	x.until("where it is", func() bool {
+	x.waitFor("how the camera is", func() bool { return strings.Contains(strings.Join(p.Notes("Catalog"), ""), "<Event>ON</Event>") })
+	x.waitFor("where it is", func() bool {
 		return strings.Contains(strings.Join(p.Notes("MobilePosition"), ""), "<Longitude>120.500000</Longitude>")
 	})
 	x.server.Raised(Alarm{Unit: 10801, Text: "溃口", At: time.Now()})
 	x.server.Raised(Alarm{Unit: 10802, Text: "别处", At: time.Now()})
-	x.until("an alert", func() bool { return strings.Contains(strings.Join(p.Notes("Alarm"), ""), "溃口") })
+	x.waitFor("an alert", func() bool { return strings.Contains(strings.Join(p.Notes("Alarm"), ""), "溃口") })
 	if err := d.Register(ctx, 0); err != nil {
 		x.t.Fatal(err)
 	}
-	x.until("that the camera is gone", func() bool { return strings.Contains(strings.Join(p.Notes("Catalog"), ""), "<Event>OFF</Event>") })
+	x.waitFor("that the camera is gone", func() bool { return strings.Contains(strings.Join(p.Notes("Catalog"), ""), "<Event>OFF</Event>") })
+	// After the platform has unsubscribed, the camera's return isn't reported.
 	if _, err := p.Follow(ctx, list["Catalog"], "Catalog", "Catalog", "", 0); err != nil {
 		x.t.Error(err)
 	}
@@ -259,22 +262,22 @@ func (x *site) follows(ctx context.Context, p *gbcamera.Platform, d *gbcamera.De
 	if err := d.Register(ctx, time.Hour); err != nil {
 		x.t.Fatal(err)
 	}
-	x.sources(1)
+	x.waitForSources(1)
 	if len(p.Notes("Catalog")) != n || len(p.Notes("Alarm")) != 1 {
-		x.t.Errorf("it is told what it does not follow: %q", p.Notes("Alarm"))
+		x.t.Errorf("the platform got notifications that it shouldn't; alarms: %q", p.Notes("Alarm"))
 	}
 	if _, err := p.Follow(ctx, nil, "weather", "Weather", "", 600); err == nil {
-		x.t.Error("what we know nothing of is followed")
+		x.t.Error("a subscription to an unknown event was accepted")
 	}
 }
 
-// probed counts the pictures that ffprobe decodes, and fails if it reports errors.
-func probed(t *testing.T, file string) int {
+// countFrames counts the pictures that ffprobe decodes, and fails if it reports errors.
+func countFrames(t *testing.T, file string) int {
 	t.Helper()
 	needs.Programs(t, "ffprobe")
-	said, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-count_frames", "-select_streams", "v", "-show_entries", "stream=codec_name,nb_read_frames", "-of", "csv", file).CombinedOutput()
+	output, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-count_frames", "-select_streams", "v", "-show_entries", "stream=codec_name,nb_read_frames", "-of", "csv", file).CombinedOutput()
 	n, bad := 0, ""
-	for line := range strings.Lines(string(said)) {
+	for line := range strings.Lines(string(output)) {
 		if rest, ok := strings.CutPrefix(strings.TrimSpace(line), "stream,h264,"); ok {
 			for _, c := range rest {
 				n = 10*n + int(c-'0')

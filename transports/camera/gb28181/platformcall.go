@@ -33,15 +33,16 @@ type platformCall struct {
 	sounds   chan []byte // Opus
 	cancel   context.CancelFunc
 
-	mu    sync.Mutex
-	view  *video.View
-	ended string
+	mu        sync.Mutex
+	view      *video.View
+	endReason string
 }
 
 const (
 	// Packets that may wait for the network; further ones are dropped, and a key frame is requested.
 	platformQueue  = 2048
 	platformPacket = 1300 // octets of the stream in each RTP packet
+	noSeek         = -1   // as an offset in a replay: continue where it is
 )
 
 // Outlet implements video.Sink.
@@ -56,7 +57,7 @@ func (w *platformCall) Show(int, video.Shown) {}
 // End implements video.Sink.
 func (w *platformCall) End(_ int, reason string) {
 	w.mu.Lock()
-	w.ended = reason
+	w.endReason = reason
 	w.mu.Unlock()
 	w.cancel()
 }
@@ -72,8 +73,8 @@ func (w *platformCall) Deliver(p *video.Packet, to []video.Target) {
 
 // onInvite shows a source to a higher platform.
 func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
-	offer, err := parseSDP(described(req))
-	id := u.wanted(req)
+	offer, err := parseSDP(sdpOf(req))
+	id := u.requestedCamera(req)
 	src := u.source(id)
 	u.mu.Lock()
 	full := len(u.calls) >= maxPlatformCalls
@@ -110,9 +111,9 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	})
 }
 
-// wanted returns the camera that a call is for. Some platforms call our own ID and name the camera in the
+// requestedCamera returns the camera that a call is for. Some platforms call our own ID and name the camera in the
 // Subject header: its ID, the stream's number, and the receiver (GB/T 28181 §9.2.1).
-func (u *platformClient) wanted(req *sip.Request) ID {
+func (u *platformClient) requestedCamera(req *sip.Request) ID {
 	id := ID(sipstack.User(req.Recipient))
 	if _, offered := u.offers[id]; offered {
 		return id
@@ -127,8 +128,8 @@ func (u *platformClient) wanted(req *sip.Request) ID {
 }
 
 func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offer description, src *video.Source) {
-	s, media := u.server, answering(offer)
-	l, err := openLane(&s.ports, media)
+	s, media := u.server, mediaForOffer(offer)
+	conn, err := openRTPConn(&s.ports, media)
 	if err != nil || src == nil {
 		s.answer(tx, req, 486, "Busy Here")
 		return
@@ -136,29 +137,29 @@ func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offe
 	if offer.ssrc == 0 { // some platforms leave the SSRC to us
 		offer.ssrc = s.ssrc(offer.session != "Play")
 	}
-	w := &platformCall{platform: u, source: src, camera: u.wanted(req), conn: l, ssrc: offer.ssrc, speed: offer.speed,
+	w := &platformCall{platform: u, source: src, camera: u.requestedCamera(req), conn: conn, ssrc: offer.ssrc, speed: offer.speed,
 		queue: make(chan video.Packet, platformQueue), sounds: make(chan []byte, soundQueue)}
 	answer := description{
-		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: l.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
-		formats: map[int]string{payloadPS: "PS/90000"}, way: "sendonly", ssrc: offer.ssrc, from: offer.from, to: offer.to,
+		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: conn.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
+		formats: map[int]string{payloadPS: "PS/90000"}, direction: "sendonly", ssrc: offer.ssrc, from: offer.from, to: offer.to,
 	}
 	w.dialog = s.acceptDialog(req)
-	res := w.dialog.accept(req, []byte(answer.write(u.wanted(req))))
+	res := w.dialog.accept(req, []byte(answer.write(u.requestedCamera(req))))
 	ctx, cancel := context.WithCancel(context.Background())
-	w.cancel, w.dialog.bye, w.dialog.info = cancel, cancel, w.info
+	w.cancel, w.dialog.onBye, w.dialog.onInfo = cancel, cancel, w.handleInfo
 	w.dialog.register()
 	err = w.dialog.answerCall(ctx, cancel, tx, res)
-	started := err == nil && s.spawn(func(life context.Context) {
-		defer context.AfterFunc(life, cancel)()
+	started := err == nil && s.spawn(func(serverCtx context.Context) {
+		defer context.AfterFunc(serverCtx, cancel)()
 		w.run(ctx, netip.AddrPortFrom(offer.addr, offer.port), offer.session != "Play")
 		cancel()
 		w.dialog.unregister()
-		l.close()
+		conn.close()
 	})
 	if !started {
 		cancel()
 		w.dialog.unregister()
-		l.close()
+		conn.close()
 	}
 }
 
@@ -186,7 +187,7 @@ func (w *platformCall) run(ctx context.Context, to netip.AddrPort, recorded bool
 		select {
 		case <-w.conn.connected:
 		case <-ctx.Done():
-		case <-time.After(firstPicture):
+		case <-time.After(firstPacketTimeout):
 			err = errSilent
 		}
 	}
@@ -201,7 +202,7 @@ func (w *platformCall) run(ctx context.Context, to netip.AddrPort, recorded bool
 		}
 	}
 	w.mu.Lock()
-	why := w.ended
+	why := w.endReason
 	w.mu.Unlock()
 	if recorded && why != "" {
 		w.reportEnd(ctx)
@@ -214,17 +215,17 @@ func (w *platformCall) run(ctx context.Context, to netip.AddrPort, recorded bool
 // reportEnd tells the platform that the recording is over. The message belongs to the call, since platforms
 // find the recording by its Call-ID (GB/T 28181 §9.8).
 func (w *platformCall) reportEnd(ctx context.Context) {
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+	graceCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer cancel()
-	body, err := encode(message{XMLName: element("Notify"), CmdType: "MediaStatus", SN: w.platform.server.number(),
+	body, err := encode(message{XMLName: element("Notify"), CmdType: "MediaStatus", SN: w.platform.server.nextSN(),
 		DeviceID: w.camera, NotifyType: recordingOver})
 	if err == nil {
-		_, _ = w.dialog.do(late, sip.MESSAGE, contentXML, body) // if this fails, the BYE tells the platform
+		_, _ = w.dialog.do(graceCtx, sip.MESSAGE, contentXML, body) // if this fails, the BYE tells the platform
 	}
 }
 
-// program is the program stream that is made from the switch's packets. It is for one goroutine.
-type program struct {
+// programStream is the MPEG program stream made from the switch's packets. It is for one goroutine.
+type programStream struct {
 	call      *platformCall
 	view      *video.View
 	joiner    *frame.Joiner
@@ -245,7 +246,7 @@ func (w *platformCall) send(ctx context.Context, v *video.View) error {
 	if err != nil {
 		return err
 	}
-	t := &program{call: w, view: v, converter: h, soundAt: time.Now(),
+	t := &programStream{call: w, view: v, converter: h, soundAt: time.Now(),
 		head: rtp.Header{Version: 2, PayloadType: payloadPS, SSRC: w.ssrc, SequenceNumber: uint16(sipstack.Random())}}
 	v.Listen(w.speed <= 1)
 	for {
@@ -265,7 +266,7 @@ func (w *platformCall) send(ctx context.Context, v *video.View) error {
 
 // addPicture takes a packet of a picture and sends the picture once it is complete. The first picture sent is
 // a key frame.
-func (t *program) addPicture(p *video.Packet) error {
+func (t *programStream) addPicture(p *video.Packet) error {
 	w := t.call
 	if c := w.source.Info().Codec; t.joiner == nil || c != t.codec {
 		t.codec, t.joiner = c, frame.NewJoiner(c)
@@ -285,18 +286,18 @@ func (t *program) addPicture(p *video.Packet) error {
 		return nil
 	}
 	if !t.begun && w.speed > 1 {
-		_ = w.source.Play(float64(w.speed), -1) // if this fails, the download only takes longer
+		_ = w.source.Play(float64(w.speed), noSeek) // if this fails, the download only takes longer
 	}
 	t.begun, t.time, t.shown = true, pic.Time, time.Now()
 	t.buf = t.writer.Picture(t.buf[:0], pic.Data, uint64(pic.Time), pic.Key)
-	if err := w.packets(&t.head, t.buf, pic.Time, true); err != nil {
+	if err := w.sendPackets(&t.head, t.buf, pic.Time, true); err != nil {
 		return err
 	}
 	return t.silence()
 }
 
-// packets sends a part of the stream in RTP packets. The last one of a picture has the marker.
-func (w *platformCall) packets(head *rtp.Header, b []byte, at uint32, picture bool) error {
+// sendPackets sends a part of the stream in RTP packets. The last one of a picture has the marker.
+func (w *platformCall) sendPackets(head *rtp.Header, b []byte, at uint32, picture bool) error {
 	var out [platformPacket + 64]byte
 	head.Timestamp = at
 	for len(b) > 0 {
@@ -315,25 +316,24 @@ func (w *platformCall) packets(head *rtp.Header, b []byte, at uint32, picture bo
 	return nil
 }
 
-// info passes a platform's control of a replay to its source (GB/T 28181 annex B).
-func (w *platformCall) info(req *sip.Request) int {
-	speed, at, good := playOf(string(req.Body()))
-	if !good {
-		w.platform.server.bad.orders.Add(1)
-		return 400
+// handleInfo passes a platform's control of a replay to its source (GB/T 28181 annex B).
+func (w *platformCall) handleInfo(req *sip.Request) int {
+	speed, at, ok := parsePlayControl(string(req.Body()))
+	if !ok {
+		w.platform.server.bad.commands.Add(1)
+		return sip.StatusBadRequest
 	}
 	if w.source.Play(speed, at) != nil {
-		return 480
+		return sip.StatusTemporarilyUnavailable
 	}
-	return 200
+	return sip.StatusOK
 }
 
-// playOf reads a MANSRTSP request. A speed of 0 means pause; a negative at means to continue at the present
-// position.
-func playOf(text string) (speed float64, at time.Duration, ok bool) {
+// parsePlayControl reads a MANSRTSP request. It returns the speed (0: pause) and the offset, or noSeek.
+func parsePlayControl(text string) (speed float64, at time.Duration, ok bool) {
 	first, rest, _ := strings.Cut(text, "\n")
 	method, _, _ := strings.Cut(strings.TrimSpace(first), " ")
-	speed, at = 1, -1
+	speed, at = 1, noSeek
 	switch strings.ToUpper(method) {
 	case "PAUSE":
 		return 0, at, true
@@ -346,7 +346,7 @@ func playOf(text string) (speed float64, at time.Duration, ok bool) {
 		value = strings.TrimSpace(value)
 		switch strings.ToLower(strings.TrimSpace(name)) {
 		case "scale":
-			if speed, ok = number(value); !ok || speed <= 0 {
+			if speed, ok = parseNumber(value); !ok || speed <= 0 {
 				return 0, at, false
 			}
 		case "range":

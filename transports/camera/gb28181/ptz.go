@@ -26,11 +26,15 @@ const (
 // maxPreset is the highest preset number. 0 means none.
 const maxPreset = 255
 
-// ptz is a PTZ command: 8 octets including a checksum, written as 16 hexadecimal digits.
+// ptzStart is the first octet of every command.
+const ptzStart = 0xa5
+
+// ptz is a pan-tilt-zoom command, written as 16 hexadecimal digits. Its octets are: 0 ptzStart, 1 version and
+// check bits, 2 address, 3 code, 4 pan speed, 5 tilt speed or preset, 6 zoom speed (high half), 7 checksum.
 type ptz [8]byte
 
 func newPTZ(code, first, second, third byte) (p ptz) {
-	p = ptz{0xa5, 0x0f, 0x01, code, first, second, third & 0xf0}
+	p = ptz{ptzStart, 0x0f, 0x01, code, first, second, third & 0xf0}
 	for _, b := range p[:7] {
 		p[7] += b
 	}
@@ -39,12 +43,12 @@ func newPTZ(code, first, second, third byte) (p ptz) {
 
 func (p ptz) String() string { return strings.ToUpper(hex.EncodeToString(p[:])) }
 
-// speed converts a speed to the range up to most. Any movement gets at least 1.
-func speed(v float64, most int) byte {
+// scaleSpeed maps the magnitude of v from 0..1 to 0..limit. Any movement gets at least 1.
+func scaleSpeed(v float64, limit int) byte {
 	if v == 0 || math.IsNaN(v) {
 		return 0
 	}
-	return byte(max(1, min(most, int(math.Round(math.Abs(v)*float64(most))))))
+	return byte(max(1, min(limit, int(math.Round(math.Abs(v)*float64(limit))))))
 }
 
 // ptzOf makes the PTZ command for a Steer.
@@ -58,17 +62,17 @@ func ptzOf(s video.Steer) (ptz, error) {
 	}
 	var code byte
 	for _, d := range []struct {
-		v         float64
-		more, few byte
+		speed              float64
+		positive, negative byte
 	}{{s.Pan, ptzRight, ptzLeft}, {s.Tilt, ptzUp, ptzDown}, {s.Zoom, ptzIn, ptzOut}} {
 		switch {
-		case d.v > 0:
-			code |= d.more
-		case d.v < 0:
-			code |= d.few
+		case d.speed > 0:
+			code |= d.positive
+		case d.speed < 0:
+			code |= d.negative
 		}
 	}
-	return newPTZ(code, speed(s.Pan, 255), speed(s.Tilt, 255), speed(s.Zoom, 15)<<4), nil
+	return newPTZ(code, scaleSpeed(s.Pan, 255), scaleSpeed(s.Tilt, 255), scaleSpeed(s.Zoom, 15)<<4), nil
 }
 
 // steerOf reads a higher platform's PTZ command. It reports false if the command is broken or something that
@@ -76,7 +80,8 @@ func ptzOf(s video.Steer) (ptz, error) {
 func steerOf(text string) (s video.Steer, ok bool) {
 	var p ptz
 	text = strings.TrimSpace(text)
-	if n, err := hex.Decode(p[:], []byte(text[:min(len(text), 16)])); err != nil || n != 8 || len(text) != 16 || p[0] != 0xa5 {
+	if n, err := hex.Decode(p[:], []byte(text[:min(len(text), 16)])); err != nil || n != 8 || len(text) != 16 ||
+		p[0] != ptzStart {
 		return s, false
 	}
 	var sum byte
@@ -92,14 +97,14 @@ func steerOf(text string) (s video.Steer, ok bool) {
 		s.Do = map[byte]video.PresetAction{presetGo: video.GoTo, presetSet: video.Set, presetForget: video.Forget}[p[3]]
 		return s, s.Preset != 0
 	}
-	if p[3]&0xc0 != 0 {
+	if p[3]&0xc0 != 0 { // bits above the six directions: not a movement
 		return s, false
 	}
-	axis := func(more, few byte, v float64) float64 {
+	axis := func(positive, negative byte, v float64) float64 {
 		switch {
-		case p[3]&more != 0:
+		case p[3]&positive != 0:
 			return v
-		case p[3]&few != 0:
+		case p[3]&negative != 0:
 			return -v
 		}
 		return 0

@@ -14,9 +14,9 @@ import (
 // reception builds the RTCP reports about a device's stream (RFC 3550 §6.4.2). Without them many devices stop
 // sending after 2 or 3 minutes.
 type reception struct {
-	own   uint32 // our SSRC
-	name  string // our CNAME
-	clock uint32 // clock rate of the stream's timestamps, in Hz
+	localSSRC uint32
+	cname     string
+	clock     uint32 // clock rate of the stream's timestamps, in Hz
 
 	mu             sync.Mutex
 	ssrc           uint32
@@ -26,8 +26,8 @@ type reception struct {
 	transit        uint32 // transit time of the previous packet, in units of the stream's clock
 	jitter         float64
 	reportedAt     time.Time // time of the last report
-	before         struct{ expected, received uint32 }
-	sender         uint32    // middle 32 bits of the NTP time in its last report
+	atLastReport   struct{ expected, received uint32 }
+	lastSRTime     uint32    // middle 32 bits of the NTP time in its last report
 	senderReportAt time.Time // when that report arrived
 }
 
@@ -39,32 +39,32 @@ const (
 	speechClock = 8000
 )
 
-func (s *Server) reception(clock uint32) *reception {
-	return &reception{own: uint32(sipstack.Random()), name: string(s.cfg.ID), clock: clock}
+func (s *Server) newReception(clock uint32) *reception {
+	return &reception{localSSRC: uint32(sipstack.Random()), cname: string(s.cfg.ID), clock: clock}
 }
 
 // sendReport sends the next report if it is due. It ignores errors, since another report follows.
 func (r *reception) sendReport(l *rtpConn, now time.Time) {
-	if b := r.due(now); b != nil {
-		_ = l.report(b)
+	if b := r.reportIfDue(now); b != nil {
+		_ = l.sendRTCP(b)
 	}
 }
 
-// packet counts a received packet (RFC 3550 appendix A.1).
-func (r *reception) packet(h *rtp.Header, now time.Time) {
+// countPacket counts a received packet (RFC 3550 appendix A.1).
+func (r *reception) countPacket(h *rtp.Header, now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	arrived := uint32(now.Unix()*int64(r.clock) + int64(now.Nanosecond())*int64(r.clock)/1e9)
 	transit := arrived - h.Timestamp
 	ahead := h.SequenceNumber - uint16(r.highest)
 	// The first packet, or a new sequence.
-	if r.received == 0 || h.SSRC != r.ssrc || ahead >= maxSeqJump && -ahead >= 100 {
-		r.ssrc, r.received, r.jitter, r.sender = h.SSRC, 0, 0, 0
+	if r.received == 0 || h.SSRC != r.ssrc || ahead >= maxSeqJump && -ahead >= maxMisorder {
+		r.ssrc, r.received, r.jitter, r.lastSRTime = h.SSRC, 0, 0, 0
 		r.first, r.highest = uint32(h.SequenceNumber), uint32(h.SequenceNumber)
-		r.before.expected, r.before.received = 0, 0
+		r.atLastReport.expected, r.atLastReport.received = 0, 0
 	} else {
 		r.jitter += (math.Abs(float64(int32(transit-r.transit))) - r.jitter) / 16 // RFC 3550 §6.4.1
-		if ahead < 1<<15 {
+		if ahead < halfSeqSpace {
 			r.highest += uint32(ahead)
 		}
 	}
@@ -72,8 +72,8 @@ func (r *reception) packet(h *rtp.Header, now time.Time) {
 	r.transit = transit
 }
 
-// control reads the device's sender reports. The device calculates the round-trip time from our answer.
-func (r *reception) control(b []byte, now time.Time) {
+// handleRTCP reads the device's sender reports. The device calculates the round-trip time from our answer.
+func (r *reception) handleRTCP(b []byte, now time.Time) {
 	list, err := rtcp.Unmarshal(b)
 	if err != nil {
 		return
@@ -81,26 +81,26 @@ func (r *reception) control(b []byte, now time.Time) {
 	for _, p := range list {
 		if sr, ok := p.(*rtcp.SenderReport); ok {
 			r.mu.Lock()
-			r.sender, r.senderReportAt = uint32(sr.NTPTime>>16), now
+			r.lastSRTime, r.senderReportAt = uint32(sr.NTPTime>>16), now
 			r.mu.Unlock()
 		}
 	}
 }
 
-// due returns the next report, or nil if it isn't time yet.
-func (r *reception) due(now time.Time) []byte {
+// reportIfDue returns the next report, or nil if it isn't time yet.
+func (r *reception) reportIfDue(now time.Time) []byte {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if now.Sub(r.reportedAt) < reportEvery {
 		return nil
 	}
 	r.reportedAt = now
-	report := &rtcp.ReceiverReport{SSRC: r.own}
+	report := &rtcp.ReceiverReport{SSRC: r.localSSRC}
 	if r.received > 0 {
 		report.Reports = []rtcp.ReceptionReport{r.block(now)}
 	}
 	// A packet always contains both (RFC 3550 §6.1).
-	b, err := rtcp.Marshal([]rtcp.Packet{report, rtcp.NewCNAMESourceDescription(r.own, r.name)})
+	b, err := rtcp.Marshal([]rtcp.Packet{report, rtcp.NewCNAMESourceDescription(r.localSSRC, r.cname)})
 	if err != nil {
 		return nil
 	}
@@ -110,20 +110,20 @@ func (r *reception) due(now time.Time) []byte {
 // block reports the losses in all and since the last report (RFC 3550 appendix A.3). Called with r.mu held.
 func (r *reception) block(now time.Time) rtcp.ReceptionReport {
 	expected := r.highest - r.first + 1
-	lately, got := expected-r.before.expected, r.received-r.before.received
-	r.before.expected, r.before.received = expected, r.received
-	b := rtcp.ReceptionReport{SSRC: r.ssrc, LastSequenceNumber: r.highest, Jitter: uint32(r.jitter), LastSenderReport: r.sender}
+	expectedSince, receivedSince := expected-r.atLastReport.expected, r.received-r.atLastReport.received
+	r.atLastReport.expected, r.atLastReport.received = expected, r.received
+	b := rtcp.ReceptionReport{SSRC: r.ssrc, LastSequenceNumber: r.highest, Jitter: uint32(r.jitter), LastSenderReport: r.lastSRTime}
 	if expected > r.received {
-		b.TotalLost = min(expected-r.received, 1<<23-1)
+		b.TotalLost = min(expected-r.received, 1<<23-1) // the field is a signed 24-bit number
 	}
-	if lately > got {
-		b.FractionLost = uint8(min(256*uint64(lately-got)/uint64(lately), 255))
+	if expectedSince > receivedSince {
+		b.FractionLost = uint8(min(256*uint64(expectedSince-receivedSince)/uint64(expectedSince), 255))
 	}
-	if r.sender != 0 {
+	if r.lastSRTime != 0 {
 		b.Delay = uint32(now.Sub(r.senderReportAt) * 65536 / time.Second)
 	}
 	return b
 }
 
-// isControl tells RTCP from RTP if both arrive the same way (RFC 5761 §4).
-func isControl(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 192 && b[1] <= 223 }
+// isRTCP tells RTCP from RTP on a shared port: version 2 and a packet type of 192 to 223 (RFC 5761 §4).
+func isRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 192 && b[1] <= 223 }

@@ -10,8 +10,8 @@ import (
 // reorderBuffer puts the packets of one RTP stream in order and ignores other streams. It is for one
 // goroutine.
 type reorderBuffer struct {
-	ssrc      uint32 // the agreed one; 0: none
-	each      func(p *rtp.Packet, gap bool)
+	ssrc      uint32 // the SSRC agreed in the SDP; 0: none
+	onPacket  func(p *rtp.Packet, gap bool)
 	bad       *counters
 	now       func() time.Time
 	last      atomic.Int64 // time of the last packet, in Unix ns
@@ -21,9 +21,9 @@ type reorderBuffer struct {
 	current     uint32 // the stream that is accepted now
 	begun       bool
 	lastArrival time.Time
-	next        uint16
+	next        uint16 // the sequence number that is expected
 	held        []heldPacket
-	gap         bool
+	gap         bool // packets were lost before the next one
 }
 
 // heldPacket is a packet that came before its turn.
@@ -33,10 +33,12 @@ type heldPacket struct {
 }
 
 const (
-	maxHeld     = 32                    // packets that wait for a late one
-	maxHoldTime = 60 * time.Millisecond // how long they wait
-	maxSeqJump  = 1000                  // a sequence number further ahead than this begins a new sequence
-	streamDead  = time.Second           // after this long without a packet another stream may take over
+	maxHeld      = 32                    // packets that wait for a late one
+	maxHoldTime  = 60 * time.Millisecond // how long they wait
+	maxSeqJump   = 1000                  // a sequence number further ahead than this begins a new sequence
+	maxMisorder  = 100                   // so does one that is this far behind
+	halfSeqSpace = 1 << 15               // from this difference on, a sequence number counts as behind
+	streamDead   = time.Second           // after this long without a packet another stream may take over
 )
 
 // push takes a packet as it arrived.
@@ -54,18 +56,18 @@ func (a *reorderBuffer) push(b []byte) {
 	a.last.Store(now.UnixNano())
 	a.count.Add(1)
 	if a.reception != nil {
-		a.reception.packet(&p.Header, now)
+		a.reception.countPacket(&p.Header, now)
 	}
 	ahead := p.SequenceNumber - a.next
 	switch {
-	case !a.begun || ahead >= maxSeqJump && -ahead >= 100: // the first packet, or a new sequence
+	case !a.begun || ahead >= maxSeqJump && -ahead >= maxMisorder: // the first packet, or a new sequence
 		a.flush()
 		a.gap = a.count.Load() > 1
 		a.begun = true
 		a.deliver(&p)
 	case ahead == 0:
 		a.deliver(&p)
-	case ahead >= 1<<15:
+	case ahead >= halfSeqSpace:
 		return // too late, or repeated
 	default:
 		p.Payload = append([]byte(nil), p.Payload...)
@@ -94,7 +96,7 @@ func (a *reorderBuffer) accepts(ssrc uint32, now time.Time) bool {
 
 func (a *reorderBuffer) deliver(p *rtp.Packet) {
 	a.next = p.SequenceNumber + 1
-	a.each(p, a.gap)
+	a.onPacket(p, a.gap)
 	a.gap = false
 }
 
@@ -109,11 +111,12 @@ func (a *reorderBuffer) release(now time.Time) {
 		}
 		h := a.held[first]
 		ahead := h.packet.SequenceNumber - a.next
-		if ahead != 0 && ahead < 1<<15 && len(a.held) < maxHeld && now.Sub(a.held[0].at) < maxHoldTime {
+		// Keep waiting for a missing packet while there is room and time.
+		if ahead != 0 && ahead < halfSeqSpace && len(a.held) < maxHeld && now.Sub(a.held[0].at) < maxHoldTime {
 			return
 		}
 		a.held = append(a.held[:first], a.held[first+1:]...)
-		if ahead >= 1<<15 {
+		if ahead >= halfSeqSpace {
 			continue // repeated
 		}
 		if ahead != 0 {

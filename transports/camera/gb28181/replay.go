@@ -19,11 +19,11 @@ import (
 const maxClips = 10_000
 
 // Recordings implements video.Archive (GB/T 28181 §9.7).
-func (c *camera) Recordings(from, to time.Time, then func([]video.Clip, error)) {
+func (c *camera) Recordings(from, to time.Time, callback func([]video.Clip, error)) {
 	var mu sync.Mutex // pieces may arrive at the same time
 	var list []video.Clip
-	came, done := 0, false
-	asked := c.device.enqueue(func(ctx context.Context) {
+	received, done := 0, false
+	queued := c.device.enqueue(func(ctx context.Context) {
 		q := message{CmdType: "RecordInfo", DeviceID: c.id, StartTime: from.In(fusion.Beijing()).Format(timeLayout),
 			EndTime: to.In(fusion.Beijing()).Format(timeLayout), Secrecy: "0", Type: "all"}
 		c.device.ask(ctx, q, func(m message, err error) bool {
@@ -33,33 +33,33 @@ func (c *camera) Recordings(from, to time.Time, then func([]video.Clip, error)) 
 				return true
 			}
 			if err == nil && m.Records != nil {
-				came += len(m.Records.Items)
+				received += len(m.Records.Items)
 				list = appendClips(list, m.Records.Items)
 			}
-			total, bad := strconv.Atoi(m.SumNum)
-			done = err != nil || bad != nil || came >= total || len(list) >= maxClips
+			total, totalErr := strconv.Atoi(m.SumNum)
+			done = err != nil || totalErr != nil || received >= total || len(list) >= maxClips
 			if done {
 				if len(list) > 0 {
 					err = nil // an incomplete list is better than none
 				}
-				then(list, err)
+				callback(list, err)
 			}
 			return done
 		})
 	})
-	if !asked {
-		then(nil, fusion.E(fusion.CutOff, "source_offline", ""))
+	if !queued {
+		callback(nil, fusion.E(fusion.CutOff, "source_offline", ""))
 	}
 }
 
 func appendClips(list []video.Clip, items []recordItem) []video.Clip {
 	for _, it := range items {
-		from, a := parseTime(it.StartTime)
-		to, b := parseTime(it.EndTime)
-		if !a || !b || !to.After(from) || len(list) >= maxClips {
+		from, fromOK := parseTime(it.StartTime)
+		to, toOK := parseTime(it.EndTime)
+		if !fromOK || !toOK || !to.After(from) || len(list) >= maxClips {
 			continue
 		}
-		size, _ := number(it.FileSize)
+		size, _ := parseNumber(it.FileSize)
 		list = append(list, video.Clip{Name: clip(strings.TrimSpace(it.Name)), From: from, To: to, Octets: int64(max(0, min(size, 1<<50)))})
 	}
 	return list
@@ -88,13 +88,13 @@ type replay struct {
 var _ video.Player = (*replay)(nil)
 
 // Replay implements video.Archive (GB/T 28181 §9.8).
-func (c *camera) Replay(clip video.Clip, then func(fusion.ID, error)) {
-	if !c.there() {
-		then(fusion.ID{}, fusion.E(fusion.CutOff, "source_offline", ""))
+func (c *camera) Replay(clip video.Clip, callback func(fusion.ID, error)) {
+	if !c.deviceOnline() {
+		callback(fusion.ID{}, fusion.E(fusion.CutOff, "source_offline", ""))
 		return
 	}
 	if !clip.To.After(clip.From) {
-		then(fusion.ID{}, fusion.E(fusion.BadRequest, "clip_bad", "it ends before it begins"))
+		callback(fusion.ID{}, fusion.E(fusion.BadRequest, "clip_bad", "it ends before it begins"))
 		return
 	}
 	r := &replay{camera: c, clip: clip, speed: 1}
@@ -102,14 +102,14 @@ func (c *camera) Replay(clip video.Clip, then func(fusion.ID, error)) {
 	i.ID, i.Powers, i.Name = newID(), video.Plays, fmt.Sprintf("%s %s", i.Name, clip.From.In(fusion.Beijing()).Format("01-02 15:04"))
 	src, err := c.device.server.deps.Video.Add(i, r)
 	if err != nil {
-		then(fusion.ID{}, err)
+		callback(fusion.ID{}, err)
 		return
 	}
 	r.mu.Lock()
 	r.source = src
 	r.idle = time.AfterFunc(firstViewerTimeout, src.Remove)
 	r.mu.Unlock()
-	then(i.ID, nil)
+	callback(i.ID, nil)
 }
 
 func newID() (id fusion.ID) {
@@ -126,7 +126,7 @@ func (r *replay) Start() {
 	if r.clip.Fetch {
 		kind, speed = "Download", fetchSpeed
 	}
-	r.call = r.camera.device.begin(r.camera.id, r.source, r.call, callPurpose{
+	r.call = r.camera.device.startSession(r.camera.id, r.source, r.call, callPurpose{
 		kind: kind, speed: speed, from: r.clip.From, to: r.clip.To, ended: func(_ *session, why string) { r.source.RemoveFor(why) },
 		paused: func() bool {
 			r.mu.Lock()
@@ -156,7 +156,7 @@ func (r *replay) Rate(uint8, uint64) {}
 // Play implements video.Player with MANSRTSP (GB/T 28181 annex B). The first line says RTSP/1.0, as in the
 // examples of 2016 and in devices.
 func (r *replay) Play(speed float64, at time.Duration) error {
-	if speed != speed || speed < 0 || speed > 32 {
+	if speed != speed || speed < 0 || speed > 32 { // the first test is for NaN
 		return fusion.E(fusion.BadRequest, "speed_bad", "%g is not 0 to 32", speed)
 	}
 	if r.clip.Fetch {
@@ -164,7 +164,7 @@ func (r *replay) Play(speed float64, at time.Duration) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.call == nil || !r.call.plays() {
+	if r.call == nil || !r.call.answered() {
 		return fusion.E(fusion.CutOff, "replay_not_begun", "")
 	}
 	r.seq++
@@ -193,13 +193,13 @@ func (r *replay) Play(speed float64, at time.Duration) error {
 // recordingOver is the NotifyType of a MediaStatus that reports the end of a recording (GB/T 28181 §A.2.5.4).
 const recordingOver = "121"
 
-// overIn ends the replay whose call a recorder's report belongs to. It returns false if there is none.
-func (s *Server) overIn(req *sip.Request) bool {
+// endReplayOf ends the replay whose call a recorder's report belongs to. It returns false if there is none.
+func (s *Server) endReplayOf(req *sip.Request) bool {
 	d := s.dialogOf(req)
-	if d == nil || d.finished == nil {
+	if d == nil || d.onReplayEnd == nil {
 		return false
 	}
-	d.finished()
+	d.onReplayEnd()
 	return true
 }
 
@@ -209,12 +209,13 @@ func (d *device) endReplays(camera ID) {
 	d.server.mu.Lock()
 	var ended []*dialog
 	for _, x := range d.server.dialogs {
-		if x.hop.to.Addr() == d.flow.Addr() && x.finished != nil && (x.remote.User == string(camera) || camera == d.id) {
+		// A replay from this device, of the named camera; the device's own ID stands for all its cameras.
+		if x.hop.to.Addr() == d.addr.Addr() && x.onReplayEnd != nil && (x.remote.User == string(camera) || camera == d.id) {
 			ended = append(ended, x)
 		}
 	}
 	d.server.mu.Unlock()
 	for _, x := range ended {
-		x.finished()
+		x.onReplayEnd()
 	}
 }

@@ -18,11 +18,11 @@ func TestTheEndOfARecordingEndsOnlyItsCall(t *testing.T) {
 		"reported outside every call": {"another", "first second"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := still(t)
+			s := idleServer(t)
 			var over []string
 			for _, id := range []string{"first", "second"} {
-				d := s.newDialog(hop{"UDP", netip.MustParseAddrPort("127.0.0.1:5060")}, ours, deviceID, "")
-				d.callID, d.finished = id, func() { over = append(over, id) }
+				d := s.newDialog(hop{"UDP", netip.MustParseAddrPort("127.0.0.1:5060")}, serverID, deviceID, "")
+				d.callID, d.onReplayEnd = id, func() { over = append(over, id) }
 				d.register()
 			}
 			text := strings.Replace(request("MESSAGE", 1), "Call-ID: MESSAGE1", "Call-ID: "+c.callID, 1)
@@ -34,7 +34,7 @@ func TestTheEndOfARecordingEndsOnlyItsCall(t *testing.T) {
 			req.SetTransport("UDP")
 			req.SetSource("127.0.0.1:5060")
 			req.SetBody(fmt.Appendf(nil, "<Notify><CmdType>MediaStatus</CmdType><SN>1</SN><DeviceID>%s</DeviceID><NotifyType>121</NotifyType></Notify>", deviceID))
-			s.handle(req, &kept{})
+			s.handle(req, &recordingTx{})
 			slices.Sort(over)
 			if got := strings.Join(over, " "); got != c.want {
 				t.Errorf("%q have ended, not %q", got, c.want)

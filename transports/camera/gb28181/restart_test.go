@@ -15,11 +15,11 @@ func TestABodyCameraThatRestarts(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 1)
 	first := x.registered(gbcamera.Config{})
-	x.until("it talks", func() bool { return first.Talks() && x.server.State().Channels[0].Up })
+	x.waitFor("it talks", func() bool { return first.Talks() && x.server.State().Channels[0].Up })
 	first.Close()
 	second := x.registered(gbcamera.Config{})
-	x.until("it talks again", second.Talks)
-	x.until("it is followed again", func() bool { return second.Follows("MobilePosition") && second.Follows("Alarm") })
+	x.waitFor("it talks again", second.Talks)
+	x.waitFor("it is followed again", func() bool { return second.Follows("MobilePosition") && second.Follows("Alarm") })
 }
 
 // A device that calls for both directions but sends nothing is called again.
@@ -27,27 +27,27 @@ func TestASilentCallIsMadeAnew(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 10)
 	x.registered(gbcamera.Config{})
-	line := func() *line {
-		x.server.talks[0].mu.Lock()
-		defer x.server.talks[0].mu.Unlock()
-		return x.server.talks[0].line
+	currentCall := func() *speechCall {
+		x.server.talkbacks[0].mu.Lock()
+		defer x.server.talkbacks[0].mu.Unlock()
+		return x.server.talkbacks[0].call
 	}
-	x.until("a call", func() bool { return line() != nil })
-	first := line()
-	x.until("another one", func() bool { return line() != nil && line() != first })
+	x.waitFor("a call", func() bool { return currentCall() != nil })
+	first := currentCall()
+	x.waitFor("another one", func() bool { return currentCall() != nil && currentCall() != first })
 }
 
 // A device that returns from the same port is known to have restarted by its new Call-ID, or by a CSeq that
 // counts from 1 again.
 func TestARegistrationOfADeviceThatRestarted(t *testing.T) {
-	s := still(t)
+	s := idleServer(t)
 	for _, c := range []struct {
-		id   sip.CallIDHeader
-		seq  uint32
-		anew bool
+		id        sip.CallIDHeader
+		seq       uint32
+		restarted bool
 	}{{"1", 2, false}, {"2", 3, true}, {"2", 4, false}, {"2", 2, true}, {"2", 3, false}} {
-		if _, fresh, anew := s.admit(deviceID, Device{ID: deviceID}, registration(c.id, c.seq), time.Hour); fresh || anew != c.anew {
-			t.Errorf("Call-ID %s, %d: fresh %v, anew %v", c.id, c.seq, fresh, anew)
+		if _, fresh, restarted := s.admit(deviceID, Device{ID: deviceID}, registration(c.id, c.seq), time.Hour); fresh || restarted != c.restarted {
+			t.Errorf("Call-ID %s, CSeq %d: fresh %v, restarted %v", c.id, c.seq, fresh, restarted)
 		}
 	}
 }
@@ -59,18 +59,22 @@ func TestACallThatBringsNoSound(t *testing.T) {
 	began := time.Unix(1_800_000_000, 0)
 	after := func(d time.Duration) time.Time { return began.Add(d) }
 	for i, c := range []struct {
-		last, now time.Duration
-		over      bool
+		lastPacket, now time.Duration
+		wantGiveUp      bool
 	}{
-		{-time.Hour, lineSilent, false}, {-time.Hour, lineSilent + 1, true}, {time.Second, lineSilent + 1, false}, {time.Second, time.Minute, true}, {time.Second, time.Minute, false},
+		{-time.Hour, callSilenceTimeout, false},      // no packet yet, at the limit
+		{-time.Hour, callSilenceTimeout + 1, true},   // beyond it
+		{time.Second, callSilenceTimeout + 1, false}, // a packet restarts the time
+		{time.Second, time.Minute, true},
+		{time.Second, time.Minute, false}, // maxSilentCalls is reached
 	} {
-		if got := tb.silenced(began, after(c.last), after(c.now)); got != c.over {
+		if got := tb.giveUpOnSilence(began, after(c.lastPacket), after(c.now)); got != c.wantGiveUp {
 			t.Errorf("%d: %v", i, got)
 		}
 	}
 	tb.silentCalls = 1
-	if !tb.silenced(began, after(time.Hour), after(2*time.Hour)) || tb.silentCalls != 0 {
-		t.Error("a call that was good for an hour is no habit")
+	if !tb.giveUpOnSilence(began, after(time.Hour), after(2*time.Hour)) || tb.silentCalls != 0 {
+		t.Error("a call with an hour of sound wasn't given up, or didn't reset silentCalls")
 	}
 }
 
@@ -85,10 +89,10 @@ func TestRunReturnsWhenHandlersAreDone(t *testing.T) {
 	}
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); x.stop() }()
-	x.until("the gateway stops", func() bool {
+	x.waitFor("the gateway stops", func() bool {
 		x.server.mu.Lock()
 		defer x.server.mu.Unlock()
-		return x.server.life == nil || x.server.life.Err() != nil
+		return x.server.runCtx == nil || x.server.runCtx.Err() != nil
 	})
 	x.mu.Unlock()
 	<-stopped

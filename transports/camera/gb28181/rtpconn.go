@@ -22,7 +22,7 @@ import (
 // Media says how RTP is carried: over UDP, or over TCP with each packet's length in front of it (RFC 4571).
 type Media string
 
-// The kinds of transport. The TCP ones name our own part.
+// The kinds of transport. Passive and active refer to our role.
 const (
 	UDP        Media = "udp"
 	TCPPassive Media = "tcp"        // we wait for the peer's connection
@@ -34,8 +34,8 @@ func (m Media) valid() bool { return m == UDP || m == TCPPassive || m == TCPActi
 // setup returns the a=setup value for our session description (RFC 4145).
 func (m Media) setup() string { return map[Media]string{TCPPassive: "passive", TCPActive: "active"}[m] }
 
-// answering returns our part for a peer's offer.
-func answering(d description) Media {
+// mediaForOffer returns the transport with which we answer a peer's offer.
+func mediaForOffer(d description) Media {
 	switch {
 	case !d.tcp:
 		return UDP
@@ -54,7 +54,8 @@ type ports struct {
 	next int // the next pair to try
 }
 
-func (p *ports) each(try func(port int) error) error {
+// allocate calls try with the RTP port of each pair in turn, until it succeeds.
+func (p *ports) allocate(try func(port int) error) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	low := int(p.low) + int(p.low)%2
@@ -77,7 +78,7 @@ type rtpConn struct {
 	udp       *net.UDPConn
 	rtcp      *net.UDPConn // the next higher port; nil: RTCP shares the RTP connection
 	listener  net.Listener
-	control   func([]byte)  // handles RTCP; nil: it is ignored
+	onRTCP    func([]byte)  // handles RTCP; nil: it is ignored
 	connected chan struct{} // closed once there is a TCP connection
 
 	mu   sync.Mutex
@@ -98,10 +99,10 @@ const (
 	maxRTP            = 65_535
 )
 
-// openLane binds the ports that the peer sends to.
-func openLane(p *ports, m Media) (*rtpConn, error) {
+// openRTPConn binds the ports that the peer sends to.
+func openRTPConn(p *ports, m Media) (*rtpConn, error) {
 	l := &rtpConn{media: m, connected: make(chan struct{})}
-	err := p.each(func(port int) (err error) {
+	err := p.allocate(func(port int) (err error) {
 		l.port = uint16(port)
 		switch m {
 		case TCPPassive:
@@ -161,7 +162,7 @@ func (l *rtpConn) setPeer(ctx context.Context, peer netip.AddrPort) error {
 	for {
 		c, err := d.DialContext(ctx, "tcp", peer.String())
 		if err == nil {
-			return l.use(c)
+			return l.setConn(c)
 		}
 		if !jobs.Pause(ctx, rtpRetryAfter) {
 			return fmt.Errorf("media: %w", err)
@@ -169,7 +170,7 @@ func (l *rtpConn) setPeer(ctx context.Context, peer netip.AddrPort) error {
 	}
 }
 
-func (l *rtpConn) use(c net.Conn) error {
+func (l *rtpConn) setConn(c net.Conn) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
@@ -177,15 +178,15 @@ func (l *rtpConn) use(c net.Conn) error {
 		return net.ErrClosed
 	}
 	l.conn = c
-	close(l.connected) // tells that the connection exists
+	close(l.connected)
 	return nil
 }
 
 // receive passes on each RTP packet from one of the addresses, until the connection is closed or the peer
-// ends it. It calls foreign for packets from other addresses.
-func (l *rtpConn) receive(from []netip.Addr, each func([]byte), foreign func()) error {
+// ends it. It calls onForeign for packets from other addresses.
+func (l *rtpConn) receive(from []netip.Addr, onPacket func([]byte), onForeign func()) error {
 	if l.media == UDP {
-		return l.receiveUDP(from, each, foreign)
+		return l.receiveUDP(from, onPacket, onForeign)
 	}
 	for l.media == TCPPassive {
 		c, err := l.listener.Accept()
@@ -195,13 +196,13 @@ func (l *rtpConn) receive(from []netip.Addr, each func([]byte), foreign func()) 
 		a, _ := netip.ParseAddrPort(c.RemoteAddr().String())
 		if slices.Contains(from, a.Addr().Unmap()) {
 			_ = l.listener.Close() // only one peer may connect
-			if err := l.use(c); err != nil {
+			if err := l.setConn(c); err != nil {
 				return err
 			}
 			break
 		}
 		_ = c.Close()
-		foreign()
+		onForeign()
 	}
 	l.mu.Lock()
 	c := l.conn
@@ -211,26 +212,26 @@ func (l *rtpConn) receive(from []netip.Addr, each func([]byte), foreign func()) 
 	}
 	return readFrames(bufio.NewReaderSize(c, 1<<16), func(b []byte) {
 		if !l.handleRTCP(b) {
-			each(b)
+			onPacket(b)
 		}
 	})
 }
 
 // handleRTCP handles a packet if it is RTCP, and reports whether it was.
 func (l *rtpConn) handleRTCP(b []byte) bool {
-	if !isControl(b) {
+	if !isRTCP(b) {
 		return false
 	}
-	if l.control != nil {
-		l.control(b)
+	if l.onRTCP != nil {
+		l.onRTCP(b)
 	}
 	return true
 }
 
-func (l *rtpConn) receiveUDP(from []netip.Addr, each func([]byte), foreign func()) error {
-	var beside sync.WaitGroup
-	beside.Go(func() {
-		_ = l.read(l.rtcp, from, foreign, func(b []byte, a netip.AddrPort) {
+func (l *rtpConn) receiveUDP(from []netip.Addr, onPacket func([]byte), onForeign func()) error {
+	var rtcpReader sync.WaitGroup
+	rtcpReader.Go(func() {
+		_ = l.read(l.rtcp, from, onForeign, func(b []byte, a netip.AddrPort) {
 			if l.handleRTCP(b) {
 				l.mu.Lock()
 				l.rtcpPeer = a
@@ -238,20 +239,20 @@ func (l *rtpConn) receiveUDP(from []netip.Addr, each func([]byte), foreign func(
 			}
 		})
 	})
-	defer beside.Wait()
-	return l.read(l.udp, from, foreign, func(b []byte, a netip.AddrPort) {
+	defer rtcpReader.Wait()
+	return l.read(l.udp, from, onForeign, func(b []byte, a netip.AddrPort) {
 		if l.handleRTCP(b) { // some devices send RTCP to this port
 			return
 		}
 		l.mu.Lock()
 		l.peer = a // the port as the peer's NAT shows it
 		l.mu.Unlock()
-		each(b)
+		onPacket(b)
 	})
 }
 
 // read passes on each datagram from one of the addresses, until the socket is closed.
-func (l *rtpConn) read(c *net.UDPConn, from []netip.Addr, foreign func(), each func([]byte, netip.AddrPort)) error {
+func (l *rtpConn) read(c *net.UDPConn, from []netip.Addr, onForeign func(), onPacket func([]byte, netip.AddrPort)) error {
 	buf := make([]byte, maxRTP)
 	for {
 		n, a, err := c.ReadFromUDPAddrPort(buf)
@@ -262,15 +263,15 @@ func (l *rtpConn) read(c *net.UDPConn, from []netip.Addr, foreign func(), each f
 			continue // an ICMP error for a packet that we sent
 		}
 		if !slices.Contains(from, a.Addr().Unmap()) {
-			foreign()
+			onForeign()
 			continue
 		}
-		each(buf[:n], sipstack.Canonical(a))
+		onPacket(buf[:n], sipstack.Canonical(a))
 	}
 }
 
 // readFrames reads packets with their length in front (RFC 4571 §2).
-func readFrames(r *bufio.Reader, each func([]byte)) error {
+func readFrames(r *bufio.Reader, onPacket func([]byte)) error {
 	var buf []byte
 	for {
 		var head [2]byte
@@ -284,12 +285,12 @@ func readFrames(r *bufio.Reader, each func([]byte)) error {
 		if _, err := io.ReadFull(r, buf[:n]); err != nil {
 			return err
 		}
-		each(buf[:n])
+		onPacket(buf[:n])
 	}
 }
 
-// report sends RTCP: over UDP to the port above the peer's, over TCP between the RTP packets.
-func (l *rtpConn) report(packet []byte) error {
+// sendRTCP sends RTCP: over UDP to the port above the peer's, over TCP between the RTP packets.
+func (l *rtpConn) sendRTCP(packet []byte) error {
 	if l.media != UDP {
 		return l.send(packet)
 	}

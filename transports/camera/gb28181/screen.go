@@ -9,8 +9,8 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// connectionTime is how long a connection may stay open if no device is registered from its address.
-const connectionTime = 30 * time.Second
+// registerTimeout is how long a connection may stay open if no device is registered from its address.
+const registerTimeout = 30 * time.Second
 
 // limits returns what devices and strangers may send. They are high, since hundreds of devices may be behind
 // one address. The SIP stack keeps each message for half a minute in case it is repeated, so the limit on
@@ -24,34 +24,34 @@ func (c Config) limits() sipstack.Limits {
 
 // screen decides which datagrams reach the stack.
 func (s *Server) screen(parser *sip.Parser) *sipstack.Screen {
-	return &sipstack.Screen{Guard: s.guard, Parser: parser, Stranger: s.stranger, Limited: &s.bad.flood, Malformed: &s.bad.malformed}
+	return &sipstack.Screen{Guard: s.guard, Parser: parser, Stranger: s.screenStranger, Limited: &s.bad.flood, Malformed: &s.bad.malformed}
 }
 
 // connections limits the open TCP connections.
 func (s *Server) connections() *sipstack.Connections {
 	n := s.cfg.Accepted
 	return &sipstack.Connections{
-		Guard: s.guard, Most: 2 * n, Kept: n / 2, Stranger: n, Login: connectionTime, Limited: &s.bad.flood, Refused: &s.bad.flood,
+		Guard: s.guard, Most: 2 * n, Kept: n / 2, Stranger: n, Login: registerTimeout, Limited: &s.bad.flood, Refused: &s.bad.flood,
 		// All devices of a site may be behind one address, and reconnect while their old connections still
 		// exist.
 		Reserved: func(a netip.Addr) bool { return s.guard.Knows(netip.AddrPortFrom(a, 0)) },
 	}
 }
 
-// stranger decides on a request from an address without a registered device.
-func (s *Server) stranger(req *sip.Request, src netip.AddrPort) (pass bool, answer *sip.Response) {
+// screenStranger decides on a request from an address without a registered device.
+func (s *Server) screenStranger(req *sip.Request, src netip.AddrPort) (pass bool, answer *sip.Response) {
 	s.mu.Lock()
-	remembered := s.remembers(req, src.Addr(), s.deps.Now())
+	remembered := s.isKnownKeepAlive(req, src.Addr(), s.deps.Now())
 	s.mu.Unlock()
 	switch {
 	case remembered:
 		return true, nil
 	case req.Method == sip.REGISTER:
-		shown := s.nonces.Shown(s.deps.Now(), req, src.Addr())
-		if shown == sipstack.Good {
+		nonceState := s.nonces.Shown(s.deps.Now(), req, src.Addr())
+		if nonceState == sipstack.Good {
 			return true, nil
 		}
-		return false, s.challenge(req, src.Addr(), shown == sipstack.Stale)
+		return false, s.challenge(req, src.Addr(), nonceState == sipstack.Stale)
 	}
 	s.bad.strangers.Add(1)
 	if req.Method == sip.ACK {

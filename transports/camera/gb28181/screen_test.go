@@ -8,7 +8,7 @@ import (
 
 // After a power cut all devices of a site reconnect from one address while their old connections still exist.
 func TestDevicesBehindOneAddressConnectAgain(t *testing.T) {
-	s := still(t)
+	s := idleServer(t)
 	s.cfg.Accepted = 2
 	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -25,10 +25,10 @@ func TestDevicesBehindOneAddressConnectAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer func() { _ = device.Close() }()
-		ours, err := screened.Accept()
+		accepted, err := screened.Accept()
 		if err != nil {
 			t.Fatalf("%v, and %d are refused", err, s.bad.flood.Load())
 		}
-		defer func() { _ = ours.Close() }()
+		defer func() { _ = accepted.Close() }()
 	}
 }

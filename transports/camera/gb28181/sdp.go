@@ -19,20 +19,20 @@ const (
 
 // description holds the parts of an SDP that we need (RFC 4566, with the lines y=, f= and u= of GB/T 28181).
 type description struct {
-	session  string // Play, Playback, Download, Talk
-	user     ID
-	addr     netip.Addr
-	port     uint16
-	media    string // video, audio
-	tcp      bool
-	setup    string         // for TCP: active, passive
-	formats  map[int]string // rtpmap by payload type, in upper case, such as PS/90000
-	payloads []int
-	way      string // sendonly, recvonly, sendrecv
-	ssrc     uint32 // from the y= line, at least 1; 0: none
-	speed    int    // of a download; 0: not given
-	second   string // attribute that requests the smaller stream
-	from, to time.Time
+	session      string // Play, Playback, Download, Talk
+	user         ID
+	addr         netip.Addr
+	port         uint16
+	media        string // video, audio
+	tcp          bool
+	setup        string         // for TCP: active, passive
+	formats      map[int]string // rtpmap by payload type, in upper case, such as PS/90000
+	payloads     []int
+	direction    string // sendonly, recvonly, sendrecv
+	ssrc         uint32 // from the y= line, at least 1; 0: none
+	speed        int    // of a download; 0: not given
+	secondStream string // attribute that requests the smaller stream
+	from, to     time.Time
 }
 
 var errBadSDP = errors.New("the SDP cannot be used")
@@ -50,7 +50,7 @@ func parseSDP(text string) (d description, err error) {
 		if !ok {
 			continue
 		}
-		if err := d.line(kind, strings.TrimSpace(value)); err != nil {
+		if err := d.parseLine(kind, strings.TrimSpace(value)); err != nil {
 			return d, err
 		}
 	}
@@ -60,7 +60,7 @@ func parseSDP(text string) (d description, err error) {
 	return d, nil
 }
 
-func (d *description) line(kind, value string) error {
+func (d *description) parseLine(kind, value string) error {
 	fields := strings.Fields(value)
 	switch kind {
 	case "s":
@@ -80,14 +80,14 @@ func (d *description) line(kind, value string) error {
 		d.addr = d.addr.Unmap()
 	case "t":
 		if len(fields) == 2 {
-			d.from, d.to = unix(fields[0]), unix(fields[1])
+			d.from, d.to = parseUnixTime(fields[0]), parseUnixTime(fields[1])
 		}
 	case "m":
 		if d.media == "" {
-			return d.mediaLine(fields)
+			return d.parseMediaLine(fields)
 		}
 	case "a":
-		d.attribute(value)
+		d.parseAttribute(value)
 	case "y":
 		n, err := strconv.ParseUint(value, 10, 32)
 		if err == nil {
@@ -97,14 +97,14 @@ func (d *description) line(kind, value string) error {
 	return nil
 }
 
-func unix(s string) time.Time {
+func parseUnixTime(s string) time.Time {
 	if n, err := strconv.ParseInt(s, 10, 64); err == nil && n > 0 {
 		return time.Unix(n, 0)
 	}
 	return time.Time{}
 }
 
-func (d *description) mediaLine(fields []string) error {
+func (d *description) parseMediaLine(fields []string) error {
 	if len(fields) < 4 || fields[0] != "video" && fields[0] != "audio" {
 		return fmt.Errorf("%w: %q", errBadSDP, fields)
 	}
@@ -113,7 +113,8 @@ func (d *description) mediaLine(fields []string) error {
 		return fmt.Errorf("%w: port %q", errBadSDP, fields[1])
 	}
 	d.media, d.port, d.tcp = fields[0], uint16(port), strings.HasPrefix(fields[2], "TCP")
-	for _, f := range fields[3:min(len(fields), 35)] {
+	const firstPayload, maxPayloads = 3, 32
+	for _, f := range fields[firstPayload:min(len(fields), firstPayload+maxPayloads)] {
 		if n, err := strconv.Atoi(f); err == nil && n >= 0 && n < 128 {
 			d.payloads = append(d.payloads, n)
 		}
@@ -121,13 +122,13 @@ func (d *description) mediaLine(fields []string) error {
 	return nil
 }
 
-func (d *description) attribute(value string) {
+func (d *description) parseAttribute(value string) {
 	name, rest, _ := strings.Cut(value, ":")
 	switch name {
 	case "setup":
 		d.setup = strings.TrimSpace(rest)
 	case "sendonly", "recvonly", "sendrecv":
-		d.way = name
+		d.direction = name
 	case "downloadspeed":
 		d.speed, _ = strconv.Atoi(strings.TrimSpace(rest))
 	case "rtpmap":
@@ -175,10 +176,10 @@ func (d description) write(owner ID) string {
 	if d.speed > 0 {
 		fmt.Fprintf(&b, "a=downloadspeed:%d\r\n", d.speed)
 	}
-	if d.second != "" {
-		fmt.Fprintf(&b, "a=%s\r\n", d.second)
+	if d.secondStream != "" {
+		fmt.Fprintf(&b, "a=%s\r\n", d.secondStream)
 	}
-	fmt.Fprintf(&b, "a=%s\r\ny=%010d\r\n", d.way, d.ssrc)
+	fmt.Fprintf(&b, "a=%s\r\ny=%010d\r\n", d.direction, d.ssrc)
 	if d.media == "audio" {
 		b.WriteString("f=v/////a/1/8/1\r\n") // G.711, 64 kbit/s, 8 kHz
 	}

@@ -17,7 +17,7 @@ func validSecond(s string) bool {
 // secondAttribute returns the attribute that requests a camera's smaller stream (子码流), or "" if none is
 // configured.
 func (c *camera) secondAttribute() string {
-	return cmp.Or(c.device.server.known[c.id].Second, c.device.cfg.Second)
+	return cmp.Or(c.device.server.configured[c.id].Second, c.device.cfg.Second)
 }
 
 // prepareSecond prepares the smaller stream of a camera that is being called. It lasts as long as the call.
@@ -28,15 +28,15 @@ func (c *camera) prepareSecond() {
 		return
 	}
 	second := cameras.NewSecond(func(ctx context.Context) error {
-		n := &session{device: c.device, id: c.id, source: src, view: callPurpose{kind: "Play", second: attribute},
+		n := &session{device: c.device, id: c.id, source: src, purpose: callPurpose{kind: "Play", second: attribute},
 			done: make(chan struct{})}
 		ctx, n.stop = context.WithCancel(ctx)
 		defer n.stop()
 		return n.serve(ctx)
 	})
 	ctx, stop := context.WithCancel(context.Background())
-	if !c.device.server.spawn(func(life context.Context) {
-		defer context.AfterFunc(life, stop)()
+	if !c.device.server.spawn(func(serverCtx context.Context) {
+		defer context.AfterFunc(serverCtx, stop)()
 		second.Run(ctx)
 	}) {
 		stop()

@@ -25,49 +25,49 @@ import (
 
 // Server is the gateway. It implements transports.Gateway.
 type Server struct {
-	cfg       Config
-	deps      Deps
-	known     map[ID]Device // the configured devices and cameras
-	nonces    *sipstack.Nonces
-	guard     *sipstack.Guard // knows the addresses of registered devices and higher platforms
-	bad       counters
-	ports     ports
-	talks     []*talkback
-	platforms []*platformClient
+	cfg        Config
+	deps       Deps
+	configured map[ID]Device // devices and cameras
+	nonces     *sipstack.Nonces
+	guard      *sipstack.Guard // knows the addresses of registered devices and higher platforms
+	bad        counters
+	ports      ports
+	talkbacks  []*talkback
+	platforms  []*platformClient
 
-	mu           sync.Mutex
-	life         context.Context // context of Run; nil: it isn't running
-	jobs         jobs.Group      // work on behalf of devices
-	stack        *stack
-	since        time.Time
-	why          string // why it can't listen
-	devices      map[ID]*device
-	lockouts     lockouts
-	visits       map[ID]Visit
-	visited      bool               // some registrations aren't saved yet
-	visitsAt     time.Time          // when they were last saved
-	dialogs      map[string]*dialog // by Call-ID
-	questions    map[string]*question
-	sn           uint64
-	refused      string          // the last refused registration, to show
-	lastUnitless string          // the last alarm without a unit, to show
-	refusalLog   sipstack.Bucket // limits the log entries about refusals
+	mu            sync.Mutex
+	runCtx        context.Context // context of Run; nil: it isn't running
+	jobs          jobs.Group      // work on behalf of devices
+	stack         *stack
+	since         time.Time
+	listenError   string
+	devices       map[ID]*device
+	lockouts      lockouts
+	visits        map[ID]Visit
+	visitsDirty   bool
+	visitsSavedAt time.Time
+	dialogs       map[string]*dialog // by Call-ID
+	questions     map[string]*question
+	sn            uint64          // serial number of the last document
+	lastRefused   string          // the last refused registration, to show
+	lastUnitless  string          // the last alarm without a unit, to show
+	refusalLog    sipstack.Bucket // limits the log entries about refusals
 }
 
 var _ transports.Gateway = (*Server)(nil)
 
 // stack is the SIP stack of one Run.
 type stack struct {
-	ua     *sipgo.UserAgent
-	client *sipgo.Client
-	parser *sip.Parser
-	udp    *net.UDPConn
-	tcp    net.Listener
-	opened *sipstack.Opened // connections to higher platforms
-	port   int
-	reads  sync.WaitGroup // goroutines that read the sockets
-	asked  jobs.Group     // handlers of requests
-	silent atomic.Bool    // closing: sipgo would open a new socket for each request
+	ua       *sipgo.UserAgent
+	client   *sipgo.Client
+	parser   *sip.Parser
+	udp      *net.UDPConn
+	tcp      net.Listener
+	opened   *sipstack.Opened // connections to higher platforms
+	port     int
+	reads    sync.WaitGroup // goroutines that read the sockets
+	handlers jobs.Group     // handlers of requests
+	closing  atomic.Bool    // stops requests, for each of which sipgo would open a new socket
 }
 
 // New makes the gateway. Run binds its sockets.
@@ -81,10 +81,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	deps.Log = cmp.Or(deps.Log, slog.New(slog.DiscardHandler))
 	cfg = cfg.withDefaults()
 	s := &Server{
-		cfg: cfg, deps: deps, known: make(map[ID]Device), devices: make(map[ID]*device),
+		cfg: cfg, deps: deps, configured: make(map[ID]Device), devices: make(map[ID]*device),
 		dialogs: make(map[string]*dialog), visits: make(map[ID]Visit), questions: make(map[string]*question),
 		since: deps.Now(), guard: sipstack.NewGuard(cfg.limits(), deps.Now),
-		lockouts: lockouts{locks: make(map[lockoutKey]*lock), places: make(map[ID][]netip.Prefix)},
+		lockouts: lockouts{locks: make(map[lockoutKey]*lockout), places: make(map[ID][]netip.Prefix)},
 		ports:    ports{low: cfg.Low, high: cfg.High},
 	}
 	s.nonces = sipstack.NewNonces(nonceLife, maxNonces)
@@ -92,7 +92,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s.loadPlaces()
 	s.loadVisits()
 	for _, d := range cfg.Devices {
-		s.known[d.ID] = d
+		s.configured[d.ID] = d
 		if len(d.Groups) == 0 {
 			continue
 		}
@@ -100,10 +100,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		if err != nil {
 			return nil, fmt.Errorf("GB/T 28181: device %s: %w", d.ID, err)
 		}
-		s.talks = append(s.talks, t)
+		s.talkbacks = append(s.talkbacks, t)
 	}
 	for _, p := range cfg.Upwards {
-		s.platforms = append(s.platforms, newUpward(s, p))
+		s.platforms = append(s.platforms, newPlatformClient(s, p))
 	}
 	return s, nil
 }
@@ -126,17 +126,17 @@ func (s *Server) Run(ctx context.Context) error {
 	st, err := s.listen()
 	if err != nil {
 		s.mu.Lock()
-		s.why = err.Error()
+		s.listenError = err.Error()
 		s.mu.Unlock()
 		return err
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	s.mu.Lock()
-	s.life, s.stack, s.why, s.since = ctx, st, "", s.deps.Now()
+	s.runCtx, s.stack, s.listenError, s.since = ctx, st, "", s.deps.Now()
 	s.mu.Unlock()
 	failed := s.read(st)
-	for _, t := range s.talks {
+	for _, t := range s.talkbacks {
 		s.jobs.Go(func() { _ = t.channel.Run(ctx) })
 	}
 	for _, u := range s.platforms {
@@ -157,7 +157,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-// read reads the sockets. failed tells when one can't be read any more.
+// read starts reading the sockets. The channel gets an error when one can't be read any more.
 func (s *Server) read(st *stack) (failed <-chan error) {
 	ended := make(chan error, 2)
 	tp := st.ua.TransportLayer()
@@ -191,28 +191,28 @@ func (s *Server) closeDown(stop func()) {
 	_ = s.jobs.Wait(grace)
 	st.close(&s.jobs)
 	s.mu.Lock()
-	s.life, s.stack, s.since = nil, nil, s.deps.Now()
+	s.runCtx, s.stack, s.since = nil, nil, s.deps.Now()
 	list := slices.Collect(maps.Values(s.devices))
 	s.mu.Unlock()
 	for _, d := range list {
-		d.lose("the gateway has stopped")
+		d.goOffline("the gateway has stopped")
 	}
 	s.savePlaces()
 	s.mu.Lock()
-	s.visited = true // saves when each device was last heard
+	s.visitsDirty = true // saves when each device was last heard
 	s.mu.Unlock()
 	s.saveVisits(s.deps.Now())
 }
 
 // close closes the sockets and returns when no handler and no job is running any more. Writes that wait for a
 // peer end with the peer's connection.
-func (st *stack) close(under *jobs.Group) {
-	st.silent.Store(true)
-	st.asked.Close()
+func (st *stack) close(background *jobs.Group) {
+	st.closing.Store(true)
+	st.handlers.Close()
 	_, _, _ = st.udp.Close(), st.tcp.Close(), st.opened.Close()
 	st.reads.Wait() // the stack must not get a connection after it has closed the others
 	_ = st.ua.Close()
-	_, _ = st.asked.Wait(context.Background()), under.Wait(context.Background())
+	_, _ = st.handlers.Wait(context.Background()), background.Wait(context.Background())
 	_ = st.ua.Close() // closes what a handler opened at the same moment
 }
 
@@ -240,7 +240,7 @@ func (s *Server) listen() (*stack, error) {
 		return nil, errors.Join(fmt.Errorf("GB/T 28181: %w", err), st.udp.Close())
 	}
 	_ = st.udp.SetReadBuffer(1 << 20) // for a hundred devices that register at once
-	if err := s.handlers(st); err != nil {
+	if err := s.initStack(st); err != nil {
 		return nil, errors.Join(err, st.udp.Close(), st.tcp.Close())
 	}
 	sipstack.Attach(st.ua, st.udp)
@@ -257,10 +257,10 @@ func hostText(a *net.UDPAddr) string {
 // maxMessage is the longest SIP message that is read, in octets.
 const maxMessage = 65_535
 
-func (s *Server) handlers(st *stack) (err error) {
+func (s *Server) initStack(st *stack) (err error) {
 	st.parser = sipstack.Parser()
 	st.parser.MaxMessageLength = maxMessage
-	if st.ua, st.client, err = sipstack.Stack(st.parser, nil, &s.bad.malformed, &st.asked, s.handle); err != nil {
+	if st.ua, st.client, err = sipstack.Stack(st.parser, nil, &s.bad.malformed, &st.handlers, s.handle); err != nil {
 		return fmt.Errorf("GB/T 28181: %w", err)
 	}
 	return nil
@@ -298,9 +298,9 @@ func (s *Server) handle(req *sip.Request, tx sip.ServerTransaction) {
 }
 
 // answer answers a request. It only logs a failure, since the peer then repeats its request.
-func (s *Server) answer(tx sip.ServerTransaction, req *sip.Request, code int, reason string, more ...sip.Header) {
+func (s *Server) answer(tx sip.ServerTransaction, req *sip.Request, code int, reason string, headers ...sip.Header) {
 	res := sip.NewResponseFromRequest(req, code, reason, nil)
-	for _, h := range more {
+	for _, h := range headers {
 		res.AppendHeader(h)
 	}
 	if err := tx.Respond(res); err != nil {
@@ -312,10 +312,10 @@ func (s *Server) answer(tx sip.ServerTransaction, req *sip.Request, code int, re
 func (s *Server) spawn(f func(ctx context.Context)) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.life == nil || s.life.Err() != nil {
+	if s.runCtx == nil || s.runCtx.Err() != nil {
 		return false
 	}
-	ctx := s.life
+	ctx := s.runCtx
 	s.jobs.Go(func() { f(ctx) })
 	return true
 }

@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	ours     = "34020000002000000001"
+	serverID = "34020000002000000001"
 	deviceID = "34020000001320000001"
 	password = "a-secret"
 	group    = fusion.Number(10001)
@@ -81,7 +81,7 @@ func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 		Switch: sw, Recorder: noRecording{}, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
 		Exercise: func() string { return "" }, NewID: newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
 	})
-	cfg.Name, cfg.ID, cfg.Low, cfg.High, cfg.Alarms = "gb", ours, 41000, 42999, 4
+	cfg.Name, cfg.ID, cfg.Low, cfg.High, cfg.Alarms = "gb", serverID, 41000, 42999, 4
 	if cfg.Listen == "" {
 		cfg.Listen = "127.0.0.1:0"
 	}
@@ -124,7 +124,7 @@ func newSite(t *testing.T, cfg Config, pace time.Duration) *site {
 			}
 		}
 	})
-	x.until("the gateway listens", func() bool { return x.server.Addr() != "" })
+	x.waitFor("the gateway listens", func() bool { return x.server.Addr() != "" })
 	return x
 }
 
@@ -142,21 +142,21 @@ func (x *site) Deliver(*voice.Packet, []voice.Target) {
 	x.heard++
 }
 
-// until waits for an event, however busy the machine is.
-func (x *site) until(what string, is func() bool) {
+// waitFor waits for an event, however busy the machine is.
+func (x *site) waitFor(what string, cond func() bool) {
 	x.t.Helper()
 	for range 3000 {
-		if is() {
+		if cond() {
 			return
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	x.t.Fatalf("not in half a minute: %s; %+v", what, x.server.State())
+	x.t.Fatalf("timed out after 30 s waiting for: %s; %+v", what, x.server.State())
 }
 
 func (x *site) device(c gbcamera.Config) *gbcamera.Device {
 	x.t.Helper()
-	c.Server, c.Platform = x.server.Addr(), ours
+	c.Server, c.Platform = x.server.Addr(), serverID
 	if c.ID == "" {
 		c.ID = deviceID
 	}
@@ -180,19 +180,19 @@ func (x *site) registered(c gbcamera.Config) *gbcamera.Device {
 	return d
 }
 
-// sources waits for n online cameras.
-func (x *site) sources(n int) []video.Info {
+// waitForSources waits for n online cameras.
+func (x *site) waitForSources(n int) []video.Info {
 	x.t.Helper()
 	var list []video.Info
-	x.until("cameras", func() bool {
+	x.waitFor("cameras", func() bool {
 		list = slices.DeleteFunc(x.video.List(), func(i video.Info) bool { return !i.Online })
 		return len(list) == n
 	})
 	return list
 }
 
-// eye watches a source and joins its pictures.
-type eye struct {
+// viewer watches a source and joins its pictures.
+type viewer struct {
 	mu       sync.Mutex
 	join     *frame.Joiner
 	pictures int
@@ -200,18 +200,18 @@ type eye struct {
 	ended    string
 }
 
-func (e *eye) Outlet() video.Outlet { return e }
-func (e *eye) Begin(i video.Info) (int, bool) {
+func (e *viewer) Outlet() video.Outlet { return e }
+func (e *viewer) Begin(i video.Info) (int, bool) {
 	e.join = frame.NewJoiner(max(i.Codec, video.H264))
 	return 0, true
 }
-func (e *eye) Show(int, video.Shown) {}
-func (e *eye) End(_ int, why string) {
+func (e *viewer) Show(int, video.Shown) {}
+func (e *viewer) End(_ int, why string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.ended = why
 }
-func (e *eye) Deliver(p *video.Packet, to []video.Target) {
+func (e *viewer) Deliver(p *video.Packet, to []video.Target) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	c := *p
@@ -224,21 +224,21 @@ func (e *eye) Deliver(p *video.Packet, to []video.Target) {
 	}
 }
 
-func (e *eye) seen() int {
+func (e *viewer) seen() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.pictures
 }
 
-func (e *eye) over() string {
+func (e *viewer) endReason() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.ended
 }
 
-func (x *site) watch(id fusion.ID) (*eye, *video.View) {
+func (x *site) watch(id fusion.ID) (*viewer, *video.View) {
 	x.t.Helper()
-	e := &eye{}
+	e := &viewer{}
 	v, err := x.video.Watch(id, e)
 	if err != nil {
 		x.t.Fatal(err)
@@ -246,12 +246,12 @@ func (x *site) watch(id fusion.ID) (*eye, *video.View) {
 	return e, v
 }
 
-var filmed = sync.OnceValues(func() (*gbcamera.Clip, error) { return gbcamera.Film(context.Background(), 2, "320x180") })
+var testClip = sync.OnceValues(func() (*gbcamera.Clip, error) { return gbcamera.Film(context.Background(), 2, "320x180") })
 
 func clipOf(t *testing.T) *gbcamera.Clip {
 	t.Helper()
 	needs.Programs(t, "ffmpeg")
-	c, err := filmed()
+	c, err := testClip()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -262,25 +262,25 @@ func clipOf(t *testing.T) *gbcamera.Clip {
 // more.
 func TestACameraIsCalledWhenSomebodyWatches(t *testing.T) {
 	t.Parallel()
-	for name, way := range map[string]Media{"udp": UDP, "tcp": TCPPassive, "tcp-active": TCPActive} {
+	for name, media := range map[string]Media{"udp": UDP, "tcp": TCPPassive, "tcp-active": TCPActive} {
 		clip := clipOf(t)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			x := newSite(t, Config{Secret: password, Media: way}, 5)
-			d := x.registered(gbcamera.Config{Name: "坝顶", Clip: clip, TCP: way != UDP})
-			i := x.sources(1)[0]
+			x := newSite(t, Config{Secret: password, Media: media}, 5)
+			d := x.registered(gbcamera.Config{Name: "坝顶", Clip: clip, TCP: media != UDP})
+			i := x.waitForSources(1)[0]
 			if !strings.HasPrefix(i.Name, "坝顶") || i.Powers&video.Steers == 0 || i.Folder == "" {
 				t.Errorf("%+v", i)
 			}
 			e, v := x.watch(i.ID)
-			x.until("ten pictures", func() bool { return e.seen() >= 10 })
-			x.until("it is told how they come", func() bool { return d.Reports.Load() > 0 })
+			x.waitFor("ten pictures", func() bool { return e.seen() >= 10 })
+			x.waitFor("it is told how they come", func() bool { return d.Reports.Load() > 0 })
 			v.Close()
-			x.until("it is hung up", func() bool { return d.Films() == 0 })
+			x.waitFor("it is hung up", func() bool { return d.Films() == 0 })
 			if err := d.Register(t.Context(), 0); err != nil {
 				t.Error(err)
 			}
-			x.sources(0)
+			x.waitForSources(0)
 		})
 	}
 }
@@ -290,36 +290,36 @@ func TestQuirks(t *testing.T) {
 	t.Parallel()
 	clip := clipOf(t)
 	for name, c := range map[string]struct {
-		q    gbcamera.Quirks
-		bad  func(*counters) uint64
-		none bool // no picture comes
+		quirks     gbcamera.Quirks
+		bad        func(*counters) uint64
+		noPictures bool
 	}{
-		"no map":        {q: gbcamera.Quirks{NoMap: true}},
-		"no marks":      {q: gbcamera.Quirks{NoMarks: true}},
-		"wrong SSRC":    {q: gbcamera.Quirks{WrongSSRC: true}, bad: func(c *counters) uint64 { return c.ssrc.Load() }},
-		"wrong charset": {q: gbcamera.Quirks{Charset: true}, bad: func(c *counters) uint64 { return c.charset.Load() }},
-		"promises": {q: gbcamera.Quirks{Promises: true},
-			bad: func(c *counters) uint64 { return c.noPictures.Load() }, none: true},
-		"endless catalogue": {q: gbcamera.Quirks{Claims: 1 << 20}, bad: func(c *counters) uint64 { return c.catalogue.Load() }},
+		"no map":        {quirks: gbcamera.Quirks{NoMap: true}},
+		"no marks":      {quirks: gbcamera.Quirks{NoMarks: true}},
+		"wrong SSRC":    {quirks: gbcamera.Quirks{WrongSSRC: true}, bad: func(c *counters) uint64 { return c.ssrc.Load() }},
+		"wrong charset": {quirks: gbcamera.Quirks{Charset: true}, bad: func(c *counters) uint64 { return c.charset.Load() }},
+		"promises": {quirks: gbcamera.Quirks{Promises: true},
+			bad: func(c *counters) uint64 { return c.noPictures.Load() }, noPictures: true},
+		"endless catalogue": {quirks: gbcamera.Quirks{Claims: 1 << 20}, bad: func(c *counters) uint64 { return c.catalogue.Load() }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			x := newSite(t, Config{Secret: password, Cameras: 300}, 5)
-			x.registered(gbcamera.Config{Name: "坝顶", Clip: clip, Quirks: c.q})
-			x.until("its camera", func() bool { return len(x.video.List()) > 0 })
+			x.registered(gbcamera.Config{Name: "坝顶", Clip: clip, Quirks: c.quirks})
+			x.waitFor("its camera", func() bool { return len(x.video.List()) > 0 })
 			e, _ := x.watch(sourceID(deviceID, deviceID))
-			if c.none {
-				x.until("who watches is told", func() bool { return e.over() == "device_silent" })
+			if c.noPictures {
+				x.waitFor("who watches is told", func() bool { return e.endReason() == "device_silent" })
 			} else {
-				x.until("ten pictures", func() bool { return e.seen() >= 10 })
+				x.waitFor("ten pictures", func() bool { return e.seen() >= 10 })
 			}
 			if c.bad != nil {
-				x.until("it is counted", func() bool { return c.bad(&x.server.bad) > 0 })
+				x.waitFor("it is counted", func() bool { return c.bad(&x.server.bad) > 0 })
 			}
 			if n := len(x.video.List()); n > 300 {
 				t.Errorf("%d cameras", n)
 			}
-			if c.q.Charset && !strings.HasPrefix(x.video.List()[0].Name, "坝顶") {
+			if c.quirks.Charset && !strings.HasPrefix(x.video.List()[0].Name, "坝顶") {
 				t.Errorf("%+v", x.video.List())
 			}
 		})
@@ -333,6 +333,7 @@ func TestStrangersAreNotHeard(t *testing.T) {
 	ctx := t.Context()
 	d := x.registered(gbcamera.Config{})
 	for _, c := range []gbcamera.Config{
+		// Not listed; another device's password; another device's user name; a wrong password.
 		{ID: third}, {ID: other}, {ID: other, User: deviceID}, {ID: deviceID, Password: "guess"},
 	} {
 		if err := x.device(c).Register(ctx, time.Hour); err == nil {
@@ -340,7 +341,7 @@ func TestStrangersAreNotHeard(t *testing.T) {
 		}
 	}
 	if err := x.device(gbcamera.Config{ID: other, Password: "another"}).Alive(ctx); err == nil {
-		t.Error("a device that has not registered is alive")
+		t.Error("the keep-alive of an unregistered device was accepted")
 	}
 	for _, id := range []string{other, deviceID} {
 		if err := d.Locate(ctx, id, 31.2, 121.4); err != nil {
@@ -348,13 +349,13 @@ func TestStrangersAreNotHeard(t *testing.T) {
 		}
 	}
 	// Messages are answered before they are processed.
-	x.until("its own position, and the other one refused", func() bool {
+	x.waitFor("its own position, and the other one refused", func() bool {
 		x.mu.Lock()
 		defer x.mu.Unlock()
-		return slices.Contains(x.fixes, 10801) && x.server.bad.claims.Load() == 1
+		return slices.Contains(x.fixes, 10801) && x.server.bad.wrongDevice.Load() == 1
 	})
 	if slices.Contains(x.fixes, 10802) {
-		t.Error("a device has moved somebody else")
+		t.Error("a device changed the location of another device's unit")
 	}
 }
 
@@ -363,7 +364,7 @@ func TestSteeringAndRecordings(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶", Clip: clipOf(t)})
-	id := x.sources(1)[0].ID
+	id := x.waitForSources(1)[0].ID
 	c := x.video.Origin(id).(*camera)
 	for _, s := range []video.Steer{{Pan: 0.5}, {}, {Preset: 1}} {
 		done := make(chan error, 1)
@@ -372,11 +373,11 @@ func TestSteeringAndRecordings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	x.until("three orders", func() bool { return len(d.Orders()) == 3 })
+	x.waitFor("three orders", func() bool { return len(d.Orders()) == 3 })
 	if got := d.Orders(); !slices.Equal(got, []string{"A50F0101800000" + "36", "A50F010000000" + "0B5", "A50F018200010038"}) {
 		t.Errorf("%q", got)
 	}
-	x.until("its presets", func() bool { return len(c.Presets()) == 1 && c.Presets()[0].Name == "大门" })
+	x.waitFor("its presets", func() bool { return len(c.Presets()) == 1 && c.Presets()[0].Name == "大门" })
 	now := time.Now()
 	clips := make(chan []video.Clip, 1)
 	c.Recordings(now.Add(-time.Hour), now, func(list []video.Clip, err error) {
@@ -391,20 +392,20 @@ func TestSteeringAndRecordings(t *testing.T) {
 	}
 	replays := make(chan fusion.ID, 1)
 	c.Replay(list[0], func(id fusion.ID, err error) { replays <- id })
-	x.fetches(d, c, list[0])
+	x.checkDownload(d, c, list[0])
 	id = <-replays
 	e, _ := x.watch(id)
-	x.until("the recording", func() bool { return e.seen() > 3 })
+	x.waitFor("the recording", func() bool { return e.seen() > 3 })
 	p := x.video.Origin(id).(video.Player)
-	if err := p.Play(0, -1); err != nil {
+	if err := p.Play(0, noSeek); err != nil {
 		t.Fatal(err)
 	}
-	x.until("it stands still", func() bool { n := d.Sent.Load(); time.Sleep(100 * time.Millisecond); return d.Sent.Load() == n })
-	if err := p.Play(4, -1); err != nil {
+	x.waitFor("it stands still", func() bool { n := d.Sent.Load(); time.Sleep(100 * time.Millisecond); return d.Sent.Load() == n })
+	if err := p.Play(4, noSeek); err != nil {
 		t.Fatal(err)
 	}
-	x.until("its end", func() bool { return e.over() != "" })
-	if why := e.over(); why != "recording_over" {
+	x.waitFor("its end", func() bool { return e.endReason() != "" })
+	if why := e.endReason(); why != "recording_over" {
 		t.Errorf("a recording that is over ends as %s", why)
 	}
 	if x.video.Source(id) != nil {
@@ -412,15 +413,15 @@ func TestSteeringAndRecordings(t *testing.T) {
 	}
 }
 
-// fetches downloads a recording at four times its speed to the end, with a Download call (GB/T 28181 §9.9).
-func (x *site) fetches(d *gbcamera.Device, c *camera, clip video.Clip) {
+// checkDownload downloads a whole recording at four times its speed (GB/T 28181 §9.9).
+func (x *site) checkDownload(d *gbcamera.Device, c *camera, clip video.Clip) {
 	x.t.Helper()
 	clip.Fetch = true
 	fetched := make(chan fusion.ID, 1)
 	c.Replay(clip, func(id fusion.ID, _ error) { fetched <- id })
 	id := <-fetched
 	e, _ := x.watch(id)
-	x.until("the end of what is fetched", func() bool { return e.over() != "" })
+	x.waitFor("the end of what is fetched", func() bool { return e.endReason() != "" })
 	if e.seen() < 45 || !slices.Equal(d.Calls(), []string{"Download 4"}) {
 		x.t.Errorf("%d pictures of two seconds, calls %q", e.seen(), d.Calls())
 	}
@@ -429,24 +430,24 @@ func (x *site) fetches(d *gbcamera.Device, c *camera, clip video.Clip) {
 // A carried device raises its unit's alert. It plays the group's speech, and the group hears it.
 func TestABodyCamera(t *testing.T) {
 	t.Parallel()
-	for name, way := range map[string]string{"udp": "", "tcp, it connects": "active", "tcp, we connect": "passive"} {
+	for name, tcpSetup := range map[string]string{"udp": "", "tcp, it connects": "active", "tcp, we connect": "passive"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			talksInItsGroup(t, way)
+			talksInItsGroup(t, tcpSetup)
 		})
 	}
 }
 
-func talksInItsGroup(t *testing.T, way string) {
+func talksInItsGroup(t *testing.T, tcpSetup string) {
 	var heard atomic.Int32
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 1)
-	d := x.registered(gbcamera.Config{Name: "张三", Quirks: gbcamera.Quirks{Speech: way}, Heard: func([]byte) { heard.Add(1) }})
-	x.until("it talks", d.Talks)
-	x.until("it is followed", func() bool { return d.Follows("MobilePosition") && d.Follows("Alarm") })
+	d := x.registered(gbcamera.Config{Name: "张三", Quirks: gbcamera.Quirks{Speech: tcpSetup}, Heard: func([]byte) { heard.Add(1) }})
+	x.waitFor("it talks", d.Talks)
+	x.waitFor("it is followed", func() bool { return d.Follows("MobilePosition") && d.Follows("Alarm") })
 	if err := d.Alarm(t.Context(), "落水"); err != nil {
 		t.Fatal(err)
 	}
-	x.until("the alarm", func() bool {
+	x.waitFor("the alarm", func() bool {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		return len(x.alarms) == 1 && x.alarms[0].Unit == 10801 && x.alarms[0].Text == "落水" && x.alarms[0].Group == group && x.alarms[0].Lat != nil
@@ -455,7 +456,7 @@ func talksInItsGroup(t *testing.T, way string) {
 	for i := range loud {
 		loud[i], quiet[i] = []byte{0xaa, 0x2a}[i/4%2], 0xd5 // 1 kHz, near full scale
 	}
-	x.until("it is up", func() bool { return x.server.State().Channels[0].Up })
+	x.waitFor("it is up", func() bool { return x.server.State().Channels[0].Up })
 	for i := range 100 {
 		b := quiet
 		if i > 20 {
@@ -466,19 +467,19 @@ func talksInItsGroup(t *testing.T, way string) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	x.until("it is heard in the group", func() bool {
+	x.waitFor("it is heard in the group", func() bool {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		return x.heard > 10
 	})
-	x.until("it is not listened to any more", func() bool { return x.server.State().Channels[0].Heard == "" })
+	x.waitFor("it is not listened to any more", func() bool { return x.server.State().Channels[0].Heard == "" })
 	for i := range 50 { // The device plays the group's speech, in frames like those of the radio channel.
-		x.server.talks[0].Send(make([]byte, 2*codec.FrameSamples))
+		x.server.talkbacks[0].Send(make([]byte, 2*codec.FrameSamples))
 		if i%5 == 0 {
 			time.Sleep(time.Millisecond)
 		}
 	}
-	x.until("the group at the device", func() bool { return heard.Load() >= 45 })
+	x.waitFor("the group at the device", func() bool { return heard.Load() >= 45 })
 }
 
 // A hundred devices that register at the same time are all accepted.
@@ -494,7 +495,7 @@ func TestManyRegisterAtOnce(t *testing.T) {
 		})
 	}
 	all.Wait()
-	x.sources(100)
+	x.waitForSources(100)
 }
 
 // If somebody wants small pictures, the camera's smaller stream is called beside the main one. The call ends
@@ -503,15 +504,15 @@ func TestTheSmallerStreamIsAskedForByItsNumber(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password, Devices: []Device{{ID: deviceID, Second: "streamnumber:1"}}}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶", Clip: clipOf(t)})
-	e, v := x.watch(x.sources(1)[0].ID)
-	x.until("ten pictures", func() bool { return e.seen() >= 10 })
+	e, v := x.watch(x.waitForSources(1)[0].ID)
+	x.waitFor("ten pictures", func() bool { return e.seen() >= 10 })
 	if got := v.Shown(); got != (video.Shown{Layer: 1}) || d.Smaller.Load() != 0 {
 		t.Errorf("%+v, and the smaller stream was asked for %d times", got, d.Smaller.Load())
 	}
 	v.Most(0)
-	x.until("small pictures", func() bool { return v.Shown() == video.Shown{} && d.Smaller.Load() == 1 && d.Films() == 2 })
+	x.waitFor("small pictures", func() bool { return v.Shown() == video.Shown{} && d.Smaller.Load() == 1 && d.Films() == 2 })
 	v.Most(1)
-	x.until("large ones", func() bool { return v.Shown() == video.Shown{Layer: 1} && d.Films() == 1 })
+	x.waitFor("large ones", func() bool { return v.Shown() == video.Shown{Layer: 1} && d.Films() == 1 })
 	v.Close()
-	x.until("it is hung up", func() bool { return d.Films() == 0 })
+	x.waitFor("it is hung up", func() bool { return d.Films() == 0 })
 }

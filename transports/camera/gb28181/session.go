@@ -40,31 +40,31 @@ type callPurpose struct {
 
 // session is one call to a camera, from the INVITE to its end.
 type session struct {
-	device    *device
-	id        ID
-	source    *video.Source
-	view      callPurpose
-	stop      context.CancelFunc
-	done      chan struct{}
-	dialog    atomic.Pointer[dialog] // set once the call is answered
-	why       atomic.Pointer[string] // why it ended by itself
-	over      atomic.Bool            // the recorder has reported the end of the recording
-	once      sync.Once
-	soundFeed *sound.Feed // only for the receiving goroutine
+	device         *device
+	id             ID
+	source         *video.Source
+	purpose        callPurpose
+	stop           context.CancelFunc
+	done           chan struct{}
+	dialog         atomic.Pointer[dialog] // set once the call is answered
+	why            atomic.Pointer[string] // why it ended by itself
+	recordingEnded atomic.Bool            // the recorder has reported the end of the recording
+	once           sync.Once
+	soundFeed      *sound.Feed // only for the receiving goroutine
 }
 
-// begin calls a camera once the call before is over.
-func (d *device) begin(id ID, source *video.Source, before *session, v callPurpose) *session {
-	n := &session{device: d, id: id, source: source, view: v, done: make(chan struct{})}
+// startSession calls a camera once the previous call is over.
+func (d *device) startSession(id ID, source *video.Source, previous *session, v callPurpose) *session {
+	n := &session{device: d, id: id, source: source, purpose: v, done: make(chan struct{})}
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
-	started := d.server.spawn(func(life context.Context) {
+	started := d.server.spawn(func(serverCtx context.Context) {
 		defer close(n.done)
 		defer stop()
-		defer context.AfterFunc(life, stop)()
-		if before != nil {
-			before.stop()
-			<-before.done
+		defer context.AfterFunc(serverCtx, stop)()
+		if previous != nil {
+			previous.stop()
+			<-previous.done
 		}
 		n.run(ctx)
 	})
@@ -75,8 +75,8 @@ func (d *device) begin(id ID, source *video.Source, before *session, v callPurpo
 	return n
 }
 
-// plays reports whether the camera has answered.
-func (n *session) plays() bool { return n.dialog.Load() != nil }
+// answered reports whether the camera has answered.
+func (n *session) answered() bool { return n.dialog.Load() != nil }
 
 // end ends the call and gives viewers the reason.
 func (n *session) end(why string) {
@@ -99,7 +99,7 @@ func (n *session) run(ctx context.Context) {
 	}
 	n.device.server.deps.Log.Info("GB/T 28181: a camera gives no pictures", "id", n.id, "why", *why, "error", err)
 	if *why != codecChanged { // viewers know this already
-		n.view.ended(n, *why)
+		n.purpose.ended(n, *why)
 	}
 }
 
@@ -110,7 +110,8 @@ const codecChanged = "codec_changed"
 func reasonOf(err error) string {
 	var r refusal
 	switch {
-	case errors.As(err, &r) && (r.code == 486 || r.code == 503 || r.code == 500):
+	case errors.As(err, &r) &&
+		(r.code == sip.StatusBusyHere || r.code == sip.StatusServiceUnavailable || r.code == sip.StatusInternalServerError):
 		return "device_busy"
 	case errors.As(err, &r):
 		return "device_refuses"
@@ -135,29 +136,29 @@ func (s *Server) ssrc(recorded bool) uint32 {
 	return n
 }
 
-// serve is the call itself.
+// serve sends the INVITE, receives until the call ends, and hangs up.
 func (n *session) serve(ctx context.Context) error {
 	s, h := n.device.server, n.device.hop()
 	media := cmp.Or(n.device.cfg.Media, s.cfg.Media)
-	l, err := openLane(&s.ports, media)
+	conn, err := openRTPConn(&s.ports, media)
 	if err != nil {
 		return err
 	}
-	defer l.close()
-	ssrc := s.ssrc(n.view.kind != "Play")
+	defer conn.close()
+	ssrc := s.ssrc(n.purpose.kind != "Play")
 	payloads, formats := picturesOffer()
 	offer := description{
-		session: n.view.kind, addr: s.localAddr(h.to.Addr()), port: l.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: payloads, formats: formats, way: "recvonly", ssrc: ssrc,
-		from: n.view.from, to: n.view.to, speed: n.view.speed, second: n.view.second,
+		session: n.purpose.kind, addr: s.localAddr(h.to.Addr()), port: conn.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: payloads, formats: formats, direction: "recvonly", ssrc: ssrc,
+		from: n.purpose.from, to: n.purpose.to, speed: n.purpose.speed, secondStream: n.purpose.second,
 	}
-	if n.view.kind != "Play" {
+	if n.purpose.kind != "Play" {
 		offer.user = n.id
 	}
 	d := s.newDialog(h, s.cfg.ID, n.id, "")
-	d.bye = func() { n.end("device_hung_up") }
-	if n.view.kind != "Play" {
-		d.bye = func() { n.end("recording_over") } // many recorders report the end only by hanging up
-		d.finished = func() { n.over.Store(true) } // its last pictures are still on their way
+	d.onBye = func() { n.end("device_hung_up") }
+	if n.purpose.kind != "Play" {
+		d.onBye = func() { n.end("recording_over") }            // many recorders report the end only by hanging up
+		d.onReplayEnd = func() { n.recordingEnded.Store(true) } // its last pictures are still on their way
 	}
 	d.register()
 	defer d.unregister()
@@ -175,33 +176,33 @@ func (n *session) serve(ctx context.Context) error {
 	if answer.ssrc != 0 {
 		ssrc = answer.ssrc // some devices choose another SSRC and announce it
 	}
-	return n.receive(ctx, l, answer, ssrc, h.to.Addr())
+	return n.receive(ctx, conn, answer, ssrc, h.to.Addr())
 }
 
 const (
-	firstPicture = 10 * time.Second // limit from the answer to the first packet
-	noPicture    = 8 * time.Second  // limit between packets
-	lastPicture  = time.Second / 2  // after a recorder has reported the end
+	firstPacketTimeout = 10 * time.Second // limit from the answer to the first packet
+	packetTimeout      = 8 * time.Second  // limit between packets
+	drainTimeout       = time.Second / 2  // after a recorder has reported the end
 )
 
 // receive receives until the call is over.
-func (n *session) receive(ctx context.Context, l *rtpConn, answer description, ssrc uint32, device netip.Addr) error {
+func (n *session) receive(ctx context.Context, conn *rtpConn, answer description, ssrc uint32, device netip.Addr) error {
 	s := n.device.server
-	if err := l.setPeer(ctx, netip.AddrPortFrom(answer.addr, answer.port)); err != nil {
+	if err := conn.setPeer(ctx, netip.AddrPortFrom(answer.addr, answer.port)); err != nil {
 		return err
 	}
 	from := []netip.Addr{device}
 	if !slices.Contains(from, answer.addr) {
 		from = append(from, answer.addr)
 	}
-	a := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, each: n.reader(answer),
-		reception: s.reception(videoClock)}
-	l.control = func(b []byte) { a.reception.control(b, s.deps.Now()) }
-	over := make(chan error, 1)
-	go func() { over <- l.receive(from, a.push, func() { s.bad.foreign.Add(1) }) }()
+	buffer := &reorderBuffer{ssrc: ssrc, bad: &s.bad, now: s.deps.Now, onPacket: n.reader(answer),
+		reception: s.newReception(videoClock)}
+	conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, s.deps.Now()) }
+	receiveErr := make(chan error, 1)
+	go func() { receiveErr <- conn.receive(from, buffer.push, func() { s.bad.foreign.Add(1) }) }()
 	defer func() { // no goroutine reads the connection after this
-		l.close()
-		<-over
+		conn.close()
+		<-receiveErr
 		n.endSound()
 	}()
 	began := s.deps.Now()
@@ -211,20 +212,23 @@ func (n *session) receive(ctx context.Context, l *rtpConn, answer description, s
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case err := <-over:
-			over <- err
+		case err := <-receiveErr:
+			receiveErr <- err // for the deferred function
 			if ctx.Err() == nil {
 				n.end("device_hung_up")
 			}
 			return err
 		case <-tick.C:
-			a.reception.sendReport(l, s.deps.Now())
-			last := a.last.Load()
-			if n.over.Load() && s.deps.Now().Sub(time.Unix(0, last)) > lastPicture {
+			buffer.reception.sendReport(conn, s.deps.Now())
+			last := buffer.last.Load()
+			if n.recordingEnded.Load() && s.deps.Now().Sub(time.Unix(0, last)) > drainTimeout {
 				n.end("recording_over")
 				return nil
 			}
-			if last == 0 && s.deps.Now().Sub(began) > firstPicture || last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > noPicture && !(n.view.paused != nil && n.view.paused()) {
+			// Give up if no packet ever came, or if packets have stopped and no replay is paused.
+			if last == 0 && s.deps.Now().Sub(began) > firstPacketTimeout ||
+				last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > packetTimeout &&
+					!(n.purpose.paused != nil && n.purpose.paused()) {
 				s.bad.noPictures.Add(1)
 				return errSilent
 			}
@@ -237,16 +241,16 @@ func (n *session) receive(ctx context.Context, l *rtpConn, answer description, s
 func (n *session) microphone() func(kind byte, b []byte) {
 	s := n.device.server
 	var t *talkback
-	if n.view.kind == "Play" {
-		t = s.talkOf(n.device.id)
+	if n.purpose.kind == "Play" {
+		t = s.talkbackOf(n.device.id)
 	}
-	var came byte
+	var lastKind byte
 	return func(kind byte, b []byte) {
 		if t != nil && kind == ps.G711A {
 			t.handlePictureSound(b)
 		}
-		if kind != came { // most devices announce the type with the first picture and never change it
-			came = kind
+		if kind != lastKind { // most devices announce the type with the first picture and never change it
+			lastKind = kind
 			n.endSound()
 			n.soundFeed = s.newSoundFeed(n.source, kind)
 		}
@@ -269,11 +273,11 @@ func (n *session) endSound() {
 func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 	coding := map[byte]sound.Coding{ps.G711A: sound.PCMA, ps.G711U: sound.PCMU, ps.AAC: sound.AAC}[kind]
 	if coding != 0 && !coding.Heard(s.deps.Ears) {
-		s.bad.unheard.Add(1)
+		s.bad.undecodable.Add(1)
 	}
 	info := src.Info()
-	if can := cameras.WithSound(info.Powers, coding, s.deps.Ears); can != info.Powers {
-		info.Powers = can
+	if powers := cameras.WithSound(info.Powers, coding, s.deps.Ears); powers != info.Powers {
+		info.Powers = powers
 		src.Change(info)
 	}
 	if !coding.Heard(s.deps.Ears) {
@@ -289,14 +293,14 @@ func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 // reader returns the handler for RTP packets. Pictures go to the source, and sound to viewers and talk
 // groups.
 func (n *session) reader(answer description) func(*rtp.Packet, bool) {
-	s, feed, came := n.device.server, cameras.NewFeed(n.source), n.view.onFirstPicture
-	feed.Layer, feed.Second = n.view.layer, n.view.second != ""
+	s, feed, onFirst := n.device.server, cameras.NewFeed(n.source), n.purpose.onFirstPicture
+	feed.Layer, feed.Second = n.purpose.layer, n.purpose.second != ""
 	show := func(c video.Codec, pic frame.Picture) {
 		if !feed.Push(c, pic) {
 			n.end(codecChanged)
-		} else if came != nil {
-			came()
-			came = nil
+		} else if onFirst != nil {
+			onFirst()
+			onFirst = nil
 		}
 	}
 	missing := func() {
@@ -307,20 +311,20 @@ func (n *session) reader(answer description) func(*rtp.Packet, bool) {
 	if !feed.Second {
 		speech = n.microphone()
 	}
-	program := newGatherer(show, speech, missing)
-	var plain [128]*frame.Joiner
-	var programs [128]bool // it sends a program stream, whatever its answer says
+	program := newAssembler(show, speech, missing)
+	var joiners [128]*frame.Joiner // by payload type, for plain H.264 and H.265
+	var isProgramStream [128]bool  // by payload type; some devices send one whatever their answer says
 	return func(p *rtp.Packet, gap bool) {
 		codec := map[string]video.Codec{"H264/90000": video.H264, "H265/90000": video.H265}[answer.formats[int(p.PayloadType)]]
-		if codec == 0 || programs[p.PayloadType] || bytes.HasPrefix(p.Payload, []byte{0, 0, 1}) {
-			programs[p.PayloadType] = true
+		if codec == 0 || isProgramStream[p.PayloadType] || bytes.HasPrefix(p.Payload, []byte{0, 0, 1}) {
+			isProgramStream[p.PayloadType] = true
 			program.push(p.Payload, p.Timestamp, p.Marker, gap)
 			return
 		}
-		j := plain[p.PayloadType]
+		j := joiners[p.PayloadType]
 		if j == nil {
 			j = frame.NewJoiner(codec)
-			plain[p.PayloadType] = j
+			joiners[p.PayloadType] = j
 		}
 		if pic, ok := j.Push(&video.Packet{Seq: p.SequenceNumber, Time: p.Timestamp, Marker: p.Marker, Payload: p.Payload}); ok {
 			show(codec, pic)

@@ -14,30 +14,30 @@ func TestACameraOfSipp(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password, Devices: []Device{{ID: deviceID, Unit: 10801}}}, 1)
 	d, err := gbcamera.StartSipp(t.Context(), t.TempDir(),
-		gbcamera.Config{ID: deviceID, Server: x.server.Addr(), Platform: ours, Password: password})
+		gbcamera.Config{ID: deviceID, Server: x.server.Addr(), Platform: serverID, Password: password})
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.until("its alarm", func() bool {
+	x.waitFor("its alarm", func() bool {
 		x.mu.Lock()
 		defer x.mu.Unlock()
 		return len(x.alarms) == 1 && x.alarms[0].Text == "sipp"
 	})
-	i := x.sources(1)[0]
+	i := x.waitForSources(1)[0]
 	if i.Name != "sipp" {
 		t.Errorf("%+v", i)
 	}
 	_, v := x.watch(i.ID)
 	c := x.video.Origin(i.ID).(*camera)
 	var call *session
-	x.until("it answers", func() bool {
+	x.waitFor("it answers", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		call = c.live
-		return call != nil && call.plays()
+		return call != nil && call.answered()
 	})
 	v.Close()
-	x.until("it is hung up", func() bool {
+	x.waitFor("it is hung up", func() bool {
 		select {
 		case <-call.done:
 			return true

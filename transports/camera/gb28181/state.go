@@ -9,13 +9,16 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+const unknownBars = -1 // see transports.GatewayState.Bars
+
 // State implements transports.Gateway.
 func (s *Server) State() transports.GatewayState {
-	st := transports.GatewayState{Name: s.cfg.Name, Kind: "gb28181", Device: string(s.cfg.ID), Port: "sip " + s.cfg.Listen, Bars: -1, Channels: s.channels(), Bad: make(map[string]uint64)}
+	st := transports.GatewayState{Name: s.cfg.Name, Kind: "gb28181", Device: string(s.cfg.ID), Port: "sip " + s.cfg.Listen,
+		Bars: unknownBars, Channels: s.channels(), Bad: make(map[string]uint64)}
 	online, cameras, lost := 0, 0, ID("")
 	var lostAt time.Time
 	s.mu.Lock()
-	st.Up, st.Since, st.Why = s.stack != nil, s.since, s.why
+	st.Up, st.Since, st.Why = s.stack != nil, s.since, s.listenError
 	for id, d := range s.devices {
 		if d.online {
 			online++
@@ -24,8 +27,8 @@ func (s *Server) State() transports.GatewayState {
 			lost, lostAt = id, d.since
 		}
 	}
-	known, refused, nobodys := len(s.devices), s.refused, s.lastUnitless
-	closed := s.lockouts.commonLockedUntil(s.deps.Now())
+	known, refused, unitlessAlarm := len(s.devices), s.lastRefused, s.lastUnitless
+	lockedUntil := s.lockouts.commonLockedUntil(s.deps.Now())
 	s.mu.Unlock()
 	if st.Why != "" {
 		st.Fault = transports.FaultNoAnswer
@@ -37,11 +40,11 @@ func (s *Server) State() transports.GatewayState {
 	if refused != "" {
 		st.Facts = append(st.Facts, transports.Fact{Name: "refused_last", Value: refused})
 	}
-	if nobodys != "" {
-		st.Facts = append(st.Facts, transports.Fact{Name: "alarm_of_nobody", Value: nobodys})
+	if unitlessAlarm != "" {
+		st.Facts = append(st.Facts, transports.Fact{Name: "alarm_of_nobody", Value: unitlessAlarm})
 	}
-	if !closed.IsZero() {
-		st.Facts = append(st.Facts, transports.Fact{Name: "password_guessed", Value: closed.In(fusion.Beijing()).Format("15:04:05")})
+	if !lockedUntil.IsZero() {
+		st.Facts = append(st.Facts, transports.Fact{Name: "password_guessed", Value: lockedUntil.In(fusion.Beijing()).Format("15:04:05")})
 	}
 	for _, u := range s.platforms {
 		u.mu.Lock()

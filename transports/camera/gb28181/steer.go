@@ -17,56 +17,56 @@ type movement struct {
 
 // Steer implements video.Steerer. Commands don't queue behind other tasks, nor wait for the answer to the
 // previous command.
-func (c *camera) Steer(s video.Steer, then func(error)) {
+func (c *camera) Steer(s video.Steer, callback func(error)) {
 	cmd, err := ptzOf(s)
-	if err == nil && !c.there() {
+	if err == nil && !c.deviceOnline() {
 		err = fusion.E(fusion.CutOff, "source_offline", "")
 	}
 	if err != nil {
-		then(err)
+		callback(err)
 		return
 	}
-	order := func(ctx context.Context) error {
+	send := func(ctx context.Context) error {
 		return c.device.control(ctx, message{DeviceID: c.id, PTZCmd: cmd.String(), Info: &messageInfo{Priority: "5"}})
 	}
 	started := false
 	if s.Preset != 0 && s.Do != video.GoTo {
 		c.mu.Lock()
-		c.presetsAskedAt = time.Time{}
+		c.presetsAskedAt = time.Time{} // the list of presets changes
 		c.mu.Unlock()
-		started = c.device.server.spawn(func(ctx context.Context) { then(c.commandResult(order(ctx))) })
+		started = c.device.server.spawn(func(ctx context.Context) { callback(c.commandResult(send(ctx))) })
 	} else {
-		started = c.move(order, then)
+		started = c.move(send, callback)
 	}
 	if !started {
-		then(errNotRunning)
+		callback(errNotRunning)
 	}
 }
 
 // move gives a camera a command that replaces the previous one. The previous one is no longer repeated, even
 // without an answer, since it could arrive after this one.
-func (c *camera) move(order func(context.Context) error, then func(error)) bool {
+func (c *camera) move(send func(context.Context) error, callback func(error)) bool {
 	ctx, stop := context.WithCancel(context.Background())
 	m := &movement{stop: stop, done: make(chan struct{})}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	before := c.moving
-	started := c.device.server.spawn(func(life context.Context) {
+	previous := c.moving
+	started := c.device.server.spawn(func(serverCtx context.Context) {
 		defer close(m.done)
 		defer stop()
-		defer context.AfterFunc(life, stop)()
-		if before != nil {
-			before.stop()
-			<-before.done
+		defer context.AfterFunc(serverCtx, stop)()
+		if previous != nil {
+			previous.stop()
+			<-previous.done
 		}
 		var err error
 		if ctx.Err() == nil {
-			err = order(ctx)
+			err = send(ctx)
 		}
 		if ctx.Err() != nil {
 			err = nil // a later command has replaced it
 		}
-		then(c.commandResult(err))
+		callback(c.commandResult(err))
 	})
 	if started {
 		c.moving = m

@@ -14,11 +14,11 @@ func TestSteeringPassesWhatElseIsAsked(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶"})
-	c := x.video.Origin(x.sources(1)[0].ID).(*camera)
+	c := x.video.Origin(x.waitForSources(1)[0].ID).(*camera)
 	answered := make(chan struct{})
 	defer close(answered)
 	if !c.device.enqueue(func(context.Context) { <-answered }) {
-		t.Fatal("it is away")
+		t.Fatal("the task wasn't queued: the device is offline")
 	}
 	for _, s := range []video.Steer{{Pan: 0.5}, {}} {
 		done := make(chan error, 1)
@@ -36,17 +36,17 @@ func TestSteeringPassesWhatElseIsAsked(t *testing.T) {
 func TestAStopPassesAMovementThatIsNotAnswered(t *testing.T) {
 	x := newSite(t, Config{Secret: password}, 1)
 	x.registered(gbcamera.Config{})
-	c := x.video.Origin(x.sources(1)[0].ID).(*camera)
-	sent, said := make(chan struct{}), make(chan error, 2)
+	c := x.video.Origin(x.waitForSources(1)[0].ID).(*camera)
+	sent, results := make(chan struct{}), make(chan error, 2)
 	c.move(func(ctx context.Context) error {
 		close(sent)
 		<-ctx.Done()
 		return ctx.Err()
-	}, func(err error) { said <- err })
+	}, func(err error) { results <- err })
 	<-sent
-	c.move(func(context.Context) error { return nil }, func(err error) { said <- err })
+	c.move(func(context.Context) error { return nil }, func(err error) { results <- err })
 	for range 2 {
-		if err := <-said; err != nil {
+		if err := <-results; err != nil {
 			t.Error(err)
 		}
 	}
@@ -56,7 +56,7 @@ func TestACameraThatRefusesToTurn(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password}, 1)
 	x.registered(gbcamera.Config{Quirks: gbcamera.Quirks{Refuses: "DeviceControl"}})
-	c := x.video.Origin(x.sources(1)[0].ID).(*camera)
+	c := x.video.Origin(x.waitForSources(1)[0].ID).(*camera)
 	done := make(chan error, 1)
 	c.Steer(video.Steer{Pan: 1}, func(err error) { done <- err })
 	if err := <-done; fusion.ReasonOf(err) != "camera_cannot" {

@@ -20,7 +20,7 @@ type subscriber struct {
 	dialog   *dialog
 	event    string  // the platform's Event header
 	query    message // what it asked for
-	until    time.Time
+	expires  time.Time
 	interval time.Duration // time between positions
 	next     time.Time
 
@@ -37,48 +37,48 @@ const (
 
 // onSubscribe handles a higher platform's subscription.
 func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
-	u := s.upwardOf(req)
+	u := s.platformOf(req)
 	if u == nil {
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
 	m, _, err := decode(document(req))
-	life, refresh := expiresOf(req), u.subscriber(req.CallID().Value())
+	life, existing := expiresOf(req), u.subscriber(req.CallID().Value())
 	switch {
-	case refresh == nil && (err != nil || m.CmdType != "Catalog" && m.CmdType != "MobilePosition" && m.CmdType != "Alarm"):
+	case existing == nil && (err != nil || m.CmdType != "Catalog" && m.CmdType != "MobilePosition" && m.CmdType != "Alarm"):
 		s.answer(tx, req, 489, "Bad Event")
 		return
 	case life > 0:
 		life = min(max(life, minSubscription), maxSubscription)
 	}
-	f := refresh
-	if f == nil {
-		f = &subscriber{dialog: s.acceptDialog(req), query: m, reported: make(map[ID]string),
+	sub := existing
+	if sub == nil {
+		sub = &subscriber{dialog: s.acceptDialog(req), query: m, reported: make(map[ID]string),
 			located: make(map[ID]time.Time)}
 		if h := req.GetHeader("Event"); h != nil {
-			f.event = h.Value()
+			sub.event = h.Value()
 		}
 	}
 	res := sip.NewResponseFromRequest(req, 200, "OK", nil)
-	if refresh == nil {
-		f.dialog.localTag, _ = res.To().Params.Get("tag")
+	if existing == nil {
+		sub.dialog.localTag, _ = res.To().Params.Get("tag")
 	}
 	interval := positionInterval
 	if n, err := strconv.Atoi(strings.TrimSpace(m.Interval)); err == nil && n > 0 && n < 3600 {
 		interval = time.Duration(n) * time.Second
 	}
-	if !u.subscribe(f, life, interval) {
+	if !u.subscribe(sub, life, interval) {
 		s.answer(tx, req, 503, "Too many subscriptions")
 		return
 	}
-	if st := s.running(); st != nil {
-		res.AppendHeader(s.way(st, f.dialog.hop).Contact(sipstack.User(req.Recipient)))
+	if st := s.runningStack(); st != nil {
+		res.AppendHeader(s.routeTo(st, sub.dialog.hop).Contact(sipstack.User(req.Recipient)))
 	}
 	res.AppendHeader(sip.NewHeader("Expires", seconds(life)))
 	s.send(tx, res)
 	if life == 0 {
 		// Required by RFC 6665 §4.4.1.
-		u.tasks.add(func(ctx context.Context) { _ = f.notify(ctx, nil, "terminated;reason=timeout") })
+		u.tasks.add(func(ctx context.Context) { _ = sub.notify(ctx, nil, "terminated;reason=timeout") })
 	}
 }
 
@@ -89,10 +89,10 @@ func (u *platformClient) subscriber(callID string) *subscriber {
 }
 
 // subscribe adds, renews or ends a subscription. It reports false if there are too many.
-func (u *platformClient) subscribe(f *subscriber, life, interval time.Duration) bool {
+func (u *platformClient) subscribe(sub *subscriber, life, interval time.Duration) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	id := f.dialog.callID
+	id := sub.dialog.callID
 	if life == 0 {
 		delete(u.subscribers, id)
 		return true
@@ -100,41 +100,41 @@ func (u *platformClient) subscribe(f *subscriber, life, interval time.Duration) 
 	if u.subscribers[id] == nil && len(u.subscribers) >= maxSubscribers {
 		return false
 	}
-	f.until, f.interval = u.server.deps.Now().Add(life), interval
-	u.subscribers[id] = f
+	sub.expires, sub.interval = u.server.deps.Now().Add(life), interval
+	u.subscribers[id] = sub
 	return true
 }
 
-// tick reports news to the subscribers, once a second.
+// tick sends updates to the subscribers, once a second.
 func (u *platformClient) tick(now time.Time) {
 	var due []*subscriber
 	u.mu.Lock()
-	for id, f := range u.subscribers {
-		if now.After(f.until) {
+	for id, sub := range u.subscribers {
+		if now.After(sub.expires) {
 			delete(u.subscribers, id)
-		} else if f.query.CmdType != "Alarm" && !now.Before(f.next) {
-			if f.next = now; f.query.CmdType == "MobilePosition" {
-				f.next = now.Add(f.interval)
+		} else if sub.query.CmdType != "Alarm" && !now.Before(sub.next) {
+			if sub.next = now; sub.query.CmdType == "MobilePosition" {
+				sub.next = now.Add(sub.interval)
 			}
-			due = append(due, f)
+			due = append(due, sub)
 		}
 	}
 	u.mu.Unlock()
-	for _, f := range due {
-		for _, m := range u.news(f) {
-			if !u.tasks.add(func(ctx context.Context) { u.report(ctx, f, m) }) {
+	for _, sub := range due {
+		for _, m := range u.updatesFor(sub) {
+			if !u.tasks.add(func(ctx context.Context) { u.report(ctx, sub, m) }) {
 				break // The platform doesn't answer. It can ask later for what it has missed.
 			}
 		}
 	}
 }
 
-// news returns the documents that a subscriber hasn't received yet. Only tick calls it.
-func (u *platformClient) news(f *subscriber) (list []message) {
+// updatesFor returns the documents that a subscriber hasn't received yet. Only tick calls it.
+func (u *platformClient) updatesFor(sub *subscriber) (list []message) {
 	for _, o := range u.cfg.Cameras {
 		src := u.source(o.ID)
-		if f.query.CmdType == "MobilePosition" {
-			if m, ok := u.position(f, o.ID, src); ok {
+		if sub.query.CmdType == "MobilePosition" {
+			if m, ok := u.position(sub, o.ID, src); ok {
 				list = append(list, m)
 			}
 			continue
@@ -143,10 +143,10 @@ func (u *platformClient) news(f *subscriber) (list []message) {
 		if src != nil && src.Info().Online {
 			event = "ON"
 		}
-		if f.reported[o.ID] == event {
+		if sub.reported[o.ID] == event {
 			continue
 		}
-		f.reported[o.ID] = event
+		sub.reported[o.ID] = event
 		it := u.item(o)
 		it.Event = event
 		list = append(list, message{CmdType: "Catalog", DeviceID: u.cfg.User, SumNum: "1", Devices: &deviceList{Num: "1", Items: []deviceItem{it}}})
@@ -155,15 +155,15 @@ func (u *platformClient) news(f *subscriber) (list []message) {
 }
 
 // position returns a carried camera's position if it is newer than the last reported one.
-func (u *platformClient) position(f *subscriber, id ID, src *video.Source) (m message, news bool) {
+func (u *platformClient) position(sub *subscriber, id ID, src *video.Source) (m message, newer bool) {
 	if src == nil || src.Info().Unit == 0 || u.server.deps.Where == nil {
 		return m, false
 	}
 	lat, lon, at, ok := u.server.deps.Where(src.Info().Unit)
-	if !ok || !at.After(f.located[id]) {
+	if !ok || !at.After(sub.located[id]) {
 		return m, false
 	}
-	f.located[id] = at
+	sub.located[id] = at
 	return message{
 		CmdType: "MobilePosition", DeviceID: id, Time: at.In(fusion.Beijing()).Format(timeLayout),
 		Longitude: fmt.Sprintf("%.6f", lon), Latitude: fmt.Sprintf("%.6f", lat), Speed: "0", Direction: "0",
@@ -176,9 +176,9 @@ func (s *Server) Raised(a Alarm) {
 	for _, u := range s.platforms {
 		u.mu.Lock()
 		var list []*subscriber
-		for _, f := range u.subscribers {
-			if f.query.CmdType == "Alarm" {
-				list = append(list, f)
+		for _, sub := range u.subscribers {
+			if sub.query.CmdType == "Alarm" {
+				list = append(list, sub)
 			}
 		}
 		u.mu.Unlock()
@@ -186,15 +186,16 @@ func (s *Server) Raised(a Alarm) {
 		if len(list) == 0 || id == "" {
 			continue
 		}
+		const highestPriority, deviceAlarm = "1", "2"
 		m := message{
-			CmdType: "Alarm", DeviceID: id, AlarmPriority: "1", AlarmMethod: "2",
+			CmdType: "Alarm", DeviceID: id, AlarmPriority: highestPriority, AlarmMethod: deviceAlarm,
 			AlarmTime: a.At.In(fusion.Beijing()).Format(timeLayout), AlarmDescription: a.Text,
 		}
 		if a.Lat != nil && a.Lon != nil {
 			m.Latitude, m.Longitude = fmt.Sprintf("%.6f", *a.Lat), fmt.Sprintf("%.6f", *a.Lon)
 		}
-		for _, f := range list {
-			u.tasks.add(func(ctx context.Context) { u.report(ctx, f, m) })
+		for _, sub := range list {
+			u.tasks.add(func(ctx context.Context) { u.report(ctx, sub, m) })
 		}
 	}
 }
@@ -211,34 +212,34 @@ func (u *platformClient) carriedBy(unit fusion.Number) ID {
 
 // report sends a document to a subscriber. If the platform no longer knows the subscription, it ends (RFC
 // 6665 §4.2.2).
-func (u *platformClient) report(ctx context.Context, f *subscriber, m message) {
-	m.XMLName, m.SN = element("Notify"), u.server.number()
+func (u *platformClient) report(ctx context.Context, sub *subscriber, m message) {
+	m.XMLName, m.SN = element("Notify"), u.server.nextSN()
 	body, err := encode(m)
 	if err == nil {
-		err = f.notify(ctx, body, fmt.Sprintf("active;expires=%d", u.left(f)))
+		err = sub.notify(ctx, body, fmt.Sprintf("active;expires=%d", u.secondsLeft(sub)))
 	}
 	if err == nil {
 		return
 	}
 	u.server.deps.Log.Info("GB/T 28181: a higher platform refuses or ignores a notification", "name", u.cfg.Name,
 		"what", m.CmdType, "error", err)
-	if r, refused := err.(refusal); refused && r.code == 481 {
-		u.subscribe(f, 0, 0)
+	if r, refused := err.(refusal); refused && r.code == sip.StatusCallTransactionDoesNotExists {
+		u.subscribe(sub, 0, 0) // a lifetime of 0 ends it
 	}
 }
 
-// left returns how many seconds a subscription still lasts.
-func (u *platformClient) left(f *subscriber) int {
+// secondsLeft returns how many seconds a subscription still lasts.
+func (u *platformClient) secondsLeft(sub *subscriber) int {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return max(0, int(f.until.Sub(u.server.deps.Now()).Seconds()))
+	return max(0, int(sub.expires.Sub(u.server.deps.Now()).Seconds()))
 }
 
-func (f *subscriber) notify(ctx context.Context, body []byte, state string) error {
-	kind := ""
+func (sub *subscriber) notify(ctx context.Context, body []byte, state string) error {
+	contentType := ""
 	if len(body) > 0 {
-		kind = contentXML
+		contentType = contentXML
 	}
-	_, err := f.dialog.do(ctx, sip.NOTIFY, kind, body, sip.NewHeader("Event", f.event), sip.NewHeader("Subscription-State", state))
+	_, err := sub.dialog.do(ctx, sip.NOTIFY, contentType, body, sip.NewHeader("Event", sub.event), sip.NewHeader("Subscription-State", state))
 	return err
 }

@@ -31,23 +31,23 @@ type talkback struct {
 	channel *radio.Channel
 
 	mu          sync.Mutex
-	line        *line
+	call        *speechCall
 	asking      bool
 	poke        chan struct{} // wakes askLoop at once
 	invited     time.Time     // when it was last asked to call us
-	silentCalls int           // calls in a row that soon brought no sound
+	silentCalls int           // consecutive calls that were given up for silence soon after they began
 
-	hearing sync.Mutex
-	decoder codec.Decoder
-	voice   *tone.Voice
-	pcm     []int16
-	open    bool
-	soundAt time.Time    // when sound last came from the microphone
-	sent    atomic.Int64 // when speech was last sent, in Unix ns
+	micMu    sync.Mutex
+	decoder  codec.Decoder
+	voice    *tone.Voice
+	pcm      []int16
+	talking  bool         // the channel was told that the device talks
+	soundAt  time.Time    // when sound last came from the microphone
+	lastSent atomic.Int64 // when speech was last sent, in Unix ns
 }
 
-// line is the device's call for speech.
-type line struct {
+// speechCall is the device's call for speech.
+type speechCall struct {
 	dialog *dialog
 	conn   *rtpConn
 	ssrc   uint32
@@ -85,8 +85,8 @@ func newTalkback(s *Server, cfg Device) (*talkback, error) {
 	return t, err
 }
 
-// wake asks the device to call us, repeatedly while it is online and hasn't called.
-func (t *talkback) wake() {
+// requestCall asks the device to call us, repeatedly while it is online and hasn't called.
+func (t *talkback) requestCall() {
 	t.mu.Lock()
 	begin := !t.asking
 	t.asking = true
@@ -117,7 +117,7 @@ func (t *talkback) askLoop(ctx context.Context) {
 			return
 		}
 		t.mu.Lock()
-		idle := t.line == nil && t.server.deps.Now().Sub(t.invited) > callBackTimeout
+		idle := t.call == nil && t.server.deps.Now().Sub(t.invited) > callBackTimeout
 		if idle {
 			t.invited = t.server.deps.Now()
 		}
@@ -127,10 +127,10 @@ func (t *talkback) askLoop(ctx context.Context) {
 				t.mu.Lock()
 				t.invited = t.server.deps.Now() // it may have waited behind other tasks
 				t.mu.Unlock()
-				m := message{XMLName: element("Notify"), CmdType: "Broadcast", SN: t.server.number(),
+				m := message{XMLName: element("Notify"), CmdType: "Broadcast", SN: t.server.nextSN(),
 					SourceID: t.server.cfg.ID, TargetID: d.speaker()}
 				if err := d.send(ctx, m); err != nil {
-					t.refused(err.Error())
+					t.logRefusal(err.Error())
 				}
 			})
 		}
@@ -142,29 +142,29 @@ func (t *talkback) askLoop(ctx context.Context) {
 	}
 }
 
-func (t *talkback) refused(why string) {
+func (t *talkback) logRefusal(why string) {
 	t.server.deps.Log.Warn("GB/T 28181: a device does not talk back", "id", t.cfg.ID, "why", why)
 }
 
-// expects reports whether the device was asked to call.
-func (t *talkback) expects() bool {
+// expectsCall reports whether the device was asked to call.
+func (t *talkback) expectsCall() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.line == nil && !t.invited.IsZero() && t.server.deps.Now().Sub(t.invited) < callBackTimeout
+	return t.call == nil && !t.invited.IsZero() && t.server.deps.Now().Sub(t.invited) < callBackTimeout
 }
 
 // onInvite handles calls: of devices for speech, and of higher platforms for pictures.
 func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
-	if u := s.upwardOf(req); u != nil {
+	if u := s.platformOf(req); u != nil {
 		u.onInvite(req, tx)
 		return
 	}
-	d := s.from(req, tx)
+	d := s.senderOf(req, tx)
 	if d == nil {
 		return
 	}
-	t := s.talkOf(d.id)
-	if t == nil || !t.expects() {
+	t := s.talkbackOf(d.id)
+	if t == nil || !t.expectsCall() {
 		s.answer(tx, req, 403, "Nobody asked")
 		return
 	}
@@ -177,40 +177,40 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 
 // answerCall answers the device's call.
 func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error {
-	offer, err := parseSDP(described(req))
+	offer, err := parseSDP(sdpOf(req))
 	if err != nil {
 		return err
 	}
 	if offer.media != "audio" || !slices.Contains(offer.payloads, payloadPCMA) {
 		return fmt.Errorf("%w: no G.711 A-law", errBadSDP)
 	}
-	s, media := t.server, answering(offer)
+	s, media := t.server, mediaForOffer(offer)
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.PCMA})
 	if err != nil {
 		return err
 	}
-	l, err := openLane(&s.ports, media)
+	l, err := openRTPConn(&s.ports, media)
 	if err != nil {
 		return err
 	}
-	n := &line{conn: l, ssrc: offer.ssrc, twoWay: offer.way != "recvonly", encoder: enc, seq: uint16(sipstack.Random()),
+	n := &speechCall{conn: l, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc, seq: uint16(sipstack.Random()),
 		time: uint32(sipstack.Random())}
 	if n.ssrc == 0 {
 		n.ssrc = s.ssrc(false)
 	}
 	answer := description{
 		session: "Play", addr: s.localAddr(sourceOf(req).Addr()), port: l.port, media: "audio", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPCMA},
-		formats: map[int]string{payloadPCMA: "PCMA/8000"},
-		way:     map[bool]string{true: "sendrecv", false: "sendonly"}[n.twoWay], ssrc: n.ssrc,
+		formats:   map[int]string{payloadPCMA: "PCMA/8000"},
+		direction: map[bool]string{true: "sendrecv", false: "sendonly"}[n.twoWay], ssrc: n.ssrc,
 	}
 	n.dialog = s.acceptDialog(req)
 	res := n.dialog.accept(req, []byte(answer.write(s.cfg.ID)))
 	ctx, cancel := context.WithCancel(context.Background())
-	n.cancel, n.dialog.bye = cancel, cancel
+	n.cancel, n.dialog.onBye = cancel, cancel
 	n.dialog.register()
 	err = n.dialog.answerCall(ctx, cancel, tx, res)
-	started := err == nil && s.spawn(func(life context.Context) {
-		defer context.AfterFunc(life, cancel)()
+	started := err == nil && s.spawn(func(serverCtx context.Context) {
+		defer context.AfterFunc(serverCtx, cancel)()
 		t.serve(ctx, n, netip.AddrPortFrom(offer.addr, offer.port), sourceOf(req).Addr())
 	})
 	if !started {
@@ -222,43 +222,43 @@ func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error 
 }
 
 // serve runs the call until it is hung up.
-func (t *talkback) serve(ctx context.Context, n *line, to netip.AddrPort, device netip.Addr) {
+func (t *talkback) serve(ctx context.Context, n *speechCall, to netip.AddrPort, device netip.Addr) {
 	defer n.cancel()
 	silent := false
 	err := n.conn.setPeer(ctx, to)
 	if err == nil {
 		t.mu.Lock()
-		t.line = n
+		t.call = n
 		t.channel.Up(true)
 		t.mu.Unlock()
 		t.server.deps.Log.Info("GB/T 28181: a device talks in its groups", "id", t.cfg.ID, "both ways", n.twoWay)
-		a := &reorderBuffer{ssrc: 0, bad: &t.server.bad, now: t.server.deps.Now, each: func(p *rtp.Packet, _ bool) {
+		buffer := &reorderBuffer{ssrc: 0, bad: &t.server.bad, now: t.server.deps.Now, onPacket: func(p *rtp.Packet, _ bool) {
 			if n.twoWay && p.PayloadType == payloadPCMA {
 				t.handleSound(p.Payload)
 			}
-		}, reception: t.server.reception(speechClock)}
-		n.conn.control = func(b []byte) { a.reception.control(b, t.server.deps.Now()) }
-		over := make(chan error, 1)
+		}, reception: t.server.newReception(speechClock)}
+		n.conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, t.server.deps.Now()) }
+		receiveErr := make(chan error, 1)
 		go func() {
-			over <- n.conn.receive([]netip.Addr{device, to.Addr()}, a.push, func() { t.server.bad.foreign.Add(1) })
+			receiveErr <- n.conn.receive([]netip.Addr{device, to.Addr()}, buffer.push, func() { t.server.bad.foreign.Add(1) })
 			n.cancel()
 		}()
 		began := t.server.deps.Now()
 		t.watchSound(ctx, func(now time.Time) {
-			a.reception.sendReport(n.conn, now)
-			if silent = n.twoWay && t.silenced(began, time.Unix(0, a.last.Load()), now); silent {
+			buffer.reception.sendReport(n.conn, now)
+			if silent = n.twoWay && t.giveUpOnSilence(began, time.Unix(0, buffer.last.Load()), now); silent {
 				n.cancel()
 			}
 		})
 		n.conn.close()
-		err = <-over
+		err = <-receiveErr
 	}
 	n.conn.close()
 	t.drop(n)
 	n.dialog.unregister()
 	n.dialog.hangUp()
 	if silent { // the device may only have room for one call
-		t.wake()
+		t.requestCall()
 	}
 	t.server.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", silent,
 		"error", err)
@@ -267,22 +267,22 @@ func (t *talkback) serve(ctx context.Context, n *line, to netip.AddrPort, device
 // A restarted device has forgotten its call, so a call without any packets is made again. Some devices send
 // only while somebody speaks and look the same, so this happens only a few times.
 const (
-	lineSilent     = 10 * time.Second // without a packet, for a device that sends and receives
-	maxSilentCalls = 2
-	lineLong       = time.Minute // after this long with sound, silentCalls begins again at 0
+	callSilenceTimeout  = 10 * time.Second // without a packet, for a device that sends and receives
+	maxSilentCalls      = 2
+	healthyCallDuration = time.Minute // after this long with sound, silentCalls begins again at 0
 )
 
-// silenced reports whether to give up a call because nothing arrives.
-func (t *talkback) silenced(began, last, now time.Time) bool {
+// giveUpOnSilence reports whether to give up a call because nothing arrives.
+func (t *talkback) giveUpOnSilence(began, last, now time.Time) bool {
 	if last.Before(began) {
 		last = began
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if now.Sub(last) <= lineSilent || t.silentCalls >= maxSilentCalls {
+	if now.Sub(last) <= callSilenceTimeout || t.silentCalls >= maxSilentCalls {
 		return false
 	}
-	if t.silentCalls++; last.Sub(began) > lineLong {
+	if t.silentCalls++; last.Sub(began) > healthyCallDuration {
 		t.silentCalls = 0
 	}
 	t.invited = time.Time{}
@@ -290,44 +290,44 @@ func (t *talkback) silenced(began, last, now time.Time) bool {
 }
 
 // drop ends a call if it is still the current one.
-func (t *talkback) drop(n *line) {
+func (t *talkback) drop(n *speechCall) {
 	t.mu.Lock()
-	mine := n != nil && t.line == n
-	if mine {
-		t.line = nil
+	current := n != nil && t.call == n
+	if current {
+		t.call = nil
 		t.channel.Up(false)
 	}
 	t.mu.Unlock()
-	if mine {
+	if current {
 		n.cancel()
-		t.silence()
+		t.endTalk()
 	}
 }
 
-// watchSound ends the device's talk if its sound stops in the middle. It runs until ctx ends and calls look a
-// few times a second.
-func (t *talkback) watchSound(ctx context.Context, look func(time.Time)) {
+// watchSound ends the device's talk if its sound stops in the middle. It runs until ctx ends and calls
+// onTick a few times a second.
+func (t *talkback) watchSound(ctx context.Context, onTick func(time.Time)) {
 	for range jobs.Every(ctx, talkTimeout/2) {
-		look(t.server.deps.Now())
-		t.hearing.Lock()
-		if t.open && time.Since(t.soundAt) > talkTimeout {
-			t.close()
+		onTick(t.server.deps.Now())
+		t.micMu.Lock()
+		if t.talking && time.Since(t.soundAt) > talkTimeout {
+			t.endTalkLocked()
 		}
-		t.hearing.Unlock()
+		t.micMu.Unlock()
 	}
 }
 
 // speaks reports whether sound arrives from the device's microphone.
 func (t *talkback) speaks() bool {
-	t.hearing.Lock()
-	defer t.hearing.Unlock()
+	t.micMu.Lock()
+	defer t.micMu.Unlock()
 	return time.Since(t.soundAt) < talkTimeout
 }
 
 // hangUp ends the call. The device may be asked at once to call again.
 func (t *talkback) hangUp() {
 	t.mu.Lock()
-	n := t.line
+	n := t.call
 	if n != nil {
 		t.invited = time.Time{}
 	}
@@ -335,14 +335,14 @@ func (t *talkback) hangUp() {
 	t.drop(n)
 }
 
-var errNoLine = errors.New("the device has not called for speech")
+var errNoCall = errors.New("the device has not called for speech")
 
 // Key implements radio.Air.
 func (t *talkback) Key(radio.Transmission) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.line == nil {
-		return errNoLine
+	if t.call == nil {
+		return errNoCall
 	}
 	return nil
 }
@@ -355,10 +355,10 @@ func (t *talkback) Send(payload []byte) {
 	if len(payload) != 2*codec.FrameSamples {
 		return
 	}
-	t.sent.Store(time.Now().UnixNano())
+	t.lastSent.Store(time.Now().UnixNano())
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	n := t.line
+	n := t.call
 	if n == nil {
 		return
 	}
@@ -384,7 +384,7 @@ func (t *talkback) Send(payload []byte) {
 // handlePictureSound takes the sound that comes with the pictures. It is used only if the call brings none.
 func (t *talkback) handlePictureSound(pcma []byte) {
 	t.mu.Lock()
-	wanted := t.line != nil && !t.line.twoWay
+	wanted := t.call != nil && !t.call.twoWay
 	t.mu.Unlock()
 	if wanted {
 		t.handleSound(pcma)
@@ -393,50 +393,50 @@ func (t *talkback) handlePictureSound(pcma []byte) {
 
 // handleSound takes the microphone's sound in G.711 A-law.
 func (t *talkback) handleSound(pcma []byte) {
-	t.hearing.Lock()
-	defer t.hearing.Unlock()
+	t.micMu.Lock()
+	defer t.micMu.Unlock()
 	t.soundAt = time.Now()
 	var err error
 	if t.pcm, err = t.decoder.Decode(t.pcm, pcma[:min(len(pcma), 8*pcmaPacket)]); err != nil {
 		return
 	}
 	for len(t.pcm) >= codec.FrameSamples {
-		t.frame((*[codec.FrameSamples]int16)(t.pcm))
+		t.handleFrame((*[codec.FrameSamples]int16)(t.pcm))
 		t.pcm = append(t.pcm[:0], t.pcm[codec.FrameSamples:]...)
 	}
 }
 
-func (t *talkback) frame(pcm *[codec.FrameSamples]int16) {
-	if time.Since(time.Unix(0, t.sent.Load())) < echoWindow {
-		t.close()
+func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
+	if time.Since(time.Unix(0, t.lastSent.Load())) < echoWindow {
+		t.endTalkLocked()
 		return
 	}
-	said := t.voice.Feed(nil, pcm)
-	if len(said) > 0 && !t.open {
-		t.open = true
+	speech := t.voice.Feed(nil, pcm)
+	if len(speech) > 0 && !t.talking {
+		t.talking = true
 		t.channel.Carrier(radio.Call{})
 	}
 	var raw [2 * codec.FrameSamples]byte
-	for ; len(said) >= codec.FrameSamples; said = said[codec.FrameSamples:] {
-		for i, v := range said[:codec.FrameSamples] {
+	for ; len(speech) >= codec.FrameSamples; speech = speech[codec.FrameSamples:] {
+		for i, v := range speech[:codec.FrameSamples] {
 			binary.NativeEndian.PutUint16(raw[2*i:], uint16(v))
 		}
 		t.channel.Speech(raw[:], 0)
 	}
 	if !t.voice.Active() {
-		t.close()
+		t.endTalkLocked()
 	}
 }
 
-func (t *talkback) close() {
-	if t.open {
-		t.open = false
+func (t *talkback) endTalkLocked() {
+	if t.talking {
+		t.talking = false
 		t.channel.Gone()
 	}
 }
 
-func (t *talkback) silence() {
-	t.hearing.Lock()
-	defer t.hearing.Unlock()
-	t.close()
+func (t *talkback) endTalk() {
+	t.micMu.Lock()
+	defer t.micMu.Unlock()
+	t.endTalkLocked()
 }

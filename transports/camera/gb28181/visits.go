@@ -22,7 +22,7 @@ type Visit struct {
 	Mark string     `json:"mark"` // derived from the password; a new password ends the registration
 }
 
-// Visits stores registrations, so that they survive a restart. Its methods may take their time.
+// Visits stores registrations, so that they survive a restart. Its methods may block.
 type Visits interface {
 	Load() (map[ID]Visit, error)
 	Save(map[ID]Visit) error
@@ -33,36 +33,37 @@ const (
 	saveVisitsEvery = 10 * time.Minute   // time between saves if there are no new registrations
 )
 
-// markOf identifies a password without revealing it.
-func markOf(id ID, password string) string {
+// passwordHash identifies a password without revealing it.
+func passwordHash(id ID, password string) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 visit/1\x00%s\x00%s", id, password))
 	return hex.EncodeToString(sum[:8])
 }
 
-// visit remembers a registration. Called with Server.mu held.
-func (s *Server) visit(id ID, from netip.Addr, password string, now time.Time) {
-	v := Visit{From: from, At: now, Mark: markOf(id, password)}
+// recordVisit remembers a registration. Called with Server.mu held.
+func (s *Server) recordVisit(id ID, from netip.Addr, password string, now time.Time) {
+	v := Visit{From: from, At: now, Mark: passwordHash(id, password)}
 	old := s.visits[id]
 	s.visits[id] = v
-	s.visited = s.visited || old.From != v.From || old.Mark != v.Mark
+	s.visitsDirty = s.visitsDirty || old.From != v.From || old.Mark != v.Mark
 }
 
-// remembers reports whether a request is a sign of life from a device that has registered from the same
-// address. Called with Server.mu held.
-func (s *Server) remembers(req *sip.Request, from netip.Addr, now time.Time) bool {
+// isKnownKeepAlive reports whether a request is a keep-alive from a device that has recently registered from
+// the same address, with the password that is still valid. Called with Server.mu held.
+func (s *Server) isKnownKeepAlive(req *sip.Request, from netip.Addr, now time.Time) bool {
 	id := ID(sipstack.User(req.From().Address))
-	v, there := s.visits[id]
-	return there && v.From == from && now.Sub(v.At) < visitLife && req.Method == sip.MESSAGE && bytes.Contains(req.Body(), []byte("Keepalive")) &&
-		v.Mark == markOf(id, s.passwordOf(s.known[id]))
+	v, found := s.visits[id]
+	return found && v.From == from && now.Sub(v.At) < visitLife &&
+		req.Method == sip.MESSAGE && bytes.Contains(req.Body(), []byte("Keepalive")) &&
+		v.Mark == passwordHash(id, s.passwordOf(s.configured[id]))
 }
 
 // revive accepts a sign of life as a registration. It returns nil if the request isn't one.
 func (s *Server) revive(req *sip.Request, from netip.Addr, now time.Time) *device {
 	s.mu.Lock()
-	known := s.remembers(req, from, now)
+	known := s.isKnownKeepAlive(req, from, now)
 	s.mu.Unlock()
 	id := ID(sipstack.User(req.From().Address))
-	cfg, ok := s.accept(id)
+	cfg, ok := s.configFor(id)
 	if !known || !ok {
 		return nil
 	}
@@ -71,7 +72,7 @@ func (s *Server) revive(req *sip.Request, from netip.Addr, now time.Time) *devic
 		return nil
 	}
 	s.mu.Lock()
-	d.by = sipstack.Registration{} // so that its next REGISTER doesn't look like a restart
+	d.registration = sipstack.Registration{} // so that its next REGISTER doesn't look like a restart
 	s.mu.Unlock()
 	d.queryAll()
 	return d
@@ -98,16 +99,16 @@ func (s *Server) saveVisits(now time.Time) {
 	s.mu.Lock()
 	for id, v := range s.visits {
 		if d := s.devices[id]; d != nil && d.online {
-			v.At = d.heard
+			v.At = d.lastHeard
 			s.visits[id] = v
 		} else if now.Sub(v.At) > visitLife {
 			delete(s.visits, id)
 		}
 	}
-	due := s.deps.Visits != nil && (s.visited || now.Sub(s.visitsAt) > saveVisitsEvery)
+	due := s.deps.Visits != nil && (s.visitsDirty || now.Sub(s.visitsSavedAt) > saveVisitsEvery)
 	var all map[ID]Visit
 	if due {
-		s.visited, s.visitsAt, all = false, now, maps.Clone(s.visits)
+		s.visitsDirty, s.visitsSavedAt, all = false, now, maps.Clone(s.visits)
 	}
 	s.mu.Unlock()
 	if due {

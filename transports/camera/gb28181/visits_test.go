@@ -18,19 +18,20 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 	t.Parallel()
 	x := newSite(t, Config{Secret: password}, 1)
 	d := x.registered(gbcamera.Config{Name: "坝顶"})
-	x.sources(1)
+	x.waitForSources(1)
 	x.server.mu.Lock()
 	known := x.server.devices[deviceID]
 	x.server.mu.Unlock()
-	known.lose("it was silent")
-	x.sources(0)
+	known.goOffline("it was silent")
+	x.waitForSources(0)
 	if err := d.Alive(t.Context()); err != nil {
 		t.Error(err)
 	}
-	x.sources(1)
+	x.waitForSources(1)
 
+	// After a restart, a saved registration counts only if it still matches.
 	x.server.mu.Lock()
-	kept := maps.Clone(x.server.visits)
+	saved := maps.Clone(x.server.visits)
 	x.server.mu.Unlock()
 	for name, c := range map[string]struct {
 		secret string
@@ -47,7 +48,7 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			y := newSite(t, Config{Secret: c.secret}, 1)
-			v := kept[deviceID]
+			v := saved[deviceID]
 			c.spoil(&v)
 			y.server.mu.Lock()
 			y.server.visits[deviceID] = v
@@ -56,7 +57,7 @@ func TestASignOfLifeOfAKnownDeviceIsARegistration(t *testing.T) {
 				t.Errorf("its sign of life: %v", err)
 			}
 			if c.known {
-				y.sources(1)
+				y.waitForSources(1)
 			}
 		})
 	}
@@ -68,7 +69,7 @@ func TestALateCatalogueIsTaken(t *testing.T) {
 	x := newSite(t, Config{Secret: password}, 1)
 	const platform = "34020000002000000009"
 	x.registered(gbcamera.Config{ID: platform, Name: "镇", Quirks: gbcamera.Quirks{Refuses: "Catalog"}})
-	x.sources(1) // the platform itself, while it names no other camera
+	x.waitForSources(1) // the platform itself, while it names no other camera
 	x.server.mu.Lock()
 	d := x.server.devices[platform]
 	x.server.mu.Unlock()
@@ -81,21 +82,21 @@ func TestALateCatalogueIsTaken(t *testing.T) {
 	}
 	const one, two, three = "34020000001310000001", "34020000001310000002", "34020000001310000003"
 	d.handleDocument(piece("Response", "", one, two), false)
-	x.sources(3)
+	x.waitForSources(3)
 	d.handleDocument(piece("Response", "", three), false)
-	for _, i := range x.sources(3) {
+	for _, i := range x.waitForSources(3) {
 		if i.Name != "井口" {
 			t.Errorf("%+v", i)
 		}
 	}
 	d.handleDocument(piece("Response", "OFF", one), true) // a notification, though it calls itself a Response
-	x.sources(2)
+	x.waitForSources(2)
 }
 
 // Some devices never answer questions that they don't know. The request for the catalogue must not wait
 // behind those.
 func TestTheCatalogueIsAskedForFirst(t *testing.T) {
-	s := still(t)
+	s := idleServer(t)
 	d := s.devices[deviceID]
 	d.tasks.running = true // keeps the tasks waiting
 	d.queryAll()
@@ -121,11 +122,11 @@ func TestMediaWaitForThePortOfThePeer(t *testing.T) {
 	}
 	l := &rtpConn{media: TCPActive, connected: make(chan struct{})}
 	defer l.close()
-	var aiming sync.WaitGroup
-	defer aiming.Wait()
+	var dialling sync.WaitGroup
+	defer dialling.Wait()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	aiming.Go(func() {
+	dialling.Go(func() {
 		if err := l.setPeer(ctx, peer); err != nil {
 			t.Error(err)
 		}

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/people/identity"
 )
 
-// bring announces a camera and begins to send. Only the server or the end of the test closes it.
-func bring(t *testing.T, address, user string) (gone <-chan error, err error) {
+// publish announces a camera and begins to send. Only the server or the end of the test closes it.
+func publish(t *testing.T, address, user string) (gone <-chan error, err error) {
 	t.Helper()
 	c := &gortsplib.Client{}
 	medium := &description.Media{Type: description.MediaTypeVideo, Formats: []format.Format{&format.H264{PayloadTyp: 96, PacketizationMode: 1}}}
@@ -20,36 +20,36 @@ func bring(t *testing.T, address, user string) (gone <-chan error, err error) {
 		return nil, err
 	}
 	t.Cleanup(c.Close)
-	over := make(chan error, 1)
-	go func() { over <- c.Wait() }()
-	return over, nil
+	ended := make(chan error, 1)
+	go func() { ended <- c.Wait() }()
+	return ended, nil
 }
 
 // TestACameraComesBackByAnotherWay checks that a camera replaces its own old session, but not one of another
 // account.
 func TestACameraComesBackByAnotherWay(t *testing.T) {
 	sw := newSwitch(t)
-	s := newDoor(sw, nil)
+	s := newTestServer(sw, nil)
 	s.deps.Account = func(user string) (Account, bool) {
 		return Account{User: user, HA1: identity.ExtensionSecret(user, realm, password).MD5, Unit: 10801}, true
 	}
-	address := open(t, s)
-	first, err := bring(t, address, "10801")
+	address := serve(t, s)
+	first, err := publish(t, address, "10801")
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := sw.Source(fusion.ID{9})
-	if _, err := bring(t, address, "10802"); err == nil {
-		t.Error("somebody else takes a camera's place")
+	if _, err := publish(t, address, "10802"); err == nil {
+		t.Error("another account replaced the camera's session")
 	}
-	if _, err := bring(t, address, "10801"); err != nil {
+	if _, err := publish(t, address, "10801"); err != nil {
 		t.Fatalf("a camera that comes again: %v", err)
 	}
 	if now := sw.Source(fusion.ID{9}); now == nil || now == before {
 		t.Error("the new session's pictures are not the source")
 	}
-	within(t, "the end of the old session", first)
+	await(t, "the end of the old session", first)
 	if sw.Source(fusion.ID{9}) == nil {
-		t.Error("the old session took the new one's source with it")
+		t.Error("closing the old session removed the new one's source")
 	}
 }

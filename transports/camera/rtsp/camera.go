@@ -116,26 +116,26 @@ type caller struct {
 	// small marks the smaller of two streams. Its sound and its description of the camera are ignored.
 	small bool
 
-	fit  *frame.Fitter // of the last stream, so that the next one continues its numbering
-	last time.Time     // when its last packet came
+	fitter     *frame.Fitter // of the last stream, so that the next one continues its numbering
+	lastPacket time.Time
 }
 
 // Limits of a camera's connection.
 const (
-	answerIn  = 10 * time.Second
+	ioTimeout = 10 * time.Second
 	udpBuffer = 1 << 20 // octets; a key frame arrives all at once
 )
 
 func (c *caller) client() *gortsplib.Client {
 	cl := &gortsplib.Client{
-		Scheme: c.url.Scheme, Host: c.url.Host, ReadTimeout: answerIn, WriteTimeout: answerIn, UDPReadBufferSize: udpBuffer, UserAgent: "guantong", DialContext: transports.Dialer().DialContext,
+		Scheme: c.url.Scheme, Host: c.url.Host, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout, UDPReadBufferSize: udpBuffer, UserAgent: "guantong", DialContext: transports.Dialer().DialContext,
 		OnPacketsLost:     func(n uint64) { c.pull.Count("lost", n) },
 		OnDecodeError:     func(error) { c.pull.Count("undecodable", 1) },
 		OnTransportSwitch: func(error) { c.pull.Count("switched_to_tcp", 1) },
 	}
 	switch c.cfg.Transport {
 	case "udp":
-		cl.Protocol = new(gortsplib.Protocol)
+		cl.Protocol = new(gortsplib.Protocol) // the zero value is UDP
 	case "tcp":
 		p := gortsplib.ProtocolTCP
 		cl.Protocol = &p
@@ -188,7 +188,7 @@ func (c *caller) Look(ctx context.Context) (camera.Found, error) {
 		return found, err
 	}
 	defer release()
-	_, _, found.Codec, _, err = pictures(desc)
+	_, _, found.Codec, _, err = findVideo(desc)
 	found.Sound = microphoneOf(desc).coding
 	return found, err
 }
@@ -203,43 +203,43 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 	if !c.small {
 		mic = microphoneOf(desc)
 	}
-	take, deaf := mic.hear(c.pull.Source(), c.cfg.Ears)
-	defer deaf()
+	onSound, stopSound := mic.startFeed(c.pull.Source(), c.cfg.Ears)
+	defer stopSound()
 	defer release()
-	medium, form, codec, sets, err := pictures(desc)
+	medium, videoFormat, codec, paramSets, err := findVideo(desc)
 	if err != nil {
 		return err
 	}
-	found.Codec, found.Facts, found.Sound = codec, facts(codec, sets), mic.coding
+	found.Codec, found.Facts, found.Sound = codec, facts(codec, paramSets), mic.coding
 	if _, err := cl.Setup(desc.BaseURL, medium, 0, 0); err != nil {
 		return trouble(err)
 	}
-	if take != nil {
-		// Pictures come without sound then.
+	if onSound != nil {
+		// If the camera refuses the sound track, go on with pictures only.
 		if _, err := cl.Setup(desc.BaseURL, mic.medium, 0, 0); err != nil {
 			c.pull.Count("sound_refused", 1)
 			found.Sound = 0
 		} else {
-			cl.OnPacketRTP(mic.medium, mic.form, take)
+			cl.OnPacketRTP(mic.medium, mic.format, onSound)
 		}
 	}
 	if err := begin(found); err != nil {
 		return err
 	}
-	if c.fit == nil || c.fit.Codec() != codec {
-		c.fit = frame.NewFitter(codec)
+	if c.fitter == nil || c.fitter.Codec() != codec {
+		c.fitter = frame.NewFitter(codec)
 	} else {
-		c.fit.Again(time.Since(c.last))
+		c.fitter.Again(time.Since(c.lastPacket))
 	}
-	c.fit.Know(sets...)
-	push, keys := c.pull.Push, c.fit.Keys()
+	c.fitter.Know(paramSets...)
+	push, keys := c.pull.Push, c.fitter.Keys()
 	if c.small {
 		push = c.pull.Source().Push
 	}
-	cl.OnPacketRTP(medium, form, func(p *rtp.Packet) {
-		c.fit.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, push)
-		c.last = time.Now()
-		if n := c.fit.Keys(); n != keys && !c.small {
+	cl.OnPacketRTP(medium, videoFormat, func(p *rtp.Packet) {
+		c.fitter.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, push)
+		c.lastPacket = time.Now()
+		if n := c.fitter.Keys(); n != keys && !c.small {
 			keys = n
 			c.pull.KeySeen()
 		}

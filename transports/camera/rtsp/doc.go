@@ -1,11 +1,11 @@
 // Package rtsp speaks RTSP (RFC 2326) in both directions. New makes a camera that we call while somebody
-// watches it. Server is where others bring pictures and watch ours.
+// watches it. Server lets clients publish pictures and play ours.
 //
 // Invariants:
 //   - Packets pass through one at a time, split or completed if the switch needs it (frame.Fitter). Nothing
 //     waits for a whole picture.
-//   - Bringing and watching pictures takes the password of one of our telephones (digest, RFC 2617). Guessing
-//     is slowed down.
+//   - Publishing and playing take the password of one of our telephones (digest, RFC 2617). Guessing is
+//     slowed down.
 //   - A connection without a log-in is closed after 10 s. A session ends within 10 s if its account is
 //     deleted or loses the right.
 //   - Memory is bounded whatever a camera or player does, and others aren't affected.

@@ -17,59 +17,59 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// still is a camera that sends nothing.
-type still struct{}
+// idleOrigin is a camera that sends nothing.
+type idleOrigin struct{}
 
-func (still) Start()             {}
-func (still) Stop()              {}
-func (still) KeyFrame(uint8)     {}
-func (still) Rate(uint8, uint64) {}
+func (idleOrigin) Start()             {}
+func (idleOrigin) Stop()              {}
+func (idleOrigin) KeyFrame(uint8)     {}
+func (idleOrigin) Rate(uint8, uint64) {}
 
 // TestWhoLosesTheRightSeesNoMore checks that a player's session ends when it loses the right to watch, and
 // that it can't return.
 func TestWhoLosesTheRightSeesNoMore(t *testing.T) {
-	here, there := newSwitch(t), newSwitch(t)
-	if _, err := here.Add(video.Info{ID: fusion.ID{9}, Codec: video.H264, Online: true}, still{}); err != nil {
+	serverSwitch, clientSwitch := newSwitch(t), newSwitch(t)
+	if _, err := serverSwitch.Add(video.Info{ID: fusion.ID{9}, Codec: video.H264, Online: true}, idleOrigin{}); err != nil {
 		t.Fatal(err)
 	}
-	var lost atomic.Bool
-	s := newDoor(here, func(fusion.Number, video.Info) bool { return !lost.Load() })
-	address := open(t, s)
-	gw, err := New(Config{PullConfig: camera.PullConfig{Name: "dam", Info: video.Info{ID: fusion.ID{1}}}, Address: "rtsp://" + address + "/" + fusion.ID{9}.String(), User: "10801", Password: password, Transport: "tcp"}, there)
+	var revoked atomic.Bool
+	s := newTestServer(serverSwitch, func(fusion.Number, video.Info) bool { return !revoked.Load() })
+	address := serve(t, s)
+	gw, err := New(Config{PullConfig: camera.PullConfig{Name: "dam", Info: video.Info{ID: fusion.ID{1}}}, Address: "rtsp://" + address + "/" + fusion.ID{9}.String(), User: "10801", Password: password, Transport: "tcp"}, clientSwitch)
 	if err != nil {
 		t.Fatal(err)
 	}
 	run(t, gw)
-	sourceOf(t, there, fusion.ID{1}, true)
-	if _, err := there.Watch(fusion.ID{1}, look(video.H264)); err != nil {
+	waitForSource(t, clientSwitch, fusion.ID{1}, true)
+	if _, err := clientSwitch.Watch(fusion.ID{1}, newViewer(video.H264)); err != nil {
 		t.Fatal(err)
 	}
-	views := func(n int) {
+	waitForViews := func(n int) {
 		t.Helper()
 		for range 6000 {
-			if here.Stats().Views == n {
+			if serverSwitch.Stats().Views == n {
 				return
 			}
 			time.Sleep(10 * time.Millisecond)
 		}
 		t.Fatalf("not %d views within a minute", n)
 	}
-	views(1)
-	s.look(s.look(nil))
+	waitForViews(1)
+	s.checkRights(s.checkRights(nil))
 	if s.State().Bad["refused"] != 0 {
-		t.Error("who may watch is sent away")
+		t.Error("an authorised player was disconnected")
 	}
-	lost.Store(true)
-	doubtful := s.look(nil)
-	if len(doubtful) != 1 || s.State().Bad["refused"] != 0 {
-		t.Error("a moment's doubt ends a session")
+	revoked.Store(true)
+	denied := s.checkRights(nil)
+	if len(denied) != 1 || s.State().Bad["refused"] != 0 {
+		t.Error("the first failed check should mark the session, but not end it")
 	}
-	s.look(doubtful)
-	views(0)
+	s.checkRights(denied)
+	waitForViews(0)
 }
 
-// silent opens connections that send nothing, and reports each one that is closed.
-func silent(t *testing.T, address string, n int) <-chan struct{} {
+// dialSilently opens connections that send nothing, and reports each one that is closed.
+func dialSilently(t *testing.T, address string, n int) <-chan struct{} {
 	closed := make(chan struct{}, n)
 	for range n {
 		c, err := net.Dial("tcp", address)
@@ -87,25 +87,25 @@ func silent(t *testing.T, address string, n int) <-chan struct{} {
 
 // TestSilentConnectionsDoNotStay checks that they are limited both in time and in number.
 func TestSilentConnectionsDoNotStay(t *testing.T) {
-	s := newDoor(newSwitch(t), nil)
-	s.proveIn = time.Millisecond
-	within(t, "the end of a connection", silent(t, open(t, s), 1))
-	s = newDoor(newSwitch(t), nil)
-	s.proveIn = time.Hour
-	closed := silent(t, open(t, s), strangers+2)
-	within(t, "the end of one too many", closed)
-	within(t, "the end of the other", closed)
+	s := newTestServer(newSwitch(t), nil)
+	s.loginTimeout = time.Millisecond
+	await(t, "the end of a connection", dialSilently(t, serve(t, s), 1))
+	s = newTestServer(newSwitch(t), nil)
+	s.loginTimeout = time.Hour
+	closed := dialSilently(t, serve(t, s), maxUnauthenticated+2)
+	await(t, "the end of one too many", closed)
+	await(t, "the end of the other", closed)
 }
 
 // TestAPlayerThatOnlyHears sets up only the track with sound. The library panics on pictures for a track that
 // wasn't set up, so none may be sent.
 func TestAPlayerThatOnlyHears(t *testing.T) {
 	sw := newSwitch(t)
-	src, err := sw.Add(video.Info{ID: fusion.ID{9}, Codec: video.H264, Online: true, Powers: video.Sounds}, still{})
+	src, err := sw.Add(video.Info{ID: fusion.ID{9}, Codec: video.H264, Online: true, Powers: video.Sounds}, idleOrigin{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	u, err := base.ParseURL("rtsp://10801:a%20long%20one@" + open(t, newDoor(sw, func(fusion.Number, video.Info) bool { return true })) + "/" + fusion.ID{9}.String())
+	u, err := base.ParseURL("rtsp://10801:a%20long%20one@" + serve(t, newTestServer(sw, func(fusion.Number, video.Info) bool { return true })) + "/" + fusion.ID{9}.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,5 +131,5 @@ func TestAPlayerThatOnlyHears(t *testing.T) {
 		src.Push(&video.Packet{Seq: uint16(i), Time: uint32(i) * 3600, Marker: true, Codec: video.H264, Payload: []byte{0x65, 0x88, 0x84}})
 		src.Hear(&video.Sound{Seq: uint16(i), Time: uint32(i) * 960, Payload: []byte{0xf8, 0xff, 0xfe}})
 	}
-	within(t, "its microphone", heard)
+	await(t, "its microphone", heard)
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// pictures finds the first video stream that the switch supports, with its parameter sets.
-func pictures(d *description.Session) (m *description.Media, f format.Format, c video.Codec, sets [][]byte, err error) {
-	var others []string
+// findVideo finds the first video stream that the switch supports, with its parameter sets.
+func findVideo(d *description.Session) (m *description.Media, f format.Format, c video.Codec, paramSets [][]byte, err error) {
+	var unsupported []string
 	for _, m := range d.Medias {
 		if m.Type != description.MediaTypeVideo || m.IsBackChannel {
 			continue
@@ -33,12 +33,12 @@ func pictures(d *description.Session) (m *description.Media, f format.Format, c 
 			case *format.VP8:
 				return m, f, video.VP8, nil, nil
 			}
-			others = append(others, strings.TrimSuffix(f.RTPMap(), "/90000"))
+			unsupported = append(unsupported, strings.TrimSuffix(f.RTPMap(), "/90000"))
 		}
 	}
 	t := &camera.Trouble{Fault: transports.FaultNoPictures, Why: "it has no pictures"}
-	if len(others) > 0 {
-		t.Why = fmt.Sprintf("it codes as %s; set it to H.264", printable(strings.Join(others, ", ")))
+	if len(unsupported) > 0 {
+		t.Why = fmt.Sprintf("it codes as %s; set it to H.264", printable(strings.Join(unsupported, ", ")))
 	}
 	return nil, nil, 0, nil, t
 }
@@ -58,19 +58,20 @@ func formatOf(c video.Codec) format.Format {
 }
 
 // facts returns the size of the pictures, and whether they use B-frames.
-func facts(c video.Codec, sets [][]byte) []transports.Fact {
+func facts(c video.Codec, paramSets [][]byte) []transports.Fact {
 	width, height, reorders := 0, 0, false
 	switch {
-	case c == video.H264 && len(sets) > 0 && len(sets[0]) > 0:
+	case c == video.H264 && len(paramSets) > 0 && len(paramSets[0]) > 0:
 		var s h264.SPS
-		if s.Unmarshal(sets[0]) != nil {
+		if s.Unmarshal(paramSets[0]) != nil {
 			return nil
 		}
 		width, height = s.Width(), s.Height()
+		// B-frames show as reordering, which picture order count type 2 rules out.
 		reorders = s.PicOrderCntType != 2 && s.VUI != nil && s.VUI.BitstreamRestriction != nil && s.VUI.BitstreamRestriction.MaxNumReorderFrames > 0
-	case c == video.H265 && len(sets) > 1 && len(sets[1]) > 0:
+	case c == video.H265 && len(paramSets) > 1 && len(paramSets[1]) > 0:
 		var s h265.SPS
-		if s.Unmarshal(sets[1]) != nil {
+		if s.Unmarshal(paramSets[1]) != nil {
 			return nil
 		}
 		width, height = s.Width(), s.Height()

@@ -18,17 +18,17 @@ import (
 // player is a session that watches a source. It is a viewer of its own, so that it begins with a complete key
 // frame.
 type player struct {
-	session *gortsplib.ServerSession
-	account Account
-	source  *video.Source
-	stream  *gortsplib.ServerStream // describes the tracks; packets aren't sent through it
-	medium  *description.Media
-	sound   *description.Media // nil: the source has no sound
-	hears   bool               // the player has set up the track with sound
-	sees    bool
-	server  *Server
-	view    *video.View
-	codec   video.Codec // the codec that the player was told
+	session    *gortsplib.ServerSession
+	account    Account
+	source     *video.Source
+	stream     *gortsplib.ServerStream // describes the tracks; packets aren't sent through it
+	medium     *description.Media
+	sound      *description.Media // nil: the source has no sound
+	wantsSound bool               // the player has set up the track with sound
+	wantsVideo bool               // and the one with pictures
+	server     *Server
+	view       *video.View
+	codec      video.Codec // the codec that the player was told
 
 	once sync.Once // guards the closing of the session by us
 }
@@ -72,7 +72,7 @@ func (s *Server) OnSetup(c *gortsplib.ServerHandlerOnSetupCtx) (*base.Response, 
 	if res != nil {
 		return res, nil, err
 	}
-	switch g := s.guest(c.Session).(type) {
+	switch g := s.stateOf(c.Session).(type) {
 	case *publisher:
 		if g.account != acc {
 			return status(base.StatusForbidden), nil, nil
@@ -100,7 +100,7 @@ func (s *Server) OnSetup(c *gortsplib.ServerHandlerOnSetupCtx) (*base.Response, 
 	if err := p.stream.Initialize(); err != nil {
 		return status(base.StatusInternalServerError), nil, err
 	}
-	if !s.keep(c.Session, p) {
+	if !s.addSession(c.Session, p) {
 		p.stream.Close()
 		return status(base.StatusServiceUnavailable), nil, nil
 	}
@@ -113,27 +113,27 @@ func (s *Server) OnPlay(c *gortsplib.ServerHandlerOnPlayCtx) (*base.Response, er
 	if _, res, err := s.admit(c.Conn, c.Request); res != nil {
 		return res, err
 	}
-	p, ok := s.guest(c.Session).(*player)
+	p, ok := s.stateOf(c.Session).(*player)
 	if !ok {
 		return status(base.StatusBadRequest), nil
 	}
 	if p.view == nil {
-		p.sees = slices.Contains(c.Session.Medias(), p.medium) // a player may want only the sound
-		p.hears = p.sound != nil && slices.Contains(c.Session.Medias(), p.sound)
+		p.wantsVideo = slices.Contains(c.Session.Medias(), p.medium) // a player may want only the sound
+		p.wantsSound = p.sound != nil && slices.Contains(c.Session.Medias(), p.sound)
 		view, err := s.deps.Switch.Watch(p.source.Info().ID, p)
 		if err != nil {
 			return refusal(err), nil
 		}
 		p.view = view
-		view.Listen(p.hears)
+		view.Listen(p.wantsSound)
 	}
 	return status(base.StatusOK), nil
 }
 
-func (p *player) watches() bool { return true }
+func (p *player) isPlayer() bool { return true }
 
-func (p *player) may(s *Server) bool {
-	return s.holds(p.account) && s.deps.May(p.account.Unit, p.source.Info())
+func (p *player) authorised(s *Server) bool {
+	return s.accountValid(p.account) && s.deps.May(p.account.Unit, p.source.Info())
 }
 
 func (p *player) close() {
@@ -165,7 +165,7 @@ func (p *player) hangUp() { p.once.Do(func() { go p.session.Close() }) }
 // Deliver implements video.Outlet. The library copies the packet into the session's queue. If that is full,
 // the player has stopped reading.
 func (p *player) Deliver(k *video.Packet, to []video.Target) {
-	if !p.sees {
+	if !p.wantsVideo {
 		return // the library panics on packets of a track that wasn't set up
 	}
 	if k.Codec != p.codec {
@@ -218,7 +218,7 @@ func codecOf(sw *video.Switch, src *video.Source) (video.Codec, error) {
 }
 
 // idleViewer is a viewer that ignores the pictures.
-type idleViewer struct{ _ byte }
+type idleViewer struct{ _ byte } // not empty, so that each has an address of its own
 
 func (g *idleViewer) Outlet() video.Outlet                  { return g }
 func (g *idleViewer) Begin(video.Info) (int, bool)          { return 0, true }

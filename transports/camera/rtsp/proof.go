@@ -22,14 +22,14 @@ import (
 
 // challengeState is a connection's challenge, and the user who has answered it.
 type challengeState struct {
-	from  string // the client's address, or its network for IPv6
-	nonce string // empty: the random source failed
-	user  string // empty: nobody has logged in; guarded by Server.mu
-	limit *time.Timer
+	from       string // the client's address, or its network for IPv6
+	nonce      string // empty: the random source failed
+	user       string // empty: nobody has logged in; guarded by Server.mu
+	loginTimer *time.Timer
 }
 
 // OnConnOpen implements gortsplib.ServerHandlerOnConnOpen. It closes the connection if nobody logs in within
-// proveIn.
+// loginTimeout.
 func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 	var nonce [16]byte
 	p := &challengeState{from: host(c.Conn.NetConn().RemoteAddr())}
@@ -45,12 +45,12 @@ func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 		}
 	}
 	s.conns[c.Conn] = p
-	if others >= strangers {
+	if others >= maxUnauthenticated {
 		s.bad["refused"]++
 		c.Conn.Close()
 		return
 	}
-	p.limit = time.AfterFunc(s.proveIn, func() {
+	p.loginTimer = time.AfterFunc(s.loginTimeout, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if p.user == "" {
@@ -64,15 +64,15 @@ func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 func (s *Server) OnConnClose(c *gortsplib.ServerHandlerOnConnCloseCtx) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if p := s.conns[c.Conn]; p != nil && p.limit != nil {
-		p.limit.Stop()
+	if p := s.conns[c.Conn]; p != nil && p.loginTimer != nil {
+		p.loginTimer.Stop()
 	}
 	delete(s.conns, c.Conn)
 }
 
-// admit returns the account that sends a request (RFC 2617, digest with MD5). If nobody has logged in, res is
-// the answer; if err isn't nil, the connection ends. Basic authentication, which sends the password in the
-// clear, is never accepted.
+// admit authenticates a request (RFC 2617, digest with MD5). On failure res is the response to send, and an
+// error also ends the connection. Basic authentication, which sends the password in the clear, is never
+// accepted.
 func (s *Server) admit(c *gortsplib.ServerConn, req *base.Request) (acc Account, res *base.Response, err error) {
 	s.mu.Lock()
 	p := s.conns[c]
@@ -84,17 +84,18 @@ func (s *Server) admit(c *gortsplib.ServerConn, req *base.Request) (acc Account,
 	if a.Unmarshal(req.Header["Authorization"]) != nil || a.Method != headers.AuthMethodDigest || a.Nonce != p.nonce {
 		return acc, s.challenge(p), nil
 	}
-	known := p.user != "" && p.user == a.Username
-	if !known && s.deps.Allow(p.from, a.Username) > 0 {
+	loggedIn := p.user != "" && p.user == a.Username
+	if !loggedIn && s.deps.Allow(p.from, a.Username) > 0 {
 		s.count("guesses_slowed", 1)
 		return acc, status(base.StatusForbidden), liberrors.ErrServerAuth{}
 	}
-	acc, there := s.deps.Account(a.Username)
-	if !there || acc.HA1 == "" || a.Realm != s.cfg.Realm || !samePlace(req.URL, a.URI) || !right(acc.HA1, &a, string(req.Method)) {
+	acc, found := s.deps.Account(a.Username)
+	if !found || acc.HA1 == "" || a.Realm != s.cfg.Realm || !sameSource(req.URL, a.URI) ||
+		!digestMatches(acc.HA1, &a, string(req.Method)) {
 		s.count("wrong_password", 1)
 		return Account{}, s.challenge(p), liberrors.ErrServerAuth{}
 	}
-	if !known {
+	if !loggedIn {
 		s.deps.Success(p.from, a.Username)
 		s.mu.Lock()
 		p.user = a.Username
@@ -109,7 +110,7 @@ func (s *Server) challenge(p *challengeState) *base.Response {
 	return res
 }
 
-func right(ha1 string, a *headers.Authorization, method string) bool {
+func digestMatches(ha1 string, a *headers.Authorization, method string) bool {
 	if a.Algorithm != nil && *a.Algorithm != headers.AuthAlgorithmMD5 {
 		return false
 	}
@@ -122,9 +123,9 @@ func md5Hex(s string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// samePlace reports whether a digest is for the source of the request. Players sign the whole URL or only its
+// sameSource reports whether a digest is for the source of the request. Players sign the whole URL or only its
 // path, with or without the track.
-func samePlace(u *base.URL, uri string) bool {
+func sameSource(u *base.URL, uri string) bool {
 	first := func(path string) string {
 		path, _, _ = strings.Cut(strings.Trim(path, "/"), "/")
 		return path

@@ -16,15 +16,15 @@ import (
 
 // publisher is a session that sends us pictures. It is a source of the switch as long as it lasts.
 type publisher struct {
-	session *gortsplib.ServerSession
-	account Account
-	source  *video.Source
-	medium  *description.Media
-	form    format.Format
-	fit     *frame.Fitter
-	mic     microphone
-	take    func(*rtp.Packet) // takes its sound; nil: there is none that we can decode
-	deaf    func()
+	session   *gortsplib.ServerSession
+	account   Account
+	source    *video.Source
+	medium    *description.Media
+	format    format.Format
+	fitter    *frame.Fitter
+	mic       microphone
+	onSound   func(*rtp.Packet) // nil: there is no sound that we can decode
+	stopSound func()
 }
 
 // OnAnnounce implements gortsplib.ServerHandlerOnAnnounce.
@@ -36,10 +36,10 @@ func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Resp
 	b := &publisher{session: c.Session, account: acc}
 	var codec video.Codec
 	var sets [][]byte
-	if b.medium, b.form, codec, sets, err = pictures(c.Description); err != nil {
+	if b.medium, b.format, codec, sets, err = findVideo(c.Description); err != nil {
 		return status(base.StatusUnsupportedMediaType), nil
 	}
-	b.fit = frame.NewFitter(codec, sets...)
+	b.fitter = frame.NewFitter(codec, sets...)
 	info, err := s.deps.Describe(acc.Unit, c.Path)
 	if err != nil {
 		return refusal(err), nil
@@ -50,11 +50,11 @@ func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Resp
 	if b.source, err = s.deps.Switch.Add(info, b); err != nil {
 		return refusal(err), nil // another account's source has this ID and stays
 	}
-	b.take, b.deaf = b.mic.hear(b.source, s.deps.Ears)
-	if b.take == nil && b.mic.coding != 0 {
+	b.onSound, b.stopSound = b.mic.startFeed(b.source, s.deps.Ears)
+	if b.onSound == nil && b.mic.coding != 0 {
 		s.count("sound_unheard", 1)
 	}
-	if !s.keep(c.Session, b) {
+	if !s.addSession(c.Session, b) {
 		b.source.Remove()
 		return status(base.StatusServiceUnavailable), nil
 	}
@@ -67,7 +67,7 @@ func (s *Server) replace(acc Account, id fusion.ID) {
 	var old []*publisher
 	s.mu.Lock()
 	for _, g := range s.sessions {
-		if b, brings := g.(*publisher); brings && b.account.User == acc.User && b.source.Info().ID == id {
+		if b, ok := g.(*publisher); ok && b.account.User == acc.User && b.source.Info().ID == id {
 			old = append(old, b)
 		}
 	}
@@ -80,26 +80,26 @@ func (s *Server) replace(acc Account, id fusion.ID) {
 
 // OnRecord implements gortsplib.ServerHandlerOnRecord.
 func (s *Server) OnRecord(c *gortsplib.ServerHandlerOnRecordCtx) (*base.Response, error) {
-	b, ok := s.guest(c.Session).(*publisher)
+	b, ok := s.stateOf(c.Session).(*publisher)
 	if !ok {
 		return status(base.StatusBadRequest), nil
 	}
-	c.Session.OnPacketRTP(b.medium, b.form, func(p *rtp.Packet) {
-		b.fit.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, b.source.Push)
+	c.Session.OnPacketRTP(b.medium, b.format, func(p *rtp.Packet) {
+		b.fitter.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, b.source.Push)
 	})
-	if b.take != nil {
-		c.Session.OnPacketRTP(b.mic.medium, b.mic.form, b.take)
+	if b.onSound != nil {
+		c.Session.OnPacketRTP(b.mic.medium, b.mic.format, b.onSound)
 	}
 	return status(base.StatusOK), nil
 }
 
-func (b *publisher) watches() bool { return false }
+func (b *publisher) isPlayer() bool { return false }
 
-func (b *publisher) may(s *Server) bool { return s.holds(b.account) }
+func (b *publisher) authorised(s *Server) bool { return s.accountValid(b.account) }
 
 func (b *publisher) close() {
 	b.source.Remove()
-	b.deaf()
+	b.stopSound()
 }
 
 // Brought implements video.Brought.

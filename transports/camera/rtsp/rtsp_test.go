@@ -27,13 +27,13 @@ const (
 	password = "a long one"
 )
 
-// door starts a Server that knows one telephone, 10801.
-func door(t *testing.T, sw *video.Switch) (address string) {
+// startServer starts a Server that knows one telephone, 10801.
+func startServer(t *testing.T, sw *video.Switch) (address string) {
 	t.Helper()
-	return open(t, newDoor(sw, func(unit fusion.Number, i video.Info) bool { return i.Unit == unit }))
+	return serve(t, newTestServer(sw, func(unit fusion.Number, i video.Info) bool { return i.Unit == unit }))
 }
 
-func newDoor(sw *video.Switch, may func(fusion.Number, video.Info) bool) *Server {
+func newTestServer(sw *video.Switch, may func(fusion.Number, video.Info) bool) *Server {
 	return NewServer(ServerConfig{Listen: "127.0.0.1:0", Realm: realm}, Deps{
 		Switch: sw, Rand: rand.Reader, Ears: sound.FindHelper(),
 		Account: func(user string) (Account, bool) {
@@ -47,7 +47,7 @@ func newDoor(sw *video.Switch, may func(fusion.Number, video.Info) bool) *Server
 	})
 }
 
-func open(t *testing.T, s *Server) (address string) {
+func serve(t *testing.T, s *Server) (address string) {
 	t.Helper()
 	run(t, s)
 	for s.Addr() == nil {
@@ -70,8 +70,8 @@ func newSwitch(t *testing.T) *video.Switch {
 	return sw
 }
 
-// eye counts the whole pictures that it receives.
-type eye struct {
+// viewer counts the whole pictures that it receives.
+type viewer struct {
 	join  *frame.Joiner
 	first chan frame.Picture
 	whole atomic.Int32
@@ -79,21 +79,21 @@ type eye struct {
 	ended chan string
 }
 
-func look(c video.Codec) *eye {
-	return &eye{join: frame.NewJoiner(c), first: make(chan frame.Picture, 1), heard: make(chan video.Sound, 1), ended: make(chan string, 1)}
+func newViewer(c video.Codec) *viewer {
+	return &viewer{join: frame.NewJoiner(c), first: make(chan frame.Picture, 1), heard: make(chan video.Sound, 1), ended: make(chan string, 1)}
 }
 
-func (e *eye) Outlet() video.Outlet         { return e }
-func (e *eye) Begin(video.Info) (int, bool) { return 0, true }
-func (e *eye) Show(int, video.Shown)        {}
-func (e *eye) End(_ int, why string)        { e.ended <- why }
-func (e *eye) Hear(_ int, s *video.Sound) {
+func (e *viewer) Outlet() video.Outlet         { return e }
+func (e *viewer) Begin(video.Info) (int, bool) { return 0, true }
+func (e *viewer) Show(int, video.Shown)        {}
+func (e *viewer) End(_ int, why string)        { e.ended <- why }
+func (e *viewer) Hear(_ int, s *video.Sound) {
 	select {
 	case e.heard <- video.Sound{Payload: append([]byte(nil), s.Payload...)}:
 	default:
 	}
 }
-func (e *eye) Deliver(p *video.Packet, to []video.Target) {
+func (e *viewer) Deliver(p *video.Packet, to []video.Target) {
 	k := *p
 	k.Seq, k.Time = to[0].Seq, to[0].Time
 	if pic, ok := e.join.Push(&k); ok && e.whole.Add(1) == 1 {
@@ -120,7 +120,7 @@ func ffmpeg(t *testing.T, args ...string) {
 	})
 }
 
-func within[T any](t *testing.T, what string, c <-chan T) (v T) {
+func await[T any](t *testing.T, what string, c <-chan T) (v T) {
 	t.Helper()
 	select {
 	case v = <-c:
@@ -130,7 +130,7 @@ func within[T any](t *testing.T, what string, c <-chan T) (v T) {
 	return v
 }
 
-func sourceOf(t *testing.T, sw *video.Switch, id fusion.ID, online bool) {
+func waitForSource(t *testing.T, sw *video.Switch, id fusion.ID, online bool) {
 	t.Helper()
 	for range 6000 {
 		if s := sw.Source(id); s != nil && s.Info().Online == online {
@@ -144,37 +144,38 @@ func sourceOf(t *testing.T, sw *video.Switch, id fusion.ID, online bool) {
 // TestAStreamComesAndGoes lets ffmpeg bring pictures to a server. Another node calls that server like a
 // camera, and ffprobe plays from it.
 func TestAStreamComesAndGoes(t *testing.T) {
-	here, there := newSwitch(t), newSwitch(t)
-	address := door(t, here)
+	serverSwitch, clientSwitch := newSwitch(t), newSwitch(t)
+	address := startServer(t, serverSwitch)
 	url := fmt.Sprintf("rtsp://10801:a%%20long%%20one@%s/", address)
 	ffmpeg(t, "-re", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10", "-f", "lavfi", "-i", "sine=frequency=600", "-c:a", "aac", "-c:v", "libx264", "-preset", "ultrafast", "-tune", "zerolatency", "-g", "10",
 		"-f", "rtsp", "-rtsp_transport", "tcp", url+"north")
-	sourceOf(t, here, fusion.ID{9}, true)
+	waitForSource(t, serverSwitch, fusion.ID{9}, true)
 	id := fusion.ID{9}.String()
-	near := look(video.H264)
-	heard, err := here.Watch(fusion.ID{9}, near)
+	local := newViewer(video.H264)
+	localView, err := serverSwitch.Watch(fusion.ID{9}, local)
 	if err != nil {
 		t.Fatal(err)
 	}
-	heard.Listen(true)
-	if d, err := codec.OpusDuration(within(t, "its microphone", near.heard).Payload); err != nil || d != 20*time.Millisecond {
+	localView.Listen(true)
+	if d, err := codec.OpusDuration(await(t, "its microphone", local.heard).Payload); err != nil || d != 20*time.Millisecond {
 		t.Errorf("what is heard lasts %v, %v", d, err)
 	}
-	heard.Close()
+	localView.Close()
 
+	// Another node pulls the stream, as from a camera.
 	c := Config{PullConfig: camera.PullConfig{Name: "dam", Info: video.Info{ID: fusion.ID{1}}}, Address: "rtsp://" + address + "/" + id, Second: "rtsp://" + address + "/" + id, User: "10801", Password: password, Transport: "tcp"}
-	gw, err := New(c, there)
+	gw, err := New(c, clientSwitch)
 	if err != nil {
 		t.Fatal(err)
 	}
 	run(t, gw)
-	sourceOf(t, there, fusion.ID{1}, true)
-	e := look(video.H264)
-	view, err := there.Watch(fusion.ID{1}, e)
+	waitForSource(t, clientSwitch, fusion.ID{1}, true)
+	e := newViewer(video.H264)
+	view, err := clientSwitch.Watch(fusion.ID{1}, e)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if pic := within(t, "the first picture", e.first); !pic.Key {
+	if pic := await(t, "the first picture", e.first); !pic.Key {
 		t.Error("the first picture is no key frame")
 	}
 	if st := gw.State(); !st.Up || st.Fault != "" {
@@ -188,23 +189,25 @@ func TestAStreamComesAndGoes(t *testing.T) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	if now := view.Shown(); now != (video.Shown{Layer: camera.SmallLayer}) {
-		t.Errorf("who wants small pictures gets %+v", now)
+		t.Errorf("a viewer limited to the small layer gets %+v", now)
 	}
 	view.Close()
+
+	// ffprobe plays it, with and without sound.
 	out, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-rtsp_transport", "tcp", "-read_intervals", "%+#120", "-show_entries", "stream=codec_name,width:packet=codec_type", "-of", "csv=p=0", url+id).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "h264,320") || !strings.Contains(string(out), "opus") || strings.Count(string(out), "audio") < 50 {
 		t.Errorf("ffprobe: %v\n%s", err, out)
 	}
 	pictures := exec.CommandContext(t.Context(), "ffprobe", "-v", "error", "-rtsp_transport", "tcp", "-allowed_media_types", "video", "-show_entries", "stream=codec_name", "-of", "csv=p=0", url+id)
 	if out, err := pictures.CombinedOutput(); err != nil || !strings.Contains(string(out), "h264") || strings.Contains(string(out), "opus") {
-		t.Errorf("who wants no sound: %v\n%s", err, out)
+		t.Errorf("ffprobe without sound: %v\n%s", err, out)
 	}
 }
 
 // TestAWrongPasswordIsSaidSo calls a server with a wrong password, and with none.
 func TestAWrongPasswordIsSaidSo(t *testing.T) {
 	sw := newSwitch(t)
-	address := door(t, sw)
+	address := startServer(t, sw)
 	for i, user := range []string{"10801", ""} {
 		c := Config{PullConfig: camera.PullConfig{Name: "dam", Info: video.Info{ID: fusion.ID{1, byte(i)}}}, Address: "rtsp://" + address + "/" + fusion.ID{9}.String(), User: user, Password: "another"}
 		gw, err := New(c, sw)
@@ -218,7 +221,7 @@ func TestAWrongPasswordIsSaidSo(t *testing.T) {
 		if st := gw.State(); st.Fault != transports.FaultRefused || st.Up {
 			t.Errorf("user %q: %+v", user, st)
 		}
-		if _, err := sw.Watch(fusion.ID{1, byte(i)}, look(video.H264)); fusion.ReasonOf(err) != "source_offline" {
+		if _, err := sw.Watch(fusion.ID{1, byte(i)}, newViewer(video.H264)); fusion.ReasonOf(err) != "source_offline" {
 			t.Errorf("watching it says %v", err)
 		}
 	}

@@ -39,7 +39,7 @@ type Deps struct {
 	Success func(address, user string)
 	// May reports whether a unit may watch a source.
 	May func(fusion.Number, video.Info) bool
-	// Describe returns the source for the pictures that a unit brings under a path. Its ID is the same each
+	// Describe returns the source for the pictures that a unit publishes under a path. Its ID is the same each
 	// time.
 	Describe func(unit fusion.Number, path string) (video.Info, error)
 	Ears     *sound.Helper // decodes AAC; nil: microphones with AAC can't be heard
@@ -58,48 +58,50 @@ type ServerConfig struct {
 
 // Limits of a Server.
 const (
-	maxConns    = 256
-	maxSessions = 200  // players and cameras
-	writeQueue  = 2048 // packets; a key frame is sent all at once
-	idleAfter   = 30 * time.Second
-	strangers   = 32               // connections of one address without a log-in
-	proveIn     = 10 * time.Second // time to log in
-	lookEvery   = 5 * time.Second  // how often the rights of all sessions are checked
+	maxConns            = 256
+	maxSessions         = 200  // players and cameras
+	writeQueue          = 2048 // packets; a key frame is sent all at once
+	idleAfter           = 30 * time.Second
+	maxUnauthenticated  = 32               // connections of one address without a log-in
+	loginTimeout        = 10 * time.Second // time to log in
+	rightsCheckInterval = 5 * time.Second  // how often the rights of all sessions are checked
 )
 
-// Server is where others bring pictures (ANNOUNCE, RECORD) and watch ours (DESCRIBE, PLAY; the path is the
+const unknownBars = -1 // see transports.GatewayState.Bars
+
+// Server lets clients publish pictures (ANNOUNCE, RECORD) and play ours (DESCRIBE, PLAY; the path is the
 // source's ID). It is a transports.Gateway.
 type Server struct {
-	cfg     ServerConfig
-	deps    Deps
-	proveIn time.Duration
+	cfg          ServerConfig
+	deps         Deps
+	loginTimeout time.Duration
 
 	mu       sync.Mutex
 	up       bool
 	since    time.Time
 	err      error
-	sessions map[*gortsplib.ServerSession]guest
+	sessions map[*gortsplib.ServerSession]sessionState
 	conns    map[*gortsplib.ServerConn]*challengeState
 	bad      map[string]uint64
 	lib      *gortsplib.Server
 }
 
-// guest is a session that brings or watches pictures.
-type guest interface {
+// sessionState is a publisher or a player.
+type sessionState interface {
 	close()
-	watches() bool
-	may(*Server) bool // reports whether the session still has the right
+	isPlayer() bool
+	authorised(*Server) bool // reports whether the session still has the right
 }
 
 // NewServer makes a Server. Run listens.
 func NewServer(c ServerConfig, d Deps) *Server {
-	return &Server{cfg: c, deps: d, proveIn: proveIn, sessions: make(map[*gortsplib.ServerSession]guest), conns: make(map[*gortsplib.ServerConn]*challengeState), bad: make(map[string]uint64)}
+	return &Server{cfg: c, deps: d, loginTimeout: loginTimeout, sessions: make(map[*gortsplib.ServerSession]sessionState), conns: make(map[*gortsplib.ServerConn]*challengeState), bad: make(map[string]uint64)}
 }
 
 // Run implements transports.Gateway.
 func (s *Server) Run(ctx context.Context) error {
 	lib := &gortsplib.Server{
-		Handler: s, RTSPAddress: s.cfg.Listen, ReadTimeout: answerIn, WriteTimeout: answerIn, IdleTimeout: idleAfter, WriteQueueSize: writeQueue, UDPReadBufferSize: udpBuffer,
+		Handler: s, RTSPAddress: s.cfg.Listen, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout, IdleTimeout: idleAfter, WriteQueueSize: writeQueue, UDPReadBufferSize: udpBuffer,
 		Listen: func(_, address string) (net.Listener, error) {
 			l, err := transports.ListenTCP(ctx, address)
 			if err != nil {
@@ -110,33 +112,33 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	if s.cfg.Media != "" {
 		var err error
-		if lib.UDPRTPAddress, lib.UDPRTCPAddress, err = pair(s.cfg.Media); err != nil {
+		if lib.UDPRTPAddress, lib.UDPRTCPAddress, err = mediaAddresses(s.cfg.Media); err != nil {
 			return err
 		}
 	}
 	err := lib.Start()
-	s.set(lib, err)
+	s.setState(lib, err)
 	if err != nil {
 		return err
 	}
 	stop := context.AfterFunc(ctx, lib.Close)
 	defer stop()
-	over, looked := make(chan struct{}), make(chan struct{})
+	stopped, checkerDone := make(chan struct{}), make(chan struct{})
 	go func() {
-		defer close(looked)
-		s.keepLooking(over)
+		defer close(checkerDone)
+		s.checkRightsLoop(stopped)
 	}()
 	err = lib.Wait()
-	close(over)
-	<-looked
-	s.set(nil, err)
+	close(stopped)
+	<-checkerDone
+	s.setState(nil, err)
 	if ctx.Err() != nil {
 		return nil
 	}
 	return err
 }
 
-func (s *Server) set(lib *gortsplib.Server, err error) {
+func (s *Server) setState(lib *gortsplib.Server, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lib, s.err, s.since, s.up = lib, err, time.Now(), err == nil && lib != nil
@@ -159,13 +161,14 @@ func (s *Server) Name() string { return "rtsp" }
 func (s *Server) State() transports.GatewayState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := transports.GatewayState{Name: s.Name(), Kind: "rtsp_door", Port: s.cfg.Listen, Up: s.up, Since: s.since, Bars: -1, Bad: make(map[string]uint64, len(s.bad))}
+	st := transports.GatewayState{Name: s.Name(), Kind: "rtsp_door", Port: s.cfg.Listen, Up: s.up, Since: s.since,
+		Bars: unknownBars, Bad: make(map[string]uint64, len(s.bad))}
 	for k, n := range s.bad {
 		st.Bad[k] = n
 	}
 	cameras, players := 0, 0
 	for _, g := range s.sessions {
-		if g.watches() {
+		if g.isPlayer() {
 			players++
 		} else {
 			cameras++
@@ -184,8 +187,8 @@ func (s *Server) count(reason string, n uint64) {
 	s.bad[reason] += n
 }
 
-// keep records what a session does. It reports false if there is no room.
-func (s *Server) keep(ss *gortsplib.ServerSession, g guest) bool {
+// addSession records a session's state. It reports false if the session has one already, or there is no room.
+func (s *Server) addSession(ss *gortsplib.ServerSession, g sessionState) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, has := s.sessions[ss]; has || len(s.sessions) >= maxSessions {
@@ -195,7 +198,7 @@ func (s *Server) keep(ss *gortsplib.ServerSession, g guest) bool {
 	return true
 }
 
-func (s *Server) guest(ss *gortsplib.ServerSession) guest {
+func (s *Server) stateOf(ss *gortsplib.ServerSession) sessionState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.sessions[ss]
@@ -240,45 +243,45 @@ func refusal(err error) *base.Response {
 	return status(base.StatusInternalServerError)
 }
 
-// keepLooking ends the sessions that have lost their right, until over is closed.
-func (s *Server) keepLooking(over <-chan struct{}) {
-	tick := time.NewTicker(lookEvery)
+// checkRightsLoop ends the sessions that have lost their right, until the server has stopped.
+func (s *Server) checkRightsLoop(stopped <-chan struct{}) {
+	tick := time.NewTicker(rightsCheckInterval)
 	defer tick.Stop()
-	var doubtful map[*gortsplib.ServerSession]bool
+	var denied map[*gortsplib.ServerSession]bool
 	for {
 		select {
-		case <-over:
+		case <-stopped:
 			return
 		case <-tick.C:
-			doubtful = s.look(doubtful)
+			denied = s.checkRights(denied)
 		}
 	}
 }
 
-// look ends the sessions that have no right now and had none at the last check. Two checks are needed, so
-// that a record that can't be read for a moment doesn't take cameras off the screens.
-func (s *Server) look(before map[*gortsplib.ServerSession]bool) (doubtful map[*gortsplib.ServerSession]bool) {
+// checkRights ends the sessions that have no right now and had none at the last check. Two checks are needed,
+// so that a record that can't be read for a moment doesn't take cameras off the screens.
+func (s *Server) checkRights(deniedBefore map[*gortsplib.ServerSession]bool) (denied map[*gortsplib.ServerSession]bool) {
 	s.mu.Lock()
 	all := maps.Clone(s.sessions)
 	s.mu.Unlock()
-	doubtful = make(map[*gortsplib.ServerSession]bool)
+	denied = make(map[*gortsplib.ServerSession]bool)
 	for session, g := range all {
 		switch {
-		case g.may(s):
-		case before[session]:
+		case g.authorised(s):
+		case deniedBefore[session]:
 			s.count("refused", 1)
 			session.Close()
 		default:
-			doubtful[session] = true
+			denied[session] = true
 		}
 	}
-	return doubtful
+	return denied
 }
 
-// holds reports whether an account still exists with the same password.
-func (s *Server) holds(a Account) bool {
-	now, there := s.deps.Account(a.User)
-	return there && now == a
+// accountValid reports whether an account still exists with the same password.
+func (s *Server) accountValid(a Account) bool {
+	current, found := s.deps.Account(a.User)
+	return found && current == a
 }
 
 // sourceAt returns the source that a path names, if the unit may watch it.
@@ -296,8 +299,8 @@ func (s *Server) sourceAt(unit fusion.Number, path string) (*video.Source, error
 
 var errNoSource = fusion.E(fusion.NotFound, "source_unknown", "")
 
-// pair returns the addresses for RTP and RTCP.
-func pair(address string) (rtp, rtcp string, err error) {
+// mediaAddresses returns the addresses for RTP and RTCP.
+func mediaAddresses(address string) (rtp, rtcp string, err error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return "", "", err

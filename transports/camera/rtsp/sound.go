@@ -13,7 +13,7 @@ import (
 // microphone is the sound track of a session.
 type microphone struct {
 	medium *description.Media // nil: there is none that we support
-	form   format.Format
+	format format.Format
 	coding sound.Coding
 }
 
@@ -50,26 +50,25 @@ func codingOf(f format.Format) sound.Coding {
 	return 0
 }
 
-// hear returns a function that takes the microphone's packets and one that ends this. take is nil if the
-// sound can't be decoded.
-func (m microphone) hear(src *video.Source, ears *sound.Helper) (take func(*rtp.Packet), end func()) {
-	if !m.coding.Heard(ears) {
+// startFeed starts passing the microphone's sound to src. onPacket is nil if the sound can't be decoded.
+func (m microphone) startFeed(src *video.Source, decoder *sound.Helper) (onPacket func(*rtp.Packet), stop func()) {
+	if !m.coding.Heard(decoder) {
 		return nil, func() {}
 	}
-	feed, err := sound.NewFeed(src, m.coding, ears)
+	feed, err := sound.NewFeed(src, m.coding, decoder)
 	if err != nil {
 		return nil, func() {}
 	}
-	take = func(p *rtp.Packet) { feed.Push(p.Payload) }
-	switch f := m.form.(type) {
+	onPacket = func(p *rtp.Packet) { feed.Push(p.Payload) }
+	switch f := m.format.(type) {
 	case *format.Opus:
-		take = func(p *rtp.Packet) { feed.Pass(p.SequenceNumber, p.Timestamp, p.Payload) }
+		onPacket = func(p *rtp.Packet) { feed.Pass(p.SequenceNumber, p.Timestamp, p.Payload) }
 	case *format.MPEG4Audio:
 		d, err := f.CreateDecoder()
 		if err != nil {
 			return nil, func() {}
 		}
-		take = func(p *rtp.Packet) {
+		onPacket = func(p *rtp.Packet) {
 			if units, err := d.Decode(p); err == nil { // lost sound stays silent
 				feed.Push(camera.ADTS(f.Config, units))
 			}
@@ -79,7 +78,7 @@ func (m microphone) hear(src *video.Source, ears *sound.Helper) (take func(*rtp.
 		if err != nil {
 			return nil, func() {}
 		}
-		take = func(p *rtp.Packet) {
+		onPacket = func(p *rtp.Packet) {
 			frames, err := d.Decode(p)
 			for _, b := range frames {
 				if err == nil {
@@ -88,5 +87,5 @@ func (m microphone) hear(src *video.Source, ears *sound.Helper) (take func(*rtp.
 			}
 		}
 	}
-	return take, feed.Close
+	return onPacket, feed.Close
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // read returns the pictures and the sound of a stream that is written in pieces.
-func read(stream []byte, piece int) (pictures, sound []byte, packets int, bad ps.Counts) {
+func read(stream []byte, chunkSize int) (pictures, sound []byte, packets int, bad ps.Counts) {
 	r := ps.NewReader(func(p ps.Piece) {
 		if p.Starts {
 			packets++
@@ -29,7 +29,7 @@ func read(stream []byte, piece int) (pictures, sound []byte, packets int, bad ps
 		}
 	})
 	for len(stream) > 0 {
-		n := min(piece, len(stream))
+		n := min(chunkSize, len(stream))
 		r.Write(stream[:n])
 		stream = stream[n:]
 	}
@@ -82,9 +82,9 @@ func TestItReadsWhatFFmpegWrites(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, piece := range []int{1, 7, 1400, len(stream)} {
-		if got, _, _, bad := read(stream, piece); !bytes.Equal(got, want) || bad != (ps.Counts{}) {
-			t.Errorf("in pieces of %d: %d octets of %d, bad %+v", piece, len(got), len(want), bad)
+	for _, chunkSize := range []int{1, 7, 1400, len(stream)} {
+		if got, _, _, bad := read(stream, chunkSize); !bytes.Equal(got, want) || bad != (ps.Counts{}) {
+			t.Errorf("in pieces of %d: %d octets of %d, bad %+v", chunkSize, len(got), len(want), bad)
 		}
 	}
 }
@@ -96,22 +96,22 @@ func TestFFprobeReadsWhatWeWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var stream, spoken []byte // ffmpeg has no stream type for G.711 in a program stream
-	silent, speaks := ps.Writer{Video: ps.H264}, ps.Writer{Video: ps.H264, Sound: ps.G711A}
+	var stream, withSound []byte // ffmpeg has no stream type for G.711 in a program stream
+	videoWriter, avWriter := ps.Writer{Video: ps.H264}, ps.Writer{Video: ps.H264, Sound: ps.G711A}
 	for i, p := range clip.Pictures {
 		at := uint64(i+10) * 3600
-		stream = silent.Picture(stream, p, at, clip.Key[i])
-		spoken = speaks.Speech(speaks.Picture(spoken, p, at, clip.Key[i]), bytes.Repeat([]byte{0xd5}, 320), at)
+		stream = videoWriter.Picture(stream, p, at, clip.Key[i])
+		withSound = avWriter.Speech(avWriter.Picture(withSound, p, at, clip.Key[i]), bytes.Repeat([]byte{0xd5}, 320), at)
 	}
 	file := filepath.Join(t.TempDir(), "clip.ps")
 	if err := os.WriteFile(file, stream, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	said, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "warning", "-count_frames", "-select_streams", "v", "-show_entries", "stream=codec_name,width,nb_read_frames", "-of", "csv", file).CombinedOutput()
-	if err != nil || strings.TrimSpace(string(said)) != "stream,h264,320,25" {
-		t.Errorf("ffprobe: %v: %s", err, said)
+	output, err := exec.CommandContext(t.Context(), "ffprobe", "-v", "warning", "-count_frames", "-select_streams", "v", "-show_entries", "stream=codec_name,width,nb_read_frames", "-of", "csv", file).CombinedOutput()
+	if err != nil || strings.TrimSpace(string(output)) != "stream,h264,320,25" {
+		t.Errorf("ffprobe: %v: %s", err, output)
 	}
-	pictures, sound, packets, bad := read(spoken, 999)
+	pictures, sound, packets, bad := read(withSound, 999)
 	if !bytes.Equal(pictures, bytes.Join(clip.Pictures, nil)) || len(sound) != 25*320 || packets != 50 || bad != (ps.Counts{}) {
 		t.Errorf("%d octets of pictures, %d of sound in %d packets, bad %+v", len(pictures), len(sound), packets, bad)
 	}
@@ -146,15 +146,15 @@ func FuzzReader(f *testing.F) {
 	f.Add(w.Speech(w.Picture(nil, []byte{0, 0, 0, 1, 0x65, 1, 2, 3}, 77, true), []byte{1, 2}, 78), 5)
 	f.Add([]byte{0, 0, 1, 0xe0, 0, 0, 0x80, 0, 0, 1, 2, 3, 0, 0, 1, 0xba}, 1)
 	f.Add([]byte{0, 0, 1, 0xbc, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0, 0}, 3)
-	f.Fuzz(func(t *testing.T, b []byte, piece int) {
-		given := 0
-		r := ps.NewReader(func(p ps.Piece) { given += len(p.Data) })
-		piece = max(1, piece%4096)
-		for rest := b; len(rest) > 0; rest = rest[min(piece, len(rest)):] {
-			r.Write(rest[:min(piece, len(rest))])
+	f.Fuzz(func(t *testing.T, b []byte, chunkSize int) {
+		emitted := 0
+		r := ps.NewReader(func(p ps.Piece) { emitted += len(p.Data) })
+		chunkSize = max(1, chunkSize%4096)
+		for rest := b; len(rest) > 0; rest = rest[min(chunkSize, len(rest)):] {
+			r.Write(rest[:min(chunkSize, len(rest))])
 		}
-		if given > len(b) {
-			t.Errorf("%d octets of %d", given, len(b))
+		if emitted > len(b) {
+			t.Errorf("%d octets of %d", emitted, len(b))
 		}
 	})
 }

@@ -47,30 +47,54 @@ type Counts struct {
 // 13818-1 §2.5.4.2).
 const maxHeader = 2048
 
+// Sizes in octets, from the beginning of the start code.
+const (
+	startCodeSize = 4 // 00 00 01 and the code
+	prefixSize    = 6 // with the 16-bit length of what follows
+	pesHeaderSize = 9 // with two octets of flags and the length of the optional fields
+	mpeg1PackSize = 12
+	mpeg2PackSize = 14 // without stuffing
+	minMapSize    = 16
+)
+
+const (
+	crcSize = 4
+	ptsSize = 5
+	flagPTS = 0x80
+)
+
+// The functions that read a header return its length, or one of these.
+const (
+	incomplete = 0
+	invalid    = -1
+)
+
 // Reader parses a program stream. It is for one goroutine.
 type Reader struct {
 	Bad Counts
 
-	each    func(Piece)
-	types   [256]byte
-	held    []byte // an incomplete header
-	skip    int    // octets to skip
-	left    int    // remaining octets of the current packet
-	endless bool   // the current packet has no length and ends at the next start code
-	hunting bool   // data is missing: search for a start code
-	piece   Piece  // describes the current packet
+	onPiece   func(Piece)
+	types     [256]byte // by stream ID
+	held      []byte    // an incomplete header
+	skip      int       // octets to skip
+	remaining int       // remaining octets of the current packet
+	unbounded bool      // the current packet has no length and ends at the next start code
+	resyncing bool      // data is missing: search for a start code
+	piece     Piece     // describes the current packet
 }
 
-// NewReader makes a reader that passes each piece to each.
-func NewReader(each func(Piece)) *Reader { return &Reader{each: each} }
+// NewReader makes a reader that calls onPiece for each piece.
+func NewReader(onPiece func(Piece)) *Reader { return &Reader{onPiece: onPiece} }
 
 // Lost says that data before the next Write is missing.
 func (r *Reader) Lost() {
-	r.held, r.skip, r.left, r.endless, r.hunting = r.held[:0], 0, 0, false, true
+	r.held, r.skip, r.remaining, r.unbounded, r.resyncing = r.held[:0], 0, 0, false, true
 }
 
 // Middle reports whether the stream is inside a packet or a header, so that more data must follow.
-func (r *Reader) Middle() bool { return r.skip > 0 || r.left > 0 || len(r.held) > 0 || r.hunting }
+func (r *Reader) Middle() bool {
+	return r.skip > 0 || r.remaining > 0 || len(r.held) > 0 || r.resyncing
+}
 
 // Write takes the next octets of the stream.
 func (r *Reader) Write(b []byte) {
@@ -95,40 +119,40 @@ func (r *Reader) next(b []byte) int {
 		n := min(r.skip, len(b))
 		r.skip -= n
 		return n
-	case r.left > 0:
-		n := min(r.left, len(b))
-		r.left -= n
-		r.give(b[:n])
+	case r.remaining > 0:
+		n := min(r.remaining, len(b))
+		r.remaining -= n
+		r.emit(b[:n])
 		return n
-	case r.endless || r.hunting:
-		return r.until(b)
+	case r.unbounded || r.resyncing:
+		return r.scanToStartCode(b)
 	}
 	n := r.header(b)
-	if n == 0 && len(b) > maxHeader || n < 0 {
+	if n == incomplete && len(b) > maxHeader || n < 0 {
 		r.Bad.Headers++
-		r.hunting = true
+		r.resyncing = true
 		return 1
 	}
 	return n
 }
 
-func (r *Reader) give(b []byte) {
+func (r *Reader) emit(b []byte) {
 	r.piece.Data = b
-	r.each(r.piece)
+	r.onPiece(r.piece)
 	r.piece.Starts = false
 }
 
-// until searches for the next start code and passes on the data before it if that belongs to a packet.
-func (r *Reader) until(b []byte) int {
+// scanToStartCode finds the next start code, and emits the data before it if that belongs to a packet.
+func (r *Reader) scanToStartCode(b []byte) int {
 	at, found := startCode(b)
 	if !found {
 		at = max(len(b)-3, 0) // a start code may begin there
 	}
-	if at > 0 && r.endless {
-		r.give(b[:at])
+	if at > 0 && r.unbounded {
+		r.emit(b[:at])
 	}
 	if found {
-		r.endless, r.hunting = false, false
+		r.unbounded, r.resyncing = false, false
 		if at == 0 {
 			return r.next(b)
 		}
@@ -150,51 +174,49 @@ func startCode(b []byte) (int, bool) {
 	}
 }
 
-// header reads what begins with a start code. It returns its length, 0 if it is incomplete, or a negative
-// number if it is invalid.
+// header reads the header that begins with the start code at b[0].
 func (r *Reader) header(b []byte) int {
-	if len(b) < 4 {
-		return 0
+	if len(b) < startCodeSize {
+		return incomplete
 	}
 	if b[0] != 0 || b[1] != 0 || b[2] != 1 || b[3] < codeEnd {
 		r.Bad.Garbage++
-		r.hunting = true
+		r.resyncing = true
 		return 1
 	}
 	switch c := b[3]; {
 	case c == codeEnd:
-		return 4
+		return startCodeSize
 	case c == codePack:
 		return packHeader(b)
-	case len(b) < 6:
-		return 0
+	case len(b) < prefixSize:
+		return incomplete
 	case c == codeMap:
 		return r.programMap(b)
 	case c >= codeSound && c <= codeLast:
 		return r.packet(b)
 	}
-	r.skip = int(binary.BigEndian.Uint16(b[4:]))
-	return 6
+	r.skip = int(binary.BigEndian.Uint16(b[startCodeSize:]))
+	return prefixSize
 }
 
 func packHeader(b []byte) int {
 	switch {
 	case len(b) < 5:
-		return 0
+		return incomplete
 	case b[4]>>4 == 2: // MPEG-1
-		return whole(b, 12)
-	case b[4]>>6 != 1:
-		return -1
-	case len(b) < 14:
-		return 0
+		return lengthIfComplete(b, mpeg1PackSize)
+	case b[4]>>6 != 1: // not MPEG-2 either
+		return invalid
+	case len(b) < mpeg2PackSize:
+		return incomplete
 	}
-	return whole(b, 14+int(b[13]&7))
+	return lengthIfComplete(b, mpeg2PackSize+int(b[mpeg2PackSize-1]&7)) // the last 3 bits count the stuffing
 }
 
-// whole returns n if b is at least that long, or else 0.
-func whole(b []byte, n int) int {
+func lengthIfComplete(b []byte, n int) int {
 	if len(b) < n {
-		return 0
+		return incomplete
 	}
 	return n
 }
@@ -202,18 +224,19 @@ func whole(b []byte, n int) int {
 // programMap reads the type of each stream (ISO/IEC 13818-1 §2.5.4). It ignores the checksum, which devices
 // get wrong.
 func (r *Reader) programMap(b []byte) int {
-	n := 6 + int(binary.BigEndian.Uint16(b[4:]))
-	if n < 16 || n > maxHeader {
-		return -1
+	n := prefixSize + int(binary.BigEndian.Uint16(b[startCodeSize:]))
+	if n < minMapSize || n > maxHeader {
+		return invalid
 	}
 	if len(b) < n {
-		return 0
+		return incomplete
 	}
-	at := 10 + int(binary.BigEndian.Uint16(b[8:]))
-	if at+2 > n-4 {
-		return -1
+	at := 10 + int(binary.BigEndian.Uint16(b[8:])) // skip the program's descriptors, whose length is at 8
+	if at+2 > n-crcSize {
+		return invalid
 	}
-	end := min(at+2+int(binary.BigEndian.Uint16(b[at:])), n-4)
+	end := min(at+2+int(binary.BigEndian.Uint16(b[at:])), n-crcSize)
+	// Each entry has a type, a stream ID, a 16-bit length and descriptors of that length.
 	for at += 2; at+4 <= end; at += 4 + int(binary.BigEndian.Uint16(b[at+2:])) {
 		r.types[b[at+1]] = b[at]
 	}
@@ -222,29 +245,31 @@ func (r *Reader) programMap(b []byte) int {
 
 // packet reads the header of a PES packet (ISO/IEC 13818-1 §2.4.3.6).
 func (r *Reader) packet(b []byte) int {
-	if len(b) < 9 {
-		return 0
+	if len(b) < pesHeaderSize {
+		return incomplete
 	}
-	length, behind := int(binary.BigEndian.Uint16(b[4:])), int(b[8])
-	if b[6]>>6 != 2 || length > 0 && length < 3+behind {
-		return -1
+	length, optionalSize := int(binary.BigEndian.Uint16(b[startCodeSize:])), int(b[pesHeaderSize-1])
+	// The flags begin with the bits 10. The length is 0 (unbounded), or includes the header's last 3 fixed
+	// octets and its optional fields.
+	if b[6]>>6 != 2 || length > 0 && length < 3+optionalSize {
+		return invalid
 	}
-	if len(b) < 9+behind {
-		return 0
+	if len(b) < pesHeaderSize+optionalSize {
+		return incomplete
 	}
 	r.piece = Piece{Type: r.types[b[3]], Video: b[3] >= codeVideo, Starts: true}
-	if b[7]&0x80 != 0 && behind >= 5 {
-		r.piece.HasPTS, r.piece.PTS = true, stamp(b[9:])
+	if b[7]&flagPTS != 0 && optionalSize >= ptsSize {
+		r.piece.HasPTS, r.piece.PTS = true, readTimestamp(b[pesHeaderSize:])
 	}
-	if r.left, r.endless = length-3-behind, length == 0; r.endless {
-		r.left = 0
-	} else if r.left == 0 {
-		r.give(nil)
+	if r.remaining, r.unbounded = length-3-optionalSize, length == 0; r.unbounded {
+		r.remaining = 0
+	} else if r.remaining == 0 {
+		r.emit(nil)
 	}
-	return 9 + behind
+	return pesHeaderSize + optionalSize
 }
 
-// stamp reads a 33-bit time from five octets.
-func stamp(b []byte) uint64 {
+// readTimestamp reads a 33-bit time from five octets.
+func readTimestamp(b []byte) uint64 {
 	return uint64(b[0]>>1&7)<<30 | uint64(b[1])<<22 | uint64(b[2]>>1)<<15 | uint64(b[3])<<7 | uint64(b[4]>>1)
 }
