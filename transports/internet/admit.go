@@ -11,8 +11,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/pki"
 )
 
-// notAdmitted is the error code of a connection that Config.Admit has refused or ended.
-const notAdmitted quic.ApplicationErrorCode = 2
+// Error codes with which we close a connection.
+const (
+	normalClose quic.ApplicationErrorCode = 0
+	notEnrolled quic.ApplicationErrorCode = 1
+	notAdmitted quic.ApplicationErrorCode = 2 // Config.Admit has refused or ended it
+)
 
 // badCertificate is the TLS alert bad_certificate as a QUIC error (RFC 9001 §4.8).
 const badCertificate quic.TransportErrorCode = 0x100 + 42
@@ -50,7 +54,8 @@ func endReason(conn *quic.Conn) string {
 	if closed := (*quic.ApplicationError)(nil); errors.As(err, &closed) && closed.Remote {
 		return bearer.OtherEnd + closed.ErrorMessage
 	}
-	// In TLS 1.3 the dialling end finishes its handshake first, so the refusal comes under the agreed keys.
+	// In TLS 1.3 the dialling end finishes its handshake first, so a refusal of its certificate arrives on the
+	// established connection.
 	if failed := (*quic.TransportError)(nil); errors.As(err, &failed) && failed.Remote && failed.ErrorCode == badCertificate {
 		return bearer.CertificateRefused
 	}

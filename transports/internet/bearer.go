@@ -25,7 +25,7 @@ const Protocol = "guantong-site/1"
 // Name is the bearer's name.
 const Name = "internet"
 
-// Port is what other sites use of the node port. Package mux implements it.
+// Port is the part of the node's QUIC port that serves other sites. Package mux implements it.
 type Port interface {
 	Dial(ctx context.Context, address string, conf *tls.Config) (*quic.Conn, error)
 	Accept(ctx context.Context) (*quic.Conn, error)
@@ -35,11 +35,11 @@ type Port interface {
 type Config struct {
 	Self        pki.NodeName
 	Certificate pki.Shown                // of this node
-	Peers       func() []transports.Peer // those that are enrolled now
+	Peers       func() []transports.Peer // returns the sites that are enrolled now
 	Dials       func() bool              // reports whether this node dials for its site
 	Admit       bearer.Admit             // nil: every enrolled site is admitted
 	Profile     transports.Profile
-	Every       time.Duration // between two attempts; default 1 s
+	Every       time.Duration // time between attempts to dial; default 1 s
 	Now         func() time.Time
 	Log         *slog.Logger
 }
@@ -125,17 +125,17 @@ func (b *Bearer) closeAll(reason string) {
 func (b *Bearer) dialAll(ctx context.Context) {
 	var dialling sync.WaitGroup
 	defer dialling.Wait()
-	under := make(map[fusion.Site]chan struct{})
+	attempts := make(map[fusion.Site]chan struct{})
 	ticker := time.NewTicker(b.cfg.Every)
 	defer ticker.Stop()
 	for {
 		if b.cfg.Dials() {
 			for _, p := range b.cfg.Peers() {
-				if len(p.Addresses) == 0 || b.has(p.Site) || busy(under[p.Site]) {
+				if len(p.Addresses) == 0 || b.hasLink(p.Site) || inProgress(attempts[p.Site]) {
 					continue
 				}
 				done := make(chan struct{})
-				under[p.Site] = done
+				attempts[p.Site] = done
 				dialling.Go(func() {
 					defer close(done)
 					b.dial(ctx, p)
@@ -150,7 +150,7 @@ func (b *Bearer) dialAll(ctx context.Context) {
 	}
 }
 
-func busy(c chan struct{}) bool {
+func inProgress(c chan struct{}) bool {
 	if c == nil {
 		return false
 	}
@@ -162,7 +162,7 @@ func busy(c chan struct{}) bool {
 	}
 }
 
-func (b *Bearer) has(s fusion.Site) bool {
+func (b *Bearer) hasLink(s fusion.Site) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.links[s] != nil
@@ -188,7 +188,7 @@ func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
 func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
 	name, err := b.border.Verify(conn.ConnectionState().TLS)
 	if err != nil { // the site was removed during the handshake
-		_ = conn.CloseWithError(1, "not enrolled")
+		_ = conn.CloseWithError(notEnrolled, "not enrolled")
 		return false
 	}
 	if !b.admit(conn, name) {
@@ -197,8 +197,9 @@ func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[name.Site]; old != nil {
+		// If both sites dialled, both keep the connection from the lower number. Otherwise the newer one wins.
 		if old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing && b.dialledByLower(old) {
-			_ = conn.CloseWithError(0, "another link is kept")
+			_ = conn.CloseWithError(normalClose, "another link is kept")
 			return true
 		}
 		old.Close("a newer link is kept")

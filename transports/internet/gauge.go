@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A path through the public network may contain a telephone's radio link, whose modem queues data, live
-// speech included, for seconds. QUIC's congestion control (RFC 9002 §7) reacts only when that queue is full.
-// So while the path is full and packets are late, less is sent than arrives, until the queue is gone.
+// A path through the public network may contain a mobile link, whose modem queues data, live speech included,
+// for seconds. QUIC's congestion control (RFC 9002 §7) reacts only when that queue is full. So while the path
+// is full and the round trip grows, the gauge paces sending below the arrival rate until the queue has drained.
 const (
 	sampleEvery = 50 * time.Millisecond // interval for recording how much was sent
 	gaugeEvery  = 5 * sampleEvery
@@ -19,7 +19,7 @@ const (
 	firstIncrease   = 0.01 // the first increase while there is no queue
 	increaseGrowth  = 1.4  // the next increases grow by this factor
 	maxIncrease     = 0.25
-	maxCuts         = 4           // after so many cuts without an effect the path counts as longer
+	maxCuts         = 4           // after so many rate cuts without an effect, the longer round trip becomes baseRTT
 	quietAfter      = time.Minute // how long an estimate is trusted while the path isn't full
 	minQueueingRate = 64_000      // bit/s; a lower rate makes no queue
 	minPace         = 16_000      // bit/s
@@ -41,16 +41,16 @@ type gauge struct {
 	pace        float64 // limit for sending, bit/s; 0: only QUIC's own
 	last        reading
 	samples     [64]sentSample // what had been sent at the last samples, a ring
-	next        int
-	arrived     float64 // octets that had arrived by the last reading
-	arrivalRate float64 // arrival rate of the last interval, bit/s
-	at          time.Time
+	next        int            // index in samples
+	arrived     float64        // octets that had arrived by the last reading
+	arrivalRate float64        // arrival rate of the last interval, bit/s
+	lastAt      time.Time
 	baseRTT     time.Duration // round trip time without a queue
 	cuts        int           // cuts in a row without an effect
 	rttAtCut    time.Duration // round trip time at the last cut, or the shortest since
-	cutShowsAt  time.Time     // when the last cut's effect shows
-	increase    float64
-	quietSince  time.Time // since when the path hasn't been full
+	cutEffectAt time.Time     // when the last cut's effect shows
+	increase    float64       // relative size of the next increase
+	quietSince  time.Time     // since when the path hasn't been full
 }
 
 // sentSample is how much had been sent at a time.
@@ -94,9 +94,9 @@ func (g *gauge) measureArrivals(now time.Time, r reading, dt time.Duration) floa
 
 // tick evaluates a reading. It must follow a call of sample.
 func (g *gauge) tick(now time.Time, r reading) {
-	was, dt := g.last, now.Sub(g.at)
-	first := g.at.IsZero()
-	g.last, g.at = r, now
+	was, dt := g.last, now.Sub(g.lastAt)
+	first := g.lastAt.IsZero()
+	g.last, g.lastAt = r, now
 	if first {
 		g.baseRTT = r.minRTT
 	}
@@ -106,24 +106,26 @@ func (g *gauge) tick(now time.Time, r reading) {
 		return
 	}
 	// A busy machine reads packets in bursts, so one interval may show too much.
-	proven := min(arrived, g.arrivalRate)
+	confirmedRate := min(arrived, g.arrivalRate)
 	g.arrivalRate = arrived
-	full, late := r.busy-was.busy >= dt*3/4, r.smoothedRTT-g.baseRTT > max(maxQueueDelay, g.baseRTT)
+	// The path counts as full if senders waited for three quarters of the interval.
+	full, queueing := r.busy-was.busy >= dt*3/4, r.smoothedRTT-g.baseRTT > max(maxQueueDelay, g.baseRTT)
 	switch {
-	case late && (full || arrived >= minQueueingRate) && arrived < maxPace:
-		g.capacity = max(g.capacity, proven) // the path is full
+	// A queue has built up, and we send enough to be its cause.
+	case queueing && (full || arrived >= minQueueingRate) && arrived < maxPace:
+		g.capacity = max(g.capacity, confirmedRate)
 		g.decrease(now, r.smoothedRTT, arrived)
-	// The path isn't full: live speech and pictures alone use livePart of it.
+	// The path is underused. The threshold is below livePart, which live speech and pictures alone may reach.
 	case !full && (g.capacity == 0 || arrived < g.capacity*0.6):
-		g.age(now, proven)
+		g.age(now, confirmedRate)
 		return
 	// More is sent than the estimate, and a queue begins. On a long path it would be noticed late.
 	case g.pace > g.capacity && full && r.smoothedRTT-g.baseRTT > maxQueueDelay:
-		g.capacity, g.increase = max(proven, g.capacity), firstIncrease
+		g.capacity, g.increase = max(confirmedRate, g.capacity), firstIncrease
 		g.pace = g.capacity * maxDrainPart
 	case g.pace != 0 || !full:
-		g.probeUp(proven, full, r.smoothedRTT)
-	case g.capacity != 0:
+		g.probeUp(confirmedRate, full, r.smoothedRTT)
+	case g.capacity != 0: // full, and limited only by QUIC
 		g.capacity = (g.capacity + arrived) / 2
 	case r.lost > was.lost: // the path drops the excess, and QUIC has adapted
 		g.capacity = arrived
@@ -136,9 +138,9 @@ func (g *gauge) tick(now time.Time, r reading) {
 func (g *gauge) decrease(now time.Time, rtt time.Duration, arrived float64) {
 	g.increase = firstIncrease
 	switch {
-	case g.pace == 0 || g.pace > g.capacity*steadyPart:
+	case g.pace == 0 || g.pace > g.capacity*steadyPart: // the first cut
 		g.capacity, g.cuts = max(arrived, minPace), 0
-	case now.Before(g.cutShowsAt):
+	case now.Before(g.cutEffectAt):
 		return
 	case rtt < g.rttAtCut:
 		g.rttAtCut = rtt
@@ -152,35 +154,35 @@ func (g *gauge) decrease(now time.Time, rtt time.Duration, arrived float64) {
 	}
 	part := minDrainPart
 	if g.pace != 0 {
-		part = min(max(1-(rtt-g.baseRTT).Seconds(), minDrainPart), maxDrainPart)
+		part = min(max(1-(rtt-g.baseRTT).Seconds(), minDrainPart), maxDrainPart) // drain the queue in about a second
 	}
 	g.pace = max(g.capacity*part, minPace)
-	g.rttAtCut, g.cutShowsAt = rtt, now.Add(rtt+2*gaugeEvery)
+	g.rttAtCut, g.cutEffectAt = rtt, now.Add(rtt+2*gaugeEvery)
 }
 
 // probeUp raises the rate while there is no queue, although the path is full, or live speech and pictures use
 // all they may.
-func (g *gauge) probeUp(proven float64, full bool, rtt time.Duration) {
+func (g *gauge) probeUp(confirmedRate float64, full bool, rtt time.Duration) {
 	g.cuts, g.increase = 0, max(g.increase, firstIncrease)
-	more := 1 + g.increase*min(gaugeEvery.Seconds()/rtt.Seconds(), 1) // the effect shows after a round trip
-	g.pace = max(g.pace*more, g.capacity*steadyPart)
+	factor := 1 + g.increase*min(gaugeEvery.Seconds()/rtt.Seconds(), 1) // the effect shows after a round trip
+	g.pace = max(g.pace*factor, g.capacity*steadyPart)
 	if !full {
-		g.capacity *= more
+		g.capacity *= factor
 	}
 	g.increase = min(g.increase*increaseGrowth, maxIncrease)
-	if g.capacity = max(g.capacity, proven); g.pace >= maxPace {
+	if g.capacity = max(g.capacity, confirmedRate); g.pace >= maxPace {
 		g.pace = 0
 	}
 }
 
 // age handles a path that isn't full. Only sending more would show that it carries more than estimated, so
 // an old estimate grows.
-func (g *gauge) age(now time.Time, proven float64) {
+func (g *gauge) age(now time.Time, confirmedRate float64) {
 	g.cuts = 0
 	if g.capacity == 0 {
 		return
 	}
-	g.capacity = max(g.capacity, proven)
+	g.capacity = max(g.capacity, confirmedRate)
 	if g.quietSince.IsZero() {
 		g.quietSince = now
 	}

@@ -59,7 +59,7 @@ func openSite(t *testing.T, number fusion.Site, a *pki.Authority) *site {
 	if s.port, err = mux.Open(t.Context(), mux.Config{Listen: "127.0.0.1:0", Self: name, Certificate: pki.Always(cert), Roots: a.Pool()}); err != nil {
 		t.Fatal(err)
 	}
-	s.bearer = internet.New(internet.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.known})
+	s.bearer = internet.New(internet.Config{Self: name, Certificate: pki.Always(cert), Every: 50 * time.Millisecond, Dials: s.dials.Load, Peers: s.enrolledPeers})
 	s.bearer.Open(s.port.Guests(internet.Protocol, s.bearer.ServerTLS()))
 	t.Cleanup(func() { _ = s.port.Close() })
 	leaks.New(t).Run(func(ctx context.Context) error {
@@ -68,7 +68,7 @@ func openSite(t *testing.T, number fusion.Site, a *pki.Authority) *site {
 	return s
 }
 
-func (s *site) known() []transports.Peer {
+func (s *site) enrolledPeers() []transports.Peer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.peers
@@ -120,9 +120,9 @@ func TestUnknownSiteGetsNoLink(t *testing.T) {
 
 func TestSiteWithAForeignCAGetsNoLink(t *testing.T) {
 	a, b := newSite(t, 1), newSite(t, 2)
-	false1 := newSite(t, 1)
+	impostor := newSite(t, 1)
 	b.enrol(a, false)
-	false1.enrol(b, true)
+	impostor.enrol(b, true)
 	select {
 	case l := <-b.links:
 		t.Errorf("a link of site %d", l.Neighbour())

@@ -22,9 +22,9 @@ import (
 
 const levels = int(fusion.Routine) + 1
 
-// link is a QUIC connection with a neighbour. Each level has a stream in each direction, which starts with an
-// octet for the level. Each frame follows its length and the numbers of more urgent frames that were sent
-// since the stream's last one, so that Receive can return those first.
+// link is a QUIC connection with a neighbour. Each precedence (level) has a stream in each direction, which
+// starts with an octet for the level. A frame's header has its length and, for each more urgent level, how many
+// frames were sent there since this stream's previous frame. Receive returns those first.
 type link struct {
 	conn     *quic.Conn
 	peer     pki.NodeName
@@ -47,7 +47,7 @@ type link struct {
 	readable chan struct{}     // signals that a frame has arrived
 	live     chan liveDatagram // speech datagrams that wait for QUIC
 	pictures chan []byte       // picture datagrams, sent while no speech waits
-	readers  sync.WaitGroup
+	workers  sync.WaitGroup
 }
 
 // counts holds a number of frames for each level.
@@ -55,8 +55,8 @@ type counts [levels]uint64
 
 // arrival is a received frame, and the number of more urgent frames that were sent before it.
 type arrival struct {
-	frame  []byte
-	behind counts
+	frame      []byte
+	precededBy counts
 }
 
 // readAhead is how many frames of a level are read in advance.
@@ -76,9 +76,9 @@ func newLink(conn *quic.Conn, peer pki.NodeName, p transports.Profile, outgoing 
 	for i := range l.received {
 		l.received[i] = make(chan arrival, readAhead)
 	}
-	l.readers.Go(l.accept)
-	l.readers.Go(l.sendLive)
-	l.readers.Go(l.measure)
+	l.workers.Go(l.accept)
+	l.workers.Go(l.sendLive)
+	l.workers.Go(l.measure)
 	return l
 }
 
@@ -96,7 +96,7 @@ func (l *link) Profile() transports.Profile {
 	return p
 }
 
-// measure measures the path.
+// measure feeds QUIC's statistics to the gauge until the link ends.
 func (l *link) measure() {
 	ticker := time.NewTicker(sampleEvery)
 	defer ticker.Stop()
@@ -151,7 +151,7 @@ func (l *link) Outgoing() bool { return l.outgoing }
 func (l *link) Done() <-chan struct{} { return l.conn.Context().Done() }
 
 // Close implements transports.Link.
-func (l *link) Close(reason string) { _ = l.conn.CloseWithError(0, reason) }
+func (l *link) Close(reason string) { _ = l.conn.CloseWithError(normalClose, reason) }
 
 // Send implements transports.Link.
 func (l *link) Send(level fusion.Precedence, frame []byte) error {
@@ -216,7 +216,7 @@ func (l *link) next() []byte {
 				continue
 			}
 		}
-		if a := l.heads[level]; l.returned.covers(a.behind) {
+		if a := l.heads[level]; l.returned.covers(a.precededBy) {
 			l.heads[level] = nil
 			l.returned[level]++
 			return a.frame
@@ -251,7 +251,7 @@ func (l *link) accept() {
 		}
 		_ = s.SetReadDeadline(time.Time{})
 		seen[level] = true
-		l.readers.Go(func() { l.read(r, int(level)) })
+		l.workers.Go(func() { l.read(r, int(level)) })
 	}
 }
 
@@ -262,15 +262,15 @@ const headerTimeout = 10 * time.Second
 const maxFrame = 64 << 10
 
 func (l *link) read(r *bufio.Reader, level int) {
-	var behind counts
+	var precededBy counts
 	for {
-		f, err := readFrame(r, behind[:level])
+		f, err := readFrame(r, precededBy[:level])
 		if err != nil {
 			l.Close(err.Error())
 			return
 		}
 		select {
-		case l.received[level] <- arrival{f, behind}:
+		case l.received[level] <- arrival{f, precededBy}:
 		case <-l.Done():
 			return
 		}
@@ -278,17 +278,17 @@ func (l *link) read(r *bufio.Reader, level int) {
 	}
 }
 
-// readFrame reads the next frame of a stream, and adds its counts of more urgent frames to behind.
-func readFrame(r *bufio.Reader, behind []uint64) ([]byte, error) {
+// readFrame reads the next frame of a stream, and adds its counts of more urgent frames to precededBy.
+func readFrame(r *bufio.Reader, precededBy []uint64) ([]byte, error) {
 	n, err := binary.ReadUvarint(r)
 	if err == nil && (n == 0 || n > maxFrame) {
 		err = errors.New("a frame that is too large")
 	}
-	for i := range behind {
+	for i := range precededBy {
 		if err == nil {
-			var more uint64
-			more, err = binary.ReadUvarint(r)
-			behind[i] += more
+			var delta uint64
+			delta, err = binary.ReadUvarint(r)
+			precededBy[i] += delta
 		}
 	}
 	if err != nil {
@@ -315,7 +315,7 @@ func (l *link) SendLive(datagram []byte) error {
 		default:
 		}
 		select {
-		case <-l.live: // the oldest would arrive latest
+		case <-l.live: // drop the oldest
 		default:
 		}
 	}

@@ -40,7 +40,7 @@ func (o *Outlet) Dial(ctx context.Context, address string, conf *tls.Config) (*q
 	defer cancel()
 	return quicnet.Dial(ctx, o.transport, address, conf, quicnet.Config(quic.Config{
 		HandshakeIdleTimeout: outletHandshake, MaxIdleTimeout: outletIdle, KeepAlivePeriod: outletIdle / 3,
-		MaxIncomingStreams: -1, MaxIncomingUniStreams: outletStreams,
+		MaxIncomingStreams: -1, MaxIncomingUniStreams: outletStreams, // -1: no bidirectional streams
 	}))
 }
 

@@ -29,12 +29,12 @@ func dialOutWith(t *testing.T, home *site, unit fusion.Number, admit bearer.Admi
 		t.Fatal(err)
 	}
 	card := pki.Card{Site: home.number, Name: "站", CA: home.authority.Root().Raw, Key: key.Public().(ed25519.PublicKey), Box: box.PublicKey().Bytes()}
-	c, its, err := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
+	c, terminalCard, err := pki.NewCredential(unit, "山口", 1, card, key, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
 	home.mu.Lock()
-	home.peers = append(home.peers, transports.Peer{Site: its.Site, CA: its.CA})
+	home.peers = append(home.peers, transports.Peer{Site: terminalCard.Site, CA: terminalCard.CA})
 	home.mu.Unlock()
 	cert, self, err := c.Certificate(1<<32, time.Now())
 	if err != nil {

@@ -18,16 +18,16 @@ import (
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
 
-// way is the delay of the simulated paths.
-const way = 20 * time.Millisecond
+// pathDelay is the delay of the simulated paths.
+const pathDelay = 20 * time.Millisecond
 
-var wide = path.Shape{Rate: 10_000_000, Delay: way}
+var wide = path.Shape{Rate: 10_000_000, Delay: pathDelay}
 
 // ends holds both ends of a link over a simulated path.
 type ends struct {
 	*path.Pair
-	here, there *link
-	running     sync.WaitGroup
+	sender, receiver *link
+	running          sync.WaitGroup
 }
 
 func newEnds(t *testing.T, shape path.Shape) *ends {
@@ -48,13 +48,13 @@ func newEnds(t *testing.T, shape path.Shape) *ends {
 	if err != nil {
 		t.Fatal(err)
 	}
-	e.here, e.there = newLink(out, name, DefaultProfile(), true), newLink(in, name, DefaultProfile(), false)
+	e.sender, e.receiver = newLink(out, name, DefaultProfile(), true), newLink(in, name, DefaultProfile(), false)
 	t.Cleanup(func() {
-		e.here.Close("over")
-		e.there.Close("over")
+		e.sender.Close("over")
+		e.receiver.Close("over")
 		e.running.Wait()
-		e.here.readers.Wait()
-		e.there.readers.Wait()
+		e.sender.workers.Wait()
+		e.receiver.workers.Wait()
 		_, _, _ = l.Close(), a.Close(), b.Close()
 		e.Pair.Close()
 	})
@@ -83,12 +83,12 @@ func (e *ends) fill(t *testing.T) (arrived func() int) {
 	var mu sync.Mutex
 	octets := 0
 	e.running.Go(func() {
-		for e.here.Send(fusion.Routine, make([]byte, 4096)) == nil {
+		for e.sender.Send(fusion.Routine, make([]byte, 4096)) == nil {
 		}
 	})
 	e.running.Go(func() {
 		for {
-			f, err := e.there.Receive(t.Context())
+			f, err := e.receiver.Receive(t.Context())
 			if err != nil {
 				return
 			}
@@ -107,7 +107,7 @@ func (e *ends) fill(t *testing.T) (arrived func() int) {
 // speak sends 50 datagrams a second.
 func (e *ends) speak(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		_ = e.here.SendLive(append(binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano())), make([]byte, 92)...))
+		_ = e.sender.SendLive(append(binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano())), make([]byte, 92)...))
 	}
 }
 
@@ -117,12 +117,12 @@ func (e *ends) listen(ctx context.Context) <-chan []time.Duration {
 	e.running.Go(func() {
 		var late []time.Duration
 		for {
-			d, err := e.there.ReceiveLive(ctx)
+			d, err := e.receiver.ReceiveLive(ctx)
 			if err != nil {
 				heard <- late
 				return
 			}
-			late = append(late, time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(d))))-way)
+			late = append(late, time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(d))))-pathDelay)
 		}
 	})
 	return heard
@@ -130,11 +130,11 @@ func (e *ends) listen(ctx context.Context) <-chan []time.Duration {
 
 func TestSpeechIsRecentAfterAnOutage(t *testing.T) {
 	const queue = 300 * time.Millisecond // of the thin path's modem
-	thin := path.Shape{Rate: 64_000, Delay: way, Queue: 64_000 / 8 * int(queue/time.Millisecond) / 1000}
+	thin := path.Shape{Rate: 64_000, Delay: pathDelay, Queue: 64_000 / 8 * int(queue/time.Millisecond) / 1000}
 	for name, x := range map[string]struct {
-		collapse func(*ends)
-		late     time.Duration // at most
-		heard    int           // of 250, at least
+		collapse    func(*ends)
+		maxDelay    time.Duration
+		minReceived int // of 250
 	}{
 		"cut":  {func(e *ends) { e.Cut() }, maxLiveDelay + 50*time.Millisecond, 60},
 		"thin": {func(e *ends) { e.Reshape(thin, wide) }, maxLiveDelay + 2*queue, 150},
@@ -152,14 +152,14 @@ func TestSpeechIsRecentAfterAnOutage(t *testing.T) {
 				e.Reshape(wide, wide)
 				e.speak(2 * time.Second)
 				cancel()
-				late, old := <-heard, 0
+				late, tooLate := <-heard, 0
 				for _, l := range late {
-					if l > x.late {
-						old++
+					if l > x.maxDelay {
+						tooLate++
 					}
 				}
-				if old > 1 || len(late) < x.heard { // one waits in QUIC while the other end is silent
-					t.Errorf("%d of 250 datagrams came, %d of them more than %v late", len(late), old, x.late)
+				if tooLate > 1 || len(late) < x.minReceived { // one waits in QUIC while the other end is silent
+					t.Errorf("%d of 250 datagrams came, %d of them more than %v late", len(late), tooLate, x.maxDelay)
 				}
 			})
 		})

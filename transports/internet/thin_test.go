@@ -12,20 +12,20 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// The path is a telephone's radio link with a modem that queues a second of data. The link must report the
-// path's rate, and speech mustn't wait behind the data that fills the path.
+// The path is a mobile link with a modem that queues a second of data. The link must report the path's rate,
+// and speech mustn't wait behind the data that fills the path.
 func TestSlowPathIsMeasured(t *testing.T) {
 	const rate = 1_000_000
 	a, b := newSite(t, 1), newSite(t, 2)
 	shape := link.Shape{Rate: rate, Delay: 25 * time.Millisecond, Queue: rate / 8}
-	road, err := link.New(link.Config{To: b.port.Addr().String(), Up: shape, Down: shape})
+	slowPath, err := link.New(link.Config{To: b.port.Addr().String(), Up: shape, Down: shape})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = road.Close() }()
+	defer func() { _ = slowPath.Close() }()
 	b.enrol(a, false)
 	a.mu.Lock()
-	a.peers = append(a.peers, transports.Peer{Site: 2, CA: b.authority.Root().Raw, Addresses: []string{road.Address()}})
+	a.peers = append(a.peers, transports.Peer{Site: 2, CA: b.authority.Root().Raw, Addresses: []string{slowPath.Address()}})
 	a.mu.Unlock()
 	a.dials.Store(true)
 	la, lb := a.link(t), b.link(t)
@@ -51,17 +51,17 @@ func TestSlowPathIsMeasured(t *testing.T) {
 			time.Sleep(20 * time.Millisecond)
 		}
 	}()
-	var late []time.Duration
+	var delays []time.Duration
 	for {
 		d, err := lb.(transports.Live).ReceiveLive(ctx)
 		if err != nil {
 			break
 		}
-		late = append(late, time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(d)))))
+		delays = append(delays, time.Since(time.Unix(0, int64(binary.BigEndian.Uint64(d)))))
 	}
 	p := la.Profile()
-	for i := 0; i+50 <= len(late); i += 50 {
-		t.Logf("speech in second %d is at most %v late", i/50, slices.Max(late[i:i+50]).Round(time.Millisecond))
+	for i := 0; i+50 <= len(delays); i += 50 {
+		t.Logf("speech in second %d is at most %v late", i/50, slices.Max(delays[i:i+50]).Round(time.Millisecond))
 	}
 	if p.Rate > rate*5/4 || p.Live.Rate >= p.Rate {
 		t.Errorf("it says %d bit/s, %d for live speech", p.Rate, p.Live.Rate)

@@ -46,28 +46,29 @@ func (b Settings) Borders() (map[fusion.Site]queue.Border, error) {
 		if err != nil {
 			return nil, err
 		}
-		x := queue.Border{Reports: p.Reports}
-		if x.Sign, err = sealed.ReadKey(p.Sign); err == nil {
-			x.Seal, err = sealed.ReadKey(p.Seal)
+		border := queue.Border{Reports: p.Reports}
+		if border.Sign, err = sealed.ReadKey(p.Sign); err == nil {
+			border.Seal, err = sealed.ReadKey(p.Seal)
 		}
-		switch old, twice := out[bearer.ForeignNeighbour(id.String())]; {
+		switch old, duplicate := out[bearer.ForeignNeighbour(id.String())]; {
 		case err != nil:
 			return nil, fmt.Errorf("bundles: %s: %w", p.Name, err)
-		case x.Sign != nil && len(x.Sign) != 32 || len(x.Seal) == 24:
+		case border.Sign != nil && len(border.Sign) != 32 || len(border.Seal) == 24:
 			return nil, fmt.Errorf("bundles: %s: sign is a key of 32 octets, seal one of 16 or 32", p.Name)
-		case x.Sign != nil && bytes.Equal(x.Sign, x.Seal):
+		case border.Sign != nil && bytes.Equal(border.Sign, border.Seal):
 			return nil, fmt.Errorf("bundles: %s: sign and seal must not be the same key", p.Name)
-		case twice && (!bytes.Equal(old.Sign, x.Sign) || !bytes.Equal(old.Seal, x.Seal) || old.Reports != x.Reports):
+		case duplicate && (!bytes.Equal(old.Sign, border.Sign) || !bytes.Equal(old.Seal, border.Seal) ||
+			old.Reports != border.Reports):
 			return nil, fmt.Errorf("bundles: %s is listed twice, with other keys or reports", p.Node)
 		}
-		out[bearer.ForeignNeighbour(id.String())] = x
+		out[bearer.ForeignNeighbour(id.String())] = border
 	}
 	return out, nil
 }
 
-// from returns the address ranges that a peer may connect from. The default is its own address, if that is
-// numeric.
-func (p Peer) from() ([]netip.Prefix, error) {
+// sourceRanges returns the address ranges that a peer may connect from. The default is its own address, if
+// that is numeric.
+func (p Peer) sourceRanges() ([]netip.Prefix, error) {
 	var out []netip.Prefix
 	for _, text := range p.From {
 		x, err := netip.ParsePrefix(text)
@@ -85,40 +86,40 @@ func (p Peer) from() ([]netip.Prefix, error) {
 	return out, nil
 }
 
-func (p Peer) profile(x transports.Profile) transports.Profile {
+func (p Peer) profile(defaults transports.Profile) transports.Profile {
 	if p.Rate > 0 {
-		x.Rate = p.Rate
+		defaults.Rate = p.Rate
 	}
-	return x
+	return defaults
 }
 
 func (p Peer) tcpcl() (*tcpcl.Peer, error) {
-	x := &tcpcl.Peer{Name: p.Name, Site: p.Site, Address: p.Address, Plain: p.Clear, Host: p.Host, Carries: p.Carries, Profile: p.profile(tcpcl.DefaultProfile())}
+	peer := &tcpcl.Peer{Name: p.Name, Site: p.Site, Address: p.Address, Plain: p.Clear, Host: p.Host, Carries: p.Carries, Profile: p.profile(tcpcl.DefaultProfile())}
 	var err error
-	if x.From, err = p.from(); err != nil {
+	if peer.From, err = p.sourceRanges(); err != nil {
 		return nil, err
 	}
-	if x.Node = bundle.Site(p.Site); p.Site == 0 {
-		if x.Node, err = bundle.ParseEID(p.Node); err != nil {
+	if peer.Node = bundle.Site(p.Site); p.Site == 0 {
+		if peer.Node, err = bundle.ParseEID(p.Node); err != nil {
 			return nil, err
 		}
 	}
 	if p.CA == "" {
-		return x, nil
+		return peer, nil
 	}
 	pem, err := os.ReadFile(p.CA)
 	if err != nil {
 		return nil, fmt.Errorf("read who certifies %s: %w", p.Name, err)
 	}
-	x.Roots = x509.NewCertPool()
-	if !x.Roots.AppendCertsFromPEM(pem) {
+	peer.Roots = x509.NewCertPool()
+	if !peer.Roots.AppendCertsFromPEM(pem) {
 		return nil, fmt.Errorf("%s: no certificate is in it", p.CA)
 	}
-	return x, nil
+	return peer, nil
 }
 
 func (p Peer) udpcl() *udpcl.Peer {
-	from, _ := p.from()                // validated by check
+	from, _ := p.sourceRanges()        // validated by check
 	node, _ := bundle.ParseEID(p.Node) // validated by check
 	return &udpcl.Peer{Name: p.Name, Node: node, Address: p.Address, From: from, Carries: p.Carries, Datagram: p.Datagram, Keepalive: p.Mapping,
 		Profile: p.profile(udpcl.DefaultProfile())}

@@ -22,20 +22,20 @@ type Settings struct {
 // Peer is a foreign node, or a site of ours that is reached by TCPCL.
 type Peer struct {
 	Name     string        `yaml:"name"`
-	By       string        `yaml:"by"`
-	Node     string        `yaml:"node"`
-	Site     fusion.Site   `yaml:"site"`
+	By       string        `yaml:"by"`   // tcpcl or udpcl
+	Node     string        `yaml:"node"` // node ID of a foreign node
+	Site     fusion.Site   `yaml:"site"` // instead of Node, for a site of ours
 	Address  string        `yaml:"address"`
-	From     []string      `yaml:"from"`
-	Clear    bool          `yaml:"clear"`
-	CA       string        `yaml:"ca"`
+	From     []string      `yaml:"from"`  // address ranges that it may connect from
+	Clear    bool          `yaml:"clear"` // allows unencrypted traffic
+	CA       string        `yaml:"ca"`    // file with the CA of its certificate
 	Host     string        `yaml:"host"`
-	Carries  []fusion.Site `yaml:"carries"`
-	Rate     int64         `yaml:"rate"`
-	Datagram int           `yaml:"datagram"`
-	Mapping  time.Duration `yaml:"mapping"`
-	Sign     string        `yaml:"sign"`
-	Seal     string        `yaml:"seal"`
+	Carries  []fusion.Site `yaml:"carries"`  // the sites that it forwards bundles to
+	Rate     int64         `yaml:"rate"`     // bit/s
+	Datagram int           `yaml:"datagram"` // UDPCL: largest datagram in octets
+	Mapping  time.Duration `yaml:"mapping"`  // UDPCL: interval of the keep-alives that hold a NAT mapping
+	Sign     string        `yaml:"sign"`     // file with the key for signing
+	Seal     string        `yaml:"seal"`     // file with the key for encrypting
 	Reports  bool          `yaml:"reports"`
 }
 
@@ -47,8 +47,8 @@ func (b Settings) Check(here fusion.Site, listens bool) (errs []error) {
 	if k := b.Keepalive; k < time.Second || k > 600*time.Second {
 		errs = append(errs, fmt.Errorf("bundles.keepalive: %s is not 1s to 600s", k))
 	}
-	known := make(map[fusion.Site]string)
-	twice := make(map[string]bool)
+	nodeByHash := make(map[fusion.Site]string)
+	seen := make(map[string]bool)
 	for i, p := range b.Peers {
 		bad := func(format string, args ...any) {
 			errs = append(errs, fmt.Errorf("bundles.peers[%d]: %s", i, fmt.Sprintf(format, args...)))
@@ -60,17 +60,17 @@ func (b Settings) Check(here fusion.Site, listens bool) (errs []error) {
 		if p.Site == 0 {
 			id, _ := bundle.ParseEID(p.Node)
 			n := bearer.ForeignNeighbour(id.String())
-			// Their hashes collide, which happens once in 64 thousand.
-			if old := known[n]; old != "" && old != id.String() {
+			// Foreign nodes are numbered by a hash of their ID, and two hashes collide once in 64 thousand.
+			if old := nodeByHash[n]; old != "" && old != id.String() {
 				bad("%s cannot be told from %s: give it another node ID", p.Node, old)
 			}
-			known[n] = id.String()
+			nodeByHash[n] = id.String()
 		}
 		key := fmt.Sprint(p.By, p.Site, p.Node)
-		if twice[key] {
+		if seen[key] {
 			bad("%s is listed twice", p.Name)
 		}
-		twice[key] = true
+		seen[key] = true
 	}
 	return errs
 }
@@ -78,7 +78,7 @@ func (b Settings) Check(here fusion.Site, listens bool) (errs []error) {
 // check reports the first invalid setting of a peer.
 func (p Peer) check(b Settings, here fusion.Site) error {
 	id, err := bundle.ParseEID(p.Node)
-	from, fromErr := p.from()
+	from, fromErr := p.sourceRanges()
 	udp := p.By == "udpcl"
 	switch {
 	case p.Name == "":

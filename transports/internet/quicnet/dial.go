@@ -14,7 +14,7 @@ import (
 )
 
 // Dial connects to a host:port. A name may have several addresses, of which perhaps only those of one IP
-// version work: each is tried, for an equal part of the time that ctx leaves.
+// version work. Each is tried, with an equal share of the time until ctx's deadline.
 func Dial(ctx context.Context, t *quic.Transport, address string, conf *tls.Config, c *quic.Config) (*quic.Conn, error) {
 	all, err := transports.Resolve(ctx, address)
 	if err != nil {
@@ -39,10 +39,9 @@ func dialAny(ctx context.Context, t *quic.Transport, all []netip.AddrPort, conf 
 	return nil, errors.Join(errs...)
 }
 
-// dialOne tries one address for its part of the time. Left is the number of addresses that are still to be
-// tried.
-func dialOne(ctx context.Context, left int, t *quic.Transport, to netip.AddrPort, conf *tls.Config, c *quic.Config) (*quic.Conn, error) {
-	ctx, cancel := transports.Part(ctx, left)
+// dialOne tries one address for its share of the time.
+func dialOne(ctx context.Context, attemptsLeft int, t *quic.Transport, to netip.AddrPort, conf *tls.Config, c *quic.Config) (*quic.Conn, error) {
+	ctx, cancel := transports.Part(ctx, attemptsLeft)
 	defer cancel()
 	return t.Dial(ctx, net.UDPAddrFromAddrPort(to), conf, c)
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/quic-go/quic-go/qlogwriter"
 )
 
-// gate counts the datagrams that wait inside QUIC. QUIC reports what it has sent only to its log, so gate
-// implements the log's recorder.
+// gate counts the octets of the datagrams that are queued inside quic-go. The library reports what it has
+// sent only to its qlog tracer, so gate implements that.
 type gate struct {
 	mu      sync.Mutex
 	changed *sync.Cond
-	waiting int  // octets
+	queued  int  // octets
 	silent  bool // the other end doesn't answer
 	closed  bool
 }
@@ -29,13 +29,13 @@ func newGate() *gate {
 // because the wait may be long. Ready returns net.ErrClosed when the connection is over.
 func Ready(conn *quic.Conn) error { return conn.QlogTrace().(*gate).ready() }
 
-// SendDatagram sends one datagram. It does not wait after Ready.
+// SendDatagram sends one datagram. If it is called after Ready, it doesn't block.
 func SendDatagram(conn *quic.Conn, d []byte) error {
 	g := conn.QlogTrace().(*gate)
 	g.add(len(d))
 	err := conn.SendDatagram(d)
 	if err != nil {
-		g.left(len(d))
+		g.remove(len(d))
 	}
 	return err
 }
@@ -43,7 +43,9 @@ func SendDatagram(conn *quic.Conn, d []byte) error {
 func (g *gate) ready() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for !g.closed && g.waiting != 0 && (g.silent || g.waiting > MaxDatagram*9/10) {
+	// An empty queue always takes a datagram. Otherwise wait while the other end is silent, or while nearly a
+	// whole packet is queued.
+	for !g.closed && g.queued != 0 && (g.silent || g.queued > MaxDatagram*9/10) {
 		g.changed.Wait()
 	}
 	if g.closed {
@@ -55,20 +57,20 @@ func (g *gate) ready() error {
 func (g *gate) add(octets int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.waiting += octets
+	g.queued += octets
 }
 
-func (g *gate) left(octets int) {
+func (g *gate) remove(octets int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.waiting -= octets
+	g.queued -= octets
 	g.changed.Broadcast()
 }
 
-func (g *gate) answers(yes bool) {
+func (g *gate) setResponsive(responsive bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.silent = !yes
+	g.silent = !responsive
 	g.changed.Broadcast()
 }
 
@@ -81,14 +83,14 @@ func (g *gate) RecordEvent(e qlogwriter.Event) {
 	case qlog.PacketSent:
 		for _, f := range e.Frames {
 			if d, ok := f.Frame.(*qlog.DatagramFrame); ok {
-				g.left(int(d.Length))
+				g.remove(int(d.Length))
 			}
 		}
-	case qlog.PTOCountUpdated:
-		g.answers(e.PTOCount == 0)
+	case qlog.PTOCountUpdated: // consecutive probe timeouts
+		g.setResponsive(e.PTOCount == 0)
 	case qlog.DatagramDropped:
 		if e.Direction == qlog.DirectionSending {
-			g.left(e.Raw.Length)
+			g.remove(e.Raw.Length)
 		}
 	}
 }

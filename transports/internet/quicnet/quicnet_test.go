@@ -37,47 +37,47 @@ func serverTLS(t *testing.T) *tls.Config {
 	return &tls.Config{Certificates: []tls.Certificate{cert}, NextProtos: []string{"test"}}
 }
 
-// crossing is a socket that reaches only the address there. Packets to nowhere fail at once, and packets to
-// other addresses get lost.
-type crossing struct {
+// selectiveSocket delivers packets to one address only. Packets to the unroutable address fail at once, and
+// all others are lost silently.
+type selectiveSocket struct {
 	net.PacketConn
-	there, nowhere netip.AddrPort
+	reachable, unroutable netip.AddrPort
 }
 
-func (c crossing) WriteTo(b []byte, to net.Addr) (int, error) {
+func (c selectiveSocket) WriteTo(b []byte, to net.Addr) (int, error) {
 	switch to.(*net.UDPAddr).AddrPort() {
-	case c.there:
+	case c.reachable:
 		return c.PacketConn.WriteTo(b, to)
-	case c.nowhere:
+	case c.unroutable:
 		return 0, syscall.ENETUNREACH
 	}
 	return len(b), nil
 }
 
 func TestDialReachesTheNextAddressInTime(t *testing.T) {
-	serving := serverTLS(t)
+	serverConf := serverTLS(t)
 	bubble.Test(t, func(t *testing.T) {
-		way := link.NewPair(link.Config{})
-		defer way.Close()
-		there := way.B.LocalAddr().(*net.UDPAddr).AddrPort()
-		there = netip.AddrPortFrom(there.Addr().Unmap(), there.Port())
-		nowhere := netip.MustParseAddrPort("[2001:db8::1]:7400")
-		client, server := &quic.Transport{Conn: crossing{way.A, there, nowhere}}, &quic.Transport{Conn: way.B}
+		path := link.NewPair(link.Config{})
+		defer path.Close()
+		reachable := path.B.LocalAddr().(*net.UDPAddr).AddrPort()
+		reachable = netip.AddrPortFrom(reachable.Addr().Unmap(), reachable.Port())
+		unroutable := netip.MustParseAddrPort("[2001:db8::1]:7400")
+		client, server := &quic.Transport{Conn: selectiveSocket{path.A, reachable, unroutable}}, &quic.Transport{Conn: path.B}
 		defer func() { _, _ = client.Close(), server.Close() }()
-		l, err := server.Listen(serving, Config(quic.Config{}))
+		l, err := server.Listen(serverConf, Config(quic.Config{}))
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer l.Close()
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
 		defer cancel()
-		all := []netip.AddrPort{nowhere, netip.MustParseAddrPort("192.0.2.7:7400"), there}
+		all := []netip.AddrPort{unroutable, netip.MustParseAddrPort("192.0.2.7:7400"), reachable}
 		conn, err := dialAny(ctx, client, all, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"test"}}, Config(quic.Config{}))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if to := conn.RemoteAddr().String(); to != there.String() {
-			t.Errorf("connected to %s, not to %s", to, there)
+		if to := conn.RemoteAddr().String(); to != reachable.String() {
+			t.Errorf("connected to %s, not to %s", to, reachable)
 		}
 	})
 }

@@ -25,10 +25,10 @@ const Name = "tcpcl"
 
 // Limits of the bearer.
 const (
-	maxBundle  = 1 << 20 // octets of a bundle
-	maxPending = 32      // connections that aren't sessions yet
-	maxFrom    = 4       // of these, from one address
-	maxRetry   = time.Minute
+	maxBundle            = 1 << 20 // octets of a bundle
+	maxPending           = 32      // connections that aren't sessions yet
+	maxPendingPerAddress = 4
+	maxRetry             = time.Minute
 )
 
 // Config configures a Bearer. Zero durations take the given defaults.
@@ -54,15 +54,15 @@ type Bearer struct {
 	count    Counters
 	listener net.Listener
 
-	mu      sync.Mutex
-	links   map[linkKey]*session
-	pending map[netip.Addr]int
-	waiting int
-	up      func(transports.BundleLink)
+	mu           sync.Mutex
+	links        map[linkKey]*session
+	pending      map[netip.Addr]int // connections that aren't sessions yet, by address
+	pendingTotal int
+	up           func(transports.BundleLink)
 
 	conditions map[*Peer]condition
 	redial     map[*Peer]chan struct{} // signals that a peer has dialled us, and so is up
-	missed     map[*Peer]*atomic.Bool  // whether the last attempt to dial a peer failed
+	dialFailed map[*Peer]*atomic.Bool  // whether the last attempt to dial a peer failed
 }
 
 // linkKey identifies a link. A foreign node may have two: one that it dialled to send to us, and one that we
@@ -87,9 +87,9 @@ func New(cfg Config) *Bearer {
 		cfg.Dials = func() bool { return true }
 	}
 	b := &Bearer{cfg: cfg, links: make(map[linkKey]*session), pending: make(map[netip.Addr]int), conditions: make(map[*Peer]condition),
-		redial: make(map[*Peer]chan struct{}), missed: make(map[*Peer]*atomic.Bool)}
+		redial: make(map[*Peer]chan struct{}), dialFailed: make(map[*Peer]*atomic.Bool)}
 	for _, p := range cfg.Peers {
-		b.redial[p], b.missed[p] = make(chan struct{}, 1), new(atomic.Bool)
+		b.redial[p], b.dialFailed[p] = make(chan struct{}, 1), new(atomic.Bool)
 	}
 	return b
 }
@@ -191,72 +191,73 @@ func (b *Bearer) accept(ctx context.Context, conn net.Conn, running *sync.WaitGr
 	address := from.Addr().Unmap().WithZone("")
 	var candidates []*Peer
 	for _, p := range b.cfg.Peers {
-		if err == nil && p.from(address) {
+		if err == nil && p.mayDialFrom(address) {
 			candidates = append(candidates, p)
 		}
 	}
-	if len(candidates) == 0 || !b.enter(address) {
+	if len(candidates) == 0 || !b.reservePending(address) {
 		b.count.Strangers.Add(1)
 		_ = conn.Close()
 		return
 	}
 	running.Go(func() {
-		defer b.leave(address)
-		b.meet(ctx, conn, candidates, false)
+		defer b.releasePending(address)
+		b.handshake(ctx, conn, candidates, false)
 	})
 }
 
-// enter reserves a place for a new connection. It returns false if too many aren't sessions yet.
-func (b *Bearer) enter(from netip.Addr) bool {
+// reservePending counts a new connection. It returns false if too many aren't sessions yet.
+func (b *Bearer) reservePending(from netip.Addr) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.waiting >= maxPending || b.pending[from] >= maxFrom {
+	if b.pendingTotal >= maxPending || b.pending[from] >= maxPendingPerAddress {
 		return false
 	}
-	b.waiting++
+	b.pendingTotal++
 	b.pending[from]++
 	return true
 }
 
-func (b *Bearer) leave(from netip.Addr) {
+func (b *Bearer) releasePending(from netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.waiting--
+	b.pendingTotal--
 	if b.pending[from]--; b.pending[from] <= 0 {
 		delete(b.pending, from)
 	}
 }
 
-// meet turns a connection into a link.
-func (b *Bearer) meet(ctx context.Context, conn net.Conn, candidates []*Peer, active bool) bool {
+// handshake turns a connection into a link, and reports whether it succeeded. active means that we dialled.
+func (b *Bearer) handshake(ctx context.Context, conn net.Conn, candidates []*Peer, active bool) bool {
 	tune(conn)
 	c := &contact{bearer: b, conn: conn, candidates: candidates, active: active}
 	s, err := c.establish(ctx)
 	if err != nil {
 		b.count.Failed.Add(1)
 		b.cfg.Log.DebugContext(ctx, "a TCPCL contact came to no session", "remote", conn.RemoteAddr(), "error", err)
-		// Otherwise the other end is unknown.
+		// Blame a peer only if we know which one it is. An incoming connection that just closes may be
+		// anybody's.
 		if ctx.Err() == nil && len(candidates) == 1 && (active || !errors.Is(err, errClosed)) {
-			b.note(candidates[0], err)
+			b.setCondition(candidates[0], err)
 		}
 		return false
 	}
-	b.note(s.peer, nil)
-	return b.take(s)
+	b.setCondition(s.peer, nil)
+	return b.register(s)
 }
 
-// take registers a session. One of our sites has one link, chosen as in package internet: of two that were
+// register records a session. One of our sites has one link, chosen as in package internet: of two that were
 // dialled from the same side the newer stays; of two from different sides, the one that the site with the
 // lower number dialled. A foreign node may have one in each direction.
-func (b *Bearer) take(s *session) bool {
+func (b *Bearer) register(s *session) bool {
 	key := linkKey{neighbour: s.Neighbour()}
-	if s.peer.Site == 0 {
+	if s.peer.Site == foreignNode {
 		key.outgoing = s.outgoing
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[key]; old != nil {
-		if !old.leaving() && old.outgoing != s.outgoing && old.outgoing == (b.cfg.Self < old.peer.Site) {
+		if !old.closing() && old.outgoing != s.outgoing && old.outgoing == (b.cfg.Self < old.peer.Site) {
 			go refuseSession(s)
 			return false
 		}
@@ -272,7 +273,7 @@ func (b *Bearer) take(s *session) bool {
 			delete(b.links, key)
 		}
 	})
-	if s.peer.Site == 0 && !s.outgoing {
+	if s.peer.Site == foreignNode && !s.outgoing {
 		jobs.Poke(b.redial[s.peer])
 	}
 	s.start()
@@ -294,21 +295,21 @@ func (b *Bearer) keepDialling(ctx context.Context, p *Peer) {
 		if !b.cfg.Dials() {
 			wait = b.cfg.Every
 			b.handOver(p)
-		} else if b.has(p) {
+		} else if b.hasLink(p) {
 			wait = b.cfg.Every
 		} else if b.dial(ctx, p) {
 			wait = b.cfg.Every
 		} else {
 			wait = min(2*wait, maxRetry)
 		}
-		again := time.NewTimer(wait)
+		retry := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
-		case <-again.C:
+		case <-retry.C:
 		case <-b.redial[p]:
 			wait = b.cfg.Every
 		}
-		if again.Stop(); ctx.Err() != nil {
+		if retry.Stop(); ctx.Err() != nil {
 			return
 		}
 	}
@@ -317,7 +318,7 @@ func (b *Bearer) keepDialling(ctx context.Context, p *Peer) {
 // handOver ends our session with a foreign node if another node of this site dials now. Otherwise both would
 // send the same bundles. Our own sites replace the older link themselves.
 func (b *Bearer) handOver(p *Peer) {
-	if p.Site != 0 {
+	if p.Site != foreignNode {
 		return
 	}
 	b.mu.Lock()
@@ -328,8 +329,8 @@ func (b *Bearer) handOver(p *Peer) {
 	}
 }
 
-func (b *Bearer) has(p *Peer) bool {
-	key := linkKey{neighbour: p.Neighbour(), outgoing: p.Site == 0}
+func (b *Bearer) hasLink(p *Peer) bool {
+	key := linkKey{neighbour: p.Neighbour(), outgoing: p.Site == foreignNode}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.links[key] != nil
@@ -340,9 +341,9 @@ func (b *Bearer) dial(ctx context.Context, p *Peer) bool {
 	defer cancel()
 	conn, err := transports.Dialer().DialContext(dialing, "tcp", p.Address)
 	if err != nil && ctx.Err() == nil {
-		b.note(p, fmt.Errorf("%w: %w", errSilent, err))
+		b.setCondition(p, fmt.Errorf("%w: %w", errSilent, err))
 	}
-	there := err == nil && b.meet(ctx, conn, []*Peer{p}, true)
-	b.missed[p].Store(!there)
-	return there
+	ok := err == nil && b.handshake(ctx, conn, []*Peer{p}, true)
+	b.dialFailed[p].Store(!ok)
+	return ok
 }

@@ -33,13 +33,13 @@ func loopback() []netip.Prefix { return []netip.Prefix{netip.MustParsePrefix("12
 
 // site is a site that runs the bearer.
 type site struct {
-	number    fusion.Site
-	authority *pki.Authority
-	cert      tls.Certificate // for our own sites
-	named     tls.Certificate // for foreign nodes
-	bearer    *tcpcl.Bearer
-	links     chan transports.BundleLink
-	leads     atomic.Bool
+	number     fusion.Site
+	authority  *pki.Authority
+	cert       tls.Certificate // for our own sites
+	bundleCert tls.Certificate // for foreign nodes
+	bearer     *tcpcl.Bearer
+	links      chan transports.BundleLink
+	dials      atomic.Bool
 }
 
 func newSite(t *testing.T, number fusion.Site) *site {
@@ -63,8 +63,8 @@ func newSite(t *testing.T, number fusion.Site) *site {
 			t.Fatal(err)
 		}
 	}
-	s := &site{number: number, authority: a, cert: certs[0], named: certs[1], links: make(chan transports.BundleLink, 16)}
-	s.leads.Store(true)
+	s := &site{number: number, authority: a, cert: certs[0], bundleCert: certs[1], links: make(chan transports.BundleLink, 16)}
+	s.dials.Store(true)
 	return s
 }
 
@@ -78,7 +78,7 @@ func (s *site) open(t *testing.T, peers []*tcpcl.Peer, enrolled ...*site) string
 
 func (s *site) listen(t *testing.T, peers []*tcpcl.Peer, enrolled ...*site) string {
 	t.Helper()
-	s.bearer = tcpcl.New(tcpcl.Config{Self: s.number, Certificate: pki.Always(s.cert), Named: pki.Always(s.named), Listen: "127.0.0.1:0", Peers: peers, Every: 20 * time.Millisecond, Dials: s.leads.Load,
+	s.bearer = tcpcl.New(tcpcl.Config{Self: s.number, Certificate: pki.Always(s.cert), Named: pki.Always(s.bundleCert), Listen: "127.0.0.1:0", Peers: peers, Every: 20 * time.Millisecond, Dials: s.dials.Load,
 		Authority: func(n fusion.Site) []byte {
 			for _, x := range enrolled {
 				if x.number == n {
@@ -111,7 +111,7 @@ func (s *site) link(t *testing.T) transports.BundleLink {
 	}
 }
 
-func (s *site) noLink(t *testing.T) {
+func (s *site) expectNoLink(t *testing.T) {
 	t.Helper()
 	deadline := time.After(10 * time.Second)
 	for s.bearer.Counters().Failed.Load() == 0 && s.bearer.Counters().Strangers.Load() == 0 {
@@ -119,7 +119,7 @@ func (s *site) noLink(t *testing.T) {
 		case l := <-s.links:
 			t.Fatalf("a link of %s", l.Remote())
 		case <-deadline:
-			t.Fatal("nobody comes")
+			t.Fatal("no refused connection was counted")
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
@@ -128,17 +128,17 @@ func (s *site) noLink(t *testing.T) {
 	}
 }
 
-func ofSite(s *site) *tcpcl.Peer {
+func peerFor(s *site) *tcpcl.Peer {
 	return &tcpcl.Peer{Name: fmt.Sprint("site ", s.number), Node: bundle.Site(s.number), Site: s.number, From: loopback()}
 }
 
 func pair(t *testing.T) (a, b transports.BundleLink) {
 	t.Helper()
 	x, y := newSite(t, 1), newSite(t, 2)
-	at := y.open(t, []*tcpcl.Peer{ofSite(x)}, x)
-	there := ofSite(y)
-	there.Address = at
-	x.open(t, []*tcpcl.Peer{there}, y)
+	at := y.open(t, []*tcpcl.Peer{peerFor(x)}, x)
+	remote := peerFor(y)
+	remote.Address = at
+	x.open(t, []*tcpcl.Peer{remote}, y)
 	return x.link(t), y.link(t)
 }
 
@@ -167,28 +167,28 @@ func TestTwoSitesCarryBundlesBothWaysOverTLS(t *testing.T) {
 	}
 	big := bytes.Repeat([]byte("0123456789abcdef"), 1<<16)
 	for i, data := range [][]byte{[]byte("small"), big} {
-		for _, way := range [][2]transports.BundleLink{{a, b}, {b, a}} {
+		for _, ends := range [][2]transports.BundleLink{{a, b}, {b, a}} {
 			n := uint64(10 + i)
-			send(t, way[0], bearer.Bundle{Transfer: n, Data: data})
-			got := next(t, way[1])
+			send(t, ends[0], bearer.Bundle{Transfer: n, Data: data})
+			got := next(t, ends[1])
 			if got.Answer != bearer.NoAnswer || !bytes.Equal(got.Data, data) {
 				t.Fatalf("%d octets of %d", len(got.Data), len(data))
 			}
-			send(t, way[1], bearer.Bundle{Answer: bearer.Taken, Transfer: got.Transfer})
-			if p := next(t, way[0]); p.Answer != bearer.Taken || p.Transfer != n {
+			send(t, ends[1], bearer.Bundle{Answer: bearer.Taken, Transfer: got.Transfer})
+			if p := next(t, ends[0]); p.Answer != bearer.Taken || p.Transfer != n {
 				t.Fatalf("%+v", p)
 			}
 		}
 	}
-	if most := a.Profile().Frame; most != len(big) {
-		t.Errorf("it takes %d octets", most)
+	if limit := a.Profile().Frame; limit != len(big) {
+		t.Errorf("it takes %d octets", limit)
 	}
 	a.Close("test")
 	for _, l := range []transports.BundleLink{a, b} {
 		select {
 		case <-l.Done():
 		case <-time.After(10 * time.Second):
-			t.Fatal("an end is not over")
+			t.Fatal("Done wasn't closed at both ends")
 		}
 		if err := l.SendBundle(bearer.Bundle{Transfer: 1, Data: []byte("x")}); !errors.Is(err, transports.ErrClosed) {
 			t.Error(err)
@@ -198,10 +198,10 @@ func TestTwoSitesCarryBundlesBothWaysOverTLS(t *testing.T) {
 
 func TestALinkComesBack(t *testing.T) {
 	x, y := newSite(t, 1), newSite(t, 2)
-	at := y.open(t, []*tcpcl.Peer{ofSite(x)}, x)
-	there := ofSite(y)
-	there.Address = at
-	x.open(t, []*tcpcl.Peer{there}, y)
+	at := y.open(t, []*tcpcl.Peer{peerFor(x)}, x)
+	remote := peerFor(y)
+	remote.Address = at
+	x.open(t, []*tcpcl.Peer{remote}, y)
 	x.link(t).Close("test")
 	y.link(t)
 	if l := y.link(t); l.Neighbour() != 1 {
@@ -212,7 +212,7 @@ func TestALinkComesBack(t *testing.T) {
 // TestOfTwoLinksBothSitesKeepTheSame lets both sites dial each other at the same time.
 func TestOfTwoLinksBothSitesKeepTheSame(t *testing.T) {
 	x, y := newSite(t, 1), newSite(t, 2)
-	toX, toY := ofSite(x), ofSite(y)
+	toX, toY := peerFor(x), peerFor(y)
 	toX.Address = x.listen(t, []*tcpcl.Peer{toY}, y)
 	toY.Address = y.listen(t, []*tcpcl.Peer{toX}, x)
 	x.run(t)
@@ -239,25 +239,25 @@ func TestOfTwoLinksBothSitesKeepTheSame(t *testing.T) {
 
 func TestASiteWhoseAuthorityIsNotKnownGetsNoLink(t *testing.T) {
 	x, y := newSite(t, 1), newSite(t, 2)
-	at := y.open(t, []*tcpcl.Peer{ofSite(x)}) // x is listed but not enrolled
-	there := ofSite(y)
-	there.Address = at
-	x.open(t, []*tcpcl.Peer{there}, y)
-	y.noLink(t)
+	at := y.open(t, []*tcpcl.Peer{peerFor(x)}) // x is listed but not enrolled
+	remote := peerFor(y)
+	remote.Address = at
+	x.open(t, []*tcpcl.Peer{remote}, y)
+	y.expectNoLink(t)
 }
 
 func TestAnotherAuthorityInTheNameOfASiteGetsNoLink(t *testing.T) {
-	x, y, false1 := newSite(t, 1), newSite(t, 2), newSite(t, 1)
-	at := y.open(t, []*tcpcl.Peer{ofSite(x)}, x)
-	there := ofSite(y)
-	there.Address = at
-	false1.open(t, []*tcpcl.Peer{there}, y)
-	y.noLink(t)
+	x, y, impostor := newSite(t, 1), newSite(t, 2), newSite(t, 1)
+	at := y.open(t, []*tcpcl.Peer{peerFor(x)}, x)
+	remote := peerFor(y)
+	remote.Address = at
+	impostor.open(t, []*tcpcl.Peer{remote}, y)
+	y.expectNoLink(t)
 }
 
 func TestWhoComesFromElsewhereIsAStranger(t *testing.T) {
 	x, y := newSite(t, 1), newSite(t, 2)
-	p := ofSite(x)
+	p := peerFor(x)
 	p.From = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
 	at := y.open(t, []*tcpcl.Peer{p}, x)
 	conn, err := net.Dial("tcp", at)
@@ -267,13 +267,13 @@ func TestWhoComesFromElsewhereIsAStranger(t *testing.T) {
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
 	if b, err := io.ReadAll(conn); err == nil && len(b) > 0 {
-		t.Errorf("a stranger is told %x", b)
+		t.Errorf("an unlisted address got the reply %x", b)
 	}
-	y.noLink(t)
+	y.expectNoLink(t)
 }
 
-// relayNode makes a key and certificate for a foreign node. change sets the names in it.
-func relayNode(t *testing.T, change func(*x509.Certificate)) (tls.Certificate, *x509.CertPool) {
+// foreignCert makes a key and certificate for a foreign node. change sets the names in it.
+func foreignCert(t *testing.T, change func(*x509.Certificate)) (tls.Certificate, *x509.CertPool) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -306,9 +306,9 @@ func onlyNodeID(cs tls.ConnectionState) error {
 	return err
 }
 
-// contact dials as a foreign node and names itself. It uses TLS if it has a certificate. It returns the
-// answer.
-func contact(t *testing.T, at, node string, cert *tls.Certificate) (net.Conn, []byte) {
+// dialAsForeign dials and claims a node ID. It uses TLS if it has a certificate. It returns the reply to its
+// SESS_INIT.
+func dialAsForeign(t *testing.T, at, node string, cert *tls.Certificate) (net.Conn, []byte) {
 	t.Helper()
 	conn, err := net.Dial("tcp", at)
 	if err != nil {
@@ -338,22 +338,23 @@ func contact(t *testing.T, at, node string, cert *tls.Certificate) (net.Conn, []
 }
 
 func TestANodeOfOthersIsWhoItsCertificateSays(t *testing.T) {
-	named := newSite(t, 1500) // its certificate names ipn:1500.0
-	roots := named.authority.Pool()
-	plainCert, plainRoots := relayNode(t, func(c *x509.Certificate) { c.DNSNames = []string{"relay.example"} })
+	foreign := newSite(t, 1500) // its certificate names ipn:1500.0
+	roots := foreign.authority.Pool()
+	plainCert, plainRoots := foreignCert(t, func(c *x509.Certificate) { c.DNSNames = []string{"relay.example"} })
 	for _, c := range []struct {
-		name  string
-		peer  tcpcl.Peer
-		cert  *tls.Certificate
-		says  string
-		taken bool
+		name      string
+		peer      tcpcl.Peer
+		cert      *tls.Certificate
+		claimedID string
+		accepted  bool
 	}{
-		{"it is", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &named.named, "ipn:1500.0", true},
-		{"in the form of three elements", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &named.named, "ipn:0.1500.0", true},
-		{"another node", tcpcl.Peer{Node: bundle.IPN(1501, 0), Roots: roots}, &named.named, "ipn:1501.0", false},
-		{"another name than it is listed by", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &named.named, "ipn:7.0", false},
-		{"no name", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &named.named, "", false},
-		{"certified by others", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: plainRoots}, &named.named, "ipn:1500.0", false},
+		{"it is", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &foreign.bundleCert, "ipn:1500.0", true},
+		{"in the form of three elements", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &foreign.bundleCert, "ipn:0.1500.0", true},
+		{"another node", tcpcl.Peer{Node: bundle.IPN(1501, 0), Roots: roots}, &foreign.bundleCert, "ipn:1501.0", false},
+		{"another name than it is listed by", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &foreign.bundleCert, "ipn:7.0", false},
+		{"no name", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, &foreign.bundleCert, "", false},
+		{"certified by others", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: plainRoots},
+			&foreign.bundleCert, "ipn:1500.0", false},
 		{"by its host", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: plainRoots, Host: "relay.example"}, &plainCert, "ipn:1500.0", true},
 		{"by another host", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: plainRoots, Host: "other.example"}, &plainCert, "ipn:1500.0", false},
 		{"no node ID in its certificate", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: plainRoots}, &plainCert, "ipn:1500.0", false},
@@ -362,45 +363,45 @@ func TestANodeOfOthersIsWhoItsCertificateSays(t *testing.T) {
 		{"in the clear, and it was not to be", tcpcl.Peer{Node: bundle.IPN(1500, 0), Roots: roots}, nil, "ipn:1500.0", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			here := newSite(t, 1)
+			local := newSite(t, 1)
 			c.peer.Name, c.peer.From, c.peer.Carries = "relay", loopback(), []fusion.Site{2}
-			_, told := contact(t, here.open(t, []*tcpcl.Peer{&c.peer}), c.says, c.cert)
-			if !c.taken {
-				here.noLink(t)
+			_, reply := dialAsForeign(t, local.open(t, []*tcpcl.Peer{&c.peer}), c.claimedID, c.cert)
+			if !c.accepted {
+				local.expectNoLink(t)
 				return
 			}
-			l := here.link(t)
+			l := local.link(t)
 			if !bearer.IsForeign(l.Neighbour()) || !slices.Equal(l.Carries(), []fusion.Site{2}) {
 				t.Errorf("%d carries %v", l.Neighbour(), l.Carries())
 			}
-			m, _, err := tcpcl.Decode(told)
+			m, _, err := tcpcl.Decode(reply)
 			if x, ok := m.(tcpcl.Init); err != nil || !ok || x.NodeID != "ipn:1.0" {
-				t.Errorf("it is told %#v, %v", m, err)
+				t.Errorf("the reply is %#v, %v; want our SESS_INIT", m, err)
 			}
 		})
 	}
 }
 
 func TestWhoDoesNotLeadAnyMoreLetsGoOfANodeOfOthers(t *testing.T) {
-	there := newSite(t, 1500)
-	at := there.open(t, []*tcpcl.Peer{{Name: "1", Node: bundle.Site(1), Plain: true, From: loopback()}})
-	here := newSite(t, 1)
-	here.open(t, []*tcpcl.Peer{{Name: "1500", Node: bundle.Site(1500), Plain: true, Address: at, Carries: []fusion.Site{2}}})
-	l := here.link(t)
-	if got := l.Carries(); !slices.Equal(got, []fusion.Site{2}) || len(there.link(t).Carries()) > 0 {
+	remote := newSite(t, 1500)
+	at := remote.open(t, []*tcpcl.Peer{{Name: "1", Node: bundle.Site(1), Plain: true, From: loopback()}})
+	local := newSite(t, 1)
+	local.open(t, []*tcpcl.Peer{{Name: "1500", Node: bundle.Site(1500), Plain: true, Address: at, Carries: []fusion.Site{2}}})
+	l := local.link(t)
+	if got := l.Carries(); !slices.Equal(got, []fusion.Site{2}) || len(remote.link(t).Carries()) > 0 {
 		t.Errorf("it carries to %v", got)
 	}
-	here.leads.Store(false)
+	local.dials.Store(false)
 	select {
 	case <-l.Done():
 	case <-time.After(10 * time.Second):
-		t.Error("it holds on")
+		t.Error("the link stays open although this node no longer dials")
 	}
 }
 
 func TestAnOlderVersionIsToldSo(t *testing.T) {
-	here := newSite(t, 1)
-	conn, err := net.Dial("tcp", here.open(t, []*tcpcl.Peer{{Name: "old", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}}))
+	local := newSite(t, 1)
+	conn, err := net.Dial("tcp", local.open(t, []*tcpcl.Peer{{Name: "old", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -410,16 +411,17 @@ func TestAnOlderVersionIsToldSo(t *testing.T) {
 	if _, err := conn.Write([]byte("dtn!\x03\x00\x00\x1e\x08")); err != nil {
 		t.Fatal(err)
 	}
+	// Our contact header, then SESS_TERM with the reason "version mismatch".
 	got := make([]byte, 9)
 	if _, err := io.ReadFull(conn, got); err != nil || !bytes.Equal(got, []byte("dtn!\x04\x00\x05\x00\x02")) {
 		t.Errorf("%q, %v", got, err)
 	}
-	here.noLink(t)
+	local.expectNoLink(t)
 }
 
 func TestWhatIsNoTCPCLIsNotAnswered(t *testing.T) {
-	here := newSite(t, 1)
-	conn, err := net.Dial("tcp", here.open(t, []*tcpcl.Peer{{Name: "web", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}}))
+	local := newSite(t, 1)
+	conn, err := net.Dial("tcp", local.open(t, []*tcpcl.Peer{{Name: "web", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -431,13 +433,13 @@ func TestWhatIsNoTCPCLIsNotAnswered(t *testing.T) {
 	if got, _ := io.ReadAll(conn); len(got) > 0 {
 		t.Errorf("%q", got)
 	}
-	here.noLink(t)
+	local.expectNoLink(t)
 }
 
 // TestWhoSaysNothingTakesNoPlaceOfOthers opens more connections from one address than the limit allows.
 func TestWhoSaysNothingTakesNoPlaceOfOthers(t *testing.T) {
-	here := newSite(t, 1)
-	at := here.open(t, []*tcpcl.Peer{{Name: "mute", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}})
+	local := newSite(t, 1)
+	at := local.open(t, []*tcpcl.Peer{{Name: "mute", Node: bundle.IPN(9000, 0), Plain: true, From: loopback()}})
 	for range 5 {
 		conn, err := net.Dial("tcp", at)
 		if err != nil {
@@ -446,9 +448,9 @@ func TestWhoSaysNothingTakesNoPlaceOfOthers(t *testing.T) {
 		defer conn.Close()
 	}
 	deadline := time.Now().Add(10 * time.Second)
-	for here.bearer.Counters().Strangers.Load() != 1 {
+	for local.bearer.Counters().Strangers.Load() != 1 {
 		if time.Now().After(deadline) {
-			t.Fatalf("%d are turned away", here.bearer.Counters().Strangers.Load())
+			t.Fatalf("%d are turned away", local.bearer.Counters().Strangers.Load())
 		}
 		<-time.After(5 * time.Millisecond)
 	}

@@ -100,9 +100,9 @@ func (r *reader) u8() byte    { return byte(r.uint(1)) }
 func (r *reader) u16() uint16 { return uint16(r.uint(2)) }
 func (r *reader) u64() uint64 { return r.uint(8) }
 
-// within reads a string of n octets. It reports one that is too long before the data has arrived.
-func (r *reader) within(n uint64, most int) []byte {
-	if r.err == nil && n > uint64(most) {
+// limitedBytes reads n octets. If n exceeds the limit, it fails without waiting for the data.
+func (r *reader) limitedBytes(n uint64, limit int) []byte {
+	if r.err == nil && n > uint64(limit) {
 		r.err = ErrTooLarge
 	}
 	if r.err != nil {
@@ -113,7 +113,7 @@ func (r *reader) within(n uint64, most int) []byte {
 
 func (r *reader) init() Message {
 	m := Init{Keepalive: r.u16(), SegmentMRU: r.u64(), TransferMRU: r.u64()}
-	id := r.within(uint64(r.u16()), maxNodeID)
+	id := r.limitedBytes(uint64(r.u16()), maxNodeID)
 	if r.err == nil && !utf8.Valid(id) {
 		r.err = ErrMalformed
 	}
@@ -127,13 +127,13 @@ func (r *reader) segment() Message {
 	if m.Flags&Start != 0 {
 		m.Items = r.items()
 	}
-	m.Data = r.within(r.u64(), maxSegment)
+	m.Data = r.limitedBytes(r.u64(), maxSegment)
 	return m
 }
 
 // items reads a list of extension items, which must fill its length exactly.
 func (r *reader) items() []Item {
-	list := reader{rest: r.within(r.uint(4), maxItems)}
+	list := reader{rest: r.limitedBytes(r.uint(4), maxItems)}
 	if r.err != nil {
 		return nil
 	}

@@ -21,10 +21,10 @@ type contact struct {
 	conn       net.Conn
 	candidates []*Peer // the peers that the other end may be
 	active     bool    // we dialled
-	state      *tls.ConnectionState
+	tlsState   *tls.ConnectionState
 }
 
-// refusal ends a contact with a reason that the protocol can express, so the other end is told.
+// refusal is a handshake error that is sent to the other end as a SESS_TERM.
 type refusal struct {
 	reason TermReason
 	err    error
@@ -58,7 +58,7 @@ func (c *contact) establish(ctx context.Context) (*session, error) {
 }
 
 func (c *contact) negotiate(ctx context.Context) (*session, error) {
-	if err := c.headers(ctx); err != nil {
+	if err := c.exchangeHeaders(ctx); err != nil {
 		return nil, err
 	}
 	mine := c.bearer.params()
@@ -68,7 +68,7 @@ func (c *contact) negotiate(ctx context.Context) (*session, error) {
 			return nil, err
 		}
 	}
-	theirs, rest, err := c.init()
+	theirs, rest, err := c.readInit()
 	if err != nil {
 		return nil, err
 	}
@@ -82,20 +82,20 @@ func (c *contact) negotiate(ctx context.Context) (*session, error) {
 	return c.session(peer, mine, theirs, rest), nil
 }
 
-// headers exchanges contact headers, of which the dialling end sends its own first. It starts TLS if both
-// ends can. Otherwise it fails, unless a candidate may work without TLS.
-func (c *contact) headers(ctx context.Context) error {
-	needed, plain := false, false
+// exchangeHeaders exchanges contact headers; the dialling end sends first. It starts TLS if both ends can.
+// Otherwise it fails, unless a candidate may work without TLS.
+func (c *contact) exchangeHeaders(ctx context.Context) error {
+	offerTLS, allowPlain := false, false
 	for _, p := range c.candidates {
-		needed, plain = needed || !p.Plain, plain || p.Plain
+		offerTLS, allowPlain = offerTLS || !p.Plain, allowPlain || p.Plain
 	}
 	ours := Contact{Version: Version}
-	if needed {
+	if offerTLS {
 		ours.Flags = CanTLS
 	}
-	say := func() error { _, err := c.conn.Write(ours.Append(nil)); return err }
+	sendHeader := func() error { _, err := c.conn.Write(ours.Append(nil)); return err }
 	if c.active {
-		if err := say(); err != nil {
+		if err := sendHeader(); err != nil {
 			return err
 		}
 	}
@@ -105,10 +105,10 @@ func (c *contact) headers(ctx context.Context) error {
 	}
 	theirs, err := DecodeContact(b[:])
 	if err != nil {
-		return fmt.Errorf("%w: %w", errForeign, err)
+		return fmt.Errorf("%w: %w", errNotTCPCL, err)
 	}
 	if !c.active {
-		if err := say(); err != nil {
+		if err := sendHeader(); err != nil {
 			return err
 		}
 	}
@@ -120,7 +120,7 @@ func (c *contact) headers(ctx context.Context) error {
 		return refusal{TermVersion, err}
 	}
 	if ours.Flags&theirs.Flags&CanTLS == 0 {
-		if !plain {
+		if !allowPlain {
 			return refusal{TermContactFailure, errNoTLS}
 		}
 		return nil
@@ -133,7 +133,7 @@ func (c *contact) startTLS(ctx context.Context) error {
 	conn := tls.Server(c.conn, conf)
 	if c.active {
 		conf.ServerName = c.candidates[0].Host
-		if c.candidates[0].Site != 0 {
+		if c.candidates[0].Site != foreignNode {
 			conf.ServerName = pki.NodeHost
 		}
 		conn = tls.Client(c.conn, conf)
@@ -141,13 +141,13 @@ func (c *contact) startTLS(ctx context.Context) error {
 	if err := conn.HandshakeContext(ctx); err != nil {
 		return fmt.Errorf("%w: %w", errTLS, err)
 	}
-	state := conn.ConnectionState()
-	c.conn, c.state = conn, &state
+	tlsState := conn.ConnectionState()
+	c.conn, c.tlsState = conn, &tlsState
 	return nil
 }
 
-// init reads the other end's SESS_INIT. It also returns the octets that have arrived after it.
-func (c *contact) init() (Init, []byte, error) {
+// readInit reads the other end's SESS_INIT. It also returns the octets that have arrived after it.
+func (c *contact) readInit() (Init, []byte, error) {
 	buf := make([]byte, 0, 512)
 	for {
 		m, n, err := Decode(buf)
@@ -187,9 +187,9 @@ func (c *contact) agree(theirs Init) (*Peer, error) {
 	if theirs.SegmentMRU < minSegment || theirs.TransferMRU < minSegment {
 		return nil, refuseContact("it takes segments of %d octets and bundles of %d", theirs.SegmentMRU, theirs.TransferMRU)
 	}
-	peer, err := c.bearer.identify(c.candidates, theirs.NodeID, c.state)
+	peer, err := c.bearer.identify(c.candidates, theirs.NodeID, c.tlsState)
 	if err != nil {
-		return nil, refusal{TermContactFailure, fmt.Errorf("%w: %w", errOther, err)}
+		return nil, refusal{TermContactFailure, fmt.Errorf("%w: %w", errWrongNode, err)}
 	}
 	return peer, nil
 }
@@ -202,20 +202,20 @@ func (c *contact) session(peer *Peer, mine, theirs Init, rest []byte) *session {
 	s.early = rest
 	s.outgoing, s.count, s.log, s.now = c.active, &c.bearer.count, c.bearer.cfg.Log, c.bearer.cfg.Now
 	s.sends = true
-	if !c.active && peer.Address != "" && peer.Site == 0 {
+	if !c.active && peer.Address != "" && peer.Site == foreignNode {
 		// The node may drop what we send on a connection that it dialled, as HDTN does if configured so. So
 		// we send there only while dialling the node fails.
-		s.spare = c.bearer.missed[peer].Load
+		s.fallback = c.bearer.dialFailed[peer].Load
 	}
 	s.profile = peer.Profile
 	if s.profile.Name == "" {
 		s.profile = DefaultProfile()
 	}
 	s.profile.Frame = int(min(uint64(maxBundle), theirs.TransferMRU))
-	how := "TLS"
-	if c.state == nil {
-		how = "in the clear"
+	security := "TLS"
+	if c.tlsState == nil {
+		security = "in the clear"
 	}
-	s.remote = fmt.Sprintf("%s, %s at %s, %s", peer.Name, theirs.NodeID, c.conn.RemoteAddr(), how)
+	s.remote = fmt.Sprintf("%s, %s at %s, %s", peer.Name, theirs.NodeID, c.conn.RemoteAddr(), security)
 	return s
 }

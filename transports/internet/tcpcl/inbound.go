@@ -14,37 +14,37 @@ import (
 // read handles messages until the session ends.
 func (s *session) read() {
 	buf := make([]byte, max(4096, len(s.early)))
-	have := copy(buf, s.early)
-	var begun time.Time // when the incomplete message began
+	filled := copy(buf, s.early)
+	var partialSince time.Time // when the incomplete message began
 	for {
 		used := 0
 		for {
-			m, n, err := Decode(buf[used:have])
+			m, n, err := Decode(buf[used:filled])
 			if errors.Is(err, ErrShort) {
 				break
 			}
 			if err == nil {
-				err = s.take(m)
+				err = s.handleMessage(m)
 			}
 			if err != nil {
 				s.refuseMessage(err, buf[used])
 				return
 			}
 			used += n
-			begun = time.Time{}
+			partialSince = time.Time{}
 		}
-		have = copy(buf, buf[used:have])
-		if have == len(buf) {
+		filled = copy(buf, buf[used:filled])
+		if filled == len(buf) {
 			buf = append(buf, make([]byte, len(buf))...) // Decode limits the length of an incomplete message
 		}
 		now := s.now()
-		if have > 0 && begun.IsZero() {
-			begun = now
+		if filled > 0 && partialSince.IsZero() {
+			partialSince = now
 		}
-		n, err := s.readSome(buf[have:], now, begun)
-		have += n
+		n, err := s.readSome(buf[filled:], now, partialSince)
+		filled += n
 		if err != nil && n == 0 {
-			s.ended(err)
+			s.handleReadError(err)
 			return
 		}
 	}
@@ -52,10 +52,10 @@ func (s *session) read() {
 
 // readSome reads what has arrived. A peer that sends nothing for two keepalive intervals is gone (RFC 9174
 // §5.1.1). Without keepalives only TCP notices that.
-func (s *session) readSome(b []byte, now, begun time.Time) (int, error) {
+func (s *session) readSome(b []byte, now, partialSince time.Time) (int, error) {
 	var limit time.Time
-	if !begun.IsZero() {
-		limit = begun.Add(messageLimit)
+	if !partialSince.IsZero() {
+		limit = partialSince.Add(messageLimit)
 	}
 	if every := s.keepalive(); every > 0 {
 		if idle := now.Add(2 * every); limit.IsZero() || idle.Before(limit) {
@@ -75,18 +75,17 @@ func (s *session) refuseMessage(err error, header byte) {
 	if reason == RejectUnknown || errors.Is(err, ErrTooLarge) || errors.Is(err, ErrMalformed) {
 		s.count.Rejected.Add(1)
 		s.mu.Lock()
-		s.say(Reject{Reason: reason, Header: Type(header)})
+		s.queueControl(Reject{Reason: reason, Header: Type(header)})
 		s.mu.Unlock()
 	}
 	s.endFor(err)
 }
 
-// ended handles an error of the connection while reading.
-func (s *session) ended(err error) {
+func (s *session) handleReadError(err error) {
 	var timeout interface{ Timeout() bool }
 	if errors.As(err, &timeout) && timeout.Timeout() {
 		s.mu.Lock()
-		s.say(Term{Reason: TermIdle})
+		s.queueControl(Term{Reason: TermIdle})
 		s.mu.Unlock()
 	} else if errors.Is(err, io.EOF) {
 		err = errors.New("the peer has closed the connection")
@@ -94,19 +93,18 @@ func (s *session) ended(err error) {
 	s.endFor(err)
 }
 
-// take handles a message.
-func (s *session) take(m Message) error {
+func (s *session) handleMessage(m Message) error {
 	switch m := m.(type) {
 	case Segment:
-		return s.segment(m)
+		return s.handleSegment(m)
 	case Ack:
-		return s.acked(m)
+		return s.handleAck(m)
 	case Refuse:
-		return s.refused(m)
+		return s.handleRefuse(m)
 	case Keepalive:
 		return nil
 	case Term:
-		return s.termed(m)
+		return s.handleTerm(m)
 	case Reject:
 		s.count.Rejected.Add(1)
 		s.log.Warn("a peer rejects a message", "peer", s.peer.Name, "type", m.Header, "reason", m.Reason)
@@ -117,30 +115,30 @@ func (s *session) take(m Message) error {
 	return s.unexpected(typeOf(m), "a message of type %d within a session", typeOf(m))
 }
 
-// termed answers a SESS_TERM. Transfers in progress may finish.
-func (s *session) termed(m Term) error {
+// handleTerm answers a SESS_TERM. Transfers in progress may finish.
+func (s *session) handleTerm(m Term) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.terminal || m.Flags&Reply != 0 && !s.ending {
+	if s.termReceived || m.Flags&Reply != 0 && !s.termSent {
 		return s.unexpected(TermType, "a termination that answers none, or a second one")
 	}
-	s.terminal = true
-	if !s.ending {
-		s.ending, s.overWhy = true, errors.New("the peer has ended it: "+m.Reason.String())
-		why := s.overWhy
-		s.say(Term{Flags: Reply, Reason: m.Reason})
-		time.AfterFunc(theirGrace, func() { s.end(why) })
+	s.termReceived = true
+	if !s.termSent {
+		s.termSent, s.endCause = true, errors.New("the peer has ended it: "+m.Reason.String())
+		why := s.endCause
+		s.queueControl(Term{Flags: Reply, Reason: m.Reason})
+		time.AfterFunc(peerGraceLimit, func() { s.end(why) })
 	}
-	jobs.Poke(s.due)
+	jobs.Poke(s.wake)
 	return nil
 }
 
-// segment handles a part of a bundle.
-func (s *session) segment(m Segment) error {
+// handleSegment handles a part of a bundle.
+func (s *session) handleSegment(m Segment) error {
 	s.mu.Lock()
-	reason, refuse, err := s.place(m)
+	reason, refuse, err := s.assignSegment(m)
 	if err != nil {
-		s.say(Reject{Reason: RejectUnexpected, Header: SegmentType})
+		s.queueControl(Reject{Reason: RejectUnexpected, Header: SegmentType})
 		s.mu.Unlock()
 		return err
 	}
@@ -166,7 +164,7 @@ func (s *session) segment(m Segment) error {
 	}
 	a := &answer{ack: Ack{Flags: m.Flags, Transfer: m.Transfer, Length: in.length}, ready: m.Flags&End == 0 || in.dropped}
 	s.answers = append(s.answers, a)
-	s.answer()
+	s.flushAnswers()
 	if a.ready {
 		s.mu.Unlock()
 		return nil
@@ -176,12 +174,12 @@ func (s *session) segment(m Segment) error {
 	s.waiting[number] = a
 	s.mu.Unlock()
 	s.count.Received.Add(1)
-	s.tell(bearer.Bundle{Transfer: number, Data: in.data})
+	s.emit(bearer.Bundle{Transfer: number, Data: in.data})
 	return nil
 }
 
-// place assigns a segment to its transfer, and reports whether the transfer is refused. The caller holds mu.
-func (s *session) place(m Segment) (reason RefuseReason, refuse bool, err error) {
+// assignSegment adds a segment to its transfer, and reports whether that is refused. The caller holds mu.
+func (s *session) assignSegment(m Segment) (reason RefuseReason, refuse bool, err error) {
 	if m.Flags&Start != 0 {
 		if s.in != nil && !s.in.refused {
 			return 0, false, offence("a transfer begins within another one")
@@ -190,10 +188,10 @@ func (s *session) place(m Segment) (reason RefuseReason, refuse bool, err error)
 		if s.pending(m.Transfer) {
 			return 0, false, offence("transfer %d is there twice", m.Transfer)
 		}
-		if s.ending {
+		if s.termSent {
 			return RefuseTerminating, true, nil
 		}
-		if reason, refuse := s.in.extensions(m.Items); refuse {
+		if reason, refuse := s.in.checkExtensions(m.Items); refuse {
 			return reason, true, nil
 		}
 	} else if s.in == nil || s.in.id != m.Transfer {
@@ -204,13 +202,13 @@ func (s *session) place(m Segment) (reason RefuseReason, refuse bool, err error)
 	switch {
 	case in.refused:
 		return RefuseUnknown, true, nil
-	case in.total > 0 && size > in.total:
+	case in.total > 0 && size > in.total: // longer than announced
 		return RefuseNotAcceptable, true, nil
-	case m.Flags&End != 0 && (size == 0 || in.total > 0 && size != in.total):
+	case m.Flags&End != 0 && (size == 0 || in.total > 0 && size != in.total): // empty, or shorter than announced
 		return RefuseNotAcceptable, true, nil
 	case max(size, in.total) <= s.mine.TransferMRU || in.dropped:
 		return 0, false, nil
-	case s.peer.Site != 0:
+	case s.peer.Site != foreignNode: // too large; only our own sites get a refusal
 		return RefuseNotAcceptable, true, nil
 	}
 	s.drop(in)
@@ -240,8 +238,8 @@ func (s *session) pending(id uint64) bool {
 	return slices.ContainsFunc(last, func(a *answer) bool { return a.ack.Transfer == id })
 }
 
-// extensions checks the extension items of a transfer (RFC 9174 §5.2.5).
-func (in *incoming) extensions(items []Item) (reason RefuseReason, refuse bool) {
+// checkExtensions checks the extension items of a transfer (RFC 9174 §5.2.5).
+func (in *incoming) checkExtensions(items []Item) (reason RefuseReason, refuse bool) {
 	lengths := 0
 	for _, x := range items {
 		switch {
@@ -265,17 +263,17 @@ func (s *session) refuse(id uint64, reason RefuseReason) {
 		return
 	}
 	s.answers = append(s.answers, &answer{ack: Ack{Transfer: id}, refuse: true, reason: reason, ready: true})
-	s.answer()
+	s.flushAnswers()
 }
 
-// answer sends the answers that are ready, in the order of the segments. The caller holds mu.
-func (s *session) answer() {
+// flushAnswers sends the answers that are ready, in the order of the segments. The caller holds mu.
+func (s *session) flushAnswers() {
 	n := 0
 	for n < len(s.answers) && s.answers[n].ready {
 		if a := s.answers[n]; a.refuse {
-			s.say(Refuse{Reason: a.reason, Transfer: a.ack.Transfer})
+			s.queueControl(Refuse{Reason: a.reason, Transfer: a.ack.Transfer})
 		} else {
-			s.say(a.ack)
+			s.queueControl(a.ack)
 		}
 		n++
 	}
@@ -296,11 +294,11 @@ func (s *session) settle(p bearer.Bundle) {
 	a.ready = true
 	if p.Answer != bearer.Taken {
 		s.count.RefusedHere.Add(1)
-		// After a refusal HDTN can't handle acknowledgements any more.
-		a.refuse, a.reason = s.peer.Site != 0, RefuseNotAcceptable
+		// Foreign nodes get an acknowledgement anyway: after a refusal HDTN can't handle any more of them.
+		a.refuse, a.reason = s.peer.Site != foreignNode, RefuseNotAcceptable
 	}
 	if p.Answer == bearer.Later {
 		a.reason = RefuseNoResources
 	}
-	s.answer()
+	s.flushAnswers()
 }

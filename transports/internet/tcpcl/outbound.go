@@ -15,7 +15,7 @@ func (s *session) SendBundle(p bearer.Bundle) error {
 		return nil
 	}
 	if len(p.Data) == 0 || uint64(len(p.Data)) > s.theirs.TransferMRU || !s.sends {
-		s.tell(bearer.Bundle{Answer: bearer.Refused, Transfer: p.Transfer})
+		s.emit(bearer.Bundle{Answer: bearer.Refused, Transfer: p.Transfer})
 		return nil
 	}
 	id, err := s.register(p)
@@ -23,16 +23,16 @@ func (s *session) SendBundle(p bearer.Bundle) error {
 		return err
 	}
 	size := int(min(s.theirs.SegmentMRU, segmentSize))
-	for at := 0; at < len(p.Data); {
-		n := min(size, len(p.Data)-at)
-		if !s.begin(id, n) {
+	for offset := 0; offset < len(p.Data); {
+		n := min(size, len(p.Data)-offset)
+		if !s.beginSegment(id, n) {
 			return nil // the peer has refused it in the meantime
 		}
-		if err := s.write(segmentOf(id, p.Data, at, n)); err != nil {
+		if err := s.write(segmentOf(id, p.Data, offset, n)); err != nil {
 			s.endFor(err)
-			return s.closed()
+			return s.closedError()
 		}
-		at += n
+		offset += n
 	}
 	return nil
 }
@@ -41,18 +41,18 @@ func (s *session) SendBundle(p bearer.Bundle) error {
 func (s *session) register(p bearer.Bundle) (uint64, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over || s.ending {
+	if s.ended || s.termSent {
 		return 0, transports.ErrClosed
 	}
 	id := s.next
 	s.next++
-	s.sent[id] = &outgoing{caller: p.Transfer, total: len(p.Data), since: s.now()}
+	s.sent[id] = &outgoing{callerID: p.Transfer, total: len(p.Data), since: s.now()}
 	s.unacked = append(s.unacked, id)
 	return id, nil
 }
 
-// begin records that a segment is being sent. It returns false if the transfer was refused.
-func (s *session) begin(id uint64, n int) bool {
+// beginSegment records that a segment is being sent. It returns false if the transfer was refused.
+func (s *session) beginSegment(id uint64, n int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.sent[id]
@@ -64,12 +64,12 @@ func (s *session) begin(id uint64, n int) bool {
 }
 
 // segmentOf makes a segment. If there are several, the first one has the transfer's length.
-func segmentOf(id uint64, bundle []byte, at, n int) *Segment {
-	m := &Segment{Transfer: id, Data: bundle[at : at+n]}
-	if at == 0 {
+func segmentOf(id uint64, bundle []byte, offset, n int) *Segment {
+	m := &Segment{Transfer: id, Data: bundle[offset : offset+n]}
+	if offset == 0 {
 		m.Flags |= Start
 	}
-	if at+n == len(bundle) {
+	if offset+n == len(bundle) {
 		m.Flags |= End
 	}
 	if m.Flags == Start {
@@ -80,8 +80,8 @@ func segmentOf(id uint64, bundle []byte, at, n int) *Segment {
 
 // write writes the waiting control messages, and then a segment if m isn't nil, in one call.
 func (s *session) write(m *Segment) error {
-	s.writing <- struct{}{}
-	defer func() { <-s.writing }()
+	s.writeLock <- struct{}{}
+	defer func() { <-s.writeLock }()
 	s.mu.Lock()
 	s.buf, s.control = append(s.buf[:0], s.control...), s.control[:0]
 	s.mu.Unlock()
@@ -95,13 +95,12 @@ func (s *session) write(m *Segment) error {
 	_ = s.conn.SetWriteDeadline(now.Add(writeLimit))
 	_, err := s.conn.Write(s.buf)
 	s.mu.Lock()
-	s.wrote = now
+	s.lastWrite = now
 	s.mu.Unlock()
 	return err
 }
 
-// acked handles an acknowledgement.
-func (s *session) acked(m Ack) error {
+func (s *session) handleAck(m Ack) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.sent[m.Transfer]
@@ -110,7 +109,7 @@ func (s *session) acked(m Ack) error {
 		return s.unexpected(AckType, "it acknowledges transfer %d, which was never sent", m.Transfer)
 	case o == nil: // it was acknowledged or refused before
 		s.count.Rejected.Add(1)
-		s.say(Reject{Reason: RejectUnexpected, Header: AckType})
+		s.queueControl(Reject{Reason: RejectUnexpected, Header: AckType})
 		return nil
 	case m.Length > uint64(o.written) || m.Length < o.acked:
 		return s.unexpected(AckType, "it acknowledges %d octets of %d of transfer %d", m.Length, o.written, m.Transfer)
@@ -123,8 +122,7 @@ func (s *session) acked(m Ack) error {
 	return nil
 }
 
-// refused handles a refusal.
-func (s *session) refused(m Refuse) error {
+func (s *session) handleRefuse(m Refuse) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.sent[m.Transfer]
@@ -135,24 +133,24 @@ func (s *session) refused(m Refuse) error {
 		return nil // the peer refuses each segment that was on its way
 	}
 	s.count.Refused.Add(1)
-	kind := bearer.Later
+	result := bearer.Later
 	switch m.Reason {
 	case RefuseCompleted:
-		kind = bearer.Taken
+		result = bearer.Taken
 	case RefuseNotAcceptable, RefuseExtension:
-		kind = bearer.Refused
+		result = bearer.Refused
 	}
-	s.finish(m.Transfer, o, kind)
+	s.finish(m.Transfer, o, result)
 	return nil
 }
 
 // finish reports the result for a bundle. The caller holds mu, which is released during the report.
-func (s *session) finish(id uint64, o *outgoing, kind bearer.Answer) {
+func (s *session) finish(id uint64, o *outgoing, result bearer.Answer) {
 	delete(s.sent, id)
-	if s.ending {
-		jobs.Poke(s.due)
+	if s.termSent {
+		jobs.Poke(s.wake)
 	}
 	s.mu.Unlock()
 	defer s.mu.Lock()
-	s.tell(bearer.Bundle{Answer: kind, Transfer: o.caller})
+	s.emit(bearer.Bundle{Answer: result, Transfer: o.callerID})
 }

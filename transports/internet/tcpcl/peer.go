@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+// foreignNode is the Site of a Peer that isn't one of our sites.
+const foreignNode = 0
+
 // Peer is a neighbour in the configuration.
 type Peer struct {
 	Name string     // shown to people
@@ -30,19 +33,18 @@ type Peer struct {
 
 // Neighbour returns the peer's number in the relay.
 func (p *Peer) Neighbour() fusion.Site {
-	if p.Site != 0 {
+	if p.Site != foreignNode {
 		return p.Site
 	}
 	return bearer.ForeignNeighbour(p.Node.String())
 }
 
-// from reports whether the peer may dial from an address.
-func (p *Peer) from(a netip.Addr) bool {
+func (p *Peer) mayDialFrom(a netip.Addr) bool {
 	return slices.ContainsFunc(p.From, func(x netip.Prefix) bool { return x.Contains(a) })
 }
 
 // DefaultProfile returns the profile for a peer with no configured one. It is slightly slower than that of
-// our own bearer, so that this bearer is the reserve.
+// our own bearer, so that TCPCL is only the fallback.
 func DefaultProfile() transports.Profile {
 	return transports.Profile{Name: Name, Rate: 10_000_000, Delay: 50 * time.Millisecond, Frame: maxBundle, Lowest: fusion.Routine}
 }

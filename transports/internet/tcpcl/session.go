@@ -20,15 +20,15 @@ import (
 const (
 	// The length of the segments that we send. An answer waits for one segment at most. More urgent bundles
 	// wait for a whole bundle.
-	segmentSize  = 16 << 10
-	maxAnswers   = 4096             // received segments without an answer
-	maxControl   = 1 << 20          // octets of answers that the peer doesn't read
-	writeLimit   = time.Minute      // for writing one segment
-	ackLimit     = 5 * time.Minute  // for the acknowledgement of a bundle
-	messageLimit = 10 * time.Minute // for receiving one message, however slowly
-	graceLimit   = time.Second      // for transfers in progress if we end the session
-	theirGrace   = 10 * time.Second // the same if the peer ends it
-	upkeepEvery  = time.Second
+	segmentSize    = 16 << 10
+	maxAnswers     = 4096             // received segments without an answer
+	maxControl     = 1 << 20          // octets of answers that the peer doesn't read
+	writeLimit     = time.Minute      // for writing one segment
+	ackLimit       = 5 * time.Minute  // for the acknowledgement of a bundle
+	messageLimit   = 10 * time.Minute // for receiving one message, however slowly
+	graceLimit     = time.Second      // for transfers in progress if we end the session
+	peerGraceLimit = 10 * time.Second // the same if the peer ends it
+	upkeepEvery    = time.Second
 )
 
 // errOffence reports that the peer has violated the protocol.
@@ -40,11 +40,11 @@ func offence(format string, args ...any) error {
 
 // outgoing is a bundle that we are sending.
 type outgoing struct {
-	caller  uint64 // the caller's number for it
-	total   int
-	written int // its octets in segments sent so far
-	acked   uint64
-	since   time.Time
+	callerID uint64 // the caller's number for it
+	total    int
+	written  int // its octets in segments sent so far
+	acked    uint64
+	since    time.Time
 }
 
 // incoming is a bundle that we are receiving.
@@ -75,48 +75,48 @@ type session struct {
 	early    []byte // octets that arrived after the SESS_INIT
 	outgoing bool
 	sends    bool // we may send bundles on it
-	// spare may be nil. Otherwise bundles are sent here only while it returns true.
-	spare   func() bool
-	remote  string
-	profile transports.Profile
-	count   *Counters
-	log     *slog.Logger
-	now     func() time.Time
+	// fallback is set for a session that is only a fallback. It carries our bundles while this returns true.
+	fallback func() bool
+	remote   string
+	profile  transports.Profile
+	count    *Counters
+	log      *slog.Logger
+	now      func() time.Time
 
 	events  chan bearer.Bundle
 	done    chan struct{}
-	due     chan struct{} // wakes upkeep: something must be written, or the session may be finished
+	wake    chan struct{} // wakes upkeep: something must be written, or the session may be finished
 	running sync.WaitGroup
 
-	writing chan struct{} // full while somebody writes
-	buf     []byte        // used only by the goroutine that writes
+	writeLock chan struct{} // a semaphore of one
+	buf       []byte        // used only by the goroutine that writes
 
-	mu       sync.Mutex
-	control  []byte // messages to write before the next segment
-	wrote    time.Time
-	in       *incoming
-	answers  []*answer
-	waiting  map[uint64]*answer // by the number that the relay knows the bundle by
-	arrived  uint64             // number of bundles passed to the relay
-	sent     map[uint64]*outgoing
-	unacked  []uint64 // the IDs in sent, in order; some may be finished
-	next     uint64   // the ID of the next transfer
-	ending   bool     // we have sent a SESS_TERM
-	over     bool
-	overWhy  error
-	terminal bool // the peer has sent a SESS_TERM
+	mu           sync.Mutex
+	control      []byte // messages to write before the next segment
+	lastWrite    time.Time
+	in           *incoming
+	answers      []*answer
+	waiting      map[uint64]*answer // by the number that the relay knows the bundle by
+	arrived      uint64             // number of bundles passed to the relay
+	sent         map[uint64]*outgoing
+	unacked      []uint64 // the IDs in sent, in order; some may be finished
+	next         uint64   // the ID of the next transfer
+	termSent     bool     // SESS_TERM
+	ended        bool
+	endCause     error
+	termReceived bool
 }
 
 func newSession(conn net.Conn, peer *Peer, mine, theirs Init) *session {
 	return &session{
-		conn: conn, peer: peer, mine: mine, theirs: theirs, events: make(chan bearer.Bundle, 16), done: make(chan struct{}), due: make(chan struct{}, 1),
-		writing: make(chan struct{}, 1), waiting: make(map[uint64]*answer), sent: make(map[uint64]*outgoing),
+		conn: conn, peer: peer, mine: mine, theirs: theirs, events: make(chan bearer.Bundle, 16), done: make(chan struct{}), wake: make(chan struct{}, 1),
+		writeLock: make(chan struct{}, 1), waiting: make(map[uint64]*answer), sent: make(map[uint64]*outgoing),
 	}
 }
 
 // start starts the session's goroutines.
 func (s *session) start() {
-	s.wrote = s.now()
+	s.lastWrite = s.now()
 	s.running.Go(s.read)
 	s.running.Go(s.upkeep)
 }
@@ -126,7 +126,7 @@ func (s *session) Neighbour() fusion.Site { return s.peer.Neighbour() }
 
 // Carries implements transports.BundleLink.
 func (s *session) Carries() []fusion.Site {
-	if !s.sends || s.spare != nil && !s.spare() {
+	if !s.sends || s.fallback != nil && !s.fallback() {
 		return nil
 	}
 	return s.peer.Carries
@@ -158,20 +158,20 @@ func (s *session) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
 	case p := <-s.events:
 		return p, nil
 	case <-s.done:
-		return bearer.Bundle{}, s.closed()
+		return bearer.Bundle{}, s.closedError()
 	case <-ctx.Done():
 		return bearer.Bundle{}, ctx.Err()
 	}
 }
 
-func (s *session) closed() error {
+func (s *session) closedError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return fmt.Errorf("%w: %w", transports.ErrClosed, s.overWhy)
+	return fmt.Errorf("%w: %w", transports.ErrClosed, s.endCause)
 }
 
-// tell passes an event to the reader of the link. If nobody reads, the peer has to wait.
-func (s *session) tell(p bearer.Bundle) {
+// emit passes an event to the reader of the link. If nobody reads, the peer has to wait.
+func (s *session) emit(p bearer.Bundle) {
 	select {
 	case s.events <- p:
 	case <-s.done:
@@ -181,34 +181,34 @@ func (s *session) tell(p bearer.Bundle) {
 // Close implements transports.BundleLink. Transfers in progress have a moment to finish.
 func (s *session) Close(reason string) { s.terminate(TermUnknown, errors.New(reason)) }
 
-// leaving reports whether the session has ended or is about to.
-func (s *session) leaving() bool {
+// closing reports whether the session has ended or is about to.
+func (s *session) closing() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.over || s.ending
+	return s.ended || s.termSent
 }
 
 // terminate begins to end the session (RFC 9174 §6.1).
 func (s *session) terminate(reason TermReason, why error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.over || s.ending {
+	if s.ended || s.termSent {
 		return
 	}
-	s.ending, s.overWhy = true, why
-	s.say(Term{Reason: reason})
+	s.termSent, s.endCause = true, why
+	s.queueControl(Term{Reason: reason})
 	time.AfterFunc(graceLimit, func() { s.end(why) })
 }
 
 // end closes the connection at once.
 func (s *session) end(why error) {
 	s.mu.Lock()
-	if s.over {
+	if s.ended {
 		s.mu.Unlock()
 		return
 	}
-	s.over = true
-	s.overWhy = cmp.Or(s.overWhy, why)
+	s.ended = true
+	s.endCause = cmp.Or(s.endCause, why)
 	s.mu.Unlock()
 	s.log.Debug("a TCPCL session is over", "peer", s.peer.Name, "why", why)
 	close(s.done)
@@ -230,15 +230,15 @@ func (s *session) endFor(err error) {
 	s.end(err)
 }
 
-// say queues a message before the next segment. The caller holds mu.
-func (s *session) say(m Message) {
+// queueControl queues a message before the next segment. The caller holds mu.
+func (s *session) queueControl(m Message) {
 	s.control = m.Append(s.control)
-	jobs.Poke(s.due)
+	jobs.Poke(s.wake)
 }
 
 // unexpected rejects a message of a type that violates the protocol. The caller holds mu.
 func (s *session) unexpected(t Type, format string, args ...any) error {
-	s.say(Reject{Reason: RejectUnexpected, Header: t})
+	s.queueControl(Reject{Reason: RejectUnexpected, Header: t})
 	return offence(format, args...)
 }
 
@@ -250,10 +250,10 @@ func (s *session) upkeep() {
 		select {
 		case <-s.done:
 			return
-		case <-s.due:
+		case <-s.wake:
 			s.flush()
 		case <-ticker.C:
-			s.look()
+			s.checkTimers()
 		}
 	}
 }
@@ -274,22 +274,22 @@ func (s *session) flush() {
 
 // finished reports whether both ends have ended the session and no transfer is left. The caller holds mu.
 func (s *session) finished() bool {
-	return s.ending && s.terminal && s.in == nil && len(s.answers) == 0 && len(s.sent) == 0 && len(s.control) == 0
+	return s.termSent && s.termReceived && s.in == nil && len(s.answers) == 0 && len(s.sent) == 0 && len(s.control) == 0
 }
 
-// look sends a keepalive if it is due. It ends the session if a bundle has waited too long for its
+// checkTimers sends a keepalive if it is due. It ends the session if a bundle has waited too long for its
 // acknowledgement, or if the peer doesn't read our answers.
-func (s *session) look() {
+func (s *session) checkTimers() {
 	now := s.now()
 	s.mu.Lock()
-	if every := s.keepalive(); every > 0 && now.Sub(s.wrote) >= every && len(s.control) == 0 {
-		s.say(Keepalive{})
+	if every := s.keepalive(); every > 0 && now.Sub(s.lastWrite) >= every && len(s.control) == 0 {
+		s.queueControl(Keepalive{})
 	}
 	for len(s.unacked) > 0 && s.sent[s.unacked[0]] == nil {
 		s.unacked = s.unacked[1:]
 	}
 	late := len(s.unacked) > 0 && now.Sub(s.sent[s.unacked[0]].since) > ackLimit
-	stalled := !s.ending && (late || len(s.control) > maxControl)
+	stalled := !s.termSent && (late || len(s.control) > maxControl)
 	s.mu.Unlock()
 	if stalled {
 		s.count.Stalled.Add(1)

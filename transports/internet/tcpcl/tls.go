@@ -18,11 +18,11 @@ func (b *Bearer) tlsConfig(candidates []*Peer) *tls.Config {
 			return b.certificate(h.ServerName == pki.NodeHost), nil
 		},
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return b.certificate(candidates[0].Site != 0), nil
+			return b.certificate(candidates[0].Site != foreignNode), nil
 		},
 		MinVersion: tls.VersionTLS13, ClientAuth: tls.RequireAnyClientCert, SessionTicketsDisabled: true, InsecureSkipVerify: true, Time: b.cfg.Now,
 		VerifyConnection: func(cs tls.ConnectionState) error {
-			if slices.ContainsFunc(candidates, func(p *Peer) bool { return !p.Plain && b.certified(p, cs) == nil }) {
+			if slices.ContainsFunc(candidates, func(p *Peer) bool { return !p.Plain && b.verifyChain(p, cs) == nil }) {
 				return nil
 			}
 			return fusion.E(fusion.NotAllowed, "tcpcl_certificate", "the certificate is of nobody who is listed for this address")
@@ -32,21 +32,21 @@ func (b *Bearer) tlsConfig(candidates []*Peer) *tls.Config {
 
 // certificate returns our certificate. Our own sites get the node's usual one, and ask for it by the host
 // name of our nodes. Foreign nodes get one without names that they don't know.
-func (b *Bearer) certificate(site bool) *tls.Certificate {
-	shown := b.cfg.Named
-	if site {
-		shown = b.cfg.Certificate
+func (b *Bearer) certificate(forOwnSite bool) *tls.Certificate {
+	get := b.cfg.Named
+	if forOwnSite {
+		get = b.cfg.Certificate
 	}
-	if shown == nil {
+	if get == nil {
 		return new(tls.Certificate)
 	}
-	return shown()
+	return get()
 }
 
-// certified checks that a peer's certificate has the right issuer. For one of our sites that is the authority
-// that it was enrolled with.
-func (b *Bearer) certified(p *Peer, cs tls.ConnectionState) error {
-	if p.Site != 0 {
+// verifyChain checks that a peer's certificate has the right issuer. For one of our sites that is the
+// authority that it was enrolled with.
+func (b *Bearer) verifyChain(p *Peer, cs tls.ConnectionState) error {
+	if p.Site != foreignNode {
 		name, err := pki.VerifySite(cs, b.cfg.Authority, b.cfg.Now())
 		if err == nil && name.Site != p.Site {
 			err = fusion.E(fusion.NotAllowed, "other_site", "it is site %d, not %d", name.Site, p.Site)
@@ -56,11 +56,12 @@ func (b *Bearer) certified(p *Peer, cs tls.ConnectionState) error {
 	if len(cs.PeerCertificates) == 0 || p.Roots == nil {
 		return fusion.E(fusion.NotAllowed, "tcpcl_certificate", "there is no certificate, or nobody who may issue it")
 	}
-	between := x509.NewCertPool()
+	intermediates := x509.NewCertPool()
 	for _, c := range cs.PeerCertificates[1:] {
-		between.AddCert(c)
+		intermediates.AddCert(c)
 	}
-	_, err := cs.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: p.Roots, Intermediates: between, CurrentTime: b.cfg.Now(),
+	_, err := cs.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: p.Roots, Intermediates: intermediates,
+		CurrentTime: b.cfg.Now(),
 		// A node's certificate may be for id-kp-bundleSecurity only.
 		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 	if err != nil {
@@ -83,22 +84,22 @@ func (b *Bearer) identify(candidates []*Peer, node string, state *tls.Connection
 		if state == nil {
 			return p, nil
 		}
-		if err := b.certified(p, *state); err != nil {
+		if err := b.verifyChain(p, *state); err != nil {
 			return nil, err
 		}
-		return p, b.named(p, state.PeerCertificates[0])
+		return p, b.verifyName(p, state.PeerCertificates[0])
 	}
 	return nil, fusion.E(fusion.NotAllowed, "tcpcl_node", "%s is not listed for this address, or not so", node)
 }
 
-// named checks that a certificate names the peer's node. One of our own sites may be named by its node name
-// instead.
-func (b *Bearer) named(p *Peer, c *x509.Certificate) error {
+// verifyName checks that a certificate has the peer's node ID. One without any node ID is accepted from our
+// own sites, whose name verifyChain has checked, or if it has the configured host name.
+func (b *Bearer) verifyName(p *Peer, c *x509.Certificate) error {
 	ids, err := pki.NodeIDsOf(c)
 	switch {
 	case err != nil:
 		return err
-	case len(ids) == 0 && p.Site != 0:
+	case len(ids) == 0 && p.Site != foreignNode:
 		return nil
 	case len(ids) == 0 && p.Host != "":
 		return c.VerifyHostname(p.Host)

@@ -20,20 +20,20 @@ import (
 	"github.com/guantong-net/guantong/transports/internet/tcpcl"
 )
 
-// wire records what is sent in each direction of a connection, in order.
-type wire struct {
-	mu   sync.Mutex
-	went []wentBy
-	done sync.WaitGroup
+// recorder records what is sent in each direction of a connection, in order.
+type recorder struct {
+	mu     sync.Mutex
+	chunks []chunk
+	done   sync.WaitGroup
 }
 
-type wentBy struct {
-	back bool
-	data []byte
+type chunk struct {
+	fromServer bool
+	data       []byte
 }
 
-// between listens, and forwards everything to an address.
-func (w *wire) between(t *testing.T, to string) string {
+// proxyTo listens, and forwards everything to an address.
+func (w *recorder) proxyTo(t *testing.T, to string) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -41,29 +41,29 @@ func (w *wire) between(t *testing.T, to string) string {
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	w.done.Go(func() {
-		near, err := l.Accept()
+		client, err := l.Accept()
 		if err != nil {
 			return
 		}
-		far, err := net.Dial("tcp", to)
+		server, err := net.Dial("tcp", to)
 		if err != nil {
-			_ = near.Close()
+			_ = client.Close()
 			return
 		}
-		w.done.Go(func() { w.copy(far, near, true) })
-		w.copy(near, far, false)
+		w.done.Go(func() { w.copy(server, client, true) })
+		w.copy(client, server, false)
 	})
 	return l.Addr().String()
 }
 
-func (w *wire) copy(from, to net.Conn, back bool) {
+func (w *recorder) copy(from, to net.Conn, fromServer bool) {
 	defer to.Close()
 	for {
 		b := make([]byte, 8<<10)
 		n, err := from.Read(b)
 		if n > 0 {
 			w.mu.Lock()
-			w.went = append(w.went, wentBy{back, b[:n]})
+			w.chunks = append(w.chunks, chunk{fromServer, b[:n]})
 			w.mu.Unlock()
 			_, _ = to.Write(b[:n])
 		}
@@ -74,23 +74,23 @@ func (w *wire) copy(from, to net.Conn, back bool) {
 }
 
 // capture returns the recorded connection as a capture file with TCP packets to the port of TCPCL.
-func (w *wire) capture() []byte {
+func (w *recorder) capture() []byte {
 	le, be := binary.LittleEndian, binary.BigEndian
-	out := le.AppendUint32(nil, 0xa1b2c3d4)
-	out = append(out, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0)
-	out = le.AppendUint32(out, 228) // raw IPv4
+	out := le.AppendUint32(nil, 0xa1b2c3d4)                           // pcap magic number
+	out = append(out, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0) // version 2.4, snapshot length 256 KiB
+	out = le.AppendUint32(out, 228)                                   // raw IPv4
 	seq := [2]uint32{1000, 5000}
-	packet := func(back bool, flags byte, data []byte) {
+	packet := func(fromServer bool, flags byte, data []byte) {
 		i, ports := 0, [2]uint16{50000, 4556}
-		if back {
+		if fromServer {
 			i, ports = 1, [2]uint16{4556, 50000}
 		}
-		n := uint32(40 + len(data))
-		out = append(out, 0, 0, 0, 0, 0, 0, 0, 0)
+		n := uint32(40 + len(data))               // with IPv4 and TCP headers
+		out = append(out, 0, 0, 0, 0, 0, 0, 0, 0) // record header: time, then both lengths
 		out = le.AppendUint32(le.AppendUint32(out, n), n)
-		out = be.AppendUint16(append(out, 0x45, 0), uint16(n))
+		out = be.AppendUint16(append(out, 0x45, 0), uint16(n)) // IPv4 header
 		out = append(out, 0, 0, 0, 0, 64, 6, 0, 0, 192, 0, 2, byte(1+i), 192, 0, 2, byte(2-i))
-		out = be.AppendUint16(be.AppendUint16(out, ports[0]), ports[1])
+		out = be.AppendUint16(be.AppendUint16(out, ports[0]), ports[1]) // TCP header
 		out = be.AppendUint32(be.AppendUint32(out, seq[i]), seq[1-i])
 		out = append(out, 0x50, flags, 0xff, 0xff, 0, 0, 0, 0)
 		out = append(out, data...)
@@ -102,8 +102,8 @@ func (w *wire) capture() []byte {
 	packet(true, syn|ack, nil)
 	seq[1]++
 	packet(false, ack, nil)
-	for _, x := range w.went {
-		packet(x.back, ack, x.data)
+	for _, x := range w.chunks {
+		packet(x.fromServer, ack, x.data)
 	}
 	return out
 }
@@ -112,10 +112,10 @@ func (w *wire) capture() []byte {
 // wrote.
 func TestWiresharkReadsASession(t *testing.T) {
 	needs.Programs(t, "tshark")
-	w := &wire{}
+	w := &recorder{}
 	x, y := newSite(t, 1), newSite(t, 1500)
 	at := y.open(t, []*tcpcl.Peer{{Name: "1", Node: bundle.Site(1), Plain: true, From: loopback()}})
-	x.open(t, []*tcpcl.Peer{{Name: "1500", Node: bundle.Site(1500), Plain: true, Address: w.between(t, at), Carries: []fusion.Site{2}}})
+	x.open(t, []*tcpcl.Peer{{Name: "1500", Node: bundle.Site(1500), Plain: true, Address: w.proxyTo(t, at), Carries: []fusion.Site{2}}})
 	a, b := x.link(t), y.link(t)
 	for i, size := range []int{100, 40_000, 7} {
 		raw, err := bundle.New(bundle.Primary{CRC: bundle.CRC32C, Destination: bundle.IPN(2, 1), Source: bundle.Site(1), Created: bundle.Timestamp{Time: 1, Seq: uint64(i)}, Lifetime: 1000},
@@ -134,7 +134,7 @@ func TestWiresharkReadsASession(t *testing.T) {
 		select {
 		case <-done:
 		case <-time.After(10 * time.Second):
-			t.Fatal("it does not end")
+			t.Fatal("the session didn't end")
 		}
 	}
 	file := filepath.Join(t.TempDir(), "session.pcap")

@@ -12,56 +12,58 @@ import (
 // then. It is back if no ICMP error follows a keepalive, or if something comes from it.
 
 const (
-	// knockAfter is the pause before a keepalive, as a multiple of Config.Every.
-	knockAfter = 5
-	// answerWithin is how long to wait for an ICMP error, as a multiple of Config.Every. If a host is off,
+	// probeAfter is the pause before a keepalive, as a multiple of Config.Every.
+	probeAfter = 5
+	// icmpWait is how long to wait for an ICMP error, as a multiple of Config.Every. If a host is off,
 	// its router needs three seconds to find out by ARP.
-	answerWithin = 5
+	icmpWait = 5
+
+	unknownBars = -1 // see transports.GatewayState.Bars
 )
 
 // absence is the state of a peer that is away.
 type absence struct {
-	since   time.Time
-	to      netip.AddrPort
-	knocked time.Time // when the last keepalive was sent; zero: an error has followed
-	said    time.Time // when the last error came
+	since       time.Time
+	to          netip.AddrPort
+	probedAt    time.Time // when the last keepalive was sent; zero if an error has followed it
+	lastErrorAt time.Time
 }
 
-// believe ends the links to addresses that were reported as unreachable.
-func (b *Bearer) believe(all []netip.AddrPort, now time.Time) {
+// markUnreachable ends the links to addresses that were reported as unreachable.
+func (b *Bearer) markUnreachable(addresses []netip.AddrPort, now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, p := range b.cfg.Peers {
-		if a := b.away[p]; a != nil && slices.Contains(all, a.to) {
-			a.knocked, a.said = time.Time{}, now
+		if a := b.away[p]; a != nil && slices.Contains(addresses, a.to) {
+			a.probedAt, a.lastErrorAt = time.Time{}, now
 		}
 		l := b.links[p]
-		if l == nil || !l.sends || !slices.Contains(all, l.to) {
+		if l == nil || !l.sends || !slices.Contains(addresses, l.to) {
 			continue
 		}
-		b.away[p] = &absence{since: now, to: l.to, said: now}
+		b.away[p] = &absence{since: now, to: l.to, lastErrorAt: now}
 		l.Close("its address is unreachable")
 		b.cfg.Log.Warn("a UDPCL peer is unreachable", "peer", p.Name, "address", p.Address)
 	}
 }
 
-// reaches reports whether a peer can be reached. A peer that is away gets a keepalive if one is due.
-func (b *Bearer) reaches(p *Peer, now time.Time) bool {
+// reachable reports whether a peer can be reached. A peer that is away gets a keepalive if one is due.
+func (b *Bearer) reachable(p *Peer, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a := b.away[p]
 	switch {
 	case a == nil:
 		return true
-	case !a.knocked.IsZero() && now.Sub(a.knocked) >= answerWithin*b.cfg.Every:
+	case !a.probedAt.IsZero() && now.Sub(a.probedAt) >= icmpWait*b.cfg.Every:
 		delete(b.away, p)
 		b.cfg.Log.Info("a UDPCL peer is reached again", "peer", p.Name)
 		return true
-	case a.knocked.IsZero() && now.Sub(a.said) >= knockAfter*b.cfg.Every:
+	case a.probedAt.IsZero() && now.Sub(a.lastErrorAt) >= probeAfter*b.cfg.Every:
 		if _, err := b.conn.WriteToUDPAddrPort(Keepalive(), a.to); err == nil {
-			a.knocked = now
+			a.probedAt = now
 		} else {
-			a.said = now
+			a.lastErrorAt = now
 		}
 	}
 	return false
@@ -72,7 +74,8 @@ func (b *Bearer) Peers() (list []transports.GatewayState) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, p := range b.cfg.Peers {
-		st := transports.GatewayState{Name: p.Name, Kind: "dtn", Device: p.Node.String(), Port: "udp " + p.Address, Bars: -1, Up: b.links[p] != nil}
+		st := transports.GatewayState{Name: p.Name, Kind: "dtn", Device: p.Node.String(), Port: "udp " + p.Address,
+			Bars: unknownBars, Up: b.links[p] != nil}
 		if a := b.away[p]; a != nil {
 			st.Up, st.Since, st.Fault, st.Why = false, a.since, transports.FaultNoAnswer, "no bundle node listens at its address"
 		}

@@ -22,11 +22,11 @@ func TestAPeerStaysAwayWhileItsRouterLooksForIt(t *testing.T) {
 	defer b.conn.Close()
 	begun := time.Unix(1e9, 0)
 	to := peer.LocalAddr().(*net.UDPAddr).AddrPort()
-	b.away[p] = &absence{since: begun, to: to, said: begun}
-	for _, look := range []struct {
-		after time.Duration
-		said  []netip.AddrPort // addresses reported as unreachable
-		there bool
+	b.away[p] = &absence{since: begun, to: to, lastErrorAt: begun}
+	for _, step := range []struct {
+		after         time.Duration
+		icmpErrors    []netip.AddrPort // addresses reported as unreachable
+		wantReachable bool
 	}{
 		{4 * time.Second, nil, false},
 		{5 * time.Second, nil, false}, // a keepalive is sent
@@ -36,10 +36,10 @@ func TestAPeerStaysAwayWhileItsRouterLooksForIt(t *testing.T) {
 		{18 * time.Second, nil, false},
 		{19 * time.Second, nil, true},
 	} {
-		now := begun.Add(look.after)
-		b.believe(look.said, now)
-		if got := b.reaches(p, now); got != look.there {
-			t.Errorf("after %v it is there: %t", look.after, got)
+		now := begun.Add(step.after)
+		b.markUnreachable(step.icmpErrors, now)
+		if got := b.reachable(p, now); got != step.wantReachable {
+			t.Errorf("after %v: reachable = %t", step.after, got)
 		}
 	}
 }

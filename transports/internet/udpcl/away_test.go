@@ -41,11 +41,12 @@ func TestAnUnreachablePeerHasNoLinkUntilItIsThereAgain(t *testing.T) {
 	if st := here.bearer.Peers()[0]; st.Up || st.Fault != transports.FaultNoAnswer || st.Why == "" {
 		t.Errorf("%+v", st)
 	}
-	there, err := net.ListenPacket("udp", at)
+	// The peer starts to listen.
+	peerSocket, err := net.ListenPacket("udp", at)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer there.Close()
+	defer peerSocket.Close()
 	eventually(t, "it stays away", func() bool { return here.bearer.Peers()[0].Up })
 	for l = here.link(t); !l.Outgoing(); l = here.link(t) { // the previous link was only for receiving
 	}

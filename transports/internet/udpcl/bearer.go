@@ -62,8 +62,8 @@ func DefaultProfile() transports.Profile {
 type Config struct {
 	Listen string
 	Peers  []*Peer
-	Dials  func() bool // reports whether this node sends for its site
-	Every  time.Duration
+	Dials  func() bool   // reports whether this node sends for its site
+	Every  time.Duration // time between checks of the links; default 1 s
 	Now    func() time.Time
 	Log    *slog.Logger
 }
@@ -122,7 +122,7 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.BundleLink)) error 
 	defer running.Wait()
 	stop := context.AfterFunc(ctx, func() { _ = b.conn.Close() })
 	defer stop()
-	running.Go(func() { b.keep(ctx, up) })
+	running.Go(func() { b.maintainLinks(ctx, up) })
 	buf := make([]byte, maxDatagram+1)
 	for {
 		n, from, err := b.conn.ReadFromUDPAddrPort(buf)
@@ -132,19 +132,19 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.BundleLink)) error 
 			}
 			continue // an ICMP error caused by a datagram of ours
 		}
-		b.take(buf[:n], from)
+		b.handleDatagram(buf[:n], from)
 	}
 }
 
-// keep keeps a link to each peer. If another node of the site sends, the link only receives.
-func (b *Bearer) keep(ctx context.Context, up func(transports.BundleLink)) {
+// maintainLinks keeps a link to each peer. If another node of the site sends, the link only receives.
+func (b *Bearer) maintainLinks(ctx context.Context, up func(transports.BundleLink)) {
 	ticker := time.NewTicker(b.cfg.Every)
 	defer ticker.Stop()
 	for {
 		now := b.cfg.Now()
-		b.believe(unreachable(b.conn), now)
+		b.markUnreachable(unreachable(b.conn), now)
 		for _, p := range b.cfg.Peers {
-			b.keepOne(ctx, p, p.Address != "" && b.cfg.Dials() && b.reaches(p, now), up)
+			b.maintainLink(ctx, p, p.Address != "" && b.cfg.Dials() && b.reachable(p, now), up)
 		}
 		select {
 		case <-ticker.C:
@@ -159,12 +159,12 @@ func (b *Bearer) keep(ctx context.Context, up func(transports.BundleLink)) {
 	}
 }
 
-func (b *Bearer) keepOne(ctx context.Context, p *Peer, sends bool, up func(transports.BundleLink)) {
+func (b *Bearer) maintainLink(ctx context.Context, p *Peer, sends bool, up func(transports.BundleLink)) {
 	b.mu.Lock()
 	old := b.links[p]
 	b.mu.Unlock()
 	switch {
-	case old != nil && old.over():
+	case old != nil && old.closed(): // replaced below
 	case old != nil && old.sends == sends:
 		old.keepalive(b.cfg.Now())
 		return
@@ -187,8 +187,7 @@ func (b *Bearer) keepOne(ctx context.Context, p *Peer, sends bool, up func(trans
 	up(l)
 }
 
-// take handles a datagram.
-func (b *Bearer) take(data []byte, from netip.AddrPort) {
+func (b *Bearer) handleDatagram(data []byte, from netip.AddrPort) {
 	address := from.Addr().Unmap().WithZone("")
 	i := slices.IndexFunc(b.cfg.Peers, func(p *Peer) bool {
 		return slices.ContainsFunc(p.From, func(x netip.Prefix) bool { return x.Contains(address) })
@@ -205,7 +204,7 @@ func (b *Bearer) take(data []byte, from netip.AddrPort) {
 		g = newGate(p)
 		b.gates[p] = g
 	}
-	if !g.lets(len(data), now) {
+	if !g.allow(len(data), now) {
 		b.count.Limited.Add(1)
 		return
 	}
@@ -221,11 +220,11 @@ func (b *Bearer) take(data []byte, from netip.AddrPort) {
 		return
 	}
 	if packet.Bundle != nil {
-		l.came(slices.Clone(packet.Bundle))
+		l.deliver(slices.Clone(packet.Bundle))
 	}
 	for _, s := range packet.Segments {
 		if whole := g.join(from, s, now); whole != nil {
-			l.came(whole)
+			l.deliver(whole)
 		}
 	}
 }
@@ -239,7 +238,7 @@ func (p *Peer) profile() transports.Profile {
 	return x
 }
 
-func (p *Peer) datagram() int {
+func (p *Peer) datagramSize() int {
 	if p.Datagram == 0 {
 		return DefaultDatagram
 	}

@@ -20,15 +20,15 @@ type link struct {
 	sends  bool
 	to     netip.AddrPort
 
-	events chan bearer.Bundle
-	done   chan struct{}
-	once   sync.Once
-	number uint64 // of the last received bundle; guarded by the bearer's mu
+	events       chan bearer.Bundle
+	done         chan struct{}
+	once         sync.Once
+	lastTransfer uint64 // of the last received bundle; guarded by the bearer's mu
 
-	free time.Time // when the next datagram may be sent; used only by SendBundle
+	nextSendAt time.Time // used only by SendBundle
 
-	mu   sync.Mutex
-	last time.Time // when something was last sent
+	mu       sync.Mutex
+	lastSent time.Time
 }
 
 func newLink(b *Bearer, p *Peer, sends bool) *link {
@@ -66,7 +66,7 @@ func (l *link) Done() <-chan struct{} { return l.done }
 // Close implements transports.BundleLink.
 func (l *link) Close(string) { l.once.Do(func() { close(l.done) }) }
 
-func (l *link) over() bool {
+func (l *link) closed() bool {
 	select {
 	case <-l.done:
 		return true
@@ -75,17 +75,17 @@ func (l *link) over() bool {
 	}
 }
 
-// came passes a received bundle on. If nobody takes it in time, it is lost, which UDP allows anyway. The
+// deliver passes a received bundle on. If nobody takes it in time, it is lost, which UDP allows anyway. The
 // caller holds the bearer's mu.
-func (l *link) came(data []byte) {
+func (l *link) deliver(data []byte) {
 	l.bearer.count.Received.Add(1)
 	if len(data) > maxBundle {
 		l.bearer.count.Dropped.Add(1)
 		return
 	}
-	l.number++
+	l.lastTransfer++
 	select {
-	case l.events <- bearer.Bundle{Transfer: l.number, Data: data}:
+	case l.events <- bearer.Bundle{Transfer: l.lastTransfer, Data: data}:
 	default:
 		l.bearer.count.Dropped.Add(1)
 	}
@@ -112,7 +112,7 @@ func (l *link) SendBundle(p bearer.Bundle) error {
 	if err != nil {
 		return fmt.Errorf("send by UDPCL: %w", err)
 	}
-	parts, err := b.Fragments(l.peer.datagram())
+	parts, err := b.Fragments(l.peer.datagramSize())
 	if err != nil { // it must not be fragmented, or its blocks are too large; another bearer may carry it
 		l.bearer.count.Failed.Add(1)
 		return nil
@@ -132,7 +132,7 @@ func (l *link) SendBundle(p bearer.Bundle) error {
 // send sends a datagram when the rate allows it.
 func (l *link) send(data []byte) error {
 	now := l.bearer.cfg.Now()
-	if wait := l.free.Sub(now); wait > 0 {
+	if wait := l.nextSendAt.Sub(now); wait > 0 {
 		t := time.NewTimer(wait)
 		defer t.Stop()
 		select {
@@ -141,20 +141,21 @@ func (l *link) send(data []byte) error {
 		}
 		now = l.bearer.cfg.Now()
 	}
-	if l.over() {
+	if l.closed() {
 		return transports.ErrClosed
 	}
-	if l.free.Before(now) {
-		l.free = now
+	if l.nextSendAt.Before(now) {
+		l.nextSendAt = now
 	}
-	const heads = 28 // of IP and UDP
-	l.free = l.free.Add(time.Duration(float64(len(data)+heads) * 8 / float64(max(1, l.Profile().Rate)) * float64(time.Second)))
-	l.put(data, now)
+	const headerSize = 28 // of IP and UDP
+	l.nextSendAt = l.nextSendAt.Add(
+		time.Duration(float64(len(data)+headerSize) * 8 / float64(max(1, l.Profile().Rate)) * float64(time.Second)))
+	l.write(data, now)
 	return nil
 }
 
-// put sends a datagram at once. Errors are treated like loss on the path.
-func (l *link) put(data []byte, now time.Time) {
+// write sends a datagram at once. Errors are treated like loss on the path.
+func (l *link) write(data []byte, now time.Time) {
 	_, err := l.bearer.conn.WriteToUDPAddrPort(data, l.to)
 	if err != nil { // this may have been the ICMP error of an earlier datagram
 		_, err = l.bearer.conn.WriteToUDPAddrPort(data, l.to)
@@ -166,7 +167,7 @@ func (l *link) put(data []byte, now time.Time) {
 	l.bearer.count.Sent.Add(1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.last = now
+	l.lastSent = now
 }
 
 // keepalive sends a keepalive if one is due.
@@ -175,9 +176,9 @@ func (l *link) keepalive(now time.Time) {
 		return
 	}
 	l.mu.Lock()
-	due := now.Sub(l.last) >= l.peer.Keepalive
+	due := now.Sub(l.lastSent) >= l.peer.Keepalive
 	l.mu.Unlock()
 	if due {
-		l.put(Keepalive(), now)
+		l.write(Keepalive(), now)
 	}
 }

@@ -33,6 +33,20 @@ type Packet struct {
 	Padding  bool // it ends with padding, or is a keepalive
 }
 
+// Values of a message's first octet (draft-ietf-dtn-udpcl §3.5).
+const (
+	paddingOctet = 0x00
+	bundleV6     = 0x06
+
+	minDTLSRecord, maxDTLSRecord   = 0x14, 0x1a
+	minDTLSUnified, maxDTLSUnified = 0x20, 0x3f // the short header of DTLS 1.3
+	minCBORArray, maxCBORArray     = 0x80, 0x9f // a bundle of version 7
+	minCBORMap, maxCBORMap         = 0xa0, 0xbf // an extension map
+)
+
+// CBOR major types, in the top three bits of an item.
+const cborUint, cborBytes = 0, 2
+
 // extensionTransfer is the ID of the item Transfer.
 const extensionTransfer = 2
 
@@ -43,28 +57,28 @@ const maxMaps = 16
 // bundle or padding fills the rest, while several maps may follow each other. The result refers to b.
 func Parse(b []byte) (Packet, error) {
 	var p Packet
-	mode, err := maps()
+	mode, err := mapDecoder()
 	if err != nil {
 		return p, err
 	}
 	for n := 0; len(b) > 0; n++ {
 		switch first := b[0]; {
-		case first == 0x00:
+		case first == paddingOctet:
 			p.Padding = true
 			return p, nil
-		case first == 0x06:
+		case first == bundleV6:
 			return p, ErrOld
-		case first >= 0x14 && first <= 0x1a || first >= 0x20 && first <= 0x3f:
+		case first >= minDTLSRecord && first <= maxDTLSRecord || first >= minDTLSUnified && first <= maxDTLSUnified:
 			return p, ErrDTLS
-		case first >= 0x80 && first <= 0x9f:
+		case first >= minCBORArray && first <= maxCBORArray:
 			p.Bundle = b
 			return p, nil
-		case first < 0xa0 || first > 0xbf:
+		case first < minCBORMap || first > maxCBORMap:
 			return p, ErrUnknown
 		case n >= maxMaps:
 			return p, ErrMalformed
 		}
-		if b, err = p.extensions(mode, b); err != nil {
+		if b, err = p.readExtensions(mode, b); err != nil {
 			return p, err
 		}
 	}
@@ -74,14 +88,14 @@ func Parse(b []byte) (Packet, error) {
 	return p, nil
 }
 
-// maps returns the CBOR decoder for extension maps. It has limits, and refuses tags and repeated keys.
-func maps() (cbor.DecMode, error) {
+// mapDecoder returns the CBOR decoder for extension maps. It has limits, and refuses tags and repeated keys.
+func mapDecoder() (cbor.DecMode, error) {
 	return cbor.DecOptions{MaxMapPairs: 32, MaxArrayElements: 64, MaxNestedLevels: 8, DupMapKey: cbor.DupMapKeyEnforcedAPF,
 		TagsMd: cbor.TagsForbidden}.DecMode()
 }
 
-// extensions reads one extension map, and returns the octets after it.
-func (p *Packet) extensions(mode cbor.DecMode, b []byte) ([]byte, error) {
+// readExtensions reads one extension map, and returns the octets after it.
+func (p *Packet) readExtensions(mode cbor.DecMode, b []byte) ([]byte, error) {
 	var items map[int16]cbor.RawMessage
 	rest, err := mode.UnmarshalFirst(b, &items)
 	if err != nil {
@@ -92,7 +106,7 @@ func (p *Packet) extensions(mode cbor.DecMode, b []byte) ([]byte, error) {
 			p.Passed++
 			continue
 		}
-		s, err := transfer(mode, raw)
+		s, err := parseTransfer(mode, raw)
 		if err != nil {
 			return nil, err
 		}
@@ -101,7 +115,7 @@ func (p *Packet) extensions(mode cbor.DecMode, b []byte) ([]byte, error) {
 	return rest, nil
 }
 
-func transfer(mode cbor.DecMode, raw cbor.RawMessage) (s Segment, err error) {
+func parseTransfer(mode cbor.DecMode, raw cbor.RawMessage) (s Segment, err error) {
 	var fields []cbor.RawMessage
 	if err := mode.Unmarshal(raw, &fields); err != nil || len(fields) != 2 && len(fields) != 4 {
 		return s, ErrMalformed
@@ -113,7 +127,7 @@ func transfer(mode cbor.DecMode, raw cbor.RawMessage) (s Segment, err error) {
 	}
 	for i, f := range fields {
 		// The last field must be a byte string, the others unsigned integers.
-		if len(f) == 0 || i == len(fields)-1 && f[0]>>5 != 2 || i < len(fields)-1 && f[0]>>5 != 0 {
+		if len(f) == 0 || i == len(fields)-1 && f[0]>>5 != cborBytes || i < len(fields)-1 && f[0]>>5 != cborUint {
 			return s, ErrMalformed
 		}
 		if err := mode.Unmarshal(f, into[i]); err != nil {

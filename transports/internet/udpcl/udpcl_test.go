@@ -155,11 +155,11 @@ func next(t *testing.T, l transports.BundleLink) []byte {
 	return p.Data
 }
 
-func eventually(t *testing.T, what string, is func() bool) {
+func eventually(t *testing.T, failure string, cond func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !is(); {
+	for deadline := time.Now().Add(10 * time.Second); !cond(); {
 		if time.Now().After(deadline) {
-			t.Fatal(what)
+			t.Fatal(failure)
 		}
 		<-time.After(5 * time.Millisecond)
 	}
@@ -167,9 +167,9 @@ func eventually(t *testing.T, what string, is func() bool) {
 
 // TestABundleGoesBareAndALargeOneInFragments checks that each datagram holds one bundle and fits the path.
 func TestABundleGoesBareAndALargeOneInFragments(t *testing.T) {
-	there := open(t, &udpcl.Peer{Name: "here", Node: bundle.IPN(5001, 0), From: loopback(), Profile: fast()})
-	here := open(t, &udpcl.Peer{Name: "there", Node: bundle.IPN(5002, 0), Address: there.bearer.Addr().String(), Carries: []fusion.Site{2}, Datagram: 400, Profile: fast()})
-	a, b := here.link(t), there.link(t)
+	receiver := open(t, &udpcl.Peer{Name: "here", Node: bundle.IPN(5001, 0), From: loopback(), Profile: fast()})
+	sender := open(t, &udpcl.Peer{Name: "there", Node: bundle.IPN(5002, 0), Address: receiver.bearer.Addr().String(), Carries: []fusion.Site{2}, Datagram: 400, Profile: fast()})
+	a, b := sender.link(t), receiver.link(t)
 	if !bearer.IsForeign(a.Neighbour()) || !slices.Equal(a.Carries(), []fusion.Site{2}) || len(b.Carries()) != 0 || !a.Profile().OneWay {
 		t.Errorf("%s carries %v, %s carries %v", a.Remote(), a.Carries(), b.Remote(), b.Carries())
 	}
@@ -182,7 +182,7 @@ func TestABundleGoesBareAndALargeOneInFragments(t *testing.T) {
 	if got := next(t, b); !bytes.Equal(got, small) {
 		t.Errorf("%x", got)
 	}
-	whole := bundle.NewReassembler(bundle.Hold{Payload: 1 << 20, Octets: 4 << 20, Bundles: 1, Parts: 100, WaitMS: 1000})
+	reassembler := bundle.NewReassembler(bundle.Hold{Payload: 1 << 20, Octets: 4 << 20, Bundles: 1, Parts: 100, WaitMS: 1000})
 	for {
 		got := next(t, b)
 		if len(got) > 400 {
@@ -192,7 +192,7 @@ func TestABundleGoesBareAndALargeOneInFragments(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		x, err := whole.Add(f, 1, 1000)
+		x, err := reassembler.Add(f, 1, 1000)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -255,6 +255,7 @@ func TestStrangersAndGarbageAreCountedAndNotAnswered(t *testing.T) {
 	if k, err := c.Read(make([]byte, 100)); err == nil {
 		t.Errorf("an answer of %d octets", k)
 	}
+	// A valid bundle from an address that isn't listed.
 	other := open(t, &udpcl.Peer{Name: "a", Node: bundle.IPN(5001, 0), From: []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}})
 	other.link(t)
 	if _, err := dial(t, other).Write(sample(t, 10)); err != nil {
@@ -281,11 +282,11 @@ func TestAFloodIsLimited(t *testing.T) {
 			t.Fatal(err)
 		}
 		if n.bearer.Counters().Received.Load() > 600 {
-			t.Fatal("it takes all")
+			t.Fatal("over 600 datagrams were accepted without any being limited")
 		}
 	}
 	if got := n.bearer.Counters().Received.Load(); got < 100 {
-		t.Errorf("it takes %d", got)
+		t.Errorf("only %d datagrams were accepted before the limit", got)
 	}
 }
 

@@ -62,8 +62,8 @@ func saysUnreachable(control []byte) bool {
 		return false
 	}
 	return slices.ContainsFunc(messages, func(m unix.SocketControlMessage) bool {
-		kind := m.Header.Type == unix.IP_RECVERR || m.Header.Type == unix.IPV6_RECVERR
-		return kind && len(m.Data) >= 4 && isUnreachable(unix.Errno(binary.NativeEndian.Uint32(m.Data)))
+		isRecvErr := m.Header.Type == unix.IP_RECVERR || m.Header.Type == unix.IPV6_RECVERR
+		return isRecvErr && len(m.Data) >= 4 && isUnreachable(unix.Errno(binary.NativeEndian.Uint32(m.Data)))
 	})
 }
 
