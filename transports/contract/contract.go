@@ -19,8 +19,8 @@ import (
 // Pair returns both ends of a new link between two sites.
 type Pair func(t *testing.T) (a, b transports.Link)
 
-// patience is how long anything may take.
-const patience = 20 * time.Second
+// timeout limits each wait of a test.
+const timeout = 20 * time.Second
 
 // Test checks that a bearer does what transports.Link promises.
 func Test(t *testing.T, pair Pair) {
@@ -31,8 +31,8 @@ func Test(t *testing.T, pair Pair) {
 		{"both ends know their neighbour", knowsEachOther},
 		{"frames arrive whole and in order", inOrder},
 		{"both directions at once", bothWays},
-		{"frames of all levels arrive in order", overtakes},
-		{"a frame overtakes only less urgent ones", noneIsOvertaken},
+		{"frames of all levels arrive in order", allLevelsInOrder},
+		{"a frame overtakes only less urgent ones", overtakesOnlyLessUrgent},
 		{"a frame of the largest size passes and a larger one does not", sizes},
 		{"the sender waits for a slow receiver", backPressure},
 		{"live datagrams pass while frames wait", live},
@@ -58,7 +58,7 @@ func knowsEachOther(t *testing.T, pair Pair) {
 
 func receive(t *testing.T, l transports.Link) []byte {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	f, err := l.Receive(ctx)
 	if err != nil {
@@ -110,8 +110,8 @@ func bothWays(t *testing.T, pair Pair) {
 	}
 }
 
-// overtakes checks that the frames of all levels arrive, each level in order.
-func overtakes(t *testing.T, pair Pair) {
+// allLevelsInOrder checks that the frames of all levels arrive, each level in order.
+func allLevelsInOrder(t *testing.T, pair Pair) {
 	a, b := pair(t)
 	for i := range 10 {
 		for level := fusion.Routine; ; level-- {
@@ -131,8 +131,8 @@ func overtakes(t *testing.T, pair Pair) {
 	}
 }
 
-// noneIsOvertaken checks that a frame overtakes only less urgent ones, whatever their sizes are.
-func noneIsOvertaken(t *testing.T, pair Pair) {
+// overtakesOnlyLessUrgent sends frames of random precedence and size, each beginning with its index.
+func overtakesOnlyLessUrgent(t *testing.T, pair Pair) {
 	a, b := pair(t)
 	const n = 400
 	rnd := rand.New(rand.NewPCG(1, 2))
@@ -148,17 +148,17 @@ func noneIsOvertaken(t *testing.T, pair Pair) {
 			}
 		}
 	}()
-	came := make([]bool, n)
+	arrived := make([]bool, n)
 	for range n {
 		f := receive(t, b)
 		i, err := strconv.Atoi(string(f[:5]))
-		if err != nil || !bytes.Equal(f, data[i]) || came[i] {
+		if err != nil || !bytes.Equal(f, data[i]) || arrived[i] {
 			t.Fatalf("frame %d: %v", i, err)
 		}
-		came[i] = true
-		for before := range i {
-			if !came[before] && !levels[i].Above(levels[before]) {
-				t.Fatalf("frame %d, %s, came before frame %d, %s", i, levels[i], before, levels[before])
+		arrived[i] = true
+		for earlier := range i {
+			if !arrived[earlier] && !levels[i].Above(levels[earlier]) {
+				t.Fatalf("frame %d, %s, came before frame %d, %s", i, levels[i], earlier, levels[earlier])
 			}
 		}
 	}
@@ -166,14 +166,14 @@ func noneIsOvertaken(t *testing.T, pair Pair) {
 
 func sizes(t *testing.T, pair Pair) {
 	a, b := pair(t)
-	most := a.Profile().Frame
-	data := bytes.Repeat([]byte{0xa5}, most)
+	maxFrame := a.Profile().Frame
+	data := bytes.Repeat([]byte{0xa5}, maxFrame)
 	send(t, a, fusion.Routine, data)
 	if got := receive(t, b); !bytes.Equal(got, data) {
-		t.Errorf("%d octets of %d", len(got), most)
+		t.Errorf("%d octets of %d", len(got), maxFrame)
 	}
 	if err := a.Send(fusion.Routine, append(data, 1)); !errors.Is(err, transports.ErrTooLarge) {
-		t.Errorf("a frame of %d octets: %v", most+1, err)
+		t.Errorf("a frame of %d octets: %v", maxFrame+1, err)
 	}
 	send(t, a, fusion.Routine, []byte("still there"))
 	if got := receive(t, b); string(got) != "still there" {
@@ -184,7 +184,7 @@ func sizes(t *testing.T, pair Pair) {
 func backPressure(t *testing.T, pair Pair) {
 	a, b := pair(t)
 	frame := make([]byte, a.Profile().Frame)
-	stuck := make(chan int)
+	senderDone := make(chan int)
 	go func() {
 		n := 0
 		for ; n*len(frame) < 256<<20; n++ {
@@ -192,18 +192,18 @@ func backPressure(t *testing.T, pair Pair) {
 				break
 			}
 		}
-		stuck <- n
+		senderDone <- n
 	}()
 	select {
-	case n := <-stuck:
-		t.Errorf("%d frames went out to nobody", n)
+	case n := <-senderDone:
+		t.Errorf("Send didn't block: %d frames were accepted while nobody received", n)
 	case <-time.After(300 * time.Millisecond):
 	}
 	b.Close("test")
 	select {
-	case <-stuck:
-	case <-time.After(patience):
-		t.Error("who waits to send is not told that the link is over")
+	case <-senderDone:
+	case <-time.After(timeout):
+		t.Error("a blocked Send didn't return when the link was closed")
 	}
 }
 
@@ -211,27 +211,27 @@ func backPressure(t *testing.T, pair Pair) {
 // A datagram may be lost, so each is sent until it has arrived.
 func live(t *testing.T, pair Pair) {
 	a, b := pair(t)
-	la, there := a.(transports.Live)
-	lb, both := b.(transports.Live)
+	la, aIsLive := a.(transports.Live)
+	lb, bIsLive := b.(transports.Live)
 	if p := a.Profile().Live; p.Rate <= 0 {
 		t.Skip("no live speech on this bearer")
 	} else if p.Size <= 0 || p.Overhead < 0 || p.Pack <= 0 || p.Rate > a.Profile().Rate {
 		t.Errorf("%+v", p)
 	}
-	if !there || !both {
-		t.Fatal("the profile speaks of live speech, and the link has no way for it")
+	if !aIsLive || !bIsLive {
+		t.Fatal("the profile has a live rate, but the link doesn't implement transports.Live")
 	}
-	stuck := make(chan struct{})
+	senderDone := make(chan struct{})
 	go func() {
-		defer close(stuck)
+		defer close(senderDone)
 		frame := make([]byte, a.Profile().Frame)
 		for n := 0; n < 64<<20 && a.Send(fusion.Routine, frame) == nil; n += len(frame) {
 		}
 	}()
 	largest := bytes.Repeat([]byte{0x5a}, a.Profile().Live.Size)
 	for _, data := range [][]byte{[]byte("speech"), largest} {
-		passes(t, la, lb, data)
-		passes(t, lb, la, data)
+		sendUntilReceived(t, la, lb, data)
+		sendUntilReceived(t, lb, la, data)
 	}
 	if err := la.SendLive(append(largest, 1)); !errors.Is(err, transports.ErrTooLarge) {
 		t.Errorf("a datagram of %d octets: %v", len(largest)+1, err)
@@ -242,20 +242,19 @@ func live(t *testing.T, pair Pair) {
 		}
 	}
 	b.Close("test")
-	<-stuck
+	<-senderDone
 	<-a.Done()
 	if _, err := la.ReceiveLive(t.Context()); err == nil {
-		t.Error("it still receives")
+		t.Error("ReceiveLive succeeds on a closed link")
 	}
 	if la.SendLive(largest) == nil {
-		t.Error("it still sends")
+		t.Error("SendLive succeeds on a closed link")
 	}
 }
 
-// passes sends a datagram until it has arrived.
-func passes(t *testing.T, from, to transports.Live, data []byte) {
+func sendUntilReceived(t *testing.T, from, to transports.Live, data []byte) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	go func() {
 		for ctx.Err() == nil && from.SendLive(data) == nil {
@@ -281,14 +280,14 @@ func closing(t *testing.T, pair Pair) {
 	for _, l := range []transports.Link{a, b} {
 		select {
 		case <-l.Done():
-		case <-time.After(patience):
-			t.Fatal("an end is not over")
+		case <-time.After(timeout):
+			t.Fatal("Done wasn't closed at both ends")
 		}
 		if err := l.Send(fusion.Flash, []byte("gone")); err == nil {
-			t.Error("it still sends")
+			t.Error("Send succeeds on a closed link")
 		}
 		if _, err := l.Receive(t.Context()); err == nil {
-			t.Error("it still receives")
+			t.Error("Receive succeeds on a closed link")
 		}
 	}
 }

@@ -28,7 +28,7 @@ func TestThin(t *testing.T, pair ThinPair) {
 		{"both ends know their neighbour", thinKnowsEachOther},
 		{"packets arrive whole, both ways", thinArrive},
 		{"a packet of the largest size passes and a larger one does not", thinSizes},
-		{"a cancelled packet does not arrive", thinTakenBack},
+		{"a cancelled packet does not arrive", thinCancelled},
 		{"closing ends this end", thinClosing},
 	} {
 		t.Run(c.name, func(t *testing.T) { c.test(t, pair) })
@@ -44,13 +44,13 @@ func thinKnowsEachOther(t *testing.T, pair ThinPair) {
 		t.Errorf("%+v", p)
 	}
 	if a.Remote() == "" {
-		t.Error("people are not told where the other end is")
+		t.Error("Remote is empty")
 	}
 }
 
 func thinSend(t *testing.T, l transports.ThinLink, packet []byte) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	if err := l.SendPacket(ctx, fusion.Flash, packet); err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func thinSend(t *testing.T, l transports.ThinLink, packet []byte) {
 
 func thinReceive(t *testing.T, l transports.ThinLink) []byte {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	p, err := l.ReceivePacket(ctx)
 	if err != nil {
@@ -89,6 +89,7 @@ func thinArrive(t *testing.T, pair ThinPair) {
 
 func thinSizes(t *testing.T, pair ThinPair) {
 	a, b := pair(t)
+	// These octets are delimiters in KISS frames and in Beidou sentences.
 	largest := bytes.Repeat([]byte{0xc0, 0x24, '*', ','}, a.Profile().Frame/4+1)[:a.Profile().Frame]
 	for _, want := range [][]byte{{0}, largest} {
 		thinSend(t, a, want)
@@ -103,12 +104,12 @@ func thinSizes(t *testing.T, pair ThinPair) {
 	}
 }
 
-func thinTakenBack(t *testing.T, pair ThinPair) {
+func thinCancelled(t *testing.T, pair ThinPair) {
 	a, b := pair(t)
-	gone, cancel := context.WithCancel(t.Context())
+	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := a.SendPacket(gone, fusion.Routine, []byte("taken back")); !errors.Is(err, transports.ErrNotSent) {
-		t.Errorf("taken back before it began: %v", err)
+	if err := a.SendPacket(cancelled, fusion.Routine, []byte("taken back")); !errors.Is(err, transports.ErrNotSent) {
+		t.Errorf("SendPacket with a cancelled context returned %v, want ErrNotSent", err)
 	}
 	thinSend(t, a, []byte("urgent"))
 	if got := thinReceive(t, b); string(got) != "urgent" {
@@ -118,20 +119,20 @@ func thinTakenBack(t *testing.T, pair ThinPair) {
 
 func thinClosing(t *testing.T, pair ThinPair) {
 	a, _ := pair(t)
-	waits := make(chan error, 1)
+	receiveErr := make(chan error, 1)
 	go func() {
 		_, err := a.ReceivePacket(context.WithoutCancel(t.Context()))
-		waits <- err
+		receiveErr <- err
 	}()
 	a.Close("once")
 	a.Close("twice")
 	select {
 	case <-a.Done():
-	case <-time.After(patience):
-		t.Fatal("it is not over")
+	case <-time.After(timeout):
+		t.Fatal("Done wasn't closed")
 	}
-	if err := <-waits; err == nil {
-		t.Error("who waits is not told that it is over")
+	if err := <-receiveErr; err == nil {
+		t.Error("a blocked ReceivePacket returned no error when the link was closed")
 	}
 	if err := a.SendPacket(t.Context(), fusion.Flash, []byte("gone")); err == nil || errors.Is(err, transports.ErrNotSent) {
 		t.Error(fmt.Errorf("it still sends: %w", err))

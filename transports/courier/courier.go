@@ -36,9 +36,9 @@ var (
 
 // Header is the readable part of a packet.
 type Header struct {
-	_      struct{} `cbor:",toarray"`
-	Set    fusion.ID
-	Number uint32 // from 1, without gaps
+	_      struct{}  `cbor:",toarray"`
+	Set    fusion.ID // identifies the file; the same in all its packets
+	Number uint32    // from 1, without gaps
 	From   fusion.Site
 	Dest   fusion.Site // the receiving site; 0 marks the last packet, which is empty
 	At     int64       // ms UTC
@@ -50,19 +50,23 @@ type Packet struct {
 	_         struct{} `cbor:",toarray"`
 	Header    []byte   // a Header in CBOR, signed together with Sealed
 	Sealed    []byte   // the bundles in CBOR, encrypted with HPKE
-	Algorithm uint8    // of Signature; 1 is Ed25519
+	Algorithm uint8    // of Signature
 	Signature []byte
 }
 
-const signedDomain = "guantong courier packet/1"
+const (
+	signedDomain     = "guantong courier packet/1"
+	algorithmEd25519 = 1
+	endOfFile        = 0 // Header.Dest of the last packet
+)
 
-func (p *Packet) signed() []byte {
+func (p *Packet) signedData() []byte {
 	b := binary.AppendUvarint([]byte(signedDomain), uint64(len(p.Header)))
 	return append(append(b, p.Header...), p.Sealed...)
 }
 
-// info binds the sealed part of a packet to its header.
-func info(header []byte) []byte { return append([]byte("guantong courier/1"), header...) }
+// hpkeInfo binds the sealed part of a packet to its header.
+func hpkeInfo(header []byte) []byte { return append([]byte("guantong courier/1"), header...) }
 
 // Writer writes a courier file.
 type Writer struct {
@@ -70,17 +74,17 @@ type Writer struct {
 	head    Header
 	key     ed25519.PrivateKey
 	dest    fusion.Site
-	box     hpke.PublicKey
+	destKey hpke.PublicKey
 	bundles [][]byte
 	octets  int
 }
 
-// NewWriter begins a file from a site. The caller draws a random set for each file.
-func NewWriter(w io.Writer, from fusion.Site, key ed25519.PrivateKey, set fusion.ID, at int64) (*Writer, error) {
+// NewWriter begins a file from a site. The caller chooses a random ID for each file.
+func NewWriter(w io.Writer, from fusion.Site, key ed25519.PrivateKey, fileID fusion.ID, at int64) (*Writer, error) {
 	if _, err := io.WriteString(w, Magic); err != nil {
 		return nil, fmt.Errorf("write courier file: %w", err)
 	}
-	return &Writer{w: w, key: key, head: Header{Set: set, From: from, At: at}}, nil
+	return &Writer{w: w, key: key, head: Header{Set: fileID, From: from, At: at}}, nil
 }
 
 // For sets the receiving site of the bundles that follow, and its public key.
@@ -93,7 +97,7 @@ func (w *Writer) For(dest fusion.Site, box []byte) error {
 		return fmt.Errorf("box key of site %d: %w", dest, err)
 	}
 	w.dest = dest
-	w.box, err = hpke.NewDHKEMPublicKey(pub)
+	w.destKey, err = hpke.NewDHKEMPublicKey(pub)
 	return err
 }
 
@@ -119,12 +123,12 @@ func (w *Writer) flush() error {
 	}
 	w.head.Dest, w.head.Count = w.dest, uint32(len(w.bundles))
 	w.bundles, w.octets = nil, 0
-	return w.packet(func(header []byte) ([]byte, error) {
-		return hpke.Seal(w.box, hpke.HKDFSHA256(), hpke.AES256GCM(), info(header), plain)
+	return w.writePacket(func(header []byte) ([]byte, error) {
+		return hpke.Seal(w.destKey, hpke.HKDFSHA256(), hpke.AES256GCM(), hpkeInfo(header), plain)
 	})
 }
 
-func (w *Writer) packet(seal func(header []byte) ([]byte, error)) error {
+func (w *Writer) writePacket(seal func(header []byte) ([]byte, error)) error {
 	w.head.Number++
 	var p Packet
 	var err error
@@ -134,7 +138,7 @@ func (w *Writer) packet(seal func(header []byte) ([]byte, error)) error {
 	if p.Sealed, err = seal(p.Header); err != nil {
 		return fmt.Errorf("seal courier packet: %w", err)
 	}
-	p.Algorithm, p.Signature = 1, ed25519.Sign(w.key, p.signed())
+	p.Algorithm, p.Signature = algorithmEd25519, ed25519.Sign(w.key, p.signedData())
 	data, err := command.Marshal(&p)
 	if err != nil {
 		return err
@@ -150,8 +154,8 @@ func (w *Writer) Close() error {
 	if err := w.flush(); err != nil {
 		return err
 	}
-	w.head.Dest, w.head.Count = 0, 0
-	return w.packet(func([]byte) ([]byte, error) { return nil, nil })
+	w.head.Dest, w.head.Count = endOfFile, 0
+	return w.writePacket(func([]byte) ([]byte, error) { return nil, nil })
 }
 
 // Reader reads a courier file.
@@ -159,7 +163,7 @@ type Reader struct {
 	r     *bufio.Reader
 	first Header
 	next  uint32
-	over  bool
+	done  bool
 }
 
 // NewReader reads the first line of a file.
@@ -177,7 +181,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 func (r *Reader) Next() (Header, Packet, error) {
 	var h Header
 	var p Packet
-	if r.over {
+	if r.done {
 		return h, p, io.EOF
 	}
 	n, err := binary.ReadUvarint(r.r)
@@ -197,19 +201,20 @@ func (r *Reader) Next() (Header, Packet, error) {
 	if r.next == 1 {
 		r.first = h
 	}
+	// Packets must be consecutive and belong to the same file.
 	if h.Number != r.next || h.Set != r.first.Set || h.From != r.first.From || h.At != r.first.At {
 		return h, p, ErrBad
 	}
 	r.next++
-	if h.Dest == 0 {
-		r.over = true
+	if h.Dest == endOfFile {
+		r.done = true
 	}
 	return h, p, nil
 }
 
 // Verify checks that a packet was signed with a site's key.
 func (p *Packet) Verify(key ed25519.PublicKey) error {
-	if p.Algorithm != 1 || len(key) != ed25519.PublicKeySize || !ed25519.Verify(key, p.signed(), p.Signature) {
+	if p.Algorithm != algorithmEd25519 || len(key) != ed25519.PublicKeySize || !ed25519.Verify(key, p.signedData(), p.Signature) {
 		return ErrForged
 	}
 	return nil
@@ -221,7 +226,7 @@ func (p *Packet) Open(box *ecdh.PrivateKey) ([][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	plain, err := hpke.Open(key, hpke.HKDFSHA256(), hpke.AES256GCM(), info(p.Header), p.Sealed)
+	plain, err := hpke.Open(key, hpke.HKDFSHA256(), hpke.AES256GCM(), hpkeInfo(p.Header), p.Sealed)
 	if err != nil {
 		return nil, errors.Join(ErrSealed, err)
 	}

@@ -31,14 +31,14 @@ func newKeys(t testing.TB) keys {
 }
 
 // file makes a file from site 1 with n bundles each for sites 2 and 3.
-func file(t testing.TB, from, two, three keys, n int) []byte {
+func file(t testing.TB, from, site2, site3 keys, n int) []byte {
 	t.Helper()
 	var out bytes.Buffer
 	w, err := courier.NewWriter(&out, 1, from.sign, fusion.ID{7}, 1_800_000_000_000)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for dest, k := range map[fusion.Site]keys{2: two, 3: three} {
+	for dest, k := range map[fusion.Site]keys{2: site2, 3: site3} {
 		if err := w.For(dest, k.box.PublicKey().Bytes()); err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +55,7 @@ func file(t testing.TB, from, two, three keys, n int) []byte {
 }
 
 // read returns the bundles that site 2 finds in a file, and the error that ended it.
-func read(data []byte, from, two keys) (bundles [][]byte, err error) {
+func read(data []byte, from, site2 keys) (bundles [][]byte, err error) {
 	r, err := courier.NewReader(bytes.NewReader(data))
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func read(data []byte, from, two keys) (bundles [][]byte, err error) {
 		if h.Dest != 2 {
 			continue
 		}
-		some, err := p.Open(two.box)
+		some, err := p.Open(site2.box)
 		if err != nil || len(some) != int(h.Count) {
 			return bundles, errors.Join(err, errors.New("another count"))
 		}
@@ -80,56 +80,56 @@ func read(data []byte, from, two keys) (bundles [][]byte, err error) {
 }
 
 func TestAFileIsReadByWhomItIsForAlone(t *testing.T) {
-	one, two, three := newKeys(t), newKeys(t), newKeys(t)
-	data := file(t, one, two, three, 12)
-	got, err := read(data, one, two)
+	site1, site2, site3 := newKeys(t), newKeys(t), newKeys(t)
+	data := file(t, site1, site2, site3, 12)
+	got, err := read(data, site1, site2)
 	if !errors.Is(err, io.EOF) || len(got) != 12 || !bytes.HasPrefix(got[11], []byte("2-11-")) {
 		t.Fatalf("%d bundles, %v", len(got), err)
 	}
-	if got, err := read(data, one, three); !errors.Is(err, courier.ErrSealed) || len(got) != 0 {
+	if got, err := read(data, site1, site3); !errors.Is(err, courier.ErrSealed) || len(got) != 0 {
 		t.Errorf("another site opens it: %d, %v", len(got), err)
 	}
-	if got, err := read(data, two, two); !errors.Is(err, courier.ErrForged) || len(got) != 0 {
+	if got, err := read(data, site2, site2); !errors.Is(err, courier.ErrForged) || len(got) != 0 {
 		t.Errorf("another site's file: %d, %v", len(got), err)
 	}
 	if bytes.Contains(data, []byte("xxxxxxxxxxxxxxxx")) {
-		t.Error("it can be read on the way")
+		t.Error("the file contains plaintext")
 	}
 }
 
 func TestOfAFileThatIsCutShortWhatIsWholeCounts(t *testing.T) {
-	one, two, three := newKeys(t), newKeys(t), newKeys(t)
-	data := file(t, one, two, three, 12)
-	most := 0
+	site1, site2, site3 := newKeys(t), newKeys(t), newKeys(t)
+	data := file(t, site1, site2, site3, 12)
+	mostBundles := 0
 	for n := 0; n < len(data); n += 50_000 {
-		got, err := read(data[:n], one, two)
+		got, err := read(data[:n], site1, site2)
 		if n > len(courier.Magic) && !errors.Is(err, courier.ErrCut) {
 			t.Fatalf("cut at %d: %v", n, err)
 		}
-		most = max(most, len(got))
+		mostBundles = max(mostBundles, len(got))
 	}
-	if most == 0 {
-		t.Error("nothing of it counts")
+	if mostBundles == 0 {
+		t.Error("no truncated file yielded any bundle")
 	}
 }
 
 func TestADamagedFileIsRefusedAtTheDamage(t *testing.T) {
-	one, two, three := newKeys(t), newKeys(t), newKeys(t)
-	data := file(t, one, two, three, 2)
+	site1, site2, site3 := newKeys(t), newKeys(t), newKeys(t)
+	data := file(t, site1, site2, site3, 2)
 	for n := 0; n < len(data); n += 997 {
 		bad := slices.Clone(data)
 		bad[n] ^= 1
-		if got, err := read(bad, one, two); errors.Is(err, io.EOF) {
+		if got, err := read(bad, site1, site2); errors.Is(err, io.EOF) {
 			t.Fatalf("octet %d was altered, and all of it was taken: %d", n, len(got))
 		}
 	}
 }
 
 func FuzzReader(f *testing.F) {
-	one, two := newKeys(f), newKeys(f)
+	site1, site2 := newKeys(f), newKeys(f)
 	f.Add([]byte(courier.Magic))
-	f.Add(file(f, one, two, two, 1)[:400])
+	f.Add(file(f, site1, site2, site2, 1)[:400])
 	f.Fuzz(func(_ *testing.T, data []byte) {
-		_, _ = read(data, one, two)
+		_, _ = read(data, site1, site2)
 	})
 }

@@ -37,7 +37,7 @@ func Describe(path string, out io.Writer) error {
 		}
 		fmt.Fprintf(out, "from site %d, %s\n", first.From, time.UnixMilli(first.At).Format(time.DateTime))
 		for _, s := range slices.Sorted(maps.Keys(count)) {
-			if s == 0 {
+			if s == endOfFile {
 				continue
 			}
 			fmt.Fprintf(out, "  for site %d: %d bundles, %d octets, sealed\n", s, count[s], octets[s])

@@ -9,7 +9,8 @@
 //
 // Party writes and reads such files for a site or a field terminal.
 //
-// Gap runs a node's one-way directory. Its Outlet and Inlet exchange the same files through a one-way gateway (网闸) that watches a directory. Files
-// appear only when complete. Received files are deleted or moved to a subfolder. Since no acknowledgement may
-// come back, Turns repeats everything a few times, at intervals that double.
+// Gap runs a node's one-way directory. Its Outlet and Inlet exchange the same files through a one-way gateway
+// (网闸) that watches a directory. Files appear only when complete. Received files are deleted or moved to a
+// subfolder. Since no acknowledgement may come back, Turns repeats everything a few times, at intervals that
+// double.
 package courier

@@ -35,11 +35,11 @@ type Outlet struct {
 	Dir     string
 	From    fusion.Site // our own site
 	Largest int64       // approximate maximum size of a file
-	// Most is the number of octets in the directory after which nothing more is written, since nobody
-	// collects the files.
+	// Most limits the octets in the directory. Beyond it nothing more is written, since the files evidently
+	// aren't being collected.
 	Most  int64
-	Begin func(w *bufio.Writer, to fusion.Site) (*Writer, error) // starts the content of a file for a site
-	Room  func(octets int64) error                               // returns an error if the disk is too full
+	Begin func(writer *bufio.Writer, to fusion.Site) (*Writer, error) // starts the content of a file for a site
+	Room  func(octets int64) error                                    // returns an error if the disk is too full
 	Now   func() time.Time
 }
 
@@ -47,8 +47,8 @@ type Outlet struct {
 func (o Outlet) Waiting() (octets int64, since time.Time, err error) {
 	found, err := osdir.Read(o.Dir)
 	for _, f := range found {
-		info, failed := f.Info()
-		if failed != nil || !strings.HasSuffix(f.Name(), Suffix) {
+		info, statErr := f.Info()
+		if statErr != nil || !strings.HasSuffix(f.Name(), Suffix) {
 			continue // collected in the meantime, or not ours
 		}
 		octets += info.Size()
@@ -74,7 +74,7 @@ type Batch struct {
 	to     fusion.Site
 	file   *os.File
 	buf    *bufio.Writer
-	w      *Writer
+	writer *Writer
 	octets int64
 	ready  [][2]string // complete files: the temporary name and the final one
 }
@@ -84,18 +84,18 @@ func (o Outlet) Batch(to fusion.Site) *Batch { return &Batch{outlet: o, to: to} 
 
 // Add adds a bundle.
 func (b *Batch) Add(bundle []byte) error {
-	if b.w != nil && b.octets+int64(len(bundle)) > b.outlet.Largest {
+	if b.writer != nil && b.octets+int64(len(bundle)) > b.outlet.Largest {
 		if err := b.end(); err != nil {
 			return err
 		}
 	}
-	if b.w == nil {
+	if b.writer == nil {
 		if err := b.begin(); err != nil {
 			return err
 		}
 	}
 	b.octets += int64(len(bundle))
-	return b.w.Add(bundle)
+	return b.writer.Add(bundle)
 }
 
 func (b *Batch) begin() (err error) {
@@ -106,23 +106,23 @@ func (b *Batch) begin() (err error) {
 		return err
 	}
 	b.octets, b.buf = 0, bufio.NewWriterSize(b.file, 256<<10)
-	b.w, err = b.outlet.Begin(b.buf, b.to)
+	b.writer, err = b.outlet.Begin(b.buf, b.to)
 	return err
 }
 
 // end completes a file. It keeps its temporary name until Close.
 func (b *Batch) end() error {
 	// Other users may read the file, since the gateway runs as one and the content is encrypted.
-	err := errors.Join(b.w.Close(), b.buf.Flush(), b.file.Chmod(0o644), b.file.Sync(), b.file.Close())
-	b.w = nil
+	err := errors.Join(b.writer.Close(), b.buf.Flush(), b.file.Chmod(0o644), b.file.Sync(), b.file.Close())
+	b.writer = nil
 	if err != nil {
 		return errors.Join(err, os.Remove(b.file.Name()))
 	}
 	at := b.outlet.Now().UTC().Format("20060102T150405.000")
 	// The random part keeps names unique if the clock is set back.
-	drawn := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(b.file.Name()), newPrefix), partSuffix)
+	random := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(b.file.Name()), newPrefix), partSuffix)
 	name := fmt.Sprintf("gt-%d-%d-%s-%04d-%s%s", b.outlet.From, b.to, strings.ReplaceAll(at, ".", ""), len(b.ready),
-		drawn, Suffix)
+		random, Suffix)
 	b.ready = append(b.ready, [2]string{b.file.Name(), filepath.Join(b.outlet.Dir, name)})
 	return nil
 }
@@ -130,7 +130,7 @@ func (b *Batch) end() error {
 // Close renames the files to their final names, and returns their number. After an error, the files that
 // don't have their final name yet are removed.
 func (b *Batch) Close() (files int, err error) {
-	if b.w != nil {
+	if b.writer != nil {
 		if err := b.end(); err != nil {
 			return 0, errors.Join(err, b.Drop())
 		}
@@ -150,9 +150,9 @@ func (b *Batch) Close() (files int, err error) {
 // Drop removes all files that don't have their final name yet.
 func (b *Batch) Drop() error {
 	var errs []error
-	if b.w != nil {
+	if b.writer != nil {
 		errs = append(errs, b.file.Close(), os.Remove(b.file.Name()))
-		b.w = nil
+		b.writer = nil
 	}
 	for _, f := range b.ready {
 		errs = append(errs, os.Remove(f[0]))
@@ -166,7 +166,7 @@ type Verdict int
 
 // The verdicts.
 const (
-	Taken   Verdict = iota // all that it has for us is recorded
+	Taken   Verdict = iota // all its bundles for us are in the record
 	Refused                // it can never be accepted
 	Later                  // the record or the disk can't accept it now
 	Cut                    // it is incomplete, but more may come
@@ -187,10 +187,10 @@ type Inlet struct {
 }
 
 type observation struct {
-	size  int64
-	at    time.Time // the file's modification time
-	since time.Time // when we first saw it with this size and time
-	tried bool
+	size    int64
+	modTime time.Time
+	since   time.Time // when we first saw it with this size and time
+	tried   bool      // an import found it incomplete
 }
 
 // Seen is the result of a look at the directory.
@@ -211,13 +211,13 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 		s.Trouble = err
 		return s
 	}
-	there := make(map[string]bool, len(found))
+	present := make(map[string]bool, len(found))
 	for _, f := range found {
 		info, err := f.Info()
 		if err != nil || !info.Mode().IsRegular() || strings.HasPrefix(f.Name(), ".") || strings.HasSuffix(f.Name(), partSuffix) {
 			continue
 		}
-		there[f.Name()] = true
+		present[f.Name()] = true
 		in.consider(f.Name(), info, now, &s)
 		if s.Trouble != nil && fusion.FaultOf(s.Trouble) == fusion.Full {
 			break // there is no room for the others either
@@ -225,7 +225,7 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 	}
 	for _, m := range []map[string]observation{in.seen, in.stuck} {
 		for name := range m {
-			if !there[name] {
+			if !present[name] {
 				delete(m, name)
 			}
 		}
@@ -234,27 +234,27 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 }
 
 func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen) {
-	if x, done := in.stuck[name]; done && x.size == info.Size() && x.at.Equal(info.ModTime()) {
+	if x, done := in.stuck[name]; done && x.size == info.Size() && x.modTime.Equal(info.ModTime()) {
 		return
 	}
 	x, known := in.seen[name]
-	if !known || x.size != info.Size() || !x.at.Equal(info.ModTime()) {
-		in.seen[name] = observation{size: info.Size(), at: info.ModTime(), since: now}
+	if !known || x.size != info.Size() || !x.modTime.Equal(info.ModTime()) {
+		in.seen[name] = observation{size: info.Size(), modTime: info.ModTime(), since: now}
 		s.Waiting++
 		return
 	}
-	old := now.Sub(x.since) > in.Patience
-	if x.tried && !old {
+	timedOut := now.Sub(x.since) > in.Patience
+	if x.tried && !timedOut {
 		s.Waiting++
 		return
 	}
 	path := filepath.Join(in.Dir, name)
-	v, why := in.Take(path)
+	verdict, importErr := in.Take(path)
 	var err error // the error of moving or deleting the file
-	if v == Cut && old {
-		v = Refused
+	if verdict == Cut && timedOut {
+		verdict = Refused
 	}
-	switch v {
+	switch verdict {
 	case Taken:
 		s.Taken++
 		err = in.archive(name, takenDir, in.Keep)
@@ -265,14 +265,14 @@ func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen)
 		x.tried = true
 		in.seen[name] = x
 		s.Waiting++
-		why = nil
+		importErr = nil
 	case Later:
 		s.Waiting++
 	}
 	if err != nil {
-		in.stuck[name] = observation{size: info.Size(), at: info.ModTime()}
+		in.stuck[name] = observation{size: info.Size(), modTime: info.ModTime()}
 	}
-	if err = errors.Join(why, err); err != nil {
+	if err = errors.Join(importErr, err); err != nil {
 		s.Trouble = fmt.Errorf("%s: %w", name, err)
 	}
 }

@@ -31,7 +31,7 @@ func names(t *testing.T, dir string) (list []string) {
 }
 
 func TestFilesOfAOneWayDirectoryAppearWholeOrNotAtAll(t *testing.T) {
-	from, two := newKeys(t), newKeys(t)
+	from, site2 := newKeys(t), newKeys(t)
 	full := false
 	now := time.Unix(1.8e9, 0)
 	o := courier.Outlet{Dir: t.TempDir(), From: 1, Largest: 250_000, Most: 1 << 20, Now: func() time.Time { return now },
@@ -40,7 +40,7 @@ func TestFilesOfAOneWayDirectoryAppearWholeOrNotAtAll(t *testing.T) {
 			if err != nil {
 				return nil, err
 			}
-			return w, w.For(to, two.box.PublicKey().Bytes())
+			return w, w.For(to, site2.box.PublicKey().Bytes())
 		},
 		Room: func(int64) error {
 			if full {
@@ -75,7 +75,7 @@ func TestFilesOfAOneWayDirectoryAppearWholeOrNotAtAll(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		some, err := read(data, from, two)
+		some, err := read(data, from, site2)
 		if !errors.Is(err, io.EOF) {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -84,6 +84,7 @@ func TestFilesOfAOneWayDirectoryAppearWholeOrNotAtAll(t *testing.T) {
 	if len(got) != 5 {
 		t.Errorf("%d bundles", len(got))
 	}
+	// A batch that fails on a full disk leaves no file behind.
 	before := names(t, o.Dir)
 	b = o.Batch(2)
 	_ = b.Add(make([]byte, 200_000))
@@ -138,6 +139,7 @@ func TestWhatComesIntoTheDirectoryIsTakenOnceWhole(t *testing.T) {
 	if s := look(time.Second); s.Taken != 1 {
 		t.Errorf("the rest came: %+v", s)
 	}
+	// A file that stays incomplete is refused after Patience.
 	put("c.gtc", "again, and never whole")
 	verdicts["c.gtc"] = courier.Cut
 	look(0)
@@ -145,10 +147,10 @@ func TestWhatComesIntoTheDirectoryIsTakenOnceWhole(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	if s := look(2 * time.Hour); s.Refused != 1 {
-		t.Errorf("half a file is waited for without end: %+v", s)
+		t.Errorf("an incomplete file wasn't refused after the timeout: %+v", s)
 	}
 	if got := names(t, filepath.Join(dir, "taken")); !slices.Equal(got, []string{"a.gtc", "b.gtc", "d.gtc"}) {
-		t.Errorf("put away: %v", got)
+		t.Errorf("archived: %v", got)
 	}
 	if err := in.Trim(time.Now().Add(time.Hour)); err != nil || len(names(t, filepath.Join(dir, "taken"))) != 0 {
 		t.Errorf("old files stay: %v", err)
@@ -157,12 +159,12 @@ func TestWhatComesIntoTheDirectoryIsTakenOnceWhole(t *testing.T) {
 
 func TestWhatNobodyAcknowledgesIsWrittenAgainAtDoublingTimes(t *testing.T) {
 	turns := courier.Turns{Gather: 30 * time.Second, Again: 30 * time.Minute, Times: 3}
-	at := func(seq uint64, p fusion.Precedence) queue.Letter {
+	letter := func(seq uint64, p fusion.Precedence) queue.Letter {
 		return queue.Letter{Key: queue.Key{Dest: 2, Kind: op.OpLetter, Author: 1, Seq: seq}, Precedence: p}
 	}
 	ack := queue.Letter{Key: queue.Key{Dest: 2, Kind: op.AckLetter, Author: 1}, Precedence: fusion.Immediate, Mark: 7}
 	begun := time.Unix(1.8e9, 0)
-	look := func(after time.Duration, letters ...queue.Letter) (chosen []uint64) {
+	selectAt := func(after time.Duration, letters ...queue.Letter) (chosen []uint64) {
 		turns.Begin(begun.Add(after))
 		for _, x := range letters {
 			if turns.Letter(x) {
@@ -172,26 +174,26 @@ func TestWhatNobodyAcknowledgesIsWrittenAgainAtDoublingTimes(t *testing.T) {
 		turns.Written()
 		return chosen
 	}
-	look(0, at(1, fusion.Routine))
-	if got := look(time.Second, at(1, fusion.Routine), at(2, fusion.Routine), at(3, fusion.Flash)); !slices.Equal(got, []uint64{3}) {
-		t.Errorf("flash goes at once, routine gathers: %v", got)
+	selectAt(0, letter(1, fusion.Routine))
+	if got := selectAt(time.Second, letter(1, fusion.Routine), letter(2, fusion.Routine), letter(3, fusion.Flash)); !slices.Equal(got, []uint64{3}) {
+		t.Errorf("wrote %v, want only the flash letter", got)
 	}
-	if got := look(31*time.Second, at(1, fusion.Routine), at(2, fusion.Routine), at(3, fusion.Flash)); !slices.Equal(got, []uint64{2}) {
-		t.Errorf("then routine: %v", got)
+	if got := selectAt(31*time.Second, letter(1, fusion.Routine), letter(2, fusion.Routine), letter(3, fusion.Flash)); !slices.Equal(got, []uint64{2}) {
+		t.Errorf("wrote %v after gathering, want the new routine letter", got)
 	}
 	var times []time.Duration
 	for m := time.Duration(1); m < 24*60; m++ {
-		if len(look(time.Minute*m, at(3, fusion.Flash))) > 0 {
+		if len(selectAt(time.Minute*m, letter(3, fusion.Flash))) > 0 {
 			times = append(times, m)
 		}
 	}
 	if !slices.Equal(times, []time.Duration{31, 91, 211}) {
 		t.Errorf("repeated after minutes %v", times)
 	}
-	if len(look(48*time.Hour, ack)) != 1 || len(look(48*time.Hour+time.Second, ack)) != 0 {
-		t.Error("an acknowledgement is written once")
+	if len(selectAt(48*time.Hour, ack)) != 1 || len(selectAt(48*time.Hour+time.Second, ack)) != 0 {
+		t.Error("an acknowledgement wasn't written exactly once")
 	}
-	if ack.Mark++; len(look(48*time.Hour+2*time.Second, ack)) != 1 {
-		t.Error("and again when it says more")
+	if ack.Mark++; len(selectAt(48*time.Hour+2*time.Second, ack)) != 1 {
+		t.Error("an acknowledgement with a new mark wasn't written again")
 	}
 }

@@ -25,17 +25,17 @@ import (
 const GapBearer = "gap"
 
 const (
-	gapEvery    = time.Second
-	gapPatience = time.Hour           // with an incomplete file that doesn't grow
-	gapKeepFor  = 30 * 24 * time.Hour // how long files are kept in the subfolders
-	gapShare    = 20                  // writing takes at most one part in so many of the time
+	gapEvery             = time.Second
+	gapIncompleteTimeout = time.Hour           // for an incomplete file that doesn't grow
+	gapKeepFor           = 30 * 24 * time.Hour // how long files are kept in the subfolders
+	gapRestFactor        = 20                  // the pause after a round of writing is this many times as long as the round
 )
 
 // GapDeps are what a Gap needs.
 type GapDeps struct {
 	Party Party
-	// Export calls each with the bundles that a site is owed and that are selected.
-	Export func(ctx context.Context, to fusion.Site, part relay.Selection, each func(bundle []byte) error) error
+	// Export calls add for each selected bundle that a site is owed.
+	Export func(ctx context.Context, to fusion.Site, part relay.Selection, add func(bundle []byte) error) error
 	// Box returns the key for which files for a site are encrypted.
 	Box func(to fusion.Site) ([]byte, error)
 	// Refused audits that a file was refused.
@@ -53,17 +53,17 @@ type Gap struct {
 
 	mu          sync.Mutex // guards the fields below
 	turns       map[fusion.Site]*Turns
-	trouble     string // why nothing can be written, as a word for the console
+	trouble     string // why nothing can be written, as a reason code for the console
 	importError string // the last error of an incoming file
 }
 
-// NewGap makes a Gap that writes into out for some sites, each in its turns, and reads from in. out has no Dir,
-// or in is nil, if there is only one of them.
+// NewGap makes a Gap. turns has the schedule for each site that it writes files for. For a Gap that only
+// reads, out.Dir is empty; for one that only writes, in is nil.
 func NewGap(out Outlet, in *Inlet, turns map[fusion.Site]*Turns, d GapDeps) *Gap {
 	g := &Gap{deps: d, began: time.Now(), out: out, in: in, sites: slices.Sorted(maps.Keys(turns)), turns: turns}
 	g.out.Begin = g.begin
 	if in != nil {
-		in.Patience = gapPatience
+		in.Patience = gapIncompleteTimeout
 	}
 	return g
 }
@@ -112,7 +112,7 @@ func (g *Gap) write(ctx context.Context) {
 		for _, to := range g.sites {
 			g.noteWriteError(ctx, g.writeFor(ctx, to, begun))
 		}
-		wait.Reset(max(gapEvery, gapShare*time.Since(begun)))
+		wait.Reset(max(gapEvery, gapRestFactor*time.Since(begun)))
 	}
 }
 
@@ -150,18 +150,18 @@ func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error
 
 // noteWriteError stores why nothing can be written, and logs it once.
 func (g *Gap) noteWriteError(ctx context.Context, err error) {
-	word := ""
+	reason := ""
 	if err != nil && ctx.Err() == nil {
-		if word = fusion.ReasonOf(err); fusion.FaultOf(err) == fusion.Broken || word == "" {
-			word = "unwritable"
+		if reason = fusion.ReasonOf(err); fusion.FaultOf(err) == fusion.Broken || reason == "" {
+			reason = "unwritable"
 		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if word != g.trouble && word != "" {
+	if reason != g.trouble && reason != "" {
 		g.deps.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "error", err)
 	}
-	g.trouble = word
+	g.trouble = reason
 }
 
 // watch imports incoming files.
@@ -196,10 +196,10 @@ func (g *Gap) noteImportError(ctx context.Context, seen Seen) {
 
 // importFile imports one file, and returns what to do with it.
 func (g *Gap) importFile(ctx context.Context, path string) (Verdict, error) {
-	what, err := g.deps.Party.ReadFile(ctx, path)
+	summary, err := g.deps.Party.ReadFile(ctx, path)
 	switch fault := fusion.FaultOf(err); {
 	case err == nil:
-		g.deps.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", what)
+		g.deps.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", summary)
 		return Taken, nil
 	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && lacksMagic(path):
 		return Cut, err // some programs create the whole file empty, then copy into it
@@ -237,7 +237,7 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 	return list
 }
 
-// Amend adds to a message's way that it was written into the directory.
+// Amend adds the directory to a message's route if the message was written there.
 func (g *Gap) Amend(to fusion.Site, w *relay.Way) {
 	if g == nil || g.turns[to] == nil || w.Handed != 0 {
 		return
@@ -249,6 +249,6 @@ func (g *Gap) Amend(to fusion.Site, w *relay.Way) {
 		return
 	}
 	w.Hops = append(w.Hops, relay.Hop{Site: to, Bearer: GapBearer, Up: true})
-	said := fmt.Sprintf("written into the one-way directory %d times, last at %s; nobody there says what has arrived", times, last.Format(time.TimeOnly))
-	w.Explained = strings.TrimPrefix(w.Explained+"; "+said, "; ")
+	explanation := fmt.Sprintf("written into the one-way directory %d times, last at %s; nobody there says what has arrived", times, last.Format(time.TimeOnly))
+	w.Explained = strings.TrimPrefix(w.Explained+"; "+explanation, "; ")
 }

@@ -25,7 +25,7 @@ type Authority interface {
 type Party struct {
 	Self      fusion.Site
 	Authority Authority
-	// Key returns the key by which the files of another party are verified, or why they aren't taken.
+	// Key returns the key that verifies another party's files, or an error if its files aren't accepted.
 	Key func(from fusion.Site) (ed25519.PublicKey, error)
 	// Import brings bundles into the record.
 	Import func(ctx context.Context, from fusion.Site, bundles [][]byte) (relay.Imported, error)
@@ -37,9 +37,9 @@ func (p Party) Begin(w io.Writer) (*Writer, error) {
 	if err != nil {
 		return nil, err
 	}
-	var set fusion.ID
-	_, _ = rand.Read(set[:]) // never fails
-	return NewWriter(w, p.Self, key, set, time.Now().UnixMilli())
+	var fileID fusion.ID
+	_, _ = rand.Read(fileID[:]) // never fails
+	return NewWriter(w, p.Self, key, fileID, time.Now().UnixMilli())
 }
 
 // Read brings the bundles that are for this party into the record. It counts those for others, which stay in
@@ -91,8 +91,8 @@ func (p Party) importPacket(ctx context.Context, from fusion.Site, packet *Packe
 	return err
 }
 
-// ReadFile is Read for a file with a name. It says what was taken from it, also after an error.
-func (p Party) ReadFile(ctx context.Context, path string) (said string, err error) {
+// ReadFile is Read for a path. It returns a summary of the import for people, also after an error.
+func (p Party) ReadFile(ctx context.Context, path string) (summary string, err error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", err
@@ -102,12 +102,12 @@ func (p Party) ReadFile(ctx context.Context, path string) (said string, err erro
 	if err != nil {
 		return fmt.Sprintf("%d bundles were taken", sum.Taken), err
 	}
-	said = fmt.Sprintf("%d bundles were taken, %d were here already, %d are for other sites", sum.Taken, sum.Known, others)
+	summary = fmt.Sprintf("%d bundles were taken, %d were here already, %d are for other sites", sum.Taken, sum.Known, others)
 	if sum.Contents > 0 {
-		said += fmt.Sprintf("; %d attachments and recordings are whole now", sum.Contents)
+		summary += fmt.Sprintf("; %d attachments and recordings are whole now", sum.Contents)
 	}
 	if len(sum.Rejected) > 0 {
-		said += fmt.Sprintf(", refused: %v", sum.Rejected)
+		summary += fmt.Sprintf(", refused: %v", sum.Rejected)
 	}
-	return said, nil
+	return summary, nil
 }

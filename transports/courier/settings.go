@@ -9,17 +9,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
-// GapSettings are the section "gap" of the configuration file.
+// GapSettings are the section "gap" of the configuration file: the one-way directory (网闸).
 type GapSettings struct {
-	Out     string        `yaml:"out"`
-	Sites   []fusion.Site `yaml:"sites"`
-	In      string        `yaml:"in"`
-	Keep    bool          `yaml:"keep"`
-	Gather  time.Duration `yaml:"gather"`
-	Largest yamlfile.Size `yaml:"largest"`
-	Most    yamlfile.Size `yaml:"most"`
-	Again   time.Duration `yaml:"again"`
-	Times   int           `yaml:"times"`
+	Out     string        `yaml:"out"`     // directory for outgoing files
+	Sites   []fusion.Site `yaml:"sites"`   // their destinations
+	In      string        `yaml:"in"`      // directory of incoming files
+	Keep    bool          `yaml:"keep"`    // see Inlet
+	Gather  time.Duration `yaml:"gather"`  // see Turns
+	Largest yamlfile.Size `yaml:"largest"` // see Outlet
+	Most    yamlfile.Size `yaml:"most"`    // see Outlet
+	Again   time.Duration `yaml:"again"`   // see Turns
+	Times   int           `yaml:"times"`   // see Turns
 }
 
 // Check reports invalid settings at a site. listens says whether the node has a port for other sites. The

@@ -17,19 +17,20 @@ type Turns struct {
 	Again  time.Duration // time until the first repetition; the time doubles after each
 	Times  int           // maximum number of repetitions
 
-	now          time.Time
-	sendGathered bool      // the gathered letters go now, too
-	gathered     time.Time // when they last went
-	letters      map[queue.Key]turn
-	contents     map[queue.Hash]turn
-	lacks        turn
-	chosen       []func()
-	seen         map[queue.Key]bool
-	prunedAt     time.Time
+	now            time.Time
+	sendGathered   bool      // the gathered letters go now, too
+	lastGatheredAt time.Time // when the gathered letters were last written
+	letters        map[queue.Key]writeHistory
+	contents       map[queue.Hash]writeHistory // attachments and recordings
+	missingList    writeHistory                // the list of contents that this site lacks
+	onWritten      []func()                    // updates of the histories, which Written applies
+	seen           map[queue.Key]bool          // the letters that were offered in this selection
+	prunedAt       time.Time
 }
 
-type turn struct {
-	mark  uint64
+// writeHistory says how often an item was written, and when last.
+type writeHistory struct {
+	mark  uint64 // the item's version
 	count int
 	last  time.Time
 }
@@ -37,38 +38,39 @@ type turn struct {
 // Begin begins a selection.
 func (t *Turns) Begin(now time.Time) {
 	if t.letters == nil {
-		t.letters, t.contents = make(map[queue.Key]turn), make(map[queue.Hash]turn)
+		t.letters, t.contents = make(map[queue.Key]writeHistory), make(map[queue.Hash]writeHistory)
 	}
-	t.now, t.sendGathered = now, now.Sub(t.gathered) >= t.Gather || now.Before(t.gathered)
-	t.chosen, t.seen = nil, make(map[queue.Key]bool)
+	t.now, t.sendGathered = now, now.Sub(t.lastGatheredAt) >= t.Gather || now.Before(t.lastGatheredAt)
+	t.onWritten, t.seen = nil, make(map[queue.Key]bool)
 }
 
 // due reports whether to write a letter now. A new mark makes it a new letter.
-func (t *Turns) due(x turn, mark uint64) bool {
+func (t *Turns) due(x writeHistory, mark uint64) bool {
 	if x.count == 0 || x.mark != mark {
 		return true
 	}
 	return x.count <= t.Times && t.now.Sub(x.last) >= t.Again<<min(x.count-1, 16)
 }
 
-func (t *Turns) next(x turn, mark uint64) turn {
+func (t *Turns) next(x writeHistory, mark uint64) writeHistory {
 	if x.mark != mark {
 		x.count = 0
 	}
-	return turn{mark: mark, count: x.count + 1, last: t.now}
+	return writeHistory{mark: mark, count: x.count + 1, last: t.now}
 }
 
 // Letter implements relay.Selection.
 func (t *Turns) Letter(x queue.Letter) bool {
 	t.seen[x.Key] = true
 	was := t.letters[x.Key]
-	if x.Kind == op.AckLetter && x.Mark == 0 { // it only says that this site is there
+	if x.Kind == op.AckLetter && x.Mark == 0 { // acknowledges nothing: only a sign of life
 		return false
 	}
+	// Skip a letter that isn't due, or that is less urgent than immediate and still being gathered.
 	if !t.due(was, x.Mark) || !t.sendGathered && x.Precedence > fusion.Immediate {
 		return false
 	}
-	t.chosen = append(t.chosen, func() { t.letters[x.Key] = t.next(was, x.Mark) })
+	t.onWritten = append(t.onWritten, func() { t.letters[x.Key] = t.next(was, x.Mark) })
 	return true
 }
 
@@ -78,30 +80,31 @@ func (t *Turns) Content(hash queue.Hash, _ int64) bool {
 	if !t.due(was, 0) {
 		return false
 	}
-	t.chosen = append(t.chosen, func() { t.contents[hash] = t.next(was, 0) })
+	t.onWritten = append(t.onWritten, func() { t.contents[hash] = t.next(was, 0) })
 	return true
 }
 
 // Lacks implements relay.Selection.
 func (t *Turns) Lacks(mark uint64) bool {
-	was := t.lacks
+	was := t.missingList
+	// Skip an unchanged list if it is empty or not due again. The list goes only with the gathered letters.
 	if was.mark == mark && (mark == 0 || !t.due(was, mark)) || !t.sendGathered {
 		return false
 	}
-	t.chosen = append(t.chosen, func() { t.lacks = t.next(was, mark) })
+	t.onWritten = append(t.onWritten, func() { t.missingList = t.next(was, mark) })
 	return true
 }
 
-// forgetContents is how long Turns remembers a content after writing it.
-const forgetContents = 30 * 24 * time.Hour
+// contentMemory is how long Turns remembers a content after writing it.
+const contentMemory = 30 * 24 * time.Hour
 
 // Written confirms a selection whose files are in place.
 func (t *Turns) Written() {
-	for _, f := range t.chosen {
+	for _, f := range t.onWritten {
 		f()
 	}
 	if t.sendGathered {
-		t.gathered = t.now
+		t.lastGatheredAt = t.now
 	}
 	for k := range t.letters {
 		if !t.seen[k] { // acknowledged or expired
@@ -112,7 +115,7 @@ func (t *Turns) Written() {
 		return
 	}
 	t.prunedAt = t.now
-	maps.DeleteFunc(t.contents, func(_ queue.Hash, x turn) bool { return t.now.Sub(x.last) > forgetContents })
+	maps.DeleteFunc(t.contents, func(_ queue.Hash, x writeHistory) bool { return t.now.Sub(x.last) > contentMemory })
 }
 
 // Count returns how often a letter was written, and when it was last written.

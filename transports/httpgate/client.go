@@ -25,34 +25,35 @@ import (
 var ErrHost = fusion.E(fusion.NotAllowed, "host_not_configured", "")
 
 const (
-	requestWithin = time.Minute
-	maxRedirects  = 5
-	maxAnswer     = 1 << 20 // to a POST
-	maxRefusal    = 16 << 10
-	maxQuote      = 120 // octets
-	connections   = 8
+	requestTimeout = time.Minute
+	maxRedirects   = 5
+	maxAnswer      = 1 << 20 // to a POST
+	maxRefusal     = 16 << 10
+	maxQuote       = 120 // octets
+	maxConnections = 8
 )
 
 // Client sends requests to one peer. It uses no proxy. It is safe for concurrent use.
 type Client struct {
 	peer      Peer
-	home      *url.URL
+	peerURL   *url.URL
 	hosts     []string
 	token     string
 	transport *http.Transport
 }
 
-// NewClient reads the peer's token and certificates. Links and redirects may also lead to the further hosts.
+// NewClient reads the peer's token and certificates. hosts lists other hosts that links and redirects
+// may lead to.
 func NewClient(p Peer, hosts ...string) (c *Client, err error) {
 	if err := errors.Join(p.Check(), CheckHosts(hosts)); err != nil {
 		return nil, err
 	}
 	c = &Client{peer: p, hosts: hosts, transport: &http.Transport{
 		TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: 15 * time.Second,
-		MaxConnsPerHost: connections, MaxIdleConnsPerHost: connections, IdleConnTimeout: 30 * time.Second,
+		MaxConnsPerHost: maxConnections, MaxIdleConnsPerHost: maxConnections, IdleConnTimeout: 30 * time.Second,
 		MaxResponseHeaderBytes: 64 << 10,
 	}}
-	c.home, _ = url.Parse(p.URL) // Check has parsed it
+	c.peerURL, _ = url.Parse(p.URL) // Check has parsed it
 	if c.token, err = transports.PasswordBy(p.TokenFile, ""); err != nil {
 		return nil, fmt.Errorf("token_file: %w", err)
 	}
@@ -75,22 +76,22 @@ func readRoots(file string) (*x509.CertPool, error) {
 }
 
 // Host returns the peer's host, which may be shown to people.
-func (c *Client) Host() string { return c.home.Host }
+func (c *Client) Host() string { return c.peerURL.Host }
 
-// Quote makes a peer's own words fit for a page or a log: one short line without our secrets.
-func (c *Client) Quote(words string, secrets ...string) string {
+// Quote makes a text from the peer fit for a page or a log: one short line without our secrets.
+func (c *Client) Quote(text string, secrets ...string) string {
 	for _, secret := range append(secrets, c.token) {
 		if secret != "" {
-			words = strings.ReplaceAll(words, secret, "…")
+			text = strings.ReplaceAll(text, secret, "…")
 		}
 	}
-	return fusion.Shorten(input.Visible(words), maxQuote)
+	return fusion.Shorten(input.Visible(text), maxQuote)
 }
 
 // Close closes the connections that aren't in use.
 func (c *Client) Close() { c.transport.CloseIdleConnections() }
 
-// Answer is a peer's answer. It also comes with the error for its status, since a refusal's body says why.
+// Answer is a peer's response. It is also returned with an error status, since the body may give the reason.
 type Answer struct {
 	Status int
 	Header http.Header
@@ -98,7 +99,7 @@ type Answer struct {
 	URL    *url.URL // after redirects
 }
 
-// Get fetches at most so many octets, and follows redirects to configured hosts.
+// Get fetches a body of at most limit octets, and follows redirects to configured hosts.
 func (c *Client) Get(ctx context.Context, address string, header http.Header, limit int) (Answer, error) {
 	return c.do(ctx, http.MethodGet, address, header, nil, limit)
 }
@@ -109,7 +110,7 @@ func (c *Client) Post(ctx context.Context, header http.Header, body []byte) (Ans
 }
 
 func (c *Client) do(ctx context.Context, method, address string, header http.Header, body []byte, limit int) (Answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestWithin)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
 	if err != nil {
@@ -117,7 +118,7 @@ func (c *Client) do(ctx context.Context, method, address string, header http.Hea
 	}
 	r.Header.Set("User-Agent", "Guantong")
 	maps.Copy(r.Header, header)
-	res, err := (&http.Client{Transport: guard{c}, CheckRedirect: redirect}).Do(r)
+	res, err := (&http.Client{Transport: hostGuard{c}, CheckRedirect: redirect}).Do(r)
 	if err != nil {
 		return Answer{}, c.unreachable(err)
 	}
@@ -136,8 +137,8 @@ func (c *Client) do(ctx context.Context, method, address string, header http.Hea
 	return Answer{Status: res.StatusCode, Header: res.Header, Body: data, URL: res.Request.URL}, nil
 }
 
-func redirect(r *http.Request, before []*http.Request) error {
-	if before[0].Method != http.MethodGet || len(before) > maxRedirects {
+func redirect(r *http.Request, via []*http.Request) error {
+	if via[0].Method != http.MethodGet || len(via) > maxRedirects {
 		return http.ErrUseLastResponse
 	}
 	r.Header.Del("Referer") // it would give away the first URL
@@ -154,7 +155,7 @@ func (c *Client) unreachable(err error) error {
 	return fusion.E(fusion.CutOff, "peer_unreachable", "%s does not answer: %v", c.Host(), err)
 }
 
-// statusError tells apart the answers after which another attempt may succeed.
+// statusError returns the error for an HTTP status, or nil. Its fault shows whether a retry may succeed.
 func statusError(res *http.Response, method string) error {
 	fault, reason := fusion.BadRequest, "peer_refused"
 	switch code := res.StatusCode; {
@@ -168,25 +169,25 @@ func statusError(res *http.Response, method string) error {
 	return fusion.E(fault, reason, "%s answered %d %s", res.Request.URL.Host, res.StatusCode, http.StatusText(res.StatusCode))
 }
 
-// Passing reports whether the cause of an error may pass, so that another attempt makes sense.
+// Passing reports whether an error is temporary, so that a retry makes sense.
 func Passing(err error) bool {
 	return err != nil && !slices.Contains(
 		[]fusion.Fault{fusion.BadRequest, fusion.NotAllowed, fusion.NotFound, fusion.Conflict}, fusion.FaultOf(err))
 }
 
-// guard sees every request, including those that follow a redirect.
-type guard struct{ *Client }
+// hostGuard checks the host and scheme of every request, also after a redirect, and adds the peer's token.
+type hostGuard struct{ *Client }
 
 // RoundTrip implements http.RoundTripper.
-func (g guard) RoundTrip(r *http.Request) (*http.Response, error) {
-	home := address(r.URL) == address(g.home)
-	named := func(host string) bool { return address(&url.URL{Scheme: r.URL.Scheme, Host: host}) == address(r.URL) }
+func (g hostGuard) RoundTrip(r *http.Request) (*http.Response, error) {
+	toPeer := hostPort(r.URL) == hostPort(g.peerURL)
+	matches := func(host string) bool { return hostPort(&url.URL{Scheme: r.URL.Scheme, Host: host}) == hostPort(r.URL) }
 	switch {
-	case !home && !slices.ContainsFunc(g.hosts, named):
+	case !toPeer && !slices.ContainsFunc(g.hosts, matches):
 		return nil, fusion.E(ErrHost.Fault, ErrHost.Reason, "%.100q is not among the configured hosts", r.URL.Host)
-	case !g.peer.mayUse(r.URL):
+	case !g.peer.allowsScheme(r.URL):
 		return nil, fusion.E(ErrHost.Fault, ErrHost.Reason, "the link to %.100q is not https://", r.URL.Host)
-	case home && g.token != "":
+	case toPeer && g.token != "":
 		r = r.Clone(r.Context())
 		r.Header.Set("Authorization", "Bearer "+g.token)
 	}

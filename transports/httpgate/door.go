@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	minToken   = 16
-	readWithin = 2 * time.Minute
-	atOnce     = 4 // requests of one system whose bodies are in memory
+	minToken      = 16
+	readTimeout   = 2 * time.Minute
+	maxConcurrent = 4 // requests of one system whose bodies are in memory
 )
 
 // ErrTooMany is the error for a request beyond the rate.
@@ -33,15 +33,15 @@ var (
 	errTooLarge = fusion.E(fusion.BadRequest, "too_large", "")
 )
 
-// Door admits the requests of one other system.
+// Door authenticates and rate-limits the requests of one other system.
 type Door struct {
-	token  [sha256.Size]byte
-	rate   *rate.Limiter
-	inside chan struct{}
+	token [sha256.Size]byte
+	rate  *rate.Limiter
+	slots chan struct{} // semaphore
 }
 
-// NewDoor reads the system's token from a file. The door admits perSecond requests a second, and a minute's
-// worth at once.
+// NewDoor reads the system's token from a file. The Door admits perSecond requests a second, with bursts of up
+// to a minute's worth.
 func NewDoor(tokenFile string, perSecond int) (*Door, error) {
 	token, err := ReadSecret(tokenFile)
 	if err != nil {
@@ -49,11 +49,11 @@ func NewDoor(tokenFile string, perSecond int) (*Door, error) {
 	}
 	return &Door{
 		token: sha256.Sum256([]byte(token)), rate: rate.NewLimiter(rate.Limit(perSecond), 60*perSecond),
-		inside: make(chan struct{}, atOnce),
+		slots: make(chan struct{}, maxConcurrent),
 	}, nil
 }
 
-// ReadSecret reads a secret that is too long to guess.
+// ReadSecret reads a secret from a file, and rejects one that is short enough to guess.
 func ReadSecret(file string) (string, error) {
 	secret, err := transports.PasswordIn(file)
 	if secret = strings.TrimSpace(strings.TrimPrefix(secret, "\ufeff")); err == nil && len(secret) < minToken {
@@ -62,8 +62,8 @@ func ReadSecret(file string) (string, error) {
 	return secret, err
 }
 
-// Serve calls serve if the request has the token and is within the rate, and answers its error. Requests
-// without the token don't count against the rate, so strangers can't lock the system out.
+// Serve calls serve if the request has the token and is within the rate, and sends any error as the response.
+// Requests without the token don't count against the rate, so strangers can't lock the system out.
 func (d *Door) Serve(w http.ResponseWriter, r *http.Request, serve func() error) error {
 	err := d.admit(w, r, serve)
 	if err != nil {
@@ -85,8 +85,8 @@ func (d *Door) admit(w http.ResponseWriter, r *http.Request, serve func() error)
 		return ErrTooMany
 	}
 	select {
-	case d.inside <- struct{}{}:
-		defer func() { <-d.inside }()
+	case d.slots <- struct{}{}:
+		defer func() { <-d.slots }()
 		return serve()
 	case <-r.Context().Done():
 		return ErrTooMany
@@ -96,22 +96,23 @@ func (d *Door) admit(w http.ResponseWriter, r *http.Request, serve func() error)
 // Limit limits the time that a request may take, and forbids caches to keep its answer.
 func Limit(w http.ResponseWriter) {
 	w.Header().Set("Cache-Control", "no-store")
-	limits, deadline := http.NewResponseController(w), time.Now().Add(readWithin)
-	_, _ = limits.SetReadDeadline(deadline), limits.SetWriteDeadline(deadline.Add(requestWithin)) // test recorders have none
+	limits, deadline := http.NewResponseController(w), time.Now().Add(readTimeout)
+	// Errors are ignored, because httptest's recorders don't support deadlines.
+	_, _ = limits.SetReadDeadline(deadline), limits.SetWriteDeadline(deadline.Add(requestTimeout))
 }
 
 // ReadFile returns a request's body, or the first file in it if it is a form.
 func ReadFile(w http.ResponseWriter, r *http.Request, limit int) ([]byte, error) {
 	body := io.Reader(http.MaxBytesReader(w, r.Body, int64(limit)))
 	var err error
-	if kind, with, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind == "multipart/form-data" {
-		body, err = firstFile(multipart.NewReader(body, with["boundary"]))
+	if kind, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind == "multipart/form-data" {
+		body, err = firstFile(multipart.NewReader(body, params["boundary"]))
 	}
 	var data []byte
 	if err == nil {
 		data, err = io.ReadAll(body)
 	}
-	if _, over := errors.AsType[*http.MaxBytesError](err); over {
+	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
 		return nil, fusion.E(errTooLarge.Fault, errTooLarge.Reason, "a request may have at most %d KB", limit>>10)
 	} else if err != nil {
 		return nil, fusion.E(fusion.BadRequest, "bad_body", "the request is cut off, or its form has no file: %v", err)

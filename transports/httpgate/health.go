@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	maxWhy     = 300 // octets
-	maxReasons = 32
+	maxWhy      = 300 // octets
+	maxReasons  = 32
+	unknownBars = -1 // see transports.GatewayState.Bars
 )
 
 // Health keeps the state of a gateway for dispatchers. It is safe for concurrent use.
@@ -31,7 +32,8 @@ type Health struct {
 func NewHealth(name, kind, port string, log *slog.Logger) *Health {
 	return &Health{
 		log: log.With("gateway", name), facts: make(map[string]string), counts: make(map[string]uint64),
-		state: transports.GatewayState{Name: name, Kind: kind, Port: port, Up: true, Bars: -1, Bad: make(map[string]uint64)},
+		state: transports.GatewayState{Name: name, Kind: kind, Port: port, Up: true, Bars: unknownBars,
+			Bad: make(map[string]uint64)},
 	}
 }
 

@@ -43,18 +43,19 @@ func client(t *testing.T, p httpgate.Peer, hosts ...string) *httpgate.Client {
 func TestRequestsReachOnlyConfiguredHosts(t *testing.T) {
 	other := outside.NewReceiver()
 	defer other.Close()
-	home := serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, other.URL, http.StatusFound) })
-	c := client(t, httpgate.Peer{URL: home})
-	for _, address := range []string{home, other.URL} {
+	peerURL := serve(t, func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, other.URL, http.StatusFound) })
+	c := client(t, httpgate.Peer{URL: peerURL})
+	for _, address := range []string{peerURL, other.URL} {
 		if _, err := c.Get(t.Context(), address, nil, 100); !errors.Is(err, httpgate.ErrHost) || len(other.Got()) > 0 {
 			t.Errorf("%s: %v", address, err)
 		}
 	}
-	c = client(t, httpgate.Peer{URL: home + "/?key=secret"}, strings.TrimPrefix(other.URL, "http://"))
+	// Once the other host is configured, a GET follows the redirect, but without our secrets.
+	c = client(t, httpgate.Peer{URL: peerURL + "/?key=secret"}, strings.TrimPrefix(other.URL, "http://"))
 	if _, err := c.Post(t.Context(), nil, []byte("x")); err == nil || len(other.Got()) > 0 {
 		t.Errorf("a redirected POST: %v", err)
 	}
-	if _, err := c.Get(t.Context(), home+"/?key=secret", nil, 100); err != nil {
+	if _, err := c.Get(t.Context(), peerURL+"/?key=secret", nil, 100); err != nil {
 		t.Fatal(err)
 	}
 	if h := other.Got()[0].Header; h.Get("Authorization") != "" || h.Get("Referer") != "" {
@@ -63,7 +64,7 @@ func TestRequestsReachOnlyConfiguredHosts(t *testing.T) {
 }
 
 func TestErrorsSayWhetherToTryAgainAndHideTheURL(t *testing.T) {
-	home := serve(t, func(w http.ResponseWriter, r *http.Request) {
+	peerURL := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		var status int
 		if _, err := fmt.Sscanf(r.URL.Path, "/%d", &status); err != nil {
 			panic(http.ErrAbortHandler)
@@ -72,9 +73,10 @@ func TestErrorsSayWhetherToTryAgainAndHideTheURL(t *testing.T) {
 		w.WriteHeader(status)
 		_, _ = w.Write(make([]byte, 101))
 	})
-	for path, passing := range map[string]bool{"/503": true, "/429": true, "/cut": true, "/401": false, "/404": false, "/302": false, "/200": false} {
-		_, err := client(t, httpgate.Peer{URL: home}).Get(t.Context(), home+path+"?key=secret", nil, 100)
-		if err == nil || httpgate.Passing(err) != passing || strings.Contains(err.Error(), "secret") {
+	// "/cut" drops the connection, "/302" redirects for ever, and the body of "/200" is one octet too long.
+	for path, temporary := range map[string]bool{"/503": true, "/429": true, "/cut": true, "/401": false, "/404": false, "/302": false, "/200": false} {
+		_, err := client(t, httpgate.Peer{URL: peerURL}).Get(t.Context(), peerURL+path+"?key=secret", nil, 100)
+		if err == nil || httpgate.Passing(err) != temporary || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: %v", path, err)
 		}
 	}
@@ -134,13 +136,14 @@ func TestADoorNeedsItsTokenAndLimitsSizeAndRate(t *testing.T) {
 		if status := post(outside.Token, "12345"); status != http.StatusRequestEntityTooLarge {
 			t.Errorf("a large body: %d", status)
 		}
-		taken := 0
+		accepted := 0
 		for post(outside.Token, "1234") == http.StatusOK {
-			taken++
+			accepted++
 		}
 		time.Sleep(time.Second)
-		if taken != 59 || post(outside.Token, "") != http.StatusOK || post(outside.Token, "") != http.StatusTooManyRequests {
-			t.Errorf("%d requests were taken at once", taken)
+		// The burst is 60 requests, of which the large body has used one.
+		if accepted != 59 || post(outside.Token, "") != http.StatusOK || post(outside.Token, "") != http.StatusTooManyRequests {
+			t.Errorf("%d requests were taken at once", accepted)
 		}
 	})
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
-// Link is the part of a gateway that posts to a peer and shows how that went.
+// Link is the part of a gateway that posts to a peer and records the results in its Health.
 type Link struct {
 	*Health
 	Client *Client
@@ -40,8 +40,8 @@ func (l Link) Run(ctx context.Context) error {
 // Post posts one message, and counts it as sent or refused.
 func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
 	answer, err := l.Client.Post(ctx, header, body)
-	if words, refused := RefusalIn(answer.Body); refused && !Passing(err) {
-		err = fusion.E(fusion.BadRequest, "peer_refused", "%s refused: %s", l.Client.Host(), l.Client.Quote(words))
+	if message, refused := RefusalIn(answer.Body); refused && !Passing(err) {
+		err = fusion.E(fusion.BadRequest, "peer_refused", "%s refused: %s", l.Client.Host(), l.Client.Quote(message))
 	}
 	err = cmp.Or(l.Client.WebPage(answer), err)
 	l.Sent(ctx, err)
@@ -49,26 +49,26 @@ func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
 }
 
 // RefusalIn finds a refusal in the body of an answer, where many services put it even with status 200. A field
-// "code" counts only if it repeats an error of HTTP, because its value for success differs between them.
-func RefusalIn(body []byte) (words string, refused bool) {
+// "code" counts only if it is an HTTP error status, because services use different values for success.
+func RefusalIn(body []byte) (message string, refused bool) {
 	text, _ := input.Text(body)
 	var answer struct {
 		Errcode, Code, Status, Success, OK json.RawMessage
 		Errmsg, Msg, Message               string
 	}
 	_ = json.Unmarshal([]byte(text), &answer) // other answers leave the fields empty
-	words = cmp.Or(answer.Errmsg, answer.Msg, answer.Message)
+	message = cmp.Or(answer.Errmsg, answer.Msg, answer.Message)
 	value := func(field json.RawMessage) string { return strings.ToLower(strings.Trim(string(field), `"`)) }
 	if code := value(answer.Errcode); strings.Trim(code, "0") != "" && code != "null" {
-		return "errcode " + code + " " + words, true
+		return "errcode " + code + " " + message, true
 	}
 	if code, _ := strconv.Atoi(value(answer.Code)); code >= 400 && code < 600 {
-		return fmt.Sprint("code ", code, " ", words), true
+		return fmt.Sprint("code ", code, " ", message), true
 	}
-	return words, value(answer.Success) == "false" || value(answer.OK) == "false" || value(answer.Status) == "error"
+	return message, value(answer.Success) == "false" || value(answer.OK) == "false" || value(answer.Status) == "error"
 }
 
-// Sent shows the result of one message, unless its sender has given up.
+// Sent records the result of one message, unless the caller cancelled it.
 func (l Link) Sent(ctx context.Context, err error) {
 	switch {
 	case err == nil:

@@ -27,13 +27,14 @@ func (p Peer) Check() error {
 		err = errors.New("url: write an address such as https://host/path")
 	case u.User != nil:
 		err = errors.New("url: it must not contain a password; use token_file")
-	case !p.mayUse(u):
+	case !p.allowsScheme(u):
 		err = errors.New("url: http:// is not encrypted; use https://, or allow it with plain: true")
 	}
 	return errors.Join(CheckName(p.Name), err)
 }
 
-func (p Peer) mayUse(u *url.URL) bool {
+// allowsScheme allows https, and http only to this machine or if Plain is set.
+func (p Peer) allowsScheme(u *url.URL) bool {
 	ip, _ := netip.ParseAddr(u.Hostname())
 	return u.Scheme == "https" || u.Scheme == "http" && (p.Plain || ip.IsLoopback() || u.Hostname() == "localhost")
 }
@@ -56,8 +57,8 @@ func CheckHosts(hosts []string) error {
 	return nil
 }
 
-// address returns a URL's host with its port.
-func address(u *url.URL) string {
-	usual := map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	return net.JoinHostPort(strings.ToLower(u.Hostname()), cmp.Or(u.Port(), usual))
+// hostPort returns a URL's host with its port.
+func hostPort(u *url.URL) string {
+	defaultPort := map[string]string{"http": "80", "https": "443"}[u.Scheme]
+	return net.JoinHostPort(strings.ToLower(u.Hostname()), cmp.Or(u.Port(), defaultPort))
 }

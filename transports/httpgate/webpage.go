@@ -11,7 +11,8 @@ import (
 var (
 	// The body decides, because many receivers label a plain "ok" as text/html.
 	htmlMark = regexp.MustCompile(`(?i)<(!doctype\s+html|html|script|form|i?frame)[\s>]|<meta\s[^>]*http-equiv`)
-	okPage   = regexp.MustCompile(`(?i)^(</?(!doctype html|html|body|h1|p)>|\s)*(ok|success)(</(html|body|h1|p)>|\s)*$`)
+	// A page that only says "ok" or "success" is an acknowledgement.
+	okPage = regexp.MustCompile(`(?i)^(</?(!doctype html|html|body|h1|p)>|\s)*(ok|success)(</(html|body|h1|p)>|\s)*$`)
 )
 
 // WebPage returns an error if the answer to a POST is a redirect or a page for people. A log-in page or a

@@ -55,14 +55,14 @@ func New(c Config, sw *video.Switch) (*camera.Pull, error) {
 	}
 	c.Kind, c.Port = "srt", "srt://"+c.Address
 	return camera.NewPull(c.PullConfig, sw, func(p *camera.Pull) camera.Caller {
-		return &caller{cfg: c, pour: demuxer{source: p.Source(), ears: c.Ears, push: p.Source().Push, keySeen: p.KeySeen, count: p.Count}}
+		return &caller{cfg: c, demuxer: demuxer{source: p.Source(), soundHelper: c.Ears, push: p.Source().Push, onKeyFrame: p.KeySeen, count: p.Count}}
 	})
 }
 
 // caller implements camera.Caller.
 type caller struct {
-	cfg  Config
-	pour demuxer
+	cfg     Config
+	demuxer demuxer
 }
 
 func options(latency time.Duration) gosrt.Config {
@@ -88,8 +88,8 @@ func (c *caller) dial(ctx context.Context) (conn gosrt.Conn, release func(), err
 	}, nil
 }
 
-// errSeen ends a Look.
-var errSeen = errors.New("srt: seen")
+// errProbeDone stops the demuxer once Look has learnt the codecs.
+var errProbeDone = errors.New("srt: seen")
 
 // Look implements camera.Caller. It reads the beginning of the stream.
 func (c *caller) Look(ctx context.Context) (found camera.Found, err error) {
@@ -98,12 +98,12 @@ func (c *caller) Look(ctx context.Context) (found camera.Found, err error) {
 		return found, err
 	}
 	defer release()
-	look := c.pour
-	err = look.pour(conn, func(f camera.Found) error {
+	probe := c.demuxer
+	err = probe.demux(conn, func(f camera.Found) error {
 		found = f
-		return errSeen
+		return errProbeDone
 	})
-	if errors.Is(err, errSeen) {
+	if errors.Is(err, errProbeDone) {
 		err = nil
 	}
 	return found, err
@@ -116,5 +116,5 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 		return err
 	}
 	defer release()
-	return c.pour.pour(conn, begin)
+	return c.demuxer.demux(conn, begin)
 }

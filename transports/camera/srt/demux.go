@@ -15,8 +15,8 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// maxSilence is how much data may come without a picture, in octets: 10 s at 12 Mbit/s.
-const maxSilence = 16 << 20
+// maxWithoutPicture is how much data may come without a picture, in octets: 10 s at 12 Mbit/s.
+const maxWithoutPicture = 16 << 20
 
 var errNoPictures = &camera.Trouble{Fault: transports.FaultNoPictures, Why: "it sends no transport stream with pictures"}
 
@@ -37,57 +37,56 @@ func (l *pictureWatchdog) Read(b []byte) (int, error) {
 
 // demuxer passes the pictures of transport streams to a source, one stream after the other.
 type demuxer struct {
-	source  *video.Source
-	ears    *sound.Helper
-	push    func(*video.Packet)
-	keySeen func()
-	count   func(reason string, n uint64)
+	source      *video.Source
+	soundHelper *sound.Helper
+	push        func(*video.Packet)
+	onKeyFrame  func()
+	count       func(reason string, n uint64)
 
-	fit  *frame.Fitter
-	last time.Time
+	fitter      *frame.Fitter
+	lastPicture time.Time
 }
 
-// pour reads a stream until it ends. It calls begin with the codecs before the first picture.
-func (p *demuxer) pour(conn io.Reader, begin func(camera.Found) error) error {
-	l := &pictureWatchdog{r: conn, left: maxSilence}
-	r := &mpegts.Reader{R: l}
+// demux reads a stream until it ends. It calls begin with the codecs before the first picture.
+func (p *demuxer) demux(conn io.Reader, begin func(camera.Found) error) error {
+	watchdog := &pictureWatchdog{r: conn, left: maxWithoutPicture}
+	r := &mpegts.Reader{R: watchdog}
 	if err := r.Initialize(); err != nil {
-		return cause(err)
+		return troubleOf(err)
 	}
-	coding, listen := p.microphone(r)
+	coding, start := p.microphone(r)
 	for _, t := range r.Tracks() {
 		var codec video.Codec
-		var hook func(*mpegts.Track, func(pts, dts int64, units [][]byte) error)
+		var subscribe func(*mpegts.Track, func(pts, dts int64, units [][]byte) error)
 		switch t.Codec.(type) {
 		case *codecs.H264:
-			codec, hook = video.H264, func(t *mpegts.Track, f func(int64, int64, [][]byte) error) { r.OnDataH264(t, f) }
+			codec, subscribe = video.H264, func(t *mpegts.Track, f func(int64, int64, [][]byte) error) { r.OnDataH264(t, f) }
 		case *codecs.H265:
-			codec, hook = video.H265, func(t *mpegts.Track, f func(int64, int64, [][]byte) error) { r.OnDataH265(t, f) }
+			codec, subscribe = video.H265, func(t *mpegts.Track, f func(int64, int64, [][]byte) error) { r.OnDataH265(t, f) }
 		default:
 			continue
 		}
 		if err := begin(camera.Found{Codec: codec, Sound: coding}); err != nil {
 			return err
 		}
-		defer listen()()
+		defer start()() // starts now, stops on return
 		r.OnDecodeError(func(error) { p.count("undecodable", 1) })
-		hook(t, p.pictures(codec, l))
+		subscribe(t, p.pictureHandler(codec, watchdog))
 		for {
 			if err := r.Read(); err != nil {
-				return cause(err)
+				return troubleOf(err)
 			}
 		}
 	}
 	return errNoPictures
 }
 
-// microphone finds the first sound track that we support. listen starts to decode it and returns a function
-// that ends this.
-func (p *demuxer) microphone(r *mpegts.Reader) (c sound.Coding, listen func() (end func())) {
-	nothing := func() func() { return func() {} }
+// microphone finds the first sound track that we support. Calling start begins to decode it.
+func (p *demuxer) microphone(r *mpegts.Reader) (c sound.Coding, start func() (stop func())) {
+	noop := func() func() { return func() {} }
 	for _, t := range r.Tracks() {
-		var hook func(*sound.Feed)
-		each := func(f *sound.Feed) func(int64, [][]byte) error {
+		var subscribe func(*sound.Feed)
+		pushAll := func(f *sound.Feed) func(int64, [][]byte) error {
 			return func(_ int64, packets [][]byte) error {
 				for _, b := range packets {
 					f.Push(b)
@@ -97,9 +96,9 @@ func (p *demuxer) microphone(r *mpegts.Reader) (c sound.Coding, listen func() (e
 		}
 		switch t.Codec.(type) {
 		case *codecs.Opus:
-			c, hook = sound.Opus, func(f *sound.Feed) { r.OnDataOpus(t, each(f)) }
+			c, subscribe = sound.Opus, func(f *sound.Feed) { r.OnDataOpus(t, pushAll(f)) }
 		case *codecs.MPEG4Audio:
-			c, hook = sound.AAC, func(f *sound.Feed) {
+			c, subscribe = sound.AAC, func(f *sound.Feed) {
 				conf := &t.Codec.(*codecs.MPEG4Audio).Config
 				r.OnDataMPEG4Audio(t, func(_ int64, units [][]byte) error {
 					f.Push(camera.ADTS(conf, units))
@@ -107,52 +106,52 @@ func (p *demuxer) microphone(r *mpegts.Reader) (c sound.Coding, listen func() (e
 				})
 			}
 		case *codecs.MPEG1Audio:
-			c, hook = sound.MPEG, func(f *sound.Feed) { r.OnDataMPEG1Audio(t, each(f)) }
+			c, subscribe = sound.MPEG, func(f *sound.Feed) { r.OnDataMPEG1Audio(t, pushAll(f)) }
 		default:
 			continue
 		}
-		if !c.Heard(p.ears) {
-			return c, nothing
+		if !c.Heard(p.soundHelper) {
+			return c, noop
 		}
 		return c, func() func() {
-			feed, err := sound.NewFeed(p.source, c, p.ears)
+			feed, err := sound.NewFeed(p.source, c, p.soundHelper)
 			if err != nil {
 				return func() {}
 			}
-			hook(feed)
+			subscribe(feed)
 			return feed.Close
 		}
 	}
-	return 0, nothing
+	return 0, noop
 }
 
-// pictures returns a function that takes each picture of a stream.
-func (p *demuxer) pictures(codec video.Codec, l *pictureWatchdog) func(pts, dts int64, units [][]byte) error {
-	if p.fit == nil || p.fit.Codec() != codec {
-		p.fit = frame.NewFitter(codec)
+// pictureHandler returns a function that takes each picture of a stream.
+func (p *demuxer) pictureHandler(codec video.Codec, watchdog *pictureWatchdog) func(pts, dts int64, units [][]byte) error {
+	if p.fitter == nil || p.fitter.Codec() != codec {
+		p.fitter = frame.NewFitter(codec)
 	} else {
-		p.fit.Again(time.Since(p.last))
+		p.fitter.Again(time.Since(p.lastPicture))
 	}
-	pack, keys := frame.NewPacker(codec), p.fit.Keys()
+	pack, keys := frame.NewPacker(codec), p.fitter.Keys()
 	var data []byte
 	return func(pts, _ int64, units [][]byte) error {
-		l.left = maxSilence
-		p.last = time.Now()
+		watchdog.left = maxWithoutPicture
+		p.lastPicture = time.Now()
 		data = data[:0]
 		for _, u := range units {
-			data = append(append(data, 0, 0, 0, 1), u...)
+			data = append(append(data, 0, 0, 0, 1), u...) // Annex B start code
 		}
-		pack.Pack(0, frame.Picture{Time: uint32(pts), Data: data}, func(k *video.Packet) { p.fit.Fit(k.Seq, k.Time, k.Marker, k.Payload, p.push) })
-		if n := p.fit.Keys(); n != keys {
+		pack.Pack(0, frame.Picture{Time: uint32(pts), Data: data}, func(k *video.Packet) { p.fitter.Fit(k.Seq, k.Time, k.Marker, k.Payload, p.push) })
+		if n := p.fitter.Keys(); n != keys {
 			keys = n
-			p.keySeen()
+			p.onKeyFrame()
 		}
 		return nil
 	}
 }
 
-// cause describes the end of a stream in plain words.
-func cause(err error) error {
+// troubleOf describes the end of a stream in plain words.
+func troubleOf(err error) error {
 	var t *camera.Trouble
 	switch {
 	case errors.As(err, &t):

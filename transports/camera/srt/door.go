@@ -20,6 +20,12 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+const (
+	maxStreamID      = 512 // octets
+	handshakeVersion = 5
+	unknownBars      = -1 // see transports.GatewayState.Bars
+)
+
 // Expected is one stream that may call us.
 type Expected struct {
 	Stream string // its stream ID, given alone or as r=… in the access-control syntax
@@ -32,7 +38,7 @@ type Expected struct {
 // Check returns an error if the configuration can't work.
 func (e Expected) Check() error {
 	switch {
-	case e.Stream == "" || len(e.Stream) > 512:
+	case e.Stream == "" || len(e.Stream) > maxStreamID:
 		return errors.New("stream: it needs a stream ID")
 	case e.Passphrase == "" && len(e.From) == 0:
 		return errors.New("it needs a passphrase, or a list of addresses that it comes from")
@@ -49,7 +55,7 @@ type DoorConfig struct {
 	Log     *slog.Logger
 }
 
-// Door accepts the streams that call us. It is a transports.Gateway, and so is each of its Streams.
+// Door is the SRT listener for senders that call us. It is a transports.Gateway, and so is each of its Streams.
 type Door struct {
 	cfg     DoorConfig
 	streams []*Stream
@@ -74,7 +80,7 @@ func NewDoor(c DoorConfig, sw *video.Switch) (*Door, error) {
 		if s.source, err = sw.Add(e.Info, s); err != nil {
 			return nil, err
 		}
-		s.pour = demuxer{source: s.source, ears: c.Ears, push: s.source.Push, keySeen: s.keySeen, count: s.count}
+		s.demuxer = demuxer{source: s.source, soundHelper: c.Ears, push: s.source.Push, onKeyFrame: s.onKeyFrame, count: s.count}
 		d.streams = append(d.streams, s)
 	}
 	return d, nil
@@ -87,14 +93,14 @@ func (d *Door) Streams() []*Stream { return d.streams }
 func (d *Door) Run(ctx context.Context) error {
 	o := options(d.cfg.Latency)
 	ln, err := gosrt.Listen("srt", d.cfg.Listen, o)
-	d.set(ln, err)
+	d.setState(ln, err)
 	if err != nil {
 		return err
 	}
 	stop := context.AfterFunc(ctx, ln.Close)
 	defer stop()
-	var flows sync.WaitGroup
-	defer flows.Wait()
+	var receivers sync.WaitGroup
+	defer receivers.Wait()
 	defer ln.Close()
 	for {
 		req, err := ln.Accept2()
@@ -102,16 +108,16 @@ func (d *Door) Run(ctx context.Context) error {
 			return nil
 		}
 		if err != nil {
-			d.set(nil, err)
+			d.setState(nil, err)
 			return err
 		}
 		if s, conn := d.admit(req); conn != nil {
-			flows.Go(func() { s.take(ctx, conn) })
+			receivers.Go(func() { s.receive(ctx, conn) })
 		}
 	}
 }
 
-func (d *Door) set(ln gosrt.Listener, err error) {
+func (d *Door) setState(ln gosrt.Listener, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.ln, d.err, d.since = ln, err, time.Now()
@@ -136,14 +142,14 @@ func (d *Door) admit(req gosrt.ConnRequest) (*Stream, gosrt.Conn) {
 		d.denied[why]++
 		d.mu.Unlock()
 		if s != nil {
-			s.refused(why, req.RemoteAddr())
+			s.noteRefusal(why, req.RemoteAddr())
 		}
 		return nil, nil
 	}
 	i := slices.IndexFunc(d.streams, func(s *Stream) bool {
 		return subtle.ConstantTimeCompare([]byte(s.expected.Stream), []byte(resource(req.StreamId()))) == 1
 	})
-	if i < 0 || req.Version() != 5 {
+	if i < 0 || req.Version() != handshakeVersion {
 		return deny(nil, "unknown_stream", gosrt.REJX_NOTFOUND)
 	}
 	s := d.streams[i]
@@ -164,12 +170,12 @@ func (d *Door) admit(req gosrt.ConnRequest) (*Stream, gosrt.Conn) {
 
 // resource returns the name in a stream ID: the whole ID, or r=… of "#!::r=…,m=publish".
 func resource(id string) string {
-	keys, special := strings.CutPrefix(id, "#!::")
-	if !special {
+	keys, structured := strings.CutPrefix(id, "#!::")
+	if !structured {
 		return id
 	}
 	for _, kv := range strings.Split(keys, ",") {
-		if r, is := strings.CutPrefix(kv, "r="); is {
+		if r, ok := strings.CutPrefix(kv, "r="); ok {
 			return r
 		}
 	}
@@ -188,7 +194,8 @@ func (d *Door) Name() string { return "srt" }
 func (d *Door) State() transports.GatewayState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	st := transports.GatewayState{Name: d.Name(), Kind: "srt_door", Port: d.cfg.Listen, Up: d.ln != nil, Since: d.since, Bars: -1, Bad: make(map[string]uint64, len(d.denied))}
+	st := transports.GatewayState{Name: d.Name(), Kind: "srt_door", Port: d.cfg.Listen, Up: d.ln != nil, Since: d.since,
+		Bars: unknownBars, Bad: make(map[string]uint64, len(d.denied))}
 	for k, n := range d.denied {
 		st.Bad[k] = n
 	}

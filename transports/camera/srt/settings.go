@@ -11,7 +11,7 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// Settings configure the SRT server, where drones and encoders bring pictures.
+// Settings configure the SRT server, to which drones and encoders publish pictures.
 type Settings struct {
 	Listen  string           `yaml:"listen" address:"host:port"`
 	Latency time.Duration    `yaml:"latency"`
@@ -30,7 +30,7 @@ type StreamSettings struct {
 // Check reports invalid settings, without reading the passphrases.
 func (c Settings) Check() (errs []error) {
 	for i, s := range c.Streams {
-		_, err := s.expected(0, "not read yet")
+		_, err := s.expected(0, "not read yet") // a placeholder of valid length
 		if s.PassphraseFile == "" && s.PassphraseFrom == "" {
 			_, err = s.expected(0, "")
 		}
@@ -55,11 +55,11 @@ func (c StreamSettings) expected(site fusion.Site, passphrase string) (e Expecte
 // Config returns the configuration of a site's Door, with the passphrases.
 func (c Settings) Config(site fusion.Site) (DoorConfig, error) {
 	door := DoorConfig{Listen: c.Listen, Latency: c.Latency}
-	for _, one := range c.Streams {
-		passphrase, err := transports.PasswordBy(one.PassphraseFile, one.PassphraseFrom)
-		e, invalid := one.expected(site, passphrase)
+	for _, stream := range c.Streams {
+		passphrase, err := transports.PasswordBy(stream.PassphraseFile, stream.PassphraseFrom)
+		e, invalid := stream.expected(site, passphrase)
 		if err := cmp.Or(err, invalid); err != nil {
-			return door, fmt.Errorf("SRT stream %q: %w", one.Name, err)
+			return door, fmt.Errorf("SRT stream %q: %w", stream.Name, err)
 		}
 		door.Streams = append(door.Streams, e)
 	}

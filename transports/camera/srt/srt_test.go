@@ -23,8 +23,8 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// film makes ffmpeg send a test picture as a transport stream, in real time, to an address.
-func film(t *testing.T, codec, to string, options ...string) {
+// sendTestVideo makes ffmpeg send a test picture as a transport stream, in real time, to an address.
+func sendTestVideo(t *testing.T, codec, to string, options ...string) {
 	t.Helper()
 	needs.Programs(t, "ffmpeg")
 	args := []string{"-hide_banner", "-loglevel", "error", "-nostdin", "-re", "-f", "lavfi", "-i", "testsrc=size=320x240:rate=10", "-f", "lavfi", "-i", "sine=frequency=600",
@@ -47,28 +47,28 @@ func film(t *testing.T, codec, to string, options ...string) {
 func run(t *testing.T, f func(context.Context) error) { leaks.New(t).Run(f) }
 
 // await waits until a condition holds.
-func await(t *testing.T, what string, is func() bool) {
+func await(t *testing.T, data string, cond func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !is(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !cond(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within a minute: %s", what)
+			t.Fatalf("not within a minute: %s", data)
 		}
 	}
 }
 
-// eye keeps the first whole picture.
-type eye struct {
+// viewer keeps the first whole picture.
+type viewer struct {
 	join  *frame.Joiner
 	first atomic.Pointer[frame.Picture]
 	heard atomic.Int32
 }
 
-func (e *eye) Outlet() video.Outlet         { return e }
-func (e *eye) Begin(video.Info) (int, bool) { return 0, true }
-func (e *eye) Show(int, video.Shown)        {}
-func (e *eye) End(int, string)              {}
-func (e *eye) Hear(int, *video.Sound)       { e.heard.Add(1) }
-func (e *eye) Deliver(p *video.Packet, to []video.Target) {
+func (e *viewer) Outlet() video.Outlet         { return e }
+func (e *viewer) Begin(video.Info) (int, bool) { return 0, true }
+func (e *viewer) Show(int, video.Shown)        {}
+func (e *viewer) End(int, string)              {}
+func (e *viewer) Hear(int, *video.Sound)       { e.heard.Add(1) }
+func (e *viewer) Deliver(p *video.Packet, to []video.Target) {
 	k := *p
 	k.Seq, k.Time = to[0].Seq, to[0].Time
 	if pic, ok := e.join.Push(&k); ok {
@@ -76,13 +76,13 @@ func (e *eye) Deliver(p *video.Packet, to []video.Target) {
 	}
 }
 
-func seen(t *testing.T, sw *video.Switch, id fusion.ID, codec video.Codec) {
+func checkWatchable(t *testing.T, sw *video.Switch, id fusion.ID, codec video.Codec) {
 	t.Helper()
 	await(t, "the source is online", func() bool { return sw.Source(id).Info().Online })
 	if c := sw.Source(id).Info().Codec; c != codec {
 		t.Fatalf("the source is coded as %s", c)
 	}
-	e := &eye{join: frame.NewJoiner(codec)}
+	e := &viewer{join: frame.NewJoiner(codec)}
 	view, err := sw.Watch(id, e)
 	if err != nil {
 		t.Fatal(err)
@@ -98,8 +98,8 @@ func seen(t *testing.T, sw *video.Switch, id fusion.ID, codec video.Codec) {
 	}
 }
 
-// TestDronesComeIn lets ffmpeg call a Door with the right passphrase, with a wrong one, and without the
-// required one.
+// TestDronesComeIn lets ffmpeg call a Door with the right passphrase, from a listed address, with a wrong
+// passphrase, and with an unknown stream ID.
 func TestDronesComeIn(t *testing.T) {
 	sw := video.New(video.Deps{})
 	run(t, sw.Run)
@@ -115,17 +115,17 @@ func TestDronesComeIn(t *testing.T) {
 	run(t, d.Run)
 	await(t, "the door listens", func() bool { return d.Addr() != nil })
 	to := "srt://" + d.Addr().String() + "?pkt_size=1316"
-	film(t, "libx264", to, "-srt_streamid", "uav-1", "-passphrase", "quite a long one", "-c:a", "aac")
-	film(t, "libx265", to, "-srt_streamid", "#!::r=uav-2,m=publish", "-c:a", "libopus")
-	film(t, "libx264", to, "-srt_streamid", "uav-3", "-passphrase", "another long one")
-	film(t, "libx264", to, "-srt_streamid", "uav-4", "-passphrase", "quite a long one")
-	seen(t, sw, fusion.ID{1}, video.H264)
-	seen(t, sw, fusion.ID{2}, video.H265)
+	sendTestVideo(t, "libx264", to, "-srt_streamid", "uav-1", "-passphrase", "quite a long one", "-c:a", "aac")
+	sendTestVideo(t, "libx265", to, "-srt_streamid", "#!::r=uav-2,m=publish", "-c:a", "libopus")
+	sendTestVideo(t, "libx264", to, "-srt_streamid", "uav-3", "-passphrase", "another long one")
+	sendTestVideo(t, "libx264", to, "-srt_streamid", "uav-4", "-passphrase", "quite a long one")
+	checkWatchable(t, sw, fusion.ID{1}, video.H264)
+	checkWatchable(t, sw, fusion.ID{2}, video.H265)
 	await(t, "the wrong passphrase is refused", func() bool { return d.Streams()[2].State().Fault == transports.FaultRefused })
 	await(t, "the unknown stream is refused", func() bool { return d.State().Bad["unknown_stream"] > 0 })
 	for i := range 2 {
 		if sw.Source(fusion.ID{byte(i + 1)}).Info().Powers&video.Sounds == 0 {
-			t.Errorf("stream %d is not said to have a microphone: %+v", i+1, d.Streams()[i].State())
+			t.Errorf("stream %d doesn't report its microphone: %+v", i+1, d.Streams()[i].State())
 		}
 	}
 	if st := d.Streams()[0].State(); !st.Up || st.Fault != "" {
@@ -142,11 +142,11 @@ func TestASenderIsCalled(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	film(t, "libx264", fmt.Sprintf("srt://127.0.0.1:%d?mode=listener", port), "-passphrase", "quite a long one")
+	sendTestVideo(t, "libx264", fmt.Sprintf("srt://127.0.0.1:%d?mode=listener", port), "-passphrase", "quite a long one")
 	gw.Start() // ffmpeg serves only one caller, so there must be no Look before
 	run(t, gw.Run)
 	await(t, "it streams", func() bool { return gw.State().Up })
-	seen(t, sw, fusion.ID{1}, video.H264)
+	checkWatchable(t, sw, fusion.ID{1}, video.H264)
 }
 
 func freePort(t *testing.T) int {
@@ -159,15 +159,15 @@ func freePort(t *testing.T) int {
 }
 
 // endless repeats the same data for ever.
-type endless struct{ what []byte }
+type endless struct{ data []byte }
 
-func (e endless) Read(b []byte) (int, error) { return copy(b, e.what), nil }
+func (e endless) Read(b []byte) (int, error) { return copy(b, e.data), nil }
 
 // TestAStreamWithoutPicturesEnds sends packets without any table.
 func TestAStreamWithoutPicturesEnds(t *testing.T) {
-	null := bytes.Repeat(append([]byte{0x47, 0x1f, 0xff, 0x10}, make([]byte, 184)...), 7)
-	p := demuxer{push: func(*video.Packet) {}, keySeen: func() {}, count: func(string, uint64) {}}
-	err := p.pour(endless{null}, func(camera.Found) error { return nil })
+	nullPackets := bytes.Repeat(append([]byte{0x47, 0x1f, 0xff, 0x10}, make([]byte, 184)...), 7)
+	p := demuxer{push: func(*video.Packet) {}, onKeyFrame: func() {}, count: func(string, uint64) {}}
+	err := p.demux(endless{nullPackets}, func(camera.Found) error { return nil })
 	var trouble *camera.Trouble
 	if !errors.As(err, &trouble) || trouble.Fault != transports.FaultNoPictures {
 		t.Errorf("it ended with %v", err)
@@ -175,9 +175,10 @@ func TestAStreamWithoutPicturesEnds(t *testing.T) {
 }
 
 func FuzzPour(f *testing.F) {
+	// The beginning of a program association table.
 	f.Add([]byte{0x47, 0x40, 0, 0x10, 0, 0, 0xb0, 0x0d, 0, 1, 0xc1, 0, 0, 0, 1, 0xf0, 0})
 	f.Fuzz(func(_ *testing.T, b []byte) {
-		p := demuxer{push: func(*video.Packet) {}, keySeen: func() {}, count: func(string, uint64) {}}
-		_ = p.pour(bytes.NewReader(b), func(camera.Found) error { return nil })
+		p := demuxer{push: func(*video.Packet) {}, onKeyFrame: func() {}, count: func(string, uint64) {}}
+		_ = p.demux(bytes.NewReader(b), func(camera.Found) error { return nil })
 	})
 }

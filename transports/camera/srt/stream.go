@@ -26,8 +26,8 @@ type Stream struct {
 	source   *video.Source
 	log      *slog.Logger
 
-	turn sync.Mutex // held by the connection whose pictures are being received
-	pour demuxer    // guarded by turn
+	demuxMu sync.Mutex // held by the connection whose pictures are being received
+	demuxer demuxer    // guarded by demuxMu
 
 	mu      sync.Mutex
 	conn    gosrt.Conn // nil: the stream isn't arriving
@@ -38,9 +38,9 @@ type Stream struct {
 	bad     map[string]uint64
 }
 
-// take receives the pictures of a connection until it ends. A new connection replaces the old one, which its
+// receive receives the pictures of a connection until it ends. A new connection replaces the old one, which its
 // sender must have lost.
-func (s *Stream) take(ctx context.Context, conn gosrt.Conn) {
+func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
 	defer func() { _ = conn.Close() }()
@@ -51,38 +51,38 @@ func (s *Stream) take(ctx context.Context, conn gosrt.Conn) {
 	if old != nil {
 		_ = old.Close()
 	}
-	s.turn.Lock()
-	defer s.turn.Unlock()
-	err := s.pour.pour(conn, func(f camera.Found) error {
+	s.demuxMu.Lock()
+	defer s.demuxMu.Unlock()
+	err := s.demuxer.demux(conn, func(f camera.Found) error {
 		s.mu.Lock()
 		s.codec, s.sound = f.Codec, f.Sound
 		s.mu.Unlock()
 		info := s.source.Info()
-		recoded := info.Codec != f.Codec && info.Codec != 0 && info.Online
-		info.Codec, info.Online, info.Powers = f.Codec, true, camera.WithSound(info.Powers, f.Sound, s.pour.ears)
+		codecChanged := info.Codec != f.Codec && info.Codec != 0 && info.Online
+		info.Codec, info.Online, info.Powers = f.Codec, true, camera.WithSound(info.Powers, f.Sound, s.demuxer.soundHelper)
 		s.source.Change(info)
-		if recoded {
+		if codecChanged {
 			s.source.Fail("codec_changed")
 		}
 		return nil
 	})
 	s.mu.Lock()
-	last := s.conn == conn
-	if last {
+	current := s.conn == conn
+	if current {
 		s.conn, s.since = nil, time.Now()
 		if !errors.As(err, &s.trouble) || ctx.Err() != nil {
 			s.trouble = nil
 		}
 	}
 	s.mu.Unlock()
-	if last {
+	if current {
 		info := s.source.Info()
 		info.Online = false
 		s.source.Change(info)
 	}
 }
 
-func (s *Stream) refused(why string, from net.Addr) {
+func (s *Stream) noteRefusal(why string, from net.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.bad[why]++
@@ -97,7 +97,7 @@ func (s *Stream) count(reason string, n uint64) {
 	s.bad[reason] += n
 }
 
-func (s *Stream) keySeen() {}
+func (s *Stream) onKeyFrame() {}
 
 // Name implements transports.Gateway.
 func (s *Stream) Name() string { return s.expected.Info.Name }
@@ -112,9 +112,10 @@ func (s *Stream) Run(ctx context.Context) error {
 func (s *Stream) State() transports.GatewayState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := transports.GatewayState{Name: s.Name(), Kind: "srt", Port: s.port, Up: s.conn != nil, Since: s.since, Bars: -1, Bad: maps.Clone(s.bad)}
+	st := transports.GatewayState{Name: s.Name(), Kind: "srt", Port: s.port, Up: s.conn != nil, Since: s.since,
+		Bars: unknownBars, Bad: maps.Clone(s.bad)}
 	if s.codec != 0 {
-		st.Facts = camera.SoundFacts([]transports.Fact{{Name: "codec", Value: s.codec.String()}}, s.sound, s.pour.ears)
+		st.Facts = camera.SoundFacts([]transports.Fact{{Name: "codec", Value: s.codec.String()}}, s.sound, s.demuxer.soundHelper)
 	}
 	if s.conn != nil {
 		var n gosrt.Statistics
