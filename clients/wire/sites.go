@@ -41,7 +41,8 @@ type SiteState struct {
 
 	// Release is the site's software release. Releases before cluster version 10 don't report it.
 	Release string `json:"release,omitempty"`
-	// ClusterVersion is the version that the site reported, or else the lowest that fits its traffic; 0: unknown.
+	// ClusterVersion is the version that the site reported, or else the lowest that fits its traffic; 0:
+	// unknown.
 	ClusterVersion uint32        `json:"cluster_version,omitempty"`
 	ShowsWarnings  bool          `json:"shows_warnings,omitempty"`   // it is known to show warnings and incident reports
 	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is known to show texts above 8192 octets

@@ -138,7 +138,8 @@ func TestRequestsFollowGenerationAndDialect(t *testing.T) {
 		{3, Dialect{}, Code, "$CCTCQ,0247718,2,1,2,3132333435,0*7A"},
 		{3, Dialect{PayloadLast: true, Frequency: 3}, Code, "$CCTCQ,0247718,3,1,2,,3132333435*4B"},
 	} {
-		if got := strings.TrimSpace(string(c.dialect.request(c.generation, 247718, c.coding, []byte("12345")).Append(nil))); got != c.want {
+		if got := strings.TrimSpace(string(c.dialect.request(c.generation, 247718, c.coding,
+			[]byte("12345")).Append(nil))); got != c.want {
 			t.Errorf("%s, not %s", got, c.want)
 		}
 	}

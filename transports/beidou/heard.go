@@ -37,7 +37,8 @@ func (s *session) handleCard(now time.Time, c Card) {
 		c.Bits = s.cfg.Bits
 	}
 	// Ignore a "no card" in the other generation's sentence: a card answers only queries of its own.
-	if current := s.status.Card; c.Number == 0 && c.Generation != current.Generation && (current.Number != 0 || current.Generation == 3) {
+	if current := s.status.Card; c.Number == 0 && c.Generation != current.Generation &&
+		(current.Number != 0 || current.Generation == 3) {
 		return
 	}
 	if c.Number != s.status.Card.Number {

@@ -56,7 +56,8 @@ func (l *fakeStream) Stream(ctx context.Context, begin func(Found) error) error 
 // withTwoStreams runs a camera with two streams, of 1.4 Mbit/s and 230 kbit/s.
 func withTwoStreams(t *testing.T, codec video.Codec, f func(sw *video.Switch, small *fakeStream)) {
 	bubble.Test(t, func(t *testing.T) {
-		sw, large, small := video.New(video.Deps{}), &fakeStream{packets: 6, codec: video.H264}, &fakeStream{packets: 1, codec: codec}
+		sw, large, small := video.New(video.Deps{}),
+			&fakeStream{packets: 6, codec: video.H264}, &fakeStream{packets: 1, codec: codec}
 		p, err := NewPull(PullConfig{Name: "dam", Kind: "rtsp", Info: video.Info{ID: fusion.ID{1}}}, sw, func(p *Pull) Caller {
 			large.push, small.push = p.Push, p.Source().Push
 			p.Double(small)

@@ -46,7 +46,8 @@ func (d *device) askCatalogue(ctx context.Context) {
 	})
 }
 
-// addLateEntries takes entries that arrive after the time limit. Platforms with thousands of cameras take minutes.
+// addLateEntries takes entries that arrive after the time limit. Platforms with thousands of cameras
+// take minutes.
 func (d *device) addLateEntries(m message) {
 	d.server.mu.Lock()
 	c := d.lateCatalogue

@@ -127,7 +127,8 @@ func TestAHigherPlatformHears(t *testing.T) {
 		loud := 0
 		r := ps.NewReader(func(p ps.Piece) {
 			if p.Type == ps.G711A && !p.Video {
-				loud += len(p.Data) - bytes.Count(p.Data, []byte{0xd5}) - bytes.Count(p.Data, []byte{0x55}) // both are A-law silence
+				// 0xd5 and 0x55 are silence in A-law.
+				loud += len(p.Data) - bytes.Count(p.Data, []byte{0xd5}) - bytes.Count(p.Data, []byte{0x55})
 			}
 		})
 		r.Write(b)

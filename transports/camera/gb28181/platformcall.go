@@ -111,8 +111,8 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	})
 }
 
-// requestedCamera returns the camera that a call is for. Some platforms call our own ID and name the camera in the
-// Subject header: its ID, the stream's number, and the receiver (GB/T 28181 §9.2.1).
+// requestedCamera returns the camera that a call is for. Some platforms call our own ID and name the
+// camera in the Subject header: its ID, the stream's number, and the receiver (GB/T 28181 §9.2.1).
 func (u *platformClient) requestedCamera(req *sip.Request) ID {
 	id := ID(sipstack.User(req.Recipient))
 	if _, offered := u.offers[id]; offered {

@@ -112,7 +112,8 @@ func (r *reception) block(now time.Time) rtcp.ReceptionReport {
 	expected := r.highest - r.first + 1
 	expectedSince, receivedSince := expected-r.atLastReport.expected, r.received-r.atLastReport.received
 	r.atLastReport.expected, r.atLastReport.received = expected, r.received
-	b := rtcp.ReceptionReport{SSRC: r.ssrc, LastSequenceNumber: r.highest, Jitter: uint32(r.jitter), LastSenderReport: r.lastSRTime}
+	b := rtcp.ReceptionReport{SSRC: r.ssrc, LastSequenceNumber: r.highest, Jitter: uint32(r.jitter),
+		LastSenderReport: r.lastSRTime}
 	if expected > r.received {
 		b.TotalLost = min(expected-r.received, 1<<23-1) // the field is a signed 24-bit number
 	}

@@ -300,7 +300,8 @@ func TestQuirks(t *testing.T) {
 		"wrong charset": {quirks: gbcamera.Quirks{Charset: true}, bad: func(c *counters) uint64 { return c.charset.Load() }},
 		"promises": {quirks: gbcamera.Quirks{Promises: true},
 			bad: func(c *counters) uint64 { return c.noPictures.Load() }, noPictures: true},
-		"endless catalogue": {quirks: gbcamera.Quirks{Claims: 1 << 20}, bad: func(c *counters) uint64 { return c.catalogue.Load() }},
+		"endless catalogue": {quirks: gbcamera.Quirks{Claims: 1 << 20},
+			bad: func(c *counters) uint64 { return c.catalogue.Load() }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -400,7 +401,8 @@ func TestSteeringAndRecordings(t *testing.T) {
 	if err := p.Play(0, noSeek); err != nil {
 		t.Fatal(err)
 	}
-	x.waitFor("it stands still", func() bool { n := d.Sent.Load(); time.Sleep(100 * time.Millisecond); return d.Sent.Load() == n })
+	x.waitFor("it stands still",
+		func() bool { n := d.Sent.Load(); time.Sleep(100 * time.Millisecond); return d.Sent.Load() == n })
 	if err := p.Play(4, noSeek); err != nil {
 		t.Fatal(err)
 	}
@@ -441,7 +443,8 @@ func TestABodyCamera(t *testing.T) {
 func talksInItsGroup(t *testing.T, tcpSetup string) {
 	var heard atomic.Int32
 	x := newSite(t, Config{Devices: []Device{{ID: deviceID, Password: password, Unit: 10801, Groups: []fusion.Number{group}}}}, 1)
-	d := x.registered(gbcamera.Config{Name: "张三", Quirks: gbcamera.Quirks{Speech: tcpSetup}, Heard: func([]byte) { heard.Add(1) }})
+	d := x.registered(gbcamera.Config{Name: "张三", Quirks: gbcamera.Quirks{Speech: tcpSetup},
+		Heard: func([]byte) { heard.Add(1) }})
 	x.waitFor("it talks", d.Talks)
 	x.waitFor("it is followed", func() bool { return d.Follows("MobilePosition") && d.Follows("Alarm") })
 	if err := d.Alarm(t.Context(), "落水"); err != nil {

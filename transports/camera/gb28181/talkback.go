@@ -193,7 +193,8 @@ func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error 
 	if err != nil {
 		return err
 	}
-	n := &speechCall{conn: l, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc, seq: uint16(sipstack.Random()),
+	n := &speechCall{conn: l, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc,
+		seq:  uint16(sipstack.Random()),
 		time: uint32(sipstack.Random())}
 	if n.ssrc == 0 {
 		n.ssrc = s.ssrc(false)
