@@ -53,15 +53,15 @@ type Gap struct {
 
 	mu          sync.Mutex // guards the fields below
 	turns       map[fusion.Site]*Turns
-	trouble     string // why nothing can be written, as a reason code for the console
-	importError string // the last error of an incoming file
+	trouble     map[fusion.Site]string // why nothing can be written, as a reason code for the console
+	importError string                 // the last error of an incoming file
 }
 
 // NewGap makes a Gap. turns has the schedule for each site that it writes files for. For a Gap that only
 // reads, out.Dir is empty; for one that only writes, in is nil.
 func NewGap(out Outlet, in *Inlet, turns map[fusion.Site]*Turns, d GapDeps) *Gap {
 	g := &Gap{deps: d, began: time.Now(), out: out, in: in, sites: slices.Sorted(maps.Keys(turns)), turns: turns}
-	g.out.Begin = g.begin
+	g.out.Begin, g.trouble = g.begin, make(map[fusion.Site]string)
 	if in != nil {
 		in.Patience = gapIncompleteTimeout
 	}
@@ -110,7 +110,7 @@ func (g *Gap) write(ctx context.Context) {
 		}
 		begun := time.Now()
 		for _, to := range g.sites {
-			g.noteWriteError(ctx, g.writeFor(ctx, to, begun))
+			g.noteWriteError(ctx, to, g.writeFor(ctx, to, begun))
 		}
 		wait.Reset(max(gapEvery, gapRestFactor*time.Since(begun)))
 	}
@@ -148,8 +148,8 @@ func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error
 	return nil
 }
 
-// noteWriteError stores why nothing can be written, and logs it once.
-func (g *Gap) noteWriteError(ctx context.Context, err error) {
+// noteWriteError stores why nothing can be written for a site, and logs it once.
+func (g *Gap) noteWriteError(ctx context.Context, to fusion.Site, err error) {
 	reason := ""
 	if err != nil && ctx.Err() == nil {
 		if reason = fusion.ReasonOf(err); fusion.FaultOf(err) == fusion.Broken || reason == "" {
@@ -158,10 +158,10 @@ func (g *Gap) noteWriteError(ctx context.Context, err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if reason != g.trouble && reason != "" {
-		g.deps.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "error", err)
+	if reason != g.trouble[to] && reason != "" {
+		g.deps.Log.WarnContext(ctx, "nothing can be written into the one-way directory", "site", to, "error", err)
 	}
-	g.trouble = reason
+	g.trouble[to] = reason
 }
 
 // watch imports incoming files.
@@ -222,9 +222,9 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 		return list
 	}
 	g.mu.Lock()
-	trouble := g.trouble
-	g.mu.Unlock()
+	defer g.mu.Unlock()
 	for _, to := range g.sites {
+		trouble := g.trouble[to]
 		link := relay.LinkStatus{Bearer: GapBearer, Remote: g.out.Dir, Since: state.Millis(g.began.UnixMilli()), Ready: trouble == "", OneWay: true, Trouble: trouble,
 			Queue: make([]queue.Queue, int(fusion.Routine)+1), Drains: make([]int64, int(fusion.Routine)+1)}
 		i := slices.IndexFunc(list, func(c relay.Contact) bool { return c.Site == to })
