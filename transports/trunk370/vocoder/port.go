@@ -173,15 +173,15 @@ func greet(ctx context.Context, conn io.Writer, answers <-chan answer) (product 
 		if _, err = ask(ctx, parityOff(), conn, fieldParityMode, answers); err != nil {
 			continue
 		}
-		name, err := ask(ctx, packet(nil, typeControl, fieldProduct), conn, fieldProduct, answers)
+		product, err = ask(ctx, packet(nil, typeControl, fieldProduct), conn, fieldProduct, answers)
 		if err != nil {
 			continue
 		}
 		if _, err = ask(ctx, packet(nil, typeControl, fieldRate, rateDMR), conn, fieldRate, answers); err != nil {
 			continue
 		}
-		name, _, _ = strings.Cut(name, "\x00")
-		return name, nil
+		product, _, _ = strings.Cut(product, "\x00")
+		return product, nil
 	}
 	return "", err
 }
