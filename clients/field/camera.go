@@ -138,11 +138,11 @@ func (c *camera) film(ctx context.Context, bps uint64) error {
 		defer close(done)
 		c.read(out)
 	}()
-	changed := c.waitForStop(ctx, done, bps)
+	stopped := c.waitForStop(ctx, done, bps) || ctx.Err() != nil
 	cancel()
 	<-done
 	err = cmd.Wait()
-	if changed || ctx.Err() != nil && err == nil {
+	if stopped {
 		return nil
 	}
 	return errors.Join(err, errors.New("it has no more pictures"))
