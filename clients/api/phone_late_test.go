@@ -70,7 +70,7 @@ func TestWordsFromBeforeAnExerciseStayReal(t *testing.T) {
 
 func TestAnAgeIsLeftOutWhileTheSiteHasOlderNodes(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), 60_000, dutyPosition)); m.Written != 0 {
+	if m := must[state.Message](t)(postText(t, login(t, h, "alice"), time.Minute, dutyPosition)); m.Written != 0 {
 		t.Errorf("%+v", m)
 	}
 }

@@ -92,19 +92,20 @@ func (s *Socket) Send(v any) error {
 }
 
 // Next returns the next message other than a ping.
-func (s *Socket) Next(ctx context.Context) (Frame, error) {
-	select {
-	case f := <-s.frames:
-		return f, nil
-	default:
-	}
+func (s *Socket) Next(ctx context.Context) (_ Frame, err error) {
 	select {
 	case f := <-s.frames:
 		return f, nil
 	case <-s.done:
-		return Frame{}, fmt.Errorf("peer: WebSocket ended: %w", s.err)
+		err = fmt.Errorf("peer: WebSocket ended: %w", s.err)
 	case <-ctx.Done():
-		return Frame{}, fmt.Errorf("peer: WebSocket: %w", ctx.Err())
+		err = fmt.Errorf("peer: WebSocket: %w", ctx.Err())
+	}
+	select {
+	case f := <-s.frames: // it came before the end
+		return f, nil
+	default:
+		return Frame{}, err
 	}
 }
 

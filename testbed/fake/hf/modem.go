@@ -132,9 +132,10 @@ func (m *Modem) connect(callSign string) {
 		if other := m.air.find(callSign); heard && other != nil && other != m && other.accept(m) {
 			m.mu.Lock()
 			m.calling, m.peer = false, other
+			caller := m.callSign
 			m.mu.Unlock()
 			for _, x := range []*Modem{m, other} {
-				x.notify("CONNECTED %s %s 500", m.callSign, callSign)
+				x.notify("CONNECTED %s %s 500", caller, callSign)
 			}
 			m.air.runLink(m, other)
 			return
