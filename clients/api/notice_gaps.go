@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// silentSites lists the sites that haven't acknowledged a notice in time, each with the likely reason.
+// silentSites lists the sites that haven't said that they got a notice in time, or have ended it early,
+// each with the likely reason.
 func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteState) ([]wire.SilentSite, error) {
 	silent, err := delivery.SilentSites(v, n, msOf(s.deps.Now()), s.answersAreDue(n))
 	var list []wire.SilentSite
@@ -37,7 +38,13 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	for _, site := range late {
 		list = append(list, wire.SilentSite{SentSite: site, Reason: "expired_there"})
 	}
-	return list, cmp.Or(err, readErr)
+	ended, endedErr := v.EndedSites(n)
+	for _, t := range ended {
+		if site := (state.SentSite{Site: t.Site, Name: t.Name}); !slices.Contains(late, site) {
+			list = append(list, wire.SilentSite{SentSite: site, Reason: string(t.Cause) + "_there"})
+		}
+	}
+	return list, cmp.Or(err, readErr, endedErr)
 }
 
 // answersAreDue reports whether sites should have acknowledged a notice by now. A time equally far in the

@@ -14,7 +14,7 @@ type NoticeInfo struct {
 	Tally   state.Tally          `json:"tally"`
 	Sites   []state.SiteTally    `json:"sites,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"`
-	Silent  []SilentSite         `json:"silent,omitempty"` // their recipients aren't counted in Tally
+	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people, unless they are in Sites
 	// Unlisted are sites that have reported a count of unreached people, but are late in sending the names.
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
 	// Stalled are sites that have stopped sending. Their people count as unreachable.
@@ -25,11 +25,13 @@ type NoticeInfo struct {
 	Newer []fusion.ID `json:"newer,omitempty"`
 }
 
-// SilentSite is a subordinate site, at any depth, that hasn't confirmed the timely arrival of a notice.
+// SilentSite is a subordinate site, at any depth, that hasn't confirmed the timely arrival of a notice,
+// or has ended it early.
 type SilentSite struct {
 	state.SentSite
 	// Reason is link_down, no_word or expelled; flash_sent or flash_read for an older release, which gets a flash message
 	// instead; expired_there if it arrived after its end by that site's clock; or empty if it was sent only just now.
+	// It is stopped_there, cancelled_there or replaced_there if the site has ended a notice that is open here.
 	Reason string `json:"reason,omitempty"`
 }
 

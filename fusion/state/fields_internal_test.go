@@ -27,6 +27,7 @@ var opFieldsSince = map[string]uint32{
 	"op 61 2 10": 10, "op 61 2 11": 10, "op 61 2 12": 10,
 	"op 61 2 5 10": 10, "op 61 2 5 11": 10, "op 61 2 5 12": 10,
 	"op 61 3 22 9": 10, "op 61 3 22 10": 10, "op 61 3 25": 10, "op 61 3 26": 10, "op 61 3 27": 10,
+	"op 61 2 6": 10, // why a notice has ended at a site
 }
 
 // neverProposed lists the new fields that no proposer fills: the payload's type also serves as a stored object, or for

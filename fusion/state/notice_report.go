@@ -92,7 +92,7 @@ func (c *change) sendTallies(n Notice, dest fusion.Site, total Tally) {
 		level = fusion.Immediate
 	}
 	o := op.Op{ID: c.ownOpID(about, dest), Type: op.EvidenceSent, Precedence: uint8(level), Exercise: n.Exercise}
-	x := evidenceOp{Notice: n.ID, Sites: c.talliesForSitesAbove(n), Cause: n.Cause}
+	x := evidenceOp{Notice: n.ID, Sites: c.talliesForSitesAbove(n, dest), Cause: n.Cause}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{dest})
 }
 
@@ -150,6 +150,12 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 	l := c.openList(n)
 	speaksFor := func(s fusion.Site) bool { return s == o.Origin || s.Valid() && c.mayIntroduce(o.Origin, s) }
 	for _, t := range x.Sites {
+		if t.Site == o.Origin {
+			t.Cause = x.Cause
+		}
+		if !t.Cause.valid() || !c.obstaclesEnabled() {
+			t.Cause = ""
+		}
 		if speaksFor(t.Site) && err == nil {
 			err = l.takeTally(t)
 		}
@@ -184,7 +190,10 @@ func (l *recipientList) takeTally(t SiteTally) error {
 		l.takeSilent(SentSite{Site: t.Site, Name: t.Name})
 	}
 	k := siteTallyKey(l.notice.ID, t.Site)
-	if old, _ := kv.Get[SiteTally](l.change, k); t.Version > old.Version {
+	old, there := kv.Get[SiteTally](l.change, k)
+	// An older site in between passes the same tally on without its cause.
+	addsCause := there && t.Version == old.Version && old.Cause == "" && t.Cause != ""
+	if t.Version > old.Version || addsCause {
 		l.change.Save(k, t)
 		l.retally(old.Tally, t.Tally)
 		l.noteSiteProgress(old, t)

@@ -34,6 +34,19 @@ func (v *View) LateSites(n Notice) (late []SentSite, err error) {
 	return late, cmp.Or(err1, err2)
 }
 
+// EndedSites lists the sites below that have stopped, cancelled or replaced a notice that is still open here.
+// Nobody there is called for it any more, or becomes overdue.
+func (v *View) EndedSites(n Notice) ([]SiteTally, error) {
+	if !n.Open() {
+		return nil, nil
+	}
+	sites, err := v.NoticeSites(n.ID)
+	return slices.DeleteFunc(sites, func(s SiteTally) bool {
+		changed := n.Kind.Warns() && (s.Cause == NoticeCancelled || s.Cause == NoticeReplaced)
+		return !changed && s.Cause != NoticeStopped
+	}), err
+}
+
 // UnlistedSites lists the sites below that count unreached people, and whose list of names hasn't arrived.
 func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 	sites, err := v.NoticeSites(id)
@@ -64,10 +77,14 @@ func silentSites(r kv.Source, n Notice) []SentSite {
 
 // talliesForSitesAbove returns the tallies of all sites. A silent site gets one of version 0, which the first
 // release with notices ignores.
-func (c *change) talliesForSitesAbove(n Notice) []SiteTally {
+func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
 	list := kv.List[SiteTally](c, listKey(n.ID, siteTallyTag))
+	readsCauses := releaseOf(c, dest).Version >= ObstaclesSince
 	for i := range list {
 		list[i].Tally = list[i].withoutObstacles()
+		if !readsCauses {
+			list[i].Cause = ""
+		}
 	}
 	if c.obstaclesEnabled() {
 		for _, s := range silentSites(c, n) {

@@ -205,6 +205,8 @@ type SiteTally struct {
 	Came    Millis      `json:"came" cbor:"3,keyasint"` // when the site got the notice
 	Version uint64      `json:"-" cbor:"4,keyasint"`
 	Tally   `cbor:"5,keyasint"`
+	// Cause says why the notice has ended at a site below.
+	Cause NoticeEnd `json:"cause,omitempty" cbor:"6,keyasint,omitempty"`
 }
 
 // PlaceTally counts the recipients in one division.

@@ -124,23 +124,28 @@ func (l *list) addUnwarnedSites(n state.Notice, due bool) {
 		if p := l.inTransit(s.Site); p.state == Unreachable && slices.Contains(n.Below, s.Site) {
 			l.noteSite(s.Site, p)
 		} else if s.Overdue {
-			l.noteUnwarnedSite(s.SentSite)
+			l.noteUnwarnedSite(s.SentSite, NotWarned)
 		}
 	}
 	late, err := l.view.LateSites(n)
 	l.found(err)
 	for _, s := range late {
-		l.noteUnwarnedSite(s)
+		l.noteUnwarnedSite(s, NotWarned)
+	}
+	ended, err := l.view.EndedSites(n)
+	l.found(err)
+	for _, s := range ended {
+		l.noteUnwarnedSite(state.SentSite{Site: s.Site, Name: s.Name}, EndedThere)
 	}
 }
 
 // noteUnwarnedSite keeps the site's name, which may be known only from the site in between.
-func (l *list) noteUnwarnedSite(s state.SentSite) {
+func (l *list) noteUnwarnedSite(s state.SentSite, why Reason) {
 	if l.reportedNames == nil {
 		l.reportedNames = make(map[fusion.Site]string)
 	}
 	l.reportedNames[s.Site] = s.Name
-	l.noteSite(s.Site, unreachable(NotWarned))
+	l.noteSite(s.Site, unreachable(why))
 }
 
 // addForeignMembers names the other sites' members of a notice's groups. Its own list leaves them out.

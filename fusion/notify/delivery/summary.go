@@ -48,6 +48,7 @@ const (
 	Expired     Reason = "expired"
 	StoreFull   Reason = "store_full"
 	OldRelease  Reason = "old_release" // the site has it, but its release may not show it
+	EndedThere  Reason = "ended_there" // the site has stopped, cancelled or replaced a warning that is in force
 )
 
 // Advice says what the sender can do instead.

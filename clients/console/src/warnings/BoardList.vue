@@ -3,7 +3,6 @@ import { computed } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { useSites } from '../sites/store'
 import Icon from '../ui/Icon.vue'
 import { now, span, stamp } from '../ui/time'
 import type { Notice, Recipient } from '../wire/types'
@@ -12,6 +11,7 @@ import PageTurner from './PageTurner.vue'
 import { useRecipients } from './paging'
 import { board, keyOf, settled } from './recipients'
 import { useWarnings } from './store'
+import { whoCalls } from './unreached'
 import { meansOf, resultOf, word } from './words'
 
 /** One list of the call board. */
@@ -69,7 +69,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <button class="small grow" data-testid="board-confirm" @click="emit('open', r, false)">{{ $t('warnings.board.confirm') }}</button>
         </div>
         <small v-else-if="!settled(r) && r.site !== session.site?.number" class="dim">
-          {{ $t('warnings.board.other_site', { site: useSites().nameOf(r.site) }) }}
+          {{ whoCalls(r, notice.id) }}
         </small>
       </article>
     </div>

@@ -7,7 +7,7 @@ import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import { now } from '../ui/time'
-import { deliveryOf, stateOfOutlet, stateOfSite, withheld } from './delivery'
+import { deliveryOf, endedThere, stateOfOutlet, stateOfSite, withheld } from './delivery'
 import { lifts } from './own'
 import { useRecipients } from './paging'
 import { useReading } from './reading'
@@ -35,6 +35,7 @@ const unlisted = computed(() => !!info.value && !info.value.listed && !info.valu
 const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
 const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
 const silent = computed(() => info.value?.silent ?? [])
+const uncounted = computed(() => silent.value.filter((s) => !endedThere(s)).length)
 const outlets = computed(() => info.value?.outlets ?? [])
 const inTime = (site: number) => site !== session.site?.number && !silent.value.some((s) => s.site === site)
 const sites = computed(() => [
@@ -52,7 +53,7 @@ const nameless = computed(() =>
   (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))
 const unreachedPeople = computed(() => [
   ...foreign.value, ...nameless.value.map(unlistedSite), ...stalled.value.map(stalledSite),
-  ...people.value.map(unreachedPerson),
+  ...people.value.map((r) => unreachedPerson(r, props.notice.id)),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const newer = computed(() => info.value?.newer?.[0])
@@ -99,7 +100,7 @@ const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.k
         {{ $t('warnings.unchecked', { names: unchecked.join('、') }) }}
       </b>
       <b v-if="tally.withheld" class="dim">{{ $t('warnings.withheld', { n: tally.withheld }) }}</b>
-      <b v-if="silent.length" class="warn">{{ $t('warnings.without_silent', { n: silent.length }) }}</b>
+      <b v-if="uncounted" class="warn">{{ $t('warnings.without_silent', { n: uncounted }) }}</b>
     </section>
   </div>
 </template>

@@ -5,7 +5,6 @@ import { useCalls } from '../calls/store'
 import { usePeople } from '../people/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
-import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
@@ -14,6 +13,7 @@ import { get, post } from '../wire/http'
 import type { Contact, Notice, Placing, Recipient } from '../wire/types'
 import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
+import { whoCalls } from './unreached'
 import { meansOf, resultOf, word } from './words'
 import RealMark from '../plans/RealMark.vue'
 
@@ -66,7 +66,7 @@ onMounted(async () => {
         <RealMark :mark="notice.exercise" />
         {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}
       </p>
-      <p v-if="!ours" class="warn">{{ $t('warnings.board.other_site', { site: useSites().nameOf(r.site) }) }}</p>
+      <p v-if="!ours" class="warn">{{ whoCalls(r, notice.id) }}</p>
       <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
       <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>
       <div v-if="acts" class="row">

@@ -28,6 +28,10 @@ export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
   }
 }
 
+/** Whether a site got a notice, and has ended it while it is open here. */
+export const endedThere = (s: SilentSite): boolean =>
+  ['stopped_there', 'cancelled_there', 'replaced_there'].includes(s.reason ?? '')
+
 export const stateOfSite = (s: SilentSite): DeliveryState => (s.reason ? 'unreachable' : 'sent')
 
 /** An outlet only says that it has taken a warning, so that is never more than sent. */

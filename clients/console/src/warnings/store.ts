@@ -10,7 +10,7 @@ import { go } from '../ui/view'
 import { divisions as names, readDivisions } from '../video/places'
 import { all, get, query } from '../wire/http'
 import type { Event, ID, KnownDivision, List, Notice, NoticeInfo, NoticeProgress, Tally } from '../wire/types'
-import { deliveryOf } from './delivery'
+import { deliveryOf, endedThere } from './delivery'
 import { shortCode } from './division'
 import { useForeign } from './foreign'
 import type { Form } from './form'
@@ -64,11 +64,15 @@ export const useWarnings = defineStore('warnings', () => {
   const unreachedIn = (lists: boolean) => computed(() =>
     open.value.filter((n) => (n.kind === 'call_list') === lists).reduce((sum, n) => sum + unreachedOf(n), 0))
   const [unreached, unreachedByLists] = [unreachedIn(false), unreachedIn(true)]
-  const silentNames = computed(() => [...new Set(open.value.flatMap((n) => silentOf(n.id)).map((s) => s.name))])
-  watch(silentNames, (now, before) => {
-    const names = now.filter((name) => !before.includes(name)).join('、')
-    if (names && writes.value) toast(i18n.global.t('warnings.sites_silent', { names }), 'error')
-  })
+  function announceSites(text: string, ended: boolean): void {
+    const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === ended)
+    watch(() => [...new Set(sites().map((s) => s.name))], (now, before) => {
+      const names = now.filter((name) => !before.includes(name)).join('、')
+      if (names && writes.value) toast(i18n.global.t(text, { names }), 'error')
+    })
+  }
+  announceSites('warnings.sites_silent', false)
+  announceSites('warnings.sites_ended', true)
 
   /** Takes a notice from an answer. A copy that an event has brought is newer. */
   function take({ tally, ...n }: NoticeInfo): void {

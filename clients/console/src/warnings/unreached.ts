@@ -1,31 +1,40 @@
 import type { UnreachedLine } from '../delivery/delivery'
-import type { Attempt, Recipient, SilentSite, SiteTally, StalledSite } from '../wire/types'
+import type { Attempt, ID, Recipient, SilentSite, SiteTally, StalledSite } from '../wire/types'
 import { i18n } from '../i18n'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSites } from '../sites/store'
+import { endedThere } from './delivery'
 import { keyOf } from './recipients'
+import { useWarnings } from './store'
 import { failureOf, meansOf, word } from './words'
 
 // The reason and the advice for each person, site and outlet that a notice doesn't reach.
 
 const { t } = i18n.global
 
-function adviceFor(r: Recipient): string {
+/** Says that another site calls a person, or why it no longer does. */
+export function whoCalls(r: Recipient, notice: ID): string {
+  const ended = useWarnings().silentOf(notice).find((s) => s.site === r.site && endedThere(s))
+  if (ended) return `${ended.name} · ${word('unreached', ended.reason!)}`
+  return t('warnings.board.other_site', { site: useSites().nameOf(r.site) })
+}
+
+function adviceFor(r: Recipient, notice: ID): string {
   if (r.covered) return t('warnings.covered')
-  if (r.site !== useSession().site?.number) return t('warnings.board.other_site', { site: useSites().nameOf(r.site) })
+  if (r.site !== useSession().site?.number) return whoCalls(r, notice)
   const deputy = r.deputy ? ` · ${t('warnings.board.deputy', { name: useRecord().nameOf(r.deputy) })}` : ''
   return word('advice', r.unreachable ?? '') + deputy
 }
 
-export const unreachedPerson = (r: Recipient): UnreachedLine => ({
+export const unreachedPerson = (r: Recipient, notice: ID = ''): UnreachedLine => ({
   key: keyOf(r), name: [r.name, r.duty].filter(Boolean).join(' '), reason: word('unreached', r.unreachable ?? ''),
-  advice: adviceFor(r),
+  advice: adviceFor(r, notice),
 })
 
 export const unreachedSite = (s: SilentSite): UnreachedLine => ({
   key: `site-${s.site}`, name: t('warnings.whole_site', { name: s.name || s.site }),
-  reason: word('unreached', s.reason ?? ''), advice: t('warnings.advice.site'),
+  reason: word('unreached', s.reason ?? ''), advice: word('advice', endedThere(s) ? 'ended_there' : 'site'),
 })
 
 /** A site that has the warning, and hasn't yet said which of its people don't. */

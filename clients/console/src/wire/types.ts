@@ -446,6 +446,7 @@ export type DeliveryReason =
     | 'expired'
     | 'store_full'
     | 'old_release'
+    | 'ended_there'
 
 /** delivery.State */
 export type DeliveryState = 'unreachable' | 'waiting' | 'sent' | 'delivered' | 'confirmed'
@@ -2403,6 +2404,7 @@ export interface SiteTally {
   unreachable?: number
   bounced?: number
   withheld?: number
+  cause?: NoticeEnd
 }
 
 /** wire.SiteTrust */

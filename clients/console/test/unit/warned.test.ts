@@ -175,3 +175,21 @@ it('names the people whose text has no delivery report after 45 seconds', async 
   await pass(1000)
   expect(at('unreported').textContent).toMatch(/^1 人还没有送达回执.*：测试甲。/)
 })
+
+it('names a site that has lifted the warning, and no longer says that it calls its people', async () => {
+  const silent = [{ site: 3, name: '岩坦镇', reason: 'cancelled_there' }]
+  const tally = { listed: 1, sent: 0, delivered: 0, confirmed: 0, unreachable: 1, to_call: 1 }
+  const notice = { id: 'n', kind: 'alert', colour: 'red', at: 1, listed: 1, tally, silent } as NoticeInfo
+  vi.stubGlobal('fetch', (url: string) => {
+    const person = { site: 3, unit: 30100, name: '赵建岩', unreachable: 'no_answer' }
+    const items = url.includes('/notice-gaps') ? [{ notice: 'n', silent }] : [person]
+    const answer = url.endsWith('/notices/n') ? notice : { items }
+    return Promise.resolve({ ok: true, text: () => Promise.resolve(JSON.stringify(answer)) })
+  })
+  useWarnings().take(notice)
+  hide = show(NoticeDelivery, { notice })
+  await pass(1000)
+  expect(at('delivery-sites').textContent).toMatch(/岩坦镇.*已解除此预警.*请电话/s)
+  expect(at('delivery-people').textContent).toMatch(/赵建岩.*不再叫应/s)
+  expect(at('delivery-people').textContent).not.toMatch(/负责叫应|未计入/)
+})
