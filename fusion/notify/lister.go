@@ -80,7 +80,8 @@ func (l *lister) next(v *state.View) (*listing, error) {
 	open := make(map[fusion.ID]*listing, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
 		x := cmp.Or(l.known[ids[i]], &listing{})
-		if open[ids[i]] = x; x.notice.ID.IsZero() || x.notice.Watched != 0 {
+		awaitsWarning := x.notice.Orphan && x.notice.Kind == state.WarningCancelled
+		if open[ids[i]] = x; x.notice.ID.IsZero() || x.notice.Watched != 0 || awaitsWarning {
 			x.notice, err = v.Notice(ids[i])
 		}
 	}

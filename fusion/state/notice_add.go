@@ -118,12 +118,38 @@ func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 	}
 	if n.Kind == WarningCancelled {
 		earlier = append(c.endLocalChanges(n), earlier...)
+		if len(earlier) == 0 && refersToOwn(w) && c.obstaclesEnabled() {
+			n.Title = cmp.Or(n.Title, "原预警不详") // our identifiers mean nothing to people
+		}
 		n.titleCancellation(earlier)
 	} else if isLocalChange(w) {
 		c.endLateChange(n, earlier)
 	}
 	n.Orphan = w.Kind != warning.Alert && len(earlier) == 0
+	c.completeCancellation(*n)
 	return earlier
+}
+
+func refersToOwn(w warning.Warning) bool {
+	return len(w.Refers) > 0 && strings.HasPrefix(w.Refers[0].Sender, ownSender)
+}
+
+// completeCancellation gives a cancellation the title and colour of its warning, which has come after it. If that
+// ends an earlier message, the cancellation is listed again, to reach the people who got that one.
+func (c *change) completeCancellation(late Notice) {
+	if late.Cause != NoticeCancelled || !c.obstaclesEnabled() {
+		return
+	}
+	n, _ := kv.Get[Notice](c, noticeKey(late.ReplacedBy))
+	if !slices.Equal(n.Replaces, []fusion.ID{late.ID}) {
+		return
+	}
+	n.fillFromWarning()
+	n.titleCancellation([]Notice{late})
+	if n.Open() && len(late.Replaces) > 0 {
+		n.Listed = 0
+	}
+	c.saveNotice(n)
 }
 
 // replaceNotice makes a new message follow an old one, and returns the old one, which has ended.

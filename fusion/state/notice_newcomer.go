@@ -44,8 +44,12 @@ func (c *change) warningsForSitesBelow() (list []Notice) {
 }
 
 func (c *change) sendLate(n Notice, to []fusion.Site) {
+	sent := n
+	if i := slices.IndexFunc(to, func(s fusion.Site) bool { return slices.Contains(n.Below, s) }); i >= 0 {
+		sent = c.forReturningSite(n, to[i])
+	}
 	n.Below = slices.Compact(slices.Sorted(slices.Values(append(n.Below, to...))))
-	c.sendNotice(n, to)
+	c.sendNotice(sent, to)
 	c.sendAsFlash(n, to)
 	c.saveNotice(n)
 	l := c.openList(n)
@@ -62,16 +66,44 @@ func (c *change) markSitesUnreached(n Notice, sites []fusion.Site) {
 	l.close()
 }
 
-// maxMissedOctets leaves most of a command's octets to the warnings in force. Those must go last, or an older
+// Missed changes leave most of a command's room to the warnings in force. Those must go last, or an older
 // release would tell its people an old all-clear after a new warning.
-const maxMissedOctets = 48 << 10
+const (
+	maxMissedOctets = 48 << 10
+	maxLateOctets   = 96 << 10 // together with the flash warnings in force, which are written several times
+	letterOctets    = 512      // counted for each message, beside its warning
+)
+
+func (c *change) octetsOf(n Notice) int { return len(c.Encode(n.Warning)) + letterOctets }
+
+// roomForMissed returns the octets that a site's red and orange warnings leave for its missed changes.
+func (c *change) roomForMissed(p Peer) int {
+	room := maxLateOctets
+	for _, n := range c.warningsForSitesBelow() {
+		if n.Level() == fusion.Flash && n.inForceAt(p) {
+			room -= c.octetsOf(n)
+		}
+	}
+	return min(room, maxMissedOctets)
+}
+
+// inForceAt reports whether warnNewcomers sends a notice to a site below.
+func (n Notice) inForceAt(p Peer) bool {
+	return n.Open() && n.Kind.Warns() && !n.Audience.NamedOnly && n.Warning.Touches(DivisionOf(p.Code))
+}
+
+// forReturningSite makes a message refer back to the last one that a site has answered.
+func (c *change) forReturningSite(n Notice, s fusion.Site) Notice {
+	return c.referringBack(n, func(id fusion.ID) bool { return c.hasAnswered(s, id) })
+}
 
 // sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
-// An update that was replaced meanwhile goes too, since the next message may refer to that one alone.
+// Only the last message of each goes, so that nobody is warned by an update that is over.
 func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
 	if cut == 0 || !c.obstaclesEnabled() {
 		return
 	}
+	peer := c.peerOf(s)
 	var missed []Notice
 	mayHold := map[fusion.ID]bool{} // the notices that the site may think are in force, and their successors
 	kv.Scan(c, tNoticeTime.Key(), tNoticeTime.Key().Time(int64(cut-cutSiteCountsFor)), false, func(k kv.Key, _ []byte) bool {
@@ -80,18 +112,20 @@ func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
 			return true
 		}
 		follows := slices.ContainsFunc(n.Replaces, func(id fusion.ID) bool { return mayHold[id] })
-		end := n.Warning.End()
-		mayHold[n.ID] = follows || n.At <= cut && (end.IsZero() || end.UnixMilli() > int64(c.at()))
-		if follows && !(n.Open() && n.Kind.Warns()) && !c.hasAnswered(s, n.ID) { // warnNewcomers sends those in force
+		mayHold[n.ID] = follows || n.At <= cut && c.unexpired(n)
+		missed = slices.DeleteFunc(missed, func(old Notice) bool {
+			return slices.Contains(n.Replaces, old.ID) && !c.hasAnswered(s, n.ID)
+		})
+		if follows && !n.inForceAt(peer) && !c.hasAnswered(s, n.ID) {
 			missed = append(missed, n)
 		}
 		return true
 	})
-	room := maxMissedOctets
+	room := c.roomForMissed(peer)
 	for _, n := range missed {
-		encoded, _ := n.Warning.MarshalBinary() // it was stored in this form
-		if len(encoded) <= room && c.Roomy() {  // otherwise the site stays named as not reached
-			room -= len(encoded)
+		n = c.forReturningSite(n, s)
+		if size := c.octetsOf(n); size <= room && c.Roomy() { // otherwise the site stays named as not reached
+			room -= size
 			c.sendNotice(n, []fusion.Site{s})
 			c.flashAgain(n, s)
 		}

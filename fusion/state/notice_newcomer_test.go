@@ -176,3 +176,78 @@ func TestASiteThatIsEnrolledAgainKeepsOnlyTheLastUpdateOpen(t *testing.T) {
 		t.Errorf("open are %v, want only %v", open, last)
 	}
 }
+
+func TestASiteThatIsEnrolledAgainGetsNoUpdateThatWasReplaced(t *testing.T) {
+	city, county, warned := cutOut(t)
+	last := "a"
+	for i := range 2 * state.MaxReferences {
+		city.warn(rainstorm(warning.Update, fmt.Sprint("b", i), i+1, last))
+		last = fmt.Sprint("b", i)
+	}
+	lifted := city.warn(rainstorm(warning.Cancel, "c", 50, last))
+	city.enrolAgain(county)
+	all := must[[]state.Notice](t)(county.view().Notices(0, 0, fusion.ID{}, 0))
+	if by := county.notice(warned).ReplacedBy; len(all) != 2 || by != lifted {
+		t.Errorf("the county has %d notices, and its warning was ended by %v", len(all), by)
+	}
+}
+
+func TestMissedCancellationsLeaveTheRoomToRedWarnings(t *testing.T) {
+	sent := func(lift bool) (red int) {
+		city, county, _ := cutOut(t)
+		cancel := rainstorm(warning.Cancel, "b", 1, "a")
+		cancel.Warning.Note = strings.Repeat("停", 12_000)
+		if lift {
+			city.warn(cancel)
+		}
+		for i := range 60 {
+			n := rainstorm(warning.Alert, fmt.Sprint("c", i), 2)
+			n.Warning.Parts[0].Texts[0].Description = strings.Repeat("雨", 2500)
+			city.warn(n)
+		}
+		city.enrolAgain(county)
+		for _, id := range must[[]fusion.ID](t)(county.view().OpenNotices()) {
+			if strings.HasPrefix(county.notice(id).Warning.ID.Identifier, "c") {
+				red++
+			}
+		}
+		return red
+	}
+	if with, without := sent(true), sent(false); with < without {
+		t.Errorf("%d red warnings went beside a cancellation, and %d without it", with, without)
+	}
+}
+
+func TestARestoredSiteEndsAWarningThatWasChangedSinceItsBackup(t *testing.T) {
+	for kind, title := range map[warning.Kind]string{warning.Cancel: "预警解除：暴雨红色预警", warning.Update: "暴雨红色预警"} {
+		for _, lostLast := range []bool{true, false} {
+			all := warningTree(t)
+			city, county := all[1], all[2]
+			city.warn(rainstorm(warning.Alert, "a", 0))
+			exchange(city, county)
+			old := county.backup()
+			city.warn(rainstorm(warning.Update, "b", 1, "a"))
+			city.warn(rainstorm(warning.Update, "c", 2, "b"))
+			exchange(city, county)
+			last := city.warn(rainstorm(kind, "d", 3, "c"))
+			if lostLast {
+				exchange(city, county)
+			}
+			county = old.restored(county.now)
+			exchange(city, county)
+			exchange(city, county)
+			open, n := must[[]fusion.ID](t)(county.view().OpenNotices()), county.notice(last)
+			if len(open) != 1 || !n.Open() || n.Orphan || n.Title != title || n.Colour != warning.Red {
+				t.Errorf("%s, lost %t: %d are open; the last is %q, orphan %t", kind, lostLast, len(open), n.Title, n.Orphan)
+			}
+		}
+	}
+}
+
+func TestACancellationOfAnUnknownWarningIsNotTitledWithOurOwnID(t *testing.T) {
+	s, n := federated(t, 2), rainstorm(warning.Cancel, "b", 1)
+	n.Warning.Refers = []warning.ID{state.OwnWarningID(1, fusion.ID{1})}
+	if title := s.notice(s.warn(n)).Title; title != "预警解除：原预警不详" {
+		t.Error(title)
+	}
+}

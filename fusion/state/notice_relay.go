@@ -148,11 +148,3 @@ func (l *recipientList) escalate() {
 		l.reportTo(parent)
 	}
 }
-
-// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only what still
-// applies, so that its people aren't warned of something that is over.
-func (c *change) noticeAgain(n Notice, dest fusion.Site) {
-	if n.Open() || n.Kind == WarningCancelled || slices.Contains(n.Above, dest) {
-		c.sendNotice(n, []fusion.Site{dest})
-	}
-}

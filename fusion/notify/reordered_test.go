@@ -1,0 +1,34 @@
+package notify_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
+)
+
+func TestACancellationThatOvertakesAnUpdateReachesThePeopleWhoWereWarned(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001})
+		s.start("a", "sms")
+		first := *s.notice(s.warn(warning.Yellow)).Warning
+		update, cancel := first, first
+		update.Kind, update.ID.Identifier, update.Refers = warning.Update, "b", []warning.ID{first.ID}
+		cancel.Kind, cancel.ID.Identifier, cancel.Refers = warning.Cancel, "c", []warning.ID{update.ID}
+		cancel.Parts = nil
+		s.runUntil(time.Minute)
+		s.do(command.NoticeAdd, state.Notice{Warning: &cancel})
+		s.runUntil(2 * time.Minute)
+		s.do(command.NoticeAdd, state.Notice{Warning: &update})
+		s.runUntil(3 * time.Minute)
+		got := s.sent("sms", "")
+		if len(got) != 2 || !strings.Contains(got[1].text, "解除") || !strings.Contains(got[1].text, "暴雨") {
+			t.Errorf("%+v", got)
+		}
+	})
+}

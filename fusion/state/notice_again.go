@@ -1,0 +1,83 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only what still
+// applies, or ends what it holds, so that its people aren't warned of something that is over.
+func (c *change) noticeAgain(n Notice, dest fusion.Site) {
+	above := slices.Contains(n.Above, dest)
+	down := !above && c.obstaclesEnabled()
+	switch {
+	case down && c.ledger().Owes(dest, noticeRef(n.ID)): // endedUpdateAgain has sent it
+	case n.Open() || n.Kind == WarningCancelled || above:
+		c.sendNotice(n, []fusion.Site{dest})
+	case down:
+		c.endedUpdateAgain(n, dest)
+	}
+}
+
+// endedUpdateAgain ends the messages that a lost update has replaced. The warning's last message goes first, so
+// that the update ends on arrival. The update goes too, since the site may have that last message already.
+func (c *change) endedUpdateAgain(n Notice, dest fusion.Site) {
+	if !slices.ContainsFunc(c.predecessors(n, func(fusion.ID) bool { return false }), c.unexpired) {
+		return
+	}
+	last := n
+	for range maxRelated {
+		next, there := kv.Get[Notice](c, noticeKey(last.ReplacedBy))
+		if !there {
+			break
+		}
+		last = next
+	}
+	if last.ID != n.ID && !c.ledger().Owes(dest, noticeRef(last.ID)) {
+		held := func(id fusion.ID) bool { return slices.Contains(n.Replaces, id) }
+		c.sendNotice(c.referringBack(last, held), []fusion.Site{dest})
+	}
+	c.sendNotice(n, []fusion.Site{dest})
+}
+
+func (c *change) unexpired(n Notice) bool {
+	end := n.Warning.End()
+	return end.IsZero() || end.UnixMilli() > int64(c.at())
+}
+
+// predecessors lists the messages that a notice replaces, directly or not, the latest first. It goes no further
+// back than a message that is held.
+func (c *change) predecessors(n Notice, held func(fusion.ID) bool) (list []Notice) {
+	seen := map[fusion.ID]bool{n.ID: true}
+	for queue := slices.Clone(n.Replaces); len(queue) > 0 && len(list) < maxRelated; queue = queue[1:] {
+		old, _ := kv.Get[Notice](c, noticeKey(queue[0]))
+		if old.Warning == nil || seen[old.ID] {
+			continue
+		}
+		seen[old.ID], list = true, append(list, old)
+		if !held(old.ID) {
+			queue = append(queue, old.Replaces...)
+		}
+	}
+	return list
+}
+
+// referringBack returns a copy of a message that also refers to its predecessors, as far as they fit. It thus
+// ends the one that a site holds, without the updates in between. Its ID stays the same.
+func (c *change) referringBack(n Notice, held func(fusion.ID) bool) Notice {
+	for _, old := range slices.Backward(c.predecessors(n, held)) {
+		w, id := *n.Warning, old.Warning.ID
+		if w.Replaces(old.Warning.Warning) {
+			continue
+		}
+		w.Refers = slices.Concat(w.Refers, []warning.ID{id})
+		if len(w.Refers) > MaxReferences || len(c.Encode(&w)) > MaxWarningSize {
+			break
+		}
+		n.Warning = &w
+	}
+	return n
+}
