@@ -102,6 +102,7 @@ func (c *change) saveReport(r Report) {
 	c.Set(r.incidentKey(), kv.Present)
 	c.indexUnarrived(r)
 	c.emit("report", r.ID.String(), r)
+	c.noteTold(r)
 }
 
 // logReport writes a step of an incident's reporting into the duty log.

@@ -37,6 +37,8 @@ type ReportChain struct {
 	Shift    Millis `json:"shift,omitempty"`
 	PhoneDue Millis `json:"phone_due,omitempty"`
 	Due      Millis `json:"due,omitempty"` // the earliest deadline of a written report
+	// Untold says that the first report was signed, and no report has arrived above yet.
+	Untold bool `json:"-" cbor:"untold,omitempty"`
 
 	MergedInto fusion.ID `json:"merged_into,omitzero"`
 	Exercise   string    `json:"exercise,omitempty"`

@@ -18,7 +18,7 @@ func (ch ReportChain) StartsAhead(now Millis) bool {
 
 // fixFutureStarts restarts from now the deadlines whose start lies in the future.
 func (ch *ReportChain) fixFutureStarts(now Millis) {
-	if ch.owesFirst() && ch.Learned+ch.Shift > now+maxClockAhead {
+	if ch.countsDown() && ch.Learned+ch.Shift > now+maxClockAhead {
 		ch.Shift = now - ch.Learned
 	}
 	// A regular report is never due later than at the next time but one.
@@ -33,7 +33,7 @@ func (ch *ReportChain) fixFutureStarts(now Millis) {
 // shift keeps the time that is left when the clock jumps. A time of the day stays what it is, unless the jump
 // is so large that it would be missed or far away.
 func (ch *ReportChain) shift(by, now Millis) {
-	if ch.owesFirst() {
+	if ch.countsDown() {
 		ch.Shift += by
 	}
 	if ch.Raised != 0 {

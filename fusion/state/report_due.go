@@ -118,14 +118,17 @@ func (ch ReportChain) owesFirst() bool {
 	return !ch.Closed && ch.Sent == 0 && ch.Waived == "" && ch.Learned != 0
 }
 
+// countsDown reports whether a deadline runs from Learned. The one for the telephone outlasts the signing.
+func (ch ReportChain) countsDown() bool { return ch.owesFirst() || ch.Untold && !ch.Closed }
+
 func (ch *ReportChain) updateDeadlines(rules ReportRules) {
 	ch.PhoneDue, ch.Due = 0, 0
-	if ch.owesFirst() {
+	if ch.countsDown() {
 		limit, start := rules.Limits[ch.Level], ch.Learned+ch.Shift
 		if limit.Phone > 0 && ch.Phoned == nil {
 			ch.PhoneDue = start + minutes(limit.Phone)
 		}
-		if limit.Written > 0 {
+		if limit.Written > 0 && ch.owesFirst() {
 			ch.Due = start + minutes(limit.Written)
 		}
 	}

@@ -78,6 +78,9 @@ func errChainFull() error {
 func (ch *ReportChain) absorb(other ReportChain) {
 	if ch.Sent == 0 {
 		ch.Thread, ch.Sent, ch.Final, ch.Raised = other.Thread, other.Sent, other.Final, other.Raised
+		ch.Untold = other.Untold
+	} else if other.Sent > 0 {
+		ch.Untold = ch.Untold && other.Untold
 	}
 	if other.Learned != 0 && (ch.Learned == 0 || other.Learned+other.Shift < ch.Learned+ch.Shift) {
 		ch.Learned, ch.Shift = other.Learned, other.Shift

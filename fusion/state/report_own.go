@@ -163,6 +163,7 @@ func (c *change) signReport(x ReportSigning) error {
 	c.saveReport(r)
 	c.sendBrief(r)
 	c.sendReport(r)
+	ch.Untold = ch.Untold || ch.owesFirst() && clusterVersion(c) >= DeliverySince
 	ch.Draft, ch.Sent, ch.Final, ch.Waived = fusion.ID{}, ch.Sent+1, r.Stage == FinalReport, ""
 	ch.advanceAfterReport(c.at())
 	c.saveChain(ch)

@@ -308,3 +308,35 @@ func TestRetentionDeletesReportsWithTheirIncident(t *testing.T) {
 		return true, nil
 	})
 }
+
+func TestTheTelephoneDeadlineRunsUntilAReportArrives(t *testing.T) {
+	for _, how := range []string{"link", "telephone", "receipt"} {
+		county, city := countyAndCity(t)
+		if must[uint32](t)(county.view().ClusterVersion()) < state.DeliverySince {
+			county.do(command.VersionRaise, state.VersionChange{Version: state.DeliverySince})
+		}
+		id := county.do(command.IncidentOpen, state.IncidentOpening{Title: "桥梁垮塌"})
+		due := state.Millis(county.now) + 30*aMinute
+		county.do(command.IncidentSet, state.IncidentChange{ID: id, Level: 3})
+		var r state.Report
+		for range 2 {
+			r = county.draftAndSign(state.ReportDrafting{Incident: id, Form: landslide(3)})
+			if got := county.chainOf(id).PhoneDue; got != due {
+				t.Fatalf("after signing it is %d, want %d", got, due)
+			}
+		}
+		county.now += 31 * aMinute
+		switch how {
+		case "link":
+			exchange(county, city)
+		case "telephone":
+			county.do(command.ReportPhone, state.ReportNote{Incident: id, Text: "市值班室"})
+		case "receipt":
+			county.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Name: "李"})
+		}
+		county.draftAndSign(state.ReportDrafting{Incident: id, Form: landslide(3)})
+		if ch := county.chainOf(id); ch.PhoneDue != 0 || how == "telephone" && !ch.Phoned.Late {
+			t.Errorf("by %s: %+v", how, ch)
+		}
+	}
+}

@@ -18,6 +18,17 @@ func (c *change) indexUnarrived(r Report) {
 	}
 }
 
+// noteTold ends the deadline for the telephone once the site above has one of our reports.
+func (c *change) noteTold(r Report) {
+	if r.Incoming || r.State != ReportArrived && r.State != ReportReceived {
+		return
+	}
+	if ch, _ := kv.Get[ReportChain](c, chainKey(r.Incident)); ch.Untold {
+		ch.Untold = false
+		c.saveChain(ch)
+	}
+}
+
 // unarrivedInChains finds the signed reports of open incidents without the index.
 func unarrivedInChains(r kv.Source) (out []Report) {
 	for _, ch := range activeChains(r) {
