@@ -136,6 +136,7 @@ func (c *change) progressStep(x StepChange) error {
 		return err
 	}
 	s.Result, s.State, s.Ended = *x.Outcome, StepDone, c.at()
+	c.linkCallList(s.Result)
 	if s.Result.Reason != "" {
 		s.State = StepFailed
 	} else if s.Step.Kind == TaskStep && len(s.Result.Asked) > 0 {

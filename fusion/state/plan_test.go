@@ -199,3 +199,25 @@ func TestNobodyIsCalledAboutAnOldLevelOrAnOldEnd(t *testing.T) {
 		t.Error("people are still told that the response has ended")
 	}
 }
+
+func TestConfirmingAStepsCallSignsForItsMessage(t *testing.T) {
+	s, p := siteWithPlan(t, messageStep(4, "iv"))
+	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
+	list := s.do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "iv"})
+	const sender, early, late, reached = 10770, 10771, 10772, 10773
+	for _, n := range []fusion.Number{sender, early, late, reached} {
+		s.do(command.UnitSet, state.Unit{Number: n, Name: "人" + n.String(), Kind: state.PersonUnit})
+		s.do(command.NoticeList, state.NoticeListing{Notice: list, Recipients: []state.Recipient{{Unit: n}}})
+	}
+	m := s.do(command.MessagePost, state.Message{From: sender, To: []fusion.Number{early, late, reached}, Text: "iv",
+		Precedence: fusion.Immediate, Sign: true})
+	s.addFindings(state.Finding{Notice: list, Unit: early, What: state.FoundConfirmed, Means: state.ByText})
+	s.doStep(run, 1, state.StepOutcome{Notice: list, Objects: []fusion.ID{m}})
+	s.addFindings(state.Finding{Notice: list, Unit: late, What: state.FoundConfirmed, Means: state.ByCall},
+		state.Finding{Notice: list, Unit: reached, What: state.FoundDelivered, Means: state.ByCall})
+	for n, want := range map[fusion.Number]bool{early: true, late: true, reached: false} {
+		if r, _ := s.view().Receipt(m, n); (r.State == state.Signed) != want {
+			t.Errorf("%s: %+v", n, r)
+		}
+	}
+}

@@ -114,6 +114,9 @@ func (l *recipientList) note(f Finding) {
 		r.Unreachable = ""
 	}
 	l.put(old, r)
+	if r.Confirmed != old.Confirmed && l.notice.Kind == CallList {
+		l.change.signStepMessages(l.notice.ID, r.Unit)
+	}
 	if r.StandIn != old.StandIn {
 		l.deputies = append(l.deputies, r.Unit)
 	}

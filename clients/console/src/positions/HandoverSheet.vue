@@ -18,13 +18,12 @@ import { now, span, stamp, day } from '../ui/time'
 import type { Handover, List, Me, Message, Position, RollCall } from '../wire/types'
 import { get, post } from '../wire/http'
 import { useDuty } from '../duty/store'
-import { notSigned } from '../messages/signing'
 import { textOf } from '../messages/text'
 import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
-import { failures, loadSigning, notes, toSign, unsignedOf } from './open'
+import { awaitedFrom, failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
 /** note: the current occupant leaves a note for the next shift and stays until then. */
 const props = defineProps<{ position: Position; doing: 'take' | 'leave' | 'note' }>()
@@ -47,7 +46,8 @@ const awaited = computed(() => unsignedOf(signing.value, props.position))
 const failed = ref<string[]>([])
 const before = ref<Handover[]>([])
 const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
-const unconfirmed = (m: Message) => t('duty.unconfirmed', { n: notSigned(m).length, names: notSigned(m).map(record.nameOf).join('、') })
+const unconfirmed = (m: Message) =>
+  t('duty.unconfirmed', { n: awaitedFrom(m).length, names: awaitedFrom(m).map(record.nameOf).join('、') })
 function confirmations(r: RollCall): string {
   const some = missing(r)
   const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)

@@ -1,9 +1,10 @@
 import { asked, notSigned } from '../messages/signing'
+import { usePlans } from '../plans/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { title } from '../situation/words'
 import { get } from '../wire/http'
-import type { Handover, Message, Position, Status } from '../wire/types'
+import type { Handover, Message, Num, Position, RunStep, Status } from '../wire/types'
 
 /** The number of recent messages that are searched for missing signatures. */
 const MOST = 1000
@@ -15,7 +16,24 @@ export async function loadSigning(position: Position): Promise<Message[]> {
   const signed = [...new Map(lists.flat().filter((m) => m.sign && !m.expired).map((m) => [m.id, m])).values()]
   await Promise.all([...new Set(signed.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
   await Promise.all(signed.map((m) => record.loadReceipts(m.id)))
+  const plans = usePlans()
+  const ended = [...plans.runs.values()].filter((r) => signed.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
+  await Promise.allSettled(ended.map((r) => plans.loadRun(r.id))) // without its step, a task stays listed
   return signed.sort((a, b) => a.at - b.at)
+}
+
+/** The task of a plan that a message gives. */
+function taskOf(m: Message): RunStep | undefined {
+  const plans = usePlans()
+  const steps = [...plans.runs.keys()].flatMap(plans.stepsOf)
+  return steps.find((s) => s.step.kind === 'task' && s.result.objects?.includes(m.id))
+}
+
+/** Those whose signature is still awaited. An answer to a task will do, and a task that is called off needs none. */
+export function awaitedFrom(m: Message): Num[] {
+  const task = taskOf(m)
+  if (task?.state === 'cancelled' || task?.state === 'skipped') return []
+  return notSigned(m).filter((n) => !task?.result.asked?.some((a) => a.number === n && a.answered))
 }
 
 /** Messages that the position or its occupant still has to sign for. */
@@ -26,7 +44,8 @@ export function toSign(all: Message[], position: Position): Message[] {
 }
 
 /** Messages sent by the position that not everybody has signed for. */
-export const unsignedOf = (all: Message[], position: Position): Message[] => all.filter((m) => m.from_position === position.number && notSigned(m).length > 0)
+export const unsignedOf = (all: Message[], position: Position): Message[] =>
+  all.filter((m) => m.from_position === position.number && awaitedFrom(m).length > 0)
 
 /** The nodes, sites, gateways and links that don't work, as the top bar names them. */
 export async function failures(): Promise<string[]> {

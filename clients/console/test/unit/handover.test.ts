@@ -97,3 +97,25 @@ it('lists running plans with their overdue tasks and coming steps, and conferenc
   hide()
   vi.unstubAllGlobals()
 })
+
+it('awaits no signature for a task that was cancelled, or from somebody who has answered it', async () => {
+  setActivePinia(createPinia())
+  const run = { id: 'r', name: '台风夜', level: 4, started: 1, ended: 9 }
+  const asked = [{ number: 10102, name: '吴网格' }, { number: 10103, name: '周一', answered: 2 }]
+  const states = ['asked', 'cancelled']
+  const steps = states.map((state, n) =>
+    ({ run: 'r', n, state, step: { kind: 'task' }, result: { asked, objects: [state] } }))
+  const messages = states.map((id) =>
+    ({ id, at: 2, from: 10101, from_position: 10901, to: [10102, 10103], text: id, sign: true }) as Message)
+  const answerTo = (url: string) => (url.endsWith('/plan-runs/r') ? { run, steps } : { items: [] })
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
+  useRecord().loadMessages = () => Promise.resolve(messages)
+  usePlans().runs.set('r', run as PlanRun)
+  const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  expect(at('handover-awaited').textContent).toContain('asked · 1 人未确认：10102')
+  expect(at('handover-awaited').textContent).not.toContain('cancelled')
+  hide()
+  vi.unstubAllGlobals()
+})
