@@ -152,14 +152,26 @@ func (g *Gateways) All() []wire.GatewayState {
 	}
 	g.table.All(func(_, _ string, st wire.GatewayState, nodeUp bool) {
 		if !nodeUp {
-			st.Up, st.Fault, st.Why = false, "node_gone", "the node that it is plugged into is not heard"
+			st.Up, st.Fault, st.Why = false, nodeGone, "the node that it is plugged into is not heard"
 		}
 		list = append(list, st)
 	})
 	slices.SortFunc(list, func(a, b wire.GatewayState) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 	})
-	return list
+	return withoutCovered(list)
+}
+
+const nodeGone = "node_gone"
+
+// withoutCovered leaves out a dead node's gateways whose work another node does. The node itself is shown as down.
+func withoutCovered(all []wire.GatewayState) []wire.GatewayState {
+	// Any node reaches these services. A device, or an address that others call, is lost with its node.
+	shared := []string{"sms_gateway", "trunk", "broadcast", "webhook", "cap_out", "speech", "warning_feed"}
+	return slices.DeleteFunc(slices.Clone(all), func(g wire.GatewayState) bool {
+		covers := func(other wire.GatewayState) bool { return other.Up && other.Name == g.Name && other.Kind == g.Kind }
+		return g.Fault == nodeGone && slices.Contains(shared, g.Kind) && slices.ContainsFunc(all, covers)
+	})
 }
 
 // State returns the state of one of this node's gateways.
