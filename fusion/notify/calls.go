@@ -30,8 +30,8 @@ func (s *Sender) telephones(exercise string, p *person) (numbers []string) {
 
 func (s *Sender) noSpeech() bool { return s.deps.Means.NoSpeech != nil && s.deps.Means.NoSpeech() }
 
-// callsMade counts a person's calls. A request to stand in begins the rounds anew.
-func (p *person) callsMade() int { return max(0, p.Calls-p.StandIn.Calls) }
+// callsMade counts a person's calls. A request to stand in, or a change of numbers, begins the rounds anew.
+func (p *person) callsMade() int { return max(0, p.Calls-max(p.StandIn.Calls, p.Renumbered.Calls)) }
 
 // firstCall returns when a person is called for the first time.
 func (l *openNotice) firstCall(p *person) time.Time {
@@ -59,7 +59,7 @@ func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 		return time.Time{}, false
 	case last.ID.IsZero():
 		return l.firstCall(p), true
-	case p.StandIn.Open && !last.StandIn:
+	case p.StandIn.Open && !last.StandIn, last.OldNumbers:
 		return last.ended.Add(nextNumberPause), true
 	// The person pressed the key, but the request to stand in couldn't be read out. Another call is no use.
 	case last.Outcome == state.AttemptConfirmed && p.Reached():

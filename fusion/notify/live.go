@@ -50,6 +50,14 @@ type seenAttempt struct {
 	ended time.Time
 }
 
+// currentOutcome returns the outcome, unless the person's numbers have changed since.
+func (a seenAttempt) currentOutcome() state.AttemptEnd {
+	if a.OldNumbers {
+		return ""
+	}
+	return a.Outcome
+}
+
 // updateAttempt replaces an attempt by its latest state.
 func (s *Sender) updateAttempt(old *seenAttempt, a state.Attempt) {
 	if old.Attempt != a {
@@ -211,6 +219,9 @@ func (s *Sender) readChanges(v *state.View, l *openNotice) error {
 		}
 		if r.Taken != p.Taken {
 			p.takenAt = s.toMonotonic(r.Taken.At)
+		}
+		if r.Renumbered != p.Renumbered {
+			p.contactReadAt, p.noTelephoneUntil = time.Time{}, time.Time{}
 		}
 		l.tally.Add(p.Tally(), -1)
 		l.tally.Add(r.Tally(), 1)

@@ -77,7 +77,7 @@ func (s *Sender) tooEarly(p *person) bool {
 // arrived, since many gateways report nothing.
 func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 	telephones := len(s.telephones(l.Exercise, p))
-	switch text, call := p.text.Outcome, p.call.Outcome; {
+	switch text, call := p.text.currentOutcome(), p.call.currentOutcome(); {
 	case l.withheldFrom(p):
 		return state.WarnedAgain
 	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(l.Notice, p)) == 1:
@@ -86,7 +86,7 @@ func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 		return ""
 	case (call == state.AttemptAnswered || call == state.AttemptConfirmed) && p.call.Reason != "":
 		return state.Obstacle(p.call.Reason) // Unspoken or CutShort
-	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && p.Calls >= telephones:
+	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && p.Calls-p.Renumbered.Calls >= telephones:
 		return state.NoAnswer
 	case text == state.AttemptFailed:
 		return state.TextFailed
@@ -94,7 +94,7 @@ func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 		return state.GatewayDown
 	}
 	gateways := s.gatewaysTo(l.Notice, p)
-	switch call := p.call.Outcome; {
+	switch call := p.call.currentOutcome(); {
 	case len(gateways) > 0 && s.allBackingOff(gateways):
 		return state.GatewayDown
 	case len(gateways) > 0 || s.textedElsewhere(p):

@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -30,11 +31,12 @@ type gateway struct {
 
 // textDue returns when a person should get a text, or false if none is due.
 func (s *Sender) textDue(p *person) (time.Time, bool) {
-	switch last := p.text; {
-	case p.StandIn.Open && !last.StandIn && !last.UnderWay():
+	switch last, tries := p.text, p.Texts-p.Renumbered.Texts; {
+	case p.StandIn.Open && !last.StandIn && !last.UnderWay(),
+		last.OldNumbers && !last.UnderWay() && !p.Settled():
 		return p.listedAt, true
-	case p.Reached() && !p.StandIn.Open || p.Settled() || p.Texts >= maxTextTries:
-	case p.Texts >= quickTextTries && last.Detail == undelivered: // the gateway works, and charges for each try
+	case p.Reached() && !p.StandIn.Open || p.Settled() || tries >= maxTextTries:
+	case tries >= quickTextTries && last.Detail == undelivered: // the gateway works, and charges for each try
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
 	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
@@ -42,7 +44,7 @@ func (s *Sender) textDue(p *person) (time.Time, bool) {
 	case last.ID.IsZero():
 		return p.listedAt, true
 	case last.Outcome == state.AttemptFailed || last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
-		return last.ended.Add(textPause(p.Texts)), true
+		return last.ended.Add(textPause(tries)), true
 	}
 	return time.Time{}, false
 }
@@ -164,6 +166,9 @@ func (s *Sender) route(l *openNotice, p *person, room map[string]int) (t planned
 		return t, false
 	}
 	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(l.ID, p.Recipient), l.Level(), l.Exercise
+	if round := p.Renumbered.Round; round > 0 && t.texter.Name() != terminalsName {
+		t.ID = t.ID.Derive("numbers " + strconv.Itoa(round)) // or a gateway would take it for a repetition
+	}
 	t.Text.Text, t.Expires = ShortText(l.Notice, p.Recipient, characters), time.Now().Add(textTimeout)
 	return t, true
 }

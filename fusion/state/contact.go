@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -57,6 +58,9 @@ func (c *change) setContact(x Contact) error {
 	x.Revision = c.nextSeq()
 	c.Save(tContact.Of(x.Unit), x)
 	c.emit("contact", x.Unit.String(), x)
+	if len(x.Mobiles) > 0 && !slices.Equal(x.Mobiles, old.Mobiles) {
+		c.renumber(x.Unit)
+	}
 	return nil
 }
 

@@ -43,6 +43,8 @@ type Recipient struct {
 	Unreachable Obstacle `json:"unreachable,omitempty" cbor:"25,keyasint,omitempty"`
 	Unplaced    int      `json:"unplaced,omitempty" cbor:"26,keyasint,omitempty"` // those of the calls that failed
 	StandIn     StandIn  `json:"stand_in,omitzero" cbor:"27,keyasint,omitzero"`
+
+	Renumbered Renumbering `json:"-" cbor:"28,keyasint,omitzero"`
 }
 
 // Why says why somebody is a recipient.
@@ -98,6 +100,8 @@ type Attempt struct {
 	// Reason is the code of the failure, or why a call that was answered didn't say the text: NoSpeech or CutShort.
 	Reason  string `json:"reason,omitempty" cbor:"9,keyasint,omitempty"`
 	StandIn bool   `json:"stand_in,omitempty" cbor:"10,keyasint,omitempty"` // it asks the person to stand in
+	// OldNumbers says that the person's telephone numbers were changed after it began.
+	OldNumbers bool `json:"old_numbers,omitempty" cbor:"11,keyasint,omitempty"`
 }
 
 // NoSpeech is the Reason of an attempt whose text couldn't be read out.

@@ -37,7 +37,7 @@ func (r Recipient) forSitesAbove() Recipient {
 		r.Attempts = []Attempt{{Outcome: AttemptFailed, Detail: string(r.Unreachable)}}
 	}
 	r.Calls -= r.Unplaced
-	r.Unreachable, r.Unplaced, r.StandIn = "", 0, StandIn{}
+	r.Unreachable, r.Unplaced, r.StandIn, r.Renumbered = "", 0, StandIn{}, Renumbering{}
 	return r
 }
 

@@ -29,7 +29,8 @@ export function failureOf({ reason = '', outcome, detail }: Attempt): string {
 
 /** An attempt's outcome, with the reason if something went wrong. */
 export function resultOf(a: Attempt): string {
-  return a.reason || a.outcome === 'failed' ? `${outcomeOf(a)}：${failureOf(a)}` : outcomeOf(a)
+  const result = a.reason || a.outcome === 'failed' ? `${outcomeOf(a)}：${failureOf(a)}` : outcomeOf(a)
+  return a.old_numbers ? t('warnings.old_numbers', { result }) : result
 }
 
 /** The name of a notice's writer, who may be the system or a user of another site, as in admin@1. */

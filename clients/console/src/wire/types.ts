@@ -124,6 +124,7 @@ export interface Attempt {
   detail?: string
   reason?: string
   stand_in?: boolean
+  old_numbers?: boolean
 }
 
 /** state.AttemptEnd */
@@ -1467,6 +1468,7 @@ export interface NoticeOutlet {
   detail?: string
   reason?: string
   stand_in?: boolean
+  old_numbers?: boolean
   tries: number
   references?: string[]
 }

@@ -1,0 +1,41 @@
+package state
+
+import (
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// Renumbering is the last change of a recipient's telephone numbers. Their tries count from there.
+type Renumbering struct {
+	Round int `cbor:"1,keyasint"`           // grows with each change
+	Texts int `cbor:"2,keyasint,omitempty"` // the tries before it
+	Calls int `cbor:"3,keyasint,omitempty"`
+}
+
+// renumber makes the open notices try a person anew, whose telephone numbers have changed.
+func (c *change) renumber(unit fusion.Number) {
+	if !c.obstaclesEnabled() {
+		return
+	}
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
+		old, _ := kv.Get[Recipient](c, recipientKey(k.LastID(), c.self().Number, unit))
+		if len(old.Attempts) == 0 || old.Settled() || !c.Roomy() {
+			continue
+		}
+		r := old
+		r.Renumbered = Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}
+		r.Attempts = slices.Clone(old.Attempts)
+		for i := range r.Attempts {
+			r.Attempts[i].OldNumbers = true
+		}
+		if r.Unreachable != WarnedAgain {
+			r.Unreachable = "" // the leader looks again
+		}
+		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
+		l := c.openList(n)
+		l.put(old, r)
+		l.close()
+	}
+}
