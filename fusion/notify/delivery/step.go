@@ -36,7 +36,7 @@ func (l *list) addStep(s state.RunStep) bool {
 		case state.CallStep, state.WarningStep:
 			l.addNotice(id)
 		case state.ConferenceStep:
-			l.addConference(id, s.Result.Missing)
+			l.addConference(id, s)
 		}
 	}
 	l.addMissing(s)
@@ -127,9 +127,9 @@ func (l *list) addAsked(s state.RunStep) {
 	}
 }
 
-// addConference lists those who were called to a conference. Joining counts as confirmation. notRung names
-// the people to whom no call could be made.
-func (l *list) addConference(id fusion.ID, notRung []string) {
+// addConference lists those who were called to a conference. Joining counts as confirmation. The step's
+// Missing names the people to whom no call could be made.
+func (l *list) addConference(id fusion.ID, s state.RunStep) {
 	conference, err := l.view.Conference(id)
 	if !l.found(err) {
 		return
@@ -151,7 +151,9 @@ func (l *list) addConference(id fusion.ID, notRung []string) {
 			continue
 		case len(a.Stays) > 0:
 			p.state = Confirmed
-		case a.Unit != 0 && slices.Contains(notRung, l.person(a.Unit).name):
+		case a.Unit != 0 && a.Unit == conference.Opener && conference.By == s.By: // a step doesn't ring its starter
+			continue
+		case a.Unit != 0 && slices.Contains(s.Result.Missing, l.person(a.Unit).name):
 			p = unreachable(cmp.Or(l.person(a.Unit).obstacle, NoAnswer))
 		case conference.End != 0 || l.live.Now-a.Called > joinTimeout:
 			p = unreachable(NoAnswer)

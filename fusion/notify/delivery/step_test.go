@@ -76,3 +76,20 @@ func TestAnOrderNamesThoseWhoHaveConfirmedOnlyItsSignal(t *testing.T) {
 		t.Errorf("%+v, %v", x, err)
 	}
 }
+
+func TestAConferenceStepDoesNotWaitForItsStarter(t *testing.T) {
+	s := newSite(t)
+	s.addMember(10002, "镇长", state.PersonUnit)
+	s.do(command.GroupSet,
+		state.Group{Number: 19001, Name: "会商", Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: 1 << 42})
+	id := s.doAs(s.nextID(), command.ConferenceOpen,
+		state.ConferenceOpening{Group: 19001, Name: "会商", Opener: sender, Called: []fusion.Number{sender, 10002}})
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.ConferenceStep}}
+	step.Result.Objects = []fusion.ID{id}
+	for by, want := range map[string]int{s.by: 1, "another": 2} {
+		step.By = by
+		if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || got[0].People.Meant() != want {
+			t.Errorf("started by %s: %+v, %v", by, got, err)
+		}
+	}
+}
