@@ -19,9 +19,24 @@ func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
 		needsConfirmation := step.Step.Kind == state.CallStep || step.Step.Kind == state.ConferenceStep || len(step.Result.Asked) > 0
 		s, _ := l.summary(step.Run, needsConfirmation)
 		s.Step = step.N
+		if step.Step.Kind == state.CallStep && s.State == Delivered {
+			s.Done = r.allAnswered(step.Result.Objects)
+		}
 		out = append(out, s)
 	}
 	return out, r.firstErr
+}
+
+// allAnswered reports whether everybody on some call lists has confirmed, or has a deputy who stands in.
+func (r *Reader) allAnswered(lists []fusion.ID) bool {
+	all := true
+	for _, id := range lists {
+		r.found(r.view.EachRecipient(id, 0, 0, func(x state.Recipient) bool {
+			all = all && (x.Confirmed.At != 0 || x.Covered != 0 || x.Why == state.AsDeputy)
+			return all
+		}))
+	}
+	return all
 }
 
 // addStep reports whether there is anything to say about a step. Messages that retention has deleted leave nothing.

@@ -93,3 +93,21 @@ func TestAConferenceStepDoesNotWaitForItsStarter(t *testing.T) {
 		}
 	}
 }
+
+func TestACallStepIsDoneWhenADeputyStandsInForSomebodyWhoGotIt(t *testing.T) {
+	s := newSite(t)
+	s.addMember(10002, "镇长", state.PersonUnit)
+	id := s.doAs(s.nextID(), command.NoticeAdd,
+		state.Notice{Kind: state.CallList, Title: "到岗", Audience: state.Audience{Units: []fusion.Number{10002}}})
+	s.do(command.NoticeList, state.NoticeListing{Notice: id, Rules: []state.CallRule{{Confirm: true, Rounds: 1}},
+		Recipients: []state.Recipient{{Unit: 10002, Rule: 1}}})
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.CallStep}}
+	step.Result.Objects = []fusion.ID{id}
+	for _, what := range []state.FindingKind{state.FoundDelivered, state.FoundCovered} {
+		s.do(command.NoticeFind, state.Findings{Items: []state.Finding{{Notice: id, Unit: 10002, What: what}}})
+		got, err := s.reader().Steps([]state.RunStep{step})
+		if err != nil || got[0].Done != (what == state.FoundCovered) || got[0].People.Confirmed != 0 {
+			t.Errorf("%s: %+v, %v", what, got, err)
+		}
+	}
+}
