@@ -13,7 +13,10 @@ export function lasting(seconds: number): string {
 }
 
 /** Why a step failed. */
-export const failure = (reason: string, detail = ''): string => (te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`)
+export function failure(reason: string, detail = ''): string {
+  if (reason === 'nobody_named') return t('plans.nobody_here') // a form's words for it ask for a name
+  return te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`
+}
 
 /** Explains a refused plan or file with the server's detail, which names the line or the step. */
 export function refusal(err: unknown): string {
