@@ -124,11 +124,18 @@ export const useWarnings = defineStore('warnings', () => {
   }, { immediate: true })
   session.whenOther(() => { chosen.value = form.value = undefined })
 
+  let requested: ID | undefined
   /** Shows a notice, which may be older than those in the list. */
   async function show(id: ID, page: 'warnings' | 'callboard' = 'warnings'): Promise<void> {
     if (!notices.has(id)) take(await get<NoticeInfo>(`/notices/${id}`))
     chosen.value = id
+    requested = page === 'warnings' ? id : undefined
     go(page)
+  }
+  /** Forgets a call list that is left over from the call board. It would hide the warnings in force. */
+  function leaveCallList(): void {
+    if (chosen.value !== requested && notices.get(chosen.value ?? '')?.kind === 'call_list') chosen.value = undefined
+    requested = undefined
   }
 
   const divisions = shallowRef(new Map<string, KnownDivision>())
@@ -143,6 +150,6 @@ export const useWarnings = defineStore('warnings', () => {
   return {
     reads, writes, notices, loads, loaded, failed, older, chosen, form, open, ended, inForce, toCall, overdue, divisions, own,
     unreached, unreachedByLists, unreachedOf, silentOf, tallyOf, take, follow, readOlder, show, readPlaces, nameOf,
-    stalledOf, foreignOf,
+    stalledOf, foreignOf, leaveCallList,
   }
 })

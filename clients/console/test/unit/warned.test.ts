@@ -11,6 +11,7 @@ import PeopleTab from '../../src/warnings/PeopleTab.vue'
 import { matches, type State } from '../../src/warnings/recipients'
 import { useWarnings } from '../../src/warnings/store'
 import WarningForm from '../../src/warnings/WarningForm.vue'
+import WarningsPage from '../../src/warnings/WarningsPage.vue'
 import { question } from '../../src/ui/ask'
 import { setServerTime } from '../../src/ui/time'
 import type { Event, Me, NoticeInfo, OwnNotice, Recipient, WarningDraft } from '../../src/wire/types'
@@ -192,4 +193,14 @@ it('names a site that has lifted the warning, and no longer says that it calls i
   expect(at('delivery-sites').textContent).toMatch(/岩坦镇.*已解除此预警.*请电话/s)
   expect(at('delivery-people').textContent).toMatch(/赵建岩.*不再叫应/s)
   expect(at('delivery-people').textContent).not.toMatch(/负责叫应|未计入/)
+})
+
+it.each([['callboard', 'w'], ['warnings', 'c']] as const)('opens a call list only on request (%s)', async (on, id) => {
+  const warnings = useWarnings()
+  for (const n of [{ id: 'w', kind: 'alert' }, { id: 'c', kind: 'call_list' }]) {
+    warnings.take({ ...n, colour: 'red', at: 1, by: 'li', audience: {}, tally: {} } as NoticeInfo)
+  }
+  await warnings.show('c', on)
+  hide = show(WarningsPage, {})
+  expect(warnings.chosen).toBe(id)
 })
