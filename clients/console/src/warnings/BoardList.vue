@@ -27,6 +27,7 @@ const count = computed(() => {
   return props.list === 'overdue' ? tally.overdue : `${props.list === 'confirmed' ? Math.max(tally.confirmed, 30) : 30}+`
 })
 const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').pop()
+const deleted = (r: Recipient) => record.loaded && r.site === session.site?.number && !record.units.has(r.unit)
 const acts = (r: Recipient) => warnings.writes && r.site === session.site?.number && !settled(r)
 </script>
 
@@ -40,6 +41,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <button class="plain name" @click="emit('open', r, false)">{{ r.name }}</button>
           <small class="dim">{{ [r.division && warnings.nameOf(r.division), r.duty].filter(Boolean).join(' ') }}</small>
         </p>
+        <p v-if="deleted(r) && !settled(r)" class="bad">{{ $t('warnings.board.deleted') }}</p>
         <p v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.asked', { names: r.stand_in.for }) }}</p>
         <p v-if="r.confirmed && settled(r)" class="row state">
           <span class="good">{{ stamp(r.confirmed.at) }} {{ meansOf(r.confirmed) }}</span>

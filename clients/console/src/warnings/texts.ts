@@ -164,6 +164,7 @@ const warningsZh = {
     covered: '本人未确认，替补 {name} 已确认代为处置', tell_deputy: '请告知对方：联系不上 {names}，请其代为处置',
     take: '接管通话', dial: '我来打', confirm: '代为确认', confirmed_by_word: '对方已口头确认',
     release: '没联系上，交回系统', note: '对方答复（可不填）', no_phone: '没有可拨的电话，请用电台呼叫或派人上门',
+    deleted: '已从通讯录删除，不再呼叫。请联系本人或接替者，再代为确认',
     other_site: '由站点 {site} 负责叫应',
   },
   rules: {
@@ -421,6 +422,7 @@ const warningsEn: typeof warningsZh = {
     deputy: 'deputy {name} is called', take: 'Take over', dial: 'Call', confirm: 'Confirm',
     confirmed_by_word: 'Confirmed by word', release: 'Not reached, hand back', note: 'What the person said (optional)',
     no_phone: 'There is no telephone to call. Use the radio or send somebody',
+    deleted: 'Deleted from the address book, and no longer called. Reach them or their successor, then confirm',
     other_site: 'Site {site} calls this person', waited: 'for {span}', call_ended: 'Your call has ended: {result}',
     late: 'Somebody is overdue. Open the page Reach',
   },

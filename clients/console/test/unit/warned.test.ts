@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
+import BoardList from '../../src/warnings/BoardList.vue'
 import { blank } from '../../src/warnings/form'
 import NoticeDelivery from '../../src/warnings/NoticeDelivery.vue'
 import { dropAllClears } from '../../src/warnings/own'
@@ -14,7 +15,7 @@ import WarningForm from '../../src/warnings/WarningForm.vue'
 import WarningsPage from '../../src/warnings/WarningsPage.vue'
 import { question } from '../../src/ui/ask'
 import { setServerTime } from '../../src/ui/time'
-import type { Event, Me, NoticeInfo, OwnNotice, Recipient, WarningDraft } from '../../src/wire/types'
+import type { Event, Me, NoticeInfo, OwnNotice, Recipient, SiteInfo, Unit, WarningDraft } from '../../src/wire/types'
 import { at, show } from './page'
 
 let posted: { path: string; body: WarningDraft & { state: string }; key: string }[]
@@ -203,4 +204,18 @@ it.each([['callboard', 'w'], ['warnings', 'c']] as const)('opens a call list onl
   await warnings.show('c', on)
   hide = show(WarningsPage, {})
   expect(warnings.chosen).toBe(id)
+})
+
+it('says that an overdue person was deleted from the address book', async () => {
+  const items = [10201, 10202].map((unit) => ({ site: 1, unit, listed: 1, rule: 1, must_confirm: true, overdue: 2 }))
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve({
+    ok: true, text: () => Promise.resolve(JSON.stringify({ items: url.includes('/recipients') ? items : [] })),
+  }))
+  useSession().site = { number: 1 } as SiteInfo
+  useRecord().loaded = true
+  useRecord().units.set(10201, { number: 10201 } as Unit)
+  hide = show(BoardList, { notice: { id: 'n' }, list: 'overdue' })
+  await pass(1000)
+  expect(at('board-10201').textContent).not.toContain('已从通讯录删除')
+  expect(at('board-10202').textContent).toContain('已从通讯录删除')
 })
