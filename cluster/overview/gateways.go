@@ -164,7 +164,8 @@ func (g *Gateways) All() []wire.GatewayState {
 
 const nodeGone = "node_gone"
 
-// withoutCovered leaves out a dead node's gateways whose work another node does. The node itself is shown as down.
+// withoutCovered leaves out a dead node's gateways whose work another node does. The node itself is shown as
+// down.
 func withoutCovered(all []wire.GatewayState) []wire.GatewayState {
 	// Any node reaches these services. A device, or an address that others call, is lost with its node.
 	shared := []string{"sms_gateway", "trunk", "broadcast", "webhook", "cap_out", "speech", "warning_feed"}

@@ -134,8 +134,8 @@ func refersToOwn(w warning.Warning) bool {
 	return len(w.Refers) > 0 && strings.HasPrefix(w.Refers[0].Sender, ownSender)
 }
 
-// completeCancellation gives a cancellation the title and colour of its warning, which has come after it. If that
-// ends an earlier message, the cancellation is listed again, to reach the people who got that one.
+// completeCancellation gives a cancellation the title and colour of its warning, which has come after it. If
+// that ends an earlier message, the cancellation is listed again, to reach the people who got that one.
 func (c *change) completeCancellation(late Notice) {
 	if late.Cause != NoticeCancelled || !c.obstaclesEnabled() {
 		return

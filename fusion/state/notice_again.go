@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only what still
-// applies, or ends what it holds, so that its people aren't warned of something that is over.
+// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only what
+// still applies, or ends what it holds, so that its people aren't warned of something that is over.
 func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	above := slices.Contains(n.Above, dest)
 	down := !above && c.obstaclesEnabled()
@@ -22,8 +22,8 @@ func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	}
 }
 
-// endedUpdateAgain ends the messages that a lost update has replaced. The warning's last message goes first, so
-// that the update ends on arrival. The update goes too, since the site may have that last message already.
+// endedUpdateAgain ends the messages that a lost update has replaced. The warning's last message goes first,
+// so that the update ends on arrival. The update goes too, since the site may have that last message already.
 func (c *change) endedUpdateAgain(n Notice, dest fusion.Site) {
 	if !slices.ContainsFunc(c.predecessors(n, func(fusion.ID) bool { return false }), c.unexpired) {
 		return
@@ -48,8 +48,8 @@ func (c *change) unexpired(n Notice) bool {
 	return end.IsZero() || end.UnixMilli() > int64(c.at())
 }
 
-// predecessors lists the messages that a notice replaces, directly or not, the latest first. It goes no further
-// back than a message that is held.
+// predecessors lists the messages that a notice replaces, directly or not, the latest first. It goes no
+// further back than a message that is held.
 func (c *change) predecessors(n Notice, held func(fusion.ID) bool) (list []Notice) {
 	seen := map[fusion.ID]bool{n.ID: true}
 	for queue := slices.Clone(n.Replaces); len(queue) > 0 && len(list) < maxRelated; queue = queue[1:] {

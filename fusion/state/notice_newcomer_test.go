@@ -238,7 +238,8 @@ func TestARestoredSiteEndsAWarningThatWasChangedSinceItsBackup(t *testing.T) {
 			exchange(city, county)
 			open, n := must[[]fusion.ID](t)(county.view().OpenNotices()), county.notice(last)
 			if len(open) != 1 || !n.Open() || n.Orphan || n.Title != title || n.Colour != warning.Red {
-				t.Errorf("%s, lost %t: %d are open; the last is %q, orphan %t", kind, lostLast, len(open), n.Title, n.Orphan)
+				t.Errorf("%s, lost %t: %d are open; the last is %q, orphan %t",
+					kind, lostLast, len(open), n.Title, n.Orphan)
 			}
 		}
 	}

@@ -29,7 +29,7 @@ function taskOf(m: Message): RunStep | undefined {
   return steps.find((s) => s.step.kind === 'task' && s.result.objects?.includes(m.id))
 }
 
-/** Those whose signature is still awaited. An answer to a task will do, and a task that is called off needs none. */
+/** Those whose signature is still awaited. An answer to a task will do, and a cancelled task needs none. */
 export function awaitedFrom(m: Message): Num[] {
   const task = taskOf(m)
   if (task?.state === 'cancelled' || task?.state === 'skipped') return []
