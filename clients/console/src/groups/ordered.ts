@@ -17,8 +17,10 @@ export const useOrdered = defineStore('ordered', () => {
   const given = computed(() => [...record.rollcalls.values()].filter((r) => r.order && r.start > hour.value * 3600e3 - STANDS_MS && entryOf(r, session.unit)))
   /** A closed list takes no confirmations, but its message can still be signed for. */
   const signed = (r: RollCall) => !!r.message && record.receipts.get(r.message)?.get(session.unit)?.state === 'signed'
+  /** Another site's exercise isn't known here, but its orders end with it. */
+  const exerciseOver = (r: RollCall) => !!r.exercise && !!r.end && (!!r.site || r.exercise !== session.site?.exercise)
   const open = computed(() => given.value.filter((r) => entryOf(r, session.unit)?.state !== 'answered' && !signed(r)
-    && !done.has(r.id)).sort(realThenNewest))
+    && !done.has(r.id) && !exerciseOver(r)).sort(realThenNewest))
 
   async function confirm(r: RollCall): Promise<void> {
     if (!r.message || !(await sign(r.message)) && !r.end) await post(`/orders/${r.id}/reached`, { unit: session.unit })

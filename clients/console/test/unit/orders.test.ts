@@ -5,7 +5,9 @@ import { useDeliveries } from '../../src/delivery/store'
 import OrderEntries from '../../src/groups/OrderEntries.vue'
 import OrderHistory from '../../src/groups/OrderHistory.vue'
 import OrderList from '../../src/groups/OrderList.vue'
+import { useOrdered } from '../../src/groups/ordered'
 import { confirmed, how, openOrders, wanted } from '../../src/groups/orders'
+import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { question } from '../../src/ui/ask'
 import type { Me, RollCall, RollEntry, SiteInfo, Summary } from '../../src/wire/types'
@@ -88,4 +90,17 @@ describe('orders to evacuate', () => {
     hide()
     vi.unstubAllGlobals()
   })
+})
+
+it('no longer asks to confirm the orders of an exercise that has ended', () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: [] } as unknown as Me
+  const orders = {
+    real: { site: 3, end: 1 }, running: { site: 3, exercise: '防台' },
+    theirs: { site: 3, exercise: '防台', end: 1 }, ours: { exercise: '防台', end: 1 },
+  }
+  for (const [id, more] of Object.entries(orders)) {
+    useRecord().rollcalls.set(id, { ...order(id, Date.now(), [{ unit: 10101, state: 'silent' }]), ...more })
+  }
+  expect(useOrdered().open.map((r) => r.id)).toEqual(['real', 'running'])
 })
