@@ -1,3 +1,4 @@
+// Finds syntax and APIs in the built scripts that the oldest supported browsers lack.
 import { transformSync } from 'esbuild'
 import ts from 'typescript'
 import { target } from '../../build/browsers'
@@ -7,7 +8,7 @@ import { globalFeature, isOurs, mayBeMissing, memberFeature, membersNamed } from
 import { patternFeatures } from './pattern'
 import { checkStyle } from './style'
 
-/** The syntax is too new if esbuild has to rewrite it for the oldest browsers. Patterns have their own check. */
+/** The syntax is too new if esbuild has to rewrite it for the oldest browsers. pattern.ts checks regexps. */
 function checkSyntax(file: string, text: string): Finding[] {
   // esbuild would rewrite every "?." for one rare fault of Chromium 86, with spread arguments after it.
   const supported = { 'regexp-unicode-property-escapes': true, 'regexp-lookbehind-assertions': true, 'optional-chain': true }
@@ -17,15 +18,15 @@ function checkSyntax(file: string, text: string): Finding[] {
   return line === undefined ? [] : [{ file, feature: 'syntax', where: line.trim().slice(0, 100) }]
 }
 
-function each(node: ts.Node, visit: (n: ts.Node) => void): void {
+function walk(node: ts.Node, visit: (n: ts.Node) => void): void {
   visit(node)
-  ts.forEachChild(node, (n) => each(n, visit))
+  ts.forEachChild(node, (n) => walk(n, visit))
 }
 
 const nameOf = (n: ts.Node): string => (ts.isPropertyAccessExpression(n) ? n.name.text : ts.isIdentifier(n) ? n.text : '')
 const isCalled = (n: ts.Node): boolean => ts.isCallExpression(n.parent) && n.parent.expression === n
 
-/** Whether the code only looks if an expression is there, or gives it a value. */
+/** Whether the code only tests that an expression exists (feature detection), or assigns to it. */
 function isTested(n: ts.Node): boolean {
   const p = n.parent
   if (ts.isOptionalChain(p)) return p.expression === n && 'questionDotToken' in p && !!p.questionDotToken
@@ -40,10 +41,10 @@ function isTested(n: ts.Node): boolean {
   return ts.isTypeOfExpression(p) || ts.isIfStatement(p)
 }
 
-/** The names that a declaration tests for. It may use them. */
+/** The names whose existence a declaration tests. The declaration is allowed to use them. */
 function testedNames(declaration: ts.Node): Set<string> {
   const names = new Set<string>()
-  each(declaration, (n) => {
+  walk(declaration, (n) => {
     if (ts.isBinaryExpression(n) && n.operatorToken.kind === ts.SyntaxKind.InKeyword && ts.isStringLiteral(n.left)) {
       names.add(n.left.text)
     }
@@ -56,7 +57,7 @@ function testedNames(declaration: ts.Node): Set<string> {
 const isLabel = (n: ts.Node): boolean => !ts.isShorthandPropertyAssignment(n.parent)
   && ['name', 'propertyName', 'label'].some((key) => Reflect.get(n.parent, key) === n)
 
-/** A string's text. A template's holes are filled with a letter. */
+/** A string's text. A template's placeholders become the letter x. */
 function textOf(n: ts.Node | undefined): string | undefined {
   if (n && ts.isTemplateExpression(n)) return n.head.text + n.templateSpans.map((s) => `x${s.literal.text}`).join('')
   return n && ts.isStringLiteralLike(n) ? n.text : undefined
@@ -71,7 +72,7 @@ class Scripts {
     this.checker = program.getTypeChecker()
     // Vue has methods with the names of the newest methods of arrays, which only pass the call on.
     for (const source of sources.filter((s) => !s.fileName.endsWith('libraries.js'))) {
-      each(source, (n) => {
+      walk(source, (n) => {
         const isMember = ts.isMethodDeclaration(n) || ts.isShorthandPropertyAssignment(n) || ts.isPropertyAssignment(n)
         if (!isMember || !mayBeMissing(nameOf(n.name))) return
         if (this.checker.getTypeAtLocation(n).getCallSignatures().length) this.ownMethods.add(nameOf(n.name))
@@ -92,7 +93,7 @@ class Scripts {
     const tested = testedNames(declaration)
     const used: string[] = []
     const found: Finding[] = []
-    each(declaration, (n) => {
+    walk(declaration, (n) => {
       if (mayBeMissing(nameOf(n)) && !tested.has(nameOf(n)) && !isLabel(n)) used.push(this.featureOf(n) ?? '')
       if (ts.isRegularExpressionLiteral(n)) {
         const end = n.text.lastIndexOf('/')
@@ -105,13 +106,14 @@ class Scripts {
     return [...found, ...used.filter((f) => isMissing(f)).map((feature) => ({ file, feature, where }))]
   }
 
+  /** The MDN feature that n uses, if any. */
   private featureOf(n: ts.Node): string | null | undefined {
     if (!ts.isPropertyAccessExpression(n)) {
       return isOurs(this.checker.getSymbolAtLocation(n)) ? null : globalFeature(nameOf(n))
     }
     const feature = memberFeature(this.checker, n)
     if (feature !== undefined || !isCalled(n) || this.ownMethods.has(n.name.text)) return feature
-    // Without a type the name decides: the call can't work if no interface has such a method everywhere.
+    // The type is unknown, so report the call only if every method of that name is missing in some browser.
     const named = membersNamed(n.name.text)
     return named.every((f) => isMissing(f)) ? named[0] : null
   }
@@ -143,7 +145,7 @@ class Scripts {
 function inlineWorkers(file: string, text: string): [string, string][] {
   if (!text.includes('jsContent')) return []
   const workers: [string, string][] = []
-  each(ts.createSourceFile(file, text, ts.ScriptTarget.Latest), (n) => {
+  walk(ts.createSourceFile(file, text, ts.ScriptTarget.Latest), (n) => {
     if (!ts.isVariableDeclaration(n) || !nameOf(n.name).startsWith('jsContent')) return
     workers.push([`${file}.${workers.length}.worker.js`, textOf(n.initializer) ?? ''])
   })

@@ -1,9 +1,13 @@
+// Finds CSS features that the oldest supported browsers lack.
 import type { CssNode, Declaration, WalkContext } from 'css-tree'
 import { generate, parse, walk } from 'css-tree'
 import type { Finding } from './features'
 import { childrenOf, entry, isMissing } from './features'
 
-/** MDN files functions and units under their type, and names groups of units only in a description. */
+/**
+ * The MDN feature of each CSS function and unit. MDN lists them under their type, and names the units of a group
+ * only in its description.
+ */
 const valueFeatures = new Map<string, string>()
 for (const type of childrenOf('css.types')) valueFeatures.set(`${type}()`, `css.types.${type}`)
 for (const type of ['color', 'image', 'gradient', 'basic-shape', 'easing-function', 'transform-function']) {
@@ -27,7 +31,7 @@ function missingIn(d: Declaration, prefixes: string[]): string[] {
   return used.filter((f) => isMissing(f, prefixes))
 }
 
-/** A declaration may be missing if its block has the same property in a form that every browser knows. */
+/** Like missingIn, but allows a declaration whose block has the same property in a form that every browser knows. */
 function missingWithoutFallback(d: Declaration, block: Declaration[]): string[] {
   const prefixes = ['-webkit-', '-moz-'].filter((p) => block.some((o) => o.property === p + d.property))
   // A value with var() replaces the fallback before the browser finds out that it can't use it.
@@ -53,7 +57,7 @@ function featuresOf(n: CssNode, context: WalkContext): string[] {
   }
 }
 
-/** Checks a style sheet, or a selector that a script uses. Rules under `@supports` test for themselves. */
+/** Checks a style sheet, or a selector that a script uses. Rules guarded by `@supports` are skipped. */
 export function checkStyle(file: string, text: string, context: 'stylesheet' | 'selectorList' = 'stylesheet'): Finding[] {
   const found: Finding[] = []
   walk(parse(text, { context }), function (n) {

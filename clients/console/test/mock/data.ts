@@ -37,6 +37,7 @@ export const rights = [
 ]
 export const patches: Patch[] = [{ id: id(), name: '东岸联合处置', groups: [10004, 10005], by: 'wangfang', at: START + 3600e3 }]
 
+/** A made-up waveform in base64, different for each n. */
 const peaks = (n: number): string =>
   btoa(String.fromCharCode(...Array.from({ length: 48 }, (_, i) => Math.round(Math.abs(Math.sin(i * 0.7 + n) * Math.sin(i / 9 + n)) * 220 + 20))))
 export const bursts: Burst[] = Array.from({ length: 40 }, (_, i) => {
@@ -85,7 +86,7 @@ export const status = (): Status => ({
   consoles: 3, phones: 2, calls: calls.length, talking: 1, rss: 88e6, clock_error_ms: 4,
 })
 
-/** Three nodes, one of them with a problem. */
+/** Four nodes: a leader on battery, one that is behind, an unreachable one, and a learner. */
 export const nodes = (list: { node: string; url: string }[]): NodeState[] => {
   const at = (n: string, i: number, part: Partial<NodeState>): NodeState => ({
     node: n, url: list.find((x) => x.node === n)?.url ?? `https://10.1.0.${i}:8443`, address: `10.1.0.${i}:7400`, media: [`10.1.0.${i}:8443`], role: 'voter',
@@ -101,6 +102,7 @@ export const nodes = (list: { node: string; url: string }[]): NodeState[] => {
   ]
 }
 
+/** A relay queue, given the number of bundles at each of the five precedences. */
 const queue = (...count: number[]) => [0, 1, 2, 3, 4].map((i) => ({
   count: count[i] ?? 0, octets: (count[i] ?? 0) * 420, ...(count[i] ? { drain_ms: count.slice(0, i + 1).reduce((n, c) => n + c * 380, 300) } : {}),
 }))
@@ -139,12 +141,13 @@ export const lost = new Map<number, Lost>()
 export const heard = (): Carriage[] => bursts.slice(-9).flatMap((b, i) => ([
   [1, 'live'], [3, i % 3 ? 'live' : 'late'], [4, i > 5 ? 'waiting' : 'late'], ...(i % 4 === 2 ? [[5, 'expired']] : []),
 ] as [number, Carriage['state']][]).map(([site, state]) => ({ message: b.id, site, state, at: b.start + 60e3 })))
+/** Each row has a unit, its latitude and longitude, and the fix's age in minutes. */
 export const fixes = (): Fix[] => ([
   [10101, 28.1535, 120.6902, 2], [10102, 28.1528, 120.6915, 5], [10103, 28.4003, 120.7301, 3], [10104, 28.4007, 120.7309, 12], [10105, 28.3995, 120.7295, 4],
   [10106, 28.4122, 120.7466, 1], [10107, 28.3401, 120.7011, 95],
 ] as const)
   .map(([unit, lat, lon, min]) => ({ unit, lat, lon, accuracy_m: 12, at: Date.now() - min * 60e3 }))
-/** Devices of each kind, some of them with problems. */
+/** Devices of each kind, some of them with problems. `bars: -1` means that there is no signal reading. */
 export const gateways = (): GatewayState[] => {
   const at = (name: string, kind: string, more: Partial<GatewayState> = {}): GatewayState =>
     ({ name, node: 'node-1', kind, up: true, since: START, bars: -1, channels: [], facts: [], ...more })

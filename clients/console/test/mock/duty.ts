@@ -2,10 +2,10 @@ import type { Contact, Entry, Handover, Incident, IncidentInfo, Presence, Regist
 import * as data from './data.ts'
 
 const at = (min: number) => data.START + min * 60e3
-const bridge = data.id(9001)
+const bridgeIncident = data.id(9001)
 /** Two open incidents and one from this morning. */
 export const incidents: Incident[] = [
-  { id: bridge, title: '张村桥梁垮塌', place: '张村 2 组', level: 2, state: 'open', by: 'wangfang', position: 10901, opened: at(95), began: at(94) },
+  { id: bridgeIncident, title: '张村桥梁垮塌', place: '张村 2 组', level: 2, state: 'open', by: 'wangfang', position: 10901, opened: at(95), began: at(94) },
   { id: data.id(9002), title: '北堤 12 号桩管涌', place: '北堤', level: 3, state: 'open', by: 'wangfang', position: 10901, opened: at(31), began: at(30) },
   {
     id: data.id(9003), title: '东风路积水', place: '东风路下穿通道', level: 4, state: 'closed', result: '积水排完，恢复通行', by: 'admin', opened: at(2), began: at(1),
@@ -14,18 +14,18 @@ export const incidents: Incident[] = [
 ]
 const entry = (min: number, text: string, more: Partial<Entry> = {}): Entry =>
   ({ id: data.id(), at: at(min), kind: 'note', by: 'wangfang', position: 10901, text, ...more })
-const wrong = entry(97, '张村来电：桥面垮塌，2 人被困', { incident: bridge })
-const right = entry(99, '张村来电：桥面垮塌，3 人被困', { incident: bridge, corrects: wrong.id })
-wrong.corrected = right.id
+const mistaken = entry(97, '张村来电：桥面垮塌，2 人被困', { incident: bridgeIncident })
+const correction = entry(99, '张村来电：桥面垮塌，3 人被困', { incident: bridgeIncident, corrects: mistaken.id })
+mistaken.corrected = correction.id
 export const entries: Entry[] = [
   entry(31, '北堤 12 号桩管涌', {
     kind: 'incident', incident: incidents[1].id, change: { id: incidents[1].id, state: 'open', place: '北堤', level: 3 },
   }),
   entry(61, '东岸联合处置', { kind: 'patched', groups: [10004, 10005] }),
   entry(95, '张村桥梁垮塌', {
-    kind: 'incident', incident: bridge, change: { id: bridge, state: 'open', place: '张村 2 组', level: 2 },
+    kind: 'incident', incident: bridgeIncident, change: { id: bridgeIncident, state: 'open', place: '张村 2 组', level: 2 },
   }),
-  wrong, right,
+  mistaken, correction,
   entry(118, '大邑县', { kind: 'link_down', by: 'system' }),
 ]
 const handover = (min: number, from: string, to: string, note = ''): Handover => ({ id: data.id(), position: 10901, from, to, at: at(min), note })

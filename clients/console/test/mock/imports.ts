@@ -2,7 +2,7 @@ import type { Import } from '../../src/wire/types.ts'
 
 const lists: Import[] = []
 let rows: { cells: Record<string, string> }[] = []
-const names: Record<string, string> = { 号码: 'number', 姓名: 'name', 类型: 'kind', 登录名: 'user' }
+const fieldOfHeading: Record<string, string> = { 号码: 'number', 姓名: 'name', 类型: 'kind', 登录名: 'user' }
 
 /** Answers requests about imports. Every row is valid in the mock. */
 export function answer(id?: string, verb?: string): unknown {
@@ -18,7 +18,7 @@ export function answer(id?: string, verb?: string): unknown {
 export function act(c: { user: string; raw: Buffer; query: URLSearchParams }, id?: string, verb?: string): unknown {
   if (!id) {
     const [head = '', ...lines] = c.raw.toString().trim().split('\r\n')
-    rows = lines.map((l) => ({ cells: Object.fromEntries(l.split(',').map((v, k) => [names[head.split(',')[k]] ?? '', v])) }))
+    rows = lines.map((l) => ({ cells: Object.fromEntries(l.split(',').map((v, k) => [fieldOfHeading[head.split(',')[k]] ?? '', v])) }))
     lists.unshift({
       id: 'ab'.repeat(16), name: c.query.get('name') ?? '', by: c.user, at: Date.now(), state: 'checked', rows: rows.length, done: rows.length,
       new: rows.length, changed: 0, errors: 0, warned: 0, left: 0, sheets: 0,

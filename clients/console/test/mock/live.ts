@@ -14,6 +14,7 @@ export class Refusal extends Error {
   constructor(readonly fault: string, readonly reason: string, readonly status: number, readonly detail = '') { super(reason) }
 }
 interface Session { ws: WebSocket; user: string; joined: Set<string>; pressing: string[]; request: string; greeted: boolean }
+/** A message from a page; `t` is its type. */
 type In = Record<string, unknown> & { t: string; id?: number }
 
 /** The WebSocket: a floor with one talker in each talk, heartbeats, and events that a test triggers. */
@@ -21,6 +22,7 @@ export class Live {
   sessions = new Set<Session>()
   talks = new Map<string, TalkState>()
   received: In[] = []
+  /** Whether heartbeats are sent. */
   beats = true
   /** The announced interval of heartbeats, in ms. */
   promised: number | undefined
@@ -60,12 +62,13 @@ export class Live {
     }
   }
 
+  /** Handles a message from a page. */
   private take(s: Session, m: In): void {
     this.received.push(m)
     if (m.t === 'hello') { this.greet(s, Number(m.after)); return }
     if (!s.greeted) { s.ws.close(1008, 'hello first'); return }
-    const pictures = video.answer(m)
-    if (pictures) { for (const a of pictures) this.send(s, a); return }
+    const videoReplies = video.answer(m)
+    if (videoReplies) { for (const a of videoReplies) this.send(s, a); return }
     const ok = () => this.send(s, { t: 'ok', re: m.id })
     const talk = String(m.talk)
     switch (m.t) {
@@ -118,26 +121,27 @@ export class Live {
 /** An answer that browsers accept. It is ICE-lite and unreachable, since the mock has no media. */
 function answerSDP(offer: string): string {
   const parts = offer.split(/(?=^m=)/m).slice(1)
-  const print = Array.from({ length: 32 }, (_, i) => (i * 7 + 16).toString(16).padStart(2, '0').toUpperCase().slice(-2)).join(':')
+  const fingerprint = Array.from({ length: 32 }, (_, i) => (i * 7 + 16).toString(16).padStart(2, '0').toUpperCase().slice(-2)).join(':')
   const media = parts.map((m) => {
     const pt = /a=rtpmap:(\d+) opus/i.exec(m)![1]
     const dir = /^a=sendrecv/m.test(m) ? 'sendrecv' : 'sendonly'
     return [`m=audio 9 UDP/TLS/RTP/SAVPF ${pt}`, 'c=IN IP4 0.0.0.0', 'a=rtcp:9 IN IP4 0.0.0.0', 'a=ice-ufrag:mock', 'a=ice-pwd:mockmockmockmockmockmock',
-    `a=fingerprint:sha-256 ${print}`, 'a=setup:passive',
+    `a=fingerprint:sha-256 ${fingerprint}`, 'a=setup:passive',
       `a=mid:${/a=mid:(\S+)/.exec(m)![1]}`, `a=${dir}`, 'a=rtcp-mux', `a=rtpmap:${pt} opus/48000/2`].join('\r\n')
   })
   const mids = parts.map((m) => /a=mid:(\S+)/.exec(m)![1]).join(' ')
   return ['v=0', 'o=- 1 2 IN IP4 127.0.0.1', 's=-', 't=0 0', 'a=ice-lite', `a=group:BUNDLE ${mids}`, ...media].join('\r\n') + '\r\n'
 }
 
+/** An HTTP request; `key` is its Idempotency-Key. */
 interface Call { user: string; method: string; path: string; query: URLSearchParams; body: () => Record<string, never>; key?: string; raw: Buffer }
-const arranged = new Map<string, string>()
+const arrangements = new Map<string, string>()
 /** The groups of positions. */
 const deskGroups = new Map<string, number[]>()
 const items = (list: unknown[]) => ({ items: list })
-const refuse = (): never => { throw new Refusal('not_found', 'no_such_call', 404) }
+const notFound = (): never => { throw new Refusal('not_found', 'no_such_call', 404) }
 
-/** The HTTP requests about objects. */
+/** Answers the HTTP requests about objects. Their paths have the form /kind/key/verb/sub. */
 export function answerTo(mock: Mock, c: Call): unknown {
   if (warnings.answers(c.path)) return warnings.answer(mock, c)
   const [, kind, key, verb, sub] = c.path.split('/').map(decodeURIComponent)
@@ -150,7 +154,7 @@ export function answerTo(mock: Mock, c: Call): unknown {
     people: data.users.map((u) => ({ user: u.name, unit: u.unit })),
   }
   if (c.method === 'GET') {
-    if (kind === 'me' && key === 'arrangements') return { text: arranged.get(`${c.user} ${verb}`) ?? '' }
+    if (kind === 'me' && key === 'arrangements') return { text: arrangements.get(`${c.user} ${verb}`) ?? '' }
     if (kind === 'me') return mock.meOf(c.user)
     if (kind === 'positions' && verb === 'groups') return { position: Number(key), groups: deskGroups.get(key) ?? [] }
     if (kind === 'status') return data.status()
@@ -188,35 +192,43 @@ export function answerTo(mock: Mock, c: Call): unknown {
     if (kind === 'registrations') return items(duty.registrations())
     if (kind && tables[kind]) return items(tables[kind][0])
     if (kind && lists[kind]) return items(lists[kind])
-    return refuse()
+    return notFound()
   }
-  const b = c.body
+  const body = c.body
   if (kind === 'conferences') return conference.act(mock, c.body(), key)
   if (kind === 'video') return undefined
-  if (kind === 'me' && key === 'arrangements') { arranged.set(`${c.user} ${verb}`, (b() as unknown as { text: string }).text); return undefined }
+  if (kind === 'me' && key === 'arrangements') {
+    arrangements.set(`${c.user} ${verb}`, (body() as unknown as { text: string }).text)
+    return undefined
+  }
   if (kind === 'plans' && key === 'check') return plans.gaps
   if (kind === 'logout') return undefined
   if (kind === 'positions' && verb === 'groups') {
-    deskGroups.set(key, (b() as unknown as { groups: number[] }).groups)
+    deskGroups.set(key, (body() as unknown as { groups: number[] }).groups)
     return { position: Number(key), groups: deskGroups.get(key) }
   }
-  if (kind === 'sites' && verb === 'lost') return lose(mock, c, Number(key))
-  if (kind === 'me' && key === 'password') { const u = data.users.find((v) => v.name === c.user)!; u.must_change = false; return undefined }
+  if (kind === 'sites' && verb === 'lost') return setLost(mock, c, Number(key))
+  if (kind === 'me' && key === 'password') {
+    const u = data.users.find((v) => v.name === c.user)!
+    u.must_change = false
+    return undefined
+  }
   if (kind === 'imports') return imports.act(c, key, verb)
   if (kind === 'messages' && !key) return postMessage(mock, c)
   if (kind === 'messages' && verb === 'receipts') return postReceipt(mock, c, key)
   if (kind === 'patches') return patch(mock, c, key)
   if (kind === 'alerts') return alert(mock, c, key, verb)
   if (kind === 'positions' && (verb === 'take' || verb === 'leave')) {
-    const p = data.positions.find((v) => v.number === Number(key)) ?? refuse()
+    const p = data.positions.find((v) => v.number === Number(key)) ?? notFound()
     Object.assign(p, verb === 'take' ? { occupant: c.user, since: Date.now() } : { occupant: undefined, since: undefined })
     mock.commit('position', p.number, p)
     return p
   }
   if (kind === 'calls') return callVerb(mock, c, key, verb)
-  if (kind === 'site') { mock.live.exercise = (b() as unknown as { exercise: string }).exercise; return undefined }
+  if (kind === 'site') { mock.live.exercise = (body() as unknown as { exercise: string }).exercise; return undefined }
+  // Any other PUT creates or replaces a table's row. `kind.slice(0, -1)` is the singular: groups, group.
   if (kind && tables[kind] && c.method === 'PUT' && !sub && !verb) {
-    const object = ((b() as Record<string, unknown>)[kind.slice(0, -1)] ?? b()) as Record<string, unknown>
+    const object = ((body() as Record<string, unknown>)[kind.slice(0, -1)] ?? body()) as Record<string, unknown>
     const [table, name] = tables[kind]
     const at = table.findIndex((o) => String(o[name]) === key)
     if (at >= 0 && table[at].revision !== object.revision) throw new Refusal('conflict', 'stale_revision', 409)
@@ -225,7 +237,7 @@ export function answerTo(mock: Mock, c: Call): unknown {
     mock.commit(kind.slice(0, -1), key, object)
     return kind === 'users' && at < 0 ? { user: object, password: 'k7Qm-2xVt-9rLp' } : object
   }
-  return refuse()
+  return notFound()
 }
 
 function postMessage(mock: Mock, c: Call): Message {
@@ -243,16 +255,22 @@ function postReceipt(mock: Mock, c: Call, message: string): Receipt {
   mock.commit('receipt', `${message}/${recipient}`, r)
   return r
 }
-function lose(mock: Mock, c: Call, site: number): undefined {
+function setLost(mock: Mock, c: Call, site: number): undefined {
   const l: Lost = c.method === 'DELETE'
     ? { ...data.lost.get(site)!, heard: Date.now(), ended_by: c.user }
     : { ...(c.body() as unknown as Lost), site, at: Date.now(), by: c.user }
+  // Each of the seven means of reaching the site must have been tried, or be lacking.
   if (c.method === 'POST' && l.tried.length + (l.lacking ?? []).length !== 7) throw new Refusal('bad_request', 'means_left', 400)
   data.lost.set(site, l)
   mock.commit('lost', site, l)
 }
 function patch(mock: Mock, c: Call, key?: string): Patch | undefined {
-  if (c.method === 'DELETE') { const i = data.patches.findIndex((p) => p.id === key); data.patches.splice(i, 1); mock.commit('patch', key!); return undefined }
+  if (c.method === 'DELETE') {
+    const i = data.patches.findIndex((p) => p.id === key)
+    data.patches.splice(i, 1)
+    mock.commit('patch', key!)
+    return undefined
+  }
   const p: Patch = { ...(c.body() as unknown as Patch), id: c.key ?? data.id(), by: c.user, at: Date.now() }
   data.patches.push(p)
   mock.commit('patch', p.id, p)
@@ -269,7 +287,7 @@ function alert(mock: Mock, c: Call, key?: string, verb?: string): Alert {
     return a
   }
   const a = data.alerts.find((v) => v.id === key)
-  if (!a) return refuse()
+  if (!a) return notFound()
   Object.assign(a, verb === 'ack'
     ? { state: 'acknowledged', acked_at: Date.now(), acked_by: c.user, acked_position: me.position?.number }
     : { state: 'cleared', cleared_by: c.user, cleared_at: Date.now() })
@@ -279,7 +297,7 @@ function alert(mock: Mock, c: Call, key?: string, verb?: string): Alert {
 function callVerb(mock: Mock, c: Call, key?: string, verb?: string): CallInfo {
   const me = mock.meOf(c.user)
   const call: CallInfo = key
-    ? (data.calls.find((v) => v.id === key) ?? refuse())
+    ? (data.calls.find((v) => v.id === key) ?? notFound())
     : { id: c.key ?? data.id(), state: 'dialling', from: me.unit!.number, by: c.user, since: Date.now(), ...(c.body() as object) }
   if (!key) data.calls.push(call)
   const next: Record<string, CallInfo['state']> = {

@@ -9,11 +9,11 @@ const enrolled = new Map<string, { id: string; secret: string; user: string; uni
 /** Enrols and logs in phones: all of them are 王芳's. */
 export function phones(path: string, body: {
   code?: string; name?: string; id?: string; secret?: string
-}, key: string | undefined, open: (user: string) => unknown): unknown {
+}, key: string | undefined, openSession: (user: string) => unknown): unknown {
   if (path === '/phones/session') {
     const phone = [...enrolled.values()].find((p) => p.id === body.id && p.secret === body.secret)
     if (!phone) throw new Refusal('not_allowed', 'phone_unknown', 403)
-    return open(phone.user)
+    return openSession(phone.user)
   }
   if (body.code !== CODE) throw new Refusal('not_allowed', 'invitation_unknown', 403)
   const user = data.users.find((u) => u.name === 'wangfang')!

@@ -15,7 +15,7 @@ import { situation } from './situation.ts'
 /** The mock also passes on objects as a page has sent them, so their type isn't known. */
 type AnyEvent = Omit<Event, 'type' | 'data'> & { type: string; data?: unknown }
 
-const types: Record<string, string> = {
+const contentTypes: Record<string, string> = {
   '.html': 'text/html; charset=utf-8', '.js': 'text/javascript', '.css': 'text/css', '.svg': 'image/svg+xml', '.json': 'application/json', '.png': 'image/png',
 }
 const policy = (others: string) =>
@@ -30,7 +30,9 @@ export class Mock {
   readonly requests: string[] = []
   private server: Server
   private uploads = new Map<string, { id: string; size: number; name: string; type: string; hash: string; data: Buffer }>()
+  /** The replies already given, by Idempotency-Key. */
   private done = new Map<string, unknown>()
+  /** User names by token. */
   private sessions = new Map<string, string>()
   /** The site's other nodes, with the same log-ins and events. */
   private others: Mock[] = []
@@ -45,12 +47,15 @@ export class Mock {
   seq = 100
 
   constructor(private dist?: string) {
-    this.server = createServer((q, s) => void this.serve(q, s))
+    this.server = createServer((req, res) => void this.serve(req, res))
     const wss = new WebSocketServer({ noServer: true, handleProtocols: (offered) => offered.has('guantong') && 'guantong' })
-    this.server.on('upgrade', (q, socket, head) => {
-      const user = this.userOf(q)
-      if (!user || q.url?.split('?')[0] !== '/api/v1/ws' || !this.ours(q.headers.origin)) { socket.end('HTTP/1.1 401 Unauthorized\r\n\r\n'); return }
-      wss.handleUpgrade(q, socket, head, (ws) => this.live.attach(ws, user))
+    this.server.on('upgrade', (req, socket, head) => {
+      const user = this.userOf(req)
+      if (!user || req.url?.split('?')[0] !== '/api/v1/ws' || !this.ours(req.headers.origin)) {
+        socket.end('HTTP/1.1 401 Unauthorized\r\n\r\n')
+        return
+      }
+      wss.handleUpgrade(req, socket, head, (ws) => this.live.attach(ws, user))
     })
   }
 
@@ -87,56 +92,61 @@ export class Mock {
     return { user: u, unit: data.units.find((v) => v.number === u.unit), rights: data.rights, position: data.positions.find((p) => p.occupant === user) }
   }
 
-  private userOf(q: IncomingMessage): string | undefined {
-    const token = /^Bearer (\w+)$/.exec(q.headers.authorization ?? '')?.[1] ?? /bearer\.(\w+)/.exec(q.headers['sec-websocket-protocol'] ?? '')?.[1]
-      ?? /guantong=([0-9a-f]+)/.exec(q.headers.cookie ?? '')?.[1]
+  private userOf(req: IncomingMessage): string | undefined {
+    const token = /^Bearer (\w+)$/.exec(req.headers.authorization ?? '')?.[1] ?? /bearer\.(\w+)/.exec(req.headers['sec-websocket-protocol'] ?? '')?.[1]
+      ?? /guantong=([0-9a-f]+)/.exec(req.headers.cookie ?? '')?.[1]
     return token ? this.sessions.get(token) : undefined
   }
 
-  private async serve(q: IncomingMessage, s: ServerResponse): Promise<void> {
-    const url = new URL(q.url ?? '/', 'http://x')
-    if (!url.pathname.startsWith('/api/v1/')) { this.page(url.pathname, s); return }
-    this.requests.push(`${q.method} ${url.pathname}${url.search}`)
-    if (this.ours(q.headers.origin)) s.setHeader('Access-Control-Allow-Origin', q.headers.origin!)
-    if (q.method === 'OPTIONS') { s.writeHead(204, {
-      'Access-Control-Allow-Methods': 'GET, POST, PUT, PATCH, DELETE',
-      'Access-Control-Allow-Headers': 'Authorization, Content-Type, Idempotency-Key, Upload-Offset, Range',
-    }).end(); return }
+  private async serve(req: IncomingMessage, res: ServerResponse): Promise<void> {
+    const url = new URL(req.url ?? '/', 'http://x')
+    if (!url.pathname.startsWith('/api/v1/')) { this.page(url.pathname, res); return }
+    this.requests.push(`${req.method} ${url.pathname}${url.search}`)
+    if (this.ours(req.headers.origin)) res.setHeader('Access-Control-Allow-Origin', req.headers.origin!)
+    if (req.method === 'OPTIONS') {
+      res.writeHead(204, {
+        'Access-Control-Allow-Methods': 'GET, POST, PUT, PATCH, DELETE',
+        'Access-Control-Allow-Headers': 'Authorization, Content-Type, Idempotency-Key, Upload-Offset, Range',
+      }).end()
+      return
+    }
     if (this.stuck) return
     const chunks: Buffer[] = []
-    for await (const c of q) chunks.push(c as Buffer)
+    for await (const c of req) chunks.push(c as Buffer)
     try {
-      const reply = await this.api(q, s, url, Buffer.concat(chunks))
-      if (q.method === 'POST' && this.loseAnswers > 0) { this.loseAnswers--; s.destroy(); return }
-      if (reply instanceof Buffer) { s.writeHead(200, { 'Content-Type': 'image/png' }).end(reply); return }
-      s.writeHead(200, { 'Content-Type': 'application/json' }).end(reply === undefined ? '' : JSON.stringify(reply))
+      const reply = await this.api(req, res, url, Buffer.concat(chunks))
+      if (req.method === 'POST' && this.loseAnswers > 0) { this.loseAnswers--; res.destroy(); return }
+      if (reply instanceof Buffer) { res.writeHead(200, { 'Content-Type': 'image/png' }).end(reply); return }
+      res.writeHead(200, { 'Content-Type': 'application/json' }).end(reply === undefined ? '' : JSON.stringify(reply))
     } catch (err) {
       const e = err instanceof Refusal ? err : new Refusal('broken', 'internal', 500, String(err))
-      s.writeHead(e.status, { 'Content-Type': 'application/json' }).end(JSON.stringify({ error: { fault: e.fault, reason: e.reason, detail: e.detail } }))
+      res.writeHead(e.status, { 'Content-Type': 'application/json' })
+        .end(JSON.stringify({ error: { fault: e.fault, reason: e.reason, detail: e.detail } }))
     }
   }
 
-  private page(path: string, s: ServerResponse): void {
+  private page(path: string, res: ServerResponse): void {
     const file = normalize(join(this.dist ?? '.', path === '/' ? 'index.html' : path === '/m' ? 'm.html' : path))
     try {
       const text = path === '/reach.html' ? '' : readFileSync(file)
-      s.writeHead(200, {
-        'Content-Type': types[extname(file)] ?? 'application/octet-stream', 'Content-Security-Policy': policy(this.others.map((m) => ' ' + m.url).join('')),
+      res.writeHead(200, {
+        'Content-Type': contentTypes[extname(file)] ?? 'application/octet-stream',
+        'Content-Security-Policy': policy(this.others.map((m) => ' ' + m.url).join('')),
       }).end(text)
-    } catch { s.writeHead(404).end() }
+    } catch { res.writeHead(404).end() }
   }
 
-  private async api(q: IncomingMessage, s: ServerResponse, url: URL, body: Buffer): Promise<unknown> {
+  private async api(req: IncomingMessage, res: ServerResponse, url: URL, body: Buffer): Promise<unknown> {
     const path = url.pathname.slice('/api/v1'.length)
     const json = () => {
       try { return JSON.parse(body.toString() || '{}') as Record<string, never> } catch { throw new Refusal('bad_request', 'bad_json', 400) }
     }
-    if (path === '/login' && q.method === 'POST') return this.login(json(), s)
+    if (path === '/login' && req.method === 'POST') return this.login(json(), res)
     if (path === '/phones' || path === '/phones/session') {
-      return phones(path, json(), q.headers['idempotency-key'] as string | undefined, (user) => this.open(user, s))
+      return phones(path, json(), req.headers['idempotency-key'] as string | undefined, (user) => this.open(user, res))
     }
     if (path === '/situation') return situation(this.name, this.nodes)
-    const user = this.userOf(q)
+    const user = this.userOf(req)
     if (!user) throw new Refusal('not_allowed', 'login', 401)
     if (path === '/me/token') return { token: [...this.sessions].find(([, u]) => u === user)![0] }
     if (path === '/me/renew') {
@@ -145,35 +155,37 @@ export class Mock {
     }
     if (path === '/phones/telephone') return { extension: false, outside: true, number: '', may_enter: true }
     if (path === '/nodes') return { items: data.nodes(this.nodes) }
-    if (q.method !== 'GET' && !this.ours(q.headers.origin)) throw new Refusal('not_allowed', 'origin', 403)
-    const key = q.headers['idempotency-key'] as string | undefined
+    if (req.method !== 'GET' && !this.ours(req.headers.origin)) throw new Refusal('not_allowed', 'origin', 403)
+    const key = req.headers['idempotency-key'] as string | undefined
     if (key !== undefined && !ID.test(key)) throw new Refusal('bad_request', 'bad_id', 400)
     if (key && this.done.has(key)) return this.done.get(key)
-    const reply = path.startsWith('/uploads') ? this.upload(q, path, body, json) : this.object(user, q.method ?? 'GET', path, url.searchParams, json, key, body)
+    const reply = path.startsWith('/uploads')
+      ? this.upload(req, path, body, json)
+      : this.object(user, req.method ?? 'GET', path, url.searchParams, json, key, body)
     if (key) this.done.set(key, reply)
     return reply
   }
 
-  private login(b: Record<string, never>, s: ServerResponse): unknown {
+  private login(b: Record<string, never>, res: ServerResponse): unknown {
     const { user, password, totp } = b as { user?: string; password?: string; totp?: string }
     if (!data.users.some((u) => u.name === user) || password !== 'secret') throw new Refusal('not_allowed', 'wrong_password', 403)
     if (user === 'wangfang' && !totp) return { needs_totp: true }
-    return this.open(user!, s)
+    return this.open(user!, res)
   }
 
-  private open(user: string, s: ServerResponse): unknown {
+  private open(user: string, res: ServerResponse): unknown {
     const token = createHash('sha256').update(String(Math.random())).digest('hex')
     this.sessions.set(token, user)
-    s.setHeader('Set-Cookie', `guantong=${token}; HttpOnly; SameSite=Strict; Path=/`)
+    res.setHeader('Set-Cookie', `guantong=${token}; HttpOnly; SameSite=Strict; Path=/`)
     return { token, expires: Date.now() + 3600e3, me: this.meOf(user), nodes: this.nodes }
   }
 
-  private upload(q: IncomingMessage, path: string, body: Buffer, json: () => Record<string, never>): unknown {
+  private upload(req: IncomingMessage, path: string, body: Buffer, json: () => Record<string, never>): unknown {
     const state = (u: NonNullable<ReturnType<typeof this.uploads.get>>) => {
       const done = u.data.length === u.size
       return { id: u.id, offset: u.data.length, size: u.size, done, ...(done ? { file: { hash: u.hash, name: u.name, type: u.type, size: u.size } } : {}) }
     }
-    if (q.method === 'POST') {
+    if (req.method === 'POST') {
       const meta = json() as unknown as { name: string; type: string; size: number; hash: string }
       if (!/^sha256:[0-9a-f]{64}$/.test(meta.hash)) throw new Refusal('bad_request', 'bad_hash', 400)
       const known = [...this.uploads.values()].find((u) => u.hash === meta.hash)
@@ -184,9 +196,12 @@ export class Mock {
     }
     const u = this.uploads.get(path.slice('/uploads/'.length))
     if (!u) throw new Refusal('not_found', 'upload', 404)
-    if (q.method === 'PATCH') {
-      if (Number(q.headers['upload-offset']) !== u.data.length) throw new Refusal('conflict', 'wrong_offset', 409)
-      if (this.breakUploads-- > 0) { u.data = Buffer.concat([u.data, body.subarray(0, body.length / 2)]); throw new Refusal('cut_off', 'broken_off', 503) }
+    if (req.method === 'PATCH') {
+      if (Number(req.headers['upload-offset']) !== u.data.length) throw new Refusal('conflict', 'wrong_offset', 409)
+      if (this.breakUploads-- > 0) {
+        u.data = Buffer.concat([u.data, body.subarray(0, body.length / 2)])
+        throw new Refusal('cut_off', 'broken_off', 503)
+      }
       u.data = Buffer.concat([u.data, body])
       if (u.data.length === u.size && 'sha256:' + createHash('sha256').update(u.data).digest('hex') !== u.hash) {
         this.uploads.delete(u.id)

@@ -2,18 +2,18 @@ import type { Kind } from '../../src/situation/order.ts'
 import type { NodeInfo, Situation, SituationItem } from '../../src/wire/types.ts'
 import { START, id } from './data.ts'
 
-const minutes = (n: number) => Date.now() - n * 60e3
+const minutesAgo = (n: number) => Date.now() - n * 60e3
 const item = (kind: Kind, more: Partial<SituationItem>): SituationItem => ({ kind, id: id(), ...more })
 const items = (): SituationItem[] => [
-  item('alert', { state: 'raised', who: '赵磊', where: '抢险一队', since: minutes(1) }),
+  item('alert', { state: 'raised', who: '赵磊', where: '抢险一队', since: minutesAgo(1) }),
   item('incident', { state: '2', who: '张村桥梁垮塌', where: '张村 2 组', since: START + 94 * 60e3 }),
   item('incident', { state: '3', who: '北堤 12 号桩管涌', where: '北堤', since: START + 30 * 60e3 }),
-  item('order', { state: 'waiting', what: '北堤全体人员立即撤离至一中集结点', count: 29, of: 31, since: minutes(4) }),
-  item('call', { who: '13912345678', where: '值班席', since: minutes(0.3) }),
-  item('site', { state: 'cut_off', who: '大邑县', since: minutes(190) }), item('node', { state: 'unreachable', who: 'node-3', since: minutes(2) }),
-  item('gateway', { state: 'down', who: '天通 02', what: 'no_signal', since: minutes(7) }), item('person', { who: '孙强', since: minutes(34) }),
-  item('unsigned', { what: '省厅要求 16:00 前上报转移人数', who: '王芳', count: 2, of: 3, since: minutes(118) }),
-  item('talk', { who: '张伟', where: '消防救援', since: minutes(0.1) }),
+  item('order', { state: 'waiting', what: '北堤全体人员立即撤离至一中集结点', count: 29, of: 31, since: minutesAgo(4) }),
+  item('call', { who: '13912345678', where: '值班席', since: minutesAgo(0.3) }),
+  item('site', { state: 'cut_off', who: '大邑县', since: minutesAgo(190) }), item('node', { state: 'unreachable', who: 'node-3', since: minutesAgo(2) }),
+  item('gateway', { state: 'down', who: '天通 02', what: 'no_signal', since: minutesAgo(7) }), item('person', { who: '孙强', since: minutesAgo(34) }),
+  item('unsigned', { what: '省厅要求 16:00 前上报转移人数', who: '王芳', count: 2, of: 3, since: minutesAgo(118) }),
+  item('talk', { who: '张伟', where: '消防救援', since: minutesAgo(0.1) }),
 ]
 
 /** The content of a screen in the command room. */

@@ -42,20 +42,22 @@ export function answer(m: Record<string, unknown> & { t: string }): Record<strin
 /** An answer that browsers accept, with an unreachable address. */
 function answerSDP(offer: string): string {
   const parts = offer.split(/(?=^m=)/m).slice(1)
-  const print = Array.from({ length: 32 }, (_, i) => (i + 16).toString(16).toUpperCase()).join(':')
+  const fingerprint = Array.from({ length: 32 }, (_, i) => (i + 16).toString(16).toUpperCase()).join(':')
   const media = parts.map((m) => {
     if (m.startsWith('m=audio')) {
       const opus = /a=rtpmap:(\d+) opus/i.exec(m)![1]
       return [
-        `m=audio 9 UDP/TLS/RTP/SAVPF ${opus}`, 'c=IN IP4 0.0.0.0', 'a=ice-ufrag:mock', 'a=ice-pwd:mockmockmockmockmockmock', `a=fingerprint:sha-256 ${print}`,
+        `m=audio 9 UDP/TLS/RTP/SAVPF ${opus}`, 'c=IN IP4 0.0.0.0', 'a=ice-ufrag:mock',
+        'a=ice-pwd:mockmockmockmockmockmock', `a=fingerprint:sha-256 ${fingerprint}`,
         'a=setup:passive', `a=mid:${/a=mid:(\S+)/.exec(m)![1]}`, 'a=sendonly', 'a=rtcp-mux', `a=rtpmap:${opus} opus/48000/2`,
       ].join('\r\n')
     }
-    const pt = /a=rtpmap:(\d+) VP8/i.exec(m)![1]
+    const payloadType = /a=rtpmap:(\d+) VP8/i.exec(m)![1]
     const sends = /^a=sendonly/m.test(m)
-    return [`m=video 9 UDP/TLS/RTP/SAVPF ${pt}`, 'c=IN IP4 0.0.0.0', 'a=ice-ufrag:mock', 'a=ice-pwd:mockmockmockmockmockmock', `a=fingerprint:sha-256 ${print}`,
+    return [`m=video 9 UDP/TLS/RTP/SAVPF ${payloadType}`, 'c=IN IP4 0.0.0.0', 'a=ice-ufrag:mock',
+      'a=ice-pwd:mockmockmockmockmockmock', `a=fingerprint:sha-256 ${fingerprint}`,
     'a=setup:passive', `a=mid:${/a=mid:(\S+)/.exec(m)![1]}`,
-      `a=${sends ? 'recvonly' : 'sendonly'}`, 'a=rtcp-mux', `a=rtpmap:${pt} VP8/90000`].join('\r\n')
+      `a=${sends ? 'recvonly' : 'sendonly'}`, 'a=rtcp-mux', `a=rtpmap:${payloadType} VP8/90000`].join('\r\n')
   })
   return [
     'v=0', 'o=- 1 2 IN IP4 127.0.0.1', 's=-', 't=0 0', 'a=ice-lite', `a=group:BUNDLE ${parts.map((m) => /a=mid:(\S+)/.exec(m)![1]).join(' ')}`, ...media,

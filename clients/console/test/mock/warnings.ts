@@ -26,7 +26,7 @@ const rain: Notice = {
   rules: [{ name: '责任人', confirm: true, unread_s: 180, read_s: 480, again_s: 120, rounds: 10, overdue_s: 900 }],
 }
 const notices = [rain]
-const text = { at: at + 2000, means: 'text' } as const
+const byText = { at: at + 2000, means: 'text' } as const
 /** One person in each state of the call board. */
 const people = ([
   {
@@ -35,11 +35,11 @@ const people = ([
       { id: data.id(9202), means: 'call', via: 'mobile', node: 'node-1', began: at + 600e3, outcome: 'no_answer' },
     ],
   },
-  { calling: true }, { delivered: text }, { must_confirm: false, duty: '' },
-  { delivered: text, read: text, confirmed: { at: at + 200e3, means: 'call', via: 'mobile' } }, { must_confirm: false, duty: '', delivered: text },
+  { calling: true }, { delivered: byText }, { must_confirm: false, duty: '' },
+  { delivered: byText, read: byText, confirmed: { at: at + 200e3, means: 'call', via: 'mobile' } }, { must_confirm: false, duty: '', delivered: byText },
 ] satisfies Partial<Recipient>[]).map((more, i): Recipient => ({
   site: 1, unit: data.units[i + 1].number, name: data.units[i + 1].name, duty: '网格员', division: divisions[1 + i % 2].code, why: 'area', rule: 1,
-  must_confirm: true, listed: at, sent: text, ...more,
+  must_confirm: true, listed: at, sent: byText, ...more,
 }))
 
 function tally(list: Recipient[]): Tally {
@@ -58,7 +58,7 @@ const templates = ['11B01', '11B03', '11B04'].flatMap((hazard) =>
 export const own: OwnNotice[] = []
 export const receipts: [notice: string, state: string][] = []
 
-/** Warns the user of all pages. */
+/** Sends a warning to every open page, as a notice for its own user. */
 export function warn(mock: Mock, more: Partial<OwnNotice> = {}): OwnNotice {
   const n: OwnNotice = { id: data.id(), kind: 'alert', colour: 'red', title: texts.headline, ...texts, at: Date.now(), ends: Date.now() + 3600e3, ...more }
   own.push(n)
@@ -85,13 +85,14 @@ function issue(mock: Mock, d: Partial<WarningDraft>, verb: string | undefined, e
   return info(n)
 }
 
+/** Whether `answer` handles this path. */
 export const answers = (path: string): boolean => /^\/(notices|notice-gaps|warnings|warning-templates|divisions|me\/notices)\b/.test(path)
 
 /** Answers the requests about warnings. */
 export function answer(mock: Mock, c: { user: string; method: string; path: string; query: URLSearchParams; body: () => object }): unknown {
-  const steps = c.path.split('/')
-  if (c.method === 'GET') return read(steps, c.query)
-  const [, kind, key, verb, unit, deed] = steps
+  const segments = c.path.split('/')
+  if (c.method === 'GET') return read(segments, c.query)
+  const [, kind, key, verb, unit, action] = segments
   const body = c.body() as Partial<WarningDraft> & { state: string; note: string }
   if (key === 'preview') {
     const counts = { people: people.length, unknown: 1, unreachable: 0 }
@@ -102,10 +103,10 @@ export function answer(mock: Mock, c: { user: string; method: string; path: stri
   if (verb === 'receipts') receipts.push([key, body.state])
   const r = people.find((x) => x.unit === Number(unit))
   if (!r) return undefined
-  r.taken = deed === 'take'
+  r.taken = action === 'take'
     ? { by: c.user, unit: data.users.find((u) => u.name === c.user)?.unit ?? 0, at: Date.now() }
     : undefined
-  if (deed === 'confirm') r.confirmed = { at: Date.now(), means: 'operator', via: c.user, note: body.note }
+  if (action === 'confirm') r.confirmed = { at: Date.now(), means: 'operator', via: c.user, note: body.note }
   mock.commit('notice_progress', key, { notice: key, tally: tally(people), recipients: [r] })
   return r
 }

@@ -31,15 +31,15 @@ describe('an alert passed to other sites', () => {
 
 describe('an alert at the desk', () => {
   const raised = { id: 'a', unit: 10002, state: 'raised', raised: 1, stage: 1 } as Alert
-  const asked: string[] = []
+  const requests: string[] = []
   let refusal = ''
   let hide: () => void
   beforeEach(() => {
     setActivePinia(createPinia())
-    asked.length = 0
+    requests.length = 0
     refusal = ''
     vi.stubGlobal('fetch', (url: string) => {
-      asked.push(String(url).replace('/api/v1', ''))
+      requests.push(String(url).replace('/api/v1', ''))
       return Promise.resolve(refusal ? new Response(JSON.stringify({ error: { fault: 'cut_off', reason: refusal } }), { status: 503 }) : new Response('{}'))
     })
     useSession().me = { user: { name: 'li' }, unit: { number: 10001, name: '李' }, rights: ['talk_anywhere'] } as unknown as Me
@@ -91,10 +91,10 @@ describe('an alert at the desk', () => {
     at('alert-a-ack').click()
     useRecord().alerts.set('a', { ...raised, state: 'acknowledged' })
     await vi.waitFor(() => at('alert-a-clear').click())
-    expect(asked).toEqual(['/alerts/a/ack'])
+    expect(requests).toEqual(['/alerts/a/ack'])
     await nextTick()
     at('alert-result-2').click()
-    await vi.waitFor(() => expect(asked).toEqual(['/alerts/a/ack', '/alerts/a/clear']))
+    await vi.waitFor(() => expect(requests).toEqual(['/alerts/a/ack', '/alerts/a/clear']))
   })
   it("is silenced even if the server can't record that, stays red, and sounds again at the next stage", async () => {
     const alerts = useAlerts()
@@ -127,17 +127,17 @@ it('shows an emergency call as sent only after the server has accepted it', asyn
   vi.stubGlobal('fetch', () => new Promise<Response>((done) => { answer = done }))
   const hide = show(EmergencyButton)
   const button = at('emergency')
-  const says = async (word: string) => { await nextTick(); expect(button.textContent).toContain(i18n.global.t(`emergency.${word}`)) }
+  const expectLabel = async (word: string) => { await nextTick(); expect(button.textContent).toContain(i18n.global.t(`emergency.${word}`)) }
   button.dispatchEvent(new KeyboardEvent('keydown', { code: 'Enter' }))
   await vi.advanceTimersByTimeAsync(1000)
-  await says('keep')
+  await expectLabel('keep')
   await vi.advanceTimersByTimeAsync(4000)
-  await says('sending')
+  await expectLabel('sending')
   answer(new Response('{}'))
   await vi.advanceTimersByTimeAsync(50)
-  await says('sent')
+  await expectLabel('sent')
   button.dispatchEvent(new KeyboardEvent('keyup', { code: 'Enter' }))
-  await says('hold')
+  await expectLabel('hold')
   hide()
   vi.useRealTimers()
   vi.unstubAllGlobals()

@@ -19,47 +19,51 @@ it('shows midnight as 00 in every browser', () => { expect(clock(Date.UTC(2026, 
 
 it('stays muted for the same caller, also after a move to another node, but not for the next', async () => {
   setActivePinia(createPinia())
-  const tell: Record<string, (m: Incoming) => void> = {}
+  const handlers: Record<string, (m: Incoming) => void> = {}
   const on = useLink().on
-  useLink().on = (t, f) => { on(t, f); tell[t] = f }
+  useLink().on = (t, f) => { on(t, f); handlers[t] = f }
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
-  let there: CallInfo[] = []
-  vi.stubGlobal('fetch', () => Promise.resolve(new Response(JSON.stringify({ items: there }))))
+  let serverCalls: CallInfo[] = []
+  vi.stubGlobal('fetch', () => Promise.resolve(new Response(JSON.stringify({ items: serverCalls }))))
   const calls = useCalls()
   const call = { id: 'x', state: 'answered', by: 'li', talk: 'call:x', since: 1 } as CallInfo
-  const hear = (c: CallInfo) => tell.call({ t: 'call', ...c })
-  const move = async (left: CallInfo[]) => { there = left; tell.down({ t: 'down' }); await calls.load() }
+  const receive = (c: CallInfo) => handlers.call({ t: 'call', ...c })
+  const moveNode = async (remaining: CallInfo[]) => {
+    serverCalls = remaining
+    handlers.down({ t: 'down' })
+    await calls.load()
+  }
 
-  hear(call)
+  receive(call)
   calls.muted = true
-  await move([call])
+  await moveNode([call])
   expect(calls.muted).toBe(true)
-  hear({ ...call, state: 'held' })
-  hear({ ...call, id: 'y', talk: 'call:y' })
+  receive({ ...call, state: 'held' })
+  receive({ ...call, id: 'y', talk: 'call:y' })
   expect(calls.muted).toBe(true) // one of the calls is on hold, but the whole desk is muted
-  hear({ ...call, state: 'ended' })
-  hear({ ...call, id: 'y', by: 'wang' }) // transferred
-  hear({ ...call, id: 'z', talk: 'call:z' })
+  receive({ ...call, state: 'ended' })
+  receive({ ...call, id: 'y', by: 'wang' }) // transferred
+  receive({ ...call, id: 'z', talk: 'call:z' })
   expect(calls.muted).toBe(false)
 
   calls.muted = true
-  await move([]) // it has ended meanwhile
-  hear(call)
+  await moveNode([]) // it has ended meanwhile
+  receive(call)
   expect(calls.muted).toBe(false)
 })
 
 it('prefers events to an older list of calls', async () => {
   setActivePinia(createPinia())
-  const tell: Record<string, (m: Incoming) => void> = {}
-  useLink().on = (t, f) => { tell[t] = f }
+  const handlers: Record<string, (m: Incoming) => void> = {}
+  useLink().on = (t, f) => { handlers[t] = f }
   let answer = (_: Response) => undefined as void
   vi.stubGlobal('fetch', () => new Promise<Response>((done) => { answer = done }))
   const calls = useCalls()
   const ringing = (id: string) => ({ id, state: 'ringing', from: 10002, since: 1 }) as CallInfo
   calls.live.set('gone', ringing('gone'))
   const loaded = calls.load()
-  tell.call({ t: 'call', ...ringing('x'), state: 'ended' })
-  tell.call({ t: 'call', ...ringing('y') })
+  handlers.call({ t: 'call', ...ringing('x'), state: 'ended' })
+  handlers.call({ t: 'call', ...ringing('y') })
   answer(new Response(JSON.stringify({ items: [ringing('x'), ringing('z')] })))
   await loaded
   expect([...calls.live.keys()].sort()).toEqual(['y', 'z'])
@@ -71,9 +75,9 @@ it('rings at every position for an emergency call without a free trunk', () => {
   const li = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
   session.me = li
   const calls = useCalls()
-  const wait = { state: 'queued', from: 10801, digits: '119', since: 1 } as CallInfo
-  calls.live.set('phone', { ...wait, id: 'phone' })
-  calls.live.set('console', { ...wait, id: 'console', from: 10002, by: 'wang' })
+  const queued = { state: 'queued', from: 10801, digits: '119', since: 1 } as CallInfo
+  calls.live.set('phone', { ...queued, id: 'phone' })
+  calls.live.set('console', { ...queued, id: 'console', from: 10002, by: 'wang' })
   expect(calls.ringing).toEqual([]) // nobody has taken a position here
   session.me = { ...li, position: { number: 10901 } } as Me
   expect(calls.ringing.map((c) => c.id)).toEqual(['phone'])

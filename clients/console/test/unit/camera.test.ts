@@ -2,26 +2,26 @@ import { createPinia, setActivePinia } from 'pinia'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { useFilm } from '../../src/video/film'
 
-/** A phone, or a desk whose camera reports no side. */
+/** The device's cameras by facingMode. 'desk' stands for a webcam, which reports none. */
 let sides: string[]
-let open: string[]
-class Lacking extends Error { override name = 'OverconstrainedError' }
+let openCameras: string[]
+class OverconstrainedError extends Error { override name = 'OverconstrainedError' }
 function camera(facingMode?: string): MediaStream {
   const name = facingMode ?? 'desk'
-  open.push(name)
+  openCameras.push(name)
   return {
-    getVideoTracks: () => [{ getSettings: () => ({ facingMode, deviceId: name }), stop: () => { open.splice(open.indexOf(name), 1) } }],
+    getVideoTracks: () => [{ getSettings: () => ({ facingMode, deviceId: name }), stop: () => { openCameras.splice(openCameras.indexOf(name), 1) } }],
   } as unknown as MediaStream
 }
 beforeEach(() => {
   setActivePinia(createPinia())
-  open = []
+  openCameras = []
   vi.stubGlobal('navigator', { mediaDevices: {
     enumerateDevices: async () => sides.map((deviceId) => ({ kind: 'videoinput', deviceId })),
     getUserMedia: async ({ video }: { video: { facingMode?: { exact?: string } } }) => {
-      if (open.length) throw new Error('a phone opens one camera at a time')
+      if (openCameras.length) throw new Error('a phone opens one camera at a time')
       const side = video.facingMode?.exact
-      if (side && !sides.includes(side)) throw new Lacking()
+      if (side && !sides.includes(side)) throw new OverconstrainedError()
       return camera(side ?? (sides[0] === 'desk' ? undefined : sides[0]))
     },
   } })
@@ -31,16 +31,16 @@ it("starts with a phone's rear camera and switches to the front one", async () =
   sides = ['user', 'environment']
   const film = useFilm()
   await film.start('camera', [1])
-  expect([open, film.several]).toEqual([['environment'], true])
+  expect([openCameras, film.several]).toEqual([['environment'], true])
   await film.turn()
-  expect([open, film.films.get('camera')?.groups]).toEqual([['user'], [1]])
+  expect([openCameras, film.films.get('camera')?.groups]).toEqual([['user'], [1]])
   await film.turn()
-  expect(open).toEqual(['environment'])
+  expect(openCameras).toEqual(['environment'])
 })
 
 it("uses a desk's camera, which reports no side", async () => {
   sides = ['desk']
   const film = useFilm()
   await film.start('camera', [])
-  expect([open, film.several]).toEqual([['desk'], false])
+  expect([openCameras, film.several]).toEqual([['desk'], false])
 })

@@ -24,26 +24,26 @@ const title = () => document.querySelector('#dialogs [role=dialog]')?.getAttribu
 
 it('dialogs keep the clicked picture when the patrol changes the cell', async () => {
   const walls = useWalls()
-  const leave = show(WallCell, { at: 0, figures: false, hint: false })
-  for (const deed of ['push', 'fetch', 'clips']) {
+  const hide = show(WallCell, { at: 0, figures: false, hint: false })
+  for (const action of ['push', 'fetch', 'clips']) {
     walls.wall.cells[0] = { source: 'a', pinned: false }
     await nextTick()
-    at(deed).click()
+    at(action).click()
     await nextTick()
     walls.wall.cells[0] = { source: 'b', pinned: false }
     await nextTick()
-    expect(title(), deed).toContain('坝顶')
+    expect(title(), action).toContain('坝顶')
     document.querySelector<HTMLElement>('#dialogs header button')!.click()
     await nextTick()
     expect(title()).toBeUndefined()
   }
-  leave()
+  hide()
 })
 
 it('ends the steering when another camera takes the cell', async () => {
   const walls = useWalls()
   walls.wall.cells[0] = { source: 'a', pinned: true }
-  const leave = show(WallCell, { at: 0, figures: false, hint: false })
+  const hide = show(WallCell, { at: 0, figures: false, hint: false })
   await nextTick()
   at('steer').click()
   await nextTick()
@@ -51,14 +51,17 @@ it('ends the steering when another camera takes the cell', async () => {
   walls.add('b', 0)
   await nextTick()
   expect([at('steer-pad'), at('steer').getAttribute('aria-pressed')]).toEqual([null, 'false'])
-  leave()
+  hide()
 })
 
 it('offers a clip by message if the link between sites is too slow', () => {
-  const c = (state: 'live' | 'still' | 'stopped' | 'none', why: string) => ({ state, why, since: 1, every: 0 })
-  expect([remedies(c('still', 'way_too_thin')), remedies(c('live', 'way_too_thin')), remedies(c('none', 'offline'))]).toEqual([['still'], [], []])
+  const condition = (state: 'live' | 'still' | 'stopped' | 'none', why: string) => ({ state, why, since: 1, every: 0 })
   expect([
-    remedies(c('none', 'way_too_thin'), 3), remedies(c('stopped', 'way_lost'), 3), remedies(c('live', ''), 3),
+    remedies(condition('still', 'way_too_thin')), remedies(condition('live', 'way_too_thin')),
+    remedies(condition('none', 'offline')),
+  ]).toEqual([['still'], [], []])
+  expect([
+    remedies(condition('none', 'way_too_thin'), 3), remedies(condition('stopped', 'way_lost'), 3), remedies(condition('live', ''), 3),
   ]).toEqual([['fetch-still', 'fetch-cut'], ['fetch-still', 'fetch-cut'], []])
 })
 

@@ -21,22 +21,23 @@ function contrast(a: string, b: string): number {
 }
 
 describe('the colours', () => {
+  // Pairs of CSS variables: a text colour and its background. WCAG AA asks for a contrast of 4.5.
   const inks = [
     'accent', 'talk', 'wait', 'bad', 'alarm', 'air', 'drill', 'key', 'red', 'orange', 'yellow', 'blue', 'over', 'neutral',
   ].map((fill) => [`${fill}-ink`, fill])
   const keys = ['go', 'alone', 'alarm', 'wait', 'no', 'dead'].map((state) => ['key-ink', `key-${state}`])
   const texts = [
     'text', 'dim', 'accent', 'talk', 'wait', 'bad',
-  ].flatMap((text) => ['bg', 'panel', 'raised', 'well', 'on', 'talk-bg', 'wait-bg', 'bad-bg'].map((ground) => [text, ground]))
+  ].flatMap((text) => ['bg', 'panel', 'raised', 'well', 'on', 'talk-bg', 'wait-bg', 'bad-bg'].map((background) => [text, background]))
   it.each([['light', light], ['dark', dark]] as const)('are readable in the %s theme', (_, theme) => {
     const faint = [
       ...texts, ...inks, ...keys, ['alarm-dim', 'alarm'], ['drill-ink', 'drill-pale'], ['dim', 'map'], ['bad', 'map'],
-    ].filter(([text, ground]) => contrast(theme[text], theme[ground]) < 4.5)
+    ].filter(([text, background]) => contrast(theme[text], theme[background]) < 4.5)
     expect(faint).toEqual([])
   })
   it('are defined only in base.css', () => {
-    const own = sources('src').flatMap((f) => (readFileSync(f, 'utf8').match(/#(?:[\da-f]{8}|[\da-f]{6}|[\da-f]{3,4})\b|\b(?:rgb|hsl)a?\(/gi)
+    const hardCoded = sources('src').flatMap((f) => (readFileSync(f, 'utf8').match(/#(?:[\da-f]{8}|[\da-f]{6}|[\da-f]{3,4})\b|\b(?:rgb|hsl)a?\(/gi)
       ?? []).map((colour) => `${f}: ${colour}`))
-    expect(own).toEqual([])
+    expect(hardCoded).toEqual([])
   })
 })

@@ -49,7 +49,7 @@ describe('the check of the built pages', () => {
 })
 
 describe('the script that runs first', () => {
-  /** Runs it in a browser that lacks the two functions, and returns what it has shown. */
+  /** Runs browser.js in a fake browser without Array.prototype.at and Object.hasOwn. `shown` collects its texts. */
   function open(userAgent: string) {
     const shown: string[] = []
     const listeners: ((e: unknown) => void)[] = []

@@ -13,8 +13,11 @@ vi.mock('../../src/messages/upload', () => ({ MAX_FILE: 1000, upload: vi.fn() })
 afterEach(() => { document.body.innerHTML = '' })
 
 it("holds a message back while one of its files isn't uploaded", async () => {
-  const there = { hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }
-  vi.mocked(upload).mockResolvedValueOnce(there).mockRejectedValueOnce(new WireError('full', 'disk_reserve')).mockResolvedValueOnce({ ...there, name: 'b.jpg' })
+  const uploaded = { hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }
+  vi.mocked(upload)
+    .mockResolvedValueOnce(uploaded)
+    .mockRejectedValueOnce(new WireError('full', 'disk_reserve'))
+    .mockResolvedValueOnce({ ...uploaded, name: 'b.jpg' })
   const pinia = createPinia()
   const app = createApp(Composer, { to: [10100], text: '看图', files: [new File(['a'], 'a.jpg'), new File(['b'], 'b.jpg')] })
   app.use(pinia).use(i18n).mount(document.body.appendChild(document.createElement('div')))
@@ -32,8 +35,8 @@ it("holds a message back while one of its files isn't uploaded", async () => {
 
 it('keeps an unfinished message, and uploads its files, while the writer looks elsewhere', async () => {
   setActivePinia(createPinia())
-  let arrive = (_: Attachment) => undefined as void
-  vi.mocked(upload).mockReturnValueOnce(new Promise((done) => { arrive = done }))
+  let finishUpload = (_: Attachment) => undefined as void
+  vi.mocked(upload).mockReturnValueOnce(new Promise((done) => { finishUpload = done }))
   const input = () => at('message-input') as HTMLTextAreaElement
   let hide = show(Composer, { to: [10100], thread: 10100 })
   input().value = '北堤'
@@ -41,7 +44,7 @@ it('keeps an unfinished message, and uploads its files, while the writer looks e
   const pasted = Object.assign(new Event('paste'), { clipboardData: { files: [new File(['a'], 'a.jpg')] } })
   input().dispatchEvent(pasted)
   hide()
-  arrive({ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 })
+  finishUpload({ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 })
   hide = show(Composer, { to: [10200], thread: 10200 })
   expect(input().value).toBe('')
   hide()

@@ -8,21 +8,21 @@ beforeEach(() => { setActivePinia(createPinia()); vi.useFakeTimers() })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
 it('asks in one request for what is in view, and again only for what is not done', async () => {
-  const asked: string[] = []
+  const requests: string[] = []
   vi.stubGlobal('fetch', (url: string) => {
     const ids = url.split('=')[1]
-    asked.push(ids)
+    requests.push(ids)
     return Promise.resolve(new Response(JSON.stringify({ items: ids.split(',').map((id) => ({ id, done: id === 'done' })) })))
   })
   useRecord().loaded = true
   const deliveries = useDeliveries()
-  const leave = ['done', 'open', 'scrolled'].map(deliveries.follow)
-  leave.pop()!()
+  const unfollow = ['done', 'open', 'scrolled'].map(deliveries.follow)
+  unfollow.pop()!() // the last one scrolls out of view
   await vi.advanceTimersByTimeAsync(6000)
-  expect(asked).toEqual(['done,open', 'open'])
-  leave.forEach((stop) => stop())
+  expect(requests).toEqual(['done,open', 'open'])
+  unfollow.forEach((stop) => stop())
   await vi.advanceTimersByTimeAsync(60000)
-  expect(asked).toHaveLength(2)
+  expect(requests).toHaveLength(2)
 })
 
 it('names a site by its number if its name is unknown, and gives a person with the number to call', () => {

@@ -4,7 +4,7 @@ import { createApp } from 'vue'
 import DeliverySummary from '../../src/delivery/DeliverySummary.vue'
 import { meantOf, tallyOf, toneOf, worstOf } from '../../src/delivery/delivery'
 
-function drawn(props: Record<string, unknown>): HTMLElement {
+function render(props: Record<string, unknown>): HTMLElement {
   const root = document.createElement('div')
   createApp(DeliverySummary, props).use(createPinia()).mount(root)
   return root
@@ -23,7 +23,7 @@ describe('a delivery', () => {
 
   it('names those who are not reached first, with the reason and what to do', () => {
     const unreached = [{ key: 3, name: '古市镇', reason: '链路中断', advice: '请电话通知' }]
-    const text = drawn({ tally: { confirmed: 2, unreachable: 1 }, unreached }).textContent ?? ''
+    const text = render({ tally: { confirmed: 2, unreachable: 1 }, unreached }).textContent ?? ''
     expect(text.replace(/\s+/g, '')).toBe('古市镇✕无法送达·链路中断请电话通知✕无法送达1✓✓已确认2共3')
   })
 })

@@ -16,13 +16,13 @@ beforeEach(() => { setActivePinia(createPinia()) })
 afterEach(() => hide())
 
 describe('the dialog that closes an alert', () => {
-  const put = async (id: string, state: Alert['state']) => {
+  const setAlert = async (id: string, state: Alert['state']) => {
     useRecord().alerts.set(id, { id, unit: 10002, state, raised: 1, stage: 1 })
     await nextTick()
   }
   beforeEach(async () => {
     useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['talk_anywhere'] } as unknown as Me
-    await put('a', 'acknowledged')
+    await setAlert('a', 'acknowledged')
     hide = show(AlertStrip)
     at('alert-a-clear').click()
     await nextTick()
@@ -30,15 +30,15 @@ describe('the dialog that closes an alert', () => {
   })
 
   it("doesn't come back with the next alert", async () => {
-    await put('a', 'cleared')
-    await put('b', 'raised')
+    await setAlert('a', 'cleared')
+    await setAlert('b', 'raised')
     expect(at('alert-b')).not.toBeNull()
     expect(dialog()).toBeNull()
   })
   it('stays when another alert comes, and ends when a colleague closes its own', async () => {
-    await put('b', 'raised')
+    await setAlert('b', 'raised')
     expect(dialog()).not.toBeNull()
-    await put('a', 'cleared')
+    await setAlert('a', 'cleared')
     expect(dialog()).toBeNull()
   })
 })
@@ -52,8 +52,8 @@ describe('the talk key while a dialog is open', () => {
     field().value += text
     field().dispatchEvent(new Event('input', { bubbles: true }))
   }
-  /** Presses the space bar as a browser does: it types unless the page prevents that. */
-  function space(init: KeyboardEventInit = {}) {
+  /** Presses the space bar, which types unless the page prevents it. Returns [talk key held, the field's text]. */
+  function pressSpace(init: KeyboardEventInit = {}) {
     const e = new KeyboardEvent('keydown', { code: 'Space', bubbles: true, cancelable: true, ...init })
     if (field().dispatchEvent(e)) type(' ')
     return [held.has('key'), field().value]
@@ -69,21 +69,21 @@ describe('the talk key while a dialog is open', () => {
   it('talks at once in the field that the dialog has focused', () => {
     open()
     expect(document.activeElement).toBe(field())
-    expect(space()).toEqual([true, ''])
+    expect(pressSpace()).toEqual([true, ''])
   })
   it('types with a tap once the user types, and talks when it is held', () => {
     open()
     type('a')
-    expect(space()).toEqual([false, 'a '])
-    expect(space()).toEqual([false, 'a  '])
-    expect(space({ repeat: true })).toEqual([true, 'a '])
-    expect(space({ repeat: true })).toEqual([true, 'a '])
+    expect(pressSpace()).toEqual([false, 'a '])
+    expect(pressSpace()).toEqual([false, 'a  '])
+    expect(pressSpace({ repeat: true })).toEqual([true, 'a '])
+    expect(pressSpace({ repeat: true })).toEqual([true, 'a '])
   })
   it('belongs to the input method while that offers a choice', () => {
     open()
     type('a')
-    space({ isComposing: true })
-    expect(space({ repeat: true })[0]).toBe(false)
+    pressSpace({ isComposing: true })
+    expect(pressSpace({ repeat: true })[0]).toBe(false)
   })
   it('keeps the focus away from a dialog that nobody asked for', () => {
     vi.advanceTimersByTime(4000)

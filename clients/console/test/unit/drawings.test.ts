@@ -7,8 +7,8 @@ const file = (v: unknown) => new TextEncoder().encode(JSON.stringify(v)).buffer
 const river = (points: number) =>
   ({ type: 'LineString', coordinates: Array.from({ length: points }, (_, i) => [119.8 + (0.4 * i) / points, 28 + 0.01 * Math.sin(i)]) })
 
-/** A canvas that counts the drawing operations. */
-function canvas() {
+/** A canvas that records the number of points in each stroke. */
+function countingCanvas() {
   const strokes: number[] = []
   let points = 0
   const ctx = { scale() {}, beginPath() { points = 0 }, moveTo() {}, lineTo() { points++ }, stroke() { strokes.push(points) }, fillRect() {}, fillText() {} }
@@ -17,9 +17,9 @@ function canvas() {
 
 it('a drawing with very many points is painted in short strokes, and disappears when deleted', () => {
   const work = worker()
-  const { strokes, canvas: on } = canvas()
+  const { strokes, canvas } = countingCanvas()
   work({ do: 'read', id: 'a', data: file(river(50000)) })
-  work({ do: 'paint', canvas: on, frame, look })
+  work({ do: 'paint', canvas, frame, look })
   expect(strokes.reduce((a, b) => a + b)).toBeGreaterThan(40000)
   expect(Math.max(...strokes)).toBeLessThanOrEqual(5000)
   strokes.length = 0
@@ -30,9 +30,9 @@ it('a drawing with very many points is painted in short strokes, and disappears 
 
 it('a distant drawing is painted with few points', () => {
   const work = worker()
-  const { strokes, canvas: on } = canvas()
+  const { strokes, canvas } = countingCanvas()
   work({ do: 'read', id: 'a', data: file(river(50000)) })
-  work({ do: 'paint', canvas: on, frame: { ...frame, scale: 6000 }, look })
+  work({ do: 'paint', canvas, frame: { ...frame, scale: 6000 }, look })
   expect(strokes.reduce((a, b) => a + b)).toBeLessThan(100)
 })
 
@@ -65,7 +65,7 @@ it('unnamed points are painted once a pixel, and names only where they fit', () 
   const ctx = {
     scale() {}, beginPath() {}, moveTo() {}, lineTo() {}, stroke() {}, fillRect(x: number) { marks.push(x) }, fillText(s: string) { texts.push(s) },
   }
-  const on = { width: 0, height: 0, getContext: () => ctx } as unknown as OffscreenCanvas
+  const canvas = { width: 0, height: 0, getContext: () => ctx } as unknown as OffscreenCanvas
   const work = worker()
   const point = (name: string, lon: number) => ({ type: 'Feature', properties: { name }, geometry: { type: 'Point', coordinates: [lon, 28] } })
   const ring = [[119.9, 27.9], [120.1, 27.9], [120.1, 28.05], [119.9, 27.9]]
@@ -75,7 +75,7 @@ it('unnamed points are painted once a pixel, and names only where they fit', () 
     { type: 'Feature', properties: { name: '永嘉县' }, geometry: { type: 'Polygon', coordinates: [ring] } },
     { type: 'Feature', properties: { name: '小岛' }, geometry: { type: 'Polygon', coordinates: [ring.map(([x, y]) => [x / 1000 + 119.8, y / 1000 + 28])] } },
   ] }) })
-  work({ do: 'paint', canvas: on, frame, look })
+  work({ do: 'paint', canvas, frame, look })
   expect(marks.length).toBe(3)
   expect(texts).toEqual(['岩坦镇', '枫林镇', '永嘉县'])
 })

@@ -17,22 +17,22 @@ import type {
 } from '../../src/wire/types'
 import { at, show } from './page'
 
-let asked: string[]
+let requests: string[]
 let answer: unknown
-let tell: (ev: Event) => void
-const first = { seq: 1, at: 0 }
+let emit: (ev: Event) => void
+const eventBase = { seq: 1, at: 0 }
 beforeEach(() => {
   setActivePinia(createPinia())
-  asked = []
+  requests = []
   answer = { items: [] }
   vi.stubGlobal('fetch', (url: string, init?: RequestInit) => {
-    asked.push(`${init?.method} ${url.replace('/api/v1', '')} ${init?.body ?? ''}`.trim())
+    requests.push(`${init?.method} ${url.replace('/api/v1', '')} ${init?.body ?? ''}`.trim())
     return Promise.resolve(new Response(JSON.stringify(answer)))
   })
   const record = useRecord()
   const watchers: ((e: Event) => void)[] = []
   record.watch = (f) => { watchers.push(f) }
-  tell = (ev) => watchers.forEach((f) => f(ev))
+  emit = (ev) => watchers.forEach((f) => f(ev))
   useSession().me = {
     user: { name: 'li' }, unit: { number: 10101, name: '李' }, rights: ['talk_anywhere', 'replay_all', 'export'], position: { number: 10901, name: '值班席' },
   } as unknown as Me
@@ -72,12 +72,12 @@ it('files a thing under the only open incident by one click, or offers a new inc
   const hide = show(FileButton, { thing: { kind: 'message', key: 'm' }, title: '桥垮了' })
   at('file-m-new').click()
   expect(duty.opening).toEqual({ thing: { kind: 'message', key: 'm' }, title: '桥垮了' })
-  tell({ ...first, type: 'incident', key: 'i', data: incident('i', '溃坝') })
+  emit({ ...eventBase, type: 'incident', key: 'i', data: incident('i', '溃坝') })
   await nextTick()
   at('file-m-now').click()
-  await vi.waitFor(() => expect(asked).toContain('POST /incidents/i/items {"kind":"message","key":"m"}'))
+  await vi.waitFor(() => expect(requests).toContain('POST /incidents/i/items {"kind":"message","key":"m"}'))
   const item: IncidentItem = { incident: 'i', kind: 'message', key: 'm', at: 1, by: 'li' }
-  tell({ ...first, type: 'incident_item', key: 'i/message/m', data: item })
+  emit({ ...eventBase, type: 'incident_item', key: 'i/message/m', data: item })
   await nextTick()
   expect(at('file-m-now')).toBeNull()
   hide()
@@ -87,7 +87,7 @@ it('shows the most serious of many incidents, and lists the others', async () =>
   const duty = useDuty()
   for (let i = 0; i < 40; i++) {
     const data = { ...incident(`i${i}`, `第 ${i} 起`), level: i === 30 ? 1 : 4, place: i === 35 ? '张村' : '' }
-    tell({ ...first, type: 'incident', key: `i${i}`, data })
+    emit({ ...eventBase, type: 'incident', key: `i${i}`, data })
   }
   const hide = show(DutyStrip)
   expect(at('incident-i30')).not.toBeNull()
@@ -100,7 +100,7 @@ it('shows the most serious of many incidents, and lists the others', async () =>
   await nextTick()
   expect(document.querySelectorAll('[data-testid^="choose-"]')).toHaveLength(1)
   at('choose-i35').click()
-  await vi.waitFor(() => expect(asked).toContain('POST /incidents/i35/items {"kind":"alert","key":"a"}'))
+  await vi.waitFor(() => expect(requests).toContain('POST /incidents/i35/items {"kind":"alert","key":"a"}'))
   hide()
 })
 
@@ -110,7 +110,7 @@ it('reads an incident page by page', async () => {
   }
   vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(pages[new URL(url, 'http://x').searchParams.get('cursor') ?? '']))))
   const seen: unknown[] = []
-  await readWhole('i', (sofar) => seen.push(sofar))
+  await readWhole('i', (soFar) => seen.push(soFar))
   expect(seen).toEqual([
     { incident: incident('i', 'x'), items: [1], entries: [1] }, { incident: incident('i', 'y'), items: [1, 2], entries: [1, 2], alerts: [3] },
   ])
@@ -118,28 +118,32 @@ it('reads an incident page by page', async () => {
 
 it('tells the previous dispatcher who took the position over', () => {
   useDuty()
-  const h = (from: string, to: string) =>
-    tell({ ...first, type: 'handover', key: 'h', data: { id: 'h', position: 10901, from, to, at: 1 } })
-  h('li', '')
+  const handover = (from: string, to: string) =>
+    emit({ ...eventBase, type: 'handover', key: 'h', data: { id: 'h', position: 10901, from, to, at: 1 } })
+  handover('li', '')
   expect(toasts.length).toBe(0)
-  h('', 'wang')
+  handover('', 'wang')
   expect(toasts.at(-1)?.text).toContain('wang')
-  h('wang', 'zhao') // this no longer concerns the user
+  handover('wang', 'zhao') // this no longer concerns the user
   expect(toasts.length).toBe(1)
 })
 
 it("shows the next dispatcher this shift's notes, and no older ones", () => {
-  const h = (at: number, from: string, to: string, text = '') => ({ id: String(at), position: 1, at, from, to, note: text }) as Handover
+  const handover = (at: number, from: string, to: string, text = '') => ({ id: String(at), position: 1, at, from, to, note: text }) as Handover
   expect(notes([
-    h(1, 'li', 'li', '旧'), h(2, 'li', 'wang'), h(3, 'wang', 'wang', '二号泵待修'), h(4, 'wang', '', '钥匙在柜里'), h(5, '', 'wang', '自动就席'),
-    h(6, 'wang', '', '页面已断开，自动离席'),
+    handover(1, 'li', 'li', '旧'),
+    handover(2, 'li', 'wang'),
+    handover(3, 'wang', 'wang', '二号泵待修'),
+    handover(4, 'wang', '', '钥匙在柜里'),
+    handover(5, '', 'wang', '自动就席'),
+    handover(6, 'wang', '', '页面已断开，自动离席'),
   ]).map((x) => x.note)).toEqual(['钥匙在柜里', '二号泵待修'])
 })
 
 it('exports the filtered lines, and shows the last ten minutes by one click', async () => {
   answer = { entries: [note('a', 1000, '桥已封闭'), { ...note('b', 2000, '联合'), kind: 'patched', groups: [] }] as Entry[], items: [] as Patch[] }
-  const made: Blob[] = []
-  vi.spyOn(URL, 'createObjectURL').mockImplementation((b) => { made.push(b as Blob); return 'blob:x' })
+  const downloads: Blob[] = []
+  vi.spyOn(URL, 'createObjectURL').mockImplementation((b) => { downloads.push(b as Blob); return 'blob:x' })
   vi.spyOn(HTMLAnchorElement.prototype, 'click').mockReturnValue()
   const hide = show(ShiftLog, { position: { number: 10901, name: '值班席' } })
   await vi.waitFor(() => expect(at('line-a')).not.toBeNull())
@@ -148,13 +152,13 @@ it('exports the filtered lines, and shows the last ten minutes by one click', as
   words.dispatchEvent(new window.Event('input'))
   await nextTick()
   at('log-export').click()
-  const text = await made[0].text()
+  const text = await downloads[0].text()
   expect(text).toContain('桥已封闭')
   expect(text).not.toContain('联合')
-  asked.length = 0
+  requests.length = 0
   at('log-last').click()
-  await vi.waitFor(() => expect(asked.some((x) => x.startsWith('GET /positions/10901/log?from='))).toBe(true))
-  const from = Number(/log\?from=(\d+)/.exec(asked.join())![1])
+  await vi.waitFor(() => expect(requests.some((x) => x.startsWith('GET /positions/10901/log?from='))).toBe(true))
+  const from = Number(/log\?from=(\d+)/.exec(requests.join())![1])
   expect(Date.now() - from).toBeLessThan(11 * 60e3 + 1000)
   expect(Date.now() - from).toBeGreaterThanOrEqual(10 * 60e3)
   hide()

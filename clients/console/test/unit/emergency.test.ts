@@ -14,6 +14,7 @@ import { toasts } from '../../src/ui/toast'
 import NumberPicker from '../../src/ui/NumberPicker.vue'
 import { at, show } from './page'
 
+/** Maps what is dialled to the emergency number that it reaches. */
 const table = { 110: '110', 119: '119', 9110: '110', 9119: '119', 12119: '12119' }
 
 beforeEach(() => {
@@ -21,7 +22,9 @@ beforeEach(() => {
   usePeople().load = () => Promise.resolve()
   useSession().site = { number: 1, emergency: table } as unknown as SiteInfo
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
-  for (const [number, name] of [[10110, '王小明'], [12119, '孙九'], [10111, '赵一']] as const) useRecord().units.set(number, { number, name, kind: 'person' } as Unit)
+  for (const [number, name] of [[10110, '王小明'], [12119, '孙九'], [10111, '赵一']] as const) {
+    useRecord().units.set(number, { number, name, kind: 'person' } as Unit)
+  }
 })
 
 it('recognises an emergency number in any notation', () => {
@@ -33,7 +36,7 @@ it('recognises an emergency number in any notation', () => {
 it('dials 110 even if a colleague has that short number', async () => {
   const placed = vi.fn(() => Promise.resolve({} as CallInfo))
   useCalls().place = placed
-  const away = show(DialForm)
+  const hide = show(DialForm)
   const dial = async (text: string) => {
     const input = at('dial-input') as HTMLInputElement
     input.value = text
@@ -60,11 +63,11 @@ it('dials 110 even if a colleague has that short number', async () => {
     expect(await dial(text), text).toBe('拨号')
     expect(placed).toHaveBeenLastCalledWith({ digits })
   }
-  away()
+  hide()
 })
 
 it("explains why it doesn't dial", async () => {
-  const away = show(DialForm)
+  const hide = show(DialForm)
   const input = at('dial-input') as HTMLInputElement
   for (const [text, why] of [['王二', '没有找到此人'], ['13857712345', '没有拨打外线的权限']] as const) {
     input.value = text
@@ -73,15 +76,15 @@ it("explains why it doesn't dial", async () => {
     at('dial-submit').closest('form')!.dispatchEvent(new Event('submit'))
     expect(toasts.at(-1)!.text).toContain(why)
   }
-  away()
+  hide()
 })
 
 it('warns about such numbers on the page of units', () => {
-  const away = show(ObjectTab, { kind: kinds.find((k) => k.id === 'units') })
+  const hide = show(ObjectTab, { kind: kinds.find((k) => k.id === 'units') })
   expect(at('units-10110').textContent).toContain('10110 的短号 110 是报警电话，请拨全号 10110')
   expect(at('units-12119').textContent).toContain('12119 是紧急电话，呼叫 12119 请拨短号 2119')
   expect(at('units-10111').textContent).not.toContain('短号')
-  away()
+  hide()
 })
 
 it('shows a waiting emergency call to its caller without an answer button', () => {
@@ -89,13 +92,14 @@ it('shows a waiting emergency call to its caller without an answer button', () =
   const call = { id: 'x', state: 'queued', from: 10001, by: 'li', by_unit: 10001, digits: '110', since: 1 } as CallInfo
   calls.live.set('x', call)
   expect([calls.waiting.length, calls.active.length]).toEqual([0, 1])
+  // Somebody else's emergency call is listed as waiting.
   calls.live.set('x', { ...call, from: 10301, by: '', by_unit: 0 })
   expect([calls.waiting.length, calls.active.length, calls.ringing.length]).toEqual([1, 0, 0])
 })
 
 it('offers the police before the colleague for a transfer', async () => {
   const picked = vi.fn()
-  const away = show(NumberPicker, { modelValue: [], kinds: ['unit'], single: true, calls: true, 'onUpdate:modelValue': picked })
+  const hide = show(NumberPicker, { modelValue: [], kinds: ['unit'], single: true, calls: true, 'onUpdate:modelValue': picked })
   const input = at('picker-input') as HTMLInputElement
   for (const [text, number] of [['110', 110], ['10110', 10110]] as const) {
     input.value = text
@@ -105,5 +109,5 @@ it('offers the police before the colleague for a transfer', async () => {
     expect(picked).toHaveBeenLastCalledWith([number])
     await nextTick()
   }
-  away()
+  hide()
 })

@@ -52,18 +52,18 @@ it.each([
   useFloor().states.set('10001', { ...signal, talk: '10001', burst: 'b', seats: [], hearing: 1 })
   const burst = { ...signal, id: 'b', start: 1, duration_ms: 3000, groups: [10001] } as Burst
   const item = { kind: 'talk', id: 'b', who: '撤离信号', state: 'emergency', exercise }
-  const places = {
+  const views = {
     card: () => show(GroupCard, { group, patching: false, chosen: false }),
     line: () => show(TalkLine),
     recent: () => show(BurstRow, { burst, compact: true }),
     phone: () => show(TalkView),
     screen: () => show(SituationList, { name: 'talking', now: 2, inExercise: !!site, list: { shown: [item] } }),
   }
-  for (const [place, open] of Object.entries(places)) {
-    const close = open()
-    expect(document.body.textContent, place).toContain('撤离信号')
-    expect(shownMark(), place).toBe(mark)
-    close()
+  for (const [view, open] of Object.entries(views)) {
+    const hide = open()
+    expect(document.body.textContent, view).toContain('撤离信号')
+    expect(shownMark(), view).toBe(mark)
+    hide()
   }
 })
 
@@ -77,21 +77,21 @@ it('puts an older real order above an exercise’s at the desk', () => {
 it('keeps an exercise’s order off the phone while its user’s call for help may be real', async () => {
   const [feed, asked] = [useFeed(), useAsked()]
   const shown = async () => { await nextTick(); return asked.list.map((u) => u.id) }
-  const call = (state: string, exercise?: string) =>
+  const setOwnAlert = (state: string, exercise?: string) =>
     feed.alerts.set('a', { id: 'a', unit: ME, raised: Date.now(), state, exercise } as Alert)
   feed.exercise = '防台'
   feed.orders.set('played', order('played', Date.now(), '防台'))
   useEmergency().part = 1
-  call('raised', '防台')
-  expect(await shown()).toEqual(['played']) // its key is still held
+  setOwnAlert('raised', '防台')
+  expect(await shown()).toEqual(['played']) // the emergency button is still held
   useEmergency().part = 0
   expect(await shown()).toEqual([])
-  call('acknowledged', '防台')
+  setOwnAlert('acknowledged', '防台')
   expect(await shown()).toEqual(['played'])
-  call('acknowledged')
+  setOwnAlert('acknowledged')
   feed.orders.set('real', order('real', Date.now()))
   expect(await shown()).toEqual(['real'])
-  call('cleared')
+  setOwnAlert('cleared')
   expect(await shown()).toEqual(['real', 'played'])
 })
 
@@ -111,17 +111,17 @@ it.each([['防台', undefined, true], ['防台', '防台', false], ['', undefine
     useSession().site = { number: 1, exercise: site } as SiteInfo
     useSession().me!.rights = ['talk_anywhere']
     useRecord().alerts.set('a', { id: 'a', unit: 20002, raised: 1, state: 'raised', stage: 0, exercise })
-    const close = show(AlertStrip)
+    const hide = show(AlertStrip)
     expect(!!at('answer-marked')).toBe(told)
-    close()
+    hide()
   })
 
 it('marks an exercise’s order in a team leader’s list of missing people', () => {
   const r = order('played', Date.now(), '防台')
   useFeed().orders.set(r.id, { ...r, called: [...r.called, { unit: 10104, state: 'waiting' }] })
-  const close = show(TeamView)
+  const hide = show(TeamView)
   expect(at('unconfirmed').textContent).toContain('演练撤离')
-  close()
+  hide()
 })
 
 it('counts a listener on an order’s list among all people', () => {
@@ -156,7 +156,7 @@ it('marks an exercise’s alert on the map', () => {
 it('marks the deadline of an exercise’s report', () => {
   const chain = { incident: 'i', title: '滑坡', due: Date.now() - 1000, waiting: 0, exercise: '防台' } as ReportChain
   useReports().chains.set('i', chain)
-  const close = show(ReportHint)
+  const hide = show(ReportHint)
   expect(at('reports-due').textContent).toContain('【演练】')
-  close()
+  hide()
 })

@@ -26,13 +26,13 @@ describe('a search for people', () => {
 })
 
 it('the journal is empty if the typed talker is unknown or ambiguous', async () => {
-  const asked: string[] = []
-  vi.stubGlobal('fetch', (url: string) => { asked.push(String(url)); return Promise.resolve(new Response('{"items":[]}')) })
+  const requests: string[] = []
+  vi.stubGlobal('fetch', (url: string) => { requests.push(String(url)); return Promise.resolve(new Response('{"items":[]}')) })
   setActivePinia(createPinia())
   useSession().site = { number: 1 } as never
   for (const p of people) useRecord().units.set(p.number, { ...p, kind: 'person', revision: 1 })
   useRecord().bursts.set('a', { id: 'a', talker: 10801, start: Date.now(), duration_ms: 900, groups: [] } as never)
-  const close = show(JournalPage)
+  const hide = show(JournalPage)
   const type = async (text: string) => {
     const field = document.querySelector<HTMLInputElement>('input[list=talkers]')!
     field.value = text
@@ -45,15 +45,15 @@ it('the journal is empty if the typed talker is unknown or ambiguous', async () 
   expect(at('journal-none').textContent).toContain('3 人')
   await type('0801')
   expect(at('journal-none')).toBeNull()
-  expect(asked.at(-1)).toContain('talker=10801')
-  close()
+  expect(requests.at(-1)).toContain('talker=10801')
+  hide()
 })
 
 it('an export without an end reaches to the click', async () => {
   setActivePinia(createPinia())
   useSession().site = { number: 1 } as never
   useSession().me = { user: { name: 'li' }, rights: ['export'] } as never
-  const close = show(JournalPage)
+  const hide = show(JournalPage)
   const end = () => Number(new URL(at('export').getAttribute('href')!, 'http://x').searchParams.get('to'))
   for (const second of [5, 12, 29, 31, 59]) {
     setServerTime(Date.UTC(2026, 11, 24, 1, 28, second))
@@ -65,7 +65,7 @@ it('an export without an end reaches to the click', async () => {
   field.dispatchEvent(new Event('input'))
   await nextTick()
   expect(end()).toBe(Date.UTC(2026, 11, 24, 1, 28, 59, 999))
-  close()
+  hide()
 })
 
 it("an unfinished year isn't a time", () => expect([

@@ -12,7 +12,7 @@ import type { Incoming } from '../../src/wire/socket'
 import type { Group, Me, Message } from '../../src/wire/types'
 import { at, show } from './page'
 
-const tell: Record<string, (m: Incoming) => void> = {}
+const handlers: Record<string, (m: Incoming) => void> = {}
 let tones = 0
 beforeEach(() => {
   setActivePinia(createPinia())
@@ -20,7 +20,7 @@ beforeEach(() => {
   vi.stubGlobal('fetch', () => Promise.reject(new TypeError('no way')))
   const link = useLink()
   const on = link.on
-  link.on = (t, f) => { on(t, f); tell[t] = f }
+  link.on = (t, f) => { on(t, f); handlers[t] = f }
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
   const record = useRecord()
   record.connect()
@@ -32,15 +32,15 @@ beforeEach(() => {
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
 const message = (precedence: string) => ({ id: 'a', from: 10002, to: [10100], text: '溃堤', precedence, hlc: 1, at: 1, seq: 1 }) as Message
-const come = async (m: Message, seq = 1) => {
-  tell.event({ t: 'event', seq, at: 1, type: 'message', key: m.id, data: m })
+const receive = async (m: Message, seq = 1) => {
+  handlers.event({ t: 'event', seq, at: 1, type: 'message', key: m.id, data: m })
   await useRecord().load() // only waits for the requests
   await vi.advanceTimersByTimeAsync(0)
 }
 const badge = () => at('nav-messages').querySelector('b')!
 
 it('repeats the sound of a flash message until its thread is opened', async () => {
-  await come(message('flash'))
+  await receive(message('flash'))
   let hide = show(TopBar)
   expect([badge().textContent, badge().className, tones]).toEqual(['1', 'urgent', 1])
   await vi.advanceTimersByTimeAsync(5000)
@@ -56,35 +56,35 @@ it('repeats the sound of a flash message until its thread is opened', async () =
 })
 
 it('stops the sound when somebody returns to the open thread', async () => {
-  const seen = vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden')
+  const visibility = vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden')
   const hide = show(ThreadView, { number: 10100 })
-  await come(message('flash'))
+  await receive(message('flash'))
   await vi.advanceTimersByTimeAsync(5000)
   expect(tones).toBe(2)
-  seen.mockRestore()
+  visibility.mockRestore()
   document.dispatchEvent(new Event('visibilitychange'))
   await vi.advanceTimersByTimeAsync(20000)
   expect(tones).toBe(2)
   hide()
 })
 
-it.each(['pointermove', 'pointerdown', 'keydown'])('reads a message in the open thread only after a %s', async (sign) => {
+it.each(['pointermove', 'pointerdown', 'keydown'])('reads a message in the open thread only after a %s', async (eventType) => {
   const hide = show(ThreadView, { number: 10100 })
-  await come(message('flash'))
+  await receive(message('flash'))
   await vi.advanceTimersByTimeAsync(5000)
   expect(tones).toBe(2)
-  window.dispatchEvent(new Event(sign))
+  window.dispatchEvent(new Event(eventType))
   await vi.advanceTimersByTimeAsync(20000)
   expect(tones).toBe(2)
   hide()
 })
 
 it.each([['immediate', 0], ['routine', 1]])('reads a text from outside (%s) with its thread %i times', async (precedence, n) => {
-  await come({ ...message(precedence), outside: { number: '13800003333' } })
-  const asked = vi.fn((_: string, __: RequestInit) => Promise.reject(new TypeError('no way')))
-  vi.stubGlobal('fetch', asked)
+  await receive({ ...message(precedence), outside: { number: '13800003333' } })
+  const fetchMock = vi.fn((_: string, __: RequestInit) => Promise.reject(new TypeError('no way')))
+  vi.stubGlobal('fetch', fetchMock)
   await useMessages().read(10100)
-  expect(asked.mock.calls.filter(([, init]) => String(init.body).includes('"read"'))).toHaveLength(n)
+  expect(fetchMock.mock.calls.filter(([, init]) => String(init.body).includes('"read"'))).toHaveLength(n)
 })
 
 it.each([
@@ -93,7 +93,7 @@ it.each([
   ['a Beidou handset', 10002, { text: '【北斗 4200001 未鉴权】救命' }, false],
   ['a colleague', 10002, { outside: undefined }, false],
 ])('says whether an answer misses %s', async (_, number, fields, warns) => {
-  await come({ ...message('immediate'), to: [10001], outside: { number: '13800003333' }, ...fields } as Message)
+  await receive({ ...message('immediate'), to: [10001], outside: { number: '13800003333' }, ...fields } as Message)
   const hide = show(ThreadView, { number })
   expect(at('message-list').textContent).toMatch(/救命|溃堤/)
   expect(!!document.querySelector('[data-testid="no-reply"]')).toBe(warns)
@@ -101,7 +101,7 @@ it.each([
 })
 
 it('repeats the sound of a routine message that calls for help', async () => {
-  await come({ ...message('routine'), text: '救命 水到二楼了', plea: {} })
+  await receive({ ...message('routine'), text: '救命 水到二楼了', plea: {} })
   const hide = show(TopBar)
   await vi.advanceTimersByTimeAsync(5000)
   expect([badge().className, tones]).toEqual(['urgent', 2])
@@ -110,7 +110,7 @@ it('repeats the sound of a routine message that calls for help', async () => {
 
 it('shows a plea on every page until its own button is pressed, although its thread is open', async () => {
   useSession().me!.rights = ['talk_anywhere']
-  await come({ ...message('routine'), to: [10001], text: '孩子被水冲走了', duty_room: true, sign: true, plea: {} })
+  await receive({ ...message('routine'), to: [10001], text: '孩子被水冲走了', duty_room: true, sign: true, plea: {} })
   const receipts: string[] = []
   vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
     if (url.endsWith('/receipts')) receipts.push((JSON.parse(init.body as string) as { state: string }).state)
@@ -128,8 +128,8 @@ it('shows a plea on every page until its own button is pressed, although its thr
 
 it('counts the pleas, and puts real ones before those of an exercise', async () => {
   useSession().me!.rights = ['talk_anywhere']
-  await come({ ...message('routine'), text: '救命 甲', exercise: '防台', plea: {} })
-  await come({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
+  await receive({ ...message('routine'), text: '救命 甲', exercise: '防台', plea: {} })
+  await receive({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
   const hide = show(OutsideStrip)
   expect(at('outside-strip').textContent).toMatch(/2 条.*救命 乙.*演练.*救命 甲/s)
   hide()
@@ -138,10 +138,10 @@ it('counts the pleas, and puts real ones before those of an exercise', async () 
 it('shows a plea to another position until any dispatcher has read it, also after it has expired', async () => {
   useSession().me!.rights = ['talk_anywhere']
   const plea = { ...message('routine'), to: [10200], text: '救命', expired: true }
-  await come({ ...plea, plea: {} })
+  await receive({ ...plea, plea: {} })
   const hide = show(OutsideStrip)
   expect(at('outside-strip').textContent).toContain('救命')
-  await come({ ...plea, plea: { read_by: 'wang' } }, 2)
+  await receive({ ...plea, plea: { read_by: 'wang' } }, 2)
   expect([at('outside-strip'), tones]).toEqual([null, 1])
   hide()
 })
@@ -149,10 +149,10 @@ it('shows a plea to another position until any dispatcher has read it, also afte
 it('keeps the place of a row that a colleague has read, for a few seconds', async () => {
   useSession().me!.rights = ['talk_anywhere']
   const first = { ...message('routine'), text: '救命 甲' }
-  await come({ ...first, plea: {} })
-  await come({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
+  await receive({ ...first, plea: {} })
+  await receive({ ...message('routine'), id: 'b', at: 2, text: '救命 乙', plea: {} }, 2)
   const hide = show(OutsideStrip)
-  await come({ ...first, plea: { read_by: 'wang' } }, 3)
+  await receive({ ...first, plea: { read_by: 'wang' } }, 3)
   expect(at('outside-strip').textContent).toMatch(/1 条.*救命 甲.*wang 已看到.*救命 乙/s)
   await vi.advanceTimersByTimeAsync(5000)
   expect(at('outside-strip').textContent).not.toContain('救命 甲')
@@ -160,18 +160,18 @@ it('keeps the place of a row that a colleague has read, for a few seconds', asyn
 })
 
 it('keeps unread calls for help, however many messages follow', async () => {
-  await come(message('routine'))
+  await receive(message('routine'))
   const waiting = [{ id: 'plea', plea: {} }, { id: 'text', outside: { number: '13800003333' } }, { id: 'plain' }]
   const later = Array.from({ length: 2300 }, (_, i) => ({ id: String(i) }))
   ;[...waiting, ...later].forEach((fields, i) => {
     const m = { ...message('priority'), ...fields, seq: i + 1 }
-    tell.event({ t: 'event', seq: i + 2, at: 1, type: 'message', key: m.id, data: m })
+    handlers.event({ t: 'event', seq: i + 2, at: 1, type: 'message', key: m.id, data: m })
   })
   expect(waiting.map((m) => useRecord().messages.has(m.id))).toEqual([true, true, false])
 })
 
 it('sounds once for other messages', async () => {
-  await come(message('immediate'))
+  await receive(message('immediate'))
   const hide = show(TopBar)
   await vi.advanceTimersByTimeAsync(20000)
   expect([badge().textContent, badge().className, tones]).toEqual(['1', '', 1])
@@ -179,7 +179,7 @@ it('sounds once for other messages', async () => {
 })
 
 it('sounds for a flash message that the node holds without a quorum', async () => {
-  tell.held({ t: 'held', message: message('flash-override') })
+  handlers.held({ t: 'held', message: message('flash-override') })
   const hide = show(TopBar)
   await vi.advanceTimersByTimeAsync(5000)
   expect([badge().className, tones]).toEqual(['urgent', 2])
@@ -190,8 +190,8 @@ it('sounds for a flash message that the node holds without a quorum', async () =
 })
 
 it('keeps a message unread when its temporary group has ended', async () => {
-  await come({ ...message('routine'), to: [19674] })
-  await come({ ...message('routine'), id: 'b', to: [10003] })
+  await receive({ ...message('routine'), to: [19674] })
+  await receive({ ...message('routine'), id: 'b', to: [10003] })
   const messages = useMessages()
   expect([messages.unreadTotal, messages.unreadCount(19674), messages.threadName(19674)]).toEqual([1, 1, '已结束的临时组'])
 })

@@ -10,13 +10,13 @@ const gateway = (name: string, more: Partial<GatewayState> = {}): GatewayState =
   ({ name, node: 'a', kind: 'dmr', up: true, bars: -1, channels: [], facts: [], ...more })
 
 test('a working device with a fault is a warning, a failed one an alarm', () => {
-  const [well, half, gone] = [gateway('c'), gateway('b', { fault: 'transmitter' }), gateway('d', { up: false, fault: 'unplugged' })]
-  expect([well, half, gone].map(level)).toEqual(['good', 'warn', 'bad'])
+  const [healthy, faulty, down] = [gateway('c'), gateway('b', { fault: 'transmitter' }), gateway('d', { up: false, fault: 'unplugged' })]
+  expect([healthy, faulty, down].map(level)).toEqual(['good', 'warn', 'bad'])
   expect(verdict([])).toMatchObject({ id: 'none', level: 'good' })
-  expect(verdict([well])).toMatchObject({ id: 'all_well', all: 1 })
-  expect(verdict([well, half])).toMatchObject({ id: 'some_ill', level: 'warn', n: 1 })
-  expect(verdict([well, half, gone])).toMatchObject({ id: 'some_ill', level: 'bad', n: 2, all: 3 })
-  expect(ordered([well, gateway('a'), half, gone]).map((g) => g.name)).toEqual(['d', 'b', 'a', 'c'])
+  expect(verdict([healthy])).toMatchObject({ id: 'all_well', all: 1 })
+  expect(verdict([healthy, faulty])).toMatchObject({ id: 'some_ill', level: 'warn', n: 1 })
+  expect(verdict([healthy, faulty, down])).toMatchObject({ id: 'some_ill', level: 'bad', n: 2, all: 3 })
+  expect(ordered([healthy, gateway('a'), faulty, down]).map((g) => g.name)).toEqual(['d', 'b', 'a', 'c'])
 })
 
 test('bad input is counted by reason, the most frequent first', () => {
@@ -29,12 +29,13 @@ test('every fault message of a gateway has a translation', () => {
     'transports/beidou/state.go', 'transports/satphone/state.go', 'transports/trunk370/systems.go', 'transports/analogue/serve.go',
     'transports/internet/udpcl/away.go', 'cluster/overview/gateways.go',
   ]
-  const said = files.flatMap((f) => [
+  // Collect the fault messages from the server's Go source.
+  const messages = files.flatMap((f) => [
     ...readFileSync(`../../${f}`, 'utf8').matchAll(/(?:Fault\w+, |"node_gone", |\bdead = (?:true, )?)"([^"]+)"/g),
   ].map((m) => m[1]))
-  said.push(...[...readFileSync('../../transports/internet/tcpcl/condition.go', 'utf8').matchAll(/errors\.New\("([^"]+)"/g)].map((m) => m[1]))
-  expect(said.length).toBeGreaterThan(26)
-  expect(said.filter((s) => !(whyOf(s)! in zh.gateways.why))).toEqual([])
+  messages.push(...[...readFileSync('../../transports/internet/tcpcl/condition.go', 'utf8').matchAll(/errors\.New\("([^"]+)"/g)].map((m) => m[1]))
+  expect(messages.length).toBeGreaterThan(26)
+  expect(messages.filter((s) => !(whyOf(s)! in zh.gateways.why))).toEqual([])
   expect(whyOf('open /dev/ttyUSB5: no such file or directory')).toBe('absent')
   expect(whyOf('something new')).toBeUndefined()
 })

@@ -3,13 +3,13 @@ import { heard, tally } from '../../src/journal/heard'
 import { LateQueue, MOST_AGE_MS } from '../../src/journal/late'
 import type { Burst, CarriageState } from '../../src/wire/types'
 
-const of = (...states: CarriageState[]) => states.map((state) => ({ state }))
+const carriages = (...states: CarriageState[]) => states.map((state) => ({ state }))
 
 test('every state of a delivery is live, late, waiting or never', () => {
-  expect(of(
+  expect(carriages(
     'live', 'late', 'thin', 'waiting', 'arrived', 'gone', 'expired', 'evicted'
   ).map(heard)).toEqual(['live', 'late', 'thin', 'waiting', 'waiting', 'never', 'never', 'never'])
-  expect(tally(of('live', 'arrived', 'live', 'waiting'))).toEqual([{ how: 'live', n: 2 }, { how: 'waiting', n: 2 }])
+  expect(tally(carriages('live', 'arrived', 'live', 'waiting'))).toEqual([{ how: 'live', n: 2 }, { how: 'waiting', n: 2 }])
   expect(tally([])).toEqual([])
 })
 

@@ -14,59 +14,65 @@ const rows = [
   { line: 4, name: '赵一', action: 'refused', error: 'group_unknown', detail: 'there is no group "巡堤组"', cells: { name: '赵一', groups: '巡堤组' } },
   { line: 7, name: '孙九', action: 'refused', error: 'twice', detail: 'number 10119 is in row 3 already', cells: { number: '10119', name: '孙九' } },
 ]
-let now: Import
+let serverImport: Import
 /** The page's requests that changed something. */
-let asked: string[]
+let requests: string[]
 beforeEach(() => {
   setActivePinia(createPinia())
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
-  now = list
-  asked = []
+  serverImport = list
+  requests = []
   useSession().site = { number: 1, emergency: { 119: '119' } } as unknown as SiteInfo
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['admin_objects', 'admin_users'] } as unknown as Me
   vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
-    if (init.method !== 'GET') asked.push(`${init.method} ${url.replace(/.*\/imports/, '')}`)
+    if (init.method !== 'GET') requests.push(`${init.method} ${url.replace(/.*\/imports/, '')}`)
     const sheets = [{ line: 3, number: 10119, name: '李建国', user: 'ljg', password: 'x' }]
-    const body = url.includes('/rows') ? { items: rows } : url.includes('/sheets') ? { items: sheets } : init.method === 'GET' ? { items: [now] } : now
+    const body = url.includes('/rows') ? { items: rows }
+      : url.includes('/sheets') ? { items: sheets }
+        : init.method === 'GET' ? { items: [serverImport] } : serverImport
     return Promise.resolve(new Response(JSON.stringify(body)))
   })
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
-const becomes = async (next: Partial<Import>) => { now = { ...now, ...next }; await vi.advanceTimersByTimeAsync(700) }
+/** Changes the import at the server, and waits for the page to poll it. */
+const advanceImport = async (next: Partial<Import>) => {
+  serverImport = { ...serverImport, ...next }
+  await vi.advanceTimersByTimeAsync(700)
+}
 
 it('follows a list until it is checked, and names each mistake in its row', async () => {
-  const away = show(ImportTab)
+  const hide = show(ImportTab)
   const input = at('import-file') as HTMLInputElement
   Object.defineProperty(input, 'files', { value: [new File(['x'], '名单.xlsx')] })
   input.dispatchEvent(new Event('change'))
   await vi.waitFor(() => expect(at('import-state').textContent).toContain('已读 3 条，已检查 1 条'))
-  await becomes({ state: 'checked', done: 3, errors: 2, warned: 1 })
+  await advanceImport({ state: 'checked', done: 3, errors: 2, warned: 1 })
   await vi.waitFor(() => expect(at('import-preview').textContent).toContain('没有通话组“巡堤组”'))
   expect(at('import-preview').textContent).toContain('与第 3 行重复')
   expect(at('shadow').textContent).toContain('10119 的短号 119 是火警电话')
   expect(at('import-state').textContent).toContain('2 行有错误')
   expect((at('import-apply') as HTMLButtonElement).disabled).toBe(true)
-  expect(asked).toEqual(['POST ?name=%E5%90%8D%E5%8D%95.xlsx'])
-  away()
+  expect(requests).toEqual(['POST ?name=%E5%90%8D%E5%8D%95.xlsx'])
+  hide()
 })
 
 it('shows the rows of a list that is checked before its upload is answered', async () => {
-  now = { ...list, state: 'checked', done: 3 }
+  serverImport = { ...list, state: 'checked', done: 3 }
   const imports = useImports()
   await imports.choose(new File(['x'], '名单.xlsx'))
   expect(imports.rows).toEqual(rows)
 })
 
 it('continues an import started before a reload, and fetches its sheets until they are printed', async () => {
-  now = { ...list, state: 'running' }
+  serverImport = { ...list, state: 'running' }
   const imports = useImports()
   await imports.follow()
   expect(imports.current?.id).toBe('a1')
   expect(imports.waiting).toBe(0)
-  await becomes({ state: 'done', done: 3, sheets: 1 })
+  await advanceImport({ state: 'done', done: 3, sheets: 1 })
   expect(imports.waiting).toBe(1)
   const sheets = await imports.sheets()
   expect(sheets).toMatchObject([{ name: '李建国', password: 'x', imported: 'a1' }])
   await imports.printed(sheets)
-  expect(asked).toEqual(['POST /a1/printed'])
+  expect(requests).toEqual(['POST /a1/printed'])
 })

@@ -9,8 +9,8 @@ import { useSession } from '../../src/session/store'
 import type { EnrolledPhone, Event, PhoneInvitation } from '../../src/wire/types'
 import { at, show } from './page'
 
-/** What a camera sees of a code: its dark modules on white. */
-function seen({ path, size }: { path: string; size: number }, scale = 4) {
+/** Turns a QR code's SVG path into RGBA pixels, black on white. */
+function rasterise({ path, size }: { path: string; size: number }, scale = 4) {
   const side = size * scale
   const data = new Uint8Array(side * side * 4).fill(255)
   for (const [, x, y, w] of path.matchAll(/M(\d+) (\d+)h(\d+)v1H\d+z/g)) {
@@ -24,7 +24,7 @@ function seen({ path, size }: { path: string; size: number }, scale = 4) {
 it('draws a code that a camera reads, with the edge that it needs', () => {
   const link = 'https://guantong.jiangcheng.gov.example:8443/m#0123456789abcdefghjkmnpqrs'
   const code = qrPath(link)
-  expect(decodeQR(seen(code))).toBe(link)
+  expect(decodeQR(rasterise(code))).toBe(link)
   const columns = [...code.path.matchAll(/M(\d+) (\d+)h(\d+)/g)].map(([, x, y, w]) => [Number(x), Number(x) + Number(w), Number(y)])
   expect(Math.min(...columns.map((c) => Math.min(c[0], c[2])))).toBe(QUIET)
   expect(Math.max(...columns.map((c) => c[1]))).toBe(code.size - QUIET)
@@ -35,18 +35,18 @@ const invitation: PhoneInvitation = {
   links: ['https://localhost:8443/m#abc'], local: true,
 }
 let phones: EnrolledPhone[]
-let asked: string[]
-let tell: (ev: Event) => void
+let requests: string[]
+let emit: (ev: Event) => void
 beforeEach(() => {
   setActivePinia(createPinia())
   phones = []
-  asked = []
-  const watching: ((ev: Event) => void)[] = []
-  useRecord().watch = (f) => { watching.push(f) }
-  tell = (ev) => watching.forEach((f) => f(ev))
-  vi.stubGlobal('fetch', async (url: string, q: RequestInit) => {
-    asked.push(`${q.method} ${url} ${String(q.body ?? '')}`)
-    if (q.method === 'POST') return Response.json(invitation)
+  requests = []
+  const watchers: ((ev: Event) => void)[] = []
+  useRecord().watch = (f) => { watchers.push(f) }
+  emit = (ev) => watchers.forEach((f) => f(ev))
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    requests.push(`${init.method} ${url} ${String(init.body ?? '')}`)
+    if (init.method === 'POST') return Response.json(invitation)
     return Response.json({ items: url.includes('invitations') ? [invitation] : phones })
   })
   useSession().me = {
@@ -58,31 +58,31 @@ beforeEach(() => {
 afterEach(() => { vi.unstubAllGlobals() })
 
 it('invites a team, and says when phones can not reach the address', async () => {
-  const leave = show(InviteDialog, { groups: [10001] })
+  const hide = show(InviteDialog, { groups: [10001] })
   at('invite-create').click()
   await vi.waitFor(() => expect(at('invite-link')?.textContent).toBe('https://localhost:8443/m#abc'))
-  expect(asked.find((a) => a.startsWith('POST'))).toContain('"groups":[10001]')
+  expect(requests.find((a) => a.startsWith('POST'))).toContain('"groups":[10001]')
   expect(at('invite-local').textContent).toContain('console.announce')
   expect(at('qr')).toBeTruthy()
-  leave()
+  hide()
 })
 
 it.each([
   [8080, 'http://[2001:db8::7]:8080/'], [undefined, 'https://[2001:db8::7]:8443/trust/'],
 ])('leads a new phone to the certificate page, without the secret (port %s)', (port, page) => {
   const links = ['https://[2001:db8::7]:8443/m#abc']
-  const leave = show(InvitationSheet, { invitation: { ...invitation, links, trust: { port, fingerprint: 'AB CD' } } })
+  const hide = show(InvitationSheet, { invitation: { ...invitation, links, trust: { port, fingerprint: 'AB CD' } } })
   expect(at('trust-link').textContent).toBe(page)
   expect(at('trust-qr').querySelector('path')?.getAttribute('d')).toBe(qrPath(page).path)
   expect(at('trust-fingerprint').textContent).toBe('AB CD')
-  leave()
+  hide()
 })
 
 it('shows at once who has enrolled', async () => {
-  const leave = show(InviteDialog)
+  const hide = show(InviteDialog)
   await vi.waitFor(() => expect(at('invitation-1')).toBeTruthy())
   phones = [{ id: '7', invitation: '1', name: '王芳', user: 'phone.101', unit: 10101, team: true, at: Date.now() }]
-  tell({ seq: 1, at: Date.now(), type: 'phone', key: '7', data: phones[0] })
+  emit({ seq: 1, at: Date.now(), type: 'phone', key: '7', data: phones[0] })
   await vi.waitFor(() => expect(at('phone-7')).toBeTruthy())
-  leave()
+  hide()
 })

@@ -25,16 +25,21 @@ describe('the sources of the talk key', () => {
   const el = (id: string) => document.getElementById(id)!
 
   it('talks with the space bar and ignores its repeats', () => {
-    key('keydown'); key('keydown', document.body, { repeat: true }); key('keydown', document.body, { repeat: true })
+    key('keydown')
+    key('keydown', document.body, { repeat: true })
+    key('keydown', document.body, { repeat: true })
     expect(down).toHaveBeenCalledTimes(1)
     key('keyup')
     expect(up).toHaveBeenCalledTimes(1)
   })
-  it('talks without pressing a focused button', () => { expect(key('keydown', el('b')).defaultPrevented).toBe(true); expect(down).toHaveBeenCalled() })
+  it('talks without pressing a focused button', () => {
+    expect(key('keydown', el('b')).defaultPrevented).toBe(true)
+    expect(down).toHaveBeenCalled()
+  })
   it('never talks with the space bar during typing', () => {
     for (const id of ['t', 'i', 'e']) expect(key('keydown', el(id)).defaultPrevented).toBe(false)
     expect(down).not.toHaveBeenCalled()
-    key('keydown', el('r'))
+    key('keydown', el('r')) // a slider takes no text
     expect(down).toHaveBeenCalledTimes(1)
   })
   it('talks with a silent foot switch even during typing', () => {
@@ -42,7 +47,10 @@ describe('the sources of the talk key', () => {
     key('keydown', el('t'))
     expect(down).toHaveBeenCalledTimes(1)
   })
-  it("doesn't talk while a modifier is held", () => { key('keydown', document.body, { ctrlKey: true }); expect(down).not.toHaveBeenCalled() })
+  it("doesn't talk while a modifier is held", () => {
+    key('keydown', document.body, { ctrlKey: true })
+    expect(down).not.toHaveBeenCalled()
+  })
   it('releases the keys on a loss of focus, but not a pedal', () => {
     key('keydown'); window.dispatchEvent(new Event('blur'))
     expect(up).toHaveBeenCalledTimes(1)
@@ -64,7 +72,7 @@ describe('the sources of the talk key', () => {
   })
   it('leaves the space bar to a checkbox focused by keyboard, not by a click', () => {
     const box = Object.assign(document.createElement('input'), { type: 'checkbox' })
-    for (const reached of [true, false]) { box.matches = () => reached; expect(isTyping(box)).toBe(reached) }
+    for (const byKeyboard of [true, false]) { box.matches = () => byKeyboard; expect(isTyping(box)).toBe(byKeyboard) }
     expect(isTyping(document.createElement('input'))).toBe(true)
   })
   it('reads any set bit of a pedal as pressed', () => {

@@ -1,3 +1,4 @@
+// Nothing stale may remain after a log-out, or after a gap in the server's events.
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
@@ -15,43 +16,54 @@ import { useFilm } from '../../src/video/film'
 import type { Alert, Me, Message } from '../../src/wire/types'
 import { show } from './page'
 
-let who = ''
-const me = () => ({ user: { name: who }, unit: { number: who === 'li' ? 10001 : 10002 }, rights: [] }) as unknown as Me
-const sent: string[] = []
+let currentUser = ''
+const me = () => ({ user: { name: currentUser }, unit: { number: currentUser === 'li' ? 10001 : 10002 }, rights: [] }) as unknown as Me
+/** The user who was logged in at each attempt to post a message. */
+const senders: string[] = []
 
 beforeEach(() => {
   setActivePinia(createPinia())
   vi.useFakeTimers()
-  vi.stubGlobal('WebSocket', class { static OPEN = 1; readyState = 0; send() { /* nobody hears */ } close() { /* not open */ } })
+  vi.stubGlobal('WebSocket', class {
+    static OPEN = 1
+    readyState = 0
+    send() { /* never connected */ }
+    close() { /* never connected */ }
+  })
   vi.stubGlobal('fetch', (url: string, init?: RequestInit) => {
-    if (String(url).endsWith('/messages') && init?.method === 'POST') { sent.push(who); return Promise.reject(new TypeError('no way')) }
+    if (String(url).endsWith('/messages') && init?.method === 'POST') {
+      senders.push(currentUser)
+      return Promise.reject(new TypeError('no way'))
+    }
     return Promise.resolve(new Response(JSON.stringify(String(url).endsWith('/login')
       ? { token: 't', me: me() }
       : {}), { headers: { 'Content-Type': 'application/json' } }))
   })
-  sent.length = 0
+  senders.length = 0
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
-async function login(user: string) { who = user; await useSession().login(user, 'x', '') }
+async function login(user: string) { currentUser = user; await useSession().login(user, 'x', '') }
 
 it('neither sends nor shows pending messages to the next user', async () => {
   const messages = useMessages()
   await login('li')
   messages.send({ to: [10100], text: '写给二组', attachments: [], precedence: 'routine', lifetime: 0, sign: false })
   await vi.advanceTimersByTimeAsync(2500)
-  expect(sent).toEqual(['li', 'li'])
+  expect(senders).toEqual(['li', 'li'])
   messages.held.set('a', { id: 'a' } as Message)
   messages.found = [{ id: 'b' } as Message]
   messages.writing(10100).text = '还没写完'
   useFloor().monitored.add('10100')
+  // The same user keeps the pending message and the draft.
   await useSession().logout()
   await login('li')
   expect([messages.outgoing.size, messages.writing(10100).text]).toEqual([1, '还没写完'])
+  // Another user gets nothing.
   await useSession().logout()
   await login('wang')
   await vi.advanceTimersByTimeAsync(5000)
-  expect(sent).not.toContain('wang')
+  expect(senders).not.toContain('wang')
   expect([
     messages.outgoing.size, messages.held.size, messages.found, messages.writing(10100).text, useFloor().monitored.size,
   ]).toEqual([0, 0, undefined, '', 0])
@@ -82,11 +94,11 @@ it("closes a conference's microphone at log-out", async () => {
 it('reloads everything if the server no longer has the missing events', () => {
   const record = useRecord()
   const link = useLink()
-  let hear: ((m: never) => void) | undefined
-  link.on = (t, f) => { if (t === 'error') hear = f }
+  let onError: ((m: never) => void) | undefined
+  link.on = (t, f) => { if (t === 'error') onError = f }
   record.connect()
   record.alerts.set('cleared meanwhile', {} as Alert)
-  hear!({ t: 'error', error: { reason: 'events_trimmed' } } as never)
+  onError!({ t: 'error', error: { reason: 'events_trimmed' } } as never)
   link.stop()
   expect(record.alerts.size).toBe(0)
 })
@@ -98,15 +110,15 @@ it('reloads everything after the next welcome if a list failed', async () => {
     : Promise.resolve(new Response('{}'))))
   const record = useRecord()
   const link = useLink()
-  let welcome: ((m: never) => void) | undefined
-  link.on = (t, f) => { if (t === 'welcome') welcome = f }
+  let onWelcome: ((m: never) => void) | undefined
+  link.on = (t, f) => { if (t === 'welcome') onWelcome = f }
   record.connect()
-  welcome!({ t: 'welcome', seq: 5 } as never)
+  onWelcome!({ t: 'welcome', seq: 5 } as never)
   await vi.advanceTimersByTimeAsync(100)
   expect([record.loaded, !!record.failed]).toEqual([false, true])
   record.alerts.set('cleared meanwhile', {} as Alert)
   broken = false
-  welcome!({ t: 'welcome', seq: 9 } as never)
+  onWelcome!({ t: 'welcome', seq: 9 } as never)
   await vi.advanceTimersByTimeAsync(100)
   expect([record.loaded, record.failed, record.alerts.size]).toEqual([true, undefined, 0])
 })

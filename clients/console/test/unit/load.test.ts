@@ -12,19 +12,19 @@ it('asks again by itself for the one list that a busy node did not give', async 
   setActivePinia(createPinia())
   vi.useFakeTimers()
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
-  let [busy, asked] = [true, [] as string[]]
+  let [busy, requests] = [true, [] as string[]]
   vi.stubGlobal('fetch', (url: string) => {
-    asked.push(url)
+    requests.push(url)
     if (!url.includes('/alerts')) return Promise.resolve(new Response('{"items":[]}'))
     return Promise.resolve(busy ? new Response('', { status: 503 }) : new Response('{"items":[{"id":"a"}]}'))
   })
   const record = useRecord()
   await record.load()
   expect([record.loaded, !!record.failed]).toEqual([false, true])
-  ;[busy, asked] = [false, []]
+  ;[busy, requests] = [false, []]
   await vi.advanceTimersByTimeAsync(3000)
   await vi.waitFor(() => expect([record.loaded, record.failed, record.alerts.size]).toEqual([true, undefined, 1]))
-  expect(asked).toEqual(['/api/v1/alerts?open=1'])
+  expect(requests).toEqual(['/api/v1/alerts?open=1'])
 })
 
 it('asks again for the open incidents and the waiting reports', async () => {

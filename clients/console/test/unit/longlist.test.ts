@@ -6,12 +6,13 @@ import { partsOf } from '../../src/ui/parts'
 import { show } from './page'
 
 /** Replaces the browser's observer, so that a test decides what is visible. */
-class Eye {
-  static last: Eye
+class FakeObserver {
+  static last: FakeObserver
   watched: Element[] = []
-  constructor(readonly told: (e: unknown[]) => void) { Eye.last = this }
+  constructor(readonly told: (e: unknown[]) => void) { FakeObserver.last = this }
   observe(e: Element): void { if (!this.watched.includes(e)) this.watched.push(e) }
   disconnect(): void { this.watched = [] }
+  /** Reports these parts of the list as visible, and all others as hidden. */
   async sees(parts: number[], height = 500): Promise<void> {
     this.watched = this.watched.filter((e) => e.isConnected)
     this.told(this.watched.map((target, i) => ({ target, isIntersecting: parts.includes(i), boundingClientRect: { height } })))
@@ -25,52 +26,52 @@ const page = defineComponent(() => () => h('table', { class: 'scroll' }, h(LongL
 }, { default: ({ row }: { row: number }) => h('tr', h('td', h('input', { id: `n${row}` }))) })))
 const drawn = () => [...document.querySelectorAll('input')].map((e) => Number(e.id.slice(1)))
 /** A long list draws its parts one after the other. */
-const shows = (what: number[]) => vi.waitFor(() => expect(drawn()).toEqual(what))
-const room = (part: number) => document.querySelectorAll('tbody')[part].style.height
-let leave = (): void => undefined
+const expectDrawn = (want: number[]) => vi.waitFor(() => expect(drawn()).toEqual(want))
+const heightOf = (part: number) => document.querySelectorAll('tbody')[part].style.height
+let hide = (): void => undefined
 
 beforeEach(() => {
-  vi.stubGlobal('IntersectionObserver', Eye)
+  vi.stubGlobal('IntersectionObserver', FakeObserver)
   setActivePinia(createPinia())
   rows.value = Array.from({ length: 300 }, (_, i) => i)
-  leave = show(page)
+  hide = show(page)
 })
-afterEach(() => { leave(); vi.unstubAllGlobals() })
+afterEach(() => { hide(); vi.unstubAllGlobals() })
 
 test('only rows near the visible ones are drawn', async () => {
   expect(drawn()).toHaveLength(10)
-  await Eye.last.sees([20, 21])
-  await shows(Array.from({ length: 20 }, (_, i) => 200 + i))
+  await FakeObserver.last.sees([20, 21])
+  await expectDrawn(Array.from({ length: 20 }, (_, i) => 200 + i))
 })
 
 test('a hidden part keeps its height', async () => {
-  await Eye.last.sees([0, 1], 300)
-  expect(room(7)).toBe('300px')
-  await shows(Array.from({ length: 20 }, (_, i) => i))
-  await Eye.last.sees([1], 350)
-  expect(room(0)).toBe('350px')
-  expect(room(1)).toBe('')
+  await FakeObserver.last.sees([0, 1], 300)
+  expect(heightOf(7)).toBe('300px')
+  await expectDrawn(Array.from({ length: 20 }, (_, i) => i))
+  await FakeObserver.last.sees([1], 350)
+  expect(heightOf(0)).toBe('350px')
+  expect(heightOf(1)).toBe('')
 })
 
 test("a field in use isn't removed", async () => {
   document.querySelector<HTMLInputElement>('#n3')!.focus()
-  await Eye.last.sees([25])
+  await FakeObserver.last.sees([25])
   expect(drawn()).toContain(3)
 })
 
 test('a filtered list shows its few rows, and an empty list can fill up later', async () => {
-  await Eye.last.sees([29])
+  await FakeObserver.last.sees([29])
   rows.value = [7]
   await nextTick()
-  await Eye.last.sees([0])
-  await shows([7])
+  await FakeObserver.last.sees([0])
+  await expectDrawn([7])
   rows.value = []
   await nextTick()
   expect(drawn()).toEqual([])
   rows.value = [1, 2]
   await nextTick()
-  await Eye.last.sees([0])
-  await shows([1, 2])
+  await FakeObserver.last.sees([0])
+  await expectDrawn([1, 2])
 })
 
 test('a row out of sight can be drawn to be scrolled to', async () => {
@@ -90,15 +91,15 @@ test('the printed list is complete', async () => {
 })
 
 test("showing a part doesn't redraw the others", async () => {
-  const drawings = vi.fn((row: number) => h('i', row))
-  leave()
-  leave = show(defineComponent(() => () => h('div', {
+  const renderRow = vi.fn((row: number) => h('i', row))
+  hide()
+  hide = show(defineComponent(() => () => h('div', {
     class: 'scroll',
-  }, h(LongList as never, { rows: rows.value, by: (n: number) => n, step: 10 }, { default: ({ row }: { row: number }) => drawings(row) }))))
-  drawings.mockClear()
-  await Eye.last.sees([0, 20])
-  await vi.waitFor(() => expect(drawings).toHaveBeenCalled())
-  expect(drawings.mock.calls.map(([n]) => n)).toEqual(Array.from({ length: 10 }, (_, i) => 200 + i))
+  }, h(LongList as never, { rows: rows.value, by: (n: number) => n, step: 10 }, { default: ({ row }: { row: number }) => renderRow(row) }))))
+  renderRow.mockClear()
+  await FakeObserver.last.sees([0, 20])
+  await vi.waitFor(() => expect(renderRow).toHaveBeenCalled())
+  expect(renderRow.mock.calls.map(([n]) => n)).toEqual(Array.from({ length: 10 }, (_, i) => 200 + i))
 })
 
 test('unchanged parts keep their arrays', () => {

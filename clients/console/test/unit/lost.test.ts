@@ -17,6 +17,7 @@ beforeEach(() => {
   }
   dropLostGroups()
 })
+/** Refuses the second group. Returns the selected groups and the toasts' texts. */
 async function refuse(cause: string) {
   useFloor().refused.set('10002', cause)
   await nextTick()

@@ -38,9 +38,9 @@ it('counts and lists only incoming calls as missed', () => {
   expect(ids(log.value)).toEqual(incoming)
 })
 it('hands over only the calls that came in at the position', () => {
-  const at = (position: number) => ids([...useRecord().calls.values()].filter((c) => isMissedAt(c, position)))
-  expect(at(desk)).toEqual(incoming.slice(0, 4))
-  expect(at(otherDesk)).toEqual(['mine to another desk'])
+  const missedAt = (position: number) => ids([...useRecord().calls.values()].filter((c) => isMissedAt(c, position)))
+  expect(missedAt(desk)).toEqual(incoming.slice(0, 4))
+  expect(missedAt(otherDesk)).toEqual(['mine to another desk'])
 })
 it("says of an outgoing call that the other side didn't take it", () => {
   expect(['from outside', 'of the shift before'].map((id) => resultOf(useRecord().calls.get(id)!))).toEqual(['未接', '对方未接'])

@@ -1,3 +1,4 @@
+// The console of a team leader who is ordered to evacuate.
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
@@ -11,42 +12,41 @@ import type { Incoming } from '../../src/wire/socket'
 import type { Me, RollCall, RollEntry } from '../../src/wire/types'
 import { at, show } from './page'
 
-/** The view of a team leader who is ordered to evacuate. */
 const order = (id: string, more: Partial<RollCall> = {}, entry: Partial<RollEntry> = {}): RollCall => ({
   id, group: 10001, lines: 1, by: 'wangfang', node: 'a', start: Date.now() - 60e3, order: `撤离 ${id}`, message: `m-${id}`,
   called: [{ unit: 10103, state: 'waiting', ...entry }], ...more,
 })
 let lists: Record<string, unknown[]>
-let asked: [string, unknown][]
-let refuses = false
-let member = true
+let posts: [string, unknown][]
+let serverRefuses = false
+let isMember = true
 let hide: () => void
-let heard: Map<string, (m: Incoming) => void>
+let handlers: Map<string, (m: Incoming) => void>
 
 /** Logs in at a node that has these lists, as after a reload. */
-async function arrive() {
+async function loadPage() {
   hide?.()
   setActivePinia(createPinia())
   useSession().me = { user: { name: 'zhangwei' }, unit: { number: 10103, name: '张伟' }, rights: [] } as unknown as Me
-  heard = new Map()
-  useLink().on = (t, f) => { heard.set(t, f) }
+  handlers = new Map()
+  useLink().on = (t, f) => { handlers.set(t, f) }
   const record = useRecord()
   record.connect()
-  heard.get('welcome')!({ t: 'welcome', seq: 0 })
+  handlers.get('welcome')!({ t: 'welcome', seq: 0 })
   await vi.waitFor(() => expect(record.loaded).toBe(true))
   hide = show(OrderedStrip)
   await nextTick()
 }
 beforeEach(() => {
   lists = {}
-  asked = []
-  refuses = false
-  member = true
-  vi.stubGlobal('fetch', (url: string, q: RequestInit) => {
+  posts = []
+  serverRefuses = false
+  isMember = true
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
     const path = url.replace('/api/v1', '')
-    if (q.method === 'POST') asked.push([path, JSON.parse(String(q.body))])
-    if (refuses) return Promise.resolve(new Response('{"error":{"fault":"busy","reason":"no_leader"}}', { status: 503 }))
-    if (!member && path.endsWith('/receipts')) {
+    if (init.method === 'POST') posts.push([path, JSON.parse(String(init.body))])
+    if (serverRefuses) return Promise.resolve(new Response('{"error":{"fault":"busy","reason":"no_leader"}}', { status: 503 }))
+    if (!isMember && path.endsWith('/receipts')) {
       return Promise.resolve(new Response('{"error":{"fault":"not_allowed","reason":"no_recipient"}}', { status: 403 }))
     }
     return Promise.resolve(new Response(JSON.stringify({ items: lists[path.split('?')[0]] ?? [] })))
@@ -59,60 +59,60 @@ it('stays on the screen until it is confirmed, also after a reload', async () =>
     '/roll-calls': [order('a')], '/units': [{ number: 10102, name: '王芳' }], '/people': [{ user: 'wangfang', unit: 10102 }],
     '/groups': [{ number: 10001, name: '全市指挥' }],
   }
-  await arrive()
-  await arrive()
+  await loadPage()
+  await loadPage()
   expect(at('ordered').textContent).toContain('撤离 a')
   expect(at('ordered').textContent).toContain('王芳')
-  refuses = true
+  serverRefuses = true
   at('ordered-confirm').click()
-  await vi.waitFor(() => expect(asked.length).toBe(1))
+  await vi.waitFor(() => expect(posts.length).toBe(1))
   await nextTick()
   expect(at('ordered')).toBeTruthy() // the server doesn't have the confirmation yet
-  refuses = false
-  await vi.waitFor(() => { at('ordered-confirm').click(); expect(asked.length).toBe(2) })
-  expect(asked[1]).toEqual(['/messages/m-a/receipts', { recipient: 10103, state: 'signed' }])
+  serverRefuses = false
+  await vi.waitFor(() => { at('ordered-confirm').click(); expect(posts.length).toBe(2) })
+  expect(posts[1]).toEqual(['/messages/m-a/receipts', { recipient: 10103, state: 'signed' }])
   await vi.waitFor(() => expect(at('ordered')).toBeNull())
 })
 
 it('shows several orders, each until it is confirmed by any means', async () => {
   lists = { '/roll-calls': [order('a'), order('b', { start: Date.now() })] }
-  await arrive()
+  await loadPage()
   expect(at('ordered').textContent).toMatch(/撤离 b.*撤离 a/s)
-  heard.get('event')!({ t: 'event', seq: 1, type: 'roll_call', key: 'b', data: order('b', {}, { state: 'answered', how: 'key' }) })
+  handlers.get('event')!({ t: 'event', seq: 1, type: 'roll_call', key: 'b', data: order('b', {}, { state: 'answered', how: 'key' }) })
   await vi.waitFor(() => expect(at('ordered-b')).toBeNull())
   expect(at('ordered-a')).toBeTruthy()
 })
 
 it('reaches people who were offline, even after the list was closed', async () => {
   lists = { '/roll-calls': [order('a', { end: Date.now() }, { absent: true, state: 'silent' }), order('old', { start: Date.now() - 3 * 86400e3 })] }
-  await arrive()
+  await loadPage()
   expect(at('ordered-a')).toBeTruthy()
   expect(at('ordered-old')).toBeNull()
   lists['/messages/m-a/receipts'] = [{ message: 'm-a', recipient: 10103, state: 'signed', steps: [] }]
-  await arrive()
+  await loadPage()
   await vi.waitFor(() => expect(at('ordered-a')).toBeNull())
 })
 
 it("can be confirmed by word if it wasn't sent in writing", async () => {
   lists = { '/roll-calls': [order('a', { message: undefined, unwritten: true })] }
-  await arrive()
+  await loadPage()
   at('ordered-confirm').click()
-  await vi.waitFor(() => expect(asked[0]).toEqual(['/orders/a/reached', { unit: 10103 }]))
+  await vi.waitFor(() => expect(posts[0]).toEqual(['/orders/a/reached', { unit: 10103 }]))
 })
 
 it("can be confirmed by a listener who isn't a member of the group", async () => {
-  member = false
+  isMember = false
   lists = { '/roll-calls': [order('a'), order('over', { end: Date.now() })] }
-  await arrive()
+  await loadPage()
   for (const id of ['a', 'over']) {
     at(`ordered-${id}`).querySelector('button')!.click()
     await vi.waitFor(() => expect(at(`ordered-${id}`)).toBeNull())
   }
-  expect(asked.map(([path]) => path)).toEqual(['/messages/m-a/receipts', '/orders/a/reached', '/messages/m-over/receipts'])
+  expect(posts.map(([path]) => path)).toEqual(['/messages/m-a/receipts', '/orders/a/reached', '/messages/m-over/receipts'])
 })
 
 it('keeps the reason of a refused order in its form', async () => {
-  await arrive()
+  await loadPage()
   hide()
   useSession().me!.rights = ['talk_anywhere']
   vi.spyOn(asking, 'ask').mockResolvedValue(true)
@@ -127,7 +127,7 @@ it('keeps the reason of a refused order in its form', async () => {
 
 it("doesn't show the dispatchers' list to the recipients", async () => {
   lists = { '/roll-calls': [order('a')] }
-  await arrive()
+  await loadPage()
   hide()
   hide = show(OrderPanel)
   expect(at('order-sum')).toBeNull()

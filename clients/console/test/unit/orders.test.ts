@@ -22,36 +22,36 @@ describe('orders to evacuate', () => {
     const late = order('b', 2, [
       { unit: 1, state: 'silent' }, { unit: 2, state: 'answered', at: 9, how: 'key' }, { unit: 3, state: 'answered', at: 5, how: 'word:li' },
     ])
-    const over = order('c', 3, [{ unit: 1, state: 'silent' }], 4)
-    expect(wanted([waiting, late, over])).toBe(1)
-    expect(openOrders([waiting, late, over]).map((r) => r.id)).toEqual(['b', 'a'])
+    const ended = order('c', 3, [{ unit: 1, state: 'silent' }], 4)
+    expect(wanted([waiting, late, ended])).toBe(1)
+    expect(openOrders([waiting, late, ended]).map((r) => r.id)).toEqual(['b', 'a'])
     expect(confirmed(late).map((e) => e.unit)).toEqual([3, 2])
     expect(how(confirmed(late)[0])).toEqual({ by: 'word', user: 'li' })
   })
   it('asks before ending for everybody, with the number of missing people', async () => {
     setActivePinia(createPinia())
     useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['admit_call'] } as unknown as Me
-    const asked: string[] = []
-    vi.stubGlobal('fetch', (url: string) => { asked.push(url); return Promise.resolve(new Response('{}')) })
+    const requests: string[] = []
+    vi.stubGlobal('fetch', (url: string) => { requests.push(url); return Promise.resolve(new Response('{}')) })
     const hide = show(OrderList, { order: order('a', 1, [{ unit: 1, state: 'silent' }, { unit: 2, state: 'waiting' }, { unit: 3, state: 'answered' }]) })
     at('order-end').click()
-    expect(asked).toEqual([])
+    expect(requests).toEqual([])
     expect(question.value!.text).toContain('还有 2 人未确认')
     question.value!.answer(true)
-    await vi.waitFor(() => expect(asked).toEqual(['/api/v1/roll-calls/a/stop']))
+    await vi.waitFor(() => expect(requests).toEqual(['/api/v1/roll-calls/a/stop']))
     hide()
     vi.unstubAllGlobals()
   })
   it('has one total after somebody has joined the group and signed', async () => {
     setActivePinia(createPinia())
-    const count = (people: Summary['people'], done: boolean) =>
+    const setSummary = (people: Summary['people'], done: boolean) =>
       useDeliveries().summaries.set('a', { id: 'a', state: 'sent', done, people, sites: {}, unreached: [] })
     const called = reactive<RollEntry[]>([{ unit: 1, state: 'answered' }, { unit: 2, state: 'waiting' }])
-    count({ sent: 1, confirmed: 2 }, false)
+    setSummary({ sent: 1, confirmed: 2 }, false)
     const hide = show(OrderList, { order: order('a', 1, called) })
     expect(at('order-sum').textContent).toContain('3 人中 1 人待确认')
     called[1].state = 'answered'
-    count({ confirmed: 3 }, true)
+    setSummary({ confirmed: 3 }, true)
     await nextTick()
     expect(at('reach').textContent).toContain('共 3')
     expect(at('order-sum').textContent).toContain('全部 3 人已确认')
@@ -71,11 +71,11 @@ describe('orders to evacuate', () => {
   })
   it('records who confirmed, when and how, and who never did', async () => {
     setActivePinia(createPinia())
-    const over = order('a', 1, [
+    const ended = order('a', 1, [
       { unit: 1, state: 'answered', at: Date.UTC(2026, 0, 1, 4, 5, 6), how: 'key' }, { unit: 2, state: 'silent' }, { unit: 3, state: 'silent' },
     ], 9)
     const lists: Record<string, unknown[]> = {
-      '/roll-calls': [{ ...over, message: 'm' }],
+      '/roll-calls': [{ ...ended, message: 'm' }],
       '/messages/m/receipts': [{ message: 'm', recipient: 3, state: 'signed', steps: [{ state: 'signed', at: Date.UTC(2026, 0, 1, 5) }] }],
     }
     vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify({ items: lists[url.replace('/api/v1', '').split('?')[0]] }))))

@@ -13,7 +13,7 @@ import type { User } from '../../src/wire/types'
 const text = (what: string, more: object = {}): Task => ({ kind: 'message', to: [10001], text: what, precedence: 'routine', files: 0, fit: false, ...more })
 const item = (id: string, task: Task, at = 0): Item => ({ id, at, by: 'wang', task, state: 'waiting' })
 
-/** What a phone's disk holds: it outlives the page. */
+/** A phone's storage, which outlives the page. */
 class Disk implements Shelf {
   items = new Map<string, Item>()
   kept = new Map<string, Kept[]>()
@@ -44,10 +44,11 @@ describe('what goes first', () => {
 
 describe('the outbox', () => {
   let disk: Disk
-  /** What the server has, by ID: the same ID again changes nothing there. */
+  /** The tasks that the server has accepted, by ID, so a repeated one counts once. */
   let server: Map<string, Task>
+  /** Returns the error with which sending an item fails, if any. */
   let fail: ((i: Item) => unknown) | undefined
-  const page = () => {
+  const openPage = () => {
     setActivePinia(createPinia())
     useSession().me = { user: { name: 'wang' } as User, unit: { number: 1, name: '', kind: 'person', revision: 1 }, rights: [] }
     const outbox = useOutbox()
@@ -60,11 +61,12 @@ describe('the outbox', () => {
     })
     return outbox
   }
+  /** The server accepts the item, but its answer is lost. */
   class LostAnswer extends Error {}
   beforeEach(() => { disk = new Disk(); server = new Map(); fail = undefined })
 
   it('says that the disk has refused a text, and lets a call for help pass it', async () => {
-    const outbox = page()
+    const outbox = openPage()
     const plain = await outbox.write(text('已到位'))
     const plea = await outbox.write(text('救命'))
     fail = (i) => i.id === plain && new WireError('full', 'disk_reserve')
@@ -77,11 +79,11 @@ describe('the outbox', () => {
   })
 
   it('keeps what is written without a link, also for the next page, and sends each once', async () => {
-    const closed = page()
+    const closed = openPage()
     for (const t of ['one', 'two', 'three']) await closed.write(text(t))
     expect(closed.waiting).toHaveLength(3)
     expect(server.size).toBe(0)
-    const opened = page()
+    const opened = openPage()
     useLink().up = true
     await opened.load()
     await vi.waitFor(() => expect(opened.items).toHaveLength(0))
@@ -89,7 +91,7 @@ describe('the outbox', () => {
     expect(disk.items.size).toBe(0)
   })
   it('sends alerts and what it has kept even when the phone is full, and promises to keep nothing new', async () => {
-    const outbox = page()
+    const outbox = openPage()
     await outbox.write(text('before'))
     disk.put = () => Promise.reject(new DOMException('full', 'QuotaExceededError'))
     await expect(outbox.write(text('after'))).rejects.toThrow()
@@ -101,7 +103,7 @@ describe('the outbox', () => {
   })
   it('sends again under the same ID what was accepted without an answer', async () => {
     vi.useFakeTimers()
-    const outbox = page()
+    const outbox = openPage()
     useLink().up = true
     fail = () => { fail = undefined; return new LostAnswer() }
     await outbox.write(text('x'))
@@ -113,7 +115,7 @@ describe('the outbox', () => {
     vi.useRealTimers()
   })
   it('says what the server refused, and sends the rest', async () => {
-    const outbox = page()
+    const outbox = openPage()
     useLink().up = true
     fail = (i) => (i.task.kind === 'message' && i.task.text === 'bad' ? new WireError('bad_request', 'too_long') : undefined)
     await outbox.write(text('bad'))
@@ -126,18 +128,18 @@ describe('the outbox', () => {
     await vi.waitFor(() => expect(outbox.items).toHaveLength(0))
   })
   it('shows nothing as kept that the phone had no room for', async () => {
-    const outbox = page()
+    const outbox = openPage()
     disk.put = () => Promise.reject(new DOMException('', 'QuotaExceededError'))
     await expect(outbox.write(text('x'))).rejects.toThrow()
     expect(outbox.items).toHaveLength(0)
   })
   it('keeps only the last position', async () => {
-    const outbox = page()
+    const outbox = openPage()
     for (let i = 0; i < 3; i++) await outbox.write({ kind: 'fix', lat: i, lon: 0, at: i })
     expect(outbox.items.map((i) => (i.task as { lat: number }).lat)).toEqual([2])
   })
   it('takes back an alert that has not left, and no other', async () => {
-    const outbox = page()
+    const outbox = openPage()
     const early = await outbox.write({ kind: 'alert' })
     expect(await outbox.recall(early)).toBe(true)
     expect(disk.items.size).toBe(0)

@@ -1,3 +1,4 @@
+// Rows and buttons keep their places, so that the second click of a double click hits nothing else.
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
@@ -12,13 +13,12 @@ import { keepStill, STILL_MS } from '../../src/ui/still'
 import type { Alert, CallInfo, Me } from '../../src/wire/types'
 import { at, show } from './page'
 
-/** A dispatcher double-clicks where one click was enough. */
 let hide = () => undefined as void
-let asked: string[]
+let requests: string[]
 beforeEach(() => {
   setActivePinia(createPinia())
-  asked = []
-  vi.stubGlobal('fetch', (url: string) => { asked.push(url.replace('/api/v1', '')); return Promise.resolve(new Response('{}')) })
+  requests = []
+  vi.stubGlobal('fetch', (url: string) => { requests.push(url.replace('/api/v1', '')); return Promise.resolve(new Response('{}')) })
   useSession().me = {
     user: { name: 'li' }, unit: { number: 10001 }, rights: ['talk_anywhere', 'force_clear', 'admit_call'], position: { number: 10901 },
   } as unknown as Me
@@ -59,11 +59,11 @@ describe('the cards of calls', () => {
     call('1', { state: 'answered', by: 'wang', position: 10902 })
     call('2', { state: 'in_group', by: 'li' })
     hide = show(CallBoard)
-    for (const [button, deed] of [['call-1-hang', '/calls/1/hang'], ['call-2-dismiss', '/calls/2/dismiss']] as const) {
+    for (const [button, path] of [['call-1-hang', '/calls/1/hang'], ['call-2-dismiss', '/calls/2/dismiss']] as const) {
       at(button).click()
-      expect(asked).not.toContain(deed)
+      expect(requests).not.toContain(path)
       question.value!.answer(true)
-      await vi.waitFor(() => expect(asked).toContain(deed))
+      await vi.waitFor(() => expect(requests).toContain(path))
     }
   })
 })
@@ -80,59 +80,65 @@ it('keeps an alert in place when it is taken', async () => {
 
 describe('a button', () => {
   const place = (b: HTMLElement, x: number, y: number) => { b.getBoundingClientRect = () => new DOMRect(x, y, 80, 30) }
-  const add = (x: number, y: number) => { const b = document.createElement('button'); place(b, x, y); document.body.append(b); return b }
-  const shut = (b: HTMLElement) => b.hasAttribute('data-still')
-  const point = (x: number, y: number) => window.dispatchEvent(new MouseEvent('pointermove', { clientX: x, clientY: y }))
-  let stay: HTMLElement
+  const add = (x: number, y: number) => {
+    const b = document.createElement('button')
+    place(b, x, y)
+    document.body.append(b)
+    return b
+  }
+  const isBlocked = (b: HTMLElement) => b.hasAttribute('data-still')
+  const movePointer = (x: number, y: number) => window.dispatchEvent(new MouseEvent('pointermove', { clientX: x, clientY: y }))
+  let existing: HTMLElement
   beforeEach(() => {
     document.body.innerHTML = ''
-    stay = add(0, 0)
+    existing = add(0, 0)
     hide = keepStill(document.body)
-    window.dispatchEvent(new Event('resize')) // it remembers the positions from now on
+    window.dispatchEvent(new Event('resize')) // makes keepStill record where the buttons are
   })
 
   it('ignores clicks for half a second after it has moved under the pointer', async () => {
-    point(10, 10)
-    place(stay, 0, 40)
+    movePointer(10, 10)
+    place(existing, 0, 40)
     const fresh = add(0, 0)
     const far = add(900, 600)
-    await vi.waitFor(() => expect([shut(stay), shut(fresh), shut(far)]).toEqual([true, true, false]))
+    await vi.waitFor(() => expect([isBlocked(existing), isBlocked(fresh), isBlocked(far)]).toEqual([true, true, false]))
     await new Promise((r) => setTimeout(r, STILL_MS + 20))
-    expect([shut(stay), shut(fresh)]).toEqual([false, false])
+    expect([isBlocked(existing), isBlocked(fresh)]).toEqual([false, false])
   })
   it('ignores a click before the change is painted', async () => {
     vi.stubGlobal('requestAnimationFrame', () => 1)
     const fresh = add(0, 0)
     await Promise.resolve()
     window.dispatchEvent(new MouseEvent('pointerdown', { clientX: 10, clientY: 10 }))
-    expect(shut(fresh)).toBe(true)
-    expect(shut(stay)).toBe(false)
+    expect(isBlocked(fresh)).toBe(true)
+    expect(isBlocked(existing)).toBe(false)
   })
   it('works again within a second on a page that keeps moving', async () => {
     vi.stubGlobal('requestAnimationFrame', () => 1)
     vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
-    const closed: boolean[] = []
+    const blocked: boolean[] = []
     for (let i = 0; i < 40; i++) {
-      place(stay, 0, i % 2 ? 0 : 40)
+      place(existing, 0, i % 2 ? 0 : 40)
       add(900, 600)
       await Promise.resolve()
       window.dispatchEvent(new MouseEvent('pointerdown', { clientX: 10, clientY: 10 }))
-      closed.push(shut(stay))
+      blocked.push(isBlocked(existing))
       vi.advanceTimersByTime(100)
     }
     vi.useRealTimers()
-    expect(closed.map(Number).join('')).toMatch(/^(1{10}0{5})+1*$/)
+    // One sample every 100 ms: blocked for 1 s, then clickable for 0.5 s, and so on.
+    expect(blocked.map(Number).join('')).toMatch(/^(1{10}0{5})+1*$/)
   })
   it('works after scrolling, and always if it is a talk key', async () => {
-    point(10, 10)
-    place(stay, 0, 90)
+    movePointer(10, 10)
+    place(existing, 0, 90)
     window.dispatchEvent(new Event('scroll'))
     const key = document.createElement('button')
     key.dataset.hold = ''
     place(key, 0, 0)
     document.body.append(key)
     const fresh = add(0, 0)
-    await vi.waitFor(() => expect(shut(fresh)).toBe(true))
-    expect([shut(stay), shut(key)]).toEqual([false, false])
+    await vi.waitFor(() => expect(isBlocked(fresh)).toBe(true))
+    expect([isBlocked(existing), isBlocked(key)]).toEqual([false, false])
   })
 })

@@ -5,16 +5,17 @@ import type { PlanRun, RunStep, StepState } from '../../src/wire/types'
 const run = { id: 'r', level: 3 } as PlanRun
 const step = (n: number, state: StepState, more: Partial<RunStep> = {}, level = 4): RunStep =>
   ({ run: 'r', n, state, by: 'zhang', due: 0, began: 1000, step: { level, kind: 'task', title: '巡堤', within: 60 }, result: {}, ...more })
-const numbers = (all: RunStep[], now: number) => Object.values(sections(run, all, now)).map((list) => list.map((s) => s.n))
+const stepsBySection = (all: RunStep[], now: number) => Object.values(sections(run, all, now)).map((list) => list.map((s) => s.n))
 
 it('puts failures and overdue tasks first, until somebody has dealt with them', () => {
   const all = [step(1, 'done'), step(2, 'asked'), step(3, 'failed'), step(4, 'waiting'), step(5, 'failed', {}, 2)]
-  expect(numbers(all, 61000)).toEqual([[3], [2, 4], [1, 5]])
-  expect(numbers([...all, step(6, 'running', { repeats: 3 })], 61001)).toEqual([[2], [4, 6], [1, 3, 5]])
+  // The task is due at 61000 ms: it began at 1000 ms and has 60 s.
+  expect(stepsBySection(all, 61000)).toEqual([[3], [2, 4], [1, 5]])
+  expect(stepsBySection([...all, step(6, 'running', { repeats: 3 })], 61001)).toEqual([[2], [4, 6], [1, 3, 5]])
 })
 it('keeps a conference, and a step that has missed somebody, out of what is over', () => {
   const conference = step(2, 'done', { step: { level: 3, kind: 'conference', title: '会商' } })
-  expect(numbers([step(1, 'done'), conference, step(3, 'done', { result: { missing: ['县长'] } })], 0)).toEqual([[], [3, 2], [1]])
+  expect(stepsBySection([step(1, 'done'), conference, step(3, 'done', { result: { missing: ['县长'] } })], 0)).toEqual([[], [3, 2], [1]])
 })
 it('repeats only the steps of the end after the end, and none of an exercise', () => {
   const [during, after] = [step(1, 'failed'), step(2, 'failed', {}, 0)]

@@ -10,6 +10,7 @@ test('distance and bearing match the real ones', () => {
   expect(north.bearing).toBeCloseTo(0, 5)
   expect(way({ lat: 39.9042, lon: 116.4074 }, { lat: 31.2304, lon: 121.4737 }).metres / 1000).toBeCloseTo(1067, -1) // Beijing – Shanghai
   expect(way(wenzhou, { lat: 28, lon: 120.6 }).bearing).toBeCloseTo(270, 0)
+  // wind gives the compass point, from 0 (north) to 7 (north-west).
   expect([0, 44, 181, 338, 359].map(wind)).toEqual([0, 1, 4, 0, 0])
   expect([7.4, 243, 999, 1240, 9960, 34567].map(distance)).toEqual(['7 m', '240 m', '1000 m', '1.2 km', '10 km', '35 km'])
 })
@@ -30,14 +31,14 @@ test('a frame shows all positions, and converts spots back to them', () => {
 
 test('marks never overlap, none is lost, and the heaviest stays in place', () => {
   let seed = 7
-  const next = () => (seed = (seed * 16807) % 2147483647) / 2147483647
+  const random = () => (seed = (seed * 16807) % 2147483647) / 2147483647
   for (let round = 0; round < 50; round++) {
-    const marks = Array.from({ length: 60 }, (_, i) => ({ at: { x: next() * 400, y: next() * 300 }, weight: next(), of: i }))
+    const marks = Array.from({ length: 60 }, (_, i) => ({ at: { x: random() * 400, y: random() * 300 }, weight: random(), of: i }))
     const found = clusters(marks, 36)
     expect(found.flatMap((c) => c.of).sort((a, b) => a - b)).toEqual(marks.map((m) => m.of))
     expect(found.some((a, i) => found.slice(i + 1).some((b) => Math.hypot(a.at.x - b.at.x, a.at.y - b.at.y) < 36))).toBe(false)
-    const first = marks.reduce((a, b) => (a.weight > b.weight ? a : b))
-    expect(found.some((c) => c.at === first.at && c.of[0] === first.of)).toBe(true)
+    const heaviest = marks.reduce((a, b) => (a.weight > b.weight ? a : b))
+    expect(found.some((c) => c.at === heaviest.at && c.of[0] === heaviest.of)).toBe(true)
     const boxes = names(found.map((c) => ({ at: c.at, w: 60 })), 14, 18).filter((b) => !!b)
     expect(boxes.some((a, i) => boxes.slice(i + 1).some((b) => a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h))).toBe(false)
   }

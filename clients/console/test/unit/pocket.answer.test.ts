@@ -17,6 +17,7 @@ it("answers a personal message at its sender's position, but readdresses no text
     compose.note(text)
     await compose.send()
   }
+  // The first text is begun before the question arrives, so it isn't addressed to the question's sender.
   compose.note('大家')
   const question = { id: 'q', from: 10002, from_position: 10901, to: [10001], at: Date.now(), hlc: 1 }
   useFeed().messages.set('q', question as Message)

@@ -35,13 +35,13 @@ it('plays all missed speech with one touch, also what the page learns of meanwhi
   const feed = useFeed()
   useFloor().change(String(GROUP), { listen: true })
   for (const b of [burst('a', 60), burst('b', 50)]) feed.bursts.set(b.id, b)
-  const remove = show(TalkView)
+  const hide = show(TalkView)
   await nextTick()
   at('replay').click()
   feed.bursts.set('c', burst('c', 40))
   const { calls } = vi.mocked(play).mock
-  for (const [, , ended] of calls) ended!() // each end adds the next call
+  for (const [, , ended] of calls) ended!() // ending a burst plays the next, which appends to calls
   expect(calls.map(([b]) => b.id)).toEqual(['a', 'b', 'c'])
   expect([...feed.heard]).toEqual(['a', 'b', 'c'])
-  remove()
+  hide()
 })

@@ -15,10 +15,10 @@ type State = ReturnType<typeof useFloor>['view']['state']
 const order = (state: string) => ({
   id: 'o', group: 10001, order: '撤离', message: 'm', start: Date.now(), called: [{ unit: 10103, state, absent: true }],
 }) as RollCall
-async function key(...states: State[]) {
+async function setTalkKey(...states: State[]) {
   for (const state of states) { useFloor().view.state = state; await nextTick() }
 }
-const wait = () => vi.setSystemTime(Date.now() + 2000)
+const allowReadingTime = () => vi.setSystemTime(Date.now() + 2000)
 
 beforeEach(async () => {
   localStorage.clear()
@@ -32,28 +32,28 @@ beforeEach(async () => {
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
 
 it('confirms an order that came late when its reader has talked', async () => {
-  wait()
-  await key('requesting', 'granted')
-  expect(useAsked().list.length).toBe(1) // the key stays under the finger
-  await key('idle')
+  allowReadingTime()
+  await setTalkKey('requesting', 'granted')
+  expect(useAsked().list.length).toBe(1) // the order stays on the screen while the talk key is held
+  await setTalkKey('idle')
   expect(useOutbox().write).toHaveBeenCalledWith({ kind: 'receipt', message: 'm', state: 'signed', order: 'o' })
   await vi.waitFor(() => expect(useAsked().list).toEqual([]))
 })
 
 it('takes no hasty press, refused press or emergency call for a confirmation', async () => {
-  await key('requesting', 'granted', 'idle')
-  wait()
-  await key('requesting', 'denied', 'idle')
+  await setTalkKey('requesting', 'granted', 'idle')
+  allowReadingTime()
+  await setTalkKey('requesting', 'denied', 'idle')
   useFloor().emergencyTalks.add('10001')
-  await key('requesting', 'granted', 'idle')
+  await setTalkKey('requesting', 'granted', 'idle')
   expect(useOutbox().write).not.toHaveBeenCalled()
 })
 
 it('signs for no order that the server has confirmed by the press', async () => {
-  wait()
-  await key('requesting', 'granted')
+  allowReadingTime()
+  await setTalkKey('requesting', 'granted')
   useFeed().orders.set('o', order('answered'))
-  await key('idle')
+  await setTalkKey('idle')
   expect(useOutbox().write).not.toHaveBeenCalled()
 })
 
@@ -87,17 +87,17 @@ it('asks the phone’s next user anew, and tells the site that they have the war
 it('stops asking for what belongs to an ended exercise, but not for what is real or may still go on', async () => {
   const feed = useFeed()
   await feed.open('li', 10103)
-  const played = { ...order('waiting'), exercise: '防汛' }
+  const exerciseOrder = { ...order('waiting'), exercise: '防汛' }
   const report = (id: string, from: number) =>
     ({ id, from, to: [10001], at: Date.now(), sign: true, exercise: '防汛' }) as Message
   feed.exercise = '防汛'
-  feed.orders.set('ours', { ...played, id: 'ours' }).set('theirs', { ...played, id: 'theirs', site: 2 })
+  feed.orders.set('ours', { ...exerciseOrder, id: 'ours' }).set('theirs', { ...exerciseOrder, id: 'theirs', site: 2 })
   feed.messages.set('report', report('report', 10102)).set('their report', report('their report', 20100))
   const asked = () => useAsked().list.map((u) => u.id).sort()
   expect(asked()).toEqual(['o', 'ours', 'report', 'their report', 'theirs'])
   feed.exercise = ''
   expect(asked()).toEqual(['o', 'their report', 'theirs'])
-  feed.orders.set('theirs', { ...played, id: 'theirs', site: 2, end: Date.now() })
+  feed.orders.set('theirs', { ...exerciseOrder, id: 'theirs', site: 2, end: Date.now() })
   expect(asked()).toEqual(['o', 'their report'])
 })
 

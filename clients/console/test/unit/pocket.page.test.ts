@@ -7,44 +7,46 @@ import { CODE } from '../mock/phones'
 import { Mock } from '../mock/server'
 import { receipts, warn } from '../mock/warnings'
 
-/** A pixel. */
+/** A GIF of one pixel. */
 const photo = Buffer.from('R0lGODlhAQABAAAAACwAAAAAAQABAAA=', 'base64')
 let browser: Browser
 let site: Mock
 beforeAll(async () => { browser = await launch() }, 120000)
 afterAll(async () => { await browser.close(); await site.close() })
 
-const waiting = (page: Page, n: number) => page.locator(`[data-testid=outbox][data-waiting="${n}"]`).waitFor()
+const waitForOutbox = (page: Page, n: number) => page.locator(`[data-testid=outbox][data-waiting="${n}"]`).waitFor()
 
 it('opens without a network, and sends what was written there once, also after it was closed', async () => {
-  data.messages.length = 0 // some fill the screen until they are confirmed
+  data.messages.length = 0 // some of the mock's messages would cover the screen until confirmed
   site = new Mock('dist')
   const url = await site.listen()
   const phone = await browser.newContext({ viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true })
   phone.setDefaultTimeout(120000) // on a busy machine
   let page = await phone.newPage()
   await page.goto(`${url}/m#${CODE}`)
-  expect(page.url()).toBe(`${url}/m`) // the code is not left where others read it
+  expect(page.url()).toBe(`${url}/m`) // the invitation's code is removed from the address bar
   await page.getByTestId('enrol-name').fill('王芳')
   await page.getByTestId('enrol-go').tap()
   await page.locator('[data-testid=media-state][data-connected=true]').waitFor()
   await page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined))
 
+  // Write a text and a photo while the server is down.
   await site.close()
   await page.getByTestId('tab-write').tap()
   await page.getByTestId('text').fill('堤坝正常')
   await page.getByTestId('send').tap()
-  await waiting(page, 1)
+  await waitForOutbox(page, 1)
   await page.getByTestId('album').setInputFiles({ name: 'dam.gif', mimeType: 'image/gif', buffer: photo })
-  await waiting(page, 2)
+  await waitForOutbox(page, 2)
   await page.close()
 
+  // Reopen the page, still offline, then start the server again.
   page = await phone.newPage()
   await page.goto(`${url}/m`)
-  await waiting(page, 2)
-  site = new Mock('dist') // it knows the phone, and none of its sessions
+  await waitForOutbox(page, 2)
+  site = new Mock('dist') // the phone is still enrolled, but its session is gone
   await site.listen(Number(new URL(url).port))
-  await waiting(page, 0)
+  await waitForOutbox(page, 0)
   expect(data.messages.map((m) => [m.text, m.attachments?.[0]?.size])).toEqual([['堤坝正常', undefined], ['照片', photo.length]])
 
   // The confirmation of a warning waits in the outbox too.
@@ -52,9 +54,9 @@ it('opens without a network, and sends what was written there once, also after i
   await page.getByTestId('own-warning').waitFor()
   await site.close()
   await page.getByTestId('confirm').tap()
-  await waiting(page, 1)
+  await waitForOutbox(page, 1)
   site = new Mock('dist')
   await site.listen(Number(new URL(url).port))
-  await waiting(page, 0)
+  await waitForOutbox(page, 0)
   expect(receipts.filter(([, state]) => state === 'confirmed')).toEqual([[rain.id, 'confirmed']])
 }, 240000)

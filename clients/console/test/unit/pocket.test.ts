@@ -1,3 +1,4 @@
+// Tests the logic of the phone's page (src/phone).
 import { describe, expect, it, vi } from 'vitest'
 import { codeIn } from '../../src/phone/account'
 import { Alarm, HOLD_MS, UNDO_MS } from '../../src/phone/alarm'
@@ -44,11 +45,11 @@ describe('the emergency key', () => {
 })
 
 describe('scanning', () => {
-  const s = (burst: string, talk: string, emergency = false): Stream => ({ burst, talk, talker: 1, name: '', emergency, precedence: 'routine' })
+  const stream = (burst: string, talk: string, emergency = false): Stream => ({ burst, talk, talker: 1, name: '', emergency, precedence: 'routine' })
   it('lets one voice through: an emergency, else the chosen group, else the one that was there', () => {
-    expect(scan([s('a', '2'), null, s('b', '1')], '1')?.burst).toBe('b')
-    expect(scan([s('a', '2', true), s('b', '1')], '1', 'b')?.burst).toBe('a')
-    expect(scan([s('a', '2'), s('b', '3')], '1', 'b')?.burst).toBe('b')
+    expect(scan([stream('a', '2'), null, stream('b', '1')], '1')?.burst).toBe('b')
+    expect(scan([stream('a', '2', true), stream('b', '1')], '1', 'b')?.burst).toBe('a')
+    expect(scan([stream('a', '2'), stream('b', '3')], '1', 'b')?.burst).toBe('b')
     expect(scan([null, null], '1')).toBeUndefined()
   })
   it('counts a burst as heard only if all of it was let through', () => {
@@ -60,10 +61,10 @@ describe('scanning', () => {
     expect(['all', 'interrupted', 'never'].map(whole)).toEqual([true, false, false])
   })
   it('offers what was not heard, in its order, and neither old speech nor empty presses', () => {
-    const b = (id: string, start: number, more: Partial<Burst> = {}) => ({ id, start, duration_ms: 3000, talker: 5, groups: [1], ...more }) as Burst
+    const burst = (id: string, start: number, more: Partial<Burst> = {}) => ({ id, start, duration_ms: 3000, talker: 5, groups: [1], ...more }) as Burst
     const all = [
-      b('new', 300), b('old', 50), b('heard', 200), b('mine', 210, { talker: 9 }), b('other', 220, { groups: [7] }), b('click', 230, { duration_ms: 200 }),
-      b('first', 150),
+      burst('new', 300), burst('old', 50), burst('heard', 200), burst('mine', 210, { talker: 9 }),
+      burst('other', 220, { groups: [7] }), burst('click', 230, { duration_ms: 200 }), burst('first', 150),
     ]
     expect(missed(all, [1, 2], new Set(['heard']), 9, 100, 10000).map((x) => x.id)).toEqual(['first', 'new'])
   })
@@ -82,22 +83,22 @@ describe('a photo', () => {
     expect(sizes(300, 200, 1e6)[0]).toMatchObject({ width: 300, height: 200 })
   })
   it('goes by what was measured before what the browser says', () => {
-    const w = new Width(() => ({ effectiveType: '4g' }))
-    expect(w.bps).toBe(2e6)
-    w.took(10000, 8000)
-    expect([w.bps, w.thin]).toEqual([10000, true])
-    w.forget()
-    expect(w.thin).toBe(false)
+    const bandwidth = new Width(() => ({ effectiveType: '4g' }))
+    expect(bandwidth.bps).toBe(2e6)
+    bandwidth.took(10000, 8000)
+    expect([bandwidth.bps, bandwidth.thin]).toEqual([10000, true])
+    bandwidth.forget()
+    expect(bandwidth.thin).toBe(false)
   })
   it('takes neither a short upload nor an old one for a thin link', () => {
     let now = 0
-    const w = new Width(() => undefined, () => now)
-    w.took(3000, 300)
-    expect(w.thin).toBe(false)
-    w.took(10000, 8000)
-    expect(w.thin).toBe(true)
+    const bandwidth = new Width(() => undefined, () => now)
+    bandwidth.took(3000, 300)
+    expect(bandwidth.thin).toBe(false)
+    bandwidth.took(10000, 8000)
+    expect(bandwidth.thin).toBe(true)
     now += 11 * 60000
-    expect(w.thin).toBe(false)
+    expect(bandwidth.thin).toBe(false)
   })
   it('asks for longer packets as the link gets thinner, or as its user says', () => {
     const link = (bps: number) => ({ bps, thin: bps < 200e3 })
@@ -141,12 +142,12 @@ describe('the team', () => {
     expect(dots(mates, 90).dots.find((d) => d.mate.unit === 2)!.x).toBeCloseTo(-1)
   })
   it('hears of a place when somebody moved by more than the phone errs', () => {
-    const at = (lat: number, s: number, accuracy = 10) => ({ lat, lon: 120, accuracy, at: s * 1000 })
-    expect(tells(undefined, at(30, 0))).toBe(true)
-    expect(tells(at(30, 0), at(30.001, 5))).toBe(false)
-    expect(tells(at(30, 0), at(30.001, 25))).toBe(true)
-    expect(tells(at(30, 0), at(30.001, 25, 150))).toBe(false)
-    expect(tells(at(30, 0), at(30, 301))).toBe(true)
+    const fix = (lat: number, seconds: number, accuracy = 10) => ({ lat, lon: 120, accuracy, at: seconds * 1000 })
+    expect(tells(undefined, fix(30, 0))).toBe(true) // the first fix
+    expect(tells(fix(30, 0), fix(30.001, 5))).toBe(false) // moved 111 m, but too soon
+    expect(tells(fix(30, 0), fix(30.001, 25))).toBe(true)
+    expect(tells(fix(30, 0), fix(30.001, 25, 150))).toBe(false) // moved less than the accuracy
+    expect(tells(fix(30, 0), fix(30, 301))).toBe(true) // not moved, but five minutes have passed
   })
 })
 
@@ -166,7 +167,7 @@ describe('a phone', () => {
     const beat = new Heartbeat(0)
     const deadAt = (from: number): number => { let t = from; while (!beat.dead(t)) t += 250; return t }
     beat.follow(5000, 0)
-    beat.promise(400) // sent before the server knew
+    beat.promise(400) // announced before the server got the request for a slower pace
     expect(deadAt(250)).toBeGreaterThan(10000)
     beat.hear(20000)
     beat.dead(20000)
@@ -174,10 +175,10 @@ describe('a phone', () => {
     expect(deadAt(20250)).toBeLessThan(23000)
   })
   it('says what keeps its user from talking, the certificate first', () => {
-    const able = { secure: true, mic: 'ready', media: true, storage: true, iphone: false, installed: false, awake: true, place: '' } as const
-    expect(limits(able)).toEqual([])
-    expect(limits({ ...able, secure: false, mic: 'insecure' })).toEqual(['certificate'])
-    expect(limits({ ...able, mic: 'denied', awake: false })).toEqual(['mic_denied', 'no_awake'])
+    const capable = { secure: true, mic: 'ready', media: true, storage: true, iphone: false, installed: false, awake: true, place: '' } as const
+    expect(limits(capable)).toEqual([])
+    expect(limits({ ...capable, secure: false, mic: 'insecure' })).toEqual(['certificate'])
+    expect(limits({ ...capable, mic: 'denied', awake: false })).toEqual(['mic_denied', 'no_awake'])
   })
   it('reads a talk button that sends numbers or characters', () => {
     const data = (...o: number[]) => new DataView(Uint8Array.from(o).buffer)
@@ -186,6 +187,7 @@ describe('a phone', () => {
 })
 
 describe('push messages', () => {
+  // The site's key '-_8' is 0xfb 0xff in base64url.
   const manager = (key: number[]) => {
     const old = { endpoint: 'old', options: { applicationServerKey: new Uint8Array(key).buffer }, unsubscribe: vi.fn() }
     return { old, getSubscription: () => Promise.resolve(old), subscribe: vi.fn(() => Promise.resolve({ endpoint: 'new' })) }

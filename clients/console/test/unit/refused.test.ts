@@ -13,16 +13,16 @@ const write = async (text: string) => {
 const send = () => document.querySelector('form')!.dispatchEvent(new Event('submit'))
 let hide: () => void
 let sent: string[]
-let ids: string[]
+let idempotencyKeys: string[]
 let answer: () => Response
 beforeEach(() => {
   setActivePinia(createPinia())
   sent = []
-  ids = []
+  idempotencyKeys = []
   answer = () => new Response(JSON.stringify({ error: { fault: 'not_found', reason: 'recipient_unknown' } }), { status: 404 })
   vi.stubGlobal('fetch', (_: string, init: RequestInit) => {
     sent.push((JSON.parse(String(init.body)) as { text: string }).text)
-    ids.push((init.headers as Record<string, string>)['Idempotency-Key'])
+    idempotencyKeys.push((init.headers as Record<string, string>)['Idempotency-Key'])
     return Promise.resolve(answer())
   })
   hide = show(Composer, { to: [10100], thread: 10100 })
@@ -55,7 +55,7 @@ it('repeats a message under the same ID if the site may have it', async () => {
   await vi.waitFor(() => expect(messages.unsent.map((o) => o.draft.text)).toEqual(['撤到二号点']))
   expect(input().value).toBe('')
   await messages.push(messages.unsent[0])
-  expect([ids.length, new Set(ids).size]).toEqual([2, 1])
+  expect([idempotencyKeys.length, new Set(idempotencyKeys).size]).toEqual([2, 1])
 })
 it('counts characters, and sends no more than the limit', async () => {
   await write('汛'.repeat(8192))

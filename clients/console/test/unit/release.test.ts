@@ -11,7 +11,7 @@ import { at, show } from './page'
 
 /** The ways in which a key is released without the page's knowledge. */
 describe('a talk key whose release is lost', () => {
-  let up: boolean
+  let released: boolean
   let held: Held
   let stop: () => void
   let code = 'Space'
@@ -22,90 +22,90 @@ describe('a talk key whose release is lost', () => {
   }
   beforeEach(() => {
     code = 'Space'
-    up = true
+    released = true
     document.body.innerHTML = '<input id="field">'
-    held = new Held(() => { up = false }, () => { up = true })
+    held = new Held(() => { released = false }, () => { released = true })
     stop = listenKeys(held, () => code, () => false)
   })
   afterEach(() => { stop(); vi.restoreAllMocks() })
-  const press = () => { key('keydown', { code, key: ' ' }); expect(up).toBe(false) }
+  const press = () => { key('keydown', { code, key: ' ' }); expect(released).toBe(false) }
 
   it('is released with Command, because macOS reports no other key', () => {
     press()
     key('keydown', { code: 'MetaLeft', key: 'Meta', metaKey: true })
-    expect(up).toBe(false) // it may still be held
+    expect(released).toBe(false) // it may still be held
     key('keyup', { code: 'MetaLeft', key: 'Meta' })
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it('is released when an input method takes over', () => {
     press()
     document.getElementById('field')!.dispatchEvent(new Event('compositionstart', { bubbles: true }))
-    expect(up).toBe(true)
+    expect(released).toBe(true)
     press()
     key('keyup', { key: 'Process', isComposing: true })
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it('stays down for a foot switch during typing in Chinese', () => {
     code = 'F13'
     press()
     document.getElementById('field')!.dispatchEvent(new Event('compositionstart', { bubbles: true }))
-    expect(up).toBe(false)
+    expect(released).toBe(false)
     key('keyup', { code, key: 'F13' })
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it.each(['blur', 'pagehide', 'beforeprint', 'contextmenu', 'dragstart'])('is released after %s', (type) => {
     press()
     window.dispatchEvent(new Event(type))
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it("is released when a field's pop-up list opens", () => {
     document.body.innerHTML = '<select id="s"><option id="o"></option></select><input id="t">'
     const click = (id: string) => document.getElementById(id)!.dispatchEvent(new MouseEvent('mousedown', { bubbles: true }))
     press()
     click('t')
-    expect(up).toBe(false)
+    expect(released).toBe(false)
     click('s')
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it('is released at once before printing', () => {
-    const said = vi.fn()
+    const tell = vi.fn()
     setActivePinia(createPinia())
     useLink().ask = () => new Promise(() => undefined)
-    useLink().tell = said
+    useLink().tell = tell
     useLink().up = useVoice().connected = true
     useVoice().mic = 'ready'
     useFloor().uses['10100'] = { listen: true, selected: true, volume: 1, side: 'both' }
     const stopFloor = listenKeys(useFloor().held, () => 'Space', () => false)
     useFloor().held.press('pedal')
     window.dispatchEvent(new Event('beforeprint'))
-    expect(said).toHaveBeenCalledWith('release', { talks: ['10100'] })
+    expect(tell).toHaveBeenCalledWith('release', { talks: ['10100'] })
     stopFloor()
   })
   it('is released when the screen is locked', () => {
     press()
     vi.spyOn(document, 'visibilityState', 'get').mockReturnValue('hidden')
     document.dispatchEvent(new Event('visibilitychange'))
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it("doesn't type into a dialog that opens meanwhile", () => {
     press()
     const field = document.getElementById('field')!
     expect(key('keydown', { code, repeat: true }, field).defaultPrevented).toBe(true)
     expect(key('keyup', { code }, field).defaultPrevented).toBe(true)
-    expect(up).toBe(true)
+    expect(released).toBe(true)
     expect(key('keydown', { code }, field).defaultPrevented).toBe(false)
   })
   it('types again after a missed release', () => {
     press()
     expect(key('keydown', { code }, document.getElementById('field')!).defaultPrevented).toBe(false)
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it('can be a modifier', () => {
     code = 'ControlRight'
     key('keydown', { code, key: 'Control', ctrlKey: true })
-    expect(up).toBe(false)
+    expect(released).toBe(false)
     key('keyup', { code, key: 'Control' })
-    expect(up).toBe(true)
+    expect(released).toBe(true)
   })
   it('is released with Command on buttons, too', () => {
     vi.useFakeTimers()
@@ -131,20 +131,20 @@ describe('a talk key whose release is lost', () => {
 
 describe('pedals', () => {
   const device = () => Object.assign(new EventTarget(), { opened: true, productName: 'p', open: () => Promise.resolve() })
-  const tread = (d: EventTarget, bits: number) =>
+  const sendReport = (d: EventTarget, bits: number) =>
     d.dispatchEvent(Object.assign(new Event('inputreport'), { data: new DataView(new Uint8Array([bits]).buffer) }))
   it('are released when unplugged, but not while another one is pressed', async () => {
     const [a, b] = [device(), device()]
     const hid = Object.assign(new EventTarget(), { getDevices: () => Promise.resolve([a, b]) })
     vi.stubGlobal('navigator', { hid })
-    const up = vi.fn()
-    const stop = await listenPedals(new Held(() => undefined, up), () => undefined)
-    tread(a, 1); tread(b, 1)
+    const released = vi.fn()
+    const stop = await listenPedals(new Held(() => undefined, released), () => undefined)
+    sendReport(a, 1); sendReport(b, 1)
     const unplug = (d: EventTarget) => hid.dispatchEvent(Object.assign(new Event('disconnect'), { device: d }))
     unplug(a)
-    expect(up).not.toHaveBeenCalled()
+    expect(released).not.toHaveBeenCalled()
     unplug(b)
-    expect(up).toHaveBeenCalledTimes(1)
+    expect(released).toHaveBeenCalledTimes(1)
     stop()
     vi.unstubAllGlobals()
   })

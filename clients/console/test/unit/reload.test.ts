@@ -7,7 +7,7 @@ const noAnswer = () => { throw new TypeError('failed to fetch') }
 const starting = () => new Response('', { status: 503 })
 const loggedOut = () => new Response(JSON.stringify({ error: { fault: 'not_allowed', reason: 'login' } }), { status: 401 })
 
-/** Lets the server give these answers to /me, and returns those that are left. */
+/** Answers requests for /me with these, in turn. The returned array holds the answers not yet used. */
 function serve(...answers: (() => Response)[]) {
   vi.stubGlobal('fetch', (url: string) => Promise.resolve().then(url.endsWith('/me') ? answers.shift() : () => new Response('{}')))
   return answers
@@ -28,7 +28,7 @@ it('returns to the desk by itself after a reload while the server was restarting
 })
 
 it('stops waiting when the server is back and wants a log-in', async () => {
-  const left = serve(noAnswer, loggedOut, me)
+  const unused = serve(noAnswer, loggedOut, me)
   const session = useSession()
   await session.resume()
   await vi.waitFor(async () => {
@@ -36,5 +36,5 @@ it('stops waiting when the server is back and wants a log-in', async () => {
     expect(session).toMatchObject({ phase: 'login', reason: '' })
   })
   await vi.advanceTimersByTimeAsync(60000)
-  expect(left).toHaveLength(1)
+  expect(unused).toHaveLength(1)
 })

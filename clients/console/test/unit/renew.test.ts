@@ -15,18 +15,18 @@ it("announces the session's end half an hour before, and extends it in place", a
   const later = now.value + 12 * 3600e3
   const sent: unknown[] = []
   vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
-    const q = JSON.parse(String(init.body)) as { totp?: string }
-    if (String(url).endsWith('/me/renew')) sent.push(q)
+    const body = JSON.parse(String(init.body)) as { totp?: string }
+    if (String(url).endsWith('/me/renew')) sent.push(body)
     return Promise.resolve(new Response(JSON.stringify(String(url).endsWith('/me/token')
       ? { token: 't', expires: session.expires }
-      : q.totp ? { expires: later }
+      : body.totp ? { expires: later }
       : { needs_totp: true })))
   })
-  const said = () => useStatus().notices.find((n) => n.id === 'session_ends')
+  const expiryNotice = () => useStatus().notices.find((n) => n.id === 'session_ends')
   session.expires = now.value + 31 * 60000
-  expect(said()).toBeUndefined()
+  expect(expiryNotice()).toBeUndefined()
   session.expires = soon
-  expect(said()).toMatchObject({ level: 'warn', args: { minutes: 29 } })
+  expect(expiryNotice()).toMatchObject({ level: 'warn', args: { minutes: 29 } })
 
   const hide = show(Banner)
   document.querySelector<HTMLElement>('[data-notice="session_ends"] button')!.click()
@@ -39,7 +39,7 @@ it("announces the session's end half an hour before, and extends it in place", a
   }
   await type('renew-password', 'secret')
   await type('renew-totp', '123456')
-  await vi.waitFor(() => expect(said()).toBeUndefined())
+  await vi.waitFor(() => expect(expiryNotice()).toBeUndefined())
   expect(sent).toEqual([{ password: 'secret' }, { password: 'secret', totp: '123456' }])
   expect(session.expires).toBe(later)
   await vi.waitFor(() => expect(document.querySelector('#renew')).toBeNull())

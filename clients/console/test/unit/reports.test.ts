@@ -27,6 +27,7 @@ describe('what is due', () => {
   })
 })
 
+// A double is a second incident that may be about the same event.
 describe('a double', () => {
   it('is near in place and time, and never joins an exercise with a real incident', () => {
     const here = { lat: 28.35, lon: 120.6, place: '岩坦镇山早村' }
@@ -40,18 +41,19 @@ describe('a double', () => {
 
 describe('the next report', () => {
   const photo = { hash: 'h', name: 'a.jpg', type: 'image/jpeg', size: 1 }
-  const field = [report(1, { counts: { missing: 9, dead: 0 }, text: '滑坡', photos: [photo] }), report(2, { counts: { missing: 7 }, text: '路断' })]
+  const fieldReports = [report(1, { counts: { missing: 9, dead: 0 }, text: '滑坡', photos: [photo] }), report(2, { counts: { missing: 7 }, text: '路断' })]
   it('has the latest figures, and adds none up', () => {
-    expect(prefilled({ incident, reports: field })).toMatchObject({ counts: { missing: 7, dead: 0 }, text: '滑坡\n路断', photos: [photo], level: 2, learned: NOON })
+    expect(prefilled({ incident, reports: fieldReports }))
+      .toMatchObject({ counts: { missing: 7, dead: 0 }, text: '滑坡\n路断', photos: [photo], level: 2, learned: NOON })
   })
   it('does not tell the beginning again', () => {
     const ours = report(0, { counts: { missing: 8 }, text: '初报', photos: [photo] }, { incoming: false, state: 'signed', signed: at(10) })
-    const reports = [...field, ours, report(20, { counts: { dead: 2 }, text: '搜出 2 人' })]
+    const reports = [...fieldReports, ours, report(20, { counts: { dead: 2 }, text: '搜出 2 人' })]
     expect(prefilled({ incident, reports })).toMatchObject({ counts: { missing: 8, dead: 2 }, text: '搜出 2 人', photos: [] })
   })
   it('offers a photo that came after our last report had gone', () => {
     const ours = report(0, {}, { incoming: false, state: 'signed', signed: at(10) })
-    expect(prefilled({ incident, reports: [...field, ours] }).photos).toEqual([photo])
+    expect(prefilled({ incident, reports: [...fieldReports, ours] }).photos).toEqual([photo])
   })
   it('is rated by its casualties', () => {
     const counts: Record<string, number>[] = [{}, { dead: 2 }, { dead: 1, missing: 2 }, { severe: 50 }, { missing: 30 }]
@@ -84,7 +86,7 @@ describe('a phone', () => {
     const item = (id: string, task: Task): Item => ({ id, at: 0, by: 'wang', task, state: 'waiting' })
     const text = item('text', { kind: 'report', thread: 't', stage: 'first', form: { kind: 'FIRE', title: '火灾' } })
     const photo = item('photo', { kind: 'report_photo', report: 'text', files: 1, fit: true })
-    const before = [[text, photo], [{ ...text, state: 'refused' as const }, photo], [{ ...text, state: 'held' as const }, photo], [photo]]
-    expect(before.map((items) => next(items, 'files', 'wang')?.id)).toEqual([undefined, undefined, 'photo', 'photo'])
+    const outboxes = [[text, photo], [{ ...text, state: 'refused' as const }, photo], [{ ...text, state: 'held' as const }, photo], [photo]]
+    expect(outboxes.map((items) => next(items, 'files', 'wang')?.id)).toEqual([undefined, undefined, 'photo', 'photo'])
   })
 })

@@ -79,6 +79,7 @@ describe('the heartbeat', () => {
     h.promise(1500)
     for (let t = 250; t <= 3000; t += 250) expect(h.dead(t)).toBe(false)
     expect(h.dead(3250)).toBe(true)
+    // A missing or absurd interval doesn't lengthen the wait.
     h.promise(undefined)
     h.promise(1e9)
     h.hear(3250)
@@ -87,7 +88,11 @@ describe('the heartbeat', () => {
   })
   it('grows more patient while one node after the other is silent', () => {
     const lapses = new Lapses()
-    const graces = [0, 1, 2, 3, 4, 5].map((n) => { const grace = lapses.grace(3000 * n); lapses.add(3000 * n); return grace })
+    const graces = [0, 1, 2, 3, 4, 5].map((n) => {
+      const grace = lapses.grace(3000 * n)
+      lapses.add(3000 * n)
+      return grace
+    })
     expect(graces).toEqual([0, 0, 800, 2400, 5600, 5600])
     expect(lapses.grace(80000)).toBe(0)
     const h = new Heartbeat(0)

@@ -12,32 +12,36 @@ import type { Stream } from '../../src/wire/types'
 const stream = (talk: string, more: Partial<Stream> = {}): Stream =>
   ({ burst: 'b', talk, talker: 1, name: 'x', emergency: false, precedence: 'routine', ...more })
 const hearing: Record<string, Hearing> = { '1': { volume: 0.5, side: 'left' }, '2': { volume: 0, side: 'both' } }
-const at = (streams: (Stream | null)[], duck = false) => route(streams, (t) => hearing[t], duck)
+const outputs = (streams: (Stream | null)[], duck = false) => route(streams, (t) => hearing[t], duck)
 
 describe('slots', () => {
   it('gives every slot an output, and mutes empty ones', () => {
-    expect(at([])).toHaveLength(SLOTS)
-    expect(at([]).every((o) => o.volume === 0)).toBe(true)
+    expect(outputs([])).toHaveLength(SLOTS)
+    expect(outputs([]).every((o) => o.volume === 0)).toBe(true)
   })
   it("applies a talk's settings on any slot", () => {
-    expect(at([null, null, stream('1')])[2]).toEqual({ volume: 0.5, side: 'left' })
-    expect(at([stream('1'), null, null])[0]).toEqual({ volume: 0.5, side: 'left' })
+    expect(outputs([null, null, stream('1')])[2]).toEqual({ volume: 0.5, side: 'left' })
+    expect(outputs([stream('1'), null, null])[0]).toEqual({ volume: 0.5, side: 'left' })
   })
-  it('plays a talk without settings at full volume', () => expect(at([stream('call:x')])[0]).toEqual({ volume: 1, side: 'both' }))
+  it('plays a talk without settings at full volume', () => expect(outputs([stream('call:x')])[0]).toEqual({ volume: 1, side: 'both' }))
   it('reduces ordinary speech, but never an emergency', () => {
-    expect(at([stream('1')], true)[0].volume).toBe(0.5 * DUCKED)
-    expect(at([stream('2', { emergency: true })], true)[0].volume).toBeGreaterThanOrEqual(0.6)
-    expect(at([stream('2')])[0].volume).toBe(0)
+    expect(outputs([stream('1')], true)[0].volume).toBe(0.5 * DUCKED)
+    expect(outputs([stream('2', { emergency: true })], true)[0].volume).toBeGreaterThanOrEqual(0.6)
+    expect(outputs([stream('2')])[0].volume).toBe(0)
   })
 })
 
 describe('the tones', () => {
   it('use the chosen device, also if it is chosen later', async () => {
     const sinks: string[] = []
-    vi.stubGlobal('AudioContext', class { state = 'running'; resume = () => Promise.resolve(); setSinkId = (id: string) => {
-      sinks.push(id)
-      return Promise.resolve()
-    } })
+    vi.stubGlobal('AudioContext', class {
+      state = 'running'
+      resume = () => Promise.resolve()
+      setSinkId = (id: string) => {
+        sinks.push(id)
+        return Promise.resolve()
+      }
+    })
     const tones = new Tones()
     await tones.setSink('headset')
     expect(sinks).toEqual([])

@@ -16,6 +16,7 @@ import type { CallInfo, Me } from '../../src/wire/types'
 import NumberPicker from '../../src/ui/NumberPicker.vue'
 import { at, show } from './page'
 
+/** Finds a field by its data-testid, or by a CSS selector that starts with "input" or "aside". */
 const field = (id: string) => document.querySelector<HTMLInputElement>(id.startsWith('input') || id.startsWith('aside') ? id : `[data-testid="${id}"]`)!
 async function type(id: string, text: string): Promise<void> {
   field(id).value = text
@@ -27,8 +28,8 @@ async function type(id: string, text: string): Promise<void> {
  * The ways in which people write a name or number: full, short, extension, name, part of it, full-width, with
  * blanks.
  */
-const meansLu = ['10301', '301', '0301', '１０３０１', '陆远', '陆　远', ' 陆远 ', '远', '陆远 10301', '陆远（0301）']
-const nobody = ['赵钱孙', '10999']
+const inputsForLu = ['10301', '301', '0301', '１０３０１', '陆远', '陆　远', ' 陆远 ', '远', '陆远 10301', '陆远（0301）']
+const inputsForNobody = ['赵钱孙', '10999']
 
 beforeEach(() => {
   setActivePinia(createPinia())
@@ -48,7 +49,7 @@ describe('people are found by any input', () => {
     const placed = vi.fn(() => Promise.resolve({} as CallInfo))
     useCalls().place = placed
     const hide = show(DialForm)
-    for (const text of meansLu) {
+    for (const text of inputsForLu) {
       await type('dial-input', text)
       expect(at('dial-submit').textContent, text).toBe('呼叫 陆远')
     }
@@ -56,31 +57,37 @@ describe('people are found by any input', () => {
   })
   it('on 通讯录', () => {
     const people = [...useRecord().units.values()].map((u) => personOf(u, undefined))
-    for (const text of meansLu) expect(lookUp(people, text, 1).map((p) => p.name), text).toEqual(['陆远'])
-    for (const text of nobody) expect(lookUp(people, text, 1), text).toEqual([])
+    for (const text of inputsForLu) expect(lookUp(people, text, 1).map((p) => p.name), text).toEqual(['陆远'])
+    for (const text of inputsForNobody) expect(lookUp(people, text, 1), text).toEqual([])
   })
   it.each(['units', 'extensions'])('on 管理, %s', async (id) => {
     const hide = show(ObjectTab, { kind: kinds.find((k) => k.id === id) })
     const rows = () => [...document.querySelectorAll('tbody tr')].map((r) => (r.textContent!.includes('陆远') ? '陆远' : r.textContent))
-    for (const text of meansLu) { await type('input', text); expect(rows(), text).toEqual(['陆远']) }
-    await type('input', nobody[0])
+    for (const text of inputsForLu) {
+      await type('input', text)
+      expect(rows(), text).toEqual(['陆远'])
+    }
+    await type('input', inputsForNobody[0])
     expect(document.querySelector('.empty')!.textContent).toContain('没有')
     hide()
   })
   it('for the recipients of messages', async () => {
     const hide = show(MessagePage)
-    for (const text of meansLu) {
+    for (const text of inputsForLu) {
       await type('aside input', text)
       expect([...document.querySelectorAll('aside li')].map((e) => e.textContent!.includes('陆远')), text).toEqual([true])
     }
-    await type('aside input', nobody[0])
+    await type('aside input', inputsForNobody[0])
     expect(document.querySelector('aside .empty')!.textContent).toBe('没有找到')
     hide()
   })
   it('for members and groups', async () => {
     const hide = show(NumberPicker, { modelValue: [], kinds: ['unit', 'group'] })
-    for (const text of meansLu) { await type('picker-input', text); expect(document.querySelector('.found')!.textContent, text).toContain('陆远') }
-    await type('picker-input', nobody[0])
+    for (const text of inputsForLu) {
+      await type('picker-input', text)
+      expect(document.querySelector('.found')!.textContent, text).toContain('陆远')
+    }
+    await type('picker-input', inputsForNobody[0])
     expect(document.querySelector('.found')!.textContent).toBe('没有找到')
     hide()
   })
@@ -91,12 +98,17 @@ describe('people are found by any input', () => {
       at('plot-origin').closest('form')!.dispatchEvent(new Event('submit'))
       await nextTick()
     }
-    for (const text of meansLu) { usePlot().chosen = undefined; await measure(text); expect(at('plot-from').textContent, text).toBe('陆远') }
-    await measure(nobody[0])
+    for (const text of inputsForLu) {
+      usePlot().chosen = undefined
+      await measure(text)
+      expect(at('plot-from').textContent, text).toBe('陆远')
+    }
+    await measure(inputsForNobody[0])
     expect(document.querySelector('form.from .bad')!.textContent).toContain('没有找到')
     await measure('87.6168，43.8256')
     expect(at('plot-from').textContent).toBe('北纬 43.82560°，东经 87.61680°')
     expect([at('plot-swap'), !!at('plot-enter')]).toEqual([null, true])
+    // Far from China either number may be the latitude, so the page offers to swap them.
     await measure('51.5, 0.12')
     at('plot-swap').click()
     await nextTick()
@@ -124,8 +136,8 @@ it('finds a telephone number in copied text', () => {
 })
 
 it('expands a short number with a leading zero for new objects', async () => {
-  const asked: string[] = []
-  vi.stubGlobal('fetch', (url: string, init?: RequestInit) => { if (init?.method === 'PUT') asked.push(url); return Promise.resolve(new Response('{}')) })
+  const puts: string[] = []
+  vi.stubGlobal('fetch', (url: string, init?: RequestInit) => { if (init?.method === 'PUT') puts.push(url); return Promise.resolve(new Response('{}')) })
   for (const [id, text] of [['units', '0212'], ['positions', '0911']] as const) {
     const hide = show(ObjectTab, { kind: kinds.find((k) => k.id === id) })
     at(`${id}-add`).click()
@@ -133,7 +145,7 @@ it('expands a short number with a leading zero for new objects', async () => {
     await type('field-number', text)
     await type('field-name', '防汛值班')
     document.querySelector('#object')!.dispatchEvent(new Event('submit'))
-    await vi.waitFor(() => expect(asked.at(-1)).toContain(`/${id}/1${text}`))
+    await vi.waitFor(() => expect(puts.at(-1)).toContain(`/${id}/1${text}`))
     hide()
   }
 })

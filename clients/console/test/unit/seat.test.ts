@@ -1,3 +1,4 @@
+// A dispatcher's position was freed while the link was broken.
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { keepSeat } from '../../src/positions/again'
@@ -7,48 +8,47 @@ import { toasts } from '../../src/ui/toast'
 import type { Incoming } from '../../src/wire/socket'
 import type { Me, Position } from '../../src/wire/types'
 
-/** A dispatcher whose position was freed while the link was broken. */
 let occupant: string | undefined
-let asked: string[]
-let unseated: (m: Incoming) => void
-const seat = { number: 10901, name: '值班席' } as Position
+let posts: string[]
+let onUnseated: (m: Incoming) => void
+const desk = { number: 10901, name: '值班席' } as Position
 beforeEach(() => {
   setActivePinia(createPinia())
-  asked = []
+  posts = []
   toasts.length = 0
-  vi.stubGlobal('fetch', (url: string, q: RequestInit) => {
-    if (q.method === 'POST') asked.push(url.replace('/api/v1', ''))
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
+    if (init.method === 'POST') posts.push(url.replace('/api/v1', ''))
     return Promise.resolve(new Response(JSON.stringify(url.endsWith('/me')
-      ? { user: { name: 'li' }, unit: {}, rights: [], position: seat }
-      : { items: [{ ...seat, occupant }] })))
+      ? { user: { name: 'li' }, unit: {}, rights: [], position: desk }
+      : { items: [{ ...desk, occupant }] })))
   })
   useSession().me = { user: { name: 'li' }, unit: {}, rights: [] } as unknown as Me
-  useLink().on = (t, f) => { if (t === 'unseated') unseated = f }
+  useLink().on = (t, f) => { if (t === 'unseated') onUnseated = f }
   keepSeat()
 })
 afterEach(() => vi.unstubAllGlobals())
 
 it('takes the position again after a broken link', async () => {
   occupant = undefined
-  unseated({ t: 'unseated', position: seat, away: 60e3 })
+  onUnseated({ t: 'unseated', position: desk, away: 60e3 })
   await vi.waitFor(() => expect(useSession().position?.number).toBe(10901))
-  expect(asked).toEqual(['/positions/10901/take'])
+  expect(posts).toEqual(['/positions/10901/take'])
 })
 it('keeps a position that the server has restored', async () => {
   occupant = 'li'
-  unseated({ t: 'unseated', position: seat, away: 60e3 })
+  onUnseated({ t: 'unseated', position: desk, away: 60e3 })
   await vi.waitFor(() => expect(useSession().position?.number).toBe(10901))
-  expect([asked, toasts.length]).toEqual([[], 0])
+  expect([posts, toasts.length]).toEqual([[], 0])
 })
 it('leaves the position to somebody who took it, and says so', async () => {
   occupant = 'wang'
-  unseated({ t: 'unseated', position: seat, away: 60e3 })
+  onUnseated({ t: 'unseated', position: desk, away: 60e3 })
   await vi.waitFor(() => expect(toasts[0]?.text).toContain('wang'))
-  expect(asked).toEqual([])
+  expect(posts).toEqual([])
 })
 it("doesn't take the position after a long absence", async () => {
   occupant = undefined
-  unseated({ t: 'unseated', position: seat, away: 3600e3 })
+  onUnseated({ t: 'unseated', position: desk, away: 3600e3 })
   await vi.waitFor(() => expect(toasts.length).toBe(1))
-  expect(asked).toEqual([])
+  expect(posts).toEqual([])
 })

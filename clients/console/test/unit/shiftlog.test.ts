@@ -19,11 +19,11 @@ it('keeps an open duty log up to date, or says that it is old', async () => {
   plea.read_by = 'wang'
   await vi.advanceTimersByTimeAsync(15_000)
   await vi.waitFor(() => expect(document.body.textContent).toContain('救命 · wang 已看到'))
-  const answers = fetch
+  const workingFetch = fetch
   vi.stubGlobal('fetch', () => Promise.resolve(new Response('', { status: 400 })))
   await vi.advanceTimersByTimeAsync(15_000)
   await vi.waitFor(() => expect(document.body.textContent).toContain('日志未能更新'))
-  vi.stubGlobal('fetch', answers)
+  vi.stubGlobal('fetch', workingFetch)
   await vi.advanceTimersByTimeAsync(15_000)
   await vi.waitFor(() => expect(document.body.textContent).not.toContain('日志未能更新'))
   hide()

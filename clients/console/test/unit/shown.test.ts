@@ -8,6 +8,7 @@ const choice: Choice = {
   text: '', site: 1, shelf: '', favourites: [10300], folders: [{ name: '北片', groups: [10002, 10003, 10400] }], heard: (n) => n === 10003 || n === 10004,
   alwaysShown: () => false,
 }
+/** The numbers of the groups shown: [those listened to, the others]. */
 const found = (more: Partial<Choice>) => {
   const { heard, others } = shown(groups, { ...choice, ...more })
   return [heard, others].map((l) => l.map((g) => g.number))

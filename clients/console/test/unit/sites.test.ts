@@ -10,14 +10,15 @@ const link = (more: Partial<SiteLink>): SiteLink => ({
   node: 'a', bearer: 'vsat', remote: 'x:1', since: 1, ready: true, rate: 1, queue: [], drain_ms: 0,
   others: false, one_way: false, clear: false, ...more,
 })
-const waits = { queue: [0, 3, 0, 0, 9].map((count) => ({ count, octets: count })) }
+// A queue has one entry for each precedence, the most urgent first.
+const urgentQueue = { queue: [0, 3, 0, 0, 9].map((count) => ({ count, octets: count })) }
 
 test('a site that is cut off is an alarm only if something urgent waits for it', () => {
   expect(level(site({ state: 'reachable' }))).toBe('good')
   expect(level(site({ state: 'forwarded' }))).toBe('good')
   expect(level(site({}))).toBe('warn')
-  expect(urgent(site(waits))).toBe(3)
-  expect(level(site(waits))).toBe('bad')
+  expect(urgent(site(urgentQueue))).toBe(3)
+  expect(level(site(urgentQueue))).toBe('bad')
   expect(level(site({ state: 'expelled' }))).toBe('dim')
 })
 
@@ -26,8 +27,8 @@ test('the overall state is the worst one, without expelled sites', () => {
   expect(verdict([site({ state: 'expelled' })]).id).toBe('none')
   expect(verdict([site({ state: 'reachable' }), site({ state: 'forwarded' })])).toMatchObject({ id: 'all_well', all: 2 })
   expect(verdict([site({ state: 'reachable' }), site({})])).toMatchObject({ id: 'some_cut', n: 1, all: 2 })
-  expect(verdict([site({ state: 'reachable', ...waits }), site({})]).id).toBe('some_cut')
-  expect(verdict([site(waits)]).id).toBe('some_urgent')
+  expect(verdict([site({ state: 'reachable', ...urgentQueue }), site({})]).id).toBe('some_cut')
+  expect(verdict([site(urgentQueue)]).id).toBe('some_urgent')
 })
 
 test("a site is lost only after a person's declaration, until it is heard again", () => {
@@ -35,7 +36,7 @@ test("a site is lost only after a person's declaration, until it is heard again"
   expect(level(site({ lost }))).toBe('bad')
   expect(level(site({ lost: { ...lost, heard: 9 } }))).toBe('warn')
   expect(isLost(site({ lost, state: 'reachable' }))).toBe(false)
-  expect(verdict([site({ lost }), site(waits)])).toMatchObject({ id: 'some_lost', n: 1, all: 2 })
+  expect(verdict([site({ lost }), site(urgentQueue)])).toMatchObject({ id: 'some_lost', n: 1, all: 2 })
 })
 
 test('a bearer is up, down, or opening', () => {
@@ -65,12 +66,16 @@ describe('the tree of sites', () => {
 
 test('a waiting message shows its furthest known progress', () => {
   const hop = { site: 3, node: 'a', bearer: 'vsat', up: true, ahead: 0, arrives: 1 }
-  const at = (more: object) => carried({ site: 3, state: 'waiting', ...more })
+  const progress = (more: object) => carried({ site: 3, state: 'waiting', ...more })
   expect([
-    at({}), at({ hops: [{ ...hop, up: false }] }), at({ hops: [hop] }), at({ hops: [hop], handed: 2 }), at({ handed: 3 }), at({ state: 'arrived', handed: 2 }),
-    at({ state: 'evicted' }),
-  ])
-    .toEqual(['held', 'planned', 'sending', 'passed', 'taken', 'arrived', 'evicted'])
+    progress({}),
+    progress({ hops: [{ ...hop, up: false }] }),
+    progress({ hops: [hop] }),
+    progress({ hops: [hop], handed: 2 }),
+    progress({ handed: 3 }),
+    progress({ state: 'arrived', handed: 2 }),
+    progress({ state: 'evicted' }),
+  ]).toEqual(['held', 'planned', 'sending', 'passed', 'taken', 'arrived', 'evicted'])
 })
 
 test('a long text may be hidden at another site until somebody there confirms it', () => {

@@ -19,17 +19,17 @@ const situation = (items: SituationItem[], more: Partial<Situation> = {}): Situa
 const alert = (id: string, state = 'raised'): SituationItem =>
   ({ kind: 'alert', id, state, who: id, since: noon - 65e3 })
 
-let answers: (url: string) => Response | Promise<Response>
-let asked: { url: string; bearer: string | null }[]
+let respond: (url: string) => Response | Promise<Response>
+let requests: { url: string; bearer: string | null }[]
 const fault = (status: number, reason: string) => new Response(JSON.stringify({ error: { fault: 'not_allowed', reason } }), { status })
 const ok = (s: Situation) => new Response(JSON.stringify(s))
 beforeEach(() => {
   vi.useFakeTimers()
-  asked = []
+  requests = []
   nodes.at = nodes.home
-  vi.stubGlobal('fetch', async (url: string, q: RequestInit) => {
-    asked.push({ url, bearer: new Headers(q.headers).get('Authorization') })
-    return await answers(url)
+  vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
+    requests.push({ url, bearer: new Headers(init.headers).get('Authorization') })
+    return await respond(url)
   })
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals(); nodes.token = ''; nodes.at = nodes.home; localStorage.clear() })
@@ -56,11 +56,11 @@ it('keeps an open order and a warning on the screen in a flood of texts', () => 
 })
 
 it('is calm while somebody talks, but not if a site is cut off', () => {
-  const says = (...items: SituationItem[]) => arrange(situation(items)).verdict.id
-  expect(says({ kind: 'talk', id: 'b' }, { kind: 'person', id: '10001' })).toBe('well')
-  expect(says({ kind: 'site', id: '3', state: 'cut_off' })).toBe('trouble')
-  expect(says({ kind: 'incident', id: 'i', state: '1' }, alert('taken', 'acknowledged'))).toBe('handled')
-  expect(says({ kind: 'incident', id: 'i', state: '1' }, alert('new'))).toBe('waiting')
+  const verdictOf = (...items: SituationItem[]) => arrange(situation(items)).verdict.id
+  expect(verdictOf({ kind: 'talk', id: 'b' }, { kind: 'person', id: '10001' })).toBe('well')
+  expect(verdictOf({ kind: 'site', id: '3', state: 'cut_off' })).toBe('trouble')
+  expect(verdictOf({ kind: 'incident', id: 'i', state: '1' }, alert('taken', 'acknowledged'))).toBe('handled')
+  expect(verdictOf({ kind: 'incident', id: 'i', state: '1' }, alert('new'))).toBe('waiting')
 })
 
 it('describes items in plain words, with Beijing time', () => {
@@ -82,64 +82,65 @@ it('removes the secret from the address and keeps it for a restart', () => {
 it('shows the state, reports when it has stopped, and goes dark when the link is revoked', async () => {
   localStorage.setItem('guantong.situation', 'secret')
   document.body.innerHTML = '<div id="app"></div>'
-  const pass = async (ms: number) => { await vi.advanceTimersByTimeAsync(ms); now.value += ms; await nextTick() }
+  const advance = async (ms: number) => { await vi.advanceTimersByTimeAsync(ms); now.value += ms; await nextTick() }
   const at = (id: string) => document.querySelector(`[data-testid="${id}"]`)
-  answers = () => ok(situation([alert('张伟')]))
+  respond = () => ok(situation([alert('张伟')]))
   const app = createApp(SituationScreen).use(i18n)
   app.mount('#app')
   await vi.advanceTimersByTimeAsync(100)
-  expect(asked[0]).toEqual({ url: '/api/v1/situation', bearer: 'Bearer secret' })
+  expect(requests[0]).toEqual({ url: '/api/v1/situation', bearer: 'Bearer secret' })
   expect(at('urgent')?.textContent).toContain('紧急告警：张伟')
-  answers = () => Promise.reject(new TypeError('gone'))
-  await pass(5000)
+  respond = () => Promise.reject(new TypeError('gone'))
+  await advance(5000)
   expect(at('frozen')).toBeNull()
-  await pass(6000)
+  await advance(6000)
   expect(at('frozen')?.textContent).toContain('12:00:00')
   expect(at('urgent')?.textContent).toContain('张伟') // the last known state stays in sight
-  answers = () => ok(situation([]))
-  await pass(2500)
+  respond = () => ok(situation([]))
+  await advance(2500)
   expect([at('frozen'), at('verdict')?.textContent]).toEqual([null, '一切正常'])
-  answers = () => fault(403, 'link_revoked')
+  respond = () => fault(403, 'link_revoked')
   await vi.advanceTimersByTimeAsync(2500)
   expect(at('dark')?.textContent).toContain('此链接已被撤销')
   expect(document.body.textContent).not.toContain('江州市')
   app.unmount()
-  const n = asked.length
+  const n = requests.length
   await vi.advanceTimersByTimeAsync(20000)
-  expect(asked.length).toBe(n)
+  expect(requests.length).toBe(n)
 })
 
 it('corrects a wrong clock, but not by network delays', async () => {
-  let late = 0
-  let told = 0
-  answers = () => ok(situation([], { time: told = now.value + late }))
+  let offsetMs = 0
+  let serverTime = 0
+  respond = () => ok(situation([], { time: serverTime = now.value + offsetMs }))
   const feed = follow('secret')
-  for (late of [913, -913]) {
+  for (offsetMs of [913, -913]) {
     await vi.advanceTimersByTimeAsync(2100)
-    expect(now.value).not.toBe(told)
+    expect(now.value).not.toBe(serverTime)
   }
-  late = 60e3
+  offsetMs = 60e3
   await vi.advanceTimersByTimeAsync(2100)
-  expect(now.value).toBeGreaterThanOrEqual(told)
+  expect(now.value).toBeGreaterThanOrEqual(serverTime)
   feed.stop()
 })
 
 it('continues at another node, and reloads itself when possible', async () => {
   const other = 'https://b.example:8443'
   const reload = vi.fn()
-  answers = () => ok(situation([], { nodes: [{ node: 'a', url: nodes.home }, { node: 'b', url: other }] }))
+  respond = () => ok(situation([], { nodes: [{ node: 'a', url: nodes.home }, { node: 'b', url: other }] }))
   const feed = follow('secret', reload)
   await vi.advanceTimersByTimeAsync(100)
-  answers = (url) => (url.startsWith(other) ? ok(situation([alert('b')])) : Promise.reject(new TypeError('gone')))
+  respond = (url) => (url.startsWith(other) ? ok(situation([alert('b')])) : Promise.reject(new TypeError('gone')))
   await vi.advanceTimersByTimeAsync(2500)
   expect(feed.news.value?.items[0]?.id).toBe('b')
-  expect(asked.at(-1)).toEqual({ url: `${other}/api/v1/situation`, bearer: 'Bearer secret' })
+  expect(requests.at(-1)).toEqual({ url: `${other}/api/v1/situation`, bearer: 'Bearer secret' })
   await vi.advanceTimersByTimeAsync(11 * 60e3)
   expect(reload).not.toHaveBeenCalled() // its own node doesn't answer
-  answers = (url) => (url.startsWith(other) ? ok(situation([])) : new Response('page'))
+  respond = (url) => (url.startsWith(other) ? ok(situation([])) : new Response('page'))
   await vi.advanceTimersByTimeAsync(11 * 60e3)
   expect(reload).toHaveBeenCalledTimes(1)
-  answers = (url) => (url.startsWith(other) ? fault(503, 'behind') : ok(situation([alert('a')])))
+  // The screen returns to its own node when the other one falls behind.
+  respond = (url) => (url.startsWith(other) ? fault(503, 'behind') : ok(situation([alert('a')])))
   await vi.advanceTimersByTimeAsync(4500)
   expect(feed.news.value?.items[0]?.id).toBe('a')
   feed.stop()

@@ -11,8 +11,8 @@ describe('the socket against a server', () => {
   let socket: Socket
   let nodes: Nodes
   let after = -1
-  const got: Incoming[] = []
-  const downs: string[] = []
+  const received: Incoming[] = []
+  const downReasons: string[] = []
   let ups = 0
 
   beforeEach(async () => {
@@ -21,16 +21,16 @@ describe('the socket against a server', () => {
     const res = await fetch(url + '/api/v1/login', { method: 'POST', body: JSON.stringify({ user: 'admin', password: 'secret' }) })
     const cookie = res.headers.get('set-cookie')!.split(';')[0]
     vi.stubGlobal('WebSocket', class extends WS { constructor(u: string) { super(u, { headers: { cookie, origin: url } }) } })
-    got.length = downs.length = ups = 0
+    received.length = downReasons.length = ups = 0
     after = -1
     socket = new Socket({
-      hello: () => ({ after, client: 'test' }), message: (m) => got.push(m), up: () => { ups++ }, down: (r) => downs.push(r),
+      hello: () => ({ after, client: 'test' }), message: (m) => received.push(m), up: () => { ups++ }, down: (r) => downReasons.push(r),
     }, nodes = new Nodes(url))
     socket.start()
     await vi.waitFor(() => expect(ups).toBe(1))
   })
   afterEach(async () => { socket.stop(); vi.unstubAllGlobals(); await mock.close() })
-  const events = () => got.filter((m) => m.t === 'event').map((m) => m.seq)
+  const events = () => received.filter((m) => m.t === 'event').map((m) => m.seq)
 
   it('says hello first and matches answers to requests', async () => {
     expect(mock.live.received[0]).toMatchObject({ t: 'hello', after: -1 })
@@ -63,37 +63,37 @@ describe('the socket against a server', () => {
     mock.commit('group', 2, { number: 2 })
     await vi.waitFor(() => expect(ups).toBe(2), 3000)
     await vi.waitFor(() => expect(events()).toEqual([101, 102]))
-    expect(downs).toEqual(['closed'])
+    expect(downReasons).toEqual(['closed'])
   })
   it('declares a silent server dead, and reconnects', async () => {
     await vi.waitFor(() => expect(mock.live.received.some((m) => m.t === 'pong')).toBe(true))
     mock.live.beats = false
-    await vi.waitFor(() => expect(downs).toEqual(['heartbeat']), 5000)
+    await vi.waitFor(() => expect(downReasons).toEqual(['heartbeat']), 5000)
     mock.live.beats = true
     await vi.waitFor(() => expect(ups).toBe(2), 3000)
   })
   it('returns from a node that the browser blocks', async () => {
-    const [Open, home] = [globalThis.WebSocket, socket.origin]
+    const [RealWebSocket, home] = [globalThis.WebSocket, socket.origin]
     vi.stubGlobal('WebSocket', class { constructor(u: string) {
       if (!u.startsWith(home.replace('http', 'ws'))) throw new Error('NS_ERROR_CONTENT_BLOCKED')
-      return new Open(u)
+      return new RealWebSocket(u)
     } })
     nodes.token = 'x'
     nodes.learn([{ node: 'node-1', url: home }, { node: 'node-2', url: 'http://127.0.0.1:1' }])
     mock.live.dropAll()
     await vi.waitFor(() => expect(ups).toBe(2), 5000)
-    expect(downs).toEqual(['closed', 'blocked'])
+    expect(downReasons).toEqual(['closed', 'blocked'])
   })
   it("opens no more WebSockets while the node doesn't answer", async () => {
-    const [Open, ask] = [globalThis.WebSocket, globalThis.fetch]
-    let [opened, asked] = [0, 0]
+    const [RealWebSocket, realFetch] = [globalThis.WebSocket, globalThis.fetch]
+    let [opened, fetches] = [0, 0]
     vi.stubGlobal('WebSocket', class { constructor() { opened++; throw new Error('refused') } })
-    vi.stubGlobal('fetch', () => { asked++; return Promise.reject(new TypeError('refused')) })
+    vi.stubGlobal('fetch', () => { fetches++; return Promise.reject(new TypeError('refused')) })
     mock.live.dropAll()
-    await vi.waitFor(() => expect(asked).toBe(3), 5000)
+    await vi.waitFor(() => expect(fetches).toBe(3), 5000)
     expect(opened).toBe(1)
-    vi.stubGlobal('WebSocket', Open)
-    vi.stubGlobal('fetch', ask)
+    vi.stubGlobal('WebSocket', RealWebSocket)
+    vi.stubGlobal('fetch', realFetch)
     await vi.waitFor(() => expect(ups).toBe(2), 5000)
   })
   it('rejects requests without a link', async () => {

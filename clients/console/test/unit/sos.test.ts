@@ -31,15 +31,15 @@ it('never shows a refused or a newer press as waiting or as taken', () => {
 })
 
 it('sends an alert without its group and age to a node that refuses those', async () => {
-  const asked: { body: object; key: string }[] = []
-  vi.stubGlobal('fetch', (_: string, o: { body: string; headers: Record<string, string> }) => {
-    asked.push({ body: JSON.parse(o.body) as object, key: o.headers['Idempotency-Key'] })
-    return Promise.resolve(asked.length === 1 ? refusal('not_allowed', 'not_a_member', 403) : new Response('{"id":"a"}'))
+  const requests: { body: object; key: string }[] = []
+  vi.stubGlobal('fetch', (_: string, init: { body: string; headers: Record<string, string> }) => {
+    requests.push({ body: JSON.parse(init.body) as object, key: init.headers['Idempotency-Key'] })
+    return Promise.resolve(requests.length === 1 ? refusal('not_allowed', 'not_a_member', 403) : new Response('{"id":"a"}'))
   })
   expect(await sendAlert({ group: 10077, lat: 28, lon: 120 }, ID, Date.now() - 60e3)).toEqual({ id: 'a' })
-  expect(Object.keys(asked[0].body)).toEqual(['lat', 'lon', 'group', 'age_ms'])
-  expect(asked[1].body).toEqual({ lat: 28, lon: 120 })
-  expect(asked[1].key).not.toBe(ID)
+  expect(Object.keys(requests[0].body)).toEqual(['lat', 'lon', 'group', 'age_ms'])
+  expect(requests[1].body).toEqual({ lat: 28, lon: 120 })
+  expect(requests[1].key).not.toBe(ID)
 })
 
 it('sends a phone\'s alert, and nothing else, while the WebSocket is down', async () => {
@@ -76,7 +76,7 @@ it('sounds again at a desk that silenced an alert when its key is pressed again'
 
 it('keeps a desk\'s alert while its session has ended, and says whom to telephone', async () => {
   vi.useFakeTimers()
-  // The record is taken now, because a late action of an earlier test's store makes its Pinia the active one.
+  // Get the store now: a late action of an earlier test's store may make that test's Pinia active again.
   const record = useRecord()
   const session = useSession()
   session.site = { duty_number: '67222222' } as SiteInfo

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import type { MediaSession } from '../../src/voice/session'
 import { Spare } from '../../src/voice/spare'
 
-function spares() {
+function setUp() {
   const made: { closed: boolean; offer: () => Promise<string>; close: () => void }[] = []
   let now = 0
   const spare = new Spare(() => {
@@ -15,7 +15,7 @@ function spares() {
 }
 
 test('a prepared offer is used once', async () => {
-  const { spare, made, later } = spares()
+  const { spare, made, later } = setUp()
   spare.prepare()
   later(1000)
   expect(await spare.take().offer).toBe('offer 1')
@@ -24,7 +24,7 @@ test('a prepared offer is used once', async () => {
 })
 
 test('an offer from before a long outage is replaced', async () => {
-  const { spare, made, later } = spares()
+  const { spare, made, later } = setUp()
   spare.prepare()
   later(60_000)
   expect(await spare.take().offer).toBe('offer 2')

@@ -10,19 +10,19 @@ import { at, show } from './page'
 it('answers a call on every page, and shows open calls', async () => {
   setActivePinia(createPinia())
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [], position: { number: 10901 } } as unknown as Me
-  const asked: string[] = []
-  vi.stubGlobal('fetch', (url: string) => { asked.push(url); return Promise.resolve(new Response('{}')) })
-  const call = (more: object) => useCalls().live.set('x', { id: 'x', state: 'queued', position: 10901, since: 1, from_name: '水文站', ...more })
+  const requests: string[] = []
+  vi.stubGlobal('fetch', (url: string) => { requests.push(url); return Promise.resolve(new Response('{}')) })
+  const setCall = (more: object) => useCalls().live.set('x', { id: 'x', state: 'queued', position: 10901, since: 1, from_name: '水文站', ...more })
   const hide = show(CallStrip)
   expect(at('strip-x')).toBeNull()
-  call({})
+  setCall({})
   await nextTick()
   expect(at('strip-x').textContent).toContain('水文站')
   at('strip-answer').click()
   await nextTick()
   at('strip-answer').click() // a double click
-  expect(asked).toEqual(['/api/v1/calls/x/answer'])
-  call({ state: 'answered', by: 'li' })
+  expect(requests).toEqual(['/api/v1/calls/x/answer'])
+  setCall({ state: 'answered', by: 'li' })
   await nextTick()
   expect([at('strip-answer'), !!at('strip-hang')]).toEqual([null, true])
   hide()

@@ -6,14 +6,14 @@ import type { Texts } from '../../src/i18n/table'
 import { en, textFiles, zh } from '../../src/i18n/table'
 import { sources } from './sources'
 
-const flat = (t: Texts, prefix = ''): [string, string][] =>
-  Object.entries(t).flatMap(([k, v]) => (typeof v === 'string' ? [[prefix + k, v] as [string, string]] : flat(v, `${prefix}${k}.`)))
+const flatten = (t: Texts, prefix = ''): [string, string][] =>
+  Object.entries(t).flatMap(([k, v]) => (typeof v === 'string' ? [[prefix + k, v] as [string, string]] : flatten(v, `${prefix}${k}.`)))
 
 describe('the texts', () => {
-  const keys = new Set(flat(zh).map(([k]) => k))
+  const keys = new Set(flatten(zh).map(([k]) => k))
   it('has each key from one folder only', () => {
     // A key also gets lost if another folder has a section of that name.
-    const declared = Object.values(textFiles).flatMap((file) => flat(file.zh).map(([k]) => k))
+    const declared = Object.values(textFiles).flatMap((file) => flatten(file.zh).map(([k]) => k))
     expect(declared.filter((k, i) => declared.indexOf(k) !== i || !keys.has(k))).toEqual([])
   })
   it('has every text that the sources use by a fixed key', () => {
@@ -24,17 +24,18 @@ describe('the texts', () => {
     expect(missing).toEqual([])
   })
   it('has a word for every action of the audit', () => {
-    const go = (path: string) => readFileSync(join('../..', path), 'utf8')
+    const readGo = (path: string) => readFileSync(join('../..', path), 'utf8')
     const all = (folder: string) =>
-      readdirSync(`../../${folder}`).filter((f) => f.endsWith('.go') && !f.endsWith('_test.go')).map((f) => go(`${folder}/${f}`)).join('\n')
+      readdirSync(`../../${folder}`).filter((f) => f.endsWith('.go') && !f.endsWith('_test.go')).map((f) => readGo(`${folder}/${f}`)).join('\n')
     const api = all('clients/api')
+    // Collect the audited actions from the server's Go source.
     const actions = [
       ...[...all('fusion/state').matchAll(/(?:\baudit:|trimAction =)\s+"([a-z_.]+)"/g)].map((m) => m[1]),
       ...[...(api + all('cluster')).matchAll(/\.did\([\w.]+(?:\(\w+\))?, "([a-z_.]+)",|Action: "([a-z_.]+)"/g)].map((m) => m[1] ?? m[2]),
-      ...[...go('clients/api/call.go').matchAll(/^\t\t\{"(\w+)", (?:true|false), /gm)].map((m) => `call.${m[1]}`),
+      ...[...readGo('clients/api/call.go').matchAll(/^\t\t\{"(\w+)", (?:true|false), /gm)].map((m) => `call.${m[1]}`),
       ...[
         ...api.matchAll(/\.used\([\w.]+, identity\.(\w+),/g),
-      ].map((m) => new RegExp(`\\b${m[1]}\\s+Right = "(\\w+)"`).exec(go('fusion/people/identity/right.go'))![1]),
+      ].map((m) => new RegExp(`\\b${m[1]}\\s+Right = "(\\w+)"`).exec(readGo('fusion/people/identity/right.go'))![1]),
     ]
     expect(actions.length).toBeGreaterThan(35)
     expect(actions).toContain('group.set')
@@ -50,17 +51,20 @@ describe('the texts', () => {
       withFileTypes: true,
     }).flatMap((f) => (f.isDirectory() ? files(join(dir, f.name)) : f.name.endsWith('.go') && !f.name.endsWith('_test.go') ? [join(dir, f.name)] : []))
     const read = (...paths: string[]) => paths.map((p) => readFileSync(p, 'utf8')).join('\n')
-    const found = (text: string, what: RegExp) => [...text.matchAll(what)].map((m) => m[1])
+    const captures = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map((m) => m[1])
     const all = read(...files('../../fusion/video'), ...files('../../transports/camera'))
     const steps = /func \(w Why\) String\(\) string \{\s*return \[...\]string\{(.*?)\}/.exec(all)![1]
+    // Collect the reasons from the server's Go source.
     const codes = [
       'unreachable', 'no_answer', // reasons that the page itself sets
-      ...found(steps, /"(\w+)"/g), ...found(all, /\.(?:Fail|end|dismissAll|RemoveFor)\("(\w+)"\)/g), ...found(all, /\.End\([\w.]+, "(\w+)"\)/g),
-      ...found(all, /const codecChanged = "(\w+)"/g),
-      ...found(/func reasonOf\(.*?\n\}/s.exec(read('../../transports/camera/gb28181/session.go'))![0], /return "(\w+)"/g),
-      ...found(read(
+      ...captures(steps, /"(\w+)"/g),
+      ...captures(all, /\.(?:Fail|end|dismissAll|RemoveFor)\("(\w+)"\)/g),
+      ...captures(all, /\.End\([\w.]+, "(\w+)"\)/g),
+      ...captures(all, /const codecChanged = "(\w+)"/g),
+      ...captures(/func reasonOf\(.*?\n\}/s.exec(read('../../transports/camera/gb28181/session.go'))![0], /return "(\w+)"/g),
+      ...captures(read(
         '../../fusion/video/switch.go', '../../fusion/video/steer.go', ...files('../pictures'), '../api/wall.go', '../api/video.go', '../api/pushed.go',
-      ), /fusion\.E\(fusion\.\w+, "(\w+)"/g), ...found(read('../pictures/wall.go'), /\.free\(x\.slot, "(\w+)"\)/g),
+      ), /fusion\.E\(fusion\.\w+, "(\w+)"/g), ...captures(read('../pictures/wall.go'), /\.free\(x\.slot, "(\w+)"\)/g),
     ]
     expect(codes).toEqual(expect.arrayContaining([
       'way_too_thin', 'no_key_frame', 'offline', 'removed', 'device_hung_up', 'device_busy', 'recording_over', 'codec_changed', 'viewer_full', 'not_allowed',
@@ -69,15 +73,15 @@ describe('the texts', () => {
   })
   it('has the same keys and the same arguments in both languages', () => {
     const args = (s: string) => [...s.matchAll(/\{(\w+)\}/g)].map((m) => m[1]).sort().join()
-    const other = new Map(flat(en))
-    for (const [k, v] of flat(zh)) {
-      expect(other.has(k), k).toBe(true)
-      expect(args(other.get(k)!), k).toBe(args(v))
+    const english = new Map(flatten(en))
+    for (const [k, v] of flatten(zh)) {
+      expect(english.has(k), k).toBe(true)
+      expect(args(english.get(k)!), k).toBe(args(v))
     }
-    expect(other.size).toBe(keys.size)
+    expect(english.size).toBe(keys.size)
   })
   it('has no special characters of the formatter', () => {
-    for (const [k, v] of [...flat(zh), ...flat(en)]) expect(/[|@]/.test(v), k).toBe(false)
+    for (const [k, v] of [...flatten(zh), ...flatten(en)]) expect(/[|@]/.test(v), k).toBe(false)
   })
-  it('has no keys with dots', () => { for (const [k] of flat(zh)) expect(k).toMatch(/^[\w-]+(\.[\w-]+)*$/) })
+  it('has no keys with dots', () => { for (const [k] of flatten(zh)) expect(k).toMatch(/^[\w-]+(\.[\w-]+)*$/) })
 })

@@ -8,20 +8,21 @@ import { toasts } from '../../src/ui/toast'
 import type { Incoming } from '../../src/wire/socket'
 import type { Group, Me } from '../../src/wire/types'
 
-/** The server's answers to messages, and the IDs under which these came. */
+/** The server's answer to a posted message. */
 let answer: () => Response | Promise<Response>
+/** The Idempotency-Key of each request. */
 const ids: string[] = []
 const json = (body: unknown, status = 200) => new Response(JSON.stringify(body), { status, headers: { 'Content-Type': 'application/json' } })
 const draft = { to: [10100], text: '撤到二号点', attachments: [], precedence: 'routine' as const, lifetime: 0, sign: false }
-const said = () => toasts.map((t) => t.text)
+const toastTexts = () => toasts.map((t) => t.text)
 
-const tell: Record<string, (m: Incoming) => void> = {}
-const hear = (m: Incoming) => tell.held(m)
+const handlers: Record<string, (m: Incoming) => void> = {}
+const receive = (m: Incoming) => handlers.held(m)
 beforeEach(() => {
   setActivePinia(createPinia())
   vi.useFakeTimers()
   toasts.splice(0)
-  for (const t of Object.keys(tell)) delete tell[t]
+  for (const t of Object.keys(handlers)) delete handlers[t]
   ids.length = 0
   vi.stubGlobal('fetch', (_: string, init: RequestInit) => {
     ids.push((init.headers as Record<string, string>)['Idempotency-Key'])
@@ -29,7 +30,11 @@ beforeEach(() => {
   })
   const link = useLink()
   const on = link.on
-  link.on = (t, f) => { on(t, f); const before = tell[t]; tell[t] = (m) => { before?.(m); f(m) } }
+  link.on = (t, f) => {
+    on(t, f)
+    const before = handlers[t]
+    handlers[t] = (m) => { before?.(m); f(m) }
+  }
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
   useRecord().groups.set(10100, { number: 10100, name: '二组' } as Group)
 })
@@ -42,36 +47,37 @@ it('keeps a held message as unsent if the site refuses it later', async () => {
   messages.send(draft)
   await settle()
   const message = { ...draft, id: ids[0], from: 10001, by: 'li', hlc: 1, at: 5, seq: 0 }
-  hear({ t: 'held', message })
+  receive({ t: 'held', message })
   expect([messages.outgoing.size, messages.held.size, messages.unsent.length]).toEqual([0, 1, 0])
-  hear({ t: 'held', message, refused: 'recipient_unknown' })
+  receive({ t: 'held', message, refused: 'recipient_unknown' })
   expect(messages.held.size).toBe(0)
   expect(messages.unsent.map((o) => o.draft)).toEqual([draft])
-  expect(said()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
-  hear({ t: 'held', message, refused: 'recipient_unknown' })
+  expect(toastTexts()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
+  receive({ t: 'held', message, refused: 'recipient_unknown' })
   expect(messages.unsent.length).toBe(1)
 })
 
 it('learns the fate of a held message at another node', async () => {
   const messages = useMessages()
   const message = (id: string) => ({ ...draft, id, from: 10001, by: 'li', hlc: 1, at: 5, seq: 0 })
-  const move = async () => { tell.down({ t: 'down' }); tell.up({ t: 'up' }); await settle() }
+  const moveNode = async () => { handlers.down({ t: 'down' }); handlers.up({ t: 'up' }); await settle() }
   answer = () => json({ error: { fault: 'not_found', reason: 'recipient_unknown' } }, 404)
-  hear({ t: 'held', message: message('a') })
-  await move()
-  hear({ t: 'held', message: message('a') }) // this node holds it and will report the result
+  receive({ t: 'held', message: message('a') })
+  await moveNode()
+  receive({ t: 'held', message: message('a') }) // this node holds it and will report the result
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, ids]).toEqual([1, []])
-  await move()
+  // The next node doesn't hold it, so the page sends it again and gets the refusal.
+  await moveNode()
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, messages.unsent.length, ids]).toEqual([0, 1, ['a']])
-  expect(said()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
+  expect(toastTexts()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
 
-  hear({ t: 'held', message: message('b') })
-  // Its file may be held with it.
-  hear({ t: 'held', message: { ...message('c'), attachments: [{ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }] } })
+  receive({ t: 'held', message: message('b') })
+  // A message with a file isn't sent again, because the file may be held with it.
+  receive({ t: 'held', message: { ...message('c'), attachments: [{ hash: 'sha256:1', name: 'a.jpg', type: 'image/jpeg', size: 1 }] } })
   answer = () => json(message('b'))
-  await move()
+  await moveNode()
   await vi.advanceTimersByTimeAsync(5000)
   expect([messages.held.size, messages.unsent.length, ids, useRecord().messages.has('b')]).toEqual([1, 1, ['a', 'b'], true])
 })
@@ -81,7 +87,7 @@ it('reports a refusal on every page, and retries under a new ID', async () => {
   answer = () => json({ error: { fault: 'not_found', reason: 'recipient_unknown' } }, 404)
   messages.send(draft, true)
   await settle()
-  expect(said()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
+  expect(toastTexts()).toEqual(['发给二组的消息没有发出：收件号码不存在'])
   answer = () => json({ ...draft, id: ids.at(-1), from: 10001, hlc: 1, at: 5, seq: 1 })
   await messages.push(messages.unsent[0])
   expect(new Set(ids).size).toBe(2)
@@ -93,8 +99,8 @@ it('reports a message written aside as sent only after it was accepted', async (
   answer = () => { throw new TypeError('no way') }
   messages.send(draft, true)
   await settle()
-  expect([said(), messages.unsent.length]).toEqual([[], 1])
+  expect([toastTexts(), messages.unsent.length]).toEqual([[], 1])
   answer = () => json({ ...draft, id: ids[0], from: 10001, hlc: 1, at: 5, seq: 1 })
   await vi.advanceTimersByTimeAsync(2000)
-  expect([said(), messages.unsent.length, new Set(ids).size]).toEqual([['消息已发出'], 0, 1])
+  expect([toastTexts(), messages.unsent.length, new Set(ids).size]).toEqual([['消息已发出'], 0, 1])
 })

@@ -15,38 +15,42 @@ const id = (n: number) => n.toString(16).padStart(32, '0')
 
 describe('the state of a picture', () => {
   const seen = { link: true, media: true, last: 10000, before: 9960, asked: 5000, slot: { slot: 0, source: id(1), step: 'moving' as const, layer: 0 } }
-  const at = (now: number, more = {}) => { const c = condition({ ...seen, ...more }, now); return `${c.state} ${c.why}`.trim() }
+  const stateAt = (now: number, more = {}) => {
+    const c = condition({ ...seen, ...more }, now)
+    return `${c.state} ${c.why}`.trim()
+  }
   it('is live only while it moves', () => {
-    expect(at(10100)).toBe('live')
-    expect(at(12500)).toBe('stopped')
-    expect(at(10100, { before: 0 })).toBe('stopped') // a single picture may be an old key frame
-    expect(at(13000, { before: 8500 })).toBe('live') // a slow camera at its own pace
+    expect(stateAt(10100)).toBe('live')
+    expect(stateAt(12500)).toBe('stopped')
+    expect(stateAt(10100, { before: 0 })).toBe('stopped') // a single picture may be an old key frame
+    expect(stateAt(13000, { before: 8500 })).toBe('live') // a slow camera at its own pace
     expect(condition(seen, 60000).since).toBe(10000)
   })
   it('is "still" while stills arrive on time', () => {
     const slot = { ...seen.slot, step: 'stills' as const, every_ms: 5000, why: 'way_too_thin' }
-    expect(at(14000, { slot })).toBe('still way_too_thin')
-    expect(at(26000, { slot })).toBe('stopped way_too_thin')
+    expect(stateAt(14000, { slot })).toBe('still way_too_thin')
+    expect(stateAt(26000, { slot })).toBe('stopped way_too_thin')
   })
   it('gives the reason for a missing picture', () => {
-    expect(at(10100, { link: false })).toBe('stopped link_lost')
-    expect(at(10100, { ended: 'offline' })).toBe('stopped offline')
-    expect(at(10100, { media: false, last: 0 })).toBe('none media_down')
-    expect(at(10100, { last: 0, slot: undefined })).toBe('waiting not_yet')
-    expect(at(10100, { last: 0, slot: { ...seen.slot, step: 'nothing', why: 'way_too_thin' } })).toBe('none way_too_thin')
-    expect(at(10100, { last: 0, slot: { ...seen.slot, step: 'nothing', why: 'not_yet' } })).toBe('waiting not_yet')
+    expect(stateAt(10100, { link: false })).toBe('stopped link_lost')
+    expect(stateAt(10100, { ended: 'offline' })).toBe('stopped offline')
+    expect(stateAt(10100, { media: false, last: 0 })).toBe('none media_down')
+    expect(stateAt(10100, { last: 0, slot: undefined })).toBe('waiting not_yet')
+    expect(stateAt(10100, { last: 0, slot: { ...seen.slot, step: 'nothing', why: 'way_too_thin' } })).toBe('none way_too_thin')
+    expect(stateAt(10100, { last: 0, slot: { ...seen.slot, step: 'nothing', why: 'not_yet' } })).toBe('waiting not_yet')
   })
 })
 
 describe('slots', () => {
-  const told: string[] = []
-  let refuse = ''
+  /** The requests to the server, each as "type slot source layer". */
+  const sent: string[] = []
+  let refusal = ''
   const make = () => new Slots(async (t, f) => {
-    told.push([t, f.slot, f.source && parseInt(String(f.source), 16), f.layer].filter((v) => v !== undefined).join(' '))
-    if (refuse) throw { reason: refuse }
+    sent.push([t, f.slot, f.source && parseInt(String(f.source), 16), f.layer].filter((v) => v !== undefined).join(' '))
+    if (refusal) throw { reason: refusal }
   })
-  const news = async () => { await vi.advanceTimersByTimeAsync(0); return told.splice(0) }
-  beforeEach(() => { vi.useFakeTimers(); told.length = 0; refuse = '' })
+  const takeSent = async () => { await vi.advanceTimersByTimeAsync(0); return sent.splice(0) }
+  beforeEach(() => { vi.useFakeTimers(); sent.length = 0; refusal = '' })
   afterEach(() => { vi.useRealTimers() })
 
   it('requests a source once, for its largest frame', async () => {
@@ -55,69 +59,72 @@ describe('slots', () => {
     s.want(2, id(7), 2)
     s.want(3, id(8), 1)
     s.want(3, id(8), 1)
-    expect(await news()).toEqual(['watch 0 7 0', 'watch 0 7 2', 'watch 1 8 1'])
+    expect(await takeSent()).toEqual(['watch 0 7 0', 'watch 0 7 2', 'watch 1 8 1'])
     s.drop(2)
     s.drop(3)
-    expect(await news()).toEqual(['watch 0 7 0', 'unwatch 1'])
+    expect(await takeSent()).toEqual(['watch 0 7 0', 'unwatch 1'])
     expect([s.of(id(7)), s.of(id(8)), s.idle]).toEqual([0, -1, false])
   })
   it('reuses a slot only after its last source is gone', async () => {
     const s = make()
     for (let i = 0; i < SLOTS; i++) s.want(i, id(100 + i), 0)
-    await news()
+    await takeSent()
     s.want(3, id(200), 0)
-    expect(await news()).toEqual(['unwatch 3'])
+    expect(await takeSent()).toEqual(['unwatch 3'])
     expect(s.of(id(200))).toBe(-1)
     await vi.advanceTimersByTimeAsync(DRAIN_MS)
-    expect(await news()).toEqual(['watch 3 200 0'])
+    expect(await takeSent()).toEqual(['watch 3 200 0'])
   })
   it('repeats all requests at another node, and for ended sources', async () => {
     const s = make()
     s.want(1, id(7), 0)
     s.want(2, id(8), 0)
-    await news()
+    await takeSent()
     s.take({ slot: 0, source: id(7), step: 'moving' })
     s.take({ slot: 1, source: '', why: 'offline' })
     expect(s.seats.slice(0, 2).map((x) => x!.ended ?? x!.now?.step)).toEqual(['moving', 'offline'])
     s.revive((x) => x === id(8))
-    expect(await news()).toEqual(['watch 1 8 0'])
+    expect(await takeSent()).toEqual(['watch 1 8 0'])
     s.take({ slot: 1, source: id(8), step: 'stills' })
     s.drop(2)
-    await news()
+    await takeSent()
     s.renew()
-    expect(await news()).toEqual(['watch 0 7 0'])
+    expect(await takeSent()).toEqual(['watch 0 7 0'])
     expect(s.seats[0]!.now).toBeUndefined()
-    refuse = 'source_unknown'
+    refusal = 'source_unknown'
     s.renew()
-    expect(await news()).toEqual(['watch 0 7 0'])
+    expect(await takeSent()).toEqual(['watch 0 7 0'])
     expect(s.seats[0]!.ended).toBe('source_unknown')
     await vi.advanceTimersByTimeAsync(3500)
-    expect(await news()).toEqual(['watch 0 7 0', 'watch 0 7 0'])
+    expect(await takeSent()).toEqual(['watch 0 7 0', 'watch 0 7 0'])
   })
   it('requests offline sources rarely, however often the list or the link is renewed', async () => {
-    const asked: number[] = []
+    const watchTimes: number[] = []
     const s: Slots = reactive(new Slots(async (t, f) => {
       if (t !== 'watch') return
-      asked.push(Date.now())
-      for (const a of answer({ t, id: 1, ...f })!) { if (a.t === 'video_slot') s.take(a as unknown as VideoSlot); else throw (a.error as object) }
+      watchTimes.push(Date.now())
+      for (const a of answer({ t, id: 1, ...f })!) {
+        if (a.t === 'video_slot') s.take(a as unknown as VideoSlot)
+        else throw (a.error as object)
+      }
     })) as Slots
     s.want(1, sources.find((x) => !x.online)!.id, 0)
     await vi.advanceTimersByTimeAsync(60000)
     for (let i = 0; i < 5; i++) { s.renew(); s.revive(() => true); await vi.advanceTimersByTimeAsync(1) }
     expect(s.seats[0]!.ended).toBe('offline')
-    asked.length = 0
+    watchTimes.length = 0
     await vi.advanceTimersByTimeAsync(180000)
-    expect(asked.length).toBeGreaterThan(8)
-    expect(asked.length).toBeLessThan(14)
+    expect(watchTimes.length).toBeGreaterThan(8)
+    expect(watchTimes.length).toBeLessThan(14)
   })
   it("doesn't request a finished recording again", async () => {
     const s = make()
     s.want(1, id(7), 0)
     s.take({ slot: 0, source: '', why: 'recording_over' })
-    await news()
+    await takeSent()
     await vi.advanceTimersByTimeAsync(60000)
     s.renew()
-    expect([await news(), s.seats[0]!.ended]).toEqual([[], 'recording_over'])
+    expect([await takeSent(), s.seats[0]!.ended]).toEqual([[], 'recording_over'])
   })
 })
 
@@ -134,14 +141,14 @@ describe('the tree of sources', () => {
   const shape = (by: 'place' | 'kind' | 'gateway') => tree(all, by, names).map((b) => `${b.name} ${b.online}/${b.all} ${within(b).map((s) => s.name).join()}`)
   beforeAll(readDivisions)
   it('is arranged by the names of province, city and county', () => {
-    const names1 = (b: Branch): string => b.name + (b.branches.length ? `(${b.branches.map(names1).sort().join()})` : '')
+    const outline = (b: Branch): string => b.name + (b.branches.length ? `(${b.branches.map(outline).sort().join()})` : '')
     const far = [
       source(5, '江边', { place: '420100' }), source(6, '站前', { place: '429004' }), source(7, '城楼', { place: '110101' }), source(8, '屋顶', { site: 4 }),
       source(9, '车', {}),
     ]
     expect(tree([
       ...all, ...far,
-    ], 'place', names).map(names1).sort()).toEqual(['代码 999999', '北京市东城区', '四川省成都市(大邑县西岭镇,都江堰市)', '未注明', '湖北省(仙桃市,武汉市)', '站4'].sort())
+    ], 'place', names).map(outline).sort()).toEqual(['代码 999999', '北京市东城区', '四川省成都市(大邑县西岭镇,都江堰市)', '未注明', '湖北省(仙桃市,武汉市)', '站4'].sort())
     expect(divisionsOf('510000')).toEqual(['510000'])
   })
   it('is arranged by place, kind or gateway', () => {
@@ -156,11 +163,11 @@ describe('the tree of sources', () => {
 })
 
 describe('steering', () => {
-  const told: VideoSteer[] = []
+  const sent: VideoSteer[] = []
   const errors: unknown[] = []
   let answer: () => Promise<unknown> = async () => undefined
-  const make = () => new Steering((s) => { told.push(s); return answer() }, (e) => errors.push(e))
-  beforeEach(() => { vi.useFakeTimers(); told.length = errors.length = 0; answer = async () => undefined })
+  const make = () => new Steering((s) => { sent.push(s); return answer() }, (e) => errors.push(e))
+  beforeEach(() => { vi.useFakeTimers(); sent.length = errors.length = 0; answer = async () => undefined })
   afterEach(() => { vi.useRealTimers() })
 
   it('moves towards the pointer, but not in the centre', () => {
@@ -174,10 +181,10 @@ describe('steering', () => {
     await vi.advanceTimersByTimeAsync(2 * AGAIN_MS)
     s.release()
     await vi.advanceTimersByTimeAsync(5 * AGAIN_MS)
-    expect(told.map((t) => t.pan ?? 'stop')).toEqual([1, 1, 1, 'stop'])
+    expect(sent.map((t) => t.pan ?? 'stop')).toEqual([1, 1, 1, 'stop'])
     s.turn(true)
     await vi.advanceTimersByTimeAsync(WHEEL_MS)
-    expect(told.slice(4).map((t) => t.zoom ?? 'stop')).toEqual([0.6, 'stop'])
+    expect(sent.slice(4).map((t) => t.zoom ?? 'stop')).toEqual([0.6, 'stop'])
   })
   it('never lets a stop overtake a movement, and skips outdated commands', async () => {
     let done = (): void => undefined
@@ -186,17 +193,17 @@ describe('steering', () => {
     s.press({ pan: 1, tilt: 0, zoom: 0 })
     s.press({ pan: 0.5, tilt: 0, zoom: 0 })
     s.release()
-    expect(told.length).toBe(1)
+    expect(sent.length).toBe(1)
     done()
     await vi.advanceTimersByTimeAsync(0)
-    expect(told).toEqual([{ pan: 1, tilt: 0, zoom: 0 }, {}])
+    expect(sent).toEqual([{ pan: 1, tilt: 0, zoom: 0 }, {}])
   })
   it('stops after a refusal, and reports it once', async () => {
     answer = () => Promise.reject(new Error('steered_by_another'))
     const s = make()
     s.press({ pan: 1, tilt: 0, zoom: 0 })
     await vi.advanceTimersByTimeAsync(5 * AGAIN_MS)
-    expect([told.length, errors.length, s.moving]).toEqual([1, 1, false])
+    expect([sent.length, errors.length, s.moving]).toEqual([1, 1, false])
   })
 })
 

@@ -2,26 +2,27 @@ import { describe, expect, it } from 'vitest'
 import type { Wall } from '../../src/video/wall'
 import { mended, mendedPatrol, newWall, put, resize, show, turns } from '../../src/video/wall'
 
-const seen = (w: Wall) => w.cells.slice(0, w.size).map((c) => c.source + (c.pinned ? '!' : '')).join()
+/** The sources in the visible cells; "!" marks a pinned one. */
+const layout = (w: Wall) => w.cells.slice(0, w.size).map((c) => c.source + (c.pinned ? '!' : '')).join()
 
 describe('the wall', () => {
   it("puts a chosen source into a free cell, or one that isn't pinned", () => {
     const w = newWall()
     for (const s of ['a', 'b', 'c', 'd']) put(w, s)
-    expect(seen(w)).toBe('a!,b!,c!,d!')
+    expect(layout(w)).toBe('a!,b!,c!,d!')
     put(w, 'a')
-    expect(seen(w)).toBe('a!,b!,c!,d!')
+    expect(layout(w)).toBe('a!,b!,c!,d!')
     w.cells[0].pinned = false
     put(w, 'e')
-    expect(seen(w)).toBe('e!,b!,c!,d!')
+    expect(layout(w)).toBe('e!,b!,c!,d!')
     put(w, 'f')
-    expect(seen(w)).toBe('e!,b!,c!,f!')
+    expect(layout(w)).toBe('e!,b!,c!,f!')
   })
   it('never shows a source twice, but swaps cells', () => {
     const w = newWall()
     for (const s of ['a', 'b', 'c']) put(w, s)
     put(w, 'a', 2)
-    expect(seen(w)).toBe('c!,b!,a!,')
+    expect(layout(w)).toBe('c!,b!,a!,')
   })
   it('keeps pinned sources when it becomes smaller', () => {
     const w = newWall()
@@ -31,9 +32,9 @@ describe('the wall', () => {
     put(w, 'c', 8)
     w.cells[1].pinned = false
     resize(w, 1)
-    expect(seen(w)).toBe('b!')
+    expect(layout(w)).toBe('b!')
     resize(w, 4)
-    expect(seen(w)).toBe('b!,a,c!,')
+    expect(layout(w)).toBe('b!,a,c!,')
     expect(w.cells.length).toBe(16)
   })
   it('repairs any stored wall', () => {
@@ -54,10 +55,10 @@ describe('the patrol', () => {
     const w = newWall()
     put(w, 'p', 1)
     show(w, ['a', 'b', 'c'])
-    expect(seen(w)).toBe('a,p!,b,c')
+    expect(layout(w)).toBe('a,p!,b,c')
     const b = w.cells[2]
     show(w, ['b', 'd'])
-    expect(seen(w)).toBe('d,p!,b,')
+    expect(layout(w)).toBe('d,p!,b,')
     expect(w.cells[2]).toBe(b)
   })
 })

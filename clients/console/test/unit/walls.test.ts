@@ -10,21 +10,29 @@ import { useWalls } from '../../src/video/walls'
 import type { Me } from '../../src/wire/types'
 import { at, show } from './page'
 
-/** The site's stored text. The site is unreachable while cut is set. */
-let kept = ''
-let cut = false
-let up: () => void = () => undefined
-const seen = () => { const w = useWalls().wall; return w.cells.slice(0, w.size).map((c) => c.source + (c.pinned ? '!' : '')).join() }
+/** The arrangement that the site has stored. */
+let stored = ''
+let offline = false
+let emitLinkUp: () => void = () => undefined
+/** The sources in the visible cells; "!" marks a pinned one. */
+const layout = () => {
+  const w = useWalls().wall
+  return w.cells.slice(0, w.size).map((c) => c.source + (c.pinned ? '!' : '')).join()
+}
 
-/** Advances the page's clock, whose timer is older than the test's. */
-async function wait(ms: number): Promise<void> { await vi.advanceTimersByTimeAsync(ms); setServerTime(Date.now()); await nextTick() }
+/** Advances the fake timers, and also the page's clock, whose timer started before they were installed. */
+async function wait(ms: number): Promise<void> {
+  await vi.advanceTimersByTimeAsync(ms)
+  setServerTime(Date.now())
+  await nextTick()
+}
 
 /** Reloads the page as the user li. */
 async function reload(): Promise<void> {
   setActivePinia(createPinia())
   const link = useLink()
-  link.on = (t, f) => { if (t === 'up') { const before = up; up = () => { before(); f({ t }) } } }
-  up = () => undefined
+  link.on = (t, f) => { if (t === 'up') { const before = emitLinkUp; emitLinkUp = () => { before(); f({ t }) } } }
+  emitLinkUp = () => undefined
   useSession().me = { user: { name: 'li' }, unit: { number: 1 }, rights: [] } as unknown as Me
   useVideo().sources = new Map(['a', 'b', 'c', 'd', 'e'].map((id) => [id, { id, name: id, kind: 'fixed', online: true }]))
   useWalls()
@@ -33,12 +41,12 @@ async function reload(): Promise<void> {
 beforeEach(() => {
   vi.useFakeTimers()
   localStorage.clear()
-  kept = ''
-  cut = false
+  stored = ''
+  offline = false
   vi.stubGlobal('fetch', async (url: string, init: RequestInit) => {
-    if (cut) throw new TypeError('no way')
-    if (url.endsWith('/arrangements/video') && init.method === 'PUT') kept = (JSON.parse(String(init.body)) as { text: string }).text
-    return new Response(JSON.stringify({ text: kept, items: [] }), { headers: { 'Content-Type': 'application/json' } })
+    if (offline) throw new TypeError('no way')
+    if (url.endsWith('/arrangements/video') && init.method === 'PUT') stored = (JSON.parse(String(init.body)) as { text: string }).text
+    return new Response(JSON.stringify({ text: stored, items: [] }), { headers: { 'Content-Type': 'application/json' } })
   })
 })
 afterEach(() => { vi.useRealTimers(); vi.unstubAllGlobals() })
@@ -50,49 +58,50 @@ it('is the same at another desk', async () => {
   await vi.advanceTimersByTimeAsync(2500)
   localStorage.clear()
   await reload()
-  expect(seen()).toBe('a!,b!,,')
+  expect(layout()).toBe('a!,b!,,')
 })
 
 it('keeps an unsaved change, and saves it when possible', async () => {
   await reload()
   useWalls().add('a')
   await vi.advanceTimersByTimeAsync(2500)
-  cut = true
+  offline = true
   useWalls().add('b')
   await vi.advanceTimersByTimeAsync(2500)
-  cut = false
+  offline = false
   await reload()
-  expect([seen(), kept.includes('"b"')]).toEqual(['a!,b!,,', true])
-  cut = true
+  expect([layout(), stored.includes('"b"')]).toEqual(['a!,b!,,', true])
+  // A change is also saved when the link returns, without a reload.
+  offline = true
   useWalls().add('c')
   await vi.advanceTimersByTimeAsync(2500)
-  cut = false
-  up()
+  offline = false
+  emitLinkUp()
   await vi.advanceTimersByTimeAsync(10)
-  expect(kept).toContain('"c"')
-  kept = kept.replace('"c"', '"d"') // changed later at another desk
+  expect(stored).toContain('"c"')
+  stored = stored.replace('"c"', '"d"') // changed later at another desk
   await reload()
-  expect(seen()).toBe('a!,b!,d!,')
+  expect(layout()).toBe('a!,b!,d!,')
 })
 
 it('patrols a wall filled by hand after it was saved as a round', async () => {
   await reload()
   const walls = useWalls()
   for (const s of ['a', 'b', 'c', 'd']) walls.add(s)
-  const gone = show(PatrolDialog)
+  const hide = show(PatrolDialog)
   at('round-add').click()
   walls.patrol.rounds.push({ name: '桥', sources: ['e'] })
   await nextTick()
   at('patrol-start').click()
-  gone()
+  hide()
   await wait(0)
   const stop = walls.patrolOn()
   await wait(10)
-  expect([seen(), walls.plan.length]).toEqual(['a,b,c,d', 2])
+  expect([layout(), walls.plan.length]).toEqual(['a,b,c,d', 2])
   await wait(10500)
-  expect(seen()).toBe('e,,,')
+  expect(layout()).toBe('e,,,')
   walls.large = 0
   await wait(30000)
-  expect(seen()).toBe('e,,,') // nobody would see the others
+  expect(layout()).toBe('e,,,') // the patrol pauses while one cell is enlarged
   stop()
 })

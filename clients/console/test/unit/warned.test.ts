@@ -22,7 +22,7 @@ let posted: { path: string; body: WarningDraft & { state: string }; key: string 
 let reachable: boolean
 let watchers: ((ev: Event) => void)[]
 let hide: () => void
-const pass = (ms = 0) => vi.advanceTimersByTimeAsync(ms)
+const advance = (ms = 0) => vi.advanceTimersByTimeAsync(ms)
 
 beforeEach(() => {
   vi.useFakeTimers()
@@ -30,10 +30,10 @@ beforeEach(() => {
   ;[posted, reachable, watchers] = [[], true, []]
   useSession().me = { user: { name: 'wangfang' }, unit: { number: 10102 }, rights: ['warn'] } as unknown as Me
   useRecord().watch = (f) => { watchers.push(f) }
-  vi.stubGlobal('fetch', (url: string, q: RequestInit) => {
-    const key = (q.headers as Record<string, string>)['Idempotency-Key']
-    if (q.method === 'POST') {
-      const body = JSON.parse(String(q.body)) as WarningDraft & { state: string }
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) => {
+    const key = (init.headers as Record<string, string>)['Idempotency-Key']
+    if (init.method === 'POST') {
+      const body = JSON.parse(String(init.body)) as WarningDraft & { state: string }
       posted.push({ path: url.replace('/api/v1', ''), body, key })
     }
     const answer = { id: 'new', items: [], people: 7, warning: { parts: [{ period: {}, texts: [{ headline: '暴雨' }] }] } }
@@ -46,28 +46,28 @@ it('covers the console until it is confirmed, and brings the confirmation throug
   hide = show(OwnWarning)
   const data: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '<b>暴雨</b>', exercise: '防汛演练', at: 1 }
   for (const f of watchers) f({ seq: 1, at: 1, type: 'own_notice', key: 'n', data })
-  await pass()
+  await advance()
   expect(at('own-warning').textContent).toMatch(/演练.*<b>暴雨<\/b>/)
   expect(posted.map((p) => p.body.state)).toEqual(['delivered']) // nobody has touched the desk
   reachable = false
   at('own-confirm').click()
-  await pass(6000)
+  await advance(6000)
   expect(at('own-warning')).toBeNull()
   ;[reachable, posted] = [true, []]
-  await pass(20000)
+  await advance(20000)
   expect(posted.map((p) => [p.path, p.body.state])).toEqual([['/notices/n/receipts', 'confirmed']])
 })
 
 it('shows no old all-clear behind a newer warning', async () => {
   hide = show(OwnWarning)
   const allClear: OwnNotice = { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }
-  const again: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
+  const newWarning: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
   let items = [allClear]
   vi.stubGlobal('fetch', () => Promise.resolve(new Response(JSON.stringify({ items }))))
   ;[useRecord().loaded, useLink().up] = [true, true]
   await vi.waitFor(() => expect(at('own-warning').textContent).toContain('预警解除'))
-  items = [again, { ...allClear, cause: 'replaced' }]
-  for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: 'n', data: again })
+  items = [newWarning, { ...allClear, cause: 'replaced' }]
+  for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: 'n', data: newWarning })
   await vi.waitFor(() => expect(at('own-warning').textContent).toContain('暴雨'))
   at('own-confirm').click()
   await vi.waitFor(() => expect(at('own-warning')).toBeNull())
@@ -76,15 +76,15 @@ it('shows no old all-clear behind a newer warning', async () => {
 it('shows no old all-clear if the link fails just after a newer warning', async () => {
   hide = show(OwnWarning)
   const allClear: OwnNotice = { id: 'c', kind: 'cancel', colour: 'red', title: '预警解除', at: 1 }
-  const again: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
+  const newWarning: OwnNotice = { id: 'n', kind: 'alert', colour: 'red', title: '暴雨', at: 2 }
   reachable = false
-  for (const data of [allClear, again]) {
+  for (const data of [allClear, newWarning]) {
     for (const f of watchers) f({ seq: 1, at: 2, type: 'own_notice', key: data.id, data })
   }
-  await pass()
+  await advance()
   expect(at('own-warning').textContent).toContain('暴雨')
   at('own-confirm').click()
-  await pass(6000)
+  await advance(6000)
   expect(at('own-warning')).toBeNull()
 })
 
@@ -93,16 +93,16 @@ it('issues only what was counted, and under the same ID after a lost answer', as
   warnings.form = { ...blank(), hazard: '11B03', colour: 'blue' }
   hide = show(WarningForm, { modelValue: warnings.form })
   const button = at('warning-send') as HTMLButtonElement
-  await pass(1000)
+  await advance(1000)
   at('colour-red').click()
-  await pass()
+  await advance()
   expect(button.disabled).toBe(true)
-  await pass(1000)
+  await advance(1000)
   for (reachable of [false, true]) {
     expect(warnings.form).toBeDefined()
     button.click()
     question.value!.answer(true)
-    await pass()
+    await advance()
   }
   const sent = posted.filter((p) => p.path === '/warnings')
   expect(sent.map((p) => [p.key, p.body.colour])).toEqual([[sent[0].key, 'red'], [sent[0].key, 'red']])
@@ -122,13 +122,13 @@ it('counts the people of a stalled site as unreachable in the chips, the list an
   })
   useWarnings().take(notice)
   hide = show(NoticeDelivery, { notice })
-  await pass(1000)
+  await advance(1000)
   expect(at('delivery-people').textContent).toMatch(/古市镇.*3 人至今没有发出.*无法送达\s*6/s)
   expect(at('delivery-people').textContent).not.toContain('待发送')
   expect(useWarnings().unreached).toBe(6)
   hide()
   hide = show(PeopleTab, { notice, modelValue: { state: '' } })
-  await pass(1000)
+  await advance(1000)
   expect(at('person-20100').textContent).toContain('无法送达')
 })
 
@@ -141,7 +141,7 @@ async function showDelivery(notice: NoticeInfo, people: Recipient[]): Promise<vo
   })
   useWarnings().take(notice)
   hide = show(NoticeDelivery, { notice })
-  await pass(1000)
+  await advance(1000)
 }
 
 it("doesn't advise passing on an all-clear that a newer warning has overtaken", async () => {
@@ -174,7 +174,7 @@ it('names the people whose text has no delivery report after 45 seconds', async 
   ] as Recipient[])
   expect(at('unreported')).toBeNull()
   setServerTime(issued + 46_000)
-  await pass(1000)
+  await advance(1000)
   expect(at('unreported').textContent).toMatch(/^1 人还没有送达回执.*：测试甲。/)
 })
 

@@ -25,7 +25,7 @@ const notice = (more: Partial<Notice> = {}, parts = [part]): Notice => ({
 const own = (id: string, more: Partial<OwnNotice> = {}): OwnNotice => ({ id, kind: 'alert', colour: 'blue', title: id, at: 1, ...more })
 const person = (unit: number, more: Partial<Recipient> = {}): Recipient =>
   ({ site: 1, unit, name: '张三', why: 'area', listed: 1, rule: 1, must_confirm: true, ...more })
-const proof = { at: 2, means: 'page' } as const
+const evidence = { at: 2, means: 'page' } as const
 
 describe('a notice', () => {
   it('says when it has no area, or ends something that never came', () => {
@@ -61,8 +61,8 @@ describe('the form', () => {
     expect(request({ ...f, reach: 'all' }).audience).toMatchObject({ duties: [], units: [10102] })
   })
   it('notices a changed text with another colour', () => {
-    const says = (headline: string) => contradicts({ ...blank(), colour: 'red', texts: { headline } })
-    expect(['暴雨橙色预警', '暴雨橙色预警升级为红色', '立即转移'].map(says)).toEqual([true, false, false])
+    const contradictsRed = (headline: string) => contradicts({ ...blank(), colour: 'red', texts: { headline } })
+    expect(['暴雨橙色预警', '暴雨橙色预警升级为红色', '立即转移'].map(contradictsRed)).toEqual([true, false, false])
   })
   it('draws shapes without closing them, and wants a name for them', () => {
     let s: Shapes = { polygons: [], circles: [] }
@@ -76,6 +76,7 @@ describe('the form', () => {
   })
   it('writes a recording as WAV, and knows silence', () => {
     const file = Buffer.from(wav(Float32Array.of(0, 2, -0.5)))
+    // A WAV header has the RIFF size at offset 4 and the sample rate at 24. The samples start at 44.
     expect([file.toString('ascii', 0, 4), file.toString('ascii', 8, 16), file.readUInt32LE(4), file.readUInt32LE(24)]).toEqual(['RIFF', 'WAVEfmt ', 42, 8000])
     expect([44, 46, 48].map((i) => file.readInt16LE(i))).toEqual([0, 32767, -16383])
     expect([silent(Float32Array.of(0.001)), silent(Float32Array.of(0, -0.2))]).toEqual([true, false])
@@ -86,15 +87,15 @@ describe('the evidence', () => {
   it('puts everybody who is to be called into one list of the board', () => {
     const lists = (more: Partial<Recipient>) => Object.entries(board).filter(([, f]) => matches(f, person(1, more))).map(([name]) => name).join()
     expect([
-      { delivered: proof }, { calling: true }, { taken: { by: 'w', unit: 1, at: 1 } },
+      { delivered: evidence }, { calling: true }, { taken: { by: 'w', unit: 1, at: 1 } },
       { overdue: 1, calling: true }, { must_confirm: false },
-      { overdue: 1, calling: true, confirmed: proof }, { must_confirm: false, delivered: proof },
+      { overdue: 1, calling: true, confirmed: evidence }, { must_confirm: false, delivered: evidence },
     ].map(lists)).toEqual(['left', 'calling', 'calling', 'overdue', 'unreached', 'confirmed', ''])
   })
   it('keeps a covered person on the board, and a deputy who has to agree among those left', () => {
     const lists = (r: Recipient) => Object.entries(board).filter(([, f]) => matches(f, r)).map(([name]) => name).join()
-    const asked = { confirmed: proof, stand_in: { for: '镇长', round: 1, open: true } }
-    expect([{ covered: 1, overdue: 1 }, asked, { ...asked, calling: true }].map((more) => lists(person(1, more))))
+    const deputy = { confirmed: evidence, stand_in: { for: '镇长', round: 1, open: true } }
+    expect([{ covered: 1, overdue: 1 }, deputy, { ...deputy, calling: true }].map((more) => lists(person(1, more))))
       .toEqual(['confirmed', 'left', 'calling'])
   })
   it('counts each person once, and a text without a report as sent', () => {
@@ -106,7 +107,7 @@ describe('the evidence', () => {
     const everybody = Array.from({ length: 50000 }, (_, i) => person(i + 1))
     const first = fold({ rows: [] }, everybody, { state: 'unreached' }, 3)
     expect([first.rows.map((r) => r.unit), first.next]).toEqual([[1, 2, 3], '1/4'])
-    const changed = [person(3), person(9, { delivered: proof }), person(10), person(1, { site: 2 })]
+    const changed = [person(3), person(9, { delivered: evidence }), person(10), person(1, { site: 2 })]
     expect(fold({ from: '1/4', rows: [person(9)], next: '1/100' }, changed, { state: 'unreached' }, 3)).toEqual({ from: '1/4', rows: [person(10)], next: '1/100' })
   })
   it('shows 100 % only if nobody is missing, and no place with an overdue person as good', () => {
