@@ -40,24 +40,24 @@ const session = useSession()
 const settings = useSettings()
 const ui = useUi()
 useTheme()
-const mine = useMine()
+const ownWarnings = useMine()
 const desk = useDesk()
 const { locale } = useI18n()
 const ready = computed(() => session.phase === 'ready')
 const exercise = computed(() => session.site?.exercise ?? '')
 const page = computed(() => pages[currentName.value])
-const failed = ref('')
+const startupError = ref('')
 
-function digit(e: KeyboardEvent) {
+function switchPageByKey(e: KeyboardEvent) {
   const tab = document.querySelectorAll<HTMLElement>('nav [data-testid^="nav-"]')[placeOf(e) ?? -1]
   if (tab) { e.preventDefault(); tab.click() }
 }
-useEvent('keydown', digit)
+useEvent('keydown', switchPageByKey)
 onMounted(() => keepStill(document.body))
 onMounted(() => keepFocus(document.body))
 onMounted(keepPage)
 useEvent('keydown', (e) => { if (e.key === '?' && ready.value && !isTyping(e.target)) { e.preventDefault(); ui.keys = true } })
-onMounted(() => session.resume().catch((e: unknown) => { failed.value = String(e) }))
+onMounted(() => session.resume().catch((e: unknown) => { startupError.value = String(e) }))
 watch(ready, (on) => (on ? desk.start() : desk.stop()), { immediate: true })
 watch(() => settings.locale, (l) => { locale.value = l; document.documentElement.lang = l }, { immediate: true })
 </script>
@@ -77,7 +77,7 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
       <CalledStrip />
       <TaskStrip />
       <DutyStrip />
-      <CallStrip :class="{ beside_cards: page.callCards && !mine.open.length }" />
+      <CallStrip :class="{ beside_cards: page.callCards && !ownWarnings.open.length }" />
       <main class="main" tabindex="-1">
         <component :is="page.component" /><div id="dialogs"></div>
         <AskDialog v-if="question" :key="question.text" :question="question" />
@@ -87,7 +87,7 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
     </template>
     <PasswordPage v-else-if="session.phase === 'password'" />
     <LoginPage v-else-if="session.phase === 'login'" />
-    <p v-else class="empty">{{ failed || $t('ui.loading') }}</p>
+    <p v-else class="empty">{{ startupError || $t('ui.loading') }}</p>
     <Toasts />
   </div>
 </template>

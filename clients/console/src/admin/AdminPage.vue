@@ -22,13 +22,13 @@ const record = useRecord()
 const tab = ref('users')
 const sheets = useSheets()
 const imports = useImports()
-const waiting = computed(() => sheets.list.filter((c) => !c.imported).length + imports.waiting)
+const unprintedCount = computed(() => sheets.list.filter((c) => !c.imported).length + imports.waiting)
 onMounted(() => void imports.follow())
 /** Shows this page's account sheets, and those of imports, which the server keeps until printing. */
 async function openSheets(): Promise<void> {
   if (await attempt(async () => { sheets.list = [...sheets.list.filter((c) => !c.imported), ...(await imports.sheets())] })) tab.value = 'sheets'
 }
-async function destroy(): Promise<void> {
+async function discardSheets(): Promise<void> {
   if (!(await ask(t('sheets.sure'), t('sheets.forget'), true)) || !(await imports.printed(sheets.list))) return
   sheets.list = []
   tab.value = 'users'
@@ -52,11 +52,11 @@ const kind = computed(() => kinds.find((k) => k.id === shown.value))
       </button>
       <span class="grow"></span>
       <span class="dim">{{ $t('admin.counts', { u: record.units.size, g: record.groups.size }) }}</span>
-      <button v-if="waiting" class="primary" data-testid="sheets-open" @click="openSheets">
-        <Icon name="print" /> {{ $t('sheets.waiting', { n: waiting }) }}
+      <button v-if="unprintedCount" class="primary" data-testid="sheets-open" @click="openSheets">
+        <Icon name="print" /> {{ $t('sheets.waiting', { n: unprintedCount }) }}
       </button>
     </nav>
-    <Sheets v-if="tab === 'sheets'" :list="sheets.list" @done="destroy" />
+    <Sheets v-if="tab === 'sheets'" :list="sheets.list" @done="discardSheets" />
     <ImportTab v-else-if="shown === 'import'" />
     <MembersTab v-else-if="shown === 'members'" />
     <RulesTab v-else-if="shown === 'reports'" />

@@ -14,53 +14,53 @@ const props = defineProps<{ kind: Kind; object: Row; isNew: boolean }>()
 const emit = defineEmits<{ save: [Row, string]; remove: []; close: [] }>()
 const record = useRecord()
 const session = useSession()
-const o = reactive<Record<string, unknown>>({ ...props.kind.fresh(), ...props.object })
+const draft = reactive<Record<string, unknown>>({ ...props.kind.fresh(), ...props.object })
 const password = ref('')
-const wrong = ref(false)
-const made = computed(() => props.kind.id.slice(0, -1) as 'unit' | 'group' | 'position')
+const badNumber = ref(false)
+const singularKind = computed(() => props.kind.id.slice(0, -1) as 'unit' | 'group' | 'position')
 function toggle(f: Field, option: string) {
-  const list = (o[f.name] as string[] | undefined) ?? []
-  o[f.name] = list.includes(option) ? list.filter((r) => r !== option) : [...list, option]
+  const list = (draft[f.name] as string[] | undefined) ?? []
+  draft[f.name] = list.includes(option) ? list.filter((r) => r !== option) : [...list, option]
 }
 /** All telephones, and deleted ones that are still selected, so that they can be deselected. */
 const phones = (f: Field) =>
   [...new Set([...record.extensions.keys(), ...((props.object as Record<string, unknown>)[f.name] as number[] | undefined ?? [])])].sort((a, b) => a - b)
 /** The number as it will be saved: a short number belongs to this site. */
-const number = computed(() => fullNumber(String(dialled(o)), session.site?.number ?? 0))
+const number = computed(() => fullNumber(String(dialled(draft)), session.site?.number ?? 0))
 const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'precedence' : 'kind'}.${v}`
 </script>
 
 <template>
   <Modal :title="$t(isNew ? 'admin.new' : 'admin.change', { what: $t(`admin.one_${kind.id}`) })" @close="emit('close')">
-    <form id="object" class="form" @submit.prevent="wrong || emit('save', o as Row, password)">
+    <form id="object" class="form" @submit.prevent="badNumber || emit('save', draft as Row, password)">
       <template v-for="f in kind.fields" :key="f.name">
         <label v-if="f.type === 'check'" class="inline">
-          <input v-model="o[f.name]" type="checkbox" :data-testid="`field-${f.name}`" />{{ $t(`field.${f.name}`) }}
+          <input v-model="draft[f.name]" type="checkbox" :data-testid="`field-${f.name}`" />{{ $t(`field.${f.name}`) }}
         </label>
         <fieldset v-else-if="f.type === 'roles'">
           <legend>{{ $t('field.roles') }}</legend>
           <label v-for="r in f.options" :key="r" class="inline">
             <input
-              type="checkbox" :checked="((o[f.name] as string[]) ?? []).includes(r)" :data-testid="`role-${r}`" @change="toggle(f, r)"
+              type="checkbox" :checked="((draft[f.name] as string[]) ?? []).includes(r)" :data-testid="`role-${r}`" @change="toggle(f, r)"
             />{{ $t(`role.${r}`) }}
           </label>
         </fieldset>
         <label v-else class="field"><span>{{ $t(`field.${f.label ?? f.name}`) }}<b v-if="f.required" class="warn"> *</b></span>
           <input
-            v-if="f.type === 'number'" v-model.number="o[f.name]" type="number" :min="f.key ? 1 : 0" :max="f.max" :disabled="f.key && !isNew"
+            v-if="f.type === 'number'" v-model.number="draft[f.name]" type="number" :min="f.key ? 1 : 0" :max="f.max" :disabled="f.key && !isNew"
             :required="f.required" :data-testid="`field-${f.name}`"
           />
-          <select v-else-if="f.type === 'select'" v-model="o[f.name]" :data-testid="`field-${f.name}`">
+          <select v-else-if="f.type === 'select'" v-model="draft[f.name]" :data-testid="`field-${f.name}`">
             <option v-for="v in f.options" :key="v" :value="v">{{ $t(optionText(f, v)) }}</option>
           </select>
           <UnitField
-            v-else-if="f.type === 'unit'" :model-value="o[f.name] as number | undefined" :disabled="f.key && !isNew" :required="f.required"
-            :book="f.book" :placeholder="$t('ui.find')" :data-testid="`field-${f.name}`" @update:model-value="o[f.name] = $event"
+            v-else-if="f.type === 'unit'" :model-value="draft[f.name] as number | undefined" :disabled="f.key && !isNew" :required="f.required"
+            :book="f.book" :placeholder="$t('ui.find')" :data-testid="`field-${f.name}`" @update:model-value="draft[f.name] = $event"
           />
-          <select v-else-if="f.type === 'phones'" v-model="o[f.name]" multiple size="5" :data-testid="`field-${f.name}`">
+          <select v-else-if="f.type === 'phones'" v-model="draft[f.name]" multiple size="5" :data-testid="`field-${f.name}`">
             <option v-for="n in phones(f)" :key="n" :value="n">{{ record.nameOf(n) }} {{ n }}</option>
           </select>
-          <select v-else-if="f.type === 'position'" v-model="o[f.name]">
+          <select v-else-if="f.type === 'position'" v-model="draft[f.name]">
             <option :value="undefined"></option>
             <option v-for="p in record.positionList" :key="p.number" :value="p.number">{{ p.name }}</option>
           </select>
@@ -68,9 +68,10 @@ const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'preced
             v-else-if="f.type === 'password'" v-model="password" type="password" autocomplete="new-password"
             :placeholder="isNew ? $t('admin.password_new') : $t('admin.password_keep')" :data-testid="`field-${f.name}`"
           />
-          <input v-else v-model="o[f.name]" :disabled="f.key && !isNew" :required="f.required" :data-testid="`field-${f.name}`" />
+          <input v-else v-model="draft[f.name]" :disabled="f.key && !isNew" :required="f.required" :data-testid="`field-${f.name}`" />
           <FreeNumber
-            v-if="f.key && isNew && f.type === 'number'" :kind="made" :value="String(o[f.name] ?? '')" @offer="o[f.name] = $event" @problem="wrong = $event"
+            v-if="f.key && isNew && f.type === 'number'" :kind="singularKind" :value="String(draft[f.name] ?? '')"
+            @offer="draft[f.name] = $event" @problem="badNumber = $event"
           />
           <ShadowNote v-if="f.key" :number="number" />
         </label>

@@ -21,6 +21,7 @@ import ObjectForm from './ObjectForm.vue'
 import type { Credential } from './sheets'
 import InviteDialog from '../phone/invite/InviteDialog.vue'
 
+/** The table of all objects of one kind (see kinds.ts), with the form that edits them. */
 const props = defineProps<{ kind: Kind }>()
 const emit = defineEmits<{ credentials: [Credential[]] }>()
 const { t, te } = useI18n()
@@ -45,6 +46,7 @@ const rows = computed(() => {
 /** A unit together with its entry in the address book. */
 const whole = (r: Row): Row => (props.kind.id === 'units' ? { ...r, ...fieldsOf(people.contacts.get(r.number as number)) } : r)
 const key = (r: Row) => r[props.kind.key as keyof Row] as string | number
+/** The text of the cell in row r and column c. */
 function show(r: Row, c: string): string {
   const v = r[c as keyof Row]
   if (v === true) return '✓'
@@ -61,9 +63,14 @@ function show(r: Row, c: string): string {
 const head = (column: string) => (props.kind.id === 'users' && column === 'name' ? 'user_name' : column)
 function add() { instead.value = 0; editing.value = props.kind.fresh(); isNew.value = true }
 function edit(r: Row) { editing.value = { ...r }; isNew.value = false }
-/** Gives a number to a person who is only in the address book. The new unit replaces the entry. */
+/** The address-book entry that the new unit replaces, or 0. */
 const instead = ref(0)
-function number(r: Row) { add(); instead.value = r.number as number; editing.value = { ...r, number: undefined, revision: 0 } }
+/** Gives a number to a person who is only in the address book. */
+function number(r: Row) {
+  add()
+  instead.value = r.number as number
+  editing.value = { ...r, number: undefined, revision: 0 }
+}
 
 async function save(form: Row, password: string) {
   const { mobiles = '', duty = '', division = '', deputy, superior, ...object } = form
@@ -74,9 +81,10 @@ async function save(form: Row, password: string) {
   const from = isNew.value ? instead.value : 0
   const done = await attempt(async () => {
     if (from) await saveContact(from, contact) // the server moves these details to the new unit
-    const reply = await put<Record<string, unknown>>(`/${props.kind.id}/${encodeURIComponent(String(key(object)))}${from
-      ? `?instead=${from}`
-      : ''}`, wrapped ? { [one]: object, ...(password ? { password } : {}) } : object)
+    const reply = await put<Record<string, unknown>>(
+      `/${props.kind.id}/${encodeURIComponent(String(key(object)))}${from ? `?instead=${from}` : ''}`,
+      wrapped ? { [one]: object, ...(password ? { password } : {}) } : object,
+    )
     const saved = (reply?.[one] as Row | undefined) ?? reply
     table.value.delete(from)
     if (saved) table.value.set(key(saved) ?? key(object), saved)
@@ -87,6 +95,7 @@ async function save(form: Row, password: string) {
   })
   if (done) editing.value = undefined
 }
+/** Issues an account sheet if the server returned a password. */
 function give(saved: Row, password?: string) {
   if (!password) return
   const number = saved.unit ?? 0

@@ -30,7 +30,14 @@ Loose<Omit<Group, 'name' | 'kind'>> & {
 /** The number under which an object is called: its own, or that of an extension's unit. */
 export const dialled = (r: Row): number | undefined => (r.number as number | undefined) ?? (r.username === undefined ? undefined : r.unit)
 export interface Kind {
-  id: 'users' | 'units' | 'groups' | 'extensions' | 'positions'; right: Right; key: string; fields: Field[]; columns: string[]; fresh: () => Row
+  id: 'users' | 'units' | 'groups' | 'extensions' | 'positions'
+  right: Right
+  /** The name of the field that identifies an object. */
+  key: string
+  fields: Field[]
+  columns: string[]
+  /** Returns the defaults of a new object. */
+  fresh: () => Row
 }
 
 /** What an administrator creates. One table and one form serve all kinds. */

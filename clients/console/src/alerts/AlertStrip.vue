@@ -40,9 +40,9 @@ const sites = useSites()
 onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
-const may = computed(() => session.has('talk_anywhere'))
-const realInExercise = computed(() => may.value && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
-/** The alert's position, or the unit's last known position if the alert has none. */
+const mayHandle = computed(() => session.has('talk_anywhere'))
+const realInExercise = computed(() => mayHandle.value && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
+/** The alert's location as text, or the unit's last known location if the alert has none. */
 function place(a: Alert): string {
   const p = plot.placeOf(a)
   if (!p) return ''
@@ -51,28 +51,28 @@ function place(a: Alert): string {
 }
 const siteName = (n: number): string => (n === session.site?.number ? session.site.name : sites.nameOf(n))
 /** The alert's site of origin, and the higher-level sites that were asked to take it. */
-function way(a: Alert): string {
+function escalationText(a: Alert): string {
   const asked = askedSites(a).map((x) => `${siteName(x.site)} ${stamp(x.at)}${x.had ? '' : t('alerts.no_answer')}`)
   return asked.length ? t('alerts.way', { sites: [siteName(Math.floor(a.unit / 10000)), ...asked].join(' → ') }) : ''
 }
-function taker(a: Alert): string {
+function takerName(a: Alert): string {
   const { person, site } = personAndSite(a.acked_by)
   return site ? t('alerts.person_of', { person, site: siteName(site) }) : record.personOf(a.acked_by)
 }
-/** An alert that waited this long on its way may have an old place. */
+/** An alert that was delayed this long may have an outdated location. */
 const LATE_MS = 60e3
 const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
 /** Another site's alert doesn't say whether it comes from a phone's page, which takes no calls. */
 const mayNotRing = ({ unit }: Alert): boolean =>
   !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
-const unlinked = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
+const terminalOffline = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
 function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 function write(a: Alert) { useMessages().writeTo(a.unit); go('messages') }
 const join = (a: Alert) => floor.select(String(a.group), true, true)
-/** "Take" was here a moment ago. The dialog keeps a double click from closing the alert. */
-const ending = ref<Alert>()
+/** Closing goes through a dialog: "Close" replaces "Take", so a double click would otherwise close the alert. */
+const alertToClose = ref<Alert>()
 // The dialog ends with its alert, wherever that was closed. Otherwise the next alert would bring it back.
-watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (!open) ending.value = undefined })
+watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => { if (!open) alertToClose.value = undefined })
 </script>
 
 <template>
@@ -94,16 +94,16 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
           </b>
           <template v-if="a.group"> · {{ record.nameOf(a.group) }}</template>
           <template v-if="a.text"> · {{ a.text }}</template>
-          <b v-if="unlinked(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
+          <b v-if="terminalOffline(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
           · <button v-if="place(a)" class="place" :title="$t('alerts.show_place')" :data-testid="`alert-${a.id}-place`" @click="show(a)">{{ place(a) }}</button>
           <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
           <span
             v-if="a.state === 'acknowledged'"
             class="acked"
-          > · ✓ {{ $t('alerts.acked', { by: taker(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}
+          > · ✓ {{ $t('alerts.acked', { by: takerName(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}
           </span>
           <span v-else-if="a.stage >= 2" class="warn"> · {{ $t(`alerts.stage${Math.min(a.stage, 3)}`) }}</span>
-          <span v-if="way(a)" :data-testid="`alert-${a.id}-way`"> · {{ way(a) }}</span>
+          <span v-if="escalationText(a)" :data-testid="`alert-${a.id}-way`"> · {{ escalationText(a) }}</span>
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
         <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
@@ -113,13 +113,13 @@ watch(() => alerts.open.some((a) => a.id === ending.value?.id), (open) => { if (
         <button v-if="fromPhone(a) || fromTerminal(a)" :data-testid="`alert-${a.id}-write`" @click="write(a)">{{ $t('people.write') }}</button>
         <FileButton :thing="{ kind: 'alert', key: a.id }" :title="`${record.nameOf(a.unit)} ${a.text ?? ''}`" />
         <DeclareReal :alert="a" />
-        <button v-if="a.state === 'raised' && may" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">
+        <button v-if="a.state === 'raised' && mayHandle" class="primary" :data-testid="`alert-${a.id}-ack`" @click="attempt(() => alerts.ack(a))">
           {{ $t('alerts.ack', { name: session.me?.unit.name ?? session.name }) }}
         </button>
-        <button v-else-if="may" class="danger" :data-testid="`alert-${a.id}-clear`" @click="ending = a">{{ $t('alerts.clear') }}</button>
+        <button v-else-if="mayHandle" class="danger" :data-testid="`alert-${a.id}-clear`" @click="alertToClose = a">{{ $t('alerts.clear') }}</button>
       </div>
     </LongList>
-    <ClearDialog v-if="ending" :key="ending.id" :alert="ending" @close="ending = undefined" />
+    <ClearDialog v-if="alertToClose" :key="alertToClose.id" :alert="alertToClose" @close="alertToClose = undefined" />
   </section>
 </template>
 

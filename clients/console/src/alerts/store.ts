@@ -15,10 +15,10 @@ import { alertWords, helpNumbers } from './words'
 /** An emergency raised here that the server hasn't accepted yet. */
 export interface Raising { id: ID; group?: Num; tries: number; failed?: string }
 const RETRY_MS = 1000
-const FIX_MS = 1500
+const LOCATE_TIMEOUT_MS = 1500
 /** After so many failed attempts, the person is told to telephone. */
-const TRIES_UNTOLD = 5
-const TOLD_MS = 3600e3
+const TRIES_BEFORE_WARNING = 5
+const WARNING_TOAST_MS = 3600e3
 
 /** Emergency alerts: the open ones, the audible alarm, and raising one until it gets through. */
 export const useAlerts = defineStore('alerts', () => {
@@ -41,7 +41,7 @@ export const useAlerts = defineStore('alerts', () => {
   /** Takes an alert. This desk falls silent at once, even if the server can't record it yet. */
   async function ack(a: Alert): Promise<void> {
     silenced.set(a.id, urgency(a))
-    hear(a)
+    listenToGroup(a)
     try { await post(`/alerts/${a.id}/ack`, { position: session.position?.number ?? 0 }) } catch (err) {
       // The alert was held by a node that this page has left, so the site never heard of it. A person has
       // seen it now.
@@ -49,31 +49,33 @@ export const useAlerts = defineStore('alerts', () => {
       throw err
     }
   }
-  /** The sender is told that a dispatcher has the alert, and goes on to speak in its group. */
-  function hear({ group }: Alert): void {
+  /** Listens to the alert's group, because the sender speaks there once told that a dispatcher has the alert. */
+  function listenToGroup({ group }: Alert): void {
     if (group && record.groups.has(group) && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
   const clear = (a: Alert, result: string) => post(`/alerts/${a.id}/clear`, { result })
 
-  /** Raises an alert and retries until the server has it. Adds the position if it is known in time. */
+  /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */
   async function raise(group: Num | undefined): Promise<void> {
-    const mine: Raising = { id: newID(), group, tries: 0 }
-    const [by, pressed, duty] = [session.name, Date.now(), session.site?.duty_number]
-    raising.value = mine
+    const pending: Raising = { id: newID(), group, tries: 0 }
+    const [raisedBy, pressed, dutyNumber] = [session.name, Date.now(), session.site?.duty_number]
+    raising.value = pending
     if (group) floor.emergencyTalks.add(String(group))
     const place = await locate()
-    let told = ''
+    let warningText = ''
     // After another user has logged in, this isn't their emergency.
-    while (!session.name || session.name === by) {
+    while (!session.name || session.name === raisedBy) {
       try {
-        const a = await sendAlert({ group, ...place }, mine.id, pressed)
+        const a = await sendAlert({ group, ...place }, pending.id, pressed)
         if (a) record.alerts.set(a.id, a)
-        for (const t of toasts.filter((x) => x.text === told)) dismiss(t.id)
+        for (const t of toasts.filter((x) => x.text === warningText)) dismiss(t.id)
         break
       } catch (err) {
-        raising.value = { ...mine, tries: ++mine.tries, failed: err instanceof WireError ? err.reason : 'internal' }
+        raising.value = { ...pending, tries: ++pending.tries, failed: err instanceof WireError ? err.reason : 'internal' }
         const [refused, loggedOut] = [refusedForGood(err), raising.value.failed === 'login']
-        if (!told && (refused || loggedOut || mine.tries >= TRIES_UNTOLD)) told = sayUnheard(duty, loggedOut)
+        if (!warningText && (refused || loggedOut || pending.tries >= TRIES_BEFORE_WARNING)) {
+          warningText = warnUndelivered(dutyNumber, loggedOut)
+        }
         if (refused) { raising.value = undefined; throw err }
         await new Promise((r) => setTimeout(r, RETRY_MS))
       }
@@ -91,7 +93,9 @@ export const useAlerts = defineStore('alerts', () => {
     const a = ev.data
     if (a.state === 'raised' && a.stage === 0) voice.tones.sound('revoked')
     if (a.state !== 'raised') sounding.delete(a.id)
-    for (const press of a.gathered ?? []) record.alerts.delete(press) // it sounded before it was recorded
+    // Repeated presses that were merged into this alert may have sounded here under IDs of their own.
+    for (const press of a.gathered ?? []) record.alerts.delete(press)
+    // Emergency mode ends when this person's own alert is closed, but not when it is merged into another.
     if (a.state !== 'cleared' || a.unit !== session.unit || a.into) return
     if (a.group) floor.emergencyTalks.delete(String(a.group))
     else if (!open.value.some((x) => x.unit === a.unit)) floor.emergencyTalks.clear()
@@ -106,15 +110,15 @@ const rank = (a: Alert): number => (a.state === 'raised' ? 0 : 1)
 const urgency = (a: Alert): number => a.stage + (a.presses ?? 1)
 
 /** Tells the person at this desk that nobody has their alert, and whom to telephone. It returns the text. */
-function sayUnheard(duty: string | undefined, loggedOut: boolean): string {
+function warnUndelivered(dutyNumber: string | undefined, loggedOut: boolean): string {
   const w = alertWords.value
-  const text = `${w.nobody} ${w.call} ${helpNumbers(duty).map((x) => x.label).join(' / ')} ${loggedOut ? w.log_in : ''}`
-  toast(text, 'error', TOLD_MS)
+  const text = `${w.nobody} ${w.call} ${helpNumbers(dutyNumber).map((x) => x.label).join(' / ')} ${loggedOut ? w.log_in : ''}`
+  toast(text, 'error', WARNING_TOAST_MS)
   return text
 }
 
 /**
- * Asks once after log-in for permission to read the position, so that an alert can include it. In an
+ * Asks once after log-in for permission to read the location, so that an alert can include it. In an
  * emergency no question may get in the way.
  */
 export async function askForPlace(): Promise<void> {
@@ -123,18 +127,18 @@ export async function askForPlace(): Promise<void> {
   if (p.state === 'prompt') navigator.geolocation.getCurrentPosition(() => undefined, () => undefined, { timeout: 60000 })
 }
 
-/** This desk's position, if the browser may tell and knows it quickly. An alert never waits longer. */
+/** This desk's location, or {} without permission or after LOCATE_TIMEOUT_MS. */
 function locate(): Promise<{ lat?: number; lon?: number }> {
   if (!navigator.geolocation || !window.isSecureContext) return Promise.resolve({})
   return new Promise((resolve) => {
-    const give = setTimeout(() => resolve({}), FIX_MS)
-    const done = (v: { lat?: number; lon?: number }) => { clearTimeout(give); resolve(v) }
+    const timer = setTimeout(() => resolve({}), LOCATE_TIMEOUT_MS)
+    const done = (v: { lat?: number; lon?: number }) => { clearTimeout(timer); resolve(v) }
     void (navigator.permissions?.query({ name: 'geolocation' }) ?? Promise.resolve({ state: 'denied' })).then((p) => {
       // Without permission the browser would now open a dialog between a person and their emergency.
       if (p.state !== 'granted') { done({}); return }
       navigator.geolocation.getCurrentPosition((g) => done({
         lat: g.coords.latitude, lon: g.coords.longitude,
-      }), () => done({}), { maximumAge: 60000, timeout: FIX_MS })
+      }), () => done({}), { maximumAge: 60000, timeout: LOCATE_TIMEOUT_MS })
     }, () => done({}))
   })
 }

@@ -1,6 +1,6 @@
 import type { Alert } from '../wire/types'
 
-/** A site that was asked to take an alert. */
+/** A site that was asked to take an alert. `had` means that it confirmed receiving the request. */
 export interface Asked { site: number; at: number; had: boolean }
 
 /** The sites that were called about an alert, each once, in the order of the first call. */

@@ -14,11 +14,11 @@ const kind = ref<keyof typeof kinds | ''>('')
 const rows = ref<Audit[]>([])
 const next = ref<string>()
 const busy = ref(false)
-let asked = 0
+let latestSearch = 0
 
 /** Searches from the newest entry, or continues. A long log can take several requests. */
 async function load(more = false) {
-  const mine = ++asked
+  const thisSearch = ++latestSearch
   const q = {
     newest: 1, who: who.value.trim(), since: fromField(since.value), until: fromField(until.value), kind: kind.value && kinds[kind.value], limit: PAGE,
   }
@@ -28,14 +28,14 @@ async function load(more = false) {
     let cursor = more ? next.value : undefined
     do {
       const got = await get<List<Audit>>('/audit' + query({ ...q, cursor }))
-      if (mine !== asked) return // another search has begun
+      if (thisSearch !== latestSearch) return // another search has begun
       found = found.concat(got.items ?? [])
       cursor = got.next
     } while (cursor && found.length < PAGE)
     rows.value = more ? [...rows.value, ...found] : found
     next.value = cursor
   })
-  if (mine === asked) busy.value = false
+  if (thisSearch === latestSearch) busy.value = false
 }
 onMounted(() => load())
 </script>

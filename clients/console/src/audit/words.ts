@@ -18,10 +18,10 @@ export const kinds = {
 } as const
 
 const { t, te } = i18n.global
-const word = (key: string, otherwise: string): string => (te(key) ? t(key) : otherwise)
+const translateOr = (key: string, fallback: string): string => (te(key) ? t(key) : fallback)
 
-export const action = (a: Audit): string => word(`action.${a.action.replaceAll('.', '_')}`, a.action)
-export const result = (a: Audit): string => (a.result === 'ok' ? '' : word(`reason.${a.result}`, a.result))
+export const action = (a: Audit): string => translateOr(`action.${a.action.replaceAll('.', '_')}`, a.action)
+export const result = (a: Audit): string => (a.result === 'ok' ? '' : translateOr(`reason.${a.result}`, a.result))
 
 /** The person's name with the log-in name, since only the latter is unique. */
 export function person(a: Audit): string {
@@ -40,14 +40,15 @@ export function source(a: Audit): string {
 /** The object of an action. IDs are left out because they mean nothing to people; the export has them. */
 export function target(a: Audit): string {
   const route = /^(?:GET|POST|PUT|PATCH|DELETE) \/api\/v1\/([\w-]+)(?:\/(\S*))?$/.exec(a.target ?? '')
-  const [subject, rest] = route ? [word(`audit.on.${route[1].replace('-', '_')}`, ''), route[2] ?? ''] : ['', a.target ?? '']
+  const [subject, rest] = route ? [translateOr(`audit.on.${route[1].replace('-', '_')}`, ''), route[2] ?? ''] : ['', a.target ?? '']
   return [subject, ...readable(rest)].filter(Boolean).join(' ')
 }
 
-const silent = new Set(['site', 'token', 'version', 'true', 'false', 'join', 'press', 'release', 'me', 'password'])
+const omittedWords = new Set(['site', 'token', 'version', 'true', 'false', 'join', 'press', 'release', 'me', 'password'])
+/** Splits a target into words, drops hexadecimal IDs, and replaces dialling numbers with names. */
 function readable(text: string): string[] {
-  const parts = text.split(/[\s/,]+/).filter((p) => p && !silent.has(p) && !/^(?:call:)?[\da-f]{32,}$/.test(p))
-  return parts.map((p) => (/^\d{5,9}$/.test(p) ? useRecord().nameOf(Number(p)) : word(`audit.part.${p}`, p)))
+  const parts = text.split(/[\s/,]+/).filter((p) => p && !omittedWords.has(p) && !/^(?:call:)?[\da-f]{32,}$/.test(p))
+  return parts.map((p) => (/^\d{5,9}$/.test(p) ? useRecord().nameOf(Number(p)) : translateOr(`audit.part.${p}`, p)))
 }
 
 /** The server's details, with times and counts in readable form. */

@@ -20,42 +20,47 @@ const props = defineProps<{ call: CallInfo }>()
 const calls = useCalls()
 const record = useRecord()
 const session = useSession()
-const asking = ref<'transfer' | 'admit'>()
+const dialog = ref<'transfer' | 'admit'>()
 const target = ref<Num[]>([])
 
 const mine = computed(() => calls.mine(props.call))
 const waits = computed(() => calls.waiting.some((c) => c.id === props.call.id))
-const here = computed(() => calls.ringing.some((c) => c.id === props.call.id))
+const ringsHere = computed(() => calls.ringing.some((c) => c.id === props.call.id))
 const outgoing = computed(() => !!session.unit && props.call.from === session.unit)
 const who = computed(() => calls.partyOf(props.call))
 const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
-const open = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
-let busy = ''
+const openMic = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
+let pendingVerb = ''
 /** Ignores a second click on the same button while the first request runs. Other buttons keep working. */
 async function act(verb: Parameters<typeof calls.act>[1], body?: object): Promise<boolean> {
-  if (busy === verb) return false
-  busy = verb
-  try { return await attempt(() => calls.act(props.call.id, verb, body)) } finally { if (busy === verb) busy = '' }
+  if (pendingVerb === verb) return false
+  pendingVerb = verb
+  try { return await attempt(() => calls.act(props.call.id, verb, body)) } finally { if (pendingVerb === verb) pendingVerb = '' }
 }
 /** Asks first: the others in the group notice, and the caller may belong to somebody else. */
 async function dismiss() { if (await ask(t('calls.dismiss_sure', { who: who.value }), t('calls.dismiss'), true)) await act('dismiss') }
-async function hang() { if (mine.value || here.value || await ask(t('calls.hang_sure', { who: who.value }), t('calls.hang'), true)) await act('hang') }
+/** Asks first if the call is somebody else's. */
+async function hang() {
+  if (mine.value || ringsHere.value || await ask(t('calls.hang_sure', { who: who.value }), t('calls.hang'), true)) {
+    await act('hang')
+  }
+}
 async function confirm() {
   const n = target.value[0]
-  if (!n || !asking.value) return
-  if (await act(asking.value, asking.value === 'admit' ? { group: n } : { to: n })) { asking.value = undefined; target.value = [] }
+  if (!n || !dialog.value) return
+  if (await act(dialog.value, dialog.value === 'admit' ? { group: n } : { to: n })) { dialog.value = undefined; target.value = [] }
 }
 </script>
 
 <template>
-  <article class="call" :class="[call.state, { here, waits, emergency }]" :data-testid="`call-${call.id}`" :data-state="call.state">
+  <article class="call" :class="[call.state, { here: ringsHere, waits, emergency }]" :data-testid="`call-${call.id}`" :data-state="call.state">
     <div class="row head">
       <b class="ellipsis grow"><Icon v-if="waits" name="phone" /> {{ who }}</b>
-      <span class="len"><small v-if="here && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
+      <span class="len"><small v-if="ringsHere && !outgoing">{{ $t('calls.incoming') }}</small> {{ span(now - call.since) }}</span>
     </div>
     <div class="row sub">
       <span
-        v-if="!here || outgoing || calls.waitsOutside(call)" class="chip"
+        v-if="!ringsHere || outgoing || calls.waitsOutside(call)" class="chip"
         :class="{ warn: call.state === 'queued' || call.state === 'ringing', good: call.state === 'answered' }"
       >
         {{ calls.waitsOutside(call) ? $t('calls.trunk_queue') : $t(`calls.state.${call.state}`) }}
@@ -64,14 +69,14 @@ async function confirm() {
       <span v-else-if="call.digits && call.digits !== who" class="num">{{ call.digits }}</span>
       <span v-if="call.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
       <span v-if="call.exercise" class="chip">{{ $t('exercise.mark', { name: '' }) }}</span>
-      <span v-if="call.position && !here" class="dim">{{ record.nameOf(call.position) }}</span>
+      <span v-if="call.position && !ringsHere" class="dim">{{ record.nameOf(call.position) }}</span>
       <span v-if="call.group" class="dim">→ {{ record.nameOf(call.group) }}</span>
       <span v-if="call.by && !waits" class="dim">{{ record.personOf(call.by) }}</span>
     </div>
-    <p v-if="open" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
+    <p v-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
     <div class="row acts">
       <template v-if="waits">
-        <button v-if="here" class="primary" :data-testid="`call-${call.id}-answer`" @click="act('answer')">{{ $t('calls.answer') }}</button>
+        <button v-if="ringsHere" class="primary" :data-testid="`call-${call.id}-answer`" @click="act('answer')">{{ $t('calls.answer') }}</button>
         <button v-else class="primary" :data-testid="`call-${call.id}-pickup`" @click="act('pickup')">{{ $t('calls.pickup') }}</button>
       </template>
       <template v-if="mine && call.state === 'answered'">
@@ -80,9 +85,9 @@ async function confirm() {
         <button @click="act('hold')">{{ $t('calls.hold') }}</button>
       </template>
       <button v-if="mine && call.state === 'held'" class="primary" @click="act('resume')">{{ $t('calls.resume') }}</button>
-      <button v-if="(mine && ['answered', 'held'].includes(call.state)) || waits" @click="asking = 'transfer'">{{ $t('calls.transfer') }}</button>
+      <button v-if="(mine && ['answered', 'held'].includes(call.state)) || waits" @click="dialog = 'transfer'">{{ $t('calls.transfer') }}</button>
       <button
-        v-if="session.has('admit_call') && mine && ['answered', 'held'].includes(call.state)" :data-testid="`call-${call.id}-admit`" @click="asking = 'admit'"
+        v-if="session.has('admit_call') && mine && ['answered', 'held'].includes(call.state)" :data-testid="`call-${call.id}-admit`" @click="dialog = 'admit'"
       >
         {{ $t('calls.admit') }}
       </button>
@@ -90,17 +95,18 @@ async function confirm() {
         {{ $t('calls.dismiss') }}
       </button>
       <button
-        v-if="mine || (here && !calls.waitsOutside(call)) || session.has('force_clear')" class="danger" :data-testid="`call-${call.id}-hang`" @click="hang"
+        v-if="mine || (ringsHere && !calls.waitsOutside(call)) || session.has('force_clear')" class="danger"
+        :data-testid="`call-${call.id}-hang`" @click="hang"
       >
         {{ waits ? $t('calls.refuse') : $t('calls.hang') }}
       </button>
       <FileButton v-if="mine && !waits" :thing="{ kind: 'call', key: call.id }" :title="who" />
     </div>
-    <Modal v-if="asking" :title="$t(`calls.${asking}_title`, { who })" @close="asking = undefined">
-      <NumberPicker v-model="target" single :calls="asking === 'transfer'" :kinds="asking === 'admit' ? ['group'] : ['position', 'unit']" />
-      <p v-if="asking === 'admit' && call.outside" class="warn"><Icon name="warn" /> {{ $t('calls.admit_warning') }}</p>
+    <Modal v-if="dialog" :title="$t(`calls.${dialog}_title`, { who })" @close="dialog = undefined">
+      <NumberPicker v-model="target" single :calls="dialog === 'transfer'" :kinds="dialog === 'admit' ? ['group'] : ['position', 'unit']" />
+      <p v-if="dialog === 'admit' && call.outside" class="warn"><Icon name="warn" /> {{ $t('calls.admit_warning') }}</p>
       <template #actions>
-        <button class="primary" :disabled="!target.length" data-testid="call-confirm" @click="confirm">{{ $t(`calls.${asking}`) }}</button>
+        <button class="primary" :disabled="!target.length" data-testid="call-confirm" @click="confirm">{{ $t(`calls.${dialog}`) }}</button>
       </template>
     </Modal>
   </article>

@@ -18,11 +18,13 @@ const record = useRecord()
 const session = useSession()
 const { only, log, more, older } = useCallLog()
 /** Somebody else has called an emergency number, so the caller is the one to call back. */
-const forHelp = (c: CallRecord) => !!c.from && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
+const isCallForHelp = (c: CallRecord) => !!c.from && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
 /** For an outgoing call the other party is the called one, and "call back" redials it. */
-const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !forHelp(c))
-const other = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
-const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }))
+const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
+const otherParty = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
+const callBack = (c: CallRecord) => attempt(() => calls.place(
+  outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) },
+))
 </script>
 
 <template>
@@ -52,9 +54,9 @@ const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.
             <tr v-for="c in log" :key="c.id">
               <td>{{ stamp(c.start) }}</td>
               <td>
-                {{ outgoing(c) ? '↗' : '↙' }} {{ other(c) }}
+                {{ outgoing(c) ? '↗' : '↙' }} {{ otherParty(c) }}
                 <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
-                <b v-if="forHelp(c)" class="chip bad">{{ c.to_digits }}</b>
+                <b v-if="isCallForHelp(c)" class="chip bad">{{ c.to_digits }}</b>
               </td>
               <td>{{ record.nameOf(c.position ?? c.to) }} <span class="dim">{{ record.personOf(c.by) }}</span></td>
               <td :class="{ bad: c.result === 'missed' && !c.returned && !isOutgoing(c) }">
@@ -63,9 +65,9 @@ const back = (c: CallRecord) => attempt(() => calls.place(outgoing(c) ? { to: c.
               </td>
               <td>{{ c.answered ? span(c.end - c.answered) : $t('calls.waited', { t: span(c.end - c.start) }) }}</td>
               <td>
-                <button v-if="(!c.to_digits || forHelp(c)) && (c.from || callerID(c.from_name))" class="small" @click="back(c)">
+                <button v-if="(!c.to_digits || isCallForHelp(c)) && (c.from || callerID(c.from_name))" class="small" @click="callBack(c)">
                   {{ outgoing(c) ? $t('calls.again') : $t('calls.back') }}
-                </button> <FileButton :thing="{ kind: 'call', key: c.id }" :title="other(c)" />
+                </button> <FileButton :thing="{ kind: 'call', key: c.id }" :title="otherParty(c)" />
               </td>
             </tr>
           </tbody>

@@ -8,7 +8,7 @@ import { go } from '../ui/view'
 import type { CallInfo } from '../wire/types'
 import { useCalls } from './store'
 
-/** Ringing calls, and calls that hear this desk. For pages without call cards. */
+/** Shows this desk's ringing and answered calls on pages without call cards. */
 const calls = useCalls()
 const rings = (c: CallInfo) => calls.ringing.includes(c)
 const rows = computed(() => [...calls.ringing, ...calls.active.filter((c) => c.state === 'answered')])

@@ -22,41 +22,41 @@ const session = useSession()
 const text = ref('')
 const trunk = ref('')
 const group = ref<Num>(0)
-const half = ref(false)
+const halfDuplex = ref(false)
 
-/** An emergency number comes before a person here with the same digits. */
+/** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
-const meant = computed(() => {
+const matches = computed(() => {
   if (trunk.value || emergency.value) return []
   const [all, site] = [[...record.unitList, ...record.positionList], session.site?.number ?? 0]
-  const whole = exactly(all, text.value, site)
-  const found = whole.length || outside.value ? whole : search(all, text.value, site) // digits are dialled as typed, never completed
+  const exact = exactly(all, text.value, site)
+  const found = exact.length || outside.value ? exact : search(all, text.value, site) // digits are dialled as typed, never completed
   const valid = found.filter((o) => !record.units.get(o.number)?.revoked)
   return valid.length ? valid : found
 })
 const outside = computed(() => outsideNumber(text.value))
-const internal = computed<Num | undefined>(() => (meant.value.length === 1 ? meant.value[0].number : undefined))
-const obstacle = computed(() => {
+const internal = computed<Num | undefined>(() => (matches.value.length === 1 ? matches.value[0].number : undefined))
+const problem = computed(() => {
   if (internal.value || emergency.value) return ''
-  if (meant.value.length) return t('calls.several', { n: meant.value.length })
+  if (matches.value.length) return t('calls.several', { n: matches.value.length })
   if (outside.value.length < 2) return t('calls.nobody')
   return session.has('dial_out') ? '' : t('calls.no_outside')
 })
 
-const there = computed(() => record.unitList.filter((u) => !u.revoked))
+const activeUnits = computed(() => record.unitList.filter((u) => !u.revoked))
 async function dial() {
-  if (obstacle.value) { toast(obstacle.value, 'error'); return }
+  if (problem.value) { toast(problem.value, 'error'); return }
   const kind = internal.value && record.units.get(internal.value)?.kind
   const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
-  const aim = group.value ? { group: group.value } : internal.value && kind !== 'phone' && half.value ? { floor: true } : {}
-  if (await attempt(() => calls.place({ ...target, ...aim }))) text.value = ''
+  const mode = group.value ? { group: group.value } : internal.value && kind !== 'phone' && halfDuplex.value ? { floor: true } : {}
+  if (await attempt(() => calls.place({ ...target, ...mode }))) text.value = ''
 }
 </script>
 
 <template>
   <form class="row" :class="{ full: props.full }" @submit.prevent="dial">
     <input v-model="text" class="grow" data-testid="dial-input" list="units" :placeholder="$t('calls.dial_hint')" :aria-label="$t('calls.dial_hint')" />
-    <NameList id="units" :typed="text" :rows="there" :value="(u) => u.number" />
+    <NameList id="units" :typed="text" :rows="activeUnits" :value="(u) => u.number" />
     <template v-if="props.full">
       <select v-if="session.site?.trunks?.length" v-model="trunk" :aria-label="$t('calls.trunk')">
         <option value="">{{ $t('calls.trunk_auto') }}</option>
@@ -66,7 +66,7 @@ async function dial() {
         <option :value="0">{{ $t('calls.into_none') }}</option>
         <GroupOptions :chosen="group" :before="$t('calls.into')" />
       </select>
-      <label class="inline"><input v-model="half" type="checkbox" />{{ $t('calls.half') }}</label>
+      <label class="inline"><input v-model="halfDuplex" type="checkbox" />{{ $t('calls.half') }}</label>
     </template>
     <button class="primary" data-testid="dial-submit" :disabled="!text.trim()">
       {{ internal

@@ -18,10 +18,10 @@ const busy = ref(false)
 
 const last = computed(() => record.watched.filter((r) => !r.order).sort((a, b) => b.start - a.start)[0])
 const running = computed(() => !!last.value && !last.value.end)
-const of = (r: RollCall, s: RollEntry['state']) => r.called.filter((e) => e.state === s)
+const entriesIn = (r: RollCall, s: RollEntry['state']) => r.called.filter((e) => e.state === s)
 /** People who don't answer come first, because somebody has to look for them. */
-const order: RollEntry['state'][] = ['silent', 'calling', 'waiting', 'answered']
-const called = computed(() => [...(last.value?.called ?? [])].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state) || a.unit - b.unit))
+const stateOrder: RollEntry['state'][] = ['silent', 'calling', 'waiting', 'answered']
+const called = computed(() => [...(last.value?.called ?? [])].sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state) || a.unit - b.unit))
 
 async function start() {
   busy.value = true
@@ -45,7 +45,7 @@ const stop = (r: RollCall) => attempt(() => post(`/roll-calls/${r.id}/stop`, {})
     <template v-if="last">
       <div class="row">
         <b class="grow" data-testid="roll-sum">
-          {{ record.nameOf(last.group) }} · {{ $t('roll.sum', { answered: of(last, 'answered').length, all: last.called.length }) }}
+          {{ record.nameOf(last.group) }} · {{ $t('roll.sum', { answered: entriesIn(last, 'answered').length, all: last.called.length }) }}
         </b>
         <span class="dim">{{ stamp(last.start) }} {{ last.end ? $t(`roll.end.${last.cause ?? 'done'}`) : $t('roll.running') }}</span>
         <button v-if="running" class="small" @click="stop(last)">{{ $t('roll.stop') }}</button>

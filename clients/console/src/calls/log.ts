@@ -10,25 +10,24 @@ const PAGE = 200
 export function useCallLog() {
   const record = useRecord()
   const only = ref<'all' | 'missed'>('all')
-  const rows = ref(PAGE)
-  /** The oldest call is loaded. */
-  const whole = ref(false)
+  const rowLimit = ref(PAGE)
+  const allLoaded = ref(false)
   /** The last call of the last page. The server's missed calls include outgoing ones, which aren't shown. */
   let cursor: ID | undefined
-  watch(only, () => { whole.value = false; rows.value = PAGE; cursor = undefined })
+  watch(only, () => { allLoaded.value = false; rowLimit.value = PAGE; cursor = undefined })
   const log = computed(() => [...record.calls.values()]
     .filter((c) => only.value === 'all' || (c.result === 'missed' && !isOutgoing(c)))
     .sort((a, b) => b.start - a.start)
-    .slice(0, rows.value))
-  const more = computed(() => record.calls.size >= PAGE && !whole.value)
+    .slice(0, rowLimit.value))
+  const more = computed(() => record.calls.size >= PAGE && !allLoaded.value)
   async function older(): Promise<void> {
     const page = await get<List<CallRecord>>(`/calls/log${query({
       limit: PAGE, cursor: cursor ?? log.value.at(-1)?.id, result: only.value === 'missed' ? 'missed' : undefined,
     })}`)
     for (const c of page.items ?? []) if (!record.calls.has(c.id)) record.calls.set(c.id, c)
     cursor = page.items?.at(-1)?.id
-    whole.value = !page.next
-    rows.value = log.value.length + PAGE
+    allLoaded.value = !page.next
+    rowLimit.value = log.value.length + PAGE
   }
   return { only, log, more, older }
 }

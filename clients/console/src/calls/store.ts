@@ -23,8 +23,8 @@ export const useCalls = defineStore('calls', () => {
   const live = reactive(new Map<ID, CallInfo>())
   const muted = ref(false)
   const joined = new Set<ID>()
-  /** The calls that may hear this microphone since it was last unmuted for a new caller. */
-  const met = new Set<ID>()
+  /** The calls that were joined since `muted` was last reset for a new caller. */
+  const callsSharingMute = new Set<ID>()
 
   /** In order of arrival. `since` can't serve for sorting: it changes with the call's state. */
   const list = computed(() => [...live.values()])
@@ -34,8 +34,10 @@ export const useCalls = defineStore('calls', () => {
   const forMe = (c: CallInfo): boolean => !!session.unit && c.to === session.unit && !!c.from && c.by_unit === c.from
   /** This person is a party: they placed or took the call, or it is a private call with them. */
   const mine = (c: CallInfo): boolean => c.by === session.name || (!!session.unit && (c.from === session.unit || (c.to === session.unit && isPrivate(c))))
-  const waiting = computed(() => list.value.filter((c) => (c.state === 'queued' && !placedHere(c)
-    && !(isMyOutgoing(c) && waitsOutside(c))) || (c.state === 'ringing' && !isMyOutgoing(c))
+  /** Calls that wait for an answer, except this person's own outgoing ones. */
+  const waiting = computed(() => list.value.filter((c) =>
+    (c.state === 'queued' && !placedHere(c) && !(isMyOutgoing(c) && waitsOutside(c)))
+    || (c.state === 'ringing' && !isMyOutgoing(c))
     || (c.state === 'dialling' && forMe(c))))
   /**
    * Calls that ring here: in this position's queue, or for this person. A telephone whose emergency call
@@ -59,19 +61,19 @@ export const useCalls = defineStore('calls', () => {
     return c.from_name || (c.from ? record.nameOf(c.from) : c.digits) || '?'
   }
 
-  function take(c: CallInfo): void {
+  function applyUpdate(c: CallInfo): void {
     if (c.state === 'ended' && c.cause === 'node_lost' && mine(c)) toast(i18n.global.t('calls.lost'), 'error')
     if (c.state === 'ended') live.delete(c.id)
     else live.set(c.id, c)
-    follow(c)
+    syncAudio(c)
   }
 
   /** Joins an answered call so that it is heard, and opens the microphone if the call is full-duplex. */
-  function follow(c: CallInfo): void {
+  function syncAudio(c: CallInfo): void {
     const talking = mine(c) && c.state === 'answered' && !!c.talk
     if (talking && !joined.has(c.id)) {
       joined.add(c.id)
-      meet(c)
+      unmuteIfNew(c)
       floor.uses[c.talk!] = { listen: true, selected: false, volume: 1, side: 'both' }
       void floor.join(c.talk!)
     }
@@ -80,48 +82,52 @@ export const useCalls = defineStore('calls', () => {
       floor.leave(talk)
       delete floor.uses[talk]
     }
-    openLine()
+    syncMicrophone()
   }
   /** Unmutes for a new caller. A call that is joined again after a move to another node stays muted. */
-  function meet(c: CallInfo): void {
-    const goesOn = met.has(c.id) || list.value.some((o) => met.has(o.id) && mine(o) && (o.state === 'answered' || o.state === 'held'))
-    if (!goesOn) { met.clear(); muted.value = false }
-    met.add(c.id)
+  function unmuteIfNew(c: CallInfo): void {
+    const keepMute = callsSharingMute.has(c.id)
+      || list.value.some((o) => callsSharingMute.has(o.id) && mine(o) && (o.state === 'answered' || o.state === 'held'))
+    if (!keepMute) { callsSharingMute.clear(); muted.value = false }
+    callsSharingMute.add(c.id)
   }
-  function openLine(): void {
+  function syncMicrophone(): void {
     floor.setOpenLine(!muted.value && list.value.some((c) => mine(c) && c.state === 'answered' && !c.floor && !!c.talk))
   }
 
-  async function act(id: ID, verb: 'answer' | 'hang' | 'hold' | 'resume'
-    | 'pickup' | 'transfer' | 'admit' | 'dismiss', body: object = {}): Promise<CallInfo | undefined> {
-    const into = live.get(id)
+  async function act(
+    id: ID,
+    verb: 'answer' | 'hang' | 'hold' | 'resume' | 'pickup' | 'transfer' | 'admit' | 'dismiss',
+    body: object = {},
+  ): Promise<CallInfo | undefined> {
+    const call = live.get(id)
     const reply = await post<CallInfo | undefined>(`/calls/${id}/${verb}`, body)
-    if (verb === 'answer' && into?.group && forMe(into)) report(into.group)
+    if (verb === 'answer' && call?.group && forMe(call)) selectRollCallGroup(call.group)
     return reply
   }
   /** After answering a roll-call, this person speaks in its group, if they may listen there. */
-  function report(group: Num): void {
+  function selectRollCallGroup(group: Num): void {
     if (record.groups.has(group)) floor.select(String(group), true, true)
     toast(i18n.global.t(record.groups.has(group) ? 'people.report' : 'people.reported'))
   }
   const place = (p: Placing) => post<CallInfo>('/calls', p)
 
   /** Calls with an event since the list was last requested. The event is newer than the list. */
-  let told = new Set<ID>()
+  let updatedByEvent = new Set<ID>()
   async function load(): Promise<void> {
-    const since = told = new Set()
+    const thisRequest = updatedByEvent = new Set()
     try {
       const calls = await all<CallInfo>('/calls')
-      if (since !== told) return // the list was requested again, or the link broke
-      for (const id of [...live.keys()]) if (!told.has(id)) live.delete(id)
-      for (const c of calls.sort((a, b) => a.since - b.since)) if (!told.has(c.id)) take(c)
+      if (thisRequest !== updatedByEvent) return // the list was requested again, or the link broke
+      for (const id of [...live.keys()]) if (!updatedByEvent.has(id)) live.delete(id)
+      for (const c of calls.sort((a, b) => a.since - b.since)) if (!updatedByEvent.has(c.id)) applyUpdate(c)
     } catch { /* every change comes as an event, too */ }
   }
 
-  link.on('call', (m) => { const c = m as unknown as CallInfo; told.add(c.id); take(c) })
+  link.on('call', (m) => { const c = m as unknown as CallInfo; updatedByEvent.add(c.id); applyUpdate(c) })
   link.on('up', () => void load())
-  link.on('down', () => { told = new Set(); live.clear(); joined.clear(); floor.setOpenLine(false) })
-  watch(muted, openLine)
+  link.on('down', () => { updatedByEvent = new Set(); live.clear(); joined.clear(); floor.setOpenLine(false) })
+  watch(muted, syncMicrophone)
   ringWhile(() => ringing.value.length > 0)
 
   return { live, list, waiting, ringing, active, missed, muted, mine, partyOf, waitsOutside, act, place, load }

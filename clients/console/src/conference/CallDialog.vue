@@ -16,6 +16,7 @@ const record = useRecord()
 const units = ref<Num[]>([])
 const number = ref('')
 async function call() {
+  // An emergency number that was entered in the unit picker is dialled as an outside number.
   const outside = units.value.find((n) => session.site?.emergency?.[n] && !record.units.has(n))
   const text = number.value.trim() || (outside ? String(outside) : '')
   const typed = text ? { number: text, trunk: session.site?.trunks?.[0] } : {}

@@ -8,9 +8,9 @@ import { useConference } from './store'
 const conference = useConference()
 const video = useVideo()
 const inside = computed(() => !!conference.current && !conference.current.end && conference.isIn(conference.current))
-let letGo = (): void => undefined
-onMounted(() => { letGo = video.follow(); if (conference.now) conference.show(conference.now) })
-onUnmounted(() => letGo())
+let stopFollowing = (): void => undefined
+onMounted(() => { stopFollowing = video.follow(); if (conference.now) conference.show(conference.now) })
+onUnmounted(() => stopFollowing())
 </script>
 
 <template><HallView v-if="inside && conference.current" :conference="conference.current" /><LobbyView v-else /></template>

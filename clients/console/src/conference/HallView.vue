@@ -18,24 +18,25 @@ import ShowDialog from './ShowDialog.vue'
 import StageView from './StageView.vue'
 import { useConference } from './store'
 
+/** A running conference as a participant sees it: video, controls, people and minutes. */
 const props = defineProps<{ conference: Conference }>()
 const store = useConference()
 const record = useRecord()
 const film = useFilm()
-const others = useSites()
+const sites = useSites()
 const { t } = useI18n()
-const calling = ref(false)
-const showing = ref(false)
+const callDialogOpen = ref(false)
+const showDialogOpen = ref(false)
 const decision = ref('')
 const c = computed(() => props.conference)
-const there = computed(() => store.persons.filter((p) => p.there).length)
+const presentCount = computed(() => store.persons.filter((p) => p.there).length)
 const act = (act: Act, more: object = {}) => attempt(() => store.act(c.value, { act, ...more }))
 async function end() { if (await ask(t('conference.end_sure', { name: c.value.name }), t('conference.end'), true)) await act('end') }
 async function decide() { const text = decision.value.trim(); if (text && await act('decide', { text })) decision.value = '' }
 /** Whether this conference sees the camera or screen. One that others already see can be shared here, too. */
-const filmed = (what: What) => film.films.get(what)?.groups.includes(c.value.group) === true
-async function turn(what: What) {
-  if (filmed(what)) { film.withdraw(c.value.group, what); return }
+const isShared = (what: What) => film.films.get(what)?.groups.includes(c.value.group) === true
+async function toggleSharing(what: What) {
+  if (isShared(what)) { film.withdraw(c.value.group, what); return }
   try { await film.share(what, c.value.group) } catch (err) { const why = filmFault(what, err); if (why) toast(why, 'error') }
 }
 </script>
@@ -47,7 +48,7 @@ async function turn(what: What) {
       <span class="chip" :class="{ on: store.leads && c.chair }">
         {{ c.chair ? (store.me?.chair ? $t('conference.yours') : $t('conference.chair_is', { name: record.nameOf(c.chair) })) : $t('conference.no_chair') }}
       </span>
-      <span class="dim">{{ $t('conference.there', { n: there }) }} · {{ $t('conference.since', { t: span(now - c.start) }) }}</span>
+      <span class="dim">{{ $t('conference.there', { n: presentCount }) }} · {{ $t('conference.since', { t: span(now - c.start) }) }}</span>
       <span class="grow"></span>
       <template v-if="store.leads">
         <button
@@ -62,13 +63,13 @@ async function turn(what: What) {
         >
           {{ c.locked.on ? $t('conference.locked') : $t('conference.lock') }}
         </button>
-        <button class="small" data-testid="conference-show" @click="showing = true">{{ $t('conference.show') }}</button>
+        <button class="small" data-testid="conference-show" @click="showDialogOpen = true">{{ $t('conference.show') }}</button>
       </template>
       <button class="small" data-testid="conference-leave" @click="store.leave(c)">{{ $t('conference.leave') }}</button>
       <button v-if="store.leads" class="small danger" data-testid="conference-end" @click="end">{{ $t('conference.end') }}</button>
     </header>
     <p v-if="c.away?.length" class="verdict warn" role="status" data-testid="conference-away">
-      {{ $t('conference.alone', { sites: c.away.map((s) => others.nameOf(s)).join('、') }) }}
+      {{ $t('conference.alone', { sites: c.away.map((s) => sites.nameOf(s)).join('、') }) }}
     </p>
     <div class="body">
       <div class="left">
@@ -85,18 +86,18 @@ async function turn(what: What) {
           >
             <Icon name="hand" /> {{ store.me?.hand.on ? $t('conference.hand_up') : $t('conference.ask_word') }}
           </button>
-          <button :class="{ on: filmed('camera') }" data-testid="conference-camera" @click="turn('camera')">
-            <Icon name="camera" /> {{ filmed('camera') ? $t('conference.camera_off') : $t('conference.camera') }}
+          <button :class="{ on: isShared('camera') }" data-testid="conference-camera" @click="toggleSharing('camera')">
+            <Icon name="camera" /> {{ isShared('camera') ? $t('conference.camera_off') : $t('conference.camera') }}
           </button>
-          <button :class="{ on: filmed('screen') }" data-testid="conference-screen" @click="turn('screen')">
-            <Icon name="screen" /> {{ filmed('screen') ? $t('conference.screen_off') : $t('conference.screen') }}
+          <button :class="{ on: isShared('screen') }" data-testid="conference-screen" @click="toggleSharing('screen')">
+            <Icon name="screen" /> {{ isShared('screen') ? $t('conference.screen_off') : $t('conference.screen') }}
           </button>
         </div>
       </div>
       <aside class="panel col">
         <div class="row">
           <h3 class="grow">{{ $t('conference.people') }}</h3>
-          <button v-if="store.leads" class="small primary" data-testid="conference-call" @click="calling = true">{{ $t('conference.call') }}</button>
+          <button v-if="store.leads" class="small primary" data-testid="conference-call" @click="callDialogOpen = true">{{ $t('conference.call') }}</button>
         </div>
         <ul class="people scroll"><PersonRow v-for="p in store.persons" :key="p.who" :conference="c" :person="p" /></ul>
         <h3>{{ $t('conference.minutes') }}</h3>
@@ -107,8 +108,8 @@ async function turn(what: What) {
         </form>
       </aside>
     </div>
-    <CallDialog v-if="calling" :conference="c" @close="calling = false" />
-    <ShowDialog v-if="showing" :conference="c" @close="showing = false" />
+    <CallDialog v-if="callDialogOpen" :conference="c" @close="callDialogOpen = false" />
+    <ShowDialog v-if="showDialogOpen" :conference="c" @close="showDialogOpen = false" />
   </div>
 </template>
 

@@ -20,16 +20,16 @@ const session = useSession()
 const opening = ref(false)
 const bursts = ref<Burst[]>([])
 const past = computed(() => conference.all.filter((c) => c.end))
-const looked = computed(() => (conference.current?.end ? conference.current : undefined))
-watch(looked, async (c) => {
+const selectedPast = computed(() => (conference.current?.end ? conference.current : undefined))
+watch(selectedPast, async (c) => {
   bursts.value = []
   if (c) bursts.value = (await record.loadBursts({
     group: c.group, from: c.start, to: c.end, limit: 1000,
   }, Infinity).catch(() => [])).sort((a, b) => a.start - b.start)
 }, { immediate: true })
-const people = computed(() => (looked.value ? conference.attendees(looked.value).filter((a) => a.stays.length) : []))
+const people = computed(() => (selectedPast.value ? conference.attendees(selectedPast.value).filter((a) => a.stays.length) : []))
 const print = () => window.print()
-const there = (id: string) => [...record.attendees.values()].filter((a) => a.conference === id && isThere(a)).length
+const countPresent = (id: string) => [...record.attendees.values()].filter((a) => a.conference === id && isThere(a)).length
 </script>
 
 <template>
@@ -46,7 +46,8 @@ const there = (id: string) => [...record.attendees.values()].filter((a) => a.con
           <small>
             {{ c.chair
               ? $t('conference.chair_is', { name: record.nameOf(c.chair) })
-              : $t('conference.no_chair') }} · {{ $t('conference.there', { n: there(c.id) }) }} · {{ $t('conference.since', { t: span(now - c.start) }) }}
+              : $t('conference.no_chair') }} · {{ $t('conference.there', { n: countPresent(c.id) }) }} ·
+              {{ $t('conference.since', { t: span(now - c.start) }) }}
           </small>
         </div>
         <button class="primary" data-testid="conference-join" @click="attempt(() => conference.enter(c))">{{ $t('conference.join') }}</button>
@@ -54,7 +55,7 @@ const there = (id: string) => [...record.attendees.values()].filter((a) => a.con
       <h2>{{ $t('conference.past') }}</h2>
       <p v-if="!past.length" class="dim">{{ $t('conference.none_past') }}</p>
       <div class="scroll">
-        <button v-for="c in past" :key="c.id" class="one plain" :class="{ on: looked?.id === c.id }" @click="conference.show(c)">
+        <button v-for="c in past" :key="c.id" class="one plain" :class="{ on: selectedPast?.id === c.id }" @click="conference.show(c)">
           <span class="grow">
             <b>{{ c.name }}</b>
             <small>{{ stamp(c.start) }} · {{ $t('conference.lasted', { t: span((c.end ?? c.start) - c.start) }) }} · {{ record.personOf(c.by) }}</small>
@@ -62,13 +63,13 @@ const there = (id: string) => [...record.attendees.values()].filter((a) => a.con
         </button>
       </div>
     </section>
-    <section v-if="looked" class="panel col">
+    <section v-if="selectedPast" class="panel col">
       <div class="row">
-        <h2 class="grow">{{ looked.name }} <small class="dim">{{ stamp(looked.start) }}</small></h2>
+        <h2 class="grow">{{ selectedPast.name }} <small class="dim">{{ stamp(selectedPast.start) }}</small></h2>
         <button class="small noprint" data-testid="conference-print" @click="print"><Icon name="print" /> {{ $t('conference.print') }}</button>
       </div>
       <p class="dim">{{ people.map((a) => a.name).join('、') }}</p>
-      <MinutesList :conference="looked" class="half" />
+      <MinutesList :conference="selectedPast" class="half" />
       <h3 class="noprint">{{ $t('conference.recording') }}</h3>
       <div class="scroll half noprint">
         <LongList v-slot="{ row: b }" :rows="bursts" :by="(b) => b.id" :step="8"><BurstRow :burst="b" compact :next="undefined" /></LongList>

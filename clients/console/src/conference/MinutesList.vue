@@ -10,7 +10,7 @@ import { useConference } from './store'
 const props = defineProps<{ conference: Conference }>()
 const store = useConference()
 const record = useRecord()
-const others = useSites()
+const sites = useSites()
 const people = computed(() => store.attendees(props.conference))
 const names = computed(() => new Map(people.value.map((a) => [a.who, a.name])))
 const lines = computed(() => story(store.minutes(props.conference), people.value))
@@ -32,7 +32,7 @@ const nameOf = (who: string) => names.value.get(who) ?? (/^\d+$/.test(who) ? rec
       <span v-if="l.text && (l.kind === 'decide' || l.kind === 'note')">
         <b v-if="l.kind === 'decide'">{{ $t('conference.act.decide') }}：</b>{{ l.text }} <small class="dim">{{ record.personOf(l.by) }}</small>
       </span>
-      <span v-else>{{ $t(`conference.act.${l.kind}`, { who: l.kind.endsWith('away') ? others.nameOf(Number(l.who)) : l.text || nameOf(l.who) }) }}</span>
+      <span v-else>{{ $t(`conference.act.${l.kind}`, { who: l.kind.endsWith('away') ? sites.nameOf(Number(l.who)) : l.text || nameOf(l.who) }) }}</span>
     </li>
     <li v-if="!lines.length" class="dim">{{ $t('conference.no_minutes') }}</li>
   </ol>

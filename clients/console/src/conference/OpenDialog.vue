@@ -12,21 +12,21 @@ import { useConference } from './store'
 const emit = defineEmits<{ close: [] }>()
 const record = useRecord()
 const conference = useConference()
-const others = useSites()
+const siteStore = useSites()
 const name = ref('')
-const line = ref<Num[]>([])
+const chairSuccession = ref<Num[]>([])
 const picked = ref<Num[]>([])
 const sites = ref<number[]>([])
 const busy = ref(false)
-onMounted(() => { if (!others.loaded) void others.load() })
-const partners = computed(() => others.list.filter((s) => s.state !== 'expelled'))
+onMounted(() => { if (!siteStore.loaded) void siteStore.load() })
+const partners = computed(() => siteStore.list.filter((s) => s.state !== 'expelled'))
 
 async function create() {
   busy.value = true
   const units = picked.value.filter((n) => record.units.has(n))
   const groups = picked.value.filter((n) => record.groups.has(n))
   const done = await attempt(async () => {
-    const c = await post<Conference>('/conferences', { name: name.value.trim(), line: line.value, units, groups, sites: sites.value })
+    const c = await post<Conference>('/conferences', { name: name.value.trim(), line: chairSuccession.value, units, groups, sites: sites.value })
     if (!record.conferences.has(c.id)) record.conferences.set(c.id, c) // an event may have brought a newer version
     await conference.enter(c)
   })
@@ -43,7 +43,7 @@ async function create() {
         <input v-model="name" required autofocus maxlength="40" data-testid="conference-name" :placeholder="$t('conference.name_hint')" />
       </label>
       <div class="field"><span>{{ $t('conference.who') }}</span><NumberPicker v-model="picked" :kinds="['unit', 'group']" /></div>
-      <details><summary>{{ $t('conference.line') }}</summary><NumberPicker v-model="line" :kinds="['unit']" /></details>
+      <details><summary>{{ $t('conference.line') }}</summary><NumberPicker v-model="chairSuccession" :kinds="['unit']" /></details>
       <div v-if="partners.length" class="field">
         <span>{{ $t('conference.sites') }}</span>
         <div class="row">

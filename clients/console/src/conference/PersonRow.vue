@@ -13,11 +13,18 @@ const store = useConference()
 const { t } = useI18n()
 const act = (act: Act, on = false) =>
   attempt(() => store.act(props.conference, { act, on, who: props.person.who }))
-async function remove() { if (await ask(t('conference.remove_sure', { name: props.person.name }), t('conference.remove'), true)) await act('remove', true) }
-async function lead() { if (await ask(t('conference.lead_sure', { name: props.person.name }), t('conference.lead'))) {
-  await attempt(() => store.act(props.conference, { act: 'lead', units: [props.person.unit!] }))
-} }
-const again = () => attempt(() => store.act(props.conference, { act: 'call', units: [props.person.unit!] }))
+async function remove() {
+  if (await ask(t('conference.remove_sure', { name: props.person.name }), t('conference.remove'), true)) {
+    await act('remove', true)
+  }
+}
+/** Makes this person the chair. */
+async function lead() {
+  if (await ask(t('conference.lead_sure', { name: props.person.name }), t('conference.lead'))) {
+    await attempt(() => store.act(props.conference, { act: 'lead', units: [props.person.unit!] }))
+  }
+}
+const callAgain = () => attempt(() => store.act(props.conference, { act: 'call', units: [props.person.unit!] }))
 </script>
 
 <template>
@@ -52,7 +59,7 @@ const again = () => attempt(() => store.act(props.conference, { act: 'call', uni
         <button v-if="person.unit && person.via === 'console'" class="small more" @click="lead">{{ $t('conference.lead') }}</button>
         <button class="small more" data-testid="person-remove" @click="remove">{{ $t('conference.remove') }}</button>
       </template>
-      <button v-else-if="!person.there && person.unit" class="small" @click="again">{{ $t('conference.again') }}</button>
+      <button v-else-if="!person.there && person.unit" class="small" @click="callAgain">{{ $t('conference.again') }}</button>
     </span>
   </li>
 </template>

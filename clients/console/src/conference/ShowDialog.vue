@@ -6,6 +6,7 @@ import { useVideo } from '../video/store'
 import type { Conference, ID } from '../wire/types'
 import { useConference } from './store'
 
+/** Lets the chair choose the video sources that the conference sees. */
 const props = defineProps<{ conference: Conference }>()
 const emit = defineEmits<{ close: [] }>()
 const store = useConference()
@@ -15,14 +16,14 @@ const found = computed(() => [
   ...video.sources.values(),
 ].filter((s) => s.online && [s.name, s.folder, ...(s.numbers ?? [])].join(' ').toLowerCase().includes(text.value.trim().toLowerCase())).slice(0, 40))
 const shown = (id: ID) => props.conference.sources.includes(id)
-const turn = (id: ID) => attempt(() => store.act(props.conference, { act: 'show', source: id, on: !shown(id) }))
+const toggle = (id: ID) => attempt(() => store.act(props.conference, { act: 'show', source: id, on: !shown(id) }))
 </script>
 
 <template>
   <Modal :title="$t('conference.show_title')" @close="emit('close')">
     <input v-model="text" class="find" autofocus :placeholder="$t('video.find')" />
     <div class="list">
-      <button v-for="s in found" :key="s.id" :class="{ on: shown(s.id) }" @click="turn(s.id)">
+      <button v-for="s in found" :key="s.id" :class="{ on: shown(s.id) }" @click="toggle(s.id)">
         {{ s.name }} <small class="dim">{{ $t(`video.kind.${s.kind}`) }}</small>
       </button>
       <p v-if="!found.length" class="dim">{{ $t('video.nothing_found') }}</p>

@@ -12,11 +12,11 @@ import { useConference } from './store'
 const store = useConference()
 const { t } = useI18n()
 const record = useRecord()
-const held = ref<ID>('')
-const shown = computed(() => stage(store.shots, held.value))
+const pinned = ref<ID>('')
+const shown = computed(() => stage(store.shots, pinned.value))
 const large = computed(() => shown.value.large)
-const button = (id: ID) => ({ role: 'button', tabindex: 0, title: t(held.value === id ? 'conference.follow' : 'conference.hold') })
-const hold = (id: ID) => { held.value = held.value === id ? '' : id }
+const buttonAttrs = (id: ID) => ({ role: 'button', tabindex: 0, title: t(pinned.value === id ? 'conference.follow' : 'conference.hold') })
+const togglePin = (id: ID) => { pinned.value = pinned.value === id ? '' : id }
 const speaking = computed(() => store.persons.filter((p) => p.speaks))
 const name = computed(() => store.speakerName || speaking.value[0]?.name || '')
 </script>
@@ -24,20 +24,22 @@ const name = computed(() => store.speakerName || speaking.value[0]?.name || '')
 <template>
   <section class="stage" :class="{ bare: !large }" data-testid="conference-stage" :data-speaker="store.state?.talker ?? ''">
     <div
-      class="large night" :class="{ held: large?.id === held }" v-bind="large && button(large.id)" data-testid="stage-large" @click="large && hold(large.id)"
-      @keydown.enter="large && hold(large.id)"
+      class="large night" :class="{ held: large?.id === pinned }" v-bind="large && buttonAttrs(large.id)"
+      data-testid="stage-large" @click="large && togglePin(large.id)"
+      @keydown.enter="large && togglePin(large.id)"
     >
       <Picture v-if="large" :source="large.id" :name="large.name" />
       <div v-else class="voice">
         <Icon name="speak" :class="{ pulse: speaking.length }" /><b>{{ name || $t('conference.nobody') }}</b>
         <small>{{ $t('conference.no_pictures') }}</small>
       </div>
-      <span v-if="large?.id === held" class="chip on mark"><Icon name="pin" /> {{ $t('conference.follow') }}</span>
+      <span v-if="large?.id === pinned" class="chip on mark"><Icon name="pin" /> {{ $t('conference.follow') }}</span>
     </div>
     <div v-if="shown.small.length" class="small-ones">
       <div
-        v-for="s in shown.small" :key="s.id" class="small-one" :class="{ speaks: s.unit && speaking.some((p) => p.unit === s.unit) }" v-bind="button(s.id)"
-        :data-testid="`stage-${s.id}`" @click="hold(s.id)" @keydown.enter="hold(s.id)"
+        v-for="s in shown.small" :key="s.id" class="small-one"
+        :class="{ speaks: s.unit && speaking.some((p) => p.unit === s.unit) }" v-bind="buttonAttrs(s.id)"
+        :data-testid="`stage-${s.id}`" @click="togglePin(s.id)" @keydown.enter="togglePin(s.id)"
       >
         <Picture :source="s.id" :name="s.name" />
       </div>

@@ -3,7 +3,7 @@ import type { Badge } from '../ui/page'
 import { isShown } from '../ui/view'
 import { useConference } from './store'
 
-/** Counts the conferences that call this desk, or else recalls its own while another page is shown. */
+/** Counts the conferences that call this desk. If none does, shows 1 for a joined conference that isn't in view. */
 export function useConferenceBadge(): Badge {
   const conference = useConference()
   return computed(() => ({

@@ -15,14 +15,14 @@ export const useCalled = defineStore('called', () => {
   const conference = useConference()
   const session = useSession()
   /** Postponed calls by the time of the call. A new call is shown again. */
-  const later = reactive(new Map<ID, number>())
+  const postponed = reactive(new Map<ID, number>())
   const calledAt = (c: Conference): number => conference.attendees(c).find((a) => a.who === personOf(session.unit, session.name))?.called ?? 0
   /** The person who opens a conference is called as well, but is already on the way in. */
-  const opens = (c: Conference): boolean => c.by === session.name && calledAt(c) === c.start
-  const list = computed(() => conference.calling.filter((c) => later.get(c.id) !== calledAt(c) && !opens(c)))
-  function putOff(c: Conference): void { later.set(c.id, calledAt(c)) }
+  const isOpener = (c: Conference): boolean => c.by === session.name && calledAt(c) === c.start
+  const list = computed(() => conference.calling.filter((c) => postponed.get(c.id) !== calledAt(c) && !isOpener(c)))
+  function putOff(c: Conference): void { postponed.set(c.id, calledAt(c)) }
 
   ringWhile(() => list.value.some((c) => now.value - calledAt(c) < RING_MS))
-  session.whenOther(() => later.clear())
+  session.whenOther(() => postponed.clear())
   return { list, putOff }
 })

@@ -8,6 +8,7 @@ export function isSilent(c: Conference, a: Attendee): boolean {
   if (a.unit && a.unit === c.chair) return false
   return (c.quiet.at ?? 0) > (a.muted.at ?? 0) ? c.quiet.on : a.muted.on
 }
+/** The key of an attendee (Attendee.who): the unit's number, or "~name" for somebody without a unit. */
 export const personOf = (unit: Num | undefined, name: string): string => (unit ? String(unit) : `~${name}`)
 export const mayLead = (c: Conference, unit: Num, user: string, dispatcher: boolean): boolean =>
   (!!c.chair && c.chair === unit) || c.by === user || (!c.chair && dispatcher)
@@ -25,8 +26,10 @@ export function people(c: Conference, all: Attendee[], seats: SeatInfo[]): Perso
 export interface Line { at: number; kind: string; who: string; text?: string; by?: string }
 /** The minutes, with arrivals and departures, in order of time. */
 export function story(minutes: Minute[], all: Attendee[]): Line[] {
-  const off: Record<string, string> = { lock: 'unlock', quiet: 'unquiet', mute: 'unmute', remove: 'unremove', show: 'unshow', away: 'unaway' }
-  const lines: Line[] = minutes.map((m) => ({ at: m.at, kind: !m.on && off[m.kind] ? off[m.kind] : m.kind, who: m.who ?? '', text: m.text, by: m.by }))
+  const opposite: Record<string, string> = { lock: 'unlock', quiet: 'unquiet', mute: 'unmute', remove: 'unremove', show: 'unshow', away: 'unaway' }
+  const lines: Line[] = minutes.map((m) => ({
+    at: m.at, kind: !m.on && opposite[m.kind] ? opposite[m.kind] : m.kind, who: m.who ?? '', text: m.text, by: m.by,
+  }))
   for (const a of all) for (const s of a.stays) {
     lines.push({ at: s.came, kind: 'came', who: a.who })
     if (s.left) lines.push({ at: s.left, kind: 'went', who: a.who })
@@ -39,14 +42,14 @@ export function story(minutes: Minute[], all: Attendee[]): Line[] {
  * is shown only while its person takes part.
  */
 export function pictures(c: Conference, sources: VideoSource[], there: Num[], speaker: Num): VideoSource[] {
-  const sits = (s: VideoSource) => (s.kind !== 'console' && s.kind !== 'screen') || (!!s.unit && there.includes(s.unit))
-  const own = sources.filter((s) => s.online && (c.sources.includes(s.id) || (s.groups?.includes(c.group) && sits(s))))
+  const ownerPresent = (s: VideoSource) => (s.kind !== 'console' && s.kind !== 'screen') || (!!s.unit && there.includes(s.unit))
+  const visible = sources.filter((s) => s.online && (c.sources.includes(s.id) || (s.groups?.includes(c.group) && ownerPresent(s))))
   const rank = (s: VideoSource) => (s.kind === 'screen' ? 0 : s.unit && s.unit === speaker ? 1 : c.sources.includes(s.id) ? 2 : 3)
-  return own.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name)).slice(0, 9)
+  return visible.sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name)).slice(0, 9)
 }
 
 /** Chooses the large picture: the pinned one if it still exists, else the first. */
-export function stage(shots: VideoSource[], held: ID): { large?: VideoSource; small: VideoSource[] } {
-  const large = shots.find((s) => s.id === held) ?? shots[0]
+export function stage(shots: VideoSource[], pinned: ID): { large?: VideoSource; small: VideoSource[] } {
+  const large = shots.find((s) => s.id === pinned) ?? shots[0]
   return { large, small: shots.filter((s) => s !== large) }
 }

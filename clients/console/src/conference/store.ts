@@ -27,9 +27,11 @@ export const useConference = defineStore('conference', () => {
   const entering = ref(false)
 
   const all = computed(() => [...record.conferences.values()].sort((a, b) => b.start - a.start))
+  /** The running conferences. */
   const held = computed(() => all.value.filter((c) => !c.end))
   const talkOf = (c: Conference) => floor.numberTalk(c.group)
   const isIn = (c: Conference) => !c.end && floor.use(talkOf(c)).listen
+  /** The conference that this page has joined. */
   const now = computed(() => held.value.find(isIn))
   const current = computed(() => record.conferences.get(shown.value))
   const attendees = (c: Conference): Attendee[] => [...record.attendees.values()].filter((a) => a.conference === c.id)
@@ -43,6 +45,7 @@ export const useConference = defineStore('conference', () => {
   const speaker = ref<Num>(0)
   const speakerName = computed(() => state.value?.name ?? '')
   watch(() => state.value?.talker, (n) => { if (n) speaker.value = n })
+  /** The video sources on the stage. */
   const shots = computed(() => (current.value && isIn(current.value)
     ? pictures(current.value, [...video.sources.values()], persons.value.filter((p) => p.there).map((p) => p.unit ?? 0), speaker.value)
     : []))
@@ -50,16 +53,16 @@ export const useConference = defineStore('conference', () => {
   const calling = computed(() => held.value.filter((c) => !isIn(c)
     && attendees(c).some((a) => a.unit === session.unit && !!a.called && !a.removed.on && !isThere(a) && !a.stays.some((s) => s.came > a.called!))))
 
-  /** The number of the last event about each object. Answers requested before it are older. */
-  const told = new Map<string, number>()
-  let events = 0
-  record.watch((ev) => { if (ev.type === 'conference' || ev.type === 'attendee') told.set(ev.key, ++events) })
+  /** The sequence number of each object's last event. A reply that was requested before that event is stale. */
+  const lastEventSeq = new Map<string, number>()
+  let eventSeq = 0
+  record.watch((ev) => { if (ev.type === 'conference' || ev.type === 'attendee') lastEventSeq.set(ev.key, ++eventSeq) })
   async function load(c: Conference): Promise<void> {
-    const asked = events
-    const older = (key: string) => (told.get(key) ?? 0) > asked
+    const seqAtRequest = eventSeq
+    const isStale = (key: string) => (lastEventSeq.get(key) ?? 0) > seqAtRequest
     const info = await get<ConferenceInfo>(`/conferences/${c.id}`)
-    if (!older(c.id)) record.conferences.set(c.id, info.conference)
-    for (const a of info.attendees) if (!older(`${a.conference}/${a.who}`)) record.attendees.set(`${a.conference}/${a.who}`, a)
+    if (!isStale(c.id)) record.conferences.set(c.id, info.conference)
+    for (const a of info.attendees) if (!isStale(`${a.conference}/${a.who}`)) record.attendees.set(`${a.conference}/${a.who}`, a)
     for (const m of info.minutes) record.minutes.set(m.id, m)
   }
   function show(c: Conference): void { shown.value = c.id; void load(c).catch(() => undefined) }
@@ -90,10 +93,10 @@ export const useConference = defineStore('conference', () => {
   }
   const act = (c: Conference, d: ConferenceDeed) => post<Conference>(`/conferences/${c.id}/acts`, d)
 
-  const word = new Word((a) => a.conference === now.value?.id && isMe(a), () => openMic(false))
+  const turnNotifier = new Word((a) => a.conference === now.value?.id && isMe(a), () => openMic(false))
   watch(() => me.value?.silent, (silent) => { if (silent && mic.value) openMic(false) }) // muted while this page was away
 
-  session.whenOther(() => { shown.value = ''; mic.value = false; word.forget() })
+  session.whenOther(() => { shown.value = ''; mic.value = false; turnNotifier.forget() })
   // The server doesn't expect an open microphone after the next log-in.
   watch(() => session.phase, (p) => { if (p !== 'ready') openMic(false) })
   /** At another node the page joins again and restores the microphone. */
@@ -102,10 +105,10 @@ export const useConference = defineStore('conference', () => {
     const i = m as unknown as Indication
     const c = held.value.find((x) => talkOf(x) === i.talk) ?? (current.value && talkOf(current.value) === i.talk ? current.value : undefined)
     if (!c) return
-    word.take(i)
-    if (i.kind === 'ended') out(c, i.cause)
+    turnNotifier.take(i)
+    if (i.kind === 'ended') handleEjection(c, i.cause)
   })
-  function out(c: Conference, cause: unknown): void {
+  function handleEjection(c: Conference, cause: unknown): void {
     openMic(false)
     film.withdraw(c.group)
     floor.change(talkOf(c), { listen: false, selected: false })
@@ -117,12 +120,17 @@ export const useConference = defineStore('conference', () => {
    * are ignored: a node that is behind may wrongly report a conference as over.
    */
   watch(() => (now.value && !entering.value ? floor.refused.get(talkOf(now.value)) : undefined), (why) => {
-    if (now.value && (why === 'removed' || why === 'conference_locked' || why === 'not_a_member')) out(now.value, why)
+    if (now.value && (why === 'removed' || why === 'conference_locked' || why === 'not_a_member')) handleEjection(now.value, why)
   })
   watch(() => held.value.map((c) => c.id).join(), () => {
     for (const c of held.value) if (c.id !== shown.value) void load(c).catch(() => undefined) // to learn who takes part, and whether this person is called
     // It ended while this page was away.
-    for (const c of all.value) if (c.end && floor.use(talkOf(c)).listen) { floor.change(talkOf(c), { listen: false, selected: false }); film.withdraw(c.group) }
+    for (const c of all.value) {
+      if (c.end && floor.use(talkOf(c)).listen) {
+        floor.change(talkOf(c), { listen: false, selected: false })
+        film.withdraw(c.group)
+      }
+    }
     const c = now.value
     if (c && !shown.value) { show(c); openMic(false) } // the page was reloaded
   })

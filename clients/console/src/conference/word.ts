@@ -4,22 +4,23 @@ import { toast } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import type { Attendee, Indication } from '../wire/types'
 
-/** The chair grants the floor by two changes, which can arrive in either order within this time. */
-const WORD_MS = 3000
+/** The chair grants the floor by unmuting and by lowering the hand. Both arrive within this time, in either order. */
+const GRANT_WINDOW_MS = 3000
 
 /**
  * Tells this person when it is their turn to speak. Unmuting by the chair doesn't open the microphone, so the
- * person has to be told. here: whether an attendee is this person in the joined conference.
+ * person has to be told.
  */
 export class Word {
   private asks = false // the hand was up at the last event
-  private given = 0
+  private given = 0 // when the person was last told to speak
 
-  constructor(here: (a: Attendee) => boolean, private shut: () => void) {
+  /** `isMe` recognises this person in the joined conference. `shut` closes the microphone. */
+  constructor(isMe: (a: Attendee) => boolean, private shut: () => void) {
     // If the person wasn't muted, the only sign is that the chair lowers the raised hand.
     useRecord().watch((ev) => {
       const a = ev.type === 'attendee' ? ev.data : undefined
-      if (!a || !here(a)) return
+      if (!a || !isMe(a)) return
       if (this.asks && !a.hand.on && !a.muted.on && a.muted.at === a.hand.at) this.give()
       this.asks = a.hand.on
     })
@@ -30,14 +31,15 @@ export class Word {
     const { t } = i18n.global
     if (i.kind === 'revoked' && i.cause === 'muted') { this.shut(); toast(t('conference.muted_you'), 'warn') }
     if (i.kind !== 'granted' || i.cause !== 'unmuted') return
-    if (this.asks || Date.now() - this.given < WORD_MS) this.give()
+    if (this.asks || Date.now() - this.given < GRANT_WINDOW_MS) this.give()
     else toast(t('conference.unmuted_you'))
   }
   forget(): void { this.asks = false }
 
+  /** Announces the turn with a tone and a toast, once for each grant. */
   private give(): void {
     this.asks = false
-    if (Date.now() - this.given < WORD_MS) return
+    if (Date.now() - this.given < GRANT_WINDOW_MS) return
     this.given = Date.now()
     useVoice().tones.sound('grant')
     toast(i18n.global.t('conference.your_word'), 'info', 15000)

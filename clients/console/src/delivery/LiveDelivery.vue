@@ -10,18 +10,18 @@ const props = defineProps<{ id: ID }>()
 const deliveries = useDeliveries()
 const box = ref<HTMLElement>()
 const summary = computed(() => deliveries.summaries.get(props.id))
-let leave: (() => void) | undefined
+let stopFollowing: (() => void) | undefined
 let observer: IntersectionObserver | undefined
-function inView(seen: boolean): void {
-  leave?.()
-  leave = seen ? deliveries.follow(props.id) : undefined
+function setVisible(visible: boolean): void {
+  stopFollowing?.()
+  stopFollowing = visible ? deliveries.follow(props.id) : undefined
 }
 onMounted(() => {
-  if (!window.IntersectionObserver) { inView(true); return }
-  observer = new IntersectionObserver((entries) => inView(entries[entries.length - 1].isIntersecting))
+  if (!window.IntersectionObserver) { setVisible(true); return }
+  observer = new IntersectionObserver((entries) => setVisible(entries[entries.length - 1].isIntersecting))
   observer.observe(box.value!.parentElement!)
 })
-onUnmounted(() => { observer?.disconnect(); inView(false); deliveries.forget(props.id) })
+onUnmounted(() => { observer?.disconnect(); setVisible(false); deliveries.forget(props.id) })
 </script>
 
 <template>

@@ -18,9 +18,10 @@ export function tallyOf(states: Iterable<DeliveryState>): Counts {
   return tally
 }
 
+/** The total number of recipients. */
 export const meantOf = (tally: Counts): number => deliveryStates.reduce((n, state) => n + (tally[state] ?? 0), 0)
 
-/** The state of the whole is that of its worst recipient. Something for nobody has reached nobody. */
+/** The overall state is that of the worst recipient. With no recipients it is 'unreachable'. */
 export const worstOf = (tally: Counts): DeliveryState => deliveryStates.find((state) => tally[state]) ?? 'unreachable'
 
 /** The colour of a state. Where a confirmation is wanted, a delivery alone isn't green. */

@@ -4,12 +4,12 @@ import { useRecord } from '../record/store'
 import { get } from '../wire/http'
 import type { ID, List, Summary } from '../wire/types'
 
-/** Presence and links make no events, so whatever isn't done is asked for again at this interval. */
-const AGAIN_MS = 5000
+/** Changes of presence and links send no events, so unfinished deliveries are polled. */
+const POLL_MS = 5000
 /** Changes wait this long for others: the receipts of a large group come by the hundred. */
-const GATHER_MS = 500
+const BATCH_DELAY_MS = 500
 /** The server's limit of IDs in one request. */
-const AT_ONCE = 50
+const MAX_IDS = 50
 
 /** The summaries of the messages and orders that are in view. One request at a time asks for all that have changed. */
 export const useDeliveries = defineStore('deliveries', () => {
@@ -19,25 +19,25 @@ export const useDeliveries = defineStore('deliveries', () => {
   const stale = new Set<ID>()
   /** The IDs for which somebody wants all names. */
   const inFull = new Set<ID>()
-  let asking = false
-  let again: ReturnType<typeof setInterval> | undefined
+  let fetching = false
+  let pollTimer: ReturnType<typeof setInterval> | undefined
 
-  async function ask(): Promise<void> {
-    const ids = [...stale].slice(0, AT_ONCE)
+  async function fetchStale(): Promise<void> {
+    const ids = [...stale].slice(0, MAX_IDS)
     for (const id of ids) stale.delete(id)
     const brief = ids.filter((id) => !inFull.has(id))
     const found = brief.length ? (await get<List<Summary>>(`/deliveries?of=${brief.join(',')}`)).items ?? [] : []
     for (const id of ids) if (inFull.has(id)) found.push(await get<Summary>(`/deliveries/${id}`))
     for (const s of found) summaries.set(s.id, s)
   }
-  function askSoon(): void {
-    if (asking || !stale.size || !record.loaded) return
-    asking = true
+  function scheduleFetch(): void {
+    if (fetching || !stale.size || !record.loaded) return
+    fetching = true
     // After a failure the last summary stays, and the next interval asks again.
-    setTimeout(() => void ask().catch(() => undefined).then(() => { asking = false; askSoon() }), GATHER_MS)
+    setTimeout(() => void fetchStale().catch(() => undefined).then(() => { fetching = false; scheduleFetch() }), BATCH_DELAY_MS)
   }
   function refresh(id: ID): void {
-    if (followers.has(id)) { stale.add(id); askSoon() }
+    if (followers.has(id)) { stale.add(id); scheduleFetch() }
   }
   function refreshOpen(): void {
     if (document.visibilityState !== 'hidden') for (const id of followers.keys()) if (!summaries.get(id)?.done) refresh(id)
@@ -50,13 +50,13 @@ export const useDeliveries = defineStore('deliveries', () => {
   /** Keeps a summary fresh until the returned function is called. */
   function follow(id: ID): () => void {
     followers.set(id, (followers.get(id) ?? 0) + 1)
-    again ??= setInterval(refreshOpen, AGAIN_MS)
+    pollTimer ??= setInterval(refreshOpen, POLL_MS)
     refresh(id)
     return () => {
       const left = followers.get(id)! - 1
       if (left) followers.set(id, left)
       else { followers.delete(id); stale.delete(id) }
-      if (!followers.size) { clearInterval(again); again = undefined }
+      if (!followers.size) { clearInterval(pollTimer); pollTimer = undefined }
     }
   }
   function forget(id: ID): void {

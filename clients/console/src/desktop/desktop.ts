@@ -1,6 +1,7 @@
 /** Something that a person must know for as long as it waits for an answer. */
 export interface Notice { tag: string; title: string; body: string; open: () => void }
 interface Shown { close(): void }
+/** The browser functions that Desktop needs. */
 interface Means {
   /** Whether the console is already in front. */
   front: () => Promise<boolean>
@@ -10,6 +11,7 @@ interface Means {
 
 /** Shows a notification for each new notice in the background, and removes it when the notice ends. */
 export class Desktop {
+  /** The tags of the current notices, whether or not a notification was shown for them. */
   private told = new Set<string>()
   private shown = new Map<string, Shown>()
   constructor(private means: Means) {}
@@ -31,18 +33,21 @@ export class Desktop {
   private withdraw(tag: string): void { this.shown.get(tag)?.close(); this.shown.delete(tag) }
 }
 
-const ASK_MS = 200
-const here = () => document.visibilityState === 'visible' && document.hasFocus()
+const REPLY_TIMEOUT_MS = 200
+const isInFront = () => document.visibilityState === 'visible' && document.hasFocus()
 
 /** Returns a check of whether any page of the console in this browser is in front. */
 export function front(channel: BroadcastChannel | undefined): () => Promise<boolean> {
-  if (!channel) return () => Promise.resolve(here()) // Safari before 15.4 can't ask the other pages
+  if (!channel) return () => Promise.resolve(isInFront()) // Safari before 15.4 can't ask the other pages
   const waiting = new Set<() => void>()
-  channel.onmessage = (e) => { if (e.data === 'front?' && here()) channel.postMessage('front'); else if (e.data === 'front') for (const f of waiting) f() }
-  return () => here() ? Promise.resolve(true) : new Promise((resolve) => {
+  channel.onmessage = (e) => {
+    if (e.data === 'front?' && isInFront()) channel.postMessage('front')
+    else if (e.data === 'front') for (const f of waiting) f()
+  }
+  return () => isInFront() ? Promise.resolve(true) : new Promise((resolve) => {
     const done = (yes: boolean) => { clearTimeout(timer); waiting.delete(answered); resolve(yes) }
     const answered = () => done(true)
-    const timer = setTimeout(() => done(false), ASK_MS)
+    const timer = setTimeout(() => done(false), REPLY_TIMEOUT_MS)
     waiting.add(answered)
     channel.postMessage('front?')
   })

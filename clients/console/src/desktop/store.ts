@@ -27,7 +27,7 @@ export function obstacleOf(): Obstacle {
 }
 
 /** Brings the page to the front and scrolls to the element. */
-async function bring(id: string): Promise<void> {
+async function reveal(id: string): Promise<void> {
   window.focus()
   await nextTick()
   document.querySelector(`[data-testid="${id}"]`)?.scrollIntoView({ block: 'center' })
@@ -40,7 +40,7 @@ export const useNotify = defineStore('notify', () => {
   const session = useSession()
   const link = useLink()
   const [alerts, calls, ordered] = [useAlerts(), useCalls(), useOrdered()]
-  const [mine, outside] = [useMine(), useOutside()]
+  const [ownWarnings, outside] = [useMine(), useOutside()]
   const { t } = i18n.global
   const obstacle = ref(obstacleOf())
   /** The first notice that would have been shown before the person was asked about notifications. */
@@ -49,21 +49,21 @@ export const useNotify = defineStore('notify', () => {
   const notices = computed<Notice[]>(() => [
     ...alerts.unacknowledged.filter((a) => a.unit !== session.unit).map((a) => ({
       tag: `alert-${a.id}`, title: marked(a, t('notify.alert', { who: record.nameOf(a.unit) })),
-      body: [record.nameOf(a.group), a.text].filter(Boolean).join(' · '), open: () => void bring(`alert-${a.id}`),
+      body: [record.nameOf(a.group), a.text].filter(Boolean).join(' · '), open: () => void reveal(`alert-${a.id}`),
     })),
     ...ordered.open.map((r) => ({
       tag: `order-${r.id}`, title: marked(r, t('notify.order', { text: r.order })),
-      body: t('notify.order_by', { by: record.personOf(r.by) }), open: () => void bring(`ordered-${r.id}`),
+      body: t('notify.order_by', { by: record.personOf(r.by) }), open: () => void reveal(`ordered-${r.id}`),
     })),
-    ...mine.open.map((n) => ({
+    ...ownWarnings.open.map((n) => ({
       tag: `warning-${n.id}`, title: markedTitle(n), body: n.instruction ?? '', open: () => window.focus(),
     })),
     ...outside.unread.map((m) => ({
-      tag: `outside-${m.id}`, title: outside.senderOf(m), body: m.text, open: () => void bring(`outside-${m.id}`),
+      tag: `outside-${m.id}`, title: outside.senderOf(m), body: m.text, open: () => void reveal(`outside-${m.id}`),
     })),
     ...calls.ringing.map((c) => ({
       tag: `call-${c.id}`, title: marked(c, t('notify.call', { who: calls.partyOf(c) })),
-      body: record.nameOf(c.position ?? c.to), open: () => { go('calls'); void bring(`call-${c.id}`) },
+      body: record.nameOf(c.position ?? c.to), open: () => { go('calls'); void reveal(`call-${c.id}`) },
     })),
   ])
 

@@ -16,15 +16,15 @@ const duty = useDuty()
 const unarrived = useUnarrived()
 /** A full-screen wall hides the strip, but not its dialogs: they would open later, unasked. */
 const ui = useUi()
-const MOST = 12
+const MAX_SHOWN = 12
 /** The most serious incidents, and always this position's own. */
-const shown = computed(() => duty.open.filter((x, i) => i < MOST || x === duty.current))
-function key(e: KeyboardEvent) {
+const shown = computed(() => duty.open.filter((x, i) => i < MAX_SHOWN || x === duty.current))
+function onKeydown(e: KeyboardEvent) {
   if (!e.altKey || e.ctrlKey || e.metaKey || e.code !== 'KeyJ' || !duty.writes) return
   e.preventDefault()
   duty.writing = true
 }
-useEvent('keydown', key)
+useEvent('keydown', onKeydown)
 </script>
 
 <template>

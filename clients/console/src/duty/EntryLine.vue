@@ -17,9 +17,13 @@ const { t } = useI18n()
 const text = ref('')
 const chosen = ref<ID>()
 /** The position's current incident unless another one is chosen. A correction is filed with its entry. */
-const under = computed({ get: () => props.incident ?? (props.corrects ? '' : chosen.value ?? duty.current?.id ?? ''), set: (id) => { chosen.value = id } })
+const targetIncident = computed({
+  get: () => props.incident ?? (props.corrects ? '' : chosen.value ?? duty.current?.id ?? ''),
+  set: (id) => { chosen.value = id },
+})
 const input = ref<HTMLInputElement>()
 const busy = ref(false)
+// A retry keeps the ID, so that the entry is written only once.
 let id = newID()
 onMounted(() => { if (props.focus) offerFocus(input.value) })
 
@@ -27,7 +31,7 @@ async function write() {
   if (busy.value || !text.value.trim()) return
   busy.value = true
   const done = await attempt(async () => {
-    const e = await duty.write(text.value.trim(), { incident: under.value || undefined, corrects: props.corrects }, id)
+    const e = await duty.write(text.value.trim(), { incident: targetIncident.value || undefined, corrects: props.corrects }, id)
     if ('held' in e && e.held) toast(t('duty.held'), 'warn')
   })
   busy.value = false
@@ -44,7 +48,7 @@ async function write() {
       ref="input" v-model="text" class="grow" maxlength="2000" data-testid="entry-text" :placeholder="$t(corrects ? 'duty.correct_hint' : 'duty.write_hint')"
       @keydown.enter="($event) => { if ($event.isComposing) $event.preventDefault() }"
     />
-    <select v-if="!incident && !corrects && duty.open.length" v-model="under" :aria-label="$t('duty.file')">
+    <select v-if="!incident && !corrects && duty.open.length" v-model="targetIncident" :aria-label="$t('duty.file')">
       <option value="">{{ $t('duty.no_incident') }}</option>
       <option v-for="x in duty.open" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
     </select>

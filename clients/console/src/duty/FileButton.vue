@@ -11,19 +11,19 @@ import { useDuty } from './store'
  */
 const props = defineProps<{ thing: IncidentThing; title?: string; quiet?: boolean }>()
 const duty = useDuty()
-const under = computed(() => duty.under(props.thing))
+const filedUnder = computed(() => duty.under(props.thing))
 const target = computed(() => {
   const x = duty.current ?? (duty.open.length === 1 ? duty.open[0] : undefined)
-  return x && !under.value.includes(x) ? x : undefined
+  return x && !filedUnder.value.includes(x) ? x : undefined
 })
 /** More incidents than this open in a dialog, since a page can have hundreds of these buttons. */
-const MOST = 8
-const others = computed(() => duty.open.filter((x) => x !== target.value && !under.value.includes(x)))
+const MAX_OPTIONS = 8
+const others = computed(() => duty.open.filter((x) => x !== target.value && !filedUnder.value.includes(x)))
 const file = (id: ID) => attempt(() => duty.file(id, props.thing))
-const begin = () => { duty.opening = { thing: props.thing, title: props.title } }
+const openNew = () => { duty.opening = { thing: props.thing, title: props.title } }
 function choose(e: Event) {
   const select = e.target as HTMLSelectElement
-  if (select.value === 'new') begin()
+  if (select.value === 'new') openNew()
   else if (select.value === 'all') duty.choosing = { thing: props.thing }
   else void file(select.value)
   select.value = ''
@@ -32,7 +32,7 @@ function choose(e: Event) {
 
 <template>
   <span v-if="duty.writes && (duty.open.length || !quiet)" class="file noprint" :data-testid="`file-${thing.key}`">
-    <button v-for="x in under" :key="x.id" class="plain small" :title="markedTitle(x)" @click="duty.shown = x.id">
+    <button v-for="x in filedUnder" :key="x.id" class="plain small" :title="markedTitle(x)" @click="duty.shown = x.id">
       ✓ {{ markedTitle(x) }}
     </button>
     <button
@@ -41,11 +41,11 @@ function choose(e: Event) {
     >
       {{ $t('duty.file_under', { title: markedTitle(target) }) }}
     </button>
-    <button v-else-if="!duty.open.length" class="plain small" :data-testid="`file-${thing.key}-new`" @click="begin">{{ $t('duty.open_from') }}</button>
-    <select v-if="duty.open.length" :class="{ narrow: target || under.length }" :aria-label="$t('duty.file')" value="" @change="choose">
-      <option value="" disabled>{{ target || under.length ? '' : $t('duty.file') }}</option>
-      <option v-for="x in others.slice(0, MOST)" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
-      <option v-if="others.length > MOST" value="all">{{ $t('duty.all', { n: duty.open.length }) }}</option>
+    <button v-else-if="!duty.open.length" class="plain small" :data-testid="`file-${thing.key}-new`" @click="openNew">{{ $t('duty.open_from') }}</button>
+    <select v-if="duty.open.length" :class="{ narrow: target || filedUnder.length }" :aria-label="$t('duty.file')" value="" @change="choose">
+      <option value="" disabled>{{ target || filedUnder.length ? '' : $t('duty.file') }}</option>
+      <option v-for="x in others.slice(0, MAX_OPTIONS)" :key="x.id" :value="x.id">{{ markedTitle(x) }}</option>
+      <option v-if="others.length > MAX_OPTIONS" value="all">{{ $t('duty.all', { n: duty.open.length }) }}</option>
       <option value="new">{{ $t('duty.open_from') }}</option>
     </select>
   </span>

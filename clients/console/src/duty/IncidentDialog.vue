@@ -31,7 +31,7 @@ const info = shallowRef<IncidentInfo>()
 const closing = ref(false)
 const result = ref('')
 const adding = ref<Num[]>()
-const x = computed<Incident | undefined>(() => duty.incidents.get(props.id) ?? info.value?.incident)
+const incident = computed<Incident | undefined>(() => duty.incidents.get(props.id) ?? info.value?.incident)
 const lines = computed(() => (info.value ? linesOf(info.value) : []))
 const people = computed(() => (info.value?.items ?? []).filter((i) => i.kind === 'unit'))
 let [loading, stale] = [false, false]
@@ -44,15 +44,15 @@ async function load(): Promise<void> {
     stale = false
     const first = !info.value
     let last: IncidentInfo | undefined
-    stale = await attempt(() => readWhole(props.id, (sofar) => { last = sofar; if (first) info.value = sofar })) && stale
+    stale = await attempt(() => readWhole(props.id, (partial) => { last = partial; if (first) info.value = partial })) && stale
     info.value = last ?? info.value
   }
   loading = false
 }
 watch(() => duty.changes, load, { immediate: true })
 
-const set = (q: Partial<Incident>) => attempt(() => duty.change(props.id, q))
-async function finish() { if (result.value.trim() && await set({ state: 'closed', result: result.value.trim() })) closing.value = false }
+const update = (q: Partial<Incident>) => attempt(() => duty.change(props.id, q))
+async function finish() { if (result.value.trim() && await update({ state: 'closed', result: result.value.trim() })) closing.value = false }
 const remove = (l: Line) => {
   const i = info.value?.items.find((y) => y.kind === l.thing?.kind && y.key === l.thing.key)
   if (i) void attempt(() => duty.unfile(i))
@@ -61,35 +61,36 @@ async function addPeople() {
   for (const n of adding.value ?? []) if (!await attempt(() => duty.file(props.id, { kind: 'unit', key: String(n) }))) return
   adding.value = undefined
 }
-const save = () => saveTable(`${t('duty.incident')} ${x.value ? markedTitle(x.value) : ''}`, rowsOf(lines.value))
+const exportTable = () => saveTable(`${t('duty.incident')} ${incident.value ? markedTitle(incident.value) : ''}`, rowsOf(lines.value))
 const print = () => window.print()
 </script>
 
 <template>
-  <Modal :title="x ? `${$t('duty.incident')} · ${x.title}` : $t('ui.loading')" wide @close="emit('close')">
-    <div v-if="x" class="col" data-testid="incident">
+  <Modal :title="incident ? `${$t('duty.incident')} · ${incident.title}` : $t('ui.loading')" wide @close="emit('close')">
+    <div v-if="incident" class="col" data-testid="incident">
       <div class="row">
-        <span class="chip" :class="x.state === 'open' ? 'warn' : 'good'">{{ $t(`duty.state_${x.state}`) }}</span>
-        <b class="num">{{ span((x.closed || now) - x.began) }}</b>
-        <span class="dim">{{ $t('duty.opened', { at: stamp(x.opened), by: record.personOf(x.by) }) }}</span>
-        <span v-if="x.exercise" class="chip">{{ $t('exercise.mark', { name: x.exercise }) }}</span>
+        <span class="chip" :class="incident.state === 'open' ? 'warn' : 'good'">{{ $t(`duty.state_${incident.state}`) }}</span>
+        <b class="num">{{ span((incident.closed || now) - incident.began) }}</b>
+        <span class="dim">{{ $t('duty.opened', { at: stamp(incident.opened), by: record.personOf(incident.by) }) }}</span>
+        <span v-if="incident.exercise" class="chip">{{ $t('exercise.mark', { name: incident.exercise }) }}</span>
         <span class="grow"></span>
-        <template v-if="duty.writes && x.state === 'open'">
+        <template v-if="duty.writes && incident.state === 'open'">
           <input
-            :value="x.place" :placeholder="$t('duty.place')" :aria-label="$t('duty.place')" maxlength="40" class="noprint"
-            @change="($event) => set({ place: ($event.target as HTMLInputElement).value.trim() })"
+            :value="incident.place" :placeholder="$t('duty.place')" :aria-label="$t('duty.place')" maxlength="40" class="noprint"
+            @change="($event) => update({ place: ($event.target as HTMLInputElement).value.trim() })"
           />
           <select
-            :value="x.level ?? 0" :aria-label="$t('duty.level')" data-testid="incident-relevel"
-            @change="($event) => set({ level: Number(($event.target as HTMLSelectElement).value) })"
+            :value="incident.level ?? 0" :aria-label="$t('duty.level')" data-testid="incident-relevel"
+            @change="($event) => update({ level: Number(($event.target as HTMLSelectElement).value) })"
           >
             <option v-for="n in [0, 4, 3, 2, 1]" :key="n" :value="n" :disabled="!n">{{ $t(`duty.level_${n}`) }}</option>
           </select>
         </template>
-        <span v-else>{{ x.place }} {{ $t(`duty.level_${x.level ?? 0}`) }}</span>
+        <span v-else>{{ incident.place }} {{ $t(`duty.level_${incident.level ?? 0}`) }}</span>
       </div>
-      <p v-if="x.result">
-        <b>{{ $t('duty.result') }}：</b>{{ x.result }} <small class="dim">{{ record.personOf(x.closed_by) }} {{ stamp(x.closed ?? 0) }}</small>
+      <p v-if="incident.result">
+        <b>{{ $t('duty.result') }}：</b>{{ incident.result }}
+        <small class="dim">{{ record.personOf(incident.closed_by) }} {{ stamp(incident.closed ?? 0) }}</small>
       </p>
       <p v-if="people.length || duty.writes" class="row people">
         <b>{{ $t('duty.people') }}</b>
@@ -116,19 +117,22 @@ const print = () => window.print()
       </form>
     </div>
     <template #actions>
-      <template v-if="x && duty.writes">
+      <template v-if="incident && duty.writes">
         <button
-          v-if="x.state === 'open' && session.position" :class="{ on: x === duty.current }" :aria-pressed="x === duty.current" data-testid="incident-work"
-          :title="$t('duty.work_hint')" @click="attempt(() => duty.workOn(x === duty.current ? undefined : id))"
+          v-if="incident.state === 'open' && session.position" :class="{ on: incident === duty.current }"
+          :aria-pressed="incident === duty.current" data-testid="incident-work"
+          :title="$t('duty.work_hint')" @click="attempt(() => duty.workOn(incident === duty.current ? undefined : id))"
         >
-          {{ $t(x === duty.current ? 'duty.working' : 'duty.work') }}
+          {{ $t(incident === duty.current ? 'duty.working' : 'duty.work') }}
         </button>
         <span class="grow"></span>
-        <button v-if="x.state === 'open' && !closing" class="danger" data-testid="incident-close" @click="closing = true">{{ $t('duty.close') }}</button>
-        <button v-if="x.state === 'closed'" @click="set({ state: 'open' })">{{ $t('duty.reopen') }}</button>
+        <button
+          v-if="incident.state === 'open' && !closing" class="danger" data-testid="incident-close" @click="closing = true"
+        >{{ $t('duty.close') }}</button>
+        <button v-if="incident.state === 'closed'" @click="update({ state: 'open' })">{{ $t('duty.reopen') }}</button>
       </template>
       <button data-testid="incident-reports" @click="reports.open(id); emit('close')">{{ $t('reports.title') }}</button>
-      <button data-testid="incident-table" @click="save"><Icon name="down" /> {{ $t('duty.table') }}</button>
+      <button data-testid="incident-table" @click="exportTable"><Icon name="down" /> {{ $t('duty.table') }}</button>
       <button @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </template>
   </Modal>

@@ -46,36 +46,37 @@ export function linesOf(h: Happenings): Line[] {
     ...(h.notices ?? []).map((x) => line(x.kind === 'call_list' ? x.kind : 'warning', x.at, x.id, x.by, noticeText(x))),
     ...(h.shortfalls ?? []).map((x) => line('shortfall', x.at, x.id, x.by, shortfallText(x))),
     ...(h.handovers ?? []).map((x) => line('handover', x.at, x.id, x.to || x.from, handoverText(x))),
-    ...(h.bursts ?? []).map((b) => line('burst', b.start, b.id, undefined, `${b.name
-      || record.nameOf(b.talker)} → ${(b.groups ?? []).map(record.nameOf).join('、')} ${span(b.duration_ms)}`, 'burst')),
-    ...(h.conferences
-      ?? []).map((c) => line('conference', c.start, c.id, c.by, `${c.name}${c.end ? ` ${t('duty.until', { at: clock(c.end) })}` : ''}`, 'conference')),
+    ...(h.bursts ?? []).map((b) => line('burst', b.start, b.id, undefined,
+      `${b.name || record.nameOf(b.talker)} → ${(b.groups ?? []).map(record.nameOf).join('、')} ${span(b.duration_ms)}`,
+      'burst')),
+    ...(h.conferences ?? []).map((c) => line('conference', c.start, c.id, c.by,
+      `${c.name}${c.end ? ` ${t('duty.until', { at: clock(c.end) })}` : ''}`, 'conference')),
     ...(h.logins ?? []).map((l) => line('login', l.at, `${l.at}${l.user}`, l.user, `${t(`duty.${l.action}`)} ${l.from ?? ''}`)),
     ...entries.map((e) => ({ ...line(e.kind, e.at, e.id, e.by, entryText(e), 'entry'), struck: !!e.corrected, entry: e })),
   ]
   const things = [...h.messages ?? [], ...h.alerts ?? [], ...h.calls ?? [], ...h.roll_calls ?? [], ...h.bursts ?? [], ...entries]
-  const played = new Set(things.filter((x) => x.exercise).map((x) => x.id))
+  const exerciseIDs = new Set(things.filter((x) => x.exercise).map((x) => x.id))
   // The mark is part of the text, so that no print or table can lose it.
-  for (const l of lines) if (l.thing && played.has(l.thing.key)) l.text = t('warnings.drill') + l.text
-  const at = new Map(entries.map((e) => [e.id, e]))
-  /** The time for sorting: a correction takes that of the entry that it goes back to. */
-  const place = (l: Line): number => {
+  for (const l of lines) if (l.thing && exerciseIDs.has(l.thing.key)) l.text = t('warnings.drill') + l.text
+  const entryByID = new Map(entries.map((e) => [e.id, e]))
+  /** A correction is sorted by the time of the original entry. */
+  const sortTime = (l: Line): number => {
     let e = l.entry
-    while (e?.corrects && at.has(e.corrects)) e = at.get(e.corrects)
+    while (e?.corrects && entryByID.has(e.corrects)) e = entryByID.get(e.corrects)
     return e?.at ?? l.at
   }
-  return lines.sort((a, b) => place(a) - place(b) || a.at - b.at)
+  return lines.sort((a, b) => sortTime(a) - sortTime(b) || a.at - b.at)
 }
 
 function messageText(m: Message, receipts: Receipt[]): string {
   const { t } = i18n.global
-  const n = useRecord().nameOf
-  const words = `${n(m.from)} → ${m.to.map(n).join('、')}：${textOf(m) || t('messages.files')}`
-  const said = m.plea ? `${words} · ${readerText(m.plea.read_by)}` : words
-  if (!m.sign) return said
+  const nameOf = useRecord().nameOf
+  const words = `${nameOf(m.from)} → ${m.to.map(nameOf).join('、')}：${textOf(m) || t('messages.files')}`
+  const summary = m.plea ? `${words} · ${readerText(m.plea.read_by)}` : words
+  if (!m.sign) return summary
   const signed = receipts.filter((r) => r.message === m.id && r.state === 'signed')
-  const names = signed.map((r) => `${n(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
-  return `${said} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`
+  const names = signed.map((r) => `${nameOf(r.recipient)} ${clock(r.steps.find((s) => s.state === 'signed')?.at ?? m.at)}`).join('、')
+  return `${summary} · ${signed.length ? t('duty.signed', { n: signed.length, names }) : t('duty.unsigned')}`
 }
 
 /** A text by SMS, satellite telephone or Beidou. Its label has the sender's number. */
@@ -102,9 +103,9 @@ function alertText(a: Alert): string {
 }
 
 function callText(c: CallRecord): string {
-  const n = useRecord().nameOf
+  const nameOf = useRecord().nameOf
   const length = c.answered ? ` ${span(c.end - c.answered)}` : ''
-  return `${c.from_name || n(c.from)} → ${c.to_digits || n(isOutgoing(c) ? c.to : c.position ?? c.to)} ${resultOf(c)}${length}`
+  return `${c.from_name || nameOf(c.from)} → ${c.to_digits || nameOf(isOutgoing(c) ? c.to : c.position ?? c.to)} ${resultOf(c)}${length}`
 }
 
 /** A roll-call or an order with its whole list, because the log is printed and signed. */
@@ -116,8 +117,12 @@ function rollText(r: RollCall, h: Happenings): string {
   const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
-    [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '), yes.length
-      && t('log.confirmed', { n: yes.length, all: r.called.length, names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、') }),
+    [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
+    yes.length && t('log.confirmed', {
+      n: yes.length,
+      all: r.called.length,
+      names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
+    }),
     no.length && t('log.unconfirmed', { n: no.length, names: no.map(name).join('、') }),
     signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
@@ -138,18 +143,18 @@ function shortfallText(x: Shortfall): string {
 
 function handoverText(h: Handover): string {
   const { t } = i18n.global
-  const p = useRecord().personOf
+  const personOf = useRecord().personOf
   if (h.from && h.from === h.to) return t('duty.note_left', { note: h.note ?? '' })
   if (!h.to) return `${t('duty.left')} ${h.note ?? ''}`
-  return `${h.from ? t('duty.took_from', { who: p(h.from) }) : t('duty.sat_down')} ${h.note ?? ''}`
+  return `${h.from ? t('duty.took_from', { who: personOf(h.from) }) : t('duty.sat_down')} ${h.note ?? ''}`
 }
 
 function entryText(e: Entry): string {
   const { t } = i18n.global
-  const n = useRecord().nameOf
+  const nameOf = useRecord().nameOf
   const c: Partial<IncidentChange> = e.change ?? {}
   switch (e.kind) {
-    case 'patched': case 'parted': return `${e.text}：${(e.groups ?? []).map(n).join(' + ')}`
+    case 'patched': case 'parted': return `${e.text}：${(e.groups ?? []).map(nameOf).join(' + ')}`
     case 'incident': {
       const what = [
         c.state && t(`duty.did_${c.state}`), c.place && t('duty.at_place', { place: c.place }), c.level && t(`duty.level_${c.level}`),

@@ -13,7 +13,7 @@ import type {
 } from '../wire/types'
 
 /** How long the notice of a takeover stays on the screen. */
-const TOLD_MS = 10 * 60e3
+const TAKEOVER_TOAST_MS = 10 * 60e3
 
 /** A thing from which an incident is being opened, with a suggested title. */
 export interface Opening { thing?: IncidentThing; title?: string }
@@ -35,43 +35,46 @@ export const useDuty = defineStore('duty', () => {
 
   const reads = computed(() => session.has('talk_anywhere') || session.has('replay_all'))
   const writes = computed(() => session.has('talk_anywhere'))
-  const open = computed(() => [...incidents.values()].filter((x) => x.state === 'open').sort((a, b) => (a.level || 9) - (b.level || 9) || a.began - b.began))
+  /** The open incidents, the most serious (level 1) first. Incidents without a level come last. */
+  const open = computed(() => [...incidents.values()]
+    .filter((x) => x.state === 'open')
+    .sort((a, b) => (a.level || 9) - (b.level || 9) || a.began - b.began))
   /** The incident that this position works on. The server files the position's new items there. */
   const current = computed(() => open.value.find((x) => x.id === session.position?.incident))
-  /** A page shows hundreds of things, mostly unfiled. Only filed ones need the search. */
+  /** The open incidents that a thing is filed under. Unfiled things skip the search: a page shows hundreds. */
   function under(t: IncidentThing): Incident[] {
-    const of = filed.get(`${t.kind}/${t.key}`)
-    return of?.size ? open.value.filter((x) => of.has(x.id)) : []
+    const ids = filed.get(`${t.kind}/${t.key}`)
+    return ids?.size ? open.value.filter((x) => ids.has(x.id)) : []
   }
 
-  function mark(key: string, gone: boolean): void {
+  function updateFiled(key: string, gone: boolean): void {
     const [incident = '', kind, id] = key.split('/')
     const name = `${kind}/${id}`
     if (!gone) filed.set(name, new Set([...(filed.get(name) ?? []), incident]))
     else filed.get(name)?.delete(incident)
   }
   /** The position that this person has left. They are told who takes over. */
-  let left: Num | undefined
-  function tellTaken(h: Handover): void {
+  let leftPosition: Num | undefined
+  function announceTakeover(h: Handover): void {
     const took = !!h.to && h.to !== session.name
-    if (took && (h.from === session.name || left === h.position)) {
-      toast(i18n.global.t('duty.taken', { at: clock(h.at), who: record.personOf(h.to), desk: record.nameOf(h.position) }), 'warn', TOLD_MS)
+    if (took && (h.from === session.name || leftPosition === h.position)) {
+      toast(i18n.global.t('duty.taken', { at: clock(h.at), who: record.personOf(h.to), desk: record.nameOf(h.position) }), 'warn', TAKEOVER_TOAST_MS)
     }
-    if (h.to) left = left === h.position ? undefined : left
-    else if (h.from === session.name) left = h.position
+    if (h.to) leftPosition = leftPosition === h.position ? undefined : leftPosition
+    else if (h.from === session.name) leftPosition = h.position
   }
   record.watch((ev: Event) => {
-    if (ev.type === 'handover' && ev.data) tellTaken(ev.data)
+    if (ev.type === 'handover' && ev.data) announceTakeover(ev.data)
     if (!['incident', 'incident_item', 'entry'].includes(ev.type)) return
     if (ev.type === 'incident' && ev.gone) incidents.delete(ev.key)
     else if (ev.type === 'incident' && ev.data) incidents.set(ev.key, ev.data)
-    if (ev.type === 'incident_item') mark(ev.key, !!ev.gone)
+    if (ev.type === 'incident_item') updateFiled(ev.key, !!ev.gone)
     changes.value++
   })
   /** Events that arrive during the load are newer than the list. */
   async function load(): Promise<void> {
     for (const x of await all<Incident>('/incidents?open=1', Infinity)) if (!incidents.has(x.id)) incidents.set(x.id, x)
-    for (const i of await all<IncidentItem>('/incidents/items?limit=1000', Infinity)) mark(`${i.incident}/${i.kind}/${i.key}`, false)
+    for (const i of await all<IncidentItem>('/incidents/items?limit=1000', Infinity)) updateFiled(`${i.incident}/${i.kind}/${i.key}`, false)
   }
   const mayLoad = () => record.loaded && reads.value
   const startLoading = keepLoading(load, mayLoad)

@@ -11,37 +11,40 @@ const HOLD_MS = 1500
 const floor = useFloor()
 const alerts = useAlerts()
 const record = useRecord()
-const part = ref(0)
-let began = 0
+const progress = ref(0)
+let pressedAt = 0
 let frame = 0
 let sent = false
 /** The server has accepted the alert of this press. */
 const accepted = ref(false)
-const word = computed(() => (alerts.raising ? 'sending' : part.value >= 1 && accepted.value ? 'sent' : part.value > 0 && part.value < 1 ? 'keep' : 'hold'))
+const hintKey = computed(() => (alerts.raising ? 'sending'
+  : progress.value >= 1 && accepted.value ? 'sent'
+  : progress.value > 0 && progress.value < 1 ? 'keep'
+  : 'hold'))
 const target = computed(() => floor.selected.find((t) => !t.startsWith('call:')))
-const mine = computed(() => [...floor.emergencyTalks])
+const ownEmergencies = computed(() => [...floor.emergencyTalks])
 
 function down(e?: PointerEvent) {
-  if (began) return
+  if (pressedAt) return
   if (e) (e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)
-  began = performance.now()
+  pressedAt = performance.now()
   sent = accepted.value = false
   tick()
 }
 function tick() {
-  part.value = Math.min(1, (performance.now() - began) / HOLD_MS)
-  if (part.value < 1) { frame = requestAnimationFrame(tick); return }
+  progress.value = Math.min(1, (performance.now() - pressedAt) / HOLD_MS)
+  if (progress.value < 1) { frame = requestAnimationFrame(tick); return }
   sent = true
   const talk = target.value
-  const press = began
-  void attempt(() => alerts.raise(talk ? Number(talk) : undefined)).then((well) => { if (press === began) accepted.value = well })
+  const press = pressedAt
+  void attempt(() => alerts.raise(talk ? Number(talk) : undefined)).then((ok) => { if (press === pressedAt) accepted.value = ok })
   // If the button is still held, the person speaks at once.
   if (talk) floor.pressOnly([talk], 'emergency')
 }
 function up() {
   cancelAnimationFrame(frame)
   if (sent) floor.releaseOnly('emergency')
-  began = part.value = 0
+  pressedAt = progress.value = 0
   sent = false
 }
 function key(e: KeyboardEvent, on: boolean) {
@@ -56,15 +59,15 @@ onBeforeUnmount(up)
 <template>
   <div class="wrap">
     <button
-      class="emergency" data-testid="emergency" data-hold :class="{ holding: part > 0 }" :aria-label="$t('emergency.aria')" @pointerdown.prevent="down"
+      class="emergency" data-testid="emergency" data-hold :class="{ holding: progress > 0 }" :aria-label="$t('emergency.aria')" @pointerdown.prevent="down"
       @pointerup="up" @pointercancel="up" @lostpointercapture="up" @blur="up" @keydown="key($event, true)" @keyup="key($event, false)" @contextmenu.prevent
     >
-      <span class="fill" :style="{ width: `${part * 100}%` }" aria-hidden="true"></span>
+      <span class="fill" :style="{ width: `${progress * 100}%` }" aria-hidden="true"></span>
       <b>{{ $t('emergency.name') }}</b>
-      <small>{{ $t(`emergency.${word}`) }}</small>
+      <small>{{ $t(`emergency.${hintKey}`) }}</small>
     </button>
     <div v-if="alerts.raising?.failed" class="state bad pulse" role="alert">{{ $t('emergency.retrying', { n: alerts.raising.tries }) }}</div>
-    <button v-for="t in mine" :key="t" class="state small danger" @click="attempt(() => floor.endEmergency(t))">
+    <button v-for="t in ownEmergencies" :key="t" class="state small danger" @click="attempt(() => floor.endEmergency(t))">
       {{ $t('emergency.end', { group: record.nameOf(Number(t)) }) }}
     </button>
   </div>

@@ -20,27 +20,27 @@ const record = useRecord()
 const voice = useVoice()
 const session = useSession()
 const settings = useSettings()
-const v = floor.view
+const ptt = floor.view
 
 const names = computed(() => floor.selected.map((talk) => ({ talk, name: nameOf(talk) })))
 const nameOf = (talk: string) => (talk.startsWith('call:') ? t('calls.private') : record.nameOf(Number(talk)))
 const ready = computed(() => voice.canTalk === true)
 const emergency = computed(() => floor.selected.some((talk) => floor.emergencyTalks.has(talk)))
-const cause = (c: string) => (te(`cause.${c}`) ? t(`cause.${c}`) : te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other', { c }))
+const causeText = (c: string) => (te(`cause.${c}`) ? t(`cause.${c}`) : te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other', { c }))
 
 const headline = computed(() => {
-  if (voice.silent && v.state !== 'idle') return t('ptt.no_sound')
-  switch (v.state) {
-    case 'granted': return emergency.value ? t('ptt.emergency') : v.hearing > 0 ? t('ptt.talking') : t('ptt.nobody')
+  if (voice.silent && ptt.state !== 'idle') return t('ptt.no_sound')
+  switch (ptt.state) {
+    case 'granted': return emergency.value ? t('ptt.emergency') : ptt.hearing > 0 ? t('ptt.talking') : t('ptt.nobody')
     case 'requesting': return t('ptt.requesting')
-    case 'queued': return v.place ? t('ptt.queued', { n: v.place }) : t('ptt.queued_plain')
-    case 'denied': return cause(v.cause)
-    default: return !ready.value ? cause(String(voice.canTalk)) : floor.selected.length ? t('ptt.idle') : t('ptt.none')
+    case 'queued': return ptt.place ? t('ptt.queued', { n: ptt.place }) : t('ptt.queued_plain')
+    case 'denied': return causeText(ptt.cause)
+    default: return !ready.value ? causeText(String(voice.canTalk)) : floor.selected.length ? t('ptt.idle') : t('ptt.none')
   }
 })
-const talked = computed(() => (v.state === 'granted' ? local.value - v.since : 0))
-const left = computed(() => (v.limit ? v.limit * 1000 - talked.value : Infinity))
-const mixed = computed(() => { const a = Object.values(v.answers); return a.length > 1 && new Set(a).size > 1 })
+const talkedMs = computed(() => (ptt.state === 'granted' ? local.value - ptt.since : 0))
+const remainingMs = computed(() => (ptt.limit ? ptt.limit * 1000 - talkedMs.value : Infinity))
+const answersDiffer = computed(() => { const a = Object.values(ptt.answers); return a.length > 1 && new Set(a).size > 1 })
 
 function down(e: PointerEvent) {
   if (e.button !== 0) return
@@ -58,8 +58,8 @@ function enter(e: KeyboardEvent) { if (!e.repeat && !e.metaKey) floor.held.press
     <section v-else class="aim" :aria-label="$t('ptt.to')">
       <div class="row names">
         <span class="dim">{{ names.length > 1 ? $t('ptt.to_many', { n: names.length }) : $t('ptt.to') }}</span>
-        <span v-for="n in names" :key="n.talk" class="chip on" :data-answer="v.answers[n.talk]">
-          {{ n.name }}<i v-if="mixed">{{ $t(`ptt.answer.${v.answers[n.talk]}`) }}</i>
+        <span v-for="n in names" :key="n.talk" class="chip on" :data-answer="ptt.answers[n.talk]">
+          {{ n.name }}<i v-if="answersDiffer">{{ $t(`ptt.answer.${ptt.answers[n.talk]}`) }}</i>
           <button class="plain x" :aria-label="$t('groups.deselect', { name: n.name })" @click="floor.select(n.talk, false)">✕</button>
         </span>
         <span v-if="!names.length" class="warn">{{ $t('ptt.choose') }}</span>
@@ -83,22 +83,25 @@ function enter(e: KeyboardEvent) { if (!e.repeat && !e.metaKey) floor.held.press
         </button>
       </div>
     </section>
-    <span class="sr" role="status" aria-live="assertive">{{ v.state === 'idle' ? '' : headline }}</span>
+    <span class="sr" role="status" aria-live="assertive">{{ ptt.state === 'idle' ? '' : headline }}</span>
     <button
-      class="ptt" data-testid="ptt" data-hold :class="[v.state, { notready: !ready, emergency, nobody: v.state === 'granted' && (!v.hearing || voice.silent) }]"
-      :title="$t('ptt.aria')" :aria-pressed="v.state === 'granted'" @pointerdown.prevent="down" @pointerup="up" @pointercancel="up" @lostpointercapture="up"
+      class="ptt" data-testid="ptt" data-hold
+      :class="[ptt.state, { notready: !ready, emergency, nobody: ptt.state === 'granted' && (!ptt.hearing || voice.silent) }]"
+      :title="$t('ptt.aria')" :aria-pressed="ptt.state === 'granted'" @pointerdown.prevent="down" @pointerup="up" @pointercancel="up" @lostpointercapture="up"
       @touchstart.prevent @contextmenu.prevent @keydown.enter.prevent="enter" @blur="up"
     >
       <span
-        data-testid="ptt-state" :data-state="v.state" :data-cause="v.cause || undefined" :data-pressed-at="v.pressedAt || undefined"
-        :data-granted-at="v.grantedAt || undefined" :data-hearing="v.hearing"
+        data-testid="ptt-state" :data-state="ptt.state" :data-cause="ptt.cause || undefined" :data-pressed-at="ptt.pressedAt || undefined"
+        :data-granted-at="ptt.grantedAt || undefined" :data-hearing="ptt.hearing"
       >
         {{ headline }}
       </span>
-      <small v-if="v.state === 'granted'">
-        {{ span(talked) }}<template v-if="left < 10500"> · <b class="pulse">{{ $t('ptt.left', { n: Math.max(0, Math.ceil(left / 1000)) }) }}</b></template>
+      <small v-if="ptt.state === 'granted'">
+        {{ span(talkedMs) }}<template v-if="remainingMs < 10500"> ·
+          <b class="pulse">{{ $t('ptt.left', { n: Math.max(0, Math.ceil(remainingMs / 1000)) }) }}</b>
+        </template>
       </small>
-      <small v-else-if="v.state === 'queued'">{{ $t('ptt.wait') }}</small>
+      <small v-else-if="ptt.state === 'queued'">{{ $t('ptt.wait') }}</small>
       <small v-else-if="!slim">{{ settings.pttKey === 'Space' ? $t('ptt.hint') : $t('ptt.hint_key', { key: settings.pttKey }) }}</small>
     </button>
     <HearingPanel v-if="!slim" :talks="names" />

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import RealMark from '../plans/RealMark.vue'
 
-/** Says 演练 on a burst of any site's exercise, and 非演练 on a real emergency during this site's. */
+/** Marks a burst of any site's exercise (演练), and a real emergency during this site's exercise (非演练). */
 defineProps<{ of: { exercise?: string; emergency?: boolean } }>()
 </script>
 

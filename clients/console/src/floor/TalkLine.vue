@@ -9,18 +9,19 @@ import { useFloor } from './store'
 /** Shows the talkers in the groups heard here: emergencies first, then the longest. */
 const floor = useFloor()
 const record = useRecord()
-const MOST = 3
-const talks = computed(() => [...floor.states.values()].filter((s) => (s.talker || s.burst)
-  && !s.talk.startsWith('call:')).sort((a, b) => Number(!!b.emergency) - Number(!!a.emergency) || (a.since ?? 0) - (b.since ?? 0)))
+const MAX_SHOWN = 3
+const talks = computed(() => [...floor.states.values()]
+  .filter((s) => (s.talker || s.burst) && !s.talk.startsWith('call:'))
+  .sort((a, b) => Number(!!b.emergency) - Number(!!a.emergency) || (a.since ?? 0) - (b.since ?? 0)))
 </script>
 
 <template>
   <div class="row talks" data-testid="talk-line">
-    <span v-for="s in talks.slice(0, MOST)" :key="s.talk" class="ellipsis" :class="{ bad: s.emergency }">
+    <span v-for="s in talks.slice(0, MAX_SHOWN)" :key="s.talk" class="ellipsis" :class="{ bad: s.emergency }">
       <SpeechMark :of="s" /> <Icon :name="s.emergency ? 'siren' : 'speak'" /> {{ record.nameOf(Number(s.talk)) }}：<b>{{ s.name
         || record.nameOf(s.talker) }}</b> {{ span(now - (s.since ?? now)) }}
     </span>
-    <span v-if="talks.length > MOST">+{{ talks.length - MOST }}</span>
+    <span v-if="talks.length > MAX_SHOWN">+{{ talks.length - MAX_SHOWN }}</span>
     <span v-if="!talks.length" class="dim">{{ $t('ptt.quiet') }}</span>
   </div>
 </template>

@@ -5,9 +5,9 @@ export interface Self { unit: Num; connected: boolean }
 
 /** The number of people who would hear us in one talk. The server's count differs: it leaves out the talker. */
 export function othersIn(s: TalkState, self: Self): number {
-  const counted = s.talker !== self.unit && self.connected && s.seats.some((x) => x.unit === self.unit)
+  const selfCounted = s.talker !== self.unit && self.connected && s.seats.some((x) => x.unit === self.unit)
   const talker = s.talker && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '') ? 1 : 0
-  return Math.max(0, s.hearing - (counted ? 1 : 0) + talker)
+  return Math.max(0, s.hearing - (selfCounted ? 1 : 0) + talker)
 }
 
 /** The unit of each seat that hears. A unit with two devices has two seats, and one of them may be deaf. */
@@ -20,7 +20,7 @@ function hearingUnits(s: TalkState): Num[] {
   })
 }
 
-/** Splits the count of one talk, or of patched talks, into known units and a rest that is only a number. */
+/** Splits the listeners of one talk, or of patched talks, into known `units` and the number of the `rest`. */
 function split(talks: TalkState[], self: Self) {
   const count = Math.min(...talks.map((s) => othersIn(s, self)))
   const seated = talks.map(hearingUnits)
@@ -43,9 +43,9 @@ export function listenersOf(talks: TalkState[], self: Self, partly: string[] = [
   const rooms = [...new Set(talks.map(roomOf))].map((room) => split(talks.filter((s) => roomOf(s) === room), self))
   if (rooms.length === 1) return { n: rooms[0].count, exact: true }
   const known = new Set(rooms.flatMap((r) => [...r.units])).size
-  const open = rooms.filter((r) => r.rest > 0)
+  const withUnknown = rooms.filter((r) => r.rest > 0)
   // The listeners of a patch's other groups may be units that we know from another talk.
-  const bounds = open.map((r) => (r.patch && partly.includes(r.patch) ? r.units.size : known) + r.rest)
-  const n = Math.max(known, ...bounds)
-  return { n, exact: n === open.reduce((most, r) => most + r.rest, known) }
+  const lowerBounds = withUnknown.map((r) => (r.patch && partly.includes(r.patch) ? r.units.size : known) + r.rest)
+  const n = Math.max(known, ...lowerBounds)
+  return { n, exact: n === withUnknown.reduce((most, r) => most + r.rest, known) }
 }

@@ -12,7 +12,7 @@ export function isSilentKey(code: string): boolean {
   return /^(F([1-9]|1\d|2[0-4])|Pause|ScrollLock|Insert|ContextMenu|Launch\w+|Media\w+|BrowserHome)$/.test(code)
 }
 
-/** Safari before 15.4 can't tell, and then the key talks. */
+/** Safari before 15.4 lacks :focus-visible. There this returns false, so the key acts as the talk key. */
 function focusedByKeyboard(control: HTMLElement): boolean {
   try { return control.matches(':focus-visible') } catch { return false }
 }
@@ -37,13 +37,13 @@ export function isTyping(target: EventTarget | null): boolean {
 export const lifts = (e: KeyboardEvent, code: string): boolean => e.code === code || e.key === 'Meta' || !e.code || e.code === 'Unidentified'
 
 /** Whether a modifier is held besides the key itself, which may be one: often the right Ctrl key. */
-const modified = (e: KeyboardEvent): boolean =>
+const hasModifier = (e: KeyboardEvent): boolean =>
   (e.ctrlKey && !e.code.startsWith('Control')) || (e.altKey && !e.code.startsWith('Alt')) || (e.metaKey && !e.code.startsWith('Meta'))
 
 /** Combines several sources into one talk key: down with the first press, up with the last release. */
 export class Held {
   private sources = new Set<Source>()
-  /** now: the page is about to freeze, so nothing can be left for later. */
+  /** `up` is called with `now` set if the page is about to freeze, so the release must not be delayed. */
   constructor(private down: () => void, private up: (now: boolean) => void) {}
   press(s: Source): void {
     const first = this.sources.size === 0
@@ -63,13 +63,13 @@ export class Held {
 }
 
 /** Fields whose pop-up list or calendar takes over the keyboard. */
-const opens = 'select, input[type^=date], input[type=time], input[type=month], input[type=week], input[type=color]'
+const POPUP_FIELDS = 'select, input[type^=date], input[type=time], input[type=month], input[type=week], input[type=color]'
 
 /** Whether a dialog, or the user's own warning, lies over the page. */
 const isCovered = (): boolean => !!document.querySelector('[role=dialog], [role=alertdialog]')
 
 /** Returns a function that takes back the character that a key is about to type into a field. */
-function undoing(field: EventTarget | null): () => void {
+function prepareUndo(field: EventTarget | null): () => void {
   if (!(field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement)) return () => undefined
   const { value, selectionStart, selectionEnd } = field
   return () => {
@@ -84,17 +84,17 @@ function undoing(field: EventTarget | null): () => void {
 export function listenKeys(held: Held, code: () => string, blocked: () => boolean): () => void {
   const listeners = new Listeners({ capture: true })
   /** Set while the key is down in a field of a dialog. There a tap types, and holding the key talks. */
-  let untype: (() => void) | undefined
+  let undoTyping: (() => void) | undefined
   listeners.add(window, 'keydown', (e) => {
-    const undo = untype
-    untype = undefined
+    const undo = undoTyping
+    undoTyping = undefined
     if (e.code !== code() || blocked()) return
     if (e.repeat && undo) { undo(); held.press('key') }
     if (e.repeat && held.has('key')) { e.preventDefault(); return } // the key must not type into a field that got the focus meanwhile
     held.release('key') // a new press means that the page missed the release
-    if (modified(e)) return
+    if (hasModifier(e)) return
     if (isTyping(e.target) && !isSilentKey(e.code) && !isOffered(e.target)) {
-      if (!e.repeat && !e.isComposing && isCovered()) untype = undoing(e.target)
+      if (!e.repeat && !e.isComposing && isCovered()) undoTyping = prepareUndo(e.target)
       return
     }
     e.preventDefault()
@@ -107,10 +107,10 @@ export function listenKeys(held: Held, code: () => string, blocked: () => boolea
   })
   // After these events the release may go to an input method, a menu, another window or the lock screen.
   // During a drag, browsers report no keys at all.
-  const letGo = () => { held.release('key'); held.release('enter') }
-  listeners.add(window, 'compositionstart', () => { if (!isSilentKey(code())) letGo() })
-  for (const type of ['contextmenu', 'dragstart'] as const) listeners.add(window, type, letGo)
-  listeners.add(window, 'mousedown', (e) => { if (e.target instanceof Element && e.target.closest(opens)) letGo() })
+  const releaseKeys = () => { held.release('key'); held.release('enter') }
+  listeners.add(window, 'compositionstart', () => { if (!isSilentKey(code())) releaseKeys() })
+  for (const type of ['contextmenu', 'dragstart'] as const) listeners.add(window, type, releaseKeys)
+  listeners.add(window, 'mousedown', (e) => { if (e.target instanceof Element && e.target.closest(POPUP_FIELDS)) releaseKeys() })
   listeners.add(window, 'blur', () => held.drop(), { capture: false })
   listeners.add(document, 'visibilitychange', () => { if (document.visibilityState === 'hidden') held.drop() })
   for (const type of ['beforeprint', 'pagehide'] as const) listeners.add(window, type, () => held.stop())

@@ -10,6 +10,7 @@ export type Effect =
   | { do: 'release'; talks: Talk[] }
   | { do: 'mic'; on: boolean }
   | { do: 'tone'; tone: Tone }
+  /** After `ms`, the page calls Ptt.expire with `of`, or with the current request's ID if `of` is unset. */
   | { do: 'timer'; ms: number; of?: string }
 
 /** How long a talker may be without the floor after their node died before the page says so. */
@@ -25,13 +26,16 @@ export const ANSWER_MS = 3000
  */
 export class Ptt {
   state: PttState = 'idle'
+  /** Whether the talk key is down. */
   held = false
   request: ID = ''
   answers = new Map<Talk, TalkAnswer>()
   cause = ''
+  /** The place in the floor's queue. */
   place = 0
   /** The most listeners in one talk. A sum would count somebody who listens to several talks again. */
   hearing = 0
+  /** The shortest talk-time limit among the granted talks in seconds, or 0 for none. */
   limit = 0
   private mic = false
   /** The request with which this person was talking when the node died. It is resumed at the next node. */
@@ -39,6 +43,7 @@ export class Ptt {
   /** The last indication in each talk since the arrival at another node. */
   private words?: Map<Talk, string>
 
+  /** `ready` is true, or the reason why this desk can't talk. */
   press(request: ID, talks: Talk[], ready: true | string): Effect[] {
     if (this.held) return []
     this.held = true
@@ -122,12 +127,12 @@ export class Ptt {
   private granted(ind: Indication): Effect[] {
     if (this.answers.get(ind.talk) === 'granted') return []
     const first = this.state !== 'granted'
-    const again = this.spoke !== ''
+    const resumed = this.spoke !== ''
     this.spoke = ''
     this.answers.set(ind.talk, 'granted')
     this.hearing = first ? ind.hearing : Math.max(this.hearing, ind.hearing)
     this.limit = ind.limit && this.limit ? Math.min(ind.limit, this.limit) : (ind.limit ?? this.limit)
-    return this.settle(first && !again ? (ind.hearing > 0 ? 'grant' : 'nobody') : undefined)
+    return this.settle(first && !resumed ? (ind.hearing > 0 ? 'grant' : 'nobody') : undefined)
   }
 
   private lose(ind: Indication, tone: Tone): Effect[] {

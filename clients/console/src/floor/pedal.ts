@@ -10,29 +10,29 @@ export function pedalDown(data: DataView): boolean {
 }
 
 /** Opens every pedal allowed earlier, also when plugged in later. Returns a function that stops it. */
-export async function listenPedals(held: Held, changed: (names: string[]) => void): Promise<() => void> {
+export async function listenPedals(held: Held, changed: (reportNames: string[]) => void): Promise<() => void> {
   if (!pedalPossible()) return () => undefined
   const open = new Map<HIDDevice, () => void>()
   const down = new Set<HIDDevice>()
   /** With several pedals, the last release ends the press. */
-  const tread = (d: HIDDevice, on: boolean) => {
+  const setPressed = (d: HIDDevice, on: boolean) => {
     if (on) { down.add(d); held.press('pedal') } else if (down.delete(d) && down.size === 0) held.release('pedal')
   }
-  const names = () => changed([...open.keys()].map((d) => d.productName || 'HID'))
+  const reportNames = () => changed([...open.keys()].map((d) => d.productName || 'HID'))
   const attach = async (d: HIDDevice) => {
     if (open.has(d)) return
     try { if (!d.opened) await d.open() } catch { return }
-    const report = (e: HIDInputReportEvent) => tread(d, pedalDown(e.data))
+    const report = (e: HIDInputReportEvent) => setPressed(d, pedalDown(e.data))
     d.addEventListener('inputreport', report)
     open.set(d, () => d.removeEventListener('inputreport', report))
-    names()
+    reportNames()
   }
   const plugged = (e: HIDConnectionEvent) => void attach(e.device)
   const unplugged = (e: HIDConnectionEvent) => {
     open.get(e.device)?.()
     open.delete(e.device)
-    tread(e.device, false)
-    names()
+    setPressed(e.device, false)
+    reportNames()
   }
   navigator.hid.addEventListener('connect', plugged)
   navigator.hid.addEventListener('disconnect', unplugged)

@@ -17,7 +17,7 @@ export interface Use extends Hearing { listen: boolean; selected: boolean }
 /** How long the microphone stays open after the key is released, so that the last syllable gets through. */
 export const TAIL_MS = 60
 /** How soon a request lost in a move is repeated. */
-const AGAIN_MS = 150
+const RETRY_MS = 150
 
 /** The talks in which this console listens and speaks, and the push-to-talk key. */
 export const useFloor = defineStore('floor', () => {
@@ -35,12 +35,13 @@ export const useFloor = defineStore('floor', () => {
   const ptt = new Ptt()
   const idle: { state: PttState; answers: Record<Talk, TalkAnswer> } = { state: 'idle', answers: {} }
   const view = reactive({ ...idle, cause: '', place: 0, hearing: 0, limit: 0, pressedAt: 0, grantedAt: 0, since: 0 })
-  let tail: ReturnType<typeof setTimeout> | undefined
+  let tailTimer: ReturnType<typeof setTimeout> | undefined
   /** A full-duplex call keeps the microphone open without a key. */
   const openLine = ref(false)
-  let pttAir = false
-  let single: Talk[] | undefined
-  /** While it is set, the key talks there instead of in the selected talks: a phone answers an order. */
+  let keyTransmitting = false
+  /** Set by pressOnly: replaces the selected talks for one press. */
+  let overrideTalks: Talk[] | undefined
+  /** If set, the key talks there instead of in the selected talks. A phone uses it to answer an order. */
   const answering = ref<Talk>()
 
   const selected = computed(() => Object.entries(uses).filter(([, u]) => u.selected && u.listen).map(([t]) => t))
@@ -58,7 +59,7 @@ export const useFloor = defineStore('floor', () => {
       const reply = await link.ask('join', { talk, ...(monitor ? { monitor: true } : {}) })
       refused.delete(talk)
       const state = (reply.state ?? reply) as TalkState
-      if (state.seats !== undefined) take({ ...state, talk })
+      if (state.seats !== undefined) applyState({ ...state, talk })
     } catch (err) {
       if (link.up) refused.set(talk, (err as { reason?: string }).reason ?? 'internal')
     }
@@ -85,14 +86,14 @@ export const useFloor = defineStore('floor', () => {
     if (on && !use(talk).listen) void listen(talk, true)
   }
 
-  function take(s: TalkState): void {
+  function applyState(s: TalkState): void {
     if (s.alarms?.includes(session.unit)) emergencyTalks.add(s.talk)
     else if (states.get(s.talk)?.alarms?.includes(session.unit)) emergencyTalks.delete(s.talk)
     states.set(s.talk, { ...s, seats: s.seats ?? [], deaf: s.deaf ?? [], queue: s.queue ?? [] })
   }
 
   // The talk key.
-  function show(): void {
+  function syncView(): void {
     const before = view.state
     Object.assign(view, {
       state: ptt.state, cause: ptt.cause, place: ptt.place, hearing: ptt.hearing, limit: ptt.limit, answers: Object.fromEntries(ptt.answers),
@@ -105,11 +106,11 @@ export const useFloor = defineStore('floor', () => {
     for (const e of effects) {
       if (e.do === 'tone') voice.tones.sound(e.tone)
       else if (e.do === 'press') sendPress(e.request, e.talks, e.resume)
-      else if (e.do === 'release') { if (ptt.held) link.tell('release', { talks: e.talks }); else later(e.talks) }
+      else if (e.do === 'release') { if (ptt.held) link.tell('release', { talks: e.talks }); else releaseAfterTail(e.talks) }
       else if (e.do === 'timer') { const request = e.of ?? ptt.request; setTimeout(() => run(ptt.expire(request)), e.ms) }
-      else setAir(e.on)
+      else setTransmitting(e.on)
     }
-    show()
+    syncView()
   }
 
   function sendPress(request: string, talks: Talk[], resume?: string): void {
@@ -122,52 +123,53 @@ export const useFloor = defineStore('floor', () => {
   }
 
   /** Repeats a request at the new node if it was lost with the old arbiter. */
-  function insist(times: number): void {
+  function retryLostRequest(triesLeft: number): void {
     setTimeout(() => {
       if (!link.up || !ptt.held || ptt.state === 'granted' || ptt.state === 'denied') return
       if (ptt.lostRequest) run(ptt.arrive(newID()))
-      if (times > 1) insist(times - 1)
-    }, AGAIN_MS)
+      if (triesLeft > 1) retryLostRequest(triesLeft - 1)
+    }, RETRY_MS)
   }
 
-  function setAir(on: boolean): void {
-    if (on) { finishTail(); pttAir = true; voice.air(true, true) }
-    else if (ptt.held) { pttAir = false; voice.air(openLine.value) }
+  /** Turning off has no effect once the key is up: finishTail or up closes the microphone then. */
+  function setTransmitting(on: boolean): void {
+    if (on) { finishTail(); keyTransmitting = true; voice.air(true, true) }
+    else if (ptt.held) { keyTransmitting = false; voice.air(openLine.value) }
   }
 
-  let pending: Talk[] = []
-  function later(talks: Talk[]): void {
-    pending = talks
-    tail = setTimeout(finishTail, TAIL_MS)
+  let pendingRelease: Talk[] = []
+  function releaseAfterTail(talks: Talk[]): void {
+    pendingRelease = talks
+    tailTimer = setTimeout(finishTail, TAIL_MS)
   }
   function finishTail(): void {
-    if (tail === undefined) return
-    clearTimeout(tail)
-    tail = undefined
-    pttAir = false
+    if (tailTimer === undefined) return
+    clearTimeout(tailTimer)
+    tailTimer = undefined
+    keyTransmitting = false
     voice.air(openLine.value)
-    link.tell('release', { talks: pending })
+    link.tell('release', { talks: pendingRelease })
   }
 
   function down(): void {
     finishTail()
     view.pressedAt = performance.now()
-    const talks = single ?? (answering.value ? [answering.value] : selected.value)
+    const talks = overrideTalks ?? (answering.value ? [answering.value] : selected.value)
     run(ptt.press(newID(), talks, voice.canTalk))
   }
   function up(now: boolean): void {
-    const had = pttAir
+    const wasTransmitting = keyTransmitting
     run(ptt.release())
     if (now) finishTail()
-    if (had && tail === undefined) { pttAir = false; voice.air(openLine.value) }
+    if (wasTransmitting && tailTimer === undefined) { keyTransmitting = false; voice.air(openLine.value) }
     breakIn.value = false
-    single = undefined // the next press is for the selected talks again
+    overrideTalks = undefined // the next press is for the selected talks again
   }
   const held = markRaw(new Held(down, up))
 
   /** Presses the key for one talk only, whatever is selected: for a half-duplex call or an emergency. */
-  function pressOnly(talks: Talk[], source: 'call' | 'emergency'): void { single = talks; held.press(source) }
-  function releaseOnly(source: 'call' | 'emergency'): void { held.release(source); single = undefined }
+  function pressOnly(talks: Talk[], source: 'call' | 'emergency'): void { overrideTalks = talks; held.press(source) }
+  function releaseOnly(source: 'call' | 'emergency'): void { held.release(source); overrideTalks = undefined }
 
   const forceClear = (talk: Talk) => link.ask('force_clear', { talk })
   /** Ends an emergency call: this person's own, or everybody's with the right to clear a floor. */
@@ -175,12 +177,12 @@ export const useFloor = defineStore('floor', () => {
     await link.ask('end_emergency', { talk })
     emergencyTalks.delete(talk)
   }
-  const lines = new Set<string>()
+  const openLineOwners = new Set<string>()
   /** A call and a conference can keep the microphone open independently. */
-  function setOpenLine(on: boolean, of = 'call'): void {
-    if (on) lines.add(of); else lines.delete(of)
-    openLine.value = lines.size > 0
-    if (!pttAir) voice.air(openLine.value)
+  function setOpenLine(on: boolean, owner = 'call'): void {
+    if (on) openLineOwners.add(owner); else openLineOwners.delete(owner)
+    openLine.value = openLineOwners.size > 0
+    if (!keyTransmitting) voice.air(openLine.value)
   }
 
   link.on('up', () => {
@@ -188,10 +190,10 @@ export const useFloor = defineStore('floor', () => {
     for (const [talk, u] of Object.entries(uses)) if (u.listen) void join(talk)
     for (const talk of monitored) void join(talk, true)
     run(ptt.arrive(newID())) // after the joins, because the server handles messages in order
-    insist(40)
+    retryLostRequest(40)
   })
   link.on('down', () => { states.clear(); run(nodes.others && nodes.token ? ptt.move() : ptt.lost('link_lost')) })
-  link.on('talk', (m) => take((m.state ?? m) as unknown as TalkState))
+  link.on('talk', (m) => applyState((m.state ?? m) as unknown as TalkState))
   link.on('floor', (m) => {
     const ind = m as unknown as Indication
     if (ind.kind === 'ended') { states.delete(ind.talk); if (!ind.talk.startsWith('call:')) refused.set(ind.talk, ind.cause ?? 'ended') }
@@ -202,7 +204,7 @@ export const useFloor = defineStore('floor', () => {
     monitored.clear()
     refused.clear()
     emergencyTalks.clear()
-    lines.clear()
+    openLineOwners.clear()
     openLine.value = breakIn.value = false
     precedence.value = 'routine'
   })

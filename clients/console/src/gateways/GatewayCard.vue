@@ -11,54 +11,58 @@ import { bad, level } from './condition'
 import { peerWordsOf, whyOf } from './why'
 
 /** The server puts this before the reason for which a message couldn't leave. */
-const SENDING = 'a message: '
+const SEND_ERROR_PREFIX = 'a message: '
 
 const props = defineProps<{ gateway: GatewayState }>()
 const record = useRecord()
 const session = useSession()
 const { t, te } = useI18n()
 const g = computed(() => props.gateway)
-const how = computed(() => level(g.value))
-const wrong = computed(() => bad(g.value))
-const many = computed(() => (session.site?.nodes?.length ?? 0) > 1)
+const severity = computed(() => level(g.value))
+const unusableCounts = computed(() => bad(g.value))
+const multiNode = computed(() => (session.site?.nodes?.length ?? 0) > 1)
 /** The translation of a server's word, or the word itself: devices report more than this page knows. */
-const word = (under: string, name: string) => (te(`gateways.${under}.${name}`) ? t(`gateways.${under}.${name}`) : name.replaceAll('_', ' '))
+const translate = (section: string, name: string) => (te(`gateways.${section}.${name}`) ? t(`gateways.${section}.${name}`) : name.replaceAll('_', ' '))
 /** The advice for a fault. Some kinds of gateway have their own. */
-const todo = computed(() => { const own = `${g.value.kind}_${g.value.fault}`; return te(`gateways.todo.${own}`) ? own : g.value.fault! })
-function inWords(said: string): string {
-  const [words, key] = [peerWordsOf(said), whyOf(said)]
-  return words ? t('gateways.why.peer_said', { words }) : key ? t(`gateways.why.${key}`) : said
+const adviceKey = computed(() => {
+  const own = `${g.value.kind}_${g.value.fault}`
+  return te(`gateways.todo.${own}`) ? own : g.value.fault!
+})
+function explainError(error: string): string {
+  const [words, key] = [peerWordsOf(error), whyOf(error)]
+  return words ? t('gateways.why.peer_said', { words }) : key ? t(`gateways.why.${key}`) : error
 }
 /** The last refusal is left out while it is the fault itself. */
-const facts = computed(() => g.value.facts.filter((f) => f.value !== SENDING + g.value.why).map((f) => (
-  f.value.startsWith(SENDING) ? { ...f, value: inWords(f.value.slice(SENDING.length)) } : f
+const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why).map((f) => (
+  f.value.startsWith(SEND_ERROR_PREFIX) ? { ...f, value: explainError(f.value.slice(SEND_ERROR_PREFIX.length)) } : f
 )))
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
-const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.closed}`) : te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed)
+const closedReason = (c: GatewayChannel) =>
+  (te(`cause.${c.closed}`) ? t(`cause.${c.closed}`) : te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed)
 </script>
 
 <template>
-  <article class="panel gateway" :class="how" :data-testid="`gateway-${g.name}`" :data-up="g.up" :data-fault="g.fault">
+  <article class="panel gateway" :class="severity" :data-testid="`gateway-${g.name}`" :data-up="g.up" :data-fault="g.fault">
     <header>
-      <b class="name ellipsis">{{ g.name }}</b><span class="chip">{{ word('kind', g.kind) }}</span>
+      <b class="name ellipsis">{{ g.name }}</b><span class="chip">{{ translate('kind', g.kind) }}</span>
       <span v-if="g.bars >= 0" class="bars" role="img" :title="g.signal" :aria-label="$t('gateways.bars', { n: g.bars })">
         <i v-for="i in 5" :key="i" :class="{ on: i <= g.bars }" :style="{ height: `${i * 20}%` }"></i>
       </span>
-      <b class="state" :class="how">
-        {{ marks[how] }} {{ g.fault
-          ? word('fault', g.fault)
+      <b class="state" :class="severity">
+        {{ marks[severity] }} {{ g.fault
+          ? translate('fault', g.fault)
           : g.up ? $t('gateways.up')
             : $t('gateways.down') }}<template v-if="g.since">&nbsp;{{ span(now - g.since) }}</template>
       </b>
     </header>
     <p v-if="g.fault" class="why">
-      <b>{{ word('todo', todo) }}</b>
-      <small v-if="g.why" :title="g.why">{{ inWords(g.why) }}</small>
+      <b>{{ translate('todo', adviceKey) }}</b>
+      <small v-if="g.why" :title="g.why">{{ explainError(g.why) }}</small>
     </p>
     <p class="where">
       <span class="dim">{{ $t('gateways.port') }}</span> <b class="num">{{ g.port || '–' }}</b>
-      <template v-if="many || g.fault === 'node_gone'"> · {{ g.node }}</template>
+      <template v-if="multiNode || g.fault === 'node_gone'"> · {{ g.node }}</template>
       <template v-if="g.device"> · {{ g.device }}</template>
       <template v-if="g.signal"> · {{ $t('gateways.signal') }} {{ g.signal }}</template>
     </p>
@@ -73,7 +77,7 @@ const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.cl
         <Icon name="speak" /> <b>{{ c.heard }}</b> <span class="dim">{{ $t('calls.unverified') }}</span> <span
           v-if="c.closed"
           class="bad"
-        >{{ $t('gateways.not_heard', { why: closed(c) }) }}</span>
+        >{{ $t('gateways.not_heard', { why: closedReason(c) }) }}</span>
       </p>
       <p v-else-if="c.sends"><Icon name="mic" /> {{ $t('gateways.sends', { name: c.sends }) }}</p>
       <p v-else class="dim">{{ !c.up ? $t('gateways.no_speech') : c.last ? $t('gateways.last', { at: stamp(c.last) }) : $t('gateways.silent') }}</p>
@@ -82,12 +86,12 @@ const closed = (c: GatewayChannel) => (te(`cause.${c.closed}`) ? t(`cause.${c.cl
     </section>
     <dl v-if="facts.length">
       <template v-for="f in facts" :key="f.name">
-        <dt :class="{ wide: wide(f.value) }">{{ word('fact', f.name) }}</dt>
+        <dt :class="{ wide: wide(f.value) }">{{ translate('fact', f.name) }}</dt>
         <dd :class="{ wide: wide(f.value) }">{{ f.value }}</dd>
       </template>
     </dl>
-    <p v-if="wrong.length" class="dim" data-testid="gateway-bad">
-      {{ $t('gateways.bad') }} {{ wrong.map((b) => `${word('reason', b.reason)} ${b.n}`).join(' · ') }}
+    <p v-if="unusableCounts.length" class="dim" data-testid="gateway-bad">
+      {{ $t('gateways.bad') }} {{ unusableCounts.map((b) => `${translate('reason', b.reason)} ${b.n}`).join(' · ') }}
     </p>
   </article>
 </template>

@@ -7,8 +7,8 @@ import type { GatewayState, List } from '../wire/types'
 import { level } from './condition'
 
 /** How often the list is refreshed while the page shows it, and otherwise. */
-const LOOKED_AT_MS = 2000
-const ELSE_MS = 15000
+const FOREGROUND_POLL_MS = 2000
+const BACKGROUND_POLL_MS = 15000
 
 /** The gateways to foreign systems, as the site's nodes report them. */
 export const useGateways = defineStore('gateways', () => {
@@ -30,7 +30,7 @@ export const useGateways = defineStore('gateways', () => {
       } catch { failed.value = true }
     }
     clearTimeout(timer)
-    timer = setTimeout(() => void load(), watchers ? LOOKED_AT_MS : ELSE_MS)
+    timer = setTimeout(() => void load(), watchers ? FOREGROUND_POLL_MS : BACKGROUND_POLL_MS)
   }
   link.on('up', () => void load())
   /** Keeps the list fresh until the returned function is called. */

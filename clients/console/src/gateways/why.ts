@@ -26,9 +26,9 @@ const known: [RegExp, string][] = [
 ]
 
 /** The translation key for a message. Unknown messages are shown as they are. */
-export const whyOf = (said: string): string | undefined => known.find(([like]) => like.test(said))?.[1]
+export const whyOf = (message: string): string | undefined => known.find(([pattern]) => pattern.test(message))?.[1]
 
 const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the packet with code )(.+)/
 
 /** The other system's own words within a message, such as an operator's reason for a refusal. */
-export const peerWordsOf = (said = ''): string | undefined => quoted.exec(said)?.[1]
+export const peerWordsOf = (message = ''): string | undefined => quoted.exec(message)?.[1]

@@ -20,19 +20,19 @@ const messages = useMessages()
 const session = useSession()
 const folders = useFolders()
 const { t } = useI18n()
-const opened = computed(() => folders.folders.find((f) => `/${f.name}` === folders.shelf)?.name ?? '')
-const name = ref(opened.value)
+const openFolder = computed(() => folders.folders.find((f) => `/${f.name}` === folders.shelf)?.name ?? '')
+const name = ref(openFolder.value)
 
 function listen(on: boolean) {
   for (const n of props.chosen) if (floor.use(String(n)).listen !== on) void floor.listen(String(n), on)
   emit('done')
 }
 function write() { messages.toSeveral(props.chosen); go('messages') }
-function keep() { folders.put(name.value.trim(), props.chosen); folders.shelf = `/${name.value.trim()}`; emit('done') }
+function saveFolder() { folders.put(name.value.trim(), props.chosen); folders.shelf = `/${name.value.trim()}`; emit('done') }
 async function remove() {
-  if (await ask(t('folders.remove_sure', { name: opened.value }), t('folders.remove'), true)) { folders.put(opened.value, []); emit('done') }
+  if (await ask(t('folders.remove_sure', { name: openFolder.value }), t('folders.remove'), true)) { folders.put(openFolder.value, []); emit('done') }
 }
-async function desk() {
+async function saveForDesk() {
   const position = session.position!.number
   if (await attempt(() => put(`/positions/${position}/groups`, { groups: props.chosen }))) {
     toast(t('folders.desk_saved', { n: props.chosen.length }))
@@ -51,14 +51,14 @@ async function desk() {
     <button v-if="session.has('talk_anywhere')" class="small" data-testid="choose-order" :disabled="!chosen.length" @click="emit('order')">
       {{ $t('folders.order') }}
     </button>
-    <button v-if="session.position" class="small" data-testid="choose-desk" :disabled="!chosen.length" :title="$t('folders.desk_hint')" @click="desk">
+    <button v-if="session.position" class="small" data-testid="choose-desk" :disabled="!chosen.length" :title="$t('folders.desk_hint')" @click="saveForDesk">
       {{ $t('folders.desk') }}
     </button>
-    <form class="row" @submit.prevent="keep">
+    <form class="row" @submit.prevent="saveFolder">
       <input v-model="name" required maxlength="20" :placeholder="$t('folders.name')" :aria-label="$t('folders.name')" data-testid="folder-name" />
       <button class="small" data-testid="folder-keep" :disabled="!chosen.length || !name.trim()">{{ $t('folders.keep') }}</button>
     </form>
-    <button v-if="opened" class="small" data-testid="folder-remove" @click="remove">{{ $t('folders.remove') }}</button>
+    <button v-if="openFolder" class="small" data-testid="folder-remove" @click="remove">{{ $t('folders.remove') }}</button>
   </div>
 </template>
 

@@ -63,26 +63,39 @@ function choose(n: Num) {
   if (!next.delete(n)) next.add(n)
   chosen.value = next
 }
-/** The other sites that will hear more than before: all that is patched to one of their groups. */
-const hearers = computed(() => {
+/** The other sites that share some of the chosen groups but not all. A patch would let them hear the rest, too. */
+const newlyHearingSites = computed(() => {
   const all = [...chosen.value].map((n) => record.shared.get(n) ?? [])
   const some = new Set(all.flat())
   return [...some].filter((s) => all.some((sites) => !sites.includes(s)))
 })
-function begin(what: typeof choosing.value) { choosing.value = choosing.value === what ? '' : what; chosen.value = new Set(); name.value = '' }
+function toggleMode(what: typeof choosing.value) { choosing.value = choosing.value === what ? '' : what; chosen.value = new Set(); name.value = '' }
 /** The groups of the open folder are selected already, so that the folder can be edited. */
-function several() { begin('several'); if (choosing.value) chosen.value = new Set(folders.folders.find((f) => `/${f.name}` === folders.shelf)?.groups) }
+function chooseSeveral() {
+  toggleMode('several')
+  if (choosing.value) chosen.value = new Set(folders.folders.find((f) => `/${f.name}` === folders.shelf)?.groups)
+}
 /** Enter takes the first group found. */
 function enter() {
   const first = all.value.find((g) => !chosen.value.has(g.number))
-  if (text.value.trim() && first) { if (choosing.value) choose(first.number); else floor.select(String(first.number), true); text.value = '' }
+  if (text.value.trim() && first) {
+    if (choosing.value) choose(first.number)
+    else floor.select(String(first.number), true)
+    text.value = ''
+  }
 }
-watch(() => folders.shelf, () => { if (choosing.value === 'several') begin('') })
-async function create() {
+watch(() => folders.shelf, () => { if (choosing.value === 'several') toggleMode('') })
+async function createPatch() {
   const groups = [...chosen.value]
-  if (hearers.value.length && !(await ask(t('patch.partners', { sites: hearers.value.map((s) => sites.nameOf(s)).join('、') }), t('patch.begin')))) return
+  if (newlyHearingSites.value.length && !(await ask(
+    t('patch.partners', { sites: newlyHearingSites.value.map((s) => sites.nameOf(s)).join('、') }),
+    t('patch.begin'),
+  ))) return
   const title = name.value.trim() || groups.map(record.nameOf).join('＋')
-  if (await attempt(async () => { const p = await post<Patch>('/patches', { name: title, groups }); if (p?.id) record.patches.set(p.id, p) })) begin('')
+  if (await attempt(async () => {
+    const p = await post<Patch>('/patches', { name: title, groups })
+    if (p?.id) record.patches.set(p.id, p)
+  })) toggleMode('')
 }
 async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id}`))) record.patches.delete(p.id) }
 </script>
@@ -100,10 +113,10 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
           >{{ p.groups.map(record.nameOf).join(' + ') }}</small>
           <button v-if="session.has('patch')" class="small danger" :data-testid="`patch-part-${p.id}`" @click="dissolve(p)">{{ $t('patch.part') }}</button>
         </span>
-        <button :class="{ on: choosing === 'several' }" :aria-pressed="choosing === 'several'" data-testid="choose" @click="several">
+        <button :class="{ on: choosing === 'several' }" :aria-pressed="choosing === 'several'" data-testid="choose" @click="chooseSeveral">
           {{ choosing === 'several' ? $t('ui.cancel') : $t('folders.choose') }}
         </button>
-        <button v-if="session.has('patch')" :class="{ on: choosing === 'patch' }" data-testid="patch-begin" @click="begin('patch')">
+        <button v-if="session.has('patch')" :class="{ on: choosing === 'patch' }" data-testid="patch-begin" @click="toggleMode('patch')">
           <Icon name="patch" /> {{ choosing === 'patch' ? $t('ui.cancel') : $t('patch.begin') }}
         </button>
         <button v-if="session.has('patch')" data-testid="temporary-open" @click="temporary = true">＋ {{ $t('temporary.begin') }}</button>
@@ -111,10 +124,10 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
       </div>
       <GroupFilter v-model="text" :count="all.length" @enter="enter" />
       <ChooseBar
-        v-if="choosing === 'several'" :chosen="[...chosen]" @all="chosen = new Set(all.map((g) => g.number))" @order="ordered = [...chosen]; begin('')"
-        @done="begin('')"
+        v-if="choosing === 'several'" :chosen="[...chosen]" @all="chosen = new Set(all.map((g) => g.number))" @order="ordered = [...chosen]; toggleMode('')"
+        @done="toggleMode('')"
       />
-      <form v-if="choosing === 'patch'" class="row patchbar" @submit.prevent="create">
+      <form v-if="choosing === 'patch'" class="row patchbar" @submit.prevent="createPatch">
         <b>{{ $t('patch.choose') }}</b><span class="dim">{{ $t('patch.what') }}</span><span class="grow"></span>
         <input v-model="name" :placeholder="$t('patch.name_hint')" :aria-label="$t('patch.name_hint')" />
         <button class="primary" data-testid="patch-create" :disabled="chosen.size < 2">{{ $t('patch.create', { n: chosen.size }) }}</button>

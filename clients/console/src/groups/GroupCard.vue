@@ -31,7 +31,7 @@ const status = useStatus()
 const link = useLink()
 const messages = useMessages()
 const folders = useFolders()
-const open = ref(false)
+const seatsOpen = ref(false)
 
 const talk = computed(() => String(props.group.number))
 const use = computed(() => floor.use(talk.value))
@@ -42,35 +42,35 @@ const refused = computed(() => floor.refused.get(talk.value))
 const mine = computed(() => !!state.value?.talker && state.value.talker === session.unit)
 const busy = computed(() => !!state.value?.burst || !!state.value?.talker)
 const seats = computed(() => state.value?.seats ?? [])
-const edit = computed(() => { const o = record.overlays.get(props.group.number); return o?.state === 'pending' ? o : undefined })
+const pendingEdit = computed(() => { const o = record.overlays.get(props.group.number); return o?.state === 'pending' ? o : undefined })
 const unread = computed(() => messages.unreadCount(props.group.number))
 /** A group that isn't heard here gets a small card. */
-const brief = computed(() => !use.value.listen && !monitored.value && !refused.value)
+const compact = computed(() => !use.value.listen && !monitored.value && !refused.value)
 const favourite = computed(() => folders.isFavourite(props.group.number))
-const locked = computed(() => status.status?.degraded?.includes('no_quorum'))
+const noQuorum = computed(() => status.status?.degraded?.includes('no_quorum'))
 
-function body() {
+function toggleSelected() {
   if (props.patching) emit('choose')
   else floor.select(talk.value, !use.value.selected)
 }
-function only() { if (!props.patching) floor.select(talk.value, true, true) }
+function selectOnly() { if (!props.patching) floor.select(talk.value, true, true) }
 </script>
 
 <template>
   <article
     class="card" :data-testid="`group-${group.number}`" :data-listening="use.listen" :data-selected="use.selected" :data-talking="busy" :data-joined="!!state"
-    :class="{ busy, mine, emergency: state?.emergency, alarm: state?.alarms?.length, selected: use.selected, off: brief, chosen }"
+    :class="{ busy, mine, emergency: state?.emergency, alarm: state?.alarms?.length, selected: use.selected, off: compact, chosen }"
   >
     <div class="top">
       <button
         class="head plain" :data-testid="`group-${group.number}-select`" :aria-pressed="patching ? chosen : use.selected"
-        :title="patching ? $t('patch.pick') : $t('groups.select_hint')" @click="body" @dblclick="only"
+        :title="patching ? $t('patch.pick') : $t('groups.select_hint')" @click="toggleSelected" @dblclick="selectOnly"
       >
         <span class="mark" :class="{ ticked: patching ? chosen : use.selected }" aria-hidden="true"></span>
         <b class="ellipsis">{{ group.name }}</b><HomeSite :number="group.number" />
         <span class="num">{{ group.number }}</span>
-        <span v-if="edit" class="chip warn" :title="$t('edits.means')" :data-testid="`group-${group.number}-edit`">
-          {{ $t('edits.local') }} · {{ $t(`edits.state.${edit.state}`) }}
+        <span v-if="pendingEdit" class="chip warn" :title="$t('edits.means')" :data-testid="`group-${group.number}-edit`">
+          {{ $t('edits.local') }} · {{ $t(`edits.state.${pendingEdit.state}`) }}
         </span>
       </button>
       <button
@@ -80,7 +80,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
         <Icon name="star" />
       </button>
     </div>
-    <div v-if="!brief" class="talker" :data-testid="`talker-${group.number}`" :data-talker="state?.talker || undefined" :data-since="state?.since">
+    <div v-if="!compact" class="talker" :data-testid="`talker-${group.number}`" :data-talker="state?.talker || undefined" :data-since="state?.since">
       <template v-if="busy">
         <SpeechMark v-if="state" :of="state" />
         <span class="who ellipsis">
@@ -99,7 +99,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
         {{ !use.listen ? $t('groups.not_listening') : link.up ? $t('groups.joining') : $t('groups.cut') }}
       </span>
     </div>
-    <div v-if="!brief || patch || group.kind !== 'talk'" class="tags" :class="{ some: state?.queue?.length }">
+    <div v-if="!compact || patch || group.kind !== 'talk'" class="tags" :class="{ some: state?.queue?.length }">
       <span v-if="use.selected" class="chip on">{{ $t('groups.aimed') }}</span>
       <span v-if="group.kind !== 'talk'" class="chip">{{ $t(`kind.${group.kind}`) }}</span>
       <span v-if="patch" class="chip warn" :title="patch.groups.map(record.nameOf).join(' + ')">
@@ -109,7 +109,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
       <GapMark :group="group.number" />
       <span v-if="state?.alarms?.length" class="chip bad"><Icon name="siren" /> {{ state.alarms.map((n) => record.nameOf(n) || state?.name).join('、') }}</span>
       <span v-if="monitored" class="chip warn">{{ $t('groups.monitoring') }}</span>
-      <span v-if="locked" class="chip warn">{{ $t('groups.island') }}</span>
+      <span v-if="noQuorum" class="chip warn">{{ $t('groups.island') }}</span>
       <template v-if="state?.queue?.length">
         {{ $t('groups.queue') }} <span v-for="(q, i) in state.queue.slice(0, 3)" :key="i">{{ i + 1 }}.{{ q.name }} </span>
         <span v-if="state.queue.length > 3">…{{ state.queue.length }}</span>
@@ -122,7 +122,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
       >
         <Icon name="hear" /> {{ use.listen ? $t('groups.listening') : $t('groups.listen') }}
       </button>
-      <button v-if="!brief" class="small" :aria-expanded="open" :data-testid="`group-${group.number}-people`" @click="open = !open">
+      <button v-if="!compact" class="small" :aria-expanded="seatsOpen" :data-testid="`group-${group.number}-people`" @click="seatsOpen = !seatsOpen">
         <Icon name="people" /> <MemberCount :group="group.number">
           <span aria-hidden="true">{{ state ? seats.length : '–' }}</span>
           <span class="sr">{{ $t('folders.people', { n: state ? seats.length : '–' }) }}</span>
@@ -152,7 +152,7 @@ function only() { if (!props.patching) floor.select(talk.value, true, true) }
       </button>
     </div>
     <GroupSound v-if="use.listen" :talk="talk" />
-    <GroupSeats v-if="open" :group="group.number" />
+    <GroupSeats v-if="seatsOpen" :group="group.number" />
   </article>
 </template>
 

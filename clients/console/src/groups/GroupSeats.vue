@@ -11,7 +11,7 @@ const floor = useFloor()
 const state = computed(() => floor.states.get(String(props.group)))
 const seats = computed(() => state.value?.seats ?? [])
 const people = usePeople()
-/** A seat says "console" for every page. */
+/** The server reports every browser as "console", also a phone's. */
 const via = (s: SeatInfo) => (s.via === 'console' && s.unit && people.onMobile(s.unit) ? 'mobile' : s.via)
 </script>
 

@@ -13,25 +13,29 @@ const props = defineProps<{ order: RollCall }>()
 const { t } = useI18n()
 const record = useRecord()
 const name = (e: RollEntry) => nameWithSite(e.unit, e.name)
-function said(e: RollEntry): string {
+function howConfirmed(e: RollEntry): string {
   const { by, user } = how(e)
   return t(`order.how.${user && record.people.get(user) === e.unit ? 'self' : by}`, { by: record.personOf(user) })
 }
 /** The list is closed after its end, but its message can still be signed for. */
-const later = (e: RollEntry) => record.receipts.get(props.order.message ?? '')?.get(e.unit)?.steps.find((s) => s.state === 'signed')?.at
-const never = computed(() => missing(props.order))
-onMounted(() => { if (props.order.end && props.order.message && never.value.length) void record.loadReceipts(props.order.message).catch(() => undefined) })
+const signedLateAt = (e: RollEntry) => record.receipts.get(props.order.message ?? '')?.get(e.unit)?.steps.find((s) => s.state === 'signed')?.at
+const unconfirmed = computed(() => missing(props.order))
+onMounted(() => {
+  if (props.order.end && props.order.message && unconfirmed.value.length) {
+    void record.loadReceipts(props.order.message).catch(() => undefined)
+  }
+})
 </script>
 
 <template>
   <ul>
-    <li v-for="e in never" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-missing">
-      <b class="bad">✖ {{ name(e) }}</b> <span v-if="later(e)" class="warn">{{ $t('order.later', { at: clock(later(e)!) }) }}</span>
+    <li v-for="e in unconfirmed" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-missing">
+      <b class="bad">✖ {{ name(e) }}</b> <span v-if="signedLateAt(e)" class="warn">{{ $t('order.later', { at: clock(signedLateAt(e)!) }) }}</span>
       <span v-else class="bad">{{ $t('order.never') }}</span>
       <small v-if="absence(order, e)" class="dim"> · {{ absence(order, e) }}</small>
     </li>
     <li v-for="e in confirmed(order)" :key="`${e.unit}${e.net}${e.name}`" data-testid="entry-confirmed">
-      <b class="good">✓ {{ name(e) }}</b> {{ clock(e.at ?? 0) }} <small class="dim">{{ said(e) }}</small>
+      <b class="good">✓ {{ name(e) }}</b> {{ clock(e.at ?? 0) }} <small class="dim">{{ howConfirmed(e) }}</small>
     </li>
   </ul>
 </template>

@@ -21,7 +21,7 @@ import { confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
 import RealMark from '../plans/RealMark.vue'
 
 /** The server's limit for such a list. */
-const MOST = 500
+const MAX_ENTRIES = 500
 /** Shows who has confirmed an order. People who haven't can be called here and ticked off. */
 const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
 const { t } = useI18n()
@@ -32,8 +32,8 @@ const deliveries = useDeliveries()
 
 onMounted(() => { if (props.order.site && !sites.names.has(props.order.site)) void sites.load() })
 
-const sought = computed(() => missing(props.order))
-const safe = computed(() => confirmed(props.order))
+const missingEntries = computed(() => missing(props.order))
+const confirmedEntries = computed(() => confirmed(props.order))
 /** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
 const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
@@ -41,7 +41,7 @@ const signalOnly = computed(() => deliveries.summaries.get(props.order.id)?.sign
 const overdue = computed(() => late(props.order))
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
-const spoken = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
+const markReached = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
 /** Ends the order for everybody. Nobody is searched for any more. */
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
@@ -66,33 +66,33 @@ async function end() {
     <small class="dim">{{ groups }} · {{ record.personOf(order.by) }} {{ stamp(order.start) }} · <b>{{ span(now - order.start) }}</b></small>
     <b v-if="order.unheard" class="bad" role="alert" data-testid="order-unheard">{{ $t('order.unheard') }}</b>
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
-    <b v-if="order.called.length >= MOST" class="bad">{{ $t('folders.list_full', { n: MOST }) }}</b>
+    <b v-if="order.called.length >= MAX_ENTRIES" class="bad">{{ $t('folders.list_full', { n: MAX_ENTRIES }) }}</b>
     <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
     <LiveDelivery :id="order.id" />
     <b
-      v-if="sought.length || done" role="status" class="sum"
-      :class="sought.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum"
+      v-if="missingEntries.length || done" role="status" class="sum"
+      :class="missingEntries.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum"
     >
-      {{ sought.length
+      {{ missingEntries.length
         ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })
         : $t('order.all', { all: totals.all }) }}
     </b>
-    <ul v-if="sought.length" :class="{ rows: overdue }">
-      <li v-for="e in sought" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
+    <ul v-if="missingEntries.length" :class="{ rows: overdue }">
+      <li v-for="e in missingEntries" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
         <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(order, e) }}</small></span>
         <template v-if="overdue">
           <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" small>{{ $t('order.call') }}</CallButton>
-          <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="spoken(e)">
+          <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="markReached(e)">
             {{ $t('order.reached') }}
           </button>
         </template>
       </li>
     </ul>
-    <details v-if="safe.length || totals.confirmed > 0" data-testid="order-confirmed">
-      <summary class="good">{{ $t('order.confirmed', { n: Math.max(safe.length, totals.confirmed) }) }}</summary>
-      <OrderEntries :order="{ ...order, called: safe }" />
-      <small v-if="totals.confirmed > safe.length" class="dim">
-        {{ reachWords.order.beyondList(totals.confirmed - safe.length) }}
+    <details v-if="confirmedEntries.length || totals.confirmed > 0" data-testid="order-confirmed">
+      <summary class="good">{{ $t('order.confirmed', { n: Math.max(confirmedEntries.length, totals.confirmed) }) }}</summary>
+      <OrderEntries :order="{ ...order, called: confirmedEntries }" />
+      <small v-if="totals.confirmed > confirmedEntries.length" class="dim">
+        {{ reachWords.order.beyondList(totals.confirmed - confirmedEntries.length) }}
       </small>
     </details>
   </article>

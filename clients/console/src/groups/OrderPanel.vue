@@ -27,7 +27,7 @@ const receivers = ref<Num[]>([])
 const text = ref('')
 const busy = ref(false)
 const refusal = ref('')
-let key = ''
+let requestID = ''
 
 const { open, isUnrecorded, refresh } = useOpenOrders()
 const groups = computed(() => reached(receivers.value, record.patchOf))
@@ -38,11 +38,11 @@ function begin(groups = floor.selected.map(Number).filter((n) => record.groups.h
   receivers.value = groups
   text.value = t('order.text')
   refusal.value = ''
-  key = newID()
+  requestID = newID()
   choosing.value = true
 }
 watch(() => props.to, (groups) => { if (groups?.length) begin(groups) })
-/** The form stands below all lists. Left there, the view would show an old order's answers as the new one's. */
+/** Scrolls to the top when the form closes. Otherwise an older order's answers could be mistaken for the new one's. */
 const panel = ref<HTMLElement>()
 watch(choosing, (on) => { if (!on && panel.value) panel.value.scrollTop = 0 }, { flush: 'post' })
 /** A retry after a failure is the same order, so it doesn't sound twice. */
@@ -50,7 +50,7 @@ async function give() {
   const words = text.value.trim()
   if (!(await ask(t('order.sure', { groups: names.value, text: words }), t('order.give'), true))) return
   busy.value = true
-  const send = () => post('/orders', { groups: receivers.value, text: words }, key)
+  const send = () => post('/orders', { groups: receivers.value, text: words }, requestID)
   if (await attempt(send, (err) => (refusal.value = explain(err)))) choosing.value = false
   busy.value = false
   await refresh()

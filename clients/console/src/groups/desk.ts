@@ -7,6 +7,7 @@ import { toast } from '../ui/toast'
 import { get } from '../wire/http'
 import type { Num, PositionGroups } from '../wire/types'
 
+/** The groups that were switched on for one stay at a position. `seat` is "<position number>@<time taken>". */
 interface Seat { seat: string; groups: Num[] }
 
 /**
@@ -28,7 +29,11 @@ export function keepDeskGroups(): void {
     try { groups = (await get<PositionGroups>(`/positions/${position.number}/groups`)).groups ?? [] } catch { return }
     if (seat() !== now) return
     localStorage.setItem(key(), JSON.stringify({ seat: now, groups } satisfies Seat))
-    for (const n of before.groups) if (!groups.includes(n) && !floor.use(String(n)).selected && floor.use(String(n)).listen) void floor.listen(String(n), false)
+    for (const n of before.groups) {
+      if (!groups.includes(n) && !floor.use(String(n)).selected && floor.use(String(n)).listen) {
+        void floor.listen(String(n), false)
+      }
+    }
     for (const n of groups) if (!floor.use(String(n)).listen) void floor.listen(String(n), true)
     if (groups.length) toast(i18n.global.t('folders.desk_on', { name: position.name, n: groups.length }))
   }, { immediate: true })

@@ -5,7 +5,7 @@ import { useRecord } from '../record/store'
 import { toast } from '../ui/toast'
 import type { Talk } from '../wire/types'
 
-/** A group may expire while nobody looks at the screen. */
+/** The notice stays this long, because a group may expire while nobody looks at the screen. */
 const NOTICE_MS = 60000
 
 /** Takes a group out of the selection, with a notice, when it has ended or this person is shut out of it. */
@@ -18,7 +18,7 @@ export function dropLostGroups(): void {
     for (const [talk, name] of now) if (name) names.set(talk, name)
   }, { immediate: true })
 
-  // Other refusals may pass, such as those of a busy server.
+  // Other refusals may be temporary, such as those of a busy server.
   const isShutOut = (talk: Talk) => floor.refused.get(talk) === 'not_a_member'
   const hasEnded = (talk: Talk) => record.loaded && !record.groups.has(Number(talk))
   const lost = () => [...floor.refused.keys()].filter((talk) => !talk.startsWith('call:') && floor.use(talk).listen

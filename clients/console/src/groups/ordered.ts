@@ -14,14 +14,16 @@ export const useOrdered = defineStore('ordered', () => {
   /** Orders confirmed on this page. The record follows a moment later, or once there is a quorum. */
   const done = reactive(new Set<ID>())
   const hour = computed(() => Math.floor(now.value / 3600e3))
-  const given = computed(() => [...record.rollcalls.values()].filter((r) => r.order && r.start > hour.value * 3600e3 - STANDS_MS && entryOf(r, session.unit)))
+  const recentOrders = computed(() => [...record.rollcalls.values()]
+    .filter((r) => r.order && r.start > hour.value * 3600e3 - STANDS_MS && entryOf(r, session.unit)))
   /** A closed list takes no confirmations, but its message can still be signed for. */
   const signed = (r: RollCall) => !!r.message && record.receipts.get(r.message)?.get(session.unit)?.state === 'signed'
   /** Another site's exercise isn't known here, but its orders end with it. */
   const exerciseOver = (r: RollCall) => !!r.exercise && !!r.end && (!!r.site || r.exercise !== session.site?.exercise)
-  const open = computed(() => given.value.filter((r) => entryOf(r, session.unit)?.state !== 'answered' && !signed(r)
+  const open = computed(() => recentOrders.value.filter((r) => entryOf(r, session.unit)?.state !== 'answered' && !signed(r)
     && !done.has(r.id) && !exerciseOver(r)).sort(realThenNewest))
 
+  /** Signs for the order's message. If this person didn't get one, ticks them off on the order's list instead. */
   async function confirm(r: RollCall): Promise<void> {
     if (!r.message || !(await sign(r.message)) && !r.end) await post(`/orders/${r.id}/reached`, { unit: session.unit })
     done.add(r.id)
@@ -37,8 +39,8 @@ export const useOrdered = defineStore('ordered', () => {
     }
   }
 
-  const closed = computed(() => open.value.filter((r) => r.end && r.message).map((r) => r.message!).join())
-  watch(closed, (ids) => { for (const id of ids ? ids.split(',') : []) void record.loadReceipts(id).catch(() => undefined) }, { immediate: true })
+  const closedMessageIDs = computed(() => open.value.filter((r) => r.end && r.message).map((r) => r.message!).join())
+  watch(closedMessageIDs, (ids) => { for (const id of ids ? ids.split(',') : []) void record.loadReceipts(id).catch(() => undefined) }, { immediate: true })
   session.whenOther(() => done.clear())
 
   return { open, confirm }

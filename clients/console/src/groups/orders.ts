@@ -1,7 +1,7 @@
 import { meantOf } from '../delivery/delivery'
 import type { Counts, Num, Patch, RollCall, RollEntry } from '../wire/types'
 
-/** After this time an unconfirmed order is history: the person has left or was reached another way. */
+/** After this time an unconfirmed order is no longer shown: the person has left or was reached another way. */
 export const STANDS_MS = 24 * 3600e3
 
 /** The groups that an order reaches, with everything patched to them. */

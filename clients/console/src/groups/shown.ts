@@ -6,7 +6,7 @@ import type { Folder } from './folders'
 export interface Choice {
   text: string
   site: number
-  /** As in the store of folders. */
+  /** The filter: '' for all, 'heard', 'favourites', or "/" and a folder's name. */
   shelf: string
   favourites: Num[]
   folders: Folder[]
@@ -19,10 +19,10 @@ export interface Choice {
 export function shown(all: Group[], c: Choice): { heard: Group[]; others: Group[] } {
   const found = c.text.trim() ? new Set(search(all, c.text, c.site).map((g) => g.number)) : undefined
   const folder = c.shelf === 'favourites' ? c.favourites : c.folders.find((f) => `/${f.name}` === c.shelf)?.groups
-  const within = folder && new Set(folder)
-  const first = new Set(c.favourites)
+  const inFolder = folder && new Set(folder)
+  const favourites = new Set(c.favourites)
   const wanted = all.filter((g) => c.alwaysShown(g.number)
-    || ((!found || found.has(g.number)) && (!within || within.has(g.number)) && (c.shelf !== 'heard' || c.heard(g.number))))
-  const sorted = [...wanted.filter((g) => first.has(g.number)), ...wanted.filter((g) => !first.has(g.number))]
+    || ((!found || found.has(g.number)) && (!inFolder || inFolder.has(g.number)) && (c.shelf !== 'heard' || c.heard(g.number))))
+  const sorted = [...wanted.filter((g) => favourites.has(g.number)), ...wanted.filter((g) => !favourites.has(g.number))]
   return { heard: sorted.filter((g) => c.heard(g.number)), others: sorted.filter((g) => !c.heard(g.number)) }
 }

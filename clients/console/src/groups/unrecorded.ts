@@ -5,9 +5,9 @@ import { get } from '../wire/http'
 import type { ID, List, RollCall } from '../wire/types'
 import { openOrders } from './orders'
 
-/** Without the record no event tells of a change, so the node is asked at this interval. */
-const AGAIN_MS = 2000
-/** The troubles in which the record takes nothing. */
+/** Orders outside the record send no events, so the node is polled. */
+const POLL_MS = 2000
+/** The degraded states in which the record accepts no writes. */
 const NO_RECORD = ['disk_full', 'no_quorum']
 
 /** The open orders, including those that only this node's memory has. */
@@ -22,7 +22,7 @@ export function useOpenOrders(): { open: Ref<RollCall[]>; isUnrecorded: (id: ID)
   const refresh = () => get<List<RollCall>>('/unrecorded-orders').then((l) => { unrecorded.value = l.items ?? [] }, () => undefined)
   const timer = setInterval(() => {
     if (unrecorded.value.length || status.status?.degraded?.some((d) => NO_RECORD.includes(d))) void refresh()
-  }, AGAIN_MS)
+  }, POLL_MS)
   onUnmounted(() => clearInterval(timer))
   return { open, isUnrecorded, refresh }
 }

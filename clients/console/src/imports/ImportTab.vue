@@ -14,20 +14,22 @@ import { columns, say, template } from './words'
 const { t } = useI18n()
 const lists = useImports()
 const session = useSession()
-const now = computed(() => lists.current)
+const current = computed(() => lists.current)
 /** The part of the list that this administrator may import, if not all of it. */
-const step = computed(() => (session.has('admin_objects') && session.has('admin_users') ? undefined : session.has('admin_objects') ? 'objects' : 'users'))
-const ready = computed(() => now.value?.state === 'checked' && !now.value.errors && now.value.rows > 0)
-const going = computed(() => now.value?.state === 'running' || now.value?.state === 'waiting')
-const marked = computed(() => (now.value ? now.value.errors + now.value.warned : 0))
+const step = computed(() => (session.has('admin_objects') && session.has('admin_users') ? undefined
+  : session.has('admin_objects') ? 'objects'
+  : 'users'))
+const ready = computed(() => current.value?.state === 'checked' && !current.value.errors && current.value.rows > 0)
+const inProgress = computed(() => current.value?.state === 'running' || current.value?.state === 'waiting')
+const flaggedRows = computed(() => (current.value ? current.value.errors + current.value.warned : 0))
 /** The columns with content. */
 const used = computed(() => Object.entries(columns).filter(([k]) => k === 'number' || k === 'name' || lists.rows.some((r) => r.cells[k])))
-const mood = computed(() => {
-  if (!now.value || ['refused', 'stopped'].includes(now.value.state) || now.value.errors) return 'bad'
-  return lists.busy || now.value.warned || now.value.omitted?.length ? 'warn' : 'good'
+const severity = computed(() => {
+  if (!current.value || ['refused', 'stopped'].includes(current.value.state) || current.value.errors) return 'bad'
+  return lists.busy || current.value.warned || current.value.omitted?.length ? 'warn' : 'good'
 })
 
-function told(i: Import): string {
+function stateKey(i: Import): string {
   if (i.state === 'checked' && i.errors) return 'wrong'
   if (i.state === 'checked' && i.warned) return 'warned'
   return i.state === 'done' && i.errors ? 'partly' : i.state
@@ -48,36 +50,36 @@ onMounted(() => void lists.follow())
     <div class="row">
       <label class="choose">
         <input type="file" class="sr" accept=".xlsx,.csv,.txt,.xls" data-testid="import-file" :disabled="lists.busy" @change="choose" />
-        <span class="chip on" aria-hidden="true">{{ now?.name || $t('imports.file') }}</span>
+        <span class="chip on" aria-hidden="true">{{ current?.name || $t('imports.file') }}</span>
         <span class="sr">{{ $t('imports.file') }}</span>
       </label>
       <a :href="template" download="guantong.csv"><Icon name="down" /> {{ $t('imports.template') }}</a>
       <span class="grow dim">{{ $t('imports.columns', { list: Object.values(columns).join('、') }) }}</span>
-      <button v-if="going" class="danger" data-testid="import-stop" @click="stop">{{ $t('imports.stop') }}</button>
+      <button v-if="inProgress" class="danger" data-testid="import-stop" @click="stop">{{ $t('imports.stop') }}</button>
       <button v-else class="primary" data-testid="import-apply" :disabled="!ready" @click="lists.start()">
-        {{ $t('imports.apply', { n: now?.rows ?? 0 }) }}
+        {{ $t('imports.apply', { n: current?.rows ?? 0 }) }}
       </button>
     </div>
     <p v-if="step" class="warn" data-testid="import-step"><Icon name="people" /> {{ $t(`people.step.${step}`) }}</p>
     <p v-if="lists.sending" class="warn">{{ $t('imports.sending') }}</p>
-    <template v-if="now">
-      <p :class="mood" :role="mood === 'bad' ? 'alert' : 'status'" data-testid="import-state" :data-state="now.state">
-        {{ $t(`imports.state.${told(now)}`, figures(now)) }}
+    <template v-if="current">
+      <p :class="severity" :role="severity === 'bad' ? 'alert' : 'status'" data-testid="import-state" :data-state="current.state">
+        {{ $t(`imports.state.${stateKey(current)}`, figures(current)) }}
       </p>
-      <progress v-if="lists.busy" :max="now.rows || 1" :value="now.done" :aria-label="$t('imports.verdict')"></progress>
-      <p v-if="now.sheets && !lists.busy" class="warn"><Icon name="print" /> {{ $t('imports.print', { n: now.sheets }) }}</p>
-      <p v-if="now.left && step" class="warn" data-testid="import-left">
-        {{ $t(`people.step.left_${step === 'objects' ? 'user' : 'unit'}`, { n: now.left }) }}
+      <progress v-if="lists.busy" :max="current.rows || 1" :value="current.done" :aria-label="$t('imports.verdict')"></progress>
+      <p v-if="current.sheets && !lists.busy" class="warn"><Icon name="print" /> {{ $t('imports.print', { n: current.sheets }) }}</p>
+      <p v-if="current.left && step" class="warn" data-testid="import-left">
+        {{ $t(`people.step.left_${step === 'objects' ? 'user' : 'unit'}`, { n: current.left }) }}
       </p>
-      <OmittedList v-if="now.omitted?.length" :omitted="now.omitted" />
-      <p v-if="now.sheet || now.ignored?.length" class="dim">
-        <span v-if="now.sheet">{{ $t('imports.sheet', { name: now.worksheets?.join('、') ?? now.sheet }) }}</span> <span
-          v-if="now.ignored?.length"
-        >{{ $t('imports.ignored', { list: now.ignored.join('、') }) }}</span>
+      <OmittedList v-if="current.omitted?.length" :omitted="current.omitted" />
+      <p v-if="current.sheet || current.ignored?.length" class="dim">
+        <span v-if="current.sheet">{{ $t('imports.sheet', { name: current.worksheets?.join('、') ?? current.sheet }) }}</span> <span
+          v-if="current.ignored?.length"
+        >{{ $t('imports.ignored', { list: current.ignored.join('、') }) }}</span>
       </p>
       <div v-if="lists.rows.length || lists.wrong" class="row">
-        <button v-if="marked || lists.wrong" class="ghost" :aria-pressed="lists.wrong" data-testid="import-wrong" @click="lists.turn(0, !lists.wrong)">
-          {{ lists.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: marked }) }}
+        <button v-if="flaggedRows || lists.wrong" class="ghost" :aria-pressed="lists.wrong" data-testid="import-wrong" @click="lists.turn(0, !lists.wrong)">
+          {{ lists.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: flaggedRows }) }}
         </button>
         <span class="grow"></span>
         <template v-if="lists.pages.length > 1 || lists.next">

@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import Icon from '../ui/Icon.vue'
 import type { ImportOmission } from '../wire/types'
 
+/** Lists the sheets, columns and rows of a file that the import leaves out, with the reasons. */
 defineProps<{ omitted: ImportOmission[] }>()
 const { t } = useI18n()
 

@@ -9,7 +9,7 @@ import type { AccountSheet, Import, ImportLine, List } from '../wire/types'
 import { explainImport } from './words'
 
 const BUSY = ['reading', 'running', 'waiting']
-/** Shown after a file that failed. Somebody might import an older list that reappeared in its place. */
+/** The value of `shown` after a failed upload. With '', an older list would reappear and might be imported instead. */
 const NONE = 'none'
 /** The number of rows on a page. */
 export const PAGE = 200
@@ -21,6 +21,7 @@ export const useImports = defineStore('imports', () => {
   /** The import on the page, one of this user's own. */
   const shown = ref('')
   const rows = ref<ImportLine[]>([])
+  /** Whether only rows with errors or warnings are listed. */
   const wrong = ref(false)
   /** The start of each page visited, the current one last. */
   const pages = ref([0])
@@ -28,10 +29,11 @@ export const useImports = defineStore('imports', () => {
   const sending = ref(false)
   const current = computed(() => all.value.find((i) => i.id === shown.value))
   const busy = computed(() => sending.value || BUSY.includes(current.value?.state ?? ''))
+  /** The number of account sheets that wait to be printed. */
   const waiting = computed(() => all.value.reduce((n, i) => n + (BUSY.includes(i.state) ? 0 : i.sheets), 0))
   let timer = 0
   /** The import and its state at the time when the rows were read. */
-  let rowsOf = ''
+  let loadedStage = ''
   const stage = () => (current.value ? `${current.value.id} ${current.value.state}` : '')
   watch(() => session.phase, (p) => { if (p !== 'ready') { all.value = []; shown.value = ''; rows.value = []; clearTimeout(timer) } })
 
@@ -42,9 +44,9 @@ export const useImports = defineStore('imports', () => {
       if (!(err instanceof WireError) || !err.transient) return
     }
     shown.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
-    if (!current.value) rowsOf = ''
-    else if (stage() !== rowsOf) await turn(0)
-    const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== rowsOf
+    if (!current.value) loadedStage = ''
+    else if (stage() !== loadedStage) await turn(0)
+    const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== loadedStage
     if (again) timer = window.setTimeout(() => void follow(), 700)
   }
 
@@ -53,14 +55,14 @@ export const useImports = defineStore('imports', () => {
     wrong.value = onlyWrong
     const back = pages.value.indexOf(to)
     pages.value = back >= 0 ? pages.value.slice(0, back + 1) : [...pages.value, to]
-    rowsOf = stage()
+    loadedStage = stage()
     try {
       const list = await get<List<ImportLine>>(`/imports/${shown.value}/rows?limit=${PAGE}&cursor=${to}${onlyWrong ? '&wrong=1' : ''}`)
       rows.value = list.items ?? []
       next.value = Number(list.next ?? 0)
     } catch (err) {
       [rows.value, next.value] = [[], 0]
-      if (err instanceof WireError && err.transient) rowsOf = ''
+      if (err instanceof WireError && err.transient) loadedStage = ''
     }
   }
 
@@ -90,10 +92,10 @@ export const useImports = defineStore('imports', () => {
   async function sheets(): Promise<Credential[]> {
     const out: Credential[] = []
     for (const i of all.value.filter((x) => x.sheets && !BUSY.includes(x.state))) {
-      for (let at = '0'; at;) {
-        const list = await get<List<AccountSheet>>(`/imports/${i.id}/sheets?limit=1000&cursor=${at}`)
+      for (let cursor = '0'; cursor;) {
+        const list = await get<List<AccountSheet>>(`/imports/${i.id}/sheets?limit=1000&cursor=${cursor}`)
         out.push(...(list.items ?? []).map((s) => ({ ...s, imported: i.id })))
-        at = list.next ?? ''
+        cursor = list.next ?? ''
       }
     }
     return out
@@ -101,9 +103,9 @@ export const useImports = defineStore('imports', () => {
   /** Reports sheets as printed. They can't be fetched again. */
   async function printed(list: Credential[]): Promise<boolean> {
     const ids = new Set(list.flatMap((c) => c.imported ?? []))
-    const well = await attempt(async () => { for (const id of ids) await post(`/imports/${id}/printed`) }, explainImport)
+    const ok = await attempt(async () => { for (const id of ids) await post(`/imports/${id}/printed`) }, explainImport)
     await follow()
-    return well
+    return ok
   }
   return { all, current, rows, wrong, pages, next, busy, sending, waiting, follow, turn, choose, start, stop, sheets, printed }
 })

@@ -12,14 +12,14 @@ const example = ['10201,张三,人员,应急局,指挥中心,值班员,138000000
 export const template = 'data:text/csv;charset=utf-8,' + encodeURIComponent('\uFEFF' + [Object.values(columns).join(), ...example].join('\r\n') + '\r\n')
 
 /** The values in the server's detail: the quoted word, and the other row. */
-function named(detail: string): { what: string; row: string } {
+function parseDetail(detail: string): { what: string; row: string } {
   return { what: /"((?:[^"\\]|\\.)*)"/.exec(detail)?.[1] ?? '', row: /row (\d+)/.exec(detail)?.[1] ?? '' }
 }
 
 /** A refusal or warning in the reader's language. */
 export function say(kind: 'why' | 'warn', reason: string, detail = ''): string {
   const { t, te } = i18n.global
-  if (te(`imports.${kind}.${reason}`)) return t(`imports.${kind}.${reason}`, named(detail))
+  if (te(`imports.${kind}.${reason}`)) return t(`imports.${kind}.${reason}`, parseDetail(detail))
   return te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`
 }
 

@@ -1,24 +1,24 @@
 import { letters } from './letters'
 
-/** A position in WGS 84 degrees. CGCS2000 differs by centimetres only. */
+/** A location in WGS 84 degrees. CGCS2000 differs by centimetres only. */
 export interface Place { lat: number; lon: number }
 
 const inChina = (p: Place) => p.lat >= 0 && p.lat <= 56 && p.lon >= 70 && p.lon <= 140
 const valid = (p: Place) => Math.abs(p.lat) <= 90 && Math.abs(p.lon) <= 180
 
 /**
- * Reads a pair of coordinates in any common notation and returns the possible positions, most likely first.
+ * Reads a pair of coordinates in any common notation and returns the possible locations, most likely first.
  * Without labels latitude comes first, unless only the other order lies near China. Far from China both
  * orders are possible.
  */
 export function places(text: string): Place[] {
-  const pair = text.length <= 200 ? halves(letters(text)) : undefined
+  const pair = text.length <= 200 ? splitPair(letters(text)) : undefined
   if (!pair) return []
   const [a, b] = pair
   const [x, y] = [degrees(a), degrees(b)]
-  if (x === undefined || y === undefined || (a.label && latitude(a) === latitude(b))) return []
+  if (x === undefined || y === undefined || (a.label && isLatitude(a) === isLatitude(b))) return []
   const [first, swapped] = [{ lat: x, lon: y }, { lat: y, lon: x }]
-  if (a.label) return [latitude(a) ? first : swapped].filter(valid)
+  if (a.label) return [isLatitude(a) ? first : swapped].filter(valid)
   const both = [first, swapped].filter(valid)
   const near = both.filter(inChina)
   return near.length ? near : both
@@ -28,8 +28,8 @@ export const parsePlace = (text: string): Place | undefined => places(text)[0]
 /** Removes punctuation around a coordinate. */
 const trim = (text: string) => text.replace(/^[ ,;:=.()[\]{}&/|]+|[ ,;:=.()[\]{}&/|]+$/g, '')
 
-/** The ways to separate two coordinates, most reliable first. */
-const ways = [
+/** Patterns for two coordinates (a, b) and their labels (la, lb; see letters.ts), most reliable first. */
+const pairPatterns = [
   /^(?<la>[NSEWAO])(?<a>[^NSEWAO]+)(?<lb>[NSEWAO])(?<b>[^NSEWAO]+)$/,
   /^(?<a>[^NSEWAO]+)(?<la>[NSEWAO])(?<b>[^NSEWAO]+)(?<lb>[NSEWAO])$/,
   /^(?<a>[^,;/|]+)[,;/|](?<b>[^,;/|]+)$/,
@@ -40,11 +40,11 @@ const ways = [
 ]
 
 interface Half { text: string; label?: string }
-const latitude = (h: Half) => 'NSA'.includes(h.label ?? '')
+const isLatitude = (h: Half) => 'NSA'.includes(h.label ?? '')
 
-function halves(text: string): [Half, Half] | undefined {
-  for (const way of ways) {
-    const found = way.exec(text)?.groups
+function splitPair(text: string): [Half, Half] | undefined {
+  for (const pattern of pairPatterns) {
+    const found = pattern.exec(text)?.groups
     if (found) return [{ text: trim(found.a), label: found.la }, { text: trim(found.b), label: found.lb }]
   }
   return undefined

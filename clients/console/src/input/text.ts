@@ -2,24 +2,25 @@
 // in its testdata/cases.json test both.
 
 /** Characters that look like an ASCII character, or are on the same key of a Chinese keyboard. */
-const alike: [string, string][] = [
+const lookAlikes: [string, string][] = [
   ['“”„″〃', '"'], ['‘’‚′´`ʹʼ', "'"], ['，、', ','], ['；', ';'], ['：∶', ':'], ['。．·', '.'], ['‐‑‒–—―−﹣ー', '-'],
   ['【〔〈《', '('], ['】〕〉》', ')'], ['º˚∘⁰', '°'],
 ]
-const ascii = new Map(alike.flatMap(([from, to]) => [...from].map((c) => [c, to] as const)))
+const ascii = new Map(lookAlikes.flatMap(([from, to]) => [...from].map((c) => [c, to] as const)))
 
 /** Replaces every kind of white space by one blank and removes invisible characters. */
 export function visible(text: string): string {
   return text.replace(/[\s\u0085\u2800\u3164]+/gu, ' ').replace(/[\p{Cf}\p{Cc}\p{Variation_Selector}]/gu, '').replace(/ +/g, ' ').trim()
 }
 
-/** visible, with ASCII for full-width forms and look-alikes. For numbers and codes, not for prose. */
+/** Like visible(), and turns full-width forms and look-alikes into ASCII. For numbers and codes, not for prose. */
 export function plain(text: string): string {
-  const half = (c: string) => ascii.get(c) ?? (c >= '！' && c <= '～' ? String.fromCharCode(c.charCodeAt(0) - 0xfee0) : c)
-  return [...visible(text)].map(half).join('').trim()
+  // Unicode's full-width forms lie 0xfee0 above their ASCII characters.
+  const toASCII = (c: string) => ascii.get(c) ?? (c >= '！' && c <= '～' ? String.fromCharCode(c.charCodeAt(0) - 0xfee0) : c)
+  return [...visible(text)].map(toASCII).join('').trim()
 }
 
-/** plain without white space, for keys and cards that mail and chat programs break into lines. */
+/** Like plain(), but without white space. For keys and cards that mail and chat programs break into lines. */
 export const compact = (text: string): string => plain(text).replaceAll(' ', '')
 
 /** A name without the blanks that only align Chinese characters: 张　三 becomes 张三. */
@@ -27,16 +28,19 @@ export const cleanName = (text: string): string => visible(text).replace(/(\p{Sc
 
 /** The characters to dial for a telephone number in any notation, or ''. */
 export function telephone(text: string): string {
-  const whole = /^(\d+)\.0{1,3}$/.exec(compact(text)) // a spreadsheet's number format adds decimals
-  const number = plain(whole?.[1] ?? text).replace(/^(tel|callto|phone)\s*:\s*/i, '').replace(/^(\+\s*\d{1,3}[\s-]*)\(0\)/, '$1').replace(/[ \-()./_~]/g, '')
+  const withDecimals = /^(\d+)\.0{1,3}$/.exec(compact(text)) // a spreadsheet's number format adds decimals
+  const number = plain(withDecimals?.[1] ?? text)
+    .replace(/^(tel|callto|phone)\s*:\s*/i, '')
+    .replace(/^(\+\s*\d{1,3}[\s-]*)\(0\)/, '$1') // the "(0)" after a country code
+    .replace(/[ \-()./_~]/g, '')
   return /^\+?[0-9*#]{1,20}$/.test(number) ? number : ''
 }
 
 /** The digits of a unit's, group's or position's number, with leading zeros, or ''. */
 export function digits(text: string): string {
   const number = compact(text)
-  const table = /^(\d+)\.0+$/.exec(number) // a spreadsheet's number format adds decimals
-  return table?.[1] ?? (/^\d[\d-]*$/.test(number) ? number.replaceAll('-', '') : '')
+  const withDecimals = /^(\d+)\.0+$/.exec(number) // a spreadsheet's number format adds decimals
+  return withDecimals?.[1] ?? (/^\d[\d-]*$/.test(number) ? number.replaceAll('-', '') : '')
 }
 
 /** A one-time code without the separator that authenticators show. */
@@ -53,8 +57,8 @@ export function fileName(name: string, octets = 255): string {
   const clean = name.replace(/\p{Cc}/gu, '')
   if (octetsOf(clean) <= octets) return clean
   const found = /\.[^.]*$/.exec(clean)?.[0] ?? ''
-  const kind = octetsOf(found) > 16 ? '' : found
-  const stem = [...clean.slice(0, clean.length - kind.length)]
-  while (octetsOf(stem.join('') + kind) > octets) stem.pop()
-  return stem.join('') + kind
+  const extension = octetsOf(found) > 16 ? '' : found
+  const stem = [...clean.slice(0, clean.length - extension.length)]
+  while (octetsOf(stem.join('') + extension) > octets) stem.pop()
+  return stem.join('') + extension
 }

@@ -27,13 +27,14 @@ const lateness = computed(() => {
   if (b.value.arrived) return t(props.compact ? 'journal.late_short' : 'journal.late')
   return coming.value?.gone ? t('journal.late_gone') : t('journal.late_coming', { have: octets(coming.value?.have ?? 0), size: octets(b.value.size) })
 })
-const ended = computed(() => {
+const endCause = computed(() => {
   const cause = b.value.call && b.value.end_cause === 'left' ? 'hung_up' : b.value.end_cause
   return te(`end.${cause}`) ? t(`end.${cause}`) : cause
 })
 /** A click on the waveform starts there. The server refuses positions that it can't seek to. */
 function seek(e: MouseEvent) {
   const box = (e.currentTarget as Element).getBoundingClientRect()
+  // Never exactly 0, which would stop a burst that is playing.
   void play(b.value, Math.max(0.001, (e.clientX - box.left) / box.width), props.next)
 }
 </script>
@@ -67,7 +68,7 @@ function seek(e: MouseEvent) {
     <span v-if="!compact" class="row tags">
       <Precedence v-if="!b.call" :value="b.precedence" />
       <span v-if="b.exercise" class="chip">{{ $t('exercise.mark', { name: b.exercise }) }}</span>
-      <span v-if="b.end_cause !== 'released'" class="chip">{{ ended }}</span>
+      <span v-if="b.end_cause !== 'released'" class="chip">{{ endCause }}</span>
       <span v-if="b.not_live" class="chip warn" data-testid="not-live">{{ $t('journal.not_live') }}</span>
       <span v-if="active && replay.failed" class="bad">{{ $t('journal.failed') }}</span>
       <FileButton v-if="!compact" quiet :thing="{ kind: 'burst', key: b.id }" :title="`${b.name} ${where}`" />

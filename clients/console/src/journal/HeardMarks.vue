@@ -14,14 +14,14 @@ const record = useRecord()
 const session = useSession()
 const gaps = useGaps()
 const open = ref(false)
-/** No event tells of the sites that aren't enrolled, so for a new burst they come from its groups. */
+/** Sites that aren't enrolled cause no events, so they are looked up through the burst's groups. */
 const all = computed<{ site: number; state: string; at: number }[]>(() => {
-  const told = record.carriages.get(props.burst) ?? []
+  const reported = record.carriages.get(props.burst) ?? []
   const b = record.bursts.get(props.burst)
   const ours = b && Math.floor(b.talker / 10000) === session.site?.number
   const missed = new Set(ours ? b.groups?.flatMap((n) => gaps.own.get(n) ?? []) : [])
-  for (const c of told) missed.delete(c.site)
-  return [...[...missed].map((site) => ({ site, state: 'not_enrolled', at: 0 })), ...told]
+  for (const c of reported) missed.delete(c.site)
+  return [...[...missed].map((site) => ({ site, state: 'not_enrolled', at: 0 })), ...reported]
 })
 const counts = computed(() => tally(all.value))
 const signs = { live: '●', late: '◐', thin: '◔', waiting: '○', never: '✖' }

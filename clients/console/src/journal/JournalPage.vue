@@ -23,7 +23,7 @@ const from = ref(toField(now.value - 8 * 3600e3))
 const to = ref('')
 /** The selected end minute is included. */
 const until = computed(() => { const minute = fromField(to.value); return minute && minute + 59_999 })
-const through = ref(false)
+const autoAdvance = ref(false)
 const fetched = ref(new Map<string, Burst>())
 const busy = ref(false)
 const PAGE = 200
@@ -36,10 +36,10 @@ const talkerNumber = computed<Num | undefined>(() => {
 })
 /** The typed talker is unknown or ambiguous. Then nothing is listed, rather than everybody's bursts. */
 const unclear = computed(() => (talker.value.trim() && !talkerNumber.value ? (talkers.value.length ? 'several' : 'nobody') : undefined))
-const fits = (b: Burst) =>
+const matchesFilter = (b: Burst) =>
   !unclear.value && (!group.value || !!b.groups?.includes(group.value)) && (!talkerNumber.value || b.talker === talkerNumber.value) &&
   b.start >= (fromField(from.value) ?? 0) && b.start <= (until.value ?? Infinity)
-const shown = computed(() => [...new Map([...fetched.value, ...record.bursts]).values()].filter(fits).sort((a, b) => b.start - a.start))
+const shown = computed(() => [...new Map([...fetched.value, ...record.bursts]).values()].filter(matchesFilter).sort((a, b) => b.start - a.start))
 const length = computed(() => shown.value.reduce((n, b) => n + b.duration_ms, 0))
 
 async function load(older = false) {
@@ -56,24 +56,27 @@ async function load(older = false) {
   busy.value = false
 }
 watch([group, talkerNumber, from, to], () => void load(), { immediate: true })
-const nexts = new Map<string, () => void>()
-/** Plays the next burst in order of time. One function for each burst, since a new one redraws its row. */
+const nextCallbacks = new Map<string, () => void>()
+/** Returns a callback that plays the following burst. It is cached, because a new function would redraw the row. */
 function next(after: Burst): () => void {
-  const known = nexts.get(after.id)
+  const known = nextCallbacks.get(after.id)
   if (known) return known
-  const go = () => { const b = shown.value[shown.value.findIndex((x) => x.id === after.id) - 1]; if (through.value && b) void play(b, 0, next(b)) }
-  nexts.set(after.id, go)
-  return go
+  const playNext = () => {
+    const b = shown.value[shown.value.findIndex((x) => x.id === after.id) - 1]
+    if (autoAdvance.value && b) void play(b, 0, next(b))
+  }
+  nextCallbacks.set(after.id, playNext)
+  return playNext
 }
-const pictures = ref(false)
-/** Without an end, the export includes this minute: its address is made before the click. */
+const withVideo = ref(false)
+/** Without an end time, the export runs to the end of this minute, because its URL is built before the click. */
 const range = computed(() => ({
-  from: fromField(from.value), to: until.value ?? Math.ceil(now.value / 60000) * 60000, groups: group.value || undefined, video: pictures.value || undefined,
+  from: fromField(from.value), to: until.value ?? Math.ceil(now.value / 60000) * 60000, groups: group.value || undefined, video: withVideo.value || undefined,
 }))
 /** The export of what the page shows, and the archive of everything in that period, with hashes. */
 const exportPath = computed(() => `/export${query({ ...range.value, sound: 1, talker: talkerNumber.value })}`)
 const archivePath = computed(() => `/export${query(range.value)}`)
-function last(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
+function showLastMinutes(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
 </script>
 
 <template>
@@ -90,12 +93,12 @@ function last(minutes: number) { from.value = toField(now.value - minutes * 60e3
       </label>
       <label class="field"><span>{{ $t('journal.from') }}</span><input v-model="from" type="datetime-local" /></label>
       <label class="field"><span>{{ $t('journal.to') }}</span><input v-model="to" type="datetime-local" /></label>
-      <button type="button" class="small" data-testid="journal-last" @click="last(10)">{{ $t('duty.last_ten') }}</button>
+      <button type="button" class="small" data-testid="journal-last" @click="showLastMinutes(10)">{{ $t('duty.last_ten') }}</button>
       <div class="row rest">
-        <label class="inline"><input v-model="through" type="checkbox" />{{ $t('journal.through') }}</label>
+        <label class="inline"><input v-model="autoAdvance" type="checkbox" />{{ $t('journal.through') }}</label>
         <span class="grow dim">{{ busy ? $t('ui.loading') : $t('journal.sum', { n: shown.length, length: span(length) }) }}</span>
         <label v-if="session.has('export')" class="inline">
-          <input v-model="pictures" type="checkbox" data-testid="export-pictures" />{{ $t('duty.with_video') }}
+          <input v-model="withVideo" type="checkbox" data-testid="export-pictures" />{{ $t('duty.with_video') }}
         </label>
         <a
           v-if="session.has('export')" class="export" data-testid="archive" :title="$t('duty.archive_hint')" :href="base + archivePath" download

@@ -45,18 +45,22 @@ export const useLate = defineStore('late', () => {
   const heardHere = (b: Burst) => !!b.groups?.some((g) => floor.use(String(g)).listen) && b.talker !== useSession().unit
   const busy = computed(() => floor.view.state !== 'idle' || floor.openLine || [...floor.states.values()].some((s) => !!s.burst || !!s.talker))
 
-  function over(): void { playing.value = undefined; quietSince = Math.max(quietSince, Date.now() - QUIET_MS + 700) }
-  function begin(): void {
+  function onFinished(): void {
+    playing.value = undefined
+    // The next late burst may follow after 700 ms instead of the full QUIET_MS.
+    quietSince = Math.max(quietSince, Date.now() - QUIET_MS + 700)
+  }
+  function playNext(): void {
     const b = queue.next()
     if (!b) return
     playing.value = b
     voice.tones.sound('message')
-    void play(b, 0, over)
+    void play(b, 0, onFinished)
   }
-  function look(): void {
-    if (playing.value && (replay.id !== playing.value.id || replay.failed)) over() // another burst is played, or this one failed
+  function playIfQuiet(): void {
+    if (playing.value && (replay.id !== playing.value.id || replay.failed)) onFinished() // another burst is played, or this one failed
     if (!settings.late || busy.value || playing.value || replay.playing || Date.now() - quietSince < QUIET_MS) return
-    begin()
+    playNext()
   }
   watch(busy, (on) => {
     quietSince = Date.now()
@@ -65,10 +69,10 @@ export const useLate = defineStore('late', () => {
     playing.value = undefined
     stop()
   })
-  watch(now, look)
+  watch(now, playIfQuiet)
   record.watch((ev) => { if (ev.type === 'burst' && ev.data && heardHere(ev.data)) queue.add(ev.data, now.value) })
   watch(() => useSession().phase, (p) => { if (p !== 'ready') { queue.clear(); playing.value = undefined; stop() } })
 
   const waiting = computed(() => queue.waiting)
-  return { waiting, playing, now: begin }
+  return { waiting, playing, now: playNext }
 })

@@ -3,18 +3,18 @@ import { useSettings } from '../ui/settings'
 import type { Burst } from '../wire/types'
 import { release, source } from '../wire/http'
 
-/** The state of this page's only player. */
+/** The state of this page's only player. `part` is the progress, from 0 to 1. */
 export const replay = reactive({ id: '', part: 0, playing: false, failed: false })
 let el: HTMLAudioElement | undefined
-let after: (() => void) | undefined
+let onEnded: (() => void) | undefined
 /** Safari plays Opus in MP4, but not everywhere in Ogg. */
-const form = (a: HTMLAudioElement): string => (a.canPlayType('audio/ogg; codecs=opus') ? '' : '?as=mp4')
+const formatQuery = (a: HTMLAudioElement): string => (a.canPlayType('audio/ogg; codecs=opus') ? '' : '?as=mp4')
 
 function element(): HTMLAudioElement {
   if (el) return el
   el = new Audio()
   el.ontimeupdate = () => { if (el!.duration > 0) replay.part = el!.currentTime / el!.duration }
-  el.onended = () => { replay.playing = false; replay.part = 0; after?.() }
+  el.onended = () => { replay.playing = false; replay.part = 0; onEnded?.() }
   el.onerror = () => { replay.playing = false; replay.failed = true }
   return el
 }
@@ -23,10 +23,15 @@ function element(): HTMLAudioElement {
 export async function play(b: Burst, part = 0, then?: () => void): Promise<void> {
   const a = element()
   if (replay.id === b.id && replay.playing && part === 0) { stop(); return }
-  after = then
+  onEnded = then
   Object.assign(replay, { id: b.id, part, playing: true, failed: false })
   let url: string
-  try { url = await source(`/bursts/${b.id}/audio${form(a)}`) } catch { if (replay.id === b.id) { replay.playing = false; replay.failed = true } return }
+  try {
+    url = await source(`/bursts/${b.id}/audio${formatQuery(a)}`)
+  } catch {
+    if (replay.id === b.id) { replay.playing = false; replay.failed = true }
+    return
+  }
   if (replay.id !== b.id) { release(url); return } // another burst was chosen meanwhile
   release(a.src)
   a.src = url
@@ -38,7 +43,7 @@ export async function play(b: Burst, part = 0, then?: () => void): Promise<void>
 }
 
 export function stop(): void {
-  after = undefined
+  onEnded = undefined
   if (el) {
     el.pause()
     release(el.src)

@@ -21,22 +21,23 @@ const record = useRecord()
 const session = useSession()
 const plot = usePlot()
 const { t } = useI18n()
-const may = computed(() => session.has('admin_objects'))
+const mayEdit = computed(() => session.has('admin_objects'))
 /** The server's limit. */
-const MOST_OCTETS = 64 * 2 ** 20
+const MAX_OCTETS = 64 * 2 ** 20
+/** The central meridians of China's 3° zones, from 75° E to 135° E. */
 const MERIDIANS = Array.from({ length: 21 }, (_, i) => 75 + 3 * i)
 /** A city's own coordinate system has its own central meridian, which has to be typed. */
 const OWN = 'own'
 const file = ref<File>()
 let map: Sent | undefined
 const name = ref('')
-const shifted = ref(false)
+const isGCJ02 = ref(false)
 const meridian = ref('')
-const typed = ref('')
-const metres = ref(false)
-const sent = ref<number>()
-const wrong = ref('')
-const found = ref<LayerFile>()
+const typedMeridian = ref('')
+const inMetres = ref(false)
+const uploaded = ref<number>()
+const error = ref('')
+const preview = ref<LayerFile>()
 const list = computed(() => [...record.layers.values()].sort((a, b) => a.at - b.at))
 let reading: AbortController | undefined
 onUnmounted(() => reading?.abort())
@@ -45,34 +46,34 @@ function choose(e: Event): void {
   file.value = (e.target as HTMLInputElement).files?.[0]
   name.value = file.value?.name.replace(/\.\w+$/, '').slice(0, 40) ?? ''
   map = file.value && { file: file.value, id: newID(), there: false }
-  meridian.value = typed.value = ''
-  metres.value = false
+  meridian.value = typedMeridian.value = ''
+  inMetres.value = false
   void check()
 }
 /** Has the server read the file with the current settings, and previews the result. */
 async function check(): Promise<void> {
   reading?.abort()
-  found.value = undefined
-  wrong.value = ''
-  const central = meridian.value === OWN ? typed.value.trim() : meridian.value
+  preview.value = undefined
+  error.value = ''
+  const central = meridian.value === OWN ? typedMeridian.value.trim() : meridian.value
   if (!map || (meridian.value === OWN && !central)) return
-  if (map.file.size > MOST_OCTETS || !map.file.size) { wrong.value = t(map.file.size ? 'reason.layer_too_large' : 'reason.layer_empty'); return }
-  const mine = reading = new AbortController()
-  sent.value = 0
+  if (map.file.size > MAX_OCTETS || !map.file.size) { error.value = t(map.file.size ? 'reason.layer_too_large' : 'reason.layer_empty'); return }
+  const request = reading = new AbortController()
+  uploaded.value = 0
   try {
-    found.value = await readMap(map, {
-      ...(shifted.value ? { datum: 'gcj02' } : {}), ...(central ? { meridian: central } : {}),
-    }, (p) => { if (reading === mine) sent.value = p }, mine.signal)
-    metres.value ||= !!found.value.metres
+    preview.value = await readMap(map, {
+      ...(isGCJ02.value ? { datum: 'gcj02' } : {}), ...(central ? { meridian: central } : {}),
+    }, (p) => { if (reading === request) uploaded.value = p }, request.signal)
+    inMetres.value ||= !!preview.value.metres
   } catch (err) {
-    if (mine.signal.aborted) return
-    wrong.value = explain(err)
-    metres.value ||= err instanceof WireError && err.reason === 'layer_meridian'
+    if (request.signal.aborted) return
+    error.value = explain(err)
+    inMetres.value ||= err instanceof WireError && err.reason === 'layer_meridian'
   }
-  sent.value = undefined
+  uploaded.value = undefined
 }
 async function add(): Promise<void> {
-  const m = found.value
+  const m = preview.value
   if (!m || !(await attempt(async () => {
     const l = await post<Layer>('/layers', { name: name.value.trim() || file.value!.name, hash: m.hash })
     record.layers.set(l.id, l)
@@ -81,10 +82,12 @@ async function add(): Promise<void> {
   plot.region = [{ lat: m.south, lon: m.west }, { lat: m.north, lon: m.east }]
   emit('close')
 }
-function look(l: Layer): void { plot.region = plot.drawings.get(l.id); emit('close') }
-async function drop(l: Layer) { if (await ask(t('admin.confirm_delete', { what: l.name }), t('ui.delete'), true)) {
-  await attempt(async () => { await del(`/layers/${l.id}`); record.layers.delete(l.id) })
-} }
+function zoomTo(l: Layer): void { plot.region = plot.drawings.get(l.id); emit('close') }
+async function drop(l: Layer) {
+  if (await ask(t('admin.confirm_delete', { what: l.name }), t('ui.delete'), true)) {
+    await attempt(async () => { await del(`/layers/${l.id}`); record.layers.delete(l.id) })
+  }
+}
 </script>
 
 <template>
@@ -94,11 +97,11 @@ async function drop(l: Layer) { if (await ask(t('admin.confirm_delete', { what: 
       <b class="grow">{{ l.name }}</b>
       <small class="dim">{{ octets(l.size) }} · {{ record.personOf(l.by) }} {{ stamp(l.at) }}</small>
       <span v-if="plot.failed.has(l.id)" class="bad">{{ $t('layers.unread') }}</span>
-      <button v-if="plot.drawings.get(l.id)?.length" class="small" :data-testid="`layer-${l.id}-look`" @click="look(l)">{{ $t('layers.look') }}</button>
-      <button v-if="may" class="small" :data-testid="`layer-${l.id}-drop`" @click="drop(l)">{{ $t('ui.delete') }}</button>
+      <button v-if="plot.drawings.get(l.id)?.length" class="small" :data-testid="`layer-${l.id}-look`" @click="zoomTo(l)">{{ $t('layers.look') }}</button>
+      <button v-if="mayEdit" class="small" :data-testid="`layer-${l.id}-drop`" @click="drop(l)">{{ $t('ui.delete') }}</button>
     </p>
     <p v-if="!list.length">{{ $t('layers.none') }}</p>
-    <form v-if="may" class="form" @submit.prevent="add">
+    <form v-if="mayEdit" class="form" @submit.prevent="add">
       <input
         type="file" accept=".geojson,.json,.kml,.ovkml,.kmz,.gpx,.zip" required data-testid="layer-file" :aria-label="$t('layers.file')" @change="choose"
       />
@@ -107,29 +110,29 @@ async function drop(l: Layer) { if (await ask(t('admin.confirm_delete', { what: 
         <label class="field"><span>{{ $t('field.name') }}</span><input v-model="name" required maxlength="40" /></label>
         <label class="field">
           <span>{{ $t('layers.datum') }}</span>
-          <select v-model="shifted" data-testid="layer-datum" @change="check">
+          <select v-model="isGCJ02" data-testid="layer-datum" @change="check">
             <option :value="false">{{ $t('layers.true_datum') }}</option>
             <option :value="true">{{ $t('layers.shifted_datum') }}</option>
           </select>
         </label>
-        <label v-if="metres" class="field">
+        <label v-if="inMetres" class="field">
           <span>{{ $t('layers.meridian') }}</span>
           <select v-model="meridian" data-testid="layer-meridian" @change="check">
-            <option value="">{{ wrong ? $t('layers.choose_meridian') : $t('layers.meridian_auto') }}</option>
+            <option value="">{{ error ? $t('layers.choose_meridian') : $t('layers.meridian_auto') }}</option>
             <option v-for="m in MERIDIANS" :key="m" :value="`${m}`">{{ m }}°</option>
             <option :value="OWN">{{ $t('layers.own_meridian') }}</option>
           </select>
         </label>
         <label v-if="meridian === OWN" class="field">
           <span>{{ $t('layers.own_meridian') }}</span>
-          <input v-model="typed" placeholder="120°30′" data-testid="layer-own-meridian" @change="check" />
+          <input v-model="typedMeridian" placeholder="120°30′" data-testid="layer-own-meridian" @change="check" />
         </label>
-        <p v-if="sent !== undefined" class="row" role="status">
-          <progress class="grow" :value="sent < 1 ? sent : undefined"></progress>{{ sent < 1 ? $t('layers.sending') : $t('layers.reading') }}
+        <p v-if="uploaded !== undefined" class="row" role="status">
+          <progress class="grow" :value="uploaded < 1 ? uploaded : undefined"></progress>{{ uploaded < 1 ? $t('layers.sending') : $t('layers.reading') }}
         </p>
-        <p v-if="wrong" class="bad" role="alert" data-testid="layer-wrong">{{ wrong }}</p>
-        <LayerSummary v-if="found" :file="found" />
-        <button class="primary" data-testid="layer-add" :disabled="!found">{{ $t('layers.add') }}</button>
+        <p v-if="error" class="bad" role="alert" data-testid="layer-wrong">{{ error }}</p>
+        <LayerSummary v-if="preview" :file="preview" />
+        <button class="primary" data-testid="layer-add" :disabled="!preview">{{ $t('layers.add') }}</button>
       </template>
     </form>
     <p v-else class="dim">{{ $t('layers.ask_admin') }}</p>

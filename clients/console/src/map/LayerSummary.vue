@@ -9,9 +9,9 @@ import { usePlot } from './store'
 const props = defineProps<{ file: LayerFile }>()
 const plot = usePlot()
 const { t } = useI18n()
-const SMALL = 5000 // metres from a city's centre that still count as in the city
-const FAR = 300e3
-const holds = computed(() => {
+const CITY_RADIUS = 5000 // metres from a city's centre that still count as in the city
+const FAR_METRES = 300e3
+const contentText = computed(() => {
   const f = props.file
   return t('layers.holds', {
     what: ([['points', f.points], ['lines', f.lines], ['areas', f.areas]] as const).filter(([, n]) => n).map(([k, n]) => t(`layers.${k}`, { n })).join('、'),
@@ -27,27 +27,27 @@ const size = computed(() => {
   ]
   return wide + high < 1 ? '' : t('layers.size', { wide: distance(wide), high: distance(high) })
 })
-const lies = computed(() => {
+const locationText = computed(() => {
   const near = props.file.near
   if (!near) return t('layers.far_out', { at: `${middle.value.lat.toFixed(3)}, ${middle.value.lon.toFixed(3)}` })
-  return near.metres < SMALL
+  return near.metres < CITY_RADIUS
     ? t('layers.lies_at', { city: near.name })
     : t('layers.lies', { city: near.name, wind: t(`plot.wind.w${wind(near.bearing)}`), far: distance(near.metres) })
 })
 /** The distance from the map to the nearest unit, if it is suspiciously large. */
 const away = computed(() => {
   const f = props.file
-  const from = (p: { lat: number; lon: number }) =>
+  const metresToMap = (p: { lat: number; lon: number }) =>
     way(p, { lat: Math.min(f.north, Math.max(f.south, p.lat)), lon: Math.min(f.east, Math.max(f.west, p.lon)) }).metres
-  const least = plot.points.reduce((m, p) => Math.min(m, from(p.at)), Infinity)
-  return least > FAR && least < Infinity ? distance(least) : ''
+  const least = plot.points.reduce((m, p) => Math.min(m, metresToMap(p.at)), Infinity)
+  return least > FAR_METRES && least < Infinity ? distance(least) : ''
 })
 </script>
 
 <template>
   <div class="summary" role="status" data-testid="layer-summary">
-    <p><b>{{ holds }}</b></p>
-    <p>{{ lies }}{{ size }}</p>
+    <p><b>{{ contentText }}</b></p>
+    <p>{{ locationText }}{{ size }}</p>
     <p v-if="away" class="bad">{{ $t('layers.away', { far: away }) }}</p>
     <p v-if="file.named">{{ $t('layers.names', { n: file.named, some: list(file.some, file.named) }) }}</p>
     <p v-else class="warn">{{ $t('layers.nameless') }}</p>

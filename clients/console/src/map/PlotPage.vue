@@ -25,6 +25,7 @@ import PlotView from './PlotView.vue'
 import type { Point } from './store'
 import { ageOf, usePlot } from './store'
 
+/** The map page: the map, and a list of units and alerts with their distances from a chosen origin. */
 const plot = usePlot()
 const record = useRecord()
 const session = useSession()
@@ -33,7 +34,7 @@ const { t } = useI18n()
 const layers = ref(false)
 const typed = ref('')
 const site = computed(() => session.site?.number ?? 0)
-const wrong = ref('')
+const error = ref('')
 const list = ref<HTMLElement>()
 const rows = ref<{ draw: (id: string) => void }>()
 const now = computed(() => plot.minute)
@@ -46,27 +47,27 @@ const inWords = (p: Place) => t('plot.place', {
   lon: `${t(p.lon < 0 ? 'plot.west' : 'plot.east')} ${Math.abs(p.lon).toFixed(5)}°`,
 })
 /** The typed coordinates in the other order, if that is possible too. */
-const otherwise = ref<Place>()
-function point(at: Place): void { plot.chosen = { at, name: inWords(at) } }
-function swap(): void { const at = otherwise.value!; otherwise.value = plot.chosen?.at; point(at) }
+const swapped = ref<Place>()
+function setOrigin(at: Place): void { plot.chosen = { at, name: inWords(at) } }
+function swap(): void { const at = swapped.value!; swapped.value = plot.chosen?.at; setOrigin(at) }
 const named = computed(() => plot.points.map((p) => ({ number: p.unit, name: p.name, p })))
-/** Takes the name or number of something on the map, or coordinates. */
+/** Sets the origin from the typed text: coordinates, or the name or number of something on the map. */
 function measure(): void {
   const [at, other] = places(typed.value)
-  const fits = at ? [] : find(named.value, typed.value, site.value)
-  const units = new Set(fits.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
-  const found = units === 1 ? fits[0].p : undefined
-  wrong.value = !typed.value.trim() || at || found ? '' : units ? t('journal.several', { n: units }) : t('plot.not_found')
-  otherwise.value = other
-  if (at) point(at)
+  const matches = at ? [] : find(named.value, typed.value, site.value)
+  const units = new Set(matches.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
+  const found = units === 1 ? matches[0].p : undefined
+  error.value = !typed.value.trim() || at || found ? '' : units ? t('journal.several', { n: units }) : t('plot.not_found')
+  swapped.value = other
+  if (at) setOrigin(at)
   else if (found) plot.chosen = { id: found.id, at: found.at, name: found.name }
-  if (!wrong.value) typed.value = ''
+  if (!error.value) typed.value = ''
 }
-/** Enters a position that a unit has reported by radio. */
 const unit = ref<Num>()
-const here = computed(() => (plot.chosen && !plot.chosen.id && session.has('talk_anywhere') ? plot.chosen.at : undefined))
-async function enter(): Promise<void> {
-  const at = here.value
+const pickedPlace = computed(() => (plot.chosen && !plot.chosen.id && session.has('talk_anywhere') ? plot.chosen.at : undefined))
+/** Records a location that a unit has reported by radio. */
+async function saveFix(): Promise<void> {
+  const at = pickedPlace.value
   const n = unit.value
   if (!n || !at) return
   if (!(await attempt(async () => { record.fixes.set(n, await put<Fix>(`/units/${n}/fix`, { unit: n, lat: at.lat, lon: at.lon, at: 0 })) }))) return
@@ -74,7 +75,7 @@ async function enter(): Promise<void> {
   plot.chosen = undefined
   plot.selected = `u${n}`
 }
-const from = (p: Point) => { plot.chosen = { id: p.id, at: p.at, name: p.name } }
+const measureFrom = (p: Point) => { plot.chosen = { id: p.id, at: p.at, name: p.name } }
 function ago(p: Point): string {
   const ms = Math.max(0, now.value - p.time)
   if (ms < 90e3) return t('plot.now')
@@ -85,13 +86,13 @@ function ago(p: Point): string {
 }
 const heading = (p: Point) =>
   (p.way && p.way.metres >= 1 ? `${t(`plot.wind.w${wind(p.way.bearing)}`)} ${String(Math.round(p.way.bearing) % 360).padStart(3, '0')}°` : '')
-function step(e: KeyboardEvent): void {
-  const way = e.key === 'ArrowDown' ? 1 : e.key === 'ArrowUp' ? -1 : 0
+function moveFocus(e: KeyboardEvent): void {
+  const direction = e.key === 'ArrowDown' ? 1 : e.key === 'ArrowUp' ? -1 : 0
   const rows = [...(list.value?.querySelectorAll<HTMLElement>('.line') ?? [])]
   const at = rows.indexOf(document.activeElement as HTMLElement)
-  if (!way || at < 0) return
+  if (!direction || at < 0) return
   e.preventDefault()
-  rows[at + way]?.focus()
+  rows[at + direction]?.focus()
 }
 function write(p: Point): void { messages.writeTo(p.unit); go('messages') }
 watch(() => plot.selected, async (id) => {
@@ -104,7 +105,7 @@ watch(() => plot.selected, async (id) => {
 
 <template>
   <div class="page two" data-testid="plot-page">
-    <PlotView @select="plot.selected = $event.id" @measure="($event) => { otherwise = undefined; point($event) }" />
+    <PlotView @select="plot.selected = $event.id" @measure="($event) => { swapped = undefined; setOrigin($event) }" />
     <aside class="panel side">
       <header class="row">
         <h2 class="grow">{{ $t('plot.title') }} <small class="num">{{ plot.points.length }}</small></h2>
@@ -117,26 +118,26 @@ watch(() => plot.selected, async (id) => {
           <span class="dim">{{ $t('plot.from') }}</span> <b data-testid="plot-from">{{ plot.from?.name
             ?? $t('plot.nowhere') }}</b> <button
             v-if="plot.chosen" type="button" class="plain small" :aria-label="$t('ui.remove')"
-            @click="plot.chosen = otherwise = undefined"
+            @click="plot.chosen = swapped = undefined"
           >✕</button> <button
-            v-if="otherwise && plot.chosen && !plot.chosen.id" type="button" class="small"
+            v-if="swapped && plot.chosen && !plot.chosen.id" type="button" class="small"
             data-testid="plot-swap" @click="swap"
           >
-            {{ $t('plot.swap', { place: inWords(otherwise) }) }}
+            {{ $t('plot.swap', { place: inWords(swapped) }) }}
           </button>
         </p>
         <div class="row">
-          <input v-model="typed" class="grow" list="plot-names" :placeholder="$t('plot.from_hint')" data-testid="plot-origin" @input="wrong = ''" />
+          <input v-model="typed" class="grow" list="plot-names" :placeholder="$t('plot.from_hint')" data-testid="plot-origin" @input="error = ''" />
           <button>{{ $t('plot.measure') }}</button>
         </div>
         <NameList id="plot-names" :typed="typed" :rows="named" :value="(p) => p.name" />
-        <small :class="wrong ? 'bad' : 'dim'">{{ wrong || $t('plot.how') }}</small>
+        <small :class="error ? 'bad' : 'dim'">{{ error || $t('plot.how') }}</small>
       </form>
-      <form v-if="here" class="row enter" @submit.prevent="enter">
+      <form v-if="pickedPlace" class="row enter" @submit.prevent="saveFix">
         <UnitField v-model="unit" class="grow" :placeholder="$t('plot.is_here')" data-testid="plot-who" />
         <button data-testid="plot-enter" :disabled="!unit">{{ $t('plot.enter') }}</button>
       </form>
-      <div ref="list" class="scroll grow" @keydown="step">
+      <div ref="list" class="scroll grow" @keydown="moveFocus">
         <LongList ref="rows" v-slot="{ row: p }" :rows="plot.points" :by="(p) => p.id" :height="52">
           <article :class="{ on: plot.selected === p.id, alert: p.alert }" :data-point="p.id" :data-testid="`point-${p.id}`">
             <button class="line plain" :aria-expanded="plot.selected === p.id" @click="plot.selected = plot.selected === p.id ? '' : p.id">
@@ -154,7 +155,7 @@ watch(() => plot.selected, async (id) => {
                 <template v-if="p.alert?.text"> · {{ p.alert.text }}</template>
               </p>
               <div class="row">
-                <button class="small" data-testid="measure-here" @click="from(p)">{{ $t('plot.measure_here') }}</button>
+                <button class="small" data-testid="measure-here" @click="measureFrom(p)">{{ $t('plot.measure_here') }}</button>
                 <CallButton v-if="p.unit !== session.unit" :unit="p.unit" small>
                   <Icon name="phone" /> {{ $t('calls.private') }}
                 </CallButton>

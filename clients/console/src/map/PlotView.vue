@@ -10,7 +10,7 @@ import { usePainter } from './painter'
 import type { Age, Point } from './store'
 import { ageOf, usePlot } from './store'
 
-/** Draws positions to scale, north up, without an outside map. Close marks become one with a number. */
+/** Draws locations to scale, north up, without a map service. Close marks merge into one that shows their count. */
 const props = defineProps<{
   /** For a page that draws over the map: the units take no clicks, or aren't shown. */
   units?: 'passive' | 'hidden'
@@ -24,25 +24,28 @@ const canvas = ref<HTMLCanvasElement>()
 const em = ref(16)
 const { frame, framing, move: moveTo, fit, resize, zoom, shift } = useFrame(() => props.around)
 usePainter(canvas, frame, em)
-const APART = 2.3
+const MARK_SPACING_EM = 2.3
 
 /** Weights by age group, not by second, so that a mark's name doesn't change with each report. */
-const ages: Record<Age, number> = { fresh: 0.9, old: 0.6, past: 0.3 }
+const ageWeights: Record<Age, number> = { fresh: 0.9, old: 0.6, past: 0.3 }
 const marks = computed(() => {
   if (props.units === 'hidden') return []
   const [selected, minute, f] = [plot.selected, plot.minute, frame.value]
-  const weigh = (p: Point) => (p.id === selected ? 4 : 0) + (p.alert ? 2 : 0) + ages[ageOf(minute - p.time)] - p.unit / 1e11
+  // The last term only breaks ties, in favour of the lower unit number.
+  const weigh = (p: Point) => (p.id === selected ? 4 : 0) + (p.alert ? 2 : 0) + ageWeights[ageOf(minute - p.time)] - p.unit / 1e11
   return clusters(plot.points.map((p) => ({
     at: spot(f, p.at), weight: weigh(p), of: p,
-  })), APART * em.value).filter((c) => c.at.x > -40 && c.at.y > -40 && c.at.x < f.width + 40 && c.at.y < f.height + 40)
+  })), MARK_SPACING_EM * em.value).filter((c) => c.at.x > -40 && c.at.y > -40 && c.at.x < f.width + 40 && c.at.y < f.height + 40)
 })
 /** In a mark the selected point comes first, then alerts. */
 const alerted = (c: { of: Point[] }) => !!(c.of[0].alert ?? c.of[1]?.alert)
 const title = (c: { of: Point[] }) => (c.of.length > 1 ? `${c.of[0].name} +${c.of.length - 1}` : c.of[0].name)
-const MOST_NAMES = 12
-const called = (c: { of: Point[] }) => c.of.slice(0, MOST_NAMES).map((p) => p.name).join('、') + (c.of.length > MOST_NAMES ? '…' : '')
-const width = (s: string) => [...s].reduce((n, ch) => n + (ch.charCodeAt(0) > 255 ? 1 : 0.58), 0.3) * em.value
-const labels = computed(() => names(marks.value.map((c) => ({ at: c.at, w: width(title(c)) })), em.value * 0.95, em.value * 1.3))
+const MAX_NAMES = 12
+const tooltip = (c: { of: Point[] }) => c.of.slice(0, MAX_NAMES).map((p) => p.name).join('、') + (c.of.length > MAX_NAMES ? '…' : '')
+/** Estimates a label's width in pixels: 1 em for a Chinese character, 0.58 em for a Latin one. */
+const labelWidth = (s: string) => [...s].reduce((n, ch) => n + (ch.charCodeAt(0) > 255 ? 1 : 0.58), 0.3) * em.value
+const labels = computed(() =>
+  names(marks.value.map((c) => ({ at: c.at, w: labelWidth(title(c)) })), em.value * 0.95, em.value * 1.3))
 const lines = computed(() => grid(frame.value, 7 * em.value))
 const bar = computed(() => { const m = round125(frame.value.scale * 9 * em.value); return { w: m / frame.value.scale, text: distance(m) } })
 const rings = computed(() => {
@@ -51,7 +54,7 @@ const rings = computed(() => {
   return [1, 2, 3].map((i) => ({ r: (i * step) / frame.value.scale, text: distance(i * step) }))
 })
 const middle = computed(() => !props.units && plot.from && spot(frame.value, plot.from.at))
-/** Four strokes around a spot, which they leave free. */
+/** The SVG path of crosshairs with an open centre. */
 function cross({ x, y }: Spot): string {
   const [far, stroke, gap] = [1.6 * em.value, 0.9 * em.value, 1.4 * em.value]
   return `M${x - far} ${y}h${stroke}m${gap} 0h${stroke}M${x} ${y - far}v${stroke}m0 ${gap}v${stroke}`
@@ -66,30 +69,35 @@ function open(c: { of: Point[] }): void {
   const at = c.of.findIndex((p) => p.id === plot.selected)
   emit('select', c.of[(at + 1) % c.of.length])
 }
-const inside = (e: MouseEvent): Spot => { const b = box.value!.getBoundingClientRect(); return { x: e.clientX - b.left, y: e.clientY - b.top } }
-let held: Spot | undefined
+const pointerSpot = (e: MouseEvent): Spot => { const b = box.value!.getBoundingClientRect(); return { x: e.clientX - b.left, y: e.clientY - b.top } }
+let dragFrom: Spot | undefined
 let pressed: Spot = { x: 0, y: 0 }
 /** A press that moves farther than so many pixels drags the map. */
-const CLICK = 5
+const DRAG_THRESHOLD = 5
 function down(e: PointerEvent): void {
-  if (e.button === 0 && !(e.target as Element).closest('button')) { held = pressed = inside(e); box.value!.setPointerCapture(e.pointerId) }
+  if (e.button === 0 && !(e.target as Element).closest('button')) { dragFrom = pressed = pointerSpot(e); box.value!.setPointerCapture(e.pointerId) }
 }
-function move(e: PointerEvent): void { if (!held) return; const at = inside(e); shift(at.x - held.x, at.y - held.y); held = at }
+function move(e: PointerEvent): void {
+  if (!dragFrom) return
+  const at = pointerSpot(e)
+  shift(at.x - dragFrom.x, at.y - dragFrom.y)
+  dragFrom = at
+}
 function up(e: PointerEvent): void {
-  const at = inside(e)
-  if (held && props.units && Math.hypot(at.x - pressed.x, at.y - pressed.y) < CLICK) {
+  const at = pointerSpot(e)
+  if (dragFrom && props.units && Math.hypot(at.x - pressed.x, at.y - pressed.y) < DRAG_THRESHOLD) {
     moveTo(frame.value) // the map must not follow the units while somebody draws
     emit('pick', place(frame.value, at))
   }
-  held = undefined
+  dragFrom = undefined
 }
 function key(e: KeyboardEvent): void {
   const step = 4 * em.value
-  const does: Record<string, () => void> = {
+  const actions: Record<string, () => void> = {
     '+': () => zoom(0.6), '=': () => zoom(0.6), '-': () => zoom(1 / 0.6), 0: fit, ArrowLeft: () => shift(step, 0), ArrowRight: () => shift(-step, 0),
     ArrowUp: () => shift(0, step), ArrowDown: () => shift(0, -step),
   }
-  if (does[e.key] && !e.altKey && !e.ctrlKey) { e.preventDefault(); does[e.key]() }
+  if (actions[e.key] && !e.altKey && !e.ctrlKey) { e.preventDefault(); actions[e.key]() }
 }
 
 useSize(box, ({ width, height }) => {
@@ -102,8 +110,8 @@ defineExpose({ fit })
 <template>
   <div
     ref="box" class="plot" tabindex="0" role="application" :aria-label="$t('plot.picture')" data-testid="plot" @pointerdown="down" @pointermove="move"
-    @pointerup="up" @pointercancel="held = undefined" @wheel.prevent="zoom($event.deltaY > 0 ? 1.25 : 0.8, inside($event))"
-    @dblclick="emit('measure', place(frame, inside($event)))" @keydown="key"
+    @pointerup="up" @pointercancel="dragFrom = undefined" @wheel.prevent="zoom($event.deltaY > 0 ? 1.25 : 0.8, pointerSpot($event))"
+    @dblclick="emit('measure', place(frame, pointerSpot($event)))" @keydown="key"
   >
     <canvas ref="canvas"></canvas>
     <svg :width="frame.width" :height="frame.height" aria-hidden="true">
@@ -133,7 +141,7 @@ defineExpose({ fit })
     <button
       v-for="c in marks" :key="c.of[0]!.id" class="mark" :inert="!!units"
       :class="[alerted(c) ? 'alert' : ageOf(plot.minute - c.of[0]!.time), { on: c.of[0]!.id === plot.selected }]"
-      :style="{ left: `${c.at.x}px`, top: `${c.at.y}px` }" :title="called(c)" :aria-label="(c.of.length > 1 ? `${c.of.length} ` : '') + called(c)"
+      :style="{ left: `${c.at.x}px`, top: `${c.at.y}px` }" :title="tooltip(c)" :aria-label="(c.of.length > 1 ? `${c.of.length} ` : '') + tooltip(c)"
       :data-testid="`mark-${c.of[0]!.id}`" :data-count="c.of.length" @click="open(c)" @dblclick.stop
     >
       <template v-if="c.of.length > 1">{{ c.of.length }}</template><Icon v-else-if="c.of[0]!.alert" name="siren" />

@@ -1,21 +1,21 @@
 import type { Place } from './geo'
 
-/** A name on the map. Names of lines and areas are shown once these are wide enough on the screen. */
+/** A label. `wide` is the extent in degrees of its line or area, which must be large enough on screen to get it. */
 export interface Name { at: Place; text: string; of: 'dot' | 'line' | 'area'; wide: number }
 /** The content of a layer. Coordinates alternate between longitude and latitude (WGS 84). */
 export interface Drawing { lines: Float64Array[]; areas: Float64Array[]; dots: Float64Array; names: Name[]; skipped: number }
 
-const MOST_POINTS = 2_000_000
+const MAX_POINTS = 2_000_000
 type Json = Record<string, unknown>
 const isObject = (v: unknown): v is Json => typeof v === 'object' && v !== null && !Array.isArray(v)
 
 /** The server writes names as `name`. Older layers have them under their authors' keys. */
-const NAMES = ['name', 'name:zh', '名称', '地名', 'xzqmc', 'mc', 'title', '标题', 'label']
+const NAME_KEYS = ['name', 'name:zh', '名称', '地名', 'xzqmc', 'mc', 'title', '标题', 'label']
 function nameOf(properties: unknown): string {
   if (!isObject(properties)) return ''
   if (typeof properties.name === 'string' && properties.name) return properties.name.slice(0, 40)
-  const found = Object.entries(properties).filter(([k, v]) => typeof v === 'string' && v && NAMES.includes(k.trim().toLowerCase()))
-  const rank = ([k]: [string, unknown]) => NAMES.indexOf(k.trim().toLowerCase())
+  const found = Object.entries(properties).filter(([k, v]) => typeof v === 'string' && v && NAME_KEYS.includes(k.trim().toLowerCase()))
+  const rank = ([k]: [string, unknown]) => NAME_KEYS.indexOf(k.trim().toLowerCase())
   return String(found.sort((a, b) => rank(a) - rank(b))[0]?.[1] ?? '').slice(0, 40)
 }
 
@@ -25,8 +25,8 @@ export function read(source: unknown): Drawing {
   const dots: number[] = []
   let points = 0
 
-  function line(v: unknown, least: number): Float64Array | undefined {
-    if (!Array.isArray(v) || v.length < least || points + v.length > MOST_POINTS) { out.skipped++; return undefined }
+  function readPoints(v: unknown, least: number): Float64Array | undefined {
+    if (!Array.isArray(v) || v.length < least || points + v.length > MAX_POINTS) { out.skipped++; return undefined }
     const flat = new Float64Array(2 * v.length)
     for (let i = 0; i < v.length; i++) {
       const c = v[i] as unknown
@@ -41,25 +41,30 @@ export function read(source: unknown): Drawing {
     return flat
   }
   const list = (v: unknown): unknown[] => { if (Array.isArray(v)) return v; out.skipped++; return [] }
-  const keep = (to: Float64Array[], v: unknown[]) => v.flatMap((x) => { const l = line(x, 2); if (l) to.push(l); return l ? [l] : [] })
+  /** Appends the valid lines of v to `to`, and returns them. */
+  const addLines = (to: Float64Array[], v: unknown[]) => v.flatMap((x) => {
+    const l = readPoints(x, 2)
+    if (l) to.push(l)
+    return l ? [l] : []
+  })
   /** Adds the name to the widest of several lines or rings. */
-  function name(text: string, of: 'line' | 'area', all: Float64Array[]): void {
+  function addName(text: string, of: 'line' | 'area', all: Float64Array[]): void {
     if (!text || !all.length) return
     const boxes = all.map((l) => ({ l, ...boundsOf(l) })).sort((a, b) => b.e - b.w + b.n - b.s - (a.e - a.w + a.n - a.s))
     const { l, w, s, e, n } = boxes[0]
-    const i = 2 * Math.floor(l.length / 4)
+    const i = 2 * Math.floor(l.length / 4) // the middle point
     out.names.push({ at: of === 'area' ? { lon: (w + e) / 2, lat: (s + n) / 2 } : { lon: l[i], lat: l[i + 1] }, text, of, wide: Math.max(e - w, n - s) })
   }
   function geometry(g: unknown, text: string, depth = 0): void {
     if (!isObject(g) || depth > 8) { out.skipped++; return }
     const c = g.coordinates
     switch (g.type) {
-      case 'LineString': name(text, 'line', keep(out.lines, [c])); break
-      case 'MultiLineString': name(text, 'line', keep(out.lines, list(c))); break
-      case 'Polygon': name(text, 'area', keep(out.areas, list(c)).slice(0, 1)); break
-      case 'MultiPolygon': name(text, 'area', list(c).flatMap((p) => keep(out.areas, list(p)).slice(0, 1))); break
+      case 'LineString': addName(text, 'line', addLines(out.lines, [c])); break
+      case 'MultiLineString': addName(text, 'line', addLines(out.lines, list(c))); break
+      case 'Polygon': addName(text, 'area', addLines(out.areas, list(c)).slice(0, 1)); break
+      case 'MultiPolygon': addName(text, 'area', list(c).flatMap((p) => addLines(out.areas, list(p)).slice(0, 1))); break
       case 'Point': case 'MultiPoint': {
-        const l = line(g.type === 'Point' ? [c] : c, 1) ?? []
+        const l = readPoints(g.type === 'Point' ? [c] : c, 1) ?? []
         for (let i = 0; i < l.length; i += 2) {
           dots.push(l[i], l[i + 1])
           if (text) out.names.push({ at: { lon: l[i], lat: l[i + 1] }, text, of: 'dot', wide: 0 })
@@ -80,6 +85,7 @@ export function read(source: unknown): Drawing {
   return out
 }
 
+/** West, south, east and north, in degrees. */
 export interface Bounds { w: number; s: number; e: number; n: number }
 const bounds = new WeakMap<Float64Array, Bounds>()
 export function boundsOf(l: Float64Array): Bounds {

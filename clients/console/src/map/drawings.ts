@@ -12,6 +12,7 @@ export type Job =
   | { do: 'drop'; id: ID }
   | { do: 'find'; names: string[] }
   | { do: 'paint'; canvas?: Canvas; frame: Frame; look: Look }
+/** The worker's reply to job number n. */
 export interface Answer { n: number; result?: unknown; error?: string }
 
 /**
@@ -20,16 +21,16 @@ export interface Answer { n: number; result?: unknown; error?: string }
  */
 function parse(data: ArrayBuffer): unknown {
   const text = new TextDecoder().decode(data)
-  let [sound, broken] = [0, 0]
+  let [valid, broken] = [0, 0]
   for (let i = 0; i < text.length; i++) {
     const c = text.charCodeAt(i)
     if (c === 0xfffd) broken++
-    else if (c > 0x7f) sound++
+    else if (c > 0x7f) valid++
   }
-  return JSON.parse(broken && sound <= 8 * broken ? new TextDecoder('gb18030').decode(data) : text)
+  return JSON.parse(broken && valid <= 8 * broken ? new TextDecoder('gb18030').decode(data) : text)
 }
 
-/** Where the drawings have some names. A name that is there twice, far apart, may mean either place and is left out. */
+/** Looks up the locations of names. A name that occurs at places far apart is ambiguous and left out. */
 function find(drawings: Drawing[], names: string[]): Record<string, Place> {
   const SAME_PLACE_M = 10000
   const found = new Map<string, Place[]>(names.map((name) => [name, []]))
@@ -37,7 +38,7 @@ function find(drawings: Drawing[], names: string[]): Record<string, Place> {
   return Object.fromEntries([...found].flatMap(([name, all]) => (all.length && all.every((p) => way(all[0], p).metres < SAME_PLACE_M) ? [[name, all[0]]] : [])))
 }
 
-/** Carries out one job after the other. Reading returns the drawing's corners. */
+/** Returns the function that runs jobs and keeps the drawings. A 'read' job returns the drawing's corners. */
 export function worker(): (job: Job) => Place[] | Record<string, Place> | undefined {
   const drawings = new Map<ID, Drawing>()
   let canvas: Canvas | undefined

@@ -22,29 +22,29 @@ export function useFrame(wanted: () => Place[] | undefined = () => undefined) {
     if (!moved) fit()
   }
   /** Zooms around a spot, which keeps its place on the screen. */
-  function zoom(by: number, at: Spot = { x: frame.value.width / 2, y: frame.value.height / 2 }): void {
-    const held = place(frame.value, at)
-    const next = { ...frame.value, scale: Math.min(SCALES.most, Math.max(SCALES.least, frame.value.scale * by)) }
-    const gone = spot(next, held)
-    move({ ...next, centre: place(next, { x: next.width / 2 + gone.x - at.x, y: next.height / 2 + gone.y - at.y }) })
+  function zoom(factor: number, at: Spot = { x: frame.value.width / 2, y: frame.value.height / 2 }): void {
+    const anchor = place(frame.value, at)
+    const next = { ...frame.value, scale: Math.min(SCALES.most, Math.max(SCALES.least, frame.value.scale * factor)) }
+    const anchorAfterZoom = spot(next, anchor)
+    move({ ...next, centre: place(next, { x: next.width / 2 + anchorAfterZoom.x - at.x, y: next.height / 2 + anchorAfterZoom.y - at.y }) })
   }
   function shift(x: number, y: number): void {
     move({ ...frame.value, centre: place(frame.value, { x: frame.value.width / 2 - x, y: frame.value.height / 2 - y }) })
   }
-  /** Whether a position is in the picture, at least this many pixels from its edge. */
+  /** Whether a location is in view, at least `margin` pixels from the edge. */
   function inSight(p: Place, margin = 0): boolean {
     const { x, y } = spot(frame.value, p)
     return x >= margin && y >= margin && x <= frame.value.width - margin && y <= frame.value.height - margin
   }
 
-  let shown = 0
+  let pointCount = 0
   watch(() => plot.points, (now) => {
-    if (!moved && (now.length !== shown || !now.every((p) => inSight(p.at)))) fit()
-    shown = now.length
+    if (!moved && (now.length !== pointCount || !now.every((p) => inSight(p.at)))) fit()
+    pointCount = now.length
   })
   watch([() => plot.drawings.size, wanted], () => { if (!moved) fit() })
   watch(() => plot.region, (r) => { if (r?.length) { move(framing(r)); plot.region = undefined } })
-  // A typed position may be far from all others.
+  // Typed coordinates may be far from all other points.
   watch(() => plot.chosen, (c) => { if (c && !c.id && !inSight(c.at)) move(framing([...plot.points.map((p) => p.at), c.at])) })
   // The point may have been selected elsewhere.
   watch(() => plot.selected, (id) => {

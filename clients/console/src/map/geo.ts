@@ -2,7 +2,7 @@ import type { Place } from '../input/place'
 
 export type { Place }
 
-const EARTH = 6371008.8 // mean radius, m
+const EARTH_RADIUS = 6371008.8 // mean radius, m
 const rad = (d: number) => (d * Math.PI) / 180
 const deg = (r: number) => (r * 180) / Math.PI
 
@@ -11,7 +11,7 @@ export function way(a: Place, b: Place): { metres: number; bearing: number } {
   const [p, q, d] = [rad(a.lat), rad(b.lat), rad(b.lon - a.lon)]
   const h = Math.sin((q - p) / 2) ** 2 + Math.cos(p) * Math.cos(q) * Math.sin(d / 2) ** 2
   const bearing = deg(Math.atan2(Math.sin(d) * Math.cos(q), Math.cos(p) * Math.sin(q) - Math.sin(p) * Math.cos(q) * Math.cos(d)))
-  return { metres: 2 * EARTH * Math.asin(Math.min(1, Math.sqrt(h))), bearing: (bearing + 360) % 360 }
+  return { metres: 2 * EARTH_RADIUS * Math.asin(Math.min(1, Math.sqrt(h))), bearing: (bearing + 360) % 360 }
 }
 
 /** The nearest of eight compass directions, clockwise from 0 for north, as used over radio. */
@@ -31,15 +31,18 @@ export function round125(most: number): number {
 
 /** The visible part of the ground, treated as flat, which suffices for a province. scale: m per pixel. */
 export interface Frame { centre: Place; scale: number; width: number; height: number }
+/** A point on the screen, in pixels from the top left. */
 export interface Spot { x: number; y: number }
 
-const perDegree = rad(1) * EARTH
+const perDegree = rad(1) * EARTH_RADIUS // metres per degree of latitude
+/** Projects a location onto the screen. */
 export function spot(f: Frame, p: Place): Spot {
   return {
     x: f.width / 2 + ((p.lon - f.centre.lon) * perDegree * Math.cos(rad(f.centre.lat))) / f.scale,
     y: f.height / 2 - ((p.lat - f.centre.lat) * perDegree) / f.scale,
   }
 }
+/** The location under a point on the screen: the inverse of spot(). */
 export function place(f: Frame, s: Spot): Place {
   return {
     lat: f.centre.lat + ((f.height / 2 - s.y) * f.scale) / perDegree,
@@ -48,7 +51,7 @@ export function place(f: Frame, s: Spot): Place {
 }
 
 export const SCALES = { least: 0.25, most: 6000 } // m for a pixel
-/** The frame that shows all positions, with a margin. */
+/** The frame that shows all locations, with a margin. Without any it is centred on China. */
 export function around(places: Place[], width: number, height: number): Frame {
   if (!places.length) return { centre: { lat: 35, lon: 105 }, scale: SCALES.most, width, height }
   const [s, n, w, e] = [
@@ -78,14 +81,14 @@ export interface Cluster<T> { at: Spot; of: T[] }
 /** Merges points until no two marks are closer than `apart` pixels. The heaviest stays in place. */
 export function clusters<T>(marks: Mark<T>[], apart: number): Cluster<T>[] {
   const out: Cluster<T>[] = []
-  const fields = new Map<number, Cluster<T>[]>() // grid squares of width `apart`, so that only neighbouring squares are searched
-  const field = (x: number, y: number) => x * 1e6 + y
+  const cells = new Map<number, Cluster<T>[]>() // grid squares of width `apart`, so that only neighbouring squares are searched
+  const cellKey = (x: number, y: number) => x * 1e6 + y
   for (const m of [...marks].sort((a, b) => b.weight - a.weight)) {
     const [x, y] = [Math.floor(m.at.x / apart), Math.floor(m.at.y / apart)]
     let near: Cluster<T> | undefined
     let least = apart ** 2
     for (let i = 0; i < 9; i++) {
-      for (const c of fields.get(field(x - 1 + (i % 3), y - 1 + Math.floor(i / 3))) ?? []) {
+      for (const c of cells.get(cellKey(x - 1 + (i % 3), y - 1 + Math.floor(i / 3))) ?? []) {
         const d = (c.at.x - m.at.x) ** 2 + (c.at.y - m.at.y) ** 2
         if (d < least) [near, least] = [c, d]
       }
@@ -93,8 +96,8 @@ export function clusters<T>(marks: Mark<T>[], apart: number): Cluster<T>[] {
     if (near) { near.of.push(m.of); continue }
     const c = { at: m.at, of: [m.of] }
     out.push(c)
-    const here = fields.get(field(x, y))
-    if (here) here.push(c); else fields.set(field(x, y), [c])
+    const here = cells.get(cellKey(x, y))
+    if (here) here.push(c); else cells.set(cellKey(x, y), [c])
   }
   return out
 }

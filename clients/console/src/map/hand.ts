@@ -1,10 +1,13 @@
 import type { Answer, Job } from './drawings'
 import { worker as workOnPage } from './drawings'
-import Worker from './worker?worker&inline' // the page may have lost the node that it came from by the time when the map is opened
+// Inlined, because the node that served this page may be gone by the time the map is opened.
+import Worker from './worker?worker&inline'
 
+/** The resolve and reject functions of a job's promise. */
 type Ends = { good: (v: unknown) => void; bad: (err: Error) => void }
 
-type Hand = <T>(job: Job, give?: Transferable[]) => Promise<T>
+/** Runs a job and returns its result. */
+type Hand = <T>(job: Job, transfer?: Transferable[]) => Promise<T>
 
 /** Returns a function that runs jobs. In Safari before 16.4 a worker can't paint, so the page does the work. */
 export function hand(): Hand {
@@ -15,22 +18,22 @@ export function hand(): Hand {
 
 /** Runs jobs in a worker. The first job starts it. */
 function inWorker(): Hand {
-  const open = new Map<number, Ends>()
+  const pending = new Map<number, Ends>()
   let worker: globalThis.Worker | undefined
-  let last = 0
-  function begin(): globalThis.Worker {
+  let lastJobNumber = 0
+  function startWorker(): globalThis.Worker {
     const w = new Worker()
     w.onmessage = ({ data: { n, result, error } }: MessageEvent<Answer>) => {
-      const ends = open.get(n)
-      open.delete(n)
-      if (error === undefined) ends?.good(result); else ends?.bad(new Error(error))
+      const promise = pending.get(n)
+      pending.delete(n)
+      if (error === undefined) promise?.good(result); else promise?.bad(new Error(error))
     }
-    w.onerror = () => { for (const ends of open.values()) ends.bad(new Error('worker')); open.clear() }
+    w.onerror = () => { for (const promise of pending.values()) promise.bad(new Error('worker')); pending.clear() }
     return w
   }
-  return <T>(job: Job, give: Transferable[] = []) => new Promise<T>((good, bad) => {
-    worker ??= begin()
-    open.set(++last, { good: good as Ends['good'], bad })
-    worker.postMessage({ n: last, job }, give)
+  return <T>(job: Job, transfer: Transferable[] = []) => new Promise<T>((good, bad) => {
+    worker ??= startWorker()
+    pending.set(++lastJobNumber, { good: good as Ends['good'], bad })
+    worker.postMessage({ n: lastJobNumber, job }, transfer)
   })
 }

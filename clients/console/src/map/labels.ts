@@ -1,13 +1,14 @@
 import type { Spot } from './geo'
 
 export interface Box { x: number; y: number; w: number; h: number }
-const meet = (a: Box, b: Box) => a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h
+const overlap = (a: Box, b: Box) => a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h
 /** Boxes by grid square, so that each is compared only with near ones. */
 class Taken {
   private squares = new Map<number, Box[]>()
   constructor(private readonly wide: number) {}
   add(b: Box): void { this.each(b, (square, boxes) => { if (boxes) boxes.push(b); else this.squares.set(square, [b]) }) }
-  meets(b: Box): boolean { return this.each(b, (_, boxes) => !!boxes?.some((t) => meet(t, b))) }
+  meets(b: Box): boolean { return this.each(b, (_, boxes) => !!boxes?.some((t) => overlap(t, b))) }
+  /** Calls f for each grid square that b touches. Stops and returns true as soon as f does. */
   private each(b: Box, f: (square: number, boxes?: Box[]) => boolean | void): boolean {
     for (let x = Math.floor(b.x / this.wide); x <= Math.floor((b.x + b.w) / this.wide); x++) {
       for (let y = Math.floor(b.y / this.wide); y <= Math.floor((b.y + b.h) / this.wide); y++) if (f(x * 1e6 + y, this.squares.get(x * 1e6 + y))) return true
@@ -16,16 +17,16 @@ class Taken {
   }
 }
 /** Places names beside their marks, in the given order: right, left, below, above, or nowhere. */
-export function names(marks: { at: Spot; w: number }[], radius: number, line: number): (Box | undefined)[] {
-  const taken = new Taken(4 * line)
+export function names(marks: { at: Spot; w: number }[], radius: number, lineHeight: number): (Box | undefined)[] {
+  const taken = new Taken(4 * lineHeight)
   for (const m of marks) taken.add({ x: m.at.x - radius, y: m.at.y - radius, w: 2 * radius, h: 2 * radius })
   return marks.map(({ at, w }) => {
-    const [gap, h] = [6, line]
-    const tries = [
+    const [gap, h] = [6, lineHeight]
+    const candidates = [
       { x: at.x + radius + gap, y: at.y - h / 2 }, { x: at.x - radius - gap - w, y: at.y - h / 2 }, { x: at.x - w / 2, y: at.y + radius + 1 },
       { x: at.x - w / 2, y: at.y - radius - h - 1 },
     ]
-    const box = tries.map((t) => ({ ...t, w, h })).find((b) => !taken.meets(b))
+    const box = candidates.map((t) => ({ ...t, w, h })).find((b) => !taken.meets(b))
     if (box) taken.add(box)
     return box
   })

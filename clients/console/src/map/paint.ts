@@ -6,8 +6,8 @@ import { place, spot } from './geo'
 /** Values from the page's styles, which a worker can't read. */
 export interface Look { ratio: number; size: number; font: string; area: string; line: string; name: string }
 export type Canvas = OffscreenCanvas | HTMLCanvasElement
-/** The time for one stroke grows faster than its number of points. */
-const MOST_POINTS = 5000
+/** Long paths are split, because the time for one stroke grows faster than its number of points. */
+const POINTS_PER_STROKE = 5000
 const DOT = 3 // pixels
 
 /**
@@ -21,10 +21,10 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   if (!ctx) return
   ctx.scale(look.ratio, look.ratio)
   const [low, high] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]
-  const fine = f.scale / 111e3 // a pixel in degrees, slightly underestimated
-  const seen = (l: Float64Array) => {
+  const pixelDegrees = f.scale / 111e3 // a pixel in degrees, slightly underestimated
+  const isVisible = (l: Float64Array) => {
     const b = boundsOf(l)
-    return b.w <= high.lon && b.e >= low.lon && b.s <= high.lat && b.n >= low.lat && (b.e - b.w > fine || b.n - b.s > fine)
+    return b.w <= high.lon && b.e >= low.lon && b.s <= high.lat && b.n >= low.lat && (b.e - b.w > pixelDegrees || b.n - b.s > pixelDegrees)
   }
   const zero = spot(f, { lat: 0, lon: 0 })
   const one = spot(f, { lat: 1, lon: 1 })
@@ -38,7 +38,7 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
       if (i < l.length - 2 && Math.abs(u - x) + Math.abs(v - y) < 1) continue
       ctx.lineTo(u, v);
       [x, y] = [u, v]
-      if (++points % MOST_POINTS) continue
+      if (++points % POINTS_PER_STROKE) continue
       ctx.stroke()
       ctx.beginPath()
       ctx.moveTo(x, y)
@@ -48,7 +48,7 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
     ctx.strokeStyle = colour
     ctx.lineWidth = width
     ctx.beginPath()
-    for (const l of lines) if (l.length >= 4 && seen(l)) trace(l)
+    for (const l of lines) if (l.length >= 4 && isVisible(l)) trace(l)
     ctx.stroke()
   }
   ctx.lineJoin = 'round'
@@ -68,19 +68,20 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   }
   ctx.font = `${look.size * 0.85}px ${look.font}`
   ctx.textAlign = 'center'
-  const room = rooms(f, 70, 20)
+  const reserve = labelSpace(f, 70, 20)
   const lines = new Set<string>() // a road repeats its name in each of its pieces
   for (const n of drawings.flatMap((d) => d.names)) {
+    // Skip a line or area that is narrower on screen than its name.
     if (n.of !== 'dot' && n.wide * -ky < look.size * (n.text.length + 1) || lines.has(n.text)) continue
     const s = spot(f, n.at)
-    if (!room(s)) continue
+    if (!reserve(s)) continue
     if (n.of === 'line') lines.add(n.text)
     ctx.fillText(n.text, s.x, s.y + (n.of === 'dot' ? 18 : 5))
   }
 }
 
-/** Returns a check of whether there is room for another name at a spot. */
-function rooms(f: Frame, wide: number, high: number): (s: Spot) => boolean {
+/** Returns a function that reserves room for a label at a spot, or returns false if there is none. */
+function labelSpace(f: Frame, wide: number, high: number): (s: Spot) => boolean {
   const columns = Math.ceil(f.width / wide) + 2
   const taken: (Spot | undefined)[] = new Array<Spot | undefined>(columns * (Math.ceil(f.height / high) + 2))
   const around = [-columns - 1, -columns, 1 - columns, -1, 0, 1, columns - 1, columns, columns + 1]

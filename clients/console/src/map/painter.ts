@@ -10,7 +10,7 @@ import { usePlot } from './store'
 export function usePainter(canvas: Ref<HTMLCanvasElement | undefined>, frame: Readonly<Ref<Frame>>, em: Ref<number>): void {
   const plot = usePlot()
   const theme = useTheme()
-  let [given, painting, stale] = [false, false, false]
+  let [transferred, painting, stale] = [false, false, false]
 
   async function paint(): Promise<void> {
     stale = true
@@ -18,15 +18,15 @@ export function usePainter(canvas: Ref<HTMLCanvasElement | undefined>, frame: Re
     painting = true
     while (stale && canvas.value) {
       stale = false
-      const off = given ? undefined : canvas.value.transferControlToOffscreen?.() ?? canvas.value
-      given = true
+      const offscreen = transferred ? undefined : canvas.value.transferControlToOffscreen?.() ?? canvas.value
+      transferred = true
       const job = { do: 'paint' as const, frame: { ...frame.value, centre: { ...frame.value.centre } }, look: look(canvas.value) }
-      await plot.work({ ...job, ...(off ? { canvas: off } : {}) }, off ? [off] : []).catch(() => undefined)
+      await plot.work({ ...job, ...(offscreen ? { canvas: offscreen } : {}) }, offscreen ? [offscreen] : []).catch(() => undefined)
     }
     painting = false
   }
-  function look(of: HTMLCanvasElement) {
-    const style = getComputedStyle(of)
+  function look(element: HTMLCanvasElement) {
+    const style = getComputedStyle(element)
     const colour = (name: string) => style.getPropertyValue(name)
     return {
       ratio: window.devicePixelRatio || 1, size: em.value, font: getComputedStyle(document.body).fontFamily,

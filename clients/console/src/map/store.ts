@@ -11,18 +11,18 @@ import type { Place } from './geo'
 import { way } from './geo'
 import { hand } from './hand'
 
-/** A unit's position, or an alert at the place where it was raised. */
+/** A unit's location (id "u<number>"), or an alert at the place where it was raised (id "a<ID>"). */
 export interface Point { id: string; at: Place; time: number; unit: Num; name: string; fix?: Fix; alert?: Alert; way?: { metres: number; bearing: number } }
-/** The point from which distances are measured: something on the map, or any position. */
+/** The point from which distances are measured: something on the map, or any location. */
 export interface Origin { id?: string; at: Place; name: string }
 
-/** Up to this age a position counts as current. */
+/** Up to this age a location counts as current. */
 export const FRESH_MS = 10 * 60e3
 export const OLD_MS = 60 * 60e3
 export type Age = 'fresh' | 'old' | 'past'
 export const ageOf = (ms: number): Age => (ms < FRESH_MS ? 'fresh' : ms < OLD_MS ? 'old' : 'past')
 
-/** The positions of units and open alerts, with distances from one point. */
+/** The locations of units and open alerts, with distances from one point. */
 export const usePlot = defineStore('plot', () => {
   const record = useRecord()
   const session = useSession()
@@ -34,9 +34,10 @@ export const usePlot = defineStore('plot', () => {
   const region = ref<Place[]>()
   const work = hand()
   const failed = reactive(new Set<ID>())
+  /** The current time, rounded down to 10 s. */
   const minute = computed(() => Math.floor(now.value / 10e3) * 10e3)
 
-  /** The position of an alert: where it was raised, else the last position of its unit. */
+  /** The location of an alert: where it was raised, else the last location of its unit. */
   function placeOf(a: Alert): (Place & { fix?: Fix }) | undefined {
     if (typeof a.lat === 'number' && typeof a.lon === 'number') return { lat: a.lat, lon: a.lon }
     const fix = record.fixes.get(a.unit)
@@ -47,7 +48,7 @@ export const usePlot = defineStore('plot', () => {
     const name = marked(a, record.nameOf(a.unit))
     return at ? [{ id: `a${a.id}`, at, time: a.raised, unit: a.unit, name, alert: a }] : []
   }))
-  /** The units' positions. Updated only while a page shows them. */
+  /** The units' locations. Updated only while a page shows them. */
   const units = shallowRef<Point[]>([])
   let located: Point[] = []
   /** A unit that hasn't moved keeps its point object, so that nothing is redrawn. */
@@ -62,7 +63,7 @@ export const usePlot = defineStore('plot', () => {
     return located
   }
 
-  /** The chosen point at its current position, else the latest alert, else this desk. */
+  /** The origin: the chosen point at its current location, else the latest alert, else this desk. */
   const from = computed<Origin | undefined>(() => {
     const all = [...alerts.value, ...units.value]
     const c = chosen.value
@@ -87,7 +88,7 @@ export const usePlot = defineStore('plot', () => {
   })
 
   /** Loads missing layers. A layer never changes; a new version has a new ID. */
-  async function draw(): Promise<void> {
+  async function loadLayers(): Promise<void> {
     for (const id of drawings.keys()) if (!record.layers.has(id)) { drawings.delete(id); void work({ do: 'drop', id }) }
     for (const l of record.layers.values()) {
       if (drawings.has(l.id)) continue
@@ -102,7 +103,7 @@ export const usePlot = defineStore('plot', () => {
   function follow(): () => void {
     const scope = effectScope(true)
     scope.run(() => {
-      watch(() => [...record.layers.keys()].join(), () => void draw(), { immediate: true })
+      watch(() => [...record.layers.keys()].join(), () => void loadLayers(), { immediate: true })
       watch(gather(locate), (now) => { units.value = now }, { immediate: true, flush: 'sync' })
     })
     return () => { scope.stop(); units.value = located = [] }

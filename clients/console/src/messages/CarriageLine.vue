@@ -9,13 +9,13 @@ import { useSites } from '../sites/store'
 import { stamp } from '../ui/time'
 import type { CarriageInfo } from '../wire/types'
 
-/** A message's progress towards other sites: 已发出, 留待, 预计到达. */
+/** A message's progress towards other sites: sent, held back, or its expected arrival. */
 const props = defineProps<{ message: string; open: boolean }>()
 const record = useRecord()
 const sites = useSites()
 const { t, te } = useI18n()
 /** The closed view shows at most this many sites that are still waiting. */
-const MOST = 3
+const MAX_SHOWN = 3
 const all = computed<CarriageInfo[]>(() => {
   const ways = new Map((sites.ways.get(props.message) ?? []).map((c) => [c.site, c]))
   return (record.carriages.get(props.message) ?? []).filter((c) => !notEnrolled(c))
@@ -26,14 +26,14 @@ function wordOf(c: CarriageInfo): CarriageWord {
   if (sites.list.some((s) => s.site === c.site && s.shows_long_texts)) return carried(c)
   return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
 }
-/** The delivery above counts the sites and names those that aren't reached. The closed view adds how the others travel. */
+/** The closed view lists only sites that wait or may not show the text. LiveDelivery summarises the others. */
 const shown = computed(() => (props.open
   ? all.value
-  : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MOST)))
+  : all.value.filter((c) => c.state === 'waiting' || wordOf(c) === 'unseen').slice(0, MAX_SHOWN)))
 const waits = computed(() => all.value.some((c) => c.state === 'waiting'))
-let leave: (() => void) | undefined
-watch(waits, (on) => { leave?.(); leave = on ? sites.followMessage(props.message) : undefined }, { immediate: true })
-onUnmounted(() => leave?.())
+let stopFollowing: (() => void) | undefined
+watch(waits, (on) => { stopFollowing?.(); stopFollowing = on ? sites.followMessage(props.message) : undefined }, { immediate: true })
+onUnmounted(() => stopFollowing?.())
 
 const marks = {
   arrived: '✓', unseen: '?', expired: '✖', evicted: '✖', not_enrolled: '✖',
@@ -41,7 +41,7 @@ const marks = {
 }
 const bearer = (b: string) => (te(`sites.bearer.${b}`) ? t(`sites.bearer.${b}`) : b)
 /** Names all bearers in use. The earliest arrival is shown. */
-function words(c: CarriageInfo): string {
+function statusText(c: CarriageInfo): string {
   const word = wordOf(c)
   const hops = c.hops ?? []
   return t(`carriage.${word}`, {
@@ -50,7 +50,7 @@ function words(c: CarriageInfo): string {
   })
 }
 /** The bearers that weren't chosen because they would take longer. */
-function passed(c: CarriageInfo): string {
+function slowerBearers(c: CarriageInfo): string {
   return (c.passed ?? []).map((h) => t('carriage.later', { by: bearer(h.bearer), then: stamp(h.arrives) })).join('、')
 }
 /** The sites on the route, this one first, and which of them have the message. */
@@ -67,14 +67,14 @@ function path(c: CarriageInfo): { name: string; has: boolean }[] {
 <template>
   <div v-if="shown.length" class="carriage" data-testid="carriage">
     <p v-for="c in shown" :key="c.site" :data-site="c.site" :data-carried="wordOf(c)">
-      <b>{{ c.name }}</b> <span :class="carriageLevel[wordOf(c)]">{{ marks[wordOf(c)] }} {{ words(c) }}</span>
+      <b>{{ c.name }}</b> <span :class="carriageLevel[wordOf(c)]">{{ marks[wordOf(c)] }} {{ statusText(c) }}</span>
       <span v-if="open" class="path">
         <template v-for="(h, i) in path(c)" :key="i">
           <span v-if="i" aria-hidden="true"> → </span>
           <span :class="h.has ? 'good' : 'dim'">{{ h.has ? '✓' : '…' }} {{ h.name }}</span>
         </template>
       </span>
-      <span v-if="open && passed(c)" class="path dim" data-testid="passed">{{ $t('carriage.not_by', { list: passed(c) }) }}</span>
+      <span v-if="open && slowerBearers(c)" class="path dim" data-testid="passed">{{ $t('carriage.not_by', { list: slowerBearers(c) }) }}</span>
       <template v-if="open">
         <span v-for="r in c.reports ?? []" :key="r.node + r.what" class="path dim">
           {{ $t(`carriage.report.${r.what}`, { node: r.node, at: stamp(r.at) }) }}<template v-if="r.reason"> ({{ r.reason }})</template>

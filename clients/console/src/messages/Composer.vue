@@ -28,16 +28,17 @@ const props = defineProps<{ to: Num[]; thread?: Num; text?: string; suffix?: str
 const emit = defineEmits<{ sent: [] }>()
 const { t } = useI18n()
 const messages = useMessages()
-const w = props.thread === undefined ? reactive(blank(props.text)) : messages.writing(props.thread)
+const draft = props.thread === undefined ? reactive(blank(props.text)) : messages.writing(props.thread)
 /**
  * A file that failed to upload holds the message back until it is retried or removed. Otherwise nobody would
  * notice that it is missing.
  */
-const ready = computed(() => props.to.length > 0 && w.items.every((i) => i.done) && length.value <= MAX_TEXT && (w.text.trim() !== '' || w.items.length > 0))
-const whole = computed(() => [w.text.trim(), props.suffix].filter(Boolean).join(' '))
-const length = computed(() => characters(whole.value))
+const ready = computed(() => props.to.length > 0 && draft.items.every((i) => i.done) && length.value <= MAX_TEXT
+  && (draft.text.trim() !== '' || draft.items.length > 0))
+const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean).join(' '))
+const length = computed(() => characters(fullText.value))
 const record = useRecord()
-const sitesMeant = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
+const recipientSites = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
 
 const field = ref<HTMLElement>()
 watchPostEffect(() => {
@@ -49,11 +50,11 @@ watchPostEffect(() => {
 function add(files: Given[]) {
   for (const { file, obstacle } of files) {
     if (obstacle) { toast(t(`messages.${obstacle}`, { name: file.name }), 'error'); continue }
-    w.items.push(itemOf(file))
-    void begin(w.items.at(-1)!)
+    draft.items.push(itemOf(file))
+    void uploadItem(draft.items.at(-1)!)
   }
 }
-async function begin(item: Item) {
+async function uploadItem(item: Item) {
   item.error = undefined
   try {
     item.done = await upload(item.file, (p) => { item.sent = p.sent; item.retrying = p.retrying }, undefined, item.abort.signal)
@@ -61,18 +62,18 @@ async function begin(item: Item) {
 }
 if (props.files) add(chosen(props.files))
 onUnmounted(takeDropped((data) => add(brought(data))))
-function drop(item: Item) { item.abort.abort(); w.items.splice(w.items.indexOf(item), 1) }
+function drop(item: Item) { item.abort.abort(); draft.items.splice(draft.items.indexOf(item), 1) }
 function send() {
   if (!ready.value) return
-  const written = props.thread !== undefined && !props.aside ? { ...w } : undefined
+  const written = props.thread !== undefined && !props.aside ? { ...draft } : undefined
   messages.send({
-    to: [...props.to], text: whole.value, attachments: w.items.flatMap((i) => (i.done ? [i.done] : [])), precedence: w.precedence, lifetime: w.lifetime,
-    sign: w.sign,
+    to: [...props.to], text: fullText.value, attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
+    precedence: draft.precedence, lifetime: draft.lifetime, sign: draft.sign,
   }, props.aside, written)
-  Object.assign(w, blank())
+  Object.assign(draft, blank())
   emit('sent')
 }
-function keys(e: KeyboardEvent) {
+function onKeydown(e: KeyboardEvent) {
   if (e.key === 'Enter' && !e.shiftKey && !e.isComposing) { e.preventDefault(); send() }
 }
 function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboardData)) { e.preventDefault(); add(brought(e.clipboardData)) } }
@@ -80,19 +81,19 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
 
 <template>
   <form class="composer" @submit.prevent="send">
-    <p v-if="w.refused" class="bad" role="alert" data-testid="message-refused">{{ $t('messages.not_accepted') }} {{ w.refused }}</p>
-    <div v-for="i in w.items" :key="i.key" class="row item" data-testid="upload" :data-done="!!i.done">
+    <p v-if="draft.refused" class="bad" role="alert" data-testid="message-refused">{{ $t('messages.not_accepted') }} {{ draft.refused }}</p>
+    <div v-for="i in draft.items" :key="i.key" class="row item" data-testid="upload" :data-done="!!i.done">
       <Icon name="clip" /> {{ i.file.name }} <small class="dim">{{ octets(i.file.size) }}</small>
       <progress v-if="!i.done && !i.error" :value="i.sent" :max="i.file.size"></progress>
       <span v-if="i.done" class="good">✓</span><span v-else-if="i.retrying" class="warn">{{ $t('messages.upload_retry') }}</span>
-      <span v-if="i.error" class="bad">{{ i.error }} <button type="button" class="small" @click="begin(i)">{{ $t('messages.retry') }}</button></span>
+      <span v-if="i.error" class="bad">{{ i.error }} <button type="button" class="small" @click="uploadItem(i)">{{ $t('messages.retry') }}</button></span>
       <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="drop(i)">✕</button>
     </div>
-    <OlderSites v-if="isLong(whole)" what="message" :to="sitesMeant" />
+    <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
     <div class="row line">
       <textarea
-        ref="field" v-model="w.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')"
-        @input="w.refused = ''" @keydown="keys" @paste="paste"
+        ref="field" v-model="draft.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')"
+        @input="draft.refused = ''" @keydown="onKeydown" @paste="paste"
       ></textarea>
       <button class="primary" data-testid="message-send" :disabled="!ready">{{ $t('messages.send') }}</button>
     </div>
@@ -106,14 +107,14 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
         <span class="chip" aria-hidden="true"><Icon name="clip" /> {{ $t('messages.attach') }}</span>
       </label>
       <label class="inline">
-        {{ $t('precedence.label') }} <select v-model="w.precedence"><option
+        {{ $t('precedence.label') }} <select v-model="draft.precedence"><option
           v-for="p in [...precedences].reverse()" :key="p"
           :value="p"
         >{{ $t(`precedence.${p}`) }}</option></select>
       </label>
-      <label class="inline"><input v-model="w.sign" type="checkbox" data-testid="message-sign" />{{ $t('messages.want_sign') }}</label>
+      <label class="inline"><input v-model="draft.sign" type="checkbox" data-testid="message-sign" />{{ $t('messages.want_sign') }}</label>
       <label class="inline">
-        {{ $t('messages.lifetime') }} <select v-model.number="w.lifetime">
+        {{ $t('messages.lifetime') }} <select v-model.number="draft.lifetime">
           <option :value="0">{{ $t('messages.life_0') }}</option>
           <option :value="3600">{{ $t('messages.life_h', { n: 1 }) }}</option>
           <option :value="21600">{{ $t('messages.life_h', { n: 6 }) }}</option>

@@ -31,35 +31,36 @@ const open = ref(false)
 const m = computed(() => props.message)
 const mine = computed(() => messages.isMine(m.value))
 const receipts = computed<Receipt[]>(() => [...(record.receipts.get(m.value.id)?.values() ?? [])])
-const count = computed(() => receiptStates.slice(1)
+const receiptCounts = computed(() => receiptStates.slice(1)
   .map((s) => ({ s, n: receipts.value.filter((r) => receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)).length }))
   .filter((c) => c.n))
 /** The furthest state of any recipient. A visible message has at least been accepted. */
 const best = computed(() => {
   if (!mine.value) return messages.receiptOf(m.value, messages.recipientOf(m.value))?.state ?? 'accepted'
-  return count.value.at(-1)?.s ?? 'accepted'
+  return receiptCounts.value.at(-1)?.s ?? 'accepted'
 })
 const sender = computed(() => (m.value.outside
   ? useOutside().senderOf(m.value)
   : record.nameOf(m.value.from) || record.personOf(m.value.by)))
-const must = computed(() => messages.mustSign(m.value))
+const mustSign = computed(() => messages.mustSign(m.value))
 const path = (a: Attachment) => `/files/${encodeURIComponent(a.hash)}?name=${encodeURIComponent(a.name)}&type=${encodeURIComponent(a.type)}`
 const url = (a: Attachment) => base + path(a)
-const shown = ref<Record<string, string>>({})
+const previewURLs = ref<Record<string, string>>({})
+/** The progress of an attachment that hasn't arrived from another site yet. */
 const coming = (a: Attachment) => record.contents.get(a.hash)
 watch(() => [props.message.id, link.node, (m.value.attachments ?? []).filter(coming).length], async () => {
-  for (const a of m.value.attachments ?? []) if ((isPhoto(a) || isFilm(a)) && !coming(a)) show(a.hash, await source(path(a)).catch(() => ''))
+  for (const a of m.value.attachments ?? []) if ((isPhoto(a) || isClip(a)) && !coming(a)) setPreview(a.hash, await source(path(a)).catch(() => ''))
 }, { immediate: true })
-let left = false
-onUnmounted(() => { left = true; Object.values(shown.value).forEach(release) })
-function show(hash: string, url: string): void {
-  release(left ? url : shown.value[hash])
-  if (!left) shown.value[hash] = url
+let unmounted = false
+onUnmounted(() => { unmounted = true; Object.values(previewURLs.value).forEach(release) })
+function setPreview(hash: string, url: string): void {
+  release(unmounted ? url : previewURLs.value[hash])
+  if (!unmounted) previewURLs.value[hash] = url
 }
 /** Clips play in place, except at another site's node, where the whole file would be fetched first. */
-function isFilm(a: Attachment): boolean { return a.type === 'video/mp4' && !nodes.away }
+function isClip(a: Attachment): boolean { return a.type === 'video/mp4' && !nodes.away }
 function isPhoto(a: Attachment): boolean { return /^image\/(jpeg|png|webp|gif|avif|bmp)$/.test(a.type) }
-async function details() {
+async function toggleDetails() {
   open.value = !open.value
   if (open.value) await attempt(() => record.loadReceipts(m.value.id))
 }
@@ -67,7 +68,8 @@ async function details() {
 
 <template>
   <article
-    class="msg" :class="{ mine, must, urgent: m.precedence.startsWith('flash') }" :data-testid="`message-${m.id}`" :data-receipt="m.held ? 'held' : best"
+    class="msg" :class="{ mine, must: mustSign, urgent: m.precedence.startsWith('flash') }"
+    :data-testid="`message-${m.id}`" :data-receipt="m.held ? 'held' : best"
     :data-from="m.from"
   >
     <header class="row">
@@ -94,9 +96,9 @@ async function details() {
       </template>
       <template v-else>
         <a v-if="isPhoto(a)" :href="url(a)" target="_blank" rel="noopener" @click="follow($event, path(a), a.name)">
-          <img :src="shown[a.hash]" :alt="a.name" loading="lazy" />
+          <img :src="previewURLs[a.hash]" :alt="a.name" loading="lazy" />
         </a>
-        <video v-else-if="isFilm(a) && shown[a.hash]" :src="shown[a.hash]" controls muted playsinline preload="metadata"></video>
+        <video v-else-if="isClip(a) && previewURLs[a.hash]" :src="previewURLs[a.hash]" controls muted playsinline preload="metadata"></video>
         <a :href="url(a)" :download="a.name" @click="follow($event, path(a), a.name)"><Icon name="clip" /> {{ a.name }}</a> <small
           class="dim"
         >{{ octets(a.size) }}</small>
@@ -106,14 +108,14 @@ async function details() {
     <CarriageLine :message="m.id" :open="open" />
     <SignList v-if="mine && m.sign && !m.held" :message="m" :open="open" />
     <footer class="row">
-      <button v-if="must" class="primary" :data-testid="`message-${m.id}-sign`" @click="attempt(() => messages.receipt(m, 'signed'))">
+      <button v-if="mustSign" class="primary" :data-testid="`message-${m.id}-sign`" @click="attempt(() => messages.receipt(m, 'signed'))">
         <Icon name="pen" /> {{ $t('messages.sign') }}
       </button>
       <small v-if="m.held" class="warn">{{ $t('messages.held') }}</small>
-      <button v-else class="plain small state" :aria-expanded="open" @click="details">
+      <button v-else class="plain small state" :aria-expanded="open" @click="toggleDetails">
         <template v-if="mine">
           {{ $t('receipt.accepted') }}
-          <span v-for="c in count.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
+          <span v-for="c in receiptCounts.slice(1)" :key="c.s"> · {{ $t(`receipt.${c.s}`) }} {{ c.n }}</span>
         </template>
         <template v-else>{{ $t(`receipt.${best}`) }}</template>
       </button>

@@ -16,7 +16,7 @@ const outside = useOutside()
 const messages = useMessages()
 const [record, session] = [useRecord(), useSession()]
 
-/** Rows that a colleague has just read keep their place, or a click that was meant for one would clear the next. */
+/** Rows that a colleague has just read stay for a moment. Otherwise a click meant for one would clear the next. */
 const justRead = shallowReactive(new Map<ID, { m: Message; by: string; timer: ReturnType<typeof setTimeout> }>())
 watch(() => outside.unread, (_, before) => {
   for (const m of before) {

@@ -10,7 +10,7 @@ import { useMessages } from './store'
 /** Lists who hasn't signed for a message, and can remind them. */
 const props = defineProps<{ message: Message; open: boolean }>()
 /** The server's limit of recipients. */
-const MOST = 64
+const MAX_RECIPIENTS = 64
 const { t } = useI18n()
 const record = useRecord()
 const messages = useMessages()
@@ -19,10 +19,10 @@ const groups = computed(() => props.message.to.filter((n) => record.groups.has(n
 watch(() => [groups.value.join(), record.loaded], () => { for (const g of groups.value) void record.needMembers(g) }, { immediate: true })
 const all = computed(() => asked(props.message))
 const missing = computed(() => notSigned(props.message))
-function urge() {
+function remind() {
   const text = t('messages.urge_text', { text: props.message.text.slice(0, 200) || t('messages.files') })
-  for (let i = 0; i < missing.value.length; i += MOST) {
-    messages.send({ to: missing.value.slice(i, i + MOST), text, attachments: [], precedence: 'immediate', lifetime: 0, sign: false }, true)
+  for (let i = 0; i < missing.value.length; i += MAX_RECIPIENTS) {
+    messages.send({ to: missing.value.slice(i, i + MAX_RECIPIENTS), text, attachments: [], precedence: 'immediate', lifetime: 0, sign: false }, true)
   }
 }
 </script>
@@ -32,7 +32,7 @@ function urge() {
     <b :class="deliveries.summaries.get(message.id)?.done ? 'good' : 'warn'">
       {{ $t('messages.signed_of', { n: all.length - missing.length, all: all.length }) }}
     </b>
-    <button v-if="missing.length" class="small" data-testid="sign-urge" @click="urge">{{ $t('messages.urge', { n: missing.length }) }}</button>
+    <button v-if="missing.length" class="small" data-testid="sign-urge" @click="remind">{{ $t('messages.urge', { n: missing.length }) }}</button>
     <p v-if="open && missing.length" data-testid="sign-missing">{{ $t('messages.not_signed', { names: missing.map(record.nameOf).join('、') }) }}</p>
   </div>
 </template>

@@ -23,40 +23,40 @@ const shown = computed(() => messages.threads.get(props.number) ?? [])
 const waiting = computed(() => [...messages.outgoing.values()].filter((o) => o.draft.to.includes(props.number)))
 /** An answer reaches only a sender who has a unit, and only from that unit's thread. */
 const unanswerable = (m: Message) => !!m.outside && (m.from !== props.number || inBook(props.number))
-const deadEnd = computed(() => shown.value.some(unanswerable))
+const hasUnanswerable = computed(() => shown.value.some(unanswerable))
 
 async function older() {
   const first = shown.value[0]
   await attempt(async () => { more.value = (await messages.loadThread(props.number, first?.id)) >= 50 })
 }
 /** Keeps the newest message and its receipts in sight until somebody scrolls up. */
-let last = true
-const down = () => { if (last && box.value) box.value.scrollTop = box.value.scrollHeight }
-const scrolled = () => { last = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < 40 }
-const sized = new ResizeObserver(down) // receipts and pictures arrive later
-onMounted(() => { sized.observe(box.value!); sized.observe(inner.value!) })
-onUnmounted(() => sized.disconnect())
-async function bottom() {
+let atBottom = true
+const keepAtBottom = () => { if (atBottom && box.value) box.value.scrollTop = box.value.scrollHeight }
+const onScroll = () => { atBottom = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < 40 }
+const resizeObserver = new ResizeObserver(keepAtBottom) // receipts and pictures arrive later
+onMounted(() => { resizeObserver.observe(box.value!); resizeObserver.observe(inner.value!) })
+onUnmounted(() => resizeObserver.disconnect())
+async function scrollToBottom() {
   await nextTick()
-  last = true
-  down()
+  atBottom = true
+  keepAtBottom()
 }
-/** The thread may be open at an empty desk, so a new message is read only after a sign of a person. */
+/** The thread may be open at an empty desk, so a new message counts as read only after pointer or key input. */
 let hasNews = false
-function look() {
+function markRead() {
   if (document.visibilityState !== 'visible') return
   hasNews = false
   void messages.read(props.number)
 }
-onMounted(look) // known messages are seen even if loading fails
-useEvent('visibilitychange', look, document)
-for (const sign of ['pointermove', 'pointerdown', 'keydown'] as const) useEvent(sign, () => { if (hasNews) look() })
+onMounted(markRead) // known messages are seen even if loading fails
+useEvent('visibilitychange', markRead, document)
+for (const type of ['pointermove', 'pointerdown', 'keydown'] as const) useEvent(type, () => { if (hasNews) markRead() })
 onMounted(() => void attempt(async () => {
   more.value = (await messages.loadThread(props.number)) >= 50
-  await bottom()
-  look()
+  await scrollToBottom()
+  markRead()
 }))
-watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; void bottom() })
+watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; void scrollToBottom() })
 </script>
 
 <template>
@@ -67,7 +67,7 @@ watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; 
     </span>
     <GapMark :group="number" names />
   </h2>
-  <div ref="box" class="scroll grow" tabindex="0" role="region" :aria-label="record.nameOf(number)" data-testid="message-list" @scroll.passive="scrolled">
+  <div ref="box" class="scroll grow" tabindex="0" role="region" :aria-label="record.nameOf(number)" data-testid="message-list" @scroll.passive="onScroll">
     <div ref="inner" class="col">
       <button v-if="more && shown.length" class="small" @click="older">{{ $t('messages.older') }}</button>
       <p v-if="!shown.length && !waiting.length" class="empty">{{ $t('messages.none') }}</p>
@@ -75,6 +75,6 @@ watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; 
       <OutgoingItem v-for="o in waiting" :key="o.id" :out="o" />
     </div>
   </div>
-  <b v-if="deadEnd" class="warn" data-testid="no-reply">{{ $t('warnings.outside.no_reply') }}</b>
+  <b v-if="hasUnanswerable" class="warn" data-testid="no-reply">{{ $t('warnings.outside.no_reply') }}</b>
   <Composer :to="[number]" :thread="number" />
 </template>

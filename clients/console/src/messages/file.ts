@@ -5,17 +5,17 @@ export type Obstacle = 'folder' | 'empty_file' | 'too_large'
 /** A file for a message. */
 export interface Given { file: File; obstacle?: Obstacle }
 
-const judged = (file: File, folder = false): Given =>
+const checkFile = (file: File, folder = false): Given =>
   ({ file, obstacle: folder ? 'folder' : file.size === 0 ? 'empty_file' : file.size > MAX_FILE ? 'too_large' : undefined })
 
 /** Files from a file dialog. */
-export const chosen = (files: Iterable<File> | null): Given[] => [...(files ?? [])].map((f) => judged(f))
+export const chosen = (files: Iterable<File> | null): Given[] => [...(files ?? [])].map((f) => checkFile(f))
 
 /** Dropped or pasted files. A folder looks like a file there. */
 export function brought(data: DataTransfer): Given[] {
   const items = [...(data.items ?? [])].filter((i) => i.kind === 'file')
   if (!items.length) return chosen(data.files)
-  return items.flatMap((i) => { const file = i.getAsFile(); return file ? [judged(file, i.webkitGetAsEntry?.()?.isDirectory)] : [] })
+  return items.flatMap((i) => { const file = i.getAsFile(); return file ? [checkFile(file, i.webkitGetAsEntry?.()?.isDirectory)] : [] })
 }
 
 /** Whether a paste contains files. Word and Excel add a picture to copied text; then the text is meant. */

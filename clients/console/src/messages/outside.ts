@@ -17,8 +17,8 @@ const SOUND_EVERY_MS = 10_000
 const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|危险|着火|sos|help/i
 
 /**
- * What is real comes before an exercise. Then likely calls for help come first, then people of the address book, and
- * of each the one who has waited longest.
+ * Sorts by urgency: real messages before an exercise's, then likely calls for help, then senders in the address
+ * book. Among equals the oldest comes first.
  */
 export function byNeed(a: Message, b: Message): number {
   const need = (m: Message) =>
@@ -35,7 +35,7 @@ export const useOutside = defineStore('outside', () => {
   const waits = (m: Message) => waitsForReader(m) && !readHere.has(m.id)
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
-    // A held message is marked by its words alone, also if a desk wrote it.
+    // A held message is flagged as a plea by its words alone, so leave out those from a desk or from this user.
     const held = [...messages.held.values()]
       .filter((m) => !record.messages.has(m.id) && !(m.plea && (m.from_position || messages.isMine(m))))
     return [...record.messages.values(), ...held].filter(waits).sort(byNeed)

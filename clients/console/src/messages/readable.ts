@@ -1,8 +1,10 @@
 import { zh } from '../reports/form_texts'
 import type { Num } from '../wire/types'
 
+/** Matches a coded report: "【stage】地点<place code> 事件<event code>". */
 const CODED = /^(【(?:初报|续报|终报)\d*】)地点(\d{6}) 事件([0-9A-Z]+)(?= |$)/
 const NO_PLACE = '100000'
+/** Matches the prefix "for <number>, undeliverable, passed to the duty room". */
 const PASSED_ON = /^【发往 (\d+)(?= 未能送达，转值班室】)/
 
 /**

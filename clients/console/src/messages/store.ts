@@ -22,12 +22,13 @@ export interface Draft { to: Num[]; text: string; attachments: Attachment[]; pre
  */
 export interface Outgoing { id: string; draft: Draft; at: number; error?: unknown; trying: boolean; held?: boolean; aside?: boolean; written?: Writing }
 
+/** The last four digits of a temporary group's number start here. */
 const FIRST_TEMPORARY = 9000
 const RETRY_MS = 2000
 /** How often a flash message sounds until somebody has looked at it. */
-const AGAIN_MS = 5000
+const FLASH_REPEAT_MS = 5000
 /** By this time after a connect, the node has reported what it holds and what was accepted. */
-const TOLD_MS = 3000
+const RESEND_DELAY_MS = 3000
 /** Faults of a refused message. The site remembers its ID with the refusal, so a retry needs a new ID. */
 const refusals = ['bad_request', 'not_allowed', 'not_found', 'conflict']
 const flash: Precedence[] = ['flash-override', 'flash']
@@ -72,13 +73,13 @@ export const useMessages = defineStore('messages', () => {
     severalTo.value = []
   }
 
-  const mineNumbers = computed(() => [session.unit, session.position?.number].filter((n): n is number => !!n))
+  const ownNumbers = computed(() => [session.unit, session.position?.number].filter((n): n is number => !!n))
   const isMine = (m: Message): boolean => m.from === session.unit || (!!m.by && m.by === session.name)
   /** The threads of a message: its groups, and for direct messages the other party. */
   function threadsOf(m: Message): Num[] {
     const out = new Set<Num>()
     for (const to of m.to ?? []) {
-      if (mineNumbers.value.includes(to)) out.add(isMine(m) || !m.from ? to : m.from)
+      if (ownNumbers.value.includes(to)) out.add(isMine(m) || !m.from ? to : m.from)
       else out.add(to)
     }
     return [...out]
@@ -98,7 +99,7 @@ export const useMessages = defineStore('messages', () => {
     return map
   })
 
-  /** The number that answers for us: our unit if it is addressed, else our position, else our unit. */
+  /** The number under which we send receipts: our position, unless we have none or only our unit is addressed. */
   function recipientOf(m: Message): Num | undefined {
     const desk = session.position?.number
     return m.to.includes(session.unit) && !(desk && m.to.includes(desk)) ? session.unit : desk || session.unit || undefined
@@ -114,43 +115,43 @@ export const useMessages = defineStore('messages', () => {
   const hasEnded = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY && record.nameOf(n) === String(n)
   const threadName = (n: Num) => (hasEnded(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
-  const concerns = (m: Message) => m.to.some((t) => mineNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
-  const toRead = (m: Message) => !isMine(m) && concerns(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
-  const unread = (m: ShownMessage) => !m.held && !seen.has(m.id) && toRead(m)
+  const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
+  const toRead = (m: Message) => !isMine(m) && concernsUs(m) && !reached(receiptOf(m, recipientOf(m)), 'read')
+  const unread = (m: ShownMessage) => !m.held && !markedRead.has(m.id) && toRead(m)
   const mustSign = (m: ShownMessage) =>
     !m.held && !!m.sign && !isMine(m) && !reached(receiptOf(m, recipientOf(m)), 'signed')
-  const seen = reactive(new Set<string>())
+  const markedRead = reactive(new Set<string>())
   const unreadCount = (n: Num) => (threads.value.get(n) ?? []).filter(unread).length
   const unreadTotal = computed(() => [...record.messages.values()].filter(unread).length)
-  const unsigned = computed(() => [...record.messages.values()].filter((m) => !m.expired && mustSign(m) && m.to.some((t) => mineNumbers.value.includes(t))))
+  const unsigned = computed(() => [...record.messages.values()].filter((m) => !m.expired && mustSign(m) && m.to.some((t) => ownNumbers.value.includes(t))))
 
   /** Messages that somebody has looked at here. They are silent even if the receipt wasn't sent. */
-  const looked = reactive(new Set<string>())
-  /** A dispatcher reads what may call for help by its own button, since an open thread may hide it. */
+  const silenced = reactive(new Set<string>())
+  /** A possible call for help is marked as read only by its own button, since it may be missed in an open thread. */
   const needsButton = (m: Message) => waitsForReader(m) && (!m.plea || session.has('talk_anywhere'))
-  const insists = (m: Message) => flash.includes(m.precedence) || (!!m.plea && !session.has('talk_anywhere'))
+  const soundsRepeatedly = (m: Message) => flash.includes(m.precedence) || (!!m.plea && !session.has('talk_anywhere'))
   /** Flash messages (特提) that nobody has looked at, and pleas if the user isn't a dispatcher. They sound repeatedly. */
   const flashes = computed(() => [
     ...record.messages.values(), ...held.values(),
-  ].filter((m) => insists(m) && !m.expired && !looked.has(m.id) && toRead(m)))
-  let again: ReturnType<typeof setInterval> | undefined
+  ].filter((m) => soundsRepeatedly(m) && !m.expired && !silenced.has(m.id) && toRead(m)))
+  let flashTimer: ReturnType<typeof setInterval> | undefined
   watch(() => flashes.value.length > 0, (on) => {
-    clearInterval(again)
-    if (on) again = setInterval(() => voice.tones.sound('message'), AGAIN_MS)
+    clearInterval(flashTimer)
+    if (on) flashTimer = setInterval(() => voice.tones.sound('message'), FLASH_REPEAT_MS)
   })
 
   async function receipt(m: Message, state: ReceiptState): Promise<void> {
     const recipient = recipientOf(m)
     if (!recipient || isMine(m) || reached(receiptOf(m, recipient), state)) return
-    if (state === 'read') seen.add(m.id)
+    if (state === 'read') markedRead.add(m.id)
     await post(`/messages/${m.id}/receipts`, { recipient, state })
   }
 
   /** Marks a thread's messages as read. */
   async function read(n: Num): Promise<void> {
-    for (const m of flashes.value) if (threadsOf(m).includes(n)) looked.add(m.id)
+    for (const m of flashes.value) if (threadsOf(m).includes(n)) silenced.add(m.id)
     for (const m of (threads.value.get(n) ?? []).filter((m) => unread(m) && !needsButton(m))) {
-      try { await receipt(m, 'read') } catch { seen.delete(m.id); return }
+      try { await receipt(m, 'read') } catch { markedRead.delete(m.id); return }
     }
   }
 
@@ -187,11 +188,11 @@ export const useMessages = defineStore('messages', () => {
    */
   function refused(out: Outgoing, err: unknown): void {
     outgoing.delete(out.id)
-    const surely = err instanceof WireError && refusals.includes(err.fault)
-    const field = surely && out.written && writing(out.draft.to[0])
+    const definitelyRefused = err instanceof WireError && refusals.includes(err.fault)
+    const field = definitelyRefused && out.written && writing(out.draft.to[0])
     if (field && isBlank(field)) Object.assign(field, out.written, { refused: explain(err) })
     else {
-      const id = surely ? newID() : out.id
+      const id = definitelyRefused ? newID() : out.id
       outgoing.set(id, { id, draft: out.draft, at: out.at, error: err, trying: false })
     }
     const to = out.draft.to.slice(0, 3).map(record.nameOf).join('、') + (out.draft.to.length > 3 ? '…' : '')
@@ -208,11 +209,11 @@ export const useMessages = defineStore('messages', () => {
    * Whether we confirm delivery: for direct, urgent and to-be-signed messages. For other group messages the
    * sender is told only who read them.
    */
-  const tells = (m: Message) => concerns(m) && (m.to.some((t) => mineNumbers.value.includes(t)) || !!m.sign || urgent.includes(m.precedence))
+  const wantsDeliveryReceipt = (m: Message) => concernsUs(m) && (m.to.some((t) => ownNumbers.value.includes(t)) || !!m.sign || urgent.includes(m.precedence))
   /** Confirms delivery, also of messages from before the log-in or before this position was taken. */
-  async function delivered(list: Iterable<Message>): Promise<void> {
+  async function confirmDelivery(list: Iterable<Message>): Promise<void> {
     for (const m of [...list]) {
-      if (isMine(m) || m.expired || !tells(m)) continue
+      if (isMine(m) || m.expired || !wantsDeliveryReceipt(m)) continue
       try { await receipt(m, 'delivered') } catch (err) {
         if (!(err instanceof WireError) || err.transient) return // the link is gone: the next load repeats this
       }
@@ -221,7 +222,7 @@ export const useMessages = defineStore('messages', () => {
   watch(() => [record.loaded, session.position?.number], async ([loaded], [before]) => {
     if (!loaded) return
     try { if (before) await record.loadMessages({ limit: 200 }, 200) } catch { return } // the receipts of a newly taken position aren't loaded yet
-    await delivered(record.messages.values())
+    await confirmDelivery(record.messages.values())
   })
 
   record.watch((ev) => {
@@ -231,29 +232,33 @@ export const useMessages = defineStore('messages', () => {
     const m = ev.data
     if (isMine(m)) return
     if (!shown && !m.outside?.read_by && !m.plea?.read_by) voice.tones.sound('message')
-    void delivered([m])
+    void confirmDelivery([m])
   })
 
   // The next user must neither send nor see the previous user's pending messages.
-  session.whenOther(() => { outgoing.clear(); held.clear(); seen.clear(); looked.clear(); forgetWritings(); open(undefined) })
+  session.whenOther(() => { outgoing.clear(); held.clear(); markedRead.clear(); silenced.clear(); forgetWritings(); open(undefined) })
 
   link.on('held', (f) => takeHeld(f as unknown as HeldMessage))
   // Another node holds other messages. Those written here stay visible until the site has them.
   link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m)) held.delete(m.id) })
   /** The held messages that the current node has reported. */
-  const told = new Set<string>()
-  let telling: ReturnType<typeof setTimeout> | undefined
-  link.on('down', () => clearTimeout(telling))
-  link.on('up', () => { told.clear(); clearTimeout(telling); telling = setTimeout(() => void giveAgain(), TOLD_MS) })
+  const heldByNode = new Set<string>()
+  let resendTimer: ReturnType<typeof setTimeout> | undefined
+  link.on('down', () => clearTimeout(resendTimer))
+  link.on('up', () => {
+    heldByNode.clear()
+    clearTimeout(resendTimer)
+    resendTimer = setTimeout(() => void resendHeld(), RESEND_DELAY_MS)
+  })
   /**
    * Sends held messages again that the current node doesn't hold, because a refusal is only reported to
    * connected pages. The ID stays the same, so the site takes each once. Messages with files are left out:
    * another node may hold the files, and the site would refuse the message for good.
    */
-  async function giveAgain(): Promise<void> {
+  async function resendHeld(): Promise<void> {
     const ours = [...held.values()].filter((m) => m.by === session.name).map((m): Outgoing => ({ id: m.id, draft: draftOf(m), at: m.at, trying: false }))
     for (const out of [...ours, ...[...outgoing.values()].filter((o) => o.held)]) {
-      if (out.draft.attachments.length || told.has(out.id) || !(held.has(out.id) || outgoing.has(out.id))) continue
+      if (out.draft.attachments.length || heldByNode.has(out.id) || !(held.has(out.id) || outgoing.has(out.id))) continue
       try {
         const m = await post<ShownMessage>('/messages', out.draft, out.id)
         if (m.held) continue
@@ -271,12 +276,12 @@ export const useMessages = defineStore('messages', () => {
       if (known && isMine(m)) refused({ id: m.id, draft: draftOf(m), at: m.at, trying: false }, new WireError('bad_request', reason))
       return
     }
-    told.add(m.id)
+    heldByNode.add(m.id)
     if (record.messages.has(m.id)) return
     outgoing.delete(m.id) // our own message is now shown in its thread
     const fresh = !held.has(m.id)
     held.set(m.id, { ...m, held: true })
-    if (fresh && !isMine(m) && concerns(m)) voice.tones.sound('message')
+    if (fresh && !isMine(m) && concernsUs(m)) voice.tones.sound('message')
   }
 
   return {
