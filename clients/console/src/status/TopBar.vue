@@ -26,8 +26,10 @@ const ui = useUi()
 const menu = useMenu()
 
 const trouble = computed(() => cause(status.status))
-const low = computed(() => diskLow(status.status))
-const diskPart = computed(() => (status.status?.disk_total ? Math.round((100 * status.status.disk_free) / status.status.disk_total) : undefined))
+const lowDisk = computed(() => diskLow(status.status))
+const diskFreePercent = computed(() => (status.status?.disk_total
+  ? Math.round((100 * status.status.disk_free) / status.status.disk_total)
+  : undefined))
 /** One light while everything works, else one for each problem. */
 const allWorks = computed(() => link.up && voice.connected && voice.mic === 'ready' && !trouble.value)
 </script>
@@ -56,7 +58,7 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
     </button>
     <button class="lights plain" data-testid="status-open" :title="$t('status.title')" @click="ui.status = true">
       <span v-if="allWorks" class="good">● {{ $t('light.well') }}</span>
-      <span v-if="link.up && trouble && (!low || status.status?.faults)" class="warn trouble" data-testid="trouble">▲ {{ trouble }}</span>
+      <span v-if="link.up && trouble && (!lowDisk || status.status?.faults)" class="warn trouble" data-testid="trouble">▲ {{ trouble }}</span>
       <span v-if="!link.up" class="bad">✖ {{ $t('light.link') }}</span>
       <span
         data-testid="media-state" :data-connected="voice.connected" :data-connected-at="voice.connectedAt || undefined"
@@ -67,7 +69,9 @@ const allWorks = computed(() => link.up && voice.connected && voice.mic === 'rea
       <span :class="voice.mic === 'ready' ? 'good' : 'bad'" data-testid="mic-state" :data-mic="voice.mic">
         {{ voice.mic === 'ready' ? '' : `✖ ${$t('light.mic')}` }}
       </span>
-      <span v-if="diskPart !== undefined && low" :class="low === 'disk_reserve' ? 'bad' : 'warn'">{{ $t('light.disk', { n: diskPart }) }}</span>
+      <span
+        v-if="diskFreePercent !== undefined && lowDisk" :class="lowDisk === 'disk_reserve' ? 'bad' : 'warn'"
+      >{{ $t('light.disk', { n: diskFreePercent }) }}</span>
     </button>
     <button class="who" data-testid="seat-open" @click="go('positions')">
       <span>{{ session.me?.unit.name || session.name }}</span><small>{{ session.position ? session.position.name : $t('positions.none') }}</small>

@@ -18,37 +18,37 @@ import { useStatus } from './store'
 const record = useRecord()
 const alerts = useAlerts()
 const calls = useCalls()
-const called = useCalled()
+const invitations = useCalled()
 const ordered = useOrdered()
-const mine = useMine()
+const myNotices = useMine()
 const outside = useOutside()
 const status = useStatus()
 const { t, te } = useI18n()
-const MOST = 5
-const told = ref<{ id: string; text: string }[]>([])
+const MAX_ANNOUNCED = 5
+const announced = ref<{ id: string; text: string }[]>([])
 
 const news = () => [
   ...ordered.open.map((r) => ({ id: r.id, text: marked(r, `${t('ordered.title')}：${r.order}`) })),
-  ...mine.open.map((n) => ({ id: n.id, text: markedTitle(n) })),
+  ...myNotices.open.map((n) => ({ id: n.id, text: markedTitle(n) })),
   ...alerts.open.filter((a) => a.state === 'raised').map((a) => ({
     id: a.id, text: marked(a, `${t('alerts.title')}：${record.nameOf(a.unit)} ${record.nameOf(a.group)}`),
   })),
   ...outside.unread.map((m) => ({ id: m.id, text: `${outside.senderOf(m)}：${m.text}` })),
   ...calls.ringing.map((c) => ({ id: c.id, text: marked(c, `${t('calls.incoming')}：${calls.partyOf(c)}`) })),
-  ...called.list.map((c) => ({ id: c.id, text: t('conference.called', { name: c.name }) })),
+  ...invitations.list.map((c) => ({ id: c.id, text: t('conference.called', { name: c.name }) })),
   ...status.notices.filter((n) => n.level !== 'info').map((n) => ({ id: n.id, text: te(`notice.${n.id}`) ? t(`notice.${n.id}`, n.args ?? {}) : n.id })),
 ]
 let known = new Set<string>()
 watch(() => news().map((n) => n.id).join(), () => {
-  const now = news()
-  const fresh = now.filter((n) => !known.has(n.id))
-  known = new Set(now.map((n) => n.id))
-  // A sentence goes once it is no longer true, since screen readers can still reach it.
-  told.value = [...told.value.filter((n) => known.has(n.id)), ...fresh].slice(-MOST)
+  const current = news()
+  const added = current.filter((n) => !known.has(n.id))
+  known = new Set(current.map((n) => n.id))
+  // Remove announcements that are no longer true, since screen readers can still navigate to them.
+  announced.value = [...announced.value.filter((n) => known.has(n.id)), ...added].slice(-MAX_ANNOUNCED)
 }, { immediate: true })
 </script>
 
 <template><div class="sr" aria-live="assertive" aria-relevant="additions" data-testid="urgent-news"><p
-  v-for="n in told"
+  v-for="n in announced"
   :key="n.id"
 >{{ n.text }}</p></div></template>

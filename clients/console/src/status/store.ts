@@ -11,6 +11,7 @@ import type { Num, Presence, Status } from '../wire/types'
 import { local, now } from '../ui/time'
 import { faultLine, ownTroubles } from './faults'
 
+/** One line of the banner. `action` selects the button beside it. */
 export interface Notice {
   id: string; level: 'bad' | 'warn' | 'info'; args?: Record<string, unknown>
   action?: 'unblock' | 'mic' | 'settings' | 'reload' | 'nodes' | 'renew' | 'trust' | 'status'
@@ -19,11 +20,11 @@ export interface Notice {
 }
 
 /** A move to another node normally takes less than a second. After this time it counts as failed. */
-const MOVING_MS = 3000
+const MOVE_TIMEOUT_MS = 3000
 /** How long the notice about a completed move stays. */
-const MOVED_MS = 20000
-/** How long before its end a session is announced to end. There has to be time to finish a call. */
-const ENDS_MS = 30 * 60000
+const MOVED_NOTICE_MS = 20000
+/** The user is warned this long before the session expires, which leaves time to finish a call. */
+const EXPIRY_WARNING_MS = 30 * 60000
 
 /** The state of the server and this desk, and the notices for the banner. */
 export const useStatus = defineStore('status', () => {
@@ -32,7 +33,7 @@ export const useStatus = defineStore('status', () => {
   const record = useRecord()
   const voice = useVoice()
   const status = ref<Status>()
-  const next = useNext()
+  const nextNode = useNext()
   const presence = reactive(new Map<Num, Presence>())
 
   link.on('status', (m) => { status.value = (m.status ?? m) as unknown as Status })
@@ -47,24 +48,35 @@ export const useStatus = defineStore('status', () => {
   })
 
   /** The minutes until the session ends, if that is soon; else 0. */
-  const ending = computed(() => {
+  const minutesLeft = computed(() => {
     const left = session.expires - now.value
-    return session.expires && left < ENDS_MS ? Math.max(1, Math.ceil(left / 60000)) : 0
+    return session.expires && left < EXPIRY_WARNING_MS ? Math.max(1, Math.ceil(left / 60000)) : 0
   })
   // Another page in this browser shares the session and may have extended it.
-  watch(ending, (n) => { if (n) void session.fetchToken() })
+  watch(minutesLeft, (n) => { if (n) void session.fetchToken() })
 
   const notices = computed<Notice[]>(() => {
     const out: Notice[] = []
     if (!voice.secure) out.push({ id: 'insecure', level: 'bad', certificate: true })
     const canMove = nodes.others > 0 && nodes.token !== ''
-    if (!link.up && link.ever && canMove && local.value - link.since < MOVING_MS) out.push({ id: 'moving', level: 'warn', args: { node: link.node } })
-    else if (!link.up) out.push(link.ever || local.value - link.since > 1500
-      ? { id: 'link_lost', level: 'bad', args: { seconds: Math.max(0, Math.round((local.value - link.since) / 1000)) } }
-      : { id: 'connecting', level: 'warn' })
-    else if (link.moved && local.value - link.moved.at < MOVED_MS) out.push({ id: 'moved', level: 'info', args: { ...link.moved }, action: 'nodes' })
-    if (link.up && voice.absent) out.push({ id: 'media_absent', level: 'bad' })
-    else if (link.up && !voice.connected && voice.secure && local.value - link.since > 3000) out.push({ id: 'media_down', level: 'bad' })
+    if (!link.up && link.ever && canMove && local.value - link.since < MOVE_TIMEOUT_MS) {
+      out.push({ id: 'moving', level: 'warn', args: { node: link.node } })
+    } else if (!link.up) {
+      // The first connection gets 1.5 s before it counts as lost.
+      out.push(link.ever || local.value - link.since > 1500
+        ? {
+          id: 'link_lost', level: 'bad', args: { seconds: Math.max(0, Math.round((local.value - link.since) / 1000)) },
+        }
+        : { id: 'connecting', level: 'warn' })
+    } else if (link.moved && local.value - link.moved.at < MOVED_NOTICE_MS) {
+      out.push({ id: 'moved', level: 'info', args: { ...link.moved }, action: 'nodes' })
+    }
+    if (link.up && voice.absent) {
+      out.push({ id: 'media_absent', level: 'bad' })
+    } else if (link.up && !voice.connected && voice.secure && local.value - link.since > 3000) {
+      // Audio gets 3 s to connect after the link has come up.
+      out.push({ id: 'media_down', level: 'bad' })
+    }
     for (const d of ownTroubles(status.value)) out.push({ id: `degraded_${d}`, level: 'bad' })
     const what = faultLine(status.value)
     if (link.up && what) out.push({ id: 'faults', level: 'warn', args: { what }, action: 'status' })
@@ -74,11 +86,15 @@ export const useStatus = defineStore('status', () => {
     }
     if (voice.silent) out.push({ id: 'mic_silent', level: 'bad', action: 'settings' })
     if (voice.autoplayBlocked) out.push({ id: 'autoplay', level: 'bad', action: 'unblock' })
-    if (link.up && next.obstacle) out.push({
-      id: `alone_${next.obstacle}`, level: 'warn', args: { nodes: next.shut.map((n) => n.node || n.url).join('、') },
-      ...(next.obstacle === 'trust' ? { action: 'trust' as const, certificate: true } : {}),
+    // Warn if the page couldn't fail over to another node.
+    if (link.up && nextNode.obstacle) out.push({
+      id: `alone_${nextNode.obstacle}`, level: 'warn', args: { nodes: nextNode.shut.map((n) => n.node || n.url).join('、') },
+      ...(nextNode.obstacle === 'trust' ? { action: 'trust' as const, certificate: true } : {}),
     })
-    if (ending.value) out.push({ id: 'session_ends', level: ending.value > 5 ? 'warn' : 'bad', args: { minutes: ending.value }, action: 'renew' })
+    if (minutesLeft.value) out.push({
+      id: 'session_ends', level: minutesLeft.value > 5 ? 'warn' : 'bad',
+      args: { minutes: minutesLeft.value }, action: 'renew',
+    })
     if (voice.unplugged) out.push({ id: 'unplugged', level: 'warn', args: { name: voice.unplugged }, action: 'settings' })
     return out
   })

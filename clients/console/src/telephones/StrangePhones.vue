@@ -3,6 +3,7 @@ import { onMounted, onUnmounted } from 'vue'
 import { stamp } from '../ui/time'
 import { usePhones } from './store'
 
+/** Lists failed SIP registrations whose user name belongs to no unit. */
 const phones = usePhones()
 onMounted(phones.watch)
 onUnmounted(phones.leave)

@@ -3,13 +3,14 @@ import { computed, ref } from 'vue'
 import { get } from '../wire/http'
 import type { List, Num, Registration, SiteInfo } from '../wire/types'
 
-const EVERY_MS = 5000
+const POLL_MS = 5000
 
 /** Telephones' registrations and failed attempts. Refreshed only while a page shows them. */
 export const usePhones = defineStore('phones', () => {
   const list = ref<Registration[]>([])
   const loaded = ref(false)
-  const units = computed(() => new Map(list.value.filter((r) => r.unit).map((r) => [r.unit!, r])))
+  const byUnit = computed(() => new Map(list.value.filter((r) => r.unit).map((r) => [r.unit!, r])))
+  /** Attempts with a user name that belongs to no unit. */
   const strange = computed(() => list.value.filter((r) => !r.unit))
   let timer: ReturnType<typeof setInterval> | undefined
 
@@ -19,9 +20,10 @@ export const usePhones = defineStore('phones', () => {
       loaded.value = true
     } catch { /* the next attempt may succeed, and a lost link is shown elsewhere */ }
   }
-  function watch(): void { void load(); timer ??= setInterval(() => void load(), EVERY_MS) }
+  /** Starts polling; `leave` stops it. */
+  function watch(): void { void load(); timer ??= setInterval(() => void load(), POLL_MS) }
   function leave(): void { clearInterval(timer); timer = undefined; loaded.value = false }
-  const of = (unit: Num): Registration | undefined => units.value.get(unit)
+  const of = (unit: Num): Registration | undefined => byUnit.value.get(unit)
   return { loaded, strange, of, watch, leave }
 })
 

@@ -20,26 +20,27 @@ const props = withDefaults(defineProps<{
 }>(), { tag: 'div', step: 25, height: 40 })
 defineOptions({ inheritAttrs: false })
 
-const NEAR_PX = 500
+const OVERSCAN_PX = 500
 /** Drawing pauses after this time, so that a key press doesn't have to wait. */
-const REST_MS = 10
+const TIME_SLICE_MS = 10
 const parts = computed<readonly (readonly T[])[]>((before) => partsOf(props.rows, props.step, before))
 const drawn = reactive(new Set([0]))
 const waiting = new Set<number>()
 const heights = reactive(new Map<number, number>())
-const usual = ref(props.height)
+const rowHeight = ref(props.height)
 const printing = ref(false)
 /** One constant function, however often the page around the list is redrawn. */
 const keyOf = (row: T) => toRaw(props).by(row)
 const isDrawn = (i: number) => drawn.has(i) || printing.value
-const room = (i: number, rows: number) => `display: block; height: ${heights.get(i) ?? usual.value * rows}px`
+const placeholderStyle = (i: number, rows: number) => `display: block; height: ${heights.get(i) ?? rowHeight.value * rows}px`
 
-let eye: IntersectionObserver | undefined
-function look(entries: IntersectionObserverEntry[]): void {
+let observer: IntersectionObserver | undefined
+function onIntersection(entries: IntersectionObserverEntry[]): void {
   for (const { target, isIntersecting, boundingClientRect: { height } } of entries) {
     const i = Number((target as HTMLElement).dataset.part)
     if (isIntersecting) {
-      if (!heights.size && drawn.has(i) && height && parts.value[i]) usual.value = height / parts.value[i].length
+      // Estimate the row height from a drawn part, until the first part has been hidden and measured.
+      if (!heights.size && drawn.has(i) && height && parts.value[i]) rowHeight.value = height / parts.value[i].length
       if (!drawn.has(i)) waiting.add(i)
     } else if (waiting.delete(i)) continue
     else if (drawn.has(i) && height && !target.contains(document.activeElement)) { // a field in use stays
@@ -58,19 +59,23 @@ async function drawWaiting(): Promise<void> {
     waiting.delete(i)
     drawn.add(i)
     await nextTick()
-    if (performance.now() - began < REST_MS) continue
+    if (performance.now() - began < TIME_SLICE_MS) continue
     await new Promise((r) => setTimeout(r))
     began = performance.now()
   }
   drawing = false
 }
 function watchPart(box: HTMLElement): void {
-  eye ??= new IntersectionObserver(look, { root: box.closest('.scroll'), rootMargin: `${NEAR_PX}px` })
-  eye.observe(box)
+  observer ??= new IntersectionObserver(onIntersection, { root: box.closest('.scroll'), rootMargin: `${OVERSCAN_PX}px` })
+  observer.observe(box)
 }
-const print = (e: Event) => { printing.value = e.type === 'beforeprint' }
-onMounted(() => { for (const when of ['beforeprint', 'afterprint']) window.addEventListener(when, print) })
-onBeforeUnmount(() => { eye?.disconnect(); waiting.clear(); for (const when of ['beforeprint', 'afterprint']) window.removeEventListener(when, print) })
+const onPrint = (e: Event) => { printing.value = e.type === 'beforeprint' }
+onMounted(() => { for (const type of ['beforeprint', 'afterprint']) window.addEventListener(type, onPrint) })
+onBeforeUnmount(() => {
+  observer?.disconnect()
+  waiting.clear()
+  for (const type of ['beforeprint', 'afterprint']) window.removeEventListener(type, onPrint)
+})
 
 /** Draws a row that may be out of sight, so that it can be scrolled to after the next tick. */
 function draw(key: string | number): void {
@@ -82,8 +87,8 @@ defineExpose({ draw })
 
 <template>
   <ListPart
-    v-for="(part, i) in parts" :key="i" v-slot="{ row }" v-bind="$attrs" :rows="part" :by="keyOf" :tag="tag" :part="i" :drawn="isDrawn" :room="room"
-    :watch="watchPart"
+    v-for="(part, i) in parts" :key="i" v-slot="{ row }" v-bind="$attrs" :rows="part" :by="keyOf" :tag="tag" :part="i"
+    :drawn="isDrawn" :room="placeholderStyle" :watch="watchPart"
   >
     <slot :row="row"></slot>
   </ListPart>

@@ -10,12 +10,19 @@ useBodyClass('with-dialog')
 const opener = document.activeElement
 // Not a native modal dialog, because the alerts above and the talk key below must stay usable. Escape is
 // handled by the window, since the focused element may have disappeared.
-const uppermost = () => dialog.value?.parentElement === document.querySelector('#dialogs')?.lastElementChild
-function escape(e: KeyboardEvent) { if (e.key === 'Escape' && !e.defaultPrevented && uppermost()) { e.preventDefault(); emit('close') } }
-useEvent('keydown', escape)
+const isTopmost = () => dialog.value?.parentElement === document.querySelector('#dialogs')?.lastElementChild
+function closeOnEscape(e: KeyboardEvent) {
+  if (e.key === 'Escape' && !e.defaultPrevented && isTopmost()) {
+    e.preventDefault()
+    emit('close')
+  }
+}
+useEvent('keydown', closeOnEscape)
 /** Returns the focus to where it was, unless somebody has moved it. */
-onUnmounted(() => { if (opener instanceof HTMLElement && opener !== document.body
-  && opener.isConnected && (!document.activeElement || document.activeElement === document.body)) focusSafely(opener) })
+onUnmounted(() => {
+  if (opener instanceof HTMLElement && opener !== document.body && opener.isConnected
+    && (!document.activeElement || document.activeElement === document.body)) focusSafely(opener)
+})
 onMounted(() => {
   const first = dialog.value?.querySelector<HTMLElement>('[autofocus], input:not([type=checkbox]), textarea')
   offerFocus(first)

@@ -6,9 +6,9 @@ import { useSession } from '../session/store'
 
 /** Suggests matching names for a field (list="ID"): only some, since browsers draw every option. */
 const props = defineProps<{ typed: string; rows: readonly T[]; value: (row: T) => string | number }>()
-const MOST = 30
+const MAX_OPTIONS = 30
 const session = useSession()
-const fits = computed(() => (props.typed.trim() ? search(props.rows, props.typed, session.site?.number ?? 0) : props.rows).slice(0, MOST))
+const matches = computed(() => (props.typed.trim() ? search(props.rows, props.typed, session.site?.number ?? 0) : props.rows).slice(0, MAX_OPTIONS))
 </script>
 
-<template><datalist><option v-for="o in fits" :key="o.number" :value="value(o)">{{ o.name }}</option></datalist></template>
+<template><datalist><option v-for="o in matches" :key="o.number" :value="value(o)">{{ o.name }}</option></datalist></template>

@@ -10,8 +10,11 @@ import type { Num } from '../wire/types'
 import { picks } from './enter'
 
 type Kind = 'unit' | 'group' | 'position'
+/** Lets the user search for and pick units, groups or positions. */
 const props = defineProps<{
-  modelValue: Num[]; kinds: Kind[]; single?: boolean; calls?: boolean
+  modelValue: Num[]; kinds: Kind[]; single?: boolean
+  /** The picked number will be called, so emergency numbers are offered too. */
+  calls?: boolean
   /** Also people who are only in the address book. */
   book?: boolean
 }>()
@@ -23,25 +26,27 @@ const folders = useFolders()
 const text = ref('')
 
 const units = computed(() => (props.book ? record.everybody : record.unitList))
-const all = computed(() => [
+const candidates = computed(() => [
   ...(props.kinds.includes('position') ? record.positionList.map((o) => ({ number: o.number, name: o.name, kind: 'position' })) : []),
   ...(props.kinds.includes('group') ? record.groupList.map((o) => ({ number: o.number, name: o.name, kind: 'group' })) : []),
   ...(props.kinds.includes('unit') ? units.value.filter((u) => !u.revoked).map((o) => ({ number: o.number, name: o.name, kind: 'unit' })) : []),
 ])
-/** Not if a colleague has the same full number, because the server would call the colleague. */
+/** The typed emergency number, unless a unit has the same full number: the server would call that unit. */
 const emergency = computed(() => {
   const number = props.calls ? emergencyNumber(text.value, session.site?.emergency) : undefined
   return number && !record.units.has(Number(number)) ? number : undefined
 })
 const found = computed(() => {
-  const free = all.value.filter((o) => !props.modelValue.includes(o.number))
+  const unpicked = candidates.value.filter((o) => !props.modelValue.includes(o.number))
   const first = emergency.value ? [{ number: Number(emergency.value), name: t(emergencyName(emergency.value)), kind: 'outside' }] : []
-  return first.concat(text.value.trim() ? search(free, text.value, session.site?.number ?? 0) : free).slice(0, 12)
+  return first.concat(text.value.trim() ? search(unpicked, text.value, session.site?.number ?? 0) : unpicked).slice(0, 12)
 })
 /** Favourites and folders, each to be added as a whole. */
 const sets = computed(() => (props.single || !props.kinds.includes('group')
   ? []
-  : folders.sets.map((s) => ({ ...s, groups: s.groups.filter((n) => record.groups.has(n) && !props.modelValue.includes(n)) })).filter((s) => s.groups.length)))
+  : folders.sets
+    .map((s) => ({ ...s, groups: s.groups.filter((n) => record.groups.has(n) && !props.modelValue.includes(n)) }))
+    .filter((s) => s.groups.length)))
 function add(n: Num) { emit('update:modelValue', props.single ? [n] : [...props.modelValue, n]); text.value = '' }
 const remove = (n: Num) => emit('update:modelValue', props.modelValue.filter((v) => v !== n))
 </script>

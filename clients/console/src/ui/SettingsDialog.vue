@@ -17,24 +17,27 @@ import { useI18n } from 'vue-i18n'
 
 defineEmits<{ close: [] }>()
 const { t } = useI18n()
-const s = useSettings()
+const settings = useSettings()
 const voice = useVoice()
 const desk = useDesk()
 const session = useSession()
 const ui = useUi()
 const learning = computed({ get: () => ui.learning, set: (v) => { ui.learning = v } })
 onUnmounted(() => { ui.learning = false }) // the talk key doesn't work while another one is being chosen
-const old = ref('')
-const fresh = ref('')
+const oldPassword = ref('')
+const newPassword = ref('')
 
-function learn(e: KeyboardEvent) {
+function captureTalkKey(e: KeyboardEvent) {
   if (!learning.value || e.code === 'Escape' || e.code === 'Tab') { learning.value = false; return }
   e.preventDefault()
-  s.pttKey = e.code
+  settings.pttKey = e.code
   learning.value = false
 }
-async function change() {
-  if (await attempt(() => session.changePassword(old.value, fresh.value))) { old.value = fresh.value = ''; toast(t('password.done')) }
+async function changePassword() {
+  if (await attempt(() => session.changePassword(oldPassword.value, newPassword.value))) {
+    oldPassword.value = newPassword.value = ''
+    toast(t('password.done'))
+  }
 }
 </script>
 
@@ -45,21 +48,21 @@ async function change() {
         <h3>{{ $t('settings.sound') }}</h3>
         <label class="field">
           <span>{{ $t('settings.mic') }}</span>
-          <select v-model="s.mic">
+          <select v-model="settings.mic">
             <option value="">{{ $t('settings.system') }}</option>
             <option v-for="d in voice.inputs" :key="d.deviceId" :value="d.deviceId">{{ d.label || d.deviceId }}</option>
           </select>
         </label>
         <label class="field">
           <span>{{ $t('settings.speaker') }}</span>
-          <select v-model="s.speaker">
+          <select v-model="settings.speaker">
             <option value="">{{ $t('settings.system') }}</option>
             <option v-for="d in voice.outputs" :key="d.deviceId" :value="d.deviceId">{{ d.label || d.deviceId }}</option>
           </select>
         </label>
         <label class="field">
           <span>{{ $t('settings.alarm') }}</span>
-          <select v-model="s.alarm">
+          <select v-model="settings.alarm">
             <option value="">{{ $t('settings.no_second') }}</option>
             <option v-for="d in voice.outputs" :key="d.deviceId" :value="d.deviceId">{{ d.label || d.deviceId }}</option>
           </select>
@@ -71,20 +74,20 @@ async function change() {
             <Icon name="speak" /> {{ $t(`tone.${tone}`) }}
           </button>
         </div>
-        <label class="inline"><input v-model="s.duck" type="checkbox" />{{ $t('settings.duck') }}</label>
-        <label class="inline"><input v-model="s.late" type="checkbox" data-testid="settings-late" />{{ $t('settings.late') }}</label>
-        <label class="inline"><input v-model="s.echo" type="checkbox" />{{ $t('settings.echo') }}</label>
-        <label class="inline"><input v-model="s.noise" type="checkbox" />{{ $t('settings.noise') }}</label>
-        <label class="inline"><input v-model="s.gain" type="checkbox" />{{ $t('settings.gain') }}</label>
+        <label class="inline"><input v-model="settings.duck" type="checkbox" />{{ $t('settings.duck') }}</label>
+        <label class="inline"><input v-model="settings.late" type="checkbox" data-testid="settings-late" />{{ $t('settings.late') }}</label>
+        <label class="inline"><input v-model="settings.echo" type="checkbox" />{{ $t('settings.echo') }}</label>
+        <label class="inline"><input v-model="settings.noise" type="checkbox" />{{ $t('settings.noise') }}</label>
+        <label class="inline"><input v-model="settings.gain" type="checkbox" />{{ $t('settings.gain') }}</label>
       </section>
       <section class="form">
         <h3>{{ $t('settings.key') }}</h3>
-        <p>{{ $t('settings.key_now') }} <kbd>{{ s.pttKey === 'Space' ? $t('settings.space') : s.pttKey }}</kbd>
-          <button class="small" :class="{ on: learning }" @click="learning = true" @keydown="learn" @blur="learning = false">
+        <p>{{ $t('settings.key_now') }} <kbd>{{ settings.pttKey === 'Space' ? $t('settings.space') : settings.pttKey }}</kbd>
+          <button class="small" :class="{ on: learning }" @click="learning = true" @keydown="captureTalkKey" @blur="learning = false">
             {{ learning ? $t('settings.key_press') : $t('settings.key_learn') }}
           </button>
-          <button v-if="s.pttKey !== 'Space'" class="small" @click="s.pttKey = 'Space'">{{ $t('settings.key_space') }}</button></p>
-        <p class="dim">{{ isSilentKey(s.pttKey) ? $t('settings.key_silent') : $t('settings.key_typing') }}</p>
+          <button v-if="settings.pttKey !== 'Space'" class="small" @click="settings.pttKey = 'Space'">{{ $t('settings.key_space') }}</button></p>
+        <p class="dim">{{ isSilentKey(settings.pttKey) ? $t('settings.key_silent') : $t('settings.key_typing') }}</p>
         <div><button :disabled="!pedalPossible()" @click="attempt(desk.addPedal)">{{ $t('settings.pedal') }}</button></div>
         <p class="dim">
           {{ pedalPossible()
@@ -94,18 +97,18 @@ async function change() {
         <NotifySetting />
         <label class="field">
           <span>{{ $t('settings.theme') }}</span>
-          <select v-model="s.theme" data-testid="theme">
+          <select v-model="settings.theme" data-testid="theme">
             <option v-for="v in ['system', 'light', 'dark'] as const" :key="v" :value="v">{{ $t(`settings.theme_${v}`) }}</option>
           </select>
         </label>
         <label class="field">
           <span>{{ $t('settings.language') }}</span>
-          <select v-model="s.locale" data-testid="locale"><option value="zh-CN">中文</option><option value="en">English</option></select>
+          <select v-model="settings.locale" data-testid="locale"><option value="zh-CN">中文</option><option value="en">English</option></select>
         </label>
         <details><summary>{{ $t('password.change') }}</summary>
-          <form class="form" @submit.prevent="change">
-            <input v-model="old" type="password" autocomplete="current-password" :placeholder="$t('password.old')" required />
-            <input v-model="fresh" type="password" autocomplete="new-password" :placeholder="$t('password.new')" required />
+          <form class="form" @submit.prevent="changePassword">
+            <input v-model="oldPassword" type="password" autocomplete="current-password" :placeholder="$t('password.old')" required />
+            <input v-model="newPassword" type="password" autocomplete="new-password" :placeholder="$t('password.new')" required />
             <button>{{ $t('password.submit') }}</button>
           </form></details>
         <TwoFactor />

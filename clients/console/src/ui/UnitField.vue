@@ -17,19 +17,21 @@ const record = useRecord()
 const session = useSession()
 const id = useId()
 const field = ref<HTMLInputElement>()
-const shown = (n: Num | undefined) => (n ? `${record.nameOf(n)} ${n}` : '')
-const text = ref(shown(unit.value))
+const labelOf = (n: Num | undefined) => (n ? `${record.nameOf(n)} ${n}` : '')
+const text = ref(labelOf(unit.value))
 const rows = computed(() => (props.book ? record.everybody : record.unitList))
 const found = computed(() => find(rows.value, text.value, session.site?.number ?? 0))
-watch(unit, (n) => { if (n !== only()) text.value = shown(n) })
-const only = (): Num | undefined => (found.value.length === 1 ? found.value[0].number : undefined)
-function take(): void {
-  unit.value = only()
-  field.value?.setCustomValidity(text.value.trim() && !unit.value ? found.value.length ? t('journal.several', { n: found.value.length }) : t('ui.nobody') : '')
+watch(unit, (n) => { if (n !== soleMatch()) text.value = labelOf(n) })
+const soleMatch = (): Num | undefined => (found.value.length === 1 ? found.value[0].number : undefined)
+function onInput(): void {
+  unit.value = soleMatch()
+  field.value?.setCustomValidity(text.value.trim() && !unit.value
+    ? (found.value.length ? t('journal.several', { n: found.value.length }) : t('ui.nobody'))
+    : '')
 }
 </script>
 
 <template>
-  <input ref="field" v-model="text" v-bind="$attrs" :list="id" @input="take" />
+  <input ref="field" v-model="text" v-bind="$attrs" :list="id" @input="onInput" />
   <NameList :id="id" :typed="text" :rows="rows" :value="(u) => `${u.name} ${u.number}`" />
 </template>

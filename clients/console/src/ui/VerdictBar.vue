@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { Level } from './level'
 
-/** The heading of a page about states, with their overall state. `failed` replaces it if loading has failed. */
+/** The heading of a status page, with the overall verdict. `failed` is a loading error to show instead. */
 defineProps<{ title: string; id: string; level: Level; mark?: string; text?: string; failed?: string | false }>()
 </script>
 

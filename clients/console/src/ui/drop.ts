@@ -1,11 +1,11 @@
 type Take = (data: DataTransfer) => void
 /** Receivers of files dropped anywhere on the page. The last one is the topmost dialog. */
-const takers: Take[] = []
+const handlers: Take[] = []
 
 /** Receives dropped data until the returned function is called. */
-export function takeDropped(take: Take): () => void {
-  takers.push(take)
-  return () => { takers.splice(takers.indexOf(take), 1) }
+export function takeDropped(handler: Take): () => void {
+  handlers.push(handler)
+  return () => { handlers.splice(handlers.indexOf(handler), 1) }
 }
 
 const carriesFiles = (e: DragEvent) => !!e.dataTransfer?.types.includes('Files')
@@ -19,12 +19,12 @@ export function keepPage(): () => void {
   window.addEventListener('dragover', (e) => {
     if (e.defaultPrevented || forField(e)) return
     e.preventDefault()
-    if (e.dataTransfer) e.dataTransfer.dropEffect = carriesFiles(e) && takers.length ? 'copy' : 'none'
+    if (e.dataTransfer) e.dataTransfer.dropEffect = carriesFiles(e) && handlers.length ? 'copy' : 'none'
   }, listening)
   window.addEventListener('drop', (e) => {
     if (e.defaultPrevented || forField(e)) return
     e.preventDefault()
-    if (carriesFiles(e)) takers.at(-1)?.(e.dataTransfer!)
+    if (carriesFiles(e)) handlers.at(-1)?.(e.dataTransfer!)
   }, listening)
   return () => listening.abort()
 }

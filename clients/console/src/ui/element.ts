@@ -23,10 +23,10 @@ export function useBodyClass(name: string): void {
 
 /** Calls f with the size of a component's element, at first and after each change. */
 export function useSize(element: Ref<HTMLElement | undefined>, f: (size: DOMRectReadOnly) => void): void {
-  let sized: ResizeObserver | undefined
+  let observer: ResizeObserver | undefined
   onMounted(() => {
-    sized = new ResizeObserver(([entry]) => f(entry.contentRect))
-    sized.observe(element.value!)
+    observer = new ResizeObserver(([entry]) => f(entry.contentRect))
+    observer.observe(element.value!)
   })
-  onUnmounted(() => sized?.disconnect())
+  onUnmounted(() => observer?.disconnect())
 }

@@ -1,13 +1,13 @@
 import { Listeners } from './listeners'
 
-const places = 'article, section, aside, [role=dialog], main'
+const AREA_SELECTOR = 'article, section, aside, [role=dialog], main'
 
 /**
  * Focuses an element. For a button that ends or deletes something it focuses the area around it, since the
  * next Enter isn't meant for that button.
  */
-export function focusSafely(on: HTMLElement): void {
-  const to = on.matches('.danger') ? on.parentElement?.closest<HTMLElement>(places) : on
+export function focusSafely(element: HTMLElement): void {
+  const to = element.matches('.danger') ? element.parentElement?.closest<HTMLElement>(AREA_SELECTOR) : element
   if (!to) return
   if (to.tabIndex < 0) to.tabIndex = -1 // only elements with a tab index take the focus
   to.focus({ preventScroll: true })
@@ -48,19 +48,19 @@ export function followCommands(): () => void {
 
 /** When the focused element disappears, the area around it gets the focus, for users of the keyboard. */
 export function keepFocus(root: HTMLElement): () => void {
-  let around: HTMLElement[] = []
-  const follow = (e: FocusEvent) => {
-    around = []
-    for (let at = e.target as HTMLElement | null; at && at !== root; at = at.parentElement) around.push(at)
+  let ancestors: HTMLElement[] = []
+  const rememberAncestors = (e: FocusEvent) => {
+    ancestors = []
+    for (let at = e.target as HTMLElement | null; at && at !== root; at = at.parentElement) ancestors.push(at)
   }
-  const look = () => {
-    if (!around[0] || around[0].isConnected || (document.activeElement && document.activeElement !== document.body)) return
-    const place = around.find((e) => e.isConnected && e.matches(places))
-    around = []
-    if (place) focusSafely(place)
+  const restoreFocus = () => {
+    if (!ancestors[0] || ancestors[0].isConnected || (document.activeElement && document.activeElement !== document.body)) return
+    const area = ancestors.find((e) => e.isConnected && e.matches(AREA_SELECTOR))
+    ancestors = []
+    if (area) focusSafely(area)
   }
-  const watcher = new MutationObserver(look)
+  const watcher = new MutationObserver(restoreFocus)
   watcher.observe(root, { childList: true, subtree: true })
-  root.addEventListener('focusin', follow)
-  return () => { watcher.disconnect(); root.removeEventListener('focusin', follow) }
+  root.addEventListener('focusin', rememberAncestors)
+  return () => { watcher.disconnect(); root.removeEventListener('focusin', rememberAncestors) }
 }

@@ -1,7 +1,7 @@
 /** The keys that open a page by its place in the menu: Alt and a digit, with Shift from the eleventh on. */
-export const keysOf = (at: number): string => `Alt+${at < 10 ? '' : 'Shift+'}${(at + 1) % 10}`
+export const keysOf = (index: number): string => `Alt+${index < 10 ? '' : 'Shift+'}${(index + 1) % 10}`
 
-/** The place of the page that a key opens. */
+/** The menu index of the page that a key opens: Digit1 is 0, Digit0 is 9, and Shift adds 10. */
 export function placeOf(e: KeyboardEvent): number | undefined {
   if (!e.altKey || e.ctrlKey || e.metaKey || !/^Digit\d$/.test(e.code)) return undefined
   return ((Number(e.code.slice(5)) + 9) % 10) + (e.shiftKey ? 10 : 0)

@@ -3,13 +3,13 @@ import { computed, onUnmounted, ref, shallowRef, watch } from 'vue'
 import type { ID } from '../wire/types'
 
 /** How long rows stay in place after pointer and focus have left the list. */
-const REST_MS = 2000
+const HOLD_MS = 2000
 
 /** The next order: existing rows keep their place, and new ones go before the first less urgent row. */
-export function arrange(before: ID[], now: ID[], urgency: (id: ID) => number): ID[] {
-  const [there, known] = [new Set(now), new Set(before)]
-  const order = before.filter((id) => there.has(id))
-  for (const id of now) {
+export function arrange(before: ID[], current: ID[], urgency: (id: ID) => number): ID[] {
+  const [present, known] = [new Set(current), new Set(before)]
+  const order = before.filter((id) => present.has(id))
+  for (const id of current) {
     if (known.has(id)) continue
     let at = order.length
     while (at > 0 && urgency(order[at - 1]) < urgency(id)) at--
@@ -22,10 +22,10 @@ export function arrange(before: ID[], now: ID[], urgency: (id: ID) => number): I
 export function useHold() {
   const busy = ref(false)
   let timer: ReturnType<typeof setTimeout> | undefined
-  const come = () => { clearTimeout(timer); busy.value = true }
-  const go = () => { clearTimeout(timer); timer = setTimeout(() => { busy.value = false }, REST_MS) }
+  const enter = () => { clearTimeout(timer); busy.value = true }
+  const leave = () => { clearTimeout(timer); timer = setTimeout(() => { busy.value = false }, HOLD_MS) }
   onUnmounted(() => clearTimeout(timer))
-  return { busy, hold: { onPointerenter: come, onPointerdown: come, onPointerleave: go, onFocusin: come, onFocusout: go } }
+  return { busy, hold: { onPointerenter: enter, onPointerdown: enter, onPointerleave: leave, onFocusin: enter, onFocusout: leave } }
 }
 
 /** Sorts urgent rows first, but moves none while the list is in use. Bind `hold` to its element. */

@@ -6,14 +6,18 @@ export interface Settings {
   locale: 'zh-CN' | 'en'
   theme: 'system' | 'light' | 'dark'
   pttKey: string
+  /** Turns other groups down while this user talks. */
   duck: boolean
   /** Late bursts from other sites are played automatically. */
   late: boolean
+  /** The browser's echo cancellation, noise suppression and automatic gain control. */
   echo: boolean
   noise: boolean
   gain: boolean
+  /** Device IDs; '' is the system's default. */
   mic: string
   speaker: string
+  /** The ID of a second output device for alarms, or '' for none. */
   alarm: string
   wall: boolean
   notify: boolean

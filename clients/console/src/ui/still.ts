@@ -6,9 +6,9 @@ export const STILL_MS = 500
 const NEAR_PX = 150
 /** Smaller movements don't matter. */
 const SHIFT_PX = 12
-const MARK = 'data-still'
+const PAUSED_ATTRIBUTE = 'data-still'
 /** On a page that keeps moving, a button works again after this time, for at least STILL_MS. */
-const MOST_MS = 1000
+const MAX_PAUSE_MS = 1000
 
 interface Spot { x: number; y: number }
 
@@ -19,10 +19,10 @@ interface Spot { x: number; y: number }
  */
 export function keepStill(root: HTMLElement): () => void {
   let spots = new Map<Element, Spot | undefined>()
-  const still = pauses()
+  const pauseButton = makePauser()
   let pointer: Spot | undefined
   let frame = 0
-  const look = (mark: boolean) => {
+  const scanButtons = (pauseMoved: boolean) => {
     cancelAnimationFrame(frame)
     frame = 0
     const seen: typeof spots = new Map()
@@ -30,17 +30,22 @@ export function keepStill(root: HTMLElement): () => void {
       const r = b.getBoundingClientRect()
       const was = spots.get(b)
       seen.set(b, r.width ? { x: r.left, y: r.top } : undefined) // a button that shows only under the pointer hasn't moved
-      if (mark && r.width && pointer && near(r, pointer) && (!spots.has(b) || (was && shifted(was, r)))) still(b)
+      // Pause a visible button near the pointer if it is new or has moved.
+      if (pauseMoved && r.width && pointer && near(r, pointer)
+        && (!spots.has(b) || (was && shifted(was, r)))) pauseButton(b)
     }
     spots = seen
   }
-  const follow = (e: PointerEvent) => { pointer = { x: e.clientX, y: e.clientY } }
-  const press = (e: PointerEvent) => { follow(e); if (frame) look(true) } // the page has changed, but that isn't drawn yet
-  const scrolled = () => look(false)
-  const watcher = new MutationObserver(() => { frame ||= requestAnimationFrame(() => look(true)) })
+  const trackPointer = (e: PointerEvent) => { pointer = { x: e.clientX, y: e.clientY } }
+  const press = (e: PointerEvent) => {
+    trackPointer(e)
+    if (frame) scanButtons(true) // the page has changed, but that isn't drawn yet
+  }
+  const scrolled = () => scanButtons(false)
+  const watcher = new MutationObserver(() => { frame ||= requestAnimationFrame(() => scanButtons(true)) })
   watcher.observe(root, { childList: true, characterData: true, attributes: true, attributeFilter: ['class', 'style', 'open'], subtree: true })
   const listeners = new Listeners({ capture: true, passive: true })
-  listeners.add(window, 'pointermove', follow)
+  listeners.add(window, 'pointermove', trackPointer)
   listeners.add(window, 'pointerdown', press)
   listeners.add(window, 'scroll', scrolled)
   listeners.add(window, 'resize', scrolled)
@@ -51,16 +56,17 @@ const shifted = (was: Spot, r: DOMRect) => Math.abs(was.x - r.left) > SHIFT_PX |
 const near = (r: DOMRect, p: Spot) => p.x > r.left - NEAR_PX && p.x < r.right + NEAR_PX && p.y > r.top - NEAR_PX && p.y < r.bottom + NEAR_PX
 
 /** Returns a function that makes a button ignore clicks for a while, by an attribute and base.css. */
-function pauses(): (b: Element) => void {
+function makePauser(): (b: Element) => void {
   const last = new WeakMap<Element, { from: number; until: number }>()
   return (b) => {
     const now = performance.now()
     const before = last.get(b)
+    // After a pause the button stays usable for STILL_MS.
     if (before && now >= before.until && now < before.until + STILL_MS) return
     const from = before && now < before.until ? before.from : now
-    const pause = { from, until: Math.min(now + STILL_MS, from + MOST_MS) }
+    const pause = { from, until: Math.min(now + STILL_MS, from + MAX_PAUSE_MS) }
     last.set(b, pause)
-    b.setAttribute(MARK, '')
-    setTimeout(() => { if (last.get(b) === pause) b.removeAttribute(MARK) }, pause.until - now)
+    b.setAttribute(PAUSED_ATTRIBUTE, '')
+    setTimeout(() => { if (last.get(b) === pause) b.removeAttribute(PAUSED_ATTRIBUTE) }, pause.until - now)
   }
 }

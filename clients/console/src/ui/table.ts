@@ -1,7 +1,7 @@
 import { save } from '../wire/http'
 
 /**
- * A table that Excel and WPS open correctly. They take UTF-8 for GBK without the mark at the start. Cells
+ * Builds a CSV text that Excel and WPS open correctly. Without the byte order mark they read UTF-8 as GBK. Cells
  * that look like formulas get an apostrophe, so that users' text is never calculated.
  */
 export function tableOf(rows: string[][]): string {

@@ -6,9 +6,9 @@ import { useSettings } from './settings'
 export const useTheme = defineStore('theme', () => {
   const settings = useSettings()
   const system = window.matchMedia('(prefers-color-scheme: dark)')
-  const night = ref(system.matches)
-  system.addEventListener('change', () => { night.value = system.matches })
-  const now = computed(() => (settings.theme === 'system' ? (night.value ? 'dark' : 'light') : settings.theme))
+  const prefersDark = ref(system.matches)
+  system.addEventListener('change', () => { prefersDark.value = system.matches })
+  const now = computed(() => (settings.theme === 'system' ? (prefersDark.value ? 'dark' : 'light') : settings.theme))
   watch(now, (v) => { document.documentElement.dataset.theme = v }, { immediate: true, flush: 'sync' })
   return { now }
 })

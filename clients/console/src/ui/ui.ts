@@ -1,5 +1,8 @@
 import { defineStore } from 'pinia'
 import { reactive } from 'vue'
 
-/** The open dialogs. bare: the video wall fills the page, without the menu. */
+/**
+ * The open dialogs. learning: the next key press chooses the talk key. bare: the video wall fills the page,
+ * without the menu.
+ */
 export const useUi = defineStore('ui', () => reactive({ settings: false, status: false, keys: false, learning: false, bare: false }))

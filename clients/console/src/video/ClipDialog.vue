@@ -5,7 +5,7 @@ import { useSession } from '../session/store'
 import Modal from '../ui/Modal.vue'
 import { attempt } from '../ui/fault'
 import { fromField, now, octets, span, stamp, toField } from '../ui/time'
-import { del, get, post, query, release, source as place } from '../wire/http'
+import { del, get, post, query, release, source as mediaURL } from '../wire/http'
 import type { List, RecordState, VideoClip, VideoRecording, VideoReplay, VideoSource } from '../wire/types'
 import { useWalls } from './walls'
 
@@ -17,35 +17,39 @@ const session = useSession()
 const { t } = useI18n()
 const from = ref(toField(now.value - 3600e3))
 const to = ref(toField(now.value + 60e3))
-const ours = ref<VideoRecording[]>()
+const nodeRecordings = ref<VideoRecording[]>()
 const unreached = ref<string[]>([])
 /** The cursor of the next page, if there are older recordings. */
 const next = ref<string>()
-const clips = ref<VideoClip[]>()
+const deviceClips = ref<VideoClip[]>()
 const busy = ref(false)
 const shown = ref<{ r: VideoRecording; url: string }>()
-const recording = ref<RecordState>()
+const recordState = ref<RecordState>()
 const path = `/video/sources/${props.source.id}`
-const device = computed(() => props.source.powers?.includes('records') && session.has('replay_all'))
-const many = computed(() => ours.value?.some((r) => r.node) && (session.site?.nodes?.length ?? 0) > 1)
+const showDeviceClips = computed(() => props.source.powers?.includes('records') && session.has('replay_all'))
+const showNodes = computed(() => nodeRecordings.value?.some((r) => r.node) && (session.site?.nodes?.length ?? 0) > 1)
 
 async function list(times: { from?: number; to?: number }, cursor?: string): Promise<void> {
   const page = await get<List<VideoRecording> & {
     unreached?: string[]
   }>(`/video/recordings${query({ source: props.source.id, ...times, cursor, limit: 500 })}`)
-  ours.value = [...(cursor ? ours.value ?? [] : []), ...(page.items ?? [])]
+  nodeRecordings.value = [...(cursor ? nodeRecordings.value ?? [] : []), ...(page.items ?? [])]
   unreached.value = page.unreached ?? []
   next.value = page.next
 }
 /** The period of the current list. The fields may have been changed since. */
 let listed: { from?: number; to?: number } = {}
-async function older(): Promise<void> { busy.value = true; await attempt(() => list(listed, next.value)); busy.value = false }
-async function look(): Promise<void> {
+async function loadOlder(): Promise<void> { busy.value = true; await attempt(() => list(listed, next.value)); busy.value = false }
+async function search(): Promise<void> {
   busy.value = true
   const times = listed = { from: fromField(from.value), to: fromField(to.value) }
   await Promise.all([
     attempt(() => list(times)),
-    device.value ? attempt(async () => { clips.value = (await get<List<VideoClip>>(`${path}/recordings${query(times)}`)).items ?? [] }) : undefined,
+    showDeviceClips.value
+      ? attempt(async () => {
+        deviceClips.value = (await get<List<VideoClip>>(`${path}/recordings${query(times)}`)).items ?? []
+      })
+      : undefined,
   ])
   busy.value = false
 }
@@ -58,42 +62,51 @@ async function play(c: VideoClip): Promise<void> {
   if (opened) emit('close')
   busy.value = false
 }
-/** Copies the device's recording to ours, as far as it is missing there. */
-async function download(c: VideoClip): Promise<void> { if (await attempt(() => post(`${path}/download`, c))) setTimeout(() => void look(), 4000) }
+/** Has the server copy the parts of a device's recording that our nodes lack. */
+async function download(c: VideoClip): Promise<void> {
+  if (await attempt(() => post(`${path}/download`, c))) setTimeout(() => void search(), 4000)
+}
 const key = (r: VideoRecording): string => `${r.node}/${r.from}`
 /** A growing recording has no end yet, so the server finds one. */
-const file = (r: VideoRecording): string => `/video/recordings/${r.source}/file${query({ from: r.from, to: r.live ? undefined : r.to, node: r.node })}`
+const filePath = (r: VideoRecording): string =>
+  `/video/recordings/${r.source}/file${query({ from: r.from, to: r.live ? undefined : r.to, node: r.node })}`
 async function show(r: VideoRecording): Promise<void> {
   await attempt(async () => {
-    const url = await place(file(r))
-    release(left ? url : shown.value?.url)
-    if (!left) shown.value = { r, url }
+    const url = await mediaURL(filePath(r))
+    release(unmounted ? url : shown.value?.url)
+    if (!unmounted) shown.value = { r, url }
   })
 }
-let left = false
-onUnmounted(() => { left = true; release(shown.value?.url) })
-async function keep(r: VideoRecording): Promise<void> {
-  if (await attempt(() => post(`/video/recordings/${r.source}/keep${query({ node: r.node })}`, { from: r.from, to: r.to, keep: !r.kept }))) await look()
+let unmounted = false
+onUnmounted(() => { unmounted = true; release(shown.value?.url) })
+async function toggleKeep(r: VideoRecording): Promise<void> {
+  if (await attempt(() => post(`/video/recordings/${r.source}/keep${query({ node: r.node })}`, { from: r.from, to: r.to, keep: !r.kept }))) await search()
 }
-const ask = async (): Promise<void> => {
-  recording.value = await get<RecordState>(`${path}/record`).catch(() => undefined)
+const loadRecordState = async (): Promise<void> => {
+  recordState.value = await get<RecordState>(`${path}/record`).catch(() => undefined)
 }
-async function record(): Promise<void> {
-  if (await attempt(() => (recording.value?.asked ? del(`${path}/record`) : post(`${path}/record`)))) { await ask(); setTimeout(() => void ask(), 2000) }
+async function toggleRecording(): Promise<void> {
+  if (await attempt(() => (recordState.value?.asked ? del(`${path}/record`) : post(`${path}/record`)))) {
+    await loadRecordState()
+    setTimeout(() => void loadRecordState(), 2000)
+  }
 }
-onMounted(() => { void ask(); void look() })
+onMounted(() => { void loadRecordState(); void search() })
 </script>
 
 <template>
   <Modal :title="t('video.clips_title', { name: source.name })" wide @close="emit('close')">
-    <form class="row" @submit.prevent="look">
+    <form class="row" @submit.prevent="search">
       <label class="field"><span>{{ $t('journal.from') }}</span><input v-model="from" type="datetime-local" required /></label>
       <label class="field"><span>{{ $t('journal.to') }}</span><input v-model="to" type="datetime-local" required /></label>
       <button class="primary" :disabled="busy" data-testid="clips-find">{{ $t('video.clips_find') }}</button>
       <span class="grow"></span>
-      <b v-if="recording?.now" class="rec" data-testid="recorded-now">● {{ $t(recording.asked ? 'video.rec.asked' : 'video.rec.always') }}</b>
-      <button v-if="recording && session.has('talk_anywhere') && (recording.asked || !recording.now)" type="button" data-testid="record" @click="record">
-        {{ $t(recording.asked ? 'video.rec.end' : 'video.rec.begin') }}
+      <b v-if="recordState?.now" class="rec" data-testid="recorded-now">● {{ $t(recordState.asked ? 'video.rec.asked' : 'video.rec.always') }}</b>
+      <button
+        v-if="recordState && session.has('talk_anywhere') && (recordState.asked || !recordState.now)" type="button"
+        data-testid="record" @click="toggleRecording"
+      >
+        {{ $t(recordState.asked ? 'video.rec.end' : 'video.rec.begin') }}
       </button>
     </form>
     <p v-if="busy" class="dim">{{ $t('video.clips_asking') }}</p>
@@ -108,26 +121,26 @@ onMounted(() => { void ask(); void look() })
     </div>
     <h3>{{ $t('video.rec.ours') }}</h3>
     <p v-if="unreached.length" class="warn">▲ {{ $t('video.rec.unreached', { nodes: unreached.join('、') }) }}</p>
-    <p v-if="ours && !ours.length" class="empty">{{ $t('video.rec.none') }}</p>
-    <table v-else-if="ours"><tbody>
-      <tr v-for="r in ours" :key="key(r)" :class="{ now: shown && key(shown.r) === key(r) }" data-testid="recording">
+    <p v-if="nodeRecordings && !nodeRecordings.length" class="empty">{{ $t('video.rec.none') }}</p>
+    <table v-else-if="nodeRecordings"><tbody>
+      <tr v-for="r in nodeRecordings" :key="key(r)" :class="{ now: shown && key(shown.r) === key(r) }" data-testid="recording">
         <td>{{ stamp(r.from) }}</td><td>{{ span(r.to - r.from) }}<b v-if="r.live" class="rec"> ●</b></td>
-        <td class="dim">{{ octets(r.size) }}</td><td v-if="many" class="dim">{{ r.node }}</td>
+        <td class="dim">{{ octets(r.size) }}</td><td v-if="showNodes" class="dim">{{ r.node }}</td>
         <td class="dim">{{ r.kept ? $t('video.rec.kept') : r.until ? $t('video.rec.until', { at: stamp(r.until) }) : '' }}</td>
         <td class="does">
-          <button v-if="session.has('export')" class="small" data-testid="keep" @click="keep(r)">
+          <button v-if="session.has('export')" class="small" data-testid="keep" @click="toggleKeep(r)">
             {{ $t(r.kept ? 'video.rec.let_go' : 'video.rec.keep') }}
           </button>
           <button class="small" data-testid="show" @click="show(r)">{{ $t('video.clips_play') }}</button>
         </td>
       </tr></tbody></table>
-    <button v-if="next" :disabled="busy" data-testid="clips-older" @click="older">{{ $t('journal.older') }}</button>
-    <template v-if="device">
+    <button v-if="next" :disabled="busy" data-testid="clips-older" @click="loadOlder">{{ $t('journal.older') }}</button>
+    <template v-if="showDeviceClips">
       <h3>{{ $t('video.clips') }}</h3>
-      <p v-if="clips && !clips.length" class="empty">{{ $t('video.clips_none') }}</p>
-      <table v-else-if="clips">
+      <p v-if="deviceClips && !deviceClips.length" class="empty">{{ $t('video.clips_none') }}</p>
+      <table v-else-if="deviceClips">
         <tbody>
-          <tr v-for="c in clips" :key="c.name + c.from">
+          <tr v-for="c in deviceClips" :key="c.name + c.from">
             <td>{{ stamp(c.from) }}</td><td>{{ span(c.to - c.from) }}</td>
             <td class="dim">{{ c.size ? octets(c.size) : '' }}</td><td class="ellipsis dim">{{ c.name }}</td>
             <td class="does">

@@ -18,12 +18,13 @@ const emit = defineEmits<{ close: [] }>()
 const record = useRecord()
 const video = useVideo()
 const { t } = useI18n()
-/** A little of what was seen before helps with orientation. */
-const BEFORE_MS = 2000
+/** The clip starts this long before the pictures stopped, to give the viewer some context. */
+const LEAD_IN_MS = 2000
+/** Clip lengths in seconds; 0 requests a still. */
 const lengths = [0, 10, 20, 30, 60]
 const levels: Precedence[] = ['routine', 'priority', 'immediate'] // pictures are never more urgent
 const info = computed(() => video.sources.get(props.source))
-/** Another site gives pictures only to groups to which it shows the source. */
+/** The possible recipients. Another site sends pictures only to groups with which it shares the source. */
 const groups = computed(() => record.groupList.filter((g) => !info.value?.site || info.value.groups?.includes(g.number)))
 const group = ref<Num>(groups.value.find((g) => info.value?.groups?.includes(g.number))?.number ?? groups.value[0]?.number ?? 0)
 const seconds = ref(props.still ? 0 : 20)
@@ -31,12 +32,12 @@ const precedence = ref<Precedence>('routine')
 const busy = ref(false)
 const fault = ref('')
 
-async function ask(): Promise<void> {
+async function submit(): Promise<void> {
   busy.value = true
   fault.value = ''
   try {
     await post<PictureRequest>(`/video/sources/${props.source}/fetch`, {
-      group: group.value, seconds: seconds.value, from: Math.max(0, Math.round(props.since - BEFORE_MS)), precedence: precedence.value, site: props.site,
+      group: group.value, seconds: seconds.value, from: Math.max(0, Math.round(props.since - LEAD_IN_MS)), precedence: precedence.value, site: props.site,
       text: t('video.fetch.text', { name: props.name }),
     })
     toast(t('video.fetch.asked', { group: record.nameOf(group.value) }))
@@ -48,7 +49,7 @@ async function ask(): Promise<void> {
 
 <template>
   <Modal :title="t('video.fetch.title', { name })" @close="emit('close')">
-    <form id="fetch" class="form" @submit.prevent="ask">
+    <form id="fetch" class="form" @submit.prevent="submit">
       <p class="dim">{{ $t('video.fetch.what') }}</p>
       <label class="field">
         <span>{{ $t('video.fetch.length') }}</span>

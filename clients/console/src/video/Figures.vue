@@ -8,24 +8,26 @@ import { useVideo } from './store'
 /** Measures a slot's stream every two seconds, and shows its current quality step. */
 const props = defineProps<{ slotNumber: number; shown?: VideoSlot }>()
 const video = useVideo()
-const now = ref<Measured>()
+const stats = ref<Measured>()
 let before: Counted | undefined
 let timer: ReturnType<typeof setInterval> | undefined
-async function look(): Promise<void> {
+async function sample(): Promise<void> {
   const next = await video.counted(props.slotNumber).catch(() => undefined)
-  now.value = measure(before, next)
+  stats.value = measure(before, next)
   before = next
 }
 const rate = (bps: number) => (bps >= 1e6 ? `${(bps / 1e6).toFixed(1)} Mbit/s` : `${Math.round(bps / 1e3)} kbit/s`)
-onMounted(() => { void look(); timer = setInterval(() => void look(), 2000) })
+onMounted(() => { void sample(); timer = setInterval(() => void sample(), 2000) })
 onUnmounted(() => clearInterval(timer))
 </script>
 
 <template>
   <small class="figures" data-testid="figures">
-    <template v-if="shown">{{ $t(`video.ladder.${rung(shown)}`, { n: Math.round((shown.every_ms ?? 0) / 1000) }) }} · </template>{{ now
-      ? $t('video.numbers', { delay: Math.round(now.delay), loss: now.loss.toFixed(1), rate: rate(now.rate) })
-      : $t('video.no_numbers') }}<template v-if="now?.width"> · {{ $t('video.size', { w: now.width, h: now.height, fps: Math.round(now.fps) }) }}</template>
+    <template v-if="shown">{{ $t(`video.ladder.${rung(shown)}`, { n: Math.round((shown.every_ms ?? 0) / 1000) }) }} · </template>{{ stats
+      ? $t('video.numbers', { delay: Math.round(stats.delay), loss: stats.loss.toFixed(1), rate: rate(stats.rate) })
+      : $t('video.no_numbers') }}<template
+        v-if="stats?.width"
+      > · {{ $t('video.size', { w: stats.width, h: stats.height, fps: Math.round(stats.fps) }) }}</template>
   </small>
 </template>
 

@@ -11,7 +11,7 @@ import { filmFault, useFilm } from './film'
 const film = useFilm()
 const conference = useConference()
 const record = useRecord()
-const turn = () => film.turn().catch((err: unknown) => toast(filmFault('camera', err), 'error'))
+const switchCamera = () => film.turn().catch((err: unknown) => toast(filmFault('camera', err), 'error'))
 </script>
 
 <template>
@@ -31,7 +31,7 @@ const turn = () => film.turn().catch((err: unknown) => toast(filmFault('camera',
         : f.groups.length ? $t('video.film.seen_by', { groups: f.groups.map(record.nameOf).join('、') })
           : $t('video.film.dispatchers_only') }}
     </span>
-    <button v-if="f.what === 'camera' && film.several" class="small" data-testid="onair-turn" @click="turn">{{ $t('video.film.turn') }}</button>
+    <button v-if="f.what === 'camera' && film.several" class="small" data-testid="onair-turn" @click="switchCamera">{{ $t('video.film.turn') }}</button>
     <button class="small" :data-testid="`onair-${f.what}-stop`" @click="film.stop(f.what)">{{ $t('video.film.stop') }}</button>
   </div>
 </template>

@@ -6,6 +6,7 @@ import { useVideo } from './store'
 import { dwells, roundOf } from './wall'
 import { useWalls } from './walls'
 
+/** Edits the patrol: the rounds (sets of sources) that the video wall shows in turn, and for how long. */
 defineEmits<{ close: [] }>()
 const walls = useWalls()
 const video = useVideo()
@@ -13,7 +14,7 @@ const { t } = useI18n()
 const empty = computed(() => walls.wall.cells.slice(0, walls.wall.size).every((c) => !c.source))
 const names = (sources: string[]): string => sources.slice(0, 6).map((s) => video.nameOf(s) || t('video.gone')).join('、') + (sources.length > 6 ? ' …' : '')
 const add = (): void => { walls.patrol.rounds.push(roundOf(walls.wall, t('video.round_name', { n: walls.patrol.rounds.length + 1 }))) }
-function up(i: number): void { const r = walls.patrol.rounds; r.splice(i - 1, 2, r[i], r[i - 1]) }
+function moveUp(i: number): void { const r = walls.patrol.rounds; r.splice(i - 1, 2, r[i], r[i - 1]) }
 </script>
 
 <template>
@@ -28,7 +29,7 @@ function up(i: number): void { const r = walls.patrol.rounds; r.splice(i - 1, 2,
       <li v-for="(r, i) in walls.patrol.rounds" :key="i">
         <input v-model="r.name" :aria-label="$t('video.rounds')" />
         <span class="grow ellipsis"><b>{{ $t('video.sum', { n: r.sources.length }) }}</b> <small class="dim">{{ names(r.sources) }}</small></span>
-        <button class="small" :disabled="!i" @click="up(i)">{{ $t('video.up') }}</button>
+        <button class="small" :disabled="!i" @click="moveUp(i)">{{ $t('video.up') }}</button>
         <button class="small" @click="walls.patrol.rounds.splice(i, 1)">{{ $t('ui.remove') }}</button>
       </li>
     </ol>

@@ -27,22 +27,26 @@ const { t, te } = useI18n()
 const box = ref<HTMLElement>()
 const el = ref<HTMLVideoElement>()
 const past = ref<HTMLCanvasElement>()
+/** Identifies this component among the users of the video slots. */
 const frame = video.frame()
 const width = ref(0)
-const seen = ref(false)
+const visible = ref(false)
 /** Whether the video element shows the current source. Until then the last picture stays in sight. */
 const fresh = ref(false)
+// When the latest frame and the one before it were painted, and when the source was requested.
 let [last, before, asked] = [0, 0, now.value]
 
 /** A source that disappeared keeps its title. */
 const title = ref('')
-watch(() => [props.source, video.nameOf(props.source), props.name], ([, now, kept]) => { title.value = now || kept || title.value }, { immediate: true })
-const at = computed(() => video.slots.of(props.source))
-const seat = computed(() => video.slots.seats[at.value])
+watch(() => [props.source, video.nameOf(props.source), props.name], ([, current, fallback]) => {
+  title.value = current || fallback || title.value
+}, { immediate: true })
+const slotIndex = computed(() => video.slots.of(props.source))
+const seat = computed(() => video.slots.seats[slotIndex.value])
 const how = computed<Condition>(() => condition({
   slot: seat.value?.now, ended: seat.value?.ended, link: link.up, media: video.connected, last, before, asked,
 }, now.value))
-const sounds = computed(() => video.sources.get(props.source)?.powers?.includes('sounds') === true)
+const hasSound = computed(() => video.sources.get(props.source)?.powers?.includes('sounds') === true)
 /** A recording is never marked as live, and may be paused. It stays a recording after its end. */
 const recording = ref<ID>('')
 watch(() => video.sources.get(props.source), (s) => { if (s?.powers?.includes('plays')) recording.value = s.id }, { immediate: true })
@@ -56,30 +60,31 @@ function painted(): void {
   fresh.value = true
 }
 /** Keeps the last picture while a new connection is made. */
-function keep(): void {
+function saveLastFrame(): void {
   const [v, c] = [el.value, past.value]
   if (!v?.videoWidth || !c || !fresh.value) return
   c.width = v.videoWidth
   c.height = v.videoHeight
   c.getContext('2d')?.drawImage(v, 0, 0)
 }
-function wipe(): void { if (past.value) past.value.width = past.value.height = 0 }
+function clearLastFrame(): void { if (past.value) past.value.width = past.value.height = 0 }
 
 watch(() => props.source, () => {
   title.value = video.nameOf(props.source) || props.name || ''
-  wipe()
+  clearLastFrame()
   fresh.value = false
   ;[last, before, asked] = [0, 0, now.value]
   if (el.value) el.value.srcObject = null
 })
-watch([() => props.source, seen, layer], () => {
-  if (seen.value && props.source) video.slots.want(frame, props.source, layer.value, props.message); else video.slots.drop(frame)
+watch([() => props.source, visible, layer], () => {
+  if (visible.value && props.source) video.slots.want(frame, props.source, layer.value, props.message)
+  else video.slots.drop(frame)
 })
 // A new source on a slot has a new stream. The previous source must never appear under this name.
 watch([el, () => seat.value && `${video.generation}/${seat.value.n}`], ([v, key]) => {
-  const track = key ? video.track(at.value) : undefined
+  const track = key ? video.track(slotIndex.value) : undefined
   if (!v || !track) return
-  keep()
+  saveLastFrame()
   fresh.value = false
   before = 0
   v.srcObject = new MediaStream([track])
@@ -93,26 +98,28 @@ const reason = computed(() => {
   if (why === 'codec_not_taken' && video.sources.get(props.source ?? '')?.codec === 'h264') return t('video.why.no_h264')
   return te(`video.why.${why}`) ? t(`video.why.${why}`) : te(`reason.${why}`) ? t(`reason.${why}`) : t('video.why.other', { why })
 })
-/** Shown under the picture. Without a picture the reason is in the middle. */
-const told = computed(() => reason.value !== '' && how.value.state !== 'waiting' && how.value.state !== 'none')
-const says = computed(() => replayed.value
+/** Whether the reason is shown under the picture. Without a picture it is in the middle instead. */
+const showReason = computed(() => reason.value !== '' && how.value.state !== 'waiting' && how.value.state !== 'none')
+const stateText = computed(() => replayed.value
   ? t('video.replay.state')
   : t(`video.state.${how.value.state}`, { at: stamp(how.value.since), t: span(now.value - how.value.since) }))
 /** The short form for small pictures: the name matters more there than since when the picture has stopped. */
-const brief = computed(() => how.value.state === 'stopped' && !replayed.value ? t('video.stands', { t: span(now.value - how.value.since) }) : says.value)
+const shortStateText = computed(() => how.value.state === 'stopped' && !replayed.value
+  ? t('video.stands', { t: span(now.value - how.value.since) })
+  : stateText.value)
 const marks = { live: '●', still: '▣', stopped: '❚❚', waiting: '…', none: '✖' }
 
 useSize(box, (size) => { width.value = size.width })
-let letGo = (): void => undefined
+let releaseVideo = (): void => undefined
 let stopWatching = (): void => undefined
-let sighted: IntersectionObserver | undefined
+let observer: IntersectionObserver | undefined
 onMounted(() => {
-  letGo = video.hold()
-  sighted = new IntersectionObserver(([e]) => { seen.value = e.isIntersecting })
-  sighted.observe(box.value!)
-  stopWatching = watchFrames(el.value!, { painted, fresh: () => fresh.value, counted: () => video.counted(at.value) })
+  releaseVideo = video.hold()
+  observer = new IntersectionObserver(([e]) => { visible.value = e.isIntersecting })
+  observer.observe(box.value!)
+  stopWatching = watchFrames(el.value!, { painted, fresh: () => fresh.value, counted: () => video.counted(slotIndex.value) })
 })
-onUnmounted(() => { sighted?.disconnect(); stopWatching(); video.slots.drop(frame); letGo() })
+onUnmounted(() => { observer?.disconnect(); stopWatching(); video.slots.drop(frame); releaseVideo() })
 defineExpose({ element: el, how, replayed })
 </script>
 
@@ -124,15 +131,15 @@ defineExpose({ element: el, how, replayed })
     <div ref="box" class="view">
       <canvas ref="past"></canvas>
       <video ref="el" :class="{ fresh }" muted playsinline disablepictureinpicture></video>
-      <p v-if="how.state === 'waiting' || how.state === 'none'" class="middle"><b>{{ says }}</b><small>{{ reason }}</small></p>
+      <p v-if="how.state === 'waiting' || how.state === 'none'" class="middle"><b>{{ stateText }}</b><small>{{ reason }}</small></p>
       <slot :how="how"></slot>
     </div>
     <figcaption>
-      <Figures v-if="figures && at >= 0" :slot-number="at" :shown="told ? undefined : seat?.now" />
-      <small v-if="told" class="why">{{ reason }}</small>
+      <Figures v-if="figures && slotIndex >= 0" :slot-number="slotIndex" :shown="showReason ? undefined : seat?.now" />
+      <small v-if="showReason" class="why">{{ reason }}</small>
       <span class="line">
         <button
-          v-if="sounds" class="ear" :class="{ on: heard }" :aria-pressed="heard" :title="$t(heard ? 'video.sound_off' : 'video.sound_on')"
+          v-if="hasSound" class="ear" :class="{ on: heard }" :aria-pressed="heard" :title="$t(heard ? 'video.sound_off' : 'video.sound_on')"
           :aria-label="$t(heard ? 'video.sound_off' : 'video.sound_on')" data-testid="listen" @click.stop="ear.toggle(source)" @dblclick.stop
         >
           <Icon :name="heard ? 'speak' : 'muted'" />
@@ -142,9 +149,9 @@ defineExpose({ element: el, how, replayed })
         <span class="says">
           {{ replayed
             ? '▷'
-            : marks[how.state] }}<template v-if="how.state !== 'waiting' && how.state !== 'none'"><span class="long">{{ says }}</span><span
+            : marks[how.state] }}<template v-if="how.state !== 'waiting' && how.state !== 'none'"><span class="long">{{ stateText }}</span><span
             class="brief"
-          >{{ brief }}</span></template>
+          >{{ shortStateText }}</span></template>
         </span>
       </span>
     </figcaption>

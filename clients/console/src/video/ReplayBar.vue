@@ -9,47 +9,51 @@ import type { ID } from '../wire/types'
 const props = defineProps<{ source: ID; from?: number; to?: number; begun: boolean }>()
 const speeds = [0.5, 1, 2, 4, 8]
 const speed = ref(1)
-const held = ref(false)
+const paused = ref(false)
 const length = computed(() => (props.from && props.to ? props.to - props.from : 0))
-const place = ref(0)
-const since = ref(0)
-watch(() => props.begun, (b) => { if (b && !since.value) since.value = now.value }, { immediate: true })
-const at = computed(() => Math.min(length.value || Infinity, place.value + (since.value && !held.value ? (now.value - since.value) * speed.value : 0)))
-const hand = ref<number>()
+// Playback was baseOffset ms into the recording at baseTime, which is 0 until playback begins.
+const baseOffset = ref(0)
+const baseTime = ref(0)
+watch(() => props.begun, (b) => { if (b && !baseTime.value) baseTime.value = now.value }, { immediate: true })
+const offset = computed(() => Math.min(
+  length.value || Infinity,
+  baseOffset.value + (baseTime.value && !paused.value ? (now.value - baseTime.value) * speed.value : 0),
+))
+const draggedOffset = ref<number>()
 /** The time at which the visible picture was recorded. */
-defineExpose({ time: computed(() => (length.value && since.value ? props.from! + at.value : undefined)) })
+defineExpose({ time: computed(() => (length.value && baseTime.value ? props.from! + offset.value : undefined)) })
 
-async function play(wish: { held?: boolean; speed?: number; at?: number }): Promise<void> {
-  const next = { held: wish.held ?? held.value, speed: wish.speed ?? speed.value }
-  const here = wish.at ?? at.value
+async function play(change: { held?: boolean; speed?: number; at?: number }): Promise<void> {
+  const next = { held: change.held ?? paused.value, speed: change.speed ?? speed.value }
+  const newOffset = change.at ?? offset.value
   if (!await attempt(() => post(`/video/sources/${props.source}/play`, {
-    speed: next.held ? 0 : next.speed, ...(wish.at === undefined ? {} : { at_ms: Math.round(wish.at) }),
+    speed: next.held ? 0 : next.speed, ...(change.at === undefined ? {} : { at_ms: Math.round(change.at) }),
   }))) return
-  place.value = here
-  since.value = now.value
-  held.value = next.held
+  baseOffset.value = newOffset
+  baseTime.value = now.value
+  paused.value = next.held
   speed.value = next.speed
 }
-async function jump(): Promise<void> {
-  if (hand.value !== undefined) await play({ at: hand.value, held: false })
-  hand.value = undefined
+async function seek(): Promise<void> {
+  if (draggedOffset.value !== undefined) await play({ at: draggedOffset.value, held: false })
+  draggedOffset.value = undefined
 }
 </script>
 
 <template>
   <div class="replay" data-testid="replay" @dblclick.stop>
     <button
-      class="small" :aria-label="$t(held ? 'video.replay.go' : 'video.replay.hold')" :title="$t(held ? 'video.replay.go' : 'video.replay.hold')"
-      data-testid="replay-hold" @click="play({ held: !held })"
+      class="small" :aria-label="$t(paused ? 'video.replay.go' : 'video.replay.hold')" :title="$t(paused ? 'video.replay.go' : 'video.replay.hold')"
+      data-testid="replay-hold" @click="play({ held: !paused })"
     >
-      {{ held ? '▶' : '❚❚' }}
+      {{ paused ? '▶' : '❚❚' }}
     </button>
     <template v-if="length">
       <input
-        type="range" min="0" :max="length" step="1000" :value="hand ?? at" :aria-label="$t('video.replay.place')" data-testid="replay-place"
-        @input="hand = Number(($event.target as HTMLInputElement).value)" @change="jump"
+        type="range" min="0" :max="length" step="1000" :value="draggedOffset ?? offset" :aria-label="$t('video.replay.place')" data-testid="replay-place"
+        @input="draggedOffset = Number(($event.target as HTMLInputElement).value)" @change="seek"
       />
-      <span class="num">{{ clock(from! + (hand ?? at)) }} <small class="dim">/ {{ span(length) }}</small></span>
+      <span class="num">{{ clock(from! + (draggedOffset ?? offset)) }} <small class="dim">/ {{ span(length) }}</small></span>
     </template>
     <button
       v-for="s in speeds" :key="s" class="small" :class="{ on: s === speed }" :aria-pressed="s === speed" :data-testid="`replay-${s}`"

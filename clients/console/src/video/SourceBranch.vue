@@ -9,8 +9,8 @@ import type { Branch } from './source'
 const props = defineProps<{ branch: Branch; open?: boolean }>()
 const emit = defineEmits<{ round: [Branch]; pick: [VideoSource] }>()
 const opened = ref(props.open ?? false)
-const MOST = 200
-const rest = computed(() => props.branch.sources.length - MOST)
+const MAX_SOURCES = 200
+const hiddenCount = computed(() => props.branch.sources.length - MAX_SOURCES)
 </script>
 
 <template>
@@ -29,8 +29,8 @@ const rest = computed(() => props.branch.sources.length - MOST)
     </div>
     <ul v-if="opened">
       <SourceBranch v-for="b in branch.branches" :key="b.key" :branch="b" :open="b.all <= 12" @round="emit('round', $event)" @pick="emit('pick', $event)" />
-      <SourceLine v-for="s in branch.sources.slice(0, MOST)" :key="s.id" :source="s" @pick="emit('pick', s)" />
-      <li v-if="rest > 0" class="dim rest">{{ $t('video.more', { n: rest }) }}</li>
+      <SourceLine v-for="s in branch.sources.slice(0, MAX_SOURCES)" :key="s.id" :source="s" @pick="emit('pick', s)" />
+      <li v-if="hiddenCount > 0" class="dim rest">{{ $t('video.more', { n: hiddenCount }) }}</li>
     </ul>
   </li>
 </template>

@@ -22,25 +22,25 @@ const sites = useSites()
 const { t } = useI18n()
 const by = ref<By>('place')
 const text = ref('')
-const only = ref(false)
+const onlineOnly = ref(false)
 
 onMounted(() => { readDivisions().catch(() => undefined) }) // without them the tree shows the names of sites
-/** The table has no towns, but a site may be named after its own. */
-const places = computed(() => new Map([...sites.list.map((s) => [s.code, s.name] as const), [session.site?.code, session.site?.name] as const]))
-const place = (code: string): string | undefined => divisions.value.get(code) ?? places.value.get(code)
+/** The table of divisions has no townships, so the name of a site with the same code is used for them. */
+const siteNamesByCode = computed(() => new Map([...sites.list.map((s) => [s.code, s.name] as const), [session.site?.code, session.site?.name] as const]))
+const place = (code: string): string | undefined => divisions.value.get(code) ?? siteNamesByCode.value.get(code)
 const names = computed<Names>(() => ({
   site: sites.nameOf, codeOf: (n) => sites.list.find((s) => s.site === n)?.code, place, unknown: (code) => t('video.unknown_place', { code }),
   kind: (k) => t(`video.kind.${k}`), unplaced: t('video.unplaced'), direct: t('video.direct'),
 }))
-const list = computed(() => [...video.sources.values()].filter((s) => s.online || !only.value))
+const list = computed(() => [...video.sources.values()].filter((s) => s.online || !onlineOnly.value))
 const branches = computed(() => tree(list.value, by.value, names.value))
-const about = (s: VideoSource): string => [
+const searchText = (s: VideoSource): string => [
   t(`video.kind.${s.kind}`), s.place ? wayTo(s.place, place).join('') : '', s.site ? sites.nameOf(s.site) : '', record.nameOf(s.unit),
   ...(s.groups ?? []).map(record.nameOf),
 ].join(' ')
-const found = computed(() => (text.value.trim() ? find(list.value, text.value, about) : undefined))
+const found = computed(() => (text.value.trim() ? find(list.value, text.value, searchText) : undefined))
 
-function round(b: Branch): void {
+function addPatrolRound(b: Branch): void {
   const sources = within(b).map((s) => s.id)
   walls.patrol.rounds.push({ name: b.name, sources })
   toast(t('video.round_added', { name: b.name, n: sources.length }))
@@ -62,7 +62,7 @@ function round(b: Branch): void {
         {{ $t(`video.by.${a}`) }}
       </button>
     </div>
-    <label class="inline"><input v-model="only" type="checkbox" />{{ $t('video.only_online') }}</label>
+    <label class="inline"><input v-model="onlineOnly" type="checkbox" />{{ $t('video.only_online') }}</label>
     <p v-if="video.failed" class="bad">{{ $t('video.failed') }}</p>
     <ul class="scroll grow">
       <template v-if="found">
@@ -71,7 +71,7 @@ function round(b: Branch): void {
       </template>
       <template v-else>
         <SourceBranch
-          v-for="b in branches" :key="by + b.key" :branch="b" :open="branches.length < 4 || b.all <= 12" @round="round" @pick="walls.add($event.id)"
+          v-for="b in branches" :key="by + b.key" :branch="b" :open="branches.length < 4 || b.all <= 12" @round="addPatrolRound" @pick="walls.add($event.id)"
         />
         <li v-if="video.loaded && !video.sources.size" class="empty">{{ $t('video.none') }}</li>
       </template>

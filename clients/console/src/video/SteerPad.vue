@@ -20,24 +20,29 @@ const video = useVideo()
 const { t } = useI18n()
 const pad = ref<HTMLElement>()
 const presets = ref<VideoPreset[]>()
-const hand = ref<{ x: number; y: number }>()
+/** Where the pad is pressed, in per cent of its width and height. */
+const pointer = ref<{ x: number; y: number }>()
 const path = `/video/sources/${props.source}`
 const steering = new Steering((s) => post(`${path}/steer`, s), (err) => toast(explain(err), 'warn'))
-const other = computed(() => { const by = video.sources.get(props.source)?.steered_by; return by && by !== session.name ? record.personOf(by) : '' })
+const otherSteerer = computed(() => {
+  const by = video.sources.get(props.source)?.steered_by
+  return by && by !== session.name ? record.personOf(by) : ''
+})
 
 function move(e: PointerEvent): void {
   const b = pad.value!.getBoundingClientRect()
   const [x, y] = [(e.clientX - b.left) / b.width, (e.clientY - b.top) / b.height]
-  hand.value = { x: Math.min(1, Math.max(0, x)) * 100, y: Math.min(1, Math.max(0, y)) * 100 }
+  pointer.value = { x: Math.min(1, Math.max(0, x)) * 100, y: Math.min(1, Math.max(0, y)) * 100 }
   steering.press(towards(x, y))
 }
 function down(e: PointerEvent): void { if (e.button === 0) { pad.value!.setPointerCapture(e.pointerId); move(e) } }
-function up(): void { hand.value = undefined; steering.release() }
-const keys: Record<string, [number, number, number]> = {
+function up(): void { pointer.value = undefined; steering.release() }
+/** The speeds of pan, tilt and zoom for each key. */
+const moveByKey: Record<string, [number, number, number]> = {
   ArrowLeft: [-0.5, 0, 0], ArrowRight: [0.5, 0, 0], ArrowUp: [0, 0.5, 0], ArrowDown: [0, -0.5, 0], '+': [0, 0, 0.6], '=': [0, 0, 0.6], '-': [0, 0, -0.6],
 }
-function key(e: KeyboardEvent): void {
-  const k = keys[e.key]
+function onKeyDown(e: KeyboardEvent): void {
+  const k = moveByKey[e.key]
   if (!k || e.altKey || e.ctrlKey) return
   e.preventDefault()
   steering.press({ pan: k[0], tilt: k[1], zoom: k[2] })
@@ -46,10 +51,10 @@ const zoom = (v: number): void => steering.press({ pan: 0, tilt: 0, zoom: v })
 
 async function load(): Promise<void> { presets.value = (await get<List<VideoPreset>>(`${path}/presets`).catch(() => undefined))?.items ?? [] }
 const recall = (n: number) => attempt(() => steering.preset(n, 'go'))
-async function keep(): Promise<void> {
+async function savePreset(): Promise<void> {
   const taken = new Set(presets.value?.map((p) => p.number))
   const n = Array.from({ length: 255 }, (_, i) => i + 1).find((i) => !taken.has(i)) ?? 255
-  // The camera may have presets that aren't known here. None is overwritten without a question.
+  // Ask first: the camera may have a preset with this number that isn't known here.
   if (await ask(t('video.keep_as', { n }), t('video.keep_preset')) && await attempt(() => steering.preset(n, 'set'))) {
     toast(t('video.preset_kept', { n }))
     await load()
@@ -59,20 +64,20 @@ async function forget(n: number): Promise<void> {
   if (await ask(t('video.forget_preset', { n }), t('ui.delete'), true) && await attempt(() => steering.preset(n, 'forget'))) await load()
 }
 /** A distant camera reports its presets a moment after the request. */
-let later: ReturnType<typeof setTimeout> | undefined
-onMounted(() => { offerFocus(pad.value); void load(); later = setTimeout(() => void load(), 3000) })
-onUnmounted(() => { clearTimeout(later); steering.release() })
+let reloadTimer: ReturnType<typeof setTimeout> | undefined
+onMounted(() => { offerFocus(pad.value); void load(); reloadTimer = setTimeout(() => void load(), 3000) })
+onUnmounted(() => { clearTimeout(reloadTimer); steering.release() })
 </script>
 
 <template>
   <div
     ref="pad" class="pad" tabindex="0" role="application" :aria-label="$t('video.steer_how')" data-testid="steer-pad" @pointerdown="down"
-    @pointermove="hand && move($event)" @pointerup="up" @pointercancel="up" @lostpointercapture="up" @wheel.prevent="steering.turn($event.deltaY < 0)"
-    @keydown="key" @keyup="steering.release()" @blur="up" @dblclick.stop
+    @pointermove="pointer && move($event)" @pointerup="up" @pointercancel="up" @lostpointercapture="up" @wheel.prevent="steering.turn($event.deltaY < 0)"
+    @keydown="onKeyDown" @keyup="steering.release()" @blur="up" @dblclick.stop
   >
-    <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><path v-if="hand" :d="`M50 50L${hand.x} ${hand.y}`" /></svg>
+    <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true"><path v-if="pointer" :d="`M50 50L${pointer.x} ${pointer.y}`" /></svg>
     <i class="cross" aria-hidden="true"></i>
-    <p class="how">{{ other ? $t('video.steered', { who: other }) : $t('video.steer_how') }}</p>
+    <p class="how">{{ otherSteerer ? $t('video.steered', { who: otherSteerer }) : $t('video.steer_how') }}</p>
   </div>
   <div class="zoom" @dblclick.stop>
     <button
@@ -89,7 +94,7 @@ onUnmounted(() => { clearTimeout(later); steering.release() })
       <button class="small" :data-testid="`preset-${p.number}`" @click="recall(p.number)">{{ p.name || $t('video.preset_n', { n: p.number }) }}</button>
       <button class="small plain" :aria-label="$t('video.forget_preset', { n: p.number })" @click="forget(p.number)">✕</button>
     </span>
-    <button class="small" data-testid="preset-keep" @click="keep">{{ $t('video.keep_preset') }}</button>
+    <button class="small" data-testid="preset-keep" @click="savePreset">{{ $t('video.keep_preset') }}</button>
   </div>
 </template>
 

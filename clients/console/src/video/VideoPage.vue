@@ -19,29 +19,32 @@ const video = useVideo()
 const film = useFilm()
 const ui = useUi()
 const figures = ref(false)
-const planning = ref(false)
+const editingPatrol = ref(false)
 const filming = ref<What>()
-const side = computed(() => Math.sqrt(walls.wall.size))
-const free = computed(() => walls.wall.cells.findIndex((c) => !c.source))
-const idle = computed(() => (!walls.patrolling || walls.current
+const columns = computed(() => Math.sqrt(walls.wall.size))
+const firstFreeCell = computed(() => walls.wall.cells.findIndex((c) => !c.source))
+const patrolIdleReason = computed(() => (!walls.patrolling || walls.current
   ? ''
   : walls.wall.cells.slice(0, walls.wall.size).every((c) => c.pinned) ? 'all_pinned'
   : 'all_offline'))
 
 /** Shows the wall in full screen. The alerts above and the talk key below stay. */
-async function bare(): Promise<void> {
+async function toggleFullScreen(): Promise<void> {
   ui.bare = !ui.bare
   try {
-    if (ui.bare) await document.documentElement.requestFullscreen(); else if (document.fullscreenElement) await document.exitFullscreen()
+    if (ui.bare) await document.documentElement.requestFullscreen()
+    else if (document.fullscreenElement) await document.exitFullscreen()
   } catch { /* the browser's frame stays */ }
 }
-const left = (): void => { if (!document.fullscreenElement) ui.bare = false }
-function key(e: KeyboardEvent): void {
-  if (e.key === 'Escape' && !e.defaultPrevented && walls.large >= 0 && !document.querySelector('#dialogs')?.childElementCount) walls.large = -1
+const onFullScreenChange = (): void => { if (!document.fullscreenElement) ui.bare = false }
+function shrinkOnEscape(e: KeyboardEvent): void {
+  // An open dialog takes Escape for itself.
+  if (e.key === 'Escape' && !e.defaultPrevented && walls.large >= 0
+    && !document.querySelector('#dialogs')?.childElementCount) walls.large = -1
 }
-useEvent('fullscreenchange', left, document)
-useEvent('keydown', key)
-onUnmounted(() => { if (ui.bare) void bare() })
+useEvent('fullscreenchange', onFullScreenChange, document)
+useEvent('keydown', shrinkOnEscape)
+onUnmounted(() => { if (ui.bare) void toggleFullScreen() })
 onUnmounted(video.follow())
 onUnmounted(video.hold()) // connects before the first picture is requested
 onUnmounted(walls.patrolOn())
@@ -62,11 +65,11 @@ onUnmounted(walls.patrolOn())
         </span>
         <button
           class="small" :class="{ on: walls.patrolling }" data-testid="patrol" :aria-pressed="walls.patrolling"
-          @click="walls.patrolling ? (walls.patrolling = false) : walls.patrol.rounds.length ? (walls.patrolling = true) : (planning = true)"
+          @click="walls.patrolling ? (walls.patrolling = false) : walls.patrol.rounds.length ? (walls.patrolling = true) : (editingPatrol = true)"
         >
           {{ walls.patrolling ? $t('video.patrol_off') : $t('video.patrol_on') }}
         </button>
-        <button class="small" data-testid="patrol-plan" @click="planning = true">{{ $t('video.patrol_title') }}</button>
+        <button class="small" data-testid="patrol-plan" @click="editingPatrol = true">{{ $t('video.patrol_title') }}</button>
         <span v-if="walls.patrolling" class="turn" data-testid="turn">
           <template v-if="walls.current">
             <button
@@ -77,7 +80,7 @@ onUnmounted(walls.patrolOn())
               :aria-label="$t('video.next')" @click="walls.advance()"
             >▶</button>
           </template>
-          <b v-else class="warn">{{ $t(`video.${idle || 'all_offline'}`) }}</b>
+          <b v-else class="warn">{{ $t(`video.${patrolIdleReason || 'all_offline'}`) }}</b>
         </span>
         <span class="grow"></span>
         <button v-for="w in whats" v-show="!film.films.has(w)" :key="w" class="small" :data-testid="`film-${w}`" @click="filming = w">
@@ -86,15 +89,18 @@ onUnmounted(walls.patrolOn())
         <button class="small" :class="{ on: figures }" :aria-pressed="figures" data-testid="figures-on" @click="figures = !figures">
           {{ $t('video.figures') }}
         </button>
-        <button class="small" :class="{ on: ui.bare }" data-testid="bare" @click="bare">{{ ui.bare ? $t('video.bare_end') : $t('video.bare') }}</button>
+        <button
+          class="small" :class="{ on: ui.bare }" data-testid="bare" @click="toggleFullScreen"
+        >{{ ui.bare ? $t('video.bare_end') : $t('video.bare') }}</button>
       </header>
-      <div class="cells" :style="{ gridTemplate: `repeat(${side}, minmax(0, 1fr)) / repeat(${side}, minmax(0, 1fr))` }">
+      <div class="cells" :style="{ gridTemplate: `repeat(${columns}, minmax(0, 1fr)) / repeat(${columns}, minmax(0, 1fr))` }">
         <WallCell
-          v-for="i in walls.wall.size" v-show="walls.large < 0 || walls.large === i - 1" :key="i" :at="i - 1" :figures="figures" :hint="i - 1 === free"
+          v-for="i in walls.wall.size" v-show="walls.large < 0 || walls.large === i - 1" :key="i" :at="i - 1"
+          :figures="figures" :hint="i - 1 === firstFreeCell"
         />
       </div>
     </section>
-    <PatrolDialog v-if="planning" @close="planning = false" />
+    <PatrolDialog v-if="editingPatrol" @close="editingPatrol = false" />
     <FilmDialog v-if="filming" :what="filming" @close="filming = undefined" />
   </div>
 </template>

@@ -21,7 +21,7 @@ import SteerPad from './SteerPad.vue'
 import { useVideo } from './store'
 import { useWalls } from './walls'
 
-/** One cell of the wall: a picture and its buttons. */
+/** One cell of the wall: a picture and its buttons. at: its index. hint: if empty, it says how to fill it. */
 const props = defineProps<{ at: number; figures: boolean; hint: boolean }>()
 const walls = useWalls()
 const video = useVideo()
@@ -33,12 +33,12 @@ const picture = ref<{ element?: HTMLVideoElement; how: Condition; replayed: bool
 const steering = ref(false)
 /** The picture at the time of the click. The patrol may change the cell while a dialog is open. */
 interface Chosen { source: ID; name: string; site?: number }
-const pushing = ref<Chosen>()
+const sharing = ref<Chosen>()
 const clips = shallowRef<VideoSource>()
 const fetching = ref<Chosen & { since: number; still: boolean }>()
 const bar = ref<{ time?: number }>()
 const shot = ref<{ file: File; text: string; name: string }>()
-const over = ref(false)
+const draggedOver = ref(false)
 const cell = computed(() => walls.wall.cells[props.at])
 const info = computed(() => video.sources.get(cell.value.source))
 const name = computed(() => video.nameOf(cell.value.source) || cell.value.name || '')
@@ -56,19 +56,29 @@ const chosen = (): Chosen => ({ source: cell.value.source, name: name.value, sit
 watch(() => cell.value.source, () => { steering.value = false }) // the pad belonged to another camera
 
 function enlarge(): void { walls.large = large.value ? -1 : props.at }
-function steer(): void { steering.value = !steering.value; if (steering.value) cell.value.pinned = true } // otherwise the patrol would replace the picture
-async function snap(): Promise<void> {
+function steer(): void {
+  steering.value = !steering.value
+  if (steering.value) cell.value.pinned = true // otherwise the patrol would replace the picture
+}
+async function takeSnapshot(): Promise<void> {
   const p = picture.value
   if (!p?.element?.videoWidth) { toast(t('video.no_snap'), 'warn'); return }
   const n = name.value
+  // The caption has the time of the visible frame, which is in the past for a replay or a stopped picture.
   const c = captions(n, p.replayed ? bar.value?.time : p.how.state === 'live' ? now.value : p.how.since, p.replayed && t('video.replay.taken'))
-  await attempt(async () => { shot.value = { file: await snapshot(p.element!, c.under, c.file), text: t('video.snap_text', { name: n, at: c.at }), name: n } })
+  await attempt(async () => {
+    shot.value = {
+      file: await snapshot(p.element!, c.under, c.file), text: t('video.snap_text', { name: n, at: c.at }), name: n,
+    }
+  })
 }
-async function still(): Promise<void> { if (await attempt(() => link.ask('still', { slot: video.slots.of(cell.value.source) }))) toast(t('video.still_asked')) }
+async function still(): Promise<void> {
+  if (await attempt(() => link.ask('still', { slot: video.slots.of(cell.value.source) }))) toast(t('video.still_asked'))
+}
 /** Opens the dialog for pictures that come by message. */
-function fetch(since: number, still = false): void { fetching.value = { ...chosen(), since, still } }
+function openFetchDialog(since: number, still = false): void { fetching.value = { ...chosen(), since, still } }
 function drop(e: DragEvent): void {
-  over.value = false
+  draggedOver.value = false
   const source = e.dataTransfer?.getData('text/x-source')
   if (source) walls.add(source, props.at)
 }
@@ -77,8 +87,8 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
 
 <template>
   <article
-    class="cell night" :class="{ pinned: cell.pinned, over, large, busy: steering }" :data-testid="`cell-${at}`" :data-source="cell.source"
-    @dragover.prevent="over = true" @dragleave="over = false" @drop.prevent="drop"
+    class="cell night" :class="{ pinned: cell.pinned, over: draggedOver, large, busy: steering }" :data-testid="`cell-${at}`" :data-source="cell.source"
+    @dragover.prevent="draggedOver = true" @dragleave="draggedOver = false" @drop.prevent="drop"
   >
     <Picture
       v-if="cell.source" ref="picture" :source="cell.source" :name="cell.name" :message="cell.message" :figures="figures" :draggable="!steering"
@@ -90,7 +100,7 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
         <div class="remedies" @dblclick.stop>
           <button
             v-for="r in remedies(how, cell.site)" :key="r" class="small" :data-testid="r"
-            @click="r === 'still' ? still() : fetch(how.state === 'stopped' ? how.since : 0, r === 'fetch-still')"
+            @click="r === 'still' ? still() : openFetchDialog(how.state === 'stopped' ? how.since : 0, r === 'fetch-still')"
           >
             {{ $t(r === 'fetch-cut' ? 'video.fetch.cut' : 'video.still') }}
           </button>
@@ -110,9 +120,9 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
           >
             {{ $t('video.steer') }}
           </button>
-          <button class="small" data-testid="snap" @click="snap">{{ $t('video.snap') }}</button>
-          <button v-if="info" class="small" data-testid="push" @click="pushing = chosen()">{{ $t('video.push') }}</button>
-          <button class="small" data-testid="fetch" @click="fetch(0)">{{ $t('video.fetch.button') }}</button>
+          <button class="small" data-testid="snap" @click="takeSnapshot">{{ $t('video.snap') }}</button>
+          <button v-if="info" class="small" data-testid="push" @click="sharing = chosen()">{{ $t('video.push') }}</button>
+          <button class="small" data-testid="fetch" @click="openFetchDialog(0)">{{ $t('video.fetch.button') }}</button>
           <button v-if="info && !can('plays')" class="small" data-testid="clips" @click="clips = info">{{ $t('video.rec.button') }}</button>
           <button
             class="small" data-testid="enlarge" :title="large ? $t('video.shrink') : $t('video.enlarge')"
@@ -124,10 +134,10 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
         </div>
       </template>
     </Picture>
-    <p v-else class="free">{{ over ? $t('video.drop') : hint ? $t('video.free') : '' }}</p>
+    <p v-else class="free">{{ draggedOver ? $t('video.drop') : hint ? $t('video.free') : '' }}</p>
     <SendDialog
-      v-if="pushing" :title="$t('video.push_title', { name: pushing.name })" :text="$t('video.push_text', { name: pushing.name })" :source="pushing.source"
-      @close="pushing = undefined"
+      v-if="sharing" :title="$t('video.push_title', { name: sharing.name })" :text="$t('video.push_text', { name: sharing.name })" :source="sharing.source"
+      @close="sharing = undefined"
     />
     <SendDialog v-if="shot" :title="$t('video.snap_title', { name: shot.name })" :text="shot.text" :file="shot.file" @close="shot = undefined" />
     <FetchDialog v-if="fetching" v-bind="fetching" @close="fetching = undefined" />

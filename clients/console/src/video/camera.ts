@@ -1,16 +1,20 @@
 /** Selects a camera: by its ID, or by the side of a phone. */
 export interface Which { device?: string; side?: 'environment' | 'user' }
 
-const picture = { width: { ideal: 1280 }, height: { ideal: 720 }, frameRate: { ideal: 25 } }
+const preferredFormat = { width: { ideal: 1280 }, height: { ideal: 720 }, frameRate: { ideal: 25 } }
 /** The errors of browsers that have no such camera. */
-const lacking = ['OverconstrainedError', 'NotFoundError']
+const NO_CAMERA_ERRORS = ['OverconstrainedError', 'NotFoundError']
 
 /** Opens a camera: by default a phone's rear one, or any. */
 export async function openCamera({ device, side = 'environment' }: Which = {}): Promise<MediaStream> {
-  const open = (which: MediaTrackConstraints) => navigator.mediaDevices.getUserMedia({ video: { ...picture, ...which } })
+  const open = (which: MediaTrackConstraints) => navigator.mediaDevices.getUserMedia({ video: { ...preferredFormat, ...which } })
   if (device) return open({ deviceId: { exact: device } })
   // If the rear camera is only preferred, some phones open the front camera the first time.
-  try { return await open({ facingMode: { exact: side } }) } catch (err) { if (!lacking.includes((err as Error).name)) throw err }
+  try {
+    return await open({ facingMode: { exact: side } })
+  } catch (err) {
+    if (!NO_CAMERA_ERRORS.includes((err as Error).name)) throw err
+  }
   return open({})
 }
 

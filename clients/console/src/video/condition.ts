@@ -5,7 +5,7 @@ export interface Seen {
   slot?: VideoSlot
   /** Why the source has ended. */
   ended?: string
-  /** Whether the page is connected to the server, and whether pictures are. */
+  /** Whether the link to the server is up, and whether the peer connection for video is. */
   link: boolean
   media: boolean
   /** When the last picture was painted, and the one before. 0: none yet. */
@@ -19,28 +19,33 @@ export interface Seen {
  * waiting: no picture yet. none: no picture will come.
  */
 export type State = 'live' | 'still' | 'stopped' | 'waiting' | 'none'
+/** since: the time of the last picture, or else of the request. every: ms between stills, or 0. */
 export interface Condition { state: State; since: number; why: string; every: number }
 
 /** Pictures at longer intervals than this look still to people. */
 export const STOPPED_MS = 2000
-/** Slow cameras get three times their own interval, up to this. */
+/** A slow camera counts as stopped after three of its frame intervals, but at the latest after this time. */
 const SLOWEST_MS = 6000
 /** How late a still may be before it counts as missing. */
 const LATE_MS = 5000
 
-/** The state of a picture. One that doesn't move is never live, whatever the server says. */
+/** The state of a picture. It is live only if it moves, whatever the server says. */
 export function condition(s: Seen, now: number): Condition {
   const every = s.slot?.step === 'stills' ? s.slot.every_ms ?? 0 : 0
-  const is = (state: State, why: string): Condition => ({ state, why, every, since: s.last || s.asked })
-  const gone = !s.link ? 'link_lost' : s.ended ? s.ended : !s.media ? 'media_down' : ''
-  if (gone) return is(s.last ? 'stopped' : 'none', gone)
+  const result = (state: State, why: string): Condition => ({ state, why, every, since: s.last || s.asked })
+  const outage = !s.link ? 'link_lost' : s.ended ? s.ended : !s.media ? 'media_down' : ''
+  if (outage) return result(s.last ? 'stopped' : 'none', outage)
   const why = s.slot?.step === 'slower' ? 'slower' : s.slot?.why ?? ''
-  if (s.slot?.step === 'nothing') return why === 'way_too_thin' ? is(s.last ? 'stopped' : 'none', why) : is(s.last ? 'stopped' : 'waiting', why)
-  if (!s.last) return is('waiting', 'not_yet')
-  if (every) return is(now - s.last <= every * 2 + LATE_MS ? 'still' : 'stopped', why)
-  const pace = s.before ? s.last - s.before : Infinity
-  const patience = Math.min(Math.max(STOPPED_MS, 3 * pace), SLOWEST_MS)
-  return is(s.before && now - s.last <= patience ? 'live' : 'stopped', why)
+  if (s.slot?.step === 'nothing') {
+    return why === 'way_too_thin' // too little bandwidth
+      ? result(s.last ? 'stopped' : 'none', why)
+      : result(s.last ? 'stopped' : 'waiting', why)
+  }
+  if (!s.last) return result('waiting', 'not_yet')
+  if (every) return result(now - s.last <= every * 2 + LATE_MS ? 'still' : 'stopped', why)
+  const frameInterval = s.before ? s.last - s.before : Infinity
+  const stallTimeout = Math.min(Math.max(STOPPED_MS, 3 * frameInterval), SLOWEST_MS)
+  return result(s.before && now - s.last <= stallTimeout ? 'live' : 'stopped', why)
 }
 
 /**

@@ -9,7 +9,7 @@ import type { ID } from '../wire/types'
 import { useVideo } from './store'
 
 /** The volume of a camera while somebody talks in a group. */
-const BESIDE_SPEECH = 0.15
+const DUCKED_VOLUME = 0.15
 
 /**
  * Plays a camera's microphone (现场声): only on request, and one at a time. Speech in groups stays louder.
@@ -22,11 +22,11 @@ export const useEar = defineStore('ear', () => {
   const player = new Audio()
   player.autoplay = true
   const slot = computed(() => (source.value ? video.slots.of(source.value) : -1))
-  const volume = computed(() => (voice.speaking ? 0 : voice.slots.some((s) => s) ? BESIDE_SPEECH : 1))
+  const volume = computed(() => (voice.speaking ? 0 : voice.slots.some((s) => s) ? DUCKED_VOLUME : 1))
 
-  const tell = (n: number, on: boolean): Promise<unknown> => link.ask('listen', { slot: n, on })
+  const setListening = (n: number, on: boolean): Promise<unknown> => link.ask('listen', { slot: n, on })
   function stop(): void {
-    if (slot.value >= 0) void tell(slot.value, false).catch(() => undefined)
+    if (slot.value >= 0) void setListening(slot.value, false).catch(() => undefined)
     source.value = ''
     player.srcObject = null
   }
@@ -34,13 +34,16 @@ export const useEar = defineStore('ear', () => {
     if (source.value === id) stop()
     else source.value = id
   }
-  // After a break or at another node, the sound is requested again when the slot shows the source again.
-  watch(() => { const s = video.slots.seats[slot.value]; return s?.now && source.value ? `${source.value}/${s.n}/${video.generation}` : '' }, async (key) => {
+  // Request the sound whenever the slot starts to show the source, also after a reconnect or a move to another node.
+  watch(() => {
+    const seat = video.slots.seats[slot.value]
+    return seat?.now && source.value ? `${source.value}/${seat.n}/${video.generation}` : ''
+  }, async (key) => {
     const track = video.ear()
     if (!key || !track) return
     player.srcObject = new MediaStream([track])
     void player.play().catch(() => undefined)
-    try { await tell(slot.value, true) } catch (err) { toast(explain(err), 'warn'); stop() }
+    try { await setListening(slot.value, true) } catch (err) { toast(explain(err), 'warn'); stop() }
   })
   watch(slot, (n) => { if (n < 0) stop() }) // the source is no longer shown
   watch(volume, (v) => { player.muted = v === 0; player.volume = v })

@@ -12,6 +12,7 @@ import { useVideo } from './store'
 /** A camera or screen that this page sends. only: it was started for this conference and ends with it. */
 export interface Film { what: What; groups: Num[]; track: MediaStreamTrack; only?: Num; source?: ID; fault?: unknown }
 
+/** Asks the browser for a camera's or screen's stream. test/compat/handled.ts refers to this name. */
 const asked: Record<What, (which: Which) => Promise<MediaStream>> = {
   camera: openCamera,
   screen: () => navigator.mediaDevices.getDisplayMedia({ video: { frameRate: { ideal: 10 } }, audio: false }),
@@ -31,18 +32,18 @@ export const useFilm = defineStore('film', () => {
   const video = useVideo()
   const link = useLink()
   const films = shallowReactive(new Map<What, Film>())
-  const letGo = new Map<What, () => void>()
+  const releaseConnection = new Map<What, () => void>()
   /** The browser is asking for permission. A second click must not open a second, unstoppable camera. */
   const asking = new Set<What>()
   /** There is another camera to switch to. */
   const several = ref(false)
-  /** Counts log-outs. */
-  let left = 0
+  let logouts = 0
 
   async function announce(f: Film): Promise<void> {
     try {
       await video.send(f.what, f.track)
       const source = String((await link.ask('film', { what: f.what, groups: f.groups })).source)
+      // The identity of `groups` shows whether the film was stopped or changed meanwhile.
       if (films.get(f.what)?.groups === f.groups) films.set(f.what, { ...f, source, fault: undefined })
     } catch (fault) { if (films.get(f.what)?.groups === f.groups) films.set(f.what, { ...f, fault }) }
   }
@@ -58,7 +59,7 @@ export const useFilm = defineStore('film', () => {
     track.contentHint = what === 'screen' ? 'detail' : 'motion'
     track.onended = () => stop(what) // unplugged, or ended by the browser's own button
     films.set(what, film)
-    if (!letGo.has(what)) letGo.set(what, video.hold())
+    if (!releaseConnection.has(what)) releaseConnection.set(what, video.hold())
     await announce(film)
   }
   /** Switches to another camera. Phones open only one at a time, so the current one stops first. */
@@ -74,23 +75,23 @@ export const useFilm = defineStore('film', () => {
     } catch (err) { stop('camera'); throw err }
   }
   async function open(what: What, which: Which): Promise<MediaStreamTrack | undefined> {
-    const mine = left
+    const logoutsBefore = logouts
     asking.add(what)
     try {
       const track = (await asked[what](which)).getVideoTracks()[0]
       if (what === 'camera') several.value = (await cameras()).length > 1
-      if (mine === left) return track
+      if (logoutsBefore === logouts) return track
       track.stop() // permitted only after the user had logged out
       return undefined
     } finally { asking.delete(what) }
   }
 
-  /** Shows it to a conference, too, or starts it there. */
+  /** Shares the camera or screen with a conference, and starts it if necessary. */
   async function share(what: What, conference: Num): Promise<void> {
     const f = films.get(what)
     await start(what, [...(f?.groups ?? []), conference], '', f ? f.only : conference)
   }
-  /** Takes it away from a conference: one film, or all. Films started only for it end. */
+  /** Stops sharing one film, or all, with a conference. A film that was started only for that conference ends. */
   function withdraw(conference: Num, what?: What): void {
     for (const f of [...films.values()]) {
       if ((what && f.what !== what) || !f.groups.includes(conference)) continue
@@ -104,12 +105,12 @@ export const useFilm = defineStore('film', () => {
     films.delete(what)
     link.tell('unfilm', { what })
     void video.send(what, null)
-    letGo.get(what)?.()
-    letGo.delete(what)
+    releaseConnection.get(what)?.()
+    releaseConnection.delete(what)
   }
 
   /** Ends everything at log-out. */
-  function end(): void { left++; for (const what of [...films.keys()]) stop(what) }
+  function end(): void { logouts++; for (const what of [...films.keys()]) stop(what) }
 
   video.whenReady(() => { for (const f of films.values()) void announce(f) })
   link.on('video_rate', (m) => video.limit(m.what as What, Number(m.layer), Number(m.bps)))

@@ -17,15 +17,15 @@ export function watchFrames(video: HTMLVideoElement, w: Watcher): () => void {
   return () => video.cancelVideoFrameCallback?.(request)
 }
 
-/** Firefox before 132 and Safari before 15.4 report no frames, so the receiver's count has to tell. */
+/** Polls the receiver's frame count, since Firefox before 132 and Safari before 15.4 have no frame callback. */
 function pollFrames(video: HTMLVideoElement, w: Watcher): () => void {
-  let before: number | undefined
-  async function look(): Promise<void> {
+  let previousFrames: number | undefined
+  async function poll(): Promise<void> {
     const frames = (await w.counted())?.frames
     const hasPicture = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0
-    if (hasPicture && (!w.fresh() || (frames ?? 0) > (before ?? Infinity))) w.painted()
-    before = frames
+    if (hasPicture && (!w.fresh() || (frames ?? 0) > (previousFrames ?? Infinity))) w.painted()
+    previousFrames = frames
   }
-  const timer = setInterval(() => void look().catch(() => undefined), POLL_MS)
+  const timer = setInterval(() => void poll().catch(() => undefined), POLL_MS)
   return () => clearInterval(timer)
 }

@@ -11,7 +11,7 @@ export const whats: What[] = ['camera', 'screen']
 const layers: RTCRtpEncodingParameters[] = [4, 2, 1].map((scale, i) => ({ rid: String(i), scaleResolutionDownBy: scale, active: false }))
 
 /** The number of m-lines created without a pause. */
-const AT_ONCE = 4
+const BATCH_SIZE = 4
 
 /**
  * The peer connection for pictures, negotiated once: sixteen receive slots, a camera and a screen. Speech has
@@ -24,7 +24,7 @@ export class PictureSession {
   ear?: RTCRtpReceiver
   private senders = new Map<What, RTCRtpSender>()
 
-  /** Created a few at a time, since each m-line blocks the page, and the talk key with it. */
+  /** Resolves once all m-lines exist. They are added in batches, since each blocks the page and its talk key. */
   private readonly built: Promise<void>
   /** slots: how many sources can be watched. A phone that only films needs none. */
   constructor(slots = SLOTS) { this.built = this.build(slots) }
@@ -38,7 +38,7 @@ export class PictureSession {
       () => { this.ear = this.pc.addTransceiver('audio', { direction: 'recvonly' }).receiver },
     ]
     for (const [i, add] of lines.entries()) {
-      if (i && i % AT_ONCE === 0) await new Promise((r) => setTimeout(r))
+      if (i && i % BATCH_SIZE === 0) await new Promise((r) => setTimeout(r))
       add()
     }
   }

@@ -7,13 +7,28 @@ export const SLOTS = 16
 /** Pictures may still arrive after a slot was freed. They must not appear under another name. */
 export const DRAIN_MS = 300
 /** The pauses before a source that ended is requested again. */
-const AGAIN_MS = [1000, 2000, 5000, 10000, 20000]
+const RETRY_MS = [1000, 2000, 5000, 10000, 20000]
 
 /** After these reasons the source doesn't exist any more. */
-const LAST = ['recording_over']
+const FINAL_REASONS = ['recording_over']
 
-/** One source on one slot, for all frames that show it. tries: requests since the last picture. */
-export interface Seat { n: number; source: ID; layer: number; message?: ID; leaving: boolean; now?: VideoSlot; ended?: string; tries: number }
+/** One source on one slot, shared by all frames (Picture components) that show it. */
+export interface Seat {
+  /** A serial number, by which late callbacks notice that the slot was reused. */
+  n: number
+  source: ID
+  layer: number
+  message?: ID
+  /** The slot is being freed. */
+  leaving: boolean
+  /** The server's latest report. */
+  now?: VideoSlot
+  /** Why the source has ended. */
+  ended?: string
+  /** The number of requests since the last picture. */
+  tries: number
+}
+/** What one frame wants to show. */
 interface Wish { source: ID; layer: number; message?: ID }
 type Ask = (t: 'watch' | 'unwatch', fields: Record<string, unknown>) => Promise<unknown>
 const reasonOf = (err: unknown): string => String((err as { reason?: string }).reason ?? 'unreachable')
@@ -53,7 +68,8 @@ export class Slots {
     if (!seat || seat.leaving) return
     if (!isNone(m.source)) {
       if (m.source !== seat.source) return
-      Object.assign(seat, { now: m, ended: undefined, tries: m.step === 'nothing' ? seat.tries : 0 }) // a camera that is still being called may refuse
+      // Keep counting tries until pictures arrive: a camera that is still being called may refuse.
+      Object.assign(seat, { now: m, ended: undefined, tries: m.step === 'nothing' ? seat.tries : 0 })
       this.rest(seat.n)
     } else if (m.why !== 'closed') this.ended(m.slot, m.why || 'ended')
   }
@@ -62,7 +78,13 @@ export class Slots {
   renew(): void {
     this.seats.forEach((s, i) => { if (s?.leaving) this.seats[i] = undefined })
     this.settle()
-    this.seats.forEach((s, i) => { if (s && !LAST.includes(s.ended ?? '')) { s.now = undefined; s.tries = 0; void this.watch(i) } })
+    this.seats.forEach((s, i) => {
+      if (s && !FINAL_REASONS.includes(s.ended ?? '')) {
+        s.now = undefined
+        s.tries = 0
+        void this.watch(i)
+      }
+    })
   }
 
   /** Sources that are online again are requested at once. */
@@ -70,20 +92,21 @@ export class Slots {
     this.seats.forEach((s, i) => { if (s?.ended && !s.leaving && online(s.source)) void this.watch(i) })
   }
 
+  /** Makes the seats match the wishes: frees unwanted slots, and requests new sources and changed layers. */
   private settle(): void {
     const wanted = new Map<ID, number>()
     for (const w of this.wishes.values()) wanted.set(w.source, Math.max(wanted.get(w.source) ?? 0, w.layer))
     this.seats.forEach((s, i) => { if (s && !s.leaving && !wanted.has(s.source)) void this.leave(i) })
     for (const [source, layer] of wanted) {
       const at = this.of(source)
-      const free = at < 0 ? this.seats.indexOf(undefined) : at
-      if (free < 0) continue // a slot that is being freed is available soon
-      if (at < 0) this.seats[free] = {
+      const target = at < 0 ? this.seats.indexOf(undefined) : at
+      if (target < 0) continue // a slot that is being freed is available soon
+      if (at < 0) this.seats[target] = {
         n: ++this.count, source, layer, message: [...this.wishes.values()].find((w) => w.source === source && w.message)?.message, leaving: false, tries: 0,
       }
       else if (this.seats[at]!.layer === layer) continue
-      this.seats[free]!.layer = layer
-      void this.watch(free)
+      this.seats[target]!.layer = layer
+      void this.watch(target)
     }
   }
 
@@ -111,11 +134,12 @@ export class Slots {
     const seat = this.seats[slot]!
     Object.assign(seat, { ended: why, now: undefined })
     this.rest(seat.n)
-    if (LAST.includes(why) || seat.leaving) return
+    if (FINAL_REASONS.includes(why) || seat.leaving) return
     this.again.set(seat.n, setTimeout(() => {
       if (this.seats[slot]?.n === seat.n) void this.watch(slot)
-    }, AGAIN_MS[Math.min(Math.max(seat.tries, 1), AGAIN_MS.length) - 1]))
+    }, RETRY_MS[Math.min(Math.max(seat.tries, 1), RETRY_MS.length) - 1]))
   }
 
+  /** Cancels the retry timer of the seat with serial number n. */
   private rest(n: number): void { clearTimeout(this.again.get(n)); this.again.delete(n) }
 }

@@ -16,7 +16,7 @@ export interface Names {
   kind: (k: VideoSource['kind']) => string; unplaced: string; direct: string
 }
 
-const order = new Intl.Collator('zh-CN', { numeric: true })
+const collator = new Intl.Collator('zh-CN', { numeric: true })
 
 /** The names of the divisions (GB/T 2260) that contain a place, largest first. */
 export const wayTo = (code: string, place: Names['place']): string[] => divisionsOf(code).flatMap((c) => place(c) ?? [])
@@ -26,39 +26,43 @@ function path(s: VideoSource, by: By, names: Names): string[] {
   if (by === 'kind') return [names.kind(s.kind)]
   if (by === 'place') {
     const code = s.place || (s.site && names.codeOf(s.site))
-    const way = code ? wayTo(code, names.place) : []
-    return way.length ? way : s.site ? [names.site(s.site)] : [code ? names.unknown(code) : names.unplaced]
+    const placeNames = code ? wayTo(code, names.place) : []
+    return placeNames.length ? placeNames : s.site ? [names.site(s.site)] : [code ? names.unknown(code) : names.unplaced]
   }
   return [...(s.site ? [names.site(s.site)] : []), ...(s.folder?.split('/').filter(Boolean) ?? [])].concat(s.folder ? [] : names.direct)
 }
 
-/** Arranges sources as a tree. None moves when it goes offline, so that clicks don't hit another one. */
+/** Arranges sources as a tree. A source keeps its place when it goes offline, so that clicks don't hit another. */
 export function tree(sources: Iterable<VideoSource>, by: By, names: Names): Branch[] {
   const root: Branch = { key: '', name: '', branches: [], sources: [], online: 0, all: 0 }
   const known = new Map<string, Branch>()
   for (const s of sources) {
-    let at = root
+    let branch = root
     for (const name of path(s, by, names)) {
-      const key = `${at.key}/${name}`
+      const key = `${branch.key}/${name}`
       let next = known.get(key)
-      if (!next) { next = { key, name, branches: [], sources: [], online: 0, all: 0 }; known.set(key, next); at.branches.push(next) }
-      at = next
-      at.all++
-      if (s.online) at.online++
+      if (!next) {
+        next = { key, name, branches: [], sources: [], online: 0, all: 0 }
+        known.set(key, next)
+        branch.branches.push(next)
+      }
+      branch = next
+      branch.all++
+      if (s.online) branch.online++
     }
-    at.sources.push(s)
+    branch.sources.push(s)
   }
   const rank = by === 'kind' ? new Map(videoKinds.map((k, i) => [names.kind(k), i])) : undefined
   for (const b of [root, ...known.values()]) {
-    b.sources.sort((x, y) => order.compare(x.name, y.name))
-    b.branches.sort((x, y) => (rank && b === root ? rank.get(x.name)! - rank.get(y.name)! : order.compare(x.name, y.name)))
+    b.sources.sort((x, y) => collator.compare(x.name, y.name))
+    b.branches.sort((x, y) => (rank && b === root ? rank.get(x.name)! - rank.get(y.name)! : collator.compare(x.name, y.name)))
   }
-  return by === 'place' ? root.branches.map(joined) : root.branches
+  return by === 'place' ? root.branches.map(mergeSingleChildren) : root.branches
 }
 
 /** Merges a division that contains only one other into one branch, as in an address: 四川省成都市. */
-function joined(b: Branch): Branch {
-  const branches = b.branches.map(joined)
+function mergeSingleChildren(b: Branch): Branch {
+  const branches = b.branches.map(mergeSingleChildren)
   return branches.length === 1 && !b.sources.length ? { ...branches[0], name: b.name + branches[0].name } : { ...b, branches }
 }
 
@@ -66,13 +70,13 @@ function joined(b: Branch): Branch {
 export const within = (b: Branch): VideoSource[] => [...b.branches.flatMap(within), ...b.sources]
 
 /** Finds the sources whose description contains all words. Online sources come first. */
-export function find(sources: Iterable<VideoSource>, text: string, about: (s: VideoSource) => string, most = 200): VideoSource[] {
+export function find(sources: Iterable<VideoSource>, text: string, describe: (s: VideoSource) => string, limit = 200): VideoSource[] {
   const words = text.toLowerCase().split(/\s+/).filter(Boolean)
   const found = [...sources].filter((s) => {
-    const t = `${s.name} ${s.folder ?? ''} ${s.numbers?.join(' ') ?? ''} ${about(s)}`.toLowerCase()
+    const t = `${s.name} ${s.folder ?? ''} ${s.numbers?.join(' ') ?? ''} ${describe(s)}`.toLowerCase()
     return words.every((w) => t.includes(w))
   })
-  return found.sort((a, b) => Number(b.online) - Number(a.online) || order.compare(a.name, b.name)).slice(0, most)
+  return found.sort((a, b) => Number(b.online) - Number(a.online) || collator.compare(a.name, b.name)).slice(0, limit)
 }
 
 /** The layer for a frame of this width in device pixels. The largest is about 1280 pixels wide. */

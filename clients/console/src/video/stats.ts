@@ -1,8 +1,11 @@
 import type { VideoSlot } from '../wire/types'
 
-/** A browser's counters for one stream, and their time (ms). */
+/** A browser's counters for one stream. delay: the total ms that the `emitted` frames spent in the jitter buffer. */
 export interface Counted {
-  at: number; octets: number; packets: number; lost: number; frames: number; delay: number; emitted: number; roundTrip: number; width: number; height: number
+  /** When they were read, in ms. */
+  at: number
+  octets: number; packets: number; lost: number; frames: number
+  delay: number; emitted: number; roundTrip: number; width: number; height: number
 }
 /** The quality of a stream: delay from the server to the screen in ms, loss in per cent, rate in bit/s. */
 export interface Measured { delay: number; loss: number; rate: number; fps: number; width: number; height: number }
@@ -33,9 +36,9 @@ export function count(report: Iterable<unknown>): Counted | undefined {
 export function measure(a: Counted | undefined, b: Counted | undefined): Measured | undefined {
   if (!a || !b || b.at <= a.at || b.octets < a.octets) return undefined
   const s = (b.at - a.at) / 1000
-  const [came, lost, emitted] = [b.packets - a.packets, Math.max(0, b.lost - a.lost), b.emitted - a.emitted]
+  const [received, lost, emitted] = [b.packets - a.packets, Math.max(0, b.lost - a.lost), b.emitted - a.emitted]
   return {
-    delay: b.roundTrip / 2 + (emitted > 0 ? (b.delay - a.delay) / emitted : 0), loss: came + lost ? (100 * lost) / (came + lost) : 0,
+    delay: b.roundTrip / 2 + (emitted > 0 ? (b.delay - a.delay) / emitted : 0), loss: received + lost ? (100 * lost) / (received + lost) : 0,
     rate: (8 * (b.octets - a.octets)) / s, fps: (b.frames - a.frames) / s, width: b.width, height: b.height,
   }
 }

@@ -5,14 +5,17 @@ export const AGAIN_MS = 1000
 /** How long one step of the mouse wheel zooms. */
 export const WHEEL_MS = 350
 /** Touches this close to the centre don't move the camera. */
-const DEAD = 0.08
+const DEAD_ZONE = 0.08
 
 export interface Move { pan: number; tilt: number; zoom: number }
-const still = (m: Move): boolean => !m.pan && !m.tilt && !m.zoom
+const isStop = (m: Move): boolean => !m.pan && !m.tilt && !m.zoom
 
 /** The movement for a press at x and y (0 to 1). It is faster the farther it is from the centre. */
 export function towards(x: number, y: number): Move {
-  const speed = (v: number) => { const d = Math.min(1, Math.max(-1, v * 2 - 1)); return Math.abs(d) < DEAD ? 0 : Math.round(d * 100) / 100 }
+  const speed = (v: number) => {
+    const offset = Math.min(1, Math.max(-1, v * 2 - 1))
+    return Math.abs(offset) < DEAD_ZONE ? 0 : Math.round(offset * 100) / 100
+  }
   return { pan: speed(x), tilt: -speed(y) || 0, zoom: 0 }
 }
 
@@ -29,21 +32,21 @@ export class Steering {
 
   constructor(private post: (s: VideoSteer) => Promise<unknown>, private failed: (err: unknown) => void) {}
 
-  get moving(): boolean { return !still(this.wanted) }
+  get moving(): boolean { return !isStop(this.wanted) }
 
   /** Moves until release. */
   press(m: Move): void {
     if (m.pan === this.wanted.pan && m.tilt === this.wanted.tilt && m.zoom === this.wanted.zoom) return
-    if (still(m)) { this.release(); return }
+    if (isStop(m)) { this.release(); return }
     this.wanted = m
     this.say(m)
     this.again ??= setInterval(() => this.say(this.wanted), AGAIN_MS)
   }
 
   release(): void {
-    const held = this.moving
+    const wasMoving = this.moving
     this.end()
-    if (held) this.say({})
+    if (wasMoving) this.say({})
   }
   private end(): void {
     clearInterval(this.again)
@@ -52,7 +55,7 @@ export class Steering {
     this.wanted = { pan: 0, tilt: 0, zoom: 0 }
   }
 
-  /** Zooms for a moment. */
+  /** Zooms for one step of the mouse wheel. */
   turn(inwards: boolean): void {
     this.press({ pan: 0, tilt: 0, zoom: inwards ? 0.6 : -0.6 })
     clearTimeout(this.wheel)
@@ -61,6 +64,7 @@ export class Steering {
 
   preset(number: number, what: 'go' | 'set' | 'forget'): Promise<unknown> { this.release(); return this.post({ preset: number, do: what }) }
 
+  /** Queues a command, replacing one that is still waiting. An empty command stops the camera. */
   private say(s: VideoSteer): void { this.next = s; void this.pump() }
   private async pump(): Promise<void> {
     if (this.busy) return
@@ -69,10 +73,10 @@ export class Steering {
       const s = this.next
       this.next = undefined
       try { await this.post(s) } catch (err) {
-        const held = this.moving
+        const wasMoving = this.moving
         this.next = undefined
         this.end()
-        if (held) this.failed(err) // a failed stop isn't reported: the server stops by itself
+        if (wasMoving) this.failed(err) // a failed stop isn't reported: the server stops by itself
       }
     }
     this.busy = false

@@ -15,17 +15,17 @@ import type { What } from './session'
 import { PictureSession } from './session'
 import { Slots } from './slots'
 
-/** The minimum time to connect, and to recover after a break, before a new negotiation. */
+/** The least waits before negotiating anew: while connecting, after a break, and after a failed negotiation. */
 const CONNECT_MS = 8000
 const BROKEN_MS = 3000
-const AGAIN_MS = 3000
+const RETRY_MS = 3000
 /** The pause before a failed list of sources is read again. */
-const LIST_AGAIN_MS = 5000
+const LIST_RETRY_MS = 5000
 /** How long the connection stays after the last picture was closed. */
 const IDLE_MS = 10000
-const MOST = 20000
+const MAX_SOURCES = 20000
 
-/** The sources of pictures, and one connection for those being watched. It is made when the first one is. */
+/** The video sources, and one peer connection for all that are watched. The connection is opened on demand. */
 export const useVideo = defineStore('video', () => {
   const link = useLink()
   const sources = shallowRef(new Map<ID, VideoSource>())
@@ -45,27 +45,27 @@ export const useVideo = defineStore('video', () => {
   let holders = 0
   let followers = 0
   let stale = true
-  let idle: ReturnType<typeof setTimeout> | undefined
-  let frames = 0
-  const ready: (() => void)[] = []
+  let idleTimer: ReturnType<typeof setTimeout> | undefined
+  let lastFrameID = 0
+  const readyCallbacks: (() => void)[] = []
 
   async function load(): Promise<void> {
     stale = false
-    listAgain.stop()
+    listRetry.stop()
     try {
       const before = sources.value
-      sources.value = new Map((await all<VideoSource>('/video/sources', MOST)).map((s) => [s.id, markRaw(s)]))
+      sources.value = new Map((await all<VideoSource>('/video/sources', MAX_SOURCES)).map((s) => [s.id, markRaw(s)]))
       failed.value = false
       loaded.value = true
-      listAgain.done()
+      listRetry.done()
       slots.revive((id) => sources.value.get(id)?.online === true && !before.get(id)?.online)
     } catch {
       failed.value = stale = true
-      listAgain.after(LIST_AGAIN_MS)
+      listRetry.after(LIST_RETRY_MS)
     }
   }
   const refresh = (): void => { stale = true; if (followers && link.up) void load() }
-  const listAgain = new Again(refresh)
+  const listRetry = new Again(refresh)
   /** Keeps the list of sources fresh until the returned function is called. */
   function follow(): () => void {
     followers++
@@ -76,48 +76,53 @@ export const useVideo = defineStore('video', () => {
   /** Keeps the connection open until the returned function is called. */
   function hold(): () => void {
     holders++
-    clearTimeout(idle)
+    clearTimeout(idleTimer)
     if (!session && link.up) void negotiate()
     return () => {
       if (--holders) return
-      clearTimeout(idle)
-      idle = setTimeout(() => { if (!holders) close() }, IDLE_MS)
+      clearTimeout(idleTimer)
+      idleTimer = setTimeout(() => { if (!holders) close() }, IDLE_MS)
     }
   }
   function close(): void {
-    again.stop()
+    reconnect.stop()
     session?.close()
     session = undefined
     connected.value = false
   }
 
-  const again = new Again(() => { if (session && link.up && !connected.value) void negotiate() })
+  const reconnect = new Again(() => { if (session && link.up && !connected.value) void negotiate() })
 
   async function negotiate(): Promise<void> {
     if (typeof RTCPeerConnection === 'undefined') return
     close()
-    const mine = session = new PictureSession()
-    mine.pc.onconnectionstatechange = () => {
-      if (session !== mine) return
-      connected.value = mine.pc.connectionState === 'connected'
-      if (connected.value) again.done()
-      else if (mine.pc.connectionState !== 'connecting') again.after(BROKEN_MS)
+    const created = session = new PictureSession()
+    created.pc.onconnectionstatechange = () => {
+      if (session !== created) return
+      connected.value = created.pc.connectionState === 'connected'
+      if (connected.value) reconnect.done()
+      else if (created.pc.connectionState !== 'connecting') reconnect.after(BROKEN_MS)
     }
     generation.value++
     try {
-      const sdp = await mine.offer()
-      if (session !== mine) return
+      const sdp = await created.offer()
+      if (session !== created) return
       const reply = await link.ask('video_offer', { sdp })
-      if (session !== mine) return
-      await mine.answer(String(reply.sdp))
+      if (session !== created) return
+      await created.answer(String(reply.sdp))
       slots.renew()
-      for (const f of ready) f()
-      if (!connected.value) again.after(CONNECT_MS)
-      whenBlind(mine.pc, () => { if (link.up) void negotiate() })
-    } catch { if (session === mine) again.after(AGAIN_MS) }
+      for (const f of readyCallbacks) f()
+      if (!connected.value) reconnect.after(CONNECT_MS)
+      whenBlind(created.pc, () => { if (link.up) void negotiate() })
+    } catch { if (session === created) reconnect.after(RETRY_MS) }
   }
 
-  link.on('up', () => { again.done(); refresh(); if (holders) void negotiate(); else close() })
+  link.on('up', () => {
+    reconnect.done()
+    refresh()
+    if (holders) void negotiate()
+    else close()
+  })
   link.on('sources', refresh)
   link.on('video_slot', (m) => slots.take(m as unknown as VideoSlot))
 
@@ -131,8 +136,8 @@ export const useVideo = defineStore('video', () => {
   }
   useRecord().watch((ev) => { if (ev.type === 'picture' && ev.data) fetched(ev.data) })
 
-  /** A unique number for a frame that shows pictures. */
-  const frame = (): number => ++frames
+  /** Returns a unique number for a Picture component, with which it requests a slot. */
+  const frame = (): number => ++lastFrameID
   const track = (slot: number): MediaStreamTrack | undefined => session?.receivers[slot]?.track
   const ear = (): MediaStreamTrack | undefined => session?.ear?.track
   async function counted(slot: number): Promise<Counted | undefined> {
@@ -142,7 +147,7 @@ export const useVideo = defineStore('video', () => {
   const send = (what: What, t: MediaStreamTrack | null): Promise<void> => session?.send(what, t) ?? Promise.resolve()
   const limit = (what: What, layer: number, bps: number): void => { void session?.limit(what, layer, bps) }
   /** Calls f after each new connection. */
-  const whenReady = (f: () => void): void => { ready.push(f) }
+  const whenReady = (f: () => void): void => { readyCallbacks.push(f) }
 
   return { sources, nameOf, loaded, failed, connected, generation, slots, online, load, follow, hold, frame, track, ear, counted, send, limit, whenReady }
 })

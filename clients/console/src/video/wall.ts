@@ -8,8 +8,10 @@ export interface Cell { source: ID; pinned: boolean; name?: string; message?: ID
 export interface Wall { size: Size; cells: Cell[] }
 /** 轮巡组: sources that are shown together, in turn with the other rounds. */
 export interface Round { name: string; sources: ID[] }
+/** Shows the rounds in turn. dwell: the seconds for each step. */
 export interface Patrol { dwell: number; rounds: Round[] }
 
+/** The number of cells of the largest wall. */
 export const MOST = 16
 export const dwells = [5, 10, 20, 30, 60]
 const empty = (): Cell => ({ source: '', pinned: false })
@@ -36,13 +38,13 @@ export function mendedPatrol(p: Partial<Patrol> | undefined): Patrol {
  * isn't pinned, else the last one.
  */
 export function placeFor(w: Wall, source: ID): number {
-  const seen = w.cells.slice(0, w.size)
-  const here = seen.findIndex((c) => c.source === source)
+  const visibleCells = w.cells.slice(0, w.size)
+  const here = visibleCells.findIndex((c) => c.source === source)
   if (here >= 0) return here
-  const free = seen.findIndex((c) => !c.source)
+  const free = visibleCells.findIndex((c) => !c.source)
   if (free >= 0) return free
-  const loose = seen.map((c) => c.pinned).lastIndexOf(false)
-  return loose >= 0 ? loose : w.size - 1
+  const lastUnpinned = visibleCells.map((c) => c.pinned).lastIndexOf(false)
+  return lastUnpinned >= 0 ? lastUnpinned : w.size - 1
 }
 
 /** Puts a source on the wall and pins it. If it was there already, it swaps cells with the old one. */
@@ -56,11 +58,11 @@ export function put(w: Wall, source: ID, at = placeFor(w, source)): number {
 /** Resizes the wall. Sources that would disappear move up while there is room, pinned ones first. */
 export function resize(w: Wall, size: Size): void {
   if (size < w.size) {
-    const full = w.cells.slice(0, w.size).filter((c) => c.source)
-    const kept = [...full.filter((c) => c.pinned), ...full.filter((c) => !c.pinned)].slice(0, size)
+    const occupied = w.cells.slice(0, w.size).filter((c) => c.source)
+    const kept = [...occupied.filter((c) => c.pinned), ...occupied.filter((c) => !c.pinned)].slice(0, size)
     if (w.cells.slice(size, w.size).some((c) => c.source)) {
-      const rest = full.filter((c) => !kept.includes(c))
-      w.cells = [...full.filter((c) => kept.includes(c)), ...Array.from({ length: size - kept.length }, empty), ...rest]
+      const rest = occupied.filter((c) => !kept.includes(c))
+      w.cells = [...occupied.filter((c) => kept.includes(c)), ...Array.from({ length: size - kept.length }, empty), ...rest]
       while (w.cells.length < MOST) w.cells.push(empty())
     }
   }

@@ -21,10 +21,11 @@ export const useWalls = defineStore('walls', () => {
   const patrolling = ref(false)
   /** The cell that is shown alone, over all others. -1: none. */
   const large = ref(-1)
+  /** The index of the patrol's current step in `plan`. */
   const turn = ref(0)
-  const since = ref(0)
+  const turnStarted = ref(0)
 
-  function take(text: string | null): void {
+  function restore(text: string | null): void {
     let kept: Partial<Kept> = {}
     try { kept = JSON.parse(text || '{}') as Kept } catch { /* start with a new one */ }
     large.value = -1
@@ -33,8 +34,9 @@ export const useWalls = defineStore('walls', () => {
     patrolling.value = kept.patrolling === true
   }
   const save = keepArranged('video', {
-    take,
+    take: restore,
     text: () => JSON.stringify({
+      // Cells that the patrol fills are saved as empty.
       wall: { ...wall, cells: wall.cells.map((c) => (c.pinned || !patrolling.value ? c : { source: '', pinned: false })) }, patrol,
       patrolling: patrolling.value,
     }),
@@ -42,20 +44,21 @@ export const useWalls = defineStore('walls', () => {
   })
   watch([wall, patrol, patrolling], save)
 
-  const free = computed(() => wall.cells.slice(0, wall.size).filter((c) => !c.pinned).length)
+  const unpinnedCount = computed(() => wall.cells.slice(0, wall.size).filter((c) => !c.pinned).length)
   const pinned = computed(() => new Set(wall.cells.slice(0, wall.size).filter((c) => c.pinned).map((c) => c.source)))
-  const plan = computed(() => turns(patrol, free.value, (id) => video.sources.get(id)?.online === true && !pinned.value.has(id)))
+  const plan = computed(() => turns(patrol, unpinnedCount.value, (id) => video.sources.get(id)?.online === true && !pinned.value.has(id)))
   const current = computed(() => plan.value[turn.value % Math.max(1, plan.value.length)])
-  const left = computed(() => Math.max(0, Math.ceil((since.value + patrol.dwell * 1000 - now.value) / 1000)))
+  /** The seconds until the next step. */
+  const left = computed(() => Math.max(0, Math.ceil((turnStarted.value + patrol.dwell * 1000 - now.value) / 1000)))
 
   function advance(by = 1): void {
     const n = plan.value.length
     turn.value = n ? (turn.value + by + n) % n : 0
-    since.value = now.value
+    turnStarted.value = now.value
   }
   /** Runs the patrol until the returned function is called. It pauses while one picture is enlarged. */
   function patrolOn(): () => void {
-    since.value = now.value
+    turnStarted.value = now.value
     const stops = [
       watch(now, () => { if (patrolling.value && large.value < 0 && plan.value.length > 1 && !left.value) advance() }),
       watch([current, patrolling], () => { if (patrolling.value && current.value) show(wall, current.value.sources) }, { immediate: true }),

@@ -5,7 +5,7 @@ interface Panned { source: MediaStreamAudioSourceNode; gain: GainNode; pan: Ster
 
 /**
  * Plays the slots. Each has its own <audio> element, because the delay of WebAudio grows to 100 ms. Only a
- * slot for one ear uses WebAudio; its muted element keeps the stream running.
+ * slot that is panned to one side uses WebAudio; its muted element keeps the stream running.
  */
 export class Player {
   private elements: HTMLAudioElement[] = []
@@ -68,6 +68,7 @@ export class Player {
     }
   }
 
+  /** Plays a slot through its <audio> element, without panning. */
   private straight(slot: number, volume: number): void {
     this.unpan(slot)
     const el = this.elements[slot]

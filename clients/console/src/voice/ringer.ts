@@ -4,10 +4,10 @@ import { useVoice } from './store'
 const EVERY_MS = 3000
 
 /** Rings while the condition holds. */
-export function ringWhile(cause: () => boolean): void {
+export function ringWhile(condition: () => boolean): void {
   const voice = useVoice()
   let ringer: ReturnType<typeof setInterval> | undefined
-  watch(cause, (on) => {
+  watch(condition, (on) => {
     clearInterval(ringer)
     if (!on) return
     voice.tones.sound('ring')

@@ -23,7 +23,7 @@ export class MediaSession {
     this.sender = this.pc.getTransceivers()[0].sender
   }
 
-  /** The offer doesn't wait for this page's addresses: the server replies to where it hears from. */
+  /** Doesn't wait for ICE candidates: the server replies to the address that our packets come from. */
   async offer(): Promise<string> {
     const offer = await this.pc.createOffer()
     await this.pc.setLocalDescription({ type: 'offer', sdp: withOpusParameters(offer.sdp ?? '') })
@@ -43,6 +43,7 @@ export class MediaSession {
     return this.busy
   }
 
+  /** The totals at the previous call of `level`. */
   private heard = { energy: 0, duration: 0 }
   /** The level sent since the last call, from 0 to 1; undefined if the browser doesn't report it. */
   async level(): Promise<number | undefined> {

@@ -1,5 +1,5 @@
 /** How often the microphone's level is checked while the talk key is down. */
-const LOOK_MS = 250
+const POLL_MS = 250
 /** A working microphone exceeds this level even in a quiet room (-66 dBFS). */
 const QUIET = 0.0005
 /** How long silence is normal: after the key was pressed, and between sentences. */
@@ -23,10 +23,13 @@ export class Silence {
 }
 
 /** Watches the microphone until stopped, and reports when the warning starts and ends. */
-export function watchSilence(hear: () => Promise<Heard>, tell: (silent: boolean) => void): () => void {
+export function watchSilence(sample: () => Promise<Heard>, report: (silent: boolean) => void): () => void {
   const silence = new Silence(performance.now())
   let stopped = false
-  const look = async () => { const heard = await hear(); if (!stopped) tell(silence.look(heard, performance.now())) }
-  const timer = setInterval(() => void look(), LOOK_MS)
-  return () => { stopped = true; clearInterval(timer); tell(false) }
+  const poll = async () => {
+    const heard = await sample()
+    if (!stopped) report(silence.look(heard, performance.now()))
+  }
+  const timer = setInterval(() => void poll(), POLL_MS)
+  return () => { stopped = true; clearInterval(timer); report(false) }
 }

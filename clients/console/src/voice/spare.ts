@@ -1,7 +1,7 @@
 import type { MediaSession } from './session'
 
 /** Older sessions may have gathered the addresses of a network that is gone. */
-const FRESH_MS = 3000
+const MAX_AGE_MS = 3000
 
 /** A session with its offer, which takes some time to create. */
 export interface Offered { session: MediaSession; offer: Promise<string> }
@@ -22,7 +22,7 @@ export class Spare {
   take(): Offered {
     const kept = this.kept
     this.kept = undefined
-    if (kept && this.now() - kept.made < FRESH_MS) return kept
+    if (kept && this.now() - kept.made < MAX_AGE_MS) return kept
     kept?.session.close()
     return this.make()
   }

@@ -32,6 +32,7 @@ export const useVoice = defineStore('voice', () => {
   const absent = ref(false)
   const mic = ref<MicState>('unknown')
   const autoplayBlocked = ref(false)
+  /** The label of an audio device that has disappeared, or ''. */
   const unplugged = ref('')
   const outputs = ref<MediaDeviceInfo[]>([])
   const inputs = ref<MediaDeviceInfo[]>([])
@@ -54,9 +55,10 @@ export const useVoice = defineStore('voice', () => {
   }))
   let track: MediaStreamTrack | undefined
   let onAir = false
-  let lost: (cause: string) => void = () => undefined
+  let reportLoss: (cause: string) => void = () => undefined
 
   const secure = window.isSecureContext && !!navigator.mediaDevices
+  /** true, or the reason why the user can't talk. */
   const canTalk = computed<true | string>(() => {
     if (!link.up) return 'link_lost'
     if (mic.value !== 'ready') return 'mic_' + mic.value
@@ -73,7 +75,7 @@ export const useVoice = defineStore('voice', () => {
     }
     try {
       const fresh = (await navigator.mediaDevices.getUserMedia({ audio })).getAudioTracks()[0]
-      fresh.onended = () => { mic.value = 'lost'; void session?.air(null); lost('mic_lost') }
+      fresh.onended = () => { mic.value = 'lost'; void session?.air(null); reportLoss('mic_lost') }
       track = fresh
       mic.value = 'ready'
       unplugged.value = ''
@@ -83,10 +85,10 @@ export const useVoice = defineStore('voice', () => {
       const name = (err as DOMException).name
       mic.value = name === 'NotFoundError' || name === 'OverconstrainedError' ? 'missing' : name === 'NotReadableError' ? 'busy' : 'denied'
     }
-    await devices()
+    await refreshDevices()
   }
 
-  async function devices(): Promise<void> {
+  async function refreshDevices(): Promise<void> {
     if (!secure) return
     const list = await navigator.mediaDevices.enumerateDevices()
     const gone = (before: MediaDeviceInfo[], kind: string) =>
@@ -106,36 +108,37 @@ export const useVoice = defineStore('voice', () => {
     void session?.air(on && track ? track : null)
     stopWatching()
     stopWatching = on
-      ? watchSilence(async () => ({ muted: !!track?.muted, level: byKey ? await session?.level().catch(() => undefined) : undefined }), tellSilent)
+      ? watchSilence(async () => ({ muted: !!track?.muted, level: byKey ? await session?.level().catch(() => undefined) : undefined }), setSilent)
       : () => undefined
   }
-  function tellSilent(now: boolean): void {
-    if (now && !silent.value) tones.sound('nobody')
-    silent.value = now
+  function setSilent(isSilent: boolean): void {
+    if (isSilent && !silent.value) tones.sound('nobody')
+    silent.value = isSilent
   }
 
-  const again = new Again(() => { if (session && link.up && !connected.value) void negotiate() })
+  const reconnect = new Again(() => { if (session && link.up && !connected.value) void negotiate() })
 
   async function negotiate(): Promise<void> {
     if (typeof RTCPeerConnection === 'undefined') return
-    again.stop()
+    reconnect.stop()
     session?.close()
     connected.value = false
     clearSlots()
-    const { session: mine, offer } = spare.take()
-    session = mine
+    const { session: created, offer } = spare.take()
+    session = created
     try {
       const reply = await link.ask('offer', { sdp: await offer, ...(packet.value ? { ptime: packet.value } : {}) })
-      if (session !== mine) return
-      await mine.answer(String(reply.sdp))
-      if (onAir && track) void mine.air(track)
-      if (!connected.value) again.after(CONNECT_MS)
-      whenBlind(mine.pc, () => { if (link.up) void negotiate() })
+      if (session !== created) return
+      await created.answer(String(reply.sdp))
+      if (onAir && track) void created.air(track)
+      if (!connected.value) reconnect.after(CONNECT_MS)
+      whenBlind(created.pc, () => { if (link.up) void negotiate() })
     } catch (err) {
-      if (session !== mine) return
-      if (packet.value && err instanceof WireError && err.fault === 'bad_request') packet.value = 0 // an older node knows the usual one only
+      if (session !== created) return
+      // An older node accepts only the usual packet time.
+      if (packet.value && err instanceof WireError && err.fault === 'bad_request') packet.value = 0
       absent.value = err instanceof WireError && err.reason === 'no_media_service'
-      if (!absent.value) again.after(REFUSED_MS) // a missing service doesn't appear by itself
+      if (!absent.value) reconnect.after(REFUSED_MS) // a missing service doesn't appear by itself
     }
     apply()
   }
@@ -143,28 +146,28 @@ export const useVoice = defineStore('voice', () => {
   function clearSlots(): void { slots.value = Array<Stream | null>(SLOTS).fill(null) }
   function apply(): void { player?.apply(route(slots.value, hearing, ducking.value)) }
 
-  function start(ear: (talk: Talk) => Hearing | undefined, onLost: (cause: string) => void): void {
-    hearing = ear
-    lost = onLost
+  function start(hearingOf: (talk: Talk) => Hearing | undefined, onLost: (cause: string) => void): void {
+    hearing = hearingOf
+    reportLoss = onLost
     void openMic()
-    if (secure) navigator.mediaDevices.ondevicechange = () => void devices()
+    if (secure) navigator.mediaDevices.ondevicechange = () => void refreshDevices()
     void applySinks()
   }
 
-  let there = false
-  link.on('greeted', () => { absent.value = false; again.done(); void negotiate() })
-  link.on('up', () => { there = true })
+  let linkWasUp = false
+  link.on('greeted', () => { absent.value = false; reconnect.done(); void negotiate() })
+  link.on('up', () => { linkWasUp = true })
   link.on('down', (m) => {
     connected.value = false
     clearSlots()
     apply()
-    if (there && m.reason !== 'stopped' && typeof RTCPeerConnection !== 'undefined') spare.prepare()
-    there = false // further failed attempts need no new offer
+    if (linkWasUp && m.reason !== 'stopped' && typeof RTCPeerConnection !== 'undefined') spare.prepare()
+    linkWasUp = false // further failed attempts need no new offer
   })
   link.on('media', (m) => {
     connected.value = m.connected === true
-    if (connected.value) { connectedAt.value = performance.now(); again.done() }
-    else { lost('media_down'); if (session) again.after(LOST_MS) }
+    if (connected.value) { connectedAt.value = performance.now(); reconnect.done() }
+    else { reportLoss('media_down'); if (session) reconnect.after(LOST_MS) }
   })
   link.on('slot', (m) => {
     const slot = Number(m.slot)
@@ -194,7 +197,7 @@ export const useVoice = defineStore('voice', () => {
 
   function stop(): void {
     air(false)
-    again.stop()
+    reconnect.stop()
     session?.close()
     session = undefined
     spare.drop()

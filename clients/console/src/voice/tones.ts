@@ -66,12 +66,13 @@ export class Tones {
 
   get blocked(): boolean { return this.context?.state === 'suspended' }
 
-  /** Signals use the same device as speech, also if the first one sounds later. */
+  /** Sets the output device, the same as for speech. It is remembered in case there is no audio context yet. */
   async setSink(id: string): Promise<void> {
     this.sink = id
     await this.aim()
   }
 
+  /** Applies the chosen output device to the audio context. */
   private async aim(): Promise<void> {
     const ctx: (AudioContext & { setSinkId?: (id: string) => Promise<void> }) | undefined = this.context
     await ctx?.setSinkId?.(this.sink).catch(() => undefined)
@@ -120,13 +121,14 @@ export class Tones {
     return this.second.node
   }
 
+  /** Returns the audio context, after creating or resuming it if necessary. */
   private ready(): AudioContext | undefined {
     if (typeof AudioContext === 'undefined') return undefined
     if (!this.context) {
       this.context = new AudioContext({ latencyHint: 'interactive' })
       if (this.sink) void this.aim()
     }
-    // Safari calls it interrupted after a telephone call or a locked screen.
+    // Not only 'suspended': Safari's state is 'interrupted' after a telephone call or a locked screen.
     if (this.context.state !== 'running') void this.context.resume().catch(() => undefined)
     return this.context
   }

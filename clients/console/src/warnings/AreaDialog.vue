@@ -15,24 +15,24 @@ const emit = defineEmits<{ close: [] }>()
 onUnmounted(usePlot().follow())
 const tools: Tool[] = ['polygon', 'circle']
 const tool = ref<Tool>('polygon')
-const begins = ref(true)
-const before = shallowRef<{ shapes: Shapes; begins: boolean }[]>([])
+const startsShape = ref(true)
+const undoStack = shallowRef<{ shapes: Shapes; begins: boolean }[]>([])
 const around = extent(area.value)
 
 function pick(at: Place): void {
   const { polygons, circles } = area.value
-  before.value = [...before.value, { shapes: { polygons, circles }, begins: begins.value }]
-  Object.assign(area.value, draw(area.value, tool.value, at, begins.value))
-  begins.value = false
+  undoStack.value = [...undoStack.value, { shapes: { polygons, circles }, begins: startsShape.value }]
+  Object.assign(area.value, draw(area.value, tool.value, at, startsShape.value))
+  startsShape.value = false
 }
 function undo(): void {
-  const last = before.value.at(-1)!
+  const last = undoStack.value.at(-1)!
   Object.assign(area.value, last.shapes)
-  ;[begins.value, before.value] = [last.begins, before.value.slice(0, -1)]
+  ;[startsShape.value, undoStack.value] = [last.begins, undoStack.value.slice(0, -1)]
 }
-function tidy(): void { if (before.value.length) Object.assign(area.value, finished(area.value)) }
-function choose(next: Tool): void { tidy(); [tool.value, begins.value] = [next, true] }
-function close(): void { tidy(); emit('close') }
+function finishShapes(): void { if (undoStack.value.length) Object.assign(area.value, finished(area.value)) }
+function choose(next: Tool): void { finishShapes(); [tool.value, startsShape.value] = [next, true] }
+function close(): void { finishShapes(); emit('close') }
 </script>
 
 <template>
@@ -42,7 +42,7 @@ function close(): void { tidy(); emit('close') }
         {{ $t(`warnings.draw.${t}`) }}
       </button>
       <span class="grow dim">{{ $t(`warnings.draw.${tool}_how`) }}</span>
-      <button :disabled="!before.length" @click="undo">{{ $t('warnings.draw.undo') }}</button>
+      <button :disabled="!undoStack.length" @click="undo">{{ $t('warnings.draw.undo') }}</button>
       <button class="primary" data-testid="draw-done" @click="close">{{ $t('warnings.draw.done') }}</button>
     </div>
     <PlotView v-slot="{ frame }" class="map" units="passive" :around="around" @pick="pick"><AreaShapes :frame="frame" :shapes="area" corners /></PlotView>

@@ -9,29 +9,29 @@ import { useWarnings } from './store'
 /** Chooses a warning's area: divisions by name or code, and shapes on the map. */
 const form = defineModel<Form>({ required: true })
 const warnings = useWarnings()
-const OFFERED = 40
+const MAX_OFFERED = 40
 const text = ref('')
 const drawing = ref(false)
 const typed = computed(() => readCodes(text.value))
-const shapes = computed(() => form.value.polygons.length + form.value.circles.length)
+const shapeCount = computed(() => form.value.polygons.length + form.value.circles.length)
 /** The divisions that match what is typed, or else those one level below the site's. */
 const offered = computed(() => {
   const known = [...warnings.divisions.keys()].filter((c) => !form.value.divisions.includes(c))
   const word = text.value.trim()
-  if (word) return known.filter((c) => warnings.nameOf(c).includes(word) || c.startsWith(word)).slice(0, OFFERED)
+  if (word) return known.filter((c) => warnings.nameOf(c).includes(word) || c.startsWith(word)).slice(0, MAX_OFFERED)
   const below = known.filter((c) => c !== warnings.own && contains(warnings.own, c))
   const top = below.reduce((least, c) => Math.min(least, levelOf(c)), Infinity)
-  return below.filter((c) => levelOf(c) === top).slice(0, OFFERED)
+  return below.filter((c) => levelOf(c) === top).slice(0, MAX_OFFERED)
 })
 function add(codes: string[]): void {
   form.value.divisions = [...new Set([...form.value.divisions, ...codes])]
   text.value = ''
 }
-/** Also on leaving the field: a code that is only typed would silently warn the whole district. */
-function take(): void { if (typed.value.codes.length && !typed.value.wrong.length) add(typed.value.codes) }
+/** Also runs when the field loses the focus: a code left unadded would silently warn the whole district. */
+function addTypedCodes(): void { if (typed.value.codes.length && !typed.value.wrong.length) add(typed.value.codes) }
 function enter(e: KeyboardEvent): void {
   if (e.isComposing) return
-  take()
+  addTypedCodes()
   if (text.value.trim() && offered.value.length === 1) add(offered.value)
 }
 </script>
@@ -40,20 +40,22 @@ function enter(e: KeyboardEvent): void {
   <div class="field">
     <span>{{ $t('warnings.form.area') }}</span>
     <div class="row chosen">
-      <span v-if="!form.divisions.length && !shapes" class="chip on">{{ $t('warnings.form.whole') }} {{ warnings.own && warnings.nameOf(warnings.own) }}</span>
+      <span
+        v-if="!form.divisions.length && !shapeCount" class="chip on"
+      >{{ $t('warnings.form.whole') }} {{ warnings.own && warnings.nameOf(warnings.own) }}</span>
       <button
         v-for="c in form.divisions" :key="c" class="small on" :title="$t('ui.remove')" @click="form.divisions = form.divisions.filter((x) => x !== c)"
       >
         {{ warnings.nameOf(c) }} ✕
       </button>
-      <button v-if="shapes" class="small on" :title="$t('ui.remove')" @click="form.polygons = []; form.circles = []">
-        {{ $t('warnings.form.shapes', { n: shapes }) }} ✕
+      <button v-if="shapeCount" class="small on" :title="$t('ui.remove')" @click="form.polygons = []; form.circles = []">
+        {{ $t('warnings.form.shapes', { n: shapeCount }) }} ✕
       </button>
     </div>
     <div class="row">
       <input
         v-model="text" class="grow" :placeholder="$t('warnings.form.find_area')" :aria-label="$t('warnings.form.find_area')" data-testid="area-find"
-        @keydown.enter.prevent="enter" @blur="offered.length || take()"
+        @keydown.enter.prevent="enter" @blur="offered.length || addTypedCodes()"
       />
       <button data-testid="area-draw" @click="drawing = true">{{ $t('warnings.form.draw') }}</button>
     </div>

@@ -16,26 +16,27 @@ import { meansOf, resultOf, word } from './words'
 
 /** One list of the call board. */
 const props = defineProps<{ notice: Notice; list: keyof typeof board }>()
+/** takes: the dispatcher takes over calling this person. */
 const emit = defineEmits<{ open: [person: Recipient, takes: boolean] }>()
 const [warnings, record, session] = [useWarnings(), useRecord(), useSession()]
-const { page, failed, number, back, forward } = useRecipients(props.notice.id, () => board[props.list], 30)
-/** The server counts only some of the lists. */
+const { page, failed, number: pageNumber, back, forward } = useRecipients(props.notice.id, () => board[props.list], 30)
+/** The heading's count. Beyond one page of 30 it is a lower bound, unless the server counts this very list. */
 const count = computed(() => {
   if (!page.value) return ''
-  if (!page.value.next && number.value === 1) return page.value.rows.length
+  if (!page.value.next && pageNumber.value === 1) return page.value.rows.length
   const tally = warnings.tallyOf(props.notice.id)
   return props.list === 'overdue' ? tally.overdue : `${props.list === 'confirmed' ? Math.max(tally.confirmed, 30) : 30}+`
 })
 const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').pop()
 const deleted = (r: Recipient) => record.loaded && r.site === session.site?.number && !record.units.has(r.unit)
-const acts = (r: Recipient) => warnings.writes && r.site === session.site?.number && !settled(r)
+const canActOn = (r: Recipient) => warnings.writes && r.site === session.site?.number && !settled(r)
 </script>
 
 <template>
   <section class="panel col list" :class="[list, { filled: page?.rows.length }]" :data-testid="`board-${list}`">
     <h3 class="row"><span class="grow">{{ $t(`warnings.board.${list}`) }}</span><b>{{ count }}</b></h3>
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
-    <div :key="number" class="scroll col cards">
+    <div :key="pageNumber" class="scroll col cards">
       <article v-for="r in page?.rows" :key="keyOf(r)" :data-testid="`board-${r.unit}`">
         <p>
           <button class="plain name" @click="emit('open', r, false)">{{ r.name }}</button>
@@ -64,7 +65,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
           <span v-if="r.deputy" class="dim">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }}</span>
           <span v-if="r.why === 'deputy' && !r.stand_in" class="dim">{{ $t('warnings.why.deputy') }}</span>
         </p>
-        <div v-if="acts(r)" class="row buttons">
+        <div v-if="canActOn(r)" class="row buttons">
           <button v-if="!r.taken" class="small grow" data-testid="board-take" @click="emit('open', r, true)">
             <Icon name="phone" /> {{ $t(r.calling ? 'warnings.board.take' : 'warnings.board.dial') }}
           </button>
@@ -75,7 +76,7 @@ const acts = (r: Recipient) => warnings.writes && r.site === session.site?.numbe
         </small>
       </article>
     </div>
-    <PageTurner :number="number" :more="!!page?.next" @back="back" @forward="forward" />
+    <PageTurner :number="pageNumber" :more="!!page?.next" @back="back" @forward="forward" />
   </section>
 </template>
 

@@ -16,15 +16,18 @@ import { useWarnings } from './store'
 const warnings = useWarnings()
 const dialog = ref<'list' | 'rules'>()
 const opened = shallowRef<{ notice: Notice; person: Recipient; takes: boolean }>()
-const calls = (n: Notice) => { const t = warnings.tallyOf(n.id); return n.kind === 'call_list' || t.must_confirm + t.to_call > 0 }
-const boards = computed(() => warnings.open.filter(calls))
+const involvesCalls = (n: Notice) => {
+  const tally = warnings.tallyOf(n.id)
+  return n.kind === 'call_list' || tally.must_confirm + tally.to_call > 0
+}
+const boards = computed(() => warnings.open.filter(involvesCalls))
 const shown = computed(() => boards.value.find((n) => n.id === warnings.chosen))
-// The board opens where somebody is overdue, and then stays with its notice.
+// Start with a notice that has somebody overdue, and don't switch away from it automatically.
 const first = () => boards.value.find((n) => warnings.tallyOf(n.id).overdue) ?? boards.value[0]
 watch(() => shown.value ?? first(), (n) => { if (n) warnings.chosen = n.id }, { immediate: true })
 onMounted(warnings.readPlaces)
 const open = (person: Recipient, takes: boolean) => { opened.value = { notice: shown.value!, person, takes } }
-const times = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
+const ruleDurations = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
 </script>
 
 <template>
@@ -58,11 +61,11 @@ const times = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
     <CallListDialog v-if="dialog === 'list'" @close="dialog = undefined" />
     <Modal v-if="dialog === 'rules' && shown" wide :title="$t('warnings.rules.title')" @close="dialog = undefined">
       <table>
-        <thead><tr><th v-for="h in ['name', 'goal', ...times, 'rounds']" :key="h">{{ $t(`warnings.rules.${h}`) }}</th></tr></thead>
+        <thead><tr><th v-for="h in ['name', 'goal', ...ruleDurations, 'rounds']" :key="h">{{ $t(`warnings.rules.${h}`) }}</th></tr></thead>
         <tbody>
           <tr v-for="(r, i) in shown.rules" :key="i">
             <td>{{ r.name }}</td><td>{{ $t(r.confirm ? 'warnings.step.confirmed' : 'warnings.step.delivered') }}</td>
-            <td v-for="t in times" :key="t">{{ t === 'overdue_s' && !r[t] ? '–' : span(r[t] * 1000) }}</td><td>{{ r.rounds }}</td>
+            <td v-for="t in ruleDurations" :key="t">{{ t === 'overdue_s' && !r[t] ? '–' : span(r[t] * 1000) }}</td><td>{{ r.rounds }}</td>
           </tr>
         </tbody>
       </table>

@@ -12,20 +12,20 @@ import { audienceOf } from './form'
 import { useWarnings } from './store'
 import VoiceField from './VoiceField.vue'
 
-/** Calls people until they confirm something that is no warning. */
+/** Starts a call list: people are called until they confirm a message that isn't a warning. */
 const emit = defineEmits<{ close: [] }>()
 const [warnings, session] = [useWarnings(), useSession()]
-const said = reactive({ title: '', text: '', actual: false, recording: undefined as Attachment | undefined })
+const content = reactive({ title: '', text: '', actual: false, recording: undefined as Attachment | undefined })
 const whom = ref<Whom>({ reach: 'named', duties: '', units: [], groups: [], announce: [] })
 const busy = ref(false)
-const nobody = computed(() => whom.value.reach === 'named' && !whom.value.units.length && !whom.value.groups.length)
-let key = newID()
+const noRecipients = computed(() => whom.value.reach === 'named' && !whom.value.units.length && !whom.value.groups.length)
+let idempotencyKey = newID()
 
 async function start(): Promise<void> {
   busy.value = true
   await attempt(async () => {
-    const n = await post<NoticeInfo>('/call-lists', { ...said, audience: audienceOf(whom.value) }, key).catch((err: unknown) => {
-      if (err instanceof WireError && !err.transient) key = newID() // a refused ID is used up
+    const n = await post<NoticeInfo>('/call-lists', { ...content, audience: audienceOf(whom.value) }, idempotencyKey).catch((err: unknown) => {
+      if (err instanceof WireError && !err.transient) idempotencyKey = newID() // a refused ID is used up
       throw err
     })
     warnings.take(n)
@@ -41,16 +41,16 @@ async function start(): Promise<void> {
     <form id="call-list" class="form two" @submit.prevent="start">
       <div class="col">
         <label class="field"><span>{{ $t('warnings.list.title') }}</span>
-          <input v-model="said.title" required maxlength="100" data-testid="list-title" />
+          <input v-model="content.title" required maxlength="100" data-testid="list-title" />
         </label>
-        <label class="field"><span>{{ $t('warnings.list.text') }}</span><textarea v-model="said.text" rows="3" maxlength="300"></textarea></label>
-        <VoiceField v-model="said.recording" v-model:busy="busy" />
-        <label v-if="session.site?.exercise" class="inline"><input v-model="said.actual" type="checkbox" />{{ $t('warnings.form.actual') }}</label>
+        <label class="field"><span>{{ $t('warnings.list.text') }}</span><textarea v-model="content.text" rows="3" maxlength="300"></textarea></label>
+        <VoiceField v-model="content.recording" v-model:busy="busy" />
+        <label v-if="session.site?.exercise" class="inline"><input v-model="content.actual" type="checkbox" />{{ $t('warnings.form.actual') }}</label>
       </div>
       <div class="col"><AudienceFields v-model="whom" call-list /></div>
     </form>
     <template #actions>
-      <button class="primary" form="call-list" :disabled="busy || nobody" data-testid="list-start">{{ $t('warnings.list.start') }}</button>
+      <button class="primary" form="call-list" :disabled="busy || noRecipients" data-testid="list-start">{{ $t('warnings.list.start') }}</button>
     </template>
   </Modal>
 </template>

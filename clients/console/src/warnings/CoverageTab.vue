@@ -29,19 +29,23 @@ const { value: answer, failed } = useReading<List<Tally & { division: string }>>
   `/notices/${props.notice.id}/places` + query({ level: levels[level.value], division: trail.value.at(-1) }))
 const places = computed(() => (answer.value?.items ?? []).map((p) => ({ ...p, name: p.division && warnings.nameOf(p.division) })).sort(worstFirst))
 /** People whose division is larger than the places shown have a row, but no spot on the map. */
-const fine = (code: string) => levelOf(code) === level.value
-const opens = (code: string) => fine(code) && level.value < levels.length - 1
+const isAtLevel = (code: string) => levelOf(code) === level.value
+const canDrillDown = (code: string) => isAtLevel(code) && level.value < levels.length - 1
 
-/** A place is where the map's drawings name it, or else in the middle of its people's positions. */
-const named = shallowRef<Record<string, Place>>({})
+/** A place is marked where the map's drawings have its name, or else at the centre of its people's locations. */
+const locationByName = shallowRef<Record<string, Place>>({})
 watch([() => places.value.map((p) => p.name).sort().join(), () => plot.drawings.size], async () => {
-  if (plot.drawings.size) named.value = await plot.work<Record<string, Place>>({ do: 'find', names: places.value.map((p) => p.name) }).catch(() => ({}))
+  if (plot.drawings.size) {
+    locationByName.value = await plot
+      .work<Record<string, Place>>({ do: 'find', names: places.value.map((p) => p.name) })
+      .catch(() => ({}))
+  }
 })
 const located = computed(() => places.value.flatMap((p) => {
-  const at = named.value[p.name] ?? warnings.divisions.get(p.division)?.centre
-  return at && fine(p.division) ? [{ ...p, at }] : []
+  const at = locationByName.value[p.name] ?? warnings.divisions.get(p.division)?.centre
+  return at && isAtLevel(p.division) ? [{ ...p, at }] : []
 }))
-const unlocated = computed(() => places.value.filter((p) => fine(p.division)).length - located.value.length)
+const unlocated = computed(() => places.value.filter((p) => isAtLevel(p.division)).length - located.value.length)
 const shapes = computed(() => areaOf(props.notice))
 const around = computed(() => [...located.value.map((p) => p.at), ...extent(shapes.value)])
 </script>
@@ -61,13 +65,13 @@ const around = computed(() => [...located.value.map((p) => p.at), ...extent(shap
         <tbody>
           <tr v-for="p in places" :key="p.division">
             <td>
-              <button v-if="opens(p.division)" class="plain name" @click="trail.push(p.division)">{{ p.name }} ›</button>
-              <template v-else-if="p.name">{{ p.name }}{{ fine(p.division) ? '' : $t('warnings.undivided') }}</template>
+              <button v-if="canDrillDown(p.division)" class="plain name" @click="trail.push(p.division)">{{ p.name }} ›</button>
+              <template v-else-if="p.name">{{ p.name }}{{ isAtLevel(p.division) ? '' : $t('warnings.undivided') }}</template>
               <template v-else>{{ $t('warnings.no_place') }}</template>
             </td>
             <td><b :class="condition(p)">{{ marks[condition(p)] }} {{ percent(p) }}%</b> <small class="dim">{{ p.delivered }}/{{ p.listed }}</small></td>
             <td>{{ p.to_call }} <b v-if="p.overdue" class="bad">{{ $t('warnings.overdue', { n: p.overdue }) }}</b></td>
-            <td><button v-if="fine(p.division)" class="small" @click="emit('list', p.division)">{{ $t('ui.show') }}</button></td>
+            <td><button v-if="isAtLevel(p.division)" class="small" @click="emit('list', p.division)">{{ $t('ui.show') }}</button></td>
           </tr>
         </tbody>
       </table>

@@ -6,8 +6,8 @@ import { release, source } from '../wire/http'
 /** Plays a notice's recording. */
 const props = defineProps<{ hash: string }>()
 const url = ref<string>()
-watch(() => props.hash, (hash, _, replaced) => {
-  replaced(() => release(url.value))
+watch(() => props.hash, (hash, _, onCleanup) => {
+  onCleanup(() => release(url.value))
   void attempt(async () => { url.value = await source(`/files/${hash}?type=audio/wav`) })
 }, { immediate: true })
 </script>

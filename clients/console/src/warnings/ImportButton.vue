@@ -8,43 +8,43 @@ import { WireError, send } from '../wire/http'
 import type { ImportedWarning, List } from '../wire/types'
 import { useWarnings } from './store'
 
-/** Hands in a CAP file. Its warnings are distributed at once, so the dispatcher first sees what they say. */
+/** Imports a CAP file. Its warnings are distributed at once, so the dispatcher first sees what they say. */
 const warnings = useWarnings()
 const { t } = useI18n()
 const field = ref<HTMLInputElement>()
 const busy = ref(false)
-const MOST = 32 << 20
-const WITHIN_MS = 120000
-const NAMED = 5
+const MAX_FILE_BYTES = 32 << 20
+const TIMEOUT_MS = 120000
+const MAX_LISTED = 5
 
-async function hand(file: File, path: string): Promise<ImportedWarning[]> {
-  if (file.size > MOST) throw new WireError('bad_request', 'warning_too_large')
-  const res = await send('POST', path, file, { 'Content-Type': 'application/octet-stream' }, WITHIN_MS)
+async function upload(file: File, path: string): Promise<ImportedWarning[]> {
+  if (file.size > MAX_FILE_BYTES) throw new WireError('bad_request', 'warning_too_large')
+  const res = await send('POST', path, file, { 'Content-Type': 'application/octet-stream' }, TIMEOUT_MS)
   return ((await res.json()) as List<ImportedWarning>).items
 }
 function report(list: ImportedWarning[]): void {
-  for (const m of list.slice(0, NAMED)) {
+  for (const m of list.slice(0, MAX_LISTED)) {
     if (m.result === 'refused') toast(`${m.identifier ?? ''} ${explain(new WireError('bad_request', m.reason!, m.detail))}`, 'error')
     else if (m.result !== 'taken') toast(t(`warnings.import.${m.result}`))
   }
 }
-async function bring(file: File): Promise<void> {
-  let list = await hand(file, '/warnings/import?check=1')
+async function importFile(file: File): Promise<void> {
+  let list = await upload(file, '/warnings/import?check=1')
   const fresh = list.filter((m) => m.result === 'taken')
   if (fresh.length) {
-    const titles = fresh.slice(0, NAMED).map((m) => m.title).join('\n')
+    const titles = fresh.slice(0, MAX_LISTED).map((m) => m.title).join('\n')
     if (!await ask(t('warnings.import.ask', { n: fresh.length, titles }), t('warnings.import.yes'), true)) return
-    list = await hand(file, '/warnings/import')
+    list = await upload(file, '/warnings/import')
   }
   report([...list].sort((a, b) => Number(b.result === 'refused') - Number(a.result === 'refused')))
   const id = list.find((m) => m.id)?.id
   if (id) await warnings.show(id)
 }
-async function chosen(): Promise<void> {
+async function onFileChosen(): Promise<void> {
   const file = field.value!.files?.[0]
   if (!file) return
   busy.value = true
-  await attempt(() => bring(file))
+  await attempt(() => importFile(file))
   busy.value = false
   if (field.value) field.value.value = ''
 }
@@ -52,5 +52,5 @@ async function chosen(): Promise<void> {
 
 <template>
   <button :disabled="busy" :title="$t('warnings.import.hint')" @click="field!.click()">{{ $t('warnings.import.open') }}</button>
-  <input ref="field" type="file" accept=".xml,.cap,.zip" hidden data-testid="warning-file" @change="chosen" />
+  <input ref="field" type="file" accept=".xml,.cap,.zip" hidden data-testid="warning-file" @change="onFileChosen" />
 </template>

@@ -21,7 +21,7 @@ const ends = ref('')
 const note = ref('')
 const busy = ref(false)
 const HOURS = [1, 3, 6, 12, 24]
-const after = (hours: number): string => toField(Math.max(endOf(props.notice), now.value) + hours * 3600e3)
+const extendedBy = (hours: number): string => toField(Math.max(endOf(props.notice), now.value) + hours * 3600e3)
 const body = computed(() => (dialog.value === 'extend' ? { ends: fromField(ends.value) } : { note: note.value }))
 
 /** A second request can't warn twice: the server refuses to replace a warning again. */
@@ -44,7 +44,7 @@ async function stop(): Promise<void> {
   <div class="row">
     <template v-if="changeable(notice)">
       <button data-testid="warning-update" @click="warnings.form = updating(notice, now); warnings.show(notice.id)">{{ $t('warnings.kind.update') }}</button>
-      <button v-if="endOf(notice)" data-testid="warning-extend" @click="ends = after(3); dialog = 'extend'">{{ $t('warnings.extend') }}</button>
+      <button v-if="endOf(notice)" data-testid="warning-extend" @click="ends = extendedBy(3); dialog = 'extend'">{{ $t('warnings.extend') }}</button>
       <button class="danger" data-testid="warning-cancel" @click="dialog = 'cancel'">{{ $t('warnings.cancel') }}</button>
     </template>
     <button v-if="!notice.cause" class="plain dim" data-testid="notice-stop" @click="stop">{{ $t('warnings.stop') }}</button>
@@ -53,7 +53,7 @@ async function stop(): Promise<void> {
         <template v-if="dialog === 'extend'">
           <p>{{ $t('warnings.until', { at: minute(endOf(notice)) }) }}</p>
           <div class="row">
-            <button v-for="h in HOURS" :key="h" type="button" :class="{ on: ends === after(h) }" @click="ends = after(h)">
+            <button v-for="h in HOURS" :key="h" type="button" :class="{ on: ends === extendedBy(h) }" @click="ends = extendedBy(h)">
               {{ $t('warnings.more_hours', { n: h }) }}
             </button>
           </div>

@@ -25,47 +25,47 @@ const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.n
 const unreachable: Filter = { state: 'unreachable', only: (r) => !withheld(r) }
 const { page } = useRecipients(props.notice.id, () => unreachable, 50)
 
-/** Events can lag behind the answer. The sites must not show green alone while their people are left out. */
+/** Uses the fuller tally. Events can lag, and the panel would then show delivered sites without their people. */
 const tally = computed(() => {
-  const [heard, read] = [warnings.tallyOf(props.notice.id), info.value?.tally]
-  return read && read.listed > heard.listed ? read : heard
+  const [fromEvents, fetched] = [warnings.tallyOf(props.notice.id), info.value?.tally]
+  return fetched && fetched.listed > fromEvents.listed ? fetched : fromEvents
 })
-const unlisted = computed(() => !!info.value && !info.value.listed && !info.value.watched)
+const listMissing = computed(() => !!info.value && !info.value.listed && !info.value.watched)
 /** Our own people come first, and among them those who must confirm. */
 const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
 const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
-const silent = computed(() => info.value?.silent ?? [])
-const uncounted = computed(() => silent.value.filter((s) => !endedThere(s)).length)
+const silentSites = computed(() => info.value?.silent ?? [])
+const uncounted = computed(() => silentSites.value.filter((s) => !endedThere(s)).length)
 const outlets = computed(() => info.value?.outlets ?? [])
-const inTime = (site: number) => site !== session.site?.number && !silent.value.some((s) => s.site === site)
+const isRespondingSite = (site: number) => site !== session.site?.number && !silentSites.value.some((s) => s.site === site)
 const sites = computed(() => [
-  ...(info.value?.sites ?? []).filter((s) => inTime(s.site)).map(() => 'delivered' as const),
-  ...silent.value.map(stateOfSite),
+  ...(info.value?.sites ?? []).filter((s) => isRespondingSite(s.site)).map(() => 'delivered' as const),
+  ...silentSites.value.map(stateOfSite),
 ])
-const unreachedSites = computed(() => silent.value.filter((s) => s.reason).map(unreachedSite))
+const unreachedSites = computed(() => silentSites.value.filter((s) => s.reason).map(unreachedSite))
 const foreign = computed(() => (info.value?.foreign ?? []).map(foreignMember))
 const stalled = computed(() => info.value?.stalled ?? [])
 const everybody = computed(() => {
   const listed = deliveryOf(tally.value, stalled.value)
   return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
 })
-const nameless = computed(() =>
+const unlistedSites = computed(() =>
   (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))
 const unreachedPeople = computed(() => [
-  ...foreign.value, ...nameless.value.map(unlistedSite), ...stalled.value.map(stalledSite),
+  ...foreign.value, ...unlistedSites.value.map(unlistedSite), ...stalled.value.map(stalledSite),
   ...people.value.map((r) => unreachedPerson(r, props.notice.id)),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const newer = computed(() => info.value?.newer?.[0])
 /** The usual advice is to pass a notice on, which may be fatal for an all-clear that a newer warning has overtaken. */
-const advised = (lines: UnreachedLine[]) =>
+const withAdvice = (lines: UnreachedLine[]) =>
   (newer.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
-/** A mobile that is off or has no network gives no delivery report, and no refusal either. */
+/** The wait for SMS delivery reports. A mobile that is off or has no network causes neither report nor refusal. */
 const REPORT_WITHIN_MS = 45_000
 const reportsDue = computed(() =>
   !props.notice.cause && !lifts(props.notice) && now.value - props.notice.at > REPORT_WITHIN_MS)
-const unchecked = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
-const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
+const uncheckedGateways = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
+const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>
 
 <template>
@@ -75,29 +75,29 @@ const ours = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.k
       <b>{{ $t('warnings.overtaken') }}</b>
       <button class="small" @click="attempt(() => warnings.show(newer!))">{{ $t('warnings.show_newer') }}</button>
     </p>
-    <p v-if="unlisted" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">
+    <p v-if="listMissing" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">
       {{ $t(info?.cause ? 'warnings.never_listed' : 'warnings.listing') }}
     </p>
     <section v-if="sites.length" data-testid="delivery-sites">
       <h3>{{ $t('warnings.part.sites') }}</h3>
-      <DeliverySummary :tally="tallyOf(sites)" :unreached="advised(unreachedSites)" />
+      <DeliverySummary :tally="tallyOf(sites)" :unreached="withAdvice(unreachedSites)" />
     </section>
     <section v-if="outlets.length" data-testid="delivery-outlets">
       <h3>{{ $t('warnings.part.outlets') }}</h3>
-      <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="advised(unreachedOutlets)" />
+      <DeliverySummary :tally="tallyOf(outlets.map(stateOfOutlet))" :unreached="withAdvice(unreachedOutlets)" />
     </section>
     <section v-if="tally.listed || foreign.length" data-testid="delivery-people">
       <h3>{{ $t('warnings.tab.people') }}</h3>
-      <DeliverySummary :tally="everybody" :unreached="advised(unreachedPeople)" :needs-confirmation="tally.to_call > 0">
+      <DeliverySummary :tally="everybody" :unreached="withAdvice(unreachedPeople)" :needs-confirmation="tally.to_call > 0">
         <template #action="{ who }">
-          <button v-if="warnings.writes && ours(who)" class="small" @click="emit('open', ours(who)!)">
+          <button v-if="warnings.writes && ownRecipient(who)" class="small" @click="emit('open', ownRecipient(who)!)">
             {{ $t('warnings.contact') }}
           </button>
         </template>
       </DeliverySummary>
       <UnreportedLine v-if="reportsDue && everybody.sent" :notice="notice.id" :count="everybody.sent" />
-      <b v-if="unchecked.length && everybody.sent" class="warn" data-testid="texts-unchecked">
-        {{ $t('warnings.unchecked', { names: unchecked.join('、') }) }}
+      <b v-if="uncheckedGateways.length && everybody.sent" class="warn" data-testid="texts-unchecked">
+        {{ $t('warnings.unchecked', { names: uncheckedGateways.join('、') }) }}
       </b>
       <b v-if="tally.withheld" class="dim">{{ $t('warnings.withheld', { n: tally.withheld }) }}</b>
       <b v-if="uncounted" class="warn">{{ $t('warnings.without_silent', { n: uncounted }) }}</b>

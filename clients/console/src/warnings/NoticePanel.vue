@@ -21,11 +21,11 @@ const props = defineProps<{ notice: Notice }>()
 const warnings = useWarnings()
 const tally = computed(() => warnings.tallyOf(props.notice.id))
 const tabs = ['people', 'places', 'spread', 'text'] as const
-// Somebody else's warning is read first.
+// A warning that was written elsewhere opens on its text.
 const tab = ref<(typeof tabs)[number]>(props.notice.source || props.notice.orphan ? 'text' : 'people')
 const filter = ref<Filter>({ state: '' })
 const person = shallowRef<Recipient>()
-function list(f: Filter): void { [filter.value, tab.value] = [f, 'people'] }
+function showPeople(f: Filter): void { [filter.value, tab.value] = [f, 'people'] }
 </script>
 
 <template>
@@ -59,7 +59,7 @@ function list(f: Filter): void { [filter.value, tab.value] = [f, 'people'] }
       </button>
     </div>
     <PeopleTab v-if="tab === 'people'" v-model="filter" :notice="notice" />
-    <CoverageTab v-else-if="tab === 'places'" :notice="notice" @list="list({ state: '', division: $event })" />
+    <CoverageTab v-else-if="tab === 'places'" :notice="notice" @list="showPeople({ state: '', division: $event })" />
     <SpreadTab v-else-if="tab === 'spread'" :notice="notice" />
     <NoticeText v-else :notice="notice" />
     <PersonDialog v-if="person" :notice="notice" :person="person" @close="person = undefined" />

@@ -12,10 +12,10 @@ import { minute } from './words'
 /** All that a notice says, and where it came from. */
 defineProps<{ notice: Notice }>()
 const warnings = useWarnings()
-const NAMED = 60
+const MAX_PLACES = 60
 function placesOf(p: WarningPart): string {
   const names = [...new Set([...textOf(p).places ?? [], ...(p.area ?? []).flatMap((z) => z.divisions ?? []).map(warnings.nameOf)])]
-  return names.slice(0, NAMED).join('、') + (names.length > NAMED ? '…' : '')
+  return names.slice(0, MAX_PLACES).join('、') + (names.length > MAX_PLACES ? '…' : '')
 }
 const wording = (p: WarningPart, means: string) => textOf(p).wordings?.find((w) => w.means === means)?.text
 const rows = (p: WarningPart) => Object.entries({

@@ -9,29 +9,29 @@ import RealMark from '../plans/RealMark.vue'
 
 /** Covers the page with the user's own notice until it is confirmed. Alerts, calls and the talk key stay usable. */
 const mine = useMine()
-const n = computed(() => mine.open[0])
-// An open page proves nothing at night, and "read" delays the telephone call. Somebody must be at the desk.
-const look = () => { if (n.value) mine.tell(n.value, 'read') }
-useEvent('pointermove', look)
-useEvent('keydown', look)
+const notice = computed(() => mine.open[0])
+// Report "read" only on user input: it delays the telephone call, and an open page may be unattended at night.
+const markRead = () => { if (notice.value) mine.tell(notice.value, 'read') }
+useEvent('pointermove', markRead)
+useEvent('keydown', markRead)
 </script>
 
 <template>
-  <section v-if="n" :key="n.id" class="own" :class="tint(n)" role="alertdialog" :aria-label="n.title" data-testid="own-warning">
+  <section v-if="notice" :key="notice.id" class="own" :class="tint(notice)" role="alertdialog" :aria-label="notice.title" data-testid="own-warning">
     <p class="row kind">
-      <b v-if="n.exercise" class="drill">{{ $t('warnings.exercise') }}</b>
-      <RealMark :mark="n.exercise" />
-      <b>{{ $t(`warnings.own.${n.kind}`) }}</b>
-      <EndExercise v-if="!n.exercise" data-testid="own-end-exercise" />
+      <b v-if="notice.exercise" class="drill">{{ $t('warnings.exercise') }}</b>
+      <RealMark :mark="notice.exercise" />
+      <b>{{ $t(`warnings.own.${notice.kind}`) }}</b>
+      <EndExercise v-if="!notice.exercise" data-testid="own-end-exercise" />
       <span v-if="mine.open.length > 1">{{ $t('warnings.own.more', { n: mine.open.length - 1 }) }}</span>
     </p>
     <div class="scroll said" tabindex="0">
-      <h2>{{ n.title }}</h2>
-      <p v-if="n.instruction" class="instruction">{{ n.instruction }}</p>
-      <p v-if="n.description">{{ n.description }}</p>
-      <p>{{ n.issuer }} {{ minute(n.at) }}<template v-if="n.ends"> · {{ $t('warnings.until', { at: minute(n.ends) }) }}</template></p>
+      <h2>{{ notice.title }}</h2>
+      <p v-if="notice.instruction" class="instruction">{{ notice.instruction }}</p>
+      <p v-if="notice.description">{{ notice.description }}</p>
+      <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ $t('warnings.until', { at: minute(notice.ends) }) }}</template></p>
     </div>
-    <button data-testid="own-confirm" @click="mine.tell(n, 'confirmed')">{{ $t(lifts(n) ? 'warnings.own.seen' : 'warnings.own.confirm') }}</button>
+    <button data-testid="own-confirm" @click="mine.tell(notice, 'confirmed')">{{ $t(lifts(notice) ? 'warnings.own.seen' : 'warnings.own.confirm') }}</button>
   </section>
 </template>
 

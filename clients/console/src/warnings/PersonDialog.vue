@@ -17,22 +17,28 @@ import { whoCalls } from './unreached'
 import { meansOf, resultOf, word } from './words'
 import RealMark from '../plans/RealMark.vue'
 
-/** One person's evidence. The dispatcher calls the person here and notes their word. takes: the call begins at once. */
+/**
+ * One person's evidence. The dispatcher calls the person here and records their spoken confirmation.
+ * takes: the call begins as soon as the dialog opens.
+ */
 const props = defineProps<{ notice: Notice; person: Recipient; takes?: boolean }>()
 const emit = defineEmits<{ close: [] }>()
 const [warnings, session, record, people, calls] = [useWarnings(), useSession(), useRecord(), usePeople(), useCalls()]
+/** The recipient, kept up to date by events. */
 const r = shallowRef(props.person)
-onUnmounted(warnings.follow((p) => { if (p.notice === props.notice.id) r.value = p.recipients?.find((x) => keyOf(x) === keyOf(r.value)) ?? r.value }))
+onUnmounted(warnings.follow((p) => {
+  if (p.notice === props.notice.id) r.value = p.recipients?.find((x) => keyOf(x) === keyOf(r.value)) ?? r.value
+}))
 const path = `/notices/${props.notice.id}/recipients/${props.person.unit}`
-const ours = props.person.site === session.site?.number
-const acts = computed(() => ours && warnings.writes && (!r.value.confirmed || !!r.value.stand_in?.open))
+const atOwnSite = props.person.site === session.site?.number
+const canAct = computed(() => atOwnSite && warnings.writes && (!r.value.confirmed || !!r.value.stand_in?.open))
 const note = ref('')
 const mobiles = ref<string[]>([])
 const phones = computed((): Placing[] => [...(people.rings(r.value.unit) ? [{ to: r.value.unit }] : []), ...mobiles.value.map((digits) => ({ digits }))])
 /** The dispatcher's own call. A call that is refused at once would otherwise leave no trace here. */
-const placed = ref('')
-const live = computed(() => calls.live.get(placed.value))
-const ended = computed(() => record.calls.get(placed.value))
+const callID = ref('')
+const liveCall = computed(() => calls.live.get(callID.value))
+const endedCall = computed(() => record.calls.get(callID.value))
 const steps = ['sent', 'delivered', 'read', 'confirmed'] as const
 
 /** Takes the person over, so that the system doesn't ring meanwhile. A call that is under way is connected here. */
@@ -43,9 +49,9 @@ async function call(to?: Placing): Promise<void> {
   }
   if (!to) return
   try {
-    placed.value = (await calls.place({ ...to, notice: props.notice.id })).id
+    callID.value = (await calls.place({ ...to, notice: props.notice.id })).id
   } catch (err) {
-    // Nobody is calling, so the person must not be shown as being called, and the system has to go on.
+    // The call failed: release the person, so that they aren't shown as being called and automatic calls resume.
     if (r.value.taken?.by === session.name) r.value = await post<Recipient>(`${path}/release`).catch(() => r.value)
     throw err
   }
@@ -54,7 +60,7 @@ async function finish(verb: 'confirm' | 'release'): Promise<void> {
   if (await attempt(() => post(`${path}/${verb}`, verb === 'confirm' ? { note: note.value } : {}))) emit('close')
 }
 onMounted(async () => {
-  if (ours) await attempt(async () => { mobiles.value = (await get<Contact>(`/contacts/${r.value.unit}`)).mobiles ?? [] })
+  if (atOwnSite) await attempt(async () => { mobiles.value = (await get<Contact>(`/contacts/${r.value.unit}`)).mobiles ?? [] })
   if (props.takes && (r.value.calling || phones.value.length)) await attempt(() => call(phones.value[0]))
 })
 </script>
@@ -66,21 +72,21 @@ onMounted(async () => {
         <RealMark :mark="notice.exercise" />
         {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}
       </p>
-      <p v-if="!ours" class="warn">{{ whoCalls(r, notice.id) }}</p>
+      <p v-if="!atOwnSite" class="warn">{{ whoCalls(r, notice.id) }}</p>
       <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
       <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>
-      <div v-if="acts" class="row">
+      <div v-if="canAct" class="row">
         <button v-for="p in phones" :key="p.digits ?? ''" type="button" @click="attempt(() => call(p))">
           <Icon name="phone" /> {{ p.digits ?? $t('people.call') }}
         </button>
         <b v-if="!phones.length" class="warn">{{ $t('warnings.board.no_phone') }}</b>
         <span v-if="r.taken" class="good">{{ $t('warnings.board.taken', { by: record.personOf(r.taken.by) }) }}</span>
       </div>
-      <b v-if="live" role="status">{{ $t(`calls.state.${live.state}`) }}</b>
-      <b v-else-if="ended" class="warn" role="status" data-testid="person-called">
-        {{ $t('warnings.board.call_ended', { result: resultOfCall(ended) }) }}
+      <b v-if="liveCall" role="status">{{ $t(`calls.state.${liveCall.state}`) }}</b>
+      <b v-else-if="endedCall" class="warn" role="status" data-testid="person-called">
+        {{ $t('warnings.board.call_ended', { result: resultOfCall(endedCall) }) }}
       </b>
-      <label v-if="acts" class="field"><span>{{ $t('warnings.board.note') }}</span><input v-model="note" maxlength="40" data-testid="person-note" /></label>
+      <label v-if="canAct" class="field"><span>{{ $t('warnings.board.note') }}</span><input v-model="note" maxlength="40" data-testid="person-note" /></label>
       <div class="history">
         <template v-for="s in steps" :key="s">
           <p v-if="r[s]">{{ stamp(r[s].at) }} <b>{{ $t(`warnings.step.${s}`) }}</b> {{ meansOf(r[s]) }} {{ r[s].note }}</p>
@@ -89,7 +95,7 @@ onMounted(async () => {
         <p v-if="r.deputy">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }} {{ r.covered ? $t('warnings.covered') : '' }}</p>
       </div>
     </form>
-    <template v-if="acts" #actions>
+    <template v-if="canAct" #actions>
       <button v-if="r.taken" data-testid="person-release" @click="finish('release')">{{ $t('warnings.board.release') }}</button>
       <button class="primary" form="person" data-testid="person-confirm">{{ $t('warnings.board.confirmed_by_word') }}</button>
     </template>

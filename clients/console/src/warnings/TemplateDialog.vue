@@ -13,7 +13,7 @@ import { word } from './words'
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const list = shallowRef<WarningTemplate[]>([])
-const hazard = ref('11B03')
+const hazard = ref('11B03') // rainstorm
 const colour = ref<string>('red')
 const hazards = computed(() => [...new Set(list.value.map((x) => x.hazard))])
 const stored = computed(() => list.value.find((x) => x.hazard === hazard.value && x.colour === colour.value))

@@ -6,28 +6,31 @@ import type { Texts } from './fields'
 import { textFields } from './fields'
 
 /** A warning's texts in all lengths. Each shows what the server would write, until the dispatcher changes it. */
-const own = defineModel<Partial<Texts>>({ required: true })
+const edited = defineModel<Partial<Texts>>({ required: true })
 const props = defineProps<{ preview?: WarningPreview }>()
-const written = computed((): Partial<Texts> => {
+const generated = computed((): Partial<Texts> => {
   const text = textOf(props.preview?.warning.parts?.[0])
   const wording = (means: string) => text.wordings?.find((w) => w.means === means)?.text
   return { ...text, short: wording('SMS') ?? props.preview?.short, spoken: wording('SPEAKER') ?? props.preview?.spoken }
 })
-const value = (f: keyof Texts): string => own.value[f] ?? written.value[f] ?? ''
+const value = (f: keyof Texts): string => edited.value[f] ?? generated.value[f] ?? ''
+/** The SMS or spoken text as it will really be sent, which may differ from the field. */
 const sent = (f: keyof Texts): string | undefined => (f === 'short' || f === 'spoken' ? props.preview?.[f] : undefined)
-function restore(f: keyof Texts): void { own.value = Object.fromEntries(Object.entries(own.value).filter(([name]) => name !== f)) }
+function restore(f: keyof Texts): void {
+  edited.value = Object.fromEntries(Object.entries(edited.value).filter(([name]) => name !== f))
+}
 </script>
 
 <template>
   <div v-for="f in textFields" :key="f" class="field">
     <span class="row">
       <label class="grow" :for="`text-${f}`">{{ $t(`warnings.text.${f}`) }}</label>
-      <button v-if="f in own" class="plain restore" @click="restore(f)">{{ $t('warnings.form.restore') }}</button>
+      <button v-if="f in edited" class="plain restore" @click="restore(f)">{{ $t('warnings.form.restore') }}</button>
       <span v-if="f === 'short'">{{ $t('warnings.form.characters', { n: [...value(f)].length }) }}</span>
     </span>
     <textarea
       :id="`text-${f}`" :value="value(f)" :rows="f === 'headline' ? 1 : 2" :disabled="!preview" :data-testid="`text-${f}`"
-      @input="own = { ...own, [f]: ($event.target as HTMLTextAreaElement).value }" @blur="own[f]?.trim() === '' && restore(f)"
+      @input="edited = { ...edited, [f]: ($event.target as HTMLTextAreaElement).value }" @blur="edited[f]?.trim() === '' && restore(f)"
     ></textarea>
     <small v-if="sent(f) && sent(f) !== value(f)" class="warn">{{ $t('warnings.form.sent_as', { text: sent(f) }) }}</small>
   </div>

@@ -4,11 +4,11 @@ import type { ID } from '../wire/types'
 import { useRecipients } from './paging'
 import type { Filter } from './recipients'
 
-/** Names the first of the people to whom a notice was sent without any word that it has arrived. */
+/** Names the first few people to whom a notice was sent, but for whom no delivery report has come. */
 const props = defineProps<{ notice: ID; count: number }>()
-const NAMED = 5
+const MAX_NAMES = 5
 const unreported: Filter = { state: 'unreached', only: (r) => !!r.sent && !r.unreachable }
-const { page } = useRecipients(props.notice, () => unreported, NAMED)
+const { page } = useRecipients(props.notice, () => unreported, MAX_NAMES)
 const names = computed(() => {
   const rows = page.value?.rows ?? []
   return rows.map((r) => r.name).join('、') + (props.count > rows.length ? '…' : '')

@@ -26,23 +26,25 @@ import { minute, word } from './words'
 const form = defineModel<Form>({ required: true })
 const [warnings, session] = [useWarnings(), useSession()]
 const { t } = useI18n()
-const common = ['11B03', '11B01', '11A01', '11B37', '11B31', '11B25']
-const others = ref<string[]>([])
+/** The national event codes of the hazards that have a button of their own. */
+const commonHazards = ['11B03', '11B01', '11A01', '11B37', '11B31', '11B25']
+const otherHazards = ref<string[]>([])
 onMounted(async () => {
   const templates = await all<WarningTemplate>('/warning-templates').catch(() => [])
-  others.value = [...new Set([...templates.map((x) => x.hazard), form.value.hazard])].filter((h) => h && !common.includes(h))
+  otherHazards.value = [...new Set([...templates.map((x) => x.hazard), form.value.hazard])].filter((h) => h && !commonHazards.includes(h))
 })
 
-const lack = computed(() => lacks(form.value))
-const { preview, fresh, failed } = usePreview(() => (lack.value === 'hazard' || lack.value === 'shape' || lack.value === 'named'
+const missing = computed(() => lacks(form.value))
+const { preview, fresh, failed } = usePreview(() => (missing.value === 'hazard' || missing.value === 'shape' || missing.value === 'named'
   ? undefined
   : draftOf(form.value, warnings.nameOf)))
 const part = computed(() => preview.value?.warning.parts?.[0])
 const exercise = computed(() => (form.value.earlier ? form.value.earlier.exercise : !form.value.actual && session.site?.exercise))
-const verb = computed(() => t(form.value.earlier ? 'warnings.form.send_update' : 'warnings.form.send'))
+const sendLabel = computed(() => t(form.value.earlier ? 'warnings.form.send_update' : 'warnings.form.send'))
 const unreachable = computed(() => preview.value?.unreachable ?? 0)
 const unreached = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
-const mute = computed(() => !!preview.value?.no_speech && !form.value.recording)
+/** Calls would be silent: the server can't read texts out, and nothing was recorded. */
+const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.recording)
 const recording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
@@ -56,9 +58,9 @@ async function issue(): Promise<void> {
   const question = [
     t('warnings.form.ask', summary), t(`warnings.form.${form.value.reach === 'named' ? 'only_here' : 'sites_below'}`),
     unreachable.value && t('warnings.form.unreachable', { n: unreachable.value }),
-    mute.value && t('warnings.voice.mute'),
+    noSpeech.value && t('warnings.voice.mute'),
   ].filter(Boolean).join('\n')
-  if (!await ask(question, verb.value, true)) return
+  if (!await ask(question, sendLabel.value, true)) return
   sending.value = true
   try {
     const n = await post<NoticeInfo>(f.earlier ? `/warnings/${f.earlier.id}/update` : '/warnings', requestOf(f, warnings.nameOf, session.unit), f.key)
@@ -71,8 +73,8 @@ async function issue(): Promise<void> {
   } finally { sending.value = false }
 }
 async function discard(): Promise<void> {
-  const written = Object.keys(form.value.texts).length || form.value.recording || (!form.value.earlier && form.value.polygons.length)
-  if (!written || await ask(t('warnings.form.discard_ask'), t('warnings.form.discard'), true)) warnings.form = undefined
+  const hasEdits = Object.keys(form.value.texts).length || form.value.recording || (!form.value.earlier && form.value.polygons.length)
+  if (!hasEdits || await ask(t('warnings.form.discard_ask'), t('warnings.form.discard'), true)) warnings.form = undefined
 }
 </script>
 
@@ -83,17 +85,17 @@ async function discard(): Promise<void> {
         <h2>{{ form.earlier ? $t('warnings.form.updates', { title: form.earlier.title }) : $t('warnings.issue') }}</h2>
         <div class="choice hazards" role="group" :aria-label="$t('warnings.form.hazard')">
           <button
-            v-for="h in common" :key="h" :class="{ on: form.hazard === h }" :aria-pressed="form.hazard === h" :data-testid="`hazard-${h}`"
+            v-for="h in commonHazards" :key="h" :class="{ on: form.hazard === h }" :aria-pressed="form.hazard === h" :data-testid="`hazard-${h}`"
             @click="form.hazard = h"
           >
             {{ word('hazard', h) }}
           </button>
           <select
-            :value="others.includes(form.hazard) ? form.hazard : ''" :aria-label="$t('warnings.form.other_hazard')"
+            :value="otherHazards.includes(form.hazard) ? form.hazard : ''" :aria-label="$t('warnings.form.other_hazard')"
             @change="form.hazard = ($event.target as HTMLSelectElement).value"
           >
             <option value="">{{ $t('warnings.form.other_hazard') }}</option>
-            <option v-for="h in others" :key="h" :value="h">{{ word('hazard', h) }}</option>
+            <option v-for="h in otherHazards" :key="h" :value="h">{{ word('hazard', h) }}</option>
           </select>
         </div>
         <div class="choice" role="group" :aria-label="$t('warnings.form.colour')">
@@ -116,7 +118,7 @@ async function discard(): Promise<void> {
       <section class="panel scroll col"><TextFields v-model="form.texts" :preview="preview" /></section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
-        <DeliverySummary v-if="!lack && unreachable" :tally="{}" :unreached="unreached" data-testid="warning-unreached" />
+        <DeliverySummary v-if="!missing && unreachable" :tally="{}" :unreached="unreached" data-testid="warning-unreached" />
         <VoiceField v-model="form.recording" v-model:busy="recording" :mute="preview?.no_speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
@@ -129,7 +131,7 @@ async function discard(): Promise<void> {
         <input v-model="form.actual" type="checkbox" />{{ $t('warnings.form.actual') }}
       </label>
       <p class="grow" role="status" data-testid="warning-count">
-        <b v-if="lack" class="warn">{{ $t(`warnings.lacks.${lack}`) }}</b>
+        <b v-if="missing" class="warn">{{ $t(`warnings.lacks.${missing}`) }}</b>
         <b v-else-if="failed || refusal" class="bad">{{ failed || refusal }}</b>
         <template v-else-if="preview">
           <b v-if="contradicts(form)" class="bad">{{ $t('warnings.form.contradicts') }} </b>
@@ -140,7 +142,7 @@ async function discard(): Promise<void> {
           <small v-if="preview.unknown" class="dim">{{ $t('warnings.form.unknown', { n: preview.unknown }) }}</small>
         </template>
       </p>
-      <button class="primary send" :disabled="!!lack || !fresh || sending || recording" data-testid="warning-send" @click="issue">{{ verb }}</button>
+      <button class="primary send" :disabled="!!missing || !fresh || sending || recording" data-testid="warning-send" @click="issue">{{ sendLabel }}</button>
     </footer>
   </div>
 </template>

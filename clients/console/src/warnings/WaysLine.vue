@@ -8,7 +8,7 @@ import { marks } from '../ui/level'
 import Modal from '../ui/Modal.vue'
 import { isIntake, isOutlet, verdict } from './ways'
 
-/** Says whether warnings can come in and leave, and opens the details. */
+/** Shows whether the gateways that receive and publish warnings work. A click opens the details. */
 const gateways = useGateways()
 const link = useLink()
 const open = ref(false)

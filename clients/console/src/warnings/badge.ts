@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import type { Badge } from '../ui/page'
 import { useWarnings } from './store'
 
-/** Marks the unreached with a cross, or else counts the warnings in force. */
+/** Shows ✕ and the number of unreached people, sites and outlets, or else the number of warnings in force. */
 export function useWarningsBadge(): Badge {
   const warnings = useWarnings()
   return computed(() => ({
@@ -11,7 +11,7 @@ export function useWarningsBadge(): Badge {
   }))
 }
 
-/** Counts the overdue calls, or else the unreached of call lists, or else the people to call. */
+/** Counts the overdue calls, or else the people whom call lists can't reach, or else the people to call. */
 export function useCallBoardBadge(): Badge {
   const warnings = useWarnings()
   return computed(() => ({

@@ -10,17 +10,17 @@ export function stateOf(r: Recipient, stalled: StalledSite[] = []): DeliveryStat
   return stalled.some((s) => s.site === r.site) ? 'unreachable' : 'waiting'
 }
 
-/** Whether an all-clear is no longer meant for a person, who is under a newer warning. */
+/** Whether an all-clear is withheld from a person, because a newer warning applies to them. */
 export const withheld = (r: Recipient): boolean => r.unreachable === 'warned_again'
 
 /**
- * Counts each person who is meant once. A site's tally may arrive before its people do, so no count exceeds what
- * is left.
+ * Counts each recipient in exactly one state. A site's tally may arrive before its list of people does, so each
+ * count is capped at the number of people who remain.
  */
 export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
   const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
-  const stuck = stalled.reduce((n, s) => n + s.people, 0)
-  const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + stuck, t.listed - t.sent)
+  const atStalledSites = stalled.reduce((n, s) => n + s.people, 0)
+  const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + atStalledSites, t.listed - t.sent)
   return {
     confirmed: t.confirmed, delivered: t.delivered - t.confirmed,
     unreachable: Math.max(bounced + unsent - (t.withheld ?? 0), 0),
@@ -34,7 +34,7 @@ export const endedThere = (s: SilentSite): boolean =>
 
 export const stateOfSite = (s: SilentSite): DeliveryState => (s.reason ? 'unreachable' : 'sent')
 
-/** An outlet only says that it has taken a warning, so that is never more than sent. */
+/** An outlet only acknowledges that it has taken a warning, so its best state is 'sent'. */
 export function stateOfOutlet({ outcome }: Attempt): DeliveryState {
   if (outcome === 'failed' || outcome === 'postponed') return 'unreachable'
   return outcome === 'sent' ? 'sent' : 'waiting'

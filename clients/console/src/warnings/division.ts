@@ -4,25 +4,28 @@ import type { Tally } from '../wire/types'
 // Codes of administrative divisions (行政区划) have 12 digits. Zeros at the end mean "all of it".
 
 export const levels = ['nation', 'province', 'city', 'county', 'township', 'village'] as const
-const digits = [0, 2, 4, 6, 9, 12]
+const significantDigits = [0, 2, 4, 6, 9, 12]
 
 /** The index of a division's level. */
-export const levelOf = (code: string): number => digits.findIndex((n) => n >= code.replace(/0+$/, '').length)
-export const contains = (larger: string, code = ''): boolean => code.startsWith(larger.slice(0, digits[levelOf(larger)]))
+export const levelOf = (code: string): number => significantDigits.findIndex((n) => n >= code.replace(/0+$/, '').length)
+export const contains = (larger: string, code = ''): boolean =>
+  code.startsWith(larger.slice(0, significantDigits[levelOf(larger)]))
 /** The code as people write it: with 6, 9 or 12 digits. */
-export const shortCode = (code: string): string => code.slice(0, Math.max(6, digits[levelOf(code)]))
+export const shortCode = (code: string): string => code.slice(0, Math.max(6, significantDigits[levelOf(code)]))
 
 /** Reads codes as people type and paste them. */
 export function readCodes(text: string): { codes: string[]; wrong: string[] } {
   const words = plain(text).split(/[\s,;、]+/).filter(Boolean)
-  const good = (w: string) => /^[1-8]\d{5}(\d{3}){0,2}$/.test(w)
-  return { codes: [...new Set(words.filter(good).map((w) => w.padEnd(12, '0')))], wrong: words.filter((w) => !good(w)) }
+  const isCode = (w: string) => /^[1-8]\d{5}(\d{3}){0,2}$/.test(w)
+  return { codes: [...new Set(words.filter(isCode).map((w) => w.padEnd(12, '0')))], wrong: words.filter((w) => !isCode(w)) }
 }
 
 /** The share of a place's people whom the notice has reached. It is 100 only if nobody is missing. */
 export const percent = (t: Pick<Tally, 'listed' | 'delivered'>): number => (t.listed ? Math.floor((100 * t.delivered) / t.listed) : 0)
 
-export const condition = (t: Tally): 'good' | 'warn' | 'bad' => (t.overdue || percent(t) < 50 ? 'bad' : t.to_call || percent(t) < 95 ? 'warn' : 'good')
+/** Rates a place's coverage. */
+export const condition = (t: Tally): 'good' | 'warn' | 'bad' =>
+  (t.overdue || percent(t) < 50 ? 'bad' : t.to_call || percent(t) < 95 ? 'warn' : 'good')
 
 /** Places that need the dispatcher come first. */
 export const worstFirst = (a: Tally, b: Tally): number => Number(!a.overdue) - Number(!b.overdue) || percent(a) - percent(b)

@@ -2,10 +2,13 @@ import { shallowReactive, watch } from 'vue'
 import { get } from '../wire/http'
 import type { ID, Notice, NoticeInfo } from '../wire/types'
 
-const mayHaveSome = (n: Notice): boolean =>
+const mayHaveForeignMembers = (n: Notice): boolean =>
   (n.kind === 'call_list' || !!n.audience?.named_only) && !!n.audience?.groups?.length
 
-/** Counts the other sites' members of each notice's groups. It doesn't reach them, and its tally leaves them out. */
+/**
+ * Counts, for each notice, the members of its groups who belong to other sites. The notice doesn't reach them,
+ * and its tally leaves them out.
+ */
 export function useForeign(notices: Map<ID, Notice>) {
   const counts = shallowReactive(new Map<ID, number>())
   async function read(id: ID): Promise<void> {
@@ -16,7 +19,7 @@ export function useForeign(notices: Map<ID, Notice>) {
   }
   watch(() => [...notices.values()], (all) => {
     for (const id of counts.keys()) if (!notices.has(id)) counts.delete(id)
-    for (const n of all) if (mayHaveSome(n) && !counts.has(n.id)) void read(n.id)
+    for (const n of all) if (mayHaveForeignMembers(n) && !counts.has(n.id)) void read(n.id)
   })
   return counts
 }

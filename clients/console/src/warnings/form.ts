@@ -59,7 +59,7 @@ function inherited(f: Form): Partial<Texts> {
   return { instruction: textOf(part).instruction, ...(sameArea(f) && !f.place ? { description: textOf(part).description } : {}) }
 }
 
-/** The area's name, unless the dispatcher gives another. Empty: the server names it. */
+/** The default name of the area. If it is empty, the server chooses one. */
 export function placeOf(f: Form, nameOf: (code: string) => string): string {
   if (sameArea(f)) return textOf(worstPart(f.earlier!)).places?.join('、') ?? ''
   return f.polygons.length + f.circles.length ? '' : f.divisions.map(nameOf).join('、')
@@ -69,8 +69,9 @@ export function placeOf(f: Form, nameOf: (code: string) => string): string {
 export function lacks(f: Form): string | undefined {
   if (!f.hazard || !f.colour) return 'hazard'
   if (f.polygons.some((g) => g.length < 3) || f.circles.some((c) => !c.metres && !sameArea(f))) return 'shape'
-  // Texts would say "the whole district" for a drawn area.
+  // A drawn area needs a name, or the texts would say "the whole district".
   if (f.polygons.length + f.circles.length && !f.place.trim() && !sameArea(f)) return 'place'
+  // An update must not empty the area.
   if (f.earlier && !sameArea(f) && !f.divisions.length && !f.polygons.length && !f.circles.length) return 'area'
   if (f.reach === 'named' && !f.units.length && !f.groups.length && !f.announce.length) return 'named'
   return undefined
@@ -88,9 +89,9 @@ export function draftOf(f: Form, nameOf: (code: string) => string): WarningDraft
 export function requestOf(f: Form, nameOf: (code: string) => string, self: Num): WarningDraft {
   const d = draftOf(f, nameOf)
   if (!f.earlier) return d
-  const named = (a: Audience) => [a.duties, a.units, a.groups, a.announce].some((list) => list?.length)
+  const namesAnybody = (a: Audience) => [a.duties, a.units, a.groups, a.announce].some((list) => list?.length)
   // The server keeps the earlier audience unless the update names one. Naming the writer widens it to everybody.
-  if (named(f.earlier.audience) && !named(d.audience)) d.audience.units = [self]
+  if (namesAnybody(f.earlier.audience) && !namesAnybody(d.audience)) d.audience.units = [self]
   // A received area may have parts that the form can't show, such as rivers.
   return sameArea(f) ? { ...d, divisions: [], polygons: [], circles: [] } : d
 }

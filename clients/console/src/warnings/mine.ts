@@ -11,7 +11,8 @@ import { dropAllClears, lifts, refresh, standing } from './own'
 import { useWarnings } from './store'
 import type { OwnStep } from './own'
 
-const AGAIN_MS = 5000
+const RETRY_MS = 5000
+/** The writer of a notice counts as present if both the notice and their last click are this recent. */
 const AT_DESK_MS = 2 * 60e3
 const steps: OwnStep[] = ['delivered', 'read', 'confirmed']
 
@@ -25,6 +26,7 @@ export const useMine = defineStore('mine', () => {
   const current = computed(() => standing(notices.values()))
   const open = computed(() => current.value.filter((n) => !n.confirmed && reached.get(n.id) !== 'confirmed'))
 
+  /** Sends a receipt for a step, unless the notice has already got that far. */
   function tell(n: OwnNotice, step: OwnStep): void {
     if (n[step] || steps.indexOf(reached.get(n.id)!) >= steps.indexOf(step)) return
     reached.set(n.id, step)
@@ -35,18 +37,25 @@ export const useMine = defineStore('mine', () => {
     const state = reached.get(id)
     if (!state || !unsent.has(id)) return
     try { await post(`/notices/${id}/receipts`, { state }) } catch (err) {
-      if (!(err instanceof WireError) || err.transient || err.status === 401) { setTimeout(() => void send(id), AGAIN_MS); return }
+      if (!(err instanceof WireError) || err.transient || err.status === 401) {
+        setTimeout(() => void send(id), RETRY_MS)
+        return
+      }
     }
     if (reached.get(id) === state) unsent.delete(id)
   }
-  let clicked = -Infinity
-  window.addEventListener('click', () => { clicked = performance.now() }, true)
-  /** Writing a warning confirms it. A plan may also write one in the user's name long after they have left the desk. */
-  function wrote(n: OwnNotice): boolean {
-    const x = warnings.notices.get(n.id)
-    return !reached.has(n.id) && x?.by === session.name && !x.source && !x.above && Math.max(performance.now() - clicked, now.value - n.at) < AT_DESK_MS
+  let lastClickAt = -Infinity
+  window.addEventListener('click', () => { lastClickAt = performance.now() }, true)
+  /**
+   * Whether the user has just written this notice, which counts as confirming it. The name alone isn't enough: a
+   * plan may write a warning in the user's name long after they have left the desk.
+   */
+  function justWrote(n: OwnNotice): boolean {
+    const notice = warnings.notices.get(n.id)
+    return !reached.has(n.id) && notice?.by === session.name && !notice.source && !notice.above
+      && Math.max(performance.now() - lastClickAt, now.value - n.at) < AT_DESK_MS
   }
-  watch(current, (list) => { for (const n of list) tell(n, wrote(n) ? 'confirmed' : 'delivered') })
+  watch(current, (list) => { for (const n of list) tell(n, justWrote(n) ? 'confirmed' : 'delivered') })
 
   record.watch((ev) => {
     if (ev.type !== 'own_notice' || !ev.data) return
@@ -57,7 +66,7 @@ export const useMine = defineStore('mine', () => {
   async function load(): Promise<void> {
     if (!record.loaded || !link.up) return
     try { await refresh(notices, () => all<OwnNotice>('/me/notices')) } catch (err) {
-      if (err instanceof WireError && err.transient) setTimeout(() => void load(), AGAIN_MS)
+      if (err instanceof WireError && err.transient) setTimeout(() => void load(), RETRY_MS)
     }
   }
   watch(() => record.loaded && link.up, () => void load(), { immediate: true })

@@ -1,9 +1,10 @@
 import type { Notice, WarningPart, WarningText } from '../wire/types'
 import type { Shapes } from './shapes'
 
+/** Whether a notice announces a danger, unlike an all-clear or a call list. */
 export const warns = (n: Notice): boolean => ['alert', 'update', 'extension'].includes(n.kind)
 
-/** Whether this site can update, extend or cancel a notice. It also can after a stop or an expiry. */
+/** Whether this site can update, extend or cancel a notice. That remains possible after a stop or an expiry. */
 export const changeable = (n: Notice): boolean => warns(n) && !n.watched && !n.replaced_by && n.cause !== 'test'
 
 export const partsOf = (n: Notice): WarningPart[] => (warns(n) ? n.warning?.parts ?? [] : [])
@@ -12,11 +13,11 @@ export const partsOf = (n: Notice): WarningPart[] => (warns(n) ? n.warning?.part
 export const textOf = (p: WarningPart | undefined): WarningText =>
   p?.texts?.find((t) => t.language?.startsWith('zh')) ?? p?.texts?.[0] ?? {}
 
-/** When a part is over; 0: when it is cancelled. */
+/** When a part is over, or 0 if it lasts until it is cancelled. */
 export const endOfPart = (p: WarningPart): number =>
   Math.max(...[p.period.expires, p.period.event_ends].map((t) => (t ? Date.parse(t) : 0)))
 
-/** When the last part is over; 0: when it is cancelled. */
+/** When the last part is over, or 0 if the warning lasts until it is cancelled. */
 export function endOf(n: Notice): number {
   const ends = partsOf(n).filter((p) => !p.all_clear).map(endOfPart)
   return ends.includes(0) ? 0 : Math.max(0, ...ends)

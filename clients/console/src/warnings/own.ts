@@ -23,8 +23,8 @@ export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
 }
 
 /**
- * Drops the all-clears that a notice which has just come may have overtaken, and says whether there were any.
- * Only the server's list tells which still hold, and the link may fail before it comes.
+ * Drops the all-clears that the new notice n may have made obsolete, and returns whether there were any. Only the
+ * server's list shows which are still valid, and the link may fail before that list arrives.
  */
 export function dropAllClears(known: Map<ID, OwnNotice>, n: OwnNotice): boolean {
   if (known.has(n.id) || lifts(n) || n.kind === 'call_list') return false

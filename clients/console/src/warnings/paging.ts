@@ -7,7 +7,7 @@ import type { Filter, Page } from './recipients'
 import { fold, matches } from './recipients'
 import { useWarnings } from './store'
 
-/** A request reads more than a page if the page leaves some of the answer out. */
+/** The rows per request if `Filter.only` is set, since that discards part of each answer. */
 const WIDE = 500
 const AGAIN_MS = 5000
 
@@ -30,6 +30,7 @@ export function useRecipients(notice: ID, filter: () => Filter, limit: number) {
   /** The cursors of this page and of those before it, without the first. */
   const trail = ref<string[]>([])
   let changed: Recipient[] = []
+  // `loads` numbers the requests, so that outdated answers are ignored. `tried` is when the last one began.
   let [loads, loading, tried] = [0, false, 0]
 
   async function load(): Promise<void> {
@@ -44,6 +45,7 @@ export function useRecipients(notice: ID, filter: () => Filter, limit: number) {
   function tick(): void {
     if (loading) return
     if (page.value && changed.length) page.value = fold(page.value, changed.splice(0), filter(), limit)
+    // Reload a page that events have left less than half full, if more rows follow.
     const thin = !!page.value?.next && page.value.rows.length < limit / 2
     if ((thin || failed.value) && performance.now() - tried > AGAIN_MS) void load()
     else if (page.value?.rows.length === 0 && !page.value.next && trail.value.length) back()

@@ -3,33 +3,33 @@ import { explain } from '../ui/fault'
 import { WireError, post } from '../wire/http'
 import type { WarningDraft, WarningPreview } from '../wire/types'
 
-const TYPING_MS = 300
-const AGAIN_MS = 3000
+const DEBOUNCE_MS = 300
+const RETRY_MS = 3000
 
 /** What a draft would say and to how many people. fresh: the answer belongs to the draft as it is now. */
 export function usePreview(draft: () => WarningDraft | undefined) {
   const preview = shallowRef<WarningPreview>()
   const failed = ref('')
-  const asked = computed(() => JSON.stringify(draft()))
-  const answered = ref<string>()
+  const draftJSON = computed(() => JSON.stringify(draft()))
+  const previewedJSON = ref<string>()
 
-  watch(asked, (body, _, replaced) => {
+  watch(draftJSON, (body, _, onCleanup) => {
     failed.value = ''
     if (!body) return
     let current = true
     async function read(): Promise<void> {
       try {
         const got = await post<WarningPreview>('/warnings/preview', JSON.parse(body))
-        if (current) [preview.value, answered.value, failed.value] = [got, body, '']
+        if (current) [preview.value, previewedJSON.value, failed.value] = [got, body, '']
       } catch (err) {
         if (!current) return
         failed.value = explain(err)
-        if (err instanceof WireError && err.transient) timer = setTimeout(() => void read(), AGAIN_MS)
+        if (err instanceof WireError && err.transient) timer = setTimeout(() => void read(), RETRY_MS)
       }
     }
-    let timer = setTimeout(() => void read(), TYPING_MS)
-    replaced(() => { current = false; clearTimeout(timer) })
+    let timer = setTimeout(() => void read(), DEBOUNCE_MS)
+    onCleanup(() => { current = false; clearTimeout(timer) })
   }, { immediate: true })
 
-  return { preview, failed, fresh: computed(() => !!asked.value && answered.value === asked.value) }
+  return { preview, failed, fresh: computed(() => !!draftJSON.value && previewedJSON.value === draftJSON.value) }
 }

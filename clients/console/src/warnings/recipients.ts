@@ -5,6 +5,7 @@ const answered = (r: Recipient) => !!r.confirmed || !!r.covered || (!!r.delivere
 /** Whether nothing more needs to be done for the person, also as a deputy. */
 export const settled = (r: Recipient): boolean => answered(r) && !r.stand_in?.open
 export const late = (r: Recipient): boolean => !!r.overdue && !answered(r)
+/** Whether the system is calling the person, or a dispatcher has taken that over. */
 export const onLine = (r: Recipient): boolean => !!r.calling || !!r.taken
 
 /** The states that the server filters by. The page applies the same tests to events. */
@@ -20,7 +21,7 @@ const states = {
   overdue: late,
 }
 export type State = keyof typeof states
-/** only narrows what the server gives. */
+/** q: a search text. only: a further test, which the browser applies to the server's answer. */
 export interface Filter { state: State; division?: string; q?: string; only?: (r: Recipient) => boolean }
 
 export function matches(f: Filter, r: Recipient): boolean {

@@ -18,19 +18,20 @@ import { useGaps } from './gaps'
 import { warns } from './notice'
 import { byUrgency } from './own'
 
-const PAGE = 50
-const AGAIN_MS = 5000
-const nobody: Tally = { listed: 0, sent: 0, delivered: 0, read: 0, confirmed: 0, must_confirm: 0, to_call: 0, calling: 0, overdue: 0 }
+const PAGE_SIZE = 50
+const RETRY_MS = 5000
+const emptyTally: Tally = { listed: 0, sent: 0, delivered: 0, read: 0, confirmed: 0, must_confirm: 0, to_call: 0, calling: 0, overdue: 0 }
 
 /** The site's warnings and call lists, with how far each has got. */
 export const useWarnings = defineStore('warnings', () => {
   const [record, session] = [useRecord(), useSession()]
+  // Whether the user may read notices, and may issue them.
   const reads = computed(() => session.has('talk_anywhere') || session.has('replay_all'))
   const writes = computed(() => session.has('warn'))
   const notices = shallowReactive(new Map<ID, Notice>())
-  const latest = shallowReactive(new Map<ID, Tally>())
-  const tallies = gather(() => new Map(latest))
-  const tallyOf = (id: ID): Tally => tallies.value.get(id) ?? nobody
+  const liveTallies = shallowReactive(new Map<ID, Tally>())
+  const tallies = gather(() => new Map(liveTallies))
+  const tallyOf = (id: ID): Tally => tallies.value.get(id) ?? emptyTally
   /** Counts the loads. After each, views read their own lists again. */
   const loads = ref(0)
   const loaded = ref(false)
@@ -42,6 +43,7 @@ export const useWarnings = defineStore('warnings', () => {
   const form = ref<Form>()
   const followers = new Set<(p: NoticeProgress) => void>()
 
+  // A notice's `cause` says why it has ended, so open notices have none.
   const open = computed(() => [...notices.values()].filter((n) => !n.cause).sort(byUrgency))
   const ended = computed(() => [...notices.values()].filter((n) => n.cause).sort((a, b) => b.at - a.at))
   const inForce = computed(() => open.value.filter((n) => warns(n) && !n.elsewhere && !n.watched))
@@ -54,15 +56,15 @@ export const useWarnings = defineStore('warnings', () => {
   const foreignOf = (id: ID): number => foreign.get(id) ?? 0
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
   const stalledOf = (id: ID) => gaps.value.get(id)?.stalled ?? []
-  /** Counts the people, sites and outlets that a notice doesn't reach. An expiry is worth no telephone call. */
+  /** Counts the people, sites and outlets that a notice doesn't reach. Expiries don't count: they need no call. */
   function unreachedOf({ id, kind, cause }: Notice): number {
     if (kind === 'expiry') return 0
-    if (cause) return cause === 'done' ? foreignOf(id) : 0 // a list ends by itself without them
+    if (cause) return cause === 'done' ? foreignOf(id) : 0 // a list finishes without its members at other sites
     const people = (deliveryOf(tallyOf(id), stalledOf(id)).unreachable ?? 0) + foreignOf(id)
     return people + silentOf(id).length + (gaps.value.get(id)?.outlets?.length ?? 0)
   }
-  const unreachedIn = (lists: boolean) => computed(() =>
-    open.value.filter((n) => (n.kind === 'call_list') === lists).reduce((sum, n) => sum + unreachedOf(n), 0))
+  const unreachedIn = (callLists: boolean) => computed(() =>
+    open.value.filter((n) => (n.kind === 'call_list') === callLists).reduce((sum, n) => sum + unreachedOf(n), 0))
   const [unreached, unreachedByLists] = [unreachedIn(false), unreachedIn(true)]
   function announceSites(text: string, ended: boolean): void {
     const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === ended)
@@ -74,51 +76,51 @@ export const useWarnings = defineStore('warnings', () => {
   announceSites('warnings.sites_silent', false)
   announceSites('warnings.sites_ended', true)
 
-  /** Takes a notice from an answer. A copy that an event has brought is newer. */
+  /** Stores a notice from an HTTP response, unless an event has already brought a copy, which is newer. */
   function take({ tally, ...n }: NoticeInfo): void {
     if (!notices.has(n.id)) notices.set(n.id, n)
-    if (!latest.has(n.id)) latest.set(n.id, tally)
+    if (!liveTallies.has(n.id)) liveTallies.set(n.id, tally)
     foreign.set(n.id, n.foreign?.length ?? 0)
   }
-  function arrive(n: Notice): void {
-    const news = !notices.has(n.id) && !n.cause && n.kind !== 'expiry' && (n.by !== session.name || !!n.source)
+  function onNoticeEvent(n: Notice): void {
+    const worthToast = !notices.has(n.id) && !n.cause && n.kind !== 'expiry' && (n.by !== session.name || !!n.source)
     notices.set(n.id, n)
-    if (news && writes.value) toast(i18n.global.t('warnings.came', { title: (n.exercise ? i18n.global.t('warnings.drill') : '') + n.title }), 'warn')
+    if (worthToast && writes.value) toast(i18n.global.t('warnings.came', { title: (n.exercise ? i18n.global.t('warnings.drill') : '') + n.title }), 'warn')
     if (!n.cause || n.id !== chosen.value) return
     if (n.replaced_by && !form.value) chosen.value = n.replaced_by
   }
   record.watch((ev: Event) => {
     if (ev.type === 'notice' && ev.gone) {
       notices.delete(ev.key)
-      latest.delete(ev.key)
-    } else if (ev.type === 'notice' && ev.data) arrive(ev.data)
+      liveTallies.delete(ev.key)
+    } else if (ev.type === 'notice' && ev.data) onNoticeEvent(ev.data)
     if (ev.type !== 'notice_progress' || !ev.data) return
     const p = ev.data
-    latest.set(p.notice, p.tally)
+    liveTallies.set(p.notice, p.tally)
     for (const f of followers) f(p)
   })
   /** Calls f with each change of a list of recipients, until the returned function is called. */
   function follow(f: (p: NoticeProgress) => void): () => void { followers.add(f); return () => followers.delete(f) }
 
   async function readOlder(): Promise<void> {
-    const page = await get<List<NoticeInfo>>('/notices' + query({ limit: PAGE, cursor: older.value }))
+    const page = await get<List<NoticeInfo>>('/notices' + query({ limit: PAGE_SIZE, cursor: older.value }))
     page.items?.forEach(take)
     older.value = page.next
   }
   async function load(): Promise<void> {
-    const mine = ++loads.value
+    const thisLoad = ++loads.value
     try {
       for (const n of await all<NoticeInfo>('/notices?open=1')) take(n)
       await readOlder()
       ;[loaded.value, failed.value] = [true, '']
     } catch (err) {
       failed.value = explain(err)
-      setTimeout(() => { if (mine === loads.value && record.loaded) void load() }, AGAIN_MS)
+      setTimeout(() => { if (thisLoad === loads.value && record.loaded) void load() }, RETRY_MS)
     }
   }
   watch(() => record.loaded && reads.value, (ready) => {
     notices.clear()
-    latest.clear()
+    liveTallies.clear()
     ;[loaded.value, older.value] = [false, undefined]
     if (ready) void load()
   }, { immediate: true })
@@ -139,8 +141,9 @@ export const useWarnings = defineStore('warnings', () => {
   }
 
   const divisions = shallowRef(new Map<string, KnownDivision>())
+  /** The code of this site's division. */
   const own = computed(() => [...divisions.value.values()].find((d) => d.own)?.code ?? '')
-  /** Without the names, the pages show codes. */
+  /** Loads the names of divisions. If that fails, the pages show codes. */
   async function readPlaces(): Promise<void> {
     const known = all<KnownDivision>('/divisions', Infinity).then((list) => { divisions.value = new Map(list.map((d) => [d.code, d])) })
     await Promise.allSettled([known, readDivisions()])

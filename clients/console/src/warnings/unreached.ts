@@ -37,7 +37,7 @@ export const unreachedSite = (s: SilentSite): UnreachedLine => ({
   reason: word('unreached', s.reason ?? ''), advice: word('advice', endedThere(s) ? 'ended_there' : 'site'),
 })
 
-/** A site that has the warning, and hasn't yet said which of its people don't. */
+/** A site that has the warning, but hasn't yet reported which of its people it didn't reach. */
 export const unlistedSite = (s: SiteTally): UnreachedLine => ({
   key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.unlisted', { n: s.listed - s.delivered }),
   advice: t('warnings.advice.unlisted'),

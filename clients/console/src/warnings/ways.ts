@@ -2,21 +2,22 @@ import { level } from '../gateways/condition'
 import type { Level } from '../ui/level'
 import type { GatewayState } from '../wire/types'
 
-const intakes = ['warning_feed', 'warning_directory', 'warning_sender']
-const outlets = ['sms_gateway', 'satphone', 'beidou', 'trunk', 'broadcast', 'webhook', 'cap_out', 'cap_feed', 'speech']
+const intakeKinds = ['warning_feed', 'warning_directory', 'warning_sender']
+const outletKinds = ['sms_gateway', 'satphone', 'beidou', 'trunk', 'broadcast', 'webhook', 'cap_out', 'cap_feed', 'speech']
 
-export const isIntake = (g: GatewayState): boolean => intakes.includes(g.kind)
-export const isOutlet = (g: GatewayState): boolean => outlets.includes(g.kind)
+export const isIntake = (g: GatewayState): boolean => intakeKinds.includes(g.kind)
+export const isOutlet = (g: GatewayState): boolean => outletKinds.includes(g.kind)
 
-/** The state of the ways by which warnings come and leave. An empty feed is never shown as good. */
-export function verdict(all: GatewayState[], unread: boolean): { id: string; level: Level; names: string } {
-  const of = (id: string, how: Level, list: GatewayState[]) => ({ id, level: how, names: [...new Set(list.map((g) => g.name))].join('、') })
-  const [ins, outs] = [all.filter(isIntake), all.filter(isOutlet)]
-  const ill = (list: GatewayState[]) => list.filter((g) => level(g) !== 'good')
-  const empty = ins.filter((g) => g.facts?.some((f) => f.name === 'entries' && f.value === '0'))
-  if (unread) return of('unread', 'bad', [])
-  if (ill(ins).length) return of('intake_down', 'bad', ill(ins))
-  if (ill(outs).length) return of('outlet_down', 'bad', ill(outs))
-  if (empty.length) return of('empty', 'warn', empty)
-  return ins.length ? of('well', 'good', ins) : of('no_intake', 'warn', [])
+/** The overall state of the gateways that receive and publish warnings. An empty feed is never shown as good. */
+export function verdict(all: GatewayState[], loadFailed: boolean): { id: string; level: Level; names: string } {
+  const result = (id: string, severity: Level, list: GatewayState[]) =>
+    ({ id, level: severity, names: [...new Set(list.map((g) => g.name))].join('、') })
+  const [intakes, outlets] = [all.filter(isIntake), all.filter(isOutlet)]
+  const faulty = (list: GatewayState[]) => list.filter((g) => level(g) !== 'good')
+  const empty = intakes.filter((g) => g.facts?.some((f) => f.name === 'entries' && f.value === '0'))
+  if (loadFailed) return result('unread', 'bad', [])
+  if (faulty(intakes).length) return result('intake_down', 'bad', faulty(intakes))
+  if (faulty(outlets).length) return result('outlet_down', 'bad', faulty(outlets))
+  if (empty.length) return result('empty', 'warn', empty)
+  return intakes.length ? result('well', 'good', intakes) : result('no_intake', 'warn', [])
 }

@@ -7,8 +7,8 @@ import type { Attempt, Proof } from '../wire/types'
 
 const { t, te } = i18n.global
 
-/** The translation of a server's word, or the word itself. */
-export const word = (under: string, name: string): string => (te(`warnings.${under}.${name}`) ? t(`warnings.${under}.${name}`) : name)
+/** Translates one of the server's keywords, or returns it unchanged if there is no text for it. */
+export const word = (section: string, name: string): string => (te(`warnings.${section}.${name}`) ? t(`warnings.${section}.${name}`) : name)
 
 /** The means of a proof or an attempt, with the gateway, the group or the dispatcher. */
 export function meansOf({ means, via }: Proof | Attempt): string {

@@ -1,8 +1,9 @@
 /** The longest wait, without its random part. */
-const MOST_MS = 15000
+const MAX_WAIT_MS = 15000
 
-/** A wait that doubles with every failure. The random part spreads the consoles of a site. */
-export const grown = (ms: number, failures: number, random = Math.random()): number => Math.min(ms * 2 ** Math.max(0, failures), MOST_MS) * (1 + random)
+/** Exponential backoff. The random part keeps a site's consoles from retrying all at once. */
+export const grown = (ms: number, failures: number, random = Math.random()): number =>
+  Math.min(ms * 2 ** Math.max(0, failures), MAX_WAIT_MS) * (1 + random)
 
 /** Repeats a failed connection after growing waits, and at once when the network is back. */
 export class Again {

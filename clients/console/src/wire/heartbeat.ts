@@ -1,23 +1,23 @@
 /** How often the page checks whether the server is still there. */
 export const LOOK_MS = 250
-/** The server's interval until its pings announce another one. Twice this silence means that it is dead. */
+/** The ping interval, until the server announces another. After two silent intervals it counts as dead. */
 export const BEAT_MS = 400
 /** Longer announced intervals are ignored, unless the client asked for a slower pace. */
-const MOST_MS = 1500
+const MAX_BEAT_MS = 1500
 /** How much longer the first ping after a change of the pace may take. */
-const TURN_MS = 1500
+const PACE_CHANGE_MS = 1500
 
-/** For how long a lapse counts, and how many do. */
+/** A lapse is a heartbeat timeout. Lapses are remembered for this long, and at most MAX_LAPSES of them. */
 const LAPSE_MS = 60000
-const MOST_LAPSES = 4
+const MAX_LAPSES = 4
 
 /**
- * Remembers when the page left nodes because they were silent. If one node after the other is, then the site, the
- * link or this computer is slow, and each move only adds to its load.
+ * Remembers when the page left nodes because they were silent. If that happens at one node after the other, the
+ * site, the link or this computer is slow, and each move only adds to the load.
  */
 export class Lapses {
   private times: number[] = []
-  add(now: number): void { this.times = [now, ...this.times].slice(0, MOST_LAPSES) }
+  add(now: number): void { this.times = [now, ...this.times].slice(0, MAX_LAPSES) }
   /** How much longer than usual a node may be silent. From the second lapse on, each one doubles the usual two heartbeats. */
   grace(now: number): number {
     const recent = this.times.slice(1).filter((at) => now - at < LAPSE_MS).length
@@ -31,15 +31,22 @@ export class Lapses {
  * (Chrome: one check a second) and still hears everything.
  */
 export class Heartbeat {
+  /** When the last message arrived. */
   private heard: number
+  /** When `dead` was last called. */
   private looked: number
+  /** The time between the last two checks. */
   private pace = LOOK_MS
+  /** The expected time between pings. */
   private beat = BEAT_MS
+  /** The slower ping interval that the client has requested, or 0. */
   private slow = 0
   constructor(now: number) { this.heard = now; this.looked = now }
   hear(now: number): void { this.heard = now }
-  /** The server announces its next ping. It may take longer for a page that has no other node to go to. */
-  promise(ms: unknown): void { if (typeof ms === 'number' && ms > 0) this.beat = this.slow ? Math.max(ms, this.slow) : Math.min(ms, MOST_MS) }
+  /** Takes the time until the next ping, as announced by the server. It may be longer if there is no other node. */
+  promise(ms: unknown): void {
+    if (typeof ms === 'number' && ms > 0) this.beat = this.slow ? Math.max(ms, this.slow) : Math.min(ms, MAX_BEAT_MS)
+  }
   /**
    * The client has asked for this pace; 0 is the usual one. Earlier pings may still announce the old pace, and the
    * first ping of the new one may take a round trip longer.
@@ -47,15 +54,15 @@ export class Heartbeat {
   follow(ms: number, now: number): void {
     this.slow = ms
     this.beat = ms || BEAT_MS
-    this.heard = Math.max(this.heard, now + TURN_MS)
+    this.heard = Math.max(this.heard, now + PACE_CHANGE_MS)
   }
   /** Whether the server counts as dead, if it may be silent for grace ms longer than usual. */
   dead(now: number, grace = 0): boolean {
     const gap = now - this.looked
-    const excused = gap > 2 * LOOK_MS && (gap > 2 * this.pace || this.heard >= this.looked)
+    const checkWasDelayed = gap > 2 * LOOK_MS && (gap > 2 * this.pace || this.heard >= this.looked)
     this.looked = now
     this.pace = Math.max(gap, LOOK_MS)
-    if (excused) { this.heard = Math.max(this.heard, now - this.beat); return false }
+    if (checkWasDelayed) { this.heard = Math.max(this.heard, now - this.beat); return false }
     return now - this.heard > 2 * this.beat + grace
   }
 }

@@ -21,7 +21,7 @@ let onLoggedOut: () => void = () => undefined
 /** Sets the handler for a session that the server no longer knows. */
 export function whenLoggedOut(f: () => void): void { onLoggedOut = f }
 
-async function refusal(res: Response): Promise<WireError> {
+async function errorOf(res: Response): Promise<WireError> {
   const retry = Number(res.headers.get('Retry-After') ?? 0)
   try {
     const body = (await res.json()) as { error?: { fault?: string; reason?: string; detail?: string } }
@@ -38,32 +38,34 @@ async function call(method: string, path: string, body: BodyInit | undefined, he
 }
 
 /** Whether an unanswered request may be repeated. Changes carry an ID, so the server makes them only once. */
-const again = (method: string, path: string, headers: Record<string, string>) => method === 'GET' || 'Idempotency-Key' in headers || path === '/login'
+const canRetry = (method: string, path: string, headers: Record<string, string>) =>
+  method === 'GET' || 'Idempotency-Key' in headers || path === '/login'
 
 /** Sends a request, at the next node if one doesn't answer. Throws a WireError. */
 export async function send(method: string, path: string, body?: BodyInit, headers: Record<string, string> = {}, timeoutMs = 15000): Promise<Response> {
   let res: Response | undefined
-  for (let left = nodes.others + 1; !res; left--) {
+  for (let nodesLeft = nodes.others + 1; !res; nodesLeft--) {
     const origin = nodes.at
     try { res = await call(method, path, body, headers, timeoutMs) } catch {
-      if (left > 1) await nodes.unanswered(origin)
-      if (left <= 1 || !again(method, path, headers)) throw new WireError('cut_off', 'unreachable')
+      if (nodesLeft > 1) await nodes.unanswered(origin)
+      if (nodesLeft <= 1 || !canRetry(method, path, headers)) throw new WireError('cut_off', 'unreachable')
     }
   }
   if (res.ok) return res
-  const err = await refusal(res)
+  const err = await errorOf(res)
   if (err.status === 401 && err.reason === 'login' && path !== '/login') onLoggedOut()
   throw err
 }
 
 /** Removes the control characters in text copied from Word and terminals. The server refuses them. */
-const running = (_: string, value: unknown) => (typeof value === 'string' ? value.replace(/\r\n?|[\v\f]/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '') : value)
+const stripControls = (_: string, value: unknown) =>
+  (typeof value === 'string' ? value.replace(/\r\n?|[\v\f]/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '') : value)
 
 async function json<T>(method: string, path: string, body?: unknown, key?: string): Promise<T> {
   const headers: Record<string, string> = {}
   if (body !== undefined) headers['Content-Type'] = 'application/json'
   if (method !== 'GET') headers['Idempotency-Key'] = key ?? newID()
-  const res = await send(method, path, body === undefined ? undefined : JSON.stringify(body, running), headers)
+  const res = await send(method, path, body === undefined ? undefined : JSON.stringify(body, stripControls), headers)
   const text = await res.text()
   return (text ? JSON.parse(text) : undefined) as T
 }

@@ -1,8 +1,8 @@
 import type { NodeInfo } from './types'
 
-const STORED = 'guantong.nodes'
+const STORAGE_KEY = 'guantong.nodes'
 /** The number of nodes to remember. */
-const MOST = 8
+const MAX_NODES = 8
 /** The time that the heartbeat may need to declare a node dead. */
 const VERDICT_MS = 1200
 
@@ -21,18 +21,20 @@ export class Nodes {
   incarnation = 0
   /** The node of the open WebSocket. Only its heartbeat can declare this node dead, not a failed request. */
   anchor = ''
-  /** Set where the cookie isn't ours: a phone's page may lie in the same browser as somebody's console. */
+  /** Don't use the cookie: a phone's page may share a browser, and so the cookie, with somebody's console. */
   cookieless = false
   private list: NodeInfo[] = []
   /** The last reported list, without nodes that have been removed since. */
   private told: NodeInfo[] = []
+  /** For each origin, the controller that aborts its requests when the node is given up. */
   private gone = new Map<string, AbortController>()
 
   constructor(readonly home: string, private store?: Store) {
     this.at = home
-    try { this.learn(JSON.parse(store?.getItem(STORED) ?? '[]') as NodeInfo[]) } catch { /* not our data */ }
+    try { this.learn(JSON.parse(store?.getItem(STORAGE_KEY) ?? '[]') as NodeInfo[]) } catch { /* not our data */ }
   }
 
+  /** Whether the page uses another node than the one that it was loaded from. */
   get away(): boolean { return this.at !== this.home }
   /** Whether only the token identifies the session. Then a page must fetch pictures and recordings to show them. */
   get byToken(): boolean { return this.away || this.cookieless }
@@ -46,18 +48,20 @@ export class Nodes {
 
   /** Takes a node's list of the site's nodes. Others stay at the end, in case the list is outdated. */
   learn(list: NodeInfo[] | undefined): void {
-    const good = (Array.isArray(list) ? list : []).filter((n) => typeof n?.url === 'string' && /^https?:\/\/[^/\s]+$/.test(n.url))
-    if (!good.length) return
-    this.told = good
-    this.list = [...good, ...this.list.filter((n) => !good.some((g) => g.url === n.url))].slice(0, MOST)
-    try { this.store?.setItem(STORED, JSON.stringify(this.list)) } catch { /* no room: the list is reported again */ }
+    const valid = (Array.isArray(list) ? list : []).filter((n) => typeof n?.url === 'string' && /^https?:\/\/[^/\s]+$/.test(n.url))
+    if (!valid.length) return
+    this.told = valid
+    this.list = [...valid, ...this.list.filter((n) => !valid.some((g) => g.url === n.url))].slice(0, MAX_NODES)
+    try { this.store?.setItem(STORAGE_KEY, JSON.stringify(this.list)) } catch { /* no room: the list is reported again */ }
   }
 
   /**
-   * The nodes at which this page could continue, according to the current node. That one can have several
-   * addresses, but only one name.
+   * The other nodes at which this page could continue. The current node is also excluded by its name, `node`,
+   * because it can have several addresses.
    */
-  besides(node: string): NodeInfo[] { return this.told.filter((n) => n.url !== this.at && n.url !== this.home && !n.down && (!n.node || n.node !== node)) }
+  besides(node: string): NodeInfo[] {
+    return this.told.filter((n) => n.url !== this.at && n.url !== this.home && !n.down && (!n.node || n.node !== node))
+  }
 
   /** The node's name, as far as it is known. */
   name(origin = this.at): string { return this.list.find((n) => n.url === origin)?.node ?? new URL(origin).host }
@@ -98,5 +102,7 @@ export class Nodes {
   headers(): Record<string, string> { return this.token ? { Authorization: `Bearer ${this.token}` } : {} }
 }
 
-const kept = (): Store | undefined => { try { return typeof localStorage === 'undefined' ? undefined : localStorage } catch { return undefined } }
-export const nodes = new Nodes(typeof location === 'undefined' ? 'http://localhost' : location.origin, kept())
+const browserStorage = (): Store | undefined => {
+  try { return typeof localStorage === 'undefined' ? undefined : localStorage } catch { return undefined }
+}
+export const nodes = new Nodes(typeof location === 'undefined' ? 'http://localhost' : location.origin, browserStorage())

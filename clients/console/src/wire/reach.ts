@@ -1,6 +1,6 @@
 import { deadline } from './deadline'
 
-/** An empty page of the server. Its content policy names the site's nodes at the time of loading. */
+/** An empty page of the server. Its Content-Security-Policy names the site's nodes at the time of loading. */
 const PAGE = '/reach.html'
 const LOAD_MS = 5000
 
@@ -28,14 +28,14 @@ export async function widen(): Promise<boolean> {
     setTimeout(() => done(false), LOAD_MS)
   })
   document.body.append(frame)
-  const fresh = await loaded && readable(frame)
+  const fresh = await loaded && windowOf(frame)
   if (fresh) latest = fresh
   else frame.remove()
   return !!fresh
 }
 
-/** If the page wasn't loaded, the frame shows the browser's error page, which isn't accessible. */
-function readable(frame: HTMLIFrameElement): Reach | undefined {
+/** The frame's window, or undefined if loading failed: the browser's error page isn't accessible. */
+function windowOf(frame: HTMLIFrameElement): Reach | undefined {
   try {
     return frame.contentDocument?.URL.endsWith(PAGE) ? frame.contentWindow as unknown as Reach : undefined
   } catch { return undefined }

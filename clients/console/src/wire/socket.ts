@@ -4,6 +4,7 @@ import type { Nodes } from './nodes'
 import { nodes as site } from './nodes'
 import { answers, reach } from './reach'
 
+/** A message from the server. t: its type. re: the ID of the request that it answers. */
 export interface Incoming { t: string; re?: number; error?: { fault: string; reason: string; detail?: string }; [k: string]: unknown }
 type Handler = (msg: Incoming) => void
 interface Waiting { resolve: (m: Incoming) => void; reject: (e: Error) => void; timer: ReturnType<typeof setTimeout> }
@@ -24,9 +25,9 @@ const PONG_MS = 1500
 /** An attempt without a welcome by then is given up. */
 const WELCOME_MS = 4000
 /** The same, if there is another node to try. */
-const NEXT_MS = 1500
+const FAILOVER_WELCOME_MS = 1500
 /** The limit for slow links. */
-const MOST_MS = 8000
+const MAX_WELCOME_MS = 8000
 
 /** The wait before attempt n. The random part keeps consoles from returning all at once. */
 export function backoff(attempt: number, random = Math.random()): number {
@@ -35,11 +36,11 @@ export function backoff(attempt: number, random = Math.random()): number {
 }
 
 /**
- * How long attempt n may take. A satellite link needs longer for four round trips than we wait for a node
- * that has others beside it. So the time doubles after each round in which no node has answered.
+ * The timeout of a connection attempt. It doubles after each round in which no node has answered, because four
+ * round trips over a satellite take longer than FAILOVER_WELCOME_MS.
  */
 export function patience(attempt: number, others: number): number {
-  return Math.min((others ? NEXT_MS : WELCOME_MS) * 2 ** Math.floor(attempt / (others + 1)), MOST_MS)
+  return Math.min((others ? FAILOVER_WELCOME_MS : WELCOME_MS) * 2 ** Math.floor(attempt / (others + 1)), MAX_WELCOME_MS)
 }
 
 /**
@@ -60,6 +61,7 @@ export class Socket {
   private asked?: object
   private beat?: Heartbeat
   private lapses = new Lapses()
+  /** The ping interval requested with `pace`, or 0. */
   private slow = 0
 
   /** The current node, or the one being tried. */
@@ -122,11 +124,11 @@ export class Socket {
    * failures, none is opened before the node has answered by HTTP.
    */
   private async again(): Promise<void> {
-    const mine = this.asked = {}
+    const probe = this.asked = {}
     this.origin = this.nodes.at
-    const there = this.attempt <= this.nodes.others + 1 || await answers(this.origin, patience(this.attempt, this.nodes.others))
-    if (this.asked !== mine) return
-    if (there) this.connect()
+    const worthTrying = this.attempt <= this.nodes.others + 1 || await answers(this.origin, patience(this.attempt, this.nodes.others))
+    if (this.asked !== probe) return
+    if (worthTrying) this.connect()
     else this.goOn('no_answer')
   }
 
@@ -135,7 +137,12 @@ export class Socket {
     this.origin = this.nodes.at
     let ws: WebSocket
     // Firefox throws if the content policy doesn't name the node; other browsers close the WebSocket.
-    try { ws = new (reach().WebSocket)(to.url, to.protocols) } catch { this.retry = setTimeout(() => this.goOn('blocked')); return }
+    try {
+      ws = new (reach().WebSocket)(to.url, to.protocols)
+    } catch {
+      this.retry = setTimeout(() => this.goOn('blocked'))
+      return
+    }
     this.ws = ws
     this.welcomed = false
     this.ponged = -Infinity
@@ -157,6 +164,7 @@ export class Socket {
     ws.onclose = () => { clearTimeout(giveUp); if (this.ws === ws) this.drop('closed') }
   }
 
+  /** Drops the connection if the heartbeat has stopped. */
   private look(beat: Heartbeat): void {
     const now = performance.now()
     if (!beat.dead(now, this.lapses.grace(now))) return
@@ -219,9 +227,9 @@ export class Socket {
     // Each other node is tried at once. There is a pause only if none has answered.
     const pause = moves && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
     this.attempt++
-    const now = this.running && pause === 0
-    if (now) void this.again() // before the page spends time on drawing the lost link
+    const immediately = this.running && pause === 0
+    if (immediately) void this.again() // before the page spends time on drawing the lost link
     this.hooks.down(reason)
-    if (this.running && !now) this.retry = setTimeout(() => void this.again(), pause)
+    if (this.running && !immediately) this.retry = setTimeout(() => void this.again(), pause)
   }
 }

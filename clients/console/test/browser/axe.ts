@@ -30,7 +30,7 @@ async function check(page: Page, name: string): Promise<void> {
  * Brings about many states at once: an isolated node, a camera on the air, a talker, an alert, and selected
  * groups.
  */
-async function busy(page: Page, mock: Mock): Promise<void> {
+async function makeBusy(page: Page, mock: Mock): Promise<void> {
   mock.live.broadcast({ t: 'status', ...data.status(), degraded: ['no_quorum'] })
   await page.getByTestId('nav-video').click()
   await page.getByTestId('film-camera').click()
@@ -49,7 +49,7 @@ async function busy(page: Page, mock: Mock): Promise<void> {
 }
 
 /** The parts of the warnings' pages that a click opens, and the user's own warning in each colour. */
-async function warnings(page: Page, mock: Mock, scheme: string): Promise<void> {
+async function checkWarnings(page: Page, mock: Mock, scheme: string): Promise<void> {
   for (const [name, ...clicks] of [
     ['person', 'nav-callboard', 'board-confirm'], ['rules', 'board-rules'], ['call-list', 'list-new'], ['coverage', 'nav-warnings', 'notice-tab-places'],
     ['spread', 'notice-tab-spread'], ['text', 'notice-tab-text'], ['templates', 'warning-templates'], ['ways', 'warning-ways'], ['extend', 'warning-extend'],
@@ -88,8 +88,8 @@ for (const colorScheme of ['light', 'dark'] as const) {
     await check(page, `${colorScheme}-${dialog}`)
     await page.keyboard.press('Escape')
   }
-  await warnings(page, mock, colorScheme)
-  await busy(page, mock)
+  await checkWarnings(page, mock, colorScheme)
+  await makeBusy(page, mock)
   await check(page, `${colorScheme}-busy`)
   await context.close()
   await mock.close()

@@ -18,21 +18,23 @@ import { launch, launchAt } from './launch.ts'
 const [program = '../../bin/guantong'] = process.argv.slice(2)
 const c = new Checks()
 const node = await Node.prepare(program, 'node-1')
-const first = printed(await node.command('init'))
+const initialPasswords = printed(await node.command('init'))
 const [chromium, firefox] = await Promise.all([
   launchAt(await trusting(c, node), `--host-resolver-rules=MAP ${NAME} 127.0.0.1`, '--use-fake-device-for-media-stream=device-count=3'), launch('firefox'),
 ])
 try {
   await node.serve()
   await door(c, [chromium, firefox], node)
-  const site = await found(c, chromium, node, first)
-  const enter = async (browser: typeof chromium, user: string) => {
+  // Set up the site's groups, desks and users.
+  const site = await found(c, chromium, node, initialPasswords)
+  const firstLogin = async (browser: typeof chromium, user: string) => {
     const desk = await open(browser, site.url)
     await login(desk, user, site.passwords.get(user)!)
     await renew(desk, site.passwords.get(user)!, FRESH)
     return desk
   }
-  const [wang, li, zhao] = [await enter(chromium, 'wangfang'), await enter(chromium, 'liqiang'), await enter(firefox, 'zhaolei')]
+  const [wang, li, zhao] = [await firstLogin(chromium, 'wangfang'), await firstLogin(chromium, 'liqiang'), await firstLogin(firefox, 'zhaolei')]
+  // The scenes build on one another, so their order matters.
   await sit(wang, site.desk)
   await groups(c, site, wang)
   await messages(c, site, wang, zhao)
@@ -44,7 +46,7 @@ try {
   await saved(c, site, wang)
   await phone(c, chromium, site, 'liqiang', FRESH, wang, zhao)
   await commands(c, node, wang)
-  await audited(c, chromium, site, first.get('auditadmin')!)
+  await audited(c, chromium, site, initialPasswords.get('auditadmin')!)
   await absent(c, site, li, wang, zhao)
   await Promise.all([li.close(), zhao.close()]) // Firefox connects pages to the same address only one after the other
   await outlive(c, [chromium, firefox], site, node, 'wangfang', FRESH)

@@ -8,19 +8,19 @@ import { launch, login, pageNames } from './launch.ts'
 // and 150 %. Takes pictures, and fails if something is cut off at the side of a page.
 const [out = 'test/browser/shots', dist = 'dist'] = process.argv.slice(2)
 mkdirSync(out, { recursive: true })
-const sizes = (process.env.SIZES
-  ?? '1366x768@1,1920x1080@1,3840x2160@1,3840x2160@1.25,3840x2160@1.5').split(',').map((s) => s.split(/[x@]/).map(Number) as [number, number, number])
+const sizes = (process.env.SIZES ?? '1366x768@1,1920x1080@1,3840x2160@1,3840x2160@1.25,3840x2160@1.5')
+  .split(',').map((s) => s.split(/[x@]/).map(Number) as [number, number, number])
 const names = ['堤防', '转移', '医疗', '供电', '通信', '道路', '水库', '物资']
 for (let n = data.groups.length + 1; n <= 500; n++) {
   data.groups.push({ number: 10000 + n, name: `${names[n % names.length]} ${n} 组`, kind: 'talk', priority: 3, precedence: 'routine', open: true, revision: 1 })
 }
 
 /** The elements outside the page that can't be scrolled to. */
-const cut = (page: Page) => page.evaluate(() => [...document.querySelectorAll<HTMLElement>('button, input, select, a, h2')].filter((e) => {
+const cutOffElements = (page: Page) => page.evaluate(() => [...document.querySelectorAll<HTMLElement>('button, input, select, a, h2')].filter((e) => {
   const r = e.getBoundingClientRect()
-  let around = e.parentElement
-  while (around && !/auto|scroll/.test(getComputedStyle(around).overflowX)) around = around.parentElement
-  return !around && r.width > 2 && (r.right > innerWidth + 1 || r.left < -1)
+  let scroller = e.parentElement
+  while (scroller && !/auto|scroll/.test(getComputedStyle(scroller).overflowX)) scroller = scroller.parentElement
+  return !scroller && r.width > 2 && (r.right > innerWidth + 1 || r.left < -1)
 }).map((e) => e.dataset.testid ?? e.textContent!.trim().slice(0, 20)))
 
 let faults = 0
@@ -40,8 +40,8 @@ for (const [width, height, scale] of sizes) {
     await page.getByTestId(`nav-${view}`).click()
     await page.waitForLoadState('networkidle')
     await page.screenshot({ path: `${out}/${width}-${scale}-${view}.png` })
-    const lost = await cut(page)
-    if (lost.length) { faults++; console.log(`FAULT ${width}@${scale} ${view}: cut off: ${lost.join(', ')}`) }
+    const cutOff = await cutOffElements(page)
+    if (cutOff.length) { faults++; console.log(`FAULT ${width}@${scale} ${view}: cut off: ${cutOff.join(', ')}`) }
   }
   await context.close()
   await mock.close()

@@ -7,9 +7,9 @@ export type BrowserName = 'chromium' | 'firefox'
 /** The Go tests' settings for Firefox: no look-ups, and a fake microphone and camera. */
 function preferences(): Record<string, string | number | boolean> {
   const file = readFileSync(new URL('../../../../testbed/peer/firefox-prefs.js', import.meta.url), 'utf8')
-  // Unlike Chromium, Firefox would wait for a media address, which the mock doesn't have.
-  const patience = 'user_pref("media.peerconnection.ice.trickle_grace_period", 3600000);'
-  const lines = `${file}\n${patience}`.matchAll(/^user_pref\((.+), (.+)\);$/gm)
+  // The mock has no media address. Unlike Chromium, Firefox would give up waiting for one.
+  const iceGracePeriod = 'user_pref("media.peerconnection.ice.trickle_grace_period", 3600000);'
+  const lines = `${file}\n${iceGracePeriod}`.matchAll(/^user_pref\((.+), (.+)\);$/gm)
   return Object.fromEntries([...lines].map((m) => [JSON.parse(m[1]) as string, JSON.parse(m[2]) as string | number | boolean]))
 }
 

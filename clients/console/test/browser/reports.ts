@@ -48,6 +48,7 @@ try {
     const all = await reports()
     expect(all.length === 1 && all[0].form.counts?.missing === 9 && all[0].form.lat === 28.3512 && all[0].form.photos?.length === 1, all)
   })
+  // A second report about the same village comes as a coded text. The dispatcher handles both.
   await site.dispatcher('POST', '/messages', { to: [RESCUE], text: '【初报】地点330324 事件11A01 坐标28.3530N 120.6050E 死亡2 失联9 道路中断 补充 山早村堰塞湖溃决' })
   const desk = await open(browser, site.node.url, { viewport: { width: 1366, height: 768 } })
   const { page, id } = desk

@@ -8,12 +8,12 @@ const [url = 'https://localhost:8443', user = 'admin', first = ''] = process.arg
 const password = 'Kongzhitai-2026-lai'
 const pages = ['dispatch', 'calls', 'conference', 'messages', 'journal', 'plot', 'video', 'positions', 'people', 'sites', 'gateways', 'nodes', 'admin', 'audit']
 const pause = (ms: number) => new Promise((r) => setTimeout(r, ms))
-const part = (all: number[], p: number) => [...all].sort((a, b) => a - b)[Math.min(all.length - 1, Math.floor(all.length * p))] ?? 0
+const percentile = (all: number[], p: number) => [...all].sort((a, b) => a - b)[Math.min(all.length - 1, Math.floor(all.length * p))] ?? 0
 
-async function enter(): Promise<{ api: APIRequestContext; site: number }> {
+async function loginToAPI(): Promise<{ api: APIRequestContext; site: number }> {
   const open = await request.newContext({ baseURL: url, ignoreHTTPSErrors: true })
-  const login = async (word: string) => (await open.post('/api/v1/login', {
-    data: { user, password: word },
+  const login = async (candidate: string) => (await open.post('/api/v1/login', {
+    data: { user, password: candidate },
   })).json() as Promise<{ token?: string; me?: { user: { must_change?: boolean }; unit: { number: number } } }>
   let reply = await login(password)
   if (!reply.token) {
@@ -41,14 +41,14 @@ async function change(api: APIRequestContext, method: string, path: string, data
 async function fill(api: APIRequestContext, site: number): Promise<number[]> {
   const groups = Array.from({ length: GROUPS }, (_, i) => site * 10000 + 9500 + i)
   const numbers = async (kind: string) => ((await (await api.get(`/api/v1/${kind}`)).json()) as { items: { number: number }[] }).items.map((o) => o.number)
-  const [units, there, desks] = [await numbers('units'), await numbers('groups'), await numbers('positions')]
-  if (there.length >= GROUPS) return units
-  const taken = new Set([...units, ...there, ...desks])
+  const [units, existingGroups, desks] = [await numbers('units'), await numbers('groups'), await numbers('positions')]
+  if (existingGroups.length >= GROUPS) return units
+  const taken = new Set([...units, ...existingGroups, ...desks])
   const people = Array.from({ length: 9499 }, (_, i) => site * 10000 + 1 + i).filter((n) => !taken.has(n))
   for (const g of groups) await change(api, 'PUT', `/groups/${g}`, { name: `第${g % 1000 + 1}网格`, kind: 'talk', priority: 3 })
   for (let i = 0; i < people.length; i += 2000) {
-    const rows = people.slice(i, i
-      + 2000).map((n, k) => `${n},${'赵钱孙李周吴郑王'[n % 8]}${'建国卫东海燕志强秀英'[n % 10]}${n % 100},person,第${n % 40}中队,${groups[(i + k) % GROUPS]}`)
+    const rows = people.slice(i, i + 2000).map((n, k) =>
+      `${n},${'赵钱孙李周吴郑王'[n % 8]}${'建国卫东海燕志强秀英'[n % 10]}${n % 100},person,第${n % 40}中队,${groups[(i + k) % GROUPS]}`)
     await change(api, 'POST', '/import', ['number,name,kind,org,groups', ...rows].join('\r\n'), 'text/csv')
   }
   for (let i = 0; i < 400; i++) await change(api, 'POST', '/messages', { to: [groups[i % GROUPS]], text: `第 ${i} 号堤段水位 ${20 + (i % 9)} 米，继续观察` })
@@ -57,10 +57,10 @@ async function fill(api: APIRequestContext, site: number): Promise<number[]> {
 
 /** Lets each unit report its position every half minute until the run ends. */
 function move(api: APIRequestContext, units: number[]): () => Promise<void> {
-  let on = true
-  const one = async (lane: number, lanes: number) => {
-    for (let turn = 0; on; turn++) {
-      for (let i = lane; i < units.length && on; i += lanes) {
+  let running = true
+  const runLane = async (lane: number, lanes: number) => {
+    for (let turn = 0; running; turn++) {
+      for (let i = lane; i < units.length && running; i += lanes) {
         const due = pause((EVERY_S * 1000 * lanes) / units.length)
         const data = {
           lat: 27.5 + (i % 50) / 60 + Math.sin(turn + i) / 200, lon: 120 + Math.floor(i / 50) / 45 + Math.cos(turn + i) / 200, at: Date.now(), accuracy_m: 5,
@@ -70,22 +70,22 @@ function move(api: APIRequestContext, units: number[]): () => Promise<void> {
       }
     }
   }
-  const lanes = Promise.all(Array.from({ length: 8 }, (_, i) => one(i, 8)))
-  return async () => { on = false; await lanes }
+  const lanes = Promise.all(Array.from({ length: 8 }, (_, i) => runLane(i, 8)))
+  return async () => { running = false; await lanes }
 }
 
 /** Records in the page when a key was really pressed. */
-function note(): void {
+function recordKeyPresses(): void {
   const w = window as unknown as { pressed: number }
   window.addEventListener('keydown', (e) => { if (e.code === 'Space' && !e.repeat) w.pressed = e.timeStamp }, true)
 }
 
-async function log(browser: Browser): Promise<{ page: Page; ms: number }> {
+async function openConsole(browser: Browser): Promise<{ page: Page; ms: number }> {
   const context = await browser.newContext({ viewport: { width: 1366, height: 768 }, ignoreHTTPSErrors: true, permissions: ['microphone'] })
   const page = await context.newPage()
   page.setDefaultTimeout(60000)
   page.on('pageerror', (e) => console.log('page error', e.stack))
-  await page.addInitScript(note)
+  await page.addInitScript(recordKeyPresses)
   await page.goto(url)
   await page.getByTestId('login-user').fill(user)
   await page.getByTestId('login-password').fill(password)
@@ -117,37 +117,39 @@ async function measure(page: Page, name: string): Promise<Line> {
     await pause(150 + 70 * (i % 7))
     await page.keyboard.down('Space')
     await page.locator('[data-testid="ptt-state"][data-state="granted"]').waitFor({ timeout: 10000 }).catch(() => console.log(name, 'not granted'))
-    waits.push(await page.getByTestId('ptt-state').evaluate((e) => Number((e as HTMLElement).dataset.grantedAt) - (window as unknown as {
-      pressed: number
-    }).pressed))
+    waits.push(await page.getByTestId('ptt-state').evaluate((e) =>
+      Number((e as HTMLElement).dataset.grantedAt) - (window as unknown as { pressed: number }).pressed))
     await page.keyboard.up('Space')
     await page.locator('[data-testid="ptt-state"][data-state="idle"]').waitFor()
   }
   const ms = Date.now() - began
-  return { p50: part(waits, 0.5), p95: part(waits, 0.95), most: Math.max(...waits), tasks: tasks(await page.context().browser()!.stopTracing()), ms }
+  return {
+    p50: percentile(waits, 0.5), p95: percentile(waits, 0.95), most: Math.max(...waits),
+    tasks: tasks(await page.context().browser()!.stopTracing()), ms,
+  }
 }
 
-const { api, site } = await enter()
+const { api, site } = await loginToAPI()
 const units = await fill(api, site)
 const stop = move(api, units.slice(0, MOVING))
 const browser = await chromium.launch({
   executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
   args: ['--no-sandbox', '--disable-gpu', '--use-fake-ui-for-media-stream', '--use-fake-device-for-media-stream', '--autoplay-policy=no-user-gesture-required'],
 })
-const { page, ms } = await log(browser)
+const { page, ms } = await openConsole(browser)
 console.log(`log-in to usable console ${ms} ms`)
 await page.locator('[data-testid^="group-"][data-testid$="-select"]').first().click()
 await page.locator('article[data-joined="true"][data-selected="true"]').first().waitFor()
 console.log('page         key to signal, ms      main thread   tasks over 50 ms    longest task')
 console.log('               p50   p95  most    processor %     wall processor     processor ms')
 for (const name of pages) {
-  const l = await measure(page, name)
-  const over = (of: keyof Task) => l.tasks.filter((t) => t[of] > 50).length
-  const cpu = l.tasks.map((t) => t.cpu)
-  const n = (v: number, w: number) => String(Math.round(v)).padStart(w)
-  console.log(name.padEnd(12) + n(
-    l.p50, 6
-  ) + n(l.p95, 6) + n(l.most, 6) + n((100 * cpu.reduce((a, b) => a + b, 0)) / l.ms, 15) + n(over('wall'), 9) + n(over('cpu'), 10) + n(Math.max(0, ...cpu), 17))
+  const result = await measure(page, name)
+  const longTasks = (of: keyof Task) => result.tasks.filter((t) => t[of] > 50).length
+  const cpu = result.tasks.map((t) => t.cpu)
+  const column = (value: number, width: number) => String(Math.round(value)).padStart(width)
+  console.log(name.padEnd(12) + column(result.p50, 6) + column(result.p95, 6) + column(result.most, 6)
+    + column((100 * cpu.reduce((a, b) => a + b, 0)) / result.ms, 15)
+    + column(longTasks('wall'), 9) + column(longTasks('cpu'), 10) + column(Math.max(0, ...cpu), 17))
 }
 await stop()
 await browser.close()

@@ -4,13 +4,13 @@ import { launch } from './launch.ts'
 
 // npm run typed -- URL USER PASSWORD [FOLDER]: types, pastes and drops what people really enter at a trial
 // server, talks with a silent and a good microphone, and fails if the console misunderstands. Takes pictures.
-const [url = 'https://localhost:8443', user = 'admin', first = '', out = 'test/browser/shots'] = process.argv.slice(2)
-let password = first
+const [url = 'https://localhost:8443', user = 'admin', initialPassword = '', out = 'test/browser/shots'] = process.argv.slice(2)
+let password = initialPassword
 mkdirSync(out, { recursive: true })
 let faults = 0
 const expect = (what: string, is: boolean) => { if (!is) faults++; console.log(is ? 'good ' : 'FAULT', what) }
 
-async function enter(browser: Browser, width: number, height: number): Promise<Page> {
+async function openConsole(browser: Browser, width: number, height: number): Promise<Page> {
   const context = await browser.newContext({ viewport: { width, height }, ignoreHTTPSErrors: true, permissions: ['microphone'], locale: 'zh-CN' })
   const page = await context.newPage()
   page.setDefaultTimeout(60000)
@@ -31,36 +31,38 @@ async function enter(browser: Browser, width: number, height: number): Promise<P
   await page.locator('[data-testid^="group-"][data-testid$="-select"]').first().click()
   return page
 }
-const state = (page: Page, is: string) => page.locator(`[data-testid="ptt-state"][data-state="${is}"]`).waitFor()
-const silent = (page: Page) => page.locator('[data-notice="mic_silent"]')
+const waitForKeyState = (page: Page, is: string) => page.locator(`[data-testid="ptt-state"][data-state="${is}"]`).waitFor()
+const silenceNotice = (page: Page) => page.locator('[data-notice="mic_silent"]')
 
 /** A microphone behind its mute switch delivers silence. */
 async function muted(): Promise<void> {
+  // One second of silence as WAV: a header of 44 octets, then 48,000 mono samples of 16 bits.
   const wav = Buffer.alloc(44 + 96000)
   wav.write('RIFF'); wav.writeUInt32LE(36 + 96000, 4); wav.write('WAVEfmt ', 8); wav.writeUInt32LE(16, 16)
   wav.writeUInt16LE(1, 20); wav.writeUInt16LE(1, 22); wav.writeUInt32LE(48000, 24); wav.writeUInt32LE(96000, 28)
   wav.writeUInt16LE(2, 32); wav.writeUInt16LE(16, 34); wav.write('data', 36); wav.writeUInt32LE(96000, 40)
   writeFileSync(`${out}/silence.wav`, wav)
   const browser = await launch('chromium', `--use-file-for-fake-audio-capture=${out}/silence.wav`)
-  const page = await enter(browser, 1920, 1080)
+  const page = await openConsole(browser, 1920, 1080)
   await page.keyboard.down('Space')
-  await silent(page).waitFor()
-  expect('a muted headset is told of while the key is down', (await silent(page).textContent())!.includes('话筒没有声音，请检查耳机上的静音开关'))
+  await silenceNotice(page).waitFor()
+  expect('a muted headset is told of while the key is down', (await silenceNotice(page).textContent())!.includes('话筒没有声音，请检查耳机上的静音开关'))
   await page.screenshot({ path: `${out}/typed-muted.png` })
   await page.keyboard.up('Space')
-  await silent(page).waitFor({ state: 'detached' })
+  await silenceNotice(page).waitFor({ state: 'detached' })
   await browser.close()
 }
 
 async function talk(page: Page): Promise<void> {
   await page.keyboard.down('Space')
-  await state(page, 'granted')
+  await waitForKeyState(page, 'granted')
   await page.getByTestId('ptt').getByText('0:07').waitFor() // the fake microphone beeps once a second, with pauses
-  expect('a good microphone is not taken for a muted one', await silent(page).count() === 0)
+  expect('a good microphone is not taken for a muted one', await silenceNotice(page).count() === 0)
+  // Tapping the Command key must release the talk key.
   await page.evaluate(() => { for (const type of ['keydown', 'keyup']) {
     window.dispatchEvent(new KeyboardEvent(type, { code: 'MetaLeft', key: 'Meta', metaKey: type === 'keydown', bubbles: true }))
   } })
-  await state(page, 'idle')
+  await waitForKeyState(page, 'idle')
   expect('the key is up with Command', true)
   await page.keyboard.up('Space')
 }
@@ -105,7 +107,7 @@ async function dial(page: Page): Promise<void> {
   await page.screenshot({ path: `${out}/typed-dial.png` })
 }
 
-async function place(page: Page): Promise<void> {
+async function enterCoordinates(page: Page): Promise<void> {
   await page.getByTestId('nav-plot').click()
   for (const [text, want] of [
     ['87.6168,43.8256', '北纬 43.82560°，东经 87.61680°'], ['28˚24\'01"N 120˚43\'48"E', '北纬 28.40028°，东经 120.73000°'],
@@ -120,20 +122,22 @@ async function place(page: Page): Promise<void> {
 }
 
 /** An export without an end includes the most recent speech. */
-async function save(page: Page): Promise<void> {
+async function exportJournal(page: Page): Promise<void> {
   const burst = await page.getByTestId('nav-journal')
     .click()
     .then(() => page.locator('[data-testid^="burst-"][data-duration]').first().getAttribute('data-testid'))
-  const there = await page.getByTestId('archive').evaluate(async (
-    a, id,
-  ) => new TextDecoder('latin1').decode(await (await fetch((a as HTMLAnchorElement).href)).arrayBuffer()).includes(id), burst!.slice('burst-'.length))
-  expect('an export until now has what was said just now', there)
+  const hasBurst = await page.getByTestId('archive').evaluate(
+    async (a, id) => new TextDecoder('latin1')
+      .decode(await (await fetch((a as HTMLAnchorElement).href)).arrayBuffer()).includes(id),
+    burst!.slice('burst-'.length),
+  )
+  expect('an export until now has what was said just now', hasBurst)
   await page.screenshot({ path: `${out}/typed-export.png` })
 }
 
 await muted()
 const browser = await launch()
-const page = await enter(browser, 1366, 768)
-for (const part of [talk, save, write, dial, place]) await part(page)
+const page = await openConsole(browser, 1366, 768)
+for (const part of [talk, exportJournal, write, dial, enterCoordinates]) await part(page)
 await browser.close()
 process.exitCode = faults ? 1 : 0

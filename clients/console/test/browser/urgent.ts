@@ -10,15 +10,15 @@ const [out = 'test/browser/shots', dist = 'dist'] = process.argv.slice(2)
 mkdirSync(out, { recursive: true })
 const sizes = (process.env.SIZES ?? '390x844,1366x768,1536x864,1920x1080').split(',').map((s) => s.split('x').map(Number) as [number, number])
 const browser = await launch()
-const at = (p: Page, name: string) => p.locator(`[data-testid="${name}"]`)
+const byTestID = (p: Page, name: string) => p.locator(`[data-testid="${name}"]`)
 let faults = 0
-const expect = (what: string, is: boolean) => { if (!is) { faults++; console.log(`FAULT ${what}`) } }
+const expect = (what: string, ok: boolean) => { if (!ok) { faults++; console.log(`FAULT ${what}`) } }
 /**
  * Whether clicks reach an element, in its middle and near its corners, once it accepts clicks after a move.
  */
-const whole = async (p: Page, name: string) => {
+const isUncovered = async (p: Page, name: string) => {
   await p.waitForFunction(() => !document.querySelector('[data-still]'))
-  return at(p, name).first().evaluate((b) => {
+  return byTestID(p, name).first().evaluate((b) => {
     const r = b.getBoundingClientRect()
     return [
       [.5, .5], [.05, .1], [.95, .1], [.05, .9], [.95, .9],
@@ -26,7 +26,7 @@ const whole = async (p: Page, name: string) => {
   })
 }
 
-function evacuation(units: number): void {
+function addEvacuation(units: number): void {
   const called = Array.from({ length: units }, (_, i) => ({
     unit: data.units[i % data.units.length].number, name: `第 ${i + 1} 分队`, state: i % 5 ? 'silent' as const : 'answered' as const, at: Date.now(), how: 'key',
   }))
@@ -38,17 +38,17 @@ function evacuation(units: number): void {
 
 for (const [width, height] of sizes) {
   data.rollCalls.length = data.calls.length = 0
-  evacuation(31)
+  addEvacuation(31)
   const mock = new Mock(dist)
   const context = await browser.newContext({ viewport: { width, height }, locale: 'zh-CN', permissions: ['microphone'] })
   const page = await context.newPage()
   page.on('pageerror', (e) => { faults++; console.log(`${width}: ${e.stack}`) })
   const shot = (name: string) => page.screenshot({ path: `${out}/${width}-urgent-${name}.png` })
   await page.goto(await mock.listen())
-  await at(page, 'login-user').fill('admin')
-  await at(page, 'login-password').fill('secret')
-  await at(page, 'login-submit').click()
-  await at(page, 'ordered-confirm').waitFor()
+  await byTestID(page, 'login-user').fill('admin')
+  await byTestID(page, 'login-password').fill('secret')
+  await byTestID(page, 'login-submit').click()
+  await byTestID(page, 'ordered-confirm').waitFor()
   data.positions[1].occupant = 'admin'
   mock.commit('position', 10902, data.positions[1])
   const calls = [
@@ -59,24 +59,24 @@ for (const [width, height] of sizes) {
   /** On a phone the strip above the page has the first button. */
   const first = width < 821 ? 'strip-answer' : `call-${calls[0].id}-answer`
   const answer = (i: number) => `call-${calls[i].id}-answer`
-  await at(page, answer(1)).waitFor()
+  await byTestID(page, answer(1)).waitFor()
   await shot('1-ordered')
-  for (const name of ['ordered-confirm', first, 'ptt']) expect(`${width}: ${name} is hidden`, await whole(page, name))
-  await at(page, 'ordered-confirm').click()
-  await at(page, 'ordered').waitFor({ state: 'detached' })
+  for (const name of ['ordered-confirm', first, 'ptt']) expect(`${width}: ${name} is hidden`, await isUncovered(page, name))
+  await byTestID(page, 'ordered-confirm').click()
+  await byTestID(page, 'ordered').waitFor({ state: 'detached' })
   mock.live.broadcast({ t: 'call', ...calls[2] })
-  await at(page, answer(2)).waitFor()
+  await byTestID(page, answer(2)).waitFor()
   await shot('2-waiting')
-  expect(`${width}: a waiting call is hidden`, await whole(page, first))
-  await at(page, answer(0)).dblclick()
+  expect(`${width}: a waiting call is hidden`, await isUncovered(page, first))
+  await byTestID(page, answer(0)).dblclick()
   await page.waitForTimeout(700)
-  const deeds = mock.requests.filter((r) => /POST .*\/calls\//.test(r))
-  expect(`${width}: a double click did ${deeds.join()}`, deeds.length === 1)
+  const callRequests = mock.requests.filter((r) => /POST .*\/calls\//.test(r))
+  expect(`${width}: a double click did ${callRequests.join()}`, callRequests.length === 1)
   await shot('3-answered')
-  await at(page, 'nav-messages').click()
-  await at(page, 'strip-answer').first().waitFor()
+  await byTestID(page, 'nav-messages').click()
+  await byTestID(page, 'strip-answer').first().waitFor()
   await shot('4-elsewhere')
-  expect(`${width}: a waiting call is hidden beside messages`, await whole(page, 'strip-answer'))
+  expect(`${width}: a waiting call is hidden beside messages`, await isUncovered(page, 'strip-answer'))
   await context.close()
   await mock.close()
 }

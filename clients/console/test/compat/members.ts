@@ -3,7 +3,7 @@ import { childrenOf, entry, isMissing } from './features'
 
 interface Member { owner: string; feature: string }
 
-/** The members of the browser's interfaces, by their name. A missing interface is found where it is reached. */
+/** The members of the browser's interfaces, by name. Missing interfaces are left out: their own use is reported. */
 const members = new Map<string, Member[]>()
 for (const root of ['api', 'javascript.builtins']) {
   for (const owner of childrenOf(root).filter((o) => !isMissing(`${root}.${o}`))) {
@@ -18,7 +18,7 @@ for (const root of ['api', 'javascript.builtins']) {
 export const globalFeature = (name: string): string | undefined =>
   [`api.${name}`, `javascript.builtins.${name}`, `api.Window.${name}`].find((f) => entry(f))
 
-/** Whether some browser lacks a member of this name. Only these are worth the time that finding a type takes. */
+/** Whether some browser lacks a member of this name. Only then is the slow look-up of the type worthwhile. */
 export const mayBeMissing = (name: string): boolean =>
   !!members.get(name)?.some((m) => isMissing(m.feature)) || isMissing(globalFeature(name) ?? '')
 

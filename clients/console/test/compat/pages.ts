@@ -8,13 +8,13 @@ function stylesOf(file: string, text: string): string[] {
   return file.endsWith('.html') ? [...text.matchAll(/<style>(.*?)<\/style>/gs)].map((m) => m[1]) : []
 }
 
-/** Finds what the oldest browsers lack in the files of one site, and the pages don't allow for. */
+/** Finds the features that a site's files use, that the oldest browsers lack, and that have no fallback. */
 export function checkPages(files: Map<string, string>): Finding[] {
   const applications = [...files].filter(([file, text]) => file.endsWith('.html') && text.includes('type="module"'))
-  const unprepared = applications.filter(([, text]) => !/<script defer src="\/browser\.js">.*type="module"/s.test(text))
-  const hasPolyfills = (f: Finding) => applications.length > 0 && !unprepared.length && !f.file.endsWith('worker.js')
+  const withoutPolyfills = applications.filter(([, text]) => !/<script defer src="\/browser\.js">.*type="module"/s.test(text))
+  const hasPolyfills = (f: Finding) => applications.length > 0 && !withoutPolyfills.length && !f.file.endsWith('worker.js')
   const found = [
-    ...unprepared.map(([file]) => ({ file, feature: 'browser.js', where: 'is not loaded before the modules' })),
+    ...withoutPolyfills.map(([file]) => ({ file, feature: 'browser.js', where: 'is not loaded before the modules' })),
     ...checkScripts(new Map([...files].filter(([file]) => file.endsWith('.js')))),
     ...[...files].flatMap(([file, text]) => stylesOf(file, text).flatMap((style) => checkStyle(file, style))),
   ].filter((f) => !(polyfilled.includes(f.feature) && hasPolyfills(f)))

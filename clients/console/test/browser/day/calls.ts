@@ -5,7 +5,7 @@ import { go, whole } from './desk.ts'
 import type { Site } from './founding.ts'
 
 /** Buttons ignore clicks right after they have moved. */
-const still = ({ page }: Desk) => page.waitForFunction(() => !document.querySelector('[data-still]'))
+const waitUntilClickable = ({ page }: Desk) => page.waitForFunction(() => !document.querySelector('[data-still]'))
 
 /** The buttons that answer a desk's ringing calls. */
 export const answers = ({ page }: Desk) => page.locator('article.waits').getByRole('button', { name: '接听' })
@@ -20,24 +20,24 @@ export async function dial(caller: Desk, number: string): Promise<void> {
 export async function waiting(c: Checks, s: Site, desk: Desk, callers: Desk[]): Promise<void> {
   await go(desk, 'dispatch')
   for (const caller of callers) await dial(caller, s.desk)
-  const calls = answers(desk)
+  const answerButtons = answers(desk)
   await c.check('waiting calls are whole beside the list of an evacuation', async () => {
-    await until(async () => await calls.count() === 2, () => calls.count())
-    await still(desk)
-    expect(await whole(calls.first()), 'the first button to answer is covered')
+    await until(async () => await answerButtons.count() === 2, () => answerButtons.count())
+    await waitUntilClickable(desk)
+    expect(await whole(answerButtons.first()), 'the first button to answer is covered')
   })
   await c.check('a double click answers one call and leaves the next one alone', async () => {
-    await calls.first().dblclick()
+    await answerButtons.first().dblclick()
     await desk.page.locator('article.call.answered').waitFor()
-    await still(desk)
-    expect(await calls.count() === 1
+    await waitUntilClickable(desk)
+    expect(await answerButtons.count() === 1
       && await desk.page.locator('article.call.answered').count() === 1, await desk.page.locator('article.call').allTextContents())
   })
   await c.check('the journal says of a call that somebody has hung up, and gives it no precedence', async () => {
     for (let left = 2; left > 0; left--) {
       await desk.page.locator('article.call.answered').getByRole('button', { name: '挂断' }).click()
       await desk.page.locator('article.call.answered').waitFor({ state: 'detached' })
-      if (left > 1) { await still(desk); await calls.first().click(); await desk.page.locator('article.call.answered').waitFor() }
+      if (left > 1) { await waitUntilClickable(desk); await answerButtons.first().click(); await desk.page.locator('article.call.answered').waitFor() }
     }
     await go(desk, 'journal')
     const row = desk.page.locator('.burst').filter({ hasText: '已挂机' }).first()

@@ -3,10 +3,10 @@ export class Checks {
   private done = 0
   readonly failed: string[] = []
 
-  async check(what: string, deed: () => unknown): Promise<void> {
+  async check(what: string, body: () => unknown): Promise<void> {
     this.done++
     try {
-      await deed()
+      await body()
       console.log(`ok      ${what}`)
     } catch (err) {
       this.failed.push(what)
@@ -14,6 +14,7 @@ export class Checks {
     }
   }
 
+  /** Prints the summary and returns the exit code. */
   report(): number {
     console.log(this.failed.length ? `${this.failed.length} of ${this.done} checks failed` : `All ${this.done} checks passed`)
     return this.failed.length ? 1 : 0
@@ -21,8 +22,8 @@ export class Checks {
 }
 
 /** Fails a check and reports what was found. */
-export function expect(is: boolean, found: unknown): void {
-  if (!is) throw new Error(`found ${typeof found === 'string' ? found : JSON.stringify(found)}`)
+export function expect(ok: boolean, found: unknown): void {
+  if (!ok) throw new Error(`found ${typeof found === 'string' ? found : JSON.stringify(found)}`)
 }
 
 /** Waits until a condition holds. */

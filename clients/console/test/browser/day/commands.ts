@@ -7,7 +7,7 @@ import type { Desk } from './desk.ts'
 import { go, open } from './desk.ts'
 import { Node } from './site.ts'
 
-/** A new user's first impressions of the console. */
+/** Checks the redirect from HTTP to HTTPS, and the layout of the log-in form. */
 export async function door(c: Checks, browsers: Browser[], node: Node): Promise<void> {
   await c.check('an address without "s" leads to the console', async () => {
     const api = await request.newContext()
@@ -18,20 +18,20 @@ export async function door(c: Checks, browsers: Browser[], node: Node): Promise<
   for (const browser of browsers) {
     await c.check(`the log-in form fits into its frame in ${browser.browserType().name()}`, async () => {
       const desk = await open(browser, node.url)
-      const out = await desk.page.locator('form').evaluate((form) => {
+      const overflowing = await desk.page.locator('form').evaluate((form) => {
         const around = form.getBoundingClientRect()
         return [...form.querySelectorAll('input, button')].filter((e) => {
           const r = e.getBoundingClientRect()
           return r.left < around.left || r.right > around.right || r.bottom > around.bottom
         }).length
       })
-      expect(out === 0, `${out} fields that stand out`)
+      expect(overflowing === 0, `${overflowing} fields that stand out`)
       await desk.close()
     })
   }
 }
 
-/** Commands and pages show the same state. */
+/** Checks that the command line and the console show the same state. */
 export async function commands(c: Checks, node: Node, desk: Desk): Promise<void> {
   const { page, id } = desk
   await c.check('"guantong status" counts as many consoles as the page of nodes', async () => {
@@ -51,7 +51,7 @@ export async function commands(c: Checks, node: Node, desk: Desk): Promise<void>
   await c.check('"guantong serve -join" without nodes.listen says what to configure', async () => {
     const lone = await Node.prepare(node.program, 'node-9', node.folder)
     writeFileSync(lone.config, readFileSync(lone.config, 'utf8').replace(/^nodes:.*$/m, ''))
-    const said = await lone.command('serve', '-join', await node.token())
-    expect(said.includes('nodes.listen'), said)
+    const output = await lone.command('serve', '-join', await node.token())
+    expect(output.includes('nodes.listen'), output)
   })
 }

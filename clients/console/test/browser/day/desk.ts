@@ -1,11 +1,11 @@
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core'
 
-/** A page with a logged-in user. */
+/** One user's page. `id` finds an element by its test ID. */
 export interface Desk { page: Page; id: (name: string) => Locator; close: () => Promise<void> }
 
 const options: BrowserContextOptions = { viewport: { width: 1536, height: 864 }, locale: 'zh-CN', timezoneId: 'Asia/Shanghai', permissions: ['microphone'] }
 /** Generous, since a busy machine is slow. */
-const PATIENCE_MS = 60000
+const TIMEOUT_MS = 60000
 
 /** The password that every user chooses on the first day. */
 export const FRESH = 'Kongzhitai-2026-lai'
@@ -14,7 +14,7 @@ export const FRESH = 'Kongzhitai-2026-lai'
 export async function open(browser: Browser, url: string, more: BrowserContextOptions = {}): Promise<Desk> {
   // Chromium trusts the site's CA. Firefox would need a setting that a test can't reach.
   const context = await browser.newContext({ ...options, ignoreHTTPSErrors: browser.browserType().name() === 'firefox', ...more })
-  context.setDefaultTimeout(PATIENCE_MS)
+  context.setDefaultTimeout(TIMEOUT_MS)
   const page = await context.newPage()
   // Firefox also reports blocked requests here, but without a stack.
   page.on('pageerror', (e) => { if (e.stack) console.log(`        the page says: ${e.stack}`) })
@@ -50,7 +50,7 @@ export async function talk({ page, id }: Desk, ms = 0): Promise<void> {
 export const go = ({ id }: Desk, view: string): Promise<void> => id(`nav-${view}`).click()
 
 /** Whether clicks on an element reach it, in its middle and near its corners. */
-export const whole = (what: Locator): Promise<boolean> => what.evaluate((e) => {
+export const whole = (element: Locator): Promise<boolean> => element.evaluate((e) => {
   const r = e.getBoundingClientRect()
   return [
     [.5, .5], [.05, .1], [.95, .1], [.05, .9], [.95, .9],

@@ -7,12 +7,12 @@ import type { Site } from './founding.ts'
 const ORDER = '北堤管涌扩大，立即撤离至一中集结点'
 
 /** A dispatcher orders a group to evacuate. */
-export async function order(c: Checks, giver: Desk, member: Desk): Promise<void> {
-  await go(giver, 'dispatch')
-  await giver.id('order-begin').click()
-  await giver.id('order-text').fill(ORDER)
-  await giver.id('order-give').click()
-  await giver.id('ask-yes').click()
+export async function order(c: Checks, dispatcher: Desk, member: Desk): Promise<void> {
+  await go(dispatcher, 'dispatch')
+  await dispatcher.id('order-begin').click()
+  await dispatcher.id('order-text').fill(ORDER)
+  await dispatcher.id('order-give').click()
+  await dispatcher.id('ask-yes').click()
   await c.check('an order to evacuate stands on every page until it is confirmed', async () => {
     for (const view of ['dispatch', 'messages', 'calls']) {
       await go(member, view)
@@ -52,7 +52,7 @@ export async function remembered(c: Checks, desk: Desk): Promise<void> {
   await id('order-end').waitFor({ state: 'detached' })
   await c.check('the duty log has messages and orders, with everybody who confirmed, and when', async () => {
     await go(desk, 'positions')
-    // The message was written in the previous shift. The field is in Beijing time.
+    // Start an hour ago, since the message is from the previous shift. The field is in Beijing time (UTC+8).
     await page.locator('input[type=datetime-local]').first().fill(new Date(Date.now() + 7 * 3600e3).toISOString().slice(0, 16))
     const line = page.getByRole('row').filter({ hasText: ORDER }).filter({ hasText: '赵磊' })
     await until(async () => /赵磊 \d\d:\d\d:\d\d/.test((await line.allTextContents()).join()), () => page.getByRole('table').first().textContent())

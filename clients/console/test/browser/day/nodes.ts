@@ -8,6 +8,7 @@ import type { Site } from './founding.ts'
 import { NAME, Node } from './site.ts'
 import { proceed } from './trust.ts'
 
+/** how: the browser and host name, for the titles of checks. */
 interface Opened extends Desk { how: string }
 
 /**
@@ -20,14 +21,14 @@ export async function outlive(c: Checks, [chromium, firefox]: [Browser, Browser]
     await login(desk, user, password)
     desks.push({ ...desk, how: `${browser.browserType().name()} at ${host}` })
   }
-  const [wary, second] = [await launch(), await Node.prepare(node.program, 'node-2', node.folder)]
+  const [browserWithoutCA, second] = [await launch(), await Node.prepare(node.program, 'node-2', node.folder)]
   try {
-    desks.push(await past(c, wary, s, user, password))
+    desks.push(await loginPastWarning(c, browserWithoutCA, s, user, password))
     await second.serve('-join', await node.token())
     for (const d of desks) {
       await c.check(`a page in ${d.how} learns of a node that joins later`, () => d.page.locator('iframe[src="/reach.html"]').waitFor({ state: 'attached' }))
     }
-    await warned(c, desks.at(-1)!, second)
+    await checkTrustNotice(c, desks.at(-1)!, second)
     await node.kill()
     for (const d of desks) {
       await c.check(`a page in ${d.how} goes on at the other node when its own dies`, async () => {
@@ -36,11 +37,11 @@ export async function outlive(c: Checks, [chromium, firefox]: [Browser, Browser]
       })
       await d.close()
     }
-  } finally { await Promise.all([wary.close(), second.kill()]) }
+  } finally { await Promise.all([browserWithoutCA.close(), second.kill()]) }
 }
 
 /** Logs in on a computer without the site's CA, past the browser's warning. */
-async function past(c: Checks, browser: Browser, s: Site, user: string, password: string): Promise<Opened> {
+async function loginPastWarning(c: Checks, browser: Browser, s: Site, user: string, password: string): Promise<Opened> {
   const desk = await open(browser, 'about:blank')
   await proceed(desk.page, s.url)
   await login(desk, user, password)
@@ -52,12 +53,12 @@ async function past(c: Checks, browser: Browser, s: Site, user: string, password
   return { ...desk, how: 'chromium past a certificate warning' }
 }
 
-/** Such a page can't continue at a node with another untrusted certificate. */
-async function warned(c: Checks, { page }: Desk, other: Node): Promise<void> {
+/** A page without the site's CA can't fail over until the other node's certificate is accepted, and says so. */
+async function checkTrustNotice(c: Checks, { page }: Desk, other: Node): Promise<void> {
   const notice = page.locator('[data-notice=alone_trust]')
   await c.check("a page says beforehand that it can't go on at the other node", async () => {
-    const said = await notice.textContent()
-    expect(!!said?.includes(other.name), said)
+    const text = await notice.textContent()
+    expect(!!text?.includes(other.name), text)
   })
   await c.check('it can once the warning was clicked away there, as the page advises', async () => {
     const [tab] = await Promise.all([page.context().waitForEvent('page'), notice.getByRole('button').click()])

@@ -17,8 +17,8 @@ export async function saved(c: Checks, s: Site, desk: Desk): Promise<void> {
     const [file] = await Promise.all([desk.page.waitForEvent('download'), desk.id('export').click()])
     expect(file.url().includes(`groups=${s.rescue}`), file.url())
     // A ZIP stores file names uncompressed.
-    const names = [...readFileSync(await file.path()).toString('utf8').matchAll(/[^\0/]+\.(csv|wav|ogg|mp3|m4a)/g)].map((m) => m[1])
-    expect(names.includes('csv') && names.some((n) => n !== 'csv'), names)
+    const fileExtensions = [...readFileSync(await file.path()).toString('utf8').matchAll(/[^\0/]+\.(csv|wav|ogg|mp3|m4a)/g)].map((m) => m[1])
+    expect(fileExtensions.includes('csv') && fileExtensions.some((n) => n !== 'csv'), fileExtensions)
   })
   await c.check('messages are saved as a table with names and Beijing time', async () => {
     await go(desk, 'messages')
@@ -29,6 +29,7 @@ export async function saved(c: Checks, s: Site, desk: Desk): Promise<void> {
   })
 }
 
+/** The audit log shows readable texts instead of internal keys, and can be searched by person. */
 export async function audited(c: Checks, browser: Browser, s: Site, password: string): Promise<void> {
   const desk = await open(browser, s.url)
   await login(desk, 'auditadmin', password)
@@ -37,8 +38,8 @@ export async function audited(c: Checks, browser: Browser, s: Site, password: st
     await go(desk, 'audit')
     const rows = desk.id('audit').locator('tbody tr')
     await rows.first().waitFor()
-    const words = (await rows.locator('td:nth-child(3)').allTextContents()).join()
-    expect(!/[a-z]+[._][a-z]+/.test(words), words)
+    const actions = (await rows.locator('td:nth-child(3)').allTextContents()).join()
+    expect(!/[a-z]+[._][a-z]+/.test(actions), actions)
     await desk.id('audit-who').fill('王芳')
     await desk.id('audit-search').click()
     const people = () => rows.locator('td:nth-child(2)').allTextContents()

@@ -17,13 +17,13 @@ export async function sit(desk: Desk, position: string): Promise<void> {
 
 /** A position becomes free when its occupant is gone. Its calls then ring at an occupied one. */
 export async function absent(c: Checks, s: Site, first: Desk, second: Desk, caller: Desk): Promise<void> {
-  const free = (position: string) => caller.id(`position-${position}`).getByText('无人值守')
+  const unstaffedLabel = (position: string) => caller.id(`position-${position}`).getByText('无人值守')
   await sit(second, s.spare)
   await go(caller, 'positions')
   await c.check('a desk is free at once after log-out', async () => {
     await first.id('settings-open').click()
     await first.id('logout').click()
-    await free(s.desk).waitFor({ timeout: 10000 }) // a lost page frees its position only after some time
+    await unstaffedLabel(s.desk).waitFor({ timeout: 10000 }) // a lost page frees its position only after some time
   })
   await c.check('a call to a desk where nobody is rings at another one', async () => {
     await dial(caller, s.desk)
@@ -35,6 +35,6 @@ export async function absent(c: Checks, s: Site, first: Desk, second: Desk, call
   await c.check('a desk is free soon after its page was closed, and its call rings where somebody is', async () => {
     await second.close()
     await answers(first).waitFor()
-    await free(s.spare).waitFor()
+    await unstaffedLabel(s.spare).waitFor()
   })
 }

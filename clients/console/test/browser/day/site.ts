@@ -9,7 +9,7 @@ import { request } from 'playwright-core'
 import { until } from './checks.ts'
 
 const HOST = '127.0.0.1'
-/** The port at which people open the console. */
+/** The host name under which people open the console. */
 export const NAME = 'diaodu.pingjiang.example'
 
 async function freePort(): Promise<number> {
@@ -28,13 +28,13 @@ export class Node {
   get config(): string { return join(this.folder, `${this.name}.yaml`) }
 
   static async prepare(program: string, name: string, folder = mkdtempSync(join(tmpdir(), 'guantong-day-'))): Promise<Node> {
-    const [web, sip, meet] = [await freePort(), await freePort(), await freePort()]
+    const [web, sip, clusterPort] = [await freePort(), await freePort(), await freePort()]
     const node = new Node(program, name, folder, web, sip)
     writeFileSync(node.config, `
 data: ${JSON.stringify(join(folder, name))}
 site: { number: 1, name: 平江县应急指挥中心 }
 node: ${name}
-nodes: { listen: "${HOST}:${meet}" }
+nodes: { listen: "${HOST}:${clusterPort}" }
 console: { listen: "${HOST}:${web}", announce: "${HOST}:${web}", names: [${NAME}] }
 trust: { listen: "${HOST}:0" }
 media: { listen: "${HOST}:${web}" }
@@ -45,25 +45,25 @@ disk: { reserve: 16MB, warn: 32MB }
   }
 
   /** Runs a command and returns its whole output. */
-  async command(...words: string[]): Promise<string> {
-    const p = spawn(this.program, [words[0], '-config', this.config, ...words.slice(1)])
-    let said = ''
-    for (const out of [p.stdout, p.stderr]) out.on('data', (d) => { said += String(d) })
+  async command(...args: string[]): Promise<string> {
+    const p = spawn(this.program, [args[0], '-config', this.config, ...args.slice(1)])
+    let output = ''
+    for (const out of [p.stdout, p.stderr]) out.on('data', (d) => { output += String(d) })
     await new Promise((r) => p.on('close', r))
-    return said
+    return output
   }
 
   /** An invitation for another node. */
   async token(): Promise<string> { return /GTJ\S+@\S+/.exec(await this.command('token'))?.[0] ?? '' }
 
-  async serve(...more: string[]): Promise<void> {
-    const p = this.process = spawn(this.program, ['serve', '-config', this.config, ...more])
-    let said = ''
-    for (const out of [p.stdout, p.stderr]) out.on('data', (d) => { said = (said + String(d)).slice(-2000) })
+  async serve(...flags: string[]): Promise<void> {
+    const p = this.process = spawn(this.program, ['serve', '-config', this.config, ...flags])
+    let output = ''
+    for (const out of [p.stdout, p.stderr]) out.on('data', (d) => { output = (output + String(d)).slice(-2000) })
     const api = await request.newContext({ ignoreHTTPSErrors: true })
-    await until(async () => p.exitCode !== null || await api.get(`${this.url}/readyz`).then((r) => r.ok(), () => false), () => said, 60000)
+    await until(async () => p.exitCode !== null || await api.get(`${this.url}/readyz`).then((r) => r.ok(), () => false), () => output, 60000)
     await api.dispose()
-    if (p.exitCode !== null) throw new Error(`the server has ended: ${said}`)
+    if (p.exitCode !== null) throw new Error(`the server has ended: ${output}`)
   }
 
   async kill(): Promise<void> {

@@ -1,11 +1,11 @@
 import type { Checks } from '../day/checks.ts'
 import type { Phone } from './phone.ts'
 
-/** What a test does to the devices that a browser without hardware lacks. */
+/** Operates the fake headset and Bluetooth button. `lose` disconnects the button. */
 interface Devices { headset(): void; button(value: number): void; lose(): void }
 declare const devices: Devices
 
-/** It is a text, since it runs in the page as it is. */
+/** The script that installs the fakes. It is a string, so that it reaches the page untransformed. */
 const fakes = `{
   const actions = {}, key = new EventTarget(), device = new EventTarget()
   navigator.mediaSession.setActionHandler = (name, f) => { actions[name] = f }
@@ -23,7 +23,7 @@ const fakes = `{
 /** The talk keys besides the one on the screen. */
 export async function keys(c: Checks, phone: Phone): Promise<void> {
   const { page } = phone
-  const talks = async (down: () => Promise<void>, up: () => Promise<void>) => {
+  const expectKeyWorks = async (down: () => Promise<void>, up: () => Promise<void>) => {
     await phone.ready()
     await down()
     await phone.key('granted')
@@ -33,21 +33,21 @@ export async function keys(c: Checks, phone: Phone): Promise<void> {
   await page.evaluate(fakes)
   await phone.tab('more')
   await c.check('the space bar talks, and so does a key that the page has learnt', async () => {
-    await talks(() => page.keyboard.down('Space'), () => page.keyboard.up('Space'))
+    await expectKeyWorks(() => page.keyboard.down('Space'), () => page.keyboard.up('Space'))
     await phone.id('learn').tap()
     await page.keyboard.press('F9')
-    await talks(() => page.keyboard.down('F9'), () => page.keyboard.up('F9'))
+    await expectKeyWorks(() => page.keyboard.down('F9'), () => page.keyboard.up('F9'))
   })
   await c.check("a headset's button begins and ends talking", async () => {
     await phone.id('headset').tap()
-    await talks(() => page.evaluate(() => devices.headset()), () => page.evaluate(() => devices.headset()))
+    await expectKeyWorks(() => page.evaluate(() => devices.headset()), () => page.evaluate(() => devices.headset()))
     await phone.id('headset').tap()
   })
   await c.check('a Bluetooth button talks, and lets go when it is lost', async () => {
     await phone.id('button').tap()
     await phone.says('button', 'PTT-Z 已连接')
     await phone.tab('talk')
-    await talks(() => page.evaluate(() => devices.button(1)), () => page.evaluate(() => devices.button(0)))
-    await talks(() => page.evaluate(() => devices.button(1)), () => page.evaluate(() => devices.lose()))
+    await expectKeyWorks(() => page.evaluate(() => devices.button(1)), () => page.evaluate(() => devices.button(0)))
+    await expectKeyWorks(() => page.evaluate(() => devices.button(1)), () => page.evaluate(() => devices.lose()))
   })
 }

@@ -11,27 +11,27 @@ import type { Site } from './site.ts'
 import { RESCUE } from './site.ts'
 
 /** A slow 3G link. */
-const BITS_S = 400e3
+const BITS_PER_SECOND = 400e3
 const ROUND_TRIP_MS = 400
 
-/** Passes connections on to a port as a slow link does, including the round trip that opens each. */
+/** A TCP proxy to a port that simulates a slow link, including the round trip that opens each connection. */
 function slowLink(port: number): Server {
-  const free = { up: 0, down: 0 }
-  const pass = (from: Socket, to: Socket, way: 'up' | 'down', opened: number) => {
+  const busyUntil = { up: 0, down: 0 }
+  const forward = (from: Socket, to: Socket, direction: 'up' | 'down', opened: number) => {
     let queue = Promise.resolve()
     from.on('error', () => to.destroy()).on('data', (data: Buffer) => {
       for (let i = 0; i < data.length; i += 1400) {
         const packet = data.subarray(i, i + 1400)
-        free[way] = Math.max(free[way], opened, Date.now()) + (packet.length * 8000) / BITS_S
-        const due = free[way] + ROUND_TRIP_MS / 2
+        busyUntil[direction] = Math.max(busyUntil[direction], opened, Date.now()) + (packet.length * 8000) / BITS_PER_SECOND
+        const due = busyUntil[direction] + ROUND_TRIP_MS / 2
         queue = queue.then(() => new Promise((r) => setTimeout(r, due - Date.now()))).then(() => { to.write(packet) })
       }
     })
   }
-  return createServer((near) => {
-    const [far, opened] = [connect(port, '127.0.0.1'), Date.now() + ROUND_TRIP_MS]
-    pass(near, far, 'up', opened)
-    pass(far, near, 'down', opened)
+  return createServer((client) => {
+    const [server, opened] = [connect(port, '127.0.0.1'), Date.now() + ROUND_TRIP_MS]
+    forward(client, server, 'up', opened)
+    forward(server, client, 'down', opened)
   }).listen(0, '127.0.0.1')
 }
 

@@ -8,7 +8,9 @@ export class Phone {
   constructor(readonly context: BrowserContext, readonly address: string) {}
   id = (name: string): Locator => this.page.getByTestId(name)
   tab = (name: string): Promise<void> => this.id(`tab-${name}`).tap()
+  /** Waits until an element shows a text. */
   says = (id: string, text: string | RegExp): Promise<void> => this.id(id).filter({ hasText: text }).first().waitFor()
+  /** Waits until the talk key is in a state. */
   key = (state: string): Promise<void> => this.page.locator(`[data-testid=ptt][data-state=${state}]`).first().waitFor()
   ready = (): Promise<void> => this.page.locator('[data-testid=ptt].ready').first().waitFor()
   enrolment = (): Promise<{ id: string; unit: number }> =>

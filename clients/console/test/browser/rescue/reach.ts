@@ -12,7 +12,7 @@ async function subscribeAt(host: string, phone: Phone): Promise<void> {
     PushManager.prototype.getSubscription = async () => null; true`)
 }
 
-/** How somebody is reached whose screen is off. */
+/** Checks that push messages and a telephone call reach a user whose screen is off. */
 export async function reach(c: Checks, site: Site, phone: Phone): Promise<void> {
   await c.check('the page warns of a dark screen, and takes the number that rings instead', async () => {
     await phone.id('warning').tap()
@@ -26,13 +26,13 @@ export async function reach(c: Checks, site: Site, phone: Phone): Promise<void> 
     await subscribeAt(site.pushHost, phone)
     await phone.id('notices').tap()
     await phone.page.locator('[data-testid=notices][data-state=push]:checked').waitFor()
-    const browser = await phone.context.newCDPSession(phone.page)
+    const devTools = await phone.context.newCDPSession(phone.page)
     const registered = new Promise<string>((done) => {
-      browser.on('ServiceWorker.workerRegistrationUpdated', (e) => { if (e.registrations.length) done(e.registrations[0].registrationId) })
+      devTools.on('ServiceWorker.workerRegistrationUpdated', (e) => { if (e.registrations.length) done(e.registrations[0].registrationId) })
     })
-    await browser.send('ServiceWorker.enable')
+    await devTools.send('ServiceWorker.enable')
     const data = JSON.stringify({ id: 'a', kind: 'order', text: '撤离', from: '值班员' })
-    await browser.send('ServiceWorker.deliverPushMessage', { origin: site.node.url, registrationId: await registered, data })
+    await devTools.send('ServiceWorker.deliverPushMessage', { origin: site.node.url, registrationId: await registered, data })
     const shown = () => phone.page.evaluate(async () => (await (await navigator.serviceWorker.ready).getNotifications()).map((n) => n.title + n.body).join())
     await until(async () => (await shown()).endsWith('值班员撤离'), shown)
   })
@@ -45,8 +45,8 @@ export async function reach(c: Checks, site: Site, phone: Phone): Promise<void> 
   if (phone.page.isClosed()) await phone.open()
 }
 
-/** What the phone keeps of the site's record. */
-const kept = (phone: Phone): Promise<boolean> => phone.page.evaluate(() => new Promise<boolean>((done) => {
+/** Whether the phone still has its cached part of the site's record. */
+const hasCachedFeed = (phone: Phone): Promise<boolean> => phone.page.evaluate(() => new Promise<boolean>((done) => {
   const db = indexedDB.open('guantong.pocket')
   db.onsuccess = () => {
     const feed = db.result.transaction('notes').objectStore('notes').get('feed')
@@ -58,10 +58,10 @@ const kept = (phone: Phone): Promise<boolean> => phone.page.evaluate(() => new P
 export async function revoke(c: Checks, site: Site, lost: Phone, leader: Phone): Promise<void> {
   await c.check('a revoked phone says so, and forgets what it knew', async () => {
     await lost.ready()
-    expect(await kept(lost), 'nothing was kept')
+    expect(await hasCachedFeed(lost), 'nothing was kept')
     await site.dispatcher('DELETE', `/phones/${(await lost.enrolment()).id}`)
     await lost.says('enrol-fault', '已被停用')
-    await until(async () => !await kept(lost))
+    await until(async () => !await hasCachedFeed(lost))
   })
   await c.check('it enrols again with a link', async () => {
     await leader.id('confirm').tap()
@@ -69,11 +69,11 @@ export async function revoke(c: Checks, site: Site, lost: Phone, leader: Phone):
     await lost.page.evaluate((link) => { location.href = link }, site.teamLink)
     await lost.id('enrol-name').fill('赵磊')
     await lost.id('enrol-go').tap()
-    for (const order of ['全部撤回', '立即向东撤离']) { // the group was told these just before
+    for (const order of ['全部撤回', '立即向东撤离']) { // earlier checks gave the group these orders
       await lost.says('urgent', order)
       await lost.id('confirm').tap()
     }
-    await lost.id('urgent').waitFor({ state: 'detached' }) // it has a talk key of its own
+    await lost.id('urgent').waitFor({ state: 'detached' }) // the overlay has a talk key of its own
     await lost.talk(0, () => leader.says('talker', '赵磊'))
   })
   await c.check('a phone that its user gives up is revoked at the site', async () => {

@@ -8,13 +8,14 @@ import { FRESH } from '../day/desk.ts'
 import { printed } from '../day/founding.ts'
 import { Node } from '../day/site.ts'
 
+// The numbers of the two groups, and of the team leader's unit.
 export const RESCUE = 10011
 export const SHELTER = 10012
 const LEADER = 10301
 
 export type Call = <T = unknown>(method: string, path: string, data?: unknown) => Promise<T>
 
-/** A site with two groups. An exchange and a push service on loopback note what reaches them. */
+/** A site with two groups. A fake SIP exchange and a fake push service on loopback record what reaches them. */
 export class Site {
   /** The numbers that the exchange was asked to call. */
   readonly dialled: string[] = []
@@ -29,8 +30,8 @@ export class Site {
     const text = String(packet)
     const number = /^INVITE sip:(\d+)@/.exec(text)?.[1]
     if (number) this.dialled.push(number)
-    const same = text.split('\r\n').filter((line) => /^(Via|From|To|Call-ID|CSeq):/i.test(line))
-    const answer = [`SIP/2.0 ${number ? '486 Busy Here' : '200 OK'}`, ...same, 'Content-Length: 0', '', '']
+    const echoedHeaders = text.split('\r\n').filter((line) => /^(Via|From|To|Call-ID|CSeq):/i.test(line))
+    const answer = [`SIP/2.0 ${number ? '486 Busy Here' : '200 OK'}`, ...echoedHeaders, 'Content-Length: 0', '', '']
     if (!text.startsWith('ACK')) this.exchange.send(answer.join('\r\n'), from.port, from.address)
   })
   private pushService = createServer((socket) => { this.pushed++; socket.destroy() })
@@ -47,6 +48,7 @@ export class Site {
     return s
   }
 
+  /** Founds the site: starts the server, and creates the groups, the users and the phones' invitation links. */
   async found(): Promise<void> {
     await this.node.serve()
     const [system, security] = [await this.login('sysadmin', this.passwords.get('sysadmin')!), await this.login('secadmin', this.passwords.get('secadmin')!)]

@@ -12,7 +12,7 @@ export interface Scene {
   page: Page
   id: (name: string) => Locator
   /** Does something at both nodes, whichever one the console uses. */
-  live: (deed: (node: Live) => void) => void
+  live: (action: (node: Live) => void) => void
   /** Takes a picture. The page first gets a moment to load its lists and to finish animations. */
   shot: (name: string) => Promise<void>
   close: () => Promise<void>
@@ -22,7 +22,7 @@ export interface Look { browser: Browser; width: number; height: number; dist: s
 const SETTLE_MS = 350
 
 export async function open(l: Look): Promise<Scene> {
-  // Ends what happened at the previous size.
+  // Reset the mock's shared data, which the previous scene has changed.
   data.lost.clear()
   data.alerts.length = data.calls.length = 0
   conferences.length = 2
@@ -30,7 +30,8 @@ export async function open(l: Look): Promise<Scene> {
   const [mock, second] = [new Mock(l.dist), new Mock(l.dist)]
   await Promise.all([mock.listen(), second.listen()])
   mock.beside(second, 'node-2')
-  for (const node of [mock, second]) node.live.promised = 1500 // this process is busy with other things, too
+  // Announce pings 1.5 s apart, since this busy process may send them late.
+  for (const node of [mock, second]) node.live.promised = 1500
   const context = await l.browser.newContext({ viewport: { width: l.width, height: l.height }, locale: 'zh-CN', permissions: ['microphone'] })
   const page = await context.newPage()
   page.on('console', (m) => { if (['error', 'warning'].includes(m.type())) console.log(`${l.name}: ${m.text()}`) })
@@ -43,5 +44,5 @@ export async function open(l: Look): Promise<Scene> {
     }
   }
   const close = async () => { await context.close(); await Promise.all([mock.close(), second.close()]) }
-  return { mock, second, context, page, id: (name) => page.getByTestId(name), live: (deed) => { deed(mock.live); deed(second.live) }, shot, close }
+  return { mock, second, context, page, id: (name) => page.getByTestId(name), live: (action) => { action(mock.live); action(second.live) }, shot, close }
 }
