@@ -31,36 +31,55 @@ export interface Progress { sent: number; size: number; retrying: boolean }
  * complete, so begin again.
  */
 export async function upload(
-  file: File, progress: (p: Progress) => void, store = httpStore, signal?: AbortSignal, wait = (ms: number) => new Promise((r) => setTimeout(
-    r, ms
-  )), chunk = () => CHUNK,
+  file: File,
+  progress: (p: Progress) => void,
+  store = httpStore,
+  signal?: AbortSignal,
+  wait = (ms: number) => new Promise((r) => setTimeout(r, ms)),
+  chunk = () => CHUNK,
 ): Promise<Attachment> {
   if (file.size > MAX_FILE) throw new WireError('bad_request', 'file_too_large')
   // The file may have been moved, or its stick removed, since it was chosen.
   const hash = await sha256(file).catch((err: unknown) => { throw err instanceof DOMException ? new WireError('bad_request', 'file_unreadable') : err })
   const meta = { name: fileName(file.name), type: file.type || 'application/octet-stream', size: file.size, hash }
   let failures = 0
-  let forgotten = 0
-  const patient = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
+  let restarts = 0
+  /** Returns undefined if the caller should try again, after any back-off. Throws if the failure is final. */
+  const tryOrWait = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
     try { return await work() } catch (err) {
-      if (err instanceof WireError && err.fault === 'not_found' && at && forgotten++ < 3) { at = undefined; return undefined }
+      if (err instanceof WireError && err.fault === 'not_found' && current && restarts++ < 3) {
+        current = undefined
+        return undefined
+      }
       if (!(err instanceof WireError) || !(err.transient || err.fault === 'conflict') || failures >= 60) throw err
-      progress({ sent: at?.offset ?? 0, size: file.size, retrying: true })
+      progress({ sent: current?.offset ?? 0, size: file.size, retrying: true })
       await wait(err.retryAfter ? err.retryAfter * 1000 : RETRY_MS[Math.min(failures++, RETRY_MS.length - 1)])
       return undefined
     }
   }
-  let at: Upload | undefined
-  let sure = false
+  let current: Upload | undefined
+  let offsetKnown = false
   for (;;) {
     if (signal?.aborted) throw new DOMException('The upload was cancelled', 'AbortError')
-    if (!at) { at = await patient(() => store.begin(meta)); sure = !!at; continue }
-    if (at.done) break
-    if (!sure) { const seen: Upload | undefined = await patient(() => store.state(at!.id)); if (seen) { at = seen; sure = true } continue }
-    const from: Upload = at
-    const next: Upload | undefined = await patient(() => store.append(from.id, from.offset, file.slice(from.offset, from.offset + chunk())))
-    if (next) { at = next; failures = 0; progress({ sent: next.offset, size: file.size, retrying: false }) } else sure = false
+    if (!current) {
+      current = await tryOrWait(() => store.begin(meta))
+      offsetKnown = !!current
+      continue
+    }
+    if (current.done) break
+    if (!offsetKnown) {
+      const seen: Upload | undefined = await tryOrWait(() => store.state(current!.id))
+      if (seen) { current = seen; offsetKnown = true }
+      continue
+    }
+    const from: Upload = current
+    const next: Upload | undefined = await tryOrWait(() => store.append(from.id, from.offset, file.slice(from.offset, from.offset + chunk())))
+    if (next) {
+      current = next
+      failures = 0
+      progress({ sent: next.offset, size: file.size, retrying: false })
+    } else offsetKnown = false
   }
   progress({ sent: file.size, size: file.size, retrying: false })
-  return at.file ?? { hash: meta.hash, name: meta.name, type: meta.type, size: meta.size }
+  return current.file ?? { hash: meta.hash, name: meta.name, type: meta.type, size: meta.size }
 }

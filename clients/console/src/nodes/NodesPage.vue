@@ -10,19 +10,19 @@ import { get } from '../wire/http'
 import type { List, NodeState } from '../wire/types'
 import { diskPart, level, verdict, why } from './condition'
 
-const EVERY_MS = 5000
+const POLL_MS = 5000
 const link = useLink()
 const { t } = useI18n()
 const list = ref<NodeState[]>([])
 const failed = ref(false)
-const all = computed(() => verdict(list.value))
-const alone = computed(() => list.value.filter((n) => n.state !== 'removed').length === 1)
+const overall = computed(() => verdict(list.value))
+const singleNode = computed(() => list.value.filter((n) => n.state !== 'removed').length === 1)
 
 async function load() {
   try { list.value = (await get<List<NodeState>>('/nodes')).items ?? []; failed.value = false } catch { failed.value = true }
 }
 void load()
-const timer = setInterval(() => void load(), EVERY_MS)
+const timer = setInterval(() => void load(), POLL_MS)
 watch(() => link.up, (up) => { if (up) void load() })
 onUnmounted(() => clearInterval(timer))
 
@@ -43,8 +43,8 @@ function power(n: NodeState): string {
 <template>
   <div class="page" data-testid="nodes-page">
     <VerdictBar
-      :id="all.id" :level="all.level" :title="$t('nodes.title')" :mark="marks[all.level]" :failed="failed && $t('nodes.failed')"
-      :text="list.length ? $t(`nodes.${all.id}`, { n: all.n, all: all.all }) : ''"
+      :id="overall.id" :level="overall.level" :title="$t('nodes.title')" :mark="marks[overall.level]" :failed="failed && $t('nodes.failed')"
+      :text="list.length ? $t(`nodes.${overall.id}`, { n: overall.n, all: overall.all }) : ''"
     />
     <div class="panel scroll grow" tabindex="0">
       <article v-for="n in list" :key="n.node" class="node" :class="level(n)" :data-testid="`node-${n.node}`" :data-state="n.state">
@@ -55,7 +55,7 @@ function power(n: NodeState): string {
           <small class="dim">{{ n.url?.replace('https://', '') ?? n.address }}</small>
         </div>
         <div class="state"><b :class="level(n)">{{ marks[level(n)] }} {{ $t(`nodes.state.${n.state}`) }}</b></div>
-        <p class="means">{{ $t(`nodes.means.${n.state === 'serving' && alone ? 'alone' : n.state}`) }}</p>
+        <p class="means">{{ $t(`nodes.means.${n.state === 'serving' && singleNode ? 'alone' : n.state}`) }}</p>
         <dl v-if="n.state !== 'removed'" :class="{ stale: !n.reachable }">
           <div>
             <dt>{{ $t('nodes.col_role') }}</dt>

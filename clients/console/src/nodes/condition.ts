@@ -1,25 +1,26 @@
 import type { Level } from '../ui/level'
 import type { NodeState } from '../wire/types'
 
+/** none: a single node, so no redundancy. two: only two nodes. one_left: one more failure loses the majority. */
 export type Verdict = 'none' | 'two' | 'no_majority' | 'one_left' | 'some_ill' | 'all_well'
 
-const ill = (n: NodeState) => !['serving', 'draining', 'joining', 'removed'].includes(n.state)
-const live = (list: NodeState[]) => list.filter((n) => n.state !== 'removed')
+const unhealthy = (n: NodeState) => !['serving', 'draining', 'joining', 'removed'].includes(n.state)
+const notRemoved = (list: NodeState[]) => list.filter((n) => n.state !== 'removed')
 
-/** The overall state of a site's nodes: the first condition that applies. */
+/** The overall state of a site's nodes: the first condition that applies. `n` of `all` voters are available. */
 export function verdict(list: NodeState[]): { id: Verdict; n: number; all: number; level: Level } {
-  const members = live(list)
+  const members = notRemoved(list)
   const voters = members.filter((n) => n.role === 'voter' || n.role === undefined)
   // An isolated voter can't confirm anything, even if it is reachable.
-  const there = voters.filter((n) => n.reachable && n.state !== 'island' && n.state !== 'faulty')
-  const most = Math.floor(voters.length / 2) + 1
-  const say = (id: Verdict, level: Level) => ({ id, level, n: there.length, all: voters.length })
-  if (members.length <= 1) return say('none', 'warn')
-  if (there.length < most) return say('no_majority', 'bad')
-  if (members.length === 2) return say('two', 'warn')
-  if (voters.length > 1 && there.length === most && there.length < voters.length) return say('one_left', 'bad')
-  if (members.some(ill)) return say('some_ill', 'warn')
-  return say('all_well', 'good')
+  const available = voters.filter((n) => n.reachable && n.state !== 'island' && n.state !== 'faulty')
+  const majority = Math.floor(voters.length / 2) + 1
+  const result = (id: Verdict, level: Level) => ({ id, level, n: available.length, all: voters.length })
+  if (members.length <= 1) return result('none', 'warn')
+  if (available.length < majority) return result('no_majority', 'bad')
+  if (members.length === 2) return result('two', 'warn')
+  if (voters.length > 1 && available.length === majority && available.length < voters.length) return result('one_left', 'bad')
+  if (members.some(unhealthy)) return result('some_ill', 'warn')
+  return result('all_well', 'good')
 }
 
 export function level(n: NodeState): Level {
@@ -31,7 +32,7 @@ export function level(n: NodeState): Level {
   }
 }
 
-/** Recognises the reason in the server's English text. */
+/** Why a node is a learner, recognised from the server's English text. */
 export function why(n: NodeState): 'even' | 'drained' | 'spare' | 'catching' | '' {
   const w = n.why ?? ''
   if (n.role !== 'learner' || !w) return ''
@@ -41,4 +42,5 @@ export function why(n: NodeState): 'even' | 'drained' | 'spare' | 'catching' | '
   return w.includes('catching up') ? 'catching' : ''
 }
 
+/** Free disk space in percent. */
 export const diskPart = (n: NodeState): number | undefined => (n.status?.disk_total ? Math.round((100 * n.status.disk_free) / n.status.disk_total) : undefined)

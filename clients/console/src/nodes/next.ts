@@ -6,10 +6,10 @@ import { nodes } from '../wire/nodes'
 import type { NodeInfo } from '../wire/types'
 import { prober, urls } from './probe'
 
-/** The time from arrival to the first check, between checks, and between them without another node. */
+/** The delay of the first check after connecting, the usual interval, and the interval while no node answers. */
 const FIRST_MS = 5000
 const EVERY_MS = 60000
-const AGAIN_MS = 10000
+const RETRY_MS = 10000
 
 /**
  * Checks in advance whether this page could continue at another node. 'trust': no other node answers this
@@ -19,29 +19,32 @@ const AGAIN_MS = 10000
 export const useNext = defineStore('next', () => {
   const link = useLink()
   const session = useSession()
-  const alone = ref(false)
+  const noneReachable = ref(false)
+  /** The other nodes that don't answer this browser. */
   const shut = ref<NodeInfo[]>([])
-  const obstacle = computed(() => (!alone.value ? undefined : shut.value.every((n) => n.url.includes('[')) ? 'ipv6' : 'trust'))
+  const obstacle = computed(() => (!noneReachable.value ? undefined : shut.value.every((n) => n.url.includes('[')) ? 'ipv6' : 'trust'))
   let timer: ReturnType<typeof setTimeout> | undefined
-  let known = ''
+  let knownURLs = ''
   const probe = prober()
 
   async function look(): Promise<void> {
     const others = nodes.besides(link.node)
-    const open = await probe(others)
-    shut.value = others.filter((_, i) => !open[i])
-    alone.value = others.length > 0 && shut.value.length === others.length
+    const answered = await probe(others)
+    shut.value = others.filter((_, i) => !answered[i])
+    noneReachable.value = others.length > 0 && shut.value.length === others.length
   }
-  function after(ms: number): void {
+  function scheduleCheck(ms: number): void {
     clearTimeout(timer)
-    timer = setTimeout(() => void look().finally(() => { if (link.up && session.phase === 'ready') after(obstacle.value ? AGAIN_MS : EVERY_MS) }), ms)
+    timer = setTimeout(() => void look().finally(() => {
+      if (link.up && session.phase === 'ready') scheduleCheck(obstacle.value ? RETRY_MS : EVERY_MS)
+    }), ms)
   }
-  link.on('up', () => after(FIRST_MS))
+  link.on('up', () => scheduleCheck(FIRST_MS))
   link.on('down', () => clearTimeout(timer))
   link.on('status', () => {
     const now = urls(nodes.besides(link.node))
-    if (now !== known && link.up) after(FIRST_MS)
-    known = now
+    if (now !== knownURLs && link.up) scheduleCheck(FIRST_MS)
+    knownURLs = now
   })
   return { obstacle, shut, look }
 })

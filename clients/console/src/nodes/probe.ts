@@ -4,7 +4,7 @@ import { nodes } from '../wire/nodes'
 import { reach, widen } from '../wire/reach'
 import type { NodeInfo } from '../wire/types'
 
-const ANSWER_MS = 5000
+const TIMEOUT_MS = 5000
 
 export const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
 
@@ -13,11 +13,11 @@ export const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
  * loaded, so the page's content policy is renewed, once for each list.
  */
 export function prober(): (others: NodeInfo[]) => Promise<boolean[]> {
-  let allowed = ''
+  let allowedURLs = ''
   return async (others) => {
-    const open = await Promise.all(others.map(answers))
-    if (!open.includes(false) || urls(others) === allowed || !(await widen())) return open
-    allowed = urls(others)
+    const answered = await Promise.all(others.map(answers))
+    if (!answered.includes(false) || urls(others) === allowedURLs || !(await widen())) return answered
+    allowedURLs = urls(others)
     return Promise.all(others.map(answers))
   }
 }
@@ -26,7 +26,7 @@ export function prober(): (others: NodeInfo[]) => Promise<boolean[]> {
 async function answers(n: NodeInfo): Promise<boolean> {
   try {
     await reach().fetch(n.url + base + '/me', {
-      headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(ANSWER_MS),
+      headers: nodes.headers(), credentials: 'omit', cache: 'no-store', signal: deadline(TIMEOUT_MS),
     })
     return true
   } catch { return false }

@@ -24,7 +24,7 @@ watch(() => props.group, (g) => {
   void record.needMembers(g)
   void people.loadAway(g).catch(() => undefined)
 }, { immediate: true })
-// Not at each change of a unit, or deselected members would return.
+// Watch the numbers only: if any change of a unit reset the selection, deselected members would return.
 watch(() => members.value.join(), () => emit('update:modelValue', [...members.value]), { immediate: true })
 </script>
 

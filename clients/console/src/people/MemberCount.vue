@@ -11,9 +11,14 @@ const record = useRecord()
 const members = computed(() => people.membersOf.get(props.group) ?? [])
 const box = ref<HTMLElement>()
 /** Members are loaded only for visible groups, since a site has hundreds. */
-const eye = new IntersectionObserver((seen) => { if (seen.some((s) => s.isIntersecting)) { eye.disconnect(); void record.needMembers(props.group) } })
-onMounted(() => eye.observe(box.value!))
-onBeforeUnmount(() => eye.disconnect())
+const observer = new IntersectionObserver((entries) => {
+  if (entries.some((e) => e.isIntersecting)) {
+    observer.disconnect()
+    void record.needMembers(props.group)
+  }
+})
+onMounted(() => observer.observe(box.value!))
+onBeforeUnmount(() => observer.disconnect())
 </script>
 
 <template><span ref="box" :data-testid="`online-${group}`"><template

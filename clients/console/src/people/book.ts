@@ -21,8 +21,8 @@ export function lookUp(people: readonly Person[], text: string, site: number): P
   const found = new Set(search(people, text, site))
   const number = national(telephone(text))
   for (const p of people) {
-    const words = folded(p.duty).includes(typed) || folded(p.org).includes(typed) || p.initials.startsWith(typed)
-    if (words || (number.length >= 3 && p.mobiles.some((m) => national(m).includes(number)))) found.add(p)
+    const textMatches = folded(p.duty).includes(typed) || folded(p.org).includes(typed) || p.initials.startsWith(typed)
+    if (textMatches || (number.length >= 3 && p.mobiles.some((m) => national(m).includes(number)))) found.add(p)
   }
   return [...found]
 }
@@ -34,20 +34,21 @@ export interface Branch { path: string; name: string; depth: number; count: numb
 export function treeOf(people: readonly Person[]): Branch[] {
   const all = new Map<string, Branch>()
   for (const p of people) {
-    const steps = p.org ? p.org.split('/') : []
-    steps.forEach((name, depth) => {
-      const path = steps.slice(0, depth + 1).join('/')
+    const segments = p.org ? p.org.split('/') : []
+    segments.forEach((name, depth) => {
+      const path = segments.slice(0, depth + 1).join('/')
       const b = all.get(path) ?? { path, name, depth, count: 0 }
       b.count++
       all.set(path, b)
     })
   }
-  const order = new Intl.Collator('zh-Hans-CN')
-  const steps = (b: Branch) => b.path.split('/')
+  const collator = new Intl.Collator('zh-Hans-CN')
+  const segments = (b: Branch) => b.path.split('/')
   return [...all.values()].sort((a, b) => {
-    const [x, y] = [steps(a), steps(b)]
+    const [x, y] = [segments(a), segments(b)]
     const i = x.findIndex((s, k) => s !== y[k])
-    return i < 0 ? -1 : y[i] === undefined ? 1 : order.compare(x[i], y[i])
+    // An ancestor sorts before its descendants. Otherwise the first differing segment decides.
+    return i < 0 ? -1 : y[i] === undefined ? 1 : collator.compare(x[i], y[i])
   })
 }
 

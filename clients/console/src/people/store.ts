@@ -57,11 +57,11 @@ export const usePeople = defineStore('people', () => {
   /** Whether the unit's only page is that of a phone. */
   const onMobile = (n: Num): boolean => waysOf(n).includes('mobile') && !waysOf(n).includes('console')
 
-  const made = new WeakMap<Unit, { contact?: Contact; person: Person }>()
+  const personCache = new WeakMap<Unit, { contact?: Contact; person: Person }>()
   /** An unchanged person keeps the same object, so that its row isn't redrawn. */
   function person(u: Unit, contact: Contact | undefined): Person {
-    let m = made.get(u)
-    if (!m || m.contact !== contact) made.set(u, m = { contact, person: personOf(u, contact) })
+    let m = personCache.get(u)
+    if (!m || m.contact !== contact) personCache.set(u, m = { contact, person: personOf(u, contact) })
     return m.person
   }
   const people = computed<Person[]>(() => {

@@ -10,23 +10,23 @@ import { useOutbox } from './outbox/store'
 import { deliveryOf } from './progress'
 import { words } from './words'
 
-/** Something that the server does not have yet, and why. */
+/** One item of the outbox, with the reason why the server doesn't have it yet. */
 const props = defineProps<{ item: Item }>()
 const outbox = useOutbox()
 const session = useSession()
 const account = useAccount()
 const task = computed(() => props.item.task)
-const foreign = computed(() => !!session.name && props.item.by !== session.name)
+const byOtherUser = computed(() => !!session.name && props.item.by !== session.name)
 const reason = computed(() => {
   const w = words.value.box
-  const part = outbox.parts[props.item.id]
+  const fractionSent = outbox.parts[props.item.id]
   if (props.item.state === 'refused') return words.value.refusal[props.item.reason ?? ''] ?? w.refused(props.item.reason ?? '')
-  if (foreign.value) return w.other
+  if (byOtherUser.value) return w.other
   if (lacksRoom(props.item)) return w.no_room
   if (account.disabled) return words.value.refusal.user_disabled
-  return props.item.state === 'held' ? w.held : part !== undefined ? w.sending(Math.floor(part * 100)) : ''
+  return props.item.state === 'held' ? w.held : fractionSent !== undefined ? w.sending(Math.floor(fractionSent * 100)) : ''
 })
-const state = computed(() => (foreign.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
+const state = computed(() => (byOtherUser.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
 const stuck = computed(() => outbox.stays(props.item))
 </script>
 

@@ -2,7 +2,7 @@
 import { useFeed } from './feed'
 import { words } from './words'
 
-/** Says 演练 on a thing of an exercise, and 非演练 on any other while the site has an exercise. */
+/** Labels an item 演练 (exercise). While the site runs an exercise, other items are labelled 非演练 (real). */
 defineProps<{ drill: boolean }>()
 const feed = useFeed()
 </script>

@@ -13,7 +13,7 @@ const able = useAble()
 const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty || outbox.items.length > 0)
 const name = ref('')
 const busy = ref(false)
-async function go() {
+async function submit() {
   if (busy.value) return
   busy.value = true
   await account.enrol(name.value.trim())
@@ -26,7 +26,7 @@ function paste(e: Event) {
 </script>
 
 <template>
-  <form class="enrol" @submit.prevent="go">
+  <form class="enrol" @submit.prevent="submit">
     <ShutOut v-if="wasEnrolled && !account.invitation.code" />
     <h1>{{ words.enrol.title }}</h1>
     <p v-if="able.limits.includes('certificate')" class="warn">{{ words.limit.certificate }}</p>

@@ -5,9 +5,9 @@ import { query, release, source } from '../wire/http'
 import type { Attachment } from '../wire/types'
 import { width } from './width'
 
-/** A file of a message. It is loaded when somebody wants it, or at once where that costs nothing. */
+/** A message's attachment. It is loaded on a tap, or at once if it is an image that downloads quickly. */
 const props = defineProps<{ file: Attachment }>()
-const SMALL_S = 3
+const AUTOLOAD_MAX_SECONDS = 3
 const url = ref('')
 const busy = ref(false)
 const failed = ref(false)
@@ -19,7 +19,7 @@ async function load() {
   try { url.value = await source(`/files/${props.file.hash}${query({ name: props.file.name, type: props.file.type })}`) } catch { failed.value = true }
   busy.value = false
 }
-if (kind.value === 'image' && (props.file.size * 8) / width.bps < SMALL_S) void load()
+if (kind.value === 'image' && (props.file.size * 8) / width.bps < AUTOLOAD_MAX_SECONDS) void load()
 onBeforeUnmount(() => release(url.value))
 </script>
 

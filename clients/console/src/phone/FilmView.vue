@@ -8,14 +8,14 @@ import { useRadio } from './radio'
 import { width } from './width'
 import { words } from './words'
 
-/** Taken in the page: Android may end the page while the phone's own camera app is open. */
-const QUALITY = 0.9
+// The camera tab. Photos are taken in the page, because Android may kill it while the camera app is open.
+const JPEG_QUALITY = 0.9
 const film = useFilm()
 const compose = useCompose()
 const radio = useRadio()
 const feed = useFeed()
 const screen = ref<HTMLVideoElement>()
-const said = ref('')
+const statusText = ref('')
 watch([() => film.stream, screen], () => { if (screen.value) screen.value.srcObject = film.stream ?? null })
 onMounted(() => { if (!film.stream) void film.open() })
 onBeforeUnmount(() => film.close())
@@ -23,10 +23,10 @@ onBeforeUnmount(() => film.close())
 async function shoot() {
   const v = screen.value
   if (!v?.videoWidth) return
-  const photo = await drawn(v, { width: v.videoWidth, height: v.videoHeight, quality: QUALITY })
+  const photo = await drawn(v, { width: v.videoWidth, height: v.videoHeight, quality: JPEG_QUALITY })
   if (!photo) return
   const name = `${new Date().toISOString().slice(11, 19).replaceAll(':', '')}.jpg`
-  if (await compose.photo({ name, type: 'image/jpeg', data: await photo.arrayBuffer() })) said.value = words.value.film.sent
+  if (await compose.photo({ name, type: 'image/jpeg', data: await photo.arrayBuffer() })) statusText.value = words.value.film.sent
 }
 </script>
 
@@ -38,7 +38,7 @@ async function shoot() {
     </p>
     <p v-else-if="film.live" class="air">● {{ words.film.on(feed.nameOf(film.live)) }}</p>
     <p v-else-if="compose.full" class="bad">{{ words.write.full }}</p>
-    <p v-else-if="said" role="status">{{ said }}</p>
+    <p v-else-if="statusText" role="status">{{ statusText }}</p>
     <p v-else-if="width.thin" class="warn">{{ words.film.thin }}</p>
     <div class="tools">
       <button class="primary" data-testid="shoot" :disabled="!film.stream" @click="shoot">{{ words.film.shoot }}</button>

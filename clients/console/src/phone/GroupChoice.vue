@@ -6,13 +6,13 @@ import { useRadio } from './radio'
 import { words } from './words'
 
 const emit = defineEmits<{ close: [] }>()
-/** More than fit on two screens. */
-const MANY = 12
+/** More groups than this don't fit on two screens, so a search field is shown. */
+const SEARCH_THRESHOLD = 12
 const feed = useFeed()
 const radio = useRadio()
-const wish = ref('')
-const list = computed(() => feed.list.filter((g) => !wish.value || g.name.includes(wish.value.trim())
-  || String(g.number).includes(wish.value.trim())).slice(0, 200))
+const searchText = ref('')
+const list = computed(() => feed.list.filter((g) => !searchText.value || g.name.includes(searchText.value.trim())
+  || String(g.number).includes(searchText.value.trim())).slice(0, 200))
 function choose(n: Num) {
   radio.choose(n)
   emit('close')
@@ -22,7 +22,7 @@ function choose(n: Num) {
 <template>
   <section class="sheet" role="dialog" :aria-label="words.talk.choose" data-testid="groups">
     <header><b>{{ words.talk.choose }}</b><button class="x" :aria-label="words.close" @click="emit('close')">✕</button></header>
-    <input v-if="feed.list.length > MANY" v-model="wish" type="search" :placeholder="words.talk.find" />
+    <input v-if="feed.list.length > SEARCH_THRESHOLD" v-model="searchText" type="search" :placeholder="words.talk.find" />
     <ul>
       <li v-for="g in list" :key="g.number">
         <button class="pick" :class="{ on: g.number === radio.group }" :data-testid="`group-${g.number}`" @click="choose(g.number)">

@@ -13,27 +13,28 @@ import ScreenOff from './ScreenOff.vue'
 import TrustLink from './TrustLink.vue'
 import { words } from './words'
 
+/** The phone's settings tab. "Thrift" is the data-saving mode. */
 const settings = useSettings()
 const account = useAccount()
 const place = usePlace()
 const radio = useRadio()
 const voice = useVoice()
-const able = useAble()
+const capabilities = useAble()
 const saved = useSaved()
 const leaving = ref(false)
-const looks = computed(() => [['system', words.value.more.system], ['light', words.value.more.light], ['dark', words.value.more.dark]] as const)
+const themes = computed(() => [['system', words.value.more.system], ['light', words.value.more.light], ['dark', words.value.more.dark]] as const)
 </script>
 
 <template>
   <div class="more">
     <p v-if="account.phone"><b>{{ words.more.unit(account.phone.name, String(account.phone.unit)) }}</b></p>
     <p v-if="saved.fresh">{{ words.more.fresh }}</p>
-    <section v-if="able.limits.length">
+    <section v-if="capabilities.limits.length">
       <h2>{{ words.more.limits }}</h2>
-      <p v-for="l in able.limits" :key="l" class="warn" :data-testid="`limit-${l}`">
+      <p v-for="l in capabilities.limits" :key="l" class="warn" :data-testid="`limit-${l}`">
         {{ words.limit[l] }}
       </p>
-      <button v-if="able.limits.some((l) => l.startsWith('mic_'))" @click="voice.openMic()">{{ words.retry }}</button>
+      <button v-if="capabilities.limits.some((l) => l.startsWith('mic_'))" @click="voice.openMic()">{{ words.retry }}</button>
     </section>
     <TrustLink />
     <ScreenOff />
@@ -52,8 +53,8 @@ const looks = computed(() => [['system', words.value.more.system], ['light', wor
     <h2>{{ words.more.look }}</h2>
     <div class="choice" role="radiogroup" :aria-label="words.more.look">
       <button
-        v-for="[look, name] in looks" :key="look" role="radio" :aria-checked="settings.theme === look" :class="{ on: settings.theme === look }"
-        :data-testid="`look-${look}`" @click="settings.theme = look"
+        v-for="[theme, name] in themes" :key="theme" role="radio" :aria-checked="settings.theme === theme" :class="{ on: settings.theme === theme }"
+        :data-testid="`look-${theme}`" @click="settings.theme = theme"
       >
         {{ name }}
       </button>

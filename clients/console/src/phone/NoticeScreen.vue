@@ -8,11 +8,11 @@ import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
 
-/** A warning on the whole screen. asks: it isn't confirmed yet. */
+/** A full-screen warning. `asks`: it isn't confirmed yet. `more`: how many urgent items wait behind it. */
 const props = defineProps<{ notice: OwnNotice; more?: number; asks?: boolean }>()
 const emit = defineEmits<{ done: [] }>()
 const asked = useAsked()
-// A lit screen may lie on a table, and "read" delays the telephone call. So it takes a touch.
+// Report "read" only after a touch: it delays the telephone call, and a lit phone may lie unattended on a table.
 useEvent('pointerdown', () => asked.tell(props.notice, 'read'))
 const minute = (ms: number) => stamp(ms).slice(0, -3)
 </script>

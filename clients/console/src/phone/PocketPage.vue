@@ -30,47 +30,51 @@ import { words } from './words'
 import WriteView from './WriteView.vue'
 import DrillMark from './DrillMark.vue'
 
+// The root of the phone's page: status strip, tabs, talk key, and urgent screens on top.
 run()
 const account = useAccount()
 const link = useLink()
 const voice = useVoice()
 const outbox = useOutbox()
 const asked = useAsked()
-const able = useAble()
+const capabilities = useAble()
 const [membership, feed, film, unread] = [useMembership(), useFeed(), useFilm(), useUnread()]
 const emergency = useEmergency()
 const views = { talk: TalkView, write: WriteView, report: ReportView, team: TeamView, film: FilmView, more: MoreView }
 type Tab = keyof typeof views
 const tabs = Object.keys(views) as Tab[]
 const tab = ref<Tab>('talk')
-const box = ref(false)
-/** Which of the warnings in force is read again. */
-const reading = ref<number>()
-const again = computed(() => asked.warnings[reading.value ?? -1])
-watch(again, (n) => { if (!n) reading.value = undefined })
-const WARNED = 'guantong.warned'
-/** Its user has read that the phone hears nothing while its screen is off. */
-const warned = ref(!!localStorage.getItem(WARNED))
-watch(tab, (t) => { if (t === 'more') { warned.value = true; localStorage.setItem(WARNED, 'yes') } })
-const net = computed(() => (link.up
+const boxOpen = ref(false)
+/** The index of the warning in force that the user has opened to read again. */
+const reopenedIndex = ref<number>()
+const reopened = computed(() => asked.warnings[reopenedIndex.value ?? -1])
+watch(reopened, (n) => { if (!n) reopenedIndex.value = undefined })
+const WARNED_KEY = 'guantong.warned'
+/** Whether the user has read that the phone receives nothing while its screen is off. */
+const warned = ref(!!localStorage.getItem(WARNED_KEY))
+watch(tab, (t) => { if (t === 'more') { warned.value = true; localStorage.setItem(WARNED_KEY, 'yes') } })
+const linkText = computed(() => (link.up
   ? words.value.link.up
   : link.ever || !navigator.onLine ? words.value.link.since(span(local.value - link.since))
   : words.value.link.wait))
-/** What keeps somebody from talking is said before he presses the key. */
-const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.startsWith('mic_') || l === 'no_media' || l === 'no_storage'))
+/** A limitation that prevents talking is shown before the user presses the key. */
+const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certificate' || l.startsWith('mic_') || l === 'no_media' || l === 'no_storage'))
 </script>
 
 <template>
   <EnrolView v-if="!account.phone" />
   <main v-else class="pocket" :class="{ radio: tab === 'talk' }">
     <header class="strip">
-      <span :class="link.up ? 'good' : 'bad'" data-testid="media-state" :data-connected="link.up && voice.connected">● {{ net }}</span>
+      <span :class="link.up ? 'good' : 'bad'" data-testid="media-state" :data-connected="link.up && voice.connected">● {{ linkText }}</span>
       <b v-if="feed.exercise" class="drill" data-testid="exercise">{{ words.urgent.drill }}</b>
-      <button v-if="asked.warnings.length" class="in-force" :class="tint(asked.warnings[0])" data-testid="in-force" @click="reading = 0">
+      <button v-if="asked.warnings.length" class="in-force" :class="tint(asked.warnings[0])" data-testid="in-force" @click="reopenedIndex = 0">
         <DrillMark :drill="!!asked.warnings[0].exercise" />
         {{ words.notice.in_force(asked.warnings.filter((w) => w.exercise === asked.warnings[0].exercise).length) }}
       </button>
-      <button data-testid="outbox" :class="{ warn: outbox.waiting.length, bad: outbox.stuck.length }" :data-waiting="outbox.waiting.length" @click="box = true">
+      <button
+        data-testid="outbox" :class="{ warn: outbox.waiting.length, bad: outbox.stuck.length }"
+        :data-waiting="outbox.waiting.length" @click="boxOpen = true"
+      >
         {{ outbox.stuck.length ? words.box.stuck(outbox.stuck.length) : outbox.waiting.length ? words.box.waits(outbox.waiting.length) : words.box.all }}
       </button>
     </header>
@@ -78,9 +82,9 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
       <button data-testid="invited" @click="account.quit()">{{ words.enrol.again }}</button>
       <button @click="account.decline()">{{ words.cancel }}</button>
     </p>
-    <!-- A small screen has no room for both, and the emergency key must stay in sight. -->
+    <!-- A small screen can't fit GroupNews and EmergencyState together and keep the emergency key in sight. -->
     <GroupNews v-else-if="membership.changes.length && !emergency.progress" />
-    <p v-else-if="worst && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worst] }}</button></p>
+    <p v-else-if="worstLimit && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worstLimit] }}</button></p>
     <p v-else-if="film.live && tab !== 'film'" class="worst"><button @click="tab = 'film'">● {{ words.film.on(feed.nameOf(film.live)) }}</button></p>
     <p v-else-if="!warned && tab === 'talk' && !emergency.progress" class="worst" data-testid="warning">
       <button @click="tab = 'more'">{{ words.screen.warning }}</button>
@@ -93,9 +97,9 @@ const worst = computed(() => able.limits.find((l) => l === 'certificate' || l.st
         {{ words.tabs[t] }}<i v-if="t === 'write' && unread.list.length" class="count" data-testid="unread">{{ unread.list.length }}</i>
       </button>
     </nav>
-    <BoxView v-if="box" @close="box = false" />
-    <!-- Above the rest, which stays: whoever is talking just then is not cut off. -->
+    <BoxView v-if="boxOpen" @close="boxOpen = false" />
+    <!-- An overlay: the rest stays mounted, so a user who is talking isn't cut off. -->
     <UrgentScreen v-if="asked.list.length" />
-    <NoticeScreen v-else-if="again" :key="again.id" :notice="again" @done="reading = (reading ?? 0) + 1" />
+    <NoticeScreen v-else-if="reopened" :key="reopened.id" :notice="reopened" @done="reopenedIndex = (reopenedIndex ?? 0) + 1" />
   </main>
 </template>

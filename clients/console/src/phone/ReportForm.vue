@@ -9,42 +9,43 @@ import { words } from './words'
 /** The form of an incident report. A place is enough to send it; all else may follow. */
 const reporting = useReporting()
 const place = usePlace()
-const d = reporting.draft
+const draft = reporting.draft
 const w = computed(() => words.value.form)
 const previews = ref<string[]>([])
-const free = () => previews.value.forEach((url) => URL.revokeObjectURL(url))
+const revokePreviews = () => previews.value.forEach((url) => URL.revokeObjectURL(url))
 watch(() => reporting.photos, (list) => {
-  free()
+  revokePreviews()
   previews.value = list.map((p) => URL.createObjectURL(new Blob([p.data], { type: p.type })))
 }, { immediate: true })
-onBeforeUnmount(free)
-function chosen(e: Event) {
+onBeforeUnmount(revokePreviews)
+function onPhotosChosen(e: Event) {
   const field = e.target as HTMLInputElement
   void reporting.addPhotos([...field.files ?? []]).then(() => { field.value = '' })
 }
 /** A new report keeps what was typed while its kind is chosen again. */
-const back = () => { if (d.thread) void reporting.clear(); else d.kind = '' }
+const back = () => { if (draft.thread) void reporting.clear(); else draft.kind = '' }
 </script>
 
 <template>
   <div class="reporting" data-testid="report-form">
     <header>
-      <h2>{{ w.kind[d.kind] ?? d.kind }} · {{ w.stage[d.stage] }}</h2>
-      <button @click="back">{{ d.thread ? words.cancel : words.report.other_kind }}</button>
+      <h2>{{ w.kind[draft.kind] ?? draft.kind }} · {{ w.stage[draft.stage] }}</h2>
+      <button @click="back">{{ draft.thread ? words.cancel : words.report.other_kind }}</button>
     </header>
-    <input v-model="d.place" maxlength="40" :placeholder="words.report.place" :aria-label="w.field.place" data-testid="report-place" />
+    <input v-model="draft.place" maxlength="40" :placeholder="words.report.place" :aria-label="w.field.place" data-testid="report-place" />
     <label class="small">
-      <input v-model="d.here" type="checkbox" :disabled="!place.fresh" />{{ place.fresh ? words.report.here(spoken(place.fresh)) : words.report.nowhere }}
+      <input v-model="draft.here" type="checkbox" :disabled="!place.fresh" />{{ place.fresh ? words.report.here(spoken(place.fresh)) : words.report.nowhere }}
     </label>
     <div class="counts">
       <label v-for="k in reporting.kind.counts" :key="k">
         <small>{{ w.count[k] }}</small>
         <input
-          v-model="d.counts[k]" inputmode="numeric" :placeholder="w.field.unknown" :aria-invalid="reporting.counted.bad.includes(k)" :data-testid="`count-${k}`"
+          v-model="draft.counts[k]" inputmode="numeric" :placeholder="w.field.unknown"
+          :aria-invalid="reporting.counted.bad.includes(k)" :data-testid="`count-${k}`"
         />
       </label>
     </div>
-    <textarea v-model="d.text" rows="2" maxlength="2700" :placeholder="words.report.text" :aria-label="w.field.text" data-testid="report-text"></textarea>
+    <textarea v-model="draft.text" rows="2" maxlength="2700" :placeholder="words.report.text" :aria-label="w.field.text" data-testid="report-text"></textarea>
     <div v-if="previews.length" class="taken">
       <button v-for="(url, i) in previews" :key="url" :aria-label="words.remove" @click="reporting.setPhotos(reporting.photos.filter((_, k) => k !== i))">
         <img :src="url" alt="" /><i>✕</i>
@@ -53,20 +54,20 @@ const back = () => { if (d.thread) void reporting.clear(); else d.kind = '' }
     <div v-if="reporting.kind.supplies" class="counts two">
       <label v-for="k in supplies" :key="k">
         <small>{{ w.supply[k] }}</small>
-        <select :value="d.supplies[k] ?? ''" @change="d.supplies[k] = ($event.target as HTMLSelectElement).value">
+        <select :value="draft.supplies[k] ?? ''" @change="draft.supplies[k] = ($event.target as HTMLSelectElement).value">
           <option value="">{{ w.field.unknown }}</option><option v-for="s in supplyStates" :key="s" :value="s">{{ w.supply_state[s] }}</option>
         </select>
       </label>
     </div>
     <div class="counts two">
-      <label v-for="k in reporting.kind.details" :key="k"><small>{{ w.detail[k] ?? k }}</small><input v-model="d.details[k]" maxlength="40" /></label>
-      <label v-if="!d.thread" class="whole"><small>{{ w.field.occurred }}</small><input v-model="d.occurred" type="datetime-local" /></label>
+      <label v-for="k in reporting.kind.details" :key="k"><small>{{ w.detail[k] ?? k }}</small><input v-model="draft.details[k]" maxlength="40" /></label>
+      <label v-if="!draft.thread" class="whole"><small>{{ w.field.occurred }}</small><input v-model="draft.occurred" type="datetime-local" /></label>
     </div>
-    <label v-if="d.thread"><input v-model="d.stage" type="checkbox" true-value="final" false-value="follow_up" />{{ words.report.final }}</label>
+    <label v-if="draft.thread"><input v-model="draft.stage" type="checkbox" true-value="final" false-value="follow_up" />{{ words.report.final }}</label>
     <footer>
       <p v-if="reporting.full" class="bad" role="alert">{{ words.write.full }}</p>
       <label v-if="previews.length < MOST_PHOTOS" class="button">
-        {{ words.report.photo(previews.length) }}<input type="file" accept="image/*" multiple data-testid="report-photos" @change="chosen" />
+        {{ words.report.photo(previews.length) }}<input type="file" accept="image/*" multiple data-testid="report-photos" @change="onPhotosChosen" />
       </label>
       <button class="primary" data-testid="report-send" :disabled="!reporting.ready" @click="reporting.send()">
         {{ reporting.ready ? words.report.send : reporting.counted.bad.length ? words.report.bad_count : words.report.needs_place }}

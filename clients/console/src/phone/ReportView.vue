@@ -10,16 +10,16 @@ import ReportForm from './ReportForm.vue'
 import { useReporting } from './reporting'
 import { words } from './words'
 
-/** Incident reports of this phone: how far the last ones have come, and the kinds with which a new one begins. */
+/** Shows the delivery state of this phone's recent incident reports, and a button for each kind of new report. */
 const reporting = useReporting()
 const outbox = useOutbox()
 onMounted(reporting.refresh)
-/** Earlier incidents must not push the kinds out of sight. */
-const FEW = 2
-const all = ref(false)
+/** Few incidents are listed at first, so that the buttons for a new report stay in sight. */
+const COLLAPSED_COUNT = 2
+const expanded = ref(false)
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'report' || i.task.kind === 'report_photo'))
-/** The latest report of each incident, also if it still waits: follow-ups are written without a network too. */
-const every = computed(() => {
+/** The latest report of each incident, including queued ones: follow-ups can be written offline. */
+const allThreads = computed(() => {
   const queued = waiting.value
     .flatMap((i) => (i.task.kind === 'report' ? [{ ...i.task, id: i.id, at: i.at, state: deliveryOf(i) }] : []))
     .sort((a, b) => b.at - a.at)
@@ -32,8 +32,8 @@ const every = computed(() => {
   }
   return [...latest.values()]
 })
-const threads = computed(() => (all.value ? every.value : every.value.slice(0, FEW)))
-const photos = (report: ID) => waiting.value
+const threads = computed(() => (expanded.value ? allThreads.value : allThreads.value.slice(0, COLLAPSED_COUNT)))
+const waitingPhotos = (report: ID) => waiting.value
   .filter((i) => i.task.kind === 'report_photo' && i.task.report === report && i.state !== 'refused').length
 const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
 </script>
@@ -51,12 +51,12 @@ const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
           {{ x.report.receipt ? words.report.received(x.report.receipt.name) : words.report.arrived }}
         </small>
         <small v-else>{{ words.form.stage[x.stage] }} <DeliveryMark :state="x.state ?? 'waiting'" /></small>
-        <small v-if="photos(x.id)" class="warn">{{ words.report.photos_wait(photos(x.id)) }}</small>
+        <small v-if="waitingPhotos(x.id)" class="warn">{{ words.report.photos_wait(waitingPhotos(x.id)) }}</small>
         {{ x.report?.receipt?.note }}
       </p>
       <button v-if="x.stage !== 'final'" data-testid="report-follow" @click="reporting.follow(x.thread, x.form)">{{ words.form.stage.follow_up }}</button>
     </div>
-    <button v-if="threads.length < every.length" @click="all = true">{{ words.report.earlier }}</button>
+    <button v-if="threads.length < allThreads.length" @click="expanded = true">{{ words.report.earlier }}</button>
     <h2>{{ words.report.choose }}</h2>
     <div class="choice">
       <button v-for="k in reporting.kinds" :key="k.code" :data-testid="`kind-${k.code}`" @click="reporting.draft.kind = k.code">

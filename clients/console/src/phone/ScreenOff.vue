@@ -13,19 +13,19 @@ const notices = useNotices()
 const number = ref('')
 watch(() => link.up, (up) => { if (up) void telephone.load() }, { immediate: true })
 watch(() => telephone.rings?.number, (n) => { number.value = n ?? '' }, { immediate: true })
-const ringing = computed(() => {
+const ringHint = computed(() => {
   const [t, w] = [telephone.rings, words.value.screen]
   if (!t) return ''
   if (t.extension) return w.extension
   if (t.number) return w.rings(t.number)
   return t.may_enter ? w.enter : t.outside ? w.ask : w.no_line
 })
-const noticed = computed(() => notices.state === 'open' || notices.state === 'push')
+const notifying = computed(() => notices.state === 'open' || notices.state === 'push')
 </script>
 
 <template>
   <section data-testid="screen-off">
-    <p class="note">{{ words.screen.off }} <b data-testid="rings">{{ ringing }}</b></p>
+    <p class="note">{{ words.screen.off }} <b data-testid="rings">{{ ringHint }}</b></p>
     <form v-if="telephone.rings?.may_enter" class="compose" @submit.prevent="telephone.enter(number)">
       <input
         v-model="number" type="tel" autocomplete="tel" maxlength="24" data-testid="mobile" :placeholder="words.screen.mobile" :aria-label="words.screen.mobile"
@@ -39,7 +39,7 @@ const noticed = computed(() => notices.state === 'open' || notices.state === 'pu
     </label>
     <label v-if="noticesPossible()">
       <input
-        type="checkbox" :checked="noticed" data-testid="notices" :data-state="notices.state" @click.prevent="noticed ? notices.turnOff() : notices.turnOn()"
+        type="checkbox" :checked="notifying" data-testid="notices" :data-state="notices.state" @click.prevent="notifying ? notices.turnOff() : notices.turnOn()"
       />
       <span>{{ words.screen.notices }}<small>{{ words.screen.notice[notices.state] }}</small></span>
     </label>

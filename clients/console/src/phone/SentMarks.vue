@@ -6,9 +6,9 @@ import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { inWords, reachWords } from '../delivery/summary'
 import type { Summary } from '../wire/types'
 
-/** How far an own message has come. The server has it, so it is at least sent. */
+/** The delivery state of a message that this user wrote. The server has it, so it is at least sent. */
 const props = defineProps<{ summary?: Summary }>()
-/** The advice is meant for dispatchers. */
+/** The advice is left out, because it is meant for dispatchers. */
 const unreached = computed(() => props.summary?.unreached.map((x) => ({ ...inWords(x), advice: '' })))
 const arrived = computed(() => !!(props.summary?.people.delivered || props.summary?.people.confirmed))
 </script>

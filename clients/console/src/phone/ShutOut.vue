@@ -5,14 +5,14 @@ import HelpNumbers from './HelpNumbers.vue'
 import { useOutbox } from './outbox/store'
 import { words } from './words'
 
-/** Tells the user of a phone that the site refuses that no alert reaches anybody, and whom to telephone. */
+/** Shown when the site refuses this phone. It says that alerts reach nobody, and lists numbers to call. */
 const outbox = useOutbox()
-const pressed = computed(() => outbox.items.some((i) => i.task.kind === 'alert' && i.state !== 'held'))
+const hasUnsentAlert = computed(() => outbox.items.some((i) => i.task.kind === 'alert' && i.state !== 'held'))
 </script>
 
 <template>
   <div class="raised" role="alert" data-testid="sos-refused">
-    <b>{{ pressed ? alertWords.nobody + alertWords.call : words.alarm.shut_out }}</b>
+    <b>{{ hasUnsentAlert ? alertWords.nobody + alertWords.call : words.alarm.shut_out }}</b>
     <HelpNumbers />
   </div>
 </template>

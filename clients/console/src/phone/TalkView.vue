@@ -24,7 +24,7 @@ const others = computed(() => radio.scanned.filter((n) => n !== radio.group))
 const recording = computed(() =>
   (replay.playing ? feed.bursts.get(replay.id ?? '') : radio.lost[0] ?? radio.again))
 
-/** Plays what was missed, also what the page learns of meanwhile. Each counts as heard when it has been played. */
+/** Plays the missed bursts in turn, including any that arrive meanwhile. Each counts as heard once played. */
 function catchUp() {
   const [b] = radio.lost
   if (!b) return
@@ -33,7 +33,7 @@ function catchUp() {
     catchUp()
   })
 }
-function say() {
+function toggleReplay() {
   if (replay.playing) stop()
   else if (radio.lost.length) catchUp()
   else if (radio.again) void play(radio.again)
@@ -67,7 +67,10 @@ function say() {
       {{ words.talk.reply(feed.nameOf(radio.answer.group)) }}
     </button>
     <button v-if="voice.autoplayBlocked" class="wide primary" @click="voice.unblock()">{{ words.talk.sound }}</button>
-    <button v-else class="wide again" :class="{ warn: radio.lost.length }" data-testid="replay" :disabled="!radio.lost.length && !radio.again" @click="say">
+    <button
+      v-else class="wide again" :class="{ warn: radio.lost.length }" data-testid="replay"
+      :disabled="!radio.lost.length && !radio.again" @click="toggleReplay"
+    >
       <b>
         <DrillMark v-if="recording?.exercise || recording?.emergency" :drill="!!recording.exercise" />
         {{ replay.playing ? words.talk.playing : radio.lost.length ? words.talk.missed(radio.lost.length) : radio.again ? words.talk.replay : words.talk.none }}

@@ -14,7 +14,8 @@ import { useRadio } from './radio'
 import { dots, heading, team } from './team'
 import { words } from './words'
 
-const AGAIN_MS = 20000
+// Shows the group's members by distance and direction, on a radar-like plot and in a list.
+const RELOAD_MS = 20000
 const feed = useFeed()
 const radio = useRadio()
 const place = usePlace()
@@ -22,34 +23,35 @@ const link = useLink()
 const account = useAccount()
 const orders = computed(() => useAsked().lists.filter((l) => l.away.length))
 const people = ref<Presence[]>([])
-const up = ref(0)
-const turns = ref(false)
+/** The phone's compass heading, in degrees. */
+const facing = ref(0)
+const compassOn = ref(false)
 
-let asked = 0
+let loadedAt = 0
 async function load() {
-  asked = Date.now()
+  loadedAt = Date.now()
   if (!radio.group || !link.up) return
   const group = radio.group
   const [list, fixes] = await Promise.all([all<Presence>('/presence' + query({ group })), all<Fix>('/fixes')]).catch(() => [])
   if (list && group === radio.group) people.value = list
-  for (const f of fixes ?? []) feed.fixes.set(f.unit, f) // no event tells a team member of them
+  for (const f of fixes ?? []) feed.fixes.set(f.unit, f) // team members get no events for fixes
 }
 watch(() => [radio.group, link.up], () => void load(), { immediate: true })
-watch(now, () => { if (Date.now() - asked > AGAIN_MS) void load() })
+watch(now, () => { if (Date.now() - loadedAt > RELOAD_MS) void load() })
 
 const mates = computed(() => team(people.value, feed.fixes, account.unit, place.here, feed.nameOf))
-const ring = computed(() => dots(mates.value, turns.value ? up.value : 0))
+const ring = computed(() => dots(mates.value, compassOn.value ? facing.value : 0))
 
 const events = ['deviceorientationabsolute', 'deviceorientation'] as const
-const turn = (e: Event) => { up.value = heading(e as DeviceOrientationEvent) ?? up.value }
-/** An iPhone asks its user first, and only in a click. */
-async function compass() {
-  turns.value = !turns.value
+const onOrientation = (e: Event) => { facing.value = heading(e as DeviceOrientationEvent) ?? facing.value }
+/** An iPhone needs the user's permission for the compass, and can ask for it only during a click. */
+async function toggleCompass() {
+  compassOn.value = !compassOn.value
   const ask = (globalThis.DeviceOrientationEvent as unknown as { requestPermission?: () => Promise<string> } | undefined)?.requestPermission
-  if (turns.value && ask && await ask().catch(() => 'denied') !== 'granted') turns.value = false
-  for (const e of events) if (turns.value) window.addEventListener(e, turn); else window.removeEventListener(e, turn)
+  if (compassOn.value && ask && await ask().catch(() => 'denied') !== 'granted') compassOn.value = false
+  for (const e of events) if (compassOn.value) window.addEventListener(e, onOrientation); else window.removeEventListener(e, onOrientation)
 }
-onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, turn) })
+onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, onOrientation) })
 </script>
 
 <template>
@@ -60,7 +62,7 @@ onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, tu
     </p>
     <svg v-if="place.here" viewBox="-120 -120 240 240" role="img" :aria-label="words.team.title">
       <circle r="100" /><circle r="50" />
-      <g :transform="`rotate(${turns ? -up : 0})`"><path d="M0-112l7 12h-14z" /></g>
+      <g :transform="`rotate(${compassOn ? -facing : 0})`"><path d="M0-112l7 12h-14z" /></g>
       <circle r="7" class="me" />
       <g v-for="d in ring.dots" :key="d.mate.unit" :transform="`translate(${d.x * 100} ${d.y * 100})`">
         <circle r="6" class="mate" :class="{ off: !d.mate.online }" />
@@ -68,8 +70,8 @@ onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, tu
       </g>
     </svg>
     <p v-if="place.here" class="dim centre">
-      {{ words.team.ring(distance(ring.reach)) }} · <button class="plain" data-testid="compass" @click="compass">
-        {{ turns ? words.team.turned : words.team.hint }} ↻
+      {{ words.team.ring(distance(ring.reach)) }} · <button class="plain" data-testid="compass" @click="toggleCompass">
+        {{ compassOn ? words.team.turned : words.team.hint }} ↻
       </button>
     </p>
     <p v-else class="centre">{{ words.team.off_place }}</p>

@@ -17,6 +17,7 @@ import SentMarks from './SentMarks.vue'
 import { useUnread } from './unread'
 import { words } from './words'
 
+/** The phone's messages tab: the conversation, unsent messages, and the input field. */
 const feed = useFeed()
 const outbox = useOutbox()
 const radio = useRadio()
@@ -24,34 +25,34 @@ const compose = useCompose()
 const account = useAccount()
 const place = usePlace()
 const voice = useVoice()
-const reports = ref(false)
+const choosingReport = ref(false)
 const end = ref<HTMLElement>()
 const unread = useUnread()
 const messages = computed(() => unread.messages)
 const sent = followSent(() => messages.value.filter((m) => m.from === account.unit).map((m) => m.id))
-/** The phone knows a position only by the person who wrote from it. */
+/** The phone doesn't know the names of positions, so it shows the person who wrote from one. */
 const nameOf = (n: Num) => feed.nameOf(messages.value.find((m) => m.from_position === n)?.from ?? n)
-/** The groups of a message, unless it went to the chosen one. */
-function elsewhere(m: Message): string {
+/** Names a message's recipients, unless it went to the selected group. */
+function recipientsSuffix(m: Message): string {
   if (m.to.includes(radio.group)) return ''
   return ` · ${words.value.urgent.to(m.duty_room ? words.value.write.duty_room : m.to.map(nameOf).join('、'))}`
 }
 const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
-const asker = computed(() => compose.answered && feed.senderOf(compose.answered.from))
+const replyToName = computed(() => compose.answered && feed.senderOf(compose.answered.from))
 watch([() => unread.list.length, local], () => { if (document.visibilityState === 'visible') unread.read() }, { immediate: true })
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
 
-function chosen(e: Event) {
+function onFilesChosen(e: Event) {
   const field = e.target as HTMLInputElement
   const files = [...field.files ?? []]
   void compose.photos(files).then(() => { field.value = '' })
 }
 function report(kind: string) {
-  reports.value = false
+  choosingReport.value = false
   void compose.report(kind, place.fresh)
 }
-function speak(e: PointerEvent) {
+function record(e: PointerEvent) {
   ;(e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)
   compose.speak()
 }
@@ -62,7 +63,7 @@ function speak(e: PointerEvent) {
     <div class="thread" data-testid="thread">
       <p v-if="!messages.length && !waiting.length" class="dim centre">{{ words.write.nothing }}</p>
       <article v-for="m in messages" :key="m.id" :class="{ mine: m.from === account.unit, flash: m.precedence !== 'routine' }" :data-testid="`message-${m.id}`">
-        <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ elsewhere(m) }}</small>
+        <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ recipientsSuffix(m) }}</small>
         <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ readable(m.text, feed.nameOf) }}</p>
         <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
@@ -74,28 +75,28 @@ function speak(e: PointerEvent) {
       <i ref="end"></i>
     </div>
     <p v-if="compose.full" class="bad" role="alert">{{ words.write.full }}</p>
-    <div v-if="reports" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
-    <p v-if="asker" class="answering" data-testid="answering">
-      <b class="warn">{{ words.write.answering(asker) }}{{ compose.alone ? '' : words.write.copy_to(recipient) }}</b>
+    <div v-if="choosingReport" class="reports"><button v-for="k in words.write.kinds" :key="k" @click="report(k)">{{ k }}</button></div>
+    <p v-if="replyToName" class="answering" data-testid="answering">
+      <b class="warn">{{ words.write.answering(replyToName) }}{{ compose.alone ? '' : words.write.copy_to(recipient) }}</b>
       <button @click="compose.decline()">{{ words.write.instead(recipient) }}</button>
     </p>
     <form class="compose" @submit.prevent="compose.send()">
       <textarea
-        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(asker || recipient)"
+        rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(replyToName || recipient)"
         :aria-label="words.write.text"
         @input="compose.note(($event.target as HTMLTextAreaElement).value)"
       ></textarea>
       <button class="primary" data-testid="send" :disabled="!compose.text.trim()">{{ words.send }}</button>
     </form>
     <div class="tools">
-      <label class="button">{{ words.write.album }}<input type="file" accept="image/*,video/*" multiple data-testid="album" @change="chosen" /></label>
+      <label class="button">{{ words.write.album }}<input type="file" accept="image/*,video/*" multiple data-testid="album" @change="onFilesChosen" /></label>
       <button
-        data-testid="note" :disabled="voice.mic !== 'ready'" :class="{ on: compose.recording }" @pointerdown.prevent="speak" @pointerup="compose.spoke()"
+        data-testid="note" :disabled="voice.mic !== 'ready'" :class="{ on: compose.recording }" @pointerdown.prevent="record" @pointerup="compose.spoke()"
         @pointercancel="compose.spoke()" @contextmenu.prevent
       >
         {{ compose.recording ? words.write.recording : words.write.voice }}
       </button>
-      <button :class="{ on: reports }" data-testid="report" @click="reports = !reports">{{ words.write.report }}</button>
+      <button :class="{ on: choosingReport }" data-testid="report" @click="choosingReport = !choosingReport">{{ words.write.report }}</button>
     </div>
     <label class="small"><input v-model="compose.original" type="checkbox" />{{ words.write.original }}</label>
   </div>

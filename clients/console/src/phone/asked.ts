@@ -12,8 +12,8 @@ import { useRadio } from './radio'
 import type { Urgent } from './urgent'
 import { lists as listsOf, urgent } from './urgent'
 
-const KEPT = 'guantong.seen'
-const MOST = 200
+const STORAGE_KEY = 'guantong.seen'
+const MAX_STORED_IDS = 200
 /** A press so soon after an order has appeared was meant for something else. */
 const REACTION_MS = 700
 
@@ -22,63 +22,65 @@ export const useAsked = defineStore('asked', () => {
   const feed = useFeed()
   const outbox = useOutbox()
   const account = useAccount()
-  const done = reactive(new Set<ID>(JSON.parse(localStorage.getItem(KEPT) ?? '[]') as ID[]))
+  const done = reactive(new Set<ID>(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '[]') as ID[]))
   const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
   const [floor, radio, emergency] = [useFloor(), useRadio(), useEmergency()]
   /**
    * An exercise's orders and warnings wait while the user calls for help. Messages don't, since the dispatcher's
-   * answer has the mark too. No screen comes or goes under a held key.
+   * answer is marked as exercise too. The value doesn't change while a key is held, so that the screen stays put.
    */
-  const exerciseWaits = ref(false)
-  watch(() => [emergency.mayBeReal, emergency.part > 0 || floor.view.state !== 'idle'], ([calls, held]) => {
-    if (!held) exerciseWaits.value = calls
+  const deferExercise = ref(false)
+  watch(() => [emergency.mayBeReal, emergency.part > 0 || floor.view.state !== 'idle'], ([needsHelp, keyHeld]) => {
+    if (!keyHeld) deferExercise.value = needsHelp
   }, { immediate: true })
-  const open = computed(() => urgent({
+  const unconfirmed = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
     notices: feed.notices.values(), exerciseOver: feed.exerciseOver,
-  }, account.unit, minute.value).filter((u) => !(exerciseWaits.value && u.drill && (u.kind === 'order' || u.kind === 'notice'))))
+  }, account.unit, minute.value).filter((u) => !(deferExercise.value && u.drill && (u.kind === 'order' || u.kind === 'notice'))))
 
-  /** A press confirms the order at once. Its screen stays until the release, or the key would go from under the finger. */
-  const spokenTo = shallowRef<Urgent>()
+  /** Pressing the talk key confirms an order. Its screen stays until the release, since the key is on it. */
+  const orderAtPress = shallowRef<Urgent>()
   watch(() => floor.view.state !== 'idle', (pressed) => {
-    spokenTo.value = pressed && open.value[0]?.kind === 'order' ? open.value[0] : undefined
+    orderAtPress.value = pressed && unconfirmed.value[0]?.kind === 'order' ? unconfirmed.value[0] : undefined
   }, { flush: 'sync' })
   const list = computed(() => {
-    const u = spokenTo.value
-    return !u || done.has(u.id) || open.value.some((x) => x.id === u.id) ? open.value : [u, ...open.value]
+    const u = orderAtPress.value
+    return !u || done.has(u.id) || unconfirmed.value.some((x) => x.id === u.id) ? unconfirmed.value : [u, ...unconfirmed.value]
   })
-  /** Under an order every talk key talks in the ordered group. The user's own emergency call comes first. */
-  const ordered = computed(() => {
+  /** While an order is shown, the talk keys talk in its group, unless the user has an emergency call. */
+  const orderGroup = computed(() => {
     const u = list.value[0]
     if (u?.kind !== 'order' || u.groups.includes(radio.group) || floor.emergencyTalks.size) return undefined
     const mine = u.groups.filter((n) => feed.groups.has(n))
     return mine.find((n) => radio.scanned.includes(n)) ?? mine[0]
   })
-  watch([ordered, () => floor.view.state], ([group, state]) => {
+  watch([orderGroup, () => floor.view.state], ([group, state]) => {
     if (state !== 'idle') return // a press stays in the group where it began
     floor.answering = group ? String(group) : undefined
     if (group && !radio.scanned.includes(group)) radio.listen(group, true)
   }, { immediate: true })
 
+  /** For each order, the names of those who haven't confirmed it. */
   const lists = computed(() => listsOf(feed.orders.values()).map((l) => ({ ...l, away: [...l.missing.map(feed.nameOf), ...l.names] })))
 
   async function confirm(u: Urgent): Promise<void> {
     if (u.kind === 'notice') await outbox.write({ kind: 'notice', notice: u.id, state: 'confirmed' })
     else if (u.kind !== 'alert') await outbox.write({ kind: 'receipt', message: u.message, state: 'signed', ...(u.kind === 'order' ? { order: u.id } : {}) })
     done.add(u.id)
-    localStorage.setItem(KEPT, JSON.stringify([...done].slice(-MOST)))
+    localStorage.setItem(STORAGE_KEY, JSON.stringify([...done].slice(-MAX_STORED_IDS)))
   }
 
-  // The server takes a press only from people who heard the signal. For an order that came late, the page signs.
+  // The server counts a press as confirmation only from people who heard the order's signal. If the order arrived
+  // late, the page sends the confirmation itself.
   let shownAt = 0
   watch(() => list.value[0]?.id, () => { shownAt = Date.now() }, { immediate: true })
   let answered: Urgent | undefined
-  let seen = false
+  let seenBeforePress = false
   watch(() => floor.view.state, (state, before) => {
-    if (before === 'idle') seen = document.visibilityState === 'visible' && Date.now() - shownAt >= REACTION_MS
-    if (state === 'granted' && seen && !floor.emergencyTalks.size) answered = spokenTo.value
+    if (before === 'idle') seenBeforePress = document.visibilityState === 'visible' && Date.now() - shownAt >= REACTION_MS
+    if (state === 'granted' && seenBeforePress && !floor.emergencyTalks.size) answered = orderAtPress.value
     if (state !== 'idle') return
-    const u = open.value.find((x) => x.id === answered?.id)
+    const u = unconfirmed.value.find((x) => x.id === answered?.id)
     answered = undefined
     if (u) void confirm(u).catch(() => undefined) // after a failure the screen stays, with its button
   })
@@ -86,10 +88,11 @@ export const useAsked = defineStore('asked', () => {
   const notices = computed(() => standing(feed.notices.values()))
   /** The warnings that are in force. They can be read again after they were confirmed. */
   const warnings = computed(() => notices.value.filter((n) => !lifts(n) && n.kind !== 'call_list'))
-  const told = new Set<string>()
+  const reported = new Set<string>()
+  /** Reports to the server, once, that a warning was delivered or read. */
   function tell(n: OwnNotice, state: 'delivered' | 'read'): void {
-    if (n[state] || done.has(n.id) || told.has(n.id + state)) return
-    told.add(n.id + state)
+    if (n[state] || done.has(n.id) || reported.has(n.id + state)) return
+    reported.add(n.id + state)
     void outbox.write({ kind: 'notice', notice: n.id, state }).catch(() => undefined)
   }
   // The server sends a text or calls unless it hears soon that the phone has the warning.
@@ -98,8 +101,8 @@ export const useAsked = defineStore('asked', () => {
   /** The phone's next user has confirmed nothing yet. */
   function forget(): void {
     done.clear()
-    told.clear()
-    localStorage.removeItem(KEPT)
+    reported.clear()
+    localStorage.removeItem(STORAGE_KEY)
   }
   watch(() => account.phone?.id, forget, { flush: 'sync' })
 

@@ -12,11 +12,11 @@ import { usePlace } from './place'
 import { progressOf } from './progress'
 import { useRadio } from './radio'
 
-const SAID_MS = 4000
+const UNDONE_SHOWN_MS = 4000
 /** If nobody has taken an alert after this time, its sender is told to telephone as well. */
 const OVERDUE_MS = 60e3
 
-/** The emergency key of the phone: its alert is kept and sent at once, and can be taken back for some seconds. */
+/** The phone's emergency key. Its alert is stored and sent at once, and can be undone for a few seconds. */
 export const useEmergency = defineStore('emergency', () => {
   const floor = useFloor()
   const outbox = useOutbox()
@@ -24,30 +24,32 @@ export const useEmergency = defineStore('emergency', () => {
   const place = usePlace()
   const [feed, account] = [useFeed(), useAccount()]
   const alarm = new Alarm()
+  /** Progress of holding the key, 0 to 1. */
   const part = ref(0)
+  /** The ID of the alert that undo would withdraw. */
   const raised = ref<ID>()
   const undoneAt = ref(0)
-  /** It is said for a moment that the alert was undone. */
-  const undone = computed(() => local.value - undoneAt.value < SAID_MS)
+  /** True for a moment after an undo, so that the page can say so. */
+  const undone = computed(() => local.value - undoneAt.value < UNDONE_SHOWN_MS)
   const undoing = computed(() => outbox.items.some((i) => i.task.kind === 'recall' && i.state === 'waiting'))
   /** This user's newest open alert at the site. */
-  const open = computed((): Alert | undefined => [...feed.alerts.values()]
+  const openAlert = computed((): Alert | undefined => [...feed.alerts.values()]
     .filter((a) => a.unit === account.unit && a.state !== 'cleared').sort((a, b) => b.raised - a.raised)[0])
-  const progress = computed(() => progressOf(outbox.items, open.value))
-  /** Every call for help gets an exercise's mark. It counts as played only once a dispatcher has taken it as such. */
-  const mayBeReal = computed(() => !!progress.value && (progress.value.state !== 'confirmed' || !open.value?.exercise))
+  const progress = computed(() => progressOf(outbox.items, openAlert.value))
+  /** In an exercise every alert is marked as exercise. Treat it as real until a dispatcher has taken it as marked. */
+  const mayBeReal = computed(() => !!progress.value && (progress.value.state !== 'confirmed' || !openAlert.value?.exercise))
   const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
   /** The alert that a dispatcher has cleared, until the user has seen that. */
   const cleared = ref<Alert>()
-  watch(open, (a, before) => {
-    if (a?.state === 'acknowledged' || (!a && !progress.value)) settle()
+  watch(openAlert, (a, before) => {
+    if (a?.state === 'acknowledged' || (!a && !progress.value)) closeUndoWindow()
     const last = before && feed.alerts.get(before.id)
     if (a || last?.state !== 'cleared' || last.into) return
     if (last.cleared_by !== account.phone?.user) cleared.value = last
     if (!progress.value) void end()
   })
   let frame = 0
-  let speaks = false
+  let talking = false
 
   function down(): void {
     alarm.down(performance.now())
@@ -66,8 +68,8 @@ export const useEmergency = defineStore('emergency', () => {
     const talk = radio.main
     if (talk) {
       floor.emergencyTalks.add(talk)
-      floor.pressOnly([talk], 'emergency') // whoever still holds the key speaks at once
-      speaks = true
+      floor.pressOnly([talk], 'emergency') // the user can speak at once by keeping the key held
+      talking = true
     }
     const refused = outbox.stuck.filter((i) => i.task.kind === 'alert' || i.task.kind === 'recall')
     const first = !progress.value || progress.value.state === 'unreachable'
@@ -76,19 +78,19 @@ export const useEmergency = defineStore('emergency', () => {
       kind: 'alert', ...(radio.group ? { group: radio.group } : {}), ...(at ? { lat: at.lat, lon: at.lon } : {}),
     })
     if (first) raised.value = id
-    else settle() // a further press is gathered with the first, and can't be undone alone
+    else closeUndoWindow() // a further alert is merged into the first, and can't be undone alone
     for (const i of refused) await outbox.forget(i.id)
   }
-  function settle(): void { alarm.settle(); raised.value = undefined }
+  function closeUndoWindow(): void { alarm.settle(); raised.value = undefined }
   function up(): void {
     cancelAnimationFrame(frame)
     alarm.up()
     part.value = 0
-    if (speaks) floor.releaseOnly('emergency')
-    speaks = false
+    if (talking) floor.releaseOnly('emergency')
+    talking = false
   }
 
-  /** How many seconds are left to take it back. */
+  /** The seconds left to undo the alert. Reading `local` recomputes this at each clock tick. */
   const left = computed(() => { void local.value; return raised.value ? Math.ceil(alarm.left(performance.now()) / 1000) : 0 })
   async function undo(): Promise<void> {
     const id = raised.value

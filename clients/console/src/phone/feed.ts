@@ -14,12 +14,12 @@ import { otherSite } from './origin'
 import { note } from './outbox/shelf'
 import { words } from './words'
 
-/** What a phone keeps of each kind, the newest. */
+/** How many of the newest objects of each kind the phone stores. */
 const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50 }
-const FIRST = 60
+const INITIAL_LIMIT = 60
 const SAVE_MS = 3000
-const LOAD_AGAIN_MS = 10000
-const NOTE = 'feed'
+const RETRY_MS = 10000
+const STORAGE_KEY = 'feed'
 interface Saved {
   user: string; seq: number; incarnation: number; tables: Record<string, [string | number, unknown][]>; heard: ID[]
   since: number; exercise?: string; ended?: number
@@ -40,14 +40,14 @@ export const useFeed = defineStore('feed', () => {
   const bursts = shallowReactive(new Map<ID, Burst>())
   const conferences = shallowReactive(new Map<ID, Conference>())
   const notices = shallowReactive(new Map<ID, OwnNotice>())
-  /** This phone's own, by message. */
+  /** This user's receipts, by message ID. */
   const receipts = shallowReactive(new Map<ID, Receipt>())
   /** Speech that was heard here, live or later, and messages that were read. */
   const heard = shallowReactive(new Set<ID>())
   /** When this phone first had a link, by the server's clock. It hasn't missed anything older. */
   const since = ref(0)
   const loaded = ref(false)
-  /** The exercise that goes on at the site. */
+  /** The name of the site's running exercise, or empty. */
   const exercise = ref('')
   /** When the site's last exercise ended. The next one may have the same name. */
   const ended = ref(0)
@@ -57,13 +57,13 @@ export const useFeed = defineStore('feed', () => {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
     own_notice: notices, site_name: siteNames,
   } as Record<string, Map<string | number, unknown>>
-  const numbered = ['group', 'unit', 'fix']
+  const keyedByNumber = ['group', 'unit', 'fix']
   const watchers: ((ev: Event) => void)[] = []
   const watch = (f: (ev: Event) => void): void => { watchers.push(f) }
   let user = ''
   let unit = 0
 
-  function takeSite(site: Site | SiteInfo | undefined, at: number): void {
+  function updateExercise(site: Site | SiteInfo | undefined, at: number): void {
     const name = site?.exercise ?? ''
     if (exercise.value && !name) ended.value = Math.max(ended.value, at)
     exercise.value = name
@@ -74,49 +74,49 @@ export const useFeed = defineStore('feed', () => {
     !!x.exercise && !otherSite(x.from ?? 0, unit) && (x.exercise !== exercise.value || x.at < ended.value)
 
   function apply(ev: Event): void {
-    if (ev.type === 'site') takeSite(ev.data, ev.at)
+    if (ev.type === 'site') updateExercise(ev.data, ev.at)
     const table = tables[ev.type]
     if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
-    const key = numbered.includes(ev.type) ? Number(ev.key) : ev.key
-    const overtakes = ev.type === 'own_notice' && !!ev.data && dropAllClears(notices, ev.data)
-    if (ev.type === 'receipt') take(ev.data)
+    const key = keyedByNumber.includes(ev.type) ? Number(ev.key) : ev.key
+    const droppedAllClear = ev.type === 'own_notice' && !!ev.data && dropAllClears(notices, ev.data)
+    if (ev.type === 'receipt') keepOwnReceipt(ev.data)
     else if (ev.gone) table.delete(key)
     else if (ev.data) table.set(key, ev.data)
     for (const w of watchers) w(ev)
     if (ev.type === 'own_notice') saveNow(); else saveSoon()
-    if (overtakes) void loadNotices()
+    if (droppedAllClear) void loadNotices()
   }
-  const take = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
+  const keepOwnReceipt = (r?: Receipt): void => { if (r?.recipient === unit) receipts.set(r.message, r) }
 
-  async function settle(step: { apply: Event[]; gap?: number }): Promise<void> {
+  async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
     step.apply.forEach(apply)
     while (step.gap !== undefined) {
       try {
         const items = (await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))).items ?? []
         step = resume.fill(items, items.length < 500)
-      } catch { setTimeout(() => void settle(resume.ready()), 1000); return }
+      } catch { setTimeout(() => void applyAndFillGaps(resume.ready()), 1000); return }
       step.apply.forEach(apply)
     }
   }
 
-  async function page<T extends { id: ID }>(path: string, into: Map<ID, T>): Promise<void> {
+  async function loadPage<T extends { id: ID }>(path: string, into: Map<ID, T>): Promise<void> {
     const reply = await get<List<T> & { receipts?: Receipt[] }>(path)
     for (const v of reply.items ?? []) into.set(v.id, v)
-    reply.receipts?.forEach(take)
+    reply.receipts?.forEach(keepOwnReceipt)
   }
-  const said = (): Promise<void>[] => [
-    page('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: FIRST }), orders), page('/alerts?open=1', alerts),
-    page('/messages' + query({ limit: FIRST, receipts: 1 }), messages),
+  const loadRecent = (): Promise<void>[] => [
+    loadPage('/roll-calls' + query({ from: Date.now() - STANDS_MS, limit: INITIAL_LIMIT }), orders), loadPage('/alerts?open=1', alerts),
+    loadPage('/messages' + query({ limit: INITIAL_LIMIT, receipts: 1 }), messages),
   ]
-  /** Reads what was said in a group before this phone's user joined it. */
-  const loadSaid = () => Promise.allSettled(said()).then(saveSoon)
+  /** Loads recent orders, alerts and messages, such as those from before the user joined a group. */
+  const loadSaid = () => Promise.allSettled(loadRecent()).then(saveSoon)
   let groupLoads = 0
-  /** Reads the user's groups anew. It returns false if a later reading has overtaken this one. */
+  /** Reloads the user's groups. Returns false if a later load has superseded this one. */
   async function loadGroups(): Promise<boolean> {
-    const [mine, life] = [++groupLoads, loads]
+    const [thisLoad, loadsAtStart] = [++groupLoads, loads]
     const fresh = new Map((await all<Group>('/groups')).map((g) => [g.number, g]))
-    if (mine !== groupLoads || life !== loads) return false
+    if (thisLoad !== groupLoads || loadsAtStart !== loads) return false
     for (const n of [...groups.keys()]) if (!fresh.has(n)) groups.delete(n)
     for (const [n, g] of fresh) groups.set(n, g)
     saveSoon()
@@ -124,34 +124,35 @@ export const useFeed = defineStore('feed', () => {
   }
   let loads = 0
   async function load(): Promise<void> {
-    const mine = ++loads
+    const thisLoad = ++loads
     const list = async <T>(path: string, key: (v: T) => Num, into: Map<Num, T>) => { for (const v of await all<T>(path)) into.set(key(v), v) }
     // First what fills the screen, then what talking needs.
     const done = await Promise.allSettled([
-      ...said(), list<Group>('/groups', (g) => g.number, groups), page('/bursts' + query({ limit: FIRST }), bursts),
-      page('/conferences?limit=100', conferences), list<Fix>('/fixes', (f) => f.unit, fixes), list<Unit>('/units', (u) => u.number, units),
+      ...loadRecent(), list<Group>('/groups', (g) => g.number, groups), loadPage('/bursts' + query({ limit: INITIAL_LIMIT }), bursts),
+      loadPage('/conferences?limit=100', conferences), list<Fix>('/fixes', (f) => f.unit, fixes), list<Unit>('/units', (u) => u.number, units),
     ])
-    if (mine !== loads) return
+    if (thisLoad !== loads) return
+    // The first four are essential: orders, alerts, messages and groups.
     loaded.value ||= done.slice(0, 4).every((r) => r.status === 'fulfilled')
-    await settle(resume.ready())
+    await applyAndFillGaps(resume.ready())
     saveSoon()
     // On a thin link a list may run into its time limit.
     if (done.some((r) => r.status === 'rejected' && r.reason instanceof WireError && r.reason.transient)) {
-      setTimeout(() => { if (mine === loads) void load() }, LOAD_AGAIN_MS)
+      setTimeout(() => { if (thisLoad === loads) void load() }, RETRY_MS)
     }
   }
 
-  /** Warnings are few, so they are read with every link and don't wait for the events of a long outage. */
+  /** Warnings are few, so they are reloaded on every connect, without waiting for the events of a long outage. */
   async function loadNotices(): Promise<void> {
     try { await refresh(notices, () => all<OwnNotice>('/me/notices')) } catch (err) {
-      if (err instanceof WireError && err.transient) setTimeout(() => { if (link.up) void loadNotices() }, LOAD_AGAIN_MS)
+      if (err instanceof WireError && err.transient) setTimeout(() => { if (link.up) void loadNotices() }, RETRY_MS)
     }
     if (user) saveNow(); else notices.clear()
   }
 
   link.on('welcome', (m) => {
     since.value ||= Number(m.time ?? Date.now())
-    takeSite(m.site as SiteInfo | undefined, Number(m.time ?? 0))
+    updateExercise(m.site as SiteInfo | undefined, Number(m.time ?? 0))
     sitesAsked.clear()
     void loadNotices()
     if (loaded.value) return
@@ -163,7 +164,8 @@ export const useFeed = defineStore('feed', () => {
     clear()
     link.start(after)
   })
-  link.on('event', (m) => { void settle(resume.take(m as unknown as Event)) })
+  link.on('event', (m) => { void applyAndFillGaps(resume.take(m as unknown as Event)) })
+  /** The sequence number after which events resume, or -1 if nothing is loaded. */
   const after = (): number => (loaded.value ? resume.seq : -1)
 
   function clear(): void {
@@ -172,36 +174,36 @@ export const useFeed = defineStore('feed', () => {
     loads++
   }
 
-  // ——— on the phone ———
-  let saving: ReturnType<typeof setTimeout> | undefined
-  function saveSoon(): void { saving ??= setTimeout(() => { saving = undefined; saveNow() }, SAVE_MS) }
-  /** For a warning: the server sends no text once the phone has it, so it must outlast the page. */
+  // ——— local storage ———
+  let saveTimer: ReturnType<typeof setTimeout> | undefined
+  function saveSoon(): void { saveTimer ??= setTimeout(() => { saveTimer = undefined; saveNow() }, SAVE_MS) }
+  /** Used for warnings: the server sends no SMS once the phone has one, so it must survive the page's end. */
   function saveNow(): void { void save().catch(() => undefined) }
   // A hidden page may be ended before its timer fires.
-  document.addEventListener('visibilitychange', () => { if (saving && document.visibilityState === 'hidden') saveNow() })
+  document.addEventListener('visibilitychange', () => { if (saveTimer && document.visibilityState === 'hidden') saveNow() })
   async function save(): Promise<void> {
     if (!loaded.value || !user) return
-    for (const [kind, most] of Object.entries(KEEP)) trim(tables[kind], most)
-    const kept: Saved = {
+    for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max)
+    const saved: Saved = {
       user, seq: resume.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
       exercise: exercise.value, ended: ended.value,
       tables: Object.fromEntries(Object.entries(tables).map(([kind, t]) => [kind, [...t]])),
     }
-    await note.write(NOTE, kept)
+    await note.write(STORAGE_KEY, saved)
   }
-  /** Shows what this user's phone knew last. */
+  /** Restores the state that was saved for this user. */
   async function open(name: string, number: Num): Promise<void> {
     if (user === name) return
     ;[user, unit] = [name, number]
     since.value = 0
-    const kept = await note.read<Saved>(NOTE).catch(() => undefined)
-    if (kept?.user !== name || loaded.value) return
-    for (const [kind, rows] of Object.entries(kept.tables)) for (const [k, v] of rows) tables[kind]?.set(k, v)
-    for (const id of kept.heard) heard.add(id)
-    since.value = kept.since
-    if (!link.up) [exercise.value, ended.value] = [kept.exercise ?? '', kept.ended ?? 0]
-    nodes.incarnation ||= kept.incarnation
-    resume.begin(kept.seq)
+    const saved = await note.read<Saved>(STORAGE_KEY).catch(() => undefined)
+    if (saved?.user !== name || loaded.value) return
+    for (const [kind, rows] of Object.entries(saved.tables)) for (const [k, v] of rows) tables[kind]?.set(k, v)
+    for (const id of saved.heard) heard.add(id)
+    since.value = saved.since
+    if (!link.up) [exercise.value, ended.value] = [saved.exercise ?? '', saved.ended ?? 0]
+    nodes.incarnation ||= saved.incarnation
+    resume.begin(saved.seq)
     resume.ready()
     loaded.value = true
   }
@@ -210,13 +212,13 @@ export const useFeed = defineStore('feed', () => {
     clear()
     heard.clear()
     user = ''
-    await note.write(NOTE, undefined).catch(() => undefined)
+    await note.write(STORAGE_KEY, undefined).catch(() => undefined)
   }
   function hear(id: ID): void { heard.add(id); saveSoon() }
 
-  /** Groups in which a conference is held are no talk groups. */
-  const halls = computed(() => new Set([...conferences.values()].map((c) => c.group)))
-  const list = computed(() => [...groups.values()].filter((g) => !halls.value.has(g.number)).sort((a, b) => a.number - b.number))
+  /** Conference groups are left out of the list of talk groups. */
+  const conferenceGroups = computed(() => new Set([...conferences.values()].map((c) => c.group)))
+  const list = computed(() => [...groups.values()].filter((g) => !conferenceGroups.value.has(g.number)).sort((a, b) => a.number - b.number))
   const nameOf = (n: Num | undefined): string => (n ? groups.get(n)?.name ?? units.get(n)?.name ?? String(n) : '')
 
   const sitesAsked = shallowReactive(new Set<number>())
@@ -243,9 +245,9 @@ export const useFeed = defineStore('feed', () => {
   }
 })
 
-/** Drops the oldest. Objects of these kinds come with the time at which they began. */
-function trim(table: Map<string | number, unknown>, most: number): void {
-  if (table.size <= most) return
+/** Drops the oldest entries beyond `max`. The name of the time field differs by kind. */
+function trim(table: Map<string | number, unknown>, max: number): void {
+  if (table.size <= max) return
   const at = (v: unknown) => { const o = v as { at?: number; start?: number; raised?: number }; return o.at ?? o.start ?? o.raised ?? 0 }
-  for (const [k] of [...table].sort((a, b) => at(a[1]) - at(b[1])).slice(0, table.size - most)) table.delete(k)
+  for (const [k] of [...table].sort((a, b) => at(a[1]) - at(b[1])).slice(0, table.size - max)) table.delete(k)
 }

@@ -7,22 +7,24 @@ import { Again } from '../wire/again'
 import { whenBlind } from '../wire/peer'
 import type { Num } from '../wire/types'
 
-const CONNECT_MS = 8000
-const AGAIN_MS = 3000
+const RETRY_OFFER_MS = 8000
+const RECONNECT_MS = 3000
 
-/** The phone's camera: seen here, and live by a group if its user wants that. */
+/** The phone's camera: a local preview, which the user can also stream live to a group. */
 export const useFilm = defineStore('phone_film', () => {
   const link = useLink()
   const stream = shallowRef<MediaStream>()
+  /** The group that receives the stream, if any. */
   const live = ref<Num>()
   const fault = ref('')
   let session: PictureSession | undefined
 
-  /** Opens the camera; it stays open, and seen by nobody else, until close. */
+  /** Opens the camera for the local preview. It stays open until close is called. */
   async function open(): Promise<void> {
     fault.value = ''
     try { stream.value = await openCamera() } catch (err) { fault.value = (err as Error).name === 'NotAllowedError' ? 'denied' : 'missing' }
   }
+  /** Switches to the phone's other camera. */
   async function turn(): Promise<void> {
     const track = stream.value?.getVideoTracks()[0]
     if (!track) return
@@ -39,27 +41,31 @@ export const useFilm = defineStore('phone_film', () => {
 
   async function show(group: Num): Promise<void> { live.value = group; await negotiate() }
   function hide(): void {
-    again.stop()
+    retry.stop()
     link.tell('unfilm', { what: 'camera' })
     session?.close()
     session = live.value = undefined
   }
-  const again = new Again(() => { if (live.value && link.up) void negotiate() })
+  const retry = new Again(() => { if (live.value && link.up) void negotiate() })
   async function negotiate(): Promise<void> {
     session?.close()
-    const mine = session = new PictureSession(0)
-    mine.pc.onconnectionstatechange = () => { if (session === mine && ['failed', 'disconnected'].includes(mine.pc.connectionState)) again.after(AGAIN_MS) }
+    const current = session = new PictureSession(0)
+    current.pc.onconnectionstatechange = () => {
+      if (session === current && ['failed', 'disconnected'].includes(current.pc.connectionState)) {
+        retry.after(RECONNECT_MS)
+      }
+    }
     try {
-      const reply = await link.ask('video_offer', { sdp: await mine.offer() })
-      if (session !== mine) return
-      await mine.answer(String(reply.sdp))
-      await mine.send('camera', stream.value?.getVideoTracks()[0] ?? null)
+      const reply = await link.ask('video_offer', { sdp: await current.offer() })
+      if (session !== current) return
+      await current.answer(String(reply.sdp))
+      await current.send('camera', stream.value?.getVideoTracks()[0] ?? null)
       await link.ask('film', { what: 'camera', groups: [live.value] })
       fault.value = ''
-      whenBlind(mine.pc, () => { if (link.up && live.value) void negotiate() })
+      whenBlind(current.pc, () => { if (link.up && live.value) void negotiate() })
     } catch (err) {
       fault.value = (err as { reason?: string }).reason ?? 'internal'
-      if (session === mine) again.after(CONNECT_MS)
+      if (session === current) retry.after(RETRY_OFFER_MS)
     }
   }
   link.on('up', () => { if (live.value) void negotiate() })

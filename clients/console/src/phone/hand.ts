@@ -1,6 +1,6 @@
 import { ref, watch } from 'vue'
 
-const KEPT = 'guantong.tapped'
-/** The talk key goes down with one touch and up with the next: for gloves, and for somebody who needs the hand. */
-export const tapped = ref(localStorage.getItem(KEPT) === 'on')
-watch(tapped, (on) => localStorage.setItem(KEPT, on ? 'on' : 'off'))
+const STORAGE_KEY = 'guantong.tapped'
+/** Toggle mode: one tap presses the talk key and the next releases it. For users with gloves or busy hands. */
+export const tapped = ref(localStorage.getItem(STORAGE_KEY) === 'on')
+watch(tapped, (on) => localStorage.setItem(STORAGE_KEY, on ? 'on' : 'off'))

@@ -1,10 +1,17 @@
 import type { MicState } from '../voice/store'
 
-/** What this phone or its browser can't do, each with a text of its own; the first ones matter most. */
+/** A limitation of this phone or its browser, most serious first. Each has a text in `words.limit`. */
 export type Limit = 'certificate' | 'mic_denied' | 'mic_missing' | 'mic_busy' | 'mic_lost' | 'no_media' | 'no_storage' | 'iphone_home' | 'no_awake' | 'no_place'
 
 export interface Abilities {
-  secure: boolean; mic: MicState; media: boolean; storage: boolean; iphone: boolean; installed: boolean; awake: boolean; place: '' | 'denied' | 'unknown'
+  secure: boolean // the page is a secure context
+  mic: MicState
+  media: boolean // WebRTC is available
+  storage: boolean // the outbox survives closing the page
+  iphone: boolean
+  installed: boolean // the page was opened from the home screen
+  awake: boolean // the screen can be kept on
+  place: '' | 'denied' | 'unknown' // the geolocation error, if any
 }
 
 export function limits(a: Abilities): Limit[] {

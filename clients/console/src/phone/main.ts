@@ -9,7 +9,7 @@ import look from './pocket.css?inline'
 import { useSaved } from './saved'
 import { words } from './words'
 
-// The page is painted before this arrives: styles come with the script, and keep nobody waiting.
+// The styles are bundled into this script, so that no stylesheet blocks the first paint.
 document.head.append(Object.assign(document.createElement('style'), { textContent: base + look }))
 nodes.cookieless = true
 const app = createApp(PocketPage).use(createPinia())

@@ -10,9 +10,9 @@ import { useFeed } from './feed'
 
 /** A group that this phone's user has joined or lost. */
 export interface Change { group: Num; name: string; joined: boolean }
-const AGAIN_MS = 2000
+const RETRY_MS = 2000
 /** More changes than this would push the talk key off the screen. */
-const SHOWN = 3
+const MAX_SHOWN = 3
 
 /** Follows which groups this phone's user is in, and tells them of each change. */
 export const useMembership = defineStore('membership', () => {
@@ -25,26 +25,26 @@ export const useMembership = defineStore('membership', () => {
   watch(() => feed.loaded, (loaded) => { if (loaded && !known.size) known = names() }, { flush: 'sync' })
   watch(() => account.phone?.id, () => { known = new Map(); changes.value = [] }, { flush: 'sync' })
 
-  const again = new Again(() => void follow())
-  /** The site sends no event about a group that the user has only now been allowed to see, so the list is read. */
-  async function follow(): Promise<void> {
+  const retry = new Again(() => void reloadGroups())
+  /** The site sends no event for a group that has just become visible to the user, so the list is reloaded. */
+  async function reloadGroups(): Promise<void> {
     if (!feed.loaded || !link.up) return
     try {
       if (!(await feed.loadGroups())) return
-      again.done()
-    } catch { again.after(AGAIN_MS); return }
-    const now = names()
-    const joined = [...now].filter(([n]) => !known.has(n)).map(([group, name]) => ({ group, name, joined: true }))
-    const lost = [...known].filter(([n]) => !now.has(n)).map(([group, name]) => ({ group, name, joined: false }))
-    known = now
-    for (const talk of [...floor.refused.keys()]) if (now.has(Number(talk))) void floor.join(talk)
+      retry.done()
+    } catch { retry.after(RETRY_MS); return }
+    const current = names()
+    const joined = [...current].filter(([n]) => !known.has(n)).map(([group, name]) => ({ group, name, joined: true }))
+    const lost = [...known].filter(([n]) => !current.has(n)).map(([group, name]) => ({ group, name, joined: false }))
+    known = current
+    for (const talk of [...floor.refused.keys()]) if (current.has(Number(talk))) void floor.join(talk)
     for (const { group } of joined) { ended.delete(group); void floor.listen(String(group), true) }
     if (joined.length) void feed.loadSaid()
     if (joined.length || lost.length) announce([...lost, ...joined])
   }
   function announce(fresh: Change[]): void {
     const older = changes.value.filter((c) => !fresh.some((f) => f.group === c.group))
-    changes.value = [...fresh, ...older].slice(0, SHOWN)
+    changes.value = [...fresh, ...older].slice(0, MAX_SHOWN)
     useVoice().tones.sound('message')
     navigator.vibrate?.([150, 80, 150])
   }
@@ -55,12 +55,12 @@ export const useMembership = defineStore('membership', () => {
       if (changes.value.some((c) => c.group === group)) ended.add(group)
     } else if (ev.type === 'group' && (ev.gone || !known.has(group))) {
       if (ev.gone) ended.add(group)
-      void follow()
-    } else if (ev.type === 'member' && ev.key.endsWith(`/${account.unit}`)) void follow()
+      void reloadGroups()
+    } else if (ev.type === 'member' && ev.key.endsWith(`/${account.unit}`)) void reloadGroups()
   })
-  link.on('up', () => void follow())
+  link.on('up', () => void reloadGroups())
   // The floor may know first: no event tells a non-member that an open group was closed.
-  watch(() => [...floor.refused.keys()].join(), (talks) => { if (talks) void follow() })
+  watch(() => [...floor.refused.keys()].join(), (talks) => { if (talks) void reloadGroups() })
 
   return { changes, ended }
 })

@@ -9,16 +9,16 @@ import { useSaved } from './saved'
  */
 export function followNodes(): void {
   const [link, saved, probe] = [useLink(), useSaved(), prober()]
-  let tried = ''
-  let reached = ''
-  async function look(): Promise<void> {
+  let triedURLs = ''
+  let reachedURLs = ''
+  async function check(): Promise<void> {
     const others = nodes.besides(link.node)
-    const now = urls(others)
-    if (now === tried || now === reached) return
-    tried = now
+    const currentURLs = urls(others)
+    if (currentURLs === triedURLs || currentURLs === reachedURLs) return
+    triedURLs = currentURLs
     saved.renew()
-    if (!(await probe(others)).includes(false)) reached = now
+    if (!(await probe(others)).includes(false)) reachedURLs = currentURLs
   }
-  link.on('up', () => { tried = ''; void look() })
-  link.on('status', () => void look())
+  link.on('up', () => { triedURLs = ''; void check() })
+  link.on('status', () => void check())
 }

@@ -2,19 +2,19 @@ import type { Kept } from './outbox/item'
 
 /** Opus first; Safari records it in MP4. */
 const types = ['audio/webm;codecs=opus', 'audio/mp4;codecs=opus', 'audio/mp4', 'audio/ogg;codecs=opus']
-const BITS = 16000
-/** Longer ones are cut: who says more should write it down, or call. */
+const BITRATE = 16000
+/** Longer voice notes are cut off. A text or a call suits them better. */
 export const LONGEST_MS = 120000
-/** A touch by mistake. */
-const LEAST_MS = 500
+/** A shorter recording is taken for an accidental touch. */
+const SHORTEST_MS = 500
 
-/** Records a voice note from the open microphone until stop is called; undefined: too short to be one. */
+/** Records a voice note from the open microphone. stop returns it, or undefined if it is too short. */
 export function record(track: MediaStreamTrack, name: string): { stop: () => Promise<Kept | undefined> } {
   const type = types.find((t) => MediaRecorder.isTypeSupported(t))
-  const recorder = new MediaRecorder(new MediaStream([track]), { ...(type ? { mimeType: type } : {}), audioBitsPerSecond: BITS })
+  const recorder = new MediaRecorder(new MediaStream([track]), { ...(type ? { mimeType: type } : {}), audioBitsPerSecond: BITRATE })
   const parts: Blob[] = []
   recorder.ondataavailable = (e) => { parts.push(e.data) }
-  const over = new Promise<void>((done) => { recorder.onstop = () => done() })
+  const stopped = new Promise<void>((done) => { recorder.onstop = () => done() })
   const began = performance.now()
   recorder.start(1000)
   const limit = setTimeout(() => { if (recorder.state !== 'inactive') recorder.stop() }, LONGEST_MS)
@@ -23,8 +23,8 @@ export function record(track: MediaStreamTrack, name: string): { stop: () => Pro
       clearTimeout(limit)
       const ms = performance.now() - began
       if (recorder.state !== 'inactive') recorder.stop()
-      await over
-      if (ms < LEAST_MS) return undefined
+      await stopped
+      if (ms < SHORTEST_MS) return undefined
       const kind = (recorder.mimeType || type || 'audio/webm').split(';')[0]
       return { name: `${name}.${kind === 'audio/mp4' ? 'm4a' : kind.slice('audio/'.length)}`, type: kind, data: await new Blob(parts).arrayBuffer() }
     },

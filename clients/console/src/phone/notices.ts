@@ -4,7 +4,7 @@ import { useLink } from '../session/link'
 import { get, put } from '../wire/http'
 import type { PushKey } from '../wire/types'
 
-const KEPT = 'guantong.notices'
+const STORAGE_KEY = 'guantong.notices'
 
 /** open: only while the page runs in the background. push: also when it is closed. */
 export type NoticeState = 'off' | 'denied' | 'open' | 'push'
@@ -12,21 +12,21 @@ export type NoticeState = 'off' | 'denied' | 'open' | 'push'
 /** An iPhone has notifications only for a page on its home screen. */
 export const noticesPossible = (): boolean => 'Notification' in globalThis && !!navigator.serviceWorker
 
-const octets = (base64url: string) => Uint8Array.from(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0))
+const decodeBase64URL = (base64url: string) => Uint8Array.from(atob(base64url.replaceAll('-', '+').replaceAll('_', '/')), (c) => c.charCodeAt(0))
 
 /** Returns the browser's subscription for this key. One for another key is useless: the site was set up anew. */
 export async function subscription(manager: PushManager, key: string): Promise<PushSubscription> {
-  const applicationServerKey = octets(key)
+  const applicationServerKey = decodeBase64URL(key)
   const old = await manager.getSubscription()
   if (old && new Uint8Array(old.options.applicationServerKey ?? []).join() === applicationServerKey.join()) return old
   await old?.unsubscribe()
   return manager.subscribe({ userVisibleOnly: true, applicationServerKey })
 }
 
-/** The phone's notifications of urgent things, for a user who has asked for them. */
+/** Browser notifications and Web Push for urgent items, if the user has turned them on. */
 export const useNotices = defineStore('notices', () => {
   const link = useLink()
-  const wanted = (): boolean => noticesPossible() && localStorage.getItem(KEPT) === 'on' && Notification.permission === 'granted'
+  const wanted = (): boolean => noticesPossible() && localStorage.getItem(STORAGE_KEY) === 'on' && Notification.permission === 'granted'
   const state = ref<NoticeState>(wanted() ? 'open' : 'off')
 
   /** Browsers drop subscriptions without telling anybody, so the page renews its own whenever it is opened. */
@@ -44,13 +44,13 @@ export const useNotices = defineStore('notices', () => {
 
   async function turnOn(): Promise<void> {
     if (await Notification.requestPermission() !== 'granted') { state.value = 'denied'; return }
-    localStorage.setItem(KEPT, 'on')
+    localStorage.setItem(STORAGE_KEY, 'on')
     state.value = 'open'
     await subscribe()
   }
   /** The server forgets the subscription when the push service says that it is gone. */
   async function turnOff(): Promise<void> {
-    localStorage.removeItem(KEPT)
+    localStorage.removeItem(STORAGE_KEY)
     state.value = 'off'
     const worker = await navigator.serviceWorker?.getRegistration('/m').catch(() => undefined)
     await worker?.pushManager?.getSubscription().then((s) => s?.unsubscribe()).catch(() => undefined)

@@ -1,11 +1,11 @@
 import type { Kept } from './outbox/item'
 
 export interface Size { width: number; height: number; quality: number }
-/** The longer side of a picture, by what it may weigh. Below the smallest nobody can read a number plate. */
+/** A picture's longer side in pixels, by the allowed file size. Below the smallest, number plates are illegible. */
 const sides: [octets: number, side: number][] = [[60e3, 800], [150e3, 1280], [400e3, 1600], [Infinity, 2048]]
 const QUALITIES = [0.75, 0.6, 0.45, 0.3]
 
-/** The sizes to try one after the other, until a picture weighs little enough. */
+/** The sizes to try in turn, until the file fits into `octets`. */
 export function sizes(width: number, height: number, octets: number): Size[] {
   const side = sides.find(([most]) => octets <= most)![1]
   const fit = (longest: number, quality: number): Size => {
@@ -15,10 +15,10 @@ export function sizes(width: number, height: number, octets: number): Size[] {
   return [...QUALITIES.map((q) => fit(side, q)), fit(side / 2, 0.4), fit(side / 4, 0.4)]
 }
 
-/** Makes a picture smaller. What this browser can't read, or is no picture, stays as it is. */
+/** Shrinks a picture to about `octets`. Other files, and pictures that can't be decoded, are returned unchanged. */
 export async function shrink(file: Kept, octets: number): Promise<Kept> {
   if (!file.type.startsWith('image/') || file.data.byteLength <= octets) return file
-  // An <img> is turned as the camera was held in every browser. An ImageBitmap isn't in older ones.
+  // Every browser applies the EXIF orientation to an <img>. Older ones don't apply it to an ImageBitmap.
   const image = new Image()
   image.src = URL.createObjectURL(new Blob([file.data], { type: file.type }))
   try {
@@ -33,7 +33,7 @@ export async function shrink(file: Kept, octets: number): Promise<Kept> {
   } finally { URL.revokeObjectURL(image.src) }
 }
 
-/** Draws on a canvas of the page: older iPhones have no other. */
+/** Scales an image and encodes it as JPEG. It uses a DOM canvas, since older iPhones have no OffscreenCanvas. */
 export function drawn(image: CanvasImageSource, { width, height, quality }: Size): Promise<Blob | undefined> {
   const canvas = document.createElement('canvas')
   Object.assign(canvas, { width, height })

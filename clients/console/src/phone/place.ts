@@ -5,17 +5,17 @@ import { way } from '../map/geo'
 import { useOutbox } from './outbox/store'
 
 export interface Here extends Place { accuracy: number; at: number }
-const MOVED_M = 25
-const OFTEN_MS = 20000
-/** Somebody who stands still is known to be there. */
-const STILL_MS = 5 * 60000
+const MIN_MOVE_M = 25
+const MIN_INTERVAL_MS = 20000
+/** A phone that doesn't move still reports this often, to show that its location is current. */
+const MAX_INTERVAL_MS = 5 * 60000
 
-/** Whether a position is worth sending: somebody has moved by more than the phone errs, or is still there. */
+/** Whether a fix is worth sending: the last is old, the phone moved beyond its error, or accuracy is far better. */
 export function tells(last: Here | undefined, now: Here): boolean {
   if (!last) return true
   const age = now.at - last.at
-  const moved = way(last, now).metres > Math.max(MOVED_M, Math.min(now.accuracy, 200))
-  return age >= STILL_MS || (age >= OFTEN_MS && (moved || now.accuracy < last.accuracy / 3))
+  const moved = way(last, now).metres > Math.max(MIN_MOVE_M, Math.min(now.accuracy, 200))
+  return age >= MAX_INTERVAL_MS || (age >= MIN_INTERVAL_MS && (moved || now.accuracy < last.accuracy / 3))
 }
 
 /** Where this phone is, while its page is open and its user allows it. */
@@ -25,11 +25,11 @@ export const usePlace = defineStore('place', () => {
   const fault = ref<'' | 'denied' | 'unknown'>('')
   const on = ref(localStorage.getItem('guantong.place') !== 'off')
   let sent: Here | undefined
-  let watching: number | undefined
+  let watchID: number | undefined
 
   function begin(): void {
-    if (!on.value || watching !== undefined || !navigator.geolocation || !window.isSecureContext) return
-    watching = navigator.geolocation.watchPosition(({ coords, timestamp }) => {
+    if (!on.value || watchID !== undefined || !navigator.geolocation || !window.isSecureContext) return
+    watchID = navigator.geolocation.watchPosition(({ coords, timestamp }) => {
       fault.value = ''
       here.value = { lat: coords.latitude, lon: coords.longitude, accuracy: Math.round(coords.accuracy), at: Math.min(timestamp, Date.now()) }
       if (!tells(sent, here.value)) return
@@ -38,8 +38,8 @@ export const usePlace = defineStore('place', () => {
     }, (err) => { fault.value = err.code === err.PERMISSION_DENIED ? 'denied' : 'unknown' }, { enableHighAccuracy: true, maximumAge: 10000, timeout: 60000 })
   }
   function end(): void {
-    if (watching !== undefined) navigator.geolocation.clearWatch(watching)
-    watching = sent = undefined
+    if (watchID !== undefined) navigator.geolocation.clearWatch(watchID)
+    watchID = sent = undefined
   }
   function turn(to: boolean): void {
     on.value = to
@@ -47,7 +47,7 @@ export const usePlace = defineStore('place', () => {
     if (to) begin()
     else { end(); here.value = undefined }
   }
-  /** The place for an alert or a report, if it is of now. */
+  /** The location for an alert or a report, if it is less than ten minutes old. */
   const fresh = computed(() => (here.value && Date.now() - here.value.at < 10 * 60000 ? here.value : undefined))
   return { here, fresh, fault, on, begin, end, turn }
 })

@@ -14,13 +14,13 @@ import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
 import { Listened, last, missed, scan } from './scan'
 import { width } from './width'
 
-/** So many groups are heard from the beginning; more would be chosen by their user. */
-const FEW = 4
+/** A new phone scans all its groups if there are at most this many. Otherwise the user picks them. */
+const MAX_AUTO_SCANNED = 4
 /** Each slot costs battery and data even while it is silent, and a phone plays only one at a time. */
 const SLOTS = 4
-/** How long somebody may answer a group that was scanned with one touch. */
+/** How long the one-touch reply to a scanned group is offered. */
 const ANSWER_MS = 8000
-const THRIFT = 'guantong.thrift'
+const THRIFT_KEY = 'guantong.thrift'
 
 /** The phone as a radio: one chosen group to talk in, others that are scanned, and what was missed. */
 export const useRadio = defineStore('radio', () => {
@@ -34,10 +34,10 @@ export const useRadio = defineStore('radio', () => {
   const group = computed<Num>(() => Number(main.value ?? 0))
   const scanned = computed<Num[]>(() => Object.entries(floor.uses).filter(([, u]) => u.listen).map(([t]) => Number(t)).filter(Boolean))
 
-  /** Chooses the group to talk in. It stays while the key is held. */
+  /** Chooses the group to talk in. Does nothing while the talk key is held. */
   function choose(n: Num): void { if (floor.view.state === 'idle') floor.select(String(n), true, true) }
   function listen(n: Num, on: boolean): void { if (on || n !== group.value) void floor.listen(String(n), on) }
-  /** Keeps the talk key on a group that the user is in. A phone that knows its groups for the first time hears them. */
+  /** Keeps the talk key on a group that the user is in. On first use it also starts scanning the groups. */
   function keepGroup(): void {
     if (!feed.loaded) return
     const first = !Object.keys(floor.uses).length
@@ -51,11 +51,11 @@ export const useRadio = defineStore('radio', () => {
     // The list also has open groups, in which the user's team may not be listening.
     const ownFirst = [...all.filter((g) => g.number === account.phone?.group), ...all]
     choose((ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
-    if (first && feed.list.length <= FEW) for (const g of feed.list) listen(g.number, true)
+    if (first && feed.list.length <= MAX_AUTO_SCANNED) for (const g of feed.list) listen(g.number, true)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
 
-  /** The one that is let through. */
+  /** The stream that is audible. All others are muted. */
   const stream = ref<Stream>()
   /** The scanned group that was heard last, as long as it may be answered. */
   const answer = ref<{ group: Num; name: string; at: number }>()
@@ -68,19 +68,19 @@ export const useRadio = defineStore('radio', () => {
     }
     stream.value = next
     if (before?.burst === next?.burst) return
-    if (before) over(before)
+    if (before) onStreamEnd(before)
     if (next) listened.begin(performance.now())
   }, { flush: 'sync' })
   const listened = new Listened()
   /** A burst's length comes with its event, before or after the end of its stream. */
-  function settle(id: ID): void {
+  function markIfHeard(id: ID): void {
     const burst = feed.bursts.get(id)
     if (burst && listened.whole(burst)) feed.hear(id)
   }
-  feed.watch((ev) => { if (ev.type === 'burst') settle(ev.key) })
-  function over(s: Stream): void {
+  feed.watch((ev) => { if (ev.type === 'burst') markIfHeard(ev.key) })
+  function onStreamEnd(s: Stream): void {
     if (voice.connected && document.visibilityState === 'visible' && !voice.autoplayBlocked) listened.end(s.burst, performance.now())
-    settle(s.burst)
+    markIfHeard(s.burst)
     if (s.talk !== main.value && !s.talk.startsWith('call:')) answer.value = { group: Number(s.talk), name: s.name, at: Date.now() }
   }
   watch(now, () => { if (answer.value && Date.now() - answer.value.at > ANSWER_MS) answer.value = undefined })
@@ -93,29 +93,31 @@ export const useRadio = defineStore('radio', () => {
     if (!t?.talker || t.talker === session.unit) return undefined
     return { name: t.name ?? '', group: group.value, emergency: !!t.emergency, drill: !!t.exercise }
   })
+  /** The bursts that the user has missed. */
   const lost = computed(() => missed(feed.bursts.values(), scanned.value, feed.heard, session.unit, feed.since, now.value))
+  /** The latest burst of somebody else, for the replay button. */
   const again = computed(() => last(feed.bursts.values(), scanned.value, session.unit))
   // A recording would drown live speech, or go on the air by the microphone.
   watch(() => !!stream.value || floor.view.state !== 'idle', (live) => { if (live && replay.playing) stop() })
 
-  // ——— what an idle phone and a thin link cost ———
+  // ——— saving battery and data ———
   voice.slotCount = SLOTS
-  let spoke = 0
+  let lastSpeechAt = 0
   const hidden = ref(false)
   document.addEventListener('visibilitychange', () => { hidden.value = document.visibilityState === 'hidden'; setPace() })
-  const thrift = ref<Thrift>(thrifts.find((t) => t === localStorage.getItem(THRIFT)) ?? 'auto')
+  const thrift = ref<Thrift>(thrifts.find((t) => t === localStorage.getItem(THRIFT_KEY)) ?? 'auto')
   const packet = ref(packetFor(thrift.value, width))
   function setPace(): void {
-    const own = floor.view.state !== 'idle'
-    if (!own && !talker.value) packet.value = packetFor(thrift.value, width) // a change interrupts speech
-    // At the lowest step, quick heartbeats would add a quarter to the cost of listening.
-    const talking = own || !!talker.value && packet.value < LEAST_PACKET_MS
-    if (talking) spoke = Date.now()
-    link.pace(paceFor({ talking, hidden: hidden.value, spokeAgo: Date.now() - spoke }))
+    const keyPressed = floor.view.state !== 'idle'
+    if (!keyPressed && !talker.value) packet.value = packetFor(thrift.value, width) // a change interrupts speech
+    // With the longest packets, fast heartbeats would add a quarter to a listener's traffic.
+    const talking = keyPressed || !!talker.value && packet.value < LEAST_PACKET_MS
+    if (talking) lastSpeechAt = Date.now()
+    link.pace(paceFor({ talking, hidden: hidden.value, spokeAgo: Date.now() - lastSpeechAt }))
   }
   watch(() => [floor.view.state, talker.value], setPace, { flush: 'sync' })
   watch(now, setPace)
-  watch(thrift, (t) => { localStorage.setItem(THRIFT, t); setPace() })
+  watch(thrift, (t) => { localStorage.setItem(THRIFT_KEY, t); setPace() })
   watch(packet, (ms) => { voice.packet = ms }, { immediate: true })
 
   return { main, group, scanned, choose, listen, talker, answer, lost, again, thrift }

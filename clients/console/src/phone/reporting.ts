@@ -14,11 +14,11 @@ import { note } from './outbox/shelf'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
 
-const DRAFT = 'guantong.report'
+const DRAFT_KEY = 'guantong.report'
 const SHOWN = 20
 export const MOST_PHOTOS = 9
-/** The form of a phone that has never reached its site since it knows reports. */
-const other: Kind = { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: [] }
+/** The only kind offered until the phone has loaded the site's kinds. */
+const fallbackKind: Kind = { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: [] }
 
 type Texts = Record<string, string>
 interface Draft {
@@ -26,43 +26,46 @@ interface Draft {
   counts: Texts; supplies: Texts; details: Texts
 }
 const empty = (): Draft => ({ stage: 'first', kind: '', place: '', occurred: '', text: '', here: true, counts: {}, supplies: {}, details: {} })
-function saved(): Draft {
-  try { return { ...empty(), ...JSON.parse(localStorage.getItem(DRAFT) ?? '{}') as Partial<Draft> } } catch { return empty() }
+function savedDraft(): Draft {
+  try { return { ...empty(), ...JSON.parse(localStorage.getItem(DRAFT_KEY) ?? '{}') as Partial<Draft> } } catch { return empty() }
 }
 
-/** The incident report that is being written, and those that were sent. All outlives the page: a phone may end it while its camera is open. */
+/**
+ * The incident report that is being written, and those that were sent. All of it is stored on the phone, which may
+ * kill the page while the camera app is open.
+ */
 export const useReporting = defineStore('reporting', () => {
   const [outbox, place, link] = [useOutbox(), usePlace(), useLink()]
-  const draft = reactive(saved())
+  const draft = reactive(savedDraft())
   const photos = shallowRef<Kept[]>([])
-  const kinds = shallowRef([other])
+  const kinds = shallowRef([fallbackKind])
   const sent = shallowRef<Report[]>([])
   /** The phone had no room for the report, or for one of its photos. */
   const full = ref(false)
-  const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? other)
-  const only = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
-  const counted = computed(() => countsOf(only(kind.value.counts, draft.counts)))
+  const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? fallbackKind)
+  const pickFilled = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
+  const counted = computed(() => countsOf(pickFilled(kind.value.counts, draft.counts)))
   const ready = computed(() => !!draft.kind && !counted.value.bad.length && !!(draft.place.trim() || (draft.here && place.fresh)))
-  watch(draft, () => localStorage.setItem(DRAFT, JSON.stringify(draft)), { flush: 'sync' })
+  watch(draft, () => localStorage.setItem(DRAFT_KEY, JSON.stringify(draft)), { flush: 'sync' })
 
-  const keep = () => note.write('reports', { kinds: kinds.value, sent: sent.value }).catch(() => undefined)
-  const opened = Promise.all([note.read<{ kinds: Kind[]; sent: Report[] }>('reports'), note.read<Kept[]>('report photos')]).then(([known, taken]) => {
+  const persist = () => note.write('reports', { kinds: kinds.value, sent: sent.value }).catch(() => undefined)
+  const restored = Promise.all([note.read<{ kinds: Kind[]; sent: Report[] }>('reports'), note.read<Kept[]>('report photos')]).then(([known, taken]) => {
     if (known) [kinds.value, sent.value] = [known.kinds, known.sent]
     photos.value = taken ?? []
   }).catch(() => undefined)
-  /** Asks the site for the forms and for our reports. It costs an idle phone nothing: only the report's tab calls it, and a phone without forms. */
+  /** Loads the kinds and our reports. To save data, it runs only for the report tab or while kinds are missing. */
   async function refresh(): Promise<void> {
-    await opened
+    await restored
     try { [kinds.value, sent.value] = await Promise.all([all<Kind>('/report-kinds'), all<Report>(`/field-reports?limit=${SHOWN}`, 1)]) } catch { return }
-    await keep()
+    await persist()
   }
-  link.on('up', () => void opened.then(() => (kinds.value.length > 1 ? undefined : refresh())))
+  link.on('up', () => void restored.then(() => (kinds.value.length > 1 ? undefined : refresh())))
   useFeed().watch((ev) => {
     const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.unit || r.unit !== useAccount().unit) return
     sent.value = [r, ...sent.value.filter((x) => x.id !== r.id)].sort((a, b) => b.at - a.at).slice(0, SHOWN)
     for (const i of outbox.items) if (i.task.kind === 'report_photo' && i.task.report === r.id && r.form.photos) void outbox.arrived(i.id)
-    void keep()
+    void persist()
   })
 
   async function setPhotos(list: Kept[]): Promise<void> {
@@ -70,7 +73,7 @@ export const useReporting = defineStore('reporting', () => {
     try { await note.write('report photos', photos.value) } catch { /* they stay in memory, and sending says if there is no room */ }
   }
   async function addPhotos(files: File[]): Promise<void> {
-    await opened
+    await restored
     for (const f of files) {
       const data = await f.arrayBuffer().catch(() => undefined) // the phone may have taken the file away
       if (data) await setPhotos([...photos.value, { name: f.name || 'photo.jpg', type: f.type || 'image/jpeg', data }])
@@ -91,11 +94,11 @@ export const useReporting = defineStore('reporting', () => {
     return {
       kind: draft.kind, title: [...where].slice(0, 30).join('') + kind.value.name, place: where || undefined, lat: here?.lat, lon: here?.lon,
       occurred: fromField(draft.occurred), text: draft.text.trim(), counts: counted.value.counts,
-      supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: only(kind.value.details, draft.details),
+      supplies: kind.value.supplies ? filled(draft.supplies) : {}, details: pickFilled(kind.value.details, draft.details),
     }
   }
   let sending = false
-  /** The text goes by itself and each photo after it, so that no photo keeps the figures waiting. True when the phone has the text on its disk. */
+  /** Queues the text, then each photo separately, so that photos don't delay it. True if the text was stored. */
   async function send(): Promise<boolean> {
     if (sending || !ready.value) return false
     sending = true
@@ -111,6 +114,6 @@ export const useReporting = defineStore('reporting', () => {
     return !!report
   }
   /** A revoked phone keeps no copy of the record. */
-  async function wipe(): Promise<void> { sent.value = []; await keep() }
+  async function wipe(): Promise<void> { sent.value = []; await persist() }
   return { draft, photos, kinds, kind, sent, full, counted, ready, refresh, setPhotos, addPhotos, follow, clear, send, wipe }
 })

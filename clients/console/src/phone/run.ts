@@ -30,7 +30,7 @@ export function run(): void {
   account.open(location)
   window.addEventListener('hashchange', () => account.open(location))
   void outbox.load()
-  void navigator.storage?.persist?.() // else a phone that is full may drop what has not gone
+  void navigator.storage?.persist?.() // otherwise a full phone may evict unsent items
   feed.watch((ev) => {
     if (ev.gone) return
     const presses = ev.type === 'alert' ? ev.data?.gathered ?? [] : []
@@ -38,8 +38,8 @@ export function run(): void {
   })
   window.addEventListener('online', outbox.kick)
   watch(() => account.phone, (phone, before) => {
-    if (!phone) { if (before) end(); return }
-    session.me ??= whoIs(phone) // until the server says it: everything but talking works without one
+    if (!phone) { if (before) shutDown(); return }
+    session.me ??= offlineIdentity(phone) // until login: everything but talking works without the server
     outbox.own(phone.user)
     floor.start()
     place.begin()
@@ -50,11 +50,11 @@ export function run(): void {
     if (phase === 'ready') link.start(feed.after)
   })
   useKeys().listen()
-  keepSound()
+  keepAudioAlive()
 }
 
-/** Ends all that a phone did for its user. */
-function end(): void {
+/** Stops everything and wipes the site's data when the phone's enrolment ends. */
+function shutDown(): void {
   const [film, keys] = [useFilm(), useKeys()]
   film.hide()
   film.close()
@@ -71,21 +71,21 @@ function end(): void {
   void useReporting().wipe()
 }
 
-const whoIs = (p: Phone): Me =>
+const offlineIdentity = (p: Phone): Me =>
   ({ user: { name: p.user, unit: p.unit, roles: [], revision: 0 }, unit: { number: p.unit, name: p.name, kind: 'person', revision: 0 }, rights: [] })
 
 /** A locked screen or a telephone call takes the sound and the microphone away, and gives neither back by itself. */
-function keepSound(): void {
+function keepAudioAlive(): void {
   const voice = useVoice()
-  const mend = () => {
+  const restoreAudio = () => {
     if (document.visibilityState !== 'visible' || voice.mic === 'unknown') return
     const track = voice.microphone()
     if (!voice.speaking && (!track || track.readyState === 'ended' || track.muted)) void voice.openMic()
     void voice.unblock()
   }
-  document.addEventListener('visibilitychange', mend)
+  document.addEventListener('visibilitychange', restoreAudio)
   window.addEventListener('pointerup', () => { if (voice.autoplayBlocked || voice.tones.blocked) void voice.unblock() })
-  // Another network: what is open may lead nowhere, which nobody notices while the server speaks seldom.
+  // After a change of network the connection may be dead. Ask for fast heartbeats to find out quickly.
   const net = network() as EventTarget | undefined
   net?.addEventListener?.('change', () => { width.forget(); useLink().pace(0) })
 }

@@ -1,12 +1,11 @@
 import { defineStore } from 'pinia'
 import { ref } from 'vue'
 
-/** How often an open page asks whether there is a newer one. */
-const EVERY_MS = 3600e3
+const UPDATE_CHECK_MS = 3600e3
 
-/** The copy of this page that the phone keeps, by which it opens without a network. */
+/** The service worker's cached copy of this page, which lets it open offline. */
 export const useSaved = defineStore('saved', () => {
-  /** A newer page has come; it is shown from the next time on, so that nothing is lost that is being written. */
+  /** A newer version is cached. It is used from the next load on, so that no draft is lost. */
   const fresh = ref(false)
   /** The user has clicked past a certificate warning, so the browser keeps no copy. */
   const untrusted = ref(false)
@@ -17,7 +16,7 @@ export const useSaved = defineStore('saved', () => {
     if (!worker) return
     worker.addEventListener('message', (e) => { if (e.data === 'fresh') fresh.value = true })
     void worker.register('/m-worker.js', { scope: '/m' }).then(() => {
-      setInterval(renew, EVERY_MS)
+      setInterval(renew, UPDATE_CHECK_MS)
       renew()
     }).catch((e: unknown) => { untrusted.value = /certificate/i.test(String(e)) })
   }

@@ -4,7 +4,7 @@ import type { Fix, Num, Presence } from '../wire/types'
 
 export interface Mate { unit: Num; name: string; online: boolean; at?: number; metres?: number; bearing?: number }
 
-/** Who belongs to the group: the near ones first, then those whose place is not known. */
+/** The group's other members, nearest first. Those without a known location come last. */
 export function team(people: Presence[], fixes: ReadonlyMap<Num, Fix>, me: Num, here: Place | undefined, nameOf: (n: Num) => string): Mate[] {
   return people.filter((p) => p.unit !== me).map((p): Mate => {
     const fix = fixes.get(p.unit)
@@ -12,22 +12,22 @@ export function team(people: Presence[], fixes: ReadonlyMap<Num, Fix>, me: Num, 
   }).sort((a, b) => (a.metres ?? Infinity) - (b.metres ?? Infinity) || Number(b.online) - Number(a.online) || a.unit - b.unit)
 }
 
-/** named: its name would not lie on that of somebody nearer. */
+/** A member on the plot. `named`: its label is drawn, because it overlaps no label of a nearer member. */
 export interface Dot { mate: Mate; x: number; y: number; named: boolean }
-const APART = 0.25
+const MIN_LABEL_DISTANCE = 0.25
 /**
- * Where they lie around the middle, -1 to 1, with `up` at the top. The ring holds everybody: distances are drawn by
- * their square root, so that a colleague far away does not push the others into one spot.
+ * Plots the members around this phone, from -1 to 1, with the bearing `up` at the top. `reach` is the outer radius
+ * in metres. Distances are scaled by their square root, so that one distant member doesn't crowd the others together.
  */
 export function dots(mates: Mate[], up = 0): { dots: Dot[]; reach: number } {
-  const near = mates.filter((m) => m.metres !== undefined)
-  const reach = Math.max(50, ...near.map((m) => m.metres!))
+  const located = mates.filter((m) => m.metres !== undefined)
+  const reach = Math.max(50, ...located.map((m) => m.metres!))
   const out: Dot[] = []
-  for (const mate of near) {
+  for (const mate of located) {
     const r = Math.sqrt(mate.metres! / reach)
     const a = ((mate.bearing! - up) * Math.PI) / 180
     const [x, y] = [r * Math.sin(a), -r * Math.cos(a)]
-    out.push({ mate, x, y, named: !out.some((d) => d.named && Math.hypot(d.x - x, d.y - y) < APART) })
+    out.push({ mate, x, y, named: !out.some((d) => d.named && Math.hypot(d.x - x, d.y - y) < MIN_LABEL_DISTANCE) })
   }
   return { reach, dots: out }
 }

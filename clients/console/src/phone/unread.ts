@@ -10,14 +10,16 @@ import { fillsScreen } from './urgent'
 
 const SHOWN = 60
 
-/** The messages to this person, to the groups that the phone hears, and from it to no group, and which are new. */
+/** The messages that the phone shows, and which of them are unread (`list`). */
 export const useUnread = defineStore('unread', () => {
   const [feed, radio, account, outbox] = [useFeed(), useRadio(), useAccount(), useOutbox()]
+  /** Own messages to the duty room or to no group, and messages to this user or to a scanned group. */
   const messages = computed(() => [...feed.messages.values()]
     .filter((m) => (m.from === account.unit && (m.duty_room || !m.to.some((n) => feed.groups.has(n))))
       || m.to.some((n) => n === account.unit || radio.scanned.includes(n)))
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
     .slice(-SHOWN))
+  /** Messages that fill the screen are left out, since they are confirmed there. */
   const list = computed(() => messages.value.filter((m) => m.from !== account.unit && m.at > feed.since && !feed.heard.has(m.id)
     && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')))
   watch(() => list.value.length, (now, before) => {
@@ -30,7 +32,7 @@ export const useUnread = defineStore('unread', () => {
   function read(): void {
     for (const m of list.value) {
       feed.hear(m.id)
-      // A dispatcher's receipt would end the call at every desk, though it may be out of view here.
+      // A dispatcher's receipt would dismiss the plea at every desk, though it may be scrolled out of view here.
       if (m.plea && useSession().has('talk_anywhere')) continue
       void outbox.write({ kind: 'receipt', message: m.id, state: 'read' }).catch(() => undefined)
     }

@@ -21,10 +21,10 @@ interface Known {
 const flash = ['flash-override', 'flash']
 /** Whether a message has to be confirmed, and not only read. */
 export const fillsScreen = (m: Message): boolean => !!m.sign || flash.includes(m.precedence)
-/** A newcomer is shown what its groups were told so shortly before. An older order to withdraw may be long over. */
-const BEFORE_MS = 10 * 60000
+/** A new phone shows group messages from this long before its enrolment. An older evacuation order may be obsolete. */
+const LOOKBACK_MS = 10 * 60000
 const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
-/** An exercise or an all-clear must not hide a real message. A marked alert may still be real. */
+/** Exercise items and all-clears rank after real messages. Alerts don't: one marked as exercise may be real. */
 const rank = (u: Urgent): number => ranks[u.kind] + (u.notice && lifts(u.notice) || u.drill && u.kind !== 'alert' ? ranks.message + 1 : 0)
 
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
@@ -33,10 +33,10 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   const fresh = (at: number) => at > now - STANDS_MS
   const signed = (id: ID | undefined) => !!id && receipts.get(id)?.state === 'signed'
   const out: Urgent[] = []
-  const ordered = new Set<ID>()
+  const orderMessages = new Set<ID>()
   for (const o of orders) {
     if (!o.order) continue
-    if (o.message) ordered.add(o.message)
+    if (o.message) orderMessages.add(o.message)
     const mine = entryOf(o, unit)
     if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
     // Another site's exercise ends its orders here too.
@@ -54,8 +54,8 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     })
   }
   for (const m of messages) {
-    if (ordered.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
-    if (m.at < since - BEFORE_MS && !m.to.includes(unit)) continue
+    if (orderMessages.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
+    if (m.at < since - LOOKBACK_MS && !m.to.includes(unit)) continue
     const read = receipts.get(m.id)?.state === 'read'
     if (m.sign || flash.includes(m.precedence) && !read) {
       out.push({ id: m.id, kind: 'message', text: m.text, by: m.by ?? '', from: m.from, at: m.at, groups: m.to, message: m.id, drill: !!m.exercise })
@@ -75,6 +75,6 @@ export const laterOrder = (shown: Urgent, orders: Iterable<RollCall>, unit: Num)
 /** Orders of which this person sees the whole list, with those who have not confirmed. */
 export const lists = (orders: Iterable<RollCall>): { order: RollCall; missing: Num[]; names: string[]; of: number }[] =>
   [...orders].filter((o) => o.order && !o.end && o.called.length > 1).sort(realThenNewest).map((order) => {
-    const away = missing(order)
-    return { order, missing: away.map((e) => e.unit).filter(Boolean), names: away.map((e) => e.name ?? '').filter(Boolean), of: order.called.length }
+    const pending = missing(order)
+    return { order, missing: pending.map((e) => e.unit).filter(Boolean), names: pending.map((e) => e.name ?? '').filter(Boolean), of: order.called.length }
   })

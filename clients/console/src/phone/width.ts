@@ -1,42 +1,42 @@
-/** What the browser says of a network, in bit/s: it rounds, and knows nothing of the way up. */
-const guesses: Record<string, number> = { 'slow-2g': 20e3, '2g': 50e3, '3g': 300e3, '4g': 2e6 }
+/** Rough bit/s for each network type that browsers report. They say nothing about the uplink. */
+const bpsByNetworkType: Record<string, number> = { 'slow-2g': 20e3, '2g': 50e3, '3g': 300e3, '4g': 2e6 }
 interface Network { effectiveType?: string; saveData?: boolean }
 
 export const network = (): Network | undefined => (typeof navigator === 'undefined' ? undefined : (navigator as { connection?: Network }).connection)
 
-const TELLING_MS = 2000
-/** People move, and an iPhone doesn't report another network. */
+const RELIABLE_SAMPLE_MS = 2000
+/** Measurements expire, because people move and an iPhone doesn't report a change of network. */
 const VALID_MS = 10 * 60000
 
-/** Width measures what the link carries upwards, from what was sent last. */
+/** Estimates the uplink's bandwidth from recent uploads. */
 export class Width {
   private measured?: number
   private at = 0
   constructor(private said: () => Network | undefined = network, private clock = () => Date.now()) {}
-  /** So many octets took so long. A short upload mostly measures the way there and back, so it can only raise the width. */
+  /** Records an upload. A short one mostly measures the round trip, so it can only raise the estimate. */
   took(octets: number, ms: number): void {
     if (octets < 2000 || ms <= 0) return
-    const now = (octets * 8000) / ms
-    if (ms < TELLING_MS && now < this.bps) return
-    this.measured = this.fresh === undefined ? now : this.fresh * 0.6 + now * 0.4
+    const sample = (octets * 8000) / ms
+    if (ms < RELIABLE_SAMPLE_MS && sample < this.bps) return
+    this.measured = this.fresh === undefined ? sample : this.fresh * 0.6 + sample * 0.4
     this.at = this.clock()
   }
-  /** The network is another one: what was measured is of the last. */
+  /** Discards the measurement after a change of network. */
   forget(): void { this.measured = undefined }
   private get fresh(): number | undefined { return this.clock() - this.at < VALID_MS ? this.measured : undefined }
   get bps(): number {
     const n = this.said()
-    return (this.fresh ?? guesses[n?.effectiveType ?? ''] ?? 1e6) / (n?.saveData ? 2 : 1)
+    return (this.fresh ?? bpsByNetworkType[n?.effectiveType ?? ''] ?? 1e6) / (n?.saveData ? 2 : 1)
   }
-  /** Too thin for moving pictures, and worth fewer packets of speech. */
+  /** Whether the link is too slow for video, and speech should use longer packets. */
   get thin(): boolean { return this.bps < 200e3 }
 }
 export const width = new Width()
 
-const WAIT_S = 15
-const clamp = (v: number, least: number, most: number) => Math.round(Math.min(most, Math.max(least, v)))
+const PHOTO_UPLOAD_S = 15
+const clamp = (v: number, min: number, max: number) => Math.round(Math.min(max, Math.max(min, v)))
 
-/** How large a photo may be so that it goes within a quarter of a minute. */
-export const budget = (bps: number): number => clamp((bps / 8) * WAIT_S, 30e3, 1.5e6)
-/** How much is uploaded at a time: on a thin link a large piece would run into the time limit again and again. */
+/** The largest size of a photo, in octets, that uploads within PHOTO_UPLOAD_S. */
+export const budget = (bps: number): number => clamp((bps / 8) * PHOTO_UPLOAD_S, 30e3, 1.5e6)
+/** The upload chunk in octets, about 8 seconds' worth. On a slow link a larger one would keep timing out. */
 export const chunk = (bps: number): number => clamp((bps / 8) * 8, 8 * 1024, 256 * 1024)

@@ -9,7 +9,7 @@ import Modal from '../ui/Modal.vue'
 import type { Asked, RunStep } from '../wire/types'
 import { usePlans } from './store'
 
-/** Reports a task as done: for somebody who has told the dispatcher, or without who for oneself. */
+/** Reports a task as done: on behalf of `who`, or for the user if `who` is absent. */
 const props = defineProps<{ step: RunStep; who?: Asked }>()
 const emit = defineEmits<{ close: [] }>()
 const store = usePlans()

@@ -8,7 +8,7 @@ import { attempt } from '../ui/fault'
 import { post } from '../wire/http'
 import type { Alert } from '../wire/types'
 
-/** Every alert gets the mark during an exercise, also one from somebody who is really in danger. This takes it off. */
+/** Removes an alert's exercise mark. During an exercise every alert is marked, even if the danger is real. */
 const props = defineProps<{ alert: Alert }>()
 const { t } = useI18n()
 const [record, session] = [useRecord(), useSession()]

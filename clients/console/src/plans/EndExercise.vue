@@ -7,7 +7,7 @@ import { attempt } from '../ui/fault'
 import { useMine } from '../warnings/mine'
 import { put } from '../wire/http'
 
-/** Ends the site's exercise. It stands wherever something real may turn up. */
+/** A button that ends the site's exercise. It is shown wherever a real event may appear. */
 const { t } = useI18n()
 const session = useSession()
 const alerts = useAlerts()

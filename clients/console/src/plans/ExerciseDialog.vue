@@ -9,32 +9,37 @@ import { usePlans } from './store'
 import { refusal } from './words'
 
 /** The server's limit for a scenario. */
-const MOST = 512 << 10
+const MAX_SCENARIO_BYTES = 512 << 10
 
 const emit = defineEmits<{ close: [] }>()
 const store = usePlans()
 const name = ref('')
 const hours = ref(4)
 const gateways = ref<ExerciseGateway[]>([])
-const taking = ref<string[]>([])
+const chosenGateways = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
 const busy = ref(false)
 const inForce = computed(() => firstOf(realWarnings()))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
 
-/** The file goes as it is, since only the server knows all its encodings. */
+/** The scenario file's raw bytes in base64. The server detects the text encoding. */
 async function scenario(): Promise<string | undefined> {
   const file = picker.value?.files?.[0]
   if (!file) return undefined
-  if (file.size > MOST) throw new WireError('bad_request', 'too_large')
+  if (file.size > MAX_SCENARIO_BYTES) throw new WireError('bad_request', 'too_large')
   const octets = await file.arrayBuffer().catch(() => { throw new WireError('bad_request', 'file_unreadable') })
   return btoa(Array.from(new Uint8Array(octets), (b) => String.fromCharCode(b)).join(''))
 }
 async function begin() {
   busy.value = true
   try {
-    const x = await post<Exercise>('/exercises', { name: name.value, gateways: taking.value, minutes: Math.round(hours.value * 60), scenario: await scenario() })
+    const x = await post<Exercise>('/exercises', {
+      name: name.value,
+      gateways: chosenGateways.value,
+      minutes: Math.round(hours.value * 60),
+      scenario: await scenario(),
+    })
     store.chosen = { kind: 'exercise', id: x.id }
     emit('close')
   } catch (err) { failed.value = refusal(err) }
@@ -59,7 +64,7 @@ async function begin() {
       </div>
       <fieldset v-if="gateways.length">
         <legend>{{ $t('plans.gateways') }}</legend>
-        <label v-for="g in gateways" :key="g.name" class="inline"><input v-model="taking" type="checkbox" :value="g.name" />{{ g.name }}</label>
+        <label v-for="g in gateways" :key="g.name" class="inline"><input v-model="chosenGateways" type="checkbox" :value="g.name" />{{ g.name }}</label>
       </fieldset>
       <p class="verdict warn">{{ $t('plans.fence') }}</p>
       <label class="field"><span>{{ $t('plans.scenario') }}</span><input ref="picker" type="file" data-testid="exercise-file" /></label>

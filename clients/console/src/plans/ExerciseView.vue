@@ -17,11 +17,11 @@ const record = useRecord()
 const injects = ref<Inject[]>([])
 const revealed = ref(false)
 const path = `/exercises/${props.exercise.id}`
-const directs = computed(() => props.exercise.director === session.name && !props.exercise.ended)
-async function read() { if (directs.value) injects.value = await all<Inject>(`${path}/injects`) }
+const isDirector = computed(() => props.exercise.director === session.name && !props.exercise.ended)
+async function read() { if (isDirector.value) injects.value = await all<Inject>(`${path}/injects`) }
 keepReading(read)
 const dueOf = (i: Inject): number => i.due ?? props.exercise.began + i.after * 1000
-const change = (i: Inject, deed: 'play' | 'drop') => attempt(async () => { await post(`${path}/injects/${i.n}/${deed}`); await read() })
+const change = (i: Inject, action: 'play' | 'drop') => attempt(async () => { await post(`${path}/injects/${i.n}/${action}`); await read() })
 </script>
 
 <template>
@@ -34,7 +34,7 @@ const change = (i: Inject, deed: 'play' | 'drop') => attempt(async () => { await
         <template v-if="exercise.until && !exercise.ended"> · {{ $t('plans.ends_at', { at: stamp(exercise.until) }) }}</template>
       </span>
     </header>
-    <div v-if="directs && injects.length" class="script scroll noprint">
+    <div v-if="isDirector && injects.length" class="script scroll noprint">
       <button class="small" :aria-expanded="revealed" data-testid="injects-reveal" @click="revealed = !revealed">
         {{ $t(revealed ? 'plans.hide_scenario' : 'plans.show_scenario') }}
       </button>

@@ -4,7 +4,10 @@ import { useRecord } from '../record/store'
 import { useVideo } from '../video/store'
 import { names } from './board'
 
-/** A list of names as one line of text. It suggests names for the last one. own: the plan's roles and groups. */
+/**
+ * Edits a list of names as one line of text, with suggestions for the last name. `plain`: no suggestions.
+ * `cameras`: suggest video sources. `own`: the plan's roles and groups, which are suggested too.
+ */
 const props = defineProps<{ label: string; required?: boolean; plain?: boolean; cameras?: boolean; own?: string[] }>()
 const list = defineModel<string[]>()
 const record = useRecord()
@@ -12,22 +15,24 @@ const video = useVideo()
 const text = ref('')
 const focused = ref(false)
 const input = ref<HTMLInputElement>()
-watch(list, (now = []) => { if (now.join() !== names(text.value).join()) text.value = now.join('、') }, { immediate: true })
-watch(text, (now) => { if (names(now).join() !== (list.value ?? []).join()) list.value = names(now) })
+watch(list, (value = []) => { if (value.join() !== names(text.value).join()) text.value = value.join('、') }, { immediate: true })
+watch(text, (value) => { if (names(value).join() !== (list.value ?? []).join()) list.value = names(value) })
 
 watch(() => props.cameras, (on, _, cleanUp) => { if (on) cleanUp(video.follow()) }, { immediate: true })
 
-const typing = computed(() => /[^,，、;；]*$/.exec(text.value)![0])
-const offers = computed(() => {
+const lastName = computed(() => /[^,，、;；]*$/.exec(text.value)![0])
+const suggestions = computed(() => {
   if (!focused.value || props.plain) return []
-  const site = props.cameras ? [...video.sources.values()] : [...record.groupList, ...record.positionList, ...(typing.value.trim() ? record.everybody : [])]
+  const site = props.cameras
+    ? [...video.sources.values()]
+    : [...record.groupList, ...record.positionList, ...(lastName.value.trim() ? record.everybody : [])]
   const known = [...(props.own ?? []), ...site.map((x) => x.name)]
-  const word = known.includes(typing.value.trim()) ? '' : typing.value.trim()
+  const word = known.includes(lastName.value.trim()) ? '' : lastName.value.trim()
   return [...new Set(known.filter((n) => n && n.includes(word) && !list.value?.includes(n)))].slice(0, 8)
 })
-function take(name: string) {
-  const complete = !name.includes(typing.value.trim())
-  text.value = `${complete ? `${text.value}、` : text.value.slice(0, text.value.length - typing.value.length)}${name}、`
+function accept(name: string) {
+  const complete = !name.includes(lastName.value.trim())
+  text.value = `${complete ? `${text.value}、` : text.value.slice(0, text.value.length - lastName.value.length)}${name}、`
   input.value?.focus()
 }
 </script>
@@ -38,8 +43,8 @@ function take(name: string) {
       <span>{{ label }}</span>
       <input ref="input" v-model="text" :required="required" :placeholder="plain ? '' : $t('plans.to_hint')" @focus="focused = true" @blur="focused = false" />
     </label>
-    <div v-if="offers.length" class="row offers">
-      <button v-for="n in offers" :key="n" type="button" class="small" tabindex="-1" @mousedown.prevent @click="take(n)">{{ n }}</button>
+    <div v-if="suggestions.length" class="row offers">
+      <button v-for="n in suggestions" :key="n" type="button" class="small" tabindex="-1" @mousedown.prevent @click="accept(n)">{{ n }}</button>
     </div>
   </div>
 </template>

@@ -9,7 +9,7 @@ import type { ID, NoticeInfo, Tally } from '../wire/types'
 const props = defineProps<{ notice: ID }>()
 const warnings = useWarnings()
 const tally = ref<Tally>()
-/** What an event brings meanwhile is newer than the answer. */
+/** If an event updates the tally during the request, the reply is older and is dropped. */
 async function read() {
   const before = tally.value
   const answer = await get<NoticeInfo>(`/notices/${props.notice}`)

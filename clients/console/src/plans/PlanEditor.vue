@@ -12,7 +12,7 @@ import { usePlans } from './store'
 import { levels } from './levels'
 import { levelName, refusal } from './words'
 
-/** Writes a plan. plan: the one that gets a new version; without it a new plan is made. */
+/** Edits a plan. Saving makes a new version of `plan`, or a new plan if that is absent. */
 const props = defineProps<{ content: PlanContent; plan?: Plan }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
@@ -21,11 +21,12 @@ const copy = JSON.parse(JSON.stringify(props.content)) as PlanContent
 const draft = reactive({
   ...copy, roles: copy.roles ?? [], levels: levels.map((level) => copy.levels?.find((l) => l.level === level) ?? { level }),
 })
-const untouched = JSON.stringify(draft)
+const initialJSON = JSON.stringify(draft)
+/** The index of the expanded step, or -1. */
 const opened = ref(-1)
 const saving = ref(false)
 const failed = ref('')
-const own = computed(() => [...draft.roles.map((r) => r.name), ...draft.steps.filter((s) => s.kind === 'group').map((s) => s.title)])
+const ownNames = computed(() => [...draft.roles.map((r) => r.name), ...draft.steps.filter((s) => s.kind === 'group').map((s) => s.title)])
 
 function add() {
   opened.value = draft.steps.push({ level: draft.steps.at(-1)?.level || 4, kind: 'message', title: '' }) - 1
@@ -45,12 +46,13 @@ async function save() {
     emit('close')
   } catch (err) {
     failed.value = refusal(err)
+    // Expand the step that the server's error names.
     opened.value = Number(/step (\d+) /.exec(failed.value)?.[1] ?? 0) - 1
   }
   saving.value = false
 }
 async function close() {
-  if (JSON.stringify(draft) === untouched || await ask(t('plans.discard_ask'), t('plans.discard'), true)) emit('close')
+  if (JSON.stringify(draft) === initialJSON || await ask(t('plans.discard_ask'), t('plans.discard'), true)) emit('close')
 }
 </script>
 
@@ -90,7 +92,7 @@ async function close() {
             <button type="button" class="small" :disabled="i === 0" @click="moveUp(i)">{{ $t('plans.up') }}</button>
             <button type="button" class="small" @click="draft.steps.splice(i, 1); opened = -1">{{ $t('ui.remove') }}</button>
           </div>
-          <StepForm v-if="opened === i" v-model="draft.steps[i]" levelled :own="own" />
+          <StepForm v-if="opened === i" v-model="draft.steps[i]" levelled :own="ownNames" />
         </li>
       </ol>
     </form>

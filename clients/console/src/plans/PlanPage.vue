@@ -32,12 +32,12 @@ const shown = computed<Chosen | undefined>(() => {
   if (store.running.length) return { kind: 'run', id: store.running[0].id }
   return plans.value.length ? { kind: 'plan', id: plans.value[0].id } : undefined
 })
-const is = (id: string) => shown.value?.id === id
+const isShown = (id: string) => shown.value?.id === id
 
 const edit = (content: () => Promise<PlanContent>) =>
   attempt(async () => { editing.value = { content: await content() } }, refusal)
-const example = () => edit(async () => await store.read(await (await send('GET', '/plans/example')).blob()))
-async function picked() {
+const openExample = () => edit(async () => await store.read(await (await send('GET', '/plans/example')).blob()))
+async function importFile() {
   const file = picker.value?.files?.[0]
   if (file) await edit(() => store.read(file))
   if (picker.value) picker.value.value = '' // the same file may be chosen again after it is corrected
@@ -50,14 +50,14 @@ async function picked() {
       <template v-if="store.running.length || store.exercise">
         <h3>{{ $t('plans.running') }}</h3>
         <button
-          v-for="r in store.running" :key="r.id" class="item" :class="{ on: is(r.id) }" :data-testid="`run-${r.id}`"
+          v-for="r in store.running" :key="r.id" class="item" :class="{ on: isShown(r.id) }" :data-testid="`run-${r.id}`"
           @click="store.chosen = { kind: 'run', id: r.id }"
         >
           <span class="level" :class="`l${r.level}`">{{ levelName(r.level) }}</span><span class="grow ellipsis">{{ r.name }}</span>
           <b v-if="store.troubleIn(r)" class="bad">✖ {{ store.troubleIn(r) }}</b>
         </button>
         <button
-          v-if="store.exercise" class="item" :class="{ on: is(store.exercise.id) }" data-testid="exercise-open"
+          v-if="store.exercise" class="item" :class="{ on: isShown(store.exercise.id) }" data-testid="exercise-open"
           @click="store.chosen = { kind: 'exercise', id: store.exercise.id }"
         >
           <span class="grow ellipsis">{{ $t('exercise.mark', { name: store.exercise.name }) }}</span>
@@ -65,22 +65,22 @@ async function picked() {
       </template>
       <h3>{{ $t('plans.plans') }}</h3>
       <button
-        v-for="p in plans" :key="p.id" class="item" :class="{ on: is(p.id) }" :data-testid="`plan-${p.id}`"
+        v-for="p in plans" :key="p.id" class="item" :class="{ on: isShown(p.id) }" :data-testid="`plan-${p.id}`"
         @click="store.chosen = { kind: 'plan', id: p.id }"
       >
         <span class="grow ellipsis">{{ p.content.name }}</span>
       </button>
       <div v-if="store.writes" class="row">
         <button class="small" data-testid="plan-new" @click="editing = { content: { name: '', steps: [] } }">{{ $t('ui.add') }}</button>
-        <button class="small" data-testid="plan-example" @click="example">{{ $t('plans.example') }}</button>
+        <button class="small" data-testid="plan-example" @click="openExample">{{ $t('plans.example') }}</button>
         <button class="small" @click="picker?.click()">{{ $t('plans.import') }}</button>
-        <input ref="picker" type="file" hidden data-testid="plan-file" @change="picked" />
+        <input ref="picker" type="file" hidden data-testid="plan-file" @change="importFile" />
       </div>
       <button v-if="session.has('exercise') && !session.site?.exercise && !store.running.length" data-testid="exercise-begin" @click="beginning = true">
         {{ $t('exercise.start') }}…
       </button>
       <h3 v-if="past.length">{{ $t('plans.past') }}</h3>
-      <button v-for="x in past" :key="x.id" class="item" :class="{ on: is(x.id) }" :data-testid="`past-${x.id}`" @click="store.chosen = x">
+      <button v-for="x in past" :key="x.id" class="item" :class="{ on: isShown(x.id) }" :data-testid="`past-${x.id}`" @click="store.chosen = x">
         <span class="grow ellipsis">{{ x.kind === 'exercise' ? $t('exercise.mark', { name: x.name }) : x.name }}</span>
         <small class="dim">{{ stamp(x.at).slice(0, 5) }}</small>
       </button>

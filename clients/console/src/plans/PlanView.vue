@@ -13,7 +13,7 @@ import { usePlans } from './store'
 import { END, levels } from './levels'
 import { lasting, levelName } from './words'
 
-/** A plan before it is started: what each level does, and which of its names mean nobody. */
+/** A plan before it is started: the steps of each level, and the names in it that match nobody. */
 const props = defineProps<{ plan: Plan }>()
 const emit = defineEmits<{ edit: [content: PlanContent] }>()
 const { t } = useI18n()
@@ -25,10 +25,10 @@ const starting = ref(false)
 const gaps = ref<PlanGap[]>([])
 const versions = ref<PlanVersion[]>([])
 const run = computed(() => store.running.find((r) => r.plan === props.plan.id))
-const about = computed(() => props.plan.content.levels?.find((l) => l.level === level.value))
+const levelInfo = computed(() => props.plan.content.levels?.find((l) => l.level === level.value))
 const rows = computed(() => props.plan.content.steps.map((step, i) => ({ step, missing: gaps.value.find((g) => g.step === i + 1)?.missing })))
-const now = computed(() => rows.value.filter((r) => inForce(r.step, level.value)))
-const lacking = computed(() => [...new Set(rows.value.flatMap((r) => r.missing ?? []))])
+const stepsInForce = computed(() => rows.value.filter((r) => inForce(r.step, level.value)))
+const unknownNames = computed(() => [...new Set(rows.value.flatMap((r) => r.missing ?? []))])
 const file = computed(() => `/plans/${props.plan.id}/file`)
 
 watch(() => props.plan.version, () => attempt(async () => {
@@ -71,16 +71,16 @@ async function remove() {
         </button>
       </div>
       <span class="grow">
-        {{ about?.trigger }}<span v-if="about?.signer" class="dim"> · {{ $t('plans.signed_by', { who: about.signer }) }}</span>
+        {{ levelInfo?.trigger }}<span v-if="levelInfo?.signer" class="dim"> · {{ $t('plans.signed_by', { who: levelInfo.signer }) }}</span>
       </span>
       <button v-if="run" class="primary big" @click="store.chosen = { kind: 'run', id: run.id }">
         {{ $t('plans.to_run', { level: levelName(run.level) }) }}
       </button>
       <button v-else-if="store.writes" class="primary big" :disabled="starting" data-testid="plan-start" @click="start">
-        {{ $t(session.site?.exercise ? 'plans.start_exercise' : 'plans.start', { level: levelName(level), n: now.length }) }}
+        {{ $t(session.site?.exercise ? 'plans.start_exercise' : 'plans.start', { level: levelName(level), n: stepsInForce.length }) }}
       </button>
     </div>
-    <p v-if="lacking.length" class="verdict warn" data-testid="plan-gaps">{{ $t('plans.lacking', { names: lacking.join('、') }) }}</p>
+    <p v-if="unknownNames.length" class="verdict warn" data-testid="plan-gaps">{{ $t('plans.lacking', { names: unknownNames.join('、') }) }}</p>
     <div class="scroll grow" tabindex="0">
       <table>
         <thead><tr><th v-for="c in ['level', 'step', 'field.to', 'field.text']" :key="c">{{ $t(`plans.${c}`) }}</th></tr></thead>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useSession } from '../session/store'
 
-/** Says 非演练 on a thing without an exercise's mark, while the site has an exercise. */
+/** Labels an item 非演练 (real) if it has no exercise mark while the site runs an exercise. */
 defineProps<{ mark?: string }>()
 const session = useSession()
 </script>

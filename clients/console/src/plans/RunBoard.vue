@@ -28,23 +28,23 @@ const reviewing = ref(!!props.run.ended)
 const adding = ref<Step>()
 const steps = computed(() => store.stepsOf(props.run.id))
 const parts = computed(() => sections(props.run, steps.value, now.value, deliveries.of))
-const last = computed(() => props.run.changes.at(-1)!)
-const own = computed(() => [
+const lastChange = computed(() => props.run.changes.at(-1)!)
+const ownNames = computed(() => [
   ...store.plans.get(props.run.plan)?.content.roles?.map((r) => r.name) ?? [], ...steps.value.filter((s) => s.step.kind === 'group').map((s) => s.step.title),
 ])
 void attempt(() => store.loadRun(props.run.id))
 const readDeliveries = () => deliveries.load(props.run.id, steps.value)
 keepReading(readDeliveries)
-/** A step that has just acted doesn't wait for the next interval. Steps come in quick succession, so they share a request. */
-let soon: ReturnType<typeof setTimeout> | undefined
-watch(steps, () => { clearTimeout(soon); soon = setTimeout(() => void readDeliveries().catch(() => undefined), 300) })
-onUnmounted(() => clearTimeout(soon))
+/** Reload when steps change, without waiting for the next poll. Changes in quick succession share a request. */
+let debounce: ReturnType<typeof setTimeout> | undefined
+watch(steps, () => { clearTimeout(debounce); debounce = setTimeout(() => void readDeliveries().catch(() => undefined), 300) })
+onUnmounted(() => clearTimeout(debounce))
 
-const deed = (level: number) => t(level === END ? 'plans.end' : level < props.run.level ? 'plans.raise' : 'plans.lower', { level: levelName(level) })
+const changeLabel = (level: number) => t(level === END ? 'plans.end' : level < props.run.level ? 'plans.raise' : 'plans.lower', { level: levelName(level) })
 async function change(level: number) {
   const open = steps.value.filter((s) => s.state === 'waiting' || s.state === 'asked').length
   const text = level === END ? t('plans.end_ask', { n: open }) : t(level < props.run.level ? 'plans.raise_ask' : 'plans.lower_ask', { level: levelName(level) })
-  if (!await ask(text, deed(level), level === END)) return
+  if (!await ask(text, changeLabel(level), level === END)) return
   store.chosen = { kind: 'run', id: props.run.id } // the board stays after the end
   await attempt(() => store.setLevel(props.run.id, level))
 }
@@ -70,12 +70,12 @@ async function add(step: Step) {
       <div class="grow">
         <h2>{{ run.name }} <span v-if="run.exercise" class="chip">{{ $t('exercise.mark', { name: run.exercise }) }}</span></h2>
         <small class="dim">
-          {{ stamp(last.at) }} {{ last.by === 'system' ? '' : record.personOf(last.by) }} ·
+          {{ stamp(lastChange.at) }} {{ lastChange.by === 'system' ? '' : record.personOf(lastChange.by) }} ·
           {{ $t('plans.since', { time: span((run.ended ?? now) - run.started) }) }}
         </small>
       </div>
       <template v-if="store.writes && !run.ended">
-        <button v-for="l in levels.filter((l) => l !== run.level)" :key="l" :data-testid="`run-level-${l}`" @click="change(l)">{{ deed(l) }}</button>
+        <button v-for="l in levels.filter((l) => l !== run.level)" :key="l" :data-testid="`run-level-${l}`" @click="change(l)">{{ changeLabel(l) }}</button>
         <button class="danger" data-testid="run-end" @click="change(END)">{{ $t('plans.end') }}</button>
       </template>
     </header>
@@ -95,7 +95,7 @@ async function add(step: Step) {
       </template>
     </div>
     <Modal v-if="adding" :title="$t('plans.add_step')" wide @close="adding = undefined">
-      <form id="step-form" @submit.prevent="add(adding)"><StepForm v-model="adding" :own="own" /></form>
+      <form id="step-form" @submit.prevent="add(adding)"><StepForm v-model="adding" :own="ownNames" /></form>
       <template #actions><button class="primary" form="step-form" data-testid="step-add">{{ $t('plans.add_now') }}</button></template>
     </Modal>
   </section>

@@ -19,6 +19,7 @@ import NoticeTally from './NoticeTally.vue'
 import { usePlans } from './store'
 import { failure, levelName } from './words'
 
+/** One step on a run's board: its state, whom it has reached, and the dispatcher's actions. */
 const props = defineProps<{ step: RunStep; run: PlanRun; trouble?: boolean }>()
 defineEmits<{ amend: [] }>()
 const { t } = useI18n()
@@ -31,19 +32,19 @@ const deliveries = useStepDeliveries()
 const answering = ref<Asked>()
 const kind = computed(() => props.step.step.kind)
 const result = computed(() => props.step.result)
-const repeats = computed(() => repeatable(props.step, props.run, store.stepsOf(props.run.id)))
+const canRepeat = computed(() => repeatable(props.step, props.run, store.stepsOf(props.run.id)))
 const late = computed(() => overdue(props.step, now.value))
-const left = computed(() => (deadline(props.step) ?? 0) - now.value)
+const msLeft = computed(() => (deadline(props.step) ?? 0) - now.value)
 const asked = computed(() => (kind.value === 'task' ? result.value.asked ?? [] : []))
 const answered = computed(() => asked.value.filter((a) => a.answered))
 const unanswered = computed(() => (props.step.state === 'asked' ? asked.value.filter((a) => !a.answered) : []))
-const held = computed(() => [record.conferences.get(result.value.objects?.[0] ?? '')].find((c) => c && !c.end))
+const liveConference = computed(() => [record.conferences.get(result.value.objects?.[0] ?? '')].find((c) => c && !c.end))
 const message = computed(() => (kind.value === 'message' ? record.messages.get(result.value.objects?.[0] ?? '') : undefined))
 const notice = computed(() => (kind.value === 'call' || kind.value === 'warning' ? result.value.objects?.[0] : result.value.notice))
 const cameras = computed(() => (kind.value === 'cameras' && props.step.state === 'done' && !props.step.closed ? result.value.objects ?? [] : []))
 const sign = { waiting: '○', running: '◔', asked: '◑', done: '✔', failed: '✖', skipped: '–', cancelled: '–' }
 const delivery = computed(() => deliveries.of(props.step))
-/** The server has acted, but not everybody has said that they have it. */
+/** The step has run, but not every recipient has acknowledged it. */
 const begun = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
 const verdict = computed(() => {
   const { state } = props.step
@@ -54,14 +55,14 @@ const verdict = computed(() => {
   return { sign: sign[state], word: `plans.state.${state}`, colour }
 })
 
-const act = (deed: 'skip' | 'repeat') => attempt(() => store.act(props.step, deed))
-/** A step that has worked would call or wake people again, so a stray click isn't enough. */
+const act = (action: 'skip' | 'repeat') => attempt(() => store.act(props.step, action))
+/** Asks first, because repeating a successful step calls or wakes people again. */
 async function repeat() { if (await ask(t('plans.repeat_ask', { title: props.step.step.title }), t('plans.repeat'))) await act('repeat') }
-async function enter() { if (await attempt(() => conference.enter(held.value!))) go('conference') }
-function read() { messages.open(message.value!.to[0]); go('messages') }
+async function joinConference() { if (await attempt(() => conference.enter(liveConference.value!))) go('conference') }
+function openMessage() { messages.open(message.value!.to[0]); go('messages') }
 /** The call board has only the lists that are still being called. */
 const onBoard = (id: string) => kind.value !== 'warning' && warnings.open.some((n) => n.id === id)
-const follow = (id: string) => attempt(() => warnings.show(id, onBoard(id) ? 'callboard' : 'warnings'))
+const openNotice = (id: string) => attempt(() => warnings.show(id, onBoard(id) ? 'callboard' : 'warnings'))
 </script>
 
 <template>
@@ -90,22 +91,22 @@ const follow = (id: string) => attempt(() => warnings.show(id, onBoard(id) ? 'ca
       <div v-if="cameras.length" class="cameras"><div v-for="id in cameras" :key="id"><Picture :source="id" /></div></div>
     </div>
     <span class="time" :class="late ? 'bad' : 'dim'">
-      <template v-if="step.state === 'asked'">{{ $t(late ? 'plans.late_by' : 'plans.left', { time: span(Math.abs(left)) }) }}</template>
+      <template v-if="step.state === 'asked'">{{ $t(late ? 'plans.late_by' : 'plans.left', { time: span(Math.abs(msLeft)) }) }}</template>
       <template v-else-if="step.state === 'waiting' && step.due > now">{{ $t('plans.starts_in', { time: span(step.due - now) }) }}</template>
       <template v-else-if="step.ended">{{ record.personOf(step.ended_by) }} {{ stamp(step.ended) }}</template>
     </span>
     <div class="row deeds">
-      <button v-if="held" class="small primary" @click="enter">{{ $t('conference.join') }}</button>
-      <button v-if="message" class="small" @click="read">{{ $t('ui.show') }}</button>
-      <button v-if="notice && warnings.reads" class="small" data-testid="step-notice" @click="follow(notice)">
+      <button v-if="liveConference" class="small primary" @click="joinConference">{{ $t('conference.join') }}</button>
+      <button v-if="message" class="small" @click="openMessage">{{ $t('ui.show') }}</button>
+      <button v-if="notice && warnings.reads" class="small" data-testid="step-notice" @click="openNotice(notice)">
         {{ $t(result.notice ? 'plans.calls' : 'ui.show') }}
       </button>
       <template v-if="store.writes">
-        <template v-if="step.state === 'failed' && repeats">
+        <template v-if="step.state === 'failed' && canRepeat">
           <button class="small primary" data-testid="step-retry" @click="act('repeat')">{{ $t('plans.retry') }}</button>
           <button v-if="!run.ended" class="small" data-testid="step-amend" @click="$emit('amend')">{{ $t('plans.amend') }}</button>
         </template>
-        <button v-else-if="step.state !== 'asked' && repeats" class="small" data-testid="step-repeat" @click="repeat">{{ $t('plans.repeat') }}</button>
+        <button v-else-if="step.state !== 'asked' && canRepeat" class="small" data-testid="step-repeat" @click="repeat">{{ $t('plans.repeat') }}</button>
         <button
           v-if="(trouble && step.state === 'failed') || step.state === 'waiting' || step.state === 'asked'"
           class="small" data-testid="step-skip" @click="act('skip')"

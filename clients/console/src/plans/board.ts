@@ -8,8 +8,8 @@ export const inForce = (s: Step, level: number): boolean => s.level !== END && s
 
 /** Whether the server would repeat a step. Each is repeated once; its repetition can be repeated in turn. */
 export function repeatable(s: RunStep, run: PlanRun, all: RunStep[]): boolean {
-  const present = run.ended ? s.step.level === END && !run.exercise : inForce(s.step, run.level)
-  return present && s.state !== 'waiting' && s.state !== 'running' && !all.some((o) => o.repeats === s.n)
+  const applies = run.ended ? s.step.level === END && !run.exercise : inForce(s.step, run.level)
+  return applies && s.state !== 'waiting' && s.state !== 'running' && !all.some((o) => o.repeats === s.n)
 }
 
 /** Tells whom a step has reached, if that is known. */
@@ -17,12 +17,12 @@ type Reach = (s: RunStep) => Summary | null | undefined
 
 /** Whether a dispatcher has to do something about a step: it has failed, can't reach somebody, or answers are overdue. */
 export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: number, reach?: Reach): boolean {
-  const misses = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
-  return overdue(s, now) || ((s.state === 'failed' || misses) && repeatable(s, run, all))
+  const unreachable = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
+  return overdue(s, now) || ((s.state === 'failed' || unreachable) && repeatable(s, run, all))
 }
 
-/** Whether a step that is done still concerns the dispatcher: it has missed somebody, or people are called, confer or watch. */
-const goesOn = (s: RunStep, run: PlanRun, all: RunStep[]): boolean =>
+/** Whether a finished step still needs watching: it missed somebody, or it started calls, a conference or cameras. */
+const stillRelevant = (s: RunStep, run: PlanRun, all: RunStep[]): boolean =>
   s.state === 'done' && repeatable(s, run, all) && (!!s.result.missing || ['call', 'conference', 'cameras'].includes(s.step.kind))
 
 /** Steps that have missed somebody come first. Pictures are large, so they come last. */
@@ -33,10 +33,10 @@ export function sections(
   run: PlanRun, all: RunStep[], now: number, reach?: Reach,
 ): Record<'trouble' | 'open' | 'over', RunStep[]> {
   const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
-  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || goesOn(s, run, all) || unfinished(s)
-  const part = (s: RunStep) => (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) ? 'open' : 'over')
-  const of = (name: string) => all.filter((s) => part(s) === name)
-  return { trouble: of('trouble'), open: of('open').sort((a, b) => rank(a) - rank(b)), over: of('over') }
+  const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || unfinished(s)
+  const sectionOf = (s: RunStep) => (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) ? 'open' : 'over')
+  const stepsIn = (name: string) => all.filter((s) => sectionOf(s) === name)
+  return { trouble: stepsIn('trouble'), open: stepsIn('open').sort((a, b) => rank(a) - rank(b)), over: stepsIn('over') }
 }
 
 /** Reads a list of names as people type or paste it. */
@@ -48,7 +48,7 @@ export const fields: Record<StepKind, (keyof Step)[]> = {
   group: ['to'], patch: ['to'], conference: ['to'], cameras: ['to'], warning: ['hazard', 'colour', 'text', 'divisions', 'lasts'], reports: ['every', 'at'],
 }
 
-/** Leaves out what was typed while a step was of another kind. */
+/** Removes the fields that don't belong to the step's kind, left over from changing the kind in the form. */
 export function tidy(s: Step): Step {
   const kept: (keyof Step)[] = ['level', 'kind', 'title', 'after', ...fields[s.kind]]
   return Object.fromEntries(Object.entries(s).filter(([key]) => kept.includes(key as keyof Step))) as unknown as Step

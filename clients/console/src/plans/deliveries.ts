@@ -7,7 +7,7 @@ import type { ID, RunStep, Summary } from '../wire/types'
 /** Whom the steps of runs have reached. */
 export const useStepDeliveries = defineStore('step-deliveries', () => {
   const record = useRecord()
-  /** null: the step concerns nobody. A step is absent until the server was asked after it had acted. */
+  /** null means that the step has no recipients. An entry is absent until it is loaded for the step's current state. */
   const summaries = shallowReactive(new Map<string, Summary | null>())
   const key = (s: RunStep) => `${s.run}/${s.n}/${s.state}`
   watch(() => record.loaded, () => summaries.clear())
@@ -17,7 +17,7 @@ export const useStepDeliveries = defineStore('step-deliveries', () => {
     for (const s of steps) summaries.set(key(s), found.get(s.n) ?? null)
   }
   const of = (s: RunStep): Summary | null | undefined => summaries.get(key(s))
-  /** Whether the step has acted, and everybody has said that they have it. */
+  /** Whether the step has run, and every recipient has acknowledged it. */
   const complete = (s: RunStep): boolean => s.state === 'done' && (of(s) === null || !!of(s)?.done)
   return { load, of, complete }
 })

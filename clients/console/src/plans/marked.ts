@@ -1,6 +1,6 @@
 import { i18n } from '../i18n'
 
-/** Puts an exercise's mark before a text about one of its things, where a chip has no room. */
+/** Prefixes the text with the exercise mark if the item belongs to an exercise. For places without room for a chip. */
 export const marked = (thing: { exercise?: string }, text: string): string =>
   (thing.exercise ? i18n.global.t('warnings.drill') : '') + text
 

@@ -12,8 +12,8 @@ import { END } from './levels'
 
 /** How many past runs and exercises are listed. */
 const PAST = 30
-/** How often every page asks whom the running plans can't reach, so that it is noticed away from the board too. */
-const REACH_MS = 15000
+/** Deliveries of running plans are polled on every page, so that unreachable people are noticed off the board too. */
+const DELIVERY_POLL_MS = 15000
 
 export interface Chosen { kind: 'run' | 'plan' | 'exercise'; id: ID }
 
@@ -50,22 +50,22 @@ export const usePlans = defineStore('plans', () => {
 
   record.watch((ev: Event) => { if (ev.gone) tables[ev.type]?.delete(ev.key); else tables[ev.type]?.set(ev.key, ev.data) })
 
-  /** What an event has brought during a load is newer than the list. */
-  function fill<T>(table: Map<string, T>, list: T[], key: (x: T) => string): void {
+  /** Keeps existing entries: one that an event brought during the load is newer than the list. */
+  function addMissing<T>(table: Map<string, T>, list: T[], key: (x: T) => string): void {
     for (const x of list) if (!table.has(key(x))) table.set(key(x), x)
   }
   const id = (x: { id: ID }) => x.id
   const stepKey = (s: RunStep) => `${s.run}/${s.n}`
   async function loadRun(run: ID): Promise<void> {
-    fill(steps, (await get<RunInfo>(`/plan-runs/${run}`)).steps, stepKey)
+    addMissing(steps, (await get<RunInfo>(`/plan-runs/${run}`)).steps, stepKey)
   }
   async function load(): Promise<void> {
-    if (!reads.value) { fill(steps, await all<RunStep>('/tasks'), stepKey); return }
-    fill(runs, await all<PlanRun>('/plan-runs?open=1'), id)
+    if (!reads.value) { addMissing(steps, await all<RunStep>('/tasks'), stepKey); return }
+    addMissing(runs, await all<PlanRun>('/plan-runs?open=1'), id)
     await Promise.all(running.value.map((r) => loadRun(r.id)))
-    fill(plans, await all<Plan>('/plans'), id)
-    fill(runs, (await get<List<PlanRun>>(`/plan-runs?limit=${PAST}`)).items ?? [], id)
-    fill(exercises, (await get<List<Exercise>>(`/exercises?limit=${PAST}`)).items ?? [], id)
+    addMissing(plans, await all<Plan>('/plans'), id)
+    addMissing(runs, (await get<List<PlanRun>>(`/plan-runs?limit=${PAST}`)).items ?? [], id)
+    addMissing(exercises, (await get<List<Exercise>>(`/exercises?limit=${PAST}`)).items ?? [], id)
   }
   const startLoading = keepLoading(load, () => record.loaded)
   watch(() => [record.loaded, reads.value], () => {
@@ -73,16 +73,18 @@ export const usePlans = defineStore('plans', () => {
     startLoading()
   }, { immediate: true })
 
-  const reach = setInterval(() => { for (const r of running.value) deliveries.load(r.id, stepsOf(r.id)).catch(() => undefined) }, REACH_MS)
-  onScopeDispose(() => clearInterval(reach))
+  const deliveryTimer = setInterval(() => {
+    for (const r of running.value) deliveries.load(r.id, stepsOf(r.id)).catch(() => undefined)
+  }, DELIVERY_POLL_MS)
+  onScopeDispose(() => clearInterval(deliveryTimer))
 
   async function start(plan: ID, level: number): Promise<void> {
     const { run } = await post<RunInfo>('/plan-runs', { plan, level, exercise: session.site?.exercise ?? '' })
-    fill(runs, [run], id)
+    addMissing(runs, [run], id)
     chosen.value = { kind: 'run', id: run.id }
   }
   const setLevel = (run: ID, level: number) => (level === END ? post(`/plan-runs/${run}/end`) : post(`/plan-runs/${run}/level`, { level }))
-  const act = (s: RunStep, deed: 'skip' | 'repeat' | 'answer', body = {}) => post(`/plan-runs/${s.run}/steps/${s.n}/${deed}`, body)
+  const act = (s: RunStep, action: 'skip' | 'repeat' | 'answer', body = {}) => post(`/plan-runs/${s.run}/steps/${s.n}/${action}`, body)
   /** The server reads the file, in whatever encoding it was saved. */
   const read = async (file: Blob): Promise<PlanContent> =>
     await (await send('POST', '/plans/read', file, { 'Content-Type': 'application/yaml' })).json() as PlanContent

@@ -6,7 +6,7 @@ const { t, te } = i18n.global
 
 export const levelName = (level: number): string => t(`plans.level_${level}`)
 
-/** A time of a plan in its largest whole unit. */
+/** Formats a duration in its largest whole unit. */
 export function lasting(seconds: number): string {
   if (seconds % 3600 === 0) return t('plans.hours', { n: seconds / 3600 })
   return seconds % 60 === 0 ? t('plans.minutes', { n: seconds / 60 }) : t('plans.seconds', { n: seconds })

@@ -9,13 +9,13 @@ defineProps<{
 }>()
 defineOptions({ inheritAttrs: false })
 /** Every kind of row may belong to an exercise. */
-const isPlayed = (row: T): boolean => !!(row as { exercise?: string }).exercise
+const isExercise = (row: T): boolean => !!(row as { exercise?: string }).exercise
 </script>
 
 <template>
   <h3 v-if="rows.length" :class="level"><Icon :name="icon" /> {{ title }}</h3>
   <ul v-bind="$attrs" :class="{ none: !rows.length }">
-    <li v-for="(row, i) in rows" :key="i"><b v-if="!marked && isPlayed(row)">{{ $t('warnings.drill') }}</b><slot :row="row"></slot></li>
+    <li v-for="(row, i) in rows" :key="i"><b v-if="!marked && isExercise(row)">{{ $t('warnings.drill') }}</b><slot :row="row"></slot></li>
     <li v-if="!rows.length" class="dim">{{ none }}</li>
   </ul>
 </template>

@@ -25,7 +25,10 @@ import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
 import { awaitedFrom, failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
-/** note: the current occupant leaves a note for the next shift and stays until then. */
+/**
+ * Lists everything that is still open when a position is taken or left.
+ * With `doing` set to 'note', the occupant only writes a note for the next shift, and stays.
+ */
 const props = defineProps<{ position: Position; doing: 'take' | 'leave' | 'note' }>()
 const emit = defineEmits<{ close: [] }>()
 const record = useRecord()
@@ -36,7 +39,7 @@ const duty = useDuty()
 const { t } = useI18n()
 const note = ref('')
 const title = computed(() => (props.doing === 'note' ? t('duty.leave_note') : t(`handover.${props.doing}`, { name: props.position.name })))
-const read = ref(false)
+const acknowledged = ref(false)
 const checking = ref(true)
 const orders = computed(() => openOrders(record.watched))
 const patches = computed(() => [...record.patches.values()])
@@ -44,20 +47,20 @@ const signing = ref<Message[]>([])
 const unsigned = computed(() => toSign(signing.value, props.position))
 const awaited = computed(() => unsignedOf(signing.value, props.position))
 const failed = ref<string[]>([])
-const before = ref<Handover[]>([])
+const previousNotes = ref<Handover[]>([])
 const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
 const unconfirmed = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedFrom(m).length, names: awaitedFrom(m).map(record.nameOf).join('、') })
 function confirmations(r: RollCall): string {
-  const some = missing(r)
+  const pending = missing(r)
   const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)
-  if (!some.length) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
-  return t('log.unconfirmed', { n: some.length, names: some.map((e) => nameWithSite(e.unit, e.name)).join('、') })
+  if (!pending.length) return t('order.confirmed', { n: confirmed }) // other sites may still lack it
+  return t('log.unconfirmed', { n: pending.length, names: pending.map((e) => nameWithSite(e.unit, e.name)).join('、') })
 }
 // Messages to be signed for may be older than those loaded.
 onMounted(async () => {
   await attempt(async () => {
-    before.value = notes((await get<List<Handover>>(`/positions/${props.position.number}/handovers`)).items ?? [])
+    previousNotes.value = notes((await get<List<Handover>>(`/positions/${props.position.number}/handovers`)).items ?? [])
     failed.value = await failures()
     signing.value = await loadSigning(props.position)
   })
@@ -85,7 +88,7 @@ async function confirm() {
       <p v-if="session.site?.exercise" class="warn" data-testid="handover-exercise">
         <b>{{ $t('handover.exercise', { name: session.site.exercise }) }}</b>
       </p>
-      <p v-for="h in before" :key="h.id" class="note" data-testid="handover-before">
+      <p v-for="h in previousNotes" :key="h.id" class="note" data-testid="handover-before">
         <b>{{ $t('duty.note_from', { who: record.personOf(h.from), at: stamp(h.at) }) }}</b> {{ h.note }}
       </p>
       <p v-if="checking" class="warn">{{ $t('handover.checking') }}</p>
@@ -152,10 +155,10 @@ async function confirm() {
     <template #actions>
       <span v-if="doing === 'note'" class="grow"></span>
       <label v-else class="inline grow">
-        <input v-model="read" type="checkbox" data-testid="handover-read" />{{ doing === 'take' ? $t('handover.read') : $t('handover.told') }}
+        <input v-model="acknowledged" type="checkbox" data-testid="handover-read" />{{ doing === 'take' ? $t('handover.read') : $t('handover.told') }}
       </label>
       <button @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
-      <button class="primary" data-testid="handover-confirm" :disabled="doing === 'note' ? !note.trim() : !read || checking" @click="confirm">
+      <button class="primary" data-testid="handover-confirm" :disabled="doing === 'note' ? !note.trim() : !acknowledged || checking" @click="confirm">
         {{ doing === 'note' ? $t('ui.save') : doing === 'take' ? $t('handover.confirm_take') : $t('handover.confirm_leave') }}
       </button>
     </template>

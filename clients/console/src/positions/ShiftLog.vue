@@ -18,18 +18,19 @@ import { clock, day, fromField, now, stamp, toField } from '../ui/time'
 import type { Handover, Incident, List, Position } from '../wire/types'
 import { get, query } from '../wire/http'
 
-const READ_AGAIN_MS = 15_000
+const POLL_MS = 15_000
 
 const props = defineProps<{ position: Position }>()
 const { t } = useI18n()
 const record = useRecord()
 const session = useSession()
 const duty = useDuty()
+/** When the occupant took the position, if within the last day. Otherwise eight hours ago. */
 const shiftBegan = () => toField(props.position.since && now.value - props.position.since < 86400e3 ? props.position.since : now.value - 8 * 3600e3)
 const from = ref(shiftBegan())
 const to = ref('')
 const kind = ref('')
-const words = ref('')
+const search = ref('')
 const lines = ref<Line[]>([])
 /** When the lines were read, and whether a later reading has failed. */
 const readAt = ref(0)
@@ -37,29 +38,29 @@ const stale = ref(false)
 const handovers = ref<Handover[]>([])
 const incidents = ref<Incident[]>([])
 
-const span = () => query({ from: fromField(from.value), to: fromField(to.value) })
+const rangeQuery = () => query({ from: fromField(from.value), to: fromField(to.value) })
 async function readLines() {
-  const asked = span()
-  const happenings = await get<Happenings>(`/positions/${props.position.number}/log${asked}`)
-  if (asked === span()) [lines.value, readAt.value, stale.value] = [linesOf(happenings), now.value, false]
+  const requested = rangeQuery()
+  const happenings = await get<Happenings>(`/positions/${props.position.number}/log${requested}`)
+  if (requested === rangeQuery()) [lines.value, readAt.value, stale.value] = [linesOf(happenings), now.value, false]
 }
 async function load() {
   await attempt(async () => {
     const n = props.position.number
     await readLines()
     handovers.value = ((await get<List<Handover>>(`/positions/${n}/handovers`)).items ?? []).sort((a, b) => b.at - a.at)
-    if (duty.reads) incidents.value = (await get<List<Incident>>(`/incidents${span()}`)).items ?? []
+    if (duty.reads) incidents.value = (await get<List<Incident>>(`/incidents${rangeQuery()}`)).items ?? []
   })
 }
 watch([from, to], load, { immediate: true })
 watch(() => [props.position.since, duty.changes], load)
 // Lines come from many kinds of events, and some only from the passing of time.
-const again = setInterval(() => { if (!to.value) readLines().catch(() => { stale.value = true }) }, READ_AGAIN_MS)
-onUnmounted(() => clearInterval(again))
-function last(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
+const timer = setInterval(() => { if (!to.value) readLines().catch(() => { stale.value = true }) }, POLL_MS)
+onUnmounted(() => clearInterval(timer))
+function showLast(minutes: number) { from.value = toField(now.value - minutes * 60e3); to.value = '' }
 
 const kinds = computed(() => [...new Set(lines.value.map((l) => l.kind))])
-const shown = computed(() => lines.value.filter((l) => (!kind.value || l.kind === kind.value) && folded(`${l.text} ${l.by}`).includes(folded(words.value))))
+const shown = computed(() => lines.value.filter((l) => (!kind.value || l.kind === kind.value) && folded(`${l.text} ${l.by}`).includes(folded(search.value))))
 const print = () => window.print()
 const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(fromField(from.value) ?? now.value)}`, rowsOf(shown.value))
 </script>
@@ -68,7 +69,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
   <div class="col">
     <h3>{{ $t('log.title', { name: position.name, site: session.site?.name }) }}</h3>
     <div class="row noprint">
-      <button class="small" data-testid="log-last" @click="last(10)">{{ $t('duty.last_ten') }}</button>
+      <button class="small" data-testid="log-last" @click="showLast(10)">{{ $t('duty.last_ten') }}</button>
       <button class="small" @click="from = shiftBegan(); to = ''">{{ $t('duty.whole_shift') }}</button>
       <input v-model="from" type="datetime-local" :aria-label="$t('journal.from')" /> – <input
         v-model="to" type="datetime-local"
@@ -78,7 +79,7 @@ const save = () => saveTable(`${t('duty.log')} ${props.position.name} ${day(from
         <option value="">{{ $t('duty.all_kinds') }}</option>
         <option v-for="k in kinds" :key="k" :value="k">{{ kindName(k) }}</option>
       </select>
-      <input v-model="words" type="search" class="words" data-testid="log-words" :placeholder="$t('duty.find')" />
+      <input v-model="search" type="search" class="words" data-testid="log-words" :placeholder="$t('duty.find')" />
       <button v-if="session.has('export')" data-testid="log-export" @click="save"><Icon name="down" /> {{ $t('duty.table') }}</button>
       <button data-testid="log-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>

@@ -7,7 +7,7 @@ import { all, get, post } from '../wire/http'
 import type { Me, Position } from '../wire/types'
 
 /** After a longer absence the dispatcher may be gone, and has to take the position again themselves. */
-const BACK_MS = 10 * 60e3
+const MAX_AWAY_MS = 10 * 60e3
 
 /**
  * Takes a position again that was freed while the link was broken, since its calls wouldn't ring here
@@ -16,17 +16,16 @@ const BACK_MS = 10 * 60e3
 export function keepSeat(): void {
   const link = useLink()
   const session = useSession()
-  link.on('unseated', (m) => void sit(
-    m.position as Position, Number(m.away)
-  ).catch(() => toast(i18n.global.t('positions.lost', { name: (m.position as Position).name }), 'error')))
+  link.on('unseated', (m) => void retake(m.position as Position, Number(m.away))
+    .catch(() => toast(i18n.global.t('positions.lost', { name: (m.position as Position).name }), 'error')))
 
-  async function sit(before: Position, away: number): Promise<void> {
+  async function retake(before: Position, awayMs: number): Promise<void> {
     const { t } = i18n.global
     const p = (await all<Position>('/positions')).find((x) => x.number === before.number)
     if (!p) return
     if (p.occupant === session.name) { session.me = await get<Me>('/me'); return } // the server has restored it
     if (p.occupant) { toast(t('positions.taken', { name: p.name, who: useRecord().personOf(p.occupant) }), 'warn'); return }
-    if (away > BACK_MS) { toast(t('positions.lost', { name: p.name }), 'warn'); return }
+    if (awayMs > MAX_AWAY_MS) { toast(t('positions.lost', { name: p.name }), 'warn'); return }
     await post(`/positions/${p.number}/take`, { note: t('positions.again') })
     session.me = await get<Me>('/me')
   }

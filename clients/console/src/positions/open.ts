@@ -7,19 +7,19 @@ import { get } from '../wire/http'
 import type { Handover, Message, Num, Position, RunStep, Status } from '../wire/types'
 
 /** The number of recent messages that are searched for missing signatures. */
-const MOST = 1000
+const SEARCH_LIMIT = 1000
 
 /** Loads messages that need signatures, also older ones, with their receipts and groups' members. */
 export async function loadSigning(position: Position): Promise<Message[]> {
   const record = useRecord()
-  const lists = [await record.loadMessages({ limit: 200 }, MOST), await record.loadMessages({ to: position.number, limit: 200 }, 200)]
-  const signed = [...new Map(lists.flat().filter((m) => m.sign && !m.expired).map((m) => [m.id, m])).values()]
-  await Promise.all([...new Set(signed.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
-  await Promise.all(signed.map((m) => record.loadReceipts(m.id)))
+  const lists = [await record.loadMessages({ limit: 200 }, SEARCH_LIMIT), await record.loadMessages({ to: position.number, limit: 200 }, 200)]
+  const needSigning = [...new Map(lists.flat().filter((m) => m.sign && !m.expired).map((m) => [m.id, m])).values()]
+  await Promise.all([...new Set(needSigning.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
+  await Promise.all(needSigning.map((m) => record.loadReceipts(m.id)))
   const plans = usePlans()
-  const ended = [...plans.runs.values()].filter((r) => signed.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
+  const ended = [...plans.runs.values()].filter((r) => needSigning.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
   await Promise.allSettled(ended.map((r) => plans.loadRun(r.id))) // without its step, a task stays listed
-  return signed.sort((a, b) => a.at - b.at)
+  return needSigning.sort((a, b) => a.at - b.at)
 }
 
 /** The task of a plan that a message gives. */
@@ -39,6 +39,7 @@ export function awaitedFrom(m: Message): Num[] {
 /** Messages that the position or its occupant still has to sign for. */
 export function toSign(all: Message[], position: Position): Message[] {
   const own = [position.number, useRecord().people.get(position.occupant ?? '') ?? 0]
+  // Sent by somebody else, addressed to the position or its occupant, and signed by neither.
   return all.filter((m) => !own.includes(m.from) && m.from_position !== position.number && asked(m).some((n) => own.includes(n))
     && !own.some((n) => n && asked(m).includes(n) && !notSigned(m).includes(n)))
 }
@@ -54,12 +55,12 @@ export async function failures(): Promise<string[]> {
 }
 
 /** The server's note when it frees a position whose page is gone. It is of no use to the next shift. */
-const LEFT = '页面已断开，自动离席'
+const AUTO_LEAVE_NOTE = '页面已断开，自动离席'
 
 /** The notes of the last shift, newest first. Losing a position with the link doesn't end a shift. */
 export function notes(list: Handover[]): Handover[] {
   const newest = [...list].sort((a, b) => b.at - a.at)
-  const last = newest[0]?.to || newest[0]?.from
-  const end = newest.findIndex((h) => h.from && h.from !== last)
-  return newest.slice(0, end < 0 ? undefined : end).filter((h) => h.note && h.from && h.note !== LEFT)
+  const lastOccupant = newest[0]?.to || newest[0]?.from
+  const end = newest.findIndex((h) => h.from && h.from !== lastOccupant)
+  return newest.slice(0, end < 0 ? undefined : end).filter((h) => h.note && h.from && h.note !== AUTO_LEAVE_NOTE)
 }

@@ -23,11 +23,11 @@ export function fullNumber(text: string, site: number): Num | undefined {
 export function exactly<T extends Named>(all: readonly T[], text: string, site: number): T[] {
   const typed = folded(text)
   const number = fullNumber(text, site)
-  return typed ? all.filter((o) => o.number === number || names(typed, folded(o.name), o.number, site)) : []
+  return typed ? all.filter((o) => o.number === number || matchesName(typed, folded(o.name), o.number, site)) : []
 }
 
 /** Whether the text is this name, alone or with the number before or after it. */
-function names(text: string, name: string, number: Num, site: number): boolean {
+function matchesName(text: string, name: string, number: Num, site: number): boolean {
   if (text === name) return true
   if (!/\D/.test(name)) return false // with digits only, the end of the name is unclear
   const rest = text.startsWith(name) ? text.slice(name.length) : text.endsWith(name) ? text.slice(0, -name.length) : ''
@@ -44,6 +44,6 @@ export function search<T extends Named>(all: readonly T[], text: string, site: n
 
 /** Finds exact matches, or partial ones if there is no exact match. */
 export function find<T extends Named>(all: readonly T[], text: string, site: number): T[] {
-  const meant = exactly(all, text, site)
-  return meant.length ? meant : search(all, text, site)
+  const exact = exactly(all, text, site)
+  return exact.length ? exact : search(all, text, site)
 }

@@ -28,16 +28,17 @@ export class Resume {
     return this.open ? this.drain() : { apply: [] }
   }
 
-  /** Takes the fetched events. whole: they reach up to the waiting events. */
-  fill(events: Event[], whole: boolean): Step {
-    const found = this.fills(events)
+  /** Takes the fetched events. `complete`: the reply reaches up to the waiting events. */
+  fill(events: Event[], complete: boolean): Step {
+    const foundMissing = this.fills(events)
     this.asked = false
     for (const ev of events) if (ev.seq > this.seq) this.waiting.push(ev)
-    if (!whole) return this.drain()
-    const before = this.sparse
+    if (!complete) return this.drain()
+    // The server has sent all it has, so drain past any remaining gap. Stay sparse if the gap was empty.
+    const wasSparse = this.sparse
     this.sparse = true
     const step = this.drain()
-    this.sparse = before || !found
+    this.sparse = wasSparse || !foundMissing
     return step
   }
 

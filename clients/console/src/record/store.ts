@@ -17,7 +17,7 @@ import { Resume } from './resume'
 
 const KEEP_BURSTS = 600
 const KEEP_MESSAGES = 2000
-/** More than messages and bursts, because the journal also shows older bursts with theirs. */
+/** Larger than the limits above, because the journal also shows the carriages of older bursts. */
 const KEEP_CARRIAGES = 5000
 
 /** The site's durable objects: lists first, then every event in order. Changed objects are replaced. */
@@ -40,9 +40,9 @@ export const useRecord = defineStore('record', () => {
   /** The people in conferences, by conference and person, and the minutes. */
   const attendees = shallowReactive(new Map<string, Attendee>())
   const minutes = shallowReactive(new Map<string, Minute>())
-  /** The last positions of units. */
+  /** The last known locations of units. */
   const fixes = shallowReactive(new Map<Num, Fix>())
-  /** Drawings under the positions. */
+  /** Map layers, drawn below the locations. */
   const layers = shallowReactive(new Map<string, Layer>())
   /** Sites that a person has declared lost, including those heard again since. */
   const lost = shallowReactive(new Map<number, Lost>())
@@ -67,8 +67,8 @@ export const useRecord = defineStore('record', () => {
     alert: alerts, message: messages, burst: bursts, call: calls, roll_call: rollcalls, conference: conferences, attendee: attendees, minute: minutes,
     content: contents, overlay: overlays, request: requests, fix: fixes, layer: layers, lost,
   }
-  const numbered = new Set(['group', 'overlay', 'unit', 'extension', 'position', 'fix', 'lost'])
-  const keyOf = (type: string, key: string) => (numbered.has(type) ? Number(key) : key)
+  const keyedByNumber = new Set(['group', 'overlay', 'unit', 'extension', 'position', 'fix', 'lost'])
+  const keyOf = (type: string, key: string) => (keyedByNumber.has(type) ? Number(key) : key)
 
   function apply(ev: Event): void {
     const table = tables[ev.type]
@@ -77,12 +77,12 @@ export const useRecord = defineStore('record', () => {
       if (ev.gone) table.delete(key)
       else if (ev.data) table.set(key, ev.data)
     }
-    if (ev.type === 'receipt' && ev.data) mark(ev.data)
-    if (ev.type === 'carriage' && ev.data) carry(ev.data)
-    if (ev.type === 'group' && useSession().has('see_status')) edited()
-    if (ev.type === 'position' && ev.data) followSeat(ev.data)
+    if (ev.type === 'receipt' && ev.data) storeReceipt(ev.data)
+    if (ev.type === 'carriage' && ev.data) storeCarriage(ev.data)
+    if (ev.type === 'group' && useSession().has('see_status')) loadEditsSoon()
+    if (ev.type === 'position' && ev.data) followOwnPosition(ev.data)
     if (ev.type === 'user' && ev.key === useSession().name) void useSession().refresh()
-    if (ev.type === 'unit' || ev.type === 'user') meetSoon()
+    if (ev.type === 'unit' || ev.type === 'user') loadPeopleSoon()
     if (ev.type === 'site' && ev.data) followSite(ev.data)
     if (ev.type === 'burst') trim(bursts, KEEP_BURSTS)
     if (ev.type === 'message') {
@@ -92,56 +92,56 @@ export const useRecord = defineStore('record', () => {
     for (const w of watchers) w(ev)
   }
 
-  /** The exercise is missing if none is running. */
-  function followSite(now: Site): void {
+  /** The event omits `exercise` if none is running. */
+  function followSite(site: Site): void {
     const session = useSession()
-    if (session.site) session.site = { ...session.site, name: now.name, exercise: now.exercise ?? '' }
+    if (session.site) session.site = { ...session.site, name: site.name, exercise: site.exercise ?? '' }
   }
 
-  function mark(r: Receipt): void {
+  function storeReceipt(r: Receipt): void {
     const known = receipts.get(r.message)
     if (known) known.set(r.recipient, r); else receipts.set(r.message, new Map([[r.recipient, r]]))
   }
-  function carry(c: Carriage): void {
+  function storeCarriage(c: Carriage): void {
     carriages.set(c.message, [...(carriages.get(c.message) ?? []).filter((x) => x.site !== c.site), c].sort((a, b) => a.site - b.site))
     if (carriages.size > KEEP_CARRIAGES) carriages.delete(carriages.keys().next().value!)
   }
 
-  function followSeat(p: Position): void {
+  function followOwnPosition(p: Position): void {
     const session = useSession()
     if (!session.me) return
     if (p.occupant && p.occupant === session.name) session.me.position = p
     else if (session.me.position?.number === p.number) session.me.position = undefined
   }
 
-  async function settle(step: { apply: Event[]; gap?: number }): Promise<void> {
+  async function applyAndFillGaps(step: { apply: Event[]; gap?: number }): Promise<void> {
     step.apply.forEach(apply)
     while (step.gap !== undefined) {
       try {
         const page = await get<List<Event>>('/events' + query({ after: step.gap, limit: 500 }))
         const items = page.items ?? []
         step = resume.fill(items, items.length < 500)
-      } catch { setTimeout(() => void settle(resume.ready()), 1000); return }
+      } catch { setTimeout(() => void applyAndFillGaps(resume.ready()), 1000); return }
       step.apply.forEach(apply)
     }
   }
 
-  const meet = () => list<Person>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
-  let meeting: ReturnType<typeof setTimeout> | undefined
+  const loadPeople = () => list<Person>('/people', (p) => people.set(p.user, p.unit)).catch(() => undefined)
+  let peopleTimer: ReturnType<typeof setTimeout> | undefined
   /** Waits a moment, because new users often come by the hundred. */
-  function meetSoon(): void { clearTimeout(meeting); meeting = setTimeout(() => void meet(), 2000) }
+  function loadPeopleSoon(): void { clearTimeout(peopleTimer); peopleTimer = setTimeout(() => void loadPeople(), 2000) }
 
   const list = async <T>(path: string, put: (v: T) => void, max?: number) => { for (const v of await all<T>(path, max)) put(v) }
 
   /** Numbers the loads, so that the result of an older one is ignored. */
   let loads = 0
   async function load(): Promise<void> {
-    const mine = ++loads
+    const thisLoad = ++loads
     failed.value = undefined
     const session = useSession()
     const admin = session.has('admin_objects') || session.has('admin_users')
-    const needed = (read: Job['read']): Job => ({ read, needed: true })
-    const wanted = (read: Job['read']): Job => ({ read })
+    const needed = (readPages: Job['read']): Job => ({ read: readPages, needed: true })
+    const wanted = (readPages: Job['read']): Job => ({ read: readPages })
     // Browsers make six requests at a time, in this order: first what talking needs, large lists later.
     const jobs = [
       needed(() => list<Group>('/groups', (v) => groups.set(v.number, v))),
@@ -167,25 +167,25 @@ export const useRecord = defineStore('record', () => {
       list<User>('/users', (v) => users.set(v.name, v)), list<Extension>('/extensions', (v) => extensions.set(v.unit, v)),
     ] : []
     if (session.has('see_status')) optional.push(loadEdits(), list<SiteState>('/sites', (s) => { if (s.lost) lost.set(s.site, s.lost) }))
-    const [missing] = await Promise.all([reading, Promise.allSettled([meet(), ...optional])])
-    if (mine !== loads) return
-    finishLoad(mine, missing)
-    await settle(resume.ready())
+    const [missing] = await Promise.all([reading, Promise.allSettled([loadPeople(), ...optional])])
+    if (thisLoad !== loads) return
+    finishLoad(thisLoad, missing)
+    await applyAndFillGaps(resume.ready())
   }
 
-  /** Asks again for the lists that a busy node didn't give. Until they are there, no page says who wasn't reached. */
-  function finishLoad(mine: number, missing: Failure[]): void {
-    if (mine !== loads) return
+  /** Retries the lists that failed transiently. Until all are loaded, no page says who wasn't reached. */
+  function finishLoad(thisLoad: number, missing: Failure[]): void {
+    if (thisLoad !== loads) return
     failed.value = missing[0]?.error
     loaded.value = !missing.length
     if (!missing.some(mayPass)) return
-    const again = async () => { if (mine === loads) finishLoad(mine, await failures(missing.map((f) => f.job))) }
-    setTimeout(() => void again(), LOAD_AGAIN_MS)
+    const retry = async () => { if (thisLoad === loads) finishLoad(thisLoad, await failures(missing.map((f) => f.job))) }
+    setTimeout(() => void retry(), LOAD_AGAIN_MS)
   }
 
-  let editing: ReturnType<typeof setTimeout> | undefined
+  let editsTimer: ReturnType<typeof setTimeout> | undefined
   /** The sites that share a group have no event of their own, so any change of a group reloads them. */
-  function edited(): void { clearTimeout(editing); editing = setTimeout(() => void loadEdits().catch(() => undefined), 1000) }
+  function loadEditsSoon(): void { clearTimeout(editsTimer); editsTimer = setTimeout(() => void loadEdits().catch(() => undefined), 1000) }
   async function loadEdits(): Promise<void> {
     const e = await get<Edits>('/groups/edits')
     shared.clear()
@@ -204,24 +204,24 @@ export const useRecord = defineStore('record', () => {
     try { await loadMembers(group) } catch { withMembers.delete(group) }
   }
   /** Reads a list page by page, newest first, up to max, with the receipts and carriages of its items. */
-  async function read<T>(path: string, q: Parameters<typeof query>[0], max: number, keep: (v: T) => void): Promise<T[]> {
+  async function readPages<T>(path: string, q: Parameters<typeof query>[0], max: number, keep: (v: T) => void): Promise<T[]> {
     const got: T[] = []
     let cursor: string | undefined
     do {
       const page = await get<List<T> & { receipts?: Receipt[]; carriages?: Carriage[] }>(path + query({ ...q, cursor }))
-      for (const r of page.receipts ?? []) mark(r)
-      for (const c of page.carriages ?? []) carry(c)
+      for (const r of page.receipts ?? []) storeReceipt(r)
+      for (const c of page.carriages ?? []) storeCarriage(c)
       for (const v of page.items ?? []) { got.push(v); keep(v) }
       cursor = page.next
     } while (cursor && got.length < max)
     return got
   }
   const loadMessages = (q: { to?: Num; before?: string; q?: string; limit: number }, max: number): Promise<Message[]> =>
-    read<Message>('/messages', { ...q, receipts: 1 }, max, (m) => messages.set(m.id, m))
+    readPages<Message>('/messages', { ...q, receipts: 1 }, max, (m) => messages.set(m.id, m))
   const loadBursts = (q: { group?: Num; talker?: Num; from?: number; to?: number; before?: string; limit: number }, max: number): Promise<Burst[]> =>
-    read<Burst>('/bursts', { ...q, carriages: 1 }, max, (b) => { if (!q.from) bursts.set(b.id, b) })
+    readPages<Burst>('/bursts', { ...q, carriages: 1 }, max, (b) => { if (!q.from) bursts.set(b.id, b) })
   async function loadReceipts(message: string): Promise<void> {
-    await list<Receipt>(`/messages/${message}/receipts`, mark)
+    await list<Receipt>(`/messages/${message}/receipts`, storeReceipt)
   }
 
   function connect(): void {
@@ -239,8 +239,9 @@ export const useRecord = defineStore('record', () => {
       clear() // the lists don't contain deletions
       link.start(after)
     })
-    link.on('event', (m) => { void settle(resume.take(m as unknown as Event)) })
+    link.on('event', (m) => { void applyAndFillGaps(resume.take(m as unknown as Event)) })
   }
+  /** The sequence number after which events resume, or -1 if nothing is loaded. */
   const after = () => (loaded.value ? resume.seq : -1)
   const watch = (f: (ev: Event) => void) => { watchers.push(f) }
 
@@ -251,8 +252,8 @@ export const useRecord = defineStore('record', () => {
   }
 
   /** The groups of conferences aren't talk groups. */
-  const halls = computed(() => new Set([...conferences.values()].map((c) => c.group)))
-  const groupList = computed(() => [...groups.values()].filter((g) => !halls.value.has(g.number)).sort((a, b) => a.number - b.number))
+  const conferenceGroups = computed(() => new Set([...conferences.values()].map((c) => c.group)))
+  const groupList = computed(() => [...groups.values()].filter((g) => !conferenceGroups.value.has(g.number)).sort((a, b) => a.number - b.number))
   /** The roll-calls and orders whose whole list this person may see, not only their own entry. */
   const watched = computed(() => {
     const s = useSession()

@@ -22,30 +22,30 @@ const props = defineProps<{ of: IncidentReports }>()
 const { t } = useI18n()
 const reports = useReports()
 const duty = useDuty()
-const x = computed(() => props.of.incident)
+const incident = computed(() => props.of.incident)
 const chain = computed(() => props.of.chain)
 const due = computed(() => chain.value && dueOf(chain.value))
 const unarrived = useUnarrived()
-const pending = computed(() => unarrived.of(x.value.id))
+const pending = computed(() => unarrived.of(incident.value.id))
 const pendingDue = computed(() => pending.value && deadlineOf(pending.value))
 const level = computed(() => {
   const deadlines = [pendingDue.value, due.value].map((d) => d && urgency(d, now.value))
   if (pending.value) return isCutOff(pending.value) || deadlines.includes('bad') ? 'bad' : 'warn'
   return deadlines[1] ?? (unarrived.known ? 'good' : 'dim')
 })
-const open = computed(() => x.value.state === 'open')
+const open = computed(() => incident.value.state === 'open')
 const draft = computed(() => props.of.reports.find((r) => r.state === 'draft'))
-const same = computed(() => (chain.value && open.value ? doubles(chain.value, reports.active).slice(0, 2) : []))
+const duplicates = computed(() => (chain.value && open.value ? doubles(chain.value, reports.active).slice(0, 2) : []))
 /** A higher level shortens the deadline, so it is proposed before anybody opens the form. */
-const higher = computed(() => (open.value ? higherLevel(prefilled(props.of).counts, x.value.level) : 0))
+const suggestedLevel = computed(() => (open.value ? higherLevel(prefilled(props.of).counts, incident.value.level) : 0))
 /** Reports that wait for somebody here come first. */
 const waits = (r: Report) => Number(r.state === 'draft' || (!!r.incoming && r.state !== 'received'))
 const listed = computed(() => [...props.of.reports].sort((a, b) => waits(b) - waits(a)))
 const dialog = ref<'phoned' | 'waive' | 'times' | 'merge'>()
 const editing = ref<{ draft?: Report; final?: boolean }>()
-const note = (text: string) => post(`/incidents/${x.value.id}/${dialog.value}`, { text })
+const note = (text: string) => post(`/incidents/${incident.value.id}/${dialog.value}`, { text })
 
-/** The incident that was reported upwards goes on; otherwise the earlier one. */
+/** Merges into the incident that was already reported upwards, or else into the earlier one. */
 async function merge(other: ReportChain): Promise<void> {
   const [into, from] = [chain.value!, other].sort((a, b) => Number(b.sent > 0) - Number(a.sent > 0) || a.began - b.began)
   if (await ask(t('reports.merge_sure', { from: from.title, into: into.title }), t('reports.merge'))) {
@@ -57,11 +57,11 @@ async function merge(other: ReportChain): Promise<void> {
 <template>
   <section class="panel col chain" data-testid="chain">
     <div class="row">
-      <h2>{{ x.title }}</h2>
-      <span class="chip" :class="{ bad: x.level && x.level < 3 }">{{ $t(`duty.level_${x.level ?? 0}`) }}</span>
-      <span v-if="x.exercise" class="chip">{{ $t('exercise.mark', { name: x.exercise }) }}</span>
-      <span class="dim grow ellipsis">{{ x.place }} {{ $t('reports.learned_at', { at: stamp(chain?.learned || x.began) }) }}</span>
-      <button class="small" @click="duty.shown = x.id">{{ $t('duty.log') }}</button>
+      <h2>{{ incident.title }}</h2>
+      <span class="chip" :class="{ bad: incident.level && incident.level < 3 }">{{ $t(`duty.level_${incident.level ?? 0}`) }}</span>
+      <span v-if="incident.exercise" class="chip">{{ $t('exercise.mark', { name: incident.exercise }) }}</span>
+      <span class="dim grow ellipsis">{{ incident.place }} {{ $t('reports.learned_at', { at: stamp(chain?.learned || incident.began) }) }}</span>
+      <button class="small" @click="duty.shown = incident.id">{{ $t('duty.log') }}</button>
       <template v-if="duty.writes && open">
         <button class="small" data-testid="report-times" @click="dialog = 'times'">{{ $t('reports.times') }}</button>
         <button v-if="reports.active.length > (chain ? 1 : 0)" class="small" @click="dialog = 'merge'">{{ $t('reports.merge_into') }}</button>
@@ -104,13 +104,13 @@ async function merge(other: ReportChain): Promise<void> {
         </template>
       </template>
     </div>
-    <div v-if="higher" class="row hint">
-      <span class="grow warn">▲ {{ $t('reports.higher', { level: $t(`duty.level_${higher}`) }) }}</span>
-      <button v-if="duty.writes" class="small" data-testid="report-rate" @click="attempt(() => duty.change(x.id, { level: higher }))">
-        {{ $t('reports.rate', { level: $t(`duty.level_${higher}`) }) }}
+    <div v-if="suggestedLevel" class="row hint">
+      <span class="grow warn">▲ {{ $t('reports.higher', { level: $t(`duty.level_${suggestedLevel}`) }) }}</span>
+      <button v-if="duty.writes" class="small" data-testid="report-rate" @click="attempt(() => duty.change(incident.id, { level: suggestedLevel }))">
+        {{ $t('reports.rate', { level: $t(`duty.level_${suggestedLevel}`) }) }}
       </button>
     </div>
-    <div v-for="o in same" :key="o.incident" class="row hint" data-testid="double">
+    <div v-for="o in duplicates" :key="o.incident" class="row hint" data-testid="double">
       <span class="grow warn">▲ {{ $t('reports.double', { title: o.title, at: stamp(o.began) }) }}</span>
       <button class="small" @click="reports.chosen = o.incident">{{ $t('ui.show') }}</button>
       <button v-if="duty.writes" class="small" data-testid="double-merge" @click="merge(o)">{{ $t('reports.merge') }}</button>
@@ -124,8 +124,8 @@ async function merge(other: ReportChain): Promise<void> {
       v-if="dialog === 'phoned' || dialog === 'waive'" :title="$t(`reports.${dialog}`)" :label="$t(`reports.${dialog}_label`)"
       :start="dialog === 'phoned' ? reports.rules?.to : ''" :save="note" @close="dialog = undefined"
     />
-    <TimesDialog v-if="dialog === 'times'" :incident="x.id" :times="chain?.times" @close="dialog = undefined" />
-    <MergeDialog v-if="dialog === 'merge'" :incident="x" @close="dialog = undefined" />
+    <TimesDialog v-if="dialog === 'times'" :incident="incident.id" :times="chain?.times" @close="dialog = undefined" />
+    <MergeDialog v-if="dialog === 'merge'" :incident="incident" @close="dialog = undefined" />
   </section>
 </template>
 

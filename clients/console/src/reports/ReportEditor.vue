@@ -25,20 +25,20 @@ const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const reports = useReports()
 const record = useRecord()
-const start: ReportForm = props.draft?.form
+const initial: ReportForm = props.draft?.form
   ?? (props.of ? prefilled(props.of) : { kind: 'OTHER', title: '', learned: now.value })
 const f = reactive({
-  ...start, level: start.level ?? 0, final: props.final ?? props.draft?.stage === 'final', details: { ...start.details },
-  supplies: Object.fromEntries(supplies.map((k) => [k, start.supplies?.[k] ?? ''])),
-  counts: Object.fromEntries(Object.entries(start.counts ?? {}).map(([k, n]) => [k, String(n)])),
-  occurred: start.occurred ? toField(start.occurred) : '', learned: start.learned ? toField(start.learned) : '',
-  position: start.lat === undefined ? '' : `${start.lat.toFixed(5)}, ${start.lon?.toFixed(5)}`,
-  photos: (start.photos ?? []).filter((a) => !record.contents.has(a.hash)), // a photo that hasn't come can't be passed on
+  ...initial, level: initial.level ?? 0, final: props.final ?? props.draft?.stage === 'final', details: { ...initial.details },
+  supplies: Object.fromEntries(supplies.map((k) => [k, initial.supplies?.[k] ?? ''])),
+  counts: Object.fromEntries(Object.entries(initial.counts ?? {}).map(([k, n]) => [k, String(n)])),
+  occurred: initial.occurred ? toField(initial.occurred) : '', learned: initial.learned ? toField(initial.learned) : '',
+  position: initial.lat === undefined ? '' : `${initial.lat.toFixed(5)}, ${initial.lon?.toFixed(5)}`,
+  photos: (initial.photos ?? []).filter((a) => !record.contents.has(a.hash)), // a photo that hasn't come can't be passed on
 })
 const untouched = JSON.stringify(f)
 const kind = computed(() => reports.kinds.find((k) => k.code === f.kind))
-/** What the kind asks for, and what is filled in already: no figure is sent unseen. */
-const asked = (keys: string[] | undefined, values: Record<string, string>) => [...new Set([...(keys ?? []), ...Object.keys(filled(values))])]
+/** The fields that the kind asks for, plus any that have a value, so that no hidden figure is sent. */
+const visibleKeys = (keys: string[] | undefined, values: Record<string, string>) => [...new Set([...(keys ?? []), ...Object.keys(filled(values))])]
 const counted = computed(() => countsOf(f.counts))
 const suggested = computed(() => higherLevel(counted.value.counts, f.level))
 const position = computed(() => parsePlace(f.position))
@@ -49,18 +49,18 @@ const busy = ref(false)
 
 function form(): ReportForm {
   const line = (text?: string) => visible(text ?? '') || undefined
-  // The field has no seconds. Unless it was changed, they are kept: the deadline would come up to a minute earlier.
+  // The input has no seconds. Keep the original time if it is unchanged, or the deadline would move earlier.
   const time = (text: string, was?: number) => (was && text === toField(was) ? was : fromField(text))
   return {
     kind: f.kind, title: visible(f.title), level: f.level || undefined, place: line(f.place), division: f.division, ...position.value,
-    occurred: time(f.occurred, start.occurred), learned: time(f.learned, start.learned), source: line(f.source), contact: line(f.contact),
+    occurred: time(f.occurred, initial.occurred), learned: time(f.learned, initial.learned), source: line(f.source), contact: line(f.contact),
     counts: counted.value.counts, supplies: filled(f.supplies), details: filled(f.details), photos: f.photos,
     text: f.text?.trim(), measures: f.measures?.trim(), trend: f.trend?.trim(), requests: f.requests?.trim(),
   }
 }
 let [id, base] = [newID(), props.draft]
-/** If somebody else was faster, nothing typed here is lost: saving once more replaces their draft. */
-async function store(): Promise<void> {
+/** On a conflict with somebody else's draft the form stays open, and saving again replaces that draft. */
+async function saveDraft(): Promise<void> {
   const body = { final: f.final, form: form() }
   try {
     const r = base
@@ -77,15 +77,15 @@ async function store(): Promise<void> {
     throw new WireError('conflict', base ? 'draft_changed' : 'draft_gone')
   }
 }
-async function run(work: () => Promise<void>): Promise<boolean> {
+async function runExclusive(work: () => Promise<void>): Promise<boolean> {
   if (busy.value) return false
   busy.value = true
   try { return await attempt(work) } finally { busy.value = false }
 }
-async function save() { if (!wrong.value && await run(store)) emit('close') }
+async function save() { if (!wrong.value && await runExclusive(saveDraft)) emit('close') }
 async function attach(e: Event) {
   const field = e.target as HTMLInputElement
-  await run(async () => {
+  await runExclusive(async () => {
     for (const file of [...field.files ?? []].slice(0, 16 - f.photos.length)) {
       const photo = await upload(file, () => undefined)
       if (!f.photos.some((a) => a.hash === photo.hash)) f.photos.push(photo)
@@ -120,14 +120,14 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
       <label class="field"><span>{{ word('field', 'occurred') }}</span><input v-model="f.occurred" type="datetime-local" /></label>
       <label class="field"><span>{{ word('field', 'learned') }}</span><input v-model="f.learned" type="datetime-local" /></label>
       <div class="all figures">
-        <label v-for="k in asked(kind?.counts, f.counts)" :key="k" class="field">
+        <label v-for="k in visibleKeys(kind?.counts, f.counts)" :key="k" class="field">
           <span>{{ word('count', k) }}</span>
           <input
             v-model="f.counts[k]" inputmode="numeric" :placeholder="word('field', 'unknown')" :aria-invalid="counted.bad.includes(k)"
             :data-testid="`count-${k}`"
           />
         </label>
-        <label v-for="k in asked(kind?.supplies ? [...supplies] : [], f.supplies)" :key="k" class="field">
+        <label v-for="k in visibleKeys(kind?.supplies ? [...supplies] : [], f.supplies)" :key="k" class="field">
           <span>{{ word('supply', k) }}</span>
           <select v-model="f.supplies[k]">
             <option value="">{{ word('field', 'unknown') }}</option><option v-for="s in supplyStates" :key="s" :value="s">{{ word('supply_state', s) }}</option>
@@ -139,7 +139,7 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
         <textarea v-model="f[k]" :rows="k === 'text' || k === 'measures' ? 3 : 1" maxlength="2700" :data-testid="`report-${k}`"></textarea>
       </label>
       <div class="all details">
-        <label v-for="k in asked(kind?.details, f.details)" :key="k" class="field">
+        <label v-for="k in visibleKeys(kind?.details, f.details)" :key="k" class="field">
           <span>{{ word('detail', k) }}</span><input v-model="f.details[k]" maxlength="40" />
         </label>
         <label class="field"><span>{{ word('field', 'source') }}</span><input v-model="f.source" maxlength="40" /></label>

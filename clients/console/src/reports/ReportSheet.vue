@@ -9,7 +9,7 @@ import ReportPhoto from './ReportPhoto.vue'
 const props = defineProps<{ report: Report; rules?: ReportRules; kinds: Kind[] }>()
 useBodyClass('with-paper')
 const r = computed(() => props.report)
-/** Our rules say nothing about another office's paper. */
+/** Our masthead and imprint don't apply to a report from another office. */
 const own = computed(() => (r.value.incoming ? undefined : props.rules))
 const masthead = computed(() => own.value?.masthead || (r.value.unit ? '现场情况报告' : '突发事件信息专报'))
 const body = computed(() => sections(r.value, props.kinds.find((k) => k.code === r.value.form.kind)?.name ?? `突发事件（${r.value.form.kind}）`))

@@ -17,15 +17,17 @@ const emit = defineEmits<{ close: []; edit: [] }>()
 const reports = useReports()
 const session = useSession()
 const signer = ref(session.me?.unit.name ?? '')
-/** A change by somebody else must be noticed before it is signed. */
-const read = ref(props.report.revision)
+/** Signing names this revision, so that it fails if somebody else has changed the draft meanwhile. */
+const reviewedRevision = ref(props.report.revision)
 const signing = computed(() => props.report.state === 'draft' && reports.signs)
-const above = computed(() => props.report.to ?? session.site?.parent)
+const recipientSite = computed(() => props.report.to ?? session.site?.parent)
 const busy = ref(false)
 async function sign() {
   busy.value = true
-  if (await attempt(() => post(`/reports/${props.report.id}/sign`, { revision: read.value, signer: cleanName(signer.value) }))) await reports.reload()
-  read.value = props.report.revision
+  if (await attempt(() => post(`/reports/${props.report.id}/sign`, {
+    revision: reviewedRevision.value, signer: cleanName(signer.value),
+  }))) await reports.reload()
+  reviewedRevision.value = props.report.revision
   busy.value = false
 }
 const print = () => window.print()
@@ -46,7 +48,7 @@ const print = () => window.print()
       <button v-if="signing" @click="emit('close'); emit('edit')">{{ $t('ui.edit') }}</button>
       <button data-testid="report-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
-    <OlderSites v-if="!report.incoming && !report.arrived && above" class="noprint" what="report" :to="[above]" />
+    <OlderSites v-if="!report.incoming && !report.arrived && recipientSite" class="noprint" what="report" :to="[recipientSite]" />
     <ReportSheet :report="report" :rules="reports.rules" :kinds="reports.kinds" />
   </Modal>
 </template>

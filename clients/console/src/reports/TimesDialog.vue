@@ -6,6 +6,7 @@ import { put } from '../wire/http'
 import type { ID, ReportTimes } from '../wire/types'
 import { timesOf } from './typed'
 
+/** Sets when an incident's follow-up reports are due: at an interval, or at fixed times of day. */
 const props = defineProps<{ incident: ID; times?: ReportTimes }>()
 const emit = defineEmits<{ close: [] }>()
 const text = ref(props.times?.at?.join(' ') ?? '07:00 17:00')

@@ -32,17 +32,21 @@ const SAME_PLACE_M = 2000
 const SAME_TIME_MS = 6 * 3600e3
 /** The open incidents that may be the same as this one: close in time, and close in place. Witnesses often disagree about the kind. */
 export function doubles(c: ReportChain, all: ReportChain[]): ReportChain[] {
-  const named = (a = '', b = '') => Math.min(a.length, b.length) > 2 && (a.includes(b) || b.includes(a))
+  const namesOverlap = (a = '', b = '') => Math.min(a.length, b.length) > 2 && (a.includes(b) || b.includes(a))
   const near = (o: ReportChain) => (c.lat !== undefined && o.lat !== undefined
     ? way({ lat: c.lat, lon: c.lon ?? 0 }, { lat: o.lat, lon: o.lon ?? 0 }).metres <= SAME_PLACE_M
-    : named(cleanName(c.place ?? ''), cleanName(o.place ?? '')) || c.title === o.title)
+    : namesOverlap(cleanName(c.place ?? ''), cleanName(o.place ?? '')) || c.title === o.title)
   return all.filter((o) => o.incident !== c.incident && !o.closed && o.exercise === c.exercise && Math.abs(o.began - c.began) <= SAME_TIME_MS && near(o))
 }
 
 /** The level that the casualties reach by the thresholds for work accidents (State Council Order 493), or 0. Missing people count as dead. */
 export function levelBy(counts: Record<string, number> = {}): number {
   const [dead, severe] = [(counts.dead ?? 0) + (counts.missing ?? 0), counts.severe ?? 0]
-  return dead >= 30 || severe >= 100 ? 1 : dead >= 10 || severe >= 50 ? 2 : dead >= 3 || severe >= 10 ? 3 : dead + severe > 0 ? 4 : 0
+  return dead >= 30 || severe >= 100 ? 1
+    : dead >= 10 || severe >= 50 ? 2
+    : dead >= 3 || severe >= 10 ? 3
+    : dead + severe > 0 ? 4
+    : 0
 }
 
 /** The level to propose, if the casualties reach a higher one than was chosen; otherwise 0. */
@@ -59,22 +63,22 @@ export function higherLevel(counts: Record<string, number> | undefined, chosen =
 export function prefilled({ incident, chain, reports }: IncidentReports): ReportForm {
   const when = (r: Report) => (r.incoming ? r.at : r.signed ?? r.at)
   const known = reports.filter((r) => r.state !== 'draft').sort((a, b) => when(a) - when(b))
-  const last = known.filter((r) => !r.incoming).at(-1)
-  const fresh = known.slice(last ? known.indexOf(last) + 1 : 0)
+  const lastSent = known.filter((r) => !r.incoming).at(-1)
+  const fresh = known.slice(lastSent ? known.indexOf(lastSent) + 1 : 0)
   const latest = <K extends keyof ReportForm>(key: K) =>
     known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
   const merged = <K extends 'counts' | 'supplies' | 'details'>(key: K) =>
     Object.assign({}, ...known.map((r) => r.form[key])) as ReportForm[K]
-  const told = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
+  const newTexts = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
   const photos = new Map(known.flatMap((r) => r.form.photos ?? []).map((a) => [a.hash, a]))
   for (const r of known) if (!r.incoming) r.form.photos?.forEach((a) => photos.delete(a.hash))
   return {
-    kind: last?.form.kind ?? known[0]?.form.kind ?? 'OTHER', title: last?.form.title ?? incident.title, level: incident.level,
-    place: last?.form.place ?? incident.place ?? latest('place'), division: latest('division'), lat: latest('lat'), lon: latest('lon'),
-    occurred: last?.form.occurred ?? latest('occurred'), learned: last?.form.learned ?? (chain?.learned || incident.began) + (chain?.shift ?? 0),
-    source: [...new Set(fresh.map((r) => r.office))].join('、').slice(0, 40) || last?.form.source, contact: latest('contact'),
+    kind: lastSent?.form.kind ?? known[0]?.form.kind ?? 'OTHER', title: lastSent?.form.title ?? incident.title, level: incident.level,
+    place: lastSent?.form.place ?? incident.place ?? latest('place'), division: latest('division'), lat: latest('lat'), lon: latest('lon'),
+    occurred: lastSent?.form.occurred ?? latest('occurred'), learned: lastSent?.form.learned ?? (chain?.learned || incident.began) + (chain?.shift ?? 0),
+    source: [...new Set(fresh.map((r) => r.office))].join('、').slice(0, 40) || lastSent?.form.source, contact: latest('contact'),
     counts: merged('counts'), supplies: merged('supplies'), details: merged('details'),
-    text: told('text'), measures: told('measures'), trend: told('trend'), requests: told('requests'),
+    text: newTexts('text'), measures: newTexts('measures'), trend: newTexts('trend'), requests: newTexts('requests'),
     photos: [...photos.values()].slice(-16),
   }
 }

@@ -32,34 +32,36 @@ export const useReports = defineStore('reports', () => {
   /** The chain whose deadline comes first, if that is near. */
   const pressing = computed(() => active.value.filter((c) => dueOf(c) && urgency(dueOf(c)!, now.value) !== 'dim')
     .sort((a, b) => dueOf(a)!.at - dueOf(b)!.at)[0])
+  /** The number of incidents that need attention. */
   const asking = computed(() => new Set(
     [...active.value.filter((c) => asks(c, now.value)), ...unarrived.cutOff].map((x) => x.incident),
   ).size)
   const urgent = computed(() => waiting.value > 0 || unarrived.cutOff.length > 0
     || (!!pressing.value && urgency(dueOf(pressing.value)!, now.value) === 'bad'))
+  /** Whether this user may sign reports. */
   const signs = computed(() => duty.writes && (!rules.value?.signers?.length || rules.value.signers.includes(session.name)))
   const kindName = (code: string): string => word('kind', code, kinds.value.find((k) => k.code === code)?.name ?? code)
 
-  /** An answer may be ahead of the events, and would show a report as arrived that isn't listed as unarrived yet. */
+  /** Also reloads the unarrived reports. Otherwise a reply that is ahead of the events could show one as arrived. */
   async function withUnarrived<T>(request: Promise<T>): Promise<T> {
     const answer = await request
     await unarrived.load()
     return answer
   }
 
-  let asked = 0
-  /** Only the latest answer is shown, whichever comes first. */
+  let lastRequest = 0
+  /** Reloads the chosen incident. Replies to earlier requests are ignored. */
   async function reload(): Promise<void> {
-    const [mine, id] = [++asked, chosen.value]
+    const [thisRequest, id] = [++lastRequest, chosen.value]
     if (!id) return
     await attempt(async () => {
       const x = await withUnarrived(get<IncidentReports>(`/incidents/${id}/reports`))
-      if (mine === asked) shown.value = x
+      if (thisRequest === lastRequest) shown.value = x
     })
   }
   watch(chosen, () => { shown.value = undefined; void reload() })
 
-  function follow(ev: Extract<Event, { type: 'report_chain' }>): void {
+  function applyChainEvent(ev: Extract<Event, { type: 'report_chain' }>): void {
     const c = ev.data
     if (c) chains.set(ev.key, c)
     else chains.delete(ev.key)
@@ -68,7 +70,7 @@ export const useReports = defineStore('reports', () => {
     else void reload()
   }
   record.watch((ev: Event) => {
-    if (ev.type === 'report_chain') follow(ev)
+    if (ev.type === 'report_chain') applyChainEvent(ev)
     const entry = ev.type === 'entry' ? ev.data : undefined
     if (entry?.kind === 'report_in' && duty.writes) {
       toast(i18n.global.t('reports.came', { title: marked(entry, entry.text) }), 'warn')

@@ -1,13 +1,13 @@
 import { compact, plain } from '../input/text'
 
-const MOST = 2 ** 20 - 1
+const MAX_COUNT = 2 ** 20 - 1
 
-/** Reads counts as they were typed. An empty field isn't known; bad lists the fields that hold no count. */
+/** Parses typed counts. An empty field means unknown, and is left out. `bad` lists the invalid fields. */
 export function countsOf(typed: Record<string, string>): { counts: Record<string, number>; bad: string[] } {
   const out = { counts: {} as Record<string, number>, bad: [] as string[] }
   for (const [key, text] of Object.entries(typed)) {
     const number = compact(text).replace(/[人间名]$/, '').replace(/,(?=\d{3}(\D|$))/g, '')
-    if (/^\d+$/.test(number) && Number(number) <= MOST) out.counts[key] = Number(number)
+    if (/^\d+$/.test(number) && Number(number) <= MAX_COUNT) out.counts[key] = Number(number)
     else if (number) out.bad.push(key)
   }
   return out

@@ -5,11 +5,11 @@ import { useRecord } from '../record/store'
 import { all } from '../wire/http'
 import type { ID, UnarrivedReport } from '../wire/types'
 
-/** A signed report of which nobody above has said yet that they have it. It has no delivery until the server has told. */
+/** A signed report that the site above hasn't acknowledged. `delivery` is absent until the server reports it. */
 export type Unarrived = Omit<UnarrivedReport, 'delivery'> & Partial<Pick<UnarrivedReport, 'delivery'>>
 
 /** The state of a link makes no event, so the list is read again at this interval until it is empty. */
-const AGAIN_MS = 3000
+const POLL_MS = 3000
 
 export const isCutOff = (x: Unarrived): boolean => x.delivery?.state === 'unreachable'
 
@@ -17,25 +17,25 @@ export const isCutOff = (x: Unarrived): boolean => x.delivery?.state === 'unreac
 export const useUnarrived = defineStore('unarrived', () => {
   const [record, duty] = [useRecord(), useDuty()]
   const list = shallowRef<Unarrived[]>([])
-  /** Nothing is green before the first answer, or after a request has failed. */
+  /** False before the first reply and after a failed request. No report is shown as arrived meanwhile. */
   const known = shallowRef(false)
-  let asked = 0
+  let lastRequest = 0
   let timer: ReturnType<typeof setTimeout> | undefined
   let latest = Promise.resolve()
 
   /** Resolves once the list is at least as new as this call, or is no longer known. */
   const load = (): Promise<void> => (latest = read())
   async function read(): Promise<void> {
-    const mine = ++asked
+    const thisRequest = ++lastRequest
     clearTimeout(timer)
     if (!record.loaded || !duty.reads) { list.value = []; known.value = false; return }
     const answer = await all<UnarrivedReport>('/unarrived-reports').catch(() => undefined)
-    if (mine !== asked) return latest
+    if (thisRequest !== lastRequest) return latest
     known.value = !!answer
     if (answer) list.value = answer.sort((a, b) => a.signed - b.signed)
-    if (!answer || answer.length) timer = setTimeout(() => void load(), AGAIN_MS)
+    if (!answer || answer.length) timer = setTimeout(() => void load(), POLL_MS)
   }
-  // The report's event comes before its chain's, so the chain is never green in between.
+  // A report's event precedes its chain's. Listing it at once keeps the chain from briefly looking delivered.
   record.watch((ev) => {
     const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.signed || r.incoming) return

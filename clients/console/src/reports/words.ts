@@ -6,7 +6,7 @@ import { isCutOff, type Unarrived } from './unarrived'
 
 const { t, te } = i18n.global
 
-/** A word of the form. Another site may know words that this one doesn't. */
+/** Translates a key of the report form. Another site may send unknown keys, which yield `otherwise`. */
 export const word = (list: string, key: string, otherwise = key): string =>
   (/^\w+$/.test(key) && te(`reports.form.${list}.${key}`) ? t(`reports.form.${list}.${key}`) : otherwise)
 export const stageWord = (r: Pick<Report, 'stage' | 'number'>): string => word('stage', r.stage) + (r.number ? ` ${r.number}` : '')

@@ -5,14 +5,16 @@ import { useSession } from './store'
 import type { Arrangement } from '../wire/types'
 
 /** Waits for further changes, and sends only the last one. */
-const SAVE_MS = 2000
+const DEBOUNCE_MS = 2000
 /** The pause before a failed save is repeated. */
-const AGAIN_MS = 20000
+const RETRY_MS = 20000
 
 interface Arranged {
+  /** Serialises the current arrangement. */
   text: () => string
+  /** Applies a stored arrangement. */
   take: (text: string | null) => void
-  /** The site refuses this content for good. */
+  /** Called if the site refuses the content permanently. */
   refused: (err: WireError) => void
 }
 
@@ -20,45 +22,45 @@ interface Arranged {
  * Keeps a user's arrangement of the console in this browser and at the site, so that it is there on any desk.
  * Returns a function that saves it after a change.
  */
-export function keepArranged(name: string, of: Arranged): () => void {
+export function keepArranged(name: string, target: Arranged): () => void {
   const session = useSession()
   const key = (user: string) => `guantong.${name}.${user}`
   /** This key exists while the site doesn't have this browser's version. */
-  const unsaved = (user: string) => `${key(user)}.unsaved`
-  let whose = ''
-  let saving: ReturnType<typeof setTimeout> | undefined
+  const unsavedKey = (user: string) => `${key(user)}.unsaved`
+  let loadedUser = ''
+  let timer: ReturnType<typeof setTimeout> | undefined
 
   /** Uses this browser's version, then the site's, unless the last change made here is still unsent. */
   async function load(user: string): Promise<void> {
-    whose = ''
-    of.take(localStorage.getItem(key(user)))
-    const before = of.text()
-    if (localStorage.getItem(unsaved(user))) void send()
+    loadedUser = ''
+    target.take(localStorage.getItem(key(user)))
+    const before = target.text()
+    if (localStorage.getItem(unsavedKey(user))) void send()
     else try {
       const { text } = await get<Arrangement>(`/me/arrangements/${name}`)
-      if (text && session.name === user && of.text() === before) of.take(text)
+      if (text && session.name === user && target.text() === before) target.take(text)
     } catch { /* this browser's version stays */ }
     await nextTick()
-    if (session.name === user) whose = user
+    if (session.name === user) loadedUser = user
   }
   function save(): void {
-    const text = whose && of.text()
-    if (!text || text === localStorage.getItem(key(whose))) return
-    localStorage.setItem(key(whose), text)
-    localStorage.setItem(unsaved(whose), '1')
-    soon(SAVE_MS)
+    const text = loadedUser && target.text()
+    if (!text || text === localStorage.getItem(key(loadedUser))) return
+    localStorage.setItem(key(loadedUser), text)
+    localStorage.setItem(unsavedKey(loadedUser), '1')
+    scheduleSend(DEBOUNCE_MS)
   }
-  function soon(ms: number): void { clearTimeout(saving); saving = setTimeout(() => void send(), ms) }
+  function scheduleSend(ms: number): void { clearTimeout(timer); timer = setTimeout(() => void send(), ms) }
   async function send(): Promise<void> {
     const user = session.name
-    const text = user && localStorage.getItem(unsaved(user)) && localStorage.getItem(key(user))
+    const text = user && localStorage.getItem(unsavedKey(user)) && localStorage.getItem(key(user))
     if (!text) return
     try {
       await put(`/me/arrangements/${name}`, { text })
-      if (localStorage.getItem(key(user)) === text) localStorage.removeItem(unsaved(user))
+      if (localStorage.getItem(key(user)) === text) localStorage.removeItem(unsavedKey(user))
     } catch (err) {
-      if (err instanceof WireError && !err.transient) of.refused(err)
-      else soon(AGAIN_MS)
+      if (err instanceof WireError && !err.transient) target.refused(err)
+      else scheduleSend(RETRY_MS)
     }
   }
   watch(() => session.name, (user) => { if (user) void load(user) }, { immediate: true })

@@ -16,7 +16,9 @@ type Handler = (msg: Incoming) => void
 export const useLink = defineStore('link', () => {
   const up = ref(false)
   const since = ref(Date.now())
+  /** Whether the link has been up since it was last stopped. */
   const ever = ref(false)
+  /** The server's reason for closing the link. */
   const bye = ref('')
   /** The name of the current or last node. */
   const node = ref('')
@@ -58,7 +60,7 @@ export const useLink = defineStore('link', () => {
     if (msg.t === 'welcome') {
       const site = msg.site as SiteInfo
       session.site = site
-      arrive(site)
+      noteNode(site)
       const seat = session.position
       if (msg.me) session.me = msg.me as Me
       if (seat && !session.position) emit({ t: 'unseated', position: seat, away: Date.now() - since.value })
@@ -74,7 +76,7 @@ export const useLink = defineStore('link', () => {
     emit(msg)
   }
 
-  function arrive(site: SiteInfo): void {
+  function noteNode(site: SiteInfo): void {
     nodes.learn(site.nodes)
     nodes.incarnation = site.incarnation ?? 0
     if (node.value && node.value !== site.node) moved.value = { from: node.value, to: site.node, at: Date.now() }

@@ -8,8 +8,8 @@ import type { LoginReply, Me, RenewReply, SiteInfo, TokenReply } from '../wire/t
 export type Phase = 'loading' | 'login' | 'password' | 'ready'
 export type Right = Me['rights'][number]
 
-/** The least time between two attempts to enter at a server that doesn't answer. */
-const RESUME_MS = 2000
+/** The minimum pause between attempts to resume the session while the server doesn't answer. */
+const RETRY_MS = 2000
 
 /** The logged-in user and their rights. The server enforces them; the page hides what it refuses. */
 export const useSession = defineStore('session', () => {
@@ -25,14 +25,14 @@ export const useSession = defineStore('session', () => {
   const position = computed(() => me.value?.position)
   const has = (right: Right): boolean => me.value?.rights?.includes(right) ?? false
 
-  let last = ''
-  const others: (() => void)[] = []
+  let lastUser = ''
+  const userChangeHandlers: (() => void)[] = []
   /** Calls f before a different user enters, so that they don't see what the last one left in this page. */
-  const whenOther = (f: () => void): void => { others.push(f) }
+  const whenOther = (f: () => void): void => { userChangeHandlers.push(f) }
 
   function enter(m: Me): void {
-    if (last && last !== m.user.name) for (const f of others) f()
-    last = m.user.name
+    if (lastUser && lastUser !== m.user.name) for (const f of userChangeHandlers) f()
+    lastUser = m.user.name
     me.value = m
     phase.value = m.user.must_change ? 'password' : 'ready'
   }
@@ -46,7 +46,7 @@ export const useSession = defineStore('session', () => {
     } catch { /* then this page stays at its own node */ }
   }
 
-  /** Enters with the browser's cookie. It tries until the server has answered, since nobody may be at the desk. */
+  /** Resumes the session from the browser's cookie. Retries until the server answers: the desk may be unattended. */
   async function resume(): Promise<void> {
     if (me.value) return // somebody has logged in by the form meanwhile
     try {
@@ -56,10 +56,10 @@ export const useSession = defineStore('session', () => {
       enter(m)
     } catch (err) {
       if (me.value) return
-      const waits = err instanceof WireError && (err.transient || err.status >= 500)
+      const transient = err instanceof WireError && (err.transient || err.status >= 500)
       phase.value = 'login'
-      reason.value = waits ? 'unreachable' : ''
-      if (waits) setTimeout(() => void resume(), grown(RESUME_MS, 0))
+      reason.value = transient ? 'unreachable' : ''
+      if (transient) setTimeout(() => void resume(), grown(RETRY_MS, 0))
     }
   }
 
@@ -70,7 +70,7 @@ export const useSession = defineStore('session', () => {
     await admit(reply)
     return true
   }
-  /** Begins with what any kind of log-in gave. */
+  /** Starts the session from a login reply, of either a password login or a phone's. */
   async function admit(reply: LoginReply): Promise<void> {
     nodes.token = reply.token ?? ''
     expires.value = reply.expires ?? 0
@@ -102,6 +102,7 @@ export const useSession = defineStore('session', () => {
     try { await post('/logout') } finally { out('') }
   }
 
+  /** Ends the session in this page, and shows the login form with the reason. */
   function out(why: string): void {
     nodes.token = ''
     expires.value = 0

@@ -15,12 +15,12 @@ const record = useRecord()
 const session = useSession()
 const sites = useSites()
 const { t, te } = useI18n()
-const may = computed(() => session.has('patch') || session.has('admin_objects'))
-const asked = computed(() => [...record.requests.values()].filter((r) => r.state === 'pending').sort((a, b) => a.at - b.at))
-const made = computed(() => [...record.overlays.values()].sort((a, b) => a.at - b.at))
+const mayEdit = computed(() => session.has('patch') || session.has('admin_objects'))
+const requests = computed(() => [...record.requests.values()].filter((r) => r.state === 'pending').sort((a, b) => a.at - b.at))
+const overlays = computed(() => [...record.overlays.values()].sort((a, b) => a.at - b.at))
 const notes = ref<Record<string, string>>({})
 const key = (r: GroupRequest) => `${r.group}/${r.site}`
-const home = (o: Overlay) => sites.nameOf(Math.floor(o.group / 10000))
+const homeName = (o: Overlay) => sites.nameOf(Math.floor(o.group / 10000))
 
 function value(g: Group, field: keyof Group): string {
   const v = g[field]
@@ -28,7 +28,7 @@ function value(g: Group, field: keyof Group): string {
   if (v === undefined || v === '') return '—'
   return field !== 'priority' && te(`${field}.${v}`) ? t(`${field}.${v}`) : String(v)
 }
-const words = (from: Group, to: Group) =>
+const diff = (from: Group, to: Group) =>
   changed(from, to).map((f) => t('edits.change', { field: te(`field.${f}`) ? t(`field.${f}`) : f, from: value(from, f), to: value(to, f) })).join('；')
 const answer = (r: GroupRequest, accept: boolean) =>
   attempt(() => post(`/groups/${r.group}/requests/${r.site}`, { id: r.id, accept, note: notes.value[key(r)] ?? '' }))
@@ -36,27 +36,27 @@ const end = (o: Overlay) => attempt(() => del(`/groups/${o.group}/overlay`))
 </script>
 
 <template>
-  <section v-if="asked.length || made.length" class="panel edits" data-testid="edit-list">
-    <article v-for="r in asked" :key="key(r)" class="row" :data-testid="`request-${r.group}-${r.site}`">
+  <section v-if="requests.length || overlays.length" class="panel edits" data-testid="edit-list">
+    <article v-for="r in requests" :key="key(r)" class="row" :data-testid="`request-${r.group}-${r.site}`">
       <b class="warn">▲ {{ $t('edits.asks', { site: sites.nameOf(r.site), group: record.nameOf(r.group) }) }}</b>
-      <span>{{ words(record.groups.get(r.group) ?? r.seen, r.wanted) || $t('edits.nothing') }}</span><small class="dim">{{ r.by }} {{ stamp(r.at) }}</small>
+      <span>{{ diff(record.groups.get(r.group) ?? r.seen, r.wanted) || $t('edits.nothing') }}</span><small class="dim">{{ r.by }} {{ stamp(r.at) }}</small>
       <span class="grow"></span>
-      <template v-if="may">
+      <template v-if="mayEdit">
         <input v-model="notes[key(r)]" :placeholder="$t('edits.note')" maxlength="40" />
         <button class="primary" :data-testid="`request-${r.group}-${r.site}-accept`" @click="answer(r, true)">{{ $t('edits.accept') }}</button>
         <button :data-testid="`request-${r.group}-${r.site}-refuse`" @click="answer(r, false)">{{ $t('edits.refuse') }}</button>
       </template>
     </article>
-    <article v-for="o in made" :key="o.group" class="row" :data-testid="`overlay-${o.group}`" :data-state="o.state">
+    <article v-for="o in overlays" :key="o.group" class="row" :data-testid="`overlay-${o.group}`" :data-state="o.state">
       <b :class="o.state === 'refused' ? 'bad' : o.state === 'accepted' ? 'good' : 'warn'">{{ $t('edits.local') }} · {{ $t(`edits.state.${o.state}`) }}</b>
-      <b>{{ record.nameOf(o.group) }}</b><span>{{ words(o.state === 'pending' || o.state === 'refused' ? o.home : o.wanted, o.wanted) }}</span>
+      <b>{{ record.nameOf(o.group) }}</b><span>{{ diff(o.state === 'pending' || o.state === 'refused' ? o.home : o.wanted, o.wanted) }}</span>
       <span class="dim">
         {{ o.state === 'pending'
-          ? $t(o.overtaken ? 'edits.overtaken' : 'edits.waits', { site: home(o) })
-          : $t('edits.answered', { site: home(o), by: o.answered ?? '', at: stamp(o.answer_at ?? 0) }) }}<template v-if="o.note">：{{ o.note }}</template>
+          ? $t(o.overtaken ? 'edits.overtaken' : 'edits.waits', { site: homeName(o) })
+          : $t('edits.answered', { site: homeName(o), by: o.answered ?? '', at: stamp(o.answer_at ?? 0) }) }}<template v-if="o.note">：{{ o.note }}</template>
       </span>
       <span class="grow"></span>
-      <button v-if="may" class="small" :data-testid="`overlay-${o.group}-end`" @click="end(o)">
+      <button v-if="mayEdit" class="small" :data-testid="`overlay-${o.group}-end`" @click="end(o)">
         {{ o.state === 'pending' ? $t('edits.withdraw') : $t('edits.seen') }}
       </button>
     </article>

@@ -14,10 +14,12 @@ const props = defineProps<{ site: SiteState }>()
 const emit = defineEmits<{ close: [] }>()
 const answers = reactive<Partial<Record<Means, 'tried' | 'lacking'>>>({})
 const note = ref('')
-const of = (how: string) => means.filter((m) => answers[m] === how)
-const ready = computed(() => means.every((m) => answers[m]) && of('tried').length > 0)
+const meansWith = (how: string) => means.filter((m) => answers[m] === how)
+const ready = computed(() => means.every((m) => answers[m]) && meansWith('tried').length > 0)
 async function confirm() {
-  if (await attempt(() => post(`/sites/${props.site.site}/lost`, { tried: of('tried'), lacking: of('lacking'), note: note.value.trim() }))) emit('close')
+  if (await attempt(() => post(`/sites/${props.site.site}/lost`, {
+    tried: meansWith('tried'), lacking: meansWith('lacking'), note: note.value.trim(),
+  }))) emit('close')
 }
 </script>
 

@@ -18,32 +18,33 @@ const record = useRecord()
 const session = useSession()
 const { t } = useI18n()
 const asking = ref(false)
-const NEWS_MS = 12 * 3600e3
-/** Short interruptions don't raise the question. */
-const ASKED_MS = 5 * 60e3
+const SHOW_RECOVERY_MS = 12 * 3600e3
+/** The page suggests declaring a site lost only after this much silence. */
+const SUGGEST_AFTER_MS = 5 * 60e3
 const lost = computed(() => record.lost.get(props.site.site))
-const open = computed(() => !!lost.value && !lost.value.heard)
-const back = computed(() => (lost.value?.heard && now.value - lost.value.heard < NEWS_MS ? lost.value : undefined))
-const asked = computed(() => props.site.state === 'cut_off' && (props.details || (!!props.site.heard && now.value - props.site.heard > ASKED_MS)))
-const may = computed(() => session.has('talk_anywhere'))
+const stillLost = computed(() => !!lost.value && !lost.value.heard)
+const recovered = computed(() => (lost.value?.heard && now.value - lost.value.heard < SHOW_RECOVERY_MS ? lost.value : undefined))
+const suggestLost = computed(() => props.site.state === 'cut_off'
+  && (props.details || (!!props.site.heard && now.value - props.site.heard > SUGGEST_AFTER_MS)))
+const mayDeclare = computed(() => session.has('talk_anywhere'))
 const tried = computed(() => (lost.value?.tried ?? []).map((m) => t(`lost.means.${m}`)).join('、'))
 </script>
 
 <template>
-  <p v-if="open || back || asked" class="lostline row" :data-testid="`lost-${site.site}`" :data-lost="open">
-    <span v-if="open && lost" class="grow">
+  <p v-if="stillLost || recovered || suggestLost" class="lostline row" :data-testid="`lost-${site.site}`" :data-lost="stillLost">
+    <span v-if="stillLost && lost" class="grow">
       <b class="bad">{{ $t('lost.by', { by: record.personOf(lost.by), at: stamp(lost.at) }) }}</b> {{ $t('lost.none_answered', { means: tried }) }}<template
         v-if="lost.note"
       >；{{ lost.note }}</template>
     </span>
-    <span v-else-if="back" class="grow" :class="{ good: !back.ended_by }">
-      {{ $t(back.ended_by ? 'lost.taken_back' : 'lost.back', {
-        by: record.personOf(back.ended_by), at: stamp(back.heard ?? 0), t: span((back.heard ?? 0) - back.at),
+    <span v-else-if="recovered" class="grow" :class="{ good: !recovered.ended_by }">
+      {{ $t(recovered.ended_by ? 'lost.taken_back' : 'lost.back', {
+        by: record.personOf(recovered.ended_by), at: stamp(recovered.heard ?? 0), t: span((recovered.heard ?? 0) - recovered.at),
       }) }}
     </span>
     <span v-else class="grow dim">{{ $t('lost.not_yet') }}</span>
-    <template v-if="may">
-      <button v-if="open" class="small" :data-testid="`lost-${site.site}-end`" @click="attempt(() => del(`/sites/${site.site}/lost`))">
+    <template v-if="mayDeclare">
+      <button v-if="stillLost" class="small" :data-testid="`lost-${site.site}-end`" @click="attempt(() => del(`/sites/${site.site}/lost`))">
         {{ $t('lost.end') }}
       </button>
       <button v-else-if="site.state === 'cut_off'" class="small" :data-testid="`lost-${site.site}-begin`" @click="asking = true">{{ $t('lost.begin') }}</button>

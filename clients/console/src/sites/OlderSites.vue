@@ -5,7 +5,7 @@ import type { Unshowable } from './older'
 import { isBelow, mayNotShow } from './older'
 import { useSites } from './store'
 
-/** Says before sending which sites may not show it. Without `to`, all sites below this one are meant. */
+/** Warns, before sending, of sites whose older release may not display `what`. Without `to`: all sites below ours. */
 const props = defineProps<{ what: Unshowable; to?: number[] }>()
 const sites = useSites()
 const session = useSession()

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useSession } from '../session/store'
 import type { SiteState } from '../wire/types'
 
-/** Names the incarnations between which an administrator must decide, and what a copy has taken. */
+/** Warns of a site's competing incarnations, and of missing items that a restored copy of ours may have received. */
 const props = defineProps<{ site: SiteState }>()
 const session = useSession()
 const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.incarnation} (${r.address})` : r.incarnation)).join('、'))

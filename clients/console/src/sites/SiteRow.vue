@@ -11,27 +11,27 @@ import { unshownOf } from './older'
 import RivalLine from './RivalLine.vue'
 import { useSites } from './store'
 
-/** The cluster version since which a site tells its release. */
-const TELLS_RELEASE = 10
+/** Sites report their release from this cluster version on. */
+const RELEASE_SINCE_VERSION = 10
 
 const props = defineProps<{ site: SiteState; depth: number; open: boolean }>()
 const emit = defineEmits<{ toggle: [] }>()
 const { t, te } = useI18n()
 const sites = useSites()
 const s = computed(() => props.site)
-const how = computed(() => level(s.value))
+const severity = computed(() => level(s.value))
 const bearer = (l: SiteLink) => (te(`sites.bearer.${l.bearer}`) ? t(`sites.bearer.${l.bearer}`) : l.bearer)
 const up = computed(() => s.value.links.filter((l) => bearing(l) === 'up'))
 const via = computed(() => (s.value.via ?? []).map((v) => sites.nameOf(v)).join('、'))
-const waits = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
+const backlog = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
 const unshown = computed(() => unshownOf(s.value).map(([kind, n]) => t(`lineage.${kind}`, { n })).join('、'))
 const release = computed(() => {
   const n = s.value.cluster_version ?? 0
-  if (n >= TELLS_RELEASE) return t('lineage.release', { release: s.value.release ?? '', n })
+  if (n >= RELEASE_SINCE_VERSION) return t('lineage.release', { release: s.value.release ?? '', n })
   return s.value.shows_warnings ? t('lineage.earlier', { n }) : t('lineage.unknown')
 })
 /** The queue of a bearer in short: the amount, and the time until it is empty. */
-function load(l: SiteLink): string {
+function queueSummary(l: SiteLink): string {
   const q = queued(l)
   if (!q.length) return bearing(l) === 'up' ? t('sites.idle') : ''
   return t('sites.load', {
@@ -45,7 +45,7 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
 </script>
 
 <template>
-  <article class="siterow" :class="how" :data-testid="`site-${s.site}`" :data-state="s.state">
+  <article class="siterow" :class="severity" :data-testid="`site-${s.site}`" :data-state="s.state">
     <div class="wires">
       <div v-for="l in s.links" :key="l.node + l.bearer + l.remote" class="wire" :class="bearing(l)" :data-bearer="l.bearer" :data-bearing="bearing(l)">
         <span class="line" aria-hidden="true"></span>
@@ -60,7 +60,7 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
           <template v-if="l.one_way">{{ $t('sites.one_way') }}</template>
           <b v-if="l.trouble" class="bad"> · {{ $t(te(`sites.trouble.${l.trouble}`) ? `sites.trouble.${l.trouble}` : 'sites.trouble.unwritable') }}</b>
           <template v-if="l.clear">{{ $t('sites.clear') }}</template>
-          <template v-if="load(l)"> · {{ load(l) }}</template>
+          <template v-if="queueSummary(l)"> · {{ queueSummary(l) }}</template>
         </small>
       </div>
       <div v-if="s.state === 'forwarded'" class="wire up">
@@ -75,8 +75,8 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
       <span class="head">
         <span v-if="depth" class="dim" aria-hidden="true">└</span>
         <b class="big ellipsis">{{ s.name }}</b> <small class="dim">{{ s.site }}<template v-if="s.code"> · {{ s.code }}</template></small>
-        <b class="state" :class="how">
-          {{ marks[how] }} {{ isLost(s)
+        <b class="state" :class="severity">
+          {{ marks[severity] }} {{ isLost(s)
             ? $t('lost.state')
             : $t(`sites.state.${s.state}`) }}<template v-if="s.state === 'cut_off' && s.heard">&nbsp;{{ span(now - s.heard) }}</template>
         </b>
@@ -88,7 +88,7 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
         <span v-if="s.state === 'expelled'" class="dim">{{ $t('sites.expelled', { at: stamp(s.expelled ?? 0) }) }}</span>
         <template v-else-if="s.waiting">
           <b :class="urgent(s) ? 'warn' : ''">{{ $t('sites.waiting', { n: s.waiting, size: octets(s.octets) }) }}</b>
-          <span v-for="q in waits" :key="q.i" class="chip" :class="{ bad: q.i < 2 }">{{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}</span>
+          <span v-for="q in backlog" :key="q.i" class="chip" :class="{ bad: q.i < 2 }">{{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}</span>
         </template>
         <span v-else-if="!s.acked" class="dim">{{ $t('sites.idle') }}</span>
         <span v-else-if="!unshown && !s.missing" class="good">✓ {{ $t('sites.settled') }}</span></span>

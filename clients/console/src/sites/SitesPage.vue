@@ -12,18 +12,18 @@ import { useSites } from './store'
 const sites = useSites()
 const session = useSession()
 const open = ref<number>()
-const leaves = computed(() => tree(sites.list))
-const all = computed(() => verdict(sites.list))
+const rows = computed(() => tree(sites.list))
+const overall = computed(() => verdict(sites.list))
 onUnmounted(sites.follow())
 </script>
 
 <template>
   <div class="page" data-testid="sites-page">
     <VerdictBar
-      :id="all.id" :level="all.level" :title="$t('sites.title')" :mark="marks[all.level]" :failed="sites.failed && $t('sites.failed')"
-      :text="sites.loaded ? $t(`sites.verdict.${all.id}`, { n: all.n, all: all.all }) : ''"
+      :id="overall.id" :level="overall.level" :title="$t('sites.title')" :mark="marks[overall.level]" :failed="sites.failed && $t('sites.failed')"
+      :text="sites.loaded ? $t(`sites.verdict.${overall.id}`, { n: overall.n, all: overall.all }) : ''"
     />
-    <div v-if="leaves.length" class="scroll grow col"><GapList /><EditList />
+    <div v-if="rows.length" class="scroll grow col"><GapList /><EditList />
       <div class="panel net">
         <div class="own">
           <div class="box">
@@ -35,7 +35,7 @@ onUnmounted(sites.follow())
         </div>
         <div class="rows">
           <SiteRow
-            v-for="l in leaves" :key="l.site.site" :site="l.site" :depth="l.depth" :open="open === l.site.site"
+            v-for="l in rows" :key="l.site.site" :site="l.site" :depth="l.depth" :open="open === l.site.site"
             @toggle="open = open === l.site.site ? undefined : l.site.site"
           />
         </div>

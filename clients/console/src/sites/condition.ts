@@ -39,13 +39,13 @@ export function queued(l: SiteLink): { precedence: number; count: number; octets
 
 /** The overall state of the sites: the most important fact first. */
 export function verdict(list: SiteState[]): { id: 'none' | 'all_well' | 'some_cut' | 'some_urgent' | 'some_lost'; level: Level; n: number; all: number } {
-  const live = list.filter((s) => s.state !== 'expelled')
-  const cut = live.filter((s) => s.state === 'cut_off' || s.stalled)
-  const out = { n: cut.length, all: live.length }
-  if (!live.length) return { id: 'none', level: 'dim', ...out }
+  const enrolled = list.filter((s) => s.state !== 'expelled')
+  const cut = enrolled.filter((s) => s.state === 'cut_off' || s.stalled)
+  const out = { n: cut.length, all: enrolled.length }
+  if (!enrolled.length) return { id: 'none', level: 'dim', ...out }
   if (!cut.length) return { id: 'all_well', level: 'good', ...out }
   const lost = cut.filter(isLost)
-  if (lost.length) return { id: 'some_lost', level: 'bad', n: lost.length, all: live.length }
+  if (lost.length) return { id: 'some_lost', level: 'bad', n: lost.length, all: enrolled.length }
   return cut.some(urgent) ? { id: 'some_urgent', level: 'bad', ...out } : { id: 'some_cut', level: 'warn', ...out }
 }
 
@@ -56,12 +56,12 @@ function stem(code: string): string {
   return code.endsWith('0000') ? code.slice(0, 2) : code.endsWith('00') ? code.slice(0, 4) : code
 }
 /** The parent site: the named one, else the nearest whose division contains this one. */
-function above(s: SiteState, list: SiteState[]): number | undefined {
+function parentOf(s: SiteState, list: SiteState[]): number | undefined {
   if (s.parent) return s.parent
   if (!s.code) return undefined
   const mine = stem(s.code)
-  const over = list.filter((x) => x.code && x.state !== 'expelled' && stem(x.code).length < mine.length && mine.startsWith(stem(x.code)))
-  return over.sort((a, b) => stem(b.code!).length - stem(a.code!).length || a.site - b.site)[0]?.site
+  const ancestors = list.filter((x) => x.code && x.state !== 'expelled' && stem(x.code).length < mine.length && mine.startsWith(stem(x.code)))
+  return ancestors.sort((a, b) => stem(b.code!).length - stem(a.code!).length || a.site - b.site)[0]?.site
 }
 
 /** A site, and its depth in the tree. */
@@ -71,7 +71,7 @@ export interface Leaf { site: SiteState; depth: number }
 export function tree(list: SiteState[]): Leaf[] {
   const rank = (s: SiteState) => (s.state === 'expelled' ? '2' : s.code ? '0' + s.code : '1')
   const order = (a: SiteState, b: SiteState) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : a.site - b.site)
-  const parents = new Map(list.map((s) => [s.site, above(s, list)]))
+  const parents = new Map(list.map((s) => [s.site, parentOf(s, list)]))
   const known = new Map(list.map((s) => [s.site, s]))
   const out: Leaf[] = []
   const done = new Set<number>()

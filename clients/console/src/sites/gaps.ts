@@ -10,15 +10,18 @@ import { useSites } from './store'
 /** Whether a carriage stands for a site to which nothing is sent. Lists have such entries, but events don't. */
 export const notEnrolled = (c: { state: string }): boolean => c.state === 'not_enrolled'
 
-/** Other sites' answers make no events. They are asked for again at this interval while a gap is known. */
-const AGAIN_MS = 15000
-const GATHER_MS = 1000
+/** Other sites' replies cause no events, so the gaps are polled while there are any. */
+const POLL_MS = 15000
+const DEBOUNCE_MS = 1000
 
-/** The gaps in shared groups: this site's own, and in its own groups those between the other sites. */
+/**
+ * A gap means that a site's messages don't reach another site of a shared group. This store has our own gaps and,
+ * for groups that we own, those between other sites.
+ */
 export const useGaps = defineStore('gaps', () => {
   const [record, session, sites] = [useRecord(), useSession(), useSites()]
   const all = shallowRef<SharingGap[]>([])
-  const named = shallowRef(new Map<number, string>())
+  const siteNames = shallowRef(new Map<number, string>())
   const own = computed(() => new Map(all.value.filter((g) => g.from === session.site?.number).map((g) => [g.group, g.not_reached ?? []])))
   let timer: ReturnType<typeof setTimeout> | undefined
 
@@ -28,14 +31,14 @@ export const useGaps = defineStore('gaps', () => {
     try {
       const answer = await get<Edits>('/groups/edits')
       all.value = answer.gaps ?? []
-      named.value = new Map(answer.sites?.map((s) => [s.site, s.name]))
-      if (all.value.length) loadIn(AGAIN_MS)
-    } catch { loadIn(AGAIN_MS) }
+      siteNames.value = new Map(answer.sites?.map((s) => [s.site, s.name]))
+      if (all.value.length) loadIn(POLL_MS)
+    } catch { loadIn(POLL_MS) }
   }
-  record.watch((ev) => { if (ev.type === 'group' || ev.type === 'peer') loadIn(GATHER_MS) })
+  record.watch((ev) => { if (ev.type === 'group' || ev.type === 'peer') loadIn(DEBOUNCE_MS) })
   watch(() => record.loaded, load, { immediate: true })
 
-  const nameOf = (site: number): string => named.value.get(site) || sites.names.get(site) || reachWords.value.site(site)
+  const nameOf = (site: number): string => siteNames.value.get(site) || sites.names.get(site) || reachWords.value.site(site)
   const namesOf = (list: number[]): string => list.map(nameOf).join('、')
   return { all, own, load, nameOf, namesOf }
 })

@@ -1,5 +1,6 @@
 import type { SiteState } from '../wire/types'
 
+/** The kinds of content that a site with an older release may accept but not display. */
 export type Unshowable = 'message' | 'warning' | 'report'
 
 /** The enrolled sites that aren't known to show this kind of thing. */

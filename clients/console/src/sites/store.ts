@@ -11,16 +11,16 @@ import { get } from '../wire/http'
 import type { CarriageInfo, ID, List, SiteState } from '../wire/types'
 
 /** How often visible data is refreshed. */
-const EVERY_MS = 5000
+const POLL_MS = 5000
 /** The number of messages on their way that are refreshed at a time. */
-const MOST = 12
+const MAX_POLLED_MESSAGES = 12
 
 /** The other sites, and the routes of messages to them. */
 export const useSites = defineStore('sites', () => {
   const record = useRecord()
-  const said = ref<SiteState[]>([])
+  const fetched = ref<SiteState[]>([])
   /** Sites declared lost arrive as events, before the next refresh of the list. */
-  const list = computed(() => said.value.map((s) => { const lost = record.lost.get(s.site); return lost ? { ...s, lost } : s }))
+  const list = computed(() => fetched.value.map((s) => { const lost = record.lost.get(s.site); return lost ? { ...s, lost } : s }))
   const failed = ref(false)
   const loaded = ref(false)
   const names = reactive(new Map<number, string>())
@@ -32,8 +32,8 @@ export const useSites = defineStore('sites', () => {
   async function load(): Promise<void> {
     if (!useSession().has('see_status')) return
     try {
-      said.value = (await get<List<SiteState>>('/sites')).items ?? []
-      for (const s of said.value) names.set(s.site, s.name)
+      fetched.value = (await get<List<SiteState>>('/sites')).items ?? []
+      for (const s of fetched.value) names.set(s.site, s.name)
       failed.value = false
       loaded.value = true
     } catch { failed.value = true }
@@ -50,11 +50,11 @@ export const useSites = defineStore('sites', () => {
   function tick(): void {
     if (document.visibilityState === 'hidden') return
     if (watchers) void load()
-    for (const m of [...watched.keys()].slice(-MOST)) void loadWays(m)
+    for (const m of [...watched.keys()].slice(-MAX_POLLED_MESSAGES)) void loadWays(m)
   }
-  function run(): void {
+  function updateTimer(): void {
     const need = watchers > 0 || watched.size > 0
-    if (need && !timer) timer = setInterval(tick, EVERY_MS)
+    if (need && !timer) timer = setInterval(tick, POLL_MS)
     else if (!need && timer) { clearInterval(timer); timer = undefined }
   }
   record.watch((ev) => {
@@ -72,23 +72,23 @@ export const useSites = defineStore('sites', () => {
   function follow(): () => void {
     watchers++
     void load()
-    run()
-    return () => { watchers--; run() }
+    updateTimer()
+    return () => { watchers--; updateTimer() }
   }
   /** Keeps the route of one message fresh until the returned function is called. */
   function followMessage(message: ID): () => void {
     watched.set(message, (watched.get(message) ?? 0) + 1)
     void loadWays(message)
-    run()
+    updateTimer()
     return () => {
       const n = (watched.get(message) ?? 1) - 1
       if (n > 0) watched.set(message, n)
       else { watched.delete(message); ways.delete(message) }
-      run()
+      updateTimer()
     }
   }
   const nameOf = computed(() => (site: number) => names.get(site) ?? `#${site}`)
-  function clear(): void { said.value = []; names.clear(); ways.clear(); loaded.value = false }
+  function clear(): void { fetched.value = []; names.clear(); ways.clear(); loaded.value = false }
 
   return { list, failed, loaded, names, ways, load, follow, followMessage, loadWays, nameOf, clear }
 })

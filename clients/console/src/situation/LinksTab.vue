@@ -23,13 +23,13 @@ onMounted(load)
 const ended = (l: SituationLink) => !!l.revoked || (!!l.expires && l.expires <= now.value)
 const state = (l: SituationLink) =>
   (l.revoked ? t('situation.revoked', { by: record.personOf(l.revoked_by), at: stamp(l.revoked) }) : t(ended(l) ? 'situation.expired' : 'situation.valid'))
-const field = computed(() => (until.value ? fromField(until.value) : undefined))
+const expiresAt = computed(() => (until.value ? fromField(until.value) : undefined))
 
 async function create() {
   busy.value = true
   await attempt(async () => {
     const made = await post<SituationLinkReply>('/situation/links', {
-      name: name.value.trim(), ...(field.value ? { expires: field.value } : {}),
+      name: name.value.trim(), ...(expiresAt.value ? { expires: expiresAt.value } : {}),
     })
     fresh.value = { name: made.link.name, url: `${location.origin}/situation.html#${made.secret}` }
     name.value = until.value = ''

@@ -5,16 +5,16 @@ import { nodes } from '../wire/nodes'
 import { now, setServerTime } from '../ui/time'
 import type { Situation } from '../wire/types'
 
-const EVERY_MS = 2000
+const POLL_MS = 2000
 /** A node that hasn't answered by then is left for the next one. */
 const TIMEOUT_MS = 4000
 /** How long a screen without a valid link waits before it tries again. */
-const DARK_MS = 5000
+const INVALID_LINK_RETRY_MS = 5000
 /** The minimum time between reloads, which bring a new version or return to the page's own node. */
-const RENEW_MS = 10 * 60000
+const MIN_RELOAD_MS = 10 * 60000
 /** Smaller differences of the clock aren't corrected: network delays vary, and the seconds would jump. */
 const SKEW_MS = 2000
-const KEPT = 'guantong.situation'
+const STORAGE_KEY = 'guantong.situation'
 
 /**
  * The link's secret. It is removed from the address, where everybody in the room could read it, and kept in
@@ -23,8 +23,8 @@ const KEPT = 'guantong.situation'
 export function secretOf(address: Location, store: Pick<Storage, 'getItem' | 'setItem'>): string {
   const given = address.hash.slice(1)
   try {
-    if (!given) return store.getItem(KEPT) ?? ''
-    store.setItem(KEPT, given)
+    if (!given) return store.getItem(STORAGE_KEY) ?? ''
+    store.setItem(STORAGE_KEY, given)
     history.replaceState(null, '', address.pathname)
   } catch { /* without storage the address has to keep the secret */ }
   return given
@@ -39,12 +39,14 @@ export function follow(secret: string, reload: () => void = () => location.reloa
   const dark = ref('')
   /** The page's version, and the nodes that its content policy allows. */
   let loaded = ''
-  let renewed = performance.now()
+  let reloadTriedAt = performance.now()
+  /** -1 once stopped. */
   let timer = 0
   nodes.token = secret
 
-  async function ask(): Promise<number> {
-    const asked = nodes.at
+  /** Fetches the situation once, and returns the delay until the next poll. */
+  async function poll(): Promise<number> {
+    const polledNode = nodes.at
     try {
       const s = await (await send('GET', '/situation', undefined, {}, TIMEOUT_MS)).json() as Situation
       if (Math.abs(s.time - now.value) > SKEW_MS) setServerTime(s.time)
@@ -54,25 +56,28 @@ export function follow(secret: string, reload: () => void = () => location.reloa
       dark.value = ''
       const current = [s.version, ...s.nodes.map((n) => n.url).sort()].join(' ')
       loaded ||= current
-      await renew(current !== loaded)
+      await reloadIfNeeded(current !== loaded)
     } catch (err) {
       const reason = err instanceof WireError ? err.reason : ''
-      if (reason === 'behind') nodes.leave(asked)
-      if (!reason.startsWith('link_')) return EVERY_MS
+      if (reason === 'behind') nodes.leave(polledNode)
+      if (!reason.startsWith('link_')) return POLL_MS
       dark.value = reason
       news.value = undefined
-      return DARK_MS
+      return INVALID_LINK_RETRY_MS
     }
-    return EVERY_MS
+    return POLL_MS
   }
-  /** Reloads the page if that helps, but only if its own node answers. */
-  async function renew(newer: boolean): Promise<void> {
-    if ((!newer && !nodes.away) || performance.now() - renewed < RENEW_MS) return
-    renewed = performance.now()
-    const there = await fetch(location.pathname, { cache: 'no-store', signal: deadline(TIMEOUT_MS) }).then((r) => r.ok, () => false)
-    if (there) reload()
+  /** Reloads the page if it is outdated or uses another node, but only if its own node answers. */
+  async function reloadIfNeeded(newer: boolean): Promise<void> {
+    if ((!newer && !nodes.away) || performance.now() - reloadTriedAt < MIN_RELOAD_MS) return
+    reloadTriedAt = performance.now()
+    const reachable = await fetch(location.pathname, { cache: 'no-store', signal: deadline(TIMEOUT_MS) }).then((r) => r.ok, () => false)
+    if (reachable) reload()
   }
-  const loop = async () => { const wait = await ask(); if (timer >= 0) timer = window.setTimeout(() => void loop(), wait) }
+  const loop = async () => {
+    const wait = await poll()
+    if (timer >= 0) timer = window.setTimeout(() => void loop(), wait)
+  }
   if (secret) void loop()
   else dark.value = 'link_missing'
   return { news, heard, dark, stop: () => { clearTimeout(timer); timer = -1 } }

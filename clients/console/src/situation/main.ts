@@ -7,10 +7,10 @@ import { stayAwake } from './awake'
 import SituationScreen from './SituationScreen.vue'
 import './screen.css'
 
-const set = remembered('guantong.settings', { locale: 'zh-CN', theme: 'dark' })
-i18n.global.locale.value = set.locale === 'en' ? 'en' : 'zh-CN'
+const settings = remembered('guantong.settings', { locale: 'zh-CN', theme: 'dark' })
+i18n.global.locale.value = settings.locale === 'en' ? 'en' : 'zh-CN'
 document.documentElement.lang = i18n.global.locale.value
-document.documentElement.dataset.theme = set.theme === 'light' ? 'light' : 'dark'
+document.documentElement.dataset.theme = settings.theme === 'light' ? 'light' : 'dark'
 stayAwake()
 keepPage()
 createApp(SituationScreen).use(i18n).mount('#app')

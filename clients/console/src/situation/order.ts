@@ -18,15 +18,16 @@ const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
 
 /** Most serious first: items that nobody handles, then the others, and then those of an exercise. */
 export function rank(x: SituationItem): number {
-  const by: Record<string, number> = {
+  // A key is "kind state" or just "kind". Ranks are compared only within one part of the screen.
+  const ranks: Record<string, number> = {
     'alert raised': 0, text: 0.5,
     'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
     report: 1, step: 1.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3, link: 4, gateway: 5, trouble: 6, person: 7,
   }
-  return (by[`${x.kind} ${x.state}`] ?? by[x.kind] ?? 9) + (x.exercise ? 10 : 0)
+  return (ranks[`${x.kind} ${x.state}`] ?? ranks[x.kind] ?? 9) + (x.exercise ? 10 : 0)
 }
 
-/** So many unread texts stand before open orders, calls and warnings. A flood of texts must not push those off. */
+/** Only this many unread texts rank above open orders, calls and warnings, so that a flood can't hide those. */
 const FIRST_TEXTS = 2
 const LATER_TEXT_RANK = 4.7
 

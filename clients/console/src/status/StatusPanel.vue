@@ -12,7 +12,7 @@ defineEmits<{ close: [] }>()
 const status = useStatus()
 const link = useLink()
 const s = computed(() => status.status)
-/** By the configured reserve rather than a percentage: 5 % of a large disk last long. */
+/** Judged by the configured reserve, not a percentage: 5 % of a large disk is still plenty. */
 const low = computed(() => diskLow(s.value))
 </script>
 

@@ -8,25 +8,25 @@ import type { PhoneInvitation } from '../../wire/types'
 import FirstVisit from './FirstVisit.vue'
 import QrCode from './QrCode.vue'
 
-/** What a phone scans, large enough for a wall, and what people need to know. */
+/** A printable invitation: a QR code large enough to hang on a wall, with instructions. */
 const props = defineProps<{ invitation: PhoneInvitation }>()
 const emit = defineEmits<{ back: [] }>()
 const record = useRecord()
 const session = useSession()
-const chosen = ref(0)
-const link = computed(() => props.invitation.links?.[chosen.value] ?? '')
+const linkIndex = ref(0)
+const link = computed(() => props.invitation.links?.[linkIndex.value] ?? '')
 const address = (url: string) => url.replace(/^https:\/\//, '').replace(/\/m#.*/, '')
-const whom = computed(() => (props.invitation.user ? record.personOf(props.invitation.user) : props.invitation.team))
+const invitee = computed(() => (props.invitation.user ? record.personOf(props.invitation.user) : props.invitation.team))
 const print = () => window.print()
 </script>
 
 <template>
   <div class="sheet">
     <FirstVisit v-if="link && invitation.trust" :trust="invitation.trust" :link="link" />
-    <QrCode v-if="link" :text="link" :label="$t('invite.code_of', { whom })" />
+    <QrCode v-if="link" :text="link" :label="$t('invite.code_of', { whom: invitee })" />
     <p v-else class="empty over">{{ $t(invitation.used >= invitation.uses ? 'invite.used_up' : 'invite.over') }}</p>
     <div class="col">
-      <h2>{{ session.site?.name }}</h2><h1>{{ whom }}</h1>
+      <h2>{{ session.site?.name }}</h2><h1>{{ invitee }}</h1>
       <p v-if="invitation.local" class="bad" role="alert" data-testid="invite-local"><Icon name="warn" /> {{ $t('invite.local') }}</p>
       <ol>
         <li>{{ $t('invite.step.net') }}</li><li>{{ $t('invite.step.scan') }}</li>
@@ -35,7 +35,7 @@ const print = () => window.print()
       <p v-if="link">{{ $t('invite.type') }} <code data-testid="invite-link">{{ link }}</code></p>
       <p data-testid="invite-used">{{ $t('invite.used', { n: invitation.used, of: invitation.uses, end: stamp(invitation.ends) }) }}</p>
       <label v-if="(invitation.links?.length ?? 0) > 1" class="field noprint"><span>{{ $t('invite.address') }}</span>
-        <select v-model="chosen"><option v-for="(l, i) in invitation.links" :key="l" :value="i">{{ address(l) }}</option></select></label>
+        <select v-model="linkIndex"><option v-for="(l, i) in invitation.links" :key="l" :value="i">{{ address(l) }}</option></select></label>
       <div class="row noprint">
         <button class="primary" data-testid="invite-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
         <button @click="emit('back')">{{ $t('invite.another') }}</button>

@@ -16,25 +16,25 @@ const emit = defineEmits<{ close: [] }>()
 const record = useRecord()
 const session = useSession()
 const store = useInvitations()
-const person = ref(!!props.user || !session.has('patch'))
+const forOnePerson = ref(!!props.user || !session.has('patch'))
 const user = ref(props.user ?? '')
 const groups = ref<Num[]>(props.groups ?? [])
 const team = ref('')
 const uses = ref(20)
-const hours = ref(24)
-const days = ref(person.value ? 0 : 7)
+const validHours = ref(24)
+const enrolmentDays = ref(forOnePerson.value ? 0 : 7)
 const shown = ref<ID>()
 const sheet = computed(() => store.invitations.find((i) => i.id === shown.value))
 const users = computed(() => [...record.users.values()].filter((u) => !u.disabled)
   .sort((a, b) => record.personOf(a.name).localeCompare(record.personOf(b.name), 'zh')))
-const ready = computed(() => (person.value ? !!user.value : groups.value.length > 0))
-let leave = () => {}
-onMounted(() => { leave = store.follow() })
-onUnmounted(() => leave())
+const ready = computed(() => (forOnePerson.value ? !!user.value : groups.value.length > 0))
+let unfollow = () => {}
+onMounted(() => { unfollow = store.follow() })
+onUnmounted(() => unfollow())
 
 const create = () => attempt(async () => {
-  const whom = person.value ? { user: user.value } : { groups: groups.value, team: team.value.trim(), uses: uses.value }
-  shown.value = (await store.invite({ ...whom, minutes: hours.value * 60, days: days.value })).id
+  const invitee = forOnePerson.value ? { user: user.value } : { groups: groups.value, team: team.value.trim(), uses: uses.value }
+  shown.value = (await store.invite({ ...invitee, minutes: validHours.value * 60, days: enrolmentDays.value })).id
 })
 </script>
 
@@ -43,10 +43,10 @@ const create = () => attempt(async () => {
     <InvitationSheet v-if="sheet" :invitation="sheet" @back="shown = undefined" />
     <form v-else id="invite" class="form noprint" @submit.prevent="create">
       <div v-if="session.has('patch') && session.has('admin_users')" class="row" role="radiogroup" :aria-label="$t('invite.whom')">
-        <label class="inline"><input v-model="person" type="radio" :value="false" data-testid="invite-team" />{{ $t('invite.team') }}</label>
-        <label class="inline"><input v-model="person" type="radio" :value="true" data-testid="invite-person" />{{ $t('invite.person') }}</label>
+        <label class="inline"><input v-model="forOnePerson" type="radio" :value="false" data-testid="invite-team" />{{ $t('invite.team') }}</label>
+        <label class="inline"><input v-model="forOnePerson" type="radio" :value="true" data-testid="invite-person" />{{ $t('invite.person') }}</label>
       </div>
-      <label v-if="person" class="field"><span>{{ $t('invite.user') }}</span>
+      <label v-if="forOnePerson" class="field"><span>{{ $t('invite.user') }}</span>
         <select v-model="user" required data-testid="invite-user">
           <option v-for="u in users" :key="u.name" :value="u.name">{{ record.personOf(u.name) }}（{{ u.name }}）</option>
         </select></label>
@@ -63,16 +63,16 @@ const create = () => attempt(async () => {
         </div>
       </template>
       <div class="row">
-        <label class="field"><span>{{ $t('invite.valid') }}</span><select v-model="hours">
+        <label class="field"><span>{{ $t('invite.valid') }}</span><select v-model="validHours">
           <option v-for="h in [1, 24, 72, 168]" :key="h" :value="h">{{ $t(`invite.hours.h${h}`) }}</option>
         </select></label>
-        <label class="field"><span>{{ $t('invite.lasts') }}</span><select v-model="days">
+        <label class="field"><span>{{ $t('invite.lasts') }}</span><select v-model="enrolmentDays">
           <option v-for="d in [1, 7, 30, 0]" :key="d" :value="d">{{ $t(`invite.days.d${d}`) }}</option>
         </select></label>
         <span class="grow"></span>
         <button class="primary" :disabled="!ready" data-testid="invite-create">{{ $t('invite.create') }}</button>
       </div>
-      <p class="dim">{{ $t(person ? 'invite.person_hint' : 'invite.team_hint') }}</p>
+      <p class="dim">{{ $t(forOnePerson ? 'invite.person_hint' : 'invite.team_hint') }}</p>
     </form>
     <EnrolledPhones class="noprint" @show="shown = $event" />
   </Modal>

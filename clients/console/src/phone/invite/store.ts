@@ -7,15 +7,15 @@ import { now } from '../../ui/time'
 import { all, del, post } from '../../wire/http'
 import type { EnrolledPhone, PhoneInvitation, PhoneInvitationRequest } from '../../wire/types'
 
-/** Several phones of a team enrol within a moment. */
-const GATHER_MS = 300
+/** A team's phones often enrol together, so their events share one reload. */
+const DEBOUNCE_MS = 300
 
 /** Invitations of phones, and who has enrolled. They are read while a dialog shows them. */
 export const useInvitations = defineStore('invitations', () => {
   const session = useSession()
   const invitations = ref<PhoneInvitation[]>([])
   const phones = ref<EnrolledPhone[]>([])
-  const watching = ref(0)
+  const followers = ref(0)
   const mayInvite = computed(() => session.has('patch') || session.has('admin_users'))
   const open = computed(() => invitations.value.filter((i) => !i.revoked && i.ends > now.value && i.used < i.uses))
   const enrolled = computed(() => phones.value.filter((p) => !p.revoked && (!p.ends || p.ends > now.value)))
@@ -27,20 +27,20 @@ export const useInvitations = defineStore('invitations', () => {
   }
   let timer: ReturnType<typeof setTimeout> | undefined
   useRecord().watch((ev) => {
-    if (!watching.value || !['phone', 'phone_invitation'].includes(ev.type)) return
+    if (!followers.value || !['phone', 'phone_invitation'].includes(ev.type)) return
     clearTimeout(timer)
-    timer = setTimeout(() => void load().catch(() => undefined), GATHER_MS) // the next event tries again
+    timer = setTimeout(() => void load().catch(() => undefined), DEBOUNCE_MS) // the next event tries again
   })
-  /** Keeps both lists up to date until the result is called. */
+  /** Keeps both lists up to date until the returned function is called. */
   function follow(): () => void {
-    watching.value++
+    followers.value++
     void attempt(load)
-    return () => { watching.value-- }
+    return () => { followers.value-- }
   }
   async function invite(q: PhoneInvitationRequest): Promise<PhoneInvitation> {
-    const made = await post<PhoneInvitation>('/phones/invitations', q)
-    invitations.value = [made, ...invitations.value.filter((i) => i.id !== made.id)]
-    return made
+    const created = await post<PhoneInvitation>('/phones/invitations', q)
+    invitations.value = [created, ...invitations.value.filter((i) => i.id !== created.id)]
+    return created
   }
   async function withdraw(i: PhoneInvitation): Promise<void> { await del(`/phones/invitations/${i.id}`); await load() }
   async function revoke(p: EnrolledPhone): Promise<void> { await del(`/phones/${p.id}`); await load() }

@@ -10,41 +10,46 @@ import { budget, chunk, width } from '../width'
 import { shrink } from '../picture'
 import type { Item, Kept, Task } from './item'
 
-/** From this on a text says when it was written: a water level of an hour ago is no news. */
+/** A text delayed by more than this says when it was written, so that old readings aren't taken as current. */
 const LATE_MS = 2 * 60000
-/** An item that is younger counts as written now. */
+/** A younger item is sent without its age. */
 const FRESH_MS = 500
 
 type Part = (part: number) => void
 type Keep = (files: Kept[]) => Promise<void>
 
-/** Brings one thing to the server under its own ID, so that it is there once however often this is tried. */
-export async function carry(item: Item, files: Kept[], tell: Part, keep: Keep): Promise<'gone' | 'held'> {
+/**
+ * Sends one outbox item under its own ID, so that retries create no duplicates. Returns 'gone' if the site has
+ * accepted it, or 'held' if only one node has stored it so far.
+ */
+export async function carry(item: Item, files: Kept[], onProgress: Part, save: Keep): Promise<'gone' | 'held'> {
   const { task, id } = item
   const unit = useSession().unit
   switch (task.kind) {
-    case 'alert': return show(await sendAlert(task, id, item.at))
-    case 'recall': return show(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
-    case 'receipt': return how(await receipt(task, unit, id))
-    case 'notice': return how(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
-    case 'fix': return how(await put(`/units/${unit}/fix`, {
+    case 'alert': return storeAlert(await sendAlert(task, id, item.at))
+    case 'recall': return storeAlert(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
+    case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
+    case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
+    case 'fix': return outcomeOf(await put(`/units/${unit}/fix`, {
       unit, lat: task.lat, lon: task.lon, accuracy_m: task.accuracy_m, at: now.value - (Date.now() - task.at),
     }, id))
-    case 'report': return how(await postAged('/field-reports', {
+    case 'report': return outcomeOf(await postAged('/field-reports', {
       thread: task.thread, stage: task.stage, form: { ...task.form, learned: now.value - (Date.now() - item.at) },
     }, item))
-    case 'report_photo': return how(await post(`/field-reports/${task.report}/photos`, { photos: await bring(task, files, tell, keep) }, id))
+    case 'report_photo': return outcomeOf(await post(`/field-reports/${task.report}/photos`, {
+      photos: await uploadFiles(task, files, onProgress, save),
+    }, id))
     case 'message': {
-      const attachments = await bring(task, files, tell, keep)
+      const attachments = await uploadFiles(task, files, onProgress, save)
       const late = (item.started ?? item.at) - item.at > LATE_MS
       const text = late ? `${task.text}\n${words.value.write.late(clock(item.at).slice(0, 5))}`.trim() : task.text
       const message = { to: task.to, text, precedence: task.precedence, lifetime: 0, sign: false, attachments }
-      return how(await postAged('/messages', message, item))
+      return outcomeOf(await postAged('/messages', message, item))
     }
   }
 }
 
-/** Tells how long an item has waited, so that it stays real if an exercise has begun meanwhile. */
+/** Posts an item with its age, so that it isn't marked as part of an exercise that began while it waited. */
 async function postAged(path: string, body: object, { id, at }: Item): Promise<unknown> {
   const age = Date.now() - at
   if (age < FRESH_MS) return post(path, body, id)
@@ -54,45 +59,48 @@ async function postAged(path: string, body: object, { id, at }: Item): Promise<u
   }
 }
 
-const how = (reply: unknown): 'gone' | 'held' => ((reply as { held?: unknown } | undefined)?.held ? 'held' : 'gone')
+const outcomeOf = (reply: unknown): 'gone' | 'held' => ((reply as { held?: unknown } | undefined)?.held ? 'held' : 'gone')
 
-/** Shows an alert as the server's answer has it, since its event may come much later. */
-function show(a: Alert | undefined): 'gone' | 'held' {
+/** Puts the alert from the server's reply into the feed, since its event may come much later. */
+function storeAlert(a: Alert | undefined): 'gone' | 'held' {
   if (!a) return 'held'
   const { alerts } = useFeed()
   if (!alerts.has(a.id) || a.state === 'cleared') alerts.set(a.id, a)
   return 'gone'
 }
 
-/** Somebody who heard an order without being a member of its groups is no recipient of its message, but stands on its list. */
-async function receipt(task: Extract<Task, { kind: 'receipt' }>, unit: number, id: string): Promise<unknown> {
+/**
+ * Sends a receipt. A non-member who heard an order is on the order's list but isn't a recipient of its message,
+ * so the order is then confirmed directly.
+ */
+async function sendReceipt(task: Extract<Task, { kind: 'receipt' }>, unit: number, id: string): Promise<unknown> {
   try {
     if (task.message) return await post(`/messages/${task.message}/receipts`, { recipient: unit, state: task.state }, id)
   } catch (err) {
-    const outside = err instanceof WireError && ['no_recipient', 'message_unknown'].includes(err.reason)
-    if (!task.order || !outside) throw err
+    const notRecipient = err instanceof WireError && ['no_recipient', 'message_unknown'].includes(err.reason)
+    if (!task.order || !notRecipient) throw err
   }
   return post(`/orders/${task.order}/reached`, { unit })
 }
 
-/** Makes pictures small enough for the link, keeps them so, and uploads them: what was begun goes on where it stood. */
-async function bring(task: { fit: boolean }, files: Kept[], tell: Part, keep: Keep): Promise<Attachment[]> {
+/** Shrinks pictures to suit the link and uploads them. The shrunk files are saved, so that an upload can resume. */
+async function uploadFiles(task: { fit: boolean }, files: Kept[], onProgress: Part, save: Keep): Promise<Attachment[]> {
   if (task.fit) {
     files = await Promise.all(files.map((f) => shrink(f, budget(width.bps))))
     task.fit = false
-    await keep(files)
+    await save(files)
   }
-  const whole = files.reduce((n, f) => n + f.data.byteLength, 0) || 1
+  const totalBytes = files.reduce((n, f) => n + f.data.byteLength, 0) || 1
   const out: Attachment[] = []
-  let before = 0
+  let doneBytes = 0
   for (const f of files) {
     let [sent, at] = [0, performance.now()]
     out.push(await upload(new File([f.data], f.name, { type: f.type }), (p) => {
       if (!p.retrying && p.sent > sent) width.took(p.sent - sent, performance.now() - at)
       ;[sent, at] = [p.sent, performance.now()]
-      tell((before + p.sent) / whole)
+      onProgress((doneBytes + p.sent) / totalBytes)
     }, undefined, undefined, undefined, () => chunk(width.bps)))
-    before += f.data.byteLength
+    doneBytes += f.data.byteLength
   }
   return out
 }

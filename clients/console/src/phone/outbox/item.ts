@@ -4,22 +4,22 @@ import type { ID, Num, Precedence, ReceiptState, ReportForm, ReportStage } from 
 /** A file as the phone keeps it: as octets, since Safari loses blobs that it has stored. */
 export interface Kept { name: string; type: string; data: ArrayBuffer }
 
-/** What is to reach the server. */
+/** The content of an outbox item. */
 export type Task =
   | { kind: 'alert'; group?: Num; lat?: number; lon?: number }
-  /** An alert that was raised by mistake. */
+  /** Withdraws an alert that was raised by mistake. */
   | { kind: 'recall'; alert: ID }
-  /** order: the list on which somebody stands who isn't a recipient of the order's message. */
+  /** `order` is confirmed directly if the user isn't a recipient of the order's message. */
   | { kind: 'receipt'; message?: ID; order?: ID; state: ReceiptState }
   | { kind: 'notice'; notice: ID; state: OwnStep }
-  /** Without a recipient it goes to the duty room. fit: its pictures are made smaller for the link. */
+  /** Without a recipient it goes to the duty room. `fit`: shrink its pictures for the link. `later`: send it last. */
   | { kind: 'message'; to: Num[]; text: string; precedence: Precedence; files: number; fit: boolean; later?: boolean }
   /** thread: the same in all reports about one incident. */
   | { kind: 'report'; thread: ID; stage: ReportStage; form: ReportForm }
   | { kind: 'report_photo'; report: ID; files: 1; fit: boolean }
   | { kind: 'fix'; lat: number; lon: number; accuracy_m?: number; at: number }
 
-/** held: a node has it on its disk, and the site not yet. */
+/** held: one node has stored the item, but the site hasn't accepted it yet. */
 export type ItemState = 'waiting' | 'held' | 'refused'
 export interface Item { id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number }
 
@@ -33,7 +33,7 @@ export const laneOf = (i: Item): Lane => ('files' in i.task && i.task.files > 0 
 
 const precedences: Precedence[] = ['flash-override', 'flash', 'immediate', 'priority', 'routine']
 
-/** What goes first: the lowest. */
+/** The sending order: lower ranks go first. */
 export function rank({ task }: Item): number {
   switch (task.kind) {
     case 'alert': case 'recall': return 0
@@ -45,14 +45,15 @@ export function rank({ task }: Item): number {
   }
 }
 
-/** The next one of a lane; a phone that got another name sends nothing of before without being asked. */
+/** The next item to send in a lane. Only items of the user `by` count: an earlier user's need a manual retry. */
 export function next(items: Item[], lane: Lane, by: string, skipped?: Set<ID>): Item | undefined {
-  const early = ({ task }: Item) => task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held') // before its report
+  const awaitsReport = ({ task }: Item) =>
+    task.kind === 'report_photo' && items.some((r) => r.id === task.report && r.state !== 'held')
   return items
-    .filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !early(i) && !skipped?.has(i.id))
+    .filter((i) => i.state === 'waiting' && i.by === by && laneOf(i) === lane && !awaitsReport(i) && !skipped?.has(i.id))
     .sort((a, b) => rank(a) - rank(b) || a.at - b.at)[0]
 }
 
-/** Positions that a new one replaces: the server keeps the last only. */
+/** The queued fixes that a newer fix makes obsolete: the server keeps only the latest. */
 export const overtaken = (items: Item[], by: Item): Item[] =>
   (by.task.kind === 'fix' ? items.filter((i) => i.task.kind === 'fix' && i.id !== by.id && i.at <= by.at) : [])

@@ -14,37 +14,37 @@ import type { Shelf } from './shelf'
 import { memory, shelf, spilling } from './shelf'
 
 const lanes: Lane[] = ['quick', 'files']
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 
-/** failed: the link does not carry it now. */
+/** went: an item was dealt with. none: nothing is due. failed: sending failed, and is retried later. */
 type Step = 'went' | 'none' | 'failed'
 
-/** Positions, and word that a message or a warning was read: nobody waits for them. */
-const byItself = ({ task }: Item): boolean =>
+/** Fixes, and delivery or read receipts. The page sends these itself, and the user doesn't wait for them. */
+const isAutomatic = ({ task }: Item): boolean =>
   task.kind === 'fix' || (task.kind === 'receipt' && task.state !== 'signed') || (task.kind === 'notice' && task.state !== 'confirmed')
 
-/** Another page of this phone may send at the same time: one at a time does. */
-const alone = (lane: Lane, work: () => Promise<void>): Promise<void> =>
+/** Keeps two tabs of this phone from sending the same lane at once. */
+const withLaneLock = (lane: Lane, work: () => Promise<void>): Promise<void> =>
   typeof navigator !== 'undefined' && navigator.locks ? navigator.locks.request(`guantong.outbox.${lane}`, work) as Promise<void> : work()
 
-/** Everything that was written on this phone and that the server does not have yet. It is on the phone's disk before it is shown. */
+/** All that was written on this phone and that the server lacks. An item is stored on disk before it is shown. */
 export const useOutbox = defineStore('outbox', () => {
   const link = useLink()
   const session = useSession()
-  /** Plain objects: the browser's database takes no others. */
+  /** A shallow ref, because IndexedDB can't store Vue's proxies. */
   const items = shallowRef<Item[]>([])
   const loaded = ref(false)
-  /** How much of a file has gone, 0 to 1. */
+  /** The upload progress of each item, 0 to 1. */
   const parts = ref<Record<ID, number>>({})
   let store = spilling(shelf)
   let carrier = carry
   const busy = new Set<Lane>()
-  const carried = new Set<ID>()
+  const inFlight = new Set<ID>()
   const failures: Record<Lane, number> = { quick: 0, files: 0 }
   const retries: Partial<Record<Lane, ReturnType<typeof setTimeout>>> = {}
 
-  /** What a person has written, without positions and receipts that go by themselves. */
-  const written = computed(() => items.value.filter((i) => !byItself(i)))
+  /** The items that the user wrote, without the automatic ones. */
+  const written = computed(() => items.value.filter((i) => !isAutomatic(i)))
   const waiting = computed(() => written.value.filter((i) => i.state === 'waiting'))
   const stuck = computed(() => written.value.filter((i) => i.state === 'refused' || lacksRoom(i)))
   /** Whether an item won't go by itself: it was refused, or written under another name. */
@@ -58,17 +58,17 @@ export const useOutbox = defineStore('outbox', () => {
     kick()
   }
 
-  /** Keeps it, then sends it. Fails only if the phone has no room: nothing is shown as kept that isn't. */
+  /** Stores a task, then starts sending. Throws if the phone has no room, so that it isn't shown as saved. */
   async function write(task: Task, files?: Kept[], id = newID()): Promise<ID> {
     const item: Item = { id, at: Date.now(), by: session.name || owner, task, state: 'waiting' }
     await store.put(item, files)
-    for (const old of overtaken(items.value, item)) if (!carried.has(old.id)) await forget(old.id)
+    for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
     items.value = [...items.value.filter((i) => i.id !== id), item]
     kick()
     return id
   }
   let owner = ''
-  /** In whose name is written before the server could be asked. */
+  /** Sets the author of items that are written before there is a session. */
   const own = (user: string): void => { owner = user }
 
   async function forget(id: ID): Promise<void> {
@@ -76,15 +76,15 @@ export const useOutbox = defineStore('outbox', () => {
     items.value = items.value.filter((i) => i.id !== id)
     delete parts.value[id]
   }
-  async function mark(item: Item, part: Partial<Item>): Promise<void> {
-    const now = { ...item, ...part }
-    items.value = items.value.map((i) => (i.id === item.id ? now : i))
-    await store.put(now)
+  async function update(item: Item, part: Partial<Item>): Promise<void> {
+    const updated = { ...item, ...part }
+    items.value = items.value.map((i) => (i.id === item.id ? updated : i))
+    await store.put(updated)
   }
 
-  /** Takes back what has not left; false: it has, or is just leaving. */
+  /** Withdraws an unsent item. Returns false if sending has already begun. */
   async function recall(id: ID): Promise<boolean> {
-    if (carried.has(id) || !items.value.some((i) => i.id === id && !i.started)) return false
+    if (inFlight.has(id) || !items.value.some((i) => i.id === id && !i.started)) return false
     await forget(id)
     return true
   }
@@ -97,73 +97,73 @@ export const useOutbox = defineStore('outbox', () => {
     await store.put(fresh, files)
     if (fresh.id !== item.id) await store.drop(item.id)
     items.value = items.value.map((i) => (i.id === item.id ? fresh : i))
-    for (const i of items.value) if (i.task.kind === 'report_photo' && i.task.report === item.id) await mark(i, { task: { ...i.task, report: fresh.id } })
+    for (const i of items.value) if (i.task.kind === 'report_photo' && i.task.report === item.id) await update(i, { task: { ...i.task, report: fresh.id } })
     kick()
   }
 
   /** The next item that can go now. An alert needs only a session: a link may be too thin for the WebSocket. */
-  function due(lane: Lane, skipped?: Set<ID>): Item | undefined {
+  function nextDue(lane: Lane, skipped?: Set<ID>): Item | undefined {
     const item = next(items.value, lane, session.name, skipped)
     return link.up || (item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine) ? item : undefined
   }
   const kick = (): void => { for (const lane of lanes) void run(lane) }
   async function run(lane: Lane): Promise<void> {
-    if (busy.has(lane) || (!link.up && !due(lane))) return
+    if (busy.has(lane) || (!link.up && !nextDue(lane))) return
     busy.add(lane)
     clearTimeout(retries[lane])
-    let how: Step = 'went'
+    let outcome: Step = 'went'
     const skipped = new Set<ID>()
     try {
-      await alone(lane, async () => {
+      await withLaneLock(lane, async () => {
         items.value = await store.all() // another page may have sent some
-        while (how === 'went') how = await step(lane, skipped)
+        while (outcome === 'went') outcome = await step(lane, skipped)
       })
-    } catch { how = 'failed' } finally { busy.delete(lane) }
-    if (!due(lane)) return
-    if (how !== 'failed' && due(lane, skipped)) void run(lane) // it was written just now
-    else retries[lane] = setTimeout(() => void run(lane), grown(AGAIN_MS, failures[lane]++))
+    } catch { outcome = 'failed' } finally { busy.delete(lane) }
+    if (!nextDue(lane)) return
+    if (outcome !== 'failed' && nextDue(lane, skipped)) void run(lane) // an item was added meanwhile
+    else retries[lane] = setTimeout(() => void run(lane), grown(RETRY_MS, failures[lane]++))
   }
-  /** Carries one item. If the server has no room for it, it is skipped: there is room for a call for help behind it. */
+  /** Sends one item. If the server's disk is full, the item is skipped, so that it can't block an alert. */
   async function step(lane: Lane, skipped: Set<ID>): Promise<Step> {
-    const item = due(lane, skipped)
+    const item = nextDue(lane, skipped)
     if (!item) return 'none'
-    carried.add(item.id)
+    inFlight.add(item.id)
     try {
-      if (!item.started) await mark(item, { started: Date.now() })
-      const left = items.value.find((i) => i.id === item.id)!
-      const files = lane === 'files' ? await store.files(left) : []
-      const how = await carrier(left, files, (part) => { parts.value[left.id] = part }, (smaller) => store.put(left, smaller))
+      if (!item.started) await update(item, { started: Date.now() })
+      const current = items.value.find((i) => i.id === item.id)!
+      const files = lane === 'files' ? await store.files(current) : []
+      const outcome = await carrier(current, files, (part) => { parts.value[current.id] = part }, (smaller) => store.put(current, smaller))
       failures[lane] = 0
-      if (how === 'held') await mark(left, { state: 'held' })
-      else await forget(left.id)
-      if (left.task.kind === 'report') void run('files') // its photos have waited for it
+      if (outcome === 'held') await update(current, { state: 'held' })
+      else await forget(current.id)
+      if (current.task.kind === 'report') void run('files') // its photos have waited for it
       return 'went'
     } catch (err) {
       if (err instanceof WireError && err.fault === 'full') {
         skipped.add(item.id)
-        const left = items.value.find((i) => i.id === item.id)
-        if (left && left.task.kind !== 'alert') await mark(left, { reason: NO_ROOM }) // an alert sounds without a disk
+        const current = items.value.find((i) => i.id === item.id)
+        if (current && current.task.kind !== 'alert') await update(current, { reason: NO_ROOM }) // an alert sounds without a disk
         return 'went'
       }
       if (!refusedForGood(err)) return 'failed'
-      if (byItself(item)) await forget(item.id)
-      else await mark(item, { state: 'refused', reason: err.reason })
+      if (isAutomatic(item)) await forget(item.id)
+      else await update(item, { state: 'refused', reason: err.reason })
       return 'went'
-    } finally { carried.delete(item.id) }
+    } finally { inFlight.delete(item.id) }
   }
 
-  /** The site has what a node held: its event says so. */
+  /** Drops a held item once an event shows that the site has accepted it. */
   async function arrived(id: ID): Promise<void> { if (items.value.some((i) => i.id === id && i.state === 'held')) await forget(id) }
-  /** Another node may not hold it. Given again under the same ID, the site takes it once. */
-  function offerHeld(): void { for (const i of items.value) if (i.state === 'held') void mark(i, { state: 'waiting' }).then(kick) }
+  /** After a reconnect the node may be another one, without the held items. Their IDs prevent duplicates. */
+  function resendHeld(): void { for (const i of items.value) if (i.state === 'held') void update(i, { state: 'waiting' }).then(kick) }
 
   /** The site has shut this phone out, so a waiting alert won't go, and mustn't go by itself days later. */
   async function refuseAlerts(reason: string): Promise<void> {
-    for (const i of waiting.value) if (i.task.kind === 'alert') await mark(i, { state: 'refused', reason })
+    for (const i of waiting.value) if (i.task.kind === 'alert') await update(i, { state: 'refused', reason })
   }
 
   watch(() => session.phase, kick)
-  link.on('up', () => { failures.quick = failures.files = 0; offerHeld(); kick() })
+  link.on('up', () => { failures.quick = failures.files = 0; resendHeld(); kick() })
   /** For tests. */
   function use(other: Shelf, by: typeof carry): void { store = spilling(other); carrier = by }
   return {
