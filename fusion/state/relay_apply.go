@@ -90,6 +90,9 @@ func (c *change) defineUnit(x unitOp, o *op.Op, seq uint64) error {
 	if ok, err := c.acceptUnitDefinition(u.Number, o, seq); err != nil || !ok {
 		return err
 	}
+	if u.Revoked {
+		c.noteRevocation(u.Number)
+	}
 	u.Revision = c.nextSeq()
 	c.Save(tUnit.Of(u.Number), u)
 	c.emit("unit", u.Number.String(), u)
