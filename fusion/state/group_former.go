@@ -40,17 +40,17 @@ func (f FormerMember) keys() []kv.Key {
 	}
 }
 
-// isUrgent reports whether a message's sender relies on everybody getting it.
-func (m Message) isUrgent() bool { return m.Sign || !fusion.Immediate.Above(m.Precedence) }
+// IsUrgent reports whether a message's sender relies on everybody getting it.
+func (m Message) IsUrgent() bool { return m.Sign || !fusion.Immediate.Above(m.Precedence) }
 
 // IsFor reports whether a message is still meant for a former member.
 func (m Message) IsFor(f FormerMember) bool {
-	return m.isUrgent() && slices.Contains(m.To, f.Group) &&
+	return m.IsUrgent() && slices.Contains(m.To, f.Group) &&
 		f.FirstSeq <= m.Seq && m.Seq <= f.LastSeq && f.Left-m.At < followsLeaverFor
 }
 
 func (c *change) noteUrgentMessage(m Message) {
-	if !m.isUrgent() || clusterVersion(c) < DeliverySince {
+	if !m.IsUrgent() || clusterVersion(c) < DeliverySince {
 		return
 	}
 	for _, to := range m.To {
@@ -103,7 +103,7 @@ func (c *change) isForFormerMember(m Message, unit fusion.Number) bool {
 
 // forgetFormerMembers deletes those whose last message is being deleted.
 func (c *change) forgetFormerMembers(m Message) {
-	if !m.isUrgent() {
+	if !m.IsUrgent() {
 		return
 	}
 	for _, to := range m.To {

@@ -240,6 +240,16 @@ func TestAPersonAtAnotherSiteIsNamedIfNoReceiptComes(t *testing.T) {
 	wantSummary(t, after(50_000), "unreachable false {1 0 0 0 0} 乙镇 20001:no_receipt")
 }
 
+func TestAPersonWhosePageDoesNotReportAnUrgentMessageIsNamed(t *testing.T) {
+	s := newSite(t)
+	s.addUser(10002, "li")
+	id := s.post(false, group)
+	m, _ := state.NewView(s).Message(id)
+	online := func(fusion.Number) presence.Entry { return presence.Entry{Ways: []string{"console"}} }
+	later := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + 50_000, Presence: online})
+	wantSummary(t, s.summary(later, id), "unreachable false {1 0 0 0 0} li:not_opened")
+}
+
 func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {
 	s := newSite(t)
 	s.addUser(10002, "li")

@@ -75,8 +75,7 @@ func (l *list) addFormerMembers(m state.Message, group fusion.Number) (added boo
 	return added
 }
 
-// receiptTimeout is how long a receipt from another site or a delivery report may take, before the
-// person is named.
+// receiptTimeout is how long a receipt or a delivery report may take, before the person is named.
 const receiptTimeout = state.Millis(45_000)
 
 // addPerson notes the progress that a recipient has as long as there is no receipt.
@@ -94,6 +93,8 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 		l.note(n, unreachable(reasonFor(devices)))
 	case l.foreign(n) && l.live.Now-m.At >= receiptTimeout:
 		l.note(n, unreachable(NoReceipt))
+	case m.IsUrgent() && l.live.Now-m.At >= receiptTimeout:
+		l.note(n, unreachable(NotOpened))
 	default:
 		l.note(n, progress{state: Sent})
 	}

@@ -33,6 +33,7 @@ const (
 	NoMembers     Reason = "no_members" // nobody else is in the group
 	NoAnswer      Reason = "no_answer"  // texts or calls were tried in vain
 	NoReceipt     Reason = "no_receipt" // another site's person hasn't answered
+	NotOpened     Reason = "not_opened" // the page is connected, and hasn't reported an urgent message
 	NoReport      Reason = "no_report"  // a text has left, and no delivery report has come
 	OtherSite     Reason = "other_site" // only the person's own site can text and call
 	NotShared     Reason = "not_shared" // the person's site doesn't have the group
@@ -66,7 +67,7 @@ const (
 
 func (r Reason) advice() Advice {
 	switch r {
-	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport:
+	case Offline, OnlyMobile, OnlyTelephone, Vacant, Expired, NoReport, NotOpened:
 		return Call
 	case OnlyRadio:
 		return UseRadio

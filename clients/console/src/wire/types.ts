@@ -436,6 +436,7 @@ export type DeliveryReason =
     | 'no_members'
     | 'no_answer'
     | 'no_receipt'
+    | 'not_opened'
     | 'no_report'
     | 'other_site'
     | 'not_shared'
