@@ -14,7 +14,7 @@ import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
 import { Listened, last, missed, scan } from './scan'
 import { width } from './width'
 
-/** A new phone scans all its groups if there are at most this many. Otherwise the user picks them. */
+/** A new phone scans its groups, or those that aren't open to all, if there are at most this many. */
 const MAX_AUTO_SCANNED = 4
 /** Each slot costs battery and data even while it is silent, and a phone plays only one at a time. */
 const SLOTS = 4
@@ -51,7 +51,8 @@ export const useRadio = defineStore('radio', () => {
     // The list also has open groups, in which the user's team may not be listening.
     const ownFirst = [...all.filter((g) => g.number === account.phone?.group), ...all]
     choose((ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
-    if (first && feed.list.length <= MAX_AUTO_SCANNED) for (const g of feed.list) listen(g.number, true)
+    const toScan = [feed.list, feed.list.filter((g) => !g.open)].find((list) => list.length <= MAX_AUTO_SCANNED)
+    if (first) for (const g of toScan ?? []) listen(g.number, true)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
 

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
+import type { Message } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import { useOutbox } from './outbox/store'
@@ -13,10 +14,15 @@ const SHOWN = 60
 /** The messages that the phone shows, and which of them are unread (`list`). */
 export const useUnread = defineStore('unread', () => {
   const [feed, radio, account, outbox] = [useFeed(), useRadio(), useAccount(), useOutbox()]
-  /** Own messages to the duty room or to no group, and messages to this user or to a scanned group. */
+  /** Dispatchers get all messages of the site, so their phones select. Other phones get only what is meant for them. */
+  function isShown(m: Message): boolean {
+    if (!useSession().has('talk_anywhere') && !useSession().has('replay_all')) return true
+    const toGroup = m.to.some((n) => feed.groups.has(n))
+    if (m.from === account.unit && (m.duty_room || !toGroup)) return true
+    return (toGroup && m.precedence !== 'routine') || m.to.some((n) => n === account.unit || radio.scanned.includes(n))
+  }
   const messages = computed(() => [...feed.messages.values()]
-    .filter((m) => (m.from === account.unit && (m.duty_room || !m.to.some((n) => feed.groups.has(n))))
-      || m.to.some((n) => n === account.unit || radio.scanned.includes(n)))
+    .filter(isShown)
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
     .slice(-SHOWN))
   /** Messages that fill the screen are left out, since they are confirmed there. */

@@ -24,3 +24,10 @@ it.each([
   expect(write.mock.calls.map(([task]) => task)).toEqual(read.map((id) => ({ kind: 'receipt', message: id, state: 'read' })))
   expect(useUnread().list).toEqual([])
 })
+
+it("announces a message to a group that the phone doesn't scan, or has left", () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  useFeed().messages.set('m', { id: 'm', from: 10002, to: [10022], precedence: 'immediate', at: 1, hlc: 1 } as Message)
+  expect(useUnread().list).toMatchObject([{ id: 'm' }])
+})

@@ -190,7 +190,7 @@ it('names a site that has lifted the warning, and no longer says that it calls i
   })
   useWarnings().take(notice)
   hide = show(NoticeDelivery, { notice })
-  await pass(1000)
+  await advance(1000)
   expect(at('delivery-sites').textContent).toMatch(/岩坦镇.*已解除此预警.*请电话/s)
   expect(at('delivery-people').textContent).toMatch(/赵建岩.*不再叫应/s)
   expect(at('delivery-people').textContent).not.toMatch(/负责叫应|未计入/)
@@ -215,7 +215,7 @@ it('says that an overdue person was deleted from the address book', async () => 
   useRecord().loaded = true
   useRecord().units.set(10201, { number: 10201 } as Unit)
   hide = show(BoardList, { notice: { id: 'n' }, list: 'overdue' })
-  await pass(1000)
+  await advance(1000)
   expect(at('board-10201').textContent).not.toContain('已从通讯录删除')
   expect(at('board-10202').textContent).toContain('已从通讯录删除')
 })
