@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import type { Place } from '../map/geo'
 import { way } from '../map/geo'
+import { local } from '../ui/time'
 import { useOutbox } from './outbox/store'
 
 export interface Here extends Place { accuracy: number; at: number }
@@ -48,6 +49,6 @@ export const usePlace = defineStore('place', () => {
     else { end(); here.value = undefined }
   }
   /** The location for an alert or a report, if it is less than ten minutes old. */
-  const fresh = computed(() => (here.value && Date.now() - here.value.at < 10 * 60000 ? here.value : undefined))
+  const fresh = computed(() => (here.value && local.value - here.value.at < 10 * 60000 ? here.value : undefined))
   return { here, fresh, fault, on, begin, end, turn }
 })
