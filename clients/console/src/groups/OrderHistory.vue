@@ -8,7 +8,7 @@ import { stamp } from '../ui/time'
 import { all, query } from '../wire/http'
 import type { ID, Num, RollCall } from '../wire/types'
 import OrderEntries from './OrderEntries.vue'
-import { missing } from './orders'
+import { groupsOf, missing } from './orders'
 
 /** The orders (撤离) of a past period. */
 const props = defineProps<{ from?: number; to?: number; group?: Num | '' }>()
@@ -17,7 +17,8 @@ const past = ref<RollCall[]>([])
 /** Each list loads its signatures, so only opened lists do. */
 const opened = reactive(new Set<ID>())
 /** Events are newer than the loaded list. */
-const shown = computed(() => past.value.map((r) => record.rollcalls.get(r.id) ?? r).filter((r) => r.order && (!props.group || r.group === props.group)))
+const shown = computed(() => past.value.map((r) => record.rollcalls.get(r.id) ?? r)
+  .filter((r) => r.order && (!props.group || groupsOf(r).includes(props.group))))
 watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(async () => {
   past.value = await all<RollCall>('/roll-calls' + query({ from: props.from, to: props.to, limit: 200 }))
 }), { immediate: true })

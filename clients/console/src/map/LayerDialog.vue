@@ -53,7 +53,7 @@ function choose(e: Event): void {
 /** Has the server read the file with the current settings, and previews the result. */
 async function check(): Promise<void> {
   reading?.abort()
-  preview.value = undefined
+  preview.value = uploaded.value = undefined
   error.value = ''
   const central = meridian.value === OWN ? typedMeridian.value.trim() : meridian.value
   if (!map || (meridian.value === OWN && !central)) return
