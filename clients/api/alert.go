@@ -69,6 +69,7 @@ func (s *Server) Sound(a state.Alert) {
 	a.State, a.Stage = state.AlertRaised, 1
 	a.Raised = cmp.Or(a.Raised, state.Millis(s.deps.Now().UnixMilli()))
 	s.hub.each(func(c *conn) { c.soundEarly(a) })
+	s.unrecorded.add(a, s.deps.Now())
 }
 
 func (s *Server) changeAlert(t command.Type) handler {

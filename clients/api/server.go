@@ -51,6 +51,7 @@ type Server struct {
 	speech     participant.Deps
 	pictures   pictures.Deps
 	situations situations
+	unrecorded unrecordedAlerts
 	imports    imports
 	units      unitListCache
 	maps       sentMaps

@@ -146,6 +146,9 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 			live.Talks = append(live.Talks, talkState(st))
 		}
 	}
-	err = s.deps.Record.View(func(v *state.View) error { return situation.Gather(v, live, &out) })
+	err = s.deps.Record.View(func(v *state.View) error {
+		live.Alerts = s.unrecorded.list(v, s.deps.Now())
+		return situation.Gather(v, live, &out)
+	})
 	return out, err
 }

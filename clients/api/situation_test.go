@@ -286,3 +286,15 @@ func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 		t.Errorf("after the dispatcher has read it, the screen has %d", got)
 	}
 }
+
+func TestTheSituationShowsAnAlertThatIsNotRecordedYet(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	link := createLink(t, h, `{"name":"大厅"}`)
+	h.API.Sound(state.Alert{ID: fusion.ID{7}, Unit: 12001, Text: "救命"})
+	recorded := must[state.Alert](t)(login(t, h, "bob").Raise(t.Context(), sdk.NewID(), wire.AlertRequest{}))
+	h.API.Sound(recorded) // it must not count twice
+	if got := situationOf(t, h, link.Secret); got.Counts["alert"] != 2 {
+		t.Errorf("the screen shows %+v", got.Items)
+	}
+}

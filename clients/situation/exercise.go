@@ -34,6 +34,12 @@ func (g *collector) mark(item *wire.SituationItem) error {
 	id, _ := fusion.ParseID(item.ID) // the items of these kinds have their object's ID
 	switch item.Kind {
 	case "alert":
+		for _, unrecorded := range g.Alerts {
+			if unrecorded.ID == id {
+				item.Exercise = unrecorded.Exercise
+				return nil
+			}
+		}
 		a, err := g.view.Alert(id)
 		item.Exercise = a.Exercise
 		return err

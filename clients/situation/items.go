@@ -26,6 +26,7 @@ type Live struct {
 	Calls     []wire.CallInfo
 	Talks     []wire.TalkState // groups in which somebody talks
 	Seen      []state.Seen     // when units were last online, as this node knows it
+	Alerts    []state.Alert    // those that sound, and aren't recorded yet
 	Reach     delivery.Live
 	LoggedOut map[string]bool // users who left on purpose
 }
@@ -131,6 +132,7 @@ func (g *collector) person(user string) string {
 
 func (g *collector) alerts() error {
 	open, err := g.view.OpenAlerts()
+	open = append(open, g.Alerts...)
 	slices.SortFunc(open, func(a, b state.Alert) int {
 		return cmp.Or(cmp.Compare(alertRank(a), alertRank(b)), cmp.Compare(b.Raised, a.Raised))
 	})

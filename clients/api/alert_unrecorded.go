@@ -1,0 +1,57 @@
+package api
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// unrecordedShownFor is how long an alert stays on situation screens if nobody repeats or records it.
+const unrecordedShownFor = time.Hour
+
+// unrecordedAlerts keeps the alerts that sound without the record. Situation screens ask for them, unlike consoles.
+type unrecordedAlerts struct {
+	mu   sync.Mutex
+	byID map[fusion.ID]soundedAlert
+}
+
+type soundedAlert struct {
+	state.Alert
+	lastSounded time.Time
+}
+
+func (u *unrecordedAlerts) add(a state.Alert, now time.Time) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.byID == nil {
+		u.byID = make(map[fusion.ID]soundedAlert)
+	}
+	u.forgetOld(now)
+	if old, known := u.byID[a.ID]; known {
+		u.byID[a.ID] = soundedAlert{old.Alert, now}
+	} else if len(u.byID) < maxEarlyAlerts {
+		u.byID[a.ID] = soundedAlert{a, now}
+	}
+}
+
+func (u *unrecordedAlerts) forgetOld(now time.Time) {
+	maps.DeleteFunc(u.byID, func(_ fusion.ID, a soundedAlert) bool { return now.Sub(a.lastSounded) > unrecordedShownFor })
+}
+
+// list returns the alerts that the record still lacks, and forgets the others.
+func (u *unrecordedAlerts) list(v *state.View, now time.Time) (alerts []state.Alert) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.forgetOld(now)
+	for id, a := range u.byID {
+		if _, err := v.AlertOfRequest(id); err == nil {
+			delete(u.byID, id)
+		} else {
+			alerts = append(alerts, a.Alert)
+		}
+	}
+	return alerts
+}
