@@ -69,7 +69,7 @@ func (s *server) openRelay(ctx context.Context) error {
 		Record: s.node,
 		Files:  relayFiles{s.library(), s.roomForOthers, &filesync.Resumer{Store: s.files, Keeper: s.fileSync}},
 		Log:    s.log,
-		Sound:  func(a state.Alert) { s.console.api.Sound(a) }})
+		Sound:  func(a state.Alert) { s.console.api.Sound(a) }, RefusedPlea: s.refusedPleas.Raise})
 	return nil
 }
 

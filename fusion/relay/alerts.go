@@ -34,3 +34,14 @@ func (r *Relay) announceUnrecordedAlerts(ctx context.Context) {
 		}
 	}
 }
+
+// announcePleas passes on the calls for help among letters that the disk has refused.
+func (r *Relay) announcePleas(refused state.RelayTaking) {
+	if r.cfg.RefusedPlea == nil {
+		return
+	}
+	pleas, _ := state.Find(r.cfg.Record, (*state.View).PleasIn, refused) // their sender repeats them
+	for _, m := range pleas {
+		r.cfg.RefusedPlea(m.ID, m)
+	}
+}

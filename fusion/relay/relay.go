@@ -84,6 +84,8 @@ type Config struct {
 	Borders map[fusion.Site]queue.Border
 	// Sound announces another site's alert that the record doesn't take, again each second. It may be nil.
 	Sound func(state.Alert)
+	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
+	RefusedPlea func(fusion.ID, state.Message)
 	Now   func() time.Time
 	Log   *slog.Logger
 }

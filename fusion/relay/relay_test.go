@@ -36,6 +36,7 @@ type record struct {
 	seq      uint64
 	changed  chan struct{}
 	noQuorum bool
+	diskFull atomic.Bool
 }
 
 func newRecord(t *testing.T, self, other fusion.Site) *record {
@@ -85,6 +86,9 @@ func (r *record) Propose(_ context.Context, cmd command.Command) (state.Result, 
 	defer r.mu.Unlock()
 	if r.noQuorum {
 		return state.Result{}, fusion.E(fusion.CutOff, "no_leader", "no leader answers")
+	}
+	if r.diskFull.Load() {
+		return state.Result{}, fusion.E(fusion.Full, "disk_reserve", "the disk is full")
 	}
 	res, _, err := r.machine.Apply(r.mem, cmd, 1)
 	close(r.changed)
@@ -189,6 +193,7 @@ func startPair(t *testing.T, borders ...map[fusion.Site]queue.Border) *pair {
 		p.records[i] = newRecord(t, self, other)
 		c := relay.Config{Self: self, Key: siteKey(self), Record: p.records[i]}
 		c.Sound = func(a state.Alert) { p.announced.Store(a.Text, a) }
+		c.RefusedPlea = func(_ fusion.ID, m state.Message) { p.announced.Store(m.Text, m) }
 		if len(borders) > 0 {
 			c.Borders = borders[i%len(borders)]
 		}
@@ -321,6 +326,35 @@ func TestAnotherSitesAlertSoundsWhileThereIsNoQuorum(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		if _, still := p.announced.Load("waiting"); still {
 			t.Error("the alert is still announced after a dispatcher took it")
+		}
+	})
+}
+
+func TestAnotherSitesPleaIsAnnouncedOnAFullDiskAndStoredLater(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := startPair(t)
+		p.connect()
+		post := func(text string) {
+			m := state.Message{From: 10001, To: []fusion.Number{10100}, Text: text, Precedence: fusion.Routine}
+			p.records[0].do(t, command.MessagePost, m)
+		}
+		post("出发")
+		time.Sleep(5 * time.Second)
+		p.records[1].diskFull.Store(true)
+		post("已到位")
+		post("救命")
+		time.Sleep(10 * time.Second)
+		var announced []any
+		for text := range p.announced.Range {
+			announced = append(announced, text)
+		}
+		if len(announced) != 1 || announced[0] != "【站 终端】救命" {
+			t.Errorf("announced: %v", announced)
+		}
+		p.records[1].diskFull.Store(false)
+		time.Sleep(2 * time.Minute)
+		if got := p.records[1].texts(t); len(got) != 3 {
+			t.Errorf("stored: %v", got)
 		}
 	})
 }

@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/relay/queue"
 	"github.com/guantong-net/guantong/fusion/state"
@@ -19,7 +20,11 @@ func (r *Relay) commitLetters(ctx context.Context, p *queue.Proposal) error {
 	if x.Letters = r.keepSketches(x.Letters); len(x.Letters) == 0 {
 		return nil
 	}
-	return r.commit(ctx, &queue.Proposal{Type: p.Type, Payload: x})
+	err := r.commit(ctx, &queue.Proposal{Type: p.Type, Payload: x})
+	if fusion.FaultOf(err) == fusion.Full {
+		r.announcePleas(x)
+	}
+	return err
 }
 
 // keepSketches stores the letters' sketches before the command that names them is proposed. It returns the

@@ -65,12 +65,16 @@ func batchReserveUse(cmd command.Command) ReserveUse {
 	return use
 }
 
-// takingReserveUse allows some letters what it allows the least of them.
 func takingReserveUse(cmd command.Command) ReserveUse {
 	x, err := payload[RelayTaking](cmd)
 	if err != nil {
 		return NoReserve
 	}
+	return x.reserveUse()
+}
+
+// reserveUse allows some letters what it allows the least of them.
+func (x RelayTaking) reserveUse() ReserveUse {
 	use := WholeReserve
 	for _, letter := range x.Letters {
 		_, content, err := op.Read(letter.Data)

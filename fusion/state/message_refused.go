@@ -1,0 +1,33 @@
+package state
+
+import (
+	"cmp"
+
+	"github.com/guantong-net/guantong/fusion/relay/op"
+)
+
+// PleasIn returns the calls for help to this site among letters that a full disk has refused. It returns none if
+// one of the letters has no right to the reserve, since the others are then tried again without it.
+func (v *View) PleasIn(refused RelayTaking) (pleas []Message, _ error) {
+	site, err := v.Site()
+	if err != nil || refused.reserveUse() == NoReserve {
+		return nil, err
+	}
+	for _, letter := range refused.Letters {
+		_, content, _ := op.Read(letter.Data) // reserveUse has read them all
+		o, isOp := content.(*op.Op)
+		if !isOp || letter.Dest != site.Number || !isShortPlea(o) {
+			continue
+		}
+		x, _ := opPayload[messageOp](o)
+		m := Message{ID: o.ID, From: o.Origin.Unit(), Text: x.Text, Exercise: o.Exercise}
+		if !o.Origin.Terminal() { // we may not speak for another site's unit, so the text names it
+			peer, _ := v.Peer(o.Origin)
+			name, _ := v.NameOf(x.From)
+			m.From, m.Outside = 0, &Outside{Number: x.From.String()}
+			m.Text = "【" + peer.Name + " " + cmp.Or(name, x.From.String()) + "】" + x.Text
+		}
+		pleas = append(pleas, m)
+	}
+	return pleas, nil
+}
