@@ -68,6 +68,9 @@ func alertID(a state.Alert) fusion.ID { return a.ID }
 func (s *Server) Sound(a state.Alert) {
 	a.State, a.Stage = state.AlertRaised, 1
 	a.Raised = cmp.Or(a.Raised, state.Millis(s.deps.Now().UnixMilli()))
+	if mark, ok := state.Find(s.deps.Record, (*state.View).ExerciseOfAlert, a); ok {
+		a.Exercise = mark
+	}
 	s.hub.each(func(c *conn) { c.soundEarly(a) })
 	s.unrecorded.add(a, s.deps.Now())
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
@@ -68,8 +69,7 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
-	// An alert gets the exercise's mark, unless it was pressed before the exercise or is an emergency call.
-	if !c.beforeExercise(c.pressedAt(a)) && (!c.gatheringEnabled() || a.Device != EmergencyCall) {
+	if !c.beforeExercise(c.pressedAt(a)) && (!c.gatheringEnabled() || !a.fromOutside()) {
 		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
 	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(a))
@@ -89,6 +89,14 @@ func (c *change) raiseAlert(a Alert) error {
 
 // EmergencyCall is the Device of an alert for an emergency call that nobody answered. It is real during an exercise too.
 const EmergencyCall = "emergency call"
+
+// OutsideText begins the Device of an alert that stands for a text from outside. The sender's number follows.
+const OutsideText = "text from "
+
+// fromOutside reports whether an alert's sender may know nothing of the site's exercise.
+func (a Alert) fromOutside() bool {
+	return a.Device == EmergencyCall || strings.HasPrefix(a.Device, OutsideText)
+}
 
 func (c *change) openAlert(a Alert) {
 	c.Set(tAlertTime.At(int64(a.Raised), a.ID), kv.Present)

@@ -29,3 +29,16 @@ func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
 		return alerts
 	})
 }
+
+// ExerciseOfAlert returns the exercise's mark that an alert will have when it is recorded.
+func (v *View) ExerciseOfAlert(a Alert) (string, error) {
+	return kv.Ask(v.r, func(r kv.Source) string {
+		site, _ := kv.Get[Site](r, tSite.Key())
+		exercise, _ := currentExercise(r)
+		pressedBefore := a.Came != 0 && a.Raised < exercise.Began
+		if a.Exercise != "" || a.Unit.Site() != site.Number || a.fromOutside() || pressedBefore {
+			return a.Exercise
+		}
+		return site.Exercise
+	})
+}

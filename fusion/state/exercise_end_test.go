@@ -123,6 +123,18 @@ func TestAnUnansweredEmergencyCallIsRealDuringAnExercise(t *testing.T) {
 	}
 }
 
+func TestAnAlertHasTheSameMarkBeforeAndAfterItIsRecorded(t *testing.T) {
+	s, _, _ := siteInExercise(t, state.ClusterVersion)
+	for device, want := range map[string]string{state.OutsideText + "13800000000": "", "phone": "防汛"} {
+		a := state.Alert{Unit: 10001, Device: device}
+		before := must[string](t)(s.view().ExerciseOfAlert(a))
+		id := s.do(command.AlertRaise, a)
+		if after := must[state.Alert](t)(s.view().Alert(id)).Exercise; before != want || after != want {
+			t.Errorf("%s: marked %q, then %q", device, before, after)
+		}
+	}
+}
+
 func TestAnAlertThatWasPressedBeforeAnExerciseBeganIsReal(t *testing.T) {
 	s, id, _ := siteInExercise(t, state.ClusterVersion)
 	began := must[state.Exercise](t)(s.view().Exercise(id)).Began

@@ -38,7 +38,7 @@ func NewRefusedPleas(raise func(device, key string, alert func() state.Alert)) *
 func (p *RefusedPleas) Raise(id fusion.ID, m state.Message) {
 	sender := "text of " + m.From.String()
 	if m.Outside != nil {
-		sender = "text from " + m.Outside.Number
+		sender = state.OutsideText + m.Outside.Number
 	}
 	if p.raised.Contains(id) || !p.allow(sender) {
 		return
