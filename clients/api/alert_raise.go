@@ -69,6 +69,9 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	if q.Age > 0 {
 		a.Came = msOf(s.deps.Now())
 		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
+		if q.Pressed < a.Came {
+			a.Raised = max(a.Raised, q.Pressed)
+		}
 	}
 	// If the record can't be read, the alert goes without a group and in the form that every version knows.
 	version, _ := viewAs(s, c, func(v *state.View, vis *visibility) (uint32, error) {

@@ -166,6 +166,9 @@ type AlertRequest struct {
 	Lon   *float64      `json:"lon,omitempty"`
 	// Age is how many milliseconds ago the key was pressed, at most a week. The client's clock may be wrong.
 	Age int64 `json:"age_ms,omitempty"`
+	// Pressed is the same moment by the server's clock, as the client knew that then. It corrects an Age that has
+	// grown because the client's clock was set forward.
+	Pressed state.Millis `json:"pressed,omitempty"`
 }
 
 // Upload is the state of a resumable upload.

@@ -1,7 +1,8 @@
 import { WireError, post } from '../wire/http'
 import type { Alert, ID, Num } from '../wire/types'
 
-export interface Press { group?: Num; lat?: number; lon?: number }
+/** `pressed` is the time of the key press by the server's clock. */
+export interface Press { group?: Num; lat?: number; lon?: number; pressed?: number }
 
 /** The age of a key press is sent only from this delay on. */
 const LATE_MS = 3000
@@ -15,10 +16,11 @@ export const refusedForGood = (err: unknown): err is WireError => err instanceof
  * Raises an alert. `pressedAt` is the time of the key press by this device's clock. Returns undefined if a node
  * holds the alert without a quorum.
  */
-export async function sendAlert({ group, lat, lon }: Press, id: ID, pressedAt: number): Promise<Alert | undefined> {
+export async function sendAlert(press: Press, id: ID, pressedAt: number): Promise<Alert | undefined> {
+  const { group, lat, lon, pressed } = press
   const age = Math.round(Date.now() - pressedAt)
   const place = lat === undefined ? {} : { lat, lon }
-  const body = { ...place, ...(group ? { group } : {}), ...(age >= LATE_MS ? { age_ms: age } : {}) }
+  const body = { ...place, ...(group ? { group } : {}), ...(age >= LATE_MS ? { age_ms: age, pressed } : {}) }
   const reply = await post<Alert & { held?: boolean }>('/alerts', body, id).catch((err: unknown) => {
     if (!refusedForGood(err)) throw err
     // Retry with the location only: an older release refuses age_ms, and a group that the unit has left.

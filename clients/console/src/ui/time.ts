@@ -2,18 +2,20 @@ import { computed, ref } from 'vue'
 
 // One clock for the whole page. It shows the server's time, in the time zone used by all sites.
 const zone = 'Asia/Shanghai'
-let skew = 0
+let skew: number | undefined
 export const now = ref(Date.now()) // changes once a second
 /** This computer's clock, even if it is wrong, for the age of times taken from Date.now(). */
 export const local = ref(Date.now())
 setInterval(() => {
   local.value = Date.now()
-  const server = local.value + skew
+  const server = local.value + (skew ?? 0)
   if (Math.floor(server / 1000) !== Math.floor(now.value / 1000)) now.value = server
 }, 250)
 
 /** Sets the shown clock by the server's. */
 export function setServerTime(ms: number): void { skew = ms - Date.now(); now.value = ms }
+/** The server's time, unless this page hasn't had a link yet. */
+export const serverTime = (): number | undefined => (skew === undefined ? undefined : Math.round(Date.now() + skew))
 
 const clockFormat = new Intl.DateTimeFormat('zh-CN', { timeZone: zone, hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
 const dayFormat = new Intl.DateTimeFormat('zh-CN', { timeZone: zone, year: 'numeric', month: '2-digit', day: '2-digit' })

@@ -83,6 +83,7 @@ export interface AlertRequest {
   lat?: number
   lon?: number
   age_ms?: number
+  pressed?: number
 }
 
 /** state.AlertState */

@@ -3,7 +3,7 @@ import { upload } from '../../messages/upload'
 import { WireError, post, put } from '../../wire/http'
 import type { Alert, Attachment } from '../../wire/types'
 import { useSession } from '../../session/store'
-import { clock, now } from '../../ui/time'
+import { clock, now, serverTime } from '../../ui/time'
 import { useFeed } from '../feed'
 import { words } from '../words'
 import { budget, chunk, width } from '../width'
@@ -26,7 +26,7 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
   const { task, id } = item
   const unit = useSession().unit
   switch (task.kind) {
-    case 'alert': return storeAlert(await sendAlert(task, id, item.at))
+    case 'alert': return storeAlert(await sendAlert({ ...task, pressed: item.atServer }, id, item.at))
     case 'recall': return storeAlert(await post<Alert>(`/alerts/${task.alert}/clear`, { result: words.value.alarm.mistake }, id))
     case 'receipt': return outcomeOf(await sendReceipt(task, unit, id))
     case 'notice': return outcomeOf(await post(`/notices/${task.notice}/receipts`, { state: task.state }, id))
@@ -34,7 +34,7 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
       unit, lat: task.lat, lon: task.lon, accuracy_m: task.accuracy_m, at: now.value - (Date.now() - task.at),
     }, id))
     case 'report': return outcomeOf(await postAged('/field-reports', {
-      thread: task.thread, stage: task.stage, form: { ...task.form, learned: now.value - (Date.now() - item.at) },
+      thread: task.thread, stage: task.stage, form: { ...task.form, learned: now.value - ageOf(item) },
     }, item))
     case 'report_photo': return outcomeOf(await post(`/field-reports/${task.report}/photos`, {
       photos: await uploadFiles(task, files, onProgress, save),
@@ -49,9 +49,15 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
   }
 }
 
+/** How long an item has waited. The server's clock counts if it says less: the phone's was set forward then. */
+function ageOf({ at, atServer }: Item): number {
+  const byServer = atServer ? (serverTime() ?? 0) - atServer : -1
+  return byServer < 0 ? Date.now() - at : Math.min(byServer, Date.now() - at)
+}
+
 /** Posts an item with its age, so that it isn't marked as part of an exercise that began while it waited. */
-async function postAged(path: string, body: object, { id, at }: Item): Promise<unknown> {
-  const age = Date.now() - at
+async function postAged(path: string, body: object, item: Item): Promise<unknown> {
+  const [id, age] = [item.id, ageOf(item)]
   if (age < FRESH_MS) return post(path, body, id)
   try { return await post(path, { ...body, age_ms: age }, id) } catch (err) {
     if (!(err instanceof WireError) || err.reason !== 'bad_json') throw err

@@ -21,7 +21,11 @@ export type Task =
 
 /** held: one node has stored the item, but the site hasn't accepted it yet. */
 export type ItemState = 'waiting' | 'held' | 'refused'
-export interface Item { id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number }
+export interface Item {
+  id: ID; at: number; by: string; task: Task; state: ItemState; reason?: string; started?: number
+  /** `at` by the server's clock. The phone's clock may be set while the item waits. */
+  atServer?: number
+}
 
 /** The reason of an item that the server's disk had no room for. It keeps waiting, and is tried again. */
 export const NO_ROOM = 'no_room'

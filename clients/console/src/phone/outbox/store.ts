@@ -3,6 +3,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import { refusedForGood } from '../../alerts/send'
 import { useLink } from '../../session/link'
 import { useSession } from '../../session/store'
+import { serverTime } from '../../ui/time'
 import { grown } from '../../wire/again'
 import { WireError } from '../../wire/http'
 import { newID } from '../../wire/id'
@@ -60,7 +61,7 @@ export const useOutbox = defineStore('outbox', () => {
 
   /** Stores a task, then starts sending. Throws if the phone has no room, so that it isn't shown as saved. */
   async function write(task: Task, files?: Kept[], id = newID()): Promise<ID> {
-    const item: Item = { id, at: Date.now(), by: session.name || owner, task, state: 'waiting' }
+    const item: Item = { id, at: Date.now(), atServer: serverTime(), by: session.name || owner, task, state: 'waiting' }
     await store.put(item, files)
     for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
     items.value = [...items.value.filter((i) => i.id !== id), item]
