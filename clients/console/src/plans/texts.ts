@@ -75,6 +75,7 @@ const exerciseZh = {
   start: '开始演练', stop: '结束演练', tag: '演练', real: '非演练', real_now: '非演练：{what}',
   real_more: '{what} 等 {n} 项', real_alert: '{who} 的紧急告警',
   end_ask: '结束演练？演练中的预案、预警、命令和导调告警随之结束，各网关恢复正常。',
+  end_refused: '演练没有结束：{why}。此时发出的命令仍标为“演练”；真实情况请用通话和电话口头下达，并说明“这不是演练”。',
   end_keeps: '人员发出的告警可能是真的，不会自动解除，请逐条核实。',
   in_force: '当前有真实预警生效：{what}。演练期间，未参加演练的网关不转发本站的话音和消息。请确认仍要演练。',
   start_anyway: '仍要开始演练',
@@ -188,6 +189,8 @@ const exerciseEn: typeof exerciseZh = {
   real_alert: 'Emergency of {who}',
   end_ask: 'End the exercise? Its plans, warnings, orders and scripted alerts end too, '
     + 'and all gateways work as usual again. ',
+  end_refused: 'The exercise has not ended: {why}. Orders are still marked as part of it. Give real ones by voice '
+    + 'and telephone, and say that this is no exercise.',
   end_keeps: 'Alerts that people have raised may be real. They stay open: check each one.',
   in_force: 'A real warning is in force: {what}. During an exercise, '
     + 'gateways that take no part carry none of this site’s speech and messages.',
