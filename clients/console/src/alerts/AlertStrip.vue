@@ -39,6 +39,8 @@ const plot = usePlot()
 const sites = useSites()
 onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
 const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
+const FIT_IN_STRIP = 3
+const untaken = computed(() => alerts.open.filter((a) => a.state === 'raised').length)
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
 const mayHandle = computed(() => session.has('talk_anywhere'))
 const realInExercise = computed(() => mayHandle.value && !!session.site?.exercise && alerts.open.some((a) => !a.exercise))
@@ -80,10 +82,13 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
     <p v-if="realInExercise" class="marked" data-testid="answer-marked">
       <b>{{ $t('exercise.answer_marked') }}</b> <EndExercise class="small primary" />
     </p>
+    <p v-if="alerts.open.length > FIT_IN_STRIP" class="marked count">
+      <b>{{ $t('alerts.count', { all: alerts.open.length, untaken }) }}</b>
+    </p>
     <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
-        <b class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
+        <b v-if="a.unit" class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <RealMark :mark="a.exercise" />
         <span class="grow what">
@@ -126,6 +131,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
 <style scoped>
 .alerts { max-height: 11.5rem; overflow: auto; }
 .marked { margin: 0; padding: .15rem .8rem; background: var(--bad-bg); border-left: .5rem solid var(--bad); }
+.count { position: sticky; top: 0; z-index: 1; }
 .alert { display: flex; gap: .6rem; align-items: center; padding: .3rem .8rem; border-left: .5rem solid; }
 .raised { background: var(--alarm); color: var(--alarm-ink); border-color: var(--alarm-dim); font-size: 1.1rem; }
 .acknowledged { background: var(--wait-bg); border-color: var(--wait); }

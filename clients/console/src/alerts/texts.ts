@@ -1,6 +1,7 @@
 // Texts of alerts at the desk.
 export const zh = {
   alerts: {
+    count: '共 {all} 条告警，{untaken} 条未确认，请向下滚动查看',
     title: '紧急告警', raised: '{at} 告警', place: '位置 {place}', no_place: '位置不明',
     last_place: '最后位置 {place}（{at}）', show_place: '在位置图上查看', acked: '{by} 已确认 {at} {pos}',
     ack: '由 {name} 确认', clear: '解除', clear_sure: '解除{who}的紧急告警？解除后，所有席位都不再显示此告警。',
@@ -12,6 +13,7 @@ export const zh = {
 
 export const en: typeof zh = {
   alerts: {
+    count: '{all} alerts, {untaken} not taken: scroll down for more',
     title: 'Emergency alerts', raised: 'Alert at {at}', place: 'at {place}', no_place: 'place unknown',
     last_place: 'last at {place} ({at})', show_place: 'Show it on the picture of places',
     acked: 'acknowledged by {by} {at} {pos}', ack: 'Acknowledge as {name}', clear: 'Clear',
