@@ -63,6 +63,11 @@ export const useDeliveries = defineStore('deliveries', () => {
     if (!followers.has(id)) { summaries.delete(id); inFull.delete(id) }
   }
   function listAll(id: ID): void { inFull.add(id); refresh(id) }
+  /** Reads some summaries once. */
+  async function load(ids: ID[]): Promise<void> {
+    for (const id of ids) stale.add(id)
+    while (stale.size) await fetchStale()
+  }
 
-  return { summaries, follow, forget, listAll }
+  return { summaries, load, follow, forget, listAll }
 })

@@ -1,3 +1,4 @@
+import { useDeliveries } from '../delivery/store'
 import { confirmed } from '../groups/orders'
 import { useRecord } from '../record/store'
 import type { Message, Num } from '../wire/types'
@@ -7,7 +8,12 @@ export function asked(m: Message): Num[] {
   const record = useRecord()
   const groups = m.to.filter((n) => record.groups.has(n))
   const members = [...record.members.values()].filter((x) => groups.includes(x.group)).map((x) => x.unit)
-  return [...new Set([...members, ...m.to.filter((n) => !record.groups.has(n))])].filter((n) => n !== m.from)
+  const summary = useDeliveries().summaries.get(m.id)
+  // Only the summary names those who have left a group, or whose group has ended.
+  const unreached = (summary?.unreached ?? []).flatMap((u) => u.unit ?? [])
+  const exists = (n: Num) => !summary || record.units.has(n) || record.positions.has(n)
+  return [...new Set([...members, ...unreached, ...m.to.filter(exists)])]
+    .filter((n) => n !== m.from && !record.groups.has(n))
 }
 
 /** Those who haven't signed. A signature at a position also counts for the person who sits there. */

@@ -1,3 +1,4 @@
+import { useDeliveries } from '../delivery/store'
 import { asked, notSigned } from '../messages/signing'
 import { usePlans } from '../plans/store'
 import { useRecord } from '../record/store'
@@ -16,6 +17,7 @@ export async function loadSigning(position: Position): Promise<Message[]> {
   const needSigning = [...new Map(lists.flat().filter((m) => m.sign && !m.expired).map((m) => [m.id, m])).values()]
   await Promise.all([...new Set(needSigning.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
   await Promise.all(needSigning.map((m) => record.loadReceipts(m.id)))
+  await useDeliveries().load(needSigning.map((m) => m.id)).catch(() => undefined) // members are known without them
   const plans = usePlans()
   const ended = [...plans.runs.values()].filter((r) => needSigning.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
   await Promise.allSettled(ended.map((r) => plans.loadRun(r.id))) // without its step, a task stays listed
