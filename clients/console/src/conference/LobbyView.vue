@@ -47,7 +47,7 @@ const countPresent = (id: string) => [...record.attendees.values()].filter((a) =
             {{ c.chair
               ? $t('conference.chair_is', { name: record.nameOf(c.chair) })
               : $t('conference.no_chair') }} · {{ $t('conference.there', { n: countPresent(c.id) }) }} ·
-              {{ $t('conference.since', { t: span(now - c.start) }) }}
+            {{ $t('conference.since', { t: span(now - c.start) }) }}
           </small>
         </div>
         <button class="primary" data-testid="conference-join" @click="attempt(() => conference.enter(c))">{{ $t('conference.join') }}</button>

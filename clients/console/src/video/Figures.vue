@@ -26,8 +26,8 @@ onUnmounted(() => clearInterval(timer))
     <template v-if="shown">{{ $t(`video.ladder.${rung(shown)}`, { n: Math.round((shown.every_ms ?? 0) / 1000) }) }} · </template>{{ stats
       ? $t('video.numbers', { delay: Math.round(stats.delay), loss: stats.loss.toFixed(1), rate: rate(stats.rate) })
       : $t('video.no_numbers') }}<template
-        v-if="stats?.width"
-      > · {{ $t('video.size', { w: stats.width, h: stats.height, fps: Math.round(stats.fps) }) }}</template>
+      v-if="stats?.width"
+    > · {{ $t('video.size', { w: stats.width, h: stats.height, fps: Math.round(stats.fps) }) }}</template>
   </small>
 </template>
 

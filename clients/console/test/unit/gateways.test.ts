@@ -31,7 +31,7 @@ test('every fault message of a gateway has a translation', () => {
   ]
   // Collect the fault messages from the server's Go source.
   const messages = files.flatMap((f) => [
-    ...readFileSync(`../../${f}`, 'utf8').matchAll(/(?:Fault\w+, |"node_gone", |\bdead = (?:true, )?)"([^"]+)"/g),
+    ...readFileSync(`../../${f}`, 'utf8').matchAll(/(?:Fault\w+, |nodeGone, |\bdead = (?:true, )?)"([^"]+)"/g),
   ].map((m) => m[1]))
   messages.push(...[...readFileSync('../../transports/internet/tcpcl/condition.go', 'utf8').matchAll(/errors\.New\("([^"]+)"/g)].map((m) => m[1]))
   expect(messages.length).toBeGreaterThan(26)

@@ -64,7 +64,7 @@ describe('the texts', () => {
       ...captures(/func reasonOf\(.*?\n\}/s.exec(read('../../transports/camera/gb28181/session.go'))![0], /return "(\w+)"/g),
       ...captures(read(
         '../../fusion/video/switch.go', '../../fusion/video/steer.go', ...files('../pictures'), '../api/wall.go', '../api/video.go', '../api/pushed.go',
-      ), /fusion\.E\(fusion\.\w+, "(\w+)"/g), ...captures(read('../pictures/wall.go'), /\.free\(x\.slot, "(\w+)"\)/g),
+      ), /fusion\.E\(fusion\.\w+, "(\w+)"/g), ...captures(read('../pictures/wall.go'), /\.reportFreeSlot\(x\.slot, "(\w+)"\)/g),
     ]
     expect(codes).toEqual(expect.arrayContaining([
       'way_too_thin', 'no_key_frame', 'offline', 'removed', 'device_hung_up', 'device_busy', 'recording_over', 'codec_changed', 'viewer_full', 'not_allowed',
