@@ -78,3 +78,22 @@ func TestAnAllClearThatComesWithANewerWarningIsNeitherTextedNorSpoken(t *testing
 		}
 	})
 }
+
+func TestNoAllClearIsTextedWhileAnEquallyGraveWarningStaysInForce(t *testing.T) {
+	for stays, wantAllClear := range map[warning.Colour]bool{warning.Red: false, warning.Orange: false, warning.Blue: true} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			s.addPerson(state.Contact{Unit: 10001})
+			s.start("a", "sms")
+			lifted := s.warn(warning.Orange)
+			s.runUntil(time.Minute)
+			s.warn(stays)
+			s.runUntil(2 * time.Minute)
+			s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(lifted, "") })
+			s.runUntil(10 * time.Minute)
+			if texts := s.sent("sms", ""); hasAllClear(texts) != wantAllClear {
+				t.Errorf("with %v in force, the texts are %+v", stays, texts)
+			}
+		})
+	}
+}

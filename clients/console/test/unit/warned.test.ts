@@ -152,8 +152,8 @@ it("doesn't advise passing on an all-clear that a newer warning has overtaken", 
     { site: 1, unit: 10002, name: '测试乙', unreachable: 'text_failed' },
   ] as Recipient[])
   expect(at('notice-overtaken').textContent).toContain('不要再转告解除')
-  expect(at('delivery-sites').textContent).toMatch(/古市镇.*先看新预警/s)
-  expect(at('delivery-people').textContent).toMatch(/测试乙.*先看新预警.*无法送达\s*1.*另有 1 人在新预警范围内/s)
+  expect(at('delivery-sites').textContent).toMatch(/古市镇.*先看仍生效的预警/s)
+  expect(at('delivery-people').textContent).toMatch(/测试乙.*先看仍生效的预警.*无法送达\s*1.*另有 1 人在仍生效的预警范围内/s)
   expect(at('notice-delivery').textContent).not.toMatch(/测试甲|请.*电话/)
   expect(useWarnings().unreached).toBe(1)
 })
