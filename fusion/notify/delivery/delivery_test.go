@@ -250,6 +250,16 @@ func TestAPersonWhosePageDoesNotReportAnUrgentMessageIsNamed(t *testing.T) {
 	wantSummary(t, s.summary(later, id), "unreachable false {1 0 0 0 0} li:not_opened")
 }
 
+func TestASiteIsNamedUntilSomebodyThereSignsForAGroupWithoutMembers(t *testing.T) {
+	s := newSite(t)
+	s.enrol(2, "乙镇")
+	s.do(command.GroupShare, state.GroupSharing{Group: group, Sites: []fusion.Site{2}})
+	id := s.post(true, group)
+	m, _ := state.NewView(s).Message(id)
+	later := delivery.NewReader(state.NewView(s), delivery.Live{Now: m.At + 50_000})
+	wantSummary(t, s.summary(later, id), "unreachable false {0 0 0 0 0} 乙镇:not_signed")
+}
+
 func TestAnOrderThatItsListHasConfirmedIsNotGreenWhileASiteLacksIt(t *testing.T) {
 	s := newSite(t)
 	s.addUser(10002, "li")

@@ -25,6 +25,9 @@ func (l *list) addMessage(m state.Message) {
 	for _, to := range m.To {
 		l.addRecipient(m, to)
 	}
+	if m.Sign && len(l.people) == 0 {
+		l.awaitSignaturesOfSites(m)
+	}
 	l.addReceipts(m)
 	if len(l.people)+len(l.sites) > 0 {
 		return
@@ -32,6 +35,22 @@ func (l *list) addMessage(m state.Message) {
 	for _, to := range m.To {
 		if g, err := l.view.Group(to); l.found(err) && !g.Open {
 			l.noteOther(to, g.Name, NoMembers)
+		}
+	}
+}
+
+// awaitSignaturesOfSites handles a message to shared groups without members: somebody at each site must sign.
+func (l *list) awaitSignaturesOfSites(m state.Message) {
+	receipts, err := l.view.Receipts(m.ID)
+	l.found(err)
+	unsigned := progress{state: Sent}
+	if l.live.Now-m.At >= receiptTimeout {
+		unsigned = unreachable(NotSigned)
+	}
+	for site := range l.sites {
+		signedThere := func(r state.Receipt) bool { return r.State == state.Signed && r.Recipient.Site() == site }
+		if !slices.ContainsFunc(receipts, signedThere) {
+			l.noteSite(site, unsigned)
 		}
 	}
 }

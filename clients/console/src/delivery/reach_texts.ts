@@ -3,7 +3,7 @@ export const zh = {
   reason: {
     offline: '不在线', only_mobile: '只有手机号，收不到消息', only_telephone: '只有话机，看不到文字', only_radio: '只有电台或卫星终端，没有回执',
     no_device: '没有账号，也没有登记电话', vacant: '席位无人值守', revoked: '已停用', deleted: '号码已删除，不知道还有谁没收到', no_members: '组内没有其他人',
-    not_opened: '页面在线，但至今没有查看',
+    not_opened: '页面在线，但至今没有查看', not_signed: '组内没有成员，该站点也还没有人签收',
     no_receipt: '在其他站点，至今没有回执', other_site: '属于其他站点，本站不会呼叫', no_report: '已发出，但至今没有送达回执',
     not_shared: '属于其他站点，该站点没有这个通话组',
     ended_there: '该站点已停发、解除或改发此预警',
@@ -47,6 +47,7 @@ export const en: typeof zh = {
     vacant: 'nobody sits there', revoked: 'revoked', deleted: 'deleted, so it is unknown who is missing',
     not_shared: 'at another site, which doesn’t have this group',
     not_opened: 'the page is connected, but it has not been read',
+    not_signed: 'the group has no members, and nobody at that site has signed',
     no_receipt: 'at another site, and no receipt has come', no_report: 'sent, but no delivery report has come',
     no_members: 'nobody else is in the group', no_answer: 'no text or call got through', missing: 'not found or not reached',
     ended_there: 'the site has stopped, lifted or replaced the warning',

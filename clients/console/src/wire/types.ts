@@ -447,6 +447,7 @@ export type DeliveryReason =
     | 'not_enrolled'
     | 'not_sent'
     | 'expired'
+    | 'not_signed'
     | 'store_full'
     | 'old_release'
     | 'ended_there'
