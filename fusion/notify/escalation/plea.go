@@ -39,6 +39,7 @@ func (p *RefusedPleas) Raise(id fusion.ID, m state.Message) {
 	sender := "text of " + m.From.String()
 	if m.Outside != nil {
 		sender = state.OutsideText + m.Outside.Number
+		m.Text = m.Outside.Name + m.Text // an alert can't name somebody who is only in the address book
 	}
 	if p.raised.Contains(id) || !p.allow(sender) {
 		return

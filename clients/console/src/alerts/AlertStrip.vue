@@ -38,7 +38,9 @@ const people = usePeople()
 const plot = usePlot()
 const sites = useSites()
 onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
-const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 1 : 0))
+const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 2 : 0) + (a.exercise ? 0 : 1))
+/** An alert whose sender has no number carries the site's own, which ends in 0000. */
+const hasSender = (a: Alert): boolean => a.unit % 10000 !== 0
 const FIT_IN_STRIP = 3
 const untaken = computed(() => alerts.open.filter((a) => a.state === 'raised').length)
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
@@ -88,7 +90,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
     <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
-        <b v-if="a.unit" class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
+        <b v-if="hasSender(a)" class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
         <span v-if="a.exercise" class="chip">{{ $t('exercise.mark', { name: a.exercise }) }}</span>
         <RealMark :mark="a.exercise" />
         <span class="grow what">
@@ -112,7 +114,7 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
         <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
-        <CallButton v-else-if="a.unit && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
+        <CallButton v-else-if="hasSender(a) && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
           {{ $t('calls.private') }}
         </CallButton>
         <button v-if="fromPhone(a) || fromTerminal(a)" :data-testid="`alert-${a.id}-write`" @click="write(a)">{{ $t('people.write') }}</button>

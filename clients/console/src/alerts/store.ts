@@ -53,6 +53,10 @@ export const useAlerts = defineStore('alerts', () => {
   function listenToGroup({ group }: Alert): void {
     if (group && record.groups.has(group) && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
+  // The next shift at a position hears the callers whose alerts are still open.
+  watch(() => record.loaded && session.position?.number, (seated) => {
+    if (seated) open.value.filter((a) => a.state === 'acknowledged').forEach(listenToGroup)
+  }, { immediate: true })
   const clear = (a: Alert, result: string) => post(`/alerts/${a.id}/clear`, { result })
 
   /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */

@@ -13,7 +13,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
 import { useStatus } from '../../src/status/store'
-import type { Alert, Group, Me, SiteInfo } from '../../src/wire/types'
+import type { Alert, Group, Me, Position, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 describe('an alert passed to other sites', () => {
@@ -52,6 +52,16 @@ describe('an alert at the desk', () => {
     useRecord().groups.set(10100, { number: 10100 } as Group)
     await useAlerts().ack({ ...raised, group: 10100 })
     expect(useFloor().use('10100')).toMatchObject({ listen: true, selected: false })
+    await useFloor().listen('10100', false)
+  })
+
+  it('is heard in its group by the next shift', async () => {
+    useRecord().groups.set(10100, { number: 10100 } as Group)
+    useRecord().alerts.set('a', { ...raised, group: 10100, state: 'acknowledged' })
+    useRecord().loaded = true
+    useSession().me = { ...useSession().me!, position: { number: 10901 } as Position }
+    await nextTick()
+    expect(useFloor().use('10100').listen).toBe(true)
     await useFloor().listen('10100', false)
   })
 
