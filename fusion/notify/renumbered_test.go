@@ -65,3 +65,39 @@ func TestACorrectedMobileIsTextedAndCalledAnew(t *testing.T) {
 		})
 	}
 }
+
+func TestADeliveryToAWrongMobileDoesNotCountOnceItIsCorrected(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(time.Minute)
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundDelivered, Means: state.ByText})
+		s.runUntil(2 * time.Minute)
+		s.setMobiles(10001, "13700000001")
+		s.runUntil(3 * time.Minute)
+		if r, texts := s.recipient(id, 10001), s.sent("sms", "13700000001"); r.Reached() || len(texts) != 1 {
+			t.Errorf("%d texts to the right number; %+v", len(texts), r)
+		}
+	})
+}
+
+func TestAReplyDoesNotConfirmATextThatTurnsOutUndelivered(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Duty: "镇长"})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(5 * time.Second)
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundConfirmed, Means: state.ByText})
+		s.runUntil(2 * time.Minute)
+		before := s.recipient(id, 10001)
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundEnded, Outcome: state.AttemptFailed,
+			Attempt: before.Last(state.ByText).ID})
+		s.runUntil(20 * time.Minute)
+		if r := s.recipient(id, 10001); r.Confirmed.At != 0 || r.Calls == before.Calls {
+			t.Errorf("the person isn't called: %+v", r)
+		}
+	})
+}

@@ -59,7 +59,8 @@ func (c *change) setContact(x Contact) error {
 	c.Save(tContact.Of(x.Unit), x)
 	c.emit("contact", x.Unit.String(), x)
 	if len(x.Mobiles) > 0 && !slices.Equal(x.Mobiles, old.Mobiles) {
-		c.renumber(x.Unit)
+		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
+		c.renumber(x.Unit, slices.ContainsFunc(old.Mobiles, gone))
 	}
 	return nil
 }

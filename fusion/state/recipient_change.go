@@ -114,7 +114,7 @@ func (l *recipientList) note(f Finding) {
 		r.Unreachable = ""
 	}
 	l.put(old, r)
-	if r.Confirmed != old.Confirmed && l.notice.Kind == CallList {
+	if r.Confirmed.At > old.Confirmed.At && l.notice.Kind == CallList {
 		l.change.signStepMessages(l.notice.ID, r.Unit)
 	}
 	if r.StandIn != old.StandIn {
@@ -147,6 +147,9 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 		if ended && f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt && l.change.obstaclesEnabled() {
 			r.Unplaced++
 		}
+		if ended && l.change.obstaclesEnabled() && r.repliedToAnotherText() {
+			r.Delivered, r.Read, r.Confirmed = Proof{}, Proof{}, Proof{}
+		}
 		return ended
 	case FoundReleased:
 		return setIf(&r.Taken, Taking{}, r.Taken.By != "")
@@ -167,6 +170,13 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 		return setIf(&r.Taken, Taking{By: f.Via, Unit: f.Other, At: at}, r.Taken.By == "" && !r.Settled())
 	}
 	return false
+}
+
+// repliedToAnotherText reports whether a reply is the only sign of delivery, although all texts have failed.
+func (r Recipient) repliedToAnotherText() bool {
+	mayHaveArrived := func(a Attempt) bool { return a.Means == ByText && a.Outcome != AttemptFailed }
+	return r.Confirmed.Means == ByText && r.Delivered.At == r.Confirmed.At &&
+		r.Last(ByText).Outcome == AttemptFailed && !slices.ContainsFunc(r.Attempts, mayHaveArrived)
 }
 
 // confirm notes a confirmation, which may answer a request to stand in, and reports whether it was new.

@@ -14,17 +14,21 @@ type Renumbering struct {
 	Calls int `cbor:"3,keyasint,omitempty"`
 }
 
-// renumber makes the open notices try a person anew, whose telephone numbers have changed.
-func (c *change) renumber(unit fusion.Number) {
+// renumber makes the open notices try a person anew, whose telephone numbers have changed. If a number was
+// taken away, it may have been a stranger's, so a delivery by text or call no longer counts.
+func (c *change) renumber(unit fusion.Number, tookNumber bool) {
 	if !c.obstaclesEnabled() {
 		return
 	}
 	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
 		old, _ := kv.Get[Recipient](c, recipientKey(k.LastID(), c.self().Number, unit))
-		if len(old.Attempts) == 0 || old.Settled() || !c.Roomy() {
+		r := old
+		if by := r.Delivered.Means; tookNumber && r.Read.At == 0 && (by == ByText || by == ByCall) {
+			r.Sent, r.Delivered = Proof{}, Proof{}
+		}
+		if len(r.Attempts) == 0 || r.Settled() || !c.Roomy() {
 			continue
 		}
-		r := old
 		r.Renumbered = Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}
 		r.Attempts = slices.Clone(old.Attempts)
 		for i := range r.Attempts {
