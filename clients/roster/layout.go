@@ -54,9 +54,12 @@ func (h headings) newLayout(upper, cells []string) *layout {
 // findNames finds the columns of names. A role counts if a telephone of its own follows: 巡查员, 电话.
 func (l *layout) findNames() {
 	gotTelephone := true // the last person has a telephone's column
+	afterTelephone := func(i int) bool { return i > 0 && l.columns[i-1].isTelephone() }
 	for i, c := range l.columns {
+		telephonesLead := len(l.nameColumns) > 0 && afterTelephone(l.nameColumns[0]) // 电话, 书记, 电话, 主任
+		hasOwn := gotTelephone && l.telephoneFollows(i) || telephonesLead && afterTelephone(i)
 		switch {
-		case c == noColumn && roleIn(l.labels[i]) != "" && (gotTelephone && l.telephoneFollows(i) || l.hasTelephone(i)):
+		case c == noColumn && roleIn(l.labels[i]) != "" && (hasOwn || l.hasTelephone(i)):
 			l.columns[i] = Name
 			fallthrough
 		case c == Name:

@@ -119,6 +119,8 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 		{"a room between office and mobile", "姓名,办公电话,房间,手机\n测试甲,,,…1\n", "测试甲 …1", ""},
 		{"a relative with an address", "姓名,电话,家属,住址,电话\n测试甲,…1,,,…2\n", "测试甲 …1", "column_unknown E2 …2 ×1"},
 		{"a secretary behind the office", "姓名,办公电话,秘书,手机\n测试甲,,,…2\n", "测试甲", "column_unknown D2 …2 ×1"},
+		{"each telephone before its role", "联系电话,村支书,联系电话,村主任\n…1,测试甲,…2,测试乙\n",
+			"测试甲 村支书 …1, 测试乙 村主任 …2", ""},
 		{"short numbers", "姓名,手机\n测试甲,…1(660001)\n测试乙,…2/660002\n", "测试甲 …1, 测试乙 …2", "short_number B2 660001 ×2"},
 		{"two names in a cell", book("表", "姓名,职务,手机\n测试甲↵测试乙,镇长↵副镇长,…1↵…2\n测试丙、测试丁,委员,"),
 			"测试甲 镇长 …1 split, 测试乙 副镇长 …2 split, 测试丙 委员 split, 测试丁 委员 split", ""},
