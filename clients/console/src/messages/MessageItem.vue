@@ -12,6 +12,7 @@ import { receiptStates, type ShownMessage } from './message'
 import { base, follow, release, source } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import { useLink } from '../session/link'
+import { useSession } from '../session/store'
 import { linksIn } from '../video/links'
 import SourceLinks from '../video/SourceLinks.vue'
 import CarriageLine from './CarriageLine.vue'
@@ -30,6 +31,10 @@ const link = useLink()
 const open = ref(false)
 const m = computed(() => props.message)
 const mine = computed(() => messages.isMine(m.value))
+const session = useSession()
+/** Colleagues and the next shift must see whom a position's message hasn't reached. */
+const fromDutyRoom = computed(() => mine.value
+  || (session.has('talk_anywhere') && Math.floor((m.value.from_position ?? 0) / 10000) === session.site?.number))
 const receipts = computed<Receipt[]>(() => [...(record.receipts.get(m.value.id)?.values() ?? [])])
 const receiptCounts = computed(() => receiptStates.slice(1)
   .map((s) => ({ s, n: receipts.value.filter((r) => receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)).length }))
@@ -104,9 +109,9 @@ async function toggleDetails() {
         >{{ octets(a.size) }}</small>
       </template>
     </div>
-    <LiveDelivery v-if="!m.held && (mine || open)" :id="m.id" />
+    <LiveDelivery v-if="!m.held && (fromDutyRoom || open)" :id="m.id" />
     <CarriageLine :message="m.id" :open="open" />
-    <SignList v-if="mine && m.sign && !m.held" :message="m" :open="open" />
+    <SignList v-if="fromDutyRoom && m.sign && !m.held" :message="m" :open="open" />
     <footer class="row">
       <button v-if="mustSign" class="primary" :data-testid="`message-${m.id}-sign`" @click="attempt(() => messages.receipt(m, 'signed'))">
         <Icon name="pen" /> {{ $t('messages.sign') }}

@@ -23,7 +23,7 @@ import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
-import { awaitedFrom, failures, loadSigning, notes, toSign, unsignedOf } from './open'
+import { awaitedNames, failures, loadSigning, notes, toSign, unsignedOf } from './open'
 
 /**
  * Lists everything that is still open when a position is taken or left.
@@ -50,7 +50,7 @@ const failed = ref<string[]>([])
 const previousNotes = ref<Handover[]>([])
 const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
 const unconfirmed = (m: Message) =>
-  t('duty.unconfirmed', { n: awaitedFrom(m).length, names: awaitedFrom(m).map(record.nameOf).join('、') })
+  t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
 function confirmations(r: RollCall): string {
   const pending = missing(r)
   const { confirmed } = totalsOf(r, useDeliveries().summaries.get(r.id)?.people)

@@ -4,24 +4,32 @@ import { usePlans } from '../plans/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { title } from '../situation/words'
+import { now } from '../ui/time'
 import { get } from '../wire/http'
 import type { Handover, Message, Num, Position, RunStep, Status } from '../wire/types'
 
 /** The number of recent messages that are searched for missing signatures. */
 const SEARCH_LIMIT = 1000
 
-/** Loads messages that need signatures, also older ones, with their receipts and groups' members. */
+const DAY_MS = 24 * 3600e3
+
+/** Whether the next shift must know who lacks a message, although nobody is asked to sign for it. */
+const recentAndUrgent = (m: Message): boolean =>
+  !['routine', 'priority'].includes(m.precedence) && now.value - m.at < DAY_MS
+
+/** Loads messages that need signatures, and the position's urgent ones, with their receipts and groups' members. */
 export async function loadSigning(position: Position): Promise<Message[]> {
   const record = useRecord()
   const lists = [await record.loadMessages({ limit: 200 }, SEARCH_LIMIT), await record.loadMessages({ to: position.number, limit: 200 }, 200)]
-  const needSigning = [...new Map(lists.flat().filter((m) => m.sign && !m.expired).map((m) => [m.id, m])).values()]
-  await Promise.all([...new Set(needSigning.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
-  await Promise.all(needSigning.map((m) => record.loadReceipts(m.id)))
-  await useDeliveries().load(needSigning.map((m) => m.id)).catch(() => undefined) // members are known without them
+  const wanted = (m: Message) => !m.expired && (m.sign || (m.from_position === position.number && recentAndUrgent(m)))
+  const found = [...new Map(lists.flat().filter(wanted).map((m) => [m.id, m])).values()]
+  await Promise.all([...new Set(found.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
+  await Promise.all(found.map((m) => record.loadReceipts(m.id)))
+  await useDeliveries().load(found.map((m) => m.id)).catch(() => undefined) // members are known without them
   const plans = usePlans()
-  const ended = [...plans.runs.values()].filter((r) => needSigning.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
+  const ended = [...plans.runs.values()].filter((r) => found.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
   await Promise.allSettled(ended.map((r) => plans.loadRun(r.id))) // without its step, a task stays listed
-  return needSigning.sort((a, b) => a.at - b.at)
+  return found.sort((a, b) => a.at - b.at)
 }
 
 /** The task of a plan that a message gives. */
@@ -32,7 +40,7 @@ function taskOf(m: Message): RunStep | undefined {
 }
 
 /** Those whose signature is still awaited. An answer to a task will do, and a cancelled task needs none. */
-export function awaitedFrom(m: Message): Num[] {
+function awaitedFrom(m: Message): Num[] {
   const task = taskOf(m)
   if (task?.state === 'cancelled' || task?.state === 'skipped') return []
   return notSigned(m).filter((n) => !task?.result.asked?.some((a) => a.number === n && a.answered))
@@ -46,9 +54,14 @@ export function toSign(all: Message[], position: Position): Message[] {
     && !own.some((n) => n && asked(m).includes(n) && !notSigned(m).includes(n)))
 }
 
-/** Messages sent by the position that not everybody has signed for. */
+/** The names of those who haven't signed for a message, or haven't got one that needs no signature. */
+export const awaitedNames = (m: Message): string[] => (m.sign
+  ? awaitedFrom(m).map(useRecord().nameOf)
+  : (useDeliveries().summaries.get(m.id)?.unreached ?? []).map((u) => u.name))
+
+/** Messages sent by the position that somebody lacks, or hasn't signed for. */
 export const unsignedOf = (all: Message[], position: Position): Message[] =>
-  all.filter((m) => m.from_position === position.number && awaitedFrom(m).length > 0)
+  all.filter((m) => m.from_position === position.number && awaitedNames(m).length > 0)
 
 /** The nodes, sites, gateways and links that don't work, as the top bar names them. */
 export async function failures(): Promise<string[]> {
