@@ -86,8 +86,8 @@ type Config struct {
 	Sound func(state.Alert)
 	// RefusedPlea gets each typed call for help that the disk has refused. It may be nil.
 	RefusedPlea func(fusion.ID, state.Message)
-	Now   func() time.Time
-	Log   *slog.Logger
+	Now         func() time.Time
+	Log         *slog.Logger
 }
 
 const (
