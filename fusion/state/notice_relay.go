@@ -19,6 +19,8 @@ type noticeOp struct {
 	ID    fusion.ID `cbor:"5,keyasint,omitzero"`
 	Title string    `cbor:"6,keyasint,omitempty"`
 	Text  string    `cbor:"7,keyasint,omitempty"`
+
+	Return *noticeReturn `cbor:"8,keyasint,omitempty"`
 }
 
 func noticeRef(id fusion.ID) string { return "notice " + id.String() }
@@ -102,7 +104,7 @@ func (c *change) ownOpID(about string, dest fusion.Site) fusion.ID {
 
 // takeNotice applies a notice of another site. One from above is distributed here, one from below only shown.
 func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < noticesSince {
+	if clusterVersion(c) < noticesSince || x.Return != nil && !c.obstaclesEnabled() {
 		return errNeedsUpgrade
 	}
 	self := c.self().Number
@@ -113,10 +115,12 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 	}
 	old, there := kv.Get[Notice](c, noticeKey(n.ID))
 	switch {
-	case n.Warning != nil && slices.Contains(sitesAbove(c, self), o.Origin):
+	case n.Warning != nil && x.Return == nil && slices.Contains(sitesAbove(c, self), o.Origin):
 		c.takeFromAbove(n, old, o.Origin)
 	case n.ID.IsZero() || !slices.Contains(sitesAbove(c, o.Origin), self):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)
+	case x.Return != nil:
+		return c.takeReturned(n, *x.Return, o.Origin)
 	case !there:
 		n.Watched, n.Recording = o.Origin, nil
 		c.replaceWatched(&n)

@@ -218,6 +218,7 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 
 // evidenceAgain sends the whole list again to a site that was restored from a backup.
 func (c *change) evidenceAgain(n Notice, dest fusion.Site) {
+	c.returnNotice(n, dest)
 	l := c.openList(n)
 	l.reportTo(dest)
 	l.close()

@@ -1,0 +1,89 @@
+package state
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
+	"github.com/guantong-net/guantong/fusion/warning"
+)
+
+// noticeReturn marks a message that goes back to the restored site from which it came.
+type noticeReturn struct {
+	ReplacedBy fusion.ID `cbor:"1,keyasint,omitzero"`  // that site's next message, if any
+	Cancelled  bool      `cbor:"2,keyasint,omitempty"` // that message is a cancellation
+}
+
+const (
+	returnPeriod    = Millis(7 * 24 * 3600e3) // how long after a restore a site takes messages back
+	returnClockSkew = Millis(3600e3)          // how far an issuer's clock may be ahead
+)
+
+// cameFrom reports whether a site above has sent us a message. Above also lists a parent that only watches.
+func (c *change) cameFrom(n Notice, s fusion.Site) bool {
+	return n.Warning != nil && n.Watched == 0 && slices.Contains(n.Above, s) &&
+		strings.HasSuffix(n.By, foreignName("", n.Above[0])) && (!n.Escalated || s != c.place().Parent)
+}
+
+// returnNotice gives a restored site a message back, and its later messages of the same warning.
+func (c *change) returnNotice(n Notice, dest fusion.Site) {
+	for i := 0; i < maxRelated && c.obstaclesEnabled() && c.cameFrom(n, dest) && (i == 0 || c.Roomy()); i++ {
+		x := noticeOp{Warning: n.Warning, Kind: n.Kind, Duties: n.Audience.Duties, Return: &noticeReturn{}}
+		next, _ := kv.Get[Notice](c, noticeKey(n.ReplacedBy))
+		if c.cameFrom(next, dest) {
+			x.Return = &noticeReturn{ReplacedBy: next.ID, Cancelled: next.Kind == WarningCancelled}
+		}
+		if about := "return " + n.ID.String(); !c.ledger().Owes(dest, about) {
+			o := op.Op{ID: c.ownOpID(about, dest), Type: op.NoticeSent, Precedence: uint8(n.Level()),
+				Exercise: n.Exercise}
+			c.send(ledger.Letter{Op: o, About: about, Stays: true}, x, []fusion.Site{dest})
+		}
+		n = next
+	}
+}
+
+// mayHaveLost reports whether a recent restore can have cost this site a message.
+func (c *change) mayHaveLost(w warning.Warning) bool {
+	r, restored := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
+	return restored && c.at()-r.At < returnPeriod && Millis(w.ID.Sent.UnixMilli()) < r.At+returnClockSkew
+}
+
+// takeReturned stores a message that this site has lost. It is distributed again only if it still applies.
+func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error {
+	switch {
+	case kv.Has(c, noticeKey(n.ID)):
+		return nil
+	case n.Warning == nil || n.Warning.Status == warning.Test || !c.mayHaveLost(n.Warning.Warning):
+		return fusion.E(fusion.NotAllowed, "not_above", "site %d returns a warning that no recent restore lost", from)
+	}
+	n.By, n.At, n.Recording, n.Below = c.cmd.By, c.at(), nil, []fusion.Site{from}
+	n.Notes = warning.Notes{"本站从备份恢复后，由下级站点送回。恢复前本站的发送记录已丢失。"}
+	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
+	earlier := c.linkRelated(&n)
+	switch {
+	case !n.Open():
+	case x.Cancelled:
+		n.replaceBy(Notice{ID: x.ReplacedBy, Kind: WarningCancelled}, c.at())
+	case !x.ReplacedBy.IsZero():
+		n.replaceBy(Notice{ID: x.ReplacedBy}, c.at())
+	case n.Kind.Warns() && !c.unexpired(n):
+		n.Ended, n.Cause = c.at(), NoticeExpired
+	}
+	// An ended message names its sites too, since its successor must reach any that were cut off.
+	for _, old := range earlier {
+		n.Below = append(n.Below, old.Below...)
+	}
+	if n.Kind.Warns() {
+		n.Below = append(n.Below, n.concerned(c.peersBelow())...)
+	}
+	if n.Below = c.enrolledPeers(n.Below); n.Open() {
+		c.sendNotice(n, n.Below)
+		c.sendAsFlash(n, n.Below)
+	}
+	c.saveNotice(n)
+	c.followEscalated(n, earlier)
+	return nil
+}
