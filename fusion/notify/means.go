@@ -118,6 +118,8 @@ type Publication struct {
 	// Earlier are this outlet's references for the messages that this one replaces.
 	Earlier   []string
 	Recording string // as in Speech
+	// AlsoReplaces are earlier messages that the outlet may hold and Warning doesn't refer to, newest first.
+	AlsoReplaces []warning.ID
 }
 
 // Received is a warning from outside.

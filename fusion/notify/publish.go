@@ -44,6 +44,8 @@ func (t target) findIn(list []state.NoticeOutlet) state.NoticeOutlet {
 type history struct {
 	received, underWay bool
 	references         []string // of the messages that no later one has withdrawn at the target
+	// unnamed are those of these messages that the notice does not refer to.
+	unnamed []warning.ID
 }
 
 func (t target) history(v *state.View, n state.Notice) (h history, err error) {
@@ -52,6 +54,9 @@ func (t target) history(v *state.View, n state.Notice) (h history, err error) {
 		o := t.findIn(outlets)
 		h.received = h.received || len(o.References) > 0 || o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 		h.underWay, h.references = h.underWay || o.UnderWay(), append(h.references, o.References...)
+		if o.Tries > 0 && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
+			h.unnamed = append(h.unnamed, old.Warning.ID)
+		}
 		return o.Outcome != state.AttemptSent, err
 	})
 	return h, err
@@ -98,7 +103,7 @@ func (s *Sender) targets(v *state.View, n state.Notice) (list []target, err erro
 type plannedOutlet struct {
 	target
 	step    state.OutletStep
-	earlier []string
+	earlier history
 }
 
 // publish announces and publishes the notices, as soon as it is known whether they concern this site.
@@ -149,7 +154,7 @@ func (s *Sender) planOutlets(v *state.View, l *openNotice, now time.Time) (steps
 		s.updateAttempt(&last, o.Attempt)
 		l.outlets[string(means)+via] = last
 		planned := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID,
-			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h.references}
+			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h}
 		switch {
 		case o.UnderWay() && s.orphaned(o.ID, o.Node):
 			planned.step.Attempt.ID, planned.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
@@ -195,7 +200,9 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 		return nil
 	}
 	s.start(ctx, a, publishTimeout, func(ctx context.Context) result {
-		references, err := planned.outlet.Publish(ctx, Publication{ID: id, Warning: n.Warning.Warning, Exercise: n.Exercise, Earlier: planned.earlier, Recording: recording})
+		references, err := planned.outlet.Publish(ctx, Publication{ID: id, Warning: n.Warning.Warning,
+			Earlier: planned.earlier.references, AlsoReplaces: planned.earlier.unnamed,
+			Exercise: n.Exercise, Recording: recording})
 		r := resultOf(state.AttemptSent, err)
 		r.references = references
 		return r

@@ -104,3 +104,12 @@ func TestTheFeedListsOnlyWhatItsReaderMaySee(t *testing.T) {
 		t.Error("a failure to read the record wasn't answered with status 503")
 	}
 }
+
+func TestACancellationRefersToTheWarningWhoseUpdateWasMissed(t *testing.T) {
+	first, update := outside.Rainstorm("a", time.Now()), outside.Rainstorm("b", time.Now())
+	x := notify.Publication{Warning: outside.Following(update, warning.Cancel), AlsoReplaces: []warning.ID{first.ID}}
+	got := must(capxml.Read(must(new(Poster).fileFor(t.Context(), x))))[0].Warning
+	if len(got.Refers) != 2 || got.Refers[0].Identifier != "b" || got.Refers[1].Identifier != "a" {
+		t.Errorf("%+v", got.Refers)
+	}
+}

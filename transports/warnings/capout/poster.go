@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion/notify"
+	"github.com/guantong-net/guantong/fusion/warning/capxml"
 	"github.com/guantong-net/guantong/transports/httpgate"
 )
 
@@ -33,9 +35,20 @@ func NewPoster(s PosterSettings, d Deps) (*Poster, error) {
 
 // Publish implements notify.Outlet.
 func (p *Poster) Publish(ctx context.Context, x notify.Publication) ([]string, error) {
-	file, err := p.deps.file(ctx, x.Warning)
+	file, err := p.fileFor(ctx, x)
 	if err != nil {
 		return nil, err
 	}
 	return []string{x.Warning.ID.Identifier}, p.Post(ctx, http.Header{"Content-Type": {capType}}, file)
+}
+
+// fileFor returns CAP that refers to every message which the receiver may hold. Added references would break
+// the issuer's signature, so such a message goes without it.
+func (p *Poster) fileFor(ctx context.Context, x notify.Publication) ([]byte, error) {
+	if len(x.AlsoReplaces) == 0 {
+		return p.deps.file(ctx, x.Warning)
+	}
+	x.Warning.Refers = slices.Concat(x.Warning.Refers, x.AlsoReplaces)
+	file, _, err := capxml.Write(x.Warning)
+	return file, err
 }
