@@ -131,7 +131,8 @@ func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 			was := l.Notice
 			var n state.Notice
 			if n, err = v.Notice(ids[i]); err == nil {
-				l.Notice, l.published = n, l.published && n.Elsewhere == was.Elsewhere
+				// A late message may have lengthened the chain that this one replaces.
+				l.Notice, l.published = n, l.published && n.Elsewhere == was.Elsewhere && len(n.Replaces) == 0
 			}
 			if l.At != was.At {
 				l.arrived, l.owing = s.toMonotonic(l.At), owing(known, l.Replaces)

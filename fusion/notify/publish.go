@@ -46,6 +46,8 @@ type history struct {
 	references         []string // of the messages that no later one has withdrawn at the target
 	// unnamed are those of these messages that the notice does not refer to.
 	unnamed []warning.ID
+	// lastCame is when the last of the messages came. A late one may link the notice to further ones.
+	lastCame state.Millis
 }
 
 func (t target) history(v *state.View, n state.Notice) (h history, err error) {
@@ -54,6 +56,7 @@ func (t target) history(v *state.View, n state.Notice) (h history, err error) {
 		o := t.findIn(outlets)
 		h.received = h.received || len(o.References) > 0 || o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
 		h.underWay, h.references = h.underWay || o.UnderWay(), append(h.references, o.References...)
+		h.lastCame = max(h.lastCame, old.At)
 		if o.Tries > 0 && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
 			h.unnamed = append(h.unnamed, old.Warning.ID)
 		}
@@ -61,6 +64,16 @@ func (t target) history(v *state.View, n state.Notice) (h history, err error) {
 	})
 	return h, err
 }
+
+// grewAfter reports whether a late message has shown, since an attempt, that the outlet has more to withdraw.
+// A time in the future doesn't count, or a clock that was set back would repeat the attempt without end.
+func (h history) grewAfter(o state.NoticeOutlet, now time.Time) bool {
+	return len(h.references) > 0 && len(h.unnamed) > 0 && int64(h.lastCame) <= now.UnixMilli() &&
+		(o.Began <= h.lastCame || o.Reason == NothingSent && o.Tries == 1) // it may come just before the claim
+}
+
+// NothingSent is the reason of an outlet that found nothing to send or to withdraw.
+const NothingSent = "nothing_sent"
 
 // wants reports whether a notice goes to a target. An update or a cancellation follows the earlier messages.
 func (s *Sender) wants(t target, n state.Notice, h history) bool {
@@ -140,8 +153,9 @@ func (s *Sender) planOutlets(v *state.View, l *openNotice, now time.Time) (steps
 		}
 		o := t.findIn(outlets)
 		// After a failure an outlet isn't tried again, but a group is, a few times.
-		if !s.wants(t, l.Notice, h) || o.Outcome == state.AttemptSent ||
-			o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries) {
+		done := o.Outcome == state.AttemptSent ||
+			o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries)
+		if !s.wants(t, l.Notice, h) || done && !h.grewAfter(o, s.deps.Now()) {
 			continue
 		}
 		if t.outlet == nil && !o.UnderWay() && l.overtakenHere() {
@@ -188,6 +202,9 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 	}
 	a := &attempt{id: claim.ID, means: claim.Means, via: claim.Via, notice: n}
 	id := n.ID.Derive(string(a.means) + a.via)
+	if n.Kind == state.WarningCancelled && planned.earlier.lastCame > n.At {
+		id = id.Derive("completed") // it withdraws more now, so a receiver must not drop it as a repetition
+	}
 	if planned.outlet == nil {
 		speech := Speech{Text: SpokenText(n, s.partHere(n)), Recording: recording, Level: n.Level(), Exercise: n.Exercise}
 		s.start(ctx, a, announceTimeout, func(announceCtx context.Context) result {

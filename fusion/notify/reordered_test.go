@@ -32,3 +32,26 @@ func TestACancellationThatOvertakesAnUpdateReachesThePeopleWhoWereWarned(t *test
 		}
 	})
 }
+
+func TestAMessageThatOvertakesAnUpdateWithdrawsTheWarningAtAnOutlet(t *testing.T) {
+	for _, kind := range []warning.Kind{warning.Cancel, warning.Update} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			s.addPerson(state.Contact{Unit: 10001})
+			s.start("a")
+			first := *s.notice(s.warn(warning.Red)).Warning
+			update, last := first, first
+			update.Kind, update.ID.Identifier, update.Refers = warning.Update, "b", []warning.ID{first.ID}
+			last.Kind, last.ID.Identifier, last.Refers = kind, "c", []warning.ID{update.ID}
+			s.runUntil(time.Minute)
+			s.do(command.NoticeAdd, state.Notice{Warning: &last})
+			s.runUntil(2 * time.Minute)
+			s.do(command.NoticeAdd, state.Notice{Warning: &update})
+			s.runUntil(5 * time.Minute)
+			got := s.sent("broadcast", string(kind))
+			if len(got) != 2 || got[1].text != "[ebm-alert]" || len(s.sent("also replaces", first.ID.Identifier)) != 1 {
+				t.Errorf("%s: %+v", kind, got)
+			}
+		})
+	}
+}

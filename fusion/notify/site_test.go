@@ -298,6 +298,9 @@ func (w fakeMeans) Takes(x warning.Warning, _ string) bool { return x.Colour().A
 
 func (w fakeMeans) Publish(ctx context.Context, p notify.Publication) ([]string, error) {
 	w.logOutput(w.name, string(p.Warning.Kind), fmt.Sprint(p.Earlier))
+	for _, id := range p.AlsoReplaces {
+		w.logOutput("also replaces", id.Identifier, "")
+	}
 	jobs.Pause(ctx, 20*time.Second)
 	return []string{"ebm-" + string(p.Warning.Kind)}, nil
 }

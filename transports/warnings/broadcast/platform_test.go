@@ -174,3 +174,11 @@ func TestHeartbeatsShowADeadPlatform(t *testing.T) {
 		}
 	}
 }
+
+func TestACancellationWithNothingToStopIsNotSent(t *testing.T) {
+	g, _ := gateway(t, platform(t), noChange)
+	w := outside.Following(outside.Rainstorm("a", time.Now()), warning.Cancel)
+	if _, err := g.Publish(t.Context(), notify.Publication{Warning: w}); fusion.ReasonOf(err) != notify.NothingSent {
+		t.Error(err)
+	}
+}

@@ -63,6 +63,9 @@ func (p *Platform) Publish(ctx context.Context, pub notify.Publication) (playing
 	if err != nil {
 		return append(playing, pub.Earlier...), err
 	}
+	if len(playing)+len(pub.Earlier) == 0 {
+		return nil, refuse(notify.NothingSent, "there is nothing to play, and no known broadcast to stop")
+	}
 	for _, earlier := range pub.Earlier {
 		id, sendErr := p.send(ctx, pub.ID.Derive("cancel "+earlier), func(e Envelope) (warning.Warning, Envelope) {
 			w := pub.Warning

@@ -60,6 +60,7 @@ const warningsZh = {
     number_refused: '空号或被限呼', call_failed: '线路没有接通', undeliverable: '运营商无法送达',
     sms_rate: '短信网关忙', sms_expired: '排队太久，已过期', text_not_sent: '设备没能及时发出',
     text_uncertain: '不确定是否已发出', not_in_exercise: '该通道不参加演练', no_divisions: '预警没有行政区划代码',
+    nothing_sent: '本站没有可停止的播出记录，如仍在播出请联系平台停播',
   },
   kind: { alert: '首发', update: '更新', extension: '延期', cancel: '解除', expiry: '到期', call_list: '叫应' },
   colour: { red: '红色', orange: '橙色', yellow: '黄色', blue: '蓝色', unknown: '未分级' },
@@ -300,6 +301,7 @@ const warningsEn: typeof warningsZh = {
     sms_expired: 'it waited too long', text_not_sent: 'the device did not send it in time',
     text_uncertain: 'it may or may not have left', not_in_exercise: 'the gateway is not part of the exercise',
     no_divisions: 'the warning names no division',
+    nothing_sent: 'no broadcast is known here; if one still plays, ask the platform to stop it',
   },
   kind: {
     alert: 'Issued', update: 'Update', extension: 'Extension', cancel: 'Lifted', expiry: 'Expired',
