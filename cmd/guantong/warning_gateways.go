@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
@@ -123,7 +124,7 @@ func (s *server) replied(ctx context.Context, number, text string) (bool, error)
 // name, so that no two nodes use the same number.
 func (s *server) broadcastNumbers() *broadcast.Numbers {
 	file := sealed.JSON[uint64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "broadcast-number.json")}
-	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Lane: func() (index, count int) {
+	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Restored: s.restoredAt, Lane: func() (index, count int) {
 		others := s.node.OtherNodes()
 		for _, n := range others {
 			if n.Node < s.cfg.Node {
@@ -132,6 +133,21 @@ func (s *server) broadcastNumbers() *broadcast.Numbers {
 		}
 		return index, len(others) + 1
 	}}
+}
+
+// restoredAt returns when a restore or a recovery began the site's incarnation, or the zero time.
+func (s *server) restoredAt() time.Time {
+	r, err := state.Look(s.node, func(v *state.View) (state.Recovery, error) {
+		site, err := v.Site()
+		if err != nil {
+			return state.Recovery{}, err
+		}
+		return v.Recovery(site.Incarnation)
+	})
+	if err != nil {
+		return time.Time{}
+	}
+	return time.UnixMilli(int64(r.At))
 }
 
 // logBroadcast writes a platform's result into the duty log, once.

@@ -26,6 +26,8 @@ type Numbers struct {
 	Lane func() (own, of int) // this node's index, and the number of the site's nodes
 	Load func() (uint64, error)
 	Save func(uint64) error
+	// Restored returns when the site was last restored, or the zero time. It may be nil.
+	Restored func() time.Time
 
 	mu         sync.Mutex
 	last       uint64
@@ -39,8 +41,9 @@ func (n *Numbers) next(now time.Time) (uint64, error) {
 	var loadErr error
 	if n.last == 0 {
 		n.last, loadErr = n.Load()
+		n.last = max(n.last, n.usedBeforeRestore(now))
 	}
-	n.last = n.inLane(max(n.last+1, uint64(now.Unix()+beijingOffset)*messagesPerDay/secondsPerDay))
+	n.last = n.inLane(max(n.last+1, numberAt(now)))
 	for !playable(n.last) {
 		n.last = n.inLane(n.last + 1)
 	}
@@ -48,6 +51,24 @@ func (n *Numbers) next(now time.Time) (uint64, error) {
 		return n.last, err
 	}
 	return n.last, loadErr
+}
+
+func numberAt(t time.Time) uint64 {
+	return uint64(t.Unix()+beijingOffset) * messagesPerDay / secondsPerDay
+}
+
+// usedBeforeRestore returns the highest number that a lost disk is assumed to have held. A burst takes numbers
+// ahead of the time of day.
+func (n *Numbers) usedBeforeRestore(now time.Time) uint64 {
+	const longestBurst = 500 // numbers: 72 minutes of the day
+	if n.Restored == nil {
+		return 0
+	}
+	at := n.Restored()
+	if at.IsZero() {
+		return 0
+	}
+	return min(numberAt(at), numberAt(now)) + longestBurst
 }
 
 // nextAnswer returns the number for an answer. These are far above those of messages, and don't use them up.

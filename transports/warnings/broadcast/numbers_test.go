@@ -67,3 +67,20 @@ func FuzzNoticesHaveAShare(f *testing.F) {
 		}
 	})
 }
+
+func TestARestoreJustAfterABurstRepeatsNoNumber(t *testing.T) {
+	now, last := time.Date(2026, 6, 18, 8, 0, 0, 0, time.UTC), uint64(0)
+	for _, restored := range []time.Time{{}, now} {
+		n := Numbers{
+			Lane: func() (int, int) { return 0, 3 }, Restored: func() time.Time { return restored },
+			Load: func() (uint64, error) { return 0, nil }, Save: func(uint64) error { return nil },
+		}
+		for range 100 {
+			number := must(n.next(now))
+			if number <= last {
+				t.Fatalf("%d came after %d", number, last)
+			}
+			last = number
+		}
+	}
+}
