@@ -32,7 +32,7 @@ steps:
     do: call
     title: 叫应乡镇负责人
     to: [乡镇负责人]
-    text: 台风将影响我县，已启动{级别}应急响应，请立即到岗组织防御。
+    text: 台风将影响我县，已启动应急响应，请立即到岗组织防御。
     within: 15m
   - level: IV
     do: task

@@ -26,6 +26,9 @@ func (c *change) closeSteps(r PlanRun) {
 		if s.Step.Again && s.Step.Kind == MessageStep && c.Roomy() {
 			c.stopCalling(s) // it tells of the old level, and might arrive after the new one
 		}
+		if s.Step.Again && s.Step.Kind == CallStep && c.obstaclesEnabled() && c.Roomy() {
+			c.stopNotices(s.Result.Objects) // the new level's list calls the same people
+		}
 		if c.Roomy() && !s.Closed && s.State != StepRunning && r.levelOver(s) && c.closeStep(r, &s) {
 			c.saveStep(s)
 		}

@@ -221,3 +221,18 @@ func TestConfirmingAStepsCallSignsForItsMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestARepeatedCallStepStopsTellingOfTheOldLevel(t *testing.T) {
+	for _, again := range []bool{true, false} {
+		call := messageStep(4, "call")
+		call.Kind, call.Again = state.CallStep, again
+		s, p := siteWithPlan(t, call)
+		run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
+		list := s.do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "Ⅳ级"})
+		s.doStep(run, 1, state.StepOutcome{Objects: []fusion.ID{list}})
+		s.do(command.RunLevel, state.RunChange{ID: run, Level: 2})
+		if open := s.notice(list).Open(); open == again {
+			t.Errorf("again %t: open %t", again, open)
+		}
+	}
+}
