@@ -20,7 +20,7 @@ var (
 	trackKinds = []video.Kind{video.Console, video.Screen}
 )
 
-// May implements pictures.Client.
+// May returns a source if the caller may watch it, or was sent it in a message.
 func (c *conn) May(source, message fusion.ID) (*video.Source, error) {
 	vis, err := c.currentVisibility()
 	if err != nil {
@@ -33,7 +33,7 @@ func (c *conn) May(source, message fusion.ID) (*video.Source, error) {
 	return src, err
 }
 
-// Groups implements pictures.Client.
+// Groups returns the groups to which the caller may go on sending pictures. A failed query takes none away.
 func (c *conn) Groups(all []fusion.Number) []fusion.Number {
 	vis, err := c.currentVisibility()
 	if err != nil {
@@ -42,10 +42,10 @@ func (c *conn) Groups(all []fusion.Number) []fusion.Number {
 	return filter(all, vis.mayJoin)
 }
 
-// Screen implements pictures.Client.
+// Screen tells the page what a slot of its wall shows now.
 func (c *conn) Screen(now wire.VideoSlot) { c.send(videoSlotFrame{"video_slot", now}) }
 
-// Rate implements pictures.Client.
+// Rate tells the page at which bit rate to send a layer of its picture.
 func (c *conn) Rate(track int, layer uint8, bps uint64) {
 	c.send(videoRateFrame{"video_rate", wire.VideoRate{What: tracks[track], Layer: int(layer), BPS: bps}})
 }
