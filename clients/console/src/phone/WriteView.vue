@@ -5,6 +5,7 @@ import { clock, local } from '../ui/time'
 import { useVoice } from '../voice/store'
 import type { Message, Num } from '../wire/types'
 import { useAccount } from './account'
+import { useAsked } from './asked'
 import BoxItem from './BoxItem.vue'
 import { useCompose } from './compose'
 import { useFeed } from './feed'
@@ -39,7 +40,22 @@ function recipientsSuffix(m: Message): string {
 }
 const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
 const replyToName = computed(() => compose.answered && feed.senderOf(compose.answered.from))
-watch([() => unread.list.length, local], () => { if (document.visibilityState === 'visible') unread.read() }, { immediate: true })
+const thread = ref<HTMLElement>()
+const elementOf = (m: Message) => thread.value?.querySelector(`[data-testid="message-${m.id}"]`)
+/** A message counts as read once its middle, or its beginning, is in view. */
+function inView(m: Message): boolean {
+  const [box, view] = [elementOf(m)?.getBoundingClientRect(), thread.value?.getBoundingClientRect()]
+  return !!box && !!view && [box.top, box.top + box.height / 2].some((y) => y >= view.top && y <= view.bottom)
+}
+const unreadOutOfView = ref(0)
+watch(local, () => {
+  if (document.visibilityState === 'visible' && !useAsked().list.length) unread.read(inView)
+  unreadOutOfView.value = unread.list.length
+})
+function showUnread() {
+  const next = unread.list.find((m) => m.precedence !== 'routine' || m.to.includes(account.unit)) ?? unread.list[0]
+  if (next) elementOf(next)?.scrollIntoView({ block: 'start' })
+}
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
 
@@ -60,7 +76,10 @@ function record(e: PointerEvent) {
 
 <template>
   <div class="write">
-    <div class="thread" data-testid="thread">
+    <button v-if="unreadOutOfView" class="on" data-testid="show-unread" @click="showUnread">
+      {{ words.write.unread(unreadOutOfView) }}
+    </button>
+    <div ref="thread" class="thread" data-testid="thread">
       <p v-if="!messages.length && !waiting.length" class="dim centre">{{ words.write.nothing }}</p>
       <article v-for="m in messages" :key="m.id" :class="{ mine: m.from === account.unit, flash: m.precedence !== 'routine' }" :data-testid="`message-${m.id}`">
         <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ recipientsSuffix(m) }}</small>

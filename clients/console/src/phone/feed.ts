@@ -3,6 +3,7 @@ import { computed, ref, shallowReactive, watchEffect } from 'vue'
 import { STANDS_MS } from '../groups/orders'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
+import { now } from '../ui/time'
 import { dropAllClears, refresh } from '../warnings/own'
 import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
@@ -181,9 +182,15 @@ export const useFeed = defineStore('feed', () => {
   function saveNow(): void { void save().catch(() => undefined) }
   // A hidden page may be ended before its timer fires.
   document.addEventListener('visibilitychange', () => { if (saveTimer && document.visibilityState === 'hidden') saveNow() })
+  /** An urgent or personal message stays until it is read, however much is written after it. */
+  function mustStay(key: string | number): boolean {
+    const m = messages.get(String(key))
+    return !!m && m.from !== unit && (m.precedence !== 'routine' || !!m.sign || m.to.includes(unit))
+      && now.value - m.at < STANDS_MS && !['read', 'signed'].includes(receipts.get(m.id)?.state ?? '')
+  }
   async function save(): Promise<void> {
     if (!loaded.value || !user) return
-    for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max)
+    for (const [kind, max] of Object.entries(KEEP)) trim(tables[kind], max, mustStay)
     const saved: Saved = {
       user, seq: resume.seq, incarnation: nodes.incarnation, since: since.value, heard: [...heard].slice(-300),
       exercise: exercise.value, ended: ended.value,
@@ -246,8 +253,10 @@ export const useFeed = defineStore('feed', () => {
 })
 
 /** Drops the oldest entries beyond `max`. The name of the time field differs by kind. */
-function trim(table: Map<string | number, unknown>, max: number): void {
+function trim(table: Map<string | number, unknown>, max: number, mustStay: (key: string | number) => boolean): void {
   if (table.size <= max) return
   const at = (v: unknown) => { const o = v as { at?: number; start?: number; raised?: number }; return o.at ?? o.start ?? o.raised ?? 0 }
-  for (const [k] of [...table].sort((a, b) => at(a[1]) - at(b[1])).slice(0, table.size - max)) table.delete(k)
+  for (const [k] of [...table].sort((a, b) => at(a[1]) - at(b[1])).slice(0, table.size - max)) {
+    if (!mustStay(k)) table.delete(k)
+  }
 }

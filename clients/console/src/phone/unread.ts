@@ -2,7 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, watch } from 'vue'
 import { useSession } from '../session/store'
 import { useVoice } from '../voice/store'
-import type { Message } from '../wire/types'
+import type { ID, Message } from '../wire/types'
 import { useAccount } from './account'
 import { useFeed } from './feed'
 import { useOutbox } from './outbox/store'
@@ -14,29 +14,35 @@ const SHOWN = 60
 /** The messages that the phone shows, and which of them are unread (`list`). */
 export const useUnread = defineStore('unread', () => {
   const [feed, radio, account, outbox] = [useFeed(), useRadio(), useAccount(), useOutbox()]
-  /** Dispatchers get all messages of the site, so their phones select. Other phones get only what is meant for them. */
+  /** An old message must not vanish while it is being read. */
+  const readOnThisPage = new Set<ID>()
   function isShown(m: Message): boolean {
-    if (!useSession().has('talk_anywhere') && !useSession().has('replay_all')) return true
-    const toGroup = m.to.some((n) => feed.groups.has(n))
-    if (m.from === account.unit && (m.duty_room || !toGroup)) return true
-    return (toGroup && m.precedence !== 'routine') || m.to.some((n) => n === account.unit || radio.scanned.includes(n))
+    const groups = m.to.flatMap((n) => feed.groups.get(n) ?? [])
+    if (m.from === account.unit || m.to.some((n) => n === account.unit || radio.scanned.includes(n))) return true
+    if (groups.length && m.precedence !== 'routine') return true
+    // Everybody gets the messages of open groups, and dispatchers get all. Any others are meant for this user.
+    const getsAll = useSession().has('talk_anywhere') || useSession().has('replay_all')
+    return !getsAll && (!groups.length || groups.some((g) => !g.open))
   }
+  /** Messages that fill the screen don't count, since they are confirmed there. */
+  const isUnread = (m: Message): boolean => m.from !== account.unit && m.at > feed.since && !feed.heard.has(m.id)
+    && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')
+  /** The newest messages, and all older ones that are unread. */
   const messages = computed(() => [...feed.messages.values()]
     .filter(isShown)
     .sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
-    .slice(-SHOWN))
-  /** Messages that fill the screen are left out, since they are confirmed there. */
-  const list = computed(() => messages.value.filter((m) => m.from !== account.unit && m.at > feed.since && !feed.heard.has(m.id)
-    && (!fillsScreen(m) || feed.exerciseOver(m)) && !['read', 'signed'].includes(feed.receipts.get(m.id)?.state ?? '')))
+    .filter((m, i, all) => i >= all.length - SHOWN || isUnread(m) || readOnThisPage.has(m.id)))
+  const list = computed(() => messages.value.filter(isUnread))
   watch(() => list.value.length, (now, before) => {
     if (now <= before) return
     useVoice().tones.sound('message')
     navigator.vibrate?.(150)
   })
 
-  /** Tells the senders that their messages were read. */
-  function read(): void {
-    for (const m of list.value) {
+  /** Tells the senders of the messages in view that they were read. */
+  function read(inView: (m: Message) => boolean): void {
+    for (const m of list.value.filter(inView)) {
+      readOnThisPage.add(m.id)
       feed.hear(m.id)
       // A dispatcher's receipt would dismiss the plea at every desk, though it may be scrolled out of view here.
       if (m.plea && useSession().has('talk_anywhere')) continue

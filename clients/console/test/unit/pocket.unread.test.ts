@@ -20,7 +20,7 @@ it.each([
   const message = { from: 10002, to: [10001], precedence: 'routine', at: 1, hlc: 1 }
   useFeed().messages.set('plea', { ...message, id: 'plea', seq: 1, text: '救命', plea: {} } as Message)
   useFeed().messages.set('plain', { ...message, id: 'plain', seq: 2, text: '已到位' } as Message)
-  useUnread().read()
+  useUnread().read(() => true)
   expect(write.mock.calls.map(([task]) => task)).toEqual(read.map((id) => ({ kind: 'receipt', message: id, state: 'read' })))
   expect(useUnread().list).toEqual([])
 })
@@ -30,4 +30,18 @@ it("announces a message to a group that the phone doesn't scan, or has left", ()
   useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
   useFeed().messages.set('m', { id: 'm', from: 10002, to: [10022], precedence: 'immediate', at: 1, hlc: 1 } as Message)
   expect(useUnread().list).toMatchObject([{ id: 'm' }])
+})
+
+it('keeps an urgent message unread and in the list, however many follow it', () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: [] } as unknown as Me
+  vi.spyOn(useOutbox(), 'write').mockResolvedValue('id')
+  for (let hlc = 0; hlc < 100; hlc++) {
+    const m = { id: `m${hlc}`, from: 10002, to: [10022], precedence: hlc ? 'routine' : 'immediate', at: 1, hlc }
+    useFeed().messages.set(m.id, m as Message)
+  }
+  useUnread().read((m) => m.id !== 'm0')
+  expect(useUnread().list).toMatchObject([{ id: 'm0' }])
+  useUnread().read(() => true)
+  expect(useUnread().messages[0].id).toBe('m0')
 })
