@@ -8,9 +8,11 @@ import { lifts } from '../warnings/own'
 import { useAccount } from './account'
 import { useAsked } from './asked'
 import { useFeed } from './feed'
+import FileLink from './FileLink.vue'
 import NoticeScreen from './NoticeScreen.vue'
 import { useNotices } from './notices'
 import { usePlace } from './place'
+import { useRadio } from './radio'
 import { laterOrder } from './urgent'
 import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
@@ -33,6 +35,17 @@ const where = computed(() => {
   return `${words.value.team.winds[wind(w.bearing)]} ${distance(w.metres)}`
 })
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
+const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])
+/** Says why a message may not apply. It is shown anyway: an open group may be the way to reach everybody. */
+const doubts = computed(() => {
+  const { kind, groups, at } = item.value
+  if (kind !== 'message') return []
+  const overheard = groups.every((n) => feed.groups.get(n)?.open && !useRadio().scanned.includes(n))
+  return [
+    ...(overheard ? [words.value.urgent.other_group(groups.map(feed.nameOf).join('、'))] : []),
+    ...(at < feed.since ? [words.value.urgent.before_enrolment] : []),
+  ]
+})
 const later = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
 const unconfirmedNames = computed(() => asked.lists.find((l) => l.order.id === item.value.id)?.away.join('、'))
 const buttonLabel = computed(() => {
@@ -64,7 +77,9 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <p v-if="later" data-testid="later-order">
         <b>{{ words.urgent.later(clock(later.start).slice(0, 5), later.order ?? '') }}</b>
       </p>
+      <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
       <p class="text">{{ text }}</p>
+      <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
       <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
       <p v-if="where">{{ where }}</p>
       <p>
