@@ -163,10 +163,10 @@ func (s *sosScene) checkSOSOffline() {
 	s.join(firstGroup)
 	s.awaitPhoneText("group", "指挥一组")
 	s.script(`window.realFetch = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))`)
+	s.script(`window.realNow = Date.now; Date.now = () => realNow() - 600e3`) // the press is ten minutes ago
 	s.pressSOS("waiting")
 	s.call(http.MethodDelete, s.memberPath(firstGroup), nil)
-	// Advance the phone's clock by ten minutes, and restore the network.
-	s.script(`const now = Date.now; Date.now = () => now() + 600e3; window.fetch = window.realFetch`)
+	s.script(`Date.now = window.realNow; window.fetch = window.realFetch`)
 	s.must(s.awaitSOSState("sent"))
 	late := s.awaitAlert(0)
 	if late.Group != 0 || late.Came-late.Raised < 600e3 {
