@@ -134,7 +134,7 @@ func (x orderOp) check() error {
 
 // openOrder makes the list of our people to whom another site's order goes. The leader then keeps the list.
 func (c *change) openOrder(x orderOp, m Message) error {
-	if err := checkLabel("order", m.Text); err != nil {
+	if err := checkText(m.Text); err != nil {
 		return err
 	}
 	groups := slices.DeleteFunc(slices.Clone(m.To), func(n fusion.Number) bool { return kindOf(c, n) != "group" })

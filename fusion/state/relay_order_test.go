@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -26,8 +27,10 @@ func countyAndTownship(t *testing.T) (county, town *site) {
 }
 
 // giveOrder records an order and its message, as the node that gives it does.
-func (s *site) giveOrder() state.RollCall {
-	r := state.RollCall{ID: fusion.ID{7}, Group: 10100, Lines: 1, Node: "a", Start: 1, Order: "撤离"}
+func (s *site) giveOrder() state.RollCall { return s.giveOrderSaying("撤离") }
+
+func (s *site) giveOrderSaying(text string) state.RollCall {
+	r := state.RollCall{ID: fusion.ID{7}, Group: 10100, Lines: 1, Node: "a", Start: 1, Order: text}
 	for _, n := range []fusion.Number{10002, 20001, 20002, 20003} {
 		r.Called = append(r.Called, state.RollEntry{Unit: n, State: state.RollWaiting, Absent: true})
 	}
@@ -136,5 +139,18 @@ func TestAnOlderSiteGetsOnlyTheMessageOfAnOrder(t *testing.T) {
 	county.giveOrder()
 	if n := len(county.owed(2)) - before; n != 2 {
 		t.Errorf("%d letters, want the message and its sender", n)
+	}
+}
+
+func TestALongOrderIsListedAtEverySite(t *testing.T) {
+	county, town := countyAndTownship(t)
+	text := must[string](t)(state.OrderText(strings.Repeat("沿东线撤离", 20) + "\t勿过桥\f"))
+	r := county.giveOrderSaying(text)
+	exchange(county, town)
+	if got := town.order(r.ID).Order; got != text || !strings.HasSuffix(got, "勿过桥") {
+		t.Errorf("the township has %q", got)
+	}
+	if got := r.At(state.DeliverySince - 1).Order; len(got) > state.MaxName || !strings.HasSuffix(got, "…") {
+		t.Errorf("older nodes get %q", got)
 	}
 }

@@ -97,7 +97,27 @@ func (r RollCall) At(version uint32) RollCall {
 	if version < groupsSince {
 		r.Groups = nil
 	}
+	if version < DeliverySince { // its message has the whole text
+		r.Order = asLabel(r.Order)
+	}
+	r.Called = slices.Clone(r.Called)
+	for i, e := range r.Called { // one odd name must not cost the whole list
+		r.Called[i].Name, r.Called[i].How = asLabel(e.Name), asLabel(e.How)
+	}
 	return r
+}
+
+func asLabel(s string) string {
+	if s = withoutControls(s, ""); len(s) > MaxName {
+		return fusion.Shorten(s, MaxName-len("…")) + "…"
+	}
+	return s
+}
+
+// OrderText returns the text of an order as the record takes it, or the reason why it takes none.
+func OrderText(typed string) (string, error) {
+	text := withoutControls(typed, "\n\t")
+	return text, checkText(text)
 }
 
 func (r RollCall) version() uint32 {
@@ -165,7 +185,12 @@ func (c *change) setRollCall(r RollCall) error {
 	if len(r.Groups) > MaxRecipients {
 		return bad("too_many_groups", "an order goes to at most %d groups", MaxRecipients)
 	}
-	labels := []string{r.By, r.Node, string(r.Cause), r.Order}
+	labels := []string{r.By, r.Node, string(r.Cause)}
+	if clusterVersion(c) < DeliverySince {
+		labels = append(labels, r.Order)
+	} else if err := checkText(r.Order); err != nil {
+		return err
+	}
 	for _, e := range r.Called {
 		labels = append(labels, e.Name, e.Net, e.How)
 	}

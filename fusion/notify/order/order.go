@@ -189,6 +189,10 @@ func (g *Giver) Give(ctx context.Context, id fusion.ID, by switchboard.User, to 
 	if len(to) == 0 {
 		return state.RollCall{}, fusion.E(fusion.BadRequest, "group_missing", "an order names at least one group")
 	}
+	text, err := state.OrderText(text)
+	if err != nil {
+		return state.RollCall{}, err
+	}
 	groups, conversations := g.expandPatches(to)
 	called := g.present(groups, by.Unit)
 	called = append(called, g.absent(groups, by.Unit, called)...)
