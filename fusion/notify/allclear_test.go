@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/warning"
 	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
@@ -96,4 +97,27 @@ func TestNoAllClearIsTextedWhileAnEquallyGraveWarningStaysInForce(t *testing.T) 
 			}
 		})
 	}
+}
+
+func TestARestoredSiteGivesTheAllClearInTheAreaOfAWarningWhoseListItLost(t *testing.T) {
+	const inside, outside fusion.Number = 10001, 10002
+	bubble.Test(t, func(t *testing.T) {
+		lost, restored := newCounty(t), newCounty(t)
+		red := lost.warn(warning.Red, "331124101000")
+		lost.runUntil(time.Minute)
+		allClear := lost.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(red, "") })
+
+		restored.addPerson(state.Contact{Unit: inside, Division: "331124101000"})
+		restored.addPerson(state.Contact{Unit: outside, Division: "331124102000"})
+		restored.do(command.SiteRecover,
+			state.Recovery{Incarnation: state.NextIncarnation(1, 7), Before: 1, Kind: state.Restored, Node: "a"})
+		restored.start("a", "sms")
+		for _, id := range []fusion.ID{allClear, red} {
+			restored.do(command.NoticeAdd, state.Notice{Warning: lost.notice(id).Warning})
+			time.Sleep(time.Minute)
+		}
+		if texts := restored.sent("sms", ""); len(texts) != 1 || texts[0].to != mobile(inside) || !hasAllClear(texts) {
+			t.Errorf("the texts are %+v", texts)
+		}
+	})
 }

@@ -106,6 +106,7 @@ type chooser struct {
 	now     time.Time
 	named   map[fusion.Number]bool
 	earlier map[fusion.Number]priorState
+	lost    []state.Notice // earlier messages whose lists a restore has lost
 }
 
 // priorState sums up how far the messages that a notice replaces have come with one person.
@@ -166,6 +167,10 @@ func (c *chooser) readEarlier(v *state.View) error {
 		return err
 	}
 	return eachEarlier(v, c.notice, func(old state.Notice) (bool, error) {
+		if lost, err := v.ListWasLost(old); lost || err != nil {
+			c.lost = append(c.lost, old)
+			return true, err
+		}
 		return true, v.EachRecipient(old.ID, site.Number, 0, func(r state.Recipient) bool {
 			if r.Site != site.Number {
 				return false
@@ -235,8 +240,7 @@ func (c *chooser) recipient(p resident) state.Recipient {
 		r.Part, cover = p.part(n.Warning.Warning, c.now)
 	}
 	part := n.Part(r.Part)
-	inAudience := cover != warning.Outside && !part.AllClear && !n.Audience.NamedOnly && hasDuty(p.Duty, n.Audience.Duties) &&
-		(!confidential(n) || p.Duty != "")
+	inAudience := cover != warning.Outside && !part.AllClear && p.inAudienceOf(n)
 	switch {
 	case inAudience && cover == warning.Inside:
 		r.Why = state.InArea
@@ -244,7 +248,7 @@ func (c *chooser) recipient(p resident) state.Recipient {
 		r.Why = state.ByName
 	case inAudience:
 		r.Why = state.MaybeInArea
-	case prior.attempted:
+	case prior.attempted || slices.ContainsFunc(c.lost, p.wasMeantBy):
 		r.Why = state.GotEarlier
 	}
 	if n.Kind.Warns() && r.Why != state.GotEarlier {
@@ -254,6 +258,16 @@ func (c *chooser) recipient(p resident) state.Recipient {
 		r.Rule = c.cfg.followUpNumber(n.Kind)
 	}
 	return r
+}
+
+// inAudienceOf reports whether a warning is for a person if they are in its area.
+func (r resident) inAudienceOf(n state.Notice) bool {
+	return !n.Audience.NamedOnly && hasDuty(r.Duty, n.Audience.Duties) && (!confidential(n) || r.Duty != "")
+}
+
+func (r resident) wasMeantBy(n state.Notice) bool {
+	_, cover := r.part(n.Warning.Warning, n.Warning.ID.Sent)
+	return cover != warning.Outside && r.inAudienceOf(n)
 }
 
 // rule returns the number of the rule for somebody in a warning's area, or 0. An overdue person has to confirm

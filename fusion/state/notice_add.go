@@ -146,7 +146,7 @@ func (c *change) completeCancellation(late Notice) {
 	}
 	n.fillFromWarning()
 	n.titleCancellation([]Notice{late})
-	if n.Open() && len(late.Replaces) > 0 {
+	if n.Open() && (len(late.Replaces) > 0 || listWasLost(c, late)) {
 		n.Listed = 0
 	}
 	c.saveNotice(n)

@@ -60,7 +60,7 @@ func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error 
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d returns a warning that no recent restore lost", from)
 	}
 	n.By, n.At, n.Recording, n.Below = c.cmd.By, c.at(), nil, []fusion.Site{from}
-	n.Notes = warning.Notes{"本站从备份恢复后，由下级站点送回。恢复前本站的发送记录已丢失。"}
+	n.Source = "returned"
 	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
 	earlier := c.linkRelated(&n)
 	switch {
@@ -86,4 +86,16 @@ func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error 
 	c.saveNotice(n)
 	c.followEscalated(n, earlier)
 	return nil
+}
+
+// ListWasLost reports whether a warning may have gone to people here, although it has no list: it is older than
+// the site's restore, and had ended when it came again.
+func (v *View) ListWasLost(n Notice) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return listWasLost(r, n) })
+}
+
+func listWasLost(r kv.Source, n Notice) bool {
+	site, _ := kv.Get[Site](r, tSite.Key())
+	restore, restored := kv.Get[Recovery](r, tRecovery.Seq(site.Incarnation))
+	return restored && n.Kind.Warns() && n.Listed == 0 && n.Watched == 0 && MillisOf(n.Warning.ID.Sent) < restore.At
 }

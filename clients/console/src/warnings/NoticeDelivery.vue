@@ -1,10 +1,11 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
 import { tallyOf, type UnreachedLine } from '../delivery/delivery'
 import type { Notice, NoticeInfo, Recipient } from '../wire/types'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { useGateways } from '../gateways/store'
 import { useSession } from '../session/store'
+import { useSites } from '../sites/store'
 import { attempt } from '../ui/fault'
 import { now } from '../ui/time'
 import { deliveryOf, endedThere, stateOfOutlet, stateOfSite, withheld } from './delivery'
@@ -57,6 +58,12 @@ const unreachedPeople = computed(() => [
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
 const newer = computed(() => info.value?.newer?.[0])
+/** Sites withhold an overtaken all-clear from this cluster version on. */
+const WITHHOLDS_SINCE_VERSION = 10
+const olderSites = computed(() => useSites().list
+  .filter((s) => props.notice.below?.includes(s.site) && (s.cluster_version ?? 0) < WITHHOLDS_SINCE_VERSION)
+  .map((s) => s.name).join('、'))
+watch(newer, (id) => { if (id && !useSites().loaded) void useSites().load() }, { immediate: true })
 /** The usual advice is to pass a notice on, which may be fatal for an all-clear that a newer warning has overtaken. */
 const withAdvice = (lines: UnreachedLine[]) =>
   (newer.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
@@ -73,6 +80,7 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
     <p v-if="failed" class="bad" role="alert">{{ failed }}</p>
     <p v-if="newer" class="bad" data-testid="notice-overtaken">
       <b>{{ $t('warnings.overtaken') }}</b>
+      <b v-if="olderSites">{{ $t('warnings.older_all_clear', { sites: olderSites }) }}</b>
       <button class="small" @click="attempt(() => warnings.show(newer!))">{{ $t('warnings.show_newer') }}</button>
     </p>
     <p v-if="listMissing" class="warn" :data-delivery-worst="info?.cause ? 'unreachable' : 'waiting'">

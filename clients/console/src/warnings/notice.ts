@@ -35,6 +35,7 @@ export function areaOf(n: Notice): Shapes & { divisions: string[] } {
 export function flagsOf(n: Notice): string[] {
   const area = areaOf(n)
   const flags = {
+    returned: n.source === 'returned' && warns(n) && !n.cause,
     orphan_cancel: n.orphan && n.kind === 'cancel',
     orphan_update: n.orphan && n.kind !== 'cancel',
     no_area: warns(n) && !n.watched && !n.audience.named_only && !area.divisions.length && !area.polygons.length && !area.circles.length,

@@ -28,6 +28,7 @@ const warningsZh = {
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
   overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。', show_newer: '查看该预警',
+  older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请立即电话告知：预警仍在生效。',
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
@@ -68,7 +69,7 @@ const warningsZh = {
     replaced: '已被更新', cancelled: '已解除', expired: '已到期', stopped: '已停止发送', done: '已结束',
     test: '测试消息，未发送',
   },
-  source: { import: '导入的文件' },
+  source: { import: '导入的文件', returned: '下级站点送回' },
   hazard: {
     '11A01': '洪水', '11B01': '台风', '11B02': '龙卷风', '11B03': '暴雨', '11B04': '暴雪', '11B05': '寒潮',
     '11B06': '大风', '11B07': '沙尘暴', '11B09': '高温', '11B14': '雷电', '11B15': '冰雹', '11B16': '霜冻',
@@ -77,6 +78,7 @@ const warningsZh = {
   },
   flag: {
     orphan_cancel: '本站点没有收到过它所解除的预警。请向发布单位核实，是否漏收了预警。',
+    returned: '这是恢复备份之前发布的预警，由下级站点送回，正在重新发送。当时可能已经解除：请立即核实，已解除的请再解除一次。',
     orphan_update: '本站点没有收到过它所更新的预警，已按新预警发送。请核实是否还有漏收。',
     no_area: '这条预警没有可识别的区域，无法排除任何人，按整个辖区发送。',
     elsewhere: '预警区域不涉及本站点，没有发给本站点的人。',
@@ -255,6 +257,7 @@ const warningsEn: typeof warningsZh = {
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
   unreported: 'No delivery report for {n}, whose mobiles may be off: {names}. Call them or send somebody',
   overtaken: 'Another warning of this kind is in force. Give no all-clear in its area.', show_newer: 'Show it',
+  older_all_clear: '{sites}: an older release still gives the all-clear. Telephone now: a warning is in force.',
   withheld: '{n} more are under that warning, and get no all-clear',
   without_silent: 'The people of {n} unreached sites are not counted',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
@@ -312,7 +315,7 @@ const warningsEn: typeof warningsZh = {
     replaced: 'replaced', cancelled: 'lifted', expired: 'expired', stopped: 'stopped', done: 'ended',
     test: 'a test, not sent',
   },
-  source: { import: 'an imported file' },
+  source: { import: 'an imported file', returned: 'a site below, after a restore' },
   hazard: {
     '11A01': 'Flood', '11B01': 'Typhoon', '11B02': 'Tornado', '11B03': 'Rainstorm', '11B04': 'Snowstorm',
     '11B05': 'Cold wave', '11B06': 'Gale', '11B07': 'Sandstorm', '11B09': 'Heat', '11B14': 'Lightning', '11B15': 'Hail',
@@ -322,6 +325,8 @@ const warningsEn: typeof warningsZh = {
   },
   flag: {
     orphan_cancel: 'This lifts a warning that this site never got. Ask the issuer whether warnings were missed.',
+    returned: 'This warning is from before the restore. A site below has returned it, and it is being sent again. '
+      + 'Check at once whether it had been lifted, and if so, lift it again.',
     orphan_update: 'This updates a warning that this site never got, and is sent as a new one. '
       + 'Check whether others were missed.',
     no_area: 'This warning has no area that we can read. Nobody can be ruled out, so it goes to the whole district.',
