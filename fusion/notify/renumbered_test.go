@@ -83,21 +83,44 @@ func TestADeliveryToAWrongMobileDoesNotCountOnceItIsCorrected(t *testing.T) {
 	})
 }
 
-func TestAReplyDoesNotConfirmATextThatTurnsOutUndelivered(t *testing.T) {
+func TestAReplyFromAMobileThatIsTakenAwayDoesNotCount(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)
-		s.addPerson(state.Contact{Unit: 10001, Duty: "镇长"})
+		s.addPerson(state.Contact{Unit: 10001})
 		s.start("a", "sms")
 		id := s.warn(warning.Red)
-		s.runUntil(5 * time.Second)
+		s.runUntil(time.Minute)
 		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundConfirmed, Means: state.ByText})
-		s.runUntil(2 * time.Minute)
-		before := s.recipient(id, 10001)
-		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundEnded, Outcome: state.AttemptFailed,
-			Attempt: before.Last(state.ByText).ID})
-		s.runUntil(20 * time.Minute)
-		if r := s.recipient(id, 10001); r.Confirmed.At != 0 || r.Calls == before.Calls {
-			t.Errorf("the person isn't called: %+v", r)
+		s.setMobiles(10001)
+		s.runUntil(3 * time.Minute)
+		if r := s.recipient(id, 10001); r.Reached() || r.Unreachable == "" {
+			t.Errorf("the person isn't named as unreachable: %+v", r)
 		}
 	})
+}
+
+func TestAReplyDoesNotConfirmATextThatTurnsOutUndelivered(t *testing.T) {
+	for _, extended := range []bool{false, true} {
+		bubble.Test(t, func(t *testing.T) {
+			s := newCounty(t)
+			s.addPerson(state.Contact{Unit: 10001, Duty: "镇长"})
+			s.start("a", "sms")
+			id := s.warn(warning.Red)
+			s.runUntil(5 * time.Second)
+			s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundConfirmed, Means: state.ByText})
+			latest := id
+			if extended {
+				ends := state.MillisOf(s.now().Add(48 * time.Hour))
+				latest = s.write(func(w notify.Writer) (state.Notice, error) { return w.Extend(id, ends) })
+			}
+			s.runUntil(2 * time.Minute)
+			before := s.recipient(id, 10001)
+			s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundEnded, Outcome: state.AttemptFailed,
+				Attempt: before.Last(state.ByText).ID})
+			s.runUntil(50 * time.Minute)
+			if r := s.recipient(latest, 10001); !r.Late() || r.Calls <= before.Calls {
+				t.Errorf("the person isn't called: %+v", r)
+			}
+		})
+	}
 }

@@ -53,12 +53,12 @@ func (c *change) setContact(x Contact) error {
 	}
 	if x.Empty() {
 		c.dropContact(x.Unit)
-		return nil
+	} else {
+		x.Revision = c.nextSeq()
+		c.Save(tContact.Of(x.Unit), x)
+		c.emit("contact", x.Unit.String(), x)
 	}
-	x.Revision = c.nextSeq()
-	c.Save(tContact.Of(x.Unit), x)
-	c.emit("contact", x.Unit.String(), x)
-	if len(x.Mobiles) > 0 && !slices.Equal(x.Mobiles, old.Mobiles) {
+	if !slices.Equal(x.Mobiles, old.Mobiles) {
 		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
 		c.renumber(x.Unit, slices.ContainsFunc(old.Mobiles, gone))
 	}

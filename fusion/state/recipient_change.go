@@ -91,7 +91,9 @@ func (c *change) noteFindings(x Findings) error {
 			c.releaseCall(f.Unit, f.Attempt)
 		}
 		if l := ls.of(f.Notice); l != nil {
-			l.note(f)
+			if unconfirmed := l.note(f); unconfirmed {
+				ls.askAgain(l, f.Unit)
+			}
 		}
 	}
 	for _, l := range ls.open {
@@ -100,12 +102,33 @@ func (c *change) noteFindings(x Findings) error {
 	return nil
 }
 
-func (l *recipientList) note(f Finding) {
+// askAgain makes a person confirm a warning's latest message, who was spared that by a confirmation that has
+// turned out false.
+func (ls *openLists) askAgain(l *recipientList, unit fusion.Number) {
+	was, _ := l.get(unit)
+	latest := l.notice
+	for i := 0; i < maxRelated && !latest.ReplacedBy.IsZero(); i++ {
+		latest, _ = kv.Get[Notice](ls.change, noticeKey(latest.ReplacedBy))
+	}
+	if !was.MustConfirm || !latest.Kind.Warns() || !latest.Open() || was.Rule > len(latest.Rules) {
+		return
+	}
+	l = ls.of(latest.ID)
+	if old, _ := l.get(unit); old.Warned() && !old.MustConfirm {
+		r := old
+		r.Rule, r.MustConfirm = was.Rule, true
+		l.put(old, r)
+		l.concerned = append(l.concerned, unit)
+	}
+}
+
+// note applies a finding, and reports whether it has taken a confirmation back.
+func (l *recipientList) note(f Finding) (unconfirmed bool) {
 	old, there := l.get(f.Unit)
 	r := old
 	r.Attempts = slices.Clone(old.Attempts)
 	if !there || !l.apply(&r, f) {
-		return
+		return false
 	}
 	if r.Settled() {
 		r.Taken = Taking{}
@@ -123,6 +146,7 @@ func (l *recipientList) note(f Finding) {
 	if r.Confirmed != old.Confirmed || r.MustConfirm != old.MustConfirm {
 		l.concerned = append(l.concerned, r.Unit)
 	}
+	return r.Confirmed.At < old.Confirmed.At
 }
 
 // apply changes a recipient, and reports whether the finding was news.
