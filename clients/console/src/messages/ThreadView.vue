@@ -8,6 +8,7 @@ import { useEvent } from '../ui/element'
 import { attempt } from '../ui/fault'
 import type { Message, Num } from '../wire/types'
 import Composer from './Composer.vue'
+import { elementOf, inView } from './inview'
 import MessageItem from './MessageItem.vue'
 import OutgoingItem from './OutgoingItem.vue'
 import { useMessages } from './store'
@@ -45,12 +46,20 @@ async function scrollToBottom() {
 let hasNews = false
 function markRead() {
   if (document.visibilityState !== 'visible') return
-  hasNews = false
-  void messages.read(props.number)
+  void messages.read(props.number, (m) => inView(box.value, m))
+  urgentOutOfView.value = shown.value
+    .filter((m) => m.precedence !== 'routine' && messages.unread(m) && !messages.needsButton(m) && !inView(box.value, m))
+  hasNews = urgentOutOfView.value.length > 0
 }
-onMounted(markRead) // known messages are seen even if loading fails
+const urgentOutOfView = ref<Message[]>([])
+function showUrgent() {
+  atBottom = false
+  elementOf(box.value, urgentOutOfView.value[0])?.scrollIntoView({ block: 'start' })
+  markRead()
+}
+onMounted(() => { keepAtBottom(); markRead() }) // known messages are seen even if loading fails
 useEvent('visibilitychange', markRead, document)
-for (const type of ['pointermove', 'pointerdown', 'keydown'] as const) useEvent(type, () => { if (hasNews) markRead() })
+for (const type of ['pointermove', 'pointerdown', 'keydown', 'wheel'] as const) useEvent(type, () => { if (hasNews) markRead() })
 onMounted(() => void attempt(async () => {
   more.value = (await messages.loadThread(props.number)) >= 50
   await scrollToBottom()
@@ -67,6 +76,9 @@ watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; 
     </span>
     <GapMark :group="number" names />
   </h2>
+  <button v-if="urgentOutOfView.length" class="danger" data-testid="show-urgent" @click="showUrgent">
+    {{ $t('messages.urgent_unseen', { n: urgentOutOfView.length }) }}
+  </button>
   <div ref="box" class="scroll grow" tabindex="0" role="region" :aria-label="record.nameOf(number)" data-testid="message-list" @scroll.passive="onScroll">
     <div ref="inner" class="col">
       <button v-if="more && shown.length" class="small" @click="older">{{ $t('messages.older') }}</button>

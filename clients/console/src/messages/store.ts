@@ -147,10 +147,11 @@ export const useMessages = defineStore('messages', () => {
     await post(`/messages/${m.id}/receipts`, { recipient, state })
   }
 
-  /** Marks a thread's messages as read. */
-  async function read(n: Num): Promise<void> {
-    for (const m of flashes.value) if (threadsOf(m).includes(n)) silenced.add(m.id)
-    for (const m of (threads.value.get(n) ?? []).filter((m) => unread(m) && !needsButton(m))) {
+  /** Marks a thread's messages as read. An urgent one must be in view for that. */
+  async function read(n: Num, inView: (m: Message) => boolean = () => true): Promise<void> {
+    const seen = (m: Message) => m.precedence === 'routine' || inView(m)
+    for (const m of flashes.value) if (threadsOf(m).includes(n) && seen(m)) silenced.add(m.id)
+    for (const m of (threads.value.get(n) ?? []).filter((m) => unread(m) && !needsButton(m) && seen(m))) {
       try { await receipt(m, 'read') } catch { markedRead.delete(m.id); return }
     }
   }
@@ -286,7 +287,7 @@ export const useMessages = defineStore('messages', () => {
 
   return {
     outgoing, unsent, unsentIn, held, current, found, several, severalTo, toSeveral, open, writing, threads, threadsOf, isMine, unread, unreadCount,
-    unreadTotal, unsigned, flashes, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
+    unreadTotal, unsigned, flashes, needsButton, mustSign, receipt, receiptOf, recipientOf, read, send, push, loadThread, search, threadName,
     cursorTo, writeTo,
   }
 })

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, watch } from 'vue'
+import { elementOf, inView } from '../messages/inview'
 import { readable } from '../messages/readable'
 import { clock, local } from '../ui/time'
 import { useVoice } from '../voice/store'
@@ -41,20 +42,14 @@ function recipientsSuffix(m: Message): string {
 const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.duty_room)
 const replyToName = computed(() => compose.answered && feed.senderOf(compose.answered.from))
 const thread = ref<HTMLElement>()
-const elementOf = (m: Message) => thread.value?.querySelector(`[data-testid="message-${m.id}"]`)
-/** A message counts as read once its middle, or its beginning, is in view. */
-function inView(m: Message): boolean {
-  const [box, view] = [elementOf(m)?.getBoundingClientRect(), thread.value?.getBoundingClientRect()]
-  return !!box && !!view && [box.top, box.top + box.height / 2].some((y) => y >= view.top && y <= view.bottom)
-}
 const unreadOutOfView = ref(0)
 watch(local, () => {
-  if (document.visibilityState === 'visible' && !useAsked().list.length) unread.read(inView)
+  if (document.visibilityState === 'visible' && !useAsked().list.length) unread.read((m) => inView(thread.value, m))
   unreadOutOfView.value = unread.list.length
 })
 function showUnread() {
   const next = unread.list.find((m) => m.precedence !== 'routine' || m.to.includes(account.unit)) ?? unread.list[0]
-  if (next) elementOf(next)?.scrollIntoView({ block: 'start' })
+  if (next) elementOf(thread.value, next)?.scrollIntoView({ block: 'start' })
 }
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
