@@ -4,6 +4,7 @@ import { stamp } from '../ui/time'
 import { lifts, tint } from '../warnings/own'
 import type { OwnNotice } from '../wire/types'
 import { useAsked } from './asked'
+import MoreBelow from './MoreBelow.vue'
 import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
@@ -28,6 +29,7 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
       <p v-if="notice.instruction" class="todo">{{ notice.instruction }}</p>
       <p v-if="notice.description">{{ notice.description }}</p>
       <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ words.notice.until(minute(notice.ends)) }}</template></p>
+      <MoreBelow />
     </div>
     <button class="confirm" data-testid="confirm" @click="emit('done')">{{ asks && !lifts(notice) ? words.notice.confirm : words.urgent.seen }}</button>
     <UrgentKeys />

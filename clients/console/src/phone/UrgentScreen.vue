@@ -13,20 +13,25 @@ import NoticeScreen from './NoticeScreen.vue'
 import { useNotices } from './notices'
 import { usePlace } from './place'
 import { useRadio } from './radio'
-import { laterOrder } from './urgent'
+import { laterMessage, laterOrder } from './urgent'
+import MoreBelow from './MoreBelow.vue'
 import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
 import DrillMark from './DrillMark.vue'
 
 // Fills the screen with the first order, alert, warning or message that the user has yet to confirm.
 const RING_EVERY_MS = 5000
+/** A longer text gets smaller letters, so that more of it fits. */
+const LARGE_UP_TO = 40
 const asked = useAsked()
 const account = useAccount()
 const feed = useFeed()
 const place = usePlace()
 const item = computed(() => asked.list[0])
+/** An order's message has its whole text, even if the list has only the beginning. */
+const wholeText = computed(() => feed.messages.get(item.value.message ?? '')?.text ?? item.value.text)
 const text = computed(() =>
-  (item.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(item.value.from)) : readable(item.value.text, feed.nameOf)))
+  (item.value.kind === 'alert' ? words.value.urgent.alarm(feed.senderOf(item.value.from)) : readable(wholeText.value, feed.nameOf)))
 const where = computed(() => {
   const at = item.value.place
   if (!at) return item.value.kind === 'alert' ? words.value.urgent.no_place : ''
@@ -41,9 +46,12 @@ const doubts = computed(() => {
   const { kind, groups, at } = item.value
   if (kind !== 'message') return []
   const overheard = groups.every((n) => feed.groups.get(n)?.open && !useRadio().scanned.includes(n))
+  const beforeJoining = at < feed.since || groups.some((n) => at < (feed.joinedAt.get(n) ?? 0))
+  const newer = laterMessage(item.value, feed.messages.values(), account.unit)
   return [
+    ...(newer ? [words.value.urgent.later_message(clock(newer.at), newer.text.slice(0, LARGE_UP_TO))] : []),
     ...(overheard ? [words.value.urgent.other_group(groups.map(feed.nameOf).join('、'))] : []),
-    ...(at < feed.since ? [words.value.urgent.before_enrolment] : []),
+    ...(beforeJoining ? [words.value.urgent.before_joining] : []),
   ]
 })
 const later = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
@@ -69,7 +77,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
 <template>
   <NoticeScreen v-if="item.notice" :key="item.id" :notice="item.notice" :more="asked.list.length - 1" asks @done="asked.confirm(item)" />
   <section v-else class="urgent night" :class="item.kind" role="alertdialog" :aria-label="title" data-testid="urgent">
-    <div class="said">
+    <div :key="item.id" class="said">
       <p class="kind">
         <DrillMark :drill="item.drill" /><b>{{ title }}</b>
         <span v-if="asked.list.length > 1">{{ words.urgent.more(asked.list.length - 1) }}</span>
@@ -78,7 +86,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         <b>{{ words.urgent.later(clock(later.start).slice(0, 5), later.order ?? '') }}</b>
       </p>
       <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
-      <p class="text">{{ text }}</p>
+      <p class="text" :class="{ long: text.length > LARGE_UP_TO }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>
       <p v-if="item.kind === 'alert' && item.text">{{ item.text }}</p>
       <p v-if="where">{{ where }}</p>
@@ -87,6 +95,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         {{ words.urgent.to(item.groups.map(feed.nameOf).join('、')) }}
       </p>
       <p v-if="unconfirmedNames" data-testid="missing">{{ words.urgent.who }}{{ unconfirmedNames }}</p>
+      <MoreBelow />
     </div>
     <button class="confirm" data-testid="confirm" @click="asked.confirm(item)">{{ buttonLabel }}</button>
     <UrgentKeys />

@@ -53,10 +53,12 @@ export const useFeed = defineStore('feed', () => {
   /** When the site's last exercise ended. The next one may have the same name. */
   const ended = ref(0)
   const siteNames = shallowReactive(new Map<number, string>())
+  /** When the user became a member of a group, if this phone saw that. */
+  const joinedAt = shallowReactive(new Map<Num, number>())
   const resume = new Resume()
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
-    own_notice: notices, site_name: siteNames,
+    own_notice: notices, site_name: siteNames, joined_at: joinedAt,
   } as Record<string, Map<string | number, unknown>>
   const keyedByNumber = ['group', 'unit', 'fix']
   const watchers: ((ev: Event) => void)[] = []
@@ -76,6 +78,7 @@ export const useFeed = defineStore('feed', () => {
 
   function apply(ev: Event): void {
     if (ev.type === 'site') updateExercise(ev.data, ev.at)
+    if (ev.type === 'member' && ev.data?.unit === unit && !groups.has(ev.data.group)) joinedAt.set(ev.data.group, ev.at)
     const table = tables[ev.type]
     if (ev.type === 'report' || ev.type === 'member') for (const w of watchers) w(ev) // these aren't kept here
     if (!table) return
@@ -247,7 +250,7 @@ export const useFeed = defineStore('feed', () => {
   }
 
   return {
-    groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, loaded, exercise, list,
+    groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, joinedAt, loaded, exercise, list,
     watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }
 })
