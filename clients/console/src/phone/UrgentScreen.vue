@@ -13,7 +13,7 @@ import NoticeScreen from './NoticeScreen.vue'
 import { useNotices } from './notices'
 import { usePlace } from './place'
 import { useRadio } from './radio'
-import { laterMessage, laterOrder } from './urgent'
+import { laterMessages, laterOrder } from './urgent'
 import MoreBelow from './MoreBelow.vue'
 import UrgentKeys from './UrgentKeys.vue'
 import { words } from './words'
@@ -41,15 +41,15 @@ const where = computed(() => {
 })
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
 const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])
+const newer = computed(() => laterMessages(item.value, feed.messages.values(), account.unit))
 /** Says why a message may not apply. It is shown anyway: an open group may be the way to reach everybody. */
 const doubts = computed(() => {
   const { kind, groups, at } = item.value
   if (kind !== 'message') return []
   const overheard = groups.every((n) => feed.groups.get(n)?.open && !useRadio().scanned.includes(n))
   const beforeJoining = at < feed.since || groups.some((n) => at < (feed.joinedAt.get(n) ?? 0))
-  const newer = laterMessage(item.value, feed.messages.values(), account.unit)
   return [
-    ...(newer ? [words.value.urgent.later_message(clock(newer.at), newer.text.slice(0, LARGE_UP_TO))] : []),
+    ...(newer.value.length ? [words.value.urgent.later_count(newer.value.length)] : []),
     ...(overheard ? [words.value.urgent.other_group(groups.map(feed.nameOf).join('、'))] : []),
     ...(beforeJoining ? [words.value.urgent.before_joining] : []),
   ]
@@ -94,6 +94,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
         {{ words.urgent.by(from ? feed.senderOf(from) : item.by, clock(item.at).slice(0, 5)) }} ·
         {{ words.urgent.to(item.groups.map(feed.nameOf).join('、')) }}
       </p>
+      <p v-for="m in newer" :key="m.id">{{ words.urgent.later_message(clock(m.at), m.text) }}</p>
       <p v-if="unconfirmedNames" data-testid="missing">{{ words.urgent.who }}{{ unconfirmedNames }}</p>
       <MoreBelow />
     </div>

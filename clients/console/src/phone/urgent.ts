@@ -72,11 +72,11 @@ export const laterOrder = (shown: Urgent, orders: Iterable<RollCall>, unit: Num)
   [...orders].filter((o) => shown.kind === 'order' && o.order && o.start > shown.at && !!o.exercise === shown.drill && entryOf(o, unit))
     .sort(realThenNewest)[0]
 
-/** The newest message to confirm that went to the same recipients after the one that is shown. It may correct it. */
-export const laterMessage = (shown: Urgent, messages: Iterable<Message>, unit: Num): Message | undefined =>
+/** The messages to confirm that went to the same recipients after the one that is shown. Any may correct it. */
+export const laterMessages = (shown: Urgent, messages: Iterable<Message>, unit: Num): Message[] =>
   [...messages].filter((m) => shown.kind === 'message' && m.at > shown.at && m.from !== unit && fillsScreen(m)
     && !!m.exercise === shown.drill && m.to.some((n) => n === unit || shown.groups.includes(n)))
-    .sort((a, b) => b.at - a.at)[0]
+    .sort((a, b) => a.at - b.at)
 
 /** Orders of which this person sees the whole list, with those who have not confirmed. */
 export const lists = (orders: Iterable<RollCall>): { order: RollCall; missing: Num[]; names: string[]; of: number }[] =>
