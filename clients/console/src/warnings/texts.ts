@@ -28,7 +28,7 @@ const warningsZh = {
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
   overtaken: '另有同类预警仍在生效。在该预警范围内，不要再转告解除。', show_newer: '查看该预警',
-  older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请立即电话告知：预警仍在生效。',
+  older_all_clear: '{sites} 是旧版本，仍会向当地人员发出解除。请核对该预警的灾种和范围；如涉及当地，立即电话更正。',
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
@@ -257,7 +257,8 @@ const warningsEn: typeof warningsZh = {
   sites_silent: '{names} has not got the warning. Use the telephone or the radio',
   unreported: 'No delivery report for {n}, whose mobiles may be off: {names}. Call them or send somebody',
   overtaken: 'Another warning of this kind is in force. Give no all-clear in its area.', show_newer: 'Show it',
-  older_all_clear: '{sites}: an older release still gives the all-clear. Telephone now: a warning is in force.',
+  older_all_clear: '{sites}: an older release still gives the all-clear. '
+    + 'Check that warning’s hazard and area, and telephone at once if it applies there.',
   withheld: '{n} more are under that warning, and get no all-clear',
   without_silent: 'The people of {n} unreached sites are not counted',
   unchecked: 'The answers of the SMS gateway {names} are not checked. '
