@@ -99,6 +99,26 @@ func TestAReplyFromAMobileThatIsTakenAwayDoesNotCount(t *testing.T) {
 	})
 }
 
+func TestAReplyFromAWrongMobileDoesNotSpareTheConfirmationOfAnExtension(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const right = "13700000001"
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001, Duty: "镇长"})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(5 * time.Second)
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundConfirmed, Means: state.ByText})
+		ends := state.MillisOf(s.now().Add(48 * time.Hour))
+		extension := s.write(func(w notify.Writer) (state.Notice, error) { return w.Extend(id, ends) })
+		s.runUntil(2 * time.Minute)
+		s.setMobiles(10001, right)
+		s.runUntil(50 * time.Minute)
+		if r := s.recipient(extension, 10001); !r.Late() || len(s.sent("call", right)) == 0 {
+			t.Errorf("the person isn't called: %+v", r)
+		}
+	})
+}
+
 func TestAReplyDoesNotConfirmATextThatTurnsOutUndelivered(t *testing.T) {
 	for _, extended := range []bool{false, true} {
 		bubble.Test(t, func(t *testing.T) {

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
@@ -34,5 +36,24 @@ func (c *change) signStepMessages(notice fusion.ID, unit fusion.Number) {
 			x := ReceiptChange{Message: id, Recipient: unit, State: Signed}
 			c.withoutAudit(func() error { return c.addReceipt(x) })
 		}
+	}
+}
+
+// unsignStepMessages takes back the signatures that signStepMessages gave. The person's own signature stays.
+func (c *change) unsignStepMessages(notice fusion.ID, unit fusion.Number) {
+	messages, _ := kv.Get[[]fusion.ID](c, stepMessagesKey(notice))
+	for _, id := range messages {
+		m, r, err := c.receiptFor(id, unit)
+		if err != nil || r.State != Signed || r.Steps[len(r.Steps)-1].By != "system" {
+			continue
+		}
+		if r.Steps = r.Steps[:len(r.Steps)-1]; len(r.Steps) == 0 { // a group's member had no receipt before
+			r.Steps = []ReceiptStep{{State: Accepted, At: m.At}}
+		}
+		r.State = r.Steps[len(r.Steps)-1].State
+		if slices.Contains(m.To, unit) {
+			c.Set(tUnsigned.Of(unit).U64(m.Seq), m.ID[:])
+		}
+		c.putReceipt(m, r)
 	}
 }

@@ -236,3 +236,28 @@ func TestARepeatedCallStepStopsTellingOfTheOldLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplyThatIsTakenBackTakesItsSignatureWithIt(t *testing.T) {
+	s, p := siteWithPlan(t, messageStep(4, "iv"))
+	run := s.do(command.PlanStart, state.RunChange{ID: p, Level: 4})
+	list := s.do(command.NoticeAdd, state.Notice{Kind: state.CallList, Title: "iv"})
+	const sender, replied, signed = 10770, 10771, 10772
+	for _, n := range []fusion.Number{sender, replied, signed} {
+		s.do(command.UnitSet, state.Unit{Number: n, Name: "人" + n.String(), Kind: state.PersonUnit})
+		s.do(command.ContactSet, state.Contact{Unit: n, Mobiles: []string{"139000" + n.String()}})
+		s.do(command.NoticeList, state.NoticeListing{Notice: list, Recipients: []state.Recipient{{Unit: n}}})
+	}
+	m := s.do(command.MessagePost, state.Message{From: sender, To: []fusion.Number{replied, signed}, Text: "iv",
+		Precedence: fusion.Immediate, Sign: true})
+	s.doStep(run, 1, state.StepOutcome{Notice: list, Objects: []fusion.ID{m}})
+	s.do(command.ReceiptAdd, state.ReceiptChange{Message: m, Recipient: signed, State: state.Signed})
+	for n, want := range map[fusion.Number]state.ReceiptState{replied: state.Accepted, signed: state.Signed} {
+		s.addFindings(state.Finding{Notice: list, Unit: n, What: state.FoundConfirmed, Means: state.ByText})
+		contact, _ := s.view().Contact(n)
+		contact.Mobiles = nil
+		s.do(command.ContactSet, contact)
+		if r, _ := s.view().Receipt(m, n); r.State != want {
+			t.Errorf("%s: %+v", n, r)
+		}
+	}
+}

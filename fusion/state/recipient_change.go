@@ -78,6 +78,12 @@ func (ls *openLists) of(id fusion.ID) *recipientList {
 	return ls.open[len(ls.open)-1]
 }
 
+func (ls *openLists) close() {
+	for _, l := range ls.open {
+		l.close()
+	}
+}
+
 func (c *change) noteFindings(x Findings) error {
 	if len(x.Items) > MaxFindings {
 		return bad("too_many_findings", "at most %d findings at once", MaxFindings)
@@ -92,34 +98,12 @@ func (c *change) noteFindings(x Findings) error {
 		}
 		if l := ls.of(f.Notice); l != nil {
 			if unconfirmed := l.note(f); unconfirmed {
-				ls.askAgain(l, f.Unit)
+				ls.undoConfirmation(l, f.Unit)
 			}
 		}
 	}
-	for _, l := range ls.open {
-		l.close()
-	}
+	ls.close()
 	return nil
-}
-
-// askAgain makes a person confirm a warning's latest message, who was spared that by a confirmation that has
-// turned out false.
-func (ls *openLists) askAgain(l *recipientList, unit fusion.Number) {
-	was, _ := l.get(unit)
-	latest := l.notice
-	for i := 0; i < maxRelated && !latest.ReplacedBy.IsZero(); i++ {
-		latest, _ = kv.Get[Notice](ls.change, noticeKey(latest.ReplacedBy))
-	}
-	if !was.MustConfirm || !latest.Kind.Warns() || !latest.Open() || was.Rule > len(latest.Rules) {
-		return
-	}
-	l = ls.of(latest.ID)
-	if old, _ := l.get(unit); old.Warned() && !old.MustConfirm {
-		r := old
-		r.Rule, r.MustConfirm = was.Rule, true
-		l.put(old, r)
-		l.concerned = append(l.concerned, unit)
-	}
 }
 
 // note applies a finding, and reports whether it has taken a confirmation back.

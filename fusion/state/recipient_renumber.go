@@ -20,33 +20,41 @@ func (c *change) renumber(unit fusion.Number, tookNumber bool) {
 	if !c.obstaclesEnabled() {
 		return
 	}
+	ls := openLists{change: c}
 	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
-		old, _ := kv.Get[Recipient](c, recipientKey(k.LastID(), c.self().Number, unit))
-		if len(old.Attempts) == 0 {
+		if !kv.Has(c, recipientKey(k.LastID(), c.self().Number, unit)) {
 			continue
 		}
-		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
-		takeBack := tookNumber && (n.Kind.Warns() || n.Kind == CallList) // an old all-clear would only confuse
-		r := old
-		if takeBack && r.Confirmed.Means == ByText && r.Read.Means == ByText {
-			r.Read, r.Confirmed = Proof{}, Proof{}
+		l := ls.of(k.LastID())
+		takeBack := tookNumber && (l.notice.Kind.Warns() || l.notice.Kind == CallList) // an old all-clear would only confuse
+		if takeBack {
+			// A reply to an earlier message has spared the person the confirmation of this one.
+			for _, n := range append(c.predecessors(l.notice, func(fusion.ID) bool { return false }), l.notice) {
+				ls.dropReply(n, unit)
+			}
 		}
-		if by := r.Delivered.Means; takeBack && r.Read.At == 0 && (by == ByText || by == ByCall) {
-			r.Sent, r.Delivered = Proof{}, Proof{}
-		}
-		if r.Settled() || !c.Roomy() {
-			continue
-		}
-		r.Renumbered = Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}
-		r.Attempts = slices.Clone(old.Attempts)
-		for i := range r.Attempts {
-			r.Attempts[i].OldNumbers = true
-		}
-		if r.Unreachable != WarnedAgain {
-			r.Unreachable = "" // the leader looks again
-		}
-		l := c.openList(n)
-		l.put(old, r)
-		l.close()
+		l.tryAnew(unit, takeBack)
 	}
+	ls.close()
+}
+
+// tryAnew gives a recipient all tries again, unless they are settled.
+func (l *recipientList) tryAnew(unit fusion.Number, dropDelivery bool) {
+	old, _ := l.get(unit)
+	r := old
+	if by := r.Delivered.Means; dropDelivery && r.Read.At == 0 && (by == ByText || by == ByCall) {
+		r.Sent, r.Delivered = Proof{}, Proof{}
+	}
+	if len(r.Attempts) == 0 || r.Settled() || !l.change.Roomy() {
+		return
+	}
+	r.Renumbered = Renumbering{Round: old.Renumbered.Round + 1, Texts: r.Texts, Calls: r.Calls}
+	r.Attempts = slices.Clone(old.Attempts)
+	for i := range r.Attempts {
+		r.Attempts[i].OldNumbers = true
+	}
+	if r.Unreachable != WarnedAgain {
+		r.Unreachable = "" // the leader looks again
+	}
+	l.put(old, r)
 }
