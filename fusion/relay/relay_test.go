@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -355,6 +356,23 @@ func TestAnotherSitesPleaIsAnnouncedOnAFullDiskAndStoredLater(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		if got := p.records[1].texts(t); len(got) != 3 {
 			t.Errorf("stored: %v", got)
+		}
+	})
+}
+
+func TestAnotherSitesPleaIsAnnouncedIfItIsTooLongForTheReserve(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		p := startPair(t)
+		p.connect()
+		p.records[0].do(t, command.MessagePost, numberedMessage(1))
+		time.Sleep(5 * time.Second)
+		p.records[1].diskFull.Store(true)
+		text := "救命" + strings.Repeat("水还在涨。", 200)
+		p.records[0].do(t, command.MessagePost,
+			state.Message{From: 10001, To: []fusion.Number{10100}, Text: text, Precedence: fusion.Routine})
+		time.Sleep(10 * time.Second)
+		if _, announced := p.announced.Load("【站 终端】" + text); !announced {
+			t.Error("the plea isn't announced")
 		}
 	})
 }

@@ -6,20 +6,24 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// PleasIn returns the calls for help to this site among letters that a full disk has refused. It returns none if
-// one of the letters has no right to the reserve, since the others are then tried again without it.
+// PleasIn returns the calls for help to this site among letters that a full disk has refused. It leaves out those
+// with more right to the reserve than another of the letters, since they are tried again without that one.
 func (v *View) PleasIn(refused RelayTaking) (pleas []Message, _ error) {
 	site, err := v.Site()
-	if err != nil || refused.reserveUse() == NoReserve {
+	if err != nil {
 		return nil, err
 	}
+	least := refused.reserveUse()
 	for _, letter := range refused.Letters {
-		_, content, _ := op.Read(letter.Data) // reserveUse has read them all
+		_, content, _ := op.Read(letter.Data) // an unreadable letter is no op
 		o, isOp := content.(*op.Op)
-		if !isOp || letter.Dest != site.Number || !isShortPlea(o) {
+		if !isOp || letter.Dest != site.Number || ReserveUseOfLetter(o) > least {
 			continue
 		}
-		x, _ := opPayload[messageOp](o)
+		x, isPlea := pleaIn(o)
+		if !isPlea {
+			continue
+		}
 		m := Message{ID: o.ID, From: o.Origin.Unit(), Text: x.Text, Exercise: o.Exercise}
 		if !o.Origin.Terminal() { // we may not speak for another site's unit, so the text names it
 			peer, _ := v.Peer(o.Origin)

@@ -104,9 +104,15 @@ func ReserveUseOfLetter(c op.Content) ReserveUse {
 const shortPlea = 1500
 
 func isShortPlea(o *op.Op) bool {
+	x, isPlea := pleaIn(o)
+	return isPlea && len(x.Text) <= shortPlea
+}
+
+// pleaIn returns an op's message, and reports whether that calls for help.
+func pleaIn(o *op.Op) (messageOp, bool) {
 	if o.Type != op.MessageSent {
-		return false
+		return messageOp{}, false
 	}
 	x, err := opPayload[messageOp](o)
-	return err == nil && len(x.Text) <= shortPlea && Message{From: x.From, To: x.To, Text: x.Text}.CallsForHelp()
+	return x, err == nil && Message{From: x.From, To: x.To, Text: x.Text}.CallsForHelp()
 }
