@@ -97,6 +97,8 @@ func (o *Desk) post(ctx context.Context, x incoming) error {
 		if o.stillUnread(m) {
 			return nil
 		}
+		// The same words in a later minute are a new call for help, and no repeated delivery.
+		deliveryID = deliveryID.Derive(time.Now().UTC().Truncate(repeatWindow).String())
 		x.key = rand.Text()
 	}
 	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, o.idOf(x), m)

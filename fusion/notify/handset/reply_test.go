@@ -15,6 +15,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/testbed/rig/bubble"
 )
 
 const (
@@ -292,16 +293,21 @@ func TestTheOperatorsIDTellsARepeatedDeliveryFromASecondText(t *testing.T) {
 }
 
 func TestATextThatTheDiskRefusesIsPassedOnUnlessItOnlyAcknowledges(t *testing.T) {
-	c := newCounty(t, state.ClusterVersion)
-	c.writeErr = fusion.E(fusion.Full, "disk_reserve", "the disk is full")
-	passed := map[fusion.ID]string{}
-	c.deps.RefusedPlea = func(id fusion.ID, m state.Message) { passed[id] = m.Text }
-	for _, text := range []string{"水进屋了", "水进屋了", "好的"} {
-		if c.TakeReply(t.Context(), "known", text, "") == nil {
-			t.Errorf("the operator was told that %s is stored", text)
+	bubble.Test(t, func(t *testing.T) {
+		c := newCounty(t, state.ClusterVersion)
+		c.writeErr = fusion.E(fusion.Full, "disk_reserve", "the disk is full")
+		passed := map[fusion.ID]string{}
+		c.deps.RefusedPlea = func(id fusion.ID, m state.Message) { passed[id] = m.Text }
+		for round := 1; round <= 2; round++ { // the same words are a new call for help an hour later
+			for _, text := range []string{"水进屋了", "水进屋了", "好的"} {
+				if c.TakeReply(t.Context(), "known", text, "") == nil {
+					t.Errorf("the operator was told that %s is stored", text)
+				}
+			}
+			if len(passed) != round || strings.Count(fmt.Sprint(passed), "水进屋了") != round {
+				t.Errorf("passed on after round %d: %v", round, passed)
+			}
+			time.Sleep(time.Hour)
 		}
-	}
-	if len(passed) != 1 || !strings.Contains(fmt.Sprint(passed), "水进屋了") {
-		t.Errorf("passed on: %v", passed)
-	}
+	})
 }
