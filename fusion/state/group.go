@@ -256,7 +256,7 @@ func (c *change) dropPatch(p Patch) {
 
 func (c *change) dropExpiredGroups(now Millis, limit *int) {
 	for _, g := range kv.List[Group](c, tGroup.Key()) {
-		if g.Kind == TemporaryGroup && g.Ends <= now && *limit != 0 && c.Roomy() {
+		if g.Kind == TemporaryGroup && g.Ends <= now && *limit != 0 && c.hasRoomForEndOf(g.Number) {
 			c.leavePatch(g.Number)
 			c.dropGroup(g.Number)
 			*limit--

@@ -79,6 +79,15 @@ func (c *change) noteFormerMember(group, unit fusion.Number) {
 	}
 }
 
+// hasRoomForEndOf reports whether the command can still note all of a group's members as former ones. The largest
+// group thus ends only in a command that has done little else.
+func (c *change) hasRoomForEndOf(group fusion.Number) bool {
+	const writesEach, littleElse = 2, 200
+	members, _ := kv.Get[int](c, tMemberCount.Of(group))
+	fits := c.Len()+writesEach*members <= writesEach*MaxMembers+littleElse
+	return c.Roomy() && (fits || !kv.Has(c, urgentMessagesKey(group)))
+}
+
 // noteEndOfGroup is called before a group and its members are deleted.
 func (c *change) noteEndOfGroup(group fusion.Number) {
 	if !kv.Has(c, urgentMessagesKey(group)) {

@@ -46,3 +46,31 @@ func TestAllMembersOfTheLargestGroupStillCountAfterItsEnd(t *testing.T) {
 		t.Errorf("the count is %+v", got)
 	}
 }
+
+func TestAllMembersStillCountWhenTwoLargeGroupsExpireTogether(t *testing.T) {
+	const members, ends = 1100, 1 << 42
+	s := newSite(t)
+	var messages []fusion.ID
+	for i := range fusion.Number(members) {
+		s.do(command.UnitSet, state.Unit{Number: 12000 + i, Name: "地质灾害巡查员", Kind: state.PersonUnit})
+	}
+	for _, g := range []fusion.Number{19001, 19002} {
+		s.do(command.GroupSet,
+			state.Group{Number: g, Name: g.String(), Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: ends})
+		for i := range fusion.Number(members) {
+			s.do(command.MemberSet, state.Member{Group: g, Unit: 12000 + i, Talk: true})
+		}
+		messages = append(messages, s.post(true, g))
+	}
+	for range messages {
+		s.do(command.Expire, state.ExpireChange{Now: ends})
+	}
+	for _, id := range messages {
+		if got := s.summary(s.reader(), id).People; got.Meant() != members {
+			t.Errorf("the count is %+v", got)
+		}
+	}
+	if _, err := state.NewView(s).Group(19002); err == nil {
+		t.Error("the last group hasn't ended")
+	}
+}
