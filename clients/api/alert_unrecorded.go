@@ -43,15 +43,25 @@ func (u *unrecordedAlerts) forgetOld(now time.Time) {
 
 // list returns the alerts that the record still lacks, and forgets the others.
 func (u *unrecordedAlerts) list(v *state.View, now time.Time) (alerts []state.Alert) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.forgetOld(now)
-	for id, a := range u.byID {
+	for id, a := range u.snapshot(now) { // without the lock, so that a slow disk doesn't hold up a new alert
 		if _, err := v.AlertOfRequest(id); err == nil {
-			delete(u.byID, id)
+			u.forget(id)
 		} else {
 			alerts = append(alerts, a.Alert)
 		}
 	}
 	return alerts
+}
+
+func (u *unrecordedAlerts) snapshot(now time.Time) map[fusion.ID]soundedAlert {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.forgetOld(now)
+	return maps.Clone(u.byID)
+}
+
+func (u *unrecordedAlerts) forget(id fusion.ID) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.byID, id)
 }
