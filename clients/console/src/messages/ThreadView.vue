@@ -33,7 +33,10 @@ async function older() {
 /** Keeps the newest message and its receipts in sight until somebody scrolls up. */
 let atBottom = true
 const keepAtBottom = () => { if (atBottom && box.value) box.value.scrollTop = box.value.scrollHeight }
-const onScroll = () => { atBottom = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < 40 }
+function onScroll() {
+  atBottom = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < 40
+  if (urgentOutOfView.value.length) hasNews = true
+}
 const resizeObserver = new ResizeObserver(keepAtBottom) // receipts and pictures arrive later
 onMounted(() => { resizeObserver.observe(box.value!); resizeObserver.observe(inner.value!) })
 onUnmounted(() => resizeObserver.disconnect())
@@ -49,7 +52,7 @@ function markRead() {
   void messages.read(props.number, (m) => inView(box.value, m))
   urgentOutOfView.value = shown.value
     .filter((m) => m.precedence !== 'routine' && messages.unread(m) && !messages.needsButton(m) && !inView(box.value, m))
-  hasNews = urgentOutOfView.value.length > 0
+  hasNews = false
 }
 const urgentOutOfView = ref<Message[]>([])
 function showUrgent() {
