@@ -50,13 +50,22 @@ export const useAlerts = defineStore('alerts', () => {
     }
   }
   /** Listens to the alert's group, because the sender speaks there once told that a dispatcher has the alert. */
-  function listenToGroup({ group }: Alert): void {
+  function listenToGroup({ group }: { group?: Num }): void {
     if (group && record.groups.has(group) && !floor.use(String(group)).listen) void floor.listen(String(group), true)
   }
   // The next shift at a position hears the callers whose alerts are still open.
   watch(() => record.loaded && session.position?.number, (seated) => {
     if (seated) open.value.filter((a) => a.state === 'acknowledged').forEach(listenToGroup)
   }, { immediate: true })
+  const takenHere = (a: Alert) => a.acked_by === session.name || (!!a.acked_position && a.acked_position === session.position?.number)
+  /** The groups in which the senders of this desk's alerts are talking. A phone may have changed its group. */
+  const callersTalks = computed(() => {
+    const callers = new Set(open.value.filter(takenHere).map((a) => a.unit))
+    return callers.size ? [...floor.states.values()].filter((s) => s.talker && callers.has(s.talker)).map((s) => s.talk) : []
+  })
+  watch(callersTalks, (talks, before) => {
+    for (const talk of talks) if (!before.includes(talk)) listenToGroup({ group: Number(talk) })
+  })
   const clear = (a: Alert, result: string) => post(`/alerts/${a.id}/clear`, { result })
 
   /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */

@@ -13,7 +13,7 @@ import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { useSites } from '../../src/sites/store'
 import { useStatus } from '../../src/status/store'
-import type { Alert, Group, Me, Position, SiteInfo } from '../../src/wire/types'
+import type { Alert, Group, Me, Position, SiteInfo, TalkState } from '../../src/wire/types'
 import { at, show } from './page'
 
 describe('an alert passed to other sites', () => {
@@ -63,6 +63,18 @@ describe('an alert at the desk', () => {
     await nextTick()
     expect(useFloor().use('10100').listen).toBe(true)
     await useFloor().listen('10100', false)
+  })
+
+  it('is still heard when its sender talks in another group, but only by the desk that has taken it', async () => {
+    for (const [number, taker, heard] of [[10100, 'wang', false], [10101, 'li', true]] as const) {
+      const talk = String(number)
+      useRecord().groups.set(number, { number } as Group)
+      useRecord().alerts.set('a', { ...raised, state: 'acknowledged', acked_by: taker })
+      useFloor().states.set(talk, { talk, talker: raised.unit } as TalkState)
+      await nextTick()
+      expect(useFloor().use(talk).listen).toBe(heard)
+      await useFloor().listen(talk, false)
+    }
   })
 
   it('can be answered by a message if it comes from a phone without a group', async () => {
