@@ -287,6 +287,23 @@ func TestTheScreenShowsAThreadThatHasWaitedThreeMinutes(t *testing.T) {
 	}
 }
 
+func TestTheScreenShowsAReportUntilADispatcherHasTakenItOver(t *testing.T) {
+	var clockOffset atomic.Int64
+	h := apitest.New(t, apitest.Options{Now: func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	secret, id := createLink(t, h, `{"name":"大厅"}`).Secret, sdk.NewID()
+	form := state.ReportForm{Kind: "FIRE", Title: "仓库起火"}
+	_ = must[state.Report](t)(login(t, h, "alice").GiveReport(t.Context(), id, wire.FieldReportRequest{Form: form}))
+	if s := situationOf(t, h, secret); s.Counts["incoming"] != 1 {
+		t.Errorf("the screen has %+v", s.Items)
+	}
+	_ = must[state.Report](t)(login(t, h, "dora").ReceiveReport(t.Context(), id, wire.ReportTakeOver{}))
+	clockOffset.Add(int64(2 * time.Second))
+	if s := situationOf(t, h, secret); s.Counts["incoming"] != 0 {
+		t.Errorf("after 签收 the screen has %+v", s.Items)
+	}
+}
+
 func TestTheSituationShowsAnAlertThatIsNotRecordedYet(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
 	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})

@@ -13,6 +13,9 @@ import (
 // arrivesWithin is how long a report may be on its way over a working link before it is listed.
 const arrivesWithin = state.Millis(30_000)
 
+// maxWaitingReports limits the reports that are read for one refresh of a screen.
+const maxWaitingReports = 500
+
 // reports lists the signed reports that haven't arrived at the site above.
 func (g *collector) reports() error {
 	all, err := g.view.UnarrivedReports()
@@ -28,6 +31,18 @@ func (g *collector) reports() error {
 		}
 	}
 	g.add("report", oldestFirst(items))
+	return err
+}
+
+// incoming lists the reports from units and from sites below that no dispatcher has taken over.
+func (g *collector) incoming() error {
+	waiting, err := g.view.WaitingReports(maxWaitingReports)
+	var items []wire.SituationItem
+	for _, r := range waiting {
+		items = append(items, wire.SituationItem{ID: r.ID.String(), Who: r.Office,
+			What: state.MarkedText(r.Exercise, r.Form.Title), Since: r.At})
+	}
+	g.add("incoming", oldestFirst(items))
 	return err
 }
 

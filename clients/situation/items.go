@@ -52,7 +52,7 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.nodes()
 	g.gateways()
 	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks,
-		g.requests, g.unsigned, g.unopened, g.reports, g.warnings, g.steps} {
+		g.requests, g.unsigned, g.unopened, g.incoming, g.reports, g.warnings, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}

@@ -47,6 +47,18 @@ func (r Report) senderKey(part string) kv.Key { return tReport.Named(part).Site(
 func (r Report) threadKey() kv.Key            { return r.senderKey("t").ID(r.Thread) }
 func (r Report) waitingKey() kv.Key           { return r.senderKey(waitingReportTag).ID(r.ID) }
 
+// WaitingReports lists up to limit incoming reports that no dispatcher has taken over.
+func (v *View) WaitingReports(limit int) ([]Report, error) {
+	return kv.Ask(v.r, func(r kv.Source) (waiting []Report) {
+		for _, k := range kv.Keys(r, tReport.Named(waitingReportTag), limit) {
+			if x, there := kv.Get[Report](r, reportKey(k.LastID())); there {
+				waiting = append(waiting, x)
+			}
+		}
+		return waiting
+	})
+}
+
 // thread lists the sender's reports about the same incident, the newest first.
 func (c *change) thread(r Report) []Report {
 	incident := kv.IDAt(c, r.threadKey())

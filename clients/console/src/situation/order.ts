@@ -13,7 +13,7 @@ export const ROWS = { urgent: 6, away: 6, decisions: 2, talking: 4 }
 const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
   urgent: ['alert', 'text', 'incident', 'order', 'call', 'warning'],
   away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'],
-  decisions: ['request', 'unsigned', 'unopened'], talking: ['talk'],
+  decisions: ['incoming', 'request', 'unsigned', 'unopened'], talking: ['talk'],
 }
 
 /** Most serious first: items that nobody handles, then the others, and then those of an exercise. */

@@ -22,6 +22,7 @@ export const zh = {
     report: '报告未送达{where}：{what}', step: '{what}：{n} 处无法送达（{names}）', order_sites: '还有站点没有收到',
     plea: '疑似求救的消息无人查看：{who}',
     text: '短信无人查看：{who}', overdue: '{n} 人超时未确认', unreached: '{n} 处未送达', to_call: '{n} 人待叫应',
+    incoming: '{who} 的报告待签收：{what}',
     request: '{who} 请求修改 {where}', unsigned: '{where} 待签收 {n} 条',
     unopened: '{where}：{n} 条消息无人查看', unopened_from: '{who} 发给{where}的 {n} 条消息无人查看',
     dark: {
@@ -64,6 +65,7 @@ export const en: typeof zh = {
     plea: 'Nobody has read what may be a call for help from {who}',
     order_sites: 'Not all sites have it', text: 'Nobody has read a text from {who}', overdue: '{n} overdue',
     unreached: '{n} not reached', to_call: '{n} to call', request: '{who} wants {where} changed',
+    incoming: 'Nobody has taken over the report of {who}: {what}',
     unsigned: '{where}: {n} to sign for', unopened: '{where}: nobody has read {n} messages',
     unopened_from: 'Nobody has read {n} messages from {who} to {where}',
     dark: {

@@ -2452,6 +2452,7 @@ export interface SituationItem {
     | 'warning'
     | 'text'
     | 'unopened'
+    | 'incoming'
   id: string
   state?: string
   who?: string
