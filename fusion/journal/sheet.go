@@ -79,20 +79,21 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 // length returns the number of samples of a recording, which the head of a WAV file needs.
 func (r *Recorder) length(ctx context.Context, b state.Burst) (samples int, err error) {
 	err = r.decodeReadable(ctx, b, func(pcm []int16) error { samples += len(pcm); return nil })
+	if errors.Is(err, errIncomplete) {
+		return samples, nil
+	}
 	return samples, err
 }
 
-// decodeReadable passes the speech of a recording to emit, as far as it can be read.
+// decodeReadable passes the speech of a recording to emit, as far as it can be read. If that isn't all of it, the
+// error is errIncomplete.
 func (r *Recorder) decodeReadable(ctx context.Context, b state.Burst, emit func([]int16) error) error {
 	f, err := r.open(b)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	if err := r.decode(ctx, f, b, maxReplay, emit); !errors.Is(err, errIncomplete) {
-		return err
-	}
-	return nil
+	return r.decode(ctx, f, b, maxReplay, emit)
 }
 
 // writeWAV writes 16-bit mono PCM.

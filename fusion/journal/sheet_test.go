@@ -52,6 +52,25 @@ func TestAnExportForPeopleIsATableWithSoundThatPlaysEverywhere(t *testing.T) {
 	}
 }
 
+func TestAnExportForPeopleNamesARecordingThatIsCutShort(t *testing.T) {
+	f := openFixture(t, t.TempDir())
+	bad := make(map[string]bool)
+	f.cfg.Files = failingFiles{f.cfg.Files, bad}
+	rec := f.Begin(burstInfo(codec.PCMA))
+	recordTone(t, rec, codec.PCMA, 100)
+	rec.End("released", time.Now())
+	bursts := f.run(t, 1)
+	bad[bursts[0].File] = true
+	var out bytes.Buffer
+	set := ExportSet{Bursts: bursts, Sheet: &Sheet{Name: fusion.Number.String, Zone: time.UTC}}
+	if err := f.Export(t.Context(), &out, set); err != nil {
+		t.Fatal(err)
+	}
+	if manifest := unzip(t, out.Bytes())["manifest.json"]; bytes.Count(manifest, []byte(`"damaged"`)) != 1 {
+		t.Errorf("the manifest: %s", manifest)
+	}
+}
+
 func unzip(t *testing.T, data []byte) map[string][]byte {
 	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {
