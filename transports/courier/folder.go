@@ -106,8 +106,11 @@ func (b *Batch) begin() (err error) {
 		return err
 	}
 	b.octets, b.buf = 0, bufio.NewWriterSize(b.file, 256<<10)
-	b.writer, err = b.outlet.Begin(b.buf, b.to)
-	return err
+	if b.writer, err = b.outlet.Begin(b.buf, b.to); err != nil {
+		b.writer = nil
+		return errors.Join(err, b.file.Close(), os.Remove(b.file.Name()))
+	}
+	return nil
 }
 
 // end completes a file. It keeps its temporary name until Close.

@@ -96,6 +96,11 @@ func TestFilesOfAOneWayDirectoryAppearWholeOrNotAtAll(t *testing.T) {
 	if err := b.Drop(); err != nil || !slices.Equal(before, names(t, o.Dir)) {
 		t.Errorf("left behind: %v, %v", names(t, o.Dir), err)
 	}
+	// Nor does one that can't begin its file.
+	full, o.Begin = false, func(*bufio.Writer, fusion.Site) (*courier.Writer, error) { return nil, io.ErrClosedPipe }
+	if err := o.Batch(2).Add([]byte{1}); err == nil || !slices.Equal(before, names(t, o.Dir)) {
+		t.Errorf("left behind without a beginning: %v, %v", names(t, o.Dir), err)
+	}
 }
 
 func TestWhatComesIntoTheDirectoryIsTakenOnceWhole(t *testing.T) {

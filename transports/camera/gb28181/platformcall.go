@@ -129,8 +129,12 @@ func (u *platformClient) requestedCamera(req *sip.Request) ID {
 
 func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offer description, src *video.Source) {
 	s, media := u.server, mediaForOffer(offer)
+	if src == nil {
+		s.answer(tx, req, 480, "Temporarily Unavailable")
+		return
+	}
 	conn, err := openRTPConn(&s.ports, media)
-	if err != nil || src == nil {
+	if err != nil {
 		s.answer(tx, req, 486, "Busy Here")
 		return
 	}

@@ -55,7 +55,7 @@ func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Resp
 		s.count("sound_unheard", 1)
 	}
 	if !s.addSession(c.Session, b) {
-		b.source.Remove()
+		b.close()
 		return status(base.StatusServiceUnavailable), nil
 	}
 	return status(base.StatusOK), nil
