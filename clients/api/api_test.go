@@ -228,8 +228,8 @@ func TestMalformedRequestsAreTheSendersFault(t *testing.T) {
 
 func TestACookieIsGoodFromOurOwnPageOnly(t *testing.T) {
 	h := apitest.New(t, apitest.Options{})
-	alice := login(t, h, "alice")
 	for origin, want := range map[string]int{h.URL: 204, "https://evil.example": 403, "": 403} {
+		alice := login(t, h, "alice")
 		r, err := http.NewRequestWithContext(t.Context(), "POST", h.URL+"/api/v1/logout", nil)
 		if err != nil {
 			t.Fatal(err)
@@ -237,9 +237,6 @@ func TestACookieIsGoodFromOurOwnPageOnly(t *testing.T) {
 		r.AddCookie(&http.Cookie{Name: "guantong", Value: alice.Token()})
 		if origin != "" {
 			r.Header.Set("Origin", origin)
-		}
-		if want == 204 {
-			continue // would end the session
 		}
 		res, err := h.Client.Do(r)
 		if err != nil {
@@ -249,8 +246,10 @@ func TestACookieIsGoodFromOurOwnPageOnly(t *testing.T) {
 		if res.StatusCode != want {
 			t.Errorf("from %q: %s", origin, res.Status)
 		}
+		if _, err := alice.Me(t.Context()); (err != nil) != (want == 204) {
+			t.Errorf("the session after a log-out from %q: %v", origin, err)
+		}
 	}
-	must[wire.Me](t)(alice.Me(t.Context()))
 }
 
 func TestUploadsGoOnAndLiesAreRefused(t *testing.T) {
