@@ -180,7 +180,7 @@ func (s *Session) Last() uint64 { return s.lastEvent.Load() }
 // Done is closed when the session has ended. Err then gives the reason.
 func (s *Session) Done() <-chan struct{} { return s.done }
 
-// Err gives the reason why the session has ended. It is nil before that, and if Close ended it.
+// Err gives the reason why the session has ended. It is nil before that. After Close it is a broken link.
 func (s *Session) Err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
