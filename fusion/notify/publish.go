@@ -50,17 +50,21 @@ type history struct {
 	lastCame state.Millis
 }
 
-func (t target) history(v *state.View, n state.Notice) (h history, err error) {
+func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, err error) {
 	err = eachEarlier(v, n, func(old state.Notice) (bool, error) {
-		outlets, err := v.NoticeOutlets(old.ID)
+		outlets, err1 := v.NoticeOutlets(old.ID)
+		lost, err2 := v.ListWasLost(old)
 		o := t.findIn(outlets)
-		h.received = h.received || len(o.References) > 0 || o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
+		sentBeforeRestore := lost && s.wants(t, old, history{})
+		notRefused := o.Tries > 0 && o.Outcome != state.AttemptFailed && o.Outcome != state.AttemptPostponed
+		h.received = h.received || len(o.References) > 0 || notRefused || sentBeforeRestore
 		h.underWay, h.references = h.underWay || o.UnderWay(), append(h.references, o.References...)
 		h.lastCame = max(h.lastCame, old.At)
-		if o.Tries > 0 && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
+		tried := o.Tries > 0 || sentBeforeRestore
+		if tried && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
 			h.unnamed = append(h.unnamed, old.Warning.ID)
 		}
-		return o.Outcome != state.AttemptSent, err
+		return o.Outcome != state.AttemptSent, cmp.Or(err1, err2)
 	})
 	return h, err
 }
@@ -147,7 +151,7 @@ func (s *Sender) planOutlets(v *state.View, l *openNotice, now time.Time) (steps
 	}
 	l.published = true
 	for _, t := range targets {
-		h, err := t.history(v, l.Notice)
+		h, err := s.historyAt(v, t, l.Notice)
 		if err != nil {
 			return nil, err
 		}

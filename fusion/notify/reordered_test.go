@@ -55,3 +55,28 @@ func TestAMessageThatOvertakesAnUpdateWithdrawsTheWarningAtAnOutlet(t *testing.T
 		})
 	}
 }
+
+func TestARestoredSiteLiftsALostWarningForPeopleAndOutlets(t *testing.T) {
+	for _, delay := range []time.Duration{0, time.Minute} {
+		bubble.Test(t, func(t *testing.T) {
+			before, s := newCounty(t), newCounty(t)
+			lost := *before.notice(before.warn(warning.Red)).Warning
+			cancel := lost
+			cancel.Kind, cancel.ID.Identifier, cancel.Refers = warning.Cancel, "c", []warning.ID{lost.ID}
+			cancel.Parts = nil
+			s.addPerson(state.Contact{Unit: 10001})
+			s.runUntil(time.Minute)
+			s.do(command.SiteRecover,
+				state.Recovery{Incarnation: state.NextIncarnation(1, 7), Before: 1, Kind: state.Restored, Node: "a"})
+			s.start("a", "sms")
+			s.do(command.NoticeAdd, state.Notice{Warning: &cancel})
+			s.runUntil(time.Minute + delay)
+			s.do(command.NoticeAdd, state.Notice{Warning: &lost})
+			s.runUntil(5 * time.Minute)
+			texts, published := s.sent("sms", ""), s.sent("broadcast", "")
+			if len(texts) != 1 || len(published) != 1 || published[0].to != string(warning.Cancel) {
+				t.Errorf("%v later: texts %+v, outlet %+v", delay, texts, published)
+			}
+		})
+	}
+}

@@ -14,33 +14,40 @@ func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	above := slices.Contains(n.Above, dest)
 	down := !above && c.obstaclesEnabled()
 	switch {
-	case down && c.ledger().Owes(dest, noticeRef(n.ID)): // endedUpdateAgain has sent it
+	case down && c.ledger().Owes(dest, noticeRef(n.ID)): // endedAgain has sent it
 	case n.Open() || n.Kind == WarningCancelled || above:
 		c.sendNotice(n, []fusion.Site{dest})
 	case down:
-		c.endedUpdateAgain(n, dest)
+		c.endedAgain(n, dest)
 	}
 }
 
-// endedUpdateAgain ends the messages that a lost update has replaced. The warning's last message goes first,
-// so that the update ends on arrival. The update goes too, since the site may have that last message already.
-func (c *change) endedUpdateAgain(n Notice, dest fusion.Site) {
-	if !slices.ContainsFunc(c.predecessors(n, func(fusion.ID) bool { return false }), c.unexpired) {
+// endedAgain sends a lost message that has ended, if it ends an earlier one, or tells the site whom the
+// warning's last message must reach. That last message goes first, so that the lost one ends on arrival.
+func (c *change) endedAgain(n Notice, dest fusion.Site) {
+	last := c.lastMessage(n)
+	endsEarlier := slices.ContainsFunc(c.predecessors(n, func(fusion.ID) bool { return false }), c.unexpired)
+	namesTheArea := last.Kind == WarningCancelled && c.unexpired(n)
+	if !endsEarlier && !namesTheArea {
 		return
-	}
-	last := n
-	for range maxRelated {
-		next, there := kv.Get[Notice](c, noticeKey(last.ReplacedBy))
-		if !there {
-			break
-		}
-		last = next
 	}
 	if last.ID != n.ID && !c.ledger().Owes(dest, noticeRef(last.ID)) {
 		held := func(id fusion.ID) bool { return slices.Contains(n.Replaces, id) }
 		c.sendNotice(c.referringBack(last, held), []fusion.Site{dest})
 	}
 	c.sendNotice(n, []fusion.Site{dest})
+}
+
+// lastMessage follows a warning's messages from n to the newest.
+func (c *change) lastMessage(n Notice) Notice {
+	for range maxRelated {
+		next, there := kv.Get[Notice](c, noticeKey(n.ReplacedBy))
+		if !there {
+			break
+		}
+		n = next
+	}
+	return n
 }
 
 func (c *change) unexpired(n Notice) bool {

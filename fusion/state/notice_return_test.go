@@ -60,3 +60,21 @@ func TestARestoredSiteDistributesNoWarningThatIsOverOrNewerThanTheRestore(t *tes
 		}
 	}
 }
+
+func TestARestoredSiteLearnsTheAreaOfAWarningThatWasLiftedMeanwhile(t *testing.T) {
+	all := warningTree(t)
+	city, county := all[1], all[2]
+	old := county.backup()
+	lost := city.warn(rainstorm(warning.Alert, "a", 0))
+	spreadEvidence(city, county)
+	lifting := city.warn(rainstorm(warning.Cancel, "c", 1, "a"))
+	county = old.restored(county.now + 120_000)
+	exchange(county, city)
+	spreadEvidence(city, county)
+	if n := county.notice(lifting); !n.Open() || !slices.Equal(n.Replaces, []fusion.ID{lost}) {
+		t.Fatalf("the lifting is %+v", n)
+	}
+	if n := county.notice(lost); n.Open() || !must[bool](t)(county.view().ListWasLost(n)) {
+		t.Errorf("the warning is %+v", n)
+	}
+}
