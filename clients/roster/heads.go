@@ -46,7 +46,7 @@ func newHeadings() headings {
 		Department: "department 部门 科室 处室 股室 部门名称 所在部门 所属部门 科室名称 内设机构",
 		Duty:       "duty 职务 职位 岗位 职务名称 职务/岗位",
 		Mobile:     "mobile 手机 手机号 手机号码 移动电话 联系手机",
-		Telephone:  "telephone phone 联系电话 联系方式 电话 电话号码",
+		Telephone:  "telephone phone 联系电话 联系方式 电话 电话号码 备用手机 备用手机号 备用电话 备用号码 其他电话",
 		Landline:   "办公电话 办公室电话 固定电话 座机 值班电话",
 		User:       "user 登录名 账号 帐号 登录账号 登录帐号 用户名",
 		Roles:      "roles role 角色 用户角色",

@@ -116,6 +116,7 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 		{"a person with a duty in each row", "姓名,职务,手机\n测试甲,镇长,…1\n测试甲,河长,…1\n测试甲,镇长,…1\n",
 			"测试甲 镇长、河长 …1", "repeated 3 测试甲 ×2"},
 		{"a fax between two telephones", "姓名,办公电话,传真,手机,邮箱,手机2\n测试甲,,,…1,,…2\n", "测试甲 …1;…2", ""},
+		{"a spare mobile", "姓名,手机,备用手机\n测试甲,…1,…2\n", "测试甲 …1;…2", ""},
 		{"a room between office and mobile", "姓名,办公电话,房间,手机\n测试甲,,,…1\n", "测试甲 …1", ""},
 		{"a relative with an address", "姓名,电话,家属,住址,电话\n测试甲,…1,,,…2\n", "测试甲 …1", "column_unknown E2 …2 ×1"},
 		{"a secretary behind the office", "姓名,办公电话,秘书,手机\n测试甲,,,…2\n", "测试甲", "column_unknown D2 …2 ×1"},
