@@ -23,6 +23,9 @@ type Names struct {
 // normalise lets names match however they were typed: 张　三, ０８０１.
 func normalise(name string) string { return input.Compact(name) }
 
+// actsAsHead recognises a deputy who is in charge while the post is vacant: 副镇长（主持工作）.
+func actsAsHead(duty string) bool { return strings.Contains(duty, "主持") }
+
 // NamesOf reads the site's names. roles are those of the plan.
 func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 	site, err1 := v.Site()
@@ -56,6 +59,9 @@ func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 		}
 		for _, duty := range append(input.Duties(c.Duty), c.Duty) {
 			add(n.duties, duty, c.Unit)
+			if actsAsHead(c.Duty) {
+				add(n.duties, strings.Replace(duty, "副", "", 1), c.Unit)
+			}
 		}
 	}
 	return n, errors.Join(err1, err2, err3, err4, err5)

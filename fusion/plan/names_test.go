@@ -15,6 +15,7 @@ func TestADutyIsFoundAsOfficesWriteIt(t *testing.T) {
 	for duty, meant := range map[string]bool{
 		"镇长": true, "镇 长": true, "党委副书记、镇长": true, "党委副书记 镇长": true, "副书记兼镇长": true, "镇长（代）": true,
 		"代镇长": true, "古市镇镇长": true, "镇长/水库行政责任人": true, "党委副书记镇长": true,
+		"副镇长（主持工作）": true, "常务副镇长(主持政府工作)": true,
 		"副镇长": false, "党委委员、常务副镇长": false, "镇长助理": false, "原镇长": false,
 	} {
 		r, err := memstate.New()
