@@ -26,9 +26,9 @@ type lister struct {
 // listing is an open notice as the lister knows it.
 type listing struct {
 	notice     state.Notice
-	listedAt   time.Time              // when it was last listed by this node
-	units      map[fusion.Number]bool // those who are on its list; nil: not read yet
-	peopleRead bool                   // the lister has read the people since the notice came
+	listedAt   time.Time                // when it was last listed by this node
+	duties     map[fusion.Number]string // of those who are on its list; nil: not read yet
+	peopleRead bool                     // the lister has read the people since the notice came
 }
 
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
@@ -61,7 +61,7 @@ func (l *lister) step(ctx context.Context) error {
 		return err
 	}
 	if err := l.list(ctx, x, unlisted); err != nil {
-		x.listedAt, x.units = time.Now(), nil // other notices get their turn first
+		x.listedAt, x.duties = time.Now(), nil // other notices get their turn first
 		return err
 	}
 	x.listedAt = time.Now()
@@ -115,8 +115,8 @@ func (x *listing) due(now time.Time) bool {
 	return n.Kind.Warns() && !n.Elsewhere && !endedBy(now) && time.Since(x.listedAt) >= relistEvery
 }
 
-// choose returns the people who are missing on a notice's list: first those who must confirm, then those with
-// a connected page.
+// choose returns the people who are missing on a notice's list, or have a new duty: first those who must
+// confirm, then those with a connected page.
 func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, err error) {
 	// A new notice never uses people cached before it came: those who were entered just before must get it too.
 	if l.people == nil || time.Since(l.readAt) > relistEvery/2 || x.notice.Listed == 0 && !x.peopleRead {
@@ -128,11 +128,14 @@ func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, 
 			other.peopleRead = true
 		}
 	}
-	if err := x.readUnits(v); err != nil {
+	if err := x.readDuties(v); err != nil {
 		return nil, err
 	}
 	all, err := chooseAmong(v, l.people, x.notice, l.cfg, l.deps.Now())
-	unlisted = slices.DeleteFunc(all, func(r state.Recipient) bool { return x.units[r.Unit] })
+	unlisted = slices.DeleteFunc(all, func(r state.Recipient) bool {
+		duty, listed := x.duties[r.Unit]
+		return listed && duty == r.Duty
+	})
 	rules := l.rules(x.notice)
 	for i, r := range unlisted {
 		unlisted[i].MustConfirm = r.Rule > 0 && r.Rule <= len(rules) && rules[r.Rule-1].Confirm
@@ -146,18 +149,18 @@ func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, 
 	return unlisted, err
 }
 
-func (x *listing) readUnits(v *state.View) error {
-	if x.units != nil {
+func (x *listing) readDuties(v *state.View) error {
+	if x.duties != nil {
 		return nil
 	}
 	site, err := v.Site()
 	if err != nil {
 		return err
 	}
-	x.units = make(map[fusion.Number]bool)
+	x.duties = make(map[fusion.Number]string)
 	return v.EachRecipient(x.notice.ID, site.Number, 0, func(r state.Recipient) bool {
 		if r.Site == site.Number {
-			x.units[r.Unit] = true
+			x.duties[r.Unit] = r.Duty
 		}
 		return r.Site == site.Number
 	})
@@ -180,7 +183,8 @@ func (l *lister) list(ctx context.Context, x *listing, unlisted []state.Recipien
 			return err
 		}
 		for _, r := range chunk {
-			if x.units[r.Unit] = true; !r.Unit.InBook() && r.Sent.Means == "" && n.Kind != state.WarningExpired {
+			x.duties[r.Unit] = r.Duty
+			if !r.Unit.InBook() && r.Sent.Means == "" && n.Kind != state.WarningExpired {
 				l.deps.Push(ctx, r.Unit, n.ID, ShortText(n, state.Recipient{Part: r.Part}, OneSMS), n.Exercise)
 			}
 		}

@@ -207,16 +207,19 @@ func (s *Sender) readChanges(v *state.View, l *openNotice) error {
 	if err != nil {
 		return err
 	}
-	before := len(l.people)
+	unsorted := false
 	for _, r := range changes {
 		if l.lastChange = r.Change; r.Site != s.site {
 			continue
 		}
 		p := l.byUnit[r.Unit]
 		if p == nil {
-			p = &person{listedAt: s.toMonotonic(r.Listed)}
-			p.owingSince = cmp.Or(l.owing[r.Unit], p.listedAt)
+			p = &person{}
 			l.byUnit[r.Unit], l.people = p, append(l.people, p)
+		}
+		if r.Listed != p.Listed { // a new person, or a new duty
+			p.listedAt, unsorted = s.toMonotonic(r.Listed), true
+			p.owingSince = cmp.Or(l.owing[r.Unit], p.listedAt)
 		}
 		if r.Taken != p.Taken {
 			p.takenAt = s.toMonotonic(r.Taken.At)
@@ -235,7 +238,7 @@ func (s *Sender) readChanges(v *state.View, l *openNotice) error {
 		s.updateAttempt(&p.text, r.Last(state.ByText))
 		s.updateAttempt(&p.call, r.Last(state.ByCall))
 	}
-	if len(l.people) > before {
+	if unsorted {
 		slices.SortStableFunc(l.people, func(a, b *person) int { return firstIf(a.MustConfirm, b.MustConfirm) })
 	}
 	if l.behind = len(changes) == maxChangesPerRound; l.behind {

@@ -144,3 +144,26 @@ func TestAReplyDoesNotConfirmATextThatTurnsOutUndelivered(t *testing.T) {
 		})
 	}
 }
+
+func TestADutyThatIsGivenDuringAWarningMustBeConfirmed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001})
+		s.start("a", "sms")
+		id := s.warn(warning.Red)
+		s.runUntil(5 * time.Second)
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundDelivered, Means: state.ByText})
+		s.runUntil(20 * time.Minute)
+		contact, _ := state.Find(s, (*state.View).Contact, 10001)
+		contact.Duty = "镇长"
+		s.do(command.ContactSet, contact)
+		s.runUntil(26 * time.Minute)
+		if r := s.recipient(id, 10001); !r.MustConfirm || r.Calls == 0 || r.Late() || r.Duty != "镇长" {
+			t.Errorf("after 6 minutes: %+v", r)
+		}
+		s.runUntil(38 * time.Minute)
+		if r := s.recipient(id, 10001); !r.Late() {
+			t.Errorf("after 18 minutes: %+v", r)
+		}
+	})
+}

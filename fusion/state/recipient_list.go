@@ -36,7 +36,7 @@ func placeTallyKey(id fusion.ID, d warning.Division) kv.Key {
 // MaxListed limits the recipients in one command.
 const MaxListed = 500
 
-// NoticeListing adds recipients to a notice. People who are on its list already stay as they are.
+// NoticeListing adds recipients to a notice. Of people who are on its list already, only the duty changes.
 type NoticeListing struct {
 	Notice     fusion.ID   `json:"notice"`
 	Rules      []CallRule  `json:"rules,omitempty"` // count only if the notice has none yet
@@ -200,11 +200,12 @@ func (l *recipientList) add(x Recipient) error {
 	if err := r.check(); err != nil {
 		return err
 	}
-	if _, there := l.get(r.Unit); there {
-		return nil
-	}
 	if x.Rule > 0 && x.Rule <= len(l.notice.Rules) {
 		r.Rule, r.MustConfirm = x.Rule, l.notice.Rules[x.Rule-1].Confirm
+	}
+	if old, there := l.get(r.Unit); there {
+		l.changeDuty(old, r)
+		return nil
 	}
 	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it
 		r.Sent = Proof{At: l.change.at(), Means: ByPage}
@@ -218,6 +219,20 @@ func (l *recipientList) add(x Recipient) error {
 		l.concerned = append(l.concerned, r.Unit)
 	}
 	return nil
+}
+
+// changeDuty notes a listed person's new duty. If that makes them confirm, their deadlines begin now.
+func (l *recipientList) changeDuty(old, chosen Recipient) {
+	if chosen.Duty == old.Duty || !l.change.obstaclesEnabled() {
+		return
+	}
+	r := old
+	r.Duty = chosen.Duty
+	if chosen.MustConfirm && !old.MustConfirm {
+		r.Why, r.Rule, r.MustConfirm, r.Listed = chosen.Why, chosen.Rule, true, chosen.Listed
+		l.concerned = append(l.concerned, r.Unit)
+	}
+	l.put(old, r)
 }
 
 func (r Recipient) check() error {
