@@ -9,10 +9,14 @@ import { minute, word } from './words'
 defineProps<{ list: Notice[] }>()
 const warnings = useWarnings()
 
-function deliveredShare({ id }: Notice): number {
-  const { listed, delivered } = warnings.tallyOf(id)
-  return percent({ listed: listed + warnings.foreignOf(id), delivered })
+/** An all-clear isn't meant for people under a newer warning. */
+function meant({ id }: Notice): number {
+  const { listed, withheld = 0 } = warnings.tallyOf(id)
+  return listed - withheld
 }
+
+const deliveredShare = (n: Notice): number =>
+  percent({ listed: meant(n) + warnings.foreignOf(n.id), delivered: warnings.tallyOf(n.id).delivered })
 </script>
 
 <template>
@@ -30,7 +34,7 @@ function deliveredShare({ id }: Notice): number {
         v-if="warnings.unreachedOf(n)" state="unreachable" :count="warnings.unreachedOf(n)"
         :reason="warnings.silentOf(n.id).slice(0, 3).map((s) => s.name).join('、')"
       />
-      <span v-if="warnings.tallyOf(n.id).listed && !warnings.silentOf(n.id).length">
+      <span v-if="meant(n) && !warnings.silentOf(n.id).length">
         {{ $t('warnings.step.delivered') }} {{ deliveredShare(n) }}%
       </span>
       <b v-if="!n.cause && warnings.tallyOf(n.id).overdue" class="bad">{{ $t('warnings.overdue', { n: warnings.tallyOf(n.id).overdue }) }}</b>
