@@ -15,9 +15,7 @@ func (s *Switchboard) Incoming(line Line, digits string) {
 		from := line.Caller()
 		if s.isFull(digits) || s.closed {
 			s.refuse(line, Overloaded)
-			if from.Unit == 0 {
-				s.recordMissed(from, digits, string(Overloaded))
-			}
+			s.recordMissed(from, digits, string(Overloaded))
 			return
 		}
 		c := s.newCall(from, StatusRinging)

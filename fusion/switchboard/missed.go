@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// MissedCalls is implemented by an Incoming that records the calls from outside that a transport can't take.
+// MissedCalls is implemented by an Incoming that records the calls that a transport can't take.
 type MissedCalls interface {
 	// Missed records such a call. The cause is for the log. It doesn't block.
 	Missed(from Caller, dialled, cause string)
@@ -19,19 +19,22 @@ const (
 	maxRefused = 1000
 )
 
-// outsideCaller identifies a caller from outside.
-type outsideCaller struct{ trunk, digits string }
+// refusedCall identifies a caller from outside, or an extension and what it dialled.
+type refusedCall struct{ trunk, from, dialled string }
 
 // Missed implements MissedCalls, so that dispatchers can call back.
 func (s *Switchboard) Missed(from Caller, dialled, cause string) {
 	s.locked(func() { s.recordMissed(from, dialled, cause) })
 }
 
-// recordMissed records a call from outside that never became a live call.
+// recordMissed records a call that never became a live call.
 func (s *Switchboard) recordMissed(from Caller, dialled, cause string) {
-	now, caller := time.Now(), outsideCaller{from.Trunk, from.Digits}
-	maps.DeleteFunc(s.refused, func(_ outsideCaller, at time.Time) bool { return now.Sub(at) >= repeatWithin })
-	if _, repeated := s.refused[caller]; repeated {
+	if from.Unit != 0 {
+		s.recordMissedInside(from, dialled, cause)
+		return
+	}
+	now, caller := time.Now(), refusedCall{trunk: from.Trunk, from: from.Digits}
+	if s.isRepeated(caller, now) {
 		return
 	}
 	s.logMissed(from, cause)
@@ -42,6 +45,33 @@ func (s *Switchboard) recordMissed(from Caller, dialled, cause string) {
 	c := Call{ID: s.deps.NewID(), From: from, Started: now}
 	c.Position, _ = s.deps.Directory.TrunkEntry(from.Trunk, dialled)
 	s.background(func(context.Context) { s.deps.Record(c.record(now)) })
+}
+
+// recordMissedInside records an extension's refused call if it may be a call for help.
+func (s *Switchboard) recordMissedInside(from Caller, dialled, cause string) {
+	now, caller := time.Now(), refusedCall{from: from.Unit.String(), dialled: dialled}
+	d := s.destination(dialled)
+	if d.kind != ToEmergency && d.kind != ToPosition || s.isRepeated(caller, now) {
+		return
+	}
+	s.deps.Log.Warn("an extension's call couldn't be taken", "from", caller.from, "dialled", dialled, "cause", cause)
+	if len(s.refused) < maxRefused {
+		s.refused[caller] = now
+	}
+	c := Call{ID: s.deps.NewID(), From: from, Started: now}
+	if d.kind == ToPosition {
+		c.Position = d.number
+	} else {
+		c.Digits = d.digits
+		s.reportAbandoned(c)
+	}
+	s.background(func(context.Context) { s.deps.Record(c.record(now)) })
+}
+
+func (s *Switchboard) isRepeated(call refusedCall, now time.Time) bool {
+	maps.DeleteFunc(s.refused, func(_ refusedCall, at time.Time) bool { return now.Sub(at) >= repeatWithin })
+	_, repeated := s.refused[call]
+	return repeated
 }
 
 func (s *Switchboard) logMissed(from Caller, cause string) {

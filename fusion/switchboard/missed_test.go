@@ -57,3 +57,17 @@ func TestACallerWhoFindsTheSwitchboardFullIsMissed(t *testing.T) {
 		}
 	})
 }
+
+func TestAnExtensionsRefusedCallForHelpIsNoted(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		for _, dialled := range []string{"0001", "0901", "120", "120"} {
+			s.board.Missed(switchboard.Caller{Unit: phoneA}, dialled, "codec")
+			synctest.Wait()
+		}
+		r := s.records()
+		if len(r) != 2 || r[0].Result != "missed" || r[0].Position != desk1 || len(s.abandoned) != 1 {
+			t.Errorf("recorded %+v, alerts for %v", r, s.abandoned)
+		}
+	})
+}

@@ -92,7 +92,7 @@ type Switchboard struct {
 	early           map[Line]*earlyEvents // events of lines that Dial hasn't returned yet
 	wg              sync.WaitGroup
 
-	refused map[outsideCaller]time.Time // when recordMissed last recorded each caller
+	refused map[refusedCall]time.Time // when recordMissed last recorded each caller
 }
 
 // earlyEvents is what a line did before Dial returned it.
@@ -109,7 +109,7 @@ func New(cfg Config, d Deps) *Switchboard {
 	s := &Switchboard{
 		cfg: cfg.withDefaults(), deps: d, calls: make(map[fusion.ID]*liveCall), lines: make(map[Line]*party),
 		outgoingByClass: make(map[string]int), emergencyQueues: make(map[string]*emergencyQueue), early: make(map[Line]*earlyEvents),
-		refused: make(map[outsideCaller]time.Time),
+		refused: make(map[refusedCall]time.Time),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s

@@ -27,7 +27,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	if req.GetHeader("Require") != nil && !supportsRequired(req) {
-		s.trunkOf(req).missed(req, 420)
+		s.missed(req, Account{}, s.trunkOf(req), 420)
 		res := sip.NewResponseFromRequest(req, 420, "Bad Extension", nil)
 		res.AppendHeader(sip.NewHeader("Unsupported", req.GetHeader("Require").Value()))
 		s.respond(tx, res)
@@ -41,7 +41,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	var c *call
 	if code == 0 {
 		if c, code, reason = s.incoming(req, tx, acc, t); c == nil {
-			t.missed(req, code)
+			s.missed(req, acc, t, code)
 		}
 	}
 	if c == nil {

@@ -11,19 +11,19 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// missed reports a trunk's call that is refused before the switchboard sees it. A 422 isn't one: it only makes
+// missed reports a call that is refused before the switchboard sees it. A 422 isn't one: it only makes
 // the caller ask again with a longer session interval (RFC 4028 §7.3).
-func (t *trunk) missed(req *sip.Request, code int) {
-	if t == nil || code == 422 {
+func (s *Server) missed(req *sip.Request, acc Account, t *trunk, code int) {
+	if t == nil && acc.Unit == 0 || code == 422 {
 		return
 	}
-	from := t.server.callerOf(req, Account{}, t)
+	from := s.callerOf(req, acc, t)
 	cause, detail := transports.MissedRequest, ""
 	switch code {
 	case sip.StatusNotAcceptableHere:
 		body, _ := sdpOf(req) // it was read before
 		cause, detail = transports.MissedCodec, codecNames(body)
-		if d, err := parseSDP(body); err == nil && d.secure && t.takesCodecOf(d) {
+		if d, err := parseSDP(body); err == nil && d.secure && t != nil && t.takesCodecOf(d) {
 			cause = transports.MissedEncryption
 		}
 	case sip.StatusServiceUnavailable:
@@ -32,7 +32,7 @@ func (t *trunk) missed(req *sip.Request, code int) {
 		cause = transports.MissedFailed
 	}
 	t.noteMissed(from, cause, detail)
-	if board, ok := t.server.deps.Incoming.(switchboard.MissedCalls); ok {
+	if board, ok := s.deps.Incoming.(switchboard.MissedCalls); ok {
 		board.Missed(from, t.called(req), strings.TrimSpace(string(cause)+" "+detail))
 	}
 }
