@@ -58,6 +58,10 @@ export const useCalls = defineStore('calls', () => {
   /** The other party, as far as it is known. */
   function partyOf(c: CallInfo): string {
     if (isMyOutgoing(c)) return c.to ? record.nameOf(c.to) : (c.digits ?? '')
+    // The system rings people in the name of an alert's or a message's sender, who isn't on the line.
+    if (c.by === 'system' && c.from && c.to) {
+      return i18n.global.t('calls.by_system', { phone: record.nameOf(c.to), who: record.nameOf(c.from) })
+    }
     return c.from_name || (c.from ? record.nameOf(c.from) : c.digits) || '?'
   }
 

@@ -15,6 +15,7 @@ export const zh = {
     transfer_title: '把 {who} 转接到', admit_title: '把 {who} 接入通话组',
     admit_warning: '来电身份未核实。接入后对方能听到组内全部讲话。', party: '对方', at: '席位 / 接听人',
     outcome: '结果', length: '时长', back: '回拨', again: '重拨', returned: '已回拨', incoming: '来电',
+    by_system: '{phone}（系统为{who}自动呼叫）',
     waited: '等候 {t}', trunk_queue: '线路繁忙，正在等候接通',
     state: {
       ringing: '振铃', queued: '等待接听', dialling: '正在呼叫', answered: '通话中', held: '已保持',
@@ -52,6 +53,7 @@ export const en: typeof zh = {
     press: 'Hold to talk', transfer_title: 'Transfer {who} to', admit_title: 'Let {who} into a group',
     admit_warning: 'The caller is not verified, and will hear everything said in the group.', party: 'Party',
     at: 'Position / by', outcome: 'Result', length: 'Length', back: 'Call back', again: 'Call again',
+    by_system: '{phone} (rung by the system for {who})',
     returned: 'called back', incoming: 'Incoming', waited: 'waited {t}', trunk_queue: 'Waiting for a free line',
     state: {
       ringing: 'Ringing', queued: 'Waiting', dialling: 'Dialling', answered: 'Talking', held: 'On hold',
