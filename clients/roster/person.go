@@ -73,6 +73,12 @@ func (x *Person) takeTelephonesFromName() {
 
 var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$`)
 
+// usualName leaves out names of four characters, which are more often two names.
+var usualName = regexp.MustCompile(`^(\p{Han}{2,3}|\p{Han}+[·•.]\p{Han}+)$`)
+
+// paddedNames matches 张　三　李　四: lists put a blank into a name of two characters.
+var paddedNames = regexp.MustCompile(`^(\p{Han}[\s\p{Zs}]+){3,}\p{Han}$`)
+
 var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
 
 // namesIn returns the names in a cell if there are several. sure is false if only blanks, line breaks or 和
@@ -103,8 +109,8 @@ func (x *Person) split() []*Person {
 	telephones := cmp.Or(x.Cells[Mobile], x.Cells[Telephone])
 	if names == nil {
 		// An unusual Chinese name with several mobile numbers may be several people.
-		if chinese.MatchString(x.Name()) && !personalName.MatchString(x.Name()) &&
-			len(mobileInText.FindAllString(telephones, 2)) > 1 {
+		unusual := chinese.MatchString(x.Name()) && !usualName.MatchString(x.Name())
+		if unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 || paddedNames.MatchString(x.Cells[Name]) {
 			x.Naming = UnclearNames
 		}
 		return []*Person{x}
