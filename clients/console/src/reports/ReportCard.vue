@@ -91,7 +91,10 @@ const progress = computed(() => {
       </div>
       <div v-if="f.photos?.length" class="row photos"><ReportPhoto v-for="a in f.photos" :key="a.hash" :photo="a" /></div>
     </div>
-    <SheetDialog v-if="reports.reviewing === r.id" :report="r" @edit="emit('edit')" @close="reports.reviewing = undefined" />
+    <SheetDialog
+      v-if="reports.reviewing === r.id" :report="r" :others="reports.shown?.reports"
+      @edit="emit('edit')" @close="reports.reviewing = undefined"
+    />
     <LineDialog
       v-if="dialog === 'note'" :title="$t('reports.receive')" :label="$t('reports.note')" optional :save="(note) => receive({ note })"
       @close="dialog = undefined"

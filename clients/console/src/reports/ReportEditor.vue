@@ -12,6 +12,7 @@ import { fromField, now, toField } from '../ui/time'
 import { WireError, get, post, put } from '../wire/http'
 import { newID } from '../wire/id'
 import type { IncidentReports, Report, ReportForm } from '../wire/types'
+import FieldNews from './FieldNews.vue'
 import { dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
 import ReportPhoto from './ReportPhoto.vue'
 import { useReports } from './store'
@@ -35,6 +36,7 @@ const f = reactive({
   position: initial.lat === undefined ? '' : `${initial.lat.toFixed(5)}, ${initial.lon?.toFixed(5)}`,
   photos: (initial.photos ?? []).filter((a) => !record.contents.has(a.hash)), // a photo that hasn't come can't be passed on
 })
+const filledAt = props.draft?.at ?? Math.max(0, ...(props.of?.reports ?? []).map((r) => r.at))
 const untouched = JSON.stringify(f)
 const kind = computed(() => reports.kinds.find((k) => k.code === f.kind))
 /** The fields that the kind asks for, plus any that have a value, so that no hidden figure is sent. */
@@ -98,6 +100,7 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
 
 <template>
   <Modal :title="$t('reports.write', { stage: stageWord(nextStage(of?.chain, f.final)) })" wide long @close="close">
+    <FieldNews v-if="of" :reports="of.reports" :counts="counted.counts" :filled-at="filledAt" />
     <div class="sheet-form" data-testid="report-form">
       <label class="field two">
         <span>{{ word('field', 'title') }}</span><input v-model="f.title" maxlength="40" data-testid="report-title" :placeholder="$t('duty.title_hint')" />

@@ -8,11 +8,12 @@ import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import { post } from '../wire/http'
 import type { Report } from '../wire/types'
+import FieldNews from './FieldNews.vue'
 import ReportSheet from './ReportSheet.vue'
 import { useReports } from './store'
 
 /** A report as it is printed. A draft is signed here, so that the signer sees what goes out. */
-const props = defineProps<{ report: Report }>()
+const props = defineProps<{ report: Report; others?: Report[] }>()
 const emit = defineEmits<{ close: []; edit: [] }>()
 const reports = useReports()
 const session = useSession()
@@ -49,6 +50,7 @@ const print = () => window.print()
       <button data-testid="report-print" @click="print"><Icon name="print" /> {{ $t('ui.print') }}</button>
     </div>
     <OlderSites v-if="!report.incoming && !report.arrived && recipientSite" class="noprint" what="report" :to="[recipientSite]" />
+    <FieldNews v-if="signing && others" :reports="others" :counts="report.form.counts" :filled-at="report.at" />
     <ReportSheet :report="report" :rules="reports.rules" :kinds="reports.kinds" />
   </Modal>
 </template>

@@ -61,8 +61,8 @@ export function higherLevel(counts: Record<string, number> | undefined, chosen =
  * doesn't tell the beginning again. Photos come late, so all are offered that we haven't sent.
  */
 export function prefilled({ incident, chain, reports }: IncidentReports): ReportForm {
-  const when = (r: Report) => (r.incoming ? r.at : r.signed ?? r.at)
-  const known = reports.filter((r) => r.state !== 'draft').sort((a, b) => when(a) - when(b))
+  // Our own report knows only what had come when it was begun, however late it was signed.
+  const known = reports.filter((r) => r.state !== 'draft').sort((a, b) => a.at - b.at)
   const lastSent = known.filter((r) => !r.incoming).at(-1)
   const fresh = known.slice(lastSent ? known.indexOf(lastSent) + 1 : 0)
   const latest = <K extends keyof ReportForm>(key: K) =>
@@ -81,4 +81,12 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
     text: newTexts('text'), measures: newTexts('measures'), trend: newTexts('trend'), requests: newTexts('requests'),
     photos: [...photos.values()].slice(-16),
   }
+}
+
+/** The latest figures from the field that a form doesn't have, each with the report that gave it. */
+export function otherFigures(reports: Report[], counts: Record<string, number> = {}) {
+  const incoming = reports.filter((r) => r.incoming).sort((a, b) => a.at - b.at)
+  const figures = incoming.flatMap((from) => Object.entries(from.form.counts ?? {}).map(([key, n]) => ({ key, n, from })))
+  const latest = new Map(figures.map((f) => [f.key, f]))
+  return [...latest.values()].filter((f) => f.n !== counts[f.key])
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { Incident, Report, ReportChain, ReportForm } from '../../src/wire/types'
 import type { Item, Task } from '../../src/phone/outbox/item'
 import { next } from '../../src/phone/outbox/item'
-import { byUrgency, doubles, dueOf, levelBy, prefilled } from '../../src/reports/next'
+import { byUrgency, doubles, dueOf, levelBy, otherFigures, prefilled } from '../../src/reports/next'
 import { numeral, sections } from '../../src/reports/prose'
 import { countsOf, timesOf } from '../../src/reports/typed'
 
@@ -47,9 +47,15 @@ describe('the next report', () => {
       .toMatchObject({ counts: { missing: 7, dead: 0 }, text: '滑坡\n路断', photos: [photo], level: 2, learned: NOON })
   })
   it('does not tell the beginning again', () => {
-    const ours = report(0, { counts: { missing: 8 }, text: '初报', photos: [photo] }, { incoming: false, state: 'signed', signed: at(10) })
+    const ours = report(5, { counts: { missing: 8 }, text: '初报', photos: [photo] }, { incoming: false, state: 'signed', signed: at(10) })
     const reports = [...fieldReports, ours, report(20, { counts: { dead: 2 }, text: '搜出 2 人' })]
     expect(prefilled({ incident, reports })).toMatchObject({ counts: { missing: 8, dead: 2 }, text: '搜出 2 人', photos: [] })
+  })
+  it('has what came while our last report was a draft', () => {
+    const ours = report(5, { counts: { missing: 7, dead: 0 } }, { incoming: false, state: 'signed', signed: at(10) })
+    const reports = [...fieldReports, ours, report(7, { counts: { missing: 12 }, text: '二次滑坡' })]
+    expect(prefilled({ incident, reports })).toMatchObject({ counts: { missing: 12 }, text: '二次滑坡' })
+    expect(otherFigures(reports, ours.form.counts)).toMatchObject([{ key: 'missing', n: 12 }])
   })
   it('offers a photo that came after our last report had gone', () => {
     const ours = report(0, {}, { incoming: false, state: 'signed', signed: at(10) })
