@@ -145,6 +145,19 @@ func (e *entry) Close() error {
 	return r.Close()
 }
 
+// baseName returns a file's name without its folders. Windows writes it in GBK.
+func baseName(f *zip.File) string {
+	name := []byte(path.Base(f.Name))
+	return nameReader(name)(name)
+}
+
+const (
+	mapExtensions = "shp kml ovkml gpx geojson json"
+	// These files belong to a shapefile, or are a KMZ's icons and styles.
+	companionExtensions = "dbf shx prj cpg sbn sbx qix qpj qmd lock xml xsl png jpg jpeg gif"
+	maxUnread           = 20 // names in Summary.Unread
+)
+
 // readArchive reads all maps in an archive. If there are several, each becomes a folder with the name of its
 // file.
 func (d *Drawing) readArchive(f io.ReadSeeker, o Options) error {
@@ -153,18 +166,26 @@ func (d *Drawing) readArchive(f io.ReadSeeker, o Options) error {
 		return err
 	}
 	var maps []*zip.File
+	var unread []string
 	for _, f := range a.files {
-		if slices.Contains([]string{"shp", "kml", "ovkml", "gpx", "geojson", "json"}, extension(f.Name)) {
+		switch ext := extension(f.Name); {
+		case slices.Contains(strings.Fields(mapExtensions), ext):
 			maps = append(maps, f)
+		case !slices.Contains(strings.Fields(companionExtensions), ext):
+			unread = append(unread, baseName(f))
 		}
 	}
+	if len(unread) > maxUnread {
+		unread = append(unread[:maxUnread], "…")
+	}
+	d.Unread = strings.Join(unread, "\n")
 	if len(maps) == 0 {
 		return fusion.E(fusion.BadRequest, "layer_format", "there is no map in the archive")
 	}
 	for _, m := range maps {
 		p := newShapeCollector(d.folders)
-		if name := path.Base(m.Name); len(maps) > 1 {
-			p.enterFolder(nameReader([]byte(name))([]byte(strings.TrimSuffix(name, path.Ext(name)))))
+		if name := baseName(m); len(maps) > 1 {
+			p.enterFolder(strings.TrimSuffix(name, path.Ext(name)))
 		}
 		if err := d.readMember(a, m, p, o); err != nil {
 			return err

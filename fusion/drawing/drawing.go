@@ -59,6 +59,8 @@ type Summary struct {
 	Deleted  int `json:"deleted,omitempty"`
 	Pictures int `json:"pictures,omitempty"`
 	Links    int `json:"links,omitempty"`
+	// Unread names an archive's files that may hold objects and weren't read, one a line.
+	Unread string `json:"unread,omitempty"`
 }
 
 // Signatures at the start of files.

@@ -79,3 +79,11 @@ func TestObjectsWithoutAPlaceAreCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestAnArchivesUnreadFilesAreNamed(t *testing.T) {
+	shp := shpFile(shpPoint, [][2]float64{{120, 28}})
+	d := read(t, zipOf(t, "a.shp", shp, "a.shx", "", "图/避灾点.kmz", "x", "b.dwg", "x"))
+	if d.Points != 1 || d.Unread != "b.dwg\n避灾点.kmz" {
+		t.Errorf("%+v", d.Summary)
+	}
+}

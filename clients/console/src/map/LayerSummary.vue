@@ -59,6 +59,7 @@ const away = computed(() => {
     <p v-if="file.deleted" class="warn">{{ $t('layers.deleted', { n: file.deleted }) }}</p>
     <p v-if="file.pictures" class="warn">{{ $t('layers.pictures', { n: file.pictures }) }}</p>
     <p v-if="file.links" class="warn">{{ $t('layers.links', { n: file.links }) }}</p>
+    <p v-if="file.unread" class="warn">{{ $t('layers.left_in_archive', { names: file.unread.split('\n').join('、') }) }}</p>
     <p v-if="file.within" class="dim">{{ $t('layers.within', { n: file.within }) }}</p>
     <p v-if="file.unnamed" class="dim">{{ $t('layers.unnamed', { n: file.unnamed }) }}</p>
   </div>

@@ -13,6 +13,7 @@ const layersZh = {
   within: '为使各席位显示流畅，线条已按 {n} 米精度简化。', unnamed: '点太多，有 {n} 个点只画位置、不显示名称。',
   corrected: '文件注明有 {n} 处是 GCJ-02 或百度坐标，已自动纠偏。', deleted: '有 {n} 处在文件里已标记为删除，未导入。',
   pictures: '文件里的 {n} 张图片未导入。', links: '文件里有 {n} 个指向其他文件的链接，其内容未导入。',
+  left_in_archive: '压缩包里的这些文件未导入：{names}。其中的 KMZ、ZIP 请解压后单独添加。',
   away: '离人员所在位置最近也有 {far}，请核对坐标系和中央经线。',
   reason: {
     bad_layer: '文件内容有错误，无法读取。请在制图软件中打开它，重新导出后再试。',
@@ -70,6 +71,7 @@ const layersEn: typeof layersZh = {
   unnamed: '{n} points are drawn without their names, as there are so many.',
   corrected: 'The file marks {n} objects as GCJ-02 or BD-09. They were corrected.',
   deleted: '{n} objects are marked as deleted, and are left out.', pictures: '{n} pictures are left out.',
+  left_in_archive: 'These files of the archive are left out: {names}. Add a KMZ or ZIP by itself.',
   links: '{n} links to other files are left out.',
   away: 'It is {far} from the nearest unit: check the datum and the central meridian.',
   reason: {

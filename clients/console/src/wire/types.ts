@@ -1149,6 +1149,7 @@ export interface LayerFile {
   deleted?: number
   pictures?: number
   links?: number
+  unread?: string
 }
 
 /** wire.LayerRequest */
