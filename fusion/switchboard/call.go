@@ -96,7 +96,8 @@ type liveCall struct {
 	referrer        *party         // the telephone that transferred it, until somebody takes the call
 	// recall is the referrer's number after it has hung up. It is called back if nobody takes the call.
 	recall       fusion.Number
-	forwardCount int // how often telephones have forwarded it
+	forwardCount int  // how often telephones have forwarded it
+	personal     bool // see CallRequest.Personal
 	// phase increases whenever the call is rerouted. Background work of an earlier phase drops its result.
 	phase        int
 	failedChecks int  // how often in a row consoleCheck found no console

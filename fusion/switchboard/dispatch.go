@@ -26,6 +26,8 @@ type CallRequest struct {
 	Trunk  string        // the trunk for Digits
 	Group  fusion.Number // the group that the called party joins when it answers, or 0
 	Floor  bool          // half-duplex, with a floor
+	// Personal says that an answer is taken as the called person's, so the call isn't forwarded to a colleague.
+	Personal bool
 
 	Exercise string // the exercise that the call belongs to; by default the current one, if any
 	Real     bool   // it is about something real, even if an exercise goes on
@@ -80,7 +82,7 @@ func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
 		s.calls[c.ID] = c
 	}
 	c.By, c.ByUnit, c.To, c.Digits, c.Group, c.Floor = by.Name, by.Unit, req.To, req.Digits, req.Group, req.Floor
-	c.Exercise = s.exerciseOf(req)
+	c.Exercise, c.personal = s.exerciseOf(req), req.Personal
 	return c
 }
 

@@ -22,6 +22,8 @@ func (s *Switchboard) forward(c *liveCall, p *party) bool {
 	digits := f.ForwardedTo()
 	d := s.destination(digits)
 	switch {
+	case d.kind == ToUnit && c.personal:
+		return false
 	case d.kind == ToUnit && d.number != c.From.Unit && s.deps.Dialler.Registered(d.number):
 		if p != c.called { // it was one of several that rang for a waiting call
 			s.ringAll(c, []fusion.Number{d.number})

@@ -160,3 +160,18 @@ func TestACallerWhoHidesItsNumberIsShownToNobodyElse(t *testing.T) {
 		}
 	})
 }
+
+func TestAColleagueCannotAnswerAPersonalCall(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		if _, err := s.board.Place(dispatcher, switchboard.CallRequest{To: phoneA, Personal: true}); err != nil {
+			t.Fatal(err)
+		}
+		first := s.lastDialled()
+		first.forwardTo = "0803"
+		first.Hang(switchboard.Forwarded)
+		if next := s.lastDialled(); next != first {
+			t.Errorf("%+v rings", next.caller)
+		}
+	})
+}

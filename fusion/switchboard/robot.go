@@ -51,7 +51,7 @@ func (s *Switchboard) PlaceRobot(req RobotCall, r Robot) (id fusion.ID, err erro
 		}
 		c := s.newCall(Caller{Name: req.Name}, StatusDialling)
 		c.robot, c.To, c.Digits, id = r, req.To.Unit, req.To.Digits, c.ID
-		c.Exercise = req.Exercise
+		c.Exercise, c.personal = req.Exercise, true
 		s.setStatus(c, StatusDialling)
 		s.setTimeout(c, cmp.Or(req.Ring, s.cfg.Unanswered), func() { s.finish(c, NoAnswer) })
 		s.ring(c, req.To, func(l *party) { c.called = l })

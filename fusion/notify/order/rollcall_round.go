@@ -109,7 +109,7 @@ func (x *round) call(ctx context.Context, i int) {
 	defer x.caller.unwatchCall(id)
 	x.setEntry(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call = e.Tries+1, id })
 	if _, err := x.caller.deps.Switchboard.Place(x.by,
-		switchboard.CallRequest{ID: id, To: entry.Unit, Group: x.snapshot().Group}); err != nil {
+		switchboard.CallRequest{ID: id, To: entry.Unit, Group: x.snapshot().Group, Personal: true}); err != nil {
 		x.caller.deps.Log.InfoContext(ctx, "a unit of a roll-call cannot be called", "unit", entry.Unit.String(),
 			"error", err)
 		x.setEntry(i, state.RollSilent, nil)
