@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/clients/api"
 	"github.com/guantong-net/guantong/clients/participant"
@@ -73,6 +74,9 @@ func (d siteCalls) Subscribe(f func(wire.CallInfo)) (cancel func()) {
 
 func callInfo(c switchboard.Call) wire.CallInfo {
 	digits := cmp.Or(c.Digits, c.From.Digits)
+	if c.Outside() && c.Digits != "" { // digits is the dialled number, so the caller's goes with the name
+		c.From.Name = strings.TrimSpace(c.From.Name + " " + c.From.Digits)
+	}
 	return wire.CallInfo{
 		ID: c.ID, State: string(c.Status), From: c.From.Unit, FromName: c.From.Name, Digits: digits, Outside: c.Outside(), To: c.To,
 		Position: c.Position, Group: c.Group, By: c.By, ByUnit: c.ByUnit, Talk: c.Talk, Floor: c.Floor, Since: state.Millis(c.Since.UnixMilli()),

@@ -57,7 +57,12 @@ func (s *server) openVoice(context.Context) (err error) {
 // emergencyCallAbandoned raises an alert, since a missed call alone is easily overlooked.
 func (s *server) emergencyCallAbandoned(c switchboard.Call) {
 	alert := state.Alert{Unit: c.From.Unit, Device: state.EmergencyCall, Text: "拨打 " + c.Digits + " 无人接听，请立即回拨"}
-	s.alarms.RaiseOf("telephone "+c.From.Unit.String(), "call "+c.ID.String(), func() state.Alert { return alert })
+	caller := c.From.Unit.String()
+	if c.Outside() { // a telephone here has transferred the caller
+		caller = c.From.Digits
+		alert.Device, alert.Text = alert.Device+" of "+caller, "外线 "+caller+" "+alert.Text
+	}
+	s.alarms.RaiseOf("telephone "+caller, "call "+c.ID.String(), func() state.Alert { return alert })
 }
 
 // atConsole reports whether a unit has a console or a phone's page open at any node.

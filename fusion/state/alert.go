@@ -87,7 +87,8 @@ func (c *change) raiseAlert(a Alert) error {
 	return nil
 }
 
-// EmergencyCall is the Device of an alert for an emergency call that nobody answered. It is real during an exercise too.
+// EmergencyCall begins the Device of an alert for an emergency call that nobody answered. Such an alert is real
+// during an exercise too.
 const EmergencyCall = "emergency call"
 
 // OutsideText begins the Device of an alert that stands for a text from outside. The sender's number follows.
@@ -95,7 +96,7 @@ const OutsideText = "text from "
 
 // fromOutside reports whether an alert's sender may know nothing of the site's exercise.
 func (a Alert) fromOutside() bool {
-	return a.Device == EmergencyCall || strings.HasPrefix(a.Device, OutsideText)
+	return strings.HasPrefix(a.Device, EmergencyCall) || strings.HasPrefix(a.Device, OutsideText)
 }
 
 func (c *change) openAlert(a Alert) {

@@ -44,7 +44,7 @@ func (s *Switchboard) queueEmergencyLocally(c *liveCall) {
 // reportAbandoned passes on an emergency call that nobody has answered, since its caller may be unable to call again.
 // A dispatcher who called from a console knows the outcome.
 func (s *Switchboard) reportAbandoned(c Call) {
-	fromTelephone := c.From.Unit != 0 && c.From.Unit != c.ByUnit
+	fromTelephone := c.Outside() || c.From.Unit != 0 && c.From.Unit != c.ByUnit
 	if s.deps.Abandoned != nil && fromTelephone && c.Answered.IsZero() && s.isEmergency(c.Digits) {
 		s.deps.Abandoned(c)
 	}

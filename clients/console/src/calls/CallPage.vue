@@ -18,7 +18,8 @@ const record = useRecord()
 const session = useSession()
 const { only, log, more, older } = useCallLog()
 /** Somebody else has called an emergency number, so the caller is the one to call back. */
-const isCallForHelp = (c: CallRecord) => !!c.from && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
+const isCallForHelp = (c: CallRecord) =>
+  (!!c.from || !!c.outside) && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
 /** For an outgoing call the other party is the called one, and "call back" redials it. */
 const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
 const otherParty = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
