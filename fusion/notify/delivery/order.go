@@ -24,6 +24,9 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		switch _, listed := l.people[e.Unit]; {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
+		case e.Absent && e.Unit == 0: // a radio system that got no sound
+			p = unreachable(OnlyRadio)
+			l.noteOther(0, e.Name, OnlyRadio)
 		case listed && (e.Absent || o.Unheard):
 			continue // they heard no signal, so only the message's progress counts
 		case e.Absent && l.person(e.Unit).obstacle != "":

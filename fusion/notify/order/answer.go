@@ -105,7 +105,7 @@ func (o *order) applyAnswer(a answer) {
 			return
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.
-		heardReminder := o.heardReminder(a.unit, a.at)
+		heardReminder := o.heardReminder(listenerOf(a.unit, a.net), a.at)
 		o.confirm(a.at, func(x state.RollEntry) bool {
 			return (!x.Absent || heardReminder) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
 		}, state.RollByKey)

@@ -80,7 +80,7 @@ func (g *Giver) addListeners(o *order) {
 func withListeners(list, listeners []state.RollEntry) []state.RollEntry {
 	for _, e := range listeners {
 		if i := slices.IndexFunc(list, e.Same); i >= 0 {
-			list[i].Absent = false
+			list[i].Absent = list[i].Absent && e.Absent
 		} else if len(list) < state.MaxRolled {
 			list = append(list, e)
 		}

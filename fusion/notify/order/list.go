@@ -36,7 +36,7 @@ type order struct {
 	roll     state.RollCall
 	recorded bool                                 // the record has the order, though maybe not its latest confirmations
 	refused  bool                                 // the last attempt to store the list has failed
-	reminded map[fusion.Number]time.Time          // when a press counts from units that came later
+	reminded map[listener]time.Time               // when a press counts from units that came later
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 }
 
@@ -44,7 +44,7 @@ func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 	return &order{
 		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
-		reminded: make(map[fusion.Number]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
+		reminded: make(map[listener]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
 	}
 }
 

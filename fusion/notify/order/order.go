@@ -260,7 +260,7 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 	for _, n := range groups {
 		st, _ := g.deps.Talks.State(fusion.GroupTalk(n))
 		for _, s := range st.Seats {
-			e := state.RollEntry{Unit: s.Unit, State: state.RollWaiting}
+			e := state.RollEntry{Unit: s.Unit, State: state.RollWaiting, Absent: missesSignal(st, s)}
 			if s.Unit == 0 || s.Net != "" {
 				e.Name, e.Net = s.Name, s.Net
 			}
@@ -274,6 +274,12 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 		}
 	}
 	return list
+}
+
+// missesSignal reports whether a telephone or a radio gets no sound now, for example on hold or without a vocoder.
+// A page shows the order anyway.
+func missesSignal(st talk.State, s talk.SeatState) bool {
+	return s.Via != "console" && slices.Contains(st.Deaf, s.Name)
 }
 
 // absent lists the members who aren't in the conversation, except the person who gives the order.

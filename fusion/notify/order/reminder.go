@@ -49,11 +49,15 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 	}
 }
 
-// seats lists everybody in some groups. Each group reports only its own, even while they are patched.
+// seats lists those who hear some groups. Each group reports only its own, even while they are patched.
 func (g *Giver) seats(groups []fusion.Number) (all []talk.SeatState) {
 	for _, n := range groups {
 		st, _ := g.deps.Talks.State(fusion.GroupTalk(n))
-		all = append(all, st.Seats...)
+		for _, s := range st.Seats {
+			if !missesSignal(st, s) {
+				all = append(all, s)
+			}
+		}
 	}
 	return all
 }
@@ -102,6 +106,19 @@ func (o *order) waitsFor(seats []talk.SeatState) bool {
 	})
 }
 
+// listener is a unit, or a whole radio net.
+type listener struct {
+	unit fusion.Number
+	net  string
+}
+
+func listenerOf(unit fusion.Number, net string) listener {
+	if net != "" {
+		return listener{net: net}
+	}
+	return listener{unit: unit}
+}
+
 // setReminder records how to stop the reminder in the groups (nil: it is over), and from when a press of
 // the seats that hear it counts.
 func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, seats []talk.SeatState,
@@ -112,8 +129,9 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 		o.sounding[n] = stop
 	}
 	for _, s := range seats {
-		if _, known := o.reminded[s.Unit]; !known && s.Unit != 0 {
-			o.reminded[s.Unit] = answersFrom
+		who := listenerOf(s.Unit, s.Net)
+		if _, known := o.reminded[who]; !known {
+			o.reminded[who] = answersFrom
 		}
 	}
 }
@@ -128,13 +146,13 @@ func (o *order) interruptReminder(group fusion.Number, at time.Time) {
 		return
 	}
 	stop()
-	maps.DeleteFunc(o.reminded, func(_ fusion.Number, answersFrom time.Time) bool { return at.Before(answersFrom) })
+	maps.DeleteFunc(o.reminded, func(_ listener, answersFrom time.Time) bool { return at.Before(answersFrom) })
 }
 
 // heardReminder reports whether somebody who was absent when the order was given had heard a reminder by then.
-func (o *order) heardReminder(unit fusion.Number, at time.Time) bool {
+func (o *order) heardReminder(who listener, at time.Time) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	answersFrom, heard := o.reminded[unit]
+	answersFrom, heard := o.reminded[who]
 	return heard && !at.Before(answersFrom)
 }

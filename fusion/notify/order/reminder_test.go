@@ -167,3 +167,31 @@ func TestPatchedGroupsAreReminded(t *testing.T) {
 		}
 	})
 }
+
+func TestAKeyConfirmsNothingUntilTheSignalWasHeard(t *testing.T) {
+	for unit, opt := range map[fusion.Number]talk.JoinOptions{
+		10002: {Name: "电话", Via: "phone"},
+		0:     {Name: "电台", Via: "radio", Net: "dmr/1"},
+	} {
+		bubble.Test(t, func(t *testing.T) {
+			s, id := newSite(t), fusion.ID{7}
+			_, seat := s.join(t, group, opt, unit)
+			seat.Hold(true)
+			time.Sleep(time.Second)
+			chief := switchboard.User{Name: "chief", Unit: 10001}
+			if _, err := s.giver.Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(10 * time.Second)
+			seat.Hold(false)
+			for want := range 2 { // a reminder comes between the presses
+				seat.Request(talk.Request{ID: s.newID(), Ordinary: true})
+				seat.Release()
+				time.Sleep(35 * time.Second)
+				if got := s.list(id).Answered(); got != want {
+					t.Errorf("%s: %d have confirmed, want %d", opt.Name, got, want)
+				}
+			}
+		})
+	}
+}
