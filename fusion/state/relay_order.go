@@ -84,9 +84,13 @@ func (c *change) shareOrder(old, r RollCall) {
 }
 
 func (c *change) sendOrder(r RollCall, dest fusion.Site) {
-	o := op.Op{ID: c.ownOpID(orderRef(r.ID), dest), Type: op.OrderChanged, Precedence: uint8(fusion.Immediate),
+	x, level := c.orderFor(r, dest), fusion.Immediate
+	if opens := r.Site == 0 && x.Cause == "" && len(x.Confirmed) == 0; opens {
+		level = fusion.Flash // until it comes, that site's desks have only a message, and its telephones hear nothing
+	}
+	o := op.Op{ID: c.ownOpID(orderRef(r.ID), dest), Type: op.OrderChanged, Precedence: uint8(level),
 		Lifetime: maxUrgentLife, Exercise: r.Exercise}
-	c.send(ledger.Letter{Op: o, About: orderRef(r.ID)}, c.orderFor(r, dest), []fusion.Site{dest})
+	c.send(ledger.Letter{Op: o, About: orderRef(r.ID)}, x, []fusion.Site{dest})
 }
 
 // takeOrder applies another site's op, which is about its own order or about its people on the list of ours.
