@@ -1,6 +1,7 @@
 package handset
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -24,18 +25,44 @@ func expires(m state.Message) time.Time {
 func (o *Desk) offerUnsent() {
 	for _, p := range o.cfg.People {
 		list, err := state.Look(o.deps.Record, func(v *state.View) ([]state.Message, error) {
-			return v.Messages(state.MessageFilter{With: p.Unit, Since: state.Millis(time.Now().Add(-maxAge).UnixMilli())})
+			return messagesFor(v, p.Unit)
 		})
 		if err != nil {
 			return
 		}
-		for _, m := range slices.Backward(list) { // the oldest first
-			if slices.Contains(m.To, p.Unit) && !m.Expired && m.Text != "" && time.Now().Before(expires(m)) &&
-				o.deps.Admits(o.cfg.Name, m.Exercise) {
+		for _, m := range list {
+			if !m.Expired && m.Text != "" && time.Now().Before(expires(m)) && o.deps.Admits(o.cfg.Name, m.Exercise) {
 				o.offer(p, m)
 			}
 		}
 	}
+}
+
+// maxGroupAge is how long a group's message is sent to handsets. An old order must not go to a new member.
+const maxGroupAge = 30 * time.Minute
+
+// messagesFor lists the recent messages to a unit, the oldest first. Of its groups' messages it has only orders
+// and flash messages: a Beidou terminal may send just one text a minute.
+func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
+	list, err1 := v.Messages(state.MessageFilter{With: unit, Since: state.MillisOf(time.Now().Add(-maxAge))})
+	memberships, err2 := v.MembershipsOf(unit)
+	if err := cmp.Or(err1, err2); err != nil {
+		return nil, err
+	}
+	list = slices.DeleteFunc(list, func(m state.Message) bool { return !slices.Contains(m.To, unit) })
+	for _, member := range memberships {
+		some, err := v.Messages(state.MessageFilter{With: member.Group, Since: state.MillisOf(time.Now().Add(-maxGroupAge))})
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range some {
+			if m.From != unit && m.Precedence.Above(fusion.Immediate) {
+				list = append(list, m)
+			}
+		}
+	}
+	slices.SortFunc(list, func(a, b state.Message) int { return cmp.Compare(a.Seq, b.Seq) })
+	return list, nil
 }
 
 // offer gives a message to the gateway, once.

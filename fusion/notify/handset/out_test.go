@@ -1,0 +1,38 @@
+package handset
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/command"
+)
+
+func TestAHandsetGetsItsGroupsFlashMessages(t *testing.T) {
+	const group, ranger, chief fusion.Number = 10100, 10101, 10102
+	c := newCounty(t, state.ClusterVersion)
+	c.must(command.UnitSet, state.Unit{Number: ranger, Name: "护林员", Kind: state.PersonUnit})
+	c.must(command.UnitSet, state.Unit{Number: chief, Name: "场长", Kind: state.PersonUnit})
+	c.must(command.GroupSet, state.Group{Number: group, Name: "护林", Kind: state.TalkGroup, Precedence: fusion.Routine})
+	c.must(command.MemberSet, state.Member{Group: group, Unit: ranger})
+	for _, m := range []state.Message{
+		{From: chief, To: []fusion.Number{group}, Text: "撤离", Precedence: fusion.Flash},
+		{From: chief, To: []fusion.Number{group}, Text: "开饭", Precedence: fusion.Routine},
+		{From: ranger, To: []fusion.Number{group}, Text: "起火", Precedence: fusion.Flash},
+		{From: chief, To: []fusion.Number{ranger}, Text: "回话", Precedence: fusion.Routine},
+	} {
+		c.must(command.MessagePost, m)
+	}
+	var sent []string
+	c.cfg.People = []Person{{Unit: ranger, Number: "242407"}}
+	c.deps.Name = func(fusion.Number) string { return "李" }
+	c.deps.Send = func(x Text) error {
+		sent = append(sent, x.Text)
+		return nil
+	}
+	c.offerUnsent()
+	if !slices.Equal(sent, []string{"李：撤离", "李：回话"}) {
+		t.Errorf("sent: %q", sent)
+	}
+}
