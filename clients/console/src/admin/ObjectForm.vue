@@ -36,6 +36,7 @@ const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'preced
       <template v-for="f in kind.fields" :key="f.name">
         <label v-if="f.type === 'check'" class="inline">
           <input v-model="draft[f.name]" type="checkbox" :data-testid="`field-${f.name}`" />{{ $t(`field.${f.name}`) }}
+          <small v-if="f.name === 'revoked' && draft.revoked" class="warn">{{ $t('admin.radio_stays') }}</small>
         </label>
         <fieldset v-else-if="f.type === 'roles'">
           <legend>{{ $t('field.roles') }}</legend>

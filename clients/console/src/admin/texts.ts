@@ -5,6 +5,7 @@ export const zh = {
     reports: '报告规则', screens: '大屏', users: '用户', units: '人员与终端', groups: '通话组', extensions: '话机',
     positions: '席位', members: '组成员', import: '批量导入', one_users: '用户', one_units: '人员或终端',
     one_groups: '通话组', one_extensions: '话机', one_positions: '席位', new: '新建{what}', change: '修改{what}',
+    radio_stays: '电台不会因此停用，请在电台系统中遥毙',
     none: '还没有', no_members: '本组还没有成员，请在上方查找并加入', counts: '{u} 个人员与终端 · {g} 个通话组',
     confirm_delete: '确定删除“{what}”？', password_new: '留空则由系统生成', password_keep: '留空则不改',
     members_n: '{n} 个成员', members_add: '加入 {n} 人', may_talk: '可讲话',
@@ -39,6 +40,7 @@ export const en: typeof zh = {
     one_units: 'unit', one_groups: 'group', one_extensions: 'extension', one_positions: 'position', new: 'New {what}',
     change: 'Change {what}', no_members: 'No members yet. Find them above and add them', none: 'None yet',
     counts: '{u} units · {g} groups', confirm_delete: 'Delete “{what}”?', password_new: 'empty: the server makes one',
+    radio_stays: 'This does not stop a radio: bar it in its own system',
     password_keep: 'empty: unchanged', members_n: '{n} members', members_add: 'Add {n}', may_talk: 'may talk',
   },
   sheets: {
