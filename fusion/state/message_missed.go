@@ -28,7 +28,7 @@ func devicesOf(r kv.Source, u Unit) (d Devices) {
 	if len(kv.Keys(r, tUserOfUnit.Of(u.Number), 1)) > 0 {
 		d |= HasAccount
 	}
-	if u.Kind == GatewayUnit || u.Kind == TerminalUnit {
+	if u.Kind == GatewayUnit || hasTerminal(r, u) {
 		d |= HasRadio
 	}
 	if kv.Has(r, tExtension.Of(u.Number)) {
@@ -38,6 +38,15 @@ func devicesOf(r kv.Source, u Unit) (d Devices) {
 		d |= HasMobile
 	}
 	return d
+}
+
+// hasTerminal reports whether a unit is a field terminal, or a person for whom one is enrolled.
+func hasTerminal(r kv.Source, u Unit) bool {
+	if u.Kind == TerminalUnit || !u.Number.Valid() {
+		return u.Kind == TerminalUnit
+	}
+	p, _ := kv.Get[Peer](r, tPeer.OfSite(u.Number.Terminal()))
+	return p.enrolled()
 }
 
 // Devices returns the devices of one of this site's units.
@@ -89,7 +98,7 @@ func (c *change) tellMissed(m Message) {
 	}
 	x := missedOp{Message: m.ID, People: Missed{}}
 	for _, u := range c.ownRecipients(m.To) {
-		if d := devicesOf(c, u); !d.Has(HasAccount) && u.Kind != TerminalUnit && len(x.People) < maxMissed {
+		if d := devicesOf(c, u); !d.Has(HasAccount) && !hasTerminal(c, u) && len(x.People) < maxMissed {
 			x.People[u.Number] = d
 		}
 	}

@@ -42,9 +42,6 @@ func (c *change) postForPhone(m Message) error {
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}
-	if m.HasHelpWords() && len(c.deskRecipients(m)) == 0 {
-		m.To = append(m.To, DutyRoom(m.From)) // no desk would see an answer to another member
-	}
 	m, _, err := c.readdress(m)
 	if err != nil {
 		return err
@@ -57,6 +54,9 @@ func (c *change) postForPhone(m Message) error {
 // readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for
 // the first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *change) readdress(m Message) (_ Message, refusal, err error) {
+	if m.HasHelpWords() && len(c.deskRecipients(m)) == 0 && len(c.dutyReaders(m.From)) > 0 {
+		m.To = append(m.To, DutyRoom(m.From)) // no desk would see a message to another member
+	}
 	var reached, missed []fusion.Number
 	for _, to := range m.To {
 		if to == DutyRoom(m.From) {
@@ -98,6 +98,9 @@ func (c *change) checkTerminalRecipient(from, to fusion.Number) error {
 	}
 	if g, _ := kv.Get[Group](c, tGroup.Of(to)); g.endedBy(c.at()) {
 		return missing("recipient_unknown", "group %s has ended", to)
+	}
+	if u, _ := kv.Get[Unit](c, tUnit.Of(to)); u.Kind == PhoneUnit && devicesOf(c, u) == HasExtension {
+		return missing("recipient_unknown", "%s is a telephone, which shows no text", to)
 	}
 	return cmp.Or(c.checkTerminalMember(from, to), checkReachable(to))
 }

@@ -109,3 +109,23 @@ func TestATerminalKnowsTheNameOfAnEndedGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestATerminalsCallForHelpToAPersonGoesToTheDutyRoomToo(t *testing.T) {
+	home, terminal := withTerminal(t)
+	home.do(command.PositionSet, state.Position{Number: 10900, Name: "值班席"})
+	exchange(home, terminal)
+	id := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10002}, Text: "救命"})
+	exchange(home, terminal)
+	m := must[state.Message](t)(home.view().Message(id))
+	if !slices.Equal(m.To, []fusion.Number{10002, 10900}) || m.Plea == nil {
+		t.Errorf("%+v", m)
+	}
+}
+
+func TestAPersonWithATerminalHasADevice(t *testing.T) {
+	home, _ := withTerminal(t)
+	person := state.Unit{Number: fieldUnit, Kind: state.PersonUnit}
+	if d := must[state.Devices](t)(home.view().Devices(person)); !d.Has(state.HasRadio) {
+		t.Errorf("devices: %b", d)
+	}
+}
