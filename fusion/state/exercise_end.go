@@ -136,7 +136,11 @@ func (c *change) markOfEntry(e Entry) string {
 // inRealDanger reports whether a unit has an open alert without a mark during an exercise. Its messages and reports
 // are real then, and so are the answers to it.
 func (c *change) inRealDanger(unit fusion.Number) bool {
-	return c.gatheringEnabled() && c.self().Exercise != "" && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
+	return c.self().Exercise != "" && c.hasRealAlert(unit)
+}
+
+func (c *change) hasRealAlert(unit fusion.Number) bool {
+	return c.gatheringEnabled() && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
 		return a.Exercise == "" && a.Unit == unit
 	})
 }

@@ -159,3 +159,20 @@ func TestAnIncidentThatIsOpenedFromARealOrderIsRealDuringAnExercise(t *testing.T
 		t.Errorf("the incident has the mark %q", mark)
 	}
 }
+
+func TestAFollowUpIsRealAfterARealAlertOrTheExercisesEnd(t *testing.T) {
+	for _, ended := range []bool{false, true} {
+		s, exercise, _ := siteInExercise(t, state.ClusterVersion)
+		first := s.fieldReport(10001, fusion.ID{}, state.FirstReport, landslide(0))
+		if ended {
+			s.do(command.ExerciseEnd, state.IDKey{ID: exercise})
+		} else {
+			s.do(command.AlertReal, state.IDKey{ID: s.do(command.AlertRaise, state.Alert{Unit: 10001})})
+		}
+		next := s.fieldReport(10001, first.Thread, state.FollowUpReport, landslide(3))
+		incident := must[state.Incident](t)(s.view().Incident(next.Incident))
+		if first.Exercise == "" || next.Exercise != "" || incident.Exercise != "" {
+			t.Errorf("ended %v: %+v in %+v", ended, next, incident)
+		}
+	}
+}

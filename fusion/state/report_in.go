@@ -117,6 +117,9 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 	return nil
 }
 
+// afterExerciseNote begins a follow-up that came after its exercise. Its accident may have been real all along.
+const afterExerciseNote = "（请核实：演练结束后收到的续报，此前的报告标为演练）"
+
 func (c *change) takeFieldReport(x FieldReport) error {
 	c.target = c.cmd.ID.String()
 	unit, there := kv.Get[Unit](c, tUnit.Of(x.Unit))
@@ -125,12 +128,18 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	}
 	r := Report{ID: c.cmd.ID, Thread: cmp.Or(x.Thread, c.cmd.ID), Stage: x.Stage, Form: x.Form, Unit: x.Unit, Office: unit.Name,
 		By: c.cmd.By, Exercise: c.self().Exercise}
-	if c.beforeExercise(x.Written) || c.inRealDanger(x.Unit) {
+	if c.beforeExercise(x.Written) {
 		r.Exercise = ""
 	}
 	earlier := c.thread(r)
-	if len(earlier) > 0 { // an incident stays real, or an exercise, when the site's exercise begins or ends
+	if len(earlier) > 0 { // an incident stays real when an exercise begins
 		r.Exercise = earlier[0].Exercise
+	}
+	if r.Exercise != "" && c.hasRealAlert(x.Unit) {
+		r.Exercise = ""
+	}
+	if r.Exercise != "" && c.self().Exercise == "" && c.gatheringEnabled() {
+		r.Exercise, r.Form.Text = "", fusion.Shorten(afterExerciseNote+r.Form.Text, MaxText)
 	}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
 	if r.Stage == FollowUpReport {

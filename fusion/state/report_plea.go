@@ -1,6 +1,7 @@
 package state
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,7 +13,11 @@ func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
-	return fusion.Shorten("【报灾】"+f.Title+"："+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
+	words := strings.TrimSpace(f.Text + "\n" + f.Requests)
+	if trapped := f.Counts["trapped"]; trapped > 0 {
+		words = fmt.Sprintf("被困 %d 人。%s", trapped, words)
+	}
+	return fusion.Shorten("【报灾】"+f.Title+"："+words, MaxText)
 }
 
 func (f ReportForm) callsForHelp() bool { return Message{Text: f.AsText()}.HasHelpWords() }
