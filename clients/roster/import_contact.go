@@ -18,6 +18,9 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	if err != nil {
 		return err
 	}
+	if p.onlyNameAgrees(old, person) {
+		p.warn("name_only", "only the name agrees: if this is a namesake, give the organisation or a free number")
+	}
 	updated := old
 	if p.bookNumber != 0 {
 		updated.Unit, updated.Revision = n, 0
@@ -48,6 +51,13 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 	p.contact = &updated
 	p.markChanged()
 	return nil
+}
+
+// onlyNameAgrees reports whether a row was taken for a known person, although just one of the two has a telephone
+// and the row names no organisation.
+func (p *rowPlan) onlyNameAgrees(known state.Contact, person *Person) bool {
+	byName := p.reply.Action != "create" && person.Cells[Number] == "" && person.Org("")+person.SectionOrg() == ""
+	return byName && p.numbering.hasMobiles && (len(known.Mobiles) == 0) != (person.Cells[Mobile] == "")
 }
 
 // oddMobile is a mobile number with too few or too many digits, or the short number of a group plan.

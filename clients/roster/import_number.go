@@ -20,6 +20,7 @@ type numbering struct {
 	taken      map[fusion.Number]bool     // used by others in the list
 	full       bool                       // no number is left
 	useBook    bool                       // people who needn't be dialled get a number from the address book's range
+	hasMobiles bool                       // somebody in the list has a telephone
 	lastInBook fusion.Number              // the highest number in the address book
 }
 
@@ -39,6 +40,7 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 	for i := range list.Len() {
 		person := list.At(i)
 		m.units[person.Name()] = nil
+		m.hasMobiles = m.hasMobiles || person.Cells[Mobile] != ""
 		if n, err := fusion.ParseNumber(input.Number(person.Cells[Number]), site); err == nil {
 			m.free.markUsed(n, false)
 			m.taken[n] = true
@@ -157,11 +159,12 @@ func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, 
 		orgUnconfirmed := u.Org == "" || person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg())
 		// The row names another organisation, or has other telephones while nothing confirms the organisation.
 		contradicts := u.Org != "" && person.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && orgUnconfirmed
+		otherPlace := u.Org != "" && orgUnconfirmed && placeSheet.MatchString(person.SectionOrg())
 		switch {
 		case u.Kind != person.UnitKind():
 		case sharesTelephone:
 			sure = append(sure, n)
-		case !contradicts:
+		case !contradicts && !otherPlace:
 			possible = append(possible, n)
 		}
 	}

@@ -126,6 +126,9 @@ func (l *List) Omitted() []wire.ImportOmission { return l.omitted.list }
 // unnamedSheet is a sheet's name as the spreadsheet gave it.
 var unnamedSheet = regexp.MustCompile(`(?i)^(sheet|table|工作表|表)\s*\d*`)
 
+// placeSheet is the name of a place or an office. A workbook's only sheet is often called 通讯录 or the like.
+var placeSheet = regexp.MustCompile(`\p{Han}{2}([镇乡村局]|街道|社区)$`)
+
 // At gives one of the people.
 func (l *List) At(i int) *Person {
 	r := l.rows[i]
@@ -134,10 +137,12 @@ func (l *List) At(i int) *Person {
 		Line: int(r.line), Serial: int(r.serial), Section: p.section, Wide: r.wide, Naming: r.naming,
 		hasOrgAndDept: p.hasOrgAndDept,
 	}
-	if len(l.Sheets) > 1 {
-		if x.Sheet = p.sheet; x.Section == "" && !unnamedSheet.MatchString(p.sheet) {
-			x.Section = p.sheet
-		}
+	several := len(l.Sheets) > 1
+	if several {
+		x.Sheet = p.sheet
+	}
+	if x.Section == "" && (several && !unnamedSheet.MatchString(p.sheet) || placeSheet.MatchString(p.sheet)) {
+		x.Section = p.sheet
 	}
 	x.Role, r.text, _ = strings.Cut(r.text, cellEnd)
 	for c := range x.Cells[1:] {
