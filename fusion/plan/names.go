@@ -134,6 +134,9 @@ func (n *Names) lookup(name string, opening bool) []fusion.Number {
 	if list := n.named[normalise(name)]; len(list) > 0 {
 		return list
 	}
+	if normalise(name) == "乡镇长" { // plans say so for both, and address books have one of them
+		return distinct(append(n.withDuty("镇长"), n.withDuty("乡长")...))
+	}
 	return n.withDuty(normalise(name))
 }
 
@@ -142,7 +145,7 @@ func (n *Names) lookup(name string, opening bool) []fusion.Number {
 func (n *Names) withDuty(wanted string) (units []fusion.Number) {
 	for duty, holders := range n.duties {
 		office, fits := strings.CutSuffix(duty, wanted)
-		if fits && wanted != "" && !strings.HasSuffix(office, "副") && !strings.HasSuffix(office, "原") {
+		if fits && wanted != "" && !strings.HasSuffix(strings.TrimSuffix(office, "乡"), "副") && !strings.HasSuffix(office, "原") {
 			units = append(units, holders...)
 		}
 	}
