@@ -66,6 +66,11 @@ func (g *collector) warnings() error {
 		item := wire.SituationItem{ID: id.String(), What: n.Title, Exercise: n.Exercise, Since: n.At,
 			Count: s.People.Unreachable + s.Sites.Unreachable, Names: namesOf(s.Unreached),
 			ToCall: tally.ToCall, Overdue: tally.Overdue}
+		for _, x := range s.Unreached {
+			if x.Reason == delivery.NotPublished {
+				item.Count++
+			}
+		}
 		switch {
 		case item.Count+item.ToCall == 0: // nothing to show
 		case n.Kind.Warns():

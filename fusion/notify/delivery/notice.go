@@ -87,6 +87,7 @@ func (l *list) addWarning(n state.Notice) {
 	l.found(err)
 	l.addStalled(stalled)
 	l.addForeignMembers(n)
+	l.addFailedOutlets(n)
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
 		l.found(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 			if x.Unreachable != "" {
@@ -109,6 +110,27 @@ func (l *list) addWarning(n state.Notice) {
 		}
 	}
 	l.addUnwarnedSites(n, l.live.Now-n.At >= SiteAnswersWithin)
+}
+
+// addFailedOutlets names the outlets and groups that have refused a warning, or can't be reached.
+func (l *list) addFailedOutlets(n state.Notice) {
+	outlets, err := l.view.NoticeOutlets(n.ID)
+	l.found(err)
+	for _, o := range outlets {
+		triedAgain := o.UnderWay() && o.Tries > 1
+		if o.Outcome == state.AttemptFailed || o.Outcome == state.AttemptPostponed || triedAgain {
+			l.noteOther(0, l.outletName(o), NotPublished)
+		}
+	}
+}
+
+func (l *list) outletName(o state.NoticeOutlet) string {
+	if number, err := fusion.ParseNumber(o.Via, l.self); err == nil && o.Means == state.ByRadio {
+		if g, err := l.view.Group(number); l.found(err) {
+			return g.Name
+		}
+	}
+	return o.Via
 }
 
 // addUnwarnedSites names the sites at any depth that don't have a notice. Until their answers are due, only known

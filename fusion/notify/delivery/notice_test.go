@@ -26,3 +26,15 @@ func TestAWarningsSummaryReadsNoMorePeopleThanItNames(t *testing.T) {
 		t.Errorf("%d rows were read for %+v, %v", s.rows, x, err)
 	}
 }
+
+func TestAWarningsSummaryNamesAnOutletThatRefusedIt(t *testing.T) {
+	s := newSite(t)
+	n := s.warn()
+	attempt := state.Attempt{ID: fusion.ID{1}, Means: state.ByOutlet, Via: "城运中心", Node: "a"}
+	s.do(command.NoticeOutlet, state.OutletStep{Notice: n.ID, Attempt: attempt})
+	attempt.Outcome = state.AttemptFailed
+	s.do(command.NoticeOutlet, state.OutletStep{Notice: n.ID, Attempt: attempt})
+	if x, err := s.reader().Notice(n); err != nil || x.Done || len(x.Unreached) != 1 || x.Unreached[0].Name != "城运中心" {
+		t.Errorf("%+v, %v", x, err)
+	}
+}

@@ -29,16 +29,17 @@ const (
 	NoDevice      Reason = "no_device"
 	Vacant        Reason = "vacant" // nobody sits at the position
 	Revoked       Reason = "revoked"
-	Deleted       Reason = "deleted"    // the number is gone; for a group, its members are no longer known
-	NoMembers     Reason = "no_members" // nobody else is in the group
-	NoAnswer      Reason = "no_answer"  // texts or calls were tried in vain
-	NoReceipt     Reason = "no_receipt" // another site's person hasn't answered
-	NotOpened     Reason = "not_opened" // the page is connected, and hasn't reported an urgent message
-	NoReport      Reason = "no_report"  // a text has left, and no delivery report has come
-	OtherSite     Reason = "other_site" // only the person's own site can text and call
-	NotShared     Reason = "not_shared" // the person's site doesn't have the group
-	NotWarned     Reason = "not_warned" // the warning's own list says why
-	Missing       Reason = "missing"    // a plan's step couldn't find or use what it names
+	Deleted       Reason = "deleted"       // the number is gone; for a group, its members are no longer known
+	NoMembers     Reason = "no_members"    // nobody else is in the group
+	NoAnswer      Reason = "no_answer"     // texts or calls were tried in vain
+	NoReceipt     Reason = "no_receipt"    // another site's person hasn't answered
+	NotOpened     Reason = "not_opened"    // the page is connected, and hasn't reported an urgent message
+	NoReport      Reason = "no_report"     // a text has left, and no delivery report has come
+	OtherSite     Reason = "other_site"    // only the person's own site can text and call
+	NotShared     Reason = "not_shared"    // the person's site doesn't have the group
+	NotWarned     Reason = "not_warned"    // the warning's own list says why
+	Missing       Reason = "missing"       // a plan's step couldn't find or use what it names
+	NotPublished  Reason = "not_published" // an outlet or a group hasn't taken a warning
 )
 
 // The reasons for sites. Expired is one for people too.
@@ -64,6 +65,7 @@ const (
 	CallSite      Advice = "call_site"
 	ReportByPhone Advice = "report_by_phone"
 	CheckPlan     Advice = "check_plan"
+	SeeWarning    Advice = "see_warning"
 )
 
 func (r Reason) advice() Advice {
@@ -76,6 +78,8 @@ func (r Reason) advice() Advice {
 		return CallSite
 	case Missing:
 		return CheckPlan
+	case NotPublished:
+		return SeeWarning
 	}
 	return InPerson
 }

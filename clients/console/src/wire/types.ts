@@ -422,7 +422,14 @@ export interface Counts {
 }
 
 /** delivery.Advice */
-export type DeliveryAdvice = 'call' | 'radio' | 'in_person' | 'call_site' | 'report_by_phone' | 'check_plan'
+export type DeliveryAdvice =
+    | 'call'
+    | 'radio'
+    | 'in_person'
+    | 'call_site'
+    | 'report_by_phone'
+    | 'check_plan'
+    | 'see_warning'
 
 /** delivery.Reason */
 export type DeliveryReason =
@@ -443,6 +450,7 @@ export type DeliveryReason =
     | 'not_shared'
     | 'not_warned'
     | 'missing'
+    | 'not_published'
     | 'link_down'
     | 'not_enrolled'
     | 'not_sent'
