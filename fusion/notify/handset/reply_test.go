@@ -66,7 +66,7 @@ func (c *county) WriteOrHold(_ context.Context, t command.Type, id fusion.ID, pa
 	if c.changes++; id.IsZero() {
 		id = id.Derive(fmt.Sprint(c.changes))
 	}
-	cmd, err := command.New(t, id, c.changes<<16, time.Now().UnixMilli(), "zhang", payload)
+	cmd, err := command.New(t, id, uint64(time.Now().UnixMilli())<<16+c.changes, time.Now().UnixMilli(), "zhang", payload)
 	if err = errors.Join(err, c.writeErr); err != nil {
 		return err
 	}
