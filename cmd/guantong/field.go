@@ -74,8 +74,7 @@ func (c *control) terminals(ctx context.Context, words []string) (string, error)
 		if err != nil {
 			return "", err
 		}
-		err = s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: unit.Terminal()})
-		return fmt.Sprintf("terminal %s is cut out: nothing of it is taken any more, and nothing is kept for it", unit), err
+		return s.cutTerminal(ctx, unit)
 	case len(words) == 1 && words[0] == "list":
 		return s.listTerminals()
 	}
@@ -139,4 +138,20 @@ func (s *server) listTerminals() (string, error) {
 		out.WriteString("no terminal is enrolled\n")
 	}
 	return strings.TrimSuffix(out.String(), "\n"), err
+}
+
+// cutTerminal revokes a terminal's keys. It names the log-ins that stay, since their owner may use them elsewhere.
+func (s *server) cutTerminal(ctx context.Context, unit fusion.Number) (string, error) {
+	if err := s.writeAsOperator(ctx, command.PeerCut, state.PeerKey{Site: unit.Terminal()}); err != nil {
+		return "", err
+	}
+	lines := []string{fmt.Sprintf("terminal %s is cut out: its messages are refused, and nothing is kept for it", unit)}
+	users, _ := state.Find(s.node, (*state.View).UsersOf, unit)
+	for _, u := range users {
+		if !u.Disabled {
+			lines = append(lines, fmt.Sprintf("WARNING: it can still hear and talk if it has the log-in %q: "+
+				"give that user a new password, or disable it", u.Name))
+		}
+	}
+	return strings.Join(lines, "\n"), nil
 }

@@ -46,7 +46,7 @@ const usage = `Guantong 贯通: emergency communications that go on when the net
   guantong site [-config FILE] share GROUP [SITE ...]   set the sites that share one of our groups
   guantong site [-config FILE] list              list the other sites and their links
   guantong field [-config FILE] enrol UNIT FILE [HOST:7400 ...]   write a field terminal's credential; this revokes the unit's earlier one
-  guantong field [-config FILE] cut UNIT         revoke a field terminal at once
+  guantong field [-config FILE] cut UNIT         revoke a field terminal's keys
   guantong field [-config FILE] list             list the field terminals and their links
   guantong courier export [-config FILE] FILE [SITE ...]   write what waits for other sites into an encrypted file, to carry there (离线摆渡)
   guantong courier import [-config FILE] FILE    import such a file; a second import changes nothing

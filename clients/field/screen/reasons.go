@@ -28,6 +28,7 @@ func reasonsInChinese() map[string]string {
 		"no_speech":          "本机没有开通话音，请打字",
 		"no_position":        "站点没有值班席",
 		"not_a_member":       "本机不在该组",
+		"not_joined":         "本机没有加入通话组，请打字",
 		"not_member":         "本机不在该组",
 		"recipient_not_told": "站点还不知道这个号码",
 		"recipient_unknown":  "收件方不存在",
@@ -37,6 +38,7 @@ func reasonsInChinese() map[string]string {
 
 func reasonsInEnglish() map[string]string {
 	return map[string]string{
+		"not_joined":         "this terminal is in no talk group: type instead",
 		"bad_kind":           "name the kind, as in /report FIRE injured=2",
 		"bad_count":          "a count is out of range",
 		"bad_number":         "that is no number; choose one with /to",
