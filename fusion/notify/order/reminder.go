@@ -84,7 +84,7 @@ func (g *Giver) playReminder(ctx context.Context, group fusion.Number, o *order,
 	all := g.deps.Joined(group)
 	o.setReminder(all, stop, seats, g.deps.Now().Add(reactionTime))
 	defer o.setReminder(all, nil, nil, time.Time{})
-	if err := playPattern(ctx, seat, reminderLength); err != nil && ctx.Err() == nil {
+	if err := playPattern(ctx, seat, reminderLength, o.exercise); err != nil && ctx.Err() == nil {
 		g.deps.Log.ErrorContext(ctx, "an order isn't sounded again", "group", group.String(), "error", err)
 	}
 }

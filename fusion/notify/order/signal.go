@@ -2,9 +2,11 @@ package order
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/notify/spoken"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/voice"
@@ -90,7 +92,7 @@ func (g *Giver) signalIn(group fusion.Number, o *order, leg *signalLeg, seat tal
 			o.update(func(r *state.RollCall) { r.Unheard = true })
 			return
 		}
-		if err := playPattern(ctx, seat, signalLength); err != nil {
+		if err := playPattern(ctx, seat, signalLength, o.exercise); err != nil {
 			g.deps.Log.ErrorContext(ctx, "the signal of an order broke off", "error", err)
 			o.update(func(r *state.RollCall) { r.Unheard = true })
 		}
@@ -130,17 +132,31 @@ func (leg *signalLeg) awaitGrant(ctx context.Context, id fusion.ID, timeout time
 	}
 }
 
-func playPattern(ctx context.Context, seat talk.Seat, length time.Duration) error {
+// signalSound returns the pattern. An exercise's ends with words that say so: telephones and radios show no mark.
+func signalSound(length time.Duration, exercise string) ([]int16, error) {
+	pcm := make([]int16, int(length/voice.FrameTime)*codec.FrameSamples)
+	tone.NewGenerator(pattern()).Read(pcm)
+	if exercise == "" {
+		return pcm, nil
+	}
+	mark, err := spoken.ExerciseMark()
+	copy(pcm[max(0, len(pcm)-len(mark)):], mark)
+	return pcm, err
+}
+
+func playPattern(ctx context.Context, seat talk.Seat, length time.Duration, exercise string) error {
 	enc, err := codec.NewEncoder(codec.Params{ID: codec.Opus, Bitrate: 24_000})
 	if err != nil {
 		return err
 	}
-	gen, pcm := tone.NewGenerator(pattern()), make([]int16, codec.FrameSamples)
+	sound, err := signalSound(length, exercise)
+	if err != nil {
+		return err
+	}
 	tick := time.NewTicker(voice.FrameTime)
 	defer tick.Stop()
 	p := voice.Packet{Codec: codec.Opus, Marker: true}
-	for range int(length / voice.FrameTime) {
-		gen.Read(pcm)
+	for pcm := range slices.Chunk(sound, codec.FrameSamples) {
 		if p.Payload, err = enc.Encode(p.Payload[:0], pcm); err != nil {
 			return err
 		}

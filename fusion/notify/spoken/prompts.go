@@ -41,6 +41,12 @@ func loadPrompts() (p prompts, err error) {
 	return p, nil
 }
 
+// ExerciseMark returns the words 这是演练 (this is an exercise) at codec.PCMRate.
+func ExerciseMark() ([]int16, error) {
+	p, err := loadPrompts()
+	return p.exercise, err
+}
+
 func samples(d time.Duration) int { return int(d * codec.PCMRate / time.Second) }
 
 func silence(d time.Duration) []int16 { return make([]int16, samples(d)) }
