@@ -500,6 +500,9 @@ func (s *Switchboard) Held(line Line, held bool) {
 	s.locked(func() {
 		if p := s.lines[line]; p != nil && p.seat != nil {
 			p.seat.Hold(held)
+			if p.call.robot != nil {
+				p.call.robot.Held(held)
+			}
 			s.publish(p.call) // what another node needs for the line has changed too
 		}
 	})

@@ -17,6 +17,8 @@ type Robot interface {
 	NotDialled(error)
 	// Keyed gets a key that the called person has pressed.
 	Keyed(key byte)
+	// Held says that the called person has put the call on hold, and hears nothing, or has come back.
+	Held(held bool)
 	// Relieved says that the call goes on without the robot.
 	Relieved()
 }

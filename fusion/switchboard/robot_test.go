@@ -12,6 +12,7 @@ type noopRobot struct{}
 func (noopRobot) Changed(switchboard.Call) {}
 func (noopRobot) NotDialled(error)         {}
 func (noopRobot) Keyed(byte)               {}
+func (noopRobot) Held(bool)                {}
 func (noopRobot) Relieved()                {}
 
 // Another node would ring the person again without a robot to speak, and a colleague would confirm in their

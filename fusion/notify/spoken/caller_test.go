@@ -2,6 +2,7 @@ package spoken
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -168,6 +169,26 @@ func TestADispatcherTakesACallOver(t *testing.T) {
 			calls := s.board.Calls()
 			if len(calls) != 1 || calls[0].ByUnit != 10100 || calls[0].Status != switchboard.StatusAnswered || l.hungUp.Load() || l.listened() > 1100*time.Millisecond {
 				t.Errorf("after %s of speech: %+v", l.listened(), calls)
+			}
+		})
+	}
+}
+
+func TestAReadingDuringHoldIsNotHeard(t *testing.T) {
+	for hold, want := range map[time.Duration]bool{10 * time.Second: true, time.Minute: false} {
+		bubble.Test(t, func(t *testing.T) {
+			var heard atomic.Bool
+			s := newSite(t, 0)
+			result := s.call(t.Context(), notify.Call{Unit: 10801, Heard: func() { heard.Store(true) }})
+			l := <-s.dialled
+			s.board.Answered(l, false)
+			synctest.Wait()
+			s.board.Held(l, true)
+			time.Sleep(hold)
+			duringHold := heard.Load()
+			s.board.Held(l, false)
+			if <-result; duringHold || heard.Load() != want {
+				t.Errorf("held for %s: heard meanwhile %t, afterwards %t", hold, duringHold, heard.Load())
 			}
 		})
 	}

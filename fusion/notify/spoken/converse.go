@@ -9,7 +9,8 @@ import (
 
 const (
 	keyWait    = 5 * time.Second
-	maxRepeats = 5 // extra readings that a person may ask for
+	holdWait   = 30 * time.Second // others wait for the line
+	maxRepeats = 5                // extra readings that a person may ask for
 )
 
 // callSounds are the sounds that differ from call to call.
@@ -42,7 +43,10 @@ func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, hear
 		keyPressed := func(p progress) bool { return p.confirmed || p.repeats > repeatsBefore }
 		if round == 0 {
 			// An early key counts, but the person still hears the whole warning once.
-			if finished := s.play(sounds.speech, never); finished && heard != nil {
+			if finished := s.playWhole(sounds.speech); !finished {
+				return s.err
+			}
+			if heard != nil {
 				heard()
 			}
 		} else {
@@ -76,6 +80,19 @@ func (s *script) play(pcm []int16, skip func(progress) bool) (finished bool) {
 		})
 	}
 	return finished
+}
+
+// playWhole plays a sound, and begins again if the person has put the call on hold meanwhile.
+func (s *script) playWhole(pcm []int16) (finished bool) {
+	for range maxRepeats {
+		if s.play(pcm, func(p progress) bool { return p.held }) {
+			return true
+		}
+		if stillHeld := s.play(silence(holdWait), func(p progress) bool { return !p.held }); stillHeld {
+			break
+		}
+	}
+	return false
 }
 
 func never(progress) bool { return false }

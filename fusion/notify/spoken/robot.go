@@ -34,6 +34,7 @@ type progress struct {
 	call      switchboard.Call
 	dialErr   error
 	takenOver bool // by a dispatcher
+	held      bool // by the person
 	confirmed bool
 	repeats   int // how often the person has asked to hear it again
 }
@@ -55,9 +56,10 @@ func (r *robot) update(f func(*progress)) {
 	jobs.Poke(r.changed)
 }
 
-// Changed, NotDialled, Relieved and Keyed implement switchboard.Robot.
+// Changed, NotDialled, Held, Relieved and Keyed implement switchboard.Robot.
 func (r *robot) Changed(c switchboard.Call) { r.update(func(p *progress) { p.call = c }) }
 func (r *robot) NotDialled(err error)       { r.update(func(p *progress) { p.dialErr = err }) }
+func (r *robot) Held(held bool)             { r.update(func(p *progress) { p.held = held }) }
 func (r *robot) Relieved()                  { r.update(func(p *progress) { p.takenOver = true }) }
 func (r *robot) Keyed(key byte)             { r.update(func(p *progress) { p.press(key) }) }
 
