@@ -116,8 +116,8 @@ func (s *server) openSpoken() error {
 }
 
 // replied tells the sender of warnings about a text from outside.
-func (s *server) replied(ctx context.Context, number, text string) (bool, error) {
-	return s.warningSender.Replied(ctx, number, text)
+func (s *server) replied(ctx context.Context, number, text string, otherText time.Time) (bool, error) {
+	return s.warningSender.RepliedAfter(ctx, number, text, otherText)
 }
 
 // broadcastNumbers returns the source of sequence numbers for broadcast packets. A node's lane is its rank by

@@ -167,3 +167,18 @@ func TestADutyThatIsGivenDuringAWarningMustBeConfirmed(t *testing.T) {
 		}
 	})
 }
+
+func TestAReplyToALaterMessageConfirmsNoWarning(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.addPerson(state.Contact{Unit: 10001})
+		n := s.start("a", "sms")
+		s.warn(warning.Red)
+		s.runUntil(time.Minute)
+		for _, reply := range []string{"收到", "1"} {
+			if got, err := n.RepliedAfter(t.Context(), mobile(10001), reply, s.now()); err != nil || got != (reply == "1") {
+				t.Errorf("%s confirms: %t, %v", reply, got, err)
+			}
+		}
+	})
+}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/input"
@@ -40,6 +41,15 @@ func (s *Sender) Owners(number string) []fusion.Number {
 // Replied takes a text from a number, and reports whether it confirmed a notice. People who share a number confirm
 // together, and the evidence says so.
 func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bool, err error) {
+	return s.RepliedAfter(ctx, number, text, time.Time{})
+}
+
+// RepliedAfter is Replied for a number that got another text, such as a dispatcher's, at the given time. The reply
+// may be about that one, so it confirms no earlier notice. Only notices ask for a 1, which therefore always counts.
+func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
+	if strings.HasPrefix(input.Compact(text), "1") {
+		otherText = time.Time{}
+	}
 	if !confirming.MatchString(strings.ToLower(input.Compact(text))) {
 		return false, nil
 	}
@@ -48,7 +58,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 		if err != nil {
 			return nil, err
 		}
-		found, err := confirmations(v, units, text)
+		found, err := confirmations(v, units, text, state.MillisOf(otherText))
 		for i, f := range found {
 			found[i].Note = Label(sharedNote(v, f.Unit, found) + text)
 		}
@@ -82,7 +92,9 @@ type sentText struct {
 
 // confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
 // reply doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
-func confirmations(v *state.View, units []fusion.Number, reply string) (found []state.Finding, err error) {
+func confirmations(
+	v *state.View, units []fusion.Number, reply string, otherText state.Millis,
+) (found []state.Finding, err error) {
 	open, err1 := v.OpenNotices()
 	recent, err2 := v.Notices(0, 0, fusion.ID{}, recentNotices)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -105,7 +117,7 @@ func confirmations(v *state.View, units []fusion.Number, reply string) (found []
 		if texts[0].to.StandIn.Open && !OnlyAcknowledges(reply) {
 			continue // the deputy may be declining, so a dispatcher must read it
 		}
-		if t := texts[0]; slices.Contains(open, t.notice) {
+		if t := texts[0]; slices.Contains(open, t.notice) && t.to.Last(state.ByText).Began >= otherText {
 			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
 				Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 		}

@@ -52,8 +52,8 @@ type Deps struct {
 	Admits func(gateway, mark string) bool
 	Log    *slog.Logger
 
-	// Replied reports whether a text confirms a warning (see notify.Sender). It may be nil.
-	Replied func(ctx context.Context, number, text string) (bool, error)
+	// Replied reports whether a text confirms a warning (see notify.Sender.RepliedAfter). It may be nil.
+	Replied func(ctx context.Context, number, text string, otherText time.Time) (bool, error)
 	// RefusedPlea gets each text that the disk has refused, unless it only says "received". It may be nil.
 	RefusedPlea func(fusion.ID, state.Message)
 	// Owners returns the units that have the given number in the address book. It may be nil.

@@ -65,7 +65,7 @@ func (o *Desk) confirm(ctx context.Context, x incoming) (bool, error) {
 	if confirmed, repeated := o.replies.Get(id); repeated {
 		return confirmed.(bool), nil
 	}
-	confirmed, err := o.deps.Replied(ctx, x.from, x.text)
+	confirmed, err := o.deps.Replied(ctx, x.from, x.text, o.lastSentTo(x.from))
 	if err == nil && x.key != "" {
 		o.replies.Add(id, confirmed)
 	}

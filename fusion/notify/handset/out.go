@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -44,6 +45,9 @@ const maxGroupAge = 30 * time.Minute
 // messagesFor lists the recent messages to a unit, the oldest first. Of its groups' messages it has only orders
 // and flash messages: a Beidou terminal may send just one text a minute.
 func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
+	if u, _ := v.Unit(unit); u.Number == 0 || u.Revoked {
+		return nil, nil // the handset may be in a stranger's hands
+	}
 	list, err1 := v.Messages(state.MessageFilter{With: unit, Since: state.MillisOf(time.Now().Add(-maxAge))})
 	memberships, err2 := v.MembershipsOf(unit)
 	if err := cmp.Or(err1, err2); err != nil {
@@ -111,4 +115,17 @@ func (o *Desk) recordResult(key string, m state.Message, err error) {
 	if err != nil {
 		o.deps.Log.Warn("a text did not leave", "gateway", o.cfg.Name, "message", m.ID.String(), "error", err)
 	}
+}
+
+// lastSentTo returns when the latest message left for a number, or the zero time.
+func (o *Desk) lastSentTo(number string) (last time.Time) {
+	suffix := " " + o.units[strings.TrimLeft(number, "0")].String()
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for key, seconds := range o.sent {
+		if at := time.Unix(seconds, 0); strings.HasSuffix(key, suffix) && at.After(last) {
+			last = at
+		}
+	}
+	return last
 }

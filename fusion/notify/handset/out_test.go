@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func TestAHandsetGetsItsGroupsFlashMessages(t *testing.T) {
+func TestAHandsetGetsItsGroupsFlashMessagesUntilItIsRevoked(t *testing.T) {
 	const group, ranger, chief fusion.Number = 10100, 10101, 10102
 	c := newCounty(t, state.ClusterVersion)
 	c.must(command.UnitSet, state.Unit{Number: ranger, Name: "护林员", Kind: state.PersonUnit})
@@ -34,5 +34,13 @@ func TestAHandsetGetsItsGroupsFlashMessages(t *testing.T) {
 	c.offerUnsent()
 	if !slices.Equal(sent, []string{"李：撤离", "李：回话"}) {
 		t.Errorf("sent: %q", sent)
+	}
+
+	c.must(command.MessagePost, state.Message{From: chief, To: []fusion.Number{group}, Text: "集合", Precedence: fusion.Flash})
+	unit, _ := state.Find(c.deps.Record, (*state.View).Unit, ranger)
+	unit.Revoked = true
+	c.must(command.UnitSet, unit)
+	if c.offerUnsent(); len(sent) != 2 {
+		t.Errorf("sent after the revocation: %q", sent[2:])
 	}
 }

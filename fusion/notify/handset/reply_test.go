@@ -46,10 +46,12 @@ func newCounty(t *testing.T, version uint32) *county {
 	book := map[string][]fusion.Number{"known": {warden}, "twice": {warden, wife}, "revoked": {revoked}, "deleted": {10009}}
 	c.Desk = New(Config{Name: "sms", By: "短信"}, Deps{
 		Record: c, Log: slog.New(slog.DiscardHandler),
-		Inbox:   func() (fusion.Number, bool) { return inbox, true },
-		Owners:  func(number string) []fusion.Number { return book[number] },
-		Admits:  func(_, mark string) bool { return mark == "" },
-		Replied: func(_ context.Context, _, text string) (bool, error) { return strings.HasPrefix(text, "收到"), nil },
+		Inbox:  func() (fusion.Number, bool) { return inbox, true },
+		Owners: func(number string) []fusion.Number { return book[number] },
+		Admits: func(_, mark string) bool { return mark == "" },
+		Replied: func(_ context.Context, _, text string, _ time.Time) (bool, error) {
+			return strings.HasPrefix(text, "收到"), nil
+		},
 	})
 	return c
 }
@@ -135,7 +137,9 @@ func TestAReplyConfirmsAndStillReachesDispatchersIfItSaysMore(t *testing.T) {
 
 func TestATextIsKeptButOfferedAgainIfItsConfirmationFailed(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
-	c.deps.Replied = func(context.Context, string, string) (bool, error) { return false, errors.New("no quorum") }
+	c.deps.Replied = func(context.Context, string, string, time.Time) (bool, error) {
+		return false, errors.New("no quorum")
+	}
 	if err := c.Take(t.Context(), "known", "收到，桥断了", time.Now()); err == nil || len(c.messages()) != 1 {
 		t.Errorf("%v, %+v", err, c.messages())
 	}
@@ -144,7 +148,10 @@ func TestATextIsKeptButOfferedAgainIfItsConfirmationFailed(t *testing.T) {
 func TestARepeatedDeliveryDoesNotConfirmALaterWarning(t *testing.T) {
 	c := newCounty(t, state.OutsideSince)
 	confirmations := 0
-	c.deps.Replied = func(context.Context, string, string) (bool, error) { confirmations++; return true, nil }
+	c.deps.Replied = func(context.Context, string, string, time.Time) (bool, error) {
+		confirmations++
+		return true, nil
+	}
 	// 71 and 72 confirm once each. A text without an ID can't be recognised, so each of those confirms.
 	for _, id := range []string{"71", "71", "72", "71", "", ""} {
 		if err := c.TakeReply(t.Context(), "known", "1", id); err != nil {
