@@ -42,7 +42,8 @@ func (s *Server) liveReach() (delivery.Live, error) {
 }
 
 func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
-	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of}
+	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of,
+		Handsets: s.cfg.Handsets}
 	for _, x := range sites {
 		live.CutOff[x.Site] = x.State == "cut_off" || x.Stalled != 0
 	}

@@ -190,6 +190,7 @@ type Config struct {
 	Telephones    wire.TelephoneAddress // where telephones register
 	Emergency     emergency.Plan        // emergency numbers, which anybody may call
 	DutyNumber    string                // people telephone it when their device can't raise an alert
+	Handsets      []fusion.Number       // the units with a Beidou or satellite handset
 	MetricsToken  string                // for reading /metrics from other machines
 	RatePerSource float64               // requests a second [500]
 	Burst         int                   // requests at once, above that rate [2000]

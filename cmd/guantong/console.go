@@ -55,7 +55,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		Node: s.cfg.Node, Version: version, Nodes: s.cfg.Console.Nodes, MetricsToken: token, FlashHour: s.cfg.Desk.FlashHour,
 		PhoneTime: s.cfg.Console.Phones, TeamPlaces: s.cfg.Console.TeamPlaces, HSTS: s.cfg.Console.HSTS, Trust: c.trust.forInvitations(),
 		Trunks: s.cfg.outgoingTrunks(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(),
-		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber,
+		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, Handsets: s.cfg.handsetUnits(),
 	}
 	sessions := identity.NewSessions(identity.SessionConfig{Now: time.Now, Rand: rand.Reader})
 	c.sessions = sessions

@@ -48,6 +48,21 @@ func (c config) checkDevices() (errs []error) {
 	return errs
 }
 
+// handsetUnits lists the units that have a Beidou or satellite handset.
+func (c config) handsetUnits() (units []fusion.Number) {
+	var people []handset.Person
+	for _, b := range c.Beidou {
+		people = append(people, b.Handsets.People...)
+	}
+	for _, p := range c.Satphones {
+		people = append(people, p.Handsets.People...)
+	}
+	for _, p := range people {
+		units = append(units, p.Unit)
+	}
+	return units
+}
+
 // openBeidou creates this node's Beidou terminals.
 func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 	cards := beidou.NewCards(filepath.Join(s.cfg.Data, "beidou-cards.json"), beidou.BootTime, time.Now)

@@ -77,7 +77,8 @@ func (r *Reader) readContact(n fusion.Number) (c contactInfo) {
 	}
 	devices, err := r.view.Devices(u)
 	r.found(err)
-	if slices.Contains([]string{"radio", "beidou", "satellite"}, r.live.Presence(n).Via) {
+	heardByRadio := slices.Contains([]string{"radio", "beidou", "satellite"}, r.live.Presence(n).Via)
+	if heardByRadio || slices.Contains(r.live.Handsets, n) {
 		devices |= state.HasRadio
 	}
 	c.extension, c.reason = devices.Has(state.HasExtension), reasonFor(devices)

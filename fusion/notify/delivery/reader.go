@@ -13,6 +13,7 @@ type Live struct {
 	Now      state.Millis
 	CutOff   map[fusion.Site]bool // sites that no link leads to now, or that take nothing
 	Presence func(fusion.Number) presence.Entry
+	Handsets []fusion.Number // the units with a Beidou or satellite handset, even if it was never heard
 }
 
 // Reader computes summaries from one view, and is valid as long as that. It reads each group and person once, so a
