@@ -54,7 +54,8 @@ func (c *change) postForPhone(m Message) error {
 // readdress replaces the recipients that can't get a message by the duty room, and returns the refusal for
 // the first of them. The message may be a call for help whose group has ended while it waited for a link.
 func (c *change) readdress(m Message) (_ Message, refusal, err error) {
-	if m.HasHelpWords() && len(c.deskRecipients(m)) == 0 && len(c.dutyReaders(m.From)) > 0 {
+	mayNeedHelp := m.HasHelpWords() || !slices.ContainsFunc(m.To, c.mayReadText)
+	if mayNeedHelp && len(c.deskRecipients(m)) == 0 && len(c.dutyReaders(m.From)) > 0 {
 		m.To = append(m.To, DutyRoom(m.From)) // no desk would see a message to another member
 	}
 	var reached, missed []fusion.Number
@@ -79,6 +80,12 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 	}
 	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
 	return c.forDutyRoom(m, missed), refusal, nil
+}
+
+// mayReadText is false for a unit of this site without an account or a terminal, such as a radio.
+func (c *change) mayReadText(to fusion.Number) bool {
+	u, there := kv.Get[Unit](c, tUnit.Of(to))
+	return !there || to.Site() != c.self().Number || hasTerminal(c, u) || devicesOf(c, u).Has(HasAccount)
 }
 
 // signAsDutyRoom tells a terminal that a dispatcher has taken over the report in its message. The terminal can't

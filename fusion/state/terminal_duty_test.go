@@ -129,3 +129,14 @@ func TestAPersonWithATerminalHasADevice(t *testing.T) {
 		t.Errorf("devices: %b", d)
 	}
 }
+
+func TestATerminalsTextToARadioGoesToTheDutyRoomToo(t *testing.T) {
+	home, terminal := withTerminal(t)
+	home.do(command.PositionSet, state.Position{Number: 10900, Name: "值班席"})
+	home.do(command.UnitSet, state.Unit{Number: 10872, Name: "模拟台", Kind: state.GatewayUnit})
+	id := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10872}, Text: "要船"})
+	exchange(home, terminal)
+	if m := must[state.Message](t)(home.view().Message(id)); !slices.Contains(m.To, 10900) || m.Plea == nil {
+		t.Errorf("%+v", m)
+	}
+}
