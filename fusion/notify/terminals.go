@@ -67,7 +67,9 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 	}
 	m := state.Message{From: from, To: []fusion.Number{to}, Precedence: x.Level, Lifetime: terminalLife, Exercise: x.Exercise}
 	m.Text, m.Sign = strings.CutSuffix(x.Text, " "+askReply)
-	// The record marks every message while the site has an exercise.
+	version, _ := state.Look(t.record, (*state.View).ClusterVersion)
+	m.Real = x.Exercise == "" && version >= state.RealMessageSince
+	// During an exercise people expect everything to belong to it.
 	if site, err := state.Look(t.record, (*state.View).Site); err == nil && site.Exercise != "" && x.Exercise == "" {
 		m.Text = "【真实情况，不是演练】" + m.Text
 	}

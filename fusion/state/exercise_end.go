@@ -144,9 +144,3 @@ func (c *change) hasRealAlert(unit fusion.Number) bool {
 		return a.Exercise == "" && a.Unit == unit
 	})
 }
-
-// concernsRealDanger reports whether a message comes from a unit in real danger, or goes to such a unit
-// alone. A message that also goes to others may well belong to the exercise.
-func (c *change) concernsRealDanger(m Message) bool {
-	return c.inRealDanger(m.From) || len(m.To) == 1 && c.inRealDanger(m.To[0])
-}

@@ -163,13 +163,12 @@ func (c *change) checkFiles(m Message) error {
 }
 
 func (c *change) stampMessage(m *Message) {
-	site, _ := kv.Get[Site](c, tSite.Key())
-	// The gateway says whether a text from outside belongs to the exercise.
-	if m.Outside == nil && !c.beforeExercise(c.writtenAt(*m)) && !c.concernsRealDanger(*m) {
-		m.Exercise = cmp.Or(m.Exercise, site.Exercise)
+	if exercise := c.self().Exercise; exercise != "" && !c.staysReal(*m) {
+		m.Exercise = cmp.Or(m.Exercise, exercise)
 	}
 	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // takeCoded puts the note into the report
 		m.Text = c.withLateNote(m.Text, m.Exercise, c.writtenAt(*m))
+		c.doubtTerminalsMark(m)
 	}
 	c.numberMessage(m)
 }

@@ -54,7 +54,7 @@ func messageSubject() subject {
 
 func (m Message) version() uint32 {
 	return max(needs(OutsideSince, m.Outside != nil || m.Plea != nil), needs(DutyRoomSince, m.DutyRoom || m.PassedOn),
-		needs(WrittenSince, m.Written != 0))
+		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real))
 }
 
 func messageReserveUse(cmd command.Command) ReserveUse {
