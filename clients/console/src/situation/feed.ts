@@ -12,6 +12,8 @@ const TIMEOUT_MS = 4000
 const INVALID_LINK_RETRY_MS = 5000
 /** The minimum time between reloads, which bring a new version or return to the page's own node. */
 const MIN_RELOAD_MS = 10 * 60000
+/** The page may ask an added node only after a reload, so that comes sooner. */
+const NEW_NODE_RELOAD_MS = 15000
 /** Smaller differences of the clock aren't corrected: network delays vary, and the seconds would jump. */
 const SKEW_MS = 2000
 const STORAGE_KEY = 'guantong.situation'
@@ -56,7 +58,8 @@ export function follow(secret: string, reload: () => void = () => location.reloa
       dark.value = ''
       const current = [s.version, ...s.nodes.map((n) => n.url).sort()].join(' ')
       loaded ||= current
-      await reloadIfNeeded(current !== loaded)
+      const nodeAdded = s.nodes.some((n) => !loaded.split(' ').includes(n.url))
+      await reloadIfNeeded(current !== loaded, nodeAdded ? NEW_NODE_RELOAD_MS : MIN_RELOAD_MS)
     } catch (err) {
       const reason = err instanceof WireError ? err.reason : ''
       if (reason === 'behind') nodes.leave(polledNode)
@@ -68,8 +71,8 @@ export function follow(secret: string, reload: () => void = () => location.reloa
     return POLL_MS
   }
   /** Reloads the page if it is outdated or uses another node, but only if its own node answers. */
-  async function reloadIfNeeded(newer: boolean): Promise<void> {
-    if ((!newer && !nodes.away) || performance.now() - reloadTriedAt < MIN_RELOAD_MS) return
+  async function reloadIfNeeded(newer: boolean, interval: number): Promise<void> {
+    if ((!newer && !nodes.away) || performance.now() - reloadTriedAt < interval) return
     reloadTriedAt = performance.now()
     const reachable = await fetch(location.pathname, { cache: 'no-store', signal: deadline(TIMEOUT_MS) }).then((r) => r.ok, () => false)
     if (reachable) reload()

@@ -157,3 +157,14 @@ it('lets nothing of an exercise push a real emergency off the screen', () => {
   const items: SituationItem[] = [{ ...alert('played'), exercise: '防台' }, alert('real', 'acknowledged')]
   expect(arrange(situation(items)).urgent.shown.map((x) => x.id)).toEqual(['real', 'played'])
 })
+
+it('reloads itself soon after a node was added', async () => {
+  const [reload, list] = [vi.fn(), [{ node: 'a', url: nodes.home }]]
+  respond = () => ok(situation([], { nodes: list }))
+  const feed = follow('secret', reload)
+  await vi.advanceTimersByTimeAsync(20e3)
+  list.push({ node: 'b', url: 'https://b.example:8443' })
+  await vi.advanceTimersByTimeAsync(3000)
+  expect(reload).toHaveBeenCalledTimes(1)
+  feed.stop()
+})
