@@ -36,7 +36,15 @@ func (s *Server) info() (wire.SiteInfo, error) {
 	place, err := view(s, (*state.View).Place)
 	return wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
 		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation,
-		DutyNumber: s.cfg.DutyNumber}, err
+		DutyNumber: s.cfg.DutyNumber, Restore: s.restoreOf(site)}, err
+}
+
+func (s *Server) restoreOf(site state.Site) *wire.Restore {
+	r, err := view(s, func(v *state.View) (state.Recovery, error) { return v.Recovery(site.Incarnation) })
+	if err != nil || r.Kind != state.Restored {
+		return nil
+	}
+	return &wire.Restore{Backup: r.Backup, At: r.At}
 }
 
 type exerciseBody struct {

@@ -373,6 +373,9 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 		if after := uint64(*f.After); after > last && after-last <= maxAhead && f.Incarnation != 0 && f.Incarnation == info.Incarnation {
 			return uint64(*f.After), nil // another node told the client events that this one doesn't have yet
 		}
+		if f.Client == pageClientName && f.Incarnation != 0 && f.Incarnation != info.Incarnation {
+			return 0, fusion.E(fusion.Conflict, "events_ahead", "the site was restored, and numbers its events anew")
+		}
 		// Find out now, not in the middle of the stream, if the events are too old or belong to another
 		// incarnation.
 		_, err = v.Events(uint64(*f.After), 1)

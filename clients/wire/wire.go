@@ -72,6 +72,14 @@ type SiteInfo struct {
 	// Incarnation distinguishes histories of the site. Within one, events have the same numbers at every
 	// node.
 	Incarnation uint64 `json:"incarnation"`
+	// Restore is set if this incarnation began with a backup.
+	Restore *Restore `json:"restore,omitempty"`
+}
+
+// Restore says when a site was restored. What it had recorded between the two times may be lost.
+type Restore struct {
+	Backup state.Millis `json:"backup,omitempty"` // 0: the backup is of an earlier release
+	At     state.Millis `json:"at"`
 }
 
 // NodeInfo is what a client must know to use a node of its site.

@@ -75,7 +75,9 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 }
 
 const restoreNote = "The site begins anew on this node alone, as another incarnation: nodes of the one before are not let in. " +
-	"It will call other sites and use its gateways; if the real site still runs, restore with -rehearse instead."
+	"It will call other sites and use its gateways; if the real site still runs, restore with -rehearse instead.\n" +
+	"What was done here after the backup is lost. Whoever was revoked or deleted since then gets in again, and " +
+	"earlier passwords work: repeat those changes. Give later orders again, and enrol newer phones again."
 
 // restoreOptions are the operator's choices for a restore.
 type restoreOptions struct {
@@ -137,7 +139,11 @@ func (s *server) restore(ctx context.Context, opt backup.Options, choices restor
 	if res, err = backup.Read(ctx, opt, to); err != nil {
 		return res, err
 	}
-	if err := s.beginIncarnation(ctx, repair, state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}); err != nil {
+	recovery := state.Recovery{Kind: state.Restored, Index: res.About.Index, Term: res.About.Term}
+	if res.About.Cluster >= state.BackupTimeSince {
+		recovery.Backup = state.Millis(res.About.At)
+	}
+	if err := s.beginIncarnation(ctx, repair, recovery); err != nil {
 		return res, err
 	}
 	if err := s.cfg.markRehearsal(choices.rehearse); err != nil {

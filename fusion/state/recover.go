@@ -20,7 +20,13 @@ type Recovery struct {
 	Index       uint64 `json:"index"`  // of the last log entry of the previous incarnation in this state
 	Term        uint64 `json:"term"`   // of that entry
 	At          Millis `json:"at"`
+	Backup      Millis `json:"backup,omitempty"` // when the backup was made, if that is known
 }
+
+// BackupTimeSince is the cluster version that added Recovery.Backup.
+const BackupTimeSince = 10
+
+func (r Recovery) version() uint32 { return needs(BackupTimeSince, r.Backup != 0) }
 
 // The kinds of Recovery: from the data of a remaining node, or from a backup.
 const (

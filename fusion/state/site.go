@@ -17,7 +17,7 @@ func siteSubject() subject {
 				reserve: reserveIf(func(s Site) bool { return s.Exercise == "" }), // it may end an exercise
 			},
 			command.SiteRecover: onCommand[Recovery]{
-				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping,
+				run: (*change).recoverSite, audit: "site.recover", class: Housekeeping, version: Recovery.version,
 			},
 		},
 		events: events{"site": eventOf[Site]},

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useLink } from '../session/link'
+import { useRestore } from '../status/restore'
 import { local, span } from '../ui/time'
 import { useVoice } from '../voice/store'
 import { tint } from '../warnings/own'
@@ -39,7 +40,7 @@ const outbox = useOutbox()
 const asked = useAsked()
 const capabilities = useAble()
 const [membership, feed, film, unread] = [useMembership(), useFeed(), useFilm(), useUnread()]
-const emergency = useEmergency()
+const [emergency, restore] = [useEmergency(), useRestore()]
 const views = { talk: TalkView, write: WriteView, report: ReportView, team: TeamView, film: FilmView, more: MoreView }
 type Tab = keyof typeof views
 const tabs = Object.keys(views) as Tab[]
@@ -85,6 +86,9 @@ const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certifi
     <!-- A small screen can't fit GroupNews and EmergencyState together and keep the emergency key in sight. -->
     <GroupNews v-else-if="membership.changes.length && !emergency.progress" />
     <p v-else-if="worstLimit && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worstLimit] }}</button></p>
+    <p v-else-if="restore.news && feed.since < restore.news.at && !emergency.progress" class="worst" data-testid="restored">
+      <button @click="restore.dismiss()">{{ words.restored }}</button>
+    </p>
     <p v-else-if="film.live && tab !== 'film'" class="worst"><button @click="tab = 'film'">● {{ words.film.on(feed.nameOf(film.live)) }}</button></p>
     <p v-else-if="!warned && tab === 'talk' && !emergency.progress" class="worst" data-testid="warning">
       <button @click="tab = 'more'">{{ words.screen.warning }}</button>

@@ -28,6 +28,7 @@ const label = computed(() => {
   if (voice.silent && view.state !== 'idle') return t.silent
   switch (view.state) {
     case 'granted':
+      if (!view.hearing && !feed.recording) return t.unheard
       if (emergency.value) return view.hearing > 0 ? t.emergency : t.emergency_alone
       return view.hearing > 0 ? t.go : t.alone
     case 'requesting': return t.ask

@@ -98,7 +98,7 @@ export const useAsked = defineStore('asked', () => {
   // The server sends a text or calls unless it hears soon that the phone has the warning.
   watch(notices, (all) => { for (const n of all) tell(n, 'delivered') }, { immediate: true })
 
-  /** The phone's next user has confirmed nothing yet. */
+  /** The phone's next user has confirmed nothing yet, and a restored site may have lost the confirmations. */
   function forget(): void {
     done.clear()
     reported.clear()
@@ -106,5 +106,5 @@ export const useAsked = defineStore('asked', () => {
   }
   watch(() => account.phone?.id, forget, { flush: 'sync' })
 
-  return { list, lists, warnings, confirm, tell }
+  return { list, lists, warnings, confirm, tell, forget }
 })

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowReactive, watchEffect } from 'vue'
+import { computed, ref, shallowReactive, shallowRef, watchEffect } from 'vue'
 import { STANDS_MS } from '../groups/orders'
 import { Resume } from '../record/resume'
 import { useLink } from '../session/link'
@@ -9,7 +9,7 @@ import { WireError, all, get, query } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type {
   Alert, Burst, Conference, Event, Fix, Group, ID, List, Message, Num, OwnNotice, Receipt, RollCall, Site, SiteInfo,
-  SiteName, Unit,
+  SiteName, Status, Unit,
 } from '../wire/types'
 import { otherSite } from './origin'
 import { note } from './outbox/shelf'
@@ -20,6 +20,8 @@ const KEEP = { message: 200, burst: 100, roll_call: 50, alert: 50 }
 const INITIAL_LIMIT = 60
 const SAVE_MS = 3000
 const RETRY_MS = 10000
+/** The degraded states in which speech isn't recorded. */
+const NO_RECORDING = ['disk_reserve', 'disk_full', 'recorder_failed']
 const STORAGE_KEY = 'feed'
 interface Saved {
   user: string; seq: number; incarnation: number; tables: Record<string, [string | number, unknown][]>; heard: ID[]
@@ -52,6 +54,11 @@ export const useFeed = defineStore('feed', () => {
   const exercise = ref('')
   /** When the site's last exercise ended. The next one may have the same name. */
   const ended = ref(0)
+  const recording = ref(true)
+  /** The site's incarnation, which a restore changes. */
+  const incarnation = ref(0)
+  /** What the phone had when the site could not continue its events. A restored site may have lost it. */
+  const dropped = shallowRef({ alerts: [] as Alert[], messages: [] as Message[] })
   const siteNames = shallowReactive(new Map<number, string>())
   /** When the user became a member of a group, if this phone saw that. */
   const joinedAt = shallowReactive(new Map<Num, number>())
@@ -155,6 +162,8 @@ export const useFeed = defineStore('feed', () => {
   }
 
   link.on('welcome', (m) => {
+    incarnation.value = (m.site as SiteInfo | undefined)?.incarnation ?? 0
+    dropped.value = { alerts: [], messages: [] } // the watchers of `incarnation` have seen it
     since.value ||= Number(m.time ?? Date.now())
     updateExercise(m.site as SiteInfo | undefined, Number(m.time ?? 0))
     sitesAsked.clear()
@@ -165,8 +174,12 @@ export const useFeed = defineStore('feed', () => {
   })
   link.on('error', (m) => {
     if (m.error?.reason !== 'events_trimmed' && m.error?.reason !== 'events_ahead') return
+    if (loaded.value) dropped.value = { alerts: [...alerts.values()], messages: [...messages.values()] }
     clear()
     link.start(after)
+  })
+  link.on('status', (m) => {
+    recording.value = !((m.status ?? m) as unknown as Status).degraded?.some((d) => NO_RECORDING.includes(d))
   })
   link.on('event', (m) => { void applyAndFillGaps(resume.take(m as unknown as Event)) })
   /** The sequence number after which events resume, or -1 if nothing is loaded. */
@@ -213,6 +226,7 @@ export const useFeed = defineStore('feed', () => {
     since.value = saved.since
     if (!link.up) [exercise.value, ended.value] = [saved.exercise ?? '', saved.ended ?? 0]
     nodes.incarnation ||= saved.incarnation
+    incarnation.value ||= saved.incarnation
     resume.begin(saved.seq)
     resume.ready()
     loaded.value = true
@@ -251,7 +265,7 @@ export const useFeed = defineStore('feed', () => {
 
   return {
     groups, units, fixes, messages, alerts, orders, notices, bursts, receipts, heard, since, joinedAt, loaded, exercise, list,
-    watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
+    recording, incarnation, dropped, watch, open, save, after, hear, nameOf, senderOf, exerciseOver, wipe, loadGroups, loadSaid,
   }
 })
 

@@ -28,6 +28,7 @@ export const zh = {
   talk: {
     hold: '按住讲话', tap: '点一下讲话', again: '点一下结束', go: '请讲话', alone: '请讲话（现在无人收听，会录音）', ask: '正在申请…',
     queued: (n: number) => (n ? `排队第 ${n} 位，请继续按住` : '排队中，请继续按住'), emergency: '紧急呼叫，请讲话',
+    unheard: '现在无人收听，也不能录音。急事请打电话',
     emergency_alone: '紧急呼叫，请讲话（现在无人收听，会录音）',
     silent: '话筒没有声音', left: (n: number) => `还可讲 ${n} 秒`, aria: '讲话键', choose: '选择通话组', quiet: '无人讲话', says: '正在讲话', from: (group: string) => `来自 ${group}`,
     hear: (n: number) => `${n} 人能听到`, to: (group: string) => `对 ${group}`,
@@ -45,6 +46,7 @@ export const zh = {
     retry_after: '请稍等再按',
   } as Record<string, string>,
   cause_other: (why: string) => `现在不能讲话（${why}）`,
+  restored: '服务器故障后已恢复，部分消息和命令丢失。收到过的命令仍然有效；没有答复的消息和报告请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员确认', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
     taken: (at: string) => `值班员已收到 ${at}`, cleared: (at: string) => `值班员已解除告警 ${at}`, overdue: '还没有人确认。能打电话请拨打：',
@@ -154,6 +156,7 @@ export const en: typeof zh = {
   talk: {
     hold: 'Hold to talk', tap: 'Tap to talk', again: 'Tap to end', go: 'Talk now', alone: 'Talk now (nobody hears; it is recorded)', ask: 'Asking…',
     queued: (n) => (n ? `Number ${n} in the queue, keep holding` : 'In the queue, keep holding'), emergency: 'Emergency call, talk now',
+    unheard: 'Nobody hears, and nothing is recorded. Telephone if it is urgent',
     emergency_alone: 'Emergency call, talk now (nobody is listening; it is recorded)',
     silent: 'No sound from the microphone', left: (n) => `${n} s left`, aria: 'Talk key', choose: 'Choose a group', quiet: 'Nobody talks', says: 'is talking',
     from: (group) => `in ${group}`, hear: (n) => `${n} can hear you`, to: (group) => `to ${group}`,
@@ -175,6 +178,8 @@ export const en: typeof zh = {
     power_low: 'The server is low on power: text and emergencies only', retry_after: 'Wait a moment',
   },
   cause_other: (why) => `You can’t talk now (${why})`,
+  restored: 'The server was restored, and has lost some messages and orders. Orders that you got still hold. '
+    + 'Send unanswered messages and reports again. Tap to close',
   alarm: {
     name: 'SOS', hold: 'Hold for 1 s', keep: 'Keep holding', sent: 'Sent, waiting for a dispatcher', leaves: 'Sending the alert…',
     waits: 'Not sent yet. It goes as soon as there is a network. If you can, telephone:',

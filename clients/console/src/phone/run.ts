@@ -17,6 +17,7 @@ import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
 import { useRadio } from './radio'
 import { useReporting } from './reporting'
+import { repeatAfterRestore } from './restored'
 import { network, width } from './width'
 
 /** Starts all that a phone's page does, and starts it anew when its session or its phone changes. */
@@ -27,6 +28,7 @@ export function run(): void {
   useNotices()
   useReporting()
   followNodes()
+  repeatAfterRestore()
   account.open(location)
   window.addEventListener('hashchange', () => account.open(location))
   void outbox.load()

@@ -7,6 +7,7 @@ import RenewDialog from '../session/RenewDialog.vue'
 import { useVoice } from '../voice/store'
 import { useUi } from '../ui/ui'
 import { go } from '../ui/view'
+import { useRestore } from './restore'
 import type { Notice } from './store'
 import { useStatus } from './store'
 
@@ -23,6 +24,7 @@ function act(n: Notice) {
   else if (n.action === 'nodes') go('nodes')
   else if (n.action === 'status') ui.status = true
   else if (n.action === 'trust') window.open(next.shut[0]?.url, '_blank', 'noopener')
+  else if (n.action === 'seen') useRestore().dismiss()
   else if (n.action === 'renew') renewing.value = true
   else { ui.settings = true; voice.unplugged = '' }
 }

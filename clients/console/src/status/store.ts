@@ -10,11 +10,12 @@ import { nodes } from '../wire/nodes'
 import type { Num, Presence, Status } from '../wire/types'
 import { local, now } from '../ui/time'
 import { faultLine, ownTroubles } from './faults'
+import { useRestore } from './restore'
 
 /** One line of the banner. `action` selects the button beside it. */
 export interface Notice {
   id: string; level: 'bad' | 'warn' | 'info'; args?: Record<string, unknown>
-  action?: 'unblock' | 'mic' | 'settings' | 'reload' | 'nodes' | 'renew' | 'trust' | 'status'
+  action?: 'unblock' | 'mic' | 'settings' | 'reload' | 'nodes' | 'renew' | 'trust' | 'status' | 'seen'
   /** Installing the site's certificate may help. */
   certificate?: boolean
 }
@@ -34,6 +35,7 @@ export const useStatus = defineStore('status', () => {
   const voice = useVoice()
   const status = ref<Status>()
   const nextNode = useNext()
+  const restore = useRestore()
   const presence = reactive(new Map<Num, Presence>())
 
   link.on('status', (m) => { status.value = (m.status ?? m) as unknown as Status })
@@ -78,6 +80,9 @@ export const useStatus = defineStore('status', () => {
       out.push({ id: 'media_down', level: 'bad' })
     }
     for (const d of ownTroubles(status.value)) out.push({ id: `degraded_${d}`, level: 'bad' })
+    if (restore.news && !status.value?.degraded?.includes('rehearsal')) {
+      out.push({ id: 'restored', level: 'warn', args: restore.news, action: 'seen' })
+    }
     const what = faultLine(status.value)
     if (link.up && what) out.push({ id: 'faults', level: 'warn', args: { what }, action: 'status' })
     if (link.up && record.failed) out.push({ id: 'load_failed', level: 'bad', action: 'reload' })

@@ -1285,6 +1285,7 @@ export interface Message {
   written?: number
   duty_room?: boolean
   passed_on?: boolean
+  real?: boolean
 }
 
 /** wire.MessagePage */
@@ -2115,6 +2116,12 @@ export interface ReportTimes {
   at?: string[]
 }
 
+/** wire.Restore */
+export interface Restore {
+  backup?: number
+  at: number
+}
+
 /** plan.Review */
 export interface Review {
   name: string
@@ -2320,6 +2327,7 @@ export interface SiteInfo {
   emergency?: Record<string, string>
   duty_number?: string
   incarnation: number
+  restore?: Restore
 }
 
 /** wire.SiteLink */

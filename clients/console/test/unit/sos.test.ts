@@ -4,15 +4,17 @@ import { sendAlert } from '../../src/alerts/send'
 import { useAlerts } from '../../src/alerts/store'
 import { useAccount } from '../../src/phone/account'
 import EmergencyState from '../../src/phone/EmergencyState.vue'
+import { useFeed } from '../../src/phone/feed'
 import type { Item, ItemState } from '../../src/phone/outbox/item'
 import { memory } from '../../src/phone/outbox/shelf'
 import { useOutbox } from '../../src/phone/outbox/store'
 import { progressOf } from '../../src/phone/progress'
+import { repeatAfterRestore } from '../../src/phone/restored'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useSettings } from '../../src/ui/settings'
 import { toasts } from '../../src/ui/toast'
-import type { Alert, Me, SiteInfo } from '../../src/wire/types'
+import type { Alert, Me, Message, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 const ID = '0123456789abcdef0123456789abcdef'
@@ -89,4 +91,21 @@ it('keeps a desk\'s alert while its session has ended, and says whom to telephon
   await vi.advanceTimersByTimeAsync(2000)
   await raised
   expect([record.alerts.has('a'), toasts.length]).toEqual([true, 0])
+})
+
+it('repeats the open calls for help that a restored site has lost', async () => {
+  const [feed, outbox] = [useFeed(), useOutbox()]
+  useAccount().phone = { id: ID, secret: 's', user: 'li', unit: 10001, name: '李' }
+  outbox.use(memory(), () => Promise.resolve('gone'))
+  repeatAfterRestore()
+  for (const [id, unit, state] of [['a', 10001, 'acknowledged'], ['b', 10001, 'cleared'], ['c', 10002, 'raised']] as const) {
+    feed.dropped.alerts.push({ id, unit, state, raised: 20 } as Alert)
+  }
+  for (const [text, when, plea] of [['lost', 20, {}], ['kept', 5, {}], ['read', 20, { read_by: 'wang' }]] as const) {
+    feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, at: when, plea } as Message)
+  }
+  feed.incarnation = 1
+  useSession().site = { restore: { backup: 10, at: 30 } } as SiteInfo
+  feed.incarnation = 2
+  await vi.waitFor(() => expect(outbox.items.map((i) => i.task)).toMatchObject([{ kind: 'alert' }, { text: 'lost' }]))
 })

@@ -1,0 +1,24 @@
+import { defineStore } from 'pinia'
+import { computed, ref } from 'vue'
+import { useSession } from '../session/store'
+import { now, stamp } from '../ui/time'
+
+const STORAGE_KEY = 'guantong.restore'
+const SHOWN_MS = 24 * 3600e3
+
+/** The news that the site was restored from a backup, until the user has seen it. */
+export const useRestore = defineStore('restore', () => {
+  const session = useSession()
+  const seen = ref(localStorage.getItem(STORAGE_KEY))
+  const key = computed(() => `${session.name} ${session.site?.restore?.at}`)
+  const news = computed(() => {
+    const r = session.site?.restore
+    if (!r || seen.value === key.value || now.value - r.at > SHOWN_MS) return undefined
+    return { at: r.at, backup: r.backup ? ` ${stamp(r.backup)} ` : '' }
+  })
+  function dismiss(): void {
+    seen.value = key.value
+    localStorage.setItem(STORAGE_KEY, key.value)
+  }
+  return { news, dismiss }
+})
