@@ -16,7 +16,7 @@ func (s *server) openEscalation(context.Context) error {
 	s.dutyRinger = escalation.NewDutyRinger(escalation.DutyDeps{
 		Open:  func() ([]state.Alert, error) { return state.Look(s.node, (*state.View).OpenAlerts) },
 		Leads: s.node.Leads, Phones: s.directory.DutyPhones, Place: s.switchboard.Place, Call: s.calls.Call,
-		NewID: newID, Now: time.Now, Log: s.log,
+		Hang: s.switchboard.Hang, NewID: newID, Now: time.Now, Log: s.log,
 	})
 	s.escalation = escalation.NewWatch(s.cfg.Alerts.ladder(), escalation.Deeds{
 		Open:  func() ([]state.Climb, error) { return state.Look(s.node, (*state.View).Climbs) },

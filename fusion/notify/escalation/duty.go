@@ -26,6 +26,7 @@ type DutyDeps struct {
 	Phones func() []fusion.Number // the duty telephones of all positions
 	Place  func(switchboard.User, switchboard.CallRequest) (switchboard.Call, error)
 	Call   func(fusion.ID) (switchboard.Call, bool)
+	Hang   func(fusion.ID, switchboard.User) error
 	NewID  func() fusion.ID
 	Now    func() time.Time
 	Log    *slog.Logger
@@ -75,7 +76,7 @@ func (d *DutyRinger) Run(ctx context.Context) error {
 	return nil
 }
 
-// round rings every free duty telephone for one alert.
+// round rings every free duty telephone for one alert, and stops the ringing if none is due.
 func (d *DutyRinger) round() {
 	if !d.deps.Leads() {
 		return
@@ -94,6 +95,9 @@ func (d *DutyRinger) round() {
 		if kept[n] == nil && len(alerts) > 0 { // one telephone may serve several positions
 			kept[n] = p
 			d.ring(n, p, alerts)
+		}
+		if c, active := d.deps.Call(p.last.call); len(alerts) == 0 && active && c.Answered.IsZero() {
+			_ = d.deps.Hang(c.ID, switchboard.User{Name: c.By, Unit: c.ByUnit}) // fails only if it has just ended
 		}
 	}
 	d.phones = kept

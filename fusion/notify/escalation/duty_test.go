@@ -36,6 +36,7 @@ func newDutyRoom(t *testing.T, alerts ...state.Alert) *dutyRoom {
 			return switchboard.Call{}, r.placeErr
 		},
 		Call:  func(id fusion.ID) (switchboard.Call, bool) { c, ok := r.active[id]; return c, ok },
+		Hang:  func(id fusion.ID, _ switchboard.User) error { delete(r.active, id); return nil },
 		NewID: func() fusion.ID { return fusion.ID{9, byte(r.tried >> 8), byte(r.tried)} }, Now: func() time.Time { return r.clock },
 		Log: slog.New(slog.NewTextHandler(r, nil)),
 	})
@@ -105,5 +106,16 @@ func TestADeadDutyPhoneIsTriedOnceForThousandsOfAlerts(t *testing.T) {
 	}
 	if r.tried != 3 || r.logged != 1 {
 		t.Errorf("%d attempts and %d lines of log within 25 s, want 3 and 1", r.tried, r.logged)
+	}
+}
+
+func TestTheDutyPhoneStopsRingingWhenNoAlertIsDue(t *testing.T) {
+	for answered, want := range map[time.Time]int{{}: 0, time.Unix(1e9, 0): 1} {
+		r := newDutyRoom(t, dueAlert(1))
+		r.expect("due", 0, 1)
+		r.active[r.placed[0].ID], r.alerts = switchboard.Call{ID: r.placed[0].ID, Answered: answered}, nil
+		if r.expect("cleared", ringInterval, 1); len(r.active) != want {
+			t.Errorf("answered at %v: %d calls go on", answered, len(r.active))
+		}
 	}
 }
