@@ -76,8 +76,8 @@ var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$
 // usualName leaves out names of four characters, which are more often two names.
 var usualName = regexp.MustCompile(`^(\p{Han}{2,3}|\p{Han}+[·•.]\p{Han}+)$`)
 
-// paddedNames matches 张　三　李　四: lists put a blank into a name of two characters.
-var paddedNames = regexp.MustCompile(`^(\p{Han}[\s\p{Zs}]+){3,}\p{Han}$`)
+// paddedName matches 李　四 among other words: lists put a blank into a name of two characters.
+var paddedName = regexp.MustCompile(`(^|[\s\p{Zs}])\p{Han}[\s\p{Zs}]+\p{Han}($|[\s\p{Zs}])`)
 
 var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
 
@@ -110,7 +110,9 @@ func (x *Person) split() []*Person {
 	if names == nil {
 		// An unusual Chinese name with several mobile numbers may be several people.
 		unusual := chinese.MatchString(x.Name()) && !usualName.MatchString(x.Name())
-		if unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 || paddedNames.MatchString(x.Cells[Name]) {
+		bare, _, _ := strings.Cut(strings.ReplaceAll(x.Name(), "(", "（"), "（") // without a remark such as （兼）
+		padded := paddedName.MatchString(x.Cells[Name]) && !usualName.MatchString(strings.TrimSpace(bare))
+		if padded || unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 {
 			x.Naming = UnclearNames
 		}
 		return []*Person{x}
