@@ -98,7 +98,21 @@ func (c *change) recoverSite(r Recovery) error {
 	site.Incarnation = r.Incarnation
 	c.Save(tSite.Key(), site)
 	c.emit("site", fmt.Sprint(uint16(site.Number)), site)
+	if r.Kind == Restored && clusterVersion(c) >= BackupTimeSince {
+		c.settleRestored(site)
+	}
 	return nil
+}
+
+// settleRestored deals with what was under way at the backup, and has probably been finished since.
+func (c *change) settleRestored(site Site) {
+	target := c.target
+	c.renewDrafts()
+	if site.Exercise != "" { // or it would mark the real calls for help that phones now repeat
+		c.closeExercise()
+		c.markSite(site, "")
+	}
+	c.target = target
 }
 
 // dismissNodes removes all nodes except one. If the site comes from a backup, that one has made a new key, so

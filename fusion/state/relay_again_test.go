@@ -198,3 +198,16 @@ func TestATerminalSendsAgainWhatItsHomeSiteHasLostWithABackup(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 }
+
+func TestARestoreEndsTheExerciseAndRenewsDrafts(t *testing.T) {
+	s, _, _ := siteInExercise(t, state.ClusterVersion)
+	old := s.reportOf(s.do(command.ReportDraft, state.ReportDrafting{Form: landslide(0)}))
+	s = s.backup().restored(s.now)
+	if site := must[state.Site](t)(s.view().Site()); site.Exercise != "" {
+		t.Errorf("%+v", site)
+	}
+	got := s.reportsOf(old.Incident)
+	if len(got) != 1 || got[0].ID == old.ID || got[0].Form.Title != old.Form.Title || s.chainOf(old.Incident).Draft != got[0].ID {
+		t.Errorf("%+v", got)
+	}
+}

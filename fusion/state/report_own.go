@@ -121,6 +121,24 @@ func (ch ReportChain) nextStage(final bool) (stage ReportStage, number int) {
 	return FollowUpReport, ch.Sent
 }
 
+// renewDrafts gives each draft a new ID. One that was signed after the backup is known to the site above, which
+// would ignore it the second time, and answer with its old receipt.
+func (c *change) renewDrafts() {
+	for _, k := range kv.Keys(c, activeKey(), 0) {
+		ch, _ := kv.Get[ReportChain](c, chainKey(k.LastID()))
+		r, there := kv.Get[Report](c, reportKey(ch.Draft))
+		if !there || !c.Roomy() {
+			continue
+		}
+		c.dropReport(r)
+		r.ID = c.opID("draft " + r.ID.String())
+		_ = c.holdPhotos(r.ID, r.Form.Photos) // the draft has held them until now
+		c.saveReport(r)
+		ch.Draft = r.ID
+		c.saveChain(ch)
+	}
+}
+
 func (c *change) discardReport(k IDKey) error {
 	r, err := c.report(k.ID)
 	if err != nil {
