@@ -20,7 +20,7 @@ func TestAPhoneRepeatsTheAlertThatARestoreHasLost(t *testing.T) {
 	s.enrol(n, peer.ChromiumConfig{TrustAll: true})
 	r.command(n, "backup", "-to", backup)
 	s.must(s.phone.MouseDown(ctx, "emergency"))
-	s.awaitAlert(0)
+	lost := s.awaitAlert(0)
 	s.awaitPhoneText("sos", "等待值班员确认")
 
 	n.Kill()
@@ -29,6 +29,8 @@ func TestAPhoneRepeatsTheAlertThatARestoreHasLost(t *testing.T) {
 	n.Trust = nil // a restored node has a new certificate
 	r.restart(n)
 	s.admin = n.session.Load()
-	s.awaitAlert(0)
+	if s.awaitAlert(0).ID != lost.ID {
+		t.Error("it is another alert, so other sites keep the first one open")
+	}
 	awaitText(t, r.browse(t, n), `[data-notice="restored"]`, "请重发命令")
 }

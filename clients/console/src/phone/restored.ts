@@ -1,31 +1,34 @@
 import { watch } from 'vue'
-import { useSession } from '../session/store'
-import type { Alert, Message, Num } from '../wire/types'
+import type { Alert, ID, Message, Num } from '../wire/types'
 import { useAccount } from './account'
 import { useAsked } from './asked'
 import { useFeed } from './feed'
 import type { Task } from './outbox/item'
 import { useOutbox } from './outbox/store'
 
-/** A unit's open calls for help that a backup may lack, as tasks that send them again. */
-function lostCalls(unit: Num, backup: number, alerts: Alert[], messages: Message[]): Task[] {
-  const open = alerts.filter((a) => a.unit === unit && a.state !== 'cleared')
+const FROM_EXERCISE = '（请核实：演练期间发出，演练结束后才收到）'
+
+/**
+ * A unit's open calls for help, as tasks that send them again. They keep their IDs, so they aren't doubled at a
+ * site that still has them. An alert that a dispatcher has taken and left marked belongs to its exercise.
+ */
+function openCalls(unit: Num, alerts: Alert[], messages: Message[]): [ID, Task][] {
+  const open = alerts.filter((a) => a.unit === unit && (a.state === 'raised' || (a.state === 'acknowledged' && !a.exercise)))
   const unread = messages.filter((m) => m.from === unit && m.plea && !m.plea.read_by && m.text)
   return [
-    ...open.filter((a) => (a.came ?? a.raised) >= backup || a.state === 'raised')
-      .map(({ group, lat, lon }): Task => ({ kind: 'alert', group, lat, lon })),
-    ...unread.filter((m) => m.at >= backup)
-      .map(({ to, text, precedence }): Task => ({ kind: 'message', to, text, precedence, files: 0, fit: false })),
+    ...open.map(({ id, group, lat, lon }): [ID, Task] => [id, { kind: 'alert', group, lat, lon }]),
+    ...unread.map(({ id, to, text, precedence, exercise }): [ID, Task] =>
+      [id, { kind: 'message', to, text: exercise ? text + FROM_EXERCISE : text, precedence, files: 0, fit: false }]),
   ]
 }
 
 /** A restored site has lost what this phone told it after the backup, so the phone repeats what matters. */
 export function repeatAfterRestore(): void {
-  const [account, asked, feed, outbox, session] = [useAccount(), useAsked(), useFeed(), useOutbox(), useSession()]
+  const [account, asked, feed, outbox] = [useAccount(), useAsked(), useFeed(), useOutbox()]
   watch(() => feed.incarnation, (_, before) => {
     if (!before) return
-    const backup = session.site?.restore?.backup ?? 0
-    for (const task of lostCalls(account.unit, backup, feed.dropped.alerts, feed.dropped.messages)) void outbox.write(task)
+    const { alerts, messages } = feed.dropped
+    for (const [id, task] of openCalls(account.unit, alerts, messages)) void outbox.write(task, undefined, id)
     asked.forget()
   }, { flush: 'sync' })
 }

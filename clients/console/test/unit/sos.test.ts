@@ -101,11 +101,10 @@ it('repeats the open calls for help that a restored site has lost', async () => 
   for (const [id, unit, state] of [['a', 10001, 'acknowledged'], ['b', 10001, 'cleared'], ['c', 10002, 'raised']] as const) {
     feed.dropped.alerts.push({ id, unit, state, raised: 20 } as Alert)
   }
-  for (const [text, when, plea] of [['lost', 20, {}], ['kept', 5, {}], ['read', 20, { read_by: 'wang' }]] as const) {
-    feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, at: when, plea } as Message)
+  for (const [text, plea] of [['lost', {}], ['read', { read_by: 'wang' }]] as const) {
+    feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, plea } as Message)
   }
   feed.incarnation = 1
-  useSession().site = { restore: { backup: 10, at: 30 } } as SiteInfo
   feed.incarnation = 2
-  await vi.waitFor(() => expect(outbox.items.map((i) => i.task)).toMatchObject([{ kind: 'alert' }, { text: 'lost' }]))
+  await vi.waitFor(() => expect(outbox.items.map((i) => i.id)).toEqual(['a', 'lost']))
 })
