@@ -212,7 +212,7 @@ func (c *change) stopAwaitingBurst(announced Burst) {
 func (c *change) reportHeard(b Burst, s CarriageState) {
 	about := "heard " + b.ID.String()
 	level := max(uint8(b.Precedence), uint8(fusion.Priority))
-	c.send(ledger.Letter{Op: op.Op{ID: c.opID(about), Type: op.BurstHeard, Precedence: level, Exercise: b.Exercise}, About: about},
+	c.send(ledger.Letter{Op: op.Op{ID: c.answerID(about), Type: op.BurstHeard, Precedence: level, Exercise: b.Exercise}, About: about},
 		heardOp{Burst: b.ID, State: s}, []fusion.Site{b.Talker.Site()})
 }
 

@@ -37,6 +37,15 @@ func (c *change) opID(about string) fusion.ID {
 	return fusion.ID(sum[:16])
 }
 
+// answerID is opID for an op with which several sites may answer the same op. Before cluster version 10 their IDs
+// were equal, so the destination took all but the first for repeats.
+func (c *change) answerID(about string) fusion.ID {
+	if clusterVersion(c) >= DeliverySince {
+		about += " from " + siteName(c.self().Number)
+	}
+	return c.opID(about)
+}
+
 // Store implements ledger.Host.
 func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.peerOf(s).Store, DefaultStore) }
 

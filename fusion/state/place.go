@@ -99,7 +99,7 @@ func (c *change) tellSite(to []fusion.Site) {
 		}
 	}
 	for batch := range slices.Chunk(to, op.MaxAudience) {
-		o := op.Op{ID: c.opID("site for " + siteName(batch[0])), Type: op.SiteDescribed, Precedence: uint8(fusion.Priority)}
+		o := op.Op{ID: c.answerID("site for " + siteName(batch[0])), Type: op.SiteDescribed, Precedence: uint8(fusion.Priority)}
 		c.send(ledger.Letter{Op: o, About: siteRef, Stays: true}, siteOp{self.Name, p.Code, p.Parent}, batch)
 	}
 }
