@@ -121,3 +121,20 @@ func TestARestoredSiteGivesTheAllClearInTheAreaOfAWarningWhoseListItLost(t *test
 		}
 	})
 }
+
+func TestAfterARestoreTheAllClearIsAlsoForThoseWithoutAReceipt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.do(command.UnitSet, state.Unit{Number: 10001, Name: "网格员", Kind: state.PersonUnit})
+		s.start("a", "sms")
+		red := s.warn(warning.Red)
+		s.runUntil(time.Minute)
+		s.do(command.SiteRecover,
+			state.Recovery{Incarnation: state.NextIncarnation(1, 7), Before: 1, Kind: state.Restored, Node: "a"})
+		allClear := s.write(func(w notify.Writer) (state.Notice, error) { return w.Cancel(red, "") })
+		s.runUntil(2 * time.Minute)
+		if r := s.recipient(allClear, 10001); r.Why == "" {
+			t.Errorf("not listed: %+v", r)
+		}
+	})
+}

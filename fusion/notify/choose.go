@@ -171,12 +171,16 @@ func (c *chooser) readEarlier(v *state.View) error {
 			c.lost = append(c.lost, old)
 			return true, err
 		}
+		receiptsLost, err := v.OlderThanRestore(old)
+		if err != nil {
+			return false, err
+		}
 		return true, v.EachRecipient(old.ID, site.Number, 0, func(r state.Recipient) bool {
 			if r.Site != site.Number {
 				return false
 			}
 			prior := c.earlier[r.Unit]
-			prior.attempted = prior.attempted || r.Sent.At != 0 || r.Texts+r.Calls > 0
+			prior.attempted = prior.attempted || receiptsLost || r.Sent.At != 0 || r.Texts+r.Calls > 0
 			prior.byVoice = prior.byVoice || onlyByVoice(r)
 			if !prior.listed && r.Late() {
 				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour

@@ -94,8 +94,16 @@ func (v *View) ListWasLost(n Notice) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool { return listWasLost(r, n) })
 }
 
-func listWasLost(r kv.Source, n Notice) bool {
+func listWasLost(r kv.Source, n Notice) bool { return n.Listed == 0 && olderThanRestore(r, n) }
+
+// OlderThanRestore reports whether a warning was issued before the site's restore. It may then have reached more
+// people than its list says.
+func (v *View) OlderThanRestore(n Notice) (bool, error) {
+	return kv.Ask(v.r, func(r kv.Source) bool { return olderThanRestore(r, n) })
+}
+
+func olderThanRestore(r kv.Source, n Notice) bool {
 	site, _ := kv.Get[Site](r, tSite.Key())
 	restore, restored := kv.Get[Recovery](r, tRecovery.Seq(site.Incarnation))
-	return restored && n.Kind.Warns() && n.Listed == 0 && n.Watched == 0 && MillisOf(n.Warning.ID.Sent) < restore.At
+	return restored && n.Kind.Warns() && n.Watched == 0 && MillisOf(n.Warning.ID.Sent) < restore.At
 }
