@@ -129,6 +129,7 @@ func TestEverybodyIsImportedOrNamedAsLeftOut(t *testing.T) {
 			"测甲测乙 …1、…2 unclear, 测丙测丁 …3 unclear", ""},
 		{"a padded name beside another", "姓名,手机\n测试甲 测　乙,…1\n测　丙 测试丁,…2\n测　戊,…3\n测 试 己,…4\n",
 			"测试甲测乙 …1 unclear, 测丙测试丁 …2 unclear, 测戊 …3, 测试己 …4", ""},
+		{"names without a gap", "姓名,手机\n赵测甲孙测乙,…1\n王村网格员,…2\n", "赵测甲孙测乙 …1 unclear, 王村网格员 …2", ""},
 		{"two names and one telephone", "姓名,手机\n测试甲、测试乙,…1\n", "测试甲、测试乙 …1 unclear", ""},
 		{"telephones beside the names", "村,责任人及电话\n东村,测试甲 …1\n西村,测试乙（…2）、测试丙（…3）\n",
 			"测试甲 责任人 …1, 测试乙 责任人 …2 split, 测试丙 责任人 …3 split", ""},
