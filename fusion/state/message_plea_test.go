@@ -35,6 +35,7 @@ func TestPleasAreToldFromAllClears(t *testing.T) {
 		"快来救我们，困在屋顶": true, "救人啊，房子塌了": true, "请求支援": true, "我受伤了": true, "有人失踪": true, "SOS": true,
 		"堤坝决口了": true, "老人出不来": true, "2人被困，1人已救出": true, "孩子被水冲走了": true,
 		"有人失联": true, "我腿断了": true, "奶奶叫不醒": true, "救 命": true, "S.O.S": true, "电断了": false, "无人员失联": false,
+		"水到脖子了": true, "老人快不行了": true, "有人压在下面": true, "电压在正常范围": false, "水到警戒线": false,
 		"没有人受伤": false, "被困群众已全部救出": false, "未发现决口": false, "救援队已到位": false, "已到位": false,
 	} {
 		if m := must[state.Message](t)(s.view().Message(s.writes(10002, text, 10100))); (m.Plea != nil) != want {
