@@ -55,8 +55,11 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 		return holdable[state.Message]{}, fusion.E(fusion.NotAllowed, "precedence",
 			"only dispatchers send %s messages; raise an alert in an emergency", q.Precedence)
 	}
+	if err := c.need(identity.TalkAnywhere); q.Real && err != nil {
+		return holdable[state.Message]{}, err
+	}
 	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
-		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age)}
+		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age), Real: q.Real}
 	if m.DutyRoom = !c.session.Phone.IsZero() && s.hasClusterVersion(state.DutyRoomSince); m.DutyRoom {
 		if len(m.To) == 0 {
 			m.To = []fusion.Number{state.DutyRoom(m.From)}

@@ -164,6 +164,8 @@ type MessageRequest struct {
 	// Age is how many milliseconds ago the message was written, at most a week. A message that was written
 	// before an exercise began isn't marked as part of it.
 	Age int64 `json:"age_ms,omitempty"`
+	// Real keeps an exercise's mark off the message, so that it leaves by every gateway. Only dispatchers may say so.
+	Real bool `json:"real,omitempty"`
 }
 
 // AlertRequest is the body of POST /alerts.

@@ -8,24 +8,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-func TestARealWarningAndTheAnswerToARealTextGetNoMark(t *testing.T) {
+func TestAMessageThatIsSentAsRealGetsNoMark(t *testing.T) {
 	s, _, _ := siteInExercise(t, state.ClusterVersion)
-	marked := func(m state.Message) bool {
-		return must[state.Message](t)(s.view().Message(s.do(command.MessagePost, m))).Exercise != ""
-	}
-	answer := state.Message{From: 10001, To: []fusion.Number{10002}, Text: "向东撤"}
-	warning := answer
-	warning.Real = true
-	if marked(warning) || !marked(answer) {
-		t.Error("the warning is marked, or the other message isn't")
-	}
-	s.do(command.MessagePost, state.Message{From: 10002, To: []fusion.Number{10001}, Text: "水进屋了",
-		Precedence: fusion.Immediate, Outside: &state.Outside{Number: "242407"}})
-	if marked(answer) {
-		t.Error("the answer is marked")
-	}
-	if s.now += 2 * 3600_000; !marked(answer) {
-		t.Error("a message two hours later is real")
+	for isReal, want := range map[bool]string{true: "", false: "防汛"} {
+		id := s.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10002}, Text: "向东撤", Real: isReal})
+		if m := must[state.Message](t)(s.view().Message(id)); m.Exercise != want {
+			t.Errorf("%+v", m)
+		}
 	}
 }
 

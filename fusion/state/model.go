@@ -175,7 +175,7 @@ type Message struct {
 	// DutyRoom says that the duty room got it. In a command it lets the duty room stand in for recipients.
 	DutyRoom bool `json:"duty_room,omitempty"`
 	PassedOn bool `json:"passed_on,omitempty"` // the duty room got it in place of a recipient who couldn't
-	Real     bool `json:"real,omitempty"`      // it brings a real warning, so no exercise marks it
+	Real     bool `json:"real,omitempty"`      // its sender says that it belongs to no exercise
 }
 
 // ReceiptState is how far a message has come at a recipient. It only grows.

@@ -14,6 +14,7 @@ import type { Num } from '../wire/types'
 import { precedences } from '../ui/precedences'
 import type { Given } from './file'
 import { brought, chosen, pastesFiles } from './file'
+import RealChoice from './RealChoice.vue'
 import { useMessages } from './store'
 import { upload } from './upload'
 import type { Item } from './writing'
@@ -68,7 +69,7 @@ function send() {
   const written = props.thread !== undefined && !props.aside ? { ...draft } : undefined
   messages.send({
     to: [...props.to], text: fullText.value, attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
-    precedence: draft.precedence, lifetime: draft.lifetime, sign: draft.sign,
+    precedence: draft.precedence, lifetime: draft.lifetime, sign: draft.sign, ...(draft.real ? { real: true } : {}),
   }, props.aside, written)
   Object.assign(draft, blank())
   emit('sent')
@@ -90,6 +91,7 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
       <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="drop(i)">✕</button>
     </div>
     <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
+    <RealChoice v-model="draft.real" :to="to" />
     <div class="row line">
       <textarea
         ref="field" v-model="draft.text" class="grow" rows="2" data-testid="message-input" :placeholder="$t('messages.hint')"

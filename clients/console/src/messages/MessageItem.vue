@@ -85,7 +85,7 @@ async function toggleDetails() {
       <span v-if="showTo || m.to.length > 1" class="dim">→ {{ m.to.map(record.nameOf).join('、') }}</span>
       <Precedence :value="m.precedence" />
       <span v-if="m.exercise" class="chip">{{ $t('exercise.mark', { name: m.exercise }) }}</span>
-      <RealMark v-if="m.precedence.startsWith('flash')" :mark="m.exercise" />
+      <RealMark v-if="m.real || m.precedence.startsWith('flash')" :mark="m.exercise" />
       <span v-if="m.sign" class="chip warn">{{ $t('messages.sign_wanted') }}</span>
       <span v-if="m.held" class="chip warn" :title="$t('messages.held')">{{ $t('messages.unsynced') }}</span>
       <span v-if="m.expired" class="chip bad">{{ $t('messages.expired') }}</span>

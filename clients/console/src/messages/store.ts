@@ -15,7 +15,9 @@ import { receiptStates, waitsForReader, type ShownMessage } from './message'
 import type { Writing } from './writing'
 import { blank, isBlank } from './writing'
 
-export interface Draft { to: Num[]; text: string; attachments: Attachment[]; precedence: Precedence; lifetime: number; sign: boolean }
+export interface Draft {
+  to: Num[]; text: string; attachments: Attachment[]; precedence: Precedence; lifetime: number; sign: boolean; real?: boolean
+}
 /**
  * A message that the server hasn't accepted yet. aside: its thread isn't visible where it was written, so a
  * toast reports the result. written: the content to restore if the message is refused.
@@ -35,7 +37,10 @@ const flash: Precedence[] = ['flash-override', 'flash']
 const urgent: Precedence[] = [...flash, 'immediate']
 
 const draftOf = (m: Message): Draft =>
-  ({ to: m.to, text: m.text, attachments: m.attachments ?? [], precedence: m.precedence, lifetime: m.lifetime ?? 0, sign: !!m.sign })
+  ({
+    to: m.to, text: m.text, attachments: m.attachments ?? [], precedence: m.precedence, lifetime: m.lifetime ?? 0,
+    sign: !!m.sign, real: m.real,
+  })
 
 /** Threads by partner, unread messages, and messages on their way to the server. */
 export const useMessages = defineStore('messages', () => {

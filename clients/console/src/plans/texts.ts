@@ -81,6 +81,8 @@ const exerciseZh = {
   start_anyway: '仍要开始演练',
   answer_marked: '有真实告警。演练不结束，本站的讲话和群发消息都会标为“演练”，也到不了未参加演练的电台和电话。'
     + '回复前请先结束演练。',
+  message_marked: '这条消息会标为“演练”，也不经未参加演练的网关发出。', message_real: '这条消息将作为真实消息发出。',
+  send_real: '真实情况，不是演练',
   order_marked: '演练进行中：这道命令会标为“演练”，也不经未参加演练的网关发出。如是真实险情，请先结束演练。',
   incident_marked: '演练进行中：由不带“演练”标记的消息、告警、电话或命令建立的警情是真实警情，其余标为“演练”。',
   declare: '是真实险情', declare_ask: '{who} 的告警是真实险情？它将去掉“演练”标记并重新鸣响。',
@@ -195,6 +197,8 @@ const exerciseEn: typeof exerciseZh = {
   in_force: 'A real warning is in force: {what}. During an exercise, '
     + 'gateways that take no part carry none of this site’s speech and messages.',
   start_anyway: 'Begin the exercise anyway',
+  message_marked: 'This message is marked as exercise, and leaves only by the gateways that take part.',
+  message_real: 'This message goes as a real one.', send_real: 'Real, and no exercise',
   answer_marked: 'An alert is real. During the exercise speech and group messages are marked as part of it, '
     + 'and miss the radios and telephones that take no part. End it before you answer.',
   order_marked: 'An exercise goes on: this order is marked as part of it, and leaves only by gateways that take part. '

@@ -1305,6 +1305,7 @@ export interface MessageRequest {
   lifetime?: number
   sign?: boolean
   age_ms?: number
+  real?: boolean
 }
 
 /** state.Minute */

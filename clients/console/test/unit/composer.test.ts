@@ -5,8 +5,9 @@ import { i18n } from '../../src/i18n'
 import Composer from '../../src/messages/Composer.vue'
 import { useMessages } from '../../src/messages/store'
 import { upload } from '../../src/messages/upload'
+import { useSession } from '../../src/session/store'
 import { WireError } from '../../src/wire/http'
-import type { Attachment } from '../../src/wire/types'
+import type { Attachment, Me, SiteInfo } from '../../src/wire/types'
 import { at, show } from './page'
 
 vi.mock('../../src/messages/upload', () => ({ MAX_FILE: 1000, upload: vi.fn() }))
@@ -57,5 +58,21 @@ it('keeps an unfinished message, and uploads its files, while the writer looks e
   hide()
   hide = show(Composer, { to: [10100], thread: 10100 })
   expect(input().value).toBe('')
+  hide()
+})
+
+it('sends one message as real during an exercise, if the dispatcher says so', async () => {
+  setActivePinia(createPinia())
+  useSession().me = { user: { name: 'li' }, unit: { number: 10001 }, rights: ['talk_anywhere'] } as unknown as Me
+  useSession().site = { exercise: '防汛' } as SiteInfo
+  const send = vi.spyOn(useMessages(), 'send').mockReturnValue()
+  const hide = show(Composer, { to: [10002], text: '向东撤' })
+  at('message-real').click()
+  await nextTick()
+  expect(at('real-choice').textContent).toContain('作为真实消息')
+  document.querySelector('form')!.dispatchEvent(new Event('submit'))
+  await nextTick()
+  expect(send.mock.calls[0][0].real).toBe(true)
+  expect(at('real-choice').textContent).toContain('会标为“演练”')
   hide()
 })
