@@ -28,8 +28,10 @@ watch(() => outside.unread, (_, before) => {
 onUnmounted(() => justRead.forEach((row) => clearTimeout(row.timer)))
 const rows = computed(() => [...outside.unread, ...[...justRead.values()].map((row) => row.m)].sort(byNeed))
 
+/** The answer must reach the writer, and not another person to whom they wrote. */
 function open(m: Message) {
-  messages.open(messages.threadsOf(m)[0])
+  const [first] = messages.threadsOf(m)
+  messages.open(record.units.has(first) ? m.from : first)
   go('messages')
 }
 </script>
