@@ -45,7 +45,7 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 }
 
 // RepliedAfter is Replied for a number that got another text, such as a dispatcher's, at the given time. The reply
-// may be about that one, so it confirms no earlier notice. Only notices ask for a 1, which therefore always counts.
+// may be about that one, so it confirms no earlier notice. A 1 always counts, since the notice's text asks for it.
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	if strings.HasPrefix(input.Compact(text), "1") {
 		otherText = time.Time{}

@@ -113,7 +113,9 @@ func (o *Desk) Run(ctx context.Context) {
 		o.deps.Log.WarnContext(ctx, "which texts have left is not known: some may go twice", "gateway", o.cfg.Name,
 			"error", err)
 	} else if sent != nil {
+		o.mu.Lock() // the gateway may already bring replies
 		o.sent = sent
+		o.mu.Unlock()
 	}
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()

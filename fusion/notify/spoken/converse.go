@@ -88,6 +88,9 @@ func (s *script) playWhole(pcm []int16) (finished bool) {
 		if s.play(pcm, func(p progress) bool { return p.held }) {
 			return true
 		}
+		if s.robot.snapshot().over() {
+			break
+		}
 		if stillHeld := s.play(silence(holdWait), func(p progress) bool { return !p.held }); stillHeld {
 			break
 		}
