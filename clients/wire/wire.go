@@ -76,7 +76,7 @@ type SiteInfo struct {
 	Restore *Restore `json:"restore,omitempty"`
 }
 
-// Restore says when a site was restored. What it had recorded between the two times may be lost.
+// Restore says when a site was restored. Changes made between the two times may be lost.
 type Restore struct {
 	Backup state.Millis `json:"backup,omitempty"` // 0: the backup is of an earlier release
 	At     state.Millis `json:"at"`

@@ -76,7 +76,7 @@ func restoreCommand(ctx context.Context, args []string, out io.Writer) (err erro
 
 const restoreNote = "The site begins anew on this node alone, as another incarnation: nodes of the one before are not let in. " +
 	"It will call other sites and use its gateways; if the real site still runs, restore with -rehearse instead.\n" +
-	"What was done here after the backup is lost. Whoever was revoked or deleted since then gets in again, and " +
+	"Changes made after the backup are lost. People and phones revoked or deleted since then get in again, and " +
 	"earlier passwords work: repeat those changes. Give later orders again, and enrol newer phones again."
 
 // restoreOptions are the operator's choices for a restore.

@@ -121,8 +121,8 @@ func (ch ReportChain) nextStage(final bool) (stage ReportStage, number int) {
 	return FollowUpReport, ch.Sent
 }
 
-// renewDrafts gives each draft a new ID. One that was signed after the backup is known to the site above, which
-// would ignore it the second time, and answer with its old receipt.
+// renewDrafts gives each draft a new ID. The site above may have a signed report with the old ID. It would ignore
+// the second signing, and answer with its old receipt.
 func (c *change) renewDrafts() {
 	for _, k := range kv.Keys(c, activeKey(), 0) {
 		ch, _ := kv.Get[ReportChain](c, chainKey(k.LastID()))
