@@ -73,6 +73,9 @@ func (c *change) raiseAlert(a Alert) error {
 		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
 	}
 	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(a))
+	if a.Exercise != "" && c.gatheringEnabled() && a.Device == terminalDevice {
+		a.Text = withMayBeRealNote(a.Text) // over a thin link, the terminal may not have heard of the exercise
+	}
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
 	if c.gatheringEnabled() {
@@ -90,6 +93,9 @@ func (c *change) raiseAlert(a Alert) error {
 // EmergencyCall begins the Device of an alert for an emergency call that nobody answered. Such an alert is real
 // during an exercise too.
 const EmergencyCall = "emergency call"
+
+// terminalDevice is the Device of a field terminal's alert.
+const terminalDevice = "terminal"
 
 // OutsideText begins the Device of an alert that stands for a text from outside. The sender's number follows.
 const OutsideText = "text from "

@@ -1,6 +1,6 @@
 package state
 
-import "strings"
+import "regexp"
 
 // RealMessageSince is the cluster version that added Message.Real.
 const RealMessageSince = 10
@@ -23,15 +23,35 @@ func (c *change) isFromTerminal(m Message) bool {
 	return c.gatheringEnabled() && m.From.Valid() && c.isOurTerminal(m.From)
 }
 
-// deniesExercise finds the words that a terminal's screen asks for. 是不是演练 is a question.
+// exerciseDenial matches the words that a terminal's screen asks for, and exerciseQuestion those that only ask.
+var (
+	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
+	exerciseQuestion = regexp.MustCompile(`是不是在?演[练习]|不是在?演[练习][吗吧么?？]`)
+)
+
 func deniesExercise(text string) bool {
-	return strings.Contains(strings.ReplaceAll(text, "是不是演练", ""), "不是演练")
+	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
 }
 
-// doubtTerminalsMark asks dispatchers to check a terminal's marked call for help. Over a thin link the terminal may
-// not have heard of the exercise yet.
+// promptArrival is the longest delay of a terminal's message that hasn't waited for a link.
+const promptArrival Millis = 5000
+
+// doubtTerminalsMark asks dispatchers to check a terminal's marked message, if it calls for help or its writer may
+// not have heard of the exercise.
 func (c *change) doubtTerminalsMark(m *Message) {
-	if m.Exercise != "" && c.isFromTerminal(*m) && pleaOf(*m) != nil && len(m.Text)+len(mayBeRealNote) <= MaxText {
-		m.Text += mayBeRealNote
+	if m.Exercise == "" || !c.isFromTerminal(*m) {
+		return
 	}
+	untold := c.ledger().Owes(m.From.Terminal(), aboutExercise)
+	waited := c.at()-m.At > promptArrival // the news may have come only after it was written
+	if untold || waited || pleaOf(*m) != nil {
+		m.Text = withMayBeRealNote(m.Text)
+	}
+}
+
+func withMayBeRealNote(text string) string {
+	if len(text)+len(mayBeRealNote) > MaxText {
+		return text
+	}
+	return text + mayBeRealNote
 }

@@ -21,9 +21,12 @@ func TestAMessageThatIsSentAsRealGetsNoMark(t *testing.T) {
 func TestATerminalsCallForHelpInAnExerciseMayBeReal(t *testing.T) {
 	home, terminal := withTerminal(t)
 	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	exchange(home, terminal)
 	for text, want := range map[string]string{
 		"救命":        "【演练】救命（演练期间收到，可能是真实险情，请核实）",
 		"不是演练 有人落水": "不是演练 有人落水",
+		"这不是演习":     "这不是演习",
+		"不是演练吧":     "【演练】不是演练吧",
 		"是不是演练":     "【演练】是不是演练",
 	} {
 		terminal.now = home.now + 10_000
@@ -32,5 +35,22 @@ func TestATerminalsCallForHelpInAnExerciseMayBeReal(t *testing.T) {
 		if m := must[state.Message](t)(home.view().Message(id)); state.MarkedText(m.Exercise, m.Text) != want {
 			t.Errorf("%s: %q with the mark %q", text, m.Text, m.Exercise)
 		}
+	}
+}
+
+func TestWhatATerminalSendsBeforeItHearsOfTheExerciseMayBeReal(t *testing.T) {
+	const note = "（演练期间收到，可能是真实险情，请核实）"
+	home, terminal := withTerminal(t)
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	terminal.now = home.now + 10_000
+	words := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: "要船"})
+	press := terminal.do(command.AlertRaise, state.Alert{Unit: fieldUnit})
+	home.now += 60_000
+	exchange(home, terminal)
+	if m := must[state.Message](t)(home.view().Message(words)); m.Text != "要船"+note {
+		t.Errorf("the message: %q", m.Text)
+	}
+	if a := must[state.Alert](t)(home.view().Alert(press)); a.Text != note {
+		t.Errorf("the alert: %q", a.Text)
 	}
 }

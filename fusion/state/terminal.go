@@ -270,7 +270,7 @@ func (c *change) alertOfTerminal(x alertOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	return c.raiseAlert(Alert{ID: x.Alert, Unit: x.Unit, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon,
-		Raised: x.Raised, Exercise: o.Exercise, Device: "terminal", Came: c.at()})
+		Raised: x.Raised, Exercise: o.Exercise, Device: terminalDevice, Came: c.at()})
 }
 
 // fixOfTerminal stores the location of a terminal. A time in the future becomes now, so that later fixes

@@ -21,6 +21,9 @@ type homeExercise struct {
 	Ended uint64 `cbor:"3,keyasint,omitempty"`
 }
 
+// aboutExercise is the subject of an exerciseOp in the ledger.
+const aboutExercise = "exercise"
+
 func homeExerciseKey() kv.Key { return tPlan.Named("H") }
 
 func (c *change) exerciseToTerminals(name string, units []fusion.Number) {
@@ -30,7 +33,7 @@ func (c *change) exerciseToTerminals(name string, units []fusion.Number) {
 	for _, unit := range units {
 		id := c.opID("exercise " + name + " to " + unit.String())
 		o := op.Op{ID: id, Type: op.ExerciseTold, Precedence: uint8(fusion.Priority)}
-		c.send(ledger.Letter{Op: o, About: "exercise", Stays: true}, exerciseOp{name}, []fusion.Site{unit.Terminal()})
+		c.send(ledger.Letter{Op: o, About: aboutExercise, Stays: true}, exerciseOp{name}, []fusion.Site{unit.Terminal()})
 	}
 }
 
