@@ -173,8 +173,12 @@ func TestAReplyToALaterMessageConfirmsNoWarning(t *testing.T) {
 		s := newCounty(t)
 		s.addPerson(state.Contact{Unit: 10001})
 		n := s.start("a", "sms")
-		s.warn(warning.Red)
+		id := s.warn(warning.Red)
 		s.runUntil(time.Minute)
+		if got, err := n.RepliedAfter(t.Context(), mobile(10001), "1", s.now()); err != nil || got {
+			t.Errorf("1 confirms a text that wasn't delivered: %t, %v", got, err)
+		}
+		s.addFinding(state.Finding{Notice: id, Unit: 10001, What: state.FoundDelivered, Means: state.ByText})
 		for _, reply := range []string{"收到", "1"} {
 			if got, err := n.RepliedAfter(t.Context(), mobile(10001), reply, s.now()); err != nil || got != (reply == "1") {
 				t.Errorf("%s confirms: %t, %v", reply, got, err)

@@ -45,11 +45,8 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 }
 
 // RepliedAfter is Replied for a number that got another text, such as a dispatcher's, at the given time. The reply
-// may be about that one, so it confirms no earlier notice. A 1 always counts, since the notice's text asks for it.
+// may be about that one, so it confirms an earlier notice only if it is the 1 that a delivered text asked for.
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
-	if strings.HasPrefix(input.Compact(text), "1") {
-		otherText = time.Time{}
-	}
 	if !confirming.MatchString(strings.ToLower(input.Compact(text))) {
 		return false, nil
 	}
@@ -90,6 +87,12 @@ type sentText struct {
 	to     state.Recipient
 }
 
+// answeredBy reports whether a reply is about this text, although the number got another one at the given time.
+func (t sentText) answeredBy(reply string, otherText state.Millis) bool {
+	isLatest := t.to.Last(state.ByText).Began >= otherText
+	return isLatest || t.to.Delivered.Means == state.ByText && strings.HasPrefix(input.Compact(reply), "1")
+}
+
 // confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
 // reply doesn't confirm an earlier text, because the mobile network may have repeated the first reply.
 func confirmations(
@@ -117,7 +120,7 @@ func confirmations(
 		if texts[0].to.StandIn.Open && !OnlyAcknowledges(reply) {
 			continue // the deputy may be declining, so a dispatcher must read it
 		}
-		if t := texts[0]; slices.Contains(open, t.notice) && t.to.Last(state.ByText).Began >= otherText {
+		if t := texts[0]; slices.Contains(open, t.notice) && t.answeredBy(reply, otherText) {
 			found = append(found, state.Finding{Notice: t.notice, Unit: unit, What: state.FoundConfirmed,
 				Means: state.ByText, Via: t.to.Last(state.ByText).Via})
 		}

@@ -50,9 +50,11 @@ func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
 	}
 	list, err1 := v.Messages(state.MessageFilter{With: unit, Since: state.MillisOf(time.Now().Add(-maxAge))})
 	memberships, err2 := v.MembershipsOf(unit)
-	if err := cmp.Or(err1, err2); err != nil {
+	exercise, err3 := v.PresentExercise()
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, err
 	}
+	hastenAnswers(list, unit)
 	list = slices.DeleteFunc(list, func(m state.Message) bool { return !slices.Contains(m.To, unit) })
 	for _, member := range memberships {
 		some, err := v.Messages(state.MessageFilter{With: member.Group, Since: state.MillisOf(time.Now().Add(-maxGroupAge))})
@@ -65,8 +67,24 @@ func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
 			}
 		}
 	}
+	// An earlier exercise may have had the same name.
+	list = slices.DeleteFunc(list, func(m state.Message) bool { return m.Exercise != "" && m.At < exercise.Began })
 	slices.SortFunc(list, func(a, b state.Message) int { return cmp.Compare(a.Seq, b.Seq) })
 	return list, nil
+}
+
+// hastenAnswers makes the messages to a unit immediate, if it has written more than "received". The answer to a
+// call for help must not wait behind a thin link's routine traffic.
+func hastenAnswers(thread []state.Message, unit fusion.Number) {
+	asks := func(m state.Message) bool { return m.From == unit && m.Precedence != fusion.Routine }
+	if !slices.ContainsFunc(thread, asks) {
+		return
+	}
+	for i, m := range thread {
+		if fusion.Immediate.Above(m.Precedence) {
+			thread[i].Precedence = fusion.Immediate
+		}
+	}
 }
 
 // offer gives a message to the gateway, once.
