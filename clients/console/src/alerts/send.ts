@@ -2,7 +2,7 @@ import { WireError, post } from '../wire/http'
 import type { Alert, ID, Num } from '../wire/types'
 
 /** `pressed` is the time of the key press by the server's clock. */
-export interface Press { group?: Num; lat?: number; lon?: number; pressed?: number }
+export interface Press { group?: Num; lat?: number; lon?: number; text?: string; pressed?: number }
 
 /** The age of a key press is sent only from this delay on. */
 const LATE_MS = 3000
@@ -17,10 +17,11 @@ export const refusedForGood = (err: unknown): err is WireError => err instanceof
  * holds the alert without a quorum.
  */
 export async function sendAlert(press: Press, id: ID, pressedAt: number): Promise<Alert | undefined> {
-  const { group, lat, lon, pressed } = press
+  const { group, lat, lon, text, pressed } = press
   const age = Math.round(Date.now() - pressedAt)
   const place = lat === undefined ? {} : { lat, lon }
-  const body = { ...place, ...(group ? { group } : {}), ...(age >= LATE_MS ? { age_ms: age, pressed } : {}) }
+  const delay = age >= LATE_MS ? { age_ms: age, pressed } : {}
+  const body = { ...place, ...delay, ...(group ? { group } : {}), ...(text ? { text } : {}) }
   const reply = await post<Alert & { held?: boolean }>('/alerts', body, id).catch((err: unknown) => {
     if (!refusedForGood(err)) throw err
     // Retry with the location only: an older release refuses age_ms, and a group that the unit has left.

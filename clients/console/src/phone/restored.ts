@@ -1,4 +1,5 @@
 import { watch } from 'vue'
+import { stamp } from '../ui/time'
 import type { Alert, ID, Message, Num } from '../wire/types'
 import { useAccount } from './account'
 import { useAsked } from './asked'
@@ -8,6 +9,10 @@ import { useOutbox } from './outbox/store'
 
 const FROM_EXERCISE = '（请核实：演练期间发出，演练结束后才收到）'
 
+/** A repeated call gets a new time and no mark, so its text tells dispatchers both. */
+const repeatNote = (at: number, exercise?: string): string =>
+  `（站点恢复后重发，原发于 ${stamp(at)}）${exercise ? FROM_EXERCISE : ''}`
+
 /**
  * A unit's open calls for help, as tasks that send them again. They keep their IDs, so they aren't doubled at a
  * site that still has them. An alert that a dispatcher has taken and left marked belongs to its exercise.
@@ -16,9 +21,10 @@ function openCalls(unit: Num, alerts: Alert[], messages: Message[]): [ID, Task][
   const open = alerts.filter((a) => a.unit === unit && (a.state === 'raised' || (a.state === 'acknowledged' && !a.exercise)))
   const unread = messages.filter((m) => m.from === unit && m.plea && !m.plea.read_by && m.text)
   return [
-    ...open.map(({ id, group, lat, lon }): [ID, Task] => [id, { kind: 'alert', group, lat, lon }]),
-    ...unread.map(({ id, to, text, precedence, exercise }): [ID, Task] =>
-      [id, { kind: 'message', to, text: exercise ? text + FROM_EXERCISE : text, precedence, files: 0, fit: false }]),
+    ...open.map(({ id, group, lat, lon, raised, exercise }): [ID, Task] =>
+      [id, { kind: 'alert', group, lat, lon, text: repeatNote(raised, exercise) }]),
+    ...unread.map(({ id, to, text, precedence, at, exercise }): [ID, Task] =>
+      [id, { kind: 'message', to, text: text + repeatNote(at, exercise), precedence, files: 0, fit: false }]),
   ]
 }
 

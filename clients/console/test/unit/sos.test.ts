@@ -102,9 +102,11 @@ it('repeats the open calls for help that a restored site has lost', async () => 
     feed.dropped.alerts.push({ id, unit, state, raised: 20 } as Alert)
   }
   for (const [text, plea] of [['lost', {}], ['read', { read_by: 'wang' }]] as const) {
-    feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, plea } as Message)
+    feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, plea, at: 20 } as Message)
   }
+  feed.dropped.alerts.push({ id: 'd', unit: 10001, state: 'raised', raised: 20, exercise: '防汛' } as Alert)
   feed.incarnation = 1
   feed.incarnation = 2
-  await vi.waitFor(() => expect(outbox.items.map((i) => i.id)).toEqual(['a', 'lost']))
+  await vi.waitFor(() => expect(outbox.items.map((i) => i.id)).toEqual(['a', 'd', 'lost']))
+  expect(outbox.items.map((i) => JSON.stringify(i.task).includes('请核实'))).toEqual([false, true, false])
 })

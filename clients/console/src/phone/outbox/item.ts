@@ -6,7 +6,7 @@ export interface Kept { name: string; type: string; data: ArrayBuffer }
 
 /** The content of an outbox item. */
 export type Task =
-  | { kind: 'alert'; group?: Num; lat?: number; lon?: number }
+  | { kind: 'alert'; group?: Num; lat?: number; lon?: number; text?: string }
   /** Withdraws an alert that was raised by mistake. */
   | { kind: 'recall'; alert: ID }
   /** `order` is confirmed directly if the user isn't a recipient of the order's message. */
