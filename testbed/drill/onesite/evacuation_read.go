@@ -34,6 +34,7 @@ func readLine(text string, day time.Time) map[string]confirmation {
 	out := make(map[string]confirmation)
 	confirmed, unconfirmed, _ := strings.Cut(text, "人未确认：")
 	_, confirmed, _ = strings.Cut(confirmed, "人已确认：")
+	unconfirmed, _, _ = strings.Cut(unconfirmed, " · ") // a remark may follow, with other names
 	for entry := range strings.SplitSeq(confirmed, "、") {
 		name, rest, _ := strings.Cut(entry, " ")
 		clock, rest, _ := strings.Cut(rest, "（")

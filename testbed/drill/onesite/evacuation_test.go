@@ -7,7 +7,8 @@ import (
 
 func TestARecordIsHeldAgainstWhatPeopleDid(t *testing.T) {
 	given := time.Date(2027, 1, 15, 23, 59, 50, 0, beijing())
-	record := readLine("全体立即撤离 撤离片区 4 人中 2 人已确认：甲 23:59:55（按键）、乙 00:00:10（chief口头核实） 2 人未确认：丙、丁", given)
+	record := readLine("全体立即撤离 撤离片区 4 人中 2 人已确认：甲 23:59:55（按键）、乙 00:00:10（chief口头核实）"+
+		" · 2 人未确认：丙、丁 · 戊、甲只确认了撤离信号", given)
 	person := func(name, how string, after time.Duration) *evacuee {
 		return &evacuee{name: name, how: how, confirmBegan: given.Add(after), confirmEnded: given.Add(after + time.Second)}
 	}
