@@ -69,6 +69,6 @@ func (s *server) cameraAlarm(a gb28181.Alarm) {
 	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
 	// The alarm method is part of the name, so that a motion alarm isn't merged with a press of the SOS key.
-	alert.Device = "camera " + strconv.Itoa(a.Method) + " " + a.Device
+	alert.Device = state.CameraAlarm + strconv.Itoa(a.Method) + " " + a.Device
 	s.alarms.RaiseOf(alert.Device+" "+a.Unit.String(), "camera "+a.ID.String(), func() state.Alert { return alert })
 }

@@ -1,9 +1,6 @@
 package state
 
 import (
-	"cmp"
-	"strings"
-
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/command"
@@ -65,17 +62,10 @@ func (c *change) raiseAlert(a Alert) error {
 	} else if err := c.checkAlert(a); err != nil {
 		return err
 	}
-	site, _ := kv.Get[Site](c, tSite.Key())
 	if a.Raised <= 0 {
 		a.Raised = c.at()
 	}
-	if !c.beforeExercise(c.pressedAt(a)) && (!c.gatheringEnabled() || !a.fromOutside()) {
-		a.Exercise = cmp.Or(a.Exercise, site.Exercise)
-	}
-	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(a))
-	if a.Exercise != "" && c.gatheringEnabled() && a.Device == terminalDevice {
-		a.Text = withMayBeRealNote(a.Text) // over a thin link, the terminal may not have heard of the exercise
-	}
+	c.markAlert(&a)
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
 	if c.gatheringEnabled() {
@@ -88,21 +78,6 @@ func (c *change) raiseAlert(a Alert) error {
 	c.madeObject = true
 	c.openAlert(raised)
 	return nil
-}
-
-// EmergencyCall begins the Device of an alert for an emergency call that nobody answered. Such an alert is real
-// during an exercise too.
-const EmergencyCall = "emergency call"
-
-// terminalDevice is the Device of a field terminal's alert.
-const terminalDevice = "terminal"
-
-// OutsideText begins the Device of an alert that stands for a text from outside. The sender's number follows.
-const OutsideText = "text from "
-
-// fromOutside reports whether an alert's sender may know nothing of the site's exercise.
-func (a Alert) fromOutside() bool {
-	return strings.HasPrefix(a.Device, EmergencyCall) || strings.HasPrefix(a.Device, OutsideText)
 }
 
 func (c *change) openAlert(a Alert) {

@@ -36,7 +36,7 @@ func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 		site, _ := kv.Get[Site](r, tSite.Key())
 		exercise, _ := currentExercise(r)
 		pressedBefore := a.Came != 0 && a.Raised < exercise.Began
-		if a.Exercise != "" || a.Unit.Site() != site.Number || a.fromOutside() || pressedBefore {
+		if a.Exercise != "" || a.Unit.Site() != site.Number || a.isOutside(exercise) || pressedBefore {
 			return a.Exercise
 		}
 		return site.Exercise

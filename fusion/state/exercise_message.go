@@ -1,6 +1,10 @@
 package state
 
-import "regexp"
+import (
+	"regexp"
+
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
 
 // RealMessageSince is the cluster version that added Message.Real.
 const RealMessageSince = 10
@@ -12,18 +16,24 @@ func (c *change) staysReal(m Message) bool {
 		return true
 	case m.Real, c.beforeExercise(c.writtenAt(m)), c.inRealDanger(m.From):
 		return true
-	case c.isFromTerminal(m) && deniesExercise(m.Text):
+	case c.isFromField(m) && deniesExercise(m.Text):
 		return true
 	}
 	// An answer that also goes to others may well belong to the exercise.
 	return len(m.To) == 1 && c.inRealDanger(m.To[0])
 }
 
+// isFromField reports whether a person without a dispatcher's choice of Message.Real has written a message.
+func (c *change) isFromField(m Message) bool {
+	writer, isUser := kv.Get[User](c, tUser.Named(c.cmd.By))
+	return c.isFromTerminal(m) || c.gatheringEnabled() && (c.byPhone || isUser && !writer.dispatches())
+}
+
 func (c *change) isFromTerminal(m Message) bool {
 	return c.gatheringEnabled() && m.From.Valid() && c.isOurTerminal(m.From)
 }
 
-// exerciseDenial matches the words that a terminal's screen asks for, and exerciseQuestion those that only ask.
+// exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that only ask.
 var (
 	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
 	exerciseQuestion = regexp.MustCompile(`是不是在?演[练习]|不是在?演[练习][吗吧么?？]`)

@@ -54,3 +54,24 @@ func TestWhatATerminalSendsBeforeItHearsOfTheExerciseMayBeReal(t *testing.T) {
 		t.Errorf("the alert: %q", a.Text)
 	}
 }
+
+func TestTheRedKeyOfARadioThatTakesNoPartIsReal(t *testing.T) {
+	home, _ := withTerminal(t)
+	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛", Gateways: []string{"消防"}})
+	for gateway, want := range map[string]string{"消防": "【演练】（演练期间收到，可能是真实险情，请核实）", "林业": ""} {
+		id := home.do(command.AlertRaise, state.Alert{Unit: 10001, Device: state.RadioDevice(7, gateway)})
+		if a := must[state.Alert](t)(home.view().Alert(id)); state.MarkedText(a.Exercise, a.Text) != want {
+			t.Errorf("%s: %+v", gateway, a)
+		}
+	}
+}
+
+func TestAPhoneCanSayThatItIsNoExercise(t *testing.T) {
+	s, _, _ := siteInExercise(t, state.ClusterVersion)
+	for text, want := range map[string]string{"不是演习 老刘触电了": "", "老刘触电了": "防汛"} {
+		id := s.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10002}, Text: text, DutyRoom: true})
+		if m := must[state.Message](t)(s.view().Message(id)); m.Exercise != want {
+			t.Errorf("%+v", m)
+		}
+	}
+}

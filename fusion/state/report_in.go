@@ -135,7 +135,8 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	if len(earlier) > 0 { // an incident stays real when an exercise begins
 		r.Exercise = earlier[0].Exercise
 	}
-	if r.Exercise != "" && c.hasRealAlert(x.Unit) {
+	saysReal := c.gatheringEnabled() && deniesExercise(x.Form.AsText())
+	if r.Exercise != "" && (saysReal || c.hasRealAlert(x.Unit)) {
 		r.Exercise = ""
 	}
 	if r.Exercise != "" && c.self().Exercise == "" && c.gatheringEnabled() {

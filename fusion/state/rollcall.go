@@ -77,7 +77,8 @@ type RollEntry struct {
 	// How it was confirmed: RollByKey, RollBySignature, or RollByWord and the user who was told.
 	How string `json:"how,omitempty"`
 
-	// Absent: a member who wasn't connected to the group and so didn't hear the order.
+	// Absent: a member who wasn't connected to the group and so didn't hear the order. In a roll-call: the
+	// unit had no console or telephone that could be rung.
 	Absent bool `json:"absent,omitempty"`
 	// Offline: no page of the person was connected when another site's order came. That site is told so.
 	Offline bool `json:"offline,omitempty"`

@@ -117,7 +117,7 @@ func (r *Reports) Alarmed(a trunk370.Alarm) {
 // knows neither, another slot's unit stands for the radio.
 func (r *Reports) alert(a trunk370.Alarm) state.Alert {
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
-	out.Device = fmt.Sprintf("radio %d %s", a.Radio, a.Gateway)
+	out.Device = state.RadioDevice(uint32(a.Radio), a.Gateway)
 	for _, unit := range append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(0)...) {
 		if _, exists := state.Find(r.deps.Record, (*state.View).Unit, unit); exists {
 			out.Unit = unit

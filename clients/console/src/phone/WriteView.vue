@@ -10,6 +10,7 @@ import { useAsked } from './asked'
 import BoxItem from './BoxItem.vue'
 import { useCompose } from './compose'
 import { useFeed } from './feed'
+import DrillMark from './DrillMark.vue'
 import FileLink from './FileLink.vue'
 import { useOutbox } from './outbox/store'
 import { usePlace } from './place'
@@ -78,7 +79,7 @@ function record(e: PointerEvent) {
       <p v-if="!messages.length && !waiting.length" class="dim centre">{{ words.write.nothing }}</p>
       <article v-for="m in messages" :key="m.id" :class="{ mine: m.from === account.unit, flash: m.precedence !== 'routine' }" :data-testid="`message-${m.id}`">
         <small>{{ m.from === account.unit ? words.write.me : feed.senderOf(m.from) }} {{ clock(m.at).slice(0, 5) }}{{ recipientsSuffix(m) }}</small>
-        <p><b v-if="m.exercise" class="drill">{{ words.urgent.drill }}</b>{{ readable(m.text, feed.nameOf) }}</p>
+        <p><DrillMark :drill="!!m.exercise" />{{ readable(m.text, feed.nameOf) }}</p>
         <p v-if="feed.exerciseOver(m)" class="dim" data-testid="exercise-over">{{ words.urgent.exercise_over }}</p>
         <FileLink v-for="a in m.attachments ?? []" :key="a.hash" :file="a" />
         <p v-if="m.passed_on && m.from === account.unit" class="warn" data-testid="passed-on">{{ words.write.passed_on }}</p>
@@ -94,6 +95,7 @@ function record(e: PointerEvent) {
       <b class="warn">{{ words.write.answering(replyToName) }}{{ compose.alone ? '' : words.write.copy_to(recipient) }}</b>
       <button @click="compose.decline()">{{ words.write.instead(recipient) }}</button>
     </p>
+    <small v-if="feed.exercise" class="warn">{{ words.write.say_real }}</small>
     <form class="compose" @submit.prevent="compose.send()">
       <textarea
         rows="1" data-testid="text" :value="compose.text" :placeholder="words.urgent.to(replyToName || recipient)"
