@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -13,6 +14,7 @@ func (s *server) openOrders() {
 	store := order.Store{Record: s.node, NewID: newID, Log: s.log}
 	s.rollCalls = order.NewRollCaller(order.RollCallConfig{Node: s.cfg.Node}, order.RollCallDeps{
 		Switchboard: s.calls, NewID: newID, Now: time.Now, Log: s.log, Open: store.Past, Record: store.Save,
+		Speaks: s.speaks,
 	})
 	s.orders = order.New(order.Config{Node: s.cfg.Node}, order.Deps{
 		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log, Exercise: s.directory.Exercise,
@@ -22,6 +24,11 @@ func (s *server) openOrders() {
 		AtPage:  s.atConsole,
 		Offline: func(unit fusion.Number) bool { return !s.presence.Of(unit).HasPage() && store.HasAccount(unit) },
 	})
+}
+
+func (s *server) speaks(group, unit fusion.Number) bool {
+	now, _ := s.talks.State(fusion.GroupTalk(group))
+	return now.Talker == unit || slices.ContainsFunc(now.Queue, func(seat talk.SeatState) bool { return seat.Unit == unit })
 }
 
 // noteFloor logs a floor event and passes it to the orders, because pressing push-to-talk confirms an order.

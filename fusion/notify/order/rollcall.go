@@ -23,7 +23,7 @@ type Switchboard interface {
 // RollCallConfig configures a RollCaller.
 type RollCallConfig struct {
 	Node   string
-	Report time.Duration // how long somebody who answers may speak in the group [10 s]
+	Report time.Duration // how long somebody who answers has to begin a report [10 s]
 	Tries  int           // maximum number of calls to each unit [2]
 }
 
@@ -32,6 +32,8 @@ type RollCallDeps struct {
 	Switchboard Switchboard
 	// Record writes a roll-call to the record. The first time, the command has the roll-call's own ID.
 	Record func(ctx context.Context, r state.RollCall, first bool) error
+	// Speaks reports whether a unit has a group's floor, or waits for it.
+	Speaks func(group, unit fusion.Number) bool
 	// Open returns the site's latest roll-calls.
 	Open  func() ([]state.RollCall, error)
 	NewID func() fusion.ID

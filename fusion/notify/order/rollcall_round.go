@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/switchboard"
@@ -107,12 +108,13 @@ func (x *round) call(ctx context.Context, i int) {
 	id, entry := x.caller.deps.NewID(), x.snapshot().Called[i]
 	statuses := x.caller.watchCall(id)
 	defer x.caller.unwatchCall(id)
-	x.setEntry(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call = e.Tries+1, id })
+	x.setEntry(i, state.RollCalling, func(e *state.RollEntry) { e.Tries, e.Call, e.Absent = e.Tries+1, id, false })
 	if _, err := x.caller.deps.Switchboard.Place(x.by,
 		switchboard.CallRequest{ID: id, To: entry.Unit, Group: x.snapshot().Group, Personal: true}); err != nil {
 		x.caller.deps.Log.InfoContext(ctx, "a unit of a roll-call cannot be called", "unit", entry.Unit.String(),
 			"error", err)
-		x.setEntry(i, state.RollSilent, nil)
+		neverRung := entry.Tries == 0 || entry.Absent
+		x.setEntry(i, state.RollSilent, func(e *state.RollEntry) { e.Absent = neverRung })
 		return
 	}
 	hang := func() {
@@ -137,6 +139,7 @@ func (x *round) call(ctx context.Context, i int) {
 				reportEnds = t.C
 			}
 		case <-reportEnds:
+			x.hearOut(ctx, entry.Unit)
 			hang()
 			return
 		case <-ctx.Done():
@@ -145,6 +148,24 @@ func (x *round) call(ctx context.Context, i int) {
 				x.setEntry(i, state.RollWaiting, nil)
 			}
 			return
+		}
+	}
+}
+
+const (
+	maxOvertime = 2 * time.Minute // an open microphone must not hold a line for ever
+	finalPause  = 3 * time.Second // this much silence ends a report
+	speechPoll  = 250 * time.Millisecond
+)
+
+// hearOut waits while a unit talks in the group, or waits for its turn.
+func (x *round) hearOut(ctx context.Context, unit fusion.Number) {
+	ctx, cancel := context.WithTimeout(ctx, maxOvertime)
+	defer cancel()
+	group := x.snapshot().Group
+	for silence := time.Duration(0); silence < finalPause && jobs.Pause(ctx, speechPoll); silence += speechPoll {
+		if x.caller.deps.Speaks(group, unit) {
+			silence = 0
 		}
 	}
 }

@@ -23,6 +23,7 @@ type fakeSwitchboard struct {
 	calls      map[fusion.Number]int
 	active     map[fusion.ID]switchboard.Call
 	maxActive  int
+	speechEnds time.Time
 }
 
 func (b *fakeSwitchboard) Subscribe(f func(switchboard.Call)) func() {
@@ -101,12 +102,15 @@ func (rec *fakeRecord) open() (out []state.RollCall, _ error) {
 func newRollCaller(b *fakeSwitchboard, rec *fakeRecord) *order.RollCaller {
 	n := byte(0)
 	var mu sync.Mutex
-	return order.NewRollCaller(order.RollCallConfig{Node: "a"}, order.RollCallDeps{Switchboard: b, Record: rec.record, Open: rec.open, Now: time.Now, Log: slog.New(slog.DiscardHandler), NewID: func() fusion.ID {
-		mu.Lock()
-		defer mu.Unlock()
-		n++
-		return fusion.ID{9, n}
-	}})
+	return order.NewRollCaller(order.RollCallConfig{Node: "a"}, order.RollCallDeps{
+		Switchboard: b, Record: rec.record, Open: rec.open, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Speaks: func(_, _ fusion.Number) bool { return time.Now().Before(b.speechEnds) },
+		NewID: func() fusion.ID {
+			mu.Lock()
+			defer mu.Unlock()
+			n++
+			return fusion.ID{9, n}
+		}})
 }
 
 func newFakeSwitchboard(answers map[fusion.Number]int) *fakeSwitchboard {
@@ -144,6 +148,9 @@ func TestTwentyTownshipsOnThreeLines(t *testing.T) {
 			t.Errorf("%s after %v on %d lines: %d of %d", r.Cause, time.Since(began), b.maxActive, r.Answered(), len(r.Called))
 		}
 		for _, e := range r.Called {
+			if e.Absent != (e.Unit == 10999) {
+				t.Errorf("only the unit that couldn't be rung is absent: %+v", e)
+			}
 			if e.Unit == 10207 && (e.State != state.RollSilent || e.Tries != 2) || e.Unit == 10203 && (e.State != state.RollAnswered || e.Tries != 2) {
 				t.Errorf("%+v", e)
 			}
@@ -211,5 +218,25 @@ func TestCallsAreToldOfWhileTheRecordTakesARollCall(t *testing.T) {
 		synctest.Wait()
 		stop()
 		running.Wait()
+	})
+}
+
+func TestARollCallHearsAReportOut(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		b, rec := newFakeSwitchboard(map[fusion.Number]int{1: 1}), &fakeRecord{all: make(map[fusion.ID]state.RollCall)}
+		b.speechEnds = time.Now().Add(40 * time.Second)
+		c := newRollCaller(b, rec)
+		ctx, stop := context.WithTimeout(t.Context(), time.Hour)
+		defer stop()
+		var running sync.WaitGroup
+		running.Go(func() { _ = c.Run(ctx) })
+		synctest.Wait()
+		if _, err := c.Start(ctx, fusion.ID{1}, switchboard.User{}, 10100, []fusion.Number{1}, 1); err != nil {
+			t.Fatal(err)
+		}
+		running.Wait()
+		if r := rec.last(1); r.End-r.Start < 40_000 || r.End-r.Start > 45_000 {
+			t.Errorf("hung up after %d ms", r.End-r.Start)
+		}
 	})
 }

@@ -50,10 +50,12 @@ const stop = (r: RollCall) => attempt(() => post(`/roll-calls/${r.id}/stop`, {})
         <span class="dim">{{ stamp(last.start) }} {{ last.end ? $t(`roll.end.${last.cause ?? 'done'}`) : $t('roll.running') }}</span>
         <button v-if="running" class="small" @click="stop(last)">{{ $t('roll.stop') }}</button>
       </div>
+      <p v-if="called.some((e) => e.absent)" class="warn" data-testid="roll-not-called">{{ $t('roll.instead') }}</p>
       <ul class="called">
         <li v-for="e in called" :key="e.unit" :data-state="e.state">
           <span class="grow">{{ record.nameOf(e.unit) }}</span>
-          <span :class="{ good: e.state === 'answered', bad: e.state === 'silent', dim: e.state === 'waiting' }">{{ $t(`roll.state.${e.state}`) }}</span>
+          <span v-if="e.absent" class="warn">{{ $t('roll.not_called') }}</span>
+          <span v-else :class="{ good: e.state === 'answered', bad: e.state === 'silent', dim: e.state === 'waiting' }">{{ $t(`roll.state.${e.state}`) }}</span>
         </li>
       </ul>
     </template>

@@ -114,6 +114,7 @@ function rollText(r: RollCall, h: Happenings): string {
   const record = useRecord()
   const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
   const [yes, no] = [confirmed(r), missing(r)]
+  const notCalled = (x: RollEntry) => (x.absent && !r.order ? `（${t('roll.not_called')}）` : '')
   const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
@@ -123,7 +124,7 @@ function rollText(r: RollCall, h: Happenings): string {
       all: r.called.length,
       names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
     }),
-    no.length && t('log.unconfirmed', { n: no.length, names: no.map(name).join('、') }),
+    no.length && t('log.unconfirmed', { n: no.length, names: no.map((x) => name(x) + notCalled(x)).join('、') }),
     signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
 }
