@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/clients/roster"
 	"github.com/guantong-net/guantong/fusion"
@@ -23,6 +24,8 @@ func (s *Server) contactSubject() subject {
 				summary: "The address book as a CSV file that can be imported again."},
 			{pattern: "GET /contacts/{n}", handler: answer(s.getContact),
 				summary: "One entry of the address book. It is empty if the unit has none."},
+			{pattern: "GET /contacts/{n}/telephones", handler: answer(s.listTelephones),
+				summary: "The outside numbers at which a unit can be called: its mobiles, then its satellite handsets."},
 			{pattern: "PUT /contacts/{n}", handler: withReader(s.putContact), right: identity.AdminObjects,
 				summary: "Replace the telephone numbers and the duty of a unit."},
 		},
@@ -55,6 +58,19 @@ func (s *Server) getContact(r *http.Request) (state.Contact, error) {
 		}
 		return v.Contact(n)
 	})
+}
+
+func (s *Server) listTelephones(r *http.Request) (page[string], error) {
+	x, err := s.getContact(r)
+	if err != nil {
+		return page[string]{}, err
+	}
+	for _, number := range s.cfg.SatelliteNumbers[x.Unit] {
+		if !slices.Contains(x.Mobiles, number) {
+			x.Mobiles = append(x.Mobiles, number)
+		}
+	}
+	return pageOf(x.Mobiles), nil
 }
 
 // putContact replaces a unit's entry in the address book. An empty one is deleted.

@@ -182,25 +182,27 @@ type Deps struct {
 
 // Config says how clients are served. Defaults for zero members are in brackets.
 type Config struct {
-	Node          string
-	Version       string
-	Nodes         []string // URLs that clients may also go to, besides those that the nodes announce
-	Trunks        []string
-	Classes       []string              // classes of service for telephones
-	Telephones    wire.TelephoneAddress // where telephones register
-	Emergency     emergency.Plan        // emergency numbers, which anybody may call
-	DutyNumber    string                // people telephone it when their device can't raise an alert
-	Handsets      []fusion.Number       // the units with a Beidou or satellite handset
-	MetricsToken  string                // for reading /metrics from other machines
-	RatePerSource float64               // requests a second [500]
-	Burst         int                   // requests at once, above that rate [2000]
-	Heartbeat     time.Duration         // [400 ms]
-	Patience      time.Duration         // how long a client may be silent [5 s]
-	PhoneTime     time.Duration         // how long phones stay enrolled; 0: until they are revoked
-	TeamPlaces    bool                  // people see where the members of their groups are
-	HSTS          bool                  // send Strict-Transport-Security
-	Trust         *wire.SiteTrust       // for invitations; nil: phones don't need the site's CA
-	FlashHour     int                   // flash messages that a user may send in an hour; 0: no limit
+	Node       string
+	Version    string
+	Nodes      []string // URLs that clients may also go to, besides those that the nodes announce
+	Trunks     []string
+	Classes    []string              // classes of service for telephones
+	Telephones wire.TelephoneAddress // where telephones register
+	Emergency  emergency.Plan        // emergency numbers, which anybody may call
+	DutyNumber string                // people telephone it when their device can't raise an alert
+	Handsets   []fusion.Number       // the units with a Beidou or satellite handset
+	// SatelliteNumbers are the telephone numbers of those handsets that can be called.
+	SatelliteNumbers map[fusion.Number][]string
+	MetricsToken     string          // for reading /metrics from other machines
+	RatePerSource    float64         // requests a second [500]
+	Burst            int             // requests at once, above that rate [2000]
+	Heartbeat        time.Duration   // [400 ms]
+	Patience         time.Duration   // how long a client may be silent [5 s]
+	PhoneTime        time.Duration   // how long phones stay enrolled; 0: until they are revoked
+	TeamPlaces       bool            // people see where the members of their groups are
+	HSTS             bool            // send Strict-Transport-Security
+	Trust            *wire.SiteTrust // for invitations; nil: phones don't need the site's CA
+	FlashHour        int             // flash messages that a user may send in an hour; 0: no limit
 }
 
 func (c Config) withDefaults() Config {

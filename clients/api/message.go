@@ -20,6 +20,9 @@ func (s *Server) messageSubject() subject {
 				summary: "Messages, the newest first. `q` searches their text. `receipts=1` adds your receipts, and " +
 					"each message's progress to other sites. `unread_texts=1` gives the pleas and texts from outside that no " +
 					"dispatcher has read, the oldest first."},
+			{pattern: "GET /unopened-threads", right: identity.TalkAnywhere,
+				handler: listOf(s, (*state.View).UnopenedThreads, (*visibility).seesUnopened, nil),
+				summary: "The threads whose last message no dispatcher has read."},
 			{pattern: "POST /messages", handler: withReader(s.postMessage), limit: messageBody,
 				summary: "Send a message. The reply comes when it is stored. Its ID is the Idempotency-Key. A " +
 					"phone's message goes to the duty room if it has no recipient, or one that can't receive it."},
@@ -240,3 +243,5 @@ func (s *visibility) seesReceiptEvent(v *state.View, r state.Receipt) (bool, err
 	}
 	return err == nil && s.seesReceipt(m, r), err
 }
+
+func (s *visibility) seesUnopened(state.UnopenedThread) bool { return s.seesAll() }

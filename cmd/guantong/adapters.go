@@ -36,16 +36,16 @@ type siteCalls struct {
 	server *server
 }
 
-// Place implements api.Desk. Outside calls without a named trunk use the first one.
+// Place implements api.Desk.
 func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
-	trunk := p.Trunk
-	if trunks := d.server.cfg.outgoingTrunks(); p.Digits != "" && trunk == "" && len(trunks) > 0 {
-		trunk = trunks[0]
-	}
 	used, _ := state.Find(d.server.node, (*state.View).Used, id)
-	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: trunk, Group: p.Group, Floor: p.Floor}
+	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
+		Group: p.Group, Floor: p.Floor}
 	if n, found := state.Find(d.server.node, (*state.View).Notice, p.Notice); found {
 		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
+	}
+	if call.Digits != "" && call.Trunk == "" {
+		call.Trunk = d.server.chooseTrunk(call)
 	}
 	c, err := d.Site.Place(by, call)
 	return callInfo(c), err

@@ -56,6 +56,7 @@ func (s *server) openConsole(ctx context.Context) error {
 		PhoneTime: s.cfg.Console.Phones, TeamPlaces: s.cfg.Console.TeamPlaces, HSTS: s.cfg.Console.HSTS, Trust: c.trust.forInvitations(),
 		Trunks: s.cfg.outgoingTrunks(), Classes: s.cfg.classes(), Telephones: s.telephoneAddress(),
 		Emergency: s.cfg.emergencies(), DutyNumber: s.cfg.Alerts.DutyNumber, Handsets: s.cfg.handsetUnits(),
+		SatelliteNumbers: s.cfg.satelliteNumbers(),
 	}
 	sessions := identity.NewSessions(identity.SessionConfig{Now: time.Now, Rand: rand.Reader})
 	c.sessions = sessions

@@ -73,16 +73,16 @@ func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
 	return list, nil
 }
 
-// hastenAnswers makes the messages to a unit immediate, if it has written more than "received". The answer to a
-// call for help must not wait behind a thin link's routine traffic.
+// hastenAnswers sends the messages to a unit as flash, if it has written more than "received". The answer to a
+// call for help must not wait behind a thin link's other traffic.
 func hastenAnswers(thread []state.Message, unit fusion.Number) {
 	asks := func(m state.Message) bool { return m.From == unit && m.Precedence != fusion.Routine }
 	if !slices.ContainsFunc(thread, asks) {
 		return
 	}
 	for i, m := range thread {
-		if fusion.Immediate.Above(m.Precedence) {
-			thread[i].Precedence = fusion.Immediate
+		if fusion.Flash.Above(m.Precedence) {
+			thread[i].Precedence = fusion.Flash
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestAHandsetGetsItsGroupsFlashMessagesUntilItIsRevoked(t *testing.T) {
 	c.deps.Name = func(fusion.Number) string { return "李" }
 	c.deps.Send = func(x Text) error {
 		sent = append(sent, x.Text)
-		if fusion.Immediate.Above(x.Level) {
+		if fusion.Flash.Above(x.Level) {
 			t.Errorf("%q goes as %s to somebody who has reported a fire", x.Text, x.Level)
 		}
 		return nil

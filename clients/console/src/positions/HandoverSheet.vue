@@ -23,7 +23,7 @@ import HandoverNotices from './HandoverNotices.vue'
 import HandoverPart from './HandoverPart.vue'
 import HandoverPlans from './HandoverPlans.vue'
 import HandoverReports from './HandoverReports.vue'
-import { awaitedNames, failures, loadSigning, notes, toSign, unsignedOf } from './open'
+import { awaitedNames, failures, loadSigning, notes, toSign, unopened, unsignedOf } from './open'
 
 /**
  * Lists everything that is still open when a position is taken or left.
@@ -47,6 +47,8 @@ const signing = ref<Message[]>([])
 const unsigned = computed(() => toSign(signing.value, props.position))
 const awaited = computed(() => unsignedOf(signing.value, props.position))
 const failed = ref<string[]>([])
+const unread = ref<string[]>([])
+const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
 const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
 const unconfirmed = (m: Message) =>
@@ -63,6 +65,7 @@ onMounted(async () => {
     previousNotes.value = notes((await get<List<Handover>>(`/positions/${props.position.number}/handovers`)).items ?? [])
     failed.value = await failures()
     signing.value = await loadSigning(props.position)
+    unread.value = await unopened()
   })
   checking.value = false
 })
@@ -105,6 +108,12 @@ async function confirm() {
         {{ nameWithSite(a.unit) }} · {{ stamp(a.raised) }} · {{ $t(`alerts.state.${a.state}`) }} {{ record.personOf(a.acked_by) }} {{ a.text }}
       </HandoverPart>
       <HandoverNotices />
+      <HandoverPart
+        v-if="unread.length" v-slot="{ row }" icon="pen" level="warn" :rows="unread" none=""
+        :title="$t('handover.unopened', { n: unread.length })" data-testid="handover-unopened"
+      >
+        {{ row }}
+      </HandoverPart>
       <HandoverPlans />
       <HandoverReports />
       <HandoverPart
@@ -131,10 +140,10 @@ async function confirm() {
         {{ stamp(m.at) }} → {{ m.to.map(record.nameOf).join('、') }}：{{ textOf(m) || $t('messages.files') }} · {{ unconfirmed(m) }}
       </HandoverPart>
       <HandoverPart
-        v-slot="{ row: c }" icon="phone" level="warn" :title="$t('duty.waiting', { n: calls.waiting.length })" :rows="calls.waiting"
+        v-slot="{ row: c }" icon="phone" level="warn" :title="$t('duty.waiting', { n: waitingCalls.length })" :rows="waitingCalls"
         :none="$t('duty.no_waiting')"
       >
-        {{ calls.partyOf(c) }} · {{ span(now - c.since) }}
+        {{ calls.partyOf(c) }} · {{ $t(`calls.state.${c.state}`) }} {{ span(now - c.since) }}
       </HandoverPart>
       <HandoverPart
         v-slot="{ row: c }" icon="phone" level="warn" :title="$t('calls.missed_n', { n: missed.length })" :rows="missed" :none="$t('handover.no_missed')"

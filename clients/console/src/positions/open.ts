@@ -1,12 +1,13 @@
 import { useDeliveries } from '../delivery/store'
 import { asked, notSigned } from '../messages/signing'
+import { textOf } from '../messages/text'
 import { usePlans } from '../plans/store'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { title } from '../situation/words'
-import { now } from '../ui/time'
+import { now, stamp } from '../ui/time'
 import { get } from '../wire/http'
-import type { Handover, Message, Num, Position, RunStep, Status } from '../wire/types'
+import type { Handover, List, Message, Num, Position, RunStep, Status, UnopenedThread } from '../wire/types'
 
 /** The number of recent messages that are searched for missing signatures. */
 const SEARCH_LIMIT = 1000
@@ -78,4 +79,14 @@ export function notes(list: Handover[]): Handover[] {
   const lastOccupant = newest[0]?.to || newest[0]?.from
   const end = newest.findIndex((h) => h.from && h.from !== lastOccupant)
   return newest.slice(0, end < 0 ? undefined : end).filter((h) => h.note && h.from && h.note !== AUTO_LEAVE_NOTE)
+}
+
+/** The last day's messages to positions and dispatchers that no dispatcher has read, a line for each writer. */
+export async function unopened(): Promise<string[]> {
+  if (!useSession().has('talk_anywhere')) return []
+  const record = useRecord()
+  const threads = (await get<List<UnopenedThread>>('/unopened-threads')).items ?? []
+  const texts = new Map([...record.messages.values()].map((m) => [m.seq, textOf(m)]))
+  return threads.filter((t) => t.from && now.value - t.latest < DAY_MS).map((t) =>
+    `${stamp(t.latest)} · ${record.nameOf(t.from)} → ${record.nameOf(t.to)}（${t.count}）：${texts.get(t.seq) ?? ''}`)
 }

@@ -9,8 +9,8 @@ import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import Modal from '../ui/Modal.vue'
 import { stamp } from '../ui/time'
-import { get, post } from '../wire/http'
-import type { Contact, Notice, Placing, Recipient } from '../wire/types'
+import { all, post } from '../wire/http'
+import type { Notice, Placing, Recipient } from '../wire/types'
 import { keyOf, settled } from './recipients'
 import { useWarnings } from './store'
 import { whoCalls } from './unreached'
@@ -60,7 +60,7 @@ async function finish(verb: 'confirm' | 'release'): Promise<void> {
   if (await attempt(() => post(`${path}/${verb}`, verb === 'confirm' ? { note: note.value } : {}))) emit('close')
 }
 onMounted(async () => {
-  if (atOwnSite) await attempt(async () => { mobiles.value = (await get<Contact>(`/contacts/${r.value.unit}`)).mobiles ?? [] })
+  if (atOwnSite) await attempt(async () => { mobiles.value = await all<string>(`/contacts/${r.value.unit}/telephones`) })
   if (props.takes && (r.value.calling || phones.value.length)) await attempt(() => call(phones.value[0]))
 })
 </script>

@@ -2760,6 +2760,16 @@ export interface Unit {
 /** state.UnitKind */
 export type UnitKind = 'person' | 'phone' | 'terminal' | 'gateway'
 
+/** state.UnopenedThread */
+export interface UnopenedThread {
+  to: Num
+  from?: Num
+  count: number
+  since: number
+  latest: number
+  seq: number
+}
+
 /** delivery.Unreached */
 export interface Unreached {
   site?: number

@@ -119,3 +119,17 @@ it('awaits no signature for a task that was cancelled, or from somebody who has 
   hide()
   vi.unstubAllGlobals()
 })
+
+it('shows the next shift what nobody has read of the messages to the last one', async () => {
+  setActivePinia(createPinia())
+  const thread = { to: 10100, from: 10102, count: 2, latest: Date.now(), seq: 7 }
+  const answerTo = (url: string) => ({ items: url.endsWith('/unopened-threads') ? [thread] : [] })
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(new Response(JSON.stringify(answerTo(url)))))
+  useSession().me = { user: { name: 'li' }, unit: { number: 10101 }, rights: ['talk_anywhere'] } as unknown as Me
+  useRecord().messages.set('m', { id: 'm', seq: 7, from: 10102, to: [10100], text: '要送药上来' } as Message)
+  const hide = show(HandoverSheet, { position: { number: 10901, name: '值班席' }, doing: 'take' })
+  await vi.waitFor(() => expect(at('handover').textContent).not.toContain('正在核对'))
+  expect(at('handover-unopened').textContent).toContain('10102 → 10100（2）：要送药上来')
+  hide()
+  vi.unstubAllGlobals()
+})
