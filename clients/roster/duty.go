@@ -8,10 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// headedDuty returns the duty that the heading of a person's column names. A householder has none: people with a
-// duty must confirm warnings, and get those that aren't public.
+// headedDuty returns the duty that the heading of a person's column names. Householders and evacuees have none:
+// people with a duty must confirm warnings, and get those that aren't public.
 func (x *Person) headedDuty() string {
-	if strings.HasSuffix(x.Role, "户主") {
+	if strings.HasSuffix(x.Role, "户主") || strings.HasSuffix(x.Role, "对象") {
 		return ""
 	}
 	return x.Role

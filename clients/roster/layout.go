@@ -78,9 +78,17 @@ func (l *layout) findNames() {
 	}
 }
 
+// telephoneFollows skips the columns that describe the same person: 户主, 性别, 家庭人口, 电话.
 func (l *layout) telephoneFollows(at int) bool {
-	next := slices.IndexFunc(l.columns[at+1:], func(c column) bool { return c != Duty && c != Org })
-	return next >= 0 && l.columns[at+1+next].isTelephone()
+	for i := at + 1; i < len(l.columns); i++ {
+		if l.columns[i].isTelephone() {
+			return true
+		}
+		if l.columns[i] == Name || roleIn(l.labels[i]) != "" || personHeading.MatchString(l.labels[i]) {
+			break
+		}
+	}
+	return false
 }
 
 // hasTelephone reports whether a telephone's heading names the role of a column: 书记电话 for 书记.
@@ -143,6 +151,10 @@ func (l *layout) dropStrangersTelephones() {
 		if !c.isTelephone() {
 			continue
 		}
+		if l.belongsToUnknownPerson(i) {
+			l.columns[i] = noColumn
+			continue
+		}
 		role := roleBefore(l.labels[i])
 		if gotTelephone[l.owners[i]] && (role != "" && role != l.roles[l.owners[i]] ||
 			role == "" && c != Landline && l.followsStranger(i)) {
@@ -150,6 +162,21 @@ func (l *layout) dropStrangersTelephones() {
 		}
 		gotTelephone[l.owners[i]] = true
 	}
+}
+
+// belongsToUnknownPerson reports whether a telephone stands between an unknown heading and the first name, although
+// that name has its own: 船东, 电话, 责任人, 电话.
+func (l *layout) belongsToUnknownPerson(at int) bool {
+	first := l.nameColumns[0]
+	if at > first || !slices.Contains(l.columns[:at], noColumn) {
+		return false
+	}
+	for i := first + 1; i < len(l.columns); i++ {
+		if l.columns[i].isTelephone() && l.columns[i] != Landline && l.owners[i] == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // contactHeading is a heading for another way to reach the same person.
