@@ -108,24 +108,11 @@ func (h heldMessages) Subscribe(f func(m state.Message, refused string)) (cancel
 }
 
 func (h heldMessages) message(c command.Command) (state.Message, bool) {
-	if c.Type != command.MessagePost {
-		return state.Message{}, false
+	m, is := state.HeldMessage(c)
+	if is {
+		m.Exercise, _ = state.Find(h.server.node, (*state.View).ExerciseOfMessage, m) // in doubt it is real
 	}
-	m, err := state.MessageOf(c)
-	if err == nil && m.Exercise == "" && m.Outside == nil && !h.beforeExercise(m.Written) {
-		m.Exercise = h.server.directory.Exercise()
-	}
-	return m, err == nil
-}
-
-// beforeExercise reports whether a held message was written before the current exercise began. Such a message
-// isn't marked as part of the exercise.
-func (h heldMessages) beforeExercise(written state.Millis) bool {
-	if written == 0 {
-		return false
-	}
-	exercise, err := state.Look(h.server.node, (*state.View).PresentExercise)
-	return err == nil && written < exercise.Began
+	return m, is
 }
 
 // requestForwarder implements api.Others.

@@ -69,7 +69,11 @@ func TestTheRedKeyOfARadioThatTakesNoPartIsReal(t *testing.T) {
 func TestAPhoneCanSayThatItIsNoExercise(t *testing.T) {
 	s, _, _ := siteInExercise(t, state.ClusterVersion)
 	for text, want := range map[string]string{"不是演习 老刘触电了": "", "老刘触电了": "防汛"} {
-		id := s.do(command.MessagePost, state.Message{From: 10001, To: []fusion.Number{10002}, Text: text, DutyRoom: true})
+		typed := state.Message{From: 10001, To: []fusion.Number{10002}, Text: text, DutyRoom: true}
+		if mark := must[string](t)(s.view().ExerciseOfMessage(typed)); mark != want {
+			t.Errorf("%s has the mark %q while it is held", text, mark)
+		}
+		id := s.do(command.MessagePost, typed)
 		if m := must[state.Message](t)(s.view().Message(id)); m.Exercise != want {
 			t.Errorf("%+v", m)
 		}

@@ -22,14 +22,18 @@ func (f ReportForm) AsText() string {
 
 func (f ReportForm) callsForHelp() bool { return Message{Text: f.AsText()}.HasHelpWords() }
 
+func (r Report) asPlea(written Millis) Message {
+	return Message{ID: r.pleaID(), From: r.Unit, Text: r.Form.AsText(), Precedence: fusion.Immediate, Sign: true,
+		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
+}
+
 // announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
 // alone waits behind its title, and somebody in danger may well write 救命 into the form.
 func (c *change) announcePlea(r Report, written Millis) {
 	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() {
 		return
 	}
-	m := Message{ID: r.pleaID(), From: r.Unit, Text: r.Form.AsText(), Precedence: fusion.Immediate, Sign: true,
-		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
+	m := r.asPlea(written)
 	readers := c.dutyReaders(r.Unit)
 	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
 	kinds, err := c.checkParties(m)
