@@ -2,16 +2,19 @@ package roster
 
 import (
 	"cmp"
+	"regexp"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion/input"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+var residentRole = regexp.MustCompile(`(户主|对象|转移人员|转移群众)$`)
+
 // headedDuty returns the duty that the heading of a person's column names. Householders and evacuees have none:
 // people with a duty must confirm warnings, and get those that aren't public.
 func (x *Person) headedDuty() string {
-	if strings.HasSuffix(x.Role, "户主") || strings.HasSuffix(x.Role, "对象") {
+	if residentRole.MatchString(x.Role) {
 		return ""
 	}
 	return x.Role
