@@ -9,10 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// unrecordedShownFor is how long an alert stays on situation screens if nobody repeats or records it.
+// unrecordedShownFor is how long an alert is kept if nobody repeats or records it.
 const unrecordedShownFor = time.Hour
 
-// unrecordedAlerts keeps the alerts that sound without the record. Situation screens ask for them, unlike consoles.
+// unrecordedAlerts keeps the alerts that sound without the record, for situation screens and later consoles.
 type unrecordedAlerts struct {
 	mu   sync.Mutex
 	byID map[fusion.ID]soundedAlert
@@ -44,7 +44,8 @@ func (u *unrecordedAlerts) forgetOld(now time.Time) {
 // list returns the alerts that the record still lacks, and forgets the others.
 func (u *unrecordedAlerts) list(v *state.View, now time.Time) (alerts []state.Alert) {
 	for id, a := range u.snapshot(now) { // without the lock, so that a slow disk doesn't hold up a new alert
-		if _, err := v.AlertOfRequest(id); err == nil {
+		used, _ := v.Used(id) // it may have been gathered into an alert that is cleared by now
+		if _, err := v.AlertOfRequest(id); err == nil || used {
 			u.forget(id)
 		} else {
 			alerts = append(alerts, a.Alert)
@@ -64,4 +65,13 @@ func (u *unrecordedAlerts) forget(id fusion.ID) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	delete(u.byID, id)
+}
+
+// soundUnrecorded gives a new connection the alerts that it can't find in the record.
+func (c *conn) soundUnrecorded() {
+	s := c.server
+	alerts, _ := view(s, func(v *state.View) ([]state.Alert, error) { return s.unrecorded.list(v, s.deps.Now()), nil })
+	for _, a := range alerts {
+		c.soundEarly(a)
+	}
 }

@@ -26,6 +26,8 @@ func TestAReportThatCallsForHelpIsAnnouncedUntilItIsTakenOver(t *testing.T) {
 	if m := unread(); len(m) != 1 || m[0].Text != "【报灾】后山村地震：救命，房子塌了" || m[0].From != r.Unit || m[0].Exercise != "" {
 		t.Fatalf("the desks announce %+v", m)
 	}
+	again := unread()[0] // as a phone repeats it after a restore
+	must[state.Message](t)(alice.Send(t.Context(), again.ID, sdk.Message{To: again.To, Text: again.Text}))
 	must[state.Report](t)(dora.ReceiveReport(t.Context(), r.ID, wire.ReportTakeOver{}))
 	if m := unread(); len(m) != 0 {
 		t.Errorf("after 签收 the desks announce %+v", m)

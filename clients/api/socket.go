@@ -400,6 +400,7 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 func (c *conn) sendInitialState() {
 	c.sendLiveState(false)
 	c.sendHeld()
+	c.soundUnrecorded()
 	open, err := view(c.server, (*state.View).OpenAlerts)
 	if err != nil {
 		return

@@ -11,11 +11,9 @@ import (
 	"github.com/guantong-net/guantong/clients/participant"
 	"github.com/guantong-net/guantong/clients/webrtc"
 	"github.com/guantong-net/guantong/clients/wire"
-	"github.com/guantong-net/guantong/cluster"
 	"github.com/guantong-net/guantong/cluster/forward"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
-	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
@@ -82,37 +80,6 @@ func callInfo(c switchboard.Call) wire.CallInfo {
 		Position: c.Position, Group: c.Group, By: c.By, ByUnit: c.ByUnit, Talk: c.Talk, Floor: c.Floor, Since: state.Millis(c.Since.UnixMilli()),
 		Cause: string(c.Cause), Exercise: c.Exercise,
 	}
-}
-
-// heldMessages implements api.Held with the messages in this node's outbox.
-type heldMessages struct{ server *server }
-
-// Messages implements api.Held.
-func (h heldMessages) Messages(limit int) (list []state.Message, err error) {
-	err = h.server.node.EachHeld(func(c command.Command) bool {
-		if m, ok := h.message(c); ok {
-			list = append(list, m)
-		}
-		return len(list) < limit
-	})
-	return list, err
-}
-
-// Subscribe implements api.Held.
-func (h heldMessages) Subscribe(f func(m state.Message, refused string)) (cancel func()) {
-	return h.server.node.WatchHeld(func(n cluster.HeldNews) {
-		if m, ok := h.message(n.Command); ok {
-			f(m, n.Refused)
-		}
-	})
-}
-
-func (h heldMessages) message(c command.Command) (state.Message, bool) {
-	m, is := state.HeldMessage(c)
-	if is {
-		m.Exercise, _ = state.Find(h.server.node, (*state.View).ExerciseOfMessage, m) // in doubt it is real
-	}
-	return m, is
 }
 
 // requestForwarder implements api.Others.

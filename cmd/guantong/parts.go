@@ -39,6 +39,7 @@ func (s *server) parts() []part {
 		{consoleStage, "positions", s.vacatePositions, always},
 		{consoleStage, "warnings", s.warningSender.Run, always},
 		{consoleStage, "alerts and notices", s.followAlertsAndNotices, always},
+		{consoleStage, "held alerts", s.soundHeldAlerts, always},
 		{consoleStage, "escalation", s.escalation.Run, always},
 		{consoleStage, "duty telephones", s.dutyRinger.Run, always},
 		{consoleStage, "silent phones", s.wakeSilentPhones, always},

@@ -1,8 +1,11 @@
 package state
 
 import (
+	"cmp"
+
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/op"
+	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -41,4 +44,13 @@ func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 		}
 		return site.Exercise
 	})
+}
+
+// HeldAlert returns the alert that a command will raise when there is a quorum again.
+func HeldAlert(cmd command.Command) (a Alert, is bool) {
+	if cmd.Type != command.AlertRaise || command.UnmarshalLoose(cmd.Payload, &a) != nil {
+		return a, false
+	}
+	a.ID, a.By, a.Raised = cmd.ID, cmd.By, cmp.Or(a.Raised, Millis(cmd.At))
+	return a, true
 }

@@ -45,6 +45,9 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if m.ID != c.cmd.ID {
 		return bad("bad_id", "a message's ID is its request ID")
 	}
+	if c.gatheringEnabled() && kv.Has(c, tMessage.OfID(m.ID)) {
+		return nil // after a restore, a phone repeats the message that the site has made of its report
+	}
 	if err := c.checkMessage(&m); err != nil {
 		return err
 	}

@@ -14,6 +14,9 @@ func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
 	words := strings.TrimSpace(f.Text + "\n" + f.Requests)
+	if missing := f.Counts["missing"]; missing > 0 {
+		words = fmt.Sprintf("失联 %d 人。%s", missing, words)
+	}
 	if trapped := f.Counts["trapped"]; trapped > 0 {
 		words = fmt.Sprintf("被困 %d 人。%s", trapped, words)
 	}
