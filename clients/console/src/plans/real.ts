@@ -7,7 +7,7 @@ import { useWarnings } from '../warnings/store'
 const { t } = i18n.global as unknown as { t: (key: string, args?: Record<string, unknown>) => string }
 
 /** The titles of the real warnings in force, the most urgent first. */
-export const realWarnings = (): string[] => useWarnings().inForce.filter((n) => !n.exercise).map((n) => n.title)
+const realWarnings = (): string[] => useWarnings().inForce.filter((n) => !n.exercise).map((n) => n.title)
 
 /** The open alerts, orders and warnings that belong to no exercise. */
 export function realThings(): string[] {

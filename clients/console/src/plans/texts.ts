@@ -77,7 +77,7 @@ const exerciseZh = {
   end_ask: '结束演练？演练中的预案、预警、命令和导调告警随之结束，各网关恢复正常。',
   end_refused: '演练没有结束：{why}。此时发出的命令仍标为“演练”；真实情况请用通话和电话口头下达，并说明“这不是演练”。',
   end_keeps: '人员发出的告警可能是真的，不会自动解除，请逐条核实。',
-  in_force: '当前有真实预警生效：{what}。演练期间，未参加演练的网关不转发本站的话音和消息。请确认仍要演练。',
+  in_force: '当前有真实情况：{what}。演练期间，未参加演练的网关不转发本站的话音、撤离信号和消息。请确认仍要演练。',
   start_anyway: '仍要开始演练',
   answer_marked: '有真实告警。演练不结束，本站的讲话和群发消息都会标为“演练”，也到不了未参加演练的电台和电话。'
     + '回复前请先结束演练。',
@@ -194,7 +194,7 @@ const exerciseEn: typeof exerciseZh = {
   end_refused: 'The exercise has not ended: {why}. Orders are still marked as part of it. Give real ones by voice '
     + 'and telephone, and say that this is no exercise.',
   end_keeps: 'Alerts that people have raised may be real. They stay open: check each one.',
-  in_force: 'A real warning is in force: {what}. During an exercise, '
+  in_force: 'Something real is going on: {what}. During an exercise, '
     + 'gateways that take no part carry none of this site’s speech and messages.',
   start_anyway: 'Begin the exercise anyway',
   message_marked: 'This message is marked as exercise, and leaves only by the gateways that take part.',
