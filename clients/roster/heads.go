@@ -95,6 +95,20 @@ func roleBefore(cell string) string {
 	return ""
 }
 
+// sameRole reports whether two headings may name one role: 村支书 and 支书, but not 副镇长 and 镇长.
+func sameRole(a, b string) bool {
+	if len(a) < len(b) {
+		a, b = b, a
+	}
+	rest, ends := strings.CutSuffix(a, b)
+	return b != "" && ends && !strings.HasSuffix(rest, "副")
+}
+
+// ownPrefix begins the heading of a person's own telephone: 本人电话.
+var ownPrefix = regexp.MustCompile(`^[本个]人`)
+
+func isOwnTelephone(cell string) bool { return ownPrefix.MatchString(normalizeHeading(cell)) }
+
 // meansName reports whether the words behind a role say that the column has the name: 姓名, 及电话.
 func meansName(rest string) bool {
 	return strings.HasPrefix(rest, "姓名") || strings.HasPrefix(rest, "及")
@@ -108,6 +122,9 @@ func (h headings) columnFor(cell string) column {
 	}
 	if strings.HasPrefix(word, "姓名及") {
 		return Name
+	}
+	if c := h[ownPrefix.ReplaceAllString(word, "")]; c.isTelephone() {
+		return c
 	}
 	m := rolePattern.FindStringSubmatch(word)
 	switch {

@@ -2,7 +2,6 @@ package roster
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -19,6 +18,7 @@ type layout struct {
 	owners      []int    // an index of nameColumns, or everybody
 	nameColumns []int    // the column of each person's name
 	roles       []string // for each person, a role that the headings name: 巡查责任人
+	forSeveral  []bool   // for each column: it may hold the telephones of several people
 }
 
 // newLayout reads a row of headings; the row above it (upper) fills the gaps. It returns nil if no column has
@@ -48,6 +48,9 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		l.assignOwners(c)
 	}
 	l.dropStrangersTelephones()
+	for i, c := range l.columns {
+		l.forSeveral = append(l.forSeveral, c.isTelephone() && l.followsSeveralPeople(i))
+	}
 	return l
 }
 
@@ -94,7 +97,7 @@ func (l *layout) telephoneFollows(at int) bool {
 // hasTelephone reports whether a telephone's heading names the role of a column: 书记电话 for 书记.
 func (l *layout) hasTelephone(at int) bool {
 	for i, c := range l.columns {
-		if c.isTelephone() && roleBefore(l.labels[i]) == roleIn(l.labels[at]) {
+		if c.isTelephone() && sameRole(roleBefore(l.labels[i]), roleIn(l.labels[at])) {
 			return true
 		}
 	}
@@ -116,10 +119,9 @@ func (l *layout) assignOwners(c column) {
 	paired := l.pairsWithNames(at)
 	for k, i := range at {
 		namesBefore, _ := slices.BinarySearch(l.nameColumns, i+1)
-		role := roleBefore(l.labels[i])
-		switch named := slices.Index(l.roles, role); {
-		case role != "" && named >= 0 && !slices.Contains(l.roles[named+1:], role):
-			l.owners[i] = named // the heading names the role of exactly one person
+		switch named := l.peopleCalled(roleBefore(l.labels[i])); {
+		case len(named) == 1:
+			l.owners[i] = named[0]
 		case paired:
 			l.owners[i] = k
 		case c.isShared() && (namesBefore == 0 || len(at) == 1 && namesBefore == len(l.nameColumns)):
@@ -128,6 +130,22 @@ func (l *layout) assignOwners(c column) {
 			l.owners[i] = max(namesBefore-1, 0)
 		}
 	}
+}
+
+// peopleCalled returns the people who have a role, or else those whose role is longer or shorter for the same.
+func (l *layout) peopleCalled(role string) []int {
+	var exactly, roughly []int
+	for k, theirs := range l.roles {
+		if role != "" && theirs == role {
+			exactly = append(exactly, k)
+		} else if sameRole(role, theirs) {
+			roughly = append(roughly, k)
+		}
+	}
+	if exactly != nil {
+		return exactly
+	}
+	return roughly
 }
 
 // pairsWithNames reports whether there is a column for each name, and each stands before its name or all
@@ -141,65 +159,6 @@ func (l *layout) pairsWithNames(at []int) bool {
 		leading = leading && i < l.nameColumns[k] && (k == 0 || i > l.nameColumns[k-1])
 	}
 	return leading || at[0] > l.nameColumns[len(l.nameColumns)-1]
-}
-
-// dropStrangersTelephones leaves out a person's second telephone if it names another role or follows an unknown
-// heading, as in 姓名, 电话, 家属, 电话. A reply from that number would confirm for the wrong person.
-func (l *layout) dropStrangersTelephones() {
-	gotTelephone := map[int]bool{}
-	for i, c := range l.columns {
-		if !c.isTelephone() {
-			continue
-		}
-		if l.belongsToUnknownPerson(i) {
-			l.columns[i] = noColumn
-			continue
-		}
-		role := roleBefore(l.labels[i])
-		if gotTelephone[l.owners[i]] && (role != "" && role != l.roles[l.owners[i]] ||
-			role == "" && c != Landline && l.followsStranger(i)) {
-			l.columns[i] = noColumn
-		}
-		gotTelephone[l.owners[i]] = true
-	}
-}
-
-// belongsToUnknownPerson reports whether a telephone stands between an unknown heading and the first name, although
-// that name has its own: 船东, 电话, 责任人, 电话.
-func (l *layout) belongsToUnknownPerson(at int) bool {
-	first := l.nameColumns[0]
-	if at > first || !slices.Contains(l.columns[:at], noColumn) {
-		return false
-	}
-	for i := first + 1; i < len(l.columns); i++ {
-		if l.columns[i].isTelephone() && l.columns[i] != Landline && l.owners[i] == 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// contactHeading is a heading for another way to reach the same person.
-var contactHeading = regexp.MustCompile(`(?i)传真|宅电|(住宅|家庭)电话|邮箱|邮件|邮编|mail|虚拟网|短号|内线|微信|qq|钉|地址|住址`)
-
-// personHeading is a heading under which another person stands.
-var personHeading = regexp.MustCompile(`[家亲]属|配偶|子女|父母|邻居|秘书|司机|领导|干部|[AB]角|(人|员|姓名)$`)
-
-// followsStranger reports whether another person may stand between a telephone's column and the one before it.
-// Any unknown heading may be a person's, except after an office telephone, where the mobile is still to come.
-func (l *layout) followsStranger(at int) bool {
-	unknown, hasOwn := false, false
-	for i := at - 1; i >= 0 && l.columns[i] != Name && !hasOwn; i-- {
-		switch c, label := l.columns[i], l.labels[i]; {
-		case c.isTelephone():
-			hasOwn = c != Landline
-		case c == noColumn && personHeading.MatchString(label):
-			return true
-		case c == noColumn && label != "" && !contactHeading.MatchString(label):
-			unknown = true
-		}
-	}
-	return unknown && hasOwn
 }
 
 // hasShortNumbers reports whether a column is 短号 beside a telephone, where it mostly means an operator's group plan.

@@ -92,6 +92,10 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 		return ""
 	case (c == Duty || c == Org || c == Department) && mobileInText.MatchString(cell):
 		r.omit("telephone_elsewhere", line, i, cell)
+	case l.forSeveral[i] && len(mobileInText.FindAllString(cell, 2)) > 1:
+		r.omit("owner_unclear", line, i, cell)
+		r.previous[i] = cell // so that a ditto below doesn't take an earlier row's number
+		return ""
 	case c.isTelephone():
 		var short []string
 		if cell, short = input.CutShortNumbers(cell); short != nil {

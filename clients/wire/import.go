@@ -17,7 +17,8 @@ type ImportReply struct {
 // ImportOmission names a sheet, or cells of one kind in a sheet or column, that an import leaves out.
 type ImportOmission struct {
 	// Reason is sheet_hidden, sheet_without_heads, sheet_unreadable, column_unknown, column_without_head,
-	// above_heads, note, short_number, second_value, ditto_first, ditto_unclear, telephone_elsewhere, repeated
+	// above_heads, note, short_number, second_value, ditto_first, ditto_unclear, owner_unclear, telephone_elsewhere,
+	// repeated
 	// (the person is imported from an earlier row), or more (further omissions, only counted).
 	Reason  string `json:"reason"`
 	Sheet   string `json:"sheet,omitempty"`
