@@ -30,7 +30,7 @@ func RadioDevice(radio uint32, gateway string) string {
 // markAlert gives a new alert the mark of the present exercise, unless it must be real.
 func (c *change) markAlert(a *Alert) {
 	exercise, _ := currentExercise(c)
-	isOutside := c.gatheringEnabled() && a.isOutside(exercise)
+	isOutside := c.gatheringEnabled() && (a.isOutside(exercise) || c.hasDenied(a.Unit))
 	if !isOutside && !c.beforeExercise(c.pressedAt(*a)) {
 		a.Exercise = cmp.Or(a.Exercise, c.self().Exercise)
 	}

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state/kv"
@@ -72,14 +73,19 @@ func (c *change) declareReal(k IDKey) error {
 	case slices.Contains(scriptedAlerts(c, kv.IDAt(c, currentExerciseKey())), old.ID):
 		return conflict("alert_scripted", "the alert is an event of the exercise's scenario")
 	}
+	c.madeObject = true
+	c.replaceByRealAlert(old, c.cmd.ID)
+	return nil
+}
+
+func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 	actual := old
 	actual.Exercise, actual.Pressed = "", cmp.Or(old.Pressed, old.Raised)
-	c.madeObject = true
-	c.replaceAlert(old, actual, c.cmd.ID)
-	old, err = c.alert(old.ID)
+	actual.Text = strings.ReplaceAll(old.Text, mayBeRealNote, "")
+	c.replaceAlert(old, actual, id)
+	old, _ = kv.Get[Alert](c, tAlert.OfID(old.ID))
 	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情"
 	c.saveAlert(old)
-	return err
 }
 
 // markOfOrder returns the mark of a new roll-call or order.

@@ -1,10 +1,6 @@
 package state
 
-import (
-	"regexp"
-
-	"github.com/guantong-net/guantong/fusion/state/kv"
-)
+import "github.com/guantong-net/guantong/fusion/state/kv"
 
 // RealMessageSince is the cluster version that added Message.Real.
 const RealMessageSince = 10
@@ -33,30 +29,20 @@ func (c *change) isFromTerminal(m Message) bool {
 	return c.gatheringEnabled() && m.From.Valid() && c.isOurTerminal(m.From)
 }
 
-// exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that only ask.
-var (
-	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
-	exerciseQuestion = regexp.MustCompile(`是不是在?演[练习]|不是在?演[练习][吗吧么?？]`)
-)
-
-func deniesExercise(text string) bool {
-	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
-}
-
 // promptArrival is the longest delay of a terminal's message that hasn't waited for a link.
 const promptArrival Millis = 5000
 
-// doubtTerminalsMark asks dispatchers to check a terminal's marked message, if it calls for help or its writer may
-// not have heard of the exercise.
-func (c *change) doubtTerminalsMark(m *Message) {
-	if m.Exercise == "" || !c.isFromTerminal(*m) {
-		return
+// mayBeReal reports whether dispatchers should check a marked message. A terminal may not have heard of the exercise.
+func (c *change) mayBeReal(m Message) bool {
+	if c.hasDenied(m.From) && c.isFromField(m) {
+		return true
+	}
+	if !c.isFromTerminal(m) {
+		return false
 	}
 	untold := c.ledger().Owes(m.From.Terminal(), aboutExercise)
 	waited := c.at()-m.At > promptArrival // the news may have come only after it was written
-	if untold || waited || pleaOf(*m) != nil {
-		m.Text = withMayBeRealNote(m.Text)
-	}
+	return untold || waited || pleaOf(m) != nil
 }
 
 func withMayBeRealNote(text string) string {

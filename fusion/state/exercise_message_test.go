@@ -19,9 +19,6 @@ func TestAMessageThatIsSentAsRealGetsNoMark(t *testing.T) {
 }
 
 func TestATerminalsCallForHelpInAnExerciseMayBeReal(t *testing.T) {
-	home, terminal := withTerminal(t)
-	home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
-	exchange(home, terminal)
 	for text, want := range map[string]string{
 		"救命":        "【演练】救命（演练期间收到，可能是真实险情，请核实）",
 		"不是演练 有人落水": "不是演练 有人落水",
@@ -29,6 +26,9 @@ func TestATerminalsCallForHelpInAnExerciseMayBeReal(t *testing.T) {
 		"不是演练吧":     "【演练】不是演练吧",
 		"是不是演练":     "【演练】是不是演练",
 	} {
+		home, terminal := withTerminal(t)
+		home.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+		exchange(home, terminal)
 		terminal.now = home.now + 10_000
 		id := terminal.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: text})
 		exchange(home, terminal)
@@ -77,5 +77,24 @@ func TestAPhoneCanSayThatItIsNoExercise(t *testing.T) {
 		if m := must[state.Message](t)(s.view().Message(id)); m.Exercise != want {
 			t.Errorf("%+v", m)
 		}
+	}
+}
+
+func TestSayingOnceThatItIsNoExerciseIsEnough(t *testing.T) {
+	s, _ := withTerminal(t)
+	s.do(command.ExerciseBegin, state.ExerciseBeginning{Name: "防汛"})
+	write := func(text string) state.Message {
+		id := s.do(command.MessagePost, state.Message{From: fieldUnit, To: []fusion.Number{10100}, Text: text})
+		return must[state.Message](t)(s.view().Message(id))
+	}
+	s.do(command.AlertRaise, state.Alert{Unit: fieldUnit})
+	if m := write("不是演练 门打不开"); m.Plea == nil || m.Exercise != "" {
+		t.Errorf("the desks don't announce it as real: %+v", m)
+	}
+	if open := must[[]state.Alert](t)(s.view().OpenAlerts()); len(open) != 1 || open[0].Exercise != "" {
+		t.Errorf("the alerts: %+v", open)
+	}
+	if m := write("在村口"); m.Exercise != "" {
+		t.Errorf("the next message: %+v", m)
 	}
 }

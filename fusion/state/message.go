@@ -171,7 +171,12 @@ func (c *change) stampMessage(m *Message) {
 	}
 	if _, coded := report.Parse(strings.TrimSpace(m.Text)); !coded { // takeCoded puts the note into the report
 		m.Text = c.withLateNote(m.Text, m.Exercise, c.writtenAt(*m))
-		c.doubtTerminalsMark(m)
+		if m.Exercise != "" && c.mayBeReal(*m) {
+			m.Text = withMayBeRealNote(m.Text)
+		}
+	}
+	if m.Exercise == "" && deniesExercise(m.Text) && c.isFromField(*m) {
+		c.believeDenial(m.From)
 	}
 	c.numberMessage(m)
 }

@@ -34,7 +34,7 @@ func pleaOf(m Message) *Plea {
 
 // HasHelpWords reports whether a message's text reads like a call for help.
 func (m Message) HasHelpWords() bool {
-	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, ""))
+	return helpWords.MatchString(allClear.ReplaceAllString(m.Text, "")) || deniesExercise(m.Text)
 }
 
 // CallsForHelp reports whether a message that isn't accepted yet has such words, or is meant for the duty room.

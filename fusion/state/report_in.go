@@ -143,6 +143,9 @@ func (c *change) takeFieldReport(x FieldReport) error {
 		r.Exercise, r.Form.Text = "", fusion.Shorten(afterExerciseNote+r.Form.Text, MaxText)
 	}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
+	if r.Exercise != "" && c.hasDenied(x.Unit) {
+		r.Form.Text = withMayBeRealNote(r.Form.Text)
+	}
 	if r.Stage == FollowUpReport {
 		r.Number = 1
 		for _, e := range earlier {
@@ -155,6 +158,9 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	c.madeObject = true
 	if err := c.fileReport(r, kv.IDAt(c, r.threadKey())); err != nil {
 		return err
+	}
+	if saysReal {
+		c.believeDenial(x.Unit)
 	}
 	c.announcePlea(r, x.Written)
 	return nil
