@@ -63,6 +63,9 @@ func (s *Server) mayPlace(c *caller, p wire.Placing) error {
 			return err
 		}
 	}
+	if err := c.need(identity.TalkAnywhere); p.Real && err != nil {
+		return err
+	}
 	if !p.Notice.IsZero() {
 		if err := c.need(identity.Warn); err != nil {
 			return err

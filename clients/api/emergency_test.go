@@ -80,3 +80,14 @@ func TestAnImportWarnsOfShortNumbersThatAreEmergencyNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyADispatcherDeclaresACallReal(t *testing.T) {
+	h, desk := emergencyHouse(t)
+	call := sdk.Place{To: 10110, Real: true}
+	_, err := login(t, h, "alice").Place(t.Context(), call)
+	wantReason(t, err, "right_missing")
+	must[wire.CallInfo](t)(login(t, h, "dora").Place(t.Context(), call))
+	if got := <-desk.placed; !got.Real {
+		t.Errorf("%+v", got)
+	}
+}

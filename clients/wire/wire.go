@@ -230,6 +230,8 @@ type Placing struct {
 	// Notice is the warning or call list that the call is about. A call about a real notice is never marked as
 	// part of an exercise.
 	Notice fusion.ID `json:"notice,omitzero"`
+	// Real keeps an exercise's mark and fence off the call. It needs the right talk_anywhere.
+	Real bool `json:"real,omitempty"`
 
 	// Deprecated: Private has no effect. A call is private unless it names a Group.
 	Private bool `json:"-"`

@@ -38,7 +38,7 @@ type siteCalls struct {
 func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
 	used, _ := state.Find(d.server.node, (*state.View).Used, id)
 	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
-		Group: p.Group, Floor: p.Floor}
+		Group: p.Group, Floor: p.Floor, Real: p.Real}
 	if n, found := state.Find(d.server.node, (*state.View).Notice, p.Notice); found {
 		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
 	}

@@ -114,7 +114,10 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>
         <small v-if="mayNotRing(a)" class="advice">{{ $t('people.elsewhere') }}</small>
-        <CallButton v-else-if="hasSender(a) && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)">
+        <CallButton
+          v-else-if="hasSender(a) && a.unit !== session.unit" :unit="a.unit" :on-mobile="fromPhone(a)"
+          :real="!a.exercise"
+        >
           {{ $t('calls.private') }}
         </CallButton>
         <button v-if="fromPhone(a) || fromTerminal(a)" :data-testid="`alert-${a.id}-write`" @click="write(a)">{{ $t('people.write') }}</button>

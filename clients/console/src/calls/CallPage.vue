@@ -23,9 +23,10 @@ const isCallForHelp = (c: CallRecord) =>
 /** For an outgoing call the other party is the called one, and "call back" redials it. */
 const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
 const otherParty = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
-const callBack = (c: CallRecord) => attempt(() => calls.place(
-  outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) },
-))
+const callBack = (c: CallRecord) => attempt(() => calls.place({
+  ...(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }),
+  real: !c.exercise && !outgoing(c),
+}))
 </script>
 
 <template>

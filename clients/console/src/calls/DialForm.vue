@@ -23,6 +23,7 @@ const text = ref('')
 const trunk = ref('')
 const group = ref<Num>(0)
 const halfDuplex = ref(false)
+const real = ref(false)
 
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
@@ -49,7 +50,9 @@ async function dial() {
   const kind = internal.value && record.units.get(internal.value)?.kind
   const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
   const mode = group.value ? { group: group.value } : internal.value && kind !== 'phone' && halfDuplex.value ? { floor: true } : {}
-  if (await attempt(() => calls.place({ ...target, ...mode }))) text.value = ''
+  if (!await attempt(() => calls.place({ ...target, ...mode, real: real.value }))) return
+  text.value = ''
+  real.value = false
 }
 </script>
 
@@ -68,6 +71,9 @@ async function dial() {
       </select>
       <label class="inline"><input v-model="halfDuplex" type="checkbox" />{{ $t('calls.half') }}</label>
     </template>
+    <label v-if="calls.mayDeclareReal" class="inline">
+      <input v-model="real" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}
+    </label>
     <button class="primary" data-testid="dial-submit" :disabled="!text.trim()">
       {{ internal
         ? $t('calls.call_name', { name: record.nameOf(internal) })

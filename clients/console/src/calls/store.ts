@@ -114,7 +114,14 @@ export const useCalls = defineStore('calls', () => {
     if (record.groups.has(group)) floor.select(String(group), true, true)
     toast(i18n.global.t(record.groups.has(group) ? 'people.report' : 'people.reported'))
   }
-  const place = (p: Placing) => post<CallInfo>('/calls', p)
+  const hasRealAlert = (unit?: Num) =>
+    [...record.alerts.values()].some((a) => a.unit === unit && a.state !== 'cleared' && !a.exercise)
+  /** Whether this user's calls get an exercise's mark, and they may keep it off. */
+  const mayDeclareReal = computed(() => !!session.site?.exercise && session.has('talk_anywhere'))
+  function place({ real, ...call }: Placing): Promise<CallInfo> {
+    const isReal = mayDeclareReal.value && (real || hasRealAlert(call.to))
+    return post<CallInfo>('/calls', isReal ? { ...call, real: true } : call)
+  }
 
   /** Calls with an event since the list was last requested. The event is newer than the list. */
   let updatedByEvent = new Set<ID>()
@@ -134,5 +141,7 @@ export const useCalls = defineStore('calls', () => {
   watch(muted, syncMicrophone)
   ringWhile(() => ringing.value.length > 0)
 
-  return { live, list, waiting, ringing, active, missed, muted, mine, partyOf, waitsOutside, act, place, load }
+  return {
+    live, list, waiting, ringing, active, missed, muted, mayDeclareReal, mine, partyOf, waitsOutside, act, place, load,
+  }
 })

@@ -81,7 +81,9 @@ async function end() {
       <li v-for="e in missingEntries" :key="`${e.unit}${e.net}${e.name}`" :class="overdue ? 'row' : 'chip warn'" data-testid="order-missing">
         <span class="grow ellipsis">{{ nameOf(e) }} <small v-if="e.absent" class="dim">{{ absence(order, e) }}</small></span>
         <template v-if="overdue">
-          <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" small>{{ $t('order.call') }}</CallButton>
+          <CallButton v-if="e.unit && e.unit !== session.unit" :unit="e.unit" :real="!order.exercise" small>
+            {{ $t('order.call') }}
+          </CallButton>
           <button v-if="session.has('talk_anywhere')" class="small" :title="$t('order.reached_hint')" data-testid="order-reached" @click="markReached(e)">
             {{ $t('order.reached') }}
           </button>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { ref } from 'vue'
 import { useRecord } from '../record/store'
+import FromBackup from '../status/FromBackup.vue'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
 import { stamp } from '../ui/time'
@@ -26,6 +27,7 @@ async function confirm(r: RollCall) {
       <Icon name="siren" class="pulse" />
       <span v-if="r.exercise" class="chip">{{ $t('exercise.tag') }}</span><RealMark :mark="r.exercise" />
       <div class="grow">
+        <FromBackup :at="r.start" :text="$t('ordered.from_backup')" />
         <b class="text">{{ r.order }}</b>
         <span>{{ $t('ordered.by', { by: record.personOf(r.by), at: stamp(r.start), group: groupsOf(r).map(record.nameOf).join('、') }) }}</span>
       </div>

@@ -55,7 +55,10 @@ export const zh = {
       + '各方按一次通话键（电话按 *）或签收消息即为确认；尚未确认的电话和电台，每半分钟在讲话间歇再响一次。'
       + '一分钟后列出未确认的人，下令时不在组内的成员也在内。',
   },
-  ordered: { title: '给您的命令', by: '{by} {at} 下达 · {group}', confirm: '收到，正在撤离' },
+  ordered: {
+    title: '给您的命令', by: '{by} {at} 下达 · {group}', confirm: '收到，正在撤离',
+    from_backup: '这是服务器恢复前的命令。此后如收到过新的，以新的为准',
+  },
 }
 
 export const en: typeof zh = {
@@ -122,5 +125,8 @@ export const en: typeof zh = {
       + 'One press of the key (* on a telephone), or a signature, confirms it; '
       + 'after a minute those who have not are listed, members who were not there too.',
   },
-  ordered: { title: 'Orders to you', by: 'given by {by} at {at} · {group}', confirm: 'Understood, leaving now' },
+  ordered: {
+    title: 'Orders to you', by: 'given by {by} at {at} · {group}', confirm: 'Understood, leaving now',
+    from_backup: 'This order is from before the server was restored. Follow any later one',
+  },
 }

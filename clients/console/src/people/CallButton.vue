@@ -9,9 +9,9 @@ import { usePeople } from './store'
 
 /**
  * Calls a unit. A phone's page takes no calls, so its user's mobile numbers are offered instead.
- * onMobile: the unit is known to use that page, even if it is offline now.
+ * onMobile: the unit is known to use that page, even if it is offline now. real: the call is about no exercise.
  */
-const props = defineProps<{ unit: Num; small?: boolean; onMobile?: boolean }>()
+const props = defineProps<{ unit: Num; small?: boolean; onMobile?: boolean; real?: boolean }>()
 const [calls, people, session] = [useCalls(), usePeople(), useSession()]
 const onlyMobile = computed(() => !people.rings(props.unit) && (props.onMobile || people.onMobile(props.unit)))
 const mobiles = computed(() => people.contacts.get(props.unit)?.mobiles ?? [])
@@ -21,13 +21,13 @@ watch(onlyMobile, (on) => { if (on) void people.loadOne(props.unit).catch(() => 
 
 <template>
   <span class="call" :data-testid="`reach-${unit}`">
-    <button v-if="!onlyMobile" :class="{ small }" @click="attempt(() => calls.place({ to: unit }))"><slot></slot></button>
+    <button v-if="!onlyMobile" :class="{ small }" @click="attempt(() => calls.place({ to: unit, real }))"><slot></slot></button>
     <template v-else>
       <small>{{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}</small>
       <template v-if="session.has('dial_out')">
         <button
           v-for="m in mobiles" :key="m" :class="{ small }" :title="$t('people.mobile', { number: m })"
-          @click="attempt(() => calls.place({ digits: m }))"
+          @click="attempt(() => calls.place({ digits: m, real }))"
         >
           <Icon name="phone" /> {{ m }}
         </button>

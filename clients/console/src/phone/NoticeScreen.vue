@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import FromBackup from '../status/FromBackup.vue'
 import { useEvent } from '../ui/element'
 import { stamp } from '../ui/time'
 import { lifts, tint } from '../warnings/own'
@@ -25,6 +26,7 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
         <DrillMark :drill="!!notice.exercise" /><b>{{ words.notice.kinds[notice.kind] }}</b>
         <span v-if="more">{{ words.urgent.more(more) }}</span>
       </p>
+      <FromBackup v-if="asks" :at="notice.at" :text="words.from_backup" />
       <p class="text">{{ notice.title }}</p>
       <p v-if="notice.instruction" class="todo">{{ notice.instruction }}</p>
       <p v-if="notice.description">{{ notice.description }}</p>

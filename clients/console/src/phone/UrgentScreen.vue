@@ -2,6 +2,7 @@
 import { computed, watch } from 'vue'
 import { readable } from '../messages/readable'
 import { distance, way, wind } from '../map/geo'
+import FromBackup from '../status/FromBackup.vue'
 import { clock } from '../ui/time'
 import { useVoice } from '../voice/store'
 import { lifts } from '../warnings/own'
@@ -85,6 +86,7 @@ watch(() => asked.list[0]?.id, (id, _, onCleanup) => {
       <p v-if="later" data-testid="later-order">
         <b>{{ words.urgent.later(clock(later.start).slice(0, 5), later.order ?? '') }}</b>
       </p>
+      <FromBackup v-if="item.kind !== 'alert'" :at="item.at" :text="words.from_backup" />
       <p v-for="doubt in doubts" :key="doubt" data-testid="doubt"><b>{{ doubt }}</b></p>
       <p class="text" :class="{ long: text.length > LARGE_UP_TO }">{{ text }}</p>
       <p v-for="f in files" :key="f.hash" class="file"><FileLink :file="f" /></p>

@@ -46,6 +46,7 @@ export const zh = {
     retry_after: '请稍等再按',
   } as Record<string, string>,
   cause_other: (why: string) => `现在不能讲话（${why}）`,
+  from_backup: '这是服务器恢复前的旧内容。此后如收到过新的，以新的为准；不确定请问值班员',
   restored: '服务器故障后已恢复，部分消息和命令丢失。收到过的命令仍然有效；没有答复的消息和报告请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员确认', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
@@ -178,6 +179,7 @@ export const en: typeof zh = {
     power_low: 'The server is low on power: text and emergencies only', retry_after: 'Wait a moment',
   },
   cause_other: (why) => `You can’t talk now (${why})`,
+  from_backup: 'This is from before the server was restored. Follow any later one; if in doubt, ask the duty room',
   restored: 'The server was restored, and has lost some messages and orders. Orders that you got still hold. '
     + 'Send unanswered messages and reports again. Tap to close',
   alarm: {

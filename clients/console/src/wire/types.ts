@@ -1717,6 +1717,7 @@ export interface Placing {
   group?: Num
   floor?: boolean
   notice?: ID
+  real?: boolean
 }
 
 /** state.Plan */
