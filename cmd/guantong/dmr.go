@@ -26,7 +26,8 @@ func (s *server) openDMR(radioDeps radio.Deps) (list []transports.Gateway, err e
 	for _, system := range c.Systems {
 		cfg := system.Config(c)
 		reports := radios.NewReports(s.cfg.Site.Number, cfg, system.Carried(), radios.Deps{Record: s.node, Namesakes: namesakes, Raise: s.alarms.Raise, Log: s.log})
-		d := trunk370.Deps{Radio: radioDeps, Log: s.log, Talkers: talkers, Located: reports.Located, Alarm: reports.Alarmed}
+		d := trunk370.Deps{Radio: radioDeps, Log: s.log, Talkers: talkers, Located: reports.Located,
+			Alarm: reports.Alarmed, AlarmAgain: reports.AlarmedAgain}
 		if system.Texts != "" {
 			d.Text = s.radioTexts.Hear
 		}

@@ -19,6 +19,8 @@ type Alarm struct {
 }
 
 const (
+	// One press of the red key gives several signals; after such a pause it may be another press.
+	newPressAfter = 2 * time.Second
 	// Radios repeat an alarm until it is acknowledged; after such a pause it is a new one.
 	newAlarmAfter = 30 * time.Second
 	// A radio in an emergency marks each of its calls; after such a pause it is a new emergency.
@@ -57,14 +59,18 @@ func (s *slot) control(t *dmr.Traffic, now time.Time) {
 	s.raise(from, s.groupAt(address), now, newAlarmAfter)
 }
 
-// raise reports a radio's emergency, unless it repeats one within minGap. s.mu is held.
+// raise reports a radio's emergency, as a repetition if it follows one within minGap. s.mu is held.
 func (s *slot) raise(from uint32, group fusion.Number, now time.Time, minGap time.Duration) {
 	if !s.cfg.Emergency || s.gateway.deps.Alarm == nil {
 		s.gateway.count("alarm_not_wanted")
 		return
 	}
-	if s.alarms.fresh(from, now, minGap) {
-		s.gateway.deps.Alarm(Alarm{Gateway: s.gateway.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from})
+	a := Alarm{Gateway: s.gateway.cfg.Name, Unit: s.cfg.Unit, Group: group, Radio: from}
+	samePress := now.Sub(s.alarms[from]) < newPressAfter
+	if deps := s.gateway.deps; s.alarms.fresh(from, now, minGap) {
+		deps.Alarm(a)
+	} else if !samePress && deps.AlarmAgain != nil {
+		deps.AlarmAgain(a)
 	}
 }
 

@@ -50,6 +50,8 @@ type Deps struct {
 	// Alarm gets an emergency that a radio reports without speech. It must not block. If nil, alarms are only
 	// counted.
 	Alarm func(Alarm)
+	// AlarmAgain gets the repetitions of an emergency. It must not block, and may be nil.
+	AlarmAgain func(Alarm)
 	// Located gets the position of a radio or a repeater. It must not block, and may be nil.
 	Located func(Fix)
 	Log     *slog.Logger

@@ -29,10 +29,14 @@ type Reports struct {
 	carried map[uint32]fusion.Number // the units that the configuration names, by radio
 	deps    Deps
 	fixes   chan trunk370.Fix
+	repeats chan trunk370.Alarm
 }
 
 // maxQueuedFixes limits the fixes that wait to be recorded. Further ones are dropped: newer ones follow.
 const maxQueuedFixes = 64
+
+// maxQueuedRepeats limits the repeated alarms that wait to be checked. Further ones are raised unchecked.
+const maxQueuedRepeats = 64
 
 // recordTimeout limits how long the record may take for a position.
 const recordTimeout = 30 * time.Second
@@ -40,7 +44,8 @@ const recordTimeout = 30 * time.Second
 // NewReports makes the Reports of a system of this site. carried has the units that are known to carry a
 // radio, by its number.
 func NewReports(site fusion.Site, cfg trunk370.Config, carried map[uint32]fusion.Number, d Deps) *Reports {
-	return &Reports{site: site, cfg: cfg, carried: carried, deps: d, fixes: make(chan trunk370.Fix, maxQueuedFixes)}
+	return &Reports{site: site, cfg: cfg, carried: carried, deps: d, fixes: make(chan trunk370.Fix, maxQueuedFixes),
+		repeats: make(chan trunk370.Alarm, maxQueuedRepeats)}
 }
 
 // Located takes a position that a radio or repeater reports. It doesn't wait.
@@ -51,7 +56,7 @@ func (r *Reports) Located(f trunk370.Fix) {
 	}
 }
 
-// Run records the positions that radios report as those of their units.
+// Run records the positions that radios report as those of their units, and checks repeated alarms.
 func (r *Reports) Run(ctx context.Context) {
 	for {
 		select {
@@ -61,6 +66,10 @@ func (r *Reports) Run(ctx context.Context) {
 					r.deps.Log.Warn("a radio's position was not taken", "gateway", r.cfg.Name, "radio", f.Radio,
 						"unit", unit, "error", err)
 				}
+			}
+		case a := <-r.repeats:
+			if !r.hasOpenAlert(a) {
+				r.Alarmed(a)
 			}
 		case <-ctx.Done():
 			return
@@ -113,11 +122,30 @@ func (r *Reports) Alarmed(a trunk370.Alarm) {
 	r.deps.Raise(fmt.Sprintf("radio %s %d %s", a.Gateway, a.Radio, a.Group), func() state.Alert { return r.alert(a) })
 }
 
+// AlarmedAgain raises an alert for a repeated alarm, unless the desks still show one. It doesn't wait.
+func (r *Reports) AlarmedAgain(a trunk370.Alarm) {
+	select {
+	case r.repeats <- a:
+	default:
+		r.Alarmed(a)
+	}
+}
+
+// hasOpenAlert doesn't count the alert of an exercise that has ended. It is false if the record can't be read.
+func (r *Reports) hasOpenAlert(a trunk370.Alarm) bool {
+	site, _ := state.Look(r.deps.Record, (*state.View).Site)
+	open, _ := state.Look(r.deps.Record, (*state.View).OpenAlerts)
+	device := state.RadioDevice(a.Radio, a.Gateway)
+	return slices.ContainsFunc(open, func(x state.Alert) bool {
+		return x.Device == device && (x.Exercise == "" || x.Exercise == site.Exercise)
+	})
+}
+
 // alert returns the alert for the unit that carries the radio, or else for the unit of the slot. If the record
 // knows neither, another slot's unit stands for the radio.
 func (r *Reports) alert(a trunk370.Alarm) state.Alert {
 	out := state.Alert{Group: a.Group, Text: fmt.Sprintf("【%s】电台 %d 发出紧急告警（号码未鉴权）", a.Gateway, a.Radio)}
-	out.Device = state.RadioDevice(uint32(a.Radio), a.Gateway)
+	out.Device = state.RadioDevice(a.Radio, a.Gateway)
 	for _, unit := range append([]fusion.Number{r.unitCarrying(a.Radio), a.Unit}, r.unitsAt(0)...) {
 		if _, exists := state.Find(r.deps.Record, (*state.View).Unit, unit); exists {
 			out.Unit = unit

@@ -167,3 +167,25 @@ func TestAPositionIsWrittenDown(t *testing.T) {
 		}
 	})
 }
+
+func TestARepeatedAlarmRaisesAnAlertOnceTheLastIsCleared(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r, do := radioSite(t)
+		do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+		r.deps.Raise = func(_ string, alert func() state.Alert) { do(command.AlertRaise, alert()) }
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go r.Run(ctx)
+		alarm := trunk370.Alarm{Gateway: "消防", Radio: 4602002}
+		r.Alarmed(alarm)
+		for range 2 {
+			r.AlarmedAgain(alarm)
+			synctest.Wait()
+			open, _ := state.Look(r.deps.Record, (*state.View).OpenAlerts)
+			if len(open) != 1 || open[0].Presses > 1 {
+				t.Fatalf("%+v", open)
+			}
+			do(command.AlertClear, state.AlertChange{ID: open[0].ID})
+		}
+	})
+}
