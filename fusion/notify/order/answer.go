@@ -17,6 +17,7 @@ type answer struct {
 	net     string
 	message fusion.ID
 	shown   fusion.ID // the only order that a press confirms; zero: all
+	atPage  bool
 	// emergency is set for a call for help. The caller may be unable to obey the order, so it confirms nothing.
 	emergency bool
 }
@@ -51,7 +52,7 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	default:
 		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
-		if a.net == "" {
+		if a.atPage = a.net == "" && g.deps.AtPage != nil && g.deps.AtPage(a.unit); a.atPage {
 			a.shown = g.onScreen(a.unit, a.group, a.at)
 		}
 		g.answered(a)
@@ -101,7 +102,9 @@ func (o *order) applyAnswer(a answer) {
 		}
 	case slices.Contains(o.groups, a.group) && !a.at.Before(o.answersFrom):
 		o.interruptReminder(a.group, a.at)
-		if a.emergency || !a.shown.IsZero() && a.shown != o.roll.ID {
+		// A page shows one order at a time, and none that the record lacks.
+		unseen := a.atPage && (!o.isRecorded() || !a.shown.IsZero() && a.shown != o.roll.ID)
+		if a.emergency || unseen {
 			return
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.

@@ -56,7 +56,7 @@ func (n *nodes) start(t *testing.T, name string) {
 			return n.joined
 		},
 		AtPage: func(unit fusion.Number) bool { return unit == atPage },
-		Write: func(_ context.Context, id fusion.ID, _ switchboard.User, _ []fusion.Number, _ string) error {
+		Write: func(_ context.Context, id fusion.ID, _ switchboard.User, _ []fusion.Number, _ state.RollCall) error {
 			n.mu.Lock()
 			defer n.mu.Unlock()
 			n.written[id]++

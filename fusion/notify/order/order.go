@@ -35,8 +35,8 @@ type Deps struct {
 	// UnitOf returns the unit of a user. It may be nil.
 	UnitOf func(user string) fusion.Number
 	Record func(ctx context.Context, r state.RollCall, first bool) error
-	// Write posts a message that must be signed for, once for each ID.
-	Write func(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error
+	// Write posts an order's text as a message that must be signed for, once for each ID.
+	Write func(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, r state.RollCall) error
 	// Past returns the site's latest roll-calls.
 	Past func() ([]state.RollCall, error)
 	// Find returns one of them.
@@ -302,7 +302,7 @@ func (g *Giver) postMessage(ctx context.Context, o *order) (retry bool) {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	id := state.OrderMessageID(o.roll.ID)
-	if err := g.deps.Write(ctx, id, o.by, o.groups, o.roll.Order); err != nil {
+	if err := g.deps.Write(ctx, id, o.by, o.groups, o.snapshot()); err != nil {
 		if !o.snapshot().Unwritten {
 			g.deps.Log.WarnContext(ctx, "an order goes by voice only", "order", o.roll.ID.String(), "error", err)
 			o.update(func(r *state.RollCall) { r.Unwritten = true })

@@ -96,7 +96,7 @@ func (s *site) run(t *testing.T) (stop func()) {
 		UnitOf:   func(user string) fusion.Number { return map[string]fusion.Number{"chief": 10001}[user] },
 		Orphan:   func(node string) bool { return node == "" },
 		Exercise: s.presentExercise,
-		Write:    func(context.Context, fusion.ID, switchboard.User, []fusion.Number, string) error { return nil },
+		Write:    func(context.Context, fusion.ID, switchboard.User, []fusion.Number, state.RollCall) error { return nil },
 		Find:     func(id fusion.ID) (state.RollCall, bool, error) { return s.list(id), !s.list(id).ID.IsZero(), nil },
 		Past: func() (all []state.RollCall, _ error) {
 			s.mu.Lock()

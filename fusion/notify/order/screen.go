@@ -21,9 +21,6 @@ const (
 
 // onScreen returns the order that a unit's page showed at a press in a group, or zero. Only Run calls it.
 func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
-	if g.deps.AtPage == nil || !g.deps.AtPage(unit) {
-		return fusion.ID{}
-	}
 	shown := slices.DeleteFunc(g.latestLists(at), func(r state.RollCall) bool {
 		age := at.Sub(time.UnixMilli(int64(r.Start)))
 		if r.Order == "" || age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) {

@@ -73,3 +73,24 @@ func TestAnEmergencyCallConfirmsNoOrder(t *testing.T) {
 		})
 	}
 }
+
+func TestAPressAtAPageConfirmsNoOrderThatTheRecordLacks(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		_, page := n.join(t, group, talk.JoinOptions{}, atPage)
+		n.mu.Lock()
+		n.recordErr = fusion.E(fusion.CutOff, "no_quorum", "no quorum")
+		n.mu.Unlock()
+		giver, chief := n.givers["a"], switchboard.User{Name: "chief"}
+		if _, err := giver.Give(t.Context(), fusion.ID{1}, chief, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		page.Request(talk.Request{ID: n.newID(), Ordinary: true})
+		time.Sleep(time.Second)
+		if lists := giver.Unrecorded(); len(lists) != 1 || lists[0].Answered() != 0 {
+			t.Errorf("%+v", lists)
+		}
+	})
+}

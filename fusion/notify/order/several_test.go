@@ -54,7 +54,7 @@ func TestAnOrderToSeveralGroupsHasOneList(t *testing.T) {
 			Members: func(n fusion.Number) []fusion.Number {
 				return map[fusion.Number][]fusion.Number{group: {10002, 10003}, patched: {10003}, third: {10003, 10004}}[n]
 			},
-			Write: func(_ context.Context, _ fusion.ID, _ switchboard.User, groups []fusion.Number, _ string) error {
+			Write: func(_ context.Context, _ fusion.ID, _ switchboard.User, groups []fusion.Number, _ state.RollCall) error {
 				written = groups
 				return nil
 			},

@@ -39,7 +39,7 @@ func TestAnOrderThatNobodyHearsSaysSo(t *testing.T) {
 			},
 			Joined:  func(n fusion.Number) []fusion.Number { return []fusion.Number{n} },
 			Members: func(fusion.Number) []fusion.Number { return nil },
-			Write: func(context.Context, fusion.ID, switchboard.User, []fusion.Number, string) error {
+			Write: func(context.Context, fusion.ID, switchboard.User, []fusion.Number, state.RollCall) error {
 				return errors.New("no quorum")
 			},
 		})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/state/clock"
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
@@ -33,12 +34,18 @@ func (s Store) Joined(group fusion.Number) []fusion.Number {
 }
 
 // Write posts an order as a flash message that must be signed for.
-func (s Store) Write(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, text string) error {
+func (s Store) Write(
+	ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, r state.RollCall,
+) error {
 	if by.Unit == 0 { // an order taken over from another node has only the user's name
 		u, _ := state.Find(s.Record, (*state.View).User, by.Name)
 		by.Unit = u.Unit
 	}
-	m := state.Message{From: by.Unit, Position: by.Position, To: groups, Text: text, Precedence: fusion.Flash, Sign: true}
+	m := state.Message{From: by.Unit, Position: by.Position, To: groups, Text: r.Order, Sign: true,
+		Precedence: fusion.Flash}
+	if r.Unwritten { // late messages must stand in the order in which they were given
+		m.At, m.HLC = r.Start, uint64(clock.At(int64(r.Start)))
+	}
 	return s.Record.WriteAs(ctx, command.MessagePost, id, by.Name, "", m)
 }
 
