@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-var residentRole = regexp.MustCompile(`(户主|对象|转移人员|转移群众)$`)
+var residentRole = regexp.MustCompile(`([户业船]主|家长|受威胁户|对象|转移人员|转移群众)$`)
 
 // headedDuty returns the duty that the heading of a person's column names. Householders and evacuees have none:
 // people with a duty must confirm warnings, and get those that aren't public.
