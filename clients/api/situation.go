@@ -128,6 +128,7 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 		return out, err
 	}
 	live.Reach = s.reachBy(live.Sites)
+	live.Held, _ = s.deps.Held.Messages(maxHeldOnConnect) // the rest is worth showing without them
 	here := situation.WithoutFaults(s.status())
 	for i := range live.Nodes {
 		if live.Nodes[i].Here {

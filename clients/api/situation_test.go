@@ -315,3 +315,16 @@ func TestTheSituationShowsAnAlertThatIsNotRecordedYet(t *testing.T) {
 		t.Errorf("the screen shows %+v", got.Items)
 	}
 }
+
+func TestTheSituationShowsAPleaThatIsHeld(t *testing.T) {
+	h := apitest.New(t, apitest.Options{})
+	h.Do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	link, alice := createLink(t, h, `{"name":"大厅"}`), login(t, h, "alice")
+	h.Record.Answers(nil, true)
+	for _, text := range []string{"救命", "已到达"} {
+		_, _ = alice.Send(t.Context(), sdk.NewID(), sdk.Message{To: []fusion.Number{group1}, Text: text}) // held
+	}
+	if got := situationOf(t, h, link.Secret); got.Counts["text"] != 1 {
+		t.Errorf("the screen shows %+v", got.Items)
+	}
+}

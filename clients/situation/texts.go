@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -22,7 +23,7 @@ const (
 func (g *collector) texts() error {
 	unread, err := g.view.UnreadTexts(0, maxTexts)
 	var pleas, others []wire.SituationItem
-	for _, m := range unread {
+	for _, m := range append(unread, g.heldTexts()...) {
 		x := wire.SituationItem{ID: m.ID.String(), Since: m.At, Count: 1}
 		if m.Outside != nil {
 			x.Who, x.Count = m.Outside.Name, cmp.Or(m.Outside.Texts, 1)
@@ -37,6 +38,17 @@ func (g *collector) texts() error {
 	}
 	g.add("text", append(pleas, others...))
 	return err
+}
+
+// heldTexts returns the held messages that will be among the unread texts when there is a quorum again.
+func (g *collector) heldTexts() (texts []state.Message) {
+	for _, m := range g.Held {
+		mayNeedHelp := m.Plea != nil && m.Position == 0 || m.Outside != nil && m.Precedence != fusion.Routine
+		if recorded, _ := g.view.Used(m.ID); mayNeedHelp && !recorded {
+			texts = append(texts, m)
+		}
+	}
+	return texts
 }
 
 // unopened lists the threads with messages that have waited some minutes for a dispatcher.
