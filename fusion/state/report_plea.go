@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
 // pleaID is the ID of the message that announces a report's call for help.
@@ -33,7 +34,7 @@ func (r Report) asPlea(written Millis) Message {
 // announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
 // alone waits behind its title, and somebody in danger may well write 救命 into the form.
 func (c *change) announcePlea(r Report, written Millis) {
-	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() {
+	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() || kv.Has(c, tMessage.OfID(r.pleaID())) {
 		return
 	}
 	m := r.asPlea(written)

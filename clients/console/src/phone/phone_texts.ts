@@ -47,7 +47,7 @@ export const zh = {
   } as Record<string, string>,
   cause_other: (why: string) => `现在不能讲话（${why}）`,
   from_backup: '这是服务器恢复前的旧内容。此后如收到过新的，以新的为准；不确定请问值班员',
-  restored: '服务器故障后已恢复，部分消息和命令丢失。收到过的命令仍然有效；没有答复的消息和报告请重发。点此关闭',
+  restored: '服务器故障后已恢复，部分消息和命令丢失。收到过的命令仍然有效；没有答复的消息和照片请重发。点此关闭',
   alarm: {
     name: '紧急', hold: '按住 1 秒', keep: '继续按住', sent: '求救已发出，等待值班员确认', leaves: '正在发出求救…', waits: '求救还没有发出，一有网络立即发出。能打电话请拨打：',
     taken: (at: string) => `值班员已收到 ${at}`, cleared: (at: string) => `值班员已解除告警 ${at}`, overdue: '还没有人确认。能打电话请拨打：',
@@ -92,7 +92,7 @@ export const zh = {
   },
   box: {
     waits: (n: number) => `${n} 条待发送`, all: '全部已发出', title: '待发送', hint: '都已存在手机里，有网络时自动发送，每条只发一次。发完之前请不要清除浏览器数据。本页关闭时不会发送，再次打开后继续。',
-    sending: (p: number) => `正在发送 ${p}%`, held: '服务器正在同步', refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
+    sending: (p: number) => `正在发送 ${p}%`, held: '暂存在服务器，值班员可能还看不到。急事请讲话或打电话', refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
     no_room: '服务器磁盘已满', tried_again: '还没有人收到，稍后自动重发。情况紧急请按住“紧急”键，或打电话：',
     again: '重新发送', stuck: (n: number) => `${n} 条没有发出`, stays: '这一条不会自动发送。情况紧急请打电话：',
     kinds: { alert: '紧急告警', recall: '撤销告警', receipt: '确认', notice: '确认收到预警', message: '消息', fix: '位置', report_photo: '报告的照片' }, files: (n: number) => `${n} 个附件`,
@@ -238,7 +238,8 @@ export const en: typeof zh = {
   box: {
     waits: (n) => `${n} waiting`, all: 'All sent', title: 'Waiting to go',
     hint: 'All of this is kept on the phone. It goes by itself when there is a network, each once. Don’t clear the browser’s data before. Nothing goes while this page is closed; it goes on when you open it again.',
-    sending: (p) => `Sending ${p}%`, held: 'the server passes it on', refused: (why) => `refused by the server (${why})`,
+    sending: (p) => `Sending ${p}%`, held: 'held at the server, maybe unseen: if it is urgent, talk or telephone',
+    refused: (why) => `refused by the server (${why})`,
     other: 'Written before this phone was enrolled anew', again: 'Send again', stuck: (n) => `${n} not sent`,
     no_room: 'the server’s disk is full',
     tried_again: 'Nobody has it yet; it will be tried again. If it is urgent, hold the emergency key, or telephone:',

@@ -1,11 +1,12 @@
 import { watch } from 'vue'
-import { stamp } from '../ui/time'
-import type { Alert, ID, Message, Num } from '../wire/types'
+import { now, stamp } from '../ui/time'
+import type { Alert, ID, Message, Num, Report } from '../wire/types'
 import { useAccount } from './account'
 import { useAsked } from './asked'
 import { useFeed } from './feed'
 import type { Task } from './outbox/item'
 import { useOutbox } from './outbox/store'
+import { useReporting } from './reporting'
 
 const FROM_EXERCISE = '（请核实：演练期间发出，演练结束后才收到）'
 
@@ -28,13 +29,25 @@ function openCalls(unit: Num, alerts: Alert[], messages: Message[]): [ID, Task][
   ]
 }
 
+const REPEAT_REPORTS_MS = 24 * 3600e3
+
+/** The last day's real reports, the oldest first. The phone no longer has their photos. */
+const recentReports = (sent: Report[]): [ID, Task][] => sent
+  .filter((r) => !r.exercise && now.value - r.at < REPEAT_REPORTS_MS).reverse()
+  .map(({ id, thread, stage, form, at }) => [id, {
+    kind: 'report', thread: thread ?? id, stage,
+    form: { ...form, photos: undefined, text: (form.text ?? '') + repeatNote(at) },
+  }])
+
 /** A restored site has lost what this phone told it after the backup, so the phone repeats what matters. */
 export function repeatAfterRestore(): void {
   const [account, asked, feed, outbox] = [useAccount(), useAsked(), useFeed(), useOutbox()]
+  const reporting = useReporting()
   watch(() => feed.incarnation, (_, before) => {
     if (!before) return
     const { alerts, messages } = feed.dropped
-    for (const [id, task] of openCalls(account.unit, alerts, messages)) void outbox.write(task, undefined, id)
+    const tasks = [...openCalls(account.unit, alerts, messages), ...recentReports(reporting.sent)]
+    for (const [id, task] of tasks) void outbox.write(task, undefined, id)
     asked.forget()
   }, { flush: 'sync' })
 }

@@ -9,12 +9,13 @@ import type { Item, ItemState } from '../../src/phone/outbox/item'
 import { memory } from '../../src/phone/outbox/shelf'
 import { useOutbox } from '../../src/phone/outbox/store'
 import { progressOf } from '../../src/phone/progress'
+import { useReporting } from '../../src/phone/reporting'
 import { repeatAfterRestore } from '../../src/phone/restored'
 import { useRecord } from '../../src/record/store'
 import { useSession } from '../../src/session/store'
 import { useSettings } from '../../src/ui/settings'
 import { toasts } from '../../src/ui/toast'
-import type { Alert, Me, Message, SiteInfo } from '../../src/wire/types'
+import type { Alert, Me, Message, SiteInfo, Report } from '../../src/wire/types'
 import { at, show } from './page'
 
 const ID = '0123456789abcdef0123456789abcdef'
@@ -105,8 +106,9 @@ it('repeats the open calls for help that a restored site has lost', async () => 
     feed.dropped.messages.push({ id: text, from: 10001, to: [10100], text, plea, at: 20 } as Message)
   }
   feed.dropped.alerts.push({ id: 'd', unit: 10001, state: 'raised', raised: 20, exercise: '防汛' } as Alert)
+  useReporting().sent = [{ id: 'report', at: Date.now(), form: {} }, { id: 'old', at: 20, form: {} }] as Report[]
   feed.incarnation = 1
   feed.incarnation = 2
-  await vi.waitFor(() => expect(outbox.items.map((i) => i.id)).toEqual(['a', 'd', 'lost']))
-  expect(outbox.items.map((i) => JSON.stringify(i.task).includes('请核实'))).toEqual([false, true, false])
+  await vi.waitFor(() => expect(outbox.items.map((i) => i.id)).toEqual(['a', 'd', 'lost', 'report']))
+  expect(outbox.items.map((i) => JSON.stringify(i.task).includes('请核实'))).toEqual([false, true, false, false])
 })
