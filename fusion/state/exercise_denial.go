@@ -8,10 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that only ask.
+// exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that ask or suppose.
 var (
 	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
-	exerciseQuestion = regexp.MustCompile(`是不是在?演[练习]|不是在?演[练习][吗吧么?？]`)
+	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习][吗吧么?？]`)
 )
 
 func deniesExercise(text string) bool {

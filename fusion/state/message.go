@@ -63,6 +63,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if err := checkFiles(m); err != nil {
 		return err
 	}
+	c.hastenAnswer(&m)
 	c.stampMessage(&m)
 	c.madeObject = true
 	c.awaitReader(&m)

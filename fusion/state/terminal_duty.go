@@ -157,3 +157,15 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	}
 	return m
 }
+
+// hastenAnswer sends a dispatcher's message as flash if it goes to a terminal with an open alert. On a thin link a
+// routine answer can wait for a quarter of an hour.
+func (c *change) hastenAnswer(m *Message) {
+	if len(m.To) != 1 || !c.gatheringEnabled() || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
+		return
+	}
+	isTheirs := func(a Alert) bool { return a.Unit == m.To[0] }
+	if fusion.Flash.Above(m.Precedence) && slices.ContainsFunc(openAlerts(c), isTheirs) {
+		m.Precedence = fusion.Flash
+	}
+}

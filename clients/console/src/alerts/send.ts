@@ -21,7 +21,7 @@ export async function sendAlert(press: Press, id: ID, pressedAt: number): Promis
   const age = Math.round(Date.now() - pressedAt)
   const place = lat === undefined ? {} : { lat, lon }
   const delay = age >= LATE_MS ? { age_ms: age, pressed } : {}
-  const body = { ...place, ...delay, ...(group ? { group } : {}), ...(text ? { text } : {}) }
+  const body = { ...place, ...(group ? { group } : {}), ...delay, ...(text ? { text } : {}) }
   const reply = await post<Alert & { held?: boolean }>('/alerts', body, id).catch((err: unknown) => {
     if (!refusedForGood(err)) throw err
     // Retry with the location only: an older release refuses age_ms, and a group that the unit has left.

@@ -50,7 +50,7 @@ async function dial() {
   const kind = internal.value && record.units.get(internal.value)?.kind
   const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
   const mode = group.value ? { group: group.value } : internal.value && kind !== 'phone' && halfDuplex.value ? { floor: true } : {}
-  if (!await attempt(() => calls.place({ ...target, ...mode, real: real.value }))) return
+  if (!await attempt(() => calls.place({ ...target, ...mode, real: real.value || undefined }))) return
   text.value = ''
   real.value = false
 }

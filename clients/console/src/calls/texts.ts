@@ -33,7 +33,7 @@ export const zh = {
     none: '选择通话组后，系统逐一呼叫所选人员的调度台和电话；接听后进入该组报到，未接听的再呼一次。',
     sum: '已应答 {answered} / {all}', not_called: '未能呼叫',
     instead: '“未能呼叫”的人没有在线的调度台或分机，不知道正在点名。请在组内喊话，或用“叫应”联系其手机和终端。',
-    state: { waiting: '待呼叫', calling: '正在呼叫', answered: '已应答', silent: '未应答' },
+    state: { waiting: '待呼叫', calling: '正在呼叫', answered: '已应答', silent: '未应答或占线' },
     end: { done: '点名结束', stopped: '已停止', interrupted: '已中断' },
   },
 }
@@ -74,7 +74,7 @@ export const en: typeof zh = {
       + 'who answers reports in the group, who does not is called once more.',
     sum: '{answered} of {all} answered', not_called: 'not called',
     instead: 'People who are “not called” have no console or extension online. Ask in the group, or use a call list.',
-    state: { waiting: 'to be called', calling: 'being called', answered: 'answered', silent: 'no answer' },
+    state: { waiting: 'to be called', calling: 'being called', answered: 'answered', silent: 'no answer, or busy' },
     end: { done: 'finished', stopped: 'stopped', interrupted: 'interrupted' },
   },
 }

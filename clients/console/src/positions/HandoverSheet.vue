@@ -129,7 +129,8 @@ async function confirm() {
         {{ p.name }}：{{ p.groups.map(record.nameOf).join(' + ') }} · {{ record.personOf(p.by) }} {{ stamp(p.at) }}
       </HandoverPart>
       <HandoverPart
-        v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: unsigned.length })" :rows="unsigned" :none="$t('handover.no_unsigned')"
+        v-slot="{ row: m }" icon="pen" level="warn" :title="$t('handover.unsigned', { n: unsigned.length })" :rows="unsigned"
+        :none="checking ? '…' : $t('handover.no_unsigned')"
       >
         {{ stamp(m.at) }} · {{ record.nameOf(m.from) }}：{{ textOf(m) || $t('messages.files') }}
       </HandoverPart>
