@@ -82,8 +82,8 @@ func TestWhoIsRefusedIsNotHeardFurtherAndIsTold(t *testing.T) {
 		desk, other := node.console(10101, groupA), node.console(10102, groupA)
 		go desk.say(10, false)
 		time.Sleep(100 * time.Millisecond)
-		e.say("s", 7, 30, radio.Call{})
-		time.Sleep(time.Second)
+		e.say("s", 7, 10, radio.Call{}) // it ends with the desk's burst
+		time.Sleep(2 * time.Second)
 		if got := other.heard(7); len(got) > 0 {
 			t.Errorf("a console heard the refused radio: %v", got)
 		}
@@ -413,6 +413,41 @@ func TestSilenceDoesNotHoldTheFrequency(t *testing.T) {
 		}
 		if s := r.channel.State(); s.Sends != "" || s.Sent != 2 {
 			t.Errorf("%+v", s)
+		}
+	})
+}
+
+func TestARefusedTalkerIsHeardOnceTheFloorIsFree(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		e := newEther(0)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Duplex: true}, groupA)
+		desk, other := node.console(10101, groupA), node.console(10102, groupA)
+		go desk.say(10, false)
+		time.Sleep(100 * time.Millisecond)
+		e.say("s", 7, 80, radio.Call{})
+		time.Sleep(3 * time.Second)
+		if got := other.heard(7); len(got) < 3*70 {
+			t.Errorf("a console heard only %v", got)
+		}
+	})
+}
+
+func TestARadioOutsideAnExerciseInterruptsIt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		e := newEther(0)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.exercise = "防汛"
+		node.radio("south", "s", radio.Config{}, groupA)
+		desk, other := node.console(10101, groupA), node.console(10102, groupA)
+		go desk.say(100, false)
+		time.Sleep(time.Second)
+		e.say("s", 7, 30, radio.Call{})
+		time.Sleep(10 * time.Second)
+		if got := other.heard(7); !slices.Equal(got, upTo(90)) {
+			t.Errorf("a console heard only %v", got)
 		}
 	})
 }

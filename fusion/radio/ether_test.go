@@ -245,6 +245,7 @@ func (e *ether) sent(net string, talker int) (list []int) {
 
 // testNode is an exchange with people at consoles, whose speech is vocoder frames too.
 type testNode struct {
+	exercise    string // no radio takes part
 	t           *testing.T
 	ether       *ether
 	exchange    *talk.Exchange
@@ -262,7 +263,8 @@ func newTestNodeWith(t *testing.T, e *ether, rec talk.Recorder) *testNode {
 	n.voiceSwitch = voice.New(voice.Config{}, voice.Deps{})
 	n.exchange = talk.New(talk.Deps{
 		Switch: n.voiceSwitch, Recorder: rec, Groups: func(fusion.Number) (talk.GroupConfig, bool) { return talk.GroupConfig{Prec: fusion.Routine}, true },
-		Exercise: func() string { return "" }, NewID: n.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
+		Exercise: func() string { return n.exercise }, Admits: func(_, mark string) bool { return mark == "" },
+		NewID: n.newID, Note: func(talk.FloorEvent) {}, Self: "n1", Site: 1, Log: slog.New(slog.DiscardHandler),
 	})
 	return n
 }

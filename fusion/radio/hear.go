@@ -125,6 +125,7 @@ func (m *Machine) requestFloor() {
 
 func (m *Machine) refuse(cause string) {
 	m.rx, m.rxDeadline, m.refusal = rxRefused, time.Time{}, cause
+	m.awaitsIdle = false
 	m.count.refused++
 	m.emit(Action{Act: Shut, Route: m.route, Cause: cause})
 	if m.talkerStopped {
@@ -204,6 +205,11 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 			break
 		}
 		m.refuse(i.Cause)
+		m.awaitsIdle = i.Cause != NoGroup
+	case talk.Idle:
+		if m.rx == rxRefused && m.awaitsIdle && route == m.route {
+			m.rx, m.rxDeadline, m.refusal = rxMaybeEcho, now.Add(maxEchoDelay), "" // their speech is kept meanwhile
+		}
 	case talk.Revoked, talk.Ended:
 		if (ourRequest || i.Kind == talk.Ended && route == m.route) && (m.rx == rxTalking || m.rx == rxRequesting) {
 			m.refuse(i.Cause)

@@ -52,7 +52,7 @@ const (
 	rxMaybeEcho                 // perhaps an echo of a transmission that has just ended
 	rxRequesting                // the floor was requested
 	rxTalking                   // the group hears the talker
-	rxRefused                   // the talker isn't heard until they let go
+	rxRefused                   // the talker isn't heard for now
 )
 
 // txState is the state of the transmitter.
@@ -97,6 +97,7 @@ type Machine struct {
 	rxDeadline    time.Time // when the state changes by itself; zero: never
 	carrierSince  time.Time
 	refusal       string // the cause why the talker isn't heard
+	awaitsIdle    bool   // the refused talker never had the floor, and gets it when it is free
 	newID         func() fusion.ID
 
 	tx           txState

@@ -247,3 +247,7 @@ func (r *room) applyHold(s *seat) {
 		r.attach(r.onAir, s, false)
 	}
 }
+
+func (b *liveBurst) yieldsToFlash() bool {
+	return !b.info.Emergency && fusion.Flash.Above(b.info.Precedence)
+}

@@ -217,6 +217,9 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 	case floor.FloorRevoke:
 		in.Kind, in.Cause, in.Revoked = Revoked, o.Revoked.String(), o.Revoked
 	case floor.QueuePositionInfo:
+		if o.Position == 1 && s.isOutsideExercise() && r.onAir != nil && r.onAir.yieldsToFlash() {
+			return // the floor comes in a moment, and a radio would give up if it were told to wait
+		}
 		in.Kind, in.Request, in.Place = Queued, o.Burst, o.Position
 		r.publishSoon()
 	case floor.QueueCancel:

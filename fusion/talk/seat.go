@@ -114,7 +114,7 @@ func (s *seat) sink() voice.Sink {
 
 // canHear reports whether speech would reach the leg now.
 func (s *seat) canHear() bool {
-	if s.held || s.deaf || s.opt.Gateway != "" && s.excludedFromExercise(s.exchange.deps.Exercise()) {
+	if s.held || s.deaf || s.isOutsideExercise() {
 		return false
 	}
 	h, ok := s.leg.(Hearer)
@@ -127,6 +127,11 @@ func (s *seat) exercise() string {
 		return *s.opt.Mark
 	}
 	return s.exchange.deps.Exercise()
+}
+
+// isOutsideExercise reports whether an exercise goes on in which the leg's gateway takes no part.
+func (s *seat) isOutsideExercise() bool {
+	return s.opt.Gateway != "" && s.excludedFromExercise(s.exchange.deps.Exercise())
 }
 
 // excludedFromExercise reports whether the leg is behind a gateway that must not get speech with this mark.
@@ -153,6 +158,10 @@ func (s *seat) Request(q Request) {
 	}
 	if q.Ordinary {
 		q.Precedence = s.exchange.defaultPrecedence(s.talk)
+	}
+	// People outside an exercise don't hear that it has the floor, and what they say is real.
+	if s.isOutsideExercise() && fusion.Flash.Above(q.Precedence) {
+		q.Precedence = fusion.Flash
 	}
 	if len(s.requests) == maxRequests {
 		s.requests = slices.Delete(s.requests, 0, 1)
