@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -28,6 +29,7 @@ type order struct {
 	tried        chan struct{} // closed after the first attempt to store the list
 	by           switchboard.User
 
+	posting       atomic.Bool // its message is still to be written
 	fromOtherSite bool
 	// exercise is the order's mark. Its sounds keep it, whatever exercise this site has by then.
 	exercise string
@@ -112,9 +114,14 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 		case <-o.changed:
 		case <-retry.C:
 		}
+		posting := o.posting.Load() // read first: once it is false, the list has the message
 		r, unsaved := g.merge(ctx, o)
 		if movedAway := r.Node != g.cfg.Node; movedAway && !unsaved {
 			return
+		}
+		if r.End != 0 && !o.isRecorded() && posting { // an ended list can't name its message later
+			retry.Reset(storeRetryAfter)
+			continue
 		}
 		err := g.deps.Record(ctx, r, !o.isRecorded())
 		o.noteAttempt(err)

@@ -25,6 +25,7 @@ type nodes struct {
 	stop      map[string]func()
 	written   map[fusion.ID]int // messages by ID
 	recordErr error
+	writeErr  error
 	deadNode  string
 	events    []talk.FloorEvent
 }
@@ -59,6 +60,9 @@ func (n *nodes) start(t *testing.T, name string) {
 		Write: func(_ context.Context, id fusion.ID, _ switchboard.User, _ []fusion.Number, _ state.RollCall) error {
 			n.mu.Lock()
 			defer n.mu.Unlock()
+			if n.writeErr != nil {
+				return n.writeErr
+			}
 			n.written[id]++
 			return nil
 		},
@@ -246,6 +250,34 @@ func TestASignalThatBrokeOffSoundsAgain(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if got := phone.count(); got != 150 {
 			t.Errorf("the telephone hears %d packets of 150", got)
+		}
+	})
+}
+
+func TestAnOrderThatIsEndedWithoutAQuorumStillGetsItsMessage(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		n.join(t, group, talk.JoinOptions{}, 10002)
+		refuseFor10s := func(err error) {
+			n.mu.Lock()
+			n.recordErr, n.writeErr = err, err
+			n.mu.Unlock()
+			time.Sleep(10 * time.Second)
+		}
+		noQuorum := fusion.E(fusion.CutOff, "no_quorum", "no quorum")
+		refuseFor10s(noQuorum)
+		giver, id := n.givers["a"], fusion.ID{1}
+		if _, err := giver.Give(t.Context(), id, switchboard.User{}, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		if err := giver.Stop(id); err != nil {
+			t.Fatal(err)
+		}
+		refuseFor10s(noQuorum)
+		refuseFor10s(nil)
+		if r := n.list(id); r.End == 0 || r.Message.IsZero() {
+			t.Errorf("%+v", r)
 		}
 	})
 }

@@ -154,7 +154,9 @@ func (g *Giver) follow(o *order) {
 	for _, a := range g.answers {
 		o.applyAnswer(a)
 	}
-	ctx := g.ctx
+	ctx, r := g.ctx, o.snapshot()
+	needsMessage := r.Message.IsZero() && (r.End == 0 || !o.isRecorded())
+	o.posting.Store(needsMessage)
 	orderCtx, cancel := context.WithCancel(ctx)
 	for _, n := range o.groups {
 		g.running.Go(func() { g.remind(orderCtx, n, o) })
@@ -168,10 +170,11 @@ func (g *Giver) follow(o *order) {
 		}
 		g.mu.Unlock()
 	})
-	if r := o.snapshot(); r.Message.IsZero() && r.End == 0 {
+	if needsMessage {
 		g.running.Go(func() {
+			defer o.posting.Store(false)
 			for g.postMessage(ctx, o) {
-				if !jobs.Pause(orderCtx, storeRetryAfter) || o.snapshot().End != 0 {
+				if !jobs.Pause(orderCtx, storeRetryAfter) {
 					return
 				}
 			}
