@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/kv"
+	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
 // Recovery records how an incarnation of the site began: from the data of one node, or from a backup. An
@@ -113,6 +115,18 @@ func (c *change) settleRestored(site Site) {
 		c.markSite(site, "")
 	}
 	c.target = target
+}
+
+const fromBackupNote = "（发出后对方服务器曾故障恢复，此内容可能已过时，请核实）"
+
+// noteIfFromBackup warns of an order that another site gave before its restore. What replaced it may be lost.
+func (c *change) noteIfFromBackup(m *Message, o *op.Op) {
+	present := c.peerOf(o.Origin).Incarnation
+	restoredSince := ledger.Newer(present, o.Incarnation) && present&recoveredMark != recoveredMark
+	isOrder := m.Sign && m.Precedence.Above(fusion.Immediate)
+	if restoredSince && isOrder && clusterVersion(c) >= BackupTimeSince && len(m.Text)+len(fromBackupNote) <= MaxText {
+		m.Text += fromBackupNote
+	}
 }
 
 // dismissNodes removes all nodes except one. If the site comes from a backup, that one has made a new key, so

@@ -211,3 +211,22 @@ func TestARestoreEndsTheExerciseAndRenewsDrafts(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestAnOrderThatComesOutOfABackupSaysSo(t *testing.T) {
+	a, b := federated(t, 1, 2), federated(t, 2, 1)
+	b.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
+	share(a, 2)
+	exchange(a, b)
+	order := state.Message{From: 10001, To: []fusion.Number{10100}, Text: "撤到河滩", Precedence: fusion.Flash, Sign: true}
+	before := a.do(command.MessagePost, order)
+	a = a.backup().restored(a.now)
+	restored := must[state.Site](t)(a.view().Site())
+	b.do(command.PeerHeard, state.IncarnationHearing{Site: 1, Incarnation: restored.Incarnation})
+	after := a.do(command.MessagePost, order)
+	exchange(a, b)
+	for id, wantNote := range map[fusion.ID]bool{before: true, after: false} {
+		if m := must[state.Message](t)(b.view().Message(id)); (m.Text != order.Text) != wantNote {
+			t.Errorf("%q, want a note: %t", m.Text, wantNote)
+		}
+	}
+}

@@ -151,6 +151,7 @@ func (c *change) takeMessage(x messageOp, o *op.Op, _ uint64) error {
 	if err := c.checkAddressedToUs(m, o.Origin); err != nil {
 		return err
 	}
+	c.noteIfFromBackup(&m, o)
 	c.counters.Message++
 	m.Seq = c.counters.Message
 	c.madeObject = true
