@@ -71,9 +71,19 @@ func (c column) isShared() bool {
 
 // normalizeHeading removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
 func normalizeHeading(cell string) string {
-	word, _, _ := strings.Cut(strings.ToLower(input.Compact(cell)), "(")
-	return strings.TrimRight(strings.Trim(word, "*:"), "123456789")
+	word, remark, _ := strings.Cut(strings.ToLower(input.Compact(cell)), "(")
+	word, remark = strings.TrimRight(strings.Trim(word, "*:"), "123456789"), strings.TrimRight(remark, ")*:")
+	if telephoneWord.MatchString(word) && !aboutNumber.MatchString(remark) {
+		return remark + word // the owner: 电话（网格员） is 网格员电话
+	}
+	return word
 }
+
+var telephoneWord = regexp.MustCompile(`^(联系|移动)?(电话|手机|方式)(号码?)?$`)
+
+// aboutNumber matches the remarks that describe a telephone number. Any other may name its owner.
+var aboutNumber = regexp.MustCompile(
+	`^[^\p{Han}]*$|^[主副备一二三]$|[填写位号]|多个|(手|座)机|固[话定]|办公|[备常]用|可选|移动|联通|电信|短信|微信|小时|畅通|^值班$`)
 
 // rolePattern splits a heading into a role (group 1) and the rest (group 2): 巡查责任人, 巡查责任人电话.
 var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +

@@ -32,6 +32,7 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		}
 		l.labels, l.columns = append(l.labels, input.Visible(label)), append(l.columns, h.columnFor(label))
 	}
+	l.findNamesBeforeTelephones()
 	l.findNames()
 	if len(l.nameColumns) == 0 {
 		return nil
@@ -52,6 +53,29 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		l.forSeveral = append(l.forSeveral, c.isTelephone() && l.followsSeveralPeople(i))
 	}
 	return l
+}
+
+// findNamesBeforeTelephones finds roles that are followed by as many telephones: 责任人, 监测员, 电话1, 电话2.
+func (l *layout) findNamesBeforeTelephones() {
+	if slices.Contains(l.columns, Name) {
+		return
+	}
+	first := slices.IndexFunc(l.columns, column.isTelephone)
+	if first < 0 {
+		return
+	}
+	var roles []int
+	for i, label := range l.labels[:first] {
+		if roleIn(label) != "" {
+			roles = append(roles, i)
+		}
+	}
+	telephones := l.indexesOf(l.columns[first])
+	if n := len(roles); n > 1 && n == len(telephones) && telephones[n-1] == first+n-1 {
+		for _, i := range roles {
+			l.columns[i] = Name
+		}
+	}
 }
 
 // findNames finds the columns of names. A role counts if a telephone of its own follows: 巡查员, 电话.
