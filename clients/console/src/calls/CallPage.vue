@@ -25,7 +25,7 @@ const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallFo
 const otherParty = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
 const callBack = (c: CallRecord) => attempt(() => calls.place({
   ...(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }),
-  real: !c.exercise && !outgoing(c),
+  real: !c.exercise,
 }))
 </script>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import GroupOptions from '../groups/GroupOptions.vue'
 import { exactly, search } from '../record/find'
@@ -23,7 +23,7 @@ const text = ref('')
 const trunk = ref('')
 const group = ref<Num>(0)
 const halfDuplex = ref(false)
-const real = ref(false)
+onUnmounted(() => { calls.nextIsReal = false }) // a tick that is out of sight must not count
 
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
@@ -50,9 +50,7 @@ async function dial() {
   const kind = internal.value && record.units.get(internal.value)?.kind
   const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
   const mode = group.value ? { group: group.value } : internal.value && kind !== 'phone' && halfDuplex.value ? { floor: true } : {}
-  if (!await attempt(() => calls.place({ ...target, ...mode, real: real.value || undefined }))) return
-  text.value = ''
-  real.value = false
+  if (await attempt(() => calls.place({ ...target, ...mode }))) text.value = ''
 }
 </script>
 
@@ -72,7 +70,7 @@ async function dial() {
       <label class="inline"><input v-model="halfDuplex" type="checkbox" />{{ $t('calls.half') }}</label>
     </template>
     <label v-if="calls.mayDeclareReal" class="inline">
-      <input v-model="real" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}
+      <input v-model="calls.nextIsReal" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}
     </label>
     <button class="primary" data-testid="dial-submit" :disabled="!text.trim()">
       {{ internal

@@ -118,9 +118,13 @@ export const useCalls = defineStore('calls', () => {
     [...record.alerts.values()].some((a) => a.unit === unit && a.state !== 'cleared' && !a.exercise)
   /** Whether this user's calls get an exercise's mark, and they may keep it off. */
   const mayDeclareReal = computed(() => !!session.site?.exercise && session.has('talk_anywhere'))
-  function place({ real, ...call }: Placing): Promise<CallInfo> {
-    const isReal = mayDeclareReal.value && (real || hasRealAlert(call.to))
-    return post<CallInfo>('/calls', isReal ? { ...call, real: true } : call)
+  /** The user has said that their next call is real, by whichever button they make it. */
+  const nextIsReal = ref(false)
+  async function place({ real, ...call }: Placing): Promise<CallInfo> {
+    const isReal = mayDeclareReal.value && (real || nextIsReal.value || hasRealAlert(call.to))
+    const placed = await post<CallInfo>('/calls', isReal ? { ...call, real: true } : call)
+    nextIsReal.value = false
+    return placed
   }
 
   /** Calls with an event since the list was last requested. The event is newer than the list. */
@@ -142,6 +146,7 @@ export const useCalls = defineStore('calls', () => {
   ringWhile(() => ringing.value.length > 0)
 
   return {
-    live, list, waiting, ringing, active, missed, muted, mayDeclareReal, mine, partyOf, waitsOutside, act, place, load,
+    live, list, waiting, ringing, active, missed, muted, mayDeclareReal, nextIsReal,
+    mine, partyOf, waitsOutside, act, place, load,
   }
 })

@@ -4,7 +4,7 @@ import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { all, base, follow, post, WireError } from '../wire/http'
 import type { Exercise, ExerciseGateway } from '../wire/types'
-import { firstOf, realThings } from './real'
+import { realThings } from './real'
 import { usePlans } from './store'
 import { refusal } from './words'
 
@@ -20,7 +20,7 @@ const chosenGateways = ref<string[]>([])
 const picker = ref<HTMLInputElement>()
 const failed = ref('')
 const busy = ref(false)
-const inForce = computed(() => firstOf(realThings()))
+const inForce = computed(() => realThings().join('、'))
 void attempt(async () => { gateways.value = await all('/exercises/gateways') })
 
 /** The scenario file's raw bytes in base64. The server detects the text encoding. */
