@@ -214,7 +214,6 @@ func TestARestoreEndsTheExerciseAndRenewsDrafts(t *testing.T) {
 
 func TestAnOrderThatComesOutOfABackupSaysSo(t *testing.T) {
 	a, b := federated(t, 1, 2), federated(t, 2, 1)
-	b.do(command.VersionRaise, state.VersionChange{Version: state.ClusterVersion})
 	share(a, 2)
 	exchange(a, b)
 	order := state.Message{From: 10001, To: []fusion.Number{10100}, Text: "撤到河滩", Precedence: fusion.Flash, Sign: true}
