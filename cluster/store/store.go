@@ -126,13 +126,11 @@ func (s *Store) View(f func(*Tx) error) error {
 // transaction. Full disk_reserve means that the disk has no room even for commands that were already
 // accepted.
 func (s *Store) Update(f func(*Tx) error) error {
-	if s.options.Guard != nil {
-		if err := s.options.Guard.Critical(); err != nil {
-			return err
-		}
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if err := s.checkRoom(); err != nil {
+		return err
+	}
 	d := s.current
 	txn := d.badger.NewTransaction(true)
 	defer txn.Discard()
@@ -141,7 +139,19 @@ func (s *Store) Update(f func(*Tx) error) error {
 	if err := f(tx); err != nil {
 		return err
 	}
+	if err := s.checkRoom(); err != nil { // f may have taken long
+		return err
+	}
 	return d.commit(tx)
+}
+
+// checkRoom asks the disk anew, since another program can fill it at a stroke.
+func (s *Store) checkRoom() error {
+	if s.options.Guard == nil {
+		return nil
+	}
+	s.options.Guard.Forget()
+	return s.options.Guard.Critical()
 }
 
 // Close closes the store.

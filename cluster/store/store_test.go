@@ -289,3 +289,15 @@ func TestManyTablesKeepEveryTransaction(t *testing.T) {
 		}
 	}
 }
+
+func TestAWriteIsRefusedIfTheDiskFillsDuringIt(t *testing.T) {
+	free, now := uint64(100), time.Now()
+	g := store.NewGuard(80, func() (uint64, error) { return free, nil }, func() time.Time { return now })
+	err := open(t, store.Options{Guard: g}).Update(func(tx *store.Tx) error {
+		free = 0
+		return tx.Set([]byte("a"), []byte("1"))
+	})
+	if fusion.FaultOf(err) != fusion.Full {
+		t.Errorf("got %v", err)
+	}
+}
