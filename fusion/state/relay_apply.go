@@ -25,11 +25,13 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 		return false, fusion.E(fusion.NotAllowed, "not_its_own", "site %d does not define number %s", o.Origin, n)
 	}
 	peer := c.peerOf(o.Origin)
-	if ledger.Newer(peer.Incarnation, o.Incarnation) || c.fromCopy(o) {
+	was, there := kv.Get[copyOf](c, tCopy.Of(n))
+	// A definition may have waited in the backup. The restored site won't repeat it, and messages depend on it.
+	isLatest := (!there || was.Incarnation == o.Incarnation) && clusterVersion(c) >= BackupTimeSince
+	if ledger.Newer(peer.Incarnation, o.Incarnation) && !isLatest || c.fromCopy(o) {
 		return false, fusion.E(fusion.NotAllowed, "old_incarnation", "a definition of incarnation %s, the site is at %s",
 			IncarnationText(o.Incarnation), IncarnationText(peer.Incarnation))
 	}
-	was, there := kv.Get[copyOf](c, tCopy.Of(n))
 	if there && !c.supersedes(o, was.Incarnation) && was.Seq > seq {
 		return false, nil
 	}
