@@ -87,7 +87,7 @@ var aboutNumber = regexp.MustCompile(
 
 // rolePattern splits a heading into a role (group 1) and the rest (group 2): 巡查责任人, 巡查责任人电话.
 var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
-	`对象|业主|船主|家长|党员|受威胁户|转移(?:人员|群众)|[镇乡村队组站局所]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab][角岗])(.*)$`)
+	`对象|业主|船主|家长|党员|受威胁户|转移(?:人员|群众)|[镇乡村队组站局所校院厂场河林]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab][角岗])(.*)$`)
 
 // roleIn returns the role that a heading names, or "".
 func roleIn(cell string) string {

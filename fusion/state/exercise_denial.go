@@ -11,7 +11,7 @@ import (
 // exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that ask or suppose.
 var (
 	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
-	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习][吗吧么?？]`)
+	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习]([吗吧么?？]|的话)`)
 )
 
 func deniesExercise(text string) bool {
@@ -24,10 +24,9 @@ func denialKey(unit fusion.Number) kv.Key { return tPlan.Named("D").Number(unit)
 // believeDenial makes a unit's marked alerts real when it writes 不是演练, and remembers that it did.
 func (c *change) believeDenial(unit fusion.Number) {
 	exercise, goesOn := currentExercise(c)
-	if !goesOn {
-		return
+	if goesOn {
+		c.Set(denialKey(unit), exercise.ID[:])
 	}
-	c.Set(denialKey(unit), exercise.ID[:])
 	for _, a := range openAlerts(c) {
 		if a.Unit == unit && a.Exercise != "" && !slices.Contains(scriptedAlerts(c, exercise.ID), a.ID) {
 			c.replaceByRealAlert(a, a.ID.Derive("real"))

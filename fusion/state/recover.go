@@ -117,6 +117,16 @@ func (c *change) settleRestored(site Site) {
 	c.target = target
 }
 
+// firstLearned returns when the site first had an incoming report. One that a unit wrote between the backup and the
+// restore was probably here then, so its deadline doesn't begin anew.
+func (c *change) firstLearned(r Report) Millis {
+	restore, _ := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
+	if r.Unit != 0 && restore.Backup != 0 && restore.Backup < r.Form.Learned && r.Form.Learned < restore.At {
+		return r.Form.Learned
+	}
+	return c.at()
+}
+
 const fromBackupNote = "（发出后对方服务器曾故障恢复，此内容可能已过时，请核实）"
 
 // noteIfFromBackup warns of an order that another site gave before its restore. What replaced it may be lost.

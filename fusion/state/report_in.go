@@ -110,7 +110,7 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 		c.Set(r.unitKey(), kv.Present)
 	}
 	c.saveReport(r)
-	ch.Waiting, ch.Learned = ch.Waiting+1, cmp.Or(ch.Learned, c.at())
+	ch.Waiting, ch.Learned = ch.Waiting+1, cmp.Or(ch.Learned, c.firstLearned(r))
 	ch.noteKindAndPlace(r.Form)
 	c.saveChain(ch)
 	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading())

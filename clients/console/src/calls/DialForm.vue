@@ -69,7 +69,7 @@ async function dial() {
       </select>
       <label class="inline"><input v-model="halfDuplex" type="checkbox" />{{ $t('calls.half') }}</label>
     </template>
-    <label v-if="calls.mayDeclareReal" class="inline">
+    <label v-if="calls.mayDeclareReal" class="inline real">
       <input v-model="calls.nextIsReal" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}
     </label>
     <button class="primary" data-testid="dial-submit" :disabled="!text.trim()">
@@ -82,4 +82,7 @@ async function dial() {
   </form>
 </template>
 
-<style scoped>.full input.grow { flex: 1 1 100%; font-size: 1.3rem; min-height: 2.8rem; }</style>
+<style scoped>
+.full input.grow { flex: 1 1 100%; font-size: 1.3rem; min-height: 2.8rem; }
+.real { flex: 1 1 100%; order: 1; }
+</style>

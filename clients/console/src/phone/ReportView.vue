@@ -51,6 +51,7 @@ const when = (ms: number) => `${day(ms).slice(5)} ${clock(ms).slice(0, 5)}`
           {{ x.report.receipt ? words.report.received(x.report.receipt.name) : words.report.arrived }}
         </small>
         <small v-else>{{ words.form.stage[x.stage] }} <DeliveryMark :state="x.state ?? 'waiting'" /></small>
+        <small v-if="x.state === 'sent'" class="warn">{{ words.box.held }}</small>
         <small v-if="waitingPhotos(x.id)" class="warn">{{ words.report.photos_wait(waitingPhotos(x.id)) }}</small>
         {{ x.report?.receipt?.note }}
       </p>

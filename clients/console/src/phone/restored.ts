@@ -8,11 +8,12 @@ import type { Task } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { useReporting } from './reporting'
 
+const REPEATED = '站点恢复后重发'
 const FROM_EXERCISE = '（请核实：演练期间发出，演练结束后才收到）'
 
 /** A repeated call gets a new time and no mark, so its text tells dispatchers both. */
-const repeatNote = (at: number, exercise?: string): string =>
-  `（站点恢复后重发，原发于 ${stamp(at)}）${exercise ? FROM_EXERCISE : ''}`
+const withRepeatNote = (text: string, at: number, exercise?: string): string =>
+  (text.includes(REPEATED) ? text : `${text}（${REPEATED}，原发于 ${stamp(at)}）${exercise ? FROM_EXERCISE : ''}`)
 
 /**
  * A unit's open calls for help, as tasks that send them again. They keep their IDs, so they aren't doubled at a
@@ -22,22 +23,28 @@ function openCalls(unit: Num, alerts: Alert[], messages: Message[]): [ID, Task][
   const open = alerts.filter((a) => a.unit === unit && (a.state === 'raised' || (a.state === 'acknowledged' && !a.exercise)))
   const unread = messages.filter((m) => m.from === unit && m.plea && !m.plea.read_by && m.text)
   return [
-    ...open.map(({ id, group, lat, lon, raised, exercise }): [ID, Task] =>
-      [id, { kind: 'alert', group, lat, lon, text: repeatNote(raised, exercise) }]),
+    ...open.map(({ id, group, lat, lon, text, raised, exercise }): [ID, Task] =>
+      [id, { kind: 'alert', group, lat, lon, text: withRepeatNote(text ?? '', raised, exercise) }]),
     ...unread.map(({ id, to, text, precedence, at, exercise }): [ID, Task] =>
-      [id, { kind: 'message', to, text: text + repeatNote(at, exercise), precedence, files: 0, fit: false }]),
+      [id, { kind: 'message', to, text: withRepeatNote(text, at, exercise), precedence, files: 0, fit: false }]),
   ]
 }
 
 const REPEAT_REPORTS_MS = 24 * 3600e3
 
-/** The last day's real reports, the oldest first. The phone no longer has their photos. */
-const recentReports = (sent: Report[]): [ID, Task][] => sent
-  .filter((r) => !r.exercise && now.value - r.at < REPEAT_REPORTS_MS).reverse()
-  .map(({ id, thread, stage, form, at }) => [id, {
-    kind: 'report', thread: thread ?? id, stage,
-    form: { ...form, photos: undefined, text: (form.text ?? '') + repeatNote(at) },
-  }])
+/**
+ * Sends the last day's real reports again, without their photos. They go in turn and with their ages, since the
+ * latest figures count, and a deadline runs from the first.
+ */
+async function repeatReports(sent: Report[]): Promise<void> {
+  const writtenAt = (r: Report) => r.form.learned ?? r.at
+  const recent = sent.filter((r) => !r.exercise && now.value - r.at < REPEAT_REPORTS_MS)
+  for (const r of recent.sort((a, b) => writtenAt(a) - writtenAt(b))) {
+    const form = { ...r.form, photos: undefined, text: withRepeatNote(r.form.text ?? '', r.at) }
+    const task: Task = { kind: 'report', thread: r.thread ?? r.id, stage: r.stage, form }
+    await useOutbox().write(task, undefined, r.id, now.value - writtenAt(r))
+  }
+}
 
 /** A restored site has lost what this phone told it after the backup, so the phone repeats what matters. */
 export function repeatAfterRestore(): void {
@@ -46,8 +53,8 @@ export function repeatAfterRestore(): void {
   watch(() => feed.incarnation, (_, before) => {
     if (!before) return
     const { alerts, messages } = feed.dropped
-    const tasks = [...openCalls(account.unit, alerts, messages), ...recentReports(reporting.sent)]
-    for (const [id, task] of tasks) void outbox.write(task, undefined, id)
+    for (const [id, task] of openCalls(account.unit, alerts, messages)) void outbox.write(task, undefined, id)
+    void repeatReports(reporting.sent)
     asked.forget()
   }, { flush: 'sync' })
 }

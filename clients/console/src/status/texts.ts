@@ -73,7 +73,7 @@ export const zh = {
     session_ends: '本次登录还有 {minutes} 分钟到期。到期后本席自动退出，听不到讲话和告警。'
       + '请输入密码续期，通信不会中断。',
     restored: '本站已用{backup}备份恢复，备份之后的命令、消息和求助可能丢失：请重发命令，向各队核实求助。'
-      + '当时未结束的命令和预案又在执行，过时的请结束。'
+      + '请核对预警、预案和命令，过时的结束，缺少的重发；向上级核实已收到哪些报告。'
       + '此后停用的人员、手机、二维码和改掉的密码又能使用，请管理员重新处理。',
     do_seen: '知道了', do_renew: '续期', do_trust: '打开该节点', install: '安装站点证书',
     alone_ipv6: '本节点停机时，本页不能转到{nodes}：浏览器不允许网页转到用 IPv6 地址公布的节点。'
@@ -168,7 +168,7 @@ export const en: typeof zh = {
     session_ends: 'Your log-in ends in {minutes} min. This desk is then logged out and hears neither speech nor '
       + 'alerts. Enter your password to stay: nothing is interrupted.',
     restored: 'This site was restored from its backup{backup}. Later orders, messages and calls for help may be lost: '
-      + 'repeat the orders, and ask the teams. End the orders and plans that have come back outdated. '
+      + 'repeat the orders, and ask the teams. Check warnings, plans and orders, and which reports the site above has. '
       + 'An administrator must repeat later revocations and changes of passwords.',
     do_seen: 'Seen', do_renew: 'Stay logged in', do_trust: 'Open that node', install: 'Install the site’s certificate',
     alone_ipv6: 'When its node stops, this page can’t go on at {nodes}: '
