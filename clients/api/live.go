@@ -139,7 +139,8 @@ func talkState(st talk.State) wire.TalkState {
 	}
 	return wire.TalkState{Talk: st.Talk, Patch: st.Patch, Seats: seats(st.Seats), Talker: st.Talker, Name: st.Name, Burst: st.Burst,
 		Since: msOf(st.Since), Emergency: st.Emergency, Exercise: st.Exercise, Net: st.Net, Alarms: st.Alarms,
-		Queue: seats(st.Queue), Hearing: st.Hearing, Deaf: st.Deaf}
+		Queue: seats(st.Queue), Hearing: st.Hearing, Deaf: st.Deaf,
+		Unheard: st.Unheard, UnheardAt: msOf(st.UnheardAt)}
 }
 
 func presenceOf(e presence.Entry) wire.Presence {

@@ -208,6 +208,9 @@ type TalkState struct {
 	Queue   []SeatInfo      `json:"queue,omitempty"`  // the next one first
 	Hearing int             `json:"hearing"`          // number of participants who can hear
 	Deaf    []string        `json:"deaf,omitempty"`   // names of participants who can't hear
+	// Unheard names the last talker on a radio net whose speech was refused or cut off, at UnheardAt.
+	Unheard   string       `json:"unheard,omitempty"`
+	UnheardAt state.Millis `json:"unheard_at,omitempty"`
 }
 
 // SeatInfo is a participant in a conversation.

@@ -451,3 +451,22 @@ func TestARadioOutsideAnExerciseInterruptsIt(t *testing.T) {
 		}
 	})
 }
+
+func TestAnInterruptedTalkerIsNamedAndHeardAgain(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		e := newEther(0)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Duplex: true}, groupA)
+		desk, other := node.console(10101, groupA), node.console(10102, groupA)
+		time.AfterFunc(time.Second, func() { desk.say(10, true) })
+		e.say("s", 7, 100, radio.Call{})
+		time.Sleep(3 * time.Second)
+		if got := other.heard(7); len(got) < 3*80 {
+			t.Errorf("a console heard only %v", got)
+		}
+		if st, _ := node.exchange.State(fusion.GroupTalk(groupA)); st.Unheard != "south" {
+			t.Errorf("the desks are told of %q", st.Unheard)
+		}
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/floor"
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
@@ -35,7 +36,7 @@ func (m *Machine) Carrier(now time.Time, c Call) []Action {
 	if m.rx == rxIdle {
 		m.route = m.routeOf(c)
 		m.rx, m.refusal = rxMaybeEcho, ""
-		m.carrierSince = now
+		m.carrierSince, m.continued = now, false
 		if m.route < 0 {
 			m.route = 0
 			m.refuse(NoGroup)
@@ -209,10 +210,12 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 	case talk.Idle:
 		if m.rx == rxRefused && m.awaitsIdle && route == m.route {
 			m.rx, m.rxDeadline, m.refusal = rxMaybeEcho, now.Add(maxEchoDelay), "" // their speech is kept meanwhile
+			m.continued = true
 		}
 	case talk.Revoked, talk.Ended:
 		if (ourRequest || i.Kind == talk.Ended && route == m.route) && (m.rx == rxTalking || m.rx == rxRequesting) {
 			m.refuse(i.Cause)
+			m.awaitsIdle = i.Revoked == floor.BurstPreempted
 		}
 	}
 	m.chooseBurst()

@@ -97,7 +97,8 @@ type Machine struct {
 	rxDeadline    time.Time // when the state changes by itself; zero: never
 	carrierSince  time.Time
 	refusal       string // the cause why the talker isn't heard
-	awaitsIdle    bool   // the refused talker never had the floor, and gets it when it is free
+	awaitsIdle    bool   // the refused or interrupted talker gets the floor when it is free
+	continued     bool   // that has happened to the present talker
 	newID         func() fusion.ID
 
 	tx           txState

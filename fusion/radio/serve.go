@@ -156,7 +156,7 @@ func (c *Channel) requestFloor(a Action) {
 		return
 	}
 	c.firstOfBurst = true
-	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency,
+	s.Request(talk.Request{ID: a.Burst, Ordinary: true, Emergency: a.Emergency, Continued: c.machine.continued,
 		Name: callerName(c.cfg.Name, c.machine.call)})
 }
 

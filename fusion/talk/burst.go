@@ -248,6 +248,7 @@ func (r *room) applyHold(s *seat) {
 	}
 }
 
-func (b *liveBurst) yieldsToFlash() bool {
-	return !b.info.Emergency && fusion.Flash.Above(b.info.Precedence)
+// yieldsToRealSpeech reports whether a radio that takes no part in an exercise interrupts a burst.
+func (b *liveBurst) yieldsToRealSpeech() bool {
+	return b.info.Exercise != "" && !b.info.Emergency && b.info.Precedence != fusion.FlashOverride
 }

@@ -1,6 +1,7 @@
 package talk
 
 import (
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -20,6 +21,8 @@ type FloorEvent struct {
 	By    string        `json:"by,omitempty"` // the dispatcher who did it, if one did
 	// Emergency says that the burst was requested as an emergency call.
 	Emergency bool `json:"emergency,omitempty"`
+	// Continued says that the request came from no new press: see Request.Continued.
+	Continued bool `json:"continued,omitempty"`
 }
 
 // logEvent writes an event about a seat to the journal.
@@ -28,6 +31,7 @@ func (r *room) logEvent(s *seat, kind string, burstID fusion.ID, cause string) {
 	if s != nil {
 		e.Talk, e.Unit, e.Name, e.Net = s.talk, s.unit(), s.name(), s.opt.Net
 		e.Emergency = s.isEmergency(burstID)
+		e.Continued = slices.ContainsFunc(s.requests, func(q Request) bool { return q.ID == burstID && q.Continued })
 	}
 	r.exchange.journalEvent(e)
 }

@@ -60,6 +60,8 @@ type Request struct {
 	Emergency  bool
 	BreakIn    bool      // a dispatcher takes the floor from its holder (强插)
 	Resume     fusion.ID // a burst that the loss of its node cut off; its talker continues before anybody else
+	// Continued says that the key went down earlier: a radio's talker was refused or cut off, and still talks.
+	Continued bool
 	// Name is the talker's name, for a leg with several talkers such as a radio net. The default is the leg's
 	// name.
 	Name string

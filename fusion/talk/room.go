@@ -30,8 +30,9 @@ type room struct {
 	floor         *floor.Machine
 	duplex        bool // a full-duplex call: floor is nil
 	seats         map[fusion.ID]*seat
-	joined        []*seat      // in the order of joining
-	onAir         *liveBurst   // the burst on the air
+	joined        []*seat    // in the order of joining
+	onAir         *liveBurst // the burst on the air
+	unheard       unheardTalker
 	tails         []*liveBurst // bursts that were replaced, or have ended and may still get their last packets
 	remoteStreams []*liveBurst // in a full-duplex call: the streams of other nodes
 	conference    *conference  // set in a conference, where only speakers have a stream
@@ -134,6 +135,7 @@ func (r *room) handle(in floor.Input) {
 // applyOutputs carries out what the floor says, here or at the nodes concerned.
 func (r *room) applyOutputs(outs []floor.Output) {
 	for _, o := range outs {
+		r.noteUnheard(o)
 		if s := r.seats[seatOf(o)]; s == nil || s.node == thisNode || o.Type == floor.BurstEnd {
 			r.applyOutput(o)
 		}
@@ -217,7 +219,7 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 	case floor.FloorRevoke:
 		in.Kind, in.Cause, in.Revoked = Revoked, o.Revoked.String(), o.Revoked
 	case floor.QueuePositionInfo:
-		if o.Position == 1 && s.isOutsideExercise() && r.onAir != nil && r.onAir.yieldsToFlash() {
+		if o.Position == 1 && s.isOutsideExercise() && r.onAir != nil && r.onAir.yieldsToRealSpeech() {
 			return // the floor comes in a moment, and a radio would give up if it were told to wait
 		}
 		in.Kind, in.Request, in.Place = Queued, o.Burst, o.Position
@@ -350,7 +352,7 @@ func (r *room) countListeners(talker *seat) int {
 
 // state describes one of the room's conversations as it is shown.
 func (r *room) state(t fusion.Talk) State {
-	st := State{Talk: t, Patch: r.patch}
+	st := State{Talk: t, Patch: r.patch, Unheard: r.unheard.name, UnheardAt: r.unheard.at}
 	var talker *seat
 	if r.onAir != nil {
 		burst := r.onAir

@@ -160,8 +160,8 @@ func (s *seat) Request(q Request) {
 		q.Precedence = s.exchange.defaultPrecedence(s.talk)
 	}
 	// People outside an exercise don't hear that it has the floor, and what they say is real.
-	if s.isOutsideExercise() && fusion.Flash.Above(q.Precedence) {
-		q.Precedence = fusion.Flash
+	if s.isOutsideExercise() && (r.onAir == nil || r.onAir.yieldsToRealSpeech()) {
+		q.Precedence = fusion.FlashOverride
 	}
 	if len(s.requests) == maxRequests {
 		s.requests = slices.Delete(s.requests, 0, 1)

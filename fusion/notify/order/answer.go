@@ -49,6 +49,7 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	case e.Unit == 0 && e.Name == signalName:
 		g.signalled(e)
 	case e.Unit == 0 && e.Name == reminderName, talk.Kind(e.Kind) == ended:
+	case e.Continued: // somebody who was transmitting has heard no signal
 	default:
 		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}

@@ -94,3 +94,21 @@ func TestAPressAtAPageConfirmsNoOrderThatTheRecordLacks(t *testing.T) {
 		}
 	})
 }
+
+func TestARadioThatTalkedThroughTheSignalConfirmsNoOrder(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNodes(t)
+		defer n.close()
+		_, radio := n.join(t, group, talk.JoinOptions{Net: "dmr"}, 10002)
+		id := fusion.ID{1}
+		if _, err := n.givers["a"].Give(t.Context(), id, switchboard.User{}, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(5 * time.Second)
+		radio.Request(talk.Request{ID: n.newID(), Ordinary: true, Continued: true})
+		time.Sleep(time.Second)
+		if r := n.list(id); r.Answered() != 0 {
+			t.Errorf("%+v", r)
+		}
+	})
+}

@@ -18,6 +18,7 @@ import type { Group } from '../wire/types'
 import { go } from '../ui/view'
 import { useMessages } from '../messages/store'
 import { useFolders } from './folders'
+import UnheardMark from './UnheardMark.vue'
 import GroupSeats from './GroupSeats.vue'
 import GroupSound from './GroupSound.vue'
 
@@ -115,6 +116,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         <span v-if="state.queue.length > 3">…{{ state.queue.length }}</span>
       </template>
     </div>
+    <UnheardMark :of="state" />
     <div class="row foot">
       <button
         class="small" :class="{ on: use.listen }" :data-testid="`group-${group.number}-listen`" :aria-pressed="use.listen"

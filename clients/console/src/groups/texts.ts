@@ -8,6 +8,7 @@ export const zh = {
     listen: '收听', monitor: '静默监听', monitor_hint: '不计入在听人数', monitoring: '静默监听中',
     force_clear: '收回话权', idle: '空闲', joining: '正在加入…', not_listening: '未收听', me: '我在讲话',
     queue: '排队：', volume: '音量', silent: '静', side: '左右耳', left: '左', both: '双', right: '右',
+    unheard: '{at} {name} 的话没有听全，请回问',
     listen_only: '只听', cut: '连接中断', cannot_hear: '听不到', island: '独立运行', end_emergency: '结束紧急呼叫',
     end_signal: '停止撤离信号',
   },
@@ -71,6 +72,7 @@ export const en: typeof zh = {
     end_signal: 'Stop the signal', monitor: 'Monitor', monitoring: 'Monitored', force_clear: 'Force clear',
     idle: 'Idle', joining: 'Joining…', not_listening: 'Not listening', me: 'I am talking', queue: 'Waiting:',
     volume: 'Volume', silent: 'off', side: 'Ear', left: 'L', both: 'LR', right: 'R', listen_only: 'listens only',
+    unheard: '{at} {name} was not heard in full: ask again',
     cut: 'Link lost', cannot_hear: 'cannot hear', island: 'Island', end_emergency: 'End emergency',
   },
   kind: {

@@ -2687,6 +2687,8 @@ export interface TalkState {
   queue?: SeatInfo[]
   hearing: number
   deaf?: string[]
+  unheard?: string
+  unheard_at?: number
 }
 
 /** state.Tally */
