@@ -57,7 +57,12 @@ func (c *change) sendAlert(a Alert, id fusion.ID, to []fusion.Site) {
 func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion.Site) {
 	x := alertOp{Alert: a.ID, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon, Raised: a.Raised,
 		AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos, ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
-	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(fusion.Flash), Lifetime: maxUrgentLife,
+	level := fusion.Flash
+	toBystander := len(to) == 1 && to[0].Terminal() && to[0].Unit() != a.Unit
+	if a.State == AlertCleared && toBystander && c.gatheringEnabled() {
+		level = fusion.Immediate // on a thin link it must not delay an order, or the answer to the terminal's own alert
+	}
+	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level), Lifetime: maxUrgentLife,
 		Exercise: a.Exercise}, About: about}, x, to)
 }
 
