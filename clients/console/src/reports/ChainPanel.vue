@@ -12,6 +12,7 @@ import MergeDialog from './MergeDialog.vue'
 import { doubles, dueOf, higherLevel, nextStage, prefilled, urgency } from './next'
 import ReportCard from './ReportCard.vue'
 import ReportEditor from './ReportEditor.vue'
+import { inSequence } from './sequence'
 import { useReports } from './store'
 import TimesDialog from './TimesDialog.vue'
 import { isCutOff, useUnarrived } from './unarrived'
@@ -40,7 +41,7 @@ const duplicates = computed(() => (chain.value && open.value ? doubles(chain.val
 const suggestedLevel = computed(() => (open.value ? higherLevel(prefilled(props.of).counts, incident.value.level) : 0))
 /** Reports that wait for somebody here come first. */
 const waits = (r: Report) => Number(r.state === 'draft' || (!!r.incoming && r.state !== 'received'))
-const listed = computed(() => [...props.of.reports].sort((a, b) => waits(b) - waits(a)))
+const listed = computed(() => inSequence(props.of.reports).reverse().sort((a, b) => waits(b) - waits(a)))
 const dialog = ref<'phoned' | 'waive' | 'times' | 'merge'>()
 const editing = ref<{ draft?: Report; final?: boolean }>()
 const note = (text: string) => post(`/incidents/${incident.value.id}/${dialog.value}`, { text })

@@ -2,6 +2,7 @@ import { way } from '../map/geo'
 import { cleanName } from '../input/text'
 import type { Level } from '../ui/level'
 import type { IncidentReports, Report, ReportChain, ReportForm } from '../wire/types'
+import { inSequence } from './sequence'
 
 /** The next deadline of a chain. */
 export interface Due { what: 'phone' | 'first' | 'follow_up'; at: number }
@@ -62,7 +63,7 @@ export function higherLevel(counts: Record<string, number> | undefined, chosen =
  */
 export function prefilled({ incident, chain, reports }: IncidentReports): ReportForm {
   // Our own report knows only what had come when it was begun, however late it was signed.
-  const known = reports.filter((r) => r.state !== 'draft').sort((a, b) => a.at - b.at)
+  const known = inSequence(reports.filter((r) => r.state !== 'draft'))
   const lastSent = known.filter((r) => !r.incoming).at(-1)
   const fresh = known.slice(lastSent ? known.indexOf(lastSent) + 1 : 0)
   const latest = <K extends keyof ReportForm>(key: K) =>
@@ -85,7 +86,7 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
 
 /** The latest figures from the field that a form doesn't have, each with the report that gave it. */
 export function otherFigures(reports: Report[], counts: Record<string, number> = {}) {
-  const incoming = reports.filter((r) => r.incoming).sort((a, b) => a.at - b.at)
+  const incoming = inSequence(reports.filter((r) => r.incoming))
   const figures = incoming.flatMap((from) => Object.entries(from.form.counts ?? {}).map(([key, n]) => ({ key, n, from })))
   const latest = new Map(figures.map((f) => [f.key, f]))
   return [...latest.values()].filter((f) => f.n !== counts[f.key])

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest'
+import { prefilled } from '../../src/reports/next'
+import type { IncidentReports } from '../../src/wire/types'
+
+const report = (number: number, signed: number, at: number, dead: number) =>
+  ({ incoming: true, site: 3, stage: 'follow_up', number, signed, at, form: { counts: { dead } } })
+
+it.each([
+  ['together', [report(2, 20, 90, 31), report(1, 10, 90, 14)]],
+  ['out of turn', [report(1, 10, 95, 14), report(2, 20, 90, 31)]],
+  ['from a clock that was set back', [report(2, 5, 95, 31), report(1, 10, 90, 14)]],
+  ['from a site that was restored', [report(1, 20, 95, 31), report(2, 10, 90, 14)]],
+])('takes the latest death toll of reports that come %s', (_, reports) => {
+  expect(prefilled({ incident: { began: 1 }, reports } as unknown as IncidentReports).counts).toEqual({ dead: 31 })
+})
