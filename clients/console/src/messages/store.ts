@@ -87,6 +87,7 @@ export const useMessages = defineStore('messages', () => {
       if (ownNumbers.value.includes(to)) out.add(isMine(m) || !m.from ? to : m.from)
       else out.add(to)
     }
+    if (m.outside && m.from) out.add(m.from) // a dispatcher without the position answers there too
     return [...out]
   }
 
@@ -245,8 +246,8 @@ export const useMessages = defineStore('messages', () => {
   session.whenOther(() => { outgoing.clear(); held.clear(); markedRead.clear(); silenced.clear(); forgetWritings(); open(undefined) })
 
   link.on('held', (f) => takeHeld(f as unknown as HeldMessage))
-  // Another node holds other messages. Those written here stay visible until the site has them.
-  link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m)) held.delete(m.id) })
+  // Another node holds other messages. Calls for help and our own stay visible until the site has them.
+  link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m) && !waitsForReader(m)) held.delete(m.id) })
   /** The held messages that the current node has reported. */
   const heldByNode = new Set<string>()
   let resendTimer: ReturnType<typeof setTimeout> | undefined

@@ -104,3 +104,12 @@ it('reports a message written aside as sent only after it was accepted', async (
   await vi.advanceTimersByTimeAsync(2000)
   expect([toastTexts(), messages.unsent.length, new Set(ids).size]).toEqual([['消息已发出'], 0, 1])
 })
+
+it('keeps a held call for help when its node dies', () => {
+  const messages = useMessages()
+  const message = { ...draft, from: 10007, hlc: 1, at: 5, seq: 0, precedence: 'immediate' }
+  receive({ t: 'held', message: { ...message, id: 'help', outside: {} } })
+  receive({ t: 'held', message: { ...message, id: 'other' } })
+  handlers.down({ t: 'down' })
+  expect([...messages.held.keys()]).toEqual(['help'])
+})
