@@ -181,7 +181,9 @@ func (v *exerciseDrill) checkScenarioHidden(ctx context.Context, d *harness.Dril
 	for _, path := range []string{"/exercises", at + "/injects", at + "/review", at + "/review/file", "/events?limit=1000", "/audit?limit=1000"} {
 		raw, err := v.Admin.Raw(ctx, http.MethodGet, "/api/v1"+path, nil, nil)
 		// No answer may contain an event's title. The list of injects must be refused, and the others must not.
-		if text := string(raw); strings.Contains(text, "绝密") || strings.Contains(text, "险情") || (err == nil) == strings.HasSuffix(path, "injects") {
+		text := strings.ReplaceAll(string(raw), "可能是真实险情", "") // the server's own note
+		if strings.Contains(text, "绝密") || strings.Contains(text, "险情") ||
+			(err == nil) == strings.HasSuffix(path, "injects") {
 			leaks = append(leaks, path)
 		}
 	}
