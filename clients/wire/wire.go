@@ -208,8 +208,8 @@ type TalkState struct {
 	Queue   []SeatInfo      `json:"queue,omitempty"`  // the next one first
 	Hearing int             `json:"hearing"`          // number of participants who can hear
 	Deaf    []string        `json:"deaf,omitempty"`   // names of participants who can't hear
-	// Unheard names the last talker on a radio net whose speech was refused or cut off, at UnheardAt.
-	Unheard   string       `json:"unheard,omitempty"`
+	// Unheard names recent talkers on radio nets whose speech was refused or cut off, the latest at UnheardAt.
+	Unheard   []string     `json:"unheard,omitempty"`
 	UnheardAt state.Millis `json:"unheard_at,omitempty"`
 }
 

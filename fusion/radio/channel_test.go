@@ -465,7 +465,25 @@ func TestAnInterruptedTalkerIsNamedAndHeardAgain(t *testing.T) {
 		if got := other.heard(7); len(got) < 3*80 {
 			t.Errorf("a console heard only %v", got)
 		}
-		if st, _ := node.exchange.State(fusion.GroupTalk(groupA)); st.Unheard != "south" {
+		if st, _ := node.exchange.State(fusion.GroupTalk(groupA)); !slices.Equal(st.Unheard, []string{"south"}) {
+			t.Errorf("the desks are told of %q", st.Unheard)
+		}
+	})
+}
+
+func TestEveryRefusedRadioIsNamed(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		e := newEther(0)
+		node := newTestNode(t, e)
+		defer node.close()
+		node.radio("south", "s", radio.Config{Duplex: true}, groupA)
+		go node.console(10101, groupA).say(100, false)
+		for _, unit := range []uint32{2005, 2006} {
+			time.Sleep(time.Second)
+			e.say("s", 7, 10, radio.Call{Unit: unit})
+		}
+		time.Sleep(10 * time.Second)
+		if st, _ := node.exchange.State(fusion.GroupTalk(groupA)); len(st.Unheard) != 2 {
 			t.Errorf("the desks are told of %q", st.Unheard)
 		}
 	})

@@ -13,6 +13,8 @@ const (
 	floorAnswerTimeout = 2 * time.Second
 	// Our own speech may take up to this long to return by another gateway. A later carrier is a talker.
 	maxEchoDelay = 1500 * time.Millisecond
+	// Nobody answers sooner than this after our transmission.
+	quickestAnswer = 200 * time.Millisecond
 )
 
 // These causes, besides those of the floor, say why somebody on the radio side isn't heard.
@@ -120,6 +122,9 @@ func (m *Machine) alreadyHeard(net string) bool {
 }
 
 func (m *Machine) requestFloor() {
+	if !m.cfg.Duplex && m.carrierSince.Before(m.unkeyedAt.Add(quickestAnswer)) {
+		m.continued = true // the key went down while we were sending, and deaf
+	}
 	m.rx, m.rxDeadline, m.burst = rxRequesting, time.Time{}, m.newID()
 	m.emit(Action{Act: Ask, Route: m.route, Burst: m.burst, Emergency: m.call.Emergency && m.cfg.MayEmergency})
 }

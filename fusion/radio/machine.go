@@ -98,7 +98,7 @@ type Machine struct {
 	carrierSince  time.Time
 	refusal       string // the cause why the talker isn't heard
 	awaitsIdle    bool   // the refused or interrupted talker gets the floor when it is free
-	continued     bool   // that has happened to the present talker
+	continued     bool   // the talker began during the speech of somebody else
 	newID         func() fusion.ID
 
 	tx           txState

@@ -32,7 +32,7 @@ type room struct {
 	seats         map[fusion.ID]*seat
 	joined        []*seat    // in the order of joining
 	onAir         *liveBurst // the burst on the air
-	unheard       unheardTalker
+	unheard       []unheardTalker
 	tails         []*liveBurst // bursts that were replaced, or have ended and may still get their last packets
 	remoteStreams []*liveBurst // in a full-duplex call: the streams of other nodes
 	conference    *conference  // set in a conference, where only speakers have a stream
@@ -352,7 +352,8 @@ func (r *room) countListeners(talker *seat) int {
 
 // state describes one of the room's conversations as it is shown.
 func (r *room) state(t fusion.Talk) State {
-	st := State{Talk: t, Patch: r.patch, Unheard: r.unheard.name, UnheardAt: r.unheard.at}
+	st := State{Talk: t, Patch: r.patch}
+	st.Unheard, st.UnheardAt = r.recentlyUnheard()
 	var talker *seat
 	if r.onAir != nil {
 		burst := r.onAir

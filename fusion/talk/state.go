@@ -46,8 +46,8 @@ type State struct {
 	Queue     []SeatState     // next first
 	Hearing   int             // how many can hear
 	Deaf      []string        // names of participants who can't hear now
-	Unheard   string          // the last talker on a radio net whom the floor refused or cut off
-	UnheardAt time.Time
+	Unheard   []string        // recent talkers on radio nets whom the floor refused or cut off
+	UnheardAt time.Time       // of the latest
 }
 
 // SeatState is one participant as shown.

@@ -2687,7 +2687,7 @@ export interface TalkState {
   queue?: SeatInfo[]
   hearing: number
   deaf?: string[]
-  unheard?: string
+  unheard?: string[]
   unheard_at?: number
 }
 
