@@ -14,6 +14,7 @@ import { del, post } from '../wire/http'
 import LineDialog from './LineDialog.vue'
 import ReportPhoto from './ReportPhoto.vue'
 import SheetDialog from './SheetDialog.vue'
+import { writtenAt } from './sequence'
 import { useReports } from './store'
 import { useUnarrived } from './unarrived'
 import { stageWord, word } from './words'
@@ -81,7 +82,9 @@ const progress = computed(() => {
           <span>{{ reports.kindName(f.kind) }}</span><span v-if="f.place || f.division">{{ f.place || f.division }}</span>
           <span v-if="f.lat !== undefined">{{ f.lat.toFixed(4) }}, {{ f.lon?.toFixed(4) }}</span>
           <span v-if="f.occurred">{{ word('field', 'occurred') }} {{ stamp(f.occurred) }}</span>
-          <span v-if="r.unit && f.learned && r.at - f.learned > 120e3" class="warn">{{ $t('reports.written_at', { at: stamp(f.learned) }) }}</span>
+          <span v-if="r.at - writtenAt(r) > 60e3" class="warn">
+            {{ $t('reports.written_at', { at: stamp(writtenAt(r)) }) }}
+          </span>
           <span v-for="(text, k) in f.details" :key="k">{{ word('detail', k) }} {{ text }}</span>
         </p>
         <p v-if="r.brief" class="warn">{{ $t('reports.brief') }}</p>

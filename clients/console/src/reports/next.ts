@@ -65,7 +65,7 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
   // Our own report knows only what had come when it was begun, however late it was signed.
   const known = inSequence(reports.filter((r) => r.state !== 'draft'))
   const lastSent = known.filter((r) => !r.incoming).at(-1)
-  const fresh = known.slice(lastSent ? known.indexOf(lastSent) + 1 : 0)
+  const fresh = known.filter((r) => r.incoming && r.at >= (lastSent?.at ?? 0))
   const latest = <K extends keyof ReportForm>(key: K) =>
     known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
   const merged = <K extends 'counts' | 'supplies' | 'details'>(key: K) =>
