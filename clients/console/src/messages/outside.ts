@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, reactive, watch } from 'vue'
 import { i18n } from '../i18n'
+import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { nameWithSite } from '../sites/person'
@@ -38,8 +39,13 @@ export const useOutside = defineStore('outside', () => {
     // A held message is flagged as a plea by its words alone, so leave out those from a desk or from this user.
     const held = [...messages.held.values()]
       .filter((m) => !record.messages.has(m.id) && !(m.plea && (m.from_position || messages.isMine(m))))
-    return [...record.messages.values(), ...held].filter(waits).sort(byNeed)
+    const texts = [...record.messages.values(), ...held].filter(waits)
+    return [...texts, ...messages.flashes.filter(isOrderWithoutList)].sort(byNeed)
   })
+  /** Another site's order has no list, and so no card, where nobody is a member of its groups. */
+  const isOrderWithoutList = (m: Message): boolean => !!m.sign && !m.plea && !m.outside && !m.exercise
+    && !inBook(m.from) && Math.floor(m.from / 10000) !== session.site?.number
+    && ![...record.rollcalls.values()].some((r) => r.message === m.id)
 
   function senderOf({ outside, from }: Message): string {
     if (!outside) return nameWithSite(from)
@@ -47,6 +53,7 @@ export const useOutside = defineStore('outside', () => {
     return (outside.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside.texts }) : name
   }
   async function read(m: ShownMessage): Promise<void> {
+    if (!waitsForReader(m)) return messages.read(messages.threadsOf(m)[0], (x) => x.id === m.id)
     if (m.held) { readHere.add(m.id); return }
     await attempt(async () => {
       const body = { recipient: messages.recipientOf(m), state: 'read' }

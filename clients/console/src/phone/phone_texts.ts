@@ -92,7 +92,8 @@ export const zh = {
   },
   box: {
     waits: (n: number) => `${n} 条待发送`, all: '全部已发出', title: '待发送', hint: '都已存在手机里，有网络时自动发送，每条只发一次。发完之前请不要清除浏览器数据。本页关闭时不会发送，再次打开后继续。',
-    sending: (p: number) => `正在发送 ${p}%`, held: '暂存在服务器，值班员可能还看不到。急事请讲话或打电话', refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
+    sending: (p: number) => `正在发送 ${p}%`, held: '暂存在服务器，值班员可能还看不到。急事请讲话或打电话',
+    refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
     no_room: '服务器磁盘已满', tried_again: '还没有人收到，稍后自动重发。情况紧急请按住“紧急”键，或打电话：',
     again: '重新发送', stuck: (n: number) => `${n} 条没有发出`, stays: '这一条不会自动发送。情况紧急请打电话：',
     kinds: { alert: '紧急告警', recall: '撤销告警', receipt: '确认', notice: '确认收到预警', message: '消息', fix: '位置', report_photo: '报告的照片' }, files: (n: number) => `${n} 个附件`,

@@ -62,7 +62,9 @@ export const useOutbox = defineStore('outbox', () => {
   /** Stores a task, then starts sending. Throws if the phone has no room, so that it isn't shown as saved. */
   async function write(task: Task, files?: Kept[], id = newID(), ageMs = 0): Promise<ID> {
     const [at, atServer] = [Date.now() - ageMs, serverTime()]
-    const item: Item = { id, at, atServer: atServer && atServer - ageMs, by: session.name || owner, task, state: 'waiting' }
+    const item: Item = {
+      id, at, atServer: atServer && atServer - ageMs, by: session.name || owner, task, state: 'waiting',
+    }
     await store.put(item, files)
     for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
     items.value = [...items.value.filter((i) => i.id !== id), item]
