@@ -200,13 +200,13 @@ func (s *thinSession) reportRoom() bool {
 func (s *thinSession) enqueue(x queue.Send) {
 	s.reportedFull = roomNotReported
 	b := x.Bundle
-	frame, err := s.codec.Out(s.relay.cfg.Now(), b.Data)
+	frame, level, err := s.codec.Out(s.relay.cfg.Now(), x)
 	if errors.Is(err, queue.ErrSilent) {
 		s.relay.handle(queue.Left{Link: s.open.id, Transfer: b.Transfer})
 		return
 	}
 	if err == nil {
-		err = s.fragmenter.Send(time.Now(), b.Transfer, x.Level, frame)
+		err = s.fragmenter.Send(time.Now(), b.Transfer, level, frame)
 	}
 	if err != nil {
 		s.relay.log.Debug("a thin bearer does not take an op", "site", s.link.Neighbour(), "error", err)
@@ -216,7 +216,7 @@ func (s *thinSession) enqueue(x queue.Send) {
 		s.relay.handle(queue.Received{Link: s.open.id, Bundle: b})
 		return
 	}
-	s.transfers[b.Transfer] = thinTransfer{x.Level, len(frame)}
+	s.transfers[b.Transfer] = thinTransfer{level, len(frame)}
 }
 
 // handleResult handles the result of a packet.

@@ -167,3 +167,33 @@ func TestACardIsSparedWhatHasArrivedByAWire(t *testing.T) {
 		}
 	})
 }
+
+func TestAnOrderOvertakesTheAnnouncementsOfEmergencyCalls(t *testing.T) {
+	texts := new(relay.Texts)
+	bubble.Test(t, func(t *testing.T) {
+		p, group := startThin(t, texts), []fusion.Number{10100}
+		p.connectThin(beidou, nil)
+		p.records[0].do(t, command.MessagePost, state.Message{From: 10001, To: group, Text: "试", Precedence: fusion.Flash})
+		time.Sleep(10 * time.Minute)
+		const calls = 5
+		for range calls {
+			p.records[0].do(t, command.BurstIndex, state.Burst{Groups: group, Talker: 10001, Name: "张",
+				Start: state.MillisOf(time.Now()), Duration: 8000, Heard: 8000, Codec: "opus", Size: 9000,
+				File: "sha256:" + strings.Repeat("a7", 32), Precedence: fusion.FlashOverride, Emergency: true})
+			time.Sleep(10 * time.Second)
+		}
+		order := state.Message{From: 10001, To: group, Text: "立即撤离", Precedence: fusion.Flash}
+		id, given := p.records[0].do(t, command.MessagePost, order), time.Now()
+		for p.records[1].texts(t)[id] == "" && time.Since(given) < time.Hour {
+			time.Sleep(time.Second)
+		}
+		if took := time.Since(given); took > beidou.Period+beidou.Delay {
+			t.Errorf("the order took %v, more than one slot", took)
+		}
+		time.Sleep(time.Hour)
+		announced, err := state.Find(p.records[1], (*state.View).Bursts, state.BurstFilter{})
+		if len(announced) != calls {
+			t.Errorf("%d calls are announced: %v", len(announced), err)
+		}
+	})
+}

@@ -59,17 +59,28 @@ type thinHeader struct {
 	ackedIncarnation uint64 // the destination's incarnation that is acknowledged
 }
 
-// Out converts a bundle into a short frame for the thin link. An error means that it can't go this way.
-func (t *Thin) Out(now time.Time, data []byte) ([]byte, error) {
-	b, err := bundle.Decode(data, bundle.Limits{})
+// Out converts a bundle into a short frame, and returns its level on the thin link. An error means that it
+// can't go this way.
+func (t *Thin) Out(now time.Time, x Send) (frame []byte, level fusion.Precedence, err error) {
+	b, err := bundle.Decode(x.Bundle.Data, bundle.Limits{})
 	if err != nil {
-		return nil, err
+		return nil, x.Level, err
 	}
 	_, content, err := op.Read(b.Payload())
 	if err != nil {
-		return nil, err
+		return nil, x.Level, err
 	}
-	return t.seal(now, content, fusion.Site(b.Primary.Destination.Node()))
+	frame, err = t.seal(now, content, fusion.Site(b.Primary.Destination.Node()))
+	return frame, thinLevel(content, x.Level), err
+}
+
+// thinLevel lets alerts, orders and warnings overtake the announcement of a recording. That takes several
+// packets, and brings no speech.
+func thinLevel(content op.Content, level fusion.Precedence) fusion.Precedence {
+	if o, isOp := content.(*op.Op); isOp && o.Type == op.BurstKept {
+		return max(level, fusion.Priority)
+	}
+	return level
 }
 
 func (t *Thin) seal(now time.Time, content op.Content, dest fusion.Site) ([]byte, error) {
