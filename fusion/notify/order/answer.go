@@ -18,6 +18,8 @@ type answer struct {
 	message fusion.ID
 	shown   fusion.ID // the only order that a press confirms; zero: all
 	atPage  bool
+	// exerciseSignal is when a telephone or a radio last heard the signal of an exercise; zero: never.
+	exerciseSignal state.Millis
 	// emergency is set for a call for help. The caller may be unable to obey the order, so it confirms nothing.
 	emergency bool
 }
@@ -55,6 +57,8 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
 		if a.atPage = a.net == "" && g.deps.AtPage != nil && g.deps.AtPage(a.unit); a.atPage {
 			a.shown = g.onScreen(a.unit, a.group, a.at)
+		} else {
+			a.exerciseSignal = g.lastExerciseSignal(a.group, a.at)
 		}
 		g.answered(a)
 	}
@@ -105,7 +109,7 @@ func (o *order) applyAnswer(a answer) {
 		o.interruptReminder(a.group, a.at)
 		// A page shows one order at a time, and none that the record lacks.
 		unseen := a.atPage && (!o.isRecorded() || !a.shown.IsZero() && a.shown != o.roll.ID)
-		if a.emergency || unseen {
+		if a.emergency || unseen || o.answersExercise(a) {
 			return
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.

@@ -73,3 +73,35 @@ func TestTheSoundsOfAnotherSitesExerciseAreMarkedHere(t *testing.T) {
 		s.wantMark(t, "撤离提醒", "防汛")
 	})
 }
+
+func TestAKeyAfterAnExercisesSignalConfirmsNoRealOrder(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, realOrder, practice := newSite(t), fusion.ID{7}, fusion.ID{8}
+		_, phone := s.join(t, group, talk.JoinOptions{Via: "phone"}, 10002)
+		s.join(t, group, talk.JoinOptions{Via: "phone"}, 10004) // never answers, so both orders go on reminding
+		for _, id := range []fusion.ID{realOrder, practice} {
+			chief := switchboard.User{Name: "chief", Unit: 10001}
+			if _, err := s.giver.Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(8 * time.Second)
+			s.setExercise("防汛")
+		}
+		press := func() [2]int {
+			phone.Request(talk.Request{ID: s.newID(), Ordinary: true})
+			phone.Release()
+			time.Sleep(time.Second)
+			return [2]int{s.list(realOrder).Answered(), s.list(practice).Answered()}
+		}
+		if got := press(); got != [2]int{0, 1} {
+			t.Errorf("confirmations after the exercise's signal: %v", got)
+		}
+		for range 3 {
+			s.wantMark(t, "撤离提醒", "")
+			time.Sleep(3 * time.Second)
+		}
+		if got := press(); got != [2]int{1, 1} {
+			t.Errorf("confirmations after the real order's reminders: %v", got)
+		}
+	})
+}

@@ -40,6 +40,8 @@ type order struct {
 	refused  bool                                 // the last attempt to store the list has failed
 	reminded map[listener]time.Time               // when a press counts from units that came later
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
+
+	lastReminder state.Millis // when its latest reminder was heard
 }
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {

@@ -75,9 +75,14 @@ func (s *site) list(id fusion.ID) state.RollCall {
 	return s.lists[id]
 }
 
-func (s *site) record(_ context.Context, r state.RollCall, _ bool) error {
+func (s *site) record(_ context.Context, r state.RollCall, first bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if !first {
+		r.Exercise = s.lists[r.ID].Exercise
+	} else if r.Site == 0 {
+		r.Exercise = s.exercise
+	}
 	s.lists[r.ID] = r
 	return nil
 }

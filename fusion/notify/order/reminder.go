@@ -35,15 +35,17 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 			quiet = 0
 		}
 		// Another site is playing the reminder. All sites of the group hear it, so ours isn't needed.
-		if o.fromOtherSite && st.Talker == 0 && st.Name == reminderName {
+		if o.fromOtherSite && st.Talker == 0 && st.Name == reminderName && st.Exercise == o.exercise {
 			o.setReminder(nil, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
 			sinceReminder = 0
 		}
 		if sinceReminder < remindEvery || quiet < minSilence {
 			continue
 		}
-		if seats := g.seats(joined); o.waitsFor(seats) {
-			g.playReminder(ctx, group, o, seats)
+		if seats := g.seats(joined); needsReminder(o.snapshot(), seats) {
+			if !g.yieldsToRealOrder(o, group, seats) {
+				g.playReminder(ctx, group, o, seats)
+			}
 			sinceReminder = 0
 		}
 	}
@@ -95,12 +97,10 @@ func (o *order) playsReminder(group fusion.Number, joined []fusion.Number) bool 
 	return o.groups[i] == group
 }
 
-// waitsFor reports whether somebody without a console is there and hasn't confirmed.
-func (o *order) waitsFor(seats []talk.SeatState) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.roll.End == 0 && slices.ContainsFunc(seats, func(s talk.SeatState) bool {
-		return s.Via != "console" && slices.ContainsFunc(o.roll.Called, func(e state.RollEntry) bool {
+// needsReminder reports whether somebody without a console is there and hasn't confirmed.
+func needsReminder(r state.RollCall, seats []talk.SeatState) bool {
+	return r.End == 0 && slices.ContainsFunc(seats, func(s talk.SeatState) bool {
+		return s.Via != "console" && slices.ContainsFunc(r.Called, func(e state.RollEntry) bool {
 			return e.State != state.RollAnswered && e.Net == s.Net && (e.Net != "" || e.Unit != 0 && e.Unit == s.Unit)
 		})
 	})
@@ -127,6 +127,9 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 	defer o.mu.Unlock()
 	for _, n := range groups {
 		o.sounding[n] = stop
+	}
+	if len(seats) > 0 {
+		o.lastReminder = state.MillisOf(answersFrom)
 	}
 	for _, s := range seats {
 		who := listenerOf(s.Unit, s.Net)

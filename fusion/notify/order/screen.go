@@ -23,11 +23,7 @@ const (
 func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
 	shown := slices.DeleteFunc(g.latestLists(at), func(r state.RollCall) bool {
 		age := at.Sub(time.UnixMilli(int64(r.Start)))
-		if r.Order == "" || age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) {
-			return true
-		}
-		groups, _ := g.expandPatches(r.To())
-		return !slices.Contains(groups, group)
+		return age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) || !g.soundsIn(r, group)
 	})
 	if len(shown) == 0 {
 		return fusion.ID{}
