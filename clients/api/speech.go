@@ -85,7 +85,7 @@ func (s *Server) callOptions(vis *visibility, t fusion.Talk, opt talk.JoinOption
 	if !vis.isParty(call) && !opt.Monitor {
 		return opt, false, fusion.E(fusion.NotAllowed, "not_yours", "you take no part in this call; you may monitor it")
 	}
-	opt.MayTalk = !opt.Monitor
+	opt.MayTalk, opt.Mark = !opt.Monitor, talk.CallMark(call.Exercise)
 	return opt, !call.Floor && !opt.Monitor, nil
 }
 

@@ -40,6 +40,9 @@ func TestRealCallsGoOnDuringAnExercise(t *testing.T) {
 		if l, c := s.answeredByDispatcher(t); c.Exercise != "" || !l.seated() || l.tone == switchboard.InExercise {
 			t.Errorf("a caller from outside: %+v", c)
 		}
+		if mark := s.talks.mark; mark == nil || *mark != "" {
+			t.Error("the caller's speech gets the exercise's mark")
+		}
 		s.call(switchboard.Caller{Unit: phoneB}, "120")
 		if _, err := s.board.Place(dispatcher, switchboard.CallRequest{Digits: "13800000000", Trunk: "pstn", Real: true}); err != nil || len(s.dialledOut()) != 2 {
 			t.Errorf("%d calls went out, %v", len(s.dialledOut()), err)

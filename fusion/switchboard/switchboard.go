@@ -352,7 +352,7 @@ func (s *Switchboard) seat(p *party, t fusion.Talk, opt talk.JoinOptions, fullDu
 // callOptions returns the options with which a line joins a call's conversation.
 func (s *Switchboard) callOptions(p *party) talk.JoinOptions {
 	from := p.line.Caller()
-	opt := talk.JoinOptions{Name: from.Name, Via: "phone", MayTalk: true}
+	opt := talk.JoinOptions{Name: from.Name, Via: "phone", MayTalk: true, Mark: talk.CallMark(p.call.Exercise)}
 	if from.Unit == 0 {
 		opt.Via = "outside"
 	}

@@ -127,15 +127,17 @@ type talks struct {
 	mu      sync.Mutex
 	seats   map[fusion.Talk]int
 	closed  map[fusion.Talk]bool
+	mark    *string // of the latest seat
 }
 
-func (t *talks) Join(_ context.Context, k fusion.Talk, _ talk.Leg, _ talk.JoinOptions) (talk.Seat, error) {
+func (t *talks) Join(_ context.Context, k fusion.Talk, _ talk.Leg, opt talk.JoinOptions) (talk.Seat, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.joinErr != nil {
 		return nil, t.joinErr
 	}
 	t.seats[k]++
+	t.mark = opt.Mark
 	return &seat{t, k}, nil
 }
 

@@ -20,7 +20,7 @@ func TestAnExerciseIsHeardOnlyBehindItsOwnGateways(t *testing.T) {
 		talker := b.join(t, groupA, newLeg(10101), talk.JoinOptions{})
 		b.join(t, groupA, console, talk.JoinOptions{})
 		b.join(t, groupA, inside, talk.JoinOptions{Gateway: "dmr"})
-		b.join(t, groupA, outside, talk.JoinOptions{Gateway: "analogue"})
+		radio := b.join(t, groupA, outside, talk.JoinOptions{Gateway: "analogue"})
 		burst := b.newID()
 		talker.Request(talk.Request{ID: burst, Precedence: fusion.Routine})
 		speak(talker, 10)
@@ -40,6 +40,10 @@ func TestAnExerciseIsHeardOnlyBehindItsOwnGateways(t *testing.T) {
 		}
 		if st, _ := b.exchange.State(fusion.GroupTalk(groupA)); len(st.Deaf) != 1 {
 			t.Errorf("shown as not hearing: %q", st.Deaf)
+		}
+		radio.Request(talk.Request{ID: b.newID(), Ordinary: true})
+		if st, _ := b.exchange.State(fusion.GroupTalk(groupA)); st.Talker != 10104 || st.Exercise != "" {
+			t.Errorf("a radio outside the exercise talks: %+v", st)
 		}
 	})
 }

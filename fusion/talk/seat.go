@@ -126,6 +126,9 @@ func (s *seat) exercise() string {
 	if s.opt.Mark != nil {
 		return *s.opt.Mark
 	}
+	if s.isOutsideExercise() {
+		return ""
+	}
 	return s.exchange.deps.Exercise()
 }
 

@@ -30,6 +30,14 @@ type JoinOptions struct {
 	Site fusion.Site // the other site that the seat represents (SiteLeg)
 }
 
+// CallMark returns JoinOptions.Mark for the parties of a call. A real call's speech is real in an exercise too.
+func CallMark(exerciseOfCall string) *string {
+	if exerciseOfCall != "" {
+		return nil
+	}
+	return new("")
+}
+
 // State says who is in a conversation, who talks and who waits.
 type State struct {
 	Talk      fusion.Talk
