@@ -14,14 +14,15 @@ func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
-	words := strings.TrimSpace(f.Text + "\n" + f.Requests)
-	if missing := f.Counts["missing"]; missing > 0 {
-		words = fmt.Sprintf("失联 %d 人。%s", missing, words)
+	text := "【报灾】" + f.Title + "："
+	for _, count := range []struct{ key, word string }{
+		{"trapped", "被困"}, {"missing", "失联"}, {"severe", "重伤"}, {"dead", "死亡"},
+	} {
+		if n := f.Counts[count.key]; n > 0 {
+			text += fmt.Sprintf("%s %d 人。", count.word, n)
+		}
 	}
-	if trapped := f.Counts["trapped"]; trapped > 0 {
-		words = fmt.Sprintf("被困 %d 人。%s", trapped, words)
-	}
-	return fusion.Shorten("【报灾】"+f.Title+"："+words, MaxText)
+	return fusion.Shorten(text+strings.TrimSpace(f.Text+"\n"+f.Requests), MaxText)
 }
 
 func (f ReportForm) callsForHelp() bool { return Message{Text: f.AsText()}.HasHelpWords() }
