@@ -58,6 +58,12 @@ const linkText = computed(() => (link.up
   ? words.value.link.up
   : link.ever || !navigator.onLine ? words.value.link.since(span(local.value - link.since))
   : words.value.link.wait))
+const boxText = computed(() => {
+  const { box } = words.value
+  if (outbox.stuck.length) return box.stuck(outbox.stuck.length)
+  if (outbox.waiting.length) return box.waits(outbox.waiting.length)
+  return outbox.written.length ? box.at_server(outbox.written.length) : box.all
+})
 /** A limitation that prevents talking is shown before the user presses the key. */
 const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certificate' || l.startsWith('mic_') || l === 'no_media' || l === 'no_storage'))
 </script>
@@ -73,10 +79,10 @@ const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certifi
         {{ words.notice.in_force(asked.warnings.filter((w) => w.exercise === asked.warnings[0].exercise).length) }}
       </button>
       <button
-        data-testid="outbox" :class="{ warn: outbox.waiting.length, bad: outbox.stuck.length }"
+        data-testid="outbox" :class="{ warn: outbox.written.length, bad: outbox.stuck.length }"
         :data-waiting="outbox.waiting.length" @click="boxOpen = true"
       >
-        {{ outbox.stuck.length ? words.box.stuck(outbox.stuck.length) : outbox.waiting.length ? words.box.waits(outbox.waiting.length) : words.box.all }}
+        {{ boxText }}
       </button>
     </header>
     <p v-if="account.invitation.code" class="worst">

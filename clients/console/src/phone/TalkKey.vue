@@ -3,6 +3,7 @@ import { computed, onBeforeUnmount, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { local } from '../ui/time'
 import { useVoice } from '../voice/store'
+import { useAccount } from './account'
 import { useFeed } from './feed'
 import { tapped } from './hand'
 import { useRadio } from './radio'
@@ -12,6 +13,7 @@ import { causeOf, words } from './words'
 defineProps<{ slim?: boolean }>()
 const floor = useFloor()
 const voice = useVoice()
+const account = useAccount()
 const feed = useFeed()
 const radio = useRadio()
 const view = floor.view
@@ -26,6 +28,7 @@ const look = computed(() => {
 const label = computed(() => {
   const t = words.value.talk
   if (voice.silent && view.state !== 'idle') return t.silent
+  if (account.disabled) return causeOf('revoked')
   switch (view.state) {
     case 'granted':
       if (!view.hearing && !feed.recording) return t.unheard

@@ -43,7 +43,7 @@ export const zh = {
     not_a_member: '您已不在此组', not_joined: '该组已结束', group_gone: '该组已结束', group_unknown: '该组已结束',
     too_long: '已到讲话时限', burst_too_long: '已到讲话时限',
     preempted: '被更紧急的讲话抢占', burst_preempted: '被更紧急的讲话抢占', other_site: '另一站点同时讲话，您的话已录音', queue_full: '排队已满', power_low: '服务器电量低，只能发文字和紧急呼叫',
-    retry_after: '请稍等再按',
+    retry_after: '请稍等再按', revoked: '这部手机已停用',
   } as Record<string, string>,
   cause_other: (why: string) => `现在不能讲话（${why}）`,
   from_backup: '这是服务器恢复前的旧内容。此后如收到过新的，以新的为准；不确定请问值班员',
@@ -92,6 +92,7 @@ export const zh = {
   },
   box: {
     waits: (n: number) => `${n} 条待发送`, all: '全部已发出', title: '待发送', hint: '都已存在手机里，有网络时自动发送，每条只发一次。发完之前请不要清除浏览器数据。本页关闭时不会发送，再次打开后继续。',
+    at_server: (n: number) => `${n} 条暂存`,
     sending: (p: number) => `正在发送 ${p}%`, held: '暂存在服务器，值班员可能还看不到。急事请讲话或打电话',
     refused: (why: string) => `服务器没有接受（${why}）`, other: '以前的登记所写，尚未发送',
     no_room: '服务器磁盘已满', tried_again: '还没有人收到，稍后自动重发。情况紧急请按住“紧急”键，或打电话：',
@@ -178,6 +179,7 @@ export const en: typeof zh = {
     preempted: 'Something more urgent came', burst_preempted: 'Something more urgent came',
     other_site: 'Another site talked at the same time; you were recorded', queue_full: 'The queue is full',
     power_low: 'The server is low on power: text and emergencies only', retry_after: 'Wait a moment',
+    revoked: 'This phone is shut out',
   },
   cause_other: (why) => `You can’t talk now (${why})`,
   from_backup: 'This is from before the server was restored. Follow any later one; if in doubt, ask the duty room',
@@ -237,7 +239,7 @@ export const en: typeof zh = {
     photos_wait: (n) => `${n} photos waiting`,
   },
   box: {
-    waits: (n) => `${n} waiting`, all: 'All sent', title: 'Waiting to go',
+    waits: (n) => `${n} waiting`, at_server: (n) => `${n} held`, all: 'All sent', title: 'Waiting to go',
     hint: 'All of this is kept on the phone. It goes by itself when there is a network, each once. Don’t clear the browser’s data before. Nothing goes while this page is closed; it goes on when you open it again.',
     sending: (p) => `Sending ${p}%`, held: 'held at the server, maybe unseen: if it is urgent, talk or telephone',
     refused: (why) => `refused by the server (${why})`,
