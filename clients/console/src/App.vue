@@ -6,7 +6,9 @@ import AlertStrip from './alerts/AlertStrip.vue'
 import CallStrip from './calls/CallStrip.vue'
 import CalledStrip from './conference/CalledStrip.vue'
 import DutyStrip from './duty/DutyStrip.vue'
+import LostOrders from './groups/LostOrders.vue'
 import OrderedStrip from './groups/OrderedStrip.vue'
+import UnheardStrip from './groups/UnheardStrip.vue'
 import ExerciseBanner from './plans/ExerciseBanner.vue'
 import TaskStrip from './plans/TaskStrip.vue'
 import LoginPage from './session/LoginPage.vue'
@@ -74,6 +76,8 @@ watch(() => settings.locale, (l) => { locale.value = l; document.documentElement
       <NotifyHint />
       <AlertStrip />
       <OutsideStrip />
+      <LostOrders />
+      <UnheardStrip v-if="currentName !== 'dispatch'" />
       <CalledStrip />
       <TaskStrip />
       <DutyStrip />

@@ -29,6 +29,7 @@ export const zh = {
     signalOnly: (names: string) => `${names}只确认了撤离信号，未必知道命令内容，请用话音再说一遍。`,
     endOwnList: '只结束本站的名单，不撤销命令。', beyondList: (n: number) => `其中 ${n} 人不在下令时的名单上`,
     unrecorded: '尚未记录：名单只在这台服务器的内存里，恢复后自动补记；关机或断电会丢失。请口头下达、电话通知其他站点，并笔录。',
+    lost: (at: string, text: string) => `${at} 的撤离令“${text}”没有记录下来，确认名单已看不到。请重新下达。`,
   },
   gaps: {
     title: '共享通话组中互相到不了的站点',
@@ -77,6 +78,7 @@ export const en: typeof zh = {
     beyondList: (n) => `${n} of them were not on the list when the order was given`,
     unrecorded: 'Not recorded yet: only this server’s memory has the list. It is stored when the record works again, and is lost '
       + 'if the server is stopped. Say the order yourself, telephone other sites, and take notes.',
+    lost: (at, text) => `The order “${text}” of ${at} was not recorded, and its list is gone. Give it again.`,
   },
   gaps: {
     title: 'Sites that do not reach each other in shared groups',

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { storeToRefs } from 'pinia'
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useFloor } from '../floor/store'
@@ -29,7 +30,8 @@ const busy = ref(false)
 const refusal = ref('')
 let requestID = ''
 
-const { open, isUnrecorded, refresh } = useOpenOrders()
+const { isUnrecorded, refresh } = useOpenOrders()
+const { open } = storeToRefs(useOpenOrders())
 const groups = computed(() => reached(receivers.value, record.patchOf))
 const names = computed(() => groups.value.map(record.nameOf).join('、'))
 

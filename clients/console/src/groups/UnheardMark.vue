@@ -9,6 +9,6 @@ const SHOWN_MS = 3 * 60_000
 
 <template>
   <small v-if="of?.unheard_at && now - of.unheard_at < SHOWN_MS" class="warn" role="status" data-testid="unheard">
-    {{ $t('groups.unheard', { name: of.unheard?.join('、'), at: clock(of.unheard_at) }) }}
+    <slot></slot>{{ $t('groups.unheard', { name: of.unheard?.join('、'), at: clock(of.unheard_at) }) }}
   </small>
 </template>

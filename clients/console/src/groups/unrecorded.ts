@@ -1,5 +1,8 @@
-import { computed, onUnmounted, ref, type Ref } from 'vue'
+import { defineStore } from 'pinia'
+import { computed, onScopeDispose, reactive, ref } from 'vue'
 import { useRecord } from '../record/store'
+import { useLink } from '../session/link'
+import { useSession } from '../session/store'
 import { useStatus } from '../status/store'
 import { get } from '../wire/http'
 import type { ID, List, RollCall } from '../wire/types'
@@ -11,18 +14,30 @@ const POLL_MS = 2000
 const NO_RECORD = ['disk_full', 'no_quorum']
 
 /** The open orders, including those that only this node's memory has. */
-export function useOpenOrders(): { open: Ref<RollCall[]>; isUnrecorded: (id: ID) => boolean; refresh: () => Promise<void> } {
-  const record = useRecord()
-  const status = useStatus()
+export const useOpenOrders = defineStore('open-orders', () => {
+  const [record, status, session] = [useRecord(), useStatus(), useSession()]
   const unrecorded = ref<RollCall[]>([])
   const isUnrecorded = (id: ID) => unrecorded.value.some((r) => r.id === id)
   const open = computed(() => openOrders([...record.watched.filter((r) => !isUnrecorded(r.id)), ...unrecorded.value]))
 
+  /** The unrecorded orders when the connection broke. Their node may have died with them. */
+  const atRisk = reactive(new Map<ID, RollCall>())
+  useLink().on('down', () => { for (const r of unrecorded.value) atRisk.set(r.id, r) })
+  const lost = computed(() => [...atRisk.values()].filter((r) => !isUnrecorded(r.id) && !record.rollcalls.has(r.id)))
+  const dismiss = (id: ID): void => { atRisk.delete(id) }
+
   /** After a failure the last list stays. */
-  const refresh = () => get<List<RollCall>>('/unrecorded-orders').then((l) => { unrecorded.value = l.items ?? [] }, () => undefined)
+  async function refresh(): Promise<void> {
+    const list = await get<List<RollCall>>('/unrecorded-orders').catch(() => undefined)
+    if (!list) return
+    unrecorded.value = list.items ?? []
+    for (const r of unrecorded.value) dismiss(r.id)
+  }
   const timer = setInterval(() => {
+    if (!session.me) return
     if (unrecorded.value.length || status.status?.degraded?.some((d) => NO_RECORD.includes(d))) void refresh()
   }, POLL_MS)
-  onUnmounted(() => clearInterval(timer))
-  return { open, isUnrecorded, refresh }
-}
+  onScopeDispose(() => clearInterval(timer))
+  session.whenOther(() => { unrecorded.value = []; atRisk.clear() })
+  return { open, lost, isUnrecorded, refresh, dismiss }
+})

@@ -49,6 +49,7 @@ function open(m: Message) {
       <RealMark :mark="m.exercise" />
       <b>{{ outside.senderOf(m) }}</b>
       <p class="grow">{{ m.text || m.attachments?.[0]?.name }}</p>
+      <b v-if="!record.messages.has(m.id)" class="bad">{{ $t('warnings.outside.held') }}</b>
       <small>{{ stamp(m.written ?? m.at) }}</small>
       <button v-if="m.plea" class="small" data-testid="help-open" @click="open(m)">{{ $t('messages.help_open') }}</button>
       <button v-if="justRead.has(m.id)" class="small" disabled>

@@ -68,7 +68,7 @@ export const zh = {
     autoplay: '浏览器拦住了声音：您现在听不到讲话和告警。',
     unplugged: '声音设备已拔出：{name}。声音可能已转到其他设备。',
     moving: '节点 {node} 没有应答，正在转到其他节点。请继续，无需操作。',
-    moved: '节点 {from} 没有应答，本席已转到节点 {to}。通话组、消息和正在进行的发话都已接上，无需操作。',
+    moved: '节点 {from} 没有应答，本席已转到节点 {to}。通话组和正在进行的发话已接上。标有“尚未记录”的内容请笔录。',
     do_nodes: '查看节点',
     session_ends: '本次登录还有 {minutes} 分钟到期。到期后本席自动退出，听不到讲话和告警。'
       + '请输入密码续期，通信不会中断。',
@@ -163,7 +163,7 @@ export const en: typeof zh = {
     unplugged: 'A sound device was unplugged: {name}. Sound may come from another one.',
     moving: 'Node {node} does not answer; going on at another one. Carry on, there is nothing to do.',
     moved: 'Node {from} does not answer; this desk goes on at node {to}. '
-      + 'Groups, messages and what you were saying have been taken along; there is nothing to do.',
+      + 'Groups and what you were saying have been taken along. Write down whatever says “Not recorded yet”.',
     do_nodes: 'Show nodes',
     session_ends: 'Your log-in ends in {minutes} min. This desk is then logged out and hears neither speech nor '
       + 'alerts. Enter your password to stay: nothing is interrupted.',

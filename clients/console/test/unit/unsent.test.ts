@@ -1,12 +1,14 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { useCalls } from '../../src/calls/store'
+import { useOpenOrders } from '../../src/groups/unrecorded'
 import { useMessages } from '../../src/messages/store'
 import { useRecord } from '../../src/record/store'
 import { useLink } from '../../src/session/link'
 import { useSession } from '../../src/session/store'
 import { toasts } from '../../src/ui/toast'
 import type { Incoming } from '../../src/wire/socket'
-import type { Group, Me } from '../../src/wire/types'
+import type { Group, Me, RollCall } from '../../src/wire/types'
 
 /** The server's answer to a posted message. */
 let answer: () => Response | Promise<Response>
@@ -112,4 +114,25 @@ it('keeps a held call for help when its node dies', () => {
   receive({ t: 'held', message: { ...message, id: 'other' } })
   handlers.down({ t: 'down' })
   expect([...messages.held.keys()]).toEqual(['help'])
+})
+
+it('names an unrecorded order that went with its node, until the record has it', async () => {
+  const [orders, order] = [useOpenOrders(), { id: 'r', order: '撤离' } as RollCall]
+  const reconnect = async (items: RollCall[]) => {
+    handlers.down({ t: 'down' })
+    answer = () => json({ items })
+    await orders.refresh()
+    return orders.lost
+  }
+  expect(await reconnect([order])).toEqual([])
+  expect(await reconnect([order])).toEqual([])
+  expect(await reconnect([])).toEqual([order])
+  useRecord().rollcalls.set('r', order)
+  expect(orders.lost).toEqual([])
+})
+
+it('tells the dispatcher of a caller who was lost on hold', () => {
+  useCalls()
+  for (const state of ['held', 'ended']) handlers.call({ t: 'call', id: 'c', by: 'li', from_name: '13800001234', state })
+  expect(toastTexts()).toEqual([expect.stringContaining('13800001234 的通话在保持中结束')])
 })
