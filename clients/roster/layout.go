@@ -32,6 +32,7 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		}
 		l.labels, l.columns = append(l.labels, input.Visible(label)), append(l.columns, h.columnFor(label))
 	}
+	l.completeRoles(h)
 	l.findNamesBeforeTelephones()
 	l.findNames()
 	if len(l.nameColumns) == 0 {
@@ -53,6 +54,23 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		l.forSeveral = append(l.forSeveral, c.isTelephone() && l.followsSeveralPeople(i))
 	}
 	return l
+}
+
+// completeRoles reads 县级电话 as 县级责任人电话, if the table has just one role that begins so.
+func (l *layout) completeRoles(h headings) {
+	for i, label := range l.labels {
+		m := shortRolePattern.FindStringSubmatch(normalizeHeading(label))
+		if m == nil || l.columns[i] != noColumn {
+			continue
+		}
+		roles := slices.DeleteFunc(slices.Clone(l.labels), func(other string) bool {
+			return !strings.HasPrefix(other, m[1]) || roleIn(other) == ""
+		})
+		if len(roles) == 1 {
+			l.labels[i] = roleIn(roles[0]) + m[2]
+			l.columns[i] = h.columnFor(l.labels[i])
+		}
+	}
 }
 
 // findNamesBeforeTelephones finds roles that are followed by as many telephones: 责任人, 监测员, 电话1, 电话2.
