@@ -41,6 +41,7 @@ type shapeCollector struct {
 	pictures        int
 	links           int // links to other files, which aren't fetched
 	skippedBefore   int // value of skipped when the current object began
+	skippedNames    [][]byte
 	points          int
 	sampleEvery     int // interval between samples, in points
 	sample          [][2]float64
@@ -111,17 +112,18 @@ func (p *shapeCollector) endShape(k kind) error {
 // endObject names the shapes since the last object, or counts it as skipped if it has none. The encoding of
 // names is detected later.
 func (p *shapeCollector) endObject(name string) {
+	name = name[:min(len(name), maxName)]
 	if len(p.store.shapes) > p.firstUnnamed {
-		if len(name) > maxName {
-			name = name[:maxName]
-		}
 		// These shapes are the last ones and have no names yet, so the first one's name may have any length.
 		p.store.names = append(p.store.names, name...)
 		for i := p.firstUnnamed + 1; i < len(p.store.shapes); i++ {
 			p.store.shapes[i].name = uint32(len(p.store.names))
 		}
-	} else if p.skipped == p.skippedBefore {
-		p.skipped++
+	} else {
+		p.skipped = max(p.skipped, p.skippedBefore+1)
+		if name != "" && len(p.skippedNames) < maxSkippedNames {
+			p.skippedNames = append(p.skippedNames, []byte(name))
+		}
 	}
 	p.firstUnnamed, p.skippedBefore = len(p.store.shapes), p.skipped
 }

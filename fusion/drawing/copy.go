@@ -15,6 +15,8 @@ const (
 	stepsPerDegree = 1e6 // a step is 0.1 m
 	maxExamples    = 6   // names and folders listed in a Summary
 	maxNameLength  = 40  // characters; consoles don't show more
+
+	maxSkippedNames = 100
 )
 
 // nameReader returns a function that decodes names. A shapefile's table seldom says whether it uses GBK, so
@@ -58,6 +60,7 @@ func (d *Drawing) copyShapes(from *shapeStore, decodeName func([]byte) string, c
 		if len(d.store.data) == before {
 			d.store.shapes = d.store.shapes[:len(d.store.shapes)-1]
 			d.store.names = d.store.names[:len(d.store.names)-len(text)]
+			d.nameSkipped(text)
 			continue
 		}
 		if s.datum == gcj02 || s.datum == bd09 {
@@ -72,6 +75,13 @@ func (d *Drawing) copyShapes(from *shapeStore, decodeName func([]byte) string, c
 		if f := d.folders[s.folder]; f != "" && len(d.Folders) < maxExamples && !slices.Contains(d.Folders, f) {
 			d.Folders = append(d.Folders, f)
 		}
+	}
+}
+
+// nameSkipped names an object that is left out, so that a missing shelter is noticed.
+func (d *Drawing) nameSkipped(name string) {
+	if name != "" && len(d.SkippedNames) < maxSkippedNames {
+		d.SkippedNames = append(d.SkippedNames, name)
 	}
 }
 

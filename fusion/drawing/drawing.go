@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -35,6 +36,8 @@ type Summary struct {
 	Areas   int `json:"areas"`
 	Named   int `json:"named"`             // objects with a name
 	Skipped int `json:"skipped,omitempty"` // points and objects that can't be drawn
+	// SkippedNames are the first 100 names of objects that can't be drawn.
+	SkippedNames []string `json:"skipped_names,omitempty"`
 	// Some are a few of the map's names, and Folders a few of its folders.
 	Some    []string `json:"some,omitempty"`
 	Folders []string `json:"folders,omitempty"`
@@ -165,6 +168,10 @@ func (d *Drawing) readText(f io.ReadSeeker, p *shapeCollector, o Options) error 
 func (d *Drawing) add(p *shapeCollector, o Options) error {
 	d.folders = p.folders
 	d.Skipped += p.skipped
+	decodeName := nameReader(slices.Concat(p.store.names, slices.Concat(p.skippedNames...)))
+	for _, name := range p.skippedNames {
+		d.nameSkipped(decodeName(name))
+	}
 	d.Deleted, d.Pictures, d.Links = d.Deleted+p.deleted, d.Pictures+p.pictures, d.Links+p.links
 	if len(p.sample) == 0 {
 		return nil
@@ -188,7 +195,7 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 	for _, at := range p.sample {
 		d.sample = append(d.sample, assumed.correct(g.place(at[0], at[1])))
 	}
-	d.copyShapes(&p.store, nameReader(p.store.names), func(stated datum, x, y float64) projection.Degrees {
+	d.copyShapes(&p.store, decodeName, func(stated datum, x, y float64) projection.Degrees {
 		return cmp.Or(stated, assumed).correct(g.place(x, y))
 	})
 	return nil

@@ -67,14 +67,16 @@ func TestATrackOfOnePointIsAPointAndPicturesAreNamed(t *testing.T) {
 	}
 }
 
-func TestObjectsWithoutAPlaceAreCounted(t *testing.T) {
+func TestObjectsWithoutAPlaceAreCountedAndNamed(t *testing.T) {
 	for _, file := range []string{
 		"<kml><Placemark><Point><coordinates>120,28</coordinates></Point></Placemark>" +
-			"<Placemark><address>东村</address></Placemark><Placemark><Point><coordinates/></Point></Placemark></kml>",
+			"<Placemark><name>东村</name><address>村口</address></Placemark>" +
+			"<Placemark><Point><coordinates/></Point></Placemark></kml>",
 		`{"type":"FeatureCollection","features":[{"type":"Feature","geometry":{"type":"Point","coordinates":[120,28]}},` +
-			`{"type":"Feature","geometry":null},{"type":"Feature","geometry":{"type":"Point","coordinates":[]}}]}`,
+			`{"type":"Feature","geometry":null,"properties":{"name":"东村"}},` +
+			`{"type":"Feature","geometry":{"type":"Point","coordinates":[]}}]}`,
 	} {
-		if d := read(t, file); d.Points != 1 || d.Skipped != 2 {
+		if d := read(t, file); d.Points != 1 || d.Skipped != 2 || strings.Join(d.SkippedNames, " ") != "东村" {
 			t.Errorf("%s: %+v", file, d.Summary)
 		}
 	}

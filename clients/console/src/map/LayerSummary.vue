@@ -55,6 +55,7 @@ const away = computed(() => {
     <p v-if="file.metres" class="dim">{{ $t('layers.taken', { how: file.projection }) }}</p>
     <p v-if="file.datum" class="warn">{{ $t('layers.datum_off', { name: file.datum }) }}</p>
     <p v-if="file.skipped" class="warn">{{ $t('layers.skipped', { n: file.skipped }) }}</p>
+    <p v-if="file.skipped_names" class="warn">{{ $t('layers.skipped_names', { some: list(file.skipped_names, 0) }) }}</p>
     <p v-if="file.corrected">{{ $t('layers.corrected', { n: file.corrected }) }}</p>
     <p v-if="file.deleted" class="warn">{{ $t('layers.deleted', { n: file.deleted }) }}</p>
     <p v-if="file.pictures" class="warn">{{ $t('layers.pictures', { n: file.pictures }) }}</p>

@@ -1141,6 +1141,7 @@ export interface LayerFile {
   areas: number
   named: number
   skipped?: number
+  skipped_names?: string[]
   some?: string[]
   folders?: string[]
   south: number
