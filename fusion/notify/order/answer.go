@@ -22,6 +22,8 @@ type answer struct {
 	exerciseSignal state.Millis
 	// emergency is set for a call for help. The caller may be unable to obey the order, so it confirms nothing.
 	emergency bool
+	// transmitting is set for a radio that was on the air during the speech of somebody else, and heard nothing.
+	transmitting bool
 }
 
 // maxAnswers limits the answers that are kept for orders whose node has failed, until another node takes
@@ -35,7 +37,7 @@ const maxSignals = 1024
 // Pressed records a press of the key at any node, even if it got no floor. It doesn't block.
 func (g *Giver) Pressed(e talk.FloorEvent) {
 	switch talk.Kind(e.Kind) {
-	case talk.Granted, talk.Denied, talk.Queued, ended:
+	case talk.Granted, talk.Denied, talk.Queued, talk.Revoked, ended:
 		select {
 		case g.presses <- e:
 		default:
@@ -51,7 +53,10 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	case e.Unit == 0 && e.Name == signalName:
 		g.signalled(e)
 	case e.Unit == 0 && e.Name == reminderName, talk.Kind(e.Kind) == ended:
-	case e.Continued: // somebody who was transmitting has heard no signal
+	case e.Continued, talk.Kind(e.Kind) == talk.Revoked:
+		if e.Net != "" {
+			g.answered(answer{at: g.deps.Now(), group: e.Talk.Group, net: e.Net, transmitting: true})
+		}
 	default:
 		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
@@ -105,7 +110,10 @@ func (o *order) applyAnswer(a answer) {
 		if a.message == state.OrderMessageID(o.roll.ID) {
 			o.confirm(a.at, func(x state.RollEntry) bool { return x.Unit == a.unit }, state.RollBySignature)
 		}
-	case slices.Contains(o.groups, a.group) && !a.at.Before(o.answersFrom):
+	case !slices.Contains(o.groups, a.group):
+	case a.transmitting:
+		o.noteTalkedOver(a.net, a.at)
+	case !a.at.Before(o.answersFrom):
 		o.interruptReminder(a.group, a.at)
 		// A page shows one order at a time, and none that the record lacks.
 		unseen := a.atPage && (!o.isRecorded() || !a.shown.IsZero() && a.shown != o.roll.ID)

@@ -29,7 +29,8 @@ type order struct {
 	tried        chan struct{} // closed after the first attempt to store the list
 	by           switchboard.User
 
-	posting       atomic.Bool // its message is still to be written
+	posting       atomic.Bool  // its message is still to be written
+	talkedOver    atomic.Int64 // counts the sounds that a radio net has missed
 	fromOtherSite bool
 	// exercise is the order's mark. Its sounds keep it, whatever exercise this site has by then.
 	exercise string

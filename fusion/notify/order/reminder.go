@@ -24,6 +24,7 @@ const (
 func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 	const pollInterval = 500 * time.Millisecond
 	var quiet, sinceReminder time.Duration
+	var talkedOver int64
 	for range jobs.Every(ctx, pollInterval) {
 		joined := g.deps.Joined(group)
 		if sinceReminder += pollInterval; !o.playsReminder(group, joined) {
@@ -38,6 +39,9 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 		if o.fromOtherSite && st.Talker == 0 && st.Name == reminderName && st.Exercise == o.exercise {
 			o.setReminder(nil, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
 			sinceReminder = 0
+		}
+		if n := o.talkedOver.Load(); n != talkedOver {
+			talkedOver, sinceReminder = n, remindEvery
 		}
 		if sinceReminder < remindEvery || quiet < minSilence {
 			continue

@@ -105,10 +105,17 @@ func TestARadioThatTalkedThroughTheSignalConfirmsNoOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
-		radio.Request(talk.Request{ID: n.newID(), Ordinary: true, Continued: true})
-		time.Sleep(time.Second)
-		if r := n.list(id); r.Answered() != 0 {
-			t.Errorf("%+v", r)
+		for i, press := range []struct {
+			after     time.Duration
+			confirmed int
+		}{{0, 0}, {time.Second, 0}, {6 * time.Second, 1}} { // the reminder comes in the long pause
+			time.Sleep(press.after)
+			radio.Request(talk.Request{ID: n.newID(), Ordinary: true, Continued: i == 0})
+			time.Sleep(time.Second)
+			radio.Release()
+			if r := n.list(id); r.Answered() != press.confirmed {
+				t.Errorf("after press %d: %+v", i, r)
+			}
 		}
 	})
 }

@@ -8,6 +8,7 @@ export function absence(order: RollCall, e: RollEntry): string {
   const ownSite = useSession().site?.number
   // Only a person's home site (their number without its last four digits) knows whether they were connected.
   // The order's delivery summary shows that site's answer.
+  if (e.absent && e.net) return reachWords.value.order.unheard
   if (!e.absent || ownSite && Math.floor(e.unit / 10000) !== ownSite) return ''
   // A field terminal or a telephone on the hook may be online all the same.
   if (!order.site) return i18n.global.t('order.not_listening')
