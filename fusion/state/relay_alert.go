@@ -61,6 +61,8 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 	toBystander := len(to) == 1 && to[0].Terminal() && to[0].Unit() != a.Unit
 	if a.State == AlertCleared && toBystander && c.gatheringEnabled() {
 		level = fusion.Immediate // on a thin link it must not delay an order, or the answer to the terminal's own alert
+	} else if len(to) == 1 && to[0].Terminal() && !toBystander && c.gatheringEnabled() {
+		level = fusion.FlashOverride // the caller waits for it
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level), Lifetime: maxUrgentLife,
 		Exercise: a.Exercise}, About: about}, x, to)
