@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { clock } from '../ui/time'
 import type { Report } from '../wire/types'
 import { otherFigures } from './next'
+import { writtenAt } from './sequence'
 import { word } from './words'
 
 /** Shows a report's writer and signer what the field has said otherwise, or since the form was filled. */
@@ -17,7 +18,7 @@ const wordsOf = ({ form }: Report) => [form.text, form.measures, form.trend, for
     <div v-if="figures.length">
       {{ $t('reports.other_figures') }}
       <span v-for="{ key, n, from } in figures" :key="key">
-        <b>{{ word('count', key) }} {{ n }}</b>（{{ from.office }} {{ clock(from.at) }}）
+        <b>{{ word('count', key) }} {{ n }}</b>（{{ from.office }} {{ clock(writtenAt(from)) }}）
       </span>
     </div>
     <div v-for="r in later" :key="r.id">

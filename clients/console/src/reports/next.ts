@@ -2,7 +2,7 @@ import { way } from '../map/geo'
 import { cleanName } from '../input/text'
 import type { Level } from '../ui/level'
 import type { IncidentReports, Report, ReportChain, ReportForm } from '../wire/types'
-import { inSequence } from './sequence'
+import { inSequence, latestValues } from './sequence'
 
 /** The next deadline of a chain. */
 export interface Due { what: 'phone' | 'first' | 'follow_up'; at: number }
@@ -68,8 +68,6 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
   const fresh = known.filter((r) => r.incoming && r.at >= (lastSent?.at ?? 0))
   const latest = <K extends keyof ReportForm>(key: K) =>
     known.map((r) => r.form[key]).filter((v) => v !== undefined).at(-1)
-  const merged = <K extends 'counts' | 'supplies' | 'details'>(key: K) =>
-    Object.assign({}, ...known.map((r) => r.form[key])) as ReportForm[K]
   const newTexts = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
   const photos = new Map(known.flatMap((r) => r.form.photos ?? []).map((a) => [a.hash, a]))
   for (const r of known) if (!r.incoming) r.form.photos?.forEach((a) => photos.delete(a.hash))
@@ -78,7 +76,8 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
     place: lastSent?.form.place ?? incident.place ?? latest('place'), division: latest('division'), lat: latest('lat'), lon: latest('lon'),
     occurred: lastSent?.form.occurred ?? latest('occurred'), learned: lastSent?.form.learned ?? (chain?.learned || incident.began) + (chain?.shift ?? 0),
     source: [...new Set(fresh.map((r) => r.office))].join('、').slice(0, 40) || lastSent?.form.source, contact: latest('contact'),
-    counts: merged('counts'), supplies: merged('supplies'), details: merged('details'),
+    counts: latestValues(known, 'counts'), supplies: latestValues(known, 'supplies'),
+    details: latestValues(known, 'details'),
     text: newTexts('text'), measures: newTexts('measures'), trend: newTexts('trend'), requests: newTexts('requests'),
     photos: [...photos.values()].slice(-16),
   }

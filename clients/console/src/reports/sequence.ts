@@ -1,4 +1,4 @@
-import type { Report } from '../wire/types'
+import type { Report, ReportForm } from '../wire/types'
 
 const position = (r: Report): number => (r.stage === 'final' ? Number.MAX_SAFE_INTEGER : r.number ?? 0)
 const sameThread = (a: Report, b: Report): boolean =>
@@ -15,4 +15,18 @@ export function inSequence(reports: Report[]): Report[] {
   const times = new Map(reports.map((r) => [r, Math.max(writtenAt(r), ...before(r).map(writtenAt))]))
   return [...reports].sort((a, b) =>
     times.get(a)! - times.get(b)! || a.at - b.at || (a.signed ?? 0) - (b.signed ?? 0) || position(a) - position(b))
+}
+
+/**
+ * The latest value of each figure in a sequence of reports. A value that our own report has only copied keeps the
+ * age of its source, so that it doesn't hide a newer one that was still on its way.
+ */
+export function latestValues<K extends 'counts' | 'supplies' | 'details'>(sequence: Report[], key: K): ReportForm[K] {
+  const stated: { at: number; entry: [string, unknown] }[] = []
+  const knownAt = (at: number) => Object.fromEntries(stated.filter((s) => s.at <= at).map((s) => s.entry))
+  for (const r of sequence) {
+    const offered = r.incoming ? {} : knownAt(r.at)
+    for (const entry of Object.entries(r.form[key] ?? {})) if (offered[entry[0]] !== entry[1]) stated.push({ at: r.at, entry })
+  }
+  return Object.fromEntries(stated.map((s) => s.entry)) as ReportForm[K]
 }
