@@ -1,5 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, onScopeDispose, reactive, watch } from 'vue'
+import { entryOf } from '../groups/orders'
 import { i18n } from '../i18n'
 import { inBook } from '../record/find'
 import { useRecord } from '../record/store'
@@ -40,12 +41,12 @@ export const useOutside = defineStore('outside', () => {
     const held = [...messages.held.values()]
       .filter((m) => !record.messages.has(m.id) && !(m.plea && (m.from_position || messages.isMine(m))))
     const texts = [...record.messages.values(), ...held].filter(waits)
-    return [...texts, ...messages.flashes.filter(isOrderWithoutList)].sort(byNeed)
+    return [...texts, ...messages.flashes.filter(isOrderFromElsewhere)].sort(byNeed)
   })
-  /** Another site's order has no list, and so no card, where nobody is a member of its groups. */
-  const isOrderWithoutList = (m: Message): boolean => !!m.sign && !m.plea && !m.outside && !m.exercise
+  /** Another site's order has at most a card on one page, unless this dispatcher is on its list. */
+  const isOrderFromElsewhere = (m: Message): boolean => !!m.sign && !m.plea && !m.outside && !m.exercise
     && !inBook(m.from) && Math.floor(m.from / 10000) !== session.site?.number
-    && ![...record.rollcalls.values()].some((r) => r.message === m.id)
+    && ![...record.rollcalls.values()].some((r) => r.message === m.id && entryOf(r, session.unit))
 
   function senderOf({ outside, from }: Message): string {
     if (!outside) return nameWithSite(from)
