@@ -73,6 +73,7 @@ func (s *server) parts() []part {
 		{journalStage, "recordings", s.videoRecorder.Run, always},
 		{journalStage, "floor log", s.floorLog.Run, always},
 		{journalStage, "alarms", s.alarms.Run, always},
+		{journalStage, "open calls", s.keepOpenCalls, always},
 		{journalStage, "prune", s.prune, always},
 
 		{recordStage, "record", s.node.Run, always},

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/webrtc"
@@ -13,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/site/follow"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/talk"
 	"github.com/guantong-net/guantong/fusion/talk/intersite"
@@ -63,6 +65,16 @@ func (s *server) emergencyCallAbandoned(c switchboard.Call) {
 		alert.Device, alert.Text = alert.Device+" of "+caller, "外线 "+caller+" "+alert.Text
 	}
 	s.alarms.RaiseOf("telephone "+caller, "call "+c.ID.String(), func() state.Alert { return alert })
+}
+
+func (s *server) keepOpenCalls(ctx context.Context) error {
+	file := sealed.JSON[[]switchboard.Call]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "open-calls.json")}
+	s.switchboard.KeepOpenCalls(ctx, file, func(id fusion.ID) bool {
+		_, live := s.calls.Call(id)
+		_, logged := state.Find(s.node, (*state.View).Call, id)
+		return live || logged
+	})
+	return nil
 }
 
 // atConsole reports whether a unit has a console or a phone's page open at any node.

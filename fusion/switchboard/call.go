@@ -67,6 +67,8 @@ func (c Call) record(now time.Time) state.CallRecord {
 	}
 	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
 	switch {
+	case c.Status == StatusHeld && c.From.Unit != c.ByUnit: // the caller was lost on hold, and may not have finished
+		r.Result = "missed"
 	case !c.Answered.IsZero():
 	case c.turnedAway(): // the caller may need help, so dispatchers must call back
 		r.Result = "missed"

@@ -207,6 +207,9 @@ func (s *Switchboard) Hang(id fusion.ID, by User) error {
 		if c.emergency == nil && !gaveUp && c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging) {
 			cause = Refused
 		}
+		if c.Status == StatusHeld && !gaveUp {
+			c.Status = StatusAnswered // the dispatcher is done with the caller, so nobody has to call back
+		}
 		s.finish(c, cause)
 		return nil
 	})

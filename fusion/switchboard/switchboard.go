@@ -283,12 +283,12 @@ func (s *Switchboard) finish(c *liveCall, cause Cause) {
 		c.Status = StatusEnded
 		return
 	}
+	rec := c.record(time.Now())
 	s.setStatus(c, StatusEnded)
 	if c.turnedAway() {
 		s.logMissed(c.From, string(cause))
 	}
 	s.reportAbandoned(c.Call)
-	rec := c.record(time.Now())
 	s.background(func(context.Context) { s.deps.Record(rec) })
 }
 

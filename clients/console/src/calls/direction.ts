@@ -25,5 +25,7 @@ export const isMissedAt = (c: CallRecord, position: Num): boolean =>
   c.result === 'missed' && c.position === position && !wasPlaced(c)
 
 /** The word for a call's result. The record says "missed" also of a call that the other side didn't take. */
-export const resultOf = (c: CallRecord): string =>
-  i18n.global.t(c.result === 'missed' && isOutgoing(c) ? 'duty.unanswered' : `calls.result.${c.result}`)
+export function resultOf(c: CallRecord): string {
+  if (c.result === 'missed' && c.answered) return i18n.global.t('calls.lost_on_hold')
+  return i18n.global.t(c.result === 'missed' && isOutgoing(c) ? 'duty.unanswered' : `calls.result.${c.result}`)
+}

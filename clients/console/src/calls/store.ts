@@ -11,9 +11,6 @@ import { all, post } from '../wire/http'
 import type { CallInfo, ID, Num, Placing } from '../wire/types'
 import { isMissed } from './direction'
 
-/** The note must outlast the other call for which the dispatcher has put this one on hold. */
-const ENDED_ON_HOLD_MS = 5 * 60_000
-
 /** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. */
 export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')
 
@@ -71,7 +68,7 @@ export const useCalls = defineStore('calls', () => {
   function applyUpdate(c: CallInfo): void {
     if (c.state === 'ended' && c.cause === 'node_lost' && mine(c)) toast(i18n.global.t('calls.lost'), 'error')
     else if (c.state === 'ended' && live.get(c.id)?.state === 'held' && mine(c)) {
-      toast(i18n.global.t('calls.ended_on_hold', { who: partyOf(c) }), 'warn', ENDED_ON_HOLD_MS)
+      toast(i18n.global.t('calls.ended_on_hold', { who: partyOf(c) }), 'warn')
     }
     if (c.state === 'ended') live.delete(c.id)
     else live.set(c.id, c)
