@@ -21,7 +21,6 @@ import (
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/journal"
-	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
@@ -145,7 +144,7 @@ func (c *control) status() nodeStatus {
 		st.Port = &port
 		st.Link = &linkStatus{Arbiter: s.link.Arbiter(), Peers: s.link.Peers(), Strayed: s.link.Strayed()}
 		if port.Newer != 0 {
-			st.Record.Fault = fmt.Sprintf("fenced: the site went on without this node, as incarnation %s: guantong rejoin", state.IncarnationText(port.Newer))
+			st.Record.Fault = fencedBy(port.Newer).Error()
 		}
 	}
 	return st

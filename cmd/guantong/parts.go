@@ -47,6 +47,7 @@ func (s *server) parts() []part {
 		{consoleStage, "deadlines", s.watchDeadlines, always},
 		{consoleStage, "outages", s.watchOutages, always},
 		{consoleStage, "faults", s.watchFaults, always},
+		{consoleStage, "fence", s.watchFence, hasNodePort},
 		{consoleStage, "battery", s.watchBattery, s.shedder != nil},
 
 		{speechStage, "telephone", s.sip.Run, always},

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -52,7 +53,13 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 		t.Fatal(err)
 	}
 	t.Cleanup(fenced.Kill)
-	r.until(30*time.Second, "the fenced one to be told", func() bool { return strings.Contains(r.status(lost[0]).Record.Fault, "fenced") })
+	r.until(30*time.Second, "the fenced one to stand aside", func() bool {
+		st := r.status(lost[0])
+		return strings.Contains(st.Record.Fault, "fenced") && slices.Contains(st.Node.Degraded, "fenced")
+	})
+	if err := lost[0].session.Load().Call(t.Context(), http.MethodGet, "/me", nil, nil); err == nil {
+		t.Error("the fenced node serves phones")
+	}
 	if out := r.mustFail(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(out, "in use") {
 		t.Errorf("rejoin while the node's server runs: wrong error %s", out)
 	}

@@ -98,6 +98,9 @@ func serveOnce(ctx context.Context, c config, source siteSource, log *slog.Logge
 	s.orders.Resume(pending.orders)
 	s.alarms.Resume(pending.alarms)
 	err = s.run(ctx)
+	if errors.Is(err, errFenced) {
+		return true, s.standAside(ctx)
+	}
 	*pending = backlog{s.orders.Backlog(), s.alarms.Unrecorded()}
 	return true, errors.Join(err, s.close())
 }
