@@ -298,6 +298,8 @@ type CallRecord struct {
 	Result   string        `json:"result"`             // one of: answered, missed, busy, refused, failed
 	Returned bool          `json:"returned,omitempty"` // a missed call that somebody has returned
 	Exercise string        `json:"exercise,omitempty"`
+	// NoCallBack says that the call returns no missed call. It isn't stored.
+	NoCallBack bool `json:"-"`
 }
 
 // Audit is one entry of the audit chain.

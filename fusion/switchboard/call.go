@@ -58,6 +58,8 @@ func (c Call) record(now time.Time) state.CallRecord {
 		ID: c.ID, From: c.From.Unit, FromName: c.From.Name, Outside: c.Outside(), To: c.To, ToDigits: c.Digits, Position: c.Position,
 		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now), Result: "answered",
 		Exercise: c.Exercise,
+		// A roll-call doesn't ask why somebody has called, and a call that broke off may not have got that far.
+		NoCallBack: c.Group != 0 || c.Status == StatusHeld || c.Cause == NodeLost,
 	}
 	if r.FromName == "" {
 		r.FromName = c.From.Digits

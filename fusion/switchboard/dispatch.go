@@ -207,7 +207,7 @@ func (s *Switchboard) Hang(id fusion.ID, by User) error {
 		if c.emergency == nil && !gaveUp && c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging) {
 			cause = Refused
 		}
-		if c.Status == StatusHeld && !gaveUp {
+		if c.Status == StatusHeld && (!gaveUp || by.Unit == c.ByUnit) {
 			c.Status = StatusAnswered // the dispatcher is done with the caller, so nobody has to call back
 		}
 		s.finish(c, cause)

@@ -90,6 +90,9 @@ func byPerson(r state.CallRecord) bool { return r.From != 0 && r.By != "system" 
 // callsBack reports whether call r returns the missed call m. Extensions are compared by number. An outside
 // caller is compared by the last digits, because a prefix for the outside line may come before them.
 func callsBack(r, m state.CallRecord) bool {
+	if r.NoCallBack || r.Exercise != "" && m.Exercise == "" {
+		return false
+	}
 	if m.From != 0 {
 		return m.From == r.To
 	}

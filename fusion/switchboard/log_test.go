@@ -2,6 +2,7 @@ package switchboard
 
 import (
 	"testing"
+	"time"
 
 	"github.com/guantong-net/guantong/fusion/state"
 )
@@ -14,6 +15,9 @@ func TestAMissedCallIsReturnedByCallingWhoMadeIt(t *testing.T) {
 	}{
 		{"an extension", state.CallRecord{To: 10801}, state.CallRecord{From: 10801}, true},
 		{"another extension", state.CallRecord{To: 10802}, state.CallRecord{From: 10801}, false},
+		{"a roll-call", Call{To: 10801, Group: 10100}.record(time.Now()), state.CallRecord{From: 10801}, false},
+		{"lost on hold", Call{To: 10801, Status: StatusHeld}.record(time.Now()), state.CallRecord{From: 10801}, false},
+		{"an exercise's call", state.CallRecord{To: 10801, Exercise: "防汛"}, state.CallRecord{From: 10801}, false},
 		{"an outside number", state.CallRecord{ToDigits: "913800000000"}, state.CallRecord{Outside: true, FromName: "李四 <13800000000>"}, true},
 		{"an outside number without a name", state.CallRecord{ToDigits: "13800000000"}, state.CallRecord{Outside: true, FromName: "13800000000"}, true},
 		{"a caller who showed no number", state.CallRecord{ToDigits: "13800000000"}, state.CallRecord{Outside: true}, false},
