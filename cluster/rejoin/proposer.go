@@ -73,7 +73,7 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 			return nil
 		case f != fusion.CutOff && f != fusion.Busy && f != fusion.Full && f != fusion.Broken:
 			// The refusal is final, so a retry wouldn't help.
-			p.refused = append(p.refused, fmt.Sprintf("command %s of type %d by %s was refused: %v", cmd.ID, cmd.Type, cmd.By, err))
+			p.refused = append(p.refused, fmt.Sprintf("%s was refused: %v", describe(cmd), err))
 			return nil
 		case try == maxTries:
 			return err
@@ -81,6 +81,15 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// describe names a command so that an operator knows what to do again.
+func describe(cmd command.Command) string {
+	text := fmt.Sprintf("command %s of type %d by %s", cmd.ID, cmd.Type, cmd.By)
+	if action := state.New().Action(cmd.Type); action != "" {
+		text += " (" + action + ")"
+	}
+	return text
 }
 
 // Report prints and audits what became of this node's record.
@@ -93,7 +102,8 @@ func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.
 	}
 	lines = append(lines, p.refused...)
 	for _, cmd := range s.Skipped {
-		lines = append(lines, fmt.Sprintf("not taken, do it again if it is still wanted: command %s of type %d by %s at %s", cmd.ID, cmd.Type, cmd.By, time.UnixMilli(cmd.At).Format(time.RFC3339)))
+		lines = append(lines, fmt.Sprintf("not taken, do it again if it is still wanted: %s at %s", describe(cmd),
+			time.UnixMilli(cmd.At).Format(time.RFC3339)))
 	}
 	for i, line := range lines {
 		if _, err := fmt.Fprintln(out, line); err != nil {

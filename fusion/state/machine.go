@@ -26,6 +26,9 @@ func New() *Machine { return &Machine{version: ClusterVersion, rules: declared} 
 // Knows reports whether this version can apply a type of command.
 func (m *Machine) Knows(t command.Type) bool { _, ok := m.rules.commands[t]; return ok }
 
+// Action names a type of command as the audit does, such as "group.set". It is empty if the type isn't audited.
+func (m *Machine) Action(t command.Type) string { return m.rules.commands[t].audit }
+
 // Check refuses a command that this version can't read. It runs before a command goes into the log: an
 // unknown field there would stop every node.
 func (m *Machine) Check(cmd command.Command) error {
