@@ -42,6 +42,8 @@ type Config struct {
 	// by Admit, but only once a minute for the same address and reason. It must not block. Garbage and silent
 	// connections are only counted. May be nil.
 	Refused func(host, reason string, err error)
+	// MetNewer is called for a node of a later incarnation of this site. May be nil.
+	MetNewer func(name pki.NodeName, pin string)
 
 	Handshake    time.Duration // for one handshake; default 5 s
 	MaxPending   int           // handshakes at the same time; default 128
@@ -270,7 +272,7 @@ func (m *Mux) admit(wantNode string) func(tls.ConnectionState) error {
 		case name.Site != self.Site:
 			return fusion.E(fusion.NotAllowed, "other_site", "the node is of site %d, this is site %d", name.Site, self.Site)
 		case name.Incarnation != self.Incarnation:
-			m.noteIncarnation(name.Incarnation)
+			m.noteIncarnation(name, pin)
 			return fusion.E(fusion.NotAllowed, "other_incarnation", "the node is of incarnation %d, this is %d", name.Incarnation, self.Incarnation)
 		case wantNode != "" && name.Node != wantNode:
 			return fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, wantNode)
@@ -299,12 +301,16 @@ func (m *Mux) reportRefusal(from string, err error) {
 
 // noteIncarnation remembers another node's incarnation if it is later than ours. It is genuine, because its
 // certificate comes from the site's own CA. Only the upper 32 bits are ordered.
-func (m *Mux) noteIncarnation(incarnation uint64) {
+func (m *Mux) noteIncarnation(name pki.NodeName, pin string) {
+	if name.Incarnation>>32 <= m.cfg.Self.Incarnation>>32 {
+		return
+	}
+	if m.cfg.MetNewer != nil {
+		m.cfg.MetNewer(name, pin)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if incarnation>>32 > m.cfg.Self.Incarnation>>32 {
-		m.stats.Newer = max(m.stats.Newer, incarnation)
-	}
+	m.stats.Newer = max(m.stats.Newer, name.Incarnation)
 }
 
 func peer(cs tls.ConnectionState) (pki.NodeName, string, error) {

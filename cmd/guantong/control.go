@@ -144,7 +144,8 @@ func (c *control) status() nodeStatus {
 		st.Port = &port
 		st.Link = &linkStatus{Arbiter: s.link.Arbiter(), Peers: s.link.Peers(), Strayed: s.link.Strayed()}
 		if port.Newer != 0 {
-			st.Record.Fault = fencedBy(port.Newer).Error()
+			st.Record.Fault = fenceError{Newer: port.Newer}.Error() +
+				". This node still serves: if the other one was restored or recovered by mistake, stop that one instead"
 		}
 	}
 	return st

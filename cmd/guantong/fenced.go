@@ -8,53 +8,96 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/site/pki"
 	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
 // returnWindow is how long after its start a node counts as one that has come back. Networks start slowly.
 const returnWindow = 5 * time.Minute
 
-var errFenced = errors.New("fenced: the site went on without this node")
+// fenceFile keeps a fence across restarts. It holds until rejoin or recover gives the node another incarnation.
+const fenceFile = "fenced.json"
 
-func fencedBy(incarnation uint64) error {
-	return fmt.Errorf("%w, as incarnation %s: guantong rejoin", errFenced, state.IncarnationText(incarnation))
+// fenceError says that the site has left a node behind.
+type fenceError struct {
+	Own   uint64 `json:"own"`   // the node's incarnation
+	Newer uint64 `json:"newer"` // the site's
 }
 
-// watchFence stops a node that its site has left behind, or it would take calls for help that no desk sees. A
-// node that has served all along stops only if other sites refuse it too, since the other one may be a copy.
+func (e fenceError) Error() string {
+	return fmt.Sprintf("fenced: the site went on without this node, as incarnation %s: guantong rejoin",
+		state.IncarnationText(e.Newer))
+}
+
+// noteRecovery tells a recovered node from a restored copy, which must not stop a living site. Only the
+// recovered one still has its key: backups lack it.
+func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
+	var joined state.Node // two followers may never have connected, so the record is asked too
+	if record := p.node.Load(); record != nil {
+		joined, _ = state.Find(record, (*state.View).Node, name.Node)
+	}
+	if joined.Key == pin || p.knownKeys.Has(pin) {
+		p.recoveredAs.Store(name.Incarnation)
+	}
+}
+
+// watchFence stops a node that a recovery has left behind, or it would take calls for help that no desk sees.
 func (s *server) watchFence(ctx context.Context) error {
 	for range jobs.Every(ctx, time.Second/4) {
-		newer := s.port.mux.Stats().Newer
-		if newer == 0 {
-			continue
-		}
-		if time.Since(s.started) < returnWindow || s.incarnationGuard != nil && len(s.incarnationGuard.RefusedBy()) > 0 {
-			return fencedBy(newer)
+		if newer := s.port.recoveredAs.Load(); newer != 0 && s.isLeftBehind() {
+			fence := fenceError{Own: s.port.self.Incarnation, Newer: newer}
+			data, err := json.Marshal(fence)
+			return errors.Join(fence, err, osdir.WriteFile(filepath.Join(s.cfg.Data, fenceFile), data))
 		}
 	}
 	return nil
 }
 
-// standAside closes a fenced server, and tells operators why until ctx ends. The process stays, because a service
+// isLeftBehind is false where the recovery may be a mistake: other sites stay with this node, or it has served
+// all along and none refuses it.
+func (s *server) isLeftBehind() bool {
+	if loyal, _ := state.Look(s.node, (*state.View).RivalReports); len(loyal) > 0 {
+		return false
+	}
+	return time.Since(s.started) < returnWindow || s.incarnationGuard != nil && len(s.incarnationGuard.RefusedBy()) > 0
+}
+
+// checkFence fails if the node was fenced before. After a power cut it may start sooner than the recovered one.
+func (s *server) checkFence(context.Context) error {
+	var fence fenceError
+	if data, err := os.ReadFile(filepath.Join(s.cfg.Data, fenceFile)); err == nil && json.Unmarshal(data, &fence) == nil {
+		if own, err := s.cfg.incarnation(); err == nil && own == fence.Own {
+			return fence
+		}
+	}
+	return nil
+}
+
+// standAside tells operators why the node serves nobody, until ctx ends. The process stays, because a service
 // manager would start it again.
-func (s *server) standAside(ctx context.Context) error {
-	port, lock := s.port.mux.Stats(), s.lock
-	status := nodeStatus{Node: wire.Status{Node: s.cfg.Node, Version: version, Degraded: []string{"fenced"}}, Port: &port}
-	status.Record.Fault = fencedBy(port.Newer).Error()
-	s.lock = nil // the data directory stays locked
-	defer func() { _ = lock.Close() }()
-	if err := errors.Join(s.close(), s.cfg.restoreOwner(), s.openControl(ctx)); err != nil {
+func (s *server) standAside(ctx context.Context, fence fenceError) (err error) {
+	defer func() { err = errors.Join(err, s.close()) }()
+	if err := s.openData(ctx); err != nil {
 		return err
 	}
-	s.log.ErrorContext(ctx, "this node serves nobody", "error", status.Record.Fault)
+	if err := s.openControl(ctx); err != nil {
+		return err
+	}
+	status := nodeStatus{Node: wire.Status{Node: s.cfg.Node, Version: version, Degraded: []string{"fenced"}},
+		Port: &mux.Stats{Newer: fence.Newer}}
+	status.Record.Fault = fence.Error()
 	return jobs.Accept(ctx, s.control.listener, "operators", func(conn net.Conn) {
 		defer func() { _ = conn.Close() }()
 		_ = conn.SetDeadline(time.Now().Add(answerGrace))
-		var answer any = controlReply{Error: status.Record.Fault}
+		var answer any = controlReply{Error: fence.Error()}
 		if line, _ := bufio.NewReader(io.LimitReader(conn, maxLine)).ReadString('\n'); line == "status\n" {
 			answer = status
 		}

@@ -40,6 +40,9 @@ type nodePort struct {
 	files          net.Listener                 // other nodes that fetch files
 	clientRequests net.Listener                 // requests of other nodes' clients
 	node           atomic.Pointer[cluster.Node] // nil until the record is open
+
+	knownKeys   *member.KnownKeys
+	recoveredAs atomic.Uint64 // the incarnation with which a former fellow node has gone on; 0: none
 }
 
 // joinedFile marks a node that has joined an existing site. It is written last, when the join is complete.
@@ -118,9 +121,10 @@ func (s *server) openNodePort(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	p.knownKeys = member.LoadKnownKeys(filepath.Join(s.cfg.Data, "known-nodes"))
 	p.mux, err = mux.Open(ctx, mux.Config{
 		Listen: s.cfg.Nodes.Listen, Self: p.self, Certificate: p.cert, Roots: s.authority.Pool(), Admit: p.admit,
-		Log: s.log, Refused: s.auditRefusedCaller,
+		Log: s.log, Refused: s.auditRefusedCaller, MetNewer: p.noteRecovery,
 	})
 	if err != nil {
 		return err
@@ -279,7 +283,10 @@ func announcedAddress(c nodesConfig, bound string) (string, error) {
 // admit applies member.Admit, once the record is open.
 func (p *nodePort) admit(name pki.NodeName, pin string) error {
 	if record := p.node.Load(); record != nil {
-		return member.Admit(record, name, pin)
+		if err := member.Admit(record, name, pin); err != nil {
+			return err
+		}
 	}
+	p.knownKeys.Add(pin)
 	return nil
 }

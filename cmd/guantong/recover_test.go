@@ -48,18 +48,10 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	r.restart(survivor)
 	acked = append(acked, r.postMessages(survivor, 3)...)
 	// One of the old nodes comes back by itself. It is kept out and told why, and the site isn't harmed.
-	fenced, err := peer.StartProcess(t.Context(), t.TempDir(), nil, r.binary, "serve", "-config", lost[0].config)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(fenced.Kill)
-	r.until(30*time.Second, "the fenced one to stand aside", func() bool {
-		st := r.status(lost[0])
-		return strings.Contains(st.Record.Fault, "fenced") && slices.Contains(st.Node.Degraded, "fenced")
-	})
-	if err := lost[0].session.Load().Call(t.Context(), http.MethodGet, "/me", nil, nil); err == nil {
-		t.Error("the fenced node serves phones")
-	}
+	r.startFenced(lost[0]).Kill()
+	survivor.Kill() // after a power cut the old node may be the first to start
+	fenced := r.startFenced(lost[0])
+	r.restart(survivor)
 	if out := r.mustFail(lost[0], "rejoin", "-join", r.command(survivor, "token")); !strings.Contains(out, "in use") {
 		t.Errorf("rejoin while the node's server runs: wrong error %s", out)
 	}
@@ -90,5 +82,48 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	}
 	if _, err := os.Stat(filepath.Join(lost[0].Data(), unfinishedFile)); err == nil {
 		t.Error("the data directory is still marked as unfinished")
+	}
+}
+
+// startFenced starts a node, and waits until it says that it is fenced and serves nobody.
+func (r *realSite) startFenced(n *siteNode) *peer.Process {
+	p, err := peer.StartProcess(r.t.Context(), r.t.TempDir(), nil, r.binary, "serve", "-config", n.config)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.t.Cleanup(p.Kill)
+	r.until(30*time.Second, "the fenced one to stand aside", func() bool {
+		st := r.status(n)
+		return strings.Contains(st.Record.Fault, "fenced") && slices.Contains(st.Node.Degraded, "fenced")
+	})
+	if err := n.session.Load().Call(r.t.Context(), http.MethodGet, "/me", nil, nil); err == nil {
+		r.t.Error("the fenced node serves phones")
+	}
+	return p
+}
+
+func TestACopyAtADeadNodesAddressStopsNoLivingNode(t *testing.T) {
+	t.Parallel()
+	r, backup := newThreeNodeSite(t), filepath.Join(t.TempDir(), "backup")
+	dead, living := r.nodes[0], r.nodes[1:]
+	r.command(dead, "backup", "-to", backup)
+	dead.Kill()
+	if err := os.RemoveAll(dead.Data()); err != nil {
+		t.Fatal(err)
+	}
+	r.command(dead, "restore", "-from", backup)
+	r.start(dead)
+	r.until(30*time.Second, "a living node to meet the copy", func() bool {
+		return slices.ContainsFunc(living, func(n *siteNode) bool {
+			port := r.status(n).Port
+			return port != nil && port.Newer != 0
+		})
+	})
+	for _, n := range living {
+		met := r.status(n).Node.Uptime
+		r.until(30*time.Second, n.id+" to go on serving", func() bool {
+			st := r.status(n).Node
+			return st.Uptime > met+1 && st.Quorum
+		})
 	}
 }

@@ -45,7 +45,12 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	return keepServing(ctx, log, func(ctx context.Context) error {
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
-		return serveOnce(ctx, c, source, log, out, first, &pending)
+		served, err := serveOnce(ctx, c, source, log, out, first, &pending)
+		if fence, fenced := errors.AsType[fenceError](err); fenced {
+			log.ErrorContext(ctx, "this node serves nobody", "error", err)
+			err = (&server{cfg: c, log: log}).standAside(ctx, fence)
+		}
+		return served, err
 	})
 }
 
@@ -98,9 +103,6 @@ func serveOnce(ctx context.Context, c config, source siteSource, log *slog.Logge
 	s.orders.Resume(pending.orders)
 	s.alarms.Resume(pending.alarms)
 	err = s.run(ctx)
-	if errors.Is(err, errFenced) {
-		return true, s.standAside(ctx)
-	}
 	*pending = backlog{s.orders.Backlog(), s.alarms.Unrecorded()}
 	return true, errors.Join(err, s.close())
 }

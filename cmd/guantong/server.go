@@ -151,6 +151,7 @@ func newServer(ctx context.Context, c config, source siteSource, log *slog.Logge
 	}{
 		{"data directory", s.openData},
 		{"rehearsal", s.isolateRehearsal},
+		{"fence", s.checkFence},
 		{"invitation", s.joinSite},
 		{"keys", s.openKeys},
 		{"node port", s.openNodePort},
