@@ -1,4 +1,5 @@
 import { deadline } from './deadline'
+import { nodes } from './nodes'
 
 /** An empty page of the server. Its Content-Security-Policy names the site's nodes at the time of loading. */
 const PAGE = '/reach.html'
@@ -14,8 +15,8 @@ let latest: Reach | undefined
 export const reach = (): Reach => latest ?? globalThis
 
 /** Whether a node answers by HTTP at all. */
-export const answers = (origin: string, ms: number): Promise<boolean> =>
-  reach().fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: deadline(ms) })
+export const answers = (origin: string, ms: number, from = reach()): Promise<boolean> =>
+  from.fetch(`${origin}/healthz`, { mode: 'no-cors', credentials: 'omit', cache: 'no-store', signal: deadline(ms) })
     .then(() => true, () => false)
 
 /** Loads a frame with the current policy. Older frames stay: a WebSocket may be open there. */
@@ -29,9 +30,11 @@ export async function widen(): Promise<boolean> {
   })
   document.body.append(frame)
   const fresh = await loaded && windowOf(frame)
-  if (fresh) latest = fresh
+  // The page's own address may have another server by now, whose policy shuts out the node in use.
+  const usable = !!fresh && (!nodes.away || await answers(nodes.at, LOAD_MS, fresh))
+  if (usable) latest = fresh
   else frame.remove()
-  return !!fresh
+  return usable
 }
 
 /** The frame's window, or undefined if loading failed: the browser's error page isn't accessible. */
