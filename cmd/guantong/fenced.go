@@ -44,7 +44,8 @@ func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
 	if record := p.node.Load(); record != nil {
 		joined, _ = state.Find(record, (*state.View).Node, name.Node)
 	}
-	if joined.Key == pin || p.knownKeys.Has(pin) {
+	// A copy's key gets into the record if it asks to rejoin, but never as a voter's.
+	if joined.Key == pin && joined.Role == state.NodeVoter || p.knownKeys.Has(pin) {
 		p.recoveredAs.Store(name.Incarnation)
 	}
 }

@@ -116,7 +116,9 @@ func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address str
 		return g, "", err
 	}
 	if g.Incarnation>>32 <= current>>32 { // the upper 32 bits count incarnations; the rest is random
-		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin", state.IncarnationText(g.Incarnation), state.IncarnationText(current))
+		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
+			"Run guantong node remove %s at the site, then guantong serve -join here, with a new token and an empty "+
+			"data directory", state.IncarnationText(g.Incarnation), state.IncarnationText(current), s.cfg.Node)
 	}
 	g.CAKey = nil // this node has it already
 	return g, address, nil
