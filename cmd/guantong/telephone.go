@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/storage/sealed"
 	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 	"github.com/guantong-net/guantong/transports/telephone"
@@ -26,7 +27,19 @@ func (s *server) openTelephone(context.Context) (err error) {
 		Resolve:   resolveHost,
 		Emergency: func(dialled string) bool { return s.cfg.emergencies().Emergency(dialled) != "" },
 	})
+	if err == nil {
+		s.sip.RestoreContacts(s.contactFile())
+	}
 	return err
+}
+
+func (s *server) contactFile() telephone.ContactFile {
+	return sealed.JSON[map[fusion.Number][]telephone.Contact]{Vault: s.vault, Name: s.keyFile("sip-registered.json")}
+}
+
+func (s *server) keepContacts(ctx context.Context) error {
+	s.sip.KeepContacts(ctx, s.contactFile())
+	return nil
 }
 
 // takeUpLine continues a telephone's call whose node is lost. A node that is itself cut off must not take telephones

@@ -39,6 +39,11 @@ type binding struct {
 	answerTimeout time.Duration // how long to wait for the first answer; 0: no limit
 }
 
+func (b *binding) asContact() Contact {
+	return Contact{Key: b.key, URI: b.contact.String(), Transport: b.transport, Flow: b.flow, Expires: b.expires,
+		Login: b.login}
+}
+
 func newRegistrar(g *sipstack.Guard, duty []fusion.Number) *registrar {
 	return &registrar{
 		bindings: make(map[fusion.Number][]*binding), duty: make(map[netip.Addr]int), guard: g,
@@ -123,9 +128,7 @@ func (r *registrar) report(unit fusion.Number) {
 	}
 	list := make([]Contact, 0, len(r.bindings[unit]))
 	for _, b := range r.bindings[unit] {
-		list = append(list, Contact{
-			Key: b.key, URI: b.contact.String(), Transport: b.transport, Flow: b.flow, Expires: b.expires, Login: b.login,
-		})
+		list = append(list, b.asContact())
 	}
 	r.onChange(unit, list)
 }
