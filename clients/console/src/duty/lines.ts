@@ -119,12 +119,12 @@ function rollText(r: RollCall, h: Happenings): string {
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
-    yes.length && t('log.confirmed', {
+    yes.length && t(r.order ? 'log.confirmed' : 'log.answered', {
       n: yes.length,
       all: r.called.length,
       names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
     }),
-    no.length && t('log.unconfirmed', { n: no.length, names: no.map((x) => name(x) + notCalled(x)).join('、') }),
+    no.length && t(r.order ? 'log.unconfirmed' : 'log.unanswered', { n: no.length, names: no.map((x) => name(x) + notCalled(x)).join('、') }),
     signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
 }

@@ -38,6 +38,7 @@ export const zh = {
   log: {
     title: '{site} {name} 值班日志', kind: '类别', what: '内容', none: '此时段没有记录', message: '消息', burst: '话音',
     alert: '告警', call: '电话', handover: '交接班', order: '撤离令', roll_call: '点名',
+    answered: '{all} 人中 {n} 人已应答：{names}', unanswered: '{n} 人未应答：{names}',
     confirmed: '{all} 人中 {n} 人已确认：{names}', unconfirmed: '{n} 人未确认：{names}', patch: '派接', receipt: '回执',
     group: '通话组', position: '席位', unit: '人员', member: '成员',
   },
@@ -86,6 +87,7 @@ export const en: typeof zh = {
   log: {
     title: '{site} {name} shift log', kind: 'Kind', what: 'What', none: 'Nothing in this time', message: 'Message',
     burst: 'Speech', alert: 'Alert', call: 'Call', handover: 'Hand-over', order: 'Order', roll_call: 'Roll-call',
+    answered: '{n} of {all} answered: {names}', unanswered: '{n} did not answer: {names}',
     confirmed: '{n} of {all} confirmed: {names}', unconfirmed: '{n} unconfirmed: {names}', patch: 'Patch',
     receipt: 'Receipt', group: 'Group', position: 'Position', unit: 'Unit', member: 'Member',
   },
