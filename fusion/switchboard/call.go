@@ -105,6 +105,7 @@ type liveCall struct {
 	// phase increases whenever the call is rerouted. Background work of an earlier phase drops its result.
 	phase        int
 	failedChecks int  // how often in a row consoleCheck found no console
+	hadConsole   bool // a page served it at first, and not a program without one
 	adopting     bool // its line is being taken over from a node that is gone
 	pickup       bool // the call only serves to pick up another one; watchers aren't told of it
 

@@ -61,3 +61,16 @@ func TestACallerOnHoldIsMissedUnlessTheDispatcherHangsUp(t *testing.T) {
 		})
 	}
 }
+
+func TestACallerIsMissedIfTheDispatchersPageHasGone(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		caller, _ := s.answeredByDispatcher(t)
+		s.dispatcherOffline.Store(true)
+		s.board.Ended(caller, switchboard.Normal)
+		synctest.Wait()
+		if r := s.records(); len(r) != 1 || r[0].Result != "missed" {
+			t.Errorf("%+v", r)
+		}
+	})
+}

@@ -22,7 +22,7 @@ func (s *Switchboard) watchConsole(c *liveCall) {
 	if c.ByUnit == 0 || c.Group != 0 || (c.calling != nil && c.called != nil) {
 		return // the call doesn't depend on a console
 	}
-	c.failedChecks = 0
+	c.failedChecks, c.hadConsole = 0, s.deps.Directory.Online(c.ByUnit)
 	var check func()
 	check = func() {
 		s.locked(func() {
@@ -40,6 +40,11 @@ func (s *Switchboard) watchConsole(c *liveCall) {
 		})
 	}
 	c.consoleCheck = time.AfterFunc(consoleCheckEvery, check)
+}
+
+// lacksConsole reports whether the page that serves an answered call has gone, and no check has noticed yet.
+func (s *Switchboard) lacksConsole(c *liveCall) bool {
+	return c.Status == StatusAnswered && c.consoleCheck != nil && c.hadConsole && !s.deps.Directory.Online(c.ByUnit)
 }
 
 // callerOnline reports whether a calling console is still there. Telephone lines report their end themselves.

@@ -26,6 +26,6 @@ export const isMissedAt = (c: CallRecord, position: Num): boolean =>
 
 /** The word for a call's result. The record says "missed" also of a call that the other side didn't take. */
 export function resultOf(c: CallRecord): string {
-  if (c.result === 'missed' && c.answered) return i18n.global.t('calls.lost_on_hold')
+  if (c.result === 'missed' && c.answered) return i18n.global.t('calls.broke_off')
   return i18n.global.t(c.result === 'missed' && isOutgoing(c) ? 'duty.unanswered' : `calls.result.${c.result}`)
 }

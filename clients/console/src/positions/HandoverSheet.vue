@@ -50,7 +50,10 @@ const failed = ref<string[]>([])
 const unread = ref<string[]>([])
 const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
-const missed = computed(() => [...record.calls.values()].filter((c) => isMissedAt(c, props.position.number) && !c.returned))
+/** Nobody else would return the calls of a vacant position. */
+const covered = computed(() => [props.position, ...record.positionList.filter((p) => !p.occupant)])
+const missed = computed(() => [...record.calls.values()]
+  .filter((c) => !c.returned && covered.value.some((p) => isMissedAt(c, p.number))).sort((a, b) => a.start - b.start))
 const unconfirmed = (m: Message) =>
   t('duty.unconfirmed', { n: awaitedNames(m).length, names: awaitedNames(m).join('、') })
 function confirmations(r: RollCall): string {
