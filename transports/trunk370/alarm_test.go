@@ -50,3 +50,23 @@ func TestNoAlarmIsDroppedWhenManyRadiosAreInAnEmergency(t *testing.T) {
 		t.Errorf("%d radios are remembered", len(known))
 	}
 }
+
+func TestAnEmergencyCallJustAfterTheLogInRaisesAnAlarm(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		defer s.close()
+		g, a := s.radio("a", nil, 10001)
+		alarms := make(chan Alarm, 8)
+		g.slots[0].mu.Lock()
+		g.deps.Alarm = func(a Alarm) { alarms <- a }
+		g.slots[0].mu.Unlock()
+		a.down.Store(true)
+		time.Sleep(time.Second + time.Millisecond)
+		a.down.Store(false)
+		call := dmr.Call{Source: 2001, Destination: 11001, Options: dmr.Emergency}
+		a.talk(trunked.Speech{Slot: 1, Call: call, Frames: frames(1, 36)}, 1)
+		if time.Sleep(time.Second); len(alarms) != 1 {
+			t.Errorf("%d alarms", len(alarms))
+		}
+	})
+}

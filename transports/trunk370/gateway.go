@@ -120,7 +120,12 @@ func (g *Gateway) heard(t *dmr.Traffic) {
 		g.count("other_slot")
 		return
 	}
-	g.slots[t.Slot-1].handleBurst(t, time.Now())
+	s := g.slots[t.Slot-1]
+	// A call may begin between the log-in and the next poll, and a channel that is down would ignore all of it.
+	if !s.channel.State().Up && g.system.State().Up {
+		s.channel.Up(true)
+	}
+	s.handleBurst(t, time.Now())
 }
 
 func (g *Gateway) count(reason string) {
