@@ -74,6 +74,8 @@ type SiteInfo struct {
 	Incarnation uint64 `json:"incarnation"`
 	// Restore is set if this incarnation began with a backup.
 	Restore *Restore `json:"restore,omitempty"`
+	// Recovered is when the site went on with one node after its quorum was lost, if this incarnation began so.
+	Recovered state.Millis `json:"recovered,omitempty"`
 }
 
 // Restore says when a site was restored. Changes made between the two times may be lost.

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/testbed/peer"
@@ -47,6 +48,10 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	r.nodes = []*siteNode{survivor}
 	r.restart(survivor)
 	acked = append(acked, r.postMessages(survivor, 3)...)
+	var site wire.SiteInfo
+	if err := survivor.session.Load().Call(t.Context(), http.MethodGet, "/site", nil, &site); site.Recovered == 0 {
+		t.Errorf("the desks aren't told of the recovery: %v", err)
+	}
 	// One of the old nodes comes back by itself. It is kept out and told why, and the site isn't harmed.
 	r.startFenced(lost[0]).Kill()
 	survivor.Kill() // after a power cut the old node may be the first to start

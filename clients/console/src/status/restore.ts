@@ -6,19 +6,24 @@ import { now, stamp } from '../ui/time'
 const STORAGE_KEY = 'guantong.restore'
 const SHOWN_MS = 24 * 3600e3
 
-/** The news that the site was restored from a backup, until the user has seen it. */
+/** The news that the site was restored from a backup, or recovered, until the user has seen it. */
 export const useRestore = defineStore('restore', () => {
   const session = useSession()
   const seen = ref(localStorage.getItem(STORAGE_KEY))
-  const key = computed(() => `${session.name} ${session.site?.restore?.at}`)
+  const key = computed(() => `${session.name} ${session.site?.restore?.at ?? session.site?.recovered}`)
   const news = computed(() => {
     const r = session.site?.restore
     if (!r || seen.value === key.value || now.value - r.at > SHOWN_MS) return undefined
     return { at: r.at, backup: r.backup ? ` ${stamp(r.backup)} ` : '' }
   })
+  /** The time at which the site went on with one node, which may lack what only the others had. */
+  const recovered = computed(() => {
+    const at = session.site?.recovered
+    return at && seen.value !== key.value && now.value - at <= SHOWN_MS ? stamp(at) : ''
+  })
   function dismiss(): void {
     seen.value = key.value
     localStorage.setItem(STORAGE_KEY, key.value)
   }
-  return { news, dismiss }
+  return { news, recovered, dismiss }
 })

@@ -83,6 +83,7 @@ export const useStatus = defineStore('status', () => {
     if (restore.news && !status.value?.degraded?.includes('rehearsal')) {
       out.push({ id: 'restored', level: 'warn', args: restore.news, action: 'seen' })
     }
+    if (restore.recovered) out.push({ id: 'recovered', level: 'warn', args: { at: restore.recovered }, action: 'seen' })
     const what = faultLine(status.value)
     if (link.up && what) out.push({ id: 'faults', level: 'warn', args: { what }, action: 'status' })
     if (link.up && record.failed) out.push({ id: 'load_failed', level: 'bad', action: 'reload' })

@@ -72,6 +72,8 @@ export const zh = {
     do_nodes: '查看节点',
     session_ends: '本次登录还有 {minutes} 分钟到期。到期后本席自动退出，听不到讲话和告警。'
       + '请输入密码续期，通信不会中断。',
+    recovered: '本站于 {at} 改由一个节点单独运行，只存在其他节点上的命令、消息和求助可能看不到。'
+      + '请向各队核实，并请管理员让其他节点重新加入（rejoin）。',
     restored: '本站已用{backup}备份恢复，备份之后的命令、消息和求助可能丢失：请重发命令，向各队核实求助。'
       + '请核对预警、预案和命令，过时的结束，缺少的重发；向上级核实已收到哪些报告。'
       + '此后停用的人员、手机、二维码和改掉的密码又能使用，请管理员重新处理。',
@@ -167,6 +169,8 @@ export const en: typeof zh = {
     do_nodes: 'Show nodes',
     session_ends: 'Your log-in ends in {minutes} min. This desk is then logged out and hears neither speech nor '
       + 'alerts. Enter your password to stay: nothing is interrupted.',
+    recovered: 'This site went on with one node at {at}. Orders, messages and calls for help that only the others had '
+      + 'may be missing. Ask the teams, and have an administrator rejoin the other nodes.',
     restored: 'This site was restored from its backup{backup}. Later orders, messages and calls for help may be lost: '
       + 'repeat the orders, and ask the teams. Check warnings, plans and orders, and which reports the site above has. '
       + 'An administrator must repeat later revocations and changes of passwords.',

@@ -2331,6 +2331,7 @@ export interface SiteInfo {
   duty_number?: string
   incarnation: number
   restore?: Restore
+  recovered?: number
 }
 
 /** wire.SiteLink */
