@@ -13,9 +13,19 @@ import (
 // link closes when its site falls silent, so it proves that the site is alive.
 func (c *Sites) LinkedElsewhere() []fusion.Site {
 	return c.elsewhere(func(_ string, _ fusion.Site, x contact) bool {
-		return slices.ContainsFunc(x.Links, func(l wire.SiteLink) bool {
-			return usable(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
-		})
+		return slices.ContainsFunc(x.Links, provesLife)
+	})
+}
+
+func provesLife(l wire.SiteLink) bool {
+	return usable(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
+}
+
+// Followed reports whether any node has such a link to a site that would refuse a replaced incarnation.
+func (c *Sites) Followed() bool {
+	sites, _ := c.All()
+	return slices.ContainsFunc(sites, func(s wire.SiteState) bool {
+		return !s.Site.Terminal() && s.ClusterVersion >= state.LineageSince && slices.ContainsFunc(s.Links, provesLife)
 	})
 }
 

@@ -68,7 +68,10 @@ func (s *server) isLeftBehind() bool {
 	if loyal, _ := state.Look(s.node, (*state.View).RivalReports); len(loyal) > 0 {
 		return false
 	}
-	return time.Since(s.started) < returnWindow || s.incarnationGuard != nil && len(s.incarnationGuard.RefusedBy()) > 0
+	if s.incarnationGuard != nil && len(s.incarnationGuard.RefusedBy()) > 0 {
+		return true
+	}
+	return time.Since(s.started) < returnWindow && !s.sites.Followed()
 }
 
 // checkFence fails if the node was fenced before. After a power cut it may start sooner than the recovered one.
