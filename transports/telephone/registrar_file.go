@@ -12,7 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
-// ContactFile keeps registrations over UDP across a restart. Such a telephone doesn't notice the restart, and may
+// ContactFile keeps registrations across a restart. A telephone needn't notice the restart, and may
 // take an hour to register again. sealed.JSON implements it.
 type ContactFile interface {
 	Load() (map[fusion.Number][]Contact, error)
@@ -29,14 +29,24 @@ func (s *Server) RestoreContacts(file ContactFile) {
 	}
 	for unit, contacts := range saved {
 		for _, c := range contacts {
-			b := &binding{unit: unit, login: c.Login, key: c.Key, transport: c.Transport, flow: c.Flow, source: c.Flow,
-				expires: c.Expires, answerTimeout: elsewhereTimeout}
-			valid := s.now().Before(c.Expires) && c.Login == s.currentLogin(unit)
-			if valid && s.udp != nil && sip.ParseUri(c.URI, &b.contact) == nil {
+			b, reachable := s.savedBinding(unit, c)
+			if reachable && s.now().Before(c.Expires) && c.Login == s.currentLogin(unit) {
+				b.login, b.source = c.Login, b.flow
 				_ = s.registrar.add(b, s.cfg.Limits.Contacts, s.cfg.Limits.Registrations) // fails only beyond a limit
 			}
 		}
 	}
+}
+
+// savedBinding makes a binding from a saved contact. A connection is gone after a restart, so its telephone is
+// called as from another node.
+func (s *Server) savedBinding(unit fusion.Number, c Contact) (b *binding, reachable bool) {
+	if c.Transport != "UDP" {
+		return s.remoteBinding(unit, c)
+	}
+	b = &binding{unit: unit, key: c.Key, transport: c.Transport, flow: c.Flow, expires: c.Expires,
+		answerTimeout: elsewhereTimeout}
+	return b, s.udp != nil && sip.ParseUri(c.URI, &b.contact) == nil
 }
 
 // KeepContacts saves the registrations when they have changed, until ctx ends.
@@ -44,7 +54,7 @@ func (s *Server) KeepContacts(ctx context.Context, file ContactFile) {
 	saved, _ := file.Load() // RestoreContacts has logged a failure
 	for running := true; running; {
 		running = jobs.Pause(ctx, saveContactsEvery)
-		if current := s.registrar.overUDP(); !maps.EqualFunc(current, saved, slices.Equal) {
+		if current := s.registrar.allContacts(); !maps.EqualFunc(current, saved, slices.Equal) {
 			saved = current
 			if err := file.Save(current); err != nil {
 				s.deps.Log.WarnContext(ctx, "a restart would lose the telephones' registrations", "error", err)
@@ -53,15 +63,13 @@ func (s *Server) KeepContacts(ctx context.Context, file ContactFile) {
 	}
 }
 
-func (r *registrar) overUDP() map[fusion.Number][]Contact {
+func (r *registrar) allContacts() map[fusion.Number][]Contact {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	all := make(map[fusion.Number][]Contact)
 	for unit, list := range r.bindings {
 		for _, b := range list {
-			if b.transport == "UDP" {
-				all[unit] = append(all[unit], b.asContact())
-			}
+			all[unit] = append(all[unit], b.asContact())
 		}
 	}
 	return all
