@@ -61,7 +61,9 @@ func (s *Switchboard) incomingCalls() (list []Call) {
 func (s *Switchboard) logCutOff(calls []Call, accountedFor func(fusion.ID) bool) {
 	for _, c := range calls {
 		if !accountedFor(c.ID) {
-			c.Cause = NodeLost
+			if c.Cause = NodeLost; c.Status == StatusAnswered {
+				c.Status = StatusHeld // the caller may not have finished
+			}
 			s.locked(func() { s.reportAbandoned(c) })
 			s.deps.Record(c.record(c.Since))
 		}
