@@ -14,6 +14,6 @@
 //   - SRTP keys travel only over TLS. Secrets are never logged.
 //   - A call ends when its peer stops answering OPTIONS, not because it is silent.
 //
-// Registrations and calls are in memory only. Other nodes of the site learn of registrations (Deps.Told,
+// Registrations are saved, and calls are not. Other nodes of the site learn of registrations (Deps.Told,
 // Deps.Elsewhere).
 package telephone
