@@ -35,6 +35,16 @@ func Refound(ctx context.Context, cfg Config) (Point, error) {
 	return p, nil
 }
 
+// StoredNodes lists the nodes of a site as a stopped node last knew them.
+func StoredNodes(cfg Config) ([]state.Node, error) {
+	n, closeAll, err := openOffline(cfg)
+	if err != nil {
+		return nil, err
+	}
+	nodes, err := state.Look(n, (*state.View).Nodes)
+	return nodes, errors.Join(err, closeAll())
+}
+
 // openOffline opens a node's state and log without starting Raft.
 func openOffline(cfg Config) (*Node, func() error, error) {
 	if err := cfg.defaults(); err != nil {

@@ -34,25 +34,16 @@ func (s *Server) info() (wire.SiteInfo, error) {
 		return wire.SiteInfo{}, err
 	}
 	place, err := view(s, (*state.View).Place)
-	return wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
+	info := wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
 		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation,
-		DutyNumber: s.cfg.DutyNumber, Restore: s.restoreOf(site), Recovered: s.recoveredAt(site)}, err
-}
-
-func (s *Server) restoreOf(site state.Site) *wire.Restore {
-	r, err := view(s, func(v *state.View) (state.Recovery, error) { return v.Recovery(site.Incarnation) })
-	if err != nil || r.Kind != state.Restored {
-		return nil
+		DutyNumber: s.cfg.DutyNumber}
+	switch origin, _ := state.Find(s.deps.Record, (*state.View).Recovery, site.Incarnation); origin.Kind {
+	case state.Restored:
+		info.Restore = &wire.Restore{Backup: origin.Backup, At: origin.At}
+	case state.Recovered:
+		info.Recovered = origin.At
 	}
-	return &wire.Restore{Backup: r.Backup, At: r.At}
-}
-
-func (s *Server) recoveredAt(site state.Site) state.Millis {
-	r, err := view(s, func(v *state.View) (state.Recovery, error) { return v.Recovery(site.Incarnation) })
-	if err != nil || r.Kind != state.Recovered {
-		return 0
-	}
-	return r.At
+	return info, err
 }
 
 type exerciseBody struct {

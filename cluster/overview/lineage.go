@@ -21,14 +21,6 @@ func provesLife(l wire.SiteLink) bool {
 	return usable(l) && (l.Bearer == "internet" || l.Bearer == "vsat")
 }
 
-// Followed reports whether any node has such a link to a site that would refuse a replaced incarnation.
-func (c *Sites) Followed() bool {
-	sites, _ := c.All()
-	return slices.ContainsFunc(sites, func(s wire.SiteState) bool {
-		return !s.Site.Terminal() && s.ClusterVersion >= state.LineageSince && slices.ContainsFunc(s.Links, provesLife)
-	})
-}
-
 // addLineages adds each site's incarnations and release.
 func (c *Sites) addLineages(v *state.View, sites []wire.SiteState) error {
 	var lost map[fusion.Site]uint64

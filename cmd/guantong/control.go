@@ -21,6 +21,7 @@ import (
 	"github.com/guantong-net/guantong/cluster/mux"
 	"github.com/guantong-net/guantong/fusion/jobs"
 	"github.com/guantong-net/guantong/fusion/journal"
+	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
@@ -144,8 +145,9 @@ func (c *control) status() nodeStatus {
 		st.Port = &port
 		st.Link = &linkStatus{Arbiter: s.link.Arbiter(), Peers: s.link.Peers(), Strayed: s.link.Strayed()}
 		if port.Newer != 0 {
-			st.Record.Fault = fenceError{Newer: port.Newer}.Error() +
-				". This node still serves: if the other one was restored or recovered by mistake, stop that one instead"
+			st.Record.Fault = fmt.Sprintf("a restored copy, incarnation %s, has answered at a node's address. This node isn't "+
+				"fenced: stop the copy, or, if that is the site now, stop this node and run guantong rejoin",
+				state.IncarnationText(port.Newer))
 		}
 	}
 	return st

@@ -20,9 +20,6 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-// returnWindow is how long after its start a node counts as one that has come back. Networks start slowly.
-const returnWindow = 5 * time.Minute
-
 // fenceFile keeps a fence across restarts. It holds until rejoin or recover gives the node another incarnation.
 const fenceFile = "fenced.json"
 
@@ -51,27 +48,16 @@ func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
 }
 
 // watchFence stops a node that a recovery has left behind, or it would take calls for help that no desk sees.
+// Other sites follow a recovery at once, so every old node stops, even one with a quorum.
 func (s *server) watchFence(ctx context.Context) error {
 	for range jobs.Every(ctx, time.Second/4) {
-		if newer := s.port.recoveredAs.Load(); newer != 0 && s.isLeftBehind() {
+		if newer := s.port.recoveredAs.Load(); newer != 0 {
 			fence := fenceError{Own: s.port.self.Incarnation, Newer: newer}
 			data, err := json.Marshal(fence)
 			return errors.Join(fence, err, osdir.WriteFile(filepath.Join(s.cfg.Data, fenceFile), data))
 		}
 	}
 	return nil
-}
-
-// isLeftBehind is false where the recovery may be a mistake: other sites stay with this node, or it has served
-// all along and none refuses it.
-func (s *server) isLeftBehind() bool {
-	if loyal, _ := state.Look(s.node, (*state.View).RivalReports); len(loyal) > 0 {
-		return false
-	}
-	if s.incarnationGuard != nil && len(s.incarnationGuard.RefusedBy()) > 0 {
-		return true
-	}
-	return time.Since(s.started) < returnWindow && !s.sites.Followed()
 }
 
 // checkFence fails if the node was fenced before. After a power cut it may start sooner than the recovered one.

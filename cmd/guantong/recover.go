@@ -46,7 +46,7 @@ func recoverCommand(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	}
 	if !force || len(rest) > 0 {
-		return fmt.Errorf("recover: what the other nodes have accepted and this one lacks stays behind until they rejoin, and if they still serve there are two sites. Say -force when they will not: %w", errUsage)
+		return fmt.Errorf("recover: what the other nodes have accepted and this one lacks stays behind until they rejoin, and they stop serving when they meet this one. Say -force when they will not come back: %w", errUsage)
 	}
 	if _, err := os.Stat(filepath.Join(c.Data, "record")); err != nil {
 		return fmt.Errorf("no site in %s: %w", c.Data, err)
@@ -72,6 +72,9 @@ func (s *server) recover(ctx context.Context) (repair unfinishedRepair, err erro
 		return repair, err
 	}
 	if repair.Incarnation == 0 {
+		if err := s.refuseLivingSite(ctx); err != nil {
+			return repair, err
+		}
 		repair = unfinishedRepair{Command: name, ID: newID()}
 		if repair.Before, err = s.cfg.incarnation(); err != nil {
 			return repair, err

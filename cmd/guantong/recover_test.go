@@ -36,8 +36,12 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	if err := r.nodes[0].session.Load().CallAs(t.Context(), fusion.ID{7, 7}, http.MethodPut, "/groups/"+made.Number.String(), made, &group); err != nil {
 		t.Logf("the group was not made: %v", err) // the test goes on without it
 	}
-	r.nodes[0].Kill()
-	r.nodes[1].Kill()
+	for _, n := range r.nodes[:2] {
+		if out := r.mustFail(survivor, "recover", "-force"); !strings.Contains(out, "quorum answer: "+n.id) {
+			t.Fatalf("recover while %s serves: %s", n.id, out)
+		}
+		n.Kill()
+	}
 	if out := r.mustFail(survivor, "recover"); !strings.Contains(out, "-force") {
 		t.Errorf("without -force: %s", out)
 	}
@@ -51,6 +55,9 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	var site wire.SiteInfo
 	if err := survivor.session.Load().Call(t.Context(), http.MethodGet, "/site", nil, &site); site.Recovered == 0 {
 		t.Errorf("the desks aren't told of the recovery: %v", err)
+	}
+	if out := r.mustFail(lost[1], "recover", "-force"); !strings.Contains(out, "gone on already") {
+		t.Fatalf("a second recovery: %s", out)
 	}
 	// One of the old nodes comes back by itself. It is kept out and told why, and the site isn't harmed.
 	r.startFenced(lost[0]).Kill()

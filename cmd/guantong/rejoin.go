@@ -135,7 +135,7 @@ func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address str
 		return err
 	}
 	self := pki.NodeName{Site: g.Site, Incarnation: g.Incarnation, Node: s.cfg.Node}
-	port, err := mux.Open(ctx, mux.Config{Listen: "127.0.0.1:0", Self: self, Certificate: pki.Always(cert), Roots: s.authority.Pool(), Log: slog.New(slog.DiscardHandler)})
+	port, err := s.openCallingPort(ctx, self, cert)
 	if err != nil {
 		return err
 	}
@@ -155,6 +155,12 @@ func (s *server) proposeSalvage(ctx context.Context, g member.Grant, address str
 		return fmt.Errorf("%w; what was proposed is applied once, the same command goes on", err)
 	}
 	return proposer.Report(ctx, found, after, out)
+}
+
+// openCallingPort opens a node port through which the command of a stopped node calls other nodes.
+func (s *server) openCallingPort(ctx context.Context, self pki.NodeName, cert tls.Certificate) (*mux.Mux, error) {
+	return mux.Open(ctx, mux.Config{Listen: "127.0.0.1:0", Self: self, Certificate: pki.Always(cert),
+		Roots: s.authority.Pool(), Log: slog.New(slog.DiscardHandler)})
 }
 
 // replaceRecord deletes this node's record and makes it a node of the present site. Its files stay, because
