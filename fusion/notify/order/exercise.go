@@ -26,7 +26,7 @@ func (g *Giver) lastExerciseSignal(group fusion.Number, now time.Time) (last sta
 func (o *order) answersExercise(a answer) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.exercise == "" && a.exerciseSignal > max(o.roll.Start, o.lastReminder)
+	return o.exercise == "" && a.exerciseSignal > max(o.roll.Start, o.lastReminder[a.group])
 }
 
 // yieldsToRealOrder reports whether the order is an exercise's, and a real one still waits for one of the seats.

@@ -42,7 +42,7 @@ type order struct {
 	reminded map[listener]time.Time               // when a press counts from units that came later
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 
-	lastReminder state.Millis // when its latest reminder was heard
+	lastReminder map[fusion.Number]state.Millis // when each group heard its latest reminder
 }
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
@@ -50,6 +50,7 @@ func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
 		reminded: make(map[listener]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
+		lastReminder: make(map[fusion.Number]state.Millis),
 	}
 }
 

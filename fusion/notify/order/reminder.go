@@ -37,7 +37,7 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 		}
 		// Another site is playing the reminder. All sites of the group hear it, so ours isn't needed.
 		if o.fromOtherSite && st.Talker == 0 && st.Name == reminderName && st.Exercise == o.exercise {
-			o.setReminder(nil, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
+			o.setReminder(joined, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
 			sinceReminder = 0
 		}
 		if n := o.talkedOver.Load(); n != talkedOver {
@@ -131,9 +131,9 @@ func (o *order) setReminder(groups []fusion.Number, stop context.CancelFunc, sea
 	defer o.mu.Unlock()
 	for _, n := range groups {
 		o.sounding[n] = stop
-	}
-	if len(seats) > 0 {
-		o.lastReminder = state.MillisOf(answersFrom)
+		if len(seats) > 0 {
+			o.lastReminder[n] = state.MillisOf(answersFrom)
+		}
 	}
 	for _, s := range seats {
 		who := listenerOf(s.Unit, s.Net)

@@ -44,7 +44,9 @@ func (g *Giver) latestLists(now time.Time) []state.RollCall {
 		if i := slices.IndexFunc(lists, func(r state.RollCall) bool { return r.ID == id }); i >= 0 {
 			lists[i].Called = o.snapshot().Called
 		} else {
-			lists = append(lists, o.snapshot())
+			unrecorded := o.snapshot()
+			unrecorded.Exercise = o.exercise
+			lists = append(lists, unrecorded)
 		}
 	}
 	return lists
