@@ -100,7 +100,7 @@ func callActions() []callAction {
 		{"hang", "Hang up.", false, withoutBody(Desk.Hang)},
 		{"hold", "Put a call on hold.", false, withoutBody(Desk.Hold)},
 		{"resume", "Resume a call that is on hold.", false, withoutBody(Desk.Resume)},
-		{"pickup", "Answer a call that rings or waits for somebody else.", true, withoutBody(Desk.PickUp)},
+		{"pickup", "Answer a call that rings or waits for somebody else, or take a caller on hold.", true, withoutBody(Desk.PickUp)},
 		{"dismiss", "Remove a call from the talk group that it was let into, and end it.", true, withoutBody(Desk.Dismiss)},
 		{"transfer", "Transfer a call to the number `to`.", true,
 			func(d Desk, ctx context.Context, id fusion.ID, a Actor, b callBody) error {

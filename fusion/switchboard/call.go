@@ -44,6 +44,8 @@ type Call struct {
 	Lined    bool      // the call depends on a telephone line of this node
 	Carried  string    // what another node needs to take over that line (Carrier); empty if none can
 	Exercise string    `json:",omitempty"` // the exercise (演练) that it belongs to
+
+	unheard bool // it has ended after the page of its dispatcher had gone
 }
 
 // endsWithNode reports whether the call ends with its node.
@@ -59,7 +61,7 @@ func (c Call) record(now time.Time) state.CallRecord {
 		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now), Result: "answered",
 		Exercise: c.Exercise,
 		// A roll-call doesn't ask why somebody has called, and a call that broke off may not have got that far.
-		NoCallBack: c.Group != 0 || c.Status == StatusHeld || c.Cause == NodeLost,
+		NoCallBack: c.Group != 0 || c.brokeOff() || c.Cause == NodeLost,
 	}
 	if r.FromName == "" {
 		r.FromName = c.From.Digits
@@ -69,7 +71,7 @@ func (c Call) record(now time.Time) state.CallRecord {
 	}
 	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
 	switch {
-	case c.Status == StatusHeld && c.From.Unit != c.ByUnit: // the caller was lost on hold, and may not have finished
+	case c.brokeOff() && c.From.Unit != c.ByUnit:
 		r.Result = "missed"
 	case !c.Answered.IsZero():
 	case c.turnedAway(): // the caller may need help, so dispatchers must call back
@@ -84,6 +86,13 @@ func (c Call) record(now time.Time) state.CallRecord {
 		r.Result = "missed"
 	}
 	return r
+}
+
+// brokeOff reports whether a call has ended before its caller may have finished: on hold, after the dispatcher's
+// page had gone, or with its node.
+func (c Call) brokeOff() bool {
+	forDispatchers := c.From.Trunk != "" || c.Position != 0
+	return c.Status == StatusHeld || c.unheard || c.Status == StatusAnswered && c.Cause == NodeLost && forDispatchers
 }
 
 // liveCall is a call with everything that serves it. The switchboard's lock guards it.

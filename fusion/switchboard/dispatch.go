@@ -127,13 +127,18 @@ func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) erro
 // call's Talk.
 func (s *Switchboard) Answer(id fusion.ID, by User) (Call, error) { return s.answerFor(id, by, false) }
 
-// PickUp (代接) answers a call that rings or waits for somebody else, or takes a call over from its Robot.
+// PickUp (代接) answers a call that rings, waits or is held for somebody else, or takes a call over from its Robot.
 func (s *Switchboard) PickUp(id fusion.ID, by User) (Call, error) { return s.answerFor(id, by, true) }
 
 func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, err error) {
 	err = s.withCall(id, func(c *liveCall) error {
 		if c.robot != nil && pickUp {
 			s.takeOverFromRobot(c, by)
+			call = c.Call
+			return nil
+		}
+		if pickUp && c.Status == StatusHeld && c.calling != nil && c.called == nil {
+			s.takeHeldCaller(c, by)
 			call = c.Call
 			return nil
 		}
@@ -162,6 +167,14 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 		return nil
 	})
 	return call, err
+}
+
+// takeHeldCaller connects a caller on hold with another console, as at a change of shift.
+func (s *Switchboard) takeHeldCaller(c *liveCall, by User) {
+	s.keepOnlyLine(c, c.calling, "transferred")
+	c.ID, c.Started = s.restartWithNewID(c), time.Now()
+	c.By, c.ByUnit = by.Name, by.Unit
+	s.bridge(c)
 }
 
 // finishInvitation ends a call that was to bring a console into a group. The console has accepted and joins

@@ -552,8 +552,6 @@ func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
 	if p == c.calling && !p.answered && cause == Failed { // our answer didn't set the call up, so nobody has spoken
 		c.Answered = time.Time{}
 	}
-	if s.lacksConsole(c) {
-		c.Status = StatusHeld // nobody has heard their last words, as on hold
-	}
+	c.unheard = s.lacksConsole(c)
 	s.finish(c, cause)
 }

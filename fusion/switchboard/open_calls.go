@@ -61,9 +61,7 @@ func (s *Switchboard) incomingCalls() (list []Call) {
 func (s *Switchboard) logCutOff(calls []Call, accountedFor func(fusion.ID) bool) {
 	for _, c := range calls {
 		if !accountedFor(c.ID) {
-			if c.Cause = NodeLost; c.Status == StatusAnswered {
-				c.Status = StatusHeld // the caller may not have finished
-			}
+			c.Cause = NodeLost
 			s.locked(func() { s.reportAbandoned(c) })
 			s.deps.Record(c.record(c.Since))
 		}

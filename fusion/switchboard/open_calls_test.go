@@ -27,9 +27,7 @@ func TestCallersWhomACrashHasCutOffAreMissedOnce(t *testing.T) {
 			return logged
 		}
 		first := newSite(t)
-		if _, c := first.answeredByDispatcher(t); first.board.Hold(c.ID) != nil {
-			t.Fatal("the call isn't held")
-		}
+		first.answeredByDispatcher(t)
 		time.Sleep(time.Second)
 		first.call(switchboard.Caller{Digits: "13900000088", Trunk: "pstn"}, "8000")
 		run(first, time.Second)
@@ -70,6 +68,22 @@ func TestACallerIsMissedIfTheDispatchersPageHasGone(t *testing.T) {
 		s.board.Ended(caller, switchboard.Normal)
 		synctest.Wait()
 		if r := s.records(); len(r) != 1 || r[0].Result != "missed" {
+			t.Errorf("%+v", r)
+		}
+	})
+}
+
+func TestTheNextShiftPicksUpACallerOnHold(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		caller, held := s.answeredByDispatcher(t)
+		_ = s.board.Hold(held.ID)
+		c, err := s.board.PickUp(held.ID, switchboard.User{Name: "next", Unit: 10077})
+		synctest.Wait()
+		if err != nil || c.By != "next" || c.Talk == held.Talk || !caller.seated() || caller.tone == switchboard.OnHold {
+			t.Fatalf("%+v, tone %q: %v", c, caller.tone, err)
+		}
+		if r := s.records(); len(r) != 1 || r[0].Result != "answered" {
 			t.Errorf("%+v", r)
 		}
 	})

@@ -27,6 +27,8 @@ const mine = computed(() => calls.mine(props.call))
 const waits = computed(() => calls.waiting.some((c) => c.id === props.call.id))
 const ringsHere = computed(() => calls.ringing.some((c) => c.id === props.call.id))
 const outgoing = computed(() => !!session.unit && props.call.from === session.unit)
+const heldByColleague = computed(() => props.call.state === 'held' && !mine.value
+  && (!props.call.from || props.call.from !== record.people.get(props.call.by ?? '')))
 const who = computed(() => calls.partyOf(props.call))
 const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
 const openMic = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
@@ -75,7 +77,7 @@ async function confirm() {
     </div>
     <p v-if="openMic" class="warn live"><Icon name="mic" /> {{ calls.muted ? $t('calls.muted') : $t('calls.open_mic') }}</p>
     <div class="row acts">
-      <template v-if="waits">
+      <template v-if="waits || heldByColleague">
         <button v-if="ringsHere" class="primary" :data-testid="`call-${call.id}-answer`" @click="act('answer')">{{ $t('calls.answer') }}</button>
         <button v-else class="primary" :data-testid="`call-${call.id}-pickup`" @click="act('pickup')">{{ $t('calls.pickup') }}</button>
       </template>

@@ -15,7 +15,7 @@ export const zh = {
     transfer_title: '把 {who} 转接到', admit_title: '把 {who} 接入通话组',
     admit_warning: '来电身份未核实。接入后对方能听到组内全部讲话。', party: '对方', at: '席位 / 接听人',
     outcome: '结果', length: '时长', back: '回拨', again: '重拨', returned: '已回拨', incoming: '来电',
-    ended_on_hold: '{who} 的通话在保持中结束。如果还没说完，请回拨。', broke_off: '中途断开',
+    ended_on_hold: '{who} 的通话在保持中结束或被代接。如果还没说完，请回拨。', broke_off: '中途断开',
     by_system: '{phone}（系统为{who}自动呼叫）',
     waited: '等候 {t}', trunk_queue: '线路繁忙，正在等候接通',
     state: {
@@ -47,7 +47,7 @@ export const en: typeof zh = {
     no_outside: 'You may not call outside numbers', trunk: 'Trunk', trunk_auto: 'Any trunk', into: 'Into',
     into_none: 'Into no group', half: 'Half-duplex', none: 'No calls', live: 'Live calls', log: 'Call log',
     log_none: 'No calls recorded', missed_n: '{n} missed', private: 'Private call',
-    ended_on_hold: 'The call with {who} ended on hold. Call back if you had not finished.', broke_off: 'broke off',
+    ended_on_hold: 'The call with {who} ended on hold, or was picked up. Call back if you had not finished.', broke_off: 'broke off',
     lost: 'The call was cut off: its server is gone. Call again.', unverified: 'not verified', answer: 'Answer',
     pickup: 'Pick up', hold: 'Hold', resume: 'Resume', transfer: 'Transfer', admit: 'Into a group',
     dismiss: 'Out of the group', dismiss_sure: 'Take {who} out of the group? They will hear no more of it.',
