@@ -64,7 +64,11 @@ func (s *Server) takeOrLeave(take bool) handler {
 		if take {
 			x.To = callerOf(r).user.Name
 		}
-		return changeAndGet(s, r, command.PositionTake, x, (*state.View).Position, n)
+		p, err := changeAndGet(s, r, command.PositionTake, x, (*state.View).Position, n)
+		if c := callerOf(r); err == nil && take && c.position != nil && c.position.Number != n {
+			err = s.freePosition(r.Context(), c) // a desk rings for one position only
+		}
+		return p, err
 	})
 }
 
