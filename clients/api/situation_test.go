@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -326,5 +327,25 @@ func TestTheSituationShowsAPleaThatIsHeld(t *testing.T) {
 	}
 	if got := situationOf(t, h, link.Secret); got.Counts["text"] != 1 {
 		t.Errorf("the screen shows %+v", got.Items)
+	}
+}
+
+func TestTheScreenCountsCallersWhoWaitToBeCalledBack(t *testing.T) {
+	h, now := apitest.New(t, apitest.Options{}), state.MillisOf(time.Now())
+	for _, c := range []state.CallRecord{
+		{Outside: true, Start: now - 2},
+		{Outside: true, Start: now - 1, Answered: now, By: "dora"},
+		{Outside: true, Start: now, Returned: true},
+		{Outside: true, Start: now - 3*3600_000},
+		{Outside: true, Start: now, By: "system", ToDigits: "13999990000"},
+		{From: 10802, To: 10803, Start: now},
+	} {
+		c.Result = "missed"
+		h.Do(command.CallLog, c)
+	}
+	items := situationOf(t, h, createLink(t, h, `{"name":"大厅"}`).Secret).Items
+	i := slices.IndexFunc(items, func(x wire.SituationItem) bool { return x.Kind == "missed" })
+	if i < 0 || items[i].Count != 2 || items[i].Since != now-2 {
+		t.Errorf("%+v", items)
 	}
 }

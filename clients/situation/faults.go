@@ -13,6 +13,7 @@ var faultWords = []struct{ kind, word string }{
 	{"gateway", "gateway_down"},
 	{"link", "link_down"},
 	{"trouble", "node_degraded"},
+	{"duty_phone", "duty_phone_down"},
 }
 
 // Faults lists the nodes, sites, gateways and links that should work and don't, the most serious first. A

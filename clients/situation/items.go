@@ -52,8 +52,9 @@ func Gather(v *state.View, live Live, out *wire.Situation) error {
 	g.sites()
 	g.nodes()
 	g.gateways()
-	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.people, g.talks,
-		g.requests, g.unsigned, g.unopened, g.incoming, g.reports, g.warnings, g.steps} {
+	g.add("duty_phone", LostDutyPhones(v, live.Reach.Presence))
+	for _, part := range []func() error{g.alerts, g.texts, g.incidents, g.orders, g.calls, g.missedCalls, g.people,
+		g.talks, g.requests, g.unsigned, g.unopened, g.incoming, g.reports, g.warnings, g.steps} {
 		if err := part(); err != nil {
 			return err
 		}
@@ -196,24 +197,6 @@ func (g *collector) orders() error {
 	}
 	g.add("order", items)
 	return err
-}
-
-// calls lists waiting calls, the longest first.
-func (g *collector) calls() error {
-	var items []wire.SituationItem
-	for _, c := range g.Calls {
-		if c.State != "queued" && c.State != "ringing" {
-			continue
-		}
-		x := wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits),
-			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since, Exercise: c.Exercise}
-		if c.From != 0 {
-			x.What = c.Digits // such as an emergency number
-		}
-		items = append(items, x)
-	}
-	g.add("call", oldestFirst(items))
-	return nil
 }
 
 // talks lists who is talking. Patched groups are one conversation.

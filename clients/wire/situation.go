@@ -24,7 +24,7 @@ type SituationItem struct {
 	// require a signature), report (it hasn't arrived above), step (of a plan, which hasn't reached somebody),
 	// warning (or a call list, likewise), text (a plea or a text from outside, which no dispatcher has read),
 	// unopened (a thread whose messages have waited some minutes for a dispatcher), incoming (a report that no
-	// dispatcher has taken over).
+	// dispatcher has taken over), missed (calls that nobody has returned), duty_phone (it is offline).
 	Kind  string       `json:"kind"`
 	ID    string       `json:"id"` // stays the same while the item lasts
 	State string       `json:"state,omitempty"`

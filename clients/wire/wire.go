@@ -297,7 +297,7 @@ type Status struct {
 	// pictures_not_recorded, no_codec2 (there are thin links, but the Codec 2 programs aren't installed),
 	// on_battery, battery_low, ups_unknown, video_off, text_soon (speech ends within a minute), text_only,
 	// stop_soon (this node stops). In the status of the answering node, these stand for Faults: node_down,
-	// site_cut_off, gateway_down, link_down, node_degraded. It is empty if all is well.
+	// site_cut_off, gateway_down, link_down, node_degraded, duty_phone_down. It is empty if all is well.
 	Degraded   []string   `json:"degraded"`
 	DiskFree   int64      `json:"disk_free"`
 	DiskTotal  int64      `json:"disk_total"`

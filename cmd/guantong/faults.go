@@ -9,12 +9,13 @@ import (
 	"github.com/guantong-net/guantong/clients/situation"
 	"github.com/guantong-net/guantong/clients/wire"
 	"github.com/guantong-net/guantong/fusion/jobs"
+	"github.com/guantong-net/guantong/fusion/state"
 )
 
 // faultsEvery is how often the faults are listed. That locks the relay, so it isn't done for each status.
 const faultsEvery = 2 * time.Second
 
-// watchFaults keeps the list of nodes, sites, gateways and links that don't work.
+// watchFaults keeps the list of nodes, sites, gateways, links and duty telephones that don't work.
 func (s *server) watchFaults(ctx context.Context) error {
 	var live situation.Live
 	for range jobs.NowAndEvery(ctx, faultsEvery) {
@@ -26,6 +27,10 @@ func (s *server) watchFaults(ctx context.Context) error {
 		}
 		live.Nodes, live.Gateways = slices.DeleteFunc(s.nodes.All(), isOwnFullDisk), s.gateways.All()
 		faults := situation.Faults(live)
+		phones, _ := state.Look(s.node, func(v *state.View) ([]wire.SituationItem, error) {
+			return situation.LostDutyPhones(v, s.presence.Of), nil
+		})
+		faults = append(faults, phones...)
 		s.faults.Store(&faults)
 	}
 	return nil

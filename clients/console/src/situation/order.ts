@@ -12,8 +12,8 @@ export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: nu
 export const ROWS = { urgent: 6, away: 6, decisions: 2, talking: 4 }
 const parts: Record<Exclude<keyof Board, 'verdict'>, Kind[]> = {
   urgent: ['alert', 'text', 'incident', 'order', 'call', 'warning'],
-  away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'person'],
-  decisions: ['incoming', 'request', 'unsigned', 'unopened'], talking: ['talk'],
+  away: ['report', 'step', 'site', 'node', 'gateway', 'link', 'trouble', 'duty_phone', 'person'],
+  decisions: ['missed', 'incoming', 'request', 'unsigned', 'unopened'], talking: ['talk'],
 }
 
 /** Most serious first: items that nobody handles, then the others, and then those of an exercise. */
@@ -23,6 +23,7 @@ export function rank(x: SituationItem): number {
     'alert raised': 0, text: 0.5,
     'order late': 1, call: 2, 'incident 1': 3, 'incident 2': 3, 'order waiting': 4, warning: 4.5, incident: 5, alert: 6, order: 7,
     report: 1, step: 1.5, 'site lost': 0, site: 1, node: 2, 'gateway down': 3, link: 4, gateway: 5, trouble: 6, person: 7,
+    duty_phone: 5,
   }
   return (ranks[`${x.kind} ${x.state}`] ?? ranks[x.kind] ?? 9) + (x.exercise ? 10 : 0)
 }

@@ -3,7 +3,7 @@ import { title } from '../situation/words'
 import type { Status } from '../wire/types'
 
 /** The values of Status.degraded that summarise entries of Status.faults, the most serious first. */
-const SITE_FAULTS = ['node_down', 'site_cut_off', 'gateway_down', 'link_down', 'node_degraded']
+const SITE_FAULTS = ['node_down', 'site_cut_off', 'gateway_down', 'link_down', 'node_degraded', 'duty_phone_down']
 /** How many faults fit into one line. */
 const MAX_NAMED = 3
 const { t } = i18n.global as unknown as { t: (key: string, args?: Record<string, unknown>) => string }

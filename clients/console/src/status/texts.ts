@@ -2,7 +2,7 @@
 const faultsZh = {
   light: {
     node_down: '节点异常', site_cut_off: '站点中断', gateway_down: '网关异常', link_down: '链路中断',
-    node_degraded: '节点告警', other: '有异常',
+    duty_phone_down: '值班电话掉线', node_degraded: '节点告警', other: '有异常',
   },
   more: '{names} 等 {n} 项', notice: '{what}。请通知运维。', see: '查看详情',
   disk: {
@@ -72,8 +72,8 @@ export const zh = {
     do_nodes: '查看节点',
     session_ends: '本次登录还有 {minutes} 分钟到期。到期后本席自动退出，听不到讲话和告警。'
       + '请输入密码续期，通信不会中断。',
-    recovered: '本站于 {at} 改由一个节点单独运行，只存在其他节点上的命令、消息和求助可能看不到。'
-      + '请向各队核实，并请管理员让其他节点重新加入（rejoin）。',
+    recovered: '本站于 {at} 从单个节点恢复运行，当时只存在其他节点上的命令、消息和求助可能看不到。'
+      + '请向各队核实。如有节点尚未重新加入（rejoin），请通知管理员。',
     restored: '本站已用{backup}备份恢复，备份之后的命令、消息和求助可能丢失：请重发命令，向各队核实求助。'
       + '请核对预警、预案和命令，过时的结束，缺少的重发；向上级核实已收到哪些报告。'
       + '此后停用的人员、手机、二维码和改掉的密码又能使用，请管理员重新处理。',
@@ -90,7 +90,7 @@ export const zh = {
 const faultsEn: typeof faultsZh = {
   light: {
     node_down: 'Node', site_cut_off: 'Site', gateway_down: 'Gateway', link_down: 'Link', node_degraded: 'Node',
-    other: 'Trouble',
+    duty_phone_down: 'Duty phone', other: 'Trouble',
   },
   more: '{names} ({n} in all)', notice: '{what}. Tell operations.', see: 'Details',
   disk: {
@@ -170,7 +170,7 @@ export const en: typeof zh = {
     session_ends: 'Your log-in ends in {minutes} min. This desk is then logged out and hears neither speech nor '
       + 'alerts. Enter your password to stay: nothing is interrupted.',
     recovered: 'This site went on with one node at {at}. Orders, messages and calls for help that only the others had '
-      + 'may be missing. Ask the teams, and have an administrator rejoin the other nodes.',
+      + 'may be missing. Ask the teams, and have an administrator rejoin any node that is still out.',
     restored: 'This site was restored from its backup{backup}. Later orders, messages and calls for help may be lost: '
       + 'repeat the orders, and ask the teams. Check warnings, plans and orders, and which reports the site above has. '
       + 'An administrator must repeat later revocations and changes of passwords.',

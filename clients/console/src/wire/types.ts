@@ -2474,6 +2474,8 @@ export interface SituationItem {
     | 'text'
     | 'unopened'
     | 'incoming'
+    | 'missed'
+    | 'duty_phone'
   id: string
   state?: string
   who?: string

@@ -1,0 +1,67 @@
+package situation
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/guantong-net/guantong/clients/wire"
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/people/presence"
+	"github.com/guantong-net/guantong/fusion/state"
+)
+
+// missedFor is how long a screen counts a missed call. Some callers can never be called back.
+const missedFor = state.Millis(2 * 3600_000)
+
+// calls lists waiting calls and outside callers on hold, the longest first.
+func (g *collector) calls() error {
+	var items []wire.SituationItem
+	for _, c := range g.Calls {
+		callerOnHold := c.State == "held" && c.From == 0
+		if c.State != "queued" && c.State != "ringing" && !callerOnHold {
+			continue
+		}
+		x := wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits),
+			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since, Exercise: c.Exercise}
+		if c.From != 0 {
+			x.What = c.Digits // such as an emergency number
+		}
+		items = append(items, x)
+	}
+	g.add("call", oldestFirst(items))
+	return nil
+}
+
+// missedCalls counts the calls that nobody has returned. Their numbers stay off the screen.
+func (g *collector) missedCalls() error {
+	calls, err := g.view.Calls(state.CallFilter{Result: "missed", From: g.out.Time - missedFor, Limit: state.MaxLimit})
+	calls = slices.DeleteFunc(calls, func(c state.CallRecord) bool { return c.Returned || !g.cameIn(c) })
+	if len(calls) > 0 {
+		g.add("missed", []wire.SituationItem{{ID: "calls", Count: len(calls), Since: calls[len(calls)-1].Start}})
+	}
+	return err
+}
+
+// cameIn reports whether a call was for the dispatchers. One that a console has placed names its position too.
+func (g *collector) cameIn(c state.CallRecord) bool {
+	user, _ := g.view.User(c.By)
+	if c.By == "system" || c.From != 0 && c.From == user.Unit {
+		_, err := g.view.Position(c.To)
+		return err == nil
+	}
+	return c.Outside || c.Position != 0
+}
+
+// LostDutyPhones lists the duty telephones that have worked and are offline, so that no alert can ring them.
+func LostDutyPhones(v *state.View, presenceOf func(fusion.Number) presence.Entry) (items []wire.SituationItem) {
+	positions, _ := v.Positions() // the node's status reports a record that can't be read
+	for _, p := range positions {
+		now := presenceOf(p.DutyPhone)
+		last, _ := v.SeenOf(p.DutyPhone)
+		if since := cmp.Or(state.MillisOf(now.Since), last.At); p.DutyPhone != 0 && !now.Online && since != 0 {
+			items = append(items, wire.SituationItem{Kind: "duty_phone", ID: p.Number.String(), Who: p.DutyPhone.String(),
+				Where: p.Name, Since: since})
+		}
+	}
+	return items
+}
