@@ -46,7 +46,7 @@ func newHeadings() headings {
 		Department: "department 部门 科室 处室 股室 部门名称 所在部门 所属部门 科室名称 内设机构",
 		Duty:       "duty 职务 职位 岗位 职务名称 职务/岗位",
 		Mobile:     "mobile 手机 手机号 手机号码 移动电话 联系手机 现手机 现手机号 新手机 新手机号",
-		Telephone:  "telephone phone 联系电话 联系方式 电话 电话号码 备用手机 备用手机号 备用电话 备用号码 其他电话",
+		Telephone:  "telephone phone 联系电话 联系方式 电话 电话号码 备用手机 备用手机号 备用电话 备用号码 其他电话 白天电话 夜间电话",
 		Landline:   "办公电话 办公室电话 固定电话 座机 值班电话",
 		User:       "user 登录名 账号 帐号 登录账号 登录帐号 用户名",
 		Roles:      "roles role 角色 用户角色",
@@ -83,14 +83,19 @@ var telephoneWord = regexp.MustCompile(`^(联系|移动)?(电话|手机|方式)(
 
 // aboutNumber matches the remarks that describe a telephone number. Any other may name its owner.
 var aboutNumber = regexp.MustCompile(
-	`^[^\p{Han}]*$|^[主副备一二三]$|[填写位号]|多个|(手|座)机|固[话定]|办公|[备常]用|可选|移动|联通|电信|短信|微信|小时|畅通|^值班$`)
+	`^[^\p{Han}]*$|^[主副备一二三]$|[填写位号]|多个|(手|座)机|固[话定]|办公|[备常]用|可选|移动|联通|电信|短信|微信|小时|畅通|白天|夜间|^值班$`)
 
 // rolePattern splits a heading into a role (group 1) and the rest (group 2): 巡查责任人, 巡查责任人电话.
 var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
 	`对象|业主|船主|家长|党员|受威胁户|转移(?:人员|群众)|[镇乡村队组站局所校院厂场河林]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab][角岗])(.*)$`)
 
+const shortRole = `([省市县区乡镇村]级|行政|技术|巡查|监测|预警)`
+
 // shortRolePattern splits the heading of a telephone whose owner is named by a level or a task alone: 巡查电话.
-var shortRolePattern = regexp.MustCompile(`^([省市县区乡镇村]级|行政|技术|巡查|监测|预警)((?:联系)?(?:电话|手机|方式)(?:号码?)?)$`)
+var shortRolePattern = regexp.MustCompile(`^` + shortRole + `((?:联系)?(?:电话|手机|方式)(?:号码?)?)$`)
+
+// shortNamePattern matches the heading of such a person's name: 县级姓名.
+var shortNamePattern = regexp.MustCompile(`^` + shortRole + `姓名$`)
 
 // roleIn returns the role that a heading names, or "".
 func roleIn(cell string) string {

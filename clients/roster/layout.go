@@ -32,6 +32,7 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		}
 		l.labels, l.columns = append(l.labels, input.Visible(label)), append(l.columns, h.columnFor(label))
 	}
+	l.completeNames()
 	l.completeRoles(h)
 	l.findNamesBeforeTelephones()
 	l.findNames()
@@ -54,6 +55,15 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		l.forSeveral = append(l.forSeveral, c.isTelephone() && l.followsSeveralPeople(i))
 	}
 	return l
+}
+
+// completeNames reads 县级姓名 as 县级责任人姓名.
+func (l *layout) completeNames() {
+	for i, label := range l.labels {
+		if m := shortNamePattern.FindStringSubmatch(normalizeHeading(label)); m != nil {
+			l.labels[i], l.columns[i] = m[1]+"责任人姓名", Name
+		}
+	}
 }
 
 // completeRoles reads 县级电话 as 县级责任人电话, if the table has just one role that begins so.
