@@ -10,6 +10,8 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/guantong-net/guantong/clients/wire"
@@ -19,6 +21,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
+
+// askFormerFor is how long after its start a recovered node calls its former nodes. Networks start slowly.
+const askFormerFor = time.Hour
 
 // fenceFile keeps a fence across restarts. It holds until rejoin or recover gives the node another incarnation.
 const fenceFile = "fenced.json"
@@ -50,6 +55,13 @@ func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
 // watchFence stops a node that a recovery has left behind, or it would take calls for help that no desk sees.
 // Other sites follow a recovery at once, so every old node stops, even one with a quorum.
 func (s *server) watchFence(ctx context.Context) error {
+	if state.IsRecovery(s.port.self.Incarnation) {
+		ctx, cancel := context.WithCancel(ctx)
+		var asking sync.WaitGroup
+		asking.Go(func() { s.askFormerNodes(ctx) })
+		defer asking.Wait()
+		defer cancel()
+	}
 	for range jobs.Every(ctx, time.Second/4) {
 		if newer := s.port.recoveredAs.Load(); newer != 0 {
 			fence := fenceError{Own: s.port.self.Incarnation, Newer: newer}
@@ -62,13 +74,30 @@ func (s *server) watchFence(ctx context.Context) error {
 
 // checkFence fails if the node was fenced before. After a power cut it may start sooner than the recovered one.
 func (s *server) checkFence(context.Context) error {
-	var fence fenceError
-	if data, err := os.ReadFile(filepath.Join(s.cfg.Data, fenceFile)); err == nil && json.Unmarshal(data, &fence) == nil {
+	if fence := s.lastFence(); fence.Newer != 0 {
 		if own, err := s.cfg.incarnation(); err == nil && own == fence.Own {
 			return fence
 		}
 	}
 	return nil
+}
+
+// lastFence returns the zero value if the node was never fenced.
+func (s *server) lastFence() (fence fenceError) {
+	data, _ := os.ReadFile(filepath.Join(s.cfg.Data, fenceFile))
+	_ = json.Unmarshal(data, &fence)
+	return fence
+}
+
+// askFormerNodes lets a recovered node learn whether another one was recovered while it was down. It has no
+// other reason to call them. The handshake tells noteRecovery.
+func (s *server) askFormerNodes(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, askFormerFor)
+	defer cancel()
+	for range jobs.NowAndEvery(ctx, probeTimeout) {
+		nodes, _ := state.Look(s.node, (*state.View).Nodes)
+		callNodes(ctx, s.port.mux, slices.DeleteFunc(nodes, func(n state.Node) bool { return n.Role != state.NodeRemoved }))
+	}
 }
 
 // standAside tells operators why the node serves nobody, until ctx ends. The process stays, because a service

@@ -67,6 +67,15 @@ func (s *server) recover(ctx context.Context) (repair unfinishedRepair, err erro
 	if err := s.openData(ctx); err != nil {
 		return repair, err
 	}
+	// A fenced node must outrank the recovery that fenced it, which may come back. The record counts one at a time.
+	for fence := s.lastFence(); err == nil && repair.Incarnation>>32 <= fence.Newer>>32; {
+		repair, err = s.recoverOnce(ctx)
+	}
+	return repair, err
+}
+
+// recoverOnce begins the next incarnation.
+func (s *server) recoverOnce(ctx context.Context) (repair unfinishedRepair, err error) {
 	const name = "guantong recover -force"
 	if repair, err = s.resumeRepair(name); err != nil {
 		return repair, err

@@ -55,9 +55,15 @@ func (s *server) probeNodes(ctx context.Context, nodes []state.Node) (answering 
 	if err != nil {
 		return nil, 0, err
 	}
+	answering = callNodes(ctx, port, nodes)
+	return answering, port.Stats().Newer, port.Close()
+}
+
+// callNodes connects to all nodes at once, and returns those that the port admits.
+func callNodes(ctx context.Context, port *mux.Mux, nodes []state.Node) []string {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	answering = make([]string, len(nodes))
+	answering := make([]string, len(nodes))
 	var calls sync.WaitGroup
 	for i, n := range nodes {
 		calls.Go(func() {
@@ -68,5 +74,5 @@ func (s *server) probeNodes(ctx context.Context, nodes []state.Node) (answering 
 		})
 	}
 	calls.Wait()
-	return slices.DeleteFunc(answering, func(id string) bool { return id == "" }), port.Stats().Newer, port.Close()
+	return slices.DeleteFunc(answering, func(id string) bool { return id == "" })
 }

@@ -97,6 +97,30 @@ func TestASiteThatLostItsQuorumGoesOnAndTheOthersComeBackWithWhatOnlyTheyHad(t *
 	}
 }
 
+func TestTheSecondRecoveryOutranksTheFirst(t *testing.T) {
+	t.Parallel()
+	r := newThreeNodeSite(t)
+	first, second := r.nodes[0], r.nodes[1]
+	for _, n := range r.nodes {
+		n.Kill()
+	}
+	goOnWith := func(n *siteNode) {
+		r.command(n, "recover", "-force")
+		r.nodes = []*siteNode{n}
+		r.restart(n)
+	}
+	goOnWith(first)
+	message := r.postMessages(first, 1)[0]
+	r.startFenced(second).Kill()
+	first.Kill()
+	goOnWith(second)
+	r.startFenced(first).Kill()
+	r.command(first, "rejoin", "-join", r.command(second, "token"))
+	if n := r.messageCounts(second)[message.String()]; n != 1 {
+		t.Errorf("the site has the message of the first recovery %d times", n)
+	}
+}
+
 // startFenced starts a node, and waits until it says that it is fenced and serves nobody.
 func (r *realSite) startFenced(n *siteNode) *peer.Process {
 	p, err := peer.StartProcess(r.t.Context(), r.t.TempDir(), nil, r.binary, "serve", "-config", n.config)

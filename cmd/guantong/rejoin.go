@@ -115,10 +115,14 @@ func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address str
 	if g, err = member.Join(ctx, token, address, s.cfg.Node, announce, request, time.Now); err != nil {
 		return g, "", err
 	}
-	if g.Incarnation>>32 <= current>>32 { // the upper 32 bits count incarnations; the rest is random
+	if g.Incarnation == current || g.Incarnation>>32 < current>>32 { // the upper 32 bits count incarnations; the rest is random
 		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
 			"Run guantong node remove %s at the site, then guantong serve -join here, with a new token and an empty "+
-			"data directory", state.IncarnationText(g.Incarnation), state.IncarnationText(current), s.cfg.Node)
+			"data directory. Read this node's calls for help at its own desk first: only that directory may have them",
+			state.IncarnationText(g.Incarnation), state.IncarnationText(current), s.cfg.Node)
+	}
+	if state.IsRecovery(current) || g.Incarnation>>32 != current>>32+1 {
+		g.FromTerm = 0 // the two logs may have parted earlier, and match there by chance: propose all of ours
 	}
 	g.CAKey = nil // this node has it already
 	return g, address, nil

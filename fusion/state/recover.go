@@ -53,10 +53,12 @@ func RecoveredIncarnation(before uint64, random uint32) uint64 {
 	return NextIncarnation(before, random) | recoveredMark
 }
 
+// IsRecovery reports whether an incarnation began after a lost quorum.
+func IsRecovery(incarnation uint64) bool { return incarnation&recoveredMark == recoveredMark }
+
 // recovers reports whether an incarnation is a recovery that takes another one's place at once.
 func recovers(incarnation, other uint64) bool {
-	marked := func(i uint64) bool { return i&recoveredMark == recoveredMark }
-	return marked(incarnation) && (incarnation>>32 > other>>32 || incarnation>>32 == other>>32 && !marked(other))
+	return IsRecovery(incarnation) && (incarnation>>32 > other>>32 || incarnation>>32 == other>>32 && !IsRecovery(other))
 }
 
 // ParseIncarnation reads what IncarnationText writes.
@@ -132,7 +134,7 @@ const fromBackupNote = "（发出后对方服务器曾故障恢复，此内容�
 // noteIfFromBackup warns of an order that another site gave before its restore. What replaced it may be lost.
 func (c *change) noteIfFromBackup(m *Message, o *op.Op) {
 	present := c.peerOf(o.Origin).Incarnation
-	restoredSince := ledger.Newer(present, o.Incarnation) && present&recoveredMark != recoveredMark
+	restoredSince := ledger.Newer(present, o.Incarnation) && !IsRecovery(present)
 	isOrder := m.Sign && m.Precedence.Above(fusion.Immediate)
 	if restoredSince && isOrder && clusterVersion(c) >= BackupTimeSince && len(m.Text)+len(fromBackupNote) <= MaxText {
 		m.Text += fromBackupNote
