@@ -122,6 +122,9 @@ func (o *order) applyAnswer(a answer) {
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.
 		heardReminder := o.heardReminder(listenerOf(a.unit, a.net), a.at)
+		if !heardReminder && !a.atPage && a.net == "" && o.cameLate(a.unit) {
+			return
+		}
 		o.confirm(a.at, func(x state.RollEntry) bool {
 			return (!x.Absent || heardReminder) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
 		}, state.RollByKey)

@@ -43,6 +43,7 @@ type order struct {
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 
 	lastReminder map[fusion.Number]state.Millis // when each group heard its latest reminder
+	latecomers   map[fusion.Number]bool         // units whose telephone came after the signal
 }
 
 func newOrder(r state.RollCall, groups ...fusion.Number) *order {
@@ -50,7 +51,7 @@ func newOrder(r state.RollCall, groups ...fusion.Number) *order {
 		roll: r, groups: groups, changed: make(chan struct{}, 1), tried: make(chan struct{}),
 		fromOtherSite: r.Site != 0, exercise: r.Exercise, answersFrom: time.UnixMilli(int64(r.Start)).Add(reactionTime),
 		reminded: make(map[listener]time.Time), sounding: make(map[fusion.Number]context.CancelFunc),
-		lastReminder: make(map[fusion.Number]state.Millis),
+		lastReminder: make(map[fusion.Number]state.Millis), latecomers: make(map[fusion.Number]bool),
 	}
 }
 

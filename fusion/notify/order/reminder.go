@@ -17,6 +17,7 @@ const (
 	remindEvery    = 30 * time.Second
 	reminderLength = 2 * time.Second
 	minSilence     = 3 * time.Second // silence before a reminder, so that it interrupts nobody
+	greetingLength = 5 * time.Second // a telephone that joins is told its keys first
 )
 
 // remind repeats the signal in a group, in the pauses of speech, until ctx ends. Patches may change in the
@@ -25,6 +26,7 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 	const pollInterval = 500 * time.Millisecond
 	var quiet, sinceReminder time.Duration
 	var talkedOver int64
+	present := telephonesOf(g.seats(g.deps.Joined(group)))
 	for range jobs.Every(ctx, pollInterval) {
 		joined := g.deps.Joined(group)
 		if sinceReminder += pollInterval; !o.playsReminder(group, joined) {
@@ -43,10 +45,14 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 		if n := o.talkedOver.Load(); n != talkedOver {
 			talkedOver, sinceReminder = n, remindEvery
 		}
+		seats := g.seats(joined)
+		if o.noteLatecomers(present, seats) {
+			sinceReminder = max(sinceReminder, remindEvery-greetingLength)
+		}
 		if sinceReminder < remindEvery || quiet < minSilence {
 			continue
 		}
-		if seats := g.seats(joined); needsReminder(o.snapshot(), seats) {
+		if needsReminder(o.snapshot(), seats) {
 			if !g.yieldsToRealOrder(o, group, seats) {
 				g.playReminder(ctx, group, o, seats)
 			}

@@ -195,3 +195,25 @@ func TestAKeyConfirmsNothingUntilTheSignalWasHeard(t *testing.T) {
 		})
 	}
 }
+
+func TestAMobileThatIsRungLaterHearsTheSignalSoon(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s, id := newSite(t), fusion.ID{7}
+		_, page := s.join(t, group, talk.JoinOptions{Via: "console"}, 10002)
+		chief := switchboard.User{Name: "chief", Unit: 10001}
+		if _, err := s.giver.Give(t.Context(), id, chief, []fusion.Number{group}, "撤离"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		page.Leave()
+		_, mobile := s.join(t, group, talk.JoinOptions{Via: "outside"}, 10002)
+		for want, wait := range []time.Duration{time.Second, 8 * time.Second} {
+			time.Sleep(wait)
+			mobile.Request(talk.Request{ID: s.newID(), Ordinary: true})
+			mobile.Release()
+			if time.Sleep(time.Second); s.list(id).Answered() != want {
+				t.Fatalf("press %d: %+v", want+1, s.list(id).Called)
+			}
+		}
+	})
+}
