@@ -263,6 +263,7 @@ type CallInfo struct {
 	Floor  bool          `json:"floor,omitempty"` // half-duplex: a key is pressed to talk
 	Since  state.Millis  `json:"since"`
 	Cause  string        `json:"cause,omitempty"` // why it ended
+	Owner  fusion.Number `json:"owner,omitempty"` // the person whose mobile the system has dialled
 
 	Exercise string `json:"exercise,omitempty"` // the exercise (演练) that it belongs to
 }

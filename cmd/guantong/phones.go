@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/silentphone"
+	"github.com/guantong-net/guantong/fusion/switchboard"
 	"github.com/guantong-net/guantong/transports/webpush"
 )
 
@@ -17,21 +18,30 @@ import (
 // has stopped responding. It runs until ctx ends.
 func (s *server) wakeSilentPhones(ctx context.Context) error {
 	cfg := silentphone.Config{After: s.cfg.Alerts.Silent}
-	if trunks := s.cfg.outgoingTrunks(); len(trunks) > 0 {
-		cfg.Trunk = trunks[0]
-	}
 	if cfg.After <= 0 {
 		const noCalls = -1
 		cfg.Lines = noCalls
 	}
 	d := silentphone.Deps{
 		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.sip.Registered,
-		Place: s.calls.Place, Call: s.calls.Call, Now: time.Now, Log: s.log,
+		Place: s.callSilentPhone, Call: s.calls.Call, Hang: s.switchboard.Hang, Speaks: s.speaks, Trunk: s.spareTrunk,
+		Now: time.Now, Log: s.log,
 	}
 	if s.push != nil {
 		d.Push = func(unit fusion.Number, item silentphone.Thing) { s.pushTo(ctx, unit, item) }
 	}
 	return silentphone.New(cfg, d).Run(ctx)
+}
+
+// callSilentPhone places a call. Where speech presses the talk key, the line doesn't stand for the person:
+// a mailbox's greeting would confirm an order.
+func (s *server) callSilentPhone(by switchboard.User, call switchboard.CallRequest) (switchboard.Call, error) {
+	for _, p := range s.cfg.Satphones {
+		if p.Name == call.Trunk && !p.Keys {
+			call.Owner = 0
+		}
+	}
+	return s.calls.Place(by, call)
 }
 
 // pushTo sends a push message to a unit's phones, unless it belongs to an exercise in which push takes no part.

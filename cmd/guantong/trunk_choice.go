@@ -25,6 +25,25 @@ func (s *server) chooseTrunk(call switchboard.CallRequest) string {
 	return trunks[max(0, slices.IndexFunc(trunks, usable))]
 }
 
+// spareTrunk returns the trunk for an automatic call to a mobile, and how many lines it can spare. A satellite
+// phone's only line stays free for people, unless the site has nothing else.
+func (s *server) spareTrunk(call switchboard.CallRequest) (name string, spare int) {
+	for _, t := range s.cfg.Telephone.Trunks {
+		n := s.sip.SpareLines(t.Name)
+		if s.trunkUp(t.Name) && s.directory.Admits(t.Name, call.Exercise) && (name == "" || spare <= 0 && n > 0) {
+			name, spare = t.Name, n
+		}
+	}
+	if len(s.cfg.Telephone.Trunks) > 0 {
+		return name, spare
+	}
+	isOutside := func(c switchboard.Call) bool { return c.Digits != "" || c.From.Trunk != "" }
+	if name = s.chooseTrunk(call); s.trunkUp(name) && !slices.ContainsFunc(s.switchboard.Calls(), isOutside) {
+		spare = 1
+	}
+	return name, spare
+}
+
 // trunksFor lists the outgoing trunks in the order of preference. A handset's own satellite phone comes first,
 // since it needs no network on the ground.
 func (c config) trunksFor(digits string) []string {

@@ -45,6 +45,8 @@ type Call struct {
 	Carried  string    // what another node needs to take over that line (Carrier); empty if none can
 	Exercise string    `json:",omitempty"` // the exercise (演练) that it belongs to
 
+	Owner fusion.Number `json:",omitempty"` // see CallRequest.Owner
+
 	unheard bool // it has ended after the page of its dispatcher had gone
 }
 

@@ -28,6 +28,8 @@ type CallRequest struct {
 	Floor  bool          // half-duplex, with a floor
 	// Personal says that an answer is taken as the called person's, so the call isn't forwarded to a colleague.
 	Personal bool
+	// Owner is the person whose number Digits is. In the group the line stands for that person.
+	Owner fusion.Number
 
 	Exercise string // the exercise that the call belongs to; by default the current one, if any
 	Real     bool   // it is about something real, even if an exercise goes on
@@ -82,7 +84,7 @@ func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
 		s.calls[c.ID] = c
 	}
 	c.By, c.ByUnit, c.To, c.Digits, c.Group, c.Floor = by.Name, by.Unit, req.To, req.Digits, req.Group, req.Floor
-	c.Exercise, c.personal = s.exerciseOf(req), req.Personal
+	c.Exercise, c.personal, c.Owner = s.exerciseOf(req), req.Personal, req.Owner
 	return c
 }
 
@@ -407,7 +409,7 @@ func (s *Switchboard) checkTransferTarget(p *party, d destination, to TransferTo
 func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to TransferTo) {
 	returnTo := cmp.Or(c.Position, by.Position)
 	s.keepOnlyLine(c, p, "transferred")
-	c.By, c.ByUnit, c.Floor = "", 0, false
+	c.By, c.ByUnit, c.Floor, c.Owner = "", 0, false, 0
 	c.From = p.line.Caller()
 	c.ID, c.Started = s.restartWithNewID(c), time.Now()
 	if p.answered {

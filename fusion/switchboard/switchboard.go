@@ -336,7 +336,7 @@ func (s *Switchboard) unseat(p *party) {
 // seat moves a line into a conversation.
 func (s *Switchboard) seat(p *party, t fusion.Talk, opt talk.JoinOptions, fullDuplex bool) error {
 	s.unseat(p)
-	seat, err := s.deps.Talks.Join(s.ctx, t, p.line, opt)
+	seat, err := s.deps.Talks.Join(s.ctx, t, p.leg(), opt)
 	if err != nil {
 		return err
 	}
@@ -355,6 +355,9 @@ func (s *Switchboard) callOptions(p *party) talk.JoinOptions {
 	opt := talk.JoinOptions{Name: from.Name, Via: "phone", MayTalk: true, Mark: talk.CallMark(p.call.Exercise)}
 	if from.Unit == 0 {
 		opt.Via = "outside"
+	}
+	if owner := p.leg().Unit(); owner != from.Unit {
+		opt.Name = s.deps.Directory.Name(owner)
 	}
 	opt.Name = cmp.Or(opt.Name, from.Digits)
 	return opt

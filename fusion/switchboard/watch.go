@@ -86,7 +86,7 @@ func (s *Switchboard) Revoke(unit, group fusion.Number) {
 		for _, c := range s.calls {
 			for _, p := range c.parties() {
 				switch {
-				case p.line.Unit() != unit:
+				case p.leg().Unit() != unit:
 				case group == 0:
 					s.finish(c, NotAllowed)
 				case c.Group == group:
@@ -103,7 +103,7 @@ func (s *Switchboard) Remove(group, unit fusion.Number, name string) {
 	s.locked(func() {
 		for _, c := range s.calls {
 			for _, p := range c.parties() {
-				if c.Group == group && p.line.Unit() == unit && (unit != 0 || s.callOptions(p).Name == name) {
+				if c.Group == group && p.leg().Unit() == unit && (unit != 0 || s.callOptions(p).Name == name) {
 					s.expel(c, ConferenceRemoved, NotAllowed)
 				}
 			}

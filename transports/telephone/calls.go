@@ -73,6 +73,18 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 	return true
 }
 
+// SpareLines returns how many more calls a trunk can take, and still have a line free if it has several.
+func (s *Server) SpareLines(trunk string) int {
+	s.calls.mu.Lock()
+	defer s.calls.mu.Unlock()
+	for _, t := range s.trunks {
+		if t.cfg.Name == trunk {
+			return max(t.cfg.MaxCalls-1, 1) - s.calls.perTrunk[trunk]
+		}
+	}
+	return 0
+}
+
 func (t *calls) remove(c *call) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -3,6 +3,6 @@
 // if the site has configured that.
 //
 // The leading node does this, from what the record says, so that a new leader continues. Each telephone rings once
-// for one thing: the call's ID follows from both, and the record knows which calls there were. The server
+// for one thing: its calls' IDs follow from both, and the record knows which calls there were. The server
 // (cmd/guantong) runs it.
 package silentphone

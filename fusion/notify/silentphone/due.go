@@ -22,13 +22,13 @@ const (
 
 // Thing is an urgent order, alert or message, with the units that haven't acknowledged it.
 type Thing struct {
-	ID    fusion.ID
-	Kind  Kind
-	At    state.Millis
-	Text  string
-	From  fusion.Number   // the unit in whose name a telephone rings
-	Group fusion.Number   // a telephone that answers joins it; 0: one of its own groups
-	Units []fusion.Number // unconfirmed
+	ID     fusion.ID
+	Kind   Kind
+	At     state.Millis
+	Text   string
+	From   fusion.Number   // the unit in whose name a telephone rings
+	Groups []fusion.Number // that it is for
+	Units  []fusion.Number // unconfirmed
 
 	Exercise string // the exercise that it belongs to
 }
@@ -58,7 +58,7 @@ func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool)
 		if orderMessages[r.Message] = true; r.Order == "" || r.End != 0 || r.Start < since {
 			continue
 		}
-		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Group: r.Group}
+		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Groups: r.To()}
 		if m, err := v.Message(r.Message); err == nil {
 			x.Exercise = m.Exercise
 			if r.Site != 0 { // another site's order, whose user is unknown here
@@ -86,7 +86,8 @@ func alerts(v *state.View, since state.Millis, _ map[fusion.ID]bool) (list []Thi
 		if a.State != state.AlertRaised || a.Group == 0 || a.Raised < since || err != nil {
 			continue
 		}
-		x := Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit, Group: a.Group, Exercise: a.Exercise}
+		x := Thing{ID: a.ID, Kind: Alert, At: a.Raised, Text: a.Text, From: a.Unit, Groups: []fusion.Number{a.Group},
+			Exercise: a.Exercise}
 		if x.Units, err = appendMembers(v, nil, a.Group); err == nil {
 			list = append(list, x)
 		}
@@ -123,7 +124,7 @@ func (x *Thing) addRecipients(v *state.View, m state.Message) error {
 		case "unit":
 			x.Units = append(x.Units, to)
 		case "group":
-			x.Group = cmp.Or(x.Group, to)
+			x.Groups = append(x.Groups, to)
 			if x.Units, err = appendMembers(v, x.Units, to); err != nil {
 				return err
 			}
@@ -149,7 +150,24 @@ func appendMembers(v *state.View, list []fusion.Number, group fusion.Number) ([]
 	return list, err
 }
 
-// callID makes the ID of the one call to a unit for a thing. It is the same at every node.
+// groupFor returns the group that a person's telephone joins, or 0.
+func (x Thing) groupFor(v *state.View, unit fusion.Number) (fusion.Number, error) {
+	own, err := v.MembershipsOf(unit)
+	for _, m := range own {
+		if slices.Contains(x.Groups, m.Group) {
+			return m.Group, err
+		}
+	}
+	switch {
+	case x.Kind == Order: // the person is in a patched group, or only listens
+		return x.Groups[0], err
+	case len(own) > 0:
+		return own[0].Group, err
+	}
+	return 0, err
+}
+
+// callID makes the ID of the first call to a unit for a thing. It is the same at every node.
 func callID(thing fusion.ID, unit fusion.Number) fusion.ID {
 	sum := sha256.Sum256(append([]byte("wake "+unit.String()+" "), thing[:]...))
 	return fusion.ID(sum[:16])

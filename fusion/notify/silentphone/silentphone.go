@@ -20,7 +20,6 @@ type Config struct {
 	After time.Duration
 	Until time.Duration // older things ring no telephone [30 min]
 	Lines int           // calls at once; negative: no telephone rings [8]
-	Trunk string        // leads to telephones outside; empty: only extensions ring
 }
 
 // Deps are the dependencies of a Waker.
@@ -31,6 +30,10 @@ type Deps struct {
 	Registered func(unit fusion.Number) bool // its extension can ring
 	Place      func(switchboard.User, switchboard.CallRequest) (switchboard.Call, error)
 	Call       func(fusion.ID) (switchboard.Call, bool)
+	Hang       func(fusion.ID, switchboard.User) error
+	Speaks     func(group, unit fusion.Number) bool
+	// Trunk returns the trunk for a call outside, or "", and how many of its lines such calls may take now.
+	Trunk func(switchboard.CallRequest) (name string, spare int)
 	// Push sends a push message to the unit's phones. It doesn't wait for them. It may be nil.
 	Push func(unit fusion.Number, x Thing)
 	Now  func() time.Time
@@ -41,7 +44,8 @@ type Deps struct {
 type Waker struct {
 	cfg         Config
 	deps        Deps
-	rung        map[fusion.ID]bool // calls of this node that may still be in progress
+	rung        map[fusion.ID]*ownCall // calls of this node that may still be in progress
+	enrolled    map[fusion.Number]bool // the units that have a phone
 	pushed      map[fusion.ID]state.Millis
 	silentSince map[fusion.Number]time.Time // since when a unit's page is silent
 	leaderSince time.Time                   // since when this node leads
@@ -56,7 +60,7 @@ func New(cfg Config, d Deps) *Waker {
 	cfg.After = cmp.Or(cfg.After, 20*time.Second)
 	cfg.Until = cmp.Or(cfg.Until, 30*time.Minute)
 	cfg.Lines = cmp.Or(cfg.Lines, 8)
-	return &Waker{cfg: cfg, deps: d, rung: make(map[fusion.ID]bool), pushed: make(map[fusion.ID]state.Millis),
+	return &Waker{cfg: cfg, deps: d, rung: make(map[fusion.ID]*ownCall), pushed: make(map[fusion.ID]state.Millis),
 		silentSince: make(map[fusion.Number]time.Time)}
 }
 
@@ -91,26 +95,24 @@ func (w *Waker) round() {
 	if err != nil {
 		return // the next round reads again
 	}
-	for id := range w.rung {
-		if _, active := w.deps.Call(id); !active {
-			delete(w.rung, id)
-		}
-	}
+	var toRing []target
 	for _, s := range list {
 		w.push(s, now)
 		waitedEnough := now.Sub(time.UnixMilli(int64(s.thing.At))) >= w.cfg.After &&
 			now.Sub(w.silentSince[s.unit]) >= w.cfg.After
-		if s.shouldRing && waitedEnough && len(w.rung) < w.cfg.Lines {
-			w.ring(s)
+		if s.shouldRing && waitedEnough {
+			toRing = append(toRing, s)
 		}
 	}
+	w.reviewCalls(now)
+	w.makeRoom(w.ringAll(toRing), now)
 	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
 }
 
 // find lists those whose phone's page is silent.
 func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
 	enrolled, err := v.PhoneUnits(state.MillisOf(now))
-	if err != nil || len(enrolled) == 0 {
+	if w.enrolled = enrolled; err != nil || len(enrolled) == 0 {
 		return nil, err
 	}
 	for n := range enrolled {
@@ -139,57 +141,13 @@ func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
 	return list, nil
 }
 
-// planCall makes the request to call a unit about a thing. shouldRing is false if the unit has no telephone
-// or group, or was called about it already.
-func (w *Waker) planCall(v *state.View, x Thing, unit fusion.Number) (p switchboard.CallRequest, shouldRing bool, err error) {
-	p = switchboard.CallRequest{ID: callID(x.ID, unit), Group: x.Group, Exercise: x.Exercise, Real: x.Exercise == ""}
-	used, err := v.Used(p.ID)
-	if err != nil || used {
-		return p, false, err
-	}
-	if p.Group == 0 {
-		own, err := v.MembershipsOf(unit)
-		if err != nil || len(own) == 0 {
-			return p, false, err
-		}
-		p.Group = own[0].Group
-	}
-	if w.deps.Registered(unit) {
-		p.To = unit
-		return p, true, nil
-	}
-	c, err := v.Contact(unit)
-	if err != nil || len(c.Mobiles) == 0 || w.cfg.Trunk == "" {
-		return p, false, err
-	}
-	p.Digits, p.Trunk = c.Mobiles[0], w.cfg.Trunk
-	return p, true, nil
-}
-
-// ring calls a telephone. A call that isn't possible now is tried again in the next round.
-func (w *Waker) ring(s target) {
-	if _, active := w.deps.Call(s.call.ID); active {
-		return
-	}
-	_, err := w.deps.Place(switchboard.User{Name: "system", Unit: s.thing.From}, s.call)
-	if err == nil {
-		w.rung[s.call.ID] = true
-		w.deps.Log.Info("a telephone rings since the person's page is silent", "unit", s.unit.String(),
-			"for", string(s.thing.Kind))
-		return
-	}
-	if why := fusion.ReasonOf(err); why != w.lastFailure {
-		w.lastFailure = why
-		w.deps.Log.Warn("a telephone can't ring for a silent page, trying on", "unit", s.unit.String(), "error", err)
-	}
-}
-
 // push sends a push message once. It skips things from before this node led: the last leader pushed those.
 func (w *Waker) push(s target, now time.Time) {
-	if w.deps.Push == nil || w.pushed[s.call.ID] != 0 || s.thing.At < state.MillisOf(w.leaderSince.Add(-2*roundEvery)) {
+	id := callID(s.thing.ID, s.unit)
+	if w.deps.Push == nil || w.pushed[id] != 0 || s.thing.At < state.MillisOf(w.leaderSince.Add(-2*roundEvery)) {
 		return
 	}
-	w.pushed[s.call.ID] = state.MillisOf(now)
+	w.pushed[id] = state.MillisOf(now)
 	w.deps.Push(s.unit, s.thing)
 }
 

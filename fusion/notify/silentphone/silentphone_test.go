@@ -23,6 +23,7 @@ type site struct {
 	seq       byte
 	now       time.Time
 	listening bool
+	speaking  bool
 	placed    []switchboard.CallRequest
 	active    map[fusion.ID]bool
 	pushed    []Kind
@@ -68,21 +69,33 @@ func newSite(t *testing.T) *site {
 	}
 	s.do(command.ContactSet, state.Contact{Unit: 10002, Mobiles: []string{"13900000002"}})
 	s.do(command.ContactSet, state.Contact{Unit: 10003, Mobiles: []string{"13900000003"}})
-	hash := bytes.Repeat([]byte{1}, 32)
-	s.do(command.PhoneInvite, state.PhoneInviting{Invitation: state.PhoneInvitation{User: "li", Uses: 1, Ends: state.MillisOf(s.now) + 1000}, Code: hash})
-	s.do(command.PhoneEnrol, state.PhoneEnrolling{Code: hash, Secret: hash, Name: "手机"})
+	s.enrol("li")
 	return s
+}
+
+func (s *site) end(call fusion.ID, result string) {
+	delete(s.active, call)
+	s.doAs(call, command.CallLog, state.CallRecord{End: state.MillisOf(s.now), Result: result})
+}
+
+func (s *site) enrol(user string) {
+	hash := bytes.Repeat([]byte{user[0]}, 32)
+	s.do(command.PhoneInvite, state.PhoneInviting{Invitation: state.PhoneInvitation{User: user, Uses: 1, Ends: state.MillisOf(s.now) + 1000}, Code: hash})
+	s.do(command.PhoneEnrol, state.PhoneEnrolling{Code: hash, Secret: hash, Name: "手机"})
 }
 
 // newWaker makes the Waker of a node that leads.
 func (s *site) newWaker() *Waker {
-	return New(Config{Trunk: "out"}, Deps{
+	return New(Config{}, Deps{
+		Trunk:  func(switchboard.CallRequest) (string, int) { return "out", 1 - len(s.active) },
+		Hang:   func(id fusion.ID, _ switchboard.User) error { s.end(id, "answered"); return nil },
+		Speaks: func(_, _ fusion.Number) bool { return s.speaking },
 		Record: s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 			s.placed, s.active[p.ID] = append(s.placed, p), true
 			return switchboard.Call{}, nil
 		},
-		Call: func(id fusion.ID) (switchboard.Call, bool) { return switchboard.Call{}, s.active[id] },
+		Call: func(id fusion.ID) (switchboard.Call, bool) { return switchboard.Call{Answered: s.now}, s.active[id] },
 		Push: func(_ fusion.Number, x Thing) { s.pushed = append(s.pushed, x.Kind) }, Now: func() time.Time { return s.now }, Log: slog.New(slog.DiscardHandler),
 	})
 }
@@ -169,5 +182,32 @@ func TestAPushMessageComesBeforeTheCall(t *testing.T) {
 	s.wantCallsAfter(w, time.Minute, 1, "then the call")
 	if !slices.Equal(s.pushed, []Kind{Alert}) {
 		t.Errorf("pushed %v", s.pushed)
+	}
+}
+
+func TestMobilesTakeTurnsOnOneLine(t *testing.T) {
+	s := newSite(t)
+	s.enrol("wang")
+	s.do(command.GroupSet, state.Group{Number: 10099, Name: "别组", Kind: state.TalkGroup, Precedence: fusion.Routine})
+	w := s.newWaker()
+	s.flash(10099, 10100)
+	s.wantCallsAfter(w, 0, 0, "the pages may still answer")
+	s.speaking = true
+	for range 4 {
+		s.wantCallsAfter(w, time.Minute, 1, "the first one speaks")
+	}
+	s.speaking = false
+	s.wantCallsAfter(w, turnLength, 1, "the turn ends")
+	s.wantCallsAfter(w, roundEvery, 2, "the line is free")
+	if p := s.placed[1]; p.Owner != 10003 || p.Group != 10100 {
+		t.Errorf("called %+v", p)
+	}
+	s.end(s.placed[1].ID, "busy")
+	s.wantCallsAfter(w, roundEvery, 2, "it was busy a moment ago")
+	for range 4 {
+		s.wantCallsAfter(w, retryAfter, 3, "it is tried again")
+	}
+	if len(s.active) != 1 {
+		t.Error("a call was ended though nobody waits")
 	}
 }

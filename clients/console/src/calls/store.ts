@@ -57,6 +57,7 @@ export const useCalls = defineStore('calls', () => {
 
   /** The other party, as far as it is known. */
   function partyOf(c: CallInfo): string {
+    if (c.owner) return i18n.global.t('calls.mobile_of', { who: record.nameOf(c.owner) })
     if (isMyOutgoing(c)) return c.to ? record.nameOf(c.to) : (c.digits ?? '')
     // The system rings people in the name of an alert's or a message's sender, who isn't on the line.
     if (c.by === 'system' && c.from && c.to) {

@@ -16,7 +16,7 @@ export const zh = {
     admit_warning: '来电身份未核实。接入后对方能听到组内全部讲话。', party: '对方', at: '席位 / 接听人',
     outcome: '结果', length: '时长', back: '回拨', again: '重拨', returned: '已回拨', incoming: '来电',
     ended_on_hold: '{who} 的通话在保持中结束或被代接。如果还没说完，请回拨。', broke_off: '中途断开',
-    by_system: '{phone}（系统为{who}自动呼叫）',
+    by_system: '{phone}（系统为{who}自动呼叫）', mobile_of: '{who}的手机（系统自动呼叫）',
     waited: '等候 {t}', trunk_queue: '线路繁忙，正在等候接通',
     state: {
       ringing: '振铃', queued: '等待接听', dialling: '正在呼叫', answered: '通话中', held: '已保持',
@@ -56,7 +56,7 @@ export const en: typeof zh = {
     press: 'Hold to talk', transfer_title: 'Transfer {who} to', admit_title: 'Let {who} into a group',
     admit_warning: 'The caller is not verified, and will hear everything said in the group.', party: 'Party',
     at: 'Position / by', outcome: 'Result', length: 'Length', back: 'Call back', again: 'Call again',
-    by_system: '{phone} (rung by the system for {who})',
+    by_system: '{phone} (rung by the system for {who})', mobile_of: 'Mobile of {who} (rung by the system)',
     returned: 'called back', incoming: 'Incoming', waited: 'waited {t}', trunk_queue: 'Waiting for a free line',
     state: {
       ringing: 'Ringing', queued: 'Waiting', dialling: 'Dialling', answered: 'Talking', held: 'On hold',

@@ -236,6 +236,7 @@ export interface CallInfo {
   floor?: boolean
   since: number
   cause?: string
+  owner?: Num
   exercise?: string
 }
 

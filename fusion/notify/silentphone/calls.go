@@ -1,0 +1,160 @@
+package silentphone
+
+import (
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state"
+	"github.com/guantong-net/guantong/fusion/switchboard"
+)
+
+const (
+	// A call that was busy or failed may not have rung, so it is made again.
+	maxTries   = 5
+	retryAfter = 30 * time.Second
+	// turnLength is how long a silent mobile keeps its line while others wait. It hears an order's signal twice.
+	turnLength = 45 * time.Second
+)
+
+// ownCall is a call that this node has made.
+type ownCall struct {
+	target
+	lastActive time.Time // when the person answered or last spoke; zero while it rings
+}
+
+func (s target) isOutside() bool { return s.call.Digits != "" }
+
+func (s target) caller() switchboard.User {
+	return switchboard.User{Name: "system", Unit: s.thing.From}
+}
+
+// planCall makes the request to call a unit about a thing, without its trunk. shouldRing is false if the unit has
+// no telephone or group, or was called about it already.
+func (w *Waker) planCall(v *state.View, x Thing, unit fusion.Number) (p switchboard.CallRequest, shouldRing bool, err error) {
+	p = switchboard.CallRequest{Exercise: x.Exercise, Real: x.Exercise == ""}
+	if p.ID, err = nextTry(v, callID(x.ID, unit), w.deps.Now()); err != nil || p.ID.IsZero() {
+		return p, false, err
+	}
+	if p.Group, err = x.groupFor(v, unit); err != nil || p.Group == 0 {
+		return p, false, err
+	}
+	if w.deps.Registered(unit) {
+		p.To = unit
+		return p, true, nil
+	}
+	c, err := v.Contact(unit)
+	if err != nil || len(c.Mobiles) == 0 {
+		return p, false, err
+	}
+	p.Digits, p.Owner = c.Mobiles[0], unit
+	return p, true, nil
+}
+
+// nextTry returns the ID of the call that is due, beginning with the first one's, or zero if none is.
+func nextTry(v *state.View, id fusion.ID, now time.Time) (fusion.ID, error) {
+	for range maxTries {
+		if used, err := v.Used(id); err != nil || !used {
+			return id, err
+		}
+		last, _ := v.Call(id)
+		if last.Result != "busy" && last.Result != "failed" || last.End > state.MillisOf(now.Add(-retryAfter)) {
+			break
+		}
+		id = id.Derive("again")
+	}
+	return fusion.ID{}, nil
+}
+
+// reviewCalls forgets the calls that have ended, and ends those to mobiles that have been shut out.
+func (w *Waker) reviewCalls(now time.Time) {
+	for id, own := range w.rung {
+		switch c, active := w.deps.Call(id); {
+		case !active:
+			delete(w.rung, id)
+		case own.isOutside() && !w.enrolled[own.unit]:
+			w.hang(own)
+		case own.lastActive.IsZero():
+			own.lastActive = c.Answered
+		case w.deps.Speaks(c.Group, own.unit):
+			own.lastActive = now
+		}
+	}
+}
+
+// ringAll rings as many people as there are lines, and returns how many have to wait for one.
+func (w *Waker) ringAll(list []target) (waiting int) {
+	spare := make(map[string]int) // counted here, because a trunk learns of a new call only a moment later
+	for _, s := range list {
+		if _, active := w.deps.Call(s.call.ID); active || w.isInCall(s) {
+			continue
+		}
+		if s.isOutside() {
+			var lines int
+			if s.call.Trunk, lines = w.deps.Trunk(s.call); s.call.Trunk == "" {
+				continue
+			}
+			if _, known := spare[s.call.Trunk]; !known {
+				spare[s.call.Trunk] = lines
+			}
+		}
+		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && spare[s.call.Trunk] <= 0 {
+			waiting++
+		} else if w.ring(s) {
+			spare[s.call.Trunk]--
+		}
+	}
+	return waiting
+}
+
+// isInCall reports whether the person is being called into the same group for something else.
+func (w *Waker) isInCall(s target) bool {
+	for _, own := range w.rung {
+		if own.unit == s.unit && own.call.Group == s.call.Group && own.call.Exercise == s.call.Exercise {
+			return true
+		}
+	}
+	return false
+}
+
+// linesInUse counts the calls that ring or hold an outside line.
+func (w *Waker) linesInUse() (n int) {
+	for _, own := range w.rung {
+		if own.isOutside() || own.lastActive.IsZero() {
+			n++
+		}
+	}
+	return n
+}
+
+// makeRoom hangs up mobiles that have had their turn, one for each person who waits.
+func (w *Waker) makeRoom(waiting int, now time.Time) {
+	for _, own := range w.rung {
+		if waiting > 0 && own.isOutside() && !own.lastActive.IsZero() && now.Sub(own.lastActive) >= turnLength {
+			w.hang(own)
+			waiting--
+		}
+	}
+}
+
+func (w *Waker) hang(own *ownCall) {
+	_ = w.deps.Hang(own.call.ID, own.caller()) // fails only if it has just ended
+}
+
+// ring calls a telephone. A call that isn't possible now is tried again in the next round.
+func (w *Waker) ring(s target) (rings bool) {
+	c, err := w.deps.Place(s.caller(), s.call)
+	if err != nil {
+		if why := fusion.ReasonOf(err); why != w.lastFailure {
+			w.lastFailure = why
+			w.deps.Log.Warn("a telephone can't ring for a silent page, trying on", "unit", s.unit.String(), "error", err)
+		}
+		return false
+	}
+	if c.Status == switchboard.StatusEnded { // the record doesn't have it yet
+		return false
+	}
+	w.rung[s.call.ID] = &ownCall{target: s}
+	w.deps.Log.Info("a telephone rings since the person's page is silent", "unit", s.unit.String(),
+		"for", string(s.thing.Kind))
+	return true
+}
