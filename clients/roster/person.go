@@ -85,6 +85,9 @@ var joinedNames = regexp.MustCompile(`^(` + commonSurname + `\p{Han}{1,2}){2,}$`
 const commonSurname = `[王李张刘陈杨黄赵吴周徐孙马朱胡郭何高林罗郑梁谢宋唐许韩冯邓曹彭曾肖田董袁潘于蒋蔡余杜叶程苏魏吕丁任沈` +
 	`姚卢姜崔钟谭陆汪范金石廖贾夏韦付方白邹孟熊秦邱江尹薛闫段雷侯龙史陶黎贺顾毛郝龚邵万钱严覃武戴莫孔向汤]`
 
+// namesAroundRemark matches 叶七（已调离）叶八.
+var namesAroundRemark = regexp.MustCompile(`^\p{Han}{2,3}\s*[(（][^)）]*[)）][\s、,，/]*\p{Han}{2,3}`)
+
 var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
 
 // namesIn returns the names in a cell if there are several. sure is false if only blanks, line breaks or 和
@@ -118,7 +121,8 @@ func (x *Person) split() []*Person {
 		unusual := chinese.MatchString(x.Name()) && !usualName.MatchString(x.Name())
 		bare, _, _ := strings.Cut(strings.ReplaceAll(x.Name(), "(", "（"), "（") // without a remark such as （兼）
 		padded := paddedName.MatchString(x.Cells[Name]) && !usualName.MatchString(strings.TrimSpace(bare))
-		if padded || joinedNames.MatchString(bare) || unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 {
+		joined := joinedNames.MatchString(bare) || namesAroundRemark.MatchString(x.Name())
+		if padded || joined || unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 {
 			x.Naming = UnclearNames
 		}
 		return []*Person{x}
