@@ -24,6 +24,8 @@ type Salvage struct {
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
 	// be proposed again; 0 if none.
 	LostFrom, LostTo uint64
+	// Whole says that the whole log was read, so the site may have most of Skipped.
+	Whole bool
 }
 
 // maxSkipped limits the list of commands that are not proposed again.
@@ -56,7 +58,7 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(
 		return err
 	}
 	from := s.First
-	if n.logMatchesAt(after, s) {
+	if s.Whole = !n.logMatchesAt(after, s); !s.Whole {
 		from = after.Index + 1
 	}
 	applied := n.fsm.Applied()

@@ -101,8 +101,12 @@ func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.
 		lines = append(lines, fmt.Sprintf("log entries %d to %d are on this node's disk no more: what no other node has of them is lost", s.LostFrom, s.LostTo))
 	}
 	lines = append(lines, p.refused...)
+	advice := "not taken, do it again if it is still wanted"
+	if s.Whole {
+		advice = "not taken; the site may have it already, so look before you do it again"
+	}
 	for _, cmd := range s.Skipped {
-		lines = append(lines, fmt.Sprintf("not taken, do it again if it is still wanted: %s at %s", describe(cmd),
+		lines = append(lines, fmt.Sprintf("%s: %s at %s", advice, describe(cmd),
 			time.UnixMilli(cmd.At).Format(time.RFC3339)))
 	}
 	for i, line := range lines {
