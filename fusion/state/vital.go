@@ -94,10 +94,19 @@ func ReserveUseOfLetter(c op.Content) ReserveUse {
 		return WholeReserve
 	case declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate):
 		return WholeReserve
-	case isShortPlea(o):
+	case isShortPlea(o), isVitalReport(o):
 		return ReserveShare
 	}
 	return NoReserve
+}
+
+// isVitalReport reports whether an op has a report's title and figures, or a text that calls for help.
+func isVitalReport(o *op.Op) bool {
+	if o.Type != op.ReportSent {
+		return o.Type == op.ReportBriefed
+	}
+	x, err := opPayload[reportOp](o)
+	return err == nil && x.Form.callsForHelp()
 }
 
 // shortPlea is the longest text, in octets, that another site's phone can write into our reserve.
