@@ -1,6 +1,7 @@
 package smsgate
 
 import (
+	"regexp"
 	"sync"
 	"time"
 
@@ -14,6 +15,9 @@ const (
 	retriedWithin     = 20 * time.Minute // longer than the longest pause between the tries of a text
 	maxRemembered     = 10_000           // numbers whose last refusal is kept
 )
+
+// blamesNumber matches the words with which operators refuse one number.
+var blamesNumber = regexp.MustCompile(`(?i)黑名单|空号|退订|black.?list`)
 
 // refusals tells a number on the operator's blacklist from a gateway that takes nothing.
 type refusals struct {
@@ -49,5 +53,5 @@ func (r *refusals) concernsOnlyNumber(to string, err error, now time.Time) bool 
 		return true
 	}
 	r.inARow++
-	return r.inARow < maxRefusalsInARow && now.Sub(r.lastSuccess) < recentSuccess
+	return r.inARow < maxRefusalsInARow && (now.Sub(r.lastSuccess) < recentSuccess || blamesNumber.MatchString(detail))
 }

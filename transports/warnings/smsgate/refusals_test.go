@@ -27,3 +27,12 @@ func TestRetriesToBarredNumbersSayNothingOfTheGateway(t *testing.T) {
 		t.Error("a refusal for lack of credit was blamed on the number, not the gateway")
 	}
 }
+
+func TestABarredNumberIsNoFaultOfAGatewayThatHasJustStarted(t *testing.T) {
+	var r refusals
+	for i, number := range []string{"1", "2", "3"} {
+		if got := r.concernsOnlyNumber(number, fusion.E(fusion.Conflict, "sms_refused", "9 黑名单"), time.Now()); got != (i < 2) {
+			t.Errorf("refusal %s concerns only the number: %t", number, got)
+		}
+	}
+}
