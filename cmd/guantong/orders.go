@@ -37,6 +37,9 @@ func (s *server) noteFloor(e talk.FloorEvent) {
 	if s.orders != nil {
 		s.orders.Pressed(e)
 	}
+	if waker := s.waker.Load(); waker != nil {
+		waker.NoteFloor(e)
+	}
 }
 
 // rollCalls implements api.RollCalls. Stop also ends orders.

@@ -24,13 +24,20 @@ func (s *server) wakeSilentPhones(ctx context.Context) error {
 	}
 	d := silentphone.Deps{
 		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.sip.Registered,
-		Place: s.callSilentPhone, Call: s.calls.Call, Hang: s.switchboard.Hang, Speaks: s.speaks, Trunk: s.spareTrunk,
+		Place: s.callSilentPhone, Call: s.calls.Call, Hang: s.switchboard.Hang, Talking: s.isTalking, Trunk: s.spareTrunk,
 		Now: time.Now, Log: s.log,
 	}
 	if s.push != nil {
 		d.Push = func(unit fusion.Number, item silentphone.Thing) { s.pushTo(ctx, unit, item) }
 	}
-	return silentphone.New(cfg, d).Run(ctx)
+	waker := silentphone.New(cfg, d)
+	s.waker.Store(waker)
+	return waker.Run(ctx)
+}
+
+func (s *server) isTalking(group fusion.Number) bool {
+	now, _ := s.talks.State(fusion.GroupTalk(group))
+	return !now.Burst.IsZero()
 }
 
 // callSilentPhone places a call. Where speech presses the talk key, the line doesn't stand for the person:

@@ -24,6 +24,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/notify"
 	"github.com/guantong-net/guantong/fusion/notify/escalation"
 	"github.com/guantong-net/guantong/fusion/notify/order"
+	"github.com/guantong-net/guantong/fusion/notify/silentphone"
 	"github.com/guantong-net/guantong/fusion/people/directory"
 	"github.com/guantong-net/guantong/fusion/people/identity"
 	"github.com/guantong-net/guantong/fusion/people/presence"
@@ -115,8 +116,9 @@ type server struct {
 	calls            *switchboard.Site // calls of all nodes
 	rollCalls        *order.RollCaller
 	orders           *order.Giver
-	warningSender    *notify.Sender     // sends warnings and call lists
-	conferences      *conference.Keeper // the rules of conferences
+	waker            atomic.Pointer[silentphone.Waker] // nil until it runs
+	warningSender    *notify.Sender                    // sends warnings and call lists
+	conferences      *conference.Keeper                // the rules of conferences
 	sip              *telephone.Server
 	gateways         *overview.Gateways
 	radioNets        *radio.Nets

@@ -12,14 +12,12 @@ const (
 	// A call that was busy or failed may not have rung, so it is made again.
 	maxTries   = 5
 	retryAfter = 30 * time.Second
-	// turnLength is how long a silent mobile keeps its line while others wait. It hears an order's signal twice.
-	turnLength = 45 * time.Second
 )
 
 // ownCall is a call that this node has made.
 type ownCall struct {
 	target
-	lastActive time.Time // when the person answered or last spoke; zero while it rings
+	answered time.Time // zero while it rings
 }
 
 func (s target) isOutside() bool { return s.call.Digits != "" }
@@ -66,17 +64,15 @@ func nextTry(v *state.View, id fusion.ID, now time.Time) (fusion.ID, error) {
 }
 
 // reviewCalls forgets the calls that have ended, and ends those to mobiles that have been shut out.
-func (w *Waker) reviewCalls(now time.Time) {
+func (w *Waker) reviewCalls() {
 	for id, own := range w.rung {
 		switch c, active := w.deps.Call(id); {
 		case !active:
 			delete(w.rung, id)
 		case own.isOutside() && !w.enrolled[own.unit]:
 			w.hang(own)
-		case own.lastActive.IsZero():
-			own.lastActive = c.Answered
-		case w.deps.Speaks(c.Group, own.unit):
-			own.lastActive = now
+		case own.answered.IsZero():
+			own.answered = c.Answered
 		}
 	}
 }
@@ -97,7 +93,7 @@ func (w *Waker) ringAll(list []target) (waiting int) {
 				spare[s.call.Trunk] = lines
 			}
 		}
-		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && spare[s.call.Trunk] <= 0 {
+		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && (spare[s.call.Trunk] <= 0 || w.isBusy(s)) {
 			waiting++
 		} else if w.ring(s) {
 			spare[s.call.Trunk]--
@@ -116,24 +112,24 @@ func (w *Waker) isInCall(s target) bool {
 	return false
 }
 
+// isBusy reports whether the person's mobile is in another of our calls.
+func (w *Waker) isBusy(s target) bool {
+	for _, own := range w.rung {
+		if own.call.Digits == s.call.Digits {
+			return true
+		}
+	}
+	return false
+}
+
 // linesInUse counts the calls that ring or hold an outside line.
 func (w *Waker) linesInUse() (n int) {
 	for _, own := range w.rung {
-		if own.isOutside() || own.lastActive.IsZero() {
+		if own.isOutside() || own.answered.IsZero() {
 			n++
 		}
 	}
 	return n
-}
-
-// makeRoom hangs up mobiles that have had their turn, one for each person who waits.
-func (w *Waker) makeRoom(waiting int, now time.Time) {
-	for _, own := range w.rung {
-		if waiting > 0 && own.isOutside() && !own.lastActive.IsZero() && now.Sub(own.lastActive) >= turnLength {
-			w.hang(own)
-			waiting--
-		}
-	}
 }
 
 func (w *Waker) hang(own *ownCall) {

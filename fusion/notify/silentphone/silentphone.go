@@ -31,7 +31,7 @@ type Deps struct {
 	Place      func(switchboard.User, switchboard.CallRequest) (switchboard.Call, error)
 	Call       func(fusion.ID) (switchboard.Call, bool)
 	Hang       func(fusion.ID, switchboard.User) error
-	Speaks     func(group, unit fusion.Number) bool
+	Talking    func(group fusion.Number) bool
 	// Trunk returns the trunk for a call outside, or "", and how many of its lines such calls may take now.
 	Trunk func(switchboard.CallRequest) (name string, spare int)
 	// Push sends a push message to the unit's phones. It doesn't wait for them. It may be nil.
@@ -46,6 +46,7 @@ type Waker struct {
 	deps        Deps
 	rung        map[fusion.ID]*ownCall // calls of this node that may still be in progress
 	enrolled    map[fusion.Number]bool // the units that have a phone
+	speech      lastSpeech
 	pushed      map[fusion.ID]state.Millis
 	silentSince map[fusion.Number]time.Time // since when a unit's page is silent
 	leaderSince time.Time                   // since when this node leads
@@ -61,7 +62,7 @@ func New(cfg Config, d Deps) *Waker {
 	cfg.Until = cmp.Or(cfg.Until, 30*time.Minute)
 	cfg.Lines = cmp.Or(cfg.Lines, 8)
 	return &Waker{cfg: cfg, deps: d, rung: make(map[fusion.ID]*ownCall), pushed: make(map[fusion.ID]state.Millis),
-		silentSince: make(map[fusion.Number]time.Time)}
+		silentSince: make(map[fusion.Number]time.Time), speech: lastSpeech{at: make(map[fusion.Number]time.Time)}}
 }
 
 // Run works until ctx ends.
@@ -104,7 +105,7 @@ func (w *Waker) round() {
 			toRing = append(toRing, s)
 		}
 	}
-	w.reviewCalls(now)
+	w.reviewCalls()
 	w.makeRoom(w.ringAll(toRing), now)
 	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
 }

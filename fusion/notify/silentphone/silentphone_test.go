@@ -12,6 +12,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 	"github.com/guantong-net/guantong/fusion/switchboard"
+	"github.com/guantong-net/guantong/fusion/talk"
 )
 
 // site has li (10002) with an enrolled phone, and wang (10003) without one. Both have a mobile number, and
@@ -87,10 +88,10 @@ func (s *site) enrol(user string) {
 // newWaker makes the Waker of a node that leads.
 func (s *site) newWaker() *Waker {
 	return New(Config{}, Deps{
-		Trunk:  func(switchboard.CallRequest) (string, int) { return "out", 1 - len(s.active) },
-		Hang:   func(id fusion.ID, _ switchboard.User) error { s.end(id, "answered"); return nil },
-		Speaks: func(_, _ fusion.Number) bool { return s.speaking },
-		Record: s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
+		Trunk:   func(switchboard.CallRequest) (string, int) { return "out", 1 - len(s.active) },
+		Hang:    func(id fusion.ID, _ switchboard.User) error { s.end(id, "answered"); return nil },
+		Talking: func(fusion.Number) bool { return s.speaking },
+		Record:  s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 			s.placed, s.active[p.ID] = append(s.placed, p), true
 			return switchboard.Call{}, nil
@@ -194,10 +195,14 @@ func TestMobilesTakeTurnsOnOneLine(t *testing.T) {
 	s.wantCallsAfter(w, 0, 0, "the pages may still answer")
 	s.speaking = true
 	for range 4 {
-		s.wantCallsAfter(w, time.Minute, 1, "the first one speaks")
+		s.wantCallsAfter(w, time.Minute, 1, "the desk speaks")
 	}
 	s.speaking = false
-	s.wantCallsAfter(w, turnLength, 1, "the turn ends")
+	w.NoteFloor(talk.FloorEvent{Talk: fusion.GroupTalk(10100), Unit: 10002})
+	s.wantCallsAfter(w, turnLength-time.Second, 1, "the person has said a word")
+	w.NoteFloor(talk.FloorEvent{Talk: fusion.GroupTalk(10100), Unit: 10001})
+	s.wantCallsAfter(w, time.Second, 1, "the desk takes breath")
+	s.wantCallsAfter(w, minPause, 1, "the turn ends")
 	s.wantCallsAfter(w, roundEvery, 2, "the line is free")
 	if p := s.placed[1]; p.Owner != 10003 || p.Group != 10100 {
 		t.Errorf("called %+v", p)

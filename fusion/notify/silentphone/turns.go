@@ -1,0 +1,54 @@
+package silentphone
+
+import (
+	"sync"
+	"time"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/talk"
+)
+
+// A team has more mobiles than a trunk has lines, so they take turns.
+const (
+	turnLength = 45 * time.Second // without speaking; long enough to hear an order's signal twice
+	minPause   = 5 * time.Second  // a shorter one may be within a conversation
+	longTurn   = 2 * time.Minute  // from then on any pause will do, or a busy group would hold the lines
+)
+
+// lastSpeech remembers when each unit has last spoken, and when somebody has in each group.
+type lastSpeech struct {
+	mu sync.Mutex
+	at map[fusion.Number]time.Time
+}
+
+func (l *lastSpeech) of(n fusion.Number) time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.at[n]
+}
+
+// NoteFloor takes a floor event of any node. It doesn't block.
+func (w *Waker) NoteFloor(e talk.FloorEvent) {
+	now := w.deps.Now()
+	w.speech.mu.Lock()
+	defer w.speech.mu.Unlock()
+	w.speech.at[e.Unit], w.speech.at[e.Talk.Group] = now, now
+}
+
+// makeRoom hangs up mobiles that have had their turn, one for each person who waits.
+func (w *Waker) makeRoom(waiting int, now time.Time) {
+	for _, own := range w.rung {
+		if waiting > 0 && w.turnIsOver(own, now) {
+			w.hang(own)
+			waiting--
+		}
+	}
+}
+
+func (w *Waker) turnIsOver(own *ownCall, now time.Time) bool {
+	if !own.isOutside() || own.answered.IsZero() || w.deps.Talking(own.call.Group) {
+		return false
+	}
+	silent := min(now.Sub(own.answered), now.Sub(w.speech.of(own.unit)))
+	return silent >= longTurn || silent >= turnLength && now.Sub(w.speech.of(own.call.Group)) >= minPause
+}
