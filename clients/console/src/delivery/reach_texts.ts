@@ -26,6 +26,8 @@ export const zh = {
   },
   order: {
     from: (site: string) => `${site}下达。这里是本站人员的名单，确认情况会回传。`, unheard: '未听到撤离信号',
+    hungUp: (name: string) => `${name}已挂断，听不到组内讲话。如果还没告知内容，请打电话。`,
+    onLine: (names: string) => `手机已接通，请对组讲话告知命令：${names}`, ringing: (names: string) => `正在自动呼叫手机：${names}`,
     signalOnly: (names: string) => `${names}只确认了撤离信号，未必知道命令内容，请用话音再说一遍。`,
     endOwnList: '只结束本站的名单，不撤销命令。', beyondList: (n: number) => `其中 ${n} 人不在下令时的名单上`,
     unrecorded: '尚未记录：名单只在这台服务器的内存里，恢复后自动补记；关机或断电会丢失。请口头下达、电话通知其他站点，并笔录。',
@@ -74,6 +76,8 @@ export const en: typeof zh = {
   order: {
     from: (site) => `Given by ${site}. This list has our own people, and that site is told who confirms.`,
     unheard: 'has not heard the signal', endOwnList: 'This ends only our list, not the order. ',
+    hungUp: (name) => `${name} has hung up. Telephone if you haven't said the text yet.`,
+    onLine: (names) => `On the line, so say the order in the group: ${names}`, ringing: (names) => `Ringing: ${names}`,
     signalOnly: (names) => `${names} confirmed only the signal, and may not have the text. Say it by voice.`,
     beyondList: (n) => `${n} of them were not on the list when the order was given`,
     unrecorded: 'Not recorded yet: only this server’s memory has the list. It is stored when the record works again, and is lost '

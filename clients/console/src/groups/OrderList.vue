@@ -15,6 +15,7 @@ import { now, span, stamp } from '../ui/time'
 import { post } from '../wire/http'
 import type { RollCall, RollEntry } from '../wire/types'
 import { absence } from './absence'
+import OrderCalls from './OrderCalls.vue'
 import OrderEntries from './OrderEntries.vue'
 import FileButton from '../duty/FileButton.vue'
 import { confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
@@ -68,6 +69,7 @@ async function end() {
     <b v-if="order.unwritten" class="bad" role="alert">{{ $t('order.unwritten') }}</b>
     <b v-if="order.called.length >= MAX_ENTRIES" class="bad">{{ $t('folders.list_full', { n: MAX_ENTRIES }) }}</b>
     <b v-if="signalOnly" class="warn" data-testid="order-signal-only">{{ reachWords.order.signalOnly(signalOnly) }}</b>
+    <OrderCalls v-if="session.has('admit_call')" :order="order" :signal-only="deliveries.summaries.get(order.id)?.signal_only" />
     <LiveDelivery :id="order.id" />
     <b
       v-if="missingEntries.length || done" role="status" class="sum"

@@ -53,7 +53,11 @@ async function give() {
   if (!(await ask(t('order.sure', { groups: names.value, text: words }), t('order.give'), true))) return
   busy.value = true
   const send = () => post('/orders', { groups: receivers.value, text: words }, requestID)
-  if (await attempt(send, (err) => (refusal.value = explain(err)))) choosing.value = false
+  if (await attempt(send, (err) => (refusal.value = explain(err)))) {
+    choosing.value = false
+    // People answer an order by voice, and one of them may need help.
+    for (const talk of receivers.value.map(String)) if (!floor.use(talk).listen) void floor.listen(talk, true)
+  }
   busy.value = false
   await refresh()
 }

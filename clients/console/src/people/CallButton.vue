@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useCalls } from '../calls/store'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
@@ -13,17 +13,27 @@ import { usePeople } from './store'
  */
 const props = defineProps<{ unit: Num; small?: boolean; onMobile?: boolean; real?: boolean }>()
 const [calls, people, session] = [useCalls(), usePeople(), useSession()]
-const onlyMobile = computed(() => !people.rings(props.unit) && (props.onMobile || people.onMobile(props.unit)))
+/** The unit couldn't be called, but its person has a mobile. */
+const unreachable = ref(false)
+const usesPage = computed(() => props.onMobile || people.onMobile(props.unit))
+const onlyMobile = computed(() => !people.rings(props.unit) && (usesPage.value || unreachable.value))
 const mobiles = computed(() => people.contacts.get(props.unit)?.mobiles ?? [])
 // Without the right to read the address book there is no number to offer.
-watch(onlyMobile, (on) => { if (on) void people.loadOne(props.unit).catch(() => undefined) }, { immediate: true })
+watch(() => onlyMobile.value && usesPage.value, (on) => { if (on) void people.loadOne(props.unit).catch(() => undefined) }, { immediate: true })
+watch(() => props.unit, () => { unreachable.value = false })
+
+async function call(): Promise<void> {
+  if (await attempt(() => calls.place({ to: props.unit, real: props.real }))) return
+  await people.loadOne(props.unit).catch(() => undefined)
+  unreachable.value = mobiles.value.length > 0
+}
 </script>
 
 <template>
   <span class="call" :data-testid="`reach-${unit}`">
-    <button v-if="!onlyMobile" :class="{ small }" @click="attempt(() => calls.place({ to: unit, real }))"><slot></slot></button>
+    <button v-if="!onlyMobile" :class="{ small }" @click="call"><slot></slot></button>
     <template v-else>
-      <small>{{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}</small>
+      <small v-if="usesPage">{{ $t(mobiles.length ? 'people.mobile_only' : 'people.mobile_unknown') }}</small>
       <template v-if="session.has('dial_out')">
         <button
           v-for="m in mobiles" :key="m" :class="{ small }" :title="$t('people.mobile', { number: m })"

@@ -1,7 +1,9 @@
 import { createPinia, setActivePinia } from 'pinia'
 import { describe, expect, it, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
+import { useCalls } from '../../src/calls/store'
 import { useDeliveries } from '../../src/delivery/store'
+import OrderCalls from '../../src/groups/OrderCalls.vue'
 import OrderEntries from '../../src/groups/OrderEntries.vue'
 import OrderHistory from '../../src/groups/OrderHistory.vue'
 import OrderList from '../../src/groups/OrderList.vue'
@@ -41,6 +43,18 @@ describe('orders to evacuate', () => {
     await vi.waitFor(() => expect(requests).toEqual(['/api/v1/roll-calls/a/stop']))
     hide()
     vi.unstubAllGlobals()
+  })
+  it('says when somebody who knows only the signal has hung up', async () => {
+    setActivePinia(createPinia())
+    useCalls().live.set('c', { id: 'c', state: 'in_group', owner: 10102, group: 10001, since: 1 })
+    const name = useRecord().nameOf(10102)
+    const hide = show(OrderCalls, { order: order('a', 1, [{ unit: 10102, state: 'answered' }]), signalOnly: [name] })
+    expect(at('order-on-line').textContent).toContain(name)
+    expect(document.body.textContent).not.toContain('已挂断')
+    useCalls().live.clear()
+    await nextTick()
+    expect(at('order-hung-up').textContent).toContain(`${name}已挂断`)
+    hide()
   })
   it('has one total after somebody has joined the group and signed', async () => {
     setActivePinia(createPinia())

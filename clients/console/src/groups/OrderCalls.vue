@@ -1,0 +1,36 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useCalls } from '../calls/store'
+import { reachWords } from '../delivery/summary'
+import CallButton from '../people/CallButton.vue'
+import { useRecord } from '../record/store'
+import { useStatus } from '../status/store'
+import type { Num, RollCall } from '../wire/types'
+import { confirmed } from './orders'
+
+/** Says who hears an order's group by telephone, and who has hung up knowing only its signal. */
+const props = defineProps<{ order: RollCall; signalOnly?: string[] }>()
+const [calls, record, status] = [useCalls(), useRecord(), useStatus()]
+
+const mobiles = (state: string) => calls.list
+  .filter((c) => c.state === state && props.order.called.some((e) => e.unit === c.owner))
+  .map((c) => `${record.nameOf(c.owner ?? 0)}（${record.nameOf(c.group ?? 0)}）`).join('、')
+const ringing = computed(() => mobiles('dialling'))
+const onLine = computed(() => mobiles('in_group'))
+
+function mayHear(unit: Num): boolean {
+  const hasOtherDevice = status.online(unit) && status.presence.get(unit)?.via !== 'phone'
+  return hasOtherDevice || calls.list.some((c) => c.state === 'in_group' && [c.owner, c.to, c.from].includes(unit))
+}
+const hungUp = computed(() => confirmed(props.order)
+  .filter((e) => e.unit && !e.net && props.signalOnly?.includes(record.nameOf(e.unit)) && !mayHear(e.unit)))
+</script>
+
+<template>
+  <div v-for="e in hungUp" :key="e.unit" class="row warn" data-testid="order-hung-up">
+    <span class="grow">{{ reachWords.order.hungUp(record.nameOf(e.unit)) }}</span>
+    <CallButton :unit="e.unit" :real="!order.exercise" small>{{ $t('order.call') }}</CallButton>
+  </div>
+  <b v-if="onLine" class="warn" data-testid="order-on-line">{{ reachWords.order.onLine(onLine) }}</b>
+  <small v-if="ringing" class="dim">{{ reachWords.order.ringing(ringing) }}</small>
+</template>
