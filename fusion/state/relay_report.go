@@ -40,6 +40,7 @@ type reportReceiptOp struct {
 	At      Millis    `cbor:"3,keyasint,omitempty"`
 	Name    string    `cbor:"4,keyasint,omitempty"`
 	Note    string    `cbor:"5,keyasint,omitempty"`
+	Brief   bool      `cbor:"6,keyasint,omitempty"` // it is for the title and figures only
 }
 
 // maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
@@ -76,6 +77,12 @@ func (c *change) sendReportReceipt(r Report) {
 	o := op.Op{ID: c.opID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
 	if r.Receipt != nil {
 		x.At, x.Name, x.Note, o.By = r.Receipt.At, r.Receipt.Name, r.Receipt.Note, r.Receipt.By
+	}
+	switch {
+	case r.Brief && c.knowsDeliveries(r.Site):
+		x.Brief, about = true, "" // the text's receipt must not replace its note
+	case r.Brief && x.Name != "" && clusterVersion(c) >= DeliverySince:
+		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName)
 	}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{r.Site})
 }
@@ -138,6 +145,9 @@ func (c *change) completeBrief(brief, r Report) error {
 		return err
 	}
 	r.Incoming, r.Incident, r.Thread, r.State, r.At, r.Receipt = true, brief.Incident, brief.Thread, brief.State, brief.At, brief.Receipt
+	if r.Receipt != nil && clusterVersion(c) >= DeliverySince {
+		c.awaitSecondReceipt(&r)
+	}
 	c.awaitPhotos(r.ID, r.Form.Photos, r.Site)
 	c.saveReport(r)
 	if r.Receipt == nil {
@@ -155,6 +165,17 @@ func (c *change) completeBrief(brief, r Report) error {
 	return nil
 }
 
+// awaitSecondReceipt announces a text whose brief was taken over already. Only the text says what the sender needs.
+func (c *change) awaitSecondReceipt(r *Report) {
+	r.State, r.Receipt, r.BriefReceipt = ReportArrived, nil, r.Receipt
+	c.Set(r.waitingKey(), kv.Present)
+	x, _ := kv.Get[Incident](c, tIncident.OfID(r.Incident))
+	ch := c.chainOf(x)
+	ch.Waiting++
+	c.saveChain(ch)
+	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading()+"（正文）")
+}
+
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
 	r, err := c.report(x.Report)
@@ -166,6 +187,14 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	}
 	if slices.ContainsFunc([]Millis{x.Arrived, x.At}, func(t Millis) bool { return t < 0 || t > maxReportTime }) {
 		return bad("bad_time", "a receipt's times are milliseconds since 1970")
+	}
+	if x.Brief {
+		if x.Name != "" {
+			r.BriefReceipt = &ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
+			c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading()+"（仅要点）")
+			c.saveReport(r)
+		}
+		return nil
 	}
 	if r.Arrived = cmp.Or(r.Arrived, x.Arrived); r.State == ReportSigned {
 		r.State = ReportArrived

@@ -13,6 +13,7 @@ import (
 func countyAndCity(t *testing.T) (county, city *site) {
 	county, city = federated(t, 2, 1), federated(t, 1, 2)
 	county.do(command.SitePlaceSet, state.SitePlace{Code: "330324", Parent: 1})
+	county.do(command.ReleaseSet, state.ReleaseName{Name: "v2"})
 	exchange(county, city)
 	return county, city
 }
@@ -58,12 +59,23 @@ func TestTheNumbersOfAReportGoAheadOfItsText(t *testing.T) {
 			if got := city.reportOf(r.ID); !got.Brief || got.Form.Counts["missing"] != 9 || got.Form.Level != 2 {
 				t.Fatalf("%+v", got)
 			}
-			city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID})
+			city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Note: "全力搜救"})
+			county.take(1, city.owed(2)...)
+			if sent := county.reportOf(r.ID); sent.State != state.ReportSigned || sent.BriefReceipt.Note != "全力搜救" {
+				t.Fatalf("before its text has arrived: %+v", sent)
+			}
 		}
 		city.take(2, append(slices.Delete(letters, at, at+1), brief)...)
 		got := city.reportOf(r.ID)
-		if got.Brief || got.Form.Text == "" || (got.Receipt != nil) != briefFirst || len(city.reportsOf(got.Incident)) != 1 {
+		if got.Brief || got.Form.Text == "" || (got.BriefReceipt != nil) != briefFirst || len(city.reportsOf(got.Incident)) != 1 {
 			t.Errorf("brief first %t: %+v", briefFirst, got)
+		}
+		if n := city.chainOf(got.Incident).Waiting; n != 1 {
+			t.Errorf("brief first %t: %d reports wait", briefFirst, n)
+		}
+		city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID})
+		if exchange(county, city); county.reportOf(r.ID).State != state.ReportReceived {
+			t.Errorf("brief first %t: %+v", briefFirst, county.reportOf(r.ID))
 		}
 	}
 }

@@ -29,6 +29,8 @@ type Report struct {
 	Form     ReportForm  `json:"form"`
 	// Brief: only the title and the numbers have come, by a thin bearer. The text follows.
 	Brief bool `json:"brief,omitempty"`
+	// BriefReceipt says who took those over before the text had come. The text needs a Receipt of its own.
+	BriefReceipt *ReportReceipt `json:"brief_receipt,omitempty"`
 
 	Incoming bool          `json:"incoming,omitempty"`
 	Site     fusion.Site   `json:"site,omitempty"`   // the site below that sent it
@@ -54,7 +56,7 @@ type Report struct {
 	Revision uint64         `json:"revision"`
 }
 
-// ReportState says how far a report has come. It never goes back.
+// ReportState says how far a report has come. It goes back only when a received brief gets its text.
 type ReportState string
 
 // The states of a report. An incoming one begins as arrived.

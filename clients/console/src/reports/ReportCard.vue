@@ -90,6 +90,10 @@ const progress = computed(() => {
         <p v-if="r.brief" class="warn">{{ $t('reports.brief') }}</p>
         <p v-if="f.text" class="text">{{ f.text }}</p>
         <p v-for="k in texts" :key="k" class="text"><span class="dim">{{ word('field', k) }}：</span>{{ f[k] }}</p>
+        <p v-if="r.brief_receipt && (!r.receipt || r.brief_receipt.note)" class="text" :class="r.receipt ? 'good' : 'warn'">
+          {{ $t(r.receipt ? 'reports.brief_taken' : 'reports.brief_only', { name: r.brief_receipt.name }) }}
+          <template v-if="r.brief_receipt.note"><b>{{ $t('reports.note') }}：</b>{{ r.brief_receipt.note }}</template>
+        </p>
         <p v-if="r.receipt?.note" class="text good"><b>{{ $t('reports.note') }}：</b>{{ r.receipt.note }}</p>
       </div>
       <div v-if="f.photos?.length" class="row photos"><ReportPhoto v-for="a in f.photos" :key="a.hash" :photo="a" /></div>

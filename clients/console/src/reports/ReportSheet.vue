@@ -38,6 +38,7 @@ const to = computed(() => r.value.to_name || own.value?.to)
         <p v-if="to">报：{{ to }}</p>
         <p v-if="own?.copies">送：{{ own.copies }}</p>
         <p class="imprint"><span v-if="r.editor">编辑：{{ r.editor }}</span><span v-if="own?.phone">电话：{{ own.phone }}</span><span>{{ moment(at) }}</span></p>
+        <p v-if="r.brief_receipt">要点签收：{{ r.brief_receipt.name }} {{ moment(r.brief_receipt.at) }} {{ r.brief_receipt.note }}</p>
         <p v-if="r.receipt">{{ r.receipt.phoned ? '电话确认' : '签收' }}：{{ r.receipt.name }} {{ moment(r.receipt.at) }} {{ r.receipt.note }}</p>
       </footer>
     </div>

@@ -1965,6 +1965,7 @@ export interface Report {
   state: ReportState
   form: ReportForm
   brief?: boolean
+  brief_receipt?: ReportReceipt
   incoming?: boolean
   site?: number
   unit?: Num
