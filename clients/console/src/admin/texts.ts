@@ -8,6 +8,7 @@ export const zh = {
     radio_stays: '电台不会因此停用，请在电台系统中遥毙',
     none: '还没有', no_members: '本组还没有成员，请在上方查找并加入', counts: '{u} 个人员与终端 · {g} 个通话组',
     confirm_delete: '确定删除“{what}”？', password_new: '留空则由系统生成', password_keep: '留空则不改',
+    open_to_all: '本组是开放组：不是成员或被移除的人仍可收听和讲话。要限制，请在“通话组”中取消“开放”。',
     members_n: '{n} 个成员', members_add: '加入 {n} 人', may_talk: '可讲话',
   },
   sheets: {
@@ -41,6 +42,7 @@ export const en: typeof zh = {
     change: 'Change {what}', no_members: 'No members yet. Find them above and add them', none: 'None yet',
     counts: '{u} units · {g} groups', confirm_delete: 'Delete “{what}”?', password_new: 'empty: the server makes one',
     radio_stays: 'This does not stop a radio: bar it in its own system',
+    open_to_all: 'This group is open: people who are no members, or were removed, can still listen and talk.',
     password_keep: 'empty: unchanged', members_n: '{n} members', members_add: 'Add {n}', may_talk: 'may talk',
   },
   sheets: {
