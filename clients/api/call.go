@@ -15,8 +15,8 @@ func (s *Server) callSubject() subject {
 		routes: append([]route{
 			{pattern: "GET /calls", handler: answer(s.listCalls),
 				summary: "The calls that are going on."},
-			{pattern: "GET /calls/log", handler: answer(s.listCallLog), query: "number result from to limit cursor",
-				summary: "Past calls, the newest first."},
+			{pattern: "GET /calls/log", handler: answer(s.listCallLog), query: "number result unreturned from to limit cursor",
+				summary: "Past calls, the newest first. With `unreturned=1`, the missed calls that wait for a call back."},
 			{pattern: "POST /calls", handler: withBody(s.placeCall), limit: 1 << 10,
 				summary: "Place a call."},
 		}, s.callActionRoutes()...),
@@ -166,7 +166,8 @@ func mayAct(vis *visibility, c wire.CallInfo) bool {
 
 func (s *Server) listCallLog(r *http.Request) (page[state.CallRecord], error) {
 	q := query{r: r}
-	f := state.CallFilter{Number: q.number(s, "number"), Result: q.text("result"), From: q.millis("from"), To: q.millis("to"), Before: q.cursor(), Limit: q.limit()}
+	f := state.CallFilter{Number: q.number(s, "number"), Result: q.text("result"), Unreturned: q.flag("unreturned"),
+		From: q.millis("from"), To: q.millis("to"), Before: q.cursor(), Limit: q.limit()}
 	if q.err != nil {
 		return page[state.CallRecord]{}, q.err
 	}

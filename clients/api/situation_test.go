@@ -338,6 +338,7 @@ func TestTheScreenCountsCallersWhoWaitToBeCalledBack(t *testing.T) {
 		{Outside: true, Start: now, Returned: true},
 		{Outside: true, Start: now - 3*3600_000},
 		{Outside: true, Start: now, By: "system", ToDigits: "13999990000"},
+		{FromName: "预警叫应", ToDigits: "13999990000", Start: now},
 		{From: 10802, To: 10803, Start: now},
 	} {
 		c.Result = "missed"
@@ -347,5 +348,9 @@ func TestTheScreenCountsCallersWhoWaitToBeCalledBack(t *testing.T) {
 	i := slices.IndexFunc(items, func(x wire.SituationItem) bool { return x.Kind == "missed" })
 	if i < 0 || items[i].Count != 2 || items[i].Since != now-2 {
 		t.Errorf("%+v", items)
+	}
+	_, text := bearerRequest(t, h, "GET", "/calls/log?unreturned=1", login(t, h, "dora").Token(), "")
+	if n := strings.Count(text, `"missed"`); n != 4 {
+		t.Errorf("the desk gets %d calls: %s", n, text)
 	}
 }

@@ -34,8 +34,8 @@ func (g *collector) calls() error {
 
 // missedCalls counts the calls that nobody has returned. Their numbers stay off the screen.
 func (g *collector) missedCalls() error {
-	calls, err := g.view.Calls(state.CallFilter{Result: "missed", From: g.out.Time - missedFor, Limit: state.MaxLimit})
-	calls = slices.DeleteFunc(calls, func(c state.CallRecord) bool { return c.Returned || !g.cameIn(c) })
+	calls, err := g.view.Calls(state.CallFilter{Unreturned: true, From: g.out.Time - missedFor, Limit: state.MaxLimit})
+	calls = slices.DeleteFunc(calls, func(c state.CallRecord) bool { return !g.cameIn(c) })
 	if len(calls) > 0 {
 		g.add("missed", []wire.SituationItem{{ID: "calls", Count: len(calls), Since: calls[len(calls)-1].Start}})
 	}
@@ -45,7 +45,7 @@ func (g *collector) missedCalls() error {
 // cameIn reports whether a call was for the dispatchers. One that a console has placed names its position too.
 func (g *collector) cameIn(c state.CallRecord) bool {
 	user, _ := g.view.User(c.By)
-	if c.By == "system" || c.From != 0 && c.From == user.Unit {
+	if c.From != 0 && c.From == user.Unit {
 		_, err := g.view.Position(c.To)
 		return err == nil
 	}

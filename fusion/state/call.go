@@ -19,6 +19,12 @@ func callSubject() subject {
 	}
 }
 
+// isUnreturned leaves out the site's automatic calls, of which one warning makes thousands.
+func (r CallRecord) isUnreturned() bool {
+	automatic := r.By == "system" || r.From == 0 && !r.Outside && r.Position == 0
+	return r.Result == "missed" && !r.Returned && !automatic
+}
+
 // logCall logs a call, or marks a logged call as returned.
 func (c *change) logCall(r CallRecord) error {
 	if r.ID.IsZero() {

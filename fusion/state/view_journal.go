@@ -136,18 +136,19 @@ func (v *View) Burst(id fusion.ID) (Burst, error) {
 
 // CallFilter selects calls. Zero fields match all.
 type CallFilter struct {
-	Number   fusion.Number // caller, callee or position
-	Result   string        // "missed", …
-	From, To Millis        // the start lies in [From, To)
-	Before   fusion.ID     // continues a list: older than this one, the last one seen
-	Limit    int           // 0: DefaultLimit
+	Number     fusion.Number // caller, callee or position
+	Result     string        // "missed", …
+	Unreturned bool          // only missed calls of people whom nobody has called back
+	From, To   Millis        // the start lies in [From, To)
+	Before     fusion.ID     // continues a list: older than this one, the last one seen
+	Limit      int           // 0: DefaultLimit
 }
 
 // Calls lists calls by their start, the newest first.
 func (v *View) Calls(f CallFilter) ([]CallRecord, error) {
 	return newest(v, tCallTime.Key(), span{f.From, f.To, f.Before, f.Limit}, v.Call, func(c CallRecord) Millis { return c.Start }, func(c CallRecord) bool {
 		named := f.Number == 0 || c.From == f.Number || c.To == f.Number || c.Position == f.Number
-		return named && (f.Result == "" || c.Result == f.Result)
+		return named && (f.Result == "" || c.Result == f.Result) && (!f.Unreturned || c.isUnreturned())
 	})
 }
 

@@ -14,7 +14,6 @@ import (
 const (
 	logTimeout      = 30 * time.Second
 	callBackWindow  = 7 * 24 * time.Hour // a later call doesn't count as returning the missed one
-	maxMissed       = 200                // missed calls that are searched
 	minCallerDigits = 3                  // a shorter caller ID matches no call back
 )
 
@@ -74,9 +73,9 @@ func (l *Log) missedCallsReturnedBy(r state.CallRecord) (list []state.CallRecord
 	}
 	from := r.Start - state.Millis(callBackWindow.Milliseconds())
 	missed, _ := state.Find(l.record, (*state.View).Calls,
-		state.CallFilter{From: from, To: r.Start, Result: "missed", Limit: maxMissed})
+		state.CallFilter{From: from, To: r.Start, Unreturned: true, Limit: state.MaxLimit})
 	for _, m := range missed {
-		if !m.Returned && callsBack(r, m) {
+		if callsBack(r, m) {
 			list = append(list, m)
 		}
 	}

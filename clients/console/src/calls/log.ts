@@ -20,9 +20,11 @@ export function useCallLog() {
     .sort((a, b) => b.start - a.start)
     .slice(0, rowLimit.value))
   const more = computed(() => record.calls.size >= PAGE && !allLoaded.value)
+  /** Older unreturned calls are loaded too, so the last row may lie beyond a gap. */
+  const lastOfFirstPage = () => [...record.calls.values()].sort((a, b) => b.start - a.start).slice(0, PAGE).at(-1)?.id
   async function older(): Promise<void> {
     const page = await get<List<CallRecord>>(`/calls/log${query({
-      limit: PAGE, cursor: cursor ?? log.value.at(-1)?.id, result: only.value === 'missed' ? 'missed' : undefined,
+      limit: PAGE, cursor: cursor ?? lastOfFirstPage(), result: only.value === 'missed' ? 'missed' : undefined,
     })}`)
     for (const c of page.items ?? []) if (!record.calls.has(c.id)) record.calls.set(c.id, c)
     cursor = page.items?.at(-1)?.id

@@ -15,6 +15,8 @@ import { inBook } from './find'
 import { LOAD_AGAIN_MS, failures, mayPass, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
+/** A later call doesn't count as calling back. */
+const CALL_BACK_MS = 7 * 24 * 3600e3
 const KEEP_BURSTS = 600
 const KEEP_MESSAGES = 2000
 /** Larger than the limits above, because the journal also shows the carriages of older bursts. */
@@ -156,6 +158,9 @@ export const useRecord = defineStore('record', () => {
       wanted(() => list<Message>('/messages?unread_texts=1&limit=1000', (v) => messages.set(v.id, v))),
       wanted(() => loadBursts({ limit: 200 }, 200)),
       wanted(() => list<CallRecord>('/calls/log?limit=200', (v) => calls.set(v.id, v), 200)),
+      // A missed caller stays listed, however many calls came since.
+      wanted(() => list<CallRecord>('/calls/log' + query({ unreturned: 1, from: Date.now() - CALL_BACK_MS, limit: 1000 }),
+        (v) => calls.set(v.id, v))),
       wanted(() => list<RollCall>('/roll-calls?limit=20', (v) => rollcalls.set(v.id, v), 20)),
       wanted(() => list<Content>('/contents', (v) => contents.set(v.hash, v))),
       wanted(() => list<Layer>('/layers', (v) => layers.set(v.id, v))),

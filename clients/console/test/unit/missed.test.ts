@@ -1,5 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { beforeEach, expect, it } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { isMissedAt, resultOf } from '../../src/calls/direction'
 import { useCallLog } from '../../src/calls/log'
 import { useCalls } from '../../src/calls/store'
@@ -36,6 +36,13 @@ it('counts and lists only incoming calls as missed', () => {
   only.value = 'missed'
   expect(ids(useCalls().missed)).toEqual(incoming)
   expect(ids(log.value)).toEqual(incoming)
+})
+it('keeps a missed caller after a reload, however many calls came since', async () => {
+  const caller = { id: 'old', outside: true, start: 0, result: 'missed' }
+  vi.stubGlobal('fetch', (url: string) => Promise.resolve(Response.json({ items: url.includes('unreturned=1') ? [caller] : [] })))
+  await useRecord().load()
+  vi.unstubAllGlobals()
+  expect(ids(useCalls().missed)).toContain('old')
 })
 it('hands over only the calls that came in at the position', () => {
   const missedAt = (position: number) => ids([...useRecord().calls.values()].filter((c) => isMissedAt(c, position)))
