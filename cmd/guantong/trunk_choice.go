@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -42,6 +43,37 @@ func (s *server) spareTrunk(call switchboard.CallRequest) (name string, spare in
 		spare = 1
 	}
 	return name, spare
+}
+
+// automaticLines returns how many calls a warning may make at once by some trunks, so that callers still get in.
+// Satellite phones count only when no other trunk works. With nothing up, calls fail at once and the desk sees why.
+// The calls for silent pages get up to half of the lines.
+func (s *server) automaticLines(trunks []string) int {
+	var ground, satellite int
+	for _, name := range trunks {
+		switch lines := s.sip.AutomaticLines(name); {
+		case !s.trunkUp(name):
+		case lines == 0:
+			satellite++
+		default:
+			ground += lines
+		}
+	}
+	lines := cmp.Or(ground, satellite, math.MaxInt)
+	return max(lines-s.linesForSilentPhones(), lines/2, 1)
+}
+
+// linesForSilentPhones counts the lines that the calls for silent pages have or wait for.
+func (s *server) linesForSilentPhones() (n int) {
+	for _, c := range s.switchboard.Calls() {
+		if c.Owner != 0 {
+			n++
+		}
+	}
+	if waker := s.waker.Load(); waker != nil {
+		n += waker.Waiting()
+	}
+	return n
 }
 
 // trunksFor lists the outgoing trunks in the order of preference. A handset's own satellite phone comes first,

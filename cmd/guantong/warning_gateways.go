@@ -111,6 +111,7 @@ func (s *server) openSpoken() error {
 	w.caller = spoken.NewCaller(c, spoken.CallerDeps{Board: s.switchboard, Talks: s.talks, Voice: voice, Admits: w.admits})
 	w.means.Caller, w.means.Announcer = w.caller, spoken.Announcer{Talks: s.talks, Voice: voice, Conference: s.directory.Duplex, NewID: newID}
 	w.means.NoTrunk, w.means.NoSpeech = w.caller.NoTrunk, func() bool { return voice.Check() != nil }
+	w.means.OutsideLines = func() int { return s.automaticLines(c.Trunks) }
 	s.watchSpeech(voice)
 	return err
 }

@@ -138,6 +138,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	if err != nil || best.lines <= 0 {
 		return nil, err
 	}
+	outside := s.freeOutsideLines()
 	for _, l := range s.notices {
 		for _, p := range l.people {
 			if l.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || l.overtakenFor(p) {
@@ -159,11 +160,41 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 				p.noTelephoneUntil = time.Now().Add(callRetryPause)
 			}
 			if at, wanted := l.callDue(p, len(numbers)); wanted && !now.Before(at) {
-				best.add(plannedCall{l, p, at, numbers[p.callsMade()%len(numbers)]})
+				if digits := numbers[p.callsMade()%len(numbers)]; digits == "" || outside > 0 {
+					best.add(plannedCall{l, p, at, digits})
+				}
 			}
 		}
 	}
-	return best.calls, nil
+	return best.within(outside), nil
+}
+
+// within leaves out the calls to mobiles for which there is no outside line.
+func (s *shortlist) within(outside int) (calls []plannedCall) {
+	for _, c := range s.calls {
+		if c.digits != "" {
+			outside--
+		}
+		if c.digits == "" || outside >= 0 {
+			calls = append(calls, c)
+		}
+	}
+	return calls
+}
+
+func (s *Sender) freeOutsideLines() int {
+	if s.deps.Means.OutsideLines == nil {
+		return s.cfg.Lines
+	}
+	free := s.deps.Means.OutsideLines()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, a := range s.running {
+		if a.means == state.ByCall && a.via == "mobile" {
+			free--
+		}
+	}
+	return free
 }
 
 func (s *Sender) claimCalls(ctx context.Context, l *openNotice, calls []plannedCall) error {

@@ -155,6 +155,27 @@ func TestThoseWhoNeverAnswerDoNotKeepTheLines(t *testing.T) {
 	})
 }
 
+func TestACallListTakesNoMoreLinesThanTheTrunksSpare(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.outsideLines = func() int { return 1 }
+		for i := range fusion.Number(4) {
+			s.addPerson(state.Contact{Unit: 10010 + i, Duty: "村支书"})
+		}
+		s.start("a")
+		s.write(func(w notify.Writer) (state.Notice, error) {
+			return w.CallList(notify.CallListDraft{Title: "启动III级响应", Audience: state.Audience{Duties: []string{"支书"}}})
+		})
+		s.runUntil(7 * time.Minute)
+		calls := s.sent("call", "")
+		for i := 1; i < 4; i++ {
+			if calls[i].at < calls[i-1].at+s.cfg.Ring {
+				t.Fatalf("call %d overlaps the one before: %+v", i, calls)
+			}
+		}
+	})
+}
+
 func TestAnotherNodeGoesOnWhenTheCallingOneDies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)

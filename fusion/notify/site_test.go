@@ -36,13 +36,14 @@ type site struct {
 	memory   *kv.Memory
 	nodes    []*node
 
-	mu         sync.Mutex
-	pages      []fusion.Number // units with a connected page
-	extensions []fusion.Number // those that are registered
-	noTrunk    bool
-	outputs    []output
-	onText     func(gateway string, t notify.Text) error               // nil: every text leaves
-	onCall     func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
+	mu           sync.Mutex
+	pages        []fusion.Number // units with a connected page
+	extensions   []fusion.Number // those that are registered
+	noTrunk      bool
+	outsideLines func() int
+	outputs      []output
+	onText       func(gateway string, t notify.Text) error               // nil: every text leaves
+	onCall       func(ctx context.Context, c notify.Call) notify.Outcome // nil: nobody answers
 }
 
 // output is a text, call, announcement or publication that left the site.
@@ -221,6 +222,7 @@ func (s *site) start(name string, gateways ...string) *node {
 	n := &node{site: s, name: name}
 	means := notify.Means{Caller: fakeMeans{s, "call"}, Announcer: fakeMeans{s, "radio"}, Outlets: []notify.Outlet{fakeMeans{s, "broadcast"}}}
 	means.NoTrunk = func(string) bool { return s.noTrunk }
+	means.OutsideLines = s.outsideLines
 	for _, g := range gateways {
 		means.Texters = append(means.Texters, fakeMeans{s, g})
 	}

@@ -122,6 +122,9 @@ type liveCall struct {
 
 	adopted bool  // it was taken over from a node that is gone
 	robot   Robot // serves the call instead of a console, or nil
+
+	trunk       string // by which it was last dialled
+	foundNoLine bool   // that trunk was full
 }
 
 // party is one telephone line of a call.

@@ -7,6 +7,7 @@ type emergencyCall struct {
 	digits         string   // the emergency number
 	preferredTrunk string   // the trunk that the caller's prefix selects
 	trunks         []string // the trunks that weren't tried yet in this round
+	preemption     preemption
 }
 
 // callEmergency calls an emergency number by any trunk that leads there, until somebody answers or the caller

@@ -1,6 +1,7 @@
 package switchboard
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -164,7 +165,8 @@ func (s *Switchboard) callerID(c *liveCall) string {
 // ring dials a target in the background, and passes the new line to onLine. If the call was rerouted or has
 // ended meanwhile, it hangs the line up instead.
 func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
-	phase, err := c.phase, s.checkFence(to.Trunk, c.Exercise)
+	c.trunk, c.foundNoLine = to.Trunk, false
+	phase, err := c.phase, cmp.Or(s.checkFence(to.Trunk, c.Exercise), s.checkKeptLine(c))
 	s.dialing++
 	s.background(func(ctx context.Context) {
 		var line Line
@@ -183,6 +185,7 @@ func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
 				if c.robot != nil {
 					c.robot.NotDialled(err)
 				}
+				c.foundNoLine = fusion.ReasonOf(err) == "calls_full"
 				s.handleRingFailure(c, causeOf(err))
 			default:
 				p := s.addLine(c, line)
@@ -246,6 +249,9 @@ func (s *Switchboard) earlyEventsOf(line Line) *earlyEvents {
 func (s *Switchboard) handleRingFailure(c *liveCall, cause Cause) {
 	switch {
 	case c.emergency != nil && c.waits():
+		if c.foundNoLine || cause == Overloaded {
+			s.preempt(c)
+		}
 		s.nextTrunk(c)
 	case c.Status != StatusRinging && c.Status != StatusDialling:
 	case c.To != 0 && s.deps.Directory.Online(c.To) && cause != Refused && c.robot == nil: // its console still rings

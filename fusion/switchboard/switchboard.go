@@ -289,7 +289,9 @@ func (s *Switchboard) finish(c *liveCall, cause Cause) {
 		s.logMissed(c.From, string(cause))
 	}
 	s.reportAbandoned(c.Call)
-	s.background(func(context.Context) { s.deps.Record(rec) })
+	if c.robot == nil || !c.foundNoLine { // such tries come by the hundred, and would read as if people were busy
+		s.background(func(context.Context) { s.deps.Record(rec) })
+	}
 }
 
 // releaseClassSlot stops counting a call against the limit of its class of service.

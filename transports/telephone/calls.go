@@ -73,16 +73,20 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 	return true
 }
 
-// SpareLines returns how many more calls a trunk can take, and still have a line free if it has several.
+// AutomaticLines returns how many of a trunk's lines automatic calls may take: all but one, if it has several.
+// It is 0 for an unknown trunk.
+func (s *Server) AutomaticLines(trunk string) int {
+	if t := s.trunk(trunk); t != nil {
+		return max(t.cfg.MaxCalls-1, 1)
+	}
+	return 0
+}
+
+// SpareLines returns how many of those are free.
 func (s *Server) SpareLines(trunk string) int {
 	s.calls.mu.Lock()
 	defer s.calls.mu.Unlock()
-	for _, t := range s.trunks {
-		if t.cfg.Name == trunk {
-			return max(t.cfg.MaxCalls-1, 1) - s.calls.perTrunk[trunk]
-		}
-	}
-	return 0
+	return s.AutomaticLines(trunk) - s.calls.perTrunk[trunk]
 }
 
 func (t *calls) remove(c *call) {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -47,6 +48,7 @@ type Waker struct {
 	rung        map[fusion.ID]*ownCall // calls of this node that may still be in progress
 	enrolled    map[fusion.Number]bool // the units that have a phone
 	speech      lastSpeech
+	waiting     atomic.Int64 // people for whom there was no line in the last round
 	pushed      map[fusion.ID]state.Millis
 	silentSince map[fusion.Number]time.Time // since when a unit's page is silent
 	leaderSince time.Time                   // since when this node leads
@@ -87,6 +89,7 @@ func (w *Waker) round() {
 	if !w.deps.Leads() {
 		w.leaderSince = time.Time{}
 		clear(w.silentSince)
+		w.waiting.Store(0)
 		return
 	}
 	if w.leaderSince.IsZero() {
@@ -106,7 +109,9 @@ func (w *Waker) round() {
 		}
 	}
 	w.reviewCalls()
-	w.makeRoom(w.ringAll(toRing), now)
+	waiting := w.ringAll(toRing)
+	w.waiting.Store(int64(waiting))
+	w.makeRoom(waiting, now)
 	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
 }
 

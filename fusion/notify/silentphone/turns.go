@@ -35,8 +35,17 @@ func (w *Waker) NoteFloor(e talk.FloorEvent) {
 	w.speech.at[e.Unit], w.speech.at[e.Talk.Group] = now, now
 }
 
-// makeRoom hangs up mobiles that have had their turn, one for each person who waits.
+// Waiting returns how many people wait for a line. Safe for concurrent use.
+func (w *Waker) Waiting() int { return int(w.waiting.Load()) }
+
+// makeRoom hangs up mobiles that have had their turn: one for each person who waits, or one if other calls have
+// taken the trunk's last line.
 func (w *Waker) makeRoom(waiting int, now time.Time) {
+	for _, own := range w.rung {
+		if _, spare := w.deps.Trunk(own.call); spare < 0 {
+			waiting = max(waiting, 1)
+		}
+	}
 	for _, own := range w.rung {
 		if waiting > 0 && w.turnIsOver(own, now) {
 			w.hang(own)

@@ -6,13 +6,15 @@ import CallButton from '../people/CallButton.vue'
 import { useRecord } from '../record/store'
 import { useStatus } from '../status/store'
 import type { Num, RollCall } from '../wire/types'
-import { confirmed } from './orders'
+import { confirmed, groupsOf, reached } from './orders'
 
 /** Says who hears an order's group by telephone, and who has hung up knowing only its signal. */
 const props = defineProps<{ order: RollCall; signalOnly?: string[] }>()
 const [calls, record, status] = [useCalls(), useRecord(), useStatus()]
 
-const mobiles = (state: string) => calls.list
+const orderedGroups = computed(() => reached(groupsOf(props.order), record.patchOf))
+const groupCalls = computed(() => calls.list.filter((c) => orderedGroups.value.includes(c.group ?? 0)))
+const mobiles = (state: string) => groupCalls.value
   .filter((c) => c.state === state && props.order.called.some((e) => e.unit === c.owner))
   .map((c) => `${record.nameOf(c.owner ?? 0)}（${record.nameOf(c.group ?? 0)}）`).join('、')
 const ringing = computed(() => mobiles('dialling'))
@@ -20,7 +22,7 @@ const onLine = computed(() => mobiles('in_group'))
 
 function mayHear(unit: Num): boolean {
   const hasOtherDevice = status.online(unit) && status.presence.get(unit)?.via !== 'phone'
-  return hasOtherDevice || calls.list.some((c) => c.state === 'in_group' && [c.owner, c.to, c.from].includes(unit))
+  return hasOtherDevice || groupCalls.value.some((c) => c.state === 'in_group' && [c.owner, c.to, c.from].includes(unit))
 }
 const hungUp = computed(() => confirmed(props.order)
   .filter((e) => e.unit && !e.net && props.signalOnly?.includes(record.nameOf(e.unit)) && !mayHear(e.unit)))

@@ -94,7 +94,7 @@ const warningsZh = {
   means: { page: '页面', text: '短信', call: '电话', radio: '通话组播报', operator: '值班员', outlet: '对外发布' },
   via: { mobile: '手机', extension: '分机' },
   outcome: {
-    under_way: '进行中', sent: '已发出', failed: '失败', postponed: '通道不通，稍后重试',
+    under_way: '进行中', sent: '已发出', failed: '失败', postponed: '线路忙或不通，稍后重试',
     interrupted: '服务器中断，结果不明', confirmed: '已确认', answered: '接听但未确认', no_answer: '无人接听',
     busy: '占线', taken_over: '已转人工', dropped: '不再需要',
   },
