@@ -188,9 +188,11 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if slices.ContainsFunc([]Millis{x.Arrived, x.At}, func(t Millis) bool { return t < 0 || t > maxReportTime }) {
 		return bad("bad_time", "a receipt's times are milliseconds since 1970")
 	}
+	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
+	c.instructDutyRoom(r, receipt)
 	if x.Brief {
 		if x.Name != "" {
-			r.BriefReceipt = &ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
+			r.BriefReceipt = &receipt
 			c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading()+"（仅要点）")
 			c.saveReport(r)
 		}
@@ -199,8 +201,9 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if r.Arrived = cmp.Or(r.Arrived, x.Arrived); r.State == ReportSigned {
 		r.State = ReportArrived
 	}
-	if x.Name != "" && (r.Receipt == nil || r.Receipt.Phoned) {
-		r.State, r.Receipt = ReportReceived, &ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
+	// A restored site takes the report over a second time, perhaps with another note.
+	if x.Name != "" && (r.Receipt == nil || r.Receipt.Phoned || c.announces(receipt) && x.At > r.Receipt.At) {
+		r.State, r.Receipt = ReportReceived, &receipt
 		c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading())
 	}
 	c.saveReport(r)

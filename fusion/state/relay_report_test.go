@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -126,5 +127,26 @@ func TestATerminalsPhotoFindsItsReportAfterAnotherHasOvertakenIt(t *testing.T) {
 	exchange(home, terminal)
 	if got := must[state.Receipt](t)(terminal.view().Receipt(id, 10200)); got.State != state.Signed {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestTheNoteOfAReceiptIsAMessageToSignFor(t *testing.T) {
+	county, city := countyAndCity(t)
+	county.do(command.PositionSet, state.Position{Number: 20950, Name: "值班席"})
+	county.do(command.UserSet, state.UserChange{User: state.User{Name: "zhang", Unit: 20001},
+		Secret: &state.UserSecret{Password: "$argon2id$x"}})
+	own := county.draftAndSign(state.ReportDrafting{Form: landslide(2)})
+	exchange(county, city)
+	city.do(command.ReportReceive, state.ReportReceiving{ID: own.ID, Note: "全村立即转移"})
+	exchange(county, city)
+	county.do(command.ReportGive, state.FieldReport{Unit: 20002, Stage: state.FirstReport, Form: landslide(0)})
+	waiting, _ := county.view().WaitingReports(1)
+	county.do(command.ReportReceive, state.ReportReceiving{ID: waiting[0].ID, Note: "不要过桥"})
+	all, _ := county.view().Messages(state.MessageFilter{})
+	for _, note := range []string{"全村立即转移", "不要过桥"} {
+		brings := func(m state.Message) bool { return m.Sign && strings.HasPrefix(m.Text, "【批示】"+note) }
+		if !slices.ContainsFunc(all, brings) {
+			t.Errorf("no message has %s: %+v", note, all)
+		}
 	}
 }

@@ -74,6 +74,8 @@ type ReportReceipt struct {
 	Name   string `json:"name"`
 	Note   string `json:"note,omitempty"`   // 批示
 	Phoned bool   `json:"phoned,omitempty"` // confirmed by telephone, and entered by the sender
+	// Message brings the note to the unit that has reported.
+	Message fusion.ID `json:"message,omitzero"`
 }
 
 func reportKey(id fusion.ID) kv.Key         { return tReport.Named("r").ID(id) }

@@ -266,6 +266,7 @@ func (c *change) receiveReport(x ReportReceiving) error {
 	r.State, r.Receipt = ReportReceived, &ReportReceipt{At: c.at(), By: c.cmd.By, Name: x.Name, Note: x.Note, Phoned: !r.Incoming}
 	if r.Incoming {
 		r.Receipt.Name = c.personName()
+		r.Receipt.Message = c.instructUnit(r)
 		c.endWaiting(r)
 	}
 	c.target = r.ID.String()

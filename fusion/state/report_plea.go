@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -39,14 +38,6 @@ func (c *change) announcePlea(r Report, written Millis) {
 		return
 	}
 	m := r.asPlea(written)
-	readers := c.dutyReaders(r.Unit)
-	m.To = slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
-	kinds, err := c.checkParties(m)
-	if err != nil || len(m.To) == 0 {
-		return // the report waits until the site has a dispatcher
-	}
-	c.numberMessage(&m)
-	c.indexMessage(m)
-	c.saveMessage(m)
-	c.createReceipts(m, kinds)
+	m.To = c.dutyRecipients(r.Unit)
+	c.postOwn(&m) // without a dispatcher the report alone waits
 }

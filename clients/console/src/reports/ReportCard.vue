@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
+import LiveDelivery from '../delivery/LiveDelivery.vue'
 import { inWords } from '../delivery/summary'
 import { useDuty } from '../duty/store'
 import type { Report } from '../wire/types'
@@ -90,11 +91,13 @@ const progress = computed(() => {
         <p v-if="r.brief" class="warn">{{ $t('reports.brief') }}</p>
         <p v-if="f.text" class="text">{{ f.text }}</p>
         <p v-for="k in texts" :key="k" class="text"><span class="dim">{{ word('field', k) }}：</span>{{ f[k] }}</p>
-        <p v-if="r.brief_receipt && (!r.receipt || r.brief_receipt.note)" class="text" :class="r.receipt ? 'good' : 'warn'">
+        <p v-if="r.brief_receipt && (!r.receipt || r.brief_receipt.note)" class="text" :class="{ warn: !r.receipt }">
           {{ $t(r.receipt ? 'reports.brief_taken' : 'reports.brief_only', { name: r.brief_receipt.name }) }}
           <template v-if="r.brief_receipt.note"><b>{{ $t('reports.note') }}：</b>{{ r.brief_receipt.note }}</template>
         </p>
-        <p v-if="r.receipt?.note" class="text good"><b>{{ $t('reports.note') }}：</b>{{ r.receipt.note }}</p>
+        <p v-if="r.receipt?.note" class="text"><b>{{ $t('reports.note') }}：</b>{{ r.receipt.note }}</p>
+        <LiveDelivery v-if="r.receipt?.message" :id="r.receipt.message" />
+        <p v-else-if="r.incoming && (r.receipt?.note || r.brief_receipt?.note)" class="warn">{{ $t('reports.note_unconfirmed') }}</p>
       </div>
       <div v-if="f.photos?.length" class="row photos"><ReportPhoto v-for="a in f.photos" :key="a.hash" :photo="a" /></div>
     </div>

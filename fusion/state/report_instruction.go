@@ -1,0 +1,86 @@
+package state
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/state/kv"
+)
+
+// The note of a receipt (批示) may be an order to evacuate. So the report's sender also gets it as a message,
+// which is announced and waits for a signature.
+
+// instructionUnitName names the sender of such messages from the site above, whose people are unknown here.
+const instructionUnitName = "上级批示"
+
+// instructUnit sends the note to the unit that has reported, and returns the message's ID, or zero.
+func (c *change) instructUnit(r Report) fusion.ID {
+	if r.Unit == 0 || !c.announces(*r.Receipt) {
+		return fusion.ID{}
+	}
+	writer, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
+	m := r.instruction(*r.Receipt, "")
+	m.From, m.Position, m.To = writer.Unit, c.deskOf(c.cmd.By).Number, []fusion.Number{r.Unit}
+	if !c.postOwn(&m) {
+		return fusion.ID{}
+	}
+	c.relayMessage(m)
+	return m.ID
+}
+
+// instructDutyRoom gives our dispatchers the note of the site above, once.
+func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
+	m := r.instruction(receipt, r.ToName+" ")
+	if !c.announces(receipt) || kv.Has(c, tMessage.OfID(m.ID)) {
+		return
+	}
+	m.From = c.instructionUnit()
+	m.To = c.dutyRecipients(m.From)
+	c.postOwn(&m)
+}
+
+func (c *change) announces(receipt ReportReceipt) bool {
+	return !blank(receipt.Note) && clusterVersion(c) >= DutyRoomSince
+}
+
+func (r Report) instruction(receipt ReportReceipt, office string) Message {
+	text := fmt.Sprintf("【批示】%s（%s%s 对“%s”的批示）", receipt.Note, office, receipt.Name, r.Form.Title)
+	return Message{ID: r.ID.Derive(fmt.Sprint("instruction ", receipt.At)), Text: fusion.Shorten(text, MaxText),
+		Precedence: fusion.Immediate, Sign: true, Exercise: r.Exercise}
+}
+
+// instructionUnit finds or makes the sender. It returns 0 if no number is free.
+func (c *change) instructionUnit() fusion.Number {
+	key := tReport.Named("instruction")
+	n, _ := kv.Get[fusion.Number](c, key)
+	if u, _ := kv.Get[Unit](c, tUnit.Of(n)); !u.Revoked && u.Name == instructionUnitName {
+		return n
+	}
+	defer func(target string) { c.target = target }(c.target)
+	n = c.highestFreeNumber()
+	if c.setUnit(Unit{Number: n, Name: instructionUnitName, Kind: GatewayUnit}) != nil {
+		return 0
+	}
+	c.Save(key, n)
+	return n
+}
+
+// dutyRecipients returns dutyReaders as the recipients of a message.
+func (c *change) dutyRecipients(from fusion.Number) []fusion.Number {
+	readers := c.dutyReaders(from)
+	return slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))
+}
+
+// postOwn stores a message that the site has made of a report. It is false without a sender or a recipient.
+func (c *change) postOwn(m *Message) bool {
+	kinds, err := c.checkParties(*m)
+	if err != nil || len(m.To) == 0 {
+		return false
+	}
+	c.numberMessage(m)
+	c.indexMessage(*m)
+	c.saveMessage(*m)
+	c.createReceipts(*m, kinds)
+	return true
+}
