@@ -25,7 +25,7 @@ func (s *server) wakeSilentPhones(ctx context.Context) error {
 	d := silentphone.Deps{
 		Record: s.node, Leads: s.node.Leads, Listening: s.atConsole, Registered: s.sip.Registered,
 		Place: s.callSilentPhone, Call: s.calls.Call, Hang: s.switchboard.Hang, Talking: s.isTalking, Trunk: s.spareTrunk,
-		Now: time.Now, Log: s.log,
+		WarningWaits: s.warningSender.WaitsForLine, Now: time.Now, Log: s.log,
 	}
 	if s.push != nil {
 		d.Push = func(unit fusion.Number, item silentphone.Thing) { s.pushTo(ctx, unit, item) }

@@ -49,7 +49,7 @@ func (s *server) spareTrunk(call switchboard.CallRequest) (name string, spare in
 // Satellite phones count only when no other trunk works. With nothing up, calls fail at once and the desk sees why.
 // The calls for silent pages get up to half of the lines.
 func (s *server) automaticLines(trunks []string) int {
-	var ground, satellite int
+	var ground, inUse, satellite int
 	for _, name := range trunks {
 		switch lines := s.sip.AutomaticLines(name); {
 		case !s.trunkUp(name):
@@ -57,23 +57,33 @@ func (s *server) automaticLines(trunks []string) int {
 			satellite++
 		default:
 			ground += lines
+			inUse += lines - s.sip.SpareLines(name)
 		}
 	}
-	lines := cmp.Or(ground, satellite, math.MaxInt)
-	return max(lines-s.linesForSilentPhones(), lines/2, 1)
+	lines := cmp.Or(ground, satellite, math.MaxInt32)
+	people, silentPhones := s.outsideCalls()
+	wanted := silentPhones
+	if waker := s.waker.Load(); waker != nil {
+		wanted += waker.Waiting()
+	}
+	if ground > 0 {
+		people = min(people, inUse) // the others are on satellite phones or other trunks
+	}
+	lines -= people
+	return lines - max(silentPhones, min(wanted, lines-lines/2))
 }
 
-// linesForSilentPhones counts the lines that the calls for silent pages have or wait for.
-func (s *server) linesForSilentPhones() (n int) {
+// outsideCalls counts this node's outside calls, except those of warnings.
+func (s *server) outsideCalls() (people, silentPhones int) {
 	for _, c := range s.switchboard.Calls() {
-		if c.Owner != 0 {
-			n++
+		switch {
+		case c.Owner != 0:
+			silentPhones++
+		case c.Lined && (c.From.Trunk != "" || c.Digits != "" && cmp.Or(c.From.Unit, c.ByUnit) != 0):
+			people++
 		}
 	}
-	if waker := s.waker.Load(); waker != nil {
-		n += waker.Waiting()
-	}
-	return n
+	return people, silentPhones
 }
 
 // trunksFor lists the outgoing trunks in the order of preference. A handset's own satellite phone comes first,

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
@@ -74,15 +75,17 @@ func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 
 // plannedCall is a call that is due.
 type plannedCall struct {
-	notice *openNotice
-	person *person
-	due    time.Time
-	digits string
+	notice  *openNotice
+	person  *person
+	due     time.Time
+	digits  string
+	starved bool // its notice is urgent, and has no call under way
 }
 
 // placeCalls fills the site's free lines.
 func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 	if s.deps.Means.Caller == nil || len(s.notices) == 0 {
+		s.waitsForLine.Store(false)
 		return nil
 	}
 	calls, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedCall, error) { return s.planCalls(v, now) })
@@ -97,10 +100,10 @@ func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 }
 
 // compare puts the more urgent call first. Among equally urgent people the one who has waited longest comes
-// first, so that those who never answer can't occupy the lines.
+// first, so that those who never answer can't occupy the lines. Nor can one long list.
 func (a plannedCall) compare(b plannedCall) int {
 	if first := cmp.Or(firstIf(a.notice.Exercise == "", b.notice.Exercise == ""),
-		firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
+		firstIf(a.starved, b.starved), firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
 		return first
 	}
 	if a.notice == b.notice {
@@ -138,14 +141,16 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	if err != nil || best.lines <= 0 {
 		return nil, err
 	}
-	outside := s.freeOutsideLines()
+	outside, lacksLine := s.freeOutsideLines(), false
 	for _, l := range s.notices {
+		starved := l.Level() == fusion.Flash && l.Kind != state.WarningCancelled &&
+			!slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Notice == l.ID })
 		for _, p := range l.people {
 			if l.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || l.overtakenFor(p) {
 				continue
 			}
 			// Filter by the earliest possible due time first, which needs no look-up in the address book.
-			c := plannedCall{notice: l, person: p, due: p.call.ended}
+			c := plannedCall{notice: l, person: p, due: p.call.ended, starved: starved}
 			if p.call.ID.IsZero() {
 				c.due = l.firstCall(p)
 			}
@@ -161,13 +166,19 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 			}
 			if at, wanted := l.callDue(p, len(numbers)); wanted && !now.Before(at) {
 				if digits := numbers[p.callsMade()%len(numbers)]; digits == "" || outside > 0 {
-					best.add(plannedCall{l, p, at, digits})
+					best.add(plannedCall{l, p, at, digits, starved})
+				} else {
+					lacksLine = lacksLine || l.Exercise == ""
 				}
 			}
 		}
 	}
+	s.waitsForLine.Store(lacksLine)
 	return best.within(outside), nil
 }
+
+// WaitsForLine reports whether a real notice's call is due, and no outside line is free.
+func (s *Sender) WaitsForLine() bool { return s.waitsForLine.Load() }
 
 // within leaves out the calls to mobiles for which there is no outside line.
 func (s *shortlist) within(outside int) (calls []plannedCall) {

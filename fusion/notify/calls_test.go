@@ -3,6 +3,7 @@ package notify_test
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -172,6 +173,36 @@ func TestACallListTakesNoMoreLinesThanTheTrunksSpare(t *testing.T) {
 			if calls[i].at < calls[i-1].at+s.cfg.Ring {
 				t.Fatalf("call %d overlaps the one before: %+v", i, calls)
 			}
+		}
+	})
+}
+
+func TestALongListStarvesNoOtherAndNamesWhoWaits(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		lines := new(atomic.Int32)
+		s.outsideLines = func() int { return int(lines.Load()) }
+		for i := range fusion.Number(20) {
+			s.addPerson(state.Contact{Unit: 10010 + i, Duty: "村支书"})
+		}
+		s.addPerson(state.Contact{Unit: 10050, Duty: "巡查员"})
+		s.start("a")
+		var last fusion.ID
+		for i, duty := range []string{"支书", "巡查员"} {
+			last = s.write(func(w notify.Writer) (state.Notice, error) {
+				return w.CallList(notify.CallListDraft{Title: "叫应" + duty, Audience: state.Audience{Duties: []string{duty}}})
+			})
+			s.runUntil(time.Duration(i+1) * time.Minute)
+		}
+		if r := s.recipient(last, 10050); r.Unreachable != state.LinesBusy {
+			t.Errorf("after a minute without a line: %+v", r)
+		}
+		for i := range 2 {
+			lines.Add(1)
+			s.runUntil(2*time.Minute + time.Duration(i+1)*5*time.Second)
+		}
+		if len(s.sent("call", mobile(10050))) != 1 {
+			t.Errorf("the second line went to the long list: %+v", s.sent("call", ""))
 		}
 	})
 }

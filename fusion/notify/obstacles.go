@@ -11,6 +11,8 @@ import (
 const (
 	// firstTryGrace is how long the nodes have for a first text or call, before a person counts as unreachable.
 	firstTryGrace = unsentWait + 5*time.Second
+	// lineWait is how long a first call may wait for a line, before the person is named.
+	lineWait = 30 * time.Second
 	// remoteGatewayTTL is how long another node's gateway counts as working after its last text.
 	remoteGatewayTTL = 2 * time.Minute
 )
@@ -104,7 +106,11 @@ func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 	case p.Calling:
 		return ""
 	}
-	return s.obstacleWithoutTexts(p, telephones)
+	obstacle := s.obstacleWithoutTexts(p, telephones)
+	if obstacle == "" && p.call.ID.IsZero() && time.Since(l.firstCall(p)) > lineWait {
+		return state.LinesBusy
+	}
+	return obstacle
 }
 
 // obstacleWithoutTexts returns why no call reaches a person who can't get texts, or "" if one will be made.

@@ -54,6 +54,7 @@ type Sender struct {
 	stale        atomic.Bool // a notice itself or the set of field terminals has changed
 
 	knowsObstacles atomic.Bool // the cluster's version is state.ObstaclesSince or later
+	waitsForLine   atomic.Bool
 
 	// Only the goroutine of the rounds uses these.
 	began            time.Time

@@ -165,7 +165,7 @@ func (s *Switchboard) callerID(c *liveCall) string {
 // ring dials a target in the background, and passes the new line to onLine. If the call was rerouted or has
 // ended meanwhile, it hangs the line up instead.
 func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
-	c.trunk, c.foundNoLine = to.Trunk, false
+	c.trunk, c.foundNoLine, to.Automatic = to.Trunk, false, to.Trunk != "" && c.isAutomatic()
 	phase, err := c.phase, cmp.Or(s.checkFence(to.Trunk, c.Exercise), s.checkKeptLine(c))
 	s.dialing++
 	s.background(func(ctx context.Context) {

@@ -116,6 +116,8 @@ type Target struct {
 	From    string // the caller ID to show
 	Hasty   bool   // there are other trunks, so give this one up after some seconds without a response
 	Patient bool   // it may ring without a time limit
+	// Automatic says that no person makes the call, so it mustn't take a trunk's last line.
+	Automatic bool
 }
 
 // Incoming gets every new call from the transports. It must not block. It refuses a call with line.Hang.

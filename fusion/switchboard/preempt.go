@@ -23,14 +23,16 @@ type preemption struct {
 	at    time.Time
 }
 
-func (c *liveCall) isAutomatic() bool { return c.robot != nil || c.By == "system" }
+func (c *liveCall) isAutomatic() bool {
+	return (c.robot != nil || c.By == "system") && c.emergency == nil
+}
 
 // preempt ends an automatic call on the trunk that an emergency call has just found full: if possible one that
 // still rings, and else a robot's.
 func (s *Switchboard) preempt(urgent *liveCall) {
 	var automatic []*liveCall
 	for _, c := range s.calls {
-		if c.isAutomatic() && c.emergency == nil && c.called != nil && c.trunk == urgent.trunk {
+		if c.isAutomatic() && c.called != nil && c.trunk == urgent.trunk {
 			automatic = append(automatic, c)
 		}
 	}
@@ -56,7 +58,7 @@ func (c *liveCall) worth() int {
 
 // checkKeptLine refuses an automatic call while its trunk's free line waits for an emergency call.
 func (s *Switchboard) checkKeptLine(c *liveCall) error {
-	if !c.isAutomatic() || c.emergency != nil {
+	if !c.isAutomatic() {
 		return nil
 	}
 	for _, urgent := range s.calls {

@@ -21,16 +21,17 @@ import (
 // call is one telephone call and implements switchboard.Line. Once it is set up, its only goroutines are the two
 // that read its sockets.
 type call struct {
-	server  *Server
-	id      fusion.ID
-	caller  switchboard.Caller
-	account Account // the extension; zero for a trunk's call
-	login   string  // of account, see loginOf
-	trunk   *trunk
-	media   *media
-	secure  bool // signalling runs over TLS
-	urgent  bool // an emergency call: it may use the capacity that is kept free
-	adopted bool // it was taken over from another node
+	server    *Server
+	id        fusion.ID
+	caller    switchboard.Caller
+	account   Account // the extension; zero for a trunk's call
+	login     string  // of account, see loginOf
+	trunk     *trunk
+	media     *media
+	secure    bool // signalling runs over TLS
+	urgent    bool // an emergency call: it may use the capacity that is kept free
+	automatic bool // see switchboard.Target
+	adopted   bool // it was taken over from another node
 
 	invite      *sip.Request          // the INVITE that called us; nil for an outgoing call
 	tx          sip.ServerTransaction // of invite

@@ -53,7 +53,7 @@ func (s *Server) dialUnit(to switchboard.Target) (switchboard.Line, error) {
 			to:   party{"", sip.Uri{Scheme: "sip", User: acc.User, Host: host}},
 		})
 	}
-	c, err := s.outgoing(acc, nil, branches[0].dest.Addr(), false)
+	c, err := s.outgoing(acc, nil, branches[0].dest.Addr(), switchboard.Target{})
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +83,7 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 		}
 		branches = append(branches, b)
 	}
-	c, err := s.outgoing(Account{}, t, hosts[0].Addr(), to.Patient)
+	c, err := s.outgoing(Account{}, t, hosts[0].Addr(), to)
 	if err != nil {
 		return nil, err
 	}
@@ -94,13 +94,13 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 
 // outgoing makes the call and counts it. An urgent call may use the capacity that is kept free, and it has no
 // time limit for ringing.
-func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, urgent bool) (*call, error) {
+func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, to switchboard.Target) (*call, error) {
 	c, err := s.newCall(acc, t)
 	if err != nil {
 		return nil, err
 	}
-	c.media.signalAddr, c.urgent = peer, urgent
-	if urgent {
+	c.media.signalAddr, c.urgent, c.automatic = peer, to.Patient, to.Automatic
+	if c.urgent {
 		c.ringCtx, c.cancel = context.WithCancel(context.Background())
 	} else {
 		c.ringCtx, c.cancel = context.WithTimeout(context.Background(), s.cfg.Timers.Setup)

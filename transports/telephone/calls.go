@@ -69,6 +69,8 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 		return false
 	case c.trunk != nil && t.perTrunk[c.trunk.cfg.Name] >= c.trunk.cfg.MaxCalls:
 		return false
+	case c.automatic && t.perTrunk[c.trunk.cfg.Name] >= c.trunk.automaticLines():
+		return false
 	}
 	return true
 }
@@ -77,10 +79,12 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 // It is 0 for an unknown trunk.
 func (s *Server) AutomaticLines(trunk string) int {
 	if t := s.trunk(trunk); t != nil {
-		return max(t.cfg.MaxCalls-1, 1)
+		return t.automaticLines()
 	}
 	return 0
 }
+
+func (t *trunk) automaticLines() int { return max(t.cfg.MaxCalls-1, 1) }
 
 // SpareLines returns how many of those are free.
 func (s *Server) SpareLines(trunk string) int {

@@ -34,7 +34,8 @@ type Deps struct {
 	Hang       func(fusion.ID, switchboard.User) error
 	Talking    func(group fusion.Number) bool
 	// Trunk returns the trunk for a call outside, or "", and how many of its lines such calls may take now.
-	Trunk func(switchboard.CallRequest) (name string, spare int)
+	Trunk        func(switchboard.CallRequest) (name string, spare int)
+	WarningWaits func() bool // a warning's call waits for an outside line
 	// Push sends a push message to the unit's phones. It doesn't wait for them. It may be nil.
 	Push func(unit fusion.Number, x Thing)
 	Now  func() time.Time

@@ -88,10 +88,11 @@ func (s *site) enrol(user string) {
 // newWaker makes the Waker of a node that leads.
 func (s *site) newWaker() *Waker {
 	return New(Config{}, Deps{
-		Trunk:   func(switchboard.CallRequest) (string, int) { return "out", 1 - len(s.active) },
-		Hang:    func(id fusion.ID, _ switchboard.User) error { s.end(id, "answered"); return nil },
-		Talking: func(fusion.Number) bool { return s.speaking },
-		Record:  s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
+		WarningWaits: func() bool { return false },
+		Trunk:        func(switchboard.CallRequest) (string, int) { return "out", 1 - len(s.active) },
+		Hang:         func(id fusion.ID, _ switchboard.User) error { s.end(id, "answered"); return nil },
+		Talking:      func(fusion.Number) bool { return s.speaking },
+		Record:       s, Leads: func() bool { return true }, Listening: func(fusion.Number) bool { return s.listening }, Registered: func(fusion.Number) bool { return false },
 		Place: func(_ switchboard.User, p switchboard.CallRequest) (switchboard.Call, error) {
 			s.placed, s.active[p.ID] = append(s.placed, p), true
 			return switchboard.Call{}, nil

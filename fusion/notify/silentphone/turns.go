@@ -38,11 +38,11 @@ func (w *Waker) NoteFloor(e talk.FloorEvent) {
 // Waiting returns how many people wait for a line. Safe for concurrent use.
 func (w *Waker) Waiting() int { return int(w.waiting.Load()) }
 
-// makeRoom hangs up mobiles that have had their turn: one for each person who waits, or one if other calls have
-// taken the trunk's last line.
+// makeRoom hangs up mobiles that have had their turn: one for each person who waits, or one if a warning
+// waits or the trunk is full.
 func (w *Waker) makeRoom(waiting int, now time.Time) {
 	for _, own := range w.rung {
-		if _, spare := w.deps.Trunk(own.call); spare < 0 {
+		if _, spare := w.deps.Trunk(own.call); spare < 0 || w.deps.WarningWaits() {
 			waiting = max(waiting, 1)
 		}
 	}

@@ -32,6 +32,7 @@ const warningsZh = {
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
+    lines_busy: '线路全忙，自动呼叫还在排队',
     not_called: '只能电话通知，但按规则不自动呼叫', text_failed: '短信发送失败', gateway_down: '短信通道不通',
     call_failed: '电话没能呼出', no_answer: '电话无人接听或占线', gateways_shut: '演练已结束，解除通知不再外发',
     warned_again: '另有同类预警仍在生效，解除通知不再发送',
@@ -45,6 +46,7 @@ const warningsZh = {
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系',
+    lines_busy: '等不及的请用自己的手机联系，或结束不急的叫应',
     not_called: '请人工打电话', text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）',
     warned_again: '不要告知解除，以仍生效的预警为准', overtaken: '先看仍生效的预警：不在其范围内的，才可告知解除',
     gateways_shut: '请打电话告知演练已结束', no_speech: '请打电话口头告知', cut_short: '请打电话口头告知',
@@ -265,6 +267,7 @@ const warningsEn: typeof warningsZh = {
     + 'A sent text may have been refused: call to be sure',
   unreached: {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number',
+    lines_busy: 'all lines are busy, and the call waits',
     no_gateway: 'no SMS and no outside line', not_called: 'has only a telephone, and no rule calls it',
     text_failed: 'the text failed', gateway_down: 'texts cannot leave',
     expelled: 'it was cut out, so nothing is sent to it', call_failed: 'the call could not be made',
@@ -282,6 +285,7 @@ const warningsEn: typeof warningsZh = {
   },
   advice: {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody',
+    lines_busy: 'Use your own mobile, or end a less urgent call list',
     no_gateway: 'Use your own mobile', not_called: 'Call them yourself',
     text_failed: 'Call them: the gateway or the number may be at fault',
     warned_again: 'Do not give the all-clear: the warning in force counts',

@@ -1510,6 +1510,7 @@ export type Obstacle =
     | 'offline'
     | 'no_gateway'
     | 'not_called'
+    | 'lines_busy'
     | 'text_failed'
     | 'gateway_down'
     | 'call_failed'
@@ -2084,6 +2085,7 @@ export interface ReportReceipt {
   name: string
   note?: string
   phoned?: boolean
+  message?: ID
 }
 
 /** state.ReportRules */
