@@ -178,8 +178,13 @@ func (c *change) awaitSecondReceipt(r *Report) {
 
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
-	r, err := c.report(x.Report)
-	if err = cmp.Or(err, checkLabel("name", x.Name), checkText(x.Note)); err != nil {
+	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
+	r, unknown := c.report(x.Report)
+	err := cmp.Or(checkLabel("name", x.Name), checkText(x.Note))
+	if unknown != nil && err == nil && c.instructWithoutReport(x.Report, receipt, o) {
+		return nil
+	}
+	if err = cmp.Or(unknown, err); err != nil {
 		return err
 	}
 	if r.Incoming || r.To != o.Origin {
@@ -188,7 +193,6 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if slices.ContainsFunc([]Millis{x.Arrived, x.At}, func(t Millis) bool { return t < 0 || t > maxReportTime }) {
 		return bad("bad_time", "a receipt's times are milliseconds since 1970")
 	}
-	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
 	c.instructDutyRoom(r, receipt)
 	if x.Brief {
 		if x.Name != "" {

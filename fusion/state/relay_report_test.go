@@ -150,3 +150,16 @@ func TestTheNoteOfAReceiptIsAMessageToSignFor(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNoteToAReportThatWasLostStillArrives(t *testing.T) {
+	county, city := countyAndCity(t)
+	r := county.draftAndSign(state.ReportDrafting{Form: landslide(2)})
+	exchange(county, city)
+	city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Note: "全村立即转移"})
+	fromBackup, _ := countyAndCity(t)
+	fromBackup.do(command.PositionSet, state.Position{Number: 20950, Name: "值班席"})
+	fromBackup.take(1, city.owed(2)...)
+	if all, _ := fromBackup.view().Messages(state.MessageFilter{}); len(all) != 1 || !strings.Contains(all[0].Text, "全村立即转移") {
+		t.Errorf("%+v", all)
+	}
+}

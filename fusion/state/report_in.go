@@ -271,7 +271,7 @@ func (c *change) receiveReport(x ReportReceiving) error {
 	}
 	c.target = r.ID.String()
 	c.saveReport(r)
-	c.logReport(ReportReceivedEntry, r.Incident, r.Receipt.Name+" "+r.heading())
+	c.logReport(ReportReceivedEntry, r.Incident, r.Receipt.Name+" "+r.heading()+c.noteForLog(*r.Receipt))
 	return nil
 }
 

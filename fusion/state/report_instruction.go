@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
+	"github.com/guantong-net/guantong/fusion/relay/op"
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
@@ -35,9 +36,29 @@ func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
 	if !c.announces(receipt) || kv.Has(c, tMessage.OfID(m.ID)) {
 		return
 	}
-	m.From = c.instructionUnit()
+	m.From, m.Text = c.instructionUnit(), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", MaxText)
 	m.To = c.dutyRecipients(m.From)
 	c.postOwn(&m)
+}
+
+// instructWithoutReport passes on the note to a report that we have lost in a restore. It reports whether the
+// receipt has a note, and comes from the site above.
+func (c *change) instructWithoutReport(report fusion.ID, receipt ReportReceipt, o *op.Op) bool {
+	if !c.announces(receipt) || !slices.Contains(sitesAbove(c, c.self().Number), o.Origin) {
+		return false
+	}
+	lost := Report{ID: report, ToName: c.peerOf(o.Origin).Name, Exercise: o.Exercise}
+	lost.Form.Title = "本站已查不到的一份报告"
+	c.instructDutyRoom(lost, receipt)
+	return true
+}
+
+// noteForLog returns the note as the end of a line of the duty log.
+func (c *change) noteForLog(receipt ReportReceipt) string {
+	if !c.announces(receipt) {
+		return ""
+	}
+	return fusion.Shorten("。批示："+receipt.Note, MaxText/2)
 }
 
 func (c *change) announces(receipt ReportReceipt) bool {

@@ -100,10 +100,10 @@ func ReserveUseOfLetter(c op.Content) ReserveUse {
 	return NoReserve
 }
 
-// isVitalReport reports whether an op has a report's title and figures, or a text that calls for help.
+// isVitalReport reports whether an op has a report's title and figures, its receipt, or a text that calls for help.
 func isVitalReport(o *op.Op) bool {
 	if o.Type != op.ReportSent {
-		return o.Type == op.ReportBriefed
+		return o.Type == op.ReportBriefed || o.Type == op.ReportAnswered
 	}
 	x, err := opPayload[reportOp](o)
 	return err == nil && x.Form.callsForHelp()
