@@ -50,7 +50,7 @@ async function remove(m: Member) { if (await attempt(() => del(`/groups/${m.grou
         </td>
         <td><button class="small" @click="remove(m)">{{ $t('ui.remove') }}</button></td>
       </tr></LongList></table><p v-if="!rows.length" class="empty">{{ $t('admin.no_members') }}</p></div>
-      <p v-if="record.groups.get(group ?? 0)?.open" class="warn">{{ $t('admin.open_to_all') }}</p>
+    <p v-if="record.groups.get(group ?? 0)?.open" class="warn">{{ $t('admin.open_to_all') }}</p>
   </div>
 </template>
 
