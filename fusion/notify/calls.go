@@ -103,13 +103,21 @@ func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 // first, so that those who never answer can't occupy the lines. Nor can one long list.
 func (a plannedCall) compare(b plannedCall) int {
 	if first := cmp.Or(firstIf(a.notice.Exercise == "", b.notice.Exercise == ""),
-		firstIf(a.starved, b.starved), firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
+		a.compareTurns(b), firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
 		return first
 	}
 	if a.notice == b.notice {
 		return a.due.Compare(b.due)
 	}
 	return cmp.Or(moreUrgent(a.notice.Notice, b.notice.Notice), a.due.Compare(b.due))
+}
+
+// compareTurns puts a starved notice first, and of two the one that has waited longer for a line.
+func (a plannedCall) compareTurns(b plannedCall) int {
+	if a.starved && b.starved {
+		return a.notice.lastCalled.Compare(b.notice.lastCalled)
+	}
+	return firstIf(a.starved, b.starved)
 }
 
 // shortlist keeps the calls for the free lines. Sorting all that are due would hold up the texts of a long list.
@@ -212,6 +220,7 @@ func (s *Sender) claimCalls(ctx context.Context, l *openNotice, calls []plannedC
 	if len(calls) == 0 {
 		return nil
 	}
+	l.lastCalled = time.Now()
 	recording, err := s.recording(l.Notice)
 	if err != nil {
 		return err

@@ -197,12 +197,10 @@ func TestALongListStarvesNoOtherAndNamesWhoWaits(t *testing.T) {
 		if r := s.recipient(last, 10050); r.Unreachable != state.LinesBusy {
 			t.Errorf("after a minute without a line: %+v", r)
 		}
-		for i := range 2 {
-			lines.Add(1)
-			s.runUntil(2*time.Minute + time.Duration(i+1)*5*time.Second)
-		}
+		lines.Store(1)
+		s.runUntil(2*time.Minute + s.cfg.Ring + 10*time.Second)
 		if len(s.sent("call", mobile(10050))) != 1 {
-			t.Errorf("the second line went to the long list: %+v", s.sent("call", ""))
+			t.Errorf("the second call went to the long list: %+v", s.sent("call", ""))
 		}
 	})
 }

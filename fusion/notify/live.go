@@ -15,9 +15,10 @@ import (
 type openNotice struct {
 	state.Notice
 	arrived    time.Time
-	expired    bool   // the leader is about to end it
-	lastChange uint64 // the last change that was read
-	behind     bool   // there are more changes to read
+	lastCalled time.Time // when this node last began a call for it
+	expired    bool      // the leader is about to end it
+	lastChange uint64    // the last change that was read
+	behind     bool      // there are more changes to read
 	byUnit     map[fusion.Number]*person
 	tally      state.Tally
 	people     []*person // those who must confirm come first

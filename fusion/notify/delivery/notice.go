@@ -89,13 +89,16 @@ func (l *list) addWarning(n state.Notice) {
 	l.addForeignMembers(n)
 	l.addFailedOutlets(n)
 	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
-		l.found(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
-			if x.Unreachable != "" {
-				l.noteUnwarned(x)
-				l.unnamed--
-			}
-			return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names)
-		}))
+		namesMore := func() bool { return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names) }
+		for _, queued := range []bool{false, true} { // those whom no call will reach come first
+			l.found(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+				if x.Unreachable != "" && (x.Unreachable == state.LinesBusy) == queued && namesMore() {
+					l.noteUnwarned(x)
+					l.unnamed--
+				}
+				return namesMore()
+			}))
+		}
 	}
 	if n.Listed == 0 && n.Open() {
 		l.noteSite(l.self, progress{state: Waiting}) // its list isn't complete

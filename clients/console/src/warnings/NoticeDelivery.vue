@@ -23,8 +23,13 @@ const props = defineProps<{ notice: Notice }>()
 const emit = defineEmits<{ open: [person: Recipient] }>()
 const [warnings, session, gateways] = [useWarnings(), useSession(), useGateways()]
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
-const unreachable: Filter = { state: 'unreachable', only: (r) => !withheld(r) }
-const { page } = useRecipients(props.notice.id, () => unreachable, 50)
+const waitsForLine = (r: Recipient) => r.unreachable === 'lines_busy'
+// Those who only wait for a line are read apart, or they would push out those whom no call will reach.
+const filters: Filter[] = [
+  { state: 'unreachable', only: (r) => !withheld(r) && !waitsForLine(r) }, { state: 'unreachable', only: waitsForLine },
+]
+const pages = filters.map((filter) => useRecipients(props.notice.id, () => filter, 50).page)
+const namesOnlySome = computed(() => pages.some((page) => page.value?.next))
 
 /** Uses the fuller tally. Events can lag, and the panel would then show delivered sites without their people. */
 const tally = computed(() => {
@@ -34,7 +39,7 @@ const tally = computed(() => {
 const listMissing = computed(() => !!info.value && !info.value.listed && !info.value.watched)
 /** Our own people come first, and among them those who must confirm. */
 const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
-const people = computed(() => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b)))
+const people = computed(() => pages.flatMap((page) => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b))))
 const silentSites = computed(() => info.value?.silent ?? [])
 const uncounted = computed(() => silentSites.value.filter((s) => !endedThere(s)).length)
 const outlets = computed(() => info.value?.outlets ?? [])
@@ -103,6 +108,7 @@ const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) =
           </button>
         </template>
       </DeliverySummary>
+      <b v-if="namesOnlySome" class="bad" data-testid="names-only-some">{{ $t('warnings.only_some', { n: people.length }) }}</b>
       <UnreportedLine v-if="reportsDue && everybody.sent" :notice="notice.id" :count="everybody.sent" />
       <b v-if="uncheckedGateways.length && everybody.sent" class="warn" data-testid="texts-unchecked">
         {{ $t('warnings.unchecked', { names: uncheckedGateways.join('、') }) }}
