@@ -86,7 +86,7 @@ var aboutNumber = regexp.MustCompile(
 	`^[^\p{Han}]*$|^[主副备一二三]$|[填写位号]|多个|(手|座)机|固[话定]|办公|[备常]用|可选|移动|联通|电信|短信|微信|小时|畅通|白天|夜间|^值班$`)
 
 // rolePattern splits a heading into a role (group 1) and the rest (group 2): 巡查责任人, 巡查责任人电话.
-var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|联络人|值班人员|领导|干部|书记|支书|主任|户主|` +
+var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|(?:联络|监测|预警|巡查)人员?|值班人员|领导|干部|书记|支书|主任|户主|` +
 	`对象|业主|船主|家长|党员|受威胁户|转移(?:人员|群众)|[镇乡村队组站局所校院厂场河林]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab][角岗])(.*)$`)
 
 const shortRole = `([省市县区乡镇村]级|行政|技术|巡查|监测|预警)`
@@ -126,6 +126,9 @@ func sameRole(a, b string) bool {
 var ownPrefix = regexp.MustCompile(`^[本个]人`)
 
 func isOwnTelephone(cell string) bool { return ownPrefix.MatchString(normalizeHeading(cell)) }
+
+// withTelephone matches the heading of a cell that has a name and its number: 责任人及电话.
+var withTelephone = regexp.MustCompile(`及.*(电话|手机|联系方式)`)
 
 // meansName reports whether the words behind a role say that the column has the name: 姓名, 及电话.
 func meansName(rest string) bool {

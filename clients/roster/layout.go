@@ -118,7 +118,7 @@ func (l *layout) findNames() {
 			l.columns[i] = Name
 			fallthrough
 		case c == Name:
-			l.nameColumns, gotTelephone = append(l.nameColumns, i), false
+			l.nameColumns, gotTelephone = append(l.nameColumns, i), withTelephone.MatchString(l.labels[i])
 		case c.isTelephone():
 			gotTelephone = true
 		}

@@ -9,6 +9,9 @@ import (
 // heading, as in 姓名, 电话, 家属, 电话. A reply from that number would confirm for the wrong person.
 func (l *layout) dropStrangersTelephones() {
 	gotTelephone := map[int]bool{}
+	for person, at := range l.nameColumns {
+		gotTelephone[person] = withTelephone.MatchString(l.labels[at])
+	}
 	for i, c := range l.columns {
 		if !c.isTelephone() {
 			continue
