@@ -41,6 +41,7 @@ type reportReceiptOp struct {
 	Name    string    `cbor:"4,keyasint,omitempty"`
 	Note    string    `cbor:"5,keyasint,omitempty"`
 	Brief   bool      `cbor:"6,keyasint,omitempty"` // it is for the title and figures only
+	Title   string    `cbor:"7,keyasint,omitempty"` // with a note, in case the sender has lost the report
 }
 
 // maxBriefTitle limits the title of a brief, in octets. The whole report brings the rest.
@@ -77,6 +78,9 @@ func (c *change) sendReportReceipt(r Report) {
 	o := op.Op{ID: c.opID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
 	if r.Receipt != nil {
 		x.At, x.Name, x.Note, o.By = r.Receipt.At, r.Receipt.Name, r.Receipt.Note, r.Receipt.By
+	}
+	if x.Note != "" && c.knowsDeliveries(r.Site) {
+		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
 	}
 	switch {
 	case r.Brief && c.knowsDeliveries(r.Site):
@@ -180,8 +184,8 @@ func (c *change) awaitSecondReceipt(r *Report) {
 func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error {
 	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
 	r, unknown := c.report(x.Report)
-	err := cmp.Or(checkLabel("name", x.Name), checkText(x.Note))
-	if unknown != nil && err == nil && c.instructWithoutReport(x.Report, receipt, o) {
+	err := cmp.Or(checkLabel("name", x.Name), checkLabel("title", x.Title), checkText(x.Note))
+	if unknown != nil && err == nil && c.instructWithoutReport(x, receipt, o) {
 		return nil
 	}
 	if err = cmp.Or(unknown, err); err != nil {

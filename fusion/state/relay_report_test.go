@@ -158,8 +158,15 @@ func TestTheNoteToAReportThatWasLostStillArrives(t *testing.T) {
 	city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Note: "全村立即转移"})
 	fromBackup, _ := countyAndCity(t)
 	fromBackup.do(command.PositionSet, state.Position{Number: 20950, Name: "值班席"})
+	for i := range 10 { // time passes
+		fromBackup.do(command.PositionSet, state.Position{Number: fusion.Number(20951 + i), Name: "备用席"})
+	}
 	fromBackup.take(1, city.owed(2)...)
-	if all, _ := fromBackup.view().Messages(state.MessageFilter{}); len(all) != 1 || !strings.Contains(all[0].Text, "全村立即转移") {
-		t.Errorf("%+v", all)
+	all, _ := fromBackup.view().Messages(state.MessageFilter{})
+	if len(all) != 1 || !strings.Contains(all[0].Text, "全村立即转移") || !strings.Contains(all[0].Text, r.Form.Title) {
+		t.Fatalf("%+v", all)
+	}
+	if written := city.reportOf(r.ID).Receipt.At; all[0].At != written {
+		t.Errorf("it is dated %d, and was written at %d", all[0].At, written)
 	}
 }

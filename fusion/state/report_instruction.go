@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -38,17 +39,20 @@ func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
 	}
 	m.From, m.Text = c.instructionUnit(), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", MaxText)
 	m.To = c.dutyRecipients(m.From)
+	// Notes arrive in any order after a restore, and "stay" must not look newer than "leave".
+	m.At = min(max(receipt.At, 0), c.at())
+	m.HLC = uint64(m.At) << 16 // the milliseconds stand above a 16-bit counter
 	c.postOwn(&m)
 }
 
 // instructWithoutReport passes on the note to a report that we have lost in a restore. It reports whether the
 // receipt has a note, and comes from the site above.
-func (c *change) instructWithoutReport(report fusion.ID, receipt ReportReceipt, o *op.Op) bool {
+func (c *change) instructWithoutReport(x reportReceiptOp, receipt ReportReceipt, o *op.Op) bool {
 	if !c.announces(receipt) || !slices.Contains(sitesAbove(c, c.self().Number), o.Origin) {
 		return false
 	}
-	lost := Report{ID: report, ToName: c.peerOf(o.Origin).Name, Exercise: o.Exercise}
-	lost.Form.Title = "本站已查不到的一份报告"
+	lost := Report{ID: x.Report, ToName: c.peerOf(o.Origin).Name, Exercise: o.Exercise}
+	lost.Form.Title = cmp.Or(x.Title, "本站已查不到的一份报告")
 	c.instructDutyRoom(lost, receipt)
 	return true
 }
