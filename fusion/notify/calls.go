@@ -147,6 +147,7 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 	busy, err := v.NoticeCalls()
 	best := shortlist{lines: min(s.cfg.Lines-len(busy), state.MaxFindings)}
 	if err != nil || best.lines <= 0 {
+		s.waitsForLine.Store(false)
 		return nil, err
 	}
 	outside, lacksLine := s.freeOutsideLines(), false

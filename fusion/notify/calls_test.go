@@ -205,6 +205,23 @@ func TestALongListStarvesNoOtherAndNamesWhoWaits(t *testing.T) {
 	})
 }
 
+func TestSomebodyWhomADispatcherCallsDoesNotWaitForALine(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newCounty(t)
+		s.outsideLines = func() int { return 0 }
+		s.addPerson(state.Contact{Unit: head, Duty: "村支书"})
+		s.start("a")
+		id := s.write(func(w notify.Writer) (state.Notice, error) {
+			return w.CallList(notify.CallListDraft{Title: "叫应", Audience: state.Audience{Duties: []string{"支书"}}})
+		})
+		s.runUntil(5 * time.Second)
+		s.addFinding(state.Finding{Notice: id, Unit: head, What: state.FoundTaken, Via: "zhang", Other: 10001})
+		if s.runUntil(time.Minute); s.recipient(id, head).Unreachable != state.CallsPaused {
+			t.Errorf("%+v", s.recipient(id, head))
+		}
+	})
+}
+
 func TestAnotherNodeGoesOnWhenTheCallingOneDies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newCounty(t)

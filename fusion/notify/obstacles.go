@@ -106,11 +106,15 @@ func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 	case p.Calling:
 		return ""
 	}
-	obstacle := s.obstacleWithoutTexts(p, telephones)
-	if obstacle == "" && p.call.ID.IsZero() && time.Since(l.firstCall(p)) > lineWait {
+	switch obstacle := s.obstacleWithoutTexts(p, telephones); {
+	case obstacle != "" || time.Since(l.firstCall(p)) <= lineWait:
+		return obstacle
+	case p.Taken.By != "":
+		return state.CallsPaused
+	case p.call.ID.IsZero():
 		return state.LinesBusy
 	}
-	return obstacle
+	return ""
 }
 
 // obstacleWithoutTexts returns why no call reaches a person who can't get texts, or "" if one will be made.

@@ -18,6 +18,7 @@ const (
 	NoGateway    Obstacle = "no_gateway"    // there is a number, but no gateway for texts and no trunk
 	NotCalled    Obstacle = "not_called"    // only a call could reach the person, and no rule calls them
 	LinesBusy    Obstacle = "lines_busy"    // only a call can reach the person, and it waits behind others
+	CallsPaused  Obstacle = "calls_paused"  // a dispatcher has taken the calling over, and noted no result
 	TextFailed   Obstacle = "text_failed"   // the gateway or the network refused the text
 	GatewayDown  Obstacle = "gateway_down"  // the text waits for a gateway that is cut off
 	CallFailed   Obstacle = "call_failed"   // the telephone never rang

@@ -24,7 +24,7 @@ const warningsZh = {
   unlisted: '{n} 人未送达，名单还没有传来', foreign: '属于其他站点，本站不会通知',
   old_numbers: '{result}（改号码之前）',
   sites_ended: '{names} 已停发、解除或改发预警，请电话核实',
-  sites_silent: '{names} 还没有收到预警，请用电话或电台通知', only_some: '这里只列出其中 {n} 人。完整名单见“预警”页的“人员”，筛选“无法送达”。',
+  sites_silent: '{names} 还没有收到预警，请用电话或电台通知', only_some: '这里只列出其中 {n} 人。完整名单见详情中的“人员”，筛选“无法送达”。',
   without_silent: '另有 {n} 个站点未送达，那里的人员未计入',
   unchecked: '短信网关 {names} 的答复无法核对：“已发出”的短信可能已被拒收，请电话核实',
   unreported: '{n} 人还没有送达回执，可能关机或没有信号：{names}。请电话核实或派人上门',
@@ -33,7 +33,7 @@ const warningsZh = {
   withheld: '另有 {n} 人在仍生效的预警范围内，不再告知解除',
   unreached: {
     no_address: '通讯录里没有号码', offline: '不在线，也没有手机号', no_gateway: '没有可用的短信和外线电话',
-    lines_busy: '线路全忙，还没有呼叫过',
+    lines_busy: '线路全忙，还没有自动呼叫过', calls_paused: '值班员已接手，还没有登记结果',
     not_called: '只能电话通知，但按规则不自动呼叫', text_failed: '短信发送失败', gateway_down: '短信通道不通',
     call_failed: '电话没能呼出', no_answer: '电话无人接听或占线', gateways_shut: '演练已结束，解除通知不再外发',
     warned_again: '另有同类预警仍在生效，解除通知不再发送',
@@ -47,7 +47,7 @@ const warningsZh = {
   },
   advice: {
     no_address: '请派人上门，并补登号码', offline: '请用电台呼叫或派人上门', no_gateway: '请用自己的手机联系',
-    lines_busy: '请用自己的手机联系。只在发送期间排队自动呼叫',
+    lines_busy: '请用自己的手机联系。只在发送期间排队自动呼叫', calls_paused: '请继续联系并登记。接手后 5 分钟内不自动呼叫',
     not_called: '请人工打电话', text_failed: '请打电话（可能是短信网关故障，也可能是号码有误）',
     warned_again: '不要告知解除，以仍生效的预警为准', overtaken: '先看仍生效的预警：不在其范围内的，才可告知解除',
     gateways_shut: '请打电话告知演练已结束', no_speech: '请打电话口头告知', cut_short: '请打电话口头告知',
@@ -269,7 +269,7 @@ const warningsEn: typeof warningsZh = {
     + 'A sent text may have been refused: call to be sure',
   unreached: {
     no_address: 'no number in the address book', offline: 'offline, and no mobile number',
-    lines_busy: 'not called yet, for lack of a line',
+    lines_busy: 'not called yet, for lack of a line', calls_paused: 'a dispatcher has taken over, and noted no result',
     no_gateway: 'no SMS and no outside line', not_called: 'has only a telephone, and no rule calls it',
     text_failed: 'the text failed', gateway_down: 'texts cannot leave',
     expelled: 'it was cut out, so nothing is sent to it', call_failed: 'the call could not be made',
@@ -288,6 +288,7 @@ const warningsEn: typeof warningsZh = {
   advice: {
     no_address: 'Send somebody, and enter a number', offline: 'Use the radio or send somebody',
     lines_busy: 'Use your own mobile. Calls are queued only while the notice is being sent',
+    calls_paused: 'Keep trying, and note the result. Automatic calls pause for 5 minutes',
     no_gateway: 'Use your own mobile', not_called: 'Call them yourself',
     text_failed: 'Call them: the gateway or the number may be at fault',
     warned_again: 'Do not give the all-clear: the warning in force counts',

@@ -1511,6 +1511,7 @@ export type Obstacle =
     | 'no_gateway'
     | 'not_called'
     | 'lines_busy'
+    | 'calls_paused'
     | 'text_failed'
     | 'gateway_down'
     | 'call_failed'
