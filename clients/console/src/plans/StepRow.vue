@@ -75,6 +75,7 @@ const openNotice = (id: string) => attempt(() => warnings.show(id, onBoard(id) ?
         <template v-if="step.repeats"> · {{ $t('plans.repeated') }}</template><template v-else-if="step.added"> · {{ $t('plans.added') }}</template>
       </small>
       <div v-if="result.reason" class="bad">{{ failure(result.reason, result.detail) }}</div>
+      <small v-if="delivery && step.state === 'cancelled'" class="warn">{{ $t('plans.not_told') }}</small>
       <ReachSummary v-if="delivery" :summary="delivery" />
       <div v-else-if="result.missing?.length" class="warn">⚠ {{ $t('plans.missed', { names: result.missing.join('、') }) }}</div>
       <NoticeTally v-if="notice" :notice="notice" />
