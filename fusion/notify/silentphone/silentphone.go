@@ -105,7 +105,7 @@ func (w *Waker) round() {
 		w.push(s, now)
 		waitedEnough := now.Sub(time.UnixMilli(int64(s.thing.At))) >= w.cfg.After &&
 			now.Sub(w.silentSince[s.unit]) >= w.cfg.After
-		if s.shouldRing && waitedEnough {
+		if s.shouldRing && waitedEnough && w.cfg.Lines > 0 {
 			toRing = append(toRing, s)
 		}
 	}

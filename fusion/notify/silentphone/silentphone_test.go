@@ -217,3 +217,16 @@ func TestMobilesTakeTurnsOnOneLine(t *testing.T) {
 		t.Error("a call was ended though nobody waits")
 	}
 }
+
+func TestNobodyWaitsForALineWhereCallsAreSwitchedOff(t *testing.T) {
+	s := newSite(t)
+	w := s.newWaker()
+	w.cfg.Lines = -1
+	s.flash(10100)
+	for range 2 {
+		s.wantCallsAfter(w, time.Minute, 0, "calls are switched off")
+	}
+	if n := w.Waiting(); n != 0 {
+		t.Errorf("%d people keep lines from warnings", n)
+	}
+}
