@@ -42,7 +42,7 @@ func (g *collector) missedCalls() error {
 	return err
 }
 
-// cameIn reports whether a call was for the dispatchers. One that a console has placed names its position too.
+// cameIn reports whether a call was for the dispatchers. A console's outgoing call has a position too.
 func (g *collector) cameIn(c state.CallRecord) bool {
 	user, _ := g.view.User(c.By)
 	if c.From != 0 && c.From == user.Unit {
