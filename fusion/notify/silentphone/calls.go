@@ -1,6 +1,8 @@
 package silentphone
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -9,8 +11,9 @@ import (
 )
 
 const (
-	// A call that was busy or failed may not have rung, so it is made again.
-	maxTries   = 5
+	// A call that was busy or failed may not have rung, so it is made again. The pause doubles, to outlast a
+	// trunk that is down for a quarter of an hour.
+	maxTries   = 6
 	retryAfter = 30 * time.Second
 )
 
@@ -21,6 +24,8 @@ type ownCall struct {
 }
 
 func (s target) isOutside() bool { return s.call.Digits != "" }
+
+func (s target) isExercise() bool { return s.call.Exercise != "" }
 
 func (s target) caller() switchboard.User {
 	return switchboard.User{Name: "system", Unit: s.thing.From}
@@ -50,12 +55,12 @@ func (w *Waker) planCall(v *state.View, x Thing, unit fusion.Number) (p switchbo
 
 // nextTry returns the ID of the call that is due, beginning with the first one's, or zero if none is.
 func nextTry(v *state.View, id fusion.ID, now time.Time) (fusion.ID, error) {
-	for range maxTries {
+	for try := range maxTries {
 		if used, err := v.Used(id); err != nil || !used {
 			return id, err
 		}
 		last, _ := v.Call(id)
-		if last.Result != "busy" && last.Result != "failed" || last.End > state.MillisOf(now.Add(-retryAfter)) {
+		if last.Result != "busy" && last.Result != "failed" || last.End > state.MillisOf(now.Add(-retryAfter<<try)) {
 			break
 		}
 		id = id.Derive("again")
@@ -77,9 +82,10 @@ func (w *Waker) reviewCalls() {
 	}
 }
 
-// ringAll rings as many people as there are lines, and returns how many have to wait for one.
-func (w *Waker) ringAll(list []target) (waiting int) {
-	spare := make(map[string]int) // counted here, because a trunk learns of a new call only a moment later
+// ringAll rings as many people as there are lines, and returns those who have to wait for one.
+func (w *Waker) ringAll(list []target) (waiting []target) {
+	slices.SortStableFunc(list, func(a, b target) int { return cmp.Compare(a.call.Exercise, b.call.Exercise) }) // real first
+	spare := make(map[string]int)                                                                               // counted here, because a trunk learns of a new call only a moment later
 	for _, s := range list {
 		if _, active := w.deps.Call(s.call.ID); active || w.isInCall(s) {
 			continue
@@ -93,8 +99,9 @@ func (w *Waker) ringAll(list []target) (waiting int) {
 				spare[s.call.Trunk] = lines
 			}
 		}
-		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && (spare[s.call.Trunk] <= 0 || w.isBusy(s)) {
-			waiting++
+		givesWay := s.isExercise() && w.deps.WarningWaits()
+		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && (spare[s.call.Trunk] <= 0 || w.isBusy(s) || givesWay) {
+			waiting = append(waiting, s)
 		} else if w.ring(s) {
 			spare[s.call.Trunk]--
 		}

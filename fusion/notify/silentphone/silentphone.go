@@ -91,6 +91,8 @@ func (w *Waker) round() {
 		w.leaderSince = time.Time{}
 		clear(w.silentSince)
 		w.waiting.Store(0)
+		w.reviewCalls()
+		w.makeRoom(len(w.rung), now) // the new leader may need the lines
 		return
 	}
 	if w.leaderSince.IsZero() {
@@ -111,16 +113,19 @@ func (w *Waker) round() {
 	}
 	w.reviewCalls()
 	waiting := w.ringAll(toRing)
-	w.waiting.Store(int64(waiting))
-	w.makeRoom(waiting, now)
+	w.makeRoom(len(waiting), now)
+	w.waiting.Store(int64(len(slices.DeleteFunc(waiting, target.isExercise))))
 	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
 }
 
 // find lists those whose phone's page is silent.
 func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
 	enrolled, err := v.PhoneUnits(state.MillisOf(now))
-	if w.enrolled = enrolled; err != nil || len(enrolled) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if w.enrolled = enrolled; len(enrolled) == 0 {
+		return nil, nil
 	}
 	for n := range enrolled {
 		if w.deps.Listening(n) {

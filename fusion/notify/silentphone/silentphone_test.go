@@ -230,3 +230,48 @@ func TestNobodyWaitsForALineWhereCallsAreSwitchedOff(t *testing.T) {
 		t.Errorf("%d people keep lines from warnings", n)
 	}
 }
+
+func TestAnExerciseLeavesTheLinesToAWarning(t *testing.T) {
+	s := newSite(t)
+	s.do(command.SiteSet, state.Site{Number: 1, Name: "县", Realm: "x", Incarnation: 1, Trial: true, Exercise: "防台演练"})
+	w, warningWaits := s.newWaker(), true
+	w.deps.WarningWaits = func() bool { return warningWaits }
+	s.flash(10100)
+	for range 2 {
+		s.wantCallsAfter(w, time.Minute, 0, "a warning needs the line")
+	}
+	if n := w.Waiting(); n != 0 {
+		t.Errorf("%d people keep lines from warnings", n)
+	}
+	warningWaits = false
+	s.wantCallsAfter(w, roundEvery, 1, "the warning has gone out")
+}
+
+func TestAFormerLeaderGivesItsLinesBack(t *testing.T) {
+	s := newSite(t)
+	w := s.newWaker()
+	s.flash(10100)
+	s.wantCallsAfter(w, 0, 0, "the page may still answer")
+	s.wantCallsAfter(w, time.Minute, 1, "it is silent")
+	w.deps.Leads = func() bool { return false }
+	for _, want := range []int{1, 0} {
+		if s.wantCallsAfter(w, turnLength, 1, "another node leads"); len(s.active) != want {
+			t.Errorf("%d calls go on, want %d", len(s.active), want)
+		}
+	}
+}
+
+func TestAMobileRingsAfterItsTrunkWasDownForTenMinutes(t *testing.T) {
+	s := newSite(t)
+	w := s.newWaker()
+	s.flash(10100)
+	for passed := time.Duration(0); passed < 20*time.Minute; passed += roundEvery {
+		s.now = s.now.Add(roundEvery)
+		if w.round(); passed < 10*time.Minute && len(s.active) > 0 {
+			s.end(s.placed[len(s.placed)-1].ID, "failed")
+		}
+	}
+	if len(s.active) != 1 {
+		t.Errorf("it was given up after %d calls", len(s.placed))
+	}
+}

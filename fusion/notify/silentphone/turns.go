@@ -35,7 +35,7 @@ func (w *Waker) NoteFloor(e talk.FloorEvent) {
 	w.speech.at[e.Unit], w.speech.at[e.Talk.Group] = now, now
 }
 
-// Waiting returns how many people wait for a line. Safe for concurrent use.
+// Waiting returns how many people wait for a line, except in an exercise. Safe for concurrent use.
 func (w *Waker) Waiting() int { return int(w.waiting.Load()) }
 
 // makeRoom hangs up mobiles that have had their turn: one for each person who waits, or one if a warning
