@@ -23,8 +23,9 @@ type preemption struct {
 	at    time.Time
 }
 
+// isAutomatic is false for a call to an extension: a duty telephone that rings for an SOS may be forwarded outside.
 func (c *liveCall) isAutomatic() bool {
-	return (c.robot != nil || c.By == "system") && c.emergency == nil
+	return (c.robot != nil || c.By == "system" && c.To == 0) && c.emergency == nil
 }
 
 // preempt ends an automatic call on the trunk that an emergency call has just found full: if possible one that

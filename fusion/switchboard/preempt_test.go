@@ -36,3 +36,23 @@ func TestAnEmergencyCallTakesTheLineOfAnAutomaticOne(t *testing.T) {
 		}
 	})
 }
+
+func TestADutyTelephoneThatIsForwardedOutsideKeepsItsLine(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		call := switchboard.CallRequest{To: phoneA}
+		if _, err := s.board.Place(switchboard.User{Name: "system"}, call); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		desk := s.lastDialled()
+		desk.forwardTo = "913800000000"
+		desk.Hang(switchboard.Forwarded)
+		mobile := s.lastDialled()
+		s.call(switchboard.Caller{Unit: phoneB}, "120")
+		s.lastDialled().Hang(switchboard.Overloaded)
+		if synctest.Wait(); mobile == desk || mobile.cause() != "" {
+			t.Errorf("the call has ended as %q", mobile.cause())
+		}
+	})
+}
