@@ -27,6 +27,9 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 	var quiet, sinceReminder time.Duration
 	var talkedOver int64
 	present := telephonesOf(g.seats(g.deps.Joined(group)))
+	if o.previousNode != "" {
+		clear(present) // only that node knew who had heard the signal
+	}
 	for range jobs.Every(ctx, pollInterval) {
 		joined := g.deps.Joined(group)
 		if sinceReminder += pollInterval; !o.playsReminder(group, joined) {
