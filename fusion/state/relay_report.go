@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/relay/compact/report"
@@ -74,18 +75,39 @@ func (c *change) sendReport(r Report) {
 }
 
 func (c *change) sendReportReceipt(r Report) {
+	c.answerReport(r, c.knowsDeliveries(r.Site))
+}
+
+// briefSuffix tells the letter with a brief's receipt from the one with the text's, which must not replace it.
+const briefSuffix = "/brief"
+
+// reportReceiptAgain repeats a receipt for a site that was restored.
+func (c *change) reportReceiptAgain(_ fusion.Site, name string) {
+	id, _ := idIn(name)
+	ifExists(c, reportKey(id), func(r Report) {
+		if !strings.HasSuffix(name, briefSuffix) {
+			c.sendReportReceipt(r)
+			return
+		}
+		r.Brief, r.Receipt = true, cmp.Or(r.BriefReceipt, r.Receipt)
+		c.answerReport(r, true)
+	})
+}
+
+// answerReport sends a receipt. knowsBriefs says that the sender's release tells a brief's receipt from the text's.
+func (c *change) answerReport(r Report, knowsBriefs bool) {
 	x, about := reportReceiptOp{Report: r.ID, Arrived: r.At}, "reported "+r.ID.String()
+	if x.Brief = r.Brief && knowsBriefs; x.Brief {
+		about += briefSuffix
+	}
 	o := op.Op{ID: c.opID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
 	if r.Receipt != nil {
 		x.At, x.Name, x.Note, o.By = r.Receipt.At, r.Receipt.Name, r.Receipt.Note, r.Receipt.By
 	}
-	if x.Note != "" && c.knowsDeliveries(r.Site) {
+	if x.Note != "" && knowsBriefs {
 		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
 	}
-	switch {
-	case r.Brief && c.knowsDeliveries(r.Site):
-		x.Brief, about = true, "" // the text's receipt must not replace its note
-	case r.Brief && x.Name != "" && clusterVersion(c) >= DeliverySince:
+	if r.Brief && !knowsBriefs && x.Name != "" && clusterVersion(c) >= DeliverySince {
 		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName)
 	}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{r.Site})

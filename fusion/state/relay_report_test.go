@@ -44,16 +44,33 @@ func TestAReportGoesUpAndItsReceiptComesBack(t *testing.T) {
 	}
 }
 
+func isFlashBrief(letter []byte) bool {
+	_, content, _ := op.Read(letter)
+	o, is := content.(*op.Op)
+	return is && o.Type == op.ReportBriefed && o.Level() == fusion.Flash && len(o.Payload) < 50
+}
+
+func TestARestoredSiteGetsTheNoteOnItsBriefAgain(t *testing.T) {
+	county, city := countyAndCity(t)
+	r := county.draftAndSign(state.ReportDrafting{Form: landslide(2)})
+	old, letters := county.backup(), county.owed(1)
+	city.take(2, letters[slices.IndexFunc(letters, isFlashBrief)])
+	city.do(command.ReportReceive, state.ReportReceiving{ID: r.ID, Note: "全力搜救"})
+	exchange(county, city)
+	county = old.restored(county.now)
+	exchange(county, city)
+	exchange(county, city)
+	if r = county.reportOf(r.ID); r.Receipt != nil || r.BriefReceipt == nil || r.BriefReceipt.Note != "全力搜救" {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestTheNumbersOfAReportGoAheadOfItsText(t *testing.T) {
 	for _, briefFirst := range []bool{true, false} {
 		county, city := countyAndCity(t)
 		r := county.draftAndSign(state.ReportDrafting{Form: landslide(2)})
 		letters := county.owed(1)
-		at := slices.IndexFunc(letters, func(l []byte) bool {
-			_, content, _ := op.Read(l)
-			o, is := content.(*op.Op)
-			return is && o.Type == op.ReportBriefed && o.Level() == fusion.Flash && len(o.Payload) < 50
-		})
+		at := slices.IndexFunc(letters, isFlashBrief)
 		brief := letters[at]
 		if briefFirst {
 			city.take(2, brief)

@@ -54,7 +54,7 @@ func reportSubject() subject {
 		},
 		again: resenders{
 			"report":   resend(reportKey, (*change).reportAgain),
-			"reported": resend(reportKey, (*change).reportReceiptAgain),
+			"reported": (*change).reportReceiptAgain,
 		},
 		holder: holds[Report]{key: reportKey, files: Report.files, arrived: (*change).reportArrived},
 	}
@@ -72,5 +72,4 @@ func (c *change) reportArrived(id fusion.ID) bool {
 	return there
 }
 
-func (c *change) reportAgain(r Report, _ fusion.Site)        { c.sendReport(r) }
-func (c *change) reportReceiptAgain(r Report, _ fusion.Site) { c.sendReportReceipt(r) }
+func (c *change) reportAgain(r Report, _ fusion.Site) { c.sendReport(r) }
