@@ -39,6 +39,9 @@ func (e fenceError) Error() string {
 		state.IncarnationText(e.Newer))
 }
 
+// holds reports whether an incarnation fails to outrank the site's. The upper half counts the recoveries.
+func (e fenceError) holds(incarnation uint64) bool { return incarnation>>32 <= e.Newer>>32 }
+
 // noteRecovery tells a recovered node from a restored copy, which must not stop a living site. Only the
 // recovered one still has its key: backups lack it.
 func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
@@ -65,8 +68,7 @@ func (s *server) watchFence(ctx context.Context) error {
 	for range jobs.Every(ctx, time.Second/4) {
 		if newer := s.port.recoveredAs.Load(); newer != 0 {
 			fence := fenceError{Own: s.port.self.Incarnation, Newer: newer}
-			data, err := json.Marshal(fence)
-			return errors.Join(fence, err, osdir.WriteFile(filepath.Join(s.cfg.Data, fenceFile), data))
+			return errors.Join(fence, s.saveFence(fence))
 		}
 	}
 	return nil
@@ -80,6 +82,14 @@ func (s *server) checkFence(context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (s *server) saveFence(fence fenceError) error {
+	data, err := json.Marshal(fence)
+	if err != nil {
+		return err
+	}
+	return osdir.WriteFile(filepath.Join(s.cfg.Data, fenceFile), data)
 }
 
 // lastFence returns the zero value if the node was never fenced.

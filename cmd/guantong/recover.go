@@ -68,7 +68,7 @@ func (s *server) recover(ctx context.Context) (repair unfinishedRepair, err erro
 		return repair, err
 	}
 	// A fenced node must outrank the recovery that fenced it, which may come back. The record counts one at a time.
-	for fence := s.lastFence(); err == nil && repair.Incarnation>>32 <= fence.Newer>>32; {
+	for fence := s.lastFence(); err == nil && fence.holds(repair.Incarnation); {
 		repair, err = s.recoverOnce(ctx)
 	}
 	return repair, err
@@ -105,6 +105,12 @@ func (s *server) recoverOnce(ctx context.Context) (repair unfinishedRepair, err 
 	}
 	if err := s.beginIncarnation(ctx, repair, state.Recovery{Kind: state.Recovered, Index: repair.Index, Term: repair.Term}); err != nil {
 		return repair, err
+	}
+	if fence := s.lastFence(); fence.holds(repair.Incarnation) { // a crash before the next step must not free the node
+		fence.Own = repair.Incarnation
+		if err := s.saveFence(fence); err != nil {
+			return repair, err
+		}
 	}
 	return repair, s.cfg.markFinished()
 }
