@@ -15,8 +15,12 @@ import (
 // update replaces a warning some milliseconds after the last command.
 func (s *site) update(old state.Notice, after uint64) state.Notice {
 	s.seq += after
+	return s.replace(old, warning.Update)
+}
+
+func (s *site) replace(old state.Notice, kind warning.Kind) state.Notice {
 	w := old.Warning.Warning
-	w.Kind, w.Refers = warning.Update, []warning.ID{w.ID}
+	w.Kind, w.Refers = kind, []warning.ID{w.ID}
 	w.ID.Identifier, w.ID.Sent = w.ID.Identifier+"+", w.ID.Sent.Add(1e9)
 	s.do(command.NoticeAdd, state.Notice{Warning: &state.StoredWarning{Warning: w}})
 	n, err := state.NewView(s).Notice(state.NoticeID(w))

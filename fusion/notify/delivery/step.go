@@ -22,9 +22,27 @@ func (r *Reader) Steps(steps []state.RunStep) ([]Summary, error) {
 		if step.Step.Kind == state.CallStep && s.State == Delivered {
 			s.Done = r.allAnswered(step.Result.Objects)
 		}
+		if step.Step.Kind == state.WarningStep && len(step.Result.Objects) > 0 {
+			s.Ended = r.endOf(step.Result.Objects[0])
+		}
 		out = append(out, s)
 	}
 	return out, r.firstErr
+}
+
+// endOf follows a warning through its updates. It returns "" while the danger lasts.
+func (r *Reader) endOf(id fusion.ID) state.NoticeEnd {
+	for seen := make(map[fusion.ID]bool); !id.IsZero() && !seen[id]; {
+		n, err := r.view.Notice(id)
+		if r.found(err) && (n.Cause == state.NoticeCancelled || n.Cause == state.NoticeExpired) {
+			return n.Cause
+		}
+		if n.Kind == state.WarningCancelled { // it lifts a warning whose calls were stopped before
+			return state.NoticeCancelled
+		}
+		seen[id], id = true, n.ReplacedBy
+	}
+	return ""
 }
 
 // allAnswered reports whether everybody on some call lists has confirmed, or has a deputy who stands in.

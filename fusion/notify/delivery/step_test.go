@@ -7,6 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/state"
 	"github.com/guantong-net/guantong/fusion/state/command"
+	"github.com/guantong-net/guantong/fusion/warning"
 )
 
 func TestAStepThatOpensAGroupNamesThoseWhoCannotHearIt(t *testing.T) {
@@ -108,6 +109,24 @@ func TestACallStepIsDoneWhenADeputyStandsInForSomebodyWhoGotIt(t *testing.T) {
 		got, err := s.reader().Steps([]state.RunStep{step})
 		if err != nil || got[0].Done != (what == state.FoundCovered) || got[0].People.Confirmed != 0 {
 			t.Errorf("%s: %+v, %v", what, got, err)
+		}
+	}
+}
+
+func TestAStepSaysThatItsWarningWasLiftedAfterAnUpdate(t *testing.T) {
+	s := newSite(t)
+	n := s.warn()
+	s.do(command.NoticeList, state.NoticeListing{Notice: n.ID, Complete: true,
+		Recipients: []state.Recipient{{Unit: fusion.FirstInBook, Name: "村民"}}})
+	step := state.RunStep{State: state.StepDone, Step: state.Step{Kind: state.WarningStep}}
+	step.Result.Objects = []fusion.ID{n.ID}
+	for _, next := range []struct {
+		kind warning.Kind
+		want state.NoticeEnd
+	}{{warning.Update, ""}, {warning.Cancel, state.NoticeCancelled}} {
+		n = s.replace(n, next.kind)
+		if got, err := s.reader().Steps([]state.RunStep{step}); err != nil || len(got) != 1 || got[0].Ended != next.want {
+			t.Errorf("after %v: %+v, %v", next.kind, got, err)
 		}
 	}
 }

@@ -138,6 +138,8 @@ type Summary struct {
 	More              int         `json:"more,omitempty"` // entries that Unreached leaves out
 	// SignalOnly names those who have confirmed an order's signal by a key, and given no receipt for its text.
 	SignalOnly []string `json:"signal_only,omitempty"`
+	// Ended says that a step's warning was lifted or has expired, so nobody needs to pass it on.
+	Ended state.NoticeEnd `json:"ended,omitempty"`
 }
 
 // conclude sets State and Done. A site never confirms for its people, so its arrival is all that counts.

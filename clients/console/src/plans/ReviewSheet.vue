@@ -69,6 +69,7 @@ const print = () => { window.print() }
           <td class="problems">
             <div v-if="l.reason" class="bad">{{ failure(l.reason, l.detail) }}</div>
             <div v-if="l.late" class="warn">{{ lateIn(l) }}</div>
+            <div v-if="l.delivery?.ended">{{ $t(`plans.warning_${l.delivery.ended}`) }}</div>
             <ReachSummary v-if="l.delivery && !l.delivery.done" :summary="l.delivery" />
             <div v-else-if="l.missing" class="warn">{{ $t('plans.missed', { names: l.missing.join('、') }) }}</div>
           </td>

@@ -48,6 +48,7 @@ const delivery = computed(() => deliveries.of(props.step))
 const begun = computed(() => props.step.state === 'done' && !deliveries.complete(props.step))
 const verdict = computed(() => {
   const { state } = props.step
+  if (delivery.value?.ended) return { sign: '–', word: `plans.warning_${delivery.value.ended}`, colour: 'dim' }
   if (late.value) return { sign: '✖', word: 'plans.overdue', colour: 'bad' }
   if (begun.value && delivery.value?.state === 'unreachable') return { sign: '✖', word: 'plans.unreached', colour: 'bad' }
   if (begun.value) return { sign: '◑', word: 'plans.begun', colour: 'warn' }
@@ -76,9 +77,9 @@ const openNotice = (id: string) => attempt(() => warnings.show(id, onBoard(id) ?
       </small>
       <div v-if="result.reason" class="bad">{{ failure(result.reason, result.detail) }}</div>
       <small v-if="delivery && step.state === 'cancelled'" class="warn">{{ $t('plans.not_told') }}</small>
-      <ReachSummary v-if="delivery" :summary="delivery" />
+      <ReachSummary v-if="delivery" :summary="delivery.ended ? { ...delivery, unreached: [] } : delivery" />
       <div v-else-if="result.missing?.length" class="warn">⚠ {{ $t('plans.missed', { names: result.missing.join('、') }) }}</div>
-      <NoticeTally v-if="notice" :notice="notice" />
+      <NoticeTally v-if="notice && !delivery?.ended" :notice="notice" />
       <div v-if="unanswered.length" class="row people">
         <span class="dim">{{ $t('plans.unanswered', { n: unanswered.length }) }}</span>
         <button v-for="a in unanswered" :key="a.number" class="small" :disabled="!store.writes" :data-testid="`answer-${a.number}`" @click="answering = a">

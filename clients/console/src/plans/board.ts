@@ -18,7 +18,10 @@ type Reach = (s: RunStep) => Summary | null | undefined
 /** Whether a dispatcher has to do something about a step: it has failed, can't reach somebody, or answers are overdue. */
 export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: number, reach?: Reach): boolean {
   const unreachable = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
-  return overdue(s, now) || ((s.state === 'failed' || unreachable) && repeatable(s, run, all))
+  // A warning stays in force when the response is lowered.
+  const stillWarns = unreachable && s.step.kind === 'warning' && !run.ended && !all.some((o) => o.repeats === s.n)
+  if (reach?.(s)?.ended) return false
+  return stillWarns || overdue(s, now) || ((s.state === 'failed' || unreachable) && repeatable(s, run, all))
 }
 
 /** Whether a finished step still needs watching: it missed somebody, or it started calls, a conference or cameras. */
@@ -34,7 +37,8 @@ export function sections(
 ): Record<'trouble' | 'open' | 'over', RunStep[]> {
   const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
   const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || unfinished(s)
-  const sectionOf = (s: RunStep) => (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) ? 'open' : 'over')
+  const sectionOf = (s: RunStep) =>
+    (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) && !reach?.(s)?.ended ? 'open' : 'over')
   const stepsIn = (name: string) => all.filter((s) => sectionOf(s) === name)
   return { trouble: stepsIn('trouble'), open: stepsIn('open').sort((a, b) => rank(a) - rank(b)), over: stepsIn('over') }
 }

@@ -2662,6 +2662,7 @@ export interface Summary {
   unreached: Unreached[]
   more?: number
   signal_only?: string[]
+  ended?: NoticeEnd
 }
 
 /** api.TOTPReply */

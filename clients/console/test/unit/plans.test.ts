@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { names, repeatable, sections, tidy } from '../../src/plans/board'
-import type { PlanRun, RunStep, StepState } from '../../src/wire/types'
+import type { PlanRun, RunStep, StepState, Summary } from '../../src/wire/types'
 
 const run = { id: 'r', level: 3 } as PlanRun
 const step = (n: number, state: StepState, more: Partial<RunStep> = {}, level = 4): RunStep =>
@@ -27,4 +27,10 @@ it('reads names as people type and paste them', () => {
 })
 it('forgets the fields of the kind that a step had before', () => {
   expect(tidy({ level: 4, kind: 'group', title: '协调组', to: ['领导'], text: '旧', within: 60 })).toEqual({ level: 4, kind: 'group', title: '协调组', to: ['领导'] })
+})
+it.each([2, 3])('asks to pass on the warning of level %i for as long as it is in force', (level) => {
+  const warning = step(1, 'done', { step: { level, kind: 'warning', title: '暴雨' } })
+  const missed = { state: 'unreachable', done: false } as Summary
+  expect(sections(run, [warning], 0, () => missed).trouble).toEqual([warning])
+  expect(sections(run, [warning], 0, () => ({ ...missed, ended: 'cancelled' })).over).toEqual([warning])
 })
