@@ -145,7 +145,8 @@ func (k *Keeper) due(now time.Time) bool {
 		return true
 	}
 	lacksName := slices.ContainsFunc(k.cfg.Names, func(name string) bool { return c.Leaf.VerifyHostname(name) != nil })
-	return lacksName || now.After(c.Leaf.NotAfter.Add(-c.Leaf.NotAfter.Sub(c.Leaf.NotBefore)/3))
+	life := c.Leaf.NotAfter.Sub(c.Leaf.NotBefore)
+	return lacksName || now.After(c.Leaf.NotAfter.Add(-life/3))
 }
 
 func (k *Keeper) use(s stored) error {

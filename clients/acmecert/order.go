@@ -18,6 +18,7 @@ import (
 )
 
 // Beside answers HTTP challenges, for this node and the site's others, and leaves all other paths to next.
+// Any node can answer any token, since the answer needs only the account's key, which all nodes share.
 func (k *Keeper) Beside(next http.Handler) http.Handler {
 	if k == nil {
 		return next

@@ -40,8 +40,8 @@ func (s *Server) listAlerts(r *http.Request) (page[state.Alert], error) {
 	if !q.flag("open") {
 		return s.listPastAlerts(r)
 	}
-	var row func(state.Alert) entry
-	if q.text("cursor") != "" { // released clients send a limit but expect the whole list
+	var row func(state.Alert) entry // without a row function, the list isn't cut into pages
+	if q.text("cursor") != "" {     // released clients send a limit but expect the whole list
 		row = alertRow
 	}
 	return visibleList(s, r, (*state.View).OpenAlerts, (*visibility).alert, row)
@@ -66,7 +66,8 @@ func alertID(a state.Alert) fusion.ID { return a.ID }
 // Sound shows and sounds an alert at all consoles of this node at once, while it isn't recorded yet. Repeat it
 // to reach consoles that have connected since: the others don't get it again.
 func (s *Server) Sound(a state.Alert) {
-	a.State, a.Stage = state.AlertRaised, 1
+	a.State = state.AlertRaised
+	a.Stage = 1 // the first stage of escalation: consoles sound
 	a.Raised = cmp.Or(a.Raised, state.Millis(s.deps.Now().UnixMilli()))
 	if mark, ok := state.Find(s.deps.Record, (*state.View).ExerciseOfAlert, a); ok {
 		a.Exercise = mark
@@ -111,15 +112,18 @@ func (s *Server) ifMayClear(w http.ResponseWriter, r *http.Request, serve serveF
 		if err != nil || a.Unit == 0 || a.Unit != c.unit.Number {
 			return c.need(identity.TalkAnywhere)
 		}
-		late := s.deps.Now().UnixMilli()-int64(max(a.Raised, a.Came)) > undoWindow.Milliseconds()
-		late = late || a.Presses > 1                                                     // undoing one press must not end the others
-		if a.State == state.AlertAcknowledged || late && a.State != state.AlertCleared { // a repeated request changes nothing
+		knownSince := max(a.Raised, a.Came) // Came is set if the alert reached this site late
+		late := s.deps.Now().UnixMilli()-int64(knownSince) > undoWindow.Milliseconds()
+		mayUndo := !late && a.Presses <= 1       // undoing one press must not end the others
+		cleared := a.State == state.AlertCleared // a repeated request changes nothing, so it may pass
+		if a.State == state.AlertAcknowledged || (!mayUndo && !cleared) {
 			return fusion.E(fusion.NotAllowed, "alert_taken", "tell the dispatcher that it was a mistake")
 		}
 	}
 	return serve(w, r)
 }
 
+// alert reports whether the caller may see an alert.
 func (s *visibility) alert(a state.Alert) bool {
-	return s.seesAll() || s.isOwn(a.Unit) || a.Group != 0 && s.groups[a.Group]
+	return s.seesAll() || s.isOwn(a.Unit) || (a.Group != 0 && s.groups[a.Group])
 }

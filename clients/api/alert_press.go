@@ -12,7 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// An emergency press raises an alert unless the client raises its own: no dispatcher may be listening.
+// An emergency press is a request for the floor with the emergency key. Maybe no dispatcher listens to that
+// group, so the server also raises an alert, unless the client raises one itself.
 
 const (
 	// pageClientName is what our own pages call themselves in their hello. They retry their alert until the
@@ -51,8 +52,11 @@ func (c *conn) alertForPress(ctx context.Context, vis *visibility, talks []fusio
 		}
 	}
 	alerts := &c.pressAlerts
-	// Skip if the client raises the alert, this emergency has one already, or one is being raised.
-	if alerts.byClient || p.ongoing && alerts.done.Load() || !alerts.busy.CompareAndSwap(false, true) {
+	alreadyRaised := p.ongoing && alerts.done.Load()
+	if alerts.byClient || alreadyRaised {
+		return
+	}
+	if !alerts.busy.CompareAndSwap(false, true) { // an earlier press's alert is still being raised
 		return
 	}
 	c.server.tasks.Go(func() {
@@ -65,7 +69,7 @@ func (c *conn) alertForPress(ctx context.Context, vis *visibility, talks []fusio
 func (s *Server) raiseForPress(ctx context.Context, p emergencyPress) bool {
 	id := s.deps.NewID()
 	for wait := ownAlertWait; ; wait = pressAlertRetry {
-		connected := jobs.Pause(ctx, wait)
+		connected := jobs.Pause(ctx, wait)      // ctx ends with the client's connection
 		if has, _ := view(s, p.hasAlert); has { // false after an error
 			return true
 		}
@@ -97,6 +101,7 @@ func (p emergencyPress) hasAlert(v *state.View) (bool, error) {
 		case a.State == state.AlertCleared:
 			return a.ClearedAt > p.at
 		}
-		return p.ongoing || max(a.Raised, a.Pressed, a.Came) >= p.at-state.Millis(ownAlertBefore.Milliseconds())
+		lastActive := max(a.Raised, a.Pressed, a.Came) // raised, pressed again, or arrived at this site
+		return p.ongoing || lastActive >= p.at-state.Millis(ownAlertBefore.Milliseconds())
 	}), err
 }

@@ -28,7 +28,8 @@ func (s *Server) raiseAlert(r *http.Request, q wire.AlertRequest) (holdable[stat
 	return s.raise(r.Context(), callerOf(r), id, q)
 }
 
-// raise records an alert, or holds it. An alert that isn't recorded sounds at this node.
+// raise records an alert, or holds it on this node's disk if there is no quorum. An alert that isn't recorded
+// still sounds at this node.
 func (s *Server) raise(
 	ctx context.Context, c *caller, id fusion.ID, q wire.AlertRequest,
 ) (_ holdable[state.Alert], err error) {
@@ -50,7 +51,8 @@ func (s *Server) raise(
 		if f := fusion.FaultOf(err); f != fusion.NotFound && f != fusion.Conflict {
 			break
 		}
-		// The group has just ended, or the ID was used before. The record repeats its answer to the same ID.
+		// The group has just ended, or the ID was used before. The record would give the same ID the same
+		// answer, so the next attempt needs a new one.
 		id = id.Derive("alert again")
 	}
 	s.soundFor(c, id, a)
@@ -66,9 +68,11 @@ func (s *Server) soundFor(c *caller, id fusion.ID, a state.Alert) {
 // alertOf makes the alert that a request asks for. It has a group only while the caller may join that.
 func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 	a := state.Alert{Unit: c.unit.Number, Text: q.Text, Lat: q.Lat, Lon: q.Lon, Device: deviceOf(c, q)}
+	// Age is how long ago the key was pressed. Came is when the alert arrived here, and Raised the press itself.
 	if q.Age > 0 {
 		a.Came = msOf(s.deps.Now())
 		a.Raised = a.Came - state.Millis(min(q.Age, maxAge.Milliseconds()))
+		// Pressed is the press by the server's clock. It corrects Age if the client's clock was set forward since.
 		if q.Pressed < a.Came {
 			a.Raised = max(a.Raised, q.Pressed)
 		}
@@ -80,7 +84,7 @@ func (s *Server) alertOf(c *caller, q wire.AlertRequest) state.Alert {
 		}
 		return v.ClusterVersion()
 	})
-	return a.Mended().ForVersion(version)
+	return a.Mended().ForVersion(version) // Mended drops the details that the record would refuse
 }
 
 // deviceOf returns the key by which repeated presses are merged into one alert. A dispatcher's alert with a
@@ -95,7 +99,7 @@ func deviceOf(c *caller, q wire.AlertRequest) string {
 	return "user " + c.user.Name
 }
 
-// recordedAlert returns the caller's alert that holds a request.
+// recordedAlert returns the caller's alert that a request has raised, or was merged into.
 func (s *Server) recordedAlert(c *caller, id fusion.ID) (state.Alert, error) {
 	a, err := view(s, func(v *state.View) (state.Alert, error) { return v.AlertOfRequest(id) })
 	if err == nil && a.By != c.user.Name {

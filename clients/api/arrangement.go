@@ -28,6 +28,7 @@ func (s *Server) getArrangement(r *http.Request) (state.Arrangement, error) {
 }
 
 func (s *Server) putArrangement(r *http.Request, a state.Arrangement) (empty, error) {
-	a.User, a.Name = "", r.PathValue("name")
+	a.User = "" // the record fills in the user who gave the command
+	a.Name = r.PathValue("name")
 	return s.do(r, command.ArrangementSet, a)
 }

@@ -83,10 +83,12 @@ func (a *auditor) refused(c *caller, r *http.Request, err error) {
 
 // refusal writes a refusal once, and counts its repetitions.
 func (a *auditor) refusal(e state.Audit) {
+	// subscriber maps the addresses of one client to one key.
 	key := refusalKey{e.By, e.Action, e.Result, subscriber(e.From)}
 	a.mu.Lock()
 	x := a.repeats[key]
 	if x == nil && len(a.repeats) >= maxRepeated {
+		// The table is full: count this refusal together with those of other users and addresses.
 		key = refusalKey{action: e.Action, result: e.Result}
 		e = state.Audit{By: "system", Action: e.Action, Result: e.Result, Detail: "from many addresses"}
 		x = a.repeats[key]
@@ -175,7 +177,8 @@ func (a *auditor) write(ctx context.Context) {
 		if len(batch) == 0 {
 			return
 		}
-		safe, err := len(batch), a.propose(ctx, batch)
+		safe := len(batch) // entries that may leave the queue
+		err := a.propose(ctx, batch)
 		if err != nil && ctx.Err() == nil {
 			tryCtx, cancel := context.WithTimeout(ctx, holdTimeout)
 			safe, err = a.hold(tryCtx, batch)

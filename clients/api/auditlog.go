@@ -38,6 +38,7 @@ func (s *Server) listAudit(r *http.Request) (page[state.Audit], error) {
 	isSearch := who != "" || f.Actions != nil || f.Since != 0 || f.Until != 0 || q.flag("newest")
 	return view(s, func(v *state.View) (page[state.Audit], error) {
 		if !isSearch {
+			// f.Before holds the cursor. Outside a search, that is where the next page begins.
 			return auditChain(v, max(from, f.Before), f.Limit)
 		}
 		if who != "" {

@@ -24,6 +24,7 @@ type away struct {
 }
 
 // refuses reports whether a new client is sent to another node.
+// It notes when the client was sent away, and sets c.stays if the client has come back within returnWindow.
 func (a *away) refuses(c *conn, now time.Time) bool {
 	session := c.caller.session
 	at, wasSent := a.sentAt[session]

@@ -26,6 +26,7 @@ func paceOf(every time.Duration, lone bool) pace {
 	if !lone {
 		return pace{promise: every, quietAfter: every / 2}
 	}
+	// Without other messages, a ping goes at every third tick. The promise adds three quarters of a tick.
 	return pace{promise: every * 15 / 4, quietAfter: every * 5 / 2}
 }
 
@@ -63,6 +64,7 @@ func (h *hub) appendAll(list []*conn) []*conn {
 }
 
 // pingsPerPatience is how many pings a client gets within Config.Patience, even if it hears other messages.
+// Patience is how long a client may be silent.
 const pingsPerPatience = 4
 
 // beat sends a ping if the client has heard nothing for a while, doesn't know the present pace, or must
@@ -70,19 +72,24 @@ const pingsPerPatience = 4
 func (c *conn) beat(ping []byte, current pace) {
 	// The tick's time won't do: after a pause of the machine it is long past, and so would the deadline be.
 	now, pingEvery := time.Now(), c.server.cfg.Patience/pingsPerPatience
+	// A client may have asked for an interval of its own, which replaces the site's pace.
 	if own := c.pace.every(); own != 0 {
 		current, pingEvery = pace{promise: own, quietAfter: own - c.server.cfg.Heartbeat}, own
 	}
 	quiet := now.UnixNano()-c.lastSent.Load() >= int64(current.quietAfter)
 	pingedRecently := now.Sub(c.pinged) < pingEvery
-	if c.promised == current.promise && !quiet && pingedRecently || !c.writeMu.TryLock() {
+	knowsPace := c.promised == current.promise
+	if knowsPace && !quiet && pingedRecently {
+		return
+	}
+	if !c.writeMu.TryLock() {
 		return
 	}
 	defer c.writeMu.Unlock()
 	if c.ended || !c.socket.writable() {
 		return
 	}
-	if c.pace.every() != 0 {
+	if c.pace.every() != 0 { // the shared ping names the site's pace, not this client's own
 		ping = fmt.Appendf(nil, `{"t":"ping","next":%d}`, current.promise.Milliseconds())
 	}
 	c.pinged = now

@@ -56,7 +56,7 @@ func (s *Server) listBursts(r *http.Request) (wire.BurstPage, error) {
 	if q.err != nil {
 		return wire.BurstPage{}, q.err
 	}
-	withCarriages := q.flag("carriages")
+	withCarriages := q.flag("carriages") // a carriage is how far a burst has come on its way to one other site
 	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (out wire.BurstPage, err error) {
 		if f.Before, err = q.burstBefore(v); err != nil {
 			return out, err
@@ -154,7 +154,7 @@ func (s *Server) burstAudio(w http.ResponseWriter, r *http.Request) error {
 	}
 	q := query{r: r}
 	raw, format := q.flag("raw"), q.text("as")
-	if format != "" && format != "mp4" || format != "" && raw {
+	if format != "" && (format != "mp4" || raw) {
 		return bad("bad_query", "as=mp4 or raw=1 is another form of the recording, not %q", input.Excerpt(format))
 	}
 	f, kind, err := s.deps.Journal.Audio(r.Context(), b, raw)

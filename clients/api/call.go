@@ -53,16 +53,17 @@ func (s *Server) placeCall(r *http.Request, p wire.Placing) (wire.CallInfo, erro
 
 func (s *Server) mayPlace(c *caller, p wire.Placing) error {
 	switch {
-	case (p.To == 0) == (p.Digits == ""):
+	case (p.To == 0) == (p.Digits == ""): // neither or both
 		return bad("bad_call", "a call goes to a number or to digits")
 	case len(p.Digits) > 32:
 		return bad("bad_call", "at most 32 digits are dialled")
 	}
-	if p.Digits != "" && s.cfg.Emergency.Emergency(p.Digits) == "" {
+	if p.Digits != "" && s.cfg.Emergency.Emergency(p.Digits) == "" { // anybody may dial an emergency number
 		if err := c.need(identity.DialOut); err != nil {
 			return err
 		}
 	}
+	// Real exempts the call from a running exercise.
 	if err := c.need(identity.TalkAnywhere); p.Real && err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (s *Server) actOnCall(action callAction) handler {
 			return callReply{}, err
 		case !exists:
 			return callReply{}, fusion.E(fusion.NotFound, "call_unknown", "there is no such call")
-		case !allowed || action.dispatcherOnly && !c.may(identity.AdmitCall):
+		case !allowed || (action.dispatcherOnly && !c.may(identity.AdmitCall)):
 			return callReply{}, forbidden(string(identity.AdmitCall))
 		}
 		if err := action.do(s.deps.Desk, r.Context(), id, c.actor(), b); err != nil {
@@ -204,5 +205,6 @@ func (s *visibility) seesLiveCall(c wire.CallInfo) bool {
 
 // isParty reports whether the caller takes part in a call.
 func (s *visibility) isParty(c wire.CallInfo) bool {
-	return c.By == s.user.Name || s.unit.Number != 0 && (c.From == s.unit.Number || c.To == s.unit.Number)
+	ownUnit := s.unit.Number != 0 && (c.From == s.unit.Number || c.To == s.unit.Number)
+	return c.By == s.user.Name || ownUnit
 }

@@ -93,8 +93,8 @@ func token(r *http.Request) (tok string, cookie bool) {
 	return c.Value, true
 }
 
-// identify finds the caller of a request. It reads the user's rights and epoch from the record each time, so
-// that a right that was taken away is gone at the next request.
+// identify finds the caller of a request. It reads the user's account from the record each time, so that
+// a right that was taken away is gone at the next request.
 func (s *Server) identify(r *http.Request) (*caller, error) {
 	tok, cookie := token(r)
 	if tok == "" {
@@ -136,7 +136,7 @@ func (s *Server) refresh(c *caller) error {
 		return err
 	})
 	switch {
-	case err == error(errLogin):
+	case err == error(errLogin): // the session is from before the user's current epoch; see epochOf
 		s.deps.Sessions.EndUser(c.session.User, epoch, "revoked")
 		return errLogin
 	case err == error(errPhoneRevoked):
@@ -194,8 +194,11 @@ func (s *Server) checkOrigin(r *http.Request) error {
 		return foreign
 	}
 	u, err := url.Parse(origin)
-	// The Origin must name this host, and use HTTPS unless the client is on this machine.
-	if err != nil || u.Host == "" || u.Scheme != "https" && !isLoopback(r.RemoteAddr) || !strings.EqualFold(u.Host, r.Host) {
+	if err != nil || u.Host == "" {
+		return foreign
+	}
+	secure := u.Scheme == "https" || isLoopback(r.RemoteAddr)
+	if !secure || !strings.EqualFold(u.Host, r.Host) {
 		return foreign
 	}
 	return nil

@@ -96,8 +96,10 @@ func commandOf(q wire.VideoSteer) (video.Steer, error) {
 		}
 	}
 	moves := q.Pan != 0 || q.Tilt != 0 || q.Zoom != 0
-	// A command has either speeds or a preset, and "do" needs a preset.
-	if q.Preset < 0 || q.Preset > maxPreset || q.Preset != 0 && moves || q.Preset == 0 && q.Do != "" {
+	outOfRange := q.Preset < 0 || q.Preset > maxPreset
+	presetAndSpeeds := q.Preset != 0 && moves
+	lacksPreset := q.Preset == 0 && q.Do != ""
+	if outOfRange || presetAndSpeeds || lacksPreset {
 		return cmd, bad("bad_preset", "a command has speeds, or a preset from 1 to %d", maxPreset)
 	}
 	switch q.Do {

@@ -115,13 +115,14 @@ func (s *Server) submit(r *http.Request, t command.Type, payload any) (id fusion
 	return id, held, err
 }
 
+// submitAs is submit under a given ID.
 func (s *Server) submitAs(r *http.Request, id fusion.ID, t command.Type, payload any) (held bool, err error) {
 	return s.submitFor(r.Context(), callerOf(r), id, t, payload)
 }
 
 // submitFor is submitAs without an HTTP request.
 func (s *Server) submitFor(ctx context.Context, c *caller, id fusion.ID, t command.Type, payload any) (bool, error) {
-	if err := s.perPhone.write(c, t); err != nil {
+	if err := s.perPhone.write(c, t); err != nil { // limits what one enrolled phone may add
 		return false, err
 	}
 	cmd, err := s.newCommand(c, id, t, payload)

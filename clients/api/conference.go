@@ -40,7 +40,7 @@ func (s *Server) listConferences(r *http.Request) (page[state.Conference], error
 		return page[state.Conference]{}, q.err
 	}
 	return viewAs(s, callerOf(r), func(v *state.View, vis *visibility) (page[state.Conference], error) {
-		all, err := v.Conferences(state.MaxLimit) // the record keeps fewer
+		all, err := v.Conferences(state.MaxLimit) // that is all of them: the record keeps fewer
 		if err != nil {
 			return page[state.Conference]{}, err
 		}
@@ -75,6 +75,7 @@ func (s *Server) conference(c *caller, id fusion.ID) (wire.ConferenceInfo, error
 // conference, all in one command.
 func (s *Server) openConference(r *http.Request, id fusion.ID, q wire.ConferenceRequest) (state.Conference, error) {
 	c := callerOf(r)
+	// q.Line is the chair, followed by the units that take over from it.
 	own, err := s.knownUnits(q.Line) // chairs at other sites may be unknown here
 	if err != nil {
 		return state.Conference{}, err
@@ -147,13 +148,14 @@ func (s *Server) actInConference(r *http.Request, id fusion.ID, q wire.Conferenc
 			return state.Conference{}, err
 		}
 		src, err := s.source(vis, q.Source)
-		if err != nil && q.On {
+		if err != nil && q.On { // a camera that is gone can still be taken off
 			return state.Conference{}, err
 		}
-		if q.Text = ""; err == nil {
+		q.Text = ""
+		if err == nil {
 			q.Text = src.Info().Name // the minutes are read long after the camera is gone
 		}
-	case state.ActDecide, state.ActNote:
+	case state.ActDecide, state.ActNote: // only these keep the caller's text
 	default:
 		q.Text = ""
 	}
@@ -213,7 +215,8 @@ func (s *Server) shownTo(vis *visibility) map[fusion.ID]bool {
 				return nil, err
 			}
 			for _, id := range x.Sources {
-				out[id] = out[id] || x.End == 0
+				stillOpen := x.End == 0
+				out[id] = out[id] || stillOpen
 			}
 		}
 		return out, nil

@@ -42,8 +42,9 @@ func (s *Server) callToConference(r *http.Request, id fusion.ID, x state.Confere
 	if err := b.commit(r.Context()); err != nil {
 		return err
 	}
-	// Somebody whose camera is online needs no telephone.
-	if failed := s.ringFor(r, id, x, q); len(cameras) == 0 {
+	failed := s.ringFor(r, id, x, q)
+	// If the person's camera is online, a failed telephone call is no error.
+	if len(cameras) == 0 {
 		return failed
 	}
 	return nil
@@ -64,9 +65,9 @@ func (s *Server) ringFor(r *http.Request, id fusion.ID, x state.Conference, q wi
 	sites, failed := s.otherSites(x)
 	for _, u := range q.Units {
 		switch takesPart := slices.Contains(sites, u.Site()); {
-		case takesPart && slices.Contains(x.Away, u.Site()):
+		case takesPart && slices.Contains(x.Away, u.Site()): // Away lists the sites that are cut off
 			failed = fusion.E(fusion.Busy, "not_reachable", "the site of %s is not heard now", u)
-		case takesPart || s.deps.Presence.There(u, "console"): // its own site rings it
+		case takesPart || s.deps.Presence.There(u, "console"): // its own site rings it, or it is at a console
 		default:
 			place(u.String(), wire.Placing{To: u})
 		}
@@ -177,7 +178,8 @@ func (s *Server) camerasBy(vis *visibility, text string, unit fusion.Number) ([]
 	shown := s.shownTo(vis)
 	found := filter(s.deps.Video.List(), func(i video.Info) bool {
 		ofUnit := unit != 0 && i.Unit == unit && i.Kind != video.Console && i.Kind != video.Screen
-		return (ofUnit || slices.Contains(i.Numbers, text)) && (vis.mayWatch(i) || shown[i.ID])
+		meant := ofUnit || slices.Contains(i.Numbers, text)
+		return meant && (vis.mayWatch(i) || shown[i.ID])
 	})
 	online := filter(found, func(i video.Info) bool { return i.Online })
 	switch {

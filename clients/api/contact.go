@@ -99,7 +99,7 @@ func (s *Server) putContact(r *http.Request, read bodyReader[state.Contact]) (st
 }
 
 // replaceInBook gives a real number to a person who is only in the address book, so that there can be a
-// log-in or a telephone.
+// log-in or a telephone. from is the person's placeholder number, and u the unit that replaces it.
 func (s *Server) replaceInBook(r *http.Request, u state.Unit, from fusion.Number) error {
 	if !from.InBook() {
 		return bad("bad_query", "instead is the number of somebody in the address book")

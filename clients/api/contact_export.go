@@ -29,7 +29,7 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 			var x state.Contact
 			x, err = v.Contact(u.Number)
 			number := u.Number.String()
-			if u.Number.InBook() {
+			if u.Number.InBook() { // a person who is only in the address book has just a placeholder number
 				number = ""
 			}
 			rows = append(rows, []string{number, u.Name, kindName(u.Kind), u.Org, x.Duty, strings.Join(x.Mobiles, "、"), string(x.Division)})
@@ -46,6 +46,7 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 		return nil // the client has gone
 	}
 	out := csv.NewWriter(w)
+	// Number, name, kind, organisation, duty, mobiles, division code.
 	header := []string{"号码", "姓名", "类型", "单位", "职务", "手机", "区划代码"}
 	if last := len(header) - 1; !slices.ContainsFunc(rows, func(row []string) bool { return row[last] != "" }) {
 		header = header[:last] // omit the division column if it is empty
@@ -62,6 +63,7 @@ func (s *Server) exportContacts(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// kindName gives the Chinese word for a person, a telephone or a terminal.
 func kindName(k state.UnitKind) string {
 	return map[state.UnitKind]string{state.PersonUnit: "人员", state.PhoneUnit: "话机", state.TerminalUnit: "终端"}[k]
 }

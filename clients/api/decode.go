@@ -192,6 +192,7 @@ func pathID(r *http.Request, name string) (fusion.ID, error) {
 }
 
 func pathNumber(r *http.Request, name string) (fusion.Number, error) {
+	// People who are only in the address book have placeholder numbers, which can't be dialled.
 	if v, err := strconv.ParseUint(r.PathValue(name), 10, 32); err == nil && fusion.Number(v).InBook() {
 		return fusion.Number(v), nil
 	}

@@ -45,7 +45,8 @@ func (s *Server) reachBy(sites []wire.SiteState) delivery.Live {
 	live := delivery.Live{Now: msOf(s.deps.Now()), CutOff: make(map[fusion.Site]bool), Presence: s.deps.Presence.Of,
 		Handsets: s.cfg.Handsets}
 	for _, x := range sites {
-		live.CutOff[x.Site] = x.State == "cut_off" || x.Stalled != 0
+		stoppedAcknowledging := x.Stalled != 0 // although a fast link is up
+		live.CutOff[x.Site] = x.State == "cut_off" || stoppedAcknowledging
 	}
 	return live
 }
@@ -99,7 +100,7 @@ func (s *Server) listDeliveries(r *http.Request) (page[delivery.Summary], error)
 // summaryOf summarises the message, report or order with an ID. The caller needs the right to see all its receipts.
 func summaryOf(v *state.View, reader *delivery.Reader, vis *visibility, id fusion.ID) (none delivery.Summary, _ error) {
 	m, err := v.Message(id)
-	if err == nil && vis.seesReceipt(m, state.Receipt{}) {
+	if err == nil && vis.seesReceipt(m, state.Receipt{}) { // the empty receipt stands for anybody's
 		return reader.Message(m)
 	} else if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		return none, err
@@ -111,7 +112,7 @@ func summaryOf(v *state.View, reader *delivery.Reader, vis *visibility, id fusio
 		return none, err
 	}
 	order, found, err := v.RollCall(id)
-	if found && order.Order != "" && vis.seesRollCall(order) {
+	if found && order.Order != "" && vis.seesRollCall(order) { // an order is stored as a roll-call with a text
 		return reader.Order(order)
 	} else if err != nil {
 		return none, err

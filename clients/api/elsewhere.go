@@ -142,8 +142,9 @@ func (s *Server) askNode(ctx context.Context, r *http.Request, node, method, uri
 	if session, err := json.Marshal(s.deps.Sessions.SavedOf(callerOf(r).session)); err == nil {
 		q.Header.Set(sessionHeader, string(session))
 	}
+	sameRequest := uri == r.URL.RequestURI() // the client's headers don't apply to any other request
 	for _, name := range []string{"Content-Type", "Idempotency-Key", "Range", "If-Range"} {
-		if v := r.Header.Get(name); v != "" && uri == r.URL.RequestURI() {
+		if v := r.Header.Get(name); v != "" && sameRequest {
 			q.Header.Set(name, v)
 		}
 	}

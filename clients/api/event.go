@@ -59,7 +59,8 @@ func (s *Server) events(v *state.View, vis *visibility, after uint64, limit int)
 					continue
 				}
 			}
-			if out.Items = append(out.Items, e); len(out.Items) == limit {
+			out.Items = append(out.Items, e)
+			if len(out.Items) == limit {
 				out.Next = strconv.FormatUint(after, 10)
 				return out, nil
 			}

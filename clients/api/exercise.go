@@ -96,8 +96,9 @@ func (s *Server) listExerciseGateways(*http.Request) (page[wire.ExerciseGateway]
 
 func (s *Server) beginExercise(r *http.Request, id fusion.ID, q wire.ExerciseRequest) (state.Exercise, error) {
 	minutes := cmp.Or(q.Minutes, exerciseMinutes)
-	if minutes < 0 || minutes > state.MaxExercise/60 {
-		return state.Exercise{}, bad("bad_minutes", "an exercise lasts 1 to %d minutes", state.MaxExercise/60)
+	const maxMinutes = state.MaxExercise / 60 // the record counts in seconds
+	if minutes < 0 || minutes > maxMinutes {
+		return state.Exercise{}, bad("bad_minutes", "an exercise lasts 1 to %d minutes", maxMinutes)
 	}
 	gateways := s.exerciseGateways()
 	for _, name := range q.Gateways {
@@ -169,6 +170,7 @@ func (s *Server) reviewExercise(r *http.Request, id fusion.ID) (plan.Review, err
 		if err != nil {
 			return plan.Review{}, err
 		}
-		return plan.ReviewExercise(v, x, x.Ended != 0 || x.Director == callerOf(r).user.Name, state.MillisOf(s.deps.Now()))
+		withInjects := x.Ended != 0 || x.Director == callerOf(r).user.Name
+		return plan.ReviewExercise(v, x, withInjects, state.MillisOf(s.deps.Now()))
 	})
 }

@@ -37,7 +37,7 @@ func (s *Server) export(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil {
 		return q.err
 	}
-	leave, free := s.exports.enter("")
+	leave, free := s.exports.enter("") // one key, since all callers share the limit
 	if !free {
 		return fusion.E(fusion.Busy, "export_busy", "other exports are under way")
 	}
@@ -97,8 +97,9 @@ func gatherExport(v *state.View, set *journal.ExportSet) (err error) {
 	if set.RollCalls, err = rollCallsIn(v, set.From, set.To, func(r state.RollCall) bool { return chosen(r.To()) }); err != nil {
 		return err
 	}
+	set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) })
 	// An export of chosen groups ends with the alerts, since the rest belongs to no group.
-	if set.Alerts, err = alertsIn(v, set.From, set.To, func(a state.Alert) bool { return chosen([]fusion.Number{a.Group}) }); err != nil || len(set.Groups) > 0 {
+	if err != nil || len(set.Groups) > 0 {
 		return err
 	}
 	if set.Incidents, err = spanOf(v, (*state.View).Incidents, set.From, set.To, incidentID, matchAll); err != nil {

@@ -76,7 +76,7 @@ func (x extensionReply) form() any {
 
 // fillExtension gives a new extension a user name and a password if they are missing.
 func (s *Server) fillExtension(id fusion.ID, q *wire.ExtensionPut) (generated string, err error) {
-	if q.Extension.Revision != 0 {
+	if q.Extension.Revision != 0 { // the extension exists already
 		return "", nil
 	}
 	q.Extension.Username = cmp.Or(q.Extension.Username, localName(q.Extension.Unit))

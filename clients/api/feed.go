@@ -22,8 +22,8 @@ const (
 	maxFixDelay = time.Second
 )
 
-// eventFeed knows how far one client has read the durable events. Nothing is queued: the next events are read
-// from there.
+// eventFeed knows how far one client has read the durable events. Nothing is queued: the connection's
+// writing goroutine (the writer) reads the next events from the hub's memory, or else from the record.
 type eventFeed struct {
 	wake    chan struct{}
 	mu      sync.Mutex
@@ -92,9 +92,9 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 	f.mu.Lock()
 	after := f.after
 	f.mu.Unlock()
-	list, ok := s.hub.after(after, feedBatch)
+	list, inMemory := s.hub.after(after, feedBatch)
 	err = s.deps.Record.View(func(v *state.View) error {
-		if !ok {
+		if !inMemory {
 			if list, err = fromRecord(v, after); err != nil {
 				return err
 			}
@@ -108,6 +108,7 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 			if err != nil {
 				return err
 			}
+			// A client that may not see the whole event may still get its own part of a notice or an order.
 			own, concerns, err := vis.ownNoticeEvent(v, e.Event)
 			if err != nil {
 				return err
@@ -123,7 +124,8 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 				frames = appendFrame(frames, f.ownOrderFrame(vis, e.Event))
 			}
 			// Note if a recent urgent event goes out, so that conn.probe checks that the client is alive.
-			f.urgent = f.urgent || len(frames) > before && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge)
+			goesOut := len(frames) > before
+			f.urgent = f.urgent || (goesOut && silentphone.Urgent(e.Event) && e.At > millisAgo(s, urgentAge))
 		}
 		return nil
 	})
@@ -133,7 +135,7 @@ func (f *eventFeed) next(s *Server, vis *visibility) (frames [][]byte, more bool
 	f.mu.Lock()
 	f.after = after
 	f.mu.Unlock()
-	if f.fixDelay > 0 {
+	if wantsBatches := f.fixDelay > 0; wantsBatches {
 		frames = joinFrames(frames)
 	}
 	return frames, len(list) == feedBatch, nil

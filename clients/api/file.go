@@ -45,6 +45,7 @@ func (s *Server) fileSubject() subject {
 const maxChunk = state.MaxFileSize + 1
 
 func (s *Server) beginUpload(r *http.Request, id fusion.ID, p files.Promise) (wire.Upload, error) {
+	// p announces the file. Its size counts against an enrolled phone's quota, unless the upload can't begin.
 	undo, err := s.perPhone.upload(callerOf(r), p, s.deps.Now())
 	if err != nil {
 		return wire.Upload{}, err
@@ -138,8 +139,9 @@ func (s *Server) getFile(w http.ResponseWriter, r *http.Request) error {
 	disposition, kind := dispositionFor(kind)
 	h := w.Header()
 	h.Set("Content-Type", kind)
-	if v := mime.FormatMediaType(disposition, map[string]string{"filename": input.FileName(name, state.MaxFileName)}); name != "" && v != "" {
-		disposition = v
+	withName := mime.FormatMediaType(disposition, map[string]string{"filename": input.FileName(name, state.MaxFileName)})
+	if name != "" && withName != "" {
+		disposition = withName
 	}
 	h.Set("Content-Disposition", disposition)
 	h.Set("Content-Security-Policy", "default-src 'none'; sandbox")

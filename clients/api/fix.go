@@ -73,6 +73,6 @@ func (s *Server) putFix(r *http.Request, read bodyReader[state.Fix]) (state.Fix,
 	if n != c.unit.Number && !c.may(identity.TalkAnywhere) {
 		return state.Fix{}, fusion.E(fusion.NotAllowed, "not_yours", "unit %s is another one", n)
 	}
-	f.Exercise = ""
+	f.Exercise = "" // a client doesn't choose the exercise's mark
 	return changeAndGet(s, r, command.FixSet, f, (*state.View).Fix, n)
 }

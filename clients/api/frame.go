@@ -12,8 +12,8 @@ import (
 )
 
 // clientFrame is any message of a client. Each type uses only some members.
-type clientFrame struct { // the message's type
-	T     string `json:"t"`
+type clientFrame struct {
+	T     string `json:"t"`  // the message's type
 	ID    *int64 `json:"id"` // echoed as "re" in the reply
 	After *int64 `json:"after"`
 	// Incarnation is the site's incarnation as another node told it. That node's events may be ahead of ours.

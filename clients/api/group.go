@@ -82,7 +82,7 @@ func (s *Server) putMember(r *http.Request, read bodyReader[state.Member]) (stat
 	if err := read(&m); err != nil {
 		return state.Member{}, err
 	}
-	if m.Group != 0 && m.Group != group || m.Unit != 0 && m.Unit != unit {
+	if (m.Group != 0 && m.Group != group) || (m.Unit != 0 && m.Unit != unit) {
 		return state.Member{}, bad("key_mismatch", "address and body name different members")
 	}
 	m.Group, m.Unit = group, unit

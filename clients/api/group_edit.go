@@ -11,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// groupEditSubject is edits of shared groups. Only a group's home site changes it. Another site keeps its
+// edit as an overlay, and the home site gets that as a request to accept or refuse.
 func (s *Server) groupEditSubject() subject {
 	return subject{
 		routes: []route{
@@ -56,14 +58,15 @@ func (s *Server) listEdits(_ *http.Request) (wire.Edits, error) {
 // addGaps adds the sites that a shared group doesn't reach, or may not reach, with their names.
 func addGaps(v *state.View, out *wire.Edits) error {
 	gaps, err := v.SharingGaps()
-	out.Gaps, out.Sites = pageOf(gaps).Items, []wire.SiteName{}
+	out.Gaps, out.Sites = pageOf(gaps).Items, []wire.SiteName{} // [] instead of null in JSON
 	named := make(map[fusion.Site]bool)
 	for _, g := range gaps {
 		for _, site := range slices.Concat(g.NotReached, g.Unknown) {
 			if err == nil && !named[site] {
 				x := wire.SiteName{Site: site}
 				x.Name, err = v.SiteName(site)
-				out.Sites, named[site] = append(out.Sites, x), true
+				out.Sites = append(out.Sites, x)
+				named[site] = true
 			}
 		}
 	}

@@ -65,7 +65,8 @@ func (s *Server) planTemporary(
 		if err != nil {
 			return err
 		}
-		if repeated = known && res.Err() == nil; known && !repeated {
+		repeated = known && res.Err() == nil
+		if known && !repeated { // the record has refused this request before
 			return res.Err()
 		}
 		if units, err = membersOf(v, c, q); err != nil {
@@ -73,8 +74,9 @@ func (s *Server) planTemporary(
 		}
 		// The search starts at a number derived from the ID, so a repeated request finds its group again.
 		span := lastTemporary - firstTemporary + 1
+		start := int(id[0])<<8 + int(id[1])
 		for i := range span {
-			n := fusion.NewNumber(site.Number, uint16(firstTemporary+(int(id[0])<<8+int(id[1])+i)%span))
+			n := fusion.NewNumber(site.Number, uint16(firstTemporary+(start+i)%span))
 			kind, err := v.KindOf(n)
 			if err != nil {
 				return err
@@ -84,7 +86,7 @@ func (s *Server) planTemporary(
 					return err
 				}
 			}
-			if !repeated && kind == "" {
+			if !repeated && kind == "" { // the number is free
 				ends := s.deps.Now().UnixMilli() + int64(q.Minutes)*60_000
 				g = state.Group{Number: n, Name: q.Name, Kind: state.TemporaryGroup, Precedence: fusion.Routine, Ends: state.Millis(ends)}
 				return nil

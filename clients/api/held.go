@@ -16,7 +16,8 @@ func (c *conn) sendHeld() {
 	_ = c.server.deps.Record.View(func(v *state.View) error {
 		for _, m := range list {
 			if _, err := v.Message(m.ID); err != nil { // the site does not have it yet
-				c.live.hold(m, "")
+				const notRefused = ""
+				c.live.hold(m, notRefused)
 			}
 		}
 		return nil

@@ -53,7 +53,7 @@ type hub struct {
 	lone atomic.Bool // clients have no other node to go to
 
 	ringMu         sync.RWMutex
-	ring           []encodedEvent // consecutive
+	ring           []encodedEvent // the latest events, consecutive; nil until follow has begun
 	last           uint64         // the last event that was read
 	lastUnitChange uint64         // the last event that may have changed the list of units
 
@@ -140,6 +140,7 @@ func (h *hub) run(ctx context.Context) {
 		h.server.deps.Talks.Subscribe(func(st talk.State) { h.each(func(c *conn) { c.live.talk(st) }) }),
 		h.server.deps.Presence.Subscribe(func(e presence.Entry) { h.each(func(c *conn) { c.live.presence(e) }) }),
 		h.server.deps.Desk.Subscribe(func(i wire.CallInfo) { h.each(func(c *conn) { c.live.call(i) }) }),
+		// When sources change, clients are told so, and their walls try again to show the sources that were lost.
 		h.server.deps.Video.Subscribe(func() { h.each(func(c *conn) { c.live.cameras(); c.wall.Revive() }) }),
 		h.server.deps.Held.Subscribe(func(m state.Message, refused string) { h.each(func(c *conn) { c.live.hold(m, refused) }) }),
 	} {
@@ -179,7 +180,7 @@ func (h *hub) follow(ctx context.Context) error {
 		h.ringMu.Lock()
 		h.last, h.lastUnitChange, h.ring = last, last, []encodedEvent{}
 		h.ringMu.Unlock()
-		h.each(func(c *conn) { c.events.poke(false) })
+		h.each(func(c *conn) { c.events.poke(false) }) // false: at once, without the delay for fixes
 	}
 	fresh, err := h.server.deps.Record.Next(ctx, last)
 	if err != nil {
@@ -202,7 +203,7 @@ func (h *hub) append(fresh []state.Event) {
 		h.ring = append(h.ring, newEncodedEvent(e))
 		h.last = e.Seq
 	}
-	if len(h.ring) > ringSize {
+	if len(h.ring) > ringSize { // drop a quarter at once, so that copying is rare
 		h.ring = append([]encodedEvent(nil), h.ring[len(h.ring)-ringSize*3/4:]...)
 	}
 }
@@ -219,7 +220,7 @@ func (h *hub) after(seq uint64, limit int) (list []encodedEvent, ok bool) {
 	h.ringMu.RLock()
 	defer h.ringMu.RUnlock()
 	if h.ring == nil || seq > h.last {
-		return nil, h.ring != nil
+		return nil, h.ring != nil // a client that is ahead of the hub has missed nothing
 	}
 	if seq == h.last {
 		return nil, true
@@ -251,7 +252,7 @@ func (h *hub) react(fresh []state.Event) {
 		nodesChanged = nodesChanged || e.Type == "node"
 		rightsChanged = rightsChanged || changesVisibility(e) || h.changesRemoval(e)
 		a, isAlert := e.Data.(state.Alert)
-		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 {
+		if isAlert && a.State == state.AlertRaised && a.Stage >= 1 { // consoles sound from the first stage of escalation
 			h.each(func(c *conn) { c.sound(a) })
 		}
 	}

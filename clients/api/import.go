@@ -32,7 +32,8 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	if err := mayImport(c); err != nil {
 		return wire.ImportReply{}, err
 	}
-	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "text/csv" && kind != workbookType {
+	kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
+	if err != nil || (kind != "text/csv" && kind != workbookType) {
 		return wire.ImportReply{}, bad("bad_content_type", "the body is text/csv or %s", workbookType)
 	}
 	id, err := s.requestID(r)
@@ -46,7 +47,7 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	if err != nil {
 		return wire.ImportReply{}, readError(err)
 	}
-	list, err := roster.Read(file, maxRows, func(int) {})
+	list, err := roster.Read(file, maxRows, func(int) {}) // nobody watches the progress
 	if err != nil {
 		return wire.ImportReply{}, err
 	}
@@ -57,7 +58,7 @@ func (s *Server) importNow(r *http.Request) (wire.ImportReply, error) {
 	}
 	q := query{r: r}
 	im := s.newImport(c, id, list)
-	im.OwnParts = q.flag("own")
+	im.OwnParts = q.flag("own") // skip the parts of a row that the caller may not change, and don't refuse them
 	return s.importRows(r.Context(), c, im, q.flag("check"))
 }
 
@@ -86,7 +87,8 @@ func (s *Server) importRows(
 ) (out wire.ImportReply, err error) {
 	collect := func(results []roster.Result) {
 		for _, x := range results {
-			if out.Rows = append(out.Rows, x.Row); x.Row.Error != "" {
+			out.Rows = append(out.Rows, x.Row)
+			if x.Row.Error != "" {
 				out.Errors++
 			}
 		}

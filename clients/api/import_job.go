@@ -59,7 +59,8 @@ func (j *importJob) refuse(err error) {
 
 func (j *importJob) newImport() roster.Import {
 	im := j.server.newImport(j.caller, j.info.ID, j.list)
-	im.OwnParts, im.Again = true, j.waitToRetry
+	im.OwnParts = true // parts of a row that this user may not change are left to other administrators
+	im.Again = j.waitToRetry
 	return im
 }
 
@@ -144,7 +145,10 @@ func (j *importJob) begin(c *caller) error {
 	}
 	i := &j.info
 	j.caller = c
-	i.State, i.Done, i.New, i.Changed, i.Warned, i.Left, j.rows = "running", 0, 0, 0, 0, 0, j.rows[:0]
+	i.State = "running"
+	// The import counts the rows afresh, so the check's results go.
+	i.Done, i.New, i.Changed, i.Warned, i.Left = 0, 0, 0, 0, 0
+	j.rows = j.rows[:0]
 	if !j.server.tasks.Go(j.run) {
 		return fusion.E(fusion.Busy, "shutting_down", "this node stops")
 	}
@@ -156,7 +160,7 @@ func (j *importJob) run() {
 	defer j.stop()
 	defer j.server.imports.lowerGCPercent()()
 	defer j.change(func(*wire.Import) { j.lastUsed = j.server.deps.Now() })
-	err := j.makeRoom()
+	err := j.makeRoom() // the record keeps only a limited number of imports
 	if err == nil {
 		err = j.commitProgress(false)
 	}
@@ -205,7 +209,7 @@ func (j *importJob) progress(extraRows int, ended bool) state.PeopleImport {
 func (j *importJob) step(results []roster.Result) (command.Command, error) {
 	x := state.ImportStep{Import: j.progress(len(results), false)}
 	for _, r := range results {
-		if r.Sheet.User != "" || r.Sheet.Username != "" {
+		if r.Sheet.User != "" || r.Sheet.Username != "" { // a new log-in, or a new telephone account
 			x.Sheets = append(x.Sheets, r.Sheet)
 		}
 	}

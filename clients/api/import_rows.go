@@ -54,7 +54,10 @@ func (s *Server) listImportRows(r *http.Request) (page[wire.ImportLine], error) 
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for i, row := range j.rows {
-		if i < after || onlyWrong && row.outcome.Error == "" && len(row.outcome.Warnings) == 0 {
+		if i < after {
+			continue
+		}
+		if onlyWrong && row.outcome.Error == "" && len(row.outcome.Warnings) == 0 {
 			continue
 		}
 		if len(out.Items) == limit {

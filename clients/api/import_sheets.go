@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// An account sheet has up to two accounts: a person's log-in (User, Password), which needs the right
+// AdminUsers, and a telephone's SIP account (Username, Secret), which needs AdminObjects.
+
 // sheetCountTTL is how old the number of account sheets in a list of imports may be. Consoles ask for that
 // list all the time during an import, and there may be 100,000 sheets.
 const sheetCountTTL = 10 * time.Second
@@ -42,7 +45,9 @@ func (s *Server) sheetsFor(v *state.View, c *caller, id fusion.ID, recount bool)
 	s.imports.mu.Lock()
 	n, known := s.imports.sheets[id]
 	s.imports.mu.Unlock()
-	if age := s.deps.Now().Sub(n.at); known && !recount && age >= 0 && age < sheetCountTTL {
+	age := s.deps.Now().Sub(n.at)
+	fresh := known && age >= 0 && age < sheetCountTTL
+	if fresh && !recount {
 		return n.of(c), nil
 	}
 	n = sheetCount{at: s.deps.Now()}
@@ -91,7 +96,8 @@ func (s *Server) listSheets(r *http.Request) (page[wire.AccountSheet], error) {
 			}
 			var sheet wire.AccountSheet
 			sheet, failed = s.accountSheet(v, x)
-			if out.Items = append(out.Items, sheet); len(out.Items) == limit {
+			out.Items = append(out.Items, sheet)
+			if len(out.Items) == limit {
 				out.Next = strconv.Itoa(x.Line)
 			}
 			return failed == nil && len(out.Items) < limit
@@ -163,7 +169,7 @@ func (j *importJob) makeRoom() error {
 			if isImporting(j.server.importOf(x)) {
 				continue // it may still make new sheets
 			}
-			hasSheets := false
+			hasSheets := false // EachAccountSheet skips sheets whose password was replaced, though they are stored
 			err := v.EachAccountSheet(x.ID, 0, func(state.AccountSheet) bool { hasSheets = true; return false })
 			if err != nil || !hasSheets {
 				stale = x.ID

@@ -79,13 +79,15 @@ const importGCPercent = 50
 func (m *imports) lowerGCPercent() (restore func()) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.busy++; m.busy == 1 {
+	m.busy++
+	if m.busy == 1 {
 		m.usualGCPercent = debug.SetGCPercent(importGCPercent)
 	}
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if m.busy--; m.busy == 0 {
+		m.busy--
+		if m.busy == 0 {
 			debug.SetGCPercent(m.usualGCPercent)
 		}
 	}
@@ -142,7 +144,7 @@ func (m *imports) sweep(now time.Time) {
 	defer m.mu.Unlock()
 	m.forget(func(j *importJob) bool {
 		age := now.Sub(j.lastUsed)
-		return age > idleListTTL || age > finishedListTTL && j.finished()
+		return age > idleListTTL || (age > finishedListTTL && j.finished())
 	})
 	maps.DeleteFunc(m.sheets, func(_ fusion.ID, n sheetCount) bool { return now.Sub(n.at) > sheetCountTTL })
 }

@@ -122,8 +122,8 @@ func entryID(e state.Entry) fusion.ID       { return e.ID }
 
 func (s *Server) openIncident(r *http.Request, q wire.IncidentRequest) (state.Incident, error) {
 	id, err := s.change(r, command.IncidentOpen, state.IncidentOpening{Title: q.Title, Place: q.Place, Level: q.Level,
-		Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber(), RealCall: q.Kind == state.CallItem &&
-			s.isRealCall(q.Key)})
+		Kind: q.Kind, Key: q.Key, Position: callerOf(r).positionNumber(),
+		RealCall: q.Kind == state.CallItem && s.isRealCall(q.Key)})
 	if err != nil {
 		return state.Incident{}, err
 	}
@@ -210,7 +210,8 @@ func (s *Server) getIncident(r *http.Request, id fusion.ID) (wire.IncidentInfo, 
 			return x, err
 		}
 		chosen, err := pageByQuery(r, items, itemRow)
-		if x.Items, x.Next = chosen.Items, chosen.Next; err == nil {
+		x.Items, x.Next = chosen.Items, chosen.Next
+		if err == nil {
 			err = gatherItems(v, &x)
 		}
 		return x, err

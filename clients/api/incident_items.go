@@ -17,6 +17,7 @@ func gatherItems(v *state.View, x *wire.IncidentInfo) error {
 		state.ConferenceItem: reader(v.Conference, &x.Conferences),
 		state.OrderItem:      func(id fusion.ID) error { return readRollCall(v, id, x) },
 	}
+	// Empty lists must be [] in JSON, not null.
 	x.Messages, x.Receipts, x.Alerts, x.Calls = []state.Message{}, []state.Receipt{}, []state.Alert{}, []state.CallRecord{}
 	x.RollCalls, x.Entries, x.Bursts, x.Conferences = []state.RollCall{}, []state.Entry{}, []state.Burst{}, []state.Conference{}
 	for _, i := range x.Items {
@@ -28,7 +29,7 @@ func gatherItems(v *state.View, x *wire.IncidentInfo) error {
 		if err == nil {
 			err = f(id)
 		}
-		if err != nil && fusion.FaultOf(err) != fusion.NotFound { // not over yet, or already deleted by age
+		if err != nil && fusion.FaultOf(err) != fusion.NotFound { // a running call is missing, as is an item deleted by age
 			return err
 		}
 	}
@@ -52,7 +53,7 @@ func readMessage(v *state.View, id fusion.ID, x *wire.IncidentInfo) error {
 		return err
 	}
 	x.Messages = append(x.Messages, m)
-	if !m.Sign {
+	if !m.Sign { // receipts are listed only for messages that must be signed for
 		return nil
 	}
 	receipts, err := v.Receipts(id)

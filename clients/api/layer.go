@@ -40,6 +40,9 @@ func (s *Server) layerSubject() subject {
 	}
 }
 
+// anyUser is the owner under which converted maps are noted: they need no conversion whoever adds them.
+const anyUser = ""
+
 // drawableLimits is the largest layer that a console on an ordinary PC can load and draw.
 func drawableLimits() drawing.Limits {
 	return drawing.Limits{Octets: state.MaxLayerSize, Points: 600_000}
@@ -51,6 +54,7 @@ func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 		return wire.LayerFile{}, mapTooLarge()
 	}
 	q := query{r: r}
+	// GCJ-02 is the datum of China's public maps; it is shifted against WGS 84.
 	o := drawing.Options{Shifted: q.text("datum") == "gcj02", Meridian: q.meridian("meridian")}
 	if q.err != nil {
 		return wire.LayerFile{}, q.err
@@ -59,6 +63,7 @@ func (s *Server) readMap(r *http.Request) (wire.LayerFile, error) {
 	if err != nil {
 		return wire.LayerFile{}, err
 	}
+	// A file with an ID is kept, so that the client can have it read again with other options.
 	if file.id.IsZero() {
 		defer func() { _ = file.file.Close() }()
 	} else {
@@ -143,7 +148,7 @@ func (s *Server) storeDrawing(r *http.Request, d *drawing.Drawing) (state.Attach
 		return a, err
 	}
 	s.owners.add(callerOf(r).user.Name, a.Hash)
-	s.convertedMaps.add("", a.Hash)
+	s.convertedMaps.add(anyUser, a.Hash)
 	return a, nil
 }
 
@@ -174,7 +179,7 @@ func (s *Server) addLayer(r *http.Request, q wire.LayerRequest) (state.Layer, er
 	if err != nil {
 		return state.Layer{}, err
 	}
-	if !s.convertedMaps.has("", q.Hash) {
+	if !s.convertedMaps.has(anyUser, q.Hash) {
 		if file, err = s.convertMap(r, file); err != nil {
 			return state.Layer{}, err
 		}

@@ -46,7 +46,7 @@ func (m *sentMaps) put(user string, x sentMap) {
 	evict := user
 	if _, ok := m.all[user]; !ok && len(m.all) >= maxSentMaps {
 		for u, other := range m.all {
-			if evict == user || other.at.Before(m.all[evict].at) {
+			if evict == user || other.at.Before(m.all[evict].at) { // the first candidate, or an older one
 				evict = u
 			}
 		}

@@ -82,6 +82,13 @@ type dueUpdates struct {
 	retryIn        time.Duration // when something that had to wait may be sent; 0: nothing waits
 }
 
+// retryWithin makes retryIn no longer than wait.
+func (d *dueUpdates) retryWithin(wait time.Duration) {
+	if d.retryIn == 0 || wait < d.retryIn {
+		d.retryIn = wait
+	}
+}
+
 // take removes and gives what is due. Conversations wait if they were sent within talkEvery.
 func (l *live) take(now time.Time) dueUpdates {
 	l.mu.Lock()
@@ -89,9 +96,7 @@ func (l *live) take(now time.Time) dueUpdates {
 	var d dueUpdates
 	for t, st := range l.talks {
 		if left := talkEvery - now.Sub(l.talkSentAt[t]); left > 0 {
-			if d.retryIn == 0 || left < d.retryIn {
-				d.retryIn = left
-			}
+			d.retryWithin(left)
 			continue
 		}
 		d.talks = append(d.talks, st)
@@ -99,15 +104,14 @@ func (l *live) take(now time.Time) dueUpdates {
 		delete(l.talks, t)
 	}
 	if left := sourcesEvery - now.Sub(l.sourcesSentAt); l.sourcesChanged && left <= 0 {
-		d.sourcesChanged, l.sourcesChanged, l.sourcesSentAt = true, false, now
-	} else if l.sourcesChanged && (d.retryIn == 0 || left < d.retryIn) {
-		d.retryIn = left
+		d.sourcesChanged = true
+		l.sourcesChanged, l.sourcesSentAt = false, now
+	} else if l.sourcesChanged {
+		d.retryWithin(left)
 	}
 	maps.DeleteFunc(l.talkSentAt, func(_ fusion.Talk, at time.Time) bool { return now.Sub(at) > time.Minute })
 	if left := l.presenceDelay - now.Sub(l.presenceSentAt); len(l.units) > 0 && left > 0 {
-		if d.retryIn == 0 || left < d.retryIn {
-			d.retryIn = left
-		}
+		d.retryWithin(left)
 	} else if len(l.units) > 0 {
 		l.presenceSentAt = now
 		d.units = slices.Collect(maps.Values(l.units))

@@ -83,12 +83,14 @@ func (s *Server) login(
 	if needsCode {
 		return wire.LoginReply{NeedsTOTP: true}, nil
 	}
-	return s.openSession(w, r, c, fusion.ID{})
+	return s.openSession(w, r, c, fusion.ID{}) // the session belongs to no enrolled phone
 }
 
 // checkPage refuses a log-in by a page of another site. Programs other than browsers send neither header.
 func (s *Server) checkPage(r *http.Request) error {
-	if r.Header.Get("Origin") == "" && r.Header.Get("Sec-Fetch-Site") == "" || s.isSiteOrigin(r.Header.Get("Origin")) {
+	origin := r.Header.Get("Origin")
+	noBrowser := origin == "" && r.Header.Get("Sec-Fetch-Site") == ""
+	if noBrowser || s.isSiteOrigin(origin) {
 		return nil
 	}
 	return s.checkOrigin(r)
@@ -195,7 +197,7 @@ func (s *Server) verifyCredentials(
 	}
 	if user.TOTP {
 		if q.TOTP == "" {
-			s.deps.Throttle.Forgive(source, q.User)
+			s.deps.Throttle.Forgive(source, q.User) // Allow counted this try as failed, but the password was right
 			return nil, true, nil
 		}
 		if err := s.verifyCode(ctx, user, secret, q.TOTP); err != nil {
@@ -261,7 +263,8 @@ func (s *Server) logout(w http.ResponseWriter, r *http.Request, _ bodyReader[emp
 	return empty{}, nil
 }
 
-// leavePosition frees the position of a caller who logs out, unless the same user has another page open.
+// leavePosition frees the position of a caller who logs out, unless the same user has another page open,
+// at this node or at another one (Presence.Away).
 func (s *Server) leavePosition(ctx context.Context, c *caller) {
 	if c.position == nil || s.hub.hasOtherPage(c.user.Name, c.session) || s.deps.Presence.Away(c.unit.Number, "console") {
 		return

@@ -58,12 +58,15 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 		return holdable[state.Message]{}, fusion.E(fusion.NotAllowed, "precedence",
 			"only dispatchers send %s messages; raise an alert in an emergency", q.Precedence)
 	}
+	// Real exempts the message from a running exercise.
 	if err := c.need(identity.TalkAnywhere); q.Real && err != nil {
 		return holdable[state.Message]{}, err
 	}
 	m := state.Message{From: c.unit.Number, To: q.To, Text: q.Text, Attachments: q.Attachments, Precedence: q.Precedence,
 		Lifetime: q.Lifetime, Sign: q.Sign, Written: s.writtenAt(q.Age), Real: q.Real}
-	if m.DutyRoom = !c.session.Phone.IsZero() && s.hasClusterVersion(state.DutyRoomSince); m.DutyRoom {
+	// The duty room is the site's dispatchers. It gets a phone's message if that has no valid recipient.
+	m.DutyRoom = !c.session.Phone.IsZero() && s.hasClusterVersion(state.DutyRoomSince)
+	if m.DutyRoom {
 		if len(m.To) == 0 {
 			m.To = []fusion.Number{state.DutyRoom(m.From)}
 		}
@@ -77,7 +80,7 @@ func (s *Server) postMessage(r *http.Request, read bodyReader[wire.MessageReques
 	}
 	id, err := s.requestID(r)
 	if err == nil && q.Precedence.Above(fusion.Immediate) {
-		err = s.flash.take(c.user.Name, id, s.deps.Now())
+		err = s.flash.take(c.user.Name, id, s.deps.Now()) // each user has an hourly quota of flash messages
 	}
 	if err != nil {
 		return holdable[state.Message]{}, err
@@ -154,8 +157,9 @@ func mayWrite(v *state.View, c *caller, to fusion.Number) error {
 		return nil
 	}
 	g, err := v.Group(to)
-	// The recipient is no group, or an open one.
-	if fusion.FaultOf(err) == fusion.NotFound && err != nil || err == nil && g.Open {
+	noGroup := err != nil && fusion.FaultOf(err) == fusion.NotFound
+	openGroup := err == nil && g.Open
+	if noGroup || openGroup {
 		return nil
 	}
 	if err == nil {

@@ -14,6 +14,7 @@ import (
 )
 
 // messageCursor tells where the next page begins: "hlc.seq" of this page's last message.
+// Messages are ordered by their hybrid logical clock (HLC), and then by their sequence number.
 func messageCursor(m state.Message) string {
 	return strconv.FormatUint(m.HLC, 10) + "." + strconv.FormatUint(m.Seq, 10)
 }
@@ -138,7 +139,7 @@ func carriagesFor(v *state.View, list []state.Message) (out []state.Carriage, er
 
 // messages lists what the caller may see, the newest first.
 func messages(v *state.View, vis *visibility, f state.MessageFilter) (page[state.Message], error) {
-	mailboxes := []fusion.Number{f.With}
+	mailboxes := []fusion.Number{f.With} // the number 0 stands for all messages
 	if f.With == 0 && !vis.seesAll() {
 		mailboxes = vis.mailboxes()
 	}
@@ -176,12 +177,13 @@ func (s *visibility) mailboxes() []fusion.Number {
 	for g := range s.groups {
 		out = append(out, g)
 	}
-	for _, f := range s.former {
+	for _, f := range s.former { // groups that the caller was in
 		out = append(out, f.Group)
 	}
 	return out
 }
 
+// mailbox reads the messages from or to f.With, until it has f.Limit that the caller may see.
 func mailbox(v *state.View, vis *visibility, f state.MessageFilter) ([]state.Message, error) {
 	var out []state.Message
 	for range maxPages {

@@ -20,9 +20,9 @@ func (s *Server) nodeStates() []wire.NodeState {
 	}
 	slices.SortStableFunc(list, func(a, b wire.NodeState) int {
 		switch {
-		case a.Here != b.Here && a.Here:
+		case a.Here && !b.Here:
 			return -1
-		case a.Here != b.Here:
+		case b.Here && !a.Here:
 			return 1
 		}
 		return strings.Compare(a.Node, b.Node)

@@ -106,7 +106,7 @@ func noticeInfo(v *state.View, id fusion.ID) (x wire.NoticeInfo, err error) {
 	x.Tally, errs[0] = v.NoticeTally(id)
 	x.Sites, errs[1] = v.NoticeSites(id)
 	x.Outlets, errs[2] = v.NoticeOutlets(id)
-	x.Foreign, errs[3] = v.ForeignMembers(x.Notice)
+	x.Foreign, errs[3] = v.ForeignMembers(x.Notice) // members of its groups who belong to other sites
 	return x, cmp.Or(errs[:]...)
 }
 
@@ -129,7 +129,7 @@ func (s *Server) getNotice(r *http.Request, id fusion.ID) (wire.NoticeInfo, erro
 			x.Newer, err = v.NewerWarnings(x.Notice)
 		}
 		if err == nil && s.answersAreDue(x.Notice) {
-			x.Unlisted, err = v.UnlistedSites(id)
+			x.Unlisted, err = v.UnlistedSites(id) // they count unreached people, whose names haven't arrived
 		}
 		return x, err
 	})
@@ -162,6 +162,7 @@ func openNotices(v *state.View, _, _ state.Millis, before fusion.ID, limit int) 
 	}
 	slices.SortFunc(list, newerNotice)
 	if !before.IsZero() && err == nil {
+		// Drop the earlier pages, which end with the notice that the cursor names.
 		var last state.Notice
 		last, err = v.Notice(before)
 		list = slices.DeleteFunc(list, func(n state.Notice) bool { return newerNotice(n, last) <= 0 })
@@ -169,6 +170,7 @@ func openNotices(v *state.View, _, _ state.Millis, before fusion.ID, limit int) 
 	return list[:min(len(list), limit)], err
 }
 
+// newerNotice compares notices so that the newer one sorts first.
 func newerNotice(a, b state.Notice) int {
 	return cmp.Or(cmp.Compare(b.At, a.At), slices.Compare(b.ID[:], a.ID[:]))
 }

@@ -23,6 +23,7 @@ var recipientStates = map[string]func(state.Recipient) bool{
 	"":            func(state.Recipient) bool { return true },
 	"unreached":   func(r state.Recipient) bool { return !r.Reached() },
 	"unreachable": func(r state.Recipient) bool { return r.Unreachable != "" },
+	// Covered is when a deputy confirmed in the person's place.
 	"answered":    func(r state.Recipient) bool { return r.Confirmed.At != 0 || r.Covered != 0 },
 	"reached":     state.Recipient.Reached,
 	"unconfirmed": func(r state.Recipient) bool { return r.MustConfirm && !r.Settled() },
@@ -39,7 +40,7 @@ type recipientQuery struct {
 	state    func(state.Recipient) bool
 	text     string
 	limit    int
-	from     state.Recipient
+	from     state.Recipient // its Site and Unit say where the page begins
 }
 
 func readRecipientQuery(r *http.Request) (x recipientQuery, err error) {
@@ -80,8 +81,9 @@ func (s *Server) listRecipients(r *http.Request, id fusion.ID) (page[state.Recip
 			return out, err
 		}
 		err := v.EachRecipient(id, q.from.Site, q.from.Unit, func(x state.Recipient) bool {
-			switch read++; {
-			case q.site != 0 && x.Site != q.site:
+			read++
+			switch {
+			case q.site != 0 && x.Site != q.site: // the list is sorted by site, so the wanted part is over
 				return false
 			case len(out.Items) == q.limit || read > maxRecipientsScanned:
 				out.Next = fmt.Sprintf("%d/%d", x.Site, x.Unit)
@@ -107,7 +109,8 @@ func (s *Server) listNoticePlaces(r *http.Request, id fusion.ID) (page[state.Pla
 	level := warning.Township
 	// Cycle through the levels until one has this name, or the cycle is back at its start.
 	for name := q.text("level"); name != "" && level.String() != name; {
-		if level = (level + 1) % (warning.Village + 1); level == warning.Township {
+		level = (level + 1) % (warning.Village + 1)
+		if level == warning.Township {
 			return page[state.PlaceTally]{}, bad("bad_query", "level is province, city, county, township or village")
 		}
 	}

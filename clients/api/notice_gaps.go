@@ -18,6 +18,7 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	var list []wire.SilentSite
 	for _, site := range silent {
 		x := wire.SilentSite{SentSite: site.SentSite}
+		// The warning may also have gone to the site as a message of flash precedence, which has a receipt.
 		flash, flashed, readErr := v.NoticeFlash(n.ID, site.Site)
 		err = cmp.Or(err, readErr)
 		switch {
@@ -47,8 +48,8 @@ func (s *Server) silentSites(v *state.View, n state.Notice, links []wire.SiteSta
 	return list, cmp.Or(err, readErr, endedErr)
 }
 
-// answersAreDue reports whether sites should have acknowledged a notice by now. A time equally far in the
-// future counts too.
+// answersAreDue reports whether sites should have acknowledged a notice by now. That also holds if the
+// notice's time lies as far in the future, which happens when the clock was set back.
 func (s *Server) answersAreDue(n state.Notice) bool {
 	age := msOf(s.deps.Now()) - n.At
 	return max(age, -age) >= delivery.SiteAnswersWithin
@@ -73,7 +74,8 @@ func (s *Server) listNoticeGaps(r *http.Request) (page[wire.NoticeGaps], error) 
 		ids, err := v.OpenNotices()
 		for i := 0; i < len(ids) && err == nil; i++ {
 			var x wire.NoticeGaps
-			if x, err = s.noticeGaps(v, ids[i], links); len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
+			x, err = s.noticeGaps(v, ids[i], links)
+			if len(x.Silent)+len(x.Stalled)+len(x.Outlets) > 0 {
 				list = append(list, x)
 			}
 		}

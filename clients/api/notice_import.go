@@ -60,10 +60,12 @@ func (s *Server) importWarnings(r *http.Request) (page[wire.ImportedWarning], er
 func (s *Server) checkReceived(_ context.Context, r notify.Received) (notify.Taken, error) {
 	id := state.NoticeID(r.Warning)
 	known, found := state.Find(s.deps.Record, (*state.View).Notice, id)
-	return notify.Taken{ID: id, Repeated: found && known.Watched == 0}, nil
+	distributedHere := known.Watched == 0 // otherwise a site below distributes it, and only shows it to us
+	return notify.Taken{ID: id, Repeated: found && distributedHere}, nil
 }
 
 // importedTitle names a message so that nobody takes a test or a cancellation for a real warning.
+// The prefixes mean "lifted" (解除), "exercise" (演练) and "test" (测试).
 func importedTitle(w warning.Warning) string {
 	title := w.ID.Identifier
 	if len(w.Parts) > 0 {

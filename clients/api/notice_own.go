@@ -31,14 +31,14 @@ func ownNotice(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotic
 	if p.AllClear {
 		x.Kind = state.WarningCancelled
 	}
-	if err == nil && x.Cause == "" {
+	if err == nil && x.Cause == "" { // Cause is why a notice has ended; it is empty while the notice is open
 		x.Cause, err = supersededCause(v, n, unit)
 	}
 	return x, err == nil, err
 }
 
-// supersededCause returns NoticeReplaced for a cancellation or an expiry if the unit is under a newer
-// warning.
+// supersededCause returns NoticeReplaced if n announces the end of a warning, but the unit is under a newer
+// warning. Otherwise it returns "".
 func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.NoticeEnd, error) {
 	newer, err := v.NewerWarnings(n)
 	for i := 0; i < len(newer) && err == nil; i++ {
@@ -53,7 +53,7 @@ func supersededCause(v *state.View, n state.Notice, unit fusion.Number) (state.N
 // ownNoticeEvent rewrites e as the caller's own view of a notice. It reports false unless e concerns the
 // caller.
 func (s *visibility) ownNoticeEvent(v *state.View, e state.Event) (state.Event, bool, error) {
-	c, is := e.Data.(state.Concerned)
+	c, is := e.Data.(state.Concerned) // this event names a notice, and the units whose pages must show it
 	if !is || !c.Includes(s.unit.Number) {
 		return e, false, nil
 	}
@@ -107,11 +107,14 @@ func (s *Server) addNoticeReceipt(r *http.Request, id fusion.ID, q wire.NoticeRe
 	if err != nil {
 		return empty{}, err
 	}
-	step, known := map[state.FindingKind]state.Proof{state.FoundDelivered: x.Delivered, state.FoundRead: x.Read, state.FoundConfirmed: x.Confirmed}[q.State]
+	proofs := map[state.FindingKind]state.Proof{
+		state.FoundDelivered: x.Delivered, state.FoundRead: x.Read, state.FoundConfirmed: x.Confirmed,
+	}
+	proof, known := proofs[q.State]
 	if !known {
 		return empty{}, bad("bad_state", "the state is delivered, read or confirmed")
 	}
-	if step.At != 0 {
+	if proof.At != 0 { // this receipt is recorded already
 		return empty{}, nil
 	}
 	found := state.Finding{Notice: id, Unit: unit, What: q.State, Means: state.ByPage}

@@ -11,6 +11,8 @@ import (
 // so that a late confirmation of the warning itself isn't taken for an agreement.
 func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNotice, found bool, err error) {
 	r, _, err := v.Recipient(id, unit.Site(), unit)
+	// Round is 0 if the unit wasn't asked. It grows with each person who is added to the request, and each
+	// round replaces the earlier ones.
 	if err != nil || r.StandIn.Round == 0 {
 		return x, false, err
 	}
@@ -21,7 +23,7 @@ func ownStandIn(v *state.View, id fusion.ID, unit fusion.Number) (x wire.OwnNoti
 	for round := 1; round < r.StandIn.Round; round++ {
 		x.Replaces = append(x.Replaces, state.StandInID(id, round))
 	}
-	if !r.StandIn.Open && x.Cause == "" {
+	if !r.StandIn.Open && x.Cause == "" { // the request has ended, though the notice goes on
 		x.Cause = state.NoticeDone
 	}
 	return x, err == nil, err
@@ -35,7 +37,7 @@ func standInNotice(v *state.View, request fusion.ID, unit fusion.Number) (fusion
 	}
 	ids, err := v.OpenNotices()
 	for _, id := range ids {
-		if x, found, err := ownStandIn(v, id, unit); err != nil || found && x.ID == request {
+		if x, found, err := ownStandIn(v, id, unit); err != nil || (found && x.ID == request) {
 			return id, err
 		}
 	}

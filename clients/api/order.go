@@ -42,7 +42,9 @@ func (s *Server) giveOrder(r *http.Request, id fusion.ID, q orderRequest) (order
 	for _, n := range groups {
 		s.audit.action(callerOf(r), "order.give", n.String(), q.Text)
 	}
-	return orderReply{RollCall: given, Unrecorded: s.deps.Backlog != nil && !s.deps.Backlog.Recorded(r.Context(), id)}, nil
+	// An order sounds even without a disk or a quorum. It then waits in this node's memory, the backlog.
+	unrecorded := s.deps.Backlog != nil && !s.deps.Backlog.Recorded(r.Context(), id)
+	return orderReply{RollCall: given, Unrecorded: unrecorded}, nil
 }
 
 // orderReply has two forms, since an order that isn't recorded has its own status.
@@ -54,7 +56,9 @@ func (x orderReply) form() any  { return wire.GivenOrder(x) }
 // listUnrecordedOrders gives the orders that the record lacks, or has only in an earlier state.
 func (s *Server) listUnrecordedOrders(r *http.Request) (page[state.RollCall], error) {
 	var list []state.RollCall
-	if vis := (&visibility{caller: callerOf(r)}); s.deps.Backlog != nil && vis.seesRollCall(state.RollCall{}) {
+	vis := &visibility{caller: callerOf(r)}
+	seesOrders := vis.seesRollCall(state.RollCall{}) // the right is the same for every order
+	if s.deps.Backlog != nil && seesOrders {
 		list = s.deps.Backlog.Unrecorded()
 	}
 	return pageOf(list), nil
@@ -70,7 +74,9 @@ type reachedRequest struct {
 // confirmOrder notes that somebody on the list has confirmed. Callers confirm for themselves, dispatchers for
 // people with whom they have spoken.
 func (s *Server) confirmOrder(r *http.Request, id fusion.ID, q reachedRequest) (empty, error) {
-	if c := callerOf(r); q != (reachedRequest{Unit: c.unit.Number}) {
+	c := callerOf(r)
+	forSelf := q == reachedRequest{Unit: c.unit.Number}
+	if !forSelf {
 		if err := c.need(identity.TalkAnywhere); err != nil {
 			return empty{}, err
 		}

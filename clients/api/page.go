@@ -73,7 +73,10 @@ func searchPage[T any](items []T, entryOf func(T) entry, text, afterKey string, 
 	}
 	rows := make([]row, 0, len(items))
 	for _, v := range items {
-		if e := entryOf(v); (text == "" || strings.Contains(search.Fold(e.text), text)) && (limit == 0 || e.key > afterKey) {
+		e := entryOf(v)
+		matches := text == "" || strings.Contains(search.Fold(e.text), text)
+		afterCursor := limit == 0 || e.key > afterKey
+		if matches && afterCursor {
 			rows = append(rows, row{e, v})
 		}
 	}
@@ -111,7 +114,8 @@ func visiblePage[T any](
 				out.Next = before.String()
 				return out, nil
 			}
-			if before = id(x); visible(x) {
+			before = id(x)
+			if visible(x) {
 				out.Items = append(out.Items, x)
 			}
 		}

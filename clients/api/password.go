@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// fromKnownAddress lets a logged-in user's password use the hasher's slot that is reserved for known addresses.
+const fromKnownAddress = true
+
 // recheckPassword checks a logged-in user's password again before its credentials change.
 func (s *Server) recheckPassword(ctx context.Context, c *caller, password string) (state.UserSecret, error) {
 	if wait := s.deps.Throttle.Allow(c.source, c.user.Name); wait > 0 {
@@ -19,14 +22,14 @@ func (s *Server) recheckPassword(ctx context.Context, c *caller, password string
 	if err != nil {
 		return secret, err
 	}
-	matches, err := s.deps.Hasher.Verify(ctx, secret.Password, password, true)
+	matches, err := s.deps.Hasher.Verify(ctx, secret.Password, password, fromKnownAddress)
 	if err != nil {
 		return secret, err
 	}
 	if !matches {
 		return secret, errWrongPassword
 	}
-	s.deps.Throttle.Forgive(c.source, c.user.Name)
+	s.deps.Throttle.Forgive(c.source, c.user.Name) // Allow counted this try as failed
 	return secret, nil
 }
 
@@ -47,10 +50,11 @@ func (s *Server) changePassword(r *http.Request, q changeBody) (empty, error) {
 	if q.New == q.Old {
 		return empty{}, bad("same_password", "the new password is the old one")
 	}
-	if secret.Password, err = s.deps.Hasher.Hash(r.Context(), q.New, true); err != nil {
+	if secret.Password, err = s.deps.Hasher.Hash(r.Context(), q.New, fromKnownAddress); err != nil {
 		return empty{}, err
 	}
-	// The user's other sessions end with the new epoch. This one has just proved its password and continues.
+	// A new password raises the user's epoch, which ends all sessions of earlier epochs. This session has just
+	// proved its password, so it moves to the new epoch and continues.
 	return empty{}, s.deps.Sessions.Renew(c.session, c.user.Epoch+1, func() error { return s.replacePassword(r, secret) })
 }
 

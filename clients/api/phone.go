@@ -70,6 +70,7 @@ func lookupSiteWide[T any](s *Server, r *http.Request, throttleKey string, f fun
 	if err == nil || fusion.FaultOf(err) != fusion.NotFound {
 		return out, err
 	}
+	// The miss counts as a wrong guess for now. That is undone below, unless the site confirms the miss.
 	if busy := s.countWrongGuess(r, throttleKey); busy != nil || s.deps.Current == nil {
 		return out, cmp.Or(busy, err)
 	}
@@ -160,10 +161,10 @@ func (s *Server) addPhone(r *http.Request, id fusion.ID, i state.PhoneInvitation
 	x := state.PhoneEnrolling{Code: hashOfCode(q.Code), Name: strings.TrimSpace(q.Name)}
 	switch {
 	case x.Name != "":
-	case i.User == "":
+	case i.User == "": // an invitation without a user is for a team, whose members get new units
 		return p, bad("name_missing", "say your name: the others in the group see it")
 	default:
-		x.Name = "手机"
+		x.Name = "手机" // "phone"
 	}
 	if i.User == "" {
 		if x.Numbers, err = s.teamNumbers(); err != nil {

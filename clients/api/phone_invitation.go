@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// An invitation is for one existing user or, if its User is empty, for a team. Its code works until Ends.
+// Phones that enrol with it stay enrolled for Lasts; 0 means until they are revoked.
+
 // Defaults of an invitation.
 const (
 	defaultTeamUses          = 20
@@ -63,7 +66,7 @@ func managesPhones(c *caller) bool { return c.may(identity.AdminUsers) || c.may(
 
 // managesPhone reports whether the caller may see and revoke a phone.
 func (c *caller) managesPhone(p state.EnrolledPhone) bool {
-	return c.may(identity.AdminUsers) || p.User == c.user.Name || p.Team && c.may(identity.Patch)
+	return c.may(identity.AdminUsers) || p.User == c.user.Name || (p.Team && c.may(identity.Patch))
 }
 
 func (s *Server) invitePhones(r *http.Request, q wire.PhoneInvitationRequest) (wire.PhoneInvitation, error) {
@@ -111,8 +114,9 @@ func (s *Server) invitationOf(q wire.PhoneInvitationRequest) (state.PhoneInvitat
 	i.Ends = msOf(s.deps.Now().Add(time.Duration(q.Minutes) * time.Minute))
 	i.Lasts = state.Millis(s.cfg.PhoneTime.Milliseconds())
 	// The request may shorten the site's term of enrolment, but not extend it.
-	if days := state.Millis(q.Days) * 24 * 3600e3; days != 0 && (i.Lasts == 0 || days < i.Lasts) {
-		i.Lasts = days
+	const millisPerDay = 24 * 3600 * 1000
+	if asked := state.Millis(q.Days) * millisPerDay; asked != 0 && (i.Lasts == 0 || asked < i.Lasts) {
+		i.Lasts = asked
 	}
 	if i.User == "" && i.Team == "" && len(i.Groups) > 0 {
 		g, err := view(s, func(v *state.View) (state.Group, error) { return v.Group(i.Groups[0]) })

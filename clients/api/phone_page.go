@@ -38,7 +38,8 @@ func phonePages(requestHost string, nodes []wire.NodeInfo, pages []string) (list
 	if i := slices.IndexFunc(list, func(page string) bool { return kindOfHost(page) == loopbackHost }); i > 0 {
 		list = list[:i]
 	}
-	return list[:min(len(list), maxPhonePages)], len(list) == 0 || kindOfHost(list[0]) >= machineName
+	local = len(list) == 0 || kindOfHost(list[0]) >= machineName // even the best is a short name or loopback
+	return list[:min(len(list), maxPhonePages)], local
 }
 
 // hostKind says how likely a phone finds a host; the best comes first.

@@ -16,6 +16,7 @@ import (
 type Ringing func(unit fusion.Number) (extension, outside bool)
 
 // mobileNumber matches mainland mobile numbers. People may enter no others, since the site pays for the calls.
+// For example, it matches +8613812345678 and captures 13812345678.
 var mobileNumber = regexp.MustCompile(`^(?:\+86|0086)?(1[3-9]\d{9})$`)
 
 // ownPhone returns the calling phone, and its user's entry in the address book.
@@ -47,8 +48,8 @@ func (s *Server) phoneTelephone(r *http.Request) (wire.PhoneTelephone, error) {
 	return out, nil
 }
 
-// enterTelephone lets a member of a team enter the number that rings. Nobody else knows it: the unit was made for
-// the phone.
+// enterTelephone lets a member of a team enter the number that rings. No administrator has entered it, since
+// the member's unit was only created when the phone enrolled.
 func (s *Server) enterTelephone(r *http.Request, q wire.PhoneTelephoneRequest) (wire.PhoneTelephone, error) {
 	c := callerOf(r)
 	p, entry, err := s.ownPhone(c)

@@ -56,7 +56,7 @@ func (s *Server) fetchPictures(r *http.Request, read bodyReader[wire.PictureAsk]
 	if q.Site, err = s.siteOfSource(c, source, q); err != nil {
 		return state.PictureRequest{}, err
 	}
-	if q.From == 0 {
+	if q.From == 0 { // without a start, the clip ends now
 		q.From = state.Millis(s.deps.Now().Add(-time.Duration(q.Seconds) * time.Second).UnixMilli())
 	}
 	x := state.PictureRequest{ID: id.Derive("pictures"), Source: source, Site: q.Site, Group: q.Group, Unit: c.unit.Number, Text: q.Text, From: q.From, Seconds: q.Seconds, Precedence: q.Precedence}
@@ -76,7 +76,8 @@ func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (f
 	src, err := s.source(vis, source)
 	if err == nil {
 		info := src.Info()
-		if info.Site != 0 && !slices.Contains(info.Groups, q.Group) {
+		ofOtherSite := info.Site != 0
+		if ofOtherSite && !slices.Contains(info.Groups, q.Group) {
 			return 0, fusion.E(fusion.NotAllowed, "source_not_shown", "site %d does not show this source to group %s", info.Site, q.Group)
 		}
 		return info.Site, nil
@@ -85,11 +86,12 @@ func (s *Server) siteOfSource(c *caller, source fusion.ID, q wire.PictureAsk) (f
 	if siteErr != nil {
 		return 0, siteErr
 	}
-	if s.deps.Video.Source(source) == nil && q.Site != 0 && q.Site != site.Number {
+	namesOtherSite := q.Site != 0 && q.Site != site.Number
+	if s.deps.Video.Source(source) == nil && namesOtherSite {
 		return q.Site, nil
 	}
 	if info, recorded := s.deps.Recordings.Source(source); recorded && vis.seesRecording(info) {
-		return 0, nil
+		return 0, nil // our own recordings have the pictures
 	}
 	return 0, err
 }

@@ -20,7 +20,9 @@ const (
 // Read remembers what comes on a connection without TLS: somebody typed http:// or no scheme into a browser.
 func (c *countedConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if n > 0 && (c.plain != "" || !c.begun && p[0] != tlsRecord) {
+	beginsPlain := n > 0 && !c.begun && p[0] != tlsRecord
+	continuesPlain := n > 0 && c.plain != ""
+	if beginsPlain || continuesPlain {
 		c.plain += string(p[:n])
 	}
 	if n > 0 && !c.begun {
@@ -45,7 +47,7 @@ func (c *countedConn) Write(p []byte) (int, error) {
 // httpsURL gives the HTTPS address for a plain request, or "" if that can't be told.
 func httpsURL(plain io.Reader) string {
 	r, err := http.ReadRequest(bufio.NewReader(io.LimitReader(plain, maxPlainRequest)))
-	if err != nil || r.Method != http.MethodGet && r.Method != http.MethodHead || !strings.HasPrefix(r.RequestURI, "/") {
+	if err != nil || (r.Method != http.MethodGet && r.Method != http.MethodHead) || !strings.HasPrefix(r.RequestURI, "/") {
 		return ""
 	}
 	if r.Host == "" || strings.ContainsAny(r.Host, "/\\@?# \t\r\n") {

@@ -65,6 +65,7 @@ func (s *Server) decide(r *http.Request, id, run fusion.ID, t command.Type, x st
 	if err != nil {
 		return wire.RunInfo{}, err
 	}
+	// The texts say: "<plan> changed to level <n>", "<plan> started at level <n>" and "<plan> ended".
 	text := "《" + current.Name + "》调整为" + plan.LevelName(x.Level) + "响应"
 	if t == command.PlanStart {
 		text = "启动《" + current.Name + "》" + plan.LevelName(x.Level) + "响应"
@@ -109,6 +110,7 @@ func (s *Server) skipStep(r *http.Request, run fusion.ID, q noteBody) (empty, er
 	return s.changeStep(r, command.StepSkip, state.StepChange{Run: run, Text: q.Note})
 }
 
+// repeatStep adds the step in the path once more: StepAdd without a step of its own copies that one.
 func (s *Server) repeatStep(r *http.Request, run fusion.ID) (empty, error) {
 	return s.changeStep(r, command.StepAdd, state.StepChange{Run: run})
 }
@@ -122,7 +124,8 @@ func (s *Server) answerStep(r *http.Request, run fusion.ID, q wire.TaskAnswer) (
 	}
 	if q.Who == 0 {
 		step, _ := view(s, func(v *state.View) (state.RunStep, error) { return v.RunStep(run, n) })
-		if q.Who = vis.owedBy(step); q.Who == 0 {
+		q.Who = vis.owedBy(step)
+		if q.Who == 0 {
 			q.Who = vis.unit.Number // the record tells why that is refused
 		}
 	}
@@ -183,7 +186,7 @@ func (s *Server) reviewWithDeliveries(review reviewer, r *http.Request, id fusio
 		return x, err
 	}
 	return readDeliveries(s, callerOf(r), func(v *state.View, reader *delivery.Reader) (plan.Review, error) {
-		reader.Names = state.MaxAsked
+		reader.Names = state.MaxAsked // how many people each step lists by name
 		err := x.AddDeliveries(v, reader)
 		return x, err
 	})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
 	"github.com/guantong-net/guantong/fusion/people/identity"
@@ -107,11 +108,11 @@ func (w *stepWork) read(v *state.View) (err error) {
 	if err != nil {
 		return err
 	}
-	names.Opened(w.runSteps)
+	names.Opened(w.runSteps) // a step may also name the groups that earlier steps have opened
 	w.to, w.out.Missing = names.Find(w.step.Step)
 	w.members, w.units, w.group = names.Members(w.to), names.Units(w.to), names.Group(w.step.Step.Title)
 	w.names = make(map[fusion.Number]string)
-	for _, n := range append(w.members[:len(w.members):len(w.members)], w.units...) {
+	for _, n := range slices.Concat(w.members, w.units) {
 		w.names[n] = names.Name(n)
 	}
 	return nil

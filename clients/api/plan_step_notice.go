@@ -63,21 +63,22 @@ func (w *stepWork) warn() error {
 		d.Divisions = append(d.Divisions, string(division))
 	}
 	if lasts := w.step.Step.Lasts; lasts > 0 {
-		d.Ends = w.step.Began + state.Millis(lasts)*1000
+		d.Ends = w.step.Began + state.Millis(lasts)*1000 // lasts is in seconds
 	}
 	return w.addNotice(func(x notify.Writer) (state.Notice, error) { return x.Issue(d) })
 }
 
 // addNotice commits a notice with the run's mark, even if the exercise ends at this moment.
 func (w *stepWork) addNotice(compose func(notify.Writer) (state.Notice, error)) error {
-	if !w.committed() {
+	if !w.committed() { // an earlier attempt at this step may have done it
 		n, err := view(w.server, func(v *state.View) (state.Notice, error) {
 			return compose(notify.Writer{View: v, ID: w.id, Now: w.server.deps.Now()})
 		})
 		if err != nil {
 			return err
 		}
-		if n.Exercise = w.step.Exercise; n.Warning != nil && n.Exercise != "" {
+		n.Exercise = w.step.Exercise
+		if n.Warning != nil && n.Exercise != "" {
 			n.Warning.Status = warning.Exercise
 		}
 		if err := w.propose(command.NoticeAdd, n); err != nil {

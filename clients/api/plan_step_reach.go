@@ -14,6 +14,7 @@ import (
 // stepCallRule rings a person one minute after the text, and leaves them to the dispatchers after three
 // rounds. A person who got no text is called at once.
 func stepCallRule(confirm bool) state.CallRule {
+	// The name means "notice from a plan". The times are seconds.
 	return state.CallRule{Name: "预案通知", Confirm: confirm, Unread: 60, Read: 60, Again: 120, Rounds: 3}
 }
 
@@ -22,7 +23,8 @@ func (w *stepWork) noteRecipients(called []fusion.Number) error {
 	version, err := view(w.server, (*state.View).ClusterVersion)
 	if version >= state.DeliverySince && len(w.members) <= state.MaxNamed {
 		w.out.Meant = filter(w.members, func(n fusion.Number) bool {
-			return n != w.caller.unit.Number && (!n.InBook() || slices.Contains(called, n))
+			addressed := !n.InBook() || slices.Contains(called, n) // people only in the address book get no message
+			return n != w.caller.unit.Number && addressed
 		})
 	}
 	return err

@@ -14,9 +14,12 @@ func (w *stepWork) startReports() error {
 	if err != nil {
 		return err
 	}
-	x := state.ReportTiming{Title: w.run.Name, Times: state.ReportTimes{Every: w.step.Step.Every / 60, At: at}}
+	everyMinutes := w.step.Step.Every / 60 // a step counts in seconds
+	x := state.ReportTiming{Title: w.run.Name, Times: state.ReportTimes{Every: everyMinutes, At: at}}
+	// If an earlier step's incident is still open, use it. Otherwise the command opens one with this step's ID.
 	incident := w.id
-	for _, id := range w.earlierObjects(state.ReportsStep, "") {
+	const anyTitle = ""
+	for _, id := range w.earlierObjects(state.ReportsStep, anyTitle) {
 		if old, _ := state.Find(w.server.deps.Record, (*state.View).Incident, id); old.State == state.IncidentOpen {
 			x.Incident, incident = id, id
 			break

@@ -15,7 +15,7 @@ import (
 
 // openGroup opens a temporary group. If the run has one with this title, it adds the members there.
 func (w *stepWork) openGroup() error {
-	units := w.dropBookOnly(w.units)
+	units := w.dropBookOnly(w.units) // people who are only in the address book can't be members
 	if len(units) == 0 {
 		return errNobody
 	}
@@ -25,7 +25,8 @@ func (w *stepWork) openGroup() error {
 		if err != nil {
 			return err
 		}
-		g.Ends, group, units = w.step.Began+state.RunGroupLife, g.Number, all
+		g.Ends = w.step.Began + state.RunGroupLife
+		group, units = g.Number, all
 		b.add("group", command.GroupSet, g)
 	}
 	b.addMembers(group, units)
@@ -38,7 +39,8 @@ func (w *stepWork) openGroup() error {
 
 // patch joins groups. If some of them are in a patch already, the others are added to it.
 func (w *stepWork) patch() error {
-	p, added := state.Patch{ID: w.id, Name: plan.Title(w.step)}, []fusion.Number(nil)
+	p := state.Patch{ID: w.id, Name: plan.Title(w.step)}
+	var added []fusion.Number // the groups that this step brings into the patch
 	named := 0
 	err := w.server.deps.Record.View(func(v *state.View) error {
 		for _, n := range w.to {
@@ -162,10 +164,11 @@ func (s *Server) camerasNamed(roles []state.PlanRole, names []string) (found []v
 // maxStepCameras is how many cameras one step shows.
 const maxStepCameras = 9
 
-// showCameras puts cameras on the board, and shows them in the run's conference if it holds one.
+// showCameras lists cameras in the step's result, and shows them in the run's conference if it holds one.
 func (w *stepWork) showCameras() error {
 	found, missing := w.server.camerasNamed(w.roles, w.step.Step.To)
-	if w.out.Missing = missing; len(found) == 0 {
+	w.out.Missing = missing
+	if len(found) == 0 {
 		return fusion.E(fusion.NotFound, "camera_unknown", "the step names no camera that is known here")
 	}
 	x, running := w.runningConference("")

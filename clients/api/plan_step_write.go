@@ -15,6 +15,7 @@ import (
 // who were late.
 func (w *stepWork) sendMessage() error {
 	sign := w.step.Step.Within > 0
+	// People without a connected page get a text and a telephone call; called lists them.
 	called, err := w.textAndCall(w.step.Step.Title, sign)
 	if err = cmp.Or(err, w.noteRecipients(called)); err != nil {
 		return err
@@ -43,14 +44,16 @@ func (w *stepWork) giveTask() error {
 	case len(w.members) > state.MaxAsked:
 		return bad("too_many_asked", "a task is for at most %d people, not %d", state.MaxAsked, len(w.members))
 	}
+	// The texts say: "[Task] <title>" and "(please answer by <time>)".
 	title := "【任务】" + w.step.Step.Title
 	deadline := "（请于" + time.UnixMilli(int64(w.step.Deadline())).In(fusion.Beijing()).Format("1月2日15:04") + "前反馈）"
-	called, err := w.textAndCall(title+deadline, true) // a long text is cut off, so the deadline comes first
+	const mustConfirm = true
+	called, err := w.textAndCall(title+deadline, mustConfirm) // a long text is cut off, so the deadline comes first
 	if err = cmp.Or(err, w.noteRecipients(called)); err != nil {
 		return err
 	}
 	w.noteAsked(w.members)
-	return w.write(w.dropBookOnly(withoutCalledBookOnly(w.members, called)), title+"："+w.text+deadline, true)
+	return w.write(w.dropBookOnly(withoutCalledBookOnly(w.members, called)), title+"："+w.text+deadline, mustConfirm)
 }
 
 // noteAsked notes whom the step waits for.
@@ -65,6 +68,7 @@ func (w *stepWork) noteAsked(people []fusion.Number) {
 func (w *stepWork) write(to []fusion.Number, text string, sign bool) error {
 	m := state.Message{From: w.caller.unit.Number, Position: w.caller.positionNumber(), Text: text,
 		Precedence: fusion.Immediate, Sign: sign, Exercise: w.step.Exercise}
+	// An urgent message uses the user's quota of flash messages, unless an earlier attempt has committed it.
 	if w.step.Step.Urgent && (w.committed() || w.server.flash.take(w.caller.user.Name, w.id, w.server.deps.Now()) == nil) {
 		m.Precedence = fusion.Flash // beyond the user's quota it still goes, as immediate
 	}

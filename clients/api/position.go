@@ -65,7 +65,9 @@ func (s *Server) takeOrLeave(take bool) handler {
 			x.To = callerOf(r).user.Name
 		}
 		p, err := changeAndGet(s, r, command.PositionTake, x, (*state.View).Position, n)
-		if c := callerOf(r); err == nil && take && c.position != nil && c.position.Number != n {
+		c := callerOf(r)
+		satElsewhere := c.position != nil && c.position.Number != n
+		if err == nil && take && satElsewhere {
 			err = s.freePosition(r.Context(), c) // a desk rings for one position only
 		}
 		return p, err

@@ -27,7 +27,7 @@ func (s *Server) listPresence(r *http.Request) (page[wire.Presence], error) {
 		out := make([]wire.Presence, 0, len(units))
 		for _, u := range units {
 			if u.Number.InBook() {
-				continue // nothing shows whether they are online
+				continue // nothing shows whether people who are only in the address book are online
 			}
 			var p wire.Presence
 			if p, err = s.presenceIn(v, vis, u); err != nil {
@@ -64,7 +64,8 @@ func (s *Server) presenceIn(v *state.View, vis *visibility, u state.Unit) (wire.
 	}
 	if err == nil && u.Kind == state.TerminalUnit {
 		var heard state.Millis
-		if heard, err = v.Heard(u.Number.Terminal()); heard > p.Since {
+		heard, err = v.Heard(u.Number.Terminal()) // when the field terminal was last heard from
+		if heard > p.Since {
 			p.Since, p.Via = heard, "terminal"
 		}
 	}

@@ -24,9 +24,9 @@ func (s *Server) pushedSource(vis *visibility, source, message fusion.ID) (*vide
 			return err
 		}
 		age := s.deps.Now().Sub(timeOf(m.At))
-		if !vis.seesMessage(m) || m.Expired ||
-			age > pushGrantLife || m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second ||
-			!strings.Contains(m.Text, "video:"+source.String()) {
+		pastLifetime := m.Lifetime > 0 && age > time.Duration(m.Lifetime)*time.Second
+		expired := m.Expired || age > pushGrantLife || pastLifetime
+		if !vis.seesMessage(m) || expired || !strings.Contains(m.Text, "video:"+source.String()) {
 			return refused
 		}
 		sender, err := v.User(m.By)

@@ -29,7 +29,7 @@ func (q *flashQuota) take(user string, id fusion.ID, now time.Time) error {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	// Later times mean that the clock was set back.
+	// Forget messages older than an hour, and those dated in the future because the clock was set back.
 	list := slices.DeleteFunc(q.sent[user], func(f sentFlash) bool { return now.Sub(f.at) >= time.Hour || f.at.After(now) })
 	if !slices.ContainsFunc(list, func(f sentFlash) bool { return f.id == id }) {
 		if len(list) >= q.perHour {

@@ -42,7 +42,9 @@ func (s *recordingPage) add(p wire.VideoRecordings) {
 // page, since the time is the next page's cursor.
 func (s *recordingPage) page(before state.Millis, limit int) wire.VideoRecordings {
 	list := slices.DeleteFunc(s.list, func(x wire.VideoRecording) bool {
-		return x.From < s.cutoff || before > 0 && x.From >= before
+		onEarlierPage := before > 0 && x.From >= before
+		onLaterPage := x.From < s.cutoff // listing it now would skip recordings that a node hasn't sent yet
+		return onEarlierPage || onLaterPage
 	})
 	slices.SortStableFunc(list, func(a, b wire.VideoRecording) int { return cmp.Compare(b.From, a.From) })
 	n, cutoff := min(len(list), limit), s.cutoff

@@ -53,7 +53,7 @@ func (s *Server) recordingSubject() subject {
 type Recordings interface {
 	// Record begins or ends recording a source.
 	Record(source fusion.ID, on bool) error
-	Recording(source fusion.ID) (now, asked bool)
+	Recording(source fusion.ID) (now, asked bool) // it is being recorded; somebody asked for that with Record
 	Sources() []video.Info
 	Source(fusion.ID) (info video.Info, recorded bool)
 	Spans(source fusion.ID, from, to time.Time) []recorder.Span
@@ -157,6 +157,7 @@ func (s *Server) recordingFile(w http.ResponseWriter, r *http.Request) error {
 		http.Redirect(w, r, at.String(), http.StatusTemporaryRedirect)
 		return nil
 	}
+	// Audit each replay once, not each of its range requests.
 	if rg := r.Header.Get("Range"); rg == "" || rg == "bytes=0-" {
 		s.audit.action(callerOf(r), "replay", info.Name, clip.From.UTC().Format(time.RFC3339))
 	}
@@ -196,7 +197,7 @@ func (s *Server) exportPictures(r *http.Request, set *journal.ExportSet) {
 	}
 	for _, info := range s.deps.Recordings.Sources() {
 		for _, x := range s.recordedHere(info, timeOf(set.From), timeOf(set.To)) {
-			x.Node = ""
+			x.Node = "" // tells exportClips that the recording is at this node
 			list = append(list, x)
 		}
 	}

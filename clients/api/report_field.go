@@ -38,6 +38,7 @@ func (s *Server) giveReport(r *http.Request, q wire.FieldReportRequest) (holdabl
 	}
 	id, held, err := s.submit(r, command.ReportGive, x)
 	if err != nil {
+		// If a full disk has refused a report that reads like a call for help, that raises an alert.
 		s.alertIfPlea(callerOf(r), id, state.Message{From: x.Unit, Text: x.Form.AsText()}, err)
 	}
 	return s.ownReport(r, id, held, err)

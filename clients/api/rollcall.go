@@ -60,7 +60,7 @@ func (s *Server) listRollCalls(r *http.Request) (page[state.RollCall], error) {
 	newest := from == 0 && to == 0 && before.IsZero()
 	to = cmp.Or(to, math.MaxInt64)
 	list, err := viewAs(s, callerOf(r), func(v *state.View, vis *visibility) ([]state.RollCall, error) {
-		seesAll := vis.seesRollCall(state.RollCall{})
+		seesAll := vis.seesRollCall(state.RollCall{}) // the right is the same for every roll-call
 		if seesAll && newest {
 			return v.RollCalls(limit + 1) // the last one only shows that there are more
 		}
@@ -131,9 +131,10 @@ func (s *visibility) seesRollCall(r state.RollCall) bool {
 // A leader's phone sees the whole list, so that they know who is still missing.
 func (s *visibility) ownOrder(r state.RollCall) (state.RollCall, bool) {
 	i := slices.IndexFunc(r.Called, func(e state.RollEntry) bool {
-		return e.Unit != 0 && e.Unit == s.unit.Number && e.Net == ""
+		return e.Unit != 0 && e.Unit == s.unit.Number && e.Net == "" // an entry with a net is a radio user
 	})
-	if r.Order == "" || i < 0 {
+	isOrder := r.Order != "" // a plain roll-call has no text
+	if !isOrder || i < 0 {
 		return state.RollCall{}, false
 	}
 	// Ask the user's roles, since a phone's session has no rights of its own.

@@ -102,8 +102,7 @@ func (s *Server) serve(rt route, w http.ResponseWriter, r *http.Request) error {
 // admit checks that the caller may use the route.
 func (s *Server) admit(rt route, r *http.Request, c *caller) error {
 	var err error
-	switch {
-	case c.cookie && isMutating(r.Method):
+	if c.cookie && isMutating(r.Method) {
 		err = s.checkOrigin(r)
 	}
 	if err == nil && rt.guard == passwordOK && c.mustChange() {

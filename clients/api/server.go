@@ -22,22 +22,24 @@ import (
 
 // Server serves clients. Make one with New, start Run, and serve Handler.
 type Server struct {
-	offer
+	offer // the routes of all subjects, and who may see their events and files
 
-	findings      *notify.Batcher // receipts of notices
-	cfg           Config
-	deps          Deps
-	handler       http.Handler
-	apiMux        http.Handler // only the API's routes
-	tickets       tickets
-	rate          *limiter
-	conns         *tally
-	counters      *counters
-	audit         *auditor
-	hub           *hub
-	codes         *usedCodes
-	guesses       *identity.Throttle // of phones' codes and secrets; apart from passwords, so that a crowd with an old code locks nobody out
-	owners        *owners
+	findings *notify.Batcher // receipts of notices
+	cfg      Config
+	deps     Deps
+	handler  http.Handler
+	apiMux   http.Handler // only the API's routes
+	tickets  tickets
+	rate     *limiter
+	conns    *tally
+	counters *counters
+	audit    *auditor
+	hub      *hub
+	codes    *usedCodes // one-time codes
+	// guesses throttles wrong invitation codes and phone secrets. It is separate from the throttle for
+	// passwords, so that a crowd with an old code locks nobody out.
+	guesses       *identity.Throttle
+	owners        *owners // who has recently uploaded which file
 	convertedMaps *owners // maps that were made here, so that they needn't be read again
 	exports       *tally  // running exports
 	whipSessions  whipSessions
@@ -103,6 +105,7 @@ func (s *Server) Sockets() int { return s.hub.len() }
 // Run does the work that belongs to no request: it sends events, writes audit entries and ends sessions. It
 // returns when ctx has ended and every connection has been told.
 func (s *Server) Run(ctx context.Context) error {
+	// The background jobs outlive ctx, since clients are served until they are disconnected.
 	inner, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	done := make(chan struct{}, 3)
@@ -133,6 +136,7 @@ func (s *Server) housekeep(ctx context.Context) {
 
 // checkSessions ends the sessions of users who are disabled, revoked or in a later epoch. Sessions of unknown
 // users end at this node only.
+// A user's epoch is a counter that is raised to end the earlier sessions, as after a new password.
 func (s *Server) checkSessions() {
 	s.checkPhones()
 	for _, name := range s.deps.Sessions.Users() {

@@ -102,7 +102,7 @@ func (x *shift) messages() (err error) {
 		if err != nil {
 			return err
 		}
-		if m.Sign {
+		if m.Sign { // it must be signed for
 			var some []state.Receipt
 			some, err = x.view.Receipts(m.ID)
 			l.Receipts = append(l.Receipts, some...)
@@ -153,6 +153,7 @@ func (x *shift) deliveries() error {
 		if err := cmp.Or(tallyErr, err); err != nil {
 			return err
 		}
+		// Members at other sites aren't called from here, so they count as unreachable.
 		tally.Listed, tally.Unreachable = tally.Listed+len(foreign), tally.Unreachable+len(foreign)
 		l.Notices = append(l.Notices,
 			wire.LoggedNotice{ID: n.ID, Kind: n.Kind, At: n.At, By: n.By, Title: n.Title, Exercise: n.Exercise, Tally: tally})
@@ -188,7 +189,7 @@ func (x *shift) steps() (began []state.RunStep, _ error) {
 func (x *shift) signals() error {
 	reader := delivery.NewReader(x.view, x.live)
 	for _, o := range x.log.RollCalls {
-		if o.Order == "" {
+		if o.Order == "" { // a plain roll-call
 			continue
 		}
 		s, err := reader.Order(o)
@@ -217,7 +218,8 @@ func (x *shift) exercises() error {
 // logins lists the users' log-ins from the audit log.
 func (x *shift) logins() error {
 	return x.view.AuditBetween(x.log.From, x.log.To, func(a state.Audit) error {
-		if a.Result == "ok" && (a.Action == "login" || a.Action == "logout") && slices.Contains(x.occupants, a.By) {
+		inOrOut := a.Action == "login" || a.Action == "logout"
+		if a.Result == "ok" && inOrOut && slices.Contains(x.occupants, a.By) {
 			login := wire.DeskLogin{At: a.At, User: a.By, Action: a.Action}
 			if x.showAddresses {
 				login.From = a.From

@@ -37,7 +37,8 @@ func (s *Server) info() (wire.SiteInfo, error) {
 	info := wire.SiteInfo{Number: site.Number, Name: site.Name, Code: place.Code, Parent: place.Parent, Exercise: site.Exercise, Version: s.cfg.Version, Node: s.cfg.Node,
 		Nodes: s.nodes(), Trunks: s.cfg.Trunks, Telephones: s.cfg.Telephones, Emergency: s.cfg.Emergency, Incarnation: site.Incarnation,
 		DutyNumber: s.cfg.DutyNumber}
-	switch origin, _ := state.Find(s.deps.Record, (*state.View).Recovery, site.Incarnation); origin.Kind {
+	origin, _ := state.Find(s.deps.Record, (*state.View).Recovery, site.Incarnation) // how this incarnation began
+	switch origin.Kind {
 	case state.Restored:
 		info.Restore = &wire.Restore{Backup: origin.Backup, At: origin.At}
 	case state.Recovered:

@@ -17,7 +17,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// situationSubject is situation screens and their links.
+// situationSubject is situation screens: read-only overviews of the site. A screen has no log-in; it is
+// opened by a link (a URL) with a secret.
 func (s *Server) situationSubject() subject {
 	return subject{
 		routes: []route{
@@ -143,7 +144,7 @@ func (s *Server) gatherSituation() (out wire.Situation, err error) {
 		return out, err
 	}
 	for _, g := range groups {
-		if st, ok := s.deps.Talks.State(fusion.GroupTalk(g.Number)); ok && !st.Burst.IsZero() {
+		if st, ok := s.deps.Talks.State(fusion.GroupTalk(g.Number)); ok && !st.Burst.IsZero() { // somebody talks
 			live.Talks = append(live.Talks, talkState(st))
 		}
 	}

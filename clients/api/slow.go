@@ -44,7 +44,8 @@ func (c *conn) changePace(_ context.Context, f clientFrame) error {
 	c.pace.set(f.MS)
 	c.applyPace()
 	if wasIdle && !c.pace.idle() {
-		c.sendLiveState(true)
+		const includeEnded = true
+		c.sendLiveState(includeEnded)
 	}
 	return nil
 }
@@ -114,6 +115,7 @@ func millisAgo(s *Server, d time.Duration) state.Millis { return msOf(s.deps.Now
 
 // probe asks an idle client to answer soon, because something urgent was sent. If its page is dead, the person's
 // telephone rings (package silentphone), which mustn't wait for three slow heartbeats.
+// It returns false if the connection is broken.
 func (c *conn) probe() bool {
 	if !c.events.urgent {
 		return true

@@ -68,7 +68,7 @@ type conn struct {
 func (s *Server) socket(w http.ResponseWriter, r *http.Request) error {
 	c := callerOf(r)
 	// A page of another node of this site may connect with a token. Any other page must be this node's own.
-	if origin := r.Header.Get("Origin"); c.cookie || origin != "" && !s.isSiteOrigin(origin) {
+	if origin := r.Header.Get("Origin"); c.cookie || (origin != "" && !s.isSiteOrigin(origin)) {
 		if err := s.checkOrigin(r); err != nil {
 			return err
 		}
@@ -370,21 +370,24 @@ func (c *conn) hello(_ context.Context, f clientFrame) error {
 		if err != nil || f.After == nil || *f.After < 0 {
 			return last, err
 		}
-		if after := uint64(*f.After); after > last && after-last <= maxAhead && f.Incarnation != 0 && f.Incarnation == info.Incarnation {
-			return uint64(*f.After), nil // another node told the client events that this one doesn't have yet
+		after := uint64(*f.After)
+		slightlyAhead := after > last && after-last <= maxAhead
+		sameIncarnation := f.Incarnation != 0 && f.Incarnation == info.Incarnation
+		if slightlyAhead && sameIncarnation {
+			return after, nil // another node told the client events that this one doesn't have yet
 		}
 		if f.Client == pageClientName && f.Incarnation != 0 && f.Incarnation != info.Incarnation {
 			return 0, fusion.E(fusion.Conflict, "events_ahead", "the site was restored, and numbers its events anew")
 		}
 		// Find out now, not in the middle of the stream, if the events are too old or belong to another
 		// incarnation.
-		_, err = v.Events(uint64(*f.After), 1)
-		return uint64(*f.After), err
+		_, err = v.Events(after, 1)
+		return after, err
 	})
 	if err != nil {
 		return err
 	}
-	c.pressAlerts.byClient = f.Client == pageClientName
+	c.pressAlerts.byClient = f.Client == pageClientName // our own pages raise an emergency's alert themselves
 	if f.Pace > 0 {
 		c.pace.set(f.Pace)
 		c.applyPace()
@@ -406,7 +409,7 @@ func (c *conn) sendInitialState() {
 		return
 	}
 	for _, a := range open {
-		if a.State == state.AlertRaised && a.Stage >= 1 {
+		if a.State == state.AlertRaised && a.Stage >= 1 { // consoles sound from the first stage of escalation
 			c.sound(a)
 		}
 	}
@@ -500,6 +503,7 @@ func (c *conn) write(ctx context.Context) {
 	}
 }
 
+// put writes a message at once. Like the other put methods, it returns false only if the socket is broken.
 func (c *conn) put(data []byte) bool {
 	c.writeMu.Lock()
 	defer c.writeMu.Unlock()
@@ -573,7 +577,7 @@ func (c *conn) putLive(retry *time.Timer) bool {
 }
 
 func (c *conn) mayHearOf(vis *visibility, t fusion.Talk) bool {
-	return t.Group != 0 && vis.mayJoin(t.Group) || c.speech.In(t)
+	return (t.Group != 0 && vis.mayJoin(t.Group)) || c.speech.In(t)
 }
 
 // putEvents sends the next events. If there are more, the queue and live state get their turn first.
@@ -595,9 +599,9 @@ func (c *conn) putEvents() bool {
 		}
 	}
 	if more {
-		c.events.poke(false)
+		c.events.poke(false) // false: at once, without the delay for fixes
 	}
-	return c.probe()
+	return c.probe() // after an urgent event, an idle client must show that it is alive
 }
 
 // flushAndBye sends what is queued, and the reason for the end.

@@ -27,7 +27,7 @@ func addressOf(remote string) string {
 // sourceOf gives the address range of a request, to which limits apply.
 func sourceOf(remote string) string { return subscriber(addressOf(remote)) }
 
-// subscriber gives identity.Subscriber for an address in text form.
+// subscriber gives the range that one client controls: an IPv4 address itself, or an IPv6 address's /64.
 func subscriber(address string) string {
 	a, err := netip.ParseAddr(address)
 	if err != nil {
@@ -126,7 +126,8 @@ func (t *tally) drop(key string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.all--
-	if t.byKey[key]--; t.byKey[key] == 0 {
+	t.byKey[key]--
+	if t.byKey[key] == 0 {
 		delete(t.byKey, key)
 	}
 }

@@ -20,7 +20,8 @@ func readAllPages[T any](
 		if err != nil {
 			return nil, err
 		}
-		if out = append(out, filter(some, match)...); len(some) < state.MaxLimit {
+		out = append(out, filter(some, match)...)
+		if len(some) < state.MaxLimit {
 			return out, nil
 		}
 		if len(out) > maxExport {
@@ -49,7 +50,9 @@ func burstsIn(v *state.View, f state.BurstFilter, match func(state.Burst) bool) 
 
 func messagesIn(v *state.View, f state.MessageFilter, match func(state.Message) bool) ([]state.Message, error) {
 	f.Limit = state.MaxLimit
-	next := func(m state.Message) (none fusion.ID) { // messages are paged by their clock
+	// Messages are paged by their clock, not by ID. readAllPages calls next with each page's last message, so
+	// next moves the filter on, and the ID that it returns is unused.
+	next := func(m state.Message) (none fusion.ID) {
 		f.BeforeHLC, f.BeforeSeq = m.HLC, m.Seq
 		return none
 	}

@@ -38,7 +38,7 @@ func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt ta
 			return opt, false, err
 		}
 	}
-	if t.Group == 0 {
+	if t.Group == 0 { // the conversation is a call
 		return c.server.callOptions(vis, t, opt)
 	}
 	err = c.server.deps.Record.View(func(v *state.View) error {
@@ -46,7 +46,9 @@ func (c *conn) joinOptions(vis *visibility, t fusion.Talk, monitor bool) (opt ta
 			return err
 		}
 		_, err := v.ConferenceOf(t.Group)
-		if fullDuplex = err == nil && opt.MayTalk; err != nil && fusion.FaultOf(err) != fusion.NotFound {
+		inConference := err == nil
+		fullDuplex = inConference && opt.MayTalk
+		if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 			return err
 		}
 		return nil
@@ -68,9 +70,9 @@ func groupOptions(v *state.View, vis *visibility, n fusion.Number, opt *talk.Joi
 	if !member && !g.Open && !anywhere {
 		return fusion.E(fusion.NotAllowed, "not_a_member", "you are no member of group %s", n)
 	}
-	// Dispatchers talk anywhere, members if their membership says so, others in open groups except
-	// broadcasts.
-	opt.MayTalk = !opt.Monitor && (anywhere || member && m.Talk || !member && g.Open && g.Kind != state.BroadcastGroup)
+	talksAsMember := member && m.Talk
+	talksAsGuest := !member && g.Open && g.Kind != state.BroadcastGroup
+	opt.MayTalk = !opt.Monitor && (anywhere || talksAsMember || talksAsGuest)
 	opt.MayEmergency = !opt.Monitor
 	opt.Priority = max(opt.Priority, m.Priority)
 	return nil
@@ -86,7 +88,8 @@ func (s *Server) callOptions(vis *visibility, t fusion.Talk, opt talk.JoinOption
 		return opt, false, fusion.E(fusion.NotAllowed, "not_yours", "you take no part in this call; you may monitor it")
 	}
 	opt.MayTalk, opt.Mark = !opt.Monitor, talk.CallMark(call.Exercise)
-	return opt, !call.Floor && !opt.Monitor, nil
+	fullDuplex := !call.Floor && !opt.Monitor // in a call with a floor, people press a key to talk
+	return opt, fullDuplex, nil
 }
 
 func (c *conn) offer(ctx context.Context, f clientFrame) error {

@@ -28,14 +28,14 @@ func (s *Server) recordingTurns(r *http.Request) (wire.VideoTurns, error) {
 	if len(groups) == 0 {
 		groups = info.Groups
 	}
-	if to.UnixMilli() == 0 {
+	if to.UnixMilli() == 0 { // the request names no end
 		to = s.deps.Now().Add(time.Minute)
 	}
 	clip, err := s.deps.Recordings.Open(info.ID, from, to)
 	if err != nil {
 		return wire.VideoTurns{}, err
 	}
-	if err := clip.Close(); err != nil {
+	if err := clip.Close(); err != nil { // only the clip's times are needed
 		return wire.VideoTurns{}, err
 	}
 	out := wire.VideoTurns{From: state.Millis(clip.From.UnixMilli()), To: state.Millis(clip.To.UnixMilli()), Items: []wire.VideoTurn{}}

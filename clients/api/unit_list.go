@@ -27,7 +27,7 @@ func (u *unitListCache) get(s *Server) (body, gzipped []byte, err error) {
 	defer u.mu.Unlock()
 	err = s.deps.Record.View(func(v *state.View) error {
 		lastEvent, err := v.LastEvent()
-		if err != nil || u.built && s.hub.sameUnits(u.seq, lastEvent) {
+		if err != nil || (u.built && s.hub.sameUnits(u.seq, lastEvent)) { // the cache stays while no unit has changed
 			return err
 		}
 		units, err := v.Units()

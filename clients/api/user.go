@@ -58,7 +58,8 @@ func (s *Server) putUser(r *http.Request, q wire.UserPut) (userReply, error) {
 	}
 	change := state.UserChange{User: q.User}
 	generated := ""
-	if q.User.Revision == 0 && q.Password == "" {
+	isNew := q.User.Revision == 0
+	if isNew && q.Password == "" {
 		if generated, err = identity.NewPassword(s.derivedRand(id, "user")); err != nil {
 			return userReply{}, err
 		}
@@ -96,7 +97,7 @@ func (s *Server) newSecret(r *http.Request, password, user string) (*state.UserS
 	if err := identity.CheckPassword(password, user); err != nil {
 		return nil, err
 	}
-	hash, err := s.deps.Hasher.Hash(r.Context(), password, true)
+	hash, err := s.deps.Hasher.Hash(r.Context(), password, fromKnownAddress)
 	return &state.UserSecret{Name: user, Password: hash}, err
 }
 
@@ -130,7 +131,7 @@ func (s *Server) deleteUser(r *http.Request) (empty, error) {
 	if _, err := s.change(r, command.UserDelete, state.NameKey{Name: name}); err != nil {
 		return empty{}, err
 	}
-	s.deps.Sessions.EndUser(name, maxEpoch, "revoked")
+	s.deps.Sessions.EndUser(name, maxEpoch, "revoked") // maxEpoch ends all of the user's sessions
 	return empty{}, nil
 }
 

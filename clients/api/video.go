@@ -51,6 +51,7 @@ func (s *Server) visibilityFor(c *caller) (*visibility, error) {
 }
 
 // source finds a source that the caller may watch. Any other one is reported as missing.
+// Besides those of mayWatch, the caller may watch the sources that are shown in its conferences (shownTo).
 func (s *Server) source(vis *visibility, id fusion.ID) (*video.Source, error) {
 	if src := s.deps.Video.Source(id); src != nil && (vis.mayWatch(src.Info()) || s.shownTo(vis)[id]) {
 		return src, nil

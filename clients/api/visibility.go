@@ -66,7 +66,11 @@ func (s *visibility) hearsAny(ns []fusion.Number) bool {
 
 // isOwn reports whether a number is the caller's unit or position.
 func (s *visibility) isOwn(n fusion.Number) bool {
-	return n != 0 && (n == s.unit.Number || s.position != nil && n == s.position.Number)
+	if n == 0 {
+		return false
+	}
+	isPosition := s.position != nil && n == s.position.Number
+	return n == s.unit.Number || isPosition
 }
 
 // seesMessageOrBurst reports whether a message or a burst exists and the caller may see it.

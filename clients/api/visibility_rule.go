@@ -23,7 +23,7 @@ var errNoRule = errors.New("api: an event has no rule of visibility")
 func (rules eventRules) seen(s *visibility, v *state.View, e state.Event) (bool, error) {
 	rule, declared := rules[e.Type]
 	switch {
-	case e.Gone:
+	case e.Gone: // the event tells of a deletion
 		return !declared || rule.deletion(s.caller), nil
 	case !declared:
 		return false, errNoRule

@@ -82,7 +82,7 @@ func (s *Server) previewWarning(_ *http.Request, d notify.WarningDraft) (wire.Wa
 		p = wire.WarningPreview{Warning: n.Warning.Warning, Exercise: n.Exercise, Notes: n.Notes, People: len(people),
 			Short: notify.ShortText(n, state.Recipient{}, notify.OneSMS), Spoken: notify.SpokenText(n, 0)}
 		for _, x := range people {
-			if x.Why == state.MaybeInArea {
+			if x.Why == state.MaybeInArea { // it isn't known whether the person is in the warning's area
 				p.Unknown++
 			}
 		}
@@ -101,7 +101,7 @@ func (s *Server) putTemplate(r *http.Request, t state.WarningTemplate) (state.Wa
 }
 
 func (s *Server) resetTemplate(r *http.Request) (state.WarningTemplate, error) {
-	return s.setTemplate(r, state.WarningTemplate{})
+	return s.setTemplate(r, state.WarningTemplate{}) // an empty headline deletes the site's own template
 }
 
 func (s *Server) setTemplate(r *http.Request, t state.WarningTemplate) (state.WarningTemplate, error) {

@@ -66,7 +66,8 @@ func (s *Server) whip(w http.ResponseWriter, r *http.Request) error {
 	if old := s.whipSessions.find(info.ID); old != nil { // an earlier session of the same program
 		old.end()
 	}
-	if _, err = sess.wall.Film(0, info); err != nil {
+	const onlyTrack = 0
+	if _, err = sess.wall.Film(onlyTrack, info); err != nil { // makes the track a source
 		return err
 	}
 	return s.startWHIPSession(w, r, sess, webrtc.VideoOffer{SDP: offer, Tracks: 1, Microphone: true}, "whip")
@@ -126,7 +127,9 @@ func (s *Server) whep(w http.ResponseWriter, r *http.Request) error {
 		return bad("bad_query", "layer is 0 to %d", video.MaxLayers-1)
 	}
 	sess.id = s.deps.NewID()
-	if err := errors.Join(sess.wall.Watch(0, id, uint8(layer), fusion.ID{}), sess.wall.Listen(0, true)); err != nil {
+	const onlySlot, withSound = 0, true
+	watchErr := sess.wall.Watch(onlySlot, id, uint8(layer), fusion.ID{})
+	if err := errors.Join(watchErr, sess.wall.Listen(onlySlot, withSound)); err != nil {
 		return err
 	}
 	return s.startWHIPSession(w, r, sess, webrtc.VideoOffer{SDP: offer, Screens: 1}, "whep")
@@ -159,7 +162,8 @@ func sdpAttribute(text, name string) string {
 func (s *Server) startWHIPSession(
 	w http.ResponseWriter, r *http.Request, sess *whipSession, q webrtc.VideoOffer, kind string,
 ) error {
-	answer, err := "", s.whipSessions.enter(sess)
+	var answer string
+	err := s.whipSessions.enter(sess)
 	if err == nil {
 		q.Near = localAddr(r)
 		answer, err = sess.wall.Offer(r.Context(), q)
@@ -250,6 +254,7 @@ func (sess *whipSession) supervise() {
 		case <-tick.C:
 		}
 		sess.server.deps.Sessions.Touch(sess.caller.session)
+		// An internal error (Broken) says nothing about the user's rights, so the session goes on.
 		if _, err := sess.visibility(); err != nil && fusion.FaultOf(err) != fusion.Broken {
 			sess.end()
 			return
@@ -285,7 +290,7 @@ func (sess *whipSession) Groups(all []fusion.Number) []fusion.Number {
 	return filter(all, vis.mayJoin)
 }
 
-// Screen implements pictures.Client. Such a program isn't told details, but notices that its session has ended.
+// Screen implements pictures.Client. WHEP can't say that the source is gone, so the session ends instead.
 func (sess *whipSession) Screen(now wire.VideoSlot) {
 	if now.Source.IsZero() {
 		sess.server.tasks.Go(sess.end)
