@@ -6,8 +6,8 @@ import (
 	"path"
 )
 
-// RehearsalPages is Pages for a rehearsal of a restore. The strip that says so is a part of the HTML, so it shows
-// before any log-in and on every page.
+// RehearsalPages is Pages for a copy of the site that was restored from a backup as a test (恢复验证). A red
+// strip says so. It is a part of the HTML, so it shows before any log-in and on every page.
 func RehearsalPages() (http.Handler, error) { return servePages(markRehearsal) }
 
 func markRehearsal(name string, body []byte) []byte {
@@ -18,7 +18,8 @@ func markRehearsal(name string, body []byte) []byte {
 	return bytes.Replace(body, []byte("</body>"), []byte(rehearsalStrip+"</body>"), 1)
 }
 
-// rehearsalStrip has both languages, because no script runs in it. The pages fill the window, so it shortens them.
+// rehearsalStrip has both languages, because no script runs in it. The pages fill the window, so the strip's
+// style makes them shorter by its height.
 const rehearsalStrip = `<style>
 html { --rehearsal: max(2rem, 32px); }
 @media (max-width: 1000px) { html { --rehearsal: 64px; } }

@@ -13,10 +13,11 @@ export function sources(): Plugin {
     name: 'sources',
     apply: 'build',
     writeBundle({ dir }) {
-      const within = folders.flatMap((f) => readdirSync(f, {
-        recursive: true, withFileTypes: true,
-      }).filter((e) => e.isFile()).map((e) => join(e.parentPath, e.name)))
-      const all = [...files, ...within].map((f) => f.replaceAll('\\', '/')).sort()
+      const inFolders = folders
+        .flatMap((folder) => readdirSync(folder, { recursive: true, withFileTypes: true }))
+        .filter((entry) => entry.isFile())
+        .map((entry) => join(entry.parentPath, entry.name))
+      const all = [...files, ...inFolders].map((f) => f.replaceAll('\\', '/')).sort()
       writeFileSync(dir + '.sha256', all.map((f) => `${createHash('sha256').update(readFileSync(f)).digest('hex')}  ${f}\n`).join(''))
     },
   }

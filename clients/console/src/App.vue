@@ -50,14 +50,16 @@ const exercise = computed(() => session.site?.exercise ?? '')
 const page = computed(() => pages[currentName.value])
 const startupError = ref('')
 
+/** Alt and a digit open the page at that place in the menu. For any other key, placeOf gives undefined. */
 function switchPageByKey(e: KeyboardEvent) {
   const tab = document.querySelectorAll<HTMLElement>('nav [data-testid^="nav-"]')[placeOf(e) ?? -1]
   if (tab) { e.preventDefault(); tab.click() }
 }
 useEvent('keydown', switchPageByKey)
-onMounted(() => keepStill(document.body))
-onMounted(() => keepFocus(document.body))
-onMounted(keepPage)
+onMounted(() => keepStill(document.body)) // ignores clicks on buttons that have just appeared or moved
+onMounted(() => keepFocus(document.body)) // moves the focus to the surrounding area when its element disappears
+onMounted(keepPage) // keeps a dropped file or link from replacing the page
+// The question mark opens the list of keyboard shortcuts.
 useEvent('keydown', (e) => { if (e.key === '?' && ready.value && !isTyping(e.target)) { e.preventDefault(); ui.keys = true } })
 onMounted(() => session.resume().catch((e: unknown) => { startupError.value = String(e) }))
 watch(ready, (on) => (on ? desk.start() : desk.stop()), { immediate: true })

@@ -34,7 +34,8 @@ import WarningsPage from './warnings/WarningsPage.vue'
 
 /**
  * The pages of the desk, in the order of the menu. A page's name is its address (`#calls`) and the key of its title
- * (`nav.calls`).
+ * (`nav.calls`). A badge is the count beside the title. A page with `callCards` shows the waiting calls itself.
+ * A store's `reads` says that the user has the right to read its data.
  */
 export const pages = {
   dispatch: page(DispatchPage, { useBadge: useOrdersBadge, largeTalkKey: true, callCards: true }),

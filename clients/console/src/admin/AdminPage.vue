@@ -22,20 +22,30 @@ const record = useRecord()
 const tab = ref('users')
 const sheets = useSheets()
 const imports = useImports()
+/** The account sheets made on this page, plus those of imports that wait at the server. */
 const unprintedCount = computed(() => sheets.list.filter((c) => !c.imported).length + imports.waiting)
 onMounted(() => void imports.follow())
 /** Shows this page's account sheets, and those of imports, which the server keeps until printing. */
 async function openSheets(): Promise<void> {
-  if (await attempt(async () => { sheets.list = [...sheets.list.filter((c) => !c.imported), ...(await imports.sheets())] })) tab.value = 'sheets'
+  const loaded = await attempt(async () => {
+    const madeHere = sheets.list.filter((c) => !c.imported)
+    sheets.list = [...madeHere, ...(await imports.sheets())]
+  })
+  if (loaded) tab.value = 'sheets'
 }
 async function discardSheets(): Promise<void> {
-  if (!(await ask(t('sheets.sure'), t('sheets.forget'), true)) || !(await imports.printed(sheets.list))) return
+  const confirmed = await ask(t('sheets.sure'), t('sheets.forget'), true)
+  if (!confirmed) return
+  const markedAsPrinted = await imports.printed(sheets.list)
+  if (!markedAsPrinted) return
   sheets.list = []
   tab.value = 'users'
 }
 const tabs = computed(() => [
   ...kinds.filter((k) => session.has(k.right)).map((k) => k.id),
-  ...(session.has('admin_objects') ? ['members', 'reports'] : []), 'import', ...(session.has('admin_users') ? ['screens'] : []),
+  ...(session.has('admin_objects') ? ['members', 'reports'] : []),
+  'import',
+  ...(session.has('admin_users') ? ['screens'] : []),
 ])
 const shown = computed(() => (tabs.value.includes(tab.value) ? tab.value : tabs.value[0]))
 const kind = computed(() => kinds.find((k) => k.id === shown.value))

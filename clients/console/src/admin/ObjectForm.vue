@@ -10,8 +10,9 @@ import FreeNumber from './FreeNumber.vue'
 import type { Field, Kind, Row } from './kinds'
 import { dialled } from './kinds'
 
+/** The form that creates or changes one object. Its fields come from the object's kind (see kinds.ts). */
 const props = defineProps<{ kind: Kind; object: Row; isNew: boolean }>()
-const emit = defineEmits<{ save: [Row, string]; remove: []; close: [] }>()
+const emit = defineEmits<{ save: [object: Row, password: string]; remove: []; close: [] }>()
 const record = useRecord()
 const session = useSession()
 const draft = reactive<Record<string, unknown>>({ ...props.kind.fresh(), ...props.object })
@@ -23,9 +24,14 @@ function toggle(f: Field, option: string) {
   draft[f.name] = list.includes(option) ? list.filter((r) => r !== option) : [...list, option]
 }
 /** All telephones, and deleted ones that are still selected, so that they can be deselected. */
-const phones = (f: Field) =>
-  [...new Set([...record.extensions.keys(), ...((props.object as Record<string, unknown>)[f.name] as number[] | undefined ?? [])])].sort((a, b) => a - b)
-/** The number as it will be saved: a short number belongs to this site. */
+function phones(f: Field) {
+  const selected = (props.object as Record<string, unknown>)[f.name] as number[] | undefined
+  return [...new Set([...record.extensions.keys(), ...(selected ?? [])])].sort((a, b) => a - b)
+}
+/**
+ * The number as it will be saved: a short number belongs to this site. ShadowNote warns if dialling it would
+ * reach an emergency number instead.
+ */
 const number = computed(() => fullNumber(String(dialled(draft)), session.site?.number ?? 0))
 const optionText = (f: Field, v: string) => `${f.name === 'precedence' ? 'precedence' : 'kind'}.${v}`
 </script>

@@ -12,9 +12,9 @@ import { attempt } from '../ui/fault'
 import LongList from '../ui/LongList.vue'
 import { toast } from '../ui/toast'
 import { del, put } from '../wire/http'
-import ShadowNote from '../calls/ShadowNote.vue'
+import ShadowNote from '../calls/ShadowNote.vue' // warns if an emergency number hides an object's number
 import PhoneState from '../telephones/PhoneState.vue'
-import StrangePhones from '../telephones/StrangePhones.vue'
+import StrangePhones from '../telephones/StrangePhones.vue' // lists failed registrations of unknown telephones
 import type { Kind, Row } from './kinds'
 import { dialled } from './kinds'
 import ObjectForm from './ObjectForm.vue'
@@ -36,7 +36,7 @@ const find = ref('')
 const inviting = ref('')
 const table = computed(() => record[props.kind.id] as unknown as Map<string | number, Row>)
 /** The searchable text of each row: everything that the row shows. */
-const texts = computed(() => [...table.value.values()].map(whole)
+const texts = computed(() => [...table.value.values()].map(withContact)
   .sort((a, b) => String(key(a)).localeCompare(String(key(b)), 'zh', { numeric: true }))
   .map((row) => ({ row, text: folded([...props.kind.columns.map((c) => show(row, c)), ...Object.values(row)].join('|')) })))
 const rows = computed(() => {
@@ -44,7 +44,7 @@ const rows = computed(() => {
   return texts.value.filter((r) => words.every((w) => r.text.includes(w))).map((r) => r.row)
 })
 /** A unit together with its entry in the address book. */
-const whole = (r: Row): Row => (props.kind.id === 'units' ? { ...r, ...fieldsOf(people.contacts.get(r.number as number)) } : r)
+const withContact = (r: Row): Row => (props.kind.id === 'units' ? { ...r, ...fieldsOf(people.contacts.get(r.number as number)) } : r)
 const key = (r: Row) => r[props.kind.key as keyof Row] as string | number
 /** The text of the cell in row r and column c. */
 function show(r: Row, c: string): string {
@@ -66,7 +66,7 @@ function edit(r: Row) { editing.value = { ...r }; isNew.value = false }
 /** The address-book entry that the new unit replaces, or 0. */
 const instead = ref(0)
 /** Gives a number to a person who is only in the address book. */
-function number(r: Row) {
+function giveNumber(r: Row) {
   add()
   instead.value = r.number as number
   editing.value = { ...r, number: undefined, revision: 0 }
@@ -76,27 +76,28 @@ async function save(form: Row, password: string) {
   const { mobiles = '', duty = '', division = '', deputy, superior, ...object } = form
   const contact = { mobiles, duty, division, deputy, superior }
   if (isNew.value && object.number) object.number = fullNumber(String(object.number), session.site?.number ?? 0)
-  const one = props.kind.id.slice(0, -1)
+  const singular = props.kind.id.slice(0, -1)
+  // Objects with a password travel in a wrapper, such as { user: {…}, password: '…' }.
   const wrapped = props.kind.id === 'users' || props.kind.id === 'extensions'
-  const from = isNew.value ? instead.value : 0
+  const replaced = isNew.value ? instead.value : 0
   const done = await attempt(async () => {
-    if (from) await saveContact(from, contact) // the server moves these details to the new unit
+    if (replaced) await saveContact(replaced, contact) // the server moves these details to the new unit
     const reply = await put<Record<string, unknown>>(
-      `/${props.kind.id}/${encodeURIComponent(String(key(object)))}${from ? `?instead=${from}` : ''}`,
-      wrapped ? { [one]: object, ...(password ? { password } : {}) } : object,
+      `/${props.kind.id}/${encodeURIComponent(String(key(object)))}${replaced ? `?instead=${replaced}` : ''}`,
+      wrapped ? { [singular]: object, ...(password ? { password } : {}) } : object,
     )
-    const saved = (reply?.[one] as Row | undefined) ?? reply
-    table.value.delete(from)
+    const saved = (reply?.[singular] as Row | undefined) ?? reply
+    table.value.delete(replaced)
     if (saved) table.value.set(key(saved) ?? key(object), saved)
     isNew.value = false // the unit exists even if saving its contact details fails
     editing.value = { ...saved, ...contact }
-    if (props.kind.id === 'units' && !from) await saveContact(saved.number as number, contact)
-    give(saved, reply?.password as string | undefined)
+    if (props.kind.id === 'units' && !replaced) await saveContact(saved.number as number, contact)
+    issueSheet(saved, reply?.password as string | undefined)
   })
   if (done) editing.value = undefined
 }
 /** Issues an account sheet if the server returned a password. */
-function give(saved: Row, password?: string) {
+function issueSheet(saved: Row, password?: string) {
   if (!password) return
   const number = saved.unit ?? 0
   emit('credentials', [
@@ -134,7 +135,7 @@ async function remove(r: Row) {
             </td>
             <td v-if="kind.id === 'extensions'"><PhoneState :unit="r.unit!" /></td>
             <td>
-              <button v-if="kind.id === 'units' && inBook(dialled(r))" class="small" :data-testid="`number-${r.number}`" @click="number(r)">
+              <button v-if="kind.id === 'units' && inBook(dialled(r))" class="small" :data-testid="`number-${r.number}`" @click="giveNumber(r)">
                 {{ $t('people.give_number') }}
               </button> <button
                 v-if="kind.id === 'users'" class="small" :disabled="!!r.disabled" :data-testid="`invite-${r.name}`" @click="inviting = String(r.name)"

@@ -20,6 +20,7 @@ export interface Field {
   /** The unit may be somebody who is only in the address book. */
   book?: boolean
 }
+/** The fields of T, each optional and of any type. */
 type Loose<T> = { [K in keyof T]?: unknown }
 /** One object of any kind, as the table and the form use it. */
 export type Row = Loose<Omit<User & Extension & Position, 'name' | 'unit' | 'username'>> & Loose<Omit<Unit, 'name' | 'kind'>> &
@@ -28,7 +29,10 @@ Loose<Omit<Group, 'name' | 'kind'>> & {
   division?: string; deputy?: number; superior?: number
 }
 /** The number under which an object is called: its own, or that of an extension's unit. */
-export const dialled = (r: Row): number | undefined => (r.number as number | undefined) ?? (r.username === undefined ? undefined : r.unit)
+export const dialled = (r: Row): number | undefined => {
+  const isExtension = r.username !== undefined
+  return (r.number as number | undefined) ?? (isExtension ? r.unit : undefined)
+}
 export interface Kind {
   id: 'users' | 'units' | 'groups' | 'extensions' | 'positions'
   right: Right
@@ -76,7 +80,7 @@ export const kinds: Kind[] = [
     id: 'extensions', right: 'admin_objects', key: 'unit', columns: ['unit', 'username', 'class', 'vad'],
     fields: [
       { name: 'unit', type: 'unit', key: true, required: true }, { name: 'username', type: 'text' }, { name: 'class', type: 'text' },
-      { name: 'vad', type: 'check' },
+      { name: 'vad', type: 'check' }, // the voice takes the floor, instead of the keys * and #
       { name: 'password', type: 'password', beside: true },
     ],
     fresh: () => ({ username: '', class: '', vad: false, revision: 0 }),
