@@ -8,8 +8,8 @@ import (
 // ConferenceRequest opens a conference (会商).
 type ConferenceRequest struct {
 	Name string `json:"name"`
-	// Line lists the candidates for the chair, in order: the first who is present takes it. If Line is empty,
-	// the user who opens the conference is the chair.
+	// Line is the line of succession for the chair: the first person who is present takes it. If Line is
+	// empty, the user who opens the conference is the chair.
 	Line   []fusion.Number `json:"line,omitempty"`
 	Units  []fusion.Number `json:"units,omitempty"`  // people to call
 	Groups []fusion.Number `json:"groups,omitempty"` // groups whose members are called too
@@ -26,7 +26,7 @@ type ConferenceInfo struct {
 // ConferenceDeed is an action in a conference. state.Act explains which fields each action uses.
 type ConferenceDeed struct {
 	Act state.Act `json:"act"`
-	On  bool      `json:"on,omitempty"`
+	On  bool      `json:"on,omitempty"`  // switches an act such as "lock" or "mute" on or off
 	Who string    `json:"who,omitempty"` // for the act "hand": whose hand it is; empty: the caller's
 	// Units are the people to call, for the act "call". Those who aren't at a console are called by telephone.
 	Units []fusion.Number `json:"units,omitempty"`
@@ -35,6 +35,6 @@ type ConferenceDeed struct {
 	Number string    `json:"number,omitempty"`
 	Digits string    `json:"digits,omitempty"`
 	Trunk  string    `json:"trunk,omitempty"` // for outside digits
-	Source fusion.ID `json:"source,omitzero"`
-	Text   string    `json:"text,omitempty"`
+	Source fusion.ID `json:"source,omitzero"` // the camera, for the act "show"
+	Text   string    `json:"text,omitempty"`  // for the acts "decide" and "note"
 }

@@ -16,8 +16,9 @@ type GatewayState struct {
 	Since  state.Millis `json:"since,omitempty"`  // when it went up or down
 	Signal string       `json:"signal,omitempty"` // as the device reports it
 	Bars   int          `json:"bars"`             // signal strength, 0 to 5; -1: unknown
-	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter, doubled, wrong_device,
-	// overloaded, no_pictures, missed_call or unchecked.
+	// Fault is unplugged, no_answer, refused, no_card, no_signal, transmitter (it can't transmit), doubled
+	// (another device claims the same identity), wrong_device, overloaded, no_pictures, missed_call or unchecked
+	// (its refusals can't be told from success).
 	Fault    string            `json:"fault,omitempty"`
 	Why      string            `json:"why,omitempty"` // the fault in one line, and what to do
 	Channels []GatewayChannel  `json:"channels"`
@@ -45,8 +46,8 @@ type GatewayChannel struct {
 	Group   fusion.Number `json:"group,omitempty"`  // the group in which Heard or Sends is talking
 	Closed  string        `json:"closed,omitempty"` // why the radio user isn't heard in the group
 	Last    state.Millis  `json:"last,omitempty"`   // when the channel last received speech
-	Bursts  uint64        `json:"bursts"`
-	Refused uint64        `json:"refused"`
-	Sent    uint64        `json:"sent"`
-	Failed  uint64        `json:"failed"`
+	Bursts  uint64        `json:"bursts"`           // bursts from the radios that a group heard
+	Refused uint64        `json:"refused"`          // bursts from the radios that no group heard
+	Sent    uint64        `json:"sent"`             // transmissions
+	Failed  uint64        `json:"failed"`           // transmissions that didn't get on the air
 }

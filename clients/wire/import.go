@@ -17,15 +17,14 @@ type ImportReply struct {
 // ImportOmission names a sheet, or cells of one kind in a sheet or column, that an import leaves out.
 type ImportOmission struct {
 	// Reason is sheet_hidden, sheet_without_heads, sheet_unreadable, column_unknown, column_without_head,
-	// above_heads, note, short_number, second_value, ditto_first, ditto_unclear, owner_unclear, telephone_elsewhere,
-	// repeated
-	// (the person is imported from an earlier row), or more (further omissions, only counted).
+	// above_heads, note, short_number, second_value, ditto_first, ditto_unclear, owner_unclear,
+	// telephone_elsewhere, repeated (imported from an earlier row), or more (further omissions, only counted).
 	Reason  string `json:"reason"`
 	Sheet   string `json:"sheet,omitempty"`
 	Column  string `json:"column,omitempty"` // as a spreadsheet names it, such as AB
-	Head    string `json:"head,omitempty"`
-	Line    int    `json:"line"`    // the first row
-	Example string `json:"example"` // the beginning of the first text
+	Head    string `json:"head,omitempty"`   // the column's heading
+	Line    int    `json:"line"`             // the first row
+	Example string `json:"example"`          // the beginning of the first text
 	Count   int    `json:"count"`
 }
 

@@ -11,17 +11,19 @@ import (
 // Silent, Unlisted, Stalled and Newer are omitted.
 type NoticeInfo struct {
 	state.Notice
-	Tally   state.Tally          `json:"tally"`
+	Tally   state.Tally          `json:"tally"` // counts the recipients by their progress
 	Sites   []state.SiteTally    `json:"sites,omitempty"`
 	Outlets []state.NoticeOutlet `json:"outlets,omitempty"`
-	Silent  []SilentSite         `json:"silent,omitempty"` // Tally lacks their people, unless they are in Sites
+	// Silent are sites that haven't confirmed the notice. Tally counts their people only if the site is in
+	// Sites.
+	Silent []SilentSite `json:"silent,omitempty"`
 	// Unlisted are sites that have reported a count of unreached people, but are late in sending the names.
 	Unlisted []state.SiteTally `json:"unlisted,omitempty"`
 	// Stalled are sites that have stopped sending. Their people count as unreachable.
 	Stalled []state.StalledSite `json:"stalled,omitempty"`
 	// Foreign are the members of the addressed groups who belong to other sites. The notice doesn't reach them.
 	Foreign []state.Unit `json:"foreign,omitempty"`
-	// Newer are the warnings in force that came after this cancellation or expiry.
+	// Newer lists, if this notice is a cancellation or an expiry, the later warnings that are still in force.
 	Newer []fusion.ID `json:"newer,omitempty"`
 }
 
@@ -87,7 +89,7 @@ type WarningPreview struct {
 	Exercise string          `json:"exercise,omitempty"`
 	Notes    warning.Notes   `json:"notes,omitempty"`
 	People   int             `json:"people"`
-	Unknown  int             `json:"unknown"` // of People: included because they aren't known to be outside the area
+	Unknown  int             `json:"unknown"` // how many of People are included because they may be in the area
 	notify.Forecast
 }
 

@@ -20,9 +20,9 @@ type SiteState struct {
 	Expelled state.Millis  `json:"expelled,omitempty"` // when it was expelled
 	Waiting  int           `json:"waiting"`            // ops that it hasn't acknowledged
 	Octets   int64         `json:"octets"`             // their size
-	Queue    []SiteQueue   `json:"queue"`              // the same by precedence, flash override first
-	Acked    uint64        `json:"acked"`
-	Taken    uint64        `json:"taken"` // ops from it that are in our record
+	Queue    []SiteQueue   `json:"queue"`              // the waiting ops by precedence, the most urgent first
+	Acked    uint64        `json:"acked"`              // sequence numbers of our ops that it has acknowledged
+	Taken    uint64        `json:"taken"`              // ops from it that are in our record
 	// Stalled is when the site stopped acknowledging, although ops wait and a fast link is up. It stays 0 for
 	// the first 30 s.
 	Stalled state.Millis `json:"stalled,omitempty"`
@@ -37,7 +37,7 @@ type SiteState struct {
 	LiveBursts int  `json:"live_bursts,omitempty"` // bursts being sent there now
 	LiveRoom   int  `json:"live_room,omitempty"`   // bursts that the link can carry at once
 
-	Lost *state.Lost `json:"lost,omitempty"` // a person's report that the site is lost (失联); Heard ends it
+	Lost *state.Lost `json:"lost,omitempty"` // a person's report that the site is lost (失联), until it is heard again
 
 	// Release is the site's software release. Releases before cluster version 10 don't report it.
 	Release string `json:"release,omitempty"`
@@ -48,7 +48,7 @@ type SiteState struct {
 	ShowsLongTexts bool          `json:"shows_long_texts,omitempty"` // it is known to show texts above 8192 octets
 	Unshown        state.Unshown `json:"unshown,omitzero"`           // items sent to it that its release may not show
 
-	Incarnation string      `json:"incarnation,omitempty"` // the one that we follow, such as 2-9f86d081
+	Incarnation string      `json:"incarnation,omitempty"` // the incarnation that we accept, such as 2-9f86d081
 	Rivals      []SiteRival `json:"rivals,omitempty"`      // its other incarnations that are running too
 	OurRivals   []string    `json:"our_rivals,omitempty"`  // other incarnations of our site that it hears
 	// Missing counts the site's ops that may have gone to a restored copy of our site instead of to us. The

@@ -100,6 +100,7 @@ type NodeState struct {
 	Address string   `json:"address,omitempty"` // its node port
 	// Role is one of: joining, learner, voter, removed. It is absent for a site of one node.
 	Role string `json:"role,omitempty"`
+	// Wish is the change that was requested for the node.
 	Wish string `json:"wish,omitempty"` // one of: drain, remove
 	Why  string `json:"why,omitempty"`  // why it doesn't vote
 	// State is one of: serving, behind, island, faulty, unreachable, joining, draining, removed.
@@ -178,8 +179,8 @@ type AlertRequest struct {
 	Lon   *float64      `json:"lon,omitempty"`
 	// Age is how many milliseconds ago the key was pressed, at most a week. The client's clock may be wrong.
 	Age int64 `json:"age_ms,omitempty"`
-	// Pressed is the same moment by the server's clock, as the client knew that then. It corrects an Age that has
-	// grown because the client's clock was set forward.
+	// Pressed is the client's estimate of the server's time when the key was pressed. It corrects an Age that
+	// has grown because the client's clock was set forward.
 	Pressed state.Millis `json:"pressed,omitempty"`
 }
 
@@ -235,7 +236,8 @@ type Placing struct {
 	// Notice is the warning or call list that the call is about. A call about a real notice is never marked as
 	// part of an exercise.
 	Notice fusion.ID `json:"notice,omitzero"`
-	// Real keeps an exercise's mark and fence off the call. It needs the right talk_anywhere.
+	// Real says that the call is no part of a running exercise, so it isn't marked and may use every trunk.
+	// It needs the right talk_anywhere.
 	Real bool `json:"real,omitempty"`
 
 	// Deprecated: Private has no effect. A call is private unless it names a Group.
