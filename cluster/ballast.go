@@ -25,14 +25,17 @@ func (n *Node) ballastSize() int64 {
 // createBallast creates the ballast file if it is missing and twice the reserve is free.
 func (n *Node) createBallast() {
 	size := int64(n.guard.Reserve() / 2)
-	if !n.cfg.Serves || n.ballastSize() == size || n.guard.Check(int(n.guard.Reserve())) != nil {
+	if !n.cfg.Serves || n.ballastSize() == size { // a node that a tool has opened needs no ballast
+		return
+	}
+	if n.guard.Check(int(n.guard.Reserve())) != nil { // Check asks for this much room on top of the reserve
 		return
 	}
 	f, err := os.OpenFile(n.ballastPath(), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
 	if err == nil {
 		err = errors.Join(allocate(f, size), f.Close())
 	}
-	n.guard.Forget()
+	n.guard.Forget() // the free space that the guard has cached is outdated now
 	if err != nil {
 		n.ballastWarning.Do(func() { n.log.Warn("the ballast file can't be created", "error", err) })
 	}

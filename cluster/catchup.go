@@ -20,7 +20,7 @@ func (n *Node) catchUp(snaps snapshots) (toLoad *raft.SnapshotMeta, err error) {
 	}
 	var damage error
 	for _, meta := range list {
-		needed, err := n.needsLoad(snaps, meta)
+		mustLoad, err := n.prepareLoadOrReplay(snaps, meta)
 		if errors.Is(err, errSnapshot) {
 			n.log.Error("a snapshot is damaged: the one before it counts", "snapshot", meta.ID, "error", err)
 			damage = errors.Join(damage, err)
@@ -29,11 +29,12 @@ func (n *Node) catchUp(snaps snapshots) (toLoad *raft.SnapshotMeta, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if needed {
+		if mustLoad {
 			return meta, n.alignLog(meta)
 		}
 		return nil, n.checkAndAlignLog(meta)
 	}
+	// No snapshot is usable, so the log must be complete from its first entry.
 	if err := n.checkAndAlignLog(new(raft.SnapshotMeta)); err != nil {
 		return nil, errors.Join(err, damage)
 	}
@@ -49,21 +50,25 @@ func (n *Node) checkAndAlignLog(snap *raft.SnapshotMeta) error {
 	return n.alignLog(snap)
 }
 
-// needsLoad reports whether a snapshot has to be loaded because the state is older. A mark (see markOnly) has
-// no content to load. The state was synced when the mark was made, so it is older only if somebody restored
-// old files. Then needsLoad replays the log.
-func (n *Node) needsLoad(snaps snapshots, meta *raft.SnapshotMeta) (bool, error) {
+// prepareLoadOrReplay handles a state that is older than a snapshot. If the snapshot has content, it is
+// verified, and the caller must load it. A lone node writes snapshots without content (markOnly); for those
+// the missing entries are replayed from the log.
+func (n *Node) prepareLoadOrReplay(snaps snapshots, meta *raft.SnapshotMeta) (mustLoad bool, err error) {
 	from := n.fsm.Applied() + 1
 	if from > meta.Index {
 		return false, nil
 	}
-	mark, applied, err := snaps.header(meta.ID)
-	if err != nil || !mark && applied < from {
-		return false, err // the snapshot's index may be ahead only by entries without commands
+	withoutContent, appliedInSnapshot, err := snaps.header(meta.ID)
+	if err != nil {
+		return false, err
 	}
-	if !mark {
+	if !withoutContent {
+		if appliedInSnapshot < from {
+			return false, nil // the snapshot is ahead only by entries without commands
+		}
 		return true, snaps.verify(meta.ID)
 	}
+	// The state was synced when this snapshot was made, so it is older only if somebody restored old files.
 	first, err := n.raftlog.FirstIndex()
 	if err != nil {
 		return false, fmt.Errorf("catch up: %w", err)
@@ -80,7 +85,7 @@ func (n *Node) needsLoad(snaps snapshots, meta *raft.SnapshotMeta) (bool, error)
 func (n *Node) alignLog(snap *raft.SnapshotMeta) error {
 	first, err1 := n.raftlog.FirstIndex()
 	last, err2 := n.raftlog.LastIndex()
-	if err := errors.Join(err1, err2); err != nil || last == 0 {
+	if err := errors.Join(err1, err2); err != nil || last == 0 { // 0: the log is empty
 		return err
 	}
 	if first > snap.Index+1 {
@@ -89,8 +94,11 @@ func (n *Node) alignLog(snap *raft.SnapshotMeta) error {
 	var entry raft.Log
 	// Keep a log that reaches the snapshot and doesn't contradict it. An unreadable entry at the snapshot's
 	// index does no harm, because Raft doesn't read it.
-	if last >= snap.Index && (first > snap.Index || n.raftlog.GetLog(snap.Index, &entry) != nil || entry.Term == snap.Term) {
-		return nil
+	if last >= snap.Index {
+		contradicts := first <= snap.Index && n.raftlog.GetLog(snap.Index, &entry) == nil && entry.Term != snap.Term
+		if !contradicts {
+			return nil
+		}
 	}
 	n.log.Warn("the log is from before the snapshot that was being installed: it is removed", "first", first, "last", last, "snapshot", snap.ID)
 	return n.raftlog.DeleteRange(first, last)
@@ -131,8 +139,9 @@ func (n *Node) restoreLater(snaps snapshots, snap *raft.SnapshotMeta) {
 	go func() {
 		defer n.fsm.loading.Unlock()
 		defer n.restoring.Store(false)
+		checkSpace := func() error { return n.guard.Check(int(snap.Size)) }
 		err := n.restore(snaps, snap)
-		for fusion.FaultOf(err) == fusion.Full && n.awaitRoom(err, func() error { return n.guard.Check(int(snap.Size)) }) {
+		for fusion.FaultOf(err) == fusion.Full && n.awaitRoom(err, checkSpace) {
 			err = n.restore(snaps, snap)
 		}
 		if err != nil {

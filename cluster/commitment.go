@@ -4,6 +4,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// A follower normally learns of a commit only with the leader's next request. When it has forwarded a
+// command, the leader's answer tells it earlier. gatedTransport, our wrapper of Raft's transport, turns that
+// answer into a request to the local Raft, so that the command is applied here at once.
+
 // commitment says that the leader of a term has committed the entry with this index and term.
 type commitment struct {
 	leader      raft.ServerID
@@ -59,7 +63,7 @@ func (l *gatedTransport) forwardRPCs() {
 				lastIndex = lastInRequest
 			}
 		case c := <-l.commits:
-			if c.term > pending.term || c.term == pending.term && c.index > pending.index {
+			if c.term > pending.term || (c.term == pending.term && c.index > pending.index) {
 				pending = c
 			}
 			if last := l.lastIndex.Load(); last != nil {

@@ -62,7 +62,7 @@ func (f *fsm) applyRange(logs []*raft.Log, out []any) {
 	for err != nil && fusion.FaultOf(err) == fusion.Full && f.awaitRoom(err) {
 		err = f.transact(logs, out)
 	}
-	// Everything before an unknown command is still applied.
+	// Halving also isolates an unknown command, so that every entry before it is still applied.
 	if len(logs) > 1 && (errors.Is(err, store.ErrTooBig) || errors.Is(err, state.ErrUnknownCommand)) {
 		half := len(logs) / 2
 		f.applyRange(logs[:half], out[:half])

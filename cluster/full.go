@@ -36,7 +36,8 @@ func (n *Node) openFull(full error) (err error) {
 	memory := raft.NewInmemStore()
 	n.raftlog = raftlog.Wrap(memory, memory, n.cfg.WriteDeadline)
 	_, unconnected := raft.NewInmemTransport(raft.ServerAddress(n.cfg.NodeID))
-	n.raft, err = raft.NewRaft(n.cfg.raft(true), n.fsm, memory, memory, raft.NewDiscardSnapshotStore(), unconnected)
+	const alone = true
+	n.raft, err = raft.NewRaft(n.cfg.raft(alone), n.fsm, memory, memory, raft.NewDiscardSnapshotStore(), unconnected)
 	if err != nil {
 		return fmt.Errorf("open raft: %w", err)
 	}

@@ -38,9 +38,13 @@ func (n *Node) EachHeld(f func(command.Command) (more bool)) error {
 		return nil
 	}
 	return n.outbox.store.View(func(tx *store.Tx) error {
-		return tx.Scan(nil, nil, true, func(_, data []byte) (bool, error) {
+		const reverse = true
+		return tx.Scan(nil, nil, reverse, func(_, data []byte) (bool, error) {
 			cmd, err := command.Decode(data)
-			return err != nil || f(cmd), nil // drainOutbox reports unreadable entries
+			if err != nil {
+				return true, nil // skip the entry: drainOutbox reports it
+			}
+			return f(cmd), nil
 		})
 	})
 }

@@ -10,15 +10,15 @@ import (
 	"github.com/guantong-net/guantong/cluster/raftlog"
 )
 
-// gatedTransport wraps Raft's transport to the other nodes. It withholds a follower's acknowledgement until the
-// entry is on this node's disk, too (see DESIGN.md). It also tells Raft early of commits, so that a follower
-// needn't wait for the next entry.
+// gatedTransport wraps Raft's transport to the other nodes. A leader sends entries while it is still writing
+// them, but Raft counts them as stored. So the transport withholds a follower's acknowledgement until the
+// entry is on the leader's disk, too. On a follower it tells Raft early of commits (commitment.go).
 type gatedTransport struct {
 	raft.Transport
 	log        *raftlog.Log
 	checkSpace func(octets int) error
-	commits    chan commitment
-	out        chan raft.RPC
+	commits    chan commitment               // commits that Raft is yet to be told of
+	out        chan raft.RPC                 // requests for the local Raft
 	lastIndex  atomic.Pointer[func() uint64] // index of this node's last entry
 	closeOnce  sync.Once
 	done       chan struct{}

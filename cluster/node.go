@@ -29,7 +29,7 @@ var ErrClosed = errors.New("cluster: closed")
 type Node struct {
 	cfg       Config
 	log       *slog.Logger
-	guard     *store.Guard
+	guard     *store.Guard // watches the free disk space
 	store     *store.Store
 	raftlog   *raftlog.Log
 	wal       io.Closer
@@ -43,14 +43,14 @@ type Node struct {
 
 	clock       hybridClock
 	wall        wallClock
-	tenure      tenure
+	tenure      tenure        // ends at each change of leader
 	barrierTerm atomic.Uint64 // the term in which everything of earlier terms is known to be applied
 	membership  membership
 	leadership  leadership
 	outbox      *outbox
 	restoring   atomic.Bool // a snapshot is being loaded while the node serves an older state
 
-	shares         shares
+	shares         shares    // how much of the disk reserve each author has used
 	ballastWarning sync.Once // logs that the ballast file can't be created
 	diskFullErr    error     // set if the node was opened without writing: see openFull
 
@@ -77,7 +77,7 @@ func Open(ctx context.Context, cfg Config) (*Node, error) {
 }
 
 func (n *Node) open(ctx context.Context) error {
-	if n.cfg.Serves {
+	if n.cfg.Serves { // a server, unlike a tool, starts even on a full disk
 		if full := n.checkCritical(); full != nil {
 			return n.openFull(full)
 		}
@@ -101,7 +101,7 @@ func (n *Node) open(ctx context.Context) error {
 		}
 	}
 	alone, err := n.openRaft()
-	defer n.raftlog.Forget()
+	defer n.raftlog.Forget() // frees the entries that were cached for Raft's start
 	if err != nil || !alone {
 		return err
 	}
@@ -163,7 +163,7 @@ func (n *Node) openRaft() (alone bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if err := n.readLog(snaps); err != nil {
+	if err := n.preloadLog(snaps); err != nil {
 		return false, err
 	}
 	hasState, err := raft.HasExistingState(n.raftlog, n.raftlog, snaps)
@@ -188,7 +188,7 @@ func (n *Node) openRaft() (alone bool, err error) {
 		conf.PreVoteDisabled = true
 	}
 	switch {
-	case toLoad == nil:
+	case toLoad == nil: // the state needs no snapshot
 	case alone || n.fsm.Applied() == 0: // there is no old state to serve, or no other node that could lead meanwhile
 		if err := n.restore(snaps, toLoad); err != nil {
 			return false, err
@@ -201,7 +201,7 @@ func (n *Node) openRaft() (alone bool, err error) {
 	if err != nil {
 		return false, errors.Join(fmt.Errorf("open raft: %w", err), n.transport.Close())
 	}
-	n.raftlog.HoldTerm(n.done)
+	n.raftlog.HoldTerm(n.done) // if a new term can't be stored, Raft blocks until Close instead of panicking
 	n.enableAsyncWrites()
 	n.transport.setLastIndexFunc(n.raft.LastIndex)
 	go n.stepDownOnLogFailure()
@@ -310,7 +310,7 @@ func (n *Node) Run(ctx context.Context) error {
 		workers.Go(func() { n.drainOutbox(ctx) })
 	}
 	workers.Go(func() { n.releaseMemory(ctx) })
-	n.raiseAlone(ctx)
+	n.raiseVersionIfAlone(ctx)
 	stopped := n.fsm.stopped
 	for {
 		select {
@@ -326,13 +326,13 @@ func (n *Node) Run(ctx context.Context) error {
 				return n.fsm.failed()
 			}
 			n.log.ErrorContext(ctx, "this node goes on as an island until it is upgraded", "error", n.fsm.failed())
-			stopped = nil
+			stopped = nil // disables this case, so that the error is logged once
 		case <-ticker.C:
 			n.resetReserve()
 			if err := n.applyRetention(ctx); err != nil {
 				n.log.WarnContext(ctx, "retention waits", "error", err)
 			}
-			n.raiseAlone(ctx)
+			n.raiseVersionIfAlone(ctx)
 		}
 	}
 }

@@ -51,8 +51,8 @@ func (n *Node) openOutbox() error {
 	})
 }
 
-// hasOutbox tells whether the node needs an outbox. A lone node does if it has one from the time when it had
-// others.
+// hasOutbox tells whether the node needs an outbox. A lone node needs it only if its directory is left
+// from a time when the site had more nodes.
 func (n *Node) hasOutbox() bool {
 	_, err := os.Stat(filepath.Join(n.cfg.Dir, outboxDir))
 	return n.cfg.Peers != nil || err == nil
@@ -76,7 +76,7 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 	if err = n.spreadFiles(ctx, cmd); err == nil {
 		res, err = n.route(ctx, data, n.leaderWait())
 	}
-	if fusion.FaultOf(err) != fusion.CutOff || err == nil {
+	if err == nil || fusion.FaultOf(err) != fusion.CutOff {
 		return res, false, err
 	}
 	if err := n.checkFilesLocal(cmd); err != nil {
@@ -91,7 +91,7 @@ func (n *Node) ProposeOrHold(ctx context.Context, cmd command.Command) (res stat
 // leaderWait is how long a holdable command waits for a leader. It is very short if there has been no leader
 // for a while.
 func (n *Node) leaderWait() time.Duration {
-	if n.Leader() == "" && n.Age() > holdAfter {
+	if n.Leader() == "" && n.Age() > holdAfter { // Age is the time since a leader was last heard
 		return retryEvery
 	}
 	return holdAfter
@@ -293,6 +293,12 @@ func (n *Node) deliverFiles(ctx context.Context, data []byte) error {
 	return nil
 }
 
+// isFinalRefusal reports whether proposing the same command again would fail in the same way.
+func isFinalRefusal(err error) bool {
+	fault := fusion.FaultOf(err)
+	return fault == fusion.BadRequest || fault == fusion.NotAllowed || fault == fusion.Conflict
+}
+
 // deliver proposes one held command. If the site refuses it, that is audited, because the command had been
 // accepted here.
 func (n *Node) deliver(ctx context.Context, data []byte) error {
@@ -300,8 +306,8 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 		return err
 	}
 	res, err := n.route(ctx, data, n.cfg.Hold)
-	if f := fusion.FaultOf(err); err != nil && f != fusion.BadRequest && f != fusion.NotAllowed && f != fusion.Conflict {
-		return err // not a final refusal: the command stays in the outbox
+	if err != nil && !isFinalRefusal(err) {
+		return err // the command stays in the outbox
 	}
 	if err == nil {
 		err = res.Err()
@@ -310,7 +316,8 @@ func (n *Node) deliver(ctx context.Context, data []byte) error {
 		return nil
 	}
 	cmd, decodeErr := command.Decode(data)
-	if err := n.raiseAgain(ctx, cmd); err != nil {
+	// An alert must not be lost, so a refused one is proposed again with fewer details.
+	if err := n.retryIfAlert(ctx, cmd); err != nil {
 		return err
 	}
 	n.outbox.refused.Add(1)

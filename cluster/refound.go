@@ -74,10 +74,12 @@ func (n *Node) refound(ctx context.Context) (Point, error) {
 	if err != nil {
 		return Point{}, err
 	}
-	if p, err := n.stateEndIfLogLost(snaps); err != nil {
-		return p, err
-	} else if p.Index > 0 {
-		return p, n.resetLogTo(snaps, p)
+	stateEnd, err := n.stateEndIfLogLost(snaps)
+	if err != nil {
+		return stateEnd, err
+	}
+	if logLost := stateEnd.Index > 0; logLost {
+		return stateEnd, n.resetLogTo(snaps, stateEnd)
 	}
 	toLoad, err := n.catchUp(snaps)
 	if err == nil && toLoad != nil {
@@ -164,6 +166,7 @@ func (n *Node) resetLogTo(snaps raft.SnapshotStore, p Point) error {
 	if err != nil {
 		return err
 	}
+	// A lone node's snapshot has no content: it only marks the point up to which the state is on the disk.
 	if err := (&snapshot{store: n.store, alone: true}).Persist(sink); err != nil {
 		return err
 	}
@@ -177,7 +180,7 @@ func (n *Node) resetLogTo(snaps raft.SnapshotStore, p Point) error {
 		}
 	}
 	first, err := n.raftlog.FirstIndex()
-	if err != nil || first == 0 {
+	if err != nil || first == 0 { // 0: the log is empty
 		return err
 	}
 	last, err := n.raftlog.LastIndex()

@@ -28,14 +28,18 @@ func (n *Node) mayUseReserve(data []byte) bool {
 		return false
 	}
 	share := max(n.guard.Reserve()/reserveShares, minShare)
-	return use == state.WholeReserve || n.shares.take(cmd, uint64(2*len(data)+commandOverhead), share)
+	octets := uint64(2*len(data) + commandOverhead) // it is stored twice: in the log and in the state
+	return use == state.WholeReserve || n.shares.take(cmd, octets, share)
 }
 
 // mayProposeWithoutFiles reports whether a command is proposed although its files are on too few disks. Nodes
 // store no files in their reserve, and a warning matters more than its file. They fetch it when they have room.
 func (n *Node) mayProposeWithoutFiles(cmd command.Command, cause error) bool {
-	return cmd.Type == command.NoticeAdd && fusion.ReasonOf(cause) == "files_not_spread" && n.guard.Check(0) != nil
+	return cmd.Type == command.NoticeAdd && fusion.ReasonOf(cause) == "files_not_spread" && n.downToReserve()
 }
+
+// downToReserve reports whether the disk has no room left above the reserve.
+func (n *Node) downToReserve() bool { return n.guard.Check(0) != nil }
 
 // shares counts what each author has written since the disk came down to its reserve.
 type shares struct {
@@ -71,7 +75,7 @@ func (s *shares) reset() {
 }
 
 // checkCritical returns an error if the disk is so full that the database (badger) could crash. It first
-// deletes the ballast file to avoid that.
+// deletes the ballast file, which only takes up space for this case.
 func (n *Node) checkCritical() error {
 	full := n.guard.Critical()
 	if full == nil || !n.dropBallast() {
@@ -82,7 +86,7 @@ func (n *Node) checkCritical() error {
 
 // resetReserve makes the node ready for the next full disk, once there is room.
 func (n *Node) resetReserve() {
-	if n.guard.Check(0) == nil {
+	if !n.downToReserve() {
 		n.shares.reset()
 	}
 	n.createBallast()

@@ -34,7 +34,7 @@ func (n *Node) checkLeaderSpace(data []byte) error {
 	if n.mayUseReserve(data) {
 		return nil
 	}
-	jobs.Poke(n.membership.wake)
+	jobs.Poke(n.membership.wake) // makes the background loop call handOverIfFull at once
 	if to, unknown := n.pickVoterWithSpace(); to == "" && !unknown {
 		return full
 	}
@@ -59,7 +59,8 @@ func (n *Node) handOverIfFull(ctx context.Context) {
 	if err != nil { // until the backoff begins, proposers keep retrying
 		n.leadership.mu.Lock()
 		n.leadership.failedTarget = to
-		if n.leadership.failures++; n.leadership.failures >= maxHandoverFailures {
+		n.leadership.failures++
+		if n.leadership.failures >= maxHandoverFailures {
 			n.leadership.gaveUpAt, n.leadership.failures = n.cfg.Now(), 0
 		}
 		n.leadership.mu.Unlock()
@@ -104,8 +105,8 @@ func (n *Node) awaitRoom(full error, checkSpace func() error) bool {
 func (n *Node) pickVoterWithSpace() (id string, unknown bool) {
 	now, term := n.cfg.Now(), n.raft.CurrentTerm()
 	n.leadership.mu.Lock()
-	backingOff, lastFailed := !n.leadership.gaveUpAt.IsZero() && now.Sub(n.leadership.gaveUpAt) < handoverBackoff,
-		n.leadership.failedTarget
+	backingOff := !n.leadership.gaveUpAt.IsZero() && now.Sub(n.leadership.gaveUpAt) < handoverBackoff
+	lastFailed := n.leadership.failedTarget
 	n.leadership.mu.Unlock()
 	f := n.raft.GetConfiguration()
 	if backingOff || f.Error() != nil {
@@ -124,14 +125,16 @@ func (n *Node) pickVoterWithSpace() (id string, unknown bool) {
 		if s.Suffrage != raft.Voter || other == n.cfg.NodeID || !serves {
 			continue
 		}
-		answer, rank := n.membership.answers[other], 1
+		answer := n.membership.answers[other] // its last answer to the leader's poll
+		justFellSilent := !answer.answered && now.Sub(answer.silentSince) < handoverBackoff
 		switch {
-		case answer.term != term, !answer.answered && now.Sub(answer.silentSince) < handoverBackoff:
+		case answer.term != term, justFellSilent:
 			unknown = true
 			continue
 		case !answer.answered, answer.lowBattery, answer.diskFull:
 			continue
 		}
+		rank := 1 // the highest wins; avoiding the failed target counts more than being caught up
 		if other != lastFailed {
 			rank += 2
 		}

@@ -78,19 +78,27 @@ func (n *Node) followLeaders() {
 func (n *Node) route(ctx context.Context, data []byte, timeout time.Duration) (res state.Result, err error) {
 	isLeader := false
 	err = n.withLeader(ctx, timeout, func(ctx context.Context, id, address string) error {
-		if isLeader = id == n.cfg.NodeID; isLeader {
+		isLeader = id == n.cfg.NodeID
+		if isLeader {
 			res, err = n.apply(ctx, data)
 		} else {
 			res, err = n.forwardToLeader(ctx, id, address, data)
 		}
 		return err
 	})
+	if err != nil || isLeader {
+		return res, err
+	}
 	// After forwarding, wait until the result is visible here: for the command's event if it has one, and
 	// otherwise, unless it was refused, for all that the leader has applied.
-	switch {
-	case err != nil || isLeader:
-	case res.Seq > 0 && !n.events.awaitEvent(ctx, res.Seq, localApplyTimeout),
-		res.Seq == 0 && res.Reason == "" && !n.catchUpWithLeader(ctx):
+	hasEvent, refused := res.Seq > 0, res.Reason != ""
+	visible := true
+	if hasEvent {
+		visible = n.events.awaitEvent(ctx, res.Seq, localApplyTimeout)
+	} else if !refused {
+		visible = n.catchUpWithLeader(ctx)
+	}
+	if !visible {
 		err = fusion.E(fusion.Busy, "behind", "it is committed, but this node does not have it yet: ask again under the same request ID")
 	}
 	return res, err
@@ -162,7 +170,8 @@ func (n *Node) withLeader(ctx context.Context, timeout time.Duration, ask func(c
 		case n.checkServing() != nil:
 			return n.checkServing()
 		}
-		maybeApplied = maybeApplied || errors.Is(err, errOutcomeUnknown) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+		interrupted := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+		maybeApplied = maybeApplied || errors.Is(err, errOutcomeUnknown) || interrupted
 		if !shouldRetry(err, maybeApplied) {
 			return err
 		}
@@ -295,7 +304,7 @@ func (n *Node) Progress() forward.Progress {
 	return forward.Progress{
 		Applied: n.fsm.Applied(), Last: last, Term: n.raft.CurrentTerm(), Knows: n.machine.Version(),
 		Fsync: uint64(disk.P99.Microseconds()), Appends: uint64(disk.Samples), Low: n.cfg.Low != nil && n.cfg.Low(),
-		// Reported early, so that leadership doesn't move back and forth.
+		// A full disk is reported a little above the reserve, so that leadership doesn't move back and forth.
 		Full: n.guard.Check(int(n.guard.Reserve()/4)) != nil,
 	}
 }

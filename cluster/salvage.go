@@ -19,12 +19,13 @@ import (
 type Salvage struct {
 	First, Last uint64            // first and last entry of its log; 0 if it is empty
 	Commands    int               // passed to the callback; those in batches count one by one
-	Skipped     []command.Command // commands of class state.Defining, which aren't proposed again
+	Skipped     []command.Command // not proposed again, as they depend on the current state (state.Defining)
 	Held        int               // of Commands, those from its outbox
 	// LostFrom and LostTo are entries that the state has applied but the log no longer holds, so they can't
 	// be proposed again; 0 if none.
 	LostFrom, LostTo uint64
-	// Whole says that the whole log was read, so the site may have most of Skipped.
+	// Whole says that the whole log was read, not only the part after the recovery point. The site may then
+	// have applied most of Skipped already.
 	Whole bool
 }
 
@@ -58,19 +59,21 @@ func (n *Node) salvage(ctx context.Context, after Point, s *Salvage, visit func(
 		return err
 	}
 	from := s.First
-	if s.Whole = !n.logMatchesAt(after, s); !s.Whole {
+	s.Whole = !n.logMatchesAt(after, s)
+	if !s.Whole {
 		from = after.Index + 1
 	}
 	applied := n.fsm.Applied()
 	// Entries after the recovery point are lost if the log begins later, or is empty although the state has
 	// applied them.
-	if known := max(applied, s.Last); s.First > after.Index+1 || s.Last == 0 && known > after.Index {
+	logEmpty := s.Last == 0
+	if s.First > after.Index+1 || (logEmpty && applied > after.Index) {
 		s.LostFrom, s.LostTo = after.Index+1, s.First-1
-		if s.Last == 0 {
-			s.LostTo = known
+		if logEmpty {
+			s.LostTo = applied
 		}
 	}
-	for i := from; i != 0 && i <= s.Last; i++ {
+	for i := from; i != 0 && i <= s.Last; i++ { // an empty log begins at 0
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -117,7 +120,7 @@ func (s *Salvage) add(cmd command.Command, visit func(command.Command) error) er
 			}
 		}
 		return nil
-	case class == state.Lasting || class == state.Holdable:
+	case class == state.Lasting || class == state.Holdable: // these only add something, such as a message
 		s.Commands++
 		return visit(cmd)
 	case class == state.Defining && len(s.Skipped) < maxSkipped:

@@ -96,7 +96,7 @@ type snapshot struct {
 // by then.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	if ours, ok := sink.(*snapSink); ok {
-		ours.own = true
+		ours.own = true // the sink checks only snapshots that come from other nodes
 	}
 	if err := s.write(sink); err != nil {
 		return errors.Join(fmt.Errorf("snapshot: %w", err), sink.Cancel())
@@ -121,8 +121,9 @@ func (s *snapshot) write(sink io.Writer) error {
 // Release implements raft.FSMSnapshot.
 func (s *snapshot) Release() { s.reading.Close() }
 
-// readLog reads every log entry that Raft will read when it starts, because Raft panics on an unreadable one.
-func (n *Node) readLog(snaps raft.SnapshotStore) error {
+// preloadLog reads and caches the log entries that Raft will read when it starts, because Raft panics on an
+// unreadable one.
+func (n *Node) preloadLog(snaps raft.SnapshotStore) error {
 	from, err1 := n.raftlog.FirstIndex()
 	last, err2 := n.raftlog.LastIndex()
 	list, err3 := snaps.List()
@@ -138,6 +139,7 @@ func (n *Node) readLog(snaps raft.SnapshotStore) error {
 	return nil
 }
 
+// replay applies a range of log entries to the state, without Raft.
 func (n *Node) replay(from, to uint64) error {
 	for i := from; i <= to; i++ {
 		var entry raft.Log

@@ -18,6 +18,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/sealed"
 )
 
+// A snapshot's first line says what follows: the whole state (wholeState), or nothing (markOnly). A lone node
+// writes only such a mark, because its state is on its disk anyway.
+
 // snapshots wraps Raft's snapshot files. It encrypts them if there is a key, and decrypts them for other
 // nodes, which have keys of their own. It checks that a snapshot is complete before it is accepted, and before
 // it is read.
@@ -89,14 +92,17 @@ func (s snapshots) verify(id string) error {
 	if err != nil {
 		return s.markIfDamaged(id, err)
 	}
-	err = checkSnapshot(body, true)
+	const own = true // the file is on this node's disk
+	err = checkSnapshot(body, own)
 	return s.markIfDamaged(id, errors.Join(err, body.Close()))
 }
 
 // markIfDamaged marks a snapshot as damaged after an error, unless an existing file merely failed to open. That
 // may be temporary, whereas bad sectors show only on reading.
 func (s snapshots) markIfDamaged(id string, err error) error {
-	if path, ok := errors.AsType[*fs.PathError](err); err == nil || ok && path.Op == "open" && !errors.Is(err, fs.ErrNotExist) {
+	pathErr, ok := errors.AsType[*fs.PathError](err)
+	failedToOpen := ok && pathErr.Op == "open" && !errors.Is(err, fs.ErrNotExist)
+	if err == nil || failedToOpen {
 		return err
 	}
 	s.damaged.Store(id, true)
@@ -151,8 +157,8 @@ type snapSink struct {
 	raft.SnapshotSink
 	out         io.Writer
 	seal        *sealed.Writer
-	own         bool // made by this node
-	checkPipe   *io.PipeWriter
+	own         bool           // made by this node
+	checkPipe   *io.PipeWriter // feeds checkSnapshot, which the first Write starts
 	checkResult chan error
 }
 
@@ -180,7 +186,7 @@ func (s *snapSink) Close() error {
 	var err error
 	if s.checkPipe != nil {
 		err = errors.Join(s.checkPipe.Close(), <-s.checkResult)
-	} else if !s.own {
+	} else if !s.own { // the other node has sent nothing
 		err = errNoState
 	}
 	if s.seal != nil {

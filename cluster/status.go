@@ -69,10 +69,11 @@ func (n *Node) Status() Status {
 	s.Nodes, _ = n.Nodes() // an unreadable state shows in Fault
 	s.DiskFree, _ = n.guard.Free()
 	s.Ballast = n.ballastSize()
-	s.DiskFull = n.diskFullErr != nil || s.DiskFree+uint64(s.Ballast) < s.Reserve/4
+	critical := s.DiskFree+uint64(s.Ballast) < s.Reserve/4 // the limit of store.Guard.Critical
+	s.DiskFull = n.diskFullErr != nil || critical
 	if err := n.checkServing(); err != nil {
 		s.Fault = err.Error()
-	} else if err := n.guard.Check(0); err != nil {
+	} else if err := n.guard.Check(0); err != nil { // the disk is down to its reserve
 		s.Fault = err.Error()
 	} else if s.Leader == "" {
 		s.Fault = "cut_off: no_leader"

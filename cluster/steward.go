@@ -41,11 +41,11 @@ type lastAnswer struct {
 	silentSince   time.Time // zero while it answers
 	lag           uint64
 	lowBattery    bool
-	diskFull      bool      // its disk is at or near its reserve
-	caughtUpSince time.Time // zero while it lags
-	maxVersion    uint32    // the highest cluster version that its program knows, from its last answer
-	fsync         time.Duration
-	appends       uint64
+	diskFull      bool          // its disk is at or near its reserve
+	caughtUpSince time.Time     // zero while it lags
+	maxVersion    uint32        // the highest cluster version that its program knows, from its last answer
+	fsync         time.Duration // p99 of its log's writes
+	appends       uint64        // number of those writes
 }
 
 // reconcileNodes keeps Raft's configuration and the state's list of nodes in line while this node leads.
@@ -62,7 +62,8 @@ func (n *Node) reconcileNodes(ctx context.Context) {
 		case <-n.membership.wake:
 		}
 		n.handOverIfFull(ctx)
-		if n.handOverIfSlow(ctx); !n.Leads() {
+		n.handOverIfSlow(ctx)
+		if !n.Leads() {
 			continue
 		}
 		if err := n.reconcileOnce(ctx); err != nil && ctx.Err() == nil {
@@ -164,7 +165,7 @@ func (s *membership) recordAnswer(id string, latest lastAnswer, now time.Time) {
 		latest.maxVersion = previous.maxVersion
 	}
 	if previous.term != latest.term {
-		previous = lastAnswer{}
+		previous = lastAnswer{} // only maxVersion carries over from an earlier term
 	}
 	if !latest.answered {
 		latest.silentSince = cmp.Or(previous.silentSince, now)
@@ -226,7 +227,8 @@ func (n *Node) carryOut(ctx context.Context, site member.Site, step member.Step)
 // addNode adds a node without a vote. A lone node's snapshots have no content (see markOnly), so it first takes
 // one of the whole state, which the new node may need.
 func (n *Node) addNode(site member.Site, id string) error {
-	if !n.membership.joinPending.Swap(true) {
+	alreadyPending := n.membership.joinPending.Swap(true)
+	if !alreadyPending {
 		if err := n.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 			n.membership.joinPending.Store(false)
 			return err
@@ -240,6 +242,7 @@ func (n *Node) addNode(site member.Site, id string) error {
 	return nil
 }
 
+// recordNode writes a node's new role to the record, with the address that Raft has for it.
 func (n *Node) recordNode(ctx context.Context, site member.Site, step member.Step) error {
 	node := state.Node{ID: step.Node, Role: step.Role}
 	for _, previous := range site.Nodes {

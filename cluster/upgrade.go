@@ -27,8 +27,8 @@ func (n *Node) raiseVersion(ctx context.Context, servers []member.Server) error 
 	return n.Write(ctx, command.VersionRaise, fusion.ID{}, state.VersionChange{Version: common})
 }
 
-// raiseAlone raises the version in a site of one node, which has nobody to ask.
-func (n *Node) raiseAlone(ctx context.Context) {
+// raiseVersionIfAlone raises the version in a site of one node, which has nobody to ask.
+func (n *Node) raiseVersionIfAlone(ctx context.Context) {
 	if n.cfg.Peers != nil || n.checkServing() != nil || !n.Leads() {
 		return
 	}

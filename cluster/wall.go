@@ -23,7 +23,7 @@ const (
 type wallClock struct {
 	mu      sync.Mutex
 	file    string
-	trusted moment
+	trusted moment        // the last reading that was accepted as right
 	jump    moment        // the first reading after a jump; zero if there was none
 	waited  time.Duration // how long the node ran with the jumped clock in earlier runs
 	savedAt time.Duration // uptime at which the file was last written
@@ -72,6 +72,7 @@ func (n *Node) openWall(v *state.View) error {
 	return nil
 }
 
+// moment reads the clocks. Round(0) strips Go's monotonic reading, which would hide jumps of the wall clock.
 func (n *Node) moment() moment {
 	now := n.cfg.Now()
 	if n.cfg.uptime != nil {
@@ -112,7 +113,8 @@ func (w *wallClock) update(now moment) time.Duration {
 	case w.jump.driftUntil(now).Abs() > maxClockJump: // it jumped again, so the day starts anew
 		w.jump, w.waited = now, 0
 	}
-	if w.waited+now.uptime-w.jump.uptime < day {
+	ranSinceJump := w.waited + now.uptime - w.jump.uptime
+	if ranSinceJump < day {
 		return drift
 	}
 	w.trusted, w.jump, w.waited = now, moment{}, 0
@@ -136,7 +138,7 @@ func (w *wallClock) save(now moment) error {
 	}
 	w.savedAt = max(now.uptime, 1) // 0 means never saved
 	s := wallState{Believed: now.wall, Waited: w.waited}
-	if !w.jump.wall.IsZero() {
+	if !w.jump.wall.IsZero() { // the clock is in doubt: save the time that it would show without the jump
 		s = wallState{Believed: w.trusted.wall.Add(now.uptime - w.trusted.uptime), Waited: w.waited + now.uptime - w.jump.uptime}
 	}
 	b, err := json.Marshal(s)

@@ -49,7 +49,8 @@ type leadership struct {
 	failedTarget string    // the node that the last of them went to
 }
 
-// trackLeading records whether the node leads, and returns for how long it has without trying to hand over.
+// trackLeading records whether the node leads, and returns the time since it began to lead or last tried to
+// hand over.
 func (r *leadership) trackLeading(leads bool, now time.Time) time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -83,7 +84,9 @@ func (r *leadership) trackSlowDisk(slow bool, now time.Time) time.Duration {
 // handOverIfSlow hands leadership over when this node's disk is slow and another voter's is not.
 func (n *Node) handOverIfSlow(ctx context.Context) {
 	w := n.cfg.Watchdog
-	if n.leadership.trackLeading(n.Leads(), n.cfg.Now()) < w.HoldOff || w.Limit < 0 {
+	ledFor := n.leadership.trackLeading(n.Leads(), n.cfg.Now())
+	turnedOff := w.Limit < 0
+	if ledFor < w.HoldOff || turnedOff {
 		return
 	}
 	own := n.raftlog.Latency()
@@ -133,9 +136,11 @@ func (n *Node) pickFasterVoter(own raftlog.Latency) (id string, p99 time.Duratio
 	for _, s := range f.Configuration().Servers {
 		answer := n.membership.answers[string(s.ID)]
 		serves := slices.ContainsFunc(nodes, func(v NodeStatus) bool { return v.ID == string(s.ID) && v.Wish == state.WishServe })
-		if s.Suffrage == raft.Voter && string(s.ID) != n.cfg.NodeID && serves && ready[string(s.ID)] &&
-			answer.answered && !answer.lowBattery && !answer.diskFull &&
-			answer.appends >= uint64(n.cfg.Watchdog.Samples) && answer.fsync < own.P99/2 {
+		otherVoter := s.Suffrage == raft.Voter && string(s.ID) != n.cfg.NodeID
+		healthy := answer.answered && !answer.lowBattery && !answer.diskFull
+		canLead := serves && ready[string(s.ID)] && healthy
+		faster := answer.appends >= uint64(n.cfg.Watchdog.Samples) && answer.fsync < own.P99/2
+		if otherVoter && canLead && faster {
 			candidates = append(candidates, s.ID)
 		}
 	}

@@ -27,7 +27,8 @@ func (n *Node) WriteAs(ctx context.Context, t command.Type, id fusion.ID, by, fr
 	return res.Err()
 }
 
-// WriteOrHold is like Write, for commands that only add something: see ProposeOrHold.
+// WriteOrHold is like Write, for commands that only add something. Without a quorum the command waits in this
+// node's outbox, which counts as success.
 func (n *Node) WriteOrHold(ctx context.Context, t command.Type, id fusion.ID, payload any) error {
 	cmd, err := n.Command(t, id, "system", payload)
 	if err != nil {
