@@ -30,7 +30,7 @@ type About struct {
 	Index       uint64      `json:"index"` // the last log entry in the state
 	Term        uint64      `json:"term"`
 	At          int64       `json:"at"` // milliseconds UTC
-	// Unsealed means that the site's data directory wasn't sealed. Older backups don't say.
+	// Unsealed means that the site's data directory wasn't sealed (encrypted). Older backups don't say.
 	Unsealed bool `json:"unsealed,omitempty"`
 }
 
@@ -89,11 +89,12 @@ func (e Entry) check() error {
 	case File, Missing:
 		ok = ok && isHash(e.Name) && (e.Kind == Missing || e.Hash == e.Name)
 	case Extra:
-		ok = ok && filepath.IsLocal(e.Name) && filepath.ToSlash(filepath.Clean(e.Name)) == e.Name && len(e.Name) < 256
+		cleanPath := filepath.IsLocal(e.Name) && filepath.ToSlash(filepath.Clean(e.Name)) == e.Name
+		ok = ok && cleanPath && len(e.Name) < 256
 	default:
 		ok = false
 	}
-	if !ok || e.Kind != Missing && !isHash(e.Hash) {
+	if !ok || (e.Kind != Missing && !isHash(e.Hash)) {
 		return damaged("the manifest has an entry %q %q that cannot be", e.Kind, e.Name)
 	}
 	return nil
@@ -156,7 +157,7 @@ func readManifest(r io.Reader, visit func(Entry) error) (About, error) {
 	}
 	entries := 0
 	for {
-		_, _ = sum.Write(append(in.Bytes(), '\n')) // a hash never fails
+		_, _ = sum.Write(append(in.Bytes(), '\n')) // hashes the previous line, so the last line is left out
 		if !in.Scan() {
 			return about, errors.Join(damaged("the manifest is cut after %d entries", entries), in.Err())
 		}
@@ -168,8 +169,9 @@ func readManifest(r io.Reader, visit func(Entry) error) (About, error) {
 		if err := json.Unmarshal(in.Bytes(), &line); err != nil {
 			return about, damaged("line %d of the manifest cannot be read", entries+2)
 		}
-		if line.ManifestHash != "" {
-			if line.ManifestHash != hashPrefix+hex.EncodeToString(sum.Sum(nil)) || line.Entries != entries || in.Scan() {
+		if isLastLine := line.ManifestHash != ""; isLastLine {
+			matches := line.ManifestHash == hashPrefix+hex.EncodeToString(sum.Sum(nil)) && line.Entries == entries
+			if !matches || in.Scan() { // nothing may follow the last line
 				return about, damaged("the manifest was altered")
 			}
 			return about, in.Err()

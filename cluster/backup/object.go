@@ -24,7 +24,8 @@ const (
 	sealPurpose  = "backup"
 )
 
-// backupDir is the directory of a backup.
+// backupDir is the directory of a backup. It holds a manifest, and objects: files named by their content's
+// hash.
 type backupDir struct {
 	dir    string
 	key    []byte
@@ -88,7 +89,7 @@ func (b backupDir) store(write func(io.Writer) error) (hash string, size int64, 
 }
 
 // storeAs is store for content whose hash is known. Content with another hash is discarded while it is still a
-// temporary file, since it may equal another file in the backup.
+// temporary file: deleting it under its final name could delete another entry's object with the same content.
 func (b backupDir) storeAs(hash string, write func(io.Writer) error) (size int64, err error) {
 	path, sum, err := b.createHashed(write)
 	if err != nil {

@@ -130,10 +130,12 @@ func (w *writer) prepare() error {
 		}
 	}
 	if _, err := os.Stat(filepath.Join(w.dir, manifestName)); err != nil {
-		return nil
+		return nil // there is no earlier backup
 	}
 	// A damaged backup may be overwritten, but not one that is sealed with another key.
-	if _, err := Open(Options{Dir: w.dir, Key: w.key}); err != nil && (!errors.Is(err, ErrDamaged) || errors.Is(err, sealed.ErrSealed)) {
+	_, err = Open(Options{Dir: w.dir, Key: w.key})
+	merelyDamaged := errors.Is(err, ErrDamaged) && !errors.Is(err, sealed.ErrSealed)
+	if err != nil && !merelyDamaged {
 		return fmt.Errorf("the backup that is there: %w", err)
 	}
 	return nil
@@ -166,6 +168,7 @@ func (w *writer) writeAll(ctx context.Context, reading Reading) error {
 	})
 }
 
+// errEmptyOutbox aborts writeObject, so that an empty outbox gets no entry.
 var errEmptyOutbox = errors.New("nothing to write")
 
 func (w *writer) writeObject(kind Kind, name string, write func(io.Writer) error) error {
@@ -208,7 +211,7 @@ func (w *writer) writeExtras() error {
 // writeFile backs up one file, unless the backup has it already.
 func (w *writer) writeFile(hash string) error {
 	r, err := w.source.File(hash)
-	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
+	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		w.result.Missing++
 		if len(w.result.Lacks) < maxListedMissing {
 			w.result.Lacks = append(w.result.Lacks, hash)

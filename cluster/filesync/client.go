@@ -98,7 +98,8 @@ func (c *client) do(ctx context.Context, to Peer, r request, readBody func(*link
 		return err
 	}
 	err = c.exchange(ctx, to, l, r, readBody)
-	if err == nil || fresh || ctx.Err() != nil || !errors.Is(err, errLink) {
+	idleLinkDied := !fresh && errors.Is(err, errLink)
+	if !idleLinkDied || ctx.Err() != nil {
 		return err
 	}
 	if l, _, err = c.borrow(ctx, to, true); err != nil {
@@ -120,7 +121,8 @@ func (c *client) exchange(ctx context.Context, to Peer, l *link, r request, read
 			reusable = err == nil
 		}
 	}
-	if stop() && reusable {
+	stillOpen := stop() // false if ctx has ended, which closes the connection
+	if stillOpen && reusable {
 		c.giveBack(to, l)
 	} else {
 		_ = l.Close()
@@ -142,6 +144,12 @@ func (l *link) roundTrip(r request) (a answer, err error) {
 	}
 	return a, nil
 }
+
+// Values for the touch parameter of have.
+const (
+	withTouch    = true
+	withoutTouch = false
+)
 
 // have returns the sizes of files on a node, with sizeMissing for those that it lacks. If touch is set, the
 // node protects the files from pruning.
@@ -188,9 +196,10 @@ func (c *client) fetch(ctx context.Context, from Peer, name string, offset, leng
 func (c *client) fetchRange(ctx context.Context, from Peer, r request, w io.Writer) (size int64, err error) {
 	offset, length := r.Offset, r.Length
 	err = c.do(ctx, from, r, func(l *link, a answer) error {
-		// The range must lie within the request and the file, and may be empty only at the file's end.
-		if a.Length < 0 || a.Length > length || a.Size < 0 || offset+a.Length > a.Size ||
-			a.Length == 0 && length > 0 && offset < a.Size {
+		outsideRequest := a.Length < 0 || a.Length > length
+		outsideFile := a.Size < 0 || offset+a.Length > a.Size
+		emptyBeforeEnd := a.Length == 0 && length > 0 && offset < a.Size
+		if outsideRequest || outsideFile || emptyBeforeEnd {
 			return fmt.Errorf("%w: %d octets at %d of %d", frame.ErrInvalid, a.Length, offset, a.Size)
 		}
 		size = a.Size
@@ -211,7 +220,7 @@ func (c *client) push(ctx context.Context, to Peer, store Store, name string) er
 	}
 	defer func() { _ = f.Close() }()
 	return c.do(ctx, to, request{Kind: askPush, Names: []string{name}, Size: size}, func(l *link, a answer) error {
-		if a.Offset == size {
+		if a.Offset == size { // Offset is how much of the file the node has already
 			return nil
 		}
 		if a.Offset < 0 || a.Offset > size {
@@ -220,7 +229,8 @@ func (c *client) push(ctx context.Context, to Peer, store Store, name string) er
 		if _, err := f.Seek(a.Offset, io.SeekStart); err != nil {
 			return err
 		}
-		if err := c.limiter.send(ctx, l, f, size-a.Offset, false); err != nil {
+		const background = false
+		if err := c.limiter.send(ctx, l, f, size-a.Offset, background); err != nil {
 			return l.refusalOr(err)
 		}
 		c.pushed.Add(size - a.Offset)

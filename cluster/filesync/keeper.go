@@ -21,9 +21,9 @@ import (
 // Store stores files on this node's disk. Package files implements it.
 type Store interface {
 	Has(name string) (size int64, ok bool)
-	Touch(name string) (size int64, ok bool)
+	Touch(name string) (size int64, ok bool) // like Has, and protects the file from pruning
 	OpenFile(name string) (*sealed.File, error)
-	OpenPart(name string) (*sealed.File, error)
+	OpenPart(name string) (*sealed.File, error) // opens an incomplete file
 	Receive(name string, size int64) (*files.Part, error)
 	Walk(visit func(name string, size int64, at time.Time) bool) error
 }
@@ -31,8 +31,8 @@ type Store interface {
 // Worth decides the order in which missing files are fetched: Urgent ones first, then those with Keep, and
 // the newest first among equals.
 type Worth struct {
-	Urgent bool // somebody is opening it, or it belongs to a flash message
-	Keep   bool
+	Urgent bool  // somebody is opening it, or it belongs to a message of flash precedence
+	Keep   bool  // it belongs to something that is flagged to be kept
 	At     int64 // ms
 }
 
@@ -65,7 +65,7 @@ type Keeper struct {
 	server *Server
 
 	wake       chan struct{} // the list of missing files has changed
-	surveyDue  chan struct{} // a survey is due
+	surveyDue  chan struct{} // the record's files must be compared with those on the disk
 	mu         sync.Mutex
 	want       wantList
 	lastAnswer map[string]time.Time // by node
@@ -163,14 +163,14 @@ func (k *Keeper) locate(ctx context.Context, names []string) map[string][]Peer {
 	var queries sync.WaitGroup
 	for _, p := range k.alivePeers() {
 		queries.Go(func() {
-			sizes, err := k.client.have(ctx, p, names, false)
+			sizes, err := k.client.have(ctx, p, names, withoutTouch)
 			if err != nil {
 				return
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			for i, size := range sizes {
-				if size >= 0 {
+				if size >= 0 { // negative: the node lacks the file
 					found[names[i]] = append(found[names[i]], p)
 				}
 			}
@@ -190,7 +190,7 @@ func (k *Keeper) Located(ctx context.Context, name string) bool {
 
 // get fetches a file from a node. It continues an interrupted transfer.
 func (k *Keeper) get(ctx context.Context, from Peer, name string, background bool) error {
-	sizes, err := k.client.have(ctx, from, []string{name}, false)
+	sizes, err := k.client.have(ctx, from, []string{name}, withoutTouch)
 	if err != nil {
 		return err
 	}

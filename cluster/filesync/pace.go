@@ -22,6 +22,7 @@ const DefaultRate = 16 << 20
 type sendLimiter struct{ all, background *rate.Limiter }
 
 func newSendLimiter(octetsPerSecond int) *sendLimiter {
+	// Each limiter lets 1/20 s of its rate through at once, and at least one chunk.
 	return &sendLimiter{
 		all:        rate.NewLimiter(rate.Limit(octetsPerSecond), max(chunkSize, octetsPerSecond/20)),
 		background: rate.NewLimiter(rate.Limit(octetsPerSecond)/2, max(chunkSize, octetsPerSecond/40)),
@@ -70,7 +71,8 @@ func receive(conn net.Conn, r io.Reader, w io.Writer, n int64) error {
 		if _, writeErr := w.Write(buf[:read]); writeErr != nil {
 			return writeErr
 		}
-		if n -= int64(read); err != nil && n > 0 {
+		n -= int64(read)
+		if err != nil && n > 0 {
 			if err == io.EOF {
 				err = io.ErrUnexpectedEOF
 			}

@@ -29,8 +29,8 @@ func (k *Keeper) Open(ctx context.Context, name string) (io.ReadSeekCloser, erro
 	}
 	holders := k.locate(ctx, []string{name})[name]
 	for i, from := range holders {
-		sizes, haveErr := k.client.have(ctx, from, []string{name}, false)
-		if haveErr != nil || sizes[0] < 0 {
+		sizes, haveErr := k.client.have(ctx, from, []string{name}, withoutTouch)
+		if haveErr != nil || sizes[0] < 0 { // negative: the node lacks the file
 			continue
 		}
 		if sizes[0] <= smallFile && k.tryFetch(ctx, from, name) {
@@ -44,7 +44,8 @@ func (k *Keeper) Open(ctx context.Context, name string) (io.ReadSeekCloser, erro
 
 // tryFetch fetches a file and reports whether it is here now.
 func (k *Keeper) tryFetch(ctx context.Context, from Peer, name string) bool {
-	err := k.get(ctx, from, name, false)
+	const background = false // a reader is waiting
+	err := k.get(ctx, from, name, background)
 	return err == nil || fusion.ReasonOf(err) == "file_here"
 }
 
@@ -82,7 +83,8 @@ func (r *remoteFile) Read(b []byte) (int, error) {
 func (r *remoteFile) fill() error {
 	ctx, cancel := context.WithTimeout(r.ctx, readTimeout)
 	defer cancel()
-	size, err := r.keeper.client.fetch(ctx, r.holders[0], r.name, r.pos, readAhead, false, &r.buf)
+	const background = false
+	size, err := r.keeper.client.fetch(ctx, r.holders[0], r.name, r.pos, readAhead, background, &r.buf)
 	if err == nil && size != r.size {
 		err = fusion.E(fusion.Broken, "other_size", "%s has changed its size", r.name)
 	}

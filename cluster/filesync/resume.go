@@ -25,7 +25,7 @@ func (c *Resumer) Receive(name string, size int64) (*files.Part, error) {
 	if err != nil || !c.isFirstAttempt(name) {
 		return p, err
 	}
-	// After any other error the other site sends the rest.
+	// Only a full disk is fatal. After any other error the other site sends the rest.
 	if err := c.Keeper.Resume(context.Background(), name, p); fusion.FaultOf(err) == fusion.Full {
 		return nil, errors.Join(err, p.Close())
 	}

@@ -24,7 +24,8 @@ const (
 	frameTimeout = 10 * time.Second // for sending one frame
 )
 
-// Bursts knows which recordings this node has of bursts that aren't indexed. Package journal implements it.
+// Bursts tells what this node has recorded of a burst that the record doesn't list yet.
+// Package journal implements it.
 type Bursts interface {
 	Held(id fusion.ID) journal.Held
 }
@@ -187,7 +188,8 @@ func openWithSize(openFile func(string) (*sealed.File, error), name string) (*se
 	return f, size, nil
 }
 
-// push receives a file. It is synced before the last answer is sent.
+// push receives a file that another node pushes. The first answer says how much of it is here already. The
+// file is synced before the last answer is sent.
 func (s *Server) push(conn net.Conn, in io.Reader, r request) error {
 	name := r.Names[0]
 	if size, here := s.store.Touch(name); here {

@@ -27,7 +27,7 @@ func (k *Keeper) Spread(ctx context.Context, names []string, voters []Peer) erro
 }
 
 // sizesByVoter holds the sizes of the files by voter, in the order of the request. Voters that didn't answer
-// are missing.
+// are missing. A negative size means that the voter lacks the file.
 type sizesByVoter map[string][]int64
 
 func (k *Keeper) spread(ctx context.Context, names []string, voters []Peer) error {
@@ -41,7 +41,7 @@ func (k *Keeper) spread(ctx context.Context, names []string, voters []Peer) erro
 			if err := pause(ctx, busyRetryEvery); err != nil {
 				return err
 			}
-			if try%2 == 1 { // the other transfer may have finished
+			if try%2 == 1 { // ask again at every second try: the other transfer may have finished
 				have = k.askVoters(ctx, names, voters)
 			}
 		}
@@ -63,7 +63,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// askVoters asks all voters at the same time, including this node if it votes.
+// askVoters asks all voters at the same time, including this node if it votes. The request touches the files,
+// which protects them from pruning.
 func (k *Keeper) askVoters(ctx context.Context, names []string, voters []Peer) sizesByVoter {
 	have := make(sizesByVoter)
 	var mu sync.Mutex
@@ -79,7 +80,7 @@ func (k *Keeper) askVoters(ctx context.Context, names []string, voters []Peer) s
 			continue
 		}
 		queries.Go(func() {
-			if sizes, err := k.client.have(ctx, v, names, true); err == nil {
+			if sizes, err := k.client.have(ctx, v, names, withTouch); err == nil {
 				note(v.Node, sizes)
 			}
 		})
@@ -105,7 +106,8 @@ func (k *Keeper) spreadOne(ctx context.Context, name string, voters []Peer, have
 	if len(holders)+len(lacking) < need {
 		return fusion.E(fusion.CutOff, "files_not_spread", "%d of %d nodes answer, %d must have %s", len(holders)+len(lacking), len(voters), need, name)
 	}
-	if err := k.ensureLocal(ctx, name, holders, len(have) == len(voters)); err != nil {
+	allAnswered := len(have) == len(voters)
+	if err := k.ensureLocal(ctx, name, holders, allAnswered); err != nil {
 		return err
 	}
 	got := len(holders)
@@ -127,8 +129,9 @@ func (k *Keeper) ensureLocal(ctx context.Context, name string, holders []Peer, a
 	if len(holders) == 0 && allAnswered {
 		return fusion.E(fusion.NotFound, "file_nowhere", "no node has %s", name)
 	}
+	const background = false // a proposal is waiting
 	for _, from := range holders {
-		if err = k.get(ctx, from, name, false); err == nil || fusion.ReasonOf(err) == "file_here" {
+		if err = k.get(ctx, from, name, background); err == nil || fusion.ReasonOf(err) == "file_here" {
 			return nil
 		}
 	}

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
+// A node fetches the files that it lacks in the background, the most important first. It learns of them from
+// Want, and from surveys: comparisons of all files that the record names with those on the disk.
+
 const (
 	workers     = 2 // files that are fetched at the same time
 	maxWanted   = 10_000
@@ -194,7 +197,7 @@ func (k *Keeper) applySurvey(lacking []string) error {
 	k.want.overflow = 0
 	for _, w := range files {
 		switch {
-		case list[w.name] != nil:
+		case list[w.name] != nil: // it was kept above
 		case len(list) < maxWanted:
 			list[w.name] = w
 		default:
@@ -213,7 +216,7 @@ func (w *wantedFile) raiseWorth(to Worth) {
 	}
 }
 
-// byImportance orders files by importance.
+// byImportance sorts the more important file first.
 func byImportance(a, b Worth) int {
 	trueFirst := func(a, b bool) int {
 		switch {
@@ -227,7 +230,7 @@ func byImportance(a, b Worth) int {
 	return cmp.Or(trueFirst(a.Urgent, b.Urgent), trueFirst(a.Keep, b.Keep), cmp.Compare(b.At, a.At))
 }
 
-// byKeepOrder decides which files stay on a full list: the most important of those that some node has.
+// byKeepOrder sorts first the files that stay on a full list: the most important of those that some node has.
 func byKeepOrder(a, b *wantedFile) int {
 	if a.nowhere != b.nowhere {
 		if b.nowhere {
@@ -292,7 +295,7 @@ func (k *Keeper) work(ctx context.Context) {
 // fetchOne fetches a file from the first node that delivers it. Files that nobody has are postponed,
 // including those among the others.
 func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, others []string) {
-	err := error(fusion.E(fusion.Conflict, "file_here", ""))
+	err := error(fusion.E(fusion.Conflict, "file_here", "")) // the result if the file has arrived meanwhile
 	nowhere := false
 	k.mu.Lock()
 	// If a node comes back after this point, locate may miss it. No file is postponed in that case.
@@ -303,8 +306,9 @@ func (k *Keeper) fetchOne(ctx context.Context, w *wantedFile, others []string) {
 		k.postponeNotFound(others, found, peerReturns)
 		err = fusion.E(fusion.NotFound, "file_nowhere", "no node that answers has %s", w.name)
 		nowhere = len(found[w.name]) == 0
+		const background = true
 		for _, from := range found[w.name] {
-			if err = k.get(ctx, from, w.name, true); err == nil || ctx.Err() != nil {
+			if err = k.get(ctx, from, w.name, background); err == nil || ctx.Err() != nil {
 				break
 			}
 		}
@@ -326,7 +330,8 @@ func (k *Keeper) postponeNotFound(others []string, found map[string][]Peer, peer
 	}
 	for _, name := range others {
 		if w := k.want.list[name]; w != nil && !w.fetching && len(found[name]) == 0 {
-			w.postpone(k.cfg.Now(), true)
+			const nowhere = true
+			w.postpone(k.cfg.Now(), nowhere)
 		}
 	}
 }

@@ -11,6 +11,12 @@ import (
 // fsync instead of two. StoreLogs then returns early, and the transport withholds the others'
 // acknowledgements until WaitStored returns. See cluster/DESIGN.md.
 
+// Values for the saved parameter of tail.add. The tail holds the newest entries in memory.
+const (
+	onDisk    = true
+	notOnDisk = false
+)
+
 // GoAhead lets StoreLogs return before the entries are on the disk while allowed returns true: this node
 // leads, and a majority needs other nodes, too. Configuration changes always wait. allowed is called within
 // StoreLogs and GetLog.
@@ -29,8 +35,10 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if err := l.Err(); err != nil || len(entries) == 0 {
 		return err
 	}
-	if noConfigChange(entries) && l.mayGoAhead() && l.storeInBackground(entries) {
-		return nil
+	if noConfigChange(entries) && l.mayGoAhead() {
+		if queued := l.storeInBackground(entries); queued {
+			return nil
+		}
 	}
 	if err := l.WaitStored(entries[0].Index); err != nil { // everything before these entries
 		return err
@@ -40,7 +48,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	}
 	l.tail.mu.Lock()
 	defer l.tail.mu.Unlock()
-	l.tail.add(entries, true)
+	l.tail.add(entries, onDisk)
 	return nil
 }
 
@@ -55,7 +63,7 @@ func (l *Log) storeInBackground(entries []*raft.Log) bool {
 	if !l.tail.hasRoom(entries) {
 		return false
 	}
-	l.tail.add(entries, false)
+	l.tail.add(entries, notOnDisk)
 	if !l.tail.writing {
 		l.tail.writing = true
 		go l.writeTail()
@@ -131,13 +139,13 @@ func (l *Log) Recall(from, to uint64) error {
 	l.tail.mu.Lock()
 	l.tail.recall = true
 	l.tail.mu.Unlock()
-	for i := from; i != 0 && i <= to; i++ {
+	for i := from; i != 0 && i <= to; i++ { // an empty log begins at 0
 		entry := new(raft.Log)
 		if err := l.LogStore.GetLog(i, entry); err != nil {
 			return fmt.Errorf("entry %d: %w", i, err)
 		}
 		l.tail.mu.Lock()
-		l.tail.add([]*raft.Log{entry}, true)
+		l.tail.add([]*raft.Log{entry}, onDisk)
 		l.tail.mu.Unlock()
 	}
 	return nil

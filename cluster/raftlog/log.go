@@ -25,9 +25,9 @@ type Log struct {
 	raft.LogStore
 	stable        raft.StableStore
 	deadline      time.Duration
-	window        window
-	tail          tail
-	aheadAllowed  atomic.Pointer[func() bool]     // set by GoAhead
+	window        window                          // durations of recent writes
+	tail          tail                            // the newest entries
+	aheadAllowed  atomic.Pointer[func() bool]     // whether StoreLogs may return before the disk has written
 	holdTermUntil atomic.Pointer[<-chan struct{}] // set by HoldTerm
 
 	mu     sync.Mutex
@@ -124,7 +124,9 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 		return err
 	}
 	<-*until
-	runtime.Goexit() // the deferred calls answer with the old term, and Raft's shutdown doesn't wait
+	// Returning the error would make Raft panic, so Raft's goroutine ends here. Its deferred calls still run:
+	// they answer a pending request with the old term, and let Raft's shutdown finish.
+	runtime.Goexit()
 	return err
 }
 

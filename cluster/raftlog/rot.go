@@ -55,7 +55,8 @@ func readThrough(data []byte, from int) (committed, end int) {
 		if kind == invalidFrame {
 			return committed, at
 		}
-		if at = next; kind == commitFrame {
+		at = next
+		if kind == commitFrame {
 			committed = at
 		}
 	}
@@ -71,7 +72,9 @@ func frame(data []byte, at int) (next int, kind byte) {
 	case commitFrame:
 		return at + headerSize, kind
 	case entryFrame, indexFrame:
-		if next = at + headerSize + (size+headerSize-1)/headerSize*headerSize; next <= len(data) {
+		padded := (size + headerSize - 1) / headerSize * headerSize
+		next = at + headerSize + padded
+		if next <= len(data) {
 			return next, kind
 		}
 	}

@@ -47,10 +47,10 @@ func (s summed) GetLog(index uint64, l *raft.Log) error {
 		return err
 	}
 	if len(l.Data) > 0 && l.Data[0] == sealAlg {
-		return ErrSealed
+		return ErrSealed // the entry is encrypted, but the log was opened without a key
 	}
-	if l.Index != index || len(l.Data) < sumSize || l.Data[0] != sumAlg ||
-		binary.BigEndian.Uint32(l.Data[1:]) != checksum(l, l.Data[sumSize:]) {
+	hasSum := len(l.Data) >= sumSize && l.Data[0] == sumAlg
+	if l.Index != index || !hasSum || binary.BigEndian.Uint32(l.Data[1:]) != checksum(l, l.Data[sumSize:]) {
 		return fmt.Errorf("%w: %d", ErrAltered, index)
 	}
 	l.Data = l.Data[sumSize:]

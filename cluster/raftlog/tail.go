@@ -12,7 +12,7 @@ const (
 	// reads them again to send and apply them.
 	maxCached       = 512
 	maxCachedOctets = 1 << 20
-	// maxRecallOctets replaces both limits between Recall and Forget.
+	// maxRecallOctets replaces both limits while Raft starts (between Log.Recall and Log.Forget).
 	maxRecallOctets = 32 << 20
 	// maxWaiting is how many entries StoreLogs may be ahead of the disk.
 	maxWaiting       = 1024
@@ -24,11 +24,11 @@ type tail struct {
 	mu            sync.Mutex
 	entries       []*raft.Log // consecutive
 	octets        int
-	waiting       int // number of entries at the end that aren't on the disk yet
-	waitingOctets int // their octets
-	writing       bool
+	waiting       int           // number of entries at the end that aren't on the disk yet
+	waitingOctets int           // their octets
+	writing       bool          // a goroutine is writing the waiting entries
 	stored        chan struct{} // closed when entries were stored; nil while nobody waits
-	recall        bool          // use Recall's limit
+	recall        bool          // maxRecallOctets applies
 }
 
 // entryOverhead estimates the memory that a raft.Log takes besides its data, in octets.
@@ -60,7 +60,9 @@ func (t *tail) trim() {
 	if t.recall {
 		maxEntries, maxOctets = math.MaxInt, maxRecallOctets
 	}
-	for n := len(t.entries); drop < n-t.waiting && (n-drop > maxEntries || t.octets > maxOctets); drop++ {
+	saved := len(t.entries) - t.waiting
+	tooBig := func() bool { return len(t.entries)-drop > maxEntries || t.octets > maxOctets }
+	for ; drop < saved && tooBig(); drop++ {
 		t.octets -= sizeOf(t.entries[drop])
 	}
 	if drop > 0 {

@@ -34,7 +34,7 @@ func Open(o Options) (*Log, io.Closer, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("open raft log: %w", err)
 	}
-	var entries raft.LogStore = summed{w}
+	var entries raft.LogStore = summed{w} // adds a checksum to each entry; with a key, encryption replaces it
 	if len(o.Key) > 0 {
 		if entries, err = Seal(w, o.Key); err != nil {
 			return nil, nil, errors.Join(err, w.Close())

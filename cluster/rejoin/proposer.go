@@ -16,7 +16,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/files"
 )
 
-// Proposer proposes a node's saved commands to the site.
+// Proposer serves a node that rejoins a site which was recovered without it. It proposes the commands from
+// the node's old log and outbox, which the site may lack.
 type Proposer struct {
 	Address string // of one of the site's nodes
 	Node    string // name of this node
@@ -63,16 +64,18 @@ func (p *Proposer) Propose(ctx context.Context, cmd command.Command) error {
 		err := p.pushFiles(ctx, cmd)
 		if err == nil {
 			var res state.Result
-			if res, err = p.Peers.Route(ctx, "", p.Address, data); err == nil {
+			const anyNode = "" // whichever node of the site has that address
+			if res, err = p.Peers.Route(ctx, anyNode, p.Address, data); err == nil {
 				err = res.Err()
 			}
 		}
-		switch f := fusion.FaultOf(err); {
+		f := fusion.FaultOf(err)
+		temporary := f == fusion.CutOff || f == fusion.Busy || f == fusion.Full || f == fusion.Broken
+		switch {
 		case err == nil:
 			p.accepted++
 			return nil
-		case f != fusion.CutOff && f != fusion.Busy && f != fusion.Full && f != fusion.Broken:
-			// The refusal is final, so a retry wouldn't help.
+		case !temporary:
 			p.refused = append(p.refused, fmt.Sprintf("%s was refused: %v", describe(cmd), err))
 			return nil
 		case try == maxTries:
@@ -102,7 +105,7 @@ func (p *Proposer) Report(ctx context.Context, s cluster.Salvage, after cluster.
 	}
 	lines = append(lines, p.refused...)
 	advice := "not taken, do it again if it is still wanted"
-	if s.Whole {
+	if s.Whole { // the whole log was read, including entries that the site has applied
 		advice = "not taken; the site may have it already, so look before you do it again"
 	}
 	for _, cmd := range s.Skipped {

@@ -36,7 +36,7 @@ func openDatabase(o Options, dir string) (*database, error) {
 	}
 	d := &database{badger: db, dir: dir, sync: o.SyncWrites}
 	d.users.Store(1)
-	if err := d.inspect(); err != nil {
+	if err := d.inspect(); err != nil { // fails if transactions were lost
 		return nil, errors.Join(err, db.Close())
 	}
 	return d, nil
@@ -45,7 +45,7 @@ func openDatabase(o Options, dir string) (*database, error) {
 // openCurrent opens the current database. If an earlier release stopped while it was loading a state into it,
 // the database is dropped, provided that the owner can load the state again.
 func openCurrent(o Options) (*database, error) {
-	dir, err := settle(o.Dir)
+	dir, err := settle(o.Dir) // cleans up after an interrupted Load, and finds the current directory
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,8 @@ import (
 // the open one. So this file syncs the logs around each change of table, and numbers the transactions so that
 // Open finds a missing one. cluster/DESIGN.md explains how a power cut could leave a hole otherwise.
 
-// ringSize is how many transactions Open checks for a hole. Sync is called at least that often.
+// ringSize is how many transactions Open checks for a hole: each leaves its number in a ring of this many
+// keys. Sync is called at least that often.
 const ringSize = 4096
 
 const (
@@ -60,7 +61,7 @@ func (d *database) finish(tx *Tx) error {
 // syncOnTableSwitch notices when badger has started another memory table, and syncs the previous one's log.
 func (d *database) syncOnTableSwitch(size int64) error {
 	if d.memTableUsed < memTableSize/2 {
-		return nil
+		return nil // the table is too empty for a switch
 	}
 	if _, err := os.Lstat(d.nextLog); err != nil {
 		return nil // badger still uses the same table

@@ -28,7 +28,7 @@ func (s *Store) Load(r io.Reader) error {
 	s.current = next
 	s.swapMu.Unlock()
 	s.reportStep("replaced")
-	if old.users.Add(-1) == 0 {
+	if old.users.Add(-1) == 0 { // otherwise its last reader retires it
 		s.retire(old)
 	}
 	return nil
@@ -48,7 +48,7 @@ func (s *Store) build(r io.Reader) (*database, error) {
 		return nil, err
 	}
 	s.reportStep("synced")
-	name, err := successor(s.options.Dir)
+	name, err := successor(s.options.Dir) // DIR.1, DIR.2, …: Open uses the highest
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func (s *Store) build(r io.Reader) (*database, error) {
 	if err == nil {
 		return next, nil
 	}
-	// Otherwise the next start would use it and lose everything written until then.
+	// Remove the new database. Otherwise the next start would use it, and lose what is written to the old one.
 	if discardErr := discard(s.options.Dir, name); discardErr != nil {
 		err = errors.Join(err,
 			fmt.Errorf("%w: the old state goes on, the new one cannot be removed: %w", ErrDamaged, discardErr))
@@ -84,9 +84,10 @@ func (s *Store) fill(dir string, r io.Reader) error {
 	}
 	batch := db.NewWriteBatch()
 	defer batch.Cancel()
-	unchecked := loadCheck
+	unchecked := loadCheck // octets since the last check; the first record triggers one
 	err = loadRecords(r, func(key, value []byte) error {
-		if unchecked += len(key) + len(value); unchecked >= loadCheck && s.options.Guard != nil {
+		unchecked += len(key) + len(value)
+		if unchecked >= loadCheck && s.options.Guard != nil {
 			unchecked = 0
 			if err := s.options.Guard.Check(0); err != nil {
 				return err

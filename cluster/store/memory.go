@@ -7,8 +7,8 @@ import (
 )
 
 // A readCache holds what was read from badger. Each posted message reads some twenty things that rarely
-// change, before the log and after it. What was read from a table (all keys with the same first octet) is
-// kept until a transaction writes to that table.
+// change, both when it is proposed and when it is applied. Values of a table (all keys with the same first
+// octet) are kept until a transaction writes to that table.
 //
 // A transaction notes the cache's version when it begins. The cache of a table is valid for it only if
 // nothing was written to the table since that version, and nothing is being written now.
@@ -97,7 +97,8 @@ func (m *readCache) putScan(at uint64, table byte, cacheKey string, all []keyVal
 
 // reserve adds to the size of the cache, and drops everything if it gets too big. The caller holds mu.
 func (m *readCache) reserve(size int) bool {
-	if m.size += size + cacheOverhead; m.size > maxCacheSize {
+	m.size += size + cacheOverhead
+	if m.size > maxCacheSize {
 		for i := range m.tables {
 			m.tables[i].values, m.tables[i].scans = nil, nil
 		}

@@ -15,7 +15,7 @@ import (
 // OpenReadOnly opens an existing store without taking any disk space. Every Update fails.
 func OpenReadOnly(o Options) (*Store, error) {
 	o.Dir = filepath.Clean(o.Dir)
-	dir, err := settle(o.Dir)
+	dir, err := settle(o.Dir) // cleans up after an interrupted Load, and finds the current directory
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
@@ -23,15 +23,16 @@ func OpenReadOnly(o Options) (*Store, error) {
 	if d.badger, err = openBadgerReadOnly(o, d); err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
-	d.users.Store(1)
-	if err := d.inspect(); err != nil {
+	d.users.Store(1)                    // the Store itself
+	if err := d.inspect(); err != nil { // fails if transactions were lost
 		return nil, errors.Join(fmt.Errorf("open store: %w", err), d.badger.Close())
 	}
 	return &Store{options: o, current: d}, nil
 }
 
 // needsTruncate matches badger's error about a memory table's log with unused space at its end, and captures
-// the file's number and the end of its data. Badger passes them on only as text.
+// the file's number and the end of its data. Badger passes them on only as text, such as
+// "while opening fid: 3 … end offset: 20 < size".
 var needsTruncate = regexp.MustCompile(`while opening fid: (\d+) .*end offset: (\d+) < size`)
 
 // openBadgerReadOnly opens badger for reading. After a kill the logs of its memory tables end in unused
@@ -45,7 +46,7 @@ func openBadgerReadOnly(o Options, d *database) (*badger.DB, error) {
 	if err := removeEmptyLogs(d.dir); err != nil {
 		return nil, err
 	}
-	for left := len(d.memTableLogs()); ; left-- {
+	for left := len(d.memTableLogs()); ; left-- { // each attempt names one log to cut
 		db, err := badger.Open(badgerOptions(o, d.dir).WithReadOnly(true))
 		if err == nil {
 			return db, nil
@@ -73,7 +74,7 @@ func cutLastHole(path string) error {
 	}
 	for end := int64(0); ; {
 		data, err := f.Seek(end, unix.SEEK_DATA)
-		if errors.Is(err, unix.ENXIO) {
+		if errors.Is(err, unix.ENXIO) { // no data follows
 			return errors.Join(f.Truncate(end), f.Close())
 		}
 		if err == nil {

@@ -145,7 +145,7 @@ func (s *Store) Update(f func(*Tx) error) error {
 	return d.commit(tx)
 }
 
-// checkRoom asks the disk anew, since another program can fill it at a stroke.
+// checkRoom reads the free space anew, since another program can fill the disk at any moment.
 func (s *Store) checkRoom() error {
 	if s.options.Guard == nil {
 		return nil
@@ -166,7 +166,7 @@ func (s *Store) Close() error {
 	s.closed = true
 	err := s.current.badger.Close()
 	if err == nil {
-		_, err = settle(s.options.Dir)
+		_, err = settle(s.options.Dir) // moves a database that Load has built to the usual directory
 	}
 	if err != nil {
 		return fmt.Errorf("close store: %w", err)
@@ -182,7 +182,7 @@ type Tx struct {
 
 	cache       *readCache // nil reads only from badger
 	version     uint64     // of the cache when the transaction began
-	dirtyTables []byte
+	dirtyTables []byte     // the tables that it writes to; a table is all keys with the same first octet
 }
 
 func stateKey(key []byte) []byte { return append([]byte{spaceState}, key...) }
@@ -256,8 +256,9 @@ func (t *Tx) MetaUint(name string) (uint64, error) {
 	return binary.BigEndian.Uint64(v), nil
 }
 
-// entryOverhead is what an entry takes in badger's memory table besides key and value: 16 octets and a tower
-// of 6 on average, 8 for the version, 3 for the value's header, 7 for alignment, and a margin.
+// entryOverhead is what an entry takes in badger's memory table besides key and value: 16 octets for its
+// skip-list node and on average 6 for that node's links, 8 for the version, 3 for the value's header, 7 for
+// alignment, and a margin.
 const entryOverhead = 48
 
 func (t *Tx) set(key, value []byte) error {

@@ -68,7 +68,8 @@ func settle(dir string) (string, error) {
 		return dir, err
 	}
 	last := found[len(found)-1]
-	for _, old := range append(found[:len(found)-1:len(found)-1], dir) {
+	replaced := append(slices.Clip(found[:len(found)-1]), dir)
+	for _, old := range replaced {
 		if err := discard(dir, old); errors.Is(err, unix.EWOULDBLOCK) || errors.Is(err, unix.EBUSY) {
 			return last, nil
 		} else if err != nil {
