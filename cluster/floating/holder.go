@@ -101,7 +101,8 @@ func (h *Holder) Step(now time.Time) {
 		h.drop()
 		h.log.Warn("the floating address has expired", "address", h.address.Prefix.String(), "device", h.address.Device)
 	}
-	if !h.held || now.Sub(h.renewedAt) >= renewEvery || now.Before(h.renewedAt) {
+	clockWentBack := now.Before(h.renewedAt)
+	if !h.held || now.Sub(h.renewedAt) >= renewEvery || clockWentBack {
 		if err := h.kernel.Add(h.address, lifetime); err != nil {
 			h.logOnce(err)
 			return
@@ -109,7 +110,8 @@ func (h *Holder) Step(now time.Time) {
 		h.renewedAt = now
 	}
 	if !h.held {
-		h.held, h.acquiredAt, h.announcements, h.lastError = true, now, 0, ""
+		h.held, h.acquiredAt = true, now
+		h.announcements, h.lastError = 0, ""
 		h.log.Info("the floating address is here", "address", h.address.Prefix.String(), "device", h.address.Device)
 	}
 	if h.announcements < len(announceAfter) && now.Sub(h.acquiredAt) >= announceAfter[h.announcements] {

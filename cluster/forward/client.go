@@ -85,6 +85,8 @@ func (c *Client) Progress(ctx context.Context, node, address string) (Progress, 
 	return p, err
 }
 
+// ask sends a request and decodes its answer. If the node was never reached, the error is no_leader. If it
+// may have been carried out but no readable answer came, it is outcome_unknown.
 func (c *Client) ask(ctx context.Context, node, address string, k kind, body []byte, into any) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, callTimeout, errSilent)
 	defer cancel()
@@ -99,8 +101,11 @@ func (c *Client) ask(ctx context.Context, node, address string, k kind, body []b
 	if err := a.err(); err != nil {
 		return err
 	}
-	// The Progress of a later version may have more fields.
-	if err := command.Unmarshal(a.Body, into); err != nil && !(k == askProgress && errors.Is(err, command.ErrUnknownField)) {
+	err = command.Unmarshal(a.Body, into)
+	if k == askProgress && errors.Is(err, command.ErrUnknownField) {
+		return nil // the Progress of a later version may have more fields
+	}
+	if err != nil {
 		return fusion.E(fusion.CutOff, "outcome_unknown", "the answer cannot be read: %v", err)
 	}
 	return nil

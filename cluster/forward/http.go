@@ -27,7 +27,7 @@ func NewRequests(others func() map[string]string, dial func(ctx context.Context,
 			if err != nil {
 				return nil, err
 			}
-			b, err := hex.DecodeString(name)
+			b, err := hex.DecodeString(name) // Ask has encoded the node's name as the host
 			if err != nil {
 				return nil, err
 			}

@@ -2,8 +2,13 @@ package live
 
 import "time"
 
+// Nodes agree on the arbiter by heartbeats, so that speech goes on without a quorum. An arbiter claims an
+// epoch: the Raft term, and a round that counts the changes of arbiter within that term. Each node also
+// reports the epoch that it follows. cfg.Island is the time without a leader until an island forms.
+
 // chooseArbiter decides which node grants the floor for this node: the leader, if its heartbeats arrive. After
-// a while without one it is the lowest-named node that is heard, once that claims it. The caller holds l.mu.
+// a while without one it is the lowest-named node that is heard, once that node claims to arbitrate.
+// The caller holds l.mu.
 func (l *Link) chooseArbiter(now time.Time) {
 	best := l.leader(now)
 	switch {
@@ -42,6 +47,12 @@ const (
 // because messages sent under it may still arrive.
 func (a Arbiter) epoch() uint64 { return a.Term<<roundBits | a.Round }
 
+// Values for the island parameter of arbiterOf.
+const (
+	asLeader = false
+	asIsland = true
+)
+
 func arbiterOf(node string, epoch uint64, island bool) Arbiter {
 	return Arbiter{Node: node, Term: epoch >> roundBits, Round: epoch & maxRound, Island: island}
 }
@@ -49,11 +60,12 @@ func arbiterOf(node string, epoch uint64, island bool) Arbiter {
 // leader returns the heard node with the highest epoch that arbitrates as the leader.
 func (l *Link) leader(now time.Time) (best Arbiter) {
 	if mine := l.leaderEpoch(now); mine > 0 {
-		best = arbiterOf(l.cfg.Self, mine, false)
+		best = arbiterOf(l.cfg.Self, mine, asLeader)
 	}
 	for id, p := range l.peers {
-		if l.heard(p, now) && p.leads && p.epoch >= l.followedEpoch && p.epoch > best.epoch() {
-			best = arbiterOf(id, p.epoch, false)
+		newest := p.epoch >= l.followedEpoch && p.epoch > best.epoch()
+		if l.heard(p, now) && p.leads && newest {
+			best = arbiterOf(id, p.epoch, asLeader)
 		}
 	}
 	return best
@@ -66,7 +78,8 @@ func (l *Link) leaderEpoch(now time.Time) uint64 {
 	if !l.leads {
 		return 0
 	}
-	mine, highest := l.term<<roundBits, uint64(0)
+	mine := l.term << roundBits // round 0 of this node's term
+	highest := uint64(0)        // the highest epoch that may compete with mine
 	if a := l.arbiter; a.Node == l.cfg.Self && !a.Island {
 		mine = max(mine, a.epoch())
 	} else {
@@ -74,9 +87,9 @@ func (l *Link) leaderEpoch(now time.Time) uint64 {
 	}
 	highest = max(highest, l.highestEpoch(now))
 	switch {
-	case highest < mine || highest == mine && l.arbiter.Node == l.cfg.Self:
+	case highest < mine || (highest == mine && l.arbiter.Node == l.cfg.Self):
 		return mine
-	case highest>>roundBits <= l.term:
+	case highest>>roundBits <= l.term: // nobody follows a later term: take the next round
 		return min(highest+1, l.term<<roundBits|maxRound)
 	case !l.leaderlessSince.IsZero() && now.Sub(l.leaderlessSince) > staleLeaderWait:
 		return highest + 1 // nobody else leads: the site was restored, and its terms started again
@@ -97,27 +110,29 @@ func (l *Link) island(now time.Time) Arbiter {
 	}
 	leaderlessFor := now.Sub(l.leaderlessSince)
 	if leaderlessFor < l.cfg.Island || now.Sub(l.startedAt) < l.cfg.Lost {
-		return Arbiter{}
+		return Arbiter{} // too early: a leader may yet be elected, or the others be heard after our start
 	}
 	lowest, lowestClaim := l.cfg.Self, uint64(0)
 	for id, p := range l.peers {
-		claim := p.epoch
+		claim := p.epoch // the epoch in which p claims to arbitrate for an island; 0: no such claim
 		if p.leads {
 			claim = 0
 		}
-		if l.heard(p, now) && id < lowest && (claim > 0 || leaderlessFor < 2*l.cfg.Island) {
+		mayStillClaim := leaderlessFor < 2*l.cfg.Island
+		if l.heard(p, now) && id < lowest && (claim > 0 || mayStillClaim) {
 			lowest, lowestClaim = id, claim
 		}
 	}
+	alreadyIslandArbiter := l.arbiter.Island && l.arbiter.Node == l.cfg.Self
 	switch {
-	case lowest == l.cfg.Self && l.arbiter.Island && l.arbiter.Node == l.cfg.Self && l.followedEpoch >= highest:
-		return l.arbiter // this node is the island's arbiter already
+	case lowest == l.cfg.Self && alreadyIslandArbiter && l.followedEpoch >= highest:
+		return l.arbiter
 	case lowest == l.cfg.Self && now.Sub(l.outdatedSince) < l.cfg.Island:
 		return Arbiter{} // a node returned that follows a later arbiter, which may be heard in a moment
 	case lowest == l.cfg.Self:
-		return arbiterOf(l.cfg.Self, max(l.followedEpoch, highest)+1, true)
+		return arbiterOf(l.cfg.Self, max(l.followedEpoch, highest)+1, asIsland)
 	case lowestClaim > 0 && lowestClaim >= l.followedEpoch:
-		return arbiterOf(lowest, lowestClaim, true)
+		return arbiterOf(lowest, lowestClaim, asIsland)
 	}
 	return Arbiter{}
 }

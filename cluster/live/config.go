@@ -35,7 +35,7 @@ type Config struct {
 	Frame    func(node string, frame []byte)  // gets speech frames, valid until it returns; called concurrently
 	Pictures func(node string, frame []byte)  // the same for picture frames
 	Arbiter  func(a Arbiter, silent []string) // gets a new arbiter, and the nodes that are up but silent
-	Rand     io.Reader                        // for the IDs of associations (see peer); default crypto/rand
+	Rand     io.Reader                        // for the IDs of sessions with other nodes; default crypto/rand
 	Now      func() time.Time                 // default time.Now
 	Log      *slog.Logger                     // default: discards
 	Beat     time.Duration                    // between heartbeats; default 100 ms

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// Link connects this node to the others of its site. It is safe for concurrent use.
+// Link connects this node to the others of its site, by one path (a QUIC connection) to each. It also picks
+// the arbiter; an epoch numbers an arbiter's period. It is safe for concurrent use.
 type Link struct {
 	cfg      Config
 	topics   map[string]Handler // don't change after Run
@@ -131,7 +132,8 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if term != l.term || leads != l.leads {
-		l.term, l.leads, sendBeats = term, leads, true
+		l.term, l.leads = term, leads
+		sendBeats = true // tell the others at once
 	}
 	for id, address := range nodes {
 		if id != l.cfg.Self {
@@ -147,7 +149,9 @@ func (l *Link) tick(ctx context.Context, running *sync.WaitGroup, sendBeats bool
 		}
 		// Only the node with the lower name dials, so that there aren't two paths. It also dials if a path is
 		// silent: the other process may have restarted, which QUIC would notice only after seconds.
-		if !l.pathAlive(p, now) && !p.dialing && known && l.cfg.Self < id && !now.Before(p.redialAt) && ctx.Err() == nil {
+		weDial := known && l.cfg.Self < id
+		dialDue := !l.pathAlive(p, now) && !p.dialing && !now.Before(p.redialAt)
+		if weDial && dialDue && ctx.Err() == nil {
 			p.dialing = true
 			address := p.address
 			running.Go(func() { l.dial(ctx, running, p, address) })
@@ -196,7 +200,8 @@ func (l *Link) adoptPath(ctx context.Context, running *sync.WaitGroup, p *peer, 
 		p.path.close("replaced")
 	}
 	queues := newPathQueues(ctx, path)
-	p.path, p.opened, p.heardDirectly, p.hearsUs = queues, l.cfg.Now(), time.Time{}, false
+	p.path, p.opened = queues, l.cfg.Now()
+	p.heardDirectly, p.hearsUs = time.Time{}, false
 	running.Go(func() {
 		queues.serve(l)
 		l.mu.Lock()
@@ -219,7 +224,7 @@ func (l *Link) peer(id string) *peer {
 	return p
 }
 
-// randomNumber returns a random number for an association. It is never 0.
+// randomNumber returns a random ID for this process, or for a session with another node. It is never 0.
 func (l *Link) randomNumber() uint64 {
 	var b [8]byte
 	if _, err := l.cfg.Rand.Read(b[:]); err != nil {

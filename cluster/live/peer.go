@@ -35,12 +35,12 @@ type peer struct {
 	received          uint64    // Seq of the last message received in order
 
 	// From the node's last heartbeat; see beat.
-	leads         bool
-	epoch         uint64
-	followedEpoch uint64
-	hears         []string
+	leads         bool     // it arbitrates as the Raft leader
+	epoch         uint64   // number of its period as the arbiter; 0: it isn't the arbiter
+	followedEpoch uint64   // epoch of the arbiter that it follows
+	hears         []string // the nodes to which it has a working path
 
-	bootID, beats uint64 // of the last heartbeat
+	bootID, beats uint64 // the random ID of its process, and the number of its last heartbeat
 }
 
 // unackedMessage is a message that hasn't been acknowledged yet.
@@ -65,7 +65,7 @@ func (l *Link) post(p *peer, topic string, body []byte) {
 		l.drop(p)
 		return
 	}
-	l.forward(p.id, frame, true)
+	l.forward(p.id, frame, onStream)
 }
 
 // resend sends messages again that have waited too long for an acknowledgement.
@@ -75,7 +75,7 @@ func (l *Link) resend(p *peer, now time.Time) {
 	}
 	p.progressAt = now
 	for _, h := range p.unacked[:min(len(p.unacked), maxResend)] {
-		l.forward(p.id, h.frame, true)
+		l.forward(p.id, h.frame, onStream)
 	}
 }
 
@@ -93,7 +93,8 @@ func (p *peer) acknowledge(seq uint64, now time.Time) {
 
 // handleBeat handles a heartbeat of p that came directly or through another node. The caller holds l.mu.
 func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
-	if b.Boot != 0 && b.Boot == p.bootID && b.Count <= p.beats {
+	sameProcess := b.Boot != 0 && b.Boot == p.bootID
+	if sameProcess && b.Count <= p.beats {
 		// An old heartbeat: a stream that was blocked by a cut delivers it late. The latest one still counts
 		// for the direct path, even if a third node delivered it first. Otherwise a repaired path would never
 		// be used again.
@@ -108,6 +109,7 @@ func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
 	if direct {
 		p.heardDirectly, p.hearsUs = now, b.HearsYou
 	}
+	// Mine and Theirs are named from the sender's side: Mine is the peer's ID, and Theirs is ours.
 	if b.Mine != p.remoteID {
 		if p.up {
 			l.down(p)
@@ -127,7 +129,9 @@ func (l *Link) handleBeat(p *peer, b beat, direct bool, now time.Time) {
 
 // restart starts an association with the other end's ID.
 func (p *peer) restart(remoteID uint64) {
-	p.remoteID, p.sent, p.received, p.unacked, p.unackedOctets = remoteID, 0, 0, nil, 0
+	p.remoteID = remoteID
+	p.sent, p.received = 0, 0
+	p.unacked, p.unackedOctets = nil, 0
 }
 
 // dropIfLost drops a node that hasn't been heard for too long.
@@ -154,11 +158,12 @@ func (l *Link) down(p *peer) {
 
 // handleMessage handles a message of p, direct or relayed. The caller holds l.mu.
 func (l *Link) handleMessage(p *peer, m message) {
-	if !p.up || m.Mine != p.remoteID || m.Theirs != p.localID || m.Seq != p.received+1 {
+	sameAssociation := m.Mine == p.remoteID && m.Theirs == p.localID
+	if !p.up || !sameAssociation || m.Seq != p.received+1 {
 		return // from another association, a duplicate, or out of order; the sender repeats missing ones
 	}
 	if l.inbox.full() {
-		return
+		return // it stays unacknowledged, so the sender repeats it
 	}
 	p.received++
 	if l.topics[m.Topic] != nil { // a later version may have more topics

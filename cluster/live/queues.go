@@ -20,7 +20,17 @@ const (
 	bufferSize    = MaxFrame + 3 + 2*maxName // a relayed frame also has its type, and two names with their lengths
 )
 
-// pathQueues serves one path. Outgoing frames wait in queues, so that no sender waits for the other end.
+// Values for the parameters named ordered.
+const (
+	onStream   = true
+	inDatagram = false
+)
+
+// withSpeech, as the picture parameter of queueDatagram, selects the queue that is sent first.
+const withSpeech = false
+
+// pathQueues serves one path, the connection to another node. Outgoing frames wait in queues, so that no
+// sender waits for the other end.
 type pathQueues struct {
 	path     Path
 	ctx      context.Context
@@ -64,7 +74,7 @@ func (q *pathQueues) serve(l *Link) {
 		if err != nil {
 			return
 		}
-		l.receive(q, frame, true)
+		l.receive(q, frame, onStream)
 	}
 }
 
@@ -132,7 +142,7 @@ func (q *pathQueues) readDatagrams(l *Link) {
 			return
 		}
 		if len(frame) > 0 {
-			l.receive(q, frame, false)
+			l.receive(q, frame, inDatagram)
 		}
 	}
 }
@@ -151,7 +161,7 @@ func (q *pathQueues) queueStream(frame []byte) bool {
 // isn't delayed by a missing message, and the stream gets through when a bad link loses datagrams. The
 // receiver ignores the second copy.
 func (q *pathQueues) queueBeat(frame []byte) {
-	q.queueDatagram(frame, false)
+	q.queueDatagram(frame, withSpeech)
 	if len(q.ordered) == 0 {
 		q.queueStream(frame)
 	}
@@ -167,8 +177,8 @@ func (q *pathQueues) queueDatagram(frame []byte, picture bool) bool {
 	return q.enqueue(picture, d)
 }
 
-// frame queues a speech or picture frame.
-func (q *pathQueues) frame(kind byte, frame []byte) bool {
+// queueMedia queues a speech or picture frame.
+func (q *pathQueues) queueMedia(kind byte, frame []byte) bool {
 	d := q.pool.Get().(*buffer)
 	d.data[0] = kind
 	d.size = 1 + copy(d.data[1:], frame)

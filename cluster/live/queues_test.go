@@ -47,7 +47,7 @@ func TestOldSpeechIsDroppedAfterAStuckPath(t *testing.T) {
 		ended := make(chan struct{})
 		go func() { defer close(ended); r.writeDatagrams() }()
 		for range 150 {
-			r.frame(kindVoice, binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano())))
+			r.queueMedia(kindVoice, binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano())))
 			time.Sleep(20 * time.Millisecond)
 		}
 		cancel()

@@ -42,8 +42,8 @@ func (l *Link) reroute(now time.Time) {
 func (l *Link) relayTo(id string, now time.Time) *peer {
 	var best *peer
 	for _, p := range l.peers {
-		if p.id != id && p.direct(now, l.cfg.Quiet) && (best == nil || p.id < best.id) &&
-			slices.Contains(p.hears, id) {
+		canRelay := p.id != id && p.direct(now, l.cfg.Quiet) && slices.Contains(p.hears, id)
+		if canRelay && (best == nil || p.id < best.id) {
 			best = p
 		}
 	}
@@ -63,7 +63,7 @@ func (l *Link) forward(to string, frame []byte, ordered bool) bool {
 	if ordered {
 		return r.path.queueStream(frame)
 	}
-	return r.path.queueDatagram(frame, false)
+	return r.path.queueDatagram(frame, withSpeech)
 }
 
 // SendFrame sends a speech frame to a node, soon or not at all. It doesn't block, and copies the frame.
@@ -79,7 +79,7 @@ func (l *Link) send(kind byte, node string, frame []byte) {
 		return
 	}
 	if !r.relay {
-		r.path.frame(kind, frame)
+		r.path.queueMedia(kind, frame)
 		return
 	}
 	inner := append(make([]byte, 0, 1+len(frame)), kind)
@@ -120,6 +120,7 @@ func (l *Link) beat(p *peer, now time.Time) {
 
 // receive handles a frame that came on a path, either on its stream (ordered) or in a datagram.
 func (l *Link) receive(r *pathQueues, frame []byte, ordered bool) {
+	const direct, relayed = true, false
 	from := r.path.Node()
 	if frame[0] == kindRelay {
 		to, origin, inner, err := parseRelayed(frame)
@@ -131,10 +132,10 @@ func (l *Link) receive(r *pathQueues, frame []byte, ordered bool) {
 			l.relayFrame(to, frame, ordered, inner[0] == kindPicture)
 			return
 		}
-		l.handleFrame(origin, inner, false)
+		l.handleFrame(origin, inner, relayed)
 		return
 	}
-	l.handleFrame(from, frame, true)
+	l.handleFrame(from, frame, direct)
 }
 
 // relayFrame forwards a frame to a node that we hear directly, and never to another relay, so that no frame
@@ -169,14 +170,17 @@ func (l *Link) handleFrame(node string, frame []byte, direct bool) {
 		if p == nil {
 			return // not a node of the site, and without a path
 		}
+		now := l.cfg.Now()
 		// Remember the peer's state, to see what the heartbeat changes.
-		now, up, leads, epoch, followed := l.cfg.Now(), p.up, p.leads, p.epoch, p.followedEpoch
+		wasUp, wasLeader := p.up, p.leads
+		oldEpoch, oldFollowed := p.epoch, p.followedEpoch
 		wasDirect := p.direct(now, l.cfg.Quiet)
 		l.handleBeat(p, b, direct, now)
 		if wasDirect != p.direct(now, l.cfg.Quiet) {
 			l.reroute(now)
 		}
-		if up != p.up || leads != p.leads || epoch != p.epoch || followed != p.followedEpoch {
+		arbitrationChanged := wasLeader != p.leads || oldEpoch != p.epoch || oldFollowed != p.followedEpoch
+		if wasUp != p.up || arbitrationChanged {
 			l.chooseArbiter(now)
 		}
 	case kindMessage:
@@ -190,7 +194,7 @@ func (l *Link) handleFrame(node string, frame []byte, direct bool) {
 		if p := l.peers[node]; p != nil {
 			l.handleMessage(p, m)
 		}
-	case kindHello:
+	case kindHello: // it only opens the stream
 	default:
 		l.countStray(nil)
 	}

@@ -29,8 +29,8 @@ const (
 // ErrFrame means that a frame is invalid.
 var ErrFrame = errors.New("live: bad frame")
 
-// beat is a heartbeat: the IDs of the association (see peer), what was received, and the sender's view of the
-// site.
+// beat is a heartbeat: the IDs of the association (the session between two nodes), what was received, and the
+// sender's view of the site. An epoch numbers an arbiter's period.
 type beat struct {
 	Mine     uint64   `cbor:"1,keyasint"`            // the sender's ID for this association
 	Theirs   uint64   `cbor:"2,keyasint"`            // the receiver's ID as the sender knows it; 0: not yet

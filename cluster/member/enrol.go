@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// Two sites enrol each other by exchanging cards. A card holds a site's name, public keys and addresses. A
+// token from the inviting site authorizes the exchange.
+
 // EnrolRequest is what an invited site sends.
 type EnrolRequest struct {
 	Version uint8       `cbor:"1,keyasint"`
@@ -152,15 +155,18 @@ func PeerOf(c pki.Card) state.Peer {
 	return state.Peer{Site: c.Site, Name: c.Name, Code: c.Code, Parent: c.Parent, CA: c.CA, Key: c.Key, Box: c.Box, Addresses: c.Addresses}
 }
 
-// note audits a refusal, unless the state has already done so.
+// note audits a refusal, unless the state has already done so, or there is no quorum to write it.
 func (e *Enroller) note(ctx context.Context, site fusion.Site, from, reason string, err error) {
 	if _, done := errors.AsType[auditedError](err); done || fusion.FaultOf(err) == fusion.CutOff {
 		return
 	}
 	now, last := e.Now().UnixNano(), e.lastNoted.Load()
-	// Skip if the last entry is recent (unless the clock went back), or another goroutine is writing one.
-	if now-last < int64(noteEvery) && now >= last || !e.lastNoted.CompareAndSwap(last, now) {
+	notedRecently := now >= last && now-last < int64(noteEvery) // false if the clock went back
+	if notedRecently {
 		return
+	}
+	if !e.lastNoted.CompareAndSwap(last, now) {
+		return // another goroutine is writing an entry
 	}
 	e.Note(ctx, site, from, reason)
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-// KnownKeys remembers the key pins of the nodes that this one has admitted. The record lacks the first node's.
+// KnownKeys remembers the pins (SHA-256 of the public key) of the nodes that this node has admitted. The
+// record holds only the pins of nodes that have joined, so it lacks that of the site's first node.
 type KnownKeys struct {
 	file string
 	mu   sync.Mutex
@@ -29,7 +30,8 @@ func (k *KnownKeys) Add(pin string) {
 	if slices.Contains(k.pins, pin) {
 		return
 	}
-	if pins := append(k.pins, pin); osdir.WriteFile(k.file, []byte(strings.Join(pins, "\n")+"\n")) == nil {
+	pins := append(k.pins, pin)
+	if osdir.WriteFile(k.file, []byte(strings.Join(pins, "\n")+"\n")) == nil {
 		k.pins = pins
 	}
 }

@@ -41,7 +41,7 @@ type Step struct {
 type Site struct {
 	Self    string
 	Servers []Server        // Raft's configuration
-	Nodes   []state.Node    // the nodes in the state
+	Nodes   []state.Node    // the nodes in the state; Wish says whether one is to serve, drain or leave
 	Ready   map[string]bool // nodes that answer and have caught up, including the leader
 	Low     map[string]bool // nodes whose battery is nearly empty
 }
@@ -116,7 +116,7 @@ func adjustVoters(s Site) Step {
 	slices.SortStableFunc(surplus, func(a, b Server) int {
 		return cmp.Compare(boolToInt(s.Ready[a.ID]), boolToInt(s.Ready[b.ID]))
 	})
-	for _, v := range surplus { // first those that don't answer: the others are needed to agree on it
+	for _, v := range surplus { // silent nodes go first: the votes of the others are needed for the change
 		if v.Votes && !slices.Contains(wanted, v.ID) && v.ID != s.Self {
 			return Step{Deed: Demote, Node: v.ID}
 		}
@@ -127,8 +127,8 @@ func adjustVoters(s Site) Step {
 	return Step{}
 }
 
-func boolToInt(ready bool) int {
-	if ready {
+func boolToInt(b bool) int {
+	if b {
 		return 1
 	}
 	return 0
@@ -140,7 +140,9 @@ func Voters(s Site) []string {
 	var eligible []Server
 	for _, v := range s.Servers {
 		// A voter stays eligible unless it is being removed. Any other node must be ready and not drained.
-		if s.node(v.ID).Wish != state.WishRemove && (v.Votes || s.Ready[v.ID] && s.node(v.ID).Wish == state.WishServe) {
+		wish := s.node(v.ID).Wish
+		promotable := s.Ready[v.ID] && wish == state.WishServe
+		if wish != state.WishRemove && (v.Votes || promotable) {
 			eligible = append(eligible, v)
 		}
 	}
@@ -173,7 +175,7 @@ func dropLeaving(s Site) Step {
 }
 
 // stepDown hands leadership over if the leader is to be taken down or its battery is nearly empty. If all
-// candidates' batteries are, it keeps the lead.
+// candidates' batteries are nearly empty too, it keeps the lead.
 func stepDown(s Site) Step {
 	if s.node(s.Self).Wish != state.WishDrain && !s.Low[s.Self] {
 		return Step{}
@@ -188,7 +190,8 @@ func handOver(s Site, to []string) Step {
 	for _, id := range to {
 		v, in := s.server(id)
 		// Only another voter that is ready and stays in service can lead.
-		if !in || !v.Votes || id == s.Self || !s.Ready[id] || s.node(id).Wish != state.WishServe {
+		otherVoter := in && v.Votes && id != s.Self
+		if !otherVoter || !s.Ready[id] || s.node(id).Wish != state.WishServe {
 			continue
 		}
 		if !s.Low[id] {

@@ -57,7 +57,7 @@ func serveStrangers(ctx context.Context, l net.Listener, answer func(context.Con
 		slots <- struct{}{}
 		conns.Go(func() {
 			defer func() { <-slots }()
-			// A silent peer must not delay the stop of this node.
+			// A silent peer must not delay the stop of this node: a deadline in the past ends the read.
 			stop := context.AfterFunc(ctx, func() { _ = conn.SetReadDeadline(time.Unix(1, 0)) })
 			defer stop()
 			answer(ctx, conn)
@@ -91,15 +91,18 @@ func (r *Registrar) answer(ctx context.Context, conn net.Conn) {
 	}
 }
 
-// note audits a refusal, unless the state has already done so.
+// note audits a refusal, unless the state has already done so, or there is no quorum to write it.
 func (r *Registrar) note(ctx context.Context, q Request, from string, err error) {
 	if _, applied := errors.AsType[auditedError](err); applied || fusion.FaultOf(err) == fusion.CutOff {
 		return
 	}
 	now, last := r.Now().UnixNano(), r.lastNoted.Load()
-	// Skip if the last entry is recent (unless the clock went back), or another goroutine is writing one.
-	if now-last < int64(noteEvery) && now >= last || !r.lastNoted.CompareAndSwap(last, now) {
+	notedRecently := now >= last && now-last < int64(noteEvery) // false if the clock went back
+	if notedRecently {
 		return
+	}
+	if !r.lastNoted.CompareAndSwap(last, now) {
+		return // another goroutine is writing an entry
 	}
 	node := q.Node
 	if pki.CheckNodeID(node) != nil {
@@ -157,8 +160,8 @@ func (r *Registrar) grant(ctx context.Context, q Request, from string) (Grant, e
 	}, err
 }
 
-// check refuses whatever can be refused before the token is used up. It returns the pin of the new node's
-// key.
+// check refuses whatever can be refused before the token is used up. It returns the pin (SHA-256) of the
+// new node's public key.
 func (r *Registrar) check(q Request, site state.Site) (pin string, err error) {
 	if q.Version != Version {
 		return "", fusion.E(fusion.BadRequest, "other_version", "the node speaks version %d, this one %d", q.Version, Version)
@@ -169,7 +172,10 @@ func (r *Registrar) check(q Request, site state.Site) (pin string, err error) {
 	if err := pki.CheckNodeID(q.Node); err != nil {
 		return "", fusion.E(fusion.BadRequest, "bad_node", "%v", err)
 	}
-	if host, port, err := net.SplitHostPort(q.Address); err != nil || host == "" || port == "" || port == "0" || net.ParseIP(host).IsUnspecified() {
+	host, port, err := net.SplitHostPort(q.Address)
+	noHost := host == "" || net.ParseIP(host).IsUnspecified()
+	noPort := port == "" || port == "0"
+	if err != nil || noHost || noPort {
 		return "", fusion.E(fusion.BadRequest, "bad_address", "%q is no host:port by which the other nodes reach it (nodes.announce)", q.Address)
 	}
 	if d := r.Now().UnixMilli() - q.At; d > maxSkew || d < -maxSkew {

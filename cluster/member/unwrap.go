@@ -5,9 +5,10 @@ import (
 	"strings"
 )
 
+// A card holds a site's name, public keys and addresses, as text. A token invites a node or a site.
 var (
-	cardBegins  = regexp.MustCompile(`^guantong-site-\d+\.`)
-	tokenBegins = regexp.MustCompile(`^GT[A-Z]\d+\.`)
+	cardBegins  = regexp.MustCompile(`^guantong-site-\d+\.`) // such as "guantong-site-1."
+	tokenBegins = regexp.MustCompile(`^GT[A-Z]\d+\.`)        // such as "GTJ1."
 )
 
 // Unwrap joins the pieces of a card or token that a mail or chat program has broken into lines. They arrive
@@ -24,8 +25,9 @@ func Unwrap(words []string) []string {
 	return out
 }
 
-// continues reports whether word is a further piece of the previous word. A token ends with the port of its
-// host. A card may be followed by addresses, "via=" or "wait".
+// continues reports whether word is a further piece of the previous word. A token is complete once it has the
+// colon of TOKEN@host:port. A card ends where the command's other arguments begin: host:port, "via=…" or
+// "wait".
 func continues(before, word string) bool {
 	if tokenBegins.MatchString(before) {
 		return !strings.Contains(before, ":")

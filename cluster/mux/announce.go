@@ -16,7 +16,9 @@ func Reachable(listen, bound string) (string, error) {
 	if _, boundPort, err := net.SplitHostPort(bound); err == nil {
 		port = boundPort
 	}
-	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {
+	ip := net.ParseIP(host)
+	listensEverywhere := host == "" || (ip != nil && ip.IsUnspecified())
+	if !listensEverywhere {
 		return net.JoinHostPort(host, port), nil
 	}
 	addrs, err := net.InterfaceAddrs()

@@ -13,6 +13,9 @@ import (
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
 
+// The node's UDP port carries two kinds of QUIC connection: paths, between nodes of this site, and guests,
+// which come from other sites. The protocol named in the handshake (ALPN) tells them apart.
+
 // guestStreams is how many streams a guest may open at the same time: one for each precedence, and some that
 // are just ending.
 const guestStreams = 16
@@ -44,7 +47,7 @@ func (p *paths) guest(protocol string) *Guests {
 
 // portTLS selects the TLS configuration by protocol.
 func (m *Mux) portTLS(p *paths) *tls.Config {
-	conf := m.pathTLS("")
+	conf := m.pathTLS(anyNode)
 	nodes := conf.Clone()
 	conf.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		if len(hello.SupportedProtos) == 1 {
@@ -72,7 +75,7 @@ func (m *Mux) admitPath(from string) func(tls.ConnectionState) error {
 		}
 		_, err := cs.PeerCertificates[0].Verify(opts)
 		if err == nil {
-			err = m.admit("")(cs)
+			err = m.admit(anyNode)(cs)
 		}
 		if err != nil {
 			m.refusePath(from, err)

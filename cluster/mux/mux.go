@@ -36,7 +36,7 @@ type Config struct {
 	Certificate pki.Shown      // of Self, with the CA's certificate after it; its key never changes
 	Roots       *x509.CertPool // the site's CA
 	// Admit can refuse a node with a valid certificate, for example a removed one. nil accepts all. pin is
-	// pki.KeyPin.
+	// the SHA-256 of the node's public key.
 	Admit func(name pki.NodeName, pin string) error
 	// Refused is called when a node with a certificate was refused because of its CA, site or incarnation, or
 	// by Admit, but only once a minute for the same address and reason. It must not block. Garbage and silent
@@ -74,7 +74,7 @@ var ErrClosed = errors.New("mux: closed")
 type Mux struct {
 	cfg      Config
 	listener net.Listener
-	paths    *paths
+	paths    *paths          // the QUIC side of the port
 	ctx      context.Context // ends with Close
 	cancel   context.CancelFunc
 	running  sync.WaitGroup
@@ -119,7 +119,8 @@ func listen(ctx context.Context, address string) (net.Listener, net.PacketConn, 
 		if err == nil {
 			return l, udp, nil
 		}
-		if err = errors.Join(err, l.Close()); port != "0" || tries == 0 {
+		err = errors.Join(err, l.Close())
+		if port != "0" || tries == 0 {
 			return nil, nil, err
 		}
 	}
@@ -219,7 +220,7 @@ func (m *Mux) release(source netip.Addr) {
 func (m *Mux) serverTLS() *tls.Config {
 	nodes := &tls.Config{
 		GetCertificate: m.cfg.Certificate.Server, MinVersion: tls.VersionTLS13, NextProtos: []string{Raft, Forward, Files, Ask},
-		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: m.cfg.Roots, VerifyConnection: m.admit(""),
+		ClientAuth: tls.RequireAndVerifyClientCert, ClientCAs: m.cfg.Roots, VerifyConnection: m.admit(anyNode),
 		SessionTicketsDisabled: true, Time: m.cfg.Now,
 	}
 	withoutClientCert := func(protocol string) *tls.Config {
@@ -258,6 +259,9 @@ func (m *Mux) Dial(ctx context.Context, address, node, protocol string) (*tls.Co
 	return tc, nil
 }
 
+// anyNode, in place of a node's ID, accepts any node of the site.
+const anyNode = ""
+
 // admit returns a check of the node at the other end, whose certificate chain was already verified.
 func (m *Mux) admit(wantNode string) func(tls.ConnectionState) error {
 	return func(cs tls.ConnectionState) error {
@@ -274,7 +278,7 @@ func (m *Mux) admit(wantNode string) func(tls.ConnectionState) error {
 		case name.Incarnation != self.Incarnation:
 			m.noteIncarnation(name, pin)
 			return fusion.E(fusion.NotAllowed, "other_incarnation", "the node is of incarnation %d, this is %d", name.Incarnation, self.Incarnation)
-		case wantNode != "" && name.Node != wantNode:
+		case wantNode != anyNode && name.Node != wantNode:
 			return fusion.E(fusion.NotAllowed, "other_node", "it is node %s, not %s", name.Node, wantNode)
 		}
 		return m.cfg.Admit(name, pin)
@@ -300,7 +304,7 @@ func (m *Mux) reportRefusal(from string, err error) {
 }
 
 // noteIncarnation remembers another node's incarnation if it is later than ours. It is genuine, because its
-// certificate comes from the site's own CA. Only the upper 32 bits are ordered.
+// certificate comes from the site's own CA. Only the upper 32 bits count up, so only they are compared.
 func (m *Mux) noteIncarnation(name pki.NodeName, pin string) {
 	if name.Incarnation>>32 <= m.cfg.Self.Incarnation>>32 {
 		return
