@@ -99,7 +99,8 @@ func (g *Gateways) Run(ctx context.Context) error {
 			if sameJSON(published[st.Name], st) {
 				continue
 			}
-			if published[st.Name] = st; st.Kind == "" {
+			published[st.Name] = st
+			if shownByOtherNode(st) {
 				g.table.Drop(st.Name)
 			} else {
 				g.table.Set(st.Name, st)
@@ -109,7 +110,11 @@ func (g *Gateways) Run(ctx context.Context) error {
 	return nil
 }
 
-// markPresent marks the units of radio channels as present while their gateways can carry speech.
+// shownByOtherNode reports whether a gateway leaves it to another node of the site to show its state.
+func shownByOtherNode(st wire.GatewayState) bool { return st.Kind == "" }
+
+// markPresent marks the units of radio channels as present while their gateways can carry speech. onAir
+// holds, for each present unit, the function that ends its presence.
 func (g *Gateways) markPresent(onAir map[fusion.Number]func()) {
 	up := make(map[fusion.Number]bool)
 	for _, gw := range g.list {
@@ -119,7 +124,7 @@ func (g *Gateways) markPresent(onAir map[fusion.Number]func()) {
 	}
 	for n, isUp := range up {
 		switch leave := onAir[n]; {
-		case isUp && leave == nil && n != 0:
+		case isUp && leave == nil && n != 0: // 0: the channel has no unit
 			onAir[n] = g.enter(n)
 		case !isUp && leave != nil:
 			leave()
@@ -146,7 +151,7 @@ func (g *Gateways) supervise(ctx context.Context, gw transports.Gateway) {
 func (g *Gateways) All() []wire.GatewayState {
 	list := []wire.GatewayState{}
 	for _, gw := range g.list {
-		if st := g.State(gw); st.Kind != "" {
+		if st := g.State(gw); !shownByOtherNode(st) {
 			list = append(list, st)
 		}
 	}

@@ -35,8 +35,8 @@ type NodesDeps struct {
 	Peers     func() []live.PeerStatus // the other nodes that this one has contact with
 	Status    func() wire.Status
 	Addresses func() state.NodeAddresses // where clients reach this node
-	Origins   *Origins
-	Own       func() []string // URLs by which people open this node's console
+	Origins   *Origins                   // the URLs of all nodes' consoles
+	Own       func() []string            // URLs by which people open this node's console
 	Log       *slog.Logger
 }
 
@@ -95,8 +95,9 @@ func factsOf(st cluster.Status) facts {
 func (n *Nodes) announce(ctx context.Context) {
 	want := n.deps.Addresses()
 	old, ok := state.Find(n.deps.Node, (*state.View).Node, want.Node)
-	// Nothing to do if the node is not a member, or the record has these addresses already.
-	if !ok || old.Role == state.NodeRemoved || old.Console == want.Console && slices.Equal(old.Media, want.Media) {
+	isMember := ok && old.Role != state.NodeRemoved
+	unchanged := old.Console == want.Console && slices.Equal(old.Media, want.Media)
+	if !isMember || unchanged {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, announceEvery)
@@ -157,7 +158,7 @@ func (n *Nodes) stateOf(
 
 // condition describes a node in one word: the first that applies.
 func condition(n cluster.NodeStatus, s wire.NodeState) string {
-	noLeader := strings.HasPrefix(s.Fault, fusion.CutOff.String()) || s.Status != nil && !s.Status.Quorum
+	noLeader := strings.HasPrefix(s.Fault, fusion.CutOff.String()) || (s.Status != nil && !s.Status.Quorum)
 	return cmp.Or(
 		when(n.Role == state.NodeRemoved, "removed"),
 		when(n.Role == state.NodeJoining, "joining"),
@@ -179,8 +180,8 @@ func when(cond bool, word string) string {
 // Away reports whether clients are better served by another node.
 func (n *Nodes) Away() bool { return betterElsewhere(n.deps.Node.Guard(), n.All) }
 
-// betterElsewhere reports whether this node's disk is so full that its state stands still, so that its
-// consoles would show nothing new, while another node serves.
+// betterElsewhere reports whether this node's disk is full while another node serves. On a full disk nothing
+// is applied, so this node's consoles would show nothing new.
 func betterElsewhere(disk *store.Guard, nodes func() []wire.NodeState) bool {
 	return disk.Critical() != nil && slices.ContainsFunc(nodes(), func(n wire.NodeState) bool {
 		return !n.Here && n.URL != "" && n.Status != nil && n.State == "serving"

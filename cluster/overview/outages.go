@@ -18,7 +18,8 @@ func Outages(nodes []wire.NodeState, sites []wire.SiteState) map[outage.Thing]bo
 	}
 	for _, x := range sites {
 		if x.State != "expelled" {
-			out[outage.Thing{Link: true, Name: x.Name}] = x.State == "cut_off" && x.Heard != 0
+			everHeard := x.Heard != 0
+			out[outage.Thing{Link: true, Name: x.Name}] = x.State == "cut_off" && everHeard
 		}
 	}
 	return out

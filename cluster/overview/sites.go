@@ -27,7 +27,7 @@ import (
 
 const (
 	contactsEvery    = time.Second
-	routeTimeout     = 400 * time.Millisecond // for another node to answer a routeQuestion
+	routeTimeout     = 400 * time.Millisecond // for another node to answer a question about a message's route
 	keepDown         = 7 * 24 * time.Hour     // how long a lost bearer is still shown
 	maxOpenQuestions = 4                      // questions of other nodes that are answered at the same time
 )
@@ -46,7 +46,7 @@ type SitesDeps struct {
 	Terminal func(fusion.Number) (leave func())
 }
 
-// Gap is this node's one-way directory (网闸).
+// Gap is this node's one-way directory: bundles written there cross an air gap (网闸) to another site.
 type Gap interface {
 	Contacts(list []relay.Contact) []relay.Contact // adds the sites that the directory leads to
 	Amend(to fusion.Site, w *relay.Way)            // adds that a message was written into the directory
@@ -60,7 +60,7 @@ type Sites struct {
 	topic gossip.Topic
 	slots chan struct{} // semaphore for maxOpenQuestions
 
-	stalls stalls
+	stalls stalls // finds sites that acknowledge nothing although a link is up
 
 	mu           sync.Mutex
 	own          map[fusion.Site]contact
@@ -76,15 +76,18 @@ type contact struct {
 
 func (x *contact) up() bool { return slices.ContainsFunc(x.Links, usable) }
 
-// usable reports whether a link is up, direct and two-way.
-func usable(l wire.SiteLink) bool { return l.Ready && l.Down == 0 && !l.Others && !l.OneWay }
+// linkUp reports whether the other end has answered, and the link hasn't broken since. Down is when it broke.
+func linkUp(l wire.SiteLink) bool { return l.Ready && l.Down == 0 }
+
+// usable reports whether a link is up, direct and two-way. Others marks a link that leads to a foreign node.
+func usable(l wire.SiteLink) bool { return linkUp(l) && !l.Others && !l.OneWay }
 
 // oneWay reports whether a link sends directly to the site, although nothing comes back on it.
-func oneWay(l wire.SiteLink) bool { return l.OneWay && l.Ready && l.Down == 0 && !l.Others }
+func oneWay(l wire.SiteLink) bool { return l.OneWay && linkUp(l) && !l.Others }
 
 // viaForeignNode reports whether a foreign node brings bundles to the site, and the site answers them.
 func viaForeignNode(l wire.SiteLink) bool {
-	return l.Others && l.Ready && l.Down == 0 && l.Trouble == ""
+	return l.Others && linkUp(l) && l.Trouble == ""
 }
 
 // NewSites starts sharing the nodes' links to other sites. self is this node's name.
@@ -174,7 +177,8 @@ func linksNow(node string, before []wire.SiteLink, links []relay.LinkStatus, now
 			continue
 		}
 		if old.Down == 0 {
-			old.Down, old.Ready, old.Drain, old.Queue = now, false, 0, []wire.SiteQueue{}
+			old.Down, old.Ready = now, false
+			old.Drain, old.Queue = 0, []wire.SiteQueue{}
 		}
 		if now-old.Down < state.Millis(keepDown.Milliseconds()) {
 			out = append(out, old)
@@ -247,8 +251,10 @@ func fetchesFirst(node string, links []wire.SiteLink, other string, otherLinks [
 		}
 		return most
 	}
-	a, b := speedClass(links), speedClass(otherLinks)
-	return a > 0 && (a > b || a == b && node < other)
+	speed, otherSpeed := speedClass(links), speedClass(otherLinks)
+	hasLink := speed > 0
+	winsTie := speed == otherSpeed && node < other
+	return hasLink && (speed > otherSpeed || winsTie)
 }
 
 // contactWith returns the contact that all nodes together have with a site. A bearer isn't down while any
@@ -318,7 +324,7 @@ func (c *Sites) All() ([]wire.SiteState, error) {
 	out := make([]wire.SiteState, 0, len(list))
 	for _, x := range list {
 		if x.Site.Terminal() {
-			continue
+			continue // the relay addresses field terminals like sites
 		}
 		here, speech := contacts[x.Site], speechStatus[x.Site]
 		out = append(out, wire.SiteState{

@@ -39,7 +39,8 @@ func (s *stalls) mark(sites []wire.SiteState, now state.Millis) {
 		if !known || w.acked != x.Acked || w.since > now {
 			w = stall{since: now, acked: x.Acked}
 		}
-		if waiting[x.Site] = w; now-w.since >= stalledAfter {
+		waiting[x.Site] = w
+		if now-w.since >= stalledAfter {
 			sites[i].Stalled = w.since
 		}
 	}

@@ -66,7 +66,8 @@ func NewTelephones(node string, open gossip.Open, enter func(fusion.Number) (lea
 // present.
 func (r *Telephones) Registered(unit fusion.Number, contacts []telephone.Contact) {
 	r.mu.Lock()
-	if r.ownContacts[unit] = contacts; len(contacts) == 0 {
+	r.ownContacts[unit] = contacts
+	if len(contacts) == 0 {
 		delete(r.ownContacts, unit)
 	}
 	r.mu.Unlock()
@@ -113,16 +114,18 @@ func (r *Telephones) Refused(x telephone.Refusal) {
 // telephones and unknown user names have separate limits.
 func (r *Telephones) makeRoom(x telephone.Refusal) {
 	drop := func(user string) { delete(r.ownFailures, user); r.failed.Drop(user) }
+	newIsUnknown := x.Unit == 0
 	sameKind := make(map[string]failedRegistration)
 	for user, f := range r.ownFailures {
+		isUnknown := f.Unit == 0
 		if f.age(x.At) > failedKept {
 			drop(user)
-		} else if (f.Unit == 0) == (x.Unit == 0) {
+		} else if isUnknown == newIsUnknown {
 			sameKind[user] = f
 		}
 	}
 	limit := maxFailed - maxFailedUnknown
-	if x.Unit == 0 {
+	if newIsUnknown {
 		limit = maxFailedUnknown
 	}
 	if len(sameKind) >= limit {

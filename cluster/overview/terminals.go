@@ -23,12 +23,13 @@ func (t *linkedTerminals) update(contacts []relay.Contact) {
 			continue
 		}
 		unit := x.Site.Unit()
-		if linked[unit] = t.leave[unit]; linked[unit] == nil {
+		linked[unit] = t.leave[unit]
+		if linked[unit] == nil { // it wasn't online before
 			linked[unit] = t.enter(unit)
 		}
 		delete(t.leave, unit)
 	}
-	for _, leave := range t.leave {
+	for _, leave := range t.leave { // the remaining units have lost their link
 		leave()
 	}
 	t.leave = linked

@@ -62,8 +62,8 @@ func (c *Sites) Hear(node string, data []byte) {
 	case c.slots <- struct{}{}:
 		go func() {
 			defer func() { <-c.slots }()
-			if data, err := json.Marshal(routeMessage{Answer: &routeAnswer{Number: m.Ask.Number,
-				Ways: c.routes(m.Ask.Message, m.Ask.Sites)}}); err == nil {
+			answer := &routeAnswer{Number: m.Ask.Number, Ways: c.routes(m.Ask.Message, m.Ask.Sites)}
+			if data, err := json.Marshal(routeMessage{Answer: answer}); err == nil {
 				c.topic.Send(node, data)
 			}
 		}()
@@ -76,7 +76,7 @@ func (c *Sites) routes(message fusion.ID, sites []fusion.Site) map[string]relay.
 	out := make(map[string]relay.Way)
 	for _, s := range sites {
 		if w, ok, err := c.deps.Relay.Way(message, s); err == nil && ok {
-			c.deps.Gap.Amend(s, &w)
+			c.deps.Gap.Amend(s, &w) // adds whether it was written to the one-way directory of an air gap
 			out[strconv.Itoa(int(s))] = w
 		}
 	}
@@ -160,17 +160,18 @@ func mergeAnswers(x *wire.CarriageInfo, answers []routeAnswer) {
 		if !ok {
 			continue
 		}
-		// A handover to the destination itself outranks one to a site in between.
-		if w.Handed != 0 && (x.Handed == 0 || w.Handed == x.Site) {
+		// Handed is the neighbour that has taken the message. The destination outranks a site in between.
+		handedOn := w.Handed != 0
+		if handedOn && (x.Handed == 0 || w.Handed == x.Site) {
 			x.Handed = w.Handed
 		}
 		for _, r := range w.Reports {
 			x.Reports = append(x.Reports, wire.CarriageReport(r))
 		}
-		best := w.Handed != 0 || len(w.Hops) > 0
-		if x.Explained == "" || best {
+		hasRoute := handedOn || len(w.Hops) > 0
+		if x.Explained == "" || hasRoute {
 			x.Explained, x.Passed = w.Explained, nil
-			for _, h := range w.Passed {
+			for _, h := range w.Passed { // bearers that aren't used because they would be slower
 				x.Passed = append(x.Passed, carriageHop(a.Node, h))
 			}
 		}

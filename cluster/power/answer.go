@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Limits for answers.
+// Limits for the answers of upsd, the daemon of Network UPS Tools (NUT).
 const (
 	maxLine    = 1024 // octets
 	maxLines   = 1024
@@ -82,7 +82,8 @@ func unquote(s string) (string, bool) {
 	var out strings.Builder
 	for i := 1; i < len(s)-1; i++ {
 		if s[i] == '\\' {
-			if i++; i == len(s)-1 {
+			i++ // skip the backslash
+			if i == len(s)-1 {
 				return "", false
 			}
 		} else if s[i] == '"' {

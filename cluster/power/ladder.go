@@ -48,11 +48,14 @@ const shortRuntime = 2 * time.Minute
 
 // levelFor returns the level that a reading calls for.
 func (l *Ladder) levelFor(s State) Level {
-	below := func(limit int) bool { return limit > 0 && s.Charge >= 0 && s.Charge <= limit }
-	// The UPS is shutting down, or its battery is low and has an unknown charge or little runtime left.
-	aboutToFail := s.Forced || s.Low && (s.Charge < 0 || s.Runtime >= 0 && s.Runtime < shortRuntime)
+	chargeKnown, runtimeKnown := s.Charge >= 0, s.Runtime >= 0
+	below := func(limit int) bool { return limit > 0 && chargeKnown && s.Charge <= limit }
+	littleRuntime := runtimeKnown && s.Runtime < shortRuntime
+	nearlyEmpty := s.Low && (!chargeKnown || littleRuntime)
+	aboutToFail := s.Forced || nearlyEmpty // Forced: the UPS is shutting down
+	mayStop := l.Stop > 0
 	switch {
-	case below(l.Stop) || aboutToFail && l.Stop > 0:
+	case below(l.Stop) || (aboutToFail && mayStop):
 		return Stopped
 	case below(l.Text):
 		return TextOnly
@@ -70,12 +73,12 @@ func (l *Ladder) Look(s State, now time.Time) Step {
 	case s.OnBattery || s.Forced:
 		l.mainsSince = time.Time{}
 		if want := l.levelFor(s); want > max(l.level, l.next) {
-			if l.next <= l.level {
+			if l.next <= l.level { // no step is announced yet; otherwise its time stays
 				l.nextAt = now.Add(l.Notice)
 			}
 			l.next = want
 		}
-	default:
+	default: // on mains
 		if l.mainsSince.IsZero() || now.Before(l.mainsSince) {
 			l.mainsSince = now
 		}
@@ -97,7 +100,9 @@ func (l *Ladder) Check() (errs []error) {
 			errs = append(errs, fmt.Errorf("power.%s: %d is not 0 to 100", name, v))
 		}
 	}
-	if l.Text > 0 && l.Stop >= l.Text || l.Video > 0 && max(l.Text, l.Stop) >= l.Video {
+	textTooLow := l.Text > 0 && l.Stop >= l.Text
+	videoTooLow := l.Video > 0 && max(l.Text, l.Stop) >= l.Video
+	if textTooLow || videoTooLow {
 		errs = append(errs, errors.New("power: video is given up first, then speech (text), then all (stop): each at less charge than the one before"))
 	}
 	if l.Notice < 0 || l.Settle < 0 || max(l.Notice, l.Settle) > 10*time.Minute {

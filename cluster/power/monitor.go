@@ -14,7 +14,8 @@ import (
 	"time"
 )
 
-// Config selects the UPS. Zero fields get the defaults in brackets.
+// Config selects the UPS, which is read through upsd, the daemon of Network UPS Tools.
+// Zero fields get the defaults in brackets.
 type Config struct {
 	UPS   string        // name@host, or name@host:port [3493]
 	Every time.Duration // [2 s]
@@ -59,7 +60,8 @@ const defaultPort = "3493" // of upsd
 // Parse splits name@host:port.
 func Parse(text string) (ups, address string, err error) {
 	ups, host, found := strings.Cut(text, "@")
-	if !found || ups == "" || host == "" || len(ups) > maxShown || strings.ContainsAny(ups, " \t\r\n\"\\") {
+	badName := ups == "" || len(ups) > maxShown || strings.ContainsAny(ups, " \t\r\n\"\\")
+	if !found || badName || host == "" {
 		return "", "", fmt.Errorf("power: %q is not name@host:port", text)
 	}
 	if _, _, err := net.SplitHostPort(host); err != nil {
@@ -196,7 +198,8 @@ func (m *Monitor) note(ctx context.Context, s State, err error) {
 	}
 	s.At = m.cfg.Now()
 	if s.OnBattery {
-		if s.Since = m.last.Since; s.Since.IsZero() {
+		s.Since = m.last.Since
+		if s.Since.IsZero() {
 			s.Since = s.At
 		}
 	}

@@ -25,7 +25,9 @@ type Talks interface {
 	Warn(until time.Duration) // warns people who talk that speech ends
 }
 
-// Shedder switches off what a node on battery can do without (减载).
+// Shedder switches off what a node on battery can do without (load shedding, 减载). Its ladder picks the level
+// from the charge: Everything, NoVideo, TextOnly or Stopped, in rising order. A Step holds the present level
+// and the next one that is announced.
 type Shedder struct {
 	state  func() State
 	ladder Ladder
@@ -57,7 +59,8 @@ func (s *Shedder) Run(ctx context.Context, talks Talks, stillLeads func() bool) 
 				talks.Warn(step.At.Sub(now))
 			}
 		}
-		if was = step; step.Level == Stopped {
+		was = step
+		if step.Level == Stopped {
 			s.handOver(ctx, stillLeads)
 			return ErrEmpty
 		}
@@ -120,7 +123,8 @@ func Await(ctx context.Context, cfg Config, settle time.Duration) error {
 		} else if mainsSince.IsZero() {
 			mainsSince = now
 		}
-		if !mainsSince.IsZero() && now.Sub(mainsSince) >= settle || now.Sub(lastAnswer) >= maxUPSSilence {
+		mainsSettled := !mainsSince.IsZero() && now.Sub(mainsSince) >= settle
+		if mainsSettled || now.Sub(lastAnswer) >= maxUPSSilence {
 			return nil
 		}
 	}
