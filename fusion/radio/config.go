@@ -84,8 +84,10 @@ func (c Config) Check() error {
 		groups[r.Group] = true
 	}
 	// The format is L16 or has fixed frames, of which Frame is a whole number.
-	if f, ok := c.Format.Frames(); ok && c.Frame%f.Time != 0 || !ok && c.Format != codec.L16 ||
-		c.Frame > 120*time.Millisecond {
+	f, isVocoder := c.Format.Frames()
+	splitsFrame := isVocoder && c.Frame%f.Time != 0
+	unsupported := !isVocoder && c.Format != codec.L16
+	if splitsFrame || unsupported || c.Frame > 120*time.Millisecond {
 		return fmt.Errorf("%s in pieces of %v is not to be had", c.Format, c.Frame)
 	}
 	if c.Format == codec.L16 && c.Frame != 0 && c.Frame != 20*time.Millisecond {

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// This is the receiving half of Machine. A carrier (a signal from the radio side) may be an echo
+// (rxMaybeEcho), or speech that we have already (rxOwn). Otherwise it is a new talker, who needs the floor.
+// Inputs end with chooseBurst, because they may have freed the channel for our own transmitter.
+
 const (
 	// After a talker has stopped, the floor has this long to answer their request.
 	floorAnswerTimeout = 2 * time.Second
@@ -57,14 +61,16 @@ func (m *Machine) Carrier(now time.Time, c Call) []Action {
 func (m *Machine) updateCall(c Call) {
 	becameEmergency := c.Emergency && !m.call.Emergency
 	m.call = c
-	if becameEmergency && m.cfg.MayEmergency &&
-		(m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused && m.refusal != NoGroup) {
+	refusedByFloor := m.rx == rxRefused && m.refusal != NoGroup
+	if becameEmergency && m.cfg.MayEmergency && (m.wantsOrHasFloor() || refusedByFloor) {
 		m.requestFloor()
 	}
 }
 
+func (m *Machine) wantsOrHasFloor() bool { return m.rx == rxRequesting || m.rx == rxTalking }
+
 // routeOf chooses the route of a call. Of the routes that fit its address it takes the one that spoke last,
-// or else the most important.
+// or else the most important. It returns -1 if none fits.
 func (m *Machine) routeOf(c Call) int {
 	best := -1
 	for i, r := range m.cfg.Routes {
@@ -80,7 +86,7 @@ func (m *Machine) routeOf(c Call) int {
 }
 
 // classifyCarrier classifies a carrier: our own echo, a talker whom another gateway brings already, or a new
-// talker.
+// talker. It also runs when rxDeadline passes, and then gives up an unanswered floor request.
 func (m *Machine) classifyCarrier() {
 	if m.rx == rxRequesting && m.talkerStopped { // the floor didn't answer in time
 		m.emit(Action{Act: LetGo, Route: m.route})
@@ -110,7 +116,7 @@ func (m *Machine) classifyCarrier() {
 
 // alreadyHeard reports whether speech on a net is our own, or already reaches us through another gateway.
 func (m *Machine) alreadyHeard(net string) bool {
-	if m.sentByOthers[net] || !m.cfg.Duplex && m.tx != txOff {
+	if m.sentByOthers[net] || (!m.cfg.Duplex && m.tx != txOff) {
 		return true
 	}
 	for i := range m.streams {
@@ -123,7 +129,7 @@ func (m *Machine) alreadyHeard(net string) bool {
 
 func (m *Machine) requestFloor() {
 	if !m.cfg.Duplex && m.carrierSince.Before(m.unkeyedAt.Add(quickestAnswer)) {
-		m.continued = true // the key went down while we were sending, and deaf
+		m.continued = true // the talker began while we were sending and couldn't receive
 	}
 	m.rx, m.rxDeadline, m.burst = rxRequesting, time.Time{}, m.newID()
 	m.emit(Action{Act: Ask, Route: m.route, Burst: m.burst, Emergency: m.call.Emergency && m.cfg.MayEmergency})
@@ -162,7 +168,7 @@ func (m *Machine) Gone(now time.Time) []Action {
 
 // heardNet returns the net on which somebody talks, or "".
 func (m *Machine) heardNet() string {
-	if m.rx == rxRequesting && !m.talkerStopped || m.rx == rxTalking || m.rx == rxRefused {
+	if (m.rx == rxRequesting && !m.talkerStopped) || m.rx == rxTalking || m.rx == rxRefused {
 		return m.cfg.Routes[m.route].Net
 	}
 	return ""
@@ -181,10 +187,11 @@ func (m *Machine) measureEcho() {
 	}
 	silentSince := m.lastUsed[m.cfg.Routes[m.route].Net]
 	// The carrier may be an echo if it began and ended within maxEchoDelay of the net's last use.
-	if delay := m.now.Sub(silentSince); !silentSince.IsZero() &&
-		m.carrierSince.Before(silentSince.Add(maxEchoDelay)) && delay > 0 &&
-		delay < maxEchoDelay {
-		m.echoDelay = max(m.echoDelay, delay*5/4)
+	delay := m.now.Sub(silentSince)
+	beganInTime := !silentSince.IsZero() && m.carrierSince.Before(silentSince.Add(maxEchoDelay))
+	endedInTime := delay > 0 && delay < maxEchoDelay
+	if beganInTime && endedInTime {
+		m.echoDelay = max(m.echoDelay, delay*5/4) // with a margin of a quarter
 	}
 }
 
@@ -214,11 +221,13 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 		m.awaitsIdle = i.Cause != NoGroup
 	case talk.Idle:
 		if m.rx == rxRefused && m.awaitsIdle && route == m.route {
-			m.rx, m.rxDeadline, m.refusal = rxMaybeEcho, now.Add(maxEchoDelay), "" // their speech is kept meanwhile
+			// The floor is free: ask again if the carrier outlasts any echo. The speech is kept meanwhile.
+			m.rx, m.rxDeadline, m.refusal = rxMaybeEcho, now.Add(maxEchoDelay), ""
 			m.continued = true
 		}
 	case talk.Revoked, talk.Ended:
-		if (ourRequest || i.Kind == talk.Ended && route == m.route) && (m.rx == rxTalking || m.rx == rxRequesting) {
+		conversationEnded := i.Kind == talk.Ended && route == m.route
+		if (ourRequest || conversationEnded) && m.wantsOrHasFloor() {
 			m.refuse(i.Cause)
 			m.awaitsIdle = i.Revoked == floor.BurstPreempted
 		}
@@ -229,7 +238,7 @@ func (m *Machine) Told(now time.Time, route int, i talk.Indication) []Action {
 
 func (m *Machine) handleGranted(route int, ourRequest bool) {
 	switch {
-	case !ourRequest || m.rx != rxRequesting && m.rx != rxTalking:
+	case !ourRequest || !m.wantsOrHasFloor():
 		m.emit(Action{Act: LetGo, Route: route})
 	case m.talkerStopped: // the talker has finished, and all of their speech is here
 		m.rx = rxTalking

@@ -27,8 +27,8 @@ func (l *leg) Outlet() voice.Outlet { return l.channel }
 // SingleStream is false, since the channel itself chooses between talkers.
 func (l *leg) SingleStream() bool { return false }
 
-// Hears implements talk.Hearer. A channel that takes only its own kind of speech misses most talkers, so it
-// doesn't count as a listener.
+// Hears implements talk.Hearer. A channel doesn't count as a listener if it has no working transmitter, or
+// if it takes only speech of its own vocoder (OwnKind) and so misses most talkers.
 func (l *leg) Hears() bool {
 	return !l.channel.cfg.OwnKind && !l.channel.cfg.HearsOnly && !l.channel.txFailed.Load()
 }
@@ -46,7 +46,7 @@ func (l *leg) Begin(info voice.Info) (handle int, ok bool) {
 	l.channel.lastHandle++
 	handle = l.channel.lastHandle
 	l.channel.tracks[handle] = t
-	// Under c.mu, so that events are in the order of their handles.
+	// Under the lock, so that events are in the order of their handles.
 	l.channel.postLocked(event{kind: onBurstBegin, route: l.route, stream: handle, info: info})
 	l.channel.mu.Unlock()
 	return handle, true
@@ -66,7 +66,10 @@ func (c *Channel) Deliver(p *voice.Packet, to []voice.Target) {
 		c.mu.Lock()
 		t := c.tracks[to[i].Handle]
 		c.mu.Unlock()
-		if t != nil && t.put(p) {
+		if t == nil {
+			continue
+		}
+		if isFirst := t.put(p); isFirst {
 			c.post(event{kind: onBurstSpeech, stream: to[i].Handle})
 		}
 	}
@@ -105,9 +108,9 @@ const (
 	onKeyFailed // uses failure
 	onKeyLater  // uses until
 	onUnkeyed
-	onDrained
+	onDrained    // all of a burst has been sent
 	onNetSending // uses net, burst and on
 	onNetBusy    // uses net and on
-	onYield
-	onStarved // no speech has come to send for a while
+	onYield      // another sender takes the net
+	onStarved    // no speech has come to send for a while
 )

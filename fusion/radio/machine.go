@@ -141,11 +141,11 @@ func (m *Machine) Up(now time.Time, on bool) []Action {
 	m.beginInput(now)
 	m.up = on
 	if !on {
-		if m.rx == rxRequesting || m.rx == rxTalking {
+		if m.wantsOrHasFloor() {
 			m.emit(Action{Act: LetGo, Route: m.route})
 		}
 		m.resetRx()
-		if m.tx != txOff && m.tx != txUnkeying {
+		if m.keyedOrKeying() {
 			m.unkey()
 		}
 	}
@@ -184,8 +184,9 @@ func (m *Machine) Deadline() time.Time {
 	return at
 }
 
+// soonest returns the earlier time. Zero means never.
 func soonest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

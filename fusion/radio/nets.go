@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// A net may also carry a modem's data, which takes turns with speech (turns.go). After a change, reconsider
+// checks whether waiting data may have the net.
+
 // Nets records to which radio nets our gateways are sending, so that only one gateway sends to the same
 // stations, and no other takes its speech for a talker's. All channels of a node share one Nets. If two nodes
 // send to a net at once, the one with the lower name continues.
@@ -52,8 +55,11 @@ func (n *Nets) Elsewhere(node, net string, burst fusion.ID, sends bool) {
 			n.remoteSenders[net] = make(map[string]fusion.ID)
 		}
 		n.remoteSenders[net][node] = burst
-	} else if delete(n.remoteSenders[net], node); len(n.remoteSenders[net]) == 0 {
-		delete(n.remoteSenders, net)
+	} else {
+		delete(n.remoteSenders[net], node)
+		if len(n.remoteSenders[net]) == 0 {
+			delete(n.remoteSenders, net)
+		}
 	}
 	h := n.holders[net]
 	if h != nil && sends && node < n.self {
@@ -71,7 +77,9 @@ func (n *Nets) reserve(net string, burst fusion.ID, emergency bool, c *Channel) 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	h := n.holders[net]
-	if h != nil && h.channel != c || h == nil && len(n.remoteSenders[net]) > 0 {
+	heldByOtherChannel := h != nil && h.channel != c
+	heldByOtherNode := h == nil && len(n.remoteSenders[net]) > 0
+	if heldByOtherChannel || heldByOtherNode {
 		return false
 	}
 	if h == nil || h.burst != burst {
@@ -100,7 +108,8 @@ func (n *Nets) release(net string, c *Channel) {
 	if len(n.remoteSenders[net]) == 0 {
 		n.notifyChannels(net, h.burst, false, c)
 	}
-	for _, burst := range n.remoteSenders[net] { // the other channels know already
+	// Tell c that other nodes still send. The other channels know already that the net is in use.
+	for _, burst := range n.remoteSenders[net] {
 		c.post(event{kind: onNetSending, net: net, burst: burst, on: true})
 	}
 	n.share(net, h.burst, false)
@@ -119,6 +128,7 @@ func (n *Nets) notifyChannels(net string, burst fusion.ID, on bool, except *Chan
 	}
 }
 
+// add registers a channel, and tells it which nets are in use.
 func (n *Nets) add(c *Channel) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

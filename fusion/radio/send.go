@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
+// This is the sending half of Machine. A stream is a group's burst that may go to the radios; to key the
+// transmitter is to put it on the air. A transmission passes through txKeying, txLead (speech doesn't get
+// through yet), txSending, txDraining (the rest of an ended burst), txTail (carrier only) and txUnkeying.
+
 // keyRetryAfter is how long a failed transmitter rests before the next attempt for the same burst.
 const keyRetryAfter = 2 * time.Second
 
@@ -15,8 +19,10 @@ const keyRetryAfter = 2 * time.Second
 // the first speech comes.
 func (m *Machine) Begin(now time.Time, id, route int, info voice.Info) []Action {
 	m.beginInput(now)
-	m.streams, m.newestStream = append(m.streams, stream{id: id, route: route, info: info}), id
-	if m.rx == rxRefused && m.refusal != NoGroup && info.Net == m.cfg.Routes[m.route].Net && info.Net != "" {
+	m.streams = append(m.streams, stream{id: id, route: route, info: info})
+	m.newestStream = id
+	refusedByFloor := m.rx == rxRefused && m.refusal != NoGroup
+	if refusedByFloor && info.Net == m.cfg.Routes[m.route].Net && info.Net != "" {
 		m.rx, m.refusal = rxOwn, "" // another gateway brings the talker who was refused here
 	}
 	m.chooseBurst()
@@ -118,7 +124,7 @@ func (m *Machine) noteUnkeyed() {
 // Yield takes the transmitter off the air because another sender has the net.
 func (m *Machine) Yield(now time.Time) []Action {
 	m.beginInput(now)
-	if m.tx != txOff && m.tx != txUnkeying {
+	if m.keyedOrKeying() {
 		if s := m.find(m.stream); s != nil {
 			s.retryAt = now.Add(keyRetryAfter)
 		}
@@ -131,7 +137,7 @@ func (m *Machine) Yield(now time.Time) []Action {
 // when speech comes.
 func (m *Machine) Starved(now time.Time, id int) []Action {
 	m.beginInput(now)
-	if m.tx != txOff && m.tx != txUnkeying && m.stream == id {
+	if m.keyedOrKeying() && m.stream == id {
 		if s := m.find(id); s != nil {
 			s.hasSpeech = false
 		}
@@ -170,7 +176,7 @@ func (m *Machine) Unkeyed(now time.Time) []Action {
 // handleTxTimer handles a timer of the transmitter.
 func (m *Machine) handleTxTimer() {
 	switch m.tx {
-	case txKeying:
+	case txKeying: // the time given to KeyLater has come
 		if s := m.find(m.stream); s != nil {
 			m.key(s, m.alreadyKeyed)
 		} else {
@@ -231,21 +237,25 @@ func (m *Machine) chooseBurst() {
 		if m.tx == txKeying && m.txDeadline.IsZero() {
 			return // the transmitter's answer is due any moment
 		}
-		if current := m.find(m.stream); current == nil || m.outranks(best, current) && !sameTalker(current, best) {
-			m.key(best, m.tx != txKeying || m.alreadyKeyed)
+		if current := m.find(m.stream); current == nil || (m.outranks(best, current) && !sameTalker(current, best)) {
+			onAir := m.tx != txKeying || m.alreadyKeyed
+			m.key(best, onAir)
 		}
 	}
 }
 
-// sameTalker reports whether a talker has raised an emergency while talking. Their earlier speech is then
-// heard first.
+// sameTalker reports whether two bursts come from one talker, as when somebody raises an emergency while
+// talking. Their earlier speech is then heard first.
 func sameTalker(before, after *stream) bool {
 	a, b := &before.info, &after.info
-	return before.route == after.route && (a.Net != "" && a.Net == b.Net || a.Talker != 0 && a.Talker == b.Talker)
+	sameNet := a.Net != "" && a.Net == b.Net
+	sameUnit := a.Talker != 0 && a.Talker == b.Talker
+	return before.route == after.route && (sameNet || sameUnit)
 }
 
 func (m *Machine) key(s *stream, alreadyKeyed bool) {
-	m.stream, m.alreadyKeyed, m.tx, m.txDeadline = s.id, alreadyKeyed, txKeying, time.Time{}
+	m.stream, m.alreadyKeyed = s.id, alreadyKeyed
+	m.tx, m.txDeadline = txKeying, time.Time{}
 	m.emit(Action{Act: KeyUp, Stream: s.id, Route: s.route, Emergency: s.info.Emergency})
 }
 
@@ -277,19 +287,21 @@ func (m *Machine) outranks(a, b *stream) bool {
 // canKey reports whether the channel can be keyed for a burst now.
 func (m *Machine) canKey(s *stream) bool {
 	net := m.cfg.Routes[s.route].Net
-	if m.sentByOthers[net] || m.busy[net] && !m.cfg.Duplex && !s.info.Emergency {
+	if m.sentByOthers[net] || (m.busy[net] && !m.cfg.Duplex && !s.info.Emergency) {
 		return false
 	}
 	// Except in an emergency, a simplex channel waits until the talker on the radio side has stopped.
-	return s.info.Emergency || (m.cfg.Duplex || m.rx == rxIdle || m.talkerStopped) && m.hangAllows(s)
+	free := m.cfg.Duplex || m.rx == rxIdle || m.talkerStopped
+	return s.info.Emergency || (free && m.hangAllows(s))
 }
 
 // waitingNet returns the net for which speech waits because something else is being sent there. An emergency
 // comes first.
 func (m *Machine) waitingNet() (net string, emergency bool) {
 	for i := range m.streams {
-		if s := &m.streams[i]; m.shouldSend(s) && !m.isSending(s.id) && m.sentByOthers[m.cfg.Routes[s.route].Net] &&
-			(net == "" || s.info.Emergency) {
+		s := &m.streams[i]
+		waits := m.shouldSend(s) && !m.isSending(s.id) && m.sentByOthers[m.cfg.Routes[s.route].Net]
+		if waits && (net == "" || s.info.Emergency) {
 			net, emergency = m.cfg.Routes[s.route].Net, s.info.Emergency
 		}
 	}
@@ -302,6 +314,8 @@ func (m *Machine) hangAllows(s *stream) bool {
 	return !m.hangUntil.After(m.now) || s.route == m.hangRoute || s.info.Emergency ||
 		m.cfg.Routes[s.route].Priority > m.cfg.Routes[m.hangRoute].Priority
 }
+
+func (m *Machine) keyedOrKeying() bool { return m.tx != txOff && m.tx != txUnkeying }
 
 // isSending reports whether the transmitter is sending a burst or about to.
 func (m *Machine) isSending(id int) bool {
@@ -320,7 +334,11 @@ func (m *Machine) find(id int) *stream {
 // dropEnded drops ended bursts that waited too long or aren't for the radio side.
 func (m *Machine) dropEnded() {
 	m.streams = slices.DeleteFunc(m.streams, func(s stream) bool {
-		return !s.ended.IsZero() && !m.isSending(s.id) && (!m.shouldSend(&s) || !m.now.Before(s.ended.Add(m.cfg.Wait)))
+		if s.ended.IsZero() || m.isSending(s.id) {
+			return false
+		}
+		waitedTooLong := !m.now.Before(s.ended.Add(m.cfg.Wait))
+		return !m.shouldSend(&s) || waitedTooLong
 	})
 }
 

@@ -26,7 +26,7 @@ func (c *Channel) handle(e *event) {
 		c.handleRadioSpeech(e)
 		return
 	case onUp:
-		c.setUp(e.on)
+		c.setInService(e.on)
 		return
 	case onCarrier:
 		c.act(c.machine.Carrier(e.at, e.call))
@@ -62,7 +62,7 @@ func (c *Channel) handle(e *event) {
 	c.reportToNets()
 	c.updateState(e)
 	// This comes last, so that the State shows the failure by the time the groups are told of it.
-	if e.kind == onKeyed || e.kind == onKeyFailed && e.failure == transmitterBroken {
+	if e.kind == onKeyed || (e.kind == onKeyFailed && e.failure == transmitterBroken) {
 		c.setTxWorks(e.kind == onKeyed)
 	}
 }
@@ -73,7 +73,8 @@ func (c *Channel) reportToNets() {
 		if c.heardNet != "" {
 			c.deps.Nets.setHearing(c.heardNet, c, false)
 		}
-		if c.heardNet = net; net != "" {
+		c.heardNet = net
+		if net != "" {
 			c.deps.Nets.setHearing(net, c, true)
 		}
 	}
@@ -84,7 +85,9 @@ func (c *Channel) reportToNets() {
 
 // setTxWorks tells the groups at once whether the radio side hears them.
 func (c *Channel) setTxWorks(on bool) {
-	if c.txFailed.Swap(!on) == !on {
+	failed := !on
+	failedBefore := c.txFailed.Swap(failed)
+	if failed == failedBefore {
 		return
 	}
 	for _, s := range c.seats {
@@ -94,8 +97,8 @@ func (c *Channel) setTxWorks(on bool) {
 	}
 }
 
-// setUp puts the channel into or out of service. Out of service, it neither hears nor is heard.
-func (c *Channel) setUp(on bool) {
+// setInService puts the channel into or out of service. Out of service, it neither hears nor is heard.
+func (c *Channel) setInService(on bool) {
 	if c.up == on {
 		return
 	}
@@ -257,7 +260,8 @@ func (c *Channel) dropStaleTracks() {
 	}
 }
 
-// beginQueued reports whether the event for a burst's beginning is still queued. c.mu is held.
+// beginQueued reports whether the event for a burst's beginning is still queued. IDs rise, so the machine
+// hasn't seen any above its newest. c.mu is held.
 func (c *Channel) beginQueued(id int) bool { return id > c.machine.newestStream }
 
 // updateState updates the State.
@@ -265,13 +269,15 @@ func (c *Channel) updateState(e *event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	st, m := &c.state, c.machine
-	st.Heard, st.Sends, st.Group, st.Closed = "", "", 0, m.refusal
+	st.Heard, st.Sends, st.Group = "", "", 0
+	st.Closed = m.refusal
 	if m.rx == rxRequesting || m.rx == rxTalking || m.rx == rxRefused {
 		st.Heard, st.Group, st.Last = m.call.Who(), c.cfg.Routes[m.route].Group, e.at
 		st.Heard = cmp.Or(st.Heard, c.cfg.Name)
 	}
-	if s := m.find(m.stream); s != nil && m.tx != txOff && m.tx != txUnkeying {
+	if s := m.find(m.stream); s != nil && m.keyedOrKeying() {
 		st.Sends, st.Group = s.info.Name, c.cfg.Routes[s.route].Group
 	}
-	st.Bursts, st.Refused, st.Echoes, st.Sent, st.Failed = m.count.bursts, m.count.refused, m.count.echoes, m.count.sent, m.count.failed
+	st.Bursts, st.Refused, st.Echoes = m.count.bursts, m.count.refused, m.count.echoes
+	st.Sent, st.Failed = m.count.sent, m.count.failed
 }

@@ -47,7 +47,8 @@ func newTrack(cfg Config) (*track, error) {
 func (t *track) put(p *voice.Packet) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	first, t.hasSpeech, t.last = !t.hasSpeech, true, time.Now()
+	first = !t.hasSpeech
+	t.hasSpeech, t.last = true, time.Now()
 	t.queue.put(p)
 	return first
 }
@@ -112,6 +113,7 @@ func (s *pcmQueue) put(p *voice.Packet) {
 	q := *p
 	q.Payload = slices.Clone(p.Payload)
 	s.pending = append(s.pending, q)
+	// Until the output begins, speech that has waited too long is dropped.
 	old := 0
 	for !s.begun && p.Arrived.Sub(s.pending[old].Arrived) > s.wait {
 		old++
@@ -120,7 +122,8 @@ func (s *pcmQueue) put(p *voice.Packet) {
 }
 
 func (s *pcmQueue) begin() {
-	if s.begun = true; len(s.pending) > 0 {
+	s.begun = true
+	if len(s.pending) > 0 {
 		s.delay = max(time.Since(s.pending[0].Arrived)-maxCatchUp, 0)
 	}
 }
@@ -176,7 +179,7 @@ func (f *vocoderQueue) put(p *voice.Packet) {
 		f.since = p.Arrived
 	} else if lost := p.Seq - f.seq - 1; !p.Marker && voice.Late(p.Seq, f.seq) {
 		return // late, or a duplicate
-	} else if !p.Marker && lost <= maxLostRun {
+	} else if !p.Marker && lost <= maxLostRun { // fill the gap with silence; Marker means a new beginning
 		for range int(lost) * f.lastPacketFrames {
 			f.add([]byte(f.format.Silence))
 		}
@@ -197,9 +200,12 @@ func (f *vocoderQueue) add(b []byte) {
 	f.count++
 }
 
+// begin skips to the newest frames, enough for two sends, if more than f.wait have piled up.
 func (f *vocoderQueue) begin() {
 	if keep := 2 * f.perSend; f.count > f.wait && f.count > keep {
-		f.first, f.count = (f.first+f.count-keep)%(len(f.ring)/f.format.Octets), keep
+		capacity := len(f.ring) / f.format.Octets
+		f.first = (f.first + f.count - keep) % capacity
+		f.count = keep
 	}
 }
 

@@ -87,7 +87,7 @@ func later(a, b time.Time) time.Time {
 // next returns the request whose turn it is, urgent ones first, or nil.
 func (s *sharedNet) next(now time.Time) (best *dataRequest) {
 	for _, c := range s.requests {
-		if !s.due(c).After(now) && (best == nil || c.urgent && !best.urgent) {
+		if !s.due(c).After(now) && (best == nil || (c.urgent && !best.urgent)) {
 			best = c
 		}
 	}
@@ -157,10 +157,12 @@ func (n *Nets) Busy(net string, on bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	s := n.sharedNet(net)
-	if on == !s.busySince.IsZero() { // unchanged
+	wasBusy := !s.busySince.IsZero()
+	if on == wasBusy {
 		return
 	}
-	if s.busySince = (time.Time{}); on {
+	s.busySince = time.Time{}
+	if on {
 		since := time.Now()
 		s.busySince = since
 		time.AfterFunc(noiseAfter, func() {
@@ -236,7 +238,8 @@ func (n *Nets) grantToData(net string) {
 	if s == nil || len(s.requests) == 0 {
 		return
 	}
-	if c := s.next(time.Now()); c != nil && n.holders[net] == nil && s.turn == nil && len(n.remoteSenders[net]) == 0 {
+	free := n.holders[net] == nil && s.turn == nil && len(n.remoteSenders[net]) == 0
+	if c := s.next(time.Now()); c != nil && free {
 		s.requests = slices.DeleteFunc(s.requests, func(x *dataRequest) bool { return x == c })
 		c.granted = n.beginTurn(net)
 		c.wake()
@@ -249,7 +252,7 @@ func (c *dataRequest) wake() { jobs.Poke(c.changed) }
 // n.mu is held.
 func (n *Nets) yieldsToData(net string, emergency bool) bool {
 	s := n.shared[net]
-	return s != nil && (s.turn != nil || !emergency && s.next(time.Now()) != nil)
+	return s != nil && (s.turn != nil || (!emergency && s.next(time.Now()) != nil))
 }
 
 // speechWaits says that a channel has speech for a net but can't send it, because the net is in use.
