@@ -40,7 +40,8 @@ func (r *Relay) announcePleas(refused state.RelayTaking) {
 	if r.cfg.RefusedPlea == nil {
 		return
 	}
-	pleas, _ := state.Find(r.cfg.Record, (*state.View).PleasIn, refused) // their sender repeats them
+	// An error is ignored, because the sender repeats refused letters.
+	pleas, _ := state.Find(r.cfg.Record, (*state.View).PleasIn, refused)
 	for _, m := range pleas {
 		r.cfg.RefusedPlea(m.ID, m)
 	}

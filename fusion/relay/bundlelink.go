@@ -13,10 +13,10 @@ import (
 // BundleLink is a link to a neighbour that takes whole bundles. Package transports documents its behaviour.
 type BundleLink interface {
 	Neighbour() fusion.Site
-	Carries() []fusion.Site
+	Carries() []fusion.Site // the sites that a foreign node brings bundles to
 	Profile() bearer.Profile
 	Remote() string
-	Clear() bool
+	Clear() bool // the link isn't encrypted
 	SendBundle(p bearer.Bundle) error
 	ReceiveBundle(ctx context.Context) (bearer.Bundle, error)
 	Done() <-chan struct{}
@@ -28,7 +28,8 @@ func (r *Relay) UpBundles(l BundleLink) {
 	r.upWide(&bundleLink{BundleLink: l, relay: r, border: r.cfg.Borders[l.Neighbour()]}, l.Carries())
 }
 
-// bundleLink is a BundleLink with its border's rules.
+// bundleLink is a BundleLink with its border: the rules for a foreign node, such as signing, encryption and
+// status reports. A bearer.Bundle on it holds either a bundle (NoAnswer), or the answer to one.
 type bundleLink struct {
 	BundleLink
 	relay   *Relay
@@ -51,14 +52,19 @@ func (l *bundleLink) sendSerialised(b bearer.Bundle) error {
 
 func (l *bundleLink) send(x queue.Send) (err error) {
 	b := x.Bundle
-	if b.Answer == bearer.NoAnswer && bearer.IsForeign(l.Neighbour()) {
+	isAnswer := b.Answer != bearer.NoAnswer
+	if !isAnswer && bearer.IsForeign(l.Neighbour()) {
 		if b.Data, err = l.border.Export(b.Data, l.relay.nodeID()); err != nil {
-			return err // rather no link than an unprotected bundle
+			return err // this closes the link, which is better than sending the bundle unprotected
 		}
 	}
-	if err := l.sendSerialised(b); err != nil || b.Answer == bearer.NoAnswer || !l.border.Reports {
+	if err := l.sendSerialised(b); err != nil {
 		return err
 	}
+	if !isAnswer || !l.border.Reports {
+		return nil
+	}
+	// The bundle that we have just answered may have requested a status report.
 	if report, due := l.reports.answered(b, l.relay.nodeID(), l.relay.cfg.Now()); due {
 		return l.sendSerialised(report)
 	}
@@ -75,10 +81,10 @@ func (l *bundleLink) receive(ctx context.Context) (queue.Received, error) {
 }
 
 // handleReport handles bundles that aren't for the relay: reports on our bundles, and answers to reports that
-// we sent.
+// we sent. It returns true for these.
 func (l *bundleLink) handleReport(p bearer.Bundle) bool {
 	if p.Answer != bearer.NoAnswer {
-		return p.Transfer&reportMark != 0
+		return p.Transfer&reportMark != 0 // our reports have this bit in their transfer numbers
 	}
 	if !l.border.Reports {
 		return false

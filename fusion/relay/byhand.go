@@ -12,7 +12,7 @@ import (
 
 // Selection filters an export. Each method reports whether to include an item.
 type Selection interface {
-	Letter(x queue.Letter) bool               // a higher Mark replaces a lower one
+	Letter(x queue.Letter) bool               // x.Mark is its version: a higher one replaces a lower one
 	Content(hash queue.Hash, size int64) bool // an attachment or a recording
 	// Lacks is for the list of contents that we lack from that site. mark is its hash, or 0 if it is empty.
 	Lacks(mark uint64) bool
@@ -90,6 +90,7 @@ func (r *Relay) Import(ctx context.Context, from fusion.Site, bundles [][]byte) 
 	}
 	bundles, contents := r.splitContents(bundles, &out)
 	for len(bundles) > 0 {
+		// A batch has as many bundles as fit into one command, but at least one.
 		n, octets := 0, 0
 		for n < len(bundles) && n < state.MaxLetters && (n == 0 || octets+len(bundles[n]) <= importOctets) {
 			octets += len(bundles[n])
@@ -106,7 +107,8 @@ func (r *Relay) Import(ctx context.Context, from fusion.Site, bundles [][]byte) 
 	return out, nil
 }
 
-// importSome proposes a batch of letters until the record has all of them. Only the first try is counted.
+// importSome proposes a batch of letters until the record has all of them. The record may take only
+// a part, so each try checks what is still missing. The counts in out come from the first try.
 func (r *Relay) importSome(ctx context.Context, from fusion.Site, bundles [][]byte, out *Imported) error {
 	taken := 0
 	for try := range importTries {
@@ -118,16 +120,18 @@ func (r *Relay) importSome(ctx context.Context, from fusion.Site, bundles [][]by
 		known := 0
 		for _, x := range letters {
 			switch {
-			case x.Reason != "" && try == 0:
-				out.Rejected[x.Reason]++
-			case x.Reason == "" && x.There:
+			case x.Reason != "":
+				if try == 0 {
+					out.Rejected[x.Reason]++
+				}
+			case x.There: // in the record already
 				known++
-			case x.Reason == "":
+			default:
 				taking.Letters = append(taking.Letters, x.Letter)
 			}
 		}
 		total := len(taking.Letters)
-		taking.Letters = r.keepSketches(taking.Letters)
+		taking.Letters = r.keepSketches(taking.Letters) // leaves out letters whose sketches can't be stored
 		if try == 0 {
 			if dropped := total - len(taking.Letters); dropped > 0 {
 				out.Rejected["sketch_not_kept"] += dropped

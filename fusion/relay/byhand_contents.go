@@ -15,6 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A content is an attachment or a recording: a file beside the record, named by its hash.
+
 // contentService is the ipn service of a site for contents that are carried by hand. Its bundles contain
 // octets of contents, or a list of missing ones. They aren't signed individually, because the file is, and
 // each content has a hash.
@@ -111,7 +113,7 @@ func hashOfList(list []missingContent) uint64 {
 	for _, x := range list {
 		_, _ = sum.Write(x.Hash[:]) // writing to a hash never fails
 	}
-	return sum.Sum64() | 1
+	return sum.Sum64() | 1 // never 0
 }
 
 // contentBundle returns a bundle of the content service.
@@ -194,8 +196,9 @@ func decodeContentBundle(data []byte) (c contentPayload, ok bool, err error) {
 		return c, false, nil // malformed bundles are counted with the letters
 	}
 	err = command.Unmarshal(b.Payload(), &c)
-	if err == nil && (c.Offset < 0 || c.Size < 0 || len(c.Lacks) > maxMissingListed || int64(len(c.Data)) > c.Size ||
-		c.Offset > c.Size-int64(len(c.Data))) {
+	length := int64(len(c.Data))
+	outOfRange := c.Offset < 0 || c.Size < 0 || length > c.Size || c.Offset > c.Size-length
+	if err == nil && (outOfRange || len(c.Lacks) > maxMissingListed) {
 		err = fusion.E(fusion.BadRequest, "content_malformed", "octets that do not fit a content")
 	}
 	return c, true, err
@@ -270,7 +273,8 @@ func (r *Relay) takeContents(ctx context.Context, from fusion.Site, contents []c
 			out.Rejected["hash_mismatch"]++
 			continue
 		}
-		if storeErr = err; err != nil {
+		if err != nil {
+			storeErr = err
 			break
 		}
 		if progressed {

@@ -19,6 +19,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A content is an attachment or a recording: a file beside the record, named by its hash. An op only names
+// it; the site that lacks it requests it (queue.Want), for itself or to forward it to a neighbour.
+
 // Files stores contents.
 type Files interface {
 	// Has reports whether a content is on this node's disk.
@@ -123,7 +126,8 @@ func (r *Relay) read(x queue.Read) {
 	defer cancel()
 	data, err := r.readAt(ctx, nameOf(x.Hash), x.Offset, x.Length)
 	in.Recording = err == nil && r.isRecording(nameOf(x.Hash))
-	switch in.Data = data; {
+	in.Data = data
+	switch {
 	case err != nil && fusion.FaultOf(err) == fusion.NotFound:
 		in.NotHere = true
 		in.Gone = x.From == r.cfg.Self && !r.expected(nameOf(x.Hash))
@@ -145,7 +149,7 @@ func (r *Relay) readAt(ctx context.Context, name string, at int64, n int) ([]byt
 	b := make([]byte, n)
 	n, err = io.ReadFull(f, b)
 	if n > 0 {
-		err = nil
+		err = nil // a short read is fine
 	}
 	return b[:n], err
 }
@@ -317,12 +321,15 @@ func (r *Relay) requestMissing(ctx context.Context, proposing *sync.WaitGroup) e
 func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.Want) {
 	ours, wanted := 0, make(map[queue.Hash]bool)
 	for _, w := range list {
-		if wanted[w.Hash] || w.For == 0 && ours == maxFetched || !r.open(ctx, &w) {
+		if wanted[w.Hash] || (forOwnSite(w) && ours == maxFetched) {
+			continue
+		}
+		if !r.open(ctx, &w) {
 			continue
 		}
 		wanted[w.Hash] = true
 		open = append(open, w)
-		if w.For == 0 {
+		if forOwnSite(w) {
 			ours++
 		}
 	}
@@ -334,7 +341,11 @@ func (r *Relay) openSome(ctx context.Context, list []queue.Want) (open []queue.W
 	return open
 }
 
-// open prepares a content's file, and sets how much of it is here.
+// forOwnSite reports whether this site wants a content itself, rather than for a neighbour.
+func forOwnSite(w queue.Want) bool { return w.For == 0 }
+
+// open prepares a content's file, and sets how much of it is here. It returns false if the content isn't
+// to be requested now.
 func (r *Relay) open(ctx context.Context, w *queue.Want) bool {
 	if !r.fetch.retryAt[w.Hash].IsZero() {
 		return false
@@ -440,7 +451,8 @@ func (r *Relay) progress(open []queue.Want) (x state.ContentProgress) {
 	r.fetch.recordedAt = now
 	noted := make(map[queue.Hash]int64)
 	for _, w := range open {
-		if noted[w.Hash] = w.Have; w.For == 0 && w.Have != r.fetch.recorded[w.Hash] {
+		noted[w.Hash] = w.Have
+		if forOwnSite(w) && w.Have != r.fetch.recorded[w.Hash] {
 			x.Items = append(x.Items, state.ContentOctets{Hash: nameOf(w.Hash), Have: w.Have})
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A content is an attachment or a recording: a file beside the record, named by its hash.
+
 // maxConsidered is how many contents of one site are considered at a time. The others wait.
 const maxConsidered = 1000
 
@@ -18,7 +20,8 @@ const maxConsidered = 1000
 type missingList []state.Content
 
 func (q *missingList) add(x state.Content) {
-	if *q = append(*q, x); len(*q) >= 2*maxConsidered {
+	*q = append(*q, x)
+	if len(*q) >= 2*maxConsidered { // trim rarely, since that needs a sort
 		*q = q.mostUrgent()
 	}
 }
@@ -35,7 +38,7 @@ func byUrgency(a, b state.Content) int {
 // awaited is what this site lacks from other sites, according to the record.
 type awaited struct {
 	bySite             map[fusion.Site]missingList
-	missing            map[fusion.Site]int64 // missing octets, plus one for each content
+	missing            map[fusion.Site]int64 // a measure of progress: missing octets, plus one for each content
 	unrecorded         []string              // on the disk, but not in the record yet
 	wantedByNeighbours map[queue.Hash]bool   // contents that neighbours wait for too
 }
@@ -67,6 +70,7 @@ func (r *Relay) awaited() (awaited, error) {
 					a.unrecorded = append(a.unrecorded, x.Hash)
 				}
 			} else if !x.Gone && !r.mayHaveOwnRecording(x) && r.fetch.retryAt[h].IsZero() {
+				// Its owner still has it, and it wasn't postponed after a failure.
 				q := a.bySite[x.From]
 				q.add(x)
 				a.bySite[x.From] = q

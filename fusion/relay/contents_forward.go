@@ -16,16 +16,19 @@ const (
 	maxNeighbourWait = time.Minute
 )
 
-// forward is a content that a neighbour has requested and this site lacks.
+// forward is a content (an attachment or a recording) that a neighbour has requested and this site lacks.
 type forward struct {
 	want        queue.Want
 	until       time.Time
 	requestedAt time.Time // zero: the neighbour has been told "later"
 }
 
-// fetchForNeighbour starts fetching a content for a neighbour. The caller holds mu.
+// fetchForNeighbour starts fetching a content for a neighbour, or tells it "later" (NotNow) if there is no
+// room or no link brings the content. The caller holds mu.
 func (r *Relay) fetchForNeighbour(w queue.Want) {
-	if _, known := r.fetch.forward[w.Hash]; !known && len(r.fetch.forward) >= maxForward || !r.letters.Machine().Brings(w) {
+	_, known := r.fetch.forward[w.Hash]
+	tooMany := !known && len(r.fetch.forward) >= maxForward
+	if tooMany || !r.letters.Machine().Brings(w) {
 		r.running.Go(func() { r.handle(queue.NotNow{Hash: w.Hash}) })
 		return
 	}
@@ -47,10 +50,11 @@ func (r *Relay) noteProgress(h queue.Hash) {
 func (r *Relay) forwards(ours map[queue.Hash]bool, delegated map[fusion.Site]bool) (list []queue.Want) {
 	now := r.cfg.Now()
 	for h, f := range r.fetch.forward {
-		// Give up if it has timed out, another node fetches it, it was postponed, or no link brings it.
-		giveUp := now.After(f.until) || ours[h] && delegated[f.want.From] || !r.fetch.retryAt[h].IsZero() ||
-			!r.letters.Machine().Brings(f.want)
-		if giveUp || !f.requestedAt.IsZero() && now.Sub(f.requestedAt) >= maxNeighbourWait {
+		otherNodeFetches := ours[h] && delegated[f.want.From]
+		postponed := !r.fetch.retryAt[h].IsZero()
+		giveUp := now.After(f.until) || otherNodeFetches || postponed || !r.letters.Machine().Brings(f.want)
+		waitedTooLong := !f.requestedAt.IsZero() && now.Sub(f.requestedAt) >= maxNeighbourWait
+		if giveUp || waitedTooLong {
 			f.requestedAt = time.Time{}
 			r.handleLocked(queue.NotNow{Hash: h})
 		}

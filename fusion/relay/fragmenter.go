@@ -15,8 +15,11 @@ type fragmenter interface {
 	Drop(id uint64) bool
 	Receive(now time.Time, packet []byte) [][]byte
 	Next(now time.Time) (packet []byte, level fusion.Precedence)
+	// Back takes back the last packet of Next, which the device didn't send.
 	Back()
+	// More reports whether something more urgent than level waits.
 	More(level fusion.Precedence) bool
+	// Done returns the IDs of the messages that were finished since the last call.
 	Done() []uint64
 	Due(now time.Time) (time.Time, bool)
 	// Window is how many octets it needs so that it never runs out of data.
@@ -61,8 +64,8 @@ func (p *pathFragmenter) Next(now time.Time) ([]byte, fusion.Precedence) {
 	return p.pack(now), p.level()
 }
 
-// level is the precedence of the next packet. While flash waits, every packet is flash, because a hello or a
-// report may have to go first.
+// level is the precedence of the next packet. While flash waits, every packet is flash, since package link's
+// own frames (a hello, or a report of what has arrived) may have to go first.
 func (p *pathFragmenter) level() fusion.Precedence {
 	if p.Urgent() {
 		return fusion.Flash
@@ -87,7 +90,7 @@ func (p *pathFragmenter) pack(now time.Time) []byte {
 		}
 		packet = append(append(packet, byte(len(f))), f...)
 	}
-	if len(packet) == 1+len(first) {
+	if len(packet) == 1+len(first) { // a single frame goes without its length
 		return first
 	}
 	for len(packet) <= link.FrameSize { // a shorter packet would count as a single frame

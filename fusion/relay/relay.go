@@ -68,7 +68,7 @@ type Config struct {
 	Self   fusion.Site
 	Key    op.Signer
 	Record Record
-	Files  Files            // nil: no contents are exchanged
+	Files  Files            // nil: no contents (attachments, recordings) are exchanged
 	Box    *ecdh.PrivateKey // the site's key, from which the keys of thin bearers are derived; nil: none
 	// Elsewhere lists the sites that other nodes of this site have fast links to. It is nil if there are no
 	// other nodes.
@@ -103,7 +103,7 @@ type openLink struct {
 	id      queue.LinkID
 	frame   chan queue.Send
 	profile bearer.Profile // the properties that the relay was last told
-	carries []fusion.Site  // the same for the sites that a foreign node brings bundles to
+	carries []fusion.Site  // the sites that a foreign node brings bundles to, as the relay was last told
 	drop    chan struct{}  // signals that drops has new entries
 	drops   []uint64       // transfers on a thin link that need not go on; guarded by Relay.mu
 }
@@ -247,7 +247,7 @@ func (r *Relay) carryOut(out []queue.Output) {
 				r.log.Warn("a link to another site is ended", "site", c.Neighbour(), "remote", c.Remote(), "reason", x.Reason)
 				go c.Close(x.Reason)
 			}
-		case queue.Stray:
+		case queue.Stray: // a message about a content that this node can't use
 			if r.cfg.Pass != nil {
 				r.cfg.Pass(queue.FileMessageIn(x))
 			}
@@ -359,6 +359,7 @@ func (r *Relay) updateProfiles() {
 // Plan sets the planned contacts with other sites. Letters may be held for them.
 func (r *Relay) Plan(contacts []queue.Contact) { r.handle(queue.Plan{Contacts: contacts}) }
 
+// sync reads from the record what other sites are owed, and queues it.
 func (r *Relay) sync() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -397,7 +398,7 @@ func (r *Relay) propose(ctx context.Context) {
 	}
 }
 
-// tickInput returns the input for time that has passed.
+// tickInput returns the input for time that has passed. queue.Elsewhere serves as a tick too.
 func (r *Relay) tickInput() queue.Input {
 	if r.cfg.Elsewhere == nil {
 		return queue.Tick{}
@@ -411,6 +412,7 @@ func (r *Relay) next() (*queue.Proposal, time.Time) {
 	return r.letters.Next(r.cfg.Now())
 }
 
+// settle commits a proposal and gives the queues the result, so that they can answer the neighbour.
 func (r *Relay) settle(ctx context.Context, p *queue.Proposal) {
 	err := r.commitLetters(ctx, p)
 	if err != nil && ctx.Err() == nil {

@@ -13,7 +13,7 @@ type (
 	ParcelKind = bearer.ParcelKind
 )
 
-// The kinds of parcels.
+// The kinds of parcels. A parcel is a whole bundle, or the answer to one.
 const (
 	ParcelBundle  = bearer.ParcelBundle
 	ParcelTaken   = bearer.ParcelTaken

@@ -19,9 +19,10 @@ type NodeReport struct {
 }
 
 const (
-	maxReported        = 4096 // our bundles whose reports are kept
-	maxReports         = 16   // reports for one bundle
-	maxPendingRequests = 1024 // bundles on one link that may still need a report
+	maxReported        = 4096     // our bundles whose reports are kept
+	maxReports         = 16       // reports for one bundle
+	maxPendingRequests = 1024     // bundles on one link that may still need a report
+	maxReportBudget    = 64 << 10 // octets that a link may save up for reports
 
 	reportEvery    = 100 * time.Millisecond // shortest time between two reports on a link
 	reportLifetime = 24 * time.Hour
@@ -35,6 +36,7 @@ type reports struct {
 	order    []bundle.ID
 }
 
+// add keeps the status report in b if it is about a bundle of ours.
 func (r *reports) add(b *bundle.Bundle, self bundle.EID, now time.Time) {
 	s, known, err := bundle.ParseStatusReport(b.Payload())
 	if err != nil || !known || s.Source != self {
@@ -47,7 +49,8 @@ func (r *reports) add(b *bundle.Bundle, self bundle.EID, now time.Time) {
 		r.byBundle = make(map[bundle.ID][]NodeReport)
 	}
 	if _, ok := r.byBundle[id]; !ok {
-		if r.order = append(r.order, id); len(r.order) > maxReported {
+		r.order = append(r.order, id)
+		if len(r.order) > maxReported {
 			delete(r.byBundle, r.order[0])
 			r.order = r.order[1:]
 		}
@@ -98,7 +101,7 @@ func (r *reporter) noteRequest(p bearer.Bundle, b *bundle.Bundle) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.budget = min(r.budget+len(p.Data), 64<<10)
+	r.budget = min(r.budget+len(p.Data), maxReportBudget)
 	if r.requests == nil {
 		r.requests = make(map[uint64]*bundle.Bundle)
 	}

@@ -48,7 +48,8 @@ func (c ScheduledContact) span() (from, to time.Duration, err error) {
 func CheckSchedule(list []ScheduledContact, self fusion.Site) (errs []error) {
 	for i, x := range list {
 		_, _, err := x.span()
-		if x.Site < 1 || x.Site > fusion.MaxSite || x.Site == self || x.Bearer == "" || x.Rate <= 0 || x.Delay < 0 {
+		badSite := x.Site < 1 || x.Site > fusion.MaxSite || x.Site == self
+		if badSite || x.Bearer == "" || x.Rate <= 0 || x.Delay < 0 {
 			err = errors.Join(err, errors.New("it needs another site, a bearer and a rate"))
 		}
 		if slices.ContainsFunc(x.Days, func(d int) bool { return d < 1 || d > 7 }) {
@@ -65,11 +66,15 @@ func CheckSchedule(list []ScheduledContact, self fusion.Site) (errs []error) {
 func contactsAfter(now time.Time, list []ScheduledContact) (out []queue.Contact) {
 	now = now.In(fusion.Beijing())
 	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, fusion.Beijing())
+	// Begin with yesterday, since a contact may last over midnight.
 	for day := midnight.AddDate(0, 0, -1); day.Before(now.Add(planAhead)); day = day.AddDate(0, 0, 1) {
 		for _, c := range list {
 			from, to, err := c.span()
 			// Days counts from Monday = 1, time.Weekday from Sunday = 0.
-			if err != nil || len(c.Days) > 0 && !slices.Contains(c.Days, (int(day.Weekday())+6)%7+1) || !day.Add(to).After(now) {
+			weekday := (int(day.Weekday())+6)%7 + 1
+			wrongDay := len(c.Days) > 0 && !slices.Contains(c.Days, weekday)
+			over := !day.Add(to).After(now)
+			if err != nil || wrongDay || over {
 				continue
 			}
 			p := bearer.Profile{Name: c.Bearer, Rate: c.Rate, Delay: c.Delay, Lowest: fusion.Routine}

@@ -17,12 +17,13 @@ func (r *Relay) commitLetters(ctx context.Context, p *queue.Proposal) error {
 	if !ok || len(x.Letters) == 0 {
 		return r.commit(ctx, p)
 	}
-	if x.Letters = r.keepSketches(x.Letters); len(x.Letters) == 0 {
+	x.Letters = r.keepSketches(x.Letters)
+	if len(x.Letters) == 0 {
 		return nil
 	}
 	err := r.commit(ctx, &queue.Proposal{Type: p.Type, Payload: x})
 	if fusion.FaultOf(err) == fusion.Full {
-		r.announcePleas(x)
+		r.announcePleas(x) // calls for help must be seen although the disk is full
 	}
 	return err
 }

@@ -16,11 +16,11 @@ type LinkStatus struct {
 	Bearer string        `json:"bearer"`
 	Remote string        `json:"remote"`
 	Since  state.Millis  `json:"since"`
-	Ready  bool          `json:"ready"` // the other site has answered
-	Rate   int64         `json:"rate"`  // bit/s
-	Queue  []queue.Queue `json:"queue"` // by precedence, flash override first
-	Drain  int64         `json:"drain_ms"`
-	// It leads to a foreign node, which brings bundles to the site.
+	Ready  bool          `json:"ready"`    // the other site has answered
+	Rate   int64         `json:"rate"`     // bit/s
+	Queue  []queue.Queue `json:"queue"`    // by precedence, flash override first
+	Drain  int64         `json:"drain_ms"` // time until all that is queued is sent
+	// Others says that the link leads to a foreign node, which brings bundles to the site.
 	Others  bool   `json:"others"`
 	OneWay  bool   `json:"one_way"`           // nobody confirms what arrives
 	Clear   bool   `json:"clear"`             // it isn't encrypted
@@ -35,15 +35,15 @@ type SiteStatus struct {
 	Name    string        `json:"name"`
 	Code    string        `json:"code,omitempty"`
 	Parent  fusion.Site   `json:"parent,omitempty"`
-	Cut     state.Millis  `json:"cut,omitempty"`
-	Via     []fusion.Site `json:"via,omitempty"`
+	Cut     state.Millis  `json:"cut,omitempty"` // when it was cut out; 0: it wasn't
+	Via     []fusion.Site `json:"via,omitempty"` // the sites that forward to it
 	Links   []LinkStatus  `json:"links"`
 	Seen    state.Millis  `json:"seen,omitempty"`    // when this node last heard of it directly
 	Waiting int           `json:"waiting"`           // ops that it has not acknowledged
 	Octets  int64         `json:"octets"`            // octets of these ops
 	Queue   []queue.Queue `json:"queue"`             // ops by precedence, as this node has them queued
-	Acked   uint64        `json:"acked"`             // numbers that it has acknowledged, as ops or voids
-	Taken   uint64        `json:"taken"`             // how many of its numbers our record has
+	Acked   uint64        `json:"acked"`             // how many of our sequence numbers it has acknowledged
+	Taken   uint64        `json:"taken"`             // how many of its sequence numbers our record has
 	Blocked int           `json:"blocked,omitempty"` // its ops that wait for others before they can be applied
 	// Letters from other sites that pass through here to it.
 	OnTheWay  int    `json:"on_the_way,omitempty"`
@@ -75,6 +75,7 @@ func (r *Relay) Status() ([]SiteStatus, error) {
 func (r *Relay) siteStatus(v *state.View, p state.Peer) (SiteStatus, error) {
 	s := SiteStatus{Site: p.Site, Name: p.Name, Code: p.Code, Parent: p.Parent, Cut: p.Cut, Via: p.Via, Links: []LinkStatus{},
 		Seen: state.MillisOf(r.letters.Machine().Seen(p.Site))}
+	// A stream counts the ops that we send to a site, an inbox those that came from it.
 	streams, err := v.Streams(p.Site)
 	if err != nil {
 		return s, err
@@ -128,6 +129,7 @@ func (r *Relay) explain(v *state.View, streams []ledger.Stream) (string, error) 
 		if err != nil || len(list) == 0 {
 			return "", err
 		}
+		// A smaller precedence is more urgent.
 		first := slices.MinFunc(list, func(a, b ledger.Outgoing) int { return int(a.Precedence) - int(b.Precedence) })
 		k := queue.Key{Dest: st.Dest, Kind: op.OpLetter, Author: r.cfg.Self, Incarnation: st.Incarnation, Seq: first.Seq}
 		if x, ok := r.letters.Machine().Explain(k); ok {

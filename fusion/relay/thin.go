@@ -15,6 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// On a thin link, queue.Machine ("the Machine") chooses the next bundle, the codec shortens it to a frame,
+// and the fragmenter cuts that into packets for the device. A level is a precedence; smaller is more urgent.
+
 // ThinLink carries packets of a few octets to one neighbour. Package transports documents its behaviour.
 type ThinLink interface {
 	anyLink
@@ -31,11 +34,13 @@ func (r *Relay) UpThin(l ThinLink) {
 		return
 	}
 	p := l.Profile()
-	s := &thinSession{relay: r, link: l, fragmenter: newFragmenter(p, r.cfg.Self < l.Neighbour(), rand.Uint32()|1),
+	caller := r.cfg.Self < l.Neighbour()
+	epoch := rand.Uint32() | 1 // tells this session from earlier ones; never 0
+	s := &thinSession{relay: r, link: l, fragmenter: newFragmenter(p, caller, epoch),
 		transfers: make(map[uint64]thinTransfer), reportedFull: roomNotReported, result: make(chan error, 1),
 		codec: queue.NewThin(queue.ThinConfig{Self: r.cfg.Self, Neighbour: l.Neighbour(), Out: out, In: in,
 			Record: r.cfg.Record, Key: r.cfg.Key, Coder: r.cfg.Texts})}
-	p.Packet, p.Bundles = p.Frame, true
+	p.Packet, p.Bundles = p.Frame, true // a packet size marks the link as thin for the Machine
 	r.up(l, p, nil, func(ctx context.Context, c *openLink) {
 		s.open = c
 		r.running.Go(func() { s.run(ctx) })
@@ -144,6 +149,7 @@ func (s *thinSession) run(ctx context.Context) {
 
 // step does what can be done now, and returns how long there will be nothing else to do.
 func (s *thinSession) step(ctx context.Context) time.Duration {
+	// The Machine may answer a report of room with a frame at once. Take frames until it has no more.
 	for s.reportRoom() {
 		select {
 		case x := <-s.open.frame:
@@ -184,7 +190,7 @@ func (s *thinSession) reportRoom() bool {
 		octets += t.octets
 		mostUrgent = min(mostUrgent, t.level)
 	}
-	full := 0
+	full := 0                            // how many levels have no room, counted from the least urgent
 	if octets >= s.fragmenter.Window() { // only more urgent levels have room then
 		full = int(fusion.Routine+1) - int(mostUrgent)
 	}
@@ -201,7 +207,7 @@ func (s *thinSession) enqueue(x queue.Send) {
 	s.reportedFull = roomNotReported
 	b := x.Bundle
 	frame, level, err := s.codec.Out(s.relay.cfg.Now(), x)
-	if errors.Is(err, queue.ErrSilent) {
+	if errors.Is(err, queue.ErrSilent) { // nothing needs to be sent for it
 		s.relay.handle(queue.Left{Link: s.open.id, Transfer: b.Transfer})
 		return
 	}
@@ -210,7 +216,9 @@ func (s *thinSession) enqueue(x queue.Send) {
 	}
 	if err != nil {
 		s.relay.log.Debug("a thin bearer does not take an op", "site", s.link.Neighbour(), "error", err)
-		if b.Answer = bearer.Refused; fusion.FaultOf(err) == fusion.Full {
+		// Answer the Machine in place of the neighbour.
+		b.Answer = bearer.Refused
+		if fusion.FaultOf(err) == fusion.Full {
 			b.Answer = bearer.Later
 		}
 		s.relay.handle(queue.Received{Link: s.open.id, Bundle: b})
@@ -224,8 +232,8 @@ func (s *thinSession) handleResult(err error) {
 	s.cancelSend()
 	s.cancelSend = nil
 	if err != nil {
-		s.fragmenter.Back()
-		if !s.fragmenter.More(s.level) {
+		s.fragmenter.Back() // the packet will be sent again
+		if moreUrgentWaits := s.fragmenter.More(s.level); !moreUrgentWaits {
 			s.pausedUntil = time.Now().Add(refusalPause)
 		}
 		return

@@ -39,7 +39,7 @@ func (r *Relay) Contacts() []Contact {
 	for _, l := range r.letters.Machine().Links() {
 		c := r.links[l.Link]
 		switch {
-		case c == nil:
+		case c == nil: // the link has ended
 		case bearer.IsForeign(l.Neighbour):
 			for _, to := range l.Carries {
 				x := contactOf(to)
@@ -65,7 +65,8 @@ func (r *Relay) linkStatus(l queue.LinkState, c *openLink, to fusion.Site) LinkS
 	for _, t := range l.Drains {
 		s.Drains = append(s.Drains, t.Milliseconds())
 	}
-	if s.Others && !r.letters.Machine().Answers(to) {
+	viaForeignNode := s.Others
+	if viaForeignNode && !r.letters.Machine().Answers(to) {
 		s.Trouble = Unanswered
 	}
 	return s

@@ -90,6 +90,7 @@ func (b *Bundle) check() error {
 	return nil
 }
 
+// checkBlock checks block i, also against those before it. The payload, and only it, has PayloadNumber.
 func (b *Bundle) checkBlock(i int) error {
 	c := &b.Blocks[i]
 	switch {
@@ -100,7 +101,7 @@ func (b *Bundle) checkBlock(i int) error {
 	}
 	for j := range b.Blocks[:i] {
 		d := &b.Blocks[j]
-		if d.Number == c.Number || d.Type == c.Type && c.Type.single() {
+		if d.Number == c.Number || (d.Type == c.Type && c.Type.single()) {
 			return refuse(ErrDuplicate, "block of type %d with number %d", c.Type, c.Number)
 		}
 	}
@@ -116,7 +117,9 @@ func (b *Bundle) Append(dst []byte) ([]byte, error) {
 	if err := b.check(); err != nil {
 		return dst, refuse(ErrUnencodable, "%v", err)
 	}
-	dst = b.Primary.append(append(slices.Grow(dst, len(b.Payload())+256), indefiniteArray))
+	const usualOverhead = 256 // octets besides the payload
+	dst = slices.Grow(dst, len(b.Payload())+usualOverhead)
+	dst = b.Primary.append(append(dst, indefiniteArray))
 	for i := range b.Blocks {
 		dst = b.Blocks[i].append(dst)
 	}

@@ -119,7 +119,8 @@ func (r *reader) int() int64 {
 // bool reads true or false.
 func (r *reader) bool() bool {
 	major, arg, indefinite := r.head()
-	if r.err == nil && (major != majorSimple || indefinite || arg != infoFalse && arg != infoTrue) {
+	isBool := major == majorSimple && !indefinite && (arg == infoFalse || arg == infoTrue)
+	if r.err == nil && !isBool {
 		r.fail(ErrMalformed, "true or false is wanted")
 	}
 	return r.err == nil && arg == infoTrue
@@ -238,10 +239,13 @@ func (r *reader) skip(depth int) {
 	case majorBytes, majorText:
 		r.skipString(major, n, indefinite)
 	case majorArray, majorMap:
-		if major == majorMap && n > 1<<62 {
+		if major == majorMap && n > 1<<62 { // keeps the doubling below from overflowing
 			r.fail(ErrTruncated, "a map of %d", n)
 		}
-		for l := (list{n << (major - majorArray), indefinite}); r.more(&l); { // a map has two items for each entry
+		if major == majorMap {
+			n *= 2 // a key and a value for each entry
+		}
+		for l := (list{n, indefinite}); r.more(&l); {
 			r.skip(depth - 1)
 		}
 	case majorTag:

@@ -91,7 +91,7 @@ func (b *Bundle) decrypt(g securityBlock, i int, keys Keys) Outcome {
 	}
 	nonce, err := readBytesField(g.params, gcmIV)
 	variant, err2 := readUintField(g.params, gcmVariant, aes256)
-	_, err3 := readBytesField(g.params, gcmWrapped)
+	_, err3 := readBytesField(g.params, gcmWrapped) // a wrapped key is only checked for its form
 	scope, err4 := g.scope(gcmScope)
 	tag, err5 := readBytesField(g.results[i], gcmTag)
 	target := b.Block(o.Target)
@@ -100,7 +100,7 @@ func (b *Bundle) decrypt(g securityBlock, i int, keys Keys) Outcome {
 		o.Result = Malformed
 	case variant != aes128 && variant != aes256:
 		o.Result = Unsupported
-	case len(nonce) < 8 || len(nonce) > 16 || tag != nil && len(tag) != tagSize: // RFC 9173 §4.3.1, §4.4.1
+	case len(nonce) < 8 || len(nonce) > 16 || (tag != nil && len(tag) != tagSize): // RFC 9173 §4.3.1, §4.4.1
 		o.Result = Malformed
 	case target == nil:
 		o.Result = Missing
@@ -111,6 +111,7 @@ func (b *Bundle) decrypt(g securityBlock, i int, keys Keys) Outcome {
 	return o
 }
 
+// tryDecrypt tries each key, and replaces the target's data with the plaintext if one fits.
 func (b *Bundle) tryDecrypt(op Operation, target *Block, variant uint64, nonce, sealed []byte, scope Scope, keys [][]byte) Result {
 	result := NoKey
 	for _, key := range keys {
@@ -118,13 +119,14 @@ func (b *Bundle) tryDecrypt(op Operation, target *Block, variant uint64, nonce, 
 		if err != nil {
 			continue
 		}
-		if b.passesWithAnyCRC(scope, op.Target, func() bool {
+		decrypts := func() bool {
 			plain, err := aead.Open([]byte{}, nonce, sealed, b.appendScope(nil, scope, op.Target, b.Block(op.Block)))
 			if err == nil {
 				target.Data = plain
 			}
 			return err == nil
-		}) {
+		}
+		if b.passesWithAnyCRC(scope, op.Target, decrypts) {
 			return Passed
 		}
 		result = Forged

@@ -98,14 +98,14 @@ func ParseEID(uri string) (EID, error) {
 	if len(fields) < 2 || len(fields) > 3 {
 		return EID{}, refuse(ErrMalformed, "%.40q", uri)
 	}
-	var n [3]uint64
+	var n [3]uint64 // allocator (0 if left out), node, service
 	for i, f := range fields {
 		width := 32
 		if i == len(fields)-1 {
 			width = 64
 		}
 		v, err := strconv.ParseUint(f, 10, width)
-		if err != nil || f != strconv.FormatUint(v, 10) {
+		if err != nil || f != strconv.FormatUint(v, 10) { // no leading zeros
 			return EID{}, refuse(ErrMalformed, "%.40q", uri)
 		}
 		n[3-len(fields)+i] = v
@@ -180,7 +180,7 @@ func (r *reader) ipn() (e EID, altForm bool) {
 		e = EID{scheme: schemeIPN, node: a, service: b}
 		return e, e.Allocator() != 0
 	}
-	if a > localNode || b > localNode {
+	if a > localNode || b > localNode { // each must fit 32 bits
 		r.fail(ErrMalformed, "ipn allocator %d, node %d", a, b)
 	}
 	e = EID{scheme: schemeIPN, node: a<<32 | b, service: r.uint()}
@@ -195,11 +195,15 @@ func appendEID(dst []byte, e EID, altForm bool) []byte {
 	case e.scheme == schemeDTN:
 		dst = append(dst, majorArray<<5|2, schemeDTN)
 		return append(appendHead(dst, majorText, uint64(len(e.name))), e.name...)
-	case e.scheme != schemeIPN:
+	case e.scheme != schemeIPN: // dtn:none
 		return append(dst, majorArray<<5|2, schemeDTN, 0)
 	}
 	dst = append(dst, majorArray<<5|2, schemeIPN)
-	if (e.Allocator() != 0) != altForm {
+	threeElements := e.Allocator() != 0
+	if altForm {
+		threeElements = !threeElements
+	}
+	if threeElements {
 		dst = appendUint(appendUint(appendArray(dst, 3), uint64(e.Allocator())), uint64(e.Node()))
 	} else {
 		dst = appendUint(appendArray(dst, 2), e.node)

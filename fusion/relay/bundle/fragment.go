@@ -21,18 +21,21 @@ func (b *Bundle) Fragments(size int) ([]*Bundle, error) {
 			return nil, err
 		}
 		room := min(size-len(empty), len(rest))
-		// The payload's CBOR head has one octet in empty, but grows with the length.
-		for room > 0 && len(empty)+len(appendHead(nil, majorBytes, uint64(room)))-1+room > size {
+		for room > 0 && len(empty)+headGrowth(room)+room > size {
 			room--
 		}
 		if room < 1 || len(all) == maxParts {
 			return nil, refuse(ErrTooSmall, "fragments of %d octets", size)
 		}
 		f.Blocks[len(f.Blocks)-1].Data = rest[:room:room]
-		all, rest, offset = append(all, f), rest[room:], offset+room
+		all = append(all, f)
+		rest, offset = rest[room:], offset+room
 	}
 	return all, nil
 }
+
+// headGrowth returns how many octets longer a payload's CBOR head is than that of an empty payload.
+func headGrowth(length int) int { return len(appendHead(nil, majorBytes, uint64(length))) - 1 }
 
 // fragmentAt returns a fragment of b without its payload.
 func (b *Bundle) fragmentAt(offset uint64) *Bundle {

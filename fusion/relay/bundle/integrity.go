@@ -93,7 +93,7 @@ func (b *Bundle) canSecure(kind BlockType, targets []uint64) error {
 			}
 		}
 		if t == PrimaryNumber && b.Primary.CRC != NoCRC && len(all) > 0 {
-			return ErrOrder
+			return ErrOrder // removing its CRC would break the earlier operations, which cover the primary block
 		}
 	}
 	return nil
@@ -137,7 +137,7 @@ func (b *Bundle) verify(g securityBlock, i int, keys Keys) Outcome {
 		return o
 	}
 	variant, err := readUintField(g.params, hmacVariant, uint64(HMAC384))
-	_, err2 := readBytesField(g.params, hmacWrapped)
+	_, err2 := readBytesField(g.params, hmacWrapped) // a wrapped key is only checked for its form
 	scope, err3 := g.scope(hmacScope)
 	want, err4 := readBytesField(g.results[i], hmacResult)
 	newHash, size := HMAC(min(variant, 255)).hash()
@@ -166,9 +166,8 @@ func (b *Bundle) tryMAC(op Operation, newHash func() hash.Hash, scope Scope, wan
 			return hmac.Equal(want, b.mac(hmac.New(newHash, key), scope, op.Target, bib, asByteString))
 		})
 	}
-	if b.passesWithAnyCRC(scope, op.Target, func() bool {
-		return matches(false) || op.Target == PrimaryNumber && matches(true)
-	}) {
+	matchesEitherForm := func() bool { return matches(false) || (op.Target == PrimaryNumber && matches(true)) }
+	if b.passesWithAnyCRC(scope, op.Target, matchesEitherForm) {
 		return Passed
 	}
 	return Forged

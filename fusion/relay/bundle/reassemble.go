@@ -72,6 +72,7 @@ func (a *Reassembler) Add(f *Bundle, now DTNTime, maxWait uint64) (*Bundle, erro
 		s = &assembly{deadline: saturatingAdd(now, min(maxWait, a.limits.WaitMS))}
 		cost = 4*partCost + int(p.Total)
 	}
+	// Only the first fragment has all blocks. It is kept, and becomes the whole bundle in the end.
 	first := s.first
 	if p.Offset == 0 && first == nil {
 		first = f.Clone()
@@ -104,6 +105,7 @@ func (a *Reassembler) Add(f *Bundle, now DTNTime, maxWait uint64) (*Bundle, erro
 	return first, nil
 }
 
+// saturatingAdd stops at the largest time instead of overflowing: ^t is the room that is left above t.
 func saturatingAdd(t DTNTime, ms uint64) DTNTime { return t + DTNTime(min(ms, ^uint64(t))) }
 
 // put fills gaps with a fragment's octets. Where it overlaps earlier fragments, it must equal them.
@@ -147,7 +149,8 @@ func (a *Reassembler) drop(key Primary) {
 	delete(a.incomplete, key)
 	a.octets -= s.cost
 	source := key.Source.NodeID()
-	if a.sources[source] -= s.cost; a.sources[source] <= 0 {
+	a.sources[source] -= s.cost
+	if a.sources[source] <= 0 {
 		delete(a.sources, source)
 	}
 }

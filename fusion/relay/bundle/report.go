@@ -114,7 +114,8 @@ func (r *reader) statusReport() *StatusReport {
 	s.Reason = Reason(r.next(&l).uint())
 	s.Source, _ = r.next(&l).eid()
 	s.Created = r.next(&l).timestamp()
-	if s.Fragment = r.more(&l); s.Fragment {
+	s.Fragment = r.more(&l)
+	if s.Fragment {
 		s.Offset, s.Length = r.uint(), r.next(&l).uint()
 		r.end(&l)
 	}

@@ -302,9 +302,10 @@ func (b *Bundle) dropOperations(target uint64) {
 			continue
 		}
 		if s, err := parseSecurity(c.Data); err == nil && s.drop(target) {
-			if number := c.Number; !b.update(c, s) {
-				b.dropOperations(number)
-				i = -1 // the blocks have shifted: start over
+			number := c.Number
+			if kept := b.update(c, s); !kept {
+				b.dropOperations(number) // the removed security block may itself have been a target
+				i = -1                   // the blocks have shifted: start over
 			}
 		}
 	}

@@ -30,7 +30,7 @@ const (
 	Vouched Algorithm = 2
 )
 
-// Letter is an op, a void or an acknowledgement, with a signature.
+// Letter is an op, a void (numbers of ops that will never come) or an acknowledgement, with a signature.
 type Letter struct {
 	_         struct{} `cbor:",toarray"`
 	Kind      Kind
@@ -43,7 +43,10 @@ type Letter struct {
 const domain = "guantong letter between sites/1"
 
 func (l *Letter) signedText() []byte {
-	return append(append(append(make([]byte, 0, len(domain)+2+len(l.Body)), domain...), byte(l.Kind), byte(l.Algorithm)), l.Body...)
+	text := make([]byte, 0, len(domain)+2+len(l.Body))
+	text = append(text, domain...)
+	text = append(text, byte(l.Kind), byte(l.Algorithm))
+	return append(text, l.Body...)
 }
 
 // Content is one of *Op, *Void and *Ack.
@@ -146,13 +149,15 @@ func Open(data []byte, keyOf func(fusion.Site) ed25519.PublicKey, mayVouch func(
 	}
 	signer, signed, signature := c.author(), l.signedText(), l.Signature
 	switch by := l.Voucher(); {
-	case l.Algorithm == Ed25519:
+	case l.Algorithm == Ed25519: // signed by the author
 	case l.Algorithm != Vouched || by == 0:
 		return nil, refuse(ErrAlgorithm, "algorithm %d", l.Algorithm)
 	case mayVouch == nil || !mayVouch(by, signer):
 		return nil, refuse(ErrVoucher, "site %d for site %d", by, signer)
 	default:
-		signer, signed, signature = by, append(signed, l.Signature[:voucherSize]...), l.Signature[voucherSize:]
+		signer = by
+		signed = append(signed, l.Signature[:voucherSize]...)
+		signature = l.Signature[voucherSize:]
 	}
 	key := keyOf(signer)
 	if len(key) != ed25519.PublicKeySize {

@@ -16,7 +16,7 @@ const (
 	GroupDefined Type = 1 // a group of the sender, with the sites that share it
 	GroupGone    Type = 2 // the group was deleted, or is no longer shared with the destination
 	UnitDefined  Type = 3 // a unit of the sender
-	MessageSent  Type = 4 // 消息
+	MessageSent  Type = 4 // a message (消息)
 	ReceiptMade  Type = 5 // 回执: how far one message got with one recipient
 	AlertChanged Type = 6 // an alert was raised, taken or closed
 	BurstKept    Type = 7 // 话音段: a burst in a shared group was recorded
@@ -52,7 +52,7 @@ const (
 	MembersChanged     Type = 33 // units were added to a shared group, or removed again
 
 	SharersEnrolled Type = 84 // which of the other sites that share a home site's groups the sender has enrolled
-	SharersNamed    Type = 85 // the home site's answer: the names of those that it hasn't
+	SharersNamed    Type = 85 // the home site's answer: the names of the sites that aren't enrolled
 	OrderChanged    Type = 86 // an order was given or has ended, or people have confirmed it
 	MessageMissed   Type = 87 // the people at the sending site to whom it can't show an urgent message
 	ExerciseTold    Type = 88 // to a field terminal: an exercise has begun or ended
@@ -140,7 +140,8 @@ func (o *Op) check() error {
 		if err := checkSites(p.Site); err != nil {
 			return err
 		}
-		if p.Seq == 0 || i > 0 && p.Site <= o.Audience[i-1].Site || p.Site == o.Origin {
+		outOfOrder := i > 0 && p.Site <= o.Audience[i-1].Site
+		if p.Seq == 0 || outOfOrder || p.Site == o.Origin {
 			return refuse(ErrMalformed, "the audience is not a list of other sites in order, each with a number")
 		}
 	}

@@ -48,7 +48,7 @@ func (r Ranges) Union(s Ranges) Ranges {
 	all := make(Ranges, 0, len(r)+len(s))
 	for i, j := 0, 0; i < len(r) || j < len(s); {
 		var next Range
-		if j == len(s) || i < len(r) && r[i].Low <= s[j].Low {
+		if j == len(s) || (i < len(r) && r[i].Low <= s[j].Low) {
 			next = r[i]
 			i++
 		} else {
@@ -124,7 +124,8 @@ func (r Ranges) check() error {
 	}
 	prevHigh := uint64(0)
 	for i, x := range r {
-		if x.Low == 0 || x.Low > x.High || i > 0 && (prevHigh == math.MaxUint64 || x.Low <= prevHigh+1) {
+		noGapBefore := i > 0 && (prevHigh == math.MaxUint64 || x.Low <= prevHigh+1)
+		if x.Low == 0 || x.Low > x.High || noGapBefore {
 			return refuse(ErrMalformed, "ranges out of order")
 		}
 		prevHigh = x.High

@@ -102,9 +102,11 @@ func (cfg *Config) unheard(now time.Time) (list []unheardBurst, err error) {
 		}
 		for _, b := range bursts {
 			end := time.UnixMilli(int64(b.Start) + b.Duration)
+			// A Late burst is a recording that came from another site.
 			if b.Late || b.Talker.Site() != cfg.Self || now.Sub(end) < cfg.Grace {
 				continue
 			}
+			// A carriage says how far the burst got with one site. Arrived: the site only knows of it.
 			carried, err := v.Carriages(b.ID)
 			if err != nil {
 				return err
