@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 )
 
+// The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
+// overwrites it. p.Bad says that a field was missing or didn't fit.
+
 // The rule for bundles leaves out what both ends know of the primary block: the version, the nodes, and the
 // upper bits of the time.
 const (
@@ -48,7 +51,8 @@ func (c *Context) unpackBundle(now time.Time, level fusion.Precedence, rest []by
 	return b, nil
 }
 
-// primary reads or writes the fields of a primary block.
+// primary reads or writes the fields of a primary block. now is needed only for reading, to restore the
+// upper bits of the time.
 func (c *Context) primary(p *bits.Packer, x *bundle.Primary, now uint64) {
 	source, dest := x.Source.Service(), x.Destination.Service()
 	service(p, &source)
@@ -76,7 +80,8 @@ func (c *Context) primary(p *bits.Packer, x *bundle.Primary, now uint64) {
 	if reportToSource {
 		x.ReportTo = bundle.Site(c.From)
 	}
-	if x.CRC = bundle.CRC16; crc32 {
+	x.CRC = bundle.CRC16
+	if crc32 {
 		x.CRC = bundle.CRC32C
 	}
 	x.Created.Time = bundle.DTNTime(max(0, nearest(int64(now), at, createdBits)))

@@ -15,14 +15,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A frame is a letter or bundle, shortened for a thin bearer. Its first octet names the rule by which fields
+// were left out, and its last octets are a tag (a truncated HMAC). To expand it is to restore those fields.
+
 // Content is the content of a frame. One field is set.
 type Content struct {
 	Op     *op.Op
 	Ack    *op.Ack
-	Void   *op.Void
+	Void   *op.Void // sequence numbers that will never come
 	Bundle *bundle.Bundle
 
-	canonical []byte
+	canonical []byte // the full encoding, which the frame's authentication tag covers
 }
 
 // maxBundles is how many bundles are remembered, so that none is opened twice.
@@ -81,12 +84,13 @@ func (o *Opener) checkReplay(c *Content) error {
 		if o.taken.Has(seq) {
 			return ErrReplay
 		}
-		if o.taken = o.taken.Add(seq); len(o.taken) > op.MaxRanges {
+		o.taken = o.taken.Add(seq)
+		if len(o.taken) > op.MaxRanges {
 			o.taken = o.taken.Union(op.Span(1, o.taken[1].Low)) // limit the memory: close the oldest gap
 		}
 	case c.Bundle != nil:
 		id := c.Bundle.Primary.ID()
-		if o.bundles[id] && !c.Bundle.Primary.Is(bundle.IsFragment) {
+		if o.bundles[id] && !c.Bundle.Primary.Is(bundle.IsFragment) { // fragments share their bundle's ID
 			return ErrReplay
 		}
 		if !o.bundles[id] {
@@ -100,7 +104,8 @@ func (o *Opener) checkReplay(c *Content) error {
 	return nil
 }
 
-// expand decodes a frame without its tag. Don't trust the result before the tag was checked.
+// expand decodes a frame without its tag. Don't trust the result before the tag was checked. The
+// receiver has all sequence numbers up to ackedTo, from which a shortened number is restored.
 func expand(ctx *Context, coder Coder, now time.Time, ackedTo uint64, body []byte) (c Content, err error) {
 	level := fusion.Precedence(body[0] >> levelShift & levelMask)
 	if !level.Valid() {
@@ -201,9 +206,9 @@ func readRanges(b []byte) (r op.Ranges, err error) {
 		if k <= 0 {
 			return nil, fmt.Errorf("ranges cut short")
 		}
-		// Ranges must neither touch nor overflow.
-		if gap == 0 || gap == 1 && prevHigh > 0 || gap > math.MaxUint64-prevHigh ||
-			length > math.MaxUint64-prevHigh-gap || len(r) == op.MaxRanges {
+		touchesPrevious := gap == 0 || (gap == 1 && prevHigh > 0)
+		overflows := gap > math.MaxUint64-prevHigh || length > math.MaxUint64-prevHigh-gap
+		if touchesPrevious || overflows || len(r) == op.MaxRanges {
 			return nil, fmt.Errorf("ranges out of order")
 		}
 		low := prevHigh + gap

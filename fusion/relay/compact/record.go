@@ -13,13 +13,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// ruleRecorded shortens any op from the record for a thin bearer.
+// The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
+// overwrites it. p.Bad says that a field was missing or didn't fit.
+
 // payloadFormat is how ruleRecorded writes an op's payload.
 type payloadFormat uint64
 
 const (
 	rawPayload  payloadFormat = 0 // unchanged, after the op's type and version
 	textPayload payloadFormat = 1 // a message
-	formPayload payloadFormat = 2 // a message whose text is that of a form
+	formPayload payloadFormat = 2 // a message whose text is a coded report
 	mailPayload payloadFormat = 3 // a message from a home site to a terminal
 )
 
@@ -49,6 +53,7 @@ func (p *opCodec) recordedFields(format *payloadFormat) {
 	bits.Field(p.Packer, format, 2)
 	p.sequence()
 	p.timestamps()
+	// The mask turns the -1 of an unlisted value into escapeCode; the value then follows in full.
 	code := uint64(slices.Index(lifetimes[:], p.op.Lifetime)) & escapeCode
 	p.Bits(&code, 2)
 	if code == escapeCode {
@@ -57,7 +62,8 @@ func (p *opCodec) recordedFields(format *payloadFormat) {
 		p.op.Lifetime = lifetimes[code]
 	}
 	noTime := p.op.Flags&op.NoTime != 0
-	if p.Flag(&noTime); p.Reading && noTime {
+	p.Flag(&noTime)
+	if p.Reading && noTime {
 		p.op.Flags = op.NoTime
 	}
 	p.stringWithDefault(&p.op.By, p.By)
@@ -72,7 +78,7 @@ func (p *opCodec) recordedFields(format *payloadFormat) {
 	p.opID(*format)
 }
 
-// timestamps reads or writes the op's time, and how much its HLC exceeds it.
+// timestamps reads or writes the op's time, and how much its hybrid logical clock (HLC) exceeds it.
 func (p *opCodec) timestamps() {
 	at := uint64(p.op.At) & (1<<milliBits - 1)
 	p.Bits(&at, milliBits)
@@ -80,6 +86,7 @@ func (p *opCodec) timestamps() {
 		p.op.At = nearest(p.now*1000, at, milliBits)
 	}
 	hlcOffset := p.op.HLC - uint64(clock.At(p.op.At))
+	// The offset takes the smallest of 0, 8, 16 and 64 bits that holds it. Two bits say which.
 	width := uint64(0)
 	for _, w := range []uint64{8, 16, 64} {
 		if hlcOffset != 0 && width == 0 && (w == 64 || hlcOffset>>w == 0) {
@@ -97,7 +104,8 @@ func (p *opCodec) timestamps() {
 // stringWithDefault reads or writes a text that usually has the same value.
 func (p *opCodec) stringWithDefault(s *string, usual string) {
 	same := *s == usual
-	if p.Flag(&same); same {
+	p.Flag(&same)
+	if same {
 		*s = usual
 		return
 	}
@@ -108,7 +116,8 @@ func (p *opCodec) stringWithDefault(s *string, usual string) {
 func (p *opCodec) audience() {
 	others := slices.DeleteFunc(slices.Clone(p.op.Audience), func(x op.Sequence) bool { return x.Site == p.To })
 	more := len(others) > 0
-	if p.Flag(&more); more {
+	p.Flag(&more)
+	if more {
 		n := uint64(len(others))
 		p.Bits(&n, 6)
 		if p.Reading {
@@ -133,7 +142,8 @@ func (p *opCodec) messageHeader(format payloadFormat) {
 	p.Flag(&p.msg.Sign)
 	p.number(&p.msg.From)
 	position := p.msg.Position != 0
-	if p.Flag(&position); position {
+	p.Flag(&position)
+	if position {
 		p.number(&p.msg.Position)
 	}
 	single := len(p.msg.To) == 1
@@ -159,7 +169,7 @@ func (p *opCodec) number(n *fusion.Number) {
 	switch {
 	case code == escapeCode:
 		bits.Field(p.Packer, n, 24)
-	case code > 1:
+	case code > 1: // code 2 is unused
 		p.Bad = true
 	default:
 		p.local(n, sites[code])
@@ -173,7 +183,8 @@ func (p *opCodec) opID(format payloadFormat) {
 		computed = mailID(p.messageID, p.To)
 	}
 	same := p.op.ID == computed
-	if p.Flag(&same); same {
+	p.Flag(&same)
+	if same {
 		p.op.ID = computed
 		return
 	}
@@ -189,7 +200,7 @@ func (p *opCodec) rawID(id *fusion.ID) {
 // payloadFormats lists the formats that may fit an op's payload, the shortest first, and returns its message.
 func payloadFormats(o *op.Op) (list []payloadFormat, msg message, messageID fusion.ID) {
 	switch {
-	case o.Version != 1:
+	case o.Version != 1: // only rawPayload fits
 	case o.Type == op.MessageSent:
 		if command.Unmarshal(o.Payload, &msg) == nil && msg.Text != "" {
 			return []payloadFormat{formPayload, textPayload, rawPayload}, msg, messageID
@@ -246,9 +257,11 @@ func (s *Sealer) writeRecorded(now time.Time, o *op.Op, format payloadFormat, ms
 			r = ruleTextForm
 		}
 		var err error
-		if rest, err = encodeText(s.coder, r, msg.Text); err != nil && fusion.FaultOf(err) == fusion.BadRequest {
+		rest, err = encodeText(s.coder, r, msg.Text)
+		if err != nil && fusion.FaultOf(err) == fusion.BadRequest {
 			return nil, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

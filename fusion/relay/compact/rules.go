@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
+// overwrites it. p.Bad says that a field was missing or didn't fit.
+
 // rule says what a frame leaves out. A number is never reused.
 type rule uint8
 
@@ -44,8 +47,8 @@ const (
 // lifetimes lists the lifetimes that have a code, in seconds.
 var lifetimes = [...]uint32{0, 72 * 3600, 24 * 3600}
 
-// escapeCode is the two-bit code of a value that isn't in a list. As a mask, it makes that code of the -1
-// from slices.Index.
+// escapeCode is the two-bit code of a value that isn't in a list. slices.Index returns -1 for such a value,
+// and -1 & escapeCode is escapeCode.
 const escapeCode = 3
 
 // message is the payload of op.MessageSent, version 1.
@@ -115,7 +118,8 @@ func (p *opCodec) shortFields() {
 	p.op.HLC = uint64(clock.At(p.op.At))
 	p.op.ID = ThinID(p.From, p.Incarnation, p.To, p.seq)
 	p.op.By = p.Context.By
-	if p.Bad = p.Bad || code >= uint64(len(lifetimes)); !p.Bad {
+	p.Bad = p.Bad || code >= uint64(len(lifetimes))
+	if !p.Bad {
 		p.op.Lifetime = lifetimes[code]
 	}
 	if noTime {
@@ -128,6 +132,7 @@ func (p *opCodec) sequence() {
 	low := p.seq & (1<<seqBits - 1)
 	p.Bits(&low, seqBits)
 	if p.Reading {
+		// Take the first number with these low bits, counting from the start of the receiver's window.
 		from := p.ackedTo + 1 - min(p.ackedTo, seqBehind)
 		p.seq = from + (low-from)&(1<<seqBits-1)
 	}
@@ -147,7 +152,7 @@ func nearest(now int64, low uint64, width int) int64 {
 func (p *opCodec) local(n *fusion.Number, s fusion.Site) {
 	l := uint64(n.Local())
 	s = s.Home()
-	p.Bad = p.Bad || !p.Reading && n.Site() != s
+	p.Bad = p.Bad || (!p.Reading && n.Site() != s)
 	p.Bits(&l, 14)
 	p.Bad = p.Bad || l >= fusion.LocalNumbers
 	*n = fusion.NewNumber(s, uint16(l))
@@ -171,7 +176,7 @@ func (p *opCodec) numbers(r rule) {
 // wideFields reads or writes the fields of ruleWide.
 func (p *opCodec) wideFields() {
 	bits.Field(p.Packer, &p.seq, 40)
-	at, counter := uint64(p.op.At), p.op.HLC&0xffff
+	at, counter := uint64(p.op.At), p.op.HLC&0xffff // the hybrid logical clock ends with a 16-bit counter
 	p.Bits(&at, 44)
 	p.Bits(&counter, 16)
 	computedID := p.op.ID == ThinID(p.From, p.Incarnation, p.To, p.seq)
@@ -220,7 +225,9 @@ func (p *opCodec) complete(level fusion.Precedence, text string) (*op.Op, error)
 		return nil, err
 	}
 	o := p.op
-	o.Origin, o.Incarnation, o.Type, o.Version, o.Precedence, o.Payload = p.From, p.Incarnation, op.MessageSent, 1, uint8(level), payload
+	o.Origin, o.Incarnation = p.From, p.Incarnation
+	o.Type, o.Version = op.MessageSent, 1
+	o.Precedence, o.Payload = uint8(level), payload
 	o.Audience = []op.Sequence{{Site: p.To, Seq: p.seq}}
 	return &o, nil
 }

@@ -29,7 +29,8 @@ var (
 	ErrReplay    = fusion.E(fusion.Conflict, "frame_replayed", "opened before")
 )
 
-// Sealer encodes frames of one direction.
+// Sealer encodes frames of one direction. A frame is a letter or bundle, shortened for a thin bearer: a rule
+// (rules.go) leaves out what both ends know, and a tag (a truncated HMAC) replaces the signature.
 type Sealer struct {
 	ctx   Context
 	coder Coder
@@ -55,6 +56,7 @@ func (c *Context) head(r rule, level fusion.Precedence) byte {
 	return b
 }
 
+// finish appends the tag. It also covers expanded, the full encoding that the other end must restore.
 func (s *Sealer) finish(frame, expanded []byte) ([]byte, error) {
 	if len(frame)+s.ctx.tagSize() > MaxFrame {
 		return nil, fmt.Errorf("a frame of %d octets: %w", len(frame), ErrTooLarge)
@@ -99,7 +101,9 @@ func (s *Sealer) shortest(now time.Time, o *op.Op, ackedTo uint64, expanded []by
 	}
 	seq, age := o.SequenceAt(s.ctx.To), now.Unix()-o.At/1000
 	// The short rules send only the low bits of the number and the time.
-	inWindow := seq <= ackedTo+seqAhead && seq+seqBehind > ackedTo && age <= timeRange && age >= -timeRange
+	seqFits := seq <= ackedTo+seqAhead && seq+seqBehind > ackedTo
+	timeFits := age <= timeRange && age >= -timeRange
+	inWindow := seqFits && timeFits
 	isMessage := o.Type == op.MessageSent && o.Version == 1 && len(o.Audience) == 1
 	if inWindow && isMessage {
 		for _, r := range []rule{ruleDutyForm, ruleTextForm, ruleDuty, ruleText} {
@@ -140,7 +144,7 @@ func (s *Sealer) byRule(now time.Time, r rule, o *op.Op, ackedTo uint64) ([]byte
 	return append(append([]byte{s.ctx.head(r, o.Level())}, p.Data...), code...), err
 }
 
-// encodeText encodes a text as its rule asks: as a form, or compressed.
+// encodeText encodes a text as its rule asks: as a coded report, or compressed.
 func encodeText(coder Coder, r rule, text string) ([]byte, error) {
 	if r != ruleDutyForm && r != ruleTextForm {
 		return coder.Encode(text)
@@ -186,7 +190,7 @@ func (s *Sealer) ranges(r rule, content any, incarnation uint64, numbers op.Rang
 	return s.finish(frame, expanded)
 }
 
-// Bundle encodes a bundle.
+// Bundle encodes a bundle: shortened if that restores it exactly, otherwise in full.
 func (s *Sealer) Bundle(now time.Time, b *bundle.Bundle) ([]byte, error) {
 	expanded, err := b.Append(nil)
 	if err != nil {

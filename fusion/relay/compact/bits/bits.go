@@ -15,7 +15,8 @@ func Read(data []byte) *Packer { return &Packer{Reading: true, Data: data} }
 // Bits reads or writes a field of up to 64 bits.
 func (p *Packer) Bits(v *uint64, n int) {
 	if !p.Reading {
-		p.Bad = p.Bad || n < 64 && *v>>n != 0
+		tooLarge := n < 64 && *v>>n != 0
+		p.Bad = p.Bad || tooLarge
 		for i := n - 1; i >= 0; i-- {
 			if p.pos%8 == 0 {
 				p.Data = append(p.Data, 0)

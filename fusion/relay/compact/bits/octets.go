@@ -8,7 +8,8 @@ type Reader struct {
 
 // Take reads n octets. They share memory with Rest.
 func (r *Reader) Take(n int) []byte {
-	if r.OK = r.OK && len(r.Rest) >= n; !r.OK {
+	r.OK = r.OK && len(r.Rest) >= n
+	if !r.OK {
 		return make([]byte, n)
 	}
 	b := r.Rest[:n]

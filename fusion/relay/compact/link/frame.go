@@ -6,6 +6,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 )
 
+// A message in transfer occupies one of a few slots; a parity bit tells it from the slot's previous message.
+// The receiver reports which fragments have arrived, by itself or when the sender polls.
+// An epoch is a random number that identifies one run of an end; hellos exchange them.
+
 // FrameSize is the largest frame in octets.
 const FrameSize = 32
 
@@ -67,8 +71,11 @@ func (e *entry) size() int {
 
 // has reports whether the fragment at a distance from the base has arrived.
 func (e *entry) has(distance int) bool {
+	if e.complete || distance < 0 {
+		return true
+	}
 	bit := distance - 1
-	return e.complete || distance < 0 || bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
+	return bit >= 0 && bit/8 < len(e.bitmap) && e.bitmap[bit/8]&(1<<(bit%8)) != 0
 }
 
 // frame is one frame. Its kind decides which fields are used.
@@ -153,7 +160,8 @@ func parse(b []byte, session checksumContext) (f frame, ok bool) {
 		return f, false
 	}
 	f.endsTurn = b[0]&endsTurnBit != 0
-	if f.kind = kind(b[0] >> typeShift & 3); b[0]&dataBit != 0 {
+	f.kind = kind(b[0] >> typeShift & 3)
+	if b[0]&dataBit != 0 {
 		f.kind = data
 	}
 	if f.kind == hello {
@@ -170,7 +178,8 @@ func parse(b []byte, session checksumContext) (f frame, ok bool) {
 	case poll:
 		f.poll(&r)
 	case data:
-		f.transferID, f.last = transferID{first & slotMask, first & parityBit >> 4}, first&lastBit != 0
+		f.transferID = transferID{slot: first & slotMask, parity: (first & parityBit) >> 4}
+		f.last = first&lastBit != 0
 		f.index = r.Take(1)[0]
 		f.data, r.Rest = r.Rest, nil
 		r.OK = r.OK && f.fits()
@@ -192,19 +201,20 @@ func (f *frame) poll(r *bits.Reader) {
 	for len(r.Rest) > 0 && r.OK {
 		o := r.Take(1)[0]
 		f.polled = append(f.polled, transferID{o & slotMask, o >> 4 & 1})
-		r.OK = o>>5 == 0 && len(f.polled) <= slots
+		r.OK = o>>5 == 0 && len(f.polled) <= slots // the bits above the parity are unused
 	}
 }
 
 // fits reports whether a fragment has the right length.
 func (f *frame) fits() bool {
-	return len(f.data) == fragmentSize || f.last && len(f.data) > 0 && len(f.data) < fragmentSize
+	return len(f.data) == fragmentSize || (f.last && len(f.data) > 0 && len(f.data) < fragmentSize)
 }
 
 func readEntry(r *bits.Reader) (e entry) {
 	head := r.Take(1)[0]
 	e.transferID = transferID{head >> 3 & slotMask, head >> 7}
-	if e.complete = head&7 == completeMark; !e.complete {
+	e.complete = head&7 == completeMark
+	if !e.complete {
 		e.base = r.Take(1)[0]
 		e.bitmap = r.Take(int(head & 7))
 	}

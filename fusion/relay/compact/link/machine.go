@@ -7,6 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// A message in transfer occupies one of a few slots; a parity bit tells it from the slot's previous message.
+// The receiver reports which fragments have arrived, by itself or when the sender polls.
+// A level is a precedence; smaller is more urgent.
+
 // Config configures a Machine. Zero values take the defaults named here.
 type Config struct {
 	// Caller is set at exactly one of the two ends. That end begins when both want to send.
@@ -83,6 +87,7 @@ type Machine struct {
 func New(cfg Config) *Machine {
 	cfg.defaults()
 	m := &Machine{cfg: cfg, jitterSeed: cfg.Epoch}
+	// Enough to go on sending through two report gaps and a round trip, if a report can describe that many.
 	m.maxInFlight = min(window, 2*reportGap+1+int(cfg.RoundTrip/m.airTime(FrameSize)))
 	return m
 }
@@ -131,8 +136,9 @@ func (m *Machine) Drop(id uint64) bool {
 
 // Receive processes a frame from the path. It returns the messages that are complete now, in order.
 func (m *Machine) Receive(now time.Time, octets []byte) [][]byte {
+	// The checksum was made from the sender's point of view.
 	f, ok := parse(octets, checksumContext{caller: !m.cfg.Caller, own: m.peerEpoch, other: m.cfg.Epoch})
-	if !ok || f.kind != hello && m.peerEpoch == 0 {
+	if !ok || (f.kind != hello && m.peerEpoch == 0) {
 		m.stats.Noise++
 		return nil
 	}
@@ -166,7 +172,9 @@ func (m *Machine) Idle() bool { return len(m.active) == 0 && !m.queued() }
 
 // Urgent reports whether a message of flash or above is queued or being sent.
 func (m *Machine) Urgent() bool {
-	return len(m.queue[fusion.FlashOverride])+len(m.queue[fusion.Flash]) > 0 || len(m.active) > 0 && m.active[0].level <= fusion.Flash
+	queued := len(m.queue[fusion.FlashOverride])+len(m.queue[fusion.Flash]) > 0
+	beingSent := len(m.active) > 0 && m.active[0].level <= fusion.Flash
+	return queued || beingSent
 }
 
 // Stats returns the counters.
@@ -214,9 +222,10 @@ func (m *Machine) answerTime() time.Duration {
 // backoff returns the time until the next attempt. It doubles each time and differs between the ends, so that
 // they don't always collide.
 func (m *Machine) backoff() time.Duration {
-	d := min(m.answerTime()<<min(max(m.misses-1, 0), 8), maxBackoff)
-	m.jitterSeed = m.jitterSeed*1664525 + 1013904223 // a linear congruential generator
-	jitter := time.Duration(m.jitterSeed>>24) * d / 1024
+	doublings := min(max(m.misses-1, 0), 8)
+	d := min(m.answerTime()<<doublings, maxBackoff)
+	m.jitterSeed = m.jitterSeed*1664525 + 1013904223     // a linear congruential generator
+	jitter := time.Duration(m.jitterSeed>>24) * d / 1024 // up to d/4
 	if !m.cfg.Caller {
 		jitter += m.airTime(2*FrameSize) + d/4
 	}
@@ -225,13 +234,14 @@ func (m *Machine) backoff() time.Duration {
 
 // handleHello processes a hello.
 func (m *Machine) handleHello(now time.Time, f *frame) {
-	if f.epoch != m.peerEpoch {
+	if f.epoch != m.peerEpoch { // the other end has started anew
 		m.peerEpoch, m.up = f.epoch, false
 		m.incoming = [slots]incoming{}
 		m.restart()
 	}
 	m.owesHello = m.owesHello || f.wantsAnswer
-	if m.up = f.peerEpoch == m.cfg.Epoch; m.up {
+	m.up = f.peerEpoch == m.cfg.Epoch
+	if m.up {
 		m.noteHeard(now)
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// A message in transfer occupies one of a few slots; a parity bit tells it from the slot's previous message.
+// The receiver reports which fragments have arrived, by itself or when the sender polls.
+
 // incoming is the transfer in one of the other end's slots.
 type incoming struct {
 	begun      bool
@@ -33,12 +36,14 @@ func (m *Machine) open(p transferID) *incoming {
 func (m *Machine) handleFragment(f *frame) {
 	in := m.open(f.transferID)
 	index := unwrapIndex(in.base, f.index)
-	if in.complete || index < len(in.arrived) && (index < 0 || in.arrived[index]) {
+	duplicate := index < len(in.arrived) && (index < 0 || in.arrived[index])
+	if in.complete || duplicate {
 		in.reportDue = true // our report was lost
 		return
 	}
-	// Refuse a fragment that contradicts the message's known length, or exceeds the limit.
-	if in.total > 0 && (index >= in.total || f.last) || f.last && index < len(in.arrived)-1 || index >= maxFragments {
+	contradictsKnownEnd := in.total > 0 && (index >= in.total || f.last)
+	endsTooEarly := f.last && index < len(in.arrived)-1
+	if contradictsKnownEnd || endsTooEarly || index >= maxFragments {
 		m.stats.Noise++
 		return
 	}
@@ -74,11 +79,11 @@ func (m *Machine) handlePoll(f *frame) {
 	}
 }
 
-// reportAll makes a turn's reports cover every incomplete message.
+// reportAll makes a report due for every incomplete message, when our turn on a half-duplex path begins.
 func (m *Machine) reportAll() {
 	for i := range m.incoming {
 		in := &m.incoming[i]
-		in.reportDue = in.reportDue || in.begun && !in.complete
+		in.reportDue = in.reportDue || (in.begun && !in.complete)
 	}
 }
 
@@ -98,7 +103,8 @@ func (m *Machine) report() pendingFrame {
 			continue
 		}
 		e := in.entry(uint8(i))
-		if size += e.size(); size > FrameSize {
+		size += e.size()
+		if size > FrameSize {
 			break
 		}
 		f.entries, reported = append(f.entries, e), append(reported, in)
@@ -106,7 +112,7 @@ func (m *Machine) report() pendingFrame {
 			f.kind = answer
 		}
 	}
-	return pendingFrame{f, func(time.Time) {
+	return pendingFrame{f, func(time.Time) { // runs once the frame is sent
 		m.flashSinceReport = 0
 		for _, in := range reported {
 			in.reportDue, in.polled, in.unreported = false, false, 0

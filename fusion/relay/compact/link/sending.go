@@ -7,6 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// A message in transfer occupies one of a few slots; a parity bit tells it from the slot's previous message.
+// The receiver reports which fragments have arrived, by itself or when the sender polls.
+// While the other end is unknown, or has missed maxMisses attempts, only hellos are sent.
+
 // fragment is the state of one of our fragments.
 type fragment struct {
 	first, latest uint64 // numbers of the frames that sent it; 0: never
@@ -54,7 +58,8 @@ func (m *Machine) choose(now time.Time) (pendingFrame, bool) {
 		return m.hello(now), true
 	}
 	reportDue, pollDue := m.reportDue(), len(m.overdue(now)) > 0
-	if !reportDue && !pollDue || m.flashSinceReport < maxFlashBeforeReport {
+	// Flash overtakes reports and polls, but holds a report back for only a few frames.
+	if (!reportDue && !pollDue) || m.flashSinceReport < maxFlashBeforeReport {
 		if s, ok := m.fragment(fusion.Flash); ok {
 			return s, true
 		}
@@ -131,7 +136,7 @@ func (m *Machine) attempt(sentAt time.Time) {
 
 // fragment returns the most urgent fragment that can be sent, of a message with at least that precedence.
 func (m *Machine) fragment(lowest fusion.Precedence) (pendingFrame, bool) {
-	if m.cfg.WholeMessages {
+	if m.cfg.WholeMessages { // a message that has begun goes first, whatever its precedence
 		for _, o := range m.active {
 			if i, ok := o.ready(m.maxInFlight); ok && o.next > 0 && o.next < len(o.fragments) {
 				return m.sendFragment(o, i), true
@@ -181,7 +186,8 @@ func (m *Machine) sendFragment(o *outgoing, i int) pendingFrame {
 		x.latest, x.lost = m.seq, false
 		o.next = max(o.next, i+1)
 		o.pollAt = sentAt.Add(m.answerTime())
-		if m.flashSinceReport++; !m.reportDue() {
+		m.flashSinceReport++
+		if !m.reportDue() {
 			m.flashSinceReport = 0
 		}
 	}}
@@ -230,7 +236,7 @@ func (m *Machine) poll(now time.Time) pendingFrame {
 		m.pollSeq = m.seq
 		m.attempt(sentAt)
 		for _, o := range due {
-			o.pollAt = m.helloAt
+			o.pollAt = m.helloAt // attempt has just set this to the end of the back-off
 		}
 		m.flashSinceReport = 0
 	}}
@@ -263,7 +269,7 @@ func (m *Machine) handleReport(now time.Time, f *frame) {
 		}
 		o := m.active[at]
 		base := unwrapIndex(o.base, e.base)
-		if !e.complete && base > o.next {
+		if !e.complete && base > o.next { // it claims fragments that we never sent
 			continue
 		}
 		lostBefore = max(lostBefore, o.markArrived(e, base))
@@ -302,7 +308,7 @@ func (o *outgoing) markArrived(e *entry, base int) (latest uint64) {
 func (o *outgoing) markLost(base int, lostBefore uint64) {
 	for i := o.base; i < min(o.next, base+window); i++ {
 		x := &o.fragments[i]
-		x.lost = x.lost || !x.arrived && x.latest < lostBefore
+		x.lost = x.lost || (!x.arrived && x.latest < lostBefore)
 	}
 }
 

@@ -46,7 +46,7 @@ func (m *Machine) giveUp(now time.Time) {
 		m.misses++
 		t.notBefore = now.Add(m.backoff())
 		m.helloAt = t.notBefore
-		m.pollAll(t.notBefore)
+		m.pollAll(t.notBefore) // then ask what has arrived
 	}
 }
 
@@ -78,11 +78,12 @@ func (m *Machine) handOver(now time.Time, f *frame, size int) {
 		return
 	}
 	f.endsTurn = true
-	if m.Idle() && !f.wantsAnswer {
+	if m.Idle() && !f.wantsAnswer { // we expect no answer
 		m.freePath(sentAt)
 		return
 	}
-	t.owner, t.spoke, t.deadline = theirs, false, sentAt.Add(m.cfg.RoundTrip+m.airTime(2*FrameSize))
+	t.owner, t.spoke = theirs, false
+	t.deadline = sentAt.Add(m.cfg.RoundTrip + m.airTime(2*FrameSize))
 }
 
 // updateTurn updates the turn after a frame from the other end.
@@ -93,8 +94,9 @@ func (m *Machine) updateTurn(now time.Time, endsTurn bool) {
 	t := &m.turn
 	if endsTurn {
 		t.owner, t.used = ours, 0
-		m.reportAll()
+		m.reportAll() // tell the other end what has arrived
 		return
 	}
-	t.owner, t.spoke, t.deadline = theirs, true, now.Add(m.cfg.RoundTrip+m.airTime(FrameSize))
+	t.owner, t.spoke = theirs, true
+	t.deadline = now.Add(m.cfg.RoundTrip + m.airTime(FrameSize))
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// Small frames share a packet, and a large one is split into pieces. The receiver requests missing pieces
+// with a nack. A level is a precedence; smaller is more urgent.
+
 // Config configures a Machine.
 type Config struct {
 	Packet int           // largest packet in octets
@@ -57,7 +60,7 @@ type Machine struct {
 	order      uint64
 	octets     int
 	waiting    []*outgoing // the most urgent and oldest first
-	kept       []*outgoing
+	kept       []*outgoing // sent frames whose pieces may be requested again
 	partials   []*partial
 	done       []uint64
 	lastPacket []packed // contents of the latest packet from Next
@@ -81,6 +84,7 @@ func New(cfg Config) *Machine {
 
 // Send queues a frame. Once all of it was sent, Done returns its ID. The data must not change until then.
 func (m *Machine) Send(_ time.Time, id uint64, level fusion.Precedence, frame []byte) error {
+	// First octets from kindMany on are reserved for the packets of this package.
 	if len(frame) == 0 || frame[0] >= kindMany || !level.Valid() ||
 		len(frame) > maxPieces*(m.cfg.Packet-pieceHeaderSize) {
 		return ErrFrame
@@ -125,7 +129,8 @@ func (m *Machine) Drop(id uint64) bool {
 		return false
 	}
 	o := m.waiting[i]
-	if n := len(o.unsent); o.pieceSize > 0 && n <= maxNacks && n <= int(o.frameID.last) {
+	partlySent := o.pieceSize > 0 && len(o.unsent) <= int(o.frameID.last)
+	if partlySent && len(o.unsent) <= maxNacks {
 		return false
 	}
 	m.octets -= len(o.data)
@@ -145,7 +150,7 @@ func (m *Machine) Next(now time.Time) (packet []byte, level fusion.Precedence) {
 	if o.pieceSize > 0 {
 		i := o.unsent[0]
 		m.markSent(packed{frame: o, index: i})
-		return appendPiece(o.frameID, i, o.data[i*o.pieceSize:min((i+1)*o.pieceSize, len(o.data))]), o.level
+		return piecePacket(o.frameID, i, o.data[i*o.pieceSize:min((i+1)*o.pieceSize, len(o.data))]), o.level
 	}
 	m.markSent(packed{frame: o, index: wholeFrame})
 	return m.fillPacket(now, o), o.level
@@ -167,7 +172,7 @@ func (m *Machine) fillPacket(now time.Time, first *outgoing) []byte {
 			m.markSent(packed{frame: o, index: wholeFrame})
 		}
 	}
-	if p := m.dueForNack(now); p != nil && room > pieceHeaderSize+maxPieces/8 {
+	if p := m.dueForNack(now); p != nil && room > pieceHeaderSize+maxPieces/8 { // even the largest nack fits
 		add(m.nextNack(now))
 	}
 	if packet == nil {
@@ -188,10 +193,12 @@ func appendFrame(b, frame []byte) []byte {
 func (m *Machine) markSent(t packed) {
 	m.lastPacket = append(m.lastPacket, t)
 	if t.index >= 0 {
-		if t.frame.unsent = t.frame.unsent[1:]; len(t.frame.unsent) > 0 {
+		t.frame.unsent = t.frame.unsent[1:]
+		if len(t.frame.unsent) > 0 {
 			return
 		}
-		if m.kept = append(m.kept, t.frame); len(m.kept) > maxKept {
+		m.kept = append(m.kept, t.frame)
+		if len(m.kept) > maxKept {
 			m.kept = m.kept[1:]
 		}
 	}

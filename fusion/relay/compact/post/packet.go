@@ -42,13 +42,13 @@ func (id frameID) header(kind byte) []byte {
 	return binary.BigEndian.AppendUint16([]byte{kind}, id.sum)
 }
 
-// appendPiece returns the packet of a piece.
-func appendPiece(id frameID, index int, data []byte) []byte {
+// piecePacket returns the packet of a piece.
+func piecePacket(id frameID, index int, data []byte) []byte {
 	return slices.Concat(id.header(kindPiece), []byte{byte(index), id.last}, data)
 }
 
-// appendNack returns the request for missing pieces, with a bit for each piece.
-func appendNack(id frameID, missing []int) []byte {
+// nackPacket returns the request for missing pieces, with a bit for each piece.
+func nackPacket(id frameID, missing []int) []byte {
 	bitmap := make([]byte, missing[len(missing)-1]/8+1)
 	for _, i := range missing {
 		bitmap[i/8] |= 1 << (i % 8)
@@ -56,7 +56,7 @@ func appendNack(id frameID, missing []int) []byte {
 	return slices.Concat(id.header(kindNack), []byte{id.last}, bitmap)
 }
 
-// parseNack decodes what appendNack wrote.
+// parseNack decodes what nackPacket wrote.
 func parseNack(b []byte) (id frameID, missing []int, ok bool) {
 	if len(b) < nackHeaderSize+1 {
 		return id, nil, false

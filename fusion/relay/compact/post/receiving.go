@@ -14,7 +14,7 @@ func (m *Machine) Receive(now time.Time, packet []byte) [][]byte {
 	case packet[0] == kindMany:
 		var out [][]byte
 		for _, f := range unpack(packet) {
-			if f[0] != kindMany {
+			if f[0] != kindMany { // packets of several frames don't nest
 				out = append(out, m.Receive(now, f)...)
 			}
 		}
@@ -30,13 +30,15 @@ func (m *Machine) Receive(now time.Time, packet []byte) [][]byte {
 	return [][]byte{slices.Clone(packet)}
 }
 
-// pieceTimeout returns how long the next piece may take: other frames may go before it.
+// pieceTimeout returns how long the next piece may take: other frames may go before it. It doubles with
+// each nack (request for missing pieces).
 func (m *Machine) pieceTimeout(nacks int) time.Duration {
 	return (4*m.cfg.Period + m.cfg.Delay + time.Second) << nacks
 }
 
 // reassemble processes a piece, and returns the frame if it is complete.
 func (m *Machine) reassemble(now time.Time, b []byte) [][]byte {
+	// A valid piece has data and an index in range, and its frame has at least two pieces.
 	if len(b) <= pieceHeaderSize || b[pieceIndexOffset] > b[pieceLastOffset] || b[pieceLastOffset] == 0 {
 		return nil
 	}
@@ -55,7 +57,8 @@ func (m *Machine) reassemble(now time.Time, b []byte) [][]byte {
 		return nil
 	}
 	p.pieces[index] = slices.Clone(b[pieceHeaderSize:])
-	if p.count++; p.count < len(p.pieces) {
+	p.count++
+	if p.count < len(p.pieces) {
 		return nil
 	}
 	m.partials = slices.Delete(m.partials, at, at+1)
@@ -94,7 +97,7 @@ func (m *Machine) nextNack(now time.Time) []byte {
 	if len(missing) == 0 {
 		return nil
 	}
-	return appendNack(p.frameID, missing)
+	return nackPacket(p.frameID, missing)
 }
 
 // handleNack queues requested pieces again. It ignores frames that are still being sent for the first time.

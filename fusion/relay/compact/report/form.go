@@ -70,7 +70,7 @@ const (
 type Form struct {
 	Stage    Stage
 	Number   int    // number of a follow-up, 1 to MaxNumber; otherwise 0
-	Place    int    // six digits of GB/T 2260
+	Place    int    // the division: six digits of GB/T 2260
 	Event    string // event code from the federation's own table: one to five digits and capital letters
 	Located  bool
 	Lat, Lon int32 // in 1/10000 degree, if Located
@@ -95,14 +95,17 @@ const maxLat, maxLon = 90 * 10000, 180 * 10000
 
 // Check refuses a form with values outside its limits.
 func (f *Form) Check() error {
+	numbered, isFollowUp := f.Number != 0, f.Stage == FollowUp
+	offTheGlobe := f.Lat < -maxLat || f.Lat > maxLat || f.Lon < -maxLon || f.Lon > maxLon
+	strayCoordinates := !f.Located && (f.Lat != 0 || f.Lon != 0)
 	switch {
-	case f.Stage > Last || (f.Stage == FollowUp) != (f.Number != 0) || f.Number < 0 || f.Number > MaxNumber:
+	case f.Stage > Last || numbered != isFollowUp || f.Number < 0 || f.Number > MaxNumber:
 		return fmt.Errorf("stage %d, number %d: %w", f.Stage, f.Number, ErrForm)
 	case f.Place < 100000 || f.Place > 999999:
 		return fmt.Errorf("place %d: %w", f.Place, ErrForm)
 	case len(f.Event) < 1 || len(f.Event) > 5 || strings.Trim(f.Event, eventDigits) != "":
 		return fmt.Errorf("event %q: %w", f.Event, ErrForm)
-	case f.Lat < -maxLat || f.Lat > maxLat || f.Lon < -maxLon || f.Lon > maxLon || !f.Located && (f.Lat != 0 || f.Lon != 0):
+	case offTheGlobe || strayCoordinates:
 		return fmt.Errorf("coordinates %d, %d: %w", f.Lat, f.Lon, ErrForm)
 	case len(f.Remark) > MaxRemark || strings.ContainsAny(f.Remark, "\r\n"):
 		return fmt.Errorf("a remark of %d octets: %w", len(f.Remark), ErrForm)
@@ -122,7 +125,7 @@ func (f *Form) Check() error {
 
 const eventDigits = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
-// The words in a form's text.
+// The words in a form's text, in the order of the constants above.
 var (
 	stageNames  = [...]string{"初报", "续报", "终报"}
 	countNames  = [numCounts]string{"死亡", "失联", "受伤", "重伤", "被困", "受灾", "转移", "倒塌"}

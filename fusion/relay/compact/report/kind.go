@@ -30,7 +30,9 @@ func StateKeys() []string { return []string{"", "works", "partly", "cut"} }
 // titles in the record, so only a new cluster version may change codes or names.
 func Kinds() []Kind {
 	disaster, accident := CountKeys(), []string{"dead", "missing", "injured", "severe", "trapped", "moved"}
+	withoutMoved := accident[:5]
 	return []Kind{
+		// The national codes are flood, rainstorm, typhoon and geological hazard.
 		{"11A01", "洪水", disaster, []string{"river", "water_level", "loss"}, true},
 		{"11B03", "暴雨", disaster, []string{"rainfall", "loss"}, true},
 		{"11B01", "台风", disaster, []string{"wind", "rainfall", "loss"}, true},
@@ -38,8 +40,8 @@ func Kinds() []Kind {
 		{"QUAKE", "地震", disaster, []string{"magnitude", "loss"}, true},
 		{"WILD", "森林草原火灾", accident, []string{"burnt_area", "wind", "forces"}, false},
 		{"FIRE", "火灾", accident, []string{"company", "burnt_area", "cause", "loss"}, false},
-		{"ROAD", "交通事故", accident[:5], []string{"vehicles", "cause"}, false},
-		{"MINE", "矿山事故", accident[:5], []string{"company", "underground", "cause", "loss"}, false},
+		{"ROAD", "交通事故", withoutMoved, []string{"vehicles", "cause"}, false},
+		{"MINE", "矿山事故", withoutMoved, []string{"company", "underground", "cause", "loss"}, false},
 		{"CHEM", "危化品事故", accident, []string{"company", "substance", "wind", "cause"}, false},
 		{"WORK", "生产安全事故", accident, []string{"company", "cause", "loss"}, false},
 		{"EPID", "公共卫生事件", []string{"dead"}, []string{"disease", "cases"}, false},
@@ -63,7 +65,7 @@ func ValidEvent(code string) bool {
 	return f.Check() == nil
 }
 
-// Heading returns the stage with its number, such as 续报2.
+// Heading returns the stage with its number, such as 续报2 (second follow-up).
 func Heading(s Stage, number int) string {
 	if number > 0 {
 		return stageNames[s] + strconv.Itoa(number)

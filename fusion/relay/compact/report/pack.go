@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 )
 
+// The same functions read and write: a bits.Packer writes the value that it is given or, if p.Reading,
+// overwrites it. p.Bad says that a field was missing or didn't fit.
+
 // Coder compresses texts: *text.Coder.
 type Coder interface {
 	Encode(text string) ([]byte, error)
@@ -22,7 +25,7 @@ func (f *Form) Append(dst []byte, coder Coder) ([]byte, error) {
 		return dst, err
 	}
 	p := &bits.Packer{}
-	c := *f
+	c := *f // a copy, because fields assigns to the form even when writing
 	c.fields(p)
 	if p.Bad {
 		return dst, ErrForm
@@ -79,7 +82,8 @@ func (f *Form) fields(p *bits.Packer) {
 		count(p, &f.Counts[i])
 	}
 	hasSupplies := f.Supplies != [numSupplies]State{}
-	if p.Flag(&hasSupplies); hasSupplies {
+	p.Flag(&hasSupplies)
+	if hasSupplies {
 		for i := range f.Supplies {
 			bits.Field(p, &f.Supplies[i], 2)
 		}
@@ -87,7 +91,7 @@ func (f *Form) fields(p *bits.Packer) {
 	}
 }
 
-// event reads or writes the event code: up to five digits in base 37, where 0 means that there is none.
+// event reads or writes the event code: up to five digits in base 37, where 0 pads a shorter code.
 func (f *Form) event(p *bits.Packer) {
 	v := uint64(0)
 	for i := range 5 {
@@ -109,7 +113,7 @@ func (f *Form) event(p *bits.Packer) {
 			b[i] = eventDigits[d-1]
 			n = max(n, i+1)
 		} else if n > 0 {
-			p.Bad = true // a gap
+			p.Bad = true // padding in the middle of the code
 		}
 	}
 	p.Bad = p.Bad || v != 0
@@ -124,12 +128,12 @@ func count(p *bits.Packer, n *int) {
 		*n = None
 		return
 	}
-	w, v := uint64(0), uint64(*n)
-	for !p.Reading && w < 3 && v>>widths[w] != 0 {
-		w++
+	widthCode, v := uint64(0), uint64(*n)
+	for !p.Reading && widthCode < 3 && v>>widths[widthCode] != 0 {
+		widthCode++
 	}
-	p.Bits(&w, 2)
-	p.Bits(&v, widths[w])
-	p.Bad = p.Bad || w > 0 && v>>widths[w-1] == 0 // only the shortest encoding is valid
+	p.Bits(&widthCode, 2)
+	p.Bits(&v, widths[widthCode])
+	p.Bad = p.Bad || (widthCode > 0 && v>>widths[widthCode-1] == 0) // only the shortest encoding is valid
 	*n = int(v)
 }

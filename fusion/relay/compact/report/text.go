@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// A form's text has the stage in 【】, then 地点 (place), 事件 (event), 坐标 (coordinates), the counts, the
+// supplies, and 补充 (remark).
+
 // Text writes the form as one line, such as
 //
 //	【初报】地点330324 事件11B03 坐标28.4515N 119.7221E 死亡2 失联7 通信中断 补充 请派直升机
@@ -62,9 +65,10 @@ func degrees(v int32, plus, minus string) string {
 
 // Parse converts text from Text back into a form. Ok is false for all other texts.
 func Parse(text string) (f Form, ok bool) {
+	const maxFieldsText = 512 // octets besides the remark
 	rest, found := strings.CutPrefix(text, "【")
 	head, rest, closed := strings.Cut(rest, "】")
-	if !found || !closed || len(text) > MaxRemark+512 {
+	if !found || !closed || len(text) > MaxRemark+maxFieldsText {
 		return f, false
 	}
 	f = New(0, 0, "")
@@ -86,6 +90,7 @@ func Parse(text string) (f Form, ok bool) {
 			return f, false
 		}
 	}
+	// Writing the form again must give the same text. This also catches the errors that were ignored.
 	return f, f.Check() == nil && f.Text() == text
 }
 
@@ -131,6 +136,7 @@ func (f *Form) parseSupply(word string) bool {
 	return false
 }
 
+// parseDegrees reads a coordinate such as 28.4515N, in 1/10000 degree.
 func parseDegrees(word, plus, minus string) (int32, bool) {
 	sign := int32(1)
 	digits, found := strings.CutSuffix(word, plus)
@@ -141,5 +147,6 @@ func parseDegrees(word, plus, minus string) (int32, bool) {
 	whole, fraction, hasDot := strings.Cut(digits, ".")
 	a, err := strconv.ParseUint(whole, 10, 8)
 	b, err2 := strconv.ParseUint(fraction, 10, 16)
-	return sign * (int32(a)*10000 + int32(b)), found && hasDot && len(fraction) == 4 && err == nil && err2 == nil
+	wellFormed := found && hasDot && len(fraction) == 4
+	return sign * (int32(a)*10000 + int32(b)), wellFormed && err == nil && err2 == nil
 }

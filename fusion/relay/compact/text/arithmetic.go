@@ -8,7 +8,8 @@ type encoder struct {
 	out       []byte
 }
 
-// newEncoder makes an encoder whose output begins with the method's three bits.
+// newEncoder makes an encoder whose output begins with three bits that name the compression method. They are
+// the top bits of the 32-bit range.
 func newEncoder(method uint32) *encoder {
 	return &encoder{low: method << 29, high: method<<29 | (1<<29 - 1)}
 }
@@ -24,7 +25,7 @@ func (e *encoder) encode(bit, p int32) {
 	} else {
 		e.low = mid + 1
 	}
-	for (e.low^e.high)>>24 == 0 {
+	for (e.low^e.high)>>24 == 0 { // the top octet is settled
 		e.out = append(e.out, byte(e.high>>24))
 		e.low, e.high = e.low<<8, e.high<<8|0xff
 	}
@@ -34,7 +35,7 @@ func (e *encoder) encode(bit, p int32) {
 func (e *encoder) finish() []byte {
 	for keep := range 5 {
 		drop := uint(32 - 8*keep)
-		v := (uint64(e.low) + 1<<drop - 1) >> drop << drop
+		v := (uint64(e.low) + 1<<drop - 1) >> drop << drop // low, rounded up so that the dropped bits are 0
 		if v <= uint64(e.high) {
 			for i := range keep {
 				e.out = append(e.out, byte(v>>(24-8*i)))
@@ -86,7 +87,8 @@ func (d *decoder) decode(p int32) (bit int32) {
 	return bit
 }
 
-// pastEnd reports whether decoding went past the data: a complete text would have ended before.
+// pastEnd reports whether decoding went past the data: a complete text would have ended before. The
+// decoder reads 4 octets ahead.
 func (d *decoder) pastEnd() bool { return d.pos > len(d.data)+4+maxOmittedZeros }
 
 // maxOmittedZeros is how many zeros an encoder may omit at the end. The limit keeps the decoder from running

@@ -49,7 +49,7 @@ var (
 type Coder struct {
 	charset    *charset
 	model      *model
-	primed     learnt
+	primed     learnt // the model's state after training, restored after each text
 	dictionary []byte
 }
 
@@ -103,7 +103,8 @@ func (c *Coder) Decode(data []byte) (string, error) {
 	var err error
 	switch data[0] >> methodShift {
 	case plain:
-		if gb = data[1:]; data[0] != plain<<methodShift {
+		gb = data[1:]
+		if data[0] != plain<<methodShift {
 			err = fmt.Errorf("bits that are not used: %w", ErrMalformed)
 		}
 	case mixing1:
@@ -147,7 +148,8 @@ func (c *Coder) decodeWithModel(data []byte) (gb []byte, err error) {
 	d := newDecoder(data)
 	c.model.begin()
 	for len(gb) <= MaxText {
-		o, atCharStart := byte(0), c.model.partialChar == 1
+		o := byte(0)
+		atCharStart := c.model.partialChar == 1 // 1: no octet of a character has come yet
 		for range 8 {
 			bit := d.decode(c.model.predict())
 			c.model.update(bit)

@@ -7,8 +7,8 @@ import (
 )
 
 // twoOctets lists the characters of all two-octet codes of GB 18030-2005, two octets each, with leads 81–FE
-// and trails 40–7E and 80–FE. The rest follows: one octet is ASCII, and four octets number the remaining
-// characters in order. It must never change, since both ends need the same table.
+// and trails 40–7E and 80–FE. Other codes need no table: one octet is ASCII, and four octets number
+// the remaining characters in order. It must never change, since both ends need the same table.
 //
 //go:embed gb18030.bin
 var twoOctets string
@@ -36,7 +36,9 @@ func newCharset() *charset {
 		if trail > 0x7e {
 			trail++
 		}
-		c.code[int(twoOctets[2*i])<<8|int(twoOctets[2*i+1])] = uint16(0x81+i/trails)<<8 | uint16(trail)
+		lead := 0x81 + i/trails
+		char := int(twoOctets[2*i])<<8 | int(twoOctets[2*i+1])
+		c.code[char] = uint16(lead)<<8 | uint16(trail)
 	}
 	number, inRun := 0, false
 	for r := 0x80; r < 1<<16; r++ {
@@ -44,7 +46,8 @@ func newCharset() *charset {
 		if needsFour && !inRun {
 			c.runs = append(c.runs, run{r, number})
 		}
-		if inRun = needsFour; needsFour {
+		inRun = needsFour
+		if needsFour {
 			number++
 		}
 	}
@@ -139,7 +142,7 @@ func (c *charset) fourOctetChar(number int) rune {
 		i--
 	}
 	r := c.runs[i].char + number - c.runs[i].number
-	if r >= 1<<16 || i+1 < len(c.runs) && number >= c.runs[i+1].number {
+	if r >= 1<<16 || (i+1 < len(c.runs) && number >= c.runs[i+1].number) {
 		return -1
 	}
 	return rune(r)

@@ -1,5 +1,8 @@
 package text
 
+// Each context (some of the preceding characters) predicts the next bit from its counts. Mixers add these
+// predictions with learnt weights, in the domain stretch(p) = ln(p/(1-p)), as in the PAQ compressors.
+
 // model is version 1 of the model; any change to its computation or its training text needs a new version. It
 // predicts a text in GB 18030 bit by bit from what followed the same characters before (context mixing), and
 // computes with integers only.
@@ -37,7 +40,7 @@ const (
 	contexts  = 12
 	inputs    = 2*contexts + 1
 	mixers    = 2
-	sets      = 28
+	sets      = 28 // sets of weights in a mixer
 	countMax  = 15
 	states    = (countMax + 1) * (countMax + 1)
 
@@ -66,7 +69,7 @@ func newModel(lines [][]byte) *model {
 	for i := range m.maps {
 		for s := range states {
 			n0, n1 := s>>4, s&15
-			m.maps[i][s] = uint16((2*n1 + 1) * 65535 / (2*(n0+n1) + 2))
+			m.maps[i][s] = uint16((2*n1 + 1) * 65535 / (2*(n0+n1) + 2)) // (n1 + ½) / (n0 + n1 + 1)
 		}
 	}
 	for k := range m.weights {
@@ -117,6 +120,7 @@ func (m *model) restore(l *learnt) {
 
 // buildTables computes squash by interpolation, and its inverse.
 func (m *model) buildTables() {
+	// The logistic function at every 128th value from -2048 to 2048.
 	t := [33]int32{1, 2, 3, 6, 10, 16, 27, 45, 73, 120, 194, 310, 488, 747, 1101, 1546, 2047, 2549, 2994, 3348, 3607, 3785, 3901, 3975, 4022, 4050, 4068, 4079, 4085, 4089, 4092, 4093, 4094}
 	for i := range m.squash {
 		d := int32(i) - 2048
@@ -147,7 +151,7 @@ func class(c uint32) uint32 {
 		return 1
 	case c == '.':
 		return 2
-	case c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z':
+	case (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z'):
 		return 3
 	case c < 0x80:
 		return 4
@@ -249,6 +253,7 @@ func (m *model) mixPredictions(known int) int32 {
 	if m.bits > 1 {
 		begun = 1
 	}
+	// One mixer chooses its weights by the known contexts, the other by the last character's class.
 	m.weightSet = [mixers]int{known*2 + trail, int(class(m.chars[0]))*4 + trail*2 + begun}
 	sum := int32(0)
 	for k := range m.weights {
@@ -269,7 +274,8 @@ func (m *model) update(bit int32) {
 		err := (bit<<12 - int32(m.squash[m.out[k]+2048])) * mixerRate
 		w := m.weights[k][m.weightSet[k]*inputs:][:inputs]
 		for i, x := range m.in {
-			w[i] = max(-1<<20, min(1<<20, w[i]+(x*err+1<<13)>>14))
+			step := (x*err + 1<<13) >> 14 // x*err / 2¹⁴, rounded
+			w[i] = max(-1<<20, min(1<<20, w[i]+step))
 		}
 	}
 	for i := range contexts {
@@ -295,11 +301,13 @@ func (m *model) count(i int, bit int32) {
 	if old.state == 0 {
 		m.used++
 	}
+	// this counts the bit that came, other the opposite bit.
 	this, other := old.state&15, old.state>>4
 	if bit == 0 {
 		this, other = other, this
 	}
-	if this = min(this+1, countMax); other > decayThreshold {
+	this = min(this+1, countMax)
+	if other > decayThreshold {
 		other = (other + decayThreshold) / 2
 	}
 	if bit == 0 {
@@ -310,7 +318,8 @@ func (m *model) count(i int, bit int32) {
 
 // advance moves on by a bit.
 func (m *model) advance(bit int32) {
-	if m.bits = m.bits<<1 | uint32(bit); m.bits < 256 {
+	m.bits = m.bits<<1 | uint32(bit)
+	if m.bits < 256 {
 		return
 	}
 	octet := m.bits & 0xff
@@ -318,7 +327,7 @@ func (m *model) advance(bit int32) {
 	m.partialChar = m.partialChar<<8 | octet
 	if isWholeChar(m.partialChar) {
 		copy(m.chars[1:], m.chars[:])
-		m.chars[0] = m.partialChar &^ (1 << (8 * octets(m.partialChar)))
+		m.chars[0] = m.partialChar &^ (1 << (8 * octets(m.partialChar))) // without the leading 1
 		m.partialChar = 1
 	}
 	m.rehash()
