@@ -28,8 +28,12 @@ func (q *Letters) chargeAllowance(c op.Content, octets int) bool {
 		a = allowance{rate.NewLimiter(octetsPerSecond, octetsAtOnce), rate.NewLimiter(urgentPerSecond, urgentAtOnce)}
 		q.allowances[op.Author(c)] = a
 	}
-	urgent := levelOf(c) < int(fusion.Immediate)
-	if urgent && a.urgent.TokensAt(q.now) < 1 || !a.octets.AllowN(q.now, octets) {
+	urgent := levelOf(c) < int(fusion.Immediate) // flash and above: smaller is more urgent
+	// Look at the urgent limit first, so that a letter that it refuses isn't charged its octets.
+	if urgent && a.urgent.TokensAt(q.now) < 1 {
+		return false
+	}
+	if !a.octets.AllowN(q.now, octets) {
 		return false
 	}
 	return !urgent || a.urgent.AllowN(q.now, 1)

@@ -19,8 +19,8 @@ type Border struct {
 	Reports bool   // we request status reports on our bundles, and answer such requests
 }
 
-// Export prepares a bundle for a foreign node. It adds ION's class of service, by which such nodes see how
-// urgent a bundle is, and the border's security blocks.
+// Export prepares a bundle for a foreign node. It adds the class of service of ION (NASA's DTN software), by
+// which such nodes see how urgent a bundle is, and the border's security blocks.
 func (x *Border) Export(data []byte, self bundle.EID) ([]byte, error) {
 	b, err := bundle.Decode(data, bundle.Limits{})
 	if err == nil {
@@ -102,10 +102,14 @@ func (x *Border) accept(b *bundle.Bundle) error {
 			return o.Result == bundle.Passed && o.Service == service && o.Target == target
 		})
 	}
+	if x.Seal != nil && !passed(bundle.ConfidentialityBlock, bundle.PayloadNumber) {
+		return errUnprotected
+	}
+	if x.Sign != nil && !passed(bundle.IntegrityBlock, bundle.PrimaryNumber) {
+		return errUnprotected
+	}
 	// The payload needs a signature only if it isn't encrypted: AES-GCM authenticates it too.
-	if x.Seal != nil && !passed(bundle.ConfidentialityBlock, bundle.PayloadNumber) ||
-		x.Sign != nil && !passed(bundle.IntegrityBlock, bundle.PrimaryNumber) ||
-		x.Sign != nil && x.Seal == nil && !passed(bundle.IntegrityBlock, bundle.PayloadNumber) {
+	if x.Sign != nil && x.Seal == nil && !passed(bundle.IntegrityBlock, bundle.PayloadNumber) {
 		return errUnprotected
 	}
 	return nil

@@ -12,6 +12,9 @@ import (
 // letterService is the ipn service of a site that receives letters.
 const letterService = 1
 
+// noHops is the hop count of a letter that starts here, or came over a thin bearer.
+const noHops = 0
+
 // How long a bundle may travel, unless its letter has a shorter lifetime.
 const (
 	opLifetime    = 366 * 24 * time.Hour
@@ -20,6 +23,7 @@ const (
 
 // Bundle returns a letter's bundle, or nil if the letter is no longer owed. An op always gives the same
 // octets; voids and acknowledgements have the latest numbers.
+// A void is a letter that names sequence numbers whose ops will never come.
 func (q *Letters) Bundle(k Key) (data []byte, err error) {
 	data, err = state.Look(q.cfg.Record, func(v *state.View) ([]byte, error) { return q.writeBundle(v, k) })
 	if fusion.FaultOf(err) == fusion.NotFound && err != nil {
@@ -38,13 +42,13 @@ func (q *Letters) writeBundle(v *state.View, k Key) ([]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		return q.signAndWrap(&x, k, 0)
+		return q.signAndWrap(&x, k, noHops)
 	case op.VoidLetter:
 		streams, err := v.Streams(k.Dest)
 		for _, s := range streams {
 			if s.Incarnation == k.Incarnation && len(s.Voids) > 0 {
 				return q.signAndWrap(&op.Void{Origin: q.cfg.Self, Incarnation: k.Incarnation, Dest: k.Dest,
-					Numbers: fittingRanges(s.Voids)}, k, 0)
+					Numbers: fittingRanges(s.Voids)}, k, noHops)
 			}
 		}
 		return nil, err
@@ -58,7 +62,7 @@ func (q *Letters) writeBundle(v *state.View, k Key) ([]byte, error) {
 // that origin.
 func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
 	inbox, err := v.Inbox(k.Dest, k.Incarnation)
-	if err != nil || len(inbox.Taken) == 0 && k.Incarnation != 0 {
+	if err != nil || (len(inbox.Taken) == 0 && k.Incarnation != 0) {
 		return nil, err
 	}
 	self, err := v.Site()
@@ -66,22 +70,23 @@ func (q *Letters) writeAck(v *state.View, k Key) ([]byte, error) {
 		return nil, err
 	}
 	return q.signAndWrap(&op.Ack{By: q.cfg.Self, Origin: k.Dest, Incarnation: k.Incarnation,
-		Numbers: fittingRanges(inbox.Taken), ByIncarnation: self.Incarnation}, k, 0)
+		Numbers: fittingRanges(inbox.Taken), ByIncarnation: self.Incarnation}, k, noHops)
 }
 
 // fittingRanges returns as many ranges as fit into a letter.
 func fittingRanges(r op.Ranges) op.Ranges { return r[:min(len(r), op.MaxRanges)] }
 
-// creationSequence returns the sequence number of a creation timestamp. It has only 32 bits, because ION
-// truncates longer ones: the highest 2 for the kind, the lowest for the destination. The rest tells apart
-// bundles of the same millisecond.
+// creationSequence returns the sequence number of a creation timestamp. It has only 32 bits, because the
+// foreign node ION truncates longer ones. The highest 2 bits hold the kind, the lowest the destination. The
+// rest tells apart bundles of the same millisecond.
 func creationSequence(kind op.Kind, dest fusion.Site, n uint64) uint64 {
 	const kindShift = 30
 	destBits := 12
 	if dest.Terminal() {
 		destBits = 24
 	}
-	return uint64(kind)<<kindShift | n<<destBits&(1<<kindShift-1) | uint64(dest)
+	middle := (n << destBits) & (1<<kindShift - 1)
+	return uint64(kind)<<kindShift | middle | uint64(dest)
 }
 
 func (q *Letters) signAndWrap(c op.Content, k Key, hops uint8) ([]byte, error) {
@@ -132,8 +137,9 @@ func wrapInBundle(now time.Time, self fusion.Site, letter []byte, c op.Content, 
 		}
 		level = x.Level()
 	default:
+		foldedIncarnation := k.Incarnation ^ (k.Incarnation >> 32) // only the low bits fit
 		p.Created = bundle.Timestamp{Time: bundle.DTNTimeOf(now),
-			Seq: creationSequence(k.Kind, k.Dest, k.Incarnation^k.Incarnation>>32)}
+			Seq: creationSequence(k.Kind, k.Dest, foldedIncarnation)}
 		p.Lifetime = uint64(replyLifetime.Milliseconds())
 	}
 	b := bundle.New(p, letter)

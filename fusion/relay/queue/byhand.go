@@ -15,11 +15,12 @@ import (
 func (q *Letters) Owed(dest fusion.Site) ([]Letter, error) {
 	inboxes, err := state.Look(q.cfg.Record, func(v *state.View) ([]ledger.Inbox, error) { return v.Inboxes(dest) })
 	if len(inboxes) == 0 {
-		inboxes = []ledger.Inbox{{Origin: dest}}
+		inboxes = []ledger.Inbox{{Origin: dest}} // an empty acknowledgement says that we have nothing from it
 	}
 	var list []Letter
 	for _, b := range inboxes {
 		k := Key{Dest: dest, Kind: op.AckLetter, Author: q.cfg.Self, Incarnation: b.Incarnation}
+		// Mark is the letter's version: it rises with the count of acknowledged ops.
 		list = append(list, Letter{Key: k, Precedence: fusion.Immediate, Mark: b.Taken.Count()})
 	}
 	var waiting []*queuedLetter
@@ -48,7 +49,7 @@ type Inspected struct {
 
 // Inspect verifies bundles that didn't come by a link, and says which are already in the record.
 func (q *Letters) Inspect(bundles [][]byte) ([]Inspected, error) {
-	clear(q.taken) // the record may have changed
+	clear(q.taken) // a cache of the record, which may have changed
 	out := make([]Inspected, 0, len(bundles))
 	for _, data := range bundles {
 		var x arrival

@@ -19,7 +19,7 @@ func (m *Machine) decide(e *queuedLetter) Decision {
 		return d
 	}
 	d.Chosen, d.Others = all[:1], all[1:]
-	if e.Precedence.Above(fusion.Immediate) && e.Kind == op.OpLetter {
+	if e.flashOrAbove() && e.Kind == op.OpLetter {
 		d.Chosen, d.Others = bestTwo(all)
 	}
 	return d
@@ -28,8 +28,8 @@ func (m *Machine) decide(e *queuedLetter) Decision {
 // bestTwo chooses the best link that is up, and the best one of another bearer.
 func bestTwo(all []Choice) (chosen, others []Choice) {
 	for _, c := range all {
-		up := c.Link != 0
-		if up && (len(chosen) == 0 || len(chosen) == 1 && chosen[0].Bearer != c.Bearer) {
+		up := c.Link != 0 // otherwise it is only a planned contact
+		if up && (len(chosen) == 0 || (len(chosen) == 1 && chosen[0].Bearer != c.Bearer)) {
 			chosen = append(chosen, c)
 		} else {
 			others = append(others, c)
@@ -106,7 +106,7 @@ func (m *Machine) carries(neighbour, to fusion.Site) bool {
 // octetsBefore returns how many octets go before a letter that is queued now.
 func (l *link) octetsBefore(p fusion.Precedence) int64 {
 	n := l.octetsInDevice(p)
-	for level := range int(p) + 1 {
+	for level := range int(p) + 1 { // p and all more urgent levels
 		n += l.queuedOctets[level]
 		if t := l.current[level]; t != nil {
 			n += int64(len(t.data) - t.offset)
@@ -123,7 +123,8 @@ func (m *Machine) Explain(k Key) (Decision, bool) {
 	}
 	d := e.decision
 	d.Handed = e.confirmedBy()
-	if e.lastUnconfirmed.Bearer != "" && len(e.queued)+len(e.active) == 0 {
+	sentUnconfirmed := e.lastUnconfirmed.Bearer != "" // it went by a link that gives no answers
+	if sentUnconfirmed && len(e.queued)+len(e.active) == 0 {
 		d.Sent, d.Again = e.lastUnconfirmed.Bearer, max(e.retryAt.Sub(m.now), 0)
 	}
 	return d, true
@@ -158,7 +159,7 @@ func (m *Machine) Links() []LinkState {
 			Since: l.since, Ready: m.reachable(l), Rate: l.profile.Rate}
 		for level := range levels {
 			for _, x := range l.queue[level] {
-				if !x.letter.withdrawn && x.generation == x.letter.generation {
+				if x.stillQueued() {
 					s.Queue[level].Count++
 				}
 			}

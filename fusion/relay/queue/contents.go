@@ -118,7 +118,7 @@ func (in Wants) apply(m *Machine) {
 		if old == nil {
 			m.order++
 			m.wants[w.Hash] = &download{Want: w, order: m.order, retryAt: make(map[LinkID]time.Time)}
-		} else if w.Precedence < old.Precedence && old.link == nil {
+		} else if w.Precedence.Above(old.Precedence) && old.link == nil {
 			old.Precedence = w.Precedence
 		}
 	}
@@ -193,7 +193,11 @@ func (m *Machine) bestSource(d *download) (best *link) {
 			continue
 		}
 		direct := l.neighbour == d.From
-		if best == nil || direct && best.neighbour != d.From || direct == (best.neighbour == d.From) && l.profile.Rate > best.profile.Rate {
+		bestIsDirect := best != nil && best.neighbour == d.From
+		switch {
+		case best == nil, direct && !bestIsDirect:
+			best = l
+		case direct == bestIsDirect && l.profile.Rate > best.profile.Rate:
 			best = l
 		}
 	}
@@ -204,16 +208,17 @@ func (m *Machine) bestSource(d *download) (best *link) {
 func (m *Machine) carriesFilesTo(l *link, to fusion.Site, p fusion.Precedence) bool {
 	carriesFiles := !l.profile.OneWay
 	if l.profile.Bundles {
-		carriesFiles = l.profile.Packet == 0 && m.cfg.WriteFileMessage != nil // thin bearers carry no contents
+		carriesFiles = l.profile.isFast() && m.cfg.WriteFileMessage != nil // thin bearers carry no contents
 	}
-	return carriesFiles && l.ready && p <= l.profile.Lowest && m.providerFor(l, to) != 0
+	urgentEnough := p <= l.profile.Lowest
+	return carriesFiles && l.ready && urgentEnough && m.providerFor(l, to) != 0
 }
 
 // providerFor returns the site behind a link that can provide another site's contents: that site itself, or
 // one that forwards for it. 0: there is none.
 func (m *Machine) providerFor(l *link, to fusion.Site) fusion.Site {
 	reached := func(s fusion.Site) bool {
-		return l.neighbour == s || bearer.IsForeign(l.neighbour) && slices.Contains(l.carries, s)
+		return l.neighbour == s || (bearer.IsForeign(l.neighbour) && slices.Contains(l.carries, s))
 	}
 	if reached(to) {
 		return to
@@ -285,7 +290,7 @@ func (l *link) findUpload(request uint64) *upload {
 // nextUpload returns the content of a level whose next octets are ready to send, and reads ahead.
 func (m *Machine) nextUpload(l *link, p fusion.Precedence) *upload {
 	for _, u := range l.uploads {
-		if u.want.Precedence != p || u.parked || u.inBundles && len(l.unansweredChunks) >= maxFileMessages {
+		if u.want.Precedence != p || u.parked || (u.inBundles && len(l.unansweredChunks) >= maxFileMessages) {
 			continue
 		}
 		// Refill the buffer once it is half empty.
@@ -317,7 +322,8 @@ func (m *Machine) nextChunkFrame(l *link, u *upload) *frame {
 		seconds := float64(n+frameOverhead) * 8 / (recordingShare * float64(l.profile.Rate))
 		l.recordingPausedUntil = m.now.Add(time.Duration(seconds * float64(time.Second)))
 	}
-	if u.offset += int64(n); u.offset == u.end || f == nil {
+	u.offset += int64(n)
+	if u.offset == u.end || f == nil {
 		l.removeUpload(u)
 	}
 	return f
@@ -327,8 +333,9 @@ func (m *Machine) nextChunkFrame(l *link, u *upload) *frame {
 func (m *Machine) Wake() (at time.Time) {
 	for _, l := range m.links {
 		hasRecordingData := func(u *upload) bool { return u.recording && len(u.buf) > 0 }
-		if l.hasRoom && m.now.Before(l.recordingPausedUntil) && (at.IsZero() || l.recordingPausedUntil.Before(at)) &&
-			slices.ContainsFunc(l.uploads, hasRecordingData) {
+		paused := l.hasRoom && m.now.Before(l.recordingPausedUntil)
+		earliest := at.IsZero() || l.recordingPausedUntil.Before(at)
+		if paused && earliest && slices.ContainsFunc(l.uploads, hasRecordingData) {
 			at = l.recordingPausedUntil
 		}
 	}
@@ -351,7 +358,8 @@ func (in Octets) apply(m *Machine) {
 	u.reading, u.recording = false, in.Recording
 	switch {
 	case len(in.Data) > 0:
-		u.buf = append(u.buf, in.Data[:min(int64(len(in.Data)), u.end-u.offset-int64(len(u.buf)))]...)
+		unread := u.end - u.offset - int64(len(u.buf))
+		u.buf = append(u.buf, in.Data[:min(int64(len(in.Data)), unread)]...)
 	case in.NotHere && !in.Gone && u.want.From != m.cfg.Self:
 		u.parked = true
 		m.emit(Asked{u.want})
@@ -378,7 +386,8 @@ func (in Here) apply(m *Machine) {
 			if u.want.Hash != in.Hash || !u.parked {
 				continue
 			}
-			if u.parked = false; in.Gone {
+			u.parked = false
+			if in.Gone {
 				m.sendUnavailable(l, u, true)
 			}
 		}
@@ -406,7 +415,8 @@ func (m *Machine) handleChunk(l *link, f frame) {
 		return
 	}
 	m.emit(Piece{Want: d.Want, Data: f.data})
-	if d.Have += int64(len(f.data)); d.Have == d.Size {
+	d.Have += int64(len(f.data))
+	if d.Have == d.Size {
 		d.complete, d.link = true, nil
 		delete(l.downloads, f.transfer)
 	}

@@ -24,16 +24,16 @@ func (m *Machine) Expect(k Key) (Decision, bool) {
 	for _, l := range e.queued {
 		d.Chosen = append(d.Chosen, l.choice(m.moreUrgentOctets(l, e)+l.octetsOfLevelBefore(e), e.Size))
 	}
-	if len(d.Chosen) == 0 && e.lastUnconfirmed.Bearer != "" {
+	if len(d.Chosen) == 0 && e.lastUnconfirmed.Bearer != "" { // it went by a link that gives no answers
 		d.Chosen = append(d.Chosen, e.lastUnconfirmed)
 	}
-	if len(d.Chosen) == 0 && d.Handed == 0 {
+	if len(d.Chosen) == 0 && d.Handed == 0 { // no neighbour has it yet
 		if fresh := m.decide(e); len(fresh.Chosen) > 0 && fresh.Chosen[0].Link == 0 {
 			d.Chosen = fresh.Chosen[:1] // it waits for a planned contact
 		}
 	}
 	for i, c := range d.Chosen {
-		if c.Neighbour != k.Dest && c.Link != 0 {
+		if c.Neighbour != k.Dest && c.Link != 0 { // a planned contact's estimate has the detour already
 			d.Chosen[i].Expected += detourCost
 		}
 	}
@@ -49,7 +49,7 @@ func (m *Machine) moreUrgentOctets(l *link, e *queuedLetter) int64 {
 	if e.Precedence == fusion.FlashOverride {
 		return 0
 	}
-	return l.octetsBefore(e.Precedence - 1)
+	return l.octetsBefore(e.Precedence - 1) // the next more urgent level, and those above it
 }
 
 // octetsOfLevelBefore returns how many octets of the same precedence go before a letter.
@@ -59,10 +59,10 @@ func (l *link) octetsOfLevelBefore(e *queuedLetter) int64 {
 		n = int64(len(t.data) - t.offset)
 	}
 	for _, s := range l.queue[e.Precedence] {
-		if s.letter == e && s.generation == e.generation {
+		if s.letter == e && s.generation == e.generation { // its present entry, not one from an earlier routing
 			break
 		}
-		if !s.letter.withdrawn && s.generation == s.letter.generation {
+		if s.stillQueued() {
 			n += l.size(s.letter)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// fileService is the ipn service for contents on links of whole bundles. Service 2 is for files that are
-// carried by hand.
+// fileService is the ipn service for contents (attachments, recordings) on links of whole bundles. Service 2
+// is for files that are carried by hand.
 const fileService = 3
 
 // FileMessageKind says what a FileMessage is.
@@ -61,8 +61,11 @@ func (x *FileMessage) check() error {
 	if x.Kind == FileChunk {
 		length = int64(len(x.Data))
 	}
-	fits := x.Size > 0 && x.Size <= maxContent && x.Offset >= 0 && x.Offset < x.Size && length <= x.Size-x.Offset
-	if !fits || !x.Level.Valid() || x.Kind != FileUnavailable && length <= 0 || x.Kind == FileRequest && !x.Whose.Valid() {
+	validSize := x.Size > 0 && x.Size <= maxContent
+	fits := validSize && x.Offset >= 0 && x.Offset < x.Size && length <= x.Size-x.Offset
+	lacksOctets := x.Kind != FileUnavailable && length <= 0
+	lacksOwner := x.Kind == FileRequest && !x.Whose.Valid()
+	if !fits || !x.Level.Valid() || lacksOctets || lacksOwner {
 		return ErrFileMessage
 	}
 	return nil

@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/compact/bits"
 )
 
+// A transfer is one bundle on its way over a link. A content is an attachment or a recording.
+
 // frameKind says what a link frame is.
 type frameKind byte
 
@@ -116,7 +118,8 @@ func parseFrame(b []byte) (f frame, ok bool) {
 		r.hello(&f)
 	case dataFrame:
 		f.transfer = r.uint()
-		if f.first = r.Take(1)[0]&1 != 0; f.first {
+		f.first = r.Take(1)[0]&1 != 0
+		if f.first {
 			f.digest, f.total = Digest(r.Take(len(Digest{}))), r.uint()
 		}
 		f.offset = r.uint()
@@ -142,8 +145,8 @@ func (r *frameReader) hello(f *frame) {
 	}
 	site, n := r.uint(), r.uint()
 	// Machine.handleHello checks that the site is the neighbour.
-	if site > math.MaxUint32 || !fusion.Site(site).Valid() && !bearer.IsForeign(fusion.Site(site)) ||
-		n > maxHelloPartials {
+	siteOrForeignNode := fusion.Site(site).Valid() || bearer.IsForeign(fusion.Site(site))
+	if site > math.MaxUint32 || !siteOrForeignNode || n > maxHelloPartials {
 		r.OK = false
 		return
 	}

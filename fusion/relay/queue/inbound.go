@@ -17,6 +17,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// An arrived letter is verified and waits in its neighbour's batch. Next proposes a batch to the record, and
+// Settled answers the neighbour. q.feed gives an input to the Machine, which runs the links.
+// A void is a letter that names sequence numbers whose ops will never come.
+
 // arrival is a letter that came by a link and is not in the record yet.
 type arrival struct {
 	link       LinkID
@@ -41,8 +45,8 @@ type batch struct {
 const (
 	batchOctets   = 256 << 10   // a batch of this size is proposed at once
 	batchInterval = time.Second // time between proposals for one neighbour
-	// foreignBatchInterval is the same for a foreign node. HDTN stops reading while a few of its bundles have
-	// no answer.
+	// foreignBatchInterval is the same for a foreign node. One of them, HDTN, stops reading while a few of
+	// its bundles have no answer.
 	foreignBatchInterval = 100 * time.Millisecond
 	maxTries             = 5 // proposals without progress before a letter is rejected
 	maxHops              = 8 // sites that a letter or a request may pass
@@ -54,7 +58,8 @@ func (q *Letters) handleArrived(a Arrived) {
 	x := arrival{link: a.Link, transfer: a.Transfer}
 	data, fragmented := q.reassemble(a)
 	if fragmented {
-		if x.link, x.transfer = 0, 0; data == nil { // the fragments were answered already
+		x.link, x.transfer = 0, 0 // the fragments were answered already
+		if data == nil {
 			return
 		}
 	}
@@ -118,7 +123,7 @@ func (q *Letters) takeFileMessage(x arrival, b *bundle.Bundle) {
 func (b *batch) add(x arrival) {
 	b.letters = append(b.letters, x)
 	b.octets += len(x.letter.Data)
-	if c, ok := x.content.(*op.Op); ok && c.Level() <= fusion.Immediate {
+	if c, ok := x.content.(*op.Op); ok && c.Level() <= fusion.Immediate { // immediate or more urgent
 		b.urgent = true
 	}
 }
@@ -146,8 +151,9 @@ func (q *Letters) unwrap(neighbour fusion.Site, data []byte) (b *bundle.Bundle, 
 }
 
 func (q *Letters) openLetter(b *bundle.Bundle, x *arrival) (reason string, later bool) {
-	if dest := b.Primary.Destination; !dest.IsIPN() || dest.Allocator() != 0 || dest.Service() != letterService ||
-		!fusion.Site(dest.Node()).Valid() {
+	dest := b.Primary.Destination
+	forLetterService := dest.IsIPN() && dest.Allocator() == 0 && dest.Service() == letterService
+	if !forLetterService || !fusion.Site(dest.Node()).Valid() {
 		return "bundle_for_no_one", false
 	}
 	x.letter.Dest = fusion.Site(b.Primary.Destination.Node())
@@ -176,7 +182,7 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 	if err != nil || l.Voucher() != q.cfg.Self {
 		return op.Open(data, q.keyOf, q.mayVouch)
 	}
-	if p := q.peers[op.Author(c)]; p.Site == 0 || p.Cut != 0 { // not enrolled, or cut out
+	if p := q.peers[op.Author(c)]; !isAdmitted(p) {
 		return nil, op.ErrNoKey
 	}
 	if own, err := op.Vouch(c, q.cfg.Self, q.cfg.Key); err != nil || !bytes.Equal(own, data) {
@@ -189,7 +195,7 @@ func (q *Letters) verify(data []byte) (op.Content, error) {
 // terminal's home site or forward for the author. A forwarder may not while the author has its own link to
 // us, so that a compromised site can't forge the author's letters.
 func (q *Letters) mayVouch(by, author fusion.Site) bool {
-	return by == author.Home() || slices.Contains(q.peers[author].Via, by) && !q.machine.hasOwnLink(author)
+	return by == author.Home() || (slices.Contains(q.peers[author].Via, by) && !q.machine.hasOwnLink(author))
 }
 
 // mayBeVouchedLater reports whether a letter may be taken later although nobody may vouch for it now.
@@ -201,16 +207,18 @@ func (q *Letters) mayBeVouchedLater(data []byte) bool {
 
 // hasOwnLink reports whether a site has a two-way link to us that isn't thin, and so carries its signatures.
 func (m *Machine) hasOwnLink(s fusion.Site) bool {
-	return slices.ContainsFunc(m.links, func(l *link) bool { return l.neighbour == s && l.ready && l.profile.Packet == 0 && !l.profile.OneWay })
+	return slices.ContainsFunc(m.links, func(l *link) bool {
+		return l.neighbour == s && l.ready && l.profile.isFast() && !l.profile.OneWay
+	})
 }
 
 // openTransit checks a letter that has to go on to another site.
 func (q *Letters) openTransit(b *bundle.Bundle, x *arrival) (reason string, later bool) {
-	if p := q.peers[x.letter.Dest]; p.Site == 0 || p.Cut != 0 { // not enrolled, or cut out
+	if p := q.peers[x.letter.Dest]; !isAdmitted(p) {
 		return "no_route", true
 	}
 	_, hops, found, err := b.Hops()
-	if err != nil || found && hops >= maxHops {
+	if err != nil || (found && hops >= maxHops) {
 		return "bundle_hops", false
 	}
 	x.letter.Hops = uint8(hops) + 1
@@ -236,7 +244,7 @@ func sequenceAt(c op.Content, dest fusion.Site) uint64 {
 }
 
 func (q *Letters) keyOf(s fusion.Site) ed25519.PublicKey {
-	if p := q.peers[s]; p.Site != 0 && p.Cut == 0 {
+	if p := q.peers[s]; isAdmitted(p) {
 		return p.Key
 	}
 	return nil
@@ -290,7 +298,8 @@ func (q *Letters) recordedNumbers(v *state.View, s stream) (op.Ranges, error) {
 // confirmTaken tells the neighbour that a letter is in the record.
 func (q *Letters) confirmTaken(x arrival) { q.feed(Taken{Link: x.link, Transfer: x.transfer}) }
 
-// acknowledgeContent queues the acknowledgement for a letter.
+// acknowledgeContent queues the acknowledgement for a letter. With resend, it goes even if the same one was
+// sent.
 func (q *Letters) acknowledgeContent(c op.Content, resend bool) {
 	s, ok := streamOf(c)
 	if !ok || sequenceAt(c, q.cfg.Self) == 0 {
@@ -348,9 +357,8 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 		if bearer.IsForeign(s) {
 			interval = foreignBatchInterval
 		}
-		// A batch waits for its interval unless it is urgent or full.
-		if due := b.proposedAt.Add(interval); !b.urgent && b.octets < batchOctets && len(b.letters) < state.MaxLetters &&
-			now.Before(due) {
+		full := b.octets >= batchOctets || len(b.letters) >= state.MaxLetters
+		if due := b.proposedAt.Add(interval); !b.urgent && !full && now.Before(due) {
 			wakeBy(due)
 			continue
 		}
@@ -360,7 +368,7 @@ func (q *Letters) Next(now time.Time) (p *Proposal, wake time.Time) {
 		q.unblocked = false
 		return &Proposal{Type: command.RelayTake, Payload: state.RelayTaking{From: q.cfg.Self}, from: q.cfg.Self}, time.Time{}
 	}
-	if len(q.forwarded) > 0 {
+	if len(q.forwarded) > 0 { // the record may forget letters that we have forwarded
 		if due := q.removalProposedAt.Add(batchInterval); now.Before(due) {
 			wakeBy(due)
 			return nil, wake
@@ -395,10 +403,12 @@ func (b *batch) propose(from fusion.Site, now time.Time) *Proposal {
 	p.Payload = taking
 	b.letters = slices.Clone(b.letters[n:])
 	b.octets -= octets
-	b.inFlight, b.proposedAt, b.urgent = p.letters, now, len(b.letters) > 0
+	b.inFlight, b.proposedAt = p.letters, now
+	b.urgent = len(b.letters) > 0 // the rest doesn't wait for the interval
 	return p
 }
 
+// levelOf returns a letter's precedence; smaller is more urgent.
 func levelOf(c op.Content) int {
 	if c, ok := c.(*op.Op); ok {
 		return int(c.Precedence)
@@ -461,7 +471,7 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 			continue
 		}
 		b.add(x)
-		b.urgent = proposeErr == nil
+		b.urgent = proposeErr == nil // after an error, wait for the interval
 	}
 	for _, c := range toAcknowledge {
 		q.acknowledgeContent(c, false)
@@ -469,9 +479,9 @@ func (q *Letters) Settled(now time.Time, p *Proposal, proposeErr error) []Output
 	return q.out
 }
 
-// keepVital handles letters that were refused because the disk is full. It rejects those with the least
-// right to the disk's reserve for now, since they would hold up alerts and warnings. If all may use the whole
-// reserve, it does nothing and returns false.
+// keepVital handles letters that were refused because the disk is full. It rejects for now those with the
+// least right to the reserve (disk space kept for vital data), since they would hold up alerts and warnings.
+// If all may use the whole reserve, it does nothing and returns false.
 func (q *Letters) keepVital(b *batch, refused []arrival) bool {
 	least := state.WholeReserve
 	for _, x := range refused {

@@ -11,7 +11,7 @@ import (
 )
 
 // Key identifies a letter for one destination. A newer void or acknowledgement replaces the older one with
-// the same Key.
+// the same Key. A void is a letter that names sequence numbers whose ops will never come.
 type Key struct {
 	Dest        fusion.Site
 	Kind        op.Kind

@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// A void is a letter that names sequence numbers whose ops will never come. A transit is another site's
+// letter that we forward. An inbox has the sequence numbers that our record has from one origin.
+
 // Record is the site's record, as this node has it.
 type Record interface {
 	View(f func(*state.View) error) error
@@ -106,7 +109,7 @@ func (q *Letters) Handle(now time.Time, in Input) []Output {
 	case LinkUp:
 		q.handleLinkUp(in)
 	case Carries:
-		if l := q.machine.link(in.Link); l != nil { // its Hello came before it led to these sites
+		if l := q.machine.link(in.Link); l != nil { // the link came up before it led to these sites
 			q.loadLastHeard(in.Sites)
 			q.acknowledgeAll(l.neighbour)
 		}
@@ -163,12 +166,12 @@ func (q *Letters) Sync(now time.Time) ([]Output, error) {
 		q.feed(in)
 	}
 	for s, p := range q.peers {
-		if p.Cut != 0 {
+		if isCutOut(p) {
 			q.forget(s)
 		}
 	}
 	for _, l := range q.machine.Links() {
-		if p := q.peers[l.Neighbour]; !bearer.IsForeign(l.Neighbour) && (p.Site == 0 || p.Cut != 0) {
+		if p := q.peers[l.Neighbour]; !bearer.IsForeign(l.Neighbour) && !isAdmitted(p) {
 			q.out = append(q.out, Break{Link: l.Link, Reason: "the site is not enrolled, or was cut out"})
 		}
 	}
@@ -201,7 +204,7 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 		return nil, err
 	}
 	for _, p := range peers {
-		if p.Cut != 0 {
+		if isCutOut(p) {
 			continue
 		}
 		streams, err := v.Streams(p.Site)
@@ -224,13 +227,19 @@ func (q *Letters) read(v *state.View) ([]Input, error) {
 	return inputs, nil
 }
 
+// isCutOut reports whether a site was removed from those that this one works with.
+func isCutOut(p state.Peer) bool { return p.Cut != 0 }
+
+// isAdmitted reports whether a site is enrolled and not cut out. An unknown site has the zero Peer.
+func isAdmitted(p state.Peer) bool { return p.Site != 0 && !isCutOut(p) }
+
 // setPeers updates the other sites, and reports whether the routes to them have changed.
 func (q *Letters) setPeers(peers []state.Peer) bool {
 	changed := false
 	for _, p := range peers {
 		old := q.peers[p.Site]
 		// Routes change when a site has other forwarders, is new, or was cut out or admitted again.
-		changed = changed || !slices.Equal(old.Via, p.Via) || old.Site == 0 || (old.Cut == 0) != (p.Cut == 0)
+		changed = changed || !slices.Equal(old.Via, p.Via) || old.Site == 0 || isCutOut(old) != isCutOut(p)
 		q.peers[p.Site] = p
 	}
 	return changed
@@ -239,7 +248,7 @@ func (q *Letters) setPeers(peers []state.Peer) bool {
 func (q *Letters) routes() map[fusion.Site][]fusion.Site {
 	to := make(map[fusion.Site][]fusion.Site)
 	for s, p := range q.peers {
-		if p.Cut == 0 {
+		if !isCutOut(p) {
 			to[s] = p.Via
 		}
 	}
@@ -350,7 +359,7 @@ func (q *Letters) readTransits(v *state.View, dest fusion.Site) ([]Input, error)
 		}
 		q.transits[k] = t.TransitKey
 		letter := Letter{Key: k, Precedence: t.Precedence, Size: t.Size, From: t.From, Mark: t.HLC}
-		if k.Kind != op.OpLetter {
+		if k.Kind != op.OpLetter { // it replaces the queued one, whatever their marks
 			inputs = append(inputs, Withdraw{k})
 		}
 		inputs = append(inputs, Offer{letter})
@@ -384,7 +393,7 @@ func (q *Letters) handleHanded(h Handed) {
 func (q *Letters) acknowledgeAll(neighbour fusion.Site) {
 	var origins []fusion.Site
 	for s, p := range q.peers {
-		if p.Cut == 0 && (s == neighbour || slices.Contains(p.Via, neighbour) || q.machine.carries(neighbour, s)) {
+		if !isCutOut(p) && (s == neighbour || slices.Contains(p.Via, neighbour) || q.machine.carries(neighbour, s)) {
 			origins = append(origins, s)
 		}
 	}
@@ -420,7 +429,7 @@ func (q *Letters) acknowledgeAfterRestore(neighbour fusion.Site) {
 		}
 		streams, err := v.Streams(neighbour)
 		for _, s := range streams {
-			if s.Incarnation == self.Incarnation && len(s.Acked) > 0 {
+			if s.Incarnation == self.Incarnation && len(s.Acked) > 0 { // the neighbour knows this incarnation
 				return err
 			}
 		}

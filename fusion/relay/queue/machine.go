@@ -56,10 +56,16 @@ type queuedLetter struct {
 	lostOn   LinkID // the link of a Beidou card that last sent it without an acknowledgement; 0: none
 }
 
+func (e *queuedLetter) flashOrAbove() bool { return e.Precedence.Above(fusion.Immediate) }
+
 // queueEntry is an entry in a queue. It is stale once the letter's generation has changed.
 type queueEntry struct {
 	letter     *queuedLetter
 	generation uint64
+}
+
+func (x queueEntry) stillQueued() bool {
+	return !x.letter.withdrawn && x.generation == x.letter.generation
 }
 
 // outgoing is a transfer that we send.
@@ -179,7 +185,7 @@ func (Tick) apply(*Machine) {}
 
 func (in Offer) apply(m *Machine) {
 	old, ok := m.letters[in.Letter.Key]
-	if ok && (in.Letter.Kind == op.OpLetter || in.Letter.Mark <= old.Mark) {
+	if ok && (in.Letter.Kind == op.OpLetter || in.Letter.Mark <= old.Mark) { // not newer than the queued one
 		return
 	}
 	if ok {
@@ -237,13 +243,14 @@ func (l *link) enqueue(e *queuedLetter) {
 }
 
 // requeue chooses bearers again, in the original order, for everything that is neither being sent nor with a
-// neighbour. A letter that only thin links have carried goes by a fast link too. A stuck letter also goes by
-// the link that is best now.
+// neighbour. A letter that only thin links have carried goes by a fast link too. A letter that is stuck on
+// stalled links also goes by the link that is best now.
 func (m *Machine) requeue() {
 	var all []*queuedLetter
 	for _, e := range m.letters {
 		m.unqueue(e)
-		if e.onlyThin() || len(e.active) == 0 && e.retryAt.IsZero() {
+		idle := len(e.active) == 0 && e.retryAt.IsZero()
+		if e.onlyThin() || idle {
 			all = append(all, e)
 		}
 	}
@@ -274,7 +281,7 @@ func (in Plan) apply(m *Machine) {
 
 func (in LinkUp) apply(m *Machine) {
 	p := profile(in.Profile)
-	if m.link(in.Link) != nil || !p.Bundles && p.Frame < minFrame {
+	if m.link(in.Link) != nil || (!p.Bundles && p.Frame < minFrame) {
 		m.emit(Break{in.Link, "a link of that name is there, or its frames are too small"})
 		return
 	}
@@ -309,7 +316,7 @@ func (m *Machine) releaseForNewLink(l *link) {
 		if e.Dest == l.neighbour && e.handedTo != 0 && e.handedTo != l.neighbour {
 			e.handedTo, e.retryAt, e.waitsForThin = 0, time.Time{}, false
 		}
-		if l.profile.Packet > 0 || e.handedTo != 0 || !slices.Contains(m.neighbours(e), l.neighbour) {
+		if l.profile.isThin() || e.handedTo != 0 || !slices.Contains(m.neighbours(e), l.neighbour) {
 			continue
 		}
 		switch {
@@ -343,7 +350,7 @@ func (in LinkDown) apply(m *Machine) {
 		m.keepPartial(l.neighbour, p)
 	}
 	l.releaseDownloads()
-	if l.profile.blind() {
+	if l.profile.blind() { // nobody confirmed what it carried
 		m.releaseBlindLetters(l.neighbour)
 	}
 	m.requeue()
@@ -406,9 +413,9 @@ func (m *Machine) scan() {
 		}
 	}
 	m.enqueueAll(due)
-	m.probe()
+	m.probe() // repeats a letter to silent sites behind foreign nodes
 	m.detour()
-	m.retryPulls()
+	m.retryPulls() // repeats overdue requests for contents
 	changed := false
 	for _, l := range m.links {
 		changed = l.updateRoutingProfile(m.now) || changed
@@ -419,7 +426,9 @@ func (m *Machine) scan() {
 		return
 	}
 	for _, c := range m.contacts {
-		if (c.From.After(lastScan) && !c.From.After(m.now)) || (c.To.After(lastScan) && !c.To.After(m.now)) {
+		began := c.From.After(lastScan) && !c.From.After(m.now)
+		ended := c.To.After(lastScan) && !c.To.After(m.now)
+		if began || ended {
 			m.requeue()
 			return
 		}
@@ -440,8 +449,8 @@ func (m *Machine) detour() {
 	var unanswered []*queuedLetter
 	for _, l := range m.links {
 		for _, t := range l.sent {
-			if l.profile.Packet == 0 && !t.letter.withdrawn && len(t.letter.queued) == 0 && len(t.letter.active) == 1 &&
-				m.now.Sub(t.sentAt) >= answerTimeout {
+			onlyHere := len(t.letter.queued) == 0 && len(t.letter.active) == 1
+			if l.profile.isFast() && !t.letter.withdrawn && onlyHere && m.now.Sub(t.sentAt) >= answerTimeout {
 				unanswered = append(unanswered, t.letter)
 			}
 		}

@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// On a link of whole bundles, a content (an attachment or a recording) is requested and sent in FileMessages.
+// These may be lost or reordered, so the receiver puts the pieces in order and requests the gaps again.
+
 // Limits for contents in bundles.
 const (
 	maxFileMessages  = 8         // unanswered pieces on a link: urgent bundles wait behind them at the other end
@@ -54,7 +57,8 @@ func (l *link) chunkSize() int {
 	return int(min(max(l.profile.Rate/(8*4), minChunk), int64(limit))) // Rate is in bit/s
 }
 
-// window returns how much of a content is requested ahead: two seconds' worth.
+// window returns how much of a content is requested ahead: two seconds' worth. Rate is in bit/s, so that is
+// Rate/8*2 octets.
 func (l *link) window() int64 { return min(max(l.profile.Rate/4, minWindow), maxWindow) }
 
 // sendFileMessage puts a FileMessage on a link, ahead of everything that waits there.
@@ -107,6 +111,7 @@ func (m *Machine) requestRange(d *download, at, n int64) {
 
 // requestGaps requests what is missing between two offsets.
 func (m *Machine) requestGaps(d *download, from, to int64) {
+	// The empty chunk at the end closes the last gap.
 	for _, c := range append(slices.Clone(d.pull.outOfOrder), chunk{offset: to}) {
 		if gap := min(c.offset, to) - from; gap > 0 {
 			m.requestRange(d, from, gap)
@@ -127,9 +132,12 @@ func (m *Machine) retryPulls() {
 		if m.now.Sub(p.progressAt) < timeout<<p.tries {
 			continue
 		}
-		if p.tries++; p.tries > pullTries {
+		p.tries++
+		if p.tries > pullTries {
 			d.unanswered++
-			m.postponeDownload(d, false, min(shortRetry<<min(d.unanswered, maxDoublings), nonUrgentRetry))
+			const gone = false
+			wait := min(shortRetry<<min(d.unanswered, maxDoublings), nonUrgentRetry)
+			m.postponeDownload(d, gone, wait)
 			continue
 		}
 		p.progressAt = m.now
@@ -175,7 +183,8 @@ func (m *Machine) handlePulledChunk(d *download, c chunk) {
 	p.progressAt, p.tries, d.unanswered = m.now, 0, 0
 	for len(p.outOfOrder) > 0 && p.outOfOrder[0].offset <= d.Have {
 		first := p.outOfOrder[0]
-		if p.outOfOrder = p.outOfOrder[1:]; first.end() <= d.Have {
+		p.outOfOrder = p.outOfOrder[1:]
+		if first.end() <= d.Have {
 			continue
 		}
 		data := first.data[d.Have-first.offset:]
@@ -215,7 +224,7 @@ func (m *Machine) takeFileRequest(from fusion.Site, x FileMessage) bool {
 	u := &upload{request: m.order, want: w, offset: x.Offset, end: x.Offset + x.Length, inBundles: true}
 	l.uploads = append(l.uploads, u)
 	if x.Hops >= maxHops || len(l.uploads) > maxUploads {
-		m.sendUnavailable(l, u, false)
+		m.sendUnavailable(l, u, false) // the requester may ask again later
 	}
 	return true
 }

@@ -12,7 +12,8 @@ func letterFragmentLimits() bundle.Hold {
 	return bundle.Hold{Payload: 1 << 20, Octets: 16 << 20, Bundles: 256, Parts: 2048, WaitMS: 10 * 60 * 1000}
 }
 
-// fileFragmentLimits is the same for contents. A piece that isn't complete soon is requested again.
+// fileFragmentLimits is the same for attachments and recordings. A piece that isn't complete soon is
+// requested again.
 func fileFragmentLimits() bundle.Hold {
 	return bundle.Hold{Payload: 2 * maxChunk, Octets: 8 << 20, Bundles: 512, Parts: 256, WaitMS: 30 * 1000}
 }
@@ -25,7 +26,8 @@ func (q *Letters) reassemble(a Arrived) (whole []byte, fragmented bool) {
 	if err != nil || !b.Primary.Is(bundle.IsFragment) {
 		return a.Bundle, false
 	}
-	now, reassembler, wait := bundle.DTNTimeOf(q.now), q.letterFragments, letterFragmentLimits().WaitMS
+	now := bundle.DTNTimeOf(q.now)
+	reassembler, wait := q.letterFragments, letterFragmentLimits().WaitMS
 	if q.isFileMessage(b) {
 		reassembler, wait = q.fileFragments, fileFragmentLimits().WaitMS
 	}

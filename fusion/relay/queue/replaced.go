@@ -21,15 +21,15 @@ func (in replaced) apply(m *Machine) {
 
 // noteIncarnation returns the input that requeues a neighbour's letters, if its incarnation has changed.
 func (q *Letters) noteIncarnation(neighbour fusion.Site, old, current uint64) []Input {
-	if old == 0 || old == current {
+	if old == 0 || old == current { // 0: we didn't know the neighbour's incarnation before
 		return nil
 	}
 	q.replacing[neighbour] = true
 	return []Input{replaced{neighbour}}
 }
 
-// metSuccessor requeues those letters once more when the new incarnation says Hello, because the old one's
-// link outlasts the change by a moment.
+// metSuccessor requeues a neighbour's letters once more when its new incarnation says Hello. The old one's
+// link outlasts the change by a moment, and may have taken letters again.
 func (q *Letters) metSuccessor(neighbour fusion.Site) {
 	if q.replacing[neighbour] {
 		delete(q.replacing, neighbour)

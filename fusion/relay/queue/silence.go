@@ -49,7 +49,7 @@ func (m *Machine) noteHeard(site fusion.Site) {
 // op comes again.
 func (m *Machine) seemsLost(e *queuedLetter, heardBefore time.Time) bool {
 	timeout, waited := ackTimeout, m.now.Sub(e.sentAt)
-	if e.Precedence.Above(fusion.Immediate) {
+	if e.flashOrAbove() {
 		timeout = urgentAckTimeout
 	}
 	if e.Kind == op.AckLetter || waited < timeout {
@@ -57,30 +57,34 @@ func (m *Machine) seemsLost(e *queuedLetter, heardBefore time.Time) bool {
 	}
 	// If the site was silent since the letter was sent, one timeout is enough. Otherwise only our own letters
 	// are repeated, with back-off.
-	return e.sentAt.After(heardBefore) || e.Author == m.cfg.Self && waited >= timeout<<min(e.tries, 10)/2
+	backoff := (timeout << min(e.tries, 10)) / 2
+	return e.sentAt.After(heardBefore) || (e.Author == m.cfg.Self && waited >= backoff)
 }
 
 // awaitsForeignAck reports whether a letter went to a foreign node that doesn't confirm what it gets, and
 // waits to be sent again.
 func (e *queuedLetter) awaitsForeignAck() bool {
-	return bearer.IsForeign(e.handedTo) && !e.sentAt.IsZero() && !e.retryAt.IsZero() && len(e.active)+len(e.queued) == 0
+	sentUnconfirmed := bearer.IsForeign(e.handedTo) && !e.sentAt.IsZero()
+	waitsForRetry := !e.retryAt.IsZero() && len(e.active)+len(e.queued) == 0
+	return sentUnconfirmed && waitsForRetry
 }
 
 func (in Heard) apply(m *Machine) { m.noteHeard(in.Site) }
 
-// sentBlind notes that a letter was sent on a link where nobody confirms what arrives.
+// sentBlind notes that a letter was sent on a blind link: one where nobody confirms what arrives.
 func (m *Machine) sentBlind(l *link, e *queuedLetter) {
 	e.sentAt = m.now
 	e.lastUnconfirmed = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id, Expected: l.profile.Delay}
-	m.expectAck(e)
+	m.startSilenceTimer(e)
 }
 
-// releaseBlindLetters frees the letters that were sent on such a link when the link ends. Nobody knows
+// releaseBlindLetters frees the letters that were sent on a blind link when the link ends. Nobody knows
 // whether they arrived, so they are queued again.
 func (m *Machine) releaseBlindLetters(neighbour fusion.Site) {
 	for _, e := range m.letters {
 		if e.handedTo == neighbour && e.awaitsForeignAck() {
-			e.handedTo, e.retryAt, e.tries, e.lastUnconfirmed = 0, time.Time{}, 0, Choice{}
+			e.handedTo, e.lastUnconfirmed = 0, Choice{}
+			e.retryAt, e.tries = time.Time{}, 0
 		}
 	}
 }
@@ -93,8 +97,8 @@ func (e *queuedLetter) confirmedBy() fusion.Site {
 	return e.handedTo
 }
 
-// expectAck notes that a site behind a foreign node owes us an acknowledgement.
-func (m *Machine) expectAck(e *queuedLetter) {
+// startSilenceTimer notes that a site behind a foreign node owes us an acknowledgement.
+func (m *Machine) startSilenceTimer(e *queuedLetter) {
 	if bearer.IsForeign(e.handedTo) && e.Kind == op.OpLetter && !e.withdrawn && m.silences[e.Dest] == nil {
 		m.silences[e.Dest] = &silence{since: m.now, probedAt: m.now}
 	}
@@ -105,7 +109,9 @@ func (m *Machine) expectAck(e *queuedLetter) {
 func (m *Machine) probe() {
 	var all []*queuedLetter
 	for site, s := range m.silences {
-		if m.now.Sub(s.probedAt) < min(max(m.now.Sub(s.since)/8, probeEvery), maxProbeInterval) {
+		silentFor := m.now.Sub(s.since)
+		interval := min(max(silentFor/8, probeEvery), maxProbeInterval)
+		if m.now.Sub(s.probedAt) < interval {
 			continue
 		}
 		s.probedAt = m.now
@@ -123,7 +129,8 @@ func (m *Machine) unacknowledged(site fusion.Site) (first *queuedLetter) {
 		if e.Dest != site || e.Kind != op.OpLetter || e.Author != m.cfg.Self || !e.awaitsForeignAck() {
 			continue
 		}
-		if first == nil || e.Precedence < first.Precedence || e.Precedence == first.Precedence && e.order < first.order {
+		if first == nil || e.Precedence.Above(first.Precedence) ||
+			(e.Precedence == first.Precedence && e.order < first.order) {
 			first = e
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// How the Machine treats thin bearers, which are those with Packet > 0: there is no Hello and no "taken",
-// acknowledgements use a tenth of the time at most, and an op is repeated only once its acknowledgement is
+// On a thin bearer the neighbour neither says Hello nor answers each transfer with "taken".
+// Acknowledgements use a tenth of the time at most, and an op is repeated only once its acknowledgement is
 // overdue.
 
 const (
@@ -26,25 +26,29 @@ const (
 // profile adds the Machine's estimates to a bearer's profile.
 type profile bearer.Profile
 
+// Only a thin bearer has a packet size. All others count as fast.
+func (p *profile) isThin() bool { return p.Packet > 0 }
+func (p *profile) isFast() bool { return p.Packet == 0 }
+
 // dataOnly reports whether only data frames go by the link.
-func (p *profile) dataOnly() bool { return p.OneWay || p.Packet > 0 }
+func (p *profile) dataOnly() bool { return p.OneWay || p.isThin() }
 
 // answersBundles reports whether the Machine answers bundles on the link. Blind links can't carry the
 // answers, but package relay makes status reports of them.
 func (p *profile) answersBundles() bool { return !p.dataOnly() || p.blind() }
 
 // blind reports whether the link carries whole bundles and nobody confirms them.
-func (p *profile) blind() bool { return p.OneWay && p.Bundles && p.Packet == 0 }
+func (p *profile) blind() bool { return p.OneWay && p.Bundles && p.isFast() }
 
 // accepts reports whether a bearer may carry a letter: its precedence is allowed there, and it isn't too
 // large.
 func (p *profile) accepts(e *queuedLetter) bool {
-	return e.Precedence <= p.Lowest && (p.Packet == 0 || p.octets(e.Size) <= compact.MaxFrame/2)
+	return e.Precedence <= p.Lowest && (p.isFast() || p.octets(e.Size) <= compact.MaxFrame/2)
 }
 
 // octets estimates a letter's size on the bearer.
 func (p *profile) octets(size int) int {
-	if p.Packet == 0 || size == 0 {
+	if p.isFast() || size == 0 {
 		return size
 	}
 	return max(size-bundleOverhead, minThinFrame)
@@ -66,7 +70,7 @@ func (p *profile) airTime(octets int64) time.Duration {
 // expected estimates the time until a letter is delivered, with other octets ahead of it.
 func (p *profile) expected(ahead int64, size int) time.Duration {
 	out := p.airTime(ahead+int64(p.octets(size))) + p.Delay
-	if p.Period > 0 && p.Packet > 0 {
+	if p.Period > 0 && p.isThin() {
 		out -= p.Period // the last packet is sent at the beginning of its period
 	}
 	return max(out, p.Delay)
@@ -74,11 +78,11 @@ func (p *profile) expected(ahead int64, size int) time.Duration {
 
 // ackTimeout returns how long after sending a letter its acknowledgement may take.
 func (p *profile) ackTimeout(e *queuedLetter) time.Duration {
-	if p.Packet == 0 {
+	if p.isFast() {
 		return 0
 	}
 	wait := 2*(p.Delay+p.Period) + 2*p.airTime(ackOctets) + 10*time.Second
-	if e.Precedence.Above(fusion.Immediate) {
+	if e.flashOrAbove() {
 		return wait
 	}
 	return wait + (ackPauseFactor+1)*p.airTime(ackOctets)
@@ -87,14 +91,14 @@ func (p *profile) ackTimeout(e *queuedLetter) time.Duration {
 // delaysAck reports whether an acknowledgement must wait on a thin link until the pause is over or something
 // else is sent. Urgent ones don't wait.
 func (l *link) delaysAck(e *queuedLetter, now time.Time) bool {
-	return l.profile.Packet > 0 && e.Kind == op.AckLetter && !e.Precedence.Above(fusion.Immediate) &&
+	return l.profile.isThin() && e.Kind == op.AckLetter && !e.flashOrAbove() &&
 		now.Before(l.ackPausedUntil)
 }
 
 // scheduleAcks notes that a transfer begins on a thin link. An acknowledgement starts a pause; anything else
 // takes the waiting acknowledgements along.
 func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
-	if l.profile.Packet == 0 {
+	if l.profile.isFast() {
 		return
 	}
 	if e.Kind == op.AckLetter {
@@ -103,15 +107,18 @@ func (m *Machine) scheduleAcks(l *link, e *queuedLetter) {
 	}
 	var waiting []*queuedLetter
 	for k, x := range m.letters {
-		// Find the acknowledgements for this neighbour that are delayed and weren't sent yet.
-		if k.Kind == op.AckLetter && k.Dest == l.neighbour && !x.retryAt.IsZero() && x.lastUnconfirmed.Bearer == "" &&
-			x.handedTo == 0 && len(x.active) == 0 {
+		if k.Kind != op.AckLetter || k.Dest != l.neighbour {
+			continue
+		}
+		delayed := !x.retryAt.IsZero()
+		unsent := x.lastUnconfirmed.Bearer == "" && x.handedTo == 0 && len(x.active) == 0
+		if delayed && unsent {
 			waiting = append(waiting, x)
 		}
 	}
 	slices.SortFunc(waiting, func(a, b *queuedLetter) int { return cmp.Compare(a.order, b.order) })
 	for _, x := range waiting {
-		l.ackPausedUntil = m.now
+		l.ackPausedUntil = m.now // ends the pause, so that enqueue doesn't delay it again
 		m.enqueue(x)
 	}
 }
@@ -123,8 +130,10 @@ func (m *Machine) Spare(dest fusion.Site, p fusion.Precedence, within time.Durat
 		return 0
 	}
 	for _, l := range m.links {
-		if l.neighbour != dest || l.profile.Packet == 0 || p > l.profile.Lowest || !m.reachable(l) ||
-			l.octetsBefore(fusion.Routine) > 0 {
+		if l.neighbour != dest || l.profile.isFast() || l.profile.Lowest.Above(p) || !m.reachable(l) {
+			continue
+		}
+		if busy := l.octetsBefore(fusion.Routine) > 0; busy {
 			continue
 		}
 		octets := int64(within.Seconds() * float64(l.profile.Rate) / 8)
@@ -145,7 +154,7 @@ func (l *link) size(e *queuedLetter) int64 { return int64(l.profile.octets(e.Siz
 
 // octetsInDevice returns how many octets of a level or above a thin link has accepted and not sent yet.
 func (l *link) octetsInDevice(p fusion.Precedence) (n int64) {
-	if l.profile.Packet == 0 {
+	if l.profile.isFast() {
 		return 0
 	}
 	for _, t := range l.sent {
@@ -156,6 +165,7 @@ func (l *link) octetsInDevice(p fusion.Precedence) (n int64) {
 	return n
 }
 
+// apply handles a transfer that has left the thin link's device.
 func (in Left) apply(m *Machine) {
 	l := m.link(in.Link)
 	if l == nil {
@@ -172,18 +182,18 @@ func (in Left) apply(m *Machine) {
 
 // onlyThin reports whether only thin links have carried a letter so far, without a confirmation.
 func (e *queuedLetter) onlyThin() bool {
-	onFastLink := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.Packet == 0 })
+	onFastLink := slices.ContainsFunc(e.active, func(l *link) bool { return l.profile.isFast() })
 	return e.handedTo == 0 && !onFastLink && (len(e.active) > 0 || e.waitsForThin)
 }
 
-// addFastLink sends such a letter by the best fast link too. The thin link goes on, because the fast one may
-// fail. The receiver recognises duplicates by their ID.
+// addFastLink sends a letter that only thin links have carried by the best fast link too. The thin link goes
+// on, because the fast one may fail. The receiver recognises duplicates by their ID.
 func (m *Machine) addFastLink(e *queuedLetter) {
 	chosen := slices.DeleteFunc(slices.Clone(e.decision.Chosen), func(c Choice) bool {
 		return !slices.Contains(e.active, m.link(c.Link))
 	})
 	for _, c := range m.choices(e) {
-		if l := m.link(c.Link); l != nil && l.profile.Packet == 0 {
+		if l := m.link(c.Link); l != nil && l.profile.isFast() {
 			l.enqueue(e)
 			chosen = append(chosen, c)
 			break
@@ -197,7 +207,7 @@ func (m *Machine) addFastLink(e *queuedLetter) {
 func (m *Machine) cancelThinTransfers(e *queuedLetter) {
 	for _, l := range e.active {
 		for _, t := range l.sent {
-			if t.letter == e && e.Kind == op.OpLetter && l.profile.Packet > 0 {
+			if t.letter == e && e.Kind == op.OpLetter && l.profile.isThin() {
 				m.emit(Drop{Link: l.id, Transfer: t.number})
 			}
 		}
@@ -217,7 +227,7 @@ func (in Elsewhere) apply(m *Machine) {
 
 // leftToOtherNode reports whether a letter is left to another node of this site, which has a faster link.
 func (m *Machine) leftToOtherNode(l *link, e *queuedLetter) bool {
-	return l.profile.Packet > 0 && m.reachedElsewhere[e.Dest] && !e.Precedence.Above(fusion.Immediate)
+	return l.profile.isThin() && m.reachedElsewhere[e.Dest] && !e.flashOrAbove()
 }
 
 // thinAliveFor is how long a thin link counts as working after something was heard on it.
@@ -226,7 +236,7 @@ const thinAliveFor = time.Hour
 // reachable reports whether the neighbour is reachable. On a thin link that means that it was heard lately,
 // and no acknowledgement is overdue.
 func (m *Machine) reachable(l *link) bool {
-	if l.profile.Packet == 0 {
+	if l.profile.isFast() {
 		return l.ready
 	}
 	return !l.ackOverdue && !l.heardAt.IsZero() && m.now.Sub(l.heardAt) < thinAliveFor

@@ -7,7 +7,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// A thin link (Packet > 0) stays up while its device is plugged in, even if a Beidou card sees no satellite
+// A thin link stays up while its device is plugged in, even if a Beidou card sees no satellite
 // or the other station is off. So the time that it has been stalled counts against it when a bearer is
 // chosen.
 
@@ -15,7 +15,7 @@ import (
 // in doubling steps, because each change makes the Machine choose all letters' bearers again.
 func (l *link) updateStall(now time.Time) bool {
 	overdue := time.Duration(0)
-	if l.profile.Packet > 0 && len(l.sent) > 0 {
+	if l.profile.isThin() && len(l.sent) > 0 { // l.sent has the transfers that haven't left the device
 		overdue = now.Sub(l.progressAt) - l.profile.expected(l.octetsInDevice(fusion.Routine), 0)
 	}
 	switch {
@@ -32,7 +32,8 @@ func (l *link) updateStall(now time.Time) bool {
 // stuck reports whether only stalled links have a letter, and nothing else is going to send it.
 func (e *queuedLetter) stuck() bool {
 	works := func(l *link) bool { return l.stall == 0 }
-	return len(e.active) > 0 && !slices.ContainsFunc(e.active, works) && len(e.queued) == 0 && e.retryAt.IsZero()
+	allStalled := len(e.active) > 0 && !slices.ContainsFunc(e.active, works)
+	return allStalled && len(e.queued) == 0 && e.retryAt.IsZero()
 }
 
 // penalty returns the time that is added to a link's estimate for a letter: its stall, and the wait for an

@@ -25,7 +25,8 @@ type ThinConfig struct {
 }
 
 // Thin converts bundles into short frames of package compact, for one thin link. Frames that arrive become
-// bundles that this site vouches for. Not safe for concurrent use.
+// bundles that this site vouches for with its own signature, since frames lack the author's.
+// Not safe for concurrent use.
 type Thin struct {
 	cfg          ThinConfig
 	incarnations map[fusion.Site]uint64 // each site's last known incarnation
@@ -74,11 +75,11 @@ func (t *Thin) Out(now time.Time, x Send) (frame []byte, level fusion.Precedence
 	return frame, thinLevel(content, x.Level), err
 }
 
-// thinLevel lets alerts, orders and warnings overtake the announcement of a recording. That takes several
-// packets, and brings no speech.
+// thinLevel lets alerts, orders and warnings overtake the announcement of a recording. The announcement takes
+// several packets, and brings no speech.
 func thinLevel(content op.Content, level fusion.Precedence) fusion.Precedence {
 	if o, isOp := content.(*op.Op); isOp && o.Type == op.BurstKept {
-		return max(level, fusion.Priority)
+		return max(level, fusion.Priority) // no more urgent than Priority
 	}
 	return level
 }
@@ -173,7 +174,7 @@ func (t *Thin) In(now time.Time, frame []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return wrapInBundle(now, t.cfg.Self, letter, c, Key{Dest: h.to, Author: h.from}, 0)
+	return wrapInBundle(now, t.cfg.Self, letter, c, Key{Dest: h.to, Author: h.from}, noHops)
 }
 
 // checkAuthor refuses a message in the name of a site that the neighbour doesn't forward for. The neighbour's
@@ -219,7 +220,8 @@ func (t *Thin) readHeader(h *thinHeader, b []byte) ([]byte, error) {
 	return r.Rest, t.checkAuthor(h.from)
 }
 
-// open finds the incarnation with which a frame can be decoded.
+// open finds the incarnation with which a frame can be decoded. Frames mostly leave it out, but their
+// authentication tag fits only the right one.
 func (t *Thin) open(now time.Time, h thinHeader, body []byte) (op.Content, error) {
 	theirs, ours, taken, err := t.candidates(h)
 	if err != nil {
@@ -272,7 +274,7 @@ func (t *Thin) candidates(h thinHeader) (theirs, ours []uint64, taken map[uint64
 		for _, s := range slices.Backward(streams) {
 			add(&ours, s.Incarnation)
 			if !h.incarnationKnown {
-				add(&theirs, s.Heard)
+				add(&theirs, s.Heard) // the incarnation that last acknowledged our ops
 			}
 		}
 		inboxes, err3 := v.Inboxes(h.from)

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
+// A transfer is one letter's bundle on one link. The neighbour answers it with "taken" or "refused"; the
+// destination acknowledges the letter later. A level is a precedence as an index, the most urgent first.
+
 func (in Room) apply(m *Machine) {
 	if l := m.link(in.Link); l != nil {
 		l.hasRoom, l.fullLevels = true, in.Full
@@ -39,6 +42,7 @@ func (m *Machine) sendNext(l *link) {
 		}
 		p := fusion.Precedence(level)
 		if t == nil {
+			// No letter waits at this level, so a piece of an attachment or a recording may go.
 			if u := m.nextUpload(l, p); u != nil {
 				if f := m.nextChunkFrame(l, u); f != nil {
 					m.send(l, p, f)
@@ -80,7 +84,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		s := l.queue[level][0]
 		l.queue[level] = l.queue[level][1:]
 		e := s.letter
-		if e.withdrawn || s.generation != e.generation {
+		if !s.stillQueued() {
 			continue
 		}
 		e.queued = without(e.queued, l)
@@ -102,7 +106,7 @@ func (m *Machine) startTransfer(l *link, level int) *outgoing {
 		l.lastNumber++
 		t := &outgoing{number: l.lastNumber, letter: e, data: data, digest: digestOf(data)}
 		if have := l.peerPartials[t.digest]; have < uint64(len(data)) {
-			t.offset = int(have)
+			t.offset = int(have) // resume where an earlier link broke off
 		}
 		e.active = append(e.active, l)
 		l.current[level] = t
@@ -139,11 +143,11 @@ func (l *link) nextDataFrame(t *outgoing) *frame {
 	return f
 }
 
-// sentCompletely makes a transfer wait for the neighbour's answer or, on a thin link (Packet > 0), for Left.
-// On other one-way links neither comes, so the transfer ends here.
+// sentCompletely makes a transfer wait for the neighbour's answer or, on a thin link, until it has left the
+// device. On other one-way links neither comes, so the transfer ends here.
 func (m *Machine) sentCompletely(l *link, t *outgoing) {
 	l.current[t.letter.Precedence] = nil
-	if !l.profile.OneWay || l.profile.Packet > 0 {
+	if !l.profile.OneWay || l.profile.isThin() {
 		if len(l.sent) == 0 {
 			l.progressAt = m.now
 		}
@@ -161,16 +165,18 @@ func (m *Machine) sentCompletely(l *link, t *outgoing) {
 // sentUnconfirmed handles a letter that was sent on a link where nobody confirms what arrives.
 func (m *Machine) sentUnconfirmed(l *link, e *queuedLetter) {
 	m.awaitAck(l, e)
-	// Only our own ops and voids are repeated without limit. Other letters count as handed over after
-	// blindTries, and an acknowledgement on a thin link at once.
-	if !e.withdrawn && (e.tries >= blindTries && (e.Kind == op.AckLetter || e.Author != m.cfg.Self) ||
-		e.Kind == op.AckLetter && l.profile.Packet > 0) {
+	// Acknowledgements and other sites' letters count as handed over after blindTries, and an acknowledgement
+	// on a thin link at once. All other letters are repeated without limit.
+	isAck := e.Kind == op.AckLetter
+	triedEnough := e.tries >= blindTries && (isAck || e.Author != m.cfg.Self)
+	ackOnThinLink := isAck && l.profile.isThin()
+	if !e.withdrawn && (triedEnough || ackOnThinLink) {
 		m.emit(Handed{Key: e.Key, Neighbour: l.neighbour})
 	}
 }
 
-// blindTries is how often such links repeat a letter that its author would repeat anyway. That takes about
-// half an hour.
+// blindTries is how often links without answers repeat a letter that its author would repeat anyway. That
+// takes about half an hour.
 const blindTries = 6
 
 // awaitAck makes a letter that was sent to a neighbour wait until it is acknowledged end to end, or due to be
@@ -179,12 +185,12 @@ func (m *Machine) awaitAck(l *link, e *queuedLetter) {
 	if e.withdrawn {
 		return
 	}
-	if l.profile.Packet == 0 { // nobody confirms thin transfers, so other links may carry the letter too
+	if l.profile.isFast() { // nobody confirms thin transfers, so other links may carry the letter too
 		m.unqueue(e)
 	}
 	wait := max(m.retryAfter(l, e), l.profile.ackTimeout(e))
-	e.retryAt, e.waitsForThin = m.now.Add(wait), l.profile.Packet > 0
-	if l.profile.Packet == 0 {
+	e.retryAt, e.waitsForThin = m.now.Add(wait), l.profile.isThin()
+	if l.profile.isFast() {
 		e.handedTo, e.lastUnconfirmed, e.refusals = l.neighbour, Choice{}, 0
 	} else {
 		e.lastUnconfirmed = Choice{Neighbour: l.neighbour, Bearer: l.profile.Name, Link: l.id,
@@ -207,7 +213,7 @@ const maxDoublings = 20
 // retryAfter returns how long a letter waits before it is sent again. The wait doubles with each try.
 func (m *Machine) retryAfter(l *link, e *queuedLetter) time.Duration {
 	longest := maxRetry
-	if l.profile.Packet > 0 && e.Precedence.Above(fusion.Immediate) && m.now.Sub(l.heardAt) < thinAliveFor {
+	if l.profile.isThin() && e.flashOrAbove() && m.now.Sub(l.heardAt) < thinAliveFor {
 		longest = urgentRetry
 	}
 	return min(firstRetry<<min(e.tries, maxDoublings), longest)
@@ -245,8 +251,8 @@ func (in Received) apply(m *Machine) {
 		if t := l.sent[f.transfer]; t != nil {
 			l.endTransfer(t)
 			m.awaitAck(l, t.letter)
-			t.letter.sentAt = time.Time{}
-			m.expectAck(t.letter)
+			t.letter.sentAt = time.Time{} // sentAt is only for unconfirmed letters
+			m.startSilenceTimer(t.letter)
 			if !t.letter.withdrawn { // else a newer one replaced it, which the neighbour doesn't have
 				m.emit(Handed{Key: t.letter.Key, Neighbour: l.neighbour})
 			}
@@ -303,7 +309,8 @@ func (m *Machine) handleRefused(l *link, f frame) {
 		return
 	}
 	// A thin link refuses what is too large for it, but others may carry it.
-	if t.letter.waitsForThin = l.profile.Packet > 0; !t.letter.waitsForThin {
+	t.letter.waitsForThin = l.profile.isThin()
+	if !t.letter.waitsForThin {
 		m.unqueue(t.letter)
 		t.letter.lastUnconfirmed = Choice{} // it is sent again before a thin link could bring an answer
 	}
@@ -318,7 +325,7 @@ func (m *Machine) handleRefused(l *link, f frame) {
 // time, because what the neighbour lacks may come in a moment or in hours.
 func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
 	longest := nonUrgentRetry
-	if e.Precedence.Above(fusion.Immediate) {
+	if e.flashOrAbove() {
 		longest = min(longest, urgentRetry)
 	}
 	e.refusals++
@@ -329,7 +336,8 @@ func (m *Machine) delayAfterRefusal(e *queuedLetter) time.Duration {
 func (m *Machine) handleData(l *link, f frame) {
 	p := l.incoming[f.transfer]
 	if f.first {
-		if p != nil || l.countIncomplete() >= maxInbound || f.total > maxBundle || f.total == 0 || f.offset >= f.total {
+		badSize := f.total > maxBundle || f.total == 0 || f.offset >= f.total
+		if p != nil || l.countIncomplete() >= maxInbound || badSize {
 			m.breakLink(l, "a transfer that is too large, or one too many")
 			return
 		}

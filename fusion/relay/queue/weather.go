@@ -36,7 +36,8 @@ func (l *link) updateRoutingProfile(now time.Time) bool {
 	} else if l.betterSince.IsZero() {
 		l.betterSince = now
 	}
-	if !worse && (l.betterSince.IsZero() || now.Sub(l.betterSince) < betterFor) {
+	betterLongEnough := !l.betterSince.IsZero() && now.Sub(l.betterSince) >= betterFor
+	if !worse && !betterLongEnough {
 		return false
 	}
 	l.routingProfile, l.betterSince = current, time.Time{}
