@@ -82,7 +82,7 @@ func (s *Follower) applyEvent(e state.Event) {
 	case "unit":
 		u, _ := e.Data.(state.Unit)
 		if n, err := fusion.ParseNumber(e.Key, s.Site); err == nil && (u.Revoked || e.Gone) {
-			s.Board.Revoke(n, 0)
+			s.Board.Revoke(n, 0) // 0 and the zero Talk stand for all conversations
 			s.Talks.Revoke(n, fusion.Talk{}, "revoked")
 			s.recheck(n)
 		}
@@ -170,7 +170,7 @@ func (s *Follower) emergenciesOf(a state.Alert) (list []fusion.Number) {
 func (s *Follower) followPatch(e state.Event) {
 	id, err := fusion.ParseID(e.Key)
 	if err == nil && e.Gone {
-		err = s.Talks.Part(id)
+		err = s.Talks.Part(id) // ends the patch
 	} else if p, ok := state.Find(s.Record, (*state.View).Patch, id); ok && err == nil {
 		err = s.Talks.Patch(p.ID, p.Groups)
 	}
@@ -179,7 +179,8 @@ func (s *Follower) followPatch(e state.Event) {
 	}
 }
 
-// followMember removes a unit from a group that it may no longer be in.
+// followMember removes a unit from a group that it may no longer be in. A unit that may join every group
+// (Everywhere) needs no membership.
 func (s *Follower) followMember(e state.Event) {
 	group, unit, _ := strings.Cut(e.Key, "/")
 	g, err1 := fusion.ParseNumber(group, s.Site)

@@ -17,6 +17,7 @@ const PresenceTopic = "presence"
 func SharePresence(b *presence.Board, open Open, log *slog.Logger) *Table[time.Time] {
 	t := NewTable[time.Time](TableConfig{Open: open, Name: PresenceTopic, Log: log})
 	t.Subscribe(func(c Change[time.Time]) {
+		// A key is "number/via", where via says how the unit is online. The value is since when.
 		number, via, _ := strings.Cut(c.Key, "/")
 		unit, err := fusion.ParseNumber(number, 0)
 		if err != nil || unit == 0 || via == "" {

@@ -235,7 +235,7 @@ func (t *Table[V]) expire(node string, s *remoteNode[V]) {
 			return
 		}
 		s.graceTimer = nil
-		t.prune(s, node, s.round+1)
+		t.prune(s, node, s.round+1) // all of them
 		if !s.up {
 			delete(t.others, node)
 		}
@@ -279,7 +279,9 @@ func (t *Table[V]) applyMessage(s *remoteNode[V], node string, m message[V]) {
 		}
 	}
 	for key, v := range m.Set {
-		if _, known := s.entries[key]; len(key) > maxKey || !known && len(s.entries) >= t.cfg.Limit {
+		_, known := s.entries[key]
+		overLimit := !known && len(s.entries) >= t.cfg.Limit
+		if len(key) > maxKey || overLimit {
 			t.skipped.Add(1)
 			continue
 		}
@@ -290,6 +292,6 @@ func (t *Table[V]) applyMessage(s *remoteNode[V], node string, m message[V]) {
 		t.drop(s, node, key)
 	}
 	if m.Last {
-		t.prune(s, node, s.round)
+		t.prune(s, node, s.round) // entries that the complete state no longer has
 	}
 }

@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// A copy restored from a backup has a site's keys, and can speak for the site while that still lives.
+// So the record follows one incarnation of each site, and keeps the standing of the others in state.Lineage.
+
 // The other end reads these texts, so they must not change.
 var (
 	errNotFollowed = errors.New("another incarnation of your site is followed here")
@@ -95,6 +98,8 @@ func (g *Guard) Admit(c bearer.Connection) error {
 	return err
 }
 
+// judge returns nil if a connection may stay. Contest means that the caller competes with the followed
+// incarnation; it is recorded as a rival only once the followed one has proved to be alive.
 func (g *Guard) judge(c bearer.Connection) error {
 	lineage, _ := state.Find(g.cfg.Record, (*state.View).Lineage, c.Site)
 	if c.Incarnation == lineage.Followed {
@@ -136,9 +141,11 @@ func (g *Guard) othersHeard(c bearer.Connection) (linked, alive bool) {
 		if _, met := w.received[x]; !met {
 			w.received[x] = x.Received()
 		}
-		linked, alive = true, alive || x.Received() > w.received[x]
+		linked = true
+		alive = alive || x.Received() > w.received[x]
 	}
-	return linked || elsewhere, alive || elsewhere && now.Sub(w.first) >= elsewhereLimit
+	aliveElsewhere := elsewhere && now.Sub(w.first) >= elsewhereLimit
+	return linked || elsewhere, alive || aliveElsewhere
 }
 
 // isRivalOf reports whether this is a link of another incarnation of the same site.
@@ -170,6 +177,7 @@ func (g *Guard) all() []*connection {
 }
 
 // recordAlive tells the record of a living incarnation. After a failure the next call or sweep does so again.
+// alsoFollowed says that the followed incarnation is heard too.
 func (g *Guard) recordAlive(c bearer.Connection, alsoFollowed bool) {
 	if !g.recordTracksLineage() {
 		return
@@ -208,9 +216,9 @@ func (g *Guard) Sweep() {
 			x.suspect = false
 		case standing == state.Rival || standing == state.Dismissed:
 			x.Close(errNotFollowed.Error())
-		case !x.suspect:
+		case !x.suspect: // it isn't followed: watch whether it still sends
 			x.suspect, x.received = true, x.Received()
-		case x.Received() > x.received:
+		case x.Received() > x.received: // it still sends, so it is alive
 			x.suspect = false
 			g.recordAlive(x.Connection, standing == state.Replaced)
 		}

@@ -25,8 +25,8 @@ type watchedGap struct {
 	lost  bool
 }
 
-// Observe notes a site's present gap. canCome says that nothing holds its ops back: a wide link is up, and the disk
-// has room.
+// Observe notes a site's present gap: the ops from it that are missing here. canArrive says that nothing
+// holds them back: a link that isn't thin is up, and the disk has room.
 func (l *Losses) Observe(s fusion.Site, gap state.Gap, canArrive bool, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -38,7 +38,8 @@ func (l *Losses) Observe(s fusion.Site, gap state.Gap, canArrive bool, now time.
 	if w.First != gap.First {
 		w = watchedGap{since: now}
 	}
-	if w.Gap = gap; !canArrive {
+	w.Gap = gap
+	if !canArrive {
 		w.since = now
 	}
 	w.lost = w.lost || now.Sub(w.since) >= lostAfter

@@ -139,7 +139,10 @@ func (a *Authority) Fits(c tls.Certificate, names []string, now time.Time) bool 
 		return false
 	}
 	leaf, err := x509.ParseCertificate(c.Certificate[0])
-	if err != nil || leaf.CheckSignatureFrom(a.cert) != nil || now.Before(leaf.NotBefore) || now.After(leaf.NotAfter.Add(-renewBefore)) {
+	if err != nil || leaf.CheckSignatureFrom(a.cert) != nil {
+		return false
+	}
+	if now.Before(leaf.NotBefore) || now.After(leaf.NotAfter.Add(-renewBefore)) {
 		return false
 	}
 	if leaf.NotAfter.Sub(leaf.NotBefore) > backdate+leafLife {

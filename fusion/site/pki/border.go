@@ -13,7 +13,7 @@ import (
 // with. A site that was cut out fails at its next handshake.
 type Border struct {
 	Self        NodeName
-	Certificate Shown                    // of this node
+	Certificate Shown                    // returns this node's present certificate
 	Protocol    string                   // ALPN protocol name
 	CA          func(fusion.Site) []byte // authority (DER) of a site; nil if it isn't enrolled
 	Now         func() time.Time
@@ -23,7 +23,7 @@ type Border struct {
 func (b *Border) Server() *tls.Config {
 	return &tls.Config{
 		GetCertificate: b.Certificate.Server, ClientAuth: tls.RequireAnyClientCert, MinVersion: tls.VersionTLS13,
-		NextProtos: []string{b.Protocol}, VerifyConnection: b.admit(0), SessionTicketsDisabled: true, Time: b.Now,
+		NextProtos: []string{b.Protocol}, VerifyConnection: b.admit(anySite), SessionTicketsDisabled: true, Time: b.Now,
 	}
 }
 
@@ -41,7 +41,10 @@ func (b *Border) Verify(cs tls.ConnectionState) (NodeName, error) {
 	return VerifySite(cs, b.CA, b.Now())
 }
 
-// admit checks the node at the other end. want is its site; 0: any enrolled one.
+// anySite makes admit accept every enrolled site.
+const anySite fusion.Site = 0
+
+// admit checks the node at the other end. want is its site, or anySite.
 func (b *Border) admit(want fusion.Site) func(tls.ConnectionState) error {
 	return func(cs tls.ConnectionState) error {
 		name, err := b.Verify(cs)
@@ -52,7 +55,7 @@ func (b *Border) admit(want fusion.Site) func(tls.ConnectionState) error {
 			return errors.New("no protocol was agreed on")
 		case name.Site == b.Self.Site:
 			return fusion.E(fusion.NotAllowed, "own_site", "it is a node of this site")
-		case want != 0 && name.Site != want:
+		case want != anySite && name.Site != want:
 			return fusion.E(fusion.NotAllowed, "other_site", "it is site %d, not %d", name.Site, want)
 		}
 		return nil

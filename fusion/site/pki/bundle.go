@@ -63,7 +63,8 @@ func bundleNames(name NodeName) (pkix.Extension, error) {
 	if err != nil {
 		return pkix.Extension{}, err
 	}
-	other, err := asn1.MarshalWithParams(otherName{Type: bundleEID(), Value: asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: 0, IsCompound: true, Bytes: id}}, "tag:0")
+	taggedID := asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: 0, IsCompound: true, Bytes: id}
+	other, err := asn1.MarshalWithParams(otherName{Type: bundleEID(), Value: taggedID}, "tag:0")
 	if err != nil {
 		return pkix.Extension{}, err
 	}
@@ -84,7 +85,9 @@ func NodeIDsOf(c *x509.Certificate) ([]string, error) {
 			return nil, ErrBadNames
 		}
 		for _, n := range names {
-			if text := string(n.Bytes); n.Class == asn1.ClassContextSpecific && n.Tag == tagURI && (strings.HasPrefix(text, "ipn:") || strings.HasPrefix(text, "dtn:")) {
+			text := string(n.Bytes)
+			isURI := n.Class == asn1.ClassContextSpecific && n.Tag == tagURI
+			if isURI && (strings.HasPrefix(text, "ipn:") || strings.HasPrefix(text, "dtn:")) {
 				ids = append(ids, text)
 			}
 			if n.Class != asn1.ClassContextSpecific || n.Tag != tagOtherName {

@@ -40,9 +40,12 @@ var ErrBadNodeID = errors.New("trust: a node ID is 1 to 63 letters, digits, hyph
 
 // CheckNodeID checks that a text can be a node ID.
 func CheckNodeID(id string) error {
-	if len(id) == 0 || len(id) > 63 || strings.ContainsFunc(id, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '-' || r == '_')
-	}) {
+	forbidden := func(r rune) bool {
+		letter := (r >= 'a' && r <= 'z') || (r >= 'A' && r <= 'Z')
+		digit := r >= '0' && r <= '9'
+		return !letter && !digit && r != '-' && r != '_'
+	}
+	if len(id) == 0 || len(id) > 63 || strings.ContainsFunc(id, forbidden) {
 		return ErrBadNodeID
 	}
 	return nil
@@ -66,7 +69,10 @@ func NodeNameOf(c *x509.Certificate) (NodeName, error) {
 	site, err1 := strconv.ParseUint(p[1], 10, 32)
 	inc, err2 := strconv.ParseUint(p[3], 10, 64)
 	n := NodeName{Site: fusion.Site(site), Incarnation: inc, Node: p[5]}
-	if err := errors.Join(err1, err2, CheckNodeID(n.Node)); err != nil || !n.Site.Valid() || n.URI().String() != c.URIs[0].String() {
+	if err := errors.Join(err1, err2, CheckNodeID(n.Node)); err != nil || !n.Site.Valid() {
+		return NodeName{}, ErrNoNode
+	}
+	if n.URI().String() != c.URIs[0].String() { // only the canonical spelling is valid
 		return NodeName{}, ErrNoNode
 	}
 	return n, nil

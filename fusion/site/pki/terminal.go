@@ -19,7 +19,7 @@ type Credential struct {
 	Format  string        `json:"format"`
 	Unit    fusion.Number `json:"unit"`
 	Name    string        `json:"name"`
-	Counter uint32        `json:"counter"` // of its incarnation; each new credential has a higher one
+	Counter uint32        `json:"counter"` // counts the terminal's incarnations; higher in each new credential
 	CA      []byte        `json:"ca"`      // PEM; the terminal has its own authority, like a site
 	CAKey   []byte        `json:"ca_key"`  // PEM
 	Home    string        `json:"home"`    // card of its home site
@@ -75,7 +75,11 @@ func ReadCredential(data []byte) (c Credential, err error) {
 	}
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
-	if err := d.Decode(&c); err != nil || c.Format != credentialFormat || !c.Unit.Terminal().Terminal() {
+	if err := d.Decode(&c); err != nil || c.Format != credentialFormat {
+		return Credential{}, ErrBadCredential
+	}
+	// A terminal acts as a site, whose number follows from its unit's and must be in the terminals' range.
+	if site := c.Unit.Terminal(); !site.Terminal() {
 		return Credential{}, ErrBadCredential
 	}
 	home, err := ReadCard(c.Home)
