@@ -49,6 +49,8 @@ func alertSubject() subject {
 // parentStage is the stage at which the parent site is asked. Each further stage asks a site above that.
 const parentStage = 3
 
+// raiseAlert opens an alert. From cluster version GatherSince on, bad details are left out
+// instead of refused, and a further press of a device's key is added to the device's open alert.
 func (c *change) raiseAlert(a Alert) error {
 	if a.ID.IsZero() {
 		a.ID = c.cmd.ID
@@ -57,7 +59,7 @@ func (c *change) raiseAlert(a Alert) error {
 	if a.ID != c.cmd.ID {
 		return bad("bad_id", "an alert's ID is its request ID")
 	}
-	if c.gatheringEnabled() {
+	if c.clusterReached(GatherSince) {
 		a = c.mendAlert(a)
 	} else if err := c.checkAlert(a); err != nil {
 		return err
@@ -68,7 +70,7 @@ func (c *change) raiseAlert(a Alert) error {
 	c.markAlert(&a)
 	raised := Alert{ID: a.ID, Unit: a.Unit, By: c.cmd.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon,
 		State: AlertRaised, Raised: a.Raised, Exercise: a.Exercise}
-	if c.gatheringEnabled() {
+	if c.clusterReached(GatherSince) {
 		raised.Device, raised.Came = a.Device, min(max(a.Came, 0), c.at())
 	}
 	if old, there := c.alertOfDevice(raised); there {
@@ -164,8 +166,9 @@ func (c *change) escalateAlert(x AlertChange) error {
 	if a.State != AlertRaised || x.Stage <= a.Stage {
 		return nil
 	}
-	if a.Stage = x.Stage; a.Stage >= parentStage {
-		a = c.climb(a)
+	a.Stage = x.Stage
+	if a.Stage >= parentStage {
+		a = c.climb(a) // asks the next site above
 	}
 	c.saveAlert(a)
 	return nil
@@ -177,8 +180,10 @@ func (c *change) dropAlert(a Alert) {
 	c.emitDeleted("alert", a.ID.String())
 }
 
+// alertReserveUse says how much of a full disk's reserve an alert's command may use. The system's own
+// commands may use all of it: a gateway's air time already limits how many alarms it can raise.
 func alertReserveUse(cmd command.Command) ReserveUse {
-	if cmd.By == "system" { // a gateway's alarms are limited by its air time
+	if cmd.By == "system" {
 		return WholeReserve
 	}
 	return ReserveShare

@@ -76,14 +76,14 @@ func climbOf(r kv.Source, a Alert) Climb {
 		p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
 		asked := bestCallTo(r, a, s)
 		switch {
-		case asked.Had:
+		case asked.Had: // s has the alert, so only sites above s remain to be asked
 			x.Next, x.Asked, x.Silent = 0, asked.At, false
 		case x.Next != 0 || !p.enrolled(): // a nearer site is next, or this one isn't enrolled
-		case asked.From != self.Number:
+		case asked.From != self.Number: // we haven't asked s yet
 			x.Next = s
 			fallthrough
 		default:
-			if asked.At != 0 {
+			if asked.At != 0 { // s was asked, and hasn't confirmed
 				x.Asked, x.Silent = asked.At, true
 			}
 		}
@@ -104,7 +104,9 @@ func escalatesAt(r kv.Source, a Alert, self fusion.Site) bool {
 func bestCallTo(r kv.Source, a Alert, s fusion.Site) (best AlertCall) {
 	self, _ := kv.Get[Site](r, tSite.Key())
 	for _, x := range a.Calls {
-		if x.To == s && (best.At == 0 || x.Had && !best.Had || x.Had == best.Had && x.From == self.Number) {
+		firstConfirmed := x.Had && !best.Had
+		oursAndAsGood := x.Had == best.Had && x.From == self.Number
+		if x.To == s && (best.At == 0 || firstConfirmed || oursAndAsGood) {
 			best = x
 		}
 	}
@@ -121,7 +123,7 @@ func gotThroughGroup(r kv.Source, a Alert, self, s fusion.Site) bool {
 		return false
 	}
 	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-	return clusterVersion(r) < GatherSince || a.Unit.Site() == self && p.enrolled()
+	return clusterVersion(r) < GatherSince || (a.Unit.Site() == self && p.enrolled())
 }
 
 // sitesAbove lists the sites above a site, the nearest first, as far as the tree is known here.
@@ -155,7 +157,8 @@ func (c *change) mayIntroduce(sender, home fusion.Site) bool {
 		return false
 	}
 	p := c.peerOf(home)
-	return p.Site == 0 || p.enrolled() && slices.Contains(sitesAbove(c, home), sender)
+	unknown := p.Site == 0
+	return unknown || (p.enrolled() && slices.Contains(sitesAbove(c, home), sender))
 }
 
 // callsInvolve reports whether a site has asked for an alert to be taken, or was asked.
@@ -167,7 +170,8 @@ func (a Alert) callsInvolve(s fusion.Site) bool {
 // nobody is asked at parentStage, so that site has time to take it.
 func (c *change) climb(a Alert) Alert {
 	x := climbOf(c, a)
-	if x.Next == 0 || a.Stage == parentStage && x.Asked != 0 && !x.Silent || len(a.Calls) >= maxCalls {
+	aboveHasIt := a.Stage == parentStage && x.Asked != 0 && !x.Silent
+	if x.Next == 0 || aboveHasIt || len(a.Calls) >= maxCalls {
 		return a
 	}
 	a.Calls, _ = addCall(a.Calls, AlertCall{From: c.self().Number, To: x.Next, At: c.at()})
@@ -187,7 +191,8 @@ func (c *change) confirmCall(a Alert, from fusion.Site) Alert {
 		return a
 	}
 	var isNew bool
-	if a.Calls, isNew = addCall(a.Calls, AlertCall{From: from, To: self, At: c.at(), Had: true}); !isNew {
+	a.Calls, isNew = addCall(a.Calls, AlertCall{From: from, To: self, At: c.at(), Had: true})
+	if !isNew {
 		return a
 	}
 	if a.State != AlertRaised { // it was taken before we were asked
@@ -206,7 +211,7 @@ func (c *change) sendToAsked(a Alert, s fusion.Site) {
 		c.sendPlaceholderUnit(a.Unit, above)
 	}
 	about := alertRef(a.ID)
-	if c.gatheringEnabled() && c.sharedWith(a.Group, s) {
+	if c.clusterReached(GatherSince) && c.sharedWith(a.Group, s) {
 		about += "/up" // the op that names the group may still be waiting, and must not be replaced
 	}
 	a.Group = 0
@@ -232,7 +237,9 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 			involved = append(involved, x.From)
 		}
 	}
-	if !byGroup || !c.gatheringEnabled() { // otherwise a sharer that we have asked may not hear from the sender
+	// If the news came by the group, sharers stay on the list: one that we asked may not hear from the
+	// sender.
+	if !byGroup || !c.clusterReached(GatherSince) {
 		involved = without(involved, sharers...)
 	}
 	if involved = without(involved, from, self); len(involved) > 0 {
@@ -241,7 +248,8 @@ func (c *change) spreadAlert(a Alert, from fusion.Site, byGroup bool) {
 	}
 }
 
-// tellCalls sends the calls of an alert to all sites concerned, except the one that has just sent them.
+// tellCalls sends the calls of an alert to all sites concerned, except the site that they came from (0:
+// none).
 func (c *change) tellCalls(a Alert, from fusion.Site) {
 	self := c.self().Number
 	to := []fusion.Site{a.Unit.Site()}

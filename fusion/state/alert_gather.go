@@ -17,7 +17,7 @@ const (
 	dutyStage   = 2  // the last stage within a site
 
 	// pressedAgain is the result of an alert that was replaced by a new one.
-	pressedAgain = "再次求救，已并入新的告警"
+	pressedAgain = "再次求救，已并入新的告警" // "called for help again; merged into a new alert"
 )
 
 // Holds reports whether a request raised the alert, or is one of the latest that were gathered into it.
@@ -70,10 +70,11 @@ func (c *change) gather(old, press Alert) {
 		c.replaceAlert(old, a, press.ID)
 		return
 	}
-	a.Gathered = append(slices.Clone(old.Gathered[max(0, len(old.Gathered)+1-keptPresses):]), press.ID)
+	excess := max(0, len(old.Gathered)+1-keptPresses)
+	a.Gathered = append(slices.Clone(old.Gathered[excess:]), press.ID)
 	a.Stage = max(a.Stage, soundStage)
 	if !a.sameTextAndPlace(old) {
-		c.spreadAlert(a, 0, false)
+		c.spreadAlert(a, 0, false) // to all sites concerned
 	}
 	c.saveAlert(a)
 }
@@ -84,7 +85,7 @@ func (a Alert) withPress(press Alert) Alert {
 	if press.Lat != nil && (a.Lat == nil || press.Raised >= latest) {
 		a.Lat, a.Lon = press.Lat, press.Lon
 	}
-	a.Presses, a.Pressed = max(a.Presses, 1)+1, max(latest, press.Raised)
+	a.Presses, a.Pressed = max(a.Presses, 1)+1, max(latest, press.Raised) // Presses is 0 after a single press
 	a.Text = addLine(a.Text, press.Text)
 	return a
 }
@@ -121,7 +122,8 @@ func (c *change) replaceAlert(old, a Alert, id fusion.ID) {
 	}
 	c.openAlert(next)
 	c.repeatCalls(next, old)
-	for _, k := range kv.Keys(c, tIncidentOpen.Key(), 0) {
+	// Every open incident that lists the old alert gets the new one too.
+	for _, k := range kv.Keys(c, tIncidentOpen.Key(), noLimit) {
 		item := IncidentItem{Incident: k.LastID(), Kind: AlertItem, Key: old.ID.String()}
 		if item, filed := kv.Get[IncidentItem](c, item.key()); filed {
 			item.Key = id.String()

@@ -12,8 +12,6 @@ import (
 // an alert is accepted whatever has become of its group and its unit.
 const GatherSince = 10
 
-func (c *change) gatheringEnabled() bool { return clusterVersion(c) >= GatherSince }
-
 // Mended returns the alert without the details that the record would refuse. An alert with fewer details is
 // better than none.
 func (a Alert) Mended() Alert {
@@ -56,8 +54,8 @@ func withoutControls(s, allowed string) string {
 	}, strings.ToValidUTF8(s, ""))
 }
 
-// mendAlert also removes a group that has ended. An alert without a unit gets the site's number 0000, so that
-// it can climb to the sites above.
+// mendAlert is Mended, and also removes a group that has ended. An alert without a unit gets the site's
+// number 0000, so that it can be escalated to the sites above.
 func (c *change) mendAlert(a Alert) Alert {
 	if !kv.Has(c, tGroup.Of(a.Group)) {
 		a.Group = 0
@@ -71,12 +69,12 @@ func (c *change) mendAlert(a Alert) Alert {
 // sendPlaceholderUnit sends other sites a unit in place of one of ours that doesn't exist. They would
 // otherwise wait for the unit, and never show its alert.
 func (c *change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
-	if !c.gatheringEnabled() || n.Site() != c.self().Number || n.Local() == 0 || kv.Has(c, tUnit.Of(n)) {
+	if !c.clusterReached(GatherSince) || n.Site() != c.self().Number || n.Local() == 0 || kv.Has(c, tUnit.Of(n)) {
 		return
 	}
 	var need []fusion.Site
 	for _, s := range sites {
-		if !kv.Has(c, toldKey(n).Site(s)) {
+		if !kv.Has(c, toldKey(n).Site(s)) { // the site wasn't told of this unit yet
 			need = append(need, s)
 		}
 	}
@@ -87,6 +85,7 @@ func (c *change) sendPlaceholderUnit(n fusion.Number, sites []fusion.Site) {
 // it yet.
 func (c *change) groupLost(group fusion.Number, s fusion.Site) bool {
 	if kv.Has(c, tGroup.Of(group)) {
+		// awaitShare returns "" if no announcement that the site shares the group is to be expected.
 		return !c.sharedWith(group, s) && c.awaitShare(group, s) == ""
 	}
 	copied, _ := kv.Get[copyOf](c, tCopy.Of(group))

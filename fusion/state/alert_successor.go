@@ -6,6 +6,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A further press of the key may close an alert and open a new one, its successor. In this file a call is a
+// request to a site above to take an alert (AlertCall), not a telephone call.
+
 const (
 	// succeedsWithin is how far apart the ops about an alert and its successor may arrive, clocks' errors included.
 	succeedsWithin = Millis(5 * 60_000)
@@ -29,12 +32,13 @@ func (c *change) repeatCalls(a, old Alert) {
 	}
 }
 
-// predecessorOf finds the alert that another site's new one may continue. No op says so, and the one that ends the
-// old alert may come before or after it.
+// predecessorOf finds the alert that another site's new alert may continue. Ops don't link the two, and may
+// arrive in any order. So it takes the unit's latest alert that is still open, or was just replaced.
 func (c *change) predecessorOf(a Alert) (found Alert) {
 	searched := 0
-	kv.Scan(c, tAlertTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+	kv.Scan(c, tAlertTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 		old, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
+		// A replaced alert is cleared by "system". Names from another site end in "@" and that site.
 		justReplaced := strings.HasPrefix(old.ClearedBy, "system@") && c.at()-old.ClearedAt < succeedsWithin
 		if old.Unit == a.Unit && old.ID != a.ID && (old.State != AlertCleared || justReplaced) {
 			found = old

@@ -9,6 +9,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// These functions work out alerts that aren't in the record yet, for example while there is no quorum.
+
 // UntakenAlertsIn returns the alerts that some ops of other sites would open here, unless one of the ops says that
 // somebody has taken them. It returns no more than one site may open.
 func (v *View) UntakenAlertsIn(ops []*op.Op) ([]Alert, error) {
@@ -38,8 +40,10 @@ func (v *View) ExerciseOfAlert(a Alert) (string, error) {
 	return kv.Ask(v.r, func(r kv.Source) string {
 		site, _ := kv.Get[Site](r, tSite.Key())
 		exercise, _ := currentExercise(r)
+		// Came is set only if the alert arrived later than its key was pressed.
 		pressedBefore := a.Came != 0 && a.Raised < exercise.Began
-		if a.Exercise != "" || a.Unit.Site() != site.Number || a.isOutside(exercise) || pressedBefore {
+		keepsOwnMark := a.Exercise != "" || a.Unit.Site() != site.Number
+		if keepsOwnMark || a.isOutside(exercise) || pressedBefore {
 			return a.Exercise
 		}
 		return site.Exercise

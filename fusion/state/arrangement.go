@@ -60,7 +60,7 @@ func arrangementKey(user, name string) kv.Key { return tArrangement.Named(user).
 
 // dropArrangements deletes the arrangements of a deleted user.
 func (c *change) dropArrangements(user string) {
-	all := kv.Keys(c, arrangementKey(user, ""), 0)
+	all := kv.Keys(c, arrangementKey(user, ""), noLimit)
 	c.Delete(all...)
 }
 

@@ -88,7 +88,7 @@ const trimAction = "audit.trim"
 // tell retention from manipulation.
 func (c *change) trimAudit(until Millis, limit *int) {
 	var last Audit
-	kv.Each(c, tAudit.Key(), nil, false, func(_ kv.Key, a Audit) bool {
+	kv.Each(c, tAudit.Key(), nil, ascending, func(_ kv.Key, a Audit) bool {
 		if a.At >= until || *limit == 0 || a.Seq == c.counters.Audit {
 			return false
 		}

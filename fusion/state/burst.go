@@ -50,13 +50,15 @@ func (c *change) indexBurst(b Burst) error {
 		return err
 	}
 	old, there := kv.Get[Burst](c, tBurst.OfID(b.ID))
+	// This is another node's copy. If the talker's own command was applied (tDone), the burst was deleted
+	// since.
 	if !there && b.ID != c.cmd.ID {
 		if kv.Has(c, tDone.OfID(b.ID)) {
 			return conflict("burst_gone", "burst %s was indexed once, and retention has taken it", b.ID)
 		}
 	}
 	c.madeObject = b.ID == c.cmd.ID
-	b.Late, b.Arrived = false, 0
+	b.Late, b.Arrived = false, 0 // these describe recordings that come from another site
 	if there && !old.OnItsWay() && !b.Fuller(old) {
 		return nil
 	}
@@ -69,7 +71,8 @@ func (c *change) indexBurst(b Burst) error {
 // Fuller reports whether one recording of a burst is more complete than another. The order is total, so all
 // nodes choose the same.
 func (b Burst) Fuller(than Burst) bool {
-	return cmp.Or(cmp.Compare(b.Heard, than.Heard), cmp.Compare(b.Duration, than.Duration), cmp.Compare(b.Size, than.Size), cmp.Compare(b.File, than.File)) > 0
+	return cmp.Or(cmp.Compare(b.Heard, than.Heard), cmp.Compare(b.Duration, than.Duration),
+		cmp.Compare(b.Size, than.Size), cmp.Compare(b.File, than.File)) > 0
 }
 
 func (c *change) checkBurst(b Burst) error {
@@ -123,7 +126,7 @@ func (c *change) dropBurst(b Burst) {
 	if awaited {
 		c.stopAwaitingBurst(announced)
 	}
-	carried := kv.Keys(c, tCarriage.OfID(b.ID), 0)
+	carried := kv.Keys(c, tCarriage.OfID(b.ID), noLimit)
 	c.Delete(append(append(burstKeys(b), tBurst.OfID(b.ID)), carried...)...)
 	c.leaveTombstone(b.ID)
 	c.emitDeleted("burst", b.ID.String())

@@ -19,9 +19,11 @@ func callSubject() subject {
 	}
 }
 
-// isUnreturned leaves out the site's automatic calls, of which one warning makes thousands.
+// isUnreturned reports whether a missed call still waits to be called back. The site's automatic calls don't
+// count: one warning makes thousands of them.
 func (r CallRecord) isUnreturned() bool {
-	automatic := r.By == "system" || r.From == 0 && !r.Outside && r.Position == 0
+	noCaller := r.From == 0 && !r.Outside && r.Position == 0
+	automatic := r.By == "system" || noCaller
 	return r.Result == "missed" && !r.Returned && !automatic
 }
 

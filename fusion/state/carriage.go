@@ -31,14 +31,17 @@ type Carriage struct {
 	Sketched bool `json:"sketched,omitempty"`
 }
 
-// Carry implements ledger.Host.
+// Carry implements ledger.Host: it records how far a message or a burst has come on its way to a site.
 func (h host) Carry(message fusion.ID, to fusion.Site, how ledger.Fate) {
 	k := tCarriage.OfID(message).Site(to)
 	x, _ := kv.Get[Carriage](h, k)
+	// The site has already said whether it can hear the burst, or that it has its sketch (HeardThin).
 	if x.State.final() || x.State == HeardThin {
 		return
 	}
-	state := map[ledger.Fate]CarriageState{ledger.Waiting: Waiting, ledger.Arrived: Arrived, ledger.Expired: ExpiredThere, ledger.Evicted: GivenUp}[how]
+	state := map[ledger.Fate]CarriageState{
+		ledger.Waiting: Waiting, ledger.Arrived: Arrived, ledger.Expired: ExpiredThere, ledger.Evicted: GivenUp,
+	}[how]
 	if state == Arrived && h.mayHide(to, message) {
 		state = Unreadable
 	}

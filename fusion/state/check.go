@@ -76,7 +76,7 @@ func checkCharacters(s string) error {
 }
 
 // isControl reports whether r is a control character of C0 or C1.
-func isControl(r rune) bool { return r < 0x20 || r >= 0x7F && r < 0xA0 }
+func isControl(r rune) bool { return r < 0x20 || (r >= 0x7F && r < 0xA0) }
 
 // CheckLogin accepts a log-in or SIP user name: 1 to 64 octets of a–z, 0–9, dot, dash, underscore and Chinese
 // characters. It uses no Unicode table: those differ between versions of Go, and so between nodes.
@@ -86,7 +86,10 @@ func CheckLogin(s string) error {
 		return bad("bad_user_name", "a user name is 1 to 64 octets long")
 	}
 	for _, r := range s {
-		ok := r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._-", r) || r >= firstCJK && r <= lastCJK
+		letter := r >= 'a' && r <= 'z'
+		digit := r >= '0' && r <= '9'
+		chinese := r >= firstCJK && r <= lastCJK
+		ok := letter || digit || chinese || strings.ContainsRune("._-", r)
 		if !ok {
 			return bad("bad_user_name", "a user name holds lower-case letters, digits, dots, dashes, underscores and Chinese characters")
 		}
@@ -154,7 +157,8 @@ func kindOf(r kv.Source, n fusion.Number) string {
 // checkNumberFor checks that a number is well-formed, and that it is free or belongs to the given kind of
 // object.
 func checkNumberFor(r kv.Source, n fusion.Number, kind string) error {
-	if err := checkNumber(n); err != nil && !(kind == "unit" && n.InBook()) {
+	onlyInAddressBook := kind == "unit" && n.InBook()
+	if err := checkNumber(n); err != nil && !onlyInAddressBook {
 		return err
 	}
 	current := kindOf(r, n)

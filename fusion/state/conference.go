@@ -68,7 +68,7 @@ type Mark struct {
 
 // set sets the switch, and reports whether this setting counted.
 func (m *Mark) set(on bool, at Millis) bool {
-	if at < m.At || at == m.At && m.On {
+	if at < m.At || (at == m.At && m.On) {
 		return false
 	}
 	*m = Mark{on, at}
@@ -140,7 +140,8 @@ func (x Conference) Silent(a Attendee) bool {
 // Enters reports whether a person may come in. A locked conference admits only people who are known to it or
 // may chair it.
 func (x Conference) Enters(a Attendee, known bool) bool {
-	return x.End == 0 && !a.Removed.On && (known || !x.Locked.On || slices.Contains(x.Line, a.Unit) && a.Unit != 0)
+	mayChair := slices.Contains(x.Line, a.Unit) && a.Unit != 0
+	return x.End == 0 && !a.Removed.On && (known || !x.Locked.On || mayChair)
 }
 
 // Minute is one line of a conference's minutes (会议纪要).
@@ -214,7 +215,7 @@ func (c *change) openConference(o ConferenceOpening) error {
 	if err := c.callPeople(x, o.Called, actOrigin{at: at}); err != nil {
 		return err
 	}
-	c.fileFromUser(x.By, ConferenceItem, x.ID)
+	c.fileFromUser(x.By, ConferenceItem, x.ID) // adds it to the incident that the user works on
 	c.tellConference(x, op.ConferenceOpened, conferenceOp{Group: x.Group, Name: x.Name, Opener: x.Opener, Line: x.Line, Called: o.Called})
 	return nil
 }
@@ -236,8 +237,6 @@ func (c *change) saveConference(x Conference) {
 func (c *change) conference(id fusion.ID) (Conference, error) {
 	x, there := kv.Get[Conference](c, tConference.OfID(id))
 	switch {
-	case false:
-		return x, nil
 	case !there:
 		return x, missing("conference_unknown", "no conference %s", id)
 	case x.End != 0:
@@ -324,7 +323,7 @@ func (c *change) addMinute(x Conference, m Minute) {
 }
 
 func (c *change) saveMinute(m Minute) {
-	found := kv.Keys(c, tMinute.OfID(m.Conference), 0)
+	found := kv.Keys(c, tMinute.OfID(m.Conference), noLimit)
 	for len(found) >= MaxMinutes {
 		c.Delete(found[0])
 		found = found[1:]
@@ -335,7 +334,7 @@ func (c *change) saveMinute(m Minute) {
 
 // trimConferences makes room for another conference by deleting the oldest one that has ended.
 func (c *change) trimConferences() error {
-	found := kv.Keys(c, tConferenceTime.Key(), 0)
+	found := kv.Keys(c, tConferenceTime.Key(), noLimit)
 	if len(found) < maxConferences {
 		return nil
 	}
@@ -377,7 +376,7 @@ func (c *change) forgetConference(k kv.Key, x Conference) {
 		keys = append(keys, tConferenceOf.Of(x.Group))
 	}
 	for _, prefix := range []kv.Key{tAttendee.OfID(x.ID), tMinute.OfID(x.ID)} {
-		found := kv.Keys(c, prefix, 0)
+		found := kv.Keys(c, prefix, noLimit)
 		keys = append(keys, found...)
 	}
 	c.Delete(keys...)

@@ -63,6 +63,7 @@ func (c *change) actInConference(a ConferenceActing) error {
 		}
 	}
 	at := c.commandTime()
+	// Other sites aren't told of ActAway: it says only what this site can reach.
 	if err := c.act(x, a, actOrigin{at: at}); err != nil || a.Act == ActAway {
 		return err
 	}
@@ -92,7 +93,8 @@ func (c *change) act(x Conference, a ConferenceActing, by actOrigin) error {
 		err = x.show(a.Source, a.On)
 	case ActAway:
 		m.Who = siteName(a.Site)
-		if changed = x.setAway(a.Site, a.On); changed {
+		changed = x.setAway(a.Site, a.On)
+		if changed {
 			c.ignoreEndsBefore(&x, at)
 		}
 	case ActDecide, ActNote:
@@ -132,7 +134,8 @@ func (c *change) callToConference(x Conference, a ConferenceActing, m Minute, by
 	for _, n := range a.Units {
 		people = append(people, n.String())
 	}
-	for _, m.Who = range people {
+	for _, who := range people {
+		m.Who = who
 		c.addMinute(x, m)
 	}
 	by.ring = true
@@ -152,7 +155,8 @@ func (c *change) actOnPerson(x Conference, a ConferenceActing, at Millis) (chang
 	if !c.setMark(mark, a.On, at) {
 		return false, nil
 	}
-	if a.Act == ActMute && !a.On || a.Act == ActRemove { // a person who may speak needn't ask any more
+	unmuted := a.Act == ActMute && !a.On
+	if unmuted || a.Act == ActRemove { // a person who may speak needn't ask any more
 		c.setMark(&p.Hand, false, at)
 	}
 	if a.Act == ActRemove && a.On && p.There() {
@@ -170,7 +174,8 @@ func (c *change) preferAsChair(x Conference, units []fusion.Number, at Millis) e
 	if wrong := c.fromWrongClock(x.LineAt); at < x.LineAt && !wrong {
 		return nil
 	}
-	x.Line = append([]fusion.Number{units[0]}, slices.DeleteFunc(slices.Clone(x.Line), func(n fusion.Number) bool { return n == units[0] })...)
+	others := slices.DeleteFunc(slices.Clone(x.Line), func(n fusion.Number) bool { return n == units[0] })
+	x.Line = append([]fusion.Number{units[0]}, others...)
 	x.Line, x.LineAt = x.Line[:min(len(x.Line), maxChairCandidates)], at
 	c.updateChair(x, true)
 	return nil
@@ -205,7 +210,8 @@ func (x *Conference) show(source fusion.ID, on bool) error {
 func (c *change) updateChair(x Conference, changed bool) {
 	was := x.Chair
 	people := kv.List[Attendee](c, tAttendee.OfID(x.ID))
-	if x.Chair = chairOf(x, people); x.Chair == was && !changed {
+	x.Chair = chairOf(x, people)
+	if x.Chair == was && !changed {
 		return
 	}
 	c.saveConference(x)
@@ -220,7 +226,9 @@ func (c *change) updateChair(x Conference, changed bool) {
 // know the same people choose the same one, also after a cut.
 func chairOf(x Conference, people []Attendee) fusion.Number {
 	people = slices.DeleteFunc(people, func(a Attendee) bool {
-		return !a.There() || a.Via != "console" || a.Unit == 0 || a.Removed.On || a.Site != 0 && slices.Contains(x.Away, a.Site)
+		atConsole := a.There() && a.Via == "console" && a.Unit != 0
+		cutOff := a.Site != 0 && slices.Contains(x.Away, a.Site)
+		return !atConsole || a.Removed.On || cutOff
 	})
 	if len(people) == 0 {
 		return 0
@@ -232,7 +240,8 @@ func chairOf(x Conference, people []Attendee) fusion.Number {
 		return maxChairCandidates
 	}
 	return slices.MinFunc(people, func(a, b Attendee) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Stays[len(a.Stays)-1].Came, b.Stays[len(b.Stays)-1].Came), cmp.Compare(a.Unit, b.Unit))
+		return cmp.Or(cmp.Compare(rank(a), rank(b)),
+			cmp.Compare(a.Stays[len(a.Stays)-1].Came, b.Stays[len(b.Stays)-1].Came), cmp.Compare(a.Unit, b.Unit))
 	}).Unit
 }
 
@@ -256,7 +265,7 @@ func (c *change) endConference(x Conference, at Millis) {
 	if !there {
 		return
 	}
-	if kv.Has(c, tCopy.Of(x.Group)) {
+	if kv.Has(c, tCopy.Of(x.Group)) { // another site's group: only its home site changes it
 		return
 	}
 	g.Ends, g.Revision = c.at()+keepGroupAfterEnd, c.nextSeq()
@@ -287,7 +296,7 @@ func (c *change) endConferenceOf(group fusion.Number) {
 
 // dropSiteFromConferences calls dropSiteFromConference for all groups, when a site was cut out.
 func (c *change) dropSiteFromConferences(from fusion.Site) {
-	for _, k := range kv.Keys(c, tConferenceTime.Key(), 0) {
+	for _, k := range kv.Keys(c, tConferenceTime.Key(), noLimit) {
 		if x, _ := kv.Get[Conference](c, tConference.OfID(k.LastID())); x.End == 0 {
 			c.dropSiteFromConference(x.Group, from)
 		}

@@ -72,7 +72,7 @@ func (c *change) attend(x Conference, where sighting, p Presence) error {
 	if err != nil {
 		return err
 	}
-	a.Talked += min(max(p.Talked, 0), 24*3600)
+	a.Talked += min(max(p.Talked, 0), 24*3600) // at most a day, in seconds
 	wrongClock := c.fromWrongClock(a.Seen)
 	switch {
 	case where.at < a.Seen && !wrongClock: // a later report is known
@@ -80,9 +80,10 @@ func (c *change) attend(x Conference, where sighting, p Presence) error {
 	case p.Gone && a.There():
 		a.Stays[len(a.Stays)-1].Left, a.Seen = where.at, where.at
 		c.setMark(&a.Hand, false, where.at)
-	case p.Gone:
+	case p.Gone: // the person had left already
 	default:
-		a.Unit, a.Name, a.Via, a.Node, a.Site, a.Seen = p.Unit, p.Name, p.Via, where.node, where.site, where.at
+		a.Unit, a.Name, a.Via = p.Unit, p.Name, p.Via
+		a.Node, a.Site, a.Seen = where.node, where.site, where.at
 		if !a.There() && !a.Removed.On && x.End == 0 {
 			a.Stays = append(slices.Clone(a.Stays), Stay{Came: where.at})
 			a.Stays = a.Stays[max(0, len(a.Stays)-maxStays):]
@@ -95,7 +96,7 @@ func (c *change) attend(x Conference, where sighting, p Presence) error {
 // Conferences lists the latest conferences, the newest first.
 func (v *View) Conferences(limit int) ([]Conference, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Conference) {
-		kv.Scan(r, tConferenceTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+		kv.Scan(r, tConferenceTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 			if x, there := kv.Get[Conference](r, tConference.OfID(k.LastID())); there {
 				out = append(out, x)
 			}

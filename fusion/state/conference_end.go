@@ -23,7 +23,8 @@ func SitesAway(x Conference) error {
 	return conflict("sites_away", "%d of its sites are not heard, and the conference is that of site %d: leave it instead", len(x.Away), x.Group.Site())
 }
 
-// ignoreEndsBefore makes the home site of the group ignore ends from before a moment.
+// ignoreEndsBefore makes the group's home site ignore other sites' attempts to end the conference, if they
+// were made before a moment. Conference.GoesOn holds that moment.
 func (c *change) ignoreEndsBefore(x *Conference, at Millis) {
 	if x.Group.Site() == c.self().Number {
 		x.GoesOn = max(x.GoesOn, at)
@@ -57,7 +58,7 @@ func (c *change) reopen(x Conference, o *op.Op) error {
 	}
 	at := c.opTime(o)
 	x.GoesOn = max(x.GoesOn, at)
-	if x.End == 0 || x.End > at { // the home site has ended it since
+	if x.End == 0 || x.End > at { // it is still held here, or it was ended after this op was made
 		c.saveConference(x)
 		return nil
 	}
@@ -67,8 +68,11 @@ func (c *change) reopen(x Conference, o *op.Op) error {
 	people := kv.List[Attendee](c, tAttendee.OfID(x.ID))
 	for _, a := range people { // all of them: consoles forgot them when the conference ended
 		// Resume the stays that only our own end has closed.
-		if n := len(a.Stays) - 1; a.Site != 0 && n >= 0 && a.Stays[n].Left >= endedAt && a.Seen < a.Stays[n].Left && !a.Removed.On {
-			a.Stays[n].Left = 0 // the people at other sites never left
+		last := len(a.Stays) - 1
+		atOtherSite := a.Site != 0
+		closedByOurEnd := last >= 0 && a.Stays[last].Left >= endedAt && a.Seen < a.Stays[last].Left
+		if atOtherSite && closedByOurEnd && !a.Removed.On {
+			a.Stays[last].Left = 0 // the people at other sites never left
 		}
 		c.saveAttendee(a)
 	}

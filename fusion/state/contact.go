@@ -47,7 +47,8 @@ func (c *change) setContact(x Contact) error {
 		return err
 	}
 	for _, other := range []fusion.Number{x.Deputy, x.Superior} {
-		if other != 0 && other != old.Deputy && other != old.Superior && !kv.Has(c, tUnit.Of(other)) {
+		newlyNamed := other != 0 && other != old.Deputy && other != old.Superior
+		if newlyNamed && !kv.Has(c, tUnit.Of(other)) {
 			return missing("unit_unknown", "no unit %s", other)
 		}
 	}
@@ -60,6 +61,7 @@ func (c *change) setContact(x Contact) error {
 	}
 	if !slices.Equal(x.Mobiles, old.Mobiles) {
 		gone := func(number string) bool { return !slices.Contains(x.Mobiles, number) }
+		// Open notices try the person again, with the new numbers.
 		c.renumber(x.Unit, slices.ContainsFunc(old.Mobiles, gone))
 	}
 	return nil

@@ -83,8 +83,9 @@ func (c *change) awaitFile(x Content, id fusion.ID) (here bool) {
 	c.Set(awaitOfKey(x.Hash, id), kv.Present)
 	old, there := kv.Get[Content](c, awaitKey(x.Hash))
 	x.Since = c.at()
+	// Keep asking the same site, unless it has lost the file and another site now names it.
 	if there && (!old.Gone || old.From == x.From) {
-		old.Precedence = min(old.Precedence, x.Precedence)
+		old.Precedence = min(old.Precedence, x.Precedence) // the smaller is the more urgent
 		if old.Name == "" {
 			old.Name, old.Type = x.Name, x.Type
 		}
@@ -96,7 +97,7 @@ func (c *change) awaitFile(x Content, id fusion.ID) (here bool) {
 
 func (c *change) saveContent(x Content) {
 	of := awaitedBy(c, x.Hash)
-	x.Of = nil
+	x.Of = nil // only the event lists the objects; the store has them in tAwaitOf
 	c.Save(awaitKey(x.Hash), x)
 	x.Of = of
 	c.emit("content", x.Hash, x)
@@ -106,7 +107,7 @@ func awaitedBy(r kv.Source, hash string) []fusion.ID {
 	return idsUnder(r, tAwaitOf.Named(hash), maxListedObjects)
 }
 
-// awaitFiles calls await for each attachment of another site's message.
+// awaitFiles calls awaitFile for each attachment of another site's message.
 func (c *change) awaitFiles(m Message, origin fusion.Site) {
 	for _, a := range m.Attachments {
 		x := Content{Hash: a.Hash, Name: a.Name, Type: a.Type, Size: a.Size, From: origin, Precedence: m.Precedence}
@@ -121,12 +122,12 @@ func (c *change) contentHere(k ContentKey) error {
 	if !there {
 		return nil // nothing names it any more
 	}
-	if x.Name != "" {
+	if x.Name != "" { // an attachment, not a recording
 		if err := c.storeFile(Attachment{Hash: x.Hash, Name: x.Name, Type: x.Type, Size: x.Size}); err != nil {
 			return err
 		}
 	}
-	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
+	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), noLimit) {
 		c.Delete(ref)
 		c.arrive(k.Hash, ref.LastID())
 	}
@@ -171,7 +172,7 @@ func (c *change) contentGone(k ContentKey) error {
 	}
 	x.Gone = true
 	c.saveContent(x)
-	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), 0) {
+	for _, ref := range kv.Keys(c, tAwaitOf.Named(k.Hash), noLimit) {
 		c.reportRecordingGone(ref.LastID())
 	}
 	return nil
@@ -204,14 +205,14 @@ func (c *change) stopAwaiting(hash string, id fusion.ID) {
 // is empty, since there may be very many.
 func (v *View) EachContent(f func(Content) bool) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, awaitKey(contentPrefix), nil, false, func(_ kv.Key, x Content) bool { return f(x) })
+		kv.Each(r, awaitKey(contentPrefix), nil, ascending, func(_ kv.Key, x Content) bool { return f(x) })
 	})
 }
 
 // Contents lists at most limit files of other sites that haven't arrived (0: all).
 func (v *View) Contents(limit int) ([]Content, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Content) {
-		kv.Each(r, awaitKey(contentPrefix), nil, false, func(_ kv.Key, x Content) bool {
+		kv.Each(r, awaitKey(contentPrefix), nil, ascending, func(_ kv.Key, x Content) bool {
 			out = append(out, x)
 			return limit == 0 || len(out) < limit
 		})

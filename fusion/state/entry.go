@@ -120,7 +120,8 @@ func (c *change) markCorrected(e *Entry) error {
 		return bad("entry_not_written", "only what a dispatcher has written is corrected")
 	}
 	if e.Incident.IsZero() && !old.Incident.IsZero() {
-		if e.Incident = old.Incident; !kv.Has(c, tIncident.OfID(e.Incident)) {
+		e.Incident = old.Incident
+		if !kv.Has(c, tIncident.OfID(e.Incident)) {
 			return missing("incident_unknown", "no incident %s", e.Incident)
 		}
 	}

@@ -59,7 +59,7 @@ func (c *change) trimEvents(k SeqKey) error {
 	if k.Seq >= c.counters.Event {
 		return fusion.E(fusion.BadRequest, "trim_too_far", "event %d is the last one and stays", c.counters.Event)
 	}
-	last := min(k.Seq, c.counters.Trimmed+kv.MaxWrites/2)
+	last := min(k.Seq, c.counters.Trimmed+kv.MaxWrites/2) // stay within one command's write limit
 	for seq := c.counters.Trimmed + 1; seq <= last; seq++ {
 		c.Delete(tEvent.Seq(seq))
 	}

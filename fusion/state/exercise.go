@@ -56,13 +56,14 @@ type ExerciseBeginning struct {
 // MaxExercise is the longest time that an exercise can be set to, in seconds.
 const MaxExercise = 7 * 24 * 3600
 
+// Exercises share the table of plans: the tag "e" holds each exercise, and "E" the ID of the present one.
 func exerciseKey(id fusion.ID) kv.Key { return tPlan.Named("e").ID(id) }
 func currentExerciseKey() kv.Key      { return tPlan.Named("E") }
 
 // Admits reports whether something with this mark may leave through a gateway while x goes on. Things without
 // a mark always may. Those of an earlier exercise, or of another site's, never may.
 func (x Exercise) Admits(gateway, mark string) bool {
-	return mark == "" || mark == x.Name && slices.Contains(x.Gateways, gateway)
+	return mark == "" || (mark == x.Name && slices.Contains(x.Gateways, gateway))
 }
 
 // MarkedText puts the exercise's mark before a text, for devices that show nothing but the text.
@@ -70,13 +71,13 @@ func MarkedText(mark, text string) string {
 	if mark == "" {
 		return text
 	}
-	return "【演练】" + text
+	return "【演练】" + text // "[exercise]"
 }
 
 func (c *change) beginExercise(b ExerciseBeginning) error {
 	c.target = b.Name
 	if err := cmp.Or(checkName("exercise's name", b.Name), checkNames("gateway", b.Gateways)); err != nil {
-		c.target = ""
+		c.target = "" // keep a name that may be bad out of the audit entry
 		return err
 	}
 	if b.Lasts < 0 || b.Lasts > MaxExercise {
@@ -146,7 +147,8 @@ func (c *change) closeExercise() {
 		c.Delete(currentExerciseKey())
 		c.exerciseToTerminals("", c.terminals())
 		c.saveExercise(x)
-		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) { // nobody is called for the exercise any more
+		// Nobody is called for the exercise any more.
+		for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
 			if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Exercise == x.Name && c.Roomy() {
 				c.stopNotices([]fusion.ID{n.ID})
 			}
@@ -188,7 +190,7 @@ func (c *change) retainExercises(until Millis, limit *int) {
 			return
 		}
 		id := k.LastID()
-		c.Delete(append(kv.Keys(c, injectsOf(id), 0), k, exerciseKey(id))...)
+		c.Delete(append(kv.Keys(c, injectsOf(id), noLimit), k, exerciseKey(id))...)
 		c.leaveTombstone(id)
 		c.emitDeleted("exercise", id.String())
 		*limit--

@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// EmergencyCall begins the Device of an alert for an emergency call that nobody answered. Such an alert is real
-// during an exercise too.
+// EmergencyCall is the prefix of Alert.Device for an emergency call that nobody answered. Such an alert is
+// real during an exercise too.
 const EmergencyCall = "emergency call"
 
-// OutsideText begins the Device of an alert that stands for a text from outside. The sender's number follows.
+// OutsideText is the prefix of Alert.Device for a text from outside. The sender's number follows.
 const OutsideText = "text from "
 
-// CameraAlarm begins the Device of an alert that a camera has raised.
+// CameraAlarm is the prefix of Alert.Device for an alert that a camera has raised.
 const CameraAlarm = "camera "
 
 const (
@@ -27,16 +27,19 @@ func RadioDevice(radio uint32, gateway string) string {
 	return fmt.Sprintf("%s%d %s", radioPrefix, radio, gateway)
 }
 
-// markAlert gives a new alert the mark of the present exercise, unless it must be real.
+// markAlert gives a new alert the mark of the present exercise. The alert stays real if its key was pressed
+// before the exercise. From cluster version GatherSince on, it also stays real if its
+// sender takes no part, or has written that this is no exercise.
 func (c *change) markAlert(a *Alert) {
 	exercise, _ := currentExercise(c)
-	isOutside := c.gatheringEnabled() && (a.isOutside(exercise) || c.hasDenied(a.Unit))
+	isOutside := c.clusterReached(GatherSince) && (a.isOutside(exercise) || c.saidNoExercise(a.Unit))
 	if !isOutside && !c.beforeExercise(c.pressedAt(*a)) {
 		a.Exercise = cmp.Or(a.Exercise, c.self().Exercise)
 	}
 	a.Text = c.withLateNote(a.Text, a.Exercise, c.pressedAt(*a))
-	// Radios and cameras show no mark, and over a thin link a terminal shows it late.
-	if a.Exercise != "" && c.gatheringEnabled() && a.isFrom(terminalDevice, radioPrefix, CameraAlarm) {
+	// The sender may not know of the exercise: radios and cameras show no mark, and over a thin link a
+	// terminal shows it late.
+	if a.Exercise != "" && c.clusterReached(GatherSince) && a.isFrom(terminalDevice, radioPrefix, CameraAlarm) {
 		a.Text = withMayBeRealNote(a.Text)
 	}
 }

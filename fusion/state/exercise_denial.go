@@ -8,7 +8,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// exerciseDenial matches the words that phones and terminals ask for, and exerciseQuestion those that ask or suppose.
+// Real danger can arise during an exercise. Phones and terminals ask their users to write 不是演练 ("this is
+// no exercise") then. This file calls such a text a denial.
+
+// exerciseDenial matches a denial: 不是演练, 非演习. exerciseQuestion matches the same words in a
+// question or a supposition, which is no denial: 不是演练吗 ("isn't it an exercise?"), 如果不是演练
+// ("if it is no exercise").
 var (
 	exerciseDenial   = regexp.MustCompile(`(不是在?|非)演[练习]`)
 	exerciseQuestion = regexp.MustCompile(`(是|如果?|若)(不是在?|非)演[练习]|不是在?演[练习]([吗吧么?？]|的话)`)
@@ -18,10 +23,12 @@ func deniesExercise(text string) bool {
 	return exerciseDenial.MatchString(exerciseQuestion.ReplaceAllString(text, ""))
 }
 
-// denialKey holds the ID of the last exercise in which a unit wrote that it is no exercise.
+// denialKey holds the ID of the last exercise in which a unit wrote a denial. Denials share the table of
+// plans, under the tag "D".
 func denialKey(unit fusion.Number) kv.Key { return tPlan.Named("D").Number(unit) }
 
-// believeDenial makes a unit's marked alerts real when it writes 不是演练, and remembers that it did.
+// believeDenial remembers a unit's denial, and makes its marked alerts real, except those that the exercise's
+// scenario has raised.
 func (c *change) believeDenial(unit fusion.Number) {
 	exercise, goesOn := currentExercise(c)
 	if goesOn {
@@ -34,8 +41,9 @@ func (c *change) believeDenial(unit fusion.Number) {
 	}
 }
 
-// hasDenied reports whether a unit has written 不是演练 in the present exercise. Somebody in danger says so only once.
-func (c *change) hasDenied(unit fusion.Number) bool {
+// saidNoExercise reports whether a unit has written a denial in the present exercise. It holds for the rest of the
+// exercise, since a person in danger won't repeat it in every message.
+func (c *change) saidNoExercise(unit fusion.Number) bool {
 	denied := kv.IDAt(c, denialKey(unit))
 	return !denied.IsZero() && denied == kv.IDAt(c, currentExerciseKey())
 }

@@ -17,7 +17,7 @@ const exerciseEndsSince = 10
 const RealCallSince = 10
 
 // EndedWithExercise is the result of a scripted alert that was still open when its exercise ended.
-const EndedWithExercise = "演练结束"
+const EndedWithExercise = "演练结束" // "exercise ended"
 
 // cleanUpExercise ends what an exercise has left open. Alerts that people raised stay: one of them may be
 // real, and be the very reason for the end.
@@ -25,16 +25,18 @@ func (c *change) cleanUpExercise(x Exercise) {
 	if clusterVersion(c) < exerciseEndsSince {
 		return
 	}
-	target := c.target
+	target := c.target // clearAlert overwrites the audit entry's target
 	for _, id := range scriptedAlerts(c, x.ID) {
-		if c.Roomy() {
+		if c.Roomy() { // the command may still write more
 			_ = c.clearAlert(AlertChange{ID: id, Result: EndedWithExercise}) // fails only if retention has deleted it
 		}
 	}
 	c.target = target
 	cancelled := c.cancelExerciseWarnings(x)
-	for _, k := range kv.Keys(c, tRollCall.Key(), 0) {
-		if r, _ := kv.Get[RollCall](c, k); r.Order != "" && r.End == 0 && r.Exercise == x.Name && c.Roomy() {
+	for _, k := range kv.Keys(c, tRollCall.Key(), noLimit) {
+		r, _ := kv.Get[RollCall](c, k)
+		openOrder := r.Order != "" && r.End == 0
+		if openOrder && r.Exercise == x.Name && c.Roomy() {
 			old := r
 			r.End, r.Cause = c.at(), RollStopped
 			c.saveRollCall(r)
@@ -48,7 +50,7 @@ func (c *change) cleanUpExercise(x Exercise) {
 
 // scriptedAlerts lists the alerts that an exercise's scenario has raised.
 func scriptedAlerts(r kv.Source, exercise fusion.ID) (list []fusion.ID) {
-	kv.Each(r, injectsOf(exercise), nil, false, func(_ kv.Key, i Inject) bool {
+	kv.Each(r, injectsOf(exercise), nil, ascending, func(_ kv.Key, i Inject) bool {
 		if i.Kind == AlertInject && !i.Object.IsZero() {
 			list = append(list, i.Object)
 		}
@@ -84,7 +86,7 @@ func (c *change) replaceByRealAlert(old Alert, id fusion.ID) {
 	actual.Text = strings.ReplaceAll(old.Text, mayBeRealNote, "")
 	c.replaceAlert(old, actual, id)
 	old, _ = kv.Get[Alert](c, tAlert.OfID(old.ID))
-	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情"
+	old.ClearedBy, old.Result = c.cmd.By, "改为真实险情" // "changed to a real emergency"
 	c.saveAlert(old)
 }
 
@@ -114,7 +116,7 @@ func (c *change) markOfIncident(o IncidentOpening) string {
 		actual = there && a.Exercise == ""
 	case CallItem:
 		r, there := kv.Get[CallRecord](c, tCall.OfID(id))
-		actual = o.RealCall || there && r.Exercise == ""
+		actual = o.RealCall || (there && r.Exercise == "")
 	case OrderItem:
 		r, there := findRollCall(c, id)
 		actual = there && r.Exercise == ""
@@ -146,7 +148,7 @@ func (c *change) inRealDanger(unit fusion.Number) bool {
 }
 
 func (c *change) hasRealAlert(unit fusion.Number) bool {
-	return c.gatheringEnabled() && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
+	return c.clusterReached(GatherSince) && slices.ContainsFunc(openAlerts(c), func(a Alert) bool {
 		return a.Exercise == "" && a.Unit == unit
 	})
 }

@@ -48,6 +48,8 @@ type InjectChange struct {
 // MaxInjects limits the events of a scenario.
 const MaxInjects = 200
 
+// injectsOf returns the key prefix of an exercise's injects. They share the table of plans, under the tag
+// "i".
 func injectsOf(exercise fusion.ID) kv.Key { return tPlan.Named("i").ID(exercise) }
 
 // Check returns the refusal that the record would give for the inject.
@@ -95,7 +97,8 @@ func (c *change) playInject(ch InjectChange) error {
 	case i.At != 0:
 		return conflict("inject_over", "the event was played or dropped already")
 	}
-	if i.At, i.Dropped = c.at(), ch.Drop; !ch.Drop {
+	i.At, i.Dropped = c.at(), ch.Drop
+	if !ch.Drop {
 		if err := c.deliverInject(i); err != nil { // a refused alert or message has written nothing
 			i.Reason = fusion.ReasonOf(err)
 		} else {

@@ -5,12 +5,14 @@ import "github.com/guantong-net/guantong/fusion/state/kv"
 // WrittenSince is the cluster version since which a message or a report may say when it was written.
 const WrittenSince = 10
 
-// lateNote ends a text that was written during an exercise and arrived after its end.
+// lateNote ends a text that was written during an exercise and arrived after its end. It says: "Please
+// verify: sent during the exercise, received only after its end".
 const lateNote = "（请核实：演练期间发出，演练结束后才收到）"
 
 // writtenAt returns when a message was written, or 0 if it didn't wait for a link.
 func (c *change) writtenAt(m Message) Millis {
-	if m.Written == 0 && c.gatheringEnabled() && c.isOurTerminal(m.From) {
+	// From cluster version GatherSince on, the time that a field terminal gave its message counts instead.
+	if m.Written == 0 && c.clusterReached(GatherSince) && c.isOurTerminal(m.From) {
 		return m.At
 	}
 	return m.Written
@@ -18,7 +20,7 @@ func (c *change) writtenAt(m Message) Millis {
 
 // pressedAt returns when an alert's key was pressed, or 0 if the alert didn't wait for a link.
 func (c *change) pressedAt(a Alert) Millis {
-	if !c.gatheringEnabled() || a.Came == 0 {
+	if !c.clusterReached(GatherSince) || a.Came == 0 {
 		return 0
 	}
 	return a.Raised
@@ -44,7 +46,7 @@ func (c *change) withLateNote(text, mark string, written Millis) string {
 }
 
 func (c *change) inEndedExercise(at Millis) (within bool) {
-	kv.Scan(c, tExerciseTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+	kv.Scan(c, tExerciseTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 		x, _ := kv.Get[Exercise](c, exerciseKey(k.LastID()))
 		within = x.Began <= at && at < x.Ended
 		return at < x.Began

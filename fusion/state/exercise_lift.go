@@ -12,7 +12,7 @@ import (
 // cancellations, since those wait for a cut link, may overtake their warning, and are known to every release.
 func (c *change) cancelExerciseWarnings(x Exercise) (cancelled []cancelledWarning) {
 	var inForce []Notice
-	kv.Scan(c, tNoticeTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+	kv.Scan(c, tNoticeTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
 		if n.Exercise == x.Name && n.inForceElsewhere() && n.Warning.Status == warning.Exercise {
 			inForce = append(inForce, n)
@@ -28,13 +28,15 @@ func (c *change) cancelExerciseWarnings(x Exercise) (cancelled []cancelledWarnin
 	return cancelled
 }
 
+// cancellationIDLabel derives a cancellation's ID from its warning's, so that each warning is cancelled once.
 const cancellationIDLabel = "exercise over"
 
 // inForceElsewhere reports whether a warning began here, and may still apply at another site. Stopping a
 // notice affects only this site.
 func (n Notice) inForceElsewhere() bool {
-	return n.Kind.Warns() && len(n.Above) == 0 && n.Watched == 0 && (len(n.Below) > 0 || n.Escalated) &&
-		(n.Open() || n.Cause == NoticeStopped)
+	beganHere := len(n.Above) == 0 && n.Watched == 0
+	sentToOtherSites := len(n.Below) > 0 || n.Escalated
+	return n.Kind.Warns() && beganHere && sentToOtherSites && (n.Open() || n.Cause == NoticeStopped)
 }
 
 // cancelElsewhere sends the cancellation of a warning to other sites. Nobody here gets it: the exercise's
@@ -50,7 +52,7 @@ func (c *change) cancelElsewhere(old Notice) cancelledWarning {
 	n := Notice{Warning: &StoredWarning{w}, Exercise: old.Exercise, Audience: Audience{NamedOnly: true}}
 	n.fillFromWarning()
 	c.beginNotice(n, Notice{})
-	c.withoutAudit(func() error { return c.endNotice(NoticeEnding{ID: n.ID, Cause: NoticeDone}) })
+	c.tryKeepingAuditTarget(func() error { return c.endNotice(NoticeEnding{ID: n.ID, Cause: NoticeDone}) })
 	return cancelledWarning{warning: old.ID, cancellation: n.ID}
 }
 
@@ -66,8 +68,9 @@ func (c *change) listUnreached(x cancelledWarning) {
 	}
 	site := c.self().Number
 	var unreached []Recipient
-	kv.Each(c, listKey(x.warning, recipientTag).Site(site), nil, false, func(_ kv.Key, r Recipient) bool {
-		if r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0) {
+	kv.Each(c, listKey(x.warning, recipientTag).Site(site), nil, ascending, func(_ kv.Key, r Recipient) bool {
+		gotTextOrCall := r.Sent.At != 0 && (r.Sent.Means != ByPage || r.Texts+r.Calls > 0)
+		if gotTextOrCall {
 			unreached = append(unreached, Recipient{Site: site, Unit: r.Unit, Name: r.Name, Duty: r.Duty,
 				Division: r.Division, Why: GotEarlier, Listed: c.at(), Unreachable: GatewaysShut})
 		}
@@ -75,7 +78,7 @@ func (c *change) listUnreached(x cancelledWarning) {
 	})
 	l := c.openList(n)
 	for _, r := range unreached {
-		if c.Roomy() {
+		if c.Roomy() { // the command may still write more
 			l.put(Recipient{}, r)
 		}
 	}

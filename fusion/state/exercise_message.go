@@ -19,14 +19,16 @@ func (c *change) staysReal(m Message) bool {
 	return len(m.To) == 1 && c.inRealDanger(m.To[0])
 }
 
-// isFromField reports whether a person without a dispatcher's choice of Message.Real has written a message.
+// isFromField reports whether a message comes from a terminal, a phone, or a user who is no dispatcher. These
+// writers can't set Message.Real. The rule applies from cluster version GatherSince on.
 func (c *change) isFromField(m Message) bool {
 	writer, isUser := kv.Get[User](c, tUser.Named(c.cmd.By))
-	return c.isFromTerminal(m) || c.gatheringEnabled() && (c.byPhone || isUser && !writer.dispatches())
+	byFieldUser := isUser && !writer.dispatches()
+	return c.isFromTerminal(m) || c.clusterReached(GatherSince) && (c.byPhone || byFieldUser)
 }
 
 func (c *change) isFromTerminal(m Message) bool {
-	return c.gatheringEnabled() && m.From.Valid() && c.isOurTerminal(m.From)
+	return c.clusterReached(GatherSince) && m.From.Valid() && c.isOurTerminal(m.From)
 }
 
 // promptArrival is the longest delay of a terminal's message that hasn't waited for a link.
@@ -34,14 +36,14 @@ const promptArrival Millis = 5000
 
 // mayBeReal reports whether dispatchers should check a marked message. A terminal may not have heard of the exercise.
 func (c *change) mayBeReal(m Message) bool {
-	if c.hasDenied(m.From) && c.isFromField(m) {
+	if c.saidNoExercise(m.From) && c.isFromField(m) { // the sender has written earlier that this is no exercise
 		return true
 	}
 	if !c.isFromTerminal(m) {
 		return false
 	}
-	untold := c.ledger().Owes(m.From.Terminal(), aboutExercise)
-	waited := c.at()-m.At > promptArrival // the news may have come only after it was written
+	untold := c.ledger().Owes(m.From.Terminal(), aboutExercise) // it hasn't acknowledged the news of the exercise
+	waited := c.at()-m.At > promptArrival                       // the news may have come only after it was written
 	return untold || waited || pleaOf(m) != nil
 }
 

@@ -2,7 +2,8 @@ package state
 
 import "github.com/guantong-net/guantong/fusion"
 
-// mayBeRealNote ends a text whose writer may not know of the exercise.
+// mayBeRealNote ends a text whose writer may not know of the exercise. It says: "Received during the
+// exercise; may be a real emergency, please verify".
 const mayBeRealNote = "（演练期间收到，可能是真实险情，请核实）"
 
 // CameInExercise handles a text from outside that came by a gateway of an exercise. Only a routine text (a

@@ -49,6 +49,7 @@ func retainBy[T any](until func(ExpireChange) Millis, run func(*change, Millis, 
 	}
 }
 
+// These functions pick a cut-off time for retainBy. Each returns a point in time, not a duration.
 func currentTime(x ExpireChange) Millis  { return x.Now }
 func messageAge(x ExpireChange) Millis   { return x.Messages }
 func recordingAge(x ExpireChange) Millis { return x.Recordings }

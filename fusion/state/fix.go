@@ -49,7 +49,9 @@ const (
 )
 
 func checkFix(f Fix, now Millis) error {
-	if !(math.Abs(f.Lat) <= 90 && math.Abs(f.Lon) <= 180) || !(f.Accuracy >= 0 && f.Accuracy <= 1e7) {
+	onEarth := math.Abs(f.Lat) <= 90 && math.Abs(f.Lon) <= 180 // false for NaN too
+	accuracyValid := f.Accuracy >= 0 && f.Accuracy <= 1e7
+	if !onEarth || !accuracyValid {
 		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees, and an accuracy in metres")
 	}
 	if f.At <= 0 || f.At > now+maxClockAhead {
@@ -73,7 +75,8 @@ func (c *change) setFix(f Fix) error {
 	if self.Number.Terminal() {
 		return c.setOwnFix(self, f)
 	}
-	if fresh := c.saveFix(f); !fresh || f.Unit.Site() != self.Number {
+	fresh := c.saveFix(f)
+	if !fresh || f.Unit.Site() != self.Number {
 		return nil
 	}
 	sites := c.sitesSharingUnit(f.Unit)
@@ -82,6 +85,7 @@ func (c *change) setFix(f Fix) error {
 	}
 	c.tellUnit(f.Unit, uint8(fusion.Priority), sites)
 	o := op.Op{ID: c.opID("fix"), Type: op.UnitFixed, Precedence: uint8(fusion.Routine), Lifetime: fixLife, Exercise: f.Exercise}
+	// First: if the store is full, this op is given up before others of its precedence.
 	c.send(ledger.Letter{Op: o, About: "fix " + f.Unit.String(), First: true}, fixOp{f.Unit, f.Lat, f.Lon, f.Accuracy, f.At}, sites)
 	return nil
 }
@@ -98,7 +102,7 @@ func (c *change) saveFix(f Fix) (fresh bool) {
 
 // sitesSharingUnit lists the other sites that share a group of the unit: they may see its location.
 func (c *change) sitesSharingUnit(unit fusion.Number) []fusion.Site {
-	groups := kv.Keys(c, tMembership.Of(unit), 0)
+	groups := kv.Keys(c, tMembership.Of(unit), noLimit)
 	var all []fusion.Site
 	for _, k := range groups {
 		all = append(all, c.sharers(k.LastNumber())...)

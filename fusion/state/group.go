@@ -55,6 +55,7 @@ func (c *change) setGroup(g Group) error {
 	if err := checkRevision(there, old.Revision, g.Revision, "group"); err != nil {
 		return err
 	}
+	// editCopy takes over if the group belongs to another site.
 	if edited, err := c.editCopy(g, old); err != nil || edited {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// FormerMember is somebody who left a group soon after an urgent message to it. They still get that message, and
-// still count as its recipient: it must not turn green because the person who lacks it has gone.
+// FormerMember is somebody who left a group soon after an urgent message to it. They still get that message,
+// and still count as its recipient. Otherwise it would be shown as delivered to all once they have left.
 type FormerMember struct {
 	Group    fusion.Number `cbor:"1,keyasint"`
 	Unit     fusion.Number `cbor:"2,keyasint"`
@@ -40,7 +40,8 @@ func (f FormerMember) keys() []kv.Key {
 	}
 }
 
-// IsUrgent reports whether a message's sender relies on everybody getting it.
+// IsUrgent reports whether a message's sender relies on everybody getting it: it must be signed for, or its
+// precedence is immediate or above.
 func (m Message) IsUrgent() bool { return m.Sign || !fusion.Immediate.Above(m.Precedence) }
 
 // IsFor reports whether a message is still meant for a former member.
@@ -79,12 +80,12 @@ func (c *change) noteFormerMember(group, unit fusion.Number) {
 	}
 }
 
-// hasRoomForEndOf reports whether the command can still note all of a group's members as former ones. The largest
-// group thus ends only in a command that has done little else.
+// hasRoomForEndOf reports whether the command may still write enough records to note all of a group's members
+// as former ones. A group of MaxMembers fits only if the command has made at most otherWrites so far.
 func (c *change) hasRoomForEndOf(group fusion.Number) bool {
-	const writesEach, littleElse = 2, 200
+	const writesEach, otherWrites = 2, 200
 	members, _ := kv.Get[int](c, tMemberCount.Of(group))
-	fits := c.Len()+writesEach*members <= writesEach*MaxMembers+littleElse
+	fits := c.Len()+writesEach*members <= writesEach*MaxMembers+otherWrites
 	return c.Roomy() && (fits || !kv.Has(c, urgentMessagesKey(group)))
 }
 
@@ -93,7 +94,7 @@ func (c *change) noteEndOfGroup(group fusion.Number) {
 	if !kv.Has(c, urgentMessagesKey(group)) {
 		return
 	}
-	for _, k := range kv.Keys(c, tMember.Of(group), 0) {
+	for _, k := range kv.Keys(c, tMember.Of(group), noLimit) {
 		c.noteFormerMember(group, k.LastNumber())
 	}
 	c.Delete(urgentMessagesKey(group))
@@ -101,7 +102,7 @@ func (c *change) noteEndOfGroup(group fusion.Number) {
 
 // noteRevocation is called before a unit is saved as revoked.
 func (c *change) noteRevocation(unit fusion.Number) {
-	for _, k := range kv.Keys(c, tMembership.Of(unit), 0) {
+	for _, k := range kv.Keys(c, tMembership.Of(unit), noLimit) {
 		c.noteFormerMember(k.LastNumber(), unit)
 	}
 }
@@ -110,7 +111,7 @@ func (c *change) isForFormerMember(m Message, unit fusion.Number) bool {
 	return slices.ContainsFunc(kv.List[FormerMember](c, formerGroupsKey(unit)), m.IsFor)
 }
 
-// forgetFormerMembers deletes those whose last message is being deleted.
+// forgetFormerMembers deletes the former members whose last urgent message is being deleted.
 func (c *change) forgetFormerMembers(m Message) {
 	if !m.IsUrgent() {
 		return

@@ -41,7 +41,7 @@ type Incident struct {
 	ID       fusion.ID     `json:"id"`
 	Title    string        `json:"title"`
 	Place    string        `json:"place,omitempty"`
-	Level    uint8         `json:"level,omitempty"` // 1 特别重大, 2 重大, 3 较大, 4 一般; 0: not rated yet
+	Level    uint8         `json:"level,omitempty"` // 1 (gravest) 特别重大, 2 重大, 3 较大, 4 一般; 0: unrated
 	State    IncidentState `json:"state"`
 	Result   string        `json:"result,omitempty"` // the outcome
 	By       string        `json:"by"`
@@ -120,7 +120,7 @@ func (c *change) setIncident(ch IncidentChange) error {
 		return err
 	}
 	ch.Title, ch.Place = strings.TrimSpace(ch.Title), strings.TrimSpace(ch.Place)
-	if ch == (IncidentChange{ID: ch.ID, Position: ch.Position}) {
+	if ch == (IncidentChange{ID: ch.ID, Position: ch.Position}) { // no field is to be changed
 		return nil
 	}
 	switch {
@@ -225,7 +225,7 @@ func (c *change) retainIncidents(until Millis, limit *int) {
 
 func (c *change) forgetIncident(k kv.Key) {
 	id := k.LastID()
-	items := kv.Keys(c, tIncidentItem.OfID(id), 0)
+	items := kv.Keys(c, tIncidentItem.OfID(id), noLimit)
 	c.Delete(append(items, k, tIncident.OfID(id), tIncidentItems.OfID(id))...)
 	c.leaveTombstone(id)
 	c.emitDeleted("incident", id.String())
@@ -237,7 +237,7 @@ func blank(s string) bool { return strings.TrimSpace(s) == "" }
 func (v *View) OpenIncidents() ([]Incident, error) {
 	return kv.Ask(v.r, func(r kv.Source) []Incident {
 		out := []Incident{}
-		for _, k := range kv.Keys(r, tIncidentOpen.Key(), 0) {
+		for _, k := range kv.Keys(r, tIncidentOpen.Key(), noLimit) {
 			x, _ := kv.Get[Incident](r, tIncident.OfID(k.LastID()))
 			out = append(out, x)
 		}

@@ -48,7 +48,8 @@ func (i IncidentItem) check() error {
 		}
 		return nil
 	case UnitItem:
-		if n, err := strconv.ParseUint(i.Key, 10, 32); err != nil || !fusion.Number(n).Valid() || strconv.FormatUint(n, 10) != i.Key {
+		n, err := strconv.ParseUint(i.Key, 10, 32)
+		if err != nil || !fusion.Number(n).Valid() || strconv.FormatUint(n, 10) != i.Key {
 			return bad("bad_item", "a unit is named by its number")
 		}
 		return nil
@@ -137,7 +138,7 @@ func (c *change) itemTime(kind ItemKind, key string) (Millis, error) {
 // incident returned.
 func (v *View) OpenIncidentItems(after fusion.ID, limit int) (items []IncidentItem, last fusion.ID, err error) {
 	items, err = kv.Ask(v.r, func(r kv.Source) (items []IncidentItem) {
-		open := kv.Keys(r, tIncidentOpen.Key(), 0)
+		open := kv.Keys(r, tIncidentOpen.Key(), noLimit)
 		for i, k := range open {
 			id := k.LastID()
 			if bytes.Compare(id[:], after[:]) <= 0 {

@@ -64,34 +64,36 @@ const (
 	tInvitation      kv.Table = '*' // hash → SiteInvitation
 	// tEdit: edits and members of shared groups. See unsharedKey, overlayKey, requestKey and memberSetKey.
 	tEdit           kv.Table = '+'
-	tLost           kv.Table = '!'  // site → Lost
-	tLayer          kv.Table = '"'  // ID → Layer
-	tRollCall       kv.Table = ','  // start, ID → RollCall
-	tConference     kv.Table = '{'  // ID → Conference
-	tConferenceTime kv.Table = '|'  // start, ID → nothing
-	tConferenceOf   kv.Table = '}'  // group → ID of its conference
-	tAttendee       kv.Table = '~'  // conference, Person → Attendee
-	tAttendees      kv.Table = '^'  // conference → number of attendees
-	tMinute         kv.Table = '_'  // conference, time, ID → Minute
-	tArrangement    kv.Table = '`'  // user, name → Arrangement
-	tContact        kv.Table = '/'  // unit → Contact
-	tSeen           kv.Table = ']'  // unit → Seen
-	tPicture        kv.Table = '?'  // ID of the message that it asks for → PictureRequest
-	tSituationLink  kv.Table = '['  // hash of its secret → SituationLink
-	tEntry          kv.Table = '#'  // ID → Entry
-	tEntryTime      kv.Table = '$'  // time, ID → nothing
-	tIncident       kv.Table = '@'  // ID → Incident
-	tIncidentTime   kv.Table = ':'  // opened, ID → nothing
-	tIncidentOpen   kv.Table = ';'  // ID → nothing
-	tIncidentItem   kv.Table = '.'  // incident, kind/key → IncidentItem
-	tIncidentItems  kv.Table = '-'  // incident → number of items
-	tImport         kv.Table = ' '  // "i", ID → PeopleImport; "s", ID, row → AccountSheet
-	tPhone          kv.Table = '\'' // "i", ID → PhoneInvitation; "c", hash of its code → ID; "p", ID → EnrolledPhone; "s", ID → hash; "u", user/ID → nothing; "w", ID → PhoneSubscription
-	tPlan           kv.Table = 0xB0 // plans, runs, steps and exercises: see the keys in plan*.go and exercise*.go
-	tRunTime        kv.Table = 0xB1 // started, ID → nothing
-	tExerciseTime   kv.Table = 0xB2 // began, ID → nothing
-	tDone           kv.Table = 'd'  // request ID → outcome
-	tDoneTime       kv.Table = 'D'  // start of forgetAfter, request ID → nothing
+	tLost           kv.Table = '!' // site → Lost
+	tLayer          kv.Table = '"' // ID → Layer
+	tRollCall       kv.Table = ',' // start, ID → RollCall
+	tConference     kv.Table = '{' // ID → Conference
+	tConferenceTime kv.Table = '|' // start, ID → nothing
+	tConferenceOf   kv.Table = '}' // group → ID of its conference
+	tAttendee       kv.Table = '~' // conference, Person → Attendee
+	tAttendees      kv.Table = '^' // conference → number of attendees
+	tMinute         kv.Table = '_' // conference, time, ID → Minute
+	tArrangement    kv.Table = '`' // user, name → Arrangement
+	tContact        kv.Table = '/' // unit → Contact
+	tSeen           kv.Table = ']' // unit → Seen
+	tPicture        kv.Table = '?' // ID of the message that it asks for → PictureRequest
+	tSituationLink  kv.Table = '[' // hash of its secret → SituationLink
+	tEntry          kv.Table = '#' // ID → Entry
+	tEntryTime      kv.Table = '$' // time, ID → nothing
+	tIncident       kv.Table = '@' // ID → Incident
+	tIncidentTime   kv.Table = ':' // opened, ID → nothing
+	tIncidentOpen   kv.Table = ';' // ID → nothing
+	tIncidentItem   kv.Table = '.' // incident, kind/key → IncidentItem
+	tIncidentItems  kv.Table = '-' // incident → number of items
+	tImport         kv.Table = ' ' // "i", ID → PeopleImport; "s", ID, row → AccountSheet
+	// tPhone: "i", ID → PhoneInvitation; "c", hash of its code → ID; "p", ID → EnrolledPhone; "s", ID → hash;
+	// "u", user/ID → nothing; "w", ID → PhoneSubscription.
+	tPhone        kv.Table = '\''
+	tPlan         kv.Table = 0xB0 // plans, runs, steps and exercises: see the keys in plan*.go and exercise*.go
+	tRunTime      kv.Table = 0xB1 // started, ID → nothing
+	tExerciseTime kv.Table = 0xB2 // began, ID → nothing
+	tDone         kv.Table = 'd'  // request ID → outcome
+	tDoneTime     kv.Table = 'D'  // start of forgetAfter, request ID → nothing
 )
 
 // tReport holds incident reports. A tag follows it: "r", ID → Report; "i", incident, ID; "u", unit, time, ID;
@@ -148,6 +150,13 @@ const (
 	openRunTag         = "o" // in tPlan
 	planTag            = "p" // in tPlan
 	waitingReportTag   = "w" // in tReport
+)
+
+// Arguments of kv.Scan, kv.Each and kv.Keys.
+const (
+	ascending  = false // in the order of the keys
+	descending = true  // from the last key; in a time index, the newest first
+	noLimit    = 0
 )
 
 func memberKey(group, unit fusion.Number) kv.Key      { return tMember.Of(group).Number(unit) }

@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// A site announces each burst of its units to the sites that share the group. A site that didn't hear all of
+// it live fetches the recording, and marks the burst as Late. A Thin burst has only its sketch so far.
+
 // burstOp describes a burst of one of the site's own units in shared groups. Its recording follows as a file.
 type burstOp struct {
 	Burst     fusion.ID       `cbor:"1,keyasint"`
@@ -81,8 +84,10 @@ func (c *change) sendBurst(b Burst, sites []fusion.Site) {
 	if b.Precedence.Above(fusion.Immediate) {
 		o.Lifetime = maxUrgentLife
 	}
-	c.send(ledger.Letter{Op: o, About: burstRef(b.ID), Message: b.ID}, burstOp{Burst: b.ID, Groups: b.Groups, Talker: b.Talker, Name: b.Name, Start: b.Start,
-		Duration: b.Duration, Heard: b.Heard, Codec: b.Codec, File: b.File, Size: b.Size, Peaks: b.Peaks, Emergency: b.Emergency, EndCause: b.EndCause}, sites)
+	c.send(ledger.Letter{Op: o, About: burstRef(b.ID), Message: b.ID},
+		burstOp{Burst: b.ID, Groups: b.Groups, Talker: b.Talker, Name: b.Name, Start: b.Start,
+			Duration: b.Duration, Heard: b.Heard, Codec: b.Codec, File: b.File, Size: b.Size, Peaks: b.Peaks,
+			Emergency: b.Emergency, EndCause: b.EndCause}, sites)
 }
 
 // takeBurst applies another site's burst. If our own recording is complete, it was heard live here. Otherwise
@@ -106,6 +111,7 @@ func (c *change) takeBurst(x burstOp, o *op.Op, _ uint64) error {
 	}
 	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
 	gone := kv.Has(c, tDone.OfID(announced.ID))
+	fetched := stored.Late && !stored.OnItsWay() && !stored.Thin
 	switch {
 	case !there && gone: // retention has deleted it
 		return nil
@@ -114,8 +120,8 @@ func (c *change) takeBurst(x burstOp, o *op.Op, _ uint64) error {
 	case there && stored.covers(announced):
 		c.reportHeard(announced, HeardLive)
 		return nil
-	case there && stored.Late && !stored.OnItsWay() && !stored.Thin && !announced.Fuller(stored):
-		return nil // we have this one
+	case there && fetched && !announced.Fuller(stored):
+		return nil // the recording that we have is at least as full
 	}
 	c.awaitBurst(announced, stored, there)
 	return nil
@@ -184,7 +190,8 @@ func (c *change) arriveBurst(announced Burst) {
 	c.Delete(announcedKey(announced.ID))
 	stored, there := kv.Get[Burst](c, tBurst.OfID(announced.ID))
 	announced.Arrived = c.at()
-	if there && !stored.OnItsWay() && !stored.Thin && !announced.Fuller(stored) {
+	haveRecording := there && !stored.OnItsWay() && !stored.Thin
+	if haveRecording && !announced.Fuller(stored) {
 		c.Delete(tFileRef.Named(announced.File).ID(announced.ID))
 		return
 	}
@@ -211,7 +218,7 @@ func (c *change) stopAwaitingBurst(announced Burst) {
 // reportHeard tells the site of a burst how we have got it.
 func (c *change) reportHeard(b Burst, s CarriageState) {
 	about := "heard " + b.ID.String()
-	level := max(uint8(b.Precedence), uint8(fusion.Priority))
+	level := max(uint8(b.Precedence), uint8(fusion.Priority)) // at most priority: larger is less urgent
 	c.send(ledger.Letter{Op: op.Op{ID: c.answerID(about), Type: op.BurstHeard, Precedence: level, Exercise: b.Exercise}, About: about},
 		heardOp{Burst: b.ID, State: s}, []fusion.Site{b.Talker.Site()})
 }
@@ -223,7 +230,8 @@ func (c *change) takeHeard(x heardOp, o *op.Op, _ uint64) error {
 	}
 	k := tCarriage.OfID(x.Burst).Site(o.Origin)
 	old, there := kv.Get[Carriage](c, k)
-	if !there || old.State == x.State || old.State == HeardLive || x.State == HeardThin && old.State.final() {
+	outdated := old.State == HeardLive || (x.State == HeardThin && old.State.final())
+	if !there || old.State == x.State || outdated {
 		return nil // the burst is deleted, or this isn't new
 	}
 	if !kv.Has(c, tBurst.OfID(x.Burst)) {

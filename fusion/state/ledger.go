@@ -46,10 +46,10 @@ func (c *change) answerID(about string) fusion.ID {
 	return c.opID(about)
 }
 
-// Store implements ledger.Host.
+// Store implements ledger.Host: it returns how many octets of ops may wait for a site.
 func (h host) Store(s fusion.Site) int64 { return cmp.Or(h.peerOf(s).Store, DefaultStore) }
 
-// Met implements ledger.Host.
+// Met implements ledger.Host: it notes the incarnation of a site whose op has come.
 func (h host) Met(s fusion.Site, incarnation uint64) {
 	if tracksLineage(h, s) {
 		h.noteOpIncarnation(s, incarnation)
@@ -80,7 +80,7 @@ func (h host) Apply(o *op.Op, seq uint64) ledger.Outcome {
 		return ledger.Outcome{Refused: true}
 	}
 	c.Fail(err)
-	inner.inferRelease(o)
+	inner.inferRelease(o) // the op may prove which version its site runs
 	inner.storeResult(Result{})
 	inner.Merge(c.Overlay)
 	c.counters = inner.counters

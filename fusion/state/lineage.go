@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Two incarnations of a site can be alive at once, for example when a backup was restored as a copy beside
+// the running site. We "follow" one of them, that is, treat it as the site. The others get a Standing.
+
 // lineageSubject declares the incarnations of other sites.
 func lineageSubject() subject {
 	return subject{
@@ -41,9 +44,11 @@ type Lineage struct {
 	Followed uint64             `cbor:"1,keyasint"` // only its links and acknowledgements count; 0: none was heard
 	Since    Millis             `cbor:"2,keyasint,omitempty"`
 	Others   []OtherIncarnation `cbor:"3,keyasint,omitempty"`
-	// Mark is our last op before an incarnation was replaced. Only a living one can acknowledge a later op.
+	// Mark is our last op before an incarnation was replaced. An incarnation that acknowledges a later op is
+	// therefore still alive.
 	Mark Described `cbor:"4,keyasint"`
-	// Original says that the followed one worked with us before the one that it has replaced.
+	// Original says that the followed incarnation worked with us earlier than the incarnation that it has
+	// replaced, which is thus taken for a copy.
 	Original bool `cbor:"5,keyasint,omitempty"`
 }
 
@@ -90,7 +95,7 @@ func (l Lineage) Judge(incarnation uint64, alsoFollowed bool, now Millis) Verdic
 		return Accept
 	case standing == Rival || standing == Dismissed:
 		return Refuse
-	case standing == Replaced && l.Original: // a copy gains nothing by having been heard before
+	case standing == Replaced && l.Original: // a copy takes over only while the original is silent
 		if !alsoFollowed {
 			return ChangeOver
 		}
@@ -159,7 +164,8 @@ func lineageOf(r kv.Source, s fusion.Site) Lineage {
 		return l
 	}
 	p, _ := kv.Get[Peer](r, tPeer.OfSite(s))
-	if l.Followed = ledger.LatestHeard(r, s); ledger.Newer(p.Incarnation, l.Followed) {
+	l.Followed = ledger.LatestHeard(r, s)
+	if ledger.Newer(p.Incarnation, l.Followed) {
 		l.Followed = p.Incarnation
 	}
 	return l

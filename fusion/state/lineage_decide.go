@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// A site's Lineage lists its incarnations that we have heard. We follow one of them: we treat it as the site.
+// A rival is another incarnation that is alive at the same time, until an administrator chooses.
+
 // IncarnationChoice is an administrator's decision on which incarnation of a site is the real one. If the site is
 // our own, the decision goes to the sites that have reported a rival.
 type IncarnationChoice struct {
@@ -112,7 +115,7 @@ func (c *change) settleLineage(x IncarnationChoice) error {
 	}
 	if x.Incarnation != l.Followed {
 		c.follow(x.Site, &l, x.Incarnation, Dismissed)
-		c.probe(x.Site)
+		c.probe(x.Site) // its acknowledgement will show which ops it lacks
 	}
 	l.dismissOthers(c.at())
 	c.saveLineage(x.Site, l)
@@ -156,7 +159,7 @@ func (v *View) RivalReports() ([]RivalReport, error) {
 // Contested lists the enrolled sites of which we hear more than one incarnation.
 func (v *View) Contested() ([]fusion.Site, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Site) {
-		kv.Each(r, tLineage.Named(lineageTag), nil, false, func(k kv.Key, l Lineage) bool {
+		kv.Each(r, tLineage.Named(lineageTag), nil, ascending, func(k kv.Key, l Lineage) bool {
 			if len(l.Rivals()) > 0 {
 				out = append(out, k.LastSite())
 			}

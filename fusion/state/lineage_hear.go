@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Of a site's incarnations we follow one: we treat it as the site. When another is heard, Lineage.Judge
+// decides whether to change over to it, return to it, or contest it as a rival that lives beside the followed
+// one.
+
 // IncarnationHearing says that an incarnation of another site is alive.
 type IncarnationHearing struct {
 	Site         fusion.Site `json:"site"`
@@ -69,7 +73,8 @@ func (c *change) follow(s fusion.Site, l *Lineage, incarnation uint64, previous 
 		l.note(OtherIncarnation{Incarnation: l.Followed, Standing: previous, At: c.at()})
 		c.notePeerIncarnation(s, incarnation)
 	}
-	l.Followed, l.Since, l.Mark, l.Original = incarnation, c.at(), c.lastOp(s), false
+	l.Followed, l.Since = incarnation, c.at()
+	l.Mark, l.Original = c.lastOp(s), false
 }
 
 func (c *change) notePeerIncarnation(s fusion.Site, incarnation uint64) {
@@ -117,16 +122,19 @@ const (
 func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 	l := lineageOf(r, a.By)
 	self, _ := kv.Get[Site](r, tSite.Key())
-	// It is fresh if it covers an op that we sent after l.Mark: only a living incarnation can have seen that.
+	// l.Mark is our last op before an incarnation was replaced. An acknowledgement of a later op is fresh:
+	// only a living incarnation can have seen that op.
 	fresh := a.Incarnation == self.Incarnation && len(a.Numbers) > 0 &&
 		(a.Incarnation != l.Mark.Incarnation || a.Numbers.Highest() > l.Mark.Seq)
 	switch standing := l.Standing(a.ByIncarnation); {
 	case a.ByIncarnation == l.Followed:
 		return ackFollowed
-	case standing == "" && ledger.Newer(l.Followed, a.ByIncarnation):
+	case standing == "" && ledger.Newer(l.Followed, a.ByIncarnation): // unknown, and older than the followed one
 		return ackDoubtful
-	case standing == "" || standing == Replaced && fresh:
+	case standing == "" || (standing == Replaced && fresh):
 		return ackAlive
+	// A doubtful acknowledgement leads to a probe. Terminals send none, and one (siteRef) may be waiting
+	// already.
 	case standing == Replaced && !self.Number.Terminal() && !ledger.Waits(r, a.By, siteRef):
 		return ackDoubtful
 	}
@@ -136,9 +144,11 @@ func meaningOf(r kv.Source, a *op.Ack) ackMeaning {
 // noteAckIncarnation notes which incarnation wrote an acknowledgement, and reports whether it counts. After a
 // change of incarnation, everything that the followed one lacks is sent again.
 func (c *change) noteAckIncarnation(a *op.Ack) bool {
-	switch l := lineageOf(c, a.By); meaningOf(c, a) {
+	l := lineageOf(c, a.By)
+	switch meaningOf(c, a) {
 	case ackAlive:
-		// A letter can't tell whether the followed one lives, so a settled successor isn't given up for it.
+		// An acknowledgement doesn't show whether the followed incarnation is alive too. If its author is a
+		// known one, assume so: a successor that has served for long must not be displaced by a mere letter.
 		alsoFollowed := l.knows(a.ByIncarnation) && !c.isTerminal()
 		c.applyHearing(IncarnationHearing{Site: a.By, Incarnation: a.ByIncarnation, AlsoFollowed: alsoFollowed})
 	case ackDoubtful:
@@ -159,7 +169,7 @@ func (c *change) noteAckIncarnation(a *op.Ack) bool {
 // supersedes reports whether an op's incarnation outranks the previous one: it is newer, or the followed one.
 func (c *change) supersedes(o *op.Op, previous uint64) bool {
 	return ledger.Newer(o.Incarnation, previous) ||
-		o.Incarnation != previous && tracksLineage(c, o.Origin) && lineageOf(c, o.Origin).Followed == o.Incarnation
+		(o.Incarnation != previous && tracksLineage(c, o.Origin) && lineageOf(c, o.Origin).Followed == o.Incarnation)
 }
 
 // fromCopy reports whether an op comes from a rival or a dismissed incarnation, which may define nothing here.
@@ -171,7 +181,7 @@ func (c *change) fromCopy(o *op.Op) bool {
 
 // isLaterOp reports whether an op comes after the one that last described something.
 func (c *change) isLaterOp(o *op.Op, seq uint64, last Described) bool {
-	later := c.supersedes(o, last.Incarnation) || !ledger.Newer(last.Incarnation, o.Incarnation) && last.Seq <= seq
+	later := c.supersedes(o, last.Incarnation) || (!ledger.Newer(last.Incarnation, o.Incarnation) && last.Seq <= seq)
 	return later && !c.fromCopy(o)
 }
 

@@ -35,7 +35,7 @@ func shortName(name string) string {
 		return name
 	}
 	ext := path.Ext(name)
-	if len(ext) > MaxName/8 {
+	if len(ext) > MaxName/8 { // too long for an extension
 		ext = ""
 	}
 	stem := name[:MaxName-len(ext)]

@@ -20,8 +20,8 @@ func lostSubject() subject {
 }
 
 // Lost records that a person considers another site lost (失联): every means was tried, and nobody there
-// answered. If only the links are down, the console shows 通信中断 by itself. The status ends when the site is
-// heard again in any way; the entry is kept until the next time.
+// answered. If only the links are down, the console shows 通信中断 ("cut off") by itself. The status ends
+// when the site is heard again in any way; the entry is kept until the next time.
 type Lost struct {
 	Site    fusion.Site `json:"site"`
 	At      Millis      `json:"at"`
@@ -54,7 +54,8 @@ func (c *change) markSiteLost(l Lost) error {
 	if err := checkText(l.Note); err != nil {
 		return err
 	}
-	if len(l.Tried) == 0 || !slices.Equal(slices.Sorted(slices.Values(slices.Concat(l.Tried, l.Lacking))), slices.Sorted(slices.Values(Means()))) {
+	named := slices.Sorted(slices.Values(slices.Concat(l.Tried, l.Lacking)))
+	if len(l.Tried) == 0 || !slices.Equal(named, slices.Sorted(slices.Values(Means()))) {
 		return bad("means_left", "a site is lost when it was tried by every means that is at hand: each of %v is tried or lacking, once", Means())
 	}
 	old, _ := kv.Get[Lost](c, tLost.OfSite(l.Site))

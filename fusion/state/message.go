@@ -30,7 +30,7 @@ func MessageOf(cmd command.Command) (Message, error) {
 // postMessage accepts a message. Each unit and position in To gets a receipt at once. Members of a group get
 // theirs when they receive the message (addReceipt), so a message to 2000 people is one record until then.
 func (c *change) postMessage(m Message) error {
-	if m.DutyRoom {
+	if m.DutyRoom { // a phone's message: the duty room may stand in for its recipients
 		return c.postForPhone(m)
 	}
 	return c.acceptMessage(m, c.checkFiles)
@@ -45,7 +45,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if m.ID != c.cmd.ID {
 		return bad("bad_id", "a message's ID is its request ID")
 	}
-	if c.gatheringEnabled() && kv.Has(c, tMessage.OfID(m.ID)) {
+	if c.clusterReached(GatherSince) && kv.Has(c, tMessage.OfID(m.ID)) {
 		return nil // after a restore, a phone repeats the message that the site has made of its report
 	}
 	if err := c.checkMessage(&m); err != nil {
@@ -66,7 +66,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	c.hastenAnswer(&m)
 	c.stampMessage(&m)
 	c.madeObject = true
-	c.awaitReader(&m)
+	c.awaitReader(&m) // notes whether it waits for a dispatcher
 	c.indexMessage(m)
 	c.saveMessage(m)
 	c.createReceipts(m, kinds)
@@ -75,7 +75,7 @@ func (c *change) acceptMessage(m Message, checkFiles func(Message) error) error 
 	if m.Outside == nil || m.From.Valid() { // other sites can't be told of a sender without a number
 		c.relayMessage(m)
 	}
-	return c.takeCoded(m)
+	return c.takeCoded(m) // files a report if the text is a coded one
 }
 
 func (c *change) checkMessage(m *Message) error {
@@ -96,7 +96,7 @@ func (c *change) checkMessage(m *Message) error {
 		return bad("bad_recipients", "a message goes to 1 to %d recipients", MaxRecipients)
 	case m.Lifetime < 0 || m.Lifetime > maxLifetime:
 		return bad("bad_lifetime", "a lifetime is 0 to %d seconds", maxLifetime)
-	case !m.Precedence.Above(fusion.Immediate):
+	case !m.Precedence.Above(fusion.Immediate): // the cases below concern only flash and above
 		return nil
 	case m.Lifetime > maxUrgentLife:
 		return bad("bad_lifetime", "flash and above live 72 hours at most")
@@ -124,7 +124,7 @@ func (c *change) checkParties(m Message) (kinds []string, err error) {
 	for _, to := range m.To {
 		kind := kindOf(c, to)
 		switch {
-		case terminal && to == DutyRoom(m.From):
+		case terminal && to == DutyRoom(m.From): // always a valid recipient
 		case terminal && kind == "":
 			err = checkNumber(to) // the home site knows all others
 		case kind == "":
@@ -166,6 +166,9 @@ func (c *change) checkFiles(m Message) error {
 	return nil
 }
 
+// stampMessage sets a message's exercise mark and its number. It appends a note if the text may or may not
+// belong to an exercise. A text from the field that says "this is no exercise" makes its sender's alerts
+// real.
 func (c *change) stampMessage(m *Message) {
 	if exercise := c.self().Exercise; exercise != "" && !c.staysReal(*m) {
 		m.Exercise = cmp.Or(m.Exercise, exercise)
@@ -264,12 +267,13 @@ func (c *change) addReceipt(x ReceiptChange) error {
 	return nil
 }
 
+// checkRecipient checks that a number without a receipt may give one for a message.
 func (c *change) checkRecipient(m Message, n fusion.Number) error {
 	if c.mayReadAtDesk(m, n) || c.isForFormerMember(m, n) {
 		return nil
 	}
 	for _, to := range m.To {
-		if c.gatheringEnabled() && isEndedGroup(c, to) && kindOf(c, n) != "" {
+		if c.clusterReached(GatherSince) && isEndedGroup(c, to) && kindOf(c, n) != "" {
 			return nil // or the message would stay unread for good
 		}
 		g, isGroup := kv.Get[Group](c, tGroup.Of(to))
@@ -280,7 +284,7 @@ func (c *change) checkRecipient(m Message, n fusion.Number) error {
 			return nil
 		}
 		kind := kindOf(c, n)
-		if kind == "position" || g.Open && kind == "unit" {
+		if kind == "position" || (g.Open && kind == "unit") {
 			return nil
 		}
 	}
@@ -309,9 +313,9 @@ func (c *change) dropMessage(m Message) {
 		c.watchFile(a.Hash)
 		c.stopAwaiting(a.Hash, m.ID)
 	}
-	receipts := kv.Keys(c, tReceipt.OfID(m.ID), 0)
-	carried := kv.Keys(c, tCarriage.OfID(m.ID), 0)
-	missed := kv.Keys(c, tMissed.OfID(m.ID), 0)
+	receipts := kv.Keys(c, tReceipt.OfID(m.ID), noLimit)
+	carried := kv.Keys(c, tCarriage.OfID(m.ID), noLimit)
+	missed := kv.Keys(c, tMissed.OfID(m.ID), noLimit)
 	c.Delete(slices.Concat(keys, receipts, carried, missed)...)
 	c.forgetUnopened(m)
 	c.forgetFormerMembers(m)

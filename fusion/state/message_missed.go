@@ -76,7 +76,7 @@ func (c *change) knowsDeliveries(s fusion.Site) bool {
 func (c *change) ownRecipients(to []fusion.Number) (units []Unit) {
 	numbers, self := slices.Clone(to), c.self().Number
 	for _, n := range to {
-		for _, k := range kv.Keys(c, tMember.Of(n), 0) {
+		for _, k := range kv.Keys(c, tMember.Of(n), noLimit) {
 			numbers = append(numbers, k.LastNumber())
 		}
 	}
@@ -93,7 +93,8 @@ func (c *change) ownRecipients(to []fusion.Number) (units []Unit) {
 // listed: they get the message in a mailOp.
 func (c *change) tellMissed(m Message) {
 	home := m.From.Site()
-	if !m.Sign && !m.Precedence.Above(fusion.Immediate) || !c.knowsDeliveries(home) {
+	ordinary := !m.Sign && !m.Precedence.Above(fusion.Immediate)
+	if ordinary || !c.knowsDeliveries(home) {
 		return
 	}
 	x := missedOp{Message: m.ID, People: Missed{}}

@@ -42,8 +42,9 @@ func (c *change) acceptOutside(m *Message) (gathered bool, err error) {
 	}
 	// In a flood, the text is appended to the last message if it fits and is addressed and marked alike.
 	last, flood := c.floodFrom(m.From)
-	if !flood || len(last.Text)+len(m.Text) >= maxGathered || !slices.Equal(last.To, m.To) ||
-		last.Precedence != m.Precedence || last.Exercise != m.Exercise {
+	fits := len(last.Text)+len(m.Text) < maxGathered
+	alike := slices.Equal(last.To, m.To) && last.Precedence == m.Precedence && last.Exercise == m.Exercise
+	if !flood || !fits || !alike {
 		return false, nil
 	}
 	c.index().Remove(last.Seq, last.Text)
@@ -57,7 +58,7 @@ func (c *change) acceptOutside(m *Message) (gathered bool, err error) {
 // floodFrom returns the latest message of a unit, or of strangers (0), and whether it is part of a flood.
 func (c *change) floodFrom(unit fusion.Number) (last Message, flood bool) {
 	var ids []fusion.ID
-	kv.Scan(c, tMailbox.Of(unit), nil, true, func(_ kv.Key, id []byte) bool {
+	kv.Scan(c, tMailbox.Of(unit), nil, descending, func(_ kv.Key, id []byte) bool {
 		ids = append(ids, fusion.ID(id))
 		return len(ids) < floodMessages
 	})

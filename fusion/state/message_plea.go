@@ -13,8 +13,9 @@ type Plea struct {
 	ReadBy string `json:"read_by,omitempty"` // the dispatcher who read it first
 }
 
-// helpWords matches calls for help; allClear matches phrases that deny them, such as "nobody is trapped".
-// Every node must mark the same messages, so other words need a new cluster version.
+// helpWords matches calls for help, such as 救命 ("help"), 被困 ("trapped"), 受伤 ("injured") or SOS.
+// allClear matches phrases that deny them, such as 无人被困 ("nobody is trapped"). Every node must mark
+// the same messages, so other words need a new cluster version.
 var (
 	helpWords = regexp.MustCompile(`(?i)救[命救我人]|求[救助援]|请求[支增救]援|快来人|被[困埋淹]|[困埋]在|出不[来去]了?|落水|` +
 		`冲走|[压卡]住了|[受重]伤|骨折|[腿脚手臂膊]断了|流血|[昏晕]倒|昏迷|叫不醒|没有?呼吸|失[踪联]|塌了|决口|溃[堤坝]|着火|` +
@@ -26,7 +27,8 @@ var (
 
 // pleaOf marks a message by its words, or because the duty room got it for lack of a group.
 func pleaOf(m Message) *Plea {
-	if m.Outside == nil && (m.DutyRoom && m.Sign || m.HasHelpWords()) {
+	sentToDutyRoom := m.DutyRoom && m.Sign
+	if m.Outside == nil && (sentToDutyRoom || m.HasHelpWords()) {
 		return &Plea{}
 	}
 	return nil
@@ -67,7 +69,8 @@ func (c *change) deskRecipients(m Message) []fusion.Number {
 	here := c.self().Number
 	return slices.DeleteFunc(slices.Clone(m.To), func(to fusion.Number) bool {
 		kind := kindOf(c, to)
-		return kind != "group" && (kind != "position" || to.Site() != here) && !c.isDispatchersUnit(to)
+		ownPosition := kind == "position" && to.Site() == here
+		return kind != "group" && !ownPosition && !c.isDispatchersUnit(to)
 	})
 }
 
@@ -80,9 +83,9 @@ func (c *change) mayReadAtDesk(m Message, n fusion.Number) bool {
 	return c.isDispatchersUnit(n) && !c.isByDispatcher(m) && len(c.deskRecipients(m)) > 0
 }
 
-// isByDispatcher is false for the dispatchers of other sites.
+// isByDispatcher reports whether a dispatcher of this site wrote a message.
 func (c *change) isByDispatcher(m Message) bool {
-	return m.Position != 0 && m.Position.Site() == c.self().Number || c.isDispatchersUnit(m.From)
+	return (m.Position != 0 && m.Position.Site() == c.self().Number) || c.isDispatchersUnit(m.From)
 }
 
 func (c *change) isDispatchersUnit(n fusion.Number) bool {
@@ -114,23 +117,23 @@ func (c *change) readAtDesk(m Message, r ReceiptState) {
 	c.saveMessage(m)
 }
 
-// waitsForReader reports whether a message may call for help, and no dispatcher has read it. A text from outside
-// does if it says more than "received".
+// waitsForReader reports whether a message may call for help, and no dispatcher has read it. A text from
+// outside may call for help unless it is routine: a bare "received".
 func (m Message) waitsForReader() bool {
-	return m.Plea != nil && m.Plea.ReadBy == "" ||
-		m.Outside != nil && m.Outside.ReadBy == "" && m.Precedence != fusion.Routine
+	return (m.Plea != nil && m.Plea.ReadBy == "") ||
+		(m.Outside != nil && m.Outside.ReadBy == "" && m.Precedence != fusion.Routine)
 }
 
 // ReadAtDesk reports whether a dispatcher has read a plea or a text from outside.
 func (m Message) ReadAtDesk() bool {
-	return m.Plea != nil && m.Plea.ReadBy != "" || m.Outside != nil && m.Outside.ReadBy != ""
+	return (m.Plea != nil && m.Plea.ReadBy != "") || (m.Outside != nil && m.Outside.ReadBy != "")
 }
 
 // UnreadTexts lists the pleas and the texts from outside that no dispatcher has read, the oldest first.
 // It begins after the message with that Seq.
 func (v *View) UnreadTexts(after uint64, limit int) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, tUnreadText.Key(), tUnreadText.Seq(after+1), false, func(_ kv.Key, id []byte) bool {
+		kv.Scan(r, tUnreadText.Key(), tUnreadText.Seq(after+1), ascending, func(_ kv.Key, id []byte) bool {
 			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
 			out = append(out, m)
 			return len(out) < clampLimit(limit)

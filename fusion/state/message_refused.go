@@ -6,8 +6,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/relay/op"
 )
 
-// PleasIn returns the calls for help to this site among letters that a full disk has refused. It leaves out those
-// with more right to the reserve than another of the letters, since they are tried again without that one.
+// PleasIn returns the calls for help to this site among letters that a full disk has refused. A batch of
+// letters may use the disk's reserve only as far as its least entitled letter may. Letters with a greater
+// right are left out here, since they are tried again without that letter.
 func (v *View) PleasIn(refused RelayTaking) (pleas []Message, _ error) {
 	site, err := v.Site()
 	if err != nil {

@@ -57,6 +57,8 @@ func (m Message) version() uint32 {
 		needs(WrittenSince, m.Written != 0), needs(RealMessageSince, m.Real))
 }
 
+// messageReserveUse says how much of a full disk's reserve a message may use. It has a right to the reserve
+// if it is flash or above, comes through a gateway, or calls for help.
 func messageReserveUse(cmd command.Command) ReserveUse {
 	use := reserveIf(func(m Message) bool { return m.Precedence.Above(fusion.Immediate) })(cmd)
 	if use == NoReserve && cmd.By == "system" {
@@ -115,7 +117,7 @@ func (c *change) endLifetimes(now Millis, limit *int) {
 
 // messagesBefore lists the messages from before until that aren't flagged.
 func messagesBefore(r kv.Source, until Millis, limit int) (due []fusion.ID) {
-	kv.Scan(r, tMessageTime.Key(), nil, false, func(_ kv.Key, id []byte) bool {
+	kv.Scan(r, tMessageTime.Key(), nil, ascending, func(_ kv.Key, id []byte) bool {
 		m, there := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
 		if !there || m.Keep {
 			return true

@@ -176,7 +176,8 @@ func (c *change) setNode(n Node) error {
 	if err := checkRevision(there, old.Revision, n.Revision, "node"); err != nil {
 		return err
 	}
-	n.Since, n.Key, n.Wish, n.Console, n.Media = old.Since, old.Key, old.Wish, old.Console, old.Media
+	n.Since, n.Key, n.Wish = old.Since, old.Key, old.Wish
+	n.Console, n.Media = old.Console, old.Media
 	if !there {
 		n.Since = c.at()
 	}

@@ -40,8 +40,8 @@ type Notice struct {
 	// Watched is the site below that distributes the notice and shows it to us, because somebody is overdue
 	// there. It is 0 if this site distributes it.
 	Watched fusion.Site `json:"watched,omitempty"`
-	// Escalated says that we have shown it to the parent site for that reason. That gets the later messages
-	// too.
+	// Escalated says that we have shown the notice to the parent site, because somebody is overdue here. The
+	// parent then gets the warning's later messages too.
 	Escalated bool `json:"escalated,omitempty"`
 
 	Replaces   []fusion.ID `json:"replaces,omitempty"` // the earlier messages, whose recipients get this one too
@@ -111,7 +111,8 @@ type CallRule struct {
 	Overdue int    `json:"overdue_s"` // then the level above is told; 0: never
 }
 
-// StoredWarning is a warning in the record. It is encoded by itself, since it nests as deep as a command may.
+// StoredWarning is a warning in the record. It is encoded separately, as a byte string: inside a command it
+// would exceed the limit on nesting.
 type StoredWarning struct{ warning.Warning }
 
 // MarshalBinary implements encoding.BinaryMarshaler.
@@ -175,7 +176,7 @@ func (n *Notice) fillFromWarning() {
 		n.Title = w.Parts[worst].Text().Title()
 	}
 	switch {
-	case w.Lifts():
+	case w.Lifts(): // a cancellation or an all-clear
 		n.Kind, n.Text = WarningCancelled, w.Note
 		if w.Kind != warning.Cancel { // the texts of a cancellation often just repeat the warning
 			n.Text = w.Parts[0].Text().For()
@@ -186,6 +187,6 @@ func (n *Notice) fillFromWarning() {
 		n.Kind = WarningUpdated
 	}
 	if w.Status != warning.Actual {
-		n.Exercise = cmp.Or(n.Exercise, "演练")
+		n.Exercise = cmp.Or(n.Exercise, "演练") // "exercise"
 	}
 }

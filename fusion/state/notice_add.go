@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// In this file a message is one message of a warning: its first issue, an update or a cancellation. A notice
+// is "watched" (Watched != 0) if a site below distributes it, and only shows it to us.
+
 func noticeKey(id fusion.ID) kv.Key     { return tNotice.Named("n").ID(id) }
 func openNoticeKey(id fusion.ID) kv.Key { return tNotice.Named(openNoticeTag).ID(id) }
 
@@ -118,11 +121,11 @@ func (c *change) linkRelated(n *Notice) (earlier []Notice) {
 	}
 	if n.Kind == WarningCancelled {
 		earlier = append(c.endLocalChanges(n), earlier...)
-		if len(earlier) == 0 && refersToOwn(w) && c.obstaclesEnabled() {
-			n.Title = cmp.Or(n.Title, "原预警不详") // our identifiers mean nothing to people
+		if len(earlier) == 0 && refersToOwn(w) && c.clusterReached(ObstaclesSince) {
+			n.Title = cmp.Or(n.Title, "原预警不详") // "original warning unknown"; our IDs mean nothing to people
 		}
 		n.titleCancellation(earlier)
-	} else if isLocalChange(w) {
+	} else if isLocalChange(w) { // an update by one of our dispatchers, not by the issuer
 		c.endLateChange(n, earlier)
 	}
 	n.Orphan = w.Kind != warning.Alert && len(earlier) == 0
@@ -134,10 +137,11 @@ func refersToOwn(w warning.Warning) bool {
 	return len(w.Refers) > 0 && strings.HasPrefix(w.Refers[0].Sender, ownSender)
 }
 
-// completeCancellation gives a cancellation the title and colour of its warning, which has come after it. If
-// that ends an earlier message, the cancellation is listed again, to reach the people who got that one.
+// completeCancellation handles a warning that arrives after its own cancellation, and gives the cancellation
+// its title and colour. If the late warning replaces an earlier message, the cancellation's recipients are
+// listed again, so that it reaches the people who got that message.
 func (c *change) completeCancellation(late Notice) {
-	if late.Cause != NoticeCancelled || !c.obstaclesEnabled() {
+	if late.Cause != NoticeCancelled || !c.clusterReached(ObstaclesSince) {
 		return
 	}
 	n, _ := kv.Get[Notice](c, noticeKey(late.ReplacedBy))
@@ -147,14 +151,15 @@ func (c *change) completeCancellation(late Notice) {
 	n.fillFromWarning()
 	n.titleCancellation([]Notice{late})
 	if n.Open() && (len(late.Replaces) > 0 || listWasLost(c, late)) {
-		n.Listed = 0
+		n.Listed = 0 // its list of recipients counts as incomplete again
 	}
 	c.saveNotice(n)
 }
 
 // replaceNotice makes a new message follow an old one, and returns the old one, which has ended.
 func (c *change) replaceNotice(old Notice, n *Notice) Notice {
-	if n.Replaces = append(n.Replaces, old.ID); old.Open() {
+	n.Replaces = append(n.Replaces, old.ID)
+	if old.Open() {
 		old.replaceBy(*n, c.at())
 		c.closeNotice(old)
 	}
@@ -175,9 +180,10 @@ func (c *change) relatedWarnings(w warning.Warning) (list []warning.Warning) {
 	seen := map[fusion.ID]bool{NoticeID(w): true}
 	for _, name := range identifiers(w) {
 		scanned := 0
-		kv.Each(c, identifierKey(name), nil, true, func(k kv.Key, other warning.Warning) bool {
+		kv.Each(c, identifierKey(name), nil, descending, func(k kv.Key, other warning.Warning) bool {
 			if !seen[k.LastID()] {
-				seen[k.LastID()], list = true, append(list, other)
+				seen[k.LastID()] = true
+				list = append(list, other)
 			}
 			scanned++
 			return scanned < maxRelated
@@ -224,7 +230,7 @@ func (n *Notice) titleCancellation(earlier []Notice) {
 	if len(earlier) > 0 {
 		n.Colour = earlier[0].Colour
 	}
-	if strings.Contains(n.Title, "解除") {
+	if strings.Contains(n.Title, "解除") { // "lifted"
 		return
 	}
 	if len(earlier) > 0 {
@@ -236,10 +242,10 @@ func (n *Notice) titleCancellation(earlier []Notice) {
 	n.Title = cancelledPrefix + cmp.Or(n.Title, n.Warning.ID.Identifier)
 }
 
-const cancelledPrefix = "预警解除："
+const cancelledPrefix = "预警解除：" // "Warning lifted: "
 
 // ExtendedMark begins the new end in the title of an extension.
-const ExtendedMark = "（延长至"
+const ExtendedMark = "（延长至" // "(extended until"
 
 // closeNotice stores a notice that has ended, and tells its recipients' pages and the sites above.
 func (c *change) closeNotice(n Notice) {
@@ -267,8 +273,11 @@ func (c *change) endNotice(x NoticeEnding) error {
 	}
 	n.Ended, n.Cause = c.at(), x.Cause
 	c.closeNotice(n)
-	if own, _ := kv.Get[SiteTally](c, siteTallyKey(n.ID, c.self().Number)); x.Cause == NoticeExpired && own.Listed > 0 {
-		c.beginNotice(Notice{ID: n.ID.Derive("expiry"), Kind: WarningExpired, Title: "预警到期：" + n.Title, Text: "请继续留意最新预警。",
+	own, _ := kv.Get[SiteTally](c, siteTallyKey(n.ID, c.self().Number))
+	if x.Cause == NoticeExpired && own.Listed > 0 {
+		// "Warning expired: …", "Please keep watching for new warnings."
+		c.beginNotice(Notice{ID: n.ID.Derive("expiry"), Kind: WarningExpired, Title: "预警到期：" + n.Title,
+			Text:   "请继续留意最新预警。",
 			Colour: n.Colour, Exercise: n.Exercise, Replaces: []fusion.ID{n.ID}}, Notice{})
 	}
 	return nil

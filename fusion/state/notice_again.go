@@ -8,11 +8,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only what
-// still applies, or ends what it holds, so that its people aren't warned of something that is over.
+// noticeAgain sends a notice again to a site that was restored from a backup. A site below gets only messages
+// that still apply, or that end a warning which it has. So its people aren't warned of something that is
+// over.
 func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	above := slices.Contains(n.Above, dest)
-	down := !above && c.obstaclesEnabled()
+	down := !above && c.clusterReached(ObstaclesSince)
 	switch {
 	case down && c.ledger().Owes(dest, noticeRef(n.ID)): // endedAgain has sent it
 	case n.Open() || n.Kind == WarningCancelled || above:
@@ -22,11 +23,13 @@ func (c *change) noticeAgain(n Notice, dest fusion.Site) {
 	}
 }
 
-// endedAgain sends a lost message that has ended, if it ends an earlier one, or tells the site whom the
-// warning's last message must reach. That last message goes first, so that the lost one ends on arrival.
+// endedAgain sends a site a message that it has lost and that has ended since. The site needs it if it
+// replaces an unexpired message, or if its area says whom the warning's cancellation must reach. The
+// warning's last message is sent first, so that the lost message ends on arrival.
 func (c *change) endedAgain(n Notice, dest fusion.Site) {
 	last := c.lastMessage(n)
-	endsEarlier := slices.ContainsFunc(c.predecessors(n, func(fusion.ID) bool { return false }), c.unexpired)
+	noneHeld := func(fusion.ID) bool { return false }
+	endsEarlier := slices.ContainsFunc(c.predecessors(n, noneHeld), c.unexpired)
 	namesTheArea := last.Kind == WarningCancelled && c.unexpired(n)
 	if !endsEarlier && !namesTheArea {
 		return
@@ -56,7 +59,7 @@ func (c *change) unexpired(n Notice) bool {
 }
 
 // predecessors lists the messages that a notice replaces, directly or not, the latest first. It goes no
-// further back than a message that is held.
+// further back than a message that the other site holds.
 func (c *change) predecessors(n Notice, held func(fusion.ID) bool) (list []Notice) {
 	seen := map[fusion.ID]bool{n.ID: true}
 	for queue := slices.Clone(n.Replaces); len(queue) > 0 && len(list) < maxRelated; queue = queue[1:] {
@@ -64,7 +67,8 @@ func (c *change) predecessors(n Notice, held func(fusion.ID) bool) (list []Notic
 		if old.Warning == nil || seen[old.ID] {
 			continue
 		}
-		seen[old.ID], list = true, append(list, old)
+		seen[old.ID] = true
+		list = append(list, old)
 		if !held(old.ID) {
 			queue = append(queue, old.Replaces...)
 		}

@@ -17,10 +17,10 @@ const (
 	MaxNamed       = 2000     // units that an audience names
 	MaxCallRules   = 16
 	MaxNotes       = 48
-	MaxNote        = 300 // octets
-	maxIdentifier  = 256 // octets
-	MaxChosen      = 64  // groups or duties that an audience names
-	maxRuleTime    = 24 * 3600
+	MaxNote        = 300       // octets
+	maxIdentifier  = 256       // octets
+	MaxChosen      = 64        // groups or duties that an audience names
+	maxRuleTime    = 24 * 3600 // seconds
 	maxRounds      = 100
 )
 
@@ -86,7 +86,8 @@ func checkPart(p warning.Part) error {
 	for _, z := range p.Area {
 		points := append(slices.Concat(z.Lines...), slices.Concat(z.Polygons...)...)
 		for _, circle := range z.Circles {
-			if points = append(points, circle.Centre); !(circle.Metres >= 0 && circle.Metres <= 4e7) {
+			points = append(points, circle.Centre)
+			if !(circle.Metres >= 0 && circle.Metres <= 4e7) { // negated, so that NaN fails too
 				return bad("bad_area", "a circle's radius is 0 to 40,000 km")
 			}
 		}
@@ -154,7 +155,9 @@ func CheckCallRules(rules []CallRule) error {
 		return bad("bad_rule", "there are at most %d rules for calls", MaxCallRules)
 	}
 	for _, r := range rules {
-		if min(r.Unread, r.Read, r.Again, r.Overdue) < 0 || max(r.Unread, r.Read, r.Again, r.Overdue) > maxRuleTime || r.Rounds < 1 || r.Rounds > maxRounds {
+		badTime := min(r.Unread, r.Read, r.Again, r.Overdue) < 0 ||
+			max(r.Unread, r.Read, r.Again, r.Overdue) > maxRuleTime
+		if badTime || r.Rounds < 1 || r.Rounds > maxRounds {
 			return bad("bad_rule", "rule %.40q: times are 0 to 24 hours, and there are 1 to %d rounds", r.Name, maxRounds)
 		}
 		if err := checkLabel("rule's name", r.Name); err != nil {

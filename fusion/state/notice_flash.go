@@ -27,8 +27,8 @@ type flashRoute struct {
 }
 
 const (
-	flashUnitName  = "预警发布"
-	flashGroupName = "预警通知"
+	flashUnitName  = "预警发布" // "warning issuer"
+	flashGroupName = "预警通知" // "warning notices"
 	flashSharers   = op.MaxAudience - 1
 )
 
@@ -49,6 +49,7 @@ func (c *change) sendAsFlash(n Notice, sites []fusion.Site) {
 	if len(sites) == 0 || n.Warning == nil || !c.tracksReleases() {
 		return
 	}
+	// Making a unit or a group overwrites the audit entry's target.
 	defer func(target string) { c.target = target }(c.target)
 	for i := 0; len(sites) > 0; i++ {
 		var to []fusion.Site
@@ -145,10 +146,11 @@ func flashText(n Notice) string {
 				lines = append(lines, text)
 			}
 			if end := p.Period.End(); !end.IsZero() {
-				lines = append(lines, "有效期至 "+beijingTime(end))
+				lines = append(lines, "有效期至 "+beijingTime(end)) // "valid until"
 			}
 		}
 	}
+	// "Issued at …. This message doesn't notify the responsible people; duty officer, pass it on at once."
 	ending := "\n" + beijingTime(n.Warning.ID.Sent) + " 发布。本消息不会自动通知责任人，请值班员立即转告。"
 	text := strings.Map(func(r rune) rune {
 		if isControl(r) && r != '\n' {
@@ -159,6 +161,8 @@ func flashText(n Notice) string {
 	return fusion.Shorten(text, MaxText-len(ending)) + ending
 }
 
+// flashHeading returns "[<colour> warning]", "[warning lifted]" or "[<colour> warning updated]" in Chinese.
+// "[exercise]" goes before it if the notice is marked.
 func flashHeading(n Notice) string {
 	heading := "【" + n.Colour.Name() + "预警】"
 	switch n.Kind {

@@ -7,7 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// OwnUnits leaves out the units of other sites. Only their own site can text and call them.
+// OwnUnits leaves out the units of other sites, which tCopy lists. Only their own site can text and call
+// them.
 func (v *View) OwnUnits(units []fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) []fusion.Number {
 		return slices.DeleteFunc(slices.Clone(units), func(n fusion.Number) bool { return kv.Has(r, tCopy.Of(n)) })

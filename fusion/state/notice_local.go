@@ -28,10 +28,13 @@ func (c *change) localChanges(cancel warning.Warning) (ids []fusion.ID) {
 			switch {
 			case seen[id]:
 			case byIssuer && w.Replaces(other): // an earlier message of the issuer: search on from it
-				seen[id], queue = true, append(queue, other)
+				seen[id] = true
+				queue = append(queue, other)
 			case byIssuer || !isLocalChange(other) || other.Status != w.Status: // no local change of this warning
 			case other.Replaces(w) || referToSame(other, w, cancel.ID.Sender):
-				seen[id], queue, ids = true, append(queue, other), append(ids, id)
+				seen[id] = true
+				queue = append(queue, other)
+				ids = append(ids, id)
 			}
 		}
 	}
@@ -51,7 +54,8 @@ func referToSame(a, b warning.Warning, issuer string) bool {
 func (c *change) endLocalChanges(cancel *Notice) (ended []Notice) {
 	for _, id := range c.localChanges(cancel.Warning.Warning) {
 		old, _ := kv.Get[Notice](c, noticeKey(id))
-		if old.ReplacedBy.IsZero() && !slices.Contains(cancel.Replaces, id) && len(ended) < maxReplaced && c.Roomy() {
+		unreplaced := old.ReplacedBy.IsZero() && !slices.Contains(cancel.Replaces, id)
+		if unreplaced && len(ended) < maxReplaced && c.Roomy() {
 			ended = append(ended, c.replaceNotice(old, cancel))
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // lists it, since it lacks those that came while it was cut out.
 func (c *change) warnNewcomers(enrolled fusion.Site) {
 	inForce := c.warningsForSitesBelow()
-	if len(inForce) == 0 || !c.obstaclesEnabled() {
+	if len(inForce) == 0 || !c.clusterReached(ObstaclesSince) {
 		return
 	}
 	below := c.peersBelow()
@@ -23,7 +23,7 @@ func (c *change) warnNewcomers(enrolled fusion.Site) {
 		}))
 		switch {
 		case len(lacking) == 0:
-		case c.Roomy():
+		case c.Roomy(): // the command has used less than half of its write limit
 			c.sendLate(n, lacking)
 		case c.Written()+len(lacking) < kv.MaxWrites*3/4: // a site's name takes far less room than a warning
 			c.markSitesUnreached(n, lacking)
@@ -34,8 +34,10 @@ func (c *change) warnNewcomers(enrolled fusion.Site) {
 // warningsForSitesBelow lists the warnings in force that this site passes on. The most severe come first, since
 // one command may have no room for all.
 func (c *change) warningsForSitesBelow() (list []Notice) {
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
-		if n, _ := kv.Get[Notice](c, noticeKey(k.LastID())); n.Kind.Warns() && n.Watched == 0 && !n.Audience.NamedOnly {
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
+		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
+		distributedHere := n.Watched == 0
+		if n.Kind.Warns() && distributedHere && !n.Audience.NamedOnly {
 			list = append(list, n)
 		}
 	}
@@ -66,8 +68,9 @@ func (c *change) markSitesUnreached(n Notice, sites []fusion.Site) {
 	l.close()
 }
 
-// Missed changes leave most of a command's room to the warnings in force. Those must go last, or an older
-// release would tell its people an old all-clear after a new warning.
+// Missed changes are the updates and cancellations that a site missed while it was cut out. They are sent
+// before the warnings in force, or an older release would announce an old all-clear after a new warning.
+// These limits keep most of the command's room for those warnings.
 const (
 	maxMissedOctets = 48 << 10
 	maxLateOctets   = 96 << 10 // together with the flash warnings in force, which are written several times
@@ -100,22 +103,25 @@ func (c *change) forReturningSite(n Notice, s fusion.Site) Notice {
 // sendMissedChanges sends a site that is enrolled again what has become of the warnings that it got before its cut.
 // Only the last message of each goes, so that nobody is warned by an update that is over.
 func (c *change) sendMissedChanges(s fusion.Site, cut Millis) {
-	if cut == 0 || !c.obstaclesEnabled() {
+	if cut == 0 || !c.clusterReached(ObstaclesSince) {
 		return
 	}
 	peer := c.peerOf(s)
 	var missed []Notice
 	mayHold := map[fusion.ID]bool{} // the notices that the site may think are in force, and their successors
-	kv.Scan(c, tNoticeTime.Key(), tNoticeTime.Key().Time(int64(cut-cutSiteCountsFor)), false, func(k kv.Key, _ []byte) bool {
+	oldest := tNoticeTime.Key().Time(int64(cut - cutSiteCountsFor))
+	kv.Scan(c, tNoticeTime.Key(), oldest, ascending, func(k kv.Key, _ []byte) bool {
 		n, _ := kv.Get[Notice](c, noticeKey(k.LastID()))
 		if n.Warning == nil || !slices.Contains(n.Below, s) {
 			return true
 		}
 		follows := slices.ContainsFunc(n.Replaces, func(id fusion.ID) bool { return mayHold[id] })
-		mayHold[n.ID] = follows || n.At <= cut && c.unexpired(n)
+		mayHold[n.ID] = follows || (n.At <= cut && c.unexpired(n))
+		// A missed message takes the place of the missed ones that it replaces.
 		missed = slices.DeleteFunc(missed, func(old Notice) bool {
 			return slices.Contains(n.Replaces, old.ID) && !c.hasAnswered(s, n.ID)
 		})
+		// warnNewcomers sends the messages that are still in force.
 		if follows && !n.inForceAt(peer) && !c.hasAnswered(s, n.ID) {
 			missed = append(missed, n)
 		}

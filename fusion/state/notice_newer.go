@@ -8,9 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
-// NewerWarnings lists the warnings in force that came after a cancellation or an expiry, for the hazard that it ends,
-// and the earlier ones that are as grave as the one that it ends.
-// Somebody whom one of them warns must not be told any more that the danger is over. For other notices it is empty.
+// NewerWarnings lists the warnings in force that contradict a cancellation or an expiry: later ones for the
+// same hazard, and earlier ones at least as grave as the ended warning. Their recipients must not be told
+// that the danger is over. For any other kind of notice the list is empty.
 func (v *View) NewerWarnings(ending Notice) ([]fusion.ID, error) {
 	if ending.Kind != WarningCancelled && ending.Kind != WarningExpired {
 		return nil, nil
@@ -23,13 +23,15 @@ func (v *View) NewerWarnings(ending Notice) ([]fusion.ID, error) {
 			ended = append(ended, old.hazards()...)
 			endedNotices = append(endedNotices, old)
 		}
-		for _, k := range kv.Keys(r, tNotice.Named(openNoticeTag), 0) {
+		for _, k := range kv.Keys(r, tNotice.Named(openNoticeTag), noLimit) {
 			n, _ := kv.Get[Notice](r, noticeKey(k.LastID()))
 			realOrSameExercise := n.Exercise == "" || n.Exercise == ending.Exercise
-			if !n.Kind.Warns() || n.Watched != 0 || !realOrSameExercise {
+			ofSiteBelow := n.Watched != 0
+			if !n.Kind.Warns() || ofSiteBelow || !realOrSameExercise {
 				continue
 			}
-			if n.cameAfter(ending) && mayShareHazard(ended, n.hazards()) || slices.ContainsFunc(endedNotices, n.asGraveAs) {
+			laterForHazard := n.cameAfter(ending) && mayShareHazard(ended, n.hazards())
+			if laterForHazard || slices.ContainsFunc(endedNotices, n.asGraveAs) {
 				newer = append(newer, n.ID)
 			}
 		}
@@ -44,7 +46,7 @@ func (n Notice) asGraveAs(other Notice) bool {
 	}
 	return slices.ContainsFunc(n.Warning.Parts, func(ours warning.Part) bool {
 		return slices.ContainsFunc(other.Warning.Parts, func(theirs warning.Part) bool {
-			milder := theirs.Colour != warning.NoColour && ours.Colour > theirs.Colour
+			milder := theirs.Colour != warning.NoColour && ours.Colour > theirs.Colour // red is the smallest
 			return ours.Hazard != "" && ours.Hazard == theirs.Hazard && !milder
 		})
 	})
@@ -53,7 +55,8 @@ func (n Notice) asGraveAs(other Notice) bool {
 // cameAfter goes by the sender's clock if both have one sender, since a link may bring them in any order.
 // The clocks of two senders may differ.
 func (n Notice) cameAfter(other Notice) bool {
-	if other.Warning != nil && other.Warning.ID.Sender == n.Warning.ID.Sender && !other.Warning.ID.Sent.Equal(n.Warning.ID.Sent) {
+	sameSender := other.Warning != nil && other.Warning.ID.Sender == n.Warning.ID.Sender
+	if sameSender && !other.Warning.ID.Sent.Equal(n.Warning.ID.Sent) {
 		return n.Warning.ID.Sent.After(other.Warning.ID.Sent)
 	}
 	return n.At >= other.At

@@ -14,7 +14,7 @@ type NoticeOutlet struct {
 	Notice fusion.ID `json:"notice"`
 	Attempt
 	Tries int `json:"tries"`
-	// References are what the outlet needs to withdraw the warning, such as each EBMID.
+	// References are what the outlet needs to withdraw the warning, such as the IDs of broadcast messages.
 	References []string `json:"references,omitempty"`
 }
 
@@ -41,19 +41,21 @@ func (c *change) stepOutlet(x OutletStep) error {
 		checkLabel("reason", a.Reason)); err != nil {
 		return err
 	}
-	if a.Means != ByOutlet && a.Means != ByRadio || a.ID.IsZero() || !a.UnderWay() && !a.Outcome.valid() {
+	badMeans := a.Means != ByOutlet && a.Means != ByRadio
+	badOutcome := !a.UnderWay() && !a.Outcome.valid()
+	if badMeans || a.ID.IsZero() || badOutcome {
 		return bad("bad_outlet", "an attempt has an ID, goes to an outlet or a group, and has a known outcome")
 	}
 	k := outletKey(n.ID, a.Means, a.Via)
 	o, _ := kv.Get[NoticeOutlet](c, k)
-	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.obstaclesEnabled()
+	refusedLater := o.Outcome == AttemptSent && a.Outcome == AttemptFailed && c.clusterReached(ObstaclesSince)
 	switch {
 	case a.UnderWay() && (!n.Open() || o.UnderWay() || o.ID != x.After):
 		return conflict("claimed", "the notice has ended, or another node sends it there")
-	case a.UnderWay():
+	case a.UnderWay(): // a claim
 		a.Began, a.Ended = c.at(), 0
 		o.Notice, o.Attempt, o.Tries = n.ID, a, o.Tries+1
-	case o.ID.IsZero():
+	case o.ID.IsZero(): // an outcome, but nothing was claimed
 		return nil
 	// An outcome ends the latest attempt, or corrects one that was interrupted or seemed to be sent.
 	case o.ID == a.ID && (o.UnderWay() || o.Outcome == AttemptInterrupted || refusedLater):

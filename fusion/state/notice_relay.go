@@ -20,6 +20,7 @@ type noticeOp struct {
 	Title string    `cbor:"6,keyasint,omitempty"`
 	Text  string    `cbor:"7,keyasint,omitempty"`
 
+	// Return is set if the notice goes back up to a site that has lost it in a restore.
 	Return *noticeReturn `cbor:"8,keyasint,omitempty"`
 }
 
@@ -76,7 +77,7 @@ func (c *change) recentlyCutOut(intended, live []fusion.Site) (cut []fusion.Site
 	for _, s := range slices.Compact(slices.Sorted(slices.Values(intended))) {
 		p := c.peerOf(s)
 		replaced := slices.ContainsFunc(live, func(other fusion.Site) bool { return c.peerOf(other).Code == p.Code })
-		if c.obstaclesEnabled() && p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
+		if c.clusterReached(ObstaclesSince) && p.Cut != 0 && c.at()-p.Cut < cutSiteCountsFor && !replaced {
 			cut = append(cut, s)
 		}
 	}
@@ -90,7 +91,7 @@ func (c *change) sendNotice(n Notice, to []fusion.Site) {
 	}
 	for batch := range slices.Chunk(to, op.MaxAudience) {
 		o := op.Op{ID: c.ownOpID(noticeRef(n.ID), batch[0]), Type: op.NoticeSent, Precedence: uint8(n.Level()), Exercise: n.Exercise}
-		if len(n.By) <= op.MaxText && len(n.Above) == 0 {
+		if len(n.By) <= op.MaxText && len(n.Above) == 0 { // the author is named if the notice began here
 			o.By = n.By
 		}
 		c.send(ledger.Letter{Op: o, About: noticeRef(n.ID), Stays: true}, x, batch)
@@ -104,7 +105,7 @@ func (c *change) ownOpID(about string, dest fusion.Site) fusion.ID {
 
 // takeNotice applies a notice of another site. One from above is distributed here, one from below only shown.
 func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
-	if clusterVersion(c) < noticesSince || x.Return != nil && !c.obstaclesEnabled() {
+	if clusterVersion(c) < noticesSince || (x.Return != nil && !c.clusterReached(ObstaclesSince)) {
 		return errNeedsUpgrade
 	}
 	self := c.self().Number
@@ -121,7 +122,7 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d isn't above this one, so it can't warn its people", o.Origin)
 	case x.Return != nil:
 		return c.takeReturned(n, *x.Return, o.Origin)
-	case !there:
+	case !there: // a site below shows us its notice; Watched names that site
 		n.Watched, n.Recording = o.Origin, nil
 		c.replaceWatched(&n)
 		c.beginNotice(n, old)
@@ -130,7 +131,7 @@ func (c *change) takeNotice(x noticeOp, o *op.Op, _ uint64) error {
 }
 
 func (c *change) takeFromAbove(n, old Notice, from fusion.Site) {
-	if old.ID.IsZero() || old.Watched != 0 {
+	if old.ID.IsZero() || old.Watched != 0 { // new, or so far only shown to us by a site below
 		if a := n.Recording; a != nil {
 			c.awaitFile(Content{Hash: a.Hash, Name: a.Name, Type: a.Type, Size: a.Size, From: from, Precedence: fusion.Immediate}, n.ID)
 		}
@@ -148,7 +149,7 @@ func (l *recipientList) escalate() {
 	parent := l.change.place().Parent
 	if parent != 0 && !slices.Contains(l.notice.Above, parent) && l.change.peerOf(parent).enrolled() {
 		l.change.sendNotice(l.notice, []fusion.Site{parent})
-		l.notice.Escalated = l.change.obstaclesEnabled()
+		l.notice.Escalated = l.change.clusterReached(ObstaclesSince)
 		l.reportTo(parent)
 	}
 }

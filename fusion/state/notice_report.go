@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Evidence goes up the tree of sites in two forms: tallies, which count each site's recipients, and the
+// changed recipients themselves. The changes of a list are numbered, and an uplink notes how far each form
+// was sent.
+
 // uplink says how far a site above knows a notice's list.
 type uplink struct {
 	Site fusion.Site `cbor:"1,keyasint"`
@@ -82,7 +86,9 @@ func evidenceRef(id fusion.ID) string { return "evidence " + id.String() }
 // person is reported at once.
 func (c *change) delaysTallies(n Notice, u uplink, total Tally) bool {
 	age := c.at() - u.TalliedAt
-	return age >= 0 && age < tallyAckTimeout && (u.Overdue || total.Overdue == 0) && c.ledger().Owes(u.Site, evidenceRef(n.ID))
+	recent := age >= 0 && age < tallyAckTimeout
+	firstOverdue := !u.Overdue && total.Overdue != 0
+	return recent && !firstOverdue && c.ledger().Owes(u.Site, evidenceRef(n.ID))
 }
 
 // sendTallies sends the tallies of all sites. They replace those that still wait for a link.
@@ -106,7 +112,8 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 	for _, level := range []fusion.Precedence{fusion.Immediate, fusion.Routine} {
 		x := evidenceOp{Notice: n.ID}
 		for _, r := range changed {
-			if r.Late() == (level == fusion.Immediate) {
+			wantOverdue := level == fusion.Immediate
+			if r.Late() == wantOverdue {
 				x.Recipients = append(x.Recipients, r.forSitesAbove())
 			}
 		}
@@ -121,7 +128,7 @@ func (c *change) sendRecipients(n Notice, u uplink, last uint64) uint64 {
 // recipientChanges lists the recipients whose last change is after a number, in the order of their changes.
 func recipientChanges(r kv.Source, id fusion.ID, after uint64, limit int) []Recipient {
 	var keys []kv.Key
-	kv.Scan(r, listKey(id, changeTag), changeKey(id, after+1), false, func(_ kv.Key, siteAndUnit []byte) bool {
+	kv.Scan(r, listKey(id, changeTag), changeKey(id, after+1), ascending, func(_ kv.Key, siteAndUnit []byte) bool {
 		keys = append(keys, append(listKey(id, recipientTag), siteAndUnit...))
 		return len(keys) < limit
 	})
@@ -148,12 +155,12 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 		return errWaits{noticeRef(x.Notice)}
 	}
 	l := c.openList(n)
-	speaksFor := func(s fusion.Site) bool { return s == o.Origin || s.Valid() && c.mayIntroduce(o.Origin, s) }
+	speaksFor := func(s fusion.Site) bool { return s == o.Origin || (s.Valid() && c.mayIntroduce(o.Origin, s)) }
 	for _, t := range x.Sites {
 		if t.Site == o.Origin {
 			t.Cause = x.Cause
 		}
-		if !t.Cause.valid() || !c.obstaclesEnabled() {
+		if !t.Cause.valid() || !c.clusterReached(ObstaclesSince) {
 			t.Cause = ""
 		}
 		if speaksFor(t.Site) && err == nil {
@@ -174,6 +181,7 @@ func (c *change) takeEvidence(x evidenceOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	l.close()
+	// A notice that the sender distributes, and only shows to us, ends here when it ends there.
 	if n.Watched == o.Origin && n.Open() && x.Cause.valid() {
 		n.Ended, n.Cause = c.at(), x.Cause
 		c.saveNotice(n)
@@ -186,7 +194,8 @@ func (l *recipientList) takeTally(t SiteTally) error {
 	if slices.ContainsFunc(t.counts(), func(n *int) bool { return *n < 0 || *n > maxCount }) {
 		return bad("bad_evidence", "site %d has an impossible number of recipients", t.Site)
 	}
-	if t.Tally = t.withoutObstacles(); t.Version == 0 { // a silent site: see talliesForSitesAbove
+	t.Tally = t.withoutObstacles()
+	if t.Version == 0 { // a silent site: see talliesForSitesAbove
 		l.takeSilent(SentSite{Site: t.Site, Name: t.Name})
 	}
 	k := siteTallyKey(l.notice.ID, t.Site)
@@ -207,7 +216,8 @@ func (l *recipientList) takeRecipient(r Recipient) error {
 		return err
 	}
 	if old, _ := kv.Get[Recipient](l.change, recipientKey(l.notice.ID, r.Site, r.Unit)); r.Version > old.Version {
-		if r.Unreachable, r.StandIn = "", (StandIn{}); l.change.obstaclesEnabled() && !r.Reached() {
+		r.Unreachable, r.StandIn = "", StandIn{}
+		if l.change.clusterReached(ObstaclesSince) && !r.Reached() {
 			r.Unreachable = r.sentObstacle()
 		}
 		r.Attempts = nil

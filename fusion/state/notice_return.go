@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A site that is restored from a backup loses the warnings that it sent after the backup. The sites below
+// return those messages to it. Notices that a site below only shows to us (Watched != 0) are never returned.
+
 // noticeReturn marks a message that goes back to the restored site from which it came.
 type noticeReturn struct {
 	ReplacedBy fusion.ID `cbor:"1,keyasint,omitzero"`  // that site's next message, if any
@@ -22,7 +25,8 @@ const (
 	returnClockSkew = Millis(3600e3)          // how far an issuer's clock may be ahead
 )
 
-// cameFrom reports whether a site above has sent us a message. Above also lists a parent that only watches.
+// cameFrom reports whether a site above has sent us a message. Notice.Above alone doesn't tell: it also lists
+// a parent to which we have escalated the notice. By ends in "@" and a site if the notice came from there.
 func (c *change) cameFrom(n Notice, s fusion.Site) bool {
 	return n.Warning != nil && n.Watched == 0 && slices.Contains(n.Above, s) &&
 		strings.HasSuffix(n.By, foreignName("", n.Above[0])) && (!n.Escalated || s != c.place().Parent)
@@ -30,7 +34,9 @@ func (c *change) cameFrom(n Notice, s fusion.Site) bool {
 
 // returnNotice gives a restored site a message back, and its later messages of the same warning.
 func (c *change) returnNotice(n Notice, dest fusion.Site) {
-	for i := 0; i < maxRelated && c.obstaclesEnabled() && c.cameFrom(n, dest) && (i == 0 || c.Roomy()); i++ {
+	// The first message always goes, the later ones only while the command has room.
+	for i := 0; i < maxRelated && c.clusterReached(ObstaclesSince) && c.cameFrom(n, dest) &&
+		(i == 0 || c.Roomy()); i++ {
 		x := noticeOp{Warning: n.Warning, Kind: n.Kind, Duties: n.Audience.Duties, Return: &noticeReturn{}}
 		next, _ := kv.Get[Notice](c, noticeKey(n.ReplacedBy))
 		if c.cameFrom(next, dest) {
@@ -59,7 +65,8 @@ func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error 
 	case n.Warning == nil || n.Warning.Status == warning.Test || !c.mayHaveLost(n.Warning.Warning):
 		return fusion.E(fusion.NotAllowed, "not_above", "site %d returns a warning that no recent restore lost", from)
 	}
-	n.By, n.At, n.Recording, n.Below = c.cmd.By, c.at(), nil, []fusion.Site{from}
+	n.By, n.At = c.cmd.By, c.at()
+	n.Recording, n.Below = nil, []fusion.Site{from}
 	n.Source = "returned"
 	c.Set(tNoticeTime.At(int64(n.At), n.ID), kv.Present)
 	earlier := c.linkRelated(&n)
@@ -79,7 +86,8 @@ func (c *change) takeReturned(n Notice, x noticeReturn, from fusion.Site) error 
 	if n.Kind.Warns() {
 		n.Below = append(n.Below, n.concerned(c.peersBelow())...)
 	}
-	if n.Below = c.enrolledPeers(n.Below); n.Open() {
+	n.Below = c.enrolledPeers(n.Below)
+	if n.Open() {
 		c.sendNotice(n, n.Below)
 		c.sendAsFlash(n, n.Below)
 	}

@@ -52,6 +52,7 @@ func (v *View) UnlistedSites(id fusion.ID) (unlisted []SiteTally, err error) {
 	sites, err := v.NoticeSites(id)
 	for i := 0; i < len(sites) && err == nil; i++ {
 		s, listed := sites[i], false
+		// Recipients are sorted by site, so the first one from this site on shows whether it has any.
 		err = v.EachRecipient(id, s.Site, 0, func(first Recipient) bool {
 			listed = first.Site == s.Site
 			return false
@@ -86,7 +87,7 @@ func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
 			list[i].Cause = ""
 		}
 	}
-	if c.obstaclesEnabled() {
+	if c.clusterReached(ObstaclesSince) {
 		for _, s := range silentSites(c, n) {
 			list = append(list, SiteTally{Site: s.Site, Name: s.Name})
 		}
@@ -97,7 +98,7 @@ func (c *change) talliesForSitesAbove(n Notice, dest fusion.Site) []SiteTally {
 // takeSilent notes a site that a site below has sent the notice to.
 func (l *recipientList) takeSilent(s SentSite) {
 	k := listKey(l.notice.ID, silentSiteTag).Site(s.Site)
-	if l.change.obstaclesEnabled() && !s.Site.Terminal() && !kv.Has(l.change, k) {
+	if l.change.clusterReached(ObstaclesSince) && !s.Site.Terminal() && !kv.Has(l.change, k) {
 		l.change.Save(k, s)
 		l.progress.Changes++
 	}

@@ -28,10 +28,12 @@ type siteProgress struct {
 
 func siteProgressKey(id fusion.ID, s fusion.Site) kv.Key { return listKey(id, "b").Site(s) }
 
-// Waiting counts the people to whom nothing was sent, and for whom no obstacle is known.
+// Waiting counts the people to whom nothing was sent, and for whom no obstacle is known. Bounced people count
+// both as Sent and as Unreachable, so they are added back once.
 func (t Tally) Waiting() int { return t.Listed - t.Sent - t.Unreachable + t.Bounced }
 
-// StalledSites lists the sites below whose waiting people count as unreachable. An older release names no obstacles.
+// StalledSites lists the sites below that have sent nothing to their waiting people for stalledAfter. Those
+// people count as unreachable, since an older release doesn't report its obstacles.
 func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 	return kv.Ask(v.r, func(r kv.Source) (stalled []StalledSite) {
 		self, _ := kv.Get[Site](r, tSite.Key())
@@ -55,7 +57,7 @@ func (v *View) StalledSites(n Notice, now Millis) ([]StalledSite, error) {
 
 // noteSiteProgress notes the time if a site's new tally has listed or sent more.
 func (l *recipientList) noteSiteProgress(old, t SiteTally) {
-	if l.change.obstaclesEnabled() && (t.Listed > old.Listed || t.Sent > old.Sent) {
+	if l.change.clusterReached(ObstaclesSince) && (t.Listed > old.Listed || t.Sent > old.Sent) {
 		l.changeSite(t.Site, func(p *siteProgress) { p.Moved = l.change.at() })
 	}
 }

@@ -23,7 +23,7 @@ func (v *View) OpenNotices() ([]fusion.ID, error) { return v.noticeIDs(tNotice.N
 
 func (v *View) noticeIDs(prefix kv.Key) ([]fusion.ID, error) {
 	return kv.Ask(v.r, func(r kv.Source) (ids []fusion.ID) {
-		for _, k := range kv.Keys(r, prefix, 0) {
+		for _, k := range kv.Keys(r, prefix, noLimit) {
 			ids = append(ids, k.LastID())
 		}
 		return ids
@@ -51,9 +51,9 @@ func (v *View) NoticeOutlets(id fusion.ID) ([]NoticeOutlet, error) {
 func (v *View) NoticePlaces(id fusion.ID, level warning.Level, within warning.Division) ([]PlaceTally, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []PlaceTally) {
 		prefix := listKey(id, placeTallyTag)
-		kv.Each(r, prefix, nil, false, func(k kv.Key, t Tally) bool {
+		kv.Each(r, prefix, nil, ascending, func(k kv.Key, t Tally) bool {
 			d := warning.Division(k[len(prefix):])
-			if t.Listed == 0 || within != "" && !within.Contains(d) {
+			if t.Listed == 0 || (within != "" && !within.Contains(d)) {
 				return true
 			}
 			if len(out) == 0 || out[len(out)-1].Division != d.At(level) {
@@ -74,7 +74,9 @@ func (v *View) Recipient(id fusion.ID, s fusion.Site, unit fusion.Number) (Recip
 // EachRecipient visits a notice's recipients by site and unit, from the given ones on, until visit returns false.
 func (v *View) EachRecipient(id fusion.ID, s fusion.Site, unit fusion.Number, visit func(Recipient) bool) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, listKey(id, recipientTag), recipientKey(id, s, unit), false, func(_ kv.Key, x Recipient) bool { return visit(x) })
+		kv.Each(r, listKey(id, recipientTag), recipientKey(id, s, unit), ascending, func(_ kv.Key, x Recipient) bool {
+			return visit(x)
+		})
 	})
 }
 

@@ -55,7 +55,7 @@ type Peer struct {
 	Incarnation uint64    `json:"incarnation"`   // its latest known incarnation
 	Cut         Millis    `json:"cut,omitempty"` // when it was cut out; 0: it isn't
 	Revision    uint64    `json:"revision"`
-	Described   Described `json:"described"` // set by Apply alone
+	Described   Described `json:"described"` // the op in which it last described itself; set by Apply
 }
 
 // PeerKey names another site.
@@ -107,7 +107,8 @@ func (c *change) setPeer(p Peer) error {
 	if err := c.checkTerminal(p, self.Number); err != nil {
 		return err
 	}
-	if old.enrolled() && !p.Site.Terminal() && (!slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)) {
+	otherKeys := !slices.Equal(old.Key, p.Key) || !slices.Equal(old.CA, p.CA)
+	if old.enrolled() && !p.Site.Terminal() && otherKeys {
 		return conflict("peer_key_fixed", "site %d is enrolled with another key; cut it out first", p.Site)
 	}
 	if all := kv.List[Peer](c, tPeer.Key()); !there && len(all) >= maxPeers {
@@ -124,7 +125,7 @@ func (c *change) setPeer(p Peer) error {
 	}
 	c.savePeer(p)
 	if old.enrolled() && !p.Site.Terminal() {
-		c.warnNewcomers(0)
+		c.warnNewcomers(0) // no site is new, but this one's division or parent may have changed
 		return nil
 	}
 	if p.Site.Terminal() {
@@ -156,7 +157,8 @@ func (c *change) savePeer(p Peer) {
 }
 
 func checkPeer(p Peer, self fusion.Site) error {
-	if !p.Site.Valid() || p.Site == self || self == 0 || self.Terminal() && p.Site != self.Home() {
+	notTerminalsHome := self.Terminal() && p.Site != self.Home()
+	if !p.Site.Valid() || p.Site == self || self == 0 || notTerminalsHome {
 		return bad("bad_peer", "another site has a number of 1 to %d that is not ours", fusion.MaxSite)
 	}
 	if err := checkName("site's name", p.Name); err != nil {
@@ -168,9 +170,10 @@ func checkPeer(p Peer, self fusion.Site) error {
 	switch {
 	case len(p.CA) == 0 || len(p.CA) > maxCertificate:
 		return bad("bad_peer", "its authority's certificate is missing or too long")
-	case len(p.Key) != ed25519.PublicKeySize || len(p.Box) != 0 && len(p.Box) != boxSize:
+	case len(p.Key) != ed25519.PublicKeySize || (len(p.Box) != 0 && len(p.Box) != boxSize):
 		return bad("bad_peer", "a site's keys are an Ed25519 and an X25519 public key of %d octets each", boxSize)
-	case len(p.Addresses) > maxAddresses || len(p.Via) > maxAddresses || p.Store < 0 || p.Parent > fusion.MaxSite || p.Parent == p.Site:
+	case len(p.Addresses) > maxAddresses || len(p.Via) > maxAddresses || p.Store < 0,
+		p.Parent > fusion.MaxSite || p.Parent == p.Site:
 		return bad("bad_peer", "at most %d addresses and sites on the way, and no negative store", maxAddresses)
 	}
 	for _, a := range p.Addresses {
@@ -253,7 +256,7 @@ func (c *change) saveSharers(group fusion.Number, before, now []fusion.Site) {
 func (c *change) sharers(group fusion.Number) []fusion.Site { return sharersOf(c, group) }
 
 func sharersOf(r kv.Source, group fusion.Number) []fusion.Site {
-	found := kv.Keys(r, tShare.Of(group), 0)
+	found := kv.Keys(r, tShare.Of(group), noLimit)
 	out := make([]fusion.Site, 0, len(found))
 	for _, k := range found {
 		out = append(out, k.LastSite())

@@ -79,7 +79,8 @@ func (c *change) stepImport(x ImportStep) error {
 	}
 	old, there := kv.Get[PeopleImport](c, importKey(x.Import.ID))
 	updated := x.Import
-	if updated.By, updated.At, updated.Last = old.By, old.At, c.at(); !there {
+	updated.By, updated.At, updated.Last = old.By, old.At, c.at()
+	if !there {
 		updated.By, updated.At = c.cmd.By, c.at()
 		if err := c.trimImports(); err != nil {
 			return err
@@ -156,8 +157,8 @@ func (c *change) clearPrinted(x SheetsPrinted) error {
 
 // sheetsFor finds sheets that SheetsPrinted would change.
 func sheetsFor(r kv.Source, x SheetsPrinted, limit int) (found []AccountSheet) {
-	kv.Each(r, sheetKey(x.Import), nil, false, func(_ kv.Key, s AccountSheet) bool {
-		if x.Users && s.User != "" || x.Telephones && s.Username != "" {
+	kv.Each(r, sheetKey(x.Import), nil, ascending, func(_ kv.Key, s AccountSheet) bool {
+		if (x.Users && s.User != "") || (x.Telephones && s.Username != "") {
 			found = append(found, s)
 		}
 		return len(found) < limit
@@ -182,7 +183,8 @@ func (v *View) PeopleImports() ([]PeopleImport, error) {
 // leaves out accounts whose password has changed since.
 func (v *View) EachAccountSheet(id fusion.ID, after int, visit func(AccountSheet) bool) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, sheetKey(id), sheetKey(id).U64(uint64(max(after, 0))+1), false, func(_ kv.Key, s AccountSheet) bool {
+		from := sheetKey(id).U64(uint64(max(after, 0)) + 1)
+		kv.Each(r, sheetKey(id), from, ascending, func(_ kv.Key, s AccountSheet) bool {
 			user, telephone := passwordDigests(r, s)
 			if !slices.Equal(user, s.Password) {
 				s.User = ""
@@ -190,7 +192,8 @@ func (v *View) EachAccountSheet(id fusion.ID, after int, visit func(AccountSheet
 			if !slices.Equal(telephone, s.Telephone) {
 				s.Username = ""
 			}
-			return s.User == "" && s.Username == "" || visit(s)
+			nothingToPrint := s.User == "" && s.Username == ""
+			return nothingToPrint || visit(s)
 		})
 	})
 }

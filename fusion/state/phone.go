@@ -88,7 +88,7 @@ func (c *change) enrolPhone(x PhoneEnrolling) error {
 		return err
 	}
 	u := User{Name: i.User}
-	if i.User == "" {
+	if i.User == "" { // a team's invitation
 		u, err = c.newTeamMember(i, x)
 	} else {
 		u, err = c.phoneUser(i.User)
@@ -104,7 +104,8 @@ func (c *change) enrolPhone(x PhoneEnrolling) error {
 	c.Set(phonesOfKey(p.User).ID(p.ID), kv.Present)
 	i.Used++
 	c.savePhoneInvitation(i)
-	c.madeObject, c.target, c.cmd.By = true, u.Name, u.Name
+	c.madeObject = true
+	c.target, c.cmd.By = u.Name, u.Name // the audit entry names the phone's user as its author too
 	c.savePhone(p)
 	return nil
 }
@@ -130,7 +131,7 @@ func (c *change) phoneUser(name string) (User, error) {
 // phonesOf lists all phones of a user, also those that have ended.
 func phonesOf(r kv.Source, user string) []EnrolledPhone {
 	out := []EnrolledPhone{}
-	for _, k := range kv.Keys(r, phonesOfKey(user), 0) {
+	for _, k := range kv.Keys(r, phonesOfKey(user), noLimit) {
 		p, _ := kv.Get[EnrolledPhone](r, phoneKey(k.LastID()))
 		out = append(out, p)
 	}

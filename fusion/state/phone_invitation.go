@@ -68,7 +68,8 @@ func (c *change) invitePhones(x PhoneInviting) error {
 	if err := c.trimPhoneInvitations(); err != nil {
 		return err
 	}
-	i.ID, i.By, i.At, i.Used, i.Revoked, i.RevokedBy = c.cmd.ID, c.cmd.By, c.at(), 0, 0, ""
+	i.ID, i.By, i.At = c.cmd.ID, c.cmd.By, c.at()
+	i.Used, i.Revoked, i.RevokedBy = 0, 0, ""
 	c.Set(phoneCodeKey(x.Code), slices.Clone(i.ID[:]))
 	c.savePhoneInvitation(i)
 	return nil
@@ -76,6 +77,7 @@ func (c *change) invitePhones(x PhoneInviting) error {
 
 func (c *change) checkPhoneInvitation(x PhoneInviting) error {
 	i := x.Invitation
+	forUser, forTeam := i.User != "", len(i.Groups) > 0
 	switch {
 	case len(x.Code) != sha256.Size:
 		return bad("bad_token", "a code is known by a hash of %d octets", sha256.Size)
@@ -83,7 +85,7 @@ func (c *change) checkPhoneInvitation(x PhoneInviting) error {
 		return bad("bad_uses", "an invitation is for 1 to %d phones", MaxPhoneUses)
 	case i.Ends <= c.at() || i.Ends > c.at()+MaxPhoneInviteTime || i.Lasts < 0:
 		return bad("bad_end", "an invitation is valid for at most %d days", MaxPhoneInviteTime/(24*3600e3))
-	case (i.User == "") == (len(i.Groups) == 0) || len(i.Groups) > maxPhoneGroups:
+	case forUser == forTeam || len(i.Groups) > maxPhoneGroups:
 		return bad("bad_invitation", "an invitation is for one user, or for a team with 1 to %d groups", maxPhoneGroups)
 	}
 	if i.User != "" {
@@ -128,7 +130,7 @@ func (c *change) trimPhoneInvitations() error {
 
 func (c *change) dropPhoneInvitation(id fusion.ID) {
 	keys := []kv.Key{phoneInvitationKey(id)}
-	kv.Scan(c, tPhone.Named(phoneCodeTag), nil, false, func(k kv.Key, value []byte) bool {
+	kv.Scan(c, tPhone.Named(phoneCodeTag), nil, ascending, func(k kv.Key, value []byte) bool {
 		if fusion.ID(value) == id {
 			keys = append(keys, slices.Clone(k))
 		}

@@ -97,7 +97,7 @@ func (c *change) retire(p EnrolledPhone) error {
 		u.Epoch++
 		c.saveUser(was, u)
 	}
-	for _, g := range kv.Keys(c, tMembership.Of(p.Unit), 0) {
+	for _, g := range kv.Keys(c, tMembership.Of(p.Unit), noLimit) {
 		if err := c.deleteMember(Member{Group: g.LastNumber(), Unit: p.Unit}); err != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func (c *change) endPhones(user string, phones []EnrolledPhone) error {
 
 // phonesDue lists the phones whose time is over, and those that ended before until and can be forgotten.
 func phonesDue(r kv.Source, now, until Millis, limit int) (expired, old []EnrolledPhone) {
-	kv.Each(r, tPhone.Named(phoneTag), nil, false, func(_ kv.Key, p EnrolledPhone) bool {
+	kv.Each(r, tPhone.Named(phoneTag), nil, ascending, func(_ kv.Key, p EnrolledPhone) bool {
 		switch ended := p.Ended(now); {
 		case ended != 0 && ended < until:
 			old = append(old, p)

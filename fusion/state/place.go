@@ -27,7 +27,9 @@ func CheckCode(code string) error {
 		return nil
 	}
 	errCode := bad("bad_code", "%.16q is no code of a division: 6 digits of GB/T 2260, 9 of a township, 12 of a village", code)
-	if n := len(code); n != 6 && n != 9 && n != 12 || strings.Trim(code, "0123456789") != "" || !slices.Contains(strings.Fields(provinces), code[:2]) {
+	lengthValid := len(code) == 6 || len(code) == 9 || len(code) == 12
+	allDigits := strings.Trim(code, "0123456789") == ""
+	if !lengthValid || !allDigits || !slices.Contains(strings.Fields(provinces), code[:2]) {
 		return errCode
 	}
 	prefecture, county := code[2:4], code[4:6]
@@ -121,7 +123,7 @@ func (c *change) describeSite(x siteOp, o *op.Op, seq uint64) error {
 	}
 	p.Name, p.Code, p.Parent, p.Described = x.Name, x.Code, x.Parent, Described{o.Incarnation, seq}
 	c.savePeer(p)
-	c.warnNewcomers(0)
+	c.warnNewcomers(0) // warnings in force may concern the site now
 	return nil
 }
 

@@ -128,7 +128,8 @@ func isLevel(l uint8) bool { return l >= 1 && l <= lowestLevel }
 
 func (c *change) setPlan(x PlanChange) error {
 	p := Plan{ID: x.ID, Version: x.Version + 1, By: c.cmd.By, At: c.at(), Content: x.Content}
-	if c.madeObject = x.ID.IsZero(); c.madeObject {
+	c.madeObject = x.ID.IsZero()
+	if c.madeObject {
 		p.ID = c.cmd.ID
 	}
 	c.target = p.ID.String()
@@ -163,7 +164,7 @@ func (c *change) deletePlan(k IDKey) error {
 	if !kv.Has(c, planKey(k.ID)) {
 		return missing("plan_unknown", "no plan %s", k.ID)
 	}
-	c.Delete(append(kv.Keys(c, planVersionsKey(k.ID), 0), planKey(k.ID))...)
+	c.Delete(append(kv.Keys(c, planVersionsKey(k.ID), noLimit), planKey(k.ID))...)
 	c.leaveTombstone(k.ID)
 	c.emitDeleted("plan", k.ID.String())
 	return nil

@@ -16,20 +16,26 @@ func (r PlanRun) levelOver(s RunStep) bool {
 func (c *change) stepStale(s RunStep) bool {
 	r, _ := kv.Get[PlanRun](c, runKey(s.Run))
 	site, _ := kv.Get[Site](c, tSite.Key())
-	return r.levelOver(s) || s.Exercise != "" && s.Exercise != site.Exercise
+	return r.levelOver(s) || (s.Exercise != "" && s.Exercise != site.Exercise)
 }
 
-// closeSteps closes the steps whose level is over. A running one is closed when its outcome comes. If a huge run
-// fills the command, its other waiting steps are cancelled when they are due: the end must never be refused.
+// closeSteps closes the steps whose level is over. A running step is closed when its outcome comes. The end
+// of a run must never be refused for its size: once the command has no room for more writes (Roomy), the
+// remaining steps are left, and cancelled when they are due.
 func (c *change) closeSteps(r PlanRun) {
 	for _, s := range kv.List[RunStep](c, runStepsKey(r.ID)) {
+		// A step with Again runs anew at each change of level.
 		if s.Step.Again && s.Step.Kind == MessageStep && c.Roomy() {
 			c.stopCalling(s) // it tells of the old level, and might arrive after the new one
 		}
-		if s.Step.Again && s.Step.Kind == CallStep && c.obstaclesEnabled() && c.Roomy() {
+		if s.Step.Again && s.Step.Kind == CallStep && c.clusterReached(ObstaclesSince) && c.Roomy() {
 			c.stopNotices(s.Result.Objects) // the new level's list calls the same people
 		}
-		if c.Roomy() && !s.Closed && s.State != StepRunning && r.levelOver(s) && c.closeStep(r, &s) {
+		due := !s.Closed && s.State != StepRunning && r.levelOver(s)
+		if !c.Roomy() || !due {
+			continue
+		}
+		if changed := c.closeStep(r, &s); changed {
 			c.saveStep(s)
 		}
 	}
@@ -53,7 +59,7 @@ func (c *change) closeStep(r PlanRun, s *RunStep) bool {
 		c.restoreTimes(r, s.Result)
 	case s.Step.Kind == GroupStep && r.Ended != 0: // people still talk there after a level is lowered
 		c.endGroups(s.Result.Groups, s.Began)
-	case s.Step.Kind != CamerasStep:
+	case s.Step.Kind != CamerasStep: // a cameras step is only marked as closed; other kinds stay
 		return false
 	}
 	s.Closed = true
@@ -69,9 +75,9 @@ func (c *change) unpatch(o StepOutcome) {
 	}
 }
 
-// withoutAudit changes another object, and keeps the target of the command's audit entry. It ignores a
-// refusal, which means that there is nothing left to close.
-func (c *change) withoutAudit(change func() error) {
+// tryKeepingAuditTarget changes another object, and keeps the target of the command's audit entry. It ignores
+// a refusal, which means that there is nothing left to close.
+func (c *change) tryKeepingAuditTarget(change func() error) {
 	target := c.target
 	_ = change()
 	c.target = target
@@ -79,7 +85,7 @@ func (c *change) withoutAudit(change func() error) {
 
 func (c *change) stopNotices(ids []fusion.ID) {
 	for _, id := range ids {
-		c.withoutAudit(func() error { return c.endNotice(NoticeEnding{ID: id, Cause: NoticeStopped}) })
+		c.tryKeepingAuditTarget(func() error { return c.endNotice(NoticeEnding{ID: id, Cause: NoticeStopped}) })
 	}
 }
 
@@ -96,7 +102,7 @@ const recentRuns = 32
 // stopTellingOfEnd ends the texts and calls which say that an earlier run of the same plan is over.
 func (c *change) stopTellingOfEnd(started PlanRun) {
 	var earlier []fusion.ID
-	kv.Scan(c, tRunTime.Key(), nil, true, func(k kv.Key, _ []byte) bool {
+	kv.Scan(c, tRunTime.Key(), nil, descending, func(k kv.Key, _ []byte) bool {
 		earlier = append(earlier, k.LastID())
 		return len(earlier) < recentRuns
 	})
@@ -122,7 +128,8 @@ func (c *change) restoreTimes(r PlanRun, o StepOutcome) {
 	}
 	for _, incident := range o.Objects {
 		if x, _ := kv.Get[Incident](c, tIncident.OfID(incident)); x.State == IncidentOpen {
-			c.withoutAudit(func() error { return c.setReportTimes(ReportTiming{Incident: incident, Times: times}) })
+			timing := ReportTiming{Incident: incident, Times: times}
+			c.tryKeepingAuditTarget(func() error { return c.setReportTimes(timing) })
 		}
 	}
 }
@@ -130,8 +137,8 @@ func (c *change) restoreTimes(r PlanRun, o StepOutcome) {
 // RunGroupLife is how long a run's group lasts if the run doesn't end first.
 const RunGroupLife = Millis(30 * 24 * 3600_000)
 
-// endGroups lets a run's groups end a day from now, so that people can finish and read what was said. A group
-// with another end than the step gave it is somebody else's, under the same number.
+// endGroups lets a run's groups end a day from now, so that people can finish and read what was said. If a
+// group's end isn't the one that the step has set, its number belongs to another group by now.
 func (c *change) endGroups(groups []fusion.Number, opened Millis) {
 	for _, n := range groups {
 		g, _ := kv.Get[Group](c, tGroup.Of(n))

@@ -109,7 +109,7 @@ func (c *change) changeLevel(r PlanRun, x RunChange, steps []Step) error {
 	if err := checkNote(x.Note, maxRunNote); err != nil {
 		return err
 	}
-	before := cmp.Or(r.Level, lowestLevel+1) // a new run starts from below the lowest level
+	before := cmp.Or(r.Level, lowestLevel+1) // larger is lower, so a new run has had no step in force
 	r.Changes = append(r.Changes, LevelChange{Level: x.Level, At: c.at(), By: c.cmd.By, Note: x.Note})
 	if x.Level == AtEnd {
 		r.Ended = c.at()
@@ -119,7 +119,7 @@ func (c *change) changeLevel(r PlanRun, x RunChange, steps []Step) error {
 	}
 	c.closeSteps(r)
 	for _, s := range steps {
-		due := s.inForce(r.Level) && (s.Again || !s.inForce(before))
+		due := s.inForce(r.Level) && (s.Again || !s.inForce(before)) // Again: at each change of level
 		if r.Ended != 0 {
 			due = s.Level == AtEnd
 		}
@@ -158,7 +158,7 @@ func (c *change) openRun(id fusion.ID) (PlanRun, error) {
 
 func openRuns(r kv.Source) []PlanRun {
 	out := []PlanRun{}
-	for _, k := range kv.Keys(r, tPlan.Named(openRunTag), 0) {
+	for _, k := range kv.Keys(r, tPlan.Named(openRunTag), noLimit) {
 		x, _ := kv.Get[PlanRun](r, runKey(k.LastID()))
 		out = append(out, x)
 	}
@@ -180,7 +180,8 @@ func (c *change) retainRuns(until Millis, limit *int) {
 			return
 		}
 		id := k.LastID()
-		c.Delete(slices.Concat(kv.Keys(c, runStepsKey(id), 0), kv.Keys(c, pendingStepsKey().ID(id), 0), []kv.Key{k, runKey(id), runContentKey(id)})...)
+		c.Delete(slices.Concat(kv.Keys(c, runStepsKey(id), noLimit), kv.Keys(c, pendingStepsKey().ID(id), noLimit),
+			[]kv.Key{k, runKey(id), runContentKey(id)})...)
 		c.leaveTombstone(id)
 		c.emitDeleted("plan_run", id.String())
 		*limit--

@@ -26,7 +26,8 @@ func (s RunStep) name() string { return strconv.Itoa(s.N) }
 
 // saveStep stores a step, and keeps the index of those that the runner has to do.
 func (c *change) saveStep(s RunStep) {
-	if pending := pendingStepsKey().ID(s.Run).U64(uint64(s.N)); s.State == StepWaiting || s.State == StepRunning {
+	pending := pendingStepsKey().ID(s.Run).U64(uint64(s.N))
+	if s.State == StepWaiting || s.State == StepRunning {
 		c.Set(pending, s.Run[:])
 	} else {
 		c.Delete(pending)
@@ -38,7 +39,8 @@ func (c *change) saveStep(s RunStep) {
 // appendStep adds a step that is due after some seconds. The caller saves the run.
 func (c *change) appendStep(r *PlanRun, s RunStep, after int) {
 	r.Steps++
-	s.Run, s.N, s.State, s.By, s.Exercise = r.ID, r.Steps, StepWaiting, c.cmd.By, r.Exercise
+	s.Run, s.N, s.Exercise = r.ID, r.Steps, r.Exercise
+	s.State, s.By = StepWaiting, c.cmd.By
 	s.Due = c.at() + Millis(after)*1000
 	c.saveStep(s)
 }
@@ -66,7 +68,9 @@ func (c *change) addStep(x StepChange) error {
 		return err
 	}
 	switch {
-	case r.Ended != 0 && (s.Step.Level != AtEnd || r.Exercise != ""): // an exercise must not outlive its mark
+	// After the end, only the closing steps of a real run may be repeated. An exercise's steps might
+	// otherwise run when the exercise is over.
+	case r.Ended != 0 && (s.Step.Level != AtEnd || r.Exercise != ""):
 		return conflict("run_over", "the response has ended")
 	case r.Ended == 0 && !s.Step.inForce(r.Level):
 		return conflict("level_over", "the step belongs to a level that is over")
@@ -115,7 +119,7 @@ func (c *change) skipStep(x StepChange) error {
 }
 
 // progressStep notes that the runner begins a step, or has done it. Once begun it can't be skipped, so nothing
-// happens that the board shows as skipped.
+// happens that the console shows as skipped.
 func (c *change) progressStep(x StepChange) error {
 	s, err := c.runStep(x)
 	switch {
@@ -186,7 +190,7 @@ func (v *View) RunStep(run fusion.ID, n int) (RunStep, error) {
 func (v *View) PendingSteps() ([]RunStep, error) { return kv.Ask(v.r, pendingRunSteps) }
 
 func pendingRunSteps(r kv.Source) (out []RunStep) {
-	for _, k := range kv.Keys(r, pendingStepsKey(), 0) {
+	for _, k := range kv.Keys(r, pendingStepsKey(), noLimit) {
 		s, _ := kv.Get[RunStep](r, runStepsKey(kv.IDAt(r, k)).U64(k.LastU64()))
 		out = append(out, s)
 	}

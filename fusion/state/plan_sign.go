@@ -7,12 +7,15 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A plan's step sends a message, and a call list brings the same text to people without a connected page.
+// When such a person confirms the call list, that counts as signing for the message.
+
 // stepMessagesKey holds the IDs of the messages whose text a step's call list brings to people without a
 // page.
 func stepMessagesKey(notice fusion.ID) kv.Key { return listKey(notice, "M") }
 
-// linkCallList makes the confirmations of a step's call list sign for its messages, also those that have
-// come.
+// linkCallList links a step's call list (o.Notice) to its messages (o.Objects), and signs for the people who
+// have confirmed already.
 func (c *change) linkCallList(o StepOutcome) {
 	if len(o.Objects) == 0 || o.Notice.IsZero() || !kv.Has(c, noticeKey(o.Notice)) {
 		return
@@ -34,7 +37,7 @@ func (c *change) signStepMessages(notice fusion.ID, unit fusion.Number) {
 	for _, id := range messages {
 		if m, _, err := c.receiptFor(id, unit); err == nil && m.Sign {
 			x := ReceiptChange{Message: id, Recipient: unit, State: Signed}
-			c.withoutAudit(func() error { return c.addReceipt(x) })
+			c.tryKeepingAuditTarget(func() error { return c.addReceipt(x) })
 		}
 	}
 }
@@ -47,7 +50,8 @@ func (c *change) unsignStepMessages(notice fusion.ID, unit fusion.Number) {
 		if err != nil || r.State != Signed || r.Steps[len(r.Steps)-1].By != "system" {
 			continue
 		}
-		if r.Steps = r.Steps[:len(r.Steps)-1]; len(r.Steps) == 0 { // a group's member had no receipt before
+		r.Steps = r.Steps[:len(r.Steps)-1]
+		if len(r.Steps) == 0 { // a group's member had no receipt before
 			r.Steps = []ReceiptStep{{State: Accepted, At: m.At}}
 		}
 		r.State = r.Steps[len(r.Steps)-1].State

@@ -83,6 +83,7 @@ func (s Step) checkKind() error {
 	default:
 		return bad("bad_step_kind", "no kind of step %.20q", string(s.Kind))
 	}
+	atIntervals, atTimesOfDay := s.Every >= 60, len(s.At) > 0
 	switch {
 	case needsTo && len(s.To) == 0:
 		return bad("step_to_missing", "a %s step says whom or what it is for", s.Kind)
@@ -90,7 +91,7 @@ func (s Step) checkKind() error {
 		return bad("step_text_missing", "a %s step has a text", s.Kind)
 	case s.Kind == TaskStep && s.Within == 0:
 		return bad("step_deadline_missing", "a task has a deadline")
-	case s.Kind == ReportsStep && (s.Every >= 60) == (len(s.At) > 0):
+	case s.Kind == ReportsStep && atIntervals == atTimesOfDay:
 		return bad("step_interval_missing", "reports are due either at intervals of a minute or more, or at times of day")
 	case s.Every > maxReportMinutes*60 || len(s.At) > maxTimesOfDay:
 		return bad("bad_times", "reports are due at least once a week, and at most at %d times of day", maxTimesOfDay)

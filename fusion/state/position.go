@@ -76,7 +76,8 @@ func (c *change) checkTelephones(phones []fusion.Number) error {
 func (c *change) dropDeletedTelephones() {
 	for _, p := range kv.List[Position](c, tPosition.Key()) {
 		was := len(p.Phones)
-		if p.Phones = existing(c, tExtension, p.Phones); len(p.Phones) < was {
+		p.Phones = existing(c, tExtension, p.Phones)
+		if len(p.Phones) < was {
 			c.savePosition(p)
 		}
 	}
@@ -174,7 +175,9 @@ func (c *change) takePosition(x HandoverChange) error {
 // handOver records the shift change with everything that is open at this moment.
 func (c *change) handOver(p Position, to, note string) {
 	h := Handover{ID: c.cmd.ID, Position: p.Number, From: p.Occupant, To: to, At: c.at(), Note: note}
-	h.Alerts, h.Patches, h.Incidents = idsUnder(c, tAlertOpen.Key(), maxOpen), idsUnder(c, tPatch.Key(), maxOpen), idsUnder(c, tIncidentOpen.Key(), maxOpen)
+	h.Alerts = idsUnder(c, tAlertOpen.Key(), maxOpen)
+	h.Patches = idsUnder(c, tPatch.Key(), maxOpen)
+	h.Incidents = idsUnder(c, tIncidentOpen.Key(), maxOpen)
 	h.Unsigned = c.unsignedMessages(p.Number)
 	c.madeObject = true
 	c.Save(tHandover.Of(p.Number).Time(int64(h.At)).ID(h.ID), h)
@@ -182,7 +185,8 @@ func (c *change) handOver(p Position, to, note string) {
 	if to != p.Occupant || clusterVersion(c) < DutyLogSince { // the same occupant only adds a note for the next shift
 		p.Since = c.at()
 	}
-	if p.Occupant = to; to == "" {
+	p.Occupant = to
+	if to == "" {
 		p.Since = 0
 	}
 	c.savePosition(p)
@@ -201,7 +205,7 @@ func idsUnder(r kv.Source, prefix kv.Key, limit int) []fusion.ID {
 }
 
 func (c *change) unsignedMessages(n fusion.Number) (ids []fusion.ID) {
-	kv.Scan(c, tUnsigned.Of(n), nil, false, func(_ kv.Key, v []byte) bool {
+	kv.Scan(c, tUnsigned.Of(n), nil, ascending, func(_ kv.Key, v []byte) bool {
 		ids = append(ids, fusion.ID(v))
 		return len(ids) < maxOpen
 	})

@@ -137,7 +137,7 @@ func (r Recipient) Settled() bool { return r.Answered() && !r.StandIn.Open }
 
 // Answered reports whether the person or their deputy has confirmed, or the person is reached if that is enough.
 func (r Recipient) Answered() bool {
-	return r.Confirmed.At != 0 || r.Covered != 0 || r.Reached() && !r.MustConfirm
+	return r.Confirmed.At != 0 || r.Covered != 0 || (r.Reached() && !r.MustConfirm)
 }
 
 // OnCallList reports whether the person is still to be called.
@@ -172,7 +172,7 @@ type Tally struct {
 	Overdue     int `json:"overdue" cbor:"9,keyasint,omitempty"`
 	Unreachable int `json:"unreachable,omitempty" cbor:"10,keyasint,omitempty"`
 	Bounced     int `json:"bounced,omitempty" cbor:"11,keyasint,omitempty"`  // are both sent and unreachable
-	Withheld    int `json:"withheld,omitempty" cbor:"12,keyasint,omitempty"` // are unreachable because WarnedAgain
+	Withheld    int `json:"withheld,omitempty" cbor:"12,keyasint,omitempty"` // not told: a newer warning applies
 }
 
 func (t *Tally) counts() []*int {
@@ -192,9 +192,20 @@ func (t *Tally) Add(other Tally, times int) {
 func (r Recipient) Tally() (t Tally) {
 	counts := t.counts()
 	// The conditions are in the order of counts.
-	for i, is := range []bool{r.Unit != 0, r.Sent.At != 0, r.Reached(), r.Read.At != 0, r.Confirmed.At != 0, r.MustConfirm,
-		r.OnCallList(), r.Calling || r.Taken.By != "", r.Late(), r.Unreachable != "", r.Unreachable != "" && r.Sent.At != 0,
-		r.Unreachable == WarnedAgain} {
+	for i, is := range []bool{
+		r.Unit != 0,                           // Listed
+		r.Sent.At != 0,                        // Sent
+		r.Reached(),                           // Delivered
+		r.Read.At != 0,                        // Read
+		r.Confirmed.At != 0,                   // Confirmed
+		r.MustConfirm,                         // MustConfirm
+		r.OnCallList(),                        // ToCall
+		r.Calling || r.Taken.By != "",         // Calling
+		r.Late(),                              // Overdue
+		r.Unreachable != "",                   // Unreachable
+		r.Unreachable != "" && r.Sent.At != 0, // Bounced
+		r.Unreachable == WarnedAgain,          // Withheld
+	} {
 		if is {
 			*counts[i] = 1
 		}

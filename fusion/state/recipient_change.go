@@ -152,10 +152,11 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 		return setIf(&r.Unreachable, Obstacle(f.Reason), !r.Reached() && r.Unreachable != Obstacle(f.Reason))
 	case FoundEnded:
 		ended := r.endAttempt(f, at)
-		if ended && f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt && l.change.obstaclesEnabled() {
+		lastCallFailed := f.Outcome == AttemptFailed && r.Last(ByCall).ID == f.Attempt
+		if ended && lastCallFailed && l.change.clusterReached(ObstaclesSince) {
 			r.Unplaced++
 		}
-		if ended && l.change.obstaclesEnabled() && r.repliedToAnotherText() {
+		if ended && l.change.clusterReached(ObstaclesSince) && r.repliedToAnotherText() {
 			r.Delivered, r.Read, r.Confirmed = Proof{}, Proof{}, Proof{}
 		}
 		return ended
@@ -180,7 +181,8 @@ func (l *recipientList) apply(r *Recipient, f Finding) bool {
 	return false
 }
 
-// repliedToAnotherText reports whether a reply is the only sign of delivery, although all texts have failed.
+// repliedToAnotherText reports whether a reply is the only sign of delivery, although all our texts have
+// failed. The reply must then answer some other text, and proves nothing.
 func (r Recipient) repliedToAnotherText() bool {
 	mayHaveArrived := func(a Attempt) bool { return a.Means == ByText && a.Outcome != AttemptFailed }
 	return r.Confirmed.Means == ByText && r.Delivered.At == r.Confirmed.At &&
@@ -206,7 +208,8 @@ func recordProof(p Proof, step *Proof, implied ...*Proof) bool {
 	if step.At != 0 {
 		return false
 	}
-	*step, p.Note = p, ""
+	*step = p
+	p.Note = "" // the implied steps get no note
 	for _, earlier := range implied {
 		setIf(earlier, p, earlier.At == 0)
 	}
@@ -221,8 +224,9 @@ func (r *Recipient) endAttempt(f Finding, at Millis) bool {
 		return false
 	}
 	a := &r.Attempts[i]
-	corrects := a.Outcome == AttemptSent && f.Outcome == AttemptFailed || a.Outcome == AttemptInterrupted && f.Outcome != AttemptInterrupted
-	if !a.UnderWay() && !corrects {
+	failedAfterAll := a.Outcome == AttemptSent && f.Outcome == AttemptFailed
+	knownAfterAll := a.Outcome == AttemptInterrupted && f.Outcome != AttemptInterrupted
+	if !a.UnderWay() && !failedAfterAll && !knownAfterAll {
 		return false
 	}
 	a.Ended, a.Outcome, a.Detail, a.Reason = at, f.Outcome, f.Note, f.Reason
@@ -286,17 +290,20 @@ func (c *change) claimAttempts(x Claims) error {
 	if err != nil || !n.Open() {
 		return err
 	}
-	if len(x.Items) > MaxFindings || x.Means != ByText && x.Means != ByCall {
+	if len(x.Items) > MaxFindings || (x.Means != ByText && x.Means != ByCall) {
 		return bad("bad_claims", "a node claims at most %d texts or calls at once", MaxFindings)
 	}
-	l, freeLines := c.openList(n), x.Lines-len(kv.Keys(c, noticeCallsKey(), 0))
+	l := c.openList(n)
+	freeLines := x.Lines - len(kv.Keys(c, noticeCallsKey(), noLimit))
 	for _, claim := range x.Items {
 		if err := cmp.Or(checkName("node's name", x.Node), checkLabel("gateway", claim.Via)); err != nil {
 			return err
 		}
 		old, there := l.get(claim.Unit)
 		// Skip a claim that is needless, or that another node's attempt has overtaken.
-		if last := old.Last(x.Means); !there || old.Settled() || last.UnderWay() || last.ID != claim.After || claim.Attempt.IsZero() {
+		last := old.Last(x.Means)
+		overtaken := last.UnderWay() || last.ID != claim.After
+		if !there || old.Settled() || overtaken || claim.Attempt.IsZero() {
 			continue
 		}
 		if callKey := noticeCallsKey().Number(claim.Unit); x.Means == ByCall {
@@ -318,6 +325,7 @@ func (r Recipient) withAttempt(a Attempt) Recipient {
 	a.StandIn = r.StandIn.Open
 	r.Attempts = append(r.Attempts, a)
 	if len(r.Attempts) > maxAttempts {
+		// Drop the oldest attempt that isn't the latest of its medium.
 		i := slices.IndexFunc(r.Attempts, func(old Attempt) bool { return old.ID != r.Last(old.Means).ID })
 		i = max(i, 0)
 		r.Attempts = slices.Delete(r.Attempts, i, i+1)

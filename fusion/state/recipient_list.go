@@ -84,7 +84,8 @@ func (c *change) openList(n Notice) *recipientList {
 	l := &recipientList{change: c, notice: n}
 	l.progress, _ = kv.Get[listProgress](c, progressKey(n.ID))
 	l.own, _ = kv.Get[SiteTally](c, siteTallyKey(n.ID, self.Number))
-	l.changesBefore, l.own.Site, l.own.Name, l.own.Came = l.progress.Changes, self.Number, self.Name, n.At
+	l.changesBefore = l.progress.Changes
+	l.own.Site, l.own.Name, l.own.Came = self.Number, self.Name, n.At
 	return l
 }
 
@@ -108,7 +109,7 @@ func (l *recipientList) put(old, r Recipient) {
 	} else {
 		l.recountObstacles(r.Site, old.Tally().obstacles(), r.Tally().obstacles())
 	}
-	if old.Unit != 0 {
+	if old.Unit != 0 { // not a new recipient
 		l.change.Delete(changeKey(id, old.Change))
 		l.countInPlace(old, -1)
 	}
@@ -139,7 +140,8 @@ func (l *recipientList) close() {
 	if l.progress.Changes == l.changesBefore {
 		return
 	}
-	if l.notice.Watched == 0 {
+	distributedHere := l.notice.Watched == 0
+	if distributedHere {
 		l.own.Version = c.nextVersion(l.own.Version)
 		c.Save(siteTallyKey(id, l.own.Site), l.own)
 	}
@@ -162,7 +164,8 @@ func (l *recipientList) close() {
 // about whether a point on the edge of an area lies inside.
 func (c *change) listRecipients(x NoticeListing) error {
 	n, err := c.notice(x.Notice)
-	if err != nil || !n.Open() || n.Watched != 0 {
+	distributedBelow := n.Watched != 0
+	if err != nil || !n.Open() || distributedBelow {
 		return err
 	}
 	if len(x.Recipients) > MaxListed {
@@ -183,9 +186,10 @@ func (c *change) listRecipients(x NoticeListing) error {
 	}
 	n = l.notice // add may have escalated it
 	// The list is complete for the first time, or a notice that concerned nobody here now has a recipient.
-	if x.Complete && n.Listed == 0 || n.Elsewhere && l.own.Listed > 0 {
+	if (x.Complete && n.Listed == 0) || (n.Elsewhere && l.own.Listed > 0) {
 		noticeChanged, n.Listed = true, cmp.Or(n.Listed, c.at())
-		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 && !n.Warning.Touches(DivisionOf(c.place().Code))
+		n.Elsewhere = l.own.Listed == 0 && n.Warning != nil && len(n.Audience.Announce) == 0 &&
+			!n.Warning.Touches(DivisionOf(c.place().Code))
 		l.progress.Changes++ // the sites above learn that we have it, even without recipients
 	}
 	if noticeChanged {
@@ -210,12 +214,13 @@ func (l *recipientList) add(x Recipient) error {
 	if x.Sent.Means == ByPage { // the person's page is connected, so the event of this command sends it
 		r.Sent = Proof{At: l.change.at(), Means: ByPage}
 	}
-	if x.Overdue != 0 && r.MustConfirm && l.change.obstaclesEnabled() { // for the message that this one replaces
+	// The person was overdue already, for the message that this one replaces.
+	if x.Overdue != 0 && r.MustConfirm && l.change.clusterReached(ObstaclesSince) {
 		r.Overdue = x.Overdue
 		l.escalate()
 	}
 	l.put(Recipient{}, r)
-	if !r.Unit.InBook() {
+	if !r.Unit.InBook() { // people who are only in the address book have no page
 		l.concerned = append(l.concerned, r.Unit)
 	}
 	return nil
@@ -223,7 +228,7 @@ func (l *recipientList) add(x Recipient) error {
 
 // changeDuty notes a listed person's new duty. If that makes them confirm, their deadlines begin now.
 func (l *recipientList) changeDuty(old, chosen Recipient) {
-	if chosen.Duty == old.Duty || !l.change.obstaclesEnabled() {
+	if chosen.Duty == old.Duty || !l.change.clusterReached(ObstaclesSince) {
 		return
 	}
 	r := old

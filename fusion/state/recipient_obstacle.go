@@ -6,8 +6,6 @@ import "slices"
 // silent sites.
 const ObstaclesSince = 10
 
-func (c *change) obstaclesEnabled() bool { return clusterVersion(c) >= ObstaclesSince }
-
 // Obstacle says why a notice can't reach a person.
 type Obstacle string
 
@@ -38,7 +36,7 @@ func (r Recipient) forSitesAbove() Recipient {
 	if r.Unreachable != "" {
 		r.Attempts = []Attempt{{Outcome: AttemptFailed, Detail: string(r.Unreachable)}}
 	}
-	r.Calls -= r.Unplaced
+	r.Calls -= r.Unplaced // calls that couldn't be placed don't count
 	r.Unreachable, r.Unplaced, r.StandIn, r.Renumbered = "", 0, StandIn{}, Renumbering{}
 	return r
 }

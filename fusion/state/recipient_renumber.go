@@ -14,22 +14,25 @@ type Renumbering struct {
 	Calls int `cbor:"3,keyasint,omitempty"`
 }
 
-// renumber makes the open notices try a person anew, whose telephone numbers have changed. If a number was
-// taken away, it may have been a stranger's, so a reply, or a delivery by text or call, no longer counts.
-func (c *change) renumber(unit fusion.Number, tookNumber bool) {
-	if !c.obstaclesEnabled() {
+// renumber makes the open notices try a person again after their telephone numbers have changed. A number
+// that was removed may have been a stranger's, so a reply, or a delivery by text or call, no longer counts.
+func (c *change) renumber(unit fusion.Number, numberRemoved bool) {
+	if !c.clusterReached(ObstaclesSince) {
 		return
 	}
 	ls := openLists{change: c}
-	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), 0) {
+	for _, k := range kv.Keys(c, tNotice.Named(openNoticeTag), noLimit) {
 		if !kv.Has(c, recipientKey(k.LastID(), c.self().Number, unit)) {
 			continue
 		}
 		l := ls.of(k.LastID())
-		takeBack := tookNumber && (l.notice.Kind.Warns() || l.notice.Kind == CallList) // an old all-clear would only confuse
+		// A cancellation or an expiry stays delivered: sending an old all-clear again would only confuse.
+		takeBack := numberRemoved && (l.notice.Kind.Warns() || l.notice.Kind == CallList)
 		if takeBack {
-			// A reply to an earlier message has spared the person the confirmation of this one.
-			for _, n := range append(c.predecessors(l.notice, func(fusion.ID) bool { return false }), l.notice) {
+			// Earlier messages of the warning count too: a reply to one spares the person confirming this
+			// one.
+			neverStop := func(fusion.ID) bool { return false }
+			for _, n := range append(c.predecessors(l.notice, neverStop), l.notice) {
 				ls.dropReply(n, unit)
 			}
 		}
@@ -54,7 +57,7 @@ func (l *recipientList) tryAnew(unit fusion.Number, dropDelivery bool) {
 		r.Attempts[i].OldNumbers = true
 	}
 	if r.Unreachable != WarnedAgain {
-		r.Unreachable = "" // the leader looks again
+		r.Unreachable = "" // the leading node checks for obstacles again
 	}
 	l.put(old, r)
 }

@@ -21,7 +21,7 @@ func StandInID(notice fusion.ID, round int) fusion.ID {
 	return notice.Derive("stand in " + strconv.Itoa(round))
 }
 
-// askToStandIn makes a recipient the deputy of another one.
+// askToStandIn makes a recipient the deputy of another one, the principal. It reports whether r has changed.
 func (l *recipientList) askToStandIn(r *Recipient, principal Recipient) bool {
 	if !principal.MustConfirm {
 		return false
@@ -30,7 +30,7 @@ func (l *recipientList) askToStandIn(r *Recipient, principal Recipient) bool {
 	if changed {
 		r.Rule, r.MustConfirm = principal.Rule, true
 	}
-	if !l.change.obstaclesEnabled() {
+	if !l.change.clusterReached(ObstaclesSince) {
 		return changed
 	}
 	names := principal.Name
@@ -39,7 +39,7 @@ func (l *recipientList) askToStandIn(r *Recipient, principal Recipient) bool {
 	}
 	r.StandIn = StandIn{For: names, Round: r.StandIn.Round + 1, Open: true, Calls: r.Calls}
 	for i := range r.Attempts {
-		r.Attempts[i].StandIn = false // they didn't name this person
+		r.Attempts[i].StandIn = false // earlier attempts didn't name this principal
 	}
 	l.progress.StandIns = true
 	return true
@@ -58,5 +58,5 @@ func (r *Recipient) agree(told bool, at Millis) bool {
 // request while speaking with the deputy.
 func (r Recipient) answersStandIn(m Medium) bool {
 	text := r.Last(ByText)
-	return m == ByOperator || m == ByText && text.StandIn && text.Outcome == AttemptSent
+	return m == ByOperator || (m == ByText && text.StandIn && text.Outcome == AttemptSent)
 }

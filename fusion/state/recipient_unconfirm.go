@@ -13,15 +13,17 @@ func (ls *openLists) undoConfirmation(l *recipientList, unit fusion.Number) {
 	ls.askAgain(l, unit)
 }
 
-// askAgain makes a person confirm a warning's latest message, who was spared that by a confirmation that has
-// turned out false.
+// askAgain makes a person confirm a warning's latest message. They were spared that because they seemed to
+// have confirmed an earlier message, whose list is l.
 func (ls *openLists) askAgain(l *recipientList, unit fusion.Number) {
 	was, _ := l.get(unit)
 	latest := l.notice
 	for i := 0; i < maxRelated && !latest.ReplacedBy.IsZero(); i++ {
 		latest, _ = kv.Get[Notice](ls.change, noticeKey(latest.ReplacedBy))
 	}
-	if !was.MustConfirm || !latest.Kind.Warns() || !latest.Open() || was.Rule > len(latest.Rules) {
+	inForce := latest.Kind.Warns() && latest.Open()
+	ruleExists := was.Rule <= len(latest.Rules) // call rules count from 1
+	if !was.MustConfirm || !inForce || !ruleExists {
 		return
 	}
 	l = ls.of(latest.ID)

@@ -43,7 +43,7 @@ const recoveredMark = 0xFF << 24
 // NextIncarnation returns the incarnation of a new or restored site. It never has the mark of a recovery.
 func NextIncarnation(before uint64, random uint32) uint64 {
 	if random&recoveredMark == recoveredMark {
-		random &^= 1 << 31
+		random &^= 1 << 31 // clear one bit of the mark
 	}
 	return (before>>32+1)<<32 | uint64(random)
 }
@@ -58,7 +58,8 @@ func IsRecovery(incarnation uint64) bool { return incarnation&recoveredMark == r
 
 // recovers reports whether an incarnation is a recovery that takes another one's place at once.
 func recovers(incarnation, other uint64) bool {
-	return IsRecovery(incarnation) && (incarnation>>32 > other>>32 || incarnation>>32 == other>>32 && !IsRecovery(other))
+	counter, otherCounter := incarnation>>32, other>>32
+	return IsRecovery(incarnation) && (counter > otherCounter || (counter == otherCounter && !IsRecovery(other)))
 }
 
 // ParseIncarnation reads what IncarnationText writes.
@@ -123,12 +124,15 @@ func (c *change) settleRestored(site Site) {
 // restore was probably here then, so its deadline doesn't begin anew.
 func (c *change) firstLearned(r Report) Millis {
 	restore, _ := kv.Get[Recovery](c, tRecovery.Seq(c.self().Incarnation))
-	if r.Unit != 0 && restore.Backup != 0 && restore.Backup < r.Form.Learned && r.Form.Learned < restore.At {
+	afterBackup := restore.Backup != 0 && restore.Backup < r.Form.Learned
+	if r.Unit != 0 && afterBackup && r.Form.Learned < restore.At {
 		return r.Form.Learned
 	}
 	return c.at()
 }
 
+// fromBackupNote says: "The sender's server was restored after this was sent; it may be outdated, please
+// verify".
 const fromBackupNote = "（发出后对方服务器曾故障恢复，此内容可能已过时，请核实）"
 
 // noteIfFromBackup warns of an order that another site gave before its restore. What replaced it may be lost.
@@ -148,8 +152,11 @@ func (c *change) dismissNodes(r Recovery) {
 		was := n
 		if n.ID != r.Node {
 			n.Role = NodeRemoved
-		} else if n.Wish = WishServe; r.Kind == Restored {
-			n.Key = ""
+		} else {
+			n.Wish = WishServe
+			if r.Kind == Restored {
+				n.Key = ""
+			}
 		}
 		if n.Role == was.Role && n.Wish == was.Wish && n.Key == was.Key {
 			continue

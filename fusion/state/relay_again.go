@@ -10,7 +10,8 @@ import (
 // resender sends the current state of an object to a site that has lost it. name is the rest of the letter's About.
 type resender func(c *change, dest fusion.Site, name string)
 
-// Again implements ledger.Host.
+// Again implements ledger.Host: it sends an object again to a site that has lost it in a restore. ref is the
+// lost letter's About: the kind of object, a space and its name, such as "alert <ID>".
 func (h host) Again(dest fusion.Site, ref string) {
 	if dest.Terminal() {
 		return // terminals have no backups: one that lost its storage is enrolled again

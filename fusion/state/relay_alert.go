@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// An alert reaches another site through a shared group, or it "climbs": a site asks a site above to take it,
+// and leaves the group out. Alert.Calls lists these requests; they are no telephone calls.
+
 type alertOp struct {
 	Alert     fusion.ID     `cbor:"1,keyasint"`
 	Unit      fusion.Number `cbor:"2,keyasint"`
@@ -44,7 +47,7 @@ func (c *change) tellAlert(a Alert, self fusion.Site, sites []fusion.Site) {
 	c.sendPlaceholderUnit(a.Unit, sites)
 	id := c.opID(alertRef(a.ID))
 	if a.State == AlertRaised && a.Unit.Site() == self && a.Presses == 0 {
-		id = a.ID
+		id = a.ID // the op that raises our own alert has the alert's ID
 	}
 	c.sendAlert(a, id, sites)
 }
@@ -58,11 +61,12 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 	x := alertOp{Alert: a.ID, Unit: a.Unit, By: a.By, Group: a.Group, Text: a.Text, Lat: a.Lat, Lon: a.Lon, Raised: a.Raised,
 		AckedAt: a.AckedAt, AckedBy: a.AckedBy, AckedPos: a.AckedPos, ClearedAt: a.ClearedAt, ClearedBy: a.ClearedBy}
 	level := fusion.Flash
-	toBystander := len(to) == 1 && to[0].Terminal() && to[0].Unit() != a.Unit
-	if a.State == AlertCleared && toBystander && c.gatheringEnabled() {
+	toTerminal := len(to) == 1 && to[0].Terminal()
+	toBystander := toTerminal && to[0].Unit() != a.Unit
+	if a.State == AlertCleared && toBystander && c.clusterReached(GatherSince) {
 		level = fusion.Immediate // on a thin link it must not delay an order, or the answer to the terminal's own alert
-	} else if len(to) == 1 && to[0].Terminal() && !toBystander && c.gatheringEnabled() {
-		level = fusion.FlashOverride // the caller waits for it
+	} else if toTerminal && !toBystander && c.clusterReached(GatherSince) {
+		level = fusion.FlashOverride // the person who raised the alert waits for this answer
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: id, Type: op.AlertChanged, Precedence: uint8(level), Lifetime: maxUrgentLife,
 		Exercise: a.Exercise}, About: about}, x, to)
@@ -72,7 +76,7 @@ func (c *change) sendAlertAbout(a Alert, id fusion.ID, about string, to []fusion
 // group, and sites that were asked to take it, may acknowledge and clear it. The state only advances, in
 // whatever order the ops arrive.
 func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
-	if c.gatheringEnabled() && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
+	if c.clusterReached(GatherSince) && x.Group != 0 && c.groupLost(x.Group, o.Origin) {
 		x.Group = 0
 	}
 	if err := c.checkAlertSender(x, o.Origin); err != nil {
@@ -85,7 +89,8 @@ func (c *change) takeAlert(x alertOp, o *op.Op, _ uint64) error {
 	}
 	a, there := kv.Get[Alert](c, tAlert.OfID(x.Alert))
 	// An alert that has climbed has no group at the sites above.
-	if there && (a.Unit != x.Unit || a.Group != x.Group && a.Group != 0 && x.Group != 0) {
+	otherGroup := a.Group != x.Group && a.Group != 0 && x.Group != 0
+	if there && (a.Unit != x.Unit || otherGroup) {
 		return conflict("other_alert", "alert %s is another one here", x.Alert)
 	}
 	if !there {
@@ -130,12 +135,13 @@ func (c *change) newForeignAlert(x alertOp, o *op.Op) (Alert, error) {
 		}
 		by = qualifiedName(x.By, o.Origin)
 	}
-	if unitless := c.gatheringEnabled() && x.Unit.Local() == 0; !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
+	unitless := c.clusterReached(GatherSince) && x.Unit.Local() == 0
+	if !unitless && !kv.Has(c, tUnit.Of(x.Unit)) {
 		return Alert{}, errWaits{unitRef(x.Unit)}
 	}
 	a := Alert{ID: x.Alert, Unit: x.Unit, By: by, Group: x.Group, Text: x.Text, Lat: x.Lat, Lon: x.Lon, State: AlertRaised, Raised: x.Raised,
 		Exercise: o.Exercise, Came: c.at()}
-	if c.gatheringEnabled() {
+	if c.clusterReached(GatherSince) {
 		a = a.Mended()
 	} else if err := c.checkAlert(a); err != nil {
 		return a, err
@@ -160,11 +166,11 @@ const (
 
 // checkAlertLimit refuses a new alert from a site that has reached its limit.
 func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
-	found := kv.Keys(c, tAlertOpen.Key(), 0)
+	found := kv.Keys(c, tAlertOpen.Key(), noLimit)
 	if len(found) < maxAlerts {
 		return nil
 	}
-	n, firstOfUnit := 0, c.gatheringEnabled()
+	n, firstOfUnit := 0, c.clusterReached(GatherSince)
 	for _, k := range found {
 		a, _ := kv.Get[Alert](c, tAlert.OfID(k.LastID()))
 		if a.Unit.Site() == from || slices.ContainsFunc(a.Calls, func(x AlertCall) bool { return x.From == from }) {
@@ -172,7 +178,7 @@ func (c *change) checkAlertLimit(from fusion.Site, unit fusion.Number) error {
 		}
 		firstOfUnit = firstOfUnit && a.Unit != unit
 	}
-	if n >= maxFirstAlerts || n >= maxAlerts && !firstOfUnit {
+	if n >= maxFirstAlerts || (n >= maxAlerts && !firstOfUnit) {
 		return fusion.E(fusion.Full, "too_many_alerts", "%d alerts that site %d told of are open", n, from)
 	}
 	return nil
@@ -196,10 +202,10 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	if !terminal && x.Group == 0 {
 		a = c.confirmCall(a, from)
 	}
-	if !terminal && c.gatheringEnabled() {
+	if !terminal && c.clusterReached(GatherSince) {
 		a = a.updatedBy(x, from)
 	}
-	if c.gatheringEnabled() && a.Group == 0 && a.Unit.Site() == from {
+	if c.clusterReached(GatherSince) && a.Group == 0 && a.Unit.Site() == from {
 		a.Group = x.Group // the alert has climbed here before the op that names its group came
 	}
 	changed := !known || a.outcome() != before.outcome()
@@ -215,10 +221,10 @@ func (c *change) mergeAlert(a Alert, known bool, x alertOp, from fusion.Site) {
 	if changed || a.Group != before.Group || !slices.Equal(a.Calls, before.Calls) || !a.sameTextAndPlace(before) {
 		c.saveAlert(a)
 	}
-	if !known && !terminal && c.gatheringEnabled() && a.State == AlertRaised {
-		c.repeatCalls(a, c.predecessorOf(a))
+	if !known && !terminal && c.clusterReached(GatherSince) && a.State == AlertRaised {
+		c.repeatCalls(a, c.predecessorOf(a)) // tell the sites above that had the unit's previous alert
 	}
-	c.keepLaterPress(before, a)
+	c.keepLaterPress(before, a) // raises it anew if its key was pressed after it was taken
 }
 
 // alertOutcome is the outcome of an alert so far.
@@ -235,7 +241,7 @@ func (a Alert) outcome() alertOutcome {
 // actedFirst compares two people who did the same at different sites; a time of 0 means not done. The names
 // break a tie, so that all sites name the same person.
 func actedFirst(at Millis, by string, otherAt Millis, otherBy string) bool {
-	return at > 0 && (otherAt == 0 || at < otherAt || at == otherAt && by < otherBy)
+	return at > 0 && (otherAt == 0 || at < otherAt || (at == otherAt && by < otherBy))
 }
 
 // qualifiedName adds the site to another site's user name, unless it already names one.

@@ -26,9 +26,12 @@ func (c *change) acceptDefinition(n fusion.Number, o *op.Op, seq uint64, gone bo
 	}
 	peer := c.peerOf(o.Origin)
 	was, there := kv.Get[copyOf](c, tCopy.Of(n))
-	// A definition may have waited in the backup. The restored site won't repeat it, and messages depend on it.
+	// A restored site may still send a definition from its earlier incarnation, which waited in the backup.
+	// Accept it unless another incarnation has defined the number: it won't come again, and messages depend
+	// on it.
 	isLatest := (!there || was.Incarnation == o.Incarnation) && clusterVersion(c) >= BackupTimeSince
-	if ledger.Newer(peer.Incarnation, o.Incarnation) && !isLatest || c.fromCopy(o) {
+	outdated := ledger.Newer(peer.Incarnation, o.Incarnation) && !isLatest
+	if outdated || c.fromCopy(o) { // fromCopy: from a rival or dismissed incarnation
 		return false, fusion.E(fusion.NotAllowed, "old_incarnation", "a definition of incarnation %s, the site is at %s",
 			IncarnationText(o.Incarnation), IncarnationText(peer.Incarnation))
 	}
@@ -45,7 +48,7 @@ func (c *change) defineGroup(x groupOp, o *op.Op, seq uint64) error {
 	}
 	g := Group{Number: x.Number, Name: x.Name, Kind: x.Kind, Priority: x.Priority, Precedence: x.Precedence, TalkLimit: x.TalkLimit,
 		Ends: x.Ends, Open: x.Open}
-	if err := checkGroup(g, 0); err != nil {
+	if err := checkGroup(g, 0); err != nil { // time 0: a temporary group may have ended on the way
 		return err
 	}
 	if ok, err := c.acceptDefinition(g.Number, o, seq, false); err != nil || !ok {

@@ -50,7 +50,9 @@ func (c *change) tellConference(x Conference, t op.Type, payload any) {
 	if len(sites) == 0 {
 		return
 	}
-	c.send(ledger.Letter{Op: op.Op{ID: c.cmd.ID, Type: t, Precedence: uint8(fusion.Immediate), By: c.cmd.By}, Stays: t == op.ConferenceOpened}, payload, sites)
+	// The opening op stays even if the store is full, since all later ops wait for it.
+	c.send(ledger.Letter{Op: op.Op{ID: c.cmd.ID, Type: t, Precedence: uint8(fusion.Immediate), By: c.cmd.By},
+		Stays: t == op.ConferenceOpened}, payload, sites)
 }
 
 // takeConference opens another site's conference here. It waits for the conference's group, which belongs to
@@ -100,6 +102,7 @@ func (c *change) sharedConference(id fusion.ID, o *op.Op) (Conference, error) {
 func (c *change) takeAct(a actOp, o *op.Op, _ uint64) error {
 	x, err := c.sharedConference(a.Conference, o)
 	switch {
+	// ActAway is ignored: each site judges for itself which sites it can reach.
 	case err != nil || a.Act == ActAway:
 		return err
 	case a.Act == actGoOn:

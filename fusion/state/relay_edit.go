@@ -200,7 +200,8 @@ func (c *change) takeRequest(x editOp, o *op.Op, _ uint64) error {
 		}
 	}
 	r, there := kv.Get[GroupRequest](c, requestKey(g.Number, o.Origin))
-	if there && (r.HLC > o.HLC || r.HLC == o.HLC && r.ID.String() >= o.ID.String()) {
+	haveLater := there && (r.HLC > o.HLC || (r.HLC == o.HLC && r.ID.String() >= o.ID.String()))
+	if haveLater {
 		return nil
 	}
 	r = GroupRequest{ID: o.ID, Site: o.Origin, Group: g.Number, Wanted: g, Seen: seen, State: EditPending, By: c.cmd.By, At: Millis(o.At), HLC: o.HLC}
@@ -225,7 +226,7 @@ func (c *change) answerRequest(a RequestAnswer) error {
 	}
 	r, there := kv.Get[GroupRequest](c, requestKey(a.Group, a.Site))
 	switch {
-	case !there || r.ID != a.ID && a.ID.IsZero():
+	case !there || (r.ID != a.ID && a.ID.IsZero()):
 		return missing("request_unknown", "site %d asks for no change of group %s", a.Site, a.Group)
 	case r.ID != a.ID:
 		return conflict("request_changed", "site %d asks for something else by now", a.Site)

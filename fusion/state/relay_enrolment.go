@@ -199,7 +199,7 @@ func gapOf(r kv.Source, x GroupSharing, from fusion.Site) SharingGap {
 // sharings lists all shared groups, with the other sites that share each.
 func sharings(r kv.Source) (out []GroupSharing) {
 	const siteOctets = 4 // the site at the end of a key
-	for _, k := range kv.Keys(r, tShare.Key(), 0) {
+	for _, k := range kv.Keys(r, tShare.Key(), noLimit) {
 		group := k[:len(k)-siteOctets].LastNumber()
 		if n := len(out); n == 0 || out[n-1].Group != group {
 			out = append(out, GroupSharing{Group: group})

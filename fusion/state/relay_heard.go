@@ -10,7 +10,9 @@ import (
 func (c *change) noteHeard(s fusion.Site) {
 	k := tHeard.OfSite(s)
 	at, _ := kv.Get[Millis](c, k)
-	if at >= c.at() && !c.cleanupEnabled() { // before cleanupSince such a letter changed nothing
+	// Before cluster version cleanupSince, nothing changed unless the time advanced. All nodes must apply old
+	// commands alike, so that rule stays for them.
+	if at >= c.at() && !c.cleanupEnabled() {
 		return
 	}
 	c.endLostOnContact(s)

@@ -15,7 +15,7 @@ import (
 func relaySubject() subject {
 	return subject{
 		commands: commands{
-			// It was acknowledged to another site, which won't send it again. Duplicates are ignored.
+			// Lasting: the letters were acknowledged, so they won't come again. Duplicates are ignored.
 			command.RelayTake: onCommand[RelayTaking]{
 				run: (*change).takeLetters, class: Lasting,
 				files: RelayTaking.sketches,
@@ -70,8 +70,8 @@ func (c *change) takeLetters(x RelayTaking) error {
 	}
 	l := c.ledger()
 	defer l.Close()
-	l.GoOn()
-	if len(x.Letters) == 0 { // letters may be urgent, so they don't wait for this
+	l.GoOn()                 // continues with ops that have waited
+	if len(x.Letters) == 0 { // queued group members must not delay letters, which may be urgent
 		c.continueIntroduction()
 	}
 	for _, letter := range x.Letters {
@@ -98,8 +98,10 @@ func (c *change) takeLetters(x RelayTaking) error {
 
 // takeLetter takes in a letter for this site.
 func (c *change) takeLetter(l *ledger.Ledger, content op.Content) {
-	// An acknowledgement of our ops counts only if it comes from the followed incarnation.
-	if a, is := content.(*op.Ack); is && a.Origin == l.Self && tracksLineage(c, a.By) && !c.noteAckIncarnation(a) {
+	// An acknowledgement of our ops counts only if it comes from the incarnation that we treat as its site.
+	a, isAck := content.(*op.Ack)
+	acksOurOps := isAck && a.Origin == l.Self
+	if acksOurOps && tracksLineage(c, a.By) && !c.noteAckIncarnation(a) {
 		return
 	}
 	l.Take(content)
@@ -131,7 +133,8 @@ func (c *change) expireLetters(x ExpireChange, limit *int) error {
 func ledgerDue(r kv.Source, x ExpireChange) bool {
 	var all, cut []fusion.Site
 	for _, p := range kv.List[Peer](r, tPeer.Key()) {
-		if all = append(all, p.Site); !p.enrolled() {
+		all = append(all, p.Site)
+		if !p.enrolled() {
 			cut = append(cut, p.Site)
 		}
 	}

@@ -25,7 +25,8 @@ func introductionsKey() kv.Key { return tEdit.Named("i") }
 // introduceMembers sends our units among a group's members to other sites. Later commands send those that this one
 // has no room for.
 func (c *change) introduceMembers(group fusion.Number, sites []fusion.Site) {
-	if next := c.introduceFrom(group, introduction{Sites: sites}); next != 0 && clusterVersion(c) >= DeliverySince {
+	next := c.introduceFrom(group, introduction{Sites: sites})
+	if next != 0 && clusterVersion(c) >= DeliverySince {
 		c.introduceLater(group, introduction{Sites: sites})
 	}
 }
@@ -33,7 +34,7 @@ func (c *change) introduceMembers(group fusion.Number, sites []fusion.Site) {
 // introduceFrom sends the members that are left, and returns the first one that it had no room for, or 0.
 func (c *change) introduceFrom(group fusion.Number, x introduction) fusion.Number {
 	self := c.self().Number
-	for _, k := range kv.Keys(c, tMember.Of(group), 0) {
+	for _, k := range kv.Keys(c, tMember.Of(group), noLimit) {
 		unit := k.LastNumber()
 		if unit < x.Next || unit.Site() != self {
 			continue
@@ -62,7 +63,8 @@ func (c *change) continueIntroduction() {
 		x, _ := kv.Get[introduction](c, k)
 		group := k.LastNumber()
 		x.Sites = slices.DeleteFunc(c.enrolledPeers(x.Sites), func(s fusion.Site) bool { return !c.sharedWith(group, s) })
-		if x.Next = c.introduceFrom(group, x); x.Next == 0 {
+		x.Next = c.introduceFrom(group, x)
+		if x.Next == 0 {
 			c.Delete(k)
 		} else {
 			c.Save(k, x)

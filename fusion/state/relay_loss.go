@@ -28,8 +28,9 @@ func (c *change) settleGap(k PeerKey) error {
 	return nil
 }
 
-// Gap returns what is missing from a site that may never send it again: a release before LineageSince doesn't
-// return from a restored copy of ours. Ops that an administrator has settled are left out.
+// Gap returns the missing ops of a site that may never send them again. A release before LineageSince keeps
+// to a restored copy of our site once it has heard one, and doesn't resend what that copy has acknowledged.
+// Ops that an administrator has settled are left out.
 func (v *View) Gap(s fusion.Site) (Gap, error) {
 	return kv.Ask(v.r, func(r kv.Source) Gap {
 		if s.Terminal() || releaseOf(r, s).Version >= LineageSince {

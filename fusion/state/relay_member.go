@@ -34,8 +34,9 @@ type stamp struct {
 // before puts the zero stamp first, then orders by the incarnation's counter (its upper 32 bits), then by
 // revision.
 func (s stamp) before(t stamp) bool {
-	return s == (stamp{}) && t != s || ledger.Newer(t.Incarnation, s.Incarnation) ||
-		s.Incarnation>>32 == t.Incarnation>>32 && s.Revision < t.Revision
+	zeroFirst := s == (stamp{}) && t != s
+	sameCounter := s.Incarnation>>32 == t.Incarnation>>32
+	return zeroFirst || ledger.Newer(t.Incarnation, s.Incarnation) || (sameCounter && s.Revision < t.Revision)
 }
 
 // memberSet holds the additions and removals of one unit in one shared group. Gone lists removed additions
@@ -91,7 +92,8 @@ func fullListStampKey(group fusion.Number) kv.Key { return tEdit.Named("f").Numb
 
 // sharedGroup reports whether other sites know the members of a group.
 func (c *change) sharedGroup(group fusion.Number) bool {
-	return kv.Has(c, tCopy.Of(group)) || kv.Any(c, tShare.Of(group)) || kv.Any(c, tEdit.Named(memberSetTag).Number(group)) // it was shared, and may be again
+	return kv.Has(c, tCopy.Of(group)) || kv.Any(c, tShare.Of(group)) ||
+		kv.Any(c, tEdit.Named(memberSetTag).Number(group)) // it was shared, and may be again
 }
 
 // shareMember records that a unit was added here. This replaces all known additions, and is sent to the other
@@ -155,6 +157,7 @@ func (c *change) tellMembers(x membersOp, home fusion.Site) {
 }
 
 func (c *change) sendMembers(x membersOp, sites []fusion.Site) {
+	// The op's ID is derived from this text, so it must differ between the ops of one command.
 	about := "members " + x.Group.String()
 	for _, s := range sites {
 		about += " " + siteName(s)
@@ -176,7 +179,8 @@ func (c *change) takeMembers(x membersOp, o *op.Op, _ uint64) error {
 	}
 	self := c.self()
 	fromHome := x.Group.Site() == o.Origin
-	if !c.sharedWith(x.Group, o.Origin) || !fromHome && x.Group.Site() != self.Number {
+	bypassesHome := !fromHome && x.Group.Site() != self.Number
+	if !c.sharedWith(x.Group, o.Origin) || bypassesHome {
 		return fusion.E(fusion.NotAllowed, "not_shared", "site %d does not speak for the members of group %s here", o.Origin, x.Group)
 	}
 	if len(x.Adds) > 2*MaxMembers || len(x.Gone) > 2*maxTags*MaxMembers {
@@ -210,7 +214,7 @@ func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 	if !x.Whole {
 		return false
 	}
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(x.Group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(x.Group), noLimit) {
 		set, _ := kv.Get[memberSet](c, k)
 		set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.From.before(from) })
 		set.Gone = slices.DeleteFunc(set.Gone, func(g memberRemoval) bool { return g.From.before(from) })
@@ -223,7 +227,7 @@ func (c *change) applyFullList(x membersOp, from stamp) (stale bool) {
 
 // settleMembers calls settleMember for all units of a group that has just become known here.
 func (c *change) settleMembers(group fusion.Number) {
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), noLimit) {
 		c.settleMember(group, k.LastNumber())
 	}
 }
@@ -279,9 +283,12 @@ func (c *change) removeTag(group fusion.Number, g goneOp, from stamp) {
 	set, _ := kv.Get[memberSet](c, k)
 	n := len(set.Adds)
 	set.Adds = slices.DeleteFunc(set.Adds, func(a memberAdd) bool { return a.Tag == g.Tag })
+	// Away from the home site an addition may come twice. At the home site it is still to come if it wasn't
+	// found.
 	mayStillArrive := from != (stamp{}) || len(set.Adds) == n
 	if mayStillArrive && !slices.ContainsFunc(set.Gone, func(x memberRemoval) bool { return x.Tag == g.Tag }) {
-		if set.Gone = append(set.Gone, memberRemoval{Tag: g.Tag, From: from}); len(set.Gone) > maxTags {
+		set.Gone = append(set.Gone, memberRemoval{Tag: g.Tag, From: from})
+		if len(set.Gone) > maxTags {
 			set.Gone = set.Gone[1:] // the addition of the oldest removal has arrived long ago
 		}
 	}
@@ -325,7 +332,7 @@ func (c *change) settleMember(group, unit fusion.Number) {
 
 // settleUnit makes a unit that has just become known a member of its groups.
 func (c *change) settleUnit(unit fusion.Number) {
-	for _, k := range kv.Keys(c, tEdit.Named(memberWaitTag).Number(unit), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberWaitTag).Number(unit), noLimit) {
 		c.settleMember(k.LastNumber(), unit)
 	}
 }
@@ -345,7 +352,7 @@ func (c *change) sendFullMemberList(group fusion.Number, sites []fusion.Site) {
 		c.Save(k, memberSet{Adds: []memberAdd{add}})
 	}
 	x := membersOp{Group: group, Revision: c.nextSeq(), Whole: true}
-	kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, false, func(k kv.Key, set memberSet) bool {
+	kv.Each(c, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
 		unit := k.LastNumber()
 		for _, a := range set.Adds {
 			x.Adds = append(x.Adds, addOp{Unit: unit, Tag: a.Tag, HLC: a.HLC, Talk: a.Talk, Priority: a.Priority})
@@ -378,7 +385,7 @@ func (c *change) forgetMemberSets(group fusion.Number) {
 	if kv.Has(c, tCopy.Of(group)) {
 		return
 	}
-	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), 0) {
+	for _, k := range kv.Keys(c, tEdit.Named(memberSetTag).Number(group), noLimit) {
 		c.Delete(k)
 		c.Delete(memberWaitKey(k.LastNumber(), group))
 	}

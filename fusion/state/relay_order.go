@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
+// Each site keeps its own list (RollCall) of an order. RollCall.Site is 0 at the site that gave the order,
+// and names that site elsewhere. An entry with a Net stands for a radio system, and isn't shared.
+
 // orderOp is what the site that gave an order and one other site tell each other. It names only the other site's
 // people. The text and the groups are those of the order's message. See "Other sites" in fusion/notify/order/DESIGN.md.
 type orderOp struct {
@@ -116,10 +119,10 @@ func (c *change) takeOrder(x orderOp, o *op.Op, _ uint64) error {
 	case known: // our own order
 		offline := Missed{}
 		for _, n := range x.Offline {
-			offline[n] = HasAccount
+			offline[n] = HasAccount // they have an account, but no page was connected
 		}
 		c.noteMissed(m.ID, o.Origin, offline)
-		x.Cause = ""
+		x.Cause = "" // another site can't end our order
 		c.changeOrder(r, x, o.Origin, o.Origin)
 	}
 	return nil
@@ -186,7 +189,8 @@ func (c *change) changeOrder(r RollCall, x orderOp, peopleSite, from fusion.Site
 // the list has read it.
 func (r *RollCall) keepConfirmations(old RollCall, self fusion.Site) {
 	for _, e := range old.Called {
-		if e.State != RollAnswered || r.Site == 0 && e.Unit.Site() == self {
+		onlyConfirmedHere := r.Site == 0 && e.Unit.Site() == self
+		if e.State != RollAnswered || onlyConfirmedHere {
 			continue
 		}
 		if i := slices.IndexFunc(r.Called, e.Same); i >= 0 {

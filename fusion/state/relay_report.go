@@ -61,7 +61,7 @@ func (c *change) sendBrief(r Report) {
 		x.Thread = &r.Thread
 	}
 	level := fusion.Immediate
-	if moreSevere(r.Form.Level, 3) { // level 1 or 2: 特别重大 or 重大
+	if moreSevere(r.Form.Level, 3) { // the two gravest levels, 1 and 2
 		level = fusion.Flash
 	}
 	c.send(ledger.Letter{Op: op.Op{ID: r.ID, Type: op.ReportBriefed, Precedence: uint8(level), Exercise: r.Exercise}}, x, []fusion.Site{r.To})
@@ -97,7 +97,8 @@ func (c *change) reportReceiptAgain(_ fusion.Site, name string) {
 // answerReport sends a receipt. knowsBriefs says that the sender's release tells a brief's receipt from the text's.
 func (c *change) answerReport(r Report, knowsBriefs bool) {
 	x, about := reportReceiptOp{Report: r.ID, Arrived: r.At}, "reported "+r.ID.String()
-	if x.Brief = r.Brief && knowsBriefs; x.Brief {
+	x.Brief = r.Brief && knowsBriefs
+	if x.Brief {
 		about += briefSuffix
 	}
 	o := op.Op{ID: c.opID(about), Type: op.ReportAnswered, Precedence: uint8(fusion.Immediate), Exercise: r.Exercise}
@@ -108,7 +109,7 @@ func (c *change) answerReport(r Report, knowsBriefs bool) {
 		x.Title = fusion.Shorten(r.Form.Title, maxBriefTitle)
 	}
 	if r.Brief && !knowsBriefs && x.Name != "" && clusterVersion(c) >= DeliverySince {
-		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName)
+		x.Name = fusion.Shorten("（仅要点，正文未到）"+x.Name, MaxName) // "(brief only, text not here yet)"
 	}
 	c.send(ledger.Letter{Op: o, About: about}, x, []fusion.Site{r.Site})
 }
@@ -160,7 +161,8 @@ func (c *change) takeSiteReport(r Report, o *op.Op) error {
 		return err
 	}
 	c.awaitPhotos(r.ID, r.Form.Photos, r.Site)
-	if r.At = c.at(); !r.Brief {
+	r.At = c.at()
+	if !r.Brief {
 		c.sendReportReceipt(r)
 	}
 	return c.fileReport(r, kv.IDAt(c, r.threadKey()))
@@ -170,7 +172,8 @@ func (c *change) completeBrief(brief, r Report) error {
 	if err := cmp.Or(r.Stage.Check(), r.Form.Check(), c.checkAttachments(r.Form.Photos)); err != nil {
 		return err
 	}
-	r.Incoming, r.Incident, r.Thread, r.State, r.At, r.Receipt = true, brief.Incident, brief.Thread, brief.State, brief.At, brief.Receipt
+	r.Incoming, r.Incident, r.Thread = true, brief.Incident, brief.Thread
+	r.State, r.At, r.Receipt = brief.State, brief.At, brief.Receipt
 	if r.Receipt != nil && clusterVersion(c) >= DeliverySince {
 		c.awaitSecondReceipt(&r)
 	}
@@ -191,7 +194,8 @@ func (c *change) completeBrief(brief, r Report) error {
 	return nil
 }
 
-// awaitSecondReceipt announces a text whose brief was taken over already. Only the text says what the sender needs.
+// awaitSecondReceipt makes a full report wait for a dispatcher, although its brief was taken over already.
+// Somebody must read it, since only the full text says what the sender needs.
 func (c *change) awaitSecondReceipt(r *Report) {
 	r.State, r.Receipt, r.BriefReceipt = ReportArrived, nil, r.Receipt
 	c.Set(r.waitingKey(), kv.Present)
@@ -199,7 +203,7 @@ func (c *change) awaitSecondReceipt(r *Report) {
 	ch := c.chainOf(x)
 	ch.Waiting++
 	c.saveChain(ch)
-	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading()+"（正文）")
+	c.logReport(ReportInEntry, r.Incident, r.Office+" "+r.heading()+"（正文）") // "(full text)"
 }
 
 // takeReportReceipt applies what the site above says of our report. Its receipt replaces one by telephone.
@@ -207,6 +211,7 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	receipt := ReportReceipt{At: x.At, By: c.cmd.By, Name: x.Name, Note: x.Note}
 	r, unknown := c.report(x.Report)
 	err := cmp.Or(checkLabel("name", x.Name), checkLabel("title", x.Title), checkText(x.Note))
+	// We may have lost the report in a restore. The receipt's note must still reach our dispatchers.
 	if unknown != nil && err == nil && c.instructWithoutReport(x, receipt, o) {
 		return nil
 	}
@@ -223,16 +228,17 @@ func (c *change) takeReportReceipt(x reportReceiptOp, o *op.Op, _ uint64) error 
 	if x.Brief {
 		if x.Name != "" {
 			r.BriefReceipt = &receipt
-			c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading()+"（仅要点）")
+			c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading()+"（仅要点）") // "(brief only)"
 			c.saveReport(r)
 		}
 		return nil
 	}
-	if r.Arrived = cmp.Or(r.Arrived, x.Arrived); r.State == ReportSigned {
+	r.Arrived = cmp.Or(r.Arrived, x.Arrived)
+	if r.State == ReportSigned {
 		r.State = ReportArrived
 	}
 	// A restored site takes the report over a second time, perhaps with another note.
-	if x.Name != "" && (r.Receipt == nil || r.Receipt.Phoned || c.announces(receipt) && x.At > r.Receipt.At) {
+	if x.Name != "" && (r.Receipt == nil || r.Receipt.Phoned || (c.hasNoteToSend(receipt) && x.At > r.Receipt.At)) {
 		r.State, r.Receipt = ReportReceived, &receipt
 		c.logReport(ReportReceivedEntry, r.Incident, x.Name+" "+r.heading())
 	}

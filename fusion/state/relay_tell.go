@@ -107,8 +107,9 @@ func (c *change) tellAnyUnit(n fusion.Number, level uint8, sites []fusion.Site) 
 	var need []fusion.Site
 	for _, s := range sites {
 		t, known := kv.Get[sentUnit](c, toldKey(n).Site(s))
-		// Send it if the site lacks this revision, or if it still waits here at a lower precedence.
-		if !known || t.Revision != u.Revision || t.Precedence > level && ledger.Waits(c, s, unitRef(n)) {
+		// Send it if the site lacks this revision, or if it still waits here at a less urgent (larger)
+		// precedence.
+		if !known || t.Revision != u.Revision || (t.Precedence > level && ledger.Waits(c, s, unitRef(n))) {
 			need = append(need, s)
 		}
 	}
@@ -125,7 +126,7 @@ func (c *change) sendUnit(u Unit, level uint8, sites []fusion.Site) {
 
 // retellUnit sends a changed unit to the sites that know it. A revocation is sent before everything else.
 func (c *change) retellUnit(u Unit) {
-	found := kv.Keys(c, toldKey(u.Number), 0)
+	found := kv.Keys(c, toldKey(u.Number), noLimit)
 	if len(found) == 0 {
 		return
 	}
@@ -202,7 +203,7 @@ func (c *change) sendReceipt(m Message, r Receipt, to fusion.Site) {
 	if peers := c.enrolledPeers([]fusion.Site{to}); len(peers) == 0 {
 		return
 	}
-	level := max(uint8(m.Precedence), uint8(fusion.Immediate))
+	level := max(uint8(m.Precedence), uint8(fusion.Immediate)) // at most immediate: larger is less urgent
 	c.tellUnitTo(r.Recipient, level, to)
 	x := receiptOp{Message: r.Message, Recipient: r.Recipient}
 	for _, s := range r.Steps {

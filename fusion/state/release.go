@@ -73,7 +73,8 @@ func releaseKey(s fusion.Site, incarnation uint64) kv.Key {
 	return tRelease.Named("p").Site(s).U64(incarnation)
 }
 
-// releaseOf returns the release of a site's followed incarnation. A restore may have brought an older program back.
+// releaseOf returns the release of the incarnation that we treat as the site. Each incarnation has its own,
+// since a restore may have brought an older program back.
 func releaseOf(r kv.Source, s fusion.Site) Release {
 	x, _ := kv.Get[Release](r, releaseKey(s, lineageOf(r, s).Followed))
 	return x
@@ -158,12 +159,13 @@ func (c *change) saveRelease(s fusion.Site, x Release) {
 // countUnshown notes an op for the sites that may acknowledge it without showing it.
 func (c *change) countUnshown(o op.Op, payload any, to []fusion.Site) {
 	m, _ := payload.(messageOp)
-	if !m.Long && o.Type != op.ReportSent && o.Type != op.NoticeSent || !c.tracksReleases() {
+	everyReleaseShows := !m.Long && o.Type != op.ReportSent && o.Type != op.NoticeSent
+	if everyReleaseShows || !c.tracksReleases() {
 		return
 	}
 	for _, s := range to {
 		release := releaseOf(c, s)
-		if release.ShowsWarnings() || m.Long && release.ShowsLongTexts() {
+		if release.ShowsWarnings() || (m.Long && release.ShowsLongTexts()) {
 			continue
 		}
 		n, _ := kv.Get[Unshown](c, unshownKey(s))

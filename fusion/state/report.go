@@ -41,14 +41,14 @@ type Report struct {
 	By       string        `json:"by"`
 	At       Millis        `json:"at"` // when it was begun here, or came here
 
-	Signer   string      `json:"signer,omitempty"`    // 签发人
+	Signer   string      `json:"signer,omitempty"`    // the leader who agreed (签发人)
 	SignedBy string      `json:"signed_by,omitempty"` // the user who entered the signature
 	Signed   Millis      `json:"signed,omitempty"`
 	Issue    int         `json:"issue,omitempty"`   // 第几期: counts a site's reports of a year
 	Due      Millis      `json:"due,omitempty"`     // the deadline that it met or missed
-	Late     bool        `json:"late,omitempty"`    // 迟报
+	Late     bool        `json:"late,omitempty"`    // signed after Due (迟报)
 	To       fusion.Site `json:"to,omitempty"`      // 0: there is no site above; it goes on paper
-	ToName   string      `json:"to_name,omitempty"` // 报送单位
+	ToName   string      `json:"to_name,omitempty"` // the receiving office (报送单位)
 	Arrived  Millis      `json:"arrived,omitempty"` // at the site above
 
 	Receipt  *ReportReceipt `json:"receipt,omitempty"`
@@ -72,7 +72,7 @@ type ReportReceipt struct {
 	At     Millis `json:"at"`
 	By     string `json:"by"`
 	Name   string `json:"name"`
-	Note   string `json:"note,omitempty"`   // 批示
+	Note   string `json:"note,omitempty"`   // the recipient's instruction (批示)
 	Phoned bool   `json:"phoned,omitempty"` // confirmed by telephone, and entered by the sender
 	// Message brings the note to the unit that has reported.
 	Message fusion.ID `json:"message,omitzero"`
@@ -106,7 +106,7 @@ func (c *change) saveReport(r Report) {
 	c.Set(r.incidentKey(), kv.Present)
 	c.indexUnarrived(r)
 	c.emit("report", r.ID.String(), r)
-	c.noteTold(r)
+	c.noteTold(r) // once it has arrived above, no report by telephone is due
 }
 
 // logReport writes a step of an incident's reporting into the duty log.
@@ -170,7 +170,7 @@ func (c *change) forgetReports(incident fusion.ID) bool {
 
 func reportsOf(r kv.Source, incident fusion.ID) []Report {
 	out := []Report{}
-	for _, k := range kv.Keys(r, reportsKey(incident), 0) {
+	for _, k := range kv.Keys(r, reportsKey(incident), noLimit) {
 		x, _ := kv.Get[Report](r, reportKey(k.LastID()))
 		out = append(out, x)
 	}

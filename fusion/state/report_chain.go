@@ -69,7 +69,8 @@ func (c *change) chainOf(x Incident) ReportChain {
 	if !there {
 		ch = ReportChain{Incident: x.ID, Exercise: x.Exercise, Started: c.counters.Event}
 	}
-	ch.Title, ch.Place, ch.Level, ch.Began, ch.Closed = x.Title, x.Place, x.Level, x.Began, x.State == IncidentClosed
+	ch.Title, ch.Place, ch.Level = x.Title, x.Place, x.Level
+	ch.Began, ch.Closed = x.Began, x.State == IncidentClosed
 	return ch
 }
 
@@ -100,7 +101,7 @@ func (c *change) saveChain(ch ReportChain) {
 // followIncident updates the chain of an incident that has changed. Rating an incident starts the time for
 // its first report, so that nobody has to remember that.
 func (c *change) followIncident(x Incident, levelBefore uint8) {
-	if !c.reportsEnabled() || x.Level == levelBefore && !kv.Has(c, chainKey(x.ID)) {
+	if !c.reportsEnabled() || (x.Level == levelBefore && !kv.Has(c, chainKey(x.ID))) {
 		return
 	}
 	ch := c.chainOf(x)
@@ -116,7 +117,8 @@ func (c *change) followIncident(x Incident, levelBefore uint8) {
 	c.saveChain(ch)
 }
 
-// moreSevere reports whether a level is more severe than another. Every level is more severe than none.
+// moreSevere reports whether a level is more severe than another. 1 is the gravest, and 0 (unrated) the
+// least.
 func moreSevere(level, than uint8) bool { return level != 0 && (than == 0 || level < than) }
 
 // setLevel gives an incident a report's level, and returns its chain as it is then.
@@ -132,7 +134,8 @@ func (c *change) setLevel(ch ReportChain, level uint8) (ReportChain, error) {
 
 // noteKindAndPlace notes what and where an incident is, for finding duplicates.
 func (ch *ReportChain) noteKindAndPlace(f ReportForm) {
-	if ch.Kind = f.Kind; f.Lat != nil {
+	ch.Kind = f.Kind
+	if f.Lat != nil {
 		ch.Lat, ch.Lon = f.Lat, f.Lon
 	}
 }
@@ -175,7 +178,7 @@ func (v *View) ReportChains() ([]ReportChain, error) { return kv.Ask(v.r, active
 
 func activeChains(r kv.Source) []ReportChain {
 	out := []ReportChain{}
-	for _, k := range kv.Keys(r, activeKey(), 0) {
+	for _, k := range kv.Keys(r, activeKey(), noLimit) {
 		ch, _ := kv.Get[ReportChain](r, chainKey(k.LastID()))
 		out = append(out, ch)
 	}

@@ -2,6 +2,10 @@ package state
 
 import "time"
 
+// Deadlines of reports are wall times, so they must move when the clock is set. A chain has three: that of
+// the first report, which runs from Learned+Shift while countsDown; Regular, for the next regular report; and
+// Raised, for the report that is due because the incident's level was raised.
+
 // ClockJump says that the leader's wall clock jumped some time after an event. By may be 0: the command then
 // only mends deadlines whose start lies in the future.
 type ClockJump struct {
@@ -52,10 +56,11 @@ func (c *change) jumpClock(x ClockJump) error {
 	c.target = (time.Duration(x.By) * time.Millisecond).String()
 	for _, ch := range activeChains(c) {
 		before := ch
-		if ch.Started < x.After {
+		if ch.Started < x.After { // both are event numbers: the chain is older than the jump
 			ch.shift(x.By, c.at())
 		}
-		if ch.fixFutureStarts(c.at()); ch != before && c.Roomy() {
+		ch.fixFutureStarts(c.at())
+		if ch != before && c.Roomy() {
 			c.saveChain(ch)
 		}
 	}

@@ -16,8 +16,8 @@ type ReportRules struct {
 	// Signers are the users who may sign; empty: every dispatcher, in the name of the leader who agreed.
 	Signers  []string `json:"signers,omitempty"`
 	Masthead string   `json:"masthead,omitempty"` // heading of the print-out, such as 值班信息
-	To       string   `json:"to,omitempty"`       // 报; empty: the name of the site above
-	Copies   string   `json:"copies,omitempty"`   // 送
+	To       string   `json:"to,omitempty"`       // addressee (报); empty: the name of the site above
+	Copies   string   `json:"copies,omitempty"`   // who gets copies (送)
 	Phone    string   `json:"phone,omitempty"`    // the duty room's telephone
 	Revision uint64   `json:"revision"`
 }
@@ -106,7 +106,8 @@ func (c *change) setReportRules(x ReportRules) error {
 	c.emit("report_rules", "reports", x)
 	for _, ch := range activeChains(c) {
 		before := ch
-		if ch.updateDeadlines(x); ch != before && c.Roomy() {
+		ch.updateDeadlines(x)
+		if ch != before && c.Roomy() {
 			c.saveChain(ch)
 		}
 	}
@@ -118,8 +119,9 @@ func (ch ReportChain) owesFirst() bool {
 	return !ch.Closed && ch.Sent == 0 && ch.Waived == "" && ch.Learned != 0
 }
 
-// countsDown reports whether a deadline runs from Learned. The one for the telephone outlasts the signing.
-func (ch ReportChain) countsDown() bool { return ch.owesFirst() || ch.Untold && !ch.Closed }
+// countsDown reports whether a deadline runs from the time when the site learned of the incident. The report
+// by telephone stays due after the written one is signed, until that has arrived above (Untold).
+func (ch ReportChain) countsDown() bool { return ch.owesFirst() || (ch.Untold && !ch.Closed) }
 
 func (ch *ReportChain) updateDeadlines(rules ReportRules) {
 	ch.PhoneDue, ch.Due = 0, 0
@@ -139,7 +141,8 @@ func (ch *ReportChain) updateDeadlines(rules ReportRules) {
 
 // Check refuses times that can't be kept.
 func (t ReportTimes) Check() error {
-	if t.Every < 0 || t.Every > maxReportMinutes || t.Every > 0 && len(t.At) > 0 || len(t.At) > maxTimesOfDay {
+	bothKinds := t.Every > 0 && len(t.At) > 0
+	if t.Every < 0 || t.Every > maxReportMinutes || bothKinds || len(t.At) > maxTimesOfDay {
 		return bad("bad_times", "reports are due every 1 to %d minutes, or at up to %d times of the day", maxReportMinutes, maxTimesOfDay)
 	}
 	for _, text := range t.At {
@@ -179,7 +182,7 @@ func (ch *ReportChain) advanceAfterReport(now Millis) {
 	case now >= ch.Regular-earlyReportWindow:
 		ch.Regular = ch.Times.after(max(now, ch.Regular))
 	}
-	ch.Raised = 0
+	ch.Raised = 0 // this report also covers a raised level
 }
 
 func (c *change) setReportTimes(x ReportTiming) error {
@@ -196,7 +199,8 @@ func (c *change) setReportTimes(x ReportTiming) error {
 	if err != nil {
 		return err
 	}
-	if ch.Times, ch.Regular = nil, x.Times.after(c.at()); ch.Regular != 0 {
+	ch.Times, ch.Regular = nil, x.Times.after(c.at())
+	if ch.Regular != 0 {
 		if ch.Closed {
 			return conflict("incident_closed", "the incident is closed")
 		}

@@ -51,7 +51,8 @@ func (f ReportForm) Check() error {
 		return bad("bad_kind", "a report's kind is an event code of 1 to 5 digits and capital letters")
 	case f.Level > lowestLevel:
 		return bad("bad_level", "an incident's level is 1 to %d", lowestLevel)
-	case (f.Lat == nil) != (f.Lon == nil) || f.Lat != nil && !(math.Abs(*f.Lat) <= 90 && math.Abs(*f.Lon) <= 180):
+	case (f.Lat == nil) != (f.Lon == nil),
+		f.Lat != nil && !(math.Abs(*f.Lat) <= 90 && math.Abs(*f.Lon) <= 180):
 		return bad("bad_position", "a position is a latitude and a longitude in WGS 84 degrees")
 	case min(f.Occurred, f.Learned) < 0 || max(f.Occurred, f.Learned) > maxReportTime:
 		return bad("bad_time", "a report's times are milliseconds since 1970")
@@ -73,6 +74,7 @@ func (f ReportForm) checkLists() error {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(f.Supplies)) {
+		// State 0 is "unknown", which a form says by leaving the supply out.
 		if !slices.Contains(report.SupplyKeys(), key) || slices.Index(report.StateKeys(), f.Supplies[key]) < 1 {
 			return bad("bad_supply", "the supply %.20q is unknown, or its state is not works, partly or cut", key)
 		}
@@ -93,7 +95,8 @@ func (f ReportForm) Coded(stage ReportStage, number int) (report.Form, error) {
 	place, _ := strconv.Atoi(fusion.Shorten(f.Division, countyDigits))
 	x := report.New(stage.coded(), cmp.Or(place, report.NoPlace), f.Kind)
 	x.Number = number
-	if x.Located = f.Lat != nil && f.Lon != nil; x.Located {
+	x.Located = f.Lat != nil && f.Lon != nil
+	if x.Located {
 		x.Lat, x.Lon = int32(math.Round(*f.Lat*codedPerDegree)), int32(math.Round(*f.Lon*codedPerDegree))
 	}
 	for i, key := range report.CountKeys() {

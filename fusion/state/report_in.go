@@ -117,7 +117,8 @@ func (c *change) fileReport(r Report, incident fusion.ID) error {
 	return nil
 }
 
-// afterExerciseNote begins a follow-up that came after its exercise. Its accident may have been real all along.
+// afterExerciseNote begins a follow-up that came after its exercise, whose accident may have been real all
+// along. It says: "Please verify: follow-up received after the exercise; earlier reports were marked".
 const afterExerciseNote = "（请核实：演练结束后收到的续报，此前的报告标为演练）"
 
 func (c *change) takeFieldReport(x FieldReport) error {
@@ -135,15 +136,15 @@ func (c *change) takeFieldReport(x FieldReport) error {
 	if len(earlier) > 0 { // an incident stays real when an exercise begins
 		r.Exercise = earlier[0].Exercise
 	}
-	saysReal := c.gatheringEnabled() && deniesExercise(x.Form.AsText())
+	saysReal := c.clusterReached(GatherSince) && deniesExercise(x.Form.AsText())
 	if r.Exercise != "" && (saysReal || c.hasRealAlert(x.Unit)) {
 		r.Exercise = ""
 	}
-	if r.Exercise != "" && c.self().Exercise == "" && c.gatheringEnabled() {
+	if r.Exercise != "" && c.self().Exercise == "" && c.clusterReached(GatherSince) {
 		r.Exercise, r.Form.Text = "", fusion.Shorten(afterExerciseNote+r.Form.Text, MaxText)
 	}
 	r.Form.Text = c.withLateNote(r.Form.Text, r.Exercise, x.Written)
-	if r.Exercise != "" && c.hasDenied(x.Unit) {
+	if r.Exercise != "" && c.saidNoExercise(x.Unit) { // the unit has written earlier that this is no exercise
 		r.Form.Text = withMayBeRealNote(r.Form.Text)
 	}
 	if r.Stage == FollowUpReport {
@@ -160,7 +161,7 @@ func (c *change) takeFieldReport(x FieldReport) error {
 		return err
 	}
 	if saysReal {
-		c.believeDenial(x.Unit)
+		c.believeDenial(x.Unit) // makes the unit's marked alerts real
 	}
 	c.announcePlea(r, x.Written)
 	return nil
@@ -197,6 +198,7 @@ func (c *change) takeCoded(m Message) error {
 		return nil
 	}
 	unit, _ := kv.Get[Unit](c, tUnit.Of(m.From))
+	// A coded report names no thread, so its division, event code and exercise stand for one.
 	r := Report{ID: m.ID.Derive("report"), Thread: fusion.ID{}.Derive(fmt.Sprint(coded.Place, " ", coded.Event, " ", m.Exercise)),
 		Stage: reportStages()[coded.Stage], Number: coded.Number, Form: formOf(coded), Unit: m.From, Message: m.ID, Office: unit.Name,
 		By: m.By, Exercise: m.Exercise}
@@ -210,7 +212,8 @@ func (c *change) takeCoded(m Message) error {
 			incident = fusion.ID{} // another incident of the same kind in the same county
 		}
 	}
-	if r.Form.Photos = m.Attachments; c.checkIncoming(r) != nil {
+	r.Form.Photos = m.Attachments
+	if c.checkIncoming(r) != nil {
 		return nil
 	}
 	c.awaitPhotos(r.ID, m.Attachments, m.From.Site())
@@ -221,10 +224,11 @@ func (c *change) takeCoded(m Message) error {
 // the same words without a photo are a new report.
 func (c *change) findRepeated(m Message) (r Report, there bool) {
 	left := maxWaitingOfUnit
-	kv.Scan(c, unitReportsKey(m.From), nil, true, func(k kv.Key, _ []byte) bool {
+	kv.Scan(c, unitReportsKey(m.From), nil, descending, func(k kv.Key, _ []byte) bool {
 		r, _ = kv.Get[Report](c, reportKey(k.LastID()))
 		earlier, _ := kv.Get[Message](c, tMessage.OfID(r.Message))
-		there = earlier.Text == m.Text && earlier.Exercise == m.Exercise && (len(m.Attachments) > 0 || kv.Has(c, tIncidentOpen.OfID(r.Incident)))
+		sameText := earlier.Text == m.Text && earlier.Exercise == m.Exercise
+		there = sameText && (len(m.Attachments) > 0 || kv.Has(c, tIncidentOpen.OfID(r.Incident)))
 		left--
 		return !there && left > 0
 	})
@@ -233,7 +237,8 @@ func (c *change) findRepeated(m Message) (r Report, there bool) {
 
 func (c *change) addCodedPhotos(r Report, m Message) {
 	more := slices.DeleteFunc(slices.Clone(m.Attachments), func(a Attachment) bool { return r.Form.hasPhoto(a.Hash) })
-	if more = more[:min(len(more), MaxFiles-len(r.Form.Photos))]; len(more) > 0 {
+	more = more[:min(len(more), MaxFiles-len(r.Form.Photos))]
+	if len(more) > 0 {
 		r.Form.Photos = append(r.Form.Photos, more...)
 		c.awaitPhotos(r.ID, more, m.From.Site())
 		c.saveReport(r)
@@ -244,6 +249,7 @@ func (c *change) addCodedPhotos(r Report, m Message) {
 func (c *change) takeCodedFrom(m Message, origin fusion.Site) error {
 	self := c.self().Number
 	ours := func(n fusion.Number) bool { return n.Site() == self }
+	// A coded report begins with this bracket.
 	if !strings.HasPrefix(m.Text, "【") || !slices.ContainsFunc(m.To, ours) || !slices.Contains(sitesAbove(c, origin), self) {
 		return nil
 	}

@@ -14,11 +14,11 @@ import (
 // which is announced and waits for a signature.
 
 // instructionUnitName names the sender of such messages from the site above, whose people are unknown here.
-const instructionUnitName = "上级批示"
+const instructionUnitName = "上级批示" // "instruction from above"
 
 // instructUnit sends the note to the unit that has reported, and returns the message's ID, or zero.
 func (c *change) instructUnit(r Report) fusion.ID {
-	if r.Unit == 0 || !c.announces(*r.Receipt) {
+	if r.Unit == 0 || !c.hasNoteToSend(*r.Receipt) {
 		return fusion.ID{}
 	}
 	writer, _ := kv.Get[User](c, tUser.Named(c.cmd.By))
@@ -34,9 +34,10 @@ func (c *change) instructUnit(r Report) fusion.ID {
 // instructDutyRoom gives our dispatchers the note of the site above, once.
 func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
 	m := r.instruction(receipt, r.ToName+" ")
-	if !c.announces(receipt) || kv.Has(c, tMessage.OfID(m.ID)) {
+	if !c.hasNoteToSend(receipt) || kv.Has(c, tMessage.OfID(m.ID)) {
 		return
 	}
+	// "Please answer by telephone or with a follow-up, not to this message."
 	m.From, m.Text = c.instructionUnit(), fusion.Shorten(m.Text+"请用电话或续报回复，不要回复本消息。", MaxText)
 	m.To = c.dutyRecipients(m.From)
 	// Notes arrive in any order after a restore, and "stay" must not look newer than "leave".
@@ -48,28 +49,30 @@ func (c *change) instructDutyRoom(r Report, receipt ReportReceipt) {
 // instructWithoutReport passes on the note to a report that we have lost in a restore. It reports whether the
 // receipt has a note, and comes from the site above.
 func (c *change) instructWithoutReport(x reportReceiptOp, receipt ReportReceipt, o *op.Op) bool {
-	if !c.announces(receipt) || !slices.Contains(sitesAbove(c, c.self().Number), o.Origin) {
+	if !c.hasNoteToSend(receipt) || !slices.Contains(sitesAbove(c, c.self().Number), o.Origin) {
 		return false
 	}
 	lost := Report{ID: x.Report, ToName: c.peerOf(o.Origin).Name, Exercise: o.Exercise}
-	lost.Form.Title = cmp.Or(x.Title, "本站已查不到的一份报告")
+	lost.Form.Title = cmp.Or(x.Title, "本站已查不到的一份报告") // "a report that this site no longer has"
 	c.instructDutyRoom(lost, receipt)
 	return true
 }
 
 // noteForLog returns the note as the end of a line of the duty log.
 func (c *change) noteForLog(receipt ReportReceipt) string {
-	if !c.announces(receipt) {
+	if !c.hasNoteToSend(receipt) {
 		return ""
 	}
-	return fusion.Shorten("。批示："+receipt.Note, MaxText/2)
+	return fusion.Shorten("。批示："+receipt.Note, MaxText/2) // ". Instruction: "
 }
 
-func (c *change) announces(receipt ReportReceipt) bool {
+// hasNoteToSend reports whether a receipt has a note that is to be sent as a message.
+func (c *change) hasNoteToSend(receipt ReportReceipt) bool {
 	return !blank(receipt.Note) && clusterVersion(c) >= DutyRoomSince
 }
 
 func (r Report) instruction(receipt ReportReceipt, office string) Message {
+	// "[Instruction] <note> (<office><name>'s instruction on <title>)"
 	text := fmt.Sprintf("【批示】%s（%s%s 对“%s”的批示）", receipt.Note, office, receipt.Name, r.Form.Title)
 	return Message{ID: r.ID.Derive(fmt.Sprint("instruction ", receipt.At)), Text: fusion.Shorten(text, MaxText),
 		Precedence: fusion.Immediate, Sign: true, Exercise: r.Exercise}
@@ -91,7 +94,8 @@ func (c *change) instructionUnit() fusion.Number {
 	return n
 }
 
-// dutyRecipients returns dutyReaders as the recipients of a message.
+// dutyRecipients returns the recipients of a message to the duty room: a position, and the dispatchers if
+// nobody sits at any.
 func (c *change) dutyRecipients(from fusion.Number) []fusion.Number {
 	readers := c.dutyReaders(from)
 	return slices.Compact(slices.Sorted(slices.Values(readers[:min(len(readers), MaxRecipients)])))

@@ -25,7 +25,7 @@ func (c *change) mergeReports(x ReportMerging) error {
 		return err
 	}
 	moved := reportsOf(c, from.Incident)
-	if err := checkMerge(from, into, len(moved)+len(kv.Keys(c, reportsKey(into.Incident), 0))); err != nil {
+	if err := checkMerge(from, into, len(moved)+len(kv.Keys(c, reportsKey(into.Incident), noLimit))); err != nil {
 		return err
 	}
 	if moreSevere(from.Level, into.Level) {
@@ -78,14 +78,16 @@ func errChainFull() error {
 func (ch *ReportChain) absorb(other ReportChain) {
 	if ch.Sent == 0 {
 		ch.Thread, ch.Sent, ch.Final, ch.Raised = other.Thread, other.Sent, other.Final, other.Raised
-		ch.Untold = other.Untold
+		ch.Untold = other.Untold // signed, but not arrived above yet
 	} else if other.Sent > 0 {
 		ch.Untold = ch.Untold && other.Untold
 	}
+	// The time for the first report runs from Learned (0: it doesn't), plus the clock's jumps. The earlier
+	// counts.
 	if other.Learned != 0 && (ch.Learned == 0 || other.Learned+other.Shift < ch.Learned+ch.Shift) {
 		ch.Learned, ch.Shift = other.Learned, other.Shift
 	}
-	if other.Waived == "" && other.Learned != 0 {
+	if other.Waived == "" && other.Learned != 0 { // the other incident needs a report
 		ch.Waived = ""
 	}
 	if ch.Times == nil {
@@ -94,7 +96,9 @@ func (ch *ReportChain) absorb(other ReportChain) {
 	if ch.Lat == nil {
 		ch.Lat, ch.Lon = other.Lat, other.Lon
 	}
-	ch.Kind, ch.Draft, ch.Phoned = cmp.Or(ch.Kind, other.Kind), cmp.Or(ch.Draft, other.Draft), cmp.Or(ch.Phoned, other.Phoned)
+	ch.Kind = cmp.Or(ch.Kind, other.Kind)
+	ch.Draft = cmp.Or(ch.Draft, other.Draft)
+	ch.Phoned = cmp.Or(ch.Phoned, other.Phoned)
 	ch.Waiting += other.Waiting
 }
 

@@ -69,8 +69,9 @@ func (ch *ReportChain) noteLearned(learned Millis) {
 	if ch.Learned == 0 && ch.Times != nil {
 		return
 	}
-	if ch.Learned = ch.Began; learned != 0 {
-		ch.Learned = min(ch.Began, learned-ch.Shift)
+	ch.Learned = ch.Began
+	if learned != 0 {
+		ch.Learned = min(ch.Began, learned-ch.Shift) // deadlines add Shift, the clock's jumps, again
 	}
 }
 
@@ -121,10 +122,10 @@ func (ch ReportChain) nextStage(final bool) (stage ReportStage, number int) {
 	return FollowUpReport, ch.Sent
 }
 
-// renewDrafts gives each draft a new ID. The site above may have a signed report with the old ID. It would ignore
-// the second signing, and answer with its old receipt.
+// renewDrafts gives each draft a new ID after a restore. The site above may have a signed report with the old
+// ID. It would ignore the second signing, and answer with its old receipt.
 func (c *change) renewDrafts() {
-	for _, k := range kv.Keys(c, activeKey(), 0) {
+	for _, k := range kv.Keys(c, activeKey(), noLimit) {
 		ch, _ := kv.Get[ReportChain](c, chainKey(k.LastID()))
 		r, there := kv.Get[Report](c, reportKey(ch.Draft))
 		if !there || !c.Roomy() {
@@ -175,14 +176,18 @@ func (c *change) signReport(x ReportSigning) error {
 	r.Due, r.Late = ch.Due, ch.Due != 0 && c.at() > ch.Due
 	r.Form.Division = cmp.Or(r.Form.Division, c.place().Code)
 	above := c.peerOf(c.place().Parent)
-	if r.ToName = reportRules(c).To; above.enrolled() {
+	r.ToName = reportRules(c).To
+	if above.enrolled() {
 		r.To, r.ToName = above.Site, cmp.Or(r.ToName, above.Name)
 	}
 	c.saveReport(r)
 	c.sendBrief(r)
 	c.sendReport(r)
-	ch.Untold = ch.Untold || ch.owesFirst() && clusterVersion(c) >= DeliverySince
-	ch.Draft, ch.Sent, ch.Final, ch.Waived = fusion.ID{}, ch.Sent+1, r.Stage == FinalReport, ""
+	// The report by telephone stays due until the first written one has arrived above.
+	ch.Untold = ch.Untold || (ch.owesFirst() && clusterVersion(c) >= DeliverySince)
+	ch.Draft, ch.Waived = fusion.ID{}, ""
+	ch.Sent++
+	ch.Final = r.Stage == FinalReport
 	ch.advanceAfterReport(c.at())
 	c.saveChain(ch)
 	c.logReport(ReportSentEntry, r.Incident, r.heading())

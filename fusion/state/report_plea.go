@@ -13,7 +13,7 @@ func (r Report) pleaID() fusion.ID { return r.ID.Derive("plea") }
 
 // AsText returns the words of a form as the text of a message.
 func (f ReportForm) AsText() string {
-	text := "【报灾】" + f.Title + "："
+	text := "【报灾】" + f.Title + "：" // "[disaster report]"
 	for _, count := range []struct{ key, word string }{
 		{"trapped", "被困"}, {"missing", "失联"}, {"severe", "重伤"}, {"dead", "死亡"},
 	} {
@@ -31,8 +31,9 @@ func (r Report) asPlea(written Millis) Message {
 		DutyRoom: true, Exercise: r.Exercise, Written: written, Plea: &Plea{}}
 }
 
-// announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help. A report
-// alone waits behind its title, and somebody in danger may well write 救命 into the form.
+// announcePlea gives the duty room a unit's report as a message too, if it reads like a call for help.
+// Dispatchers see only the title of a waiting report, and somebody in danger may write 救命 ("help") in its
+// text.
 func (c *change) announcePlea(r Report, written Millis) {
 	if clusterVersion(c) < DutyRoomSince || !r.Form.callsForHelp() || kv.Has(c, tMessage.OfID(r.pleaID())) {
 		return

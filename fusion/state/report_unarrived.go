@@ -4,6 +4,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// unarrivedKey is the prefix of the index of our signed reports that the site above hasn't confirmed.
 func unarrivedKey() kv.Key { return tReport.Named("p") }
 
 // indexUnarrived keeps a report in the index until the site above has it, even if its incident is closed first.
@@ -18,9 +19,9 @@ func (c *change) indexUnarrived(r Report) {
 	}
 }
 
-// noteTold ends the deadline for the telephone once the site above has one of our reports.
+// noteTold ends the deadline for reporting by telephone, once the site above has one of our written reports.
 func (c *change) noteTold(r Report) {
-	if r.Incoming || r.State != ReportArrived && r.State != ReportReceived {
+	if r.Incoming || (r.State != ReportArrived && r.State != ReportReceived) {
 		return
 	}
 	if ch, _ := kv.Get[ReportChain](c, chainKey(r.Incident)); ch.Untold {
@@ -29,7 +30,7 @@ func (c *change) noteTold(r Report) {
 	}
 }
 
-// unarrivedInChains finds the signed reports of open incidents without the index.
+// unarrivedInChains finds the unarrived reports by searching the active chains, for a site without the index.
 func unarrivedInChains(r kv.Source) (out []Report) {
 	for _, ch := range activeChains(r) {
 		for _, x := range reportsOf(r, ch.Incident) {
@@ -48,7 +49,7 @@ func (v *View) UnarrivedReports() ([]Report, error) {
 		if clusterVersion(r) < DeliverySince {
 			return unarrivedInChains(r)
 		}
-		for _, k := range kv.Keys(r, unarrivedKey(), 0) {
+		for _, k := range kv.Keys(r, unarrivedKey(), noLimit) {
 			x, _ := kv.Get[Report](r, reportKey(k.LastID()))
 			if x.To != 0 || kv.Has(r, tIncidentOpen.OfID(x.Incident)) {
 				out = append(out, x)

@@ -109,7 +109,8 @@ func (r RollCall) At(version uint32) RollCall {
 }
 
 func asLabel(s string) string {
-	if s = withoutControls(s, ""); len(s) > MaxName {
+	s = withoutControls(s, "")
+	if len(s) > MaxName {
 		return fusion.Shorten(s, MaxName-len("…")) + "…"
 	}
 	return s
@@ -122,11 +123,11 @@ func OrderText(typed string) (string, error) {
 }
 
 func (r RollCall) version() uint32 {
-	return max(needs(DeliverySince, r.needsSharing()), needs(groupsSince, len(r.Groups) > 0))
+	return max(needs(DeliverySince, r.hasSharingFields()), needs(groupsSince, len(r.Groups) > 0))
 }
 
-// needsSharing reports whether a list has a field that came with the lists of other sites' orders.
-func (r RollCall) needsSharing() bool {
+// hasSharingFields reports whether a list has a field that came with the lists of other sites' orders.
+func (r RollCall) hasSharingFields() bool {
 	return r.Site != 0 || slices.ContainsFunc(r.Called, func(e RollEntry) bool { return e.Offline })
 }
 
@@ -180,7 +181,9 @@ func (r RollCall) Answered() (n int) {
 // setRollCall stores the progress of a roll-call. After its end it can't change.
 func (c *change) setRollCall(r RollCall) error {
 	c.target = r.ID.String()
-	if r.ID.IsZero() || r.Start <= 0 || r.Lines < 1 || r.Lines > MaxRollLines || len(r.Called) == 0 || len(r.Called) > MaxRolled {
+	badLines := r.Lines < 1 || r.Lines > MaxRollLines
+	badUnits := len(r.Called) == 0 || len(r.Called) > MaxRolled
+	if r.ID.IsZero() || r.Start <= 0 || badLines || badUnits {
 		return bad("bad_roll_call", "a roll-call has a start, 1 to %d lines, and 1 to %d units", MaxRollLines, MaxRolled)
 	}
 	if len(r.Groups) > MaxRecipients {
@@ -205,7 +208,8 @@ func (c *change) setRollCall(r RollCall) error {
 	if there && old.End != 0 {
 		return conflict("roll_call_over", "the roll-call has ended")
 	}
-	if r.Exercise, r.Site = old.Exercise, old.Site; !there {
+	r.Exercise, r.Site = old.Exercise, old.Site
+	if !there {
 		r.Exercise = c.markOfOrder()
 		if r.ID != c.cmd.ID {
 			return bad("bad_id", "a new roll-call's ID is its request ID")
@@ -235,7 +239,7 @@ func (c *change) saveRollCall(r RollCall) {
 
 // trimRollCalls makes room for another roll-call.
 func (c *change) trimRollCalls() {
-	found := kv.Keys(c, tRollCall.Key(), 0)
+	found := kv.Keys(c, tRollCall.Key(), noLimit)
 	if len(found) < maxRollCalls {
 		return
 	}
@@ -247,8 +251,9 @@ func (c *change) trimRollCalls() {
 
 // findRollCall scans the keys from the newest, and decodes only the right one.
 func findRollCall(s kv.Source, id fusion.ID) (r RollCall, there bool) {
-	kv.Scan(s, tRollCall.Key(), nil, true, func(k kv.Key, data []byte) bool {
-		if there = k.LastID() == id; there {
+	kv.Scan(s, tRollCall.Key(), nil, descending, func(k kv.Key, data []byte) bool {
+		there = k.LastID() == id
+		if there {
 			kv.Decode(s, k, data, &r)
 		}
 		return !there
@@ -268,7 +273,7 @@ func (v *View) RollCall(id fusion.ID) (r RollCall, there bool, err error) {
 // RollCalls lists the latest roll-calls, the newest first.
 func (v *View) RollCalls(limit int) ([]RollCall, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []RollCall) {
-		kv.Each(r, tRollCall.Key(), nil, true, func(_ kv.Key, x RollCall) bool {
+		kv.Each(r, tRollCall.Key(), nil, descending, func(_ kv.Key, x RollCall) bool {
 			out = append(out, x)
 			return len(out) < clampLimit(limit)
 		})

@@ -22,10 +22,11 @@ type Query struct {
 
 // index returns the search index, for the command that is being applied.
 func (c *change) index() *search.Index {
-	return &search.Index{Overlay: c.Overlay, Tail: &c.counters.Tail, Weight: &c.counters.Weight, Last: c.counters.Message, Text: func(seq uint64) (string, bool) {
-		m, there := messageBySeq(c, seq)
-		return m.Text, there
-	}}
+	return &search.Index{Overlay: c.Overlay, Tail: &c.counters.Tail, Weight: &c.counters.Weight,
+		Last: c.counters.Message, Text: func(seq uint64) (string, bool) {
+			m, there := messageBySeq(c, seq)
+			return m.Text, there
+		}}
 }
 
 // Search finds messages by their text, the newest first. It reads a limited number of candidates: next says
@@ -38,9 +39,11 @@ func (v *View) Search(q Query) (found []Message, next uint64, err error) {
 	q.Before = cmp.Or(q.Before, math.MaxUint64)
 	err = v.try(func(r kv.Source) {
 		n, _ := kv.Get[counters](r, tCounters.Key())
-		next = search.Find(r, search.Query{Text: text, Before: q.Before, Tail: n.Tail, Last: n.Message, All: tMessageSeq.Key()}, func(seq uint64) bool {
+		query := search.Query{Text: text, Before: q.Before, Tail: n.Tail, Last: n.Message, All: tMessageSeq.Key()}
+		next = search.Find(r, query, func(seq uint64) bool {
 			m, there := messageBySeq(r, seq)
-			if !there || !strings.Contains(search.Fold(m.Text), text) || q.Keep != nil && !q.Keep(m) {
+			matches := there && strings.Contains(search.Fold(m.Text), text)
+			if !matches || (q.Keep != nil && !q.Keep(m)) {
 				return true
 			}
 			if len(found) == clampLimit(q.Limit) {

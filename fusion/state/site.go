@@ -46,12 +46,12 @@ func (c *change) setSite(s Site) error {
 			return err
 		}
 	}
-	if err := c.followMark(old.Exercise, s.Exercise); err != nil {
+	if err := c.followMark(old.Exercise, s.Exercise); err != nil { // begins or ends an exercise
 		return err
 	}
 	c.Save(tSite.Key(), s)
 	if there && old.Name != s.Name {
-		c.tellSite(nil)
+		c.tellSite(nil) // to all enrolled sites
 	}
 	c.emit("site", strconv.Itoa(int(s.Number)), s)
 	return nil
@@ -73,6 +73,7 @@ func (c *change) checkSiteChange(old, s Site) error {
 	if s.Trial || !old.Trial {
 		return nil
 	}
+	// The trial ends, so no user may hold several administrator roles any more.
 	for _, u := range kv.List[User](c, tUser.Key()) {
 		if err := checkSeparation(u); err != nil {
 			return err

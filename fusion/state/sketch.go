@@ -76,7 +76,8 @@ func (c *change) sendSketch(x Sketch) error {
 	}
 	k := tCarriage.OfID(b.ID).Site(x.Site)
 	carriage, there := kv.Get[Carriage](c, k)
-	if !there || carriage.Sketched || carriage.State != Waiting && carriage.State != Arrived {
+	awaitsAudio := carriage.State == Waiting || carriage.State == Arrived // Arrived: only the announcement has
+	if !there || carriage.Sketched || !awaitsAudio {
 		return nil
 	}
 	carriage.Sketched = true
@@ -96,7 +97,7 @@ func (c *change) takeSketch(x sketchOp, o *op.Op, _ uint64) error {
 	}
 	stored, there := kv.Get[Burst](c, tBurst.OfID(x.Burst))
 	if !there {
-		if kv.Has(c, tDone.OfID(x.Burst)) {
+		if kv.Has(c, tDone.OfID(x.Burst)) { // the burst was here, and retention has deleted it
 			return nil
 		}
 		return errWaits{burstRef(x.Burst)}

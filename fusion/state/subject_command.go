@@ -58,7 +58,7 @@ func (d onCommand[T]) rule() commandRule {
 			return 0
 		}
 		x, err := payload[T](cmd)
-		return needs(d.version(x), err == nil)
+		return needs(d.version(x), err == nil) // 0 if the payload can't be read
 	}
 	r.files = func(cmd command.Command) ([]string, error) {
 		if d.files == nil {

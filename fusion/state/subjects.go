@@ -1,7 +1,7 @@
 package state
 
-// declared has the rules of all subjects. Retention runs in this order, which thus decides the state: add a new
-// subject at the end.
+// declared has the rules of all subjects. Retention runs in this order and stops at a limit, so all nodes
+// need the same order to come to the same state. Add a new subject at the end.
 var declared = newRulebook(
 	relaySubject(),
 	messageSubject(),

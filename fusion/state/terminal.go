@@ -53,12 +53,12 @@ func (c *change) checkTerminal(p Peer, self fusion.Site) error {
 // greetTerminal sends its groups to a newly enrolled terminal. It knows nothing yet, so units that an earlier
 // terminal of the same number had are sent again.
 func (c *change) greetTerminal(unit fusion.Number) {
-	for _, k := range kv.Keys(c, tTold.Key(), 0) {
+	for _, k := range kv.Keys(c, tTold.Key(), noLimit) {
 		if k.LastSite() == unit.Terminal() {
 			c.Delete(k)
 		}
 	}
-	for _, k := range kv.Keys(c, tMembership.Of(unit), 0) {
+	for _, k := range kv.Keys(c, tMembership.Of(unit), noLimit) {
 		g, there := kv.Get[Group](c, tGroup.Of(k.LastNumber()))
 		if there {
 			c.groupToTerminal(g, unit)
@@ -71,7 +71,8 @@ func (c *change) greetTerminal(unit fusion.Number) {
 
 // terminals lists our terminals by number.
 func (c *change) terminals() (out []fusion.Number) {
-	kv.Each(c, tPeer.Key(), tPeer.Of(fusion.LocalNumbers), false, func(_ kv.Key, p Peer) bool {
+	// A terminal is a peer under its unit's number. Those begin at LocalNumbers, above all numbers of sites.
+	kv.Each(c, tPeer.Key(), tPeer.Of(fusion.LocalNumbers), ascending, func(_ kv.Key, p Peer) bool {
 		if p.enrolled() {
 			out = append(out, p.Site.Unit())
 		}
@@ -132,7 +133,7 @@ func (c *change) receiptToTerminal(m Message, r Receipt) {
 func (c *change) alertToTerminals(a Alert) {
 	to := c.terminalsReached([]fusion.Number{a.Group, a.Unit})
 	for _, unit := range to {
-		if unit == a.Unit && a.State == AlertRaised {
+		if unit == a.Unit && a.State == AlertRaised { // it has raised the alert itself
 			continue
 		}
 		dest := []fusion.Site{unit.Terminal()}
@@ -287,13 +288,14 @@ func (c *change) tellRefused(o *op.Op, refusal *fusion.Error) {
 	if !o.Origin.Terminal() {
 		return
 	}
-	level := max(o.Precedence, uint8(fusion.Immediate))
+	level := max(o.Precedence, uint8(fusion.Immediate)) // at most immediate: larger is less urgent
 	c.send(ledger.Letter{Op: op.Op{ID: c.opID("refused"), Type: op.SendRefused, Precedence: level}},
 		refusedOp{ID: o.ID, Reason: refusal.Reason, Detail: fusion.Shorten(refusal.Detail, MaxText)}, []fusion.Site{o.Origin})
 }
 
 func checkSteps(steps []stepOp) error {
-	if len(steps) == 0 || len(steps) > int(Signed) || !slices.IsSortedFunc(steps, func(a, b stepOp) int { return int(a.State) - int(b.State) }) {
+	byState := func(a, b stepOp) int { return int(a.State) - int(b.State) }
+	if len(steps) == 0 || len(steps) > int(Signed) || !slices.IsSortedFunc(steps, byState) {
 		return bad("bad_receipt", "a receipt has steps, in their order")
 	}
 	for _, s := range steps {

@@ -69,7 +69,8 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 			reached = append(reached, to)
 		}
 	}
-	m.DutyRoom, m.PassedOn = len(reached) < len(m.To), len(missed) > 0
+	m.DutyRoom = len(reached) < len(m.To) // it was addressed, or stands in for somebody
+	m.PassedOn = len(missed) > 0
 	if !m.DutyRoom {
 		return m, nil, nil
 	}
@@ -78,7 +79,8 @@ func (c *change) readdress(m Message) (_ Message, refusal, err error) {
 		noReader := missing("no_position", "the site has no position or dispatcher to read the message")
 		return m, refusal, cmp.Or(refusal, noReader)
 	}
-	m.To = append(reached, readers[:min(len(readers), max(MaxRecipients-len(reached), 1))]...)
+	room := max(MaxRecipients-len(reached), 1)
+	m.To = append(reached, readers[:min(len(readers), room)]...)
 	return c.forDutyRoom(m, missed), refusal, nil
 }
 
@@ -152,6 +154,7 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 	// A group that still exists is named by number: its name may be hidden from the sender, and the desk
 	// knows it.
 	name := cmp.Or(c.endedGroupName(missed[0]), missed[0].String())
+	// "[Couldn't be delivered to <name>; passed on to the duty room]"
 	if text := "【发往 " + name + " 未能送达，转值班室】" + m.Text; len(text) <= MaxText {
 		m.Text = text
 	}
@@ -161,7 +164,7 @@ func (c *change) forDutyRoom(m Message, missed []fusion.Number) Message {
 // hastenAnswer sends a dispatcher's message as flash if it goes to a terminal with an open alert. On a thin link a
 // routine answer can wait for a quarter of an hour.
 func (c *change) hastenAnswer(m *Message) {
-	if len(m.To) != 1 || !c.gatheringEnabled() || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
+	if len(m.To) != 1 || !c.clusterReached(GatherSince) || !c.isByDispatcher(*m) || !c.isOurTerminal(m.To[0]) {
 		return
 	}
 	isTheirs := func(a Alert) bool { return a.Unit == m.To[0] }

@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/ledger"
 )
 
-// exerciseOp tells a terminal of its home site's exercise. The terminal only shows it: if it marked its own words,
-// a real call for help would be marked after a cut link has hidden the end.
+// exerciseOp tells a terminal of its home site's exercise. The terminal only shows it, and marks nothing
+// itself: while cut off it may miss the exercise's end, and would then mark a real call for help.
 type exerciseOp struct {
 	Name string `cbor:"1,keyasint,omitempty"` // empty: it has ended
 }
@@ -27,7 +27,7 @@ const aboutExercise = "exercise"
 func homeExerciseKey() kv.Key { return tPlan.Named("H") }
 
 func (c *change) exerciseToTerminals(name string, units []fusion.Number) {
-	if !c.gatheringEnabled() {
+	if !c.clusterReached(GatherSince) {
 		return
 	}
 	for _, unit := range units {
@@ -42,7 +42,8 @@ func (c *change) takeExercise(x exerciseOp, o *op.Op, _ uint64) error {
 		return err
 	}
 	if known, _ := kv.Get[homeExercise](c, homeExerciseKey()); o.HLC >= known.HLC {
-		if known.Name, known.HLC = x.Name, o.HLC; x.Name == "" {
+		known.Name, known.HLC = x.Name, o.HLC
+		if x.Name == "" {
 			known.Ended = o.HLC
 		}
 		c.Save(homeExerciseKey(), known)
@@ -63,7 +64,9 @@ func (v *View) ExerciseOver(m Message, home fusion.Site) (bool, error) {
 		return false, nil
 	}
 	x, _, err := kv.Find[homeExercise](v.r, homeExerciseKey())
-	return m.HLC < x.Ended || m.HLC < x.HLC && m.Exercise != x.Name, err
+	endedSince := m.HLC < x.Ended
+	replacedSince := m.HLC < x.HLC && m.Exercise != x.Name
+	return endedSince || replacedSince, err
 }
 
 // receiptFromHome also copies the mark that the home site has given to the terminal's message.
@@ -80,7 +83,7 @@ func (c *change) receiptFromHome(x receiptOp, o *op.Op, seq uint64) error {
 
 // homeMark returns the mark of the message or alert that an op of the home site is about.
 func (c *change) homeMark(o *op.Op) string {
-	if !c.gatheringEnabled() || checkLabel("exercise", o.Exercise) != nil {
+	if !c.clusterReached(GatherSince) || checkLabel("exercise", o.Exercise) != nil {
 		return ""
 	}
 	return o.Exercise

@@ -104,7 +104,7 @@ func (c *change) takeRefusal(x refusedOp, _ *op.Op, _ uint64) error {
 	r := SendRefusal{ID: x.ID, Reason: x.Reason, Detail: x.Detail, At: c.at()}
 	c.Save(tRefused.OfID(r.ID), r)
 	c.emit("refused", r.ID.String(), r)
-	if c.gatheringEnabled() && r.Reason == "group_unknown" {
+	if c.clusterReached(GatherSince) && r.Reason == "group_unknown" {
 		c.raiseWithoutGroup(r.ID)
 	}
 	return nil

@@ -115,11 +115,11 @@ func (c *change) deleteUnit(k NumberKey) error {
 	if err := c.checkUnitUnused(k.Number); err != nil {
 		return err
 	}
-	for _, m := range kv.Keys(c, tMembership.Of(k.Number), 0) {
+	for _, m := range kv.Keys(c, tMembership.Of(k.Number), noLimit) {
 		c.unshareMember(m.LastNumber(), k.Number)
 		c.dropMember(m.LastNumber(), k.Number)
 	}
-	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), 0)...) // the number may go to somebody else
+	c.Delete(kv.Keys(c, formerGroupsKey(k.Number), noLimit)...) // the number may go to somebody else
 	c.dropFix(k.Number)
 	c.dropContact(k.Number)
 	c.Delete(tSeen.Of(k.Number))

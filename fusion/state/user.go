@@ -51,7 +51,8 @@ func (c *change) setUser(x UserChange) error {
 		u.TOTP = len(x.Secret.TOTP) > 0
 	}
 	// End the user's sessions if the password or the rights have changed.
-	if there && (x.Secret != nil || u.Disabled && !old.Disabled || u.Unit != old.Unit || !slices.Equal(u.Roles, old.Roles)) {
+	rightsChanged := (u.Disabled && !old.Disabled) || u.Unit != old.Unit || !slices.Equal(u.Roles, old.Roles)
+	if there && (x.Secret != nil || rightsChanged) {
 		u.Epoch++
 	}
 	c.saveUser(old, u)
@@ -152,8 +153,9 @@ func (c *change) setUserSecret(x UserSecretChange) error {
 	}
 	samePassword := old.Password == x.Secret.Password
 	// A change of nothing but the TOTP step uses up a one-time code, so the step must be new.
-	if samePassword && slices.Equal(old.TOTP, x.Secret.TOTP) && len(old.TOTP) > 0 && slices.Equal(old.PendingTOTP, x.Secret.PendingTOTP) &&
-		x.MustChange == u.MustChange && x.Secret.LastTOTPStep <= old.LastTOTPStep {
+	sameKeys := slices.Equal(old.TOTP, x.Secret.TOTP) && slices.Equal(old.PendingTOTP, x.Secret.PendingTOTP)
+	onlyStepChanges := samePassword && sameKeys && x.MustChange == u.MustChange
+	if onlyStepChanges && len(old.TOTP) > 0 && x.Secret.LastTOTPStep <= old.LastTOTPStep {
 		return conflict("code_used", "this one-time code was used already")
 	}
 	if err := c.saveSecret(u.Name, x.Secret); err != nil {
@@ -223,5 +225,6 @@ func (c *change) vacate(name string) {
 
 // shutsOut reports whether a change ends a user's phones and sessions, as a new password does.
 func (x UserChange) shutsOut() bool {
-	return x.User.Disabled || x.Secret != nil && x.User.Revision != 0
+	exists := x.User.Revision != 0
+	return x.User.Disabled || (x.Secret != nil && exists)
 }

@@ -51,10 +51,12 @@ func needs(version uint32, used bool) uint32 {
 func Extended(version uint32, t command.Type) *Machine {
 	m := New()
 	m.version = version
-	rules, later := *m.rules, m.rules.commands[command.AuditAdd]
+	rules := *m.rules
+	later := m.rules.commands[command.AuditAdd]
 	later.since = version
 	rules.commands = maps.Clone(rules.commands)
-	rules.commands[t], m.rules = later, &rules
+	rules.commands[t] = later
+	m.rules = &rules
 	return m
 }
 
@@ -77,10 +79,13 @@ func (c *change) raiseVersion(v VersionChange) error {
 		c.beginLineages()
 	}
 	for later := old + 1; later <= v.Version; later++ {
-		c.ledger().Unblock(versionRef(later))
+		c.ledger().Unblock(versionRef(later)) // applies other sites' ops that waited for this version
 	}
 	return nil
 }
+
+// clusterReached reports whether the site's cluster version is at least the given one.
+func (c *change) clusterReached(version uint32) bool { return clusterVersion(c) >= version }
 
 func clusterVersion(r kv.Source) uint32 {
 	v, there := kv.Get[VersionChange](r, tVersion.Key())

@@ -81,7 +81,7 @@ func (v *View) Member(group, unit fusion.Number) (Member, error) {
 func (v *View) MembershipsOf(unit fusion.Number) ([]Member, error) {
 	return kv.Ask(v.r, func(r kv.Source) []Member {
 		out := []Member{}
-		for _, k := range kv.Keys(r, tMembership.Of(unit), 0) {
+		for _, k := range kv.Keys(r, tMembership.Of(unit), noLimit) {
 			m, _ := kv.Get[Member](r, memberKey(k.LastNumber(), unit))
 			out = append(out, m)
 		}
@@ -95,7 +95,7 @@ func (v *View) Units() ([]Unit, error) { return all[Unit](v, tUnit.Key()) }
 // EachUnit visits the units by number, without a copy of the list: there may be 100,000.
 func (v *View) EachUnit(visit func(Unit)) error {
 	return v.try(func(r kv.Source) {
-		kv.Each(r, tUnit.Key(), nil, false, func(_ kv.Key, u Unit) bool {
+		kv.Each(r, tUnit.Key(), nil, ascending, func(_ kv.Key, u Unit) bool {
 			visit(u)
 			return true
 		})
@@ -128,7 +128,7 @@ func (v *View) UsersOf(unit fusion.Number) ([]User, error) {
 func usersOf(r kv.Source, unit fusion.Number) []User {
 	prefix := tUserOfUnit.Of(unit)
 	out := []User{}
-	for _, k := range kv.Keys(r, prefix, 0) {
+	for _, k := range kv.Keys(r, prefix, noLimit) {
 		u, _ := kv.Get[User](r, tUser.Named(string(k[len(prefix):])))
 		out = append(out, u)
 	}
@@ -203,7 +203,7 @@ func (v *View) FileReferenced(hash string) (bool, error) {
 func (v *View) FileExpected(hash string) (bool, error) {
 	return kv.Ask(v.r, func(r kv.Source) bool {
 		x, there := kv.Get[Content](r, awaitKey(hash))
-		return there && !x.Gone || fileIsHere(r, hash)
+		return (there && !x.Gone) || fileIsHere(r, hash)
 	})
 }
 
@@ -218,7 +218,7 @@ func (v *View) Recording(hash string) (bool, error) {
 // EachFile visits the hash of every file for which FileReferenced is true, once each, until visit returns an
 // error.
 func (v *View) EachFile(visit func(hash string) error) error {
-	err := v.r.Scan(tFile.Key(), nil, false, func(k, _ []byte) (bool, error) { return true, visit(string(k[1:])) })
+	err := v.r.Scan(tFile.Key(), nil, ascending, func(k, _ []byte) (bool, error) { return true, visit(string(k[1:])) })
 	if err != nil {
 		return err
 	}
@@ -226,7 +226,7 @@ func (v *View) EachFile(visit func(hash string) error) error {
 	last := ""
 	for {
 		hash := ""
-		err := v.r.Scan(tFileRef.Key(), afterRefs(last), false, func(k, _ []byte) (bool, error) {
+		err := v.r.Scan(tFileRef.Key(), afterRefs(last), ascending, func(k, _ []byte) (bool, error) {
 			hash = string(k[1 : len(k)-len(fusion.ID{})])
 			return false, nil
 		})

@@ -18,8 +18,10 @@ type AuditFilter struct {
 }
 
 func (f AuditFilter) matches(a Audit) bool {
-	return (f.By == nil || f.By(a.By)) && (f.Until == 0 || a.At <= f.Until) && a.At >= f.Since && (len(f.Actions) == 0 ||
-		slices.ContainsFunc(f.Actions, func(x string) bool { return a.Action == x || strings.HasPrefix(a.Action, x+".") }))
+	byUser := f.By == nil || f.By(a.By)
+	inPeriod := (f.Until == 0 || a.At <= f.Until) && a.At >= f.Since
+	namesAction := func(x string) bool { return a.Action == x || strings.HasPrefix(a.Action, x+".") }
+	return byUser && inPeriod && (len(f.Actions) == 0 || slices.ContainsFunc(f.Actions, namesAction))
 }
 
 // maxAuditScan limits the entries that one search reads, so that a year's log doesn't keep a node busy.
@@ -34,7 +36,7 @@ func (v *View) FindAudit(f AuditFilter) (found []Audit, next uint64, err error) 
 	}
 	scanned := 0
 	found, err = kv.Ask(v.r, func(r kv.Source) (found []Audit) {
-		kv.Each(r, tAudit.Key(), from, true, func(_ kv.Key, a Audit) bool {
+		kv.Each(r, tAudit.Key(), from, descending, func(_ kv.Key, a Audit) bool {
 			if f.matches(a) {
 				found = append(found, a)
 			}
@@ -61,7 +63,7 @@ const maxLateEntries = 8192
 // error.
 func (v *View) AuditBetween(from, to Millis, visit func(Audit) error) error {
 	return v.try(func(r kv.Source) {
-		auditWhile(r, auditSince(r, from), false, func(a Audit) (bool, error) {
+		auditWhile(r, auditSince(r, from), ascending, func(a Audit) (bool, error) {
 			if a.At < from || a.At >= to {
 				return a.At < to, nil
 			}
@@ -79,7 +81,7 @@ func auditSince(r kv.Source, from Millis) uint64 {
 		a, _ := kv.Get[Audit](r, tAudit.Seq(oldest+uint64(i)))
 		return a.At >= from
 	}))
-	auditWhile(r, first, true, func(a Audit) (bool, error) {
+	auditWhile(r, first, descending, func(a Audit) (bool, error) {
 		if a.At >= from {
 			first = min(first, a.Seq)
 		}

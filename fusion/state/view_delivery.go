@@ -11,10 +11,12 @@ import (
 // aren't known here.
 func (v *View) MemberNumbers(group fusion.Number) ([]fusion.Number, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []fusion.Number) {
-		for _, k := range kv.Keys(r, tMember.Of(group), 0) {
+		for _, k := range kv.Keys(r, tMember.Of(group), noLimit) {
 			out = append(out, k.LastNumber())
 		}
-		kv.Each(r, tEdit.Named(memberSetTag).Number(group), nil, false, func(k kv.Key, set memberSet) bool {
+		// A shared group also keeps the additions of each unit. A unit with any is a member, even if unknown
+		// here.
+		kv.Each(r, tEdit.Named(memberSetTag).Number(group), nil, ascending, func(k kv.Key, set memberSet) bool {
 			if unit := k.LastNumber(); len(set.Adds) > 0 && sharedBy(r, group, unit.Site()) {
 				out = append(out, unit)
 			}

@@ -37,7 +37,7 @@ func (v *View) Messages(f MessageFilter) ([]Message, error) {
 		from = slices.Clone(prefix).U64(uint64(f.Before)<<hlcCounterBits - 1).U64(math.MaxUint64)
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, prefix, from, true, func(k kv.Key, id []byte) bool {
+		kv.Scan(r, prefix, from, descending, func(k kv.Key, id []byte) bool {
 			// The key ends with the message's HLC and its Seq.
 			if len(out) == clampLimit(f.Limit) || k[:len(k)-u64Octets].LastU64()>>hlcCounterBits < uint64(max(f.Since, 0)) {
 				return false
@@ -69,7 +69,7 @@ func (v *View) Receipt(message fusion.ID, recipient fusion.Number) (Receipt, err
 // Unsigned lists the messages that a unit or position still has to sign for, the oldest first.
 func (v *View) Unsigned(n fusion.Number) ([]Message, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Message) {
-		kv.Scan(r, tUnsigned.Of(n), nil, false, func(_ kv.Key, id []byte) bool {
+		kv.Scan(r, tUnsigned.Of(n), nil, ascending, func(_ kv.Key, id []byte) bool {
 			m, _ := kv.Get[Message](r, tMessage.OfID(fusion.ID(id)))
 			out = append(out, m)
 			return len(out) < MaxLimit
@@ -83,7 +83,7 @@ func (v *View) OpenAlerts() ([]Alert, error) { return kv.Ask(v.r, openAlerts) }
 
 func openAlerts(r kv.Source) []Alert {
 	out := []Alert{}
-	for _, k := range kv.Keys(r, tAlertOpen.Key(), 0) {
+	for _, k := range kv.Keys(r, tAlertOpen.Key(), noLimit) {
 		a, _ := kv.Get[Alert](r, tAlert.OfID(k.LastID()))
 		out = append(out, a)
 	}
@@ -162,7 +162,7 @@ func (v *View) Call(id fusion.ID) (CallRecord, error) {
 func (v *View) Handovers(position fusion.Number, before fusion.ID, limit int) ([]Handover, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Handover) {
 		found := before.IsZero()
-		kv.Each(r, tHandover.Of(position), nil, true, func(_ kv.Key, h Handover) bool {
+		kv.Each(r, tHandover.Of(position), nil, descending, func(_ kv.Key, h Handover) bool {
 			if found {
 				out = append(out, h)
 			}
@@ -204,10 +204,11 @@ func newest[T any](v *View, index kv.Key, s span, object func(fusion.ID) (T, err
 	}
 	out := []T{}
 	err := v.try(func(r kv.Source) {
-		kv.Scan(r, index, start, true, func(k kv.Key, _ []byte) bool {
+		kv.Scan(r, index, start, descending, func(k kv.Key, _ []byte) bool {
 			if string(k) == string(start) && !s.before.IsZero() {
 				return true
 			}
+			// The object's time follows the index's prefix in the key.
 			if Millis(k[len(index):len(index)+u64Octets].LastU64()) < s.from {
 				return false
 			}

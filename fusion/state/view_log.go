@@ -23,7 +23,7 @@ func (v *View) Events(after uint64, limit int) ([]Event, error) {
 		return nil, fusion.E(fusion.Conflict, "events_ahead", "the last event is %d", n.Event)
 	}
 	return kv.Ask(v.r, func(r kv.Source) (out []Event) {
-		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), false, func(k kv.Key, s storedEvent) bool {
+		kv.Each(r, tEvent.Key(), tEvent.Seq(after+1), ascending, func(k kv.Key, s storedEvent) bool {
 			out = append(out, s.event(r, k))
 			return len(out) < clampLimit(limit)
 		})
@@ -63,7 +63,7 @@ func (v *View) EventTime(seq uint64) (Millis, error) {
 // Audit lists audit entries from a sequence number on, at most limit (0: DefaultLimit).
 func (v *View) Audit(from uint64, limit int) ([]Audit, error) {
 	return kv.Ask(v.r, func(r kv.Source) (out []Audit) {
-		kv.Each(r, tAudit.Key(), tAudit.Seq(from), false, func(_ kv.Key, a Audit) bool {
+		kv.Each(r, tAudit.Key(), tAudit.Seq(from), ascending, func(_ kv.Key, a Audit) bool {
 			out = append(out, a)
 			return len(out) < clampLimit(limit)
 		})
@@ -90,7 +90,7 @@ func hashOf(r kv.Reader, prefix kv.Key) ([]byte, error) {
 }
 
 func hashInto(h hash.Hash, r kv.Reader, prefix kv.Key) error {
-	return r.Scan(prefix, nil, false, func(k, v []byte) (bool, error) {
+	return r.Scan(prefix, nil, ascending, func(k, v []byte) (bool, error) {
 		for _, part := range [][]byte{k, v} {
 			h.Write(binary.BigEndian.AppendUint32(nil, uint32(len(part))))
 			h.Write(part)

@@ -6,7 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// ReserveUse says whether a command may use the disk's reserve.
+// ReserveUse says whether a command may use the reserve: the space that a nearly full disk keeps for vital
+// things.
 type ReserveUse uint8
 
 // The uses, from the least to the most that is allowed.
@@ -49,7 +50,7 @@ func shareIf[T any](vital func(T) bool) func(command.Command) ReserveUse {
 	return func(cmd command.Command) ReserveUse { return min(reserveIf(vital)(cmd), ReserveShare) }
 }
 
-// batchReserveUse allows a batch what it allows the least of its commands.
+// batchReserveUse gives a batch the smallest allowance among its commands.
 func batchReserveUse(cmd command.Command) ReserveUse {
 	b, err := payload[BatchChange](cmd)
 	if err != nil {
@@ -73,7 +74,7 @@ func takingReserveUse(cmd command.Command) ReserveUse {
 	return x.reserveUse()
 }
 
-// reserveUse allows some letters what it allows the least of them.
+// reserveUse gives a set of letters the smallest allowance among them.
 func (x RelayTaking) reserveUse() ReserveUse {
 	use := WholeReserve
 	for _, letter := range x.Letters {
@@ -90,7 +91,7 @@ func (x RelayTaking) reserveUse() ReserveUse {
 // and alerts, warnings and messages wait for them.
 func ReserveUseOfLetter(c op.Content) ReserveUse {
 	switch o, isOp := c.(*op.Op); {
-	case !isOp: // acknowledgements and voids make room
+	case !isOp: // an acknowledgement, or a note that an op will never come: both make room
 		return WholeReserve
 	case declared.ops[o.Type].vital || o.Level().Above(fusion.Immediate):
 		return WholeReserve

@@ -21,7 +21,9 @@ func templateKey(name string) kv.Key                         { return tNotice.Na
 
 // setTemplate changes a template. One without a headline returns to the built-in texts.
 func (c *change) setTemplate(t WarningTemplate) error {
-	if h, ok := warning.ParseHazard(string(t.Hazard)); !ok || h != t.Hazard || t.Colour < warning.Red || t.Colour > warning.Blue {
+	h, ok := warning.ParseHazard(string(t.Hazard))
+	colourValid := t.Colour >= warning.Red && t.Colour <= warning.Blue
+	if !ok || h != t.Hazard || !colourValid {
 		return bad("bad_template", "a template is for a national event code, such as 11B03, and a colour")
 	}
 	c.target = templateName(t.Hazard, t.Colour)
