@@ -109,7 +109,8 @@ func (a *API) Calls() []string {
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token, hasScheme := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	sum := sha256.Sum256([]byte(token))
-	if r.URL.Path != "/openapi.yaml" && (!hasScheme || subtle.ConstantTimeCompare(sum[:], a.tokenHash[:]) != 1) {
+	authorised := hasScheme && subtle.ConstantTimeCompare(sum[:], a.tokenHash[:]) == 1
+	if r.URL.Path != "/openapi.yaml" && !authorised {
 		a.refuse(w, r, fusion.E(fusion.NotAllowed, "token", "the token in the file api-token of the terminal's directory is asked for"))
 		return
 	}
@@ -205,6 +206,7 @@ func (a *API) status(*http.Request) (any, error) { return a.terminal.Status() }
 func (a *API) listMessages(r *http.Request) (any, error) {
 	limit, err1 := queryUint(r, "limit", maxPage)
 	with, err2 := queryUint(r, "with", maxNumber)
+	// A page continues behind the message with this hybrid logical clock (HLC) stamp and sequence number.
 	hlc, err3 := queryUint(r, "before_hlc", 1<<63)
 	seq, err4 := queryUint(r, "before_seq", 1<<63)
 	if err := errors.Join(err1, err2, err3, err4); err != nil {
@@ -250,7 +252,8 @@ func userName(name string) (string, error) {
 	if name == "" {
 		return "field", nil
 	}
-	if len(name) > 64 || strings.ContainsFunc(name, func(c rune) bool { return c < 0x20 || c == '@' || c == 0x7f }) {
+	isControlOrAt := func(c rune) bool { return c < 0x20 || c == '@' || c == 0x7f }
+	if len(name) > 64 || strings.ContainsFunc(name, isControlOrAt) {
 		return "", fusion.E(fusion.BadRequest, "bad_name", "a name has at most 64 octets, and no @")
 	}
 	return name, nil

@@ -74,7 +74,7 @@ func (c *camera) update(f func()) {
 	jobs.Poke(c.wake)
 }
 
-// setWantedRate receives the rate that the server wants.
+// setWantedRate receives the rate that the server wants. This camera sends one quality only: layer 0.
 func (c *camera) setWantedRate(r sdk.VideoRate) {
 	if r.What == "camera" && r.Layer == 0 {
 		c.update(func() { c.wanted = r.BPS })
@@ -163,8 +163,11 @@ func (c *camera) waitForStop(ctx context.Context, done <-chan struct{}, bps uint
 		case <-ticker.C:
 		}
 		target, _ := c.target()
-		// Stop at once if nobody watches or the rate has halved. Smaller changes wait for cameraRateHold.
-		if target == 0 || target < bps/2 || (target < bps*4/5 || target > bps*3/2) && time.Since(began) > cameraRateHold {
+		if target == 0 || target < bps/2 { // nobody watches, or the rate has halved
+			return true
+		}
+		rateChanged := target < bps*4/5 || target > bps*3/2
+		if rateChanged && time.Since(began) > cameraRateHold {
 			return true
 		}
 	}

@@ -24,7 +24,7 @@ import (
 // LocatorConfig says where the terminal's location comes from, and how often it is reported.
 type LocatorConfig struct {
 	GPSD    string        // host:port of gpsd; if empty, Command is used
-	Command []string      // a command that prints "latitude longitude [metres]" or a TPV object of gpsd
+	Command []string      // a command that prints "latitude longitude [metres]" or gpsd's JSON report (TPV)
 	Every   time.Duration // between two reports
 	Moved   float64       // metres; a terminal that moved less reports only every tenth time
 	Now     func() time.Time
@@ -138,8 +138,9 @@ func (l *Locator) report(ctx context.Context, f state.Fix) error {
 	now := l.cfg.Now()
 	l.failureLogged = false
 	since := now.Sub(l.reportedAt)
-	if !l.reportedAt.IsZero() &&
-		(since < l.cfg.Every || distance(l.last, f) < l.cfg.Moved && since < stationaryIntervals*l.cfg.Every) {
+	stationary := distance(l.last, f) < l.cfg.Moved
+	tooSoon := since < l.cfg.Every || (stationary && since < stationaryIntervals*l.cfg.Every)
+	if !l.reportedAt.IsZero() && tooSoon {
 		return nil
 	}
 	f.At = state.Millis(now.UnixMilli())

@@ -131,7 +131,9 @@ func exifOrientation(tiff []byte) int {
 		return orientationNormal
 	}
 	entries := tiff[at+2:]
-	for entry := range slices.Chunk(entries[:min(len(entries), exifEntrySize*int(order.Uint16(tiff[at:])))], exifEntrySize) {
+	count := int(order.Uint16(tiff[at:]))
+	entries = entries[:min(len(entries), exifEntrySize*count)]
+	for entry := range slices.Chunk(entries, exifEntrySize) {
 		if len(entry) == exifEntrySize && order.Uint16(entry) == tagOrientation {
 			return int(order.Uint16(entry[8:]))
 		}
@@ -144,7 +146,7 @@ func upright(m image.Image, orient int) image.Image {
 	if orient < 2 || orient > 8 {
 		return m
 	}
-	m = shrunk(m, steps[0].edge)
+	m = shrunk(m, steps[0].edge) // no step needs a larger picture
 	w, h := float64(m.Bounds().Dx()), float64(m.Bounds().Dy())
 	transform := [...]f64.Aff3{
 		{-1, 0, w, 0, 1, 0},  // 2: mirror left to right
@@ -164,7 +166,7 @@ func upright(m image.Image, orient int) image.Image {
 }
 
 // ScaleApart scales a photo in another process, which frees its memory at once and can't harm this one if the
-// picture is damaged. {octets} in the command is replaced by the budget.
+// picture is damaged. The command reads the photo from its standard input and prints the JPEG.
 func ScaleApart(ctx context.Context, command []string, photo io.Reader) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, scaleTimeout)
 	defer cancel()

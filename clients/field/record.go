@@ -32,9 +32,9 @@ type Record struct {
 	random    io.Reader
 	notBefore int64 // ms UTC; the present time can't be earlier
 
-	mu      sync.Mutex // for writers; guards the fields below
-	hlc     *clock.HLC
-	index   uint64
+	mu      sync.Mutex    // for writers; guards the fields below
+	hlc     *clock.HLC    // hybrid logical clock: gives each command a later stamp than the one before
+	index   uint64        // counts the commands; it takes the place of a Raft log index
 	changed chan struct{} // closed and replaced at each change
 	// Set when the store fails; then the record accepts and shows nothing.
 	broken atomic.Pointer[fusion.Error]
@@ -52,8 +52,8 @@ func OpenRecord(s Store, now func() time.Time, notBefore int64, random io.Reader
 	return r, nil
 }
 
-// View reads one consistent state. It fails after a failure of the store, which may show data that never
-// reached the disk; the home site would be told that the terminal has it.
+// View reads one consistent state. Once the store has failed, View fails too: the store may show data that
+// never reached the disk, and the terminal must not acknowledge such data to the home site.
 func (r *Record) View(f func(*state.View) error) error {
 	if b := r.broken.Load(); b != nil {
 		return b

@@ -11,7 +11,7 @@ import (
 type homeRefusal struct {
 	mu      sync.Mutex
 	latest  *bearer.Connection // nil after its end was noted
-	refused bool               // by the last connection that has ended
+	refused bool               // the last connection ended because the site refused our certificate
 }
 
 // connected notes a new connection. The site hasn't checked our certificate yet.
@@ -41,7 +41,8 @@ func (r *homeRefusal) noteEnd() {
 	}
 	select {
 	case <-r.latest.Done:
-		r.refused, r.latest = r.latest.Reason() == bearer.CertificateRefused, nil
+		r.refused = r.latest.Reason() == bearer.CertificateRefused
+		r.latest = nil
 	default:
 	}
 }

@@ -39,6 +39,7 @@ func (t *Terminal) Report(ctx context.Context, by string, r Report) (Entry, erro
 	if r.Stage == "" {
 		r.Stage = state.FirstReport
 	}
+	// The form's check demands a title, but a coded report carries none.
 	f := state.ReportForm{Kind: r.Kind, Title: "-", Division: r.Division, Lat: r.Lat, Lon: r.Lon, Counts: r.Counts, Supplies: r.Supplies}
 	number, err := t.continueReport(&f, r.Stage)
 	if err != nil {
@@ -48,7 +49,8 @@ func (t *Terminal) Report(ctx context.Context, by string, r Report) (Entry, erro
 	if err != nil {
 		return Entry{}, err
 	}
-	if coded.Remark = strings.Join(strings.Fields(r.Text), " "); len(coded.Remark) > report.MaxRemark {
+	coded.Remark = strings.Join(strings.Fields(r.Text), " ")
+	if len(coded.Remark) > report.MaxRemark {
 		return Entry{}, fusion.E(fusion.BadRequest, "bad_text", "a report's text has at most %d octets", report.MaxRemark)
 	}
 	return t.Write(ctx, by, Draft{ID: r.ID, To: r.To, Text: coded.Text(), Precedence: fusion.Flash})
@@ -61,7 +63,8 @@ func (t *Terminal) continueReport(f *state.ReportForm, stage state.ReportStage) 
 	}
 	if stage == state.FirstReport {
 		fix, known := state.Find(t.record, (*state.View).Fix, t.unit)
-		if f.Lat == nil && f.Lon == nil && known && t.cfg.Now().Sub(time.UnixMilli(int64(fix.At))) < maxFixAge {
+		noLocation := f.Lat == nil && f.Lon == nil
+		if noLocation && known && t.cfg.Now().Sub(time.UnixMilli(int64(fix.At))) < maxFixAge {
 			f.Lat, f.Lon = &fix.Lat, &fix.Lon
 		}
 		return 0, f.Check()
@@ -87,7 +90,7 @@ func (t *Terminal) lastReport(kind string) (report.Form, bool, error) {
 	list, err := state.Look(t.record, func(v *state.View) ([]state.Message, error) {
 		return v.Messages(state.MessageFilter{With: t.unit, Limit: searchLimit})
 	})
-	// A photo repeats the text of its report, which may be an earlier one.
+	// Skip others' messages, and photos: a photo repeats the text of its report, which may be an earlier one.
 	list = slices.DeleteFunc(list, func(m state.Message) bool { return m.From != t.unit || len(m.Attachments) > 0 })
 	for _, m := range list {
 		if f, ok := report.Parse(m.Text); ok && (kind == "" || kind == f.Event) {

@@ -15,6 +15,7 @@ import (
 //	洪水 失联7 被困35 道路中断 堰塞湖溃决，请派冲锋舟
 //	follow_up dead=2 road=partly
 //
+// The first line says: flood, 7 missing, 35 trapped, road cut, and then free text.
 // Words that it doesn't know become the text, so a report is never refused for them.
 func ReadReport(line string) Report {
 	r := Report{Counts: map[string]int{}, Supplies: map[string]string{}}
@@ -32,7 +33,7 @@ func ReadReport(line string) Report {
 	return r
 }
 
-// readHead reads the stage, the kind and the division, each once.
+// readHead reads the stage, the kind and the division, each once. It reports whether it used the word.
 func (r *Report) readHead(word string) bool {
 	for i, stage := range []state.ReportStage{state.FirstReport, state.FollowUpReport, state.FinalReport} {
 		if r.Stage == "" && (word == string(stage) || word == report.Heading(report.Stage(i), 0)) {
@@ -46,29 +47,36 @@ func (r *Report) readHead(word string) bool {
 			return true
 		}
 	}
-	code, ok := strings.CutPrefix(word, "地点")
-	if ok = ok && r.Division == "" && code != "" && state.CheckCode(code) == nil; ok {
-		r.Division = code
+	code, ok := strings.CutPrefix(word, "地点") // "place", followed by the division's code
+	if !ok || r.Division != "" {
+		return false
 	}
-	return ok
+	if code == "" || state.CheckCode(code) != nil {
+		return false
+	}
+	r.Division = code
+	return true
 }
 
 // readFigure reads a count (失联7, dead=2) or the state of a supply (道路中断, road=partly).
 func (r *Report) readFigure(word string) bool {
 	for i, key := range report.CountKeys() {
 		digits, ok := cutName(word, key, report.Count(i).Name())
-		if n, err := strconv.Atoi(strings.TrimRight(digits, "人间")); ok && err == nil && n >= 0 && n <= report.MaxCount {
+		n, err := strconv.Atoi(strings.TrimRight(digits, "人间")) // the units 人 (people) and 间 (rooms)
+		validCount := err == nil && n >= 0 && n <= report.MaxCount
+		if ok && validCount {
 			r.Counts[key] = n
 			return true
 		}
 	}
 	for i, key := range report.SupplyKeys() {
 		value, ok := cutName(word, key, report.Supply(i).Name())
-		at := slices.IndexFunc([]report.State{report.Works, report.Partly, report.Cut}, func(s report.State) bool {
+		states := []report.State{report.Works, report.Partly, report.Cut}
+		at := slices.IndexFunc(states, func(s report.State) bool {
 			return value == s.Name() || value == report.StateKeys()[s]
 		})
 		if ok && at >= 0 {
-			r.Supplies[key] = report.StateKeys()[at+1] // the list above starts at report.Works, which is 1
+			r.Supplies[key] = report.StateKeys()[states[at]]
 			return true
 		}
 	}

@@ -44,8 +44,8 @@ type Talk struct {
 	camera  *camera // nil: none
 
 	mu            sync.Mutex
-	roamer        *sdk.Roamer // nil: not logged in
-	line          *media.Line
+	roamer        *sdk.Roamer // keeps a session, and moves it when its node is lost; nil: not logged in
+	line          *media.Line // the audio connection
 	mediaUp       bool
 	notLiveReason string
 	floors        map[fusion.Talk]talk.Indication
@@ -59,8 +59,8 @@ type press struct {
 	live     bool // live speech was possible, so the floor was requested
 	session  *sdk.Session
 	granted  bool
-	denied   string // why the floor was denied or revoked
-	ended    chan struct{}
+	denied   string        // why the floor was denied or revoked
+	ended    chan struct{} // closed when recording has stopped
 	stop     context.CancelFunc
 	released bool // the key was released; guards against a second Release
 
@@ -97,7 +97,7 @@ func NewTalk(cfg TalkConfig) *Talk {
 func (t *Talk) groupNumbers() (list []fusion.Number) {
 	groups, err := t.cfg.Groups()
 	if err != nil {
-		return nil // until it attaches to another node, only dispatchers see the camera
+		return nil // then only dispatchers see the camera, until the terminal moves to another node
 	}
 	for _, g := range groups {
 		list = append(list, g.Number)
@@ -239,7 +239,8 @@ func (t *Talk) join(ctx context.Context, r *sdk.Roamer) {
 		for _, g := range groups {
 			wanted[g.Number] = true
 			if err == nil && !joined[g.Number] {
-				if _, refused := r.Join(ctx, fusion.GroupTalk(g.Number), false); refused != nil {
+				const monitor = false
+				if _, refused := r.Join(ctx, fusion.GroupTalk(g.Number), monitor); refused != nil {
 					t.cfg.Log.InfoContext(ctx, "a group is not joined", "group", g.Number, "error", refused)
 					continue
 				}
@@ -310,7 +311,9 @@ func (t *Talk) Press(group fusion.Number, emergency bool) (TalkState, error) {
 	t.mu.Unlock()
 	if p.live {
 		go func() { // recording starts before the floor is granted
-			if _, err := roamer.Press(ctx, sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(group)}, Request: p.request, Emergency: emergency}); err != nil && ctx.Err() == nil {
+			talks := []fusion.Talk{fusion.GroupTalk(group)}
+			request := sdk.Press{Talks: talks, Request: p.request, Emergency: emergency}
+			if _, err := roamer.Press(ctx, request); err != nil && ctx.Err() == nil {
 				t.onFloor(talk.Indication{Talk: fusion.GroupTalk(group), Kind: talk.Denied, Cause: fusion.ReasonOf(err)})
 			}
 		}()
@@ -388,23 +391,28 @@ func (t *Talk) Release(ctx context.Context) (out Spoken, err error) {
 	<-p.ended
 	t.mu.Lock()
 	t.press = nil
-	roamer, denied, nodeLost := t.roamer, p.denied, t.nodeSession() != p.session
+	roamer, denied := t.roamer, p.denied
+	nodeLost := t.nodeSession() != p.session
 	t.mu.Unlock()
 	if p.live && roamer != nil {
 		limited, cancel := context.WithTimeout(ctx, releaseTimeout)
-		nodeLost = roamer.Release(limited) != nil || nodeLost // a node that doesn't answer may have received nothing
+		if roamer.Release(limited) != nil {
+			nodeLost = true // a node that doesn't answer may have received nothing
+		}
 		cancel()
 	}
 	p.unsent += len(p.held)
 	out = Spoken{Seconds: float64(p.frames) / framesPerSecond, Unsent: float64(p.unsent) / framesPerSecond, Denied: denied}
-	// No file is sent if the floor was denied, the press was very short, or nearly all speech went out live.
-	if denied != "" || p.frames < heldFrames || p.live && !nodeLost && p.unsent <= maxUnsentFrames {
+	tooShort := p.frames < heldFrames
+	heardLive := p.live && !nodeLost && p.unsent <= maxUnsentFrames
+	if denied != "" || tooShort || heardLive {
 		return out, nil
 	}
 	if err := p.ogg.Close(); err != nil {
 		return out, err
 	}
 	seconds := (p.frames + framesPerSecond/2) / framesPerSecond
+	// The text says "voice message of N seconds (not delivered live)".
 	x, err := t.cfg.Keep(ctx, Draft{To: []fusion.Number{p.group}, Text: fmt.Sprintf("话音留言 %d 秒（未实时送达）", seconds), Precedence: fusion.Priority},
 		Enclosed{Name: "话音.ogg", Type: "audio/ogg", Data: p.file.Bytes()})
 	out.Stored = &x

@@ -45,11 +45,12 @@ const (
 	tidyEvery   = 30 * time.Second
 )
 
-// Terminal is a field terminal. It is safe for concurrent use.
+// Terminal is a field terminal. In its record and its relay it is a small site of its own, with the number
+// unit.Terminal() and its home site as the only neighbour. It is safe for concurrent use.
 type Terminal struct {
 	cfg     Config
 	unit    fusion.Number
-	home    pki.Card
+	home    pki.Card // the home site's name, public keys and addresses
 	record  *Record
 	files   *attachments // nil: none
 	guard   *incarnation.Guard
@@ -190,8 +191,8 @@ func (t *Terminal) Run(ctx context.Context, bearers []transports.Bearer, thin []
 	})
 }
 
-// Admit implements bearer.Admit, so that the terminal notices when it leaves a restored copy for the real site,
-// and when the site refuses it.
+// Admit implements bearer.Admit, which sees each new connection. The terminal learns from it whether the site
+// refuses it, and which incarnation it has reached: the real site, or a copy restored from a backup.
 func (t *Terminal) Admit(c bearer.Connection) error {
 	t.refusal.connected(c)
 	return t.guard.Admit(c)
@@ -208,15 +209,15 @@ func (t *Terminal) tidy(ctx context.Context) {
 	defer ticker.Stop()
 	defer pruneTicker.Stop()
 	for {
-		tidy := t.tidyOnce
+		job := t.tidyOnce
 		select {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
 		case <-pruneTicker.C:
-			tidy = t.pruneFiles
+			job = t.pruneFiles
 		}
-		if err := tidy(ctx); err != nil && ctx.Err() == nil {
+		if err := job(ctx); err != nil && ctx.Err() == nil {
 			t.cfg.Log.WarnContext(ctx, "what is old is not forgotten", "error", err)
 		}
 	}
@@ -224,20 +225,20 @@ func (t *Terminal) tidy(ctx context.Context) {
 
 func (t *Terminal) tidyOnce(ctx context.Context) error {
 	now := t.record.Now()
-	x := state.ExpireChange{Now: state.Millis(now.UnixMilli())}
-	x.Messages = state.Millis(now.Add(-t.cfg.Keep).UnixMilli())
-	x.Recordings, x.Audit = x.Messages, x.Messages
+	expiry := state.ExpireChange{Now: state.Millis(now.UnixMilli())}
+	expiry.Messages = state.Millis(now.Add(-t.cfg.Keep).UnixMilli())
+	expiry.Recordings, expiry.Audit = expiry.Messages, expiry.Messages
 	var due bool
-	var last, trimmed uint64
+	var last, trimmed uint64 // the numbers of the newest event, and of the newest one that was removed
 	err := t.record.View(func(v *state.View) (err error) {
 		var err1, err2, err3 error
-		due, err1 = v.ExpireDue(x)
+		due, err1 = v.ExpireDue(expiry)
 		last, err2 = v.LastEvent()
 		trimmed, err3 = v.Trimmed()
 		return errors.Join(err1, err2, err3)
 	})
 	if err == nil && due {
-		_, err = t.record.Do(ctx, command.Expire, fusion.ID{}, "system", x)
+		_, err = t.record.Do(ctx, command.Expire, fusion.ID{}, "system", expiry)
 	}
 	if err == nil && last > trimmed+keepEvents+keepEvents/10 { // the extra tenth makes it trim in batches
 		_, err = t.record.Do(ctx, command.EventsTrim, fusion.ID{}, "system", state.SeqKey{Seq: last - keepEvents})

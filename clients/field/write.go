@@ -43,7 +43,7 @@ type Entry struct {
 	FromName string             `json:"from_name,omitempty"`
 	Where    Where              `json:"where"`
 	Refusal  *state.SendRefusal `json:"refusal,omitempty"`
-	// ExerciseOver says that it came during an exercise that has ended, so nobody waits for a signature.
+	// ExerciseOver says that the message's exercise has ended, so nobody waits for a signature.
 	ExerciseOver bool `json:"exercise_over,omitempty"`
 	// Mine says whether this terminal's user has read or signed for a received message.
 	Mine     state.ReceiptState `json:"mine,omitempty"`
@@ -84,15 +84,15 @@ func (t *Terminal) Write(ctx context.Context, by string, d Draft) (Entry, error)
 }
 
 // thinID returns an ID that the home site can compute itself, so that it takes no octets on a thin bearer. It
-// is derived from the message's expected position among the ops for the home site. It is zero if that ID was
-// refused before; then a random one is used.
+// is derived from the message's expected position among the ops for the home site. It returns zero if a
+// refused message has used up that ID; the record then chooses a random one.
 func (t *Terminal) thinID() (id fusion.ID, err error) {
 	err = t.record.View(func(v *state.View) error {
 		self, err := v.Site()
 		if err != nil {
 			return err
 		}
-		streams, err := v.Streams(t.home.Site)
+		streams, err := v.Streams(t.home.Site) // the numbered sequences of our ops, by incarnation
 		next := uint64(1)
 		for _, s := range streams {
 			if s.Incarnation == self.Incarnation {
@@ -183,7 +183,7 @@ func recipientNames(v *state.View, e Entry) (map[fusion.Number]string, error) {
 // fillProgress fills in how far a message of this terminal has come.
 func (t *Terminal) fillProgress(v *state.View, e *Entry) error {
 	e.Where = Here
-	carried, err := v.Carriages(e.ID)
+	carried, err := v.Carriages(e.ID) // what has become of the message on its way to other sites
 	if err != nil {
 		return err
 	}

@@ -66,7 +66,7 @@ type Model struct {
 	to           fusion.Number // 0: the first group, or else the duty room
 	precedence   fusion.Precedence
 	note         string    // the hint or result above the input
-	armedAt      time.Time // when F4 was pressed for the first time
+	armedAt      time.Time // when the emergency key F4 was pressed; a second press raises the alert
 	reportsKeyUp bool      // the terminal emulator reports when a key is released
 	width        int
 	height       int
@@ -163,7 +163,8 @@ func (m *Model) refresh() {
 func (m *Model) setStatus(status field.Status) {
 	to := m.target()
 	name, wasMember := m.name(to), m.inGroup(to)
-	if m.status = status; wasMember && !m.inGroup(to) {
+	m.status = status
+	if wasMember && !m.inGroup(to) {
 		m.to = 0
 		m.note = fmt.Sprintf(m.texts.leftGroup, name, m.name(m.target()))
 	}
@@ -311,7 +312,9 @@ func (m *Model) command(words []string) tea.Cmd {
 func (m *Model) markAll(to state.ReceiptState) tea.Cmd {
 	var ids []fusion.ID
 	for _, e := range m.messages {
-		if e.Where == field.Received && e.Mine < to && (to != state.Signed || e.Sign && !e.ExerciseOver) {
+		unmarked := e.Where == field.Received && e.Mine < to // Mine is the user's receipt; read comes before signed
+		wantsSignature := e.Sign && !e.ExerciseOver
+		if unmarked && (to != state.Signed || wantsSignature) {
 			ids = append(ids, e.ID)
 		}
 	}
@@ -340,7 +343,8 @@ func (m *Model) toggleTalkKey() tea.Cmd {
 	pressed := m.pressed()
 	return func() tea.Msg {
 		if !pressed {
-			_, err := m.speech.Press(group, false)
+			const emergency = false
+			_, err := m.speech.Press(group, emergency)
 			return actionResult{err: err}
 		}
 		ctx, cancel := context.WithTimeout(m.ctx, actionTimeout)
@@ -381,8 +385,9 @@ func sanitize(s string) string {
 		if r == '\n' || r == '\t' {
 			return ' '
 		}
-		// C0 and C1 controls, DEL, invalid UTF-8, and the bidirectional overrides and isolates.
-		if r < 0x20 || r >= 0x7f && r < 0xa0 || r == utf8.RuneError || r >= 0x202a && r <= 0x202e || r >= 0x2066 && r <= 0x2069 {
+		isControl := r < 0x20 || (r >= 0x7f && r < 0xa0) // C0, DEL and C1
+		changesDirection := (r >= 0x202a && r <= 0x202e) || (r >= 0x2066 && r <= 0x2069)
+		if isControl || changesDirection || r == utf8.RuneError {
 			return -1
 		}
 		return r

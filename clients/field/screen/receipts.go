@@ -10,15 +10,17 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// receipts describes each recipient's receipt. Only the duty room can sign for a report. Its receipt comes
-// first, since a long line is cut.
+// receipts describes each recipient's receipt. Only the duty room can take a report over; anybody else's
+// signature is shown as "has it". The duty room comes first, since the end of a long line is cut off.
 func (m *Model) receipts(e field.Entry) (out []string) {
 	dutyRoom := state.DutyRoom(m.status.Unit)
 	_, isReport := report.Parse(strings.TrimSpace(e.Text))
+	isPhoto := len(e.Attachments) > 0 // a photo only repeats its report's text
+	isOwnReport := isReport && e.Where != field.Received && !isPhoto
 	switch {
 	case slices.ContainsFunc(e.Receipts, func(r state.Receipt) bool { return r.Recipient == dutyRoom }):
 		out = append(out, m.texts.takenOver)
-	case isReport && e.Where != field.Received && len(e.Attachments) == 0: // a photo only repeats its report's text
+	case isOwnReport:
 		out = append(out, m.texts.notTakenOver)
 	}
 	for _, r := range e.Receipts {

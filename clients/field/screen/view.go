@@ -136,7 +136,9 @@ func (m *Model) lastWasLost() bool {
 		return false
 	}
 	e := m.messages[i]
-	return e.Refusal != nil && !e.Refusal.PassedOn() || e.Where == field.Expired || e.Where == field.Evicted
+	// The home site may pass a refused message on to its duty room; then the message isn't lost.
+	refused := e.Refusal != nil && !e.Refusal.PassedOn()
+	return refused || e.Where == field.Expired || e.Where == field.Evicted
 }
 
 // isOrder reports whether a message has the form of an order: flash, to a group, and to be signed for.
@@ -148,7 +150,8 @@ func (m *Model) isOrder(e field.Entry) bool {
 // message. An exercise's message never hides a real one.
 func (m *Model) signaturePrompt() []string {
 	unsigned := slices.DeleteFunc(slices.Clone(m.messages), func(e field.Entry) bool {
-		return e.Where != field.Received || !e.Sign || e.Mine == state.Signed || e.ExerciseOver
+		wantsSignature := e.Where == field.Received && e.Sign && !e.ExerciseOver
+		return !wantsSignature || e.Mine == state.Signed // Mine is the user's own receipt
 	})
 	if len(unsigned) == 0 {
 		return nil
@@ -171,7 +174,7 @@ func (m *Model) signaturePrompt() []string {
 	}
 }
 
-// progress says how far a message has come, or the user's signature for it.
+// progress says how far a message has come, or, for a received one, how far the user's signature has.
 func (m *Model) progress(e field.Entry) string {
 	switch {
 	case e.Refusal != nil && e.Refusal.PassedOn():
@@ -184,7 +187,7 @@ func (m *Model) progress(e field.Entry) string {
 		return m.texts.exerciseOver
 	case e.Mine < state.Signed:
 		return m.texts.unsigned
-	case e.MineWaits:
+	case e.MineWaits: // the signature hasn't reached the home site yet
 		return m.texts.signedHere
 	}
 	return m.texts.signedAtHome
@@ -246,8 +249,8 @@ func (m *Model) lines(e field.Entry) []string {
 		head += " · " + receipt
 	}
 	style := faint
-	// Urgent, refused and unread messages stand out.
-	if e.Precedence.Above(fusion.Priority) || e.Where == field.Refused || e.Where == field.Received && e.Mine < state.Read {
+	unread := e.Where == field.Received && e.Mine < state.Read
+	if e.Precedence.Above(fusion.Priority) || e.Where == field.Refused || unread {
 		style = bold
 	}
 	text := sanitize(report.Readable(e.Text))

@@ -101,7 +101,7 @@ func languages() map[string]*catalog {
 
 // parsePrecedence returns the precedence with the given name, in either language.
 func parsePrecedence(text string) (p fusion.Precedence, ok bool) {
-	if text == "普通" {
+	if text == "普通" { // "routine": the catalog has no word for it, because the screen shows none
 		return fusion.Routine, true
 	}
 	for level, name := range languages()["zh"].precedence {
