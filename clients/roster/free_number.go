@@ -65,8 +65,10 @@ func (f *FreeNumbers) markUsed(n fusion.Number, sameKind bool) {
 // emergency number.
 func (f *FreeNumbers) Next() fusion.Number {
 	for i := range fusion.Number(fusion.LocalNumbers) {
-		n := fusion.NewNumber(f.site, uint16((fusion.Number(f.last.Local())+1+i)%fusion.LocalNumbers))
-		if digits, _ := f.emergency.Hidden(n); n.Local() == 0 || f.used[n] || digits != "" {
+		local := (fusion.Number(f.last.Local()) + 1 + i) % fusion.LocalNumbers // wraps around after the highest
+		n := fusion.NewNumber(f.site, uint16(local))
+		emergencyDigits, _ := f.emergency.Hidden(n)
+		if n.Local() == 0 || f.used[n] || emergencyDigits != "" {
 			continue
 		}
 		f.used[n], f.last = true, n

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
+// Many lists head a column with a role instead of 姓名 (name): 巡查责任人 (patrol officer) holds names, and
+// 巡查责任人电话 their telephones. A heading is first looked up as a whole, then split into a role and the rest.
+// 电话 is telephone, 手机 mobile, 责任人 the person responsible, 书记 party secretary, and 及 "and".
+
 // column is the meaning of a list's column.
 type column uint8
 
@@ -72,16 +76,19 @@ func (c column) isShared() bool {
 // normalizeHeading removes what lists put around a heading: "*姓名", "手机（必填）", "单位：", "姓名2".
 func normalizeHeading(cell string) string {
 	word, remark, _ := strings.Cut(strings.ToLower(input.Compact(cell)), "(")
-	word, remark = strings.TrimRight(strings.Trim(word, "*:"), "123456789"), strings.TrimRight(remark, ")*:")
+	word = strings.TrimRight(strings.Trim(word, "*:"), "123456789")
+	remark = strings.TrimRight(remark, ")*:")
 	if telephoneWord.MatchString(word) && !aboutNumber.MatchString(remark) {
-		return remark + word // the owner: 电话（网格员） is 网格员电话
+		return remark + word // the remark names the owner: 电话（网格员） becomes 网格员电话
 	}
 	return word
 }
 
+// telephoneWord matches a heading that says only "telephone": 电话, 手机号码, 联系方式.
 var telephoneWord = regexp.MustCompile(`^(联系|移动)?(电话|手机|方式)(号码?)?$`)
 
-// aboutNumber matches the remarks that describe a telephone number. Any other may name its owner.
+// aboutNumber matches the remarks that describe a telephone number, such as 必填 (required) or 备用 (spare).
+// Any other remark may name its owner.
 var aboutNumber = regexp.MustCompile(
 	`^[^\p{Han}]*$|^[主副备一二三]$|[填写位号]|多个|(手|座)机|固[话定]|办公|[备常]用|可选|移动|联通|电信|短信|微信|小时|畅通|白天|夜间|^值班$`)
 
@@ -89,12 +96,13 @@ var aboutNumber = regexp.MustCompile(
 var rolePattern = regexp.MustCompile(`^(\p{Han}{0,8}(?:责任人|负责人|联系人|(?:联络|监测|预警|巡查)人员?|值班人员|领导|干部|书记|支书|主任|户主|` +
 	`对象|业主|船主|家长|党员|受威胁户|转移(?:人员|群众)|[镇乡村队组站局所校院厂场河林]长|(?:联络|巡查|网格|管理|安全|信息|预警|值班|监测|驾驶)员|司机)|[ab][角岗])(.*)$`)
 
+// shortRole matches a level, such as 县级 (county), or a task, such as 巡查 (patrol).
 const shortRole = `([省市县区乡镇村]级|行政|技术|巡查|监测|预警)`
 
 // shortRolePattern splits the heading of a telephone whose owner is named by a level or a task alone: 巡查电话.
 var shortRolePattern = regexp.MustCompile(`^` + shortRole + `((?:联系)?(?:电话|手机|方式)(?:号码?)?)$`)
 
-// shortNamePattern matches the heading of such a person's name: 县级姓名.
+// shortNamePattern matches the heading of a name with a level or a task alone: 县级姓名.
 var shortNamePattern = regexp.MustCompile(`^` + shortRole + `姓名$`)
 
 // roleIn returns the role that a heading names, or "".
@@ -113,7 +121,8 @@ func roleBefore(cell string) string {
 	return ""
 }
 
-// sameRole reports whether two headings may name one role: 村支书 and 支书, but not 副镇长 and 镇长.
+// sameRole reports whether two headings may name one role: 村支书 (village secretary) and 支书 (secretary),
+// but not 副镇长 (deputy town head) and 镇长 (town head).
 func sameRole(a, b string) bool {
 	if len(a) < len(b) {
 		a, b = b, a
@@ -138,8 +147,11 @@ func meansName(rest string) bool {
 // columnFor gives the column for a heading.
 func (h headings) columnFor(cell string) column {
 	word := normalizeHeading(cell)
-	if c, known := h[word]; known || strings.ContainsAny(cell, "\t,;，") { // CSV, read with the wrong separator
+	if c, known := h[word]; known {
 		return c
+	}
+	if strings.ContainsAny(cell, "\t,;，") {
+		return noColumn // a line of CSV that was read with the wrong separator
 	}
 	if strings.HasPrefix(word, "姓名及") {
 		return Name

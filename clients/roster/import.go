@@ -83,8 +83,10 @@ func (im Import) Check(ctx context.Context, each func([]Result)) error {
 // Apply imports the people in batches. The function note may add a command to each batch.
 func (im Import) Apply(ctx context.Context, note NoteFunc, each func([]Result)) error {
 	return im.run(ctx, nil, func(plans []*rowPlan) (err error) {
-		for todo := plans; len(todo) > 0 && err == nil; todo, err = im.renumber(todo) {
+		todo := plans
+		for len(todo) > 0 && err == nil {
 			im.commit(ctx, todo, note)
+			todo, err = im.renumber(todo)
 		}
 		each(resultsOf(plans))
 		return err
@@ -110,6 +112,7 @@ func (im Import) renumber(plans []*rowPlan) (replanned []*rowPlan, err error) {
 		if !p.lostNumberRace() {
 			continue
 		}
+		// Release the person's old entry in the address book, so that the new plan can match it again.
 		delete(p.numbering.taken, p.bookNumber)
 		err := im.Record.View(func(v *state.View) error {
 			fresh, err := p.plan(v, p.person)

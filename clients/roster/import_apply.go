@@ -36,7 +36,7 @@ func (p *rowPlan) commands() ([]command.Command, error) {
 	if p.contact != nil {
 		add("contact", command.ContactSet, *p.contact)
 	}
-	if p.bookNumber != 0 && p.unit != nil {
+	if p.bookNumber != 0 && p.unit != nil { // the new unit replaces the person's entry in the address book
 		add("book", command.UnitDelete, state.NumberKey{Number: p.bookNumber})
 	}
 	if p.user != nil {
@@ -88,7 +88,8 @@ func (pl *planner) checkGroupCapacity(v *state.View, group fusion.Number) error 
 		}
 		pl.memberCounts[group] = len(all)
 	}
-	if pl.memberCounts[group]++; pl.memberCounts[group] > state.MaxMembers {
+	pl.memberCounts[group]++
+	if pl.memberCounts[group] > state.MaxMembers {
 		return badRow("too_many_members", "a group has at most %d members", state.MaxMembers)
 	}
 	return nil
@@ -105,7 +106,7 @@ func makePasswords(plans []*rowPlan) error {
 }
 
 func (p *rowPlan) makePassword() (err error) {
-	if p.user != nil && p.user.Revision == 0 {
+	if p.user != nil && p.user.Revision == 0 { // a new user
 		if p.reply.Password, err = p.Password(p.rowID(), "user"); err != nil {
 			return err
 		}

@@ -14,6 +14,8 @@ import (
 
 // readContact reads telephone numbers, the duty and the division.
 func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) error {
+	// bookNumber is the old number of a person who was only in the address book and now gets n; otherwise 0.
+	renumbered := p.bookNumber != 0
 	old, err := v.Contact(cmp.Or(p.bookNumber, n))
 	if err != nil {
 		return err
@@ -22,14 +24,15 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 		p.warn("name_only", "only the name agrees: if this is a namesake, give the organisation or a free number")
 	}
 	updated := old
-	if p.bookNumber != 0 {
+	if renumbered {
 		updated.Unit, updated.Revision = n, 0
 	}
 	if cell := person.Cells[Mobile]; cell != "" {
 		if updated.Mobiles, err = ReadTelephones([]string{cell}); err != nil {
 			return err
 		}
-		p.checkMobiles(old.Mobiles, updated.Mobiles, person.Cells[Number] == "")
+		matchedByName := person.Cells[Number] == ""
+		p.checkMobiles(old.Mobiles, updated.Mobiles, matchedByName)
 	}
 	updated.Duty = p.readDuty(old.Duty, person)
 	if cell := person.Cells[Division]; cell != "" {
@@ -40,9 +43,9 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 			p.warn("division_replaced", "the division %q is replaced", string(old.Division))
 		}
 	}
-	// Nothing is stored if the contact is unchanged and keeps its number, or is empty.
-	if p.bookNumber == 0 && updated.Duty == old.Duty && updated.Division == old.Division &&
-		slices.Equal(updated.Mobiles, old.Mobiles) || updated.Empty() {
+	unchanged := updated.Duty == old.Duty && updated.Division == old.Division &&
+		slices.Equal(updated.Mobiles, old.Mobiles)
+	if (unchanged && !renumbered) || updated.Empty() {
 		return nil
 	}
 	if !p.mayChange(identity.AdminObjects, "contact") {
@@ -56,11 +59,18 @@ func (p *rowPlan) readContact(v *state.View, n fusion.Number, person *Person) er
 // onlyNameAgrees reports whether a row was taken for a known person, although just one of the two has a telephone
 // and the row names no organisation.
 func (p *rowPlan) onlyNameAgrees(known state.Contact, person *Person) bool {
-	byName := p.reply.Action != "create" && person.Cells[Number] == "" && person.Org("")+person.SectionOrg() == ""
-	return byName && p.numbering.hasMobiles && (len(known.Mobiles) == 0) != (person.Cells[Mobile] == "")
+	matchedByName := p.reply.Action != "create" && person.Cells[Number] == ""
+	if !matchedByName {
+		return false
+	}
+	namesNoOrg := person.Org("")+person.SectionOrg() == ""
+	listHasTelephones := p.numbering.hasMobiles
+	justOneHasTelephone := (len(known.Mobiles) == 0) != (person.Cells[Mobile] == "")
+	return namesNoOrg && listHasTelephones && justOneHasTelephone
 }
 
-// oddMobile is a mobile number with too few or too many digits, or the short number of a group plan.
+// oddMobile is a mobile number with too few or too many digits, or a short number such as 661234, which works
+// only within a mobile operator's group plan.
 var oddMobile = regexp.MustCompile(`^(1[3-9](\d{6,8}|\d{10,11})|6\d{4,5})$`)
 
 // checkMobiles warns of numbers that would reach nobody, and of a row that puts one person in another's place.

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// readExtension plans the account of the person's telephone.
 func (p *rowPlan) readExtension(v *state.View, n fusion.Number, person *Person) error {
 	name := extensionName(person.Cells[Extension])
 	if name == "" {
@@ -24,7 +25,7 @@ func (p *rowPlan) readExtension(v *state.View, n fusion.Number, person *Person) 
 	e := state.Extension{Unit: n, Username: name, Class: p.class(person.Cells[Class])}
 	switch {
 	case err == nil:
-		e.VAD, e.Revision = old.VAD, old.Revision
+		e.VAD, e.Revision = old.VAD, old.Revision // a list has no column for voice activity detection
 		e.Class = cmp.Or(e.Class, old.Class)
 		if e == old {
 			return p.repeatSecret(v)
@@ -84,7 +85,8 @@ func (p *rowPlan) class(cell string) string {
 	return cell
 }
 
-// repeatSecret gives a telephone's password again if this same request made it before.
+// repeatSecret gives a telephone's password again if this same request made it before, since the answer may
+// have been lost. Passwords and command IDs are derived from the ID of the row.
 func (p *rowPlan) repeatSecret(v *state.View) error {
 	made, err := v.Used(p.rowID().Derive("extension"))
 	if err != nil || !made || !p.admin.May(identity.AdminObjects) {
@@ -94,6 +96,7 @@ func (p *rowPlan) repeatSecret(v *state.View) error {
 	return err
 }
 
+// readGroups plans the memberships that the person doesn't have yet.
 func (p *rowPlan) readGroups(v *state.View, n fusion.Number, person *Person) error {
 	groups, err := p.groupsIn(v, person.Cells[Groups])
 	if err != nil {

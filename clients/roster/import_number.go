@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard/emergency"
 )
 
+// A site has only four digits to dial. People who are merely listed can get a number from a separate range
+// instead, the address book's ("in book"), which can't be dialled. Person.Reached says that a person needs a
+// number that can: for a log-in, a telephone or a group. View.KindOf gives "" for a free number.
+
 // numbering gives numbers to the people of a list. Ordinary address lists have no numbers: their people are
 // found by name, or are new.
 type numbering struct {
@@ -42,7 +46,7 @@ func newNumbering(v *state.View, site fusion.Site, dialPlan emergency.Plan, list
 		m.units[person.Name()] = nil
 		m.hasMobiles = m.hasMobiles || person.Cells[Mobile] != ""
 		if n, err := fusion.ParseNumber(input.Number(person.Cells[Number]), site); err == nil {
-			m.free.markUsed(n, false)
+			m.free.markUsed(n, false) // false: don't continue the search for free numbers behind n
 			m.taken[n] = true
 		} else if !person.Reached() {
 			unnumbered++
@@ -117,7 +121,8 @@ func (m *numbering) findInBook(v *state.View, n fusion.Number, person *Person) (
 func (m *numbering) next(v *state.View) (fusion.Number, error) {
 	for !m.full {
 		n := m.free.Next()
-		if m.full = n == 0; m.full {
+		if n == 0 {
+			m.full = true
 			break
 		}
 		if kind, err := v.KindOf(n); err != nil || kind == "" {
@@ -139,7 +144,7 @@ func (m *numbering) nextInBook(v *state.View) (fusion.Number, error) {
 
 // findExisting finds the person that a row without a number means. The name must match, the organisation and
 // telephone numbers must not contradict, and there must be only one such person. A shared telephone number
-// decides between namesakes.
+// decides between namesakes. It returns 0 if nobody matches.
 func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, error) {
 	mobiles, _ := input.Telephones(person.Cells[Mobile])
 	var sure, possible []fusion.Number
@@ -156,12 +161,15 @@ func (m *numbering) findExisting(v *state.View, person *Person) (fusion.Number, 
 			return 0, cmp.Or(err, contactErr)
 		}
 		sharesTelephone := slices.ContainsFunc(mobiles, func(t string) bool { return slices.Contains(c.Mobiles, t) })
-		orgUnconfirmed := u.Org == "" || person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg())
-		// The row names another organisation, or has other telephones while nothing confirms the organisation.
-		contradicts := u.Org != "" && person.Org(u.Org) != u.Org || len(mobiles) > 0 && len(c.Mobiles) > 0 && orgUnconfirmed
+		// Org gives the row's organisation, merged with an old one. SectionOrg gives the title above the row.
+		orgUnconfirmed := u.Org == "" || (person.Org("") == "" && !strings.Contains(u.Org, person.SectionOrg()))
+		otherOrg := u.Org != "" && person.Org(u.Org) != u.Org
+		bothHaveTelephones := len(mobiles) > 0 && len(c.Mobiles) > 0
+		contradicts := otherOrg || (bothHaveTelephones && orgUnconfirmed)
+		// The title above the row names a town, village or office that the unit's organisation doesn't.
 		otherPlace := u.Org != "" && orgUnconfirmed && placeSheet.MatchString(person.SectionOrg())
 		switch {
-		case u.Kind != person.UnitKind():
+		case u.Kind != person.UnitKind(): // never a match
 		case sharesTelephone:
 			sure = append(sure, n)
 		case !contradicts && !otherPlace:

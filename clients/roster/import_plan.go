@@ -24,7 +24,7 @@ type planner struct {
 	memberCounts  map[fusion.Number]int   // how many members each group would have
 }
 
-// rowPlan is what an import does for one person.
+// rowPlan is what an import does for one person. The parts that it doesn't change are nil.
 type rowPlan struct {
 	*planner
 	person       *Person
@@ -134,7 +134,8 @@ func (p *rowPlan) checkUnique() error {
 
 // lostNumberRace reports whether somebody else took the free number that the server had chosen for a new person.
 func (p *rowPlan) lostNumberRace() bool {
-	chosen := p.person.Cells[Number] == "" && p.unit != nil && p.unit.Revision == 0
+	isNew := p.unit != nil && p.unit.Revision == 0
+	chosen := isNew && p.person.Cells[Number] == ""
 	return chosen && (p.reply.Error == "already_exists" || p.reply.Error == "number_taken")
 }
 
@@ -161,7 +162,8 @@ func (p *rowPlan) fail(err error) {
 // warn notes something that is done but may be a mistake.
 func (p *rowPlan) warn(warning, detail string, args ...any) {
 	w := wire.ImportWarning{Warning: warning, Detail: fusion.E(0, warning, detail, args...).Detail}
-	if p.reply.Warnings = append(p.reply.Warnings, w); len(p.reply.Warnings) == 1 {
+	p.reply.Warnings = append(p.reply.Warnings, w)
+	if len(p.reply.Warnings) == 1 { // the reply also has fields for the first warning alone
 		p.reply.Warning, p.reply.Detail = w.Warning, w.Detail
 	}
 }
@@ -173,8 +175,8 @@ func (p *rowPlan) markChanged() {
 	}
 }
 
-// mayChange reports whether the administrator may change a part of the row. If not, it notes the part that is
-// left to another administrator.
+// mayChange reports whether the administrator may change a part of the row. If not, and the import is
+// limited to the administrator's own parts (OwnParts), it notes that the part is left to another one.
 func (p *rowPlan) mayChange(r identity.Right, part string) bool {
 	if !p.admin.May(r) && p.OwnParts && !slices.Contains(p.reply.Left, part) {
 		p.reply.Left = append(p.reply.Left, part)

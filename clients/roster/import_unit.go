@@ -11,6 +11,7 @@ import (
 
 // readUnit plans the person's unit, and sets the row's action: same, change or create.
 func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error {
+	// person.Org merges the row's organisation with an old one; none is known yet.
 	u := state.Unit{Number: n, Name: p.reply.Name, Kind: person.UnitKind(), Org: person.Org("")}
 	if u.Kind == "" {
 		return badRow("bad_unit_kind", "no kind of unit %q", input.Excerpt(person.Cells[Kind]))
@@ -52,8 +53,10 @@ func (p *rowPlan) readUnit(v *state.View, n fusion.Number, person *Person) error
 		p.unit = &u
 		return nil
 	}
-	// The row's other parts need a unit that doesn't exist yet, and this administrator may not create it.
-	if p.OwnParts && (old.Revision == 0 || p.bookNumber != 0) {
+	// With OwnParts, parts that this administrator may not change are skipped. A new unit can't be skipped,
+	// because the row's other parts need it.
+	isNewUnit := old.Revision == 0 || p.bookNumber != 0
+	if p.OwnParts && isNewUnit {
 		return fusion.E(fusion.NotFound, "unit_first", "the system administrator imports this person first")
 	}
 	p.reply.Action = "same"

@@ -10,6 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// readUser plans the person's log-in and roles.
 func (p *rowPlan) readUser(v *state.View, n fusion.Number, person *Person) error {
 	name := strings.ToLower(input.Plain(person.Cells[User]))
 	if name == "" {
@@ -31,7 +32,7 @@ func (p *rowPlan) readUser(v *state.View, n fusion.Number, person *Person) error
 		return p.repeatPassword(v, u)
 	case err != nil && fusion.FaultOf(err) != fusion.NotFound:
 		return err
-	case err != nil:
+	case err != nil: // not found: a new user
 		u = state.User{Name: name, Unit: n, MustChange: true}
 	}
 	if !p.mayChange(identity.AdminUsers, "user") {
@@ -47,7 +48,7 @@ func (p *rowPlan) readUser(v *state.View, n fusion.Number, person *Person) error
 }
 
 // repeatPassword gives a user's password again if this same request made it before, since the answer may have
-// been lost.
+// been lost. Passwords and command IDs are derived from the ID of the row.
 func (p *rowPlan) repeatPassword(v *state.View, u state.User) error {
 	made, err := v.Used(p.rowID().Derive("user"))
 	if err != nil || !made || !u.MustChange || !p.admin.May(identity.AdminUsers) {

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
+// One row may list several people, each under a role: 书记 (secretary), 电话 (telephone), 主任 (director), 电话.
+// The layout first finds the columns of names, and then gives every other column to one of these people.
+// In the examples, 姓名 is "name", 县级 "county level" and 责任人 "person responsible"; 监测员 is another role.
+
 // everybody is the owner of a column that applies to all people of a row, such as their township.
 const everybody = -1
 
@@ -30,7 +34,8 @@ func (h headings) newLayout(upper, cells []string) *layout {
 		if label == "" && countDistinct(upper) > 1 {
 			label = cellAt(upper, i)
 		}
-		l.labels, l.columns = append(l.labels, input.Visible(label)), append(l.columns, h.columnFor(label))
+		l.labels = append(l.labels, input.Visible(label))
+		l.columns = append(l.columns, h.columnFor(label))
 	}
 	l.completeNames()
 	l.completeRoles(h)
@@ -99,7 +104,7 @@ func (l *layout) findNamesBeforeTelephones() {
 		}
 	}
 	telephones := l.indexesOf(l.columns[first])
-	if n := len(roles); n > 1 && n == len(telephones) && telephones[n-1] == first+n-1 {
+	if n := len(roles); n > 1 && n == len(telephones) && telephones[n-1] == first+n-1 { // the telephones are adjacent
 		for _, i := range roles {
 			l.columns[i] = Name
 		}
@@ -112,18 +117,19 @@ func (l *layout) findNames() {
 	afterTelephone := func(i int) bool { return i > 0 && l.columns[i-1].isTelephone() }
 	for i, c := range l.columns {
 		telephonesLead := len(l.nameColumns) > 0 && afterTelephone(l.nameColumns[0]) // 电话, 书记, 电话, 主任
-		hasOwn := gotTelephone && l.telephoneFollows(i) || telephonesLead && afterTelephone(i)
+		hasOwn := (gotTelephone && l.telephoneFollows(i)) || (telephonesLead && afterTelephone(i))
 		switch {
 		case c == noColumn && roleIn(l.labels[i]) != "" && (hasOwn || l.hasTelephone(i)):
 			l.columns[i] = Name
 			fallthrough
 		case c == Name:
-			l.nameColumns, gotTelephone = append(l.nameColumns, i), withTelephone.MatchString(l.labels[i])
+			l.nameColumns = append(l.nameColumns, i)
+			gotTelephone = withTelephone.MatchString(l.labels[i]) // name and number share the cell
 		case c.isTelephone():
 			gotTelephone = true
 		}
 	}
-	// Beside a column of people, 名称 is the name of their organisation.
+	// Beside a column of people, 名称 (designation) is the name of their organisation.
 	orgColumns := slices.DeleteFunc(slices.Clone(l.nameColumns), func(i int) bool { return normalizeHeading(l.labels[i]) != "名称" })
 	if len(orgColumns) < len(l.nameColumns) {
 		for _, i := range orgColumns {
@@ -133,7 +139,8 @@ func (l *layout) findNames() {
 	}
 }
 
-// telephoneFollows skips the columns that describe the same person: 户主, 性别, 家庭人口, 电话.
+// telephoneFollows reports whether a telephone's column comes before the next person's. It skips columns that
+// describe the same person: 户主 (householder), 性别 (sex), 电话.
 func (l *layout) telephoneFollows(at int) bool {
 	for i := at + 1; i < len(l.columns); i++ {
 		if l.columns[i].isTelephone() {
@@ -171,20 +178,22 @@ func (l *layout) assignOwners(c column) {
 	paired := l.pairsWithNames(at)
 	for k, i := range at {
 		namesBefore, _ := slices.BinarySearch(l.nameColumns, i+1)
+		leftOfAllNames := namesBefore == 0
+		aloneRightOfAllNames := len(at) == 1 && namesBefore == len(l.nameColumns)
 		switch named := l.peopleCalled(roleBefore(l.labels[i])); {
 		case len(named) == 1:
 			l.owners[i] = named[0]
 		case paired:
 			l.owners[i] = k
-		case c.isShared() && (namesBefore == 0 || len(at) == 1 && namesBefore == len(l.nameColumns)):
-			l.owners[i] = everybody // it is left of all names, or the only one and right of all names
+		case c.isShared() && (leftOfAllNames || aloneRightOfAllNames):
+			l.owners[i] = everybody
 		default:
 			l.owners[i] = max(namesBefore-1, 0)
 		}
 	}
 }
 
-// peopleCalled returns the people who have a role, or else those whose role is longer or shorter for the same.
+// peopleCalled returns the people who have a role, or else those who have it in a longer or shorter wording.
 func (l *layout) peopleCalled(role string) []int {
 	var exactly, roughly []int
 	for k, theirs := range l.roles {
@@ -213,7 +222,8 @@ func (l *layout) pairsWithNames(at []int) bool {
 	return leading || at[0] > l.nameColumns[len(l.nameColumns)-1]
 }
 
-// hasShortNumbers reports whether a column is 短号 beside a telephone, where it mostly means an operator's group plan.
+// hasShortNumbers reports whether a column is 短号 (short number) in a table that also has telephones. There
+// it mostly holds a mobile operator's short numbers, not this site's.
 func (l *layout) hasShortNumbers(at int) bool {
 	return strings.HasPrefix(normalizeHeading(l.labels[at]), "短号") && slices.ContainsFunc(l.columns, column.isTelephone)
 }

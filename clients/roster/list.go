@@ -25,7 +25,7 @@ type List struct {
 // part is what a run of rows has in common.
 type part struct {
 	sheet, section string
-	hasOrgAndDept  bool // it has a column for each
+	hasOrgAndDept  bool // the table has columns for both organisation and department
 }
 
 // maxAverageRowSize is how many octets a row may have on average. This limits memory, since all cells of a
@@ -62,7 +62,7 @@ func (l *List) add(x *Person) (added bool) {
 		l.Sheets = append(l.Sheets, x.Sheet)
 	}
 	row := packedRow{line: int32(x.Line), serial: int32(x.Line), part: int32(len(l.parts) - 1), wide: x.Wide, naming: x.Naming}
-	if len(l.rows) > 0 {
+	if len(l.rows) > 0 { // serials stay unique when a row has several people, or a new sheet begins
 		row.serial = max(row.serial, l.rows[len(l.rows)-1].serial+1)
 	}
 	row.text = x.packed()
@@ -71,6 +71,7 @@ func (l *List) add(x *Person) (added bool) {
 	return true
 }
 
+// packed joins the role and the cells into one text. Cells[0] belongs to no column and is left out.
 func (x *Person) packed() string {
 	for i := range x.Cells {
 		x.Cells[i] = strings.ReplaceAll(x.Cells[i], cellEnd, "")
@@ -123,10 +124,10 @@ func (l *List) Len() int { return len(l.rows) }
 // Omitted names the sheets, columns and cells that may hold names or numbers and aren't imported.
 func (l *List) Omitted() []wire.ImportOmission { return l.omitted.list }
 
-// unnamedSheet is a sheet's name as the spreadsheet gave it.
+// unnamedSheet is a sheet's name as the spreadsheet gave it: Sheet1, 工作表2.
 var unnamedSheet = regexp.MustCompile(`(?i)^(sheet|table|工作表|表)\s*\d*`)
 
-// placeSheet is the name of a place or an office. A workbook's only sheet is often called 通讯录 or the like.
+// placeSheet matches the name of a town, village or office, such as 水利局 (water bureau).
 var placeSheet = regexp.MustCompile(`\p{Han}{2}([镇乡村局]|街道|社区)$`)
 
 // At gives one of the people.
@@ -141,8 +142,13 @@ func (l *List) At(i int) *Person {
 	if several {
 		x.Sheet = p.sheet
 	}
-	if x.Section == "" && (several && !unnamedSheet.MatchString(p.sheet) || placeSheet.MatchString(p.sheet)) {
-		x.Section = p.sheet
+	// Without a title above the rows, the sheet's name serves as one. A workbook's only sheet is often
+	// just called 通讯录 (address book), so its name counts only if it is that of a place.
+	if x.Section == "" {
+		namedAmongSeveral := several && !unnamedSheet.MatchString(p.sheet)
+		if namedAmongSeveral || placeSheet.MatchString(p.sheet) {
+			x.Section = p.sheet
+		}
 	}
 	x.Role, r.text, _ = strings.Cut(r.text, cellEnd)
 	for c := range x.Cells[1:] {

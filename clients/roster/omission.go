@@ -32,7 +32,8 @@ func (o *omissions) note(kind wire.ImportOmission, line int, text string) {
 		if o.index == nil {
 			o.index = make(map[wire.ImportOmission]int)
 		}
-		i, o.index[kind] = len(o.list), len(o.list)
+		i = len(o.list)
+		o.index[kind] = i
 		kind.Line, kind.Example = line, shorten(text)
 		o.list = append(o.list, kind)
 	}
@@ -57,10 +58,12 @@ var telephoneInText = regexp.MustCompile(`\b(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|(?:0
 
 var mobileInText = regexp.MustCompile(`\b1[3-9]\d{9}\b`)
 
-// compactDate is a day written as digits alone, which is as long as a telephone number.
+// compactDate is a day written as digits alone (20240715), which is as long as a telephone number.
 var compactDate = regexp.MustCompile(`^20\d\d[01]\d[0-3]\d$`)
 
 func holdsTelephone(cell string) bool {
 	found := telephoneInText.FindString(input.Plain(cell))
 	return found != "" && !compactDate.MatchString(found)
 }
+
+func holdsSeveralMobiles(cell string) bool { return len(mobileInText.FindAllString(cell, 2)) > 1 }

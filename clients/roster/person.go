@@ -57,6 +57,7 @@ func (x *Person) joinTelephones() {
 	}
 }
 
+// mobileInName matches a telephone number (group 1) with the brackets or the colon around it: （13900000001）.
 var mobileInName = regexp.MustCompile(`[(（:：]?\s*\b(1[3-9]\d{9}|0\d{2,3}-?\d{7,8})\b\s*[)）]?`)
 
 // takeTelephonesFromName moves numbers that stand beside the name, as in "张三 13900000001".
@@ -71,6 +72,7 @@ func (x *Person) takeTelephonesFromName() {
 	}
 }
 
+// personalName matches a Chinese name of two to four characters, or one of two parts with a dot between them.
 var personalName = regexp.MustCompile(`^(\p{Han}{2,4}|\p{Han}+[·•.]\p{Han}+)$`)
 
 // usualName leaves out names of four characters, which are more often two names.
@@ -85,9 +87,10 @@ var joinedNames = regexp.MustCompile(`^(` + commonSurname + `\p{Han}{1,2}){2,}$`
 const commonSurname = `[王李张刘陈杨黄赵吴周徐孙马朱胡郭何高林罗郑梁谢宋唐许韩冯邓曹彭曾肖田董袁潘于蒋蔡余杜叶程苏魏吕丁任沈` +
 	`姚卢姜崔钟谭陆汪范金石廖贾夏韦付方白邹孟熊秦邱江尹薛闫段雷侯龙史陶黎贺顾毛郝龚邵万钱严覃武戴莫孔向汤]`
 
-// namesAroundRemark matches 叶七（已调离）叶八.
+// namesAroundRemark matches two names with a remark between them: 叶七（已调离）叶八.
 var namesAroundRemark = regexp.MustCompile(`^\p{Han}{2,3}\s*[(（][^)）]*[)）][\s、,，/]*\p{Han}{2,3}`)
 
+// twoNames matches two names joined by a word for "and": 张三和李四.
 var twoNames = regexp.MustCompile(`^(\p{Han}{2,3})[和与及](\p{Han}{2,3})$`)
 
 // namesIn returns the names in a cell if there are several. sure is false if only blanks, line breaks or 和
@@ -122,13 +125,13 @@ func (x *Person) split() []*Person {
 		bare, _, _ := strings.Cut(strings.ReplaceAll(x.Name(), "(", "（"), "（") // without a remark such as （兼）
 		padded := paddedName.MatchString(x.Cells[Name]) && !usualName.MatchString(strings.TrimSpace(bare))
 		joined := joinedNames.MatchString(bare) || namesAroundRemark.MatchString(x.Name())
-		if padded || joined || unusual && len(mobileInText.FindAllString(telephones, 2)) > 1 {
+		if padded || joined || (unusual && holdsSeveralMobiles(telephones)) {
 			x.Naming = UnclearNames
 		}
 		return []*Person{x}
 	}
 	numbers, _ := input.Telephones(telephones)
-	fits := len(numbers) == len(names) || sure && telephones == ""
+	fits := len(numbers) == len(names) || (sure && telephones == "")
 	// Several people can't share a number, a log-in or an extension.
 	if !fits || x.Cells[Number]+x.Cells[User]+x.Cells[Extension] != "" {
 		x.Naming = UnclearNames
@@ -144,10 +147,13 @@ func (x *Person) split() []*Person {
 		values := strings.FieldsFunc(x.Cells[c], Separator)
 		if c.isTelephone() {
 			values, _ = input.Telephones(x.Cells[c])
-		} else if c != Duty { // a slash separates the levels of one organisation
+		} else if c != Duty { // split at line breaks only: a slash separates the levels of one organisation
 			values = strings.Split(x.Cells[c], "\n")
 		}
-		for i := 0; len(values) == len(people) && i < len(people); i++ {
+		if len(values) != len(people) {
+			continue // everybody keeps the whole cell
+		}
+		for i := range people {
 			people[i].Cells[c] = strings.TrimSpace(values[i])
 		}
 	}

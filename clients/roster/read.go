@@ -29,12 +29,14 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 		}
 		r := &tableReader{headings: headings, sheet: sheet.Name, list: list}
 		err := r.read(sheet, limit, progress)
+		hasHeadings := r.layout != nil
+		isCSV := sheet.Name == ""
 		switch {
-		case r.layout != nil && err != nil:
+		case hasHeadings && err != nil:
 			return nil, err
-		case r.layout != nil:
+		case hasHeadings:
 			found = true
-		case sheet.Name == "": // CSV has a table for each separator, and only one is right
+		case isCSV: // a CSV file comes as one sheet for each possible separator, and this was a wrong one
 			list.omitted = omissions{}
 		case err == nil || err == errNoHeadings:
 			list.omit(sheet, "sheet_without_heads")
@@ -44,18 +46,18 @@ func Read(file []byte, limit int, progress func(people int)) (*List, error) {
 		if err != errNoHeadings {
 			cause = cmp.Or(cause, err)
 		}
-		if found && sheet.Name == "" {
+		if found && isCSV {
 			break
 		}
 	}
 	if !found {
 		return nil, cmp.Or(cause, error(errNoHeadings))
 	}
-	list.byIdentity = nil
+	list.byIdentity = nil // only needed to find repeated people while reading
 	return list, nil
 }
 
-// omit records an omission for a sheet that isn't read, unless it is empty.
+// omit records an omission for a sheet that isn't read, unless it is empty. Its first row is the example.
 func (l *List) omit(sheet spreadsheet.Sheet, reason string) {
 	for row := range sheet.Rows() {
 		text := strings.Join(slices.Compact(row.Cells), " ")

@@ -28,9 +28,9 @@ type tableReader struct {
 	afterHeadings bool              // the last row had headings
 
 	section     spreadsheet.Row // the last title, in its only cell
-	sectionUsed bool
-	current     []*Person // a person for each column of names; more rows of these people may follow
-	previous    []string  // the last filled cell of each column, which 同上 means
+	sectionUsed bool            // people stand below that title
+	current     []*Person       // a person for each column of names; more rows of these people may follow
+	previous    []string        // the last filled cell of each column, which 同上 (ditto) means
 }
 
 func (r *tableReader) read(sheet spreadsheet.Sheet, limit int, progress func(people int)) error {
@@ -71,7 +71,7 @@ func (r *tableReader) readRow(row spreadsheet.Row) error {
 	} else if title := cmp.Or(cells...); countDistinct(cells) == 1 && tableTitle.MatchString(title) {
 		r.endSection()
 		r.section = spreadsheet.Row{}
-		r.omit("note", row.Number, noCell, title) // only its words tell it from a name
+		r.omit("note", row.Number, noCell, title) // reported, because it might be a person's name after all
 	} else if r.isTotalsRow(cells) || isNote(cells) {
 		r.omitTelephones(row, "note")
 	} else {
@@ -85,7 +85,9 @@ func limitedCells(row spreadsheet.Row) []string { return row.Cells[:min(len(row.
 // seekHeadings takes a row as the headings if one of them means a name.
 func (r *tableReader) seekHeadings(row spreadsheet.Row) error {
 	if !r.setLayout(r.upper, limitedCells(row)) {
-		if r.upper, r.above = limitedCells(row), append(r.above, row); len(r.above) > maxRowsAbove {
+		r.upper = limitedCells(row)
+		r.above = append(r.above, row)
+		if len(r.above) > maxRowsAbove {
 			return errNoHeadings
 		}
 		return nil
@@ -130,7 +132,8 @@ func (r *tableReader) hasTelephoneHeading(cells []string) bool {
 	return false
 }
 
-// isLowerHeadings recognises a second row of headings, such as 手机 and 办公电话 below 联系方式.
+// isLowerHeadings recognises a second row of headings, such as 手机 (mobile) and 办公电话 (office telephone)
+// below 联系方式 (contact).
 func (r *tableReader) isLowerHeadings(cells []string) bool {
 	known := false
 	for i, c := range cells {
@@ -144,38 +147,41 @@ func (r *tableReader) isLowerHeadings(cells []string) bool {
 }
 
 // repeatsHeadings recognises headings within a long list, also those of a second table with other columns.
+// It makes them the layout from here on.
 func (r *tableReader) repeatsHeadings(cells []string) bool {
 	at := r.layout.nameColumns[0]
 	name := cellAt(cells, at)
 	if name != "" && name == cellAt(r.upper, at) && slices.Equal(cells, r.upper) {
 		return true
 	}
-	// The column of names or of a telephone holds a heading, or 姓名 stands in any column.
-	looksLikeHeadings := name != "" && name == r.layout.labels[at] || r.headings[normalizeHeading(name)] == Name ||
-		r.hasTelephoneHeading(cells) ||
-		slices.ContainsFunc(cells, func(c string) bool { return strings.Contains(c, "姓") && r.headings.columnFor(c) == Name })
+	nameIsHeading := (name != "" && name == r.layout.labels[at]) || r.headings[normalizeHeading(name)] == Name
+	saysName := func(c string) bool { return strings.Contains(c, "姓") && r.headings.columnFor(c) == Name } // 姓名
+	looksLikeHeadings := nameIsHeading || r.hasTelephoneHeading(cells) || slices.ContainsFunc(cells, saysName)
 	if !looksLikeHeadings || slices.ContainsFunc(cells, holdsTelephone) {
 		return false
 	}
 	upper := r.upper
 	if !slices.EqualFunc(cells, r.layout.labels, func(c, label string) bool { return c == "" || c == label }) {
-		upper = nil
+		upper = nil // a table with other columns doesn't share the first one's upper headings
 	}
 	return r.setLayout(upper, cells)
 }
 
 var (
-	chinese       = regexp.MustCompile(`\p{Han}`)
+	chinese = regexp.MustCompile(`\p{Han}`)
+	// numberedTitle begins with a Chinese ordinal: 一、 or （二）.
 	numberedTitle = regexp.MustCompile(`^([一二三四五六七八九十]+、|[(（][一二三四五六七八九十]+[)）])`)
-	tableTitle    = regexp.MustCompile(`^(附[件表]|表)\s*[\d一二三四五六七八九十]|^.{2,}(名单|名册|通讯录|台账|责任人|人员|..表)([(（].*[)）])?$`)
-	noteLabel     = regexp.MustCompile(`^(注|备注|说明|填表人?|制表人?|填报人|审核人?|联系电话|值班电话)\s*[:：]`)
+	// tableTitle begins like 附件1 (annex 1), or ends in a word such as 名单 (list of names).
+	tableTitle = regexp.MustCompile(`^(附[件表]|表)\s*[\d一二三四五六七八九十]|^.{2,}(名单|名册|通讯录|台账|责任人|人员|..表)([(（].*[)）])?$`)
+	// noteLabel begins like 备注： (remark) or 填表人： (filled in by).
+	noteLabel = regexp.MustCompile(`^(注|备注|说明|填表人?|制表人?|填报人|审核人?|联系电话|值班电话)\s*[:：]`)
 )
 
 // isNote recognises a row below a list by its first words, in whichever column they stand.
 func isNote(cells []string) bool { return noteLabel.MatchString(cmp.Or(cells...)) }
 
-// title gives the text of a row that has nothing else, such as 水利局 above its people, or a note below the
-// list. Such a text fills several merged columns, or is in a column where it can't be a value.
+// title gives the text of a row that has nothing else, such as an office above its people, or a note below
+// the list. The text fills several merged columns, or is in a column where it can't be a value.
 func (r *tableReader) title(cells []string) string {
 	text, filled, notAValue := "", 0, false
 	for i, c := range cells {
@@ -186,10 +192,13 @@ func (r *tableReader) title(cells []string) string {
 			return ""
 		}
 		text, filled = c, filled+1
-		notAValue = notAValue || i >= len(r.layout.columns) || r.layout.columns[i] == noColumn || r.layout.columns[i] == Number ||
-			numberedTitle.MatchString(c)
+		unknownColumn := i >= len(r.layout.columns) || r.layout.columns[i] == noColumn
+		takesNoText := unknownColumn || r.layout.columns[i] == Number
+		notAValue = notAValue || takesNoText || numberedTitle.MatchString(c)
 	}
-	if filled > 2 || notAValue && filled == 1 && chinese.MatchString(text) {
+	merged := filled > 2
+	misplaced := notAValue && filled == 1 && chinese.MatchString(text)
+	if merged || misplaced {
 		return text
 	}
 	return ""
@@ -199,7 +208,7 @@ func (r *tableReader) title(cells []string) string {
 // a name and has no people below it.
 func (r *tableReader) endSection() {
 	text := cellAt(r.section.Cells, 0)
-	if holdsTelephone(text) || !r.sectionUsed && personalName.MatchString(input.Name(text)) {
+	if holdsTelephone(text) || (!r.sectionUsed && personalName.MatchString(input.Name(text))) {
 		r.omit("note", r.section.Number, noCell, text)
 	}
 }

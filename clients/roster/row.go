@@ -8,16 +8,19 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/spreadsheet"
 )
 
-// add reads the people of a row. Rows that share a merged name cell are one person.
+// add reads the people of a row. Rows that share a merged name cell are one person. Here and below, i is the
+// index of a column, and k says which of the row's people is meant.
 func (r *tableReader) add(row spreadsheet.Row) {
 	l := r.layout
-	if r.current[0] == nil {
+	if r.current[0] == nil { // the first row below the headings
 		r.noteUnknownHeadings()
 	}
+	// A copied cell has its text from a row above, with which it is merged.
 	copied := func(i int) bool { return i < len(row.Copied) && row.Copied[i] }
 	continues := make([]bool, len(l.nameColumns))
 	for k, at := range l.nameColumns {
-		if continues[k] = r.current[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at))); !continues[k] {
+		continues[k] = r.current[k] != nil && (copied(at) || isDitto(cellAt(row.Cells, at)))
+		if !continues[k] {
 			r.endPerson(k)
 			r.current[k] = r.newPerson(row.Number, k)
 		}
@@ -27,16 +30,19 @@ func (r *tableReader) add(row spreadsheet.Row) {
 			continue
 		}
 		for k, x := range r.current {
-			// Skip another person's column, and a merged cell that this person got from an earlier row.
-			if l.owners[i] != k && l.owners[i] != everybody || continues[k] && copied(i) {
+			belongsToAnother := l.owners[i] != k && l.owners[i] != everybody
+			alreadyRead := continues[k] && copied(i)
+			if belongsToAnother || alreadyRead {
 				continue
 			}
 			if !x.add(l.columns[i], cell) {
 				r.omit("second_value", row.Number, i, cell)
 			}
 			// In a row for several people, a duty or a shared column alone doesn't show that the person exists.
-			x.hasOwnData = x.hasOwnData ||
-				!copied(i) && (len(l.nameColumns) == 1 || !l.columns[i].isShared() && l.columns[i] != Duty)
+			personal := !l.columns[i].isShared() && l.columns[i] != Duty
+			if !copied(i) && (len(l.nameColumns) == 1 || personal) {
+				x.hasOwnData = true
+			}
 		}
 	}
 }
@@ -67,19 +73,22 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 	switch {
 	case cell == "":
 		return ""
-	case i >= len(l.columns) && r.sheet == "": // CSV
+	case i >= len(l.columns) && r.sheet == "": // a row of CSV with more cells than headings
 		r.current[0].Wide = true
 		return ""
 	case i >= len(l.columns) || l.columns[i] == noColumn:
 		r.omitUnknown(line, i, cell)
 		return ""
-	// In a row for several people, a placeholder as a name means a vacant post.
-	case isPlaceholder(l.columns[i], cell), l.columns[i] == Name && len(l.nameColumns) > 1 && isPlaceholder(Duty, cell):
+	case isPlaceholder(l.columns[i], cell):
+		return ""
+	// In a row for several people, a placeholder as a name means a vacant post. The cell is tested as a Duty,
+	// because isPlaceholder never accepts a Name.
+	case l.columns[i] == Name && len(l.nameColumns) > 1 && isPlaceholder(Duty, cell):
 		return ""
 	case isDitto(cell) && r.previous[i] == "":
 		r.omit("ditto_first", line, i, cell)
 		return ""
-	case isDitto(cell) && l.columns[i].isTelephone() && len(mobileInText.FindAllString(r.previous[i], 2)) > 1:
+	case isDitto(cell) && l.columns[i].isTelephone() && holdsSeveralMobiles(r.previous[i]):
 		r.omit("ditto_unclear", line, i, cell)
 		return ""
 	case isDitto(cell):
@@ -92,7 +101,7 @@ func (r *tableReader) cellValue(line, i int, cell string) string {
 		return ""
 	case (c == Duty || c == Org || c == Department) && mobileInText.MatchString(cell):
 		r.omit("telephone_elsewhere", line, i, cell)
-	case l.forSeveral[i] && len(mobileInText.FindAllString(cell, 2)) > 1:
+	case l.forSeveral[i] && holdsSeveralMobiles(cell): // one column of telephones for several people
 		r.omit("owner_unclear", line, i, cell)
 		r.previous[i] = cell // so that a ditto below doesn't take an earlier row's number
 		return ""
@@ -113,11 +122,12 @@ func (r *tableReader) omitUnknown(line, i int, cell string) {
 	switch {
 	case label == "" && (chinese.MatchString(cell) || holdsTelephone(cell)):
 		r.omit("column_without_head", line, i, cell)
-	case label != "" && (holdsTelephone(cell) || personalName.MatchString(cell) && roleIn(label) != ""):
+	case label != "" && (holdsTelephone(cell) || (personalName.MatchString(cell) && roleIn(label) != "")):
 		r.omit("column_unknown", line, i, cell)
 	}
 }
 
+// isDitto reports whether a cell says "same as above".
 func isDitto(cell string) bool {
 	return len(cell) < 10 && slices.Contains([]string{"同上", "同前", "〃", "″", "々", `"`, "”", "“"}, input.Name(cell))
 }
@@ -136,7 +146,7 @@ func isPlaceholder(c column, cell string) bool {
 // endPerson adds a finished person to the list. Rows of a template that only have a row number are left out.
 func (r *tableReader) endPerson(k int) {
 	x := r.current[k]
-	if x == nil || !x.hasOwnData && !x.Wide {
+	if x == nil || (!x.hasOwnData && !x.Wide) {
 		return
 	}
 	x.takeTelephonesFromName()

@@ -37,8 +37,8 @@ func orgPath(text string) string {
 	return strings.Join(levels, "/")
 }
 
-// Org joins the columns 单位 and 部门, and merges them with the person's old organisation. Empty cells change
-// nothing, and a department stays as long as its organisation does.
+// Org joins the columns 单位 (organisation) and 部门 (department), and merges them with the person's old
+// organisation. Empty cells change nothing, and a department stays as long as its organisation does.
 func (x *Person) Org(old string) string {
 	org, department := orgPath(x.Cells[Org]), orgPath(x.Cells[Department])
 	top, _, _ := strings.Cut(old, "/")
@@ -47,7 +47,7 @@ func (x *Person) Org(old string) string {
 		return old
 	case org == "" && strings.HasSuffix(old, "/"+department):
 		return old
-	case org == "" && !x.hasOrgAndDept:
+	case org == "" && !x.hasOrgAndDept: // the list has only a column for the department
 		return department
 	case org == "":
 		return orgPath(top + "/" + department)
