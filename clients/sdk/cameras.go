@@ -20,13 +20,13 @@ func (c *Client) Steer(ctx context.Context, source fusion.ID, s wire.VideoSteer)
 
 // Presets lists a camera's presets.
 func (c *Client) Presets(ctx context.Context, source fusion.ID) ([]wire.VideoPreset, error) {
-	return list[wire.VideoPreset](ctx, c, sourcePath(source)+"/presets", nil, 0)
+	return list[wire.VideoPreset](ctx, c, sourcePath(source)+"/presets", nil, noLimit)
 }
 
 // Clips lists a device's own recordings between two times.
 func (c *Client) Clips(ctx context.Context, source fusion.ID, from, to state.Millis) ([]wire.VideoClip, error) {
 	q := url.Values{"from": {strconv.FormatInt(int64(from), 10)}, "to": {strconv.FormatInt(int64(to), 10)}}
-	return list[wire.VideoClip](ctx, c, sourcePath(source)+"/recordings", q, 0)
+	return list[wire.VideoClip](ctx, c, sourcePath(source)+"/recordings", q, noLimit)
 }
 
 // Download copies a device's recording to the site's own. It gives the part that is being copied: the first

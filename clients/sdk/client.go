@@ -44,7 +44,7 @@ type Client struct {
 
 	mu          sync.Mutex
 	token       string
-	incarnation uint64      // the site's, from the last welcome
+	incarnation uint64      // the site's, from the server's last greeting on a WebSocket
 	nodes       []*endpoint // the present one comes first
 
 	silences silenceHistory
@@ -188,7 +188,7 @@ func readRefusal(res *http.Response) error {
 
 func errorOf(e wire.Fault) error {
 	fault := fusion.Broken
-	for f := fusion.Broken; f <= fusion.Full; f++ {
+	for f := fusion.Broken; f <= fusion.Full; f++ { // all faults, from the first to the last
 		if f.String() == e.Fault {
 			fault = f
 		}
@@ -241,7 +241,10 @@ type Page[T any] struct {
 	Next  string `json:"next"`
 }
 
-// list reads a list part by part, up to limit entries (0: all).
+// noLimit makes list read all entries.
+const noLimit = 0
+
+// list reads a list part by part, up to limit entries.
 func list[T any](ctx context.Context, c *Client, path string, q url.Values, limit int) ([]T, error) {
 	if q == nil {
 		q = url.Values{}

@@ -10,7 +10,7 @@ import (
 
 // Conferences lists the last conferences (会商) that the user may see, the newest first.
 func (c *Client) Conferences(ctx context.Context) ([]state.Conference, error) {
-	return list[state.Conference](ctx, c, "/conferences", nil, 0)
+	return list[state.Conference](ctx, c, "/conferences", nil, noLimit)
 }
 
 // Conference gives a conference with its attendees and minutes.

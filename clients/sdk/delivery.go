@@ -21,15 +21,15 @@ func (c *Client) Deliveries(ctx context.Context, ids ...fusion.ID) ([]delivery.S
 	for i, id := range ids {
 		words[i] = id.String()
 	}
-	return list[delivery.Summary](ctx, c, "/deliveries", url.Values{"of": {strings.Join(words, ",")}}, 0)
+	return list[delivery.Summary](ctx, c, "/deliveries", url.Values{"of": {strings.Join(words, ",")}}, noLimit)
 }
 
 // StepDeliveries tells whom each step of a run has reached. A step that concerns nobody is left out.
 func (c *Client) StepDeliveries(ctx context.Context, run fusion.ID) ([]delivery.Summary, error) {
-	return list[delivery.Summary](ctx, c, "/plan-runs/"+run.String()+"/deliveries", nil, 0)
+	return list[delivery.Summary](ctx, c, "/plan-runs/"+run.String()+"/deliveries", nil, noLimit)
 }
 
 // UnarrivedReports lists the reports that the site has signed and the site above doesn't have yet.
 func (c *Client) UnarrivedReports(ctx context.Context) ([]wire.UnarrivedReport, error) {
-	return list[wire.UnarrivedReport](ctx, c, "/unarrived-reports", nil, 0)
+	return list[wire.UnarrivedReport](ctx, c, "/unarrived-reports", nil, noLimit)
 }

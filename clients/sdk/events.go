@@ -11,7 +11,7 @@ import (
 
 // Events calls f, in order and once, with every durable event whose number is above the argument after (-1: only
 // new events). It reconnects until ctx ends, f returns an error or the session isn't valid any more. The conflict
-// events_trimmed means that the server no longer has the next events: then start again from the lists.
+// events_trimmed means that the server no longer has the next events: then read the current state anew.
 func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) error {
 	pause := 100 * time.Millisecond
 	for {
@@ -31,7 +31,9 @@ func (c *Client) Events(ctx context.Context, after int64, f func(Event) error) e
 			return fromCallback.error
 		}
 		// Try again only after a lost connection or a busy node. A revoked session also ends with CutOff.
-		if fault := fusion.FaultOf(err); fault != fusion.CutOff && fault != fusion.Busy || fusion.ReasonOf(err) == "revoked" {
+		fault := fusion.FaultOf(err)
+		temporary := fault == fusion.CutOff || fault == fusion.Busy
+		if !temporary || fusion.ReasonOf(err) == "revoked" {
 			return err
 		}
 		if !jobs.Pause(ctx, pause) {
@@ -77,7 +79,7 @@ func (c *Client) follow(ctx context.Context, after int64, f func(Event) error) (
 	}
 }
 
-// callbackError marks an error that f returned, so that no fault in it counts as the connection's.
+// callbackError marks an error of the caller's callback, so that Events doesn't take it for a lost connection.
 type callbackError struct{ error }
 
 func (s callbackError) Unwrap() error { return s.error }

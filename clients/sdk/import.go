@@ -20,7 +20,7 @@ func (c *Client) BeginImport(ctx context.Context, name string, file io.Reader) (
 
 // Imports lists running imports, and those whose account sheets are still to be printed.
 func (c *Client) Imports(ctx context.Context) ([]wire.Import, error) {
-	return list[wire.Import](ctx, c, "/imports", nil, 0)
+	return list[wire.Import](ctx, c, "/imports", nil, noLimit)
 }
 
 // GetImport gives an import's progress.
@@ -34,7 +34,7 @@ func (c *Client) ImportRows(ctx context.Context, id fusion.ID, problemsOnly bool
 	if problemsOnly {
 		q.Set("wrong", "1")
 	}
-	return list[wire.ImportLine](ctx, c, "/imports/"+id.String()+"/rows", q, 0)
+	return list[wire.ImportLine](ctx, c, "/imports/"+id.String()+"/rows", q, noLimit)
 }
 
 // StartImport imports a checked list.
@@ -51,7 +51,7 @@ func (c *Client) DropImport(ctx context.Context, id fusion.ID) error {
 
 // AccountSheets lists an import's account sheets with their passwords, until SheetsPrinted is called.
 func (c *Client) AccountSheets(ctx context.Context, id fusion.ID) ([]wire.AccountSheet, error) {
-	return list[wire.AccountSheet](ctx, c, "/imports/"+id.String()+"/sheets", nil, 0)
+	return list[wire.AccountSheet](ctx, c, "/imports/"+id.String()+"/sheets", nil, noLimit)
 }
 
 // SheetsPrinted notes that the sheets are printed. They can't be read again.

@@ -12,7 +12,7 @@ import (
 
 // OpenIncidents lists the open incidents (警情), the newest first.
 func (c *Client) OpenIncidents(ctx context.Context) ([]state.Incident, error) {
-	return list[state.Incident](ctx, c, "/incidents", url.Values{"open": {"1"}}, 0)
+	return list[state.Incident](ctx, c, "/incidents", url.Values{"open": {"1"}}, noLimit)
 }
 
 // Incident gives an incident with everything that belongs to it.
@@ -55,7 +55,8 @@ func (c *Client) WorkOn(ctx context.Context, desk fusion.Number, incident fusion
 	return put[state.Position](ctx, c, "/positions/"+desk.String()+"/incident", wire.DeskIncident{Incident: incident})
 }
 
-// Write adds an entry to the duty log (值班日志). If the result's At is 0, the entry is held, as with Post.
+// Write adds an entry to the duty log (值班日志). If the result's At is 0, the entry is only on the node's disk
+// so far: a majority hasn't accepted it yet.
 func (c *Client) Write(ctx context.Context, id fusion.ID, e wire.EntryRequest) (state.Entry, error) {
 	return post[state.Entry](ctx, c, "/entries", id, e)
 }

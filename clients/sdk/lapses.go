@@ -24,8 +24,8 @@ func (l *silenceHistory) add(now time.Time) {
 	l.times[0] = now
 }
 
-// grace returns how much longer than usual a node may be silent. From the second silence on, each doubles the
-// usual two heartbeats.
+// grace returns how much longer than usual a node may be silent. The usual timeout is two heartbeats. One
+// recent silence doesn't change it; each further one doubles it.
 func (l *silenceHistory) grace(now time.Time) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -25,5 +25,5 @@ func (c *Client) AddLayer(ctx context.Context, id fusion.ID, q wire.LayerRequest
 
 // Layers lists the maps that consoles show.
 func (c *Client) Layers(ctx context.Context) ([]state.Layer, error) {
-	return list[state.Layer](ctx, c, "/layers", nil, 0)
+	return list[state.Layer](ctx, c, "/layers", nil, noLimit)
 }

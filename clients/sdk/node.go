@@ -106,12 +106,14 @@ func (c *Client) switchTo(n *endpoint) {
 func (c *Client) send(ctx context.Context, q request) (*http.Response, error) {
 	for tries := len(c.endpoints()); ; tries-- {
 		node := c.currentNode()
-		res, err := c.try(ctx, node, q, tries > 1)
+		othersLeft := tries > 1
+		res, err := c.try(ctx, node, q, othersLeft)
 		if err == nil || ctx.Err() != nil || !unanswered(err) {
 			return res, err
 		}
 		c.abandonNode(node)
-		if tries <= 1 || !q.repeatable() && !neverSent(err) {
+		safeToRepeat := q.repeatable() || neverSent(err)
+		if !othersLeft || !safeToRepeat {
 			return nil, err
 		}
 	}

@@ -40,7 +40,7 @@ func (c *Client) CallList(ctx context.Context, id fusion.ID, d notify.CallListDr
 
 // OpenNotices lists the warnings and call lists that haven't ended, the newest first.
 func (c *Client) OpenNotices(ctx context.Context) ([]wire.NoticeInfo, error) {
-	return list[wire.NoticeInfo](ctx, c, "/notices", url.Values{"open": {"1"}}, 0)
+	return list[wire.NoticeInfo](ctx, c, "/notices", url.Values{"open": {"1"}}, noLimit)
 }
 
 // Notice gives a warning or a call list with how far it got.
@@ -50,12 +50,12 @@ func (c *Client) Notice(ctx context.Context, id fusion.ID) (wire.NoticeInfo, err
 
 // Recipients lists the evidence for each person whom the query chooses: see openapi.yaml.
 func (c *Client) Recipients(ctx context.Context, id fusion.ID, q url.Values) ([]state.Recipient, error) {
-	return list[state.Recipient](ctx, c, noticePath(id)+"/recipients", q, 0)
+	return list[state.Recipient](ctx, c, noticePath(id)+"/recipients", q, noLimit)
 }
 
 // Coverage counts a notice's recipients by the divisions of a level, such as "township".
 func (c *Client) Coverage(ctx context.Context, id fusion.ID, level string) ([]state.PlaceTally, error) {
-	return list[state.PlaceTally](ctx, c, noticePath(id)+"/places", url.Values{"level": {level}}, 0)
+	return list[state.PlaceTally](ctx, c, noticePath(id)+"/places", url.Values{"level": {level}}, noLimit)
 }
 
 // ConfirmFor notes that a person has confirmed a notice orally.
@@ -70,7 +70,7 @@ func (c *Client) TakeCall(ctx context.Context, id fusion.ID, unit fusion.Number)
 
 // OwnNotices lists the user's own notices that haven't ended.
 func (c *Client) OwnNotices(ctx context.Context) ([]wire.OwnNotice, error) {
-	return list[wire.OwnNotice](ctx, c, "/me/notices", nil, 0)
+	return list[wire.OwnNotice](ctx, c, "/me/notices", nil, noLimit)
 }
 
 // NoticeReceipt says that one of the user's own notices was delivered, read or confirmed.

@@ -24,15 +24,16 @@ func (c *Client) Status(ctx context.Context) (wire.Status, error) {
 
 // Nodes gives the state of the site's nodes.
 func (c *Client) Nodes(ctx context.Context) ([]wire.NodeState, error) {
-	return list[wire.NodeState](ctx, c, "/nodes", nil, 0)
+	return list[wire.NodeState](ctx, c, "/nodes", nil, noLimit)
 }
 
 // Groups lists the groups that the user may see.
 func (c *Client) Groups(ctx context.Context) ([]state.Group, error) {
-	return list[state.Group](ctx, c, "/groups", nil, 0)
+	return list[state.Group](ctx, c, "/groups", nil, noLimit)
 }
 
-// NewGroup describes a group whose talk is routine. In a bare state.Group the precedence is the highest.
+// NewGroup describes a group whose talk is routine. Use it instead of a bare state.Group, whose zero
+// precedence is the most urgent one.
 func NewGroup(n fusion.Number, name string) state.Group {
 	return state.Group{Number: n, Name: name, Kind: state.TalkGroup, Precedence: fusion.Routine}
 }
@@ -53,7 +54,7 @@ func (c *Client) delete(ctx context.Context, path string) error {
 
 // Members lists the members of a group.
 func (c *Client) Members(ctx context.Context, group fusion.Number) ([]state.Member, error) {
-	return list[state.Member](ctx, c, "/groups/"+group.String()+"/members", nil, 0)
+	return list[state.Member](ctx, c, "/groups/"+group.String()+"/members", nil, noLimit)
 }
 
 // PutMember adds a unit to a group, or changes its right there.
@@ -68,7 +69,7 @@ func (c *Client) DeleteMember(ctx context.Context, group, unit fusion.Number) er
 
 // Units lists the units.
 func (c *Client) Units(ctx context.Context) ([]state.Unit, error) {
-	return list[state.Unit](ctx, c, "/units", nil, 0)
+	return list[state.Unit](ctx, c, "/units", nil, noLimit)
 }
 
 // PutUnit creates or changes a unit.
@@ -78,7 +79,7 @@ func (c *Client) PutUnit(ctx context.Context, u state.Unit) (state.Unit, error) 
 
 // Users lists the users.
 func (c *Client) Users(ctx context.Context) ([]state.User, error) {
-	return list[state.User](ctx, c, "/users", nil, 0)
+	return list[state.User](ctx, c, "/users", nil, noLimit)
 }
 
 // PutUser creates or changes a user. If a new user has no password, the server makes one and returns it.
@@ -96,7 +97,7 @@ func (c *Client) PutExtension(ctx context.Context, e state.Extension, password s
 
 // Positions lists the positions.
 func (c *Client) Positions(ctx context.Context) ([]state.Position, error) {
-	return list[state.Position](ctx, c, "/positions", nil, 0)
+	return list[state.Position](ctx, c, "/positions", nil, noLimit)
 }
 
 // PutPosition creates or changes a position.
@@ -133,7 +134,7 @@ func (c *Client) Patch(ctx context.Context, name string, groups ...fusion.Number
 
 // Patches lists the present patches.
 func (c *Client) Patches(ctx context.Context) ([]state.Patch, error) {
-	return list[state.Patch](ctx, c, "/patches", nil, 0)
+	return list[state.Patch](ctx, c, "/patches", nil, noLimit)
 }
 
 // Part ends a patch.
@@ -173,12 +174,12 @@ func (c *Client) Mailbox(ctx context.Context, with fusion.Number) (wire.MessageP
 
 // Search finds messages by their text.
 func (c *Client) Search(ctx context.Context, text string) ([]state.Message, error) {
-	return list[state.Message](ctx, c, "/messages", url.Values{"q": {text}}, 0)
+	return list[state.Message](ctx, c, "/messages", url.Values{"q": {text}}, noLimit)
 }
 
 // Receipts lists the receipts of a message.
 func (c *Client) Receipts(ctx context.Context, message fusion.ID) ([]state.Receipt, error) {
-	return list[state.Receipt](ctx, c, "/messages/"+message.String()+"/receipts", nil, 0)
+	return list[state.Receipt](ctx, c, "/messages/"+message.String()+"/receipts", nil, noLimit)
 }
 
 // AddReceipt notes that a message was delivered, read or signed for. Recipient 0 means the user's own unit.
@@ -188,18 +189,18 @@ func (c *Client) AddReceipt(ctx context.Context, message fusion.ID, recipient fu
 
 // RollCalls lists the last roll-calls and orders that the user may see, the newest first.
 func (c *Client) RollCalls(ctx context.Context) ([]state.RollCall, error) {
-	return list[state.RollCall](ctx, c, "/roll-calls", nil, 0)
+	return list[state.RollCall](ctx, c, "/roll-calls", nil, noLimit)
 }
 
-// Raise raises an emergency alert, whose ID is given. If the result's Raised is 0, the alert is held, as with
-// Post.
+// Raise raises an emergency alert, whose ID is given. If the result's Raised is 0, the alert is only on the
+// node's disk so far: a majority hasn't accepted it yet.
 func (c *Client) Raise(ctx context.Context, id fusion.ID, a wire.AlertRequest) (state.Alert, error) {
 	return post[state.Alert](ctx, c, "/alerts", id, a)
 }
 
 // Alerts lists the open alerts.
 func (c *Client) Alerts(ctx context.Context) ([]state.Alert, error) {
-	return list[state.Alert](ctx, c, "/alerts", url.Values{"open": {"1"}}, 0)
+	return list[state.Alert](ctx, c, "/alerts", url.Values{"open": {"1"}}, noLimit)
 }
 
 // ClearAlert ends an alert.
@@ -267,7 +268,7 @@ func (c *Client) open(ctx context.Context, path string, q url.Values, h http.Hea
 
 // Calls lists the live calls.
 func (c *Client) Calls(ctx context.Context) ([]wire.CallInfo, error) {
-	return list[wire.CallInfo](ctx, c, "/calls", nil, 0)
+	return list[wire.CallInfo](ctx, c, "/calls", nil, noLimit)
 }
 
 // Place describes a call to a number, or to outside digits by a trunk.

@@ -12,7 +12,7 @@ import (
 
 // Contacts lists the entries of the address book that the user may see.
 func (c *Client) Contacts(ctx context.Context) ([]state.Contact, error) {
-	return list[state.Contact](ctx, c, "/contacts", nil, 0)
+	return list[state.Contact](ctx, c, "/contacts", nil, noLimit)
 }
 
 // PutContact replaces a unit's entry in the address book.
@@ -32,7 +32,7 @@ func (c *Client) NumberPerson(ctx context.Context, inBook fusion.Number, u state
 
 // Presence tells which units of a group are online, and since when the others aren't. Group 0 means all units.
 func (c *Client) Presence(ctx context.Context, group fusion.Number) ([]wire.Presence, error) {
-	return list[wire.Presence](ctx, c, "/presence", url.Values{"group": {group.String()}}, 0)
+	return list[wire.Presence](ctx, c, "/presence", url.Values{"group": {group.String()}}, noLimit)
 }
 
 // ImportOwn imports the parts of a CSV file that the user may change, and tells what other administrators

@@ -15,7 +15,7 @@ func (c *Client) InvitePhones(ctx context.Context, id fusion.ID, q wire.PhoneInv
 
 // PhoneInvitations lists the invitations that the user may see.
 func (c *Client) PhoneInvitations(ctx context.Context) ([]wire.PhoneInvitation, error) {
-	return list[wire.PhoneInvitation](ctx, c, "/phones/invitations", nil, 0)
+	return list[wire.PhoneInvitation](ctx, c, "/phones/invitations", nil, noLimit)
 }
 
 // EndPhoneInvitation revokes an invitation.
@@ -40,7 +40,7 @@ func (c *Client) LoginPhone(ctx context.Context, p wire.PhoneReply) (wire.LoginR
 
 // Phones lists the enrolled phones that the user may see.
 func (c *Client) Phones(ctx context.Context) ([]state.EnrolledPhone, error) {
-	return list[state.EnrolledPhone](ctx, c, "/phones", nil, 0)
+	return list[state.EnrolledPhone](ctx, c, "/phones", nil, noLimit)
 }
 
 // RevokePhone ends a phone's enrolment and its sessions.

@@ -62,7 +62,7 @@ func (c *Client) RepeatStep(ctx context.Context, id, run fusion.ID, n int) error
 
 // Tasks lists the tasks that wait for the caller.
 func (c *Client) Tasks(ctx context.Context) ([]state.RunStep, error) {
-	return list[state.RunStep](ctx, c, "/tasks", nil, 0)
+	return list[state.RunStep](ctx, c, "/tasks", nil, noLimit)
 }
 
 // AnswerTask reports a task as done.
@@ -80,7 +80,7 @@ func (c *Client) ReviewRun(ctx context.Context, run fusion.ID) (plan.Review, err
 
 // ExerciseGateways lists the gateways that may take part in an exercise.
 func (c *Client) ExerciseGateways(ctx context.Context) ([]wire.ExerciseGateway, error) {
-	return list[wire.ExerciseGateway](ctx, c, "/exercises/gateways", nil, 0)
+	return list[wire.ExerciseGateway](ctx, c, "/exercises/gateways", nil, noLimit)
 }
 
 // BeginExercise begins an exercise (演练). It gets the given ID.
@@ -95,7 +95,7 @@ func (c *Client) EndExercise(ctx context.Context, id fusion.ID) error {
 
 // Injects lists the events of a scenario. Only the exercise's director gets them.
 func (c *Client) Injects(ctx context.Context, exercise fusion.ID) ([]state.Inject, error) {
-	return list[state.Inject](ctx, c, "/exercises/"+exercise.String()+"/injects", nil, 0)
+	return list[state.Inject](ctx, c, "/exercises/"+exercise.String()+"/injects", nil, noLimit)
 }
 
 // ReviewExercise tells how an exercise went.

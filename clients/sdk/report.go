@@ -10,7 +10,7 @@ import (
 
 // ReportChains tells what is due and what waits, for each incident that is being reported (信息报告).
 func (c *Client) ReportChains(ctx context.Context) ([]state.ReportChain, error) {
-	return list[state.ReportChain](ctx, c, "/report-chains", nil, 0)
+	return list[state.ReportChain](ctx, c, "/report-chains", nil, noLimit)
 }
 
 // Reports gives an incident's chain with all its reports.
@@ -38,7 +38,8 @@ func (c *Client) ReceiveReport(ctx context.Context, id fusion.ID, q wire.ReportT
 	return post[state.Report](ctx, c, "/reports/"+id.String()+"/receipt", NewID(), q)
 }
 
-// GiveReport reports to the site as the user's unit. If the result's At is 0, the report is held, as with Post.
+// GiveReport reports to the site as the user's unit. If the result's At is 0, the report is only on the
+// node's disk so far: a majority hasn't accepted it yet.
 func (c *Client) GiveReport(ctx context.Context, id fusion.ID, q wire.FieldReportRequest) (state.Report, error) {
 	return post[state.Report](ctx, c, "/field-reports", id, q)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// A round is one attempt at every known node. A node accepts the client with a welcome message.
 const (
 	dialStagger       = 300 * time.Millisecond // time for a node's welcome before the next node is tried too
 	minWelcomeTimeout = 3 * time.Second        // for one attempt in the first round
@@ -74,7 +75,7 @@ func (c *Client) Roam(cfg RoamConfig) *Roamer {
 }
 
 // Run keeps the client at its site until ctx ends or no node accepts its session any more. It also returns if
-// the site no longer has the next events (a conflict). Then start again from the lists.
+// the site no longer has the next events (a conflict). The caller must then read the current state anew.
 func (r *Roamer) Run(ctx context.Context) error {
 	pause, loginRefusals, timeout := time.Duration(0), 0, minWelcomeTimeout
 	var move Move
@@ -87,7 +88,8 @@ func (r *Roamer) Run(ctx context.Context) error {
 		case err == nil:
 			pause, loginRefusals, timeout = 0, 0, minWelcomeTimeout
 			move.Node, move.Took = s.node.url, time.Since(lostAt)
-			move, lostAt = r.runSession(ctx, s, move), time.Now()
+			move = r.runSession(ctx, s, move)
+			lostAt = time.Now()
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -101,7 +103,8 @@ func (r *Roamer) Run(ctx context.Context) error {
 		case fusion.FaultOf(err) != fusion.CutOff && fusion.FaultOf(err) != fusion.Busy:
 			return err
 		}
-		pause, timeout = min(max(2*pause, 100*time.Millisecond), maxRoundPause), nextTimeout(timeout)
+		pause = min(max(2*pause, 100*time.Millisecond), maxRoundPause)
+		timeout = nextTimeout(timeout)
 		if !jobs.Pause(ctx, pause) {
 			return ctx.Err()
 		}
@@ -126,7 +129,8 @@ func (r *Roamer) connectAny(ctx context.Context, timeout time.Duration) (*Sessio
 	open := func(n *endpoint) {
 		attempt, stop := context.WithTimeout(ctx, timeout)
 		defer stop()
-		s, err := r.open(attempt, n, r.Last(), r.handler(), true)
+		const watchdog = true // end the session as soon as the node falls silent
+		s, err := r.open(attempt, n, r.Last(), r.handler(), watchdog)
 		if errors.Is(err, context.DeadlineExceeded) { // a busy node may welcome the client in the next round
 			err = fusion.E(fusion.CutOff, "unreachable", "no welcome within %v", timeout)
 		}
@@ -336,7 +340,7 @@ func (r *Roamer) onFloor(i talk.Indication) {
 		}
 		r.held[i.Talk] = true
 		r.resume = fusion.ID{}
-	case i.Kind == talk.Revoked || i.Kind == talk.Ended || mine && i.Kind == talk.Denied:
+	case i.Kind == talk.Revoked || i.Kind == talk.Ended || (mine && i.Kind == talk.Denied):
 		delete(r.held, i.Talk)
 	}
 	if i.Kind == talk.Ended {
@@ -403,7 +407,7 @@ func (r *Roamer) Join(ctx context.Context, t fusion.Talk, monitor bool) (wire.Ta
 		if fusion.FaultOf(err) != fusion.CutOff || ctx.Err() != nil {
 			return st, err
 		}
-		<-s.Done()
+		<-s.Done() // the node is lost: try again at the next one
 	}
 }
 
@@ -433,7 +437,8 @@ func (r *Roamer) Press(ctx context.Context, p Press) (fusion.ID, error) {
 		p.Request = NewID()
 	}
 	r.mu.Lock()
-	r.press, r.nodeRequest, r.held, r.resume = &p, p.Request, nil, fusion.ID{}
+	r.press, r.nodeRequest = &p, p.Request
+	r.held, r.resume = nil, fusion.ID{}
 	s := r.session
 	r.mu.Unlock()
 	if s == nil {

@@ -17,7 +17,7 @@ type Message struct {
 	Precedence  *fusion.Precedence // such as new(fusion.Flash); nil: routine
 	Lifetime    int                // seconds; 0: no limit
 	Sign        bool               // the recipients must sign for it (签收)
-	Age         time.Duration      // how long it has waited for a network; it stays real if an exercise has begun since
+	Age         time.Duration      // how long it has waited for a network; an exercise begun since doesn't mark it
 }
 
 // Send sends a message, whose ID is given. Sent again with the same ID, it is posted once. If the result's
@@ -37,7 +37,7 @@ func (c *Client) Send(ctx context.Context, id fusion.ID, m Message) (state.Messa
 // Post is like Send, but a request without a precedence goes as the most urgent of all.
 //
 // Deprecated: Use Send. The zero of a precedence is fusion.FlashOverride, so Post can't tell a program that
-// forgot it from one that means it, and must not lower either.
+// forgot the precedence from one that means the highest.
 func (c *Client) Post(ctx context.Context, id fusion.ID, m wire.MessageRequest) (state.Message, error) {
 	return post[state.Message](ctx, c, "/messages", id, m)
 }

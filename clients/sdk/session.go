@@ -22,7 +22,7 @@ import (
 // heartbeats, and some time for a busy machine.
 const silenceTimeout = 3 * time.Second
 
-// Event is a durable event. Data is the object's JSON.
+// Event is a durable event: a numbered change of the site's record. Data is the object's JSON.
 type Event struct {
 	Seq  uint64          `json:"seq"`
 	At   state.Millis    `json:"at"`
@@ -104,7 +104,8 @@ type incoming struct {
 // Open opens a WebSocket at the present node. after is the last durable event that the caller knows; -1 means
 // only new events. The session ends with its node; use Roam to continue at the next one.
 func (c *Client) Open(ctx context.Context, after int64, h Handler) (*Session, error) {
-	return c.openAt(ctx, c.currentNode(), after, h, false)
+	const watchdog = false
+	return c.openAt(ctx, c.currentNode(), after, h, watchdog)
 }
 
 // openAt opens a WebSocket at a node. With a watchdog, the session ends after two missing heartbeats.
@@ -180,7 +181,8 @@ func (s *Session) Last() uint64 { return s.lastEvent.Load() }
 // Done is closed when the session has ended. Err then gives the reason.
 func (s *Session) Done() <-chan struct{} { return s.done }
 
-// Err gives the reason why the session has ended. It is nil before that. After Close it is a broken link.
+// Err gives the reason why the session has ended. It is nil before that. After Close it reports a
+// broken connection.
 func (s *Session) Err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -381,10 +383,11 @@ func (s *Session) runWatchdog(earlier *silenceHistory) {
 		now := time.Now()
 		timeout := 2 * time.Duration(s.beatInterval.Load())
 		if now.Sub(lastCheck) > 5*watchdogTick {
-			countFrom = now.Add(-timeout / 2)
+			countFrom = now.Add(-timeout / 2) // leaves the server at least one heartbeat
 		}
 		lastCheck = now
 		silent := min(now.Sub(time.Unix(0, s.lastReceived.Load())), now.Sub(countFrom))
+		// The grace is extra time if several nodes were silent recently: then the site or link is slow.
 		if silent > timeout && silent > timeout+earlier.grace(now) {
 			earlier.add(now)
 			_ = s.ws.Close()

@@ -11,7 +11,7 @@ import (
 
 // Sites gives the state of other sites.
 func (c *Client) Sites(ctx context.Context) ([]wire.SiteState, error) {
-	return list[wire.SiteState](ctx, c, "/sites", nil, 0)
+	return list[wire.SiteState](ctx, c, "/sites", nil, noLimit)
 }
 
 // Edits lists shared groups, and edits that wait for a group's home site.
@@ -36,7 +36,7 @@ func (c *Client) PutFix(ctx context.Context, f state.Fix) (state.Fix, error) {
 
 // Fixes lists where units were last.
 func (c *Client) Fixes(ctx context.Context) ([]state.Fix, error) {
-	return list[state.Fix](ctx, c, "/fixes", nil, 0)
+	return list[state.Fix](ctx, c, "/fixes", nil, noLimit)
 }
 
 // EndEdit withdraws an edit of another site's group, or clears one that was answered.
@@ -46,5 +46,5 @@ func (c *Client) EndEdit(ctx context.Context, group fusion.Number) error {
 
 // Gateways gives the state of the site's gateways.
 func (c *Client) Gateways(ctx context.Context) ([]wire.GatewayState, error) {
-	return list[wire.GatewayState](ctx, c, "/gateways", nil, 0)
+	return list[wire.GatewayState](ctx, c, "/gateways", nil, noLimit)
 }

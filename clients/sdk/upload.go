@@ -33,9 +33,9 @@ func (c *Client) Upload(ctx context.Context, name, mediaType string, r io.ReadSe
 				u, err = c.AppendUpload(ctx, u.ID, u.Offset, io.LimitReader(r, chunkSize))
 			}
 		}
-		// Each node keeps unfinished uploads to itself, so the next one begins again.
-		if nodeChanged := unanswered(err) || fusion.ReasonOf(err) == "upload_unknown"; err == nil || !nodeChanged ||
-			tries <= 1 || ctx.Err() != nil {
+		// Each node keeps unfinished uploads to itself, so the upload begins again at the next node.
+		nodeChanged := err != nil && (unanswered(err) || fusion.ReasonOf(err) == "upload_unknown")
+		if !nodeChanged || tries <= 1 || ctx.Err() != nil {
 			return a, err
 		}
 	}

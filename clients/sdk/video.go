@@ -9,7 +9,7 @@ import (
 
 // VideoSources lists the cameras, shared screens and drones that the user may watch.
 func (c *Client) VideoSources(ctx context.Context) ([]wire.VideoSource, error) {
-	return list[wire.VideoSource](ctx, c, "/video/sources", nil, 0)
+	return list[wire.VideoSource](ctx, c, "/video/sources", nil, noLimit)
 }
 
 // OfferVideo negotiates the session for pictures. Use it as the Signal of media.DialVideo.

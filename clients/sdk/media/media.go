@@ -133,8 +133,10 @@ func open(cfg Config) (*Conn, error) {
 		}
 	}
 	var b [14]byte
-	_, _ = rand.Read(b[:]) // never fails
-	c.ssrc, c.seq, c.ts = binary.BigEndian.Uint32(b[:])|1, binary.BigEndian.Uint16(b[4:])&0x7FFF, binary.BigEndian.Uint32(b[6:])
+	_, _ = rand.Read(b[:])                          // never fails
+	c.ssrc = binary.BigEndian.Uint32(b[:]) | 1      // never 0
+	c.seq = binary.BigEndian.Uint16(b[4:]) & 0x7FFF // far from a rollover (RFC 3711 §3.3.1)
+	c.ts = binary.BigEndian.Uint32(b[6:])
 	c.ufrag = hex.EncodeToString(b[10:])
 	sock, err := openSocket()
 	if err != nil {
@@ -283,7 +285,8 @@ func (c *Conn) handshake(ctx context.Context) error {
 		return errors.New("no SRTP profile")
 	}
 	k := srtp.Config{Profile: srtp.ProtectionProfile(profile)}
-	if err := k.ExtractSessionKeysFromDTLS(&state, true); err != nil {
+	const isClient = true
+	if err := k.ExtractSessionKeysFromDTLS(&state, isClient); err != nil {
 		return err
 	}
 	in, err := srtp.CreateContext(k.Keys.RemoteMasterKey, k.Keys.RemoteMasterSalt, k.Profile, srtp.SRTPReplayProtection(128))
@@ -441,7 +444,7 @@ func (c *Conn) Close() error {
 		_ = c.dtls.Close() // the server needn't get the close_notify
 	}
 	if c.pipe != nil {
-		c.pipe.Farewell(false)
+		c.pipe.Farewell(false) // closes the pipe without another close_notify
 	}
 	err := c.sock.Load().Close()
 	c.wg.Wait()

@@ -85,7 +85,7 @@ type missing struct {
 	lastNACK time.Time
 }
 
-// sentLayer is a layer that the client sends.
+// sentLayer is a layer that the client sends: one size of the same pictures (simulcast).
 type sentLayer struct {
 	ssrc, rtxSSRC uint32
 	rtxSeq        uint16
@@ -116,8 +116,9 @@ func DialVideo(ctx context.Context, cfg VideoConfig, signal Signal) (*Video, err
 		var b [10]byte
 		_, _ = rand.Read(b[:]) // never fails
 		// One SSRC is odd and the other even, so they differ.
-		v.layers[i].ssrc, v.layers[i].rtxSSRC, v.layers[i].rtxSeq =
-			binary.BigEndian.Uint32(b[:])|1, binary.BigEndian.Uint32(b[4:])&^1, binary.BigEndian.Uint16(b[8:])&0x7FFF
+		v.layers[i].ssrc = binary.BigEndian.Uint32(b[:]) | 1
+		v.layers[i].rtxSSRC = binary.BigEndian.Uint32(b[4:]) &^ 1
+		v.layers[i].rtxSeq = binary.BigEndian.Uint16(b[8:]) & 0x7FFF // far from a rollover (RFC 3711 §3.3.1)
 	}
 	c.video = v
 	if err := c.negotiate(ctx, v.offer(), signal); err != nil {
@@ -193,7 +194,7 @@ func (v *Video) handleRTP(plain, data []byte, h *rtp.Header) {
 	if !known {
 		slot, isRTX = c.answer.rtxSlots[ssrc]
 	}
-	if in == nil || !known && !isRTX || slot >= len(v.slots) {
+	if in == nil || (!known && !isRTX) || slot >= len(v.slots) {
 		c.counts.bad.Add(1)
 		return
 	}
@@ -220,7 +221,7 @@ func (v *Video) handleRTP(plain, data []byte, h *rtp.Header) {
 
 // trackSequence finds gaps and asks for missing packets. It reports whether this packet is new.
 func (v *Video) trackSequence(slot int, seq uint16) bool {
-	p, n := &v.slots[slot], &v.conn.counts
+	p, counts := &v.slots[slot], &v.conn.counts
 	defer v.sendNACKs(p)
 	gap := int16(seq - p.nextSeq)
 	switch {
@@ -232,12 +233,12 @@ func (v *Video) trackSequence(slot int, seq uint16) bool {
 			return false // a repeated packet, or one that came too late
 		}
 		p.missing = slices.Delete(p.missing, i, i+1)
-		n.received.Add(1)
-		n.lost.Add(minusOne)
-		n.late.Add(1)
+		counts.received.Add(1)
+		counts.lost.Add(minusOne)
+		counts.late.Add(1)
 		return true
 	case gap > 0:
-		n.lost.Add(uint64(gap))
+		counts.lost.Add(uint64(gap))
 		if gap > maxGap {
 			v.AskKeyFrame(slot)
 			break
@@ -247,7 +248,7 @@ func (v *Video) trackSequence(slot int, seq uint16) bool {
 		}
 	}
 	p.nextSeq = seq + 1
-	n.received.Add(1)
+	counts.received.Add(1)
 	return true
 }
 
@@ -341,6 +342,7 @@ func (v *Video) retransmit(l *sentLayer, seq uint16) {
 	}
 	v.retransmissions.Add(1)
 	payload := append([]byte{byte(seq >> 8), byte(seq)}, k.Payload...)
+	rtxType := payloadTypeOf(v.cfg.Codec) + 1
 	// The server asks again if it is lost.
-	_ = v.write(&k.Packet, l.rtxSSRC, number, payloadTypeOf(v.cfg.Codec)+1, extRepairedRid, payload)
+	_ = v.write(&k.Packet, l.rtxSSRC, number, rtxType, extRepairedRid, payload)
 }
