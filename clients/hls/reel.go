@@ -29,7 +29,7 @@ const (
 	h265PPS      = 34
 )
 
-// packager packs one source for players. It watches the source like any viewer.
+// packager packs one source into HLS segments for players. It watches the source like any viewer.
 type packager struct {
 	log          *slog.Logger
 	codec        video.Codec
@@ -62,10 +62,11 @@ func (pk *packager) end() { pk.once.Do(func() { close(pk.done) }) }
 // Outlet implements video.Sink.
 func (pk *packager) Outlet() video.Outlet { return pk }
 
-// Begin implements video.Sink.
+// Begin implements video.Sink. It returns the only slot, 0, and whether the source can be played.
 func (pk *packager) Begin(i video.Info) (int, bool) {
-	pk.codec, pk.sound.expected = i.Codec, i.Powers&video.Sounds != 0
-	return 0, i.Codec != video.VP8 // HLS has no VP8
+	pk.codec = i.Codec
+	pk.sound.expected = i.Powers&video.Sounds != 0 // the source has a microphone
+	return 0, i.Codec != video.VP8                 // HLS has no VP8
 }
 
 // Show implements video.Sink.
@@ -174,7 +175,7 @@ func (pk *packager) pack(pic frame.Picture) error {
 		if !pic.Key {
 			return nil
 		}
-		if err := pk.startMuxer(nalUnits); err != nil || pk.mux == nil {
+		if err := pk.startMuxer(nalUnits); err != nil || pk.mux == nil { // nil: no parameter sets yet
 			return err
 		}
 		pk.lastRTPTime = pic.Time
@@ -198,9 +199,13 @@ func (pk *packager) startMuxer(nalUnits [][]byte) error {
 	const vps, sps, pps = 0, 1, 2 // indexes of paramSets, in the order of their NAL types
 	var paramSets [3][]byte
 	for _, u := range nalUnits {
-		switch h265Type := u[0] >> 1 & h265TypeMask; {
-		case pk.codec == video.H264 && (u[0]&h264TypeMask == h264SPS || u[0]&h264TypeMask == h264PPS):
-			paramSets[u[0]&h264TypeMask-(h264SPS-sps)] = u
+		h264Type := u[0] & h264TypeMask
+		h265Type := (u[0] >> 1) & h265TypeMask
+		switch {
+		case pk.codec == video.H264 && h264Type == h264SPS:
+			paramSets[sps] = u
+		case pk.codec == video.H264 && h264Type == h264PPS:
+			paramSets[pps] = u
 		case pk.codec == video.H265 && h265Type >= h265VPS && h265Type <= h265PPS:
 			paramSets[h265Type-h265VPS] = u
 		}

@@ -17,7 +17,7 @@ const (
 	startTimeout = 10 * time.Second // for a source to show its first key frame
 )
 
-// Server packs sources for players. Any goroutine may call its methods.
+// Server packs video sources into HLS segments for players. Any goroutine may call its methods.
 type Server struct {
 	sw  *video.Switch
 	log *slog.Logger
@@ -48,7 +48,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, source fusion.ID)
 	wait, cancel := context.WithTimeout(r.Context(), startTimeout)
 	defer cancel()
 	select {
-	case <-p.watched:
+	case <-p.watched: // the switch has accepted or refused the packager as a viewer
 	case <-wait.Done():
 		return errSilent
 	}
@@ -56,7 +56,7 @@ func (s *Server) Serve(w http.ResponseWriter, r *http.Request, source fusion.ID)
 		return p.err
 	}
 	select {
-	case <-p.ready:
+	case <-p.ready: // the first key frame has come
 	case <-p.done:
 		return errSilent
 	case <-wait.Done():

@@ -40,8 +40,11 @@ func (s *sound) hold(pic frame.Picture) []frame.Picture {
 	if len(s.held) == 0 && !pic.Key {
 		return nil
 	}
-	s.held, s.heldOctets = append(s.held, pic), s.heldOctets+len(pic.Data)
-	if s.expected && !s.arrived && pic.Time-s.held[0].Time < video.ClockRate && s.heldOctets < maxSegment {
+	s.held = append(s.held, pic)
+	s.heldOctets += len(pic.Data)
+	awaitsSound := s.expected && !s.arrived
+	withinFirstSecond := pic.Time-s.held[0].Time < video.ClockRate
+	if awaitsSound && withinFirstSecond && s.heldOctets < maxSegment {
 		return nil
 	}
 	list := s.held
@@ -67,7 +70,8 @@ func (pk *packager) packSound(p video.Sound) {
 	if err != nil || s.track == nil {
 		return
 	}
-	at, now := s.start+int64(int32(p.Time-s.lastRTPTime)), pk.pictureTime()
+	at := s.start + int64(int32(p.Time-s.lastRTPTime)) // int32: RTP times wrap around
+	now := pk.pictureTime()
 	if at < now-soundSlack || at > now+soundSlack {
 		at = now
 	}
@@ -82,14 +86,15 @@ func (pk *packager) writeSound(at int64, ticks uint32, payload []byte) {
 	s := &pk.sound
 	s.start = max(at, s.end)
 	s.end = s.start + int64(ticks)
-	_ = pk.mux.WriteOpus(s.track, time.Now(), s.start, [][]byte{payload}) // errors are ignored as in pack
+	_ = pk.mux.WriteOpus(s.track, time.Now(), s.start, [][]byte{payload}) // a refused packet is only a gap
 }
 
-// fillSilence adds silence while the microphone sends nothing.
+// fillSilence adds silence while the microphone sends nothing. Once sound lags by more than maxSoundLag, it
+// is filled until it lags by half of that.
 func (pk *packager) fillSilence() {
 	s := &pk.sound
 	if now := pk.pictureTime(); s.track != nil && s.end < now-maxSoundLag {
-		s.end = max(s.end, now-2*maxSoundLag)
+		s.end = max(s.end, now-2*maxSoundLag) // of a long gap, fill only the end
 		for s.end < now-maxSoundLag/2 {
 			pk.writeSound(s.end, silenceTicks, silence)
 		}

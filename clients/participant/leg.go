@@ -17,6 +17,7 @@ const (
 	forever  = int64(1) << 62 // as a value of leg.talkUntil
 )
 
+// sink lets leg embed a voice.Sink and still have a method called Sink.
 type sink = voice.Sink
 
 // leg is how the client hears and talks in one conversation, through the media that it had when it joined.
@@ -58,8 +59,8 @@ func (l *leg) attach(p *Participant, opt talk.JoinOptions, m *media) {
 // Unit implements talk.Leg.
 func (l *leg) Unit() fusion.Number { return l.p.unit }
 
-// Sink implements talk.Listener. It gives the media session's own sink, since that is the one its outlet
-// knows.
+// Sink implements talk.Listener. It gives the media session's own sink instead of the leg, because the
+// WebRTC server delivers packets only to sinks that it made.
 func (l *leg) Sink() voice.Sink { return l.sink }
 
 // Hears implements talk.Hearer.
@@ -99,7 +100,8 @@ func (l *leg) handOver() (q talk.Request, press fusion.ID, pending bool) {
 		return q, press, false
 	}
 	q = *l.request
-	q.Resume, q.BreakIn = q.ID, q.BreakIn && !l.granted
+	q.Resume = q.ID
+	q.BreakIn = q.BreakIn && !l.granted // a break-in that was granted isn't repeated
 	return q, l.press, true
 }
 

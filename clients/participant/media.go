@@ -67,10 +67,14 @@ func (m *media) Packet(packet *voice.Packet) {
 	at, legs := packet.Arrived.UnixNano(), *m.p.legList.Load()
 	pressed, pushed := false, false
 	for _, l := range legs {
-		pressed = pressed || !l.duplex && l.talkUntil.Load() > at
+		if !l.duplex && l.talkUntil.Load() > at { // the client has the floor there
+			pressed = true
+			break
+		}
 	}
 	for _, l := range legs {
-		if pressed && l.duplex && l.talk.Group != 0 {
+		isConference := l.duplex && l.talk.Group != 0 // a call is full duplex too, but has no group
+		if pressed && isConference {
 			continue // speech for a talk group isn't meant for the conference
 		}
 		if l.talkUntil.Load() > at {
@@ -79,7 +83,7 @@ func (m *media) Packet(packet *voice.Packet) {
 		}
 	}
 	if !pushed {
-		m.p.deps.Stray()
+		m.p.deps.Stray() // counts a packet that goes nowhere
 	}
 }
 
@@ -114,7 +118,7 @@ func (m *media) setConnected(up bool) {
 		p.media = nil
 	}
 	p.mu.Unlock()
-	if !current || up && m.closed.Load() {
+	if !current || (up && m.closed.Load()) {
 		return
 	}
 	m.up.Store(up)

@@ -118,7 +118,8 @@ func (p *Participant) takeSeat(ctx context.Context, l *leg, opt talk.JoinOptions
 	}
 	l.seat = seat
 	p.mu.Lock()
-	if ended = p.ended; !ended {
+	ended = p.ended // End may have run during the join
+	if !ended {
 		p.legs[l.talk] = l
 		p.publish()
 	}
@@ -229,7 +230,7 @@ func (p *Participant) Mic(t fusion.Talk, on bool) error {
 	l.muted.Store(!on)
 	l.talkUntil.Store(0)
 	if on {
-		l.talkUntil.Store(forever)
+		l.talkUntil.Store(forever) // speech goes to the seat without a time limit
 	}
 	return nil
 }

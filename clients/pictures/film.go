@@ -61,7 +61,7 @@ func (w *Wall) Unfilm(track int) {
 }
 
 func (w *Wall) unpublish(pub *publication) {
-	if w.onLost == nil { // a page, not a program: see New
+	if !w.isProgram() {
 		pub.pause()
 	}
 	w.mu.Lock()
@@ -78,7 +78,8 @@ func (pub *publication) begin() {
 	}
 	info := pub.source.Info()
 	info.Online, info.Codec = true, session.Tracks()[pub.track]
-	if session.Record(pub.source.Hear) {
+	hasSound := session.Record(pub.source.Hear) // passes the client's sound on to the source
+	if hasSound {
 		info.Powers |= video.Sounds
 	}
 	pub.source.Change(info)
@@ -114,8 +115,10 @@ func (pub *publication) KeyFrame(layer uint8) {
 // interrupted again.
 func (pub *publication) Recode() bool {
 	session := pub.wall.session()
-	// A program (onLost is set) makes no second offer.
-	if session == nil || pub.wall.onLost != nil || !pub.recodeAsked.CompareAndSwap(false, true) {
+	if session == nil || pub.wall.isProgram() { // unlike a page, a WHIP program makes no second offer
+		return false
+	}
+	if first := pub.recodeAsked.CompareAndSwap(false, true); !first {
 		return false
 	}
 	pub.wall.deps.Go(session.Close)

@@ -14,8 +14,8 @@ type subscription struct {
 	wall     *Wall
 	slot     int
 	source   fusion.ID
-	layer    uint8
-	pushedBy fusion.ID // the message that pushed it to the client, if any
+	layer    uint8     // the largest picture size that the client wants; 0 is the smallest
+	pushedBy fusion.ID // the message that shared the source with the client and so permits it, if any
 
 	// Guarded by Wall.changeMu.
 	hears  bool // the client wants to hear it too
@@ -26,7 +26,7 @@ type subscription struct {
 var _ webrtc.Viewer = (*subscription)(nil)
 
 // Watch shows a source on a slot in place of the old one. If it is shown there already, only its size changes.
-// message is the one that pushed it to the client, if any.
+// If the source was shared with the client in a message, message is its ID.
 func (w *Wall) Watch(slot int, source fusion.ID, layer uint8, message fusion.ID) error {
 	w.changeMu.Lock()
 	defer w.changeMu.Unlock()
@@ -160,7 +160,8 @@ func (sub *subscription) Show(shown video.Shown) {
 
 // End implements webrtc.Viewer. The client still wants a source that has gone away, and sees it when it is back.
 func (sub *subscription) End(reason string) {
-	if reason == "closed" || sub.wall.subscriptionAt(sub.slot) != sub {
+	closedByUs := reason == "closed"
+	if closedByUs || sub.wall.subscriptionAt(sub.slot) != sub {
 		return
 	}
 	sub.wall.reportFreeSlot(sub.slot, reason)

@@ -17,13 +17,13 @@ type Media func(ctx context.Context, offer webrtc.VideoOffer, events webrtc.Vide
 
 // Session is a client's media session for pictures: a webrtc.VideoSession.
 type Session interface {
-	Screens() int
+	Screens() int // the number of slots
 	Screen(slot int, viewer webrtc.Viewer) *webrtc.Screen
 	Tracks() []video.Codec
-	Film(track int, to func(*video.Packet))
+	Film(track int, to func(*video.Packet)) // passes on the packets of one of the client's tracks
 	KeyFrame(track int, layer uint8)
-	Hears() bool
-	Record(to func(*video.Sound)) bool
+	Hears() bool                       // whether the client can receive a source's sound
+	Record(to func(*video.Sound)) bool // passes on the client's sound; false: it sends none
 	Close()
 }
 
@@ -69,6 +69,9 @@ func New(d *Deps, client Client, onLost func()) *Wall {
 		publications: make(map[int]*publication),
 	}
 }
+
+// isProgram reports whether the client is a program (WHIP or WHEP) and not a page.
+func (w *Wall) isProgram() bool { return w.onLost != nil }
 
 // media is one media session for pictures.
 type media struct {
@@ -126,10 +129,10 @@ func (m *media) setConnected(up bool) {
 	}
 	w.mu.Unlock()
 	switch {
-	case !current:
+	case !current: // the wall has ended, or has a newer session
 	case up:
 		w.startAll()
-	case w.onLost != nil:
+	case w.isProgram():
 		w.onLost()
 	default:
 		w.pauseAll()
@@ -253,7 +256,10 @@ func (w *Wall) endForbidden(subs []*subscription) {
 			continue
 		}
 		// A fault of the server (Broken) isn't a refusal, so the picture stays.
-		if _, err := w.client.May(x.source, x.pushedBy); err != nil && fusion.FaultOf(err) != fusion.Broken && w.forget(x) {
+		if _, err := w.client.May(x.source, x.pushedBy); err == nil || fusion.FaultOf(err) == fusion.Broken {
+			continue
+		}
+		if removed := w.forget(x); removed {
 			x.end()
 			w.reportFreeSlot(x.slot, "not_allowed")
 		}

@@ -82,8 +82,8 @@ func (s *Server) answerMedia(line func(string, ...any), x *Session, m offeredMed
 	line("m=audio 9 UDP/TLS/RTP/SAVPF %d", m.pt)
 	s.transportLines(line, x, m, first)
 	line("a=rtpmap:%d opus/48000/2", m.pt)
-	rate := "" // the browser's own choice
-	if f := formatOf(x.offer.ptime); f.Limit {
+	rate := ""                                 // the browser's own choice
+	if f := formatOf(x.offer.ptime); f.Limit { // a client on a thin link
 		rate = fmt.Sprintf(";maxaveragebitrate=%d", f.Bitrate)
 	}
 	line("a=fmtp:%d minptime=10;useinbandfec=1;usedtx=1%s", m.pt, rate)
@@ -100,11 +100,22 @@ func (s *Server) transportLines(line func(string, ...any), x *Session, m offered
 	line("a=ice-ufrag:%s", x.ufrag)
 	line("a=ice-pwd:%s", []byte(x.pwd)) // its String method writes something else
 	line("a=fingerprint:sha-256 %s", s.fingerprint)
-	line("a=setup:%s", map[bool]string{false: "passive", true: "active"}[x.offer.passive]) // the opposite of the client's
+	setup := "passive" // the opposite of the client's
+	if x.offer.passive {
+		setup = "active"
+	}
+	line("a=setup:%s", setup)
 	line("a=mid:%s", m.mid)
-	line("a=%s", map[[2]bool]string{
-		{true, true}: "sendrecv", {true, false}: "sendonly", {false, true}: "recvonly",
-	}[[2]bool{m.send, m.receive}])
+	var mode string
+	switch {
+	case m.send && m.receive:
+		mode = "sendrecv"
+	case m.send:
+		mode = "sendonly"
+	case m.receive:
+		mode = "recvonly"
+	}
+	line("a=%s", mode)
 	line("a=rtcp-mux")
 	line("a=rtcp-rsize")
 	if !first { // the bundle's first m-line counts for all (RFC 9143 §7.1.3)
@@ -147,7 +158,7 @@ func (h *hostList) get(now time.Time) []netip.Addr {
 	if err != nil {
 		return h.addrs
 	}
-	h.readAt, h.addrs = now, h.addrs[:0:0]
+	h.readAt, h.addrs = now, h.addrs[:0:0] // no capacity: callers may still read the old list
 	for _, a := range list {
 		n, ok := a.(*net.IPNet)
 		if !ok {

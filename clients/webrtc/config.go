@@ -28,8 +28,12 @@ type Config struct {
 }
 
 func (c Config) withDefaults() (Config, error) {
-	c.Listen, c.Slots, c.MaxSessions = cmp.Or(c.Listen, "[::]:8443"), cmp.Or(c.Slots, 8), cmp.Or(c.MaxSessions, 1000)
-	c.Setup, c.Consent, c.Log = cmp.Or(c.Setup, 15*time.Second), cmp.Or(c.Consent, 30*time.Second), cmp.Or(c.Log, slog.New(slog.DiscardHandler))
+	c.Listen = cmp.Or(c.Listen, "[::]:8443")
+	c.Slots = cmp.Or(c.Slots, 8)
+	c.MaxSessions = cmp.Or(c.MaxSessions, 1000)
+	c.Setup = cmp.Or(c.Setup, 15*time.Second)
+	c.Consent = cmp.Or(c.Consent, 30*time.Second)
+	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
 	}

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// A slot is one of the RTP streams on which a page receives speech. A target's handle names the slot and the
+// stream that was put on it. For a client on a thin link, the slot's packer joins frames into long packets.
+
 const (
 	rtpHeaderSize = 12
 	srtpTagSize   = 16 // the tag of AES-GCM; AES-CM has a shorter one
@@ -85,8 +88,8 @@ func (s *Server) Deliver(p *voice.Packet, to []voice.Target) {
 	}
 }
 
-// protect adds this session's packet to the batch, and gives its length. w.plain[:n] has room for the header,
-// then the payload.
+// protect encrypts this session's packet into the batch, and gives its length, or 0 if nothing is sent.
+// w.plain[:n] has room for the header, then the payload.
 func (x *Session) protect(w *sendBuffers, p *voice.Packet, n, index, handle int, now time.Time) int {
 	c := &x.server.count
 	x.outMu.Lock()

@@ -19,6 +19,9 @@ import (
 	"github.com/guantong-net/guantong/clients/internal/pipe"
 )
 
+// DTLS is needed only to agree on the SRTP keys. Afterwards its connection is retired: it is closed silently,
+// and only its state is kept, to read the DTLS alert by which the client later ends the session.
+
 const (
 	handshakeTimeout = 10 * time.Second
 	replayWindow     = 128
@@ -69,12 +72,18 @@ func (s *Server) handleDTLS(data []byte, from origin) {
 	if data[0] == recordHandshake {
 		d.lastHandshakeAt = now
 	}
+	clientBegins := d.stage == stageNone && data[0] == recordHandshake && !x.offer.passive
+	running := d.stage == stageHandshake || d.stage == stageUp
+	lateAlert := d.stage == stageRetired && data[0] == recordAlert
 	switch {
-	case d.stage == stageNone && data[0] == recordHandshake && !x.offer.passive && s.reserveHandshake(from):
+	case clientBegins && s.reserveHandshake(from):
 		s.startHandshake(x, from)
 		d.pipe.Push(data, from)
-	case (d.stage == stageHandshake || d.stage == stageUp) && d.pipe.Push(data, from): // the DTLS connection has taken it
-	case d.stage == stageRetired && data[0] == recordAlert && now.Sub(d.alertAt) >= minAlertInterval && d.savedState != nil:
+	case running:
+		if queued := d.pipe.Push(data, from); !queued {
+			s.count.badDTLS.Add(1)
+		}
+	case lateAlert && now.Sub(d.alertAt) >= minAlertInterval && d.savedState != nil:
 		d.alertAt = now
 		s.wg.Add(1)
 		go s.readAlert(x, d.savedState, append([]byte(nil), data...), from)
@@ -96,7 +105,7 @@ func (s *Server) initiateHandshake(x *Session, from origin) {
 // startHandshake starts a handshake. Server.mu is held.
 func (s *Server) startHandshake(x *Session, from origin) {
 	x.dtls.stage, x.dtls.pipe = stageHandshake, pipe.New(udpAddr(from), s.sendRecord)
-	x.dtls.pipe.Aim(from)
+	x.dtls.pipe.Aim(from) // where records go until the client sends one
 	s.wg.Add(1)
 	go s.runHandshake(x, x.dtls.pipe, from)
 }
@@ -122,7 +131,8 @@ func (s *Server) releaseHandshake(from origin) {
 	defer s.mu.Unlock()
 	ip := from.remote.Addr()
 	s.handshakes--
-	if s.handshakesByIP[ip]--; s.handshakesByIP[ip] <= 0 {
+	s.handshakesByIP[ip]--
+	if s.handshakesByIP[ip] <= 0 {
 		delete(s.handshakesByIP, ip)
 	}
 }
@@ -162,13 +172,14 @@ func (s *Server) establish(x *Session, p *pipe.Conn[origin], from origin) error 
 	}
 	s.mu.Lock()
 	d := &x.dtls
-	d.stage, d.conn, d.profile, d.upAt, d.savedState =
-		stageUp, conn, srtp.ProtectionProfile(profile).String(), s.cfg.Now(), &state
+	d.stage, d.upAt = stageUp, s.cfg.Now()
+	d.conn, d.savedState = conn, &state
+	d.profile = srtp.ProtectionProfile(profile).String()
 	p.OnFarewell(func() { _ = conn.Close() }) // sends close_notify
 	closed := x.closed.Load()
 	s.mu.Unlock()
 	if closed {
-		p.Farewell(true)
+		p.Farewell(true) // the session ended during the handshake: send close_notify
 		return nil
 	}
 	s.wg.Add(1)

@@ -2,10 +2,10 @@ package webrtc
 
 import "time"
 
-// noteMedia notes authenticated media, so the client has its keys. FFmpeg checks its path only once: for it,
-// media counts as consent.
+// noteMedia notes authenticated media, which proves that the client has its keys. Browsers renew their consent
+// to receive by regular STUN checks (RFC 7675). FFmpeg checks only once, so its media counts as consent.
 func (x *Session) noteMedia() {
-	if x.offer.passive {
+	if x.offer.passive { // FFmpeg offers the passive DTLS role
 		x.consented.Store(x.server.cfg.Now().UnixNano())
 	}
 	if !x.gotMedia.Load() {
@@ -31,19 +31,13 @@ func (s *Server) advancePending() bool {
 	var timedOut, toConnect, toRetire []*Session
 	keep := s.pending[:0]
 	for _, x := range s.pending {
-		d := &x.dtls
 		switch {
 		case x.closed.Load():
 			continue
-			// DTLS isn't needed any more once the client has sent media or had time to, and repeats no
-			// handshake record.
-		case d.stage == stageUp && x.connected.Load() && (x.gotMedia.Load() || now.Sub(d.upAt) > retireAfter) &&
-			now.Sub(d.lastHandshakeAt) > time.Second:
+		case x.mayRetireDTLS(now):
 			toRetire = append(toRetire, x)
 			continue
-			// The client has repeated nothing since the handshake ended, so it has its keys.
-		case d.stage == stageUp && !x.connected.Load() &&
-			now.Sub(d.upAt) >= settleTime && now.Sub(d.lastHandshakeAt) >= settleTime:
+		case !x.connected.Load() && x.dtls.settled(now):
 			toConnect = append(toConnect, x)
 		case !x.connected.Load() && now.Sub(x.opened) >= s.cfg.Setup:
 			timedOut = append(timedOut, x)
@@ -65,6 +59,22 @@ func (s *Server) advancePending() bool {
 		s.retire(x)
 	}
 	return more
+}
+
+// mayRetireDTLS reports whether the DTLS connection can be released: the client has sent media or had time to,
+// and repeats no handshake record. Server.mu is held.
+func (x *Session) mayRetireDTLS(now time.Time) bool {
+	d := &x.dtls
+	if d.stage != stageUp || !x.connected.Load() {
+		return false
+	}
+	hasKeys := x.gotMedia.Load() || now.Sub(d.upAt) > retireAfter
+	return hasKeys && now.Sub(d.lastHandshakeAt) > time.Second
+}
+
+// settled reports whether the handshake has ended and the client has stopped repeating it, so it has its keys.
+func (d *association) settled(now time.Time) bool {
+	return d.stage == stageUp && now.Sub(d.upAt) >= settleTime && now.Sub(d.lastHandshakeAt) >= settleTime
 }
 
 // sweep ends sessions without consent, and sends the reports that are due.

@@ -138,7 +138,9 @@ func (o *offer) decideMLine(m *sdp.MediaDescription, slots *int) (offeredMedia, 
 	om.pt = pt
 	theySend, theyReceive := direction(m)
 	if theySend && !o.hasUplink {
-		om.receive, o.hasUplink, o.uplinkPT, o.levelExtension = true, true, pt, audioLevel(m)
+		om.receive = true
+		o.hasUplink, o.uplinkPT = true, pt
+		o.levelExtension = audioLevel(m)
 	}
 	if theyReceive && *slots > 0 {
 		om.send = true
@@ -165,7 +167,7 @@ func audioLevel(m *sdp.MediaDescription) uint8 {
 		}
 		id, rest, _ := strings.Cut(a.Value, " ")
 		uri, _, _ := strings.Cut(rest, " ")
-		n, err := strconv.ParseUint(id, 10, 8) // fails for one with a direction, which isn't for us
+		n, err := strconv.ParseUint(id, 10, 8) // an ID with a direction, such as "1/recvonly", fails and is skipped
 		if uri == levelURI && err == nil && n >= 1 && n <= maxExtensionID {
 			return uint8(n)
 		}
@@ -201,13 +203,15 @@ func opusType(m *sdp.MediaDescription) (uint8, bool) {
 		if !ok || err != nil || !strings.EqualFold(strings.TrimSpace(name), "opus/48000/2") {
 			continue
 		}
-		// 64 to 95 would look like RTCP (RFC 5761 §4).
-		if n >= 35 && n <= 63 || n >= 96 && n <= 127 {
+		if usablePayloadType(n) {
 			return uint8(n), true
 		}
 	}
 	return 0, false
 }
+
+// usablePayloadType leaves out the static types below 35, and 64 to 95, which look like RTCP (RFC 5761 §4).
+func usablePayloadType(n uint64) bool { return (n >= 35 && n <= 63) || (n >= 96 && n <= 127) }
 
 // slots counts the m-lines on which the server sends.
 func (o *offer) slots() int {

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// When a client's link is congested, its bandwidth gets a limit (0: none), and pictures wait in a queue that
+// the pacer empties at that rate. A pane is the state of one slot on which the client watches.
+
 const (
 	paceEvery        = 5 * time.Millisecond
 	paceBurst        = 20 * time.Millisecond  // this much of the client's rate may be sent without a pause
@@ -154,14 +157,15 @@ func (v *VideoSession) admits(slot int, p *video.Packet, newPicture bool) bool {
 		return !pn.awaitsKey
 	}
 	wait := v.queue.drainTime(v.bandwidth.videoRate())
-	if pn.key = p.Codec.Begins(p.Payload); !pn.key {
+	pn.key = p.Codec.Begins(p.Payload) // whether the packet begins a key frame
+	if !pn.key {
 		if q := &v.queue; q.minDelay == 0 || wait < q.minDelay {
-			q.minDelay = max(wait, 1)
+			q.minDelay = max(wait, 1) // 0 would mean that there was no picture
 		}
 		return !pn.awaitsKey
 	}
 	if pn.awaitsKey || wait > maxQueueDelay {
-		v.dropQueued(slot, false)
+		v.dropQueued(slot, keepUnfinished)
 		pn.awaitsKey = false
 	}
 	return true
@@ -173,7 +177,7 @@ func (v *VideoSession) enqueue(e picturePacket) {
 	q := &v.queue
 	if !q.add(e) {
 		if !e.isRTX {
-			v.dropQueued(int(e.slot), false)
+			v.dropQueued(int(e.slot), keepUnfinished)
 			v.panes[e.slot].awaitsKey = true
 		}
 		return
@@ -184,17 +188,22 @@ func (v *VideoSession) enqueue(e picturePacket) {
 	}
 }
 
+// Values for the argument dropAll of dropQueued.
+const keepUnfinished, dropEverything = false, true
+
 // dropQueued drops a slot's waiting packets. Unless dropAll is set, it keeps retransmissions and the rest of a
 // half-sent picture. The dropped sequence numbers are used again, since nothing was encrypted with them.
 // Session.outMu is held.
 func (v *VideoSession) dropQueued(slot int, dropAll bool) {
 	pn := &v.panes[slot]
-	high := pn.sentSeq
+	high := pn.sentSeq // the highest number that was sent or stays in the queue
 	v.queue.filter(func(e *picturePacket) bool {
 		if int(e.slot) != slot {
 			return true
 		}
-		if dropAll || !e.isRTX && (!pn.midPicture || e.time != pn.sentTime) {
+		finishesPicture := pn.midPicture && e.time == pn.sentTime
+		stillNeeded := e.isRTX || finishesPicture
+		if dropAll || !stillNeeded {
 			return false
 		}
 		if !e.isRTX && int16(e.seq-high) > 0 {
@@ -203,10 +212,11 @@ func (v *VideoSession) dropQueued(slot int, dropAll bool) {
 		return true
 	})
 	for n := pn.highestSeq; n != high; n-- {
-		// The bit now stands for the number n-sentBits, which counts as used.
+		// pn.used is a ring of bits for the last sentBits numbers. Once n is given back, its bit stands for
+		// n-sentBits again, which may have been sent and so counts as used.
 		pn.used[n%sentBits/64] |= 1 << (n % 64)
 	}
-	pn.highestSeq, pn.started = high, false
+	pn.highestSeq, pn.started = high, false // the next packet continues the numbering after high
 }
 
 // keyFrameQueued reports whether a key frame is already on its way to a slot. Session.outMu is held.

@@ -65,8 +65,10 @@ func (k *packer) add(p *voice.Packet, dst []byte) (joined voice.Packet, n int) {
 		joined, n = k.flush(dst)
 	}
 	if k.count == 0 {
-		k.first, k.toc, k.alone, k.used = *p, toc, !single, 0
+		k.first = *p
 		k.first.Payload = nil
+		k.toc, k.used = toc, 0
+		k.alone = !single
 	}
 	if !single {
 		frame = p.Payload
@@ -80,8 +82,9 @@ func (k *packer) add(p *voice.Packet, dst []byte) (joined voice.Packet, n int) {
 	return joined, n
 }
 
-// onlyFrame returns the frame of a packet that has a single short one, and the first octet of a packet for it
-// alone. It leaves out the padding with which encoders keep a constant rate.
+// onlyFrame reports whether a packet holds a single short frame. If so, it returns that frame, and the first
+// octet (TOC) that a packet with only this frame would have.
+// It leaves out the padding with which encoders keep a constant rate.
 func onlyFrame(payload []byte) (toc byte, frame []byte, single bool) {
 	const longFrame = 252 // from this size on, a frame's length takes two octets
 	if len(payload) == 0 {
@@ -101,8 +104,9 @@ func onlyFrame(payload []byte) (toc byte, frame []byte, single bool) {
 			return 0, nil, false
 		}
 		padding := int(frame[0])
-		more = padding == 255 // 254 octets, and a further length
-		if frame = frame[1:]; more {
+		more = padding == 255 // 255 means 254 octets of padding, and another length octet follows
+		frame = frame[1:]
+		if more {
 			padding--
 		}
 		if padding > len(frame) {
@@ -116,8 +120,10 @@ func onlyFrame(payload []byte) (toc byte, frame []byte, single bool) {
 // fits reports whether a frame can join the gathered ones: it has the same coding, follows without a pause, and
 // leaves room for the packet's header and the frames' lengths.
 func (k *packer) fits(p *voice.Packet, toc byte, frame []byte) bool {
-	return !k.alone && toc == k.toc && !p.Marker && p.Time == k.first.Time+uint32(k.count)*opusFrame &&
-		k.used+len(frame)+k.maxFrames+2 <= payloadMax
+	sameCoding := !k.alone && toc == k.toc
+	follows := !p.Marker && p.Time == k.first.Time+uint32(k.count)*opusFrame
+	hasRoom := k.used+len(frame)+k.maxFrames+2 <= payloadMax
+	return sameCoding && follows && hasRoom
 }
 
 // flush writes what is gathered as one packet.

@@ -30,15 +30,15 @@ func (o origin) same(other origin) bool { return o.remote == other.remote && o.l
 // idle reports whether the client has stopped using a path.
 func (p *path) idle(now time.Time) bool {
 	limit := idleAfterCheck
-	if p.nominated.Equal(p.checked) {
+	if p.nominated.Equal(p.checked) { // the last check was a nomination
 		limit = idleAfterNomination
 	}
 	return now.Sub(p.checked) > limit
 }
 
-// yields reports whether media moves from p to another path that was just checked. A first nomination counts
-// at once. A later one counts only if p wasn't nominated since the previous one: some clients nominate
-// several paths in turn.
+// yields reports whether media moves from p to another path that was just checked. Media moves at that path's
+// first nomination. At a repeated nomination it moves only if p wasn't nominated in between, because some
+// clients nominate several paths in turn.
 func (p *path) yields(to *path, nominated bool, now time.Time) bool {
 	if p.idle(now) {
 		return true
@@ -57,7 +57,7 @@ func (x *Session) noteConsent(from origin, nominated bool) {
 		return
 	}
 	p, used := x.pathFrom(from), x.usedPath()
-	if used == nil || used != p && used.yields(p, nominated, now) {
+	if used == nil || (used != p && used.yields(p, nominated, now)) {
 		x.redirectMedia(from)
 	}
 	p.checked = now

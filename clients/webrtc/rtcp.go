@@ -17,11 +17,11 @@ const maxRTT = 60 << 16
 
 // reports has the client's reports about our slots, and the times of our own. Session.outMu guards it.
 type reports struct {
-	lost             []uint32        // by slot
-	jitter           []time.Duration // by slot
-	rtt              time.Duration
-	sentAt           time.Time
-	sentAtLastReport uint64 // Session.sent at the last report
+	lost                []uint32        // by slot
+	jitter              []time.Duration // by slot
+	rtt                 time.Duration
+	sentAt              time.Time
+	packetsAtLastReport uint64 // Session.sent at the last report
 }
 
 func (r *reports) init(slots int) {
@@ -76,7 +76,8 @@ func (x *Session) noteReception(blocks []rtcp.ReceptionReport, now time.Time) {
 		if i < 0 {
 			continue
 		}
-		if x.report.lost[i] = b.TotalLost; b.TotalLost&totalLostSign != 0 { // more duplicates than losses
+		x.report.lost[i] = b.TotalLost
+		if b.TotalLost&totalLostSign != 0 { // more duplicates than losses
 			x.report.lost[i] = 0
 		}
 		x.report.jitter[i] = time.Duration(b.Jitter) * time.Second / opusClock
@@ -86,7 +87,8 @@ func (x *Session) noteReception(blocks []rtcp.ReceptionReport, now time.Time) {
 
 // updateRTT takes the round-trip time from a report (RFC 3550 §6.4.1: A - LSR - DLSR, in 1/65536 s).
 func (r *reports) updateRTT(b rtcp.ReceptionReport, now time.Time) {
-	if rtt := uint32(ntp(now.UnixNano())>>16) - b.LastSenderReport - b.Delay; b.LastSenderReport != 0 && rtt < maxRTT {
+	rtt := uint32(ntp(now.UnixNano())>>16) - b.LastSenderReport - b.Delay
+	if b.LastSenderReport != 0 && rtt < maxRTT {
 		r.rtt = time.Duration(rtt) * time.Second / 65536
 	}
 }
@@ -101,11 +103,14 @@ func (x *Session) sendDueReports(now time.Time) {
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
 	uplink := x.uplink.packets.Load()
-	if now.Sub(x.report.sentAt) < reportEvery || (x.sent == x.report.sentAtLastReport && uplink == x.uplink.reported) {
+	silent := x.sent == x.report.packetsAtLastReport && uplink == x.uplink.reported
+	if now.Sub(x.report.sentAt) < reportEvery || silent {
 		return
 	}
 	x.sendReports(x.compound(now))
-	x.report.sentAt, x.report.sentAtLastReport, x.uplink.reported = now, x.sent, uplink
+	x.report.sentAt = now
+	x.report.packetsAtLastReport = x.sent
+	x.uplink.reported = uplink
 }
 
 // sendReports sends reports at once. Session.outMu is held.
@@ -141,7 +146,7 @@ func (x *Session) compound(now time.Time) (all []rtcp.Packet) {
 			SSRC: t.ssrc, NTPTime: ntp(now.UnixNano()), RTPTime: t.clock(now), PacketCount: t.packets,
 			OctetCount: t.octets, Reports: blocks,
 		})
-		blocks = nil
+		blocks = nil // only the first sender report carries them
 	}
 	if blocks != nil {
 		all = append(all, &rtcp.ReceiverReport{SSRC: senderSSRC, Reports: blocks})

@@ -7,14 +7,15 @@ import (
 // speechReserve is the bit rate that is kept free for speech, which uses the same link through another session.
 const speechReserve = 64_000
 
-// Want says which layer is the largest that the client wants on the slot.
+// Want says which layer is the largest that the client wants on the slot. Layers are the sizes in which a
+// source sends its pictures; 0 is the smallest.
 func (k *Screen) Want(layer uint8) {
 	x := k.owner.session
 	x.outMu.Lock()
 	k.layer = min(layer, video.MaxLayers-1)
 	x.outMu.Unlock()
 	if view := k.view.Load(); view != nil {
-		view.Most(layer)
+		view.Most(layer) // the video switch sends no larger layer
 	}
 	k.owner.shareBandwidth()
 }
@@ -41,10 +42,12 @@ func (v *VideoSession) shareBandwidth() {
 			continue
 		}
 		w := uint64(1) << (2 * screen.layer)
-		views, weights, weightSum = append(views, screen.view.Load()), append(weights, w), weightSum+w
+		views = append(views, screen.view.Load())
+		weights = append(weights, w)
+		weightSum += w
 	}
 	v.session.outMu.Unlock()
-	if total == 0 && !v.limited {
+	if total == 0 && !v.limited { // there was no limit before either
 		return
 	}
 	v.limited = total != 0

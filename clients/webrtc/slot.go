@@ -147,7 +147,7 @@ func lessUrgent(a, b *voice.Info) bool {
 	if a.Emergency != b.Emergency {
 		return b.Emergency
 	}
-	return a.Precedence > b.Precedence
+	return a.Precedence > b.Precedence // a greater value is less urgent
 }
 
 // pickSlot finds a slot for a stream: the one that was free the longest, else the least urgent one if it is less

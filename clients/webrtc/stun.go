@@ -31,12 +31,13 @@ func (s *Server) handleSTUN(r *reader, data []byte, from origin) {
 		x.noteConsent(from, nominated)
 	}
 	s.sock.send(reply, newDestination(s.sock.family, from))
-	if x.offer.passive && !claimsControlled {
+	if x.offer.passive && !claimsControlled { // the client waits for us to begin DTLS
 		s.initiateHandshake(x, from)
 	}
 }
 
-// checkSTUN finds the session of a request and checks its integrity. Nothing is stored before that.
+// checkSTUN finds the session of a request and checks its integrity. It returns no session and no error if
+// the message is no binding request, or its session is unknown. Nothing is stored before the check.
 func (s *Server) checkSTUN(m *stun.Message, data []byte) (*Session, error) {
 	if len(data) > stunMax || !stun.IsMessage(data) {
 		return nil, stun.ErrUnexpectedHeaderEOF

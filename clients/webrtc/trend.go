@@ -43,12 +43,13 @@ type trend struct {
 // add adds one packet. It reports whether a queue is building up.
 func (t *trend) add(departed uint32, arrived int64) (overuse bool) {
 	if t.current.started && departed-t.current.first > 1<<31 {
-		return false // out of order
+		return false // it was sent before the group began: the unsigned difference has wrapped around
 	}
 	if t.current.started && departed-t.current.first > groupSpan && !t.inBurst(departed, arrived) {
 		if t.previous.started {
-			overuse = t.step(float64(int32(t.current.last-t.previous.last))/1000,
-				float64(t.current.arrived-t.previous.arrived)/1000, t.current.arrived)
+			sendDelta := float64(int32(t.current.last-t.previous.last)) / 1000
+			arrivalDelta := float64(t.current.arrived-t.previous.arrived) / 1000
+			overuse = t.step(sendDelta, arrivalDelta, t.current.arrived)
 		}
 		t.previous, t.current = t.current, packetGroup{}
 	}
@@ -62,8 +63,9 @@ func (t *trend) add(departed uint32, arrived int64) (overuse bool) {
 // inBurst reports whether a packet caught up with its group because something on the way held both back.
 func (t *trend) inBurst(departed uint32, arrived int64) bool {
 	gap := arrived - t.current.arrived
-	return gap <= groupSpan && gap < int64(int32(departed-t.current.last)) && arrived-t.current.arrived >= 0 &&
-		departed-t.current.first < maxBurstSpan
+	closeBehind := gap >= 0 && gap <= groupSpan
+	caughtUp := gap < int64(int32(departed-t.current.last))
+	return closeBehind && caughtUp && departed-t.current.first < maxBurstSpan
 }
 
 // step compares the distance between two groups, in ms, at departure and at arrival.
@@ -110,7 +112,8 @@ func (t *trend) detectOveruse(slope, sendDelta float64, at int64) (overuse bool)
 		t.overuseTime += sendDelta
 		t.overuseCount++
 		if t.overuseTime > overuseAfter && t.overuseCount > 1 && slope >= t.lastSlope {
-			t.overuseTime, t.overuseCount, overuse = 0, 0, true
+			t.overuseTime, t.overuseCount = 0, 0
+			overuse = true
 		}
 	} else {
 		t.overuseTime, t.overuseCount = 0, 0

@@ -69,12 +69,17 @@ func (x *Session) handleSRTP(r *reader, data []byte) {
 	}
 	c.uplink.Add(1)
 	p := &r.packet
-	p.Codec, p.Marker, p.Seq, p.Time, p.Payload, p.Arrived, p.Level = codec.Opus, h.Marker, h.SequenceNumber, h.Timestamp, payload, now, 0
+	p.Codec, p.Payload = codec.Opus, payload
+	p.Marker, p.Seq, p.Time = h.Marker, h.SequenceNumber, h.Timestamp
+	p.Arrived = now
+	p.Level = 0 // unknown; a known level is at least 1
 	if id := x.offer.levelExtension; id != 0 {
 		if level := h.GetExtension(id); len(level) == 1 {
 			p.Level = max(level[0]&0x7f, 1) // the highest bit says whether the device detected speech
 		}
 	}
+	// The splicer keeps the numbering continuous when the client's SSRC changes, and refuses late packets of
+	// the old one.
 	if x.splicer.Splice(p, h.SSRC) {
 		x.events.Packet(p)
 	}
@@ -150,7 +155,9 @@ func (u *uplinkState) note(ssrc uint32, seq uint16, ts uint32, clockRate int32, 
 	u.packets.Add(1)
 	transit := now.UnixMilli()*int64(clockRate/1000) - int64(ts)
 	if ssrc != u.ssrc || u.count == 0 {
-		u.ssrc, u.first, u.highest, u.count, u.expected, u.received, u.jitter = ssrc, uint32(seq), uint32(seq), 1, 0, 0, 0
+		u.ssrc, u.count = ssrc, 1
+		u.first, u.highest = uint32(seq), uint32(seq)
+		u.expected, u.received, u.jitter = 0, 0, 0
 		u.transit = transit
 		return
 	}

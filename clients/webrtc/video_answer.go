@@ -19,7 +19,7 @@ func (s *Server) newVideoSession(o videoOffer, events VideoEvents) (*VideoSessio
 	v := &VideoSession{session: x}
 	x.video, x.ssrcs = v, make([]uint32, 0, maxVideoSSRCs)
 	used := map[uint32]bool{0: true}
-	uniqueRandom := func() (n uint32) {
+	uniqueRandom := func() (n uint32) { // a failure is left in err, and returned at the end
 		for used[n] && err == nil {
 			var b [4]byte
 			_, err = io.ReadFull(s.cfg.Rand, b[:])
@@ -28,27 +28,28 @@ func (s *Server) newVideoSession(o videoOffer, events VideoEvents) (*VideoSessio
 		used[n] = true
 		return n
 	}
+	// A first sequence number is in the lower half, so that losing the first packet can't hide a rollover
+	// (RFC 3711 §3.3.1).
+	firstSeq := func() uint16 { return uint16(uniqueRandom()) & 0x7FFF }
 	v.arrivals.localSSRC = uniqueRandom()
 	for i, m := range o.media {
 		switch medium := &o.video[i]; {
 		case m.kind == "audio" && m.send:
-			// The first number is in the lower half, for the reason below.
 			v.sound = soundStream{
-				ssrc: uniqueRandom(), pt: m.pt, seq: uint16(uniqueRandom()) & 0x7FFF, time: uniqueRandom(), at: s.cfg.Now(),
+				ssrc: uniqueRandom(), pt: m.pt, seq: firstSeq(), time: uniqueRandom(), at: s.cfg.Now(),
 			}
 		case m.kind == "audio" && m.receive:
 			v.mic.pt = m.pt
-		case m.send:
+		case m.send: // the server sends: a pane is a slot on which the client watches
 			p := pane{
 				ssrc: uniqueRandom(), rtxSSRC: uniqueRandom(), formats: medium.formats,
 				transportSeqID: medium.ext[extTransportSeq],
 			}
-			// The first number is in the lower half, so that losing the first packet can't hide a rollover
-			// (RFC 3711 §3.3.1).
-			p.highestSeq, p.rtxSeq, p.time, p.at =
-				uint16(uniqueRandom())&0x7FFF, uint16(uniqueRandom())&0x7FFF, uniqueRandom(), s.cfg.Now()
+			p.highestSeq, p.rtxSeq = firstSeq(), firstSeq()
+			p.time, p.at = uniqueRandom(), s.cfg.Now()
 			p.sentSeq = p.highestSeq
 			v.panes = append(v.panes, p)
+			// Payload type 0 means that the client didn't offer the codec.
 			v.noH264 = medium.formats.of(video.H264).pt == 0 && medium.formats.of(video.VP8).pt != 0
 		case m.receive:
 			v.tracks = append(v.tracks, newTrack(m.mid, medium))

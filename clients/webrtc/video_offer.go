@@ -79,10 +79,11 @@ func parseVideoOffer(q VideoOffer) (videoOffer, error) {
 	if err := o.readTransport(&d); err != nil {
 		return o, err
 	}
-	allowance, mids := videoAllowance{
+	allowance := videoAllowance{
 		screens: min(q.Screens, MaxScreens), tracks: min(q.Tracks, MaxTracks), sound: q.Screens > 0,
 		microphone: q.Microphone, vp8: q.preferVP8,
-	}, make(map[string]bool)
+	}
+	mids := make(map[string]bool)
 	for _, m := range d.MediaDescriptions {
 		om, v, err := videoLine(m, &allowance)
 		if err != nil {
@@ -107,6 +108,7 @@ type videoAllowance struct {
 	vp8               bool // rather than H.264
 }
 
+// videoLine decides about one m-line, and deducts what it grants from the allowance.
 func videoLine(m *sdp.MediaDescription, q *videoAllowance) (offeredMedia, videoMedium, error) {
 	om, err := parseMLine(m)
 	if err != nil {
@@ -216,9 +218,8 @@ func readFormats(m *sdp.MediaDescription, rank func(fmtp string) int) formats {
 	lookup := func(value string) (*offeredFormat, string) {
 		pt, rest, _ := strings.Cut(value, " ")
 		n, err := strconv.ParseUint(pt, 10, 8)
-		// 64 to 95 would look like RTCP (RFC 5761 §4).
-		if err != nil || n < 35 || n >= 64 && n <= 95 || n > 127 || len(offered) >= maxFormats {
-			return &offeredFormat{}, rest
+		if err != nil || !usablePayloadType(n) || len(offered) >= maxFormats {
+			return &offeredFormat{}, rest // not stored, so the attribute is ignored
 		}
 		if offered[uint8(n)] == nil {
 			offered[uint8(n)] = &offeredFormat{}
@@ -239,6 +240,7 @@ func readFormats(m *sdp.MediaDescription, rank func(fmtp string) int) formats {
 	return choose(offered, rank)
 }
 
+// choose picks the payload type with the highest rank for each codec, and the RTX type that refers to it (apt).
 func choose(offered map[uint8]*offeredFormat, rank func(string) int) (out formats) {
 	best := [len(out)]int{}
 	for pt := range uint8(128) { // in order, so that the same offer always has the same answer

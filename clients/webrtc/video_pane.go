@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
+// A view (video.View) is one viewer's stream from the video switch, with its own numbering. A Screen connects a
+// view to a pane, which renumbers its packets for the client.
+
 const (
 	sentBits = 1024 // how many of a slot's used sequence numbers are remembered
 	// maxSeqGap is the largest gap in the numbers that is passed on as a loss. A larger one is shortened to one
@@ -54,24 +57,28 @@ func (p *pane) stamp(t *video.Target, now time.Time) (seq uint16, ts uint32, isR
 	if !p.started || gap > maxSeqGap {
 		next := p.highestSeq + 1
 		if p.started {
-			next++
+			next++ // leave a gap of one packet
 		}
-		p.seqOffset, p.firstSeq, p.started = next-t.Seq, next, true
-		p.timeOffset = max(p.clock(now)-p.time, 1) + p.time - t.Time
+		p.started = true
+		p.firstSeq = next
+		p.seqOffset = next - t.Seq
+		elapsed := max(p.clock(now)-p.time, 1) // ticks since the last packet
+		p.timeOffset = p.time + elapsed - t.Time
 		seq, gap = next, int16(next-p.highestSeq)
 	}
 	if p.highestSeq-p.firstSeq > 1<<15 {
-		p.firstSeq = p.highestSeq - 1<<14 // numbers wrap around
+		p.firstSeq = p.highestSeq - 1<<14 // keep it close behind, so that comparisons survive the wrap-around
 	}
 	ts = t.Time + p.timeOffset
+	tooOld := -int(gap) >= sentBits
+	beforeOffset := seq-p.firstSeq > p.highestSeq-p.firstSeq // outside firstSeq to highestSeq
 	switch {
 	case gap > 0:
 		for n := p.highestSeq + 1; n != seq; n++ {
-			p.used[n%sentBits/64] &^= 1 << (n % 64)
+			p.used[n%sentBits/64] &^= 1 << (n % 64) // skipped numbers stay free for late packets
 		}
 		p.highestSeq, p.time, p.at = seq, ts, now
-	// Too old to tell, or from before the offset changed: it could get another packet's number.
-	case -int(gap) >= sentBits, seq-p.firstSeq > p.highestSeq-p.firstSeq:
+	case tooOld, beforeOffset: // the packet could get another packet's number
 		return 0, 0, false, false
 	default:
 		isRTX = p.used[seq%sentBits/64]&(1<<(seq%64)) != 0
@@ -122,7 +129,8 @@ func (k *Screen) Takes(c video.Codec) bool {
 	x := k.owner.session
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
-	return k.slot < 0 || k.slot >= len(k.owner.panes) || k.owner.panes[k.slot].formats.of(c).pt != 0
+	noSuchSlot := k.slot < 0 || k.slot >= len(k.owner.panes) // left for Begin to refuse
+	return noSuchSlot || k.owner.panes[k.slot].formats.of(c).pt != 0
 }
 
 // Begin implements video.Sink.
@@ -134,7 +142,7 @@ func (k *Screen) Begin(video.Info) (handle int, ok bool) {
 		return 0, false
 	}
 	p := &k.owner.panes[k.slot]
-	k.owner.dropQueued(k.slot, true)
+	k.owner.dropQueued(k.slot, dropEverything)
 	p.screen, p.fresh, p.awaitsKey = k, true, false
 	return k.slot, true
 }
@@ -147,7 +155,7 @@ func (k *Screen) End(_ int, reason string) {
 	x := k.owner.session
 	x.outMu.Lock()
 	if p := &k.owner.panes[k.slot]; p.screen == k {
-		k.owner.dropQueued(k.slot, true)
+		k.owner.dropQueued(k.slot, dropEverything)
 		p.screen = nil
 	}
 	x.outMu.Unlock()
@@ -207,7 +215,7 @@ func (v *VideoSession) protect(w *sendBuffers, p *video.Packet, n int, t *video.
 		return false
 	}
 	f := pn.formats.of(p.Codec)
-	if f.pt == 0 {
+	if f.pt == 0 { // the client can't show this codec
 		return false
 	}
 	newPicture := pn.fresh || int32(t.Time-pn.pictureTime) > 0
@@ -219,7 +227,7 @@ func (v *VideoSession) protect(w *sendBuffers, p *video.Packet, n int, t *video.
 		return false
 	}
 	seq, ts, isRTX, ok := pn.stamp(t, now)
-	if !ok || isRTX && f.rtxPT == 0 {
+	if !ok || (isRTX && f.rtxPT == 0) {
 		c.duplicate.Add(1)
 		return false
 	}
@@ -234,7 +242,8 @@ func (v *VideoSession) protect(w *sendBuffers, p *video.Packet, n int, t *video.
 	return v.seal(w, n, &e, now)
 }
 
-// seal encrypts a packet into the batch, to be sent now. Session.outMu is held.
+// seal encrypts a packet into the batch, to be sent now. It writes the headers backwards from the payload, and
+// from is where the packet begins so far. Session.outMu is held.
 func (v *VideoSession) seal(w *sendBuffers, n int, e *picturePacket, now time.Time) bool {
 	x, pn := v.session, &v.panes[e.slot]
 	f := &pn.formats[e.codec]

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// A pane is one slot on which the client watches. Its view is the stream that the video switch sends there;
+// the pane adds an offset to the view's sequence numbers.
+
 const maxNACKed = 256 // packets that one report may ask for
 
 // handleSRTCP handles the client's reports: lost packets, missing key frames, arrival times.
@@ -69,7 +72,8 @@ func (v *VideoSession) handleNACK(p *rtcp.TransportLayerNack) {
 	n := 0
 	for _, pair := range p.Nacks {
 		pair.Range(func(seq uint16) bool {
-			if seq-firstSeq <= highestSeq-firstSeq && n < maxNACKed {
+			inRange := seq-firstSeq <= highestSeq-firstSeq // also across a wrap-around
+			if inRange && n < maxNACKed {
 				list[n] = seq - seqOffset
 				n++
 			}
@@ -158,9 +162,9 @@ func (v *VideoSession) sendDueReports(now time.Time) {
 	}
 	e := &v.sound
 	addSenderReport(e.ssrc, e.clock(now), e.packets, e.octets, &e.reported)
-	changed := v.bandwidth.increase(now)
-	changed = v.queue.endWindow(now) || changed
-	starved := v.starved()
+	limitRaised := v.bandwidth.increase(now)
+	backlogChanged := v.queue.endWindow(now)
+	starved := v.starved() // views whose pictures were dropped from a full queue
 	x.outMu.Unlock()
 	blocks := x.uplink.report(now)
 	for _, t := range v.tracks {
@@ -174,7 +178,7 @@ func (v *VideoSession) sendDueReports(now time.Time) {
 	if all != nil {
 		v.send(append(all, rtcp.NewCNAMESourceDescription(v.arrivals.localSSRC, "guantong"))...)
 	}
-	if changed {
+	if limitRaised || backlogChanged {
 		v.shareBandwidth()
 	}
 	for _, view := range starved {

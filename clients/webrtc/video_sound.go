@@ -68,7 +68,7 @@ const maxSoundGap = 50
 // stamp numbers a packet. Late ones are left out, so that no number is used twice.
 func (e *soundStream) stamp(k *Screen, s *video.Sound, now time.Time) (seq uint16, ts uint32, marker, ok bool) {
 	switch ahead := int16(s.Seq - e.inSeq); {
-	case e.screen != k || ahead > maxSoundGap || ahead < -maxSoundGap:
+	case e.screen != k || ahead > maxSoundGap || ahead < -maxSoundGap: // another source, or a jump: start afresh
 		e.screen, marker = k, true
 		e.seq++
 		e.time += max(opusFrame, uint32(min(now.Sub(e.at), time.Hour).Milliseconds()*(opusClock/1000)))
@@ -100,7 +100,8 @@ func (k *Screen) Hear(_ int, s *video.Sound) {
 	x.outMu.Lock()
 	defer x.outMu.Unlock()
 	e := &v.sound
-	if e.pt == 0 || !x.ready || !x.connected.Load() || v.panes[k.slot].screen != k {
+	canHear := v.Hears() && x.ready && x.connected.Load()
+	if !canHear || v.panes[k.slot].screen != k { // the slot may show another source by now
 		c.early.Add(1)
 		return
 	}

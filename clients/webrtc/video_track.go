@@ -29,7 +29,7 @@ type track struct {
 	codec          video.Codec
 	format         format
 	ext            map[string]uint8
-	rids           []string
+	rids           []string // the names of the simulcast layers, the smallest first
 	layers         [video.MaxLayers]inbound
 	to             atomic.Pointer[func(*video.Packet)]
 	keyFrameWanted atomic.Uint32 // a bit for each layer whose key frame was requested before its first packet
@@ -96,13 +96,15 @@ func (v *VideoSession) handleSRTP(r *reader, data []byte) {
 		if len(payload) <= rtxHeaderSize { // padding, by which the client tests its link
 			return
 		}
+		// A retransmission begins with the original sequence number (RFC 4588 §4).
 		seq, payload = uint16(payload[0])<<8|uint16(payload[1]), payload[rtxHeaderSize:]
 		l.markReceived(seq)
 	} else {
 		l.note(h, now)
 		v.sendNACKs(l, now)
 	}
-	seq, ok = l.renumber(seq, len(payload) == 0)
+	isPadding := len(payload) == 0
+	seq, ok = l.renumber(seq, isPadding)
 	if !ok {
 		return
 	}
@@ -127,7 +129,8 @@ func (v *VideoSession) findLayer(h *rtp.Header) (t *track, layer int, isRTX bool
 		}
 	}
 	for _, t := range v.tracks {
-		if h.PayloadType != t.format.pt && (h.PayloadType != t.format.rtxPT || t.format.rtxPT == 0) {
+		hasRTXType := t.format.rtxPT != 0 && h.PayloadType == t.format.rtxPT
+		if h.PayloadType != t.format.pt && !hasRTXType {
 			continue
 		}
 		// A packet without a mid is accepted only if there is a single track.
@@ -139,7 +142,8 @@ func (v *VideoSession) findLayer(h *rtp.Header) (t *track, layer int, isRTX bool
 		if isRTX {
 			rid = t.extensionText(h, extRepairedRid)
 		}
-		if layer = slices.Index(t.rids, rid); len(t.rids) == 0 {
+		layer = slices.Index(t.rids, rid)
+		if len(t.rids) == 0 { // no simulcast
 			layer = 0
 		}
 		if layer < 0 {

@@ -27,7 +27,7 @@ const (
 // link: the video switch chooses the layer that fits the limit, and its step up is the probe.
 type bandwidthEstimator struct {
 	sent []departure
-	next uint16
+	next uint16 // the next transport-wide sequence number
 	// The client's clock at its last report, in units of 64 ms. It sends the last 24 bits, which wrap around
 	// in 12 days.
 	clock       int64
@@ -66,22 +66,25 @@ func (e *bandwidthEstimator) onFeedback(p *rtcp.TransportLayerCC, now time.Time)
 	if e.sent == nil {
 		return false
 	}
+	// The first report sets the clock one wrap-around ahead, so that it is never 0, which means unset.
 	e.clock = cmp.Or(e.clock, 1<<24|int64(p.ReferenceTime))
 	e.clock += int64(int32((p.ReferenceTime-uint32(e.clock))<<8) >> 8) // the signed 24-bit difference
 	arrival := e.clock * 64_000                                        // µs
 	seq, left, deltas := p.BaseSequenceNumber, int(p.PacketStatusCount), p.RecvDeltas
-	overuse := false
+	overuse := false // packets are queueing up on the link
 	take := func(status uint16) {
-		if left--; left < 0 {
+		left--
+		if left < 0 {
 			return
 		}
-		if (status == rtcp.TypeTCCPacketReceivedSmallDelta || status == rtcp.TypeTCCPacketReceivedLargeDelta) && len(deltas) > 0 {
+		received := status == rtcp.TypeTCCPacketReceivedSmallDelta || status == rtcp.TypeTCCPacketReceivedLargeDelta
+		if received && len(deltas) > 0 {
 			arrival += deltas[0].Delta
 			deltas = deltas[1:]
 			if d := &e.sent[seq%maxDepartures]; d.seq == seq && d.size > 0 {
 				e.arriving.add(time.UnixMicro(arrival), int(d.size))
 				overuse = e.delayTrend.add(d.at, arrival) || overuse
-				d.size = 0
+				d.size = 0 // so that a repeated report doesn't count it again
 			}
 		}
 		seq++
@@ -114,7 +117,8 @@ func (e *bandwidthEstimator) decrease(to uint64, now time.Time) bool {
 		return false
 	}
 	e.congestedAt, e.increasedAt, e.failed = now, now, to
-	// Little arrived because little was sent, such as a still now and then: that doesn't measure the link.
+	// A very low rate may only mean that little was sent, such as a still picture now and then. It says nothing
+	// about the link, so the limit doesn't fall that far.
 	if least := e.recentPeak / maxDropFactor; to < least {
 		to, e.failed = least, e.recentPeak
 	}
@@ -154,7 +158,8 @@ const rateWindow = time.Second / 2
 
 func (f *rateMeter) add(now time.Time, octets int) {
 	if d := now.Sub(f.since); d >= rateWindow {
-		if f.bps = uint64(float64(f.octets*8) / d.Seconds()); d > time.Hour {
+		f.bps = uint64(float64(f.octets*8) / d.Seconds())
+		if d > time.Hour {
 			f.bps = 0 // the first measurement
 		}
 		f.since, f.octets = now, 0

@@ -205,15 +205,16 @@ type Options struct {
 	Console  http.Handler   // nil: there are no pages
 
 	Recordings api.Recordings // nil: there are none
-	Others     api.Others     // may be nil
+	Others     api.Others     // reaches the site's other nodes; may be nil
 	Player     api.Player
 	Journal    api.Journal
 	Desk       api.Desk    // nil: there are no calls
 	Ringing    api.Ringing // may be nil
-	Away       func() bool // nil: never
+	Away       func() bool // whether clients should move to another node; nil: never
 	Origins    []string    // further addresses at which pages are opened
 
-	Current func(context.Context, func(*state.View) error) error // may be nil
+	// Current reads the record with all that any node has accepted. It may be nil.
+	Current func(context.Context, func(*state.View) error) error
 
 	Warnings func(context.Context, notify.Received) (notify.Taken, error) // for tests that import warnings
 }
@@ -283,7 +284,8 @@ func New(t testing.TB, opt Options) *House {
 	}
 	cfg := opt.Config
 	cfg.Patience = cmp.Or(cfg.Patience, time.Minute) // a pause of the machine must not look like a silent client
-	if h.name = h.site.add(h); cfg.Node == "" {
+	h.name = h.site.add(h)
+	if cfg.Node == "" {
 		cfg.Node, cfg.Version = h.name, "test"
 	}
 	opt.setDefaults()
@@ -386,7 +388,8 @@ func (h *House) DoAs(id fusion.ID, t command.Type, payload any) fusion.ID {
 // populateSite makes the site. alice and bob are in group 11001, carol is in group 11002. dora is a dispatcher,
 // dave an administrator.
 func (h *House) populateSite(hasher *identity.Hasher) {
-	passwordHash, err := hasher.Hash(context.Background(), Password, true)
+	const knownAddress = true
+	passwordHash, err := hasher.Hash(context.Background(), Password, knownAddress)
 	if err != nil {
 		h.T.Fatal(err)
 	}

@@ -7,10 +7,11 @@ import (
 	"time"
 )
 
-// queueDepth is how many records may wait for DTLS. A flight has about six at most.
+// queueDepth is how many DTLS records may wait to be read. One step of the handshake has about six at most.
 const queueDepth = 16
 
-// Conn serves one DTLS connection. T tells where a record came from and where answers go.
+// Conn is the net.PacketConn of one DTLS connection that shares its socket with other traffic.
+// T tells where a record came from and where answers go.
 type Conn[T any] struct {
 	in   chan []byte
 	done chan struct{}
@@ -23,7 +24,7 @@ type Conn[T any] struct {
 	muted    bool
 	closed   bool
 	deadline time.Time
-	expired  chan struct{} // replaced when the deadline changes
+	expired  chan struct{} // closed and replaced when the deadline changes or passes
 	timer    *time.Timer
 }
 
