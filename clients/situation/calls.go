@@ -17,14 +17,15 @@ const missedFor = state.Millis(2 * 3600_000)
 func (g *collector) calls() error {
 	var items []wire.SituationItem
 	for _, c := range g.Calls {
-		callerOnHold := c.State == "held" && c.From == 0
+		fromOutside := c.From == 0
+		callerOnHold := c.State == "held" && fromOutside
 		if c.State != "queued" && c.State != "ringing" && !callerOnHold {
 			continue
 		}
 		x := wire.SituationItem{ID: c.ID.String(), State: c.State, Who: cmp.Or(c.FromName, g.name(c.From), c.Digits),
 			Where: g.name(cmp.Or(c.Position, c.To)), Since: c.Since, Exercise: c.Exercise}
-		if c.From != 0 {
-			x.What = c.Digits // such as an emergency number
+		if !fromOutside {
+			x.What = c.Digits // what the unit dialled, such as an emergency number
 		}
 		items = append(items, x)
 	}
@@ -42,23 +43,27 @@ func (g *collector) missedCalls() error {
 	return err
 }
 
-// cameIn reports whether a call was for the dispatchers. A console's outgoing call has a position too.
+// cameIn reports whether a call was for the dispatchers. A call that a console placed names a position too,
+// so it counts only if it went to a position.
 func (g *collector) cameIn(c state.CallRecord) bool {
 	user, _ := g.view.User(c.By)
-	if c.From != 0 && c.From == user.Unit {
+	placedAtConsole := c.From != 0 && c.From == user.Unit
+	if placedAtConsole {
 		_, err := g.view.Position(c.To)
 		return err == nil
 	}
 	return c.Outside || c.Position != 0
 }
 
-// LostDutyPhones lists the duty telephones that have worked and are offline, so that no alert can ring them.
+// LostDutyPhones lists the duty telephones that were once online and are offline now: no alert can ring them.
 func LostDutyPhones(v *state.View, presenceOf func(fusion.Number) presence.Entry) (items []wire.SituationItem) {
 	positions, _ := v.Positions() // the node's status reports a record that can't be read
 	for _, p := range positions {
 		now := presenceOf(p.DutyPhone)
 		last, _ := v.SeenOf(p.DutyPhone)
-		if since := cmp.Or(state.MillisOf(now.Since), last.At); p.DutyPhone != 0 && !now.Online && since != 0 {
+		since := cmp.Or(state.MillisOf(now.Since), last.At)
+		wasOnline := since != 0
+		if p.DutyPhone != 0 && !now.Online && wasOnline {
 			items = append(items, wire.SituationItem{Kind: "duty_phone", ID: p.Number.String(), Who: p.DutyPhone.String(),
 				Where: p.Name, Since: since})
 		}

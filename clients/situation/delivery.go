@@ -25,7 +25,9 @@ func (g *collector) reports() error {
 		if err != nil {
 			return err
 		}
-		if s.State == delivery.Unreachable || r.To != 0 && g.out.Time-r.Signed > arrivesWithin {
+		hasSiteAbove := r.To != 0 // otherwise the report goes on paper
+		late := hasSiteAbove && g.out.Time-r.Signed > arrivesWithin
+		if s.State == delivery.Unreachable || late {
 			items = append(items, wire.SituationItem{ID: r.ID.String(), State: string(s.State),
 				What: state.MarkedText(r.Exercise, r.Form.Title), Where: r.ToName, Since: r.Signed})
 		}
@@ -67,7 +69,7 @@ func (g *collector) warnings() error {
 			Count: s.People.Unreachable + s.Sites.Unreachable, Names: namesOf(s.Unreached),
 			ToCall: tally.ToCall, Overdue: tally.Overdue}
 		for _, x := range s.Unreached {
-			if x.Reason == delivery.NotPublished {
+			if x.Reason == delivery.NotPublished { // an outlet or a group, which is neither a person nor a site
 				item.Count++
 			}
 		}
@@ -121,13 +123,18 @@ func stillCounts(step state.RunStep, run state.PlanRun, all []state.RunStep) boo
 		!slices.ContainsFunc(all, func(other state.RunStep) bool { return other.Repeats == step.N })
 }
 
-// addBeyondList adds what an order's list doesn't show: the sites that aren't reached, and people it has no room for.
+// addBeyondList completes an order's item from its delivery summary. The order's own list of people lacks the
+// sites that aren't reached, and the people for whom the list had no room.
 func (g *collector) addBeyondList(item *wire.SituationItem, order state.RollCall) error {
 	s, err := g.reader.Order(order)
-	sites := slices.DeleteFunc(s.Unreached, func(u delivery.Unreached) bool { return u.Site == 0 })
-	item.Of, item.Count = s.People.Meant(), s.People.Meant()-s.People.Confirmed
+	isPerson := func(u delivery.Unreached) bool { return u.Site == 0 }
+	sites := slices.DeleteFunc(s.Unreached, isPerson)
+	item.Of = s.People.Meant() // all who must confirm
+	item.Count = item.Of - s.People.Confirmed
+	// SignalOnly names those who confirmed the signal by a key, but gave no receipt for the order's text.
 	item.SignalOnly = s.SignalOnly[:min(len(s.SignalOnly), maxNames)]
-	if item.Names = append(namesOf(sites), item.Names...); len(sites) > 0 {
+	item.Names = append(namesOf(sites), item.Names...)
+	if len(sites) > 0 {
 		item.State = "late"
 	} else if s.Done {
 		item.State = "confirmed"

@@ -22,7 +22,9 @@ func (g *collector) markExercises() error {
 		if err != nil {
 			return err
 		}
-		inForce := n.Kind.Warns() && !n.Elsewhere && n.Watched == 0
+		concernsUs := !n.Elsewhere
+		distributedHere := n.Watched == 0 // otherwise a site below distributes it, and only shows it to us
+		inForce := n.Kind.Warns() && concernsUs && distributedHere
 		if inForce && n.Exercise == "" && len(g.out.RealWarnings) < maxNames {
 			g.out.RealWarnings = append(g.out.RealWarnings, shortened(n.Title))
 		}
@@ -34,7 +36,7 @@ func (g *collector) mark(item *wire.SituationItem) error {
 	id, _ := fusion.ParseID(item.ID) // the items of these kinds have their object's ID
 	switch item.Kind {
 	case "alert":
-		for _, unrecorded := range g.Alerts {
+		for _, unrecorded := range g.Alerts { // alerts that sound, but aren't in the record yet
 			if unrecorded.ID == id {
 				item.Exercise = unrecorded.Exercise
 				return nil

@@ -32,6 +32,7 @@ type Live struct {
 	LoggedOut map[string]bool // users who left on purpose
 }
 
+// collector gathers the items of a situation screen, the overview for commanders, into out.
 type collector struct {
 	Live
 	view   *state.View
@@ -156,10 +157,10 @@ func alertRank(a state.Alert) int {
 	return 1
 }
 
-// incidents lists open incidents, the gravest first. Unrated ones (level 0) come last, since the unsigned
-// Level-1 wraps around.
+// incidents lists open incidents, the gravest first. Level 1 is the gravest, and 0 means unrated.
 func (g *collector) incidents() error {
 	open, err := g.view.OpenIncidents()
+	// Level is unsigned, so subtracting 1 turns 0 into the largest value: unrated incidents come last.
 	slices.SortStableFunc(open, func(a, b state.Incident) int { return cmp.Compare(a.Level-1, b.Level-1) })
 	var items []wire.SituationItem
 	for _, x := range open {
@@ -175,13 +176,15 @@ func (g *collector) incidents() error {
 
 // orders lists the open orders, with the people who haven't confirmed.
 func (g *collector) orders() error {
-	all, err := g.view.RollCalls(0)
+	all, err := g.view.RollCalls(0) // 0: the default limit
 	var items []wire.SituationItem
 	for _, r := range all {
-		if r.Order == "" || r.End != 0 {
+		isOpenOrder := r.Order != "" && r.End == 0 // an order is stored as a roll-call
+		if !isOpenOrder {
 			continue
 		}
-		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()), By: g.person(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
+		x := wire.SituationItem{ID: r.ID.String(), State: "waiting", What: r.Order, Where: g.names(r.To()),
+			By: g.person(r.By), Since: r.Start, Of: len(r.Called), Count: len(r.Called) - r.Answered()}
 		for _, e := range r.Called {
 			if e.State == state.RollSilent {
 				x.State = "late"
@@ -190,6 +193,7 @@ func (g *collector) orders() error {
 				x.Names = append(x.Names, cmp.Or(e.Name, g.nameWithSite(e.Unit)))
 			}
 		}
+		// Add the sites that aren't reached, and count the people for whom r.Called had no room.
 		if err := g.addBeyondList(&x, r); err != nil {
 			return err
 		}
@@ -215,7 +219,7 @@ func (g *collector) talks() error {
 		}
 		items = append(items, x)
 	}
-	// Emergencies come first.
+	// Emergencies come first: State is "emergency" or empty, and is sorted in reverse.
 	slices.SortStableFunc(items, func(a, b wire.SituationItem) int {
 		return cmp.Or(-cmp.Compare(a.State, b.State), cmp.Compare(a.Since, b.Since))
 	})

@@ -18,22 +18,22 @@ func (g *collector) sites() {
 		}
 		if x.State == "cut_off" {
 			urgent := 0
-			// The queue is indexed by precedence; count flash override and flash.
+			// The queue is indexed by precedence, the most urgent first; count flash override and flash.
 			for _, q := range x.Queue[:min(len(x.Queue), int(fusion.Immediate))] {
 				urgent += q.Count
 			}
 			item := wire.SituationItem{ID: siteID(x), State: "cut_off", Who: x.Name, Since: x.Heard, Count: urgent}
-			if x.Lost != nil && x.Lost.Heard == 0 {
+			if x.Lost != nil && x.Lost.Heard == 0 { // a person has declared the site lost, and it wasn't heard since
 				item.State = "lost"
 			}
 			unreachable = append(unreachable, item)
 			continue
 		}
-		if x.Stalled != 0 {
+		if x.Stalled != 0 { // a link is up, but the site has acknowledged nothing since this time
 			unreachable = append(unreachable, wire.SituationItem{ID: siteID(x), State: "stalled", Who: x.Name, Since: x.Stalled})
 		}
 		for _, l := range x.Links {
-			if l.Down != 0 {
+			if l.Down != 0 { // the time when the link broke
 				links = append(links, wire.SituationItem{ID: siteID(x) + "/" + l.Node + "/" + l.Bearer + "/" + l.Remote, Who: x.Name, What: l.Bearer, Where: l.Node, Since: l.Down})
 			}
 		}

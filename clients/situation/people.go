@@ -28,8 +28,10 @@ func (g *collector) people() error {
 	}
 	var items []wire.SituationItem
 	for n, s := range last {
-		// Beidou and satellite have no connection to lose.
-		if s.Here || s.At+absentFor < g.out.Time || s.Via == "beidou" || s.Via == "satellite" {
+		online := s.Here
+		longGone := s.At+absentFor < g.out.Time
+		connectionless := s.Via == "beidou" || s.Via == "satellite"
+		if online || longGone || connectionless {
 			continue
 		}
 		if s.Via == "console" && loggedOut[n] {

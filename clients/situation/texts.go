@@ -12,7 +12,8 @@ import (
 // maxTexts is how many unread texts are counted.
 const maxTexts = state.MaxLimit
 
-// A thread is shown when a message has waited unopenedAfter, and for a shift after its last one.
+// A thread here is the messages to one group, or from one sender to a position or dispatcher. An unread thread
+// is shown once its first message has waited unopenedAfter, until its last message is unopenedFor old.
 const (
 	unopenedAfter = state.Millis(3 * 60_000)
 	unopenedFor   = state.Millis(12 * 3600_000)
@@ -43,7 +44,9 @@ func (g *collector) texts() error {
 // heldTexts returns the held messages that will be among the unread texts when there is a quorum again.
 func (g *collector) heldTexts() (texts []state.Message) {
 	for _, m := range g.Held {
-		mayNeedHelp := m.Plea != nil && m.Position == 0 || m.Outside != nil && m.Precedence != fusion.Routine
+		writtenAtDesk := m.Position != 0
+		urgentFromOutside := m.Outside != nil && m.Precedence != fusion.Routine
+		mayNeedHelp := (m.Plea != nil && !writtenAtDesk) || urgentFromOutside
 		if recorded, _ := g.view.Used(m.ID); mayNeedHelp && !recorded {
 			texts = append(texts, m)
 		}
@@ -60,7 +63,7 @@ func (g *collector) unopened() error {
 			continue
 		}
 		x := wire.SituationItem{ID: fmt.Sprint(t.To, "/", t.From), Where: g.name(t.To), Since: t.Since, Count: t.Count}
-		if t.From != 0 {
+		if t.From != 0 { // a group's thread has no single sender
 			x.Who = g.nameWithSite(t.From)
 		}
 		items = append(items, x)

@@ -112,7 +112,9 @@ const sha1Property, certificateProperty = 3, 32
 func registryFile(ca *x509.Certificate) []byte {
 	sum := sha1.Sum(ca.Raw)
 	var lines []string
-	for line := range slices.Chunk(append(property(sha1Property, sum[:]), property(certificateProperty, ca.Raw)...), 22) {
+	const octetsPerLine = 22
+	blob := append(property(sha1Property, sum[:]), property(certificateProperty, ca.Raw)...)
+	for line := range slices.Chunk(blob, octetsPerLine) {
 		lines = append(lines, strings.ReplaceAll(fmt.Sprintf("% x", line), " ", ","))
 	}
 	key := fmt.Sprintf(`HKEY_LOCAL_MACHINE\SOFTWARE\Microsoft\SystemCertificates\ROOT\Certificates\%X`, sum)

@@ -28,7 +28,8 @@ type Site struct {
 	Announced string
 }
 
-// Page is the certificate page with its downloads.
+// Page is the certificate page with its downloads. It shows users how to install the site's CA. It is also
+// served by plain HTTP, and then checks by an HTTPS request whether the browser trusts the CA yet.
 type Page struct {
 	site      Site
 	layout    *template.Template
