@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
+// plainStyle is the style of a value that is written without YAML's quotes, block marks or tags.
+const plainStyle yaml.Style = 0
+
 // Decode reads a file into a struct. Fields that the file doesn't mention keep their values. An unknown key
 // is an error.
 func Decode(file []byte, into any) error {
@@ -45,7 +48,7 @@ func (r *reader) read(n *yaml.Node, t reflect.Type) {
 		n = n.Alias
 	}
 	switch {
-	case reflect.PointerTo(t).Implements(reflect.TypeFor[yaml.Unmarshaler]()):
+	case reflect.PointerTo(t).Implements(reflect.TypeFor[yaml.Unmarshaler]()): // the type reads its own value
 	case t == reflect.TypeFor[time.Duration]():
 		r.duration(n)
 	case n.Kind == yaml.ScalarNode && isNumber(t):
@@ -106,7 +109,7 @@ func checkColon(key, value *yaml.Node) error {
 // reportMissingKeys explains why there is text where keys are expected.
 func (r *reader) reportMissingKeys(n *yaml.Node) {
 	switch marks := chineseMarks(n.Value); {
-	case n.ShortTag() == "!!null":
+	case n.ShortTag() == "!!null": // an empty section is allowed
 	case len(marks) > 0:
 		r.errs = append(r.errs, punctuationError(n.Line, marks[0]))
 	default:
@@ -150,14 +153,16 @@ func (r *reader) number(n *yaml.Node) {
 			return
 		}
 	}
-	n.Value, n.Tag, n.Style = text, "", 0
+	n.Value, n.Tag, n.Style = text, "", plainStyle // without a tag, YAML finds the type from the new text
 }
 
 // normaliseScalar replaces Chinese punctuation in addresses and codes. A text with Chinese characters keeps
 // its punctuation.
 func normaliseScalar(n *yaml.Node) {
 	text := unquoted(n)
-	if plain := input.Plain(text); !isASCII(text) && isASCII(plain) && strings.Trim(plain, ",;:.'\"()-° ") != "" {
+	plain := input.Plain(text) // full-width characters become ASCII
+	onlyPunctuation := strings.Trim(plain, ",;:.'\"()-° ") == ""
+	if !isASCII(text) && isASCII(plain) && !onlyPunctuation {
 		text = plain
 	}
 	n.Value = text
@@ -168,7 +173,7 @@ func unquoted(n *yaml.Node) string {
 	const quotes = "“”‘’＂＇\"'"
 	inner := strings.Trim(n.Value, quotes)
 	quoted := strings.TrimLeft(n.Value, quotes) != n.Value && strings.TrimRight(n.Value, quotes) != n.Value
-	if n.Style != 0 || !quoted || strings.ContainsAny(inner, quotes) {
+	if n.Style != plainStyle || !quoted || strings.ContainsAny(inner, quotes) {
 		return n.Value
 	}
 	return inner
@@ -185,7 +190,7 @@ func splitAtChineseCommas(n *yaml.Node) {
 	}
 	var items []*yaml.Node
 	for _, item := range n.Content {
-		if item.Kind != yaml.ScalarNode || item.Style != 0 || !strings.ContainsAny(item.Value, "，、") {
+		if item.Kind != yaml.ScalarNode || item.Style != plainStyle || !strings.ContainsAny(item.Value, "，、") {
 			items = append(items, item)
 			continue
 		}

@@ -46,15 +46,17 @@ func explain(err error, text string) error {
 		}
 		indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		if strings.Contains(indent, "\t") {
-			if tries++; changesError(i, strings.ReplaceAll(indent, "\t", "  ")+line[len(indent):]) {
+			tries++
+			if changesError(i, strings.ReplaceAll(indent, "\t", "  ")+line[len(indent):]) {
 				return fmt.Errorf("line %d begins with a tab: indent it by blanks", i+1)
 			}
 		}
 		for _, mark := range chineseMarks(line) {
 			ascii := toASCII.Replace(string(mark))
-			// A full-width blank may stand for two blanks or for one.
-			if tries++; changesError(i, strings.ReplaceAll(line, string(mark), ascii)) ||
-				ascii == "  " && changesError(i, strings.ReplaceAll(line, string(mark), " ")) {
+			wideBlank := ascii == "  " // a full-width blank may stand for two blanks or for one
+			tries++
+			if changesError(i, strings.ReplaceAll(line, string(mark), ascii)) ||
+				(wideBlank && changesError(i, strings.ReplaceAll(line, string(mark), " "))) {
 				return punctuationError(i+1, mark)
 			}
 		}
@@ -81,7 +83,9 @@ func punctuationError(line int, mark rune) error {
 // chineseMarks returns the Chinese punctuation marks outside quotes and comments, which YAML reads as text.
 // If a quote isn't closed, the marks after it count too, since one of them may be the missing quote.
 func chineseMarks(line string) (out []rune) {
-	quote, previous, quoted := rune(0), ' ', []rune(nil)
+	var quote rune    // the quote that is open; 0: none
+	var quoted []rune // the marks since it opened
+	previous := ' '
 	for _, r := range line {
 		mark := strings.ContainsRune("，、：；“”‘’【】［］｛｝＃—－\u3000\u00a0", r)
 		switch {
