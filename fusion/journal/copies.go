@@ -12,6 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
+// A burst is indexed (entered into the record) by its origin, the talker's node. Other nodes record a copy in
+// case the origin fails. To settle a copy is to delete it because the burst is safely stored, or else to
+// index it in the origin's place.
+
 // Held is what a node has of a burst.
 type Held struct {
 	Heard int64 `cbor:"1,keyasint,omitempty"` // ms of speech, in the most complete recording
@@ -42,7 +46,7 @@ const (
 type storedCopy struct {
 	name      string
 	ended     time.Time
-	measured  bool // the following fields are known
+	measured  bool // the file was read, so id, origin, heard and pending are set
 	id        fusion.ID
 	origin    string
 	heard     int64 // ms
@@ -58,7 +62,9 @@ func (r *Recorder) Held(id fusion.ID) Held {
 	h := Held{None: true}
 	for _, rec := range r.active {
 		if rec.meta.ID == id {
-			h.None, h.Open, h.Own = false, true, h.Own || !rec.isCopy()
+			h.None = false
+			h.Open = true
+			h.Own = h.Own || !rec.isCopy()
 		}
 	}
 	if r.unindexed[id] > 0 {
@@ -66,17 +72,23 @@ func (r *Recorder) Held(id fusion.ID) Held {
 	}
 	for name, cp := range r.copies {
 		if burstIDOf(name) == id {
+			h.None = false
+			h.Heard = max(h.Heard, cp.heard)
 			// A copy that isn't measured yet counts as open, so that other nodes wait for its length.
-			h.None, h.Heard, h.Open = false, max(h.Heard, cp.heard), h.Open || !cp.measured
+			h.Open = h.Open || !cp.measured
 		}
 	}
 	return h
 }
 
+// idDigits is the length of a burst ID in hexadecimal. A finished recording is named ENDCAUSE.ID.ext, or
+// ENDCAUSE.ID-START.ext if a broken connection may have split its burst into pieces.
+const idDigits = 2 * len(fusion.ID{})
+
 // burstIDOf returns the burst ID in a finished recording's name, or zero.
 func burstIDOf(name string) fusion.ID {
 	_, rest, _ := strings.Cut(name, ".")
-	id, err := fusion.ParseID(rest[:min(len(rest), 2*len(fusion.ID{}))])
+	id, err := fusion.ParseID(rest[:min(len(rest), idDigits)])
 	if err != nil {
 		return fusion.ID{}
 	}
@@ -86,7 +98,7 @@ func burstIDOf(name string) fusion.ID {
 // isPiece reports, by a finished recording's name, whether there may be other pieces of its burst.
 func isPiece(name string) bool {
 	_, rest, _ := strings.Cut(name, ".")
-	return len(rest) > 2*len(fusion.ID{}) && rest[2*len(fusion.ID{})] == '-'
+	return len(rest) > idDigits && rest[idDigits] == '-'
 }
 
 // settleAll decides about copies until ctx ends. Undecided copies wait for the next start.
@@ -144,7 +156,7 @@ func (r *Recorder) settle(ctx context.Context, cp *storedCopy, now time.Time) (s
 	}
 	if indexed && entry.Heard >= cp.heard {
 		if !r.cfg.Site.Located(ctx, entry.File) {
-			// This copy may be all that remains of the burst.
+			// This copy may be all that remains of the burst. Keep it, and check less often as it ages.
 			cp.interval = min(maxCheckInterval, max(settleEvery, now.Sub(cp.ended)/4))
 			return false, nil
 		}
@@ -200,7 +212,9 @@ func (r *Recorder) shouldIndex(ctx context.Context, cp *storedCopy, indexed bool
 		}
 	}
 	for node, h := range answers {
-		if h.Open || !h.None && (h.Heard > cp.heard || h.Heard == cp.heard && !h.Own && node < r.cfg.Node) {
+		winsTie := h.Heard == cp.heard && !h.Own && node < r.cfg.Node
+		hasBetter := !h.None && (h.Heard > cp.heard || winsTie)
+		if h.Open || hasBetter {
 			return false
 		}
 	}

@@ -35,7 +35,8 @@ func (e Entries) Add(ctx context.Context, b state.Burst) error {
 	if err != nil {
 		return err
 	}
-	// A refusal in the result may belong to the other request.
+	// If the ID was used before, the result is that of the earlier request. So ignore the result, and look
+	// whether the burst is in the record.
 	if _, err = e.Record.Propose(ctx, cmd); err != nil {
 		return err
 	}
@@ -65,16 +66,20 @@ func (e Entries) addUnderNewID(ctx context.Context, b state.Burst) error {
 // sameBurst reports whether two recordings are of one burst. If they overlap they are, since nobody talks
 // twice at a time.
 func sameBurst(a, b state.Burst) bool {
-	return a.File == b.File || a.Talker == b.Talker && a.Start <= b.Start+state.Millis(b.Duration) && b.Start <= a.Start+state.Millis(a.Duration)
+	overlap := a.Start <= b.Start+state.Millis(b.Duration) && b.Start <= a.Start+state.Millis(a.Duration)
+	return a.File == b.File || (a.Talker == b.Talker && overlap)
 }
 
 // AddCopy enters another node's burst, of which this node kept a copy. If one of our units used the same ID for
 // two bursts, the second doesn't replace the first. This isn't checked for units of other sites, whose clocks
 // may be far from ours.
 func (e Entries) AddCopy(ctx context.Context, b state.Burst) error {
-	if old, found, err := e.Of(b.ID); err == nil && found && b.Talker.Site() == e.Site && !sameBurst(old, b) {
+	old, found, err := e.Of(b.ID)
+	idReused := err == nil && found && !sameBurst(old, b)
+	if idReused && b.Talker.Site() == e.Site {
 		return e.addUnderNewID(ctx, b)
 	}
+	// Each file gets its own command ID, so that the record doesn't ignore a better copy as a repetition.
 	sum := sha256.Sum256(append(b.ID[:], b.File...))
 	return e.Record.Write(ctx, command.BurstIndex, fusion.ID(sum[:16]), b)
 }

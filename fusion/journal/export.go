@@ -136,7 +136,7 @@ func (e *exporter) finish(ctx context.Context, set ExportSet) error {
 		}
 		// Only the first slash separates the folder. More slashes may be an attempt at path traversal.
 		folder, name, _ := strings.Cut(f.Name, "/")
-		if err := e.add(fmt.Sprintf("%s/%04d-%s", folder, i+1, safeName(name)), f.At, false, f.Write); err != nil {
+		if err := e.add(fmt.Sprintf("%s/%04d-%s", folder, i+1, safeName(name)), f.At, uncompressed, f.Write); err != nil {
 			return err
 		}
 	}
@@ -151,6 +151,12 @@ type exporter struct {
 	log      *slog.Logger
 	manifest manifest
 }
+
+// Values of add's deflate argument.
+const (
+	compressed   = true
+	uncompressed = false
+)
 
 // add stores one file. Audio and pictures aren't compressed, because they wouldn't shrink.
 func (e *exporter) add(name string, at time.Time, deflate bool, write func(io.Writer) error) error {
@@ -193,7 +199,7 @@ func (c *countingWriter) Write(p []byte) (int, error) {
 }
 
 func (e *exporter) addJSON(name string, data any) error {
-	return e.add(name, time.UnixMilli(int64(e.manifest.At)), true, func(w io.Writer) error {
+	return e.add(name, time.UnixMilli(int64(e.manifest.At)), compressed, func(w io.Writer) error {
 		enc := json.NewEncoder(w)
 		enc.SetIndent("", "  ")
 		return enc.Encode(data)
@@ -204,7 +210,7 @@ func (e *exporter) addFloorLog(set ExportSet) error {
 	if set.Floor == nil {
 		return nil
 	}
-	return e.add("floor.jsonl", time.UnixMilli(int64(set.At)), true, func(w io.Writer) error {
+	return e.add("floor.jsonl", time.UnixMilli(int64(set.At)), compressed, func(w io.Writer) error {
 		enc := json.NewEncoder(w)
 		return set.Floor.Between(time.UnixMilli(int64(set.From)), time.UnixMilli(int64(set.To)), set.Groups,
 			func(ev talk.FloorEvent) error { return enc.Encode(ev) })
@@ -212,7 +218,7 @@ func (e *exporter) addFloorLog(set ExportSet) error {
 }
 
 func (e *exporter) addBurst(ctx context.Context, r *Recorder, b state.Burst) error {
-	f, _, err := r.Audio(ctx, b, false)
+	f, _, err := r.Audio(ctx, b, false) // not raw, but as Ogg Opus
 	if err != nil {
 		e.manifest.Missing = append(e.manifest.Missing, b.ID.String())
 		return nil
@@ -220,7 +226,7 @@ func (e *exporter) addBurst(ctx context.Context, r *Recorder, b state.Burst) err
 	defer func() { _ = f.Close() }()
 	at := time.UnixMilli(int64(b.Start))
 	name := fmt.Sprintf("audio/%s-%s-%s.ogg", at.UTC().Format("20060102T150405.000Z"), b.Talker, b.ID)
-	return e.add(name, at, false, func(w io.Writer) error { _, err := io.Copy(w, f); return err })
+	return e.add(name, at, uncompressed, func(w io.Writer) error { _, err := io.Copy(w, f); return err })
 }
 
 func (e *exporter) addAttachment(r *Recorder, message fusion.ID, number int, a state.Attachment) error {
@@ -232,7 +238,7 @@ func (e *exporter) addAttachment(r *Recorder, message fusion.ID, number int, a s
 	defer func() { _ = f.Close() }()
 	// Two attachments may have the same name.
 	name := fmt.Sprintf("attachments/%s-%d-%s", message, number, safeName(a.Name))
-	return e.add(name, time.UnixMilli(int64(e.manifest.At)), false, func(w io.Writer) error {
+	return e.add(name, time.UnixMilli(int64(e.manifest.At)), uncompressed, func(w io.Writer) error {
 		_, err := io.Copy(w, f)
 		return err
 	})

@@ -21,6 +21,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// To index a recording is to move its file into the file store and to commit its entry to the record. A
+// recording is written in liveDir, and then waits in doneDir (or copyDir) under the name ENDCAUSE.ID.ext.
+
 // peakCount is how many values the small waveform has.
 const peakCount = 64
 
@@ -86,21 +89,22 @@ func (r *Recorder) indexSome(ctx context.Context, list []unindexed) (rest []unin
 // index stores one finished recording and commits its entry. It may be repeated, even after a crash at any
 // step: until the entry is committed, the file has a link in the recorder's directory. That link also tells
 // files.Prune that the file is still needed.
-func (r *Recorder) index(ctx context.Context, w *unindexed) error {
+func (r *Recorder) index(ctx context.Context, waiting *unindexed) error {
 	addEntry := r.cfg.Index
-	if isPiece(w.name) && r.cfg.IndexCopy != nil {
-		addEntry = r.cfg.IndexCopy
+	if isPiece(waiting.name) && r.cfg.IndexCopy != nil {
+		addEntry = r.cfg.IndexCopy // like copies, the pieces of an interrupted burst share its ID
 	}
-	path := filepath.Join(r.cfg.Dir, doneDir, w.name)
-	err := r.commit(ctx, w, path, addEntry)
+	path := filepath.Join(r.cfg.Dir, doneDir, waiting.name)
+	err := r.commit(ctx, waiting, path, addEntry)
 	if isDeleted(err) {
 		err = os.Remove(path)
 	}
 	if err == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		id := burstIDOf(w.name)
-		if r.unindexed[id]--; r.unindexed[id] <= 0 {
+		id := burstIDOf(waiting.name)
+		r.unindexed[id]--
+		if r.unindexed[id] <= 0 {
 			delete(r.unindexed, id)
 		}
 	}
@@ -111,11 +115,11 @@ func (r *Recorder) index(ctx context.Context, w *unindexed) error {
 func isDeleted(err error) bool { return fusion.ReasonOf(err) == "burst_gone" }
 
 // commit does the work of index, for a recording in any directory of the recorder.
-func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
+func (r *Recorder) commit(ctx context.Context, waiting *unindexed, path string,
 	addEntry func(context.Context, state.Burst) error) error {
-	if err := w.read(r.cfg.Vault, path); err != nil {
+	if err := waiting.read(r.cfg.Vault, path); err != nil {
 		if damaged(err) {
-			return r.setAside(w.name, path, err)
+			return r.setAside(waiting.name, path, err)
 		}
 		return err
 	}
@@ -123,7 +127,7 @@ func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
 	if err := os.Link(path, keep); err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
-	b := *w.entry
+	b := *waiting.entry
 	var err error
 	if b.File, b.Size, err = r.cfg.Files.Adopt(path); err == nil {
 		err = addEntry(ctx, b)
@@ -131,12 +135,13 @@ func (r *Recorder) commit(ctx context.Context, w *unindexed, path string,
 	if err != nil {
 		err = errors.Join(err, os.Rename(keep, path))
 		if fusion.FaultOf(err) == fusion.BadRequest || damaged(err) { // it will never be accepted
-			return r.setAside(w.name, path, err)
+			return r.setAside(waiting.name, path, err)
 		}
 		return err
 	}
 	r.stored.Add(1)
-	// Renaming a file to another link of itself leaves both names.
+	// After a retry, path may still exist: Adopt renames the file, and a rename to another hard link of the
+	// same file leaves both names.
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
@@ -161,7 +166,7 @@ func (w *unindexed) read(v sealed.Vault, path string) error {
 		return err
 	}
 	b.EndCause, _, _ = strings.Cut(w.name, ".")
-	b.NotLive = b.EndCause == floor.Outranked.String()
+	b.NotLive = b.EndCause == floor.Outranked.String() // another site's talker won, so that site missed the rest
 	w.entry = &b
 	return nil
 }
@@ -222,7 +227,7 @@ func (r *Recorder) listFinished(dir string) ([]string, error) {
 			}
 			name = plain
 		}
-		if len(names) == 0 || names[len(names)-1] != name {
+		if len(names) == 0 || names[len(names)-1] != name { // a file and its .keep link count once
 			names = append(names, name)
 		}
 	}
@@ -311,7 +316,8 @@ func describe(f *sealed.File, openErr error) (state.Burst, error) {
 	}
 	defer p.close()
 	b := p.meta.burst()
-	// An opaque codec needs the vocoder, which live speech may be using, so only the length is read.
+	// An opaque codec, such as a radio's AMBE, can only be decoded by the external vocoder. Live speech may
+	// be using that, so only the length is read.
 	if p.codec.Opaque() {
 		b.Duration = p.length().Milliseconds()
 		b.Heard = p.heard.Milliseconds()
@@ -341,7 +347,7 @@ func (w *waveform) add(pcm []int16) error {
 		n := min(len(pcm), codec.FrameSamples-at)
 		peak := max(int(slices.Max(pcm[:n])), -int(slices.Min(pcm[:n])))
 		last := &w.framePeaks[len(w.framePeaks)-1]
-		*last = max(*last, byte(min(255, peak>>7)))
+		*last = max(*last, byte(min(255, peak>>7))) // scales 15 bits to 8
 		w.samples += int64(n)
 		pcm = pcm[n:]
 	}
@@ -358,7 +364,7 @@ func (w *waveform) peaks() []byte {
 	return out
 }
 
-// packetReader reads both kinds of recordings.
+// packetReader reads both kinds of recordings: Ogg Opus, and the framed container of the other codecs.
 type packetReader struct {
 	file   io.Closer
 	src    *errorTracker

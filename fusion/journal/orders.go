@@ -13,16 +13,17 @@ import (
 // exportOrders writes a table with a row for each person who was ordered to evacuate. It has names, because
 // an export may be read long after the numbers in roll_calls.json were reassigned.
 func (e *exporter) exportOrders(set ExportSet) error {
+	// Time given, order, given by, groups, name, result, how confirmed, time confirmed, notes.
 	rows := [][]string{{"下达时间（北京时间）", "命令", "下达人", "通话组", "姓名", "结果", "确认方式", "确认时间（北京时间）", "备注"}}
 	for _, r := range slices.Backward(set.RollCalls) { // in the order in which they were given
-		if r.Order != "" {
+		if r.Order != "" { // an order, not a plain roll-call
 			rows = append(rows, set.Names.orderRows(r, set.Receipts, set.Site.Number)...)
 		}
 	}
-	if len(rows) == 1 {
+	if len(rows) == 1 { // only the head
 		return nil
 	}
-	return e.add("撤离令.csv", time.UnixMilli(int64(set.At)), true, func(w io.Writer) error { return writeTable(w, rows) })
+	return e.add("撤离令.csv", time.UnixMilli(int64(set.At)), compressed, func(w io.Writer) error { return writeTable(w, rows) })
 }
 
 func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite fusion.Site) (rows [][]string) {
@@ -32,7 +33,8 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 		groups = append(groups, s.Name(g))
 	}
 	for _, e := range r.Called {
-		name, result, how, when := e.Name, "未确认", "", ""
+		result, how, when := "未确认", "", "" // not confirmed
+		name := e.Name
 		if name == "" {
 			name = s.Name(e.Unit)
 		}
@@ -43,7 +45,7 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 		if e.State == state.RollAnswered {
 			result, how, when = "已确认", s.confirmedBy(e.How), at(e.At)
 		} else if signed := signedAt(receipts, r.Message, e.Unit); signed != 0 {
-			notes = append(notes, "结束后签收 "+at(signed))
+			notes = append(notes, "结束后签收 "+at(signed)) // signed for after the order ended
 		}
 		rows = append(rows, []string{at(r.Start), state.MarkedText(r.Exercise, r.Order), s.Person(r.By),
 			strings.Join(groups, "、"), name, result, how, when, strings.Join(notes, "，")})
@@ -54,15 +56,17 @@ func (s *Sheet) orderRows(r state.RollCall, receipts []state.Receipt, thisSite f
 // absenceNote says why a person may not have heard an order. Only their own site knows whether they were
 // connected.
 func absenceNote(r state.RollCall, e state.RollEntry, thisSite fusion.Site) string {
+	ofOtherSite := thisSite != 0 && e.Unit.Site() != thisSite
+	orderedHere := r.Site == 0
 	switch {
-	case !e.Absent || thisSite != 0 && e.Unit.Site() != thisSite:
+	case !e.Absent || ofOtherSite:
 		return ""
-	case r.Site == 0: // our own order; a field terminal or an idle telephone may be online without listening
-		return "下令时未在组内收听"
+	case orderedHere: // a field terminal or an idle telephone may be online without listening
+		return "下令时未在组内收听" // wasn't listening in the group when the order was given
 	case !e.Offline:
-		return "未听到撤离信号"
+		return "未听到撤离信号" // didn't hear the evacuation signal
 	}
-	return "下令时未在线"
+	return "下令时未在线" // wasn't online when the order was given
 }
 
 // signedAt returns when a unit signed for an order's message, which is possible even after the list was
@@ -84,10 +88,10 @@ func signedAt(receipts []state.Receipt, message fusion.ID, unit fusion.Number) s
 // confirmedBy describes how somebody confirmed, in the words of the duty log.
 func (s *Sheet) confirmedBy(how string) string {
 	if user, spoken := strings.CutPrefix(how, state.RollByWord); spoken {
-		return s.Person(user) + "口头核实"
+		return s.Person(user) + "口头核实" // verified by word of mouth
 	}
 	if how == "message" {
-		return "签收"
+		return "签收" // signed for the message
 	}
-	return "按键"
+	return "按键" // pressed a key
 }

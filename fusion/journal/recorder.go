@@ -127,7 +127,7 @@ func (r *Recorder) Begin(b talk.BurstInfo) talk.Recording {
 	rec := &recording{recorder: r, meta: metaOf(b), began: b.Start, codec: codecNamed(b.Codec)}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if rec.inPieces() {
+	if rec.inPieces() { // pieces share their burst's ID, so a repeated ID is expected
 		if !r.stopped {
 			r.active = append(r.active, rec)
 		}
@@ -193,7 +193,7 @@ func (r *Recorder) stop() {
 // finish passes a recording on: our own is indexed, and a copy is kept until we know whether it is needed.
 func (r *Recorder) finish(name string, m meta) {
 	r.mu.Lock()
-	if m.Origin != "" {
+	if isCopy := m.Origin != ""; isCopy {
 		r.copies[name] = &storedCopy{name: name, ended: time.Now()}
 		r.mu.Unlock()
 		return
@@ -211,7 +211,7 @@ func (r *Recorder) drain(now time.Time) {
 	r.mu.Unlock()
 	r.probeDisk(now)
 	for _, rec := range active {
-		if !rec.write(now) {
+		if finished := rec.write(now); !finished {
 			continue
 		}
 		r.mu.Lock()
@@ -239,7 +239,7 @@ type recording struct {
 	lost    uint64 // packets that were dropped
 
 	// The rest belongs to the writer.
-	spare  []byte
+	spare  []byte // takes turns with pending as the buffer
 	out    *sink
 	failed bool
 }
@@ -249,7 +249,10 @@ func (c *recording) isCopy() bool { return c.meta.Origin != "" }
 
 // inPieces reports whether the burst may be recorded in several pieces, one for each time that the connection
 // to its talker was interrupted.
-func (c *recording) inPieces() bool { return c.isCopy() || c.meta.Site != 0 }
+func (c *recording) inPieces() bool {
+	fromOtherSite := c.meta.Site != 0
+	return c.isCopy() || fromOtherSite
+}
 
 // name returns the file name without its extension.
 func (c *recording) name() string {

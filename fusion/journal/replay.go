@@ -29,7 +29,7 @@ const replayBitrate = 24000
 // How much of a recording is decoded, in samples. A replay is made in memory, and four hours take 43 MB.
 const (
 	maxReplay    = 4 * 3600 * codec.PCMRate
-	maxDescribed = 48 * 3600 * codec.PCMRate
+	maxDescribed = 48 * 3600 * codec.PCMRate // for the length and the waveform in the index entry
 )
 
 type peeker struct{ *bufio.Reader }
@@ -49,7 +49,7 @@ func (r *Recorder) Audio(ctx context.Context, b state.Burst, raw bool) (f File, 
 		return f, storedAs(b), err
 	}
 	slot := r.replays.cpuSlot
-	if codecNamed(b.Codec).Opaque() {
+	if codecNamed(b.Codec).Opaque() { // only the external vocoder decodes it
 		slot = r.replays.vocoderSlot
 	}
 	out, err := r.replays.get(ctx, slot, b.File, func() (replay, error) {
@@ -241,10 +241,10 @@ func play(coders codec.Coders, p *packetReader, limit int, emit func([]int16) er
 	for decoded := 0; decoded < limit; decoded += len(pcm) {
 		f, err := p.next()
 		if err != nil {
-			return nil
+			return nil // the valid part has ended; callers find a read error in p.src.err
 		}
 		pcm = pcm[:0]
-		if p.framed != nil {
+		if p.framed != nil { // in Ogg, the gaps were filled when it was recorded
 			gap, ok := t.gap(f.timestamp, decoded)
 			if !ok {
 				continue
@@ -263,22 +263,25 @@ func play(coders codec.Coders, p *packetReader, limit int, emit func([]int16) er
 
 // timeline finds the position of packets by their timestamps.
 type timeline struct {
-	clock   int64
+	clock   int64 // timestamp ticks per second
 	started bool
-	first   uint32
+	first   uint32 // the timestamp of the recording's first sample
 }
 
 // gap returns how many samples are missing between those decoded so far and the packet with this timestamp.
 // ok is false if the packet comes too late.
 func (t *timeline) gap(timestamp uint32, decoded int) (missing int, ok bool) {
+	const second = codec.PCMRate // in samples
+	decodedTicks := uint32(int64(decoded) * t.clock / codec.PCMRate)
 	if !t.started {
-		t.started, t.first = true, timestamp-uint32(int64(decoded)*t.clock/codec.PCMRate)
+		t.started, t.first = true, timestamp-decodedTicks
 	}
 	at := int64(int32(timestamp-t.first)) * codec.PCMRate / t.clock
 	gap := at - int64(decoded)
-	if gap < -codec.PCMRate || gap > 10*codec.PCMRate { // the talker's clock jumped, so continue from here
-		t.first = timestamp - uint32(int64(decoded)*t.clock/codec.PCMRate)
+	if gap < -second || gap > 10*second { // the talker's clock jumped, so continue from here
+		t.first = timestamp - decodedTicks
 		return 0, true
 	}
-	return int(max(0, gap)), gap > -codec.FrameSamples/2
+	inTime := gap > -codec.FrameSamples/2 // it overlaps the decoded speech by less than half a frame
+	return int(max(0, gap)), inTime
 }

@@ -27,7 +27,8 @@ type Sheet struct {
 	Zone   *time.Location
 }
 
-// sheetHead is the head of the table of recordings.
+// sheetHead is the head of the table of recordings: start (Beijing time), talker, groups, length in seconds,
+// emergency call, file.
 var sheetHead = []string{"开始时间（北京时间）", "讲话人", "通话组", "时长（秒）", "紧急呼叫", "文件"}
 
 // exportSheet writes the table, the recordings as WAV, files from others, and the manifest.
@@ -42,15 +43,15 @@ func (r *Recorder) exportSheet(ctx context.Context, e *exporter, set ExportSet) 
 		length, err := r.length(ctx, b)
 		if err != nil {
 			e.manifest.Missing = append(e.manifest.Missing, b.ID.String())
-			row[len(row)-1] = "没有录音"
+			row[len(row)-1] = "没有录音" // "no recording", in place of the file name
 			continue
 		}
-		err = e.add(name, time.UnixMilli(int64(b.Start)), true, func(w io.Writer) error { return r.writeWAV(ctx, w, b, length) })
+		err = e.add(name, time.UnixMilli(int64(b.Start)), compressed, func(w io.Writer) error { return r.writeWAV(ctx, w, b, length) })
 		if err != nil {
 			return err
 		}
 	}
-	if err := e.add("录音.csv", time.UnixMilli(int64(set.At)), true, func(w io.Writer) error { return writeTable(w, rows) }); err != nil {
+	if err := e.add("录音.csv", time.UnixMilli(int64(set.At)), compressed, func(w io.Writer) error { return writeTable(w, rows) }); err != nil {
 		return err
 	}
 	return e.finish(ctx, set)
@@ -68,7 +69,7 @@ func (s *Sheet) row(number int, b state.Burst) (row []string, file string) {
 		groups = append(groups, s.Name(g))
 	}
 	where, emergency := strings.Join(groups, "、"), ""
-	where = state.MarkedText(b.Exercise, cmp.Or(where, "电话"))
+	where = state.MarkedText(b.Exercise, cmp.Or(where, "电话")) // without a group: "telephone"
 	if b.Emergency {
 		emergency = "是"
 	}

@@ -24,9 +24,9 @@ type Reader struct {
 
 	header  [headerBytes + maxSegments]byte
 	body    []byte
-	lacing  []byte
+	lacing  []byte // lengths of the page's unread segments; one shorter than fullSegment ends a packet
 	packet  []byte
-	last    bool
+	last    bool   // this is the stream's last page
 	granule uint64 // position of the last page that was read, in samples at 48 kHz
 }
 
