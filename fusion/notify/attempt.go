@@ -16,7 +16,7 @@ import (
 type attempt struct {
 	id         fusion.ID
 	means      state.Medium
-	via        string
+	via        string // the gateway, outlet or group; for a call "mobile" or "extension"
 	notice     state.Notice
 	unit       fusion.Number // 0 for an announcement or a publication
 	drop       context.CancelFunc
@@ -74,7 +74,7 @@ func (s *Sender) start(ctx context.Context, a *attempt, limit time.Duration, do 
 }
 
 func (s *Sender) recordOutcome(ctx context.Context, a *attempt, r result) error {
-	if a.unit != 0 {
+	if toPerson := a.unit != 0; toPerson {
 		return s.findings.Add(ctx, state.Finding{Notice: a.notice.ID, Unit: a.unit, What: state.FoundEnded,
 			Attempt: a.id, Outcome: r.outcome, Note: r.detail, Reason: s.storableReason(r.reason)})
 	}
@@ -109,15 +109,16 @@ func (s *Sender) persist(ctx context.Context, write func(context.Context) error)
 }
 
 // claim asks the record to assign texts or calls to this node, and returns the IDs of those that it got.
-func (s *Sender) claim(ctx context.Context, l *openNotice, means state.Medium, items []state.Claim) (map[fusion.ID]bool, error) {
+func (s *Sender) claim(ctx context.Context, notice *openNotice, means state.Medium, items []state.Claim) (map[fusion.ID]bool, error) {
 	if err := s.write(ctx, command.NoticeClaim,
-		state.Claims{Notice: l.ID, Node: s.deps.Node, Means: means, Lines: s.cfg.Lines, Items: items}); err != nil {
+		state.Claims{Notice: notice.ID, Node: s.deps.Node, Means: means,
+			Lines: s.cfg.Lines, Items: items}); err != nil {
 		return nil, err
 	}
 	claimed := make(map[fusion.ID]bool)
 	return claimed, s.deps.Record.View(func(v *state.View) error {
 		for _, c := range items {
-			r, _, err := v.Recipient(l.ID, s.site, c.Unit)
+			r, _, err := v.Recipient(notice.ID, s.site, c.Unit)
 			if err != nil {
 				return err
 			}
@@ -142,11 +143,12 @@ func (s *Sender) ownAttempts() (list []*attempt) {
 func (s *Sender) supervise(ctx context.Context) {
 	for _, a := range s.ownAttempts() {
 		i := slices.IndexFunc(s.notices, func(l *openNotice) bool { return l.ID == a.notice.ID })
+		ended := i < 0
 		switch {
 		case a.means == state.ByOutlet: // a publication must finish, or we wouldn't know what to withdraw
-		case i < 0 && (a.notice.Kind.Warns() || !a.answered.Load()): // the notice has ended
+		case ended && (a.notice.Kind.Warns() || !a.answered.Load()): // an answered call may finish, unless it warns
 			a.drop()
-		case i >= 0 && a.means == state.ByCall && !s.notices[i].behind:
+		case !ended && a.means == state.ByCall && !s.notices[i].catchingUp:
 			s.superviseCall(ctx, a, s.notices[i].byUnit[a.unit])
 		}
 	}
@@ -158,7 +160,7 @@ func (s *Sender) superviseCall(ctx context.Context, a *attempt, p *person) {
 	// The record no longer has this call under way, or the person needs no call and hasn't picked up.
 	case p.call.ID != a.id || !p.call.UnderWay(), p.Settled() && !a.answered.Load():
 		a.drop()
-	case p.Taken.By != "" && !a.handedOver:
+	case p.takenByDispatcher() && !a.handedOver:
 		a.handedOver = true
 		by := p.Taken
 		s.attempts.Go(func() {
@@ -199,10 +201,11 @@ func (s *Sender) releaseOrphans(ctx context.Context) error {
 	}
 	// Calls of ended notices count too, since they keep a line and a person busy.
 	open, err := state.Look(s.deps.Record, (*state.View).NoticeCalls)
-	for _, l := range s.notices {
-		for _, p := range l.people {
+	for _, notice := range s.notices {
+		for _, p := range notice.people {
 			if p.text.UnderWay() {
-				open = append(open, state.NoticeCall{Notice: l.ID, Unit: p.Unit, Node: p.text.Node, Attempt: p.text.ID})
+				open = append(open, state.NoticeCall{Notice: notice.ID, Unit: p.Unit, Node: p.text.Node,
+					Attempt: p.text.ID})
 			}
 		}
 	}

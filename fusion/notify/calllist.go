@@ -25,7 +25,9 @@ func (w Writer) CallList(d CallListDraft) (state.Notice, error) {
 	}
 	if d.Rule != nil {
 		r := *d.Rule
-		r.Name, r.Confirm, r.Rounds = cmp.Or(r.Name, listRuleName), true, cmp.Or(r.Rounds, defaultRounds)
+		r.Name = cmp.Or(r.Name, listRuleName)
+		r.Confirm = true
+		r.Rounds = cmp.Or(r.Rounds, defaultRounds)
 		r.Again = cmp.Or(r.Again, seconds(defaultAgain))
 		n.Rules = []state.CallRule{r}
 	}

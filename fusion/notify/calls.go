@@ -18,10 +18,14 @@ const (
 	maxTalkTime     = 6 * time.Minute  // a call's length after the ringing
 )
 
-// telephones lists a person's telephones in the order in which they ring. "" is the extension.
+// ownExtension stands in a list of telephone numbers for the person's extension, which needs no outside line.
+const ownExtension = ""
+
+// telephones lists a person's telephones in the order in which they ring. Somebody who is only in the
+// address book (InBook) has no extension.
 func (s *Sender) telephones(exercise string, p *person) (numbers []string) {
 	if !p.Unit.InBook() && s.deps.Registered(p.Unit) {
-		numbers = []string{""}
+		numbers = []string{ownExtension}
 	}
 	if noTrunk := s.deps.Means.NoTrunk; noTrunk != nil && noTrunk(exercise) {
 		return numbers
@@ -52,14 +56,15 @@ func (l *openNotice) firstCall(p *person) time.Time {
 }
 
 // callDue returns when a person is called next, or false if no call is due. telephones is how many
-// numbers they have.
+// numbers they have. A round rings each of them once.
 func (l *openNotice) callDue(p *person, telephones int) (time.Time, bool) {
 	rule, last, calls := l.rule(p), p.call, p.callsMade()
 	switch {
-	case !p.OnCallList() || last.UnderWay() || p.Taken.By != "" || telephones == 0:
+	case !p.OnCallList() || last.UnderWay() || p.takenByDispatcher() || telephones == 0:
 		return time.Time{}, false
-	case last.ID.IsZero():
+	case last.ID.IsZero(): // not called yet
 		return l.firstCall(p), true
+	// Since the last call the person was asked to stand in, or got new numbers.
 	case p.StandIn.Open && !last.StandIn, last.OldNumbers:
 		return last.ended.Add(nextNumberPause), true
 	// The person pressed the key, but the request to stand in couldn't be read out. Another call is no use.
@@ -89,18 +94,19 @@ func (s *Sender) placeCalls(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	calls, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedCall, error) { return s.planCalls(v, now) })
-	for _, l := range s.notices {
+	for _, notice := range s.notices {
 		if err == nil {
-			err = s.claimCalls(ctx, l, slices.DeleteFunc(slices.Clone(calls), func(c plannedCall) bool {
-				return c.notice != l
+			err = s.claimCalls(ctx, notice, slices.DeleteFunc(slices.Clone(calls), func(c plannedCall) bool {
+				return c.notice != notice
 			}))
 		}
 	}
 	return err
 }
 
-// compare puts the more urgent call first. Among equally urgent people the one who has waited longest comes
-// first, so that those who never answer can't occupy the lines. Nor can one long list.
+// compare orders calls: real ones first, then starved notices (so that one long list can't occupy all
+// lines), people who must confirm, and more urgent notices. Among equals the call that has been due longest
+// comes first, so that people who never answer can't occupy the lines either.
 func (a plannedCall) compare(b plannedCall) int {
 	if first := cmp.Or(firstIf(a.notice.Exercise == "", b.notice.Exercise == ""),
 		a.compareTurns(b), firstIf(a.person.MustConfirm, b.person.MustConfirm)); first != 0 {
@@ -130,6 +136,7 @@ func (s *shortlist) hasRoomFor(c plannedCall) bool {
 	return len(s.calls) < s.lines || c.compare(s.calls[len(s.calls)-1]) < 0
 }
 
+// add inserts a call by its urgency. Of two calls to one person, only the more urgent one stays.
 func (s *shortlist) add(c plannedCall) {
 	i := slices.IndexFunc(s.calls, func(other plannedCall) bool { return c.compare(other) < 0 })
 	if i < 0 {
@@ -151,17 +158,17 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 		return nil, err
 	}
 	outside, lacksLine := s.freeOutsideLines(), false
-	for _, l := range s.notices {
-		starved := l.Level() == fusion.Flash && l.Kind != state.WarningCancelled &&
-			!slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Notice == l.ID })
-		for _, p := range l.people {
-			if l.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || l.overtakenFor(p) {
+	for _, notice := range s.notices {
+		starved := notice.Level() == fusion.Flash && notice.Kind != state.WarningCancelled &&
+			!slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Notice == notice.ID })
+		for _, p := range notice.people {
+			if notice.expired || !p.OnCallList() || now.Before(p.noTelephoneUntil) || notice.hasNewerWarningFor(p) {
 				continue
 			}
 			// Filter by the earliest possible due time first, which needs no look-up in the address book.
-			c := plannedCall{notice: l, person: p, due: p.call.ended, starved: starved}
+			c := plannedCall{notice: notice, person: p, due: p.call.ended, starved: starved}
 			if p.call.ID.IsZero() {
-				c.due = l.firstCall(p)
+				c.due = notice.firstCall(p)
 			}
 			if now.Before(c.due) || !best.hasRoomFor(c) || slices.ContainsFunc(busy, func(b state.NoticeCall) bool { return b.Unit == p.Unit }) {
 				continue
@@ -169,15 +176,15 @@ func (s *Sender) planCalls(v *state.View, now time.Time) ([]plannedCall, error) 
 			if err := p.loadContact(v); err != nil {
 				return nil, err
 			}
-			numbers := s.telephones(l.Exercise, p)
+			numbers := s.telephones(notice.Exercise, p)
 			if len(numbers) == 0 {
 				p.noTelephoneUntil = time.Now().Add(callRetryPause)
 			}
-			if at, wanted := l.callDue(p, len(numbers)); wanted && !now.Before(at) {
-				if digits := numbers[p.callsMade()%len(numbers)]; digits == "" || outside > 0 {
-					best.add(plannedCall{l, p, at, digits, starved})
+			if at, wanted := notice.callDue(p, len(numbers)); wanted && !now.Before(at) {
+				if digits := numbers[p.callsMade()%len(numbers)]; digits == ownExtension || outside > 0 {
+					best.add(plannedCall{notice, p, at, digits, starved})
 				} else {
-					lacksLine = lacksLine || l.Exercise == ""
+					lacksLine = lacksLine || notice.Exercise == ""
 				}
 			}
 		}
@@ -192,10 +199,10 @@ func (s *Sender) WaitsForLine() bool { return s.waitsForLine.Load() }
 // within leaves out the calls to mobiles for which there is no outside line.
 func (s *shortlist) within(outside int) (calls []plannedCall) {
 	for _, c := range s.calls {
-		if c.digits != "" {
+		if c.digits != ownExtension {
 			outside--
 		}
-		if c.digits == "" || outside >= 0 {
+		if c.digits == ownExtension || outside >= 0 {
 			calls = append(calls, c)
 		}
 	}
@@ -217,26 +224,26 @@ func (s *Sender) freeOutsideLines() int {
 	return free
 }
 
-func (s *Sender) claimCalls(ctx context.Context, l *openNotice, calls []plannedCall) error {
+func (s *Sender) claimCalls(ctx context.Context, notice *openNotice, calls []plannedCall) error {
 	if len(calls) == 0 {
 		return nil
 	}
-	l.lastCalled = time.Now()
-	recording, err := s.recording(l.Notice)
+	notice.lastCalled = time.Now()
+	recording, err := s.recording(notice.Notice)
 	if err != nil {
 		return err
 	}
 	claims := make([]state.Claim, len(calls))
 	for i, c := range calls {
 		claims[i] = state.Claim{Unit: c.person.Unit, Attempt: s.deps.NewID(), After: c.person.call.ID, Via: "mobile"}
-		if c.digits == "" {
+		if c.digits == ownExtension {
 			claims[i].Via = "extension"
 		}
 	}
-	got, err := s.claim(ctx, l, state.ByCall, claims)
+	got, err := s.claim(ctx, notice, state.ByCall, claims)
 	for i, c := range calls {
 		if got[claims[i].Attempt] {
-			s.call(ctx, &attempt{id: claims[i].Attempt, means: state.ByCall, via: claims[i].Via, notice: l.Notice,
+			s.call(ctx, &attempt{id: claims[i].Attempt, means: state.ByCall, via: claims[i].Via, notice: notice.Notice,
 				unit: c.person.Unit}, c, recording)
 		}
 	}
@@ -259,17 +266,19 @@ func (s *Sender) recording(n state.Notice) (string, error) {
 
 func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording string) {
 	n, p := a.notice, c.person
-	if p.postponed++; p.call.Outcome != state.AttemptPostponed {
+	p.postponed++
+	if p.call.Outcome != state.AttemptPostponed {
 		p.postponed = 0
 	}
 	countsAsTry := p.postponed >= maxPostponed
 	call := Call{ID: a.id, Unit: a.unit, Digits: c.digits, Ring: s.cfg.Ring,
 		Speech: Speech{Text: SpokenText(n, p.Part), Recording: recording, Level: n.Level(), Exercise: n.Exercise}}
-	var unspoken bool
+	var unspoken bool // the call's text can't be read out
 	if names := c.notice.standsFor(p); names != "" {
 		call.Text = StandInText(names) + "。" + call.Text
 		// A recording lacks the request to stand in, so it is played only if the text can't be read out.
-		if unspoken = s.noSpeech(); !unspoken {
+		unspoken = s.noSpeech()
+		if !unspoken {
 			call.Recording = ""
 		}
 	}
@@ -278,7 +287,8 @@ func (s *Sender) call(ctx context.Context, a *attempt, c plannedCall, recording 
 	call.Answered = func() { a.answered.Store(true) }
 	heard := false
 	call.Heard = func() {
-		if heard = true; delivers {
+		heard = true
+		if delivers {
 			s.commitAsync(ctx, state.Finding{Notice: n.ID, Unit: a.unit, What: state.FoundDelivered, Means: state.ByCall, Via: a.via})
 		}
 	}

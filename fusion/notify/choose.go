@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// A warning goes to the people in its area, to those whom it names, and to those who got an earlier message
+// of it. Each gets the number of the rule by which they are called: it counts from 1, and 0 means no call.
+
 // resident is somebody whom this site may have to warn.
 type resident struct {
 	state.Contact // its division is the site's if the person has none
@@ -32,7 +35,8 @@ func residents(v *state.View) ([]resident, error) {
 	var list []resident
 	own := state.DivisionOf(place.Code)
 	err := v.EachUnit(func(u state.Unit) {
-		if u.Revoked || u.Kind == state.GatewayUnit || u.Number.Site() != site.Number && !u.Number.InBook() {
+		ours := u.Number.Site() == site.Number || u.Number.InBook() // InBook: only in our address book
+		if u.Revoked || u.Kind == state.GatewayUnit || !ours {
 			return
 		}
 		r := resident{name: u.Name}
@@ -68,10 +72,11 @@ func (r resident) cover(area warning.Area, now time.Time) warning.Cover {
 			byLocation = zone.CoversPosition(warning.Point{Lat: r.fix.Lat, Lon: r.fix.Lon})
 		}
 		fresh := now.Sub(time.UnixMilli(int64(r.fix.At))).Abs() <= maxFixAge
+		surelyOutside := byDivision == warning.Outside || (byLocation == warning.Outside && fresh)
 		switch {
 		case byDivision == warning.Inside || byLocation == warning.Inside:
 			return warning.Inside
-		case byDivision != warning.Outside && (byLocation != warning.Outside || !fresh):
+		case !surelyOutside:
 			result = warning.Unknown
 		}
 	}
@@ -88,7 +93,7 @@ func (r resident) part(w warning.Warning, now time.Time) (best int, cover warnin
 		}
 		applies, bestApplies := c != warning.Outside, cover != warning.Outside
 		// A part that applies beats one that doesn't. Otherwise the more severe one wins.
-		if applies && !bestApplies || applies == bestApplies && moreSevere(p, w.Parts[best]) {
+		if (applies && !bestApplies) || (applies == bestApplies && moreSevere(p, w.Parts[best])) {
 			best, cover = i, c
 		}
 	}
@@ -186,7 +191,9 @@ func (c *chooser) readEarlier(v *state.View) error {
 				prior.overdue, prior.overdueColour = r.Overdue, old.Part(r.Part).Colour
 			}
 			prior.listed = true
-			if !prior.settled && r.Answered() && (r.Rule != 0 && r.Why != state.GotEarlier || r.Confirmed.At != 0) {
+			wasToBeCalled := r.Rule != 0 && r.Why != state.GotEarlier // not just as a follow-up
+			confirmed := r.Confirmed.At != 0
+			if !prior.settled && r.Answered() && (wasToBeCalled || confirmed) {
 				prior.settled, prior.colour = true, old.Part(r.Part).Colour
 			}
 			c.earlier[r.Unit] = prior
@@ -234,7 +241,7 @@ func (c *chooser) recipient(p resident) state.Recipient {
 	n := c.notice
 	r := state.Recipient{Unit: p.Unit, Name: p.name, Duty: p.Duty, Division: p.Division}
 	if n.Kind == state.CallList {
-		if c.named[p.Unit] || len(n.Audience.Duties) > 0 && hasDuty(p.Duty, n.Audience.Duties) {
+		if c.named[p.Unit] || (len(n.Audience.Duties) > 0 && hasDuty(p.Duty, n.Audience.Duties)) {
 			r.Why, r.Rule = state.ByName, 1 // a call list has one rule, and rules count from 1
 		}
 		return r

@@ -33,25 +33,25 @@ type Config struct {
 type Rule struct {
 	Name    string           `yaml:"name"`
 	Colours []warning.Colour `yaml:"colours"`
-	Duties  []string         `yaml:"duties"`  // as in state.Audience; empty: everybody
+	Duties  []string         `yaml:"duties"`  // words in a person's duty; "*": any duty; empty: everybody
 	Confirm bool             `yaml:"confirm"` // otherwise it is enough to reach the person
 	Times   `yaml:",inline"`
 }
 
-// Times is the timing of a state.CallRule, which explains the fields.
+// Times is the timing of a state.CallRule. Unread, Read and Overdue count from when the person was listed.
 type Times struct {
-	Unread  time.Duration `yaml:"unread"`
-	Read    time.Duration `yaml:"read"`   // 0: as Unread
-	Again   time.Duration `yaml:"again"`  // default: 2 min
-	Rounds  int           `yaml:"rounds"` // default: 10
-	Overdue time.Duration `yaml:"overdue"`
+	Unread  time.Duration `yaml:"unread"`  // until the first call
+	Read    time.Duration `yaml:"read"`    // the same, if the person has read the notice; 0: as Unread
+	Again   time.Duration `yaml:"again"`   // between two rounds of the person's telephones; default: 2 min
+	Rounds  int           `yaml:"rounds"`  // then the person is left to the dispatchers; default: 10
+	Overdue time.Duration `yaml:"overdue"` // until the level above is told; 0: never
 }
 
 const (
 	defaultAgain   = 2 * time.Minute
 	defaultRounds  = 10
-	listRuleName   = "叫应"
-	followUpName   = "只能电话通知"
+	listRuleName   = "叫应"     // call list
+	followUpName   = "只能电话通知" // can only be told by telephone
 	followUpRounds = 3
 	maxLines       = 500
 	maxRing        = 3 * time.Minute
@@ -103,6 +103,7 @@ func (c Config) rulesOf(kind state.NoticeKind) []state.CallRule {
 	case state.WarningCancelled:
 		return []state.CallRule{c.followUp()}
 	}
+	// An update or an extension.
 	rules := append(c.warningRules(), c.followUp())
 	return rules[:min(len(rules), state.MaxCallRules)]
 }
@@ -134,5 +135,8 @@ const anyDuty = "*"
 
 // hasDuty reports whether duty contains one of the words. An empty list matches everybody.
 func hasDuty(duty string, words []string) bool {
-	return len(words) == 0 || duty != "" && slices.ContainsFunc(words, func(w string) bool { return w == anyDuty || strings.Contains(duty, w) })
+	if len(words) == 0 {
+		return true
+	}
+	return duty != "" && slices.ContainsFunc(words, func(w string) bool { return w == anyDuty || strings.Contains(duty, w) })
 }

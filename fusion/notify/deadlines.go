@@ -18,27 +18,27 @@ const takeoverTimeout = 5 * time.Minute
 
 // keepDeadlines ends notices, calls deputies and reports who is overdue. Only the leader does.
 func (s *Sender) keepDeadlines(ctx context.Context) (err error) {
-	for _, l := range s.notices {
-		if s.deps.Leads() && !l.behind {
-			err = cmp.Or(err, s.keepDeadlinesOf(ctx, l), s.noteObstacles(ctx, l))
+	for _, notice := range s.notices {
+		if s.deps.Leads() && !notice.catchingUp {
+			err = cmp.Or(err, s.keepDeadlinesOf(ctx, notice), s.noteObstacles(ctx, notice))
 		}
 	}
 	return err
 }
 
-func (s *Sender) keepDeadlinesOf(ctx context.Context, l *openNotice) error {
-	cause, err := s.endCause(l)
+func (s *Sender) keepDeadlinesOf(ctx context.Context, notice *openNotice) error {
+	cause, err := s.endCause(notice)
 	if cause != "" {
-		return s.write(ctx, command.NoticeEnd, state.NoticeEnding{ID: l.ID, Cause: cause})
+		return s.write(ctx, command.NoticeEnd, state.NoticeEnding{ID: notice.ID, Cause: cause})
 	}
-	if err != nil || len(l.people) == 0 {
+	if err != nil || len(notice.people) == 0 {
 		return err
 	}
-	d := deadlines{openNotice: l, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
+	d := deadlines{openNotice: notice, now: time.Now(), superiors: make(map[fusion.Number][]*person)}
 	d.relieveDeputies()
 	err = s.deps.Record.View(func(v *state.View) (err error) {
-		for i := 0; i < len(l.people) && err == nil && len(d.found) < state.MaxListed; i++ {
-			p := l.people[i]
+		for i := 0; i < len(notice.people) && err == nil && len(d.found) < state.MaxListed; i++ {
+			p := notice.people[i]
 			if s.terminals.wroteTo(p) && (p.Confirmed.At == 0 || p.StandIn.Open) {
 				err = d.readReceipt(v, p)
 			}
@@ -50,11 +50,11 @@ func (s *Sender) keepDeadlinesOf(ctx context.Context, l *openNotice) error {
 	})
 	// The findings come last: if this node fails before them, the next leader does all of this again.
 	if err == nil && len(d.deputies) > 0 {
-		err = s.write(ctx, command.NoticeList, state.NoticeListing{Notice: l.ID, Recipients: d.deputies})
+		err = s.write(ctx, command.NoticeList, state.NoticeListing{Notice: notice.ID, Recipients: d.deputies})
 	}
 	for superior, late := range d.superiors {
 		if err == nil {
-			err = s.callSuperior(ctx, l, superior, late)
+			err = s.callSuperior(ctx, notice, superior, late)
 		}
 	}
 	if err != nil {
@@ -70,10 +70,10 @@ func (s *Sender) endCause(l *openNotice) (state.NoticeEnd, error) {
 		return state.NoticeExpired, nil
 	case l.expired:
 		return state.NoticeDone, nil
-	case l.Kind != state.CallList || l.Listed == 0:
+	case l.Kind != state.CallList || !listComplete(l.Notice):
 		return "", nil
 	}
-	if !l.About.IsZero() {
+	if callsSuperior := !l.About.IsZero(); callsSuperior { // About is the notice that somebody is overdue for
 		needed, err := state.Look(s.deps.Record, func(v *state.View) (bool, error) { return s.needsSuperior(v, l) })
 		if err != nil {
 			return "", err
@@ -107,7 +107,7 @@ func (s *Sender) needsSuperior(v *state.View, call *openNotice) (bool, error) {
 		return false, err
 	}
 	i := slices.IndexFunc(s.notices, func(l *openNotice) bool { return l.ID == n.ID })
-	if i < 0 || s.notices[i].Listed == 0 || s.notices[i].behind {
+	if i < 0 || !listComplete(s.notices[i].Notice) || s.notices[i].catchingUp {
 		return true, nil // the list isn't known yet
 	}
 	for _, p := range s.notices[i].people {
@@ -130,12 +130,15 @@ type deadlines struct {
 	superiors map[fusion.Number][]*person // the newly overdue people, by their superior
 }
 
+// addFinding notes news about a unit. other is the second person in a finding about a deputy, or 0.
 func (d *deadlines) addFinding(unit fusion.Number, what state.FindingKind, other fusion.Number) {
 	d.found = append(d.found, state.Finding{Notice: d.ID, Unit: unit, What: what, Other: other})
 }
 
+// checkPerson collects what is due for a person: the end of a dispatcher's takeover, cover by the deputy, a
+// request to the deputy, or the report that they are overdue.
 func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
-	if p.Taken.By != "" && d.now.Sub(p.takenAt) >= takeoverTimeout {
+	if p.takenByDispatcher() && d.now.Sub(p.takenAt) >= takeoverTimeout {
 		d.addFinding(p.Unit, state.FoundReleased, 0)
 	}
 	if !p.MustConfirm || p.Answered() {
@@ -145,14 +148,14 @@ func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
 		d.addFinding(p.Unit, state.FoundCovered, 0)
 		return nil
 	}
-	if p.onlyDeputy() || d.now.Before(d.firstCall(p)) && !d.isOverdue(p) {
+	if p.onlyDeputy() || (d.now.Before(d.firstCall(p)) && !d.isOverdue(p)) {
 		return nil
 	}
 	if err := p.loadContact(v); err != nil {
 		return err
 	}
 	// The deputy is called when each of the person's telephones has rung once, or if there is no time for that.
-	unanswered := p.Calls >= len(s.telephones(d.Exercise, p)) && !p.Calling && p.Taken.By == ""
+	unanswered := p.Calls >= len(s.telephones(d.Exercise, p)) && !p.Calling && !p.takenByDispatcher()
 	if p.Deputy == 0 && (unanswered || d.isOverdue(p)) {
 		if err := d.addDeputy(v, p); err != nil {
 			return err
@@ -160,7 +163,7 @@ func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
 	}
 	if p.Overdue == 0 && d.isOverdue(p) {
 		d.addFinding(p.Unit, state.FoundOverdue, 0)
-		if superior := p.contact.Superior; superior != 0 && d.About.IsZero() {
+		if superior := p.contact.Superior; superior != 0 && d.About.IsZero() { // a superior's own superior isn't called
 			d.superiors[superior] = append(d.superiors[superior], p)
 		}
 	}
@@ -169,11 +172,11 @@ func (s *Sender) checkPerson(v *state.View, d *deadlines, p *person) error {
 
 func (d *deadlines) isOverdue(p *person) bool {
 	limit := duration(d.rule(p).Overdue)
-	return p.Overdue != 0 || limit > 0 && d.now.Sub(p.owingSince) >= limit
+	return p.Overdue != 0 || (limit > 0 && d.now.Sub(p.deadlineBegan) >= limit)
 }
 
 // callSuperior starts a call list that tells a superior who is overdue.
-func (s *Sender) callSuperior(ctx context.Context, l *openNotice, superior fusion.Number, late []*person) error {
+func (s *Sender) callSuperior(ctx context.Context, notice *openNotice, superior fusion.Number, late []*person) error {
 	const maxNames = 5
 	var names []string
 	for _, p := range late[:min(len(late), maxNames)] {
@@ -183,10 +186,12 @@ func (s *Sender) callSuperior(ctx context.Context, l *openNotice, superior fusio
 	if len(late) > maxNames {
 		who += fmt.Sprintf("等%d人", len(late))
 	}
-	n := state.Notice{Kind: state.CallList, Title: "叫应超时：" + who + "未确认", Text: Label(l.Title) + "。请设法联系。",
-		Colour: l.Colour, Exercise: l.Exercise, About: l.ID, Audience: state.Audience{Units: []fusion.Number{superior}}}
+	// "Overdue: … have not confirmed. Please try to reach them."
+	n := state.Notice{Kind: state.CallList, Title: "叫应超时：" + who + "未确认", Text: Label(notice.Title) + "。请设法联系。",
+		Colour: notice.Colour, Exercise: notice.Exercise, About: notice.ID,
+		Audience: state.Audience{Units: []fusion.Number{superior}}}
 	first := slices.MinFunc(late, func(a, b *person) int { return cmp.Compare(a.Unit, b.Unit) })
-	err := s.writeOnce(ctx, command.NoticeAdd, l.ID.Derive("overdue "+first.Unit.String()), n)
+	err := s.writeOnce(ctx, command.NoticeAdd, notice.ID.Derive("overdue "+first.Unit.String()), n)
 	if err != nil && fusion.FaultOf(err) == fusion.NotFound {
 		s.deps.Log.WarnContext(ctx, "the superior of somebody who is overdue isn't in the address book",
 			"unit", first.Unit.String())

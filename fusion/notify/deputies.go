@@ -14,7 +14,8 @@ func (d *deadlines) addDeputy(v *state.View, p *person) error {
 		return nil
 	}
 	u, err := v.Unit(p.contact.Deputy)
-	if u.Revoked || err != nil && fusion.FaultOf(err) == fusion.NotFound {
+	deleted := err != nil && fusion.FaultOf(err) == fusion.NotFound
+	if u.Revoked || deleted {
 		return nil
 	}
 	contact, err2 := v.Contact(u.Number)
@@ -26,13 +27,16 @@ func (d *deadlines) addDeputy(v *state.View, p *person) error {
 }
 
 // onlyDeputy reports whether a person who must confirm does so only for somebody else. Such a person has no
-// deadline, and no deputy in turn.
+// deadline, and no deputy in turn. Somebody listed as GotEarlier is only there because of an earlier message.
 func (p *person) onlyDeputy() bool { return p.Why == state.AsDeputy || p.Why == state.GotEarlier }
+
+// hasStoredRequest reports whether the record has a request that the person stand in for somebody.
+func (p *person) hasStoredRequest() bool { return p.StandIn.Round != 0 }
 
 // hasAgreed reports whether a deputy has confirmed after being asked to stand in. Cluster versions before
 // state.ObstaclesSince store no such request. There, only the confirmation of somebody listed as a deputy counts.
 func (p *person) hasAgreed() bool {
-	if p.StandIn.Round == 0 {
+	if !p.hasStoredRequest() {
 		return p.Why == state.AsDeputy && p.Confirmed.At != 0
 	}
 	return p.StandIn.Agreed != 0
@@ -43,7 +47,7 @@ func (l *openNotice) standsFor(p *person) string {
 	if p.StandIn.Open {
 		return p.StandIn.For
 	}
-	if p.StandIn.Round == 0 && p.Why == state.AsDeputy {
+	if !p.hasStoredRequest() && p.Why == state.AsDeputy {
 		if i := slices.IndexFunc(l.people, func(other *person) bool { return other.Deputy == p.Unit }); i >= 0 {
 			return l.people[i].Name
 		}
@@ -51,8 +55,8 @@ func (l *openNotice) standsFor(p *person) string {
 	return ""
 }
 
-// relieveDeputies withdraws the requests to deputies whose people have all confirmed by themselves. It goes first,
-// so that it doesn't withdraw a new request of the same round.
+// relieveDeputies withdraws the requests to deputies whose people have all confirmed by themselves. It must
+// run before addDeputy, or it could withdraw a request that addDeputy has just made.
 func (d *deadlines) relieveDeputies() {
 	needed := make(map[fusion.Number]bool)
 	for _, p := range d.people {

@@ -21,7 +21,9 @@ type KnownDivision struct {
 	Centre *warning.Point   `json:"centre,omitempty"` // the mean of their last locations
 }
 
-// No table of townships and villages stays right for long, so their names come from their people's organisations.
+// divisionNames find a division's name in that of an organisation: 青山镇 (Qingshan town) in 青山镇人民政府
+// (its government), 河口村 (Hekou village) in 河口村委会 (its committee). We take the names from people's
+// organisations because no table of townships and villages stays right for long.
 var divisionNames = map[warning.Level]*regexp.Regexp{
 	warning.Township: regexp.MustCompile(`^(.+(?:街道|镇|乡|苏木))(?:人民政府|政府|办事处)?$`),
 	warning.Village:  regexp.MustCompile(`^(.+?(?:村|社区|嘎查))(?:委会|村民委员会|民委员会|居委会|居民委员会)?$`),
@@ -50,6 +52,7 @@ func (s *divisionStats) add(level warning.Level, org string, fix state.Fix) {
 	}
 }
 
+// result names the division by the most frequent name among its people, or else after its site.
 func (s *divisionStats) result(code warning.Division) KnownDivision {
 	d, maxCount := KnownDivision{Code: code, Name: s.site, People: s.people}, 0
 	for _, name := range slices.Sorted(maps.Keys(s.names)) {
@@ -86,7 +89,7 @@ func Divisions(v *state.View) ([]KnownDivision, error) {
 	for _, p := range people {
 		eachAncestor(p.Division, func(d warning.Division, s *divisionStats) { s.add(d.Level(), orgs[p.Unit], p.fix) })
 	}
-	for _, p := range append(peers, state.Peer{Code: place.Code}) {
+	for _, p := range append(peers, state.Peer{Code: place.Code}) { // the enrolled sites and this one
 		eachAncestor(state.DivisionOf(p.Code), func(d warning.Division, s *divisionStats) {
 			if d == state.DivisionOf(p.Code) {
 				s.site = cmp.Or(s.site, p.Name)

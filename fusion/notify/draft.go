@@ -59,7 +59,9 @@ func (w Writer) Update(id fusion.ID, d WarningDraft) (state.Notice, error) {
 		return earlier, err
 	}
 	p := earlier.Part(0)
-	d.Hazard, d.Colour, d.Actual = cmp.Or(d.Hazard, p.Hazard), cmp.Or(d.Colour, earlier.Colour), earlier.Exercise == ""
+	d.Hazard = cmp.Or(d.Hazard, p.Hazard)
+	d.Colour = cmp.Or(d.Colour, earlier.Colour)
+	d.Actual = earlier.Exercise == ""
 	if a := d.Audience; len(a.Duties)+len(a.Units)+len(a.Groups)+len(a.Announce) == 0 {
 		d.Audience = w.audienceOf(earlier)
 	}
@@ -99,7 +101,8 @@ func extended(t warning.Text, until time.Time) warning.Text {
 	wordings := make([]warning.Wording, 0, 2)
 	for _, means := range []warning.Means{warning.SMS, warning.Speaker} {
 		words := withoutExtension(t.For(means))
-		if words == t.For() && !strings.Contains(words, "预警") { // a bare description may not name the warning
+		generalText := words == t.For()                    // there is no special wording for this medium
+		if generalText && !strings.Contains(words, "预警") { // it doesn't say "warning", so the title must
 			words = withoutExtension(t.Title()) + "：" + words
 		}
 		wordings = append(wordings, warning.Wording{Means: means, Text: words + end})
@@ -148,7 +151,7 @@ func (w Writer) replaceable(id fusion.ID) (state.Notice, error) {
 	switch {
 	case err != nil:
 		return n, err
-	case !n.Kind.Warns() || n.Watched != 0 || n.Cause == state.NoticeTest:
+	case !n.Kind.Warns() || distributedBelow(n) || n.Cause == state.NoticeTest:
 		return n, fusion.E(fusion.Conflict, "not_a_warning", "only a warning that this site distributes can be updated or cancelled")
 	case !n.ReplacedBy.IsZero() && n.ReplacedBy != w.ID:
 		return n, fusion.E(fusion.Conflict, "warning_replaced", "the warning was replaced by %s in the meantime", n.ReplacedBy)
@@ -156,14 +159,17 @@ func (w Writer) replaceable(id fusion.ID) (state.Notice, error) {
 	return n, nil
 }
 
-// newNotice returns a notice with a warning that has no parts yet.
+// newNotice returns a notice with a warning that has no parts yet. If there is an earlier notice, that
+// decides whether it is an exercise. Otherwise actual makes it real even during the site's exercise.
 func (w Writer) newNotice(kind warning.Kind, earlier state.Notice, actual bool) (state.Notice, error) {
 	site, err := w.View.Site()
 	m := warning.Warning{ID: state.OwnWarningID(site.Number, w.ID), Kind: kind, Status: warning.Actual, Scope: warning.Public}
 	m.ID.Sent = w.Now.Truncate(time.Second)
 	n := state.Notice{ID: w.ID}
 	if old := earlier.Warning; old != nil {
-		m.Refers, m.Status, m.Scope, m.Audience, n.Exercise = []warning.ID{old.ID}, old.Status, old.Scope, old.Audience, earlier.Exercise
+		m.Refers = []warning.ID{old.ID}
+		m.Status, m.Scope, m.Audience = old.Status, old.Scope, old.Audience
+		n.Exercise = earlier.Exercise
 		if m.ID.Sent.Before(old.ID.Sent) { // the earlier sender's clock was ahead of ours
 			m.ID.Sent = old.ID.Sent
 		}
@@ -191,6 +197,6 @@ func (w Writer) write(d WarningDraft, earlier state.Notice) (state.Notice, error
 		return n, refuse("nobody_named", "name at least one unit or group")
 	}
 	n.Warning.Parts, n.Audience, n.Recording = []warning.Part{p}, d.Audience, d.Recording
-	n.Warning.Warning, n.Notes, err = fit(n.Warning.Warning)
+	n.Warning.Warning, n.Notes, err = fit(n.Warning.Warning) // shortens it for the record and for slow links
 	return n, err
 }

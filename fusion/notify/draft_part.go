@@ -11,12 +11,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// part makes a warning's only part from a draft and its template. earlier is zero unless it is an update.
 func (w Writer) part(d WarningDraft, earlier state.Notice) (p warning.Part, err error) {
 	var known bool
 	if p.Hazard, known = warning.ParseHazard(input.Code(string(d.Hazard))); !known {
 		p.Hazard = warning.HazardNamed(string(d.Hazard))
 	}
-	if p.Colour = d.Colour; p.Hazard == "" || p.Colour == warning.NoColour {
+	p.Colour = d.Colour
+	if p.Hazard == "" || p.Colour == warning.NoColour {
 		return p, refuse("hazard_missing", "a warning needs a colour and a hazard, such as 11B03 or 暴雨")
 	}
 	site, err := w.View.Site()
@@ -36,21 +38,25 @@ func (w Writer) part(d WarningDraft, earlier state.Notice) (p warning.Part, err 
 	}
 	place := stripControls(d.Place)
 	if len(d.Divisions)+len(d.Polygons)+len(d.Circles) == 0 {
-		place = cmp.Or(place, strings.Join(earlier.Part(0).Text().Places, "、"), "本辖区")
+		place = cmp.Or(place, strings.Join(earlier.Part(0).Text().Places, "、"), "本辖区") // "this district"
 	}
-	p.Texts = []warning.Text{d.override(t).Fill(cmp.Or(stripControls(d.Issuer), site.Name),
-		cmp.Or(place, "您所在区域"), spokenTime(w.Now))}
+	place = cmp.Or(place, "您所在区域") // "your area"
+	issuer := cmp.Or(stripControls(d.Issuer), site.Name)
+	p.Texts = []warning.Text{d.override(t).Fill(issuer, place, spokenTime(w.Now))}
 	return p, nil
 }
 
 // override returns the template with the draft's own texts. Shorter forms that the draft doesn't give are
 // then derived from those, so that a text message never differs in content from the page.
 func (d WarningDraft) override(t warning.Template) warning.Template {
-	if s := stripControls(d.Instruction); s != "" && t.Instruction != "" {
-		t.Short, t.Spoken = strings.ReplaceAll(t.Short, t.Instruction, s), strings.ReplaceAll(t.Spoken, t.Instruction, s)
+	instruction := stripControls(d.Instruction)
+	if instruction != "" && t.Instruction != "" {
+		t.Short = strings.ReplaceAll(t.Short, t.Instruction, instruction)
+		t.Spoken = strings.ReplaceAll(t.Spoken, t.Instruction, instruction)
 	}
 	// Drop the template's short forms if the draft changes the description, or if they lack its instruction.
-	if s := stripControls(d.Instruction); stripControls(d.Description) != "" && d.Description != t.Description || !strings.Contains(t.Short, s) {
+	newDescription := stripControls(d.Description) != "" && d.Description != t.Description
+	if newDescription || !strings.Contains(t.Short, instruction) {
 		t.Short, t.Spoken = "", ""
 	}
 	for text, own := range map[*string]string{&t.Headline: d.Headline, &t.Description: d.Description, &t.Instruction: d.Instruction,
@@ -63,7 +69,7 @@ func (d WarningDraft) override(t warning.Template) warning.Template {
 // stripControls removes control characters, which gateways might obey.
 func stripControls(s string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
-		if r < ' ' && r != '\n' || r >= 0x7f && r < 0xa0 {
+		if (r < ' ' && r != '\n') || (r >= 0x7f && r < 0xa0) { // C0 except the line feed; DEL and C1
 			return -1
 		}
 		return r

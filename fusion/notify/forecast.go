@@ -19,13 +19,17 @@ func (s *Sender) Forecast(v *state.View, n state.Notice) (f Forecast, err error)
 	people, err := Choose(v, n, s.cfg, s.deps.Now())
 	for i := 0; i < len(people) && err == nil; i++ {
 		p := &person{Recipient: people[i]}
-		if err = p.loadContact(v); !p.Unit.InBook() && s.deps.Listening(p.Unit) || len(s.gatewaysTo(n, p)) > 0 {
+		err = p.loadContact(v)
+		pageConnected := !p.Unit.InBook() && s.deps.Listening(p.Unit) // InBook: only in the address book
+		if pageConnected || len(s.gatewaysTo(n, p)) > 0 {
 			continue
 		}
-		if p.Unreachable = s.obstacleWithoutTexts(p, len(s.telephones(n.Exercise, p))); p.Unreachable == "" {
+		p.Unreachable = s.obstacleWithoutTexts(p, len(s.telephones(n.Exercise, p)))
+		if p.Unreachable == "" { // a call will be made
 			continue
 		}
-		if f.Unreachable++; len(f.Unreached) < maxForecast {
+		f.Unreachable++
+		if len(f.Unreached) < maxForecast {
 			f.Unreached = append(f.Unreached, p.Recipient)
 		}
 	}

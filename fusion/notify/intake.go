@@ -17,10 +17,12 @@ import (
 func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	taken := Taken{ID: state.NoticeID(r.Warning)}
 	known, found := state.Find(s.deps.Record, (*state.View).Notice, taken.ID)
-	if taken.Repeated = found && known.Watched == 0; taken.Repeated {
+	// A notice that a site below has only shown to us has yet to be distributed here.
+	taken.Repeated = found && !distributedBelow(known)
+	if taken.Repeated {
 		return taken, nil
 	}
-	w, notes, err := fit(r.Warning)
+	w, notes, err := fit(r.Warning) // shortens it for the record and for slow links
 	if err != nil {
 		return taken, err
 	}
@@ -31,7 +33,8 @@ func (s *Sender) Receive(ctx context.Context, r Received) (Taken, error) {
 	// A real warning stays real while the site has an exercise.
 	if w.Status == warning.Exercise {
 		site, err := state.Look(s.deps.Record, (*state.View).Site)
-		if n.Exercise = site.Exercise; err != nil {
+		n.Exercise = site.Exercise
+		if err != nil {
 			return taken, err
 		}
 	}

@@ -34,6 +34,9 @@ type listing struct {
 // relistEvery is how soon a warning finds people who have entered its area, or the address book.
 const relistEvery = time.Minute
 
+// peopleTTL is how long the site's people are cached.
+const peopleTTL = relistEvery / 2
+
 func (l *lister) run(ctx context.Context) {
 	jobs.Poke(l.wakeLister)
 	for range jobs.EveryOrPoked(ctx, roundEvery, l.wakeLister) {
@@ -48,25 +51,25 @@ func (l *lister) run(ctx context.Context) {
 
 // step lists only one notice, so that a new and urgent one doesn't have to wait for all others.
 func (l *lister) step(ctx context.Context) error {
-	var x *listing
+	var entry *listing
 	var unlisted []state.Recipient
 	err := l.deps.Record.View(func(v *state.View) (err error) {
-		if x, err = l.next(v); x == nil || err != nil {
+		if entry, err = l.next(v); entry == nil || err != nil {
 			return err
 		}
-		unlisted, err = l.choose(v, x)
+		unlisted, err = l.choose(v, entry)
 		return err
 	})
-	if x == nil || err != nil {
+	if entry == nil || err != nil {
 		return err
 	}
-	if err := l.list(ctx, x, unlisted); err != nil {
-		x.listedAt, x.duties = time.Now(), nil // other notices get their turn first
+	if err := l.list(ctx, entry, unlisted); err != nil {
+		entry.listedAt, entry.duties = time.Now(), nil // other notices get their turn first
 		return err
 	}
-	x.listedAt = time.Now()
-	if x.notice, err = state.Look(l.deps.Record, func(v *state.View) (state.Notice, error) {
-		return v.Notice(x.notice.ID)
+	entry.listedAt = time.Now()
+	if entry.notice, err = state.Look(l.deps.Record, func(v *state.View) (state.Notice, error) {
+		return v.Notice(entry.notice.ID)
 	}); err != nil {
 		clear(l.known)
 	}
@@ -79,10 +82,13 @@ func (l *lister) next(v *state.View) (*listing, error) {
 	ids, err := v.OpenNotices()
 	open := make(map[fusion.ID]*listing, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
-		x := cmp.Or(l.known[ids[i]], &listing{})
-		awaitsWarning := x.notice.Orphan && x.notice.Kind == state.WarningCancelled
-		if open[ids[i]] = x; x.notice.ID.IsZero() || x.notice.Watched != 0 || awaitsWarning {
-			x.notice, err = v.Notice(ids[i])
+		entry := cmp.Or(l.known[ids[i]], &listing{})
+		// An orphaned cancellation has come before its warning.
+		awaitsWarning := entry.notice.Orphan && entry.notice.Kind == state.WarningCancelled
+		open[ids[i]] = entry
+		// Read a new notice, and read those again that a later message may change.
+		if entry.notice.ID.IsZero() || distributedBelow(entry.notice) || awaitsWarning {
+			entry.notice, err = v.Notice(ids[i])
 		}
 	}
 	if err != nil {
@@ -91,25 +97,28 @@ func (l *lister) next(v *state.View) (*listing, error) {
 	l.known = open
 	due := slices.DeleteFunc(slices.Collect(maps.Values(open)), func(x *listing) bool { return !x.due(l.deps.Now()) })
 	if len(due) == 0 {
-		if time.Since(l.readAt) > relistEvery/2 {
+		if time.Since(l.readAt) > peopleTTL {
 			l.people = nil
 		}
 		return nil, nil
 	}
 	return slices.MinFunc(due, func(a, b *listing) int {
-		return cmp.Or(firstIf(a.notice.Listed == 0, b.notice.Listed == 0), a.listedAt.Compare(b.listedAt), moreUrgent(a.notice, b.notice), cmp.Compare(a.notice.At, b.notice.At))
+		return cmp.Or(firstIf(!listComplete(a.notice), !listComplete(b.notice)),
+			a.listedAt.Compare(b.listedAt), moreUrgent(a.notice, b.notice), cmp.Compare(a.notice.At, b.notice.At))
 	}), nil
 }
 
+// due reports whether a notice must be listed now: for the first time, or again if it is a warning in force.
+// A warning that concerns nobody here (Elsewhere) is listed only once.
 func (x *listing) due(now time.Time) bool {
 	n := x.notice
 	endedBy := func(t time.Time) bool {
 		return n.Kind.Warns() && !n.Warning.End().IsZero() && !t.Before(n.Warning.End())
 	}
 	switch {
-	case n.Watched != 0 || endedBy(time.UnixMilli(int64(n.At))):
+	case distributedBelow(n) || endedBy(time.UnixMilli(int64(n.At))):
 		return false
-	case n.Listed == 0:
+	case !listComplete(n):
 		return true
 	}
 	return n.Kind.Warns() && !n.Elsewhere && !endedBy(now) && time.Since(x.listedAt) >= relistEvery
@@ -117,9 +126,10 @@ func (x *listing) due(now time.Time) bool {
 
 // choose returns the people who are missing on a notice's list, or have a new duty: first those who must
 // confirm, then those with a connected page.
-func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, err error) {
+func (l *lister) choose(v *state.View, entry *listing) (unlisted []state.Recipient, err error) {
 	// A new notice never uses people cached before it came: those who were entered just before must get it too.
-	if l.people == nil || time.Since(l.readAt) > relistEvery/2 || x.notice.Listed == 0 && !x.peopleRead {
+	newerThanCache := !listComplete(entry.notice) && !entry.peopleRead
+	if l.people == nil || time.Since(l.readAt) > peopleTTL || newerThanCache {
 		if l.people, err = residents(v); err != nil {
 			return nil, err
 		}
@@ -128,15 +138,15 @@ func (l *lister) choose(v *state.View, x *listing) (unlisted []state.Recipient, 
 			other.peopleRead = true
 		}
 	}
-	if err := x.readDuties(v); err != nil {
+	if err := entry.readDuties(v); err != nil {
 		return nil, err
 	}
-	all, err := chooseAmong(v, l.people, x.notice, l.cfg, l.deps.Now())
+	all, err := chooseAmong(v, l.people, entry.notice, l.cfg, l.deps.Now())
 	unlisted = slices.DeleteFunc(all, func(r state.Recipient) bool {
-		duty, listed := x.duties[r.Unit]
+		duty, listed := entry.duties[r.Unit]
 		return listed && duty == r.Duty
 	})
-	rules := l.rules(x.notice)
+	rules := l.rules(entry.notice)
 	for i, r := range unlisted {
 		unlisted[i].MustConfirm = r.Rule > 0 && r.Rule <= len(rules) && rules[r.Rule-1].Confirm
 		if !r.Unit.InBook() && l.deps.Listening(r.Unit) {
@@ -173,9 +183,11 @@ func (l *lister) rules(n state.Notice) []state.CallRule {
 	return l.cfg.rulesOf(n.Kind)
 }
 
-func (l *lister) list(ctx context.Context, x *listing, unlisted []state.Recipient) error {
-	n := x.notice
-	for more := len(unlisted) > 0 || n.Listed == 0; more; {
+// list commits the recipients in chunks, and sends a push message to those who have no connected page.
+// People who are only in the address book (InBook) have no phone to push to.
+func (l *lister) list(ctx context.Context, entry *listing, unlisted []state.Recipient) error {
+	n := entry.notice
+	for more := len(unlisted) > 0 || !listComplete(n); more; { // even an empty list must be marked complete
 		chunk := unlisted[:min(len(unlisted), state.MaxListed)]
 		unlisted = unlisted[len(chunk):]
 		more = len(unlisted) > 0
@@ -183,7 +195,7 @@ func (l *lister) list(ctx context.Context, x *listing, unlisted []state.Recipien
 			return err
 		}
 		for _, r := range chunk {
-			x.duties[r.Unit] = r.Duty
+			entry.duties[r.Unit] = r.Duty
 			if !r.Unit.InBook() && r.Sent.Means == "" && n.Kind != state.WarningExpired {
 				l.deps.Push(ctx, r.Unit, n.ID, ShortText(n, state.Recipient{Part: r.Part}, OneSMS), n.Exercise)
 			}

@@ -18,11 +18,11 @@ type openNotice struct {
 	lastCalled time.Time // when this node last began a call for it
 	expired    bool      // the leader is about to end it
 	lastChange uint64    // the last change that was read
-	behind     bool      // there are more changes to read
+	catchingUp bool      // there are more changes to read
 	byUnit     map[fusion.Number]*person
 	tally      state.Tally
 	people     []*person // those who must confirm come first
-	// owing says since when people have had to confirm the messages that this one replaces.
+	// owing says when the deadlines began of people who have yet to confirm a message that this one replaces.
 	owing map[fusion.Number]time.Time
 	newer []*openNotice // for a cancellation or an expiry: the warnings that have overtaken it
 
@@ -34,7 +34,7 @@ type openNotice struct {
 type person struct {
 	state.Recipient
 	listedAt, takenAt time.Time
-	owingSince        time.Time   // since when they have had to confirm this message, or one that it replaces
+	deadlineBegan     time.Time   // since when they have had to confirm this message, or one that it replaces
 	text, call        seenAttempt // the latest ones
 
 	contact           state.Contact
@@ -44,6 +44,16 @@ type person struct {
 	postponed         int       // calls in a row that didn't get through
 	obstacleCheckedAt time.Time // by the leader; zero after each change
 }
+
+// takenByDispatcher reports whether a dispatcher has taken over calling the person.
+func (p *person) takenByDispatcher() bool { return p.Taken.By != "" }
+
+// listComplete reports whether a notice's first list of recipients has been written to its end.
+func listComplete(n state.Notice) bool { return n.Listed != 0 }
+
+// distributedBelow reports whether a site below distributes a notice, and only shows it to us because
+// somebody is overdue there.
+func distributedBelow(n state.Notice) bool { return n.Watched != 0 }
 
 // seenAttempt is an attempt, and when it ended.
 type seenAttempt struct {
@@ -102,11 +112,11 @@ func (s *Sender) refresh() error {
 		if err := s.readNotices(v, ids, stale); err != nil {
 			return err
 		}
-		for _, l := range s.notices {
-			if err := s.readChanges(v, l); err != nil {
+		for _, notice := range s.notices {
+			if err := s.readChanges(v, notice); err != nil {
 				return err
 			}
-			l.expired = l.hasExpired(s.deps.Now())
+			notice.expired = notice.hasExpired(s.deps.Now())
 		}
 		return nil
 	})
@@ -116,27 +126,33 @@ func (s *Sender) refresh() error {
 	return err
 }
 
+// readNotices makes s.notices the notices with the given IDs. If stale is set, all of them are read anew.
 func (s *Sender) readNotices(v *state.View, ids []fusion.ID, stale bool) error {
 	site, err := v.Site()
 	known := make(map[fusion.ID]*openNotice, len(s.notices))
-	for _, l := range s.notices {
-		known[l.ID] = l
+	for _, notice := range s.notices {
+		known[notice.ID] = notice
 	}
 	notices := make([]*openNotice, len(ids))
 	for i := 0; i < len(ids) && err == nil; i++ {
-		l := known[ids[i]]
-		if l == nil {
-			l = &openNotice{byUnit: make(map[fusion.Number]*person), outlets: make(map[string]seenAttempt)}
+		notice := known[ids[i]]
+		if notice == nil {
+			notice = &openNotice{byUnit: make(map[fusion.Number]*person), outlets: make(map[string]seenAttempt)}
 		}
-		if notices[i] = l; stale || l.Listed == 0 && l.Watched == 0 {
-			was := l.Notice
+		notices[i] = notice
+		awaitsList := !listComplete(notice.Notice) && !distributedBelow(notice.Notice) // also true of a new entry
+		if stale || awaitsList {
+			was := notice.Notice
 			var n state.Notice
 			if n, err = v.Notice(ids[i]); err == nil {
-				// A late message may have lengthened the chain that this one replaces.
-				l.Notice, l.published = n, l.published && n.Elsewhere == was.Elsewhere && len(n.Replaces) == 0
+				notice.Notice = n
+				// Check the outlets again if the notice has begun or ceased to concern this site (Elsewhere),
+				// or if it replaces others: a message that came late may have added to what must be
+				// withdrawn.
+				notice.published = notice.published && n.Elsewhere == was.Elsewhere && len(n.Replaces) == 0
 			}
-			if l.At != was.At {
-				l.arrived, l.owing = s.toMonotonic(l.At), owing(known, l.Replaces)
+			if notice.At != was.At {
+				notice.arrived, notice.owing = s.toMonotonic(notice.At), owing(known, notice.Replaces)
 			}
 		}
 	}
@@ -163,23 +179,25 @@ func readNewer(v *state.View, notices []*openNotice) error {
 	return nil
 }
 
-// overtakenFor reports whether a person is under a newer warning, and so mustn't be told that the danger is over.
-func (l *openNotice) overtakenFor(p *person) bool {
+// hasNewerWarningFor reports whether a person is under a newer warning, and so mustn't be told that the
+// danger is over.
+func (l *openNotice) hasNewerWarningFor(p *person) bool {
 	return slices.ContainsFunc(l.newer, func(w *openNotice) bool { return w.byUnit[p.Unit] != nil && w.byUnit[p.Unit].Warned() })
 }
 
-// overtakenHere reports whether a newer warning concerns anybody at this site.
-func (l *openNotice) overtakenHere() bool {
+// hasNewerWarningHere reports whether a newer warning concerns anybody at this site.
+func (l *openNotice) hasNewerWarningHere() bool {
 	return slices.ContainsFunc(l.newer, func(w *openNotice) bool { return !w.Elsewhere })
 }
 
-// owing returns since when people have had to confirm some notices. An update must not restart their deadlines.
+// owing returns when the deadline began for each person who has yet to confirm one of the given notices. An
+// update must not restart these deadlines.
 func owing(known map[fusion.ID]*openNotice, ids []fusion.ID) map[fusion.Number]time.Time {
 	since := make(map[fusion.Number]time.Time)
 	for _, id := range ids {
 		for _, p := range cmp.Or(known[id], &openNotice{}).people {
 			if p.MustConfirm && !p.Answered() && !p.onlyDeputy() {
-				since[p.Unit] = p.owingSince
+				since[p.Unit] = p.deadlineBegan
 			}
 		}
 	}
@@ -203,33 +221,34 @@ func firstIf(a, b bool) int {
 	return 1
 }
 
-func (s *Sender) readChanges(v *state.View, l *openNotice) error {
-	changes, err := v.RecipientChanges(l.ID, l.lastChange, maxChangesPerRound)
+func (s *Sender) readChanges(v *state.View, notice *openNotice) error {
+	changes, err := v.RecipientChanges(notice.ID, notice.lastChange, maxChangesPerRound)
 	if err != nil {
 		return err
 	}
 	unsorted := false
 	for _, r := range changes {
-		if l.lastChange = r.Change; r.Site != s.site {
+		notice.lastChange = r.Change
+		if r.Site != s.site {
 			continue
 		}
-		p := l.byUnit[r.Unit]
+		p := notice.byUnit[r.Unit]
 		if p == nil {
 			p = &person{}
-			l.byUnit[r.Unit], l.people = p, append(l.people, p)
+			notice.byUnit[r.Unit], notice.people = p, append(notice.people, p)
 		}
 		if r.Listed != p.Listed { // a new person, or a new duty
 			p.listedAt, unsorted = s.toMonotonic(r.Listed), true
-			p.owingSince = cmp.Or(l.owing[r.Unit], p.listedAt)
+			p.deadlineBegan = cmp.Or(notice.owing[r.Unit], p.listedAt)
 		}
 		if r.Taken != p.Taken {
 			p.takenAt = s.toMonotonic(r.Taken.At)
 		}
-		if r.Renumbered != p.Renumbered {
+		if r.Renumbered != p.Renumbered { // the person's telephone numbers have changed
 			p.contactReadAt, p.noTelephoneUntil = time.Time{}, time.Time{}
 		}
-		l.tally.Add(p.Tally(), -1)
-		l.tally.Add(r.Tally(), 1)
+		notice.tally.Add(p.Tally(), -1)
+		notice.tally.Add(r.Tally(), 1)
 		p.Recipient, p.obstacleCheckedAt = r, time.Time{}
 		// Note which gateways other nodes are using.
 		if a := r.Last(state.ByText); a.ID != p.text.ID && a.Node != s.deps.Node &&
@@ -240,9 +259,10 @@ func (s *Sender) readChanges(v *state.View, l *openNotice) error {
 		s.updateAttempt(&p.call, r.Last(state.ByCall))
 	}
 	if unsorted {
-		slices.SortStableFunc(l.people, func(a, b *person) int { return firstIf(a.MustConfirm, b.MustConfirm) })
+		slices.SortStableFunc(notice.people, func(a, b *person) int { return firstIf(a.MustConfirm, b.MustConfirm) })
 	}
-	if l.behind = len(changes) == maxChangesPerRound; l.behind {
+	notice.catchingUp = len(changes) == maxChangesPerRound
+	if notice.catchingUp {
 		jobs.Poke(s.wakeRounds)
 	}
 	return nil
@@ -269,6 +289,7 @@ func (l *openNotice) hasExpired(wall time.Time) bool {
 	if end.IsZero() {
 		return age >= longestLife
 	}
+	// How long the warning had to run when it arrived, by our clock or by the sender's.
 	left := min(end.Sub(time.UnixMilli(int64(l.At))), end.Sub(l.Warning.ID.Sent))
 	return !wall.Before(end) && age >= min(left, longestLife)
 }

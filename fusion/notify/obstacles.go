@@ -11,33 +11,34 @@ import (
 const (
 	// firstTryGrace is how long the nodes have for a first text or call, before a person counts as unreachable.
 	firstTryGrace = unsentWait + 5*time.Second
-	// lineWait is how long a first call may wait for a line, before the person is named.
+	// lineWait is how long a first call may wait for a line, before the person is shown as not reached.
 	lineWait = 30 * time.Second
 	// remoteGatewayTTL is how long another node's gateway counts as working after its last text.
 	remoteGatewayTTL = 2 * time.Minute
 )
 
 // noteObstacles records whom a notice can't reach, and why.
-func (s *Sender) noteObstacles(ctx context.Context, l *openNotice) error {
+func (s *Sender) noteObstacles(ctx context.Context, notice *openNotice) error {
 	if !s.knowsObstacles.Load() {
 		return nil
 	}
 	var found []state.Finding
 	err := s.deps.Record.View(func(v *state.View) error {
 		lookups := 0
-		for _, p := range l.people {
-			if p.Reached() || !s.obstacleCheckDue(l, p) {
+		for _, p := range notice.people {
+			if p.Reached() || !s.obstacleCheckDue(notice, p) {
 				continue
 			}
 			if err := p.loadContact(v); err != nil {
 				return err
 			}
-			if obstacle := s.obstacle(l, p); obstacle != p.Unreachable {
-				found = append(found, state.Finding{Notice: l.ID, Unit: p.Unit, What: state.FoundObstacle,
+			if obstacle := s.obstacle(notice, p); obstacle != p.Unreachable {
+				found = append(found, state.Finding{Notice: notice.ID, Unit: p.Unit, What: state.FoundObstacle,
 					Reason: string(obstacle)})
 			}
 			p.obstacleCheckedAt = time.Now()
-			if lookups++; lookups == maxLookupsPerRound || len(found) == state.MaxListed {
+			lookups++
+			if lookups == maxLookupsPerRound || len(found) == state.MaxListed {
 				break
 			}
 		}
@@ -49,10 +50,11 @@ func (s *Sender) noteObstacles(ctx context.Context, l *openNotice) error {
 	return s.commitFindings(ctx, found)
 }
 
-// obstacleCheckDue reports whether to look for a person's obstacle now. A withheld all-clear is noted at
-// once, since any other obstacle would advise the dispatcher to pass the all-clear on.
-func (s *Sender) obstacleCheckDue(l *openNotice, p *person) bool {
-	if l.withheldFrom(p) && p.Unreachable != state.WarnedAgain {
+// obstacleCheckDue reports whether to look for a person's obstacle now. If an all-clear is withheld
+// because of a newer warning, that is noted at once. With any other obstacle, the console would advise the
+// dispatcher to pass the outdated all-clear on.
+func (s *Sender) obstacleCheckDue(notice *openNotice, p *person) bool {
+	if notice.withheldFrom(p) && p.Unreachable != state.WarnedAgain {
 		return true
 	}
 	return time.Since(p.obstacleCheckedAt) >= contactTTL && !s.tooEarly(p)
@@ -60,7 +62,7 @@ func (s *Sender) obstacleCheckDue(l *openNotice, p *person) bool {
 
 // withheldFrom reports whether a newer warning has come before a person's all-clear could leave.
 func (l *openNotice) withheldFrom(p *person) bool {
-	return p.text.Outcome != state.AttemptSent && !p.text.UnderWay() && l.overtakenFor(p)
+	return p.text.Outcome != state.AttemptSent && !p.text.UnderWay() && l.hasNewerWarningFor(p)
 }
 
 // tooEarly reports whether a person's first tries are still to come, or an attempt's outcome is pending.
@@ -72,30 +74,31 @@ func (s *Sender) tooEarly(p *person) bool {
 	case p.Sent.Means == state.ByPage:
 		wait += s.cfg.PageWait
 	}
-	return time.Since(p.listedAt) < wait || p.text.UnderWay() || p.Calling && p.Unreachable != ""
+	return time.Since(p.listedAt) < wait || p.text.UnderWay() || (p.Calling && p.Unreachable != "")
 }
 
 // obstacle returns why a person isn't reached, or "" if they may still be. A text that was sent may have
 // arrived, since many gateways report nothing.
-func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
-	telephones := len(s.telephones(l.Exercise, p))
+func (s *Sender) obstacle(notice *openNotice, p *person) state.Obstacle {
+	telephones := len(s.telephones(notice.Exercise, p))
+	allRung := p.Calls-p.Renumbered.Calls >= telephones // calls before a change of numbers don't count
 	switch text, call := p.text.currentOutcome(), p.call.currentOutcome(); {
-	case l.withheldFrom(p):
+	case notice.withheldFrom(p):
 		return state.WarnedAgain
-	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(l.Notice, p)) == 1:
+	case p.waitsForTerminal() && !p.Calling && len(s.gatewaysTo(notice.Notice, p)) == 1: // the field terminal alone
 		return state.TerminalSilent
 	case text == state.AttemptSent:
 		return ""
 	case (call == state.AttemptAnswered || call == state.AttemptConfirmed) && p.call.Reason != "":
 		return state.Obstacle(p.call.Reason) // Unspoken or CutShort
-	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && p.Calls-p.Renumbered.Calls >= telephones:
+	case (call == state.AttemptNoAnswer || call == state.AttemptBusy) && allRung:
 		return state.NoAnswer
 	case text == state.AttemptFailed:
 		return state.TextFailed
 	case text == state.AttemptPostponed:
 		return state.GatewayDown
 	}
-	gateways := s.gatewaysTo(l.Notice, p)
+	gateways := s.gatewaysTo(notice.Notice, p)
 	switch call := p.call.currentOutcome(); {
 	case len(gateways) > 0 && s.allBackingOff(gateways):
 		return state.GatewayDown
@@ -107,11 +110,11 @@ func (s *Sender) obstacle(l *openNotice, p *person) state.Obstacle {
 		return ""
 	}
 	switch obstacle := s.obstacleWithoutTexts(p, telephones); {
-	case obstacle != "" || time.Since(l.firstCall(p)) <= lineWait:
+	case obstacle != "" || time.Since(notice.firstCall(p)) <= lineWait:
 		return obstacle
-	case p.Taken.By != "":
+	case p.takenByDispatcher():
 		return state.CallsPaused
-	case p.call.ID.IsZero():
+	case p.call.ID.IsZero(): // never called
 		return state.LinesBusy
 	}
 	return ""
@@ -126,7 +129,7 @@ func (s *Sender) obstacleWithoutTexts(p *person, telephones int) state.Obstacle 
 		return state.NotCalled
 	case len(p.contact.Mobiles) > 0:
 		return state.NoGateway
-	case p.Unit.InBook():
+	case p.Unit.InBook(): // only in the address book, so there is no page either
 		return state.NoAddress
 	}
 	return state.Offline

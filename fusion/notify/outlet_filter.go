@@ -41,5 +41,6 @@ func (f Filter) Takes(w warning.Warning, _ string) bool {
 
 // Severe reports whether a part of a warning has the lowest colour or a more severe one.
 func (f Filter) Severe(p warning.Part) bool {
-	return f.Lowest == "" || p.Colour != warning.NoColour && p.Colour <= f.lowest()
+	// A smaller colour is more severe: red is level I.
+	return f.Lowest == "" || (p.Colour != warning.NoColour && p.Colour <= f.lowest())
 }

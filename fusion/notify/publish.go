@@ -12,6 +12,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/warning"
 )
 
+// An update or a cancellation must reach every outlet and group that got an earlier message of the warning.
+// Messages may arrive out of order: a late one can link a notice to older messages that an outlet still
+// holds. The notice is then published again, to withdraw those too.
+
 const (
 	publishTimeout    = time.Minute
 	announceTimeout   = 6 * time.Minute
@@ -42,8 +46,9 @@ func (t target) findIn(list []state.NoticeOutlet) state.NoticeOutlet {
 
 // history says what a target was sent of the messages that a notice replaces.
 type history struct {
-	received, underWay bool
-	references         []string // of the messages that no later one has withdrawn at the target
+	received   bool     // the target may have one of the messages
+	underWay   bool     // one of them is still being sent
+	references []string // of the messages that no later one has withdrawn at the target
 	// unnamed are those of these messages that the notice does not refer to.
 	unnamed []warning.ID
 	// lastCame is when the last of the messages came. A late one may link the notice to further ones.
@@ -64,7 +69,8 @@ func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, 
 		if tried && n.Warning != nil && old.Warning != nil && !n.Warning.Replaces(old.Warning.Warning) {
 			h.unnamed = append(h.unnamed, old.Warning.ID)
 		}
-		return o.Outcome != state.AttemptSent, cmp.Or(err1, err2)
+		lookFurther := o.Outcome != state.AttemptSent // a message that was sent has withdrawn its predecessors
+		return lookFurther, cmp.Or(err1, err2)
 	})
 	return h, err
 }
@@ -72,8 +78,12 @@ func (s *Sender) historyAt(v *state.View, t target, n state.Notice) (h history, 
 // grewAfter reports whether a late message has shown, since an attempt, that the outlet has more to withdraw.
 // A time in the future doesn't count, or a clock that was set back would repeat the attempt without end.
 func (h history) grewAfter(o state.NoticeOutlet, now time.Time) bool {
-	return len(h.references) > 0 && len(h.unnamed) > 0 && int64(h.lastCame) <= now.UnixMilli() &&
-		(o.Began <= h.lastCame || o.Reason == NothingSent && o.Tries == 1) // it may come just before the claim
+	hasMore := len(h.references) > 0 && len(h.unnamed) > 0
+	inFuture := int64(h.lastCame) > now.UnixMilli()
+	cameAfter := o.Began <= h.lastCame
+	// A first attempt also misses a message that came between its planning and its claim.
+	firstFoundNothing := o.Reason == NothingSent && o.Tries == 1
+	return hasMore && !inFuture && (cameAfter || firstFoundNothing)
 }
 
 // NothingSent is the reason of an outlet that found nothing to send or to withdraw.
@@ -81,20 +91,23 @@ const NothingSent = "nothing_sent"
 
 // wants reports whether a notice goes to a target. An update or a cancellation follows the earlier messages.
 func (s *Sender) wants(t target, n state.Notice, h history) bool {
-	public := n.Warning != nil && !n.Audience.NamedOnly && !n.Elsewhere
+	public := n.Warning != nil && !n.Audience.NamedOnly && !n.Elsewhere // Elsewhere: it concerns nobody here
 	switch {
 	case n.Kind == state.WarningExpired:
 		return false
 	case h.received && (!confidential(n) || n.Kind == state.WarningCancelled):
 		return true
-	case n.Kind == state.WarningCancelled && !n.Orphan:
+	case n.Kind == state.WarningCancelled && !n.Orphan: // we know its warning, and the target didn't get that
 		return false
 	case t.outlet != nil:
 		return public && t.outlet.Takes(n.Warning.Warning, n.Exercise)
 	}
 	// A group hears a notice that names it. The configured groups also hear public red and orange warnings.
-	return slices.Contains(n.Audience.Announce, t.group) ||
-		slices.Contains(s.cfg.Announce, t.group) && public && n.Kind.Warns() && !confidential(n) && n.Colour.Above(warning.Yellow)
+	if slices.Contains(n.Audience.Announce, t.group) {
+		return true
+	}
+	redOrOrange := n.Kind.Warns() && n.Colour.Above(warning.Yellow)
+	return slices.Contains(s.cfg.Announce, t.group) && public && !confidential(n) && redOrOrange
 }
 
 func (s *Sender) targets(v *state.View, n state.Notice) (list []target, err error) {
@@ -125,17 +138,18 @@ type plannedOutlet struct {
 
 // publish announces and publishes the notices, as soon as it is known whether they concern this site.
 func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
-	for _, l := range s.notices {
-		if l.published || l.expired || l.Listed == 0 && len(l.people) == 0 || now.Before(l.arrived) {
+	for _, notice := range s.notices {
+		concernUnknown := !listComplete(notice.Notice) && len(notice.people) == 0
+		if notice.published || notice.expired || concernUnknown || now.Before(notice.arrived) {
 			continue
 		}
 		steps, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedOutlet, error) {
-			return s.planOutlets(v, l, now)
+			return s.planOutlets(v, notice, now)
 		})
-		l.published = l.published && err == nil
+		notice.published = notice.published && err == nil
 		for _, planned := range steps {
 			if err == nil {
-				err = s.stepOutlet(ctx, l.Notice, planned)
+				err = s.stepOutlet(ctx, notice.Notice, planned)
 			}
 		}
 		failed = cmp.Or(failed, err)
@@ -143,43 +157,43 @@ func (s *Sender) publish(ctx context.Context, now time.Time) (failed error) {
 	return failed
 }
 
-func (s *Sender) planOutlets(v *state.View, l *openNotice, now time.Time) (steps []plannedOutlet, err error) {
-	targets, err1 := s.targets(v, l.Notice)
-	outlets, err2 := v.NoticeOutlets(l.ID)
+func (s *Sender) planOutlets(v *state.View, notice *openNotice, now time.Time) (steps []plannedOutlet, err error) {
+	targets, err1 := s.targets(v, notice.Notice)
+	outlets, err2 := v.NoticeOutlets(notice.ID)
 	if err := cmp.Or(err1, err2); err != nil {
 		return nil, err
 	}
-	l.published = true
+	notice.published = true // until a target turns out to need more
 	for _, t := range targets {
-		h, err := s.historyAt(v, t, l.Notice)
+		h, err := s.historyAt(v, t, notice.Notice)
 		if err != nil {
 			return nil, err
 		}
 		o := t.findIn(outlets)
 		// After a failure an outlet isn't tried again, but a group is, a few times.
-		done := o.Outcome == state.AttemptSent ||
-			o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries)
-		if !s.wants(t, l.Notice, h) || done && !h.grewAfter(o, s.deps.Now()) {
+		givenUp := o.Outcome == state.AttemptFailed && (t.outlet != nil || o.Tries >= maxAnnounceTries)
+		done := o.Outcome == state.AttemptSent || givenUp
+		if !s.wants(t, notice.Notice, h) || (done && !h.grewAfter(o, s.deps.Now())) {
 			continue
 		}
-		if t.outlet == nil && !o.UnderWay() && l.overtakenHere() {
+		if t.outlet == nil && !o.UnderWay() && notice.hasNewerWarningHere() {
 			// A group would hear the all-clear after the newer warning. An outlet is told which warning it ends.
 			continue
 		}
-		l.published = false
+		notice.published = false
 		means, via := t.means()
-		last := l.outlets[string(means)+via]
+		last := notice.outlets[string(means)+via]
 		s.updateAttempt(&last, o.Attempt)
-		l.outlets[string(means)+via] = last
-		planned := plannedOutlet{t, state.OutletStep{Notice: l.ID, After: o.ID,
+		notice.outlets[string(means)+via] = last
+		planned := plannedOutlet{t, state.OutletStep{Notice: notice.ID, After: o.ID,
 			Attempt: state.Attempt{ID: s.deps.NewID(), Means: means, Via: via, Node: s.deps.Node}}, h}
 		switch {
 		case o.UnderWay() && s.orphaned(o.ID, o.Node):
 			planned.step.Attempt.ID, planned.step.Attempt.Outcome = o.ID, state.AttemptInterrupted
 		case o.UnderWay(), o.Tries > 0 && now.Before(last.ended.Add(publishRetryPause)), s.busyWith(means, via):
 			continue
-			// Wait for the references of the earlier message, which is still being published.
-		case h.underWay && now.Before(l.arrived.Add(publishTimeout+deadAfter)):
+		// Wait for the references of the earlier message, which is still being published.
+		case h.underWay && now.Before(notice.arrived.Add(publishTimeout+deadAfter)):
 			continue
 		}
 		steps = append(steps, planned)
@@ -192,6 +206,7 @@ func (s *Sender) busyWith(means state.Medium, via string) bool {
 	return slices.ContainsFunc(s.ownAttempts(), func(a *attempt) bool { return a.means == means && a.via == via })
 }
 
+// stepOutlet commits a planned step. If the step is a claim, it starts the announcement or publication.
 func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned plannedOutlet) error {
 	recording, err := s.recording(n)
 	if err != nil {
@@ -199,7 +214,7 @@ func (s *Sender) stepOutlet(ctx context.Context, n state.Notice, planned planned
 	}
 	claim := planned.step.Attempt
 	if err := s.write(ctx, command.NoticeOutlet, planned.step); err != nil || !claim.UnderWay() {
-		if fusion.ReasonOf(err) == "claimed" {
+		if fusion.ReasonOf(err) == "claimed" { // the notice has ended, or another node sends it
 			return nil
 		}
 		return err

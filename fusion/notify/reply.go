@@ -15,12 +15,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// confirming matches the replies that confirm. Not every reply does: telephones answer by themselves while their
-// owners drive, "1人被困" is a call for help, and "确认不了" says the opposite. In doubt the person is called.
+// confirming matches the replies that confirm, such as 1, 好的 (OK) or 收到,马上转移 (received, leaving now).
+// Automatic replies don't, nor do 1人被困 (1 person trapped) and 确认不了 (can't confirm). In doubt the person
+// is called.
 var confirming = regexp.MustCompile(`^((1|ok|好|好的|明白|知道了)[.。!,~]*$|` +
 	`已?(收到|收悉|确认){1,2}了?($|[.。!,~;:、]|已|谢|马上|立即|正在))`)
 
-// acknowledging matches the replies that say "received" and nothing else. Their length is no guide: 收到，救命.
+// acknowledging matches the replies that say "received" and nothing else, such as 收到,谢谢 (received,
+// thanks). A reply that is just as short may say more: 收到,救命 (received, help).
 var acknowledging = regexp.MustCompile(`^(1|ok|好的?|明白了?|知道了|谢谢|已?(收到|收悉|确认)了?)` +
 	`(ok|好的?|明白了?|知道了|谢谢|已?(收到|收悉|确认)了?|[.。!,~;:、])*$`)
 
@@ -45,7 +47,8 @@ func (s *Sender) Replied(ctx context.Context, number, text string) (confirmed bo
 }
 
 // RepliedAfter is Replied for a number that got another text, such as a dispatcher's, at the given time. The reply
-// may be about that one, so it confirms an earlier notice only if it is the 1 that a delivered text asked for.
+// may be about that other text. So it confirms an earlier notice only if the notice's text was delivered and
+// the reply begins with "1", the answer that such texts ask for.
 func (s *Sender) RepliedAfter(ctx context.Context, number, text string, otherText time.Time) (confirmed bool, err error) {
 	if !confirming.MatchString(strings.ToLower(input.Compact(text))) {
 		return false, nil
@@ -90,7 +93,7 @@ type sentText struct {
 // answeredBy reports whether a reply is about this text, although the number got another one at the given time.
 func (t sentText) answeredBy(reply string, otherText state.Millis) bool {
 	isLatest := t.to.Last(state.ByText).Began >= otherText
-	return isLatest || t.to.Delivered.Means == state.ByText && strings.HasPrefix(input.Compact(reply), "1")
+	return isLatest || (t.to.Delivered.Means == state.ByText && strings.HasPrefix(input.Compact(reply), "1"))
 }
 
 // confirmations returns a confirmation for each unit whose latest text belongs to an open notice. A second
@@ -199,7 +202,7 @@ func (x *numberIndex) find(v *state.View, texters []Texter, number string) ([]fu
 func (x *numberIndex) add(p Person, texters []Texter) {
 	numbers := slices.Clone(p.Mobiles)
 	for _, t := range texters {
-		number, _ := t.Address(p, "")
+		number, _ := t.Address(p, "") // outside any exercise
 		numbers = append(numbers, number)
 	}
 	for _, number := range numbers {

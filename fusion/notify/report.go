@@ -20,6 +20,7 @@ const (
 // pace says when a notice's evidence was first and last reported.
 type pace struct{ first, last time.Time }
 
+// due reports whether the pause is over: a twentieth of the time since the first report, up to the maximum.
 func (p pace) due() bool { return time.Since(p.last) >= min(time.Since(p.first)/20, maxReportPause) }
 
 // report sends evidence to the sites above while this node leads.
@@ -29,6 +30,7 @@ func (s *Sender) report(ctx context.Context) {
 		if s.deps.Leads() {
 			s.logNewFailure(ctx, &lastFailure, "the evidence of a warning doesn't go to the site above", s.reportDue(ctx, paces))
 		}
+		// Forget the notices that have had no news for long.
 		maps.DeleteFunc(paces, func(_ fusion.ID, p pace) bool { return time.Since(p.last) > 10*maxReportPause })
 	}
 }
@@ -45,8 +47,10 @@ func (s *Sender) reportDue(ctx context.Context, paces map[fusion.ID]pace) error 
 		}
 		p.last = time.Now()
 		paces[id] = p
+		// One command reports at most state.MaxReported people, so it is repeated while more are waiting.
 		// changes is an upper bound on the people to report, since one person may have changed several times.
-		for left, more := int(changes), true; left > 0 && more && err == nil; left -= state.MaxReported {
+		more := true
+		for left := int(changes); left > 0 && more && err == nil; left -= state.MaxReported {
 			if err = s.write(ctx, command.NoticeReport, state.IDKey{ID: id}); err == nil {
 				more, err = s.unreported(id)
 			}

@@ -29,8 +29,8 @@ func (s *Stats) note(means state.Medium, outcome state.AttemptEnd) {
 // count updates the figures of the open notices.
 func (s *Sender) count() {
 	var people state.Tally
-	for _, l := range s.notices {
-		people.Add(l.tally, 1)
+	for _, notice := range s.notices {
+		people.Add(notice.tally, 1)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,7 +23,7 @@ type terminals struct {
 
 const (
 	terminalsName  = "野外终端"
-	authorName     = "预警发布"
+	authorName     = "预警发布" // "warning service"
 	terminalLength = 2 * OneSMS
 	terminalLife   = 24 * 3600 // seconds for which the message waits
 )
@@ -33,7 +33,7 @@ func (t *terminals) refresh(v *state.View) error {
 	peers, err := v.Peers()
 	var units []fusion.Number
 	for _, p := range peers {
-		if p.Site.Terminal() && p.Cut == 0 {
+		if p.Site.Terminal() && p.Cut == 0 { // it hasn't been cut out of the network
 			units = append(units, p.Site.Unit())
 		}
 	}
@@ -66,10 +66,11 @@ func (t *terminals) Send(ctx context.Context, x Text) error {
 		return err
 	}
 	m := state.Message{From: from, To: []fusion.Number{to}, Precedence: x.Level, Lifetime: terminalLife, Exercise: x.Exercise}
+	// A request for a reply at the end of the text becomes a request for a signature.
 	m.Text, m.Sign = strings.CutSuffix(x.Text, " "+askReply)
 	version, _ := state.Look(t.record, (*state.View).ClusterVersion)
 	m.Real = x.Exercise == "" && version >= state.RealMessageSince
-	// During an exercise people expect everything to belong to it.
+	// During an exercise people expect everything to belong to it, so the text says "real, not an exercise".
 	if site, err := state.Look(t.record, (*state.View).Site); err == nil && site.Exercise != "" && x.Exercise == "" {
 		m.Text = "【真实情况，不是演练】" + m.Text
 	}
@@ -85,7 +86,7 @@ func (t *terminals) author(ctx context.Context) (fusion.Number, error) {
 	t.authorMu.Lock()
 	defer t.authorMu.Unlock()
 	u, err := state.Look(t.record, findAuthor)
-	if err == nil && u.Revision == 0 {
+	if err == nil && u.Revision == 0 { // the unit isn't stored yet
 		err = t.record.WriteAs(ctx, command.UnitSet, t.newID(), "system", "", u)
 	}
 	return u.Number, err
@@ -99,7 +100,8 @@ func findAuthor(v *state.View) (state.Unit, error) {
 	for local := uint16(fusion.LocalNumbers - 1); local > 0 && err == nil; local-- {
 		n := fusion.NewNumber(site.Number, local)
 		var kind string
-		if kind, err = v.KindOf(n); kind == "" && author.Number == 0 {
+		kind, err = v.KindOf(n)
+		if free := kind == ""; free && author.Number == 0 {
 			author.Number = n
 		}
 		if kind != "unit" {
@@ -114,13 +116,17 @@ func findAuthor(v *state.View) (state.Unit, error) {
 
 // wroteTo reports whether one of a person's texts may have gone to their field terminal.
 func (t *terminals) wroteTo(p *person) bool {
-	return p.text.Via == terminalsName || p.Texts > 1 && !t.none() && slices.Contains(*t.enrolled.Load(), p.Unit)
+	if p.text.Via == terminalsName { // the latest text did
+		return true
+	}
+	hadEarlierTexts := p.Texts > 1
+	return hadEarlierTexts && !t.none() && slices.Contains(*t.enrolled.Load(), p.Unit)
 }
 
 // waitsForTerminal reports whether a person's latest text lies in the outbox for their field terminal.
 func (p *person) waitsForTerminal() bool {
-	return p.text.Via == terminalsName && p.text.Outcome == state.AttemptSent && !p.Reached() &&
-		p.text.StandIn == p.StandIn.Open
+	upToDate := p.text.StandIn == p.StandIn.Open // the text asks to stand in exactly if that is wanted now
+	return p.text.Via == terminalsName && p.text.Outcome == state.AttemptSent && !p.Reached() && upToDate
 }
 
 // readReceipt turns a terminal's receipt for its message into evidence.

@@ -31,17 +31,22 @@ type gateway struct {
 
 // textDue returns when a person should get a text, or false if none is due.
 func (s *Sender) textDue(p *person) (time.Time, bool) {
-	switch last, tries := p.text, p.Texts-p.Renumbered.Texts; {
-	case p.StandIn.Open && !last.StandIn && !last.UnderWay(),
-		last.OldNumbers && !last.UnderWay() && !p.Settled():
+	last := p.text
+	tries := p.Texts - p.Renumbered.Texts // since the person's numbers last changed
+	newlyAskedToStandIn := p.StandIn.Open && !last.StandIn
+	needsTextAtNewNumber := last.OldNumbers && !p.Settled()
+	needsNoText := (p.Reached() && !p.StandIn.Open) || p.Settled()
+	neverTexted := last.ID.IsZero()
+	switch {
+	case (newlyAskedToStandIn || needsTextAtNewNumber) && !last.UnderWay():
 		return p.listedAt, true
-	case p.Reached() && !p.StandIn.Open || p.Settled() || tries >= maxTextTries:
-	case tries >= quickTextTries && last.Detail == undelivered: // the gateway works, and charges for each try
+	case needsNoText || tries >= maxTextTries:
+	case tries >= quickTextTries && last.Detail == undelivered: // give up: the gateway works, and charges for each try
 	case p.waitsForTerminal(): // its link may be down, so a mobile gets the text too
 		return last.ended.Add(s.cfg.PageWait), true
-	case last.ID.IsZero() && p.Sent.Means == state.ByPage:
+	case neverTexted && p.Sent.Means == state.ByPage:
 		return p.listedAt.Add(s.cfg.PageWait), true
-	case last.ID.IsZero():
+	case neverTexted:
 		return p.listedAt, true
 	case last.Outcome == state.AttemptFailed || last.Outcome == state.AttemptPostponed || last.Outcome == state.AttemptInterrupted:
 		return last.ended.Add(textPause(tries)), true
@@ -68,17 +73,17 @@ type plannedText struct {
 // sendTexts fills the gateways with the texts that are due.
 func (s *Sender) sendTexts(ctx context.Context, now time.Time) error {
 	room := s.room()
-	for _, l := range s.notices {
-		if len(room) == 0 || len(l.people) == 0 || l.expired || !s.sendsAsText(l.Notice) {
+	for _, notice := range s.notices {
+		if len(room) == 0 || len(notice.people) == 0 || notice.expired || !s.sendsAsText(notice.Notice) {
 			continue
 		}
 		texts, err := state.Look(s.deps.Record, func(v *state.View) ([]plannedText, error) {
-			return s.planTexts(v, l, now, room)
+			return s.planTexts(v, notice, now, room)
 		})
 		if err != nil {
 			return err
 		}
-		if err := s.claimTexts(ctx, l, texts); err != nil {
+		if err := s.claimTexts(ctx, notice, texts); err != nil {
 			return err
 		}
 	}
@@ -114,13 +119,13 @@ func (s *Sender) room() map[string]int {
 	return room
 }
 
-func (s *Sender) planTexts(v *state.View, l *openNotice, now time.Time, room map[string]int) (texts []plannedText, err error) {
+func (s *Sender) planTexts(v *state.View, notice *openNotice, now time.Time, room map[string]int) (texts []plannedText, err error) {
 	lookups := 0
-	for _, p := range l.people {
+	for _, p := range notice.people {
 		if len(room) == 0 || len(texts) == state.MaxFindings || lookups == maxLookupsPerRound {
 			break
 		}
-		if due, wanted := s.textDue(p); !wanted || now.Before(due) || l.overtakenFor(p) {
+		if due, wanted := s.textDue(p); !wanted || now.Before(due) || notice.hasNewerWarningFor(p) {
 			continue
 		}
 		// Skip the look-up if all gateways that are known to reach the person are full.
@@ -131,12 +136,14 @@ func (s *Sender) planTexts(v *state.View, l *openNotice, now time.Time, room map
 		if err := p.loadContact(v); err != nil {
 			return nil, err
 		}
-		if lookups++; lookups == maxLookupsPerRound {
+		lookups++
+		if lookups == maxLookupsPerRound {
 			jobs.Poke(s.wakeRounds)
 		}
-		if t, ok := s.route(l, p, room); ok {
+		if t, ok := s.route(notice, p, room); ok {
 			texts = append(texts, t)
-			if room[t.texter.Name()]--; room[t.texter.Name()] == 0 {
+			room[t.texter.Name()]--
+			if room[t.texter.Name()] == 0 {
 				delete(room, t.texter.Name())
 			}
 		}
@@ -145,31 +152,33 @@ func (s *Sender) planTexts(v *state.View, l *openNotice, now time.Time, room map
 }
 
 // route chooses the best gateway that has room, among those that have failed the person least.
-func (s *Sender) route(l *openNotice, p *person, room map[string]int) (t plannedText, ok bool) {
+func (s *Sender) route(notice *openNotice, p *person, room map[string]int) (t plannedText, ok bool) {
 	who := Person{Unit: p.Unit, Name: p.Name, Mobiles: p.contact.Mobiles}
 	fewest, characters := 0, 0
-	p.gateways = []string{}
+	p.gateways = []string{} // not nil, which means "not known yet"
 	for _, texter := range s.deps.Means.Texters {
-		number, limit := texter.Address(who, l.Exercise)
-		if number == "" || texter.Name() == terminalsName && p.waitsForTerminal() {
+		number, limit := texter.Address(who, notice.Exercise)
+		if number == "" || (texter.Name() == terminalsName && p.waitsForTerminal()) {
 			continue
 		}
-		if p.gateways = append(p.gateways, texter.Name()); room[texter.Name()] == 0 {
+		p.gateways = append(p.gateways, texter.Name())
+		if room[texter.Name()] == 0 {
 			continue
 		}
 		tried := slices.DeleteFunc(slices.Clone(p.Attempts), func(a state.Attempt) bool { return a.Means != state.ByText || a.Via != texter.Name() })
 		if !ok || len(tried) < fewest {
-			t.texter, t.To, characters, fewest, ok = texter, number, limit, len(tried), true
+			t.texter, t.To, characters = texter, number, limit
+			fewest, ok = len(tried), true
 		}
 	}
 	if !ok {
 		return t, false
 	}
-	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(l.ID, p.Recipient), l.Level(), l.Exercise
+	t.unit, t.ID, t.Level, t.Exercise = p.Unit, textID(notice.ID, p.Recipient), notice.Level(), notice.Exercise
 	if round := p.Renumbered.Round; round > 0 && t.texter.Name() != terminalsName {
-		t.ID = t.ID.Derive("numbers " + strconv.Itoa(round)) // or a gateway would take it for a repetition
+		t.ID = t.ID.Derive("numbers " + strconv.Itoa(round)) // a text to new numbers is no repetition
 	}
-	t.Text.Text, t.Expires = ShortText(l.Notice, p.Recipient, characters), time.Now().Add(textTimeout)
+	t.Text.Text, t.Expires = ShortText(notice.Notice, p.Recipient, characters), time.Now().Add(textTimeout)
 	return t, true
 }
 
@@ -182,19 +191,20 @@ func textID(notice fusion.ID, r state.Recipient) fusion.ID {
 	return notice.Derive("text " + r.Unit.String())
 }
 
-func (s *Sender) claimTexts(ctx context.Context, l *openNotice, texts []plannedText) error {
+func (s *Sender) claimTexts(ctx context.Context, notice *openNotice, texts []plannedText) error {
 	if len(texts) == 0 {
 		return nil
 	}
 	claims := make([]state.Claim, len(texts))
 	for i, t := range texts {
-		claims[i] = state.Claim{Unit: t.unit, Attempt: s.deps.NewID(), After: l.byUnit[t.unit].text.ID,
+		claims[i] = state.Claim{Unit: t.unit, Attempt: s.deps.NewID(), After: notice.byUnit[t.unit].text.ID,
 			Via: t.texter.Name()}
 	}
-	claimed, err := s.claim(ctx, l, state.ByText, claims)
+	claimed, err := s.claim(ctx, notice, state.ByText, claims)
 	for i, t := range texts {
 		if claimed[claims[i].Attempt] {
-			s.sendText(ctx, &attempt{id: claims[i].Attempt, means: state.ByText, via: t.texter.Name(), notice: l.Notice, unit: t.unit}, t)
+			s.sendText(ctx, &attempt{id: claims[i].Attempt, means: state.ByText, via: t.texter.Name(),
+				notice: notice.Notice, unit: t.unit}, t)
 		}
 	}
 	return err

@@ -15,8 +15,9 @@ const OneSMS = 70
 
 const (
 	exerciseMark  = "【演练】"
-	askReply      = "收到请回复1"
-	longestSpeech = 300 // characters: about a minute and a half
+	askReply      = "收到请回复1"   // "reply 1 if received"
+	longestSpeech = 300        // characters: about a minute and a half
+	minForExtras  = OneSMS / 2 // a shorter text has no room for askReply or the warning's name
 )
 
 // ShortText returns a notice's text for a recipient, within a limit of characters. The mark of an exercise is
@@ -30,13 +31,13 @@ func ShortText(n state.Notice, r state.Recipient, characters int) string {
 		names := []rune(r.StandIn.For)
 		mark += StandInText(string(names[:min(len(names), characters/4)])) + "。"
 	}
-	if r.MustConfirm && characters >= OneSMS/2 {
+	if r.MustConfirm && characters >= minForExtras {
 		ask = " " + askReply
 	}
 	return mark + stripControls(namedShort(n, n.Part(r.Part), characters-utf8.RuneCountInString(mark+ask))) + ask
 }
 
-// namedShort returns a part's short text, after the warning's name and colour if the text lacks them. The
+// namedShort returns a part's short text. It puts the hazard and colour in front if the text lacks them. The
 // sender's own wording for text messages stays as it is, and the name never pushes the instruction out.
 func namedShort(n state.Notice, p warning.Part, characters int) string {
 	t, hazard, colour := p.Text(), p.Hazard.Name(), p.Colour.Name()
@@ -48,14 +49,16 @@ func namedShort(n state.Notice, p warning.Part, characters int) string {
 		t.Wordings = []warning.Wording{{Means: warning.SMS, Text: withoutExtension(t.For(warning.SMS))}}
 		text = t.Short(characters) // what to do matters more than the new end
 	}
-	if hasSMSWording || lifted || hazard == "" || colour == "" || hasName(text) || characters < OneSMS/2 {
+	canAddName := hazard != "" && colour != "" && characters >= minForExtras
+	if hasSMSWording || lifted || !canAddName || hasName(text) {
 		return text
 	}
-	name := hazard + colour + "预警："
+	name := hazard + colour + "预警：" // such as "rainstorm red warning:"
 	room := characters - utf8.RuneCountInString(name)
 	rest, instruction := t.Short(room), strings.Join(strings.Fields(t.Instruction), " ")
 	if strings.Contains(text, instruction) && !strings.Contains(rest, instruction) {
-		if rest = instruction; utf8.RuneCountInString(rest) > room {
+		rest = instruction // the name has pushed the instruction out, so drop the other words instead
+		if utf8.RuneCountInString(rest) > room {
 			return text
 		}
 	}
