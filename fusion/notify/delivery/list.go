@@ -30,9 +30,9 @@ type list struct {
 	sites       map[fusion.Site]progress
 	others      []Unreached // entries without a number, or for an unknown number of people
 	countedOnly Counts      // people who have no entry in the map people
-	unnamed     int         // those of them who aren't reached, and aren't in others
+	unnamed     int         // how many of countedOnly are unreachable and not named in others
 
-	missed state.Missed // of the message that is being added
+	missed state.Missed // people whose own site has said that it can't show them the current message
 
 	reportedNames map[fusion.Site]string // of sites that may not be enrolled here
 }
@@ -55,10 +55,18 @@ func (l *list) noteSite(s fusion.Site, p progress) {
 	}
 }
 
+// noteOther names something unreached without counting it, such as a group or an outlet. n may be 0.
 func (l *list) noteOther(n fusion.Number, name string, why Reason) {
 	l.others = append(l.others, Unreached{Unit: n, Name: name, Reason: why, Advice: why.advice()})
 }
 
+// Values of summary's needsConfirmation argument.
+const (
+	mustBeConfirmed  = true
+	deliverySuffices = false
+)
+
+// summary counts everybody and names the unreached. People at an unreached site are summed up in its entry.
 func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	s := Summary{ID: id, NeedsConfirmation: needsConfirmation, People: l.countedOnly, More: l.unnamed, Unreached: []Unreached{}}
 	var missed []fusion.Number
@@ -73,20 +81,21 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	}
 	for _, site := range slices.Sorted(maps.Keys(l.sites)) {
 		p := l.sites[site]
-		if s.Sites.add(p.state, 1); p.state == Unreachable && l.hasRoom(&s) {
+		s.Sites.add(p.state, 1)
+		if p.state == Unreachable && l.admitName(&s) {
 			s.Unreached = append(s.Unreached,
 				Unreached{Site: site, Name: cmp.Or(l.siteName(site), l.reportedNames[site]), Reason: p.reason,
 					Advice: CallSite, People: peopleAtSite[site]})
 		}
 	}
 	for _, x := range l.others {
-		if l.hasRoom(&s) {
+		if l.admitName(&s) {
 			s.Unreached = append(s.Unreached, x)
 		}
 	}
 	slices.Sort(missed)
 	for _, n := range missed {
-		if l.hasRoom(&s) {
+		if l.admitName(&s) {
 			s.Unreached = append(s.Unreached, l.unreachedEntry(n, l.people[n].reason))
 		}
 	}
@@ -94,8 +103,8 @@ func (l *list) summary(id fusion.ID, needsConfirmation bool) (Summary, error) {
 	return s, l.firstErr
 }
 
-// hasRoom reports whether a summary takes another name, and counts the name as left out if it doesn't.
-func (l *list) hasRoom(s *Summary) bool {
+// admitName reports whether a summary takes another name, and counts the name as left out if it doesn't.
+func (l *list) admitName(s *Summary) bool {
 	full := l.Names > 0 && len(s.Unreached) == l.Names
 	if full {
 		s.More++

@@ -29,7 +29,7 @@ func (r *Reader) Shortfalls(orders []state.RollCall, notices []state.Notice) ([]
 		}
 	}
 	for _, o := range orders {
-		if o.Order != "" {
+		if o.Order != "" { // an order, not a plain roll-call
 			s, err := r.Order(o)
 			add(Shortfall{Kind: "order", At: o.Start, By: o.By, Title: o.Order, Exercise: o.Exercise}, s, err)
 		}
@@ -78,21 +78,22 @@ func (r *Reader) isListed(notice fusion.ID, unit fusion.Number) bool {
 
 // missedBy names the sites and people that don't have a notice. While it is new, only known obstacles count.
 func (r *Reader) missedBy(n state.Notice) (Summary, error) {
-	l, due := r.newList(), !n.Open() || r.live.Now-n.At >= receiptTimeout
+	l := r.newList()
+	due := !n.Open() || r.live.Now-n.At >= receiptTimeout // everybody should have it by now
 	l.addUnwarnedSites(n, due)
 	l.addForeignMembers(n)
 	if due {
-		unlisted, err := r.view.UnlistedSites(n.ID)
-		r.found(err)
+		unlisted, err := r.view.UnlistedSites(n.ID) // sites below that have sent figures, but no names
+		r.keepError(err)
 		for _, s := range unlisted {
 			l.noteUnwarnedAt(s.Site, s.Name, s.Listed-s.Delivered)
 		}
 	}
-	r.found(r.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+	r.keepError(r.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 		if !x.Reached() && x.Confirmed.At == 0 && (due || x.Unreachable != "") {
 			l.noteUnwarned(x)
 		}
 		return true
 	}))
-	return l.summary(n.ID, false)
+	return l.summary(n.ID, deliverySuffices)
 }

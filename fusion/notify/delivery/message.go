@@ -20,7 +20,7 @@ func (r *Reader) Message(m state.Message) (Summary, error) {
 func (l *list) addMessage(m state.Message) {
 	var err error
 	l.missed, err = l.view.Missed(m.ID)
-	l.found(err)
+	l.keepError(err)
 	l.addSites(m)
 	for _, to := range m.To {
 		l.addRecipient(m, to)
@@ -32,6 +32,7 @@ func (l *list) addMessage(m state.Message) {
 	if len(l.people)+len(l.sites) > 0 {
 		return
 	}
+	// The message reaches nobody, so name its empty groups.
 	for _, to := range m.To {
 		if g, err := l.view.Group(to); l.found(err) && !g.Open {
 			l.noteOther(to, g.Name, NoMembers)
@@ -42,7 +43,7 @@ func (l *list) addMessage(m state.Message) {
 // awaitSignaturesOfSites handles a message to shared groups without members: somebody at each site must sign.
 func (l *list) awaitSignaturesOfSites(m state.Message) {
 	receipts, err := l.view.Receipts(m.ID)
-	l.found(err)
+	l.keepError(err)
 	unsigned := progress{state: Sent}
 	if l.live.Now-m.At >= receiptTimeout {
 		unsigned = unreachable(NotSigned)
@@ -59,7 +60,7 @@ func (l *list) addSites(m state.Message) {
 	if l.foreign(m.From) {
 		return
 	}
-	carried := l.carriages(m.ID, m.From, m.To, m.At)
+	carried := l.carriages(m.ID, m.From, m.To, m.At) // how far it has come on the way to each site
 	for _, c := range carried {
 		l.noteSite(c.Site, l.carriageProgress(c))
 	}
@@ -72,7 +73,7 @@ func (l *list) addSites(m state.Message) {
 
 func (l *list) addRecipient(m state.Message, to fusion.Number) {
 	hadMembers := l.addFormerMembers(m, to)
-	if _, err := l.view.Group(to); !l.found(err) && !hadMembers {
+	if _, err := l.view.Group(to); !l.found(err) && !hadMembers { // neither a group nor a deleted one
 		l.addPerson(m, to)
 		return
 	}
@@ -94,12 +95,13 @@ func (l *list) addFormerMembers(m state.Message, group fusion.Number) (added boo
 	return added
 }
 
-// receiptTimeout is how long a receipt or a delivery report may take, before the person is named.
+// receiptTimeout is how long a receipt or a delivery report may take, before the person is shown as not
+// reached.
 const receiptTimeout = state.Millis(45_000)
 
 // addPerson notes the progress that a recipient has as long as there is no receipt.
 func (l *list) addPerson(m state.Message, n fusion.Number) {
-	devices, missed := l.missed[n]
+	devices, missed := l.missed[n] // their own site has said that it can't show them the message
 	switch obstacle := l.person(n).obstacle; {
 	case l.foreign(n) && l.foreign(m.From): // their receipts don't come here
 	case l.foreign(n) && l.sites[n.Site()].state == Unreachable:
@@ -121,7 +123,7 @@ func (l *list) addPerson(m state.Message, n fusion.Number) {
 
 func (l *list) addReceipts(m state.Message) {
 	receipts, err := l.view.Receipts(m.ID)
-	l.found(err)
+	l.keepError(err)
 	for _, x := range receipts {
 		l.addReceipt(m, x)
 	}
@@ -144,8 +146,10 @@ func (l *list) addReceipt(m state.Message, x state.Receipt) {
 	// If the message must be signed, somebody who isn't addressed is added only by a unit's signature. A dispatcher
 	// who reads along isn't asked to sign, and a position's signature would add a person to the count.
 	kind, err := l.view.KindOf(x.Recipient)
-	l.found(err)
-	if addressed || !member && (p.state == Confirmed && kind == "unit" || !m.Sign) {
+	l.keepError(err)
+	signedByUnit := p.state == Confirmed && kind == "unit"
+	countsAsExtra := !member && (signedByUnit || !m.Sign)
+	if addressed || countsAsExtra {
 		l.note(x.Recipient, p)
 	}
 }

@@ -12,7 +12,7 @@ import (
 func (r *Reader) Notice(n state.Notice) (Summary, error) {
 	l := r.newList()
 	l.addWarning(n)
-	return l.summary(n.ID, false)
+	return l.summary(n.ID, deliverySuffices)
 }
 
 // noteUnwarned names a person whom a notice hasn't reached. At a site below, the site's name is put first,
@@ -43,7 +43,7 @@ func (l *list) addNotice(id fusion.ID) {
 	}
 	for _, unit := range n.Audience.Units {
 		x, _, err := l.view.Recipient(id, l.self, unit)
-		l.found(err)
+		l.keepError(err)
 		p := l.recipient(n, unit, x)
 		for _, desk := range desks[unit] {
 			l.note(desk, p)
@@ -56,7 +56,8 @@ func (l *list) addNotice(id fusion.ID) {
 
 // recipient is the progress of a person on a notice's list. x is zero if the list isn't made yet.
 func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) progress {
-	underWay, late := n.Open() && x.Unreachable == "", l.live.Now-n.At > receiptTimeout
+	underWay := n.Open() && x.Unreachable == ""
+	late := l.live.Now-n.At > receiptTimeout
 	switch {
 	case x.Confirmed.At != 0:
 		return progress{state: Confirmed}
@@ -80,18 +81,22 @@ func (l *list) recipient(n state.Notice, unit fusion.Number, x state.Recipient) 
 // are named only if the list is short; the warning's own page names them all.
 func (l *list) addWarning(n state.Notice) {
 	t, err := l.view.NoticeTally(n.ID)
-	l.found(err)
+	l.keepError(err)
+	// Each figure of a tally includes those who got further. Bounced people count as both sent and
+	// unreachable.
 	l.countedOnly = Counts{Unreachable: t.Unreachable, Waiting: t.Waiting(),
 		Sent: t.Sent - t.Delivered - t.Bounced, Delivered: t.Delivered - t.Confirmed, Confirmed: t.Confirmed}
 	stalled, err := l.view.StalledSites(n, l.live.Now)
-	l.found(err)
+	l.keepError(err)
 	l.addStalled(stalled)
 	l.addForeignMembers(n)
 	l.addFailedOutlets(n)
-	if l.unnamed = t.Unreachable; t.Unreachable > 0 && t.Listed <= state.MaxNamed {
+	l.unnamed = t.Unreachable
+	if t.Unreachable > 0 && t.Listed <= state.MaxNamed {
 		namesMore := func() bool { return l.unnamed > 0 && (l.Names == 0 || len(l.others) < l.Names) }
-		for _, queued := range []bool{false, true} { // those whom no call will reach come first
-			l.found(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
+		// Two passes: first the people whom no call will reach, then those who only wait for a free line.
+		for _, queued := range []bool{false, true} {
+			l.keepError(l.view.EachRecipient(n.ID, 0, 0, func(x state.Recipient) bool {
 				if x.Unreachable != "" && (x.Unreachable == state.LinesBusy) == queued && namesMore() {
 					l.noteUnwarned(x)
 					l.unnamed--
@@ -104,7 +109,7 @@ func (l *list) addWarning(n state.Notice) {
 		l.noteSite(l.self, progress{state: Waiting}) // its list isn't complete
 	}
 	answered, err := l.view.NoticeSites(n.ID)
-	l.found(err)
+	l.keepError(err)
 	for _, s := range n.Below {
 		if slices.ContainsFunc(answered, func(t state.SiteTally) bool { return t.Site == s }) {
 			l.noteSite(s, progress{state: Delivered})
@@ -118,7 +123,7 @@ func (l *list) addWarning(n state.Notice) {
 // addFailedOutlets names the outlets and groups that have refused a warning, or can't be reached.
 func (l *list) addFailedOutlets(n state.Notice) {
 	outlets, err := l.view.NoticeOutlets(n.ID)
-	l.found(err)
+	l.keepError(err)
 	for _, o := range outlets {
 		triedAgain := o.UnderWay() && o.Tries > 1
 		if o.Outcome == state.AttemptFailed || o.Outcome == state.AttemptPostponed || triedAgain {
@@ -140,10 +145,13 @@ func (l *list) outletName(o state.NoticeOutlet) string {
 // obstacles count.
 func (l *list) addUnwarnedSites(n state.Notice, due bool) {
 	silent, err := SilentSites(l.view, n, l.live.Now, due)
-	l.found(err)
+	l.keepError(err)
 	for _, s := range silent {
+		// A site whose release may not show warnings also gets a flash message, whose receipt counts as its
+		// answer.
 		flash, _, err := l.view.NoticeFlash(n.ID, s.Site)
-		if l.found(err); flash.Receipt >= state.Delivered {
+		l.keepError(err)
+		if flash.Receipt >= state.Delivered {
 			continue
 		}
 		if p := l.inTransit(s.Site); p.state == Unreachable && slices.Contains(n.Below, s.Site) {
@@ -152,13 +160,13 @@ func (l *list) addUnwarnedSites(n state.Notice, due bool) {
 			l.noteUnwarnedSite(s.SentSite, NotWarned)
 		}
 	}
-	late, err := l.view.LateSites(n)
-	l.found(err)
+	late, err := l.view.LateSites(n) // they got the warning after its end, and told nobody
+	l.keepError(err)
 	for _, s := range late {
 		l.noteUnwarnedSite(s, NotWarned)
 	}
 	ended, err := l.view.EndedSites(n)
-	l.found(err)
+	l.keepError(err)
 	for _, s := range ended {
 		l.noteUnwarnedSite(state.SentSite{Site: s.Site, Name: s.Name}, EndedThere)
 	}
@@ -176,13 +184,14 @@ func (l *list) noteUnwarnedSite(s state.SentSite, why Reason) {
 // addForeignMembers names the other sites' members of a notice's groups. Its own list leaves them out.
 func (l *list) addForeignMembers(n state.Notice) {
 	foreign, err := l.view.ForeignMembers(n)
-	l.found(err)
+	l.keepError(err)
 	for _, u := range foreign {
 		l.note(u.Number, unreachable(OtherSite))
 	}
 }
 
-// addStalled counts the people at stalled sites as unreachable, and names those sites.
+// addStalled counts the people at stalled sites as unreachable, and names those sites. A stalled site has
+// the notice, but has stopped sending it without saying why.
 func (l *list) addStalled(sites []state.StalledSite) {
 	for _, s := range sites {
 		people := min(s.People, l.countedOnly.Waiting)

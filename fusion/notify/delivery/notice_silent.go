@@ -18,7 +18,7 @@ type SilentSite struct {
 }
 
 // SilentSites lists the sites that haven't answered a notice. If due is true, all of them are overdue.
-// Otherwise only those are that were already overdue for an earlier message of the same warning.
+// Otherwise a site is overdue only if it already was for an earlier message of the same warning.
 func SilentSites(v *state.View, n state.Notice, now state.Millis, due bool) ([]SilentSite, error) {
 	silent, err := v.SilentSites(n)
 	var list []SilentSite
@@ -32,7 +32,7 @@ func SilentSites(v *state.View, n state.Notice, now state.Millis, due bool) ([]S
 	for _, s := range earlier {
 		if i := slices.IndexFunc(list, func(x SilentSite) bool { return x.Site == s.Site }); i >= 0 {
 			list[i].Overdue = true
-		} else { // the site in between hasn't named it for this message yet
+		} else { // a site further down, which its parent hasn't yet reported as silent for this message
 			list = append(list, SilentSite{s, true})
 		}
 	}
@@ -56,6 +56,7 @@ func overdueBefore(v *state.View, n state.Notice, now state.Millis) (overdue []s
 			answered[t.Site] = true
 		}
 		for _, s := range silent {
+			// A site whose release may not show warnings also gets a flash message, whose receipt counts too.
 			flash, _, err := v.NoticeFlash(x.ID, s.Site)
 			if err != nil {
 				return nil, err

@@ -12,19 +12,22 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 	written := r.found(err)
 	if written {
 		l.addMessage(m)
-		for _, n := range m.To { // the list knows the members of a group that was deleted since
+		// addMessage takes a deleted group for a person. Drop that entry: o.Called has the group's members.
+		for _, n := range m.To {
 			delete(l.people, n)
 		}
 	} else {
 		l.addUnwritten(o)
 	}
 	signalOnly := l.signalOnly(o)
+	// Absent: this entry got no signal. Unheard: the signal wasn't played, or not completely.
 	for _, e := range o.Called {
+		radioSystem := e.Unit == 0
 		p := progress{state: Sent} // the signal was played to them
 		switch _, listed := l.people[e.Unit]; {
 		case e.State == state.RollAnswered:
 			p.state = Confirmed
-		case e.Absent && e.Unit == 0: // a radio system that got no sound
+		case e.Absent && radioSystem:
 			p = unreachable(OnlyRadio)
 			l.noteOther(0, e.Name, OnlyRadio)
 		case listed && (e.Absent || o.Unheard):
@@ -34,13 +37,13 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 		case e.Absent || o.Unheard:
 			p.state = Waiting
 		}
-		if e.Unit == 0 {
+		if radioSystem {
 			l.countedOnly.add(p.state, 1)
 		} else {
 			l.note(e.Unit, p)
 		}
 	}
-	s, err := l.summary(o.ID, true)
+	s, err := l.summary(o.ID, mustBeConfirmed)
 	s.SignalOnly = signalOnly
 	return s, err
 }
@@ -49,11 +52,12 @@ func (r *Reader) Order(o state.RollCall) (Summary, error) {
 // the list holds only the progress of the order's message.
 func (l *list) signalOnly(o state.RollCall) (names []string) {
 	for _, e := range o.Called {
-		switch p := l.people[e.Unit]; {
+		lacksText := l.people[e.Unit].rank() < (progress{state: Delivered}).rank()
+		switch {
 		case e.State != state.RollAnswered || e.How != state.RollByKey:
-		case e.Unit == 0:
+		case e.Unit == 0: // a radio system
 			names = append(names, e.Name)
-		case !l.foreign(e.Unit) && p.rank() < (progress{state: Delivered}).rank() && !l.live.Presence(e.Unit).HasPage():
+		case !l.foreign(e.Unit) && lacksText && !l.live.Presence(e.Unit).HasPage():
 			names = append(names, l.person(e.Unit).name)
 		}
 	}
@@ -64,7 +68,7 @@ func (l *list) signalOnly(o state.RollCall) (names []string) {
 func (l *list) addUnwritten(o state.RollCall) {
 	for _, s := range l.sitesOf(o.To()) {
 		p := l.inTransit(s)
-		if p.state == Sent && o.Unwritten {
+		if p.state == Sent && o.Unwritten { // writing the message has failed
 			p = unreachable(NotSent)
 		} else if p.state == Sent {
 			p.state = Waiting

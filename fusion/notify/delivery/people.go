@@ -76,7 +76,7 @@ func (r *Reader) readContact(n fusion.Number) (c contactInfo) {
 		c.mobile = contact.Mobiles[0]
 	}
 	devices, err := r.view.Devices(u)
-	r.found(err)
+	r.keepError(err)
 	heardByRadio := slices.Contains([]string{"radio", "beidou", "satellite"}, r.live.Presence(n).Via)
 	if heardByRadio || slices.Contains(r.live.Handsets, n) {
 		devices |= state.HasRadio

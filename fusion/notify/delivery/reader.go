@@ -39,17 +39,22 @@ func NewReader(v *state.View, live Live) *Reader {
 		former: make(map[fusion.Number][]state.FormerMember),
 		people: make(map[fusion.Number]*person), contacts: make(map[fusion.Number]contactInfo), users: make(map[string]fusion.Number)}
 	site, err := v.Site()
-	r.found(err)
+	r.keepError(err)
 	r.self = site.Number
 	return r
 }
 
 // found reports whether a query has found its object. It keeps any other error for the summary's caller.
 func (r *Reader) found(err error) bool {
+	r.keepError(err)
+	return err == nil
+}
+
+// keepError remembers the first failed query for the summary's caller. A missing object is no failure.
+func (r *Reader) keepError(err error) {
 	if err != nil && fusion.FaultOf(err) != fusion.NotFound {
 		r.firstErr = cmp.Or(r.firstErr, err)
 	}
-	return err == nil
 }
 
 func (r *Reader) formerMembersOf(group fusion.Number) []state.FormerMember {
@@ -57,7 +62,7 @@ func (r *Reader) formerMembersOf(group fusion.Number) []state.FormerMember {
 	if !known {
 		var err error
 		list, err = r.view.FormerMembers(group)
-		r.found(err)
+		r.keepError(err)
 		r.former[group] = list
 	}
 	return list
@@ -68,7 +73,7 @@ func (r *Reader) membersOf(group fusion.Number) []fusion.Number {
 	if !known {
 		var err error
 		list, err = r.view.MemberNumbers(group)
-		r.found(err)
+		r.keepError(err)
 		r.members[group] = list
 	}
 	return list
@@ -79,7 +84,7 @@ func (r *Reader) unitOf(user string) fusion.Number {
 	unit, known := r.users[user]
 	if !known {
 		u, err := r.view.User(user)
-		r.found(err)
+		r.keepError(err)
 		unit, r.users[user] = u.Unit, u.Unit
 	}
 	return unit

@@ -10,21 +10,21 @@ import (
 // somebody notes that the office above has it.
 func (r *Reader) Report(x state.Report) (Summary, error) {
 	l := r.newList()
-	unshown, err := r.view.ReportUnshown(x)
-	r.found(err)
+	unshown, err := r.view.ReportUnshown(x) // the site above has it, but its release may not show reports
+	r.keepError(err)
 	switch {
 	case x.State == state.ReportReceived:
 		l.noteSite(x.To, progress{state: Confirmed})
 	case x.State == state.ReportArrived:
 		l.noteSite(x.To, progress{state: Delivered})
-	case x.To == 0:
+	case x.To == 0: // no site is addressed: a draft, or a report on paper
 		l.noteSite(x.To, progress{state: Waiting})
 	case unshown:
 		l.noteSite(x.To, unreachable(OldRelease))
 	default:
 		l.noteSite(x.To, r.inTransit(x.To))
 	}
-	s, err := l.summary(x.ID, false)
+	s, err := l.summary(x.ID, deliverySuffices)
 	for i, site := range s.Unreached {
 		s.Unreached[i].Name, s.Unreached[i].Advice = cmp.Or(x.ToName, site.Name), ReportByPhone
 	}

@@ -7,7 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// Carriages extends View.Carriages by the sites that should get our message or burst, but aren't enrolled.
+// Carriages says how far a message or burst has come on its way to each site. Unlike View.Carriages, it
+// includes the sites that should get ours, but aren't enrolled.
 func Carriages(v *state.View, id fusion.ID, from fusion.Number, to []fusion.Number, at state.Millis) ([]state.Carriage, error) {
 	r := NewReader(v, Live{})
 	list := r.carriages(id, from, to, at)
@@ -16,7 +17,7 @@ func Carriages(v *state.View, id fusion.ID, from fusion.Number, to []fusion.Numb
 
 func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number, at state.Millis) []state.Carriage {
 	list, err := r.view.Carriages(id)
-	r.found(err)
+	r.keepError(err)
 	if r.foreign(from) {
 		return list
 	}
@@ -32,8 +33,9 @@ func (r *Reader) carriages(id fusion.ID, from fusion.Number, to []fusion.Number,
 func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 	for _, n := range numbers {
 		sharers, err := r.view.Sharers(n)
-		r.found(err)
-		if sites = append(sites, sharers...); r.foreign(n) {
+		r.keepError(err)
+		sites = append(sites, sharers...)
+		if r.foreign(n) {
 			sites = append(sites, n.Site())
 		}
 	}
@@ -41,10 +43,13 @@ func (r *Reader) sitesOf(numbers []fusion.Number) (sites []fusion.Site) {
 	return slices.Compact(sites)
 }
 
+// isCutOut reports whether a site was cut out of the network.
+func isCutOut(p state.Peer) bool { return p.Cut != 0 }
+
 // enrolled reports whether a site is enrolled, and has been since a time.
 func (r *Reader) enrolled(s fusion.Site, since state.Millis) bool {
 	p, err := r.view.Peer(s)
-	return r.found(err) && p.Cut == 0 && p.Since <= since
+	return r.found(err) && !isCutOut(p) && p.Since <= since
 }
 
 // carriageProgress tells how far something has come on its way to a site.
@@ -66,7 +71,7 @@ func (r *Reader) carriageProgress(c state.Carriage) progress {
 
 // inTransit is the progress of something that waits for a site's acknowledgement.
 func (r *Reader) inTransit(s fusion.Site) progress {
-	if p, err := r.view.Peer(s); !r.found(err) || p.Cut != 0 {
+	if p, err := r.view.Peer(s); !r.found(err) || isCutOut(p) {
 		return unreachable(NotEnrolled)
 	}
 	if r.live.CutOff[s] {
@@ -77,6 +82,6 @@ func (r *Reader) inTransit(s fusion.Site) progress {
 
 func (r *Reader) siteName(s fusion.Site) string {
 	name, err := r.view.SiteName(s)
-	r.found(err)
+	r.keepError(err)
 	return name
 }

@@ -40,7 +40,8 @@ func (r *Reader) endOf(id fusion.ID) state.NoticeEnd {
 		if n.Kind == state.WarningCancelled { // it lifts a warning whose calls were stopped before
 			return state.NoticeCancelled
 		}
-		seen[id], id = true, n.ReplacedBy
+		seen[id] = true
+		id = n.ReplacedBy
 	}
 	return ""
 }
@@ -49,7 +50,7 @@ func (r *Reader) endOf(id fusion.ID) state.NoticeEnd {
 func (r *Reader) allAnswered(lists []fusion.ID) bool {
 	all := true
 	for _, id := range lists {
-		r.found(r.view.EachRecipient(id, 0, 0, func(x state.Recipient) bool {
+		r.keepError(r.view.EachRecipient(id, 0, 0, func(x state.Recipient) bool {
 			all = all && (x.Confirmed.At != 0 || x.Covered != 0 || x.Why == state.AsDeputy)
 			return all
 		}))
@@ -57,7 +58,8 @@ func (r *Reader) allAnswered(lists []fusion.ID) bool {
 	return all
 }
 
-// addStep reports whether there is anything to say about a step. Messages that retention has deleted leave nothing.
+// addStep lists the recipients of what a step has made (Result.Objects): messages, notices or a conference.
+// It reports whether there are any; there are none for messages that retention has deleted.
 func (l *list) addStep(s state.RunStep) bool {
 	var messages []state.Message
 	for _, id := range s.Result.Objects {
@@ -108,9 +110,9 @@ func (l *list) addMissing(s state.RunStep) {
 func (l *list) addOutOfGroups(groups []fusion.Number) {
 	for _, g := range groups {
 		members, err := l.view.Members(g)
-		l.found(err)
+		l.keepError(err)
 		sharers, err := l.view.Sharers(g)
-		l.found(err)
+		l.keepError(err)
 		for _, m := range members {
 			u, err := l.view.Unit(m.Unit)
 			if l.foreign(m.Unit) && !slices.Contains(sharers, m.Unit.Site()) {
@@ -168,11 +170,11 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 		return
 	}
 	attendees, err := l.view.Attendees(id)
-	l.found(err)
+	l.keepError(err)
 	owners := make(map[string]fusion.Number) // somebody who is called on a mobile attends under its digits
 	for _, a := range attendees {
 		contact, err := l.view.Contact(a.Unit)
-		l.found(err)
+		l.keepError(err)
 		for _, digits := range contact.Mobiles {
 			owners[state.Person(0, digits)] = a.Unit
 		}
@@ -180,9 +182,9 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 	for _, a := range attendees {
 		p := progress{state: Sent}
 		switch {
-		case a.Called == 0:
+		case a.Called == 0: // came without being called
 			continue
-		case len(a.Stays) > 0:
+		case len(a.Stays) > 0: // has joined
 			p.state = Confirmed
 		case a.Unit != 0 && a.Unit == conference.Opener && conference.By == s.By: // a step doesn't ring its starter
 			continue
@@ -193,7 +195,10 @@ func (l *list) addConference(id fusion.ID, s state.RunStep) {
 		}
 		if unit := cmp.Or(a.Unit, owners[a.Who]); unit != 0 {
 			l.note(unit, p)
-		} else if l.countedOnly.add(p.state, 1); p.state == Unreachable {
+			continue
+		}
+		l.countedOnly.add(p.state, 1)
+		if p.state == Unreachable {
 			l.noteOther(0, a.Name, p.reason)
 		}
 	}

@@ -151,10 +151,10 @@ func (s *Summary) conclude() {
 		s.State = Waiting
 	case people.Sent+sites.Sent > 0 || people.Meant()+sites.Meant() == 0:
 		s.State = Sent
-	case people.Delivered > 0 || people.Confirmed == 0 && sites.Delivered > 0:
+	case people.Delivered > 0 || (people.Confirmed == 0 && sites.Delivered > 0):
 		s.State = Delivered
 	default:
 		s.State = Confirmed
 	}
-	s.Done = s.State == Confirmed || s.State == Delivered && !s.NeedsConfirmation
+	s.Done = s.State == Confirmed || (s.State == Delivered && !s.NeedsConfirmation)
 }

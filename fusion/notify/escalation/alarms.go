@@ -131,7 +131,8 @@ func (a *Alarms) work(ctx context.Context, x alarm) {
 
 func (a *Alarms) recordWithRetries(ctx context.Context, x alarm) {
 	alert := x.alert()
-	if alert.Raised = x.at; alert.ID.IsZero() {
+	alert.Raised = x.at
+	if alert.ID.IsZero() {
 		alert.ID = a.newID()
 	}
 	for wait := firstRetryPause; !a.try(ctx, &alert); wait = min(2*wait, maxRetryPause) {
@@ -145,14 +146,16 @@ func (a *Alarms) recordWithRetries(ctx context.Context, x alarm) {
 	}
 }
 
-// try reports whether the record or the outbox has the alert now. If not, the alert sounds.
+// try reports whether the record or the outbox has the alert now. The alert sounds at this node
+// unless the record itself takes it within soundAfter.
 func (a *Alarms) try(ctx context.Context, alert *state.Alert) bool {
 	shown := *alert
 	soundTimer := time.AfterFunc(soundAfter, func() { a.sound(shown) })
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), attemptTimeout)
 	defer cancel()
 	held, err := a.write(ctx, alert)
-	if soundTimer.Stop() && (held || err != nil) {
+	notSoundedYet := soundTimer.Stop()
+	if notSoundedYet && (held || err != nil) {
 		a.sound(shown)
 	}
 	if err != nil {

@@ -23,7 +23,7 @@ type mergedAlarm struct {
 
 func (b *backlog) add(device string, x alarm, newID func() fusion.ID) {
 	if m := b.devices[device]; m != nil {
-		if x.key != m.key {
+		if x.key != m.key { // the same key is only a repetition
 			m.count++
 		}
 		m.key, m.alert = x.key, x.alert
@@ -33,7 +33,9 @@ func (b *backlog) add(device string, x alarm, newID func() fusion.ID) {
 		b.devices = make(map[string]*mergedAlarm)
 	}
 	m := &mergedAlarm{alarm: x, id: newID(), count: 1}
-	b.devices[device], b.order, b.unheard = m, append(b.order, device), append(b.unheard, m.asAlarm())
+	b.devices[device] = m
+	b.order = append(b.order, device)
+	b.unheard = append(b.unheard, m.asAlarm())
 }
 
 // next removes the device that has waited longest, and returns its alarm.
@@ -56,8 +58,9 @@ func (b *backlog) takeUnheard() []alarm {
 func (m mergedAlarm) asAlarm() alarm {
 	return alarm{m.key, m.at, func() state.Alert {
 		a := m.alert()
-		if a.ID = m.id; m.count > 1 {
-			a.Text += fmt.Sprintf("（共告警 %d 次）", m.count)
+		a.ID = m.id
+		if m.count > 1 {
+			a.Text += fmt.Sprintf("（共告警 %d 次）", m.count) // "n alarms in all"
 		}
 		return a
 	}}

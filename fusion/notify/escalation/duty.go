@@ -106,7 +106,9 @@ func (d *DutyRinger) round() {
 // ring calls a telephone into an alert's group, unless it is ringing or rang a moment ago.
 func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts []state.Alert) {
 	now := d.deps.Now()
-	if c, active := d.deps.Call(p.last.call); active && c.Answered.IsZero() || now.Sub(p.last.at) < ringInterval {
+	c, active := d.deps.Call(p.last.call)
+	ringing := active && c.Answered.IsZero()
+	if ringing || now.Sub(p.last.at) < ringInterval {
 		return
 	}
 	a, due := d.next(p, alerts)
@@ -118,7 +120,8 @@ func (d *DutyRinger) ring(phone fusion.Number, p *dutyPhone, alerts []state.Aler
 	failure := ""
 	call := switchboard.CallRequest{ID: p.last.call, To: phone, Group: a.Group, Exercise: a.Exercise, Real: a.Exercise == ""}
 	if _, err := d.deps.Place(switchboard.User{Name: "system", Unit: a.Unit}, call); err != nil {
-		if failure = err.Error(); failure != p.lastFailure {
+		failure = err.Error()
+		if failure != p.lastFailure {
 			d.deps.Log.Warn("duty phone not rung, trying on", "alert", a.ID.String(), "phone", phone.String(),
 				"error", err)
 		}
@@ -135,7 +138,8 @@ func (d *DutyRinger) next(p *dutyPhone, alerts []state.Alert) (best state.Alert,
 		if known {
 			kept[a.ID] = r
 		}
-		if _, active := d.deps.Call(r.call); !active && (!due || r.at.Before(kept[best.ID].at)) {
+		oldestSoFar := !due || r.at.Before(kept[best.ID].at) // an alert that was never rung for has the zero time
+		if _, active := d.deps.Call(r.call); !active && oldestSoFar {
 			best, due = a, true
 		}
 	}

@@ -18,7 +18,8 @@ const (
 	Parent    uint8 = 3 // the parent site is called, and at each further stage the next site above
 )
 
-// Ladder has the times after which an untaken alert reaches each of a site's own stages.
+// Ladder has the times after which an untaken alert reaches each of a site's own stages: Consoles, DutyPhone
+// and Parent. A new alert is at stage 0, so its present stage is the index of its next time.
 type Ladder [3]time.Duration
 
 // Due is an alert that must go to its next stage.
@@ -28,7 +29,8 @@ type Due struct {
 }
 
 // Step returns the alerts that are due, with one stage each, and the time until the next one will be. The
-// time is 0 if none is waiting.
+// time is 0 if none is waiting. A state.Climb is an open alert with the state of its escalation to the sites
+// above.
 func (l Ladder) Step(now time.Time, open []state.Climb) (due []Due, wait time.Duration) {
 	for _, a := range open {
 		at, waits := l.next(a)
@@ -60,7 +62,7 @@ func (l Ladder) next(a state.Climb) (time.Time, bool) {
 		return time.UnixMilli(int64(since)).Add(l[a.Stage]), true
 	case a.Next == 0: // there is no further site above
 		return time.Time{}, false
-	case a.Silent: // the site above hasn't confirmed the alert
+	case a.Silent: // the site above hasn't confirmed the alert since it was asked, so wait only briefly
 		return time.UnixMilli(int64(a.Asked)).Add(l[0]), true
 	}
 	// The site above has the alert. Give it twice the whole ladder before going past it.

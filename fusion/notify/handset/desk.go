@@ -20,7 +20,7 @@ import (
 // Config describes a gateway and the people behind it.
 type Config struct {
 	Name   string        `yaml:"-"`     // the gateway's name
-	By     string        `yaml:"-"`     // how people see it: 短信, 北斗
+	By     string        `yaml:"-"`     // how people see it: 短信 (SMS), 北斗 (Beidou)
 	Via    string        `yaml:"-"`     // the same for package presence: satellite, beidou
 	Unit   fusion.Number `yaml:"unit"`  // the sender of strangers' messages; 0: none
 	Inbox  fusion.Number `yaml:"inbox"` // gets the texts; 0: Deps.Inbox
@@ -159,7 +159,9 @@ func (c Config) Check() error {
 	var errs []error
 	seen := make(map[string]bool)
 	for _, x := range c.People {
-		if n := strings.TrimLeft(x.Number, "0"); strings.Trim(n, "+0123456789") != "" || n == "" || seen[n] || x.Unit == 0 {
+		n := strings.TrimLeft(x.Number, "0")
+		invalid := strings.Trim(n, "+0123456789") != "" || n == ""
+		if invalid || seen[n] || x.Unit == 0 {
 			errs = append(errs, fmt.Errorf("handset %q: a number of its own, and a unit", x.Number))
 		} else {
 			seen[n] = true

@@ -87,21 +87,23 @@ func (o *Desk) post(ctx context.Context, x incoming) error {
 	} else if o.deps.Owners != nil {
 		units = o.deps.Owners(x.from)
 	}
-	x.from, x.text = notify.Label(x.from), fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), maxTextLength)
+	x.from = notify.Label(x.from)
+	x.text = fusion.Shorten(printable(strings.ToValidUTF8(x.text, "")), maxTextLength)
 	m, err := state.Look(o.deps.Record, func(v *state.View) (state.Message, error) { return o.message(v, x, units) })
 	if err != nil {
 		return err
 	}
-	deliveryID := o.idOf(x)
+	deliveryID := o.idOf(x) // lets RefusedPlea recognise a repeated delivery
 	if x.key == "" {
 		if o.stillUnread(m) {
 			return nil
 		}
 		// The same words in a later minute are a new call for help, and no repeated delivery.
 		deliveryID = deliveryID.Derive(time.Now().UTC().Truncate(repeatWindow).String())
-		x.key = rand.Text()
+		x.key = rand.Text() // gives the message a new ID, so that the record doesn't drop it as a repetition
 	}
 	err = o.deps.Record.WriteOrHold(ctx, command.MessagePost, o.idOf(x), m)
+	// If the disk is full, a text that may call for help becomes an alert. Only a mere "received" is Routine.
 	if fusion.FaultOf(err) == fusion.Full && m.Precedence != fusion.Routine && o.deps.RefusedPlea != nil {
 		o.deps.RefusedPlea(deliveryID, m)
 	}

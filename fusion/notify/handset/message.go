@@ -27,14 +27,17 @@ func (o *Desk) message(v *state.View, x incoming, units []fusion.Number) (m stat
 	}
 	from, names := sender(v, units)
 	label := x.from
-	if len(names) > 1 || len(names) == 1 && from == 0 {
+	// Name the number's owners if the message's sender doesn't tell who wrote.
+	sharedNumber := len(names) > 1
+	ownerRevoked := len(names) == 1 && from == 0
+	if sharedNumber || ownerRevoked {
 		label += " " + notify.Label(strings.Join(names, "、"))
 	}
-	if from == 0 {
+	if from == 0 { // a stranger writes as the gateway's unit, if it has one
 		from, _ = sender(v, []fusion.Number{o.cfg.Unit})
 	}
 	m = state.Message{From: from, To: to, Precedence: fusion.Immediate,
-		Text: fmt.Sprintf("【%s %s 未鉴权】%s", o.cfg.By, label, x.text)}
+		Text: fmt.Sprintf("【%s %s 未鉴权】%s", o.cfg.By, label, x.text)} // "not authenticated"
 	if notify.OnlyAcknowledges(x.text) {
 		m.Precedence = fusion.Routine
 	}
@@ -45,7 +48,7 @@ func (o *Desk) message(v *state.View, x incoming, units []fusion.Number) (m stat
 	switch {
 	case version >= state.OutsideSince:
 		m.Outside = &state.Outside{Number: x.from, Name: notify.Label(strings.Join(names, "、"))}
-	case from == 0:
+	case from == 0: // older cluster versions need a sender
 		return m, errNoSender
 	}
 	return m, nil

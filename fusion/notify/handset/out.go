@@ -67,14 +67,15 @@ func messagesFor(v *state.View, unit fusion.Number) ([]state.Message, error) {
 			}
 		}
 	}
-	// An earlier exercise may have had the same name.
+	// Drop the messages of earlier exercises by their time, since one may have had the same name as this one.
 	list = slices.DeleteFunc(list, func(m state.Message) bool { return m.Exercise != "" && m.At < exercise.Began })
 	slices.SortFunc(list, func(a, b state.Message) int { return cmp.Compare(a.Seq, b.Seq) })
 	return list, nil
 }
 
-// hastenAnswers sends the messages to a unit as flash, if it has written more than "received". The answer to a
-// call for help must not wait behind a thin link's other traffic.
+// hastenAnswers raises a unit's messages to flash precedence if it has written more than "received", the only
+// kind of text that is stored as Routine. The answer to a call for help must not wait behind a thin link's
+// other traffic.
 func hastenAnswers(thread []state.Message, unit fusion.Number) {
 	asks := func(m state.Message) bool { return m.From == unit && m.Precedence != fusion.Routine }
 	if !slices.ContainsFunc(thread, asks) {
@@ -121,7 +122,7 @@ func (o *Desk) offer(p Person, m state.Message) {
 func (o *Desk) recordResult(key string, m state.Message, err error) {
 	o.mu.Lock()
 	delete(o.sending, key)
-	if f := fusion.FaultOf(err); err == nil || f != fusion.Busy && f != fusion.CutOff {
+	if f := fusion.FaultOf(err); err == nil || (f != fusion.Busy && f != fusion.CutOff) {
 		o.sent[key] = time.Now().Unix()
 	}
 	maps.DeleteFunc(o.sent, func(_ string, at int64) bool { return time.Since(time.Unix(at, 0)) > 2*maxAge })

@@ -57,7 +57,7 @@ func (t Texter) Send(ctx context.Context, x notify.Text) error {
 	withdraw()
 	select {
 	case err := <-done:
-		if fusion.FaultOf(err) != fusion.Conflict {
+		if fusion.FaultOf(err) != fusion.Conflict { // Conflict means that the text was withdrawn
 			return err
 		}
 		return fusion.E(fusion.Busy, "text_not_sent", "%s did not get to the text in time, or its network refused it", t.Gateway)

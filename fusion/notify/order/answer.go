@@ -9,15 +9,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// People confirm an order by signing for its message, or by pressing the talk key. A press counts only if the
+// person can have known of the order: they heard its signal or a reminder, or their page showed it.
+
 // answer may confirm an order: a press of the key in a group, or a signed message.
 type answer struct {
 	at      time.Time // by this node's clock, since another one's may be wrong
 	group   fusion.Number
 	unit    fusion.Number
-	net     string
+	net     string // the radio net, if a radio was keyed
 	message fusion.ID
 	shown   fusion.ID // the only order that a press confirms; zero: all
-	atPage  bool
+	atPage  bool      // the unit has a console or a phone's page open
 	// exerciseSignal is when a telephone or a radio last heard the signal of an exercise; zero: never.
 	exerciseSignal state.Millis
 	// emergency is set for a call for help. The caller may be unable to obey the order, so it confirms nothing.
@@ -52,15 +55,16 @@ func (g *Giver) pressed(e talk.FloorEvent) {
 	switch {
 	case e.Unit == 0 && e.Name == signalName:
 		g.signalled(e)
-	case e.Unit == 0 && e.Name == reminderName, talk.Kind(e.Kind) == ended:
-	case e.Continued, talk.Kind(e.Kind) == talk.Revoked:
+	case e.Unit == 0 && e.Name == reminderName, talk.Kind(e.Kind) == ended: // neither is a press
+	case e.Continued, talk.Kind(e.Kind) == talk.Revoked: // no new press: the key was down already
 		if e.Net != "" {
 			g.answered(answer{at: g.deps.Now(), group: e.Talk.Group, net: e.Net, transmitting: true})
 		}
 	default:
 		g.noteSignalOnAir(e.Talk.Group)
 		a := answer{at: g.deps.Now(), group: e.Talk.Group, unit: e.Unit, net: e.Net, emergency: e.Emergency}
-		if a.atPage = a.net == "" && g.deps.AtPage != nil && g.deps.AtPage(a.unit); a.atPage {
+		a.atPage = a.net == "" && g.deps.AtPage != nil && g.deps.AtPage(a.unit)
+		if a.atPage {
 			a.shown = g.onScreen(a.unit, a.group, a.at)
 		} else {
 			a.exerciseSignal = g.lastExerciseSignal(a.group, a.at)
@@ -75,6 +79,7 @@ func (g *Giver) signalled(e talk.FloorEvent) {
 	case talk.Granted:
 		g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now())
 	case ended:
+		// If the signal's start was missed, date it back so that presses count from now on.
 		over := g.noteSignal(e.Burst, e.Talk.Group, g.deps.Now().Add(-reactionTime)).done
 		select {
 		case <-over:
@@ -116,17 +121,21 @@ func (o *order) applyAnswer(a answer) {
 	case !a.at.Before(o.answersFrom):
 		o.interruptReminder(a.group, a.at)
 		// A page shows one order at a time, and none that the record lacks.
-		unseen := a.atPage && (!o.isRecorded() || !a.shown.IsZero() && a.shown != o.roll.ID)
+		showedAnother := !a.shown.IsZero() && a.shown != o.roll.ID
+		unseen := a.atPage && (!o.isRecorded() || showedAnother)
 		if a.emergency || unseen || o.answersExercise(a) {
 			return
 		}
 		// A press confirms for a whole radio net, or else for one unit. An absent one must have heard a reminder.
 		heardReminder := o.heardReminder(listenerOf(a.unit, a.net), a.at)
-		if !heardReminder && !a.atPage && a.net == "" && o.cameLate(a.unit) {
+		byTelephone := !a.atPage && a.net == ""
+		if !heardReminder && byTelephone && o.cameLate(a.unit) { // it joined after the signal
 			return
 		}
 		o.confirm(a.at, func(x state.RollEntry) bool {
-			return (!x.Absent || heardReminder) && (x.Net != "" && x.Net == a.net || x.Net == "" && x.Unit != 0 && x.Unit == a.unit)
+			sameNet := x.Net != "" && x.Net == a.net
+			sameUnit := x.Net == "" && x.Unit != 0 && x.Unit == a.unit
+			return (!x.Absent || heardReminder) && (sameNet || sameUnit)
 		}, state.RollByKey)
 	}
 }

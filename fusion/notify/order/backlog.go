@@ -66,7 +66,8 @@ func (g *Giver) Unrecorded() (list []state.RollCall) {
 func (o *order) noteAttempt(err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.recorded, o.refused = o.recorded || err == nil, err != nil
+	o.recorded = o.recorded || err == nil
+	o.refused = err != nil
 	select {
 	case <-o.tried:
 	default:

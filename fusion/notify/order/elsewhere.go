@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// Another site's order comes in two ways: its signal as live speech, and its message through the relay.
+// Either may be first. So the Giver remembers who heard each signal, and matches it to the order by the
+// burst's ID.
+
 // heardSignal is the signal of an order that was heard here, from any node or another site.
 type heardSignal struct {
 	done      chan struct{} // closed at its end
@@ -15,7 +19,8 @@ type heardSignal struct {
 	listeners []state.RollEntry // everybody who was in the conversation then
 }
 
-// signalID returns the ID of the burst with which an order begins in a group.
+// signalID returns the ID of the burst with which an order begins in a group. first says that it is the
+// order's first group.
 func signalID(order fusion.ID, group fusion.Number, first bool) fusion.ID {
 	if first {
 		return order.Derive("signal")
@@ -25,7 +30,7 @@ func signalID(order fusion.ID, group fusion.Number, first bool) fusion.ID {
 
 // noteSignal remembers a signal with the people who are in its conversation now, unless it is known.
 func (g *Giver) noteSignal(burst fusion.ID, group fusion.Number, began time.Time) *heardSignal {
-	listeners := g.present(g.deps.Joined(group), 0)
+	listeners := g.present(g.deps.Joined(group), 0) // 0: leave nobody out
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if heard := g.signals[burst]; heard != nil {
@@ -67,6 +72,7 @@ func (g *Giver) adoptRemote(o *order) {
 func (g *Giver) addListeners(o *order) {
 	id := o.snapshot().ID
 	for _, n := range o.groups {
+		// Any of the groups may have been the first one at the other site.
 		for _, burst := range []fusion.ID{signalID(id, n, true), signalID(id, n, false)} {
 			if heard := g.signals[burst]; heard != nil {
 				o.answersFrom = heard.began.Add(reactionTime)

@@ -25,7 +25,9 @@ func (o *order) noteLatecomers(present map[fusion.Number]bool, seats []talk.Seat
 	defer o.mu.Unlock()
 	for unit := range telephonesOf(seats) {
 		if !present[unit] {
-			present[unit], o.latecomers[unit], found = true, true, true
+			present[unit] = true
+			o.latecomers[unit] = true
+			found = true
 		}
 	}
 	return found

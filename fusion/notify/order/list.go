@@ -36,10 +36,10 @@ type order struct {
 	exercise string
 
 	mu       sync.Mutex
-	roll     state.RollCall
+	roll     state.RollCall                       // the list: who must confirm, and who has
 	recorded bool                                 // the record has the order, though maybe not its latest confirmations
 	refused  bool                                 // the last attempt to store the list has failed
-	reminded map[listener]time.Time               // when a press counts from units that came later
+	reminded map[listener]time.Time               // for those who heard a reminder: from when their press counts
 	sounding map[fusion.Number]context.CancelFunc // stops the current reminder of a group; nil: none
 
 	lastReminder map[fusion.Number]state.Millis // when each group heard its latest reminder
@@ -124,7 +124,7 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 		if movedAway := r.Node != g.cfg.Node; movedAway && !unsaved {
 			return
 		}
-		if r.End != 0 && !o.isRecorded() && posting { // an ended list can't name its message later
+		if r.End != 0 && !o.isRecorded() && posting { // wait for the message's ID: an ended list can't be changed
 			retry.Reset(storeRetryAfter)
 			continue
 		}
@@ -146,8 +146,8 @@ func (g *Giver) storeChanges(ctx context.Context, o *order) {
 }
 
 // merge merges the record's list with this node's, since two nodes may have kept it for a while. A
-// confirmation in either counts, and the node in the record continues. unsaved is true if the record lacks a
-// confirmation.
+// confirmation in either counts, and the node that the record names keeps the list. unsaved is true if the
+// record lacks a confirmation.
 func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, unsaved bool) {
 	stored, found, err := g.deps.Find(o.roll.ID)
 	if err != nil {
@@ -160,7 +160,7 @@ func (g *Giver) merge(ctx context.Context, o *order) (r state.RollCall, unsaved 
 	unsaved = o.absorb(stored)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if stored.Node != o.previousNode {
+	if stored.Node != o.previousNode { // otherwise the record just doesn't know of our takeover yet
 		o.roll.Node = stored.Node
 	}
 	r = o.roll

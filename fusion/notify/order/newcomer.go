@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// accountedFor returns the people on an order's list, and the one who gave it. The groups' present members would
-// be too many: somebody may have joined while no node kept the list.
+// accountedFor returns the people on an order's list, and the one who gave it. Any other member is a
+// newcomer, including somebody who joined a group while no node kept the list.
 func (g *Giver) accountedFor(o *order) map[fusion.Number]bool {
 	units := map[fusion.Number]bool{o.by.Unit: true}
 	if g.deps.UnitOf != nil { // an order from another node has only the user's name
@@ -41,12 +41,14 @@ func (g *Giver) listNewcomers(o *order, units []fusion.Number) {
 	o.update(func(r *state.RollCall) {
 		for _, unit := range units {
 			listed := slices.ContainsFunc(r.Called, func(e state.RollEntry) bool { return e.Unit == unit })
-			ours := !o.fromOtherSite || unit.Site() == r.Called[0].Unit.Site() // that list has only this site's people
+			// Our list of another site's order has only our own people, so its first entry tells which site
+			// we are.
+			ours := !o.fromOtherSite || unit.Site() == r.Called[0].Unit.Site()
 			if !listed && ours && len(r.Called) < state.MaxRolled {
 				r.Called = append(r.Called, state.RollEntry{Unit: unit, State: state.RollWaiting, Absent: true})
 			}
 		}
-		if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() {
+		if g.deps.Now().UnixMilli()-int64(r.Start) >= g.cfg.Confirm.Milliseconds() { // the time to confirm is over
 			g.markUnconfirmed(r)
 		}
 	})

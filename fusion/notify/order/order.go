@@ -34,6 +34,7 @@ type Deps struct {
 	Members func(group fusion.Number) []fusion.Number // its members, present or not
 	// UnitOf returns the unit of a user. It may be nil.
 	UnitOf func(user string) fusion.Number
+	// Record stores an order's list. first says that the list is new.
 	Record func(ctx context.Context, r state.RollCall, first bool) error
 	// Write posts an order's text as a message that must be signed for, once for each ID.
 	Write func(ctx context.Context, id fusion.ID, by switchboard.User, groups []fusion.Number, r state.RollCall) error
@@ -131,12 +132,15 @@ func (g *Giver) adopt(shouldAdopt func(node string) bool) {
 		g.deps.Log.WarnContext(g.ctx, "orders of before are not followed", "error", err)
 	}
 	for _, r := range past {
-		if r.Order == "" || r.End != 0 || g.orders[r.ID] != nil || !shouldAdopt(r.Node) {
+		openOrder := r.Order != "" && r.End == 0 // a list without an order is a plain roll-call
+		if !openOrder || g.orders[r.ID] != nil || !shouldAdopt(r.Node) {
 			continue
 		}
 		groups, _ := g.expandPatches(r.To())
 		o := newOrder(r, groups...)
-		o.previousNode, o.roll.Node, o.recorded = r.Node, g.cfg.Node, true
+		o.previousNode = r.Node
+		o.roll.Node = g.cfg.Node
+		o.recorded = true
 		if now := g.deps.Now(); now.Before(o.answersFrom) {
 			o.answersFrom = now // that node's clock was ahead
 		}
@@ -165,7 +169,8 @@ func (g *Giver) follow(o *order) {
 		defer cancel()
 		g.storeChanges(ctx, o)
 		g.mu.Lock()
-		if delete(g.orders, o.roll.ID); ctx.Err() != nil {
+		delete(g.orders, o.roll.ID)
+		if ctx.Err() != nil {
 			g.backlog = append(g.backlog, o)
 		}
 		g.mu.Unlock()
@@ -173,7 +178,7 @@ func (g *Giver) follow(o *order) {
 	if needsMessage {
 		g.running.Go(func() {
 			defer o.posting.Store(false)
-			for g.postMessage(ctx, o) {
+			for g.postMessage(ctx, o) { // true: it has failed, and is to be tried again
 				if !jobs.Pause(orderCtx, storeRetryAfter) {
 					return
 				}
@@ -268,9 +273,9 @@ func (g *Giver) present(groups []fusion.Number, by fusion.Number) (list []state.
 				e.Name, e.Net = s.Name, s.Net
 			}
 			known := slices.ContainsFunc(list, e.Same)
-			if s.Unit != 0 && s.Unit == by || // the person who gives the order
-				s.Unit == 0 && (s.Name == signalName || s.Name == reminderName) || // the legs that play its sounds
-				known || len(list) == state.MaxRolled {
+			givesOrder := s.Unit != 0 && s.Unit == by
+			playsSignal := s.Unit == 0 && (s.Name == signalName || s.Name == reminderName)
+			if givesOrder || playsSignal || known || len(list) == state.MaxRolled {
 				continue
 			}
 			list = append(list, e)

@@ -28,16 +28,18 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 	var talkedOver int64
 	present := telephonesOf(g.seats(g.deps.Joined(group)))
 	if o.previousNode != "" {
-		clear(present) // only that node knew who had heard the signal
+		clear(present) // we took the order over, and only the previous node knew who had heard the signal
 	}
 	for range jobs.Every(ctx, pollInterval) {
 		joined := g.deps.Joined(group)
-		if sinceReminder += pollInterval; !o.playsReminder(group, joined) {
+		sinceReminder += pollInterval
+		if !o.playsReminder(group, joined) {
 			sinceReminder = 0
 			continue
 		}
 		st, _ := g.deps.Talks.State(fusion.GroupTalk(group))
-		if quiet += pollInterval; !st.Burst.IsZero() || len(st.Queue) > 0 {
+		quiet += pollInterval
+		if !st.Burst.IsZero() || len(st.Queue) > 0 {
 			quiet = 0
 		}
 		// Another site is playing the reminder. All sites of the group hear it, so ours isn't needed.
@@ -45,11 +47,12 @@ func (g *Giver) remind(ctx context.Context, group fusion.Number, o *order) {
 			o.setReminder(joined, nil, g.seats(joined), g.deps.Now().Add(reactionTime))
 			sinceReminder = 0
 		}
+		// A radio net has missed a sound because it was transmitting, so a reminder is due at once.
 		if n := o.talkedOver.Load(); n != talkedOver {
 			talkedOver, sinceReminder = n, remindEvery
 		}
 		seats := g.seats(joined)
-		if o.noteLatecomers(present, seats) {
+		if o.noteLatecomers(present, seats) { // remind a new telephone right after its greeting
 			sinceReminder = max(sinceReminder, remindEvery-greetingLength)
 		}
 		if sinceReminder < remindEvery || quiet < minSilence {
@@ -114,7 +117,9 @@ func (o *order) playsReminder(group fusion.Number, joined []fusion.Number) bool 
 func needsReminder(r state.RollCall, seats []talk.SeatState) bool {
 	return r.End == 0 && slices.ContainsFunc(seats, func(s talk.SeatState) bool {
 		return s.Via != "console" && slices.ContainsFunc(r.Called, func(e state.RollEntry) bool {
-			return e.State != state.RollAnswered && e.Net == s.Net && (e.Net != "" || e.Unit != 0 && e.Unit == s.Unit)
+			sameUnit := e.Unit != 0 && e.Unit == s.Unit
+			sameListener := e.Net == s.Net && (e.Net != "" || sameUnit) // a radio net counts as one
+			return e.State != state.RollAnswered && sameListener
 		})
 	})
 }

@@ -95,7 +95,9 @@ func (c *RollCaller) Run(ctx context.Context) error {
 func (c *RollCaller) endInterrupted(ctx context.Context) {
 	all, err := c.deps.Open()
 	for _, r := range all {
-		if r.End != 0 || r.Node != c.cfg.Node || r.Order != "" || err != nil {
+		openHere := r.End == 0 && r.Node == c.cfg.Node
+		isOrder := r.Order != "" // the Giver continues orders
+		if !openHere || isOrder || err != nil {
 			continue
 		}
 		r.End, r.Cause = c.now(), state.RollBroken

@@ -23,7 +23,8 @@ const (
 func (g *Giver) onScreen(unit, group fusion.Number, at time.Time) fusion.ID {
 	shown := slices.DeleteFunc(g.latestLists(at), func(r state.RollCall) bool {
 		age := at.Sub(time.UnixMilli(int64(r.Start)))
-		return age < reactionTime || age > g.cfg.Open || !waitsFor(r, unit, at) || !g.soundsIn(r, group)
+		answerable := age >= reactionTime && age <= g.cfg.Open
+		return !answerable || !waitsFor(r, unit, at) || !g.soundsIn(r, group)
 	})
 	if len(shown) == 0 {
 		return fusion.ID{}
@@ -62,5 +63,11 @@ func waitsFor(r state.RollCall, unit fusion.Number, press time.Time) bool {
 
 // realThenNewest sorts orders as the page does: real ones before those of exercises, then the newest first.
 func realThenNewest(a, b state.RollCall) int {
-	return cmp.Or(cmp.Compare(min(len(a.Exercise), 1), min(len(b.Exercise), 1)), cmp.Compare(b.Start, a.Start))
+	rank := func(r state.RollCall) int {
+		if r.Exercise == "" {
+			return 0
+		}
+		return 1
+	}
+	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Start, a.Start))
 }

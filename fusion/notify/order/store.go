@@ -43,7 +43,7 @@ func (s Store) Write(
 	}
 	m := state.Message{From: by.Unit, Position: by.Position, To: groups, Text: r.Order, Sign: true,
 		Precedence: fusion.Flash}
-	if r.Unwritten { // late messages must stand in the order in which they were given
+	if r.Unwritten { // an earlier try failed. Date the message back, so that orders keep their sequence
 		m.At, m.HLC = r.Start, uint64(clock.At(int64(r.Start)))
 	}
 	return s.Record.WriteAs(ctx, command.MessagePost, id, by.Name, "", m)

@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/switchboard"
 )
 
+// If a person's page isn't connected while something urgent (a Thing: an order, an alert or a message) waits
+// for them, their telephone is called into the talk group. A target is one such person with one Thing.
+
 const (
 	// A call that was busy or failed may not have rung, so it is made again. The pause doubles, to outlast a
 	// trunk that is down for a quarter of an hour.
@@ -53,14 +56,17 @@ func (w *Waker) planCall(v *state.View, x Thing, unit fusion.Number) (p switchbo
 	return p, true, nil
 }
 
-// nextTry returns the ID of the call that is due, beginning with the first one's, or zero if none is.
+// nextTry returns the ID of the call that is due, or zero if none is. id is the first call's. Each retry's ID
+// is derived from the one before, so the record shows which calls any node has made.
 func nextTry(v *state.View, id fusion.ID, now time.Time) (fusion.ID, error) {
 	for try := range maxTries {
 		if used, err := v.Used(id); err != nil || !used {
 			return id, err
 		}
 		last, _ := v.Call(id)
-		if last.Result != "busy" && last.Result != "failed" || last.End > state.MillisOf(now.Add(-retryAfter<<try)) {
+		needsRetry := last.Result == "busy" || last.Result == "failed"
+		tooSoon := last.End > state.MillisOf(now.Add(-retryAfter<<try))
+		if !needsRetry || tooSoon {
 			break
 		}
 		id = id.Derive("again")
@@ -68,7 +74,8 @@ func nextTry(v *state.View, id fusion.ID, now time.Time) (fusion.ID, error) {
 	return fusion.ID{}, nil
 }
 
-// reviewCalls forgets the calls that have ended, and ends those to mobiles that have been shut out.
+// reviewCalls forgets the calls that have ended, and hangs up mobiles whose owner no longer has an enrolled
+// phone.
 func (w *Waker) reviewCalls() {
 	for id, own := range w.rung {
 		switch c, active := w.deps.Call(id); {
@@ -84,15 +91,18 @@ func (w *Waker) reviewCalls() {
 
 // ringAll rings as many people as there are lines, and returns those who have to wait for one.
 func (w *Waker) ringAll(list []target) (waiting []target) {
-	slices.SortStableFunc(list, func(a, b target) int { return cmp.Compare(a.call.Exercise, b.call.Exercise) }) // real first
-	spare := make(map[string]int)                                                                               // counted here, because a trunk learns of a new call only a moment later
+	// Real calls come first, since their exercise name is empty.
+	slices.SortStableFunc(list, func(a, b target) int { return cmp.Compare(a.call.Exercise, b.call.Exercise) })
+	// Free lines by trunk. They are counted here, because a trunk learns of a new call only a moment later.
+	spare := make(map[string]int)
 	for _, s := range list {
 		if _, active := w.deps.Call(s.call.ID); active || w.isInCall(s) {
 			continue
 		}
 		if s.isOutside() {
 			var lines int
-			if s.call.Trunk, lines = w.deps.Trunk(s.call); s.call.Trunk == "" {
+			s.call.Trunk, lines = w.deps.Trunk(s.call)
+			if s.call.Trunk == "" {
 				continue
 			}
 			if _, known := spare[s.call.Trunk]; !known {
@@ -100,7 +110,9 @@ func (w *Waker) ringAll(list []target) (waiting []target) {
 			}
 		}
 		givesWay := s.isExercise() && w.deps.WarningWaits()
-		if w.linesInUse() >= w.cfg.Lines || s.isOutside() && (spare[s.call.Trunk] <= 0 || w.isBusy(s) || givesWay) {
+		atLimit := w.linesInUse() >= w.cfg.Lines
+		lacksLine := spare[s.call.Trunk] <= 0 || givesWay
+		if atLimit || (s.isOutside() && (lacksLine || w.isBusy(s))) {
 			waiting = append(waiting, s)
 		} else if w.ring(s) {
 			spare[s.call.Trunk]--
@@ -153,7 +165,7 @@ func (w *Waker) ring(s target) (rings bool) {
 		}
 		return false
 	}
-	if c.Status == switchboard.StatusEnded { // the record doesn't have it yet
+	if c.Status == switchboard.StatusEnded { // the call is over already, and the record doesn't have it yet
 		return false
 	}
 	w.rung[s.call.ID] = &ownCall{target: s}

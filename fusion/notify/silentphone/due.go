@@ -40,6 +40,7 @@ const (
 
 // due lists what is urgent and came after since, the most urgent and oldest first.
 func due(v *state.View, since state.Millis) (list []Thing, err error) {
+	// Each order also has a message. orders notes those here, so that messages doesn't list them again.
 	orderMessages := make(map[fusion.ID]bool)
 	for _, find := range []func(*state.View, state.Millis, map[fusion.ID]bool) ([]Thing, error){orders, alerts, messages} {
 		things, err := find(v, since, orderMessages)
@@ -55,7 +56,9 @@ func due(v *state.View, since state.Millis) (list []Thing, err error) {
 func orders(v *state.View, since state.Millis, orderMessages map[fusion.ID]bool) (list []Thing, err error) {
 	all, err := v.RollCalls(maxRollCalls)
 	for _, r := range all {
-		if orderMessages[r.Message] = true; r.Order == "" || r.End != 0 || r.Start < since {
+		orderMessages[r.Message] = true
+		openOrder := r.Order != "" && r.End == 0
+		if !openOrder || r.Start < since {
 			continue
 		}
 		x := Thing{ID: r.ID, Kind: Order, At: r.Start, Text: r.Order, Groups: r.To()}
@@ -101,7 +104,8 @@ func messages(v *state.View, since state.Millis, orderMessages map[fusion.ID]boo
 		return nil, err
 	}
 	for _, m := range all {
-		if m.Precedence > fusion.Flash || m.Expired || orderMessages[m.ID] {
+		urgent := m.Precedence <= fusion.Flash // a smaller precedence is more urgent
+		if !urgent || m.Expired || orderMessages[m.ID] {
 			continue
 		}
 		x := Thing{ID: m.ID, Kind: Message, At: m.At, Text: m.Text, From: m.From, Exercise: m.Exercise}

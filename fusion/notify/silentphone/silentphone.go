@@ -42,7 +42,8 @@ type Deps struct {
 	Log  *slog.Logger
 }
 
-// Waker rings the telephones of silent pages.
+// Waker rings the telephones of people whose phone's page is silent (not connected) while something urgent
+// waits for them: a Thing, which is an order, an alert or a message.
 type Waker struct {
 	cfg         Config
 	deps        Deps
@@ -114,7 +115,8 @@ func (w *Waker) round() {
 	w.reviewCalls()
 	waiting := w.ringAll(toRing)
 	w.makeRoom(len(waiting), now)
-	w.waiting.Store(int64(len(slices.DeleteFunc(waiting, target.isExercise))))
+	realWaiting := slices.DeleteFunc(waiting, target.isExercise)
+	w.waiting.Store(int64(len(realWaiting)))
 	maps.DeleteFunc(w.pushed, func(_ fusion.ID, at state.Millis) bool { return at < state.MillisOf(now.Add(-w.cfg.Until)) })
 }
 
@@ -124,7 +126,8 @@ func (w *Waker) find(v *state.View, now time.Time) (list []target, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.enrolled = enrolled; len(enrolled) == 0 {
+	w.enrolled = enrolled
+	if len(enrolled) == 0 {
 		return nil, nil
 	}
 	for n := range enrolled {
@@ -167,7 +170,7 @@ func (w *Waker) push(s target, now time.Time) {
 func Urgent(e state.Event) bool {
 	switch x := e.Data.(type) {
 	case state.Message:
-		return x.Precedence <= fusion.Flash
+		return x.Precedence <= fusion.Flash // a smaller precedence is more urgent
 	case state.Concerned:
 		return true
 	case state.Alert:

@@ -10,9 +10,9 @@ import (
 
 // A team has more mobiles than a trunk has lines, so they take turns.
 const (
-	turnLength = 45 * time.Second // without speaking; long enough to hear an order's signal twice
-	minPause   = 5 * time.Second  // a shorter one may be within a conversation
-	longTurn   = 2 * time.Minute  // from then on any pause will do, or a busy group would hold the lines
+	turnLength = 45 * time.Second // a silent mobile keeps its line this long, to hear an order's signal twice
+	minPause   = 5 * time.Second  // the group must be quiet this long, so that no conversation is cut
+	longTurn   = 2 * time.Minute  // after this silence any pause will do, or a busy group would hold the lines
 )
 
 // lastSpeech remembers when each unit has last spoken, and when somebody has in each group.
@@ -59,5 +59,5 @@ func (w *Waker) turnIsOver(own *ownCall, now time.Time) bool {
 		return false
 	}
 	silent := min(now.Sub(own.answered), now.Sub(w.speech.of(own.unit)))
-	return silent >= longTurn || silent >= turnLength && now.Sub(w.speech.of(own.call.Group)) >= minPause
+	return silent >= longTurn || (silent >= turnLength && now.Sub(w.speech.of(own.call.Group)) >= minPause)
 }

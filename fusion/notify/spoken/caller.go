@@ -58,9 +58,11 @@ func (c *Caller) Call(ctx context.Context, call notify.Call) (notify.Outcome, er
 	speech, err := c.deps.Voice.sound(ctx, call.Speech)
 	sounds := callSounds{speech: speech, closing: c.deps.Voice.prompts.confirmed}
 	if err != nil && fusion.ReasonOf(err) == state.NoSpeech { // the telephone must still ring
-		speech, err = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken, call.Exercise != ""), nil
+		// A built-in sentence replaces the text that can't be read out.
+		speech = c.deps.Voice.withExerciseMark(c.deps.Voice.prompts.unspoken, call.Exercise != "")
+		err = nil
 		// A key press may not count as a confirmation here, so it is answered by the same sentence, not by
-		// 已确认.
+		// 已确认 (confirmed).
 		sounds = callSounds{speech: speech, closing: speech}
 		if call.Unspoken != nil {
 			call.Unspoken()
@@ -108,7 +110,7 @@ func (c *Caller) targets(call notify.Call) (list []switchboard.Target, err error
 		return nil, cmp.Or[error](err, fusion.E(fusion.NotFound, "no_trunk", "no trunk leads outside"))
 	}
 	for i := range len(list) - 1 {
-		list[i].Hasty = true
+		list[i].Hasty = true // give up early on a silent trunk, since another one follows
 	}
 	return list, nil
 }

@@ -9,7 +9,7 @@ import (
 
 const (
 	keyWait    = 5 * time.Second
-	holdWait   = 30 * time.Second // others wait for the line
+	holdWait   = 30 * time.Second // how long a call may be on hold, since others wait for the line
 	maxRepeats = 5                // extra readings that a person may ask for
 )
 
@@ -38,7 +38,9 @@ func (c *Caller) converse(ctx context.Context, r *robot, sounds callSounds, hear
 	defer sender.close()
 	s := script{soundSender: sender, robot: r, ctx: ctx}
 	s.play(chime(), never)
-	for round, extra := 0, 0; round == 0 || round < c.cfg.Readings+extra && !r.snapshot().confirmed; round++ {
+	extra := 0 // readings that the person has asked for
+	readsAgain := func(round int) bool { return round < c.cfg.Readings+extra && !r.snapshot().confirmed }
+	for round := 0; round == 0 || readsAgain(round); round++ {
 		repeatsBefore := r.snapshot().repeats
 		keyPressed := func(p progress) bool { return p.confirmed || p.repeats > repeatsBefore }
 		if round == 0 {
@@ -72,6 +74,7 @@ type script struct {
 	err   error
 }
 
+// play plays a sound until it ends or skip returns true, and reports whether it reached the end.
 func (s *script) play(pcm []int16, skip func(progress) bool) (finished bool) {
 	if s.err == nil {
 		finished, s.err = s.send(pcm, func() bool {
