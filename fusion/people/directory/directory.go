@@ -96,7 +96,7 @@ func readCache(v *state.View) (*cache, error) {
 	}
 	active := make(map[fusion.Site]bool, len(peers))
 	for _, p := range peers {
-		active[p.Site] = p.Cut == 0
+		active[p.Site] = p.Cut == 0 // it hasn't been cut out of the network
 	}
 	return c, errors.Join(c.addSharedGroups(v, site.Number, list, active), c.addConferenceSites(v, active))
 }
@@ -120,7 +120,7 @@ func (c *cache) addConferenceSites(v *state.View, active map[fusion.Site]bool) e
 }
 
 // addSharedGroups adds the groups that are shared with each site. Our own groups go to all sites that share
-// them. Copies go to their home site only, because only that site knows who else shares them.
+// them. Another site's group goes to its home site only, because only that site knows who else shares it.
 func (c *cache) addSharedGroups(v *state.View, self fusion.Site, groups []state.Group,
 	active map[fusion.Site]bool) (err error) {
 	for _, g := range groups {
@@ -220,11 +220,12 @@ func (d *Directory) Membership(unit, group fusion.Number) (opt talk.JoinOptions,
 		}
 		m, err := v.Member(group, unit)
 		member := err == nil
-		if u.Revoked || !member && !g.Open {
+		if u.Revoked || (!member && !g.Open) {
 			return fusion.E(fusion.NotAllowed, "not_a_member", "%s is not in %s", unit, group)
 		}
 		// Non-members may talk in an open group, unless it is a broadcast group.
-		opt = talk.JoinOptions{Name: u.Name, MayTalk: m.Talk || !member && g.Kind != state.BroadcastGroup, MayEmergency: true, Priority: m.Priority}
+		mayTalk := m.Talk || (!member && g.Kind != state.BroadcastGroup)
+		opt = talk.JoinOptions{Name: u.Name, MayTalk: mayTalk, MayEmergency: true, Priority: m.Priority}
 		return nil
 	})
 	return opt, err

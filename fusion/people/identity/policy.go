@@ -37,7 +37,8 @@ func CheckPassword(password, user string) error {
 	}
 	for _, common := range []string{"password", "qwerty", "admin123", "guantong", "12345678", "iloveyou", "woaini", "a123456"} {
 		// Refuse a common password with fewer than five characters added.
-		if rest := strings.Replace(lower, common, "", 1); len(rest)+2 < len(lower) && utf8.RuneCountInString(rest) < 5 {
+		rest := strings.Replace(lower, common, "", 1)
+		if strings.Contains(lower, common) && utf8.RuneCountInString(rest) < 5 {
 			return weak("the password is one that everybody tries")
 		}
 	}
@@ -52,12 +53,13 @@ func distinctRunes(s string) int {
 	return len(seen)
 }
 
+// isSequence reports whether the characters count up or down, as in abcdef or 7890123.
 func isSequence(s string) bool {
 	r := []rune(s)
 	up, down := true, true
 	for i := 1; i < len(r); i++ {
-		up = up && (r[i] == r[i-1]+1 || r[i-1] == '9' && r[i] == '0')
-		down = down && (r[i] == r[i-1]-1 || r[i-1] == '0' && r[i] == '9')
+		up = up && (r[i] == r[i-1]+1 || (r[i-1] == '9' && r[i] == '0'))
+		down = down && (r[i] == r[i-1]-1 || (r[i-1] == '0' && r[i] == '9'))
 	}
 	return up || down
 }

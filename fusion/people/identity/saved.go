@@ -14,7 +14,7 @@ type Saved struct {
 	Key     []byte    `json:"key"` // SHA-256 of the token
 	User    string    `json:"user"`
 	Phone   fusion.ID `json:"phone,omitzero"` // see Session
-	Epoch   uint64    `json:"epoch"`
+	Epoch   uint64    `json:"epoch"`          // a counter of the user that is raised to end their older sessions
 	Created time.Time `json:"created"`
 	Expires time.Time `json:"expires"`
 	Seen    time.Time `json:"seen"`
@@ -32,7 +32,7 @@ type tombstone struct {
 }
 
 const (
-	anyEpoch     = ^uint64(0)
+	anyEpoch     = ^uint64(0)      // in a tombstone: the session is over in every epoch
 	maxTextLen   = 64              // octets of a user name or a reason
 	maxClockSkew = 5 * time.Minute // how far a node's clock may be ahead of ours
 )
@@ -91,7 +91,8 @@ func (x *Sessions) Merge(list []Saved) {
 	var fresh []Saved
 	for _, v := range list {
 		var key [32]byte
-		if copy(key[:], v.Key) != len(key) || len(v.Key) != len(key) || len(v.User) > maxTextLen || len(v.Ended) > maxTextLen {
+		copy(key[:], v.Key)
+		if len(v.Key) != len(key) || len(v.User) > maxTextLen || len(v.Ended) > maxTextLen {
 			continue
 		}
 		// Another node's clock can't extend a session for long.
@@ -101,7 +102,13 @@ func (x *Sessions) Merge(list []Saved) {
 		if !now.Before(v.Expires) {
 			continue
 		}
-		if v.Ended != "" && x.mergeEnd(key, v) || v.Ended == "" && x.mergeSession(key, v, now) {
+		var changed bool
+		if v.Ended != "" {
+			changed = x.mergeEnd(key, v)
+		} else {
+			changed = x.mergeSession(key, v, now)
+		}
+		if changed {
 			fresh = append(fresh, v)
 		}
 	}
@@ -175,8 +182,8 @@ func (x *Sessions) endBelowEpoch(s *Session, epoch uint64, reason string) {
 	x.broadcast([]Saved{e.saved(s.key)})
 }
 
-// addTombstone keeps a tombstone until the session would have expired. If there are too many, the eighth that
-// expires first is dropped.
+// addTombstone keeps a tombstone until the session would have expired. If there are too many, one eighth of
+// them is dropped: those that expire first.
 func (x *Sessions) addTombstone(key [32]byte, e tombstone) {
 	if len(x.tombstones) >= 2*x.cfg.Total {
 		x.sweepTombstones(x.cfg.Now())

@@ -38,7 +38,8 @@ func (c SessionConfig) withDefaults() SessionConfig {
 	return c
 }
 
-// Session is one log-in.
+// Session is one log-in. Each user has an epoch: a counter that is raised, for example by a change of
+// password, to end all their older sessions.
 type Session struct {
 	User    string
 	Phone   fusion.ID // the enrolled smartphone that logged in; zero for a password

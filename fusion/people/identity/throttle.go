@@ -67,6 +67,7 @@ func (t *Throttle) Allow(source, user string) (wait time.Duration) {
 	return 0
 }
 
+// wait returns what is left of the delay. That is 1 s after the free tries, and doubles with each failure.
 func (x *tries) wait(now time.Time, free int, maxDelay time.Duration) time.Duration {
 	if x == nil || x.failed < free {
 		return 0
@@ -106,7 +107,8 @@ func (t *Throttle) makeRoom(now time.Time) {
 		if sampled == 0 || x.failed < least {
 			weakest, least = p, x.failed
 		}
-		if sampled++; sampled == 64 {
+		sampled++
+		if sampled == 64 {
 			break
 		}
 	}

@@ -59,10 +59,13 @@ type unit struct {
 	lastVia     string // how the unit was online last
 }
 
+// thisNode is the node of our own connections.
+const thisNode = ""
+
 // connection stands for all of a unit's connections of one kind at one node.
 type connection struct {
 	via   string
-	node  string // "" for this node
+	node  string // thisNode, or the name of another node
 	count int
 	since time.Time
 }
@@ -81,7 +84,10 @@ func (b *Board) Enter(n fusion.Number, via string) (leave func()) {
 }
 
 // Heard notes a sign of life that came without a connection, such as a text by Beidou.
-func (b *Board) Heard(n fusion.Number, via string) { b.Enter(n, via)() }
+func (b *Board) Heard(n fusion.Number, via string) {
+	leave := b.Enter(n, via)
+	leave() // the unit isn't online by this, but was last seen now
+}
 
 // Elsewhere handles another node's report about one of its units.
 func (b *Board) Elsewhere(node string, w Way) {
@@ -107,7 +113,7 @@ func (b *Board) Share(f func(Way)) {
 	b.share = f
 	for n, u := range b.units {
 		for _, w := range u.connections {
-			if w.node == "" {
+			if w.node == thisNode {
 				f(Way{Unit: n, Via: w.via, Since: w.since})
 			}
 		}
@@ -133,7 +139,7 @@ func (b *Board) change(n fusion.Number, w connection, delta int) {
 	}
 	before, had := u.entry(n), u.find(w.via, w.node) >= 0
 	u.adjust(w, delta, now)
-	if has := u.find(w.via, w.node) >= 0; w.node == "" && has != had {
+	if has := u.find(w.via, w.node) >= 0; w.node == thisNode && has != had {
 		b.share(Way{Unit: n, Via: w.via, Since: w.since, Gone: !has})
 	}
 	after := u.entry(n)
@@ -156,7 +162,8 @@ func (u *unit) adjust(w connection, delta int, now time.Time) {
 		w.count = delta
 		u.connections = append(u.connections, w)
 	case i >= 0:
-		if u.connections[i].count += delta; u.connections[i].count <= 0 {
+		u.connections[i].count += delta
+		if u.connections[i].count <= 0 {
 			u.connections = slices.Delete(u.connections, i, i+1)
 		}
 	}
@@ -177,7 +184,7 @@ func (u *unit) entry(n fusion.Number) Entry {
 	}
 	first := u.connections[0]
 	for _, w := range u.connections { // a connection at this node is preferred
-		if w.node == "" {
+		if w.node == thisNode {
 			first = w
 			break
 		}
@@ -217,7 +224,7 @@ func (b *Board) Here(n fusion.Number, via string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	u := b.units[n]
-	return u != nil && u.find(via, "") >= 0
+	return u != nil && u.find(via, thisNode) >= 0
 }
 
 // There reports whether a unit is online by the given means at any node of the site.
@@ -233,7 +240,7 @@ func (b *Board) Away(n fusion.Number, via string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	u := b.units[n]
-	return u != nil && slices.ContainsFunc(u.connections, func(w connection) bool { return w.via == via && w.node != "" })
+	return u != nil && slices.ContainsFunc(u.connections, func(w connection) bool { return w.via == via && w.node != thisNode })
 }
 
 // Count returns the number of units that are online at this node by the given means.
@@ -242,7 +249,7 @@ func (b *Board) Count(via string) int {
 	defer b.mu.Unlock()
 	n := 0
 	for _, u := range b.units {
-		if u.find(via, "") >= 0 {
+		if u.find(via, thisNode) >= 0 {
 			n++
 		}
 	}
