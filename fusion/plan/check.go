@@ -49,13 +49,15 @@ func WarningOf(s state.Step) (w Warning, err error) {
 	if w.Hazard, coded = warning.ParseHazard(normalise(s.Hazard)); !coded {
 		w.Hazard = warning.HazardNamed(normalise(s.Hazard))
 	}
+	// A colour may be written as red, 红色 or 红.
 	for c := warning.Red; c <= warning.Blue; c++ {
 		if word := normalise(s.Colour); strings.EqualFold(word, c.String()) || word == c.Name() || word+"色" == c.Name() {
 			w.Colour = c
 		}
 	}
 	divisions, unreadable := warning.ParseDivisions(normalise(strings.Join(s.Divisions, ",")))
-	switch w.Divisions = divisions; {
+	w.Divisions = divisions
+	switch {
 	case w.Hazard == "":
 		err = fusion.E(fusion.BadRequest, "bad_hazard", "%q is no hazard, such as 台风 or 11B01", s.Hazard)
 	case w.Colour == warning.NoColour:

@@ -10,7 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
-// levelWords are the ways in which people write each level, from state.AtEnd on. Files are written with the first.
+// levelWords are the ways in which people write each level, indexed by the level. Level 0 is state.AtEnd, for
+// the steps at a run's end. Files are written with the first word, and levels I to IV are shown with the
+// second.
 var levelWords = [][]string{
 	{"end", "结束", "终止"},
 	{"I", "Ⅰ", "1", "一"},
@@ -38,6 +40,7 @@ type fileLevel uint8
 
 // UnmarshalYAML implements yaml.Unmarshaler.
 func (l *fileLevel) UnmarshalYAML(n *yaml.Node) error {
+	// Ⅳ级响应 (level IV response) and Ⅳ级 both become Ⅳ.
 	word := strings.TrimSuffix(strings.TrimSuffix(strings.Trim(normalise(n.Value), `"'`), "响应"), "级")
 	for i, words := range levelWords {
 		if slices.ContainsFunc(words, func(w string) bool { return strings.EqualFold(w, word) }) {

@@ -23,7 +23,8 @@ type Names struct {
 // normalise lets names match however they were typed: 张　三, ０８０１.
 func normalise(name string) string { return input.Compact(name) }
 
-// actsAsHead recognises a deputy who is in charge while the post is vacant: 副镇长（主持工作）.
+// actsAsHead recognises a deputy who is in charge while the post is vacant: 副镇长（主持工作） is a
+// deputy town mayor (acting).
 func actsAsHead(duty string) bool { return strings.Contains(duty, "主持") }
 
 // NamesOf reads the site's names. roles are those of the plan.
@@ -60,7 +61,7 @@ func NamesOf(v *state.View, roles []state.PlanRole) (*Names, error) {
 		for _, duty := range append(input.Duties(c.Duty), c.Duty) {
 			add(n.duties, duty, c.Unit)
 			if actsAsHead(c.Duty) {
-				add(n.duties, strings.Replace(duty, "副", "", 1), c.Unit)
+				add(n.duties, strings.Replace(duty, "副", "", 1), c.Unit) // also without "deputy"
 			}
 		}
 	}
@@ -134,18 +135,21 @@ func (n *Names) lookup(name string, opening bool) []fusion.Number {
 	if list := n.named[normalise(name)]; len(list) > 0 {
 		return list
 	}
-	if normalise(name) == "乡镇长" { // plans say so for both, and address books have one of them
+	// Plans write 乡镇长 for the heads of both towns (镇长) and townships (乡长). Address books tell them apart.
+	if normalise(name) == "乡镇长" {
 		return distinct(append(n.withDuty("镇长"), n.withDuty("乡长")...))
 	}
 	return n.withDuty(normalise(name))
 }
 
-// withDuty finds the people with a duty, also behind their place or office: 古市镇镇长 for 镇长. Deputies and
-// former holders aren't meant.
+// withDuty finds the people with a duty, also behind their place or office: 古市镇镇长 (mayor of Gushi)
+// for 镇长 (mayor). Deputies and former holders aren't meant.
 func (n *Names) withDuty(wanted string) (units []fusion.Number) {
 	for duty, holders := range n.duties {
 		office, fits := strings.CutSuffix(duty, wanted)
-		if fits && wanted != "" && !strings.HasSuffix(strings.TrimSuffix(office, "乡"), "副") && !strings.HasSuffix(office, "原") {
+		deputy := strings.HasSuffix(strings.TrimSuffix(office, "乡"), "副") // 副镇长, also 副乡镇长
+		former := strings.HasSuffix(office, "原")
+		if fits && wanted != "" && !deputy && !former {
 			units = append(units, holders...)
 		}
 	}
@@ -229,7 +233,7 @@ func opensBefore(steps []state.Step, i int, name string) bool {
 	for j, s := range steps {
 		// A higher number is a lower level, whose steps the higher levels include. Steps at the end follow
 		// all others.
-		earlier := j < i && s.Level >= steps[i].Level || steps[i].Level == state.AtEnd
+		earlier := (j < i && s.Level >= steps[i].Level) || steps[i].Level == state.AtEnd
 		if s.Kind == state.GroupStep && normalise(s.Title) == normalise(name) && earlier {
 			return true
 		}

@@ -66,7 +66,7 @@ func ReviewRun(v *state.View, id fusion.ID, now state.Millis) (Review, error) {
 // ReviewExercise reviews an exercise. If withInjects is set, it also lists the injects that were played.
 func ReviewExercise(v *state.View, x state.Exercise, withInjects bool, now state.Millis) (Review, error) {
 	out := Review{Name: x.Name, Exercise: x.Name, Began: x.Began, Ended: x.Ended, Runs: []state.PlanRun{}, Lines: []ReviewLine{}}
-	runs, err := v.PlanRuns(x.Began, cmp.Or(x.Ended, math.MaxInt64-1)+1, fusion.ID{}, state.MaxLimit)
+	runs, err := v.PlanRuns(x.Began, exclusiveEnd(x), fusion.ID{}, state.MaxLimit)
 	for _, r := range slices.Backward(runs) {
 		if err == nil && r.Exercise == x.Name {
 			err = out.addRun(v, r, now)
@@ -80,12 +80,20 @@ func ReviewExercise(v *state.View, x state.Exercise, withInjects bool, now state
 	}
 	list, err := v.Injects(x.ID)
 	for _, i := range list {
-		if i.At != 0 && !i.Dropped {
+		if played := i.At != 0 && !i.Dropped; played {
 			out.Lines = append(out.Lines, injectLine(v, i, cmp.Or(x.Ended, now)))
 		}
 	}
 	slices.SortStableFunc(out.Lines, func(a, b ReviewLine) int { return cmp.Compare(a.Due, b.Due) })
 	return out, err
+}
+
+// exclusiveEnd returns the first millisecond after an exercise, or the largest time while it goes on.
+func exclusiveEnd(x state.Exercise) state.Millis {
+	if x.Ended == 0 {
+		return math.MaxInt64
+	}
+	return x.Ended + 1
 }
 
 func (out *Review) addRun(v *state.View, r state.PlanRun, now state.Millis) error {
@@ -122,7 +130,7 @@ func answers(v *state.View, s state.RunStep) []state.Asked {
 				asked[i].Answered = cmp.Or(asked[i].Answered, signed(r).At)
 			case state.CallStep:
 				r, _, _ := v.Recipient(object, site.Number, a.Number)
-				asked[i].Answered = cmp.Or(r.Confirmed.At, r.Covered)
+				asked[i].Answered = cmp.Or(r.Confirmed.At, r.Covered) // Covered: their deputy has confirmed
 			}
 		}
 	}
@@ -147,7 +155,8 @@ func (l *ReviewLine) countAnswers(asked []state.Asked, until state.Millis) {
 		if l.State == state.StepDone {
 			l.Ended = max(l.Ended, a.Answered)
 		}
-		if l.Deadline != 0 && min(cmp.Or(a.Answered, until), until) > l.Deadline {
+		waitedUntil := min(cmp.Or(a.Answered, until), until)
+		if l.Deadline != 0 && waitedUntil > l.Deadline {
 			l.Late = append(l.Late, LateAnswer{Name: a.Name, Answered: a.Answered})
 		}
 	}
@@ -184,7 +193,7 @@ func injectLine(v *state.View, i state.Inject, until state.Millis) ReviewLine {
 // addressee names who should have taken an inject.
 func addressee(v *state.View, i state.Inject) string {
 	if i.Kind == state.AlertInject {
-		return "值班席位"
+		return "值班席位" // the duty desk
 	}
 	g, _ := v.Group(i.To[0])
 	return cmp.Or(g.Name, (&Names{view: v}).Name(i.To[0]), i.To[0].String())

@@ -43,6 +43,7 @@ func (r Review) WriteCSV(w io.Writer) error {
 	}
 	for _, run := range r.Runs {
 		for _, c := range run.Changes {
+			// A change of the response level fills only plan, level, title, by, due and note.
 			rows = append(rows, []string{run.Name, "", LevelName(c.Level), "响应级别", "", c.By, formatTime(c.At), "", "",
 				"", "", "", "", "", "", c.Note, ""})
 		}
@@ -58,12 +59,12 @@ func (r Review) WriteCSV(w io.Writer) error {
 
 func (l ReviewLine) row(plan string) []string {
 	level, took, answered, asked := LevelName(l.Level), "", "", ""
-	if l.Run.IsZero() {
+	if l.Run.IsZero() { // an inject, or something done by hand
 		level = ""
 	}
 	label := stateLabels[l.State]
 	if l.incomplete() {
-		label, l.Ended = "未全部送达", 0
+		label, l.Ended = "未全部送达", 0 // not delivered to all
 	} else if l.State == state.StepDone && l.Ended != 0 {
 		took = fmt.Sprintf("%.1f", float64(max(l.Ended-l.Due, 0))/1000)
 	}
@@ -75,7 +76,8 @@ func (l ReviewLine) row(plan string) []string {
 		if a.Answered == 0 {
 			late = append(late, a.Name+"（未反馈）")
 		} else {
-			late = append(late, fmt.Sprintf("%s（迟 %d 秒）", a.Name, (a.Answered-l.Deadline+999)/1000))
+			secondsLate := (a.Answered - l.Deadline + 999) / 1000 // rounded up
+			late = append(late, fmt.Sprintf("%s（迟 %d 秒）", a.Name, secondsLate))
 		}
 	}
 	return []string{cmp.Or(plan, "导调事件"), fmt.Sprint(l.N), level, l.Title, label, l.By, formatTime(l.Due), formatTime(l.Ended),

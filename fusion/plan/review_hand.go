@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/guantong-net/guantong/fusion"
@@ -22,7 +21,7 @@ type manualReview struct {
 // reviewByHand lists the warnings, call lists, orders, incidents and alerts that people began themselves.
 // Alerts are listed only if withAlerts is set, since the list would reveal which other alerts are scripted.
 func reviewByHand(v *state.View, x state.Exercise, runs []state.PlanRun, withAlerts bool) ([]ReviewLine, error) {
-	h := &manualReview{view: v, exercise: x, until: cmp.Or(x.Ended, math.MaxInt64-1) + 1,
+	h := &manualReview{view: v, exercise: x, until: exclusiveEnd(x),
 		scripted: make(map[fusion.ID]bool)}
 	err := errors.Join(h.findScripted(runs), h.notices(), h.orders(), h.incidents())
 	if withAlerts {
@@ -55,12 +54,14 @@ func (h *manualReview) findScripted(runs []state.PlanRun) error {
 	return err
 }
 
-// add adds a line if its object belongs to the exercise.
+// add adds a line if its object belongs to the exercise, and no step or inject has made it.
 func (h *manualReview) add(id fusion.ID, mark string, l ReviewLine) {
-	if mark != h.exercise.Name || h.scripted[id] || l.Due < h.exercise.Began || l.Due >= h.until {
+	during := l.Due >= h.exercise.Began && l.Due < h.until
+	if mark != h.exercise.Name || h.scripted[id] || !during {
 		return
 	}
-	if l.State = state.StepDone; l.Answered < l.Asked {
+	l.State = state.StepDone
+	if l.Answered < l.Asked {
 		l.State = state.StepAsked
 	}
 	h.lines = append(h.lines, l)

@@ -80,13 +80,14 @@ func (r *Runner) now() state.Millis { return state.MillisOf(r.deps.Now()) }
 // due reports whether a step's time has come. A step without a delay doesn't wait for the clock, since the
 // clock of the node that took the request may be ahead of ours.
 func (r *Runner) due(s state.RunStep) bool {
-	return s.State == state.StepRunning || s.Step.After == 0 || s.Repeats != 0 || s.Due <= r.now()
+	noDelay := s.Step.After == 0 || s.Repeats != 0 // the repetition of an earlier step has none either
+	return s.State == state.StepRunning || noDelay || s.Due <= r.now()
 }
 
 // runStep begins a step, does it, and records its outcome.
 func (r *Runner) runStep(ctx context.Context, s state.RunStep) error {
 	change := state.StepChange{Run: s.Run, N: s.N}
-	if s.State == state.StepWaiting {
+	if s.State == state.StepWaiting { // a change without an outcome marks the step as running
 		if err := r.write(ctx, command.StepProgress, "system", change); err != nil {
 			return err
 		}
@@ -130,7 +131,8 @@ func (r *Runner) advanceExercise(ctx context.Context) error {
 	}
 	injects, err := state.Look(r.deps.Record, func(v *state.View) ([]state.Inject, error) { return v.Injects(x.ID) })
 	for _, i := range injects {
-		if err == nil && i.At == 0 && i.Due <= r.now() {
+		pending := i.At == 0
+		if err == nil && pending && i.Due <= r.now() {
 			err = r.write(ctx, command.InjectPlay, x.Director, state.InjectChange{Exercise: x.ID, N: i.N})
 		}
 	}

@@ -58,6 +58,14 @@ func ReadScenario(file []byte, names *Names, exerciseLength time.Duration, rng *
 	return list, nil
 }
 
+// locationValid reports whether an event has no coordinates, or both within their ranges.
+func (e eventFile) locationValid() bool {
+	if e.Lat == nil || e.Lon == nil {
+		return e.Lat == nil && e.Lon == nil
+	}
+	return math.Abs(*e.Lat) <= 90 && math.Abs(*e.Lon) <= 180
+}
+
 func (e eventFile) inject(names *Names, exerciseLength time.Duration, rng *rand.Rand) (state.Inject, error) {
 	i := state.Inject{Kind: state.InjectKind(strings.ToLower(e.Do)), Title: e.Title, Text: e.Text, Urgent: e.Urgent, Lat: e.Lat, Lon: e.Lon,
 		Within: seconds(e.Within)}
@@ -73,7 +81,7 @@ func (e eventFile) inject(names *Names, exerciseLength time.Duration, rng *rand.
 		return i, badFile("to: people who are only in the address book get no messages")
 	case i.Kind == state.AlertInject && len(to) > 0 && names.Kind(to[0]) != "group":
 		return i, badFile("to: an alert belongs to a group")
-	case (e.Lat == nil) != (e.Lon == nil) || e.Lat != nil && !(math.Abs(*e.Lat) <= 90 && math.Abs(*e.Lon) <= 180):
+	case !e.locationValid():
 		return i, badFile("a position is lat and lon in WGS 84 degrees")
 	case e.Earliest < 0 || latest < e.Earliest:
 		return i, badFile("latest is before earliest")
