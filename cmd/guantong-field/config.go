@@ -24,6 +24,7 @@ import (
 //go:embed field.yaml
 var defaultConfig []byte
 
+// config is the terminal's configuration. field.yaml explains each key.
 type config struct {
 	Data       string          `yaml:"data"`
 	KeyFile    string          `yaml:"key_file"`
@@ -39,7 +40,7 @@ type config struct {
 	Online     onlineConfig    `yaml:"online"`
 	Camera     cameraConfig    `yaml:"camera"`
 	Sound      soundConfig     `yaml:"sound"`
-	Scale      []string        `yaml:"scale"`
+	Scale      []string        `yaml:"scale"` // the command that makes a photo smaller
 	Language   string          `yaml:"language"`
 	Log        string          `yaml:"log"`
 }
@@ -54,7 +55,7 @@ type positionConfig struct {
 // shortwaveConfig configures a shortwave radio with a data modem. Without a port there is none.
 type shortwaveConfig struct {
 	shortwave.Settings `yaml:",inline"`
-	Home               string `yaml:"home"`
+	Home               string `yaml:"home"` // the home site's call sign
 }
 
 func (c shortwaveConfig) radio(home fusion.Site) (shortwave.Config, error) {
@@ -64,7 +65,7 @@ func (c shortwaveConfig) radio(home fusion.Site) (shortwave.Config, error) {
 type beidouConfig struct {
 	Port      string        `yaml:"port"`
 	Baud      int           `yaml:"baud"`
-	Home      beidou.Number `yaml:"home"`
+	Home      beidou.Number `yaml:"home"` // the home site's Beidou card
 	Bits      int           `yaml:"bits"`
 	Frequency int           `yaml:"frequency"`
 }
@@ -159,8 +160,10 @@ func (c config) check() error {
 
 func (c config) checkOptionalParts() (errs []error) {
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
-	if _, _, err := net.SplitHostPort(c.Position.GPSD); c.Position.GPSD != "" && (err != nil || len(c.Position.Command) > 0) {
-		bad("position: gpsd is host:port, and stands alone")
+	if c.Position.GPSD != "" {
+		if _, _, err := net.SplitHostPort(c.Position.GPSD); err != nil || len(c.Position.Command) > 0 {
+			bad("position: gpsd is host:port, and stands alone")
+		}
 	}
 	if c.Position.Every < time.Second || c.Position.Every > 24*time.Hour || !(c.Position.Moved >= 0) { // also refuses NaN
 		bad("position: every is 1s to 24h, moved not negative")

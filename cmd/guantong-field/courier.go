@@ -24,6 +24,7 @@ type fileCourier struct {
 	credential pki.Credential
 }
 
+// party returns this terminal's reader and writer of courier files. It trusts only the home site's signature.
 func (c fileCourier) party() (courier.Party, error) {
 	a, err := c.credential.Authority()
 	home := c.terminal.Home()
@@ -44,7 +45,7 @@ func (c fileCourier) Export(ctx context.Context, w io.Writer) (n int, err error)
 	out, err := p.Begin(w)
 	if err == nil {
 		home := c.terminal.Home()
-		err = out.For(home.Site, home.Box)
+		err = out.For(home.Site, home.Box) // Box is the public key that the file is encrypted to
 	}
 	if err == nil {
 		err = c.terminal.Export(ctx, func(bundle []byte) error { n++; return out.Add(bundle) })

@@ -39,7 +39,7 @@ type device struct {
 	vault    sealed.Vault
 	log      *slog.Logger
 	store    *store.Store
-	outlet   *internet.Outlet
+	outlet   *internet.Outlet // the socket from which the internet bearer dials
 	terminal *field.Terminal
 	locator  *field.Locator
 	extras   field.Extras
@@ -127,10 +127,11 @@ func (d *device) openExtras(id identity) (err error) {
 	if err != nil {
 		return err
 	}
-	if d.extras.Scale = c.Scale; len(d.extras.Scale) == 0 {
+	d.extras.Scale = c.Scale // the command that makes a photo smaller
+	if len(d.extras.Scale) == 0 {
 		d.extras.Scale = []string{self, "scale", "{octets}"}
 	}
-	if len(c.Online.Nodes) == 0 {
+	if len(c.Online.Nodes) == 0 { // the rest sets up speech and camera, which log in at those nodes
 		return nil
 	}
 	info, err := os.Stat(c.Online.PasswordFile)
@@ -153,6 +154,7 @@ func (d *device) openExtras(id identity) (err error) {
 	d.extras.Talk = field.NewTalk(field.TalkConfig{Nodes: c.Online.Nodes, User: c.Online.User, Password: strings.TrimSpace(string(password)), TLS: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS13},
 		Record: c.Sound.Record, Play: c.Sound.Play, Bitrate: c.Sound.Bitrate, Longest: c.Sound.Longest, Groups: d.terminal.Groups, Log: d.log,
 		Camera: field.CameraConfig{Command: c.Camera.Command, Most: c.Camera.Most},
+		// Speech that wasn't heard live is sent as a message.
 		Keep: func(ctx context.Context, x field.Draft, f field.Enclosed) (field.Entry, error) {
 			return d.terminal.Send(ctx, "", x, f)
 		}})
@@ -170,7 +172,7 @@ func (d *device) openBearers(id identity) (err error) {
 	if err != nil {
 		return err
 	}
-	if wall := time.Now(); wall.UnixMilli() < id.Credential.Made {
+	if wall := time.Now(); wall.UnixMilli() < id.Credential.Made { // the clock is earlier than the enrolment
 		d.log.Warn("this machine's clock is wrong: the last time that is known is taken instead", "clock", wall)
 	}
 	if d.outlet, err = internet.NewOutlet(); err != nil {

@@ -90,10 +90,10 @@ func (d *device) watch(ctx context.Context, p *tea.Program) {
 		s, err := d.terminal.Status()
 		wait, cancel := context.WithTimeout(ctx, maxRedrawInterval)
 		if err == nil {
-			err = d.terminal.Record().Wait(wait, s.Event)
+			err = d.terminal.Record().Wait(wait, s.Event) // until there is a later event
 		}
 		if err != nil {
-			<-wait.Done()
+			<-wait.Done() // after a failure, wait out the interval
 		}
 		cancel()
 		p.Send(screen.Changed{})

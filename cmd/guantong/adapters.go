@@ -36,11 +36,13 @@ type siteCalls struct {
 
 // Place implements api.Desk.
 func (d siteCalls) Place(_ context.Context, id fusion.ID, by api.Actor, p wire.Placing) (wire.CallInfo, error) {
-	used, _ := state.Find(d.server.node, (*state.View).Used, id)
-	call := switchboard.CallRequest{ID: id, Used: used, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
+	idAlreadyUsed, _ := state.Find(d.server.node, (*state.View).Used, id)
+	call := switchboard.CallRequest{ID: id, Used: idAlreadyUsed, To: p.To, Digits: p.Digits, Trunk: p.Trunk,
 		Group: p.Group, Floor: p.Floor, Real: p.Real}
 	if n, found := state.Find(d.server.node, (*state.View).Notice, p.Notice); found {
-		call.Exercise, call.Real = n.Exercise, n.Exercise == ""
+		// A call about a notice belongs to the notice's exercise. If there is none, the call is real.
+		call.Exercise = n.Exercise
+		call.Real = n.Exercise == ""
 	}
 	if call.Digits != "" && call.Trunk == "" {
 		call.Trunk = d.server.chooseTrunk(call)
@@ -70,6 +72,7 @@ func (d siteCalls) Subscribe(f func(wire.CallInfo)) (cancel func()) {
 	return d.Site.Subscribe(func(c switchboard.Call) { f(callInfo(c)) })
 }
 
+// callInfo converts a call for the API, which has one field for digits: those dialled, or else the caller's.
 func callInfo(c switchboard.Call) wire.CallInfo {
 	digits := cmp.Or(c.Digits, c.From.Digits)
 	if c.Outside() && c.Digits != "" { // digits is the dialled number, so the caller's goes with the name
@@ -93,7 +96,7 @@ func (p *requestForwarder) Names() []string {
 	return slices.Sorted(maps.Keys(p.server.otherAddresses()))
 }
 
-// Has implements api.Others.
+// Has implements api.Others. It returns the other node that has a video source, or "".
 func (p *requestForwarder) Has(source fusion.ID) string {
 	return p.server.remoteVideo.From(source).Node
 }

@@ -25,9 +25,10 @@ func (c config) checkAnalogue() (errs []error) {
 // openAnalogue creates the configured analogue radios.
 func (s *server) openAnalogue(d radio.Deps) (list []transports.Gateway, err error) {
 	for _, c := range s.cfg.Analogue {
-		c.Guard = ptt.Command
-		if slices.ContainsFunc(s.cfg.Shortwave, func(x shortwaveConfig) bool { return x.Net != "" && x.Net == cmp.Or(c.Net, c.Name) }) {
-			// Speech waits for the data modem on the same frequency.
+		c.Guard = ptt.Command // releases the transmitter if this process dies
+		sharesRadioNet := func(x shortwaveConfig) bool { return x.Net != "" && x.Net == cmp.Or(c.Net, c.Name) }
+		if slices.ContainsFunc(s.cfg.Shortwave, sharesRadioNet) {
+			// Speech waits for the data modem on the same frequency, which may keep it for TurnMost.
 			c.Wait = shortwave.TurnMost + 10*time.Second
 		}
 		g, err := analogue.New(c, d)

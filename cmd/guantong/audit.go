@@ -15,7 +15,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/audit"
 )
 
-// auditCommand checks the audit chain of a stopped server.
+// auditCommand checks the audit chain of a stopped server. It prints the chain's head, the number and hash of
+// the last entry, which the operator can pass to a later check.
 func auditCommand(ctx context.Context, args []string, out io.Writer) error {
 	if len(args) == 0 || args[0] != "verify" {
 		return fmt.Errorf("audit: %w", errUsage)

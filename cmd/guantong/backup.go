@@ -40,13 +40,14 @@ func backupCommand(ctx context.Context, args []string, out, errOut io.Writer) (e
 	if to == "" || len(rest) > 0 {
 		return fmt.Errorf("backup: -to DIR: %w", errUsage)
 	}
-	if to == standardStream {
+	if to == standardStream { // the server can't reach our standard output, so it writes into a named pipe
 		path, closePipe, pipeErr := c.pipeTo(out, "pipe")
 		if pipeErr != nil {
 			return pipeErr
 		}
 		defer func() { err = errors.Join(err, closePipe()) }()
-		to, out = path, errOut
+		to = path
+		out = errOut
 	}
 	if to, err = filepath.Abs(to); err != nil {
 		return err
@@ -139,13 +140,15 @@ func (s *server) writeBackup(ctx context.Context, words []string, onProgress fun
 	if err != nil {
 		return res, err
 	}
-	key := s.key // the backup of a sealed site is sealed by the same key
+	key := s.key // the backup of a sealed (encrypted) site is sealed by the same key
 	if len(words) == 3 && words[2] != "" {
 		if key, err = hex.DecodeString(words[2]); err != nil {
 			return res, errors.New("the key cannot be read")
 		}
 	}
-	if data, err := filepath.Abs(s.cfg.Data); err != nil || dir == data || strings.HasPrefix(dir, data+string(filepath.Separator)) {
+	data, err := filepath.Abs(s.cfg.Data)
+	insideData := dir == data || strings.HasPrefix(dir, data+string(filepath.Separator))
+	if err != nil || insideData {
 		return res, errors.Join(err, errors.New("a backup within the data directory would be lost with it"))
 	}
 	source, err := s.backupSource()
@@ -203,7 +206,7 @@ func (s *server) backupSource() (backup.Source, error) {
 	}, nil
 }
 
-// openSmallFile opens a small file of the data directory and decrypts it.
+// openSmallFile opens one of the files that smallFiles lists, and decrypts it.
 func (s *server) openSmallFile(name string) (io.ReadCloser, error) {
 	path := filepath.Join(s.cfg.Data, filepath.FromSlash(name))
 	switch {

@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/transports/internet/udpcl"
 )
 
-// bundleBearers holds the bearers to other bundle software. A bearer without peers is nil.
+// bundleBearers holds the bearers to other bundle software: the TCP and UDP convergence layers (TCPCL,
+// UDPCL). A bearer without peers is nil.
 type bundleBearers struct {
 	tcpcl *tcpcl.Bearer
 	udpcl *udpcl.Bearer

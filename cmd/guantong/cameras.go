@@ -18,7 +18,7 @@ import (
 
 // camerasConfig configures external cameras, by protocol, and their recording.
 type camerasConfig struct {
-	Called    []pulledCamera    `yaml:"called"`
+	Called    []pulledCamera    `yaml:"called"` // cameras to which the server connects
 	RTSP      rtsp.ServerConfig `yaml:"rtsp"`
 	SRT       srt.Settings      `yaml:"srt"`
 	GB28181   gb28181.Settings  `yaml:"gb28181"`
@@ -47,6 +47,7 @@ func (s *server) openCameras(d radio.Deps) (list []transports.Gateway, err error
 	return list, nil
 }
 
+// openRTSPServer creates the RTSP server, if one is configured. Its Ears decode the cameras' AAC sound.
 func (s *server) openRTSPServer() ([]transports.Gateway, error) {
 	c := s.cfg.Cameras.RTSP
 	if c.Listen == "" {
@@ -64,6 +65,7 @@ func (s *server) openRTSPServer() ([]transports.Gateway, error) {
 	})}, nil
 }
 
+// openSRTServer creates the SRT listener, if one is configured, and a gateway for each of its streams.
 func (s *server) openSRTServer() (list []transports.Gateway, err error) {
 	c := s.cfg.Cameras.SRT
 	if c.Listen == "" {

@@ -17,10 +17,10 @@ import (
 type pulledCamera struct {
 	camera.Settings `yaml:",inline"`
 	Address         string `yaml:"address"`
-	Second          string `yaml:"second"`
+	Second          string `yaml:"second"` // address of the camera's smaller stream (子码流)
 	User            string `yaml:"user"`
 	PasswordFile    string `yaml:"password_file"`
-	PasswordFrom    string `yaml:"password_from"`
+	PasswordFrom    string `yaml:"password_from"` // an environment variable
 	Transport       string `yaml:"transport"`
 	Fingerprint     string `yaml:"fingerprint"`
 }
@@ -35,13 +35,14 @@ func (c camerasConfig) checkPulled() (errs []error) {
 }
 
 func (c pulledCamera) check() error {
+	const noPassword = "" // the password is read only when the camera is opened
 	if !strings.HasPrefix(c.Address, srtScheme) {
-		return c.rtsp("").Check()
+		return c.rtsp(noPassword).Check()
 	}
 	if c.Second != "" {
 		return errors.New("second: only a camera that is called by RTSP has one")
 	}
-	s, err := c.srt("")
+	s, err := c.srt(noPassword)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,8 @@ func (s *server) callToConference(ctx context.Context, conf state.Conference, at
 	if s.presence.There(attendee.Unit, "console") {
 		return nil
 	}
-	// The call's ID is deterministic, so that a new leader doesn't place a second call.
+	// The call's ID is deterministic, so that a new leader doesn't place a second call. Rings is the time
+	// at which the other site called the person.
 	sum := sha256.Sum256(fmt.Appendf(nil, "summoned\x00%s\x00%s\x00%d", conf.ID, attendee.Who, attendee.Rings))
 	_, err := s.calls.Place(switchboard.User{Name: "system", Unit: conf.Chair},
 		switchboard.CallRequest{ID: fusion.ID(sum[:16]), To: attendee.Unit, Group: conf.Group})

@@ -47,8 +47,8 @@ type config struct {
 	Nodes       nodesConfig              `yaml:"nodes"`
 	Bundles     dtn.Settings             `yaml:"bundles"`
 	VSAT        vsat.Settings            `yaml:"vsat"`
-	Gap         courier.GapSettings      `yaml:"gap"`
-	Contacts    []relay.ScheduledContact `yaml:"contacts"`
+	Gap         courier.GapSettings      `yaml:"gap"`      // bundles as files across an air gap
+	Contacts    []relay.ScheduledContact `yaml:"contacts"` // when links to other sites are up
 	Distance    remoteVideoConfig        `yaml:"distance"`
 	Console     consoleConfig            `yaml:"console"`
 	Trust       trustpage.Settings       `yaml:"trust"`
@@ -72,7 +72,7 @@ type config struct {
 	Retention   cluster.Retention        `yaml:"retention"`
 	Log         logConfig                `yaml:"log"`
 	Metrics     metricsConfig            `yaml:"metrics"`
-	Profile     string                   `yaml:"profile" address:"host:port"`
+	Profile     string                   `yaml:"profile" address:"host:port"` // Go's profiler
 }
 
 type siteConfig struct {
@@ -86,7 +86,7 @@ type nodesConfig struct {
 	Announce  string        `yaml:"announce" address:"host:port"`
 	SlowDisk  time.Duration `yaml:"slow_disk"`
 	FilesRate yamlfile.Size `yaml:"files_rate"`
-	Floating  string        `yaml:"floating"`
+	Floating  string        `yaml:"floating"` // an IP address that moves when a node fails
 }
 
 type consoleConfig struct {
@@ -97,7 +97,7 @@ type consoleConfig struct {
 	Key         string        `yaml:"key"`
 	HSTS        bool          `yaml:"hsts"`
 	Nodes       []string      `yaml:"nodes"`
-	Phones      time.Duration `yaml:"phones"`
+	Phones      time.Duration `yaml:"phones"` // how long an enrolled phone may log in
 	TeamPlaces  bool          `yaml:"team_places"`
 }
 
@@ -108,7 +108,7 @@ type mediaConfig struct {
 
 type deskConfig struct {
 	switchboard.Config `yaml:",inline"`
-	FlashHour          int `yaml:"flash_hour"`
+	FlashHour          int `yaml:"flash_hour"` // flash messages (特急, 特提) that a user may write in an hour
 }
 
 // alertsConfig sets when an alert that nobody takes is escalated.
@@ -222,7 +222,7 @@ func (c config) check() error {
 	if c.Telephone.RTPLow%2 != 0 || c.Telephone.RTPHigh <= c.Telephone.RTPLow {
 		bad("telephone: rtp_low %d to rtp_high %d: from an even port to a higher one", c.Telephone.RTPLow, c.Telephone.RTPHigh)
 	}
-	if l := c.Alerts.ladder(); l[0] <= 0 || l[1] < l[0] || l[2] < l[1] {
+	if a := c.Alerts; a.Sound <= 0 || a.Duty < a.Sound || a.Parent < a.Duty {
 		bad("alerts: sound, duty_phones, parent: one after the other")
 	}
 	if n := c.Alerts.DutyNumber; len(n) > 20 || strings.Trim(n, "+-0123456789") != "" {
@@ -236,9 +236,10 @@ func (c config) check() error {
 	for _, p := range c.Satphones {
 		satphones = append(satphones, p.Name)
 	}
+	hasNodePort := c.Nodes.Listen != ""
 	return errors.Join(slices.Concat(
 		errs, c.Telephone.Check(satphones), c.checkDevices(), c.checkShortwave(),
-		c.Bundles.Check(c.Site.Number, c.Nodes.Listen != ""), c.Gap.Check(c.Site.Number, c.Nodes.Listen != ""),
+		c.Bundles.Check(c.Site.Number, hasNodePort), c.Gap.Check(c.Site.Number, hasNodePort),
 		relay.CheckSchedule(c.Contacts, c.Site.Number), c.Power.Check(), c.VSAT.Check(), c.checkAnalogue(), c.DMR.Check(),
 	)...)
 }
@@ -246,7 +247,7 @@ func (c config) check() error {
 func isLoopback(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	ip := net.ParseIP(host)
-	return err == nil && (host == "localhost" || ip != nil && ip.IsLoopback())
+	return err == nil && (host == "localhost" || (ip != nil && ip.IsLoopback()))
 }
 
 // checkUnused reports settings that can't take effect. "guantong config check" refuses them; the server

@@ -74,7 +74,7 @@ func (s *server) openConsole(ctx context.Context) error {
 	if s.push, err = s.openPush(); err != nil {
 		return err
 	}
-	var push api.Push
+	var push api.Push // must stay a nil interface if s.push is a nil pointer
 	if s.push != nil {
 		push = s.push
 	}
@@ -128,6 +128,7 @@ func (s *server) metricsToken() (string, error) {
 	return strings.TrimSpace(string(b)), nil
 }
 
+// stamp reads the node's hybrid logical clock (HLC), and the time that goes with the reading.
 func (s *server) stamp() (hlc uint64, at int64) {
 	stamp, at := s.node.Stamp()
 	return uint64(stamp), at
@@ -166,9 +167,10 @@ func (s *server) status() wire.Status {
 			w.Degraded = append(w.Degraded, condition.name)
 		}
 	}
-	w.Degraded = append(w.Degraded, s.copyAlarmStatuses()...)
-	var degraded []string
-	w.Power, degraded = s.powerStatus()
-	w.Degraded, w.FilesLacking = append(w.Degraded, degraded...), s.fileSync.Stats().Lacking
+	w.Degraded = append(w.Degraded, s.copyAlarmStatuses()...) // alarms about restored copies of a site
+	var powerConditions []string
+	w.Power, powerConditions = s.powerStatus()
+	w.Degraded = append(w.Degraded, powerConditions...)
+	w.FilesLacking = s.fileSync.Stats().Lacking
 	return w
 }

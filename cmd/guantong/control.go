@@ -99,6 +99,7 @@ func (c *control) answer(ctx context.Context, conn net.Conn) {
 	}
 	var answer any
 	words := strings.Fields(line)
+	// Backups and gateway tests ("try") report their progress, so they write to conn themselves.
 	if len(words) > 0 && words[0] == "backup" {
 		if err := c.backup(ctx, conn, words); err != nil {
 			c.server.log.InfoContext(ctx, "who asked for a backup has gone", "error", err)
@@ -144,7 +145,7 @@ func (c *control) status() nodeStatus {
 		port := s.port.mux.Stats()
 		st.Port = &port
 		st.Link = &linkStatus{Arbiter: s.link.Arbiter(), Peers: s.link.Peers(), Strayed: s.link.Strayed()}
-		if port.Newer != 0 {
+		if port.Newer != 0 { // another node has shown a later incarnation of this site
 			st.Record.Fault = fmt.Sprintf("a restored copy, incarnation %s, has answered at a node's address. This node isn't "+
 				"fenced: stop the copy, or, if that is the site now, stop this node and run guantong rejoin",
 				state.IncarnationText(port.Newer))
@@ -205,7 +206,7 @@ func (c *control) execute(ctx context.Context, words []string) controlReply {
 	if len(words) == 0 {
 		return controlReply{Error: errUsage.Error()}
 	}
-	handler := c.node
+	handler := c.node // all other commands are about the site's nodes
 	switch words[0] {
 	case "state":
 		handler = c.stateHash
@@ -219,7 +220,7 @@ func (c *control) execute(ctx context.Context, words []string) controlReply {
 		handler, words = c.courier, words[1:]
 	}
 	text, err := handler(ctx, words)
-	if errors.Is(err, errNoPort) && c.server.rehearsal {
+	if errors.Is(err, errNoPort) && c.server.rehearsal { // a copy restored with -rehearse opens no node port
 		err = errRehearsal
 	}
 	if err != nil {

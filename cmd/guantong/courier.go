@@ -32,7 +32,7 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if len(rest) == 0 || len(rest) > 1 && args[0] != "export" {
+	if len(rest) == 0 || (len(rest) > 1 && args[0] != "export") { // only export takes sites after the file
 		return fmt.Errorf("courier %s: %w", args[0], errUsage)
 	}
 	path, err := filepath.Abs(rest[0])
@@ -41,7 +41,7 @@ func courierCommand(ctx context.Context, args []string, out io.Writer) error {
 		return err
 	case args[0] == "show":
 		return courier.Describe(path, out)
-	case args[0] != "export" && args[0] != "import" || strings.ContainsAny(path, " \t\n"):
+	case (args[0] != "export" && args[0] != "import") || strings.ContainsAny(path, " \t\n"):
 		return fmt.Errorf("courier %q (a path without blanks): %w", args, errUsage)
 	}
 	text := ""
@@ -61,7 +61,8 @@ func (c config) askCourier(ctx context.Context, action, path string, sites []str
 	return c.request(ctx, courierTimeout, append([]string{"courier", action, path}, sites...)...)
 }
 
-// exportAsRoot writes a file where only root may write, such as on a stick that root mounted.
+// exportAsRoot writes a file where only root may write, such as on a stick that root mounted. The server
+// runs as another user, so it writes into a pipe, and this process copies that to the file.
 func (c config) exportAsRoot(ctx context.Context, path string, sites []string) (text string, err error) {
 	f, err := newCourierFile(ctx, path)
 	if err != nil {
@@ -157,8 +158,10 @@ func (s *server) exportCourier(ctx context.Context, path string, to []string) (s
 		return "", err
 	}
 	for _, p := range peers {
-		// Skip sites that are cut out, have no encryption key (Box), or weren't asked for.
-		if p.Cut != 0 || len(p.Box) == 0 || len(wanted) > 0 && !wanted[p.Site] {
+		cutOut := p.Cut != 0 // an operator has revoked the site's enrolment
+		hasEncryptionKey := len(p.Box) > 0
+		isWanted := len(wanted) == 0 || wanted[p.Site]
+		if cutOut || !hasEncryptionKey || !isWanted {
 			continue
 		}
 		if err := w.For(p.Site, p.Box); err != nil {

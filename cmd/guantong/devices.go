@@ -20,6 +20,8 @@ import (
 // errNeedsNodePort rejects a thin bearer on a node without a port for other sites and field terminals.
 var errNeedsNodePort = errors.New("other sites and field terminals need nodes.listen")
 
+// checkDevices checks the Beidou terminals and satellite phones. Each needs a name that no other of them, and
+// no trunk, has.
 func (c config) checkDevices() (errs []error) {
 	names := make(map[string]bool)
 	for _, t := range c.Telephone.Trunks {
@@ -67,13 +69,14 @@ func (c config) handsetUnits() (units []fusion.Number) {
 func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 	cards := beidou.NewCards(filepath.Join(s.cfg.Data, "beidou-cards.json"), beidou.BootTime, time.Now)
 	for _, c := range s.cfg.Beidou {
-		var t *beidou.Terminal
+		var t *beidou.Terminal // set below: the terminal and its handsets refer to each other
 		handsets := s.openHandsets(c.Name, "北斗", "beidou", c.Handsets, func(x handset.Text) error {
 			_, err := t.Offer(x)
 			return err
 		})
 		cfg := c.Config()
 		cfg.Cards, cfg.Log = cards, s.log
+		// The terminal stores no texts, so Later queues each one until the record has it.
 		cfg.Words = func(from beidou.Number, text string) { handsets.Later(from.String(), text) }
 		cfg.Located = func(r beidou.Report, at time.Time) { handsets.Located(r.Card.String(), r.Lat, r.Lon, r.Accuracy, at) }
 		t = beidou.New(cfg)
@@ -89,13 +92,15 @@ func (s *server) openBeidou(radio.Deps) (list []transports.Gateway, err error) {
 // openSatphones creates this node's satellite phones.
 func (s *server) openSatphones(radio.Deps) (list []transports.Gateway, err error) {
 	for _, c := range s.cfg.Satphones {
-		var p *satphone.Phone
+		var p *satphone.Phone // set below: the phone and its handsets refer to each other
 		handsets := s.openHandsets(c.Name, "短信", "satellite", c.Handsets, func(x handset.Text) error { return p.Send(satphone.Message(x)) })
 		cfg, err := c.Config()
 		if err != nil {
 			return nil, err
 		}
-		cfg.Events, cfg.Incoming, cfg.Message, cfg.NewID, cfg.Log = s.switchboard, s.switchboard, handsets.Take, newID, s.log
+		cfg.Events, cfg.Incoming = s.switchboard, s.switchboard
+		cfg.Message = handsets.Take
+		cfg.NewID, cfg.Log = newID, s.log
 		p = satphone.New(cfg)
 		if len(cfg.Peers) > 0 {
 			s.thinBearers = append(s.thinBearers, p.Bearer())
@@ -109,11 +114,11 @@ func (s *server) openSatphones(radio.Deps) (list []transports.Gateway, err error
 // openHandsets connects the handsets behind a gateway to the record. label names the network for users, and
 // via names it in package presence.
 func (s *server) openHandsets(name, label, via string, c handset.Config, send func(handset.Text) error) *handset.Desk {
-	sum := sha256.Sum256([]byte(name))
+	nameHash := sha256.Sum256([]byte(name))
 	c.Name, c.By, c.Via = name, label, via
 	return handset.New(c, handset.Deps{
 		Record: s.node, Inbox: func() (fusion.Number, bool) { return s.directory.TrunkEntry(name, "") }, Name: s.directory.Name, Heard: s.presence.Heard, Send: send,
-		Sent: sealed.JSON[map[string]int64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, fmt.Sprintf("sent-%x.json", sum[:8]))}, Log: s.log,
+		Sent: sealed.JSON[map[string]int64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, fmt.Sprintf("sent-%x.json", nameHash[:8]))}, Log: s.log,
 		Replied: s.replied, Admits: s.directory.Admits, RefusedPlea: s.refusedPleas.Raise,
 		Owners: func(number string) []fusion.Number { return s.warningSender.Owners(number) },
 	})

@@ -8,7 +8,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
-// directory returns the configuration for package directory.
+// directory returns the configuration for package directory. An entry is the number that gets calls from
+// outside; each trunk and satellite phone can have its own.
 func (c config) directory() directory.Config {
 	d := directory.Config{
 		Site: c.Site.Number, Entry: c.Telephone.Entry, Entries: make(map[string]fusion.Number),

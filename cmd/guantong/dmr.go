@@ -19,23 +19,27 @@ func (s *server) openDMR(radioDeps radio.Deps) (list []transports.Gateway, err e
 	if err != nil {
 		return nil, err
 	}
-	if c.Listen != "" {
+	if c.Listen != "" { // the door is the port where repeaters log in
 		list = append(list, trunk370.NewDoor("dmr", c.Listen, connector.Master))
 	}
-	namesakes, talkers := radios.NewNamesakes(s.node, time.Now(), s.topics()), trunk370.NewTalkers()
+	// namesakes decides whether a radio belongs to the unit with the same number.
+	namesakes := radios.NewNamesakes(s.node, time.Now(), s.topics())
+	talkers := trunk370.NewTalkers() // what radios say about themselves, shared by all systems
 	for _, system := range c.Systems {
 		cfg := system.Config(c)
+		// reports takes the radios' locations and emergencies. Carried maps radios to their configured units.
 		reports := radios.NewReports(s.cfg.Site.Number, cfg, system.Carried(), radios.Deps{Record: s.node, Namesakes: namesakes, Raise: s.alarms.Raise, Log: s.log})
 		d := trunk370.Deps{Radio: radioDeps, Log: s.log, Talkers: talkers, Located: reports.Located,
 			Alarm: reports.Alarmed, AlarmAgain: reports.AlarmedAgain}
-		if system.Texts != "" {
+		carriesTexts := system.Texts != ""
+		if carriesTexts {
 			d.Text = s.radioTexts.Hear
 		}
 		gw, err := connector.Gateway(system, d)
 		if err != nil {
 			return nil, err
 		}
-		if system.Texts != "" {
+		if carriesTexts {
 			s.radioTexts.Add(gw, cfg)
 		}
 		list = append(list, transports.With(gw, reports.Run))

@@ -47,7 +47,8 @@ func (s *server) inviteSite(ctx context.Context, words []string) (string, error)
 	return t.Invitation() + "@" + s.port.announce, nil
 }
 
-// enrolAt enrols this site at the site that issued the token, and that site here.
+// enrolAt enrols this site at the site that issued the token, and that site here. The two exchange their
+// cards, which hold a site's name, public keys and addresses.
 func (s *server) enrolAt(ctx context.Context, invitation string) (string, error) {
 	token, address, err := member.ParseSiteInvitation(invitation)
 	if err != nil {
@@ -76,6 +77,7 @@ func (s *server) enrolAt(ctx context.Context, invitation string) (string, error)
 		p.Addresses = append([]string{address}, p.Addresses[:min(len(p.Addresses), maxPeerAddresses-1)]...)
 	}
 	if old, found := state.Find(s.node, (*state.View).Peer, p.Site); found {
+		// A known site keeps its limit for waiting ops (Store) and its forwarding sites (Via).
 		p.Revision, p.Store, p.Via = old.Revision, old.Store, old.Via
 	}
 	if err := s.writeAsOperator(ctx, command.PeerSet, p); err != nil {
@@ -87,8 +89,9 @@ func (s *server) enrolAt(ctx context.Context, invitation string) (string, error)
 
 // mayEnrol checks that our own record will accept the other site, before the token is used up there.
 func (s *server) mayEnrol() error {
+	const enrolmentSince = 2 // the first cluster version that knows other sites
 	version, err := state.Look(s.node, (*state.View).ClusterVersion)
-	if err == nil && version < 2 {
+	if err == nil && version < enrolmentSince {
 		err = fusion.E(fusion.Busy, "not_all_upgraded", "other sites take cluster version 2, this one is at %d: not every node knows it yet", version)
 	}
 	return err

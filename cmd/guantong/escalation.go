@@ -19,6 +19,7 @@ func (s *server) openEscalation(context.Context) error {
 		Hang: s.switchboard.Hang, NewID: newID, Now: time.Now, Log: s.log,
 	})
 	s.escalation = escalation.NewWatch(s.cfg.Alerts.ladder(), escalation.Deeds{
+		// A climb is an open alert with the next step of its escalation beyond this site.
 		Open:  func() ([]state.Climb, error) { return state.Look(s.node, (*state.View).Climbs) },
 		Leads: s.node.Leads, Escalate: s.escalate, RingDutyPhones: s.dutyRinger.Ring, CallParent: s.callParent,
 		Now: time.Now, Log: s.log,

@@ -22,6 +22,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
+// After a lost quorum, "guantong recover" makes one node the whole site, as a new incarnation. A node of the
+// old incarnation that meets the recovered one is fenced: it stops serving, so that the site doesn't run
+// twice.
+
 // askFormerFor is how long after its start a recovered node calls its former nodes. Networks start slowly.
 const askFormerFor = time.Hour
 
@@ -39,18 +43,25 @@ func (e fenceError) Error() string {
 		state.IncarnationText(e.Newer))
 }
 
-// holds reports whether an incarnation fails to outrank the site's. The upper half counts the recoveries.
-func (e fenceError) holds(incarnation uint64) bool { return incarnation>>32 <= e.Newer>>32 }
+// appliesTo reports whether a node of the given incarnation would still be fenced.
+func (e fenceError) appliesTo(incarnation uint64) bool {
+	return incarnationCount(incarnation) <= incarnationCount(e.Newer)
+}
 
-// noteRecovery tells a recovered node from a restored copy, which must not stop a living site. Only the
-// recovered one still has its key: backups lack it.
+// incarnationCount returns the upper 32 bits of an incarnation, which go up by one with each new incarnation.
+func incarnationCount(incarnation uint64) uint64 { return incarnation >> 32 }
+
+// noteRecovery is called for a node of a later incarnation; pin is the hash of that node's key. A recovered
+// node fences us, but a copy restored from a backup must not. Only a recovered node has a key that we know,
+// because backups lack the nodes' keys.
 func (p *nodePort) noteRecovery(name pki.NodeName, pin string) {
 	var joined state.Node // two followers may never have connected, so the record is asked too
 	if record := p.node.Load(); record != nil {
 		joined, _ = state.Find(record, (*state.View).Node, name.Node)
 	}
 	// A copy's key gets into the record if it asks to rejoin, but never as a voter's.
-	if joined.Key == pin && joined.Role == state.NodeVoter || p.knownKeys.Has(pin) {
+	isVotersKey := joined.Key == pin && joined.Role == state.NodeVoter
+	if isVotersKey || p.knownKeys.Has(pin) {
 		p.recoveredAs.Store(name.Incarnation)
 	}
 }
@@ -100,7 +111,7 @@ func (s *server) lastFence() (fence fenceError) {
 }
 
 // askFormerNodes lets a recovered node learn whether another one was recovered while it was down. It has no
-// other reason to call them. The handshake tells noteRecovery.
+// other reason to call them. If one has a later incarnation, the node port calls noteRecovery.
 func (s *server) askFormerNodes(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, askFormerFor)
 	defer cancel()

@@ -92,7 +92,7 @@ func (s *server) enrolTerminal(ctx context.Context, number string, addresses []s
 	if !found {
 		return "", fmt.Errorf("no unit %s", n)
 	}
-	home, key, err := s.card()
+	home, key, err := s.card() // this site's name, public keys and addresses
 	if err != nil {
 		return "", err
 	}
@@ -100,8 +100,9 @@ func (s *server) enrolTerminal(ctx context.Context, number string, addresses []s
 		home.Addresses = addresses
 	}
 	old, _ := state.Find(s.node, (*state.View).Peer, n.Terminal())
-	// The upper 32 bits of a terminal's incarnation count its enrolments.
-	c, card, err := pki.NewCredential(n, unit.Name, uint32(old.Incarnation>>32)+1, home, key, time.Now())
+	// A terminal is enrolled like another site, and each enrolment is a new incarnation of it.
+	enrolment := uint32(incarnationCount(old.Incarnation)) + 1
+	c, card, err := pki.NewCredential(n, unit.Name, enrolment, home, key, time.Now())
 	if err != nil {
 		return "", err
 	}

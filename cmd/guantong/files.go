@@ -76,7 +76,8 @@ func (r journalFiles) Open(name string) (journal.File, error) {
 // followFiles fetches the files that new entries of the record name, if they aren't here.
 func (s *server) followFiles(ctx context.Context) error {
 	for {
-		// After events were missed, Survey finds the files that they name.
+		// Follow fails with a Conflict if it has missed events. It is then started again, and Survey finds the
+		// files that those events name.
 		err := s.node.Follow(ctx, func() error { s.fileSync.Survey(); return nil }, func(e state.Event) { s.fileSync.Follow(s.node, e) })
 		if fusion.FaultOf(err) != fusion.Conflict {
 			return err

@@ -130,7 +130,8 @@ func (f *siteSetup) addUser(ctx context.Context, login, name string, local uint1
 	if err != nil {
 		return err
 	}
-	hash, err := f.hasher.Hash(ctx, password, true)
+	const knownAddress = true // may use the hasher's reserved slot
+	hash, err := f.hasher.Hash(ctx, password, knownAddress)
 	if err != nil {
 		return err
 	}

@@ -54,15 +54,17 @@ func (s *server) openGateways(context.Context) error {
 	for i, t := range s.cfg.Telephone.Trunks {
 		s.gateways.AddShown(t.Name, " (SIP)", func() transports.GatewayState { return s.sip.Trunks()[i] })
 	}
-	nextIndex := make(map[bool]int) // each bearer has its own list of peers; the key is true for UDPCL
+	// The configuration has one list of peers, but the TCP and the UDP bearer each list only their own.
+	nextIndex := make(map[bool]int) // by isUDP
 	for _, p := range s.cfg.Bundles.Peers {
-		udp, peers := p.By == "udpcl", s.bundles.tcpcl.Peers
-		if udp {
+		isUDP := p.By == "udpcl"
+		peers := s.bundles.tcpcl.Peers
+		if isUDP {
 			peers = s.bundles.udpcl.Peers
 		}
-		i := nextIndex[udp]
+		i := nextIndex[isUDP]
 		s.gateways.AddShown(p.Name, " (DTN)", func() transports.GatewayState { return peers()[i] })
-		nextIndex[udp]++
+		nextIndex[isUDP]++
 	}
 	return nil
 }

@@ -30,6 +30,7 @@ func (s *server) openGB28181(d radio.Deps) ([]transports.Gateway, error) {
 	gw, err := gb28181.New(cfg, gb28181.Deps{
 		Video: s.video, Radio: d, Located: s.cameraLocated, Alarm: s.cameraAlarm, Where: s.lastLocation,
 		Ears: s.aacDecoder, Log: s.log,
+		// Places keeps the networks that devices came from across restarts, and Visits their registrations.
 		Places: sealed.JSON[map[gb28181.ID][]netip.Prefix]{Vault: s.vault, Name: s.keyFile("gb28181-places.json")},
 		Visits: sealed.JSON[map[gb28181.ID]gb28181.Visit]{Vault: s.vault, Name: s.keyFile("gb28181-registered.json")},
 	})
@@ -49,8 +50,9 @@ func (s *server) lastLocation(unit fusion.Number) (lat, lon float64, at time.Tim
 // alertRaised reports a new alert to higher platforms. Exercises aren't reported, nor are later changes, such
 // as an escalation or a call to other sites.
 func (s *server) alertRaised(a state.Alert) {
-	if s.gb28181 != nil && a.State == state.AlertRaised && a.Stage == 0 && len(a.Calls) == 0 && a.Exercise == "" &&
-		time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
+	escalated := a.Stage != 0 || len(a.Calls) > 0
+	isNewAndReal := a.State == state.AlertRaised && !escalated && a.Exercise == ""
+	if s.gb28181 != nil && isNewAndReal && time.Since(time.UnixMilli(int64(a.Raised))) < time.Minute {
 		s.gb28181.Raised(gb28181.Alarm{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: a.Text, At: time.UnixMilli(int64(a.Raised)), Lat: a.Lat, Lon: a.Lon})
 	}
 }
@@ -66,7 +68,7 @@ func (s *server) cameraLocated(unit fusion.Number, lat, lon float64, at time.Tim
 
 // cameraAlarm turns an alarm of a unit's device into an emergency alert.
 func (s *server) cameraAlarm(a gb28181.Alarm) {
-	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text
+	text := "【" + cmp.Or(a.Device, "执法记录仪") + "】" + a.Text // "body-worn camera"
 	alert := state.Alert{ID: a.ID, Unit: a.Unit, Group: a.Group, Text: text, Lat: a.Lat, Lon: a.Lon}
 	// The alarm method is part of the name, so that a motion alarm isn't merged with a press of the SOS key.
 	alert.Device = state.CameraAlarm + strconv.Itoa(a.Method) + " " + a.Device

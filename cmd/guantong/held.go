@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// heldMessages implements api.Held with the messages in this node's outbox.
+// heldMessages implements api.Held with the messages in this node's outbox: those that no majority has
+// accepted yet.
 type heldMessages struct{ server *server }
 
 // Messages implements api.Held.
@@ -36,12 +37,14 @@ func (h heldMessages) Subscribe(f func(m state.Message, refused string)) (cancel
 func (h heldMessages) message(c command.Command) (state.Message, bool) {
 	m, is := state.HeldMessage(c)
 	if is {
-		m.Exercise, _ = state.Find(h.server.node, (*state.View).ExerciseOfMessage, m) // in doubt it is real
+		// If the look-up fails, the message counts as real, not as part of an exercise.
+		m.Exercise, _ = state.Find(h.server.node, (*state.View).ExerciseOfMessage, m)
 	}
 	return m, is
 }
 
-// soundHeldAlerts reminds the API of the alerts in the outbox. It forgets them at a restart, and after an hour.
+// soundHeldAlerts reminds the API of the alerts in the outbox. The API forgets them at a restart, and after
+// an hour.
 func (s *server) soundHeldAlerts(ctx context.Context) error {
 	for range jobs.NowAndEvery(ctx, 10*time.Minute) {
 		err := s.node.EachHeld(func(c command.Command) bool {

@@ -16,6 +16,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A copy restored from a backup may run while the original site still does. The two are rival incarnations.
+// Other sites follow (exchange ops with) only one of them, and raise an alarm until an administrator chooses.
+
 func (s *server) newIncarnationGuard() *incarnation.Guard {
 	return incarnation.NewGuard(incarnation.Config{
 		Record: s.node, Now: time.Now, Log: s.log,
@@ -35,7 +38,11 @@ type copyAlarm struct {
 
 // copyAlarms returns every kind of copyAlarm. An alarm is raised while its list of sites isn't empty.
 func (s *server) copyAlarms() []copyAlarm {
-	var contested, reporting, refusing []fusion.Site
+	var (
+		contested []fusion.Site // sites of which we hear more than one incarnation
+		reporting []fusion.Site // sites that hear another incarnation of ours
+		refusing  []fusion.Site // sites that follow another incarnation of ours
+	)
 	if s.incarnationGuard != nil {
 		contested, _ = state.Look(s.node, (*state.View).Contested)
 		reports, _ := state.Look(s.node, (*state.View).RivalReports)
@@ -72,7 +79,7 @@ func (s *server) logCopyAlarms(ctx context.Context) {
 	for range jobs.Every(ctx, time.Second) {
 		for _, a := range s.copyAlarms() {
 			switch {
-			case slices.Equal(a.sites, logged[a.status]):
+			case slices.Equal(a.sites, logged[a.status]): // unchanged
 			case len(a.sites) > 0:
 				s.log.ErrorContext(ctx, a.logText, "alarm", a.status, "sites", a.sites)
 			default:

@@ -26,7 +26,7 @@ func initCommand(ctx context.Context, args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if len(rest) > 0 || trial && invitation != "" {
+	if len(rest) > 0 || (trial && invitation != "") {
 		return fmt.Errorf("init: %w", errUsage)
 	}
 	s := &server{cfg: c, siteSource: siteSource{invitation: invitation}, log: slog.New(slog.DiscardHandler)}
@@ -44,7 +44,7 @@ func initCommand(ctx context.Context, args []string, out io.Writer) error {
 
 // howToStart returns the command that starts the server. It depends on how this program was installed.
 func howToStart() string {
-	if configFile != "" {
+	if configFile != "" { // set only in distribution packages
 		return "systemctl start guantong"
 	}
 	return "guantong serve"

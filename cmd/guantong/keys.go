@@ -102,6 +102,6 @@ func serverNames(c config) []string {
 			}
 		}
 	}
-	slices.Sort(names[len(c.Console.Names):])
+	slices.Sort(names[len(c.Console.Names):]) // console.names stay first, in their order
 	return slices.Compact(names)
 }

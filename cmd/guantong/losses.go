@@ -16,12 +16,14 @@ import (
 func (s *server) watchLosses(sites []wire.SiteState) {
 	hasDiskSpace := s.node.Guard().Check(0) == nil
 	for _, peer := range sites {
+		// The gap is the peer's ops that haven't come, although later ones have.
 		gap, err := state.Look(s.node, func(v *state.View) (state.Gap, error) { return v.Gap(peer.Site) })
-		if peer.Expelled != 0 {
+		if peer.Expelled != 0 { // nothing more is expected from an expelled site
 			gap = state.Gap{}
 		}
 		if err == nil {
-			s.losses.Observe(peer.Site, gap, hasDiskSpace && slices.ContainsFunc(peer.Links, isFastAndUp), time.Now())
+			opsCanArrive := hasDiskSpace && slices.ContainsFunc(peer.Links, isFastAndUp)
+			s.losses.Observe(peer.Site, gap, opsCanArrive, time.Now())
 		}
 	}
 }
@@ -47,9 +49,10 @@ func (s *server) lossLines(peer wire.SiteState) string {
 			"taken them, and its release doesn't send them again. Ask it by telephone, then: guantong site settle %d",
 			peer.Missing, peer.Site)
 	}
-	// A copy of this site has been seen, and the peer's release is too old to resend what the copy received.
-	if reports, _ := state.Look(s.node, (*state.View).RivalReports); len(reports) > 0 && peer.Expelled == 0 &&
-		peer.ClusterVersion < state.LineageSince {
+	reports, _ := state.Look(s.node, (*state.View).RivalReports)
+	copyWasSeen := len(reports) > 0
+	tooOldToResend := peer.ClusterVersion < state.LineageSince
+	if copyWasSeen && peer.Expelled == 0 && tooOldToResend {
 		return "\n  ALARM: its release doesn't send again what the copy has taken; ask it by telephone what it has sent"
 	}
 	return ""

@@ -155,7 +155,7 @@ func parseCommand(name string, args []string, addFlags ...func(*flag.FlagSet)) (
 			return c, nil, fmt.Errorf("%s: %w: %w", name, err, errUsage)
 		}
 		left := fs.Args()
-		if consumed := len(args) - len(left); consumed > 0 && args[consumed-1] == "--" {
+		if consumed := len(args) - len(left); consumed > 0 && args[consumed-1] == "--" { // "--" ends the flags
 			rest = append(rest, left...)
 			break
 		}

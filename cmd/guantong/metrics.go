@@ -148,7 +148,7 @@ func (s *server) pictureMetrics(counter func(name, help string, f func() uint64)
 	gauge("far_streams", "Streams of pictures that go to other nodes and sites now.", func() float64 { return float64(streams()) })
 	gauge("far_room_bits", "What pictures may take of the links to other sites now, in bit/s.", func() (rate float64) {
 		for _, x := range s.remoteVideo.Status() {
-			if x.Site != 0 {
+			if x.Site != 0 { // another site, not another node of ours
 				rate += float64(x.RoomRate)
 			}
 		}

@@ -42,7 +42,7 @@ type nodePort struct {
 	node           atomic.Pointer[cluster.Node] // nil until the record is open
 
 	knownKeys   *member.KnownKeys
-	recoveredAs atomic.Uint64 // the incarnation with which a former fellow node has gone on; 0: none
+	recoveredAs atomic.Uint64 // the new incarnation, if another node was recovered without us; else 0
 }
 
 // joinedFile marks a node that has joined an existing site. It is written last, when the join is complete.
@@ -130,7 +130,10 @@ func (s *server) openNodePort(ctx context.Context) error {
 		return err
 	}
 	s.port = p
-	p.forward, p.join, p.files, p.enrol = p.mux.Listener(mux.Forward), p.mux.Listener(mux.Join), p.mux.Listener(mux.Files), p.mux.Listener(mux.Enrol)
+	p.forward = p.mux.Listener(mux.Forward)
+	p.join = p.mux.Listener(mux.Join)
+	p.files = p.mux.Listener(mux.Files)
+	p.enrol = p.mux.Listener(mux.Enrol)
 	p.clientRequests = p.mux.Listener(mux.Ask)
 	if p.announce, err = announcedAddress(s.cfg.Nodes, p.mux.Addr().String()); err != nil {
 		return err
@@ -176,7 +179,9 @@ func (s *server) nodeCertificate(self pki.NodeName) (tls.Certificate, error) {
 func (p *nodePort) configureCluster(c *cluster.Config, cfg nodesConfig) {
 	const watchdogOff = -1
 	c.Watchdog.Limit = cmp.Or(cfg.SlowDisk, watchdogOff)
-	c.Transport, c.Peers, c.Join = cluster.NewTransport(p.mux, c.NodeID, p.announce, c.Logger), p.peers, p.joined
+	c.Transport = cluster.NewTransport(p.mux, c.NodeID, p.announce, c.Logger)
+	c.Peers = p.peers
+	c.Join = p.joined
 }
 
 func (p *nodePort) close() error {
@@ -280,7 +285,8 @@ func announcedAddress(c nodesConfig, bound string) (string, error) {
 	return mux.Reachable(c.Listen, bound)
 }
 
-// admit applies member.Admit, once the record is open.
+// admit decides whether another node may connect, and remembers its pin, the hash of its key. Until the
+// record is open, a valid certificate is enough.
 func (p *nodePort) admit(name pki.NodeName, pin string) error {
 	if record := p.node.Load(); record != nil {
 		if err := member.Admit(record, name, pin); err != nil {

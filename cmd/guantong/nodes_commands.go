@@ -35,7 +35,7 @@ func (c *control) node(ctx context.Context, words []string) (string, error) {
 		if err := s.node.Handover(ctx, to); err != nil {
 			return "", err
 		}
-		if s.node.Leads() {
+		if s.node.Leads() { // still the leader, so nobody could take over
 			return "", errors.New("no other node votes")
 		}
 		return "leadership was handed over", nil
@@ -80,6 +80,7 @@ func nodeCommand(ctx context.Context, name string, args []string, out io.Writer)
 	if name == "token" {
 		words = append(words, strconv.Itoa(int(valid/time.Second)))
 	}
+	// Unwrap mends a card or token that a mail or chat program has broken into lines.
 	output, err := c.request(ctx, controlTimeout, append(words, member.Unwrap(rest)...)...)
 	if err == nil {
 		_, err = fmt.Fprintln(out, output)

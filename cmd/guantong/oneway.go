@@ -12,7 +12,7 @@ import (
 // one is configured.
 func (s *server) openOneWayDirectory(context.Context) error {
 	c := s.cfg.Gap
-	if s.relay == nil || c.Out == "" && c.In == "" {
+	if s.relay == nil || (c.Out == "" && c.In == "") {
 		return nil
 	}
 	out := courier.Outlet{Dir: c.Out, From: s.cfg.Site.Number, Largest: int64(c.Largest), Most: int64(c.Most),
@@ -21,13 +21,14 @@ func (s *server) openOneWayDirectory(context.Context) error {
 	if c.In != "" {
 		in = &courier.Inlet{Dir: c.In, Keep: c.Keep}
 	}
+	// A site's Turns decide when its letters are written, and written again if no acknowledgement comes.
 	turns := make(map[fusion.Site]*courier.Turns)
 	for _, to := range c.Sites {
 		turns[to] = &courier.Turns{Gather: c.Gather, Again: c.Again, Times: c.Times}
 	}
 	s.oneWayDirectory = courier.NewGap(out, in, turns, courier.GapDeps{
 		Party: s.courier(), Export: s.relay.ExportSome, Log: s.log,
-		Box: func(to fusion.Site) ([]byte, error) {
+		Box: func(to fusion.Site) ([]byte, error) { // the public key that the site's files are encrypted to
 			peer, ok := s.enrolled(to)
 			if !ok || len(peer.Box) == 0 {
 				return nil, fusion.E(fusion.NotFound, "site_unknown", "site %d is not enrolled here, or was cut out", to)

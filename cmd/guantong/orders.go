@@ -19,6 +19,7 @@ func (s *server) openOrders() {
 	s.orders = order.New(order.Config{Node: s.cfg.Node}, order.Deps{
 		Talks: s.talks, NewID: newID, Now: time.Now, Log: s.log, Exercise: s.directory.Exercise,
 		Past: store.Past, Find: store.Find, Record: store.Save, Joined: store.Joined, Members: store.Members, Write: store.Write,
+		// The leader takes over the orders of a node that has failed.
 		Orphan:  func(node string) bool { return s.node.Leads() && !s.nodeAlive(node) },
 		UnitOf:  store.UnitOf,
 		AtPage:  s.atConsole,
@@ -26,6 +27,7 @@ func (s *server) openOrders() {
 	})
 }
 
+// speaks reports whether a unit has the floor in a group, or is queued for it.
 func (s *server) speaks(group, unit fusion.Number) bool {
 	now, _ := s.talks.State(fusion.GroupTalk(group))
 	return now.Talker == unit || slices.ContainsFunc(now.Queue, func(seat talk.SeatState) bool { return seat.Unit == unit })
@@ -37,7 +39,7 @@ func (s *server) noteFloor(e talk.FloorEvent) {
 	if s.orders != nil {
 		s.orders.Pressed(e)
 	}
-	if waker := s.waker.Load(); waker != nil {
+	if waker := s.waker.Load(); waker != nil { // calls people whose phone's page has gone silent
 		waker.NoteFloor(e)
 	}
 }
@@ -50,7 +52,9 @@ type rollCalls struct {
 
 // Stop implements api.RollCalls.
 func (r rollCalls) Stop(id fusion.ID) error {
-	if err := r.orders.Stop(id); fusion.FaultOf(err) != fusion.NotFound || err == nil {
+	err := r.orders.Stop(id)
+	isOrder := err == nil || fusion.FaultOf(err) != fusion.NotFound
+	if isOrder {
 		return err
 	}
 	return r.RollCaller.Stop(id)

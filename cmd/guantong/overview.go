@@ -30,6 +30,7 @@ func (s *server) topics() gossip.Open {
 // openOverview starts sharing presence, node status, telephones, calls and links to other sites with the other
 // nodes.
 func (s *server) openOverview(context.Context) error {
+	// enter(via) returns a function that marks a unit as online by that means, until its result is called.
 	enter := func(via string) func(fusion.Number) func() {
 		return func(unit fusion.Number) func() { return s.presence.Enter(unit, via) }
 	}
@@ -129,7 +130,8 @@ func (s *server) ownOrigins() (list []string) {
 	for _, address := range []string{bound, announced} {
 		_, port, err := net.SplitHostPort(address)
 		// The announced address has no port if it is 443, so that error is expected.
-		if port = cmp.Or(port, "443"); (err == nil || port == "443") && !slices.Contains(ports, port) {
+		port = cmp.Or(port, "443")
+		if (err == nil || port == "443") && !slices.Contains(ports, port) {
 			ports = append(ports, port)
 		}
 	}

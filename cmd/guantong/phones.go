@@ -40,8 +40,9 @@ func (s *server) isTalking(group fusion.Number) bool {
 	return !now.Burst.IsZero()
 }
 
-// callSilentPhone places a call. Where speech presses the talk key, the line doesn't stand for the person:
-// a mailbox's greeting would confirm an order.
+// callSilentPhone places a call. Talking on its line confirms an order for the call's Owner. On a satellite
+// phone without talk keys (* and #), any speech takes the floor, even a mailbox's greeting. Such a call
+// therefore gets no Owner.
 func (s *server) callSilentPhone(by switchboard.User, call switchboard.CallRequest) (switchboard.Call, error) {
 	for _, p := range s.cfg.Satphones {
 		if p.Name == call.Trunk && !p.Keys {
@@ -81,9 +82,10 @@ func (s *server) openPush() (*webpush.Phones, error) {
 	return webpush.NewPhones(sender, s.node, s.directory.Name, s.log), nil
 }
 
-// ringing implements api.Ringing.
+// ringing implements api.Ringing. It reports whether a unit whose page is silent can be called at its
+// extension, and at an outside number.
 func (s *server) ringing(unit fusion.Number) (extension, outside bool) {
-	if s.cfg.Alerts.Silent <= 0 {
+	if s.cfg.Alerts.Silent <= 0 { // such calls are switched off
 		return false, false
 	}
 	return s.sip.Registered(unit), len(s.cfg.outgoingTrunks()) > 0

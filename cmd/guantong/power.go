@@ -32,7 +32,7 @@ func (s *server) powerStatus() (*wire.Power, []string) {
 	}
 	st := s.power.State()
 	p := &wire.Power{UPS: s.cfg.Power.UPS, Known: st.Known, OnBattery: st.OnBattery, Low: st.Low, Replace: st.Replace, Text: st.Status, Fault: st.Fault}
-	if st.Charge >= 0 {
+	if st.Charge >= 0 { // a negative charge or runtime is unknown
 		p.Charge = &st.Charge
 	}
 	if st.Runtime >= 0 {
@@ -81,5 +81,6 @@ func (s *server) powerMetrics(gauge func(name, help string, f func() float64)) {
 
 // watchBattery switches services off as the battery runs low, and stops the server before it is empty.
 func (s *server) watchBattery(ctx context.Context) error {
-	return s.shedder.Run(ctx, s.talks, func() bool { return len(s.node.OtherNodes()) > 0 && s.node.Leads() })
+	awaitsHandover := func() bool { return len(s.node.OtherNodes()) > 0 && s.node.Leads() }
+	return s.shedder.Run(ctx, s.talks, awaitsHandover)
 }

@@ -25,7 +25,7 @@ func (s *server) pruneOnce(ctx context.Context) {
 		s.log.Warn("files not pruned", "error", err)
 		return
 	}
-	held, err := s.node.HeldFiles()
+	held, err := s.node.HeldFiles() // named by commands that still wait in this node's outbox
 	if err != nil {
 		s.log.Error("files not pruned", "error", err)
 		return

@@ -36,7 +36,7 @@ func (s *server) openData(context.Context) error {
 	if err := s.openSeal(); err != nil {
 		return err
 	}
-	if s.repairing {
+	if s.repairing { // a restore, recovery or rejoin may continue an unfinished one
 		return nil
 	}
 	return s.cfg.refuseUnfinished()
@@ -93,7 +93,8 @@ func (s *server) openSite(ctx context.Context) (err error) {
 		return errNoSite
 	}
 	if site.Number == 0 {
-		return setUpSite(ctx, s.node, s.hasher, s.cfg, true, s.out)
+		const trial = true
+		return setUpSite(ctx, s.node, s.hasher, s.cfg, trial, s.out)
 	}
 	if site.Number != s.cfg.Site.Number || site.Realm != s.cfg.Site.Realm {
 		return fmt.Errorf("the data is of site %d (realm %s), the configuration names site %d (realm %s)", site.Number, site.Realm, s.cfg.Site.Number,
@@ -138,7 +139,11 @@ func (s *server) openJournal(context.Context) (err error) {
 		Coders: s.vocoders.Recordings(), Codec2: s.codec2,
 		Room: func(octets int64) error { return s.node.Guard().Check(int(octets)) }}
 	if s.port != nil {
-		c.Node, c.Site, c.Entry, c.IndexCopy = s.cfg.Node, s.fileSync, entries.Of, entries.AddCopy
+		// With several nodes, the journal also keeps copies of the other nodes' bursts.
+		c.Node = s.cfg.Node
+		c.Site = s.fileSync
+		c.Entry = entries.Of
+		c.IndexCopy = entries.AddCopy
 	}
 	s.recorder, err = journal.Open(c)
 	if err != nil {
@@ -151,7 +156,7 @@ func (s *server) openJournal(context.Context) (err error) {
 // newLastSeen creates the keeper that records when units were last present. It must be created before this
 // node writes anything, because it reads when the record was last written.
 func (s *server) newLastSeen() *presence.LastSeen {
-	const hlcCounterBits = 16 // the bits above these are Unix milliseconds
+	const hlcCounterBits = 16 // in a hybrid logical clock (HLC), the bits above these are Unix milliseconds
 	lastHLC, _ := state.Look(s.node, (*state.View).LastHLC)
 	return presence.NewLastSeen(presence.LastSeenDeps{
 		Known: s.presence.Known, Leads: s.node.Leads,

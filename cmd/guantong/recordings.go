@@ -13,7 +13,8 @@ import (
 
 // isOwnSource reports whether a source belongs to this node, not to another node or site.
 func (s *server) isOwnSource(i video.Info) bool {
-	return i.Site == 0 && (s.remoteVideo == nil || s.remoteVideo.From(i.ID) == remote.Neighbour{})
+	atThisSite := i.Site == 0
+	return atThisSite && (s.remoteVideo == nil || s.remoteVideo.From(i.ID) == remote.Neighbour{})
 }
 
 // inConference reports whether one of this node's sources is shown in an open conference. Such sources are
@@ -31,8 +32,9 @@ func (s *server) openRecordings(context.Context) (err error) {
 		Space: int64(c.Space), Kept: int64(c.Kept), Log: s.log,
 		Trust: func() error { return s.node.TrustClock() },
 		Room:  func(octets int64) error { return s.node.Guard().Check(int(octets + int64(s.cfg.Disk.Warn))) },
-		Freed: func() { s.node.Guard().Forget() },
+		Freed: func() { s.node.Guard().Forget() }, // the next check measures the free space anew
 	}
+	// A source is recorded if the configuration says so, a conference shows it, or a requested clip needs it.
 	cfg.Always = func(i video.Info) bool {
 		return c.Records(i, s.isOwnSource(i)) || s.inConference(i) || s.clips.Films(i.ID)
 	}

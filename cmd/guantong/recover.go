@@ -67,20 +67,23 @@ func (s *server) recover(ctx context.Context) (repair unfinishedRepair, err erro
 	if err := s.openData(ctx); err != nil {
 		return repair, err
 	}
-	// A fenced node must outrank the recovery that fenced it, which may come back. The record counts one at a time.
-	for fence := s.lastFence(); err == nil && fence.holds(repair.Incarnation); {
+	// A node is fenced (shut out) if another node was recovered without it. That node may come back, so we
+	// need a higher incarnation than it has. Each recovery counts up by only one, so several may be needed.
+	// The loop always runs once, because repair.Incarnation starts at 0.
+	fence := s.lastFence()
+	for err == nil && fence.appliesTo(repair.Incarnation) {
 		repair, err = s.recoverOnce(ctx)
 	}
 	return repair, err
 }
 
-// recoverOnce begins the next incarnation.
+// recoverOnce begins the next incarnation. It saves its progress after each step.
 func (s *server) recoverOnce(ctx context.Context) (repair unfinishedRepair, err error) {
 	const name = "guantong recover -force"
 	if repair, err = s.resumeRepair(name); err != nil {
 		return repair, err
 	}
-	if repair.Incarnation == 0 {
+	if repair.Incarnation == 0 { // there is no interrupted run to continue
 		if err := s.refuseLivingSite(ctx); err != nil {
 			return repair, err
 		}
@@ -93,7 +96,7 @@ func (s *server) recoverOnce(ctx context.Context) (repair unfinishedRepair, err 
 			return repair, err
 		}
 	}
-	if repair.Index == 0 {
+	if repair.Index == 0 { // the Raft log hasn't been made this node's alone yet
 		point, err := cluster.Refound(ctx, s.recordConfig())
 		if err != nil {
 			return repair, err
@@ -106,7 +109,8 @@ func (s *server) recoverOnce(ctx context.Context) (repair unfinishedRepair, err 
 	if err := s.beginIncarnation(ctx, repair, state.Recovery{Kind: state.Recovered, Index: repair.Index, Term: repair.Term}); err != nil {
 		return repair, err
 	}
-	if fence := s.lastFence(); fence.holds(repair.Incarnation) { // a crash before the next step must not free the node
+	// If another recovery must follow, fence this incarnation too, so that it can't serve after a crash.
+	if fence := s.lastFence(); fence.appliesTo(repair.Incarnation) {
 		fence.Own = repair.Incarnation
 		if err := s.saveFence(fence); err != nil {
 			return repair, err

@@ -17,8 +17,8 @@ import (
 // probeTimeout is how long recover waits for the other nodes. The site is down meanwhile.
 const probeTimeout = 3 * time.Second
 
-// refuseLivingSite fails if the other nodes show that no recovery is needed, since it would stop them.
-// A node that is too damaged to ask them may still recover.
+// refuseLivingSite fails if the other nodes show that no recovery is needed, since a recovery would stop
+// them. Errors are ignored, so that a node that is too damaged to ask the others can still be recovered.
 func (s *server) refuseLivingSite(ctx context.Context) error {
 	nodes, _ := cluster.StoredNodes(s.recordConfig())
 	voters := slices.DeleteFunc(nodes, func(n state.Node) bool { return n.Role != state.NodeVoter })
@@ -31,7 +31,7 @@ func (s *server) refuseLivingSite(ctx context.Context) error {
 	case newer != 0:
 		return fmt.Errorf("recover: nothing was changed, because the site has gone on already, as incarnation %s. "+
 			"Run guantong rejoin here, or stop that server first", state.IncarnationText(newer))
-	case 2*silent < len(voters):
+	case 2*silent < len(voters): // this node and those that answer are a majority
 		return fmt.Errorf("recover: nothing was changed, because enough nodes for a quorum answer: %s. "+
 			"Start this node again (guantong serve). To give those nodes up, stop them first", strings.Join(answering, ", "))
 	}

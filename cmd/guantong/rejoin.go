@@ -65,7 +65,7 @@ func (s *server) rejoin(ctx context.Context, out io.Writer) error {
 	if s.authority, err = s.openAuthority(); err != nil {
 		return err
 	}
-	if repair.Grant == nil {
+	if repair.Grant == nil { // an interrupted rejoin has saved the grant: the token works only once
 		g, address, err := s.requestRejoin(ctx)
 		if err != nil {
 			return err
@@ -115,14 +115,17 @@ func (s *server) requestRejoin(ctx context.Context) (g member.Grant, address str
 	if g, err = member.Join(ctx, token, address, s.cfg.Node, announce, request, time.Now); err != nil {
 		return g, "", err
 	}
-	if g.Incarnation == current || g.Incarnation>>32 < current>>32 { // the upper 32 bits count incarnations; the rest is random
+	if g.Incarnation == current || incarnationCount(g.Incarnation) < incarnationCount(current) {
 		return g, "", fmt.Errorf("the site is of incarnation %s, this node of %s: there is nothing to rejoin. "+
 			"Run guantong node remove %s at the site, then guantong serve -join here, with a new token and an empty "+
 			"data directory. Read this node's calls for help at its own desk first: only that directory may have them",
 			state.IncarnationText(g.Incarnation), state.IncarnationText(current), s.cfg.Node)
 	}
-	if state.IsRecovery(current) || g.Incarnation>>32 != current>>32+1 {
-		g.FromTerm = 0 // the two logs may have parted earlier, and match there by chance: propose all of ours
+	isNextIncarnation := incarnationCount(g.Incarnation) == incarnationCount(current)+1
+	if state.IsRecovery(current) || !isNextIncarnation {
+		// FromIndex and FromTerm name the log entry at which the site was recovered. Our log may have diverged
+		// before that entry and match it only by chance. With term 0, our whole log is resubmitted.
+		g.FromTerm = 0
 	}
 	g.CAKey = nil // this node has it already
 	return g, address, nil

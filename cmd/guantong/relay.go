@@ -31,7 +31,8 @@ func (s *server) openRelay(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	peers := s.peersBy("")
+	const nodePortScheme = ""
+	peers := s.peersBy(nodePortScheme)
 	s.incarnationGuard = s.newIncarnationGuard()
 	b := internet.New(internet.Config{
 		Self: s.port.self, Certificate: s.port.cert, Peers: peers, Dials: s.node.Leads, Admit: s.incarnationGuard.Admit,
@@ -48,22 +49,23 @@ func (s *server) openRelay(ctx context.Context) error {
 	if err := s.openBundles(ctx, peers); err != nil {
 		return err
 	}
-	var links *live.Topic
+	var links *live.Topic // set below: the topic and the intersite bridge refer to each other
 	s.intersite = intersite.New(intersite.Config{
 		Self: s.cfg.Site.Number, Node: s.cfg.Node, Tell: func(m []byte) { links.Broadcast(m) }, Talks: s.talks, Shared: s.directory.SharedWith,
 		Holders: s.directory.Holders, Name: s.siteName, Codec2: s.codec2Decoder(), Log: s.log,
-		Beside: intersiteVideo{s.remoteVideo},
+		Beside: intersiteVideo{s.remoteVideo}, // pictures use the bandwidth that speech leaves
 	})
 	links = s.link.Topic("links", s.intersite.Nodes())
-	boxKey, err := s.authority.BoxKey()
+	boxKey, err := s.authority.BoxKey() // the keys of thin bearers are derived from it
 	if err != nil {
 		return err
 	}
-	borders, err := s.cfg.Bundles.Borders()
+	borders, err := s.cfg.Bundles.Borders() // rules for bundles that go through foreign nodes
 	if err != nil {
 		return err
 	}
 	s.relay = relay.New(relay.Config{Self: s.cfg.Site.Number, Key: op.Key(key), Box: boxKey, Borders: borders,
+		// The sites to which our other nodes have fast links, and those whose files they fetch.
 		Elsewhere: func() []fusion.Site { return s.sites.FastElsewhere() },
 		Fetched:   func() []fusion.Site { return s.sites.FetchedElsewhere() }, Pass: s.newFileMessagePasser().pass,
 		Record: s.node,
@@ -149,7 +151,7 @@ func (s *server) peersBy(scheme string) func() []transports.Peer {
 	return cachedView(s.node, func(v *state.View) (out []transports.Peer, err error) {
 		all, err := v.Peers()
 		for _, x := range all {
-			if x.Cut == 0 {
+			if x.Cut == 0 { // an operator hasn't cut the site out
 				out = append(out,
 					transports.Peer{Site: x.Site, CA: x.CA, Addresses: addressesWithScheme(x.Addresses, scheme)})
 			}

@@ -21,7 +21,8 @@ func (s *server) announceRelease(ctx context.Context) {
 		current := state.Release{Name: name, Incarnation: site.Incarnation}
 		current.Version, _ = state.Look(s.node, (*state.View).ClusterVersion)
 		announced, err := state.Look(s.node, (*state.View).OwnRelease)
-		if err != nil || announced == current || current.Version < state.ReleasesSince || !s.node.Leads() {
+		isDue := announced != current && current.Version >= state.ReleasesSince
+		if err != nil || !isDue || !s.node.Leads() {
 			continue
 		}
 		if err := s.node.Write(ctx, command.ReleaseSet, fusion.ID{}, state.ReleaseName{Name: name}); err != nil {
@@ -34,7 +35,7 @@ func (s *server) announceRelease(ctx context.Context) {
 func releaseLines(peer wire.SiteState) string {
 	out := fmt.Sprintf("\n  release %s, cluster version %d", peer.Release, peer.ClusterVersion)
 	switch {
-	case peer.ClusterVersion >= state.ReleasesSince:
+	case peer.ClusterVersion >= state.ReleasesSince: // the site announces its release: keep the line above
 	case peer.ShowsWarnings:
 		out = fmt.Sprintf("\n  an earlier release, cluster version %d or later", peer.ClusterVersion)
 	default:

@@ -89,7 +89,9 @@ type restoreOptions struct {
 // encryption.
 func (s *server) refuseUnsealing(opt backup.Options, about backup.About) error {
 	key, err := s.cfg.sealKey()
-	if err != nil || key != nil || opt.Key == nil || about.Unsealed {
+	wasSealed := opt.Key != nil && !about.Unsealed
+	willBeSealed := key != nil
+	if err != nil || willBeSealed || !wasSealed {
 		return err
 	}
 	return fmt.Errorf("the backup is sealed, but %s would not be: name a key (seal.key_file in the configuration, or %s), "+
@@ -163,7 +165,7 @@ func (s *server) beginRestore(ctx context.Context, opt backup.Options, about bac
 	if err := s.openData(ctx); err != nil {
 		return unfinishedRepair{}, err
 	}
-	from := fmt.Sprintf("%s@%d/%d", opt.Dir, about.Index, about.At)
+	from := fmt.Sprintf("%s@%d/%d", opt.Dir, about.Index, about.At) // identifies this backup
 	pending, err := s.cfg.unfinished()
 	switch {
 	case err != nil:

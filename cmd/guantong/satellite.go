@@ -26,7 +26,9 @@ func (s *server) openSatellite() error {
 	if err := errors.Join(conn.SetReadBuffer(bufferSize), conn.SetWriteBuffer(bufferSize/4)); err != nil {
 		s.log.Warn("the satellite's socket keeps its usual buffers", "error", err)
 	}
-	c.Self, c.Certificate, c.Peers, c.Log = s.port.self, s.port.cert, s.peersBy(vsat.Scheme), s.log
+	c.Self, c.Certificate = s.port.self, s.port.cert
+	c.Peers = s.peersBy(vsat.Scheme)
+	c.Log = s.log
 	c.Admit = s.incarnationGuard.Admit
 	s.satellite = vsat.New(c.Config, conn)
 	return nil

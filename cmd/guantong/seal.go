@@ -21,7 +21,7 @@ type sealConfig struct {
 
 const lockFile = "lock"
 
-// sealKey reads the key that seals the data directory. It returns nil if none is configured.
+// sealKey reads the key that seals (encrypts) the data directory. It returns nil if none is configured.
 func (c config) sealKey() ([]byte, error) {
 	key, err := sealed.Key(c.Seal.KeyFile, os.Getenv(sealed.KeyVariable))
 	if err != nil {

@@ -30,7 +30,8 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 	if len(rest) > 0 {
 		return fmt.Errorf("serve: %q: %w", rest[0], errUsage)
 	}
-	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); source.noTrial && source.invitation == "" && errors.Is(err, fs.ErrNotExist) {
+	siteMustExist := source.noTrial && source.invitation == ""
+	if _, err := os.Stat(filepath.Join(c.Data, "keys", "ca.pem")); siteMustExist && errors.Is(err, fs.ErrNotExist) {
 		// Fail before anything is written, because only a node with an empty directory can join a site later.
 		return fmt.Errorf("%s: %w", c.Data, errNoSite)
 	}
@@ -46,7 +47,7 @@ func serveCommand(ctx context.Context, args []string, out, errOut io.Writer) err
 		return power.Await(ctx, power.Config{UPS: c.Power.UPS, Log: log}, c.Power.Settle)
 	}, func(ctx context.Context, first bool) (bool, error) {
 		served, err := serveOnce(ctx, c, source, log, out, first, &pending)
-		if fence, fenced := errors.AsType[fenceError](err); fenced {
+		if fence, fenced := errors.AsType[fenceError](err); fenced { // the site was recovered without this node
 			log.ErrorContext(ctx, "this node serves nobody", "error", err)
 			err = (&server{cfg: c, log: log}).standAside(ctx, fence)
 		}
@@ -64,7 +65,8 @@ func keepServing(ctx context.Context, log *slog.Logger, awaitPower func(context.
 	serve func(ctx context.Context, first bool) (served bool, err error)) error {
 	for first := true; ; first = false {
 		served, err := serve(ctx, first)
-		if ctx.Err() != nil || err == nil || first && !served {
+		neverStarted := first && !served
+		if ctx.Err() != nil || err == nil || neverStarted {
 			return err
 		}
 		if errors.Is(err, power.ErrEmpty) {

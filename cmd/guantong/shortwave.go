@@ -14,14 +14,14 @@ import (
 // shortwaveConfig configures a shortwave radio with a data modem.
 type shortwaveConfig struct {
 	shortwave.Settings `yaml:",inline"`
-	Net                string          `yaml:"net"`
+	Net                string          `yaml:"net"` // the radio net with which it shares its frequency, if any
 	Stations           []stationConfig `yaml:"stations"`
 }
 
 type stationConfig struct {
 	Site fusion.Site   `yaml:"site"`
-	Unit fusion.Number `yaml:"unit"`
-	Call string        `yaml:"call"`
+	Unit fusion.Number `yaml:"unit"` // a field terminal's unit, instead of Site
+	Call string        `yaml:"call"` // call sign
 }
 
 func (c shortwaveConfig) radio() (shortwave.Config, error) {

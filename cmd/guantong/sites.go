@@ -63,7 +63,7 @@ func siteNumber(text string) (fusion.Site, error) {
 	return fusion.Site(n), nil
 }
 
-// ownCard returns the card by which another site enrols ours.
+// ownCard returns the card by which another site enrols ours: our name, public keys and addresses, signed.
 func (s *server) ownCard() (string, error) {
 	card, key, err := s.card()
 	if err != nil {
@@ -78,7 +78,7 @@ func (s *server) card() (pki.Card, ed25519.PrivateKey, error) {
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
-	boxKey, err := s.authority.BoxKey()
+	boxKey, err := s.authority.BoxKey() // for encryption
 	if err != nil {
 		return pki.Card{}, nil, err
 	}
@@ -103,10 +103,11 @@ func (s *server) admitSite(ctx context.Context, text string, options []string) (
 	if err != nil {
 		return "", err
 	}
-	p, wait := member.PeerOf(card), false
+	wait := false
+	p := member.PeerOf(card)
 	p.Addresses = nil
 	old, _ := state.Find(s.node, (*state.View).Peer, card.Site)
-	p.Revision, p.Store = old.Revision, old.Store
+	p.Revision, p.Store = old.Revision, old.Store // a known site keeps its limit for waiting ops (Store)
 	for _, word := range options {
 		via, isVia := strings.CutPrefix(word, "via=")
 		switch {

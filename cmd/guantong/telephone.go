@@ -33,6 +33,7 @@ func (s *server) openTelephone(context.Context) (err error) {
 	return err
 }
 
+// contactFile keeps the telephones' SIP registrations across restarts.
 func (s *server) contactFile() telephone.ContactFile {
 	return sealed.JSON[map[fusion.Number][]telephone.Contact]{Vault: s.vault, Name: s.keyFile("sip-registered.json")}
 }
@@ -83,7 +84,7 @@ func (c config) outgoingTrunks() (names []string) {
 		names = append(names, t.Name)
 	}
 	for _, p := range c.Satphones {
-		if len(p.Record) > 0 {
+		if hasAudio := len(p.Record) > 0; hasAudio {
 			names = append(names, p.Name)
 		}
 	}

@@ -17,7 +17,7 @@ func (s *server) chooseTrunk(call switchboard.CallRequest) string {
 	if len(trunks) == 0 {
 		return ""
 	}
-	exercise := ""
+	exercise := "" // stays empty for real calls and emergency numbers, which may use every trunk
 	if !call.Real && s.cfg.emergencies().Emergency(call.Digits) == "" {
 		exercise = cmp.Or(call.Exercise, s.directory.Exercise())
 	}
@@ -25,12 +25,13 @@ func (s *server) chooseTrunk(call switchboard.CallRequest) string {
 	return trunks[max(0, slices.IndexFunc(trunks, usable))]
 }
 
-// trunksFor lists the outgoing trunks in the order of preference. A handset's own satellite phone comes first,
-// since it needs no network on the ground.
+// trunksFor lists the outgoing trunks in the order of preference. If the digits are a satellite handset's,
+// the satellite phone that serves the handset comes first, since it needs no network on the ground.
 func (c config) trunksFor(digits string) []string {
 	for _, p := range c.Satphones {
 		isCalled := func(x handset.Person) bool { return x.Number == digits }
-		if len(p.Record) > 0 && slices.ContainsFunc(p.Handsets.People, isCalled) {
+		hasAudio := len(p.Record) > 0
+		if hasAudio && slices.ContainsFunc(p.Handsets.People, isCalled) {
 			return append([]string{p.Name}, c.outgoingTrunks()...)
 		}
 	}

@@ -48,7 +48,8 @@ func (s *server) openTrust(ctx context.Context) (*browserTrust, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.plain, err = s.cfg.Trust.Open(ctx, s.cfg.Console.Listen, s.cfg.Trust.Listen == defaultTrustListen, s.log)
+	portIsOptional := s.cfg.Trust.Listen == defaultTrustListen
+	t.plain, err = s.cfg.Trust.Open(ctx, s.cfg.Console.Listen, portIsOptional, s.log)
 	return t, err
 }
 
@@ -65,7 +66,7 @@ func (t *browserTrust) certificate(hello *tls.ClientHelloInfo) (*tls.Certificate
 	return t.certificateFor(hello.ServerName), nil
 }
 
-// servePlain serves the plain listener until ctx ends.
+// servePlain serves ACME's challenges and the certificate page over plain HTTP until ctx ends.
 func (t *browserTrust) servePlain(ctx context.Context) error {
 	return t.plain.Serve(ctx, t.acme.Beside(t.page.Alone()))
 }

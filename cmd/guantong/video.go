@@ -39,7 +39,8 @@ func (s *server) newClipRunner() *clips.Runner {
 			if src := s.video.Source(id); src != nil {
 				info = src.Info()
 			}
-			return info, info.Online && info.Site == 0
+			atThisSite := info.Site == 0
+			return info, info.Online && atThisSite
 		},
 		Requests: func() ([]state.PictureRequest, error) { return state.Look(s.node, (*state.View).PictureRequests) },
 		Reply: func(ctx context.Context, q state.PictureRequest, x state.PictureReply) error {

@@ -23,6 +23,7 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/radios"
 )
 
+// openVoice creates the parts that carry speech and calls, and those that they depend on.
 func (s *server) openVoice(context.Context) (err error) {
 	s.presence = presence.New(time.Now)
 	s.lastSeen = s.newLastSeen()
@@ -58,15 +59,18 @@ func (s *server) openVoice(context.Context) (err error) {
 
 // emergencyCallAbandoned raises an alert, since a missed call alone is easily overlooked.
 func (s *server) emergencyCallAbandoned(c switchboard.Call) {
+	// The text says "Nobody answered the call to …; call back at once".
 	alert := state.Alert{Unit: c.From.Unit, Device: state.EmergencyCall, Text: "拨打 " + c.Digits + " 无人接听，请立即回拨"}
 	caller := c.From.Unit.String()
 	if c.Outside() { // a telephone here has transferred the caller
 		caller = c.From.Digits
-		alert.Device, alert.Text = alert.Device+" of "+caller, "外线 "+caller+" "+alert.Text
+		alert.Device += " of " + caller
+		alert.Text = "外线 " + caller + " " + alert.Text // "outside line"
 	}
 	s.alarms.RaiseOf("telephone "+caller, "call "+c.ID.String(), func() state.Alert { return alert })
 }
 
+// keepOpenCalls saves the calls that may be calls for help, so that they are logged even after a crash.
 func (s *server) keepOpenCalls(ctx context.Context) error {
 	file := sealed.JSON[[]switchboard.Call]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "open-calls.json")}
 	s.switchboard.KeepOpenCalls(ctx, file, func(id fusion.ID) bool {

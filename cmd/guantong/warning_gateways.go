@@ -28,8 +28,8 @@ import (
 
 // warningGateways are the gateways by which warnings come in and leave.
 type warningGateways struct {
-	means    notify.Means
-	admits   notify.Admits
+	means    notify.Means  // all that can deliver a warning: texts, calls, announcements, outlets
+	admits   notify.Admits // keeps an exercise's warnings from gateways that take no part
 	routes   httpgate.Routes
 	gateways []transports.Gateway
 	beidou   []notify.Texter
@@ -97,6 +97,7 @@ func addWarningGateways[S, D any, G transports.Gateway](w *warningGateways, key 
 }
 
 func openSMSGateway(c smsgate.Settings, s *server) (*smsgate.Gateway, error) {
+	// This only takes replies by SMS (短信), so it has no name for presence and no function that sends.
 	replies := s.openHandsets(c.Name, "短信", "", handset.Config{Unit: c.Unit, Inbox: c.Inbox}, nil)
 	return smsgate.New(c, smsgate.Deps{Reply: replies.TakeReply, Log: s.log})
 }
@@ -109,20 +110,23 @@ func (s *server) openSpoken() error {
 		c.Trunks = s.cfg.outgoingTrunks()
 	}
 	w.caller = spoken.NewCaller(c, spoken.CallerDeps{Board: s.switchboard, Talks: s.talks, Voice: voice, Admits: w.admits})
-	w.means.Caller, w.means.Announcer = w.caller, spoken.Announcer{Talks: s.talks, Voice: voice, Conference: s.directory.Duplex, NewID: newID}
-	w.means.NoTrunk, w.means.NoSpeech = w.caller.NoTrunk, func() bool { return voice.Check() != nil }
+	w.means.Caller = w.caller
+	w.means.Announcer = spoken.Announcer{Talks: s.talks, Voice: voice, Conference: s.directory.Duplex, NewID: newID}
+	w.means.NoTrunk = w.caller.NoTrunk
+	w.means.NoSpeech = func() bool { return voice.Check() != nil }
 	w.means.OutsideLines = func() int { return s.automaticLines(c.Trunks) }
 	s.watchSpeech(voice)
 	return err
 }
 
-// replied tells the sender of warnings about a text from outside.
+// replied tells the sender of warnings about a text from outside, and reports whether it confirmed a notice.
+// otherText is when the number was sent some other text, which the reply may be about instead.
 func (s *server) replied(ctx context.Context, number, text string, otherText time.Time) (bool, error) {
 	return s.warningSender.RepliedAfter(ctx, number, text, otherText)
 }
 
-// broadcastNumbers returns the source of sequence numbers for broadcast packets. A node's lane is its rank by
-// name, so that no two nodes use the same number.
+// broadcastNumbers returns the source of sequence numbers for broadcast packets. Each node uses its own share
+// (lane) of the numbers, chosen by the rank of its name, so that no two nodes use the same number.
 func (s *server) broadcastNumbers() *broadcast.Numbers {
 	file := sealed.JSON[uint64]{Vault: s.vault, Name: filepath.Join(s.cfg.Data, "broadcast-number.json")}
 	return &broadcast.Numbers{Load: file.Load, Save: file.Save, Restored: s.restoredAt, Lane: func() (index, count int) {
@@ -151,7 +155,8 @@ func (s *server) restoredAt() time.Time {
 	return time.UnixMilli(int64(r.At))
 }
 
-// logBroadcast writes a platform's result into the duty log, once.
+// logBroadcast writes a platform's result into the duty log. The request ID is derived from the text, so a
+// repeated result is entered only once.
 func (s *server) logBroadcast(ctx context.Context, platform string, r broadcast.Result) error {
 	text := platform + "：" + r.String()
 	return s.node.WriteOrHold(ctx, command.EntryAdd, fusion.ID{}.Derive(text), state.Entry{Kind: state.NoteEntry, Text: text})

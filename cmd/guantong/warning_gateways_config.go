@@ -34,7 +34,8 @@ type warningsOut struct {
 
 // checkWarningGateways reports the settings of warnings_in and warnings_out that can't work.
 func (c config) checkWarningGateways() error {
-	in, out, names := c.WarningsIn, c.WarningsOut, c.outgoingTrunks()
+	in, out := c.WarningsIn, c.WarningsOut
+	names := c.outgoingTrunks() // the names that are taken so far
 	errs := []error{
 		checkEach("warnings_in.senders", in.Senders, &names, func(s capin.SenderSettings) string { return s.Name }),
 		checkEach("warnings_in.directories", in.Directories, &names, func(s capin.DirectorySettings) string { return s.Name }),
@@ -79,7 +80,8 @@ func checkEach[S interface{ Check() error }](key string, list []S, taken *[]stri
 		if slices.Contains(*taken, name(s)) {
 			err = errors.Join(err, errors.New("it needs a name of its own"))
 		}
-		if *taken = append(*taken, name(s)); err != nil {
+		*taken = append(*taken, name(s))
+		if err != nil {
 			errs = errors.Join(errs, fmt.Errorf("%s[%d]: %w", key, i, err))
 		}
 	}

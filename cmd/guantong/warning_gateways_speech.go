@@ -22,7 +22,7 @@ func (s *server) watchSpeech(voice *spoken.Voice) {
 		return
 	}
 	s.log.Warn("warnings can't be read out: "+withoutSpeech, "error", voice.Check())
-	const name = "语音合成"
+	const name = "语音合成" // "speech synthesis"
 	s.gateways.AddShown(name, " (speech)", func() transports.GatewayState {
 		const noSignalMeter = -1
 		g := transports.GatewayState{Name: name, Kind: "speech", Up: true, Bars: noSignalMeter}

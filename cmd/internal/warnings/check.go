@@ -66,17 +66,19 @@ type namedMessage struct {
 
 // relations says how a message relates to the others that are checked with it.
 func relations(all []namedMessage, i int) (found []string) {
-	w, replaces := all[i].Warning, false
+	w := all[i].Warning
+	replaces := false
 	for j, other := range all {
 		switch {
 		case i == j || other.Err != nil:
 		case w.Repeats(other.Warning) && j < i:
 			found = append(found, "has the same identity as "+other.name)
 		case w.Replaces(other.Warning):
-			found, replaces = append(found, "replaces "+other.name), true
+			found = append(found, "replaces "+other.name)
+			replaces = true
 		}
 	}
-	if w.Kind != warning.Alert && !replaces && len(all) > 1 {
+	if w.Kind != warning.Alert && !replaces && len(all) > 1 { // an update or a cancel should replace something
 		found = append(found, "replaces none of these files")
 	}
 	return found

@@ -41,7 +41,9 @@ func (c Command) parse(flags *flag.FlagSet, args []string) (files []string, err 
 			return nil, c.usageError("%v", err)
 		}
 		left := flags.Args()
-		if consumed := len(args) - len(left); len(left) == 0 || consumed > 0 && args[consumed-1] == "--" {
+		consumed := len(args) - len(left)
+		flagsEnded := consumed > 0 && args[consumed-1] == "--"
+		if len(left) == 0 || flagsEnded {
 			return append(files, left...), nil
 		}
 		files, args = append(files, left[0]), left[1:]

@@ -21,7 +21,7 @@ func (c Command) convert(args []string) error {
 	if err != nil {
 		return err
 	}
-	if len(files) != 1 || *format != "cap" && *format != "ebm" {
+	if len(files) != 1 || (*format != "cap" && *format != "ebm") {
 		return c.usageError("convert needs -to cap or -to ebm, and one file")
 	}
 	flags.Visit(func(f *flag.Flag) {

@@ -48,7 +48,8 @@ func (o *packetOptions) declare(flags *flag.FlagSet) {
 	})
 	flags.Func("area", "", func(s string) error {
 		divisions, unreadable := warning.ParseDivisions(input.Plain(s))
-		if o.divisions = append(o.divisions, divisions...); len(divisions) == 0 || len(unreadable) > 0 {
+		o.divisions = append(o.divisions, divisions...)
+		if len(divisions) == 0 || len(unreadable) > 0 {
 			return errors.New("give division codes of 6, 9 or 12 digits, with commas between them")
 		}
 		return nil
