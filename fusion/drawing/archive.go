@@ -41,7 +41,8 @@ func openArchive(f io.ReadSeeker, maxSize int64) (*archive, error) {
 	reader.left = unlimited
 	a := &archive{maxSize: maxSize}
 	for _, f := range z.File {
-		if name := path.Base(f.Name); f.FileInfo().Mode().IsRegular() && !strings.HasPrefix(name, ".") && !strings.HasPrefix(f.Name, "__MACOSX/") {
+		hidden := strings.HasPrefix(path.Base(f.Name), ".") || strings.HasPrefix(f.Name, "__MACOSX/")
+		if f.FileInfo().Mode().IsRegular() && !hidden {
 			a.files = append(a.files, f)
 		}
 	}
@@ -57,7 +58,8 @@ type limitedReaderAt struct {
 
 func (w *limitedReaderAt) ReadAt(p []byte, at int64) (int, error) {
 	if w.left >= 0 {
-		if w.left -= int64(len(p)); w.left < 0 {
+		w.left -= int64(len(p))
+		if w.left < 0 {
 			return 0, errors.New("its list of files is too long")
 		}
 	}
@@ -90,7 +92,8 @@ func (a *archive) open(f *zip.File) (*entry, error) {
 	if f.Flags&zipEncrypted != 0 {
 		return nil, fusion.E(fusion.BadRequest, "layer_locked", "the archive has a password")
 	}
-	if a.unpacked += int64(min(f.UncompressedSize64, uint64(a.maxSize)+1)); a.unpacked > a.maxSize {
+	a.unpacked += int64(min(f.UncompressedSize64, uint64(a.maxSize)+1)) // capped, so that the sum can't overflow
+	if a.unpacked > a.maxSize {
 		return nil, tooLarge(a.maxSize)
 	}
 	e := &entry{file: f}
@@ -139,7 +142,8 @@ func (e *entry) Read(p []byte) (int, error) {
 // Close closes the file. Further calls do nothing.
 func (e *entry) Close() error {
 	r := e.content
-	if e.content = nil; r == nil {
+	e.content = nil
+	if r == nil {
 		return nil
 	}
 	return r.Close()
@@ -148,7 +152,8 @@ func (e *entry) Close() error {
 // baseName returns a file's name without its folders. Windows writes it in GBK.
 func baseName(f *zip.File) string {
 	name := []byte(path.Base(f.Name))
-	return nameReader(name)(name)
+	decode := nameReader(name) // guesses the encoding from the name itself
+	return decode(name)
 }
 
 const (
@@ -192,10 +197,12 @@ func (d *Drawing) readArchive(f io.ReadSeeker, o Options) error {
 		}
 	}
 	d.Links = max(0, d.Links-len(maps)+1) // a KMZ links to its own other files, which were read
-	d.plain = false                       // consoles can't unpack archives
+	d.plain = false                       // the file must be converted: consoles can't unpack archives
 	return nil
 }
 
+// readMember reads one map of an archive. A shapefile (.shp) has its projection in a .prj file, its objects'
+// names in a .dbf file, and their encoding in a .cpg file.
 func (d *Drawing) readMember(a *archive, m *zip.File, p *shapeCollector, o Options) error {
 	f, err := a.open(m)
 	if err != nil {

@@ -38,7 +38,8 @@ func nearest(at projection.Degrees) *City {
 		}
 		north, east := (at.Lat-lat)*metresInDegree, (at.Lon-lon)*metresInDegree*math.Cos(at.Lat*math.Pi/180)
 		if distance := math.Hypot(north, east); distance < best.Metres {
-			best = City{words[i], distance, math.Mod(math.Atan2(east, north)*180/math.Pi+360, 360)}
+			bearing := math.Mod(math.Atan2(east, north)*180/math.Pi+360, 360)
+			best = City{Name: words[i], Metres: distance, Bearing: bearing}
 		}
 	}
 	if best.Name == "" {

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
 )
 
+// An object is one thing on a map, with its name. It consists of shapes, each of one kind: points, lines or
+// areas. A shape consists of parts: single lines, rings or groups of points. A format's reader calls point for
+// each point, then endShape, and endObject last, because a file may give the name after the coordinates.
+
 const (
 	maxPoints           = 6_000_000
 	maxShapes           = 1_000_000
@@ -16,7 +20,7 @@ const (
 	maxSamples          = 1 << 10 // points used to detect the projection
 	stepsPerMetre       = 100     // resolution at which coordinates in metres are stored
 	maxDegrees          = 400     // larger numbers can't be degrees
-	inputStepsPerDegree = 1e7     // the same for degrees, before they are converted
+	inputStepsPerDegree = 1e7     // resolution of coordinates in degrees, before they are converted
 	invalidCoordinate   = 1e9     // points with a coordinate of this size or more are skipped
 )
 
@@ -27,7 +31,7 @@ func newShapeCollector(folders []string) *shapeCollector {
 // shapeCollector collects what a format's reader finds in a file.
 type shapeCollector struct {
 	store           shapeStore
-	ranks           ranks
+	ranks           ranks // how likely each property holds an object's name
 	folders         []string
 	folder          uint16
 	crs             *projection.Projection // the projection that the file names
@@ -49,11 +53,13 @@ type shapeCollector struct {
 
 // point adds a point to the current line, ring or group of points.
 func (p *shapeCollector) point(x, y float64) error {
-	if !(math.Abs(x) < invalidCoordinate && math.Abs(y) < invalidCoordinate) || isPlaceholder(x, y) { // also true for NaN
+	inRange := math.Abs(x) < invalidCoordinate && math.Abs(y) < invalidCoordinate // false for NaN
+	if !inRange || isPlaceholder(x, y) {
 		p.skipped++
 		return nil
 	}
-	if p.points++; p.points > maxPoints {
+	p.points++
+	if p.points > maxPoints {
 		return fusion.E(fusion.BadRequest, "layer_too_dense", "the map has more than %d points", maxPoints)
 	}
 	if !p.inShape {
@@ -77,7 +83,7 @@ func (p *shapeCollector) keepSample(x, y float64) {
 	if p.points%p.sampleEvery != 0 {
 		return
 	}
-	if len(p.sample) == maxSamples {
+	if len(p.sample) == maxSamples { // keep every second sample, and sample half as often from now on
 		for i := range maxSamples / 2 {
 			p.sample[i] = p.sample[2*i+1]
 		}
@@ -100,7 +106,7 @@ func (p *shapeCollector) endShape(k kind) error {
 	p.inShape = false
 	last := len(p.store.shapes) - 1
 	p.store.shapes[last].kind = k
-	if last > p.firstUnnamed && p.store.shapes[last-1].kind == k {
+	if last > p.firstUnnamed && p.store.shapes[last-1].kind == k { // same object and kind as the shape before
 		p.store.join()
 	}
 	if len(p.store.shapes) > maxShapes {
@@ -114,13 +120,14 @@ func (p *shapeCollector) endShape(k kind) error {
 func (p *shapeCollector) endObject(name string) {
 	name = name[:min(len(name), maxName)]
 	if len(p.store.shapes) > p.firstUnnamed {
-		// These shapes are the last ones and have no names yet, so the first one's name may have any length.
+		// A shape's name runs from its offset to the next shape's. The object's first shape gets the name;
+		// the others' offsets move behind it, which leaves them without one.
 		p.store.names = append(p.store.names, name...)
 		for i := p.firstUnnamed + 1; i < len(p.store.shapes); i++ {
 			p.store.shapes[i].name = uint32(len(p.store.names))
 		}
 	} else {
-		p.skipped = max(p.skipped, p.skippedBefore+1)
+		p.skipped = max(p.skipped, p.skippedBefore+1) // count the object, unless its points were counted
 		if name != "" && len(p.skippedNames) < maxSkippedNames {
 			p.skippedNames = append(p.skippedNames, []byte(name))
 		}

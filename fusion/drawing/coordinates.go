@@ -7,6 +7,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/drawing/projection"
 )
 
+// Chinese survey maps give metres east (easting) and north (northing) in a Gauss-Krüger zone: a strip around a
+// central meridian. The millions of an easting may be the zone's number: 40500000 is 500 km in zone 40.
+
 // coordinateSystem says how to interpret the coordinates of a file.
 type coordinateSystem struct {
 	projection.Projection
@@ -14,6 +17,7 @@ type coordinateSystem struct {
 	numbered bool // each easting begins with the number of its zone
 }
 
+// place converts a point of the file to degrees.
 func (g coordinateSystem) place(x, y float64) projection.Degrees {
 	if g.swapped {
 		x, y = y, x
@@ -51,6 +55,7 @@ func nearChina(p projection.Degrees) bool {
 func detectCoordinateSystem(sample [][2]float64, declared *projection.Projection, meridian float64) (coordinateSystem, error) {
 	metres := inMetres(sample)
 	var preferred, guessed []coordinateSystem
+	// add adds a candidate in both orders of its axes, if its unit fits the samples. Flat means in metres.
 	add := func(to *[]coordinateSystem, g coordinateSystem) {
 		if g.Flat == metres {
 			swapped := g
@@ -66,20 +71,25 @@ func detectCoordinateSystem(sample [][2]float64, declared *projection.Projection
 	}
 	add(&preferred, coordinateSystem{Projection: projection.Projection{Name: "WGS 84"}})
 	add(&guessed, coordinateSystem{Projection: projection.GaussKrueger(0), numbered: true})
-	if 2*count(sample, webMercator) > len(sample) {
+	if mostMatch(sample, webMercator) {
 		guessed = []coordinateSystem{{Projection: projection.WebMercator()}}
 	}
 	for _, try := range []struct {
 		candidates []coordinateSystem
 		plausible  func(coordinateSystem, [2]float64) bool
-	}{{preferred, coordinateSystem.inZone}, {guessed, coordinateSystem.inZone}, {preferred, coordinateSystem.inChina}, {preferred, coordinateSystem.onEarth}} {
+	}{
+		{preferred, coordinateSystem.inZone},
+		{guessed, coordinateSystem.inZone},
+		{preferred, coordinateSystem.inChina},
+		{preferred, coordinateSystem.onEarth},
+	} {
 		for _, g := range try.candidates {
-			if 2*count(sample, func(at [2]float64) bool { return try.plausible(g, at) }) > len(sample) {
+			if mostMatch(sample, func(at [2]float64) bool { return try.plausible(g, at) }) {
 				return g, nil
 			}
 		}
 	}
-	if 2*count(sample, zoneless) > len(sample) {
+	if mostMatch(sample, zoneless) {
 		return coordinateSystem{}, fusion.E(fusion.BadRequest, "layer_meridian", "the coordinates are metres without the number of a zone: say the central meridian")
 	}
 	return coordinateSystem{}, fusion.E(fusion.BadRequest, "layer_coordinates", "the coordinates (%.12g, %.12g) are neither degrees nor those of a zone", sample[0][0], sample[0][1])
@@ -90,12 +100,15 @@ func detectCoordinateSystem(sample [][2]float64, declared *projection.Projection
 // most people live.
 func webMercator(at [2]float64) bool {
 	x, y := at[0], at[1]
-	return x > 8.1e6 && x < 15.04e6 && y > 3e5 && y < 7.2e6 && (x < 14.1e6 || y > 5.1e6)
+	inChinasBounds := x > 8.1e6 && x < 15.04e6 && y > 3e5 && y < 7.2e6
+	return inChinasBounds && (x < 14.1e6 || y > 5.1e6) // only the north-east reaches beyond 126.7° E
 }
 
 // inMetres reports whether most coordinates are in metres.
 func inMetres(sample [][2]float64) bool {
-	return 2*count(sample, func(at [2]float64) bool { return math.Abs(at[0]) > maxDegrees || math.Abs(at[1]) > maxDegrees }) > len(sample)
+	return mostMatch(sample, func(at [2]float64) bool {
+		return math.Abs(at[0]) > maxDegrees || math.Abs(at[1]) > maxDegrees
+	})
 }
 
 // zoneless reports whether a point has an easting without a zone number and a northing within China.
@@ -104,11 +117,13 @@ func zoneless(at [2]float64) bool {
 	return east > 1e5 && east < 9e5 && north > 3e5 && north < 6.3e6
 }
 
-func count(sample [][2]float64, matches func([2]float64) bool) (n int) {
+// mostMatch reports whether more than half of the samples match.
+func mostMatch(sample [][2]float64, matches func([2]float64) bool) bool {
+	n := 0
 	for _, at := range sample {
 		if matches(at) {
 			n++
 		}
 	}
-	return n
+	return 2*n > len(sample)
 }

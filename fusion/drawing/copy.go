@@ -52,18 +52,18 @@ func (d *Drawing) copyShapes(from *shapeStore, decodeName func([]byte) string, c
 		r := from.read(i)
 		for newArea := false; r.more(); {
 			n, startsArea := r.part()
-			newArea = newArea || startsArea
+			newArea = newArea || startsArea // if an area's first ring is dropped, its next one begins it
 			if d.copyPart(&r, s, n, newArea, convert) {
 				newArea = false
 			}
 		}
-		if len(d.store.data) == before {
+		if len(d.store.data) == before { // no part could be drawn: remove the shape again
 			d.store.shapes = d.store.shapes[:len(d.store.shapes)-1]
 			d.store.names = d.store.names[:len(d.store.names)-len(text)]
 			d.nameSkipped(text)
 			continue
 		}
-		if s.datum == gcj02 || s.datum == bd09 {
+		if s.datum == gcj02 || s.datum == bd09 { // the shifted coordinates of China's public maps
 			d.Corrected++
 		}
 		if text != "" {
@@ -97,11 +97,12 @@ func (d *Drawing) copyPart(r *reader, s shape, n int, newArea bool, convert conv
 			continue
 		}
 		d.store.put(p.Lon, p.Lat, newArea)
-		d.South, d.West, d.North, d.East = min(d.South, p.Lat), min(d.West, p.Lon), max(d.North, p.Lat), max(d.East, p.Lon)
+		d.South, d.North = min(d.South, p.Lat), max(d.North, p.Lat)
+		d.West, d.East = min(d.West, p.Lon), max(d.East, p.Lon)
 		kept++
 	}
-	if kept == 0 || k != dots && kept < 2 {
-		d.store.data, d.store.partPoints = d.store.data[:partStart], 0
+	if kept == 0 || (k != dots && kept < 2) {
+		d.store.discardPart(partStart)
 		d.Skipped++
 		return false
 	}

@@ -13,11 +13,11 @@ type datum uint8
 const (
 	unstated datum = iota
 	unshifted
-	gcj02
-	bd09
+	gcj02 // the shift of all public maps
+	bd09  // Baidu's further shift
 )
 
-// datumNamed reads the datum that 奥维 writes into each placemark (OvCoordType).
+// datumNamed reads the datum that the map app Ovital (奥维) writes into each placemark (OvCoordType).
 func datumNamed(name string) (datum, error) {
 	switch strings.ToUpper(strings.NewReplacer("-", "", "_", "", " ", "").Replace(name)) {
 	case "":

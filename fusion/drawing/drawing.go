@@ -81,6 +81,7 @@ const MaxFile = 64 << 20
 
 // Read reads a map. If the file can't be used, the error is a fusion.Error of kind BadRequest.
 func Read(f io.ReadSeeker, o Options) (*Drawing, error) {
+	// The edges start reversed, so that the first point sets all four.
 	d := &Drawing{folders: []string{""}, Summary: Summary{South: 90, West: 180, North: -90, East: -180}}
 	head := make([]byte, 8)
 	n, err := io.ReadFull(f, head)
@@ -147,7 +148,7 @@ func (d *Drawing) readText(f io.ReadSeeker, p *shapeCollector, o Options) error 
 	if err == nil {
 		err = r.UnreadByte()
 	}
-	p.needsConversion = !alreadyUTF8 || first != '{'
+	p.needsConversion = !alreadyUTF8 || first != '{' // consoles read only a GeoJSON object in UTF-8
 	switch {
 	case err != nil:
 		return err
@@ -172,31 +173,34 @@ func (d *Drawing) add(p *shapeCollector, o Options) error {
 	for _, name := range p.skippedNames {
 		d.nameSkipped(decodeName(name))
 	}
-	d.Deleted, d.Pictures, d.Links = d.Deleted+p.deleted, d.Pictures+p.pictures, d.Links+p.links
-	if len(p.sample) == 0 {
+	d.Deleted += p.deleted
+	d.Pictures += p.pictures
+	d.Links += p.links
+	if len(p.sample) == 0 { // the file has no usable point
 		return nil
 	}
 	if p.projectionError != "" && inMetres(p.sample) {
 		return fusion.E(fusion.BadRequest, "layer_projection", "the projection %s is not known", p.projectionError)
 	}
-	g, err := detectCoordinateSystem(p.sample, p.crs, o.Meridian)
+	system, err := detectCoordinateSystem(p.sample, p.crs, o.Meridian)
 	if err != nil {
 		return err
 	}
-	assumed := unshifted
+	assumed := unshifted // the datum of objects that state none
 	if o.Shifted {
 		assumed = gcj02
 	}
 	if !d.Metres { // if an archive has several maps, show the one in metres, since it needs checking most
-		d.Projection, d.Metres = g.Name, g.Flat
+		d.Projection, d.Metres = system.Name, system.Flat
 	}
-	d.Datum = cmp.Or(d.Datum, g.Datum)
-	d.plain = !g.Flat && !g.swapped && !o.Shifted && !p.needsConversion
+	d.Datum = cmp.Or(d.Datum, system.Datum)
+	isTrueLonLat := !system.Flat && !system.swapped && !o.Shifted // Flat means in metres
+	d.plain = isTrueLonLat && !p.needsConversion
 	for _, at := range p.sample {
-		d.sample = append(d.sample, assumed.correct(g.place(at[0], at[1])))
+		d.sample = append(d.sample, assumed.correct(system.place(at[0], at[1])))
 	}
 	d.copyShapes(&p.store, decodeName, func(stated datum, x, y float64) projection.Degrees {
-		return cmp.Or(stated, assumed).correct(g.place(x, y))
+		return cmp.Or(stated, assumed).correct(system.place(x, y))
 	})
 	return nil
 }

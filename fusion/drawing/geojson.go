@@ -142,7 +142,7 @@ func (g *geojson) member(o *geometry, name string, depth int) error {
 func (g *geojson) features(depth int) error {
 	return g.each(func() error {
 		err := g.object(depth)
-		if len(g.store.shapes) > g.firstUnnamed {
+		if len(g.store.shapes) > g.firstUnnamed { // shapes were read that no feature has named
 			g.endObject("")
 		}
 		return err
@@ -164,7 +164,8 @@ func (g *geojson) esri(o *geometry, name string) error {
 		if err != nil {
 			return err
 		}
-		if o.esriPoint = true; name == "x" {
+		o.esriPoint = true
+		if name == "x" {
 			o.x = t.Float()
 		} else {
 			o.y = t.Float()
@@ -213,7 +214,9 @@ func (o *geometry) shape() kind {
 // coordinates reads points in any number of nested brackets.
 func (g *geojson) coordinates(o *geometry) error {
 	var at [2]float64
-	numbers, depth, inPart := 0, 0, false
+	numbers := 0 // values in the innermost bracket so far
+	depth := 0
+	inPart := false // a line or ring has begun
 	for {
 		t, err := g.dec.ReadToken()
 		if err != nil {
@@ -225,19 +228,20 @@ func (g *geojson) coordinates(o *geometry) error {
 			numbers = 0
 		case ']':
 			switch {
-			case numbers >= 2:
+			case numbers >= 2: // the bracket closes a point
 				if err := g.point(at[0], at[1]); err != nil {
 					return err
 				}
 				o.depth, inPart = max(o.depth, depth), true
-			case inPart:
+			case inPart: // the bracket closes a line or ring
 				g.store.endPart()
 				inPart = false
-			default:
+			default: // the bracket closes a polygon
 				g.endArea()
 			}
 			numbers = 0
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return nil
 			}
 		case jsonNumber:
@@ -245,7 +249,7 @@ func (g *geojson) coordinates(o *geometry) error {
 				at[numbers] = t.Float()
 			}
 			numbers++
-		case '"':
+		case '"': // a number in quotes
 			g.needsConversion = true
 			if numbers < len(at) {
 				if at[numbers], err = strconv.ParseFloat(strings.TrimSpace(t.String()), 64); err != nil {
@@ -291,7 +295,9 @@ func (g *geojson) properties(n *nameFinder) error {
 		n.consider(g.ranks.of(property), property, t.String())
 	}
 	g.enterFolder(folder)
-	g.needsConversion = g.needsConversion || n.name != "" && !n.standard
+	if n.name != "" && !n.standard { // the name is in a property that consoles don't read
+		g.needsConversion = true
+	}
 	_, err := g.dec.ReadToken()
 	return err
 }

@@ -14,7 +14,7 @@ type jsonRepairer struct {
 	stringLen      int  // octets of the string so far
 	sinceBackslash int  // octets since the last backslash
 	wordLen        int  // letters of NaN or Infinity so far
-	minus          bool // there was a minus sign before them, which needs a number
+	minus          bool // a minus sign has been passed on before those letters, so a number must follow
 	repaired       bool
 }
 
@@ -42,15 +42,17 @@ func (m *jsonRepairer) repair(c byte) (out byte, keep bool) {
 	if m.inString {
 		return c, m.keepInString(c)
 	}
-	letter := c|0x20 >= 'a' && c|0x20 <= 'z'
+	letter := c|0x20 >= 'a' && c|0x20 <= 'z' // 0x20 makes a letter lower case
 	switch {
-	case c == '"':
+	case c == '"': // a string begins, outside any escape sequence
 		*m = jsonRepairer{r: m.r, inString: true, sinceBackslash: longestEscape, repaired: m.repaired}
-	case c == 'N' || c == 'I' || letter && m.wordLen > 0:
+	case c == 'N' || c == 'I' || (letter && m.wordLen > 0): // a letter of NaN or Infinity
 		m.wordLen++
 		m.repaired = true
 		if m.minus {
-			return "9e9"[min(m.wordLen, 3)-1], m.wordLen <= 3 // -Infinity becomes -9e9, an invalid coordinate
+			// -Infinity becomes -9e9, an invalid coordinate: three letters are replaced, the rest is dropped.
+			const huge = "9e9"
+			return huge[min(m.wordLen, len(huge))-1], m.wordLen <= len(huge)
 		}
 		return '"', m.wordLen <= 2 // two letters become quotes, the rest is dropped
 	default:
@@ -74,6 +76,8 @@ func (m *jsonRepairer) keepInString(c byte) bool {
 		m.sinceBackslash = 0
 	}
 	// Never truncate inside an escape sequence.
-	m.truncating = m.truncating || m.stringLen > maxString && m.sinceBackslash > longestEscape
+	if m.stringLen > maxString && m.sinceBackslash > longestEscape {
+		m.truncating = true
+	}
 	return !m.truncating
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // nameProperties lists the properties that may hold an object's name, the best first. Surveyors abbreviate 名称
-// as MC.
+// (name) as MC.
 func nameProperties() []string {
 	return []string{
 		"name:zh", "name_zh", "name_chn", "名称", "name", "地名", "xzqmc", "xmc", "mc", "dmmc", "标准名称", "中文名称", "中文名", "cname", "name_cn", "title", "标题", "label", "标注",
@@ -38,7 +38,8 @@ const maxRanks = 1000
 func (r ranks) of(property string) int {
 	n, known := r[property]
 	if !known {
-		if n = rank(property); len(r) < maxRanks {
+		n = rank(property)
+		if len(r) < maxRanks {
 			r[property] = n
 		}
 	}
@@ -54,7 +55,7 @@ type nameFinder struct {
 
 func (n *nameFinder) consider(rank int, property, value string) {
 	if rank > n.bestRank && value != "" {
-		n.bestRank, n.name, n.standard = rank, value,
-			property == "name" || property == "NAME" || property == "名称" || property == "name:zh"
+		n.bestRank, n.name = rank, value
+		n.standard = property == "name" || property == "NAME" || property == "名称" || property == "name:zh"
 	}
 }

@@ -14,18 +14,19 @@ const (
 	areas             // each part is a ring; one with newAreaFlag begins a new area
 )
 
-// shapeStore stores the shapes of a drawing. Each point is stored as its difference from the previous one in its
-// part, in whole steps.
+// shapeStore stores the shapes of a drawing. A shape consists of parts: lines, rings or groups of points.
+// Coordinates are rounded to whole steps, and each point is stored as two varints: its difference from the
+// previous point of its part.
 type shapeStore struct {
 	steps  float64 // steps in a degree
 	shapes []shape
 	data   []byte // parts, each a little-endian uint32 header followed by its points
 	names  []byte
 
-	last       [2]int64
-	header     int     // offset of the current part's header
-	partPoints uint32  // points in the current part
-	unit       float64 // steps in a degree or metre of the current part
+	last       [2]int64 // the previous point, in steps
+	header     int      // offset of the current part's header
+	partPoints uint32   // points in the current part
+	unit       float64  // steps in a degree or metre of the current part
 }
 
 // shape is an object of a map, or a part of one. Its data and name end where those of the next shape begin.
@@ -37,7 +38,8 @@ type shape struct {
 	name   uint32 // offset in shapeStore.names
 }
 
-// Flags in a part's header. The rest of the header is the number of points.
+// Flags in a part's header. The rest of the header is the number of points. While a part is written, the flags
+// are set directly in the header's highest octet, which is at offset 3.
 const (
 	newAreaFlag = 1 << 31
 	metresFlag  = 1 << 30 // its coordinates are in metres, which need coarser steps
@@ -46,7 +48,7 @@ const (
 
 // put adds a point to the current part.
 func (k *shapeStore) put(x, y float64, newArea bool) {
-	if k.partPoints == 0 {
+	if k.partPoints == 0 { // begin a part with its header
 		k.header, k.last = len(k.data), [2]int64{}
 		k.data = append(k.data, 0, 0, 0, 0)
 		if newArea {
@@ -73,6 +75,12 @@ func (k *shapeStore) endPart() {
 	}
 }
 
+// discardPart removes the current part, which began at the given offset in data.
+func (k *shapeStore) discardPart(start int) {
+	k.data = k.data[:start]
+	k.partPoints = 0
+}
+
 // markNewArea makes the current part begin a new area.
 func (k *shapeStore) markNewArea() {
 	if k.partPoints > 0 {
@@ -87,7 +95,8 @@ func (k *shapeStore) begin(s shape, name []byte) {
 	k.names = append(k.names, name...)
 }
 
-// join joins the last two shapes, which belong to the same object.
+// join joins the last two shapes, which belong to the same object. Without the last shape's entry, its data
+// counts as part of the shape before.
 func (k *shapeStore) join() { k.shapes = k.shapes[:len(k.shapes)-1] }
 
 func (k *shapeStore) nameOf(i int) []byte {
@@ -120,7 +129,9 @@ func (r *reader) more() bool { return r.at < r.end }
 // part begins the next part and returns the number of its points.
 func (r *reader) part() (n int, newArea bool) {
 	header := binary.LittleEndian.Uint32(r.store.data[r.at:])
-	r.at, r.last, r.unit = r.at+4, [2]int64{}, r.store.steps
+	r.at += 4
+	r.last = [2]int64{}
+	r.unit = r.store.steps
 	if header&metresFlag != 0 {
 		r.unit = stepsPerMetre
 	}

@@ -75,7 +75,8 @@ func explainShapefile(err error, record uint32) error {
 
 // take reads octets of the record.
 func (s *shapefile) take(p []byte) error {
-	if s.left -= int64(len(p)); s.left < 0 {
+	s.left -= int64(len(p))
+	if s.left < 0 {
 		return errors.New("it is shorter than what it should hold")
 	}
 	_, err := io.ReadFull(s.r, p)
@@ -97,7 +98,7 @@ func (s *shapefile) integers(n int) ([]int32, error) {
 
 // record reads a shape, and skips the heights and measures after its points.
 func (s *shapefile) record() error {
-	if s.left < 4 {
+	if s.left < 4 { // an empty record, without even a shape type
 		return nil
 	}
 	shapeType, err := s.integers(1)
@@ -114,7 +115,7 @@ func (s *shapefile) record() error {
 			return err
 		}
 		return s.endShape(dots)
-	case polylineShape, polygonShape, multipointShape:
+	case polylineShape, polygonShape, multipointShape: // read below
 	default:
 		if shapeType[0] != nullShape {
 			s.skipped++
@@ -160,6 +161,7 @@ func (s *shapefile) parts(k kind) error {
 	return s.endShape(k)
 }
 
+// points reads n points. It also adds them to ring, unless that is nil.
 func (s *shapefile) points(n int, ring *winding) error {
 	if n < 0 || int64(n)*16 > s.left {
 		return fmt.Errorf("%d points don't fit into it", n)
@@ -195,7 +197,7 @@ func (w *winding) add(x, y float64) {
 		return
 	}
 	x, y = x-w.first[0], y-w.first[1]
-	w.area += w.last[0]*y - x*w.last[1]
+	w.area += w.last[0]*y - x*w.last[1] // shoelace formula
 	w.last = [2]float64{x, y}
 }
 

@@ -45,7 +45,8 @@ func (s *splitter) octet(c byte) {
 	case c == '>':
 		s.inTag, s.textLen = false, 0
 	case !s.inTag:
-		if s.textLen++; s.textLen > maxTextLen && c <= ' ' {
+		s.textLen++
+		if s.textLen > maxTextLen && c <= ' ' {
 			s.out = append(s.out, "<!---->"...)
 			s.textLen = 0
 		}

@@ -24,7 +24,7 @@ type table struct {
 
 type column struct {
 	rank     int // how likely the column contains the name
-	from, to int
+	from, to int // its octets in a row
 }
 
 // Layout of a dBASE file: a header, a descriptor for each field, and the rows.
@@ -43,7 +43,9 @@ const (
 
 // openTable reads the header of a table. If it can't, it returns nil, and the shapes have no names.
 func openTable(r io.Reader, codePage string) *table {
-	t := &table{r: bufio.NewReaderSize(r, 64<<10), big5: bytes.Contains([]byte(codePage), []byte("950")) || bytes.Contains(bytes.ToLower([]byte(codePage)), []byte("big5"))}
+	declaresBig5 := bytes.Contains([]byte(codePage), []byte("950")) || // Windows' code page for Big5
+		bytes.Contains(bytes.ToLower([]byte(codePage)), []byte("big5"))
+	t := &table{r: bufio.NewReaderSize(r, 64<<10), big5: declaresBig5}
 	var head [fieldSize]byte
 	if _, err := io.ReadFull(t.r, head[:]); err != nil {
 		return nil
@@ -69,8 +71,9 @@ func openTable(r io.Reader, codePage string) *table {
 // columnName decodes the name of a column. Some programs cut it after ten octets, in the middle of a character.
 func columnName(name []byte) string {
 	var g input.Guess
-	if rest := g.Add(name); g.UTF8() {
-		return string(name[:len(name)-len(rest)])
+	cutCharacter := g.Add(name)
+	if g.UTF8() {
+		return string(name[:len(name)-len(cutCharacter)])
 	}
 	text, err := simplifiedchinese.GB18030.NewDecoder().Bytes(name)
 	if err != nil {

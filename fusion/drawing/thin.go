@@ -52,7 +52,7 @@ func (d *Drawing) linePoints() (n int) {
 		for r := d.store.read(i); r.more(); {
 			k, _ := r.part()
 			for range k {
-				r.point()
+				r.point() // only to reach the next part
 			}
 			if s.kind != dots {
 				n += k
@@ -73,17 +73,17 @@ func (d *Drawing) simplify(tolerance float64) {
 		before, newArea := len(d.store.data), false
 		for r := from.read(i); r.more(); {
 			n, startsArea := r.part()
-			newArea = newArea || startsArea
+			newArea = newArea || startsArea // if an area's first ring is dropped, its next one begins it
 			partStart := len(d.store.data)
 			kept := d.store.simplifyPart(&r, s.kind, n, newArea, tolerance)
-			if s.kind == areas && kept < 4 && len(name) == 0 {
-				d.store.data, d.store.partPoints = d.store.data[:partStart], 0
+			if s.kind == areas && kept < 4 && len(name) == 0 { // a closed ring needs at least 4 points
+				d.store.discardPart(partStart)
 				continue
 			}
 			d.store.endPart()
 			newArea = false
 		}
-		if len(d.store.data) == before {
+		if len(d.store.data) == before { // no part is left: remove the shape again
 			d.store.shapes = d.store.shapes[:len(d.store.shapes)-1]
 		}
 	}
@@ -107,7 +107,7 @@ func (k *shapeStore) simplifyPart(r *reader, kind kind, n int, newArea bool, tol
 			c.reset(previous)
 			c.extendTo(at)
 		}
-		if i == n-1 && i > 0 && kind != dots {
+		if i == n-1 && i > 0 && kind != dots { // a line's last point always stays
 			keep(at)
 		}
 		previous = at
@@ -147,7 +147,8 @@ func (c *cone) extendTo(at [2]float64) bool {
 	}
 	direction, halfAngle := math.Atan2(y, x), math.Asin(c.tolerance/distance)
 	if !c.hasAxis {
-		c.hasAxis, c.axis, c.low, c.high = true, direction, -halfAngle, halfAngle
+		c.hasAxis, c.axis = true, direction
+		c.low, c.high = -halfAngle, halfAngle
 		return true
 	}
 	direction = math.Remainder(direction-c.axis, 2*math.Pi)
@@ -167,7 +168,8 @@ func (d *Drawing) dropNames() bool {
 		name := from.nameOf(i)
 		d.store.shapes[i].name = uint32(len(d.store.names))
 		if s.kind == dots && len(name) > 0 {
-			if seen++; seen%2 == 0 {
+			seen++
+			if seen%2 == 0 {
 				dropped++
 				continue
 			}

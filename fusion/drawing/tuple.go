@@ -5,10 +5,10 @@ import "strconv"
 // tuple reads the coordinates in KML: "120.7,28.4,0 120.8,28.5,0", also with blanks after the commas.
 type tuple struct {
 	at      [2]float64
-	n       int // numbers so far
-	comma   bool
-	number  [32]byte
-	digits  int
+	n       int      // numbers so far
+	comma   bool     // a comma has followed the last number
+	number  [32]byte // the text of the number being read
+	digits  int      // its length
 	invalid bool
 }
 
@@ -22,7 +22,8 @@ func (t *tuple) read(text []byte, point func(x, y float64) error) error {
 		case c <= ' ':
 			t.endNumber()
 		default:
-			if t.digits == 0 && t.n > 0 && !t.comma {
+			beginsNextPoint := t.digits == 0 && t.n > 0 && !t.comma
+			if beginsNextPoint {
 				if err := t.end(point); err != nil {
 					return err
 				}

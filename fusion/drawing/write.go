@@ -123,8 +123,13 @@ func (g *writer) points(n int, brackets bool) {
 		if i > 0 {
 			g.text(",")
 		}
-		g.shape.point()
-		g.buf = append(decimal(append(decimal(append(g.buf[:0], '['), g.shape.last[0]), ','), g.shape.last[1]), ']')
+		g.shape.point() // leaves the point in g.shape.last, in millionths of a degree
+		lon, lat := g.shape.last[0], g.shape.last[1]
+		g.buf = append(g.buf[:0], '[')
+		g.buf = decimal(g.buf, lon)
+		g.buf = append(g.buf, ',')
+		g.buf = decimal(g.buf, lat)
+		g.buf = append(g.buf, ']')
 		_, _ = g.out.Write(g.buf)
 	}
 	if brackets {
@@ -138,11 +143,13 @@ func decimal(to []byte, v int64) []byte {
 		to, v = append(to, '-'), -v
 	}
 	to = strconv.AppendInt(to, v/stepsPerDegree, 10)
-	if v %= stepsPerDegree; v == 0 {
+	v %= stepsPerDegree
+	if v == 0 {
 		return to
 	}
+	// Adding a million keeps the fraction's leading zeros: 42 gives 1000042, then the 1 becomes the point.
 	at := len(to)
-	to = strconv.AppendInt(to, v+stepsPerDegree, 10) // the leading 1 keeps the zeros after the point
+	to = strconv.AppendInt(to, v+stepsPerDegree, 10)
 	to[at] = '.'
 	for to[len(to)-1] == '0' {
 		to = to[:len(to)-1]

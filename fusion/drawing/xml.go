@@ -14,7 +14,8 @@ import (
 // maxElements limits the nesting of elements.
 const maxElements = 100
 
-// xmlReader reads KML and GPX. It never fetches anything that a file refers to.
+// xmlReader reads KML and GPX. It never fetches anything that a file refers to. An object is a Placemark in
+// KML, and a waypoint (wpt), route (rte) or track (trk) in GPX.
 type xmlReader struct {
 	*shapeCollector
 	path         []string // names of the elements around the next token
@@ -24,7 +25,7 @@ type xmlReader struct {
 	pointsBefore int    // points before the present shape
 	property     string // the property whose value comes next
 	text         []byte
-	tuple        tuple
+	tuple        tuple // the coordinates being read
 }
 
 func readXML(r io.Reader, p *shapeCollector) error {
@@ -63,7 +64,8 @@ func (m *xmlReader) start(e xml.StartElement) error {
 	if len(m.path) == 0 && !slices.Contains([]string{"kml", "gpx", "Document", "Folder", "Placemark"}, name) {
 		return errFormat()
 	}
-	if m.path = append(m.path, name); len(m.path) > maxElements {
+	m.path = append(m.path, name)
+	if len(m.path) > maxElements {
 		return fusion.E(fusion.BadRequest, "bad_layer", "elements are nested more than %d deep", maxElements)
 	}
 	m.text = m.text[:0]
@@ -79,7 +81,9 @@ func (m *xmlReader) start(e xml.StartElement) error {
 	case "Folder", "Document":
 		m.folders = append(m.folders, m.folder)
 	case "Placemark", "wpt", "rte", "trk":
-		m.nameFinder, m.datum, m.pointsBefore = nameFinder{}, unstated, m.points
+		m.nameFinder = nameFinder{}
+		m.datum = unstated
+		m.pointsBefore = m.points
 	case "LineString", "Track":
 		m.pointsBefore = m.points
 	case "Data", "SimpleData":
@@ -141,12 +145,12 @@ func (m *xmlReader) end(name string) error {
 		return m.endShape(dots)
 	case "LineString", "Track":
 		return m.endLine()
-	case "OvCoordType":
+	case "OvCoordType": // written by the map app Ovital (奥维)
 		var err error
 		m.datum, err = datumNamed(text)
 		return err
 	case "LinearRing":
-		if parent != "outerBoundaryIs" && parent != "innerBoundaryIs" {
+		if parent != "outerBoundaryIs" && parent != "innerBoundaryIs" { // a ring outside a polygon
 			return m.endShape(lines)
 		}
 	case "Polygon":
@@ -157,7 +161,7 @@ func (m *xmlReader) end(name string) error {
 		m.folder, m.folders = m.folders[len(m.folders)-1], m.folders[:len(m.folders)-1]
 	case "Placemark", "wpt", "rte", "trk":
 		err := m.endLine()
-		for i := m.firstUnnamed; i < len(m.store.shapes); i++ {
+		for i := m.firstUnnamed; i < len(m.store.shapes); i++ { // this object's shapes
 			m.store.shapes[i].datum = m.datum
 		}
 		m.endObject(m.nameFinder.name)

@@ -22,6 +22,7 @@ type datum struct {
 	ellipsoid
 }
 
+// warning returns the datum's name if users must be told that its positions differ from WGS 84, else "".
 func (d datum) warning() string {
 	if d.differsFromWGS84 {
 		return d.name
@@ -45,9 +46,11 @@ func datums() []struct {
 	}
 }
 
+// families lists the Gauss-Krüger zones of the datums CGCS2000, Xi'an 1980 and Beijing 1954.
 func families() []family {
 	cgcs, x80, b54 := datum{"CGCS2000", false, grs80}, datum{"西安80", true, xian}, datum{"北京54", true, krasovsky}
 	return []family{
+		// first code, number of zones, datum, width, first zone, numbered
 		{4491, 11, cgcs, 6, 13, true}, {4502, 11, cgcs, 6, 13, false}, {4513, 21, cgcs, 3, 25, true}, {4534, 21, cgcs, 3, 25, false},
 		{2327, 11, x80, 6, 13, true}, {2338, 11, x80, 6, 13, false}, {2349, 21, x80, 3, 25, true}, {2370, 21, x80, 3, 25, false},
 		{21413, 11, b54, 6, 13, true}, {21453, 11, b54, 6, 13, false}, {2401, 21, b54, 3, 25, true}, {2422, 21, b54, 3, 25, false},
@@ -66,6 +69,7 @@ func Meridian(zone int) float64 {
 	return 0
 }
 
+// codePattern captures the code at the end of "4528", "EPSG:4528" or "…/EPSG/0/4528".
 var codePattern = regexp.MustCompile(`(?i)(?:epsg[:/]+(?:[\d.]*[:/]+)?)?(\d{4,6})$`)
 
 // ByName returns the projection for a name such as "urn:ogc:def:crs:EPSG::4528" or "EPSG:4528".
@@ -96,11 +100,11 @@ func ByCode(code int) (Projection, bool) {
 		return p, true
 	}
 	switch {
-	case code == 4326 || code == 4490 || code == 4979 || code == 4480:
+	case code == 4326 || code == 4490 || code == 4979 || code == 4480: // WGS 84 and CGCS2000, in degrees
 		return Projection{Name: "WGS 84"}, true
-	case code == 4214 || code == 4555:
+	case code == 4214 || code == 4555: // Beijing 1954 and its revision, in degrees
 		return Projection{Name: "北京54", Datum: "北京54"}, true
-	case code == 4610:
+	case code == 4610: // Xi'an 1980, in degrees
 		return Projection{Name: "西安80", Datum: "西安80"}, true
 	case code == 3857 || code == 900913 || code == 102100 || code == 102113 || code == 3785:
 		return WebMercator(), true

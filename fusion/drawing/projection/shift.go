@@ -15,7 +15,8 @@ func Unshift(p Degrees) Degrees {
 	return q
 }
 
-// shift converts a true position to the one that such maps show.
+// shift converts a true position to GCJ-02. The shift is a deliberate distortion, a polynomial plus sine waves
+// that gives metres north and east. Its coefficients have no meaning of their own.
 func shift(p Degrees) Degrees {
 	x, y := p.Lon-105, p.Lat-35
 	wave := func(v, a, b, ka, kb float64) float64 {

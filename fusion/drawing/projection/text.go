@@ -12,8 +12,11 @@ import (
 var ErrUnknown = errors.New("projection is not supported")
 
 var (
-	named     = regexp.MustCompile(`(?i)\b(PROJCS|PROJCRS|GEOGCS|GEOGCRS|PROJECTION|METHOD|DATUM)\s*\[\s*"([^"]*)"`)
+	// DATUM["D_Xian_1980"
+	named = regexp.MustCompile(`(?i)\b(PROJCS|PROJCRS|GEOGCS|GEOGCRS|PROJECTION|METHOD|DATUM)\s*\[\s*"([^"]*)"`)
+	// PARAMETER["Central_Meridian",120.0
 	parameter = regexp.MustCompile(`(?i)\bPARAMETER\s*\[\s*"([^"]*)"\s*,\s*(-?[\d.]+(?:[eE][-+]?\d+)?)`)
+	// UNIT["Meter",1.0
 	unit      = regexp.MustCompile(`(?i)\b(?:LENGTH)?UNIT\s*\[\s*"[^"]*"\s*,\s*([\d.]+(?:[eE][-+]?\d+)?)`)
 	plainName = strings.NewReplacer(" ", "", "_", "", "-", "", "'", "", "(", "", ")", "")
 )
@@ -34,9 +37,11 @@ func ByText(text string) (Projection, error) {
 			values[strings.ToLower(plainName.Replace(m[1]))] = v
 		}
 	}
+	// The two versions of the format have different keywords, such as PROJCS and PROJCRS. A file has one of
+	// each pair, so joining the two gives the one that is there.
 	d := datumOf(names["DATUM"] + names["GEOGCS"] + names["GEOGCRS"])
 	name := names["PROJCS"] + names["PROJCRS"]
-	if name == "" {
+	if name == "" { // not projected: the coordinates are degrees
 		if names["GEOGCS"]+names["GEOGCRS"] == "" {
 			return Projection{}, errors.New("no well-known text of a projection")
 		}
@@ -53,16 +58,18 @@ func ByText(text string) (Projection, error) {
 	}
 	switch {
 	case strings.Contains(method, "gausskr") || strings.Contains(method, "transversemercator"):
-		if p.scale = firstPresent(values, "scalefactor", "scalefactoratnaturalorigin"); p.scale == 0 {
+		p.scale = firstPresent(values, "scalefactor", "scalefactoratnaturalorigin")
+		if p.scale == 0 {
 			p.scale = 1
 		}
 		if p.scale == 1 {
 			p.Name = zoneName(d.name, p.Lon0)
 		}
-		if firstPresent(values, "latitudeoforigin", "latitudeofnaturalorigin") == 0 {
+		if firstPresent(values, "latitudeoforigin", "latitudeofnaturalorigin") == 0 { // other origins aren't supported
 			return p, nil
 		}
-	case strings.Contains(method, "auxiliarysphere") || strings.Contains(method, "pseudo") || strings.HasPrefix(method, "mercator") && strings.Contains(text, "3857"):
+	case strings.Contains(method, "auxiliarysphere") || strings.Contains(method, "pseudo") ||
+		(strings.HasPrefix(method, "mercator") && strings.Contains(text, "3857")):
 		return p, nil // a scale of 0 means Web Mercator
 	case strings.Contains(method, "albers") || strings.Contains(method, "lambertconformalconic"):
 		return conical(p, values, strings.Contains(method, "albers"))
@@ -73,7 +80,8 @@ func ByText(text string) (Projection, error) {
 // conical reads the parameters of a conic projection. If no parallel is given, it is the origin's.
 func conical(p Projection, values map[string]float64, equalAreas bool) (Projection, error) {
 	lat0 := firstPresent(values, "latitudeoforigin", "latitudeofnaturalorigin", "latitudeoffalseorigin", "latitudeofcenter", "centralparallel")
-	lat1, lat2, scale := lat0, lat0, firstPresent(values, "scalefactor", "scalefactoratnaturalorigin")
+	lat1, lat2 := lat0, lat0
+	scale := firstPresent(values, "scalefactor", "scalefactoratnaturalorigin")
 	if v, ok := values["standardparallel1"]; ok {
 		lat1, lat2 = v, v
 	} else if v, ok := values["latitudeof1ststandardparallel"]; ok {

@@ -63,7 +63,7 @@ func (p Projection) Place(x, y float64) Degrees {
 	case p.conic != nil:
 		at := p.conic.place(p.ellipsoid, x-p.East, y-p.north)
 		return Degrees{p.Lon0 + at.Lon, at.Lat}
-	case p.scale == 0:
+	case p.scale == 0: // Web Mercator
 		return Degrees{p.Lon0 + degrees((x-p.East)/webRadius), degrees(math.Atan(math.Sinh((y - p.north) / webRadius)))}
 	}
 	return p.transverse(p.offset(x, y))
@@ -87,7 +87,7 @@ const (
 // Likely reports whether an easting and a northing may be in this order. The wrong order often gives a valid
 // position too, but far from the zone.
 func (p Projection) Likely(x, y float64) bool {
-	if p.scale == 0 || p.conic != nil {
+	if p.scale == 0 || p.conic != nil { // only transverse Mercator has zones
 		return true
 	}
 	east, north := p.offset(x, y)
