@@ -8,10 +8,13 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// These are the steps that the floor's state machine takes. m.in is the input being handled, m.seat its seat,
+// and m.hold the burst that has the floor. Clauses (§) and timers (T1 …) are those of 3GPP TS 24.380.
+
 // requested describes the burst that the input requests.
 func (m *Machine) requested() Holding {
 	unit, site := m.seat.Unit, m.seat.Site
-	if site != 0 {
+	if m.seat.standsForSite() { // the input names the talker, and the granting site if that is a third one
 		unit, site = m.in.Unit, cmp.Or(m.in.Site, site)
 	}
 	return Holding{
@@ -53,15 +56,19 @@ func (m *Machine) grant(h Holding, r rank, s *seat) {
 func (m *Machine) install(h Holding, r rank, s *seat) {
 	m.drop(func(e *entry) bool { return e.seat == s })
 	m.hold = holding{Holding: h, rank: r, seat: s}
-	m.ending = 0
+	m.ending = 0 // no revocation is pending
 	m.stopTalkTimers()
-	m.t1 = m.after(m.cfg.EndOfMedia)
+	m.t1EndOfMedia = m.after(m.cfg.EndOfMedia)
 	m.broadcasting = m.cfg.Kind == Broadcast
 }
 
 // stopTalkTimers stops all timers except settle, by which a new arbiter waits for the nodes' reports.
 func (m *Machine) stopTalkTimers() {
-	m.t1, m.t2, m.warn, m.t3, m.t4 = time.Time{}, time.Time{}, time.Time{}, time.Time{}, time.Time{}
+	m.t1EndOfMedia = time.Time{}
+	m.t2TalkLimit = time.Time{}
+	m.warn = time.Time{}
+	m.t3Grace = time.Time{}
+	m.t4Inactivity = time.Time{}
 }
 
 func (m *Machine) stopAllTimers() {
@@ -77,16 +84,19 @@ func (m *Machine) burstOutput(t Type) Output {
 
 func (m *Machine) tellGranted() {
 	o := m.burstOutput(FloorGranted)
-	o.To, o.Left, o.Indicator, o.MayRequest = m.hold.Seat, m.talkTimeLeft(), m.indicator(m.hold.Emergency), true
+	o.To = m.hold.Seat
+	o.Left = m.talkTimeLeft()
+	o.Indicator = m.indicator(m.hold.Emergency)
+	o.MayRequest = true
 	m.emit(o)
 }
 
 // talkTimeLeft gives the remaining talk time: all of it before the first packet (§6.3.4.4.8).
 func (m *Machine) talkTimeLeft() time.Duration {
-	if m.t2.IsZero() {
+	if m.t2TalkLimit.IsZero() {
 		return m.cfg.TalkLimit
 	}
-	return m.t2.Sub(m.now)
+	return m.t2TalkLimit.Sub(m.now)
 }
 
 // tellTaken tells everybody else who talks, with one message sequence number (§8.2.3.10).
@@ -101,12 +111,15 @@ func (m *Machine) tellTaken() {
 
 func (m *Machine) sendTaken(s *seat, to fusion.ID) {
 	o := m.burstOutput(FloorTaken)
-	o.To, o.Seq, o.Indicator, o.MayRequest = to, m.seq, m.indicator(m.hold.Emergency), m.mayRequest(s)
+	o.To = to
+	o.Seq = m.seq
+	o.Indicator = m.indicator(m.hold.Emergency)
+	o.MayRequest = m.mayRequest(s)
 	m.emit(o)
 }
 
-// tellIdle tells everybody that the floor is free, except those who wait for a new arbiter: the message would
-// end their wait (§6.2.4.9.8).
+// tellIdle tells everybody that the floor is free, except those whose requests are queued until a new arbiter
+// is ready: the message would end their wait (§6.2.4.9.8).
 func (m *Machine) tellIdle() {
 	m.seq++
 	for _, s := range m.seats {
@@ -114,7 +127,7 @@ func (m *Machine) tellIdle() {
 			m.sendIdle(s, s.ID)
 		}
 	}
-	m.t4 = m.after(m.cfg.Inactivity)
+	m.t4Inactivity = m.after(m.cfg.Inactivity)
 	if m.broadcasting { // §6.2.4.6.4: a broadcast ends with its talker's release
 		m.broadcasting = false
 		m.tellEnd()
@@ -140,7 +153,7 @@ func (m *Machine) endBurst(why EndCause, cut bool) {
 	if !cut {
 		m.tail = tail{seat: m.hold.Seat, burst: m.hold.Burst, until: m.now.Add(m.cfg.Tail)}
 	}
-	if why == TooLong || why == Forced {
+	if why == TooLong || why == Forced { // this talker must wait before the next request
 		m.hold.seat.retryAt = m.after(m.cfg.RetryAfter)
 	}
 	m.hold, m.ending = holding{}, 0
@@ -150,7 +163,10 @@ func (m *Machine) endBurst(why EndCause, cut bool) {
 // tellRevoke tells the talker to stop. During the grace time the talker is still heard (§6.3.4.5.2).
 func (m *Machine) tellRevoke(why RevokeCause, grace time.Duration) {
 	o := m.burstOutput(FloorRevoke)
-	o.To, o.Revoked, o.Grace, o.Indicator = m.hold.Seat, why, grace, m.indicator(m.hold.Emergency)
+	o.To = m.hold.Seat
+	o.Revoked = why
+	o.Grace = grace
+	o.Indicator = m.indicator(m.hold.Emergency)
 	if why == BurstTooLong || why == RevokedByAnother {
 		o.Retry = m.cfg.RetryAfter
 	}
@@ -164,7 +180,9 @@ func (m *Machine) raiseRank() {
 		return
 	}
 	m.hold.rank = m.reqRank
-	m.hold.Emergency, m.hold.BreakIn, m.hold.Precedence = m.reqRank.emergency, m.reqRank.breakIn, m.reqRank.precedence
+	m.hold.Emergency = m.reqRank.emergency
+	m.hold.BreakIn = m.reqRank.breakIn
+	m.hold.Precedence = m.reqRank.precedence
 	m.tellTaken()
 }
 
@@ -174,7 +192,7 @@ func (m *Machine) noteEmergency() {
 		return
 	}
 	a := alarm{unit: m.seat.Unit}
-	if a.unit == 0 {
+	if a.unit == 0 { // an unknown unit, such as an outside caller, is remembered by its seat
 		a.seat = m.in.Seat
 	}
 	m.alarms = append(m.alarms, a)
@@ -194,7 +212,8 @@ func (m *Machine) hasEmergency(s *seat) bool {
 // clearAlarms ends the emergencies that the input names. Their units continue to talk or wait with ordinary
 // rank.
 func (m *Machine) clearAlarms() {
-	s, unit, all := m.byID[m.in.Seat], m.in.Unit, m.in.Unit == 0 && m.in.Seat.IsZero()
+	s, unit := m.byID[m.in.Seat], m.in.Unit
+	all := m.in.Unit == 0 && m.in.Seat.IsZero() // the input names nobody
 	if unit == 0 && s != nil {
 		unit = s.Unit
 	}
@@ -203,7 +222,7 @@ func (m *Machine) clearAlarms() {
 	}
 	m.alarms = slices.DeleteFunc(m.alarms, func(a alarm) bool { return matches(m.byID[a.seat], a.unit) })
 	// A burst that another site granted is for that site to change.
-	if h := &m.hold; h.seat != nil && h.Site == 0 && matches(h.seat, h.Unit) {
+	if h := &m.hold; h.seat != nil && !h.grantedElsewhere() && matches(h.seat, h.Unit) {
 		h.Emergency, h.rank.emergency = false, false
 	}
 	for i := range m.queue {

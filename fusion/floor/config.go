@@ -30,7 +30,8 @@ const (
 	ByGroup                   // its group's priority
 )
 
-// Config has the settings of one floor. No value is filled in: begin with DefaultConfig.
+// Config has the settings of one floor. Zero values are not replaced by defaults, so begin with DefaultConfig.
+// T1 to T9 are the timers of 3GPP TS 24.380.
 type Config struct {
 	Kind  FloorKind
 	Group fusion.Number // the group; 0 for a call or a patch
@@ -46,7 +47,7 @@ type Config struct {
 	Tail        time.Duration // how long after a release packets still belong to the burst
 	RetryAfter  time.Duration // T9: how long a talker who was stopped for length or by force must wait
 	Inactivity  time.Duration // T4: an idle floor ends the call; 0: never
-	Settle      time.Duration // the longest time that a new arbiter grants emergencies only (Resume, Settle)
+	Settle      time.Duration // a new arbiter's longest wait for the nodes' reports; only emergencies pass
 	RevokeEvery time.Duration // T8: how often somebody who sends without permission is told
 
 	QueueDepth   int           // how many may wait; 0: no queue
@@ -102,7 +103,7 @@ type Participant struct {
 	// Several people talk through this leg, as in a radio net: each request says whether it is an emergency.
 	Shared bool
 
-	// The other site that the seat represents: it doesn't request, it reports grants (Meet); 0: an ordinary
-	// leg.
+	// Site is the other site that this seat represents, or 0 for an ordinary leg. Such a seat doesn't request
+	// the floor; it reports what its site has granted, by the input Meet.
 	Site fusion.Site
 }

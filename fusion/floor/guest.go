@@ -2,11 +2,13 @@ package floor
 
 import "github.com/guantong-net/guantong/fusion"
 
-// Guest represents another site's grants at this site's floor (Participant.Site). It knows what that site has
-// on the air, and says when to ask the floor here (Meet). A burst that lost is asked for again only after
-// something here has changed. A burst that was stopped here, by a dispatcher or as too long, isn't heard
-// again. The zero Guest is ready. Messages of the other site may come twice and the floor's answers may be
-// lost, so a repeated message asks again.
+// Each site that shares a group grants its own floor. A burst that another site granted is heard here only if
+// our floor accepts it too; the input Meet asks for that. Our floor's answers may be lost, so each repeated
+// message of the other site asks again.
+
+// Guest tracks the burst that one other site has on the air, and says when to ask our floor for it.
+// A burst that lost to another is asked for again when our floor changes. A burst that was stopped here, by a
+// dispatcher or as too long, isn't heard again. The zero Guest is ready for use.
 type Guest struct {
 	remote  Holding   // the burst on the air at the other site; zero Burst: none
 	heard   bool      // it is on the air here, too
@@ -18,12 +20,12 @@ func (g *Guest) Says(h Holding) (ask bool) {
 	if h.Burst != g.remote.Burst {
 		g.heard = false
 	}
-	changed := h.Emergency != g.remote.Emergency || h.Precedence != g.remote.Precedence
+	urgencyChanged := h.Emergency != g.remote.Emergency || h.Precedence != g.remote.Precedence
 	g.remote = h
-	return g.shouldAsk() || changed && g.heard
+	return g.shouldAsk() || (urgencyChanged && g.heard)
 }
 
-// Ends notes the end of a burst there. It reports whether to tell the floor (Release, with the burst).
+// Ends notes the end of a burst at the other site. It reports whether our floor needs a Release for it.
 func (g *Guest) Ends(burst fusion.ID) (release bool) {
 	if burst != g.remote.Burst || burst.IsZero() {
 		return false
@@ -46,7 +48,7 @@ func (g *Guest) Told(what Type, burst fusion.ID, why RevokeCause) (ask bool) {
 			return false
 		}
 		g.heard = false
-		if why != BurstPreempted && why != OtherSite {
+		if why != BurstPreempted && why != OtherSite { // it didn't merely lose to another burst
 			g.stopped = burst
 		}
 	case FloorIdle:

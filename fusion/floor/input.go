@@ -22,8 +22,8 @@ const (
 	Media      // a packet from Seat arrived (§6.3.4.4.5); see Machine.Forwards
 	BreakIn    // 强插: a Request that goes before all but emergencies
 	ForceClear // 强拆: empties the floor and the queue
-	// Seat's unit has an emergency; with a Burst it takes the floor at once (a talker names the present burst
-	// to continue it)
+	// Seat's unit has an emergency. With a Burst it takes the floor at once; a unit that is talking already
+	// names its present burst, which then continues.
 	EmergencyRaise
 	EmergencyClear // the emergency of Unit or of Seat is over; with neither, all are
 	Revoke         // Seat may no longer talk, from now on
@@ -31,7 +31,7 @@ const (
 	// A node reports a Burst of Seat that is already on the air: to a new arbiter, or after two bursts were
 	// granted at once.
 	Carry
-	Meet  // the site that Seat represents has granted Unit the Burst
+	Meet  // another site, which Seat represents here, has granted Burst to its talker Unit
 	Close // the call is over (§6.3.4.6)
 
 	EndOfMedia       // T1 ran out (§6.3.4.4.3)
@@ -47,21 +47,23 @@ const (
 	numKinds  = iota
 )
 
-// Input is one event. Which fields count depends on Kind.
+// Input is one event. Each field's comment begins with the kinds that use it. A site's seat is a seat that
+// represents another site at this floor.
 type Input struct {
 	Kind Kind
 	Seat fusion.ID     // the seat that caused it
 	Who  Participant   // Join
-	Unit fusion.Number // EmergencyClear; for a site's seat, Meet and Carry: the talker
+	Unit fusion.Number // EmergencyClear: whose emergency ends. Meet and Carry from a site's seat: the talker
 	// Request, BreakIn, EmergencyRaise, Carry: the ID of the talk burst (话音段); Release: the burst that ends.
 	Burst fusion.ID
 	// Request, BreakIn, EmergencyRaise, Carry; careful: the zero value is FlashOverride.
 	Precedence fusion.Precedence
 	Emergency  bool      // Request, Carry
 	Since      time.Time // Carry: when the burst began; zero: unknown
-	// Request, BreakIn, EmergencyRaise, Carry: the unit's burst on another leg, whose node was lost.
+	// Request, BreakIn, EmergencyRaise, Carry: the burst that the unit wants to continue. It was talking on
+	// another leg when that leg's node was lost.
 	Resume fusion.ID
-	Ended  EndCause // for a site's seat, Release and Leave: why the burst ended there
-	// For a site's seat, Meet and Carry: the site that granted the burst, if a third site passes it on.
+	Ended  EndCause // Release and Leave from a site's seat: why the burst ended at that site
+	// Meet and Carry from a site's seat: the site that granted the burst, if a third site passes it on.
 	Site fusion.Site
 }

@@ -7,7 +7,11 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// Machine is the floor control server of one floor; see the package comment.
+// A new arbiter doesn't know who is talking. It first waits (settles) until the nodes have reported the bursts
+// that are on the air, by the input Carry, so that it doesn't grant the floor twice.
+
+// Machine is the floor control server of one floor (3GPP TS 24.380): a state machine that turns inputs into
+// outputs by the table in table.go.
 type Machine struct {
 	cfg   Config
 	epoch uint64
@@ -15,7 +19,7 @@ type Machine struct {
 
 	seats        []*seat // in order of joining
 	byID         map[fusion.ID]*seat
-	hold         holding
+	hold         holding // the burst that has the floor; its seat is nil if there is none
 	queue        []entry
 	alarms       []alarm
 	tail         tail
@@ -23,7 +27,13 @@ type Machine struct {
 	ending       EndCause // why the burst ends after the grace time
 	broadcasting bool
 
-	t1, t2, warn, t3, t4, settle time.Time // timers of TS 24.380 §11.1.3; zero: not running
+	// The deadlines of the timers (§11.1.3); zero: not running.
+	t1EndOfMedia time.Time // no packet has come from the talker
+	t2TalkLimit  time.Time // the burst has lasted too long
+	warn         time.Time // the talker is warned of that limit
+	t3Grace      time.Time // a revoked talker is no longer heard
+	t4Inactivity time.Time // the floor has been idle for too long
+	settle       time.Time // a new arbiter stops waiting for reports
 
 	seq      uint16 // message sequence number (§8.2.3.10)
 	arrivals uint64 // numbers the queued requests
@@ -86,7 +96,9 @@ func New(cfg Config, epoch uint64) *Machine {
 // reports and grants emergencies only. Other requests wait.
 func Resume(cfg Config, epoch uint64, now time.Time) *Machine {
 	m := New(cfg, epoch)
-	m.now, m.state, m.settle = now, Initialising, now.Add(cfg.Settle)
+	m.now = now
+	m.state = Initialising
+	m.settle = now.Add(cfg.Settle)
 	return m
 }
 
@@ -98,7 +110,7 @@ func (m *Machine) Settle(now time.Time) []Output {
 	m.begin(now)
 	m.runTimers()
 	if m.Settling() {
-		m.in, m.seat, m.reqRank = Input{Kind: Settled}, nil, rank{}
+		m.setInput(Input{Kind: Settled})
 		m.stopTimer(Settled)
 		m.fire(Settled)
 		m.runTimers()
@@ -106,12 +118,13 @@ func (m *Machine) Settle(now time.Time) []Output {
 	return m.out
 }
 
-// Await makes a floor wait again as a new arbiter's does, for a node that is back and may have a burst on the
-// air that another arbiter granted. The wait ends by until. The result is valid until the next call.
+// Await makes the floor wait for reports again, at the latest until the given time. It is called when a node
+// is back, because that node may have a burst on the air that another arbiter granted. The result is valid
+// until the next call.
 func (m *Machine) Await(now, until time.Time) []Output {
 	m.begin(now)
 	m.runTimers()
-	m.in, m.seat, m.reqRank = Input{Kind: Rejoined}, nil, rank{}
+	m.setInput(Input{Kind: Rejoined})
 	m.fire(Rejoined)
 	if m.settle.After(until) {
 		m.settle = until
@@ -155,6 +168,13 @@ func (m *Machine) Tick(now time.Time) []Output {
 	return m.out
 }
 
+// setInput makes in the input that is being handled, as yet without a seat or a rank.
+func (m *Machine) setInput(in Input) {
+	m.in = in
+	m.seat = nil
+	m.reqRank = rank{}
+}
+
 func (m *Machine) begin(now time.Time) {
 	if now.After(m.now) {
 		m.now = now
@@ -167,7 +187,7 @@ func (m *Machine) prepare(in Input) bool {
 	if in.Kind > Close {
 		return false // only the machine itself makes these inputs
 	}
-	m.in, m.seat, m.reqRank = in, nil, rank{}
+	m.setInput(in)
 	switch in.Kind {
 	case Join:
 		return !in.Who.ID.IsZero()
@@ -177,7 +197,8 @@ func (m *Machine) prepare(in Input) bool {
 		m.clearAlarms()
 		return true
 	}
-	if m.seat = m.byID[in.Seat]; m.seat == nil {
+	m.seat = m.byID[in.Seat]
+	if m.seat == nil {
 		return false
 	}
 	switch in.Kind {
@@ -192,8 +213,9 @@ func (m *Machine) computeRank() {
 	if !m.in.Precedence.Valid() {
 		m.in.Precedence = fusion.Routine
 	}
+	// A unit's open emergency marks all its requests, unless several people share the leg.
 	m.reqRank = rank{
-		emergency:  m.in.Emergency || m.in.Kind == EmergencyRaise || !m.seat.Shared && m.hasEmergency(m.seat),
+		emergency:  m.in.Emergency || m.in.Kind == EmergencyRaise || (!m.seat.Shared && m.hasEmergency(m.seat)),
 		breakIn:    m.in.Kind == BreakIn && m.seat.Dispatcher,
 		precedence: m.in.Precedence,
 		user:       m.seat.Priority,
@@ -230,7 +252,7 @@ func (m *Machine) fire(on Kind) {
 func (m *Machine) runTimers() {
 	for {
 		if m.state == Idle && m.Settling() {
-			m.in, m.seat, m.reqRank = Input{Kind: Rejoined}, nil, rank{}
+			m.setInput(Input{Kind: Rejoined})
 			m.fire(Rejoined)
 		}
 		k, at := m.nextTimer()
@@ -238,7 +260,7 @@ func (m *Machine) runTimers() {
 			return
 		}
 		m.stopTimer(k)
-		m.in, m.seat, m.reqRank = Input{Kind: k}, nil, rank{}
+		m.setInput(Input{Kind: k})
 		m.fire(k)
 	}
 }
@@ -251,11 +273,11 @@ func (m *Machine) nextTimer() (k Kind, at time.Time) {
 		}
 	}
 	consider(Settled, m.settle)
-	consider(StopTalkingGrace, m.t3)
-	consider(StopTalking, m.t2)
-	consider(EndOfMedia, m.t1)
+	consider(StopTalkingGrace, m.t3Grace)
+	consider(StopTalking, m.t2TalkLimit)
+	consider(EndOfMedia, m.t1EndOfMedia)
 	consider(TalkWarn, m.warn)
-	consider(Inactive, m.t4)
+	consider(Inactive, m.t4Inactivity)
 	if m.cfg.QueueTimeout > 0 {
 		for i := range m.queue {
 			consider(QueueExpired, m.queue[i].expires(m.cfg.QueueTimeout))
@@ -269,15 +291,15 @@ func (m *Machine) stopTimer(k Kind) {
 	case Settled:
 		m.settle = time.Time{}
 	case StopTalkingGrace:
-		m.t3 = time.Time{}
+		m.t3Grace = time.Time{}
 	case StopTalking:
-		m.t2 = time.Time{}
+		m.t2TalkLimit = time.Time{}
 	case EndOfMedia:
-		m.t1 = time.Time{}
+		m.t1EndOfMedia = time.Time{}
 	case TalkWarn:
 		m.warn = time.Time{}
 	case Inactive:
-		m.t4 = time.Time{}
+		m.t4Inactivity = time.Time{}
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 )
 
 // Merge joins the floors of several groups into one (派接); the old machines can't be used any more. If several
-// have a talker, the one that Outranks the others stays; their bursts end at once, and the recordings are
-// kept. The queues become one.
+// have a talker, the one that Outranks the others stays; the others' bursts end at once, and their
+// recordings are kept. The queues become one.
 //
 // Speech can't loop in a patch: it is one machine, and each device joins it once, however many of its
 // groups it is in.
@@ -43,8 +43,9 @@ func Merge(cfg Config, epoch uint64, now time.Time, floors ...*Machine) (*Machin
 func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 	for _, f := range floors {
 		m.now = latest(m.now, f.now)
-		m.seq, m.strays = max(m.seq, f.seq), m.strays+f.strays
-		if !f.missed.burst.IsZero() {
+		m.seq = max(m.seq, f.seq)
+		m.strays += f.strays
+		if !f.missed.burst.IsZero() { // a burst was on the air when the last arbiter was lost
 			m.missed = f.missed
 		}
 		for _, s := range f.seats {
@@ -66,7 +67,8 @@ func (m *Machine) gather(floors []*Machine) (winner *Machine) {
 	return winner
 }
 
-// stateWithoutTalker gives the state of a patch in which nobody talks.
+// stateWithoutTalker gives the state of a patch in which nobody talks. It also takes over the floors' longest
+// wait for the nodes' reports (settle).
 func (m *Machine) stateWithoutTalker(floors []*Machine) State {
 	for _, f := range floors {
 		m.settle = latest(m.settle, f.settle)
@@ -82,9 +84,10 @@ func (m *Machine) stateWithoutTalker(floors []*Machine) State {
 
 // supersede revokes and cuts the burst of f's talker.
 func (m *Machine) supersede(f *Machine) {
-	h := m.hold
+	h := m.hold // tellRevoke and burstOutput describe m.hold, so f's burst takes its place for a moment
 	m.hold = f.hold
-	m.tellRevoke(BurstPreempted, 0)
+	const noGrace = 0
+	m.tellRevoke(BurstPreempted, noGrace)
 	o := m.burstOutput(BurstEnd)
 	o.Ended, o.Cut = Superseded, true
 	m.emit(o)
@@ -93,9 +96,15 @@ func (m *Machine) supersede(f *Machine) {
 
 // carryOver takes over the burst of f with its timers.
 func (m *Machine) carryOver(f *Machine) {
-	m.state, m.hold, m.ending, m.broadcasting = f.state, f.hold, f.ending, f.broadcasting && m.cfg.Kind == Broadcast
+	m.state = f.state
+	m.hold = f.hold
+	m.ending = f.ending
+	m.broadcasting = f.broadcasting && m.cfg.Kind == Broadcast
 	m.hold.seat = m.byID[f.hold.Seat]
-	m.t1, m.t2, m.warn, m.t3 = f.t1, f.t2, f.warn, f.t3
+	m.t1EndOfMedia = f.t1EndOfMedia
+	m.t2TalkLimit = f.t2TalkLimit
+	m.warn = f.warn
+	m.t3Grace = f.t3Grace
 }
 
 // mergeQueues makes one queue, by rank and then by time. Each participant keeps one request; the talker keeps
@@ -108,18 +117,21 @@ func (m *Machine) mergeQueues(floors []*Machine) {
 	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.arrival, b.arrival)) })
 	for i := range all {
 		m.arrivals++
-		all[i].arrival, all[i].seat, all[i].reportedPosition = m.arrivals, m.byID[all[i].Seat], 0
+		all[i].arrival = m.arrivals
+		all[i].seat = m.byID[all[i].Seat]
+		all[i].reportedPosition = 0
 	}
 	m.queue = all
 	m.sort()
 	for i := 0; i < len(m.queue); {
 		e := m.queue[i]
-		if e.seat == m.hold.seat || m.queueIndex(e.seat) < i {
+		if e.seat == m.hold.seat || m.queueIndex(e.seat) < i { // the talker's, or a seat's second request
 			m.cancel(i)
 			continue
 		}
 		i++
 	}
+	// Cut the queue to its depth, but never drop an emergency.
 	for len(m.queue) > max(m.cfg.QueueDepth, 1) && !m.queue[len(m.queue)-1].rank.emergency {
 		m.cancel(len(m.queue) - 1)
 	}
@@ -128,7 +140,13 @@ func (m *Machine) mergeQueues(floors []*Machine) {
 // abandon empties a machine that is no longer used.
 func (m *Machine) abandon() {
 	m.stopAllTimers()
-	m.state, m.seats, m.queue, m.hold, m.alarms, m.tail, m.missed = StartStop, nil, nil, holding{}, nil, tail{}, missed{}
+	m.state = StartStop
+	m.seats = nil
+	m.queue = nil
+	m.hold = holding{}
+	m.alarms = nil
+	m.tail = tail{}
+	m.missed = missed{}
 	m.byID = make(map[fusion.ID]*seat)
 }
 
@@ -144,7 +162,7 @@ func (m *Machine) Part(epoch uint64, now time.Time, groups ...Config) ([]*Machin
 		parted[i] = m.split(cfg, epoch)
 	}
 	if m.hold.seat != nil && !slices.ContainsFunc(parted, func(p *Machine) bool { return p.hold.seat != nil }) {
-		m.supersede(m)
+		m.supersede(m) // the talker's group isn't among the new floors
 	}
 	out = append(out, m.out...)
 	for _, p := range parted {
@@ -159,17 +177,24 @@ func (m *Machine) Part(epoch uint64, now time.Time, groups ...Config) ([]*Machin
 // split makes the machine of one group of a patch.
 func (m *Machine) split(cfg Config, epoch uint64) *Machine {
 	p := New(cfg, epoch)
-	p.now, p.seq, p.arrivals, p.settle, p.missed, p.trace = m.now, m.seq, m.arrivals, m.settle, m.missed, m.trace
+	p.now = m.now
+	p.seq = m.seq
+	p.arrivals = m.arrivals
+	p.settle = m.settle
+	p.missed = m.missed
+	p.trace = m.trace
 	for _, s := range m.seats {
 		for _, part := range s.legs {
 			if part.Group == cfg.Group {
 				n := p.addLeg(part)
-				n.retryAt, n.warnedAt, n.lastUnpermitted = s.retryAt, s.warnedAt, s.lastUnpermitted
+				n.retryAt = s.retryAt
+				n.warnedAt = s.warnedAt
+				n.lastUnpermitted = s.lastUnpermitted
 			}
 		}
 	}
 	for _, a := range m.alarms {
-		if a.unit != 0 || p.byID[a.seat] != nil {
+		if a.unit != 0 || p.byID[a.seat] != nil { // a known unit's emergency goes to every group
 			p.alarms = append(p.alarms, a)
 		}
 	}

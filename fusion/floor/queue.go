@@ -64,7 +64,10 @@ func (m *Machine) enqueue() {
 		old := m.queue[i]
 		e.arrival, e.Since = old.arrival, old.Since
 		if _, above := old.rank.above(e.rank); above {
-			e.rank, e.Emergency, e.BreakIn, e.Precedence = old.rank, old.Emergency, old.BreakIn, old.Precedence
+			e.rank = old.rank
+			e.Emergency = old.Emergency
+			e.BreakIn = old.BreakIn
+			e.Precedence = old.Precedence
 		}
 		m.queue = slices.Delete(m.queue, i, i+1)
 	} else {
@@ -88,7 +91,7 @@ func (m *Machine) sort() {
 	})
 }
 
-// tellPositions tells all whose position has changed.
+// tellPositions tells each waiting participant its place in the queue, if that has changed.
 func (m *Machine) tellPositions() {
 	for i := range m.queue {
 		e := &m.queue[i]

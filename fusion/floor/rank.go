@@ -12,7 +12,7 @@ type rank struct {
 	group      uint8
 }
 
-// above reports whether a goes before b, and by which level.
+// above reports whether a goes before b, and which criterion (Level) decided.
 func (a rank) above(b rank) (Level, bool) {
 	switch {
 	case a.emergency != b.emergency:
@@ -35,17 +35,20 @@ func (c *Config) preempts(a, b rank) bool {
 		return false
 	case level == ByEmergency:
 		return true
-	case level > c.PreemptBy:
+	case level > c.PreemptBy: // a greater level is a weaker criterion: this one only orders the queue
 		return false
 	case level == ByPrecedence:
-		return a.precedence <= c.PreemptFrom
+		return a.precedence <= c.PreemptFrom // at least as urgent: smaller is more urgent
 	}
 	return true
 }
 
+// grantedElsewhere reports whether another site granted the burst.
+func (h Holding) grantedElsewhere() bool { return h.Site != 0 }
+
 // site gives the site that granted the floor.
 func (h Holding) site() fusion.Site {
-	if h.Site != 0 {
+	if h.grantedElsewhere() {
 		return h.Site
 	}
 	return h.Unit.Site()
@@ -55,7 +58,7 @@ func (h Holding) site() fusion.Site {
 // the criteria that both sites use count. Otherwise that talker would win the floor back by Outranks.
 func (m *Machine) preempts(a rank) bool {
 	h := m.hold.rank
-	if m.hold.Site != 0 {
+	if m.hold.grantedElsewhere() {
 		a.breakIn, a.user, a.group = false, 0, 0
 		h.breakIn, h.user, h.group = false, 0, 0
 	}

@@ -18,6 +18,9 @@ type seat struct {
 	lastUnpermitted time.Time     // when it last sent without permission
 }
 
+// standsForSite reports whether the seat represents another site, whose grants it reports.
+func (s *seat) standsForSite() bool { return s.Site != 0 }
+
 // mergeRights computes the seat's rights from those of its legs.
 func (s *seat) mergeRights() {
 	s.Participant = s.legs[0]
@@ -44,7 +47,7 @@ func (s *seat) accepts(p Participant) bool {
 		if q.Group == p.Group {
 			return false
 		}
-		if q.Terminal.IsZero() || p.Terminal.IsZero() {
+		if q.Terminal.IsZero() || p.Terminal.IsZero() { // the device is unknown: go by the unit
 			same = same || (q.Unit == p.Unit && p.Unit != 0)
 		} else {
 			same = same || q.Terminal == p.Terminal
@@ -82,7 +85,7 @@ func (m *Machine) sameDevice(p Participant) *seat {
 	return nil
 }
 
-// unseat removes the leg of the input with its queued request, and the seat with its last leg.
+// unseat removes the leg of the input with its queued request, and the seat too if that was its last leg.
 func (m *Machine) unseat() {
 	s, id := m.seat, m.in.Seat
 	delete(m.byID, id)
@@ -95,6 +98,7 @@ func (m *Machine) unseat() {
 		return
 	}
 	m.seats = slices.DeleteFunc(m.seats, func(x *seat) bool { return x == s })
+	// An unknown unit's emergency ends with its seat; a known unit's goes on.
 	m.alarms = slices.DeleteFunc(m.alarms, func(a alarm) bool { return a.unit == 0 && a.seat == id })
 }
 
@@ -102,9 +106,10 @@ func (m *Machine) unseat() {
 // leg has left.
 func (m *Machine) mergeSeats(s *seat) {
 	i := slices.IndexFunc(m.seats, func(o *seat) bool {
-		return o != s && !slices.ContainsFunc(s.legs, func(p Participant) bool { return !o.accepts(p) })
+		refuses := func(p Participant) bool { return !o.accepts(p) }
+		return o != s && !slices.ContainsFunc(s.legs, refuses)
 	})
-	if i < 0 || m.hold.seat == s || m.queueIndex(s) >= 0 {
+	if i < 0 || m.hold.seat == s || m.queueIndex(s) >= 0 { // a seat that talks or waits must stay
 		return
 	}
 	o := m.seats[i]

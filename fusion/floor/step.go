@@ -9,7 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// The guards and actions of the table.
+// The guards and actions of the state machine in table.go. m.in is the input being handled, m.seat its seat,
+// m.reqRank its rank, and m.hold the burst that has the floor. The input Carry reports a burst that is already
+// on the air at a node; Meet reports one that another site has granted.
 
 var transitions = newIndex(table())
 
@@ -97,7 +99,7 @@ var (
 	rankChanged = cond("says another precedence of its burst on the air",
 		func(m *Machine) bool { return m.siteChangedRank() })
 	invalidMeet = cond("stands for no site, or gives no burst ID of its own",
-		func(m *Machine) bool { return m.seat.Site == 0 || m.in.Burst.IsZero() || m.usedByAnother() })
+		func(m *Machine) bool { return !m.seat.standsForSite() || m.in.Burst.IsZero() || m.usedByAnother() })
 	justEnded = cond("says a burst that its site has just ended: another way to that site is slower", func(m *Machine) bool {
 		return m.tail.endReported && m.tail.burst == m.in.Burst && m.now.Before(m.tail.until)
 	})
@@ -114,14 +116,14 @@ func (m *Machine) entitled() bool {
 	switch {
 	case s.ReceiveOnly:
 		return false
-	case s.Site != 0:
+	case s.standsForSite(): // another site never requests the floor
 		return m.in.Kind == Carry
 	case m.in.Kind == Carry && s.Dispatcher:
 		return true
 	case s.Monitor:
 		return false
 	}
-	return s.MayTalk || m.reqRank.emergency && s.MayEmergency
+	return s.MayTalk || (m.reqRank.emergency && s.MayEmergency)
 }
 
 // usedByAnother reports whether another participant talks or waits with the input's burst ID.
@@ -129,7 +131,8 @@ func (m *Machine) usedByAnother() bool {
 	if m.in.Burst.IsZero() {
 		return false
 	}
-	return m.hold.seat != nil && m.hold.seat != m.seat && m.hold.Burst == m.in.Burst ||
+	usedByTalker := m.hold.seat != nil && m.hold.seat != m.seat && m.hold.Burst == m.in.Burst
+	return usedByTalker ||
 		slices.ContainsFunc(m.queue, func(e entry) bool { return e.seat != m.seat && e.Burst == m.in.Burst })
 }
 
@@ -144,20 +147,27 @@ func (m *Machine) asksAgain() bool {
 // another leg, and names its burst.
 func (m *Machine) resumesBurst() bool {
 	h := &m.hold
-	return !m.in.Resume.IsZero() && h.Burst == m.in.Resume && h.Unit == m.seat.Unit && h.Unit != 0 && h.Seat != m.in.Seat &&
-		!m.in.Burst.IsZero() && m.in.Burst != h.Burst && m.entitled() && !m.usedByAnother()
+	if m.in.Resume.IsZero() || h.Burst != m.in.Resume {
+		return false
+	}
+	sameUnitOnOtherLeg := h.Unit == m.seat.Unit && h.Unit != 0 && h.Seat != m.in.Seat
+	hasNewBurstID := !m.in.Burst.IsZero() && m.in.Burst != h.Burst
+	return sameUnitOnOtherLeg && hasNewBurstID && m.entitled() && !m.usedByAnother()
 }
 
 // resumesMissedBurst is like resumesBurst, for a talker whose node was lost together with the arbiter, or
 // while there was no arbiter.
 func (m *Machine) resumesMissedBurst() bool {
 	lost := m.missed
-	return !m.in.Resume.IsZero() && m.in.Resume == lost.burst && lost.unit != 0 && lost.unit == m.seat.Unit &&
-		!m.in.Burst.IsZero() && m.entitled() && !m.usedByAnother()
+	if m.in.Resume.IsZero() || m.in.Resume != lost.burst {
+		return false
+	}
+	sameUnit := lost.unit != 0 && lost.unit == m.seat.Unit
+	return sameUnit && !m.in.Burst.IsZero() && m.entitled() && !m.usedByAnother()
 }
 
 // moreUrgent reports whether a burst reported by another node takes the floor from the present one. Between
-// equals the present talker stays: the arbiter alone decides, so no other node must come to the same result.
+// equals the present talker stays: the arbiter alone decides, so no tie-break between nodes is needed.
 func (m *Machine) moreUrgent() bool {
 	a, h := m.requested(), m.hold.Holding
 	return (a.Emergency != h.Emergency || a.Precedence != h.Precedence) && Outranks(a, h, m.cfg.Home)
@@ -166,9 +176,11 @@ func (m *Machine) moreUrgent() bool {
 // siteChangedRank reports whether a site has changed the precedence of its burst on the air.
 func (m *Machine) siteChangedRank() bool {
 	h := &m.hold
-	return m.talks() && m.seat.Site != 0 && h.Burst == m.in.Burst && (h.Emergency != m.reqRank.emergency || h.Precedence != m.reqRank.precedence)
+	changed := h.Emergency != m.reqRank.emergency || h.Precedence != m.reqRank.precedence
+	return m.talks() && m.seat.standsForSite() && h.Burst == m.in.Burst && changed
 }
 
+// nextIsEmergency reports whether the first queued request is an emergency while the input isn't.
 func (m *Machine) nextIsEmergency() bool {
 	return len(m.queue) > 0 && m.queue[0].rank.emergency && !m.reqRank.emergency
 }
@@ -227,7 +239,7 @@ func deny(c DenyCause) action {
 	return act(fmt.Sprintf("deny #%d %v", uint8(c), c), func(m *Machine) {
 		o := Output{Type: FloorDeny, To: m.in.Seat, Burst: m.in.Burst, Deny: c, Indicator: m.indicator(m.reqRank.emergency)}
 		if c == RetryAfter {
-			o.Retry = max(m.seat.retryAt.Sub(m.now), m.t3.Sub(m.now), m.settle.Sub(m.now))
+			o.Retry = max(m.seat.retryAt.Sub(m.now), m.t3Grace.Sub(m.now), m.settle.Sub(m.now))
 		}
 		m.emit(o)
 	}, FloorDeny)
@@ -236,7 +248,8 @@ func deny(c DenyCause) action {
 // end closes the burst; its last packets may still come.
 func end(why EndCause) action {
 	return act("end burst: "+why.String(), func(m *Machine) {
-		if (m.in.Kind == Release || m.in.Kind == Leave) && m.in.Ended != 0 && m.hold.Site != 0 {
+		namesCause := (m.in.Kind == Release || m.in.Kind == Leave) && m.in.Ended != 0
+		if namesCause && m.hold.grantedElsewhere() {
 			m.endBurst(m.in.Ended, false) // its site knows the cause
 			m.tail.endReported = m.in.Ended != LinkLost
 			return
@@ -257,7 +270,10 @@ func cut(why RevokeCause, ended EndCause) action {
 func revoke(why RevokeCause, ended EndCause) action {
 	return act(fmt.Sprintf("revoke #%d with grace", uint8(why)), func(m *Machine) {
 		m.tellRevoke(why, m.cfg.RevokeGrace)
-		m.t2, m.warn, m.t3, m.ending = time.Time{}, time.Time{}, m.now.Add(m.cfg.RevokeGrace), ended
+		m.t2TalkLimit = time.Time{}
+		m.warn = time.Time{}
+		m.t3Grace = m.now.Add(m.cfg.RevokeGrace)
+		m.ending = ended
 	}, FloorRevoke)
 }
 
@@ -292,8 +308,12 @@ var (
 		m.raiseRank()
 		m.tellGranted()
 	}, FloorTaken, FloorGranted)
-	undoRevoke = act("take the revocation back",
-		func(m *Machine) { m.t2, m.t3, m.warn, m.ending = time.Time{}, time.Time{}, time.Time{}, 0 })
+	undoRevoke = act("take the revocation back", func(m *Machine) {
+		m.t2TalkLimit = time.Time{}
+		m.t3Grace = time.Time{}
+		m.warn = time.Time{}
+		m.ending = 0
+	})
 
 	enqueue  = act("queue", (*Machine).enqueue)
 	displace = act("cancel the last, queue", func(m *Machine) {
@@ -331,10 +351,13 @@ var (
 		m.queue, m.tail = m.queue[:0], tail{}
 	})
 
-	await       = act("wait for what nodes carry", func(m *Machine) { m.t4, m.settle = time.Time{}, m.now.Add(m.cfg.Settle) })
-	stopT4      = act("stop T4", func(m *Machine) { m.t4 = time.Time{} })
+	await = act("wait for what nodes carry", func(m *Machine) {
+		m.t4Inactivity = time.Time{}
+		m.settle = m.now.Add(m.cfg.Settle)
+	})
+	stopT4      = act("stop T4", func(m *Machine) { m.t4Inactivity = time.Time{} })
 	notePacket  = act("restart T1, start T2", (*Machine).heardTalker)
-	restartT1   = act("restart T1", func(m *Machine) { m.t1 = m.after(m.cfg.EndOfMedia) })
+	restartT1   = act("restart T1", func(m *Machine) { m.t1EndOfMedia = m.after(m.cfg.EndOfMedia) })
 	forwardTail = act("it is the tail",
 		func(m *Machine) { m.emit(Output{Type: MediaTail, To: m.in.Seat, Burst: m.tail.burst}) }, MediaTail)
 	refusePacket = act("discard; revoke #3 once per T8", (*Machine).refusePacket, MediaDiscard, FloorRevoke)
@@ -345,12 +368,16 @@ var (
 	}, TalkWarning)
 	restartT2  = act("start T2 again", (*Machine).startT2)
 	updateRank = act("take its precedence over", func(m *Machine) {
-		m.hold.rank, m.hold.Precedence, m.hold.Emergency = m.reqRank, m.reqRank.precedence, m.reqRank.emergency
+		m.hold.rank = m.reqRank
+		m.hold.Precedence = m.reqRank.precedence
+		m.hold.Emergency = m.reqRank.emergency
 	})
 	noteEmergency = act("note the emergency", (*Machine).noteEmergency)
 	removeRights  = act("take its rights", func(m *Machine) {
 		p := &m.seat.legs[m.seat.legIndex(m.in.Seat)]
-		p.MayTalk, p.MayEmergency, p.Dispatcher = false, false, false
+		p.MayTalk = false
+		p.MayEmergency = false
+		p.Dispatcher = false
 		m.seat.mergeRights()
 	})
 
@@ -361,7 +388,7 @@ var (
 		}
 		m.install(h, m.reqRank, m.seat)
 		if m.cfg.TalkLimit > 0 {
-			m.t2 = h.Since.Add(m.limit())
+			m.t2TalkLimit = h.Since.Add(m.limit())
 		}
 		m.tellGranted()
 		m.tellTaken()
@@ -386,8 +413,8 @@ func (m *Machine) answerTo() fusion.ID {
 }
 
 func (m *Machine) heardTalker() {
-	m.t1 = m.after(m.cfg.EndOfMedia)
-	if m.t2.IsZero() {
+	m.t1EndOfMedia = m.after(m.cfg.EndOfMedia)
+	if m.t2TalkLimit.IsZero() {
 		m.startT2()
 	}
 }
@@ -398,16 +425,16 @@ const remoteExtraTime = 5 * time.Second
 
 // limit gives the talk limit of the present burst.
 func (m *Machine) limit() time.Duration {
-	if m.hold.Site != 0 && m.cfg.TalkLimit > 0 {
+	if m.hold.grantedElsewhere() && m.cfg.TalkLimit > 0 {
 		return m.cfg.TalkLimit + remoteExtraTime
 	}
 	return m.cfg.TalkLimit
 }
 
 func (m *Machine) startT2() {
-	m.t2, m.warn = m.after(m.limit()), time.Time{}
+	m.t2TalkLimit, m.warn = m.after(m.limit()), time.Time{}
 	if w := m.cfg.TalkWarning; w > 0 && w < m.cfg.TalkLimit {
-		m.warn = m.t2.Add(-w)
+		m.warn = m.t2TalkLimit.Add(-w)
 	}
 }
 

@@ -5,6 +5,9 @@ import "slices"
 // The transitions of a floor (TS 24.380 §6.3.4) and what each participant is told (§6.3.5). Machine.fire runs
 // them. A guard is about the input's seat, unless its name says otherwise.
 
+// A row reads: in one of these states, on one of these inputs, when the guard holds, do the actions and go to
+// the next state. The first matching row is taken, so their order matters. step.go has the guards and actions.
+
 const (
 	startStopClause = "6.3.4.2"
 	ignored         = "6.3.4.1" // no procedure: the input is ignored
@@ -175,7 +178,9 @@ func controlRows() []row {
 	}
 }
 
-// takeoverRows are for a new arbiter, and for two bursts that were granted at once.
+// takeoverRows are for a new arbiter, and for two bursts that were granted at once. Carry reports a burst
+// that is already on the air at a node, and Meet one that another site has granted. Regrouped follows the
+// start or end of a patch, and Rejoined the return of a node.
 func takeoverRows() []row {
 	return []row{
 		{in: in{Taken, PendingRevoke}, on: on{Carry}, when: sameBurst, stays: true, clause: ours},
