@@ -12,7 +12,7 @@ const maxAngleLength = 200
 var (
 	// For example 28.24.01 or 28-24-01.
 	triple = regexp.MustCompile(`^([+-]?\d{1,3})[.,-](\d{1,2})[.,-](\d{1,2}(?:\.\d+)?)$`)
-	// Captures the sign, degrees, minutes and seconds.
+	// Captures the sign, degrees, minutes and seconds, as in 120d30m15s or 120:30:15.
 	anglePattern = regexp.MustCompile(`^([+-]?)(\d+(?:\.\d+)?)(?:[d: ]+(\d+(?:\.\d+)?)(?:[m: ]+(\d+(?:\.\d+)?) ?s?)?m?)? ?d?$`)
 	// The notation of GNSS receivers: dddmm.mm, or dddmmss.ss.
 	joined = regexp.MustCompile(`^(\d{2,3})(\d{2}(?:\.\d+)?)$|^(\d{2,3})(\d\d)(\d\d(?:\.\d+)?)$`)
@@ -23,20 +23,23 @@ func Degrees(text string) (float64, bool) {
 	if len(text) > maxAngleLength {
 		return 0, false
 	}
-	text = strings.Trim(applyNotation(text), "EO ,;:=.()[]{}&/|") // O stands for "longitude"
+	// applyNotation turns units into d, m and s, "east" into E, and "longitude" into O.
+	text = strings.Trim(applyNotation(text), "EO ,;:=.()[]{}&/|")
 	m := anglePattern.FindStringSubmatch(triple.ReplaceAllString(text, "$1 $2 $3"))
 	if m == nil {
 		return 0, false
 	}
-	if j := joined.FindStringSubmatch(m[2]); j != nil && m[3] == "" {
-		m[2], m[3], m[4] = j[1]+j[3], j[2]+j[4], j[5]
+	sign, degrees, minutes, seconds := m[1], m[2], m[3], m[4]
+	if j := joined.FindStringSubmatch(degrees); j != nil && minutes == "" {
+		// Only one of the two notations has matched; the other's groups are empty.
+		degrees, minutes, seconds = j[1]+j[3], j[2]+j[4], j[5]
 	}
-	if m[3] != "" && strings.Contains(m[2], ".") || m[4] != "" && strings.Contains(m[3], ".") {
+	if (minutes != "" && strings.Contains(degrees, ".")) || (seconds != "" && strings.Contains(minutes, ".")) {
 		return 0, false // only the last part may have decimals
 	}
-	d, min, sec := decimal(m[2]), decimal(m[3]), decimal(m[4])
+	d, min, sec := decimal(degrees), decimal(minutes), decimal(seconds)
 	v := d + min/60 + sec/3600
-	if m[1] == "-" {
+	if sign == "-" {
 		v = -v
 	}
 	return v, min < 60 && sec < 60

@@ -5,10 +5,12 @@ import (
 	"slices"
 )
 
-// dutySeparator stands between a person's duties, or around a note such as （代）.
+// dutySeparator stands between a person's duties, or around a note such as （代）, "acting". 兼, 兼任 and
+// 兼职 mean "also serving as".
 var dutySeparator = regexp.MustCompile(`[、,，;；/／()（）\s\p{Zs}]|兼任|兼职|兼`)
 
-// Duties splits a text such as 党委副书记、镇长 into its duties (职务), each in the form of Compact.
+// Duties splits a text such as 党委副书记、镇长 (deputy party secretary, town mayor) into its duties (职务),
+// each without white space.
 func Duties(text string) (duties []string) {
 	for _, part := range dutySeparator.Split(text, -1) {
 		if part = Compact(part); part != "" {

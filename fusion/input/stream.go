@@ -86,12 +86,12 @@ func (g *Guess) UTF8() bool { return g.invalid == 0 || g.valid > 8*g.invalid }
 
 func (g *Guess) readAll(f io.Reader, head []byte) error {
 	buf := make([]byte, 64<<10)
-	rest := copy(buf, g.Add(head))
+	rest := copy(buf, g.Add(head)) // an incomplete character is kept at the start of buf
 	for {
 		n, err := f.Read(buf[rest:])
 		rest = copy(buf, g.Add(buf[:rest+n]))
 		if errors.Is(err, io.EOF) {
-			g.invalid += rest
+			g.invalid += rest // the file ends within a character
 			return nil
 		}
 		if err != nil {

@@ -42,6 +42,7 @@ func utf16Order(file []byte) (order unicode.Endianness, isUTF16 bool) {
 			zeros[i%2]++
 		}
 	}
+	// In UTF-16, ASCII characters put their zeros all at even offsets (big-endian) or all at odd ones.
 	if zeros[0] > 0 {
 		return unicode.BigEndian, zeros[1] == 0 && zeros[0] > len(head)/8
 	}
@@ -62,11 +63,13 @@ func looksLikeGBK(text []byte) bool {
 		for i+1 < len(text) && text[i] >= 0xb0 && text[i] < 0xe0 && text[i+1] >= 0xa1 {
 			i += 2
 		}
-		if i == start || i < len(text) && (text[i] >= utf8.RuneSelf || isLatinLetter(text[i])) ||
-			start > 0 && isLatinLetter(text[start-1]) {
+		unpaired := i == start || (i < len(text) && text[i] >= utf8.RuneSelf)
+		letterAfter := i < len(text) && isLatinLetter(text[i])
+		letterBefore := start > 0 && isLatinLetter(text[start-1])
+		if unpaired || letterAfter || letterBefore {
 			return false
 		}
-		found = found || i-start >= 4
+		found = found || i-start >= 4 // two pairs in a row
 	}
 	return found
 }

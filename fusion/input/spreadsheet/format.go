@@ -15,9 +15,9 @@ type format struct {
 }
 
 var (
-	zeros  = regexp.MustCompile(`^[0\-() ]*0$`)
-	quoted = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]`)
-	dated  = regexp.MustCompile(`(?i)[ymdhs]`)
+	zeros  = regexp.MustCompile(`^[0\-() ]*0$`)           // fixed digits: 0000, 000-0000
+	quoted = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]`) // literal text and [Red], whose letters mean no date
+	dated  = regexp.MustCompile(`(?i)[ymdhs]`)            // yyyy-mm-dd, h:mm
 )
 
 func formatOf(code string) format {
@@ -29,27 +29,29 @@ func formatOf(code string) format {
 
 // builtIn returns a format that has only an ID in the file and no code (ECMA-376 part 1, 18.8.30).
 func builtIn(id int) format {
-	return format{date: id >= 14 && id <= 22 || id >= 27 && id <= 36 || id >= 45 && id <= 47 || id >= 50 && id <= 58}
+	dateOrTime := (id >= 14 && id <= 22) || (id >= 45 && id <= 47)
+	eastAsianDate := (id >= 27 && id <= 36) || (id >= 50 && id <= 58)
+	return format{date: dateOrTime || eastAsianDate}
 }
 
 // readStyles reads the number format of each style.
 func (b *workbook) readStyles(part string) error {
-	codes, inCellStyles := make(map[int]format), false
+	codes, inCellXfs := make(map[int]format), false
 	return b.each(part, func(_ *decoder, e xml.StartElement) error {
 		id, _ := strconv.Atoi(attribute(e, "numFmtId"))
 		switch e.Name.Local {
 		case "numFmt":
 			codes[id] = formatOf(attribute(e, "formatCode"))
-		case "cellXfs":
-			inCellStyles = true
-		case "cellStyles":
+		case "cellXfs": // the list of styles (xf) to which cells refer by index
+			inCellXfs = true
+		case "cellStyles": // follows cellXfs; the rest isn't needed
 			return errStop
 		case "xf":
 			f, custom := codes[id]
 			if !custom {
 				f = builtIn(id)
 			}
-			if inCellStyles {
+			if inCellXfs {
 				b.formats = append(b.formats, f)
 			}
 		}

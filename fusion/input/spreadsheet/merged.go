@@ -21,6 +21,7 @@ type regions struct{ pending, active []region }
 
 const maxRegions = 200_000
 
+// mergedCells captures the corners in <mergeCell ref="A2:B5"/>.
 var mergedCells = regexp.MustCompile(`<(?:\w+:)?mergeCell [^>]*ref="([A-Z]+\d+):([A-Z]+\d+)"`)
 
 // readMerged finds the merged cells. The file lists them after the rows, so the sheet is read twice. This
@@ -81,6 +82,7 @@ func (m *regions) fill(row *Row) {
 			m.active = append(m.active, next)
 		}
 	}
+	// Drop the blocks that have ended, and those beyond a total width of maxColumns.
 	width := 0
 	m.active = slices.DeleteFunc(m.active, func(r region) bool {
 		width += r.right - r.left + 1

@@ -20,7 +20,7 @@ type Row struct {
 type Sheet struct {
 	Name   string // the name of a workbook's sheet; empty for CSV
 	Hidden bool
-	part   string
+	part   string // the sheet's XML file within the workbook
 	rows   func(yield func(Row, error) bool)
 }
 
@@ -50,11 +50,12 @@ func wrongFormats() []struct{ begin, reason, detail string } {
 func Open(file []byte) ([]Sheet, error) {
 	switch {
 	case bytes.HasPrefix(file, []byte(oleMagic)):
+		// "EncryptedPackage" in UTF-16.
 		if bytes.Contains(file, []byte("E\x00n\x00c\x00r\x00y\x00p\x00t\x00e\x00d\x00P\x00a\x00c\x00k\x00a\x00g\x00e")) {
 			return nil, refuse("locked_workbook", "the workbook has a password: save it without one")
 		}
 		return nil, refuse("old_workbook", "this is a workbook of the old kind (.xls): save it as .xlsx")
-	case bytes.HasPrefix(file, []byte("PK")):
+	case bytes.HasPrefix(file, []byte("PK")): // a ZIP archive
 		return openWorkbook(file)
 	}
 	begin := bytes.TrimLeft(bytes.TrimPrefix(file, []byte("\ufeff")), " \t\r\n")

@@ -14,7 +14,7 @@ const (
 	maxBlank = 20000
 )
 
-// rows reads a sheet row by row.
+// rows reads a sheet row by row. In its XML a cell is <c r="B3" t="type" s="style"><v>value</v></c>.
 func (b *workbook) rows(part string, yield func(Row, error) bool) {
 	merged, err := b.readMerged(part)
 	if err != nil {
@@ -130,7 +130,8 @@ func plainText(d *decoder, name string) (string, error) {
 		}
 		switch t := t.(type) {
 		case xml.CharData:
-			if text += string(t); len(text) > maxCell {
+			text += string(t)
+			if len(text) > maxCell {
 				return "", cellTooLong()
 			}
 		case xml.EndElement:
@@ -164,7 +165,7 @@ func (b *workbook) display(kind, value string, style int) string {
 // parseCellRef reads the reference of a cell: "B3" is row 3, column 1 (counted from 0).
 func parseCellRef(ref string) (row, column int, ok bool) {
 	i := 0
-	for ; i < len(ref) && ref[i] >= 'A' && ref[i] <= 'Z' && column < maxRow; i++ {
+	for ; i < len(ref) && ref[i] >= 'A' && ref[i] <= 'Z' && column < maxRow; i++ { // the limit prevents overflow
 		column = column*26 + int(ref[i]-'A') + 1
 	}
 	row, err := strconv.Atoi(ref[i:])

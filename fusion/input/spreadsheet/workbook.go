@@ -47,7 +47,7 @@ func openWorkbook(file []byte) ([]Sheet, error) {
 			return nil, refuse("large_workbook", "the workbook unpacks to more than %d MB", maxUnpacked>>20)
 		}
 	}
-	top, err := b.relations("")
+	top, err := b.relations("") // those of the archive itself
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,8 @@ func (b *workbook) relations(part string) (map[string]string, error) {
 			target = path.Join(dir, target)
 		}
 		if len(targets) < 2*maxParts {
-			targets[attribute(e, "Id")], targets[path.Base(attribute(e, "Type"))] = target, target
+			targets[attribute(e, "Id")] = target
+			targets[path.Base(attribute(e, "Type"))] = target
 		}
 		return nil
 	})
@@ -175,11 +176,12 @@ func attribute(e xml.StartElement, name string) string {
 func (b *workbook) readStrings(part string) error {
 	size := 0
 	return b.each(part, func(d *decoder, e xml.StartElement) error {
-		if e.Name.Local != "si" {
+		if e.Name.Local != "si" { // string item
 			return nil
 		}
 		text, err := textOf(d, e.Name.Local)
-		if size += len(text) + 16; size > maxStrings { // 16 octets for the string's header
+		size += len(text) + 16 // 16 octets for the string's header
+		if size > maxStrings {
 			return refuse("large_workbook", "the workbook has more than %d MB of text", maxStrings>>20)
 		}
 		b.strings = append(b.strings, text)

@@ -11,6 +11,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
+// declaration captures GBK in <?xml version="1.0" encoding="GBK"?>.
 var declaration = regexp.MustCompile(`^\s*<\?xml[^>]*encoding\s*=\s*["']([\w.-]{1,40})`)
 
 // decode converts a file to UTF-8. It trusts the octets more than the declaration, because editors change a
@@ -21,9 +22,9 @@ func decode(data []byte) (text string, notes []string, err error) {
 		declared = strings.ToUpper(string(m[1]))
 	}
 	declaredGBK := strings.HasPrefix(declared, "GB") || declared == "CP936"
-	isUTF16 := bytes.IndexByte(data[:min(len(data), 8)], 0) >= 0
+	isUTF16 := bytes.IndexByte(data[:min(len(data), 8)], 0) >= 0 // only UTF-16 has zero octets
 	switch {
-	case isUTF16, declaredGBK:
+	case isUTF16, declaredGBK: // decoded below
 	case utf8.Valid(data):
 		return string(data), nil, nil
 	case declared == "ISO-8859-1", declared == "WINDOWS-1252":

@@ -44,6 +44,8 @@ func Parse(data []byte) (root *Element, notes []string, err error) {
 	return root, notes, err
 }
 
+// ampersand matches a lone &. It also matches whole CDATA sections and entities such as &lt;, so that the &
+// within those is left alone.
 var ampersand = regexp.MustCompile(`(?s)<!\[CDATA\[.*?(?:\]\]>|$)|&(?:#?\w{1,32};)?`)
 
 // escapeAmpersands mends the files of programs that paste web addresses into XML as they are.
@@ -102,7 +104,8 @@ func (t *tree) add(token xml.Token) error {
 		t.text.Write(token)
 	case xml.EndElement:
 		last := t.open[len(t.open)-1]
-		last.content, t.open = t.text.String()[last.from:], t.open[:len(t.open)-1]
+		last.content = t.text.String()[last.from:]
+		t.open = t.open[:len(t.open)-1]
 	}
 	return nil
 }
