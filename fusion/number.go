@@ -81,7 +81,7 @@ func (s Site) Home() Site {
 }
 
 // Valid reports whether it is the address of a possible site or terminal.
-func (s Site) Valid() bool { return s >= 1 && s <= MaxSite || s.Terminal() }
+func (s Site) Valid() bool { return (s >= 1 && s <= MaxSite) || s.Terminal() }
 
 // String gives the full number in decimal.
 func (n Number) String() string { return strconv.FormatUint(uint64(n), 10) }

@@ -47,7 +47,8 @@ func (t *Talk) UnmarshalText(text []byte) error {
 		*t = CallTalk(id)
 		return nil
 	}
-	n, err := ParseNumber(s, 0)
+	const noSite = 0 // makes a short number invalid: the text must be a full one
+	n, err := ParseNumber(s, noSite)
 	if err != nil || !n.Valid() {
 		return ErrBadNumber
 	}

@@ -14,13 +14,15 @@ type Profile struct {
 	Frame int           // largest frame in octets
 	// The least urgent precedence that may use it. The zero value allows only flash override.
 	Lowest fusion.Precedence
-	OneWay bool // nothing comes back: no Hello, no answers
+	OneWay bool // nothing comes back: no greeting from the other site, no answers
 	// Bundles means that only whole bundles and the answers to them go by the link. Package relay sets it.
 	Bundles bool
 	Live    Live // its limits for live speech
 
-	// For thin bearers only, as are the next fields: see transports.ThinLink. Period is the shortest time
-	// between the starts of two packets, for example of a Beidou card; 0: only Rate limits them.
+	// The remaining fields are for thin bearers only: see transports.ThinLink.
+
+	// Period is the shortest time between the starts of two packets, such as a Beidou card imposes. If it is
+	// 0, only Rate limits them.
 	Period     time.Duration
 	HalfDuplex bool // one direction at a time
 	// Largest packet in octets; 0: not a thin bearer. Package relay sets it, and then sets Frame large enough

@@ -32,7 +32,8 @@ type reading struct {
 	event  uint64
 }
 
-// Watch watches the clock of one node.
+// Watch watches the clock of one node. If the wall clock jumps, for example when it is set, the leader records
+// the jump, so that the deadlines of incident reports move with it.
 type Watch struct {
 	record Record
 	log    *slog.Logger
@@ -47,7 +48,8 @@ func (w *Watch) Run(ctx context.Context) error {
 	began := time.Now()
 	for range jobs.NowAndEvery(ctx, checkInterval) {
 		now := time.Now()
-		if err := w.Check(ctx, now.Round(0), now.Sub(began)); err != nil && ctx.Err() == nil {
+		wall := now.Round(0) // without the monotonic reading, which would hide a jump
+		if err := w.Check(ctx, wall, now.Sub(began)); err != nil && ctx.Err() == nil {
 			w.log.WarnContext(ctx, "deadlines of reports not moved with the clock yet", "error", err)
 		}
 	}
@@ -73,12 +75,15 @@ func (w *Watch) recordJump(ctx context.Context, wall time.Time, uptime time.Dura
 		return err
 	}
 	clockJump := state.ClockJump{After: w.last.event}
-	if jump := wall.Sub(w.last.wall) - (uptime - w.last.uptime); !w.last.wall.IsZero() && jump.Abs() >= minJump {
+	isFirstCheck := w.last.wall.IsZero()
+	jump := wall.Sub(w.last.wall) - (uptime - w.last.uptime)
+	if !isFirstCheck && jump.Abs() >= minJump {
 		clockJump.By = state.Millis(jump.Milliseconds())
 	}
 	// A chain is affected if the clock jumped while it has a deadline, or if a clock that was ahead set one.
 	affected := func(ch state.ReportChain) bool {
-		return clockJump.By != 0 && (ch.Due != 0 || ch.PhoneDue != 0) || ch.StartsAhead(state.MillisOf(wall))
+		hasDeadline := ch.Due != 0 || ch.PhoneDue != 0
+		return (clockJump.By != 0 && hasDeadline) || ch.StartsAhead(state.MillisOf(wall))
 	}
 	if !slices.ContainsFunc(chains, affected) {
 		return nil

@@ -49,7 +49,8 @@ type Watch struct {
 	since map[Thing]time.Time // since when something differs from the log
 }
 
-// New makes a Watch. It does nothing before Run. things returns what is in use, and whether it has failed.
+// New makes a Watch. It does nothing before Run. things returns each node and link that is in use, with true
+// if it has failed.
 func New(r Record, things func() (map[Thing]bool, error), log *slog.Logger) *Watch {
 	return newWatch(deps{
 		leads: func() bool { return r.Leads() && keepsLog(r) }, things: things, now: time.Now, log: log,
@@ -68,8 +69,9 @@ func keepsLog(r Record) bool {
 
 // logged reads the newest outages from the log. They include the last one of each node and site.
 func logged(v *state.View) (out []state.Entry, err error) {
+	const anyTime = 0
 	for before := (fusion.ID{}); ; {
-		page, err := v.Entries(0, 0, before, state.MaxLimit)
+		page, err := v.Entries(anyTime, anyTime, before, state.MaxLimit)
 		if err != nil || len(page) == 0 {
 			return out, err
 		}
@@ -78,7 +80,8 @@ func logged(v *state.View) (out []state.Entry, err error) {
 				out = append(out, e)
 			}
 		}
-		if before = page[len(page)-1].ID; len(page) < state.MaxLimit || len(out) >= state.MaxLimit {
+		before = page[len(page)-1].ID
+		if len(page) < state.MaxLimit || len(out) >= state.MaxLimit {
 			return out, nil
 		}
 	}
@@ -122,7 +125,7 @@ func (w *Watch) loadLog() error {
 	known := make(map[Thing]bool)
 	for _, e := range entries {
 		link := e.Kind == state.LinkDownEntry || e.Kind == state.LinkUpEntry
-		if _, later := known[Thing{link, e.Text}]; !later {
+		if _, hasNewerEntry := known[Thing{link, e.Text}]; !hasNewerEntry {
 			known[Thing{link, e.Text}] = e.Kind == state.NodeDownEntry || e.Kind == state.LinkDownEntry
 		}
 	}
@@ -130,6 +133,7 @@ func (w *Watch) loadLog() error {
 	return nil
 }
 
+// compare logs each thing whose state has differed from the log for settleTime.
 func (w *Watch) compare(ctx context.Context, failed map[Thing]bool) error {
 	now := w.deps.now()
 	for _, things := range []map[Thing]bool{failed, w.down} {
