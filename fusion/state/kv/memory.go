@@ -82,12 +82,13 @@ func (m *Memory) keysOfScan(prefix, from string, reverse bool) []string {
 	first, _ := slices.BinarySearch(m.keys, prefix)
 	keys := m.keys[first:]
 	keys = keys[:sort.Search(len(keys), func(i int) bool { return !strings.HasPrefix(keys[i], prefix) })]
-	switch i, there := slices.BinarySearch(keys, from); {
+	i, fromExists := slices.BinarySearch(keys, from)
+	switch {
 	case from == "":
 		return keys
 	case !reverse:
 		return keys[i:]
-	case there:
+	case fromExists:
 		return keys[:i+1]
 	default:
 		return keys[:i]

@@ -134,6 +134,7 @@ func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value 
 		ownKeys = sortedKeys(o.writes, string(prefix), string(from), reverse)
 	}
 	stopped := false
+	// emit visits one of the collected writes. It skips a deletion.
 	emit := func(key string) (bool, error) {
 		v := o.writes[key]
 		if v == nil {
@@ -151,7 +152,7 @@ func (o *Overlay) Scan(prefix, from []byte, reverse bool, visit func(key, value 
 				return false, err
 			}
 		}
-		if len(ownKeys) > 0 && ownKeys[0] == string(key) {
+		if len(ownKeys) > 0 && ownKeys[0] == string(key) { // our write hides the record of the base
 			more, err := emit(ownKeys[0])
 			ownKeys = ownKeys[1:]
 			return more, err
@@ -179,7 +180,14 @@ func sortsBefore(own string, base []byte, reverse bool) bool {
 func sortedKeys(writes map[string][]byte, prefix, from string, reverse bool) []string {
 	var keys []string
 	for k := range writes {
-		if strings.HasPrefix(k, prefix) && (from == "" || k == from || (k > from) != reverse) {
+		if !strings.HasPrefix(k, prefix) {
+			continue
+		}
+		inRange := k >= from
+		if reverse {
+			inRange = k <= from
+		}
+		if from == "" || inRange {
 			keys = append(keys, k)
 		}
 	}

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// Our ops to one destination are numbered in a stream; a slot names one number of it. An op's subject names
+// the object that it is about. A destination that is restored from a backup has lost ops that it had
+// acknowledged. We no longer have those ops, so we send the current state of their subjects instead.
+
 // sentEntry remembers the subject of an acknowledged op, in case its destination is restored from a backup
 // and has lost it.
 type sentEntry struct {
@@ -15,7 +19,8 @@ type sentEntry struct {
 	At  int64  `cbor:"2,keyasint"`
 }
 
-// applyAck applies a destination's acknowledgement. It ignores numbers that were never assigned.
+// applyAck applies a destination's acknowledgement. It ignores numbers that were never assigned. It stops
+// early when the command nears its write limits (Roomy); the remaining numbers stay unacknowledged.
 func (l *Ledger) applyAck(a *op.Ack) {
 	if !l.acceptIncarnation(a) {
 		return
@@ -36,7 +41,7 @@ func (l *Ledger) applyAck(a *op.Ack) {
 		}
 	}
 	s.Acked = s.Acked.Union(applied)
-	s.Voids = s.Voids.Minus(s.Acked)
+	s.Voids = s.Voids.Minus(s.Acked) // given-up numbers are announced only until they are acknowledged
 	l.Save(p.streamKey(), s)
 }
 
@@ -98,9 +103,11 @@ func (l *Ledger) ForgetHeard(dest fusion.Site) {
 // subjects again under new numbers. The destination recognises by the ID what it had before the backup.
 func (l *Ledger) markLost(p slot, have op.Ranges, incarnation uint64) {
 	s, _ := kv.Get[stream](l, p.streamKey())
-	if s.Heard != 0 {
+	if heardBefore := s.Heard != 0; heardBefore {
 		lost := s.Acked.Minus(have)
-		s.Acked, s.Voids, s.Again = s.Acked.Minus(lost), s.Voids.Union(lost), s.Again.Union(lost)
+		s.Acked = s.Acked.Minus(lost)
+		s.Voids = s.Voids.Union(lost)
+		s.Again = s.Again.Union(lost) // for sendAgain
 	}
 	s.Heard = incarnation
 	l.Save(p.streamKey(), s)

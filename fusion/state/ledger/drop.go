@@ -6,7 +6,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
-// giveUp stops sending an op. Its number becomes a void: the destination is told not to expect it.
+// giveUp stops sending an op. Its number becomes a void: the destination is told not to expect it. If the op
+// carries a message and no later op replaces it, Host.Carry notes why the message won't arrive.
 func (l *Ledger) giveUp(p slot, why op.Reason) {
 	s, _ := kv.Get[stream](l, p.streamKey())
 	e, ok := l.removeEntry(p, &s)
@@ -76,12 +77,20 @@ func (l *Ledger) evict(dest fusion.Site) {
 			return
 		}
 		keys := kv.Keys(l, tOutRank.OfSite(dest), 1)
-		if len(keys) == 0 || keys[0][rankOffset] > lowestPrecedence-uint8(fusion.Immediate) {
-			return // nothing below flash is left
+		if len(keys) == 0 || ranksFlashOrAbove(keys[0]) {
+			return
 		}
-		l.giveUp(slot{Dest: dest, Incarnation: keys[0][:len(keys[0])-u64Size].LastU64(), Seq: keys[0].LastU64()},
-			op.Evicted)
+		victim := keys[0] // ends with the op's incarnation and number
+		incarnation := victim[:len(victim)-u64Size].LastU64()
+		l.giveUp(slot{Dest: dest, Incarnation: incarnation, Seq: victim.LastU64()}, op.Evicted)
 	}
+}
+
+// ranksFlashOrAbove reads a key of the eviction index. The rank in it is 0 for the lowest precedence, and
+// grows with urgency. Immediate is the precedence just below flash.
+func ranksFlashOrAbove(rankKey kv.Key) bool {
+	const immediateRank = lowestPrecedence - uint8(fusion.Immediate)
+	return rankKey[rankOffset] > immediateRank
 }
 
 func (l *Ledger) waitingSize(dest fusion.Site) (size int64) {
@@ -95,7 +104,8 @@ func (l *Ledger) waitingSize(dest fusion.Site) (size int64) {
 func (l *Ledger) expireOps(now int64, match func(slot) bool, limit int) {
 	var due []slot
 	kv.Scan(l, tOutExpiry.Key(), nil, false, func(k kv.Key, _ []byte) bool {
-		if int64(k[:tableSize+u64Size].LastU64()) > now || len(due) >= limit {
+		ends := int64(k[:tableSize+u64Size].LastU64())
+		if ends > now || len(due) >= limit {
 			return false
 		}
 		if p := slotOf(k); match(p) {
@@ -121,6 +131,7 @@ func (l *Ledger) Withdraw(to fusion.Site, about string) {
 }
 
 // Forget gives up what waits for a site that was cut out, and the letters that were to be forwarded there.
+// Each of them decrements *limit. Forget stops at 0, or when the command nears its write limits.
 func (l *Ledger) Forget(dest fusion.Site, limit *int) {
 	for _, k := range kv.Keys(l, tOut.OfSite(dest), *limit) {
 		if *limit <= 0 || !l.Roomy() {

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// A stream is the numbered ops from one of our incarnations to one destination. So two incarnations appear
+// here: ours (Incarnation, in a stream and in an Ack), and the destination's (Ack.ByIncarnation; Stream.Heard
+// is the one that acknowledged last).
+
 // Follow makes the incarnation that wrote an acknowledgement the destination's current one, even if it is an
 // earlier one. Ops that only another incarnation has acknowledged are sent again. Call Take afterwards.
 func (l *Ledger) Follow(a *op.Ack) {
@@ -31,8 +35,11 @@ func (l *Ledger) switchIncarnation(st Stream, a *op.Ack) {
 // new incarnation, which may have lost ops. Set followed if Follow would be called for it.
 func AckIsNews(r kv.Source, a *op.Ack, followed bool) bool {
 	return slices.ContainsFunc(streamsOf(r, a.By), func(s Stream) bool {
-		return Newer(a.ByIncarnation, s.Heard) || followed && a.ByIncarnation != s.Heard ||
-			s.Incarnation == a.Incarnation && len(a.Numbers.Within(s.Last).Minus(s.Acked)) > 0
+		switchesIncarnation := Newer(a.ByIncarnation, s.Heard) || (followed && a.ByIncarnation != s.Heard)
+		if switchesIncarnation {
+			return true
+		}
+		return s.Incarnation == a.Incarnation && len(a.Numbers.Within(s.Last).Minus(s.Acked)) > 0
 	})
 }
 

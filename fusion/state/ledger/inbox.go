@@ -14,6 +14,7 @@ type Arrivals struct {
 	Voids   uint64    `cbor:"4,keyasint,omitempty"` // numbers whose ops the origin has given up
 }
 
+// cachedInbox holds Arrivals in memory while a command changes them. Close writes them.
 type cachedInbox struct {
 	Arrivals
 	reserved int // octets of the command's limit that writing it will need, approximately
@@ -26,6 +27,9 @@ const (
 	// rangeOctets is the most that a range needs in the record, for any number that a site reaches.
 	rangeOctets = 11
 )
+
+// highestAcceptable is maxAhead beyond the number up to which everything has arrived.
+func (b *cachedInbox) highestAcceptable() uint64 { return b.Taken.Whole() + maxAhead }
 
 func inboxKey(origin fusion.Site, incarnation uint64) kv.Key {
 	return tInbox.OfSite(origin).U64(incarnation)
@@ -75,12 +79,12 @@ func (l *Ledger) Take(content op.Content) {
 		if x.Origin == l.Self {
 			l.applyAck(x)
 		}
-	case *op.Void:
+	case *op.Void: // the origin has given up these numbers, so they count as arrived
 		if x.Dest != l.Self {
 			return
 		}
 		b := l.inbox(x.Origin, x.Incarnation)
-		fresh := x.Numbers.Within(b.Taken.Whole() + maxAhead).Minus(b.Taken)
+		fresh := x.Numbers.Within(b.highestAcceptable()).Minus(b.Taken)
 		if taken := b.Taken.Union(fresh); len(taken) <= op.MaxRanges {
 			b.Taken, b.Voids = taken, b.Voids+fresh.Count()
 		}
@@ -93,14 +97,15 @@ func (l *Ledger) Take(content op.Content) {
 // object, or is refused: in each case it is in the record, and its number is acknowledged.
 func (l *Ledger) takeOp(o *op.Op, seq uint64) {
 	b := l.inbox(o.Origin, o.Incarnation)
-	if seq == 0 || b.Taken.Has(seq) || seq > b.Taken.Whole()+maxAhead {
+	addressedToUs := seq != 0
+	if !addressedToUs || b.Taken.Has(seq) || seq > b.highestAcceptable() {
 		return
 	}
 	taken := b.Taken.Add(seq)
 	if len(taken) > op.MaxRanges {
-		return
+		return // too many gaps; the op stays unacknowledged, so the origin sends it again
 	}
-	l.Host.Met(o.Origin, o.Incarnation)
+	l.Host.Met(o.Origin, o.Incarnation) // the state notes the origin's incarnation
 	refused, stored := l.apply(o, seq)
 	if !stored {
 		return

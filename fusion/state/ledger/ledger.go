@@ -16,8 +16,9 @@ type Ledger struct {
 	At          int64  // its time, in ms since 1970
 	Forwarding  *int   // number of letters of other sites that this site forwards
 
-	// inboxes caches those that the command has changed, so that each is read and written only once. After an
-	// outage urgent ops arrive first, so an inbox may have thousands of separate ranges.
+	// inboxes caches, for each origin, the numbers of the ops that have arrived, so that the command reads
+	// and writes them only once. After an outage urgent ops arrive first, so an inbox may have thousands
+	// of separate ranges.
 	inboxes map[string]*cachedInbox
 }
 
@@ -86,11 +87,17 @@ const (
 	u64Size   = 8
 )
 
-// Only an incarnation's bits above incarnationShift count for its order.
+// An incarnation has a counter above incarnationShift, and random bits below. Only the counter orders it.
 const incarnationShift = 32
 
-// IntroducedKey is where the state counts the units of others that a site has introduced.
+// IntroducedKey is where the state counts the units of third sites that a site has made known to us, for
+// example when it asked us to take their alerts.
 func IntroducedKey(by fusion.Site) kv.Key { return tWait.Named(introducedPrefix).Site(by) }
 
-// Newer reports whether incarnation a of a site is later than b.
-func Newer(a, b uint64) bool { return a>>incarnationShift > b>>incarnationShift || b == 0 && a != 0 }
+// Newer reports whether incarnation a of a site is later than b. 0 stands for none, and is the earliest.
+func Newer(a, b uint64) bool {
+	if b == 0 {
+		return a != 0
+	}
+	return a>>incarnationShift > b>>incarnationShift
+}

@@ -55,8 +55,9 @@ const opOverhead = 100
 // Send assigns a number for each destination to an op, and keeps it until all have acknowledged it.
 func (l *Ledger) Send(letter Letter, to []fusion.Site) {
 	o := letter.Op
-	o.Origin, o.Incarnation, o.Version = l.Self, l.Incarnation, 1
-	if o.HLC == 0 {
+	o.Origin, o.Incarnation = l.Self, l.Incarnation
+	o.Version = 1
+	if o.HLC == 0 { // an op without a stamp gets the command's
 		o.HLC, o.At = l.HLC, l.At
 	}
 	e := entry{ID: o.ID, Precedence: o.Precedence, Size: len(o.Payload) + opOverhead, Ends: o.Ends(), HLC: o.HLC,
@@ -89,7 +90,7 @@ func (l *Ledger) storeOp(o op.Op) {
 	stored.Left += len(o.Audience)
 	if ok {
 		for _, old := range stored.Op.Audience {
-			if o.SequenceAt(old.Site) == 0 {
+			if renumbered := o.SequenceAt(old.Site) != 0; !renumbered {
 				o.Audience = append(o.Audience, old)
 			}
 		}
@@ -99,6 +100,8 @@ func (l *Ledger) storeOp(o op.Op) {
 	l.Save(tOp.OfID(o.ID), stored)
 }
 
+// addEntry stores an entry, and indexes it for eviction, for expiry and by its subject. An earlier op about
+// the same subject is given up.
 func (l *Ledger) addEntry(p slot, e entry, neverEvict bool) {
 	l.Save(p.entryKey(), e)
 	if !neverEvict {

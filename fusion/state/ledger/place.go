@@ -20,15 +20,16 @@ func (p slot) expiryKey(at int64) kv.Key {
 
 // rankKey sorts ops for eviction: the lowest precedence first, and within it the largest.
 func (p slot) rankKey(e entry) kv.Key {
-	size := ^uint64(e.Size)
-	if e.First {
+	size := ^uint64(e.Size) // inverted, so that the largest sorts first
+	if e.First {            // the op is to be evicted first within its precedence, whatever its size
 		size = 0
 	}
-	return append(tOutRank.OfSite(p.Dest), lowestPrecedence-e.Precedence).U64(size).U64(p.Incarnation).U64(p.Seq)
+	rank := lowestPrecedence - e.Precedence // 0 for the least urgent
+	return append(tOutRank.OfSite(p.Dest), rank).U64(size).U64(p.Incarnation).U64(p.Seq)
 }
 
 const (
-	lowestPrecedence = uint8(fusion.Routine) // the largest value
+	lowestPrecedence = uint8(fusion.Routine) // the largest value: a smaller one is more urgent
 	rankOffset       = tableSize + siteSize  // of the precedence's octet in a rankKey
 )
 

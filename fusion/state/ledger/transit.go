@@ -24,9 +24,11 @@ type transit struct {
 	From       fusion.Site `cbor:"2,keyasint"`
 	Precedence uint8       `cbor:"3,keyasint"`
 	Ends       int64       `cbor:"4,keyasint,omitempty"`
-	HLC        uint64      `cbor:"5,keyasint,omitempty"`
+	HLC        uint64      `cbor:"5,keyasint,omitempty"` // an op's stamp, or another letter's progress
 	Hops       uint8       `cbor:"6,keyasint,omitempty"`
 }
+
+func (t transit) flashOrAbove() bool { return t.Precedence <= uint8(fusion.Flash) }
 
 // TransitKey identifies a forwarded letter.
 type TransitKey struct {
@@ -44,6 +46,7 @@ const (
 	transitIncarnationEnd = transitAuthorEnd + u64Size
 )
 
+// key leaves out Seq for a void or an acknowledgement, so that a later one overwrites the earlier one.
 func (k TransitKey) key() kv.Key {
 	out := append(tTransit.OfSite(k.Dest), k.Kind).Site(k.Author).U64(k.Incarnation)
 	if op.Kind(k.Kind) == op.OpLetter {
@@ -64,7 +67,7 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 		l.dropAcknowledged(a)
 	}
 	old, exists := kv.Get[transit](l, k.key())
-	urgent := t.Precedence <= uint8(fusion.Flash)
+	urgent := t.flashOrAbove()
 	limit := maxTransit
 	if op.Kind(k.Kind) != op.OpLetter {
 		if old.HLC > t.HLC {
@@ -75,7 +78,10 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 	if urgent {
 		limit += urgentReserve
 	}
-	if !exists && *l.Forwarding >= limit || !l.chargeAuthor(k, t) {
+	if !exists && *l.Forwarding >= limit {
+		return
+	}
+	if fits := l.chargeAuthor(k, t); !fits {
 		return
 	}
 	if !exists {
@@ -88,7 +94,8 @@ func (l *Ledger) PassOn(from, dest fusion.Site, data []byte, hops uint8, content
 func (l *Ledger) Forwarded(keys []TransitKey) {
 	for _, k := range keys {
 		t, exists := kv.Get[transit](l, k.key())
-		if exists && (op.Kind(k.Kind) == op.OpLetter || t.HLC == k.Seq) { // otherwise it was replaced
+		replacedMeanwhile := op.Kind(k.Kind) != op.OpLetter && t.HLC != k.Seq // both hold the progress
+		if exists && !replacedMeanwhile {
 			l.dropTransit(k.key())
 		}
 	}
@@ -98,8 +105,9 @@ func (l *Ledger) Forwarded(keys []TransitKey) {
 // through this site. On a thin bearer nothing else confirms them, so they would be sent again.
 func (l *Ledger) dropAcknowledged(a *op.Ack) {
 	first := TransitKey{Dest: a.By, Kind: uint8(op.OpLetter), Author: a.Origin, Incarnation: a.Incarnation}.key()
-	for _, k := range kv.Keys(l, first[:len(first)-u64Size], 0) {
-		if !l.Roomy() {
+	withoutSeq := first[:len(first)-u64Size]
+	for _, k := range kv.Keys(l, withoutSeq, 0) {
+		if !l.Roomy() { // the command nears its write limits
 			return
 		}
 		if a.Numbers.Has(k.LastU64()) {
@@ -113,10 +121,11 @@ func (l *Ledger) dropAcknowledged(a *op.Ack) {
 func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 	switch x := content.(type) {
 	case *op.Op:
-		return TransitKey{dest, uint8(op.OpLetter), x.Origin, x.Incarnation, x.SequenceAt(dest)}, transit{Precedence: x.Precedence, Ends: x.Ends(), HLC: x.HLC}
+		return TransitKey{dest, uint8(op.OpLetter), x.Origin, x.Incarnation, x.SequenceAt(dest)},
+			transit{Precedence: x.Precedence, Ends: x.Ends(), HLC: x.HLC}
 	case *op.Void:
-		return TransitKey{dest, uint8(op.VoidLetter), x.Origin, x.Incarnation, x.Numbers.Highest()}, transit{Precedence: uint8(fusion.Immediate),
-			HLC: x.Numbers.Highest()}
+		return TransitKey{dest, uint8(op.VoidLetter), x.Origin, x.Incarnation, x.Numbers.Highest()},
+			transit{Precedence: uint8(fusion.Immediate), HLC: x.Numbers.Highest()}
 	case *op.Ack:
 		return TransitKey{dest, uint8(op.AckLetter), x.By, x.Incarnation, ackProgress(x)},
 			transit{Precedence: uint8(fusion.Immediate), HLC: ackProgress(x)}
@@ -127,7 +136,9 @@ func TransitOf(dest fusion.Site, content op.Content) (TransitKey, transit) {
 // ackProgress orders acknowledgements by their author's incarnation, then by how many numbers they list.
 func ackProgress(a *op.Ack) uint64 {
 	const countBits = 40
-	return a.ByIncarnation>>incarnationShift<<countBits | min(a.Numbers.Count(), 1<<countBits-1)
+	incarnation := a.ByIncarnation >> incarnationShift
+	count := min(a.Numbers.Count(), 1<<countBits-1)
+	return incarnation<<countBits | count
 }
 
 // transitSizeKey is the key of the count of an author's octets.
@@ -141,7 +152,7 @@ func (l *Ledger) chargeAuthor(k TransitKey, t transit) (fits bool) {
 	}
 	n += len(t.Data)
 	limit := maxTransitPerAuthor
-	if t.Precedence <= uint8(fusion.Flash) {
+	if t.flashOrAbove() {
 		limit *= 2
 	}
 	if n > limit {
@@ -161,7 +172,8 @@ func (l *Ledger) dropTransit(k kv.Key) {
 	l.Delete(k)
 	author := k[:transitAuthorEnd].LastSite()
 	n, _ := kv.Get[int](l, transitSizeKey(author))
-	if n -= len(t.Data); n <= 0 {
+	n -= len(t.Data)
+	if n <= 0 {
 		l.Delete(transitSizeKey(author))
 		return
 	}

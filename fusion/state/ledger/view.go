@@ -55,8 +55,8 @@ type Transit struct {
 
 func streamsOf(r kv.Source, dest fusion.Site) (out []Stream) {
 	kv.Each(r, tStream.OfSite(dest), nil, false, func(k kv.Key, s stream) bool {
-		out = append(out, Stream{Dest: dest, Incarnation: k.LastU64(), Last: s.Last, Acked: s.Acked, Voids: s.Voids.Minus(s.Acked), Count: s.Count,
-			Size: s.Size, Heard: s.Heard})
+		out = append(out, Stream{Dest: dest, Incarnation: k.LastU64(), Last: s.Last, Acked: s.Acked,
+			Voids: s.Voids.Minus(s.Acked), Count: s.Count, Size: s.Size, Heard: s.Heard})
 		return true
 	})
 	return out
@@ -79,8 +79,11 @@ func (v View) Streams(dest fusion.Site) ([]Stream, error) {
 // Outgoing lists at most limit ops of one incarnation that wait for a destination, from a number on.
 func (v View) Outgoing(dest fusion.Site, incarnation, from uint64, limit int) ([]Outgoing, error) {
 	return kv.Ask(v.reader, func(r kv.Source) (out []Outgoing) {
-		kv.Each(r, tOut.OfSite(dest).U64(incarnation), tOut.OfSite(dest).U64(incarnation).U64(from), false, func(k kv.Key, e entry) bool {
-			out = append(out, Outgoing{Seq: k.LastU64(), ID: e.ID, Precedence: fusion.Precedence(e.Precedence), Size: e.Size, Ends: e.Ends, HLC: e.HLC})
+		prefix := tOut.OfSite(dest).U64(incarnation)
+		first := tOut.OfSite(dest).U64(incarnation).U64(from)
+		kv.Each(r, prefix, first, false, func(k kv.Key, e entry) bool {
+			out = append(out, Outgoing{Seq: k.LastU64(), ID: e.ID, Precedence: fusion.Precedence(e.Precedence),
+				Size: e.Size, Ends: e.Ends, HLC: e.HLC})
 			return len(out) < limit
 		})
 		return out
@@ -144,7 +147,10 @@ func (v View) Transits(dest fusion.Site, limit int) ([]Transit, error) {
 		kv.Each(r, tTransit.OfSite(dest), nil, false, func(k kv.Key, t transit) bool {
 			x := Transit{TransitKey: TransitKey{Dest: dest, Kind: k[transitKindOffset]}, From: t.From,
 				Precedence: fusion.Precedence(t.Precedence), Ends: t.Ends, HLC: t.HLC, Size: len(t.Data)}
-			x.Author, x.Incarnation, x.Seq = k[:transitAuthorEnd].LastSite(), k[:transitIncarnationEnd].LastU64(), t.HLC
+			x.Author = k[:transitAuthorEnd].LastSite()
+			x.Incarnation = k[:transitIncarnationEnd].LastU64()
+			// Only an op's key ends with a number. Other letters keep their Seq in the field HLC.
+			x.Seq = t.HLC
 			if op.Kind(x.Kind) == op.OpLetter {
 				x.Seq = k.LastU64()
 			}
@@ -166,10 +172,11 @@ func Waits(r kv.Source, to fusion.Site, about string) bool {
 	return kv.Has(r, tOutSubject.OfSite(to).Text(about))
 }
 
-// Due reports whether retention would find anything to do: ops whose lifetime has ended by now, sentEntries
-// of the given sites from before until, or anything that waits for the sites that were cut out.
+// Due reports whether retention would find anything to do: ops whose lifetime has ended by now, notes of ops
+// that the given sites acknowledged before until, or anything that waits for the sites that were cut out.
 func Due(r kv.Source, now, until int64, sites, cut []fusion.Site) bool {
-	return len(kv.Until(r, tOutExpiry, now, 1, nil)) > 0 ||
-		slices.ContainsFunc(sites, func(s fusion.Site) bool { return len(oldSent(r, s, until, 1)) > 0 }) ||
-		slices.ContainsFunc(cut, func(s fusion.Site) bool { return kv.Any(r, tOut.OfSite(s)) || kv.Any(r, tTransit.OfSite(s)) })
+	anyExpired := len(kv.Until(r, tOutExpiry, now, 1, nil)) > 0
+	hasOldNotes := func(s fusion.Site) bool { return len(oldSent(r, s, until, 1)) > 0 }
+	hasWaiting := func(s fusion.Site) bool { return kv.Any(r, tOut.OfSite(s)) || kv.Any(r, tTransit.OfSite(s)) }
+	return anyExpired || slices.ContainsFunc(sites, hasOldNotes) || slices.ContainsFunc(cut, hasWaiting)
 }

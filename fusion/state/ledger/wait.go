@@ -55,7 +55,7 @@ func (l *Ledger) Unblock(ref string) {
 			l.Delete(unblockedKey(ref))
 			return
 		}
-		if !l.Roomy() {
+		if !l.Roomy() { // the command nears its write limits
 			l.Set(unblockedKey(ref), kv.Present)
 			return
 		}

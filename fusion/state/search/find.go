@@ -7,6 +7,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/kv"
 )
 
+// Messages are indexed by their grams (pairs of adjacent characters). A search goes through three parts, the
+// newest first: the tail, which isn't indexed yet; blocks of many messages; and the oldest messages, which
+// were indexed one by one.
+
 const (
 	maxExamined = 20_000 // messages that one search reads
 	sampleSize  = 64     // index entries that are read per gram (pair of characters) to find the rarest
@@ -16,7 +20,7 @@ const (
 type Query struct {
 	Text       string // as Fold returns it
 	Before     uint64 // only messages with a lower sequence number
-	Tail, Last uint64 // as in Index
+	Tail, Last uint64 // the first and the last message of the tail; Tail is 0 until blocks are used
 	All        kv.Key // prefix of the keys that end with the sequence numbers of all messages
 }
 
@@ -24,7 +28,7 @@ type Query struct {
 // limited number of them: next says where to continue, and is 0 after the oldest message.
 func Find(r kv.Source, q Query, visit func(seq uint64) bool) (next uint64) {
 	f := finder{Source: r, Query: q, grams: grams(q.Text), visit: visit}
-	if len(f.grams) == 0 {
+	if len(f.grams) == 0 { // the index can't find single characters
 		f.searchKeys(q.All)
 		return f.next
 	}
@@ -34,10 +38,11 @@ func Find(r kv.Source, q Query, visit func(seq uint64) bool) (next uint64) {
 			rarest, fewest = g, count
 		}
 	}
-	if f.searchTail(); f.next == 0 {
+	f.searchTail()
+	if !f.stopped() {
 		f.searchBlocks(rarest)
 	}
-	if f.next == 0 {
+	if !f.stopped() {
 		f.checkGrams = true
 		f.searchKeys(rarest.messagePrefix())
 	}
@@ -54,11 +59,16 @@ type finder struct {
 	checkGrams bool // the candidates are indexed one by one, so examine must check their other grams
 }
 
+// stopped reports whether the search has ended early, and has noted where to continue.
+func (f *finder) stopped() bool { return f.next != 0 }
+
 // examine passes a candidate to visit, unless it lacks a gram. It reports whether the search goes on.
 func (f *finder) examine(seq uint64) bool {
-	if f.examined++; f.examined <= maxExamined {
-		if f.checkGrams && slices.ContainsFunc(f.grams, func(g gram) bool { return !kv.Has(f, g.messagePrefix().U64(seq)) }) ||
-			f.visit(seq) {
+	f.examined++
+	if f.examined <= maxExamined {
+		lacks := func(g gram) bool { return !kv.Has(f, g.messagePrefix().U64(seq)) }
+		skip := f.checkGrams && slices.ContainsFunc(f.grams, lacks)
+		if skip || f.visit(seq) {
 			return true
 		}
 	}
@@ -73,7 +83,10 @@ func (f *finder) searchKeys(prefix kv.Key) {
 
 // searchTail searches the messages that aren't in a block yet, the newest first.
 func (f *finder) searchTail() {
-	for seq := min(f.Last, f.Before-1); f.Tail > 0 && seq >= f.Tail && f.examine(seq); seq-- {
+	for seq := min(f.Last, f.Before-1); f.Tail > 0 && seq >= f.Tail; seq-- {
+		if !f.examine(seq) {
+			return
+		}
 	}
 }
 
@@ -81,7 +94,7 @@ func (f *finder) searchTail() {
 func (f *finder) estimateCount(g gram) int {
 	count, blocks := len(kv.Keys(f, g.messagePrefix(), sampleSize)), 0
 	kv.Scan(f, g.blockPrefix(), nil, false, func(_ kv.Key, data []byte) bool {
-		count += len(data)
+		count += len(data) // about one octet for each message
 		blocks++
 		return blocks < sampleSize
 	})

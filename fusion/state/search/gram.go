@@ -9,16 +9,17 @@ import (
 
 // These are the tables of the index. An octet is never reused, nor used by package state.
 const (
-	// tGram: gram, seq → nothing. A new site indexes messages one by one until its cluster version is raised,
-	// about a second after its foundation; the logs of release b87ba9f begin so, too.
+	// tGram: gram, seq (a message's sequence number) → nothing. It indexes messages one by one; the other
+	// tables index blocks of messages. A site writes tGram only until its cluster version is raised, about a
+	// second after its foundation. Replaying a log of release b87ba9f writes it, too.
 	tGram      kv.Table = 'x'
 	tBlock     kv.Table = 'T' // first seq of a block → its grams
 	tBlockEnd  kv.Table = 'Y' // first seq → blockEnd
 	tBlockGram kv.Table = 'H' // gram, first seq → messages of the block that have it
 )
 
-// gram is two neighbouring runes of a folded text; the first is in the upper 32 bits. Two Latin letters
-// narrow a search enough, too.
+// gram is two neighbouring runes of a text after Fold; the first is in the upper 32 bits. Pairs narrow a
+// search enough in Latin text as well as in Chinese.
 type gram uint64
 
 func (g gram) messagePrefix() kv.Key        { return tGram.Seq(uint64(g)) }

@@ -33,16 +33,19 @@ type blockEnd struct {
 	Left uint64 `cbor:"2,keyasint"`
 }
 
+// usesBlocks reports whether Begin was called. Until then, messages are indexed one by one.
+func (x *Index) usesBlocks() bool { return *x.Tail > 0 }
+
 // Begin starts the first block with the next message.
 func (x *Index) Begin() {
-	if *x.Tail == 0 {
+	if !x.usesBlocks() {
 		*x.Tail = x.Last + 1
 	}
 }
 
-// Add indexes a message.
+// Add indexes a message. Once blocks are used it only counts the text, and Fill indexes the message later.
 func (x *Index) Add(seq uint64, text string) {
-	if *x.Tail > 0 {
+	if x.usesBlocks() {
 		*x.Weight += weightOf(text)
 		return
 	}
@@ -58,11 +61,16 @@ func (x *Index) Fits(text string) bool { return len(text) <= longText || x.Writt
 // Fill writes a block if enough messages or enough text wait for it, and the command has written little so
 // far.
 func (x *Index) Fill() {
-	if *x.Tail == 0 || x.Last < *x.Tail+blockMessages-1 && *x.Weight < blockOctets || x.Len() > maxPriorWrites {
+	if !x.usesBlocks() {
+		return
+	}
+	enoughWaits := x.Last >= *x.Tail+blockMessages-1 || *x.Weight >= blockOctets
+	if !enoughWaits || x.Len() > maxPriorWrites {
 		return
 	}
 	first := *x.Tail
 	b := x.buildBlock(first, min(x.Last, first+blockMessages-1))
+	// A long message needs more room. Unlike Len, Written also counts the writes of the overlays below.
 	if b.isOneLongMessage() && x.Written() > maxPriorWrites {
 		return
 	}
@@ -72,7 +80,8 @@ func (x *Index) Fill() {
 		gramList = binary.BigEndian.AppendUint64(gramList, uint64(g))
 	}
 	x.Set(tBlock.Seq(first), gramList)
-	*x.Tail, *x.Weight = b.end.Last+1, *x.Weight-min(b.weight, *x.Weight)
+	*x.Tail = b.end.Last + 1
+	*x.Weight -= min(b.weight, *x.Weight)
 	if *x.Tail > x.Last {
 		*x.Weight = 0
 	}
@@ -81,17 +90,18 @@ func (x *Index) Fill() {
 
 // Remove removes a message from the index. A block is deleted with the last of its messages.
 func (x *Index) Remove(seq uint64, text string) {
-	if *x.Tail > 0 && seq >= *x.Tail {
-		return
+	if x.usesBlocks() && seq >= *x.Tail {
+		return // not indexed yet
 	}
 	first, end, ok := blockOf(x, seq)
-	if !ok {
+	if !ok { // it was indexed before blocks were used
 		for _, g := range grams(text) {
 			x.Delete(g.messagePrefix().U64(seq))
 		}
 		return
 	}
-	if end.Left--; end.Left > 0 {
+	end.Left--
+	if end.Left > 0 {
 		x.Save(tBlockEnd.Seq(first), end)
 		return
 	}
