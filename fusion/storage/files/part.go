@@ -28,8 +28,9 @@ const (
 	partSyncEvery = 2 << 20
 )
 
-// Part is a content that arrives in pieces from another node. If it breaks off, the next Part of the same
-// name goes on there. It counts only after Commit has checked the hash. Not safe for concurrent use.
+// Part is a content (a file that is named by its hash) that arrives in pieces from another node. After an
+// interruption, the next Part of the same name resumes at the same offset. The content is stored only after
+// Commit has checked the hash. Not safe for concurrent use.
 type Part struct {
 	store    *Store
 	name     string
@@ -100,7 +101,7 @@ func (s *Store) release(name string) {
 // open resumes what has come before. If that is longer than the content, it is wrong and discarded.
 func (p *Part) open(path string) error {
 	f, err := p.store.cfg.Vault.Resume(path)
-	if errors.Is(err, sealed.ErrNotSealed) { // the head is damaged, so begin again
+	if errors.Is(err, sealed.ErrNotSealed) { // the file's header is damaged: treat the file as missing
 		err = errors.Join(os.Remove(path), fs.ErrNotExist)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
@@ -110,7 +111,7 @@ func (p *Part) open(path string) error {
 		return fmt.Errorf("receive file: %w", err)
 	}
 	p.file = f
-	if f.Finished(p.size) {
+	if f.Finished(p.size) { // an interrupted Commit has appended the trailer, which is no part of the content
 		err = f.Truncate(p.size)
 	}
 	if err == nil {
@@ -173,7 +174,9 @@ func (p *Part) Commit() error {
 	}
 	path := p.file.Name()
 	if got := Prefix + hex.EncodeToString(p.hash.Sum(nil)); got != p.name {
-		return errors.Join(fusion.E(fusion.BadRequest, "hash_mismatch", "what came has the hash %s, not %s; it is discarded", got, p.name), p.restart(), os.Remove(path))
+		mismatch := fusion.E(fusion.BadRequest, "hash_mismatch",
+			"what came has the hash %s, not %s; it is discarded", got, p.name)
+		return errors.Join(mismatch, p.restart(), os.Remove(path))
 	}
 	if err := p.file.Finish(p.size); err != nil {
 		return fmt.Errorf("receive file: %w", err)
@@ -244,8 +247,10 @@ func (s *Store) sweepParts() (n int) {
 			continue
 		}
 		s.mu.Lock()
-		if !s.parts[Prefix+digits] && os.Remove(s.path(partDir, e.Name())) == nil {
-			n++
+		if arriving := s.parts[Prefix+digits]; !arriving {
+			if err := os.Remove(s.path(partDir, e.Name())); err == nil {
+				n++
+			}
 		}
 		s.mu.Unlock()
 	}

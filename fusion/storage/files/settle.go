@@ -42,7 +42,13 @@ func (s *Store) makeDurable(name, path string) error {
 // isDurable reports whether a stored content would survive a power failure. For contents of an earlier run,
 // the first call syncs their directory.
 func (s *Store) isDurable(name, path string) bool {
-	return !s.isPending(name) && s.syncContentDir(filepath.Dir(path), false) == nil && !s.isPending(name)
+	if s.isPending(name) {
+		return false
+	}
+	if err := s.syncContentDir(filepath.Dir(path), false); err != nil {
+		return false
+	}
+	return !s.isPending(name) // a rename may have begun during the sync
 }
 
 // syncContentDir syncs a directory of contents, and its parent if it may be new. Without force it does so

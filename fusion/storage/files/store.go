@@ -79,7 +79,8 @@ type syncer interface {
 	Sync() error
 }
 
-// Store stores contents on the disk. All methods are safe for concurrent use.
+// Store stores contents, files that are named by their hash, on the disk.
+// All methods are safe for concurrent use.
 type Store struct {
 	cfg  Config
 	sync func(syncer) error // tests replace it to simulate crashes
@@ -96,7 +97,8 @@ type Store struct {
 
 // Open prepares the directory and resumes the uploads of an earlier run.
 func Open(cfg Config) (*Store, error) {
-	s := &Store{cfg: cfg.withDefaults(), sync: syncer.Sync, names: newNamer(cfg.Vault), uploads: make(map[fusion.ID]*upload), parts: make(map[string]bool),
+	s := &Store{cfg: cfg.withDefaults(), sync: syncer.Sync, names: newNamer(cfg.Vault),
+		uploads: make(map[fusion.ID]*upload), parts: make(map[string]bool),
 		durability: durability{synced: make(map[string]bool), pending: make(map[string]bool)}}
 	for _, d := range []string{cfg.Dir, s.path(contentDir), s.path(uploadDir), s.path(partDir)} {
 		if err := os.MkdirAll(d, 0o700); err != nil {

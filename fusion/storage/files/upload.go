@@ -44,7 +44,7 @@ type upload struct {
 	Owner string    `json:"owner"`
 	Promise
 
-	create       func() error // writes its files, once; everybody else waits for that
+	ensureFiles  func() error // writes its files, once; everybody else waits for that
 	appendMu     sync.Mutex
 	offset       int64     // guarded by Store.mu
 	lastProgress time.Time // guarded by Store.mu
@@ -85,7 +85,7 @@ func (s *Store) begin(id fusion.ID, owner string, p Promise) (*upload, Upload, e
 	if err != nil {
 		return nil, Upload{}, err
 	}
-	if err := u.create(); err != nil {
+	if err := u.ensureFiles(); err != nil {
 		return nil, Upload{}, fmt.Errorf("begin upload: %w", err)
 	}
 	s.mu.Lock()
@@ -105,7 +105,7 @@ func (s *Store) findOrAdd(id fusion.ID, owner string, p Promise) (*upload, error
 		return nil, err
 	}
 	u = &upload{ID: id, Owner: owner, Promise: p, lastProgress: s.cfg.Now()}
-	u.create = sync.OnceValue(func() error {
+	u.ensureFiles = sync.OnceValue(func() error {
 		err := s.create(u)
 		if err != nil {
 			s.drop(u)
@@ -231,12 +231,12 @@ func (s *Store) write(path string, data []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// find returns an owner's upload.
+// find returns an owner's upload. It waits until the upload's files are written.
 func (s *Store) find(id fusion.ID, owner string) (*upload, error) {
 	s.mu.Lock()
 	u := s.uploads[id]
 	s.mu.Unlock()
-	if u == nil || u.Owner != owner || u.create() != nil {
+	if u == nil || u.Owner != owner || u.ensureFiles() != nil {
 		return nil, errUnknown(id)
 	}
 	return u, nil
@@ -293,7 +293,7 @@ func (s *Store) Append(ctx context.Context, id fusion.ID, owner string, offset i
 	return status, readErr
 }
 
-// append writes and syncs the octets from r. ReadErr means that the sender broke off; what came before is
+// append writes and syncs the octets from r. readErr means that the sender broke off; what came before is
 // kept.
 func (s *Store) append(ctx context.Context, u *upload, offset int64, r io.Reader) (n int64, readErr, err error) {
 	f, err := s.cfg.Vault.Resume(s.uploadPath(u.ID, ".part"))
@@ -479,7 +479,7 @@ func (s *Store) resumeUpload(name string) {
 	if err != nil {
 		return
 	}
-	u := &upload{lastProgress: s.cfg.Now(), create: func() error { return nil }}
+	u := &upload{lastProgress: s.cfg.Now(), ensureFiles: func() error { return nil }}
 	if err := json.Unmarshal(data, u); err != nil || u.ID.String() != name || s.checkPromise(u.Promise) != nil {
 		return
 	}
@@ -488,8 +488,10 @@ func (s *Store) resumeUpload(name string) {
 		return
 	}
 	u.offset = int64(binary.BigEndian.Uint64(off))
-	if _, stored := s.Has(u.Hash); stored || u.offset < 0 || u.offset > u.Size ||
-		s.truncatePart(base+".part", u.offset) != nil {
+	if _, stored := s.Has(u.Hash); stored || u.offset < 0 || u.offset > u.Size {
+		return
+	}
+	if err := s.truncatePart(base+".part", u.offset); err != nil {
 		return
 	}
 	s.uploads[u.ID] = u

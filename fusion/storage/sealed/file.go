@@ -14,6 +14,9 @@ import (
 	"os"
 )
 
+// On the disk an encrypted File is a head (FileMagic and a salt), then the data in AES-CTR. Finish appends
+// one authentication tag for each chunk of the data.
+
 // FileMagic is the first line of a sealed file that can grow. Another algorithm (SM4-CTR with HMAC-SM3) needs
 // another line.
 const FileMagic = "guantong sealed aes-ctr 1\n"
@@ -59,6 +62,7 @@ func (k *fileKeys) xor(dst, src []byte, offset int64) {
 	var iv [aes.BlockSize]byte
 	binary.BigEndian.PutUint64(iv[8:], uint64(offset)/aes.BlockSize)
 	stream := cipher.NewCTR(k.block, iv[:])
+	// Discard the key stream of the block's octets before offset.
 	var skip [aes.BlockSize]byte
 	stream.XORKeyStream(skip[:offset%aes.BlockSize], skip[:offset%aes.BlockSize])
 	stream.XORKeyStream(dst, src)
@@ -106,8 +110,11 @@ func (v Vault) initFile(f *os.File) (*File, error) {
 // Restart empties the file and chooses a new key.
 func (f *File) Restart(v Vault) error {
 	f.offset = 0
-	if err := f.file.Truncate(0); err != nil || !v.Sealed() {
+	if err := f.file.Truncate(0); err != nil {
 		return err
+	}
+	if !v.Sealed() {
+		return nil // a plain file has no head
 	}
 	head := append([]byte(FileMagic), make([]byte, saltSize)...)
 	if _, err := io.ReadFull(v.random, head[len(FileMagic):]); err != nil {

@@ -184,7 +184,8 @@ func (s *reader) open() {
 		s.plain, s.err = nil, ErrSealed
 		return
 	}
-	if s.chunkNumber++; last {
+	s.chunkNumber++
+	if last {
 		s.err = io.EOF
 	}
 	s.ciphertext = ahead
@@ -201,7 +202,10 @@ func PlainSize(size int64) (int64, error) {
 	chunks := (body + sealedChunkSize - 1) / sealedChunkSize
 	plain := body - chunks*tagSize
 	// The last chunk needs a whole tag, and may be empty only if it is the only one.
-	if rest := body % sealedChunkSize; rest != 0 && (rest < tagSize || rest == tagSize && chunks > 1) {
+	rest := body % sealedChunkSize
+	tagIsCut := rest != 0 && rest < tagSize
+	emptyAfterOthers := rest == tagSize && chunks > 1
+	if tagIsCut || emptyAfterOthers {
 		return 0, ErrSealed
 	}
 	return plain, nil
