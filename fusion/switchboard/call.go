@@ -45,7 +45,7 @@ type Call struct {
 	Carried  string    // what another node needs to take over that line (Carrier); empty if none can
 	Exercise string    `json:",omitempty"` // the exercise (演练) that it belongs to
 
-	Owner fusion.Number `json:",omitempty"` // see CallRequest.Owner
+	Owner fusion.Number `json:",omitempty"` // the person whose number Digits is
 
 	unheard bool // it has ended after the page of its dispatcher had gone
 }
@@ -62,7 +62,8 @@ func (c Call) record(now time.Time) state.CallRecord {
 		ID: c.ID, From: c.From.Unit, FromName: c.From.Name, Outside: c.Outside(), To: c.To, ToDigits: c.Digits, Position: c.Position,
 		By: c.By, Start: state.MillisOf(c.Started), Answered: state.MillisOf(c.Answered), End: state.MillisOf(now), Result: "answered",
 		Exercise: c.Exercise,
-		// A roll-call doesn't ask why somebody has called, and a call that broke off may not have got that far.
+		// These calls don't count as returning a missed call: in a call into a group, such as a roll-call,
+		// nobody asks why the person had called. A call that broke off may have ended before that question.
 		NoCallBack: c.Group != 0 || c.brokeOff() || c.Cause == NodeLost,
 	}
 	if r.FromName == "" {
@@ -73,10 +74,10 @@ func (c Call) record(now time.Time) state.CallRecord {
 	}
 	r.FromName = fusion.Shorten(r.FromName, state.MaxName)
 	switch {
-	case c.brokeOff() && c.From.Unit != c.ByUnit:
+	case c.brokeOff() && c.From.Unit != c.ByUnit: // the caller isn't the dispatcher who served it
 		r.Result = "missed"
-	case !c.Answered.IsZero():
-	case c.turnedAway(): // the caller may need help, so dispatchers must call back
+	case !c.Answered.IsZero(): // the result stays "answered"
+	case c.turnedAway(): // we couldn't take it; the caller may need help, so dispatchers must call back
 		r.Result = "missed"
 	case c.Cause == BusyHere:
 		r.Result = "busy"
@@ -94,7 +95,8 @@ func (c Call) record(now time.Time) state.CallRecord {
 // page had gone, or with its node.
 func (c Call) brokeOff() bool {
 	forDispatchers := c.From.Trunk != "" || c.Position != 0
-	return c.Status == StatusHeld || c.unheard || c.Status == StatusAnswered && c.Cause == NodeLost && forDispatchers
+	lostWithNode := c.Status == StatusAnswered && c.Cause == NodeLost && forDispatchers
+	return c.Status == StatusHeld || c.unheard || lostWithNode
 }
 
 // liveCall is a call with everything that serves it. The switchboard's lock guards it.
@@ -112,11 +114,11 @@ type liveCall struct {
 	// recall is the referrer's number after it has hung up. It is called back if nobody takes the call.
 	recall       fusion.Number
 	forwardCount int  // how often telephones have forwarded it
-	personal     bool // see CallRequest.Personal
+	personal     bool // an answer counts as the called person's, so no colleague is rung instead
 	// phase increases whenever the call is rerouted. Background work of an earlier phase drops its result.
 	phase        int
 	failedChecks int  // how often in a row consoleCheck found no console
-	hadConsole   bool // a page served it at first, and not a program without one
+	hadConsole   bool // a console page served it at first, rather than a program
 	adopting     bool // its line is being taken over from a node that is gone
 	pickup       bool // the call only serves to pick up another one; watchers aren't told of it
 
@@ -158,8 +160,9 @@ func (c *liveCall) parties() (list []*party) {
 
 // needsLine reports whether the call depends on a line of this node. Lines that only ring for it don't count.
 func (c *liveCall) needsLine() bool {
-	return c.adopting || c.robot != nil || c.calling != nil && !c.calling.gone ||
-		c.called != nil && c.called.answered && !c.called.gone
+	callerConnected := c.calling != nil && !c.calling.gone
+	calledConnected := c.called != nil && c.called.answered && !c.called.gone
+	return c.adopting || c.robot != nil || callerConnected || calledConnected
 }
 
 // takeoverState returns what another node needs to take over the call's only answered line, or "".
@@ -174,8 +177,9 @@ func (c *liveCall) takeoverState() string {
 	if c.waits() && c.calling != nil { // lines that ring for it are dialled again
 		all = []*party{c.calling}
 	}
-	if len(all) != 1 || !all[0].answered || all[0].gone || c.Status == StatusRinging ||
-		c.Status == StatusDialling && !c.waits() {
+	oneAnsweredLine := len(all) == 1 && all[0].answered && !all[0].gone
+	beingPutThrough := c.Status == StatusRinging || (c.Status == StatusDialling && !c.waits())
+	if !oneAnsweredLine || beingPutThrough {
 		return ""
 	}
 	if l, ok := all[0].line.(Carrier); ok {

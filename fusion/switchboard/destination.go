@@ -33,12 +33,12 @@ func (s *Switchboard) isEmergency(dialled string) bool {
 // taken literally; a short one was typed.
 func (s *Switchboard) consoleDestination(n fusion.Number, digits string) destination {
 	switch {
-	case digits != "":
+	case digits != "": // an outside number, even if this site has the same digits
 		if d := s.destination(digits); d.kind == ToEmergency {
 			return d
 		}
 		return destination{}
-	case n.InBook(): // an entry of the address book
+	case n.InBook(): // an entry of the address book is no number of this site
 		return destination{}
 	case !n.Valid(): // a short number
 		return s.destination(n.String())

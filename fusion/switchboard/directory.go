@@ -73,7 +73,9 @@ type Prefix struct {
 // match returns the longest prefix of the class that fits the digits.
 func (c Class) match(digits string) (best Prefix, ok bool) {
 	for _, p := range c.Prefixes {
-		if len(digits) > len(p.Digits) && digits[:len(p.Digits)] == string(p.Digits) && (!ok || len(p.Digits) > len(best.Digits)) {
+		fits := len(digits) > len(p.Digits) && digits[:len(p.Digits)] == string(p.Digits)
+		longestSoFar := !ok || len(p.Digits) > len(best.Digits)
+		if fits && longestSoFar {
 			best, ok = p, true
 		}
 	}

@@ -83,8 +83,11 @@ func (s *Switchboard) newConsoleCall(by User, req CallRequest) *liveCall {
 		c.ID = req.ID
 		s.calls[c.ID] = c
 	}
-	c.By, c.ByUnit, c.To, c.Digits, c.Group, c.Floor = by.Name, by.Unit, req.To, req.Digits, req.Group, req.Floor
-	c.Exercise, c.personal, c.Owner = s.exerciseOf(req), req.Personal, req.Owner
+	c.By, c.ByUnit = by.Name, by.Unit
+	c.To, c.Digits = req.To, req.Digits
+	c.Group, c.Floor = req.Group, req.Floor
+	c.Exercise = s.exerciseOf(req)
+	c.personal, c.Owner = req.Personal, req.Owner
 	return c
 }
 
@@ -111,7 +114,7 @@ func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) erro
 		return nil
 	case req.To != 0 && d.kind != ToUnit:
 		return fusion.E(fusion.BadRequest, "whom", "%s is not a unit", req.To)
-	case (req.To == 0) == (req.Digits == ""):
+	case (req.To == 0) == (req.Digits == ""): // neither or both
 		return fusion.E(fusion.BadRequest, "whom", "name a unit or digits, not both")
 	case req.Digits != "" && req.Trunk == "":
 		return fusion.E(fusion.BadRequest, "trunk", "digits outside need a trunk")
@@ -120,7 +123,7 @@ func (s *Switchboard) checkRequest(by User, req CallRequest, d destination) erro
 	case req.To != 0 && !s.deps.Dialler.Registered(req.To) && !s.deps.Directory.Online(req.To):
 		return fusion.E(fusion.Busy, "not_reachable", "%s is not reachable now", req.To)
 	case req.Digits != "":
-		return s.checkFence(req.Trunk, s.exerciseOf(req))
+		return s.checkFence(req.Trunk, s.exerciseOf(req)) // an exercise uses only the trunks that take part
 	}
 	return nil
 }
@@ -149,7 +152,8 @@ func (s *Switchboard) answerFor(id fusion.ID, by User, pickUp bool) (call Call, 
 		}
 		// The user now serves the call, unless a console or a robot does. At a position the user always does:
 		// a calling console is still known from c.From.
-		if c.By == "" && c.robot == nil || c.Position != 0 {
+		unserved := c.By == "" && c.robot == nil
+		if unserved || c.Position != 0 {
 			c.By, c.ByUnit = by.Name, by.Unit
 		}
 		for _, p := range append([]*party{c.called}, c.ringing...) {
@@ -197,8 +201,10 @@ func checkAnswerable(c *liveCall, by User, pickUp bool) error {
 			return fusion.E(fusion.Conflict, "your_own", "you placed this call")
 		}
 	case StatusDialling: // a console made the call, and it rings at another one
+		toOutside := c.To == 0
+		picksUpInvitation := c.Group != 0 && pickUp
 		switch {
-		case c.To == 0 || c.Group != 0 && pickUp:
+		case toOutside || picksUpInvitation:
 			return fusion.E(fusion.Conflict, "call_state", "the call is %s", c.Status)
 		case c.By == by.Name:
 			return fusion.E(fusion.Conflict, "your_own", "you placed this call")
@@ -218,11 +224,13 @@ func (s *Switchboard) Hang(id fusion.ID, by User) error {
 			return fusion.E(fusion.NotAllowed, "emergency_call", "only its caller ends a call to %s", c.emergency.digits)
 		}
 		cause := Normal
-		gaveUp := by.Unit != 0 && by.Unit == c.From.Unit // then the call was missed, not refused
-		if c.emergency == nil && !gaveUp && c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging) {
+		byCaller := by.Unit != 0 && by.Unit == c.From.Unit // then the call was missed, not refused
+		awaitsAnswer := c.Answered.IsZero() && (c.Status == StatusQueued || c.Status == StatusRinging)
+		if c.emergency == nil && !byCaller && awaitsAnswer {
 			cause = Refused
 		}
-		if c.Status == StatusHeld && (!gaveUp || by.Unit == c.ByUnit) {
+		byDispatcher := !byCaller || by.Unit == c.ByUnit
+		if c.Status == StatusHeld && byDispatcher {
 			c.Status = StatusAnswered // the dispatcher is done with the caller, so nobody has to call back
 		}
 		s.finish(c, cause)
@@ -235,7 +243,9 @@ func (s *Switchboard) mayEnd(c *liveCall, by User) bool {
 	if c.ByUnit != 0 && !s.deps.Directory.Online(c.ByUnit) {
 		return true
 	}
-	return by.Unit != 0 && by.Unit == c.From.Unit || by.Name != "" && by.Name == c.By
+	isCaller := by.Unit != 0 && by.Unit == c.From.Unit
+	servesCall := by.Name != "" && by.Name == c.By
+	return isCaller || servesCall
 }
 
 // Hold puts a call on hold. Its line hears a prompt now and then, and nobody hears the line.
@@ -298,7 +308,7 @@ func (s *Switchboard) Admit(id fusion.ID, by User, group fusion.Number) error {
 				return
 			}
 			s.locked(func() {
-				if c.phase == phase {
+				if c.phase == phase { // the call wasn't rerouted meanwhile
 					s.intoGroup(c, p, group, opt)
 				}
 			})
@@ -323,10 +333,12 @@ func (s *Switchboard) keepOnlyLine(c *liveCall, p *party, cause string) {
 			s.drop(o, Elsewhere) // it rang too
 		}
 	}
-	if p.line.Caller().Unit != 0 { // the outside line is gone
+	if p.line.Caller().Unit != 0 { // only an extension remains, so the call uses no outside line
 		s.releaseClassSlot(c)
 	}
-	c.calling, c.called, c.ringing, c.Group, c.returnTo = p, nil, nil, 0, 0
+	c.calling = p
+	c.called, c.ringing = nil, nil
+	c.Group, c.returnTo = 0, 0
 	s.closeTalk(c, cause)
 }
 
@@ -409,7 +421,9 @@ func (s *Switchboard) checkTransferTarget(p *party, d destination, to TransferTo
 func (s *Switchboard) handOn(c *liveCall, p *party, by User, d destination, to TransferTo) {
 	returnTo := cmp.Or(c.Position, by.Position)
 	s.keepOnlyLine(c, p, "transferred")
-	c.By, c.ByUnit, c.Floor, c.Owner = "", 0, false, 0
+	c.By, c.ByUnit = "", 0
+	c.Floor = false
+	c.Owner = 0
 	c.From = p.line.Caller()
 	c.ID, c.Started = s.restartWithNewID(c), time.Now()
 	if p.answered {

@@ -4,10 +4,10 @@ import "slices"
 
 // emergencyCall is the state of an outgoing emergency call.
 type emergencyCall struct {
-	digits         string   // the emergency number
-	preferredTrunk string   // the trunk that the caller's prefix selects
-	trunks         []string // the trunks that weren't tried yet in this round
-	preemption     preemption
+	digits         string     // the emergency number
+	preferredTrunk string     // the trunk that the caller's prefix selects
+	trunks         []string   // the trunks that weren't tried yet in this round
+	preemption     preemption // what it has done to take the line of an automatic call
 }
 
 // callEmergency calls an emergency number by any trunk that leads there, until somebody answers or the caller
@@ -22,19 +22,20 @@ func (s *Switchboard) callEmergency(c *liveCall, d destination, preferredTrunk s
 	}
 	c.emergency = &emergencyCall{digits: d.digits, preferredTrunk: preferredTrunk}
 	s.watchConsole(c)
-	if s.emergencyQueues[d.digits] != nil {
+	if s.emergencyQueues[d.digits] != nil { // other callers already wait for this number, and go first
 		s.waitForTrunk(c)
 		return
 	}
 	s.setStatus(c, StatusDialling)
 	s.ringBack(c)
-	s.greetLater(c)
+	s.greetLater(c) // answers the caller's line before its telephone gives up
 	s.tryAllTrunks(c)
 }
 
 // queueEmergencyLocally sends an emergency call that can't leave the site to the position for outside calls.
 func (s *Switchboard) queueEmergencyLocally(c *liveCall) {
-	pos, ok := s.deps.Directory.TrunkEntry("", c.Digits)
+	const noTrunk = ""
+	pos, ok := s.deps.Directory.TrunkEntry(noTrunk, c.Digits)
 	if !ok || c.calling == nil {
 		s.finish(c, Overloaded)
 		return
@@ -45,7 +46,8 @@ func (s *Switchboard) queueEmergencyLocally(c *liveCall) {
 // reportAbandoned passes on an emergency call that nobody has answered, since its caller may be unable to call again.
 // A dispatcher who called from a console knows the outcome.
 func (s *Switchboard) reportAbandoned(c Call) {
-	fromTelephone := c.Outside() || c.From.Unit != 0 && c.From.Unit != c.ByUnit
+	fromExtension := c.From.Unit != 0 && c.From.Unit != c.ByUnit // ByUnit is the console's unit
+	fromTelephone := c.Outside() || fromExtension
 	if s.deps.Abandoned != nil && fromTelephone && c.Answered.IsZero() && s.isEmergency(c.Digits) {
 		s.deps.Abandoned(c)
 	}
@@ -55,7 +57,7 @@ func (s *Switchboard) reportAbandoned(c Call) {
 func (s *Switchboard) tryAllTrunks(c *liveCall) {
 	e := c.emergency
 	_, trunks := s.deps.Directory.Emergency(e.digits)
-	if i := slices.Index(trunks, e.preferredTrunk); i > 0 {
+	if i := slices.Index(trunks, e.preferredTrunk); i > 0 { // move it to the front
 		trunks = slices.Concat(trunks[i:i+1], trunks[:i], trunks[i+1:])
 	}
 	e.trunks = trunks
@@ -69,6 +71,7 @@ func (s *Switchboard) nextTrunk(c *liveCall) {
 		s.waitForTrunk(c)
 		return
 	}
+	// Patient lets it ring without a time limit. Hasty soon gives up a trunk that doesn't respond.
 	to := Target{Digits: e.digits, Trunk: e.trunks[0], From: s.callerID(c), Patient: true}
 	e.trunks = e.trunks[1:]
 	to.Hasty = len(e.trunks) > 0
@@ -81,7 +84,8 @@ func (s *Switchboard) handleRinging(p *party) {
 	if c.emergency == nil || p != c.called || !c.waits() {
 		return
 	}
-	s.leaveEmergencyQueue(c, true)
+	const gotThrough = true
+	s.leaveEmergencyQueue(c, gotThrough)
 	if c.Status != StatusDialling {
 		s.setStatus(c, StatusDialling)
 		s.ringBack(c)

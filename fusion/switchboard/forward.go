@@ -21,20 +21,23 @@ func (s *Switchboard) forward(c *liveCall, p *party) bool {
 	c.forwardCount++
 	digits := f.ForwardedTo()
 	d := s.destination(digits)
+	oneOfSeveral := p != c.called // several lines ring for a call that waits at a position
+	fromOutside := c.From.Unit == 0
+	plainTelephoneCall := c.calling != nil && c.referrer == nil && c.Group == 0 // no transfer, not into a group
 	switch {
-	case d.kind == ToUnit && c.personal:
+	case d.kind == ToUnit && c.personal: // a colleague's answer would count as the called person's
 		return false
 	case d.kind == ToUnit && d.number != c.From.Unit && s.deps.Dialler.Registered(d.number):
-		if p != c.called { // it was one of several that rang for a waiting call
+		if oneOfSeveral {
 			s.ringAll(c, []fusion.Number{d.number})
 			return true
 		}
 		c.called, c.To = nil, d.number
 		s.ringInstead(c, Target{Unit: d.number, From: s.callerID(c)})
 		return true
-	case d.kind == toUnknown && (p != c.called || c.From.Unit == 0):
+	case d.kind == toUnknown && (oneOfSeveral || fromOutside): // no number of this site, so try outside
 		return s.forwardOut(c, p, digits)
-	case p != c.called || c.calling == nil || c.referrer != nil || c.Group != 0:
+	case oneOfSeveral || !plainTelephoneCall:
 		// The cases below act as if the caller had dialled the number. That needs a plain call from a telephone.
 		return false
 	case d.kind == ToPosition:

@@ -11,7 +11,7 @@ import (
 
 // waits reports whether the caller waits without a time limit.
 func (c *liveCall) waits() bool {
-	return c.Status == StatusQueued || c.Status == StatusDialling && c.emergency != nil
+	return c.Status == StatusQueued || (c.Status == StatusDialling && c.emergency != nil)
 }
 
 // greetLater schedules the greeting. Most calls are answered before it.
@@ -41,7 +41,7 @@ func (s *Switchboard) greet(c *liveCall) {
 		err := p.line.Answer(ctx)
 		s.locked(func() {
 			switch {
-			case p.gone || c.Status == StatusEnded || p.answered:
+			case p.gone || c.Status == StatusEnded || p.answered: // ended or answered meanwhile
 			case err != nil: // the caller has gone
 				s.handleLineEnded(p, Normal)
 			default:

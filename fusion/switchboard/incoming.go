@@ -10,6 +10,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/talk"
 )
 
+// Dialling and answering may block, so they run in the background, without the lock. A call's phase increases
+// whenever it is rerouted; background work that then finds another phase drops its result.
+
 // Incoming implements switchboard.Incoming: it decides where a new call goes.
 func (s *Switchboard) Incoming(line Line, digits string) {
 	s.locked(func() {
@@ -38,7 +41,11 @@ func (s *Switchboard) isFull(dialled string) bool {
 			own++
 		}
 	}
-	return own >= s.cfg.Calls && (own >= s.cfg.Calls+s.cfg.Calls/10 || !s.isEmergency(dialled))
+	if own < s.cfg.Calls {
+		return false
+	}
+	emergencyLimit := s.cfg.Calls + s.cfg.Calls/10
+	return own >= emergencyLimit || !s.isEmergency(dialled)
 }
 
 func (s *Switchboard) refuse(line Line, cause Cause) {
@@ -122,7 +129,9 @@ func (s *Switchboard) intoGroup(c *liveCall, p *party, group fusion.Number, opt 
 		return
 	}
 	s.nextPhase(c)
-	p.answered, c.Group, c.returnTo = true, group, 0
+	p.answered = true
+	c.Group = group
+	c.returnTo = 0
 	if c.Answered.IsZero() {
 		c.Answered = time.Now()
 	}
@@ -165,8 +174,12 @@ func (s *Switchboard) callerID(c *liveCall) string {
 // ring dials a target in the background, and passes the new line to onLine. If the call was rerouted or has
 // ended meanwhile, it hangs the line up instead.
 func (s *Switchboard) ring(c *liveCall, to Target, onLine func(*party)) {
-	c.trunk, c.foundNoLine, to.Automatic = to.Trunk, false, to.Trunk != "" && c.isAutomatic()
-	phase, err := c.phase, cmp.Or(s.checkFence(to.Trunk, c.Exercise), s.checkKeptLine(c))
+	c.trunk = to.Trunk
+	c.foundNoLine = false
+	to.Automatic = to.Trunk != "" && c.isAutomatic()
+	phase := c.phase
+	// The trunk may be closed to this exercise, or its free line may be kept for an emergency call.
+	err := cmp.Or(s.checkFence(to.Trunk, c.Exercise), s.checkKeptLine(c))
 	s.dialing++
 	s.background(func(ctx context.Context) {
 		var line Line
@@ -213,7 +226,8 @@ func (s *Switchboard) finishDial(line Line) (early earlyEvents) {
 		early = *e
 		delete(s.early, line)
 	}
-	if s.dialing--; s.dialing == 0 {
+	s.dialing--
+	if s.dialing == 0 {
 		clear(s.early)
 	}
 	return early
@@ -253,7 +267,7 @@ func (s *Switchboard) handleRingFailure(c *liveCall, cause Cause) {
 			s.preempt(c)
 		}
 		s.nextTrunk(c)
-	case c.Status != StatusRinging && c.Status != StatusDialling:
+	case c.Status != StatusRinging && c.Status != StatusDialling: // e.g. a queued call goes on waiting
 	case c.To != 0 && s.deps.Directory.Online(c.To) && cause != Refused && c.robot == nil: // its console still rings
 	default:
 		s.handleUnanswered(c, cause)
@@ -394,7 +408,7 @@ func (s *Switchboard) callOutside(c *liveCall, digits string) {
 	s.ring(c, Target{Digits: rest, Trunk: prefix.Trunk, From: s.callerID(c)}, func(p *party) { c.called = p })
 }
 
-// Answered implements LineEvents.
+// Answered implements LineEvents. With early set, the line only rings so far.
 func (s *Switchboard) Answered(line Line, early bool) {
 	s.locked(func() {
 		p := s.lines[line]
@@ -488,7 +502,8 @@ func (s *Switchboard) answerAndSeat(c *liveCall, p *party) {
 // seatInCall seats a line in its call's conversation, unless the call went elsewhere meanwhile, by a transfer
 // or into a group.
 func (s *Switchboard) seatInCall(c *liveCall, p *party) {
-	if c.Talk.IsZero() || c.Status != StatusAnswered && c.Status != StatusHeld {
+	connected := c.Status == StatusAnswered || c.Status == StatusHeld
+	if c.Talk.IsZero() || !connected {
 		return
 	}
 	if err := s.seat(p, c.Talk, s.callOptions(p), !c.Floor); err != nil {
@@ -541,14 +556,15 @@ func (s *Switchboard) handleLineEnded(p *party, cause Cause) {
 			return // the call goes on waiting
 		}
 	}
-	if p == c.referrer { // its transfer goes on
+	if p == c.referrer { // the telephone that transferred the call has hung up; the transfer goes on
 		c.referrer, c.recall = nil, p.line.Unit()
 		return
 	}
 	if p == c.called && !p.answered {
-		if cause == Forwarded && s.forward(c, p) {
-			return
-		} else if cause == Forwarded {
+		if cause == Forwarded {
+			if ringsElsewhere := s.forward(c, p); ringsElsewhere {
+				return
+			}
 			cause = NoAnswer
 		}
 		c.called = nil

@@ -45,18 +45,18 @@ type Tone string
 const (
 	Silence     Tone = ""
 	RingBack    Tone = "ring_back"
-	Waiting     Tone = "waiting"      // 您好，请稍候，正在为您转接值班席位
-	TrunkBusy   Tone = "trunk_busy"   // 线路繁忙，请不要挂机，正在继续为您接通
-	OnHold      Tone = "on_hold"      // 通话已保持，请稍候
-	NotInGroup  Tone = "not_in_group" // 您无权加入该通话组
-	GroupJoined Tone = "group_joined" // 已加入通话组，按星号键讲话，按井号键释放
+	Waiting     Tone = "waiting"      // 您好，请稍候，正在为您转接值班席位 (please wait for the duty desk)
+	TrunkBusy   Tone = "trunk_busy"   // 线路繁忙，请不要挂机，正在继续为您接通 (lines are busy, don't hang up)
+	OnHold      Tone = "on_hold"      // 通话已保持，请稍候 (on hold, please wait)
+	NotInGroup  Tone = "not_in_group" // 您无权加入该通话组 (you may not join this group)
+	GroupJoined Tone = "group_joined" // 已加入通话组，按星号键讲话，按井号键释放 (* to talk, # to release)
 
 	// InExercise is heard even if somebody talks, and the next prompt waits for its end.
-	InExercise Tone = "exercise" // 这是演练
+	InExercise Tone = "exercise" // 这是演练 (this is an exercise)
 
-	ConferenceJoined  Tone = "conference_joined"  // 已进入会商，可以直接讲话，按星号键举手
-	ConferenceOver    Tone = "conference_over"    // 会商已结束
-	ConferenceRemoved Tone = "conference_removed" // 您已被请出会商
+	ConferenceJoined  Tone = "conference_joined"  // 已进入会商，可以直接讲话，按星号键举手 (* raises your hand)
+	ConferenceOver    Tone = "conference_over"    // 会商已结束 (the conference has ended)
+	ConferenceRemoved Tone = "conference_removed" // 您已被请出会商 (you were removed)
 )
 
 // Line is one telephone line of a call, implemented by a transport. Its talk.Leg plays the tones for grant,

@@ -42,13 +42,13 @@ func (l *Log) Add(r state.CallRecord) {
 	ctx, cancel := context.WithTimeout(context.Background(), logTimeout)
 	defer cancel()
 	if version, _ := state.Look(l.record, (*state.View).ClusterVersion); version < state.PlansSince {
-		r.Exercise = "" // older nodes couldn't read the record
+		r.Exercise = "" // older nodes in the cluster don't know this field
 	}
 	used, _ := state.Find(l.record, (*state.View).Used, r.ID)
 	old, logged := state.Find(l.record, (*state.View).Call, r.ID)
 	id := r.ID
 	switch {
-	case logged && old.End < r.End:
+	case logged && old.End < r.End: // a command ID is applied only once, so the correction needs a new one
 		id = l.newID()
 	case !logged && used: // a client used the call's ID for another request: record the call under a new ID
 		id = l.newID()
@@ -68,7 +68,8 @@ func (l *Log) Add(r state.CallRecord) {
 
 // missedCallsReturnedBy finds the missed calls whose caller was reached by the call r.
 func (l *Log) missedCallsReturnedBy(r state.CallRecord) (list []state.CallRecord) {
-	if !byPerson(r) || r.Answered == 0 || r.To == 0 && r.ToDigits == "" {
+	hasDestination := r.To != 0 || r.ToDigits != ""
+	if !byPerson(r) || r.Answered == 0 || !hasDestination {
 		return nil
 	}
 	from := r.Start - state.Millis(callBackWindow.Milliseconds())
@@ -89,13 +90,14 @@ func byPerson(r state.CallRecord) bool { return r.From != 0 && r.By != "system" 
 // callsBack reports whether call r returns the missed call m. Extensions are compared by number. An outside
 // caller is compared by the last digits, because a prefix for the outside line may come before them.
 func callsBack(r, m state.CallRecord) bool {
-	if r.NoCallBack || r.Exercise != "" && m.Exercise == "" {
+	exerciseForRealCall := r.Exercise != "" && m.Exercise == ""
+	if r.NoCallBack || exerciseForRealCall {
 		return false
 	}
 	if m.From != 0 {
 		return m.From == r.To
 	}
-	digits := m.FromName
+	digits := m.FromName // the caller ID alone, or "name <caller ID>"
 	if i := strings.LastIndexByte(digits, '<'); i >= 0 {
 		digits = strings.TrimSuffix(digits[i+1:], ">")
 	}

@@ -51,7 +51,8 @@ func (s *Switchboard) recordMissed(from Caller, dialled, cause string) {
 func (s *Switchboard) recordMissedInside(from Caller, dialled, cause string) {
 	now, caller := time.Now(), refusedCall{from: from.Unit.String(), dialled: dialled}
 	d := s.destination(dialled)
-	if d.kind != ToEmergency && d.kind != ToPosition || s.isRepeated(caller, now) {
+	mayBeForHelp := d.kind == ToEmergency || d.kind == ToPosition
+	if !mayBeForHelp || s.isRepeated(caller, now) {
 		return
 	}
 	s.deps.Log.Warn("an extension's call couldn't be taken", "from", caller.from, "dialled", dialled, "cause", cause)

@@ -50,7 +50,7 @@ func (s *Switchboard) KeepOpenCalls(ctx context.Context, file CallFile, accounte
 func (s *Switchboard) incomingCalls() (list []Call) {
 	for _, c := range s.Calls() {
 		if c.From.Trunk != "" || c.Position != 0 || s.isEmergency(c.Digits) {
-			c.Carried = "" // it may have keys
+			c.Carried = "" // the data for taking over its line is kept off the disk, in case it has keys
 			list = append(list, c)
 		}
 	}

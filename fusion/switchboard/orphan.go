@@ -38,10 +38,12 @@ func (s *Site) markOrphans(node string, linesOnly bool) {
 	}
 	for _, c := range s.remoteCalls {
 		due := !linesOnly
-		if c.Call.Carried != "" {
+		if lineCanBeTakenOver := c.Call.Carried != ""; lineCanBeTakenOver {
 			due = holdOff <= 0
 		}
-		c.orphan = c.orphan || c.Owner == node && due
+		if c.Owner == node && due {
+			c.orphan = true
+		}
 	}
 	s.mu.Unlock()
 	s.resolveOrphans(false)
@@ -52,7 +54,9 @@ func (s *Site) markOrphans(node string, linesOnly bool) {
 func (s *Site) handleCallList(node string, all []fusion.ID) {
 	s.mu.Lock()
 	for id, c := range s.remoteCalls {
-		c.orphan = c.orphan || c.Owner == node && !slices.Contains(all, id)
+		if !c.orphan && c.Owner == node && !slices.Contains(all, id) {
+			c.orphan = true
+		}
 	}
 	s.mu.Unlock()
 	s.resolveOrphans(false)
@@ -63,18 +67,21 @@ func (s *Site) handleCallList(node string, all []fusion.ID) {
 func (s *Site) resolveOrphans(overdue bool) {
 	s.reportMu.Lock()
 	s.mu.Lock()
-	var lost, ended, claimed []Call
+	var lost, loggedHere, claimed []Call
 	checkAgain := false
 	for id, c := range s.remoteCalls {
+		if !c.orphan || s.closed {
+			continue
+		}
+		// An overdue call with a telephone line is given up, since two nodes might compete for the line.
+		overdueWithLine := overdue && c.Call.Lined
 		switch {
-		case !c.orphan || s.closed:
-			// An overdue line is given up, since two nodes might take it from each other.
-		case c.Call.endsWithNode() || overdue && c.Call.Lined:
+		case c.Call.endsWithNode() || overdueWithLine:
 			delete(s.remoteCalls, id)
 			if s.takesOver(c.Owner) {
 				c.Call.Cause = NodeLost
 				go s.cfg.Record(c.Call.record(time.Now()))
-				ended = append(ended, c.Call)
+				loggedHere = append(loggedHere, c.Call)
 			}
 			lost = append(lost, c.Call)
 		case overdue || s.takesOver(c.Owner):
@@ -86,14 +93,16 @@ func (s *Site) resolveOrphans(overdue bool) {
 	watchers := s.watchers()
 	s.mu.Unlock()
 	for _, c := range lost {
-		c.Status, c.Cause, c.Since, c.Talk = StatusEnded, NodeLost, time.Now(), fusion.Talk{}
+		c.Status, c.Cause = StatusEnded, NodeLost
+		c.Since = time.Now()
+		c.Talk = fusion.Talk{}
 		s.cfg.Talks.CloseCall(fusion.CallTalk(c.ID), string(NodeLost))
 		for _, f := range watchers {
 			f(c)
 		}
 	}
 	s.reportMu.Unlock()
-	for _, c := range ended {
+	for _, c := range loggedHere {
 		s.board.locked(func() { s.board.reportAbandoned(c) })
 	}
 	for _, c := range claimed {
@@ -117,6 +126,6 @@ func (s *Site) takesOver(owner string) bool {
 
 // claim marks a call as ours. The caller then gives it to the switchboard. mu is held.
 func (s *Site) claim(c *remoteCall) Call {
-	s.generations[c.Call.ID] = c.Gen + 1
+	s.generations[c.Call.ID] = c.Gen + 1 // the version with the higher generation wins at every node
 	return c.Call
 }

@@ -8,6 +8,7 @@ import (
 
 // leg returns the line as it takes part in a conversation.
 func (p *party) leg() talk.Leg {
+	// Owner is the person whose outside number we have dialled. An outside line has no unit of its own.
 	if p.call.Owner != 0 && p.line.Unit() == 0 {
 		return ownedLine{p.line, p.call.Owner}
 	}

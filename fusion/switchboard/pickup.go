@@ -9,8 +9,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/input"
 )
 
-// Telephones can pick up (代接) a colleague's call. The code alone takes the call that has rung longest, and
-// the code with a number takes the one that rings there. The console's PickUp is in dispatch.go.
+// Telephones can pick up (代接) a colleague's call. They dial a code, Config.PickUp. The code alone takes
+// the call that has rung longest, and the code with a number takes the one that rings there.
+// The console's PickUp is in dispatch.go.
 
 // pickUpCode reports whether an extension has dialled the code, and returns the number after it. If its class
 // of service has a prefix for these digits, they are for the telephone exchange.
@@ -18,7 +19,8 @@ func (s *Switchboard) pickUpCode(extension fusion.Number, dialled string) (numbe
 	if prefix, _ := s.deps.Directory.Class(extension).match(dialled); s.cfg.PickUp == "" || prefix.Digits != "" {
 		return "", false
 	}
-	return strings.CutPrefix(strings.TrimRight(input.Telephone(input.Plain(dialled)), "#"), s.cfg.PickUp)
+	digits := strings.TrimRight(input.Telephone(input.Plain(dialled)), "#")
+	return strings.CutPrefix(digits, s.cfg.PickUp)
 }
 
 // pickUp gives an extension the call that rings at a number, or at any colleague's if there is no number.
@@ -78,7 +80,9 @@ func (s *Switchboard) connectPickup(c *liveCall, p *party) {
 			s.drop(o, Elsewhere)
 		}
 	}
-	c.called, c.ringing, p.call, c.To = p, nil, c, p.line.Unit()
+	c.To = p.line.Unit()
+	c.called, c.ringing = p, nil
+	p.call = c
 	s.bridge(c)
 }
 
@@ -101,14 +105,16 @@ func (s *Switchboard) mayPickUp(extension, ringingAt fusion.Number, c *liveCall)
 
 // ringsAt lists the units and the position where a call rings, if others may answer it.
 func (c *liveCall) ringsAt() (list []fusion.Number) {
+	telephoneCallsUnit := c.Status == StatusRinging && c.calling != nil
+	consoleCallsUnit := c.Status == StatusDialling && c.Digits == ""
 	switch {
-	case c.emergency != nil || c.Group != 0 || c.robot != nil:
+	case c.emergency != nil || c.Group != 0 || c.robot != nil: // no telephone may pick these up
 	case c.Status == StatusQueued:
 		list = append(list, c.Position)
 		for _, p := range c.ringing {
 			list = append(list, p.dialledUnit())
 		}
-	case c.Status == StatusRinging && c.calling != nil, c.Status == StatusDialling && c.Digits == "":
+	case telephoneCallsUnit, consoleCallsUnit:
 		list = append(list, c.To)
 	}
 	return slices.DeleteFunc(list, func(n fusion.Number) bool { return n == 0 })

@@ -13,7 +13,7 @@ import (
 const (
 	// maxPreemptions limits the calls that one emergency call ends: the exchange may refuse it for another reason.
 	maxPreemptions = 3
-	keepLineFor    = 40 * time.Second // longer than the pause between its tries
+	keepLineFor    = 40 * time.Second // a freed line is kept longer than the emergency call's pause between tries
 )
 
 // preemption is what an emergency call has done to get a line.
@@ -23,9 +23,11 @@ type preemption struct {
 	at    time.Time
 }
 
-// isAutomatic is false for a call to an extension: a duty telephone that rings for an SOS may be forwarded outside.
+// isAutomatic reports whether a program has made the call, so that it may lose its line. The system's calls
+// to extensions don't count: a duty telephone that rings for an SOS may be forwarded outside.
 func (c *liveCall) isAutomatic() bool {
-	return (c.robot != nil || c.By == "system" && c.To == 0) && c.emergency == nil
+	systemCallsOutside := c.By == "system" && c.To == 0
+	return (c.robot != nil || systemCallsOutside) && c.emergency == nil
 }
 
 // preempt ends an automatic call on the trunk that an emergency call has just found full: if possible one that
@@ -47,6 +49,7 @@ func (s *Switchboard) preempt(urgent *liveCall) {
 	s.finish(victim, Overloaded)
 }
 
+// worth ranks automatic calls. The one with the lowest worth is ended first.
 func (c *liveCall) worth() int {
 	switch {
 	case c.Answered.IsZero():
@@ -63,8 +66,9 @@ func (s *Switchboard) checkKeptLine(c *liveCall) error {
 		return nil
 	}
 	for _, urgent := range s.calls {
-		if e := urgent.emergency; e != nil && urgent.called == nil &&
-			e.preemption.trunk == c.trunk && time.Since(e.preemption.at) < keepLineFor {
+		e := urgent.emergency
+		waitsForLine := e != nil && urgent.called == nil
+		if waitsForLine && e.preemption.trunk == c.trunk && time.Since(e.preemption.at) < keepLineFor {
 			return fusion.E(fusion.Busy, "calls_full", "")
 		}
 	}

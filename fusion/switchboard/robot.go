@@ -52,8 +52,11 @@ func (s *Switchboard) PlaceRobot(req RobotCall, r Robot) (id fusion.ID, err erro
 			return
 		}
 		c := s.newCall(Caller{Name: req.Name}, StatusDialling)
-		c.robot, c.To, c.Digits, id = r, req.To.Unit, req.To.Digits, c.ID
-		c.Exercise, c.personal = req.Exercise, true
+		id = c.ID
+		c.robot = r
+		c.To, c.Digits = req.To.Unit, req.To.Digits
+		c.Exercise = req.Exercise
+		c.personal = true // an answer counts as the called person's, so it isn't forwarded to a colleague
 		s.setStatus(c, StatusDialling)
 		s.setTimeout(c, cmp.Or(req.Ring, s.cfg.Unanswered), func() { s.finish(c, NoAnswer) })
 		s.ring(c, req.To, func(l *party) { c.called = l })
@@ -83,7 +86,8 @@ func (s *Switchboard) Keyed(line Line, key byte) {
 // ringing.
 func (s *Switchboard) takeOverFromRobot(c *liveCall, by User) {
 	c.dismissRobot()
-	c.From, c.By, c.ByUnit = Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}, by.Name, by.Unit
+	c.From = Caller{Unit: by.Unit, Name: s.deps.Directory.Name(by.Unit)}
+	c.By, c.ByUnit = by.Name, by.Unit
 	c.Position = by.Position
 	if c.Status != StatusDialling {
 		s.watchConsole(c)

@@ -23,7 +23,10 @@ func (v callVersion) ended() bool { return v.Call.Status == StatusEnded }
 // hasLine reports whether the other node had the call's line. It didn't if it gave the call up as lost with
 // its node.
 func (v callVersion) hasLine() bool {
-	return v.Call.Lined && !v.ended() || v.ended() && v.Call.Cause != NodeLost
+	if v.ended() {
+		return v.Call.Cause != NodeLost
+	}
+	return v.Call.Lined // the call has a telephone line at its owner
 }
 
 // supersedes reports whether v replaces another version of the same call. Two nodes may both have taken a
@@ -156,6 +159,7 @@ func (s *Site) Down(node string) {
 		}
 	}
 	s.detectOwnStall(time.Now())
+	// Telephone lines are taken over first, because somebody hears nothing. The other calls follow.
 	time.AfterFunc(s.cfg.Grace/lineGraceDivisor, func() { s.markOrphans(node, true) })
 	time.AfterFunc(s.cfg.Grace, func() { s.markOrphans(node, false) })
 }
@@ -202,7 +206,8 @@ func (s *Site) handleReply(n uint64, node string, err error) {
 
 // handleRemoteCall handles another node's version of a call.
 func (s *Site) handleRemoteCall(node string, version callVersion) {
-	if version.Owner == s.cfg.Self || version.Owner == "" || len(version.Owner) > maxNodeName || version.Call.ID.IsZero() {
+	badOwner := version.Owner == s.cfg.Self || version.Owner == "" || len(version.Owner) > maxNodeName
+	if badOwner || version.Call.ID.IsZero() {
 		s.rejected.Add(1)
 		return
 	}
@@ -240,7 +245,7 @@ func (s *Site) accept(node string, version callVersion) (previous Call, changed 
 		return previous, false
 	}
 	c := s.remoteCalls[id]
-	if own, ok := s.board.Call(id); ok && c == nil {
+	if own, ok := s.board.Call(id); ok && c == nil { // this node serves the call too, and one of the two must yield
 		mine := s.versionOf(own)
 		if version.supersedes(mine) && own.Lined && !version.hasLine() {
 			s.generations[id] = version.Gen + 1 // we have the line, so our version must win
@@ -259,7 +264,8 @@ func (s *Site) accept(node string, version callVersion) (previous Call, changed 
 		delete(s.generations, id)
 	} else if c != nil {
 		previous = c.Call
-		if c.Owner == version.Owner && c.Gen == version.Gen && c.Call.Rev == version.Call.Rev {
+		sameVersion := c.Owner == version.Owner && c.Gen == version.Gen && c.Call.Rev == version.Call.Rev
+		if sameVersion { // it is news only if the owner now gives the call up
 			c.orphan = version.Orphan
 			return previous, version.Orphan
 		}

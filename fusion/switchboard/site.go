@@ -45,7 +45,7 @@ type Site struct {
 	reportMu    sync.Mutex
 	mu          sync.Mutex // locked before the switchboard's lock
 	up          map[string]bool
-	generations map[fusion.ID]uint64 // generations of our calls that were another node's before
+	generations map[fusion.ID]uint64 // for calls that we took over: how often they have changed their node
 	remoteCalls map[fusion.ID]*remoteCall
 	ended       endedCalls
 	requests    map[uint64]*remoteRequest
@@ -80,8 +80,8 @@ func NewSite(cfg SiteConfig, own *Switchboard) *Site {
 	if cfg.Patience <= 0 {
 		cfg.Patience = 3 * time.Second
 	}
-	s := &Site{cfg: cfg, board: own, up: make(map[string]bool), generations: make(map[fusion.ID]uint64), remoteCalls: make(map[fusion.ID]*remoteCall),
-		requests: make(map[uint64]*remoteRequest)}
+	s := &Site{cfg: cfg, board: own, up: make(map[string]bool), generations: make(map[fusion.ID]uint64),
+		remoteCalls: make(map[fusion.ID]*remoteCall), requests: make(map[uint64]*remoteRequest)}
 	s.topic = cfg.Open(CallsTopic, s)
 	own.Subscribe(s.handleLocalChange)
 	return s
@@ -221,7 +221,7 @@ func (s *Site) do(ctx context.Context, action callAction) error {
 			if err != errNodeGone {
 				return err
 			}
-		case c.Call.Lined: // if its line can be taken over, that happens soon
+		case c.Call.Lined: // it has a telephone line; if that can be taken over, it soon will be
 			s.mu.Unlock()
 			return errUnreachable
 		default:

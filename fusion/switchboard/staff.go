@@ -19,10 +19,12 @@ const maxOverflowChain = 16
 // call waits at pos.
 func (s *Switchboard) attendedPosition(pos fusion.Number) fusion.Number {
 	staffed := s.deps.Directory.Staffed()
-	for n, steps := pos, 0; n != 0 && steps < maxOverflowChain; n, steps = s.deps.Directory.Overflow(n), steps+1 {
+	n := pos
+	for steps := 0; n != 0 && steps < maxOverflowChain; steps++ {
 		if slices.Contains(staffed, n) || s.hasReachablePhone(n) {
 			return n
 		}
+		n = s.deps.Directory.Overflow(n) // the position that gets the calls that n leaves unanswered, or 0
 	}
 	if len(staffed) > 0 {
 		return staffed[0]
@@ -46,7 +48,7 @@ func (s *Switchboard) watchQueuedCall(c *liveCall, escalateIn time.Duration) {
 		switch next := s.attendedPosition(c.Position); {
 		case next != c.Position:
 			s.moveToPosition(c, next)
-		case wait == escalateIn:
+		case wait == escalateIn: // the time is up
 			s.escalate(c)
 		default:
 			s.watchQueuedCall(c, escalateIn-wait)

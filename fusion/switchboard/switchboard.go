@@ -227,6 +227,7 @@ func (s *Switchboard) setStatus(c *liveCall, status Status) {
 // publish reports a call's new state to the watchers.
 func (s *Switchboard) publish(c *liveCall) {
 	c.Rev++
+	// Other nodes learn whether the call needs a line of this node, and how to take that line over.
 	c.Lined, c.Carried = c.needsLine(), c.takeoverState()
 	s.changes = append(s.changes, c.Call)
 	if c.robot != nil {
@@ -289,7 +290,9 @@ func (s *Switchboard) finish(c *liveCall, cause Cause) {
 		s.logMissed(c.From, string(cause))
 	}
 	s.reportAbandoned(c.Call)
-	if c.robot == nil || !c.foundNoLine { // such tries come by the hundred, and would read as if people were busy
+	// A robot's tries on a full trunk come by the hundred, and would read as if people were busy.
+	robotFoundTrunkFull := c.robot != nil && c.foundNoLine
+	if !robotFoundTrunkFull {
 		s.background(func(context.Context) { s.deps.Record(rec) })
 	}
 }
@@ -299,7 +302,8 @@ func (s *Switchboard) releaseClassSlot(c *liveCall) {
 	if c.class == "" {
 		return
 	}
-	if s.outgoingByClass[c.class]--; s.outgoingByClass[c.class] == 0 {
+	s.outgoingByClass[c.class]--
+	if s.outgoingByClass[c.class] == 0 {
 		delete(s.outgoingByClass, c.class)
 	}
 	c.class = ""
@@ -345,7 +349,7 @@ func (s *Switchboard) seat(p *party, t fusion.Talk, opt talk.JoinOptions, fullDu
 	p.seat = seat
 	p.line.Play(Silence)
 	p.line.Sit(seat, fullDuplex)
-	if p.call.Exercise != "" && p.call.robot == nil { // a robot says so itself
+	if p.call.Exercise != "" && p.call.robot == nil { // a robot announces the exercise itself
 		p.line.Play(InExercise)
 	}
 	return nil
@@ -358,7 +362,7 @@ func (s *Switchboard) callOptions(p *party) talk.JoinOptions {
 	if from.Unit == 0 {
 		opt.Via = "outside"
 	}
-	if owner := p.leg().Unit(); owner != from.Unit {
+	if owner := p.leg().Unit(); owner != from.Unit { // we have dialled the outside number of one of our people
 		opt.Name = s.deps.Directory.Name(owner)
 	}
 	opt.Name = cmp.Or(opt.Name, from.Digits)

@@ -19,7 +19,7 @@ func (s *Switchboard) Adopt(call Call) {
 		}
 		c := &liveCall{Call: call, adopted: true}
 		s.calls[c.ID] = c
-		if call.Lined {
+		if call.Lined { // it has a telephone line
 			s.adoptLine(c)
 			return
 		}
@@ -76,7 +76,7 @@ func (s *Switchboard) adoptLine(c *liveCall) {
 		return
 	}
 	carried, phase := c.Carried, c.phase
-	s.dialing++
+	s.dialing++ // as with Dial, the line's events may come before TakeUp returns; finishDial collects them
 	s.background(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, adoptLineTimeout)
 		defer cancel()
@@ -91,7 +91,7 @@ func (s *Switchboard) adoptLine(c *liveCall) {
 				s.finish(c, NodeLost)
 			case early.ended:
 				s.finish(c, early.cause)
-			case c.phase != phase || c.Status == StatusEnded:
+			case c.phase != phase || c.Status == StatusEnded: // rerouted or ended meanwhile
 				s.refuse(line, Normal)
 			default:
 				s.seatAgain(c, line)
@@ -122,7 +122,7 @@ func (s *Switchboard) seatAgain(c *liveCall, line Line) {
 	opt, err := s.deps.Directory.Membership(line.Unit(), c.Group)
 	opt.Via = "phone"
 	switch {
-	case err == nil:
+	case err == nil: // it is a member of the group
 	case c.By == "":
 		s.finish(c, NotAllowed)
 		return

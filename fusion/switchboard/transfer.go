@@ -19,13 +19,16 @@ func tellReferrer(p *party, cause Cause) {
 	}
 }
 
+func (p *party) isOutside() bool { return p.line.Unit() == 0 }
+
 // otherParty returns the answered line that p speaks with, or nil.
 func (c *liveCall) otherParty(p *party) *party {
-	o := c.calling
+	var o *party
 	switch p {
 	case c.calling:
 		o = c.called
 	case c.called:
+		o = c.calling
 	default:
 		return nil
 	}
@@ -63,11 +66,12 @@ func (s *Switchboard) transfer(p *party, digits string) error {
 	if err := s.checkTransferTarget(other, d, to); err != nil {
 		return err
 	}
-	if d.kind != ToUnit { // somebody will take the call there
+	if d.kind != ToUnit { // a position or an emergency number: the call waits there, and never returns
 		tellReferrer(p, Normal)
 		s.handOn(c, other, User{}, d, to)
 		return nil
 	}
+	// Take p out of the call, so that handOn leaves it connected: the call returns to it if nobody answers.
 	s.unseat(p)
 	if c.calling == p {
 		c.calling = nil
@@ -93,7 +97,8 @@ func (s *Switchboard) releaseReferrer(c *liveCall) {
 // has hung up, it rings again. The result is false if neither is possible.
 func (s *Switchboard) returnToReferrer(c *liveCall, cause Cause) bool {
 	p, unit := c.referrer, c.recall
-	if c.calling == nil || c.calling.gone || p == nil && unit == 0 {
+	nobodyToReturnTo := p == nil && unit == 0
+	if c.calling == nil || c.calling.gone || nobodyToReturnTo {
 		return false
 	}
 	c.referrer, c.recall = nil, 0
@@ -135,6 +140,7 @@ func (s *Switchboard) Join(line, with Line) {
 	})
 }
 
+// join takes the telephone's two lines. The other party of p's call moves into q's call, and replaces q.
 func (s *Switchboard) join(p, q *party) error {
 	if q == nil || q.call == p.call {
 		return fusion.E(fusion.NotFound, "call_unknown", "the other call is over")
@@ -144,13 +150,12 @@ func (s *Switchboard) join(p, q *party) error {
 		p, q = q, p
 	}
 	moving, target := p.call.otherParty(p), q.call
+	replaceable := (q == target.calling || q == target.called) && target.Status != StatusInGroup
+	transferUnderWay := target.referrer != nil || p.call.referrer != nil
 	switch {
-	// There must be a line to move, q must be one end of a call outside groups, and no transfer may be under
-	// way.
-	case moving == nil || q != target.calling && q != target.called || target.Status == StatusInGroup ||
-		target.referrer != nil || p.call.referrer != nil:
+	case moving == nil || !replaceable || transferUnderWay:
 		return fusion.E(fusion.NotAllowed, "transfer", "there are no two parties that could be joined")
-	case requester.line.Caller().Unit == 0 || moving.line.Unit() == 0 && s.outsideOnly(target, q):
+	case requester.line.Caller().Unit == 0 || (moving.isOutside() && s.outsideOnly(target, q)):
 		return fusion.E(fusion.NotAllowed, "transfer", "only a dispatcher joins two lines from outside")
 	}
 	tellReferrer(requester, Normal)
@@ -201,7 +206,9 @@ func (s *Switchboard) TakeOver(line, old Line) {
 // before it has acknowledged the answer.
 func (p *party) connected() bool {
 	c := p.call
-	return (c.Status == StatusAnswered || c.Status == StatusHeld) && (p == c.calling || p == c.called && p.answered)
+	callAnswered := c.Status == StatusAnswered || c.Status == StatusHeld
+	isEnd := p == c.calling || (p == c.called && p.answered)
+	return callAnswered && isEnd
 }
 
 // outsideOnly reports whether everybody in a call, apart from one line, is outside. Emergency numbers don't
@@ -213,7 +220,7 @@ func (s *Switchboard) outsideOnly(c *liveCall, except *party) bool {
 	if c.Digits != "" && c.To == 0 {
 		return true
 	}
-	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != except && p.line.Unit() == 0 })
+	return slices.ContainsFunc(c.parties(), func(p *party) bool { return p != except && p.isOutside() })
 }
 
 // replace moves a line into another call, where it replaces one that leaves. Its old call ends.
@@ -225,7 +232,7 @@ func (s *Switchboard) replace(to *liveCall, leaving, moving *party) {
 	} else {
 		from.called = nil
 	}
-	outside := from.class != "" && to.class == "" && moving.line.Unit() == 0
+	outside := from.class != "" && to.class == "" && moving.isOutside()
 	if outside { // the outside line still counts against its class
 		to.class, from.class = from.class, ""
 	}

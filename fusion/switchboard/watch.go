@@ -26,13 +26,19 @@ func (s *Switchboard) watchConsole(c *liveCall) {
 	var check func()
 	check = func() {
 		s.locked(func() {
-			if c.consoleCheck == nil || c.Status != StatusAnswered && c.Status != StatusHeld && !c.waits() {
+			needsConsole := c.Status == StatusAnswered || c.Status == StatusHeld || c.waits()
+			if c.consoleCheck == nil || !needsConsole {
 				return
 			}
-			if c.failedChecks++; s.deps.Directory.Online(c.ByUnit) && s.callerOnline(c) {
+			c.failedChecks++
+			if s.deps.Directory.Online(c.ByUnit) && s.callerOnline(c) {
 				c.failedChecks = 0
 			}
-			if c.failedChecks >= maxFailedChecksWaiting || c.failedChecks >= maxFailedChecks && !c.waits() {
+			limit := maxFailedChecks
+			if c.waits() {
+				limit = maxFailedChecksWaiting
+			}
+			if c.failedChecks >= limit {
 				s.handleConsoleGone(c)
 				return
 			}
@@ -55,7 +61,9 @@ func (s *Switchboard) callerOnline(c *liveCall) bool {
 // handleConsoleGone handles a call whose console is gone.
 func (s *Switchboard) handleConsoleGone(c *liveCall) {
 	s.deps.Log.Warn("the console that served a call has gone", "call", c.ID.String(), "user", c.By)
-	if c.calling == nil || c.calling.gone || c.Position == 0 && !s.isEmergency(c.Digits) {
+	hasCallingLine := c.calling != nil && !c.calling.gone
+	canWaitAgain := hasCallingLine && (c.Position != 0 || s.isEmergency(c.Digits))
+	if !canWaitAgain {
 		s.finish(c, Failed)
 		return
 	}
@@ -68,7 +76,7 @@ func (s *Switchboard) handleConsoleGone(c *liveCall) {
 // CloseGroup hangs up the lines in a group that was deleted, or whose conference is over.
 func (s *Switchboard) CloseGroup(group fusion.Number) {
 	tone, cause := NotInGroup, NotAllowed
-	if s.deps.Directory.Duplex(group) {
+	if s.deps.Directory.Duplex(group) { // a conference
 		tone, cause = ConferenceOver, Normal
 	}
 	s.locked(func() {

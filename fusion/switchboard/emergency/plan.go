@@ -29,9 +29,10 @@ func NewPlan(site fusion.Site, numbers, prefixes []string) Plan {
 			if len(n) < minPrefixedDigits {
 				continue // with the prefix 9, the number 12 would hide extension 912
 			}
-			if full, err := fusion.ParseNumber(prefix+n, site); err == nil && len(prefix+n) > localDigits &&
-				full.Site() == site {
-				continue // it is a complete number of this site: with the prefix 10, 10110 would be lost
+			full, err := fusion.ParseNumber(prefix+n, site)
+			isFullNumberOfSite := err == nil && len(prefix+n) > localDigits && full.Site() == site
+			if isFullNumberOfSite {
+				continue // at site 1, the prefix 10 and the number 110 would hide unit 10110
 			}
 			p[prefix+n] = n
 		}
