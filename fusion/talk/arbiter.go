@@ -12,6 +12,7 @@ import (
 
 // On a site of several nodes one of them, the arbiter, decides who gets the floor. The others follow it: they
 // send it their seats' requests, and an inventory of their seats and bursts whenever the arbiter changes.
+// An epoch numbers one arbiter's term. A room is one conversation at this node.
 
 // proxy represents, at the arbiter, a leg of another node. That node delivers speech and floor messages to
 // the leg.
@@ -86,8 +87,9 @@ func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 				r.dismiss(s)
 			}
 		}
-		if h, ok := r.holder(); ok && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node &&
-			!reportedBursts[h.Burst] {
+		h, talks := r.holder()
+		talksAtNode := talks && r.seats[h.Seat] != nil && r.seats[h.Seat].node == node
+		if talksAtNode && !reportedBursts[h.Burst] {
 			// The holder has released the floor, but that message was lost.
 			r.handle(floor.Input{Kind: floor.Release, Seat: h.Seat})
 		}
@@ -97,7 +99,7 @@ func (x *Exchange) handleAsArbiter(node string, msg nodeMessage) {
 	x.nodes.reported[node] = true
 	delete(x.nodes.awaited, node)
 	delete(x.nodes.awaitedSince, node)
-	for _, other := range msg.Inventory.Hears {
+	for _, other := range msg.Inventory.Hears { // nodes that the sender hears may have bursts on the air, too
 		if !x.nodes.reported[other] && !x.nodes.awaited[other] && other != x.deps.Self {
 			x.awaitInventory(other)
 		}
@@ -166,9 +168,13 @@ func (x *Exchange) resendHolder(node string, info seatInfo) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s := r.seats[info.ID]
-	if h, talks := r.floor.Holder(); s == nil || s.node != node || talks && h.Seat == s.id {
+	if s == nil || s.node != node {
 		return
 	}
+	if h, talks := r.floor.Holder(); talks && h.Seat == s.id {
+		return
+	}
+	// The floor answers a Join by saying who talks.
 	r.handle(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 }
 
@@ -208,6 +214,7 @@ func (r *room) becomeArbiter(a Arbiter) {
 		feed(floor.Input{Kind: floor.Join, Seat: s.id, Who: s.participant()})
 	}
 	outs = outs[:0] // the seats know who talks, and are told when that changes
+	// This node's bursts stay on the air, and their talkers need no second grant.
 	for _, b := range r.carryRequests() {
 		feed(b.toInput(now))
 		outs = slices.DeleteFunc(outs, func(o floor.Output) bool { return o.Type == floor.FloorGranted })
@@ -259,7 +266,7 @@ func (r *room) sendOutputs(outs []floor.Output) {
 	byNode := make(map[string][]floorMessage)
 	for _, o := range outs {
 		s := r.seats[seatOf(o)]
-		if s == nil || s.node == "" || !slices.Contains(*r.exchange.speechNodes.Load(), s.node) {
+		if s == nil || s.node == thisNode || !slices.Contains(*r.exchange.speechNodes.Load(), s.node) {
 			continue // a node that comes back must not get messages for the seats that it had before
 		}
 		list := byNode[s.node]
@@ -304,7 +311,8 @@ func (r *room) floorMessageOf(o floor.Output, s *seat) floorMessage {
 func (o floorMessage) sameExceptRecipients(p floorMessage) bool {
 	switch o.Type {
 	case floor.FloorTaken, floor.FloorIdle:
-		return o.Type == p.Type && o.Burst == p.Burst && o.Name == p.Name && o.Unit == p.Unit && o.Precedence == p.Precedence && o.Emergency == p.Emergency
+		return o.Type == p.Type && o.Burst == p.Burst && o.Name == p.Name && o.Unit == p.Unit &&
+			o.Precedence == p.Precedence && o.Emergency == p.Emergency
 	}
 	return false
 }
@@ -317,5 +325,5 @@ const (
 
 // nextGrantNumber numbers a grant. The higher number wins, in whatever order the nodes learn of two grants.
 func (r *room) nextGrantNumber() uint64 {
-	return r.arbiter.epoch()<<grantCounterBits | r.exchange.grantCount.Add(1)&grantCounterMask
+	return (r.arbiter.epoch() << grantCounterBits) | (r.exchange.grantCount.Add(1) & grantCounterMask)
 }

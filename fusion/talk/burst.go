@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
+// A room is one conversation at this node. It has one burst on the air, and tails: bursts that have ended or
+// were replaced, whose packets may still arrive. One press of the talk key may start bursts in several
+// conversations; a device that is in more than one of them must hear the speech only once.
+
 // liveBurst is one burst on the air: its stream and its recording.
 type liveBurst struct {
 	stream       *voice.Stream
@@ -59,7 +63,7 @@ func (r *room) startBurst(o floor.Output, grantNumber uint64) {
 		Burst: o.Burst, Talk: s.talk, Talker: s.unit(), Name: s.name(), Site: s.opt.Site, Net: s.opt.Net,
 		Precedence: o.Precedence, Emergency: o.Emergency, Exercise: s.exercise(),
 	}
-	if s.opt.Site != 0 && s.speaker.Burst == o.Burst {
+	if s.representsSite() && s.speaker.Burst == o.Burst { // use what that site has said about its talker
 		info.Exercise, info.Site = s.speaker.Exercise, cmp.Or(s.speaker.Site, s.opt.Site)
 	}
 	burst := r.openLocalBurst(s, info)
@@ -77,7 +81,7 @@ func (r *room) startBurst(o floor.Output, grantNumber uint64) {
 	s.mediaReportedAt.Store(0)
 	s.outgoing.Store(burst)
 	s.deferredMessage = nil
-	r.notifySiteLegs("")
+	r.notifySiteLegs(noEndCause)
 }
 
 // openLocalBurst opens a stream for a seat at this node.
@@ -99,8 +103,10 @@ func (r *room) groups() []fusion.Number {
 // attach lets a seat of this node hear a burst. It skips the talker's own device, a seat on hold, a gateway
 // outside the burst's exercise, and a device that already hears the same key press in another conversation.
 func (r *room) attach(burst *liveBurst, s *seat, fromStart bool) {
-	if s.node != thisNode || s.sameDevice(burst.talker) || s.held || s.excludedFromExercise(burst.info.Exercise) ||
-		!r.exchange.claimPress(burst, s) {
+	if s.node != thisNode || s.sameDevice(burst.talker) || s.held || s.excludedFromExercise(burst.info.Exercise) {
+		return
+	}
+	if claimed := r.exchange.claimPress(burst, s); !claimed {
 		return
 	}
 	burst.stream.Attach(s.sink(), fromStart)

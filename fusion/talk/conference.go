@@ -50,21 +50,23 @@ var speechDetection = tone.VoiceConfig{Onset: 60 * time.Millisecond, Hang: 1200 
 // conference is the part of a room that only a conference has. The room's lock guards it.
 type conference struct {
 	timer    *time.Timer
-	mainTurn fusion.ID // the turn of the speaker who is shown large
-	lanes    [maxLanes]*liveBurst
+	mainTurn fusion.ID            // the turn of the speaker who is shown large
+	lanes    [maxLanes]*liveBurst // the turns that go live to other sites
 }
 
 // openConference makes the room of a conference. x.mu is held.
 func (x *Exchange) openConference(t fusion.Talk) *room {
 	r := x.newRoom([]fusion.Talk{t}, nil)
-	r.duplex, r.follows, r.conference = true, false, &conference{}
+	r.duplex = true
+	r.follows = false // without a floor there is no arbiter to follow
+	r.conference = &conference{}
 	return r
 }
 
 // checkEntry returns an error if the seat's group is a conference that its participant may not join.
 func (x *Exchange) checkEntry(s *seat) error {
 	g, ok := x.deps.Groups(s.talk.Group)
-	if x.deps.House == nil || !ok || !g.Duplex || s.opt.Site != 0 {
+	if x.deps.House == nil || !ok || !g.Duplex || s.representsSite() {
 		return nil
 	}
 	return x.deps.House.Enter(s.talk.Group, s.leg.Unit(), s.opt.Name)
@@ -82,7 +84,7 @@ func (x *Exchange) Rules(group fusion.Number) {
 	expelled := make(map[*seat]error)
 	r.mu.Lock()
 	for _, s := range r.joined {
-		if s.opt.Site != 0 {
+		if s.representsSite() {
 			r.applyMuteToSite(s)
 			continue
 		}
@@ -106,7 +108,8 @@ func (r *room) applyMute(s *seat) {
 		return
 	}
 	silent := r.exchange.deps.House != nil && r.exchange.deps.House.Silent(s.talk.Group, s.leg.Unit(), s.opt.Name)
-	if detector.muted.Swap(silent) == silent {
+	wasSilent := detector.muted.Swap(silent)
+	if wasSilent == silent {
 		return
 	}
 	indication := Indication{Talk: s.talk, Kind: Granted, Cause: "unmuted", Hearing: 1}
@@ -124,7 +127,8 @@ func (r *room) applyMute(s *seat) {
 // hand. A radio sends only after a grant, so it gets one at once unless it is muted.
 func (r *room) requestInConference(s *seat, q Request) {
 	detector := s.detector.Load()
-	if s.opt.Net == "" || detector == nil || s.left {
+	isRadio := s.opt.Net != ""
+	if !isRadio || detector == nil || s.left {
 		r.raiseHand(s, true)
 		return
 	}
@@ -138,7 +142,7 @@ func (r *room) requestInConference(s *seat, q Request) {
 }
 
 func (r *room) raiseHand(s *seat, up bool) {
-	if h := r.exchange.deps.House; h != nil && !s.left && s.opt.Site == 0 {
+	if h := r.exchange.deps.House; h != nil && !s.left && !s.representsSite() {
 		h.Hand(s.talk.Group, s.leg.Unit(), s.opt.Name, up)
 	}
 }
@@ -236,8 +240,11 @@ func (r *room) watchTurns() {
 		now := time.Now()
 		for _, s := range r.joined {
 			detector := s.detector.Load()
-			if detector != nil && s.outgoing.Load() != nil &&
-				(now.Sub(time.Unix(0, detector.lastPacket.Load())).Abs() > packetTimeout || r.exchange.emergencyOnly.Load()) {
+			if detector == nil || s.outgoing.Load() == nil {
+				continue
+			}
+			sinceLastPacket := now.Sub(time.Unix(0, detector.lastPacket.Load())).Abs()
+			if sinceLastPacket > packetTimeout || r.exchange.emergencyOnly.Load() {
 				r.endStream(s, "silent")
 				r.publishSoon()
 			}
@@ -258,8 +265,10 @@ func (r *room) chooseMainSpeaker() (changed bool) {
 	r.conference.mainTurn = fusion.ID{}
 	var latest *liveBurst
 	for _, burst := range r.duplexStreams() {
-		if time.Since(burst.start) >= mainSpeakerAfter && (latest == nil ||
-			cmp.Or(burst.start.Compare(latest.start), slices.Compare(burst.info.Burst[:], latest.info.Burst[:])) > 0) {
+		if time.Since(burst.start) < mainSpeakerAfter {
+			continue
+		}
+		if latest == nil || burst.beganAfter(latest) {
 			latest = burst
 		}
 	}
@@ -267,6 +276,11 @@ func (r *room) chooseMainSpeaker() (changed bool) {
 		r.conference.mainTurn = latest.info.Burst
 	}
 	return r.conference.mainTurn != previous
+}
+
+// beganAfter compares the starts of two bursts. If they are equal, the IDs decide.
+func (burst *liveBurst) beganAfter(other *liveBurst) bool {
+	return cmp.Or(burst.start.Compare(other.start), slices.Compare(burst.info.Burst[:], other.info.Burst[:])) > 0
 }
 
 func (r *room) addMainSpeaker(st *State) {
@@ -297,7 +311,7 @@ func (x *Exchange) Sitting(group fusion.Number) (list []Sitting) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.joined {
-		if s.opt.Monitor || s.opt.Site != 0 {
+		if s.opt.Monitor || s.representsSite() {
 			continue
 		}
 		participant := Sitting{Unit: s.leg.Unit(), Name: s.opt.Name, Via: s.opt.Via}
@@ -362,7 +376,7 @@ func (d *speechDetector) push(p *voice.Packet) {
 	switch {
 	case burst != nil && speaks:
 		burst.push(p)
-		d.talked.Add(min(max(p.Arrived.UnixNano()-last, 0), int64(turnCheckEvery)))
+		d.talked.Add(min(max(p.Arrived.UnixNano()-last, 0), int64(turnCheckEvery))) // a long gap isn't speech
 		return
 	case burst != nil:
 		d.seat.endTurn(burst)
@@ -378,7 +392,7 @@ func (d *speechDetector) push(p *voice.Packet) {
 func (d *speechDetector) beginTurn(p *voice.Packet) {
 	began := p.Arrived
 	if d.preRollLen > 0 {
-		began = d.preRoll[(d.preRollNext-d.preRollLen+preRollPackets)%preRollPackets].Arrived
+		began = d.oldestPreRoll().Arrived
 	}
 	burst := d.seat.requestTurn(d.loudness(), p.Codec, began)
 	if burst == nil {
@@ -386,11 +400,15 @@ func (d *speechDetector) beginTurn(p *voice.Packet) {
 		return
 	}
 	for ; d.preRollLen > 0; d.preRollLen-- {
-		if kept := &d.preRoll[(d.preRollNext-d.preRollLen+preRollPackets)%preRollPackets]; kept.Codec == p.Codec {
+		if kept := d.oldestPreRoll(); kept.Codec == p.Codec {
 			burst.push(kept)
 		}
 	}
 	burst.push(p)
+}
+
+func (d *speechDetector) oldestPreRoll() *voice.Packet {
+	return &d.preRoll[(d.preRollNext-d.preRollLen+preRollPackets)%preRollPackets]
 }
 
 func (d *speechDetector) addPreRoll(p *voice.Packet) {
@@ -398,7 +416,8 @@ func (d *speechDetector) addPreRoll(p *voice.Packet) {
 	payload := append(kept.Payload[:0], p.Payload...)
 	*kept = *p
 	kept.Payload = payload
-	d.preRollNext, d.preRollLen = (d.preRollNext+1)%preRollPackets, min(d.preRollLen+1, preRollPackets)
+	d.preRollNext = (d.preRollNext + 1) % preRollPackets
+	d.preRollLen = min(d.preRollLen+1, preRollPackets)
 }
 
 // detect reports whether somebody speaks, by this packet and those before it.

@@ -13,6 +13,9 @@ import (
 // For a telephone the voice switch mixes them. A participant at another node has a remote stream: its node
 // announces the stream and sends it, as for a burst.
 
+// A conference works alike, but a seat has a stream only while its participant speaks. That stream is a
+// turn, and a lane is the channel that carries it to other sites.
+
 func (r *room) admitDuplex(s *seat) {
 	for _, burst := range r.duplexStreams() {
 		r.attachTurn(burst, s, false)
@@ -113,7 +116,8 @@ func (r *room) addRemoteStream(burst *liveBurst) {
 	}
 	for _, s := range r.joined {
 		// Its first packets may have overtaken the announcement.
-		r.attachTurn(burst, s, burst.inConference && time.Since(burst.start) < lateEntryGrace)
+		fromStart := burst.inConference && time.Since(burst.start) < lateEntryGrace
+		r.attachTurn(burst, s, fromStart)
 	}
 	r.publishSoon()
 }
@@ -150,7 +154,7 @@ func (r *room) addRemoteSeats(st *State) {
 		st.Hearing++
 	}
 	for _, s := range r.joined {
-		if burst := s.outgoing.Load(); burst != nil && burst.inConference && s.opt.Site != 0 { // at another site
+		if burst := s.outgoing.Load(); burst != nil && burst.inConference && s.representsSite() {
 			st.Seats = append(st.Seats,
 				SeatState{Unit: burst.info.Talker, Name: burst.info.Name, Via: s.opt.Via, Talk: true, Speaks: true})
 		}

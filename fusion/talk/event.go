@@ -21,7 +21,7 @@ type FloorEvent struct {
 	By    string        `json:"by,omitempty"` // the dispatcher who did it, if one did
 	// Emergency says that the burst was requested as an emergency call.
 	Emergency bool `json:"emergency,omitempty"`
-	// Continued says that the request came from no new press: see Request.Continued.
+	// Continued says that the key went down earlier: a radio's talker was refused or cut off, and still talks.
 	Continued bool `json:"continued,omitempty"`
 }
 
@@ -41,7 +41,7 @@ func (x *Exchange) journalEvent(e FloorEvent) {
 	x.deps.Note(e)
 	if !x.singleNode() {
 		entry := &journalEntry{At: e.At.UnixMilli(), Event: e}
-		entry.Event.At = time.Time{}
+		entry.Event.At = time.Time{} // the time travels in entry.At
 		x.send(allNodes, nodeMessage{Journal: entry})
 	}
 }

@@ -62,9 +62,9 @@ type Deps struct {
 type Exchange struct {
 	deps Deps
 
-	mu             sync.Mutex // taken before the lock of any room
-	rooms          map[fusion.Talk]*room
-	seats          map[fusion.ID]*seat // at this node
+	mu             sync.Mutex            // taken before the lock of any room
+	rooms          map[fusion.Talk]*room // one for each conversation; patched groups share one
+	seats          map[fusion.ID]*seat   // at this node
 	nodes          otherNodes
 	grantCount     atomic.Uint64 // the grants that this node gave as arbiter
 	frameBuffers   sync.Pool
@@ -82,6 +82,8 @@ type Exchange struct {
 type pressKey struct {
 	terminal, press fusion.ID
 }
+
+func isCall(t fusion.Talk) bool { return t.Group == 0 }
 
 // New makes an exchange without conversations.
 func New(d Deps) *Exchange {
@@ -105,7 +107,7 @@ func (x *Exchange) Join(_ context.Context, t fusion.Talk, leg Leg, opt JoinOptio
 	if x.closed {
 		return nil, fusion.E(fusion.CutOff, "shutting_down", "this node is stopping")
 	}
-	if t.Group == 0 && x.emergencyOnly.Load() {
+	if isCall(t) && x.emergencyOnly.Load() {
 		return nil, fusion.E(fusion.Busy, PowerLow, "this node saves its battery: no calls")
 	}
 	if err := x.checkEntry(s); err != nil {
@@ -129,7 +131,7 @@ func (x *Exchange) findRoom(t fusion.Talk) (*room, error) {
 	if r := x.rooms[t]; r != nil {
 		return r, nil
 	}
-	if t.Group == 0 {
+	if isCall(t) {
 		return nil, fusion.E(fusion.NotFound, "call_unknown", "no such call: %s", t)
 	}
 	g, ok := x.deps.Groups(t.Group)
@@ -166,7 +168,7 @@ func (x *Exchange) epoch() uint64 {
 
 // defaultPrecedence gives the precedence of a press that names none.
 func (x *Exchange) defaultPrecedence(t fusion.Talk) fusion.Precedence {
-	if g, ok := x.deps.Groups(t.Group); ok && t.Group != 0 {
+	if g, ok := x.deps.Groups(t.Group); ok && !isCall(t) {
 		return g.Prec
 	}
 	return fusion.Routine
@@ -210,7 +212,10 @@ func (x *Exchange) OpenCall(id fusion.ID, halfDuplex bool) fusion.Talk {
 		m = x.newFloor(floor.DefaultConfig())
 	}
 	r := x.newRoom([]fusion.Talk{t}, m)
-	r.duplex, r.follows = m == nil, r.follows && m != nil
+	r.duplex = m == nil
+	if r.duplex {
+		r.follows = false // without a floor there is no arbiter to follow
+	}
 	x.rooms[t] = r
 	if !x.singleNode() {
 		x.send(allNodes, nodeMessage{Query: &t}) // other nodes may have opened it earlier
@@ -223,7 +228,7 @@ func (x *Exchange) CloseCall(t fusion.Talk, cause string) {
 	x.mu.Lock()
 	r := x.rooms[t]
 	x.mu.Unlock()
-	if r != nil && t.Group == 0 {
+	if r != nil && isCall(t) {
 		r.endForAll(cause)
 	}
 }
@@ -350,7 +355,7 @@ func (x *Exchange) Revoke(unit fusion.Number, t fusion.Talk, cause string) {
 func (x *Exchange) State(t fusion.Talk) (State, bool) {
 	x.mu.Lock()
 	r := x.rooms[t]
-	if s, ok := x.nodes.states[t]; ok {
+	if s, ok := x.nodes.states[t]; ok { // another node is the arbiter, and has sent the state
 		x.mu.Unlock()
 		return s.State, len(s.State.Seats) > 0 || r != nil
 	}

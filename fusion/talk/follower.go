@@ -55,11 +55,11 @@ func (r *room) passToArbiter(in floor.Input) {
 		return
 	}
 	request := floorRequest{
-		Kind: in.Kind, Seat: s.id, Talk: s.talk, Burst: in.Burst, Precedence: in.Precedence, Emergency: in.Emergency, Resume: in.Resume, Unit: in.Unit, Ended: in.Ended,
-		Site: in.Site,
+		Kind: in.Kind, Seat: s.id, Talk: s.talk, Burst: in.Burst, Precedence: in.Precedence, Emergency: in.Emergency,
+		Resume: in.Resume, Unit: in.Unit, Ended: in.Ended, Site: in.Site,
 	}
 	switch in.Kind {
-	case floor.Join, floor.Meet:
+	case floor.Join, floor.Meet: // Meet: somebody talks at another site
 		info := s.describe()
 		request.Info = &info
 	case floor.Request, floor.BreakIn, floor.EmergencyRaise:
@@ -115,14 +115,17 @@ func (r *room) resumeLostBurst(s *seat, request floorRequest) bool {
 	// The burst was already resumed here, and now moves to another leg: a browser's media has come up.
 	changesLeg := previous != nil && previous.local && !previous.resumedFrom.IsZero()
 	if previous != nil && (changesLeg || !previous.local) {
-		lost = lostBurst{previous.info.Burst, previous.info.Talker, previous.origin, previous.grantNumber,
-			previous.info.Precedence, previous.info.Emergency}
+		// The burst to resume still counts as on the air.
+		lost = lostBurst{burst: previous.info.Burst, talker: previous.info.Talker, origin: previous.origin,
+			grantNumber: previous.grantNumber, precedence: previous.info.Precedence, emergency: previous.info.Emergency}
 	}
-	// The request must name the lost burst and come from its talker. If there is an arbiter other than the lost
-	// node, that one decides, unless the talker only changes legs.
-	if request.Resume.IsZero() || lost.burst != request.Resume || lost.talker != s.unit() || lost.talker == 0 ||
-		!changesLeg && r.arbiter.Node != lost.origin && r.arbiter.Node != "" {
+	namesLostBurst := !request.Resume.IsZero() && lost.burst == request.Resume
+	if !namesLostBurst || lost.talker != s.unit() || lost.talker == 0 {
 		return false
+	}
+	hasOtherArbiter := r.arbiter.Node != lost.origin && r.arbiter.Node != ""
+	if hasOtherArbiter && !changesLeg {
+		return false // that arbiter decides
 	}
 	r.startBurst(floor.Output{Type: floor.BurstStart, Burst: request.Burst, Talker: s.id, Unit: lost.talker,
 		Precedence: lost.precedence, Emergency: lost.emergency}, lost.grantNumber+1)
@@ -208,8 +211,10 @@ func (r *room) applyFloorMessage(s *seat, msg *floorMessage) {
 		}
 		r.publishSoon()
 	case floor.BurstEnd:
-		if burst := s.outgoing.Load(); burst != nil && burst.info.Burst == msg.Burst && msg.Ended != floor.Released &&
-			s.lastIndication != (lastIndication{Revoked, msg.Burst}) {
+		burst := s.outgoing.Load()
+		stillTalks := burst != nil && burst.info.Burst == msg.Burst
+		toldToStop := s.lastIndication == lastIndication{Revoked, msg.Burst}
+		if stillTalks && msg.Ended != floor.Released && !toldToStop {
 			// The talker has neither released the floor nor been told to stop: the arbiter took it for lost.
 			out.Type, out.Revoked = floor.FloorRevoke, floor.RevokeOther
 			r.indicate(out, "", 0)

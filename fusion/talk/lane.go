@@ -8,9 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
-// Between sites a conference has lanes. Each lane carries one turn at a time in each direction, with the
-// messages and the budget of a talk group. So each speaker costs one stream to each neighbour, however many
-// listen there.
+// Between sites a conference has lanes. Each lane carries one turn (what one speaker says until a pause) at a
+// time in each direction, and is signalled and given bandwidth like a talk group. So each speaker costs one
+// stream to each neighbour, however many listen there.
 
 // maxLanes is how many turns go to another site at once: the ordinary ones and the chair's.
 const maxLanes = maxSpeakers + 1
@@ -59,7 +59,7 @@ func (r *room) freeLane(burst *liveBurst, cause string) {
 		}
 		r.conference.lanes[i] = nil
 		for _, s := range r.joined {
-			if l, ok := s.leg.(Laner); ok && l.Lane() == i && s.opt.Site != 0 {
+			if l, ok := s.leg.(Laner); ok && l.Lane() == i && s.representsSite() {
 				s.leg.(SiteLeg).OnAir(voice.Info{}, cause)
 			}
 		}
@@ -68,7 +68,7 @@ func (r *room) freeLane(burst *liveBurst, cause string) {
 
 // attachTurn lets a seat hear a turn. Another site's seat hears only the turn in its lane.
 func (r *room) attachTurn(burst *liveBurst, s *seat, fromStart bool) {
-	if r.conference == nil || s.opt.Site == 0 {
+	if r.conference == nil || !s.representsSite() {
 		r.attach(burst, s, fromStart)
 		return
 	}
@@ -84,8 +84,13 @@ func (r *room) attachTurn(burst *liveBurst, s *seat, fromStart bool) {
 // may learn of a change seconds later.
 func (r *room) maySpeak(group fusion.Number, speaker Speaker) bool {
 	h := r.exchange.deps.House
-	return h == nil || !h.Silent(group, speaker.Unit, speaker.Name) &&
-		fusion.ReasonOf(h.Enter(group, speaker.Unit, speaker.Name)) != "removed"
+	if h == nil { // there are no rules for conferences
+		return true
+	}
+	if muted := h.Silent(group, speaker.Unit, speaker.Name); muted {
+		return false
+	}
+	return fusion.ReasonOf(h.Enter(group, speaker.Unit, speaker.Name)) != "removed"
 }
 
 // applyMuteToSite applies changed rules to another site's seat: a muted speaker is not heard here, and one

@@ -74,7 +74,8 @@ type floorRequest struct {
 	Precedence fusion.Precedence `cbor:"6,keyasint"`
 	Emergency  bool              `cbor:"7,keyasint,omitempty"`
 	Resume     fusion.ID         `cbor:"8,keyasint"`
-	// Age, with floor.Carry, is the burst's age in milliseconds. It is no time, as the nodes' clocks may differ.
+	// Age, with floor.Carry (adopt a burst that is already on the air), is the burst's age in milliseconds.
+	// A start time wouldn't do, as the nodes' clocks may differ.
 	Age int64 `cbor:"9,keyasint,omitempty"`
 	// Unit is, with floor.EmergencyClear, the unit whose emergency ends, or 0 for all. For another site's seat
 	// it is the talker there.
@@ -84,7 +85,8 @@ type floorRequest struct {
 }
 
 func (i floorRequest) toInput(now time.Time) floor.Input {
-	in := floor.Input{Kind: i.Kind, Seat: i.Seat, Burst: i.Burst, Precedence: i.Precedence, Emergency: i.Emergency, Resume: i.Resume, Unit: i.Unit, Ended: i.Ended, Site: i.Site}
+	in := floor.Input{Kind: i.Kind, Seat: i.Seat, Burst: i.Burst, Precedence: i.Precedence, Emergency: i.Emergency,
+		Resume: i.Resume, Unit: i.Unit, Ended: i.Ended, Site: i.Site}
 	if i.Kind == floor.Carry {
 		in.Since = now.Add(-time.Duration(i.Age) * time.Millisecond)
 	}
@@ -205,7 +207,8 @@ func parseFrame(b []byte, p *voice.Packet) error {
 		return fmt.Errorf("%w: a frame of %d octets", errMessage, len(b))
 	}
 	p.Codec, p.Marker = codec.ID(b[frameCodecOffset]), b[frameFlagsOffset]&frameMarker != 0
-	p.Seq, p.Time, p.Payload = binary.BigEndian.Uint16(b[frameSeqOffset:]),
-		binary.BigEndian.Uint32(b[frameTimeOffset:]), b[frameHeaderSize:]
+	p.Seq = binary.BigEndian.Uint16(b[frameSeqOffset:])
+	p.Time = binary.BigEndian.Uint32(b[frameTimeOffset:])
+	p.Payload = b[frameHeaderSize:]
 	return nil
 }

@@ -40,6 +40,9 @@ func (a Arbiter) epoch() uint64 {
 // node that didn't know yet that it is the arbiter.
 const resyncAfter = 50 * time.Millisecond
 
+// inventoryTimeout is how long an arbiter waits for another node's inventory. It is the same for all groups.
+func inventoryTimeout() time.Duration { return floorConfig(0, GroupConfig{}).Settle }
+
 // otherNodes is what an exchange knows about the other nodes. Exchange.mu guards it, except incoming.
 type otherNodes struct {
 	arbiter      Arbiter
@@ -108,7 +111,7 @@ func (x *Exchange) Arbitrate(a Arbiter) {
 func (x *Exchange) takeOver(a Arbiter) {
 	x.nodes.awaited, x.nodes.reported = make(map[string]bool), make(map[string]bool)
 	x.nodes.awaitedSince = make(map[string]time.Time)
-	x.nodes.waitUntil = time.Now().Add(floorConfig(0, GroupConfig{}).Settle)
+	x.nodes.waitUntil = time.Now().Add(inventoryTimeout())
 	for _, node := range x.nodes.up {
 		if !slices.Contains(a.Silent, node) {
 			x.nodes.awaited[node], x.nodes.awaitedSince[node] = true, time.Now()
@@ -153,7 +156,7 @@ func (x *Exchange) awaitInventory(node string) {
 	if x.nodes.arbiter.Node != x.deps.Self {
 		return
 	}
-	now, wait := time.Now(), floorConfig(0, GroupConfig{}).Settle
+	now, wait := time.Now(), inventoryTimeout()
 	// A node that comes and goes without reporting must not keep the floors closed. So its wait isn't
 	// extended, and the next one begins after a pause.
 	if now.Sub(x.nodes.awaitedSince[node]) > 2*wait {

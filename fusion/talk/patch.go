@@ -8,6 +8,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/floor"
 )
 
+// A room is one conversation at this node; patched groups share one room. A room follows if another node is
+// the arbiter. Its tails are bursts that have ended or were replaced, whose packets may still arrive.
+
 // Patch joins groups under one floor (派接), in one step. A burst on the air continues and is heard by all; of
 // two the more urgent one stays. If a group is already in another patch, that is a conflict and nothing
 // changes.
@@ -134,7 +137,10 @@ func (r *room) reconfigure(c floor.Config) {
 func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 	r.onAir = r.survivingBurst(bursts)
 	for _, burst := range bursts {
-		if burst != nil && burst != r.onAir && (r.follows || !burst.local) {
+		if burst == nil || burst == r.onAir {
+			continue
+		}
+		if r.follows || !burst.local { // another node says when it ends
 			r.keepAsTail(burst)
 		}
 	}
@@ -142,7 +148,7 @@ func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 	for _, o := range outs {
 		switch {
 		case r.follows: // another node's floor decides
-		case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
+		case o.Type == floor.BurstEnd && !r.isOnAir(o.Burst):
 			r.dropBurst(bursts, o)
 			r.sendOutputs([]floor.Output{o})
 		default:
@@ -154,9 +160,11 @@ func (r *room) applyNewFloor(bursts []*liveBurst, outs []floor.Output) {
 		r.updateListeners()
 	}
 	r.resetTimer()
-	r.notifySiteLegs("")
+	r.notifySiteLegs(noEndCause)
 	r.publishSoon()
 }
+
+func (r *room) isOnAir(burst fusion.ID) bool { return r.onAir != nil && r.onAir.info.Burst == burst }
 
 // survivingBurst finds the burst that stays on the air: the floor holder's or, if another node controls the
 // floor, the one that was granted last.
@@ -218,7 +226,8 @@ func (x *Exchange) split(patched *room, rooms []*room, outs []floor.Output) {
 		patched.moveSeats(r, func(s *seat) bool { return s.talk == r.talks[0] })
 	}
 	for _, r := range rooms {
-		if r.onAir = r.burstAfterPatch(bursts); r.onAir != nil {
+		r.onAir = r.burstAfterPatch(bursts)
+		if r.onAir != nil {
 			// The burst continues in r only, so the other groups stop hearing it.
 			for _, other := range rooms {
 				for _, s := range other.joined {
@@ -250,7 +259,7 @@ func (x *Exchange) split(patched *room, rooms []*room, outs []floor.Output) {
 		for _, r := range rooms {
 			switch {
 			case r.seats[seatID] == nil || r.follows:
-			case o.Type == floor.BurstEnd && (r.onAir == nil || o.Burst != r.onAir.info.Burst):
+			case o.Type == floor.BurstEnd && !r.isOnAir(o.Burst):
 				r.dropBurst(bursts, o)
 				r.sendOutputs([]floor.Output{o})
 			default:

@@ -22,7 +22,8 @@ func (x *Exchange) Warn(left time.Duration) {
 // Quiet stops ordinary talking at this node, or allows it again. Talkers are stopped, calls end and requests
 // are refused. Emergency calls still go through, and people still hear the other nodes.
 func (x *Exchange) Quiet(on bool) {
-	if x.emergencyOnly.Swap(on) == on || !on {
+	wasOn := x.emergencyOnly.Swap(on)
+	if !on || wasOn {
 		return
 	}
 	for _, s := range x.ordinaryTalkers() {
@@ -60,7 +61,7 @@ func (x *Exchange) ordinaryTalkers() (list []*seat) {
 
 // isLocal reports whether the seat belongs to a person at this node, and not to another node or site.
 func (s *seat) isLocal() bool {
-	return s.node == thisNode && (s.opt.Site == 0 || s.opt.Site == s.exchange.deps.Site)
+	return s.node == thisNode && (!s.representsSite() || s.opt.Site == s.exchange.deps.Site)
 }
 
 // isEmergency reports whether a burst is an emergency call. The room's lock is held.

@@ -14,6 +14,9 @@ import (
 // Bursts of other nodes. Each burst goes to every node of the site: so late entry works everywhere, and the
 // recording survives the loss of the talker's node.
 
+// If two bursts compete, the higher grant number (Turn in a message) stays on the air. A burst that was
+// replaced or has ended becomes a tail: it stays open for its last packets.
+
 const (
 	maxEarlyBursts = 64              // bursts whose frames came before their announcement
 	maxTail        = 2 * time.Second // how long a replaced burst stays open if its end isn't announced
@@ -100,10 +103,12 @@ func (x *Exchange) handleBurstStart(node string, b burstStart) {
 func (r *room) startRemoteBurst(node string, b burstStart) {
 	s := r.seats[b.Seat]
 	if s == nil || s.node != node {
-		s = r.exchange.proxySeat(node, seatInfo{ID: b.Seat, Talk: b.Talk, Unit: b.Talker, Name: b.Name, Terminal: b.Terminal, Via: b.Via, Site: b.Site, Net: b.Net})
+		s = r.exchange.proxySeat(node, seatInfo{ID: b.Seat, Talk: b.Talk, Unit: b.Talker, Name: b.Name,
+			Terminal: b.Terminal, Via: b.Via, Site: b.Site, Net: b.Net})
 	}
 	info := voice.Info{
-		Burst: b.Burst, Talk: b.Talk, Talker: b.Talker, Name: b.Name, Precedence: b.Precedence, Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net,
+		Burst: b.Burst, Talk: b.Talk, Talker: b.Talker, Name: b.Name, Precedence: b.Precedence,
+		Emergency: b.Emergency, Exercise: b.Exercise, Site: b.Site, Net: b.Net,
 	}
 	age := min(max(time.Duration(b.Age)*time.Millisecond, 0), time.Hour)
 	burst := r.openBurst(s, info, b.Codec, node, time.Now().Add(-age))
@@ -125,7 +130,7 @@ func (r *room) startRemoteBurst(node string, b burstStart) {
 			r.attach(burst, l, true)
 		}
 	}
-	r.notifySiteLegs("")
+	r.notifySiteLegs(noEndCause)
 	r.publishSoon()
 }
 
@@ -256,8 +261,8 @@ func (x *Exchange) Frame(node string, frame []byte) {
 		return
 	}
 	now := time.Now()
-	if burst := x.nodes.incoming.findOrKeep(fusion.ID(frame[:frameBurstIDSize]), frame, now); burst != nil &&
-		burst.origin == node {
+	burst := x.nodes.incoming.findOrKeep(fusion.ID(frame[:frameBurstIDSize]), frame, now)
+	if burst != nil && burst.origin == node {
 		burst.receive(frame, now)
 	}
 }

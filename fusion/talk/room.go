@@ -30,12 +30,12 @@ type room struct {
 	floor         *floor.Machine
 	duplex        bool // a full-duplex call: floor is nil
 	seats         map[fusion.ID]*seat
-	joined        []*seat    // in the order of joining
-	onAir         *liveBurst // the burst on the air
-	unheard       []unheardTalker
-	tails         []*liveBurst // bursts that were replaced, or have ended and may still get their last packets
-	remoteStreams []*liveBurst // in a full-duplex call: the streams of other nodes
-	conference    *conference  // set in a conference, where only speakers have a stream
+	joined        []*seat         // in the order of joining
+	onAir         *liveBurst      // the burst on the air
+	unheard       []unheardTalker // radios' talkers whom the floor has refused or cut off
+	tails         []*liveBurst    // bursts that were replaced, or have ended and may still get their last packets
+	remoteStreams []*liveBurst    // in a full-duplex call: the streams of other nodes
+	conference    *conference     // set in a conference, where only speakers have a stream
 	floorTimer    *time.Timer
 	publishTimer  *time.Timer   // runs until the next State is published
 	currentPacket *voice.Packet // set while the floor decides about a packet of a seat that doesn't hold it
@@ -68,8 +68,8 @@ func (r *room) admit(s *seat) {
 	if r.onAir != nil && r.isListener(s) {
 		r.attach(r.onAir, s, time.Since(r.onAir.start) < lateEntryGrace)
 	}
-	if s.opt.Site != 0 {
-		r.notifySiteLegs("")
+	if s.representsSite() {
+		r.notifySiteLegs(noEndCause)
 	}
 	r.publishSoon()
 }
@@ -219,7 +219,9 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 	case floor.FloorRevoke:
 		in.Kind, in.Cause, in.Revoked = Revoked, o.Revoked.String(), o.Revoked
 	case floor.QueuePositionInfo:
-		if o.Position == 1 && s.isOutsideExercise() && r.onAir != nil && r.onAir.yieldsToRealSpeech() {
+		// Real speech from a gateway that takes no part in an exercise interrupts the exercise's burst.
+		realSpeechIsNext := o.Position == 1 && s.isOutsideExercise()
+		if realSpeechIsNext && r.onAir != nil && r.onAir.yieldsToRealSpeech() {
 			return // the floor comes in a moment, and a radio would give up if it were told to wait
 		}
 		in.Kind, in.Request, in.Place = Queued, o.Burst, o.Position
@@ -237,12 +239,13 @@ func (r *room) indicate(o floor.Output, name string, hearing int) {
 			s.pending = nil
 		}
 	}
-	if (in.Kind == Taken || in.Kind == Idle) && s.lastIndication == (lastIndication{in.Kind, in.Burst}) && s.opt.Site == 0 {
+	repeated := s.lastIndication == lastIndication{in.Kind, in.Burst}
+	if (in.Kind == Taken || in.Kind == Idle) && repeated && !s.representsSite() {
 		return // a new arbiter repeats what the old one said
 	}
 	s.lastIndication = lastIndication{in.Kind, in.Burst}
 	s.leg.Indicate(in)
-	if s.opt.Site != 0 {
+	if s.representsSite() {
 		return // messages to another site aren't for the journal of this one
 	}
 	switch in.Kind {
@@ -268,16 +271,21 @@ func (r *room) endForAll(cause string) {
 // closeIfUnused closes a room that nothing needs any more: no participants, patch, open call or emergency is
 // left. An emergency stays even without the unit's legs. x.mu and r.mu are held.
 func (r *room) closeIfUnused() {
-	isCall := r.talks[0].Group == 0
-	if isCall && r.callClosed {
+	if isCall(r.talks[0]) && r.callClosed {
 		r.endRemoteStreams()
 	}
 	remote := func(burst *liveBurst) bool { return !burst.local }
-	if r.onAir != nil && remote(r.onAir) || slices.ContainsFunc(r.tails, remote) {
+	if (r.onAir != nil && remote(r.onAir)) || slices.ContainsFunc(r.tails, remote) {
 		return // bursts of other nodes are recorded here even without listeners
 	}
-	if len(r.seats) > 0 || r.closed || !r.patch.IsZero() || isCall && !r.callClosed ||
-		r.floor != nil && len(r.floor.Emergencies()) > 0 || r.conference != nil && len(r.remoteStreams) > 0 {
+	openCall := isCall(r.talks[0]) && !r.callClosed
+	inUse := len(r.seats) > 0 || !r.patch.IsZero() || openCall
+	if r.closed || inUse {
+		return
+	}
+	hasEmergency := r.floor != nil && len(r.floor.Emergencies()) > 0
+	hasRemoteSpeakers := r.conference != nil && len(r.remoteStreams) > 0
+	if hasEmergency || hasRemoteSpeakers {
 		return
 	}
 	r.publishSoon()

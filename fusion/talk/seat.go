@@ -162,7 +162,8 @@ func (s *seat) Request(q Request) {
 	if q.Ordinary {
 		q.Precedence = s.exchange.defaultPrecedence(s.talk)
 	}
-	// People outside an exercise don't hear that it has the floor, and what they say is real.
+	// People outside an exercise don't hear its bursts, so they can't know that the floor is taken. Their
+	// speech is real, so it gets the highest precedence and interrupts the exercise.
 	if s.isOutsideExercise() && (r.onAir == nil || r.onAir.yieldsToRealSpeech()) {
 		q.Precedence = fusion.FlashOverride
 	}
@@ -191,7 +192,7 @@ func (s *seat) Release() {
 	defer r.mu.Unlock()
 	if r.conference != nil {
 		r.raiseHand(s, false)
-		if s.opt.Net != "" {
+		if isRadio := s.opt.Net != ""; isRadio {
 			r.endStream(s, "released")
 			r.publishSoon()
 		}

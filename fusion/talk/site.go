@@ -58,9 +58,12 @@ func (x *Exchange) JoinSite(ctx context.Context, group fusion.Number, site fusio
 	return s.(*seat), nil
 }
 
+// representsSite reports whether the seat is that of a SiteLeg.
+func (s *seat) representsSite() bool { return s.opt.Site != 0 }
+
 // unit gives the present talker's unit. For a seat that represents a site the room's lock is held.
 func (s *seat) unit() fusion.Number {
-	if s.opt.Site != 0 {
+	if s.representsSite() {
 		return s.speaker.Unit
 	}
 	return s.leg.Unit()
@@ -70,15 +73,17 @@ func (s *seat) unit() fusion.Number {
 func (s *seat) Meet(p Speaker) {
 	r := s.lockRoom()
 	defer r.mu.Unlock()
-	if !s.left && r.conference != nil && s.opt.Site != 0 {
+	if !s.left && r.conference != nil && s.representsSite() {
 		r.admitSiteTurn(s, p)
 	}
-	if s.left || r.floor == nil || s.opt.Site == 0 {
+	if s.left || r.floor == nil || !s.representsSite() {
 		return
 	}
 	s.speaker, s.opt.Name, s.opt.Net = p, p.Name, p.Net
-	in := floor.Input{Kind: floor.Meet, Seat: s.id, Unit: p.Unit, Burst: p.Burst, Precedence: p.Precedence, Emergency: p.Emergency, Site: p.Site}
+	in := floor.Input{Kind: floor.Meet, Seat: s.id, Unit: p.Unit, Burst: p.Burst, Precedence: p.Precedence,
+		Emergency: p.Emergency, Site: p.Site}
 	info := s.describe()
+	// Keep the request until it is answered, in case the arbiter changes.
 	s.pending = &floorRequest{Kind: in.Kind, Seat: s.id, Talk: s.talk, Info: &info, Unit: p.Unit, Burst: p.Burst,
 		Precedence: p.Precedence, Emergency: p.Emergency, Site: p.Site}
 	r.handle(in)
@@ -91,7 +96,8 @@ func (s *seat) Over(burstID fusion.ID, why floor.EndCause) {
 	if r.conference != nil && s.speaker.Burst == burstID {
 		s.speaker = Speaker{}
 	}
-	if burst := s.outgoing.Load(); !s.left && r.conference != nil && burst != nil && burst.info.Burst == burstID {
+	inConference := !s.left && r.conference != nil
+	if burst := s.outgoing.Load(); inConference && burst != nil && burst.info.Burst == burstID {
 		r.endStream(s, why.String())
 		r.publishSoon()
 	}
@@ -114,7 +120,7 @@ func (s *seat) Hearing(n int) {
 		return
 	}
 	s.siteListeners = n
-	if r.follows {
+	if r.follows { // another node is the arbiter; a repeated Join updates what it knows of the seat
 		info := s.describe()
 		r.toArbiter(floorRequest{Kind: floor.Join, Seat: s.id, Talk: s.talk, Info: &info})
 	}
@@ -131,6 +137,9 @@ func (s *seat) LeaveFor(why floor.EndCause) {
 	r.mu.Unlock()
 	s.leave()
 }
+
+// noEndCause is the cause for notifySiteLegs when no burst has just ended.
+const noEndCause = ""
 
 // notifySiteLegs tells the legs of other sites what is on the air. r.mu is held.
 func (r *room) notifySiteLegs(cause string) {

@@ -30,7 +30,8 @@ type JoinOptions struct {
 	Site fusion.Site // the other site that the seat represents (SiteLeg)
 }
 
-// CallMark returns JoinOptions.Mark for the parties of a call. A real call's speech is real in an exercise too.
+// CallMark returns JoinOptions.Mark for the parties of a call. For an exercise's call it is nil, which stands
+// for the current exercise. For a real call it points to "", so the speech stays real during an exercise.
 func CallMark(exerciseOfCall string) *string {
 	if exerciseOfCall != "" {
 		return nil

@@ -65,7 +65,7 @@ func (x *Exchange) sharedState(t fusion.Talk) sharedState {
 	if !s.State.Burst.IsZero() {
 		s.Age = time.Since(s.State.Since).Milliseconds()
 	}
-	s.State.Since = time.Time{}
+	s.State.Since = time.Time{} // Age is sent instead, as the nodes' clocks may differ
 	return s
 }
 

@@ -56,7 +56,7 @@ func (k *Keeper) Run(ctx context.Context, talks Talks) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case a := <-k.acts:
+		case a := <-k.acts: // a participant has raised or lowered a hand
 			k.write(ctx, "a hand is not written down", func(ctx context.Context) error { return k.deps.Act(ctx, a) })
 			continue
 		case <-tick.C:
@@ -181,6 +181,9 @@ func (k *Keeper) noteParticipants(m *meeting, sitting []talk.Sitting) {
 	}
 }
 
+// recordedAtThisSite reports whether the record shows somebody as present at a node of this site.
+func recordedAtThisSite(a state.Attendee) bool { return a.There() && a.Site == 0 }
+
 // attendanceChanges returns what the record must learn about the people at this node, and about those at
 // nodes that are gone. k.mu is held.
 func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
@@ -188,21 +191,26 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 	var people []state.Presence
 	for who, local := range m.participants {
 		attendee := m.attendees[who]
-		recordedHere := attendee.There() && attendee.Node == k.cfg.Node && attendee.Site == 0
+		recordedHere := recordedAtThisSite(attendee) && attendee.Node == k.cfg.Node
 		p := state.Presence{Unit: local.Unit, Name: local.Name, Via: local.Via,
 			Talked: int((local.Talked - local.recordedTalk) / time.Second)}
-		switch present := now.Sub(local.seenAt) < k.cfg.Grace; {
+		present := now.Sub(local.seenAt) < k.cfg.Grace
+		mayRepeat := now.Sub(local.recordedAt) >= repeatAfter
+		arrivalIsDue := !local.recorded || (!attendee.There() && mayRepeat)
+		changedDevice := recordedAtThisSite(attendee) && attendee.Via != local.Via
+		// A console wins over a leg at another node, since a chair needs one.
+		thisLegCounts := recordedHere || local.Via == viaConsole
+		switch { // a case without continue adds p to the list
 		case attendee.Removed.On && !recordedHere && p.Talked == 0:
 			continue
 		case attendee.Removed.On && !recordedHere: // removed, but some speaking time isn't recorded yet
 			p.Gone = true
-		case present && !recordedHere && (!local.recorded || !attendee.There() && now.Sub(local.recordedAt) >= repeatAfter):
+		case present && !recordedHere && arrivalIsDue:
 			// They have just joined, or the record still shows them as absent.
 		case present && local.Talked-local.recordedTalk >= recordTalkTimeEvery && recordedHere:
 			// Their speaking time is due to be recorded.
-		case present && attendee.There() && attendee.Site == 0 && attendee.Via != local.Via &&
-			(recordedHere || local.Via == viaConsole) && now.Sub(local.recordedAt) >= repeatAfter:
-			// They have changed devices. A console wins over a leg at another node, since a chair needs one.
+		case present && changedDevice && thisLegCounts && mayRepeat:
+			// The record must learn their new device.
 		case !present && recordedHere:
 			p.Gone = true
 		case !present:
@@ -214,7 +222,7 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 		people = append(people, p)
 	}
 	for who, a := range m.attendees { // they were here before this node restarted
-		if a.There() && a.Node == k.cfg.Node && a.Site == 0 && m.participants[who] == nil {
+		if recordedAtThisSite(a) && a.Node == k.cfg.Node && m.participants[who] == nil {
 			m.participants[who] = &participant{Sitting: talk.Sitting{Unit: a.Unit, Name: a.Name, Via: a.Via},
 				seenAt: now, recorded: true}
 		}
@@ -226,7 +234,7 @@ func (k *Keeper) attendanceChanges(m *meeting) []state.Attendance {
 // returns any, after nodeGrace.
 func (k *Keeper) departuresFromLostNodes(m *meeting, now time.Time) (out []state.Attendance) {
 	for _, a := range m.attendees {
-		if !a.There() || a.Site != 0 || a.Node == k.cfg.Node || k.deps.Alive(a.Node) {
+		if !recordedAtThisSite(a) || a.Node == k.cfg.Node || k.deps.Alive(a.Node) {
 			delete(m.lostSince, a.Who)
 			continue
 		}
@@ -249,7 +257,9 @@ func (k *Keeper) calledByOtherSite(m *meeting) (conf state.Conference, out []sta
 	defer k.mu.RUnlock()
 	now := k.deps.Now()
 	for who, a := range m.attendees {
-		if a.Rings > m.rung[who] && !a.There() && !a.Removed.On && now.Sub(time.UnixMilli(int64(a.Rings))) < ringFor {
+		calledAt := time.UnixMilli(int64(a.Rings))
+		newCall := a.Rings > m.rung[who] && now.Sub(calledAt) < ringFor
+		if newCall && !a.There() && !a.Removed.On {
 			out = append(out, a)
 		}
 	}
@@ -292,7 +302,7 @@ func (k *Keeper) siteChanges(group fusion.Number, m *meeting) (out []state.Confe
 	k.mu.RUnlock()
 	now := k.deps.Now()
 	for s, connected := range k.deps.Sites(group) {
-		if slices.Contains(away, s) != connected { // the record is up to date
+		if recordedAsConnected := !slices.Contains(away, s); recordedAsConnected == connected {
 			delete(m.changedSince, s)
 			continue
 		}

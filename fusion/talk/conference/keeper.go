@@ -101,19 +101,21 @@ func New(cfg Config, d Deps) *Keeper {
 // Follow updates the Keeper with an object from the record. It ignores objects that don't concern
 // conferences.
 func (k *Keeper) Follow(object any) {
-	group := fusion.Number(0)
+	group := fusion.Number(0) // the group whose rules have changed, if any
 	last := k.finalParticipants(object)
 	k.mu.Lock()
 	switch x := object.(type) {
 	case state.Conference:
 		group = x.Group
 		m := k.meetings[group]
+		ended := x.End != 0
 		switch {
-		case x.End != 0 && (m == nil || m.ID == x.ID):
-			if delete(k.meetings, group); m != nil {
+		case ended && (m == nil || m.ID == x.ID):
+			delete(k.meetings, group)
+			if m != nil {
 				k.ended = append(k.ended, endedMeeting{m, last, k.deps.Now()})
 			}
-		case x.End != 0: // an earlier conference, whose group's number is in use again
+		case ended: // an earlier conference, whose group's number is in use again
 		case m == nil || m.ID != x.ID:
 			k.meetings[group] = &meeting{Conference: x, attendees: make(map[string]state.Attendee),
 				participants: make(map[string]*participant), lostSince: make(map[string]time.Time),

@@ -7,7 +7,8 @@ import (
 )
 
 // In a conference of three sites, two of them may hear each other only through the home site. So only the
-// home site notices if one is cut off, and says so in the group's state.
+// home site notices if one is cut off, and says so in the group's state. A neighbour has several legs in a
+// conference, one for each speaker (lanes); only lane 0 carries this report.
 
 // absentSites is a conference at a neighbour, with the sites that aren't heard there.
 type absentSites struct {
@@ -21,14 +22,19 @@ func (l *session) reportAbsent() {
 		return
 	}
 	for key, g := range l.legs {
-		if key.lane != 0 || key.group.Site() != l.bridge.cfg.Self || l.bridge.cfg.Talks.Lanes(key.group) == 1 {
+		if key.lane != 0 || key.group.Site() != l.bridge.cfg.Self {
 			continue
 		}
-		away := slices.DeleteFunc(slices.Clone(l.bridge.cfg.Holders(key.group)), func(s fusion.Site) bool {
+		if isConference := l.bridge.cfg.Talks.Lanes(key.group) != 1; !isConference {
+			continue
+		}
+		otherSites := l.bridge.cfg.Holders(key.group)
+		away := slices.DeleteFunc(slices.Clone(otherSites), func(s fusion.Site) bool {
 			return s == l.site || l.bridge.Hears(s)
 		})
 		slices.Sort(away)
-		if away = away[:min(len(away), maxAway)]; !slices.Equal(away, g.away) {
+		away = away[:min(len(away), maxAway)]
+		if !slices.Equal(away, g.away) {
 			g.away = away
 			g.updateState("")
 		}
@@ -43,7 +49,11 @@ func (g *leg) handleAbsent(st groupState) {
 	}
 	old := *l.away.Load()
 	i := slices.IndexFunc(old, func(m absentSites) bool { return m.Group == g.group })
-	if i < 0 && len(st.Away) == 0 || i >= 0 && slices.Equal(old[i].Away, st.Away) {
+	var awayBefore []fusion.Site
+	if i >= 0 {
+		awayBefore = old[i].Away
+	}
+	if slices.Equal(awayBefore, st.Away) {
 		return // no change
 	}
 	updated := slices.DeleteFunc(slices.Clone(old), func(m absentSites) bool { return m.Group == g.group })

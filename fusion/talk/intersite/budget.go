@@ -36,7 +36,8 @@ func (b *budget) refill(now time.Time) {
 	case d > 0:
 		b.octets = min(b.bucketSize(), b.octets+float64(b.live.Rate)/8*d.Seconds())
 	case d > -time.Minute:
-		return // a packet that arrived earlier
+		// now is the arrival time of an older packet. A larger step back counts as a change of the clock.
+		return
 	}
 	b.refilledAt = now
 }

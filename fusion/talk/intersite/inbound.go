@@ -67,7 +67,8 @@ func (l *session) feed(s *incoming, d []byte, now time.Time) {
 		s.rateWindow, s.packetsInWindow = now, 0
 	}
 	_, _ = decodeSpeech(d, func(h header, payload []byte) { // the datagram was checked before
-		if s.packetsInWindow++; s.packetsInWindow > maxPacketRate {
+		s.packetsInWindow++
+		if s.packetsInWindow > maxPacketRate {
 			l.dropped.Add(1)
 			return
 		}
@@ -82,9 +83,9 @@ func (l *session) feed(s *incoming, d []byte, now time.Time) {
 
 func (s *incoming) push(p *voice.Packet, now time.Time) {
 	g := s.leg
-	h, announced := g.guest.There()
+	h, announced := g.guest.There() // the burst that is on the air at the neighbour
 	switch {
-	case announced && h.Burst == s.burst && g.guest.Heard():
+	case announced && h.Burst == s.burst && g.guest.Heard(): // the floor here has granted it
 		g.seat.Push(p)
 	case announced && h.Burst == s.burst: // the floor hasn't granted it here yet
 		if len(s.held) < earlyPackets {
@@ -92,7 +93,7 @@ func (s *incoming) push(p *voice.Packet, now time.Time) {
 			c.Payload = bytes.Clone(p.Payload)
 			s.held = append(s.held, c)
 		}
-	case !s.endedAt.IsZero() && now.Sub(s.endedAt) < tailFor:
+	case !s.endedAt.IsZero() && now.Sub(s.endedAt) < tailFor: // a late packet of an ended burst
 		g.seat.Push(p)
 	}
 }
@@ -104,8 +105,9 @@ func (in *inbound) begin(g *leg, id uint16, burst fusion.ID) {
 	}
 	now := g.session.bridge.cfg.Now()
 	for other, s := range in.streams {
-		// Drop this leg's unfinished streams, and any that ended more than tailFor ago.
-		if s.leg == g && s.endedAt.IsZero() || !s.endedAt.IsZero() && now.Sub(s.endedAt) > tailFor {
+		replaced := s.leg == g && s.endedAt.IsZero()
+		endedLongAgo := !s.endedAt.IsZero() && now.Sub(s.endedAt) > tailFor
+		if replaced || endedLongAgo {
 			in.drop(other)
 		}
 	}

@@ -75,7 +75,10 @@ func assignRungs(l bearer.Live, lastRung int, bursts []*demand) {
 	for _, d := range bursts[:sendable] {
 		d.rung = d.best
 	}
-	for !fits(l, bursts[:sendable]) && stepDown(lastRung, bursts[:sendable]) {
+	for !fits(l, bursts[:sendable]) {
+		if lowered := stepDown(lastRung, bursts[:sendable]); !lowered {
+			break
+		}
 	}
 }
 

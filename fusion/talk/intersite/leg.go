@@ -20,7 +20,7 @@ const noRoom = "no_room"
 type leg struct {
 	session *session
 	group   fusion.Number
-	lane    uint8
+	lane    uint8 // in a conference the neighbour has a leg for each speaker; otherwise 0
 	seat    talk.SiteSeat
 	gone    bool         // the group has ended
 	rung    atomic.Int32 // index in ladder of the coding that it gets; atomic, as the voice path reads it
@@ -30,13 +30,13 @@ type leg struct {
 	cause     string        // why the last burst ended, while none is being sent
 	listeners int           // how many hear the group here
 	away      []fusion.Site // in a conference of ours: sites that aren't heard here
-	ours      stateRepeater
+	ours      stateRepeater // the group's state here, which is repeated until the neighbour acknowledges it
 
 	// Speech from the neighbour.
 	theirs     remoteState
 	rateWindow time.Time // when the count of its bursts began
 	bursts     int
-	guest      floor.Guest
+	guest      floor.Guest // tracks the neighbour's burst; says when to ask the floor here for it (seat.Meet)
 	speaker    talk.Speaker
 }
 
@@ -89,7 +89,9 @@ func (g *leg) carries(info voice.Info) bool {
 	switch {
 	case info.Burst.IsZero():
 		return false
-	case info.Site == g.session.site || info.Site != 0 && !home:
+	case info.Site == g.session.site: // it came from this neighbour
+		return false
+	case info.Site != 0 && !home: // it came from a third site
 		return false
 	}
 	return info.Talk.Group == g.group || !g.session.shares(info.Talk.Group)
@@ -160,7 +162,7 @@ func (g *leg) handleIndication(i talk.Indication) {
 	if messageType == floor.FloorGranted && i.Burst != g.speaker.Burst {
 		g.seat.Over(i.Burst, floor.Released) // it ended before it was granted here
 	}
-	if g.guest.Told(messageType, i.Burst, i.Revoked) {
+	if mustRequest := g.guest.Told(messageType, i.Burst, i.Revoked); mustRequest {
 		g.seat.Meet(g.speaker)
 	}
 	switch {
@@ -173,8 +175,9 @@ func (g *leg) handleIndication(i talk.Indication) {
 
 // updateUrgency updates a burst's precedence and emergency while it lasts.
 func (g *leg) updateUrgency(i talk.Indication) {
-	if i.Burst == g.current.Burst && !i.Burst.IsZero() &&
-		(i.Emergency != g.current.Emergency || i.Prec != g.current.Precedence) {
+	isCurrent := i.Burst == g.current.Burst && !i.Burst.IsZero()
+	changed := i.Emergency != g.current.Emergency || i.Prec != g.current.Precedence
+	if isCurrent && changed {
 		g.current.Emergency, g.current.Precedence = i.Emergency, i.Prec
 		g.updateState("")
 	}
@@ -186,7 +189,8 @@ const maxBurstRate = 5
 // withinRate reports whether a state is accepted. It isn't if bursts come faster than people can press the
 // key.
 func (g *leg) withinRate(st groupState, now time.Time) bool {
-	if st.Talk == nil || g.theirs.talk != nil && g.theirs.talk.Burst == st.Talk.Burst {
+	beginsBurst := st.Talk != nil && (g.theirs.talk == nil || g.theirs.talk.Burst != st.Talk.Burst)
+	if !beginsBurst {
 		return true
 	}
 	if now.Sub(g.rateWindow) >= time.Second || now.Before(g.rateWindow) {

@@ -30,7 +30,12 @@ type linkInfo struct {
 
 // before orders the links to a neighbour: the shortest delay first, then by bearer and node, then the newest.
 func (link linkInfo) before(other linkInfo) bool {
-	return cmp.Or(cmp.Compare(link.Delay, other.Delay), cmp.Compare(link.Bearer, other.Bearer), cmp.Compare(link.node, other.node), cmp.Compare(other.number, link.number)) < 0
+	return cmp.Or(
+		cmp.Compare(link.Delay, other.Delay),
+		cmp.Compare(link.Bearer, other.Bearer),
+		cmp.Compare(link.node, other.node),
+		cmp.Compare(other.number, link.number),
+	) < 0
 }
 
 // maxNodeLinks limits the links that another node may list.
@@ -139,5 +144,5 @@ func (l *session) info() linkInfo {
 		number: l.number}
 }
 
-// usable reports whether speech may use a link.
+// usable reports whether speech may use a link: the neighbour answers, and hasn't been silent lately.
 func (l *session) usable() bool { return l.answers.Load() && !l.suspect.Load() }

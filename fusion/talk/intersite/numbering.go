@@ -33,8 +33,10 @@ func (n *numbering) renumber(p *voice.Packet) (seq uint16, ticks uint32) {
 			seq, ticks = n.last.seq+1, n.last.time+elapsed
 		}
 	}
-	if !n.begun || int16(seq-n.last.seq) > 0 {
-		n.begun, n.last.seq, n.last.time, n.lastArrived = true, seq, ticks, p.Arrived
+	if !n.begun || int16(seq-n.last.seq) > 0 { // the newest packet so far; the numbers wrap around
+		n.begun = true
+		n.last.seq, n.last.time = seq, ticks
+		n.lastArrived = p.Arrived
 	}
 	return seq, ticks
 }
@@ -49,10 +51,11 @@ type meter struct {
 	peak   int64 // the highest rate of any second
 }
 
+// add counts a packet, and returns the peak rate in bit/s.
 func (m *meter) add(p *voice.Packet) int64 {
 	d := p.Arrived.Sub(m.since)
 	if d >= time.Second || d < 0 {
-		if !m.since.IsZero() && d > 0 && d < 2*time.Second {
+		if !m.since.IsZero() && d > 0 && d < 2*time.Second { // a longer period had a pause, and isn't measured
 			m.peak = max(m.peak, int64(float64(m.octets)*8/d.Seconds()))
 		}
 		m.since, m.octets = p.Arrived, 0

@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
+// Bursts share the link by being coded at lower rates. A rung is an index into the list of codings (ladder):
+// passThrough, 0, is the best, and a larger index is a step down. The rider is the protocol for pictures,
+// which uses the bandwidth that speech leaves.
+
 const (
 	maxUndecided = 50               // packets of a burst that wait until its first state is written
 	riseAfter    = 3 * time.Second  // how long there must have been more room before a burst uses it
@@ -76,7 +80,9 @@ func (s *outbound) init(l *session) {
 func (s *outbound) streamOf(info voice.Info) *stream {
 	st := s.bursts[info.Burst]
 	if st == nil {
-		for s.lastStreamID++; s.byID[s.lastStreamID] != nil || s.lastStreamID == 0; s.lastStreamID++ {
+		s.lastStreamID++
+		for s.byID[s.lastStreamID] != nil || s.lastStreamID == 0 { // the numbers wrap around
+			s.lastStreamID++
 		}
 		s.burstCount++
 		st = &stream{id: s.lastStreamID, burst: info.Burst, currentRung: notLive,
@@ -103,7 +109,7 @@ func (s *outbound) begin(info voice.Info, rung int) uint16 {
 	st := s.streamOf(info)
 	st.begun = true
 	if rung != passThrough {
-		st.best = passThrough + 1
+		st.best = passThrough + 1 // a burst that begins coded stays coded
 	}
 	return st.id
 }
@@ -198,6 +204,7 @@ func (s *outbound) settle(now time.Time) {
 // s.mu is held.
 func (s *outbound) reassign(now time.Time) {
 	s.settledAt = now
+	// extra stands for a burst that might begin next. The real bursts are assigned without it.
 	extra := &demand{rank: rank{precedence: fusion.Routine}, arrival: s.burstCount + 1, rate: s.lastRate}
 	all := []*demand{extra}
 	for _, st := range s.byID {
@@ -239,7 +246,11 @@ func (s *outbound) packTime(st *stream) time.Duration {
 		return longest
 	}
 	rate := max(st.rate, usualOpusRate)
-	for d < longest && l.Rate-controlRate(l)-peakRate(streamRate(l, d, rate), d) < l.Rate/spareShare {
+	for d < longest {
+		spare := l.Rate - controlRate(l) - peakRate(streamRate(l, d, rate), d)
+		if spare >= l.Rate/spareShare {
+			break
+		}
 		d += voice.FrameTime
 	}
 	return min(d, longest)
@@ -251,7 +262,7 @@ func (s *outbound) step(st *stream, now time.Time) {
 	switch {
 	case st.rung == st.currentRung:
 		st.betterRungSince = time.Time{}
-	case st.rung > st.currentRung:
+	case st.rung > st.currentRung: // a worse coding
 		s.noteStepDown(now)
 		st.currentRung, st.betterRungSince = st.rung, time.Time{}
 	case !st.wasSent: // a new burst

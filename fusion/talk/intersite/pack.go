@@ -31,7 +31,8 @@ func (p *packer) add(v *voice.Packet, now time.Time, emit func([]byte)) {
 	}
 	d := packetDuration(v.Codec, v.Payload)
 	follows := v.Codec == p.next.codec && v.Seq == p.next.seq && v.Time == p.next.time && !v.Marker
-	if p.packets > 0 && (!follows || len(p.buf)+maxLengthSize+len(v.Payload) > p.size || p.packets == maxPackets) {
+	full := len(p.buf)+maxLengthSize+len(v.Payload) > p.size || p.packets == maxPackets
+	if p.packets > 0 && (!follows || full) {
 		p.flush(emit)
 	}
 	if p.packets == 0 {

@@ -56,11 +56,12 @@ func (a *Lane) Room() bearer.Live {
 		s.budget.setLimits(p.Live, now)
 	}
 	l := p.Live
-	if l.Pictures > 0 {
+	if l.Pictures > 0 { // on this bearer, pictures have an overhead of their own
 		l.Overhead = l.Pictures
 	}
 	l.Rate = s.spareRate()
-	l.Size = min(l.Size, max(int(float64(p.Rate)/8*airtime.Seconds())-l.Overhead, minDatagram))
+	octetsInAirtime := int(float64(p.Rate) / 8 * airtime.Seconds())
+	l.Size = min(l.Size, max(octetsInAirtime-l.Overhead, minDatagram))
 	if datagramRate := int64(float64(l.Size+l.Overhead) * 8 / window.Seconds()); datagramRate > 0 {
 		l.Rate -= l.Rate % datagramRate // only complete datagrams fit into a window, which matters on slow links
 	}
@@ -79,7 +80,7 @@ func (s *outbound) speechOctets() float64 {
 	for _, st := range s.byID {
 		if st.carried() {
 			rate := max(st.rate, usualOpusRate)
-			if st.currentRung != passThrough {
+			if st.currentRung != passThrough { // it is coded again for this link
 				rate = int64(ladder[st.currentRung].Bitrate)
 			}
 			total += peakRate(streamRate(l, st.pack.maxHeld, rate), st.pack.maxHeld)
@@ -90,7 +91,8 @@ func (s *outbound) speechOctets() float64 {
 
 // peakRate returns the bit rate of a stream in its fullest window, where datagrams count as a whole.
 func peakRate(rate int64, pack time.Duration) int64 {
-	return int64(float64(rate) * (float64((window+sliceLength)/pack) + 1) * pack.Seconds() / window.Seconds())
+	mostDatagrams := float64((window+sliceLength)/pack) + 1 // each holds speech of the duration pack
+	return int64(float64(rate) * mostDatagrams * pack.Seconds() / window.Seconds())
 }
 
 // Send sends a datagram of the rider. It returns false if there is no room now. The rider's control messages,
@@ -152,7 +154,7 @@ const (
 func (t *usageWindow) advance(now time.Time, rate int64) {
 	at := now.UnixNano() / int64(sliceLength)
 	fresh := usageSlice{allowed: float64(rate) / 8 * sliceLength.Seconds()}
-	if d := at - t.current; d < 0 || d > windowSlices { // nothing was sent
+	if d := at - t.current; d < 0 || d > windowSlices { // the clock was set back, or nothing was sent for a window
 		for i := range t.slices {
 			t.slices[i] = fresh
 		}
@@ -205,9 +207,11 @@ func (t *usageWindow) leftForRider(now time.Time, rate int64, speech float64) fl
 // updateRider tells the rider whether it may use this link.
 func (l *session) updateRider() {
 	r := l.bridge.cfg.Beside
+	carriesSpeech := l.seated
+	riderUsesLink := l.lane != nil
 	switch {
-	case r == nil || l.seated == (l.lane != nil): // nothing to tell
-	case l.seated:
+	case r == nil || carriesSpeech == riderUsesLink: // nothing to tell
+	case carriesSpeech:
 		l.lane = &Lane{session: l, out: &l.out}
 		r.Up(l.site, l.lane)
 	default:

@@ -16,6 +16,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice"
 )
 
+// A session seats the neighbour in each shared group. Both ends repeat their groups' states until they are
+// acknowledged. A rung is one of the codings that speech steps down through when the link is full. The rider
+// is the protocol for pictures, which shares the link.
+
 const (
 	sharingCheckEvery = time.Second // how often the shared groups are read
 	maxDatagramRate   = 2000        // accepted from a neighbour in a second
@@ -64,7 +68,7 @@ type session struct {
 	seated           bool   // the neighbour has seats in the groups through this link
 	weSaidStandby    bool   // we have said that speech uses another link
 	theySaidStandby  bool   // the neighbour has said so
-	life             uint32 // see newLife
+	life             uint32 // increases whenever we start afresh with the neighbour
 	theirLife        uint32
 	heardAt          time.Time
 	nextBeat         time.Time
@@ -105,7 +109,7 @@ func (l *session) standby() bool {
 	}
 	standby := l.bridge.hasBetterLink(l)
 	if standby != l.weSaidStandby {
-		l.weSaidStandby, l.nextBeat = standby, time.Time{}
+		l.weSaidStandby, l.nextBeat = standby, time.Time{} // tell the neighbour at once
 	}
 	return standby
 }
@@ -113,8 +117,9 @@ func (l *session) standby() bool {
 // busy reports whether somebody talks on this link, or the end of a burst hasn't been told yet.
 func (l *session) busy() bool {
 	for _, g := range l.legs {
-		if g.theirs.talk != nil || g.ours.state.Talk != nil ||
-			!g.ours.state.Ended.IsZero() && g.ours.pending() && g.ours.tries < quickRepeats {
+		somebodyTalks := g.theirs.talk != nil || g.ours.state.Talk != nil
+		repeatsEnd := !g.ours.state.Ended.IsZero() && g.ours.pending() && g.ours.tries < quickRepeats
+		if somebodyTalks || repeatsEnd {
 			return true
 		}
 	}
@@ -198,12 +203,15 @@ func (l *session) checkLink(ctx context.Context, now time.Time) {
 		l.bridge.cfg.Log.Warn("another site is not heard live any more", "site", l.site, "remote", l.link.Remote())
 		l.disconnect(floor.LinkLost)
 	}
-	if suspect := l.up && now.Sub(l.heardAt) > l.bridge.cfg.Quiet*2/3+l.delay/4; suspect != l.suspect.Load() {
+	suspectAfter := l.bridge.cfg.Quiet*2/3 + l.delay/4 // shorter than silenceLimit
+	suspect := l.up && now.Sub(l.heardAt) > suspectAfter
+	if suspect != l.suspect.Load() {
 		l.suspect.Store(suspect)
 		l.bridge.linkChanged(l)
 	}
 	// A link that goes on standby keeps its seats until nobody talks on it.
-	switch l.seated = l.up && (!l.standby() || l.seated && l.busy()); {
+	l.seated = l.up && (!l.standby() || (l.seated && l.busy()))
+	switch {
 	case !l.seated && len(l.legs) > 0:
 		l.unseatAll(floor.LinkLost)
 	case l.seated && !l.nextSharingCheck.After(now):
@@ -226,7 +234,11 @@ func (l *session) updateLimits(now time.Time) {
 // recode tells the legs which coding they get.
 func (l *session) recode() {
 	for g, rung := range l.out.takeRecoded() {
-		if l.legs[g.key()] == g && int(g.rung.Swap(int32(rung))) != rung {
+		if l.legs[g.key()] != g {
+			continue // the leg has been dropped since
+		}
+		previous := int(g.rung.Swap(int32(rung)))
+		if previous != rung {
 			g.seat.Reformat()
 		}
 	}
@@ -393,7 +405,8 @@ func (l *session) handleDatagram(ctx context.Context, d []byte) {
 	if now.Sub(l.rateWindow) >= time.Second || now.Before(l.rateWindow) {
 		l.rateWindow, l.datagrams = now, 0
 	}
-	if l.datagrams++; l.datagrams > maxDatagramRate {
+	l.datagrams++
+	if l.datagrams > maxDatagramRate {
 		l.dropped.Add(1)
 		return
 	}
@@ -431,7 +444,8 @@ func (l *session) handleControl(ctx context.Context, msg controlMessage, now tim
 	l.out.setLastRung(last)
 	standbyChanged := l.theySaidStandby != msg.Aside
 	l.theySaidStandby = msg.Aside
-	if l.theirLife = msg.Life; !l.up {
+	l.theirLife = msg.Life
+	if !l.up {
 		l.connect(ctx)
 	} else if standbyChanged {
 		l.checkLink(ctx, now) // seats must exist before its group states are handled

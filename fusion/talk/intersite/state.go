@@ -15,8 +15,8 @@ const (
 
 // stateRepeater repeats a group's state until the neighbour has it. Time is passed in.
 type stateRepeater struct {
-	state groupState
-	acked uint32
+	state groupState // its revision, Rev, is 0 until the first set
+	acked uint32     // the revision that the neighbour has acknowledged
 	next  time.Time
 	tries int
 }
@@ -32,13 +32,16 @@ func (p *stateRepeater) set(st groupState) bool {
 }
 
 func sameState(a, b groupState) bool {
-	if a.Hearing != b.Hearing || a.Ended != b.Ended || a.Cause != b.Cause || (a.Talk == nil) != (b.Talk == nil) || !slices.Equal(a.Away, b.Away) {
+	if a.Hearing != b.Hearing || a.Ended != b.Ended || a.Cause != b.Cause || !slices.Equal(a.Away, b.Away) {
 		return false
 	}
-	return a.Talk == nil || *a.Talk == *b.Talk
+	if a.Talk == nil || b.Talk == nil {
+		return a.Talk == nil && b.Talk == nil
+	}
+	return *a.Talk == *b.Talk
 }
 
-// pending reports whether the state must still be repeated.
+// pending reports whether the state must still be repeated: it isn't acknowledged, or somebody talks.
 func (p *stateRepeater) pending() bool {
 	return p.state.Rev != 0 && (p.acked != p.state.Rev || p.state.Talk != nil)
 }
@@ -53,7 +56,8 @@ func (p *stateRepeater) noteSent(now time.Time, interval time.Duration) {
 	case p.acked == p.state.Rev:
 		interval = refreshEvery
 	case p.tries > quickRepeats:
-		interval = min(maxRepeatEvery, interval<<min(p.tries-quickRepeats, 6))
+		const maxDoublings = 6
+		interval = min(maxRepeatEvery, interval<<min(p.tries-quickRepeats, maxDoublings))
 	}
 	p.next = now.Add(interval)
 }
