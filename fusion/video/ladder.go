@@ -2,6 +2,10 @@ package video
 
 import "time"
 
+// A source sends its pictures in several sizes, called layers; layer 0 is the smallest. As a viewer's limit
+// (what its link carries, in bit/s) falls, the viewer goes down a ladder: a smaller layer, fewer pictures,
+// stills, nothing. So a larger Step is a worse picture.
+
 // Step says how much of a source a viewer gets.
 type Step uint8
 
@@ -52,7 +56,7 @@ func (s Shown) Name() string {
 // upstream.
 func (s Shown) cappedBy(upstream Shown) Shown {
 	switch {
-	case upstream == Shown{}:
+	case upstream == Shown{}: // nothing is known of an upstream limit
 	case upstream.Step > s.Step, upstream.Step == Nothing && upstream.Why != AsAsked:
 		return upstream
 	case upstream.Step == s.Step && s.Step == Stills:
@@ -135,8 +139,8 @@ func bestStep(o offer, maxLayer uint8, limit uint64, current Shown) Shown {
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
 	// Allow the time to send a still plus a quarter, rounded up to whole seconds.
-	every := max(minStillEvery,
-		time.Duration(float64(o.stillSize*8)*1.25/float64(limit)*float64(time.Second)).Truncate(time.Second)+time.Second)
+	sendTime := time.Duration(float64(o.stillSize*8) * 1.25 / float64(limit) * float64(time.Second))
+	every := max(minStillEvery, sendTime.Truncate(time.Second)+time.Second)
 	if every > maxStillEvery {
 		return Shown{Step: Nothing, Why: LinkTooThin}
 	}
@@ -216,8 +220,10 @@ func (l *ladder) step(now time.Time, o offer, maxLayer uint8, limit uint64) Show
 // source reduces its rate. Otherwise they would stop just before they fit again.
 func (l *ladder) awaitsSource(now time.Time, o offer, to Shown, limit uint64) bool {
 	// Wait only on a drop from full motion to stills, and only if the source is likely to meet the limit.
-	if l.current.Step != Moving || l.current.Slower || to.Step != Stills || l.began.Equal(now) ||
-		limit < minSourceRate || o.bps[l.current.Layer] > adaptExcess*limit {
+	fullMotion := l.current.Step == Moving && !l.current.Slower
+	newViewer := l.began.Equal(now)
+	dropsToStills := fullMotion && to.Step == Stills && !newViewer
+	if !dropsToStills || limit < minSourceRate || o.bps[l.current.Layer] > adaptExcess*limit {
 		l.adaptingSince = time.Time{}
 		return false
 	}

@@ -20,7 +20,9 @@ type keptPacket struct {
 }
 
 func (h *keptPacket) keep(p *Packet) {
-	h.seq, h.time, h.marker, h.codec, h.used = p.Seq, p.Time, p.Marker, p.Codec, true
+	h.used = true
+	h.seq, h.time = p.Seq, p.Time
+	h.marker, h.codec = p.Marker, p.Codec
 	h.payload = append(h.payload[:0], p.Payload...)
 }
 
@@ -52,14 +54,14 @@ func (k *keyFrame) packet(i int) Packet {
 // layer is one size of a source's pictures. Source.mu guards it.
 type layer struct {
 	recent         []keptPacket // a ring, by sequence number
-	key            *keyFrame
-	partial        *keyFrame
-	partialTime    uint32 // timestamp of the partial key frame
-	noPictureYet   bool   // the partial key frame has no coded picture yet
-	seen           bool   // a packet has arrived
-	next           uint16 // sequence number after the highest one so far
+	key            *keyFrame    // the last complete key frame
+	partial        *keyFrame    // the key frame that is being collected
+	partialTime    uint32       // timestamp of the partial key frame
+	noPictureYet   bool         // the partial key frame has no coded picture yet
+	seen           bool         // a packet has arrived
+	next           uint16       // sequence number after the highest one so far
 	rate           meter
-	gop            gop
+	gop            gop       // the pictures since the last key frame
 	keyRequestedAt time.Time // when a key frame was last requested
 	keyRequests    int       // number of these requests, for a source that can answer them
 	stray          uint16    // the last number that was far from all others
@@ -109,13 +111,14 @@ func (l *layer) take(c Codec, p *Packet, now time.Time) (flags payloadFlags, ver
 // checkSeq judges a sequence number. One far from the others is accepted if a key frame begins there, or if
 // the next packet follows it (RFC 3550 appendix A.1).
 func (l *layer) checkSeq(seq uint16, flags payloadFlags) seqVerdict {
-	ahead := seq - l.next
+	ahead, behind := seq-l.next, l.next-seq // both wrap around
+	followsStray := l.strayed && seq == l.stray+1
 	switch {
 	case !l.seen || ahead < maxSeqJump:
 		return inOrder
-	case -ahead <= keptPackets:
+	case behind <= keptPackets:
 		return late
-	case flags&startsKey != 0 || l.strayed && seq == l.stray+1:
+	case flags&startsKey != 0 || followsStray:
 		l.strayed = false
 		return restarted
 	}

@@ -11,6 +11,9 @@ const keptKeyFrames = 2
 // halfRange compares sequence numbers that wrap around: a-b < halfRange means that a is at or after b.
 const halfRange = 1 << 15
 
+func seqAtOrAfter(a, b uint16) bool { return a-b < halfRange }
+func seqBefore(a, b uint16) bool    { return b-a-1 < halfRange }
+
 // numbering gives a viewer continuous sequence numbers and timestamps, whichever layers it gets and whatever
 // is left out. Packets that were lost before the switch stay a gap.
 type numbering struct {
@@ -68,8 +71,9 @@ func (n *numbering) late(layer uint8, seq uint16, time uint32) (uint16, uint32, 
 	end := n.next
 	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
 		s := &n.shifts[i%maxShifts]
-		if viewerSeq := seq + s.add; s.layer == layer && !s.kept &&
-			viewerSeq-s.from < halfRange && end-viewerSeq-1 < halfRange { // s.from <= viewerSeq < end
+		viewerSeq := seq + s.add
+		inThisShift := seqAtOrAfter(viewerSeq, s.from) && seqBefore(viewerSeq, end)
+		if s.layer == layer && !s.kept && inThisShift {
 			return viewerSeq, time + s.time, true
 		}
 		end = s.from
@@ -79,11 +83,11 @@ func (n *numbering) late(layer uint8, seq uint16, time uint32) (uint16, uint32, 
 
 // find returns the packet that had one of the viewer's numbers.
 func (n *numbering) find(viewerSeq uint16) (s shift, seq uint16, ok bool) {
-	if n.next-viewerSeq-1 >= halfRange { // not sent yet
+	if !seqBefore(viewerSeq, n.next) { // not sent yet
 		return shift{}, 0, false
 	}
 	for i := n.count - 1; i >= 0 && i >= n.count-maxShifts; i-- {
-		if s := n.shifts[i%maxShifts]; viewerSeq-s.from < halfRange {
+		if s := n.shifts[i%maxShifts]; seqAtOrAfter(viewerSeq, s.from) {
 			return s, viewerSeq - s.add, true
 		}
 	}

@@ -40,8 +40,11 @@ type finishedGOP struct {
 
 // note takes a packet that came in order.
 func (g *gop) note(p *Packet, flags payloadFlags, gap bool, keyRequests int, now time.Time) {
-	if !g.seen || p.Time != g.time {
-		g.seen, g.time, g.kind, g.afterGap = true, p.Time, 0, gap
+	if !g.seen || p.Time != g.time { // a new picture begins
+		g.seen = true
+		g.time = p.Time
+		g.kind = 0
+		g.afterGap = gap
 	} else if g.kind == 0 && gap {
 		g.afterGap = true
 	}
@@ -72,10 +75,14 @@ func (g *gop) end(keyRequests int, now time.Time) {
 	if g.fromKeyFrame && g.keyRequests == keyRequests && finished.lasted <= maxGOP {
 		g.last, g.before = finished, g.last
 	}
-	g.fromKeyFrame, g.began, g.keyRequests, g.octets, g.keyOctets = true, now, keyRequests, 0, 0
+	g.fromKeyFrame = true
+	g.began = now
+	g.keyRequests = keyRequests
+	g.octets, g.keyOctets = 0, 0
 }
 
-// steady reports whether key frames come by themselves and regularly.
+// steady reports whether key frames come by themselves and regularly: the last two GOPs differ in length by
+// less than a quarter.
 func (g *gop) steady() bool {
 	a, b := g.last.lasted, g.before.lasted
 	return a > 0 && b > 0 && a < b*5/4 && b < a*5/4
@@ -130,7 +137,9 @@ func (s *frameDropper) drops(g *gop, slow bool, limit uint64) bool {
 			s.shown = g.kind&droppable == 0 && !g.spent(limit)
 			// Stop until the next key frame if a reference picture is left out, or if packets were lost
 			// next to ones that are left out, since renumbering would hide that loss from the viewer.
-			s.cut = !s.shown && g.kind&droppable == 0 || g.afterGap && (!s.shown || !previousShown || s.dropped)
+			referenceLeftOut := !s.shown && g.kind&droppable == 0
+			nextToLeftOut := !s.shown || !previousShown || s.dropped
+			s.cut = referenceLeftOut || (g.afterGap && nextToLeftOut)
 			s.shown = s.shown && !s.cut
 		}
 	}

@@ -37,7 +37,8 @@ func (v *View) Listen(on bool) {
 	s.mu.Lock()
 	defer s.unlock()
 	_, isListener := v.sink.(Listener)
-	if v.listens = on && isListener && !v.ended; !v.ended {
+	v.listens = on && isListener && !v.ended
+	if !v.ended {
 		s.updateListeners()
 	}
 }
@@ -48,7 +49,8 @@ func (s *Source) updateListeners() {
 	for _, v := range s.views {
 		heard = heard || v.listens
 	}
-	if s.heard.Swap(heard) == heard {
+	wasHeard := s.heard.Swap(heard)
+	if wasHeard == heard {
 		return
 	}
 	if m, ok := s.origin.(Microphone); ok {

@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
+// A source gets its packets from an Origin, the gateway's side, in several sizes called layers; layer 0 is
+// the smallest. Each viewer is on a step that its link can carry: moving pictures of one layer, stills, or
+// nothing.
+
 // Times and limits of a source.
 const (
 	linger             = 5 * time.Second         // how long it runs on without viewers
@@ -63,10 +67,10 @@ func (s *Source) unlock() {
 	}
 	s.draining = true
 	for len(s.pendingCalls) > 0 {
-		verdict := s.pendingCalls[0]
+		call := s.pendingCalls[0]
 		s.pendingCalls = s.pendingCalls[1:]
 		s.mu.Unlock()
-		verdict()
+		call()
 		s.mu.Lock()
 	}
 	s.pendingCalls, s.draining = nil, false
@@ -166,7 +170,8 @@ func (s *Source) Push(p *Packet) {
 	now := s.now()
 	s.mu.Lock()
 	defer s.unlock()
-	if !s.running && !s.alwaysOn || len(p.Payload) == 0 || len(p.Payload) > MaxPayload || p.Layer >= MaxLayers {
+	unwanted := !s.running && !s.alwaysOn
+	if unwanted || !p.valid() {
 		s.stats.dropped.Add(1)
 		return
 	}
@@ -210,6 +215,10 @@ func (s *Source) Push(p *Packet) {
 			s.stats.sent.Add(uint64(len(b.to)))
 		}
 	}
+}
+
+func (p *Packet) valid() bool {
+	return len(p.Payload) > 0 && len(p.Payload) <= MaxPayload && p.Layer < MaxLayers
 }
 
 func (s *Source) batch(o Outlet) *batch {
@@ -283,7 +292,7 @@ func (s *Source) requestKeyFrame(layer uint8, now time.Time) bool {
 		return false
 	}
 	l.keyRequestedAt = now
-	if _, timed := s.origin.(Timed); !timed {
+	if _, timed := s.origin.(Timed); !timed { // a Timed origin ignores requests
 		l.keyRequests++
 	}
 	s.stats.keys.Add(1)
@@ -329,7 +338,8 @@ func (s *Source) step(v *View, now time.Time) (to Shown) {
 	if v.fixedLayer == noFixedLayer {
 		return v.ladder.step(now, s.offer(), s.topLayer(v.maxLayer), v.limit)
 	}
-	if to.Layer = v.fixedLayer - 1; v.limit == 0 || !s.layers[to.Layer].seen {
+	to.Layer = v.fixedLayer - 1 // fixedLayer counts from 1
+	if v.limit == 0 || !s.layers[to.Layer].seen {
 		to.Step = Nothing
 	}
 	return to
@@ -375,14 +385,18 @@ func (s *Source) adapt(v *View, now time.Time) {
 		if v.needsKey && k != nil && v.still == nil {
 			v.sendKeyFrame(to.Layer, k, now)
 		}
-		if v.needsKey || v.layer != to.Layer || v.dropper.cut && !to.Slower {
+		// After a reference picture was left out, full motion can resume only at a key frame.
+		resumesFullMotion := v.dropper.cut && !to.Slower
+		if v.needsKey || v.layer != to.Layer || resumesFullMotion {
 			s.requestKeyFrame(to.Layer, now)
 		}
 	case Stills, Nothing:
 		stillRequested := !v.stillRequestedAt.IsZero()
 		// Send the kept key frame if it is newer than the viewer's request, or if the next still is due.
-		if unsent := k != nil && k != v.still; unsent && stillRequested && k.at.After(v.stillRequestedAt) ||
-			unsent && to.Step == Stills && now.Sub(v.stillAt) >= to.Every {
+		unsent := k != nil && k != v.still
+		answersRequest := unsent && stillRequested && k.at.After(v.stillRequestedAt)
+		stillIsDue := unsent && to.Step == Stills && now.Sub(v.stillAt) >= to.Every
+		if answersRequest || stillIsDue {
 			v.sendKeyFrame(to.Layer, k, now)
 		} else if stillRequested {
 			s.requestKeyFrame(to.Layer, now)
@@ -430,6 +444,11 @@ func (s *Source) tick(now time.Time) {
 	s.requestRates(now)
 }
 
+// worthTrying reports whether a layer isn't being sent, and wasn't requested in vain lately.
+func (l *layer) worthTrying(now time.Time) bool {
+	return !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry)
+}
+
 // requestRates tells the origin the rate for each layer: the highest limit among its viewers. A viewer who
 // gets stills because the smallest layer doesn't fit counts for that layer. A viewer who waits for the first
 // packet counts for all layers.
@@ -452,13 +471,13 @@ func (s *Source) requestRates(now time.Time) {
 			need[v.step.Layer] = max(need[v.step.Layer], bps)
 		}
 		// A smaller layer may exist that nobody has wanted so far.
-		if v.step.Why == LinkTooThin && v.limit > 0 || v.step.Layer > v.maxLayer {
+		if (v.step.Why == LinkTooThin && v.limit > 0) || v.step.Layer > v.maxLayer {
 			tryBelow := int(v.step.Layer)
 			if v.step.Step == Nothing {
 				tryBelow = min(int(v.maxLayer)+1, MaxLayers)
 			}
 			for i := range tryBelow {
-				if l := &s.layers[i]; !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry) {
+				if s.layers[i].worthTrying(now) {
 					need[i] = max(need[i], bps)
 				}
 			}
@@ -466,7 +485,7 @@ func (s *Source) requestRates(now time.Time) {
 		// A larger layer may exist that nobody has wanted so far.
 		if v.step.Step == Moving && v.step.Why == AsAsked {
 			for i := int(v.step.Layer) + 1; i <= min(int(v.maxLayer), MaxLayers-1); i++ {
-				if l := &s.layers[i]; !l.seen && (l.absentAt.IsZero() || now.Sub(l.absentAt) > absentLayerRetry) {
+				if s.layers[i].worthTrying(now) {
 					need[i] = max(need[i], bps)
 				}
 			}

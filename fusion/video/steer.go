@@ -35,12 +35,13 @@ var (
 // every second. Steer waits a moment for a refusal. An Origin must not call it.
 func (s *Source) Steer(c Steer) (began bool, err error) {
 	done := make(chan error, 1)
-	if began, err = s.Point(c, func(err error) {
+	began, err = s.Point(c, func(err error) {
 		select {
 		case done <- err:
 		default: // an answer is already there
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return began, err
 	}
 	timeout := time.NewTimer(refusalWait)

@@ -82,8 +82,9 @@ func (sw *Switch) all() []*Source {
 	return slices.Collect(maps.Values(sw.sources))
 }
 
-// Add makes a source known. It fails if the ID is taken or there are too many sources. A source that is only
-// Borrowed is replaced by a real one, since a camera may connect to another node of its site.
+// Add makes a source known. It fails if the ID is taken or there are too many sources. A Borrowed source,
+// whose pictures come from another switch, is replaced by a real one, since a camera may connect to another
+// node of its site.
 func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 	if info.ID.IsZero() {
 		return nil, fusion.E(fusion.BadRequest, "source_without_id", "")
@@ -96,7 +97,7 @@ func (sw *Switch) Add(info Info, origin Origin) (*Source, error) {
 		}
 	}
 	s := &Source{videoSwitch: sw, id: info.ID, origin: origin, stats: &sw.stats, info: info}
-	_, s.alwaysOn = origin.(Brought)
+	_, s.alwaysOn = origin.(Brought) // a Brought origin sends even without viewers
 	sw.mu.Lock()
 	_, taken := sw.sources[info.ID]
 	full := len(sw.sources) >= MaxSources
@@ -163,7 +164,7 @@ func (sw *Switch) List() []Info {
 	return list
 }
 
-// Watch shows a source to a sink, at first without a limit and with its largest layer.
+// Watch shows a source to a sink, at first without a limit and with its largest layer (size of picture).
 func (sw *Switch) Watch(id fusion.ID, sink Sink) (*View, error) {
 	return sw.WatchUpTo(id, sink, MaxLayers-1)
 }
@@ -178,10 +179,11 @@ func (sw *Switch) WatchWithin(id fusion.ID, sink Sink, bps uint64, maxLayer uint
 	return sw.addView(id, &View{sink: sink, limit: bps, maxLayer: maxLayer})
 }
 
-// WatchLayer shows a single layer to a sink that has viewers of its own, such as another node's switch. There
-// is no ladder; with a limit of 0 the layer is paused. maxLayer is the largest layer that those viewers want.
-// It is passed on if the source itself is borrowed.
+// WatchLayer shows a single layer to a sink that has viewers of its own, such as another node's switch. The
+// layer isn't adapted to the link; with a limit of 0 it is paused. maxLayer is the largest layer that those
+// viewers want. It is passed on if the source itself is borrowed.
 func (sw *Switch) WatchLayer(id fusion.ID, sink Sink, layer uint8, bps uint64, maxLayer uint8) (*View, error) {
+	// fixedLayer counts from 1, since 0 means none.
 	return sw.addView(id, &View{sink: sink, limit: bps, maxLayer: maxLayer, fixedLayer: layer + 1})
 }
 
@@ -190,10 +192,13 @@ func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 	if s == nil {
 		return nil, fusion.E(fusion.NotFound, "source_unknown", "")
 	}
-	v.source, v.outlet, v.needsKey, v.since = s, v.sink.Outlet(), true, s.now()
+	v.source = s
+	v.outlet = v.sink.Outlet()
+	v.needsKey = true
+	v.since = s.now()
 	info := s.Info()
 	if !v.accepts(info.Codec) {
-		if o, can := s.origin.(Versatile); can && o.Recode() {
+		if o, can := s.origin.(Versatile); can && o.Recode() { // the source switches to a codec that all can show
 			return nil, fusion.E(fusion.Busy, "codec_changed", "it is coded anew for this viewer: ask again")
 		}
 		return nil, fusion.E(fusion.BadRequest, codecNotTaken, "the viewer cannot show %s", info.Codec)
@@ -212,7 +217,8 @@ func (sw *Switch) addView(id fusion.ID, v *View) (*View, error) {
 // Stats returns the counters.
 func (sw *Switch) Stats() Stats {
 	c := &sw.stats
-	st := Stats{Packets: c.packets.Load(), Dropped: c.dropped.Load(), Sent: c.sent.Load(), Again: c.resent.Load(), Kept: c.kept.Load(), Keys: c.keys.Load()}
+	st := Stats{Packets: c.packets.Load(), Dropped: c.dropped.Load(), Sent: c.sent.Load(), Again: c.resent.Load(),
+		Kept: c.kept.Load(), Keys: c.keys.Load()}
 	for _, s := range sw.all() {
 		s.mu.Lock()
 		st.Views += len(s.views)

@@ -12,11 +12,11 @@ type View struct {
 
 	// Guarded by source.mu.
 	ended              bool
-	listens            bool   // it also gets the source's sound
-	limit              uint64 // bit/s
-	maxLayer           uint8  // the largest layer that it wants
-	fixedLayer         uint8  // the only layer that it gets, plus 1; or noFixedLayer
-	ladder             ladder
+	listens            bool      // it also gets the source's sound
+	limit              uint64    // bit/s
+	maxLayer           uint8     // the largest layer that it wants
+	fixedLayer         uint8     // the only layer that it gets, plus 1; or noFixedLayer
+	ladder             ladder    // chooses a layer (size of picture), stills or nothing, to fit limit
 	step               Shown     // the result of its own ladder
 	shown              Shown     // what the sink was told: step, limited by Source.upstream
 	begun              bool      // the sink's Show has been called
@@ -70,8 +70,9 @@ func (v *View) KeyFrame() {
 	v.source.mu.Lock()
 	defer v.source.unlock()
 	now := v.source.now()
-	if v.ended || v.step.Step != Moving && !v.sentAt.IsZero() ||
-		v.keyBudgetUsedUntil.Sub(now) > (keyBurst-1)*viewerKeyEvery {
+	showsStill := v.step.Step != Moving && !v.sentAt.IsZero()
+	askedTooOften := v.keyBudgetUsedUntil.Sub(now) > (keyBurst-1)*viewerKeyEvery
+	if v.ended || showsStill || askedTooOften {
 		return
 	}
 	if !v.source.requestKeyFrame(v.layer, now) {
@@ -107,7 +108,7 @@ func (v *View) Still() {
 	if v.ended || v.shown.Step == Moving || v.limit == 0 {
 		return
 	}
-	if b, ok := v.source.origin.(Borrowed); ok {
+	if b, ok := v.source.origin.(Borrowed); ok { // the pictures come from another switch
 		v.source.pendingCalls = append(v.source.pendingCalls, b.Still)
 	}
 	if now := v.source.now(); v.step.Step != Moving && v.stillRequestedAt.IsZero() {
@@ -137,7 +138,7 @@ func (v *View) findSent(viewerSeq uint16) (Packet, bool) {
 	if !ok {
 		return Packet{}, false
 	}
-	if s.kept {
+	if s.kept { // it was part of a key frame sent from memory
 		if s.key == nil {
 			return Packet{}, false
 		}
@@ -176,7 +177,8 @@ func (v *View) target(p *Packet, flags payloadFlags, late bool, now time.Time) (
 		v.layer, v.needsKey, v.dropper = p.Layer, false, frameDropper{}
 	}
 	// Pictures are also left out while the viewer waits for a smaller layer to begin.
-	slow := v.step.Slower || v.step.Layer < p.Layer && v.step.Why == LinkTooThin
+	awaitsSmallerLayer := v.step.Layer < p.Layer && v.step.Why == LinkTooThin
+	slow := v.step.Slower || awaitsSmallerLayer
 	if v.dropper.drops(&v.source.layers[p.Layer].gop, slow, v.limit) {
 		v.dropper.dropped = true
 		return t, false
@@ -209,7 +211,10 @@ func (v *View) sendKeyFrame(layer uint8, k *keyFrame, now time.Time) {
 		to[0].Seq, to[0].Time = v.numbers.pass(p.Seq, p.Time)
 		v.outlet.Deliver(&p, to[:])
 	}
-	v.sentAt, v.still, v.stillAt, v.needsKey, v.stillRequestedAt = now, k, now, true, time.Time{}
+	v.sentAt = now
+	v.still, v.stillAt = k, now
+	v.stillRequestedAt = time.Time{}
+	v.needsKey = true // the viewer lacks the pictures since this key frame, so motion must begin at a new one
 	v.source.stats.kept.Add(1)
 }
 

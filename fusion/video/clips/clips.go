@@ -123,7 +123,7 @@ func (r *Runner) Serve(ctx context.Context) bool {
 			continue
 		}
 		err := r.deps.Reply(ctx, q, reply)
-		if err == nil || fusion.FaultOf(err) == fusion.Conflict { // another node was faster
+		if err == nil || fusion.FaultOf(err) == fusion.Conflict { // a conflict means that another node was faster
 			r.forget(q.ID)
 			return true
 		}
@@ -193,7 +193,9 @@ func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (reply state
 		info = recordedInfo
 	}
 	// Another site gets pictures only for a group that may watch the source.
-	if (online || recorded) && q.Unit.Site() != r.deps.Site && !slices.Contains(info.Groups, q.Group) {
+	sourceKnown := online || recorded
+	fromOtherSite := q.Unit.Site() != r.deps.Site
+	if sourceKnown && fromOtherSite && !slices.Contains(info.Groups, q.Group) {
 		return state.PictureReply{Reason: "source_not_shown"}, true
 	}
 	from, to, wait := r.span(q, online)
@@ -221,7 +223,7 @@ func (r *Runner) fetch(ctx context.Context, q state.PictureRequest) (reply state
 	if !r.deps.Leads() || r.age(q) < maxSourceWait+time.Duration(q.Seconds)*time.Second {
 		return reply, false
 	}
-	if !online && !recorded {
+	if !sourceKnown {
 		return state.PictureReply{Reason: "source_offline"}, true
 	}
 	return state.PictureReply{Reason: reason}, true
@@ -247,8 +249,9 @@ func (r *Runner) span(q state.PictureRequest, online bool) (from, to time.Time, 
 		}
 		return time.Time{}, time.Time{}, false
 	}
-	// A request for 0 seconds is for a still.
-	if recording, _ := r.deps.Recordings.Recording(q.Source); q.Seconds == 0 && (recording || !online) {
+	recording, _ := r.deps.Recordings.Recording(q.Source)
+	wantsStill := q.Seconds == 0
+	if wantsStill && (recording || !online) { // filming couldn't give a newer picture
 		from, to = r.newest(q.Source, now)
 	} else if q.Seconds > 0 {
 		from = time.UnixMilli(int64(min(q.From, q.At)))

@@ -27,11 +27,12 @@ func (r *Runner) cut(ctx context.Context, q state.PictureRequest, info video.Inf
 	name := fileName(info.Name, clip.From)
 	if r.deps.Transcoder != nil {
 		transcode, mediaType, extension := r.deps.Transcoder.clip, "video/mp4", ".mp4"
-		if q.Seconds == 0 {
+		wantsStill := q.Seconds == 0
+		if wantsStill {
 			transcode, mediaType, extension = r.deps.Transcoder.still, "image/jpeg", ".jpg"
 		}
 		data, err := transcode(ctx, clip)
-		if err == nil && (q.Seconds == 0 || int64(len(data)) < clip.Size()) { // a clip must have become smaller
+		if err == nil && (wantsStill || int64(len(data)) < clip.Size()) { // a clip must have become smaller
 			return r.deps.Store(ctx, name+extension, mediaType, bytes.NewReader(data))
 		}
 		if err != nil {

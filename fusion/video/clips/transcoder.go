@@ -47,13 +47,17 @@ func (s *Transcoder) clip(ctx context.Context, in io.Reader) ([]byte, error) {
 
 // still returns a JPEG of the first picture, at most 960 pixels wide.
 func (s *Transcoder) still(ctx context.Context, in io.Reader) ([]byte, error) {
-	return s.run(ctx, in, "-an", "-frames:v", "1", "-vf", "scale='min(960,iw)':-2", "-c:v", "mjpeg", "-pix_fmt", "yuvj420p", "-q:v", "6", "-f", "image2pipe")
+	return s.run(ctx, in, "-an", "-frames:v", "1", "-vf", "scale='min(960,iw)':-2",
+		"-c:v", "mjpeg", "-pix_fmt", "yuvj420p", "-q:v", "6", "-f", "image2pipe")
 }
 
 func (s *Transcoder) run(ctx context.Context, in io.Reader, outputArgs ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, ffmpegTimeout)
 	defer cancel()
-	args := append(append(s.program[1:len(s.program):len(s.program)], "-nostdin", "-hide_banner", "-loglevel", "error", "-threads", "1", "-i", "pipe:0", "-threads", "1"), outputArgs...)
+	args := s.program[1:len(s.program):len(s.program)] // without spare capacity, so that append copies it
+	args = append(args, "-nostdin", "-hide_banner", "-loglevel", "error")
+	args = append(args, "-threads", "1", "-i", "pipe:0", "-threads", "1") // one to decode, one to encode
+	args = append(args, outputArgs...)
 	cmd := exec.CommandContext(ctx, s.program[0], append(args, "pipe:1")...)
 	out, stderr := &limitedBuffer{limit: maxOutputOctets}, &limitedBuffer{limit: 4 << 10}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, stderr

@@ -19,7 +19,7 @@ func (f *Fitter) cut(payload []byte, send func(b []byte, last bool)) {
 	}
 }
 
-// cutH264 splits a unit into fragments, or a fragment into smaller ones (RFC 6184 §5.8).
+// cutH264 splits a NAL unit into fragments, or a fragment into smaller ones (RFC 6184 §5.8).
 func (f *Fitter) cutH264(p []byte, send func([]byte, bool)) {
 	switch f.kind(p) {
 	case h264STAPA:
@@ -27,7 +27,9 @@ func (f *Fitter) cutH264(p []byte, send func([]byte, bool)) {
 	case h264FUA:
 		sendFragments(p[:1], p[1], p[2:], send)
 	default:
-		sendFragments([]byte{p[0]&h264OtherBits | h264FUA}, fuStart|fuEnd|p[0]&h264TypeMask, p[1:], send)
+		head := []byte{(p[0] & h264OtherBits) | h264FUA}
+		unitType := p[0] & h264TypeMask
+		sendFragments(head, fuStart|fuEnd|unitType, p[1:], send)
 	}
 }
 
@@ -39,7 +41,9 @@ func (f *Fitter) cutH265(p []byte, send func([]byte, bool)) {
 	case h265FU:
 		sendFragments(p[:2], p[2], p[3:], send)
 	default:
-		sendFragments([]byte{p[0]&h265OtherBits | h265FU<<1, p[1]}, fuStart|fuEnd|p[0]>>1&h265TypeMask, p[2:], send)
+		head := []byte{(p[0] & h265OtherBits) | (h265FU << 1), p[1]}
+		unitType := (p[0] >> 1) & h265TypeMask
+		sendFragments(head, fuStart|fuEnd|unitType, p[2:], send)
 	}
 }
 

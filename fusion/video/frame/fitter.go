@@ -74,8 +74,9 @@ func (f *Fitter) Fit(seq uint16, stamp uint32, marker bool, payload []byte, emit
 		return
 	}
 	p := video.Packet{Time: stamp + f.shift, Marker: marker}
-	if !f.began || p.Time != f.time {
-		f.began, f.time, f.hasSets, f.inKeyFrame = true, p.Time, false, false
+	if !f.began || p.Time != f.time { // a new picture begins
+		f.began, f.time = true, p.Time
+		f.hasSets, f.inKeyFrame = false, false
 	}
 	send := func(b []byte, last bool) {
 		if len(b) > video.MaxPayload {
@@ -107,7 +108,7 @@ func (f *Fitter) place(seq uint16, stamp uint32) bool {
 	timeDelta := int32(stamp + f.shift - f.time)
 	switch {
 	case f.restartGap != 0:
-		f.next++ // the last picture of the old run is incomplete
+		f.next++ // leave a gap, since the last picture of the old run may be incomplete
 		f.shift, f.restartGap = f.time+f.restartGap-stamp, 0
 		f.expected = seq + 1
 		return true
@@ -132,9 +133,9 @@ func (f *Fitter) startsKeyFrame(payload []byte) (found bool) {
 			payload[vp8DescriptorSize(payload)]&vp8InterFrame == 0
 	}
 	f.units(payload, func(unit []byte) {
-		kind := f.kind(unit)
-		found = found || f.codec == video.H264 && kind == h264IDR ||
-			f.codec == video.H265 && kind >= h265BLA && kind <= h265CRA
+		if isKeyFrameUnit(f.codec, unit) {
+			found = true
+		}
 	})
 	return found
 }

@@ -78,12 +78,17 @@ func NewJoiner(c video.Codec) *Joiner { return &Joiner{unpack: unpacker{codec: c
 // Push takes a packet and returns the picture that it completes. The caller may keep the picture's data. A
 // late packet is dropped, and its picture with it.
 func (j *Joiner) Push(p *video.Packet) (Picture, bool) {
-	if j.unpack.codec == 0 || j.started && p.Seq-j.next >= 1<<15 { // an unknown codec, or a late packet
+	if unknownCodec := j.unpack.codec == 0; unknownCodec {
+		return Picture{}, false
+	}
+	if late := j.started && p.Seq-j.next >= 1<<15; late { // the numbers wrap around
 		return Picture{}, false
 	}
 	gap := j.started && p.Seq != j.next
 	if !j.open || p.Time != j.time {
-		j.data, j.time, j.open, j.unpack.open = nil, p.Time, true, false
+		j.data, j.time = nil, p.Time
+		j.open = true
+		j.unpack.open = false // no fragmented unit continues into a new picture
 		j.damaged = gap && !j.unpack.startsUnit(p.Payload)
 	} else if gap {
 		j.damaged = true
@@ -116,12 +121,21 @@ func Key(c video.Codec, data []byte) bool {
 		return len(data) > 0 && data[0]&vp8InterFrame == 0
 	}
 	for unit := range Units(data) {
-		switch {
-		case len(unit) == 0:
-		case c == video.H264 && unit[0]&h264TypeMask == h264IDR,
-			c == video.H265 && unit[0]>>1&h265TypeMask >= h265BLA && unit[0]>>1&h265TypeMask <= h265CRA:
+		if len(unit) > 0 && isKeyFrameUnit(c, unit) {
 			return true
 		}
+	}
+	return false
+}
+
+// isKeyFrameUnit reports whether a NAL unit holds coded data of a key frame.
+func isKeyFrameUnit(c video.Codec, unit []byte) bool {
+	kind := kindOf(c, unit)
+	switch c {
+	case video.H264:
+		return kind == h264IDR
+	case video.H265:
+		return kind >= h265BLA && kind <= h265CRA
 	}
 	return false
 }

@@ -51,8 +51,9 @@ const firstSliceBit = 0x80
 // H.264 §7.4.1.2.3).
 func (s *Splitter) emitIfNewPicture(u []byte, emit func([]byte)) {
 	kind := u[0] & h264TypeMask
-	if s.hasSlice && (isSlice(u) && u[1]&firstSliceBit != 0 ||
-		kind >= h264SEI && kind <= h264Delimiter || kind >= h264Prefix && kind <= h264Reserved18) {
+	firstSlice := isSlice(u) && u[1]&firstSliceBit != 0
+	precedesSlices := (kind >= h264SEI && kind <= h264Delimiter) || (kind >= h264Prefix && kind <= h264Reserved18)
+	if s.hasSlice && (firstSlice || precedesSlices) {
 		emit(s.data)
 		s.data, s.hasSlice = nil, false
 	}

@@ -80,7 +80,7 @@ func kindOf(c video.Codec, unit []byte) byte {
 // headOf returns the header of the unit that a fragment belongs to.
 func headOf(c video.Codec, p []byte) []byte {
 	if c == video.H265 {
-		return []byte{p[0]&h265OtherBits | p[2]&h265TypeMask<<1, p[1]}
+		return []byte{(p[0] & h265OtherBits) | (p[2]&h265TypeMask)<<1, p[1]}
 	}
 	return []byte{p[0]&h264OtherBits | p[1]&h264TypeMask}
 }
@@ -114,7 +114,7 @@ func (u *unpacker) add(data, p []byte) ([]byte, bool) {
 	case kind == aggregate:
 		u.open = false
 		return addAggregate(data, p[head:])
-	case kind > aggregate || kind == 0 && u.codec == video.H264: // interleaved or undefined
+	case kind > aggregate || (kind == 0 && u.codec == video.H264): // interleaved or undefined
 		return data, false
 	}
 	u.open = false
