@@ -24,9 +24,11 @@ const reason = computed(() => {
   if (byOtherUser.value) return w.other
   if (lacksRoom(props.item)) return w.no_room
   if (account.disabled) return words.value.refusal.user_disabled
-  return props.item.state === 'held' ? w.held : fractionSent !== undefined ? w.sending(Math.floor(fractionSent * 100)) : ''
+  if (props.item.state === 'held') return w.held
+  return fractionSent !== undefined ? w.sending(Math.floor(fractionSent * 100)) : ''
 })
 const state = computed(() => (byOtherUser.value || account.disabled ? 'unreachable' : deliveryOf(props.item)))
+/** The item won't be sent unless the user retries it. */
 const stuck = computed(() => outbox.stays(props.item))
 </script>
 

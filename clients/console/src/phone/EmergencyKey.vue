@@ -3,6 +3,7 @@ import { onBeforeUnmount } from 'vue'
 import { useEmergency } from './emergency'
 import { words } from './words'
 
+/** The key that raises an alert when it is held. `emergency.part` is the progress of holding it, 0 to 1. */
 const emergency = useEmergency()
 function down(e: PointerEvent) {
   ;(e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)

@@ -10,8 +10,9 @@ import HelpNumbers from './HelpNumbers.vue'
 import ShutOut from './ShutOut.vue'
 import { words } from './words'
 
-/** How far this phone's call for help has come. */
+/** How far this phone's call for help has come. `emergency.left` is the seconds left to undo it. */
 const [account, emergency, floor, link] = [useAccount(), useEmergency(), useFloor(), useLink()]
+/** A time without its seconds. */
 const minute = (ms = 0) => stamp(ms).slice(0, -3)
 const state = computed(() => emergency.progress?.state)
 const text = computed(() => {
@@ -22,7 +23,9 @@ const text = computed(() => {
     case 'waiting': return link.up ? w.leaves : w.waits
     case 'sent': return w.sent
     case 'confirmed': return w.taken(minute(emergency.progress?.at))
-    default: return emergency.undone ? w.undone : emergency.cleared ? w.cleared(minute(emergency.cleared.cleared_at)) : ''
+    default:
+      if (emergency.undone) return w.undone
+      return emergency.cleared ? w.cleared(minute(emergency.cleared.cleared_at)) : ''
   }
 })
 const unsent = computed(() => state.value === 'unreachable' || (state.value === 'waiting' && !link.up))

@@ -7,9 +7,14 @@ import ShutOut from './ShutOut.vue'
 import TrustLink from './TrustLink.vue'
 import { words } from './words'
 
+// Shown until the phone is enrolled. It asks for an invitation, then for the user's name.
 const account = useAccount()
 const outbox = useOutbox()
 const able = useAble()
+/**
+ * Any trace of an earlier enrolment: a refusal such as phone_revoked, the duty room's stored telephone
+ * number, or unsent items.
+ */
 const wasEnrolled = computed(() => account.fault.startsWith('phone_') || !!account.duty || outbox.items.length > 0)
 const name = ref('')
 const busy = ref(false)

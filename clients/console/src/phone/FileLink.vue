@@ -19,7 +19,8 @@ async function load() {
   try { url.value = await source(`/files/${props.file.hash}${query({ name: props.file.name, type: props.file.type })}`) } catch { failed.value = true }
   busy.value = false
 }
-if (kind.value === 'image' && (props.file.size * 8) / width.bps < AUTOLOAD_MAX_SECONDS) void load()
+const downloadSeconds = () => (props.file.size * 8) / width.bps
+if (kind.value === 'image' && downloadSeconds() < AUTOLOAD_MAX_SECONDS) void load()
 onBeforeUnmount(() => release(url.value))
 </script>
 

@@ -9,7 +9,8 @@ import { words } from './words'
 const [membership, radio, feed] = [useMembership(), useRadio(), useFeed()]
 function line(c: Change): string {
   const w = words.value.groups
-  return (c.joined ? w.joined : membership.ended.has(c.group) ? w.ended : w.left)(c.name)
+  if (c.joined) return w.joined(c.name)
+  return membership.ended.has(c.group) ? w.ended(c.name) : w.left(c.name)
 }
 </script>
 

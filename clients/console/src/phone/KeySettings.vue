@@ -6,6 +6,8 @@ import { tapped } from './hand'
 import { useKeys } from './keys'
 import { words } from './words'
 
+// The talk key's settings. `tapped`: one tap starts talking and the next one stops. `keys.learning`: the next
+// key pressed becomes the talk key. `keys.stopHeadset` is set while a headset's button is in use.
 const keys = useKeys()
 const settings = useSettings()
 onBeforeUnmount(() => { keys.learning = false })

@@ -7,6 +7,7 @@ import { words } from './words'
 const MARGIN_PX = 16
 const anchor = ref<HTMLElement>()
 const more = ref(false)
+// `local` is the page's clock, so this measures four times a second.
 watch(local, () => {
   const box = anchor.value?.parentElement
   more.value = !!box && box.scrollHeight - box.scrollTop - box.clientHeight > MARGIN_PX

@@ -2,7 +2,7 @@
 import FromBackup from '../status/FromBackup.vue'
 import { useEvent } from '../ui/element'
 import { stamp } from '../ui/time'
-import { lifts, tint } from '../warnings/own'
+import { lifts as isAllClear, tint } from '../warnings/own'
 import type { OwnNotice } from '../wire/types'
 import { useAsked } from './asked'
 import MoreBelow from './MoreBelow.vue'
@@ -33,7 +33,7 @@ const minute = (ms: number) => stamp(ms).slice(0, -3)
       <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ words.notice.until(minute(notice.ends)) }}</template></p>
       <MoreBelow />
     </div>
-    <button class="confirm" data-testid="confirm" @click="emit('done')">{{ asks && !lifts(notice) ? words.notice.confirm : words.urgent.seen }}</button>
+    <button class="confirm" data-testid="confirm" @click="emit('done')">{{ asks && !isAllClear(notice) ? words.notice.confirm : words.urgent.seen }}</button>
     <UrgentKeys />
   </section>
 </template>

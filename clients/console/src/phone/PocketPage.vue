@@ -37,6 +37,7 @@ const account = useAccount()
 const link = useLink()
 const voice = useVoice()
 const outbox = useOutbox()
+/** The urgent items that the user has yet to confirm (`list`), and the warnings in force. */
 const asked = useAsked()
 const capabilities = useAble()
 const [membership, feed, film, unread] = [useMembership(), useFeed(), useFilm(), useUnread()]
@@ -54,10 +55,11 @@ const WARNED_KEY = 'guantong.warned'
 /** Whether the user has read that the phone receives nothing while its screen is off. */
 const warned = ref(!!localStorage.getItem(WARNED_KEY))
 watch(tab, (t) => { if (t === 'more') { warned.value = true; localStorage.setItem(WARNED_KEY, 'yes') } })
-const linkText = computed(() => (link.up
-  ? words.value.link.up
-  : link.ever || !navigator.onLine ? words.value.link.since(span(local.value - link.since))
-  : words.value.link.wait))
+const linkText = computed(() => {
+  if (link.up) return words.value.link.up
+  const firstConnect = !link.ever && navigator.onLine
+  return firstConnect ? words.value.link.wait : words.value.link.since(span(local.value - link.since))
+})
 const boxText = computed(() => {
   const { box } = words.value
   if (outbox.stuck.length) return box.stuck(outbox.stuck.length)
@@ -66,6 +68,8 @@ const boxText = computed(() => {
 })
 /** A limitation that prevents talking is shown before the user presses the key. */
 const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certificate' || l.startsWith('mic_') || l === 'no_media' || l === 'no_storage'))
+/** The site was restored from a backup after this phone first connected to it. */
+const siteRestored = computed(() => !!restore.news && feed.since < restore.news.at)
 </script>
 
 <template>
@@ -92,7 +96,7 @@ const worstLimit = computed(() => capabilities.limits.find((l) => l === 'certifi
     <!-- A small screen can't fit GroupNews and EmergencyState together and keep the emergency key in sight. -->
     <GroupNews v-else-if="membership.changes.length && !emergency.progress" />
     <p v-else-if="worstLimit && tab !== 'more'" class="worst" data-testid="worst"><button @click="tab = 'more'">{{ words.limit[worstLimit] }}</button></p>
-    <p v-else-if="restore.news && feed.since < restore.news.at && !emergency.progress" class="worst" data-testid="restored">
+    <p v-else-if="siteRestored && !emergency.progress" class="worst" data-testid="restored">
       <button @click="restore.dismiss()">{{ words.restored }}</button>
     </p>
     <p v-else-if="film.live && tab !== 'film'" class="worst"><button @click="tab = 'film'">● {{ words.film.on(feed.nameOf(film.live)) }}</button></p>

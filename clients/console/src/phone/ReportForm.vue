@@ -22,8 +22,14 @@ function onPhotosChosen(e: Event) {
   const field = e.target as HTMLInputElement
   void reporting.addPhotos([...field.files ?? []]).then(() => { field.value = '' })
 }
-/** A new report keeps what was typed while its kind is chosen again. */
+/**
+ * Discards a follow-up, which has a thread. A first report keeps its text and returns to the choice of kind.
+ */
 const back = () => { if (draft.thread) void reporting.clear(); else draft.kind = '' }
+const sendLabel = computed(() => {
+  if (reporting.ready) return words.value.report.send
+  return reporting.counted.bad.length ? words.value.report.bad_count : words.value.report.needs_place
+})
 </script>
 
 <template>
@@ -70,7 +76,7 @@ const back = () => { if (draft.thread) void reporting.clear(); else draft.kind =
         {{ words.report.photo(previews.length) }}<input type="file" accept="image/*" multiple data-testid="report-photos" @change="onPhotosChosen" />
       </label>
       <button class="primary" data-testid="report-send" :disabled="!reporting.ready" @click="reporting.send()">
-        {{ reporting.ready ? words.report.send : reporting.counted.bad.length ? words.report.bad_count : words.report.needs_place }}
+        {{ sendLabel }}
       </button>
     </footer>
   </div>

@@ -13,12 +13,14 @@ const notices = useNotices()
 const number = ref('')
 watch(() => link.up, (up) => { if (up) void telephone.load() }, { immediate: true })
 watch(() => telephone.rings?.number, (n) => { number.value = n ?? '' }, { immediate: true })
+/** Says which telephone the site calls while the screen is off (`telephone.rings`), or why there is none. */
 const ringHint = computed(() => {
   const [t, w] = [telephone.rings, words.value.screen]
   if (!t) return ''
   if (t.extension) return w.extension
   if (t.number) return w.rings(t.number)
-  return t.may_enter ? w.enter : t.outside ? w.ask : w.no_line
+  if (t.may_enter) return w.enter
+  return t.outside ? w.ask : w.no_line
 })
 const notifying = computed(() => notices.state === 'open' || notices.state === 'push')
 </script>

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { meantOf } from '../delivery/delivery'
+import { meantOf as recipientCount } from '../delivery/delivery'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import DeliverySummary from '../delivery/DeliverySummary.vue'
 import { inWords, reachWords } from '../delivery/summary'
@@ -18,7 +18,7 @@ const arrived = computed(() => !!(props.summary?.people.delivered || props.summa
     <DeliveryMark v-if="!arrived" state="sent" />
     <template v-if="summary">
       <DeliverySummary :tally="summary.people" :unreached="unreached" :needs-confirmation="summary.needs_confirmation" />
-      <template v-if="meantOf(summary.sites)">
+      <template v-if="recipientCount(summary.sites)">
         <small>{{ reachWords.sites }}</small><DeliverySummary :tally="summary.sites" />
       </template>
     </template>

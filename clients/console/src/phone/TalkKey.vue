@@ -16,14 +16,21 @@ const voice = useVoice()
 const account = useAccount()
 const feed = useFeed()
 const radio = useRadio()
+/**
+ * The state of the user's press. `hearing`: the number of listeners. `limit`: the talk time in seconds.
+ * `place`: the place in the queue.
+ */
 const view = floor.view
 const emergency = computed(() => floor.emergencyTalks.has(radio.main ?? ''))
+/** The group that the key talks in: that of an order on the screen, else the chosen one. */
 const group = computed(() => Number(floor.answering ?? radio.group))
 const secondsLeft = computed(() => (view.limit && view.state === 'granted' ? Math.ceil((view.limit * 1000 - (local.value - view.since)) / 1000) : Infinity))
 const look = computed(() => {
-  if (view.state === 'granted') return emergency.value ? 'alarm' : view.hearing > 0 ? 'go' : 'alone'
+  if (view.state === 'granted' && emergency.value) return 'alarm'
+  if (view.state === 'granted') return view.hearing > 0 ? 'go' : 'alone'
   if (view.state === 'requesting' || view.state === 'queued') return 'wait'
-  return view.state === 'denied' ? 'no' : voice.canTalk === true ? 'ready' : 'dead'
+  if (view.state === 'denied') return 'no'
+  return voice.canTalk === true ? 'ready' : 'dead' // canTalk is true, or the reason why not
 })
 const label = computed(() => {
   const t = words.value.talk
@@ -37,13 +44,16 @@ const label = computed(() => {
     case 'requesting': return t.ask
     case 'queued': return t.queued(view.place)
     case 'denied': return causeOf(view.cause)
-    default: return voice.canTalk !== true ? causeOf(String(voice.canTalk)) : tapped.value ? t.tap : t.hold
+    default:
+      if (voice.canTalk !== true) return causeOf(String(voice.canTalk))
+      return tapped.value ? t.tap : t.hold
   }
 })
-const hint = computed(() => (secondsLeft.value <= 15
-  ? words.value.talk.left(Math.max(0, secondsLeft.value))
-  : view.state === 'granted' && tapped.value ? words.value.talk.again
-  : ''))
+const COUNTDOWN_SECONDS = 15
+const hint = computed(() => {
+  if (secondsLeft.value <= COUNTDOWN_SECONDS) return words.value.talk.left(Math.max(0, secondsLeft.value))
+  return view.state === 'granted' && tapped.value ? words.value.talk.again : ''
+})
 
 /** The pointer that holds the key. Others are ignored, since raindrops also register as touches. */
 let pointerID: number | undefined
@@ -53,11 +63,15 @@ function release() {
   if (pressed) floor.held.release('pointer')
   pressed = false
 }
-/** The key also prevents touchstart: otherwise Chromium waits 100 ms for a gesture, and holds back the server's answer. */
+/**
+ * Handles a press. The template also prevents touchstart: otherwise Chromium waits 100 ms for a gesture, and
+ * holds back the server's answer.
+ */
 function down(e: PointerEvent) {
   if (e.button !== 0 || pointerID !== undefined) return
   pointerID = e.pointerId
   ;(e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)
+  // In toggle mode (`tapped`) the second tap ends the press, even if the other talk key began it.
   if (tapped.value && floor.held.has('pointer')) { pressed = true; release(); return }
   pressed = true
   floor.held.press('pointer')

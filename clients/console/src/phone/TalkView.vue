@@ -12,6 +12,8 @@ import GroupChoice from './GroupChoice.vue'
 import { useRadio } from './radio'
 import { words } from './words'
 
+// The talk tab: the chosen group, who is talking, and the replay button. `radio.lost` lists the bursts that
+// the user has missed. `radio.again` is the latest burst of somebody else.
 const account = useAccount()
 const radio = useRadio()
 const feed = useFeed()
@@ -38,6 +40,12 @@ function toggleReplay() {
   else if (radio.lost.length) catchUp()
   else if (radio.again) void play(radio.again)
 }
+const replayLabel = computed(() => {
+  const w = words.value.talk
+  if (replay.playing) return w.playing
+  if (radio.lost.length) return w.missed(radio.lost.length)
+  return radio.again ? w.replay : w.none
+})
 </script>
 
 <template>
@@ -73,7 +81,7 @@ function toggleReplay() {
     >
       <b>
         <DrillMark v-if="recording?.exercise || recording?.emergency" :drill="!!recording.exercise" />
-        {{ replay.playing ? words.talk.playing : radio.lost.length ? words.talk.missed(radio.lost.length) : radio.again ? words.talk.replay : words.talk.none }}
+        {{ replayLabel }}
       </b>
       <small v-if="replay.failed" class="bad">{{ words.talk.not_played }}</small>
       <small v-else-if="!replay.playing && radio.again && !radio.lost.length">

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, ref, watch } from 'vue'
-import { distance, wind } from '../map/geo'
+import { distance, wind as compassPoint } from '../map/geo'
 import { useLink } from '../session/link'
 import { clock, now } from '../ui/time'
 import { all, query } from '../wire/http'
@@ -21,6 +21,7 @@ const radio = useRadio()
 const place = usePlace()
 const link = useLink()
 const account = useAccount()
+/** The orders that somebody hasn't confirmed yet. `away` holds those people's names. */
 const orders = computed(() => useAsked().lists.filter((l) => l.away.length))
 const people = ref<Presence[]>([])
 /** The phone's compass heading, in degrees. */
@@ -79,7 +80,7 @@ onBeforeUnmount(() => { for (const e of events) window.removeEventListener(e, on
       <li v-for="m in mates" :key="m.unit" :class="{ off: !m.online }">
         <b>{{ m.name }}</b><small v-if="!m.online">{{ words.team.off }}</small>
         <span v-if="m.metres !== undefined">
-          <b>{{ distance(m.metres) }}</b> {{ words.team.winds[wind(m.bearing!)] }}<small>{{ words.team.at(clock(m.at!).slice(0, 5)) }}</small>
+          <b>{{ distance(m.metres) }}</b> {{ words.team.winds[compassPoint(m.bearing!)] }}<small>{{ words.team.at(clock(m.at!).slice(0, 5)) }}</small>
         </span>
         <span v-else class="dim">{{ words.team.unknown }}</span>
       </li>

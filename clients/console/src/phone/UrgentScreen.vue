@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { readable } from '../messages/readable'
-import { distance, way, wind } from '../map/geo'
+import { distance, way, wind as compassPoint } from '../map/geo'
 import FromBackup from '../status/FromBackup.vue'
 import { clock } from '../ui/time'
 import { useVoice } from '../voice/store'
@@ -38,12 +38,16 @@ const where = computed(() => {
   if (!at) return item.value.kind === 'alert' ? words.value.urgent.no_place : ''
   if (!place.here) return `${at.lat.toFixed(5)}, ${at.lon.toFixed(5)}`
   const w = way(place.here, at)
-  return `${words.value.team.winds[wind(w.bearing)]} ${distance(w.metres)}`
+  return `${words.value.team.winds[compassPoint(w.bearing)]} ${distance(w.metres)}`
 })
 const from = computed(() => item.value.from ?? feed.messages.get(item.value.message ?? '')?.from)
 const files = computed(() => feed.messages.get(item.value.message ?? '')?.attachments ?? [])
+/** Later urgent messages to the same recipients. They may correct the one shown. */
 const newer = computed(() => laterMessages(item.value, feed.messages.values(), account.unit))
-/** Says why a message may not apply. It is shown anyway: an open group may be the way to reach everybody. */
+/**
+ * Reasons why the message may not apply to this user. It is shown anyway, because its sender may have used a
+ * group that is open to all in order to reach everybody.
+ */
 const doubts = computed(() => {
   const { kind, groups, at } = item.value
   if (kind !== 'message') return []
@@ -55,11 +59,13 @@ const doubts = computed(() => {
     ...(beforeJoining ? [words.value.urgent.before_joining] : []),
   ]
 })
+/** A later order, which may say the opposite of the one shown. */
 const later = computed(() => laterOrder(item.value, feed.orders.values(), account.unit))
 const unconfirmedNames = computed(() => asked.lists.find((l) => l.order.id === item.value.id)?.away.join('、'))
 const buttonLabel = computed(() => {
   const w = words.value.urgent
-  return item.value.kind === 'order' ? w.confirm : item.value.kind === 'alert' ? w.seen : w.sign
+  if (item.value.kind === 'order') return w.confirm
+  return item.value.kind === 'alert' ? w.seen : w.sign
 })
 const title = computed(() => (item.value.kind === 'notice' ? words.value.notice.kinds[item.value.notice!.kind] : words.value.urgent[item.value.kind]))
 

@@ -44,6 +44,7 @@ const recipient = computed(() => feed.nameOf(radio.group) || words.value.write.d
 const replyToName = computed(() => compose.answered && feed.senderOf(compose.answered.from))
 const thread = ref<HTMLElement>()
 const unreadOutOfView = ref(0)
+// At each clock tick the messages in view are marked as read, unless an urgent screen covers them.
 watch(local, () => {
   if (document.visibilityState === 'visible' && !useAsked().list.length) unread.read((m) => inView(thread.value, m))
   unreadOutOfView.value = unread.list.length
@@ -53,6 +54,7 @@ function showUnread() {
   if (next) elementOf(thread.value, next)?.scrollIntoView({ block: 'start' })
 }
 const waiting = computed(() => outbox.written.filter((i) => i.task.kind === 'message'))
+// Scroll to the end when a message arrives or the number of unsent ones changes.
 watch(() => `${messages.value.at(-1)?.id} ${waiting.value.length}`, () => void nextTick(() => end.value?.scrollIntoView({ block: 'end' })), { immediate: true })
 
 function onFilesChosen(e: Event) {
@@ -64,6 +66,7 @@ function report(kind: string) {
   choosingReport.value = false
   void compose.report(kind, place.fresh)
 }
+/** Starts a voice note. `compose.spoke` ends and sends it. */
 function record(e: PointerEvent) {
   ;(e.currentTarget as HTMLElement).setPointerCapture(e.pointerId)
   compose.speak()

@@ -25,7 +25,7 @@ const RENEW_RETRY_MS = 60e3
 /** After these refusals the phone needs a new invitation. */
 const unenrolledReasons = ['phone_revoked', 'phone_unknown']
 
-/** Extracts the invitation code from scanned or pasted text: a whole link, or the code alone. */
+/** Extracts the invitation code from scanned or pasted text: https://host/m#CODE, or CODE alone. */
 export const codeIn = (text: string): string => /(?:#|^\s*)([\w-]{6,})\s*$/.exec(text)?.[1] ?? ''
 
 /** Whose phone this is. It is enrolled once by an invitation and logs in by itself from then on. */
@@ -60,6 +60,7 @@ export const useAccount = defineStore('account', () => {
     invitation.value = { code, request: newID() }
     localStorage.setItem(INVITATION_KEY, JSON.stringify(invitation.value))
   }
+  /** Forgets the opened invitation. */
   function decline(): void { invitation.value = { code: '', request: '' }; localStorage.removeItem(INVITATION_KEY) }
 
   async function enrol(name: string): Promise<void> {
@@ -93,7 +94,8 @@ export const useAccount = defineStore('account', () => {
   }
   let renewedAt = 0
   watch(now, (at) => {
-    if (session.phase !== 'ready' || !session.expires || session.expires - at > RENEW_AHEAD_MS || Date.now() - renewedAt < RENEW_RETRY_MS) return
+    if (session.phase !== 'ready' || !session.expires) return
+    if (session.expires - at > RENEW_AHEAD_MS || Date.now() - renewedAt < RENEW_RETRY_MS) return
     renewedAt = Date.now()
     void enter()
   })

@@ -2,7 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useFloor } from '../floor/store'
 import { now } from '../ui/time'
-import { lifts, standing } from '../warnings/own'
+import { lifts as isAllClear, standing } from '../warnings/own'
 import type { ID, OwnNotice } from '../wire/types'
 import { useAccount } from './account'
 import { useEmergency } from './emergency'
@@ -22,6 +22,7 @@ export const useAsked = defineStore('asked', () => {
   const feed = useFeed()
   const outbox = useOutbox()
   const account = useAccount()
+  /** The IDs of the items that were confirmed on this phone. */
   const done = reactive(new Set<ID>(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '[]') as ID[]))
   const minute = computed(() => Math.floor(now.value / 60e3) * 60e3)
   const [floor, radio, emergency] = [useFloor(), useRadio(), useEmergency()]
@@ -33,19 +34,22 @@ export const useAsked = defineStore('asked', () => {
   watch(() => [emergency.mayBeReal, emergency.part > 0 || floor.view.state !== 'idle'], ([needsHelp, keyHeld]) => {
     if (!keyHeld) deferExercise.value = needsHelp
   }, { immediate: true })
+  const isDeferred = (u: Urgent) => deferExercise.value && u.drill && (u.kind === 'order' || u.kind === 'notice')
   const unconfirmed = computed(() => urgent({
     orders: feed.orders.values(), alerts: feed.alerts.values(), messages: feed.messages.values(), receipts: feed.receipts, done, since: feed.since,
     notices: feed.notices.values(), exerciseOver: feed.exerciseOver,
-  }, account.unit, minute.value).filter((u) => !(deferExercise.value && u.drill && (u.kind === 'order' || u.kind === 'notice'))))
+  }, account.unit, minute.value).filter((u) => !isDeferred(u)))
 
   /** Pressing the talk key confirms an order. Its screen stays until the release, since the key is on it. */
   const orderAtPress = shallowRef<Urgent>()
   watch(() => floor.view.state !== 'idle', (pressed) => {
     orderAtPress.value = pressed && unconfirmed.value[0]?.kind === 'order' ? unconfirmed.value[0] : undefined
   }, { flush: 'sync' })
+  /** The items to show. The first one fills the screen. */
   const list = computed(() => {
     const u = orderAtPress.value
-    return !u || done.has(u.id) || unconfirmed.value.some((x) => x.id === u.id) ? unconfirmed.value : [u, ...unconfirmed.value]
+    if (!u || done.has(u.id)) return unconfirmed.value
+    return unconfirmed.value.some((x) => x.id === u.id) ? unconfirmed.value : [u, ...unconfirmed.value]
   })
   /** While an order is shown, the talk keys talk in its group, unless the user has an emergency call. */
   const orderGroup = computed(() => {
@@ -87,7 +91,7 @@ export const useAsked = defineStore('asked', () => {
 
   const notices = computed(() => standing(feed.notices.values()))
   /** The warnings that are in force. They can be read again after they were confirmed. */
-  const warnings = computed(() => notices.value.filter((n) => !lifts(n) && n.kind !== 'call_list'))
+  const warnings = computed(() => notices.value.filter((n) => !isAllClear(n) && n.kind !== 'call_list'))
   const reported = new Set<string>()
   /** Reports to the server, once, that a warning was delivered or read. */
   function tell(n: OwnNotice, state: 'delivered' | 'read'): void {
@@ -98,7 +102,7 @@ export const useAsked = defineStore('asked', () => {
   // The server sends a text or calls unless it hears soon that the phone has the warning.
   watch(notices, (all) => { for (const n of all) tell(n, 'delivered') }, { immediate: true })
 
-  /** The phone's next user has confirmed nothing yet, and a restored site may have lost the confirmations. */
+  /** Forgets all confirmations: when the phone gets a new user, or a restored site may have lost them. */
   function forget(): void {
     done.clear()
     reported.clear()

@@ -9,6 +9,7 @@ interface Device extends EventTarget {
 interface Bluetooth { requestDevice(o: unknown): Promise<Device> }
 const bluetooth = (): Bluetooth | undefined => (navigator as unknown as { bluetooth?: Bluetooth }).bluetooth
 
+// The Bluetooth IDs under which a talk button reports its state. Its presses count as the input 'pedal'.
 const SERVICE = 0xffe0
 const CHARACTERISTIC = 0xffe1
 const RECONNECT_MS = 2000

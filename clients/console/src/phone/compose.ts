@@ -13,27 +13,33 @@ import { useRadio } from './radio'
 import { words } from './words'
 
 const DRAFT = 'guantong.draft'
-/** As people read it out, and as the console finds it in a text. */
+/** Coordinates as text, such as "30.12345, 104.12345". The console recognises this form in a message. */
 export const spoken = (p: Place): string => `${p.lat.toFixed(5)}, ${p.lon.toFixed(5)}`
 
-/** What is being written. The text outlives the page: an Android phone may end it while its camera is open. */
+/** The message being written. Its text is saved, since Android may kill the page while the camera is open. */
 export const useCompose = defineStore('compose', () => {
   const outbox = useOutbox()
   const radio = useRadio()
   const text = ref(localStorage.getItem(DRAFT) ?? '')
-  /** The original of a photo follows when everything else has gone. */
+  /** Whether each photo is also sent in full size, after everything else. */
   const original = ref(false)
+  /** The phone had no room for the last message. */
   const full = ref(false)
   const recording = ref<{ stop: () => Promise<Kept | undefined> }>()
+  // `answered`: the personal message being replied to. `alone`: the reply goes to its sender only.
   const { answered, alone, decline } = useAnswer(() => !!text.value || !!recording.value)
   function recipients(): Num[] {
     if (!answered.value) return radio.group ? [radio.group] : [] // without recipients the duty room gets it
     const asker = answered.value.from_position || answered.value.from // a position outlasts a change of shift
     return alone.value ? [asker] : [asker, radio.group || dutyRoom(useAccount().unit)]
   }
+  /** Sets the draft and saves it. */
   function note(value: string): void { text.value = value; localStorage.setItem(DRAFT, value) }
 
-  /** True when the phone has it on its disk. */
+  /**
+   * Puts a message into the outbox, and returns whether the phone could store it. `fit`: shrink its pictures
+   * for the link. `later`: send it last.
+   */
   async function keep(to: Num[], what: string, files: Kept[], fit: boolean, later = false): Promise<boolean> {
     try {
       await outbox.write({
@@ -45,7 +51,9 @@ export const useCompose = defineStore('compose', () => {
   }
   async function send(): Promise<void> {
     const what = text.value.trim()
-    if (what && await keep(recipients(), what, [], false) && text.value.trim() === what) note('')
+    if (!what) return
+    const stored = await keep(recipients(), what, [], false)
+    if (stored && text.value.trim() === what) note('') // the user may have typed on meanwhile
   }
   async function report(kind: string, place?: Place): Promise<void> {
     const what = [`【${kind}】${text.value.trim()}`, place ? words.value.write.place(spoken(place)) : ''].filter(Boolean).join('\n')
@@ -65,10 +73,12 @@ export const useCompose = defineStore('compose', () => {
     return kept
   }
 
+  /** Starts recording a voice note. */
   function speak(): void {
     const track = useVoice().microphone()
     if (track && !recording.value) recording.value = record(track, words.value.write.note)
   }
+  /** Ends the voice note and sends it. */
   async function spoke(): Promise<void> {
     const [mine, to] = [recording.value, recipients()]
     recording.value = undefined

@@ -23,6 +23,7 @@ export const useEmergency = defineStore('emergency', () => {
   const radio = useRadio()
   const place = usePlace()
   const [feed, account] = [useFeed(), useAccount()]
+  /** Times the holding of the key, and the seconds in which the alert can be undone. */
   const alarm = new Alarm()
   /** Progress of holding the key, 0 to 1. */
   const part = ref(0)
@@ -35,8 +36,12 @@ export const useEmergency = defineStore('emergency', () => {
   /** This user's newest open alert at the site. */
   const openAlert = computed((): Alert | undefined => [...feed.alerts.values()]
     .filter((a) => a.unit === account.unit && a.state !== 'cleared').sort((a, b) => b.raised - a.raised)[0])
+  /** The delivery state of the call for help. Undefined if there is none. */
   const progress = computed(() => progressOf(outbox.items, openAlert.value))
-  /** In an exercise every alert is marked as exercise. Treat it as real until a dispatcher has taken it as marked. */
+  /**
+   * During an exercise even a real alert is marked as exercise. So an alert counts as real until a dispatcher
+   * has taken it and left the mark on.
+   */
   const mayBeReal = computed(() => !!progress.value && (progress.value.state !== 'confirmed' || !openAlert.value?.exercise))
   const overdue = computed(() => !!progress.value?.at && progress.value.state !== 'confirmed' && now.value - progress.value.at > OVERDUE_MS)
   /** The alert that a dispatcher has cleared, until the user has seen that. */
@@ -44,7 +49,7 @@ export const useEmergency = defineStore('emergency', () => {
   watch(openAlert, (a, before) => {
     if (a?.state === 'acknowledged' || (!a && !progress.value)) closeUndoWindow()
     const last = before && feed.alerts.get(before.id)
-    if (a || last?.state !== 'cleared' || last.into) return
+    if (a || last?.state !== 'cleared' || last.into) return // `into`: another alert continues it
     if (last.cleared_by !== account.phone?.user) cleared.value = last
     if (!progress.value) void end()
   })
@@ -79,7 +84,7 @@ export const useEmergency = defineStore('emergency', () => {
     })
     if (first) raised.value = id
     else closeUndoWindow() // a further alert is merged into the first, and can't be undone alone
-    for (const i of refused) await outbox.forget(i.id)
+    for (const i of refused) await outbox.forget(i.id) // the new alert replaces them
   }
   function closeUndoWindow(): void { alarm.settle(); raised.value = undefined }
   function up(): void {
@@ -97,7 +102,8 @@ export const useEmergency = defineStore('emergency', () => {
     if (!id || !alarm.undo(performance.now())) return
     raised.value = undefined
     undoneAt.value = Date.now()
-    if (!(await outbox.recall(id))) await outbox.write({ kind: 'recall', alert: id })
+    const neverSent = await outbox.recall(id)
+    if (!neverSent) await outbox.write({ kind: 'recall', alert: id })
     await end()
   }
   /** Ends our emergency call in the group; the alert stays until a dispatcher has dealt with it. */

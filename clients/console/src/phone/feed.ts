@@ -54,14 +54,19 @@ export const useFeed = defineStore('feed', () => {
   const exercise = ref('')
   /** When the site's last exercise ended. The next one may have the same name. */
   const ended = ref(0)
+  /** Whether the site is able to record speech. */
   const recording = ref(true)
   /** The site's incarnation, which a restore changes. */
   const incarnation = ref(0)
-  /** What the phone had when the site could not continue its events. A restored site may have lost it. */
+  /**
+   * The alerts and messages that the phone discarded when it had to reload everything. If the site was
+   * restored from a backup, the user's calls for help among them are sent again.
+   */
   const dropped = shallowRef({ alerts: [] as Alert[], messages: [] as Message[] })
   const siteNames = shallowReactive(new Map<number, string>())
   /** When the user became a member of a group, if this phone saw that. */
   const joinedAt = shallowReactive(new Map<Num, number>())
+  /** Puts events in order by their sequence numbers, and finds gaps. */
   const resume = new Resume()
   const tables = {
     group: groups, unit: units, fix: fixes, message: messages, alert: alerts, roll_call: orders, burst: bursts, conference: conferences, receipt: receipts,
@@ -133,6 +138,7 @@ export const useFeed = defineStore('feed', () => {
     saveSoon()
     return true
   }
+  /** Counts full loads and clears, so that a load can tell that it has been superseded. */
   let loads = 0
   async function load(): Promise<void> {
     const thisLoad = ++loads
@@ -172,6 +178,7 @@ export const useFeed = defineStore('feed', () => {
     resume.begin(Number(m.seq ?? 0))
     void load()
   })
+  // The site can't resume the events where this phone left off, so everything is loaded again.
   link.on('error', (m) => {
     if (m.error?.reason !== 'events_trimmed' && m.error?.reason !== 'events_ahead') return
     if (loaded.value) dropped.value = { alerts: [...alerts.values()], messages: [...messages.values()] }
@@ -257,7 +264,7 @@ export const useFeed = defineStore('feed', () => {
       if (site && unit && !siteNames.has(site) && !sitesAsked.has(site)) void loadSiteName(site)
     }
   })
-  /** A sender's name, with their site unless it is ours. Every site has a 值班员. */
+  /** A sender's name, with their site unless it is ours. Every site has a 值班员 (duty officer). */
   function senderOf(from: Num | undefined): string {
     const site = otherSite(from ?? 0, unit)
     return site ? `${siteNames.get(site) ?? words.value.urgent.other_site} ${nameOf(from)}` : nameOf(from)

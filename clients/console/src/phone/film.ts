@@ -33,12 +33,14 @@ export const useFilm = defineStore('phone_film', () => {
     try { stream.value = await openCamera(which) } catch { await open() }
     await session?.send('camera', stream.value?.getVideoTracks()[0] ?? null)
   }
+  /** Turns the camera off, unless it is streaming. */
   function close(): void {
     if (live.value) return
     for (const t of stream.value?.getTracks() ?? []) t.stop()
     stream.value = undefined
   }
 
+  /** Starts streaming to a group. `hide` stops it. */
   async function show(group: Num): Promise<void> { live.value = group; await negotiate() }
   function hide(): void {
     retry.stop()
@@ -49,7 +51,7 @@ export const useFilm = defineStore('phone_film', () => {
   const retry = new Again(() => { if (live.value && link.up) void negotiate() })
   async function negotiate(): Promise<void> {
     session?.close()
-    const current = session = new PictureSession(0)
+    const current = session = new PictureSession(0) // no slots: the phone only sends
     current.pc.onconnectionstatechange = () => {
       if (session === current && ['failed', 'disconnected'].includes(current.pc.connectionState)) {
         retry.after(RECONNECT_MS)
@@ -62,6 +64,7 @@ export const useFilm = defineStore('phone_film', () => {
       await current.send('camera', stream.value?.getVideoTracks()[0] ?? null)
       await link.ask('film', { what: 'camera', groups: [live.value] })
       fault.value = ''
+      // Start again if the connection finds no ICE candidate.
       whenBlind(current.pc, () => { if (link.up && live.value) void negotiate() })
     } catch (err) {
       fault.value = (err as { reason?: string }).reason ?? 'internal'

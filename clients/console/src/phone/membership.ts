@@ -21,6 +21,7 @@ export const useMembership = defineStore('membership', () => {
   /** Groups that have ended, as opposed to those that the user was taken out of. */
   const ended = reactive(new Set<Num>())
   const names = () => new Map(feed.list.map((g) => [g.number, g.name]))
+  /** The user's groups at the last reload, by number. */
   let known = names()
   watch(() => feed.loaded, (loaded) => { if (loaded && !known.size) known = names() }, { flush: 'sync' })
   watch(() => account.phone?.id, () => { known = new Map(); changes.value = [] }, { flush: 'sync' })
@@ -52,14 +53,16 @@ export const useMembership = defineStore('membership', () => {
   feed.watch((ev) => {
     const group = Number(ev.key)
     if (ev.type === 'group' && ev.gone && !known.has(group)) {
+      // A reload may have reported the group as lost already. This event adds that it has ended.
       if (changes.value.some((c) => c.group === group)) ended.add(group)
     } else if (ev.type === 'group' && (ev.gone || !known.has(group))) {
+      // One of the user's groups has ended, or an unknown group has appeared.
       if (ev.gone) ended.add(group)
       void reloadGroups()
     } else if (ev.type === 'member' && ev.key.endsWith(`/${account.unit}`)) void reloadGroups()
   })
   link.on('up', () => void reloadGroups())
-  // The floor may know first: no event tells a non-member that an open group was closed.
+  // A refusal to join may be the only sign: no event tells a non-member that an open group was closed.
   watch(() => [...floor.refused.keys()].join(), (talks) => { if (talks) void reloadGroups() })
 
   return { changes, ended }

@@ -4,8 +4,9 @@ import { nodes } from '../wire/nodes'
 import { useSaved } from './saved'
 
 /**
- * Lets the page, and the copy that the phone keeps, continue at nodes that joined after they were loaded. To spare
- * the battery it checks only when the nodes change, and after a new connection until all have answered.
+ * Prepares failover to nodes that joined after the page was loaded: it probes the other nodes, and renews the
+ * phone's cached copy of the page. To spare the battery, this runs only when the list of nodes changes, and
+ * after each reconnect until all nodes have answered.
  */
 export function followNodes(): void {
   const [link, saved, probe] = [useLink(), useSaved(), prober()]

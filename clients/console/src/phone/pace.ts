@@ -5,8 +5,10 @@ export const HIDDEN_MS = 15000
 const ACTIVE_AFTER_SPEECH_MS = 20000
 
 /** The heartbeat interval to ask for. 0 is the server's fast default: a talker must notice a lost link at once. */
-export const paceFor = (s: { talking: boolean; hidden: boolean; spokeAgo: number }): number =>
-  s.talking || s.spokeAgo < ACTIVE_AFTER_SPEECH_MS ? 0 : s.hidden ? HIDDEN_MS : IDLE_MS
+export const paceFor = (s: { talking: boolean; hidden: boolean; spokeAgo: number }): number => {
+  if (s.talking || s.spokeAgo < ACTIVE_AFTER_SPEECH_MS) return 0
+  return s.hidden ? HIDDEN_MS : IDLE_MS
+}
 
 /** The data-saving mode for speech. 'least' saves the most, and 'auto' follows the link's bandwidth. */
 export type Thrift = 'auto' | 'thin' | 'least'

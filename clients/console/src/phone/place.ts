@@ -16,7 +16,8 @@ export function tells(last: Here | undefined, now: Here): boolean {
   if (!last) return true
   const age = now.at - last.at
   const moved = way(last, now).metres > Math.max(MIN_MOVE_M, Math.min(now.accuracy, 200))
-  return age >= MAX_INTERVAL_MS || (age >= MIN_INTERVAL_MS && (moved || now.accuracy < last.accuracy / 3))
+  const moreAccurate = now.accuracy < last.accuracy / 3
+  return age >= MAX_INTERVAL_MS || (age >= MIN_INTERVAL_MS && (moved || moreAccurate))
 }
 
 /** Where this phone is, while its page is open and its user allows it. */

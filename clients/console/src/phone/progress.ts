@@ -15,6 +15,6 @@ export function progressOf(items: Item[], open: Alert | undefined): Progress | u
   return open && { state: 'sent', at: open.came ?? open.raised }
 }
 
-/** The state of something in the outbox, in the words that all pages use. */
+/** An outbox item's delivery state. An item for which the server's disk has no room counts as unreachable. */
 export const deliveryOf = (item: Item): DeliveryState =>
   ({ waiting: 'waiting', held: 'sent', refused: 'unreachable' } as const)[lacksRoom(item) ? 'refused' : item.state]

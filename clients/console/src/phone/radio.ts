@@ -14,9 +14,12 @@ import { LEAST_PACKET_MS, paceFor, packetFor, thrifts } from './pace'
 import { Listened, last, missed, scan } from './scan'
 import { width } from './width'
 
-/** A new phone scans its groups, or those that aren't open to all, if there are at most this many. */
+/**
+ * A new phone scans (listens to) all its groups if there are at most this many. Otherwise it scans only the
+ * groups that aren't open to all, if those are few enough.
+ */
 const MAX_AUTO_SCANNED = 4
-/** Each slot costs battery and data even while it is silent, and a phone plays only one at a time. */
+/** How many audio streams the phone receives at once. Each costs battery and data even while it is silent. */
 const SLOTS = 4
 /** How long the one-touch reply to a scanned group is offered. */
 const ANSWER_MS = 8000
@@ -30,17 +33,18 @@ export const useRadio = defineStore('radio', () => {
   const link = useLink()
   const session = useSession()
   const account = useAccount()
+  /** The chosen group as the floor store names it: its number as a string. */
   const main = computed<Talk | undefined>(() => floor.selected[0])
   const group = computed<Num>(() => Number(main.value ?? 0))
   const scanned = computed<Num[]>(() => Object.entries(floor.uses).filter(([, u]) => u.listen).map(([t]) => Number(t)).filter(Boolean))
 
-  /** Chooses the group to talk in. Does nothing while the talk key is held. */
+  /** Makes this the only group to talk in. Does nothing while the talk key is held. */
   function choose(n: Num): void { if (floor.view.state === 'idle') floor.select(String(n), true, true) }
   function listen(n: Num, on: boolean): void { if (on || n !== group.value) void floor.listen(String(n), on) }
   /** Keeps the talk key on a group that the user is in. On first use it also starts scanning the groups. */
   function keepGroup(): void {
     if (!feed.loaded) return
-    const first = !Object.keys(floor.uses).length
+    const firstUse = !Object.keys(floor.uses).length
     for (const n of scanned.value) {
       if (feed.groups.has(n)) continue
       floor.emergencyTalks.delete(String(n))
@@ -52,7 +56,7 @@ export const useRadio = defineStore('radio', () => {
     const ownFirst = [...all.filter((g) => g.number === account.phone?.group), ...all]
     choose((ownFirst.find((g) => scanned.value.includes(g.number)) ?? ownFirst[0]).number)
     const toScan = [feed.list, feed.list.filter((g) => !g.open)].find((list) => list.length <= MAX_AUTO_SCANNED)
-    if (first) for (const g of toScan ?? []) listen(g.number, true)
+    if (firstUse) for (const g of toScan ?? []) listen(g.number, true)
   }
   watch(() => [feed.loaded, feed.list, main.value, floor.view.state], keepGroup)
 
@@ -106,13 +110,15 @@ export const useRadio = defineStore('radio', () => {
   let lastSpeechAt = 0
   const hidden = ref(false)
   document.addEventListener('visibilitychange', () => { hidden.value = document.visibilityState === 'hidden'; setPace() })
+  /** The data-saving mode. */
   const thrift = ref<Thrift>(thrifts.find((t) => t === localStorage.getItem(THRIFT_KEY)) ?? 'auto')
   const packet = ref(packetFor(thrift.value, width))
+  /** Adapts the length of speech packets and the heartbeat interval. */
   function setPace(): void {
     const keyPressed = floor.view.state !== 'idle'
     if (!keyPressed && !talker.value) packet.value = packetFor(thrift.value, width) // a change interrupts speech
     // With the longest packets, fast heartbeats would add a quarter to a listener's traffic.
-    const talking = keyPressed || !!talker.value && packet.value < LEAST_PACKET_MS
+    const talking = keyPressed || (!!talker.value && packet.value < LEAST_PACKET_MS)
     if (talking) lastSpeechAt = Date.now()
     link.pace(paceFor({ talking, hidden: hidden.value, spokeAgo: Date.now() - lastSpeechAt }))
   }

@@ -21,6 +21,7 @@ export const MOST_PHOTOS = 9
 const fallbackKind: Kind = { code: 'OTHER', name: '其他事件', counts: ['dead', 'missing', 'injured', 'trapped'], details: [] }
 
 type Texts = Record<string, string>
+/** `thread` is set in a follow-up. `here`: send the phone's location with the report. */
 interface Draft {
   thread?: ID; stage: ReportStage; kind: string; place: string; occurred: string; text: string; here: boolean
   counts: Texts; supplies: Texts; details: Texts
@@ -45,7 +46,8 @@ export const useReporting = defineStore('reporting', () => {
   const kind = computed(() => kinds.value.find((k) => k.code === draft.kind) ?? fallbackKind)
   const pickFilled = (keys: string[], texts: Texts) => filled(Object.fromEntries(keys.map((k) => [k, texts[k] ?? ''])))
   const counted = computed(() => countsOf(pickFilled(kind.value.counts, draft.counts)))
-  const ready = computed(() => !!draft.kind && !counted.value.bad.length && !!(draft.place.trim() || (draft.here && place.fresh)))
+  const hasPlace = () => !!(draft.place.trim() || (draft.here && place.fresh))
+  const ready = computed(() => !!draft.kind && !counted.value.bad.length && hasPlace())
   watch(draft, () => localStorage.setItem(DRAFT_KEY, JSON.stringify(draft)), { flush: 'sync' })
 
   const persist = () => note.write('reports', { kinds: kinds.value, sent: sent.value }).catch(() => undefined)
@@ -59,7 +61,8 @@ export const useReporting = defineStore('reporting', () => {
     try { [kinds.value, sent.value] = await Promise.all([all<Kind>('/report-kinds'), all<Report>(`/field-reports?limit=${SHOWN}`, 1)]) } catch { return }
     await persist()
   }
-  link.on('up', () => void restored.then(() => (kinds.value.length > 1 ? undefined : refresh())))
+  const kindsLoaded = () => kinds.value.length > 1 // more than the fallback
+  link.on('up', () => void restored.then(() => (kindsLoaded() ? undefined : refresh())))
   useFeed().watch((ev) => {
     const r = ev.type === 'report' ? ev.data : undefined
     if (!r?.unit || r.unit !== useAccount().unit) return

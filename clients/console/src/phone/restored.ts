@@ -8,16 +8,18 @@ import type { Task } from './outbox/item'
 import { useOutbox } from './outbox/store'
 import { useReporting } from './reporting'
 
+/** "Sent again after the site was restored". */
 const REPEATED = '站点恢复后重发'
+/** "Please verify: sent during an exercise, received only after its end". */
 const FROM_EXERCISE = '（请核实：演练期间发出，演练结束后才收到）'
 
-/** A repeated call gets a new time and no mark, so its text tells dispatchers both. */
+/** A repeated item loses its original time and its exercise mark, so both are added to its text. */
 const withRepeatNote = (text: string, at: number, exercise?: string): string =>
   (text.includes(REPEATED) ? text : `${text}（${REPEATED}，原发于 ${stamp(at)}）${exercise ? FROM_EXERCISE : ''}`)
 
 /**
  * A unit's open calls for help, as tasks that send them again. They keep their IDs, so they aren't doubled at a
- * site that still has them. An alert that a dispatcher has taken and left marked belongs to its exercise.
+ * site that still has them. An alert is left out if a dispatcher has taken it and left its exercise mark on.
  */
 function openCalls(unit: Num, alerts: Alert[], messages: Message[]): [ID, Task][] {
   const open = alerts.filter((a) => a.unit === unit && (a.state === 'raised' || (a.state === 'acknowledged' && !a.exercise)))
@@ -51,7 +53,7 @@ export function repeatAfterRestore(): void {
   const [account, asked, feed, outbox] = [useAccount(), useAsked(), useFeed(), useOutbox()]
   const reporting = useReporting()
   watch(() => feed.incarnation, (_, before) => {
-    if (!before) return
+    if (!before) return // the first value is no restore
     const { alerts, messages } = feed.dropped
     for (const [id, task] of openCalls(account.unit, alerts, messages)) void outbox.write(task, undefined, id)
     void repeatReports(reporting.sent)

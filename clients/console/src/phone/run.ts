@@ -23,6 +23,7 @@ import { network, width } from './width'
 /** Starts all that a phone's page does, and starts it anew when its session or its phone changes. */
 export function run(): void {
   const [account, session, link, feed, outbox, floor, place] = [useAccount(), useSession(), useLink(), useFeed(), useOutbox(), useFloor(), usePlace()]
+  // These stores start their watchers when they are first used.
   useRadio()
   useMembership()
   useNotices()
@@ -33,6 +34,8 @@ export function run(): void {
   window.addEventListener('hashchange', () => account.open(location))
   void outbox.load()
   void navigator.storage?.persist?.() // otherwise a full phone may evict unsent items
+  // An event with an outbox item's ID shows that the site has the item. An alert also lists the IDs of
+  // further key presses that were merged into it (`gathered`).
   feed.watch((ev) => {
     if (ev.gone) return
     const presses = ev.type === 'alert' ? ev.data?.gathered ?? [] : []

@@ -9,7 +9,7 @@ export const useSaved = defineStore('saved', () => {
   const fresh = ref(false)
   /** The user has clicked past a certificate warning, so the browser keeps no copy. */
   const untrusted = ref(false)
-  /** Has the copy replaced if the server's page, or the nodes that it may reach, have changed. */
+  /** Asks the worker to replace the copy if the page or the list of nodes has changed. */
   function renew(): void { void navigator.serviceWorker?.ready.then((r) => r.active?.postMessage('look')) }
   function begin(): void {
     const worker = navigator.serviceWorker

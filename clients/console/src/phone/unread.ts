@@ -20,7 +20,8 @@ export const useUnread = defineStore('unread', () => {
     const groups = m.to.flatMap((n) => feed.groups.get(n) ?? [])
     if (m.from === account.unit || m.to.some((n) => n === account.unit || radio.scanned.includes(n))) return true
     if (groups.length && m.precedence !== 'routine') return true
-    // Everybody gets the messages of open groups, and dispatchers get all. Any others are meant for this user.
+    // The server sends everybody the messages of groups that are open to all, and sends dispatchers every
+    // message. A message that came for neither reason is meant for this user.
     const getsAll = useSession().has('talk_anywhere') || useSession().has('replay_all')
     return !getsAll && (!groups.length || groups.some((g) => !g.open))
   }

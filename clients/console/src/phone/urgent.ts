@@ -25,7 +25,11 @@ export const fillsScreen = (m: Message): boolean => !!m.sign || flash.includes(m
 const LOOKBACK_MS = 10 * 60000
 const ranks = { order: 0, alert: 1, notice: 2, message: 3 }
 /** Exercise items and all-clears rank after real messages. Alerts don't: one marked as exercise may be real. */
-const rank = (u: Urgent): number => ranks[u.kind] + (u.notice && lifts(u.notice) || u.drill && u.kind !== 'alert' ? ranks.message + 1 : 0)
+function rank(u: Urgent): number {
+  const isAllClear = !!u.notice && lifts(u.notice)
+  const isExercise = u.drill && u.kind !== 'alert'
+  return ranks[u.kind] + (isAllClear || isExercise ? ranks.message + 1 : 0)
+}
 
 /** What this unit has still to confirm: orders, alerts, warnings and messages. Warnings go by urgency, the rest by time. */
 export function urgent(known: Known, unit: Num, now: number): Urgent[] {
@@ -35,12 +39,13 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
   const out: Urgent[] = []
   const orderMessages = new Set<ID>()
   for (const o of orders) {
-    if (!o.order) continue
+    if (!o.order) continue // a plain roll-call
     if (o.message) orderMessages.add(o.message)
     const mine = entryOf(o, unit)
     if (!mine || mine.state === 'answered' || signed(o.message) || !fresh(o.start)) continue
-    // Another site's exercise ends its orders here too.
-    if (o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })) continue
+    // For an order from another site (`o.site`), the order's own end stands for the end of its exercise.
+    const exerciseEnded = o.site ? o.exercise && o.end : exerciseOver?.({ exercise: o.exercise, at: o.start })
+    if (exerciseEnded) continue
     out.push({
       id: o.id, kind: 'order', text: o.order, by: o.by, at: o.start, groups: o.groups ?? [o.group],
       message: o.message, drill: !!o.exercise,
@@ -54,10 +59,11 @@ export function urgent(known: Known, unit: Num, now: number): Urgent[] {
     })
   }
   for (const m of messages) {
-    if (orderMessages.has(m.id) || m.from === unit || m.expired || signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
+    if (orderMessages.has(m.id) || m.from === unit || m.expired) continue
+    if (signed(m.id) || !fresh(m.at) || exerciseOver?.(m)) continue
     if (m.at < since - LOOKBACK_MS && !m.to.includes(unit)) continue
     const read = receipts.get(m.id)?.state === 'read'
-    if (m.sign || flash.includes(m.precedence) && !read) {
+    if (m.sign || (flash.includes(m.precedence) && !read)) {
       out.push({ id: m.id, kind: 'message', text: m.text, by: m.by ?? '', from: m.from, at: m.at, groups: m.to, message: m.id, drill: !!m.exercise })
     }
   }

@@ -12,11 +12,11 @@ const VALID_MS = 10 * 60000
 export class Width {
   private measured?: number
   private at = 0
-  constructor(private said: () => Network | undefined = network, private clock = () => Date.now()) {}
+  constructor(private readNetwork: () => Network | undefined = network, private clock = () => Date.now()) {}
   /** Records an upload. A short one mostly measures the round trip, so it can only raise the estimate. */
   took(octets: number, ms: number): void {
     if (octets < 2000 || ms <= 0) return
-    const sample = (octets * 8000) / ms
+    const sample = (octets * 8000) / ms // bit/s
     if (ms < RELIABLE_SAMPLE_MS && sample < this.bps) return
     this.measured = this.fresh === undefined ? sample : this.fresh * 0.6 + sample * 0.4
     this.at = this.clock()
@@ -25,7 +25,7 @@ export class Width {
   forget(): void { this.measured = undefined }
   private get fresh(): number | undefined { return this.clock() - this.at < VALID_MS ? this.measured : undefined }
   get bps(): number {
-    const n = this.said()
+    const n = this.readNetwork()
     return (this.fresh ?? bpsByNetworkType[n?.effectiveType ?? ''] ?? 1e6) / (n?.saveData ? 2 : 1)
   }
   /** Whether the link is too slow for video, and speech should use longer packets. */

@@ -49,9 +49,12 @@ export async function carry(item: Item, files: Kept[], onProgress: Part, save: K
   }
 }
 
-/** How long an item has waited. The server's clock counts if it says less: the phone's was set forward then. */
+/**
+ * How long an item has waited. If the server's clock gives a shorter time, that one counts: the phone's clock
+ * was set forward meanwhile.
+ */
 function ageOf({ at, atServer }: Item): number {
-  const byServer = atServer ? (serverTime() ?? 0) - atServer : -1
+  const byServer = atServer ? (serverTime() ?? 0) - atServer : -1 // negative if unknown
   return byServer < 0 ? Date.now() - at : Math.min(byServer, Date.now() - at)
 }
 

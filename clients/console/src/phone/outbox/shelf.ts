@@ -84,7 +84,8 @@ export function spilling(disk: Shelf): Shelf {
         await disk.put(item, files)
         spilled.delete(item.id)
       } catch (err) {
-        if (['message', 'report', 'report_photo'].includes(item.task.kind) && !item.started) throw err
+        const isNewWriting = ['message', 'report', 'report_photo'].includes(item.task.kind) && !item.started
+        if (isNewWriting) throw err
         if (!files) spilled.set(item.id, item)
       }
     },

@@ -4,7 +4,7 @@ import { refusedForGood } from '../../alerts/send'
 import { useLink } from '../../session/link'
 import { useSession } from '../../session/store'
 import { serverTime } from '../../ui/time'
-import { grown } from '../../wire/again'
+import { grown as backoff } from '../../wire/again'
 import { WireError } from '../../wire/http'
 import { newID } from '../../wire/id'
 import type { ID } from '../../wire/types'
@@ -14,6 +14,7 @@ import { NO_ROOM, lacksRoom, laneOf, next, overtaken } from './item'
 import type { Shelf } from './shelf'
 import { memory, shelf, spilling } from './shelf'
 
+/** The two lanes send in parallel, so that no upload delays a text or an alert. */
 const lanes: Lane[] = ['quick', 'files']
 const RETRY_MS = 1000
 
@@ -66,6 +67,7 @@ export const useOutbox = defineStore('outbox', () => {
       id, at, atServer: atServer && atServer - ageMs, by: session.name || owner, task, state: 'waiting',
     }
     await store.put(item, files)
+    // A new fix replaces the older ones that still wait.
     for (const old of overtaken(items.value, item)) if (!inFlight.has(old.id)) await forget(old.id)
     items.value = [...items.value.filter((i) => i.id !== id), item]
     kick()
@@ -108,8 +110,10 @@ export const useOutbox = defineStore('outbox', () => {
   /** The next item that can go now. An alert needs only a session: a link may be too thin for the WebSocket. */
   function nextDue(lane: Lane, skipped?: Set<ID>): Item | undefined {
     const item = next(items.value, lane, session.name, skipped)
-    return link.up || (item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine) ? item : undefined
+    if (link.up) return item
+    return item?.task.kind === 'alert' && session.phase === 'ready' && navigator.onLine ? item : undefined
   }
+  /** Starts sending in each idle lane. */
   const kick = (): void => { for (const lane of lanes) void run(lane) }
   async function run(lane: Lane): Promise<void> {
     if (busy.has(lane) || (!link.up && !nextDue(lane))) return
@@ -125,7 +129,7 @@ export const useOutbox = defineStore('outbox', () => {
     } catch { outcome = 'failed' } finally { busy.delete(lane) }
     if (!nextDue(lane)) return
     if (outcome !== 'failed' && nextDue(lane, skipped)) void run(lane) // an item was added meanwhile
-    else retries[lane] = setTimeout(() => void run(lane), grown(RETRY_MS, failures[lane]++))
+    else retries[lane] = setTimeout(() => void run(lane), backoff(RETRY_MS, failures[lane]++))
   }
   /** Sends one item. If the server's disk is full, the item is skipped, so that it can't block an alert. */
   async function step(lane: Lane, skipped: Set<ID>): Promise<Step> {
@@ -146,7 +150,8 @@ export const useOutbox = defineStore('outbox', () => {
       if (err instanceof WireError && err.fault === 'full') {
         skipped.add(item.id)
         const current = items.value.find((i) => i.id === item.id)
-        if (current && current.task.kind !== 'alert') await update(current, { reason: NO_ROOM }) // an alert sounds without a disk
+        // An alert isn't marked: the server sounds it even if it can't store it.
+        if (current && current.task.kind !== 'alert') await update(current, { reason: NO_ROOM })
         return 'went'
       }
       if (!refusedForGood(err)) return 'failed'
