@@ -18,7 +18,8 @@ function explainRefusal(err: unknown): string {
 }
 async function end() {
   const question = t('exercise.end_ask') + (alerts.open.some((a) => a.exercise) ? t('exercise.end_keeps') : '')
-  const realWarning = mine.open.some((n) => !n.exercise) // it covers the page, and would hide the question
+  // A real warning to this user covers the page and would hide the question, so the question is skipped.
+  const realWarning = mine.open.some((n) => !n.exercise)
   if (realWarning || await ask(question, t('exercise.stop'), true)) {
     await attempt(() => put('/site/exercise', { exercise: '' }), explainRefusal)
   }

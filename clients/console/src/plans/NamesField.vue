@@ -20,6 +20,7 @@ watch(text, (value) => { if (names(value).join() !== (list.value ?? []).join()) 
 
 watch(() => props.cameras, (on, _, cleanUp) => { if (on) cleanUp(video.follow()) }, { immediate: true })
 
+/** The name being typed: the text after the last comma or semicolon, Latin or Chinese. */
 const lastName = computed(() => /[^,，、;；]*$/.exec(text.value)![0])
 const suggestions = computed(() => {
   if (!focused.value || props.plain) return []
@@ -27,12 +28,14 @@ const suggestions = computed(() => {
     ? [...video.sources.values()]
     : [...record.groupList, ...record.positionList, ...(lastName.value.trim() ? record.everybody : [])]
   const known = [...(props.own ?? []), ...site.map((x) => x.name)]
+  // After a complete name, the suggestions are for the next one.
   const word = known.includes(lastName.value.trim()) ? '' : lastName.value.trim()
   return [...new Set(known.filter((n) => n && n.includes(word) && !list.value?.includes(n)))].slice(0, 8)
 })
 function accept(name: string) {
-  const complete = !name.includes(lastName.value.trim())
-  text.value = `${complete ? `${text.value}、` : text.value.slice(0, text.value.length - lastName.value.length)}${name}、`
+  const replacesLast = name.includes(lastName.value.trim())
+  const before = replacesLast ? text.value.slice(0, text.value.length - lastName.value.length) : `${text.value}、`
+  text.value = `${before}${name}、`
   input.value?.focus()
 }
 </script>

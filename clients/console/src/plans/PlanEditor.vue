@@ -28,8 +28,10 @@ const saving = ref(false)
 const failed = ref('')
 const ownNames = computed(() => [...draft.roles.map((r) => r.name), ...draft.steps.filter((s) => s.kind === 'group').map((s) => s.title)])
 
+const LOWEST_LEVEL = 4
 function add() {
-  opened.value = draft.steps.push({ level: draft.steps.at(-1)?.level || 4, kind: 'message', title: '' }) - 1
+  draft.steps.push({ level: draft.steps.at(-1)?.level || LOWEST_LEVEL, kind: 'message', title: '' })
+  opened.value = draft.steps.length - 1
 }
 function moveUp(i: number) {
   draft.steps.splice(i - 1, 0, ...draft.steps.splice(i, 1))

@@ -14,6 +14,7 @@ import type { Chosen } from './store'
 import { usePlans } from './store'
 import { levelName, refusal } from './words'
 
+// Lists runs, plans and exercises, and shows the chosen one. `store.writes`: the user may change plans.
 const store = usePlans()
 const session = useSession()
 const editing = ref<{ content: PlanContent; plan?: Plan }>()

@@ -20,6 +20,7 @@ const { t } = useI18n()
 const store = usePlans()
 const session = useSession()
 const record = useRecord()
+/** The level to start at: 4 (IV) is the lowest. Its name replaces {级别} (level) in the steps' texts. */
 const level = ref(4)
 const starting = ref(false)
 const gaps = ref<PlanGap[]>([])

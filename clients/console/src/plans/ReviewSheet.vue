@@ -17,6 +17,7 @@ const record = useRecord()
 const session = useSession()
 const review = ref<Review>()
 keepReading(async () => { review.value = await get<Review>(`${props.path}/review`) })
+/** What people did themselves, outside a plan's steps and the scenario. */
 const byHand = computed(() => review.value?.by_hand ?? [])
 const lines = computed(() => [...review.value?.lines ?? [], ...byHand.value].sort((a, b) => (byHand.value.length ? a.due - b.due : 0)))
 function origin(l: ReviewLine): string {
@@ -26,18 +27,27 @@ function origin(l: ReviewLine): string {
 const failed = computed(() => lines.value.filter((l) => l.reason).length)
 const late = computed(() => new Set(lines.value.flatMap((l) => l.late?.map((a) => a.name) ?? [])).size)
 const missed = computed(() => lines.value.filter((l) => l.delivery?.state === 'unreachable').length)
+/** The step has run, but not every recipient has acknowledged it. */
 const incomplete = (l: ReviewLine) => l.state === 'done' && l.delivery?.done === false
 const unfinished = (l: ReviewLine) => l.state === 'asked' || incomplete(l)
 const took = (ms: number) => (ms < 10000 ? `${(Math.max(ms, 0) / 1000).toFixed(1)} s` : span(ms))
 const lateIn = (l: ReviewLine) =>
   l.late?.map((a) => (a.answered ? t('plans.was_late', { who: a.name, time: span(a.answered - l.deadline!) }) : t('plans.never', { who: a.name }))).join('、')
+const verdictColour = computed(() => {
+  if (failed.value || missed.value) return 'bad'
+  return late.value || lines.value.some(unfinished) ? 'warn' : 'good'
+})
+function stateKey(l: ReviewLine): string {
+  if (l.state === 'asked') return 'plans.not_all'
+  return incomplete(l) ? 'plans.unreached' : `plans.state.${l.state}`
+}
 const file = `${props.path}/review/file`
 const print = () => { window.print() }
 </script>
 
 <template>
   <div v-if="review" class="scroll grow" tabindex="0" data-testid="review">
-    <div class="verdict" :class="failed || missed ? 'bad' : late || lines.some(unfinished) ? 'warn' : 'good'">
+    <div class="verdict" :class="verdictColour">
       <b>{{ review.exercise ? $t('exercise.mark', { name: review.name }) : review.name }}</b>
       <span>{{ day(review.began) }} {{ clock(review.began) }} – {{ review.ended ? stamp(review.ended) : '' }}</span>
       <span class="grow">
@@ -61,7 +71,7 @@ const print = () => { window.print() }
           <td>{{ stamp(l.due) }}</td>
           <td><b>{{ l.title }}</b> <small class="dim">{{ origin(l) }}</small></td>
           <td :class="{ bad: l.state === 'failed', warn: unfinished(l) }">
-            {{ $t(l.state === 'asked' ? 'plans.not_all' : incomplete(l) ? 'plans.unreached' : `plans.state.${l.state}`) }}
+            {{ $t(stateKey(l)) }}
             <small v-if="l.state === 'skipped' || !l.run" class="dim">{{ record.personOf(l.by) }}</small>
           </td>
           <td>{{ l.state === 'done' && l.ended && !incomplete(l) ? took(l.ended - l.due) : '' }}</td>

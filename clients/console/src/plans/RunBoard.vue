@@ -29,6 +29,7 @@ const adding = ref<Step>()
 const steps = computed(() => store.stepsOf(props.run.id))
 const parts = computed(() => sections(props.run, steps.value, now.value, deliveries.of))
 const lastChange = computed(() => props.run.changes.at(-1)!)
+/** The plan's roles and groups, which the form suggests as recipients. */
 const ownNames = computed(() => [
   ...store.plans.get(props.run.plan)?.content.roles?.map((r) => r.name) ?? [], ...steps.value.filter((s) => s.step.kind === 'group').map((s) => s.step.title),
 ])
@@ -40,10 +41,17 @@ let debounce: ReturnType<typeof setTimeout> | undefined
 watch(steps, () => { clearTimeout(debounce); debounce = setTimeout(() => void readDeliveries().catch(() => undefined), 300) })
 onUnmounted(() => clearTimeout(debounce))
 
-const changeLabel = (level: number) => t(level === END ? 'plans.end' : level < props.run.level ? 'plans.raise' : 'plans.lower', { level: levelName(level) })
+/** Level 1 is the highest. */
+const isHigher = (level: number) => level < props.run.level
+function changeLabel(level: number): string {
+  const direction = isHigher(level) ? 'plans.raise' : 'plans.lower'
+  return t(level === END ? 'plans.end' : direction, { level: levelName(level) })
+}
 async function change(level: number) {
   const open = steps.value.filter((s) => s.state === 'waiting' || s.state === 'asked').length
-  const text = level === END ? t('plans.end_ask', { n: open }) : t(level < props.run.level ? 'plans.raise_ask' : 'plans.lower_ask', { level: levelName(level) })
+  const text = level === END
+    ? t('plans.end_ask', { n: open })
+    : t(isHigher(level) ? 'plans.raise_ask' : 'plans.lower_ask', { level: levelName(level) })
   if (!await ask(text, changeLabel(level), level === END)) return
   store.chosen = { kind: 'run', id: props.run.id } // the board stays after the end
   await attempt(() => store.setLevel(props.run.id, level))

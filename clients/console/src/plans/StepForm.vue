@@ -10,7 +10,10 @@ const kinds: StepKind[] = [
   'message', 'task', 'call', 'group', 'patch', 'conference', 'cameras', 'warning', 'reports',
 ]
 
-/** The fields of one step. A step that is added to a run has no level to choose. */
+/**
+ * The fields of one step. `levelled`: its level can be chosen, which isn't so for a step added to a run.
+ * `own`: the plan's roles and groups, suggested as recipients.
+ */
 defineProps<{ levelled?: boolean; own?: string[] }>()
 const step = defineModel<Step>({ required: true })
 const has = (field: keyof Step) => fields[step.value.kind].includes(field)

@@ -30,7 +30,9 @@ const messages = useMessages()
 const warnings = useWarnings()
 const deliveries = useStepDeliveries()
 const answering = ref<Asked>()
+/** `props.step` is the step's state in this run, and `props.step.step` its definition in the plan. */
 const kind = computed(() => props.step.step.kind)
+/** `result.objects` holds IDs, by the step's kind: of its message, conference, notice or cameras. */
 const result = computed(() => props.step.result)
 const canRepeat = computed(() => repeatable(props.step, props.run, store.stepsOf(props.run.id)))
 const late = computed(() => overdue(props.step, now.value))

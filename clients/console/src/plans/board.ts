@@ -20,7 +20,7 @@ export function needsSomebody(s: RunStep, run: PlanRun, all: RunStep[], now: num
   const unreachable = (s.state === 'done' || s.state === 'asked') && reach?.(s)?.state === 'unreachable'
   // A warning stays in force when the response is lowered.
   const stillWarns = unreachable && s.step.kind === 'warning' && !run.ended && !all.some((o) => o.repeats === s.n)
-  if (reach?.(s)?.ended) return false
+  if (reach?.(s)?.ended) return false // the step's warning has ended
   return stillWarns || overdue(s, now) || ((s.state === 'failed' || unreachable) && repeatable(s, run, all))
 }
 
@@ -29,7 +29,11 @@ const stillRelevant = (s: RunStep, run: PlanRun, all: RunStep[]): boolean =>
   s.state === 'done' && repeatable(s, run, all) && (!!s.result.missing || ['call', 'conference', 'cameras'].includes(s.step.kind))
 
 /** Steps that have missed somebody come first. Pictures are large, so they come last. */
-const rank = (s: RunStep): number => (s.step.kind === 'cameras' ? 3 : s.result.missing ? 0 : s.state === 'done' ? 2 : 1)
+function rank(s: RunStep): number {
+  if (s.step.kind === 'cameras') return 3
+  if (s.result.missing) return 0
+  return s.state === 'done' ? 2 : 1
+}
 
 /** Splits a run's steps into those that need somebody, those under way, and the rest. */
 export function sections(
@@ -37,8 +41,10 @@ export function sections(
 ): Record<'trouble' | 'open' | 'over', RunStep[]> {
   const unfinished = (s: RunStep) => s.state === 'done' && repeatable(s, run, all) && reach?.(s)?.done === false
   const open = (s: RunStep) => ['waiting', 'running', 'asked'].includes(s.state) || stillRelevant(s, run, all) || unfinished(s)
-  const sectionOf = (s: RunStep) =>
-    (needsSomebody(s, run, all, now, reach) ? 'trouble' : open(s) && !reach?.(s)?.ended ? 'open' : 'over')
+  const sectionOf = (s: RunStep) => {
+    if (needsSomebody(s, run, all, now, reach)) return 'trouble'
+    return open(s) && !reach?.(s)?.ended ? 'open' : 'over'
+  }
   const stepsIn = (name: string) => all.filter((s) => sectionOf(s) === name)
   return { trouble: stepsIn('trouble'), open: stepsIn('open').sort((a, b) => rank(a) - rank(b)), over: stepsIn('over') }
 }

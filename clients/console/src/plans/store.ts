@@ -31,6 +31,7 @@ export const usePlans = defineStore('plans', () => {
 
   const reads = computed(() => session.has('replay_all'))
   const writes = computed(() => session.has('plans'))
+  /** The open runs, highest level (1) first. */
   const running = computed(() => [...runs.values()].filter((r) => !r.ended).sort((a, b) => a.level - b.level || b.started - a.started))
   const exercise = computed(() => [...exercises.values()].find((x) => !x.ended))
   const byRun = computed(() => {
@@ -39,6 +40,7 @@ export const usePlans = defineStore('plans', () => {
     return of
   })
   const stepsOf = (run: ID): RunStep[] => byRun.value.get(run) ?? []
+  /** How many of a run's steps need a dispatcher. */
   const troubleIn = (r: PlanRun): number =>
     stepsOf(r.id).filter((s) => needsSomebody(s, r, stepsOf(r.id), now.value, deliveries.of)).length
   const trouble = computed(() => running.value.reduce((n, r) => n + troubleIn(r), 0))

@@ -14,7 +14,7 @@ export function lasting(seconds: number): string {
 
 /** Why a step failed. */
 export function failure(reason: string, detail = ''): string {
-  if (reason === 'nobody_named') return t('plans.nobody_here') // a form's words for it ask for a name
+  if (reason === 'nobody_named') return t('plans.nobody_here') // the usual text is meant for forms
   return te(`reason.${reason}`) ? t(`reason.${reason}`) : `${reason} ${detail}`
 }
 
