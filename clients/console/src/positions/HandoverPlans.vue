@@ -24,7 +24,8 @@ const conferences = computed(() => [...record.conferences.values()].filter((c) =
 function progress(s: RunStep): string {
   if (s.state === 'waiting') return t('handover.step_due', { at: stamp(s.due) })
   const owing = s.state === 'asked' ? (s.result.asked ?? []).filter((a) => !a.answered) : []
-  const state = overdue(s, now.value) ? t('plans.overdue') : s.state === 'done' ? '' : t(`plans.state.${s.state}`)
+  const stateName = s.state === 'done' ? '' : t(`plans.state.${s.state}`)
+  const state = overdue(s, now.value) ? t('plans.overdue') : stateName
   return [state, owing.map((a) => nameWithSite(a.number, a.name)).join('、')].filter(Boolean).join(' · ')
 }
 </script>

@@ -7,7 +7,7 @@ import { countdown, notArrived } from '../reports/words'
 import { now } from '../ui/time'
 import HandoverPart from './HandoverPart.vue'
 
-/** The hand-over's reports that wait to be taken over, are due, or haven't arrived above. */
+/** The hand-over's reports that wait to be taken over, are due, or haven't reached the parent site. */
 const [reports, unarrived] = [useReports(), useUnarrived()]
 const rows = computed(() => reports.active
   .map((c) => ({ ...c, next: dueOf(c), pending: unarrived.of(c.incident) }))

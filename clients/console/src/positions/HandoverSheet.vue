@@ -41,16 +41,20 @@ const note = ref('')
 const title = computed(() => (props.doing === 'note' ? t('duty.leave_note') : t(`handover.${props.doing}`, { name: props.position.name })))
 const acknowledged = ref(false)
 const checking = ref(true)
+/** The open orders whose whole list this user may see. */
 const orders = computed(() => openOrders(record.watched))
 const patches = computed(() => [...record.patches.values()])
+/** The messages that need signatures, and the position's own urgent ones. */
 const signing = ref<Message[]>([])
+/** Messages that this position has yet to sign for. */
 const unsigned = computed(() => toSign(signing.value, props.position))
+/** Messages from this position that somebody lacks, or hasn't signed for. */
 const awaited = computed(() => unsignedOf(signing.value, props.position))
 const failed = ref<string[]>([])
 const unread = ref<string[]>([])
 const waitingCalls = computed(() => [...calls.waiting, ...calls.list.filter((c) => c.state === 'held')])
 const previousNotes = ref<Handover[]>([])
-/** Nobody else would return the calls of a vacant position. */
+/** The positions whose missed calls are listed. Vacant ones count, since nobody else would call back. */
 const covered = computed(() => [props.position, ...record.positionList.filter((p) => !p.occupant)])
 const missed = computed(() => [...record.calls.values()]
   .filter((c) => !c.returned && covered.value.some((p) => isMissedAt(c, p.number))).sort((a, b) => a.start - b.start))
@@ -75,6 +79,7 @@ onMounted(async () => {
 const print = () => window.print()
 async function confirm() {
   const done = await attempt(async () => {
+    // A note alone is saved by taking the position again.
     await post(`/positions/${props.position.number}/${props.doing === 'leave' ? 'leave' : 'take'}`, { note: note.value.trim() })
     session.me = await get<Me>('/me')
   })

@@ -20,6 +20,7 @@ import { get, query } from '../wire/http'
 
 const POLL_MS = 15_000
 
+/** A position's duty log for a period, with the incidents and hand-overs. */
 const props = defineProps<{ position: Position }>()
 const { t } = useI18n()
 const record = useRecord()
@@ -42,7 +43,10 @@ const rangeQuery = () => query({ from: fromField(from.value), to: fromField(to.v
 async function readLines() {
   const requested = rangeQuery()
   const happenings = await get<Happenings>(`/positions/${props.position.number}/log${requested}`)
-  if (requested === rangeQuery()) [lines.value, readAt.value, stale.value] = [linesOf(happenings), now.value, false]
+  if (requested !== rangeQuery()) return // the user has chosen another period meanwhile
+  lines.value = linesOf(happenings)
+  readAt.value = now.value
+  stale.value = false
 }
 async function load() {
   await attempt(async () => {

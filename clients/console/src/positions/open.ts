@@ -26,14 +26,16 @@ export async function loadSigning(position: Position): Promise<Message[]> {
   const found = [...new Map(lists.flat().filter(wanted).map((m) => [m.id, m])).values()]
   await Promise.all([...new Set(found.flatMap((m) => m.to))].filter((n) => record.groups.has(n)).map((n) => record.needMembers(n)))
   await Promise.all(found.map((m) => record.loadReceipts(m.id)))
-  await useDeliveries().load(found.map((m) => m.id)).catch(() => undefined) // members are known without them
+  // If this fails, the receipts still show which members haven't signed.
+  await useDeliveries().load(found.map((m) => m.id)).catch(() => undefined)
   const plans = usePlans()
+  // Load the steps of ended runs too. Otherwise the message of an answered or cancelled task stays listed.
   const ended = [...plans.runs.values()].filter((r) => found.some((m) => m.at >= r.started && m.at <= (r.ended ?? 0)))
-  await Promise.allSettled(ended.map((r) => plans.loadRun(r.id))) // without its step, a task stays listed
+  await Promise.allSettled(ended.map((r) => plans.loadRun(r.id)))
   return found.sort((a, b) => a.at - b.at)
 }
 
-/** The task of a plan that a message gives. */
+/** The plan's task step that sent this message, if any. */
 function taskOf(m: Message): RunStep | undefined {
   const plans = usePlans()
   const steps = [...plans.runs.keys()].flatMap(plans.stepsOf)
@@ -50,9 +52,10 @@ function awaitedFrom(m: Message): Num[] {
 /** Messages that the position or its occupant still has to sign for. */
 export function toSign(all: Message[], position: Position): Message[] {
   const own = [position.number, useRecord().people.get(position.occupant ?? '') ?? 0]
-  // Sent by somebody else, addressed to the position or its occupant, and signed by neither.
-  return all.filter((m) => !own.includes(m.from) && m.from_position !== position.number && asked(m).some((n) => own.includes(n))
-    && !own.some((n) => n && asked(m).includes(n) && !notSigned(m).includes(n)))
+  const sentByUs = (m: Message) => own.includes(m.from) || m.from_position === position.number
+  const asksUs = (m: Message) => asked(m).some((n) => own.includes(n))
+  const signedByUs = (m: Message) => own.some((n) => n && asked(m).includes(n) && !notSigned(m).includes(n))
+  return all.filter((m) => !sentByUs(m) && asksUs(m) && !signedByUs(m))
 }
 
 /** The names of those who haven't signed for a message, or haven't got one that needs no signature. */
@@ -71,9 +74,9 @@ export async function failures(): Promise<string[]> {
 }
 
 /** The server's note when it frees a position whose page is gone. It is of no use to the next shift. */
-const AUTO_LEAVE_NOTE = '页面已断开，自动离席'
+const AUTO_LEAVE_NOTE = '页面已断开，自动离席' // "page disconnected, left automatically"
 
-/** The notes of the last shift, newest first. Losing a position with the link doesn't end a shift. */
+/** The notes of the last shift, newest first. A broken link frees the position, but doesn't end a shift. */
 export function notes(list: Handover[]): Handover[] {
   const newest = [...list].sort((a, b) => b.at - a.at)
   const lastOccupant = newest[0]?.to || newest[0]?.from
