@@ -9,7 +9,9 @@ export const inBook = (n: Num | undefined): boolean => !!n && n > 20_000_000 && 
 
 /** Text for comparison: ignores white space, full-width forms and capitals. */
 export function folded(text: string): string {
-  return /^[\u4e00-\u9fff0-9a-z]*$/.test(text) ? text : compact(text).toLowerCase() // skip the work for most of a site's thousands of names
+  // Most of a site's thousands of names have only Chinese characters, digits and small letters, and need no
+  // work.
+  return /^[\u4e00-\u9fff0-9a-z]*$/.test(text) ? text : compact(text).toLowerCase()
 }
 
 /** The full number for typed digits. Up to four digits are a short number of this site. */
@@ -30,7 +32,8 @@ export function exactly<T extends Named>(all: readonly T[], text: string, site: 
 function matchesName(text: string, name: string, number: Num, site: number): boolean {
   if (text === name) return true
   if (!/\D/.test(name)) return false // with digits only, the end of the name is unclear
-  const rest = text.startsWith(name) ? text.slice(name.length) : text.endsWith(name) ? text.slice(0, -name.length) : ''
+  if (!text.startsWith(name) && !text.endsWith(name)) return false
+  const rest = text.startsWith(name) ? text.slice(name.length) : text.slice(0, -name.length)
   return rest !== '' && fullNumber(rest.replace(/[()<>]/g, ''), site) === number
 }
 

@@ -14,6 +14,7 @@ export class Resume {
   private sparse = false
   /** The missing events were requested. Newer ones wait until they arrive. */
   private asked = false
+  /** `seq` is the number of the last event applied, or -1 if there was none. */
   constructor(public seq = -1) {}
 
   /** Starts the stream after seq. Events wait until ready(). */
@@ -30,7 +31,7 @@ export class Resume {
 
   /** Takes the fetched events. `complete`: the reply reaches up to the waiting events. */
   fill(events: Event[], complete: boolean): Step {
-    const foundMissing = this.fills(events)
+    const foundMissing = this.hasMissing(events)
     this.asked = false
     for (const ev of events) if (ev.seq > this.seq) this.waiting.push(ev)
     if (!complete) return this.drain()
@@ -43,7 +44,7 @@ export class Resume {
   }
 
   /** Whether any of these events was missing here. The answer also repeats the waiting ones. */
-  private fills(events: Event[]): boolean {
+  private hasMissing(events: Event[]): boolean {
     const known = new Set(this.waiting.map((ev) => ev.seq))
     const last = Math.max(...known)
     return events.some((ev) => ev.seq > this.seq && ev.seq < last && !known.has(ev.seq))
@@ -54,7 +55,8 @@ export class Resume {
     const apply: Event[] = []
     while (this.waiting.length > 0) {
       const next = this.waiting[0]
-      if (next.seq > this.seq + 1 && this.seq >= 0 && !this.sparse) {
+      const followsGap = next.seq > this.seq + 1 && this.seq >= 0
+      if (followsGap && !this.sparse) {
         if (this.asked) return { apply }
         this.asked = true
         return { apply, gap: this.seq }

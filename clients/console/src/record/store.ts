@@ -15,11 +15,14 @@ import { inBook } from './find'
 import { LOAD_AGAIN_MS, failures, mayPass, type Failure, type Job } from './jobs'
 import { Resume } from './resume'
 
-/** A later call doesn't count as calling back. */
+/** For how long a missed call can be returned. */
 const CALL_BACK_MS = 7 * 24 * 3600e3
 const KEEP_BURSTS = 600
 const KEEP_MESSAGES = 2000
-/** Larger than the limits above, because the journal also shows the carriages of older bursts. */
+/**
+ * A carriage is the progress of a message or burst towards another site. More of them are kept, because the
+ * journal also shows those of older bursts.
+ */
 const KEEP_CARRIAGES = 5000
 
 /** The site's durable objects: lists first, then every event in order. Changed objects are replaced. */
@@ -142,6 +145,7 @@ export const useRecord = defineStore('record', () => {
     failed.value = undefined
     const session = useSession()
     const admin = session.has('admin_objects') || session.has('admin_users')
+    // A needed list must load. A wanted one may be refused, for example for lack of a right.
     const needed = (readPages: Job['read']): Job => ({ read: readPages, needed: true })
     const wanted = (readPages: Job['read']): Job => ({ read: readPages })
     // Browsers make six requests at a time, in this order: first what talking needs, large lists later.
@@ -276,6 +280,7 @@ export const useRecord = defineStore('record', () => {
   }
   /** nameOf for thousands of units at once. It depends on the tables as a whole, not on each entry. */
   function naming(): (n: Num) => string {
+    // Reading `size` makes Vue track each table. toRaw keeps it from tracking every look-up.
     const [g, u, p] = [groups, units, positions].map((kind) => (kind.size, toRaw(kind) as Map<Num, { name: string }>))
     return (n) => g.get(n)?.name ?? u.get(n)?.name ?? p.get(n)?.name ?? String(n)
   }
