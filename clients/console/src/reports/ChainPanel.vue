@@ -27,21 +27,26 @@ const incident = computed(() => props.of.incident)
 const chain = computed(() => props.of.chain)
 const due = computed(() => chain.value && dueOf(chain.value))
 const unarrived = useUnarrived()
+/** A signed report that hasn't reached the parent site yet. */
 const pending = computed(() => unarrived.of(incident.value.id))
 const pendingDue = computed(() => pending.value && deadlineOf(pending.value))
-const level = computed(() => {
+const verdictColour = computed(() => {
   const deadlines = [pendingDue.value, due.value].map((d) => d && urgency(d, now.value))
   if (pending.value) return isCutOff(pending.value) || deadlines.includes('bad') ? 'bad' : 'warn'
   return deadlines[1] ?? (unarrived.known ? 'good' : 'dim')
 })
+/** Levels 1 and 2 are the gravest. 0 means not rated. */
+const isGrave = computed(() => !!incident.value.level && incident.value.level < 3)
 const open = computed(() => incident.value.state === 'open')
 const draft = computed(() => props.of.reports.find((r) => r.state === 'draft'))
+/** Other incidents that may be the same event. */
 const duplicates = computed(() => (chain.value && open.value ? doubles(chain.value, reports.active).slice(0, 2) : []))
 /** A higher level shortens the deadline, so it is proposed before anybody opens the form. */
 const suggestedLevel = computed(() => (open.value ? higherLevel(prefilled(props.of).counts, incident.value.level) : 0))
 /** Reports that wait for somebody here come first. */
 const waits = (r: Report) => Number(r.state === 'draft' || (!!r.incoming && r.state !== 'received'))
 const listed = computed(() => inSequence(props.of.reports).reverse().sort((a, b) => waits(b) - waits(a)))
+/** 'phoned' records a report by telephone, 'waive' that no report is needed; 'times' schedules follow-ups. */
 const dialog = ref<'phoned' | 'waive' | 'times' | 'merge'>()
 const editing = ref<{ draft?: Report; final?: boolean }>()
 const note = (text: string) => post(`/incidents/${incident.value.id}/${dialog.value}`, { text })
@@ -59,7 +64,7 @@ async function merge(other: ReportChain): Promise<void> {
   <section class="panel col chain" data-testid="chain">
     <div class="row">
       <h2>{{ incident.title }}</h2>
-      <span class="chip" :class="{ bad: incident.level && incident.level < 3 }">{{ $t(`duty.level_${incident.level ?? 0}`) }}</span>
+      <span class="chip" :class="{ bad: isGrave }">{{ $t(`duty.level_${incident.level ?? 0}`) }}</span>
       <span v-if="incident.exercise" class="chip">{{ $t('exercise.mark', { name: incident.exercise }) }}</span>
       <span class="dim grow ellipsis">{{ incident.place }} {{ $t('reports.learned_at', { at: stamp(chain?.learned || incident.began) }) }}</span>
       <button class="small" @click="duty.shown = incident.id">{{ $t('duty.log') }}</button>
@@ -69,7 +74,7 @@ async function merge(other: ReportChain): Promise<void> {
         <button v-if="due && !chain?.sent && chain?.learned" class="small" @click="dialog = 'waive'">{{ $t('reports.waive') }}</button>
       </template>
     </div>
-    <div class="verdict" :class="level" data-testid="chain-due">
+    <div class="verdict" :class="verdictColour" data-testid="chain-due">
       <div class="grow">
         <div v-if="pending" class="left" data-testid="chain-unarrived"><b>{{ notArrived(pending) }}</b></div>
         <div v-if="pendingDue"><b class="left">{{ countdown(pendingDue, now) }}</b></div>

@@ -6,7 +6,10 @@ import { otherFigures } from './next'
 import { writtenAt } from './sequence'
 import { word } from './words'
 
-/** Shows a report's writer and signer what the field has said otherwise, or since the form was filled. */
+/**
+ * Warns a report's writer and signer of incoming reports that give other figures, or that arrived after the
+ * form was filled.
+ */
 const props = defineProps<{ reports: Report[]; counts?: Record<string, number>; filledAt: number }>()
 const figures = computed(() => otherFigures(props.reports, props.counts))
 const later = computed(() => props.reports.filter((r) => r.incoming && r.at > props.filledAt))

@@ -20,6 +20,7 @@ import { useReports } from './store'
 import { useUnarrived } from './unarrived'
 import { stageWord, word } from './words'
 
+/** One incoming or outgoing incident report, with its delivery state and the buttons that act on it. */
 const props = defineProps<{ report: Report }>()
 const emit = defineEmits<{ edit: [] }>()
 const { t } = useI18n()
@@ -27,15 +28,21 @@ const reports = useReports()
 const unarrived = useUnarrived()
 const duty = useDuty()
 const r = computed(() => props.report)
-const f = computed(() => props.report.form)
+const form = computed(() => props.report.form)
+/** An incoming report that nobody here has taken over yet. */
 const waits = computed(() => r.value.incoming && r.value.state !== 'received')
-const counts = computed(() => Object.keys(zh.count).filter((k) => f.value.counts?.[k] !== undefined))
-const texts = computed(() => (['measures', 'trend', 'requests', 'contact'] as const).filter((k) => f.value[k]))
+const counts = computed(() => Object.keys(zh.count).filter((k) => form.value.counts?.[k] !== undefined))
+const texts = computed(() => (['measures', 'trend', 'requests', 'contact'] as const).filter((k) => form.value[k]))
 const dialog = ref<'note' | 'confirmed'>()
 const receive = (body = {}) => post(`/reports/${r.value.id}/receipt`, body)
 async function discard() { if (await ask(t('reports.discard_sure'), t('reports.discard'), true)) await attempt(() => del(`/reports/${r.value.id}`)) }
+/** Why the report can't reach its recipient, if it can't. */
 const cutOff = computed(() => unarrived.cutOff.find((x) => x.report === r.value.id)?.delivery!.unreached.map(inWords)[0])
-const delivery = computed(() => (r.value.receipt ? 'confirmed' : r.value.arrived ? 'delivered' : r.value.to ? 'sent' : 'waiting'))
+const delivery = computed(() => {
+  if (r.value.receipt) return 'confirmed'
+  if (r.value.arrived) return 'delivered'
+  return r.value.to ? 'sent' : 'waiting'
+})
 const progress = computed(() => {
   const { state, receipt, to, to_name, arrived, incoming } = r.value
   if (receipt) return t(receipt.phoned ? 'reports.confirmed_by' : 'reports.received_by', { name: receipt.name, at: stamp(receipt.at) })
@@ -73,24 +80,26 @@ const progress = computed(() => {
     <div class="body">
       <div class="grow">
         <p class="row facts">
-          <b v-for="k in counts" :key="k" :class="{ bad: f.counts![k] && ['dead', 'missing', 'trapped'].includes(k) }">
-            {{ word('count', k) }} {{ f.counts![k] }}
+          <b v-for="k in counts" :key="k" :class="{ bad: form.counts![k] && ['dead', 'missing', 'trapped'].includes(k) }">
+            {{ word('count', k) }} {{ form.counts![k] }}
           </b>
           <span v-if="!counts.length" class="dim">{{ $t('reports.no_counts') }}</span>
-          <span v-for="(state, k) in f.supplies" :key="k" :class="{ warn: state !== 'works' }">{{ word('supply', k) }} {{ word('supply_state', state) }}</span>
+          <span v-for="(state, k) in form.supplies" :key="k" :class="{ warn: state !== 'works' }">
+            {{ word('supply', k) }} {{ word('supply_state', state) }}
+          </span>
         </p>
         <p class="row facts dim">
-          <span>{{ reports.kindName(f.kind) }}</span><span v-if="f.place || f.division">{{ f.place || f.division }}</span>
-          <span v-if="f.lat !== undefined">{{ f.lat.toFixed(4) }}, {{ f.lon?.toFixed(4) }}</span>
-          <span v-if="f.occurred">{{ word('field', 'occurred') }} {{ stamp(f.occurred) }}</span>
+          <span>{{ reports.kindName(form.kind) }}</span><span v-if="form.place || form.division">{{ form.place || form.division }}</span>
+          <span v-if="form.lat !== undefined">{{ form.lat.toFixed(4) }}, {{ form.lon?.toFixed(4) }}</span>
+          <span v-if="form.occurred">{{ word('field', 'occurred') }} {{ stamp(form.occurred) }}</span>
           <span v-if="r.at - writtenAt(r) > 60e3" class="warn">
             {{ $t('reports.written_at', { at: stamp(writtenAt(r)) }) }}
           </span>
-          <span v-for="(text, k) in f.details" :key="k">{{ word('detail', k) }} {{ text }}</span>
+          <span v-for="(text, k) in form.details" :key="k">{{ word('detail', k) }} {{ text }}</span>
         </p>
         <p v-if="r.brief" class="warn">{{ $t('reports.brief') }}</p>
-        <p v-if="f.text" class="text">{{ f.text }}</p>
-        <p v-for="k in texts" :key="k" class="text"><span class="dim">{{ word('field', k) }}：</span>{{ f[k] }}</p>
+        <p v-if="form.text" class="text">{{ form.text }}</p>
+        <p v-for="k in texts" :key="k" class="text"><span class="dim">{{ word('field', k) }}：</span>{{ form[k] }}</p>
         <p v-if="r.brief_receipt && (!r.receipt || r.brief_receipt.note)" class="text" :class="{ warn: !r.receipt }">
           {{ $t(r.receipt ? 'reports.brief_taken' : 'reports.brief_only', { name: r.brief_receipt.name }) }}
           <template v-if="r.brief_receipt.note"><b>{{ $t('reports.note') }}：</b>{{ r.brief_receipt.note }}</template>
@@ -99,7 +108,7 @@ const progress = computed(() => {
         <LiveDelivery v-if="r.receipt?.message" :id="r.receipt.message" />
         <p v-else-if="r.incoming && (r.receipt?.note || r.brief_receipt?.note)" class="warn">{{ $t('reports.note_unconfirmed') }}</p>
       </div>
-      <div v-if="f.photos?.length" class="row photos"><ReportPhoto v-for="a in f.photos" :key="a.hash" :photo="a" /></div>
+      <div v-if="form.photos?.length" class="row photos"><ReportPhoto v-for="a in form.photos" :key="a.hash" :photo="a" /></div>
     </div>
     <SheetDialog
       v-if="reports.reviewing === r.id" :report="r" :others="reports.shown?.reports"

@@ -28,6 +28,7 @@ const reports = useReports()
 const record = useRecord()
 const initial: ReportForm = props.draft?.form
   ?? (props.of ? prefilled(props.of) : { kind: 'OTHER', title: '', learned: now.value })
+/** The form's fields, as the inputs hold them. */
 const f = reactive({
   ...initial, level: initial.level ?? 0, final: props.final ?? props.draft?.stage === 'final', details: { ...initial.details },
   supplies: Object.fromEntries(supplies.map((k) => [k, initial.supplies?.[k] ?? ''])),
@@ -44,9 +45,20 @@ const visibleKeys = (keys: string[] | undefined, values: Record<string, string>)
 const counted = computed(() => countsOf(f.counts))
 const suggested = computed(() => higherLevel(counted.value.counts, f.level))
 const position = computed(() => parsePlace(f.position))
-const wrong = computed(() => (!f.title.trim() ? 'title' : counted.value.bad.length ? 'count' : f.position.trim() && !position.value ? 'position' : ''))
+/** The first invalid field, or ''. */
+const wrong = computed(() => {
+  if (!f.title.trim()) return 'title'
+  if (counted.value.bad.length) return 'count'
+  return f.position.trim() && !position.value ? 'position' : ''
+})
 const due = computed(() => props.of?.chain && dueOf({ ...props.of.chain, phone_due: undefined }))
 const texts = ['text', 'measures', 'trend', 'requests'] as const
+/** Final and follow-up reports each have another label for one of the texts. */
+function labelKey(field: string): string {
+  if (field === 'trend' && f.final) return 'assessment'
+  return field === 'text' && props.of?.chain?.sent && !f.final ? 'news' : field
+}
+const MAX_PHOTOS = 16
 const busy = ref(false)
 
 function form(): ReportForm {
@@ -60,7 +72,9 @@ function form(): ReportForm {
     text: f.text?.trim(), measures: f.measures?.trim(), trend: f.trend?.trim(), requests: f.requests?.trim(),
   }
 }
-let [id, base] = [newID(), props.draft]
+let id = newID()
+/** The stored draft that saving replaces, if any. */
+let base = props.draft
 /** On a conflict with somebody else's draft the form stays open, and saving again replaces that draft. */
 async function saveDraft(): Promise<void> {
   const body = { final: f.final, form: form() }
@@ -88,7 +102,7 @@ async function save() { if (!wrong.value && await runExclusive(saveDraft)) emit(
 async function attach(e: Event) {
   const field = e.target as HTMLInputElement
   await runExclusive(async () => {
-    for (const file of [...field.files ?? []].slice(0, 16 - f.photos.length)) {
+    for (const file of [...field.files ?? []].slice(0, MAX_PHOTOS - f.photos.length)) {
       const photo = await upload(file, () => undefined)
       if (!f.photos.some((a) => a.hash === photo.hash)) f.photos.push(photo)
     }
@@ -138,7 +152,7 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
         </label>
       </div>
       <label v-for="k in texts" :key="k" class="field two">
-        <span>{{ word('field', k === 'trend' && f.final ? 'assessment' : k === 'text' && of?.chain?.sent && !f.final ? 'news' : k) }}</span>
+        <span>{{ word('field', labelKey(k)) }}</span>
         <textarea v-model="f[k]" :rows="k === 'text' || k === 'measures' ? 3 : 1" maxlength="2700" :data-testid="`report-${k}`"></textarea>
       </label>
       <div class="all details">
@@ -152,7 +166,9 @@ async function close() { if (JSON.stringify(f) === untouched || await ask(t('rep
         <span v-for="(a, i) in f.photos" :key="a.hash" class="row">
           <ReportPhoto :photo="a" /><button class="plain small" :aria-label="$t('ui.remove')" @click="f.photos.splice(i, 1)">✕</button>
         </span>
-        <button class="small" :disabled="busy || f.photos.length >= 16" @click="($refs.files as HTMLElement).click()">{{ $t('reports.add_photos') }}</button>
+        <button class="small" :disabled="busy || f.photos.length >= MAX_PHOTOS" @click="($refs.files as HTMLElement).click()">
+          {{ $t('reports.add_photos') }}
+        </button>
         <input ref="files" type="file" accept="image/*" multiple hidden @change="attach" />
       </div>
     </div>

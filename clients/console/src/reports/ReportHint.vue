@@ -10,6 +10,7 @@ import { countdown } from './words'
 /** The reports that wait and the next deadline, in the strip of incidents on every page. */
 const reports = useReports()
 const unarrived = useUnarrived()
+/** `reports.pressing` is the incident with the most pressing deadline, if one is near. */
 const due = computed(() => reports.pressing && dueOf(reports.pressing))
 </script>
 

@@ -23,6 +23,8 @@ const PAST = 200
 const rows = computed(() => reports.active.map((c) => ({ c, due: dueOf(c), pending: unarrived.of(c.incident) })))
 /** Incidents without a level and without a report, and closed ones on request. */
 const others = computed(() => [...duty.open, ...(past.value ?? [])].filter((x) => !reports.active.some((c) => c.incident === x.id)))
+/** Levels 1 and 2 are the gravest. 0 means not rated. */
+const isGrave = (level?: number) => !!level && level < 3
 const showPast = () => attempt(async () => { past.value = (await all<Incident>(`/incidents?limit=${PAST}`, PAST)).filter((x) => x.state === 'closed') })
 watch(() => reports.chosen ?? reports.active[0]?.incident, (id) => { reports.chosen = id }, { immediate: true })
 onUnmounted(() => { reports.reviewing = undefined })
@@ -43,7 +45,7 @@ onUnmounted(() => { reports.reviewing = undefined })
         >
           <b class="ellipsis"><template v-if="c.exercise">{{ $t('reports.exercise') }}</template>{{ c.title }}</b>
           <span class="row">
-            <small :class="c.level && c.level < 3 ? 'bad' : 'dim'">{{ $t(`duty.level_${c.level ?? 0}`) }}</small>
+            <small :class="isGrave(c.level) ? 'bad' : 'dim'">{{ $t(`duty.level_${c.level ?? 0}`) }}</small>
             <span v-if="c.waiting" class="chip bad">{{ $t('reports.to_receive', { n: c.waiting }) }}</span>
             <span v-if="c.draft" class="chip warn">{{ $t('reports.state_draft') }}</span>
             <UnarrivedMark v-if="pending" :report="pending" />

@@ -11,10 +11,13 @@ useBodyClass('with-paper')
 const r = computed(() => props.report)
 /** Our masthead and imprint don't apply to a report from another office. */
 const own = computed(() => (r.value.incoming ? undefined : props.rules))
+/** By default "Field situation report" if a unit wrote it, else "Special incident report". */
 const masthead = computed(() => own.value?.masthead || (r.value.unit ? '现场情况报告' : '突发事件信息专报'))
 const body = computed(() => sections(r.value, props.kinds.find((k) => k.code === r.value.form.kind)?.name ?? `突发事件（${r.value.form.kind}）`))
 const at = computed(() => r.value.signed || r.value.at)
 const to = computed(() => r.value.to_name || own.value?.to)
+// The sheet is always Chinese. 草稿: draft. 正文未到: full text not yet here. 第…期: issue. 签发人: signer.
+// 现场照片: photos of the scene. 报: to. 送: copies to. 编辑: editor. 电话确认: confirmed by telephone.
 </script>
 
 <template>
@@ -46,7 +49,7 @@ const to = computed(() => r.value.to_name || own.value?.to)
 </template>
 
 <style scoped>
-/* Margins and sizes follow GB/T 9704: the title in 二号, the text in 三号仿宋 with 22 lines on a page. */
+/* Margins and sizes follow GB/T 9704: the title in 22 pt, the text in 16 pt FangSong with 22 lines on a page. */
 .paper {
   page: report; width: 210mm; max-width: 100%; margin: auto; padding: 14mm 26mm 20mm 28mm; border: 1px solid var(--line); background: var(--paper);
   color: var(--code); font: 16pt/28.9pt FangSong, FangSong_GB2312, STFangsong, "Noto Serif CJK SC", SimSun, serif; overflow-wrap: anywhere;

@@ -6,7 +6,7 @@ import { urgency } from './next'
 import type { Unarrived } from './unarrived'
 import { countdown, deadlineOf } from './words'
 
-/** The state of a report that hasn't arrived above, with its deadline. */
+/** The state of a report that hasn't reached the parent site, with its deadline. */
 const props = defineProps<{ report: Unarrived }>()
 const due = computed(() => deadlineOf(props.report))
 </script>

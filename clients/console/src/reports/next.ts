@@ -11,10 +11,15 @@ export function dueOf(c: ReportChain): Due | undefined {
   return c.due ? { what: c.sent ? 'follow_up' : 'first', at: c.due } : undefined
 }
 
+const MAX_PHOTOS = 16
 const SOON_MS = 10 * 60e3
 /** Regular reports that are due later than this don't ask for attention yet. */
 const NEAR_MS = 2 * 3600e3
-export const urgency = (due: Due, now: number): Level => (due.at - now < SOON_MS ? 'bad' : due.at - now <= NEAR_MS ? 'warn' : 'dim')
+export const urgency = (due: Due, now: number): Level => {
+  const msLeft = due.at - now
+  if (msLeft < SOON_MS) return 'bad'
+  return msLeft <= NEAR_MS ? 'warn' : 'dim'
+}
 
 /** Whether somebody has to do something about a chain soon. */
 export const asks = (c: ReportChain, now: number): boolean =>
@@ -26,8 +31,10 @@ export function byUrgency(a: ReportChain, b: ReportChain): number {
   return Number(b.waiting > 0) - Number(a.waiting > 0) || at(a) - at(b) || b.began - a.began
 }
 
-export const nextStage = (c: ReportChain | undefined, final = false): Pick<Report, 'stage' | 'number'> =>
-  (final ? { stage: 'final' } : c?.sent ? { stage: 'follow_up', number: c.sent } : { stage: 'first' })
+export const nextStage = (c: ReportChain | undefined, final = false): Pick<Report, 'stage' | 'number'> => {
+  if (final) return { stage: 'final' }
+  return c?.sent ? { stage: 'follow_up', number: c.sent } : { stage: 'first' }
+}
 
 const SAME_PLACE_M = 2000
 const SAME_TIME_MS = 6 * 3600e3
@@ -43,11 +50,10 @@ export function doubles(c: ReportChain, all: ReportChain[]): ReportChain[] {
 /** The level that the casualties reach by the thresholds for work accidents (State Council Order 493), or 0. Missing people count as dead. */
 export function levelBy(counts: Record<string, number> = {}): number {
   const [dead, severe] = [(counts.dead ?? 0) + (counts.missing ?? 0), counts.severe ?? 0]
-  return dead >= 30 || severe >= 100 ? 1
-    : dead >= 10 || severe >= 50 ? 2
-    : dead >= 3 || severe >= 10 ? 3
-    : dead + severe > 0 ? 4
-    : 0
+  if (dead >= 30 || severe >= 100) return 1 // the highest level
+  if (dead >= 10 || severe >= 50) return 2
+  if (dead >= 3 || severe >= 10) return 3
+  return dead + severe > 0 ? 4 : 0
 }
 
 /** The level to propose, if the casualties reach a higher one than was chosen; otherwise 0. */
@@ -71,15 +77,17 @@ export function prefilled({ incident, chain, reports }: IncidentReports): Report
   const newTexts = (key: 'text' | 'measures' | 'trend' | 'requests') => [...new Set(fresh.map((r) => r.form[key]).filter(Boolean))].join('\n')
   const photos = new Map(known.flatMap((r) => r.form.photos ?? []).map((a) => [a.hash, a]))
   for (const r of known) if (!r.incoming) r.form.photos?.forEach((a) => photos.delete(a.hash))
+  // `shift` is how far the clock has jumped while the first report's deadline ran.
+  const learnedAt = (chain?.learned || incident.began) + (chain?.shift ?? 0)
   return {
     kind: lastSent?.form.kind ?? known[0]?.form.kind ?? 'OTHER', title: lastSent?.form.title ?? incident.title, level: incident.level,
     place: lastSent?.form.place ?? incident.place ?? latest('place'), division: latest('division'), lat: latest('lat'), lon: latest('lon'),
-    occurred: lastSent?.form.occurred ?? latest('occurred'), learned: lastSent?.form.learned ?? (chain?.learned || incident.began) + (chain?.shift ?? 0),
+    occurred: lastSent?.form.occurred ?? latest('occurred'), learned: lastSent?.form.learned ?? learnedAt,
     source: [...new Set(fresh.map((r) => r.office))].join('、').slice(0, 40) || lastSent?.form.source, contact: latest('contact'),
     counts: latestValues(known, 'counts'), supplies: latestValues(known, 'supplies'),
     details: latestValues(known, 'details'),
     text: newTexts('text'), measures: newTexts('measures'), trend: newTexts('trend'), requests: newTexts('requests'),
-    photos: [...photos.values()].slice(-16),
+    photos: [...photos.values()].slice(-MAX_PHOTOS),
   }
 }
 

@@ -29,7 +29,7 @@ export const useReports = defineStore('reports', () => {
 
   const active = computed(() => [...chains.values()].filter((c) => !c.closed || c.waiting > 0).sort(byUrgency))
   const waiting = computed(() => active.value.reduce((n, c) => n + c.waiting, 0))
-  /** The chain whose deadline comes first, if that is near. An exercise's never hides a real one. */
+  /** The chain whose deadline comes first, if that is near. Real incidents go before those of an exercise. */
   const pressing = computed(() => active.value.filter((c) => dueOf(c) && urgency(dueOf(c)!, now.value) !== 'dim')
     .sort((a, b) => Number(!!a.exercise) - Number(!!b.exercise) || dueOf(a)!.at - dueOf(b)!.at)[0])
   /** The number of incidents that need attention. */

@@ -6,6 +6,7 @@ const MAX_COUNT = 2 ** 20 - 1
 export function countsOf(typed: Record<string, string>): { counts: Record<string, number>; bad: string[] } {
   const out = { counts: {} as Record<string, number>, bad: [] as string[] }
   for (const [key, text] of Object.entries(typed)) {
+    // Drop a counting word (people, rooms) and thousands separators: "1,200人" becomes "1200".
     const number = compact(text).replace(/[人间名]$/, '').replace(/,(?=\d{3}(\D|$))/g, '')
     if (/^\d+$/.test(number) && Number(number) <= MAX_COUNT) out.counts[key] = Number(number)
     else if (number) out.bad.push(key)
@@ -13,7 +14,7 @@ export function countsOf(typed: Record<string, string>): { counts: Record<string
   return out
 }
 
-/** Reads times of the day such as "7:00、17：30" or "7点 17点". Undefined if one of them is no time. */
+/** Reads times of the day such as "7:00、17：30" or "7点 17点" (点: o'clock). Undefined if any is invalid. */
 export function timesOf(text: string): string[] | undefined {
   const found = plain(text).split(/[ ,;]+/).filter(Boolean).map((word) => /^([01]?\d|2[0-3])(?:[:点时]([0-5]\d)?分?)?$/.exec(word))
   if (!found.length || found.some((f) => !f)) return undefined

@@ -11,9 +11,11 @@ export const word = (list: string, key: string, otherwise = key): string =>
   (/^\w+$/.test(key) && te(`reports.form.${list}.${key}`) ? t(`reports.form.${list}.${key}`) : otherwise)
 export const stageWord = (r: Pick<Report, 'stage' | 'number'>): string => word('stage', r.stage) + (r.number ? ` ${r.number}` : '')
 /** How far a chain has come, while nothing is due. */
-export const progress = (c?: ReportChain): string =>
-  t(c?.final ? 'reports.finished' : c?.sent ? 'reports.sent' : 'reports.not_due', { n: c?.sent })
-/** Says that a report hasn't arrived above, why, and what to do. */
+export const progress = (c?: ReportChain): string => {
+  const unfinishedKey = c?.sent ? 'reports.sent' : 'reports.not_due'
+  return t(c?.final ? 'reports.finished' : unfinishedKey, { n: c?.sent })
+}
+/** Says that a report hasn't reached the parent site, why, and what to do. */
 export function notArrived(x: Unarrived): string {
   const words = { stage: stageWord(x), to: x.to_name ?? '' }
   if (!x.to) return t('reports.paper_unconfirmed', words)
