@@ -27,6 +27,7 @@ export function keepArranged(name: string, target: Arranged): () => void {
   const key = (user: string) => `guantong.${name}.${user}`
   /** This key exists while the site doesn't have this browser's version. */
   const unsavedKey = (user: string) => `${key(user)}.unsaved`
+  /** Empty during a load, so that applying a stored arrangement isn't saved as a change. */
   let loadedUser = ''
   let timer: ReturnType<typeof setTimeout> | undefined
 

@@ -40,7 +40,7 @@ export const useDesk = defineStore('desk', () => {
   // Creating these stores makes them listen to the link.
   useStatus(); useCalls(); useMessages(); useAlerts(); useLate(); useSites(); useGateways(); useOrdered(); useFolders()
   record.connect()
-  keepSeat()
+  keepSeat() // takes the user's position again after a broken link
   keepDeskGroups()
   dropLostGroups()
 
@@ -52,7 +52,7 @@ export const useDesk = defineStore('desk', () => {
     stops.push(listenKeys(floor.held, () => settings.pttKey, () => ui.learning))
     stops.push(followCommands())
     void watchPedals()
-    // The microphone comes first: Firefox shows one question at a time, and the other would cover it.
+    // Ask for the location only after the microphone: Firefox shows one permission prompt at a time.
     stops.push(watch(() => voice.mic !== 'unknown', (answered) => { if (answered) void askForPlace().catch(() => undefined) }, { immediate: true }))
   }
   async function watchPedals(): Promise<void> {

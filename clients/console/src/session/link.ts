@@ -15,6 +15,7 @@ type Handler = (msg: Incoming) => void
 /** The link to the server: its state, and the handlers of its messages. */
 export const useLink = defineStore('link', () => {
   const up = ref(false)
+  /** When the link last went up or down. */
   const since = ref(Date.now())
   /** Whether the link has been up since it was last stopped. */
   const ever = ref(false)
@@ -25,9 +26,13 @@ export const useLink = defineStore('link', () => {
   const moved = ref<Move>()
   const socket = shallowRef<Socket>()
   const handlers = new Map<string, Handler[]>()
+  /** Gives the sequence number after which events resume, or -1 if nothing is loaded. */
   let after: () => number = () => -1
 
-  /** Calls f for every message of this type. The link itself adds "greeted", "up", "down" and "unseated". */
+  /**
+   * Calls f for every message of this type. The link itself adds "greeted" (the hello was sent), "up", "down"
+   * and "unseated" (the user lost their position while the link was down).
+   */
   function on(t: string, f: Handler): void { handlers.set(t, [...(handlers.get(t) ?? []), f]) }
   const emit = (msg: Incoming) => { for (const f of handlers.get(msg.t) ?? []) f(msg) }
 
@@ -47,7 +52,7 @@ export const useLink = defineStore('link', () => {
       up: () => { up.value = ever.value = true; since.value = Date.now(); emit({ t: 'up' }) },
       down: (reason) => {
         if (up.value) since.value = Date.now()
-        else void useSession().probe()
+        else void useSession().probe() // connecting failed, maybe because the session has ended
         up.value = false
         emit({ t: 'down', reason })
       },
@@ -80,12 +85,14 @@ export const useLink = defineStore('link', () => {
     nodes.learn(site.nodes)
     nodes.incarnation = site.incarnation ?? 0
     if (node.value && node.value !== site.node) moved.value = { from: node.value, to: site.node, at: Date.now() }
-    // Back at the home node, where the browser may still have an older cookie than the extended log-in.
-    if (moved.value?.to === site.node && node.value !== site.node && !nodes.byToken) void useSession().fetchToken()
+    // Back at the node that served the page, the cookie may date from before the session was extended.
+    const justMoved = moved.value?.to === site.node && node.value !== site.node
+    if (justMoved && !nodes.byToken) void useSession().fetchToken()
     node.value = site.node
   }
 
   function stop(): void { socket.value?.stop(); socket.value = undefined; up.value = ever.value = false }
+  /** Sets the heartbeat interval. */
   const pace = (ms: number): void => socket.value?.pace(ms)
   const tell = (t: string, fields?: Record<string, unknown>): boolean => socket.value?.tell(t, fields) ?? false
   const ask = (t: string, fields?: Record<string, unknown>): Promise<Incoming> =>

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
-import { grown } from '../wire/again'
+import { grown as backoff } from '../wire/again'
 import { WireError, get, post, whenLoggedOut } from '../wire/http'
 import { nodes } from '../wire/nodes'
 import type { LoginReply, Me, RenewReply, SiteInfo, TokenReply } from '../wire/types'
@@ -59,7 +59,7 @@ export const useSession = defineStore('session', () => {
       const transient = err instanceof WireError && (err.transient || err.status >= 500)
       phase.value = 'login'
       reason.value = transient ? 'unreachable' : ''
-      if (transient) setTimeout(() => void resume(), grown(RETRY_MS, 0))
+      if (transient) setTimeout(() => void resume(), backoff(RETRY_MS, 0))
     }
   }
 
