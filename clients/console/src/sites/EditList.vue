@@ -10,7 +10,10 @@ import { del, post } from '../wire/http'
 import { changed } from './condition'
 import { useSites } from './store'
 
-/** 本地修改 and 待所属站点确认: our changes to other sites' groups, and their requests for ours. */
+/**
+ * Lists other sites' requests to change our groups, and our overlays. An overlay is a change made here to
+ * another site's group, which that site has to accept or refuse.
+ */
 const record = useRecord()
 const session = useSession()
 const sites = useSites()
@@ -20,6 +23,7 @@ const requests = computed(() => [...record.requests.values()].filter((r) => r.st
 const overlays = computed(() => [...record.overlays.values()].sort((a, b) => a.at - b.at))
 const notes = ref<Record<string, string>>({})
 const key = (r: GroupRequest) => `${r.group}/${r.site}`
+/** A number without its last four digits is its site's. */
 const homeName = (o: Overlay) => sites.nameOf(Math.floor(o.group / 10000))
 
 function value(g: Group, field: keyof Group): string {

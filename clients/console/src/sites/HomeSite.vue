@@ -8,6 +8,7 @@ import { useSites } from './store'
 const props = defineProps<{ number?: Num }>()
 const session = useSession()
 const sites = useSites()
+/** A number without its last four digits is its site's. */
 const home = computed(() => Math.floor((props.number ?? 0) / 10000))
 </script>
 

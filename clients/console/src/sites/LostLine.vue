@@ -21,6 +21,7 @@ const asking = ref(false)
 const SHOW_RECOVERY_MS = 12 * 3600e3
 /** The page suggests declaring a site lost only after this much silence. */
 const SUGGEST_AFTER_MS = 5 * 60e3
+/** The declaration. `heard` is when it ended; `ended_by` is set if a person took it back. */
 const lost = computed(() => record.lost.get(props.site.site))
 const stillLost = computed(() => !!lost.value && !lost.value.heard)
 const recovered = computed(() => (lost.value?.heard && now.value - lost.value.heard < SHOW_RECOVERY_MS ? lost.value : undefined))

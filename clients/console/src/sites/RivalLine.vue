@@ -3,7 +3,10 @@ import { computed } from 'vue'
 import { useSession } from '../session/store'
 import type { SiteState } from '../wire/types'
 
-/** Warns of a site's competing incarnations, and of missing items that a restored copy of ours may have received. */
+/**
+ * Warns of rivals: other incarnations of that site, or of ours, that run at the same time. It also warns of
+ * items from that site that we lack, and that a restored copy of our site may have received.
+ */
 const props = defineProps<{ site: SiteState }>()
 const session = useSession()
 const rivals = computed(() => props.site.rivals?.map((r) => (r.address ? `${r.incarnation} (${r.address})` : r.incarnation)).join('、'))

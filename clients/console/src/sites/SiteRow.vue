@@ -6,7 +6,7 @@ import { now, octets, span, stamp } from '../ui/time'
 import type { SiteLink, SiteState } from '../wire/types'
 import { precedences } from '../ui/precedences'
 import LostLine from './LostLine.vue'
-import { bearing, isLost, level, queued, rate, urgent } from './condition'
+import { bearing as linkState, isLost, level, queued, rate, urgent } from './condition'
 import { unshownOf } from './older'
 import RivalLine from './RivalLine.vue'
 import { useSites } from './store'
@@ -14,6 +14,7 @@ import { useSites } from './store'
 /** Sites report their release from this cluster version on. */
 const RELEASE_SINCE_VERSION = 10
 
+/** Another site: its links, its state, and what is queued for it. `open` shows the details. */
 const props = defineProps<{ site: SiteState; depth: number; open: boolean }>()
 const emit = defineEmits<{ toggle: [] }>()
 const { t, te } = useI18n()
@@ -21,9 +22,10 @@ const sites = useSites()
 const s = computed(() => props.site)
 const severity = computed(() => level(s.value))
 const bearer = (l: SiteLink) => (te(`sites.bearer.${l.bearer}`) ? t(`sites.bearer.${l.bearer}`) : l.bearer)
-const up = computed(() => s.value.links.filter((l) => bearing(l) === 'up'))
+const up = computed(() => s.value.links.filter((l) => linkState(l) === 'up'))
 const via = computed(() => (s.value.via ?? []).map((v) => sites.nameOf(v)).join('、'))
 const backlog = computed(() => s.value.queue.map((q, i) => ({ ...q, i })).filter((q) => q.count))
+/** What the site has received, but its older release may not display. */
 const unshown = computed(() => unshownOf(s.value).map(([kind, n]) => t(`lineage.${kind}`, { n })).join('、'))
 const release = computed(() => {
   const n = s.value.cluster_version ?? 0
@@ -33,27 +35,28 @@ const release = computed(() => {
 /** The queue of a bearer in short: the amount, and the time until it is empty. */
 function queueSummary(l: SiteLink): string {
   const q = queued(l)
-  if (!q.length) return bearing(l) === 'up' ? t('sites.idle') : ''
+  if (!q.length) return linkState(l) === 'up' ? t('sites.idle') : ''
   return t('sites.load', {
     n: q.reduce((n, x) => n + x.count, 0), size: octets(q.reduce((n, x) => n + x.octets, 0)), t: span(Math.max(...q.map((x) => x.drain))),
   })
 }
-const since = (l: SiteLink) => (bearing(l) === 'down'
-  ? t('sites.link_down', { t: span(now.value - l.down!) })
-  : bearing(l) === 'up' ? t('sites.link_up', { t: span(now.value - l.since) })
-  : t('sites.link_opening'))
+function since(l: SiteLink): string {
+  if (linkState(l) === 'down') return t('sites.link_down', { t: span(now.value - l.down!) })
+  return linkState(l) === 'up' ? t('sites.link_up', { t: span(now.value - l.since) }) : t('sites.link_opening')
+}
+const linkMarks = { down: '✖', up: '●', opening: '○' }
+const linkColours = { down: 'bad', up: 'good', opening: '' }
+/** Queues are ordered by precedence. The first two are flash-override and flash. */
+const URGENT_QUEUES = 2
 </script>
 
 <template>
   <article class="siterow" :class="severity" :data-testid="`site-${s.site}`" :data-state="s.state">
     <div class="wires">
-      <div v-for="l in s.links" :key="l.node + l.bearer + l.remote" class="wire" :class="bearing(l)" :data-bearer="l.bearer" :data-bearing="bearing(l)">
+      <div v-for="l in s.links" :key="l.node + l.bearer + l.remote" class="wire" :class="linkState(l)" :data-bearer="l.bearer" :data-bearing="linkState(l)">
         <span class="line" aria-hidden="true"></span>
         <span class="tag">
-          <b>{{ bearing(l) === 'down'
-            ? '✖'
-            : bearing(l) === 'up' ? '●'
-              : '○' }} {{ bearer(l) }}</b> <template v-if="bearing(l) === 'up'">{{ rate(l.rate) }}</template>
+          <b>{{ linkMarks[linkState(l)] }} {{ bearer(l) }}</b> <template v-if="linkState(l) === 'up'">{{ rate(l.rate) }}</template>
         </span>
         <small :class="{ warn: l.clear }">
           {{ since(l) }}<template v-if="l.others">{{ $t('sites.others') }}</template>
@@ -88,7 +91,9 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
         <span v-if="s.state === 'expelled'" class="dim">{{ $t('sites.expelled', { at: stamp(s.expelled ?? 0) }) }}</span>
         <template v-else-if="s.waiting">
           <b :class="urgent(s) ? 'warn' : ''">{{ $t('sites.waiting', { n: s.waiting, size: octets(s.octets) }) }}</b>
-          <span v-for="q in backlog" :key="q.i" class="chip" :class="{ bad: q.i < 2 }">{{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}</span>
+          <span v-for="q in backlog" :key="q.i" class="chip" :class="{ bad: q.i < URGENT_QUEUES }">
+            {{ $t(`precedence.${precedences[q.i]}`) }} {{ q.count }}
+          </span>
         </template>
         <span v-else-if="!s.acked" class="dim">{{ $t('sites.idle') }}</span>
         <span v-else-if="!unshown && !s.missing" class="good">✓ {{ $t('sites.settled') }}</span></span>
@@ -106,7 +111,7 @@ const since = (l: SiteLink) => (bearing(l) === 'down'
         </thead>
         <tbody>
           <tr v-for="l in s.links" :key="l.node + l.bearer + l.remote">
-            <td><b :class="bearing(l) === 'down' ? 'bad' : bearing(l) === 'up' ? 'good' : ''">{{ bearer(l) }}</b> <small>{{ since(l) }}</small></td>
+            <td><b :class="linkColours[linkState(l)]">{{ bearer(l) }}</b> <small>{{ since(l) }}</small></td>
             <td>{{ l.node }}</td><td class="num">{{ l.remote }}</td><td class="num">{{ rate(l.rate) }}</td>
             <td v-for="(p, i) in precedences" :key="p">
               <template v-if="l.queue[i]?.count || l.queue[i]?.octets">

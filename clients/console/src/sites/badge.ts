@@ -12,6 +12,7 @@ export function useSitesBadge(): Badge {
     const refused = [...record.overlays.values()].filter((o) => o.state === 'refused').length
     const lost = [...record.lost.values()].filter((l) => !l.heard).length
     const faulty = (status.status?.faults ?? []).filter((f) => f.kind === 'site').length
+    // A lost site is usually listed as faulty too, so the two aren't added.
     return { count: pending + refused + Math.max(lost, faulty), urgent: lost > 0 }
   })
 }

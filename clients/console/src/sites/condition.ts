@@ -5,6 +5,8 @@ import { unshownOf } from './older'
 /** A lost connection (通信中断) is only a warning, unless something urgent waits for the site. */
 export function level(s: SiteState): Level {
   if (s.state === 'expelled') return 'dim'
+  // Rivals are incarnations that run at the same time. Unshown items are those an older release may not
+  // display.
   const doubtful = s.rivals?.length || s.our_rivals?.length || unshownOf(s).length
   if (s.state === 'reachable' || s.state === 'forwarded') return doubtful || s.stalled ? 'warn' : 'good'
   if (s.state === 'one_way') return urgent(s) || s.links.some((l) => l.trouble) ? 'warn' : 'good'
@@ -21,7 +23,8 @@ export function urgent(s: SiteState): number {
 
 /** The state of a bearer. It is opening until the other site has answered. */
 export function bearing(l: SiteLink): 'up' | 'down' | 'opening' {
-  return l.down ? 'down' : l.ready ? 'up' : 'opening'
+  if (l.down) return 'down'
+  return l.ready ? 'up' : 'opening'
 }
 
 /** A data rate in decimal units, as printed on modems. */
@@ -49,11 +52,12 @@ export function verdict(list: SiteState[]): { id: 'none' | 'all_well' | 'some_cu
   return cut.some(urgent) ? { id: 'some_urgent', level: 'bad', ...out } : { id: 'some_cut', level: 'warn', ...out }
 }
 
-/** A GB/T 2260 code without the trailing zeros that mean "all of it". */
+/** A division's code (GB/T 2260) without the trailing zeros that mean "all of it": 510100 becomes 5101. */
 function stem(code: string): string {
   if (code.length === 12 && code.endsWith('000')) return code.slice(0, 9)
   if (code.length !== 6) return code
-  return code.endsWith('0000') ? code.slice(0, 2) : code.endsWith('00') ? code.slice(0, 4) : code
+  if (code.endsWith('0000')) return code.slice(0, 2)
+  return code.endsWith('00') ? code.slice(0, 4) : code
 }
 /** The parent site: the named one, else the nearest whose division contains this one. */
 function parentOf(s: SiteState, list: SiteState[]): number | undefined {
@@ -69,6 +73,7 @@ export interface Leaf { site: SiteState; depth: number }
 
 /** The sites as a tree, by code and number, expelled ones last. Each appears once in any case. */
 export function tree(list: SiteState[]): Leaf[] {
+  // Compared as text: sites with a division code, then those without, then expelled ones.
   const rank = (s: SiteState) => (s.state === 'expelled' ? '2' : s.code ? '0' + s.code : '1')
   const order = (a: SiteState, b: SiteState) => (rank(a) < rank(b) ? -1 : rank(a) > rank(b) ? 1 : a.site - b.site)
   const parents = new Map(list.map((s) => [s.site, parentOf(s, list)]))
@@ -102,8 +107,10 @@ export function carried(c: Pick<CarriageInfo, 'site' | 'state'> & Partial<Carria
   if (c.state === 'live' || c.state === 'late' || c.state === 'thin' || c.state === 'gone') return 'arrived'
   if (c.state === 'unshown') return 'unseen'
   if (c.state !== 'waiting') return c.state
+  // `handed` is the neighbour that has taken the message: the site itself, or one that forwards it.
   if (c.handed === c.site) return 'taken'
   if (c.handed) return 'passed'
+  // 'written': the link gives no receipts. 'planned': the link isn't up yet. 'held': there is no route.
   if (c.hops?.some((h) => h.up)) return c.hops.every((h) => !h.arrives) ? 'written' : 'sending'
   return c.hops?.length ? 'planned' : 'held'
 }

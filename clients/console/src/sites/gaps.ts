@@ -7,7 +7,10 @@ import { get } from '../wire/http'
 import type { Edits, SharingGap } from '../wire/types'
 import { useSites } from './store'
 
-/** Whether a carriage stands for a site to which nothing is sent. Lists have such entries, but events don't. */
+/**
+ * Whether a message's progress entry is for a site that isn't enrolled here, so that nothing is sent to it.
+ * Lists have such entries, but events don't.
+ */
 export const notEnrolled = (c: { state: string }): boolean => c.state === 'not_enrolled'
 
 /** Other sites' replies cause no events, so the gaps are polled while there are any. */

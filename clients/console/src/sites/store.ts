@@ -26,8 +26,8 @@ export const useSites = defineStore('sites', () => {
   const names = reactive(new Map<number, string>())
   /** The routes of waiting messages to each site, as last reported. */
   const ways = reactive(new Map<ID, CarriageInfo[]>())
-  const watched = new Map<ID, number>()
-  let watchers = 0
+  const followersByMessage = new Map<ID, number>()
+  let listFollowers = 0
 
   async function load(): Promise<void> {
     if (!useSession().has('see_status')) return
@@ -49,41 +49,42 @@ export const useSites = defineStore('sites', () => {
   let timer: ReturnType<typeof setInterval> | undefined
   function tick(): void {
     if (document.visibilityState === 'hidden') return
-    if (watchers) void load()
-    for (const m of [...watched.keys()].slice(-MAX_POLLED_MESSAGES)) void loadWays(m)
+    if (listFollowers) void load()
+    for (const m of [...followersByMessage.keys()].slice(-MAX_POLLED_MESSAGES)) void loadWays(m)
   }
   function updateTimer(): void {
-    const need = watchers > 0 || watched.size > 0
+    const need = listFollowers > 0 || followersByMessage.size > 0
     if (need && !timer) timer = setInterval(tick, POLL_MS)
     else if (!need && timer) { clearInterval(timer); timer = undefined }
   }
   record.watch((ev) => {
     const l = ev.type === 'lost' ? ev.data : undefined
     if (!l) return
+    // A lost site was heard again. With `ended_by`, a person only took the declaration back.
     if (l.heard && !l.ended_by) {
       useVoice().tones.sound('message')
       toast(i18n.global.t('lost.heard_again', { site: nameOf.value(l.site), t: span(l.heard - l.at) }), 'info', 30000)
     }
-    if (watchers) void load()
+    if (listFollowers) void load()
   })
-  useLink().on('up', () => { if (watchers || watched.size) tick(); else void load() })
+  useLink().on('up', () => { if (listFollowers || followersByMessage.size) tick(); else void load() })
 
   /** Keeps the list fresh until the returned function is called. */
   function follow(): () => void {
-    watchers++
+    listFollowers++
     void load()
     updateTimer()
-    return () => { watchers--; updateTimer() }
+    return () => { listFollowers--; updateTimer() }
   }
   /** Keeps the route of one message fresh until the returned function is called. */
   function followMessage(message: ID): () => void {
-    watched.set(message, (watched.get(message) ?? 0) + 1)
+    followersByMessage.set(message, (followersByMessage.get(message) ?? 0) + 1)
     void loadWays(message)
     updateTimer()
     return () => {
-      const n = (watched.get(message) ?? 1) - 1
-      if (n > 0) watched.set(message, n)
-      else { watched.delete(message); ways.delete(message) }
+      const n = (followersByMessage.get(message) ?? 1) - 1
+      if (n > 0) followersByMessage.set(message, n)
+      else { followersByMessage.delete(message); ways.delete(message) }
       updateTimer()
     }
   }
