@@ -13,11 +13,15 @@ const LONG = 10
 /** The kinds that carry an exercise's mark. Without one they are real. */
 const MARKED = ['alert', 'text', 'incident', 'order', 'warning', 'call']
 
+/**
+ * `news`: the latest situation. `heard`: when it arrived. `dark`: why the screen's link is invalid, if it is.
+ */
 const feed = follow(secretOf(location, localStorage))
 onUnmounted(feed.stop)
 /** Redraws once a second, however often the clock changes. */
 const second = computed(() => Math.floor(now.value / 1000) * 1000)
 const board = computed(() => feed.news.value && arrange(feed.news.value))
+/** Reading `second` only makes this recompute every second. */
 const frozen = computed(() => second.value > 0 && performance.now() - feed.heard.value > FROZEN_MS)
 const newsAt = computed(() => (feed.news.value ? clock(feed.news.value.time) : ''))
 </script>

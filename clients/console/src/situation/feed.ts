@@ -12,7 +12,9 @@ const TIMEOUT_MS = 4000
 const INVALID_LINK_RETRY_MS = 5000
 /** The minimum time between reloads, which bring a new version or return to the page's own node. */
 const MIN_RELOAD_MS = 10 * 60000
-/** The page may ask an added node only after a reload, so that comes sooner. */
+/**
+ * A new node causes an earlier reload, because the page's content policy allows that node only afterwards.
+ */
 const NEW_NODE_RELOAD_MS = 15000
 /** Smaller differences of the clock aren't corrected: network delays vary, and the seconds would jump. */
 const SKEW_MS = 2000
@@ -62,7 +64,7 @@ export function follow(secret: string, reload: () => void = () => location.reloa
       await reloadIfNeeded(current !== loaded, nodeAdded ? NEW_NODE_RELOAD_MS : MIN_RELOAD_MS)
     } catch (err) {
       const reason = err instanceof WireError ? err.reason : ''
-      if (reason === 'behind') nodes.leave(polledNode)
+      if (reason === 'behind') nodes.leave(polledNode) // this node's record lags, so try the next one
       if (!reason.startsWith('link_')) return POLL_MS
       dark.value = reason
       news.value = undefined

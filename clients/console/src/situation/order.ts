@@ -4,6 +4,7 @@ export type Kind = SituationItem['kind']
 
 /** The items that fit, and the number of the others, in total and by kind. */
 export interface Fitted { shown: SituationItem[]; more: number; rest: [Kind, number][] }
+/** The parts of the situation screen. `away` lists what is offline, faulty or overdue. */
 export interface Board { urgent: Fitted; away: Fitted; decisions: Fitted; talking: Fitted; verdict: Verdict }
 /** waiting: nobody handles it. handled: somebody does. trouble: not urgent, but something is wrong. */
 export interface Verdict { id: 'waiting' | 'handled' | 'trouble' | 'well'; n: number; level: 'bad' | 'warn' | 'good' }

@@ -27,7 +27,9 @@ export function title(x: SituationItem): string {
 
 /** The state of an item: who handles it, and who is missing. */
 export function detail(x: SituationItem): string {
-  const names = x.names?.length ? (x.names.length < (x.count ?? 0) ? say('names', { names: x.names.join('、') }) : x.names.join('、')) : ''
+  const listed = x.names?.join('、') ?? ''
+  const listIsPartial = !!x.names?.length && x.names.length < (x.count ?? 0)
+  const names = listIsPartial ? say('names', { names: listed }) : listed
   const parts = {
     alert: [say(`alert_${x.state}`, { by: x.by }), x.where, x.what],
     incident: [x.state && say(`level_${x.state}`), x.where, x.by],
