@@ -15,6 +15,7 @@ const status = useStatus()
 const voice = useVoice()
 const record = useRecord()
 const ui = useUi()
+/** `next.shut` lists the other nodes that don't answer this browser, maybe for an untrusted certificate. */
 const next = useNext()
 const renewing = ref(false)
 function act(n: Notice) {

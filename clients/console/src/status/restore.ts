@@ -16,7 +16,9 @@ export const useRestore = defineStore('restore', () => {
     if (!r || seen.value === key.value || now.value - r.at > SHOWN_MS) return undefined
     return { at: r.at, backup: r.backup ? ` ${stamp(r.backup)} ` : '' }
   })
-  /** The time at which the site went on with one node, which may lack what only the others had. */
+  /**
+   * When the site was recovered from a single node, or ''. Data that only the other nodes had may be lost.
+   */
   const recovered = computed(() => {
     const at = session.site?.recovered
     return at && seen.value !== key.value && now.value - at <= SHOWN_MS ? stamp(at) : ''

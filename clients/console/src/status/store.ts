@@ -60,8 +60,10 @@ export const useStatus = defineStore('status', () => {
   const notices = computed<Notice[]>(() => {
     const out: Notice[] = []
     if (!voice.secure) out.push({ id: 'insecure', level: 'bad', certificate: true })
+    // Moving to another node needs the token, because the cookie is valid only at the page's own node.
     const canMove = nodes.others > 0 && nodes.token !== ''
-    if (!link.up && link.ever && canMove && local.value - link.since < MOVE_TIMEOUT_MS) {
+    const linkLost = !link.up && link.ever
+    if (linkLost && canMove && local.value - link.since < MOVE_TIMEOUT_MS) {
       out.push({ id: 'moving', level: 'warn', args: { node: link.node } })
     } else if (!link.up) {
       // The first connection gets 1.5 s before it counts as lost.
