@@ -25,6 +25,7 @@ const OVERSCAN_PX = 500
 const TIME_SLICE_MS = 10
 const parts = computed<readonly (readonly T[])[]>((before) => partsOf(props.rows, props.step, before))
 const drawn = reactive(new Set([0]))
+/** The indexes of the parts that have come into view and aren't drawn yet. */
 const waiting = new Set<number>()
 const heights = reactive(new Map<number, number>())
 const rowHeight = ref(props.height)
@@ -42,7 +43,7 @@ function onIntersection(entries: IntersectionObserverEntry[]): void {
       // Estimate the row height from a drawn part, until the first part has been hidden and measured.
       if (!heights.size && drawn.has(i) && height && parts.value[i]) rowHeight.value = height / parts.value[i].length
       if (!drawn.has(i)) waiting.add(i)
-    } else if (waiting.delete(i)) continue
+    } else if (waiting.has(i)) waiting.delete(i) // it left the view before it was drawn
     else if (drawn.has(i) && height && !target.contains(document.activeElement)) { // a field in use stays
       heights.set(i, height)
       drawn.delete(i)

@@ -20,8 +20,9 @@ function closeOnEscape(e: KeyboardEvent) {
 useEvent('keydown', closeOnEscape)
 /** Returns the focus to where it was, unless somebody has moved it. */
 onUnmounted(() => {
-  if (opener instanceof HTMLElement && opener !== document.body && opener.isConnected
-    && (!document.activeElement || document.activeElement === document.body)) focusSafely(opener)
+  const focusMoved = !!document.activeElement && document.activeElement !== document.body
+  if (focusMoved) return
+  if (opener instanceof HTMLElement && opener !== document.body && opener.isConnected) focusSafely(opener)
 })
 onMounted(() => {
   const first = dialog.value?.querySelector<HTMLElement>('[autofocus], input:not([type=checkbox]), textarea')

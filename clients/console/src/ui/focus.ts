@@ -54,7 +54,8 @@ export function keepFocus(root: HTMLElement): () => void {
     for (let at = e.target as HTMLElement | null; at && at !== root; at = at.parentElement) ancestors.push(at)
   }
   const restoreFocus = () => {
-    if (!ancestors[0] || ancestors[0].isConnected || (document.activeElement && document.activeElement !== document.body)) return
+    if (!ancestors[0] || ancestors[0].isConnected) return // the focused element hasn't disappeared
+    if (document.activeElement && document.activeElement !== document.body) return // another has the focus
     const area = ancestors.find((e) => e.isConnected && e.matches(AREA_SELECTOR))
     ancestors = []
     if (area) focusSafely(area)

@@ -30,9 +30,10 @@ export function keepStill(root: HTMLElement): () => void {
       const r = b.getBoundingClientRect()
       const was = spots.get(b)
       seen.set(b, r.width ? { x: r.left, y: r.top } : undefined) // a button that shows only under the pointer hasn't moved
-      // Pause a visible button near the pointer if it is new or has moved.
-      if (pauseMoved && r.width && pointer && near(r, pointer)
-        && (!spots.has(b) || (was && shifted(was, r)))) pauseButton(b)
+      const visibleNearPointer = r.width > 0 && !!pointer && near(r, pointer)
+      if (!pauseMoved || !visibleNearPointer) continue
+      const newOrMoved = !spots.has(b) || (!!was && shifted(was, r))
+      if (newOrMoved) pauseButton(b)
     }
     spots = seen
   }
