@@ -18,7 +18,7 @@ func RunChaos(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	return func(ctx context.Context) error {
 		c := harness.SiteConfig()
 		c.Nodes = *nodes
-		if !c.Apart {
+		if !c.Apart { // Apart: each node has its own network namespace, which needs root
 			d.Check("links and disks are harmed too", "run as root", "not root: processes only", false)
 		}
 		s, err := d.StartSite(ctx, c)
@@ -53,7 +53,7 @@ func reportChaos(d *harness.Drill, r chaos.Result) {
 	d.Figure("edits", float64(r.Edits))
 	d.Figure("receipts", float64(r.Receipts))
 	d.Figure("floor_grants", float64(r.Grants))
-	d.Figure("floor_grants_apart", float64(r.Apart))
+	d.Figure("floor_grants_apart", float64(r.Apart)) // not checked, because their node had a fault
 	d.Figure("whole_again_s_max", r.Worst.Seconds())
 	for _, double := range r.Doubles {
 		d.Say("two had the floor: %v", double)
@@ -67,7 +67,12 @@ func reportChaos(d *harness.Drill, r chaos.Result) {
 	for _, h := range []struct {
 		what string
 		err  error
-	}{{"acceptance is linearizable", r.Order}, {"edits are linearizable", r.Swaps}, {"receipts are linearizable", r.Pushes}, {"one talks at a time", r.Floor}} {
+	}{
+		{"acceptance is linearizable", r.Order},
+		{"edits are linearizable", r.Swaps},
+		{"receipts are linearizable", r.Pushes},
+		{"one talks at a time", r.Floor},
+	} {
 		got := "yes"
 		if h.err != nil {
 			got = h.err.Error()

@@ -42,14 +42,17 @@ func deaths() []death {
 
 // gaps are the interruptions that the deaths caused, in ms.
 type gaps struct {
-	// Gaps in speech by what failed: a third node (other), the listener's node (own), the talker's
-	// (ownTalker), either of the two by freezing (silent), a link or a disk. commit is the time until the
-	// next commit.
-	other, own, ownTalker, silent, link, disk, commit []float64
-	phone                                             []float64 // until a telephone heard speech again, in s
-	redialled                                         int       // telephones that had to call again
-	continued                                         int       // bursts that continued after their node died
-	died                                              int       // bursts whose node died
+	other     []float64 // in speech, when neither the talker's nor the listener's node failed
+	own       []float64 // in speech, when the listener's node died
+	ownTalker []float64 // in speech, when the talker's node died
+	silent    []float64 // in speech, when the talker's or the listener's node froze
+	link      []float64 // in speech, when a link was cut
+	disk      []float64 // in speech, when a disk hung
+	commit    []float64 // until the next commit
+	phone     []float64 // until a telephone heard speech again, in s
+	redialled int       // telephones that had to call again
+	continued int       // bursts that continued after their node died
+	died      int       // bursts whose node died
 }
 
 // RunDeadServer kills servers while people talk and write: first with consoles that use the Go client, then
@@ -72,7 +75,7 @@ func RunDeadServer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // killServers plays every death at one site.
 func killServers(ctx context.Context, d *harness.Drill, nodes, rounds int) (*deathDrill, error) {
-	defer d.Part()()
+	defer d.Part()() // on return, stops all that this function has started
 	c := harness.SiteConfig()
 	c.Nodes = nodes
 	s, err := d.StartSite(ctx, c)
@@ -105,11 +108,11 @@ func killServers(ctx context.Context, d *harness.Drill, nodes, rounds int) (*dea
 type deathDrill struct {
 	drill       *harness.Drill
 	site        *site.Site
-	frames      [][]byte
-	packetIndex map[string]int
+	frames      [][]byte                // the talker's speech as Opus packets
+	packetIndex map[string]int          // each packet's index in frames, by its content
 	users       map[string]peer.Account // talker, rival, listener
 	phones      []peer.Account
-	floor       linear.Lock
+	floor       linear.Lock // the history of who held the floor, checked for double grants
 	grants      int
 	gaps        gaps
 }
@@ -164,7 +167,8 @@ func (t *deathDrill) report() {
 	d.AtMost("floor_double_grants", float64(len(doubles)), 0)
 }
 
-// injectFault harms the victim and returns the function that undoes it.
+// injectFault harms the victim and returns the function that undoes it. from is the other end of a link that
+// is cut. A kill needs no undoing, because awaitRecovery restarts the node.
 func (t *deathDrill) injectFault(ctx context.Context, x death, victim,
 	from *site.Node) (undo func(context.Context) error, err error) {
 	noop := func(context.Context) error { return nil }
@@ -180,7 +184,7 @@ func (t *deathDrill) injectFault(ctx context.Context, x death, victim,
 	return noop, nil
 }
 
-// awaitRecovery waits until the site has recovered, and returns its leader.
+// awaitRecovery restarts dead nodes, waits until all have caught up, and returns the leader.
 func (t *deathDrill) awaitRecovery(ctx context.Context) (*site.Node, error) {
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()

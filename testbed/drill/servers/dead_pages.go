@@ -72,7 +72,7 @@ func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, l
 		return err
 	}
 	defer func() { p.page.Close() }()
-	if len(s.Nodes) == 1 {
+	if len(s.Nodes) == 1 { // only for the first page, which is opened before the other nodes join
 		if err := s.Grow(ctx, 2); err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func (t *deathDrill) tryPage(ctx context.Context, s *site.Site, p *openedPage, l
 	if err := home.Up(ctx); err != nil {
 		return err
 	}
-	return s.Even(ctx, maxLag)
+	return s.Even(ctx, maxLag) // waits until all nodes have caught up
 }
 
 // openPage opens a browser whose console listens to the first group.
@@ -94,7 +94,9 @@ func (t *deathDrill) openPage(ctx context.Context, p *openedPage, n *site.Node, 
 	c := peer.ChromiumConfig{
 		Dir:        filepath.Join(t.drill.Dir, "page-"+p.how),
 		Microphone: speech.Sound{Rate: 48000, Samples: make([]float64, 480)},
-		Authority:  filepath.Join(n.Data(), "keys", "ca.pem"), Resolve: "MAP " + consoleHost + " 127.0.0.1", Deaf: true,
+		Authority:  filepath.Join(n.Data(), "keys", "ca.pem"),
+		Resolve:    "MAP " + consoleHost + " 127.0.0.1",
+		Deaf:       true, // the page's sound isn't recorded, which saves CPU time
 	}
 	if p.untrusted {
 		c.Authority, c.Trust = "", n.Trust
@@ -157,7 +159,9 @@ func (t *deathDrill) killPageNode(ctx context.Context, s *site.Site, p *openedPa
 	if _, _, err := talker.Ask(ctx, sdk.Press{}, 3*time.Second, talk.Granted); err != nil {
 		return err
 	}
-	defer t.keepTalking(ctx, talker)()
+	stopTalking := t.keepTalking(ctx, talker)
+	defer stopTalking()
+	// TimeSilence starts to measure the longest silence. The second call starts anew once speech is playing.
 	if err := errors.Join(p.page.TimeSilence(ctx), p.awaitSpeech(ctx), p.page.TimeSilence(ctx)); err != nil {
 		return fmt.Errorf("before the node dies: %w", err)
 	}
@@ -172,7 +176,7 @@ func (t *deathDrill) killPageNode(ctx context.Context, s *site.Site, p *openedPa
 	if err != nil {
 		return err
 	}
-	silence = max(0, silence-harness.FrameTime.Seconds()*1000)
+	silence = max(0, silence-harness.FrameTime.Seconds()*1000) // in ms, less the normal time between packets
 	if p.untrusted {
 		t.drill.Check("the page opened past a certificate warning was right", "silence", fmt.Sprintf("%.0f ms", silence),
 			silence > 1000)

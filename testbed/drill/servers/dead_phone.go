@@ -50,7 +50,7 @@ func (p *phone) call(ctx context.Context) error {
 
 func (p *phone) connect(ctx context.Context) error {
 	n := p.nodes[p.node]
-	from := harness.LocalTo(n.SIP, 3000+p.firstNode)
+	from := harness.LocalTo(n.SIP, 3000+p.firstNode) // the telephone's own address; the number tells clients apart
 	ctx, cancel := context.WithTimeout(ctx, 4*time.Second)
 	defer cancel()
 	fresh, err := telephones.Connect(ctx, n.SIP, harness.Local(1).String(),
@@ -74,18 +74,20 @@ func (p *phone) noteDeath(at time.Time) {
 func (p *phone) hear(at time.Time, _ []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.died.IsZero() && p.returned.IsZero() && at.Sub(p.lastHeard) > breakGap {
+	if p.awaitsReturn() && at.Sub(p.lastHeard) > breakGap {
 		p.returned = at
 	}
 	p.lastHeard = at
 }
 
+// awaitsReturn reports whether a server has died and speech hasn't resumed since. The caller holds mu.
+func (p *phone) awaitsReturn() bool { return !p.died.IsZero() && p.returned.IsZero() }
+
 // watch moves to the next node when this one is silent, but not before a server has died.
 func (p *phone) watch(ctx context.Context) {
 	for harness.Pause(ctx, 100*time.Millisecond) == nil {
 		p.mu.Lock()
-		silent := !p.died.IsZero() && time.Since(p.lastHeard) > silenceTimeout &&
-			time.Since(p.dialled) > silenceTimeout && p.returned.IsZero()
+		silent := p.awaitsReturn() && time.Since(p.lastHeard) > silenceTimeout && time.Since(p.dialled) > silenceTimeout
 		old := p.handset
 		p.redialled = p.redialled || silent
 		p.mu.Unlock()

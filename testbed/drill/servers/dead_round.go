@@ -35,17 +35,17 @@ const (
 )
 
 // play lets one server die while somebody talks.
-func (t *deathDrill) play(ctx context.Context, x death) error {
+func (t *deathDrill) play(ctx context.Context, fault death) error {
 	leader, err := t.awaitRecovery(ctx)
 	if err != nil {
 		return err
 	}
-	sc := t.chooseNodes(x, leader)
+	sc := t.chooseNodes(fault, leader)
 	defer sc.close()
 	if err := t.connectAll(ctx, sc); err != nil {
 		return err
 	}
-	t.drill.Say("%s: %s; the talker is at %s", x.what, sc.victim.ID, sc.talkerNode.ID)
+	t.drill.Say("%s: %s; the talker is at %s", fault.what, sc.victim.ID, sc.talkerNode.ID)
 	hold, request, err := t.press(ctx, sc.talker)
 	if err != nil {
 		return fmt.Errorf("the talker: %w", err)
@@ -56,11 +56,11 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	commit := make(chan time.Duration, 1)
 	spoken := t.speak(sc.talker, func() {
 		died = time.Now()
-		if x.election && !x.disk {
+		if fault.election && !fault.disk {
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
-		undo, failed = t.injectFault(ctx, x, sc.victim, sc.talkerNode)
-		if x.disk { // the victim goes on committing until its disk hangs
+		undo, failed = t.injectFault(ctx, fault, sc.victim, sc.talkerNode)
+		if fault.disk { // the victim goes on committing until its disk hangs
 			died = time.Now()
 			go t.firstCommit(ctx, sc.victim, died, commit)
 		}
@@ -74,10 +74,10 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 	if failed != nil {
 		return failed
 	}
-	t.endHold(ctx, x, sc, hold, request)
+	t.endHold(ctx, fault, sc, hold, request)
 	harness.Sleep(ctx, 300*time.Millisecond) // for the last packets
-	t.measure(x, sc, died, ended, spoken)
-	if x.election {
+	t.measure(fault, sc, died, ended, spoken)
+	if fault.election {
 		select {
 		case took := <-commit:
 			t.gaps.commit = append(t.gaps.commit, took.Seconds()*1000)
@@ -91,13 +91,13 @@ func (t *deathDrill) play(ctx context.Context, x death) error {
 
 // chooseNodes chooses the victim and the talker's node. When a link is cut, the talker is at the leader, so
 // that speech and floor both lose their direct route.
-func (t *deathDrill) chooseNodes(x death, leader *site.Node) *scene {
+func (t *deathDrill) chooseNodes(fault death, leader *site.Node) *scene {
 	others := t.site.Others(leader)
 	sc := &scene{victim: others[0], talkerNode: leader}
-	if x.leader {
+	if fault.leader {
 		sc.victim, sc.talkerNode = leader, others[0]
 	}
-	if x.talker {
+	if fault.talker {
 		sc.talkerNode = sc.victim
 	}
 	return sc
@@ -153,10 +153,16 @@ func (sc *scene) close() {
 	}
 }
 
-// press requests the floor and waits for the grant.
+// The clients' numbers in deathDrill.floor, the history of grants that is checked for two holders at once.
+const (
+	talkerClient = 0
+	rivalClient  = 1
+)
+
+// press requests the floor and waits for the grant. It returns the grant's entry in the history.
 func (t *deathDrill) press(ctx context.Context, c *harness.Console) (*linear.Hold, fusion.ID, error) {
 	request := sdk.NewID()
-	granted := t.floor.Take(0, harness.Local(1).String(), request.String())
+	granted := t.floor.Take(talkerClient, harness.Local(1).String(), request.String())
 	if _, _, err := c.Ask(ctx, sdk.Press{Request: request}, 3*time.Second, talk.Granted); err != nil {
 		return nil, request, err
 	}
@@ -201,12 +207,12 @@ func (t *deathDrill) firstCommit(ctx context.Context, victim *site.Node, died ti
 
 // endHold has the rival request the floor while the talker has it, then the talker release it. The rival must
 // get it only then. A talker whose node died may have lost it.
-func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *linear.Hold, request fusion.ID) {
-	talkerNodeDied := sc.talkerNode == sc.victim && !x.disk
+func (t *deathDrill) endHold(ctx context.Context, fault death, sc *scene, hold *linear.Hold, request fusion.ID) {
+	talkerNodeDied := sc.talkerNode == sc.victim && !fault.disk
 	stillHolds := !talkerNodeDied
 	if talkerNodeDied {
 		t.gaps.died++
-		for stillHolds = false; ; {
+		for { // The talker still holds the floor if its new node has granted the same request again.
 			i, err := sc.talker.Await(ctx, 100*time.Millisecond, talk.Granted)
 			if err != nil {
 				break
@@ -218,7 +224,7 @@ func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *line
 		}
 	}
 	rivalID := sdk.NewID()
-	granted := t.floor.Take(1, harness.Local(1).String(), rivalID.String())
+	granted := t.floor.Take(rivalClient, harness.Local(1).String(), rivalID.String())
 	if _, err := sc.rival.Roamer.Press(ctx,
 		sdk.Press{Talks: []fusion.Talk{fusion.GroupTalk(harness.Local(1))}, Request: rivalID}); err != nil {
 		t.drill.Say("  the rival: %v", err)
@@ -231,7 +237,7 @@ func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *line
 	if stillHolds && err == nil {
 		hold.Ended()
 	} else {
-		hold.Lost()
+		hold.Lost() // the history doesn't know when the hold ended
 	}
 	if _, err := sc.rival.Await(ctx, 3*time.Second, talk.Granted); err != nil {
 		t.drill.Say("  the rival was not granted the floor: %v", err)
@@ -247,8 +253,9 @@ func (t *deathDrill) endHold(ctx context.Context, x death, sc *scene, hold *line
 	}
 }
 
-// measure evaluates what each listener and telephone heard.
-func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before int) {
+// measure evaluates what each listener and telephone heard. before is the number of packets sent before the
+// death. If a third node died, not the listener's or the talker's, only lost packets count as a gap.
+func (t *deathDrill) measure(fault death, sc *scene, died, ended time.Time, before int) {
 	ms := func(d time.Duration) float64 { return max(0, d.Seconds()*1000) }
 	line := ""
 	for _, c := range sc.listeners {
@@ -256,13 +263,13 @@ func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before i
 		line += fmt.Sprintf(" %s:%.0f/%d", c.Home.ID, silence, missing)
 		g := &t.gaps
 		switch {
-		case x.link:
+		case fault.link:
 			g.link = append(g.link, silence)
-		case x.disk:
+		case fault.disk:
 			g.disk = append(g.disk, silence)
-		case x.silent && (sc.talkerNode == sc.victim || c.Home == sc.victim):
+		case fault.silent && (sc.talkerNode == sc.victim || c.Home == sc.victim):
 			g.silent = append(g.silent, silence)
-		case x.silent:
+		case fault.silent:
 			g.other = append(g.other, float64(missing)*ms(harness.FrameTime))
 		case sc.talkerNode == sc.victim:
 			g.ownTalker = append(g.ownTalker, silence)
@@ -274,7 +281,7 @@ func (t *deathDrill) measure(x death, sc *scene, died, ended time.Time, before i
 	}
 	t.drill.Say("  %s died; the talker: %s", died.Format("05.000"), sc.talker.Events())
 	t.drill.Say("  longest silence in ms / packets missing:%s (%d packets before)", line, before)
-	if x.link || x.disk {
+	if fault.link || fault.disk {
 		return
 	}
 	for _, p := range sc.phones {

@@ -30,8 +30,8 @@ type planDrill struct {
 	home    *site.Node       // where people are connected; it isn't the one that dies
 	officer *harness.Station // the dispatcher's console in Chromium
 	client  *sdk.Client
-	leaders []*official // with telephones
-	towns   []*official // with telephones
+	leaders []*official // the commander and the deputy commander, with telephones
+	towns   []*official // the heads of the townships, with telephones
 	run     fusion.ID
 }
 
@@ -45,6 +45,7 @@ func RunPlan(ctx context.Context, d *harness.Drill) error {
 	return err
 }
 
+// do performs steps in the dispatcher's page, one after the other.
 func (v *planDrill) do(ctx context.Context, steps ...harness.PageStep) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -153,9 +154,10 @@ func (v *planDrill) killDuringStep(ctx context.Context, d *harness.Drill, leader
 	leader.Kill()
 	d.Say("%s is killed", leader.ID)
 	left, err := v.client.PlanRun(ctx, v.run)
-	d.Figure("steps_left_at_the_kill", float64(len(slices.DeleteFunc(left.Steps, func(s state.RunStep) bool {
+	unfinished := slices.DeleteFunc(left.Steps, func(s state.RunStep) bool {
 		return s.State != state.StepWaiting && s.State != state.StepRunning
-	}))))
+	})
+	d.Figure("steps_left_at_the_kill", float64(len(unfinished)))
 	return err
 }
 
@@ -183,7 +185,8 @@ func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 	groups, err3 := v.client.Groups(ctx)
 	notices, err4 := peer.List[wire.NoticeInfo](ctx, v.home.Admin(), "/notices")
 	file, err5 := v.home.Admin().Raw(ctx, "GET", "/api/v1/plan-runs/"+v.run.String()+"/review/file", nil, nil)
-	var createdNames, titles, failed, unreached []string
+	var createdNames []string // a step that was done twice leaves a duplicate here
+	var titles, failed, unreached []string
 	for _, m := range messages {
 		createdNames = append(createdNames, m.Text)
 	}
@@ -194,7 +197,8 @@ func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 		createdNames = append(createdNames, n.Title)
 	}
 	for _, l := range review.Lines {
-		titles, unreached = append(titles, l.Title), append(unreached, l.Missing...)
+		titles = append(titles, l.Title)
+		unreached = append(unreached, l.Missing...)
 		if l.Reason != "" || !strings.Contains(string(file), l.Title) {
 			failed = append(failed, l.Title+": "+l.Reason)
 		}
@@ -211,7 +215,7 @@ func (v *planDrill) checkReview(ctx context.Context, d *harness.Drill) error {
 
 func distinct(list []string) int { return len(slices.Compact(slices.Sorted(slices.Values(list)))) }
 
-// firstStep is the time from the start until the first step was done, by the record.
+// firstStep is the time in ms from the start until the first step was done, by the record.
 func firstStep(r plan.Review) float64 {
 	if len(r.Lines) == 0 {
 		return harness.P50(nil) // no measurement

@@ -41,14 +41,16 @@ func (v *planDrill) setUp(ctx context.Context, d *harness.Drill) (err error) {
 	if v.client, err = harness.LogInByClient(ctx, v.home.Server, account); err != nil {
 		return err
 	}
-	if _, err := v.home.Command(ctx, "site place 331124"); err != nil {
+	if _, err := v.home.Command(ctx, "site place 331124"); err != nil { // the county's division code
 		return err
 	}
 	camera, err := v.startCamera(ctx, d)
 	if err = errors.Join(err, v.appoint(ctx, d)); err != nil {
 		return err
 	}
-	p, err := v.client.ImportPlan(ctx, sdk.NewID(), []byte(strings.Replace(plan.Typhoon, "渔港, 水库大坝", fmt.Sprintf("%q", camera), 1)))
+	const exampleCameras = "渔港, 水库大坝" // fishing harbour, reservoir dam
+	planText := strings.Replace(plan.Typhoon, exampleCameras, fmt.Sprintf("%q", camera), 1)
+	p, err := v.client.ImportPlan(ctx, sdk.NewID(), []byte(planText))
 	if err != nil {
 		return err
 	}
@@ -89,11 +91,13 @@ func (v *planDrill) appoint(ctx context.Context, d *harness.Drill) error {
 		o, name := &official{unit: harness.Local(uint16(201 + i))}, fmt.Sprintf("%s%d", duty, i+1)
 		var err error
 		switch {
-		case i < 2:
-			v.leaders, err = append(v.leaders, o), o.connect(ctx, d, v.home, name)
-		case i < 5:
-			v.towns, err = append(v.towns, o), o.connect(ctx, d, v.home, name)
-		default:
+		case i < 2: // the commander and the deputy commander
+			v.leaders = append(v.leaders, o)
+			err = o.connect(ctx, d, v.home, name)
+		case i < 5: // the heads of three townships
+			v.towns = append(v.towns, o)
+			err = o.connect(ctx, d, v.home, name)
+		default: // the heads of the bureaus of weather, water and natural resources
 			err = federation.PutUnit(ctx, admin, state.Unit{Number: o.unit, Name: name, Kind: state.PersonUnit})
 		}
 		if err = errors.Join(err, harness.PutContact(ctx, admin, state.Contact{Unit: o.unit, Duty: duty})); err != nil {

@@ -44,6 +44,7 @@ func (v *planDrill) boardShows(steps int) effectCheck {
 	}
 }
 
+// callBoard clicks from the call step to the board of its recipients, and back. It fails only by its error.
 func (v *planDrill) callBoard(ctx context.Context) (bool, error) {
 	return true, v.do(ctx, harness.Click("step-notice"), harness.Appears("board-"+v.towns[0].unit.String()),
 		harness.Click("nav-plans"))
@@ -62,9 +63,10 @@ func (v *planDrill) groupOpen(ctx context.Context) (bool, error) {
 func (v *planDrill) sent(words ...string) effectCheck {
 	return func(ctx context.Context) (bool, error) {
 		all, err := v.client.Messages(ctx, 0, 0)
-		return !slices.ContainsFunc(words, func(w string) bool {
-			return !slices.ContainsFunc(all, func(m state.Message) bool { return strings.Contains(m.Text, w) })
-		}), err
+		missing := func(word string) bool {
+			return !slices.ContainsFunc(all, func(m state.Message) bool { return strings.Contains(m.Text, word) })
+		}
+		return !slices.ContainsFunc(words, missing), err
 	}
 }
 
@@ -72,15 +74,19 @@ func (v *planDrill) sent(words ...string) effectCheck {
 func (v *planDrill) called(ctx context.Context) (bool, error) {
 	var n wire.NoticeInfo
 	_, err := v.stepObject(ctx, state.CallStep, "/notices/%s", &n)
-	return n.Tally.Confirmed == len(v.towns) && !slices.ContainsFunc(v.towns, func(o *official) bool { return o.rings.Load() != 1 }), err
+	notRungOnce := func(o *official) bool { return o.rings.Load() != 1 }
+	return n.Tally.Confirmed == len(v.towns) && !slices.ContainsFunc(v.towns, notRungOnce), err
 }
 
 func (v *planDrill) reportsDue(want bool) effectCheck {
 	return func(ctx context.Context) (bool, error) {
 		var x struct{ Chain *state.ReportChain }
 		found, err := v.stepObject(ctx, state.ReportsStep, "/incidents/%s/reports", &x)
-		return found && x.Chain != nil &&
-			(x.Chain.Times != nil && slices.Equal(x.Chain.Times.At, []string{"07:00", "16:00"})) == want, err
+		if !found || x.Chain == nil {
+			return false, err
+		}
+		due := x.Chain.Times != nil && slices.Equal(x.Chain.Times.At, []string{"07:00", "16:00"})
+		return due == want, err
 	}
 }
 

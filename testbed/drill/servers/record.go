@@ -96,7 +96,9 @@ func parseIncreasing(list string) ([]int, error) {
 	var out []int
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(word)
-		if err != nil || n < 1 || n > 4096 || len(out) > 0 && n <= out[len(out)-1] {
+		increasing := len(out) == 0 || n > out[len(out)-1]
+		inRange := n >= 1 && n <= 4096
+		if err != nil || !inRange || !increasing {
 			return nil, fmt.Errorf("%q is no list of growing numbers", list)
 		}
 		out = append(out, n)
@@ -104,7 +106,7 @@ func parseIncreasing(list string) ([]int, error) {
 	return out, nil
 }
 
-// contenders starts all programs.
+// contenders starts all programs. Guantong is the first in the list.
 func (d *recordBench) contenders(ctx context.Context, maxWriters int) (all []*contender, err error) {
 	ours, err := d.startGuantong(ctx, maxWriters)
 	if err != nil {
@@ -201,24 +203,29 @@ func (d *recordBench) measure(ctx context.Context, c *contender, writers int) (s
 		})
 	}
 	err := harness.Pause(ctx, time.Second)
-	profiles := d.profiles(ctx, c, writers)
+	awaitProfiles := d.profiles(ctx, c, writers)
 	before, err2 := c.cpu()
-	own, begun := harness.CPUTime(), time.Now()
+	clientBefore, begun := harness.CPUTime(), time.Now()
 	counting.Store(true)
 	err = errors.Join(err, err2, harness.Pause(ctx, time.Duration(d.seconds)*time.Second))
 	counting.Store(false)
 	lasted := time.Since(begun).Seconds()
 	after, err2 := c.cpu()
-	ownAfter := harness.CPUTime()
-	err = errors.Join(err, profiles())
+	clientAfter := harness.CPUTime()
+	err = errors.Join(err, awaitProfiles())
 	stop()
 	if err = errors.Join(err, err2, writing.Wait()); err != nil {
 		return sample{}, err
 	}
 	took := slices.Concat(latencies...)
 	n := float64(len(took))
-	return sample{n / lasted, harness.P50(took), hearing.Percentile(took, 99), (after - before).Seconds() / n * 10000,
-		(ownAfter - own).Seconds() / n * 10000}, nil
+	return sample{
+		opsPerSecond: n / lasted,
+		p50:          harness.P50(took),
+		p99:          hearing.Percentile(took, 99),
+		cpu:          (after - before).Seconds() / n * 10000,
+		clientCPU:    (clientAfter - clientBefore).Seconds() / n * 10000,
+	}, nil
 }
 
 // profiles takes a CPU profile of each Guantong node if -profile is given. The returned function waits for
@@ -240,6 +247,7 @@ func (d *recordBench) profiles(ctx context.Context, c *contender, writers int) f
 // ended while counting was true.
 func writeLoop(ctx context.Context, c *contender, writer int, counting *atomic.Bool) ([]float64, error) {
 	var took []float64
+	// A value is a ten-digit counter and filler. Each writer's counter starts at another number.
 	value := []byte(strings.Repeat("水位 0123456789 ", payloadSize))[:payloadSize-10]
 	for n := writer << 32; ctx.Err() == nil; n++ {
 		text := fmt.Appendf(nil, "%010d", n%10_000_000_000)

@@ -43,7 +43,9 @@ type rollingDrill struct {
 
 func (d *rollingDrill) play(ctx context.Context) error {
 	c := harness.SiteConfig()
-	c.Nodes, c.Binary, c.Earlier = d.nodes, d.oldBinary, d.oldBinary != ""
+	c.Nodes = d.nodes
+	c.Binary = d.oldBinary
+	c.Earlier = d.oldBinary != ""
 	s, err := d.StartSite(ctx, c)
 	if err != nil {
 		return err
@@ -60,7 +62,10 @@ func (d *rollingDrill) play(ctx context.Context) error {
 		}
 	}
 	if d.oldBinary != "" {
-		err := s.Await(ctx, "the site to use what all its nodes know now", func() bool { r := s.Nodes[0].Status().Record; return r.Version == r.Knows })
+		err := s.Await(ctx, "the site to use what all its nodes know now", func() bool {
+			r := s.Nodes[0].Status().Record
+			return r.Version == r.Knows // the cluster version in use is the newest that this binary knows
+		})
 		version := s.Nodes[0].Status().Record.Version
 		d.Check("the site is upgraded", fmt.Sprintf("a later cluster version than %d", oldVersion), fmt.Sprint(version),
 			err == nil && version > oldVersion)
@@ -98,11 +103,12 @@ func (d *rollingDrill) blackout(ctx context.Context, s *site.Site, w *messageWri
 	if err := s.PowerOn(ctx); err != nil {
 		return err
 	}
-	if err := s.Await(ctx, "something to be acknowledged", func() bool { return w.sinceReplicated() < time.Since(begun) }); err != nil {
+	ackedSincePowerOn := func() bool { return w.sinceReplicated() < time.Since(begun) }
+	if err := s.Await(ctx, "something to be acknowledged", ackedSincePowerOn); err != nil {
 		return err
 	}
 	firstAck := time.Since(begun)
-	if err := s.Even(ctx, maxLag); err != nil {
+	if err := s.Even(ctx, maxLag); err != nil { // waits until all nodes have caught up
 		return err
 	}
 	d.worstBlackout = max(d.worstBlackout, firstAck.Seconds())
@@ -130,10 +136,11 @@ func (d *rollingDrill) restart(ctx context.Context, s *site.Site, w *messageWrit
 	}
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
+	// Even starts the stopped node again, and waits until it has caught up.
 	if err := s.Even(ctx, maxLag); err != nil {
 		return err
 	}
-	gap := w.resetMaxGap()
+	gap := w.resetMaxGap() // returns the longest gap since the reset above
 	d.gaps = append(d.gaps, gap.Seconds()*1000)
 	d.Say("%s (leader: %v) is back after %.0f ms; at most %v in which nothing was replicated", n.ID, leads, n.StartMS,
 		gap.Round(time.Millisecond))

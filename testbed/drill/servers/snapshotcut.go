@@ -51,13 +51,16 @@ type installation struct {
 	known       fusion.ID     // a message that the node has
 	installTime time.Duration // duration of an uninterrupted installation
 
-	rounds                                 int
-	refused, loggedOut                     int
-	lost                                   map[string]bool
-	startMS                                []float64
-	kills, powerCuts, killsWhileInstalling int
-	acked                                  int
-	reads                                  int64
+	rounds               int // kills to reach
+	kills                int // including the power cuts
+	powerCuts            int
+	killsWhileInstalling int
+	refused              int             // starts of the node that failed
+	loggedOut            int             // reads that were answered 401 or 404
+	lost                 map[string]bool // IDs of acknowledged messages that the node lacks
+	startMS              []float64
+	acked                int // acknowledged messages
+	reads                int64
 }
 
 // RunSnapshotCut kills a node, and as root cuts its power, while a snapshot brings it up to date. Each cycle
@@ -114,7 +117,7 @@ func (i *installation) prepare(ctx context.Context) error {
 		return err
 	}
 	i.known = m.ID
-	if err := i.site.Even(ctx, 0); err != nil {
+	if err := i.site.Even(ctx, 0); err != nil { // waits until no node lags behind
 		return err
 	}
 	// A regular stop: if this node is the leader, it hands over.
@@ -127,6 +130,7 @@ func (i *installation) prepare(ctx context.Context) error {
 	i.drill.Say("%s is off; the others go on until their logs do not reach back to it", i.stale.ID)
 	others := i.site.Others(i.stale)
 	for range largeEntries {
+		// A console's saved arrangement serves only to make a large log entry.
 		a := state.Arrangement{Name: "drill", Text: strings.Repeat("x", 60_000)}
 		if err := others[0].Admin().Call(ctx, http.MethodPut, "/me/arrangements/drill", a, nil); err != nil {
 			return err
@@ -275,7 +279,8 @@ func (i *installation) killOrCutPower(ctx context.Context) error {
 	if !i.stale.Running() {
 		return i.refusedStart()
 	}
-	if i.kills++; i.kills%2 == 1 || !site.Unshared() {
+	i.kills++
+	if i.kills%2 == 1 || !site.Unshared() { // a power cut needs the namespaces of a run as root
 		i.stale.Kill()
 		return nil
 	}
@@ -324,8 +329,10 @@ func (i *installation) refusedStart() error {
 // awaitCatchUp waits until the node has all that the leader has, and holds no messages that only it has.
 func (i *installation) awaitCatchUp(ctx context.Context) error {
 	return i.await(ctx, "the node to catch up", func() bool {
-		leader, stale := i.site.Leader(), i.stale.Status().Record
-		return leader != nil && stale.Applied > logReach && stale.Applied >= leader.Status().Record.Applied && stale.Held == 0
+		leader, status := i.site.Leader(), i.stale.Status().Record
+		hasSnapshot := status.Applied > logReach
+		caughtUp := leader != nil && hasSnapshot && status.Applied >= leader.Status().Record.Applied
+		return caughtUp && status.Held == 0
 	})
 }
 
@@ -385,8 +392,11 @@ func (i *installation) audit(ctx context.Context, u *user) error {
 	i.reads += u.reads.Load()
 	return i.await(ctx, "the node's state to be the leader's", func() bool {
 		leader := i.site.Leader()
-		if leader == nil || leader == i.stale {
-			return leader != nil
+		if leader == nil {
+			return false
+		}
+		if leader == i.stale {
+			return true
 		}
 		if leader.Status().Record.Applied != i.stale.Status().Record.Applied {
 			return false

@@ -31,7 +31,8 @@ const (
 	returnLimit = time.Minute
 )
 
-// wavesDrill is a thousand phones with one console each, which share a hundred users.
+// wavesDrill is a thousand phones with one console each, which share a hundred users. The first users are
+// flood shelters, of which the last few are unreachable (waves_shelters.go).
 type wavesDrill struct {
 	drill   *harness.Drill
 	site    *site.Site
@@ -56,7 +57,8 @@ type mobile struct {
 	moved   []float64 // s from the end of its node until it was at another one
 }
 
-// RunWaves lets cells fail in waves while shelters are warned. Then the command node's battery runs out.
+// RunWaves lets mobile cells fail in waves while shelters are warned. Then the battery of the command node,
+// the site's first node, runs out. Network UPS Tools (NUT) report that battery's state.
 func RunWaves(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	count := fs.Int("telephones", 1000, "that are at the site")
 	return func(ctx context.Context) error {
@@ -73,7 +75,7 @@ func RunWaves(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		t, err := newDeathDrill(ctx, d, s)
+		t, err := newDeathDrill(ctx, d, s) // only for its talker, its listener and their speech
 		if err != nil {
 			return err
 		}
@@ -165,7 +167,8 @@ func (m *wavesDrill) addMobile(i int) {
 	home := m.site.Nodes[i%len(m.site.Nodes)]
 	w.client = sdk.New("https://"+home.HTTP, sdk.Options{TLS: m.trust, Dial: w.phone.Dial})
 	w.client.SetToken(m.tokens[user])
-	w.roamer = w.client.Roam(sdk.RoamConfig{After: -1, Moved: w.onMove, Handler: m.eventHandler(i, w)})
+	const newEventsOnly = -1
+	w.roamer = w.client.Roam(sdk.RoamConfig{After: newEventsOnly, Moved: w.onMove, Handler: m.eventHandler(i, w)})
 	m.mobiles = append(m.mobiles, w)
 	m.roaming.Go(func() {
 		if err := w.roamer.Run(m.life); m.life.Err() == nil {
@@ -182,7 +185,8 @@ func (w *mobile) onMove(v sdk.Move) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if lost := w.phone.Lost(); lost.After(w.counted) {
-		w.counted, w.back = lost, append(w.back, time.Since(lost).Seconds())
+		w.counted = lost
+		w.back = append(w.back, time.Since(lost).Seconds())
 		return
 	}
 	w.moved = append(w.moved, v.Took.Seconds())
@@ -213,7 +217,10 @@ func (m *wavesDrill) awaitConnected(ctx context.Context) error {
 // darken switches cells off, a few at a time.
 func (m *wavesDrill) darken(ctx context.Context) error {
 	for i := range waveCount {
-		n := waveDark/waveCount + min(1, max(0, waveDark%waveCount-i)) // the first waves share the remainder
+		n := waveDark / waveCount
+		if i < waveDark%waveCount { // the first waves share the remainder
+			n++
+		}
 		m.drill.Say("wave %d: %d cells go dark", i+1, n)
 		m.net.Darken(n)
 		harness.Sleep(ctx, wavePause)
@@ -301,7 +308,7 @@ func (m *wavesDrill) drainBattery(ctx context.Context, t *deathDrill, w *message
 	}
 	w.resetMaxGap()
 	began, handedOver := time.Now(), make(chan time.Duration, 1)
-	t.speak(talker, func() {
+	t.speak(talker, func() { // the function runs in the middle of the speech
 		began = time.Now()
 		err = nut.Say("OB DISCHRG LB", 5, time.Minute) // on battery, discharging, battery low
 		go func() {
@@ -316,7 +323,7 @@ func (m *wavesDrill) drainBattery(ctx context.Context, t *deathDrill, w *message
 	}
 	var stopped atomic.Bool
 	go func() {
-		for commandNode.Status().Record.Leader != "" && time.Since(began) < rejoinLimit && ctx.Err() == nil {
+		for serves(commandNode) && time.Since(began) < rejoinLimit && ctx.Err() == nil {
 			harness.Sleep(ctx, 100*time.Millisecond)
 		}
 		stopped.Store(true)
@@ -341,6 +348,9 @@ func (m *wavesDrill) drainBattery(ctx context.Context, t *deathDrill, w *message
 	return nil
 }
 
+// serves reports whether a node answers and knows a leader.
+func serves(n *site.Node) bool { return n.Status().Record.Leader != "" }
+
 // restoreMains restores the command node's power. It must serve again by itself.
 func (m *wavesDrill) restoreMains(ctx context.Context, nut *peer.NUT) error {
 	if err := nut.Say("OL CHRG", 20, 10*time.Minute); err != nil {
@@ -349,7 +359,8 @@ func (m *wavesDrill) restoreMains(ctx context.Context, nut *peer.NUT) error {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, rejoinLimit)
 	defer cancel()
-	if err := m.site.Await(ctx, "the command node to serve again", func() bool { return m.site.Nodes[0].Status().Record.Leader != "" }); err != nil {
+	servesAgain := func() bool { return serves(m.site.Nodes[0]) }
+	if err := m.site.Await(ctx, "the command node to serve again", servesAgain); err != nil {
 		return err
 	}
 	m.drill.Figure("serves_again_s", time.Since(began).Seconds())

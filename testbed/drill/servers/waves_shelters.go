@@ -20,6 +20,7 @@ const (
 	shelters     = 40
 	unresponsive = 4
 	unreachable  = 4
+	signing      = shelters - unreachable - unresponsive // the first so many shelters sign
 	signWithin   = 20 * time.Second
 )
 
@@ -47,7 +48,7 @@ func (m *wavesDrill) setUpShelters(ctx context.Context) (err error) {
 
 // eventHandler handles the events of a phone. A shelter's phone signs for the warning.
 func (m *wavesDrill) eventHandler(i int, w *mobile) sdk.Handler {
-	if i >= shelters-unreachable-unresponsive {
+	if i >= signing {
 		return sdk.Handler{}
 	}
 	return sdk.Handler{Event: func(e sdk.Event) {
@@ -61,7 +62,7 @@ func (m *wavesDrill) eventHandler(i int, w *mobile) sdk.Handler {
 
 // sign signs for the warning, once a person has had time to read it and the phone has a network.
 func (m *wavesDrill) sign(w *mobile, id fusion.ID, i int) {
-	wait := signWithin * time.Duration(i) / shelters
+	wait := signWithin * time.Duration(i) / shelters // each shelter takes a little longer than the last
 	for harness.Pause(m.life, wait) == nil {
 		ctx, cancel := context.WithTimeout(m.life, 5*time.Second)
 		_, err := w.client.AddReceipt(ctx, id, shelter(i), state.Signed)
@@ -73,7 +74,7 @@ func (m *wavesDrill) sign(w *mobile, id fusion.ID, i int) {
 	}
 }
 
-// warn gives the order, and checks after a minute what is known of each shelter.
+// warn orders the shelters to move to high ground, and checks after a minute what is known of each.
 func (m *wavesDrill) warn(ctx context.Context) error {
 	chief := m.site.Nodes[1].API().With(m.chief) // not at the node whose battery will be empty
 	var order state.RollCall
@@ -96,7 +97,7 @@ func (m *wavesDrill) warn(ctx context.Context) error {
 			unknown++
 		}
 	}
-	for i := shelters - unreachable - unresponsive; i < shelters; i++ {
+	for i := signing; i < shelters; i++ {
 		want = append(want, shelter(i).String())
 	}
 	slices.Sort(silent)

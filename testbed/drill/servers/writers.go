@@ -93,7 +93,7 @@ func (w *messageWriters) stopAndWait() {
 // audit looks for every acknowledged message on every node, after held messages are replicated and all nodes
 // have the same state.
 func (w *messageWriters) audit(ctx context.Context) (lost, twice []string, err error) {
-	if err := w.site.Even(ctx, maxLag); err != nil {
+	if err := w.site.Even(ctx, maxLag); err != nil { // restarts dead nodes, and waits until all catch up
 		return nil, nil, err
 	}
 	drained, cancel := context.WithTimeout(ctx, rejoinLimit)

@@ -90,7 +90,7 @@ func bundleSizes(d *harness.Drill, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		if c.name != "overhead_crc32c_primary" {
+		if c.name != "overhead_crc32c_primary" { // the others are reported as what they add
 			v -= bare
 		}
 		d.Figure(c.name, v)

@@ -40,7 +40,7 @@ const (
 func geoShape(loss float64) link.Shape {
 	s := link.Shape{Rate: geoRate, Delay: geoDelay, Queue: geoQueue}
 	if loss > 0 {
-		s.Enter, s.Leave = loss, 1-loss
+		s.Enter, s.Leave = loss, 1-loss // with these chances of a loss burst, each loss is independent
 	}
 	return s
 }
@@ -110,7 +110,7 @@ type flow struct {
 func geoFlow(ctx context.Context, d *harness.Drill, seconds int, bearer string, loss float64) (f flow, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer d.Part()()
+	defer d.Part()() // on return, stops all that this function has started
 	p, err := geoPair(ctx, d, bearer, loss)
 	if err != nil {
 		return f, err
@@ -155,13 +155,17 @@ func geoShare(ctx context.Context, seconds int, octets *atomic.Int64, onSample f
 	var n, sumT, sumV, sumTT, sumTV float64
 	for time.Since(begun) < time.Duration(seconds)*time.Second {
 		t, v := time.Since(begun).Seconds(), float64(octets.Load())*8/geoRate
-		n, sumT, sumV, sumTT, sumTV = n+1, sumT+t, sumV+v, sumTT+t*t, sumTV+t*v
+		n++
+		sumT += t
+		sumV += v
+		sumTT += t * t
+		sumTV += t * v
 		onSample()
 		if err := harness.Pause(ctx, every); err != nil {
 			return 0, err
 		}
 	}
-	return (n*sumTV - sumT*sumV) / (n*sumTT - sumT*sumT), nil
+	return (n*sumTV - sumT*sumV) / (n*sumTT - sumT*sumT), nil // the least-squares slope
 }
 
 func geoSend(ctx context.Context, l transports.Link) {
@@ -252,6 +256,7 @@ func geoPair(ctx context.Context, d *harness.Drill, bearer string, loss float64)
 	if bearer != vsat.Name {
 		open = (*geoSite).openQUIC
 	}
+	// The second site opens first, since the first dials it through a simulated link to its address.
 	for i := range slices.Backward(sites[:]) {
 		peers := sites[1-i].asPeer()
 		if i == 0 {

@@ -29,6 +29,7 @@ func geoTCP(ctx context.Context, d *harness.Drill, seconds int, congestion strin
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	// A mirror is a simulated link behind a TUN device: a connection to m.There reaches a listener on m.Here.
 	m, err := link.NewMirror(ctx, "geo0", geoPort, link.Config{Up: geoShape(loss), Down: geoShape(loss), Seed: d.Seed})
 	if err != nil {
 		return 0, 0, err

@@ -47,8 +47,9 @@ func RunKillTransfer(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 			return err
 		}
 		t := &transfers{drill: d, pair: pair, rounds: *rounds, ledger: delivery.New()}
+		maxRounds := 2*t.rounds + 10
 		for round := 1; t.kills < *rounds; round++ {
-			if round > 2**rounds+10 {
+			if round > maxRounds {
 				return fmt.Errorf("in %d rounds something was under way only %d times", round-1, t.kills)
 			}
 			if err := t.round(ctx); err != nil {
@@ -96,7 +97,8 @@ func (t *transfers) round(ctx context.Context) error {
 		return err
 	}
 	took := time.Since(began).Seconds()
-	if t.settling = append(t.settling, took); took > slowToSettle {
+	t.settling = append(t.settling, took)
+	if took > slowToSettle {
 		d.Say("settled after %.1f s: %s", took, what)
 		for _, s := range pair.Sites {
 			d.Say("%s", s.Nodes[0].Log().Tail(1500))
@@ -121,9 +123,9 @@ func (t *transfers) injectFault(ctx context.Context) (what string, err error) {
 	if l := s.Leader(); l != nil && len(s.Nodes) > 1 {
 		n = l
 	}
-	a, _ := pair.Waiting(ctx, 0)
-	b, _ := pair.Waiting(ctx, 1)
-	if a+b == 0 {
+	unackedAtFirst, _ := pair.Waiting(ctx, 0)
+	unackedAtSecond, _ := pair.Waiting(ctx, 1)
+	if unackedAtFirst+unackedAtSecond == 0 {
 		return "nothing was under way", nil
 	}
 	n.Kill()

@@ -13,7 +13,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/night"
 )
 
-// RunNight plays one night for each seed, and compares what was claimed with what the witnesses saw.
+// RunNight plays one night of calls for help, messages and faults for each seed. It compares the deliveries
+// that the server claimed with what the witnesses saw: a witness notes what really arrived at a device.
 func RunNight(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	var c night.Config
 	fs.StringVar(&c.From, "from", "", "an earlier release's guantong for one township; -server sets that of the others")
@@ -56,7 +57,8 @@ func playNight(ctx context.Context, d *harness.Drill, c night.Config, seed uint6
 	return v, nil
 }
 
-// reportNights makes each finding a failed check. A night that compared nothing of some kind fails too.
+// reportNights makes each finding, a disagreement with a witness, a failed check. A night also fails if one
+// of its counts of compared things is 0, since it then proves nothing about those.
 func reportNights(d *harness.Drill, verdicts []night.Verdict) {
 	sums := make(map[string]int)
 	var idle []string
@@ -67,7 +69,8 @@ func reportNights(d *harness.Drill, verdicts []night.Verdict) {
 			sums[f.Kind]++
 		}
 		for name, n := range v.Compared() {
-			if sums[name] += n; n == 0 {
+			sums[name] += n
+			if n == 0 {
 				idle = append(idle, fmt.Sprintf("%s in seed %d", name, seed))
 			}
 		}

@@ -22,7 +22,7 @@ func BuiltinScenario(name string) func(*harness.Drill, *flag.FlagSet) harness.Ru
 		values, valuesErr := story.Values(file)
 		set := make(map[string]*string)
 		for _, v := range values {
-			set[v.Name] = fs.String(v.Name, v.Is, v.About)
+			set[v.Name] = fs.String(v.Name, v.Is, v.About) // name, default and help text
 		}
 		return func(ctx context.Context) error {
 			if err := errors.Join(err, valuesErr); err != nil {
@@ -53,8 +53,8 @@ func ProfiledScenario(name string) func(*harness.Drill, *flag.FlagSet) harness.R
 
 // RunScenarioFile plays the scenario file that -file names.
 func RunScenarioFile(d *harness.Drill, fs *flag.FlagSet) harness.Run {
-	profile, name := profileFlags(d, fs),
-		fs.String("file", "", "the scenario, as testbed/drill/scenario/MANUAL.md describes it")
+	profile := profileFlags(d, fs)
+	name := fs.String("file", "", "the scenario, as testbed/drill/scenario/MANUAL.md describes it")
 	return func(ctx context.Context) error {
 		if *name == "" {
 			return errors.New("which scenario? -file FILE")
@@ -85,6 +85,8 @@ func profileFlags(d *harness.Drill, fs *flag.FlagSet) func(ctx context.Context, 
 	}
 }
 
+// play plays a scenario file and fills the drill's report. values override those in the file. mended, which
+// may be nil, is called when links come back.
 func play(ctx context.Context, d *harness.Drill, file []byte, values map[string]string,
 	mended func(context.Context, []*site.Node)) error {
 	s, err := story.Parse(file, values)
@@ -102,7 +104,9 @@ func play(ctx context.Context, d *harness.Drill, file []byte, values map[string]
 	}
 	d.Report.Seed = s.Seed
 	p := &d.Report.Page
-	p.Title, p.About, p.Pace, p.Notes = s.Title, s.About, s.Pace.Seconds(), s.Notes()
+	p.Title, p.About = s.Title, s.About
+	p.Pace = s.Pace.Seconds()
+	p.Notes = s.Notes()
 	for _, note := range p.Notes {
 		d.Say("%s", note)
 	}

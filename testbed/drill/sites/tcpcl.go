@@ -113,7 +113,7 @@ func checkStored(s *store.Store, x *tcpclRun) error {
 // tcpclRun sends bundles over a link and receives them at the other end.
 type tcpclRun struct {
 	from, to transports.BundleLink
-	round    uint64
+	round    uint64 // unique for each run; it begins the keys of the run's bundles in the store
 	count    int
 	persist  func([]pendingBundle) error
 }
@@ -139,8 +139,13 @@ func (x *tcpclRun) send(ctx context.Context, window chan<- struct{}) error {
 		case <-ctx.Done():
 			return nil
 		}
-		raw, err := bundle.New(bundle.Primary{CRC: bundle.CRC16, Destination: bundle.IPN(2, 1), Source: bundle.Site(1), Created: bundle.Timestamp{Time: created, Seq: x.round<<32 | i},
-			Lifetime: 72 * 3600 * 1000}, payload).Append(nil)
+		raw, err := bundle.New(bundle.Primary{
+			CRC:         bundle.CRC16,
+			Destination: bundle.IPN(2, 1),
+			Source:      bundle.Site(1),
+			Created:     bundle.Timestamp{Time: created, Seq: x.round<<32 | i},
+			Lifetime:    72 * 3600 * 1000, // in ms
+		}, payload).Append(nil)
 		if err != nil {
 			return err
 		}
@@ -163,8 +168,9 @@ func (x *tcpclRun) receive(ctx context.Context, received chan<- pendingBundle) e
 			return err
 		}
 		be := binary.BigEndian
+		key := be.AppendUint64(be.AppendUint64(nil, x.round), b.Primary.Created.Seq)
 		select {
-		case received <- pendingBundle{p.Transfer, be.AppendUint64(be.AppendUint64(nil, x.round), b.Primary.Created.Seq), p.Data}:
+		case received <- pendingBundle{transfer: p.Transfer, key: key, data: p.Data}:
 		case <-ctx.Done():
 			return nil
 		}
@@ -222,7 +228,7 @@ func tcpclPair(ctx context.Context, running *sync.WaitGroup) (a, b transports.Bu
 		n := fusion.Site(i + 1)
 		peers[i] = &tcpcl.Peer{Name: fmt.Sprint(n), Node: bundle.Site(n), Site: n, From: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}}
 	}
-	for _, i := range []int{1, 0} {
+	for _, i := range []int{1, 0} { // the second site listens first, so that the first knows where to dial
 		n := fusion.Site(i + 1)
 		cert, err := nodeCertificate(authorities[i], n)
 		if err != nil {

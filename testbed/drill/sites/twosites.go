@@ -14,18 +14,17 @@ import (
 
 // twoSiteFigures holds the measurements between two sites, in ms unless said otherwise.
 type twoSiteFigures struct {
-	wiredAccess, geoAccess []float64 // from the press to the grant, over a wire and over a satellite
-	wiredDelay, geoDelay   []float64 // from sending a packet at one site to receiving it at the other
-	failover               []float64 // silence when one of two links was cut during speech
-	// From the cut of the last link until the other site may talk; and from its return until there is one
-	// talker, in s.
-	alone, merges           []float64
+	wiredAccess, geoAccess  []float64 // from the press to the grant, over a wire and over a satellite
+	wiredDelay, geoDelay    []float64 // from sending a packet at one site to receiving it at the other
+	failover                []float64 // silence when one of two links was cut during speech
+	alone                   []float64 // from the cut of the last link until the other site may talk
+	merges                  []float64 // from the link's return until only one talker is left, in s
 	linkNodeGap             []float64 // silence when the node with the link died
 	lateEntry               []float64 // from joining, while the other site talks, to the first packet
 	missing                 int       // packets that the other site did not hear
 	packetsSent             int
 	liveBursts, wholeBursts int // bursts that were heard live, and how many of them both sites recorded whole
-	lost, doubled           int
+	lost, doubled           int // messages
 	phones                  int // telephones that heard the other site
 
 	satelliteBearer string // the bearer over the satellite
@@ -39,6 +38,7 @@ type twoSiteFigures struct {
 }
 
 // twoSiteDrill is the part of two-sites that runs at one pair of sites.
+// Index 0 is the province and 1 the county. Each has two consoles: s.Talker talks, s.Ear listens.
 type twoSiteDrill struct{ *harness.TwoSiteTalk }
 
 // RunTwoSites has people at a province and a county talk in one group.
@@ -60,6 +60,7 @@ func RunTwoSites(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err := overBoth(ctx, d, &f); err != nil {
 			return fmt.Errorf("wire and satellite: %w", err)
 		}
+		// The charts: press to grant, then mouth to ear; each by wire and by satellite, in ms.
 		d.Spread("按键到准许发言，有线链路", "毫秒", f.wiredAccess, 50)
 		d.Spread("按键到准许发言，卫星链路", "毫秒", f.geoAccess, 300)
 		d.Spread("从口到耳，有线链路", "毫秒", f.wiredDelay, 0)
@@ -79,6 +80,7 @@ func RunTwoSites(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		d.Figure("packets_said", float64(f.packetsSent))
 		d.AtMost("packets_missing_share", float64(f.missing)/float64(max(f.packetsSent, 1)), 0.02)
 		d.AtLeast("recorded_whole_share", float64(f.wholeBursts)/float64(max(f.liveBursts, 1)), 0.9)
+		// One telephone at each of the two sites, over each of the two links.
 		d.Check("telephones hear the other site", "4", fmt.Sprint(f.phones), f.phones == 4)
 		d.Figure("late_bursts_delivered", float64(f.delivered))
 		d.Check("what was not heard live comes as a recording", fmt.Sprint(f.unheard), fmt.Sprint(f.delivered),
@@ -90,7 +92,7 @@ func RunTwoSites(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 }
 
 func overLink(ctx context.Context, d *harness.Drill, r harness.SiteLink, bearer string, f *twoSiteFigures) error {
-	defer d.Part()()
+	defer d.Part()() // on return, stops all that this function has started
 	u, err := d.StartTwo(ctx, r.Up, r.Down, [2]int{3, 1}, r.Name, bearer)
 	if err != nil {
 		return err
@@ -115,7 +117,7 @@ func (s *twoSiteDrill) talkInTurns(ctx context.Context, f *twoSiteFigures) error
 		i := round % 2
 		s.Listen()
 		before := s.Phones[1-i].Count().Packets
-		granted, took, err := s.Ask(ctx, i, false, talk.Granted)
+		granted, took, err := s.Ask(ctx, i, ordinaryPress, talk.Granted)
 		if err != nil {
 			return err
 		}
@@ -128,7 +130,8 @@ func (s *twoSiteDrill) talkInTurns(ctx context.Context, f *twoSiteFigures) error
 		s.Bursts = append(s.Bursts, granted.Burst)
 		phonePackets[1-i] += s.Phones[1-i].Count().Packets - before
 		missing := s.Ear[1-i].Missing(n)
-		f.packetsSent, f.missing = f.packetsSent+n, f.missing+missing
+		f.packetsSent += n
+		f.missing += missing
 		delays := s.Ear[1-i].Ways(sent)
 		if s.Link.Name == "wired" {
 			f.wiredDelay = append(f.wiredDelay, delays...)
@@ -143,7 +146,7 @@ func (s *twoSiteDrill) talkInTurns(ctx context.Context, f *twoSiteFigures) error
 			fmt.Sprintf("%d missing: %v", len(own), own[:min(len(own), 20)]), len(own) == 0)
 	}
 	for i := range phonePackets {
-		if phonePackets[i] > f.rounds*n/2 {
+		if phonePackets[i] > f.rounds*n/2 { // more than half of what the other site said
 			f.phones++
 		}
 	}

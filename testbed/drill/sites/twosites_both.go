@@ -11,6 +11,8 @@ import (
 	"github.com/guantong-net/guantong/transports/internet"
 )
 
+// Index 0 is the province and 1 the county. Each has two consoles: s.Talker talks, s.Ear listens.
+
 // satellite is the name of the second link between two sites that also have a wire.
 const satellite = "satellite"
 
@@ -53,7 +55,7 @@ func (s *twoSiteDrill) bothReady(ctx context.Context) error {
 		}
 		bearers := 0
 		for _, l := range list[0].Links {
-			if l.Ready && l.Down == 0 {
+			if l.Ready && l.Down == 0 { // Down is the time when the link broke
 				bearers++
 			}
 		}
@@ -94,14 +96,17 @@ func (s *twoSiteDrill) loseWire(ctx context.Context, f *twoSiteFigures) error {
 }
 
 // awaitWireInUse has a site talk until the other one hears it faster than any satellite link allows.
+// i is the index of the site that talks.
 func (s *twoSiteDrill) awaitWireInUse(ctx context.Context, i int) error {
 	for began := time.Now(); time.Since(began) < time.Minute; {
-		sent, err := s.Burst(ctx, i, 50, 1500*time.Millisecond)
+		const packets, drainTime = 50, 1500 * time.Millisecond
+		sent, err := s.Burst(ctx, i, packets, drainTime)
 		if err != nil {
 			return err
 		}
-		if delays := s.Ear[1-i].Ways(sent); len(delays) > len(sent)/2 &&
-			harness.P50(delays) < harness.SiteLinks()[1].Up.Delay.Seconds()*1000 {
+		delaysMS := s.Ear[1-i].Ways(sent)
+		satelliteDelayMS := harness.SiteLinks()[1].Up.Delay.Seconds() * 1000
+		if len(delaysMS) > len(sent)/2 && harness.P50(delaysMS) < satelliteDelayMS {
 			return nil
 		}
 	}

@@ -17,6 +17,15 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
+// Index 0 is the province and 1 the county. Each has two consoles: s.Talker talks, s.Ear listens.
+// s.Listen and ListenFor start a new count of the packets that arrive. SpeakAside speaks in the background.
+
+// The values of Ask's parameter "emergency".
+const (
+	ordinaryPress  = false
+	emergencyPress = true
+)
+
 // newEventsOnly, given as the last known event, opens a WebSocket that replays no earlier events.
 const newEventsOnly = -1
 
@@ -31,7 +40,7 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, f *twoSiteFigures) error
 		var answers [2]talk.Indication
 		for i := range 2 {
 			pressing.Go(func() (err error) {
-				answers[i], took[i], err = s.Ask(ctx, i, false, talk.Granted, talk.Queued)
+				answers[i], took[i], err = s.Ask(ctx, i, ordinaryPress, talk.Granted, talk.Queued)
 				return err
 			})
 		}
@@ -64,7 +73,7 @@ func (s *twoSiteDrill) pressAtOnce(ctx context.Context, f *twoSiteFigures) error
 		}
 		s.Drill.Check("why the loser stops", "other_site", in.Cause, in.Cause == "other_site")
 		s.Drill.Say("%s: both pressed; the loser was told %.0f ms later", s.Link.Name, time.Since(began).Seconds()*1000)
-		s.Notes[answers[1].Burst] = "other_site"
+		s.Notes[answers[1].Burst] = "other_site" // the cause of its end that checkRecordings expects
 		awaitSpeech()
 		if err := s.Release(ctx); err != nil {
 			return err
@@ -87,7 +96,7 @@ func (s *twoSiteDrill) emergency(ctx context.Context, f *twoSiteFigures) error {
 	}
 	awaitSpeech := s.SpeakAside(0, 2*time.Second)
 	harness.Sleep(ctx, time.Second)
-	_, took, err := s.Ask(ctx, 1, true, talk.Granted)
+	_, took, err := s.Ask(ctx, 1, emergencyPress, talk.Granted)
 	if err != nil {
 		return fmt.Errorf("an emergency: %w", err)
 	}
@@ -232,7 +241,8 @@ func (s *twoSiteDrill) auditMessages(ctx context.Context, f *twoSiteFigures, sen
 		if err != nil {
 			return err
 		}
-		f.doubled, f.lost = f.doubled+len(found.Twice), f.lost+len(found.Lost)
+		f.doubled += len(found.Twice)
+		f.lost += len(found.Lost)
 	}
 	return nil
 }
@@ -253,8 +263,9 @@ func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) e
 		all, bad = now, ""
 		for _, id := range s.Bursts {
 			x, y := all[0][id], all[1][id]
-			// Both sites must have the burst, and exactly one of them as its own (Site is 0).
-			if x.ID.IsZero() || y.ID.IsZero() || (x.Site == 0) == (y.Site == 0) {
+			atBoth := !x.ID.IsZero() && !y.ID.IsZero()
+			ownAtExactlyOne := (x.Site == 0) != (y.Site == 0) // Site is 0 where the burst was spoken
+			if !atBoth || !ownAtExactlyOne {
 				bad = fmt.Sprintf("%s: %s at %d, %d ms; %s at %d, %d ms", id, x.EndCause, x.Site, x.Heard, y.EndCause, y.Site, y.Heard)
 			}
 		}
@@ -269,7 +280,8 @@ func (s *twoSiteDrill) checkRecordings(ctx context.Context, f *twoSiteFigures) e
 	for _, id := range s.Bursts {
 		x, y := all[0][id], all[1][id]
 		f.liveBursts++
-		if x.EndCause == "released" && y.EndCause == "released" && min(x.Heard, y.Heard) >= max(x.Heard, y.Heard)*9/10 {
+		equallyLong := min(x.Heard, y.Heard) >= max(x.Heard, y.Heard)*9/10 // Heard is in ms
+		if x.EndCause == "released" && y.EndCause == "released" && equallyLong {
 			f.wholeBursts++
 		} else { // the link changed during the burst: the rest arrives as a recording
 			s.Drill.Say("%s: in pieces: %s, %d ms, and %s, %d ms", s.Link.Name, x.EndCause, x.Heard, y.EndCause,

@@ -12,8 +12,11 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
+// Index 0 is the province and 1 the county. Each has two consoles: s.Talker talks, s.Ear listens.
+// s.Listen and ListenFor start a new count of the packets that arrive. SpeakAside speaks in the background.
+
 // killLinkNode kills the province's node that has the link while the county talks. The province's other nodes
-// must hear the county again as soon as one of them has dialled.
+// must hear the county again as soon as one of them has dialled. This is tried only over the wire.
 func (s *twoSiteDrill) killLinkNode(ctx context.Context, f *twoSiteFigures) error {
 	if s.Link.Name != "wired" {
 		return nil
@@ -47,8 +50,8 @@ func (s *twoSiteDrill) killLinkNode(ctx context.Context, f *twoSiteFigures) erro
 	}
 	wait, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	const maxLag = 64 // log entries
-	if err := s.Pair.Sites[0].Even(wait, maxLag); err != nil {
+	const maxLag = 64                                          // log entries
+	if err := s.Pair.Sites[0].Even(wait, maxLag); err != nil { // waits until all nodes have caught up
 		return err
 	}
 	if err := s.AwaitLive(ctx); err != nil {

@@ -23,8 +23,9 @@ func (s *twoSiteDrill) realDevices(ctx context.Context, f *twoSiteFigures) error
 	return s.terminals(ctx)
 }
 
+// consoles has a console at each site talk to the other, and measures the delays.
 func (s *twoSiteDrill) consoles(ctx context.Context, f *twoSiteFigures) error {
-	defer s.Drill.Part()()
+	defer s.Drill.Part()() // on return, stops all that this function has started
 	var stations [2]*harness.Station
 	for i, x := range s.Pair.Sites {
 		n := x.Nodes[0]
@@ -55,12 +56,14 @@ func (s *twoSiteDrill) consoles(ctx context.Context, f *twoSiteFigures) error {
 			return err
 		}
 		for id, b := range bursts {
-			if b.Talker == stations[i].Unit && b.Site == 0 {
+			spokenHere := b.Site == 0
+			if b.Talker == stations[i].Unit && spokenHere {
 				s.Bursts = append(s.Bursts, id)
 			}
 		}
 	}
-	f.mouthToEar, f.consoleAccess = append(f.mouthToEar, t.Mouth...), append(f.consoleAccess, t.Access...)
+	f.mouthToEar = append(f.mouthToEar, t.Mouth...)
+	f.consoleAccess = append(f.consoleAccess, t.Access...)
 	s.Drill.Say("%s: from microphone to loudspeaker %.0f ms (median), from the key to the sign that one may talk "+
 		"%.0f ms", s.Link.Name, harness.P50(t.Mouth), harness.P50(t.Access))
 	return nil
@@ -76,7 +79,7 @@ func (s *twoSiteDrill) terminals(ctx context.Context) error {
 			return err
 		}
 		outposts[i] = &harness.Outpost{Home: x, Group: s.Pair.Group, Field: t}
-		if err = outposts[i].Admit(ctx, t, "shaoka"); err == nil {
+		if err = outposts[i].Admit(ctx, t, "shaoka"); err == nil { // a name: 哨卡, sentry post
 			err = t.Live(ctx)
 		}
 		if err != nil {
@@ -88,10 +91,10 @@ func (s *twoSiteDrill) terminals(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		// The loudspeaker's command ends when no sound comes.
+		// The terminal's loudspeaker is a command that writes heard.raw. It ends when no more sound comes.
 		harness.Sleep(ctx, 4*time.Second)
 		heard, err := harness.HumIn(filepath.Join(outposts[1-i].Field.Dir, "heard.raw"))
-		want := burst.Seconds - burst.Unsent - 0.4
+		want := burst.Seconds - burst.Unsent - 0.4 // seconds of the talker's hum, less a tolerance
 		s.Drill.Check(fmt.Sprintf("the field terminal of site %d is heard by that of the other", i+1),
 			fmt.Sprintf("≥ %.2f s of its hum", want), fmt.Sprintf("%.2f s, %v", heard, err),
 			burst.Granted && want > 0.5 && heard >= want)
@@ -113,15 +116,17 @@ func (s *twoSiteDrill) awaitLateBursts(ctx context.Context, f *twoSiteFigures) e
 		missed, arrived, problem = 0, 0, ""
 		for i := range all {
 			for id, b := range all[i] {
-				if b.Site != 0 || int(b.Talker.Site()) != i+1 || b.Late {
-					continue // only bursts that were spoken at this site count
+				spokenHere := b.Site == 0 && int(b.Talker.Site()) == i+1 && !b.Late
+				if !spokenHere {
+					continue
 				}
 				switch remote, known := all[1-i][id]; {
 				case !known:
 					missed++
 					problem = fmt.Sprintf("%s of site %d is not known at the other", id, i+1)
-				case remote.Late:
-					if missed++; remote.Arrived > 0 {
+				case remote.Late: // not fully heard live there
+					missed++
+					if remote.Arrived > 0 { // the time when its audio came
 						arrived++
 					} else {
 						problem = fmt.Sprintf("%s of site %d is on its way", id, i+1)

@@ -24,6 +24,9 @@ import (
 	"github.com/guantong-net/guantong/transports/vsat"
 )
 
+// As a link gets slower, a viewer goes down the steps of a ladder: moving pictures in ever smaller layers
+// (simulcast sizes), then stills, then nothing. Index 0 is the site with the camera, 1 the far site.
+
 //go:embed videoladder.js
 var filmClient string
 
@@ -120,6 +123,7 @@ func (c *videoDrill) satelliteShape(rate int64) link.Shape {
 		c.rateChanges = append(c.rateChanges, rateChange{time.Now(), rate})
 	}
 	c.rate = rate
+	// The queue holds half a second. Enter and Leave are the chances that a burst of losses begins and ends.
 	return link.Shape{Rate: rate, Delay: 280 * time.Millisecond, Queue: int(rate / 16), Enter: 0.002 * 0.8, Leave: 0.8}
 }
 
@@ -179,6 +183,7 @@ func (c *videoDrill) openBrowsers(ctx context.Context) error {
 	})
 }
 
+// watch has a site's viewer watch the camera, and returns the ms until the first picture, negative if none.
 func (c *videoDrill) watch(ctx context.Context, i int) (float64, error) {
 	return eval[float64](ctx, c, i, fmt.Sprintf("return JSON.stringify(await x.watch(%q, 8000))", c.source))
 }
@@ -220,13 +225,15 @@ func (c *videoDrill) say(ctx context.Context, d time.Duration, rate int64, into 
 	}
 	h := into[rate]
 	delays, missing := c.Ear[1].Lateness(sent)
-	h.delays, h.sent, h.missing = append(h.delays, delays...), h.sent+len(sent), h.missing+missing
+	h.delays = append(h.delays, delays...)
+	h.sent += len(sent)
+	h.missing += missing
 	return nil
 }
 
 // speakAlone measures speech without pictures, at each rate.
 func (c *videoDrill) speakAlone(ctx context.Context) error {
-	for _, p := range plateaus()[:3] {
+	for _, p := range plateaus()[:3] { // each rate above 0, once
 		c.fadeTo(ctx, p.rate)
 		if err := errors.Join(harness.Pause(ctx, 3*time.Second),
 			c.say(ctx, 8*time.Second, p.rate, c.alone)); err != nil {
@@ -239,10 +246,11 @@ func (c *videoDrill) speakAlone(ctx context.Context) error {
 
 // fadeTo reduces the link to a rate as fast as heavy rain does. An increase happens at once.
 func (c *videoDrill) fadeTo(ctx context.Context, rate int64) {
-	for now := float64(c.rate) * harness.RainFade; now > float64(rate) && rate > 0 &&
-		ctx.Err() == nil; now *= harness.RainFade {
-		c.setRate(int64(now))
+	next := float64(c.rate) * harness.RainFade
+	for rate > 0 && next > float64(rate) && ctx.Err() == nil {
+		c.setRate(int64(next))
 		harness.Sleep(ctx, time.Second)
+		next *= harness.RainFade
 	}
 	if rate == 0 {
 		c.Pair.Wire.Cut()
@@ -334,7 +342,9 @@ func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float6
 		p.layer, p.kbit = max(p.layer, c.baseline.layer), max(p.kbit, c.baseline.kbit/2)
 	}
 	fits := func(x step) bool {
-		return x.Step == p.step && (p.step != "moving" || x.Layer >= p.layer) && (!p.topLayer || x.Why == "")
+		largeEnough := p.step != "moving" || x.Layer >= p.layer
+		reduced := x.Why != "" // the page was told why it doesn't get the top layer
+		return x.Step == p.step && largeEnough && !(p.topLayer && reduced)
 	}
 	for _, x := range s.Steps {
 		if x.At >= began {
@@ -348,18 +358,18 @@ func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float6
 	if !fits(last) {
 		reachedAfter = (to - from) / 1000
 	}
-	from += stepLimit * 1000
+	from += stepLimit * 1000 // pictures count only after the time allowed to reach the step
 	shown, ages := 0, []float64{}
 	for _, x := range s.Pictures {
-		if x[0] >= from && x[0] <= to {
+		if at, age := x[0], x[1]; at >= from && at <= to {
 			shown++
-			ages = append(ages, x[1])
+			ages = append(ages, age)
 		}
 	}
 	rate, kbit := float64(shown)/max((to-from)/1000, 1), received(s.Received, from, to)
 	c.Drill.Say("%s: %s %d after %.1f s;%s; then %.1f pictures a second, %.0f kbit/s, %.0f ms old (median)", p.name,
 		last.Step, last.Layer, reachedAfter, history, rate, kbit, harness.P50(append(ages, 0)))
-	if c.baseline.kbit == 0 {
+	if c.baseline.kbit == 0 { // the first plateau
 		c.baseline = baseline{last.Layer, kbit}
 	}
 	want := p.step
@@ -378,12 +388,13 @@ func (c *videoDrill) checkPlateau(p plateau, s viewerLog, began, from, to float6
 		rate >= p.minFPS && kbit >= p.kbit)
 }
 
-// received returns the kbit/s between two moments, from samples of a counter.
+// received returns the kbit/s between two moments. Each sample is a time in ms and the octets until then.
 func received(list [][2]float64, from, to float64) float64 {
 	var first, last [2]float64
 	for _, x := range list {
 		if x[0] >= from && x[0] <= to {
-			if last = x; first[0] == 0 {
+			last = x
+			if first[0] == 0 {
 				first = x
 			}
 		}
@@ -424,11 +435,12 @@ func (c *videoDrill) checkSpeech() {
 			c.Drill.Check(fmt.Sprintf("at %s speech is heard", p.name), "with pictures and without", "nothing", false)
 			continue
 		}
-		a, b, share := hearing.Percentile(alone.delays, 99), hearing.Percentile(withVideo.delays, 99),
-			float64(withVideo.missing)/float64(withVideo.sent)
+		aloneP99, withVideoP99 := hearing.Percentile(alone.delays, 99), hearing.Percentile(withVideo.delays, 99)
+		share := float64(withVideo.missing) / float64(withVideo.sent)
 		c.Drill.Say("at %s p99 of speech is %.0f ms late alone and %.0f ms beside pictures; %d of %d packets are "+
-			"missing alone, %d of %d beside them", p.name, a, b, alone.missing, alone.sent, withVideo.missing, withVideo.sent)
-		worst, missing = max(worst, b-a), max(missing, share)
+			"missing alone, %d of %d beside them", p.name, aloneP99, withVideoP99,
+			alone.missing, alone.sent, withVideo.missing, withVideo.sent)
+		worst, missing = max(worst, withVideoP99-aloneP99), max(missing, share)
 	}
 	c.Drill.AtMost("voice_extra_jitter_ms_p99", worst, 20)
 	c.Drill.AtMost("voice_missing_share", missing, 0.02)

@@ -36,7 +36,7 @@ func peakLoad(list []linkLoad, changes []rateChange) (peak float64) {
 	for i := 1; i < len(list); i++ {
 		from, to := list[i-1], list[i]
 		rate, settled := int64(0), false
-		for _, t := range changes {
+		for _, t := range changes { // the last change before the end of this second counts
 			if t.at.Before(to.at) {
 				rate, settled = t.rate, from.at.Sub(t.at).Seconds() >= stepLimit
 			}
@@ -58,7 +58,7 @@ func peakLoadWhileFading(list []linkLoad, changes []rateChange) (peak float64) {
 	for i, to := range list {
 		for _, from := range list[:i] {
 			d := to.at.Sub(from.at)
-			if d < fadeSpan || d > fadeSpan+1500*time.Millisecond {
+			if d < fadeSpan || d > fadeSpan+1500*time.Millisecond { // samples are about a second apart
 				continue
 			}
 			if bits, fades := capacity(changes, from.at, to.at); fades && bits > 0 {

@@ -54,7 +54,7 @@ type warningDrill struct {
 // radioGroup is the county's talk group with a radio.
 func radioGroup() fusion.Number { return harness.Local(11) }
 
-const smsGateway = "短信平台"
+const smsGateway = "短信平台" // the gateway's name: "SMS platform"
 
 // RunWarning lets a red warning go from a province to each person of a county, while a node there dies.
 func RunWarning(d *harness.Drill, fs *flag.FlagSet) harness.Run {
@@ -86,6 +86,7 @@ func (w *warningDrill) start(ctx context.Context) (err error) {
 		return err
 	}
 	d.AtEnd(w.radio.Process.Kill)
+	// Under is the parent site. More is configuration for all nodes, First for the first node only.
 	county := federation.Place{Number: 1, Name: "松阳县", Nodes: 3, Code: "331124", Under: 2,
 		More: fmt.Sprintf("warnings: {announce: [%d]}\nwarnings_out:\n  sms_gateways: [%s]\n  broadcast: [%s]\n",
 			radioGroup(), w.sms.Settings(smsGateway, token), w.platform.Settings("应急广播")),
@@ -99,7 +100,8 @@ func (w *warningDrill) start(ctx context.Context) (err error) {
 		federation.Config{Binary: binary, Dir: filepath.Join(d.Dir, "sites"), Seed: d.Seed,
 			Places: []federation.Place{{Number: 2, Name: "浙江省", Nodes: 1, Code: "330000"}, county},
 			Ties:   []federation.Tie{{Name: harness.TieName, From: 1, To: 2, Bearer: "internet"}}})
-	if d.CloseAtEnd(all); err != nil {
+	d.CloseAtEnd(all)
+	if err != nil {
 		return err
 	}
 	w.county, w.province = all.Sites[1], all.Sites[2]

@@ -63,9 +63,10 @@ func (w *warningDrill) countDeliveries(record map[string]state.Recipient, receiv
 		}
 		actual := map[state.Medium]time.Time{state.ByPage: c.shown, state.ByText: c.texted, state.ByCall: c.heard,
 			state.ByRadio: c.heard}
-		switch byMedium[r.Delivered.Means]++; {
+		byMedium[r.Delivered.Means]++
+		switch {
 		case r.Reached() && actual[r.Delivered.Means].IsZero():
-			unproved++
+			unproved++ // the record claims a delivery that didn't happen
 		case r.OnCallList():
 			toCall++
 		case !r.Reached():
@@ -93,19 +94,28 @@ func (w *warningDrill) countCalls(record map[string]state.Recipient) {
 	for _, c := range w.citizens {
 		r := record[c.name]
 		attempts := slices.DeleteFunc(slices.Clone(r.Attempts), func(a state.Attempt) bool { return a.Means != state.ByCall })
-		wrong := len(c.rang) > r.Calls || r.Confirmed.At != 0 && slices.ContainsFunc(c.rang, func(t time.Time) bool { return state.MillisOf(t) > r.Confirmed.At })
+		afterConfirmation := func(t time.Time) bool { return state.MillisOf(t) > r.Confirmed.At }
+		confirmed := r.Confirmed.At != 0
+		unrecordedCall := len(c.rang) > r.Calls
+		wrong := unrecordedCall || (confirmed && slices.ContainsFunc(c.rang, afterConfirmation))
 		for i, a := range attempts {
-			wrong = wrong || i > 0 && (attempts[i-1].Ended == 0 || a.Began < attempts[i-1].Ended)
+			overlapsPrevious := i > 0 && (attempts[i-1].Ended == 0 || a.Began < attempts[i-1].Ended)
+			wrong = wrong || overlapsPrevious
 			if a.Outcome == state.AttemptInterrupted {
 				interrupted++
 			}
 		}
-		if calls += float64(len(c.rang)); wrong {
+		calls += float64(len(c.rang))
+		if wrong {
 			twice++
 			w.drill.Say("%s was called at %v: %+v", c.name, c.rang, r)
 		}
 		// A person with a duty must have confirmed or, if there is a deputy, be covered by the deputy.
-		if c.duty != "" && (c.deputy == nil && r.Confirmed.At == 0 || c.deputy != nil && r.Covered == 0) {
+		answered := confirmed
+		if c.deputy != nil {
+			answered = r.Covered != 0
+		}
+		if c.duty != "" && !answered {
 			unconfirmed++
 			w.drill.Say("%s (%s) hasn't confirmed: %+v", c.name, c.duty, r)
 		}
@@ -144,7 +154,9 @@ func (w *warningDrill) compareSites(ctx context.Context) error {
 		}
 		for i := range ours {
 			r := &ours[i] // clear the fields that stay at the county
-			r.Attempts, r.StandIn, r.Calls, r.Unplaced = nil, state.StandIn{}, r.Calls-r.Unplaced, 0
+			r.Attempts, r.StandIn = nil, state.StandIn{}
+			r.Calls -= r.Unplaced // the province doesn't count calls that failed
+			r.Unplaced = 0
 		}
 		theirs, err := w.atProvince.Recipients(ctx, w.id, nil)
 		harness.Sleep(ctx, time.Second)

@@ -62,13 +62,14 @@ const (
 
 // populate makes the people of each township: its head, its duty office, and villagers.
 func (w *warningDrill) populate() {
+	const withUnit, addressBookOnly = true, false
 	add := func(c citizen, numbered bool) *citizen {
 		c.name = fmt.Sprint("居民", len(w.citizens))
 		if numbered {
 			c.unit = harness.Local(uint16(firstCitizen + len(w.citizens)))
 		}
-		// Deputies, and people without an extension, have a mobile number.
-		if c.telephone == noTelephone || c.duty == "" && c.telephone != inGroup {
+		isDeputy := c.duty == "" && c.telephone != noTelephone && c.telephone != inGroup
+		if c.telephone == noTelephone || isDeputy {
 			c.mobile = fmt.Sprintf("139%08d", len(w.citizens))
 			w.byMobile[c.mobile] = &c
 		}
@@ -76,28 +77,32 @@ func (w *warningDrill) populate() {
 		return &c
 	}
 	for t := range townships {
-		head := add(citizen{township: t, duty: "镇长", page: true, confirmsOnPage: t%2 == 0, telephone: answering}, true)
+		head := add(citizen{township: t, duty: "镇长", page: true, confirmsOnPage: t%2 == 0, telephone: answering},
+			withUnit)
 		if t%10 == 1 {
-			head.telephone, head.deputy = unanswered, add(citizen{township: t, telephone: answering}, true)
+			head.telephone = unanswered
+			head.deputy = add(citizen{township: t, telephone: answering}, withUnit)
 		}
-		if office := add(citizen{township: t, duty: "值班员", telephone: answering}, true); t >= townships-2 {
+		office := add(citizen{township: t, duty: "值班员", telephone: answering}, withUnit)
+		if t >= townships-2 {
 			office.telephone = realTelephone
 		}
 		if t%4 == 0 {
-			add(citizen{township: t, telephone: inGroup}, true)
+			add(citizen{township: t, telephone: inGroup}, withUnit)
 		}
 		for range pagesEach {
-			add(citizen{township: t, page: true}, true)
+			add(citizen{township: t, page: true}, withUnit)
 		}
 	}
 	for len(w.citizens) < w.people {
-		add(citizen{township: len(w.citizens) % townships, off: w.rand.Float64() < switchedOffShare}, false)
+		add(citizen{township: len(w.citizens) % townships, off: w.rand.Float64() < switchedOffShare}, addressBookOnly)
 	}
 }
 
 func (c *citizen) user() string { return "p" + c.unit.String() }
 
-// row returns the citizen's line in the list that the county imports.
+// row returns the citizen's line in the list that the county imports. The columns are number, name, kind,
+// duty, mobile number, division code, user name, extension and talk group.
 func (c *citizen) row() string {
 	var number, user, extension, group string
 	if c.unit != 0 {
@@ -197,7 +202,8 @@ func (w *warningDrill) nameDeputy(ctx context.Context, c *citizen) error {
 	admin := w.county.Nodes[0].Admin()
 	all, err := peer.List[state.Contact](ctx, admin, "/contacts")
 	for _, x := range all {
-		if x.Deputy = c.deputy.unit; x.Unit == c.unit {
+		if x.Unit == c.unit {
+			x.Deputy = c.deputy.unit
 			return admin.Call(ctx, http.MethodPut, "/contacts/"+c.unit.String(), x, nil)
 		}
 	}
@@ -245,7 +251,8 @@ func (w *warningDrill) answerOnPage(client *sdk.Client, c *citizen, id fusion.ID
 		for client.NoticeReceipt(w.life, id, step) != nil && harness.Pause(w.life, time.Second) == nil {
 		}
 	}
-	if sendReceipt(state.FoundDelivered); c.confirmsOnPage {
+	sendReceipt(state.FoundDelivered)
+	if c.confirmsOnPage {
 		harness.Sleep(w.life, time.Duration(c.township)*2*time.Second)
 		sendReceipt(state.FoundConfirmed)
 	}
@@ -255,8 +262,9 @@ func (w *warningDrill) connectTelephone(ctx context.Context, c *citizen, server 
 	if c.telephone == realTelephone {
 		return w.connectBaresip(ctx, c, server)
 	}
-	config, number := telephones.Config{Local: harness.LocalTo(server, int(c.unit.Local())), User: c.account.User,
-		Password: c.account.Password, Rings: time.Second}, ""
+	config := telephones.Config{Local: harness.LocalTo(server, int(c.unit.Local())), User: c.account.User,
+		Password: c.account.Password, Rings: time.Second}
+	number := "" // to call at once; empty: it only registers
 	config.Hear = func(pcm []int16) {
 		if harness.IsAudible(pcm) {
 			w.stampOnce(&c.heard)
@@ -293,8 +301,11 @@ func (w *warningDrill) connectBaresip(ctx context.Context, c *citizen, server st
 	}
 	w.background.Go(func() {
 		// baresip records each call in a file of its own.
-		for calls := 1; harness.Poll(w.life, 200*time.Millisecond,
-			func() (bool, error) { return len(b.Phone.Heard()) >= calls, nil }) == nil; calls++ {
+		for calls := 1; ; calls++ {
+			called := func() (bool, error) { return len(b.Phone.Heard()) >= calls, nil }
+			if harness.Poll(w.life, 200*time.Millisecond, called) != nil {
+				return
+			}
 			w.stampOnce(&c.heard)
 			w.onRing(c, func() error { return b.Phone.Press("1", 150*time.Millisecond) })
 		}
@@ -316,7 +327,7 @@ func (w *warningDrill) onRing(c *citizen, press func() error) {
 
 // carryText is the operator's network. It sends its report to every node, since only the sending one takes it.
 func (w *warningDrill) carryText(t outside.Text) string {
-	time.Sleep(textDelay * 2000 / time.Duration(max(w.people, 2000)))
+	time.Sleep(textDelay * 2000 / time.Duration(max(w.people, 2000))) // faster beyond 2,000 people
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c := w.byMobile[t.To]
@@ -324,7 +335,8 @@ func (w *warningDrill) carryText(t outside.Text) string {
 		return "refused"
 	}
 	if !c.off {
-		if c.texts++; c.texted.IsZero() {
+		c.texts++
+		if c.texted.IsZero() {
 			c.texted = time.Now()
 		}
 	}

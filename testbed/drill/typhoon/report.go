@@ -16,7 +16,7 @@ type Report struct {
 	Idle      float64  `json:"idle"`
 	IdleSent  int      `json:"idle_sent"` // Beidou messages in that time
 	Explained []string `json:"explained"` // why messages took their bearer
-	Broken    int      `json:"broken"`    // how often a card had to send before its period was over
+	Broken    int      `json:"broken"`    // how often a Beidou card had to send before its interval was over
 }
 
 // These environment variables make this package's test report on the whole storm, with a given seed.
