@@ -154,7 +154,7 @@ func (p *Phone) attach(now time.Time) (*cell, error) {
 	}
 	p.network.mu.Lock()
 	defer p.network.mu.Unlock()
-	if p.foundAt.Before(p.cell.darkSince) {
+	if p.foundAt.Before(p.cell.darkSince) { // the search after this loss has no end time yet
 		least, most := p.network.cfg.Search[0], p.network.cfg.Search[1]
 		p.foundAt = p.cell.darkSince.Add(least + time.Duration(p.network.rand.Int64N(int64(most-least)+1)))
 	}
@@ -192,7 +192,7 @@ func (l *cellConn) Read(b []byte) (int, error) {
 		if errors.Is(err, os.ErrDeadlineExceeded) {
 			return 0, err
 		}
-		_, err = l.Conn.Read(make([]byte, 1))
+		_, err = l.Conn.Read(make([]byte, 1)) // only to notice the deadline; the data is dropped
 	}
 }
 

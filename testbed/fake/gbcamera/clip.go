@@ -38,7 +38,8 @@ func Film(ctx context.Context, seconds int, size string) (*Clip, error) {
 	delimiter := []byte{0, 0, 0, 1, nalAccessUnitDelimiter} // before each picture
 	for _, part := range bytes.Split(out.Bytes(), delimiter)[1:] {
 		p := append(append([]byte(nil), delimiter...), part...)
-		c.Pictures, c.Key = append(c.Pictures, p), append(c.Key, bytes.Contains(p, []byte{0, 0, 1, nalIDRSlice}))
+		c.Pictures = append(c.Pictures, p)
+		c.Key = append(c.Key, bytes.Contains(p, []byte{0, 0, 1, nalIDRSlice}))
 	}
 	if len(c.Pictures) != seconds*FrameRate || !c.Key[0] {
 		return nil, fmt.Errorf("gbcamera: ffmpeg gave %d pictures", len(c.Pictures))

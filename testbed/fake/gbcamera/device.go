@@ -59,7 +59,8 @@ const (
 	speechSSRC   = 200009999
 )
 
-// Device is a GB/T 28181 device.
+// Device is a GB/T 28181 device; the platform is the server that it registers with. The device notes the
+// platform's violations of the standard with fault, and tests read them with Faults.
 type Device struct {
 	*endpoint
 	cfg    Config
@@ -306,6 +307,7 @@ func (d *Device) bye(req *sip.Request) reply {
 	return reply{code: 200, reason: "OK"}
 }
 
+// commandDigits matches a pan, tilt and zoom (PTZ) command in hex, such as A50F0100000000B5.
 var commandDigits = regexp.MustCompile(`^A50F[0-9A-F]{12}$`)
 
 // handleDocument answers a query or an order of the platform.
@@ -322,6 +324,7 @@ func (d *Device) handleDocument(req *sip.Request) reply {
 		return reply{code: 403, reason: "Forbidden"}
 	}
 	ok := reply{code: 200, reason: "OK"}
+	// later accepts the request, and runs f once that reply is sent.
 	later := func(f func(context.Context)) reply {
 		ok.then = func() {
 			d.jobs.Go(func() {
@@ -381,6 +384,7 @@ func (d *Device) handleControl(text string) {
 		d.stateMu.Unlock()
 		return
 	}
+	// The standard's 2016 edition has the misspelling IFameCmd.
 	if xmlValue(text, "IFameCmd") == "Send" || xmlValue(text, "IFrameCmd") == "Send" {
 		d.keyFrameWanted.Store(true)
 	}
@@ -420,7 +424,12 @@ func (d *Device) catalogue(ctx context.Context, sn string) {
 	}
 }
 
+// subject matches an INVITE's Subject header: "<sender's ID>:<SSRC>,<receiver's ID>:<a number>".
 var subject = regexp.MustCompile(`^(\d{20}):(\d{10}),(\d{20}):\d+$`)
+
+func receivesProgramStream(offer string) bool {
+	return strings.Contains(offer, "a=recvonly") && strings.Contains(offer, "a=rtpmap:96 PS/90000")
+}
 
 // handleInvite answers a call for pictures. They start when the platform has acknowledged the answer.
 func (d *Device) handleInvite(req *sip.Request) reply {
@@ -432,8 +441,8 @@ func (d *Device) handleInvite(req *sip.Request) reply {
 		d.fault("Subject %v with y=%s", s, y)
 	}
 	kind := sdpValue(offer, "s=")
-	if recorded := kind != "Play"; len(y) != 10 || (y[0] == '1') != recorded || media != "video" ||
-		!strings.Contains(offer, "a=recvonly") || !strings.Contains(offer, "a=rtpmap:96 PS/90000") {
+	validSSRC := len(y) == 10 && (y[0] == '1') == (kind != "Play")
+	if !validSSRC || media != "video" || !receivesProgramStream(offer) {
 		d.fault("an offer that is not as it should be: %q", offer)
 	}
 	if sdpValue(offer, "a=streamnumber:") == "1" {
@@ -472,7 +481,7 @@ func (d *Device) handleInvite(req *sip.Request) reply {
 			}
 			d.jobs.Go(func() { out.reports(func(b []byte, from int) { d.checkReport(b, uint32(ssrc), from, port) }) })
 			d.sendClip(ctx, out, uint32(ssrc), kind == "Play", &f.speed)
-			if kind != "Play" && ctx.Err() == nil {
+			if kind != "Play" && ctx.Err() == nil { // NotifyType 121 says that the recording has ended
 				_, _ = d.sendDocument(ctx, fmt.Sprintf("<Notify>\r\n<CmdType>MediaStatus</CmdType>\r\n<SN>9</SN>\r\n<DeviceID>%s</DeviceID>\r\n<NotifyType>121</NotifyType>\r\n</Notify>\r\n", req.To().Address.User))
 			}
 			<-ctx.Done()
@@ -553,7 +562,8 @@ func (d *Device) callForSpeech(ctx context.Context, source string) {
 	if media != "audio" || sdpValue(string(res.Body()), "y=") != y {
 		d.fault("the answer to a call for speech: %q", res.Body())
 	}
-	if theirs := sdpValue(string(res.Body()), "a=setup:"); theirs != map[string]string{"": "", "active": "passive", "passive": "active"}[tcpRole] {
+	oppositeRole := map[string]string{"": "", "active": "passive", "passive": "active"}[tcpRole]
+	if theirs := sdpValue(string(res.Body()), "a=setup:"); theirs != oppositeRole {
 		d.fault("a call for speech with setup %q is answered with %q", tcpRole, theirs)
 	}
 	if err := s.connect(tcpRole, host, to); err != nil { // over UDP this only stores the address

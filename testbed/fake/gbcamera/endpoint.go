@@ -77,6 +77,7 @@ func (e *endpoint) close() {
 	e.readers.Wait()
 }
 
+// fault notes a violation of the standard by the other side.
 func (e *endpoint) fault(format string, args ...any) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -162,12 +163,14 @@ func (e *endpoint) dispatch(m sip.Message, from netip.AddrPort) {
 		return
 	}
 	branch, _ := via.Params.Get("branch")
-	if !strings.HasPrefix(branch, "z9hG4bK") {
+	if !strings.HasPrefix(branch, "z9hG4bK") { // the magic cookie of RFC 3261
 		e.fault("branch %q", branch)
 	}
 	if res, ok := m.(*sip.Response); ok {
-		if res.IsSuccess() && res.CSeq().MethodName == sip.INVITE && e.answersToDrop.Add(-1) >= 0 {
-			return
+		if res.IsSuccess() && res.CSeq().MethodName == sip.INVITE {
+			if left := e.answersToDrop.Add(-1); left >= 0 {
+				return // as if the network had lost the answer
+			}
 		}
 		e.mu.Lock()
 		ch := e.waiting[branch]
@@ -206,7 +209,8 @@ func (e *endpoint) answer(req *sip.Request, from netip.AddrPort, key string) {
 	}
 	e.mu.Lock()
 	e.answered[key] = text
-	if e.order = append(e.order, key); len(e.order) > 500 {
+	e.order = append(e.order, key)
+	if len(e.order) > 500 {
 		delete(e.answered, e.order[0])
 		e.order = e.order[1:]
 	}

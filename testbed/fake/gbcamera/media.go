@@ -155,7 +155,8 @@ func (s *stream) reports(handle func(b []byte, from int)) {
 	}
 }
 
-// checkReport checks the platform's report about the stream (RFC 3550 §6.4.2).
+// checkReport checks the platform's report about the stream (RFC 3550 §6.4.2). from is the report's UDP
+// source port, 0 over TCP. port is the platform's RTP port.
 func (d *Device) checkReport(b []byte, ssrc uint32, from, port int) {
 	list, err := rtcp.Unmarshal(b)
 	if err != nil || len(list) < 2 {
@@ -164,7 +165,7 @@ func (d *Device) checkReport(b []byte, ssrc uint32, from, port int) {
 	}
 	r, ok := list[0].(*rtcp.ReceiverReport)
 	switch {
-	case !ok || len(r.Reports) > 1 || len(r.Reports) == 1 && r.Reports[0].SSRC != ssrc:
+	case !ok, len(r.Reports) > 1, len(r.Reports) == 1 && r.Reports[0].SSRC != ssrc:
 		d.fault("a report of something else: %v", list)
 	case from != 0 && (from != port+1 || port%2 != 0): // over UDP, RTP has an even port and RTCP the next one
 		d.fault("a report from port %d, of what goes to port %d", from, port)
@@ -194,10 +195,12 @@ func (d *Device) sendClip(ctx context.Context, s *stream, ssrc uint32, loop bool
 		}
 		for range speed.Load() {
 			n := i % len(c.Pictures)
-			if d.keyFrameWanted.Swap(false) { // a key frame was requested
-				i, n = i+len(c.Pictures)-n, 0
+			if d.keyFrameWanted.Swap(false) { // skip ahead to the clip's next start, which is a key frame
+				i += len(c.Pictures) - n
+				n = 0
 			}
-			buf = w.Picture(buf[:0], c.Pictures[n], uint64(timestamp), c.Key[n] && !q.NoMap)
+			withStreamMap := c.Key[n] && !q.NoMap
+			buf = w.Picture(buf[:0], c.Pictures[n], uint64(timestamp), withStreamMap)
 			if d.cfg.Sound != nil {
 				buf = w.Speech(buf, d.cfg.Sound(), uint64(timestamp))
 			}
@@ -206,7 +209,8 @@ func (d *Device) sendClip(ctx context.Context, s *stream, ssrc uint32, loop bool
 				if sent%packetsAtOnce == 0 { // no faster than a real camera's network
 					time.Sleep(time.Millisecond)
 				}
-				if s.send(payloadPS, ssrc, timestamp, m == len(b) && !q.NoMarks, b[:m]) != nil {
+				marker := m == len(b) && !q.NoMarks // on the picture's last packet
+				if s.send(payloadPS, ssrc, timestamp, marker, b[:m]) != nil {
 					return
 				}
 				b = b[m:]

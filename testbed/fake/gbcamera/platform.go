@@ -29,7 +29,8 @@ type PlatformConfig struct {
 	Asks     bool          // it requires the password with every request
 }
 
-// Platform is a higher platform. It watches, steers and replays the cameras of the user that registers.
+// Platform is a higher GB/T 28181 platform. The server under test registers with it as a user, and the
+// platform watches, steers and replays that user's cameras. fault notes its violations of the standard.
 type Platform struct {
 	*endpoint
 	cfg   PlatformConfig
@@ -65,9 +66,17 @@ type View struct {
 
 // StartPlatform starts a platform that waits for a registration.
 func StartPlatform(cfg PlatformConfig) (*Platform, error) {
-	p := &Platform{cfg: cfg, nonce: fmt.Sprintf("%016x", rand.Uint64()), answers: make(map[string][]string), notes: make(map[string][]string), subscriptions: make(map[string]bool), views: make(map[string]*View), newDocument: make(chan struct{})}
+	p := &Platform{
+		cfg:           cfg,
+		nonce:         fmt.Sprintf("%016x", rand.Uint64()),
+		answers:       make(map[string][]string),
+		notes:         make(map[string][]string),
+		subscriptions: make(map[string]bool),
+		views:         make(map[string]*View),
+		newDocument:   make(chan struct{}),
+	}
 	var err error
-	p.endpoint, err = dial(cfg.ID, cfg.User[:domainDigits], "", false, p.handle)
+	p.endpoint, err = dial(cfg.ID, cfg.User[:domainDigits], "", false, p.handle) // no server, no TCP: it listens on UDP
 	return p, err
 }
 
@@ -196,7 +205,7 @@ func (p *Platform) storeDocument(req *sip.Request, text string) {
 }
 
 // Ask sends a query. It waits until the answers contain as many entries as they announce, or for the only
-// answer.
+// answer. root is the query's XML root element, kind its CmdType, id its DeviceID, and rest any further XML.
 func (p *Platform) Ask(ctx context.Context, root, kind, id, rest string) ([]string, error) {
 	sn, err := p.sendDocument(ctx, root, kind, id, rest)
 	if err != nil {
@@ -293,7 +302,10 @@ func (p *Platform) Watch(ctx context.Context, id, tcpRole, file string, from, to
 	// digits of the platform's ID, and a serial number.
 	kind, y, t, u := "Play", "0"+p.cfg.ID[3:8]+"0001", "0 0", ""
 	if !from.IsZero() {
-		kind, y, t, u = "Playback", "1"+y[1:], fmt.Sprintf("%d %d", from.Unix(), to.Unix()), "u="+id+":0\r\n"
+		kind = "Playback"
+		y = "1" + y[1:]
+		t = fmt.Sprintf("%d %d", from.Unix(), to.Unix())
+		u = "u=" + id + ":0\r\n"
 	}
 	transport, setup := "RTP/AVP", ""
 	if !from.IsZero() && p.cfg.Speed > 0 {
@@ -329,7 +341,8 @@ func (p *Platform) Watch(ctx context.Context, id, tcpRole, file string, from, to
 	if p.cfg.NoSSRC {
 		y = agreed
 	}
-	if media != "video" || agreed != y || len(y) != 10 || y == "0000000000" || !strings.Contains(string(res.Body()), "PS/90000") {
+	validSSRC := agreed == y && len(y) == 10 && y != "0000000000"
+	if media != "video" || !validSSRC || !strings.Contains(string(res.Body()), "PS/90000") {
 		p.fault("an answer that does not fit: %q", res.Body())
 	}
 	ssrc, _ := strconv.ParseUint(y, 10, 32)

@@ -37,7 +37,7 @@ func StartSipp(ctx context.Context, dir string, cfg Config) (*Sipp, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := sender.Err(); err != nil {
+	if err := sender.Err(); err != nil { // waits until sipp has ended
 		return nil, fmt.Errorf("gbcamera: sipp: %w: %s", err, sender.Log().Tail(2000))
 	}
 	s.Calls = 1000

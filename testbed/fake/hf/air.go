@@ -95,11 +95,14 @@ func (a *Air) sense() {
 	a.mu.Lock()
 	var changed []*Modem
 	for _, m := range a.modems {
-		busy := false
+		othersSend := false
 		for other, n := range a.senders {
-			busy = busy || other != m && n > 0 && !a.down
+			if other != m && n > 0 {
+				othersSend = true
+			}
 		}
-		if busy = busy && a.senders[m] == 0; busy != m.busy {
+		busy := othersSend && !a.down && a.senders[m] == 0 // a modem that sends can't listen
+		if busy != m.busy {
 			m.busy = busy
 			changed = append(changed, m)
 		}
@@ -131,7 +134,8 @@ func (a *Air) Faults() int {
 	return a.faults
 }
 
-// inFade reports whether the channel is in a fade. The caller holds mu.
+// inFade reports whether the channel is in a fade. Fades and clear periods of random length alternate, so
+// that fades take the share Loss of the time. The caller holds mu.
 func (a *Air) inFade(now time.Time) bool {
 	for a.cfg.Loss > 0 && !now.Before(a.until) {
 		if a.until.IsZero() {
@@ -150,11 +154,13 @@ func (a *Air) inFade(now time.Time) bool {
 // transmit transmits a frame, and reports whether it is received.
 func (a *Air) transmit(from *Modem, length time.Duration) bool {
 	a.mu.Lock()
-	if a.data++; a.data > 1 {
+	a.data++
+	if a.data > 1 {
 		a.collisions++
 	}
 	a.senders[from]++
-	lost, collisions := a.down || a.inFade(time.Now()) || a.speech > 0 || a.data > 1, a.collisions
+	lost := a.down || a.inFade(time.Now()) || a.speech > 0 || a.data > 1
+	collisionsBefore := a.collisions
 	a.busy += length
 	a.mu.Unlock()
 	a.sense()
@@ -162,7 +168,8 @@ func (a *Air) transmit(from *Modem, length time.Duration) bool {
 	a.mu.Lock()
 	a.data--
 	a.senders[from]--
-	heard := !lost && !a.down && a.speech == 0 && a.collisions == collisions
+	disturbedMeanwhile := a.down || a.speech != 0 || a.collisions != collisionsBefore
+	heard := !lost && !disturbedMeanwhile
 	a.mu.Unlock()
 	a.sense()
 	return heard
@@ -189,11 +196,13 @@ func (a *Air) countFault() {
 
 // runLink transfers data between two modems until one ends the link or too many frames are lost.
 func (a *Air) runLink(from, to *Modem) {
+	frameBits := a.cfg.Rate * int64(a.cfg.Frame) / int64(time.Second)
 	lost, silent := 0, 0
 	for lost < a.cfg.Patience && from.linkedTo(to) && to.linkedTo(from) {
-		data := from.next(int(a.cfg.Rate * int64(a.cfg.Frame) / int64(time.Second) / 8))
+		data := from.next(int(frameBits / 8))
 		if len(data) == 0 { // the other modem's turn; a short frame announces it
-			if silent++; silent < 2 {
+			silent++
+			if silent < 2 {
 				a.transmit(from, a.cfg.Turn)
 			} else {
 				time.Sleep(a.cfg.Turn) // both modems listen
@@ -203,8 +212,8 @@ func (a *Air) runLink(from, to *Modem) {
 		}
 		silent = 0
 		// A frame that isn't full is shorter in proportion, down to a quarter of the full duration.
-		if length := max(a.cfg.Frame*time.Duration(len(data))*8/time.Duration(a.cfg.Rate*int64(a.cfg.Frame)/int64(time.Second)),
-			a.cfg.Frame/4); !a.transmit(from, length) {
+		length := max(a.cfg.Frame*time.Duration(len(data))*8/time.Duration(frameBits), a.cfg.Frame/4)
+		if !a.transmit(from, length) {
 			lost++
 			continue
 		}

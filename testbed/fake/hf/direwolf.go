@@ -89,6 +89,7 @@ func startDirewolf(ctx context.Context, dir string, baud int) (*soundEnd, string
 	port := ports[0]
 	address := fmt.Sprint("127.0.0.1:", port)
 	pipe, conf, alsa := filepath.Join(dir, "sound"), filepath.Join(dir, "direwolf.conf"), filepath.Join(dir, "asound.conf")
+	// direwolf hears its standard input. It plays to the ALSA device "joined", which writes into the pipe.
 	err = errors.Join(unix.Mkfifo(pipe, 0o600),
 		os.WriteFile(conf, fmt.Appendf(nil, "ADEVICE stdin joined\nARATE %d\nACHANNELS 1\nCHANNEL 0\nMYCALL N0CALL\nMODEM %d\nAGWPORT 0\nKISSPORT %d\nTXDELAY 20\nTXTAIL 5\n", soundRate, baud, port), 0o600),
 		os.WriteFile(alsa, fmt.Appendf(nil, "pcm.null { type null }\npcm.joined { type file slave.pcm \"null\" file %q format \"raw\" }\n", pipe), 0o600))
@@ -144,7 +145,7 @@ func (s *Sound) relaySound(ctx context.Context) {
 			if len(played[i]) == 0 {
 				copy(heard, played[1-i])
 			}
-			for j := 0; j < octets; j += 2 {
+			for j := 0; j < octets; j += 2 { // add noise to each 16-bit little-endian sample
 				x := float64(int16(uint16(heard[j])|uint16(heard[j+1])<<8)) + rnd.NormFloat64()*s.noise
 				y := uint16(int16(max(-32767, min(32767, x))))
 				heard[j], heard[j+1] = byte(y), byte(y>>8)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Modem is a modem as a program sees it, with a port for commands and one for data.
+// Modem is a VARA shortwave modem as a program sees it, with a port for commands and one for data.
 type Modem struct {
 	air  *Air
 	busy bool // the last BUSY notice; guarded by Air.mu
@@ -61,7 +61,9 @@ func (m *Modem) Off() {
 			_ = c.Close()
 		}
 	}
-	m.peer, m.buffer, m.callSign, m.p2p, m.listens, m.calling = nil, nil, "", false, false, false
+	m.peer, m.buffer = nil, nil
+	m.callSign = ""
+	m.p2p, m.listens, m.calling = false, false, false
 }
 
 func (m *Modem) notify(format string, args ...any) {
@@ -90,6 +92,7 @@ func (m *Modem) serveCommands(c net.Conn) {
 	}
 }
 
+// command executes a command. It returns false if that is unknown or doesn't fit the modem's state.
 func (m *Modem) command(words []string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -100,8 +103,9 @@ func (m *Modem) command(words []string) bool {
 		m.callSign = words[1]
 	case len(words) == 2 && words[0] == "LISTEN":
 		m.listens = words[1] == "ON"
-	case len(words) == 3 && words[0] == "CONNECT":
-		if !m.p2p || m.callSign == "" || words[1] != m.callSign || m.peer != nil || m.calling {
+	case len(words) == 3 && words[0] == "CONNECT": // CONNECT <own call sign> <other call sign>
+		configured := m.p2p && m.callSign != "" && words[1] == m.callSign
+		if !configured || m.peer != nil || m.calling {
 			return false
 		}
 		m.calling = true
@@ -135,7 +139,7 @@ func (m *Modem) connect(callSign string) {
 			caller := m.callSign
 			m.mu.Unlock()
 			for _, x := range []*Modem{m, other} {
-				x.notify("CONNECTED %s %s 500", caller, callSign)
+				x.notify("CONNECTED %s %s 500", caller, callSign) // 500 is the bandwidth in Hz
 			}
 			m.air.runLink(m, other)
 			return

@@ -88,12 +88,15 @@ func (p *Platform) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	code := p.handlePacket(n, data)
 	answer, err := broadcast.WriteAnswer(p.envelope(), n.ID, code, "")
-	if err != nil || n.Type != broadcast.TypeHeartbeat && p.Lose.Load() > 0 && p.Lose.Add(-1) >= 0 {
+	if err != nil || (n.Type != broadcast.TypeHeartbeat && p.takeLoss()) {
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
 	_, _ = w.Write(answer.Data) // the sender notices if that fails
 }
+
+// takeLoss counts Lose down, and reports whether this answer is to be lost.
+func (p *Platform) takeLoss() bool { return p.Lose.Load() > 0 && p.Lose.Add(-1) >= 0 }
 
 func (p *Platform) handlePacket(n broadcast.Notice, data []byte) (code int) {
 	message, err := broadcast.Read(data)

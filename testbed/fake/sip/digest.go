@@ -38,12 +38,11 @@ func Authorize(challenges []string, user, password, method, uri, cnonce string, 
 	} else {
 		out += fmt.Sprintf(`, response="%s"`, hash(ha1+":"+best["nonce"]+":"+ha2))
 	}
-	for _, k := range []string{"algorithm", "opaque"} {
-		if v := best[k]; k == "opaque" && v != "" {
-			out += fmt.Sprintf(`, opaque="%s"`, v)
-		} else if v != "" {
-			out += ", algorithm=" + v
-		}
+	if algorithm := best["algorithm"]; algorithm != "" {
+		out += ", algorithm=" + algorithm
+	}
+	if opaque := best["opaque"]; opaque != "" {
+		out += fmt.Sprintf(`, opaque="%s"`, opaque)
 	}
 	return out, nil
 }

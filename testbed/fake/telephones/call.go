@@ -126,7 +126,9 @@ func (p *Phone) dial(ctx context.Context, number, description string) (*Call, er
 	if err != nil {
 		return nil, err
 	}
-	c.local, c.remote, c.target = "<"+p.identity(p.cfg.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
+	c.local = "<" + p.identity(p.cfg.User) + ">;tag=" + token()
+	c.remote = "<" + p.identity(number) + ">"
+	c.target = p.identity(number)
 	m := c.request("INVITE")
 	m.Header = append(m.Header, p.cfg.Invite...)
 	if p.cfg.Reliable {
@@ -139,12 +141,12 @@ func (p *Phone) dial(ctx context.Context, number, description string) (*Call, er
 		c.end()
 		return nil, fmt.Errorf("calls %s: %w", number, err)
 	}
-	if p.cfg.Settles {
+	if p.cfg.Settles { // this make at once narrows the call to the chosen codec
 		if err := c.reinvite(ctx, "sendrecv", c.chosen()); err != nil {
 			return c, err
 		}
 	}
-	if p.cfg.Asks != nil {
+	if p.cfg.Asks != nil { // this make sends a request as soon as its call is answered
 		m := c.request(p.cfg.Asks.Method)
 		m.Header, m.Body = append(m.Header, p.cfg.Asks.Header...), p.cfg.Asks.Body
 		_, _, err = p.sendRequest(ctx, m, &c.seq)
@@ -176,7 +178,7 @@ func (c *Call) invite(ctx context.Context, m *sip.Message, hasOffer bool) error 
 	if err := c.applySDP(res.Body); err != nil {
 		return err
 	}
-	return errors.Join(c.phone.write(ack), c.sendSilence(ctx))
+	return errors.Join(c.phone.write(ack), c.sendSilence(ctx)) // a NAT admits speech only after we sent some
 }
 
 // request returns a new request within the call.
@@ -208,7 +210,7 @@ func (c *Call) reinvite(ctx context.Context, direction string, list []format) er
 	return c.invite(ctx, m, true)
 }
 
-// Hold puts the other end on hold.
+// Hold puts the other end on hold. A make that holds by the address 0.0.0.0 gets the empty direction.
 func (c *Call) Hold(ctx context.Context) error {
 	return c.reinvite(ctx, map[Hold]string{SendOnly: "sendonly", Inactive: "inactive"}[c.phone.cfg.Hold], c.chosen())
 }
@@ -220,7 +222,7 @@ func (c *Call) Resume(ctx context.Context) error {
 			return err
 		}
 	}
-	if c.phone.cfg.BareResume {
+	if c.phone.cfg.BareResume { // this make's INVITE has no offer here
 		return c.invite(ctx, c.request("INVITE"), false)
 	}
 	return c.reinvite(ctx, "sendrecv", c.chosen())

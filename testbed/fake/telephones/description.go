@@ -49,7 +49,8 @@ func (s Speech) answerFormats(theirs []format) (list []format) {
 	ours, haveCodec := s.offers(), false
 	for _, f := range theirs {
 		known := slices.ContainsFunc(ours, func(o format) bool { return o.id == f.id })
-		if !known || f.id != codec.None && haveCodec && !s.Several {
+		surplusCodec := f.id != codec.None && haveCodec && !s.Several // Several: it answers with all codecs
+		if !known || surplusCodec {
 			continue
 		}
 		haveCodec = haveCodec || f.id != codec.None
@@ -64,14 +65,14 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, directio
 	if at.Addr().Is6() {
 		family = "IP6"
 	}
-	unknown := s.Unknown
+	unknown := s.Unknown // formats that the make offers, but this emulation can't code
 	if isAnswer {
 		unknown = nil
 	}
 	connectionLine := fmt.Sprintf("c=IN %s %s\n", family, at.Addr())
 	var b strings.Builder
 	fmt.Fprintf(&b, "v=0\no=- 20001 %d IN %s %s\ns=-\n", version, family, at.Addr())
-	if !s.LateC {
+	if !s.LateC { // LateC: the c= line comes after the m= line
 		b.WriteString(connectionLine)
 	}
 	b.WriteString("t=0 0\n")
@@ -104,7 +105,7 @@ func (s Speech) describe(at netip.AddrPort, version int, list []format, directio
 		more += l + "\n"
 	}
 	section("RTP/AVP", more)
-	if !isAnswer || s.Adds {
+	if !isAnswer || s.Adds { // further media sections, which some makes add even to an answer
 		for _, o := range s.Others {
 			b.WriteString(o + "\n")
 		}
@@ -142,7 +143,8 @@ func parseSDP(text string) (to netip.AddrPort, list []format, err error) {
 			return to, nil, fmt.Errorf("telephones: format %q: %w", n, err)
 		}
 		for _, id := range []codec.ID{codec.None, codec.PCMU, codec.PCMA, codec.G722, codec.Opus} {
-			if name := names[n]; strings.EqualFold(name, id.String()) || id == codec.None && name == "telephone-event" {
+			isKeys := id == codec.None && names[n] == "telephone-event"
+			if strings.EqualFold(names[n], id.String()) || isKeys {
 				list = append(list, format{uint8(number), id})
 			}
 		}

@@ -16,6 +16,10 @@ var (
 	allowEvents = []sip.Field{{Name: "allow-events", Value: "talk,hold,conference,refer,check-sync"}}
 )
 
+// Each profile lists how a make differs from the most common behaviour; profile.go explains every field.
+// Unknown are formats that it offers but this emulation can't code; Key is the payload type of key presses.
+// Keeps: it reuses nonces. Leaves: it hangs up once a transfer is accepted. LateC: its c= line follows m=.
+
 // desks returns desk telephones.
 func desks() []Profile {
 	return []Profile{{

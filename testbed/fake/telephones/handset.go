@@ -30,7 +30,8 @@ func NewHandset(c Config) (*Handset, error) {
 	c.Profile = Profile{Name: c.User, Agent: "handset/1", Speech: Speech{Codecs: []codec.ID{codec.PCMA}}}
 	heard := c.Heard
 	c.Heard = func(at time.Time, packet []byte) {
-		if h.heard.add(packet); heard != nil {
+		h.heard.add(packet)
+		if heard != nil {
 			heard(at, packet)
 		}
 	}

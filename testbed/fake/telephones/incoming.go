@@ -49,13 +49,14 @@ func (p *Phone) reply(m *sip.Message, status int, reason, body string) *sip.Mess
 	return r
 }
 
+// serve answers a request. c is the call with the request's Call-ID, or nil.
 func (p *Phone) serve(m *sip.Message, c *Call) {
 	switch {
 	case m.Method == "INVITE" && c == nil:
 		p.handleInvite(m)
-	case m.Method == "OPTIONS" || m.Method == "NOTIFY" && c == nil:
+	case m.Method == "OPTIONS", m.Method == "NOTIFY" && c == nil:
 		p.reply(m, 200, "OK", "")
-	case c == nil && m.Method == "ACK":
+	case c == nil && m.Method == "ACK": // an ACK is never answered
 	case c == nil || !c.matches(m):
 		p.reply(m, 481, "Call/Transaction Does Not Exist", "")
 	case m.Method == "INVITE", m.Method == "UPDATE" && m.Body != "":
@@ -67,7 +68,7 @@ func (p *Phone) serve(m *sip.Message, c *Call) {
 			}
 			close(c.acked)
 		})
-	case m.Method == "NOTIFY":
+	case m.Method == "NOTIFY": // the progress of a transfer
 		p.reply(m, 200, "OK", "")
 		if _, status, ok := strings.Cut(m.Body, "SIP/2.0 "); ok {
 			c.transferred <- strings.TrimSpace(status)
@@ -92,7 +93,7 @@ func (p *Phone) handleInvite(m *sip.Message) {
 		return
 	}
 	description := c.answerTo(m)
-	if p.cfg.Early {
+	if p.cfg.Early { // this make sends its description only while it rings
 		p.reply(m, 183, "Session Progress", description)
 		description = ""
 	} else {
@@ -109,14 +110,16 @@ func (p *Phone) handleInvite(m *sip.Message) {
 		}
 		c.mu.Lock()
 		c.answer = p.reply(m, 200, "OK", description)
-		c.local, c.remote, c.target = c.answer.Get("to"), m.Get("from"), sip.Angled(m.Get("contact"))
+		c.local = c.answer.Get("to")
+		c.remote = m.Get("from")
+		c.target = sip.Angled(m.Get("contact"))
 		c.mu.Unlock()
 		c.untilAcked()
 	})
 }
 
 // untilAcked repeats the answer to an INVITE until it is acknowledged (RFC 3261 §13.3.1.4). Then it passes
-// the call to Came.
+// the call to Came, the channel of answered calls.
 func (c *Call) untilAcked() {
 	retransmit := time.NewTicker(500 * time.Millisecond)
 	defer retransmit.Stop()
@@ -146,7 +149,7 @@ func (c *Call) answerTo(m *sip.Message) string {
 		return ""
 	}
 	description := c.describe(c.phone.cfg.answerFormats(theirs), "sendrecv", true)
-	_ = c.applySDP(m.Body) // read has already accepted it
+	_ = c.applySDP(m.Body) // it was parsed above; any other error is noticed as missing speech
 	return description
 }
 
@@ -156,12 +159,12 @@ func (c *Call) handleReinvite(m *sip.Message) {
 	answer := c.answer
 	c.mu.Unlock()
 	switch {
-	case sip.Parameter(m.Get("to"), "tag") != "":
+	case sip.Parameter(m.Get("to"), "tag") != "": // within the dialog: a change
 		c.updateTarget(m)
 		c.phone.reply(m, 200, "OK", c.answerTo(m))
-	case answer != nil:
+	case answer != nil: // the first INVITE again, already answered
 		_ = c.phone.write(answer)
-	default:
+	default: // the first INVITE again, still ringing
 		c.phone.reply(m, 180, "Ringing", "")
 	}
 }

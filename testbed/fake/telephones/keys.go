@@ -50,14 +50,14 @@ func (c *Call) event(ctx context.Context, code byte) error {
 			end = endBit
 		}
 		c.mu.Lock()
-		if c.speech.key.number == 0 {
+		if c.speech.key.number == 0 { // no payload type was agreed for key presses
 			c.mu.Unlock()
 			return fmt.Errorf("the server takes no keys")
 		}
 		c.send(c.speech.key.number, i == 0, []byte{code, end | volume, byte(length >> 8), byte(length)})
 		c.mu.Unlock()
 		if i >= updates {
-			continue
+			continue // the ends follow each other without a pause
 		}
 		select {
 		case <-tick.C:

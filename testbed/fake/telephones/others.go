@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/fake/sip"
 )
 
+// Each profile lists how a make differs from the most common behaviour; profile.go explains every field.
+// Unknown are formats that it offers but this emulation can't code; Key is the payload type of key presses.
+// Keeps: it reuses nonces. Leaves: it hangs up once a transfer is accepted. Parts: its INVITE is multipart.
+
 // All returns thirty telephones with different habits.
 func All() []Profile { return slices.Concat(desks(), softphones(), otherDevices()) }
 

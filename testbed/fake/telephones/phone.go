@@ -88,7 +88,7 @@ func token() string { return strconv.FormatUint(rand.Uint64(), 16) }
 // advertised returns the address that the telephone writes into its messages.
 func (p *Phone) advertised(at netip.AddrPort) netip.AddrPort {
 	if p.cfg.Inside != "" {
-		return netip.AddrPortFrom(netip.MustParseAddr(p.cfg.Inside), at.Port())
+		return netip.AddrPortFrom(netip.MustParseAddr(p.cfg.Inside), at.Port()) // its private address behind a NAT
 	}
 	return at
 }
@@ -109,13 +109,13 @@ func (p *Phone) identity(user string) string { return fmt.Sprintf("sip:%s@%s", u
 // Register registers the telephone, and sends the subscriptions that its make sends afterwards.
 func (p *Phone) Register(ctx context.Context) error {
 	expires := cmp.Or(p.cfg.Expires, 3600)
-	if p.cfg.Clears {
+	if p.cfg.Clears { // this make first removes all contacts
 		if err := p.register(ctx, 0, "*"); err != nil {
 			return err
 		}
 	}
 	contacts := []string{p.contact() + p.cfg.Contact}
-	if p.cfg.Replaces {
+	if p.cfg.Replaces { // this make removes its old contact in the same request
 		contacts = append(contacts,
 			fmt.Sprintf("<sip:%s@%s:5066;ob>;expires=0", p.cfg.User, p.advertised(p.wire.localAddr()).Addr()))
 	}

@@ -58,8 +58,13 @@ func (p *Phone) expectedRefusal(m, final *sip.Message) bool {
 	p.mu.Lock()
 	c := p.calls[m.Get("call-id")]
 	p.mu.Unlock()
-	return m.Method == "INVITE" && (final.Status == 487 || final.Status == 603) || // Request Terminated, Decline
-		m.Method == "BYE" && final.Status == 481 && c == nil // Call Does Not Exist
+	switch m.Method {
+	case "INVITE":
+		return final.Status == 487 || final.Status == 603 // Request Terminated, Decline
+	case "BYE":
+		return final.Status == 481 && c == nil // Call Does Not Exist
+	}
+	return false
 }
 
 func (p *Phone) challenged(res *sip.Message) {
@@ -88,8 +93,9 @@ func (p *Phone) addHeaders(m *sip.Message, seq *int, authorize bool) (*sip.Messa
 	out.Add("max-forwards", "70")
 	out.Add("user-agent", p.cfg.Agent)
 	out.Header = append(out.Header, p.cfg.Headers...)
-	if len(p.login.challenges) > 0 && (authorize || p.cfg.Keeps) {
-		if !p.cfg.SameCount || p.login.count == 0 {
+	reusesNonce := p.cfg.Keeps
+	if len(p.login.challenges) > 0 && (authorize || reusesNonce) {
+		if !p.cfg.SameCount || p.login.count == 0 { // SameCount: the make's nonce count stays 1
 			p.login.count++
 		}
 		credentials, err := sip.Authorize(p.login.challenges, p.cfg.User, p.cfg.Password, m.Method, m.URI, token(), p.login.count)
@@ -136,7 +142,8 @@ func (p *Phone) exchange(ctx context.Context, m *sip.Message) (*sip.Message, err
 				_ = p.write(m) // the next repetition may arrive
 			}
 		case res := <-answers:
-			if responded = true; res.Status < 200 {
+			responded = true
+			if res.Status < 200 {
 				p.handleProvisional(m, res)
 				continue
 			}
@@ -161,7 +168,8 @@ const cancelWait = 2 * time.Second
 // cancel cancels an INVITE that nobody has answered (RFC 3261 §9.1).
 func (p *Phone) cancel(invite *sip.Message, answers <-chan *sip.Message) {
 	c := relatedRequest(invite, invite, "CANCEL", invite.Get("via"))
-	if c.URI = invite.URI; p.write(c) != nil {
+	c.URI = invite.URI
+	if p.write(c) != nil {
 		return
 	}
 	timeout := time.After(cancelWait)

@@ -42,7 +42,7 @@ func (s *media) negotiate(to netip.AddrPort, theirs []format, useLastCodec bool)
 		if !slices.ContainsFunc(s.ours, func(o format) bool { return o.id == f.id }) {
 			continue
 		}
-		if f.id == codec.None {
+		if f.id == codec.None { // telephone-event: key presses
 			s.key = f
 			continue
 		}
@@ -55,7 +55,7 @@ func (s *media) negotiate(to netip.AddrPort, theirs []format, useLastCodec bool)
 	if useLastCodec {
 		chosen = out[len(out)-1]
 	}
-	if s.ssrc == 0 {
+	if s.ssrc == 0 { // the call's first negotiation
 		s.ssrc, s.seq, s.stamp = rand.Uint32(), uint16(rand.Uint32()), rand.Uint32()
 	}
 	same := s.enc != nil && s.out.id == chosen.id
@@ -63,8 +63,12 @@ func (s *media) negotiate(to netip.AddrPort, theirs []format, useLastCodec bool)
 	if same {
 		return nil
 	}
+	params := codec.Params{ID: chosen.id}
+	if chosen.id == codec.Opus {
+		params.Bitrate = 24000
+	}
 	var err error
-	s.enc, err = codec.NewEncoder(codec.Params{ID: chosen.id, Bitrate: map[bool]int{true: 24000}[chosen.id == codec.Opus]})
+	s.enc, err = codec.NewEncoder(params)
 	return err
 }
 
@@ -131,7 +135,7 @@ func (c *Call) packets(frames [][]int16) (list [][]byte, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if c.speech.out.id == codec.Opus {
+		if c.speech.out.id == codec.Opus { // Opus can't be cut: each frame is a packet
 			list = append(list, packet)
 		}
 		all = append(all, packet...)

@@ -34,12 +34,12 @@ func (c *Call) Transfer(ctx context.Context, number string) error {
 	if res.Status >= 300 {
 		return fmt.Errorf("REFER: %d %s", res.Status, res.Reason)
 	}
-	if c.phone.cfg.Leaves {
+	if c.phone.cfg.Leaves { // this make doesn't wait for the result
 		return c.Hang(ctx)
 	}
 	for {
 		select {
-		case result := <-c.transferred:
+		case result := <-c.transferred: // a SIP status, such as "180 Ringing" or "200 OK"
 			switch {
 			case strings.HasPrefix(result, "1"):
 				continue
@@ -66,7 +66,9 @@ func (p *Phone) ring(ctx context.Context, number string) (*Call, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.local, c.remote, c.target = "<"+p.identity(p.cfg.User)+">;tag="+token(), "<"+p.identity(number)+">", p.identity(number)
+	c.local = "<" + p.identity(p.cfg.User) + ">;tag=" + token()
+	c.remote = "<" + p.identity(number) + ">"
+	c.target = p.identity(number)
 	m := c.request("INVITE")
 	p.attachSDP(m, c.describe(p.cfg.offers(), "sendrecv", false))
 	failed := make(chan error, 1)

@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// In DMR a slot is one of a channel's two time slots, and a burst has 60 ms of speech. A call is a header,
+// superframes of six voice bursts, and a terminator. Its link control (LC) says who calls whom. Burst 0 of a
+// superframe has a sync word; the others have embedded signalling, which repeats the LC in fragments.
+
 // Heard is a call that an emulated radio has heard, perhaps unfinished.
 type Heard struct {
 	Slot   byte
@@ -138,7 +142,9 @@ func (r *Radios) control(s *slot, t *dmr.Traffic) {
 }
 
 func (r *Radios) begin(s *slot, t *dmr.Traffic, call dmr.Call, late bool) {
-	s.current, s.lc, s.voiceBursts, s.colour = &Heard{Slot: t.Slot, Call: call, Began: time.Now(), Late: late}, call.LC(), 0, 0
+	s.current = &Heard{Slot: t.Slot, Call: call, Began: time.Now(), Late: late}
+	s.lc = call.LC()
+	s.voiceBursts, s.colour = 0, 0
 	s.parts, s.name = dmr.Collector{}, dmr.Namer{}
 	r.calls = append(r.calls, s.current)
 }
@@ -171,7 +177,8 @@ func (r *Radios) speech(s *slot, t *dmr.Traffic) {
 	}
 	s.voiceBursts++
 	sync, synced := t.Burst.Sync()
-	if synced != (t.Index == 0) || synced && !sync.Voice() {
+	wantsSync := t.Index == 0
+	if synced != wantsSync || (synced && !sync.Voice()) {
 		r.fault("slot %d: burst %d and its sync word %x", t.Slot, t.Index, uint64(sync))
 	}
 	if time.Since(s.current.Began)+maxBuffered < time.Duration(s.voiceBursts)*60*time.Millisecond {
@@ -186,7 +193,8 @@ func (r *Radios) speech(s *slot, t *dmr.Traffic) {
 
 func (r *Radios) embedded(s *slot, t *dmr.Traffic) {
 	emb, fragment, ok := t.Burst.Embedded()
-	if !ok || s.colour != 0 && s.colour != 1+int(emb.Colour) {
+	colourChanged := s.colour != 0 && s.colour != 1+int(emb.Colour)
+	if !ok || colourChanged {
 		r.fault("slot %d: embedded signalling is broken or of another colour", t.Slot)
 		return
 	}

@@ -47,7 +47,9 @@ func (c *Codebook) Decode(f dmr.Frame) (pcm [FrameSamples]int16, ok bool) {
 	n := binary.BigEndian.Uint32(f[1:])
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if f[0] != 0 || binary.BigEndian.Uint32(f[5:]) != crc32.ChecksumIEEE(f[:5]) || n > c.next || n+keptFrames <= c.next {
+	ours := f[0] == 0 && binary.BigEndian.Uint32(f[5:]) == crc32.ChecksumIEEE(f[:5])
+	kept := n <= c.next && n+keptFrames > c.next
+	if !ours || !kept {
 		return pcm, false
 	}
 	return c.frames[n%keptFrames], true

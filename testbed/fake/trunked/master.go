@@ -79,7 +79,9 @@ func (m *Master) message(word string) []byte {
 // handle answers a packet. As strictly as real masters, it checks the order of the login: RPTL (request),
 // RPTK (password hash), RPTC (configuration). RPTCL logs out, and DMRD carries a burst.
 func (m *Master) handle(b []byte, from *net.UDPAddr) error {
-	command, lengths := "", map[string]int{"RPTL": 8, "RPTK": 40, "RPTC": 302, "RPTPING": 11, "RPTCL": 9, "DMRD": len(b)}
+	lengths := map[string]int{"RPTL": 8, "RPTK": 40, "RPTC": 302, "RPTPING": 11, "RPTCL": 9,
+		"DMRD": len(b)} // readBurst checks a burst's length
+	command := ""
 	for w, length := range lengths {
 		if len(b) == length && string(b[:len(w)]) == w {
 			command = w
@@ -100,7 +102,7 @@ func (m *Master) handle(b []byte, from *net.UDPAddr) error {
 		if sha256.Sum256(append(m.salt[:], m.password...)) != [32]byte(b[8:]) {
 			return fmt.Errorf("a wrong password")
 		}
-	case command == "RPTC" && m.step == "RPTK", command == "RPTCL":
+	case command == "RPTC" && m.step == "RPTK", command == "RPTCL": // nothing to check; the step is noted below
 	case m.step != "RPTC" || from.String() != m.from.String():
 		return fmt.Errorf("%s before the log-in", command)
 	case command == "RPTPING":
@@ -111,7 +113,7 @@ func (m *Master) handle(b []byte, from *net.UDPAddr) error {
 		if err != nil || id != m.id {
 			return fmt.Errorf("a burst of repeater %d: %w", id, err)
 		}
-		m.Hear(t, true)
+		m.Hear(t, true) // true: check the stream and sequence numbers
 		return nil
 	}
 	m.step, m.from = command, from

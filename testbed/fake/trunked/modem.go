@@ -70,7 +70,7 @@ type Modem struct {
 	tuned   bool   // it has received its frequencies
 	config  []byte // payload of the last configuration
 	mode    byte
-	keyed   bool
+	keyed   bool // the transmitter is on
 	queue   [2][]dmr.Traffic
 }
 
@@ -83,7 +83,10 @@ func NewModem(cfg ModemConfig) *Modem {
 // Serve connects the modem to a host until the port is closed. It starts without earlier settings.
 func (m *Modem) Serve(port io.ReadWriter) error {
 	m.stateMu.Lock()
-	m.port, m.tuned, m.config, m.mode, m.keyed, m.queue = port, false, nil, 0, false, [2][]dmr.Traffic{}
+	m.port = port
+	m.tuned, m.keyed = false, false
+	m.config, m.mode = nil, 0
+	m.queue = [2][]dmr.Traffic{}
 	m.stateMu.Unlock()
 	ctx, stop := context.WithCancel(context.Background())
 	var sender sync.WaitGroup
@@ -141,7 +144,7 @@ func (m *Modem) answer(command byte, p []byte) []byte {
 	}
 	switch command {
 	case cmdVersion: // the answer begins with the protocol version, and ends with the description
-		if m.cfg.Protocol == 2 {
+		if m.cfg.Protocol == 2 { // 20 octets, with the supported modes, precede the description
 			return modemFrame(cmdVersion, append([]byte{2, dmrEnabled, 0, 2, 19: 0}, m.cfg.Version...)...)
 		}
 		return modemFrame(cmdVersion, append([]byte{1}, m.cfg.Version...)...)
@@ -154,7 +157,7 @@ func (m *Modem) answer(command byte, p []byte) []byte {
 		if !m.tuned {
 			m.lockAndFault("a configuration before the frequencies: an ADF7021 stays where it is")
 		}
-		if delay := p[1+m.cfg.Protocol]; delay > maxTxDelay {
+		if delay := p[1+m.cfg.Protocol]; delay > maxTxDelay { // octet 2 in protocol 1, octet 3 in protocol 2
 			return modemFrame(cmdNAK, command, nakBadData)
 		}
 		m.config = append([]byte(nil), p...)
@@ -222,13 +225,14 @@ func (m *Modem) send(ctx context.Context) {
 		var air []dmr.Traffic
 		for i, q := range m.queue {
 			if len(q) > 0 {
-				air, m.queue[i] = append(air, q[0]), q[1:]
+				air = append(air, q[0])
+				m.queue[i] = q[1:]
 			}
 		}
 		m.stateMu.Unlock()
 		for _, t := range air {
 			if !t.Data || t.Type != dmr.Idle {
-				m.Hear(t, false)
+				m.Hear(t, false) // false: a modem's bursts have no sequence numbers
 			}
 		}
 	}
@@ -265,7 +269,7 @@ func (m *Modem) Talk(s Speech) error {
 		time.Sleep(m.cfg.Pace)
 	}
 	if s.NoEnd { // the modem notices the lost carrier
-		return m.sendToHost(modemFrame(cmdSlot1Lost - 2 + 2*s.Slot))
+		return m.sendToHost(modemFrame(cmdSlot1Lost + 2*(s.Slot-1)))
 	}
 	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
-// Offsets in a DMRD packet. Source and destination have 24 bits, so each is read and written as 32 bits
-// together with the octet before it.
+// Offsets in a DMRD packet, which carries one DMR burst between repeater and master. Source and destination
+// have 24 bits, so each is read and written as 32 bits together with the octet before it.
 const (
 	seqAt         = 4
 	sourceAt      = 5
@@ -103,11 +103,13 @@ type Speech struct {
 // Bursts returns the bursts of the speech. The last superframe is padded with silence. The header comes
 // twice, as from real repeaters.
 func (s Speech) Bursts(stream uint32) (out []dmr.Traffic) {
-	w, embedded := dmr.NewWriter(dmr.Base, 1, s.Call, ""), dmr.Alias(s.Name)
+	const colourCode, noAlias = 1, ""
+	w := dmr.NewWriter(dmr.Base, colourCode, s.Call, noAlias)
+	embedded := dmr.Alias(s.Name)
 	if s.Place != (dmr.Place{}) {
 		embedded = append(embedded, s.Place.LC())
 	}
-	w.Tell(embedded...)
+	w.Tell(embedded...) // the voice bursts carry these beside the speech
 	add := func(t dmr.Traffic) {
 		t.Slot, t.Call, t.Stream, t.Seq = s.Slot, s.Call, stream, byte(len(out))
 		out = append(out, t)
@@ -115,7 +117,7 @@ func (s Speech) Bursts(stream uint32) (out []dmr.Traffic) {
 	for range 2 {
 		add(dmr.Traffic{Data: true, Type: dmr.VoiceHeader, Burst: w.Header()})
 	}
-	for i := 0; i < len(s.Frames) || !w.Whole(); i += 3 {
+	for i := 0; i < len(s.Frames) || !w.Whole(); i += 3 { // Whole: the last superframe is complete
 		frames := [3]dmr.Frame{dmr.Silence(), dmr.Silence(), dmr.Silence()}
 		if i < len(s.Frames) {
 			copy(frames[:], s.Frames[i:])
@@ -130,7 +132,7 @@ func (s Speech) Bursts(stream uint32) (out []dmr.Traffic) {
 // lost reports whether a burst is lost.
 func (s Speech) lost(t *dmr.Traffic, voiceIndex int) bool {
 	if t.Data {
-		return t.Type == dmr.VoiceHeader && s.NoHeader || t.Type == dmr.Terminator && s.NoEnd
+		return (t.Type == dmr.VoiceHeader && s.NoHeader) || (t.Type == dmr.Terminator && s.NoEnd)
 	}
 	return s.Lose != nil && s.Lose(voiceIndex)
 }

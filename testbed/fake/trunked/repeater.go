@@ -70,6 +70,7 @@ func (r *Repeater) message(command string, rest ...byte) []byte {
 	return append(binary.BigEndian.AppendUint32([]byte(command), r.cfg.ID), rest...)
 }
 
+// logIn sends RPTL (answered with a salt), RPTK (the password's hash) and RPTC (the configuration).
 func (r *Repeater) logIn(ctx context.Context) error {
 	salt, err := r.ask(ctx, r.message("RPTL"))
 	if err != nil {
@@ -146,7 +147,7 @@ func (r *Repeater) handle(b []byte) {
 			r.lockAndFault("%v", err)
 			return
 		}
-		r.Hear(t, true)
+		r.Hear(t, true) // true: check the stream and sequence numbers
 	case packet == string(r.message("MSTPONG")): // the expected answer to a ping
 	case strings.HasPrefix(packet, "MSTNAK"), strings.HasPrefix(packet, "MSTCL"):
 		r.stateMu.Lock()
@@ -216,7 +217,8 @@ func (r *Repeater) Write(slot byte, text dmr.Text) error {
 	if err != nil {
 		return fmt.Errorf("trunked: write: %w", err)
 	}
-	bursts, err := p.Bursts(dmr.Mobile.Data(), 1, 3)
+	const colourCode, preambles = 1, 3
+	bursts, err := p.Bursts(dmr.Mobile.Data(), colourCode, preambles)
 	if err != nil {
 		return fmt.Errorf("trunked: write: %w", err)
 	}

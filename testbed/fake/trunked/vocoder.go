@@ -122,8 +122,11 @@ func (c *Chip) answer(packet []byte) []byte {
 		c.faults = append(c.faults, fmt.Sprintf("%v: % x", err, packet[:min(len(packet), 24)]))
 		return nil
 	}
-	if kind != controlPacket {
-		kind = channelPacket + speechPacket - kind // speech becomes a frame, and a frame becomes speech
+	switch kind { // speech becomes a frame, and a frame becomes speech
+	case speechPacket:
+		kind = channelPacket
+	case channelPacket:
+		kind = speechPacket
 	}
 	return c.wrap(kind, reply)
 }
@@ -143,6 +146,8 @@ func (c *Chip) wrap(kind byte, fields []byte) []byte {
 
 var errField = errors.New("a field that is none")
 
+// handleFields returns the fields of the answer to a packet. A channel or speech field is its ID, the number
+// of bits or samples, and the data.
 func (c *Chip) handleFields(kind byte, f []byte) ([]byte, error) {
 	if len(f) == 0 {
 		return nil, errField
