@@ -42,8 +42,18 @@ func NewMirror(ctx context.Context, name string, port uint16, c Config) (*Mirror
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("mirror: %w", err), unix.Close(fd))
 	}
-	m := &Mirror{Here: netip.AddrFrom4([4]byte{10, 88, 0, 1}), There: netip.AddrFrom4([4]byte{10, 88, 0, 2}), port: port, tun: os.NewFile(uintptr(fd), name), ended: make(chan struct{})}
-	for _, line := range []string{"link set lo up", fmt.Sprintf("address add %s peer %s dev %s", m.Here, m.There, name), fmt.Sprintf("link set %s mtu %d txqueuelen 2000 up", name, mirrorMTU)} {
+	m := &Mirror{
+		Here:  netip.AddrFrom4([4]byte{10, 88, 0, 1}),
+		There: netip.AddrFrom4([4]byte{10, 88, 0, 2}),
+		port:  port,
+		tun:   os.NewFile(uintptr(fd), name),
+		ended: make(chan struct{}),
+	}
+	for _, line := range []string{
+		"link set lo up",
+		fmt.Sprintf("address add %s peer %s dev %s", m.Here, m.There, name),
+		fmt.Sprintf("link set %s mtu %d txqueuelen 2000 up", name, mirrorMTU),
+	} {
 		if out, err := exec.CommandContext(ctx, "ip", strings.Fields(line)...).CombinedOutput(); err != nil {
 			return nil, errors.Join(fmt.Errorf("mirror: ip %s: %w: %s", line, err, out), m.tun.Close())
 		}

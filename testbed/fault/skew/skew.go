@@ -16,6 +16,9 @@ import (
 	"time"
 )
 
+// A process reads the time through code that the kernel maps into it (the vDSO). To make one process's clock
+// wrong, New overwrites that code through /proc/PID/mem with a version that adds an offset.
+
 // These are the errors of New.
 var (
 	ErrMachine = errors.New("skew: not on this kind of machine")
@@ -179,6 +182,7 @@ func threadsOutside(pid int, from, size int64) (bool, error) {
 		if len(fields) < 2 { // "running"
 			return false, nil
 		}
+		// The last field is the thread's program counter.
 		pc, err := strconv.ParseInt(strings.TrimPrefix(fields[len(fields)-1], "0x"), 16, 64)
 		if err != nil {
 			return false, fmt.Errorf("%s: %w", task, err)

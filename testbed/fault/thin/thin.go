@@ -9,9 +9,9 @@ import (
 
 // End is one end of a path.
 type End interface {
-	Receive(now time.Time, frame []byte) [][]byte
-	Next(now time.Time, room int) []byte
-	Due(now time.Time) (time.Time, bool)
+	Receive(now time.Time, frame []byte) [][]byte // returns the messages that are complete now
+	Next(now time.Time, room int) []byte          // returns a frame of at most room octets to send, or nil
+	Due(now time.Time) (time.Time, bool)          // returns when Next will have a frame; false: never
 }
 
 // Config configures a Path. Its zero values mean no delay, no loss and full duplex.
@@ -83,7 +83,7 @@ const arrival = 2
 
 // next returns the earliest event. An arrival comes before a transmission at the same time.
 func (p *Path) next() (at time.Time, what int) {
-	at, what = p.Now.Add(1<<62), arrival
+	at, what = p.Now.Add(1<<62), arrival // the far future, if nothing is due
 	if len(p.inFlight) > 0 {
 		at = p.inFlight[0].at
 	}
@@ -139,8 +139,8 @@ func (p *Path) arrive() {
 	p.inFlight = p.inFlight[1:]
 	from := 1 - e.to
 	// The collision flag applies only if this frame is the sender's last transmission.
-	if collided := p.collided[from] &&
-		p.Now.Equal(p.lastTransmission[from].until.Add(p.cfg.Delay)); e.frame == nil || collided || p.Down {
+	collided := p.collided[from] && p.Now.Equal(p.lastTransmission[from].until.Add(p.cfg.Delay))
+	if e.frame == nil || collided || p.Down {
 		return
 	}
 	if p.cfg.Alter > 0 && p.cfg.Rand.Float64() < p.cfg.Alter {
@@ -160,6 +160,7 @@ func (p *Path) lose(from int) bool {
 	if p.cfg.Loss <= 0 {
 		return false
 	}
+	// A run of losses begins with this chance, so that in the long run the share Loss is lost.
 	chance := p.cfg.Loss * (1 - p.cfg.Burst) / (1 - p.cfg.Loss)
 	if p.inLossBurst[from] {
 		chance = p.cfg.Burst

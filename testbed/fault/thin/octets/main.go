@@ -17,7 +17,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
-// incarnation is the incarnation of the sending site.
+// incarnation is the incarnation of the sending site: a counter in the upper 32 bits, any bits below.
 const incarnation = 1<<32 | 7
 
 func main() {
@@ -27,6 +27,8 @@ func main() {
 	}
 }
 
+// write reads one message from each line. It prints the compressed text and the thin bearer's frame in hex.
+// Keys and times are fixed, so that a test can compare the output of two kinds of processors.
 func write(messages io.Reader, to io.Writer) error {
 	own, err := ecdh.X25519().NewPrivateKey(bytes.Repeat([]byte{1}, 32))
 	if err != nil {
@@ -36,7 +38,7 @@ func write(messages io.Reader, to io.Writer) error {
 	if err != nil {
 		return err
 	}
-	key, _, err := compact.Keys(1, own, 2, other.PublicKey().Bytes())
+	key, _, err := compact.Keys(1, own, 2, other.PublicKey().Bytes()) // the key from site 1 to site 2
 	if err != nil {
 		return err
 	}
@@ -68,6 +70,17 @@ func frameOf(s *compact.Sealer, seq uint64, words string) ([]byte, error) {
 		return nil, err
 	}
 	at := time.Date(2026, 8, 1, 5, 30, 0, 0, time.UTC)
-	return s.Op(at, &op.Op{ID: compact.ThinID(1, incarnation, 2, seq), Origin: 1, Incarnation: incarnation, HLC: uint64(clock.At(at.UnixMilli())), At: at.UnixMilli(), Type: op.MessageSent, Version: 1,
-		Precedence: uint8(fusion.Flash), Audience: []op.Sequence{{Site: 2, Seq: seq}}, Payload: payload}, seq-1)
+	ackedTo := seq - 1
+	return s.Op(at, &op.Op{
+		ID:          compact.ThinID(1, incarnation, 2, seq),
+		Origin:      1,
+		Incarnation: incarnation,
+		HLC:         uint64(clock.At(at.UnixMilli())),
+		At:          at.UnixMilli(),
+		Type:        op.MessageSent,
+		Version:     1,
+		Precedence:  uint8(fusion.Flash),
+		Audience:    []op.Sequence{{Site: 2, Seq: seq}},
+		Payload:     payload,
+	}, ackedTo)
 }
