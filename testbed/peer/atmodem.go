@@ -28,7 +28,7 @@ type ATModem struct {
 	notify    bool                      // it announces new messages (AT+CNMI)
 	locked    bool                      // it waits for the PIN
 	storage   map[string]map[int]string // PDUs in hexadecimal, by memory and index
-	memory    string                    // the memory that commands refer to
+	memory    string                    // the memory that commands refer to: SM (the card) or ME (the phone)
 	ref       byte                      // reference number of the last message sent
 	wrongPINs int
 	sent      []ATText
@@ -111,7 +111,11 @@ func (m *ATModem) Restart() {
 }
 
 func (m *ATModem) restart() {
-	m.echo, m.pduMode, m.notify, m.locked, m.quirks.Hung, m.memory = true, false, false, m.quirks.PIN != "", false, "SM"
+	m.echo = true
+	m.pduMode, m.notify = false, false
+	m.locked = m.quirks.PIN != ""
+	m.quirks.Hung = false
+	m.memory = "SM"
 	m.respond("RDY")
 }
 
@@ -259,10 +263,10 @@ func (m *ATModem) Serve(port io.ReadWriter) error {
 			switch {
 			case c == escape:
 				line, want = line[:0], noPDU
-			case want >= 0 && c == ctrlZ:
+			case want != noPDU && c == ctrlZ:
 				m.submit(string(line), want)
 				line, want = line[:0], noPDU
-			case want < 0 && c == '\r':
+			case want == noPDU && c == '\r':
 				want = m.command(string(line))
 				line = line[:0]
 			case c != '\n':
@@ -287,7 +291,7 @@ func (m *ATModem) ServePTY(ctx context.Context) (path string, err error) {
 func (m *ATModem) command(line string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.quirks.Hung && line != "AT+CFUN=1,1" {
+	if m.quirks.Hung && line != "AT+CFUN=1,1" { // only the reset command gets through
 		return noPDU
 	}
 	if m.echo || m.quirks.Echo {
@@ -311,7 +315,8 @@ func (m *ATModem) command(line string) int {
 	case "AT+CPIN?":
 		m.respond("+CPIN: "+map[bool]string{true: "SIM PIN", false: "READY"}[m.locked], "OK")
 	case "AT+CPIN":
-		if m.locked = rest != `"`+m.quirks.PIN+`"`; m.locked {
+		m.locked = rest != `"`+m.quirks.PIN+`"`
+		if m.locked {
 			m.wrongPINs++
 			m.respond("+CME ERROR: 16") // incorrect password
 		} else {
@@ -364,6 +369,8 @@ func (m *ATModem) reportRegistration(name string) {
 	m.respond("+"+name+": 0,"+state, "OK")
 }
 
+// storageCommand lists (CMGL), reads (CMGR) or deletes (CMGD) stored messages. A PDU's length is reported in
+// octets, without the leading noSMSC.
 func (m *ATModem) storageCommand(name, rest string) {
 	if !m.pduMode {
 		m.respond("+CMS ERROR: 302") // operation not allowed
@@ -411,7 +418,7 @@ func (m *ATModem) callCommand(name string) {
 	case name == "ATA":
 		c.state = callActive
 		close(c.Up)
-	case name != "AT+CLCC" && c != nil:
+	case name != "AT+CLCC" && c != nil: // ATH and AT+CHUP hang up
 		c.end()
 	}
 	m.respond("OK")
@@ -447,7 +454,8 @@ func (m *ATModem) dial(number string) {
 func (m *ATModem) submit(pdu string, octets int) {
 	m.mu.Lock()
 	wait, refuse := m.quirks.Network, m.quirks.Refuse
-	if m.submitted++; m.quirks.RefuseHalf && m.submitted%2 == 0 {
+	m.submitted++
+	if m.quirks.RefuseHalf && m.submitted%2 == 0 {
 		refuse = 0
 	}
 	if m.quirks.NoNetwork {
@@ -470,7 +478,7 @@ func (m *ATModem) submit(pdu string, octets int) {
 		return
 	}
 	if refuse == 0 && (err != nil || t.SmsType() != tpdu.SmsSubmit) {
-		refuse = 304
+		refuse = 304 // invalid PDU mode parameter
 	}
 	if refuse != 0 {
 		m.respond(fmt.Sprintf("+CMS ERROR: %d", refuse))
@@ -479,12 +487,13 @@ func (m *ATModem) submit(pdu string, octets int) {
 	m.ref++
 	m.respond(fmt.Sprintf("+CMGS: %d", m.ref), "OK")
 	if m.network != nil && m.network.carry(m.number, t) {
-		return
+		return // it was for another emulated phone
 	}
 	to, parts := t.DA.Number(), []*tpdu.TPDU{t}
 	if all, part, _, ok := t.ConcatInfo(); ok {
 		parts = append(m.partial[to], t)
-		if m.partial[to] = parts; part < all {
+		m.partial[to] = parts
+		if part < all {
 			m.report(t, m.ref)
 			return
 		}
@@ -500,7 +509,7 @@ func (m *ATModem) submit(pdu string, octets int) {
 
 // report sends a status report: the message was delivered.
 func (m *ATModem) report(t *tpdu.TPDU, ref byte) {
-	if t.FirstOctet&tpdu.FoSRR == 0 {
+	if t.FirstOctet&tpdu.FoSRR == 0 { // the sender has requested none
 		return
 	}
 	now := tpdu.Timestamp{Time: time.Now()}

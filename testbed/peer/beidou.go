@@ -98,7 +98,8 @@ func (s *BeidouSky) Log() []BeidouSent {
 	return append([]BeidouSent(nil), s.log...)
 }
 
-// BeidouTerminal is an emulated terminal. It is strict about sentences, sizes and the period of its card.
+// BeidouTerminal is an emulated terminal. It is strict about sentences (the lines of its serial protocol),
+// sizes, and the period of its card: the least time between two messages.
 type BeidouTerminal struct {
 	sky *BeidouSky
 
@@ -176,8 +177,9 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 		out = append(out, beidou.Sentence{Name: x.Name, Fields: x.Fields})
 	}
 	c := t.card
+	asksAboutCard := (x.Name == "CCICA" && c.Generation == 2) || (x.Name == "CCICR" && c.Generation == 3)
 	switch {
-	case t.card.Unheard > 0 && (x.Name == "CCICA" && c.Generation == 2 || x.Name == "CCICR" && c.Generation == 3):
+	case t.card.Unheard > 0 && asksAboutCard:
 		t.card.Unheard--
 	case x.Name == "CCICA" && (c.Generation == 2 || c.Both):
 		if c.Missing || c.Generation != 2 {
@@ -197,7 +199,7 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 	case x.Name == "CCTXA" && c.Generation == 2 && len(x.Fields) == 4:
 		return append(out, t.request(x.Name[2:], x.Fields[0], string(x.Fields[2]), x.Fields[3])...)
 	case x.Name == "CCTCQ" && c.Generation == 3 && len(x.Fields) == 6:
-		coding, _ := strconv.Atoi(string(x.Fields[3]))
+		coding, _ := strconv.Atoi(string(x.Fields[3])) // generation 3 counts the codings from 1
 		return append(out, t.request(x.Name[2:], x.Fields[0], strconv.Itoa(coding-1), x.Fields[4])...)
 	}
 	return out
@@ -207,20 +209,21 @@ func (t *BeidouTerminal) answer(x beidou.Sentence) (out []beidou.Sentence) {
 func (t *BeidouTerminal) request(command string, dest []byte, coding string, payload []byte) []beidou.Sentence {
 	now, c := time.Now(), t.card
 	to, err := strconv.ParseUint(string(dest), 10, 32)
+	// An octet of Chinese counts as 7 bits, a hexadecimal digit as 4.
 	bits := map[string]int{"0": 7, "1": 4, "2": 4}[coding] * len(payload)
 	left := time.Duration(0)
 	if !t.lastSent.IsZero() {
 		left = c.Period + c.Slower - now.Sub(t.lastSent)
 	}
+	badHex := coding != "0" && strings.Trim(string(payload), "0123456789ABCDEF") != "" // all but Chinese is hex
 	reason := c.Refusal
 	switch {
 	case c.Missing:
 		reason = reasonNoCard
-	case reason != reasonSent:
+	case reason != reasonSent: // the card's own Refusal stands
 	case left > 0:
 		reason = reasonTooEarly
-	case err != nil || len(payload) == 0 || bits > c.Bits ||
-		coding != "0" && strings.Trim(string(payload), "0123456789ABCDEF") != "": // all but Chinese is hexadecimal
+	case err != nil, len(payload) == 0, bits > c.Bits, badHex:
 		reason = reasonNoPermission
 	}
 	if reason == reasonSent {
@@ -258,7 +261,8 @@ func (s *BeidouSky) send(x BeidouSent, coding string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x.Lost = x.Reason == reasonSent && s.random.Float64() < s.cfg.Loss
-	if x.Delay = s.cfg.DelayMin; s.cfg.DelayMax > x.Delay {
+	x.Delay = s.cfg.DelayMin
+	if s.cfg.DelayMax > x.Delay {
 		x.Delay += time.Duration(s.random.Int64N(int64(s.cfg.DelayMax - x.Delay)))
 	}
 	s.log = append(s.log, x)
@@ -300,6 +304,7 @@ func (t *BeidouTerminal) receive(from uint32, coding string, payload []byte) {
 func (t *BeidouTerminal) Type(to uint32, words []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	// Coding 2 is mixed; its payload begins with A4.
 	t.request("TXA", []byte(strconv.FormatUint(uint64(to), 10)), "2", fmt.Appendf(nil, "A4%X", words))
 }
 

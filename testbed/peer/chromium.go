@@ -42,7 +42,7 @@ type ChromiumConfig struct {
 	// Value of Chromium's flag for fake devices, such as fps=10; default: 20 pictures a second.
 	Camera  string
 	Deaf    bool // don't record the page's sound, which would take most of the browser's CPU time
-	Sparing bool // record only the slots that carry speech, and not the microphone
+	Sparing bool // record only the received audio tracks that carry speech, and not the microphone
 	Width   int  // default 1366
 	Height  int  // default 768
 	Touch   bool // a smartphone: a finger instead of the mouse, and a phone's view
@@ -57,8 +57,8 @@ type Chromium struct {
 	touch bool
 }
 
-// StartChromium starts a headless Chromium with a fake microphone, and adds the tap to every page. It needs
-// the Debian package chromium.
+// StartChromium starts a headless Chromium with a fake microphone. It adds the tap to every page: a script
+// that records the page's sound and events. It needs the Debian package chromium.
 func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 	path, err := exec.LookPath("chromium")
 	if err != nil {
@@ -76,7 +76,11 @@ func StartChromium(ctx context.Context, c ChromiumConfig) (*Chromium, error) {
 	}
 	b := &Chromium{touch: c.Touch}
 	b.Page = &Page{driver: b}
-	options := append(flags(c, wav), chromedp.Env("HOME="+c.Dir), chromedp.ExecPath(path), chromedp.UserDataDir(filepath.Join(c.Dir, "profile")), chromedp.WindowSize(c.Width, c.Height),
+	options := append(flags(c, wav),
+		chromedp.Env("HOME="+c.Dir),
+		chromedp.ExecPath(path),
+		chromedp.UserDataDir(filepath.Join(c.Dir, "profile")),
+		chromedp.WindowSize(c.Width, c.Height),
 		chromedp.ModifyCmdFunc(func(cmd *exec.Cmd) {
 			cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 		}))
@@ -114,6 +118,7 @@ func installCA(ctx context.Context, c ChromiumConfig) error {
 	if err := os.MkdirAll(store, 0o700); err != nil {
 		return fmt.Errorf("peer: install a CA: %w", err)
 	}
+	// The first call creates the store, and the second adds the CA as trusted for servers.
 	for _, args := range [][]string{{"-N", "--empty-password"}, {"-A", "-n", "site", "-t", "C,,", "-i", c.Authority}} {
 		cmd := exec.CommandContext(ctx, "certutil", append([]string{"-d", "sql:" + store}, args...)...)
 		if output, err := cmd.CombinedOutput(); err != nil {
@@ -200,7 +205,8 @@ func (b *Chromium) navigate(ctx context.Context, url string) error {
 	return b.do(ctx, "open "+url, chromedp.Navigate(url))
 }
 
-// do runs steps until ctx ends. The tab comes from the page's context.
+// do runs steps in the tab. chromedp finds the tab in b.ctx, so the steps get a child of that context, which
+// is cancelled when ctx ends.
 func (b *Chromium) do(ctx context.Context, what string, steps ...chromedp.Action[chromedp.Void]) error {
 	tab, cancel := context.WithCancel(b.ctx)
 	defer cancel()

@@ -35,7 +35,7 @@ type FirefoxConfig struct {
 	Dir        string       // for its profile; each browser needs its own
 	Authority  string       // PEM file of a CA to install; needs libnss3-tools
 	Microphone speech.Sound // repeated from the moment when a page opens the microphone
-	Sparing    bool         // record only the slots that carry speech, and not the microphone
+	Sparing    bool         // record only the received audio tracks that carry speech, and not the microphone
 	Width      int          // default 1366
 	Height     int          // default 768
 }
@@ -51,8 +51,8 @@ type Firefox struct {
 
 var bidiListens = regexp.MustCompile(`WebDriver BiDi listening on (ws://\S+)`)
 
-// StartFirefox starts a headless Firefox with a sound card and a microphone, and adds the tap to every page.
-// It needs the Debian packages firefox-esr and pulseaudio.
+// StartFirefox starts a headless Firefox with a sound card and a microphone. It adds the tap to every page: a
+// script that records the page's sound and events. It needs the Debian packages firefox-esr and pulseaudio.
 func StartFirefox(ctx context.Context, c FirefoxConfig) (*Firefox, error) {
 	if c.Width == 0 {
 		c.Width, c.Height = 1366, 768

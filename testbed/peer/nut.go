@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// NUT is a real upsd with one simulated UPS, named "rack".
+// NUT is a real upsd, the server of Network UPS Tools, with one simulated UPS, named "rack".
 type NUT struct {
 	Address string // host:port
 	dir     string
@@ -76,7 +76,7 @@ func (n *NUT) start(ctx context.Context, program string, args ...string) (*Proce
 }
 
 // Say sets the UPS's status (OL, "OB DISCHRG", "OB LB"), its charge in %, and its remaining time. upsd
-// reports it within about two seconds.
+// reports it within about two seconds. OL is on line, OB on battery, and LB low battery.
 func (n *NUT) Say(status string, charge int, lasts time.Duration) error {
 	text := fmt.Sprintf("ups.status: %s\nbattery.charge: %d\nbattery.runtime: %d\n", status, charge, int(lasts.Seconds()))
 	tmp := filepath.Join(n.dir, "rack.new")

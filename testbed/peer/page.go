@@ -21,7 +21,8 @@ var consoleTap string
 var sparingRecorder string
 
 // tap returns the script that records a page's sound and events, and that runs before the page's own.
-// recorder is this browser's JavaScript function for recording a track.
+// The script provides window.__drill. recorder is this browser's JavaScript function for recording a track.
+// With sparing, it records only received tracks that carry speech.
 func tap(recorder string, sparing bool) string {
 	if sparing {
 		recorder = "(" + sparingRecorder + ")(" + recorder + ")"
@@ -97,8 +98,9 @@ func (p *Page) Type(ctx context.Context, id, text string) error {
 	return p.driver.typeInto(ctx, id, text)
 }
 
-// untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it. It must
-// see that in two frames in a row: in an element's first frame, this callback runs before the page marks it.
+// untilStill is a promise that resolves when the page has drawn an element and accepts clicks on it. The
+// console sets data-still while it ignores clicks. The mark must be absent in two frames in a row: in an
+// element's first frame, this callback runs before the page sets it.
 const untilStill = `new Promise(done => {
 	const next = f => document.hidden ? setTimeout(f, 20) : requestAnimationFrame(f)
 	let wasReady = false
@@ -233,7 +235,7 @@ func (p *Page) measureClock(ctx context.Context) (Clock, error) {
 		}
 		after := Monotonic()
 		if d := (after - before) / 2; d < best.Doubt {
-			best = Clock{before + d - at, d}
+			best = Clock{Offset: before + d - at, Doubt: d}
 		}
 	}
 	return best, nil
@@ -258,8 +260,8 @@ func (p *Page) Microphone(ctx context.Context, from, to float64) (Capture, error
 	return all[len(all)-1], nil
 }
 
-// Slot returns what a receive slot played. If the page has made several peer connections, it returns the
-// loudest sound.
+// Slot returns what a receive slot played: one of the page's incoming audio tracks. If the page has made
+// several peer connections, it returns the loudest sound.
 func (p *Page) Slot(ctx context.Context, slot int, from, to float64) (Capture, error) {
 	all, err := p.captures(ctx, "slot", slot, from, to)
 	var best Capture

@@ -105,8 +105,8 @@ func (s *Server) Data() string { return s.cfg.Data }
 // Host returns the server's address.
 func (s *Server) Host() string { return s.cfg.Host }
 
-// Start starts the process with these additional arguments, and waits until it is ready. Each start has a new
-// log; Earlier returns the previous ones.
+// Start starts the process with these additional arguments, and waits until it is ready. ctx limits the wait;
+// the process runs until life ends. Each start has a new log; Earlier returns the previous ones.
 func (s *Server) Start(ctx, life context.Context, args ...string) error {
 	if err := s.Launch(life, args...); err != nil {
 		return err
@@ -189,6 +189,7 @@ func (s *Server) Replace(binary string) error {
 	if !s.cfg.Earlier {
 		return nil
 	}
+	// The earlier release would have refused the setting noPlainPort, so it is added only now.
 	s.cfg.Earlier = false
 	text, err := os.ReadFile(s.configPath())
 	if err != nil {
@@ -200,7 +201,7 @@ func (s *Server) Replace(binary string) error {
 // API returns a client that isn't logged in.
 func (s *Server) API() *API { return NewAPI(s.HTTP, s.Trust) }
 
-// These match the output of the first start.
+// These match lines of the first start's output: "  user NAME password SECRET", and the same for "telephone".
 var (
 	firstAdmin = regexp.MustCompile(`^\s+user\s+(\S+)\s+password (\S+)`)
 	firstPhone = regexp.MustCompile(`^\s+telephone\s+(\S+)\s+password (\S+)`)
@@ -214,7 +215,7 @@ func (s *Server) credentials(ctx context.Context) error {
 	found := func(text string) bool {
 		for line := range strings.Lines(text) {
 			if firstAdmin.MatchString(line) {
-				return strings.HasSuffix(text, "\n")
+				return strings.HasSuffix(text, "\n") // otherwise the last line isn't complete yet
 			}
 		}
 		return false

@@ -13,9 +13,10 @@ const noPlainPort = "trust:\n  listen: \"\"\n"
 // its default.
 func (s *Server) config() string {
 	more := s.cfg.More
-	if !s.cfg.Earlier {
+	if !s.cfg.Earlier { // an earlier release would refuse this key
 		more = noPlainPort + more
 	}
+	names := strings.Join(append([]string{strconv.Quote(s.cfg.Host)}, s.cfg.Names...), ", ")
 	return fmt.Sprintf(`# Made by guantong-drill.
 data: %q
 console:
@@ -35,5 +36,8 @@ telephone:
 desk:
   flash_hour: 0 # a load of messages is of all precedences
 profile: %q
-%s`, s.Data(), s.HTTP, strings.Join(append([]string{strconv.Quote(s.cfg.Host)}, s.cfg.Names...), ", "), s.media, s.SIP, s.SIP, s.cfg.SecureSIP, s.rtpLow, s.rtpLow+1999, s.cfg.Telephone, s.Profile, more)
+%s`,
+		s.Data(), s.HTTP, names, s.media,
+		s.SIP, s.SIP, s.cfg.SecureSIP, s.rtpLow, s.rtpLow+rtpRangeSize-1, s.cfg.Telephone,
+		s.Profile, more)
 }

@@ -14,8 +14,8 @@ import (
 
 // Frame is a message of the WebSocket. Raw contains all its fields.
 type Frame struct {
-	T   string          `json:"t"`
-	Re  json.RawMessage `json:"re"`
+	T   string          `json:"t"`  // the message's type
+	Re  json.RawMessage `json:"re"` // the ID of the request that it answers
 	Raw json.RawMessage `json:"-"`
 }
 

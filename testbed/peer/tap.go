@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
-// rawTap is the recording of a tap, as console.js returns it.
+// rawTap is the recording of one audio track in a browser, as our script console.js (the tap) returns it.
+// The tap numbers all frames, but leaves out the silent ones.
 type rawTap struct {
 	Rate  int       `json:"rate"`
 	Size  int       `json:"size"` // samples in a frame
@@ -31,14 +32,15 @@ type Capture struct {
 // At returns the time of a position in the capture, in ms of the monotonic clock.
 func (c Capture) At(seconds float64) float64 { return c.Begin + seconds*1000 }
 
-// Together mixes the sound of several receive slots, as a person at the page hears it.
+// Together mixes the sound of several received tracks, as a person at the page hears it.
 func Together(list ...Capture) Capture {
 	list = slices.DeleteFunc(slices.Clone(list), func(c Capture) bool { return len(c.Sound.Samples) == 0 })
 	if len(list) == 0 {
 		return Capture{}
 	}
 	rate := list[0].Sound.Rate
-	out := Capture{Begin: slices.MinFunc(list, func(a, b Capture) int { return cmp.Compare(a.Begin, b.Begin) }).Begin, Sound: speech.Sound{Rate: rate}}
+	earliest := slices.MinFunc(list, func(a, b Capture) int { return cmp.Compare(a.Begin, b.Begin) })
+	out := Capture{Begin: earliest.Begin, Sound: speech.Sound{Rate: rate}}
 	for _, c := range list {
 		at := int((c.Begin-out.Begin)/1000*float64(rate) + 0.5)
 		if n := at + len(c.Sound.Samples); n > len(out.Sound.Samples) {
@@ -98,8 +100,8 @@ func (r rawTap) positions(frameMS float64) []int {
 	return out
 }
 
-// isGap reports whether a jump is a gap. After a thread that woke late, the next frames come faster to catch
-// up.
+// isGap reports whether the jump in time at frame i comes from lost frames. If a thread only woke late, the
+// next ten frames come faster, and make up at least half of the drift.
 func (r rawTap) isGap(i int, drift, frameMS float64) bool {
 	end := min(i+10, len(r.N)-1)
 	took, expected := r.At[end]-r.At[i], float64(r.N[end]-r.N[i])*frameMS
