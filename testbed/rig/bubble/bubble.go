@@ -14,7 +14,8 @@ var process struct {
 	processors int // before the first of these bubbles
 }
 
-// Test is like synctest.Test.
+// Test is like synctest.Test, but on one processor. In Go 1.26 the race detector can crash when two
+// processors fire timers of one bubble (a test in virtual time) at once.
 func Test(t *testing.T, f func(*testing.T)) {
 	t.Helper()
 	enter()
@@ -25,7 +26,8 @@ func Test(t *testing.T, f func(*testing.T)) {
 func enter() {
 	process.Lock()
 	defer process.Unlock()
-	if process.bubbles++; process.bubbles == 1 {
+	process.bubbles++
+	if process.bubbles == 1 {
 		process.processors = runtime.GOMAXPROCS(1)
 	}
 }
@@ -33,7 +35,8 @@ func enter() {
 func leave() {
 	process.Lock()
 	defer process.Unlock()
-	if process.bubbles--; process.bubbles == 0 {
+	process.bubbles--
+	if process.bubbles == 0 {
 		runtime.GOMAXPROCS(process.processors)
 	}
 }

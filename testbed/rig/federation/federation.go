@@ -93,7 +93,8 @@ const diskSize = 1 << 30
 // configure returns the settings that make a site one of several.
 func (f *Federation) configure(p Place) (string, error) {
 	more := fmt.Sprintf("site:\n  number: %d\n  name: %q\n%s", p.Number, p.Name, p.More)
-	if !slices.ContainsFunc(f.cfg.Ties, func(t Tie) bool { return t.Bearer == vsat.Name && (t.From == p.Number || t.To == p.Number) }) {
+	itsSatelliteLink := func(t Tie) bool { return t.Bearer == vsat.Name && (t.From == p.Number || t.To == p.Number) }
+	if !slices.ContainsFunc(f.cfg.Ties, itsSatelliteLink) {
 		return more, nil
 	}
 	address, err := modemAddress(p.Nodes)
@@ -130,7 +131,8 @@ func (f *Federation) openLink(t Tie) (err error) {
 	return err
 }
 
-// enrol makes all pairs of sites that can reach each other exchange their cards.
+// enrol makes all pairs of sites that can reach each other exchange their cards. A card has a site's name,
+// keys and addresses.
 func (f *Federation) enrol(ctx context.Context) error {
 	cards := make(map[fusion.Site]string)
 	for _, p := range f.cfg.Places {
@@ -179,7 +181,8 @@ func (f *Federation) route(from, to fusion.Site) string {
 		case t.From == to && t.To == from:
 			words = append(words, "wait")
 		}
-		neighbours[[2]fusion.Site{t.From, t.To}], neighbours[[2]fusion.Site{t.To, t.From}] = true, true
+		neighbours[[2]fusion.Site{t.From, t.To}] = true
+		neighbours[[2]fusion.Site{t.To, t.From}] = true
 	}
 	for _, p := range f.cfg.Places {
 		if neighbours[[2]fusion.Site{p.Number, from}] && neighbours[[2]fusion.Site{p.Number, to}] {

@@ -81,7 +81,8 @@ func NewSpeaker(ctx context.Context, n *site.Node, api *peer.API, group fusion.N
 		return nil, err
 	}
 	s = &Speaker{group: fusion.GroupTalk(group)}
-	if s.frames, err = load.OpusFrames(sentence.Loop(0.1, seconds).Cut(0, seconds)); err != nil {
+	const pause = 0.1 // s between repetitions of the sentence
+	if s.frames, err = load.OpusFrames(sentence.Loop(pause, seconds).Cut(0, seconds)); err != nil {
 		return nil, err
 	}
 	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: peer.Pinned(n.Trust)})
@@ -89,7 +90,8 @@ func NewSpeaker(ctx context.Context, n *site.Node, api *peer.API, group fusion.N
 	if s.Desk, err = OpenDesk(ctx, client, nil, sdk.Handler{}); err != nil {
 		return nil, fmt.Errorf("a speaker at %s: %w", n.ID, err)
 	}
-	if _, err := s.Session.Join(ctx, s.group, false); err != nil {
+	const monitor = false
+	if _, err := s.Session.Join(ctx, s.group, monitor); err != nil {
 		s.Close()
 		return nil, fmt.Errorf("a speaker at %s: %w", n.ID, err)
 	}

@@ -95,7 +95,7 @@ func (f Flood) guess(ctx context.Context, n int) (refused bool, err error) {
 	if err := p.Register(ctx); err == nil {
 		return false, fmt.Errorf("load: flood: guess %d at the password of %s was let in", n, f.User)
 	}
-	return ctx.Err() == nil, nil
+	return ctx.Err() == nil, nil // a guess that timed out was ignored, not refused
 }
 
 // floodOffer is the session description of a flood's INVITE.

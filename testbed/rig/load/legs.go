@@ -200,7 +200,7 @@ func (l *phoneLeg) talk(ctx context.Context, seconds float64) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := l.handset.Key(ctx, '*'); err != nil {
+	if err := l.handset.Key(ctx, '*'); err != nil { // * requests the floor, # releases it
 		return 0, err
 	}
 	// A person speaks after the tone for the granted floor.
@@ -223,7 +223,7 @@ type browserLeg struct {
 	received    atomic.Int64
 	octets      atomic.Int64
 	twice       atomic.Int64
-	lastSeq     [8]atomic.Uint32 // sequence number + 1 of each slot
+	lastSeq     [8]atomic.Uint32 // for each received track (slot), its last sequence number + 1; 0: none yet
 	granted     chan struct{}
 	group       string
 }
@@ -243,7 +243,7 @@ func (l *browserLeg) join(ctx context.Context, group string) error {
 	if err := l.socket.Send(map[string]any{"t": "join", "id": 2, "talk": group}); err != nil {
 		return err
 	}
-	f, err := l.socket.Until(ctx, func(f peer.Frame) bool { return string(f.Re) == "2" })
+	f, err := l.socket.Until(ctx, func(f peer.Frame) bool { return string(f.Re) == "2" }) // the reply to id 2
 	if err != nil {
 		return err
 	}

@@ -35,11 +35,12 @@ func (l *browserLeg) talk(ctx context.Context, seconds float64) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	frames, err := OpusFrames(sentence.Loop(0.1, min(seconds, 5)))
+	frames, err := OpusFrames(sentence.Loop(0.1, min(seconds, 5))) // with pauses of 0.1 s
 	if err != nil {
 		return 0, err
 	}
-	press := map[string]any{"t": "press", "id": 3, "talks": []string{l.group}, "request": fmt.Sprintf("%032x", time.Now().UnixNano()), "precedence": "routine"}
+	press := map[string]any{"t": "press", "id": 3, "talks": []string{l.group},
+		"request": fmt.Sprintf("%032x", time.Now().UnixNano()), "precedence": "routine"}
 	if err := l.socket.Send(press); err != nil {
 		return 0, err
 	}

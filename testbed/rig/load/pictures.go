@@ -116,7 +116,9 @@ func NewPictures(ctx context.Context, c PicturesConfig) (*Pictures, error) {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
 		p.cameras = append(p.cameras, k)
-		if k.media, err = media.DialVideo(ctx, media.VideoConfig{Layers: 1, Certificate: certificate, KeyFrame: func(uint8) { k.keyFrameWanted.Store(true) }}, k.session.OfferVideo); err != nil {
+		config := media.VideoConfig{Layers: 1, Certificate: certificate,
+			KeyFrame: func(uint8) { k.keyFrameWanted.Store(true) }}
+		if k.media, err = media.DialVideo(ctx, config, k.session.OfferVideo); err != nil {
 			return nil, errors.Join(fmt.Errorf("load: camera: %w", err), p.Close())
 		}
 		if k.source, err = k.session.Film(ctx, "camera"); err != nil {
@@ -144,7 +146,8 @@ func (p *Pictures) Watch(ctx context.Context) error {
 			return fmt.Errorf("load: viewer: %w", err)
 		}
 		for slot, k := range p.cameras {
-			if err := v.session.Watch(ctx, slot, k.source, 0); err != nil {
+			const onlyLayer = 0
+			if err := v.session.Watch(ctx, slot, k.source, onlyLayer); err != nil {
 				return fmt.Errorf("load: watch: %w", err)
 			}
 		}
@@ -164,7 +167,8 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 		}
 		for _, k := range p.cameras {
 			n, err := k.film(p.cfg.Octets, uint32(video.ClockRate/p.cfg.Rate))
-			if sent += n; err != nil {
+			sent += n
+			if err != nil {
 				return sent, err
 			}
 		}
@@ -172,7 +176,8 @@ func (p *Pictures) Film(ctx context.Context, d time.Duration) (sent int, err err
 	return sent, nil
 }
 
-// film sends one picture. It is a key frame if one was requested.
+// film sends one picture, and returns the number of packets. It is a key frame if one was requested. ticks is
+// the RTP time between two pictures.
 func (k *camera) film(octets int, ticks uint32) (int, error) {
 	k.picture++
 	kind := byte(nalSlice)
@@ -212,7 +217,8 @@ func (v *viewer) see(slot int, p *video.Packet) {
 	if s.pictures[i] != picture {
 		s.pictures[i], s.packets[i] = picture, 0
 	}
-	if s.packets[i]++; s.packets[i] == total {
+	s.packets[i]++
+	if s.packets[i] == total {
 		s.complete++
 	}
 }

@@ -51,7 +51,8 @@ func (r *Record) Command(t command.Type, id fusion.ID, by string, payload any) (
 		binary.BigEndian.PutUint64(id[:], r.index+1)
 	}
 	now := time.Now().UnixMilli()
-	return command.New(t, id, uint64(now)<<16+r.index, now, by, payload)
+	hybridClock := uint64(now)<<16 + r.index // ms in the upper bits, a counter below
+	return command.New(t, id, hybridClock, now, by, payload)
 }
 
 // ProposeOrHold applies a command at once, so held is always false.

@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// Site is one small site.
+// Site is one small site that runs in memory, inside a test's process.
 type Site struct {
 	Number     fusion.Site
 	Record     *field.Record
@@ -40,12 +40,14 @@ func New(n fusion.Site, texts *relay.Texts, log *slog.Logger) (*Site, error) {
 	if s.Record, err = field.OpenRecord(&store{}, time.Now, 0, rand.NewChaCha8(seed)); err != nil {
 		return nil, err
 	}
+	incarnation := 1<<32 | uint64(seed[0]) // a counter in the upper 32 bits, random bits below
 	for _, x := range []struct {
 		typ     command.Type
 		payload any
 	}{
 		{command.VersionRaise, state.VersionChange{Version: state.ClusterVersion}},
-		{command.SiteSet, state.Site{Number: n, Name: fmt.Sprint("站点", n), Realm: "guantong", Incarnation: 1<<32 | uint64(seed[0])}},
+		{command.SiteSet, state.Site{Number: n, Name: fmt.Sprint("站点", n), Realm: "guantong",
+			Incarnation: incarnation}},
 		{command.UnitSet, state.Unit{Number: s.Person(), Name: fmt.Sprint("值班员", n), Kind: state.PersonUnit}},
 		{command.GroupSet, state.Group{Number: s.Group(), Name: fmt.Sprint("指挥", n), Kind: state.TalkGroup}},
 	} {
@@ -72,10 +74,11 @@ func (s *Site) Do(t command.Type, payload any) error {
 
 // Enrol enrols two sites with each other.
 func Enrol(a, b *Site) error {
-	for _, x := range [][2]*Site{{a, b}, {b, a}} {
-		p := state.Peer{Site: x[1].Number, Name: fmt.Sprint("站点", x[1].Number), CA: []byte{1},
-			Key: x[1].signingKey.Public().(ed25519.PublicKey), Box: x[1].boxKey.PublicKey().Bytes()}
-		if err := x[0].Do(command.PeerSet, p); err != nil {
+	for _, pair := range [][2]*Site{{a, b}, {b, a}} {
+		here, other := pair[0], pair[1]
+		p := state.Peer{Site: other.Number, Name: fmt.Sprint("站点", other.Number), CA: []byte{1},
+			Key: other.signingKey.Public().(ed25519.PublicKey), Box: other.boxKey.PublicKey().Bytes()}
+		if err := here.Do(command.PeerSet, p); err != nil {
 			return err
 		}
 	}

@@ -31,6 +31,7 @@ func (s *snapshot) find(key []byte) int {
 
 // Scan implements kv.Reader.
 func (s *snapshot) Scan(prefix, from []byte, reverse bool, visit func(key, value []byte) (bool, error)) error {
+	// The keys to visit are s.keys[low:high]. The key from is included, in either direction.
 	low := s.find(prefix)
 	high := low + sort.Search(len(s.keys)-low, func(i int) bool { return !bytes.HasPrefix(s.keys[low+i], prefix) })
 	if from != nil {
@@ -69,7 +70,7 @@ func (s *store) View(f func(kv.Reader) error) error {
 	return f(&current)
 }
 
-// Update implements field.Store.
+// Update implements field.Store. It works on a copy, which replaces the snapshot only if f succeeds.
 func (s *store) Update(f func(kv.Tx) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -27,7 +27,8 @@ func Unshare(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGTERM}
 }
 
-// network connects the nodes' namespaces through that of this process.
+// network connects nodes that are "apart", each in its own network namespace. This process's namespace is
+// the router between them, so its routing rules can cut any link.
 type network struct {
 	nodes  int
 	ipv6   bool // IPv6 only

@@ -83,7 +83,7 @@ func (n *Node) Up(ctx context.Context) error {
 
 // Kill is kill -9.
 func (n *Node) Kill() {
-	_ = n.Thaw()
+	_ = n.Thaw() // a process that waits for a hung disk can't be killed
 	n.Process.Kill()
 	n.stopped = false
 	n.closeClock()

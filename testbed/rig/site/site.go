@@ -92,7 +92,8 @@ func (s *Site) join(ctx context.Context, nodes int) error {
 			return fmt.Errorf("%s: %w", n.ID, err)
 		}
 	}
-	voters := (len(s.Nodes)-1)/2*2 + 1 // with two votes, the site would stop when one node is gone
+	// Round down to an odd number: with two voters, the site would stop when one node is gone.
+	voters := (len(s.Nodes)-1)/2*2 + 1
 	return s.Await(ctx, fmt.Sprintf("%d voters", voters), func() bool { return s.Voters() == voters })
 }
 
@@ -245,7 +246,7 @@ func (s *Site) Even(ctx context.Context, maxLag uint64) error {
 	err := s.Await(ctx, "all nodes to have the same", func() bool {
 		for _, n := range s.Nodes {
 			if failed = errors.Join(failed, n.Up(ctx)); failed != nil {
-				return true
+				return true // ends the wait; the error is returned below
 			}
 		}
 		return s.lag() <= maxLag

@@ -16,13 +16,13 @@ type Status struct {
 	Record struct {
 		Role      string `json:"role"`
 		Leader    string `json:"leader"`
-		Epoch     uint64 `json:"epoch"`
+		Epoch     uint64 `json:"epoch"` // the Raft term
 		LastIndex uint64 `json:"last_index"`
 		Applied   uint64 `json:"applied"`
-		Held      int    `json:"held"`
+		Held      int    `json:"held"` // commands that only this node has accepted so far
 		Fault     string `json:"fault"`
 		Version   uint32 `json:"cluster_version"`
-		Knows     uint32 `json:"knows_version"`
+		Knows     uint32 `json:"knows_version"` // the highest cluster version that its program knows
 		Nodes     []struct {
 			ID   string `json:"id"`
 			Role string `json:"role"`
