@@ -12,6 +12,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// These steps call for help in every way there is. Each call has a tag, such as 夜017, under which the log
+// holds what happened to it. Names such as warden and shepherd are the roles of cast.go.
+
 // callForHelp has a person call in the background. call must return once the device can reach the site.
 // An emergency key sends no text with a tag, so a person's next call waits until this one is dealt with.
 func (n *night) callForHelp(p *person, what string, call func(tag string) error) {
@@ -26,7 +29,8 @@ func (n *night) callForHelp(p *person, what string, call func(tag string) error)
 		a.At = time.Now()
 		n.Say("%s %s", a.Tag, a.What)
 		n.withLog(func(l *Log) { l.Actions = append(l.Actions, a) })
-		if n.await(minute, func() bool { return n.knows(a.Tag, anyDispatcher, Received) }) {
+		reachedDispatcher := func() bool { return n.knows(a.Tag, anyDispatcher, Received) }
+		if n.await(minute, reachedDispatcher) {
 			n.await(minute, func() bool { return !p.alertOpen.Load() })
 		}
 		return nil
@@ -48,17 +52,20 @@ func (n *night) raise(p *person, selected fusion.Number, what string) {
 	})
 }
 
-// watchAlert reads whether the caller is told that a dispatcher has taken the alert.
+// watchAlert waits until the API tells the caller that a dispatcher has taken the alert. It logs that
+// claim in look, for Judge to check.
 func (n *night) watchAlert(p *person, id fusion.ID, look Look) (err error) {
 	n.await(alertStaysOpen*5, func() bool {
 		var page struct{ Items []state.Alert }
 		err = n.get(p, "/alerts", &page)
-		return err != nil || slices.ContainsFunc(page.Items, func(a state.Alert) bool {
-			if a.ID == id && a.AckedAt != 0 {
-				look.claim(Confirmed, anyDispatcher, "acknowledged")
-			}
-			return len(look.Claims) > 0
-		})
+		if err != nil {
+			return true
+		}
+		taken := slices.ContainsFunc(page.Items, func(a state.Alert) bool { return a.ID == id && a.AckedAt != 0 })
+		if taken {
+			look.claim(Confirmed, anyDispatcher, "acknowledged")
+		}
+		return taken
 	})
 	look.Ended = time.Now()
 	n.addLook(look)
@@ -114,7 +121,8 @@ func (n *night) helpByPageOffline() error {
 	n.callForHelp(p, what, func(string) error {
 		n.phone.busy.Lock()
 		defer n.phone.busy.Unlock()
-		defer p.network.disconnect()()
+		reconnect := p.network.disconnect()
+		defer reconnect()
 		if err := n.phone.holdEmergencyKey(); err != nil {
 			return err
 		}
@@ -144,6 +152,7 @@ func (n *night) helpByText() error {
 	return nil
 }
 
+// helpWithConfirmation puts a call for help into a reply that begins with 收到 (received).
 func (n *night) helpWithConfirmation() error {
 	n.textForHelp(n.anySite().withRole(villager), "收到，后山村有3人被困，请求救援", true)
 	return nil
@@ -154,6 +163,8 @@ func (n *night) helpByStranger() error {
 	return nil
 }
 
+// textForHelp has a person call for help by SMS. With confirms, the words also confirm the texts that the
+// person has received.
 func (n *night) textForHelp(p *person, words string, confirms bool) {
 	n.callForHelp(p, "writes by SMS: "+words, func(tag string) error {
 		return n.operator.reply(p, words+" "+tag, confirms)

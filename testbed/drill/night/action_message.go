@@ -9,8 +9,13 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// These steps send messages and orders. Each text holds a tag, such as 夜017, by which the simulated
+// devices recognise it. trackAction logs who was meant, and watches what the API and the console claim
+// about it.
+
 func (n *night) messageToGroup() error {
 	s := n.anySite()
+	// The dispatcher is listed twice, to send two messages in three.
 	from := pick(n, []*person{s.withRole(dispatcher), s.withRole(dispatcher), s.withRole(warden)})
 	return n.writeToGroup(from, pick(n, []*group{s.everybody, s.patrol}), pick(n, ordinaryPrecedences()))
 }
@@ -51,7 +56,8 @@ func (n *night) writeTo(
 	from *person, tag string, to fusion.Number, name string, people []*person, p fusion.Precedence,
 ) error {
 	id := sdk.NewID()
-	m := wire.MessageRequest{To: []fusion.Number{to}, Text: tag + " 请报告水位", Precedence: p, Sign: n.rand.IntN(3) == 0}
+	mustSign := n.rand.IntN(3) == 0
+	m := wire.MessageRequest{To: []fusion.Number{to}, Text: tag + " 请报告水位", Precedence: p, Sign: mustSign}
 	if err := n.post(from, id, "/messages", m, nil); err != nil {
 		return err
 	}
@@ -66,6 +72,7 @@ func (n *night) orderAt(s *place) error {
 	from, tag, g := s.withRole(dispatcher), n.newTag(), pick(n, []*group{s.everybody, s.patrol})
 	g.sentTags = append(g.sentTags, tag)
 	if g == s.everybody {
+		// The keeper's telephone stays in this group. It hears only the order's signal, which has no tag.
 		s.withRole(keeper).telephone.expectOrder(tag)
 	}
 	var order state.RollCall
@@ -74,7 +81,8 @@ func (n *night) orderAt(s *place) error {
 		return err
 	}
 	a := Action{Tag: tag, What: "orders " + n.describe(g) + " to evacuate", Meant: recipients(tag, from, g.members)}
-	view := messageView(g.number, order.ID.Derive("message")) // the answer comes before its message is written
+	// The API answers before the order's message is written, so the message's ID must be derived.
+	view := messageView(g.number, order.ID.Derive("message"))
 	n.trackAction(from, a, func(l *Look) error { return n.readOrder(l, from, order.ID) }, view)
 	return nil
 }

@@ -37,16 +37,18 @@ func (n *night) warningCancelled() error {
 	return n.post(s.withRole(dispatcher), sdk.NewID(), path+"/cancel", wire.NoticeNote{Note: "雨势减弱"}, nil)
 }
 
-// shortLivedWarning issues a warning that will end at once, and returns its path.
+// shortLivedWarning issues a warning that the caller is about to update or cancel, and returns its API
+// path.
 func (n *night) shortLivedWarning(s *place) (path string, err error) {
 	id, tag := sdk.NewID(), n.newTag()
 	err = n.warn(s, "/warnings", id, tag, "issues")
 	n.pause(n.seconds(0, 2))
-	n.markEnded(tag)
+	n.markEnded(tag) // from now on the server needn't show whom it hasn't reached
 	return "/warnings/" + id.String(), err
 }
 
-// warn warns a site's whole division, so the people of the sites below are recipients too.
+// warn warns a site's whole division, so the people of the sites below are recipients too. The simulated
+// devices recognise the warning by the tag in its texts. verb describes the action in the log.
 func (n *night) warn(s *place, path string, id fusion.ID, tag, verb string) error {
 	from := s.withRole(dispatcher)
 	draft := notify.WarningDraft{

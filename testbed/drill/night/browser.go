@@ -27,7 +27,7 @@ type browser struct {
 	url     string
 	ready   string       // an expression that is true once the page is in use
 	busy    sync.Mutex   // held while the person does something
-	loading sync.RWMutex // Chromium may never answer a call that a reload interrupts
+	loading sync.RWMutex // keeps calls and reloads apart: Chromium may never answer an interrupted call
 }
 
 func (n *night) openPages() error {
@@ -54,10 +54,14 @@ func (b *browser) start(c peer.ChromiumConfig) (err error) {
 		if err != nil {
 			return err
 		}
-		rules, c.TrustAlso = append(rules, "MAP "+node.HTTP+" "+relay), append(c.TrustAlso, node.Trust)
+		rules = append(rules, "MAP "+node.HTTP+" "+relay) // Chromium dials the relay instead of the node
+		c.TrustAlso = append(c.TrustAlso, node.Trust)
 	}
 	c.Dir, c.Resolve = filepath.Join(b.night.Dir, b.person.user()), strings.Join(rules, ",")
-	c.Script, c.Deaf, c.Microphone = browserScript, true, speech.Sound{Rate: 48000, Samples: make([]float64, 48000)}
+	c.Script = browserScript
+	c.Deaf = true // recording the page's sound would take most of the CPU time
+	// The microphone gets a second of silence.
+	c.Microphone = speech.Sound{Rate: 48000, Samples: make([]float64, 48000)}
 	// The browser must outlive a failure, so that close can take a screenshot.
 	b.Chromium, err = peer.StartChromium(context.WithoutCancel(b.night.ctx), c)
 	return err
@@ -92,6 +96,7 @@ func call[T any](b *browser, function string, args ...any) (T, error) {
 	defer b.loading.RUnlock()
 	ctx, cancel := context.WithTimeout(b.night.ctx, minute)
 	defer cancel()
+	// The append makes no arguments [] instead of null.
 	list, _ := json.Marshal(append([]any{}, args...)) // they are strings and numbers
 	return peer.Eval[T](ctx, b.Page, fmt.Sprintf("window.night.%s(...%s)", function, list))
 }

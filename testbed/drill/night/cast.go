@@ -63,8 +63,8 @@ type person struct {
 	unit          fusion.Number
 	mobile        string
 	account       peer.Account
-	deleted       bool
-	addressedTags []string // of the actions that were sent to the person
+	deleted       bool     // not in the address book; true of the stranger from the start
+	addressedTags []string // the tags (such as 夜017) that identify the actions sent to the person
 
 	client    *sdk.Client   // of a console or a phone page
 	network   deviceNetwork // of the client
@@ -73,7 +73,7 @@ type person struct {
 
 	calling   sync.Mutex             // held during a call for help
 	callTag   atomic.Pointer[string] // of that call
-	alertOpen atomic.Bool            // a dispatcher is dealing with it
+	alertOpen atomic.Bool            // a dispatcher is dealing with that call's alert
 }
 
 func (p *person) party() Party { return Party{p.name, p.place.name} }
@@ -93,8 +93,8 @@ type place struct {
 	number         fusion.Site
 	name, code     string
 	parent         *place
-	runsOldRelease bool // its people only receive
-	hasPlan        bool
+	runsOldRelease bool      // its people only receive
+	hasPlan        bool      // it has started a plan
 	invitation     fusion.ID // of the team that the guest has joined
 	people         []*person
 	everybody      *group
@@ -104,9 +104,9 @@ type place struct {
 	initialNodes []*site.Node              // its nodes at the start; site.Nodes grows in the script's goroutine
 	node         *site.Node                // the one that the devices use; it never dies
 	callback     atomic.Pointer[site.Node] // the one that takes replies by SMS
-	cuts, shapes holds                     // of the link to its parent
-	endOutage    func()                    // of that link
-	shiftChanges holds
+	cuts, shapes holds                     // count the events that now cut, or impair, the link to its parent
+	endOutage    func()                    // logs the end of that link's outage
+	shiftChanges holds                     // counts the events that now keep the dispatcher away from the position
 }
 
 func (s *place) party() Party { return Party{s.name, s.name} }
@@ -118,7 +118,8 @@ func (s *place) withRole(r role) *person {
 // present returns the people who weren't deleted, without the dispatcher. With roles it returns only those.
 func (s *place) present(roles ...role) []*person {
 	return slices.DeleteFunc(slices.Clone(s.people), func(p *person) bool {
-		return p.deleted || p.role == dispatcher || len(roles) > 0 && !slices.Contains(roles, p.role)
+		hasOtherRole := len(roles) > 0 && !slices.Contains(roles, p.role)
+		return p.deleted || p.role == dispatcher || hasOtherRole
 	})
 }
 
@@ -166,8 +167,10 @@ func (n *night) castPeople() {
 			roles = append(roles, radios)
 		}
 		for i, r := range roles {
+			// A name is the first two characters of the site's name, and the role: 丽水值班员.
 			p := &person{name: string([]rune(s.name)[:2]) + string(r), role: r, place: s, deleted: r == stranger}
-			if p.unit = fusion.NewNumber(s.number, uint16(2000+i)); r.hasMobile() {
+			p.unit = fusion.NewNumber(s.number, uint16(2000+i))
+			if r.hasMobile() {
 				p.mobile = fmt.Sprintf("139%08d", p.unit)
 			}
 			s.people, n.people = append(s.people, p), append(n.people, p)

@@ -9,10 +9,14 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// The read functions ask the API what an action's sender is told, and note it in a Look: each success as a
+// claim, and each person or site that is shown as not reached in Look.Named. Judge later compares both
+// with what really arrived. A claim's last argument is the wording that a finding quotes.
+
 // list is a page of a list. The night's lists fit on one.
 type list[T any] struct{ Items []T }
 
-// summary is the API's answer to "who was reached?". Release 9821d353 has none.
+// summary is the API's answer to "who was reached?". An older server (release 9821d353) has none.
 type summary struct {
 	Step              int
 	Done              bool
@@ -20,7 +24,7 @@ type summary struct {
 	People            struct{ Delivered, Confirmed int }
 	Unreached         []struct {
 		Site fusion.Site
-		Unit fusion.Number
+		Unit fusion.Number // 0: the whole site
 	}
 }
 
@@ -28,7 +32,11 @@ func (n *night) addSummary(l *Look, s summary) {
 	l.claimCount(Received, s.People.Delivered+s.People.Confirmed, "delivered or confirmed")
 	l.claimCount(Confirmed, s.People.Confirmed, "confirmed")
 	if s.Done {
-		l.claimAll(map[bool]Fact{false: Received, true: Confirmed}[s.NeedsConfirmation], "done")
+		fact := Received
+		if s.NeedsConfirmation {
+			fact = Confirmed
+		}
+		l.claimAll(fact, "done")
 	}
 	for _, u := range s.Unreached {
 		if p := n.personOf(u.Unit); p != nil {
@@ -71,7 +79,7 @@ func (n *night) readMessage(l *Look, viewer *person, id fusion.ID) error {
 			l.Named = append(l.Named, p.name)
 		}
 	}
-	var carriages list[wire.CarriageInfo]
+	var carriages list[wire.CarriageInfo] // how far the message has come towards each other site
 	err = n.get(viewer, "/messages/"+id.String()+"/carriage", &carriages)
 	for _, c := range carriages.Items {
 		if name := n.placeOf(c.Site).name; c.State == state.Arrived {
@@ -110,7 +118,7 @@ func (n *night) readNotice(l *Look, viewer *person, id fusion.ID) error {
 	var notice struct {
 		Tally    state.Tally
 		Sites    []state.SiteTally
-		Unlisted []state.SiteTally
+		Unlisted []state.SiteTally // sites that have counted unreached people, but not yet named them
 		Silent   []struct{ Site fusion.Site }
 	}
 	if err := n.get(viewer, "/notices/"+id.String(), &notice); err != nil {
@@ -119,7 +127,7 @@ func (n *night) readNotice(l *Look, viewer *person, id fusion.ID) error {
 	l.claimCount(Received, notice.Tally.Delivered, "delivered")
 	l.claimCount(Confirmed, notice.Tally.Confirmed, "confirmed")
 	for _, s := range notice.Sites {
-		if s.Came != 0 {
+		if hasNotice := s.Came != 0; hasNotice {
 			l.claim(Received, n.placeOf(s.Site).name, "came")
 		}
 	}
@@ -169,7 +177,9 @@ func (n *night) readReport(l *Look, viewer *person, id fusion.ID) error {
 	if err := n.get(viewer, "/reports/"+id.String(), &r); err != nil {
 		return err
 	}
-	if above := viewer.place.parent.name; !addReport(l, r, above) && !summarised {
+	above := viewer.place.parent.name
+	arrived := addReport(l, r, above)
+	if !arrived && !summarised {
 		l.Named = append(l.Named, above)
 	}
 	return nil
@@ -187,7 +197,8 @@ func (n *night) readFieldReport(l *Look, viewer *person, id fusion.ID) error {
 }
 
 func addReport(l *Look, r state.Report, to string) (arrived bool) {
-	if arrived = r.State == state.ReportArrived || r.State == state.ReportReceived; arrived {
+	arrived = r.State == state.ReportArrived || r.State == state.ReportReceived
+	if arrived {
 		l.claim(Received, to, "arrived")
 	}
 	if r.State == state.ReportReceived {
@@ -216,9 +227,9 @@ func (n *night) readStep(l *Look, viewer *person, run fusion.ID, number int) err
 	step := info.Steps[number-1]
 	l.Named = append(l.Named, step.Result.Missing...)
 	switch {
-	case step.State != state.StepDone:
+	case step.State != state.StepDone: // it claims nothing yet
 	case step.Step.Kind == state.CallStep && len(step.Result.Objects) > 0:
-		return n.readNotice(l, viewer, step.Result.Objects[0])
+		return n.readNotice(l, viewer, step.Result.Objects[0]) // the step's call list
 	default:
 		l.claimAll(Received, "done")
 	}

@@ -67,7 +67,7 @@ func (n *night) enterSite(s *place) error {
 	}
 	people := append(s.present(), s.withRole(dispatcher))
 	for _, p := range people {
-		if p.role != guest {
+		if p.role != guest { // the guest's unit is made by enrolGuest
 			err = errors.Join(err, n.enterPerson(p))
 		}
 	}
@@ -111,7 +111,8 @@ func (n *night) enterPerson(p *person) (err error) {
 		unit.Kind = state.GatewayUnit
 	}
 	err = n.administer(p.place, http.MethodPut, "/units/"+p.unit.String(), unit, nil)
-	if err != nil || !p.role.hasPhone() && !p.role.hasConsole() {
+	needsLogin := p.role.hasPhone() || p.role.hasConsole()
+	if err != nil || !needsLogin {
 		return err
 	}
 	var made struct{ Password string }
@@ -167,7 +168,7 @@ func (n *night) connectDevices() error {
 				err = n.connectTelephone(p)
 			case p.role == radios:
 				err = n.connectRadios(p)
-			case p.role.hasConsole(), p.role.hasPhone() && p.role != volunteer:
+			case p.role.hasConsole(), p.role.hasPhone() && p.role != volunteer: // the volunteer's phone is a browser
 				err = n.connectClient(p)
 			}
 			if err != nil {

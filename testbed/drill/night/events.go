@@ -39,7 +39,7 @@ func (n *night) takeOut(g *group, p *person) error {
 	}
 	n.Say("%s is taken out of %s", p.name, n.describe(g))
 	g.remove(p)
-	n.withdraw(p.name, g.sentTags)
+	n.withdraw(p.name, g.sentTags) // what was sent to the group need no longer reach the person
 	return n.administer(p.place, http.MethodDelete, memberPath(g, p), nil, nil)
 }
 
@@ -92,7 +92,10 @@ func (n *night) endShift() error {
 		path := "/positions/" + s.position().String() + "/" + action
 		n.failOn(n.post(p, sdk.NewID(), path, map[string]string{"note": "交接班"}, nil))
 	}
-	n.endAfter(n.seconds(1, 4), s.shiftChanges.acquire(func() { act("leave") }, func() { act("take") }))
+	away := n.seconds(1, 4)
+	// If shift changes overlap, the first leaves the position, and the last to end takes it again.
+	comeBack := s.shiftChanges.acquire(func() { act("leave") }, func() { act("take") })
+	n.endAfter(away, comeBack)
 	return nil
 }
 
@@ -100,7 +103,7 @@ func (n *night) endShift() error {
 func (n *night) allAtOnce() error {
 	n.Say("ten things happen at once")
 	for range 10 {
-		if n.serial >= MaxActions {
+		if n.serial >= MaxActions { // serial counts the actions so far
 			break
 		}
 		if err := pick(n, []func() error{n.helpByPhone, n.helpByText, n.messageToGroup})(); err != nil {

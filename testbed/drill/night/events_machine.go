@@ -21,15 +21,15 @@ func (n *night) killNode() error {
 	what := fmt.Sprintf("%s of %s is killed", node.ID, s.name)
 	n.Say("%s", what)
 	node.Kill()
-	end := n.outage(what, s)
+	endOutage := n.outage(what, s)
 	n.after(outageLag+10*time.Second, func() error {
-		end()
+		endOutage()
 		return node.Up(n.ctx)
 	})
 	return nil
 }
 
-// addNode gives the city a second node. The operator sends all replies there from then on.
+// addNode gives the city a second node. The SMS operator sends all replies there from then on.
 func (n *night) addNode() error {
 	s := n.city()
 	n.Say("%s gets a second node", s.name)
@@ -53,7 +53,14 @@ func (n *night) loseSpeechProgram() error {
 
 // setClock makes the township's clock a day slow in one night of four, and a day fast in another.
 func (n *night) setClock() error {
-	s, by := n.township(), map[uint64]time.Duration{0: -24 * time.Hour, 2: 24 * time.Hour}[n.Seed%4]
+	s := n.township()
+	var by time.Duration
+	switch n.Seed % 4 {
+	case 0:
+		by = -24 * time.Hour
+	case 2:
+		by = 24 * time.Hour
+	}
 	if by == 0 || n.Short {
 		return nil
 	}
@@ -71,7 +78,8 @@ func (n *night) setClock() error {
 // hasDisk reports whether the township has a file system of its own, which only root can make.
 func (n *night) hasDisk() bool { return !n.Short && os.Geteuid() == 0 }
 
-// fillDisk leaves the township less than its reserve, and then does everything that the reserve is kept for.
+// fillDisk fills the township's disk into the space that the server reserves for emergencies. Then it
+// sends everything that must still work: calls for help, a flash message, an order and a warning.
 func (n *night) fillDisk() error {
 	if !n.hasDisk() {
 		n.Say("left out without root: a full disk")
@@ -79,7 +87,7 @@ func (n *night) fillDisk() error {
 	}
 	s := n.township()
 	n.Say("the disk of %s is nearly full", s.name)
-	if err := s.node.Starve(12 << 20); err != nil { // the drills' servers keep a reserve of 16 MB
+	if err := s.node.Starve(12 << 20); err != nil { // leaves 12 MB free; the drills' servers reserve 16 MB
 		return err
 	}
 	noticed := n.await(minute, func() bool {
@@ -89,7 +97,8 @@ func (n *night) fillDisk() error {
 	if !noticed {
 		return fmt.Errorf("%s doesn't notice that its disk is full", s.name)
 	}
-	n.after(n.seconds(4, 10), s.node.Feed) // until then the server asks other requests to wait
+	// Feed frees the space again. Until then the server asks less urgent requests to wait.
+	n.after(n.seconds(4, 10), s.node.Feed)
 	n.raise(s.withRole(warden), s.everybody.number, "presses the emergency key while the disk is full")
 	n.textForHelp(s.withRole(villager), "救命 山洪下来了", false)
 	return errors.Join(n.writeToGroup(s.withRole(dispatcher), n.shared, fusion.Flash), n.orderAt(s), n.warningAt(s))

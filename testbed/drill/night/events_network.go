@@ -13,7 +13,8 @@ import (
 func (n *night) loseNetwork() error {
 	p := n.anySite().withRole(driver)
 	n.Say("%s loses the network", p.name)
-	if reconnect := p.network.disconnect(); n.rand.IntN(4) > 0 {
+	reconnect := p.network.disconnect()
+	if comesBack := n.rand.IntN(4) > 0; comesBack {
 		n.endAfter(n.seconds(3, 12), reconnect)
 	}
 	return nil
@@ -25,7 +26,8 @@ func (n *night) pageLosesNetwork() error {
 		n.phone.busy.Lock()
 		defer n.phone.busy.Unlock()
 		n.Say("the real phone page loses the network")
-		defer n.phone.person.network.disconnect()()
+		reconnect := n.phone.person.network.disconnect()
+		defer reconnect()
 		n.pause(away)
 		return nil
 	})
@@ -43,7 +45,8 @@ func (n *night) reloadPages() error {
 func (n *night) openSecondPage() error {
 	p, duration := n.anySite().withRole(clerk), n.seconds(2, 8)
 	n.Say("%s opens a second page", p.name)
-	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: sdk.Handler{Event: (&reader{night: n, person: p}).take}})
+	witness := &reader{night: n, person: p}
+	page := p.client.Roam(sdk.RoamConfig{After: onlyNewEvents, Handler: sdk.Handler{Event: witness.take}})
 	n.inBackground(func() error {
 		ctx, cancel := context.WithTimeout(n.ctx, duration)
 		defer cancel()
@@ -55,19 +58,23 @@ func (n *night) openSecondPage() error {
 	return nil
 }
 
+// anySiteWithParent returns a random site other than the city, which is the first.
+func (n *night) anySiteWithParent() *place { return pick(n, n.places[1:]) }
+
 func (n *night) cutLink() error {
-	n.endAfter(n.seconds(3, 10), n.cut(pick(n, n.places[1:])))
+	n.endAfter(n.seconds(3, 10), n.cut(n.anySiteWithParent()))
 	return nil
 }
 
 // cutLinkForGood cuts a link some time later, so that a part of the night has all links.
 func (n *night) cutLinkForGood() error {
-	s := pick(n, n.places[1:])
+	s := n.anySiteWithParent()
 	n.endAfter(n.seconds(0, 10), func() { n.cut(s) })
 	return nil
 }
 
-// cut silently cuts the link between a site and its parent.
+// cut silently cuts the link between a site and its parent. Cuts may overlap: acquire runs its first
+// function when the first cut begins, and its second when the last one is healed.
 func (n *night) cut(s *place) (heal func()) {
 	link, what := n.sites.Links[s.name], fmt.Sprintf("the link between %s and %s is cut", s.name, s.parent.name)
 	n.Say("%s", what)
@@ -82,7 +89,7 @@ func (n *night) cut(s *place) (heal func()) {
 
 // changeAddress lets the county's packets come from a new address, while the old one goes dead.
 func (n *night) changeAddress() error {
-	s := pick(n, n.places[1:])
+	s := n.anySiteWithParent()
 	n.Say("an address changes on the link between %s and %s", s.name, s.parent.name)
 	n.sites.Links[s.name].Rebind()
 	return nil
@@ -90,7 +97,7 @@ func (n *night) changeAddress() error {
 
 // thinLink slows a link down to the rate of a satellite telephone.
 func (n *night) thinLink() error {
-	s := pick(n, n.places[1:])
+	s := n.anySiteWithParent()
 	thin := link.Shape{Rate: 32_000, Delay: 300 * time.Millisecond}
 	n.reshape(s, n.seconds(5, 20), "thin", thin, thin)
 	return nil
@@ -98,8 +105,8 @@ func (n *night) thinLink() error {
 
 // oneWayLink lets a site hear its neighbour, but not be heard.
 func (n *night) oneWayLink() error {
-	s := pick(n, n.places[1:])
-	shapes := []link.Shape{{}, {MTU: 1}} // no datagram is that small
+	s := n.anySiteWithParent()
+	shapes := []link.Shape{{}, {MTU: 1}} // one direction is perfect; no datagram fits through the other
 	first := n.rand.IntN(2)
 	n.reshape(s, n.seconds(3, 15), "one-way", shapes[first], shapes[1-first])
 	return nil

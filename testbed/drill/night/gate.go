@@ -18,19 +18,22 @@ type holds struct {
 func (h *holds) acquire(begin, end func()) (release func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.count++; h.count == 1 {
+	h.count++
+	if h.count == 1 {
 		begin()
 	}
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		if h.count--; h.count == 0 {
+		h.count--
+		if h.count == 0 {
 			end()
 		}
 	}
 }
 
-// deviceNetwork is the network of one device. While it is held, the device has no connection and gets none.
+// deviceNetwork is the network of one device. holds counts the disconnections that are in force. While
+// there is one, the device's connections are closed and it can't dial.
 type deviceNetwork struct {
 	holds
 	open []net.Conn
@@ -45,7 +48,7 @@ func (g *deviceNetwork) dial(ctx context.Context, network, address string) (net.
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.count > 0 {
+	if disconnected := g.count > 0; disconnected {
 		return nil, errors.Join(errNoNetwork, conn.Close())
 	}
 	g.open = append(g.open, conn)

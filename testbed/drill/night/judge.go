@@ -7,6 +7,10 @@ import (
 	"time"
 )
 
+// A look is one reading of what the server shows an action's sender: claims of success ("green"), and the
+// unreached parties (people or sites). A witness is a simulated device that notes what really arrived. A
+// light is a reading of a site's overall state that said 正常 (normal).
+
 const (
 	// minute is the time in which a call for help must be shown, and an unreached party named.
 	minute = time.Minute
@@ -79,10 +83,10 @@ func Judge(l Log) Verdict {
 type judge struct {
 	Verdict
 	witnesses
-	done map[[5]string]bool
+	done map[[5]string]bool // the keys that firstTime has seen
 }
 
-// firstTime reports whether a key is new.
+// firstTime reports whether a key of up to five parts is new, and remembers it.
 func (j *judge) firstTime(key ...string) bool {
 	var k [5]string
 	copy(k[:], key)
@@ -120,7 +124,7 @@ func (j *judge) checkClaims(a Action, look Look) {
 			if n := j.count(a.Tag, c.Fact, look.Ended); n < c.Count {
 				j.addFinding(FalseGreen, a, look.Source, "the count", claimText, fmt.Sprintf("the witnesses count %d", n))
 			}
-		default:
+		default: // the claim is about everybody who was meant
 			j.checkAllReached(a, look, c.Fact, claimText)
 		}
 	}
@@ -138,7 +142,7 @@ func (j *judge) checkAllReached(a Action, look Look, claimed Fact, claimText str
 	}
 }
 
-// checkMisses checks that a look shows every unreached party. It may omit them during the first minute.
+// checkMisses checks that a look shows every unreached party. The look may omit them during the first minute.
 func (j *judge) checkMisses(a Action, look Look) {
 	if !look.Complete || a.Ended {
 		return
@@ -163,8 +167,9 @@ func (l Look) showsUnreached(p Party) bool {
 func (j *judge) checkLight(l Light, outages []Outage) {
 	j.Lights++
 	for _, o := range outages {
-		// The outage began at least outageLag before the reading, and lasted until the reading's end.
-		mustHaveNoticed := o.Site == l.Site && l.Began.Sub(o.From) >= outageLag && !cmp.Or(o.To, l.Ended).Before(l.Ended)
+		beganLongBefore := l.Began.Sub(o.From) >= outageLag
+		lastedThroughReading := !cmp.Or(o.To, l.Ended).Before(l.Ended) // To is zero while the outage lasts
+		mustHaveNoticed := o.Site == l.Site && beganLongBefore && lastedThroughReading
 		if mustHaveNoticed && j.firstTime("light", l.Source, o.Site, o.What) {
 			j.Findings = append(j.Findings, Finding{FalseGreen, o.What, o.Site, l.Source + ` says "正常"`,
 				fmt.Sprintf("that has lasted for %.0f s", l.Began.Sub(o.From).Seconds())})

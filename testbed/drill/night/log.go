@@ -11,7 +11,7 @@ type Log struct {
 	Lights    []Light
 }
 
-// Party is a person or a whole site. A site is its own Site.
+// Party is a person or a whole site. For a site, Name and Site are both the site's name.
 type Party struct{ Name, Site string }
 
 func (p Party) isSite() bool { return p.Name == p.Site }
@@ -39,7 +39,7 @@ const (
 	StoodIn               // a deputy has confirmed it after being told to stand in for the party
 )
 
-// Sighting is a witness's note that a fact has become true.
+// Sighting is a note by a witness, the simulated device of a party, that a fact has become true.
 type Sighting struct {
 	Tag, Party string
 	Fact       Fact
@@ -73,7 +73,7 @@ type Outage struct {
 	From, To   time.Time // To is zero while it lasts
 }
 
-// Light is a reading of a site's overall state that said 正常.
+// Light is a reading of a site's overall state that said 正常 (normal).
 type Light struct {
 	Site, Source string
 	Began, Ended time.Time

@@ -17,7 +17,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
-// MaxActions is the most actions of a night. Each needs a pitch of its own on the telephones.
+// MaxActions is the most actions of a night. The simulated telephones tell actions apart by a tone, and
+// each action needs a pitch of its own.
 const MaxActions = 150
 
 // Config configures a night.
@@ -27,7 +28,8 @@ type Config struct {
 	Dir     string // for everything that the night writes
 	Seed    uint64
 	Actions int // about so many, and each kind at least once; at most MaxActions
-	// Short leaves out the events that take long, and ends as soon as everybody is reached or named.
+	// Short leaves out the events that take long, and ends as soon as everybody is reached or
+	// shown as unreached.
 	Short bool
 	Say   func(format string, args ...any) // tells of the progress; it is called from many goroutines
 }
@@ -37,7 +39,7 @@ type night struct {
 	Config
 	recorder
 	rand   *rand.Rand
-	serial int // of the latest tag
+	serial int // counts the actions; it is the number in the latest action's tag
 
 	sites    *federation.Federation
 	places   []*place
@@ -84,7 +86,8 @@ func Run(ctx context.Context, c Config) (Verdict, error) {
 	return Judge(n.log), nil
 }
 
-// awaitWitnesses gives passive witnesses time to confirm the last claims.
+// awaitWitnesses waits a while for findings to go away. Some simulated devices (passive witnesses) note an
+// arrival only after the server has claimed it.
 func (n *night) awaitWitnesses() {
 	n.await(witnessLag, func() (clean bool) {
 		n.withLog(func(l *Log) { clean = len(Judge(*l).Findings) == 0 })
@@ -94,7 +97,7 @@ func (n *night) awaitWitnesses() {
 
 func (n *night) close() {
 	n.keepLogs()
-	n.fail(nil)
+	n.fail(nil) // ends ctx, which stops the devices
 	for _, f := range slices.Backward(n.cleanups) {
 		f()
 	}

@@ -11,10 +11,14 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
+// A Look is one reading of what the console shows about an action: its claims of success, and in Named the
+// people and sites that it shows as not reached. A minute after the action, all the unreached must be
+// shown.
+
 // consolePage is the dispatcher's console in Chromium.
 type consolePage struct {
 	*browser
-	// busy guards these.
+	// browser.busy guards these fields.
 	incompleteLooks int  // final looks that didn't show every unreached party
 	summarises      bool // the page has shown a summary of deliveries
 }
@@ -63,7 +67,7 @@ func (n *night) openConsole() error {
 
 func (c *consolePage) saysNormal() bool { return c.callBool("saysNormal") }
 
-// watch reads what the console shows about an action: soon after it, and after its minute.
+// watch reads what the console shows about an action: soon after it, and a minute after it.
 func (c *consolePage) watch(tag string, began time.Time, view pageView) error {
 	return c.night.follow(began, []time.Duration{5 * time.Second}, func() (Look, error) {
 		c.busy.Lock()
@@ -101,7 +105,7 @@ type shown struct {
 	Found     bool
 	Summary   bool
 	Green     []string // the words that say that everybody has it
-	Delivered int      // the counts of the marks
+	Delivered int      // the counts shown as 已送达 (delivered) and 已确认 (confirmed)
 	Confirmed int
 	Arrived   []string // the names of the sites that have it
 	Unreached []string // the names of the sites and people that don't
@@ -130,6 +134,7 @@ func (c *consolePage) look(tag string, view pageView) (Look, error) {
 		if strings.Contains(unreached, place.name) || strings.Contains(unreached, fmt.Sprint("site-", place.number)) {
 			l.Named = append(l.Named, place.name)
 		}
+		// The sites below get a notice only through this site.
 		if view.Element == "notice" && strings.Contains(unreached, place.name) {
 			c.night.markSubtreeUnreached(&l, place)
 		}

@@ -11,14 +11,16 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// undoTime is a little more than the time in which the page takes a second press for the first one.
+// undoTime is the pause between two presses of the emergency key. The page treats an earlier second press
+// as part of the first.
 const undoTime = 6 * time.Second
 
-// phonePage is the volunteer's phone page in Chromium, and the witness there.
+// phonePage is the volunteer's phone page in Chromium. It is also a witness: it logs which actions, known
+// by the tags in their texts, really arrive there.
 type phonePage struct {
 	*browser
 	group   *group    // the one that is selected
-	pressed time.Time // busy guards it
+	pressed time.Time // when the emergency key last went off; browser.busy guards it
 	// alertTag is the tag of the alert that the page shows. It is separate from person.callTag, which changes
 	// some seconds before the next press.
 	alertTag atomic.Pointer[string]
@@ -64,7 +66,9 @@ func (m *phonePage) attend() {
 	}
 	n.witnessPassively(m.person.name, Received, seen.Received...)
 	n.witnessPassively(m.person.name, Confirmed, seen.Confirmed...)
-	if seen.Alert != "" && tag != nil && tag == m.alertTag.Load() {
+	// If the key was pressed again during the reading, it is unclear which alert the page spoke of.
+	sameAlert := tag != nil && tag == m.alertTag.Load()
+	if seen.Alert != "" && sameAlert {
 		l := Look{Tag: *tag, Source: byPhone, Began: began, Ended: time.Now()}
 		l.claim(Confirmed, anyDispatcher, seen.Alert)
 		n.addLook(l)

@@ -10,7 +10,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
-// A telephone can't read, so the servers' speech program says each tag as a tone of its own. These are in Hz.
+// Each action's text holds a tag with a serial number, such as 夜017. A simulated telephone can't understand
+// speech, so the servers' text-to-speech program is replaced by one that plays a tone for each tag. In Hz:
 const (
 	lowestPitch = 1300 // above the server's chime and signals
 	pitchStep   = 12
@@ -68,10 +69,15 @@ func pitchIn(pcm []int16) float64 {
 	var middle, product, sides float64
 	for i := 1; i+1 < len(pcm); i++ {
 		x, around := float64(pcm[i]), (float64(pcm[i-1])+float64(pcm[i+1]))/2
-		middle, product, sides = middle+x*x, product+x*around, sides+around*around
+		middle += x * x
+		product += x * around
+		sides += around * around
 	}
-	const quietest, impurity = 300, 0.002
-	if middle <= quietest*quietest*float64(len(pcm)) || sides-product*product/middle > impurity*middle {
+	const quietest, impurity = 300, 0.002 // an RMS amplitude; the share of the energy that the fit may miss
+	if tooQuiet := middle <= quietest*quietest*float64(len(pcm)); tooQuiet {
+		return 0
+	}
+	if residual := sides - product*product/middle; residual > impurity*middle {
 		return 0
 	}
 	return math.Acos(product/middle) * codec.PCMRate / (2 * math.Pi)

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// tagPattern finds the tags in any text. browser.js and the speech program have the same pattern.
+// tagPattern finds tags, such as 夜017 (night 017). A tag in an action's text identifies the action on any
+// device. browser.js and the speech program have the same pattern.
 var tagPattern = regexp.MustCompile(`夜[0-9]{3}`)
 
 func tagOf(serial int) string { return fmt.Sprintf("夜%03d", serial) }
@@ -33,7 +34,8 @@ func (r *recorder) witness(party string, f Fact, tags ...string) {
 	r.addSighting(party, f, false, tags)
 }
 
-// witnessPassively is witness for a device that doesn't answer, or has answered already.
+// witnessPassively is witness for a device that doesn't answer, or has answered already. The server may
+// then know the fact first, and Judge allows for that.
 func (r *recorder) witnessPassively(party string, f Fact, tags ...string) {
 	r.addSighting(party, f, true, tags)
 }
@@ -60,7 +62,8 @@ func (r *recorder) addLook(look Look) {
 	r.withLog(func(l *Log) { l.Looks = append(l.Looks, look) })
 }
 
-// accountsFor reports whether everybody who was meant is reached by now, or named by a look.
+// accountsFor reports whether each intended recipient of the look's action is reached by now, or is shown
+// as unreached by the look.
 func (r *recorder) accountsFor(look Look) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -9,10 +9,10 @@ import (
 // pace is the pause between two steps of the script. A longer step goes on beside the next steps.
 const pace = 250 * time.Millisecond
 
-// step is a kind of action or event.
+// step is a kind of action (somebody sends something) or of event (something changes or breaks).
 type step struct {
 	play   func(*night) error
-	weight int  // its share of the steps that are drawn after each kind was taken once
+	weight int  // its relative chance of being drawn again; 0: the script has it only once
 	long   bool // a short night leaves it out
 }
 
@@ -83,7 +83,7 @@ func (n *night) script() []step {
 }
 
 func (n *night) play() error {
-	n.devices.Go(n.watchLights)
+	n.devices.Go(n.watchLights) // logs whenever a site says that all is well
 	for _, s := range n.script() {
 		if err := s.play(n); err != nil {
 			return fmt.Errorf("after %s: %w", tagOf(n.serial), err)
@@ -95,7 +95,7 @@ func (n *night) play() error {
 	return nil
 }
 
-// newTag returns the tag of the next action.
+// newTag returns the tag of the next action, such as 夜017. Devices recognise the action by it.
 func (n *night) newTag() string {
 	n.serial++
 	return tagOf(n.serial)
@@ -111,7 +111,8 @@ func recipients(tag string, from *person, people []*person) (meant []Party) {
 		if p.place != from.place && !slices.Contains(meant, p.place.party()) {
 			meant = append(meant, p.place.party())
 		}
-		meant, p.addressedTags = append(meant, p.party()), append(p.addressedTags, tag)
+		meant = append(meant, p.party())
+		p.addressedTags = append(p.addressedTags, tag)
 	}
 	return meant
 }
@@ -127,7 +128,8 @@ func (n *night) trackAction(from *person, a Action, read func(*Look) error, view
 	}
 }
 
-// anySite returns a random sending site. It favours browserSite, whose console shows only its own actions.
+// anySite returns a random sending site. It favours the site whose console is open in Chromium, since only
+// that site's actions can be checked on a real page.
 func (n *night) anySite() *place {
 	if n.Short {
 		return n.browserSite()

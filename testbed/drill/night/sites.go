@@ -43,8 +43,8 @@ func (n *night) startSites() error {
 	for _, s := range n.places {
 		s.site = n.sites.Sites[s.number]
 		s.initialNodes = slices.Clone(s.site.Nodes)
-		s.node = s.initialNodes[len(s.initialNodes)/2]
-		s.callback.Store(s.node)
+		s.node = s.initialNodes[len(s.initialNodes)/2] // the middle node, which killNode spares
+		s.callback.Store(s.node)                       // takes the replies by SMS
 	}
 	return n.county().site.Await(ctx, "its links", func() bool {
 		list, _ := federation.States(ctx, n.county().node) // an error gives an empty list
@@ -76,7 +76,8 @@ func (n *night) federationConfig() (c federation.Config, err error) {
 		case s.runsOldRelease:
 			p.Binary = n.From
 		case s == n.township():
-			p.First, p.Disk = repeater, n.hasDisk()
+			p.First = repeater // settings for the site's first node
+			p.Disk = n.hasDisk()
 		case s == n.county() && !n.Short:
 			p.Nodes = 3
 		}
@@ -89,7 +90,8 @@ func (n *night) federationConfig() (c federation.Config, err error) {
 	return c, nil
 }
 
-// tieAbove returns a site's link to its parent. The county dials, since a link leads to one node, which may die.
+// tieAbove returns a site's link to its parent. Every link has the county at one end, and the county
+// dials: a link leads to a single node, and the county's nodes may be killed.
 func (n *night) tieAbove(s *place) federation.Tie {
 	far := s
 	if s == n.county() {

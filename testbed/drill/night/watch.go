@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
+// A Look is one reading of what the server shows an action's sender. Its claims are the successes shown,
+// which Judge later compares with what really arrived.
+
 // The sources of claims.
 const (
 	byAPI     = "the API"
@@ -46,8 +49,8 @@ func isNotFound(err error) bool {
 	return ok && r.Status == http.StatusNotFound
 }
 
-// follow calls look at some times after an action, and a last time after its minute. In a short night it calls it
-// every few seconds, until everybody is accounted for.
+// follow calls look at the early times after an action began, and a last time after a minute. A short
+// night looks every 3 s instead, and stops once everybody is reached or shown as unreached.
 func (n *night) follow(began time.Time, early []time.Duration, look func() (Look, error)) error {
 	for i := 0; ; i++ {
 		due := minute
@@ -60,8 +63,11 @@ func (n *night) follow(began time.Time, early []time.Duration, look func() (Look
 			return nil
 		}
 		l, err := look()
-		if err != nil || l.Began.Sub(began) >= minute || n.Short && l.Complete && n.accountsFor(l) {
+		if err != nil || l.Began.Sub(began) >= minute {
 			return err
+		}
+		if n.Short && l.Complete && n.accountsFor(l) {
+			return nil
 		}
 	}
 }
@@ -73,7 +79,7 @@ func (n *night) watch(tag string, began time.Time, read func(*Look) error) error
 		l := Look{Tag: tag, Source: byAPI, Began: time.Now(), Complete: true}
 		err := read(&l)
 		if isNotFound(err) && l.Began.Sub(began) < minute {
-			return Look{}, nil // a node without a leader holds it outside the record
+			return Look{}, nil // the action may still wait in the outbox of a node that has no leader
 		}
 		if err != nil {
 			return l, fmt.Errorf("read the claims about %s: %w", tag, err)

@@ -13,13 +13,16 @@ import (
 	"github.com/guantong-net/guantong/fusion/state"
 )
 
+// onlyNewEvents is the RoamConfig.After of a page that wants no earlier events.
+const onlyNewEvents = -1
+
 // connectClient puts a person at a console or a phone page, which the Go client plays.
 func (n *night) connectClient(p *person) error {
 	if err := p.makeClient(); err != nil {
 		return err
 	}
 	if err := n.retry(func() error { return n.logIn(p) }); err != nil || p.role == sleeper {
-		return err
+		return err // the sleeper's page stays closed
 	}
 	handler := sdk.Handler{Event: (&reader{night: n, person: p}).take}
 	if p.role == dispatcher {
@@ -28,7 +31,7 @@ func (n *night) connectClient(p *person) error {
 		}
 		handler = n.deskHandler(p)
 	}
-	page := p.client.Roam(sdk.RoamConfig{After: -1, Handler: handler})
+	page := p.client.Roam(sdk.RoamConfig{After: onlyNewEvents, Handler: handler})
 	n.devices.Go(func() {
 		if err := page.Run(n.ctx); p.role != student { // the student may be deleted, which ends the session
 			n.failOn(fmt.Errorf("%s has lost the site: %w", p.name, err))
@@ -89,11 +92,12 @@ func (n *night) invite(p *person) (string, error) {
 	return invitation.Code, err
 }
 
-// reader is the witness at a page. It sends the receipts that the real page and its user would.
+// reader is the witness at a page: it logs which actions, known by the tags in their texts, really arrive.
+// It sends the receipts that the real page and its user would.
 type reader struct {
 	*night
 	person   *person
-	answered sync.Map // IDs
+	answered sync.Map // the IDs of the messages and notices for which receipts were started
 }
 
 func (r *reader) take(e sdk.Event) {
@@ -106,18 +110,19 @@ func (r *reader) take(e sdk.Event) {
 	if len(tags) == 0 || json.Unmarshal(e.Data, &item) != nil || item.From == p.unit {
 		return
 	}
-	var delivered, confirmed func() error
+	var sendDelivered, sendConfirmed func() error
 	switch e.Type {
 	case "message":
 		receipt := func(s state.ReceiptState) func() error {
 			return func() error { return errorOf(p.client.AddReceipt(r.ctx, item.ID, p.unit, s)) }
 		}
-		if delivered = receipt(state.Delivered); item.Sign {
-			confirmed = receipt(state.Signed)
+		sendDelivered = receipt(state.Delivered)
+		if item.Sign {
+			sendConfirmed = receipt(state.Signed)
 		}
 	case "own_notice":
-		delivered = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundDelivered) }
-		confirmed = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundConfirmed) }
+		sendDelivered = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundDelivered) }
+		sendConfirmed = func() error { return p.client.NoticeReceipt(r.ctx, item.ID, state.FoundConfirmed) }
 	default:
 		return
 	}
@@ -126,10 +131,13 @@ func (r *reader) take(e sdk.Event) {
 		return
 	}
 	r.devices.Go(func() {
-		// A receipt is refused if its sender has left the group meanwhile. The server then just claims less.
-		if r.retry(delivered) == nil && confirmed != nil && p.role != shepherd {
+		// A receipt is refused if its sender has left the group meanwhile. That is no failure of the drill.
+		if r.retry(sendDelivered) != nil {
+			return
+		}
+		if sendConfirmed != nil && p.role != shepherd { // the shepherd never confirms
 			r.witness(p.name, Confirmed, tags...)
-			_ = r.retry(confirmed)
+			_ = r.retry(sendConfirmed)
 		}
 	})
 }

@@ -16,11 +16,12 @@ import (
 // alertStaysOpen gives the caller's device the time to show that the alert was taken.
 const alertStaysOpen = 2 * time.Second
 
-// desk is the witness at a dispatcher's console. It speaks for the whole site, and takes the calls for help.
+// desk is the witness at a dispatcher's console: it logs which actions, known by the tags in their texts,
+// really arrive. An arrival here counts as one at the site. The desk also takes the calls for help.
 type desk struct {
 	*night
 	dispatcher *person
-	handled    sync.Map // IDs
+	handled    sync.Map // the IDs that once has seen
 }
 
 func (n *night) deskHandler(p *person) sdk.Handler {
@@ -72,7 +73,7 @@ func (d *desk) callOf(unit fusion.Number) string {
 func (d *desk) onMessage(m state.Message) {
 	for _, p := range d.dispatcher.place.people {
 		named := m.From == p.unit || strings.Contains(m.Text, p.name)
-		if p.role == stranger {
+		if p.role == stranger { // not in the address book, so only the number can be shown
 			named = strings.Contains(m.Text, p.mobile)
 		}
 		if tag := d.callOf(p.unit); tag != "" && named && strings.Contains(m.Text, tag) {
@@ -85,7 +86,8 @@ func (d *desk) onMessage(m state.Message) {
 	}
 }
 
-// isOnScreen waits until the console in Chromium shows something. At sites without a browser it is true.
+// isOnScreen waits until a function of browser.js finds something on the console in Chromium. At sites
+// without a browser it is true.
 func (d *desk) isOnScreen(function, what string) bool {
 	return d.dispatcher.place != d.browserSite() || d.await(minute, func() bool { return d.console.callBool(function, what) })
 }
@@ -116,7 +118,8 @@ func (d *desk) onAlert(a state.Alert) {
 // onCall answers a telephone that calls the position, and hangs up.
 func (d *desk) onCall(c wire.CallInfo) {
 	tag := d.callOf(c.From)
-	if tag == "" || c.Position == 0 || c.State == "ended" {
+	toPosition := c.Position != 0
+	if tag == "" || !toPosition || c.State == "ended" {
 		return
 	}
 	d.witness(anyDispatcher, Received, tag)
@@ -134,6 +137,6 @@ func (d *desk) takeOver(r state.Report, tags []string) {
 	d.once(r.ID, func() {
 		d.witness(d.dispatcher.place.name, Confirmed, tags...)
 		path := "/reports/" + r.ID.String() + "/receipt"
-		_ = d.post(d.dispatcher, sdk.NewID(), path, wire.ReportTakeOver{}, nil) // if refused, the server claims less
+		_ = d.post(d.dispatcher, sdk.NewID(), path, wire.ReportTakeOver{}, nil) // a refusal makes no claim false
 	})
 }

@@ -20,7 +20,8 @@ const (
 	replyDelay      = 500 * time.Millisecond // from the report to a reply
 )
 
-// operator is the mobile network, and the witness at each mobile.
+// operator is the mobile network. It is also the witness at each mobile: it logs which actions, known by
+// the tags in their texts, really arrive.
 type operator struct {
 	*outside.SMSGateway
 	night *night
@@ -38,10 +39,11 @@ func (n *night) startOperator() {
 	n.atEnd(n.operator.Close)
 }
 
-// carry takes a text from a server, and returns the code of the answer.
+// carry takes a text from a server, and returns the code of the answer. Texts to the fisher are refused,
+// the farmer's mobile is switched off, and the deputy confirms by replying 1.
 func (o *operator) carry(t outside.Text) string {
 	n := o.night
-	entries := n.withMobile(t.To)
+	entries := n.withMobile(t.To) // several entries of the address book may share a mobile
 	if len(entries) == 0 || entries[0].role == fisher || o.refuses.Load() > 0 {
 		return "refused"
 	}
@@ -56,6 +58,7 @@ func (o *operator) carry(t outside.Text) string {
 	}
 	n.devices.Go(func() {
 		o.report(p, t, arrives)
+		// The old release would count the 1 even for a warning whose text never left, so its deputy is silent.
 		if p.role == deputy && !p.place.runsOldRelease && n.pause(replyDelay) {
 			n.failOn(o.reply(p, "1", true))
 		}
@@ -79,7 +82,12 @@ func (o *operator) report(p *person, t outside.Text, arrived bool) {
 }
 
 // copies returns how often the operator sends each report and reply.
-func (o *operator) copies() int { return 1 + min(int(o.repeats.Load()), 1) }
+func (o *operator) copies() int {
+	if o.repeats.Load() > 0 {
+		return 2
+	}
+	return 1
+}
 
 // reply sends a person's text to the site. A confirmation has no tag, so it counts for every text received.
 func (o *operator) reply(p *person, text string, confirms bool) error {
@@ -99,6 +107,8 @@ func (o *operator) reply(p *person, text string, confirms bool) error {
 	return nil
 }
 
+// confirm logs that a person has confirmed every text received. If a deputy's text names the head, it was
+// a request to stand in, so the confirmation covers the head too.
 func (o *operator) confirm(p *person) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -15,7 +15,8 @@ import (
 // framesToRecognise is how many frames of 20 ms a listener needs to recognise a tone.
 const framesToRecognise = 6
 
-// telephone is the witness at an extension. It knows what was said by the pitch.
+// telephone is the witness at an extension: it logs which actions really arrive. Each action has a
+// numbered tag, which the servers speak as a tone of its own pitch.
 type telephone struct {
 	*telephones.Phone
 	night  *night
@@ -24,8 +25,8 @@ type telephone struct {
 	mu       sync.Mutex
 	incoming *telephones.Call // the latest
 	frames   map[int]int      // heard in that call, by the tag's serial number
-	inGroup  *telephones.Call
-	orders   []string // tags of orders whose signal is yet to be heard
+	inGroup  *telephones.Call // the call to the talk group, which only the keeper makes and never ends
+	orders   []string         // tags of orders whose signal is yet to be heard
 }
 
 func (n *night) connectTelephone(p *person) error {
@@ -38,7 +39,7 @@ func (n *night) connectTelephone(p *person) error {
 	c.Name, c.Agent, c.Codecs = p.name, "night/1", []codec.ID{codec.PCMA}
 	c.User, c.Password, c.Rings = p.account.User, p.account.Password, 200*time.Millisecond
 	if p.role == head {
-		c.Rings = telephones.Never
+		c.Rings = telephones.Never // the head never answers
 	}
 	if t.Phone, err = telephones.New(c); err != nil {
 		return err
@@ -75,17 +76,19 @@ func (t *telephone) hear(pcm []int16) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if serial := serialOf(hz); serial != 0 {
-		if t.frames[serial]++; t.frames[serial] == framesToRecognise {
+		t.frames[serial]++
+		if t.frames[serial] == framesToRecognise {
 			t.confirm(t.incoming, "1", tagOf(serial))
 		}
 	}
-	if math.Abs(hz-signalPitch) < pitchStep && len(t.orders) > 0 {
+	isOrderSignal := math.Abs(hz-signalPitch) < pitchStep
+	if isOrderSignal && len(t.orders) > 0 {
 		t.confirm(t.inGroup, "*#", t.orders...)
 		t.orders = nil
 	}
 }
 
-// confirm notes what was heard, and presses keys after a moment.
+// confirm notes what was heard, and presses the keys that confirm it, a second apart.
 func (t *telephone) confirm(call *telephones.Call, keys string, tags ...string) {
 	n := t.night
 	n.witnessPassively(t.person.name, Received, tags...)
@@ -93,7 +96,7 @@ func (t *telephone) confirm(call *telephones.Call, keys string, tags ...string) 
 	n.devices.Go(func() {
 		for _, key := range []byte(keys) {
 			if call != nil && n.pause(time.Second) {
-				_ = call.Press(n.ctx, key) // if the call has ended, the server just claims less
+				_ = call.Press(n.ctx, key) // the call may have ended, which is no failure of the drill
 			}
 		}
 	})

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// witnesses holds, for each fact about an action, the earliest time at which each party can be said to have had it.
+// witnesses holds what the simulated devices saw. For an action and a fact, such as Received, it maps the
+// name of each party (a person or a site) to the earliest time from which the fact counts as true.
 type witnesses map[subject]map[string]time.Time
 
 type subject struct {
@@ -24,6 +25,7 @@ func witnessesOf(sightings []Sighting) witnesses {
 func (w witnesses) add(s Sighting) {
 	key, at := subject{s.Tag, s.Fact}, s.At
 	if s.Passive {
+		// A passive witness may notice a fact after the server does, so its time is moved back.
 		at = at.Add(-witnessLag)
 	}
 	if w[key] == nil {
