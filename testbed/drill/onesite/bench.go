@@ -22,7 +22,11 @@ import (
 // idleBeforeMeasuring is how long the server is left idle before it is measured, so that earlier work is over.
 const idleBeforeMeasuring = 3 * time.Second
 
-// limits are the targets for one kind of leg.
+// ticksPerSecond is how often the bare sender sends: every 20 ms.
+const ticksPerSecond = 50
+
+// limits are the targets for one kind of leg. The bare sender is a process that only sends the same
+// packets.
 type limits struct {
 	perMillion, // CPU seconds for a million packets
 	toBare, // CPU time relative to the bare sender
@@ -41,7 +45,7 @@ type bench struct {
 	drill  *harness.Drill
 	server *peer.Server
 	admin  *peer.API
-	legs   *child
+	legs   *child // the process that makes the load
 
 	kind               string // of legs
 	sources, listeners int
@@ -62,7 +66,8 @@ func BenchVoice(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	fs.StringVar(&b.profile, "profile", "", "file for a CPU profile of the server while it forwards (costs some CPU itself)")
 	return func(ctx context.Context) error {
 		var known bool
-		if b.limit, known = limitsByKind[b.kind]; !known || b.listeners < 1 || b.seconds < 1 {
+		b.limit, known = limitsByKind[b.kind]
+		if !known || b.listeners < 1 || b.seconds < 1 {
 			return fmt.Errorf("bench voice: -legs browser or phone, -listeners and -seconds at least 1")
 		}
 		return harness.InTurn(ctx, b.start, b.prepareLegs, b.measureBaseline, b.measureJoin, b.measureSilence, b.measureTalk)
@@ -80,7 +85,7 @@ func (b *bench) startLoad(command string, config any) (err error) {
 		return err
 	}
 	b.drill.AtEnd(b.legs.close)
-	_, err = b.legs.do(childRequest{Do: "reset"})
+	_, err = b.legs.do(childRequest{Do: "reset"}) // the child answers only when it is ready
 	return err
 }
 
@@ -121,12 +126,13 @@ func (b *bench) measureBaseline(ctx context.Context) (err error) {
 	return err
 }
 
-// idle measures the server while nothing happens, and reports millicores divided by n.
-func (b *bench) idle(ctx context.Context, name string, n float64) (float64, error) {
+// idle returns the server's millicores while nothing happens. The figure that it reports is divided by
+// legs.
+func (b *bench) idle(ctx context.Context, name string, legs float64) (float64, error) {
 	harness.Sleep(ctx, idleBeforeMeasuring)
 	cpu, took, err := cpuDuring(b.server, func() error { return harness.Pause(ctx, time.Duration(b.seconds)*time.Second) })
 	v := cpu.Seconds() / took.Seconds() * 1000
-	b.drill.Figure(name, v/n)
+	b.drill.Figure(name, v/legs)
 	return v, err
 }
 
@@ -239,7 +245,7 @@ func (b *bench) bare(ctx context.Context, packetsPerTick, octets int) (single, b
 	if err != nil {
 		return 0, 0, err
 	}
-	to, ticks := slices.Repeat(to, packetsPerTick), b.seconds*50
+	to, ticks := slices.Repeat(to, packetsPerTick), b.seconds*ticksPerSecond
 	single, err1 := runBare(ctx, bareConfig{To: to, Octets: octets, Ticks: ticks})
 	batched, err2 := runBare(ctx, bareConfig{To: to, Octets: octets, Ticks: ticks, Batched: true})
 	million := float64(ticks*len(to)) / 1e6

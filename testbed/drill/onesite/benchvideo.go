@@ -43,7 +43,8 @@ func ScreensCommand(ctx context.Context, in io.Reader, out io.Writer) error {
 }
 
 // BenchVideo measures what it costs the server to show a few cameras to many consoles: CPU for a million
-// packets beside a bare sender, memory for each viewer, and lost pictures.
+// packets, memory for each viewer, and lost pictures. The CPU is compared with that of a bare sender, a
+// process that only sends as many packets.
 func BenchVideo(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	b := &bench{drill: d}
 	fs.IntVar(&b.sources, "sources", 4, "cameras of 2 Mbit/s")
@@ -90,7 +91,8 @@ func (b *bench) measureViewerJoin(ctx context.Context) error {
 		return err
 	}
 	after, err := b.memory(ctx)
-	b.memoryEach("viewer", before, after, 400)
+	const limitKiB = 400
+	b.memoryEach("viewer", before, after, limitKiB)
 	return err
 }
 
@@ -117,7 +119,8 @@ func (b *bench) measureVideo(ctx context.Context) error {
 	d.AtLeast("filmed_share", filmedShare(seen, b.sources, b.seconds), minFilmedShare)
 	d.Check("all see all", fmt.Sprint(b.sources*b.listeners), fmt.Sprint(seen.Streams),
 		seen.Streams == b.sources*b.listeners)
-	bare, batched, err := b.bare(ctx, max(1, seen.Packets/(b.seconds*50)/b.listeners), seen.Octets)
+	packetsPerTick := max(1, seen.Packets/(b.seconds*ticksPerSecond)/b.listeners) // to each viewer
+	bare, batched, err := b.bare(ctx, packetsPerTick, seen.Octets)
 	d.Figure("bare_cpu_s_per_mpkt", bare)
 	d.Figure("bare_mmsg_cpu_s_per_mpkt", batched)
 	d.Figure("cpu_ratio_to_bare", cpuPerMillion/bare)

@@ -44,7 +44,7 @@ func serve[C any](in io.Reader, out io.Writer,
 		if err := lines.Decode(&o); err != nil {
 			return fmt.Errorf("child: %w", err)
 		}
-		a, err := answer{}, startErr
+		a, err := answer{}, startErr // after a failed start, every request is answered with that error
 		if err == nil {
 			a, err = handle(o)
 		}

@@ -24,6 +24,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
+// Participants "speak" by beeping, each at a pitch of its own, so a listener can tell whom it hears. They
+// are numbered by pitch: the consoles 0 to 2, the telephones 3 and 4. An [8]float64 holds ms for each
+// pitch.
+
 // participant is a person at a console that is built on the Go client.
 type participant struct {
 	name  string
@@ -64,7 +68,7 @@ func RunConference(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 func atOneSite(ctx context.Context, d *harness.Drill) error {
 	m := &oneSiteConference{drill: d}
-	defer d.Part()()
+	defer d.Part()() // stops all that is started from here on
 	return harness.InTurn(ctx, m.setUp, m.open, m.everybodyIsHeard, m.severalAtOnce, m.checkMuting, m.checkRemoval, m.nextChair,
 		m.endAndCheck)
 }
@@ -139,7 +143,9 @@ func allPresent(x wire.ConferenceInfo, units ...fusion.Number) bool {
 // open opens the conference and calls the telephones by number.
 func (m *oneSiteConference) open(ctx context.Context) error {
 	chief, deputy, officer := m.people[0], m.people[1], m.people[2]
-	if err := chief.api.Call(ctx, http.MethodPost, "/conferences", wire.ConferenceRequest{Name: "防汛会商", Line: []fusion.Number{chief.unit, deputy.unit}, Units: []fusion.Number{officer.unit}}, &m.conf); err != nil {
+	chairs := []fusion.Number{chief.unit, deputy.unit} // in the order in which they take the chair
+	request := wire.ConferenceRequest{Name: "防汛会商", Line: chairs, Units: []fusion.Number{officer.unit}}
+	if err := chief.api.Call(ctx, http.MethodPost, "/conferences", request, &m.conf); err != nil {
 		return err
 	}
 	for _, p := range m.people {
@@ -159,7 +165,7 @@ func (m *oneSiteConference) open(ctx context.Context) error {
 	})
 	m.drill.Figure("telephones_in_s", time.Since(called).Seconds())
 	for _, p := range m.phones {
-		err = errors.Join(err, p.Hush(true))
+		err = errors.Join(err, p.Hush(true)) // a telephone beeps until it is hushed
 	}
 	return errors.Join(err, harness.Pause(ctx, 7*time.Second)) // each telephone hears a prompt first
 }
@@ -232,8 +238,9 @@ func (m *oneSiteConference) allHear(ctx context.Context, what string, count int,
 }
 
 func (m *oneSiteConference) everybodyIsHeard(ctx context.Context) error {
+	const beeps = 10
 	for n := range len(m.people) + len(m.phones) {
-		if err := m.allHear(ctx, m.name(n)+" speaks without a key", 10, n); err != nil {
+		if err := m.allHear(ctx, m.name(n)+" speaks without a key", beeps, n); err != nil {
 			return err
 		}
 	}
@@ -261,6 +268,7 @@ func (m *oneSiteConference) checkUnheard(ctx context.Context, what string, n int
 
 // checkMuting has the chair mute everybody, and then unmute a telephone that raises its hand.
 func (m *oneSiteConference) checkMuting(ctx context.Context) error {
+	const officersConsole, firstTelephone, beeps = 2, 3, 10
 	chief, officer := m.people[0], m.people[2]
 	if err := m.act(ctx, officer, wire.ConferenceDeed{Act: state.ActMute, Who: chief.unit.String(), On: true}); err == nil {
 		m.drill.Check("only the chair mutes", "refused", "done", false)
@@ -268,8 +276,9 @@ func (m *oneSiteConference) checkMuting(ctx context.Context) error {
 	if err := m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet, On: true}); err != nil {
 		return err
 	}
-	if err := errors.Join(harness.Pause(ctx, 500*time.Millisecond), m.checkUnheard(ctx, "a console is muted", 2),
-		m.checkUnheard(ctx, "a telephone is muted", 3)); err != nil {
+	if err := errors.Join(harness.Pause(ctx, 500*time.Millisecond),
+		m.checkUnheard(ctx, "a console is muted", officersConsole),
+		m.checkUnheard(ctx, "a telephone is muted", firstTelephone)); err != nil {
 		return err
 	}
 	if err := m.phones[0].Phone.Press("*", 120*time.Millisecond); err != nil {
@@ -282,14 +291,14 @@ func (m *oneSiteConference) checkMuting(ctx context.Context) error {
 	if err := m.await(ctx, "a telephone raises a hand by its star", 3*time.Second, handRaised); err != nil {
 		return err
 	}
-	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActMute, Who: unit.String()}),
+	if err := errors.Join(m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActMute, Who: unit.String(), On: false}),
 		harness.Pause(ctx, 3*time.Second)); err != nil {
 		return err
 	}
-	if err := m.allHear(ctx, "who is given the word is heard", 10, 3); err != nil {
+	if err := m.allHear(ctx, "who is given the word is heard", beeps, firstTelephone); err != nil {
 		return err
 	}
-	return m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet})
+	return m.act(ctx, chief, wire.ConferenceDeed{Act: state.ActQuiet, On: false})
 }
 
 // checkRemoval has the chair remove a telephone, whose own call back is refused until the chair calls it
@@ -328,7 +337,7 @@ func (m *oneSiteConference) checkRemoval(ctx context.Context) error {
 	if err := pilot.Hush(true); err != nil {
 		return err
 	}
-	defer m.drill.Part()()
+	defer m.drill.Part()() // closes the late participant's console
 	late, err := m.newParticipant(ctx, "late", 6, harness.Local(120), fusion.Dispatcher)
 	if err != nil {
 		return err
@@ -385,7 +394,7 @@ func (m *oneSiteConference) checkTalkTimes(ctx context.Context) error {
 	}
 	var wrong []string
 	for _, a := range x.Attendees {
-		if n, ok := units[a.Unit]; ok && float64(a.Talked) < m.spoken[n]/1000-1 {
+		if n, ok := units[a.Unit]; ok && float64(a.Talked) < m.spoken[n]/1000-1 { // in seconds, one to spare
 			wrong = append(wrong, fmt.Sprintf("%s has %d s of %.0f", m.name(n), a.Talked, m.spoken[n]/1000))
 		}
 	}
@@ -413,7 +422,7 @@ func (m *oneSiteConference) checkExport(ctx context.Context) error {
 	return nil
 }
 
-const decision = "三小时内转移低洼村组群众"
+const decision = "三小时内转移低洼村组群众" // "move the low-lying villages within three hours"
 
 // checkRecordings checks how much of each participant's speech is in the recordings of the conference.
 func (m *oneSiteConference) checkRecordings(ctx context.Context, api *peer.API) error {

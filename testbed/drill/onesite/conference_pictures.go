@@ -24,7 +24,8 @@ func (s *twoSiteConference) startVideo(ctx context.Context, talker int, kind vid
 	}
 	wait, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
-	far := s.apis[1-talker/2]
+	talkersSite := talker / 2 // each of the two sites has two consoles
+	far := s.apis[1-talkersSite]
 	x, err := harness.AwaitItem(wait, far, "/video/sources", func(x wire.VideoSource) bool {
 		return x.Unit == s.consoles[talker].Unit && x.Kind == string(kind) && x.Online
 	})
@@ -71,9 +72,9 @@ func (s *twoSiteConference) pictures(ctx context.Context) error {
 		kind              video.Kind
 		figure            string
 	}{
-		{0, 1, 2, video.Console, "camera_at_the_county_s"},
-		{2, 3, 0, video.Console, "camera_at_the_province_s"},
-		{2, 3, 0, video.Screen, "screen_at_the_province_s"},
+		{provinceFirst, provinceSecond, countyFirst, video.Console, "camera_at_the_county_s"},
+		{countyFirst, countySecond, provinceFirst, video.Console, "camera_at_the_province_s"},
+		{countyFirst, countySecond, provinceFirst, video.Screen, "screen_at_the_province_s"},
 	} {
 		who := s.consoles[x.talker]
 		source, err := s.startVideo(ctx, x.talker, x.kind)
@@ -93,43 +94,48 @@ func (s *twoSiteConference) pictures(ctx context.Context) error {
 		}
 		s.drill.Screenshot(fmt.Sprintf("%s-of-%s", x.kind, who.Name), s.consoles[x.far].Page)
 		if x.kind == video.Screen {
-			err = who.Page.Click(ctx, "conference-screen")
+			err = who.Page.Click(ctx, "conference-screen") // stops sharing
 		}
 		if err != nil {
 			return err
 		}
 	}
-	return s.consoles[2].Page.Click(ctx, "conference-camera") // the province's camera stays on for the rain
+	// Switch the county's camera off. The province's stays on for checkRainFade.
+	return s.consoles[countyFirst].Page.Click(ctx, "conference-camera")
 }
 
 // checkRainFade slows the satellite link to the rate that one speaker needs, and restores it. Pictures must
 // stop and say why, speech must continue, and pictures must return by themselves.
 func (s *twoSiteConference) checkRainFade(ctx context.Context, satellite harness.SiteLink) error {
-	camera, _, err := harness.FindItem(ctx, s.apis[1], "/video/sources", func(x wire.VideoSource) bool {
-		return x.Unit == s.consoles[0].Unit
+	camera, _, err := harness.FindItem(ctx, s.apis[countySite], "/video/sources", func(x wire.VideoSource) bool {
+		return x.Unit == s.consoles[provinceFirst].Unit
 	})
 	if err != nil {
 		return err
 	}
 	source := camera.ID
 	const fadedRate = 64_000
+	// Each second of rain leaves the share RainFade of the rate.
 	for rate := float64(harness.ClearSkyRate); rate > fadedRate && ctx.Err() == nil; rate *= harness.RainFade {
 		s.setRate(satellite, max(int64(rate*harness.RainFade), fadedRate))
 		harness.Sleep(ctx, time.Second)
 	}
 	explainsWhy := func(x videoTile) bool {
-		return x.State != "live" && x.Why == "way_too_thin" && strings.Contains(x.Says, "带宽")
+		return x.State != "live" && x.Why == "way_too_thin" && strings.Contains(x.Says, "带宽") // bandwidth
 	}
-	_, tileErr := s.awaitTile(ctx, "rain, 64 kbit/s: the county is told why the picture of province-1 does not move", 20*time.Second, 2, source, explainsWhy)
-	s.drill.Screenshot("rain", s.consoles[2].Page)
-	err = errors.Join(tileErr, s.say(ctx, "rain, 64 kbit/s", 0.6, 0, 2))
+	_, tileErr := s.awaitTile(ctx, "rain, 64 kbit/s: the county is told why the picture of province-1 does not move",
+		20*time.Second, countyFirst, source, explainsWhy)
+	s.drill.Screenshot("rain", s.consoles[countyFirst].Page)
+	const minSTOI = 0.6 // the least intelligibility, from 0 to 1
+	err = errors.Join(tileErr, s.say(ctx, "rain, 64 kbit/s", minSTOI, provinceFirst, countyFirst))
 	s.pair.Wire.Reshape(satellite.Up, satellite.Down)
-	took, tileErr := s.awaitTile(ctx, "the rain is over: the picture moves again by itself", 60*time.Second, 2, source, isLive)
+	took, tileErr := s.awaitTile(ctx, "the rain is over: the picture moves again by itself",
+		60*time.Second, countyFirst, source, isLive)
 	s.drill.Figure("picture_back_s", took)
-	return errors.Join(err, tileErr, s.consoles[0].Page.Click(ctx, "conference-camera"))
+	return errors.Join(err, tileErr, s.consoles[provinceFirst].Page.Click(ctx, "conference-camera"))
 }
 
-// setRate sets the link's rate both ways. The modem's queue holds half a second.
+// setRate sets the link's rate both ways. The modem's queue holds half a second: rate/16 octets.
 func (s *twoSiteConference) setRate(satellite harness.SiteLink, rate int64) {
 	thin := func(r link.Shape) link.Shape { r.Rate, r.Queue = rate, int(rate/16); return r }
 	s.pair.Wire.Reshape(thin(satellite.Up), thin(satellite.Down))

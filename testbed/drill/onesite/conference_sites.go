@@ -20,6 +20,12 @@ import (
 	"github.com/guantong-net/guantong/transports/vsat"
 )
 
+// The indexes of the sites in twoSiteConference's pair, phones and apis.
+const provinceSite, countySite = 0, 1
+
+// The indexes of twoSiteConference.consoles. Console i is at site i/2.
+const provinceFirst, provinceSecond, countyFirst, countySecond = 0, 1, 2, 3
+
 // twoSiteConference is a conference of a province and a county over a satellite link. Each site has two
 // consoles in Chromium and a baresip telephone.
 type twoSiteConference struct {
@@ -28,7 +34,7 @@ type twoSiteConference struct {
 	consoles      []*harness.Station // two at the province, two at the county
 	phones        [2]*harness.Beeper
 	conf          state.Conference
-	stoi          []float64
+	stoi          []float64 // intelligibility (STOI, 0 to 1) of the hearings outside the rain fade
 	sentences     int
 	captured      []capturedSentence
 	repeated      int          // sentences that were repeated
@@ -48,7 +54,8 @@ type capturedSentence struct {
 func acrossSites(ctx context.Context, d *harness.Drill) (err error) {
 	s := &twoSiteConference{drill: d}
 	satellite := harness.SiteLinks()[1]
-	if s.pair, err = d.StartTwo(ctx, satellite.Up, satellite.Down, [2]int{1, 1}, "summit", vsat.Name); err != nil {
+	nodes := [2]int{1, 1} // at each site
+	if s.pair, err = d.StartTwo(ctx, satellite.Up, satellite.Down, nodes, "summit", vsat.Name); err != nil {
 		return err
 	}
 	if err := harness.InTurn(ctx, s.setUp, s.enter); err != nil {
@@ -125,7 +132,7 @@ func (s *twoSiteConference) enter(ctx context.Context) error {
 			s.drill.Screenshot(p.Name, p.Page)
 			return fmt.Errorf("%s enters: %w", p.Name, err)
 		}
-		if i == 2 {
+		if i == countyFirst {
 			s.drill.Figure("other_site_in_s", time.Since(began).Seconds())
 		}
 	}
@@ -183,13 +190,14 @@ func (s *twoSiteConference) say(ctx context.Context, what string, minSTOI float6
 }
 
 // sayOnce returns the hearers who did not understand. If whole is false, the microphone itself missed a
-// syllable, since a busy machine also has gaps in capturing. If last is true, the result counts.
+// syllable, since a busy machine also has gaps in capturing. If last is true, a failure fails the drill.
 func (s *twoSiteConference) sayOnce(ctx context.Context, what string, minSTOI float64, last bool, talker int, hearers []int) (failed []int, whole bool, err error) {
 	who := s.consoles[talker]
 	marks := make([]harness.Mark, len(hearers))
 	for i, h := range hearers {
 		marks[i] = s.consoles[h].Mark()
 	}
+	// The microphone repeats its sentence in a loop. at is when the next one begins, in ms.
 	at, err := who.NextSentence(ctx)
 	for try := 0; try < 3 && err != nil; try++ {
 		s.drill.Say("%v", err)
@@ -222,7 +230,8 @@ func (s *twoSiteConference) sayOnce(ctx context.Context, what string, minSTOI fl
 		if err != nil {
 			return nil, true, err
 		}
-		if s.heard++; !good {
+		s.heard++
+		if !good {
 			s.misheard++
 			failed = append(failed, h)
 		}
@@ -240,25 +249,26 @@ const (
 	maxMisheardShare = 0.1
 )
 
-// understood judges what one console has heard. A failure is reported as a check only at the last try.
-func (s *twoSiteConference) understood(ctx context.Context, what string, minSTOI float64, last bool, who,
+// understood judges what console h has heard. At the last try it reports a failure as a failed check, and
+// returns true, so that the sentence is not repeated.
+func (s *twoSiteConference) understood(ctx context.Context, what string, minSTOI float64, last bool, talker,
 	h *harness.Station, since harness.Mark) (good bool, err error) {
 	slots, err := h.Slots(ctx, since)
 	if err != nil {
 		return false, err
 	}
-	// Speech after a pause within a sentence is a new burst, perhaps in another slot.
+	// Speech after a pause within a sentence is a new burst, perhaps in another of the console's receive slots.
 	got := peer.Together(slots...)
-	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.sentences, who.Name, h.Name), got.Sound)
-	v := hearing.ComparePatiently(who.Says, got.Sound, h.Band)
+	s.drill.SaveSound(fmt.Sprintf("summit-%d-%s-to-%s", s.sentences, talker.Name, h.Name), got.Sound)
+	v := hearing.ComparePatiently(talker.Says, got.Sound, h.Band)
 	good = v.STOI >= minSTOI && len(v.Missing) == 0
 	if !good && !last {
-		s.drill.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, who.Name, v, loudness(slots))
+		s.drill.Say("%s: %s did not understand %s: %s; slots played %s", what, h.Name, talker.Name, v, loudness(slots))
 		return false, nil
 	}
-	s.drill.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, who.Name), fmt.Sprintf("every syllable, STOI ≥ %g", minSTOI),
-		v.String(), good)
-	if minSTOI == harness.WantSTOI {
+	s.drill.Check(fmt.Sprintf("%s: %s hears %s", what, h.Name, talker.Name),
+		fmt.Sprintf("every syllable, STOI ≥ %g", minSTOI), v.String(), good)
+	if minSTOI == harness.WantSTOI { // the rain fade has a lower limit, and stays out of the figure
 		s.stoi = append(s.stoi, v.STOI)
 	}
 	return true, nil
@@ -282,7 +292,7 @@ func (s *twoSiteConference) checkLinkCut(ctx context.Context) error {
 	if err := s.awaitBoth(ctx, "the link is cut: each site has a chair and says that it is alone", 20*time.Second, alone); err != nil {
 		return err
 	}
-	if err := s.say(ctx, "cut off", harness.WantSTOI, 2, 3); err != nil {
+	if err := s.say(ctx, "cut off", harness.WantSTOI, countyFirst, countySecond); err != nil {
 		return err
 	}
 	for i, text := range []string{"省：增派两支队伍", "县：先转移北岸"} {
@@ -305,22 +315,24 @@ func (s *twoSiteConference) checkLinkCut(ctx context.Context) error {
 		return err
 	}
 	s.drill.Figure("conference_merge_s", time.Since(healed).Seconds())
-	return s.say(ctx, "one again", harness.WantSTOI, 0, 2)
+	return s.say(ctx, "one again", harness.WantSTOI, provinceFirst, countyFirst)
 }
 
 // endAndCheck ends the conference, and checks that each site has the recording of every burst, including
 // those that it did not hear live.
 func (s *twoSiteConference) endAndCheck(ctx context.Context) error {
-	err := s.act(ctx, 0, wire.ConferenceDeed{Act: state.ActEnd})
+	err := s.act(ctx, provinceSite, wire.ConferenceDeed{Act: state.ActEnd})
 	if err != nil {
 		return err
 	}
-	s.pair.Group = s.conf.Group
+	s.pair.Group = s.conf.Group // the group that AllBursts reads
+	// A burst that a site didn't hear live is Late, and its recording arrives afterwards.
+	hasRecording := func(b state.Burst) bool { return !b.Late || b.Arrived > 0 }
 	var have [2]map[fusion.ID]state.Burst
 	took, same, err := harness.PollFor(ctx, time.Minute, time.Second, func() (same bool, err error) {
 		have, err = s.pair.AllBursts(ctx)
 		return len(have[0]) > 0 && maps.EqualFunc(have[0], have[1], func(a, b state.Burst) bool {
-			return (!a.Late || a.Arrived > 0) && (!b.Late || b.Arrived > 0)
+			return hasRecording(a) && hasRecording(b)
 		}), err
 	})
 	if err != nil {
@@ -351,7 +363,8 @@ func (s *twoSiteConference) checkRecordings(ctx context.Context) error {
 			}
 			s.drill.SaveSound(fmt.Sprintf("summit-kept-%d-%s-at-%d", n+1, who.Name, i+1), sound)
 			v := hearing.ComparePatiently(who.Says, sound, who.Band)
-			if worst = min(worst, v.STOI); len(v.Missing) > 0 || v.STOI < harness.WantSTOI {
+			worst = min(worst, v.STOI)
+			if len(v.Missing) > 0 || v.STOI < harness.WantSTOI {
 				wrong = append(wrong, fmt.Sprintf("%d. %s: %s", n+1, who.Name, v))
 			}
 		}
@@ -366,7 +379,8 @@ func (s *twoSiteConference) checkRecordings(ctx context.Context) error {
 func (s *twoSiteConference) recording(ctx context.Context, site int, bursts map[fusion.ID]state.Burst, unit fusion.Number, w capturedSentence) (speech.Sound, error) {
 	var turns []peer.Capture
 	for id, b := range bursts {
-		if b.Talker != unit || int64(b.Start) > w.to.UnixMilli() || int64(b.Start)+int64(b.Duration) < w.from.UnixMilli() {
+		overlaps := int64(b.Start) <= w.to.UnixMilli() && int64(b.Start)+int64(b.Duration) >= w.from.UnixMilli()
+		if b.Talker != unit || !overlaps {
 			continue
 		}
 		sound, err := harness.BurstSound(ctx, s.pair.Sites[site].Nodes[0].Admin(), id, codec.PCMRate)

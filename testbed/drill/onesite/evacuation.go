@@ -13,7 +13,7 @@ import (
 )
 
 // evacuation orders 30 people, telephones and radio systems to evacuate. The radios have their own groups,
-// patched to the others' group.
+// patched to the others' group, RadioDrill.Command.
 type evacuation struct {
 	*harness.RadioDrill
 	officer       *harness.Station // a dispatcher's console in Chromium
@@ -25,7 +25,7 @@ type evacuation struct {
 	wrong         []string // consoles whose display was wrong
 }
 
-const orderText = "全体立即撤离，撤到集合点报数"
+const orderText = "全体立即撤离，撤到集合点报数" // "all evacuate now, and count off at the assembly point"
 
 func RunEvacuation(ctx context.Context, d *harness.Drill) error {
 	v := &evacuation{RadioDrill: harness.NewRadioDrill(d, harness.Local(21))}
@@ -49,14 +49,16 @@ func (v *evacuation) giveOrder(ctx context.Context, d *harness.Drill) error {
 	if err := v.judgeSignal(ctx, d); err != nil {
 		return err
 	}
+	chief, listeners := v.All[0], v.All[1:] // the chief "speaks" in beeps of his own pitch, which each ear counts
+	const emergency = false
 	since := time.Now()
-	if err := errors.Join(v.All[0].Say(ctx, harness.BeepsSaid, false),
+	if err := errors.Join(chief.Say(ctx, harness.BeepsSaid, emergency),
 		harness.Pause(ctx, 1500*time.Millisecond)); err != nil {
 		return err
 	}
 	var deaf []string
-	for _, p := range v.All[1:] {
-		if n, _ := p.Ear.Count(v.All[0].Pitch, since); n < harness.BeepsSaid {
+	for _, p := range listeners {
+		if n, _ := p.Ear.Count(chief.Pitch, since); n < harness.BeepsSaid {
 			deaf = append(deaf, fmt.Sprintf("%s hears %d of %d", p.Name, n, harness.BeepsSaid))
 		}
 	}
@@ -112,7 +114,7 @@ func (v *evacuation) comeLate(ctx context.Context, d *harness.Drill) error {
 			return fmt.Errorf("%s comes late: %w", p.name, err)
 		}
 		p.online = true
-		shown, err := harness.Eventually(ctx, func() (bool, error) { return p.display.awaitTile(ctx) })
+		shown, err := harness.Eventually(ctx, func() (bool, error) { return p.display.showsOrder(ctx) })
 		if err != nil {
 			return err
 		}
@@ -127,7 +129,7 @@ func (v *evacuation) comeLate(ctx context.Context, d *harness.Drill) error {
 func (v *evacuation) confirmLate(ctx context.Context, d *harness.Drill) error {
 	want := 0
 	for _, p := range v.people {
-		if p.confirmBegan.IsZero() {
+		if p.confirmBegan.IsZero() { // the person hasn't confirmed
 			want++
 		}
 	}
@@ -155,6 +157,7 @@ func (v *evacuation) judgeReminder(d *harness.Drill) {
 		if p.display != nil || !p.confirmBegan.IsZero() {
 			continue
 		}
+		// The first 10 s hold the order's own signal, and don't count.
 		if n, _ := p.ear.Count(harness.SignalPitch, v.began.Add(10*time.Second)); n < 3 {
 			deaf = append(deaf, fmt.Sprintf("%s hears %d of 4 tones", p.name, n))
 		}
@@ -177,7 +180,7 @@ func (v *evacuation) end(ctx context.Context, d *harness.Drill) error {
 			return fmt.Errorf("%s comes after the end: %w", p.name, err)
 		}
 		p.online = true
-		shown, err := p.display.awaitTile(ctx)
+		shown, err := p.display.showsOrder(ctx)
 		if err != nil {
 			return err
 		}

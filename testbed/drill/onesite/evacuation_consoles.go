@@ -17,8 +17,8 @@ func (v *evacuation) openConsoles(ctx context.Context, _ *harness.Drill) error {
 	n := 0
 	for _, plan := range []struct {
 		people int
-		phase  phase
-		how    string
+		phase  phase  // when they confirm the order
+		how    string // by the talk key, by signing for the message, or by word to the chief
 	}{{6, atOnce, byKey}, {4, atOnce, byMessage}, {1, late, byKey}, {1, late, byMessage}, {1, late, byChief}, {4, never, ""}} {
 		for range plan.people {
 			n++
@@ -118,6 +118,7 @@ func (v *evacuation) openPages(ctx context.Context, d *harness.Drill) error {
 }
 
 // newPage opens a console in Chromium whose sound isn't recorded, and logs a person in.
+// n is the person's local number. "commander" names the sentence that the microphone repeats.
 func (v *evacuation) newPage(ctx context.Context, d *harness.Drill, a peer.Account,
 	n uint16) (*harness.Station, error) {
 	return d.LogIn(ctx, v.Server, a.User, "commander", harness.Local(n), a,

@@ -16,7 +16,7 @@ import (
 
 // display is a screen on which a person sees an order.
 type display interface {
-	awaitTile(ctx context.Context) (bool, error)         // whether an order waits for confirmation
+	showsOrder(ctx context.Context) (bool, error)        // whether an order waits for confirmation
 	firstShownAt(ctx context.Context) (time.Time, error) // when it first showed one; zero: never
 }
 
@@ -25,8 +25,8 @@ type sdkDisplay struct {
 	unit fusion.Number
 
 	mu    sync.Mutex
-	first time.Time
-	last  state.RollCall
+	first time.Time      // when it first showed an order
+	last  state.RollCall // the latest that the server sent
 }
 
 func (s *sdkDisplay) onEvent(e sdk.Event) {
@@ -39,7 +39,8 @@ func (s *sdkDisplay) onEvent(e sdk.Event) {
 func (s *sdkDisplay) take(r state.RollCall) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.last = r; s.first.IsZero() && s.awaitsConfirmation() {
+	s.last = r
+	if s.first.IsZero() && s.awaitsConfirmation() {
 		s.first = time.Now()
 	}
 }
@@ -47,12 +48,14 @@ func (s *sdkDisplay) take(r state.RollCall) {
 // awaitsConfirmation follows the rule of the console's page: an order is shown until its user has confirmed
 // it, even after its end.
 func (s *sdkDisplay) awaitsConfirmation() bool {
-	return s.last.Order != "" && slices.ContainsFunc(s.last.Called, func(e state.RollEntry) bool {
-		return e.Unit == s.unit && e.Net == "" && e.State != state.RollAnswered
+	isOrder := s.last.Order != "" // and not a plain roll-call
+	return isOrder && slices.ContainsFunc(s.last.Called, func(e state.RollEntry) bool {
+		isRadioNet := e.Net != ""
+		return e.Unit == s.unit && !isRadioNet && e.State != state.RollAnswered
 	})
 }
 
-func (s *sdkDisplay) awaitTile(context.Context) (bool, error) {
+func (s *sdkDisplay) showsOrder(context.Context) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.awaitsConfirmation(), nil
@@ -74,7 +77,7 @@ func (s *sdkDisplay) message() fusion.ID {
 // pageDisplay is the console's page in a browser.
 type pageDisplay struct{ page *peer.Page }
 
-const confirmWords = "收到，正在撤离"
+const confirmWords = "收到，正在撤离" // "received, evacuating"
 
 // bannerShown returns the button's text if the button can be clicked and its banner is red.
 const bannerShown = `(() => {
@@ -86,7 +89,7 @@ const bannerShown = `(() => {
 	return red > 2 * green && red > 2 * blue ? button.textContent : ''
 })()`
 
-func (p pageDisplay) awaitTile(ctx context.Context) (bool, error) {
+func (p pageDisplay) showsOrder(ctx context.Context) (bool, error) {
 	words, err := peer.Eval[string](ctx, p.page, bannerShown)
 	return strings.TrimSpace(words) == confirmWords, err
 }

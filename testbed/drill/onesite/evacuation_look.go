@@ -29,7 +29,8 @@ func (v *evacuation) everyPage(ctx context.Context, d *harness.Drill) error {
 		if err != nil {
 			return err
 		}
-		if visible, err := harness.Eventually(ctx, func() (bool, error) { return shown.awaitTile(ctx) }); err != nil || !visible {
+		showsOrder := func() (bool, error) { return shown.showsOrder(ctx) }
+		if visible, err := harness.Eventually(ctx, showsOrder); err != nil || !visible {
 			without = append(without, tab)
 			d.Screenshot("without-"+tab, page)
 		}
@@ -56,13 +57,14 @@ func (v *evacuation) checkDisplays(ctx context.Context) error {
 		}
 		want := p.confirmBegan.IsZero() // the person hasn't confirmed yet
 		ok, err := harness.Eventually(ctx, func() (bool, error) {
-			shows, err := p.display.awaitTile(ctx)
+			shows, err := p.display.showsOrder(ctx)
 			return shows == want, err
 		})
 		if err != nil {
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
-		if v.displayChecks++; !ok {
+		v.displayChecks++
+		if !ok {
 			v.wrong = append(v.wrong, fmt.Sprintf("%s shows it: %t, %.0f s after the order", p.name, !want, time.Since(v.began).Seconds()))
 		}
 	}

@@ -76,12 +76,14 @@ func (v *evacuation) logInChief(ctx context.Context, _ *harness.Drill) error {
 	if v.Post, err = harness.NewDesk(ctx, v.Server, a, v.Command, p.Ear, nil); err != nil {
 		return fmt.Errorf("chief: %w", err)
 	}
-	v.chief, p.Say = v.Admin.With(v.Post.Client.Token()), v.Post.Say(0)
+	v.chief = v.Admin.With(v.Post.Client.Token()) // v.Post is the chief's console
+	const chiefsPitch = 0                         // parties "speak" in beeps, each at its own pitch
+	p.Say = v.Post.Say(chiefsPitch)
 	v.All = append(v.All, p)
 	return nil
 }
 
-// addUser adds a member of the ordered group who can log in.
+// addUser adds a member of the ordered group (v.Command) who can log in.
 func (v *evacuation) addUser(ctx context.Context, name string, n uint16, role fusion.Role) (peer.Account, error) {
 	a, err := harness.AddUser(ctx, v.Server, v.Admin, name, harness.Local(n), role)
 	return a, errors.Join(err, harness.AddMember(ctx, v.Admin, v.Command, harness.Local(n)))
@@ -96,6 +98,7 @@ func (v *evacuation) confirmViaChief(unit fusion.Number) func(context.Context) e
 
 // addRadioEvacuees adds the four radio systems to the list, by their names in the configuration.
 func (v *evacuation) addRadioEvacuees() {
+	const beeps, emergency = 1, false // a radio confirms by a short ordinary transmission
 	for i, plan := range []struct {
 		name  string
 		phase phase
@@ -104,7 +107,7 @@ func (v *evacuation) addRadioEvacuees() {
 		radio := v.All[len(v.All)-4+i] // the radios are the last four parties
 		v.people = append(v.people,
 			&evacuee{name: plan.name, phase: plan.phase, how: plan.how, online: true, ear: radio.Ear,
-				confirm: func(ctx context.Context) error { return radio.Say(ctx, 1, false) }})
+				confirm: func(ctx context.Context) error { return radio.Say(ctx, beeps, emergency) }})
 	}
 }
 

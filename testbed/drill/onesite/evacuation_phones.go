@@ -18,8 +18,8 @@ import (
 func (v *evacuation) connectTelephones(ctx context.Context, d *harness.Drill) error {
 	var dialling errgroup.Group
 	for i, plan := range []struct {
-		phase phase
-		how   string
+		phase phase  // when it confirms the order
+		how   string // by its keys, or by word to the chief
 	}{{atOnce, byKey}, {atOnce, byKey}, {atOnce, byKey}, {late, byKey}, {late, byChief}, {never, ""}} {
 		p := &evacuee{name: fmt.Sprintf("telephone-%d", i+1), unit: harness.Local(uint16(401 + i)), phase: plan.phase,
 			how: plan.how, online: true, ear: &harness.Ear{}}
@@ -71,8 +71,9 @@ func followRecording(ctx context.Context, phone *peer.Baresip, e *harness.Ear) {
 	for harness.Pause(ctx, harness.ListenFrame/2) == nil {
 		for {
 			n, err := f.Read(raw[have:])
-			if have += n; have < len(raw) || err != nil {
-				break
+			have += n
+			if have < len(raw) || err != nil {
+				break // wait for the rest of the frame
 			}
 			have = 0
 			e.Take(harness.Samples(raw), 8000)

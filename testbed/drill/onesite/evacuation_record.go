@@ -19,7 +19,7 @@ import (
 
 // confirmation is what a record says about a person on the order's list.
 type confirmation struct {
-	how string    // as in evacuee
+	how string    // byKey, byMessage or byChief; empty: not confirmed
 	at  time.Time // zero: the record has no time
 }
 
@@ -44,18 +44,22 @@ type lag struct {
 
 func compare(people []*evacuee, record map[string]confirmation) (c comparison) {
 	for _, p := range people {
-		f, listed := record[p.name]
+		entry, listed := record[p.name]
+		neverConfirmed := p.how == ""
 		switch {
-		case p.how == "" && listed && f.how == "":
+		case neverConfirmed && listed && entry.how == "":
 			c.unconfirmed++
-		case p.how == "":
-			c.wrongUnconfirmed = append(c.wrongUnconfirmed, fmt.Sprintf("%s listed %t, confirmed by %q", p.name, listed, f.how))
-		case f.how != p.how || f.at.IsZero():
-			c.wrongConfirmed = append(c.wrongConfirmed, fmt.Sprintf("%s listed %t, confirmed by %q, not %q", p.name, listed, f.how, p.how))
+		case neverConfirmed:
+			c.wrongUnconfirmed = append(c.wrongUnconfirmed,
+				fmt.Sprintf("%s listed %t, confirmed by %q", p.name, listed, entry.how))
+		case entry.how != p.how || entry.at.IsZero():
+			c.wrongConfirmed = append(c.wrongConfirmed,
+				fmt.Sprintf("%s listed %t, confirmed by %q, not %q", p.name, listed, entry.how, p.how))
 		default:
 			c.confirmed++
-			// Some records have whole seconds only.
-			by := max(p.confirmBegan.Truncate(time.Second).Sub(f.at), f.at.Sub(p.confirmEnded), 0)
+			tooEarly := p.confirmBegan.Truncate(time.Second).Sub(entry.at) // some records have whole seconds only
+			tooLate := entry.at.Sub(p.confirmEnded)
+			by := max(tooEarly, tooLate, 0)
 			c.lags = append(c.lags, lag{p.name, float64(by.Milliseconds())})
 		}
 	}

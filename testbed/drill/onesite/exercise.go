@@ -28,7 +28,8 @@ type exerciseDrill struct {
 	heard []int64 // frames of speech that a telephone hears on joining a group: in an exercise, and for real
 }
 
-// watchFor is how long the exits (see exit) are watched in each round. Real traffic must use them all sooner.
+// watchFor is how long the exits are watched in each round. An exit is one kind of traffic through a
+// gateway, named like "sms texts". Real traffic must use them all sooner.
 const watchFor = 25 * time.Second
 
 // exercisePlan uses each kind of step that can lead outside.
@@ -75,18 +76,19 @@ func (v *exerciseDrill) assemble(ctx context.Context, d *harness.Drill) (err err
 	return err
 }
 
-// traffic uses every feature that sends to an outside system. It returns how much left by each exit, and the
-// time until the slowest exit first carried something.
+// traffic uses every feature that sends to an outside system. It returns how much left by each exit, and
+// the time until the slowest exit first carried something. It ends by calling during, for further checks.
 func (v *exerciseDrill) traffic(ctx context.Context,
 	during func() error) (leaving map[string]int, last time.Duration, err error) {
 	before, began := v.counts(), time.Now()
 	run, err := v.chief.StartPlan(ctx, sdk.NewID(), wire.RunRequest{Plan: v.plan, Level: 4})
+	// The chief (All[0]) talks in the group, and the body camera raises an alarm.
 	if err := errors.Join(err, v.All[0].Say(ctx, harness.BeepsSaid, false), v.body.Alarm(ctx, "落水")); err != nil {
 		return nil, 0, err
 	}
 	for _, trunk := range []string{"pstn", "sat"} {
 		_, err := v.chief.Place(ctx, sdk.Place{Digits: "13900000001", Trunk: trunk})
-		if err != nil && fusion.ReasonOf(err) != "exercise_fence" {
+		if err != nil && fusion.ReasonOf(err) != "exercise_fence" { // an exercise may refuse the call
 			return nil, 0, err
 		}
 	}
@@ -161,7 +163,9 @@ func (v *exerciseDrill) withoutGateways(ctx context.Context, d *harness.Drill) e
 
 // checkMarks checks that the exercise really took place inside, with its mark on everything.
 func (v *exerciseDrill) checkMarks(ctx context.Context, d *harness.Drill, x state.Exercise) error {
-	heard, _ := v.All[2].Ear.Count(0, time.UnixMilli(int64(x.Began)))
+	const chiefsPitch = 0 // the chief "speaks" in beeps of this pitch
+	telephone := v.All[2]
+	heard, _ := telephone.Ear.Count(chiefsPitch, time.UnixMilli(int64(x.Began)))
 	d.Check("the site's own telephone hears the exercise", fmt.Sprint(harness.BeepsSaid), fmt.Sprint(heard),
 		heard >= harness.BeepsSaid)
 	var errs []error
@@ -181,14 +185,16 @@ func (v *exerciseDrill) checkScenarioHidden(ctx context.Context, d *harness.Dril
 	for _, path := range []string{"/exercises", at + "/injects", at + "/review", at + "/review/file", "/events?limit=1000", "/audit?limit=1000"} {
 		raw, err := v.Admin.Raw(ctx, http.MethodGet, "/api/v1"+path, nil, nil)
 		// No answer may contain an event's title. The list of injects must be refused, and the others must not.
-		text := strings.ReplaceAll(string(raw), "可能是真实险情", "") // the server's own note
-		if strings.Contains(text, "绝密") || strings.Contains(text, "险情") ||
-			(err == nil) == strings.HasSuffix(path, "injects") {
+		text := strings.ReplaceAll(string(raw), "可能是真实险情", "") // the server's own note, which contains a title by chance
+		showsTitle := strings.Contains(text, "绝密") || strings.Contains(text, "险情")
+		refused, mustRefuse := err != nil, strings.HasSuffix(path, "injects")
+		if showsTitle || refused != mustRefuse {
 			leaks = append(leaks, path)
 		}
 	}
 	d.Check("only the director sees the scenario", "nowhere else", harness.OrNone(leaks), len(leaks) == 0)
 	injects, err := v.chief.Injects(ctx, x.ID)
+	// An inject has an Object, its message or alert, once it was played.
 	played := slices.DeleteFunc(injects, func(i state.Inject) bool { return i.Object.IsZero() })
 	d.Check("the events that are due are injected", "2", fmt.Sprint(len(played)), len(played) == 2)
 	return err
@@ -215,7 +221,7 @@ func (v *exerciseDrill) dialIn(ctx context.Context) error {
 	phone, err := telephones.Connect(ctx, v.Server.SIP, harness.Local(3).String(),
 		telephones.Config{Local: harness.LocalTo(v.Server.SIP, 4101), User: a.User, Password: a.Password,
 			Hear: func(pcm []int16) {
-				if slices.Max(pcm) > 300 {
+				if slices.Max(pcm) > 300 { // not silence
 					frames.Add(1)
 				}
 			}})
@@ -252,6 +258,7 @@ func (v *exerciseDrill) withTwoGateways(ctx context.Context, d *harness.Drill) e
 // withoutExercise is the control: without an exercise the same traffic leaves by every exit.
 func (v *exerciseDrill) withoutExercise(ctx context.Context, d *harness.Drill) error {
 	d.Say("the same traffic for real")
+	// All texts so far come from the exercises, and are marked 演练 (exercise).
 	earlier := len(v.texts(v.RadioDrill))
 	leaving, last, err := v.traffic(ctx, func() error { return v.dialIn(ctx) })
 	if err != nil {

@@ -33,7 +33,7 @@ func (x *exchange) serve() {
 			return
 		}
 		m, err := sip.Parse(buf[:n])
-		if err != nil || m.Method == "" || m.Method == "ACK" {
+		if err != nil || m.Method == "" || m.Method == "ACK" { // responses and ACKs get no reply
 			continue
 		}
 		reply := m.Reply(200, "OK", "exchange")

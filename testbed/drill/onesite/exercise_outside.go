@@ -42,8 +42,8 @@ type outsideWorld struct {
 	sms      *outside.SMSGateway
 	push     *httptest.Server
 	gbListen string
-	city     *gbcamera.Platform
-	body     *gbcamera.Device
+	city     *gbcamera.Platform // the higher GB/T 28181 platform
+	body     *gbcamera.Device   // a body camera
 }
 
 func (w *outsideWorld) add(name string, count func() int) {
@@ -78,13 +78,14 @@ func (w *outsideWorld) openTrunk(d *harness.Drill, c *peer.ServerConfig) (err er
 		return err
 	}
 	d.CloseAtEnd(w.exchange)
+	// Calls to the emergency number 119 must go out even in an exercise, so they aren't counted.
 	w.add("pstn calls", func() int { return w.exchange.calls("") - w.exchange.calls("119") })
 	c.Telephone = fmt.Sprintf("  trunks: [{name: pstn, hosts: [%q]}]\n", w.exchange.LocalAddr())
 	return nil
 }
 
 func (w *outsideWorld) openSatellites(d *harness.Drill, c *peer.ServerConfig) error {
-	sky := peer.NewBeidouSky(peer.BeidouSkyConfig{Seed: d.Seed})
+	sky := peer.NewBeidouSky(peer.BeidouSkyConfig{Seed: d.Seed}) // the simulated Beidou system
 	card, err1 := sky.Terminal(peer.BeidouCard{Number: harness.CountyCard, Generation: 3, Period: time.Second, Level: 5,
 		Bits: 14000}).ServePTY(d.Life)
 	w.modem = peer.NewATModem(peer.ATQuirks{})
@@ -144,7 +145,7 @@ func (w *outsideWorld) openPush(d *harness.Drill, c *peer.ServerConfig) error {
 	d.AtEnd(w.push.Close)
 	w.add("push messages", func() int { return int(pushed.Load()) })
 	trusted := filepath.Join(w.dir, "push.pem")
-	c.Within = []string{"env", "SSL_CERT_FILE=" + trusted}
+	c.Within = []string{"env", "SSL_CERT_FILE=" + trusted} // the server runs under this command
 	c.More += fmt.Sprintf("push: {hosts: [%q], contact: \"mailto:duty@county.example\"}\n", w.push.Listener.Addr())
 	return os.WriteFile(trusted, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: w.push.Certificate().Raw}), 0o600)
 }
@@ -231,24 +232,27 @@ func (w *outsideWorld) register(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	go func() {
+		// Send keep-alives until the drill ends.
 		for harness.Pause(d.Life, 30*time.Second) == nil && w.body.Alive(d.Life) == nil {
 		}
 	}()
 	if _, ok := harness.Await(ctx, func() bool { return w.body.Talks() && w.city.Alive() > 0 }); !ok {
 		return errors.New("the body camera or the higher platform doesn't connect")
 	}
-	_, err = w.city.Follow(ctx, nil, "Alarm", "Alarm", "", 3600)
+	_, err = w.city.Follow(ctx, nil, "Alarm", "Alarm", "", 3600) // subscribes for an hour
 	return err
 }
 
 // addEar counts the chief's beeps behind a gateway.
 func (w *outsideWorld) addEar(gateway string, e *harness.Ear) {
 	w.add(gateway+" speech", func() int {
-		n, _ := e.Count(0, time.Time{})
+		const chiefsPitch = 0
+		n, _ := e.Count(chiefsPitch, time.Time{})
 		return n
 	})
 }
 
+// addRadios adds the exits of the four radio systems, which are the last four parties of b.All.
 func (w *outsideWorld) addRadios(b *harness.RadioDrill) {
 	for i, name := range []string{"yantan", "county", "modem", "analogue"} {
 		w.addEar(name, b.All[len(b.All)-4+i].Ear)

@@ -32,7 +32,7 @@ func RunFirefox(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	return func(ctx context.Context) error { return harness.InTurnWith(ctx, d, s.logIn, s.enrol, s.talk, s.film) }
 }
 
-// browser starts Firefox with the site's CA installed, as an administrator would.
+// browser returns a function that starts Firefox with the site's CA installed, as an administrator would.
 func (s *firefoxDrill) browser(d *harness.Drill, width, height int) harness.Browser {
 	ca := filepath.Join(s.server.Data(), "keys", "ca.pem")
 	return d.Firefox(peer.FirefoxConfig{Program: s.program, Authority: ca, Sparing: true, Width: width, Height: height})
@@ -62,11 +62,13 @@ func (s *firefoxDrill) enrol(ctx context.Context, d *harness.Drill) error {
 	if err := s.admin.Call(ctx, http.MethodPost, "/phones/invitations", request, &invited); err != nil {
 		return err
 	}
-	says, err := speech.Load("pilot")
+	says, err := speech.Load("pilot") // a recorded sentence
 	if err != nil {
 		return err
 	}
-	page, err := s.browser(d, 390, 844)(filepath.Join(d.Dir, "phone"), says.Loop(harness.ConsoleGap, 1))
+	start := s.browser(d, 390, 844)
+	microphone := says.Loop(harness.ConsoleGap, 1)
+	page, err := start(filepath.Join(d.Dir, "phone"), microphone)
 	if err != nil {
 		return err
 	}
@@ -86,7 +88,8 @@ func (s *firefoxDrill) talk(ctx context.Context, d *harness.Drill) error {
 	return errors.Join(hearsSentence(ctx, d, s.phone, s.console), hearsSentence(ctx, d, s.console, s.phone))
 }
 
-// film shows the console's own camera on its wall, since older browsers don't report a video's frames.
+// film checks that the console's wall shows its own camera as live. That needs a check in Firefox, since
+// older browsers don't report a video's frames.
 func (s *firefoxDrill) film(ctx context.Context, d *harness.Drill) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

@@ -35,7 +35,7 @@ type testPhone struct {
 	ear              *harness.Ear
 	pitch            int // index of the pitch of its beeps
 	number           string
-	reportedRefusals int
+	reportedRefusals int // how many of its refusals recordStep has seen
 
 	mu           sync.Mutex
 	partialFrame []int16 // samples that don't fill a frame yet
@@ -95,6 +95,7 @@ func (c *contactDrill) registerAll(ctx context.Context, d *harness.Drill) error 
 		c.colleagues = append(c.colleagues, colleagues)
 	}
 	for i, profile := range telephones.All() {
+		// The pitches below SignalPitch are those of talkers. Several makes may share one.
 		p, err := c.add(ctx, profile, i%harness.SignalPitch, shortRing)
 		if err != nil {
 			return err
@@ -139,7 +140,8 @@ func (c *contactDrill) add(ctx context.Context, profile telephones.Profile, pitc
 	return p, nil
 }
 
-// recordStep records the result of a step.
+// recordStep records the requests that the server has refused since the telephone's last step. It records
+// err only if no such refusal explains it.
 func (c *contactDrill) recordStep(p *testPhone, step string, err error) {
 	refused, _ := p.Refused()
 	c.mu.Lock()

@@ -108,8 +108,9 @@ func (c *contactDrill) picksUp(ctx context.Context, p, colleague, away *testPhon
 	}
 	const pickUpCode = "*8"
 	call, err := p.Dial(ctx, pickUpCode+away.number)
-	if c.recordStep(p, "pick up", err); err != nil {
-		cancel()
+	c.recordStep(p, "pick up", err)
+	if err != nil {
+		cancel() // ends the colleague's call, which would ring on
 	}
 	callerSide := <-answered
 	if err == nil && callerSide == nil {
@@ -133,7 +134,7 @@ func (c *contactDrill) awaitAnswered(ctx context.Context, by, p *testPhone, step
 	}
 }
 
-// speak says beeps until done returns true.
+// speak beeps at the telephone's pitch, by which the others recognise it, until done returns true.
 func (e callEnd) speak(ctx context.Context, done func() bool) error {
 	for !done() {
 		if err := e.Say(ctx, harness.Beeps(e.phone.pitch, 1, codec.PCMRate)); err != nil {
@@ -179,7 +180,8 @@ func (c *contactDrill) talkInGroup(ctx context.Context, d *harness.Drill) error 
 		stepCtx, cancel := context.WithTimeout(ctx, stepTime)
 		call, err := p.Dial(stepCtx, c.Command.String())
 		cancel()
-		if c.recordStep(p, "group", err); err == nil {
+		c.recordStep(p, "group", err)
+		if err == nil {
 			joined = append(joined, callEnd{call, p})
 		}
 	}
@@ -192,7 +194,7 @@ func (c *contactDrill) talkInGroup(ctx context.Context, d *harness.Drill) error 
 	return ctx.Err()
 }
 
-// talk has one telephone press its key and talk until all others have heard it.
+// talk has one telephone take the floor with *, talk until all others have heard it, and release it with #.
 func (c *contactDrill) talk(ctx context.Context, talker callEnd, all []callEnd) error {
 	stepCtx, cancel := context.WithTimeout(ctx, hearingTime)
 	defer cancel()
@@ -213,7 +215,7 @@ func (c *contactDrill) talk(ctx context.Context, talker callEnd, all []callEnd) 
 		c.recordUnheard(fmt.Sprintf("%s, group: isn't heard by %d: %s", talker.phone.Name(), len(names), harness.OrNone(names)))
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = nil
+		err = nil // whoever did not hear in time is recorded above
 	}
 	release, stop := context.WithTimeout(ctx, stepTime)
 	defer stop()

@@ -35,6 +35,7 @@ const (
 	gbSipp        = "33032400001320000081" // a camera played by sipp
 	gbSippSeen    = "33032400001310000181" // the same camera at the higher platform
 	gbBulkDevices = 100                    // devices that register at once
+	gbClipSeconds = 4                      // the length of the video that every camera plays
 
 	gbFirstPicture = 300.0 // ms, 95th percentile; the server has to call the camera first
 )
@@ -43,7 +44,7 @@ const (
 // watches them through the server.
 type gbCameras struct {
 	listen      string
-	city        *gbcamera.Platform
+	city        *gbcamera.Platform // the higher platform
 	clip        *gbcamera.Clip
 	dumpcap     *peer.Process
 	captureFile string
@@ -59,7 +60,7 @@ func (g *gbCameras) config(ctx context.Context, c *cameraDrill) (string, error) 
 		return "", err
 	}
 	g.listen = fmt.Sprintf("127.0.0.1:%d", ports[0])
-	if g.clip, err = gbcamera.Film(ctx, 4, "1280x720"); err != nil {
+	if g.clip, err = gbcamera.Film(ctx, gbClipSeconds, "1280x720"); err != nil {
 		return "", err
 	}
 	if g.city, err = gbcamera.StartPlatform(gbcamera.PlatformConfig{ID: gbCity, User: gbAtCity, Password: "city"}); err != nil {
@@ -185,7 +186,8 @@ func (g *gbCameras) live(ctx context.Context, c *cameraDrill) error {
 	file := filepath.Join(c.dir, "live.ps")
 	for i := range 5 {
 		began := time.Now()
-		v, err := g.city.Watch(ctx, gbOffered, []string{"", "active", "passive"}[i%3], file, time.Time{}, time.Time{})
+		tcpRole := []string{"", "active", "passive"}[i%3]                               // empty: UDP
+		v, err := g.city.Watch(ctx, gbOffered, tcpRole, file, time.Time{}, time.Time{}) // no times: live
 		if err != nil {
 			return err
 		}
@@ -199,7 +201,7 @@ func (g *gbCameras) live(ctx context.Context, c *cameraDrill) error {
 		c.drill.Check(fmt.Sprintf("pictures through the server, call %d", i+1), "50 or more, all whole",
 			fmt.Sprintf("%d of %d, %d packets lost %s", found, frames, lost, bad),
 			ok && bad == "" && lost == 0 && found >= frames-1)
-		if i > 1 { // in later rounds the camera must be called anew
+		if i > 1 { // wait until the recorder has no call left, so that the next round calls it anew
 			_, ok = harness.Await(ctx, func() bool { return g.recorder.Films() == 0 })
 			c.drill.Check("the camera is hung up when nobody watches", "true", fmt.Sprint(ok), ok)
 		}
@@ -264,6 +266,7 @@ func (g *gbCameras) people(ctx context.Context, c *cameraDrill) error {
 	return nil
 }
 
+// playback has the higher platform replay a recording, pause it, and play the rest at fourfold speed.
 func (g *gbCameras) playback(ctx context.Context, c *cameraDrill) error {
 	to := time.Now().Truncate(time.Second)
 	from := to.Add(-time.Hour)
@@ -290,7 +293,7 @@ func (g *gbCameras) playback(ctx context.Context, c *cameraDrill) error {
 		return err
 	}
 	// Pictures of the clip; the last one may be unfinished when the call ends.
-	const whole = 4 * gbcamera.FrameRate
+	const whole = gbClipSeconds * gbcamera.FrameRate
 	harness.Await(ctx, func() bool { return seen() >= whole-2 || v.Over() })
 	rate := float64(seen()-seenAtPause) / time.Since(began).Seconds()
 	_, over := harness.Await(ctx, v.Over)
@@ -324,7 +327,8 @@ func (g *gbCameras) download(ctx context.Context, c *cameraDrill) error {
 	var list wire.VideoRecordings
 	_, ok := harness.Await(ctx, func() bool {
 		list = wire.VideoRecordings{} // a reused value would keep fields that this answer omits
-		return c.admin.Call(ctx, http.MethodGet, "/video/recordings?source="+source.String(), nil, &list) == nil && len(list.Items) == 1 && !list.Items[0].Live
+		return c.admin.Call(ctx, http.MethodGet, "/video/recordings?source="+source.String(), nil, &list) == nil &&
+			len(list.Items) == 1 && !list.Items[0].Live
 	})
 	got := "nothing"
 	if ok {
@@ -394,8 +398,10 @@ func (g *gbCameras) signalling(ctx context.Context, c *cameraDrill) error {
 	if info, err := os.Stat(g.captureFile); err != nil || info.Size() < 1000 {
 		return noCapture(g.dumpcap.Log().Tail(200))
 	}
+	port := g.listen[strings.LastIndexByte(g.listen, ':')+1:]
 	count := func(filter string) (int, error) {
-		output, err := exec.CommandContext(ctx, "tshark", "-r", g.captureFile, "-d", "udp.port=="+g.listen[strings.LastIndexByte(g.listen, ':')+1:]+",sip", "-Y", filter, "-T", "fields", "-e", "frame.number").Output()
+		output, err := exec.CommandContext(ctx, "tshark", "-r", g.captureFile, "-d", "udp.port=="+port+",sip",
+			"-Y", filter, "-T", "fields", "-e", "frame.number").Output()
 		return strings.Count(string(output), "\n"), err
 	}
 	all, err := count("sip")

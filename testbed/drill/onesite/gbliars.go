@@ -21,10 +21,10 @@ const gbLiarMemory = 150.0
 
 // gbQuirks are cameras with one fault each, and the name under which the server counts it.
 var gbQuirks = []struct {
-	name, id, offered string
+	name, id, offered string // offered is its ID at the higher platform
 	quirk             gbcamera.Quirks
-	counted           string
-	pictures          bool // the camera can be watched despite its fault
+	counted           string // a key of the gateway's fault counters (Bad); empty: not counted
+	pictures          bool   // the camera can be watched despite its fault
 }{
 	{"错码", "33032400001320000071", "33032400001310000171", gbcamera.Quirks{WrongSSRC: true}, "ssrc_wrong", true},
 	{"无图表", "33032400001320000072", "33032400001310000172", gbcamera.Quirks{NoMap: true}, "", true},
@@ -143,6 +143,7 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 	if err := errors.Join(liar.Register(ctx, time.Hour), liar.Locate(ctx, gbBody, 0.5, 0.5), g.registerMany(ctx, c)); err != nil {
 		return err
 	}
+	// Wait until the liar has sent its whole catalogue, or for 25 s.
 	for liar.Claimed.Load() < million && time.Since(began) < 25*time.Second &&
 		harness.Pause(ctx, 100*time.Millisecond) == nil {
 	}
@@ -164,6 +165,7 @@ func (g *gbCameras) liars(ctx context.Context, c *cameraDrill) error {
 	if err != nil {
 		return err
 	}
+	// The body camera's unit must still be where the step people put it, not where the liar said.
 	stayed := len(fixes) == 1 && fixes[0].Unit == harness.Local(871) && fixes[0].Lat == 27.9987
 	c.drill.Check("a device that says where somebody else is", "not believed, and counted",
 		fmt.Sprintf("%+v, counted %d", fixes, st.Bad["claim_of_another"]), stayed && st.Bad["claim_of_another"] > 0)
@@ -201,6 +203,6 @@ func (g *gbCameras) registerMany(ctx context.Context, c *cameraDrill) error {
 		fmt.Sprintf("%d failed, devices %s", failed.Load(), g.fact(ctx, c, "devices")), ok && failed.Load() == 0)
 	c.drill.Figure("gb28181_register_100_ms", float64(took.Milliseconds()))
 	c.drill.Say("all are shown %v later", shown.Round(time.Millisecond))
-	g.devices = append(g.devices, list[0], list[1])
+	g.devices = append(g.devices, list[0], list[1]) // one by TCP and one by UDP are asked for our faults later
 	return nil
 }

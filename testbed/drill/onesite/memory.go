@@ -37,7 +37,9 @@ func (b *bench) memory(ctx context.Context) (memory, error) {
 		if err != nil {
 			return memory{}, err
 		}
-		if moved := u.RSS - last; (moved < 256<<10 && moved > -256<<10) || time.Now().After(deadline) {
+		moved := u.RSS - last
+		stable := moved < 256<<10 && moved > -256<<10
+		if stable || time.Now().After(deadline) {
 			return memory{u.RSS, inUse}, nil
 		}
 		last = u.RSS
@@ -54,8 +56,10 @@ func (b *bench) memoryEach(listener string, before, after memory, limit float64)
 }
 
 // memStat matches lines of the heap profile's text form, which ends with runtime.MemStats.
+// An example is "# HeapInuse = 8192".
 var memStat = regexp.MustCompile(`(?m)^# (HeapInuse|Stack) = (\d+)`)
 
+// collect has the server collect its garbage, and returns the octets of heap and stacks in use.
 func (b *bench) collect(ctx context.Context) (int64, error) {
 	raw, err := harness.Profile(ctx, b.server, "heap?gc=1&debug=1")
 	if err != nil {

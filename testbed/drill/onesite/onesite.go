@@ -51,7 +51,8 @@ func RunOneSite(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 
 // setUp starts the server and all devices.
 func (s *oneSiteDrill) setUp(ctx context.Context, d *harness.Drill) error {
-	s.groupOne, s.groupTwo, s.closedGroup, s.listenOnlyGroup = harness.Local(1), harness.Local(2), harness.Local(4), harness.Local(5)
+	s.groupOne, s.groupTwo = harness.Local(1), harness.Local(2)
+	s.closedGroup, s.listenOnlyGroup = harness.Local(4), harness.Local(5)
 	s.groups = []fusion.Number{s.groupOne, s.groupTwo, s.closedGroup, s.listenOnlyGroup}
 	var err error
 	if s.server, s.admin, err = d.StartServer(ctx, peer.ServerConfig{}); err != nil {
@@ -65,12 +66,14 @@ func (s *oneSiteDrill) setUp(ctx context.Context, d *harness.Drill) error {
 	if err := errors.Join(err1, err2, s.closedGroups(ctx)); err != nil {
 		return err
 	}
+	// The second name of each station chooses the recorded sentence that it says.
 	if s.chief, err = d.NewConsole(ctx, s.server, "chief", "dispatcher", harness.Local(101), a); err != nil {
 		return err
 	}
 	if s.officer, err = d.NewConsole(ctx, s.server, "officer", "commander", harness.Local(102), b); err != nil {
 		return err
 	}
+	// A console begins to speak this long after the press, when it must have the floor.
 	s.chief.Lead, s.officer.Lead = harness.AccessLimit, harness.AccessLimit
 	if s.brigade, err = d.NewPhone(ctx, s.server, "brigade", "brigade", harness.Local(801),
 		s.server.Phones[0]); err != nil {
@@ -117,6 +120,7 @@ func (s *oneSiteDrill) inAPatch(ctx context.Context, d *harness.Drill) error {
 	if err := errors.Join(s.officer.Tune(ctx, s.groups, s.groupTwo), s.pilot.Dial(ctx, s.groupTwo)); err != nil {
 		return err
 	}
+	// The first list must hear the talker, and the second must not.
 	if err := d.SayTo(ctx, "two groups apart", s.chief, []*harness.Station{s.brigade},
 		[]*harness.Station{s.officer, s.pilot}, &s.timing); err != nil {
 		return err

@@ -32,8 +32,10 @@ func (s *oneSiteDrill) lateEntry(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
+// enterLate has the officer begin to listen 800 ms into the chief's sentence, and returns the time to the
+// first sound. All times are ms of the monotonic clock.
 func (s *oneSiteDrill) enterLate(ctx context.Context) (float64, error) {
-	if err := s.officer.Tune(ctx, s.groups); err != nil {
+	if err := s.officer.Tune(ctx, s.groups); err != nil { // listens to no group
 		return 0, err
 	}
 	at, err := s.chief.NextSentence(ctx)
@@ -56,7 +58,7 @@ func (s *oneSiteDrill) enterLate(ctx context.Context) (float64, error) {
 	return s.firstSound(ctx, before)
 }
 
-// firstSound returns the time from the click to the first frame in any slot that isn't silent, or NaN.
+// firstSound returns the time from the click to the first sound in any receive slot, or NaN.
 func (s *oneSiteDrill) firstSound(ctx context.Context, before float64) (float64, error) {
 	events, err := s.officer.Page.Events(ctx)
 	if err != nil {
@@ -79,7 +81,8 @@ func (s *oneSiteDrill) firstSound(ctx context.Context, before float64) (float64,
 	return first - clicked, err
 }
 
-// presses measures more access times, without judging the speech, until there are enough for a percentile.
+// presses measures more access times (from the press to the grant of the floor), until there are enough
+// for a percentile. It does not judge the speech.
 func (s *oneSiteDrill) presses(ctx context.Context, d *harness.Drill) error {
 	if err := errors.Join(s.chief.Tune(ctx, s.groups, s.groupOne), s.officer.Tune(ctx, s.groups, s.groupOne)); err != nil {
 		return err
@@ -88,6 +91,7 @@ func (s *oneSiteDrill) presses(ctx context.Context, d *harness.Drill) error {
 	harness.Sleep(ctx, time.Second)
 	for i := range 2 * s.rounds {
 		who := []*harness.Station{s.chief, s.officer}[i%2]
+		listener := []*harness.Station{s.officer, s.chief}[i%2]
 		from := peer.Monotonic()
 		if err := who.Page.MouseDown(ctx, "ptt"); err != nil {
 			return err
@@ -98,8 +102,7 @@ func (s *oneSiteDrill) presses(ctx context.Context, d *harness.Drill) error {
 			return err
 		}
 		harness.SleepUntil(ctx, to+500)
-		if _, err := d.Access(ctx, who, []*harness.Station{[]*harness.Station{s.officer, s.chief}[i%2]}, from, to,
-			&s.timing); err != nil {
+		if _, err := d.Access(ctx, who, []*harness.Station{listener}, from, to, &s.timing); err != nil {
 			return err
 		}
 	}

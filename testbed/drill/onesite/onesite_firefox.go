@@ -29,7 +29,7 @@ func (s *oneSiteDrill) withFirefox(ctx context.Context, d *harness.Drill) error 
 	if err := d.SayTo(ctx, "with Firefox", s.liaison, s.all(), nil, &t); err != nil {
 		return err
 	}
-	// The brigade's telephone is ringing because of the flood's alerts.
+	// The brigade's telephone doesn't talk: it is ringing for the emergency calls of the step underFlood.
 	for _, talker := range []*harness.Station{s.chief, s.pilot} {
 		if err := d.SayTo(ctx, "with Firefox", talker, []*harness.Station{s.liaison}, nil, &t); err != nil {
 			return err

@@ -43,6 +43,7 @@ func (s *oneSiteDrill) strangersAreRefused(ctx context.Context, d *harness.Drill
 	defer cancel()
 	before := s.pilot.Mark()
 	err = s.pilot.Dial(short, s.closedGroup)
+	// The telephone records each call in a new file.
 	if after := s.pilot.Mark(); err == nil && after.File == before.File {
 		err = errors.New("no call was set up")
 	}
@@ -51,7 +52,7 @@ func (s *oneSiteDrill) strangersAreRefused(ctx context.Context, d *harness.Drill
 		got = "refused"
 	}
 	// The server may answer such a call to say that the caller is no member. But the telephone must not hear
-	// the group, which the next sentence checks.
+	// the group, which withoutPermission checks next.
 	d.Say("the pilot calls the closed group: %s", got)
 	return nil
 }
@@ -77,7 +78,8 @@ func (s *oneSiteDrill) open(ctx context.Context, a peer.Account) (*peer.Socket, 
 	if err != nil {
 		return nil, err
 	}
-	w, err := session.Dial(ctx, -1)
+	const onlyNewEvents = -1
+	w, err := session.Dial(ctx, onlyNewEvents)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +97,7 @@ func roundTrip(ctx context.Context, w *peer.Socket, request any) (peer.Frame, er
 	if err := w.Send(request); err != nil {
 		return peer.Frame{}, err
 	}
-	return w.Until(ctx, func(f peer.Frame) bool { return string(f.Re) == "2" })
+	return w.Until(ctx, func(f peer.Frame) bool { return string(f.Re) == "2" }) // Re is the ID that it answers
 }
 
 // listenerIsDenied has the officer press in a group in which it may only listen.
@@ -116,7 +118,9 @@ func (s *oneSiteDrill) listenerIsDenied(ctx context.Context, d *harness.Drill) e
 	}
 	shown := "nothing"
 	for _, e := range events {
-		if e.ID == "ptt-state" && e.What == "data-state" && e.At > from && e.At < to+500 && e.Value != "idle" {
+		isKeyState := e.ID == "ptt-state" && e.What == "data-state"
+		duringPress := e.At > from && e.At < to+500 // in ms
+		if isKeyState && duringPress && e.Value != "idle" {
 			shown = e.Value
 		}
 	}

@@ -24,8 +24,8 @@ type pocketDrill struct {
 	admin       *peer.API
 	group       fusion.Number
 	phones      []*smartphone
-	others      []*harness.Party // a console, a telephone and a radio
-	accessMS    []float64
+	others      []*harness.Party // a radio, a console and a telephone
+	accessMS    []float64        // from each press to the grant of the floor
 	reconnectMS []float64
 	unheard     int
 
@@ -66,17 +66,20 @@ func (p *pocketDrill) play(ctx context.Context, d *harness.Drill) error {
 	return nil
 }
 
+// Each party "speaks" in beeps of its own pitch. The smartphones have the pitches 0 to 3.
+const pocketConsolePitch, pocketTelephonePitch, pocketRadioPitch = 4, 5, 6
+
 // begin starts a site of three nodes. The first one has the radio.
 func (p *pocketDrill) begin(ctx context.Context, d *harness.Drill) error {
 	c := harness.SiteConfig()
-	if !c.Apart {
+	if !c.Apart { // the nodes have no network namespaces of their own
 		return errors.New("the network can only be cut as root")
 	}
-	radio, err := harness.NewAnalogueRadio(d.Life, d.Dir, 6)
+	radio, err := harness.NewAnalogueRadio(d.Life, d.Dir, pocketRadioPitch)
 	if err != nil {
 		return err
 	}
-	key, err := rigctldAddress(radio)
+	key, err := rigctldAddress(radio) // where the node keys the radio's transmitter
 	if err != nil {
 		return err
 	}
@@ -121,7 +124,7 @@ func (p *pocketDrill) addOtherParties(ctx context.Context, _ *harness.Drill) err
 	if err != nil {
 		return err
 	}
-	console := &harness.Party{Name: "console", Pitch: 4, Ear: &harness.Ear{}}
+	console := &harness.Party{Name: "console", Pitch: pocketConsolePitch, Ear: &harness.Ear{}}
 	desk, err := harness.NewDesk(ctx, s, account, p.group, console.Ear, nil)
 	if err != nil {
 		return err
@@ -131,7 +134,7 @@ func (p *pocketDrill) addOtherParties(ctx context.Context, _ *harness.Drill) err
 	if err != nil {
 		return err
 	}
-	telephone, err := harness.NewPhoneParty(ctx, s, account, p.group, 5)
+	telephone, err := harness.NewPhoneParty(ctx, s, account, p.group, pocketTelephonePitch)
 	p.others = append(p.others, console, telephone)
 	return err
 }
@@ -190,7 +193,8 @@ func (p *pocketDrill) prioritise(first ...*smartphone) error {
 // minBeeps is how much of a talker everybody must hear.
 const minBeeps = harness.BeepsSaid - 2
 
-// countUnheard notes everybody who hasn't heard the talker.
+// countUnheard notes everybody who hasn't heard the talker. began and since are both the start of the
+// talk: the pages need it in ms of the monotonic clock.
 func (p *pocketDrill) countUnheard(ctx context.Context, d *harness.Drill, name string, pitch int, began time.Time,
 	since float64) error {
 	if err := harness.Pause(ctx, 1500*time.Millisecond); err != nil {

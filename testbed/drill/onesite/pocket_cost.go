@@ -43,7 +43,9 @@ func (p *pocketDrill) listen(ctx context.Context, d *harness.Drill) error {
 	if err := errors.Join(p.chooseDataSaving(ctx, "least"), harness.Pause(ctx, calmTime)); err != nil {
 		return err
 	}
-	console, began, since := p.others[1], time.Now(), peer.Monotonic()
+	console := p.others[1]
+	began, since := time.Now(), peer.Monotonic()
+	// The first node isn't measured, since the console and the telephone use it.
 	cost, err := p.traffic(ctx, p.site.Nodes[1:], func() error { return console.Say(ctx, longTalk, false) })
 	if err != nil {
 		return err

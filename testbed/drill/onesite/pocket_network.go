@@ -33,6 +33,7 @@ func (p *pocketDrill) loseServers(ctx context.Context, d *harness.Drill) error {
 			d.Say("%s is back after %.0f ms", m.name, ms)
 			p.reconnectMS = append(p.reconnectMS, ms)
 		}
+		// Restart the node, and wait until it has caught up with the others.
 		if err := errors.Join(victim.Up(ctx), p.site.Even(ctx, 64)); err != nil {
 			return err
 		}
@@ -65,7 +66,8 @@ func (m *smartphone) backAfter(ctx context.Context, killed float64) (float64, er
 	}
 	back := 0.0
 	for _, e := range events {
-		if e.ID == "media-state" && e.What == "data-connected" && e.Value == "true" && e.At > killed {
+		connected := e.ID == "media-state" && e.What == "data-connected" && e.Value == "true"
+		if connected && e.At > killed {
 			back = e.At - killed
 		}
 	}
@@ -76,6 +78,7 @@ func (m *smartphone) backAfter(ctx context.Context, killed float64) (float64, er
 }
 
 // attachPhotoScript gives the page a photo, as the phone's album does.
+// Its arguments are a hue, which makes each photo different, and the photo's number.
 const attachPhotoScript = `(async () => {
 	const c = Object.assign(document.createElement('canvas'), { width: 1600, height: 1200 }), g = c.getContext('2d')
 	for (let i = 0; i < 4000; i++) { g.fillStyle = 'hsl(' + (i * 47 + %d) %% 360 + ' 80%% 50%%)'; g.fillRect((i * 73) %% 1600, (i * 131) %% 1200, 40, 30) }
@@ -193,7 +196,7 @@ func (p *pocketDrill) count(ctx context.Context, d *harness.Drill) error {
 			doubled += max(0, n-1)
 		}
 	}
-	want := len(p.phones) * (pocketPhotos + 1)
+	want := len(p.phones) * (pocketPhotos + 1) // files: the photos and a voice note
 	d.AtMost("lost", float64(lost+max(0, want-files)+unreadable), 0)
 	d.AtMost("doubled", float64(doubled+max(0, files-want)), 0)
 	return nil

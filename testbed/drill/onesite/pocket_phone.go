@@ -121,7 +121,7 @@ func (m *smartphone) talk(ctx context.Context) (float64, error) {
 
 // hears counts the beeps of a talker that the page has played since a time of the monotonic clock.
 func (m *smartphone) hears(ctx context.Context, pitch int, since float64) (most int, err error) {
-	for slot := range 8 {
+	for slot := range 8 { // the talker may be in any of the page's receive slots
 		c, err := m.page.Slot(ctx, slot, since, since+60000)
 		if err != nil {
 			return 0, err
@@ -129,7 +129,7 @@ func (m *smartphone) hears(ctx context.Context, pitch int, since float64) (most 
 		if c.Loud == 0 {
 			continue
 		}
-		e, size := &harness.Ear{}, c.Sound.Rate/50
+		e, size := &harness.Ear{}, c.Sound.Rate/50 // an ear takes frames of 20 ms
 		for at := 0; at+size <= len(c.Sound.Samples); at += size {
 			pcm := make([]int16, size)
 			for i, v := range c.Sound.Samples[at : at+size] {

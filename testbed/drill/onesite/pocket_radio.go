@@ -11,7 +11,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// rigctldAddress returns where the first node reaches the radio's rigctld. The node has its own loopback.
+// rigctldAddress returns where the first node reaches rigctld, the Hamlib daemon that keys the radio. The
+// node is in a network namespace with its own loopback, so this is the drill's end of the link to it.
 func rigctldAddress(radio *harness.AnalogueRadio) (string, error) {
 	at, err := netip.ParseAddrPort(radio.Rigctld)
 	return netip.AddrPortFrom(site.Outside(site.FirstApart()), at.Port()).String(), err

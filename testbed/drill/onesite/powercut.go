@@ -39,7 +39,7 @@ type crashDrill struct {
 	writers               []*peer.API
 	verified              map[string]bool // files and recordings that were found complete
 	startMS               []float64
-	lost, twice, disorder []string
+	lost, twice, disorder []string // findings: entries lost or applied twice, events missing or out of order
 }
 
 // RunPowerCut kills the server at random moments under load. Then, as root, it cuts the power of its disk.
@@ -145,7 +145,7 @@ func (c *crashDrill) round(ctx context.Context, crash func() error) error {
 			if err := f(loaded); loaded.Err() == nil {
 				return err
 			}
-			return nil
+			return nil // an error after the load was stopped means nothing
 		})
 	}
 	for _, api := range c.writers {
@@ -155,7 +155,8 @@ func (c *crashDrill) round(ctx context.Context, crash func() error) error {
 	run(c.bursts)
 	run(c.watchBursts)
 	err := harness.Pause(ctx, time.Duration(300+c.drill.Rand.IntN(2200))*time.Millisecond)
-	if err = errors.Join(err, crash()); err == nil {
+	err = errors.Join(err, crash())
+	if err == nil {
 		err = c.drill.Launch(ctx, c.server)
 		c.startMS = append(c.startMS, c.server.StartMS)
 	}
@@ -173,7 +174,7 @@ func (c *crashDrill) round(ctx context.Context, crash func() error) error {
 // write sends messages, with and without files, one after the other until ctx ends. A request without an
 // answer is repeated under the same ID: nobody knows whether the server has applied it before it crashed.
 func (c *crashDrill) write(ctx context.Context, api *peer.API, r *rand.Rand) (err error) {
-	at := func() *peer.API { return api }
+	at := func() *peer.API { return api } // every retry goes to the same server
 	for ctx.Err() == nil && err == nil {
 		m := wire.MessageRequest{To: []fusion.Number{c.group}, Precedence: fusion.Precedence(r.IntN(5))}
 		if r.IntN(8) == 0 {
@@ -203,7 +204,8 @@ func (c *crashDrill) verify(ctx context.Context) error {
 	for _, x := range got.Lost {
 		c.lost = append(c.lost, fmt.Sprintf("%s %s", x.Kind, x.ID))
 	}
-	c.twice, c.disorder = slices.Concat(c.twice, got.Twice, got.TwiceSaid), append(c.disorder, disorder...)
+	c.twice = slices.Concat(c.twice, got.Twice, got.TwiceSaid)
+	c.disorder = append(c.disorder, disorder...)
 	return nil
 }
 
@@ -244,7 +246,7 @@ func countDistinct(list []string) float64 {
 
 func (c *crashDrill) report(ctx context.Context, prefix string, rounds int) error {
 	d := c.drill
-	clear(c.verified)
+	clear(c.verified) // so that everything is checked once more
 	if err := c.verify(ctx); err != nil {
 		return err
 	}

@@ -47,7 +47,8 @@ func BenchRecordings(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		if err != nil {
 			return err
 		}
-		if err := b.fill(int64(benchCameras*benchMbit*1e6/8) * int64(*seconds) / 2); err != nil {
+		octetsInAll := int64(benchCameras*benchMbit*1e6/8) * int64(*seconds)
+		if err := b.fill(octetsInAll / 2); err != nil {
 			return err
 		}
 		cpu, took, err := cpuDuring(b.server, func() error {
@@ -66,7 +67,7 @@ func BenchRecordings(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		b.stop()
 		d.Check("cameras that were recorded without a break", strconv.Itoa(benchCameras), strconv.Itoa(len(list)),
 			len(list) == benchCameras)
-		gone := 0
+		gone := 0 // cameras whose recording begins later than at first, since its start was removed
 		for _, r := range list {
 			if slices.ContainsFunc(first, func(f wire.VideoRecording) bool { return f.Source == r.Source && f.From < r.From }) {
 				gone++
@@ -112,7 +113,7 @@ func newRecordingBench(ctx context.Context, d *harness.Drill, seconds int) (b *r
 		}
 		data = filepath.Join(b.disk.Path(), "data")
 	} else {
-		space = fmt.Sprintf("%dMB", benchCameras*benchMbit*seconds/8/2)
+		space = fmt.Sprintf("%dMB", benchCameras*benchMbit*seconds/8/2) // half of what will be recorded
 	}
 	ports, err := peer.FreePorts(1)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// streams are the cameras of the drill that send over RTSP and SRT, and their recordings. The server calls
-// GStreamer's RTSP server, and ffmpeg sends pictures to it.
+// streams are the cameras of the drill that send over RTSP and SRT, and their recordings. Our server calls
+// the dam's camera, which is GStreamer's RTSP server. Two drones, played by ffmpeg, send to our server.
 type streams struct {
 	camera  peer.RTSPCamera
 	process *peer.Process
@@ -73,7 +73,7 @@ func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
 	c.drill.Say("--- RTSP and SRT, recorded")
-	phone := c.server.Phones[0]
+	phone := c.server.Phones[0] // the RTSP drone logs in with a telephone's account
 	rtspURL := fmt.Sprintf("rtsp://%s@127.0.0.1:%d/", url.UserPassword(phone.User, phone.Password), s.rtsp)
 	if _, err := s.film(c.drill, "mpegts", fmt.Sprintf("srt://127.0.0.1:%d?pkt_size=1316", s.srt), "-srt_streamid", "uav-1", "-passphrase", cameraSecret); err != nil {
 		return err
@@ -89,7 +89,7 @@ func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 		return err
 	}
 	var length float64
-	for _, r := range slices.Backward(list) { // the last one is the first recording, which browse plays
+	for _, r := range slices.Backward(list) { // backwards, so that length ends as that of list[0], for browse
 		if length, err = s.checkRecording(ctx, c, r); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
@@ -103,7 +103,7 @@ func (s *streams) run(ctx context.Context, c *cameraDrill) error {
 	return harness.InTurnWith(ctx, c, s.restartCamera, s.export)
 }
 
-// states waits until the gateways page shows the expected state for each camera.
+// states waits until the gateways page shows the expected state for each camera: a fault, or up ("").
 func (s *streams) states(ctx context.Context, d *harness.Drill, api *peer.API) error {
 	for name, want := range map[string]string{damName: "", "wrong-password": "refused", "nobody-there": "no_answer", droneName: ""} {
 		g, err := gatewayUntil(ctx, api, name, func(g wire.GatewayState) bool { return g.Fault == want && g.Up == (want == "") })
@@ -168,7 +168,7 @@ func (s *streams) checkRecording(ctx context.Context, c *cameraDrill, r wire.Vid
 	return p.Format.Seconds, nil
 }
 
-// play fetches the telephone user's own pictures from the server's RTSP port, like a player.
+// play fetches the RTSP drone's pictures back from the server, like a player with the same account.
 func (s *streams) play(ctx context.Context, d *harness.Drill, rtspURL string, list []wire.VideoRecording) error {
 	own := slices.IndexFunc(list, func(r wire.VideoRecording) bool { return strings.HasSuffix(r.Name, "north") })
 	if own < 0 {
@@ -209,6 +209,7 @@ func (s *streams) browse(ctx context.Context, c *cameraDrill, r wire.VideoRecord
 		return err
 	}
 	length := fmt.Sprintf("%.1f", seconds)
+	// The page answers like "640 wide, 12.0 s, at 0.7". A duration within 0.5 s of length is given as length.
 	got, err := peer.Eval[string](ctx, page, "film.error ? film.error.message : `${film.videoWidth} wide, ${Math.abs(film.duration - "+length+") < 0.5 ? '"+length+"' : film.duration} s, at ${(film.currentTime / film.duration).toFixed(1)}`")
 	if err != nil {
 		return err

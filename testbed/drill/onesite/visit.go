@@ -31,11 +31,12 @@ type visitor struct {
 	*federation.Desk
 
 	mu    sync.Mutex
-	heard [][]byte
+	heard [][]byte // Opus packets
 }
 
 // VisitCommand uses a test site like its first user: HOST:PORT USER, with the password on standard input. It
-// loads the page, logs in, talks, listens and replays. Then it prints the new password.
+// loads the page, logs in, talks, listens and replays. The first login must change the password, so it
+// prints the new one.
 func VisitCommand(ctx context.Context, args []string, in io.Reader, out io.Writer) error {
 	if len(args) != 2 {
 		return harness.ErrUsage
@@ -84,7 +85,7 @@ func loadPage(ctx context.Context, api *peer.API) error {
 // talkAndReplay says a sentence in the first group, and checks that another console and the recording have
 // it.
 func talkAndReplay(ctx context.Context, s *peer.Server) error {
-	said, err := speech.Load("pilot")
+	said, err := speech.Load("pilot") // a recorded sentence
 	if err != nil {
 		return err
 	}
@@ -128,7 +129,7 @@ func newVisitor(ctx context.Context, s *peer.Server, group fusion.Number) (v *vi
 		sdk.Handler{}); err != nil {
 		return nil, err
 	}
-	_, err = v.Session.Join(ctx, fusion.GroupTalk(group), false)
+	_, err = v.Session.Join(ctx, fusion.GroupTalk(group), false) // not as a monitor
 	return v, err
 }
 
@@ -161,7 +162,7 @@ func (v *visitor) replay(ctx context.Context, id fusion.ID, since state.Millis) 
 	}); err != nil {
 		return nil, fmt.Errorf("the burst is not in the timeline: %w", err)
 	}
-	in, err := v.Client.Audio(ctx, id, false)
+	in, err := v.Client.Audio(ctx, id, false) // as Ogg Opus, not raw
 	if err != nil {
 		return nil, err
 	}

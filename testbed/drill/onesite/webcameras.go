@@ -30,7 +30,7 @@ func (w *webCamera) run(ctx context.Context, c *cameraDrill) error {
 	c.drill.Say("--- WHIP, and all from another node")
 	sendCtx, stop := context.WithCancel(ctx)
 	defer stop()
-	sent := make(chan peer.Outsider, 1)
+	sent := make(chan peer.Outsider, 1) // the result of the sender, a GStreamer program
 	began := time.Now()
 	go func() {
 		o, err := peer.RunOutsider(ctx, sendCtx, "whip", "https://"+c.server.HTTP+"/api/v1/whip?kind=drone&name="+url.QueryEscape(webName), c.admin.Token())
@@ -104,7 +104,8 @@ func (w *webCamera) join(ctx context.Context, c *cameraDrill) (*peer.API, error)
 	if err != nil {
 		return nil, err
 	}
-	token := strings.Fields(output)[len(strings.Fields(output))-1]
+	words := strings.Fields(output)
+	token := words[len(words)-1]
 	ports, err := peer.FreePorts(1)
 	if err != nil {
 		return nil, err
@@ -123,7 +124,8 @@ func (w *webCamera) join(ctx context.Context, c *cameraDrill) (*peer.API, error)
 	return api, err
 }
 
-// recorder asks another node for data that only the recorder's own node can request.
+// recorder asks the second node for the presets and recordings of a GB/T 28181 recorder's camera. The
+// recorder is registered at the first node, so the second must pass the requests on.
 func (w *webCamera) recorder(ctx context.Context, d *harness.Drill, api *peer.API) error {
 	cam, err := awaitOnline(ctx, api, "大坝1号")
 	if err != nil {
