@@ -24,7 +24,8 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// fieldDrill is one run of field or field-talk.
+// fieldDrill is one run of the drill field or field-talk. An Outpost is a field terminal (Field), its home
+// site (Home) and the link between them (Wire).
 type fieldDrill struct{ *harness.Outpost }
 
 const (
@@ -160,6 +161,7 @@ func (o *fieldDrill) round(ctx context.Context, d *harness.Drill, round int,
 	})
 	harness.Sleep(ctx, time.Duration(d.Rand.IntN(600))*time.Millisecond)
 	began = time.Now()
+	// Of five rounds, two kill the terminal, two cut its power if it has its own disk, and one cuts its link.
 	switch {
 	case round%5 == 4:
 		o.Wire.Cut()
@@ -167,7 +169,7 @@ func (o *fieldDrill) round(ctx context.Context, d *harness.Drill, round int,
 		o.Wire.Heal()
 	case round%5 >= 2 && o.Field.Disk != nil:
 		d.Report.Figures["plugs_pulled"]++
-		o.Field.NotePeak()
+		o.Field.NotePeak() // its peak memory can't be read after its end
 		if err = harness.CutPower(wait, o.Field.Disk, o.Field.Process); err == nil {
 			err = o.Field.Up(wait)
 		}
@@ -192,7 +194,7 @@ func (o *fieldDrill) awaitSettled(ctx context.Context) error {
 
 // checkDelivery compares what both ends have with what was accepted.
 func (o *fieldDrill) checkDelivery(ctx context.Context, d *harness.Drill, sent map[fusion.ID]string) error {
-	home, twice, err := delivery.Received(ctx, o.Home.Nodes[0].Admin(), 0)
+	home, twice, err := delivery.Received(ctx, o.Home.Nodes[0].Admin(), 0) // 0: to any recipient
 	if err != nil {
 		return err
 	}
@@ -218,7 +220,8 @@ func (o *fieldDrill) checkDelivery(ctx context.Context, d *harness.Drill, sent m
 	o.Field.Kill()
 	d.Figure("messages", float64(len(sent)))
 	d.AtMost("lost", float64(lost), 0)
-	d.AtMost("doubled", float64(doubled+len(twice)+max(len(home)-len(sent), 0)+max(len(field)-len(sent), 0)), 0)
+	surplus := max(len(home)-len(sent), 0) + max(len(field)-len(sent), 0)
+	d.AtMost("doubled", float64(doubled+len(twice)+surplus), 0)
 	d.AtMost("not_known_to_have_arrived", float64(undelivered), 0)
 	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMaxMemory/(1<<20))
 	return nil

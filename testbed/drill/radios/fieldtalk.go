@@ -30,18 +30,20 @@ func RunFieldTalk(ctx context.Context, d *harness.Drill) error {
 	if err := o.Admit(ctx, other, "yakou"); err != nil {
 		return err
 	}
-	if err := harness.InTurn(ctx, o.Field.Live, other.Live); err != nil {
+	if err := harness.InTurn(ctx, o.Field.Live, other.Live); err != nil { // waits until both have live speech
 		return err
 	}
 	talkLive := func(ctx context.Context, d *harness.Drill) error { return o.talkLive(ctx, d, other) }
 	if err := harness.InTurnWith(ctx, d, talkLive, o.talkOffline, o.sendPhoto); err != nil {
 		return err
 	}
-	o.Field.Kill()
+	o.Field.Kill() // notes its peak memory
 	d.AtMost("field_rss_peak_mb", float64(o.Field.Peak)/(1<<20), fieldMaxMemory/(1<<20))
 	return nil
 }
 
+// talkLive has the first terminal talk. Its microphone hums, and the hum must be in the file to which the
+// other terminal's loudspeaker writes.
 func (o *fieldDrill) talkLive(ctx context.Context, d *harness.Drill, other *harness.Terminal) error {
 	burst, err := o.Field.Speak(ctx, o.Group)
 	if err != nil {
@@ -83,7 +85,7 @@ func (o *fieldDrill) talkOffline(ctx context.Context, d *harness.Drill) error {
 	if err := harness.InTurn(ready, o.Field.Up, node.Up); err != nil {
 		return err
 	}
-	m, err := o.awaitFieldMessage(ctx, "话音留言")
+	m, err := o.awaitFieldMessage(ctx, "话音留言") // "voice message"
 	d.Check("it comes when the site is back", "audio/ogg", fmt.Sprint(m.Attachments, err),
 		err == nil && len(m.Attachments) == 1 && m.Attachments[0].Type == "audio/ogg")
 	return nil
@@ -103,6 +105,7 @@ func (o *fieldDrill) awaitFieldMessage(ctx context.Context, prefix string) (foun
 // sendPhoto sends a photo of twelve million pixels, which must arrive with at most 1 MB.
 func (o *fieldDrill) sendPhoto(ctx context.Context, d *harness.Drill) error {
 	m := image.NewYCbCr(image.Rect(0, 0, 4000, 3000), image.YCbCrSubsampleRatio420)
+	// Fill the picture with an arbitrary fine pattern.
 	for i := range m.Y {
 		m.Y[i] = uint8(i>>5) ^ uint8(i*7>>9)
 	}

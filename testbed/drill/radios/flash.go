@@ -16,9 +16,9 @@ import (
 
 // The flash drill runs in virtual time, with the real frames of the link layer.
 const (
-	thinRate        = 300 // bit/s
-	flashSize       = 47
-	routineSize     = 1350
+	thinRate        = 300             // bit/s
+	flashSize       = 47              // octets
+	routineSize     = 1350            // octets
 	flashEvery      = 5 * time.Minute // mean of random intervals
 	flashEveryDense = 30 * time.Second
 	flashDuration   = 48 * time.Hour
@@ -123,9 +123,10 @@ func measureFlash(ctx context.Context, cfg link.Config, loss float64, arrivals [
 			delivered++
 			return
 		}
-		r.delays = append(r.delays, float64(now.Sub(begun)-time.Duration(binary.BigEndian.Uint64(m)))/1e6)
+		sentAt := time.Duration(binary.BigEndian.Uint64(m)) // a flash text begins with the time of its sending
+		r.delays = append(r.delays, float64(now.Sub(begun)-sentAt)/1e6)
 	}
-	waiting := 0
+	waiting := 0 // messages in the sender's queue, which is topped up so that the link is never idle
 	for next := 0; p.Now.Sub(begun) < flashDuration && ctx.Err() == nil; {
 		waiting -= len(ends[0].Done())
 		for ; waiting < 12; waiting++ {
@@ -146,7 +147,8 @@ func measureFlash(ctx context.Context, cfg link.Config, loss float64, arrivals [
 		}
 		p.Run(until)
 	}
-	r.routineRate, r.retransmitted = float64(delivered*routineSize)/p.Now.Sub(begun).Seconds(), ends[0].Stats().Again
+	r.routineRate = float64(delivered*routineSize) / p.Now.Sub(begun).Seconds()
+	r.retransmitted = ends[0].Stats().Again
 	return r, ctx.Err()
 }
 
@@ -181,7 +183,8 @@ func flashIdle(d *harness.Drill) error {
 			}
 			p.Run(p.Now.Add(time.Minute))
 			before := p.Octets[0] + p.Octets[1]
-			if p.Down = deaf; deaf {
+			p.Down = deaf // every frame is lost
+			if deaf {
 				if err := ends[0].Send(p.Now, 2, fusion.Routine, make([]byte, 2000)); err != nil {
 					return err
 				}

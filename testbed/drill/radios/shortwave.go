@@ -31,13 +31,14 @@ const (
 func RunShortwave(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 	rate := fs.Int("rate", 1200, "of the modems, baud: 300 or 1200")
 	return func(ctx context.Context) error {
-		sound, err := hf.Direwolves(d.Life, d.Dir, *rate, radioNoise)
+		sound, err := hf.Direwolves(d.Life, d.Dir, *rate, radioNoise) // two Dire Wolf software modems
 		if err != nil {
 			return err
 		}
 		radio := func(i int) string {
+			callSigns, otherSite := []string{"BA1AA", "BY4QA"}, 2-i // i is 0 for site 1, and 1 for site 2
 			return fmt.Sprintf("shortwave:\n  - {name: hf, port: \"tcp://%s\", call: %s, rate: %d, lowest: routine, stations: [{site: %d, call: %s}]}\n",
-				sound.KISS[i], []string{"BA1AA", "BY4QA"}[i], *rate, 2-i, []string{"BY4QA", "BA1AA"}[i])
+				sound.KISS[i], callSigns[i], *rate, otherSite, callSigns[1-i])
 		}
 		pair, err := d.StartSites(ctx, "sites", federation.Config{Places: []federation.Place{
 			{Number: 1, Name: "舟山市", Nodes: 1, More: radio(0)}, {Number: 2, Name: "嵊泗县", Nodes: 1, More: radio(1)},
@@ -50,7 +51,7 @@ func RunShortwave(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		}
 		pair.Wire.Cut()
 		d.Say("the wire is cut; what is left is shortwave at %d baud", *rate)
-		harness.Sleep(ctx, linkTimeout)
+		harness.Sleep(ctx, linkTimeout) // until the sites have given the wire up
 		for i, text := range []string{"台风红色预警，立即停止作业", "收到，渔船已全部回港"} {
 			began := time.Now()
 			m, err := pair.Send(ctx, delivery.New(), i, text, fusion.Flash)
@@ -96,6 +97,7 @@ func speechByRadio(ctx context.Context, d *harness.Drill, pair *harness.SitePair
 		return err
 	}
 	var got state.Burst
+	// have tests whether the second site has the burst: as a sketch if thin, or else as the full recording.
 	have := func(thin bool) func() bool {
 		return func() bool {
 			all, err := pair.Bursts(ctx, 1)

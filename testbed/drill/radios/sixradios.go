@@ -11,9 +11,12 @@ import (
 	"github.com/guantong-net/guantong/testbed/drill/harness"
 )
 
-// sixRadioDrill is one run of six-radios. All[0] is the chief at the command post, All[1] is the deputy, and
-// All[3:] are the radios.
+// sixRadioDrill is one run of six-radios. All[0] is the chief at the command post, All[1] the deputy,
+// All[2] a telephone, and All[3:] are the radios. Each party "speaks" in beeps of its own pitch, which the
+// others' ears count: Say(ctx, beeps, emergency).
 type sixRadioDrill struct{ *harness.RadioDrill }
+
+const chiefsPitch = 0
 
 // RunSixRadios has brigades with incompatible radios work under one command.
 func RunSixRadios(ctx context.Context, d *harness.Drill) error {
@@ -52,8 +55,10 @@ func (b *sixRadioDrill) everybodyHears(ctx context.Context, d *harness.Drill) er
 		for _, p := range b.All {
 			n, _ := p.Ear.Count(talker.Pitch, since)
 			fmt.Fprintf(&matrix, "%-14d", n)
+			hearsItself := p == talker && !p.Sent && n > 0 // with Sent, its own repeater sends its speech back
+			hearsTwice := n > harness.BeepsSaid+2
 			switch {
-			case p == talker && !p.Sent && n > 0, n > harness.BeepsSaid+2:
+			case hearsItself, hearsTwice:
 				echo = append(echo, fmt.Sprintf("%s hears %d of %s", p.Name, n, talker.Name))
 			case p != talker && n < harness.BeepsSaid:
 				deaf = append(deaf, fmt.Sprintf("%s hears %d of %s", p.Name, n, talker.Name))
@@ -85,7 +90,7 @@ func (b *sixRadioDrill) floorIsExclusive(ctx context.Context, d *harness.Drill) 
 			if n, _ := p.Ear.Count(rival.Pitch, since); n > 0 && p != rival {
 				wrong = append(wrong, fmt.Sprintf("%s hears %d of %s", p.Name, n, rival.Name))
 			}
-			if n, _ := p.Ear.Count(0, since); n < 15 && p != rival {
+			if n, _ := p.Ear.Count(chiefsPitch, since); n < 15 && p != rival {
 				wrong = append(wrong,
 					fmt.Sprintf("%s hears %d of 15 of the chief while %s presses", p.Name, n, rival.Name))
 			}
@@ -100,18 +105,19 @@ func (b *sixRadioDrill) floorIsExclusive(ctx context.Context, d *harness.Drill) 
 // radio systems that have such calls.
 func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error {
 	var grants, onAirDelays []float64
-	var deaf, overSilence []string
+	var deaf, overSilence []string // overSilence: callers who found no speech to interrupt
 	for _, caller := range []*harness.Party{b.All[1], b.All[3], b.All[1], b.All[4], b.All[1], b.All[5]} {
 		var talking sync.WaitGroup
 		began := time.Now()
 		talking.Go(func() { _ = b.All[0].Say(ctx, 12, false) }) // the emergency interrupts it
+		// Wait until the deputy hears the chief, so that there is speech to interrupt.
 		heard := 0
 		for wait := 800 * time.Millisecond; heard == 0 &&
 			time.Since(began) < 2*time.Second; wait = harness.ListenFrame {
 			if err := harness.Pause(ctx, wait); err != nil {
 				return err
 			}
-			heard, _ = b.All[1].Ear.Count(0, began)
+			heard, _ = b.All[1].Ear.Count(chiefsPitch, began)
 		}
 		if heard == 0 {
 			overSilence = append(overSilence, caller.Name)
@@ -123,7 +129,7 @@ func (b *sixRadioDrill) emergencies(ctx context.Context, d *harness.Drill) error
 		talking.Wait()
 		harness.Sleep(ctx, time.Second)
 		if caller == b.All[1] {
-			grants = append(grants, float64(b.Deputy.Granted.Load()))
+			grants = append(grants, float64(b.Deputy.Granted.Load())) // ms from the press to the grant
 		}
 		for _, p := range b.All {
 			if p == caller {

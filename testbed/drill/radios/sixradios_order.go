@@ -28,7 +28,7 @@ func (b *sixRadioDrill) evacuation(ctx context.Context, d *harness.Drill) error 
 		&order); err != nil {
 		return err
 	}
-	harness.Sleep(ctx, 4*time.Second)
+	harness.Sleep(ctx, 4*time.Second) // the order's signal takes 3 s
 	slowest, deaf := 0.0, []string(nil)
 	for _, p := range b.All {
 		n, first := p.Ear.Count(harness.SignalPitch, began)
@@ -62,8 +62,10 @@ func (b *sixRadioDrill) confirm(ctx context.Context, deputy *peer.API, id fusion
 	if err := deputy.Call(ctx, http.MethodPost, "/messages/"+order.Message.String()+"/receipts", map[string]any{"state": "signed"}, nil); err != nil {
 		return fmt.Errorf("sign for the order: %w", err)
 	}
+	// b.All begins with the chief and the deputy, and ends with the analogue radio.
+	const beeps, emergency = 1, false
 	for _, p := range b.All[2 : len(b.All)-1] {
-		if err := errors.Join(p.Say(ctx, 1, false), harness.Pause(ctx, 500*time.Millisecond)); err != nil {
+		if err := errors.Join(p.Say(ctx, beeps, emergency), harness.Pause(ctx, 500*time.Millisecond)); err != nil {
 			return fmt.Errorf("%s confirms: %w", p.Name, err)
 		}
 	}
@@ -106,7 +108,7 @@ func (b *sixRadioDrill) checkRecordings(ctx context.Context, d *harness.Drill) e
 	slices.SortFunc(bursts, func(x, y state.Burst) int { return cmp.Compare(x.Start, y.Start) })
 	outOfOrder := 0
 	for _, x := range bursts {
-		at, seen := b.Deputy.Taken[x.ID]
+		at, seen := b.Deputy.Taken[x.ID] // when the console announced the burst
 		if !seen {
 			continue // the deputy's own
 		}

@@ -39,7 +39,10 @@ func BenchText(ctx context.Context, d *harness.Drill) error {
 		if err != nil {
 			return err
 		}
-		utf, gb, deflated, coded = utf+len(m), gb+len(plain), deflated+small, coded+len(code)
+		utf += len(m)
+		gb += len(plain)
+		deflated += small
+		coded += len(code)
 		worst = max(worst, len(code)-len(plain))
 		codes = append(codes, code)
 	}

@@ -37,6 +37,8 @@ func RunTyphoon(ctx context.Context, d *harness.Drill) error {
 		d.Say("why: %s", line)
 	}
 	d.Figure("virtual_hours", r.Hours)
+	// Limits in seconds for a flash message, by the bearers that work. "beside speech" is shortwave on a
+	// frequency on which people talk, and "both" is Beidou with shortwave.
 	for name, limit := range map[string]float64{"beidou": 180, "satphone": 240, "shortwave": 240, "beside speech": 240, "both": 180} {
 		figure := strings.ReplaceAll(name, " ", "_")
 		d.Figure("flash_s_p50_"+figure, hearing.Quantile(r.Flash[name], 0.5))

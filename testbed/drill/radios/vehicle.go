@@ -35,6 +35,9 @@ const (
 // vehicleDrill is a satellite vehicle and the site that it talks to.
 type vehicleDrill struct{ *harness.TwoSiteTalk }
 
+// The indexes of a vehicleDrill's sites, and of each site's talking console (Talker) and listening one (Ear).
+const atCentre, inVehicle = 0, 1
+
 // RunVehicle has a satellite vehicle arrive, talk to the centre, and send its photos when the fibre returns.
 func RunVehicle(ctx context.Context, d *harness.Drill) error {
 	satellite := harness.SiteLinks()[1]
@@ -54,7 +57,7 @@ func RunVehicle(ctx context.Context, d *harness.Drill) error {
 	if err := s.depart(ctx); err != nil {
 		return err
 	}
-	harness.Sleep(ctx, linkTimeout)
+	harness.Sleep(ctx, linkTimeout) // until the sites have given the links up
 	return harness.InTurn(ctx, s.lockCarrier, s.fibreReturns)
 }
 
@@ -70,7 +73,7 @@ func (s *vehicleDrill) depart(ctx context.Context) error {
 	if err := s.AwaitLive(ctx); err != nil {
 		return err
 	}
-	s.Pair.Wire.Cut()
+	s.Pair.Wire.Cut() // the satellite link
 	s.Pair.All.Links[fibre].Cut()
 	s.Drill.Say("the vehicle is on its way; its mast is down")
 	return nil
@@ -82,14 +85,15 @@ func (s *vehicleDrill) lockCarrier(ctx context.Context) error {
 	s.Pair.Wire.Heal()
 	locked := time.Now()
 	for {
-		if err := s.Press(ctx, 1); err != nil {
+		if err := s.Press(ctx, inVehicle); err != nil {
 			return err
 		}
-		s.Talker[1].Speak(s.Frames, burstPackets, func(int) bool { return s.Ear[0].Count() > 0 })
-		if err := errors.Join(s.Talker[1].Roamer.Release(ctx), harness.Pause(ctx, 300*time.Millisecond)); err != nil {
+		s.Talker[inVehicle].Speak(s.Frames, burstPackets, func(int) bool { return s.Ear[atCentre].Count() > 0 })
+		if err := errors.Join(s.Talker[inVehicle].Roamer.Release(ctx),
+			harness.Pause(ctx, 300*time.Millisecond)); err != nil {
 			return err
 		}
-		took, heard := s.Ear[0].First(locked)
+		took, heard := s.Ear[atCentre].First(locked)
 		if !heard && time.Since(locked) < time.Minute {
 			continue
 		}
@@ -106,7 +110,7 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 		m := wire.MessageRequest{To: []fusion.Number{s.Pair.Group}, Text: fmt.Sprint("现场照片 ", i+1),
 			Precedence: fusion.Routine}
 		if _, err := sent.SendFile(ctx, m, fmt.Sprintf("%d.jpg", i), delivery.Noise(s.Drill.Rand, photoSize),
-			s.Pair.Sites[1].Nodes[0].Admin); err != nil {
+			s.Pair.Sites[inVehicle].Nodes[0].Admin); err != nil {
 			return err
 		}
 	}
@@ -114,13 +118,14 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 	healedAt := time.Now()
 	s.Drill.Say("the fibre is back; %d photos wait", photoCount)
 	busy, missing, err := s.measureJitter(ctx, 1000, func() bool {
-		all, _, err := s.Pair.Received(ctx, 0)
-		left, failed := federation.Contents(ctx, s.Pair.Sites[0].Nodes[0])
+		all, _, err := s.Pair.Received(ctx, atCentre)
+		left, failed := federation.Contents(ctx, s.Pair.Sites[atCentre].Nodes[0]) // files still on their way
 		photos := 0
 		for _, m := range all {
 			photos += len(m.Attachments)
 		}
-		return time.Since(healedAt) > drainWithin || errors.Join(err, failed) == nil && photos == photoCount && len(left) == 0
+		allArrived := errors.Join(err, failed) == nil && photos == photoCount && len(left) == 0
+		return time.Since(healedAt) > drainWithin || allArrived
 	})
 	if err != nil {
 		return err
@@ -130,7 +135,7 @@ func (s *vehicleDrill) fibreReturns(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found, err := sent.Audit(ctx, s.Pair.Sites[0].Nodes[0].Admin(), delivery.Scope{})
+	found, err := sent.Audit(ctx, s.Pair.Sites[atCentre].Nodes[0].Admin(), delivery.Scope{})
 	if err != nil {
 		return err
 	}
@@ -148,7 +153,7 @@ func (s *vehicleDrill) measureJitter(ctx context.Context, bursts int,
 	enough func() bool) (spreads []float64, missing float64, err error) {
 	spoken, lost := 0, 0
 	for k := range bursts {
-		if enough != nil && k > 1 && enough() {
+		if enough != nil && k > 1 && enough() { // each site talks at least once
 			break
 		}
 		i := k % 2
@@ -174,8 +179,8 @@ func (s *vehicleDrill) checkCustody(ctx context.Context) error {
 	if err := s.Pair.Settled(wait); err != nil {
 		return err
 	}
-	here, twice, err1 := s.Pair.Received(ctx, 0)
-	there, again, err2 := s.Pair.Received(ctx, 1)
+	here, twice, err1 := s.Pair.Received(ctx, atCentre)
+	there, again, err2 := s.Pair.Received(ctx, inVehicle)
 	if err := errors.Join(err1, err2); err != nil {
 		return err
 	}

@@ -58,10 +58,10 @@ const (
 
 // village is one run of RunVillage.
 type village struct {
-	period            time.Duration // between two messages of a card
-	maxDelay          time.Duration // longest delay of the Beidou centre
-	*harness.SitePair               // the province and the county
-	sky               *peer.BeidouSky
+	period            time.Duration           // between two messages of a card
+	maxDelay          time.Duration           // longest delay of the Beidou centre
+	*harness.SitePair                         // the province and the county
+	sky               *peer.BeidouSky         // the simulated Beidou centre
 	cards             [2]*peer.BeidouTerminal // the village's and the county's
 	phone             *peer.ATModem
 	field             *harness.Terminal
@@ -72,6 +72,9 @@ type village struct {
 	scaledAt          time.Time     // when the cards' period was set to shortPeriod
 	vehicle           *vehicleDrill // the county and the satellite vehicle
 }
+
+// The indexes of village.Sites. All.Sites goes by site number: province 1, county 2, vehicle 3.
+const atProvince, atCounty = 0, 1
 
 // satelliteTie is the name of the vehicle's satellite link to the county.
 const satelliteTie = "mast"
@@ -86,7 +89,7 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 			return err
 		}
 		x, err := d.NewTwoSiteTalk(ctx,
-			&harness.SitePair{All: v.All, Sites: [2]*site.Site{v.Sites[1], v.All.Sites[3]},
+			&harness.SitePair{All: v.All, Sites: [2]*site.Site{v.Sites[atCounty], v.All.Sites[3]},
 				Numbers: [2]fusion.Site{2, 3}, Wire: v.All.Links[satelliteTie], Group: v.group},
 			harness.SiteLink{Name: "satellite"})
 		if err != nil {
@@ -103,7 +106,8 @@ func RunVillage(d *harness.Drill, fs *flag.FlagSet) harness.Run {
 		}
 		arrives := func(ctx context.Context, _ *harness.Drill) error { return v.vehicle.lockCarrier(ctx) }
 		if err := harness.InTurnWith(ctx, d, v.firstReport, v.followUp, v.call, v.checkCardPeriods, arrives, v.restoreLinks); err != nil {
-			return fmt.Errorf("%w\n%s\n%s", err, v.field.Process.Log().Tail(3000), v.Sites[1].Nodes[0].Log().Tail(3000))
+			return fmt.Errorf("%w\n%s\n%s", err, v.field.Process.Log().Tail(3000),
+				v.Sites[atCounty].Nodes[0].Log().Tail(3000))
 		}
 		return nil
 	}
@@ -133,6 +137,7 @@ func (v *village) awaitIdleCard(ctx context.Context) error {
 // configuration over the wire.
 func startVillage(ctx context.Context, d *harness.Drill, seconds int) (*village, error) {
 	v := &village{period: time.Duration(seconds) * time.Second, group: fusion.NewNumber(2, 1), phone: peer.NewATModem(peer.ATQuirks{})}
+	// The centre's delays shrink with the cards' period, whose real value is 60 s.
 	v.maxDelay = time.Duration(seconds) * beidouMaxDelay / 60
 	v.sky = peer.NewBeidouSky(peer.BeidouSkyConfig{DelayMin: v.maxDelay / (beidouMaxDelay / beidouMinDelay), DelayMax: v.maxDelay,
 		Seed: d.Seed})
@@ -154,7 +159,7 @@ func startVillage(ctx context.Context, d *harness.Drill, seconds int) (*village,
 	if v.SitePair, err = d.StartSites(ctx, "sites", c); err != nil {
 		return v, err
 	}
-	if v.villageLink, err = link.New(link.Config{To: v.Sites[1].Leader().Port(), Seed: d.Seed}); err != nil {
+	if v.villageLink, err = link.New(link.Config{To: v.Sites[atCounty].Leader().Port(), Seed: d.Seed}); err != nil {
 		return v, err
 	}
 	d.CloseAtEnd(v.villageLink)
@@ -189,7 +194,7 @@ func (v *village) plugIn(d *harness.Drill) (string, error) {
 
 // enrol adds the village's unit to the county's group, and enrols its terminal over the wire.
 func (v *village) enrol(ctx context.Context) error {
-	county := v.Sites[1]
+	county := v.Sites[atCounty]
 	admin := county.Nodes[0].Admin()
 	if _, err := harness.AddUser(ctx, county.Nodes[0].Server, admin, "shanzao", v.field.Unit,
 		fusion.UnitRole); err != nil {
@@ -208,8 +213,8 @@ func (v *village) enrol(ctx context.Context) error {
 	if err := v.field.Send(ctx, sdk.NewID(), v.group, "一切正常", fusion.Routine); err != nil {
 		return err
 	}
-	return v.Sites[0].Await(ctx, "a word from the village by wire", func() bool {
-		n, err := v.countText(ctx, 0, "一切正常")
+	return v.Sites[atProvince].Await(ctx, "a word from the village by wire", func() bool {
+		n, err := v.countText(ctx, atProvince, "一切正常")
 		return err == nil && n == 1
 	})
 }
@@ -241,8 +246,8 @@ func (v *village) awaitText(ctx context.Context, i int, text string, limit time.
 
 // firstReport sends a coded report from an idle card, in real time.
 func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
-	f := forms.New(forms.First, 330324, "11A01")
-	f.Located, f.Lat, f.Lon = true, 283512, 1206043
+	f := forms.New(forms.First, 330324, "11A01")    // the county's division, and the hazard
+	f.Located, f.Lat, f.Lon = true, 283512, 1206043 // in 1/10000 degree
 	f.Counts[forms.Trapped], f.Counts[forms.Missing], f.Counts[forms.Injured], f.Counts[forms.Collapsed] = 120, 9, 14, 25
 	f.Supplies[forms.Communication], f.Supplies[forms.Power], f.Supplies[forms.Road] = forms.Cut, forms.Cut, forms.Cut
 	f.Remark = "山早村堰塞湖溃决，速派冲锋舟，楼顶有人待救"
@@ -254,11 +259,11 @@ func (v *village) firstReport(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	d.Say("the village writes: %s", f.Text())
-	county, err := v.awaitText(ctx, 1, f.Text(), 3*time.Minute)
+	county, err := v.awaitText(ctx, atCounty, f.Text(), 3*time.Minute)
 	if err != nil {
 		return err
 	}
-	province, err := v.awaitText(ctx, 0, f.Text(), time.Minute)
+	province, err := v.awaitText(ctx, atProvince, f.Text(), time.Minute)
 	if err != nil {
 		return err
 	}
@@ -288,8 +293,9 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 		c.Change(func(c *peer.BeidouCard) { c.Period = shortPeriod })
 	}
 	v.sky.Change(func(c *peer.BeidouSkyConfig) {
-		c.DelayMin, c.DelayMax, c.Loss =
-			beidouMinDelay/(time.Minute/shortPeriod), beidouMaxDelay/(time.Minute/shortPeriod), 0.004
+		const speedUp = time.Minute / shortPeriod
+		c.DelayMin, c.DelayMax = beidouMinDelay/speedUp, beidouMaxDelay/speedUp
+		c.Loss = 0.004
 	})
 	v.field.Kill()
 	if err := v.field.Up(ctx); err != nil {
@@ -306,7 +312,7 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	if err := v.field.Send(ctx, sdk.NewID(), v.group, text, fusion.Priority); err != nil {
 		return err
 	}
-	at, err := v.awaitText(ctx, 1, text, 4*time.Minute)
+	at, err := v.awaitText(ctx, atCounty, text, 4*time.Minute)
 	if err != nil {
 		return err
 	}
@@ -320,7 +326,7 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 	d.Figure("follow_up_messages", float64(messages))
 	d.Figure("follow_up_s_scaled", at.Sub(began).Seconds())
 	harness.Sleep(ctx, 5*time.Second)
-	n, err := v.countText(ctx, 1, text)
+	n, err := v.countText(ctx, atCounty, text)
 	d.Check("the follow-up is there once", "1", fmt.Sprint(n), n == 1)
 	return err
 }
@@ -328,7 +334,7 @@ func (v *village) followUp(ctx context.Context, d *harness.Drill) error {
 // call has the satellite phone call the county. The call is answered and admitted to the group, where a
 // console must hear the caller.
 func (v *village) call(ctx context.Context, d *harness.Drill) error {
-	admin := v.Sites[1].Nodes[0].Admin()
+	admin := v.Sites[atCounty].Nodes[0].Admin()
 	d.Say("the satellite phone calls")
 	call := v.phone.Ring(villagePhone)
 	waiting, err := harness.AwaitItem(ctx, admin, "/calls", func(c wire.CallInfo) bool {
@@ -353,7 +359,7 @@ func (v *village) call(ctx context.Context, d *harness.Drill) error {
 	speaking, stop := context.WithCancel(ctx)
 	defer stop()
 	go v.speak(speaking, sentence)
-	if err := v.Sites[1].Await(ctx, "the caller to be heard in the group", func() bool {
+	if err := v.Sites[atCounty].Await(ctx, "the caller to be heard in the group", func() bool {
 		return ear.Count() > 0
 	}); err != nil {
 		return err
@@ -409,9 +415,9 @@ func (v *village) restoreLinks(ctx context.Context, d *harness.Drill) error {
 		return err
 	}
 	counts := [3]int{}
-	err := v.Sites[0].Await(ctx, "the same messages at the province and in the village", func() bool {
-		county, twice, err1 := delivery.Received(ctx, v.Sites[1].Nodes[0].Admin(), 0)
-		province, again, err2 := delivery.Received(ctx, v.Sites[0].Nodes[0].Admin(), 0)
+	err := v.Sites[atProvince].Await(ctx, "the same messages at the province and in the village", func() bool {
+		county, twice, err1 := delivery.Received(ctx, v.Sites[atCounty].Nodes[0].Admin(), 0)
+		province, again, err2 := delivery.Received(ctx, v.Sites[atProvince].Nodes[0].Admin(), 0)
 		village, more, err3 := v.field.All(ctx)
 		owes, err4 := v.field.Waiting(ctx)
 		counts = [3]int{len(province), len(county), len(village)}
