@@ -55,7 +55,8 @@ func (p *Page) Timeline() template.HTML {
 	}
 	var s svg
 	rows := placeRows(events, p.x)
-	top := 14 + 20*float64(slices.Max(append(rows, 0))+1)
+	rowCount := slices.Max(append(rows, 0)) + 1 // at least one, even without events
+	top := 14 + 20*float64(rowCount)
 	bottom := top + rowHeight*float64(len(p.Bands))
 	for i, e := range events {
 		x, y := p.x(e.At), 12+20*float64(rows[i])
@@ -74,10 +75,11 @@ func (p *Page) Timeline() template.HTML {
 			if to == 0 {
 				to = p.end()
 			}
-			a, z := p.x(span.From), p.x(to)
-			s.put(`<rect class="%s" x="%.1f" y="%.1f" width="%.1f" height="18" rx="2"><title>%s</title></rect>`, span.State, a, y+2, max(z-a-1, 1), span.Text)
-			if z-a > 15*float64(len([]rune(span.Text))) {
-				s.put(`<text class="in" x="%.1f" y="%.1f">%s</text>`, (a+z)/2, y+15, span.Text)
+			startX, endX := p.x(span.From), p.x(to)
+			s.put(`<rect class="%s" x="%.1f" y="%.1f" width="%.1f" height="18" rx="2"><title>%s</title></rect>`,
+				span.State, startX, y+2, max(endX-startX-1, 1), span.Text)
+			if endX-startX > 15*float64(len([]rune(span.Text))) { // the text fits
+				s.put(`<text class="in" x="%.1f" y="%.1f">%s</text>`, (startX+endX)/2, y+15, span.Text)
 			}
 		}
 	}
@@ -95,7 +97,7 @@ func truncate(text string, limit int) string {
 // placeRows finds a row for each event in which its mark doesn't touch another one.
 func placeRows(events []Event, x func(time.Duration) float64) []int {
 	out := make([]int, len(events))
-	var ends []float64
+	var ends []float64 // the x of each row's last mark
 	for i, e := range events {
 		row := slices.IndexFunc(ends, func(end float64) bool { return x(e.At)-end > 20 })
 		if row < 0 {
@@ -181,7 +183,7 @@ func (s Spread) Chart() template.HTML {
 	const height, bins = 110.0, 40
 	sorted := slices.Sorted(slices.Values(s.Values))
 	axisMax := max(sorted[len(sorted)-1], 1e-9) * 1.05
-	showLimit := s.Limit > 0 && s.Limit < 4*axisMax
+	showLimit := s.Limit > 0 && s.Limit < 4*axisMax // a distant limit would squeeze the bars together
 	if showLimit {
 		axisMax = max(axisMax, s.Limit*1.05)
 	}

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// Page is the content of a report.
+// Page is the content of a report. A drill may play a long scenario faster than life; "story time" is the
+// time within that scenario.
 type Page struct {
 	Name   string // of the drill, as on the command line
 	Title  string // for people; empty: the name
@@ -138,7 +139,7 @@ func story(at time.Duration) string {
 // clock formats a time in minutes and seconds.
 func clock(d time.Duration) string {
 	if d < 0 {
-		return "准备"
+		return "准备" // "preparations"
 	}
 	s := d.Seconds()
 	return fmt.Sprintf("%d:%04.1f", int(s)/60, math.Mod(s, 60))
@@ -159,6 +160,7 @@ func number(v float64) string {
 	if digits > 0 {
 		whole -= digits + 1
 	}
+	// Put a space before each three digits of the whole part, but none after the sign.
 	for i := whole - 3; i > 0 && text[i-1] != '-'; i -= 3 {
 		text = text[:i] + " " + text[i:]
 	}
