@@ -38,7 +38,7 @@ func (e *Etcd) start(ctx, life context.Context, binary string, p Places) error {
 	if err != nil {
 		return err
 	}
-	ports, err := peer.FreePorts(2 * len(p.Data))
+	ports, err := peer.FreePorts(2 * len(p.Data)) // the nodes' client ports, then their peer ports
 	if err != nil {
 		return err
 	}
@@ -68,17 +68,18 @@ func (e *Etcd) start(ctx, life context.Context, binary string, p Places) error {
 	return e.findLeader(ctx)
 }
 
-// findLeader asks every node for its ID and the leader's: StatusResponse{header: 1 {member_id: 2}, leader:
-// 4}.
+// findLeader asks every node for its ID and the leader's.
 func (e *Etcd) findLeader(ctx context.Context) error {
+	const headerField, leaderField = 1, 4 // protobuf fields of StatusResponse
+	const memberIDField = 2               // of its header
 	for i, c := range e.clients {
 		raw, err := c.call(ctx, "/etcdserverpb.Maintenance/Status", nil)
 		if err != nil {
 			return err
 		}
-		header, _ := protoField(raw, 1)
-		_, self := protoField(header, 2)
-		if _, leader := protoField(raw, 4); leader != 0 && leader == self {
+		header, _ := protoField(raw, headerField)
+		_, self := protoField(header, memberIDField)
+		if _, leader := protoField(raw, leaderField); leader != 0 && leader == self {
 			e.leader = i
 			return nil
 		}
@@ -86,15 +87,17 @@ func (e *Etcd) findLeader(ctx context.Context) error {
 	return fmt.Errorf("no node says that it leads")
 }
 
-// put writes PutRequest{key: 1, value: 2}, each time with a new key.
+// put writes a value, each time with a new key.
 func (e *Etcd) put(ctx context.Context, node int, value []byte) error {
 	key := binary.BigEndian.AppendUint64([]byte("bench/"), e.keys.Add(1))
-	request := protoBytes(protoBytes(make([]byte, 0, len(key)+len(value)+8), 1, key), 2, value)
+	const keyField, valueField = 1, 2 // protobuf fields of PutRequest
+	request := protoBytes(make([]byte, 0, len(key)+len(value)+8), keyField, key)
+	request = protoBytes(request, valueField, value)
 	_, err := e.clients[node].call(ctx, "/etcdserverpb.KV/Put", request)
 	return err
 }
 
-// Write implements Record.
+// Write implements Record. Node 0 is the leader.
 func (e *Etcd) Write(ctx context.Context, node int, value []byte) error {
 	return e.put(ctx, e.index(node), value)
 }

@@ -51,7 +51,7 @@ func StartNATS(ctx, life context.Context, program string, p Places) (*NATS, erro
 func supportsSyncAlways(version string) bool {
 	var major, minor int
 	_, err := fmt.Sscanf(version[strings.LastIndexByte(version, 'v')+1:], "%d.%d", &major, &minor)
-	return err == nil && (major > 2 || major == 2 && minor >= 10)
+	return err == nil && (major > 2 || (major == 2 && minor >= 10))
 }
 
 func (n *NATS) start(ctx, life context.Context, binary string, syncAlways bool, p Places) error {

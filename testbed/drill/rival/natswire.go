@@ -28,7 +28,7 @@ type natsConn struct {
 	waiting map[uint64]chan []byte
 }
 
-// inbox is the subject for answers: inbox.NUMBER.
+// inbox is the subject for answers: inbox.NUMBER, with the request's number in base 36.
 const inbox = "_INBOX.guantong"
 
 const maxNATSMessage = 1 << 20 // octets of a message; the server has the same limit
@@ -155,6 +155,7 @@ func (c *natsConn) request(ctx context.Context, subject string, body []byte) ([]
 	number := c.next
 	c.waiting[number] = reply
 	c.mu.Unlock()
+	// The request is "PUB subject inbox.NUMBER octets", CRLF, the body, CRLF.
 	b := make([]byte, 0, len(body)+96)
 	b = append(append(append(b, "PUB "...), subject...), " "+inbox+"."...)
 	b = append(strconv.AppendUint(b, number, 36), ' ')
