@@ -69,7 +69,7 @@ func (p *player) evaluate(ctx context.Context) error {
 	}
 	for name, q := range map[string]struct {
 		series   string
-		quantile float64
+		quantile float64 // 1: the largest value; 0: the smallest
 	}{
 		"access_ms_p50": {"access", 0.5}, "access_ms_p95": {"access", 0.95}, "write_ms_p95": {"write", 0.95}, "merge_s": {"merge_s", 1},
 		"caught_up_s": {"caught_up_s", 1}, "recordings_s": {"recordings_s", 1}, "recordings_share": {"recordings_share", 1}, "restart_s": {"restart", 1},
@@ -86,6 +86,7 @@ func (p *player) evaluate(ctx context.Context) error {
 }
 
 // reportFigures records the figures, and the checks that the scenario asks for.
+// p.Names selects the figures and renames them; if it is empty, all are recorded.
 func (p *player) reportFigures(figures map[string]float64) {
 	limits := make(map[string]float64)
 	for _, name := range slices.Sorted(maps.Keys(figures)) {
@@ -102,8 +103,9 @@ func (p *player) reportFigures(figures map[string]float64) {
 		if c.Most != nil {
 			limits[c.Figure] = *c.Most
 		}
-		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got,
-			ok && (c.Most == nil || v <= *c.Most) && (c.Least == nil || v >= *c.Least))
+		lowEnough := c.Most == nil || v <= *c.Most
+		highEnough := c.Least == nil || v >= *c.Least
+		p.Book.Check(cmp.Or(p.Names[c.Figure], c.Figure), c.String(), got, ok && lowEnough && highEnough)
 	}
 	p.Book.Spread("按键到准许发言", "毫秒", p.tally.values["access"], limits["access_ms_p95"])
 	p.Book.Spread("本地消息确认", "毫秒", p.tally.values["write"], limits["write_ms_p95"])
@@ -112,7 +114,7 @@ func (p *player) reportFigures(figures map[string]float64) {
 // String returns the limit as text.
 func (c Check) String() string {
 	switch {
-	case c.Most != nil && c.Least != nil:
+	case c.Most != nil && c.Least != nil: // both are set only for an exact value
 		return fmt.Sprintf("%g", *c.Most)
 	case c.Most != nil:
 		return fmt.Sprintf("≤ %g", *c.Most)
@@ -197,7 +199,8 @@ func (p *player) countAlarms(ctx context.Context, figures map[string]float64) er
 			if rings {
 				ringing++
 			}
-			if _, known := states[id]; !known || rings == a.ended {
+			shouldRing := !a.ended
+			if _, known := states[id]; !known || rings != shouldRing {
 				wrong++
 			}
 		}

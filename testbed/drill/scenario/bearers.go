@@ -22,6 +22,7 @@ func Bearers() map[string]Bearer {
 	shape := func(rate int64, delay, jitter time.Duration, loss float64) link.Shape {
 		s := link.Shape{Rate: rate, Delay: delay * time.Millisecond, Jitter: jitter * time.Millisecond}
 		if loss > 0 {
+			// Enter and Leave are the chances, for each packet, that a run of losses begins and ends.
 			s.Leave = 0.8 // two losses in a row are rare
 			s.Enter = loss * s.Leave
 		}

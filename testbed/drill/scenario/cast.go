@@ -86,7 +86,7 @@ func (p *player) createPerson(ctx context.Context, i int, x Person) (err error) 
 
 // connectTelephone registers a telephone, and calls its group.
 func (p *player) connectTelephone(ctx context.Context, i int, a *actor) (err error) {
-	rings, number := time.Duration(0), ""
+	rings, number := time.Duration(0), "" // by default it answers at once, and calls no group
 	if a.Away {
 		rings = telephones.Never
 	}
@@ -108,7 +108,8 @@ func (p *player) addMembers(ctx context.Context) error {
 		if x.Group == "" {
 			continue
 		}
-		if err := (Member{At: x.At, Group: x.Group, Who: x.Name}).play(ctx, p, Event{}); err != nil {
+		add := Member{At: x.At, Group: x.Group, Who: x.Name} // the same action as a timeline's "add"
+		if err := add.play(ctx, p, Event{}); err != nil {
 			return err
 		}
 	}
@@ -137,7 +138,7 @@ func (p *player) setClock(site string) error {
 }
 
 // speak lets a person say one burst. It opens a new session if the old one has ended, because the node may
-// have been without power.
+// have been without power. access is the time from the press to the grant of the floor.
 func (p *player) speak(ctx context.Context, a *actor, seconds float64) (burst fusion.ID, access time.Duration, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -16,6 +16,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
+// Carry, Read, Receipt, Flash and Late are deeds: things that an event of a scenario's timeline does.
+// Their fields name sites and groups. p.tally holds what was sent and measured, and p.Book takes the
+// results.
+
 // play has each of two sites write a file, which the other one imports twice.
 func (d Carry) play(ctx context.Context, p *player, _ Event) error {
 	began := time.Now()
@@ -58,9 +62,10 @@ func (p *player) importTruncated(ctx context.Context, path, to string) error {
 	return nil
 }
 
+// play has site d.At mark the first message from site d.Of as read. Receipt later looks for that receipt.
 func (d Read) play(ctx context.Context, p *player, e Event) error {
 	api := p.firstNode(d.At).Admin()
-	all, _, err := delivery.Received(ctx, api, 0)
+	all, _, err := delivery.Received(ctx, api, 0) // 0: to any recipient
 	if err != nil {
 		return err
 	}
@@ -74,6 +79,7 @@ func (d Read) play(ctx context.Context, p *player, e Event) error {
 	return fmt.Errorf("%s has no message of %s", d.At, d.Of)
 }
 
+// play checks that site d.At has the read receipt from site d.Of, for the message that Read chose.
 func (d Receipt) play(ctx context.Context, p *player, _ Event) error {
 	return p.checkEventually(ctx, d.At+"：对方已阅回执", state.Read.String(), func(ctx context.Context) (bool, string) {
 		list, err := peer.List[state.Receipt](ctx, p.firstNode(d.At).Admin(), "/messages/"+p.readMessage.String()+"/receipts")
@@ -129,15 +135,17 @@ func (d Late) play(ctx context.Context, p *player, _ Event) error {
 			}
 			recorded++
 			// A burst counts as arrived if every other site has the same recording, marked as late.
-			if !slices.ContainsFunc(sites, func(site string) bool {
+			lacksRecording := func(site string) bool {
 				x := heard[site][id]
 				return site != home && (!x.Late || x.Arrived == 0 || x.File != b.File)
-			}) {
+			}
+			if !slices.ContainsFunc(sites, lacksRecording) {
 				arrived++
 			}
 			// The talker's site must know that every other site heard it late.
 			carriage, err := peer.List[wire.CarriageInfo](ctx, p.firstNode(home).Admin(), "/bursts/"+id.String()+"/carriage")
-			if err == nil && len(carriage) == len(sites)-1 && !slices.ContainsFunc(carriage, func(w wire.CarriageInfo) bool { return w.State != state.HeardLate }) {
+			notHeardLate := func(w wire.CarriageInfo) bool { return w.State != state.HeardLate }
+			if err == nil && len(carriage) == len(sites)-1 && !slices.ContainsFunc(carriage, notHeardLate) {
 				known++
 			}
 		}

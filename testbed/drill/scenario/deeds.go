@@ -21,6 +21,9 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/federation"
 )
 
+// Each play method carries out a deed: what an event of a scenario's timeline does (see scenario.go). d.At
+// names the site. p.tally holds what was sent and measured, for the checks at the end.
+
 // play cuts the power of all nodes of a site, or starts them again.
 func (d Power) play(ctx context.Context, p *player, _ Event) error {
 	for _, name := range d.Sites {
@@ -64,6 +67,8 @@ func (p *player) afterRestart(ctx context.Context, site string) error {
 
 const stopGrace = 15 * time.Second
 
+// play kills, stops or starts one node. The site's people use node 1, so only its start needs
+// afterRestart.
 func (d Turn) play(ctx context.Context, p *player, _ Event) error {
 	n := p.siteNamed(d.At).Nodes[d.Node-1]
 	switch d.Way {
@@ -95,8 +100,8 @@ func (d Restore) play(ctx context.Context, p *player, _ Event) error {
 		return err
 	}
 	p.Book.Say("%.200s", output)
-	n.Trust = nil // its certificate may have changed
-	p.mendedAt = time.Now()
+	n.Trust = nil           // its certificate may have changed
+	p.mendedAt = time.Now() // a later Wait measures from here
 	if err := n.Up(ctx); err != nil {
 		return err
 	}
@@ -135,7 +140,8 @@ func (d Write) play(ctx context.Context, p *player, e Event) error {
 	for range d.Writers {
 		writing.Go(func() (err error) {
 			for err == nil && next.Add(1) <= int64(d.Messages) {
-				if err = p.writeOne(ctx, d); pause > 0 && err == nil {
+				err = p.writeOne(ctx, d)
+				if pause > 0 && err == nil {
 					err = delivery.Pause(ctx, pause-time.Duration(p.randomInt(int(pause/2+1)))+pause/4) // 0.75 to 1.25 times pause
 				}
 			}
@@ -239,7 +245,7 @@ func (p *player) edits(ctx context.Context, site string) (e wire.Edits, err erro
 	return e, err
 }
 
-// play answers the request of a site once it has arrived.
+// play has a group's home site answer the edit request of site d.Of, once that has arrived.
 func (d Answer) play(ctx context.Context, p *player, e Event) error {
 	home, n, from := p.sharers(d.Group)[0], p.groupNumber(d.Group), p.siteNumber(d.Of)
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

@@ -15,6 +15,10 @@ import (
 	"github.com/guantong-net/guantong/testbed/fault/link"
 )
 
+// Helpers such as p.text(&x) and p.oneOf(&x, …) return a function that reads a YAML node into x. p.fields
+// calls one for each key of a mapping, and p.named walks a mapping whose keys are names. Mistakes are
+// collected by p.errorf, and reading goes on.
+
 // A scenario has limits because all of it runs on one machine.
 const (
 	maxSites  = 12
@@ -106,7 +110,7 @@ func (s *Scenario) peopleNames() []string {
 }
 
 func (p *parser) sites(n *yaml.Node) {
-	var all []string
+	var all []string // read first, since a site may be under one that comes later
 	p.named(n, "sites", func(name, _ *yaml.Node) { all = append(all, name.Value) })
 	p.named(n, "sites", func(name, value *yaml.Node) {
 		x := Site{Name: name.Value, Nodes: 1}
@@ -123,7 +127,8 @@ func (p *parser) sites(n *yaml.Node) {
 
 func (p *parser) nodes(to *int) func(*yaml.Node) {
 	return func(n *yaml.Node) {
-		if p.count(to, 1, 5)(n); *to%2 == 0 {
+		p.count(to, 1, 5)(n)
+		if *to%2 == 0 {
 			p.errorf(n, "a site has 1, 3 or 5 nodes")
 		}
 	}
@@ -141,7 +146,8 @@ func (p *parser) links(n *yaml.Node) {
 			"rate":    p.number(&custom.Rate, rates()), "delay": p.duration(&custom.Delay, 0, 10*time.Second),
 		})
 		var known bool
-		if x.Bearer, known = Bearers()[kind]; custom.Rate >= 0 {
+		x.Bearer, known = Bearers()[kind]
+		if custom.Rate >= 0 {
 			x.Up, x.Down = custom, custom
 		}
 		switch {
@@ -151,7 +157,7 @@ func (p *parser) links(n *yaml.Node) {
 		case kind == "":
 			p.errorf(name, "link %q has no bearer", x.Name)
 			return
-		case known && x.By == "":
+		case known && x.By == "": // By is the server's bearer that plays this kind of link
 			p.errorf(name, "links by %s (%s) cannot be played yet", kind, x.Title)
 		}
 		x.Between = [2]string{between[0], between[1]}
@@ -185,7 +191,7 @@ func (p *parser) people(n *yaml.Node) {
 			"away": p.boolean(&x.Away),
 		})
 		x.Phone = by == "telephone"
-		if x.At == "" || x.Group == "" && !x.Phone {
+		if x.At == "" || (x.Group == "" && !x.Phone) {
 			p.errorf(name, "%q is at a site, and in a group", x.Name)
 		} else if x.Away && (!x.Phone || x.Group != "") {
 			p.errorf(name, "%q can be away from a telephone that is in no group", x.Name)
@@ -207,7 +213,8 @@ func (s *Scenario) groupIsAt(group, site string) bool {
 // figures reads which figures the report has.
 func (p *parser) figures(n *yaml.Node) {
 	p.named(n, "figures", func(name, value *yaml.Node) {
-		if reportName := ""; p.isFigure(name) {
+		if p.isFigure(name) {
+			var reportName string
 			p.text(&reportName)(value)
 			p.scenario.Names[name.Value] = reportName
 		}
@@ -230,9 +237,13 @@ func (p *parser) checks(n *yaml.Node) {
 		}
 		// A bare number is both the upper and the lower limit. A prefix switches the other limit off.
 		text, most, least := strings.TrimSpace(value.Value), true, true
-		for word, side := range map[string]*bool{"at most": &least, "≤": &least, "<=": &least, "at least": &most, "≥": &most, ">=": &most} {
+		for word, otherLimit := range map[string]*bool{
+			"at most": &least, "≤": &least, "<=": &least,
+			"at least": &most, "≥": &most, ">=": &most,
+		} {
 			if rest, ok := strings.CutPrefix(text, word); ok {
-				text, *side = strings.TrimSpace(rest), false
+				text = strings.TrimSpace(rest)
+				*otherLimit = false
 			}
 		}
 		v, err := strconv.ParseFloat(text, 64)

@@ -17,6 +17,9 @@ import (
 	"github.com/guantong-net/guantong/transports/vsat"
 )
 
+// A scenario's timeline is a list of events, and a deed is what an event does. The timeline is in story
+// time, which may run faster than real time: Scenario.Pace of it pass in each real second.
+
 // Book records the results of a drill.
 type Book interface {
 	Say(format string, args ...any)                   // progress
@@ -128,7 +131,8 @@ func (p *player) build(ctx context.Context) (err error) {
 	return p.addMembers(ctx)
 }
 
-// tie says how to connect two sites. A link leads to one node, so the site with several nodes dials.
+// tie says how to connect two sites. A link leads to one node, so the site with several nodes dials. For a
+// satellite link it also raises the rates of both sites in places to those of the link.
 func (p *player) tie(l Link, places []federation.Place) federation.Tie {
 	from, to := p.siteNumber(l.Between[0]), p.siteNumber(l.Between[1])
 	if places[to-1].Nodes > places[from-1].Nodes {
@@ -255,6 +259,7 @@ func (p *player) do(ctx context.Context, e Event) error {
 	return e.Deed.play(ctx, p, e)
 }
 
+// play cuts links or, with Mend, restores them and begins to measure how the sites catch up.
 func (d Cut) play(_ context.Context, p *player, _ Event) error {
 	p.stopMonitor()
 	p.stopMonitor = func() {}
@@ -278,6 +283,7 @@ func (d Cut) play(_ context.Context, p *player, _ Event) error {
 	return nil
 }
 
+// play limits a link's rate, as rain does. A Rate of 0 lifts the limit.
 func (d Rain) play(_ context.Context, p *player, _ Event) error {
 	i := slices.IndexFunc(p.Links, func(l Link) bool { return l.Name == d.Link })
 	limitRate := func(s link.Shape) link.Shape {

@@ -23,9 +23,10 @@ func (d RollCall) play(ctx context.Context, p *player, e Event) error {
 	answers := make(map[fusion.Number]bool)
 	var units []fusion.Number
 	for _, x := range p.People {
-		if x.At == d.At && x.Phone && x.Group == "" {
+		if x.At == d.At && x.Phone && x.Group == "" { // a telephone with a group is in a call already
 			a := p.actors[x.Name]
-			answers[a.unit], units = !x.Away, append(units, a.unit)
+			answers[a.unit] = !x.Away
+			units = append(units, a.unit)
 		}
 	}
 	began := time.Now()

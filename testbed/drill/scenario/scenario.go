@@ -28,8 +28,8 @@ type Value struct{ Name, Is, About string }
 type Site struct {
 	Name  string
 	Nodes int
-	Under string // the parent site
-	Code  string
+	Under string        // the parent site
+	Code  string        // of its division
 	Clock time.Duration // how wrong the clocks of its nodes are
 	Disk  bool          // each node has a disk of its own, which loses unsynced data with the power
 }

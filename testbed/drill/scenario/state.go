@@ -39,8 +39,8 @@ func (p *player) settled(ctx context.Context) (bool, string) {
 	return true, ""
 }
 
-// agreed reports whether the sites that share a group have the same members in it, and the same definition. A
-// site may have another definition if the home site hasn't answered its request yet.
+// agreed reports whether the sites that share a group have the same members in it, and the same name for it.
+// A site may have another name if the home site hasn't answered its request yet.
 func (p *player) agreed(ctx context.Context) (bool, string) {
 	for _, g := range p.Groups {
 		home, err := p.viewOf(ctx, g.Home, g.Name)
@@ -56,7 +56,8 @@ func (p *player) agreed(ctx context.Context) (bool, string) {
 				return false, fmt.Sprintf("%s has %v in %s, and %s %v", g.Home, home.members, g.Name, site, v.members)
 			}
 			asked := slices.ContainsFunc(home.edits.Requests, func(r state.GroupRequest) bool {
-				return r.Site == p.siteNumber(site) && r.Group == v.group.Number && r.State == state.EditPending && r.Wanted.Name == v.group.Name
+				ofThisSiteAndGroup := r.Site == p.siteNumber(site) && r.Group == v.group.Number
+				return ofThisSiteAndGroup && r.State == state.EditPending && r.Wanted.Name == v.group.Name
 			})
 			if v.group.Name != home.group.Name && !asked {
 				return false, fmt.Sprintf("%s is %q at %s, and %q at %s", g.Name, home.group.Name, g.Home, v.group.Name, site)
@@ -96,7 +97,7 @@ const pollInterval = 400 * time.Millisecond
 func (d Wait) play(ctx context.Context, p *player, e Event) error {
 	limited, cancel := context.WithTimeout(ctx, d.Limit)
 	defer cancel()
-	probe := p.settled
+	probe := p.settled // for "caught up"
 	switch d.For {
 	case "merged":
 		probe = func(ctx context.Context) (bool, string) {
@@ -120,13 +121,13 @@ func (d Wait) play(ctx context.Context, p *player, e Event) error {
 	})
 	took := time.Since(began).Seconds()
 	if d.For == "recordings" {
-		p.stopMonitor()
+		p.stopMonitor() // ends the measurement of the links' use
 	}
 	p.tally.add(waits()[d.For], took)
 	if err != nil {
 		p.Book.Check(d.For, "within "+d.Limit.String(), err.Error(), false)
 		p.Book.Event(e.At, fmt.Sprintf("%s：%.0f 秒内未完成", waitTitles()[d.For], d.Limit.Seconds()), true)
-		return ctx.Err()
+		return ctx.Err() // the check has failed, but the scenario goes on
 	}
 	if d.For == "caught up" {
 		p.tally.add("entries_per_s", float64(p.owedAtMend)/took)
@@ -227,14 +228,14 @@ func (d OutOfTouch) play(ctx context.Context, p *player, _ Event) error {
 			return false, err.Error()
 		}
 		var got []string
-		known := true
+		allHaveLastContact := true
 		for _, x := range list {
 			if x.State == "cut_off" {
 				got = append(got, p.Sites[x.Site-1].Name)
-				known = known && x.Heard > 0
+				allHaveLastContact = allHaveLastContact && x.Heard > 0
 			}
 		}
 		slices.Sort(got)
-		return known && slices.Equal(got, want), strings.Join(got, "、")
+		return allHaveLastContact && slices.Equal(got, want), strings.Join(got, "、")
 	})
 }

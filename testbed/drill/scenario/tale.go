@@ -96,11 +96,13 @@ type direction struct {
 	rate int64
 }
 
+// octets returns how much each direction of each link has carried so far.
 func (p *player) octets() map[direction]uint64 {
 	out := make(map[direction]uint64)
 	for _, l := range p.Links {
 		up, down := p.fed.Links[l.Name].Stats()
-		out[direction{l.Name, true, l.Up.Rate}], out[direction{l.Name, false, l.Down.Rate}] = up.Octets, down.Octets
+		out[direction{link: l.Name, up: true, rate: l.Up.Rate}] = up.Octets
+		out[direction{link: l.Name, up: false, rate: l.Down.Rate}] = down.Octets
 	}
 	return out
 }

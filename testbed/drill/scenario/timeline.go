@@ -14,7 +14,8 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// deeds returns the possible deeds, and the functions that read them. A test compares them with MANUAL.md.
+// deeds returns the things that an event can do, by their keys in the file, each with the function that
+// reads it. A test compares them with MANUAL.md.
 func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 	links := func(mend bool) func(*yaml.Node) Deed {
 		return func(n *yaml.Node) Deed {
@@ -71,10 +72,12 @@ func (p *parser) deeds() map[string]func(*yaml.Node) Deed {
 	}
 }
 
-// deed returns a function that reads a deed. x has the defaults for fields that the file leaves out.
+// deed returns a function that reads a deed by its struct tags. `is:"site"` gives the kind of a field's
+// value, a trailing "?" makes it optional, and `key:"count"` renames it. x has the defaults, and what
+// names the deed in errors.
 func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 	return func(n *yaml.Node) Deed {
-		x := x
+		x := x // a fresh copy of the defaults
 		v := reflect.ValueOf(&x).Elem()
 		known, required := make(map[string]func(*yaml.Node)), []string(nil)
 		for i := range v.NumField() {
@@ -91,13 +94,14 @@ func deed[D Deed](p *parser, what string, x D) func(*yaml.Node) Deed {
 		}
 		p.fields(n, what, known)
 		if n.Kind != yaml.MappingNode {
-			return x
+			return x // p.fields has reported it
 		}
 		for _, key := range required {
 			if !slices.ContainsFunc(n.Content, func(x *yaml.Node) bool { return x.Value == key }) {
 				p.errorf(n, "%s needs %q too", what, key)
 			}
 		}
+		// If a deed names both a site and a group, that site must have the group.
 		if at, group := v.FieldByName("At"), v.FieldByName("Group"); at.IsValid() && group.IsValid() {
 			if slices.Contains(p.scenario.groupNames(), group.String()) && !p.scenario.groupIsAt(group.String(), at.String()) {
 				p.errorf(n, "group %q is not shared with %s", group, at)
@@ -128,11 +132,11 @@ func (p *parser) value(kind string, to any) func(*yaml.Node) {
 		return p.someOf(to, kind, choices())
 	case *bool:
 		return p.boolean(to)
-	case *int64:
+	case *int64: // a rate
 		return p.number(to, rates())
 	case *time.Duration:
 		return p.duration(to, time.Second, time.Hour)
-	case *float64:
+	case *float64: // seconds
 		return func(n *yaml.Node) {
 			var d time.Duration
 			p.duration(&d, time.Second, time.Minute)(n)
@@ -206,7 +210,7 @@ func (p *parser) timeline(n *yaml.Node) {
 	}
 	last := time.Duration(0)
 	for _, item := range n.Content {
-		e := Event{Line: item.Line, At: -1}
+		e := Event{Line: item.Line, At: -1} // At stays negative if the file gives none
 		deeds := 0
 		known := map[string]func(*yaml.Node){"at": p.duration(&e.At, 0, maxStory), "until": p.duration(&e.Until, 0, maxStory), "say": p.text(&e.Say), "check": p.text(&e.Check)}
 		for name, read := range p.deeds() {

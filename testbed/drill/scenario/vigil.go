@@ -27,7 +27,7 @@ func (p *player) monitorLinks() (end func()) {
 			p.noteOwners(watching)
 			_ = delivery.Pause(watching, pollInterval)
 		}
-		for last := false; !last; {
+		for last := false; !last; { // measures once more after the stop
 			last = watching.Err() != nil
 			p.noteLinkUsage()
 			p.noteOwners(watching)
@@ -51,6 +51,7 @@ func (p *player) noteLinkUsage() {
 
 // noteOwners records the groups that two sites, or none, claim as theirs at the same time. The home site of a
 // group gets requests for edits, and all others make them. Sites that don't answer are skipped.
+// An overlay is a site's own edit of a group whose home is elsewhere.
 func (p *player) noteOwners(ctx context.Context) {
 	for _, s := range p.Sites {
 		e, err := p.edits(ctx, s.Name)
@@ -61,7 +62,7 @@ func (p *player) noteOwners(ctx context.Context) {
 			n, home := p.groupNumber(g.Name), g.Home == s.Name
 			asks := slices.ContainsFunc(e.Overlays, func(o state.Overlay) bool { return o.Group == n })
 			asked := slices.ContainsFunc(e.Requests, func(r state.GroupRequest) bool { return r.Group == n })
-			if home && asks || !home && asked {
+			if (home && asks) || (!home && asked) {
 				p.Book.Say("%s: is %s its home? it asks for an edit: %v; it is asked for one: %v", g.Name, s.Name, asks, asked)
 				p.tally.markDisputed(g.Name)
 			}
