@@ -70,7 +70,8 @@ func (c Config) Check() error {
 	key, errKey := parseControl(c.Key, []string{"", "vox", "rig", "rts", "dtr"})
 	_, errSquelch := parseControl(c.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
 	errs := []error{errKey, errSquelch}
-	if key.inverted { // a serial line is down while its port is closed
+	// A serial line is down while its port is closed, so an inverted key would transmit without the server.
+	if key.inverted {
 		errs = append(errs, fmt.Errorf("key: %q: a cable that keys when its line is down leaves the radio on the air whenever the server is not running: turn it round", c.Key))
 	}
 	if c.Name == "" || len(c.Groups) == 0 {
@@ -79,7 +80,8 @@ func (c Config) Check() error {
 	if len(c.Record) == 0 {
 		errs = append(errs, errors.New("record: needs a command or a file"))
 	}
-	if errKey == nil && key.kind != "" && len(c.Play) == 0 {
+	transmits := errKey == nil && key.kind != ""
+	if transmits && len(c.Play) == 0 {
 		errs = append(errs, errors.New("play: a radio that sends needs a command or a file"))
 	}
 	for _, gain := range []float64{c.ReceiveGain, c.TransmitGain} {
@@ -108,6 +110,7 @@ type control struct {
 
 func (t control) line() serial.Line { return serial.Line(t.kind) }
 
+// parseControl parses "[!]kind[:address]", such as "!dcd:/dev/ttyUSB0". The kind must be one of kinds.
 func parseControl(s string, kinds []string) (t control, err error) {
 	rest, inverted := strings.CutPrefix(s, "!")
 	t.inverted = inverted

@@ -27,6 +27,7 @@ func openPort(name string) (serial.Port, error) {
 	return serial.Open(context.Background(), serial.Config{Address: name, Baud: 9600, LinesDown: true})
 }
 
+// lines returns the control lines (RTS, DCD, …) of a port, and opens the port if necessary.
 func (p *ports) lines(name string) (serial.Lines, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -68,11 +69,13 @@ type key interface {
 	close()
 }
 
+// voxKey has nothing to do: with VOX the radio transmits by itself when it gets sound.
 type voxKey struct{}
 
 func (voxKey) press(context.Context, bool) error { return nil }
 func (voxKey) close()                            {}
 
+// rigKey keys through rigctld, Hamlib's daemon for controlling radios.
 type rigKey struct{ *rig.Rig }
 
 func (k rigKey) press(ctx context.Context, on bool) error { return k.Transmit(ctx, on) }
@@ -140,7 +143,8 @@ type squelch interface {
 	preRollFrames() int
 }
 
-// levelSquelch opens above a threshold, and closes after s.hold consecutive frames below it.
+// levelSquelch opens after two consecutive frames above a threshold, and closes after s.hold consecutive
+// frames below it.
 type levelSquelch struct {
 	threshold   float64 // dBm0
 	hold        int     // frames
@@ -218,7 +222,7 @@ func (s *rigSquelch) detect(*frame) (bool, error) {
 func (s *rigSquelch) poll(ctx context.Context, r *rig.Rig) {
 	defer func() { _ = r.Close() }()
 	for range jobs.NowAndEvery(ctx, rigPollInterval) {
-		open, err := r.Open(ctx)
+		open, err := r.Open(ctx) // asks whether the radio's squelch is open
 		if err != nil && ctx.Err() == nil {
 			s.failed.Store(&err)
 			return

@@ -24,7 +24,7 @@ type Gateway struct {
 	deps    radio.Deps
 	channel *radio.Channel
 	open    func(name string) (serial.Port, error)
-	key     *ptt.Key
+	key     *ptt.Key // switches the transmitter on and off
 	created time.Time
 	// soundTimeout is how long sound may be missing before a received signal counts as over.
 	soundTimeout time.Duration
@@ -59,9 +59,11 @@ func New(cfg Config, d radio.Deps) (*Gateway, error) {
 	g := &Gateway{cfg: cfg, deps: d, open: openPort, key: ptt.New(idleRelease), created: time.Now(),
 		soundTimeout: soundTimeout, since: time.Now()}
 	c := radio.Config{
-		Name: cfg.Name, Unit: cfg.Unit, Format: codec.L16, Lead: cfg.Lead, Tail: cfg.Tail, Hang: cfg.Hang, Echo: cfg.Echo, Wait: cfg.Wait, Duplex: cfg.Duplex, HearsOnly: cfg.receiveOnly(),
+		Name: cfg.Name, Unit: cfg.Unit, Format: codec.L16,
+		Lead: cfg.Lead, Tail: cfg.Tail, Hang: cfg.Hang, Echo: cfg.Echo, Wait: cfg.Wait,
+		Duplex: cfg.Duplex, HearsOnly: cfg.receiveOnly(),
 	}
-	for i, group := range cfg.Groups {
+	for i, group := range cfg.Groups { // the first group gets the highest priority
 		c.Routes = append(c.Routes, radio.Route{Group: group, Net: cfg.Net, Priority: uint8(len(cfg.Groups) - i)})
 	}
 	var err error
@@ -79,7 +81,8 @@ func (g *Gateway) Run(ctx context.Context) error {
 	defer workers.Wait()
 	defer stop()
 	workers.Go(func() { _ = g.channel.Run(ctx) })
-	// Only rigctld needs a guard process: a serial line drops by itself when this process ends.
+	// A guard process switches the transmitter off if this process dies. Only keying through rigctld needs
+	// one: a serial line drops by itself.
 	if key, _ := parseControl(g.cfg.Key, []string{"rig"}); key.kind == "rig" && g.cfg.Guard != nil {
 		workers.Go(func() { g.key.Guard(ctx, g.deps.Log.With("radio", g.cfg.Name), g.cfg.Guard, key.address) })
 	}
@@ -103,7 +106,8 @@ func (g *Gateway) noteDown(err error) {
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.up || g.why == "" {
+	newFailure := g.up || g.why == "" // the radio has worked until now, or this was the first attempt
+	if newFailure {
 		g.deps.Log.Warn("an analogue radio is not there", "radio", g.cfg.Name, "error", err)
 	}
 	if g.up {

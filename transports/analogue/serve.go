@@ -40,36 +40,37 @@ type devices struct {
 // openDevices opens all devices. The key comes first, because an earlier process may have left the
 // transmitter on, and it must be released even if there is no sound card.
 func (g *Gateway) openDevices(ctx context.Context) (_ *devices, err error) {
-	s := &devices{ports: ports{open: g.open}}
+	opened := &devices{ports: ports{open: g.open}}
 	defer func() {
 		if err != nil {
-			g.closeDevices(s)
+			g.closeDevices(opened)
 		}
 	}()
 	k, err := parseControl(g.cfg.Key, []string{"", "vox", "rig", "rts", "dtr"})
 	if err != nil {
 		return nil, err
 	}
-	if s.key, err = newKey(k, &s.ports); err != nil {
+	if opened.key, err = newKey(k, &opened.ports); err != nil {
 		return nil, fmt.Errorf("key: %w", err)
 	}
-	g.key.Connect(s.key.press)
+	g.key.Connect(opened.key.press)
 	q, err := parseControl(g.cfg.Squelch, []string{"level", "voice", "rig", "cts", "dsr", "dcd", "ri"})
 	if err != nil {
 		return nil, err
 	}
-	if s.squelch, s.pollSquelch, err = newSquelch(g.cfg, q, &s.ports); err != nil {
+	if opened.squelch, opened.pollSquelch, err = newSquelch(g.cfg, q, &opened.ports); err != nil {
 		return nil, err
 	}
-	if s.in, err = open(ctx, g.cfg.Record, false); err != nil {
+	const forReading, forWriting = false, true
+	if opened.in, err = open(ctx, g.cfg.Record, forReading); err != nil {
 		return nil, fmt.Errorf("record: %w", err)
 	}
 	if !g.cfg.receiveOnly() {
-		if s.out, err = open(ctx, g.cfg.Play, true); err != nil {
+		if opened.out, err = open(ctx, g.cfg.Play, forWriting); err != nil {
 			return nil, fmt.Errorf("play: %w", err)
 		}
 	}
-	return s, nil
+	return opened, nil
 }
 
 // closeDevices closes everything, the key last.
@@ -147,17 +148,21 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	var raw [frameOctets]byte
 	var pcm frame
 	var preRoll [][frameOctets]byte // frames that may belong to the first syllable
-	factor, open := gain(g.cfg.ReceiveGain), false
+	factor := gain(g.cfg.ReceiveGain)
+	squelchOpen := false
+	const noneLost = 0 // the number of frames missing before the one that is passed on
 	for {
 		err := s.nextFrame(ctx, sound, g.soundTimeout, &pcm)
 		if errors.Is(err, os.ErrDeadlineExceeded) {
-			if open {
-				open = false
-				g.channel.Gone()
+			if squelchOpen {
+				squelchOpen = false
+				g.channel.Gone() // the talker has stopped
 			}
 			missed++
-			// Only a command can hang. A file may be a FIFO without a writer.
-			if missed >= maxMissed && s.in.stopCommand != nil && g.channel.State().Sends == "" {
+			// Only a command can hang. A file may be a FIFO without a writer. The error closes all devices,
+			// so it waits until nobody's speech is being transmitted.
+			fromCommand := s.in.stopCommand != nil
+			if missed >= maxMissed && fromCommand && g.channel.State().Sends == "" {
 				return errHangs
 			}
 			continue
@@ -176,17 +181,18 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 			binary.NativeEndian.PutUint16(raw[2*i:], uint16(v))
 		}
 		switch {
-		case heard && !open:
+		case heard && !squelchOpen:
 			g.channel.Carrier(radio.Call{})
 			for i := range preRoll {
-				g.channel.Speech(preRoll[i][:], 0)
+				g.channel.Speech(preRoll[i][:], noneLost)
 			}
 			preRoll = preRoll[:0]
-		case !heard && open:
+		case !heard && squelchOpen:
 			g.channel.Gone()
 		}
-		if open = heard; open {
-			g.channel.Speech(raw[:], 0)
+		squelchOpen = heard
+		if squelchOpen {
+			g.channel.Speech(raw[:], noneLost)
 		} else if n := s.squelch.preRollFrames(); n > 0 {
 			if len(preRoll) == n {
 				preRoll = append(preRoll[:0], preRoll[1:]...)
@@ -196,7 +202,7 @@ func (g *Gateway) listen(ctx context.Context, s *devices) error {
 	}
 }
 
-// measure updates the meter, and passes a sample to a trial.
+// measure updates the meter, and passes a sample to Gateway.Test if that is running.
 func (g *Gateway) measure(pcm *frame, clipped int, heard bool) {
 	level := tone.Level(pcm[:])
 	g.mu.Lock()
@@ -214,10 +220,14 @@ func (g *Gateway) measure(pcm *frame, clipped int, heard bool) {
 // late.
 func (g *Gateway) feedSilence(ctx context.Context, s *devices) {
 	info, err := s.out.Stat()
-	file := err == nil && info.Mode().IsRegular()
+	regularFile := err == nil && info.Mode().IsRegular()
 	var silence [frameOctets]byte
 	for now := range jobs.Every(ctx, frameTime) {
-		if !file && now.Sub(g.created)-time.Duration(s.sentAt.Load()) > 2*frameTime {
+		if regularFile {
+			continue
+		}
+		sinceSpeech := now.Sub(g.created) - time.Duration(s.sentAt.Load())
+		if sinceSpeech > 2*frameTime {
 			g.write(s, silence[:])
 		}
 	}
@@ -261,7 +271,7 @@ func (g *Gateway) Send(payload []byte) {
 		binary.LittleEndian.PutUint16(s.raw[2*i:], uint16(pcm[i]))
 	}
 	s.sentAt.Store(int64(time.Since(g.created)))
-	g.key.Alive()
+	g.key.Alive() // keeps the key's watchdog from releasing the transmitter
 	g.write(s, s.raw[:])
 }
 

@@ -123,7 +123,9 @@ func (g *Gateway) judge(list []sample, d time.Duration) []transports.Finding {
 func (g *Gateway) judgeLevel(quiet, loud float64, clipped int) transports.Finding {
 	f := transports.Finding{Name: "level in", Value: fmt.Sprintf("%.0f to %.0f dBm0, %d frames clipped", quiet, loud, clipped), Good: true}
 	// The gain is wrong if sound was clipped, or if there was a signal and it is more than 6 dB off.
-	if off := wantLevel - loud; loud > g.cfg.Level && math.Abs(off) > 6 || clipped > 0 {
+	off := wantLevel - loud
+	hadSignal := loud > g.cfg.Level
+	if (hadSignal && math.Abs(off) > 6) || clipped > 0 {
 		f.Good = false
 		f.Advice = fmt.Sprintf("when that was speech: receive_gain: %.0f", math.Round(g.cfg.ReceiveGain+off))
 	}
@@ -137,12 +139,13 @@ func (g *Gateway) judgeSquelch(quiet, loud, openShare float64) transports.Findin
 		inverted = rest
 	}
 	external := strings.Contains(g.cfg.Squelch, ":") // a serial line or rigctld, not the sound
+	alwaysOpen, alwaysClosed := openShare > 0.95, openShare < 0.05
 	switch {
-	case openShare > 0.95 && loud < g.cfg.Level && external:
+	case alwaysOpen && loud < g.cfg.Level && external:
 		f.Good, f.Advice = false, fmt.Sprintf("open while nothing is heard; if nobody talked, it is the wrong way round: squelch: %q", inverted)
-	case openShare < 0.05 && loud > g.cfg.Level+10 && external:
+	case alwaysClosed && loud > g.cfg.Level+10 && external:
 		f.Good, f.Advice = false, fmt.Sprintf("closed while something is heard; if somebody talked, it is the wrong way round: squelch: %q", inverted)
-	case openShare > 0.95 && !external:
+	case alwaysOpen && !external:
 		f.Good, f.Advice = false, fmt.Sprintf("always open; if nobody talked, that is noise: level: %.0f", loud+6)
 	}
 	return f
@@ -158,7 +161,7 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan
 	if st := g.channel.State(); st.Sends != "" || st.Heard != "" {
 		return nil, errBusy
 	}
-	g.channel.Up(false)
+	g.channel.Up(false) // the radio carries no speech during the test
 	defer func() {
 		g.key.Release()
 		g.mu.Lock()
@@ -175,19 +178,20 @@ func (g *Gateway) tryTransmitter(ctx context.Context, s *devices, samples <-chan
 	if !found[0].Good {
 		found[0].Advice = "it answers slowly: a line of a serial port keys at once"
 	}
-	firstHeard, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, true)
+	const withTone, silent = true, false
+	firstHeard, _, err := g.sendTone(ctx, s, samples, began, trialToneTime, withTone)
 	if err != nil {
 		return found, err
 	}
 	stopped := time.Now()
-	_, last, err := g.sendTone(ctx, s, samples, stopped, trialToneTime, false)
+	_, last, err := g.sendTone(ctx, s, samples, stopped, trialToneTime, silent)
 	return append(found, g.judgeDelays(firstHeard, last)), err
 }
 
 // sendTone sends the tone, or silence, for a while. It returns when the tone was first and last received,
 // relative to start, or -1 if it wasn't.
 func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sample, start time.Time, d time.Duration,
-	on bool) (first, last time.Duration, err error) {
+	withTone bool) (first, last time.Duration, err error) {
 	first, last = -1, -1
 	tick := time.NewTicker(frameTime)
 	defer tick.Stop()
@@ -198,7 +202,8 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 		case <-ctx.Done():
 			return first, last, ctx.Err()
 		case x := <-samples:
-			if x.tone > 0.5 && x.level > -50 {
+			toneHeard := x.tone > 0.5 && x.level > -50
+			if toneHeard {
 				last = x.at.Sub(start)
 				if first < 0 {
 					first = last
@@ -207,7 +212,7 @@ func (g *Gateway) sendTone(ctx context.Context, s *devices, samples <-chan sampl
 		case <-tick.C:
 			for i := range codec.FrameSamples {
 				v := int16(0)
-				if on {
+				if withTone {
 					v = int16(trialLevel * math.Sin(2*math.Pi*trialTone*float64(phase)/codec.PCMRate))
 				}
 				phase++
@@ -229,6 +234,7 @@ func (g *Gateway) judgeDelays(first, last time.Duration) transports.Finding {
 		return f
 	}
 	last = max(last, 0)
+	// Both times include the sound's way there and back. Their difference is the transmitter's start-up time.
 	lead := max(first-last, 0).Round(10 * time.Millisecond)
 	f.Value = fmt.Sprintf("heard %d ms after the key, gone %d ms after its end", first.Milliseconds(), last.Milliseconds())
 	var advice []string

@@ -11,6 +11,9 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
+// A Beidou terminal sends with a subscriber card, whose number is its address. A card may send one message
+// per Period. Packets use the binary coding, Code, so card.Octets(Code) is the size of the largest packet.
+
 // Peer is the card of another site or of a field terminal.
 type Peer struct {
 	Site fusion.Site // or fusion.Number.Terminal
@@ -37,7 +40,7 @@ func (b bearer) Name() string { return "beidou" }
 // Run implements transports.ThinBearer. There is a link to each peer while the terminal has a card that may
 // send.
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
-	defer b.terminal.updateLinks(Card{})
+	defer b.terminal.updateLinks(Card{}) // closes all links
 	for {
 		b.terminal.mu.Lock()
 		card := b.terminal.status.Card
@@ -74,7 +77,7 @@ func (t *Terminal) updateLinks(card Card) (added []*link) {
 			delete(t.links, n)
 		}
 		select {
-		case <-l.Done():
+		case <-l.Done(): // a closed link stays in the map for a while, which delays its replacement
 			if t.cfg.Now().Sub(l.createdAt) >= reofferAfter {
 				delete(t.links, n)
 			}
@@ -150,7 +153,7 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 	case err = <-result:
 	case <-ctx.Done():
 		cancelSend()
-		err = <-result
+		err = <-result // the terminal may have sent the packet already
 	case <-l.Done():
 		cancelSend()
 		<-result

@@ -15,8 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/storage/osdir"
 )
 
-// Cards records when each card last sent and which terminal it is in, so that no card sends before its period
-// is over. If the time isn't known for certain, it counts as now.
+// Cards records when each Beidou subscriber card last sent and which terminal it is in, so that every card
+// keeps its period: the least time between two messages. If the last sending isn't known, it is taken to be
+// now.
 //
 // It counts the time since the machine was started, because the clock may be changed. After a restart of the
 // machine nothing is known. Cards is safe for concurrent use.
@@ -52,7 +53,9 @@ func NewCards(file string, boot func() (string, time.Duration, bool), now func()
 	b, err := os.ReadFile(file)
 	var r cardsFile
 	id, uptime, ok := boot()
-	if err != nil || json.Unmarshal(b, &r) != nil || !ok || r.Boot != id {
+	readable := err == nil && json.Unmarshal(b, &r) == nil
+	sameBoot := ok && r.Boot == id
+	if !readable || !sameBoot {
 		return c
 	}
 	for n, at := range r.Sent {

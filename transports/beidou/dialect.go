@@ -2,6 +2,10 @@ package beidou
 
 import "time"
 
+// Host and terminal exchange sentences: NMEA-style lines such as "$BDTXR,field,…*checksum". The terminal
+// sends with a subscriber card, whose level limits the size of a message and whose period limits how often it
+// sends.
+
 // Generation is the generation of the card and of its sentences: 2 (BDS-2, interface 2.1) or 3 (BDS-3).
 type Generation uint8
 
@@ -12,7 +16,7 @@ type Coding uint8
 const (
 	Chinese    Coding = iota + 1 // raw GB 18030; 14 bits per character on air
 	Code                         // hexadecimal digits; 4 bits each
-	Mixed                        // A4, then the octets as hexadecimal digits
+	Mixed                        // the prefix "A4", then the octets as hexadecimal digits
 	Compressed                   // by the terminal, with its maker's own method
 )
 
@@ -28,6 +32,7 @@ type layout struct {
 
 const absent = -1
 
+// The codings by their numbers in the sentences of BDS-2 and of BDS-3.
 var (
 	codings2 = []Coding{0: Chinese, 1: Code, 2: Mixed}
 	codings3 = []Coding{1: Chinese, 2: Code, 3: Mixed, 4: Compressed, 5: Compressed}
@@ -67,15 +72,15 @@ type Reason uint8
 
 // The reasons.
 const (
-	Sent          Reason = iota
-	PeriodNotOver        // 频度未到: the message waits for its slot
-	Inhibited            // 发射抑制: the system has told the card not to send
-	Silence              // 无线电静默: somebody has set the terminal to radio silence
-	NoSignal             // 功率未锁定: no satellite is received
-	NoCard               // 未检测到卡
-	NoPermission         // 权限不足: to this destination, or of this size
-	LowPower             // 电量不足
-	Garbled              // our sentence arrived with a wrong checksum
+	Sent          Reason = iota // no refusal: the message was sent
+	PeriodNotOver               // 频度未到: the card's last message is too recent
+	Inhibited                   // 发射抑制: the system has told the card not to send
+	Silence                     // 无线电静默: somebody has set the terminal to radio silence
+	NoSignal                    // 功率未锁定: no satellite is received
+	NoCard                      // 未检测到卡: no card is detected
+	NoPermission                // 权限不足: the card may not send to this destination, or this much
+	LowPower                    // 电量不足: the battery is too low
+	Garbled                     // our sentence arrived with a wrong checksum
 	Unexplained
 )
 

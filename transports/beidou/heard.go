@@ -2,6 +2,10 @@ package beidou
 
 import "time"
 
+// The terminal answers each request to send with a Feedback. A BDS-3 terminal that refuses a message because
+// the card's period (least time between messages) isn't over may still send it later; s.late remembers that
+// message. Functions in s.deferred run after mu is released.
+
 // handleReport handles a report of the terminal.
 func (s *session) handleReport(x any) {
 	now := s.cfg.Now()
@@ -17,14 +21,14 @@ func (s *session) handleReport(x any) {
 		switch aboutSend := x.Command == "TXA" || x.Command == "TCQ"; { // the send commands of BDS-2 and BDS-3
 		case aboutSend && s.inFlight != nil:
 			s.handleFeedback(x)
-			// The terminal sent a message that it had first refused.
 		case aboutSend && x.Reason == Sent && s.status.Condition.works():
+			// The terminal sent a message that it had first refused.
 			s.handleSent(s.late, s.status.Card)
 			s.late = nil
 		}
 	case Received:
 		s.handleMessage(x)
-	case Report:
+	case Report: // a location
 		if s.cfg.Located != nil {
 			s.deferred = append(s.deferred, func() { s.cfg.Located(x, x.measuredAt(now)) })
 		}
@@ -33,12 +37,16 @@ func (s *session) handleReport(x any) {
 
 // handleCard handles a report about the card. The caller holds mu.
 func (s *session) handleCard(now time.Time, c Card) {
-	if s.cfg.Bits > 0 && c.Number != 0 {
+	hasCard := c.Number != 0
+	if s.cfg.Bits > 0 && hasCard { // the configured message size overrides the card's
 		c.Bits = s.cfg.Bits
 	}
-	// Ignore a "no card" in the other generation's sentence: a card answers only queries of its own.
-	if current := s.status.Card; c.Number == 0 && c.Generation != current.Generation &&
-		(current.Number != 0 || current.Generation == 3) {
+	// The card is queried in both generations, BDS-2 and BDS-3, but answers only in its own. So a "no card"
+	// from the other generation doesn't replace a known card. If both say "no card", the report of BDS-3 is
+	// kept.
+	current := s.status.Card
+	keepCurrent := current.Number != 0 || current.Generation == 3
+	if !hasCard && c.Generation != current.Generation && keepCurrent {
 		return
 	}
 	if c.Number != s.status.Card.Number {
@@ -47,11 +55,11 @@ func (s *session) handleCard(now time.Time, c Card) {
 	was := s.status.Condition
 	s.status.Card = c
 	switch {
-	case c.Number == 0 || c.Bits == 0:
+	case !hasCard || c.Bits == 0:
 		s.setCondition(Cardless)
-	case !s.cfg.Cards.claim(c.Number, s.Terminal):
+	case !s.cfg.Cards.claim(c.Number, s.Terminal): // another terminal has this card number
 		s.setCondition(Doubled)
-	case was != Held:
+	case was != Held: // Held: the terminal refuses to send for now, which this report doesn't change
 		s.setCondition(Ready)
 	}
 	if s.status.Condition != was {
@@ -66,7 +74,7 @@ func (s *session) handleCard(now time.Time, c Card) {
 // handleMessage handles a message. The caller holds mu.
 func (s *session) handleMessage(m Received) {
 	s.status.Received++
-	if m.Coding != Code {
+	if m.Coding != Code { // a text for people; Code is the binary coding of packets
 		if s.cfg.Words != nil {
 			s.deferred = append(s.deferred, func() { s.cfg.Words(m.From, m.Text()) })
 		}
@@ -76,7 +84,7 @@ func (s *session) handleMessage(m Received) {
 		l.Hear(m.Payload)
 		return
 	}
-	s.status.Strange++
+	s.status.Strange++ // a packet from a card to which we have no link
 }
 
 // handleSent records that the card has sent the next part of q. If q is nil, the card has sent a message
@@ -89,7 +97,8 @@ func (s *session) handleSent(q *queued, card Card) {
 	if q == nil {
 		return
 	}
-	if q.parts, q.tries = q.parts[1:], 0; len(q.parts) == 0 {
+	q.parts, q.tries = q.parts[1:], 0
+	if len(q.parts) == 0 {
 		s.done(q, nil)
 	}
 }
@@ -111,11 +120,13 @@ func (s *session) handleFeedback(f Feedback) {
 	wait := card.Period
 	switch f.Reason {
 	case PeriodNotOver:
-		if wait = f.Wait + time.Second; card.Generation == 3 { // the terminal reports whole seconds
+		wait = f.Wait + time.Second // the terminal reports whole seconds
+		if card.Generation == 3 {
 			s.late, wait = q, f.Wait+lateSendWindow
 		}
 	case Garbled:
-		if q.tries++; q.tries < maxGarbled {
+		q.tries++
+		if q.tries < maxGarbled {
 			wait = time.Second
 		}
 	case NoPermission:
@@ -127,7 +138,8 @@ func (s *session) handleFeedback(f Feedback) {
 	case Inhibited, Silence, NoSignal, LowPower:
 		s.setCondition(Held)
 		s.status.Why = f.Reason
-		if wait = heldPause; f.Reason == NoSignal {
+		wait = heldPause
+		if f.Reason == NoSignal {
 			wait = noSignalPause
 		}
 	// The outcome is unknown. The card's period starts in case the message was sent, and the message is

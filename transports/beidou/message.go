@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// This file decodes a terminal's sentences: NMEA-style lines with fields after commas. They differ between
+// the system's generations, BDS-2 and BDS-3; a 2 or 3 in a name says which one is meant.
+
 // ErrField means that a field of a complete sentence is invalid.
 var ErrField = errors.New("beidou: a field cannot be read")
 
@@ -25,15 +28,15 @@ type Card struct {
 	Number     Number // 0 if there is no card
 	Generation Generation
 	Period     time.Duration // shortest time between two messages
-	Level      int
-	Bits       int // size of a message on air
+	Level      int           // class of the card, which decides Bits
+	Bits       int           // size of a message on air
 }
 
 // Octets returns how many octets fit one message in a coding.
 func (c Card) Octets(coding Coding) int {
 	switch coding {
 	case Mixed:
-		return max(c.Bits/8-1, 0) // less the prefix A4
+		return max(c.Bits/8-1, 0) // a Mixed payload begins with the octet 0xA4
 	case Chinese:
 		return c.Bits / 14 * 2 // a character has 14 bits on air, and 2 octets here
 	}
@@ -126,7 +129,8 @@ func readCard(s Sentence) (any, error) {
 		c.Period = cmp.Or(c.Period, defaultPeriod)
 		table := capacity3
 		if l.generation == 2 {
-			if table = capacity2; string(s.Fields[l.encrypted]) == "E" {
+			table = capacity2
+			if string(s.Fields[l.encrypted]) == "E" {
 				table = capacity2Cipher
 			}
 		}
@@ -165,7 +169,7 @@ func readFeedback(s Sentence) (any, error) {
 }
 
 // readFeedback2 reads the feedback of BDS-2: command, success, period set, inhibition, and the waiting time
-// as minutes and seconds.
+// as minutes and seconds (mmss).
 func readFeedback2(s Sentence) (any, error) {
 	inhibition, err := s.number(3, 9)
 	wait, waitErr := s.number(4, 9999)
@@ -178,7 +182,7 @@ func readFeedback2(s Sentence) (any, error) {
 	}
 	f.Reason = reasons2[inhibition]
 	switch {
-	case f.Reason != Sent: // the inhibition field gave the reason
+	case f.Reason != Sent: // reasons2 knows the code; for other codes it yields the zero Reason, Sent
 	case f.Wait > 0:
 		f.Reason = PeriodNotOver
 	default:
@@ -195,7 +199,7 @@ func readBeams2(s Sentence) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, Beam{i - 1, v})
+		out = append(out, Beam{ID: i - 1, Signal: v})
 	}
 	return out, nil
 }
@@ -204,7 +208,8 @@ func readBeams2(s Sentence) (any, error) {
 // those of BDS-3 with four.
 func readBeams3(s Sentence) (any, error) {
 	out := Beams{}
-	for i, fieldsPerBeam := 1, 3; fieldsPerBeam <= 4; fieldsPerBeam++ {
+	i := 1 // the next field to read
+	for fieldsPerBeam := 3; fieldsPerBeam <= 4; fieldsPerBeam++ {
 		n, err := s.number(i, 64)
 		if err != nil {
 			return nil, err

@@ -43,9 +43,10 @@ type queued struct {
 	cancelled bool
 }
 
-// outbox holds the waiting messages. In each slot the most urgent goes first, and within a level the oldest.
+// outbox holds the waiting messages. Whenever the card may send (a slot), the most urgent goes first, and
+// within a level the oldest.
 type outbox struct {
-	levels [fusion.Routine + 1][]*queued
+	levels [fusion.Routine + 1][]*queued // by precedence: 0 is the most urgent, Routine the least
 }
 
 func (o *outbox) waiting() (n int) {

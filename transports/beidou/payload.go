@@ -37,8 +37,8 @@ func readMessage(s Sentence) (any, error) {
 	return nil, fmt.Errorf("%w: %s has %d fields", ErrField, s.Name, len(s.Fields))
 }
 
-// payload decodes a payload field. Terminals write codes as digits. Some also do so with texts, and some
-// write mixed payloads as raw octets.
+// payload decodes a payload field. The codings Chinese and Compressed come as raw octets. Code (binary data)
+// and Mixed (text) normally come as hexadecimal digits, but some terminals write Mixed as raw octets.
 func payload(c Coding, field []byte) []byte {
 	if c == Chinese || c == Compressed {
 		return bytes.Clone(field)
@@ -85,7 +85,7 @@ func (m Received) Text() string {
 		text = shorter
 	}
 	return strings.Map(func(r rune) rune {
-		if r < ' ' && r != '\n' || r == asciiDEL {
+		if (r < ' ' && r != '\n') || r == asciiDEL {
 			return -1
 		}
 		return r
@@ -95,7 +95,7 @@ func (m Received) Text() string {
 // fullWidth replaces characters with a meaning in sentences, which a Chinese payload must not contain.
 var fullWidth = strings.NewReplacer(",", "，", "*", "＊", "$", "＄", "\r", "", "\n", "　")
 
-// encodeText encodes a text for sending. With Chinese all characters must have two octets.
+// encodeText encodes a text for sending. In the coding Chinese all characters must have two octets.
 func encodeText(c Coding, text string) ([]byte, error) {
 	if c == Chinese {
 		text = strings.Map(func(r rune) rune {
@@ -121,7 +121,8 @@ func cutText(b []byte, room int) int {
 	for n < len(b) {
 		size := 1
 		if b[n] >= minLeadOctet {
-			if size = 2; n+1 < len(b) && b[n+1] >= '0' && b[n+1] <= '9' {
+			size = 2
+			if n+1 < len(b) && b[n+1] >= '0' && b[n+1] <= '9' { // a digit as second octet marks the long form
 				size = 4
 			}
 		}
@@ -140,7 +141,7 @@ func splitText(c Coding, text string, room int) ([][]byte, error) {
 	if err != nil || len(encoded) <= room {
 		return [][]byte{encoded}, err
 	}
-	const prefixRoom = 8 // "12/34 "; in full width it has half as many characters
+	const prefixRoom = 8 // octets for the part's number: "12/34 ", or only "12 " in two-octet characters
 	var parts [][]byte
 	for len(encoded) > 0 {
 		n := cutText(encoded, room-prefixRoom)
@@ -173,9 +174,11 @@ func (d Dialect) request(g Generation, to Number, c Coding, octets []byte) Sente
 		field = fmt.Sprintf("A4%X", octets)
 	}
 	if g == 2 {
+		// The fields of BDS-2 are recipient, category, coding (counted from 0) and payload.
 		// Category "1" is an ordinary message. An urgent one ("0") would hold only 188 bits.
 		return NewSentence("CCTXA", to.String(), "1", strconv.Itoa(int(c)-int(Chinese)), field)
 	}
+	// BDS-3 has a repeat field, which we leave unused. Makers put it before or after the payload.
 	frequency := cmp.Or(d.Frequency, 2)
 	head := []string{to.String(), strconv.Itoa(frequency), "1", strconv.Itoa(int(c))}
 	if d.PayloadLast {

@@ -31,7 +31,8 @@ func readReport(s Sentence) (any, error) {
 		if string(s.Fields[typeField]) == "1" { // the terminal's own location
 			r.Card = 0
 		}
-		if r.Accuracy = 20; len(s.Fields) > accuracyField && string(s.Fields[accuracyField]) == "1" {
+		r.Accuracy = 20 // metres, unless the accuracy field names the coarser class
+		if len(s.Fields) > accuracyField && string(s.Fields[accuracyField]) == "1" {
 			r.Accuracy = 100
 		}
 	}
@@ -49,13 +50,16 @@ func clockOf(f string) (time.Duration, error) {
 	if m > 59 || sec > 60 {
 		return 0, fmt.Errorf("%w: time %q", ErrField, f)
 	}
-	return time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(sec)*time.Second + time.Duration((v-float64(whole))*1000)*time.Millisecond, nil
+	return time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(sec)*time.Second +
+		time.Duration((v-float64(whole))*1000)*time.Millisecond, nil
 }
 
 // degrees reads an angle as ddmm.mmmm. directions is "NS" or "EW"; its second letter makes the angle negative.
 func degrees(f, direction, directions string, limit float64) (float64, error) {
 	v, err := strconv.ParseFloat(f, 64)
-	if err != nil || !(v >= 0) || len(direction) != 1 || direction[0] != directions[0] && direction[0] != directions[1] {
+	validNumber := err == nil && v >= 0 // false for NaN too
+	validDirection := len(direction) == 1 && (direction[0] == directions[0] || direction[0] == directions[1])
+	if !validNumber || !validDirection {
 		return 0, fmt.Errorf("%w: angle %q %q", ErrField, f, direction)
 	}
 	whole, minutes := math.Trunc(v/100), math.Mod(v, 100)

@@ -98,7 +98,8 @@ func (s *Splitter) Feed(b []byte, handle func(Sentence)) {
 			piece = b[:end]
 		}
 		b = b[len(piece):]
-		if s.overflowed = s.overflowed || len(s.line)+len(piece) > maxSentence; !s.overflowed {
+		s.overflowed = s.overflowed || len(s.line)+len(piece) > maxSentence
+		if !s.overflowed {
 			s.line = append(s.line, piece...)
 		}
 		if end < 0 {
@@ -118,7 +119,7 @@ func (s *Splitter) endLine(handle func(Sentence)) {
 		s.line = append(s.line, '\n')
 		return
 	}
-	from := -1
+	from := -1 // where a valid sentence starts in line; -1: there is none
 	if !s.overflowed {
 		from = sentenceStart(line)
 	}
@@ -127,7 +128,9 @@ func (s *Splitter) endLine(handle func(Sentence)) {
 	} else {
 		from = -1
 	}
-	if from != 0 && (s.overflowed || len(line) > 0) { // a line that is neither empty nor exactly one sentence
+	onlySentence := from == 0
+	empty := !s.overflowed && len(line) == 0
+	if !onlySentence && !empty {
 		s.Bad++
 	}
 	s.line, s.overflowed = s.line[:0], false

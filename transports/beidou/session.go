@@ -12,14 +12,16 @@ const (
 	checkEvery      = time.Minute      // to notice a changed card
 	silenceTimeout  = 3 * time.Minute  // after this time without data the port is reopened
 	feedbackTimeout = 15 * time.Second // limit for the answer to a request to send
-	maxGarbled      = 3
-	heldPause       = time.Minute // pause for a card that may not send
+	maxGarbled      = 3                // quick attempts if the terminal reports a wrong checksum
+	heldPause       = time.Minute      // pause for a card that may not send
 	noSignalPause   = 10 * time.Second
 	// Time after the period in which the terminal may send a refused message itself.
 	lateSendWindow = 10 * time.Second
 )
 
-// session is the connection to a plugged-in terminal. One goroutine runs it, another one reads.
+// session is the connection to a plugged-in terminal. One goroutine runs it, another one reads. The
+// terminal gets one message at a time (inFlight), at most once in its card's period, and answers with a
+// Feedback.
 type session struct {
 	*Terminal
 	port    io.ReadWriteCloser
@@ -64,7 +66,7 @@ func (s *session) read(ctx context.Context) error {
 // run is the session's event loop. It returns when ctx ends or the port fails.
 func (s *session) run(ctx context.Context) error {
 	s.mu.Lock()
-	s.setCondition(Mute)
+	s.setCondition(Mute) // until the terminal answers
 	s.status.Heard, s.nextCardQuery = s.cfg.Now(), s.cfg.Now()
 	s.mu.Unlock()
 	for {
@@ -129,15 +131,16 @@ func (s *session) doDueWork() (next time.Time) {
 		s.askCard(now)
 	}
 	next = earlier(silenceDeadline, s.nextCardQuery)
-	for _, q := range s.outbox.removeIf(func(q *queued) bool {
+	expired := s.outbox.removeIf(func(q *queued) bool {
 		return q != s.inFlight && !q.Expires.IsZero() && now.After(q.Expires)
-	}) {
+	})
+	for _, q := range expired {
 		s.deferred = append(s.deferred, func() { q.done(ErrExpired) })
 	}
 	if s.inFlight != nil && now.Before(s.feedbackDeadline) {
 		return earlier(next, s.feedbackDeadline)
 	}
-	if s.inFlight != nil {
+	if s.inFlight != nil { // the terminal hasn't answered in time
 		s.handleFeedback(Feedback{Reason: Unexplained})
 		return now
 	}
@@ -152,6 +155,7 @@ func (s *session) doDueWork() (next time.Time) {
 		s.send(now)
 		return now
 	}
+	// The card may send and nothing waits, so an earlier refusal is no longer shown. Sent means "no refusal".
 	s.setCondition(Ready)
 	s.status.Why = Sent
 	return next
@@ -168,7 +172,8 @@ func earlier(a, b time.Time) time.Time {
 // known, it asks in the sentences of both generations.
 func (s *session) askCard(now time.Time) {
 	g, known := s.status.Card.Generation, s.status.Card.Number != 0
-	if s.nextCardQuery = now.Add(askEvery); s.status.Condition.works() {
+	s.nextCardQuery = now.Add(askEvery)
+	if s.status.Condition.works() {
 		s.nextCardQuery = now.Add(checkEvery)
 	}
 	if g != 3 || !known {
@@ -191,8 +196,10 @@ func (s *session) send(now time.Time) {
 			return
 		}
 	}
-	s.inFlight, s.inFlightCard, s.feedbackDeadline, s.late = q, card, now.Add(feedbackTimeout), nil
-	coding := Code
+	s.inFlight, s.inFlightCard = q, card
+	s.feedbackDeadline = now.Add(feedbackTimeout)
+	s.late = nil
+	coding := Code // binary
 	if q.Text != "" {
 		coding = s.cfg.Dialect.textCoding()
 	}

@@ -13,8 +13,8 @@ import (
 // Settings are a terminal in the configuration file.
 type Settings struct {
 	serial.Device `yaml:",inline"`
-	Bits          int            `yaml:"bits"`
-	Frequency     int            `yaml:"frequency"`
+	Bits          int            `yaml:"bits"`      // size of a message; 0: as the card's level says
+	Frequency     int            `yaml:"frequency"` // number of the BDS-3 uplink frequency; 0: the default
 	Peers         []peerSettings `yaml:"peers"`
 	Handsets      handset.Config `yaml:",inline"`
 }
@@ -30,7 +30,10 @@ type peerSettings struct {
 func (s Settings) Check(here fusion.Site, cards map[Number]bool) (err error) {
 	for _, p := range s.Peers {
 		// A peer needs a unique card, and either a unit or another valid site, but not both.
-		if p.Card == 0 || cards[p.Card] || (p.Site == 0) == (p.Unit == 0) || p.Site == here || p.Site > fusion.MaxSite {
+		uniqueCard := p.Card != 0 && !cards[p.Card]
+		hasSite, hasUnit := p.Site != 0, p.Unit != 0
+		badSite := p.Site == here || p.Site > fusion.MaxSite
+		if !uniqueCard || hasSite == hasUnit || badSite {
 			err = errors.Join(err, fmt.Errorf("peer with card %s: a card of its own, and another site or a unit that is a field terminal", p.Card))
 		}
 		cards[p.Card] = true
@@ -45,6 +48,7 @@ func (s Settings) Check(here fusion.Site, cards map[Number]bool) (err error) {
 func (s Settings) Config() Config {
 	c := Config{Name: s.Name, Port: s.Port, Open: s.Device.Config().Open, Dialect: Dialect{Frequency: s.Frequency}, Bits: s.Bits}
 	for _, p := range s.Peers {
+		// Terminal gives the value that stands for a field terminal where a site is expected.
 		c.Peers = append(c.Peers, Peer{Site: cmp.Or(p.Site, p.Unit.Terminal()), Card: p.Card})
 	}
 	return c

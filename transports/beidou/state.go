@@ -8,8 +8,9 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// heldFaults maps a reason to the fault and its explanation for people.
-var heldFaults = map[Reason][2]string{
+// heldFaults maps the reason why a terminal refuses to send (condition Held) to the fault and its
+// explanation.
+var heldFaults = map[Reason]struct{ fault, why string }{
 	Inhibited: {transports.FaultTransmitter, "the system has told this card to be silent (发射抑制)"},
 	Silence:   {transports.FaultTransmitter, "the terminal is set to radio silence (无线电静默)"},
 	NoSignal:  {transports.FaultNoSignal, "no beam is locked: the terminal needs a free view to the south"},
@@ -33,8 +34,12 @@ func (t *Terminal) State() transports.GatewayState {
 	if s.Card.Number != 0 {
 		out.Device = fmt.Sprintf("BDS-%d", s.Card.Generation)
 		out.Facts = []transports.Fact{
-			{Name: "card", Value: s.Card.Number.String()}, {Name: "period_s", Value: fmt.Sprint(int(s.Card.Period.Seconds()))}, {Name: "message_octets", Value: fmt.Sprint(s.Card.Octets(Code))},
-			{Name: "waiting", Value: fmt.Sprint(s.Waiting)}, {Name: "sent", Value: fmt.Sprint(s.Sent)}, {Name: "received", Value: fmt.Sprint(s.Received)},
+			{Name: "card", Value: s.Card.Number.String()},
+			{Name: "period_s", Value: fmt.Sprint(int(s.Card.Period.Seconds()))},
+			{Name: "message_octets", Value: fmt.Sprint(s.Card.Octets(Code))},
+			{Name: "waiting", Value: fmt.Sprint(s.Waiting)},
+			{Name: "sent", Value: fmt.Sprint(s.Sent)},
+			{Name: "received", Value: fmt.Sprint(s.Received)},
 		}
 		if wait := s.Next.Sub(t.cfg.Now()); wait > 0 && !s.Next.IsZero() {
 			out.Facts = append(out.Facts, transports.Fact{Name: "sends_in_s", Value: fmt.Sprint(int(wait/time.Second) + 1)})
@@ -62,7 +67,7 @@ func (t *Terminal) State() transports.GatewayState {
 	case Doubled:
 		out.Fault, out.Why = transports.FaultDoubled, "another terminal here has a card of the number "+s.Card.Number.String()
 	case Held:
-		out.Fault, out.Why = heldFaults[s.Why][0], heldFaults[s.Why][1]
+		out.Fault, out.Why = heldFaults[s.Why].fault, heldFaults[s.Why].why
 	}
 	return out
 }

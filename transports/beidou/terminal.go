@@ -60,10 +60,10 @@ type Status struct {
 	Waiting   int       // messages
 	Sent      uint64    // messages sent
 	Received  uint64
-	Refused   uint64 // messages that the terminal refused to send
-	Bad       uint64 // lines without a valid sentence
-	Strange   uint64 // messages in the coding Code from cards that aren't peers
-	Heard     time.Time
+	Refused   uint64    // messages that the terminal refused to send
+	Bad       uint64    // lines without a valid sentence
+	Strange   uint64    // messages in the coding Code from cards that aren't peers
+	Heard     time.Time // when the terminal last said anything
 	Since     time.Time // since when it has been ready, or not
 	Fault     string
 }
@@ -72,7 +72,7 @@ type Status struct {
 type Terminal struct {
 	cfg  Config
 	log  *slog.Logger
-	poke chan struct{}
+	poke chan struct{} // wakes the session when a message is queued
 
 	mu       sync.Mutex
 	status   Status
@@ -105,7 +105,7 @@ func (t *Terminal) Status() Status {
 	return s
 }
 
-// Send queues a message; in each slot the most urgent goes first. After an error Done isn't called. Calling
+// Send queues a message; the most urgent one is sent first. After an error Done isn't called. Calling
 // cancel removes the message and passes ErrTakenBack to Done, unless the terminal has it already. If the queue
 // is full, a less urgent message makes room, and its Done gets ErrFull.
 func (t *Terminal) Send(m Message) (cancel func(), err error) {
@@ -165,7 +165,7 @@ func (t *Terminal) work(ctx context.Context) {
 			began := t.cfg.Now()
 			err = t.serve(ctx, port)
 			t.cfg.Cards.release(t)
-			if t.cfg.Now().Sub(began) > maxReopenAfter {
+			if t.cfg.Now().Sub(began) > maxReopenAfter { // the port has worked for a while
 				wait = reopenAfter
 			}
 		}
@@ -174,6 +174,8 @@ func (t *Terminal) work(ctx context.Context) {
 	}
 }
 
+// markUnplugged resets the status after the port has failed. The message in flight stays in the outbox for
+// the next session, unless its sender has taken it back.
 func (t *Terminal) markUnplugged(ctx context.Context, err error) {
 	t.mu.Lock()
 	if q := t.inFlight; q != nil && q.cancelled && t.outbox.remove(q) {
@@ -182,7 +184,8 @@ func (t *Terminal) markUnplugged(ctx context.Context, err error) {
 	defer t.mu.Unlock()
 	was := t.status.Condition
 	t.setCondition(Unplugged)
-	t.status.Condition, t.status.Card, t.status.Beams, t.status.Fault, t.inFlight = Unplugged, Card{}, nil, "", nil
+	t.status.Card, t.status.Beams, t.status.Fault = Card{}, nil, ""
+	t.inFlight = nil
 	t.signalChange()
 	if err != nil && ctx.Err() == nil {
 		t.status.Fault = err.Error()
