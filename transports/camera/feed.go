@@ -8,7 +8,7 @@ import (
 // Feed passes whole pictures to a source. It is for one goroutine, and for one run of the camera, from
 // Origin.Start until it stops.
 type Feed struct {
-	Layer  uint8 // the layer of its pictures
+	Layer  uint8 // which of the source's picture sizes this feed carries
 	Second bool  // a second stream of a camera, which must use the codec of the main one
 
 	source *video.Source
@@ -27,13 +27,13 @@ func (f *Feed) Push(c video.Codec, pic frame.Picture) bool {
 		f.codec, f.packer = c, frame.NewPacker(c)
 		if info := f.source.Info(); info.Codec != c {
 			if f.Second {
-				f.packer = nil
+				f.packer = nil // so that the next picture is checked again
 				return false
 			}
 			announced := info.Codec
 			info.Codec = c
 			f.source.Change(info)
-			if announced != 0 {
+			if announced != 0 { // 0: no codec had been announced yet
 				f.source.Fail("codec_changed")
 				return false
 			}

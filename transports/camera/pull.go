@@ -63,11 +63,11 @@ type Caller interface {
 
 // PullConfig is the configuration of a camera that we call.
 type PullConfig struct {
-	Name string     // name of the gateway, and of the source if Info has none
-	Kind string     // kind of the gateway: rtsp or srt
-	Port string     // the camera's address without a password
-	Info video.Info // with its ID; Online, Codec and the power Sounds are detected
-	Ears *sound.Helper
+	Name string        // name of the gateway, and of the source if Info has none
+	Kind string        // kind of the gateway: rtsp or srt
+	Port string        // the camera's address without a password
+	Info video.Info    // with its ID; Online, Codec and whether it has sound are detected
+	Ears *sound.Helper // external decoder for the camera's sound
 	Log  *slog.Logger
 	Now  func() time.Time // nil: time.Now
 }
@@ -80,7 +80,7 @@ type Pull struct {
 	caller Caller
 	source *video.Source
 	wake   chan struct{}
-	second *Second // nil: the camera has only one stream
+	second *Second // the camera's smaller stream; nil if it has only one
 
 	mu           sync.Mutex
 	watched      bool
@@ -139,7 +139,7 @@ func (p *Pull) Stop() {
 // in its own rhythm.
 func (p *Pull) KeyFrame(uint8) {}
 
-// Timed implements video.Timed.
+// Timed implements video.Timed. It marks the camera as one that can't be asked for a key frame.
 func (p *Pull) Timed() {}
 
 // Rate implements video.Origin. It only decides whether the smaller stream is called, since no camera here
@@ -167,7 +167,8 @@ func (p *Pull) KeySeen() {
 
 // Run implements transports.Gateway.
 func (p *Pull) Run(ctx context.Context) error {
-	defer p.setState(&Trouble{Fault: transports.FaultNoAnswer, Why: "the server is stopping"}, true)
+	const offlineAtOnce = true
+	defer p.setState(&Trouble{Fault: transports.FaultNoAnswer, Why: "the server is stopping"}, offlineAtOnce)
 	if p.second != nil {
 		var small sync.WaitGroup
 		small.Go(func() { p.second.Run(ctx) })
@@ -187,8 +188,10 @@ func (p *Pull) Run(ctx context.Context) error {
 		} else {
 			failures = 0
 		}
-		p.setState(err, failures >= failuresUntilOffline || !p.isWatched())
-		p.sleep(ctx, pause, err == nil)
+		markOffline := failures >= failuresUntilOffline || !p.isWatched()
+		p.setState(err, markOffline)
+		interruptible := err == nil
+		p.sleep(ctx, pause, interruptible)
 	}
 	return nil
 }
@@ -234,7 +237,7 @@ func (p *Pull) streamOrProbe(ctx context.Context) error {
 	err := p.caller.Stream(ctx, func(f Found) error {
 		err := p.begin(f, true)
 		if p.second != nil {
-			p.second.Beside(err == nil)
+			p.second.Beside(err == nil) // tells the smaller stream whether the main one runs
 		}
 		return err
 	})
@@ -269,7 +272,7 @@ func (p *Pull) begin(f Found, streaming bool) error {
 	if announced == f.Codec {
 		return nil
 	}
-	if announced == 0 || !streaming {
+	if announced == 0 || !streaming { // no codec had been announced yet, or nobody watches
 		return nil
 	}
 	p.mu.Lock()
@@ -287,7 +290,8 @@ func (p *Pull) setState(err error, markOffline bool) {
 		t = &Trouble{Fault: transports.FaultNoAnswer, Why: err.Error()}
 	}
 	p.mu.Lock()
-	if up := err == nil; up != p.up || p.since.IsZero() {
+	up := err == nil
+	if up != p.up || p.since.IsZero() {
 		p.up, p.since = up, now
 		if p.cfg.Log != nil {
 			p.cfg.Log.Info("camera", "name", p.cfg.Name, "up", up, "error", err)
@@ -295,8 +299,8 @@ func (p *Pull) setState(err error, markOffline bool) {
 	}
 	p.trouble = t
 	p.mu.Unlock()
-	if info := p.source.Info(); info.Online != (err == nil) && (err == nil || markOffline) {
-		info.Online = err == nil
+	if info := p.source.Info(); info.Online != up && (up || markOffline) {
+		info.Online = up
 		p.source.Change(info)
 	}
 }

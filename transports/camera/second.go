@@ -15,11 +15,11 @@ const (
 	LargeLayer = 1
 )
 
-// startDelay is how long the smaller stream must be needed before it is called. When somebody begins to
+// startDelay is how long the smaller stream must be needed before we request it. When somebody begins to
 // watch, all layers are needed for a moment.
 const startDelay = 600 * time.Millisecond
 
-// Second is the smaller stream (子码流) of a camera that sends two sizes. It is called while somebody needs it
+// Second is the smaller stream (子码流) of a camera that sends two sizes. We request it while somebody needs it
 // and the larger stream is running.
 type Second struct {
 	stream func(context.Context) error
@@ -36,7 +36,7 @@ func NewSecond(stream func(ctx context.Context) error) *Second {
 	return &Second{stream: stream, changed: newWake()}
 }
 
-// Rate takes the value of video.Origin.Rate for SmallLayer.
+// Rate takes the bit rate that viewers want from SmallLayer; 0 means that nobody needs it.
 func (s *Second) Rate(bps uint64) { s.update(func() { s.wanted = bps > 0 }) }
 
 // Beside tells s whether the larger stream is running.
@@ -55,16 +55,17 @@ func (s *Second) needed() bool {
 	return s.wanted && s.mainRunning
 }
 
-// Run calls the stream and hangs up as needed until ctx ends. After failures the pauses grow like those of a
+// Run starts and stops the stream as needed until ctx ends. After failures the pauses grow like those of a
 // Pull.
 func (s *Second) Run(ctx context.Context) {
-	var due <-chan time.Time // when to call; nil: not needed, or running
+	var due <-chan time.Time // when to start the stream; nil: not needed, or running
 	hangUp, done := func() {}, make(chan error, 1)
 	running, failures := false, 0
 	for {
 		select {
 		case <-ctx.Done():
-			if hangUp(); running {
+			hangUp()
+			if running {
 				<-done
 			}
 			return

@@ -8,7 +8,7 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// WithSound returns a source's powers with Sounds set if a microphone with this codec can be heard.
+// WithSound returns a source's capability flags, with video.Sounds set only if we can decode the codec c.
 func WithSound(p video.Power, c sound.Coding, decoder *sound.Helper) video.Power {
 	if c.Heard(decoder) {
 		return p | video.Sounds
@@ -20,7 +20,7 @@ func WithSound(p video.Power, c sound.Coding, decoder *sound.Helper) video.Power
 // since an operator can change the camera's setting.
 func SoundFacts(facts []transports.Fact, c sound.Coding, decoder *sound.Helper) []transports.Fact {
 	switch {
-	case c == 0:
+	case c == 0: // no microphone, or an unknown codec
 		return facts
 	case !c.Heard(decoder):
 		return append(facts, transports.Fact{Name: "sound_unheard", Value: c.String()})

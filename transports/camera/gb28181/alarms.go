@@ -30,7 +30,9 @@ func (d *device) handleAlarm(m message) {
 	if !d.assignUnit(&a, m.DeviceID) {
 		return
 	}
-	if d.server.cfg.Alarms == 0 || a.Grade > d.server.cfg.Alarms {
+	// Grade 1 is the most serious; an unknown grade is 0. cfg.Alarms is the last grade that raises an alert.
+	alertsOff := d.server.cfg.Alarms == 0
+	if alertsOff || a.Grade > d.server.cfg.Alarms {
 		d.server.bad.lowGrade.Add(1)
 		d.logUnraised(m, a, "it is of no grade that raises an alert")
 		return
@@ -39,21 +41,22 @@ func (d *device) handleAlarm(m message) {
 		d.server.bad.unitless.Add(1)
 		d.server.mu.Lock()
 		d.server.lastUnitless = strings.TrimSpace(fmt.Sprintf("%s %s %s", a.Device,
-			now.In(fusion.Beijing()).Format("01-02 15:04:05"), clip(a.Text)))
+			now.In(fusion.Beijing()).Format("01-02 15:04:05"), clipText(a.Text)))
 		d.server.mu.Unlock()
 		d.logUnraised(m, a, "nobody carries the device, and it has no alert_unit")
 		return
 	}
 	// Each method and grade has its own rate limit, so that motion alarms never delay an emergency key.
-	if !d.rateLimit(fmt.Sprintf("alarm %d %d", min(max(a.Method, 0), 9), min(max(a.Grade, 0), 9)), a.Unit, now,
-		minAlarmInterval) {
+	// Both are clamped to one digit, which bounds the number of keys that a device can cause.
+	limitKey := fmt.Sprintf("alarm %d %d", min(max(a.Method, 0), 9), min(max(a.Grade, 0), 9))
+	if !d.rateAllows(limitKey, a.Unit, now, minAlarmInterval) {
 		d.server.bad.alarms.Add(1)
 		return
 	}
 	if lat, lon, ok := parsePosition(m.Longitude, m.Latitude); ok {
 		a.Lat, a.Lon = &lat, &lon
 	}
-	// A device repeats an unconfirmed alarm with another SN, so the ID leaves out the SN.
+	// A device repeats an unconfirmed alarm with another serial number (SN), so the ID leaves out the SN.
 	sum := sha256.Sum256(fmt.Appendf(nil, "gb28181 alarm/1\x00%s\x00%s\x00%s\x00%s", d.id, m.DeviceID, m.AlarmTime, m.AlarmMethod))
 	a.ID = fusion.ID(sum[:16])
 	if d.server.deps.Alarm != nil {
@@ -69,27 +72,28 @@ func (d *device) assignUnit(a *Alarm, id ID) bool {
 	}
 	own := d.server.configured[id]
 	for _, c := range []Device{own, d.cfg} {
-		if a.Unit = cmp.Or(c.Unit, c.AlertUnit); a.Unit == 0 {
+		a.Unit = cmp.Or(c.Unit, c.AlertUnit) // the unit that carries the device, or else the one set for alerts
+		if a.Unit == 0 {
 			continue
 		}
 		a.Group = c.AlertGroup
 		if a.Group == 0 && len(c.Groups) > 0 {
 			a.Group = c.Groups[0]
 		}
-		if c.Unit != 0 {
+		if c.Unit != 0 { // only the alarm of a device that nobody carries names the device
 			return true
 		}
 		break
 	}
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	a.Device = cmp.Or(own.Name, d.cfg.Name, clip(strings.TrimSpace(d.info.DeviceName)), string(id))
+	a.Device = cmp.Or(own.Name, d.cfg.Name, clipText(strings.TrimSpace(d.info.DeviceName)), string(id))
 	return true
 }
 
 // logUnraised logs now and then that an alarm raises no alert.
 func (d *device) logUnraised(m message, a Alarm, why string) {
-	if d.rateLimit("log "+why, a.Unit, a.At, alarmLogEvery) {
+	if d.rateAllows("log "+why, a.Unit, a.At, alarmLogEvery) {
 		d.server.deps.Log.Info("GB/T 28181: an alarm raises no alert", "why", why, "id", d.id, "of", m.DeviceID,
 			"unit", a.Unit, "grade", a.Grade, "method", a.Method, "text", a.Text)
 	}

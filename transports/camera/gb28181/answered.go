@@ -18,8 +18,8 @@ func (s *Server) acceptDialog(req *sip.Request) *dialog {
 		target: *req.From().Address.Clone(), acked: make(chan struct{}),
 	}
 	d.ack = sync.OnceFunc(func() { close(d.acked) })
-	if u := s.platformOf(req); u != nil {
-		d.proof = u.proof()
+	if platform := s.platformOf(req); platform != nil {
+		d.proof = platform.proof() // our credentials, in case the higher platform asks for them
 	}
 	d.remoteTag, _ = req.From().Params.Get("tag")
 	if c := req.Contact(); c != nil {

@@ -20,7 +20,8 @@ const (
 
 // challenge asks for a digest. Devices of 2016 know only MD5 without qop (GB/T 28181-2016 §9.1.2.1).
 func (s *Server) challenge(req *sip.Request, a netip.Addr, stale bool) *sip.Response {
-	c := sipstack.Challenge{Realm: s.cfg.ID.Domain(), Nonce: s.nonces.Make(s.deps.Now(), a), Algorithms: []string{"MD5"}, Plain: true, Stale: stale}
+	c := sipstack.Challenge{Realm: s.cfg.ID.Domain(), Nonce: s.nonces.Make(s.deps.Now(), a),
+		Algorithms: []string{"MD5"}, Plain: true, Stale: stale}
 	return c.Answer(req)
 }
 
@@ -28,10 +29,12 @@ func (s *Server) challenge(req *sip.Request, a netip.Addr, stale bool) *sip.Resp
 // address, since devices write all kinds there.
 func (s *Server) checkDigest(c sipstack.Credentials, id ID, password string) bool {
 	scheme, _, _ := strings.Cut(strings.ToLower(c.URI), ":")
-	if c.User != string(id) || c.Realm != s.cfg.ID.Domain() || password == "" || !slices.Contains([]string{"sip", "sips", "tel"}, scheme) {
+	rightAccount := c.User == string(id) && c.Realm == s.cfg.ID.Domain()
+	knownScheme := slices.Contains([]string{"sip", "sips", "tel"}, scheme)
+	if !rightAccount || password == "" || !knownScheme {
 		return false
 	}
-	secret := identity.ExtensionSecret(string(id), c.Realm, password)
+	secret := identity.ExtensionSecret(string(id), c.Realm, password) // H(user:realm:password), as for telephones
 	return c.Prove(sipstack.Secret{MD5: secret.MD5, SHA256: secret.SHA256}, sip.REGISTER)
 }
 

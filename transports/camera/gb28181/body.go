@@ -9,7 +9,7 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
-// document returns the MANSCDP document of a message.
+// document returns a message's body in MANSCDP, the XML control protocol of GB/T 28181.
 func document(m sip.Message) []byte {
 	return bodyOf(m, func(media string, text []byte) bool {
 		return strings.Contains(media, "manscdp") || bytes.Contains(text, []byte("<CmdType"))

@@ -22,10 +22,10 @@ type camera struct {
 	source *video.Source // nil: the switch has no room for it
 
 	mu             sync.Mutex
-	item           deviceItem
-	off            bool // its device reports it as off
-	gone           bool // it is no longer in its device's catalogue
-	live           *session
+	item           deviceItem         // its entry in the device's catalogue
+	off            bool               // its device reports it as off
+	gone           bool               // it is no longer in its device's catalogue
+	live           *session           // the latest SIP call for its live pictures
 	second         *cameras.Second    // the smaller stream; nil: there is none, or the camera isn't called
 	stopSecond     context.CancelFunc // ends second
 	presets        []video.Preset
@@ -45,13 +45,15 @@ func newCamera(d *device, id ID) *camera { return &camera{device: d, id: id} }
 // update applies the camera's catalogue entry.
 func (c *camera) update(it deviceItem) {
 	c.mu.Lock()
-	it.Name, it.ParentID, it.CivilCode = clip(it.Name), clip(it.ParentID), clip(it.CivilCode)
+	it.Name, it.ParentID, it.CivilCode = clipText(it.Name), clipText(it.ParentID), clipText(it.CivilCode)
 	if it.Status == "" { // an update contains only what has changed
 		it.Status = c.item.Status
 	} else {
 		c.off = isOff(it.Status)
 	}
-	it.Name, it.ParentID, it.CivilCode = cmp.Or(it.Name, c.item.Name), cmp.Or(it.ParentID, c.item.ParentID), cmp.Or(it.CivilCode, c.item.CivilCode)
+	it.Name = cmp.Or(it.Name, c.item.Name)
+	it.ParentID = cmp.Or(it.ParentID, c.item.ParentID)
+	it.CivilCode = cmp.Or(it.CivilCode, c.item.CivilCode)
 	it.PTZType = cmp.Or(it.PTZType, c.item.PTZType)
 	c.item = it
 	c.mu.Unlock()
@@ -91,7 +93,7 @@ func (c *camera) info() video.Info {
 		Groups: slices.Concat(cameraCfg.Watchers, c.device.cfg.Watchers), Folder: folder, Online: online && !off,
 		Powers: video.Records, Numbers: slices.Compact([]string{string(c.id), string(c.device.id)}),
 	}
-	if ptzType != fixedBox && i.Kind != video.Body {
+	if ptzType != fixedBox && i.Kind != video.Body { // a body camera can't be steered either
 		i.Powers |= video.Steers
 	}
 	if t := s.talkbackOf(c.device.id); t != nil {
@@ -112,7 +114,7 @@ func (c *camera) publish() {
 	if src == nil {
 		fresh, err := c.device.server.deps.Video.Add(i, c)
 		if err != nil {
-			if fusion.FaultOf(err) != fusion.Conflict {
+			if fusion.FaultOf(err) != fusion.Conflict { // Conflict: the switch has this source already
 				c.device.server.deps.Log.Warn("GB/T 28181: a camera is left out", "id", c.id, "error", err)
 			}
 			return
@@ -120,7 +122,7 @@ func (c *camera) publish() {
 		c.mu.Lock()
 		c.source, gone = fresh, c.gone
 		c.mu.Unlock()
-		if gone {
+		if gone { // the camera was removed while it was being added
 			fresh.Remove()
 		}
 		return
@@ -136,7 +138,8 @@ func (c *camera) publish() {
 func sameInfo(a, b video.Info) bool {
 	groups := slices.Equal(a.Groups, b.Groups)
 	a.Groups, b.Groups = nil, nil
-	return groups && a.ID == b.ID && a.Name == b.Name && a.Kind == b.Kind && a.Codec == b.Codec && a.Unit == b.Unit && a.Place == b.Place && a.Folder == b.Folder && a.Online == b.Online && a.Powers == b.Powers
+	return groups && a.ID == b.ID && a.Name == b.Name && a.Kind == b.Kind && a.Codec == b.Codec &&
+		a.Unit == b.Unit && a.Place == b.Place && a.Folder == b.Folder && a.Online == b.Online && a.Powers == b.Powers
 }
 
 func (c *camera) remove() {
@@ -167,11 +170,11 @@ func (c *camera) Start() {
 	if c.source != nil {
 		c.endSecond()
 		c.prepareSecond()
-		v := callPurpose{kind: "Play", ended: c.ended}
+		purpose := callPurpose{kind: "Play", ended: c.ended}
 		if c.second != nil {
-			v.layer, v.onFirstPicture = cameras.LargeLayer, c.noteMainStream
+			purpose.layer, purpose.onFirstPicture = cameras.LargeLayer, c.noteMainStream
 		}
-		c.live = c.device.startSession(c.id, c.source, c.live, v)
+		c.live = c.device.startSession(c.id, c.source, c.live, purpose)
 	}
 }
 
@@ -239,7 +242,7 @@ func (c *camera) Presets() []video.Preset {
 				if err == nil {
 					c.storePresets(m)
 				}
-				return true
+				return true // no further piece of the answer is awaited
 			})
 		})
 	}
@@ -251,7 +254,7 @@ func (c *camera) storePresets(m message) {
 	if m.Presets != nil {
 		for _, p := range m.Presets.Items[:min(len(m.Presets.Items), maxPreset)] {
 			if n, err := strconv.Atoi(strings.TrimSpace(p.PresetID)); err == nil && n > 0 && n <= maxPreset {
-				list = append(list, video.Preset{Number: n, Name: clip(p.PresetName)})
+				list = append(list, video.Preset{Number: n, Name: clipText(p.PresetName)})
 			}
 		}
 	}

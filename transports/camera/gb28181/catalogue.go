@@ -15,8 +15,9 @@ import (
 // folder is a catalogue entry that contains others.
 type folder struct{ name, parent string }
 
-// catalogue is the state of a catalogue that is arriving. Cameras appear as soon as they are named. Those
-// that are missing are removed once the catalogue is complete.
+// catalogue is the state of a device's list of cameras and folders, which arrives in several messages. Each
+// message gives the total number of entries in SumNum. Cameras appear as soon as they are named. Those that
+// are missing are removed once the catalogue is complete.
 type catalogue struct {
 	named    map[ID]bool
 	received int
@@ -38,7 +39,8 @@ func (d *device) askCatalogue(ctx context.Context) {
 			d.lateCatalogue = c
 			received := c.received // a piece may be arriving at this moment
 			d.server.mu.Unlock()
-			d.finishCatalogue(c, false)
+			const whole = false
+			d.finishCatalogue(c, whole)
 			d.server.deps.Log.Info("GB/T 28181: a catalogue is not whole", "id", d.id, "entries", received, "error", err)
 			return true
 		}
@@ -53,7 +55,7 @@ func (d *device) addLateEntries(m message) {
 	c := d.lateCatalogue
 	if c == nil {
 		c = &catalogue{named: make(map[ID]bool)}
-		m.SumNum = ""
+		m.SumNum = "" // no catalogue is pending, so these entries must not count as a whole one
 	}
 	d.server.mu.Unlock()
 	if m.SumNum == "" { // without a total it is unknown when the catalogue is complete
@@ -76,7 +78,7 @@ func (d *device) addEntries(c *catalogue, m message) bool {
 	whole := err != nil || c.received >= total
 	d.server.mu.Unlock()
 	if whole {
-		d.finishCatalogue(c, true)
+		d.finishCatalogue(c, whole)
 	}
 	return whole
 }
@@ -96,7 +98,7 @@ func (d *device) addEntry(c *catalogue, it deviceItem) {
 	case it.DeviceID == d.id && !it.DeviceID.isCamera(): // the recorder or platform lists itself
 	case it.DeviceID.isFolder():
 		if _, exists := d.folders[it.DeviceID]; exists || !full() {
-			d.folders[it.DeviceID] = folder{clip(it.Name), clip(cmp.Or(it.ParentID, it.CivilCode))}
+			d.folders[it.DeviceID] = folder{clipText(it.Name), clipText(cmp.Or(it.ParentID, it.CivilCode))}
 		} else {
 			c.extra++
 			d.server.bad.catalogue.Add(1)
@@ -112,7 +114,7 @@ func (d *device) addEntry(c *catalogue, it deviceItem) {
 		d.server.mu.Unlock()
 		cam.update(it)
 		return
-	case it.DeviceID.Valid() && !full():
+	case it.DeviceID.Valid() && !full(): // other entries are alarm inputs and outputs
 		if d.alarmBoxes == nil {
 			d.alarmBoxes = make(map[ID]bool)
 		}
@@ -121,8 +123,8 @@ func (d *device) addEntry(c *catalogue, it deviceItem) {
 	d.server.mu.Unlock()
 }
 
-// clip limits the length of a device's text.
-func clip(s string) string {
+// clipText limits the length of a device's text.
+func clipText(s string) string {
 	const maxOctets = 128
 	if len(s) > maxOctets {
 		s = s[:maxOctets]
@@ -163,7 +165,8 @@ func (d *device) finishCatalogue(c *catalogue, whole bool) {
 	d.server.mu.Lock()
 	if whole {
 		for id, cam := range d.cameras {
-			if !c.named[id] && !(deviceIsCamera && id == d.id) {
+			isDeviceItself := deviceIsCamera && id == d.id
+			if !c.named[id] && !isDeviceItself {
 				gone = append(gone, cam)
 				delete(d.cameras, id)
 			}
@@ -176,7 +179,7 @@ func (d *device) finishCatalogue(c *catalogue, whole bool) {
 	d.eachCamera(func(c *camera) { c.publish() }) // their folders are known now
 	d.refreshSubscriptions()                      // it may now be known which units carry them
 	if t := d.server.talkbackOf(d.id); t != nil {
-		t.requestCall()
+		t.requestCall() // asks the device to open its call for speech
 	}
 }
 
@@ -224,7 +227,7 @@ func (d *device) path(parent string) string {
 		parts = append([]string{strings.ReplaceAll(f.name, "/", "-")}, parts...)
 		parent = f.parent
 	}
-	name := cmp.Or(d.cfg.Name, clip(strings.TrimSpace(d.info.DeviceName)), string(d.id))
+	name := cmp.Or(d.cfg.Name, clipText(strings.TrimSpace(d.info.DeviceName)), string(d.id))
 	return strings.Join(append([]string{strings.ReplaceAll(name, "/", "-")}, parts...), "/")
 }
 
@@ -233,7 +236,7 @@ func kindOf(cameraCfg, deviceCfg Device) video.Kind {
 	switch kind := cmp.Or(cameraCfg.Kind, deviceCfg.Kind); {
 	case kind != "":
 		return kind
-	case cameraCfg.Unit != 0 || deviceCfg.Unit != 0:
+	case cameraCfg.Unit != 0 || deviceCfg.Unit != 0: // somebody carries it
 		return video.Body
 	}
 	return video.Fixed

@@ -129,7 +129,8 @@ func (c Config) Check() error {
 	if !c.ID.Valid() {
 		bad("id: %q has not 20 digits", c.ID)
 	}
-	if c.Low == 0 || c.High < c.Low+c.Low%2+1 { // no pair of ports fits
+	firstEvenPort := c.Low + c.Low%2 // RTP takes an even port, and RTCP the next one
+	if c.Low == 0 || c.High < firstEvenPort+1 {
 		bad("ports %d to %d", c.Low, c.High)
 	}
 	if !c.Media.valid() {

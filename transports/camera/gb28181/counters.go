@@ -9,7 +9,7 @@ type counters struct {
 	guesses                  atomic.Uint64 // registrations refused unchecked after too many wrong passwords
 	strangers                atomic.Uint64 // messages of devices that haven't registered
 	flood, malformed         atomic.Uint64
-	// MANSCDP documents: in another charset than they say, unreadable, about another device.
+	// XML (MANSCDP) documents: in another charset than they say, unreadable, about another device.
 	charset, document, wrongDevice atomic.Uint64
 	catalogue                      atomic.Uint64 // entries beyond the limit
 	// Media: not RTP, another SSRC than agreed, from another stream or sender, lost packets, incomplete
@@ -30,8 +30,11 @@ func (c *counters) each(f func(reason string, n uint64)) {
 		name string
 		n    *atomic.Uint64
 	}{
-		{"device_unknown", &c.unknown}, {"password_wrong", &c.password}, {"nonce_stale", &c.stale}, {"guesses_slowed", &c.guesses}, {"not_registered", &c.strangers}, {"flood", &c.flood}, {"sip_malformed", &c.malformed},
-		{"charset_wrong", &c.charset}, {"document_bad", &c.document}, {"claim_of_another", &c.wrongDevice}, {"catalogue_cut_off", &c.catalogue}, {"rtp_bad", &c.rtp}, {"ssrc_wrong", &c.ssrc},
+		{"device_unknown", &c.unknown}, {"password_wrong", &c.password}, {"nonce_stale", &c.stale},
+		{"guesses_slowed", &c.guesses}, {"not_registered", &c.strangers},
+		{"flood", &c.flood}, {"sip_malformed", &c.malformed},
+		{"charset_wrong", &c.charset}, {"document_bad", &c.document}, {"claim_of_another", &c.wrongDevice},
+		{"catalogue_cut_off", &c.catalogue}, {"rtp_bad", &c.rtp}, {"ssrc_wrong", &c.ssrc},
 		{"rtp_foreign", &c.foreign}, {"rtp_lost", &c.lost}, {"pictures_spoilt", &c.incomplete}, {"sdp_bad", &c.sdp},
 		{"pictures_missing", &c.noPictures}, {"alarms_too_many", &c.alarms}, {"alarms_graded_out", &c.lowGrade},
 		{"alarms_of_nobody", &c.unitless}, {"position_bad", &c.positions}, {"order_unknown", &c.commands},

@@ -37,7 +37,7 @@ type device struct {
 	catalogueAskedAt time.Time   // when its catalogue was last requested
 	lateCatalogue    *catalogue  // a catalogue that didn't complete in time; nil: none
 	limit            sipstack.Bucket
-	lastAllowed      map[string]time.Time // when something about a unit was last accepted, for rateLimit
+	lastAllowed      map[string]time.Time // when something about a unit was last accepted, for rateAllows
 	subscriptions    map[string]*subscription
 }
 
@@ -45,8 +45,9 @@ type device struct {
 func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	id, src := ID(sipstack.User(req.From().Address)), sourceOf(req)
 	c, ok := sipstack.CredentialsFor(req, s.cfg.ID.Domain())
+	const firstChallenge, staleNonce = false, true
 	if !ok {
-		s.send(tx, s.challenge(req, src.Addr(), false))
+		s.send(tx, s.challenge(req, src.Addr(), firstChallenge))
 		return
 	}
 	cfg, ok := s.configFor(id)
@@ -62,8 +63,9 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	digestOK := s.checkDigest(c, id, s.passwordOf(cfg))
+	usesCommonPassword := cfg.Password == ""
 	s.mu.Lock()
-	allowed := s.lockouts.check(s.deps.Now(), src.Addr(), id, cfg.Password == "", digestOK)
+	allowed := s.lockouts.check(s.deps.Now(), src.Addr(), id, usesCommonPassword, digestOK)
 	s.mu.Unlock()
 	if !allowed {
 		s.bad.guesses.Add(1) // not logged, since there may be very many
@@ -78,10 +80,10 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	// Each nonce works once, so an overheard digest is useless.
 	if s.nonces.Use(c.Nonce, issuedAt, c.Count()) != sipstack.Good {
 		s.bad.stale.Add(1)
-		s.send(tx, s.challenge(req, src.Addr(), true))
+		s.send(tx, s.challenge(req, src.Addr(), staleNonce))
 		return
 	}
-	life := expiresOf(req)
+	life := expiresOf(req) // 0: the device unregisters
 	d, fresh, restarted := s.admit(id, cfg, req, life)
 	if d == nil {
 		s.answer(tx, req, 503, "Full")
@@ -95,6 +97,7 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 		headers = append(headers, sip.HeaderClone(c))
 	}
 	s.answer(tx, req, 200, "OK", headers...)
+	// A visit is a registration that is stored, so that it survives our restart.
 	s.mu.Lock()
 	if life == 0 {
 		delete(s.visits, id)
@@ -106,7 +109,7 @@ func (s *Server) onRegister(req *sip.Request, tx sip.ServerTransaction) {
 	case life == 0:
 		d.goOffline("it has signed off")
 	case restarted:
-		d.restarted()
+		d.handleRestart()
 		d.queryAll()
 	case fresh:
 		d.queryAll()
@@ -165,29 +168,31 @@ func (s *Server) admit(id ID, cfg Device, req *sip.Request, life time.Duration) 
 			lastAllowed: make(map[string]time.Time)}
 		s.devices[id] = d
 	}
-	s.lockouts.rememberPlace(id, src.Addr())
+	s.lockouts.rememberPlace(id, src.Addr()) // wrong passwords from other networks won't lock the device out
 	if life == 0 {
 		return d, false, false
 	}
 	registration := sipstack.RegistrationOf(req, s.cfg.ID.Domain())
-	fresh, restarted = !d.online || d.addr != src, d.online && registration.Restarted(d.registration)
+	fresh = !d.online || d.addr != src
+	restarted = d.online && registration.Restarted(d.registration)
 	d.registration = registration
 	if d.online {
 		s.guard.ReleaseHost(d.addr.Addr())
 	} else {
 		d.online, d.since = true, now
 	}
-	s.guard.HoldHost(src.Addr())
+	s.guard.HoldHost(src.Addr()) // the flood limits no longer treat this address as a stranger's
 	d.addr, d.transport, d.lastHeard = src, sip.NetworkToUpper(req.Transport()), now
 	return d, fresh, restarted
 }
 
-// restarted drops what a restarted device has forgotten: its call for speech and our subscriptions.
-func (d *device) restarted() {
+// handleRestart drops what a restarted device has forgotten: its call for speech and our subscriptions.
+func (d *device) handleRestart() {
 	d.server.mu.Lock()
 	clear(d.subscriptions)
 	d.server.mu.Unlock()
-	// Some devices change their Call-ID each time without restarting.
+	// Some devices change their Call-ID each time without restarting, so a call that still brings sound
+	// stays.
 	if t := d.server.talkbackOf(d.id); t != nil && !t.speaks() {
 		t.hangUp()
 	}
@@ -296,8 +301,9 @@ func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
 	inCatalogue := d.cameras[id] != nil || d.alarmBoxes[id]
 	_, registered := d.server.devices[id]
 	d.server.mu.Unlock()
+	madeUpID := !inCatalogue && !known && !registered // some devices write an arbitrary ID instead of their own
 	switch {
-	case id == d.id || !inCatalogue && !known && !registered: // some devices write any ID there
+	case id == d.id || madeUpID:
 		return d.cfg.Unit, d.cfg
 	case !inCatalogue:
 		d.server.bad.wrongDevice.Add(1)
@@ -308,6 +314,7 @@ func (d *device) unitOf(id ID) (unit fusion.Number, cfg Device) {
 	return d.cfg.Unit, d.cfg
 }
 
+// talkbackOf returns the part that joins a device's loudspeaker and microphone to talk groups, or nil.
 func (s *Server) talkbackOf(id ID) *talkback {
 	for _, t := range s.talkbacks {
 		if t.cfg.ID == id {

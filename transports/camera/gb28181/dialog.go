@@ -47,7 +47,8 @@ var errNotRunning = errors.New("the gateway does not run")
 // requestTimeout is how long a peer may take to answer a request. Calls may take longer.
 const requestTimeout = 8 * time.Second
 
-// newDialog makes a dialog with a peer, from our own ID to an ID there.
+// newDialog makes a dialog with a peer, from our own ID to an ID there. If domain is empty, the peer's
+// SIP address has its IP address and port as host.
 func (s *Server) newDialog(h hop, own, id ID, domain string) *dialog {
 	host := sipstack.Host(h.to.Addr())
 	d := &dialog{
@@ -111,7 +112,8 @@ func (s *Server) routeTo(st *stack, h hop) sipstack.Way {
 	return w
 }
 
-// request makes the next request of a dialog. ackOf is the CSeq of the INVITE that an ACK belongs to.
+// request makes the next request of a dialog. ackOf is the CSeq of the INVITE that an ACK belongs to;
+// other methods pass 0.
 func (d *dialog) request(st *stack, method sip.RequestMethod, ackOf uint32, contentType string, body []byte, headers ...sip.Header) *sip.Request {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -153,6 +155,7 @@ func (d *dialog) do(ctx context.Context, method sip.RequestMethod, contentType s
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	build := func() *sip.Request { return d.request(st, method, 0, contentType, body, headers...) }
+	// proof.Send repeats the request with our credentials if the peer asks for them.
 	res, err := d.proof.Send(build, func(req *sip.Request) (*sip.Response, error) {
 		if err := st.reach(ctx, d.hop); err != nil {
 			return nil, err
@@ -209,7 +212,7 @@ func (d *dialog) invite(ctx context.Context, offer string, headers ...sip.Header
 	res, err := finalResponse(ctx, tx)
 	if err != nil {
 		defer tx.Terminate()
-		if errors.Is(err, sipstack.ErrMutilated) {
+		if errors.Is(err, sipstack.ErrMutilated) { // a final answer came, but without the required headers
 			d.server.bad.malformed.Add(1)
 		} else {
 			d.abandon(st, req, tx)

@@ -63,7 +63,7 @@ func (h *g711Converter) convert(opus []byte, now uint32) (pcma []byte, at uint32
 // time on the pictures' clock.
 func (h *g711Converter) silence(now uint32) (pcma []byte, at uint32) {
 	missing := int32(now - h.nextTime)
-	if missing > maxSoundDrift || missing < -maxSoundDrift {
+	if missing > maxSoundDrift || missing < -maxSoundDrift { // too far off: start again with one frame
 		missing, h.nextTime = soundFrame, now-soundFrame
 	}
 	at, h.coded = h.nextTime, h.coded[:0]
@@ -85,24 +85,26 @@ func (w *platformCall) Hear(_ int, s *video.Sound) {
 	}
 }
 
+func (t *programStream) hasSound() bool { return t.writer.Sound != 0 }
+
 // addSound puts a piece of sound into the stream.
 func (t *programStream) addSound(opus []byte) error {
-	if t.writer.Sound == 0 || !t.begun {
+	if !t.hasSound() || !t.begun { // sound begins after the first picture
 		return nil
 	}
 	t.soundAt = time.Now()
-	now := t.time + uint32(time.Since(t.shown).Milliseconds())*ticksPerMS
+	now := t.pictureTimestamp + uint32(time.Since(t.pictureAt).Milliseconds())*ticksPerMS
 	pcma, at := t.converter.convert(opus, now)
 	return t.writeSound(pcma, at)
 }
 
-// silence fills gaps in the sound. Platforms believe the first program stream map, so it names sound from the
-// start, and players wait for a stream that is named there.
+// silence fills gaps in the sound. Platforms go by the first list of tracks (program stream map), so we
+// announce sound from the start. Players then wait for that track, so it must never be empty.
 func (t *programStream) silence() error {
-	if t.writer.Sound == 0 || time.Since(t.soundAt) < silenceAfter {
+	if !t.hasSound() || time.Since(t.soundAt) < silenceAfter {
 		return nil
 	}
-	return t.writeSound(t.converter.silence(t.time))
+	return t.writeSound(t.converter.silence(t.pictureTimestamp))
 }
 
 func (t *programStream) writeSound(pcma []byte, at uint32) error {
@@ -110,5 +112,6 @@ func (t *programStream) writeSound(pcma []byte, at uint32) error {
 		return nil
 	}
 	t.buf = t.writer.Speech(t.buf[:0], pcma, uint64(at))
-	return t.call.sendPackets(&t.head, t.buf, at, false)
+	const isPicture = false
+	return t.call.sendPackets(&t.head, t.buf, at, isPicture)
 }

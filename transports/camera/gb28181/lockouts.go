@@ -11,7 +11,7 @@ import (
 
 // lockouts slows down password guessing. It counts wrong passwords by address, by device ID, and for the
 // common password as a whole. After some free attempts each wrong one doubles the time in which no password
-// is checked. DESIGN.md explains how known devices are protected from this. Server.mu guards it.
+// is checked. Server.mu guards it.
 type lockouts struct {
 	locks    map[lockoutKey]*lockout
 	overflow lockout               // shared by all further keys once locks is full
@@ -69,19 +69,22 @@ func (g *lockouts) check(now time.Time, from netip.Addr, id ID, usesCommon, corr
 	knownPlace := slices.Contains(g.places[id], pool(from))
 	keys := []lockoutKey{{from: hostPrefix(identity.Subscriber(from))}, {id: id}}
 	if usesCommon {
-		keys = append(keys, lockoutKey{})
+		keys = append(keys, lockoutKey{}) // the counter of the password that devices share
 	}
+	// In a network from which the device has registered before, only its own counter there applies. So
+	// guesses from elsewhere can't lock it out.
 	if knownPlace {
 		keys = []lockoutKey{{pool(from), id}}
 	}
+	const existingOnly, orCreate = false, true
 	for _, k := range keys {
-		if l := g.find(k, false); l != nil && now.Before(l.until(limitOf(k, knownPlace))) {
+		if l := g.find(k, existingOnly); l != nil && now.Before(l.until(limitOf(k, knownPlace))) {
 			return false
 		}
 	}
 	for _, k := range keys {
 		if !correct {
-			l := g.find(k, true)
+			l := g.find(k, orCreate)
 			l.failures, l.last = l.failures+1, now
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"regexp"
 	"strconv"
 	"strings"
@@ -24,8 +25,8 @@ const (
 	contentSDP  = "Application/SDP"
 )
 
-// message is any MANSCDP document (GB/T 28181-2022 annex A). All values are strings, since devices leave
-// numbers empty or write text instead.
+// message is any document of MANSCDP, the standard's XML control protocol (GB/T 28181-2022 annex A). All
+// values are strings, since devices leave numbers empty or write text instead.
 type message struct {
 	XMLName  xml.Name `xml:""` // Query, Control, Notify or Response
 	CmdType  string   `xml:"CmdType"`
@@ -161,7 +162,7 @@ func decode(body []byte) (m message, wrongCharset bool, err error) {
 	}
 	d := xml.NewDecoder(bytes.NewReader(tidy(body)))
 	d.Strict = false
-	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil } // it is UTF-8 by now
 	err = d.Decode(&m)
 	m.trim()
 	if m.CmdType == "" {
@@ -181,7 +182,8 @@ func isASCII(b []byte) bool {
 
 // trim removes blanks around the values that we compare.
 func (m *message) trim() {
-	for _, s := range []*string{&m.CmdType, &m.SN, &m.Result, &m.Status, &m.NotifyType, &m.SumNum, &m.Longitude, &m.Latitude, &m.AlarmPriority, &m.AlarmMethod, &m.AlarmTime, &m.Time, &m.PTZCmd} {
+	for _, s := range []*string{&m.CmdType, &m.SN, &m.Result, &m.Status, &m.NotifyType, &m.SumNum,
+		&m.Longitude, &m.Latitude, &m.AlarmPriority, &m.AlarmMethod, &m.AlarmTime, &m.Time, &m.PTZCmd} {
 		*s = strings.TrimSpace(*s)
 	}
 	for _, id := range []*ID{&m.DeviceID, &m.SourceID, &m.TargetID} {
@@ -219,7 +221,7 @@ func element(name string) xml.Name { return xml.Name{Local: name} }
 // parseNumber reads a device's number, and reports whether it is valid and finite.
 func parseNumber(s string) (float64, bool) {
 	v, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
-	return v, err == nil && v == v && v-v == 0 // neither NaN nor infinite
+	return v, err == nil && !math.IsNaN(v) && !math.IsInf(v, 0)
 }
 
 // timeLayout is the format of times: without a zone, in Beijing time (GB/T 28181-2016 §A.2.1).
@@ -242,5 +244,7 @@ func parseTime(s string) (time.Time, bool) {
 func parsePosition(longitude, latitude string) (lat, lon float64, ok bool) {
 	lon, lonOK := parseNumber(longitude)
 	lat, latOK := parseNumber(latitude)
-	return lat, lon, lonOK && latOK && (lat != 0 || lon != 0) && lat >= -90 && lat <= 90 && lon >= -180 && lon <= 180
+	hasFix := lat != 0 || lon != 0
+	inRange := lat >= -90 && lat <= 90 && lon >= -180 && lon <= 180
+	return lat, lon, lonOK && latOK && hasFix && inRange
 }

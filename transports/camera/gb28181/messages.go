@@ -153,6 +153,7 @@ func (s *Server) senderOf(req *sip.Request, tx sip.ServerTransaction) *device {
 		s.answer(tx, req, 503, "Too many messages", sip.NewHeader("Retry-After", "10"))
 		return nil
 	case !registered:
+		// A keep-alive counts as a registration if we remember that the device registered from here.
 		if d := s.revive(req, src.Addr(), now); d != nil {
 			return d
 		}
@@ -196,8 +197,9 @@ func (d *device) handleRequest(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	d.server.answer(tx, req, 200, "OK")
-	if m.CmdType == "MediaStatus" && m.NotifyType == recordingOver && d.server.endReplayOf(req) {
-		return
+	recordingEnded := m.CmdType == "MediaStatus" && m.NotifyType == recordingOver
+	if recordingEnded && d.server.endReplayOf(req) {
+		return // the request named one replay's call; handleDocument would end all replays of the camera
 	}
 	d.handleDocument(m, req.Method == sip.NOTIFY)
 }
@@ -211,7 +213,7 @@ func (d *device) handleDocument(m message, notified bool) {
 		switch {
 		case notified:
 			d.handleCatalogueChange(m)
-		case d.deliverAnswer(m):
+		case d.deliverAnswer(m): // a pending question has taken it
 		case m.XMLName.Local == "Notify":
 			d.handleCatalogueChange(m)
 		default:

@@ -26,10 +26,10 @@ const (
 	catalogueMaxAge = 30 * time.Minute // a catalogue older than this is requested again
 )
 
-// refreshSubscriptions makes or renews those that are due. Some devices don't support subscriptions: they
-// may report changes unasked, and for the others the catalogue is requested regularly.
+// refreshSubscriptions makes or renews the subscriptions that are due. A device that doesn't support them may
+// report changes unasked. In case it doesn't, tick requests its catalogue (list of cameras) regularly.
 func (d *device) refreshSubscriptions() {
-	wanted := make(map[string]message)
+	wanted := make(map[string]message) // by SIP Event header
 	if !d.id.isCamera() {
 		wanted["Catalog"] = message{CmdType: "Catalog"}
 	}
@@ -37,7 +37,7 @@ func (d *device) refreshSubscriptions() {
 	if carried {
 		wanted["presence"] = message{CmdType: "MobilePosition", Interval: seconds(positionEvery)}
 	}
-	if alerts {
+	if alerts { // "0" selects all priorities and all methods
 		wanted["Alarm"] = message{CmdType: "Alarm", StartPriority: "0", EndPriority: "0", AlarmMethod: "0"}
 	}
 	now, at := d.server.deps.Now(), d.hop()
@@ -58,7 +58,11 @@ func (d *device) refreshSubscriptions() {
 func (d *device) neededReports() (carried, alerts bool) {
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()
-	include := func(c Device) { carried, alerts = carried || c.Unit != 0, alerts || c.Unit != 0 || c.AlertUnit != 0 }
+	include := func(c Device) {
+		hasCarrier := c.Unit != 0
+		carried = carried || hasCarrier
+		alerts = alerts || hasCarrier || c.AlertUnit != 0
+	}
 	include(d.cfg)
 	for id := range d.cameras {
 		include(d.server.configured[id])
@@ -100,18 +104,19 @@ func (d *device) subscribe(ctx context.Context, event string, m message) {
 // tick renews what is due.
 func (d *device) tick(now time.Time) {
 	d.server.mu.Lock()
-	due, old := false, !d.catalogueAskedAt.IsZero() && now.Sub(d.catalogueAskedAt) > catalogueMaxAge
+	due := false
+	catalogueOld := !d.catalogueAskedAt.IsZero() && now.Sub(d.catalogueAskedAt) > catalogueMaxAge
 	for _, sub := range d.subscriptions {
 		due = due || now.After(sub.renewAt)
 	}
-	if old {
+	if catalogueOld {
 		d.catalogueAskedAt = now
 	}
 	d.server.mu.Unlock()
 	if due {
 		d.refreshSubscriptions()
 	}
-	if old {
+	if catalogueOld {
 		d.enqueue(d.askCatalogue)
 	}
 }
@@ -132,7 +137,7 @@ func (d *device) handleLocations(m message) {
 // recordFix sets a unit's location to that of its device.
 func (d *device) recordFix(id ID, longitude, latitude, taken string) {
 	unit, _ := d.unitOf(id)
-	if unit == 0 {
+	if unit == 0 { // nobody carries it
 		return
 	}
 	lat, lon, ok := parsePosition(longitude, latitude)
@@ -147,7 +152,7 @@ func (d *device) recordFix(id ID, longitude, latitude, taken string) {
 	if !ok || at.After(now.Add(time.Minute)) || now.Sub(at) > 24*time.Hour {
 		at = now // the device's clock is wrong
 	}
-	if d.server.deps.Located != nil && d.rateLimit("at", unit, now, minFixInterval) {
+	if d.server.deps.Located != nil && d.rateAllows("at", unit, now, minFixInterval) {
 		d.server.deps.Located(unit, lat, lon, at)
 	}
 }
@@ -155,9 +160,9 @@ func (d *device) recordFix(id ID, longitude, latitude, taken string) {
 // minFixInterval is the shortest time between two recorded positions of one unit.
 const minFixInterval = time.Second
 
-// rateLimit reports whether enough time has passed since it last allowed the same thing for this unit. Its
+// rateAllows reports whether enough time has passed since it last allowed the same thing for this unit. Its
 // memory is bounded, since only configured units appear in it.
-func (d *device) rateLimit(what string, unit fusion.Number, now time.Time, interval time.Duration) bool {
+func (d *device) rateAllows(what string, unit fusion.Number, now time.Time, interval time.Duration) bool {
 	key := what + " " + unit.String()
 	d.server.mu.Lock()
 	defer d.server.mu.Unlock()

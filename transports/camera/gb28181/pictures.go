@@ -22,7 +22,7 @@ type assembler struct {
 	codec      video.Codec
 
 	data            []byte // the picture so far
-	open            bool   // a picture is being collected
+	collecting      bool   // a picture is being collected
 	incomplete      bool
 	time            uint32 // when it is shown
 	firstPacketTime uint32 // RTP timestamp of its first packet
@@ -55,7 +55,8 @@ func newAssembler(onPicture func(video.Codec, frame.Picture), onSound func(byte,
 func (g *assembler) push(payload []byte, time uint32, mark, gap bool) {
 	if gap {
 		g.reader.Lost()
-		g.incomplete, g.marked = g.open, false
+		g.incomplete = g.collecting // the loss damages the picture that is being collected, if any
+		g.marked = false
 	}
 	if g.marked {
 		if bytes.HasPrefix(payload, []byte{0, 0, 1, packHeader}) {
@@ -66,7 +67,8 @@ func (g *assembler) push(payload []byte, time uint32, mark, gap bool) {
 	}
 	g.packetTime, g.marked = time, mark
 	g.reader.Write(payload)
-	if mark && g.goodMarkers >= trustedMarkers && g.open && !g.reader.Middle() {
+	endMarked := mark && g.goodMarkers >= trustedMarkers
+	if endMarked && g.collecting && !g.reader.Middle() { // Middle: a packet of the program stream is unfinished
 		g.finish()
 	}
 }
@@ -83,16 +85,18 @@ func (g *assembler) handlePiece(p ps.Piece) {
 		if p.HasPTS {
 			at = uint32(p.PTS)
 		}
-		if g.open && (g.packetTime != g.firstPacketTime || p.HasPTS && at != g.time) { // a new timestamp begins a new picture
+		newTimestamp := g.packetTime != g.firstPacketTime || (p.HasPTS && at != g.time)
+		if g.collecting && newTimestamp { // a new timestamp begins a new picture
 			g.finish()
 		}
-		if !g.open {
-			g.open, g.firstPacketTime, g.time, g.kind, g.data =
-				true, g.packetTime, at, p.Type, make([]byte, 0, len(g.data)+len(g.data)/4+512)
+		if !g.collecting {
+			g.collecting, g.kind = true, p.Type
+			g.firstPacketTime, g.time = g.packetTime, at
+			g.data = make([]byte, 0, len(g.data)+len(g.data)/4+512) // a little more than the previous picture
 		}
 	}
-	if !g.open || len(g.data)+len(p.Data) > frame.MaxPicture {
-		g.incomplete = g.open
+	if !g.collecting || len(g.data)+len(p.Data) > frame.MaxPicture {
+		g.incomplete = g.collecting
 		return
 	}
 	g.data = append(g.data, p.Data...)
@@ -101,7 +105,7 @@ func (g *assembler) handlePiece(p ps.Piece) {
 // finish passes on the picture so far.
 func (g *assembler) finish() {
 	data, damaged := g.data, g.incomplete
-	g.open, g.incomplete = false, false
+	g.collecting, g.incomplete = false, false
 	if !damaged && !bytes.HasPrefix(data, []byte{0, 0, 1}) && !bytes.HasPrefix(data, []byte{0, 0, 0, 1}) {
 		damaged = len(data) > 0 // no start code: its beginning is missing
 	}
@@ -120,8 +124,8 @@ func (g *assembler) finish() {
 	g.onPicture(g.codec, frame.Picture{Time: g.time, Key: frame.Key(g.codec, data), Data: data})
 }
 
-// codecOf detects the codec from the parameter sets of a picture, whatever the map says. It returns 0 if
-// there are none.
+// codecOf detects the codec from the parameter sets of a picture, whatever the program stream map says. It
+// returns 0 if there are none.
 func codecOf(data []byte) video.Codec {
 	for unit := range frame.Units(data) {
 		if len(unit) < 2 {
@@ -131,7 +135,7 @@ func codecOf(data []byte) video.Codec {
 		// The forbidden bit, the layer and the temporal ID are 0.
 		case unit[0]&0x81 == 0 && unit[1] == 1 && kind >= h265VPS && kind <= h265PPS:
 			return video.H265
-			// The forbidden bit is 0, and nal_ref_idc isn't.
+		// The forbidden bit is 0, and nal_ref_idc isn't.
 		case unit[0]&0x9f == h264SPS && unit[0]&0x60 != 0:
 			return video.H264
 		}

@@ -12,8 +12,8 @@ type Places interface {
 	Save(map[ID][]netip.Prefix) error
 }
 
-// loadPlaces reads the stored places. Without them all devices count as new, which matters only while
-// somebody guesses passwords.
+// loadPlaces reads the stored places. A device in a network that it has used before is exempt from the
+// lockouts that others' wrong passwords cause. Nothing else depends on the places.
 func (s *Server) loadPlaces() {
 	if s.deps.Places == nil {
 		return

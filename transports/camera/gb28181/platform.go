@@ -63,7 +63,10 @@ func newPlatformClient(s *Server, cfg Platform) *platformClient {
 func (u *platformClient) hop() hop {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	return hop{map[bool]string{true: "TCP", false: "UDP"}[u.cfg.TCP], u.addr}
+	if u.cfg.TCP {
+		return hop{"TCP", u.addr}
+	}
+	return hop{"UDP", u.addr}
 }
 
 // run keeps us registered (GB/T 28181 §9.1) and sends signs of life (§9.6) until ctx ends. A restarting
@@ -100,12 +103,13 @@ func (u *platformClient) setReachable(up bool, err error) {
 	}
 }
 
+// serve registers, then renews the registration and sends keep-alives until one of them fails or ctx ends.
 func (u *platformClient) serve(ctx context.Context) error {
 	if err := u.resolve(ctx); err != nil {
 		return err
 	}
 	a := u.hop().to.Addr()
-	u.server.guard.HoldHost(a)
+	u.server.guard.HoldHost(a) // the flood limits don't treat the platform as a stranger
 	defer u.server.guard.ReleaseHost(a)
 	life, err := u.register(ctx, u.cfg.Expires)
 	if err != nil {
@@ -122,7 +126,7 @@ func (u *platformClient) serve(ctx context.Context) error {
 		case <-ctx.Done():
 			graceCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			defer cancel()
-			_, _ = u.register(graceCtx, 0) // if this fails, the platform notices later by itself
+			_, _ = u.register(graceCtx, 0) // signs off; if this fails, the platform notices later by itself
 			return nil
 		case <-renew:
 			if life, err = u.register(ctx, u.cfg.Expires); err != nil {
@@ -130,13 +134,15 @@ func (u *platformClient) serve(ctx context.Context) error {
 			}
 			renew, lastUsed = time.After(life*2/3), u.server.deps.Now()
 		case <-linkCheck.C:
-			if quickCloses > 1 || u.connected() {
+			closesAfterEachUse := quickCloses > 1 // then a closed connection is no sign of a restart
+			if closesAfterEachUse || u.connected() {
 				continue
 			}
-			if quickCloses++; u.server.deps.Now().Sub(lastUsed) > quickCloseWindow {
+			quickCloses++
+			if u.server.deps.Now().Sub(lastUsed) > quickCloseWindow {
 				quickCloses = 0
 			}
-			// The platform has restarted and forgotten us.
+			// The connection is gone, so the platform may have restarted and forgotten us.
 			if life, err = u.register(ctx, u.cfg.Expires); err != nil {
 				return err
 			}
@@ -148,7 +154,8 @@ func (u *platformClient) serve(ctx context.Context) error {
 				continue
 			}
 			var r refusal
-			if missed++; missed >= maxMissedKeepAlives || errors.As(err, &r) {
+			missed++
+			if missed >= maxMissedKeepAlives || errors.As(err, &r) {
 				return err
 			}
 		}
@@ -278,30 +285,32 @@ func (u *platformClient) onMessage(req *sip.Request, tx sip.ServerTransaction) {
 }
 
 func (u *platformClient) handleCommand(ctx context.Context, m message) error {
-	r := message{XMLName: element("Response"), CmdType: m.CmdType, SN: m.SN, DeviceID: m.DeviceID}
+	reply := message{XMLName: element("Response"), CmdType: m.CmdType, SN: m.SN, DeviceID: m.DeviceID}
 	switch m.CmdType {
 	case "Catalog":
-		return u.sendCatalogue(ctx, r)
+		return u.sendCatalogue(ctx, reply)
 	case "DeviceInfo":
-		r.Result, r.DeviceName, r.Manufacturer, r.Model, r.Channel = "OK", u.cfg.Name, "Guantong", "Guantong", strconv.Itoa(len(u.cfg.Cameras))
+		reply.Result, reply.DeviceName = "OK", u.cfg.Name
+		reply.Manufacturer, reply.Model = "Guantong", "Guantong"
+		reply.Channel = strconv.Itoa(len(u.cfg.Cameras))
 	case "DeviceStatus":
-		r.Result, r.Online, r.Status = "OK", "ONLINE", "OK"
+		reply.Result, reply.Online, reply.Status = "OK", "ONLINE", "OK"
 	case "RecordInfo":
-		return u.sendRecordings(ctx, m, r)
+		return u.sendRecordings(ctx, m, reply)
 	case "PresetQuery":
-		r.Presets = &presetList{Num: "0"}
+		reply.Presets = &presetList{Num: "0"}
 		if src := u.source(m.DeviceID); src != nil {
 			list, _ := src.Presets() // without presets the list stays empty
 			for _, p := range list {
-				r.Presets.Items = append(r.Presets.Items, presetItem{strconv.Itoa(p.Number), p.Name})
+				reply.Presets.Items = append(reply.Presets.Items, presetItem{strconv.Itoa(p.Number), p.Name})
 			}
-			r.Presets.Num = strconv.Itoa(len(r.Presets.Items))
+			reply.Presets.Num = strconv.Itoa(len(reply.Presets.Items))
 		}
 	default:
 		u.server.bad.commands.Add(1)
 		return nil
 	}
-	return u.send(ctx, r)
+	return u.send(ctx, reply)
 }
 
 // platformMoveLimit is how long a camera movement from a platform may last. The platform sends only its
@@ -317,7 +326,7 @@ func (u *platformClient) control(m message) {
 	}
 	origin := u.server.deps.Video.Origin(src.Info().ID)
 	switch {
-	case m.IFrame != "" || m.IFrame22 != "":
+	case m.IFrame != "" || m.IFrame22 != "": // a key frame request, as spelled in 2016 and in 2022
 		origin.KeyFrame(0)
 	case m.PTZCmd != "" && u.offers[m.DeviceID].Steer:
 		cmd, ok := steerOf(m.PTZCmd)
@@ -329,7 +338,7 @@ func (u *platformClient) control(m message) {
 		}
 		if !ok {
 			u.server.bad.commands.Add(1)
-		} else if _, err := src.Point(cmd, refused); err != nil {
+		} else if _, err := src.Point(cmd, refused); err != nil { // Point steers without waiting for the camera
 			refused(err)
 		}
 	default:
@@ -377,7 +386,9 @@ func (u *platformClient) sendCatalogue(ctx context.Context, r message) error {
 // item returns a camera's catalogue entry.
 func (u *platformClient) item(o Offer) deviceItem {
 	it := deviceItem{
-		DeviceID: o.ID, Name: o.Source, Manufacturer: "Guantong", Model: "Guantong", Owner: "0", CivilCode: string(u.cfg.User[:6]), Address: "0", Parental: "0", ParentID: string(u.cfg.User),
+		DeviceID: o.ID, Name: o.Source, Manufacturer: "Guantong", Model: "Guantong", Owner: "0",
+		CivilCode: string(u.cfg.User[:6]), // an ID begins with the code of its division
+		Address:   "0", Parental: "0", ParentID: string(u.cfg.User),
 		SafetyWay: "0", RegisterWay: "1", Secrecy: "0", Status: "OFF",
 	}
 	if src := u.source(o.ID); src != nil && src.Info().Online {
@@ -387,26 +398,26 @@ func (u *platformClient) item(o Offer) deviceItem {
 }
 
 // sendRecordings sends the list of recordings that the camera itself has stored.
-func (u *platformClient) sendRecordings(ctx context.Context, m, r message) error {
-	from, fromOK := parseTime(m.StartTime)
-	to, toOK := parseTime(m.EndTime)
-	r.SumNum, r.Records = "0", &recordList{Num: "0"}
-	archive, ok := u.origin(m.DeviceID).(video.Archive)
+func (u *platformClient) sendRecordings(ctx context.Context, query, reply message) error {
+	from, fromOK := parseTime(query.StartTime)
+	to, toOK := parseTime(query.EndTime)
+	reply.SumNum, reply.Records = "0", &recordList{Num: "0"}
+	archive, ok := u.origin(query.DeviceID).(video.Archive)
 	if !ok || !fromOK || !toOK {
-		return u.send(ctx, r)
+		return u.send(ctx, reply)
 	}
 	archive.Recordings(from, to, func(list []video.Clip, _ error) {
 		u.tasks.add(func(ctx context.Context) {
 			if len(list) == 0 {
-				_ = u.send(ctx, r)
+				_ = u.send(ctx, reply)
 			}
-			r.SumNum = strconv.Itoa(len(list))
+			reply.SumNum = strconv.Itoa(len(list))
 			for _, c := range list {
-				it := recordItem{DeviceID: m.DeviceID, Name: c.Name,
+				it := recordItem{DeviceID: query.DeviceID, Name: c.Name,
 					StartTime: c.From.In(fusion.Beijing()).Format(timeLayout),
 					EndTime:   c.To.In(fusion.Beijing()).Format(timeLayout), Secrecy: "0", Type: "time"}
-				r.Records = &recordList{Num: "1", Items: []recordItem{it}}
-				if u.send(ctx, r) != nil {
+				reply.Records = &recordList{Num: "1", Items: []recordItem{it}}
+				if u.send(ctx, reply) != nil {
 					return // the platform asks again
 				}
 			}

@@ -45,6 +45,9 @@ const (
 	noSeek         = -1   // as an offset in a replay: continue where it is
 )
 
+// fastDownload reports whether a recording is sent faster than real time. It then has no sound.
+func (w *platformCall) fastDownload() bool { return w.speed > 1 }
+
 // Outlet implements video.Sink.
 func (w *platformCall) Outlet() video.Outlet { return w }
 
@@ -84,7 +87,7 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		u.server.bad.sdp.Add(1)
 		u.server.answer(tx, req, 488, "Not Acceptable Here")
 		return
-	case u.offers[id].ID == "":
+	case u.offers[id].ID == "": // the camera isn't offered to this platform
 		u.server.answer(tx, req, 404, "Not Found")
 		return
 	case src == nil || !src.Info().Online: // at startup its camera may not be known yet
@@ -93,7 +96,7 @@ func (u *platformClient) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	case full:
 		u.server.answer(tx, req, 486, "Busy Here")
 		return
-	case offer.session == "Play":
+	case offer.session == "Play": // live pictures; all other sessions ask for a recording
 		u.answer(req, tx, offer, src)
 		return
 	}
@@ -138,24 +141,27 @@ func (u *platformClient) answer(req *sip.Request, tx sip.ServerTransaction, offe
 		s.answer(tx, req, 486, "Busy Here")
 		return
 	}
+	recorded := offer.session != "Play"
 	if offer.ssrc == 0 { // some platforms leave the SSRC to us
-		offer.ssrc = s.ssrc(offer.session != "Play")
+		offer.ssrc = s.ssrc(recorded)
 	}
 	w := &platformCall{platform: u, source: src, camera: u.requestedCamera(req), conn: conn, ssrc: offer.ssrc, speed: offer.speed,
 		queue: make(chan video.Packet, platformQueue), sounds: make(chan []byte, soundQueue)}
 	answer := description{
-		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: conn.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
+		session: offer.session, addr: s.localAddr(sourceOf(req).Addr()), port: conn.port, media: "video",
+		tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPS},
 		formats: map[int]string{payloadPS: "PS/90000"}, direction: "sendonly", ssrc: offer.ssrc, from: offer.from, to: offer.to,
 	}
 	w.dialog = s.acceptDialog(req)
 	res := w.dialog.accept(req, []byte(answer.write(u.requestedCamera(req))))
 	ctx, cancel := context.WithCancel(context.Background())
-	w.cancel, w.dialog.onBye, w.dialog.onInfo = cancel, cancel, w.handleInfo
+	w.cancel, w.dialog.onBye = cancel, cancel
+	w.dialog.onInfo = w.handleInfo
 	w.dialog.register()
 	err = w.dialog.answerCall(ctx, cancel, tx, res)
 	started := err == nil && s.spawn(func(serverCtx context.Context) {
 		defer context.AfterFunc(serverCtx, cancel)()
-		w.run(ctx, netip.AddrPortFrom(offer.addr, offer.port), offer.session != "Play")
+		w.run(ctx, netip.AddrPortFrom(offer.addr, offer.port), recorded)
 		cancel()
 		w.dialog.unregister()
 		conn.close()
@@ -208,7 +214,7 @@ func (w *platformCall) run(ctx context.Context, to netip.AddrPort, recorded bool
 	w.mu.Lock()
 	why := w.endReason
 	w.mu.Unlock()
-	if recorded && why != "" {
+	if recorded && why != "" { // the switch has ended the view
 		w.reportEnd(ctx)
 	}
 	u.server.deps.Log.Info("GB/T 28181: a higher platform watches no more", "name", u.cfg.Name,
@@ -230,18 +236,18 @@ func (w *platformCall) reportEnd(ctx context.Context) {
 
 // programStream is the MPEG program stream made from the switch's packets. It is for one goroutine.
 type programStream struct {
-	call      *platformCall
-	view      *video.View
-	joiner    *frame.Joiner
-	codec     video.Codec
-	writer    ps.Writer
-	converter *g711Converter
-	soundAt   time.Time // when sound last came
-	head      rtp.Header
-	buf       []byte
-	begun     bool
-	time      uint32 // of the last picture
-	shown     time.Time
+	call             *platformCall
+	view             *video.View
+	joiner           *frame.Joiner
+	codec            video.Codec
+	writer           ps.Writer
+	converter        *g711Converter
+	soundAt          time.Time // when sound last came
+	head             rtp.Header
+	buf              []byte
+	begun            bool
+	pictureTimestamp uint32 // of the last picture
+	pictureAt        time.Time
 }
 
 // send turns what the switch delivers into a program stream.
@@ -252,7 +258,7 @@ func (w *platformCall) send(ctx context.Context, v *video.View) error {
 	}
 	t := &programStream{call: w, view: v, converter: h, soundAt: time.Now(),
 		head: rtp.Header{Version: 2, PayloadType: payloadPS, SSRC: w.ssrc, SequenceNumber: uint16(sipstack.Random())}}
-	v.Listen(w.speed <= 1)
+	v.Listen(!w.fastDownload())
 	for {
 		select {
 		case <-ctx.Done():
@@ -275,7 +281,7 @@ func (t *programStream) addPicture(p *video.Packet) error {
 	if c := w.source.Info().Codec; t.joiner == nil || c != t.codec {
 		t.codec, t.joiner = c, frame.NewJoiner(c)
 		t.writer = ps.Writer{Video: map[video.Codec]byte{video.H264: ps.H264, video.H265: ps.H265}[c], Sound: ps.G711A}
-		if w.speed > 1 {
+		if w.fastDownload() {
 			t.writer.Sound = 0
 		}
 		if t.writer.Video == 0 {
@@ -286,15 +292,16 @@ func (t *programStream) addPicture(p *video.Packet) error {
 	if !ok && p.Marker {
 		t.view.KeyFrame() // something is missing
 	}
-	if !ok || !t.begun && !pic.Key {
+	if !ok || (!t.begun && !pic.Key) {
 		return nil
 	}
-	if !t.begun && w.speed > 1 {
+	if !t.begun && w.fastDownload() {
 		_ = w.source.Play(float64(w.speed), noSeek) // if this fails, the download only takes longer
 	}
-	t.begun, t.time, t.shown = true, pic.Time, time.Now()
+	t.begun, t.pictureTimestamp, t.pictureAt = true, pic.Time, time.Now()
 	t.buf = t.writer.Picture(t.buf[:0], pic.Data, uint64(pic.Time), pic.Key)
-	if err := w.sendPackets(&t.head, t.buf, pic.Time, true); err != nil {
+	const isPicture = true
+	if err := w.sendPackets(&t.head, t.buf, pic.Time, isPicture); err != nil {
 		return err
 	}
 	return t.silence()

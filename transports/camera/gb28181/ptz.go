@@ -80,8 +80,10 @@ func ptzOf(s video.Steer) (ptz, error) {
 func steerOf(text string) (s video.Steer, ok bool) {
 	var p ptz
 	text = strings.TrimSpace(text)
-	if n, err := hex.Decode(p[:], []byte(text[:min(len(text), 16)])); err != nil || n != 8 || len(text) != 16 ||
-		p[0] != ptzStart {
+	const digits = 2 * len(p)
+	n, err := hex.Decode(p[:], []byte(text[:min(len(text), digits)]))
+	complete := err == nil && n == len(p) && len(text) == digits
+	if !complete || p[0] != ptzStart {
 		return s, false
 	}
 	var sum byte
@@ -111,6 +113,6 @@ func steerOf(text string) (s video.Steer, ok bool) {
 	}
 	s.Pan = axis(ptzRight, ptzLeft, float64(p[4])/255)
 	s.Tilt = axis(ptzUp, ptzDown, float64(p[5])/255)
-	s.Zoom = axis(ptzIn, ptzOut, max(float64(p[6]>>4)/15, 1.0/15))
+	s.Zoom = axis(ptzIn, ptzOut, max(float64(p[6]>>4)/15, 1.0/15)) // a speed of 0 counts as the slowest
 	return s, true
 }

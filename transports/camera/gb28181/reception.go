@@ -27,7 +27,7 @@ type reception struct {
 	jitter         float64
 	reportedAt     time.Time // time of the last report
 	atLastReport   struct{ expected, received uint32 }
-	lastSRTime     uint32    // middle 32 bits of the NTP time in its last report
+	lastSRTime     uint32    // middle 32 bits of the NTP time in the device's last sender report
 	senderReportAt time.Time // when that report arrived
 }
 
@@ -57,8 +57,9 @@ func (r *reception) countPacket(h *rtp.Header, now time.Time) {
 	arrived := uint32(now.Unix()*int64(r.clock) + int64(now.Nanosecond())*int64(r.clock)/1e9)
 	transit := arrived - h.Timestamp
 	ahead := h.SequenceNumber - uint16(r.highest)
-	// The first packet, or a new sequence.
-	if r.received == 0 || h.SSRC != r.ssrc || ahead >= maxSeqJump && -ahead >= maxMisorder {
+	behind := -ahead // both distances wrap around at 16 bits
+	newSequence := ahead >= maxSeqJump && behind >= maxMisorder
+	if r.received == 0 || h.SSRC != r.ssrc || newSequence {
 		r.ssrc, r.received, r.jitter, r.lastSRTime = h.SSRC, 0, 0, 0
 		r.first, r.highest = uint32(h.SequenceNumber), uint32(h.SequenceNumber)
 		r.atLastReport.expected, r.atLastReport.received = 0, 0
@@ -99,7 +100,7 @@ func (r *reception) reportIfDue(now time.Time) []byte {
 	if r.received > 0 {
 		report.Reports = []rtcp.ReceptionReport{r.block(now)}
 	}
-	// A packet always contains both (RFC 3550 §6.1).
+	// A packet always contains a report and a CNAME (RFC 3550 §6.1).
 	b, err := rtcp.Marshal([]rtcp.Packet{report, rtcp.NewCNAMESourceDescription(r.localSSRC, r.cname)})
 	if err != nil {
 		return nil

@@ -59,10 +59,12 @@ func (a *reorderBuffer) push(b []byte) {
 		a.reception.countPacket(&p.Header, now)
 	}
 	ahead := p.SequenceNumber - a.next
+	behind := -ahead // both distances wrap around at 16 bits
+	newSequence := ahead >= maxSeqJump && behind >= maxMisorder
 	switch {
-	case !a.begun || ahead >= maxSeqJump && -ahead >= maxMisorder: // the first packet, or a new sequence
+	case !a.begun || newSequence:
 		a.flush()
-		a.gap = a.count.Load() > 1
+		a.gap = a.count.Load() > 1 // nothing is missing before the very first packet
 		a.begun = true
 		a.deliver(&p)
 	case ahead == 0:
@@ -112,7 +114,8 @@ func (a *reorderBuffer) release(now time.Time) {
 		h := a.held[first]
 		ahead := h.packet.SequenceNumber - a.next
 		// Keep waiting for a missing packet while there is room and time.
-		if ahead != 0 && ahead < halfSeqSpace && len(a.held) < maxHeld && now.Sub(a.held[0].at) < maxHoldTime {
+		predecessorMissing := ahead != 0 && ahead < halfSeqSpace
+		if predecessorMissing && len(a.held) < maxHeld && now.Sub(a.held[0].at) < maxHoldTime {
 			return
 		}
 		a.held = append(a.held[:first], a.held[first+1:]...)
@@ -127,6 +130,7 @@ func (a *reorderBuffer) release(now time.Time) {
 	}
 }
 
+// flush passes on all waiting packets, by giving release a time at which every wait is over.
 func (a *reorderBuffer) flush() {
 	for len(a.held) > 0 {
 		n := len(a.held)

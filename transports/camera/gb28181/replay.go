@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"sync"
@@ -37,7 +38,8 @@ func (c *camera) Recordings(from, to time.Time, callback func([]video.Clip, erro
 				list = appendClips(list, m.Records.Items)
 			}
 			total, totalErr := strconv.Atoi(m.SumNum)
-			done = err != nil || totalErr != nil || received >= total || len(list) >= maxClips
+			complete := totalErr != nil || received >= total // without a total, one piece is the whole list
+			done = err != nil || complete || len(list) >= maxClips
 			if done {
 				if len(list) > 0 {
 					err = nil // an incomplete list is better than none
@@ -60,7 +62,8 @@ func appendClips(list []video.Clip, items []recordItem) []video.Clip {
 			continue
 		}
 		size, _ := parseNumber(it.FileSize)
-		list = append(list, video.Clip{Name: clip(strings.TrimSpace(it.Name)), From: from, To: to, Octets: int64(max(0, min(size, 1<<50)))})
+		list = append(list, video.Clip{Name: clipText(strings.TrimSpace(it.Name)), From: from, To: to,
+			Octets: int64(max(0, min(size, 1<<50)))})
 	}
 	return list
 }
@@ -99,7 +102,8 @@ func (c *camera) Replay(clip video.Clip, callback func(fusion.ID, error)) {
 	}
 	r := &replay{camera: c, clip: clip, speed: 1}
 	i := c.info()
-	i.ID, i.Powers, i.Name = newID(), video.Plays, fmt.Sprintf("%s %s", i.Name, clip.From.In(fusion.Beijing()).Format("01-02 15:04"))
+	i.ID, i.Powers = newID(), video.Plays
+	i.Name = fmt.Sprintf("%s %s", i.Name, clip.From.In(fusion.Beijing()).Format("01-02 15:04"))
 	src, err := c.device.server.deps.Video.Add(i, r)
 	if err != nil {
 		callback(fusion.ID{}, err)
@@ -127,7 +131,8 @@ func (r *replay) Start() {
 		kind, speed = "Download", fetchSpeed
 	}
 	r.call = r.camera.device.startSession(r.camera.id, r.source, r.call, callPurpose{
-		kind: kind, speed: speed, from: r.clip.From, to: r.clip.To, ended: func(_ *session, why string) { r.source.RemoveFor(why) },
+		kind: kind, speed: speed, from: r.clip.From, to: r.clip.To,
+		ended: func(_ *session, why string) { r.source.RemoveFor(why) },
 		paused: func() bool {
 			r.mu.Lock()
 			defer r.mu.Unlock()
@@ -154,9 +159,9 @@ func (r *replay) KeyFrame(uint8) {}
 func (r *replay) Rate(uint8, uint64) {}
 
 // Play implements video.Player with MANSRTSP (GB/T 28181 annex B). The first line says RTSP/1.0, as in the
-// examples of 2016 and in devices.
+// examples of 2016 and in devices. A speed of 0 pauses, and a negative at continues without seeking.
 func (r *replay) Play(speed float64, at time.Duration) error {
-	if speed != speed || speed < 0 || speed > 32 { // the first test is for NaN
+	if math.IsNaN(speed) || speed < 0 || speed > 32 {
 		return fusion.E(fusion.BadRequest, "speed_bad", "%g is not 0 to 32", speed)
 	}
 	if r.clip.Fetch {
@@ -174,7 +179,7 @@ func (r *replay) Play(speed float64, at time.Duration) error {
 		switch {
 		case at >= 0:
 			text += fmt.Sprintf("Range: npt=%d-\r\n", int(at.Seconds()))
-		case r.speed == 0:
+		case r.speed == 0: // resume after a pause
 			text += "Range: npt=now-\r\n"
 		}
 		text += "\r\n"

@@ -188,7 +188,7 @@ func (l *rtpConn) receive(from []netip.Addr, onPacket func([]byte), onForeign fu
 	if l.media == UDP {
 		return l.receiveUDP(from, onPacket, onForeign)
 	}
-	for l.media == TCPPassive {
+	for l.media == TCPPassive { // accept connections until one comes from the peer
 		c, err := l.listener.Accept()
 		if err != nil {
 			return err

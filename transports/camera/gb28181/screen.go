@@ -17,8 +17,9 @@ const registerTimeout = 30 * time.Second
 // octets also bounds a device's memory.
 func (c Config) limits() sipstack.Limits {
 	return sipstack.Limits{
-		Stranger: sipstack.Rate{Second: 500, Burst: 2500}, Strangers: sipstack.Rate{Second: 1000, Burst: 5000},
-		Octets: sipstack.Rate{Second: 512 << 10, Burst: 4 << 20}, Sources: 2 * c.Accepted, From: c.From,
+		Stranger:  sipstack.Rate{Second: 500, Burst: 2500},  // messages of one unregistered address
+		Strangers: sipstack.Rate{Second: 1000, Burst: 5000}, // messages of all such addresses together
+		Octets:    sipstack.Rate{Second: 512 << 10, Burst: 4 << 20}, Sources: 2 * c.Accepted, From: c.From,
 	}
 }
 
@@ -29,9 +30,12 @@ func (s *Server) screen(parser *sip.Parser) *sipstack.Screen {
 
 // connections limits the open TCP connections.
 func (s *Server) connections() *sipstack.Connections {
-	n := s.cfg.Accepted
+	n := s.cfg.Accepted // the maximum number of devices
 	return &sipstack.Connections{
-		Guard: s.guard, Most: 2 * n, Kept: n / 2, Stranger: n, Login: registerTimeout, Limited: &s.bad.flood, Refused: &s.bad.flood,
+		Most:     2 * n, // connections in all
+		Kept:     n / 2, // kept free for addresses with a registered device
+		Stranger: n,     // from one address that hasn't registered
+		Guard:    s.guard, Login: registerTimeout, Limited: &s.bad.flood, Refused: &s.bad.flood,
 		// All devices of a site may be behind one address, and reconnect while their old connections still
 		// exist.
 		Reserved: func(a netip.Addr) bool { return s.guard.Knows(netip.AddrPortFrom(a, 0)) },
@@ -44,9 +48,10 @@ func (s *Server) screenStranger(req *sip.Request, src netip.AddrPort) (pass bool
 	remembered := s.isKnownKeepAlive(req, src.Addr(), s.deps.Now())
 	s.mu.Unlock()
 	switch {
-	case remembered:
+	case remembered: // a keep-alive of a device whose earlier registration is stored
 		return true, nil
 	case req.Method == sip.REGISTER:
+		// A good nonce proves that the sender gets our answers, so its address isn't forged.
 		nonceState := s.nonces.Shown(s.deps.Now(), req, src.Addr())
 		if nonceState == sipstack.Good {
 			return true, nil
@@ -54,7 +59,7 @@ func (s *Server) screenStranger(req *sip.Request, src netip.AddrPort) (pass bool
 		return false, s.challenge(req, src.Addr(), nonceState == sipstack.Stale)
 	}
 	s.bad.strangers.Add(1)
-	if req.Method == sip.ACK {
+	if req.Method == sip.ACK { // an ACK is never answered
 		return false, nil
 	}
 	return false, sip.NewResponseFromRequest(req, 403, "Not registered", nil)

@@ -83,7 +83,7 @@ func (d *description) parseLine(kind, value string) error {
 			d.from, d.to = parseUnixTime(fields[0]), parseUnixTime(fields[1])
 		}
 	case "m":
-		if d.media == "" {
+		if d.media == "" { // only the first m= line counts
 			return d.parseMediaLine(fields)
 		}
 	case "a":
@@ -104,8 +104,9 @@ func parseUnixTime(s string) time.Time {
 	return time.Time{}
 }
 
+// parseMediaLine reads the fields of an m= line, such as "video 30000 RTP/AVP 96 98".
 func (d *description) parseMediaLine(fields []string) error {
-	if len(fields) < 4 || fields[0] != "video" && fields[0] != "audio" {
+	if len(fields) < 4 || (fields[0] != "video" && fields[0] != "audio") {
 		return fmt.Errorf("%w: %q", errBadSDP, fields)
 	}
 	port, err := strconv.ParseUint(fields[1], 10, 16)

@@ -35,10 +35,11 @@ func (c *camera) prepareSecond() {
 		return n.serve(ctx)
 	})
 	ctx, stop := context.WithCancel(context.Background())
-	if !c.device.server.spawn(func(serverCtx context.Context) {
-		defer context.AfterFunc(serverCtx, stop)()
+	started := c.device.server.spawn(func(serverCtx context.Context) {
+		defer context.AfterFunc(serverCtx, stop)() // it also ends when the gateway stops
 		second.Run(ctx)
-	}) {
+	})
+	if !started {
 		stop()
 		return
 	}
@@ -51,7 +52,7 @@ func (c *camera) noteMainStream() {
 	second := c.second
 	c.mu.Unlock()
 	if second != nil {
-		second.Beside(true)
+		second.Beside(true) // the larger stream runs, so the smaller one may be requested
 	}
 }
 

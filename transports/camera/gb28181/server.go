@@ -32,7 +32,7 @@ type Server struct {
 	guard      *sipstack.Guard // knows the addresses of registered devices and higher platforms
 	bad        counters
 	ports      ports
-	talkbacks  []*talkback
+	talkbacks  []*talkback // devices that take part in talk groups
 	platforms  []*platformClient
 
 	mu            sync.Mutex
@@ -42,8 +42,8 @@ type Server struct {
 	since         time.Time
 	listenError   string
 	devices       map[ID]*device
-	lockouts      lockouts
-	visits        map[ID]Visit
+	lockouts      lockouts     // delays after wrong passwords, and the networks (places) exempt from them
+	visits        map[ID]Visit // registrations that are stored across restarts
 	visitsDirty   bool
 	visitsSavedAt time.Time
 	dialogs       map[string]*dialog // by Call-ID
@@ -88,7 +88,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 		ports:    ports{low: cfg.Low, high: cfg.High},
 	}
 	s.nonces = sipstack.NewNonces(nonceLife, maxNonces)
-	s.sn = sipstack.Random() >> 40
+	s.sn = sipstack.Random() >> 40 // a random start of 24 bits
 	s.loadPlaces()
 	s.loadVisits()
 	for _, d := range cfg.Devices {
@@ -133,7 +133,8 @@ func (s *Server) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	s.mu.Lock()
-	s.runCtx, s.stack, s.listenError, s.since = ctx, st, "", s.deps.Now()
+	s.runCtx, s.stack = ctx, st
+	s.listenError, s.since = "", s.deps.Now()
 	s.mu.Unlock()
 	failed := s.read(st)
 	for _, t := range s.talkbacks {
@@ -212,7 +213,8 @@ func (st *stack) close(background *jobs.Group) {
 	_, _, _ = st.udp.Close(), st.tcp.Close(), st.opened.Close()
 	st.reads.Wait() // the stack must not get a connection after it has closed the others
 	_ = st.ua.Close()
-	_, _ = st.handlers.Wait(context.Background()), background.Wait(context.Background())
+	_ = st.handlers.Wait(context.Background())
+	_ = background.Wait(context.Background())
 	_ = st.ua.Close() // closes what a handler opened at the same moment
 }
 
@@ -231,7 +233,9 @@ func (s *Server) listen() (*stack, error) {
 			return nil, fmt.Errorf("GB/T 28181: %w", err)
 		}
 		st.port = st.udp.LocalAddr().(*net.UDPAddr).Port
-		if st.tcp, err = transports.ListenTCP(context.Background(), net.JoinHostPort(hostText(at), strconv.Itoa(st.port))); err == nil || at.Port != 0 {
+		st.tcp, err = transports.ListenTCP(context.Background(), net.JoinHostPort(hostText(at), strconv.Itoa(st.port)))
+		fixedPort := at.Port != 0
+		if err == nil || fixedPort {
 			break
 		}
 		_ = st.udp.Close() // UDP and TCP must use the same port

@@ -25,7 +25,7 @@ import (
 
 // callPurpose says what a camera is called for.
 type callPurpose struct {
-	kind     string // Play, Playback or Download
+	kind     string // Play (live pictures), Playback or Download
 	from, to time.Time
 	speed    int         // of a download
 	paused   func() bool // a paused replay sends nothing
@@ -77,6 +77,8 @@ func (d *device) startSession(id ID, source *video.Source, previous *session, v 
 
 // answered reports whether the camera has answered.
 func (n *session) answered() bool { return n.dialog.Load() != nil }
+
+func (n *session) isPaused() bool { return n.purpose.paused != nil && n.purpose.paused() }
 
 // end ends the call and gives viewers the reason.
 func (n *session) end(why string) {
@@ -145,18 +147,21 @@ func (n *session) serve(ctx context.Context) error {
 		return err
 	}
 	defer conn.close()
-	ssrc := s.ssrc(n.purpose.kind != "Play")
+	recorded := n.purpose.kind != "Play"
+	ssrc := s.ssrc(recorded)
 	payloads, formats := picturesOffer()
 	offer := description{
-		session: n.purpose.kind, addr: s.localAddr(h.to.Addr()), port: conn.port, media: "video", tcp: media != UDP, setup: media.setup(), payloads: payloads, formats: formats, direction: "recvonly", ssrc: ssrc,
+		session: n.purpose.kind, addr: s.localAddr(h.to.Addr()), port: conn.port, media: "video",
+		tcp: media != UDP, setup: media.setup(), payloads: payloads, formats: formats,
+		direction: "recvonly", ssrc: ssrc,
 		from: n.purpose.from, to: n.purpose.to, speed: n.purpose.speed, secondStream: n.purpose.second,
 	}
-	if n.purpose.kind != "Play" {
+	if recorded {
 		offer.user = n.id
 	}
 	d := s.newDialog(h, s.cfg.ID, n.id, "")
 	d.onBye = func() { n.end("device_hung_up") }
-	if n.purpose.kind != "Play" {
+	if recorded {
 		d.onBye = func() { n.end("recording_over") }            // many recorders report the end only by hanging up
 		d.onReplayEnd = func() { n.recordingEnded.Store(true) } // its last pictures are still on their way
 	}
@@ -220,15 +225,14 @@ func (n *session) receive(ctx context.Context, conn *rtpConn, answer description
 			return err
 		case <-tick.C:
 			buffer.reception.sendReport(conn, s.deps.Now())
-			last := buffer.last.Load()
+			last := buffer.last.Load() // when the last packet came, in Unix ns; 0: none has come
 			if n.recordingEnded.Load() && s.deps.Now().Sub(time.Unix(0, last)) > drainTimeout {
 				n.end("recording_over")
 				return nil
 			}
-			// Give up if no packet ever came, or if packets have stopped and no replay is paused.
-			if last == 0 && s.deps.Now().Sub(began) > firstPacketTimeout ||
-				last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > packetTimeout &&
-					!(n.purpose.paused != nil && n.purpose.paused()) {
+			neverBegan := last == 0 && s.deps.Now().Sub(began) > firstPacketTimeout
+			stalled := last != 0 && s.deps.Now().Sub(time.Unix(0, last)) > packetTimeout
+			if neverBegan || (stalled && !n.isPaused()) {
 				s.bad.noPictures.Add(1)
 				return errSilent
 			}
@@ -272,7 +276,7 @@ func (n *session) endSound() {
 // decoded. It also records that the device has a microphone, which wasn't known before.
 func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 	coding := map[byte]sound.Coding{ps.G711A: sound.PCMA, ps.G711U: sound.PCMU, ps.AAC: sound.AAC}[kind]
-	if coding != 0 && !coding.Heard(s.deps.Ears) {
+	if coding != 0 && !coding.Heard(s.deps.Ears) { // a known codec, but its external decoder (Ears) is missing
 		s.bad.undecodable.Add(1)
 	}
 	info := src.Info()
@@ -293,7 +297,9 @@ func (s *Server) newSoundFeed(src *video.Source, kind byte) *sound.Feed {
 // reader returns the handler for RTP packets. Pictures go to the source, and sound to viewers and talk
 // groups.
 func (n *session) reader(answer description) func(*rtp.Packet, bool) {
-	s, feed, onFirst := n.device.server, cameras.NewFeed(n.source), n.purpose.onFirstPicture
+	s := n.device.server
+	feed := cameras.NewFeed(n.source)
+	onFirst := n.purpose.onFirstPicture
 	feed.Layer, feed.Second = n.purpose.layer, n.purpose.second != ""
 	show := func(c video.Codec, pic frame.Picture) {
 		if !feed.Push(c, pic) {
@@ -316,6 +322,7 @@ func (n *session) reader(answer description) func(*rtp.Packet, bool) {
 	var isProgramStream [128]bool  // by payload type; some devices send one whatever their answer says
 	return func(p *rtp.Packet, gap bool) {
 		codec := map[string]video.Codec{"H264/90000": video.H264, "H265/90000": video.H265}[answer.formats[int(p.PayloadType)]]
+		// A program stream shows by its start code, 00 00 01, with which no plain payload begins.
 		if codec == 0 || isProgramStream[p.PayloadType] || bytes.HasPrefix(p.Payload, []byte{0, 0, 1}) {
 			isProgramStream[p.PayloadType] = true
 			program.push(p.Payload, p.Timestamp, p.Marker, gap)

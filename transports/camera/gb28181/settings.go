@@ -58,7 +58,7 @@ func (c Settings) WithPasswords(read func(file, variable string) (string, error)
 
 // Check reports invalid settings, without reading the passwords.
 func (c Settings) Check() (errs []error) {
-	if c.Listen == "" {
+	if c.Listen == "" { // the gateway is off
 		return nil
 	}
 	g, err := c.WithPasswords(func(string, string) (string, error) { return "not read yet", nil })

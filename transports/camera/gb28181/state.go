@@ -15,7 +15,8 @@ const unknownBars = -1 // see transports.GatewayState.Bars
 func (s *Server) State() transports.GatewayState {
 	st := transports.GatewayState{Name: s.cfg.Name, Kind: "gb28181", Device: string(s.cfg.ID), Port: "sip " + s.cfg.Listen,
 		Bars: unknownBars, Channels: s.channels(), Bad: make(map[string]uint64)}
-	online, cameras, lost := 0, 0, ID("")
+	online, cameras := 0, 0
+	var lost ID // the device that went offline last
 	var lostAt time.Time
 	s.mu.Lock()
 	st.Up, st.Since, st.Why = s.stack != nil, s.since, s.listenError
@@ -28,12 +29,14 @@ func (s *Server) State() transports.GatewayState {
 		}
 	}
 	known, refused, unitlessAlarm := len(s.devices), s.lastRefused, s.lastUnitless
+	// Too many wrong guesses lock the password that devices share.
 	lockedUntil := s.lockouts.commonLockedUntil(s.deps.Now())
 	s.mu.Unlock()
 	if st.Why != "" {
 		st.Fault = transports.FaultNoAnswer
 	}
-	st.Facts = []transports.Fact{{Name: "devices", Value: fmt.Sprintf("%d/%d", online, max(known, len(s.cfg.Devices)))}, {Name: "cameras", Value: strconv.Itoa(cameras)}}
+	st.Facts = []transports.Fact{{Name: "devices", Value: fmt.Sprintf("%d/%d", online, max(known, len(s.cfg.Devices)))},
+		{Name: "cameras", Value: strconv.Itoa(cameras)}}
 	if lost != "" {
 		st.Facts = append(st.Facts, transports.Fact{Name: "lost_last", Value: string(lost) + " " + lostAt.In(fusion.Beijing()).Format("01-02 15:04:05")})
 	}

@@ -30,9 +30,10 @@ func (c *camera) Steer(s video.Steer, callback func(error)) {
 		return c.device.control(ctx, message{DeviceID: c.id, PTZCmd: cmd.String(), Info: &messageInfo{Priority: "5"}})
 	}
 	started := false
-	if s.Preset != 0 && s.Do != video.GoTo {
+	editsPresets := s.Preset != 0 && s.Do != video.GoTo // stores or deletes a preset; the camera doesn't move
+	if editsPresets {
 		c.mu.Lock()
-		c.presetsAskedAt = time.Time{} // the list of presets changes
+		c.presetsAskedAt = time.Time{} // makes Presets ask the camera for its list again
 		c.mu.Unlock()
 		started = c.device.server.spawn(func(ctx context.Context) { callback(c.commandResult(send(ctx))) })
 	} else {
@@ -43,8 +44,8 @@ func (c *camera) Steer(s video.Steer, callback func(error)) {
 	}
 }
 
-// move gives a camera a command that replaces the previous one. The previous one is no longer repeated, even
-// without an answer, since it could arrive after this one.
+// move gives a camera a command that replaces the previous one. It stops SIP's retransmissions of the
+// previous command, since one of them could arrive after the new command.
 func (c *camera) move(send func(context.Context) error, callback func(error)) bool {
 	ctx, stop := context.WithCancel(context.Background())
 	m := &movement{stop: stop, done: make(chan struct{})}

@@ -37,18 +37,19 @@ const (
 
 // onSubscribe handles a higher platform's subscription.
 func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
-	u := s.platformOf(req)
-	if u == nil {
+	platform := s.platformOf(req)
+	if platform == nil {
 		s.answer(tx, req, 403, "Forbidden")
 		return
 	}
 	m, _, err := decode(document(req))
-	life, existing := expiresOf(req), u.subscriber(req.CallID().Value())
+	life, existing := expiresOf(req), platform.subscriber(req.CallID().Value())
+	supported := m.CmdType == "Catalog" || m.CmdType == "MobilePosition" || m.CmdType == "Alarm"
 	switch {
-	case existing == nil && (err != nil || m.CmdType != "Catalog" && m.CmdType != "MobilePosition" && m.CmdType != "Alarm"):
+	case existing == nil && (err != nil || !supported):
 		s.answer(tx, req, 489, "Bad Event")
 		return
-	case life > 0:
+	case life > 0: // 0 ends the subscription
 		life = min(max(life, minSubscription), maxSubscription)
 	}
 	sub := existing
@@ -67,7 +68,7 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 	if n, err := strconv.Atoi(strings.TrimSpace(m.Interval)); err == nil && n > 0 && n < 3600 {
 		interval = time.Duration(n) * time.Second
 	}
-	if !u.subscribe(sub, life, interval) {
+	if !platform.subscribe(sub, life, interval) {
 		s.answer(tx, req, 503, "Too many subscriptions")
 		return
 	}
@@ -78,7 +79,7 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 	s.send(tx, res)
 	if life == 0 {
 		// Required by RFC 6665 §4.4.1.
-		u.tasks.add(func(ctx context.Context) { _ = sub.notify(ctx, nil, "terminated;reason=timeout") })
+		platform.tasks.add(func(ctx context.Context) { _ = sub.notify(ctx, nil, "terminated;reason=timeout") })
 	}
 }
 
@@ -105,7 +106,7 @@ func (u *platformClient) subscribe(sub *subscriber, life, interval time.Duration
 	return true
 }
 
-// tick sends updates to the subscribers, once a second.
+// tick sends updates to the subscribers, once a second. Alarms are not polled: Raised sends them.
 func (u *platformClient) tick(now time.Time) {
 	var due []*subscriber
 	u.mu.Lock()
@@ -113,7 +114,8 @@ func (u *platformClient) tick(now time.Time) {
 		if now.After(sub.expires) {
 			delete(u.subscribers, id)
 		} else if sub.query.CmdType != "Alarm" && !now.Before(sub.next) {
-			if sub.next = now; sub.query.CmdType == "MobilePosition" {
+			sub.next = now
+			if sub.query.CmdType == "MobilePosition" {
 				sub.next = now.Add(sub.interval)
 			}
 			due = append(due, sub)

@@ -24,7 +24,7 @@ import (
 
 // talkback makes a device with a loudspeaker a leg of talk groups. It implements radio.Air. A broadcast (GB/T
 // 28181 §9.12) asks the device to call us. The call then stays up, so that no speech has to wait for it.
-// DESIGN.md tells when the device's microphone is heard.
+// The microphone is heard while it picks up a voice, except just after we have sent speech (echo).
 type talkback struct {
 	server  *Server
 	cfg     Device
@@ -32,7 +32,7 @@ type talkback struct {
 
 	mu          sync.Mutex
 	call        *speechCall
-	asking      bool
+	asking      bool          // askLoop is running
 	poke        chan struct{} // wakes askLoop at once
 	invited     time.Time     // when it was last asked to call us
 	silentCalls int           // consecutive calls that were given up for silence soon after they began
@@ -78,7 +78,7 @@ func newTalkback(s *Server, cfg Device) (*talkback, error) {
 		return nil, err
 	}
 	c := radio.Config{Name: cmp.Or(cfg.Name, string(cfg.ID)), Gateway: s.Name(), Unit: cfg.Unit, Format: codec.L16}
-	for i, g := range cfg.Groups {
+	for i, g := range cfg.Groups { // the first group gets the highest priority
 		c.Routes = append(c.Routes, radio.Route{Group: g, Net: "gb28181/" + string(cfg.ID), Priority: uint8(max(0, 255-i))})
 	}
 	t.channel, err = radio.NewChannel(c, s.deps.Radio, t)
@@ -189,76 +189,80 @@ func (t *talkback) answerCall(req *sip.Request, tx sip.ServerTransaction) error 
 	if err != nil {
 		return err
 	}
-	l, err := openRTPConn(&s.ports, media)
+	conn, err := openRTPConn(&s.ports, media)
 	if err != nil {
 		return err
 	}
-	n := &speechCall{conn: l, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc,
+	call := &speechCall{conn: conn, ssrc: offer.ssrc, twoWay: offer.direction != "recvonly", encoder: enc,
 		seq:  uint16(sipstack.Random()),
 		time: uint32(sipstack.Random())}
-	if n.ssrc == 0 {
-		n.ssrc = s.ssrc(false)
+	if call.ssrc == 0 {
+		const recorded = false
+		call.ssrc = s.ssrc(recorded)
 	}
 	answer := description{
-		session: "Play", addr: s.localAddr(sourceOf(req).Addr()), port: l.port, media: "audio", tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPCMA},
+		session: "Play", addr: s.localAddr(sourceOf(req).Addr()), port: conn.port, media: "audio",
+		tcp: media != UDP, setup: media.setup(), payloads: []int{payloadPCMA},
 		formats:   map[int]string{payloadPCMA: "PCMA/8000"},
-		direction: map[bool]string{true: "sendrecv", false: "sendonly"}[n.twoWay], ssrc: n.ssrc,
+		direction: map[bool]string{true: "sendrecv", false: "sendonly"}[call.twoWay], ssrc: call.ssrc,
 	}
-	n.dialog = s.acceptDialog(req)
-	res := n.dialog.accept(req, []byte(answer.write(s.cfg.ID)))
+	call.dialog = s.acceptDialog(req)
+	res := call.dialog.accept(req, []byte(answer.write(s.cfg.ID)))
 	ctx, cancel := context.WithCancel(context.Background())
-	n.cancel, n.dialog.onBye = cancel, cancel
-	n.dialog.register()
-	err = n.dialog.answerCall(ctx, cancel, tx, res)
+	call.cancel, call.dialog.onBye = cancel, cancel
+	call.dialog.register()
+	err = call.dialog.answerCall(ctx, cancel, tx, res)
 	started := err == nil && s.spawn(func(serverCtx context.Context) {
 		defer context.AfterFunc(serverCtx, cancel)()
-		t.serve(ctx, n, netip.AddrPortFrom(offer.addr, offer.port), sourceOf(req).Addr())
+		t.serve(ctx, call, netip.AddrPortFrom(offer.addr, offer.port), sourceOf(req).Addr())
 	})
 	if !started {
 		cancel()
-		n.dialog.unregister()
-		l.close()
+		call.dialog.unregister()
+		conn.close()
 	}
 	return err
 }
 
 // serve runs the call until it is hung up.
-func (t *talkback) serve(ctx context.Context, n *speechCall, to netip.AddrPort, device netip.Addr) {
-	defer n.cancel()
+func (t *talkback) serve(ctx context.Context, call *speechCall, to netip.AddrPort, device netip.Addr) {
+	defer call.cancel()
 	silent := false
-	err := n.conn.setPeer(ctx, to)
+	err := call.conn.setPeer(ctx, to)
 	if err == nil {
 		t.mu.Lock()
-		t.call = n
+		t.call = call
 		t.channel.Up(true)
 		t.mu.Unlock()
-		t.server.deps.Log.Info("GB/T 28181: a device talks in its groups", "id", t.cfg.ID, "both ways", n.twoWay)
+		t.server.deps.Log.Info("GB/T 28181: a device talks in its groups", "id", t.cfg.ID, "both ways", call.twoWay)
 		buffer := &reorderBuffer{ssrc: 0, bad: &t.server.bad, now: t.server.deps.Now, onPacket: func(p *rtp.Packet, _ bool) {
-			if n.twoWay && p.PayloadType == payloadPCMA {
+			if call.twoWay && p.PayloadType == payloadPCMA {
 				t.handleSound(p.Payload)
 			}
 		}, reception: t.server.newReception(speechClock)}
-		n.conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, t.server.deps.Now()) }
+		call.conn.onRTCP = func(b []byte) { buffer.reception.handleRTCP(b, t.server.deps.Now()) }
 		receiveErr := make(chan error, 1)
 		go func() {
-			receiveErr <- n.conn.receive([]netip.Addr{device, to.Addr()}, buffer.push, func() { t.server.bad.foreign.Add(1) })
-			n.cancel()
+			receiveErr <- call.conn.receive([]netip.Addr{device, to.Addr()}, buffer.push,
+				func() { t.server.bad.foreign.Add(1) })
+			call.cancel()
 		}()
 		began := t.server.deps.Now()
 		t.watchSound(ctx, func(now time.Time) {
-			buffer.reception.sendReport(n.conn, now)
-			if silent = n.twoWay && t.giveUpOnSilence(began, time.Unix(0, buffer.last.Load()), now); silent {
-				n.cancel()
+			buffer.reception.sendReport(call.conn, now)
+			silent = call.twoWay && t.giveUpOnSilence(began, time.Unix(0, buffer.last.Load()), now)
+			if silent {
+				call.cancel()
 			}
 		})
-		n.conn.close()
+		call.conn.close()
 		err = <-receiveErr
 	}
-	n.conn.close()
-	t.drop(n)
-	n.dialog.unregister()
-	n.dialog.hangUp()
-	if silent { // the device may only have room for one call
+	call.conn.close()
+	t.drop(call)
+	call.dialog.unregister()
+	call.dialog.hangUp()
+	if silent { // ask only after hanging up, since the device may have room for just one call
 		t.requestCall()
 	}
 	t.server.deps.Log.Info("GB/T 28181: a device's call for speech is over", "id", t.cfg.ID, "silent", silent,
@@ -283,10 +287,11 @@ func (t *talkback) giveUpOnSilence(began, last, now time.Time) bool {
 	if now.Sub(last) <= callSilenceTimeout || t.silentCalls >= maxSilentCalls {
 		return false
 	}
-	if t.silentCalls++; last.Sub(began) > healthyCallDuration {
+	t.silentCalls++
+	if last.Sub(began) > healthyCallDuration {
 		t.silentCalls = 0
 	}
-	t.invited = time.Time{}
+	t.invited = time.Time{} // the device may be asked at once to call again
 	return true
 }
 
@@ -412,7 +417,7 @@ func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
 		t.endTalkLocked()
 		return
 	}
-	speech := t.voice.Feed(nil, pcm)
+	speech := t.voice.Feed(nil, pcm) // empty unless a voice is detected
 	if len(speech) > 0 && !t.talking {
 		t.talking = true
 		t.channel.Carrier(radio.Call{})
@@ -422,7 +427,7 @@ func (t *talkback) handleFrame(pcm *[codec.FrameSamples]int16) {
 		for i, v := range speech[:codec.FrameSamples] {
 			binary.NativeEndian.PutUint16(raw[2*i:], uint16(v))
 		}
-		t.channel.Speech(raw[:], 0)
+		t.channel.Speech(raw[:], 0) // 0: no frames were lost
 	}
 	if !t.voice.Active() {
 		t.endTalkLocked()

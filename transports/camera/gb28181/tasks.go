@@ -27,10 +27,10 @@ func (e *taskQueue) add(f task) bool {
 		return false
 	}
 	e.list = append(e.list, f)
-	begin := !e.running
+	alreadyRunning := e.running
 	e.running = true
 	e.mu.Unlock()
-	if !begin || e.server.spawn(e.run) {
+	if alreadyRunning || e.server.spawn(e.run) {
 		return true
 	}
 	e.mu.Lock()

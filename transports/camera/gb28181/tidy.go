@@ -6,14 +6,16 @@ import (
 	"strings"
 )
 
-// markup matches the start of an element, an end tag, a comment or CDATA.
+// markup matches the start of an element, an end tag, a comment or CDATA: `<Item Num="1">`, `</Item>`,
+// `<!--`, `<![CDATA[`.
 var markup = regexp.MustCompile(`^<(/?[A-Za-z_][\w.:-]*(\s+[\w.:-]+\s*=\s*("[^"<]*"|'[^'<]*'))*\s*/?>|!--|!\[CDATA\[)`)
 
 // tidy turns a device's text into valid XML. Some devices write control characters into it, or a "<" from
 // damaged text, for example in <Address>.
 func tidy(text []byte) []byte {
 	text = bytes.Map(func(r rune) rune {
-		if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r == 0xFFFE || r == 0xFFFF {
+		control := r < ' ' && r != '\t' && r != '\n' && r != '\r'
+		if control || r == 0xFFFE || r == 0xFFFF { // XML allows none of these
 			return -1
 		}
 		return r
@@ -38,7 +40,7 @@ func tidy(text []byte) []byte {
 // other words.
 func isOff(status string) bool {
 	switch strings.ToUpper(strings.TrimSpace(status)) {
-	case "OFF", "OFFLINE", "0", "FALSE", "NO", "ERROR", "VLOST", "DEFECT", "离线":
+	case "OFF", "OFFLINE", "0", "FALSE", "NO", "ERROR", "VLOST", "DEFECT", "离线": // VLOST: video lost; 离线: offline
 		return true
 	}
 	return false

@@ -52,12 +52,12 @@ func (s *Server) recordVisit(id ID, from netip.Addr, password string, now time.T
 func (s *Server) isKnownKeepAlive(req *sip.Request, from netip.Addr, now time.Time) bool {
 	id := ID(sipstack.User(req.From().Address))
 	v, found := s.visits[id]
-	return found && v.From == from && now.Sub(v.At) < visitLife &&
-		req.Method == sip.MESSAGE && bytes.Contains(req.Body(), []byte("Keepalive")) &&
+	remembered := found && v.From == from && now.Sub(v.At) < visitLife
+	return remembered && req.Method == sip.MESSAGE && bytes.Contains(req.Body(), []byte("Keepalive")) &&
 		v.Mark == passwordHash(id, s.passwordOf(s.configured[id]))
 }
 
-// revive accepts a sign of life as a registration. It returns nil if the request isn't one.
+// revive registers a remembered device by its keep-alive. It returns nil for any other request.
 func (s *Server) revive(req *sip.Request, from netip.Addr, now time.Time) *device {
 	s.mu.Lock()
 	known := s.isKnownKeepAlive(req, from, now)
@@ -108,7 +108,8 @@ func (s *Server) saveVisits(now time.Time) {
 	due := s.deps.Visits != nil && (s.visitsDirty || now.Sub(s.visitsSavedAt) > saveVisitsEvery)
 	var all map[ID]Visit
 	if due {
-		s.visitsDirty, s.visitsSavedAt, all = false, now, maps.Clone(s.visits)
+		s.visitsDirty, s.visitsSavedAt = false, now
+		all = maps.Clone(s.visits)
 	}
 	s.mu.Unlock()
 	if due {

@@ -94,7 +94,7 @@ func New(c Config, sw *video.Switch) (*camera.Pull, error) {
 	c.Kind, c.Port = "rtsp", c.Address
 	return camera.NewPull(c.PullConfig, sw, func(p *camera.Pull) camera.Caller {
 		if second != nil {
-			p.Double(&caller{cfg: c, url: second, pull: p, small: true})
+			p.Double(&caller{cfg: c, url: second, pull: p, small: true}) // adds the smaller stream
 		}
 		return &caller{cfg: c, url: u, pull: p}
 	})
@@ -116,7 +116,9 @@ type caller struct {
 	// small marks the smaller of two streams. Its sound and its description of the camera are ignored.
 	small bool
 
-	fitter     *frame.Fitter // of the last stream, so that the next one continues its numbering
+	// fitter adapts the camera's RTP packets for the switch. It is kept, so that the next stream continues
+	// the numbering of the last one.
+	fitter     *frame.Fitter
 	lastPacket time.Time
 }
 
@@ -128,7 +130,8 @@ const (
 
 func (c *caller) client() *gortsplib.Client {
 	cl := &gortsplib.Client{
-		Scheme: c.url.Scheme, Host: c.url.Host, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout, UDPReadBufferSize: udpBuffer, UserAgent: "guantong", DialContext: transports.Dialer().DialContext,
+		Scheme: c.url.Scheme, Host: c.url.Host, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout,
+		UDPReadBufferSize: udpBuffer, UserAgent: "guantong", DialContext: transports.Dialer().DialContext,
 		OnPacketsLost:     func(n uint64) { c.pull.Count("lost", n) },
 		OnDecodeError:     func(error) { c.pull.Count("undecodable", 1) },
 		OnTransportSwitch: func(error) { c.pull.Count("switched_to_tcp", 1) },
@@ -211,7 +214,7 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 		return err
 	}
 	found.Codec, found.Facts, found.Sound = codec, facts(codec, paramSets), mic.coding
-	if _, err := cl.Setup(desc.BaseURL, medium, 0, 0); err != nil {
+	if _, err := cl.Setup(desc.BaseURL, medium, 0, 0); err != nil { // 0, 0: the library chooses the ports
 		return trouble(err)
 	}
 	if onSound != nil {
@@ -229,18 +232,19 @@ func (c *caller) Stream(ctx context.Context, begin func(camera.Found) error) err
 	if c.fitter == nil || c.fitter.Codec() != codec {
 		c.fitter = frame.NewFitter(codec)
 	} else {
-		c.fitter.Again(time.Since(c.lastPacket))
+		c.fitter.Again(time.Since(c.lastPacket)) // continues after this pause
 	}
-	c.fitter.Know(paramSets...)
-	push, keys := c.pull.Push, c.fitter.Keys()
+	c.fitter.Know(paramSets...)  // the parameter sets from the SDP
+	keyFrames := c.fitter.Keys() // the number of key frames so far
+	push := c.pull.Push          // marks packets as the large layer if the camera has two streams
 	if c.small {
 		push = c.pull.Source().Push
 	}
 	cl.OnPacketRTP(medium, videoFormat, func(p *rtp.Packet) {
 		c.fitter.Fit(p.SequenceNumber, p.Timestamp, p.Marker, p.Payload, push)
 		c.lastPacket = time.Now()
-		if n := c.fitter.Keys(); n != keys && !c.small {
-			keys = n
+		if n := c.fitter.Keys(); n != keyFrames && !c.small {
+			keyFrames = n
 			c.pull.KeySeen()
 		}
 	})

@@ -57,7 +57,8 @@ func formatOf(c video.Codec) format.Format {
 	return nil
 }
 
-// facts returns the size of the pictures, and whether they use B-frames.
+// facts returns the size of the pictures, and whether they use B-frames. It reads the SPS, which is the first
+// of paramSets in H.264 and the second in H.265.
 func facts(c video.Codec, paramSets [][]byte) []transports.Fact {
 	width, height, reorders := 0, 0, false
 	switch {
@@ -68,7 +69,8 @@ func facts(c video.Codec, paramSets [][]byte) []transports.Fact {
 		}
 		width, height = s.Width(), s.Height()
 		// B-frames show as reordering, which picture order count type 2 rules out.
-		reorders = s.PicOrderCntType != 2 && s.VUI != nil && s.VUI.BitstreamRestriction != nil && s.VUI.BitstreamRestriction.MaxNumReorderFrames > 0
+		hasRestriction := s.VUI != nil && s.VUI.BitstreamRestriction != nil
+		reorders = s.PicOrderCntType != 2 && hasRestriction && s.VUI.BitstreamRestriction.MaxNumReorderFrames > 0
 	case c == video.H265 && len(paramSets) > 1 && len(paramSets[1]) > 0:
 		var s h265.SPS
 		if s.Unmarshal(paramSets[1]) != nil {

@@ -36,9 +36,11 @@ type player struct {
 // descriptionOf describes a source's tracks: pictures, and the switch's sound in Opus (RFC 7587) if there is
 // any.
 func descriptionOf(c video.Codec, sounds bool) *description.Session {
-	d := &description.Session{Title: "Guantong", Medias: []*description.Media{{Type: description.MediaTypeVideo, Control: "trackID=0", Formats: []format.Format{formatOf(c)}}}}
+	d := &description.Session{Title: "Guantong", Medias: []*description.Media{{Type: description.MediaTypeVideo,
+		Control: "trackID=0", Formats: []format.Format{formatOf(c)}}}}
 	if sounds {
-		d.Medias = append(d.Medias, &description.Media{Type: description.MediaTypeAudio, Control: "trackID=1", Formats: []format.Format{&format.Opus{PayloadTyp: payloadSound, ChannelCount: 1}}})
+		d.Medias = append(d.Medias, &description.Media{Type: description.MediaTypeAudio, Control: "trackID=1",
+			Formats: []format.Format{&format.Opus{PayloadTyp: payloadSound, ChannelCount: 1}}})
 	}
 	return d
 }
@@ -48,7 +50,7 @@ const payloadSound = 97
 // OnDescribe implements gortsplib.ServerHandlerOnDescribe.
 func (s *Server) OnDescribe(c *gortsplib.ServerHandlerOnDescribeCtx) (*base.Response, *gortsplib.ServerStream, error) {
 	acc, res, err := s.admit(c.Conn, c.Request)
-	if res != nil {
+	if res != nil { // the client isn't authenticated
 		return res, nil, err
 	}
 	src, err := s.sourceAt(acc.Unit, c.Path)
@@ -78,7 +80,7 @@ func (s *Server) OnSetup(c *gortsplib.ServerHandlerOnSetupCtx) (*base.Response, 
 			return status(base.StatusForbidden), nil, nil
 		}
 		return status(base.StatusOK), nil, nil
-	case *player:
+	case *player: // a further track of the same session
 		return status(base.StatusOK), g.stream, nil
 	}
 	src, err := s.sourceAt(acc.Unit, c.Path)
@@ -86,11 +88,12 @@ func (s *Server) OnSetup(c *gortsplib.ServerHandlerOnSetupCtx) (*base.Response, 
 		return refusal(err), nil, nil
 	}
 	p := &player{server: s, account: acc, session: c.Session, source: src, codec: src.Info().Codec}
-	if p.codec == 0 {
+	if p.codec == 0 { // not known yet
 		return status(base.StatusServiceUnavailable), nil, nil
 	}
 	d := descriptionOf(p.codec, src.Info().Powers&video.Sounds != 0)
-	if p.medium = d.Medias[0]; len(d.Medias) > 1 {
+	p.medium = d.Medias[0]
+	if len(d.Medias) > 1 {
 		p.sound = d.Medias[1]
 	}
 	s.mu.Lock()
@@ -154,7 +157,7 @@ func (p *player) Show(int, video.Shown) {}
 
 // End implements video.Sink. The player notices by the end of its session.
 func (p *player) End(_ int, reason string) {
-	if reason != "closed" {
+	if reason != "closed" { // "closed": we have closed the view ourselves
 		p.hangUp()
 	}
 }
@@ -187,7 +190,8 @@ func (p *player) Deliver(k *video.Packet, to []video.Target) {
 // Hear implements video.Listener. Sound that finds no room is dropped; whether the player still reads is
 // judged by the pictures.
 func (p *player) Hear(_ int, s *video.Sound) {
-	_ = p.session.WritePacketRTP(p.sound, &rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: payloadSound, SequenceNumber: s.Seq, Timestamp: s.Time}, Payload: s.Payload})
+	_ = p.session.WritePacketRTP(p.sound, &rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: payloadSound,
+		SequenceNumber: s.Seq, Timestamp: s.Time}, Payload: s.Payload})
 }
 
 // codecWait is how long a camera that was never watched may take to tell its codec.
@@ -206,9 +210,10 @@ func codecOf(sw *video.Switch, src *video.Source) (video.Codec, error) {
 		return 0, err
 	}
 	defer view.Close()
-	tick := time.NewTicker(codecWait / 50)
+	const polls = 50
+	tick := time.NewTicker(codecWait / polls)
 	defer tick.Stop()
-	for range 50 {
+	for range polls {
 		<-tick.C
 		if c := src.Info().Codec; c != 0 {
 			return c, nil

@@ -32,28 +32,28 @@ type challengeState struct {
 // loginTimeout.
 func (s *Server) OnConnOpen(c *gortsplib.ServerHandlerOnConnOpenCtx) {
 	var nonce [16]byte
-	p := &challengeState{from: host(c.Conn.NetConn().RemoteAddr())}
+	login := &challengeState{from: host(c.Conn.NetConn().RemoteAddr())}
 	if _, err := io.ReadFull(s.deps.Rand, nonce[:]); err == nil {
-		p.nonce = hex.EncodeToString(nonce[:])
+		login.nonce = hex.EncodeToString(nonce[:])
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	others := 0
 	for _, o := range s.conns {
-		if o.user == "" && o.from == p.from {
+		if o.user == "" && o.from == login.from {
 			others++
 		}
 	}
-	s.conns[c.Conn] = p
+	s.conns[c.Conn] = login
 	if others >= maxUnauthenticated {
 		s.bad["refused"]++
 		c.Conn.Close()
 		return
 	}
-	p.loginTimer = time.AfterFunc(s.loginTimeout, func() {
+	login.loginTimer = time.AfterFunc(s.loginTimeout, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if p.user == "" {
+		if login.user == "" {
 			s.bad["refused"]++
 			c.Conn.Close()
 		}
@@ -75,30 +75,32 @@ func (s *Server) OnConnClose(c *gortsplib.ServerHandlerOnConnCloseCtx) {
 // accepted.
 func (s *Server) admit(c *gortsplib.ServerConn, req *base.Request) (acc Account, res *base.Response, err error) {
 	s.mu.Lock()
-	p := s.conns[c]
+	login := s.conns[c]
 	s.mu.Unlock()
-	if p == nil || p.nonce == "" {
+	if login == nil || login.nonce == "" {
 		return acc, status(base.StatusInternalServerError), errors.New("rtsp: no randomness")
 	}
-	var a headers.Authorization
-	if a.Unmarshal(req.Header["Authorization"]) != nil || a.Method != headers.AuthMethodDigest || a.Nonce != p.nonce {
-		return acc, s.challenge(p), nil
+	var auth headers.Authorization
+	hasDigest := auth.Unmarshal(req.Header["Authorization"]) == nil && auth.Method == headers.AuthMethodDigest
+	if !hasDigest || auth.Nonce != login.nonce {
+		return acc, s.challenge(login), nil
 	}
-	loggedIn := p.user != "" && p.user == a.Username
-	if !loggedIn && s.deps.Allow(p.from, a.Username) > 0 {
+	loggedIn := login.user != "" && login.user == auth.Username
+	// Allow returns how long the client must still wait after wrong passwords.
+	if !loggedIn && s.deps.Allow(login.from, auth.Username) > 0 {
 		s.count("guesses_slowed", 1)
 		return acc, status(base.StatusForbidden), liberrors.ErrServerAuth{}
 	}
-	acc, found := s.deps.Account(a.Username)
-	if !found || acc.HA1 == "" || a.Realm != s.cfg.Realm || !sameSource(req.URL, a.URI) ||
-		!digestMatches(acc.HA1, &a, string(req.Method)) {
+	acc, found := s.deps.Account(auth.Username)
+	usableAccount := found && acc.HA1 != "" && auth.Realm == s.cfg.Realm
+	if !usableAccount || !sameSource(req.URL, auth.URI) || !digestMatches(acc.HA1, &auth, string(req.Method)) {
 		s.count("wrong_password", 1)
-		return Account{}, s.challenge(p), liberrors.ErrServerAuth{}
+		return Account{}, s.challenge(login), liberrors.ErrServerAuth{}
 	}
 	if !loggedIn {
-		s.deps.Success(p.from, a.Username)
+		s.deps.Success(login.from, auth.Username)
 		s.mu.Lock()
-		p.user = a.Username
+		login.user = auth.Username
 		s.mu.Unlock()
 	}
 	return acc, nil, nil

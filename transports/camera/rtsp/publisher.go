@@ -21,7 +21,7 @@ type publisher struct {
 	source    *video.Source
 	medium    *description.Media
 	format    format.Format
-	fitter    *frame.Fitter
+	fitter    *frame.Fitter // adapts the camera's RTP packets for the switch
 	mic       microphone
 	onSound   func(*rtp.Packet) // nil: there is no sound that we can decode
 	stopSound func()
@@ -30,32 +30,33 @@ type publisher struct {
 // OnAnnounce implements gortsplib.ServerHandlerOnAnnounce.
 func (s *Server) OnAnnounce(c *gortsplib.ServerHandlerOnAnnounceCtx) (*base.Response, error) {
 	acc, res, err := s.admit(c.Conn, c.Request)
-	if res != nil {
+	if res != nil { // the client isn't authenticated
 		return res, err
 	}
-	b := &publisher{session: c.Session, account: acc}
+	pub := &publisher{session: c.Session, account: acc}
 	var codec video.Codec
 	var sets [][]byte
-	if b.medium, b.format, codec, sets, err = findVideo(c.Description); err != nil {
+	if pub.medium, pub.format, codec, sets, err = findVideo(c.Description); err != nil {
 		return status(base.StatusUnsupportedMediaType), nil
 	}
-	b.fitter = frame.NewFitter(codec, sets...)
+	pub.fitter = frame.NewFitter(codec, sets...)
 	info, err := s.deps.Describe(acc.Unit, c.Path)
 	if err != nil {
 		return refusal(err), nil
 	}
-	b.mic = microphoneOf(c.Description)
-	info.Codec, info.Online, info.Powers = codec, true, camera.WithSound(info.Powers, b.mic.coding, s.deps.Ears)
+	pub.mic = microphoneOf(c.Description)
+	info.Codec, info.Online = codec, true
+	info.Powers = camera.WithSound(info.Powers, pub.mic.coding, s.deps.Ears)
 	s.replace(acc, info.ID)
-	if b.source, err = s.deps.Switch.Add(info, b); err != nil {
+	if pub.source, err = s.deps.Switch.Add(info, pub); err != nil {
 		return refusal(err), nil // another account's source has this ID and stays
 	}
-	b.onSound, b.stopSound = b.mic.startFeed(b.source, s.deps.Ears)
-	if b.onSound == nil && b.mic.coding != 0 {
+	pub.onSound, pub.stopSound = pub.mic.startFeed(pub.source, s.deps.Ears)
+	if pub.onSound == nil && pub.mic.coding != 0 { // there is sound, but we can't decode it
 		s.count("sound_unheard", 1)
 	}
-	if !s.addSession(c.Session, b) {
-		b.close()
+	if !s.addSession(c.Session, pub) {
+		pub.close()
 		return status(base.StatusServiceUnavailable), nil
 	}
 	return status(base.StatusOK), nil
@@ -102,7 +103,7 @@ func (b *publisher) close() {
 	b.stopSound()
 }
 
-// Brought implements video.Brought.
+// Brought implements video.Brought. It marks a source that sends whether or not anybody watches.
 func (b *publisher) Brought() {}
 
 // Start implements video.Origin.

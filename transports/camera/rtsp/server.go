@@ -22,7 +22,7 @@ import (
 	"github.com/guantong-net/guantong/transports"
 )
 
-// Account is the account of a telephone, which may log in here.
+// Account is the SIP account of an extension. RTSP clients log in with the same accounts.
 type Account struct {
 	User string
 	HA1  string        // hexadecimal MD5 of user:realm:password (RFC 2617 §3.2.2.2)
@@ -95,13 +95,16 @@ type sessionState interface {
 
 // NewServer makes a Server. Run listens.
 func NewServer(c ServerConfig, d Deps) *Server {
-	return &Server{cfg: c, deps: d, loginTimeout: loginTimeout, sessions: make(map[*gortsplib.ServerSession]sessionState), conns: make(map[*gortsplib.ServerConn]*challengeState), bad: make(map[string]uint64)}
+	return &Server{cfg: c, deps: d, loginTimeout: loginTimeout,
+		sessions: make(map[*gortsplib.ServerSession]sessionState),
+		conns:    make(map[*gortsplib.ServerConn]*challengeState), bad: make(map[string]uint64)}
 }
 
 // Run implements transports.Gateway.
 func (s *Server) Run(ctx context.Context) error {
 	lib := &gortsplib.Server{
-		Handler: s, RTSPAddress: s.cfg.Listen, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout, IdleTimeout: idleAfter, WriteQueueSize: writeQueue, UDPReadBufferSize: udpBuffer,
+		Handler: s, RTSPAddress: s.cfg.Listen, ReadTimeout: ioTimeout, WriteTimeout: ioTimeout,
+		IdleTimeout: idleAfter, WriteQueueSize: writeQueue, UDPReadBufferSize: udpBuffer,
 		Listen: func(_, address string) (net.Listener, error) {
 			l, err := transports.ListenTCP(ctx, address)
 			if err != nil {
@@ -141,7 +144,8 @@ func (s *Server) Run(ctx context.Context) error {
 func (s *Server) setState(lib *gortsplib.Server, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.lib, s.err, s.since, s.up = lib, err, time.Now(), err == nil && lib != nil
+	s.lib, s.err, s.since = lib, err, time.Now()
+	s.up = err == nil && lib != nil
 }
 
 // Addr returns the address that it listens at, or nil.
@@ -259,7 +263,7 @@ func (s *Server) checkRightsLoop(stopped <-chan struct{}) {
 }
 
 // checkRights ends the sessions that have no right now and had none at the last check. Two checks are needed,
-// so that a record that can't be read for a moment doesn't take cameras off the screens.
+// so that a brief failure to read the site's record doesn't take cameras off the screens.
 func (s *Server) checkRights(deniedBefore map[*gortsplib.ServerSession]bool) (denied map[*gortsplib.ServerSession]bool) {
 	s.mu.Lock()
 	all := maps.Clone(s.sessions)

@@ -52,7 +52,7 @@ func codingOf(f format.Format) sound.Coding {
 
 // startFeed starts passing the microphone's sound to src. onPacket is nil if the sound can't be decoded.
 func (m microphone) startFeed(src *video.Source, decoder *sound.Helper) (onPacket func(*rtp.Packet), stop func()) {
-	if !m.coding.Heard(decoder) {
+	if !m.coding.Heard(decoder) { // no microphone, or its codec needs the external decoder, which is missing
 		return nil, func() {}
 	}
 	feed, err := sound.NewFeed(src, m.coding, decoder)
@@ -61,7 +61,7 @@ func (m microphone) startFeed(src *video.Source, decoder *sound.Helper) (onPacke
 	}
 	onPacket = func(p *rtp.Packet) { feed.Push(p.Payload) }
 	switch f := m.format.(type) {
-	case *format.Opus:
+	case *format.Opus: // the switch's own codec, which needs no conversion
 		onPacket = func(p *rtp.Packet) { feed.Pass(p.SequenceNumber, p.Timestamp, p.Payload) }
 	case *format.MPEG4Audio:
 		d, err := f.CreateDecoder()

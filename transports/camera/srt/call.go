@@ -55,7 +55,8 @@ func New(c Config, sw *video.Switch) (*camera.Pull, error) {
 	}
 	c.Kind, c.Port = "srt", "srt://"+c.Address
 	return camera.NewPull(c.PullConfig, sw, func(p *camera.Pull) camera.Caller {
-		return &caller{cfg: c, demuxer: demuxer{source: p.Source(), soundHelper: c.Ears, push: p.Source().Push, onKeyFrame: p.KeySeen, count: p.Count}}
+		return &caller{cfg: c, demuxer: demuxer{source: p.Source(), soundHelper: c.Ears,
+			push: p.Source().Push, onKeyFrame: p.KeySeen, count: p.Count}}
 	})
 }
 
@@ -98,7 +99,7 @@ func (c *caller) Look(ctx context.Context) (found camera.Found, err error) {
 		return found, err
 	}
 	defer release()
-	probe := c.demuxer
+	probe := c.demuxer // a copy, so that the probe leaves the stream's state alone
 	err = probe.demux(conn, func(f camera.Found) error {
 		found = f
 		return errProbeDone

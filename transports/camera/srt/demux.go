@@ -43,7 +43,7 @@ type demuxer struct {
 	onKeyFrame  func()
 	count       func(reason string, n uint64)
 
-	fitter      *frame.Fitter
+	fitter      *frame.Fitter // adapts packets for the switch, and numbers them on from one stream to the next
 	lastPicture time.Time
 }
 
@@ -54,7 +54,7 @@ func (p *demuxer) demux(conn io.Reader, begin func(camera.Found) error) error {
 	if err := r.Initialize(); err != nil {
 		return troubleOf(err)
 	}
-	coding, start := p.microphone(r)
+	coding, startSound := p.microphone(r)
 	for _, t := range r.Tracks() {
 		var codec video.Codec
 		var subscribe func(*mpegts.Track, func(pts, dts int64, units [][]byte) error)
@@ -69,7 +69,8 @@ func (p *demuxer) demux(conn io.Reader, begin func(camera.Found) error) error {
 		if err := begin(camera.Found{Codec: codec, Sound: coding}); err != nil {
 			return err
 		}
-		defer start()() // starts now, stops on return
+		stopSound := startSound()
+		defer stopSound()
 		r.OnDecodeError(func(error) { p.count("undecodable", 1) })
 		subscribe(t, p.pictureHandler(codec, watchdog))
 		for {
@@ -110,7 +111,7 @@ func (p *demuxer) microphone(r *mpegts.Reader) (c sound.Coding, start func() (st
 		default:
 			continue
 		}
-		if !c.Heard(p.soundHelper) {
+		if !c.Heard(p.soundHelper) { // we can't decode it
 			return c, noop
 		}
 		return c, func() func() {
@@ -130,9 +131,10 @@ func (p *demuxer) pictureHandler(codec video.Codec, watchdog *pictureWatchdog) f
 	if p.fitter == nil || p.fitter.Codec() != codec {
 		p.fitter = frame.NewFitter(codec)
 	} else {
-		p.fitter.Again(time.Since(p.lastPicture))
+		p.fitter.Again(time.Since(p.lastPicture)) // continues after this pause
 	}
-	pack, keys := frame.NewPacker(codec), p.fitter.Keys()
+	pack := frame.NewPacker(codec)
+	keys := p.fitter.Keys() // the number of key frames so far
 	var data []byte
 	return func(pts, _ int64, units [][]byte) error {
 		watchdog.left = maxWithoutPicture
@@ -141,7 +143,10 @@ func (p *demuxer) pictureHandler(codec video.Codec, watchdog *pictureWatchdog) f
 		for _, u := range units {
 			data = append(append(data, 0, 0, 0, 1), u...) // Annex B start code
 		}
-		pack.Pack(0, frame.Picture{Time: uint32(pts), Data: data}, func(k *video.Packet) { p.fitter.Fit(k.Seq, k.Time, k.Marker, k.Payload, p.push) })
+		const onlyLayer = 0
+		pack.Pack(onlyLayer, frame.Picture{Time: uint32(pts), Data: data}, func(k *video.Packet) {
+			p.fitter.Fit(k.Seq, k.Time, k.Marker, k.Payload, p.push)
+		})
 		if n := p.fitter.Keys(); n != keys {
 			keys = n
 			p.onKeyFrame()

@@ -18,7 +18,7 @@ type Settings struct {
 	Streams []StreamSettings `yaml:"streams"`
 }
 
-// StreamSettings are an Expected stream in the configuration file.
+// StreamSettings are the configuration of one stream that may call us.
 type StreamSettings struct {
 	camera.Settings `yaml:",inline"`
 	Stream          string   `yaml:"stream"`
@@ -29,10 +29,11 @@ type StreamSettings struct {
 
 // Check reports invalid settings, without reading the passphrases.
 func (c Settings) Check() (errs []error) {
+	const anySite = 0 // the site only goes into the source's ID, which isn't checked
 	for i, s := range c.Streams {
-		_, err := s.expected(0, "not read yet") // a placeholder of valid length
+		_, err := s.expected(anySite, "not read yet") // a placeholder passphrase of valid length
 		if s.PassphraseFile == "" && s.PassphraseFrom == "" {
-			_, err = s.expected(0, "")
+			_, err = s.expected(anySite, "") // a stream without a passphrase
 		}
 		if err != nil {
 			errs = append(errs, fmt.Errorf("cameras.srt.streams[%d]: %w", i, err))
@@ -52,7 +53,7 @@ func (c StreamSettings) expected(site fusion.Site, passphrase string) (e Expecte
 	return e, e.Check()
 }
 
-// Config returns the configuration of a site's Door, with the passphrases.
+// Config returns the configuration of a site's SRT listener (Door), with the passphrases.
 func (c Settings) Config(site fusion.Site) (DoorConfig, error) {
 	door := DoorConfig{Listen: c.Listen, Latency: c.Latency}
 	for _, stream := range c.Streams {

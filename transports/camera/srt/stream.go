@@ -18,8 +18,8 @@ import (
 	"github.com/guantong-net/guantong/transports/camera"
 )
 
-// Stream is one stream that a Door expects. It is a gateway of its own, so that the console shows its state,
-// and the origin of its source.
+// Stream is one stream that the SRT listener (Door) expects. It is a gateway of its own, so that the console
+// shows its state, and the origin of its source.
 type Stream struct {
 	expected Expected
 	port     string
@@ -59,7 +59,8 @@ func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 		s.mu.Unlock()
 		info := s.source.Info()
 		codecChanged := info.Codec != f.Codec && info.Codec != 0 && info.Online
-		info.Codec, info.Online, info.Powers = f.Codec, true, camera.WithSound(info.Powers, f.Sound, s.demuxer.soundHelper)
+		info.Codec, info.Online = f.Codec, true
+		info.Powers = camera.WithSound(info.Powers, f.Sound, s.demuxer.soundHelper)
 		s.source.Change(info)
 		if codecChanged {
 			s.source.Fail("codec_changed")
@@ -70,7 +71,8 @@ func (s *Stream) receive(ctx context.Context, conn gosrt.Conn) {
 	current := s.conn == conn
 	if current {
 		s.conn, s.since = nil, time.Now()
-		if !errors.As(err, &s.trouble) || ctx.Err() != nil {
+		troubleStored := errors.As(err, &s.trouble)
+		if !troubleStored || ctx.Err() != nil {
 			s.trouble = nil
 		}
 	}
@@ -130,7 +132,7 @@ func (s *Stream) State() transports.GatewayState {
 	return st
 }
 
-// Brought implements video.Brought.
+// Brought implements video.Brought. It marks a source that sends whether or not anybody watches.
 func (s *Stream) Brought() {}
 
 // Start implements video.Origin.
@@ -142,7 +144,7 @@ func (s *Stream) Stop() {}
 // KeyFrame implements video.Origin. It does nothing, since SRT can't ask for key frames.
 func (s *Stream) KeyFrame(uint8) {}
 
-// Timed implements video.Timed.
+// Timed implements video.Timed. It marks a source that can't be asked for a key frame.
 func (s *Stream) Timed() {}
 
 // Rate implements video.Origin.

@@ -88,7 +88,9 @@ func NewReader(onPiece func(Piece)) *Reader { return &Reader{onPiece: onPiece} }
 
 // Lost says that data before the next Write is missing.
 func (r *Reader) Lost() {
-	r.held, r.skip, r.remaining, r.unbounded, r.resyncing = r.held[:0], 0, 0, false, true
+	r.held = r.held[:0]
+	r.skip, r.remaining = 0, 0
+	r.unbounded, r.resyncing = false, true
 }
 
 // Middle reports whether the stream is inside a packet or a header, so that more data must follow.
@@ -128,10 +130,11 @@ func (r *Reader) next(b []byte) int {
 		return r.scanToStartCode(b)
 	}
 	n := r.header(b)
-	if n == incomplete && len(b) > maxHeader || n < 0 {
+	tooLong := n == incomplete && len(b) > maxHeader
+	if tooLong || n == invalid {
 		r.Bad.Headers++
 		r.resyncing = true
-		return 1
+		return 1 // the search for a start code begins at the next octet
 	}
 	return n
 }
@@ -251,7 +254,7 @@ func (r *Reader) packet(b []byte) int {
 	length, optionalSize := int(binary.BigEndian.Uint16(b[startCodeSize:])), int(b[pesHeaderSize-1])
 	// The flags begin with the bits 10. The length is 0 (unbounded), or includes the header's last 3 fixed
 	// octets and its optional fields.
-	if b[6]>>6 != 2 || length > 0 && length < 3+optionalSize {
+	if b[6]>>6 != 2 || (length > 0 && length < 3+optionalSize) {
 		return invalid
 	}
 	if len(b) < pesHeaderSize+optionalSize {
@@ -261,7 +264,9 @@ func (r *Reader) packet(b []byte) int {
 	if b[7]&flagPTS != 0 && optionalSize >= ptsSize {
 		r.piece.HasPTS, r.piece.PTS = true, readTimestamp(b[pesHeaderSize:])
 	}
-	if r.remaining, r.unbounded = length-3-optionalSize, length == 0; r.unbounded {
+	r.remaining = length - 3 - optionalSize
+	r.unbounded = length == 0
+	if r.unbounded {
 		r.remaining = 0
 	} else if r.remaining == 0 {
 		r.emit(nil)

@@ -72,7 +72,8 @@ func (w *Writer) programMap(dst []byte) []byte {
 	if w.Sound != 0 {
 		dst = append(dst, w.Sound, codeSound, 0, 0)
 	}
-	binary.BigEndian.PutUint16(dst[start+10:], uint16(len(dst)-start-12))
+	const listLengthAt, listAt = 10, 12 // offsets from the start code
+	binary.BigEndian.PutUint16(dst[start+listLengthAt:], uint16(len(dst)-start-listAt))
 	binary.BigEndian.PutUint16(dst[start+startCodeSize:], uint16(len(dst)-start-prefixSize+crcSize))
 	return binary.BigEndian.AppendUint32(dst, checksum(dst[start:]))
 }
@@ -95,13 +96,14 @@ func packets(dst []byte, stream byte, data []byte, pts uint64) []byte {
 	const mpeg2, aligned = 0x80, 0x04 // in the first octet of flags
 	for first := true; first || len(data) > 0; first = false {
 		n := min(len(data), maxPayload)
+		lengthAt := len(dst) + startCodeSize
 		if first {
 			dst = append(dst, 0, 0, 1, stream, 0, 0, mpeg2|aligned, flagPTS, ptsSize,
 				byte(0x21|pts>>29&0xe), byte(pts>>22), byte(pts>>14|1), byte(pts>>7), byte(pts<<1|1))
-			binary.BigEndian.PutUint16(dst[len(dst)-10:], uint16(n+8)) // the length includes the rest of the header
+			binary.BigEndian.PutUint16(dst[lengthAt:], uint16(n+8)) // the length includes the rest of the header
 		} else {
 			dst = append(dst, 0, 0, 1, stream, 0, 0, mpeg2, 0, 0)
-			binary.BigEndian.PutUint16(dst[len(dst)-5:], uint16(n+3))
+			binary.BigEndian.PutUint16(dst[lengthAt:], uint16(n+3))
 		}
 		dst, data = append(dst, data[:n]...), data[n:]
 	}
