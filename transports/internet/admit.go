@@ -42,21 +42,24 @@ func (b *Bearer) admit(conn *quic.Conn, name pki.NodeName) bool {
 
 // pauseIfRefused delays the next attempt if the other end refuses a connection that we have just dialled.
 func (b *Bearer) pauseIfRefused(ctx context.Context, conn *quic.Conn) {
-	jobs.Pause(conn.Context(), b.cfg.Every)
+	jobs.Pause(conn.Context(), b.cfg.Every) // gives the other end one dialling interval to close the connection
 	var closed *quic.ApplicationError
 	if errors.As(context.Cause(conn.Context()), &closed) && closed.ErrorCode == notAdmitted {
 		jobs.Pause(ctx, 2*b.cfg.Every)
 	}
 }
 
+// endReason says why a connection has ended. It returns "" while the connection is open.
 func endReason(conn *quic.Conn) string {
 	err := context.Cause(conn.Context())
-	if closed := (*quic.ApplicationError)(nil); errors.As(err, &closed) && closed.Remote {
+	var closed *quic.ApplicationError
+	if errors.As(err, &closed) && closed.Remote {
 		return bearer.OtherEnd + closed.ErrorMessage
 	}
 	// In TLS 1.3 the dialling end finishes its handshake first, so a refusal of its certificate arrives on the
 	// established connection.
-	if failed := (*quic.TransportError)(nil); errors.As(err, &failed) && failed.Remote && failed.ErrorCode == badCertificate {
+	var failed *quic.TransportError
+	if errors.As(err, &failed) && failed.Remote && failed.ErrorCode == badCertificate {
 		return bearer.CertificateRefused
 	}
 	if err == nil {

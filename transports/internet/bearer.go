@@ -34,7 +34,7 @@ type Port interface {
 // Config configures a Bearer. Zero durations get the defaults named here.
 type Config struct {
 	Self        pki.NodeName
-	Certificate pki.Shown                // of this node
+	Certificate pki.Shown                // returns this node's certificate
 	Peers       func() []transports.Peer // returns the sites that are enrolled now
 	Dials       func() bool              // reports whether this node dials for its site
 	Admit       bearer.Admit             // nil: every enrolled site is admitted
@@ -60,7 +60,7 @@ const liveOverhead = 40 + 8 + 13 + 3 + 16
 // Bearer makes links over QUIC. It is safe for concurrent use.
 type Bearer struct {
 	cfg    Config
-	border *pki.Border
+	border *pki.Border // makes the TLS configurations, and verifies the nodes of other sites
 	port   Port
 
 	mu    sync.Mutex
@@ -80,7 +80,8 @@ func New(cfg Config) *Bearer {
 		cfg.Profile = DefaultProfile()
 	}
 	ca := func(s fusion.Site) []byte { return transports.AuthorityOf(cfg.Peers(), s) }
-	return &Bearer{cfg: cfg, links: make(map[fusion.Site]*link), border: &pki.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}}
+	return &Bearer{cfg: cfg, links: make(map[fusion.Site]*link),
+		border: &pki.Border{Self: cfg.Self, Certificate: cfg.Certificate, Protocol: Protocol, CA: ca, Now: cfg.Now}}
 }
 
 // Name implements transports.Bearer.
@@ -109,7 +110,8 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 			}
 			return fmt.Errorf("accept from other sites: %w", err)
 		}
-		b.adopt(conn, false)
+		const outgoing = false
+		b.adopt(conn, outgoing)
 	}
 }
 
@@ -170,9 +172,10 @@ func (b *Bearer) hasLink(s fusion.Site) bool {
 
 // dial tries the addresses of a site, one after the other.
 func (b *Bearer) dial(ctx context.Context, p transports.Peer) {
+	const outgoing = true
 	for _, a := range p.Addresses {
 		conn, err := b.port.Dial(ctx, a, b.border.Client(p.Site))
-		if err == nil && b.adopt(conn, true) {
+		if err == nil && b.adopt(conn, outgoing) {
 			b.pauseIfRefused(ctx, conn)
 			return
 		}
@@ -198,7 +201,8 @@ func (b *Bearer) adopt(conn *quic.Conn, outgoing bool) bool {
 	defer b.mu.Unlock()
 	if old := b.links[name.Site]; old != nil {
 		// If both sites dialled, both keep the connection from the lower number. Otherwise the newer one wins.
-		if old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing && b.dialledByLower(old) {
+		bothDialled := old.peer.Incarnation == name.Incarnation && old.outgoing != outgoing
+		if bothDialled && b.dialledByLower(old) {
 			_ = conn.CloseWithError(normalClose, "another link is kept")
 			return true
 		}

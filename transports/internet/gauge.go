@@ -37,20 +37,20 @@ type reading struct {
 
 // gauge estimates how much a path carries.
 type gauge struct {
-	capacity    float64 // estimate, bit/s; 0: the path was never full
-	pace        float64 // limit for sending, bit/s; 0: only QUIC's own
-	last        reading
-	samples     [64]sentSample // what had been sent at the last samples, a ring
-	next        int            // index in samples
-	arrived     float64        // octets that had arrived by the last reading
-	arrivalRate float64        // arrival rate of the last interval, bit/s
-	lastAt      time.Time
-	baseRTT     time.Duration // round trip time without a queue
-	cuts        int           // cuts in a row without an effect
-	rttAtCut    time.Duration // round trip time at the last cut, or the shortest since
-	cutEffectAt time.Time     // when the last cut's effect shows
-	increase    float64       // relative size of the next increase
-	quietSince  time.Time     // since when the path hasn't been full
+	capacity      float64 // estimate, bit/s; 0: the path was never full
+	pace          float64 // limit for sending, bit/s; 0: only QUIC's own
+	last          reading
+	samples       [64]sentSample // what had been sent at the last samples, a ring
+	next          int            // index in samples
+	arrivedOctets float64        // octets that had arrived by the last reading
+	arrivalRate   float64        // arrival rate of the last interval, bit/s
+	lastAt        time.Time
+	baseRTT       time.Duration // round trip time without a queue
+	cuts          int           // cuts in a row without an effect
+	rttAtCut      time.Duration // round trip time at the last cut, or the shortest since
+	cutEffectAt   time.Time     // when the last cut's effect shows
+	increase      float64       // relative size of the next increase
+	quietSince    time.Time     // since when the path hasn't been full
 }
 
 // sentSample is how much had been sent at a time.
@@ -65,7 +65,8 @@ func (g *gauge) sample(now time.Time, sent uint64) {
 	g.next = (g.next + 1) % len(g.samples)
 }
 
-// sentBy returns how much had been sent at a time.
+// sentBy returns how much had been sent at a time. It goes back from the newest sample, and interpolates
+// between the two samples around t.
 func (g *gauge) sentBy(t time.Time) float64 {
 	after := sentSample{}
 	for i := 1; i <= len(g.samples); i++ {
@@ -87,9 +88,9 @@ func (g *gauge) sentBy(t time.Time) float64 {
 // measureArrivals returns the arrival rate since the last reading, in bit/s. It counts what was sent up to
 // the packet that was acknowledged last, without lost packets. Later packets may still be in a queue.
 func (g *gauge) measureArrivals(now time.Time, r reading, dt time.Duration) float64 {
-	was := g.arrived
-	g.arrived = g.sentBy(now.Add(-r.latestRTT)) - float64(r.lost)
-	return max(g.arrived-was, 0) * 8 / dt.Seconds()
+	was := g.arrivedOctets
+	g.arrivedOctets = g.sentBy(now.Add(-r.latestRTT)) - float64(r.lost)
+	return max(g.arrivedOctets-was, 0) * 8 / dt.Seconds()
 }
 
 // tick evaluates a reading. It must follow a call of sample.
@@ -109,23 +110,28 @@ func (g *gauge) tick(now time.Time, r reading) {
 	confirmedRate := min(arrived, g.arrivalRate)
 	g.arrivalRate = arrived
 	// The path counts as full if senders waited for three quarters of the interval.
-	full, queueing := r.busy-was.busy >= dt*3/4, r.smoothedRTT-g.baseRTT > max(maxQueueDelay, g.baseRTT)
+	full := r.busy-was.busy >= dt*3/4
+	queueDelay := r.smoothedRTT - g.baseRTT
+	queueing := queueDelay > max(maxQueueDelay, g.baseRTT)
+	paced, estimated := g.pace != 0, g.capacity != 0
 	switch {
 	// A queue has built up, and we send enough to be its cause.
 	case queueing && (full || arrived >= minQueueingRate) && arrived < maxPace:
 		g.capacity = max(g.capacity, confirmedRate)
 		g.decrease(now, r.smoothedRTT, arrived)
-	// The path is underused. The threshold is below livePart, which live speech and pictures alone may reach.
-	case !full && (g.capacity == 0 || arrived < g.capacity*0.6):
+	// The path is underused. The threshold lies below the share that live speech and pictures may take
+	// (livePart), so that they alone can make the path count as used.
+	case !full && (!estimated || arrived < g.capacity*0.6):
 		g.age(now, confirmedRate)
 		return
 	// More is sent than the estimate, and a queue begins. On a long path it would be noticed late.
-	case g.pace > g.capacity && full && r.smoothedRTT-g.baseRTT > maxQueueDelay:
+	case g.pace > g.capacity && full && queueDelay > maxQueueDelay:
 		g.capacity, g.increase = max(confirmedRate, g.capacity), firstIncrease
 		g.pace = g.capacity * maxDrainPart
-	case g.pace != 0 || !full:
+	// The path is well used without a queue of ours, so it may carry more.
+	case paced || !full:
 		g.probeUp(confirmedRate, full, r.smoothedRTT)
-	case g.capacity != 0: // full, and limited only by QUIC
+	case estimated: // full, and limited only by QUIC
 		g.capacity = (g.capacity + arrived) / 2
 	case r.lost > was.lost: // the path drops the excess, and QUIC has adapted
 		g.capacity = arrived
@@ -146,7 +152,8 @@ func (g *gauge) decrease(now time.Time, rtt time.Duration, arrived float64) {
 		g.rttAtCut = rtt
 		return // the last cut has an effect
 	default:
-		if g.cuts++; g.cuts > maxCuts {
+		g.cuts++
+		if g.cuts > maxCuts { // the delay is no queue of ours: the path has become longer
 			g.baseRTT, g.cuts = rtt, 0
 			return
 		}
@@ -170,8 +177,9 @@ func (g *gauge) probeUp(confirmedRate float64, full bool, rtt time.Duration) {
 		g.capacity *= factor
 	}
 	g.increase = min(g.increase*increaseGrowth, maxIncrease)
-	if g.capacity = max(g.capacity, confirmedRate); g.pace >= maxPace {
-		g.pace = 0
+	g.capacity = max(g.capacity, confirmedRate)
+	if g.pace >= maxPace {
+		g.pace = 0 // no pacing
 	}
 }
 
@@ -205,7 +213,8 @@ type busyTimer struct {
 func (q *busyTimer) begin(now time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.waiting++; q.waiting == 1 {
+	q.waiting++
+	if q.waiting == 1 {
 		q.since = now
 	}
 }
@@ -213,7 +222,8 @@ func (q *busyTimer) begin(now time.Time) {
 func (q *busyTimer) end(now time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.waiting--; q.waiting == 0 {
+	q.waiting--
+	if q.waiting == 0 {
 		q.total += now.Sub(q.since)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/guantong-net/guantong/transports/internet/quicnet"
 )
 
+// levels is the number of precedences. Level 0 is the most urgent.
 const levels = int(fusion.Routine) + 1
 
 // link is a QUIC connection with a neighbour. Each precedence (level) has a stream in each direction, which
@@ -31,9 +32,9 @@ type link struct {
 	profile  transports.Profile // assumed; Profile returns what was measured
 	outgoing bool
 
-	waiting   busyTimer
+	waiting   busyTimer // how long senders have waited for the path
 	mu        sync.Mutex
-	gauge     gauge
+	gauge     gauge     // estimates the path's capacity and sets the pace, in bit/s; each is 0 until it is needed
 	drainedAt time.Time // for Send: when the path will have carried what was sent
 
 	streams   [levels]*quic.SendStream // for Send
@@ -67,7 +68,7 @@ const (
 	maxLiveDelay    = 200 * time.Millisecond // speech that has waited longer is dropped
 	picturesWaiting = 2                      // few, so that the sender can choose the next picture late
 	livePart        = 0.8                    // the part of the path's rate for live speech and pictures
-	paceSlack       = 50 * time.Millisecond
+	paceSlack       = 50 * time.Millisecond  // how much idle time a sender may make up for
 )
 
 func newLink(conn *quic.Conn, peer pki.NodeName, p transports.Profile, outgoing bool) *link {
@@ -169,7 +170,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 		l.buf = append(l.buf, byte(level))
 	}
 	l.buf = binary.AppendUvarint(l.buf, uint64(len(frame)))
-	for i := range level {
+	for i := range level { // the more urgent levels
 		l.buf = binary.AppendUvarint(l.buf, l.sent[i]-l.announced[level][i])
 		l.announced[level][i] = l.sent[i]
 	}
@@ -326,7 +327,7 @@ func (l *link) SendPictures(datagram []byte) bool {
 	if len(datagram) > l.profile.Live.Size || len(datagram) == 0 {
 		return true // dropped
 	}
-	if len(l.pictures) == cap(l.pictures) {
+	if len(l.pictures) == cap(l.pictures) { // saves the copy below
 		return false
 	}
 	select {

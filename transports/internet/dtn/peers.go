@@ -39,7 +39,7 @@ func (b Settings) Split() (byTCP []*tcpcl.Peer, byUDP []*udpcl.Peer, err error) 
 func (b Settings) Borders() (map[fusion.Site]queue.Border, error) {
 	out := make(map[fusion.Site]queue.Border)
 	for _, p := range b.Peers {
-		if p.Site != 0 {
+		if p.isOwnSite() {
 			continue
 		}
 		id, err := bundle.ParseEID(p.Node)
@@ -50,10 +50,13 @@ func (b Settings) Borders() (map[fusion.Site]queue.Border, error) {
 		if border.Sign, err = sealed.ReadKey(p.Sign); err == nil {
 			border.Seal, err = sealed.ReadKey(p.Seal)
 		}
-		switch old, duplicate := out[bearer.ForeignNeighbour(id.String())]; {
+		old, duplicate := out[bearer.ForeignNeighbour(id.String())]
+		badSignKey := border.Sign != nil && len(border.Sign) != 32
+		badSealKey := len(border.Seal) == 24 // ReadKey has refused all lengths but 16, 24 and 32
+		switch {
 		case err != nil:
 			return nil, fmt.Errorf("bundles: %s: %w", p.Name, err)
-		case border.Sign != nil && len(border.Sign) != 32 || len(border.Seal) == 24:
+		case badSignKey || badSealKey:
 			return nil, fmt.Errorf("bundles: %s: sign is a key of 32 octets, seal one of 16 or 32", p.Name)
 		case border.Sign != nil && bytes.Equal(border.Sign, border.Seal):
 			return nil, fmt.Errorf("bundles: %s: sign and seal must not be the same key", p.Name)
@@ -94,12 +97,14 @@ func (p Peer) profile(defaults transports.Profile) transports.Profile {
 }
 
 func (p Peer) tcpcl() (*tcpcl.Peer, error) {
-	peer := &tcpcl.Peer{Name: p.Name, Site: p.Site, Address: p.Address, Plain: p.Clear, Host: p.Host, Carries: p.Carries, Profile: p.profile(tcpcl.DefaultProfile())}
+	peer := &tcpcl.Peer{Name: p.Name, Site: p.Site, Address: p.Address, Plain: p.Clear, Host: p.Host,
+		Carries: p.Carries, Profile: p.profile(tcpcl.DefaultProfile())}
 	var err error
 	if peer.From, err = p.sourceRanges(); err != nil {
 		return nil, err
 	}
-	if peer.Node = bundle.Site(p.Site); p.Site == 0 {
+	peer.Node = bundle.Site(p.Site)
+	if !p.isOwnSite() {
 		if peer.Node, err = bundle.ParseEID(p.Node); err != nil {
 			return nil, err
 		}
@@ -121,6 +126,7 @@ func (p Peer) tcpcl() (*tcpcl.Peer, error) {
 func (p Peer) udpcl() *udpcl.Peer {
 	from, _ := p.sourceRanges()        // validated by check
 	node, _ := bundle.ParseEID(p.Node) // validated by check
-	return &udpcl.Peer{Name: p.Name, Node: node, Address: p.Address, From: from, Carries: p.Carries, Datagram: p.Datagram, Keepalive: p.Mapping,
+	return &udpcl.Peer{Name: p.Name, Node: node, Address: p.Address, From: from, Carries: p.Carries,
+		Datagram: p.Datagram, Keepalive: p.Mapping,
 		Profile: p.profile(udpcl.DefaultProfile())}
 }

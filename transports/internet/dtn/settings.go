@@ -26,10 +26,10 @@ type Peer struct {
 	Node     string        `yaml:"node"` // node ID of a foreign node
 	Site     fusion.Site   `yaml:"site"` // instead of Node, for a site of ours
 	Address  string        `yaml:"address"`
-	From     []string      `yaml:"from"`  // address ranges that it may connect from
-	Clear    bool          `yaml:"clear"` // allows unencrypted traffic
-	CA       string        `yaml:"ca"`    // file with the CA of its certificate
-	Host     string        `yaml:"host"`
+	From     []string      `yaml:"from"`     // address ranges that it may connect from
+	Clear    bool          `yaml:"clear"`    // allows unencrypted traffic
+	CA       string        `yaml:"ca"`       // file with the CA of its certificate
+	Host     string        `yaml:"host"`     // a DNS name that its certificate may have instead of a node ID
 	Carries  []fusion.Site `yaml:"carries"`  // the sites that it forwards bundles to
 	Rate     int64         `yaml:"rate"`     // bit/s
 	Datagram int           `yaml:"datagram"` // UDPCL: largest datagram in octets
@@ -38,6 +38,9 @@ type Peer struct {
 	Seal     string        `yaml:"seal"`     // file with the key for encrypting
 	Reports  bool          `yaml:"reports"`
 }
+
+// isOwnSite reports whether the peer is one of our sites and not a foreign node.
+func (p Peer) isOwnSite() bool { return p.Site != 0 }
 
 // Check reports invalid settings at a site. listens says whether the node has a port for other sites.
 func (b Settings) Check(here fusion.Site, listens bool) (errs []error) {
@@ -57,7 +60,7 @@ func (b Settings) Check(here fusion.Site, listens bool) (errs []error) {
 			bad("%v", err)
 			continue
 		}
-		if p.Site == 0 {
+		if !p.isOwnSite() {
 			id, _ := bundle.ParseEID(p.Node)
 			n := bearer.ForeignNeighbour(id.String())
 			// Foreign nodes are numbered by a hash of their ID, and two hashes collide once in 64 thousand.
@@ -80,6 +83,8 @@ func (p Peer) check(b Settings, here fusion.Site) error {
 	id, err := bundle.ParseEID(p.Node)
 	from, fromErr := p.sourceRanges()
 	udp := p.By == "udpcl"
+	foreign := p.Node != ""
+	datagramValid := p.Datagram == 0 || (p.Datagram >= 256 && p.Datagram <= 65507) // 0: the default
 	switch {
 	case p.Name == "":
 		return errors.New("it needs a name")
@@ -87,15 +92,15 @@ func (p Peer) check(b Settings, here fusion.Site) error {
 		return fmt.Errorf("by %q is not tcpcl or udpcl", p.By)
 	case udp && b.UDPCL == "":
 		return errors.New("bundles.udpcl is empty")
-	case (p.Site == 0) == (p.Node == ""):
+	case p.isOwnSite() == foreign:
 		return errors.New("a node or a site, one of the two")
-	case p.Site != 0 && (udp || p.Clear || len(p.Carries) > 0):
+	case p.isOwnSite() && (udp || p.Clear || len(p.Carries) > 0):
 		return errors.New("a site of ours speaks TCPCL with TLS, and carries for itself")
 	case p.Site > fusion.MaxSite || p.Site == here:
 		return fmt.Errorf("site %d is no other site", p.Site)
-	case p.Node != "" && (err != nil || id.NodeID() != id || id.IsNone()):
+	case foreign && (err != nil || id.NodeID() != id || id.IsNone()):
 		return fmt.Errorf("%q is no node ID", p.Node)
-	case p.Node != "" && id == bundle.Site(here):
+	case foreign && id == bundle.Site(here):
 		return errors.New("it has the node ID of this site")
 	case fromErr != nil:
 		return fromErr
@@ -103,11 +108,11 @@ func (p Peer) check(b Settings, here fusion.Site) error {
 		return errors.New("it needs an address, or where it comes from")
 	case udp && !p.Clear:
 		return errors.New("UDPCL is not encrypted: say clear: true")
-	case !udp && p.Node != "" && !p.Clear && p.CA == "":
+	case !udp && foreign && !p.Clear && p.CA == "":
 		return errors.New("it needs a ca, or clear: true")
-	case p.Site != 0 && (p.Sign != "" || p.Seal != "" || p.Reports):
+	case p.isOwnSite() && (p.Sign != "" || p.Seal != "" || p.Reports):
 		return errors.New("sign, seal and reports are for nodes of others")
-	case p.Rate < 0 || p.Datagram < 0 || p.Datagram > 65507 || p.Datagram > 0 && p.Datagram < 256:
+	case p.Rate < 0 || !datagramValid:
 		return errors.New("rate is bit/s, datagram 256 to 65507 octets")
 	}
 	if _, _, err := net.SplitHostPort(p.Address); p.Address != "" && err != nil {

@@ -20,6 +20,7 @@ func Config(c quic.Config) *quic.Config {
 	c.InitialPacketSize = MaxPacket
 	c.DisablePathMTUDiscovery = true // quic-go never goes back to smaller packets when a path shrinks
 	c.EnableDatagrams = true
+	// The tracer logs nothing. It tracks the datagrams that wait inside quic-go, for Ready.
 	c.Tracer = func(context.Context, bool, quic.ConnectionID) qlogwriter.Trace { return newGate() }
 	return &c
 }

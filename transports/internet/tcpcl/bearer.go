@@ -60,7 +60,7 @@ type Bearer struct {
 	pendingTotal int
 	up           func(transports.BundleLink)
 
-	conditions map[*Peer]condition
+	conditions map[*Peer]condition     // each peer's last fault, for the console
 	redial     map[*Peer]chan struct{} // signals that a peer has dialled us, and so is up
 	dialFailed map[*Peer]*atomic.Bool  // whether the last attempt to dial a peer failed
 }
@@ -202,7 +202,8 @@ func (b *Bearer) accept(ctx context.Context, conn net.Conn, running *sync.WaitGr
 	}
 	running.Go(func() {
 		defer b.releasePending(address)
-		b.handshake(ctx, conn, candidates, false)
+		const weDialled = false
+		b.handshake(ctx, conn, candidates, weDialled)
 	})
 }
 
@@ -222,7 +223,8 @@ func (b *Bearer) releasePending(from netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.pendingTotal--
-	if b.pending[from]--; b.pending[from] <= 0 {
+	b.pending[from]--
+	if b.pending[from] <= 0 {
 		delete(b.pending, from)
 	}
 }
@@ -237,7 +239,8 @@ func (b *Bearer) handshake(ctx context.Context, conn net.Conn, candidates []*Pee
 		b.cfg.Log.DebugContext(ctx, "a TCPCL contact came to no session", "remote", conn.RemoteAddr(), "error", err)
 		// Blame a peer only if we know which one it is. An incoming connection that just closes may be
 		// anybody's.
-		if ctx.Err() == nil && len(candidates) == 1 && (active || !errors.Is(err, errClosed)) {
+		peerKnown := len(candidates) == 1 && (active || !errors.Is(err, errClosed))
+		if ctx.Err() == nil && peerKnown {
 			b.setCondition(candidates[0], err)
 		}
 		return false
@@ -257,7 +260,9 @@ func (b *Bearer) register(s *session) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[key]; old != nil {
-		if !old.closing() && old.outgoing != s.outgoing && old.outgoing == (b.cfg.Self < old.peer.Site) {
+		bothDialled := old.outgoing != s.outgoing
+		oldDialledByLower := old.outgoing == (b.cfg.Self < old.peer.Site)
+		if !old.closing() && bothDialled && oldDialledByLower {
 			go refuseSession(s)
 			return false
 		}
@@ -274,7 +279,7 @@ func (b *Bearer) register(s *session) bool {
 		}
 	})
 	if s.peer.Site == foreignNode && !s.outgoing {
-		jobs.Poke(b.redial[s.peer])
+		jobs.Poke(b.redial[s.peer]) // the node is up, so dial it now for our own direction
 	}
 	s.start()
 	b.up(s)
@@ -309,7 +314,8 @@ func (b *Bearer) keepDialling(ctx context.Context, p *Peer) {
 		case <-b.redial[p]:
 			wait = b.cfg.Every
 		}
-		if retry.Stop(); ctx.Err() != nil {
+		retry.Stop()
+		if ctx.Err() != nil {
 			return
 		}
 	}
@@ -343,7 +349,8 @@ func (b *Bearer) dial(ctx context.Context, p *Peer) bool {
 	if err != nil && ctx.Err() == nil {
 		b.setCondition(p, fmt.Errorf("%w: %w", errSilent, err))
 	}
-	ok := err == nil && b.handshake(ctx, conn, []*Peer{p}, true)
+	const weDialled = true
+	ok := err == nil && b.handshake(ctx, conn, []*Peer{p}, weDialled)
 	b.dialFailed[p].Store(!ok)
 	return ok
 }

@@ -87,7 +87,8 @@ func (c *contact) negotiate(ctx context.Context) (*session, error) {
 func (c *contact) exchangeHeaders(ctx context.Context) error {
 	offerTLS, allowPlain := false, false
 	for _, p := range c.candidates {
-		offerTLS, allowPlain = offerTLS || !p.Plain, allowPlain || p.Plain
+		offerTLS = offerTLS || !p.Plain
+		allowPlain = allowPlain || p.Plain
 	}
 	ours := Contact{Version: Version}
 	if offerTLS {
@@ -134,7 +135,7 @@ func (c *contact) startTLS(ctx context.Context) error {
 	if c.active {
 		conf.ServerName = c.candidates[0].Host
 		if c.candidates[0].Site != foreignNode {
-			conf.ServerName = pki.NodeHost
+			conf.ServerName = pki.NodeHost // asks for the certificate that our sites show one another
 		}
 		conn = tls.Client(c.conn, conf)
 	}
@@ -165,10 +166,11 @@ func (c *contact) readInit() (Init, []byte, error) {
 			return Init{}, nil, err
 		}
 		if len(buf) == cap(buf) {
-			buf = append(buf, make([]byte, len(buf))...)[:len(buf)]
+			buf = append(buf, make([]byte, len(buf))...)[:len(buf)] // doubles the capacity
 		}
 		got, err := c.conn.Read(buf[len(buf):cap(buf)])
-		if buf = buf[:len(buf)+got]; err != nil && got == 0 {
+		buf = buf[:len(buf)+got]
+		if err != nil && got == 0 {
 			if refusedByTLS(err) {
 				return Init{}, nil, fmt.Errorf("%w: %w", errTLS, err)
 			}
@@ -200,11 +202,12 @@ const minSegment = 256
 func (c *contact) session(peer *Peer, mine, theirs Init, rest []byte) *session {
 	s := newSession(c.conn, peer, mine, theirs)
 	s.early = rest
-	s.outgoing, s.count, s.log, s.now = c.active, &c.bearer.count, c.bearer.cfg.Log, c.bearer.cfg.Now
+	s.outgoing = c.active
+	s.count, s.log, s.now = &c.bearer.count, c.bearer.cfg.Log, c.bearer.cfg.Now
 	s.sends = true
 	if !c.active && peer.Address != "" && peer.Site == foreignNode {
-		// The node may drop what we send on a connection that it dialled, as HDTN does if configured so. So
-		// we send there only while dialling the node fails.
+		// The node may drop what we send on a connection that it dialled, as NASA's bundle node HDTN does
+		// in some configurations. So we send there only while dialling the node fails.
 		s.fallback = c.bearer.dialFailed[peer].Load
 	}
 	s.profile = peer.Profile

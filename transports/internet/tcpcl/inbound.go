@@ -11,6 +11,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/jobs"
 )
 
+// Each received segment gets an answer, and s.answers keeps them in order. The answer to a bundle's last
+// segment becomes ready only when the relay has taken or refused the bundle (settle); later answers wait
+// behind it.
+
 // read handles messages until the session ends.
 func (s *session) read() {
 	buf := make([]byte, max(4096, len(s.early)))
@@ -119,7 +123,8 @@ func (s *session) handleMessage(m Message) error {
 func (s *session) handleTerm(m Term) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.termReceived || m.Flags&Reply != 0 && !s.termSent {
+	unaskedReply := m.Flags&Reply != 0 && !s.termSent
+	if s.termReceived || unaskedReply {
 		return s.unexpected(TermType, "a termination that answers none, or a second one")
 	}
 	s.termReceived = true
@@ -162,7 +167,8 @@ func (s *session) handleSegment(m Segment) error {
 		s.mu.Unlock()
 		return nil
 	}
-	a := &answer{ack: Ack{Flags: m.Flags, Transfer: m.Transfer, Length: in.length}, ready: m.Flags&End == 0 || in.dropped}
+	goesToRelay := m.Flags&End != 0 && !in.dropped
+	a := &answer{ack: Ack{Flags: m.Flags, Transfer: m.Transfer, Length: in.length}, ready: !goesToRelay}
 	s.answers = append(s.answers, a)
 	s.flushAnswers()
 	if a.ready {
@@ -199,12 +205,14 @@ func (s *session) assignSegment(m Segment) (reason RefuseReason, refuse bool, er
 	}
 	in := s.in
 	size := in.length + uint64(len(m.Data))
+	announced := in.total > 0 // the first segment gave the length
+	tooShort := size == 0 || (announced && size < in.total)
 	switch {
 	case in.refused:
 		return RefuseUnknown, true, nil
-	case in.total > 0 && size > in.total: // longer than announced
+	case announced && size > in.total:
 		return RefuseNotAcceptable, true, nil
-	case m.Flags&End != 0 && (size == 0 || in.total > 0 && size != in.total): // empty, or shorter than announced
+	case m.Flags&End != 0 && tooShort:
 		return RefuseNotAcceptable, true, nil
 	case max(size, in.total) <= s.mine.TransferMRU || in.dropped:
 		return 0, false, nil
@@ -215,8 +223,8 @@ func (s *session) assignSegment(m Segment) (reason RefuseReason, refuse bool, er
 	return 0, false, nil
 }
 
-// drop stops keeping a bundle that is too large. HDTN sends such bundles whatever our limit is, and can't
-// handle acknowledgements after a refusal.
+// drop stops keeping a bundle that is too large. NASA's bundle node HDTN sends such bundles whatever our
+// limit is, and can't handle acknowledgements after a refusal.
 func (s *session) drop(in *incoming) {
 	in.dropped, in.data = true, nil
 	s.count.RefusedHere.Add(1)
@@ -277,7 +285,8 @@ func (s *session) flushAnswers() {
 		}
 		n++
 	}
-	if s.answers = s.answers[n:]; len(s.answers) == 0 {
+	s.answers = s.answers[n:]
+	if len(s.answers) == 0 {
 		s.answers = nil // frees the memory
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // SendBundle implements transports.BundleLink.
 func (s *session) SendBundle(p bearer.Bundle) error {
-	if p.Answer != bearer.NoAnswer {
+	if p.Answer != bearer.NoAnswer { // p is no bundle, but the relay's answer to one that we received
 		s.settle(p)
 		return nil
 	}
@@ -83,7 +83,8 @@ func (s *session) write(m *Segment) error {
 	s.writeLock <- struct{}{}
 	defer func() { <-s.writeLock }()
 	s.mu.Lock()
-	s.buf, s.control = append(s.buf[:0], s.control...), s.control[:0]
+	s.buf = append(s.buf[:0], s.control...)
+	s.control = s.control[:0]
 	s.mu.Unlock()
 	if m != nil {
 		s.buf = m.Append(s.buf)
@@ -114,7 +115,8 @@ func (s *session) handleAck(m Ack) error {
 	case m.Length > uint64(o.written) || m.Length < o.acked:
 		return s.unexpected(AckType, "it acknowledges %d octets of %d of transfer %d", m.Length, o.written, m.Transfer)
 	}
-	if o.acked = m.Length; m.Length < uint64(o.total) {
+	o.acked = m.Length
+	if m.Length < uint64(o.total) {
 		return nil
 	}
 	s.finish(m.Transfer, o, bearer.Taken)
@@ -148,7 +150,7 @@ func (s *session) handleRefuse(m Refuse) error {
 func (s *session) finish(id uint64, o *outgoing, result bearer.Answer) {
 	delete(s.sent, id)
 	if s.termSent {
-		jobs.Poke(s.wake)
+		jobs.Poke(s.wake) // the session is ending, and may have waited only for this transfer
 	}
 	s.mu.Unlock()
 	defer s.mu.Lock()

@@ -75,7 +75,8 @@ type session struct {
 	early    []byte // octets that arrived after the SESS_INIT
 	outgoing bool
 	sends    bool // we may send bundles on it
-	// fallback is set for a session that is only a fallback. It carries our bundles while this returns true.
+	// fallback is set if a foreign node dialled this session and we dial that node too. It reports whether
+	// our dialling fails; only then does this session carry our bundles.
 	fallback func() bool
 	remote   string
 	profile  transports.Profile
@@ -109,7 +110,8 @@ type session struct {
 
 func newSession(conn net.Conn, peer *Peer, mine, theirs Init) *session {
 	return &session{
-		conn: conn, peer: peer, mine: mine, theirs: theirs, events: make(chan bearer.Bundle, 16), done: make(chan struct{}), wake: make(chan struct{}, 1),
+		conn: conn, peer: peer, mine: mine, theirs: theirs,
+		events: make(chan bearer.Bundle, 16), done: make(chan struct{}), wake: make(chan struct{}, 1),
 		writeLock: make(chan struct{}, 1), waiting: make(map[uint64]*answer), sent: make(map[uint64]*outgoing),
 	}
 }
@@ -126,7 +128,7 @@ func (s *session) Neighbour() fusion.Site { return s.peer.Neighbour() }
 
 // Carries implements transports.BundleLink.
 func (s *session) Carries() []fusion.Site {
-	if !s.sends || s.fallback != nil && !s.fallback() {
+	if !s.sends || (s.fallback != nil && !s.fallback()) {
 		return nil
 	}
 	return s.peer.Carries
@@ -149,6 +151,7 @@ func (s *session) Done() <-chan struct{} { return s.done }
 
 // ReceiveBundle implements transports.BundleLink.
 func (s *session) ReceiveBundle(ctx context.Context) (bearer.Bundle, error) {
+	// Waiting events are returned first, even if the session has ended.
 	select {
 	case p := <-s.events:
 		return p, nil
@@ -274,7 +277,9 @@ func (s *session) flush() {
 
 // finished reports whether both ends have ended the session and no transfer is left. The caller holds mu.
 func (s *session) finished() bool {
-	return s.termSent && s.termReceived && s.in == nil && len(s.answers) == 0 && len(s.sent) == 0 && len(s.control) == 0
+	receivingDone := s.in == nil && len(s.answers) == 0
+	sendingDone := len(s.sent) == 0 && len(s.control) == 0
+	return s.termSent && s.termReceived && receivingDone && sendingDone
 }
 
 // checkTimers sends a keepalive if it is due. It ends the session if a bundle has waited too long for its

@@ -20,7 +20,9 @@ func (b *Bearer) tlsConfig(candidates []*Peer) *tls.Config {
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 			return b.certificate(candidates[0].Site != foreignNode), nil
 		},
-		MinVersion: tls.VersionTLS13, ClientAuth: tls.RequireAnyClientCert, SessionTicketsDisabled: true, InsecureSkipVerify: true, Time: b.cfg.Now,
+		MinVersion: tls.VersionTLS13, ClientAuth: tls.RequireAnyClientCert, SessionTicketsDisabled: true,
+		InsecureSkipVerify: true, // VerifyConnection checks the certificate instead
+		Time:               b.cfg.Now,
 		VerifyConnection: func(cs tls.ConnectionState) error {
 			if slices.ContainsFunc(candidates, func(p *Peer) bool { return !p.Plain && b.verifyChain(p, cs) == nil }) {
 				return nil
@@ -31,7 +33,7 @@ func (b *Bearer) tlsConfig(candidates []*Peer) *tls.Config {
 }
 
 // certificate returns our certificate. Our own sites get the node's usual one, and ask for it by the host
-// name of our nodes. Foreign nodes get one without names that they don't know.
+// name of our nodes. Foreign nodes get cfg.Named, which has only our node ID: they reject other names.
 func (b *Bearer) certificate(forOwnSite bool) *tls.Certificate {
 	get := b.cfg.Named
 	if forOwnSite {
@@ -77,11 +79,12 @@ func (b *Bearer) identify(candidates []*Peer, node string, state *tls.Connection
 	if err != nil {
 		return nil, fusion.E(fusion.NotAllowed, "tcpcl_node", "%q is no node ID", node)
 	}
+	withoutTLS := state == nil
 	for _, p := range candidates {
-		if p.Node != id || p.Plain != (state == nil) {
+		if p.Node != id || p.Plain != withoutTLS {
 			continue
 		}
-		if state == nil {
+		if withoutTLS {
 			return p, nil
 		}
 		if err := b.verifyChain(p, *state); err != nil {

@@ -77,7 +77,8 @@ func (b *Bearer) Peers() (list []transports.GatewayState) {
 		st := transports.GatewayState{Name: p.Name, Kind: "dtn", Device: p.Node.String(), Port: "udp " + p.Address,
 			Bars: unknownBars, Up: b.links[p] != nil}
 		if a := b.away[p]; a != nil {
-			st.Up, st.Since, st.Fault, st.Why = false, a.since, transports.FaultNoAnswer, "no bundle node listens at its address"
+			st.Up, st.Since = false, a.since
+			st.Fault, st.Why = transports.FaultNoAnswer, "no bundle node listens at its address"
 		}
 		if st.Fault == "" && p.Address != "" && !b.cfg.Dials() {
 			st.Kind = "" // another node of the site sends to it, and reports it

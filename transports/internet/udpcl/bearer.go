@@ -76,8 +76,8 @@ type Bearer struct {
 
 	mu    sync.Mutex
 	links map[*Peer]*link
-	gates map[*Peer]*gate
-	away  map[*Peer]*absence
+	gates map[*Peer]*gate    // rate limit and reassembly of what each peer sends
+	away  map[*Peer]*absence // peers that ICMP has reported as unreachable
 }
 
 // New makes a Bearer.
@@ -144,7 +144,8 @@ func (b *Bearer) maintainLinks(ctx context.Context, up func(transports.BundleLin
 		now := b.cfg.Now()
 		b.markUnreachable(unreachable(b.conn), now)
 		for _, p := range b.cfg.Peers {
-			b.maintainLink(ctx, p, p.Address != "" && b.cfg.Dials() && b.reachable(p, now), up)
+			sends := p.Address != "" && b.cfg.Dials() && b.reachable(p, now)
+			b.maintainLink(ctx, p, sends, up)
 		}
 		select {
 		case <-ticker.C:
@@ -159,6 +160,7 @@ func (b *Bearer) maintainLinks(ctx context.Context, up func(transports.BundleLin
 	}
 }
 
+// maintainLink makes a new link if the peer has no open one, or if its link must start or stop sending.
 func (b *Bearer) maintainLink(ctx context.Context, p *Peer, sends bool, up func(transports.BundleLink)) {
 	b.mu.Lock()
 	old := b.links[p]

@@ -68,7 +68,7 @@ func Parse(b []byte) (Packet, error) {
 			return p, nil
 		case first == bundleV6:
 			return p, ErrOld
-		case first >= minDTLSRecord && first <= maxDTLSRecord || first >= minDTLSUnified && first <= maxDTLSUnified:
+		case first >= minDTLSRecord && first <= maxDTLSRecord, first >= minDTLSUnified && first <= maxDTLSUnified:
 			return p, ErrDTLS
 		case first >= minCBORArray && first <= maxCBORArray:
 			p.Bundle = b
@@ -115,9 +115,10 @@ func (p *Packet) readExtensions(mode cbor.DecMode, b []byte) ([]byte, error) {
 	return rest, nil
 }
 
+// parseTransfer reads the CBOR array [transfer, data] or [transfer, total, offset, data].
 func parseTransfer(mode cbor.DecMode, raw cbor.RawMessage) (s Segment, err error) {
 	var fields []cbor.RawMessage
-	if err := mode.Unmarshal(raw, &fields); err != nil || len(fields) != 2 && len(fields) != 4 {
+	if err := mode.Unmarshal(raw, &fields); err != nil || (len(fields) != 2 && len(fields) != 4) {
 		return s, ErrMalformed
 	}
 	s.Whole = len(fields) == 2
@@ -126,15 +127,19 @@ func parseTransfer(mode cbor.DecMode, raw cbor.RawMessage) (s Segment, err error
 		into = []any{&s.Transfer, &s.Data}
 	}
 	for i, f := range fields {
-		// The last field must be a byte string, the others unsigned integers.
-		if len(f) == 0 || i == len(fields)-1 && f[0]>>5 != cborBytes || i < len(fields)-1 && f[0]>>5 != cborUint {
+		majorType := byte(cborUint)
+		if i == len(fields)-1 {
+			majorType = cborBytes
+		}
+		if len(f) == 0 || f[0]>>5 != majorType {
 			return s, ErrMalformed
 		}
 		if err := mode.Unmarshal(f, into[i]); err != nil {
 			return s, ErrMalformed
 		}
 	}
-	if len(s.Data) == 0 || !s.Whole && (s.Offset > s.Total || uint64(len(s.Data)) > s.Total-s.Offset) {
+	beyondEnd := s.Offset > s.Total || uint64(len(s.Data)) > s.Total-s.Offset
+	if len(s.Data) == 0 || (!s.Whole && beyondEnd) {
 		return s, ErrMalformed
 	}
 	return s, nil

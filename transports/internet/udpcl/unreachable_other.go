@@ -7,6 +7,8 @@ import (
 	"net/netip"
 )
 
+// ICMP errors are read only on Linux. Elsewhere peers always count as reachable.
+
 func askForErrors(*net.UDPConn) {}
 
 func unreachable(*net.UDPConn) []netip.AddrPort { return nil }
