@@ -66,7 +66,8 @@ type BundleLink interface {
 	// Outgoing reports whether this end dialled.
 	Outgoing() bool
 	// SendBundle sends a bundle under a transfer number that the caller chooses, and returns when there is room
-	// for the next one. If p is an answer to a received bundle, it doesn't wait. The caller may reuse p.
+	// for the next one. Instead of a bundle, p may be the answer that accepts or refuses a received bundle;
+	// then SendBundle doesn't wait. The caller may reuse p.
 	SendBundle(p bearer.Bundle) error
 	// ReceiveBundle returns the next received bundle, with a number for the answer, or the answer to a sent
 	// one.
@@ -99,7 +100,8 @@ type Live interface {
 }
 
 // Pictures may be implemented by a Link with Live. It is a second queue for datagrams, behind all speech and
-// before everything that is less urgent than flash. The other end gets them by ReceiveLive.
+// before everything that is less urgent than the precedence fusion.Flash. The other end gets them by
+// ReceiveLive.
 type Pictures interface {
 	// SendPictures sends a datagram of at most Profile().Live.Size octets. It never waits. It returns false
 	// while others are waiting. The caller then offers the datagram again, or a newer one. The caller may

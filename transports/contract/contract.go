@@ -114,15 +114,15 @@ func bothWays(t *testing.T, pair Pair) {
 func allLevelsInOrder(t *testing.T, pair Pair) {
 	a, b := pair(t)
 	for i := range 10 {
-		for level := fusion.Routine; ; level-- {
+		for level := fusion.Routine; ; level-- { // a smaller value is more urgent
 			send(t, a, level, []byte{byte(level), byte(i)})
 			if level == fusion.FlashOverride {
 				break
 			}
 		}
 	}
-	next := make(map[byte]byte)
-	for range 50 {
+	next := make(map[byte]byte) // by level: the number of the frame that must come next
+	for range 50 {              // 10 frames of each of the 5 levels
 		f := receive(t, b)
 		if len(f) != 2 || next[f[0]] != f[1] {
 			t.Fatalf("level %d: %d instead of %d", f[0], f[1], next[f[0]])
@@ -222,7 +222,7 @@ func live(t *testing.T, pair Pair) {
 		t.Fatal("the profile has a live rate, but the link doesn't implement transports.Live")
 	}
 	senderDone := make(chan struct{})
-	go func() {
+	go func() { // fills the link with frames that nobody receives
 		defer close(senderDone)
 		frame := make([]byte, a.Profile().Frame)
 		for n := 0; n < 64<<20 && a.Send(fusion.Routine, frame) == nil; n += len(frame) {

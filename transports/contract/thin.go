@@ -40,7 +40,10 @@ func thinKnowsEachOther(t *testing.T, pair ThinPair) {
 	if a.Neighbour() == b.Neighbour() || !a.Neighbour().Valid() || !b.Neighbour().Valid() {
 		t.Errorf("%d and %d", a.Neighbour(), b.Neighbour())
 	}
-	if p := a.Profile(); p.Name == "" || p.Rate <= 0 || p.Frame < MinPacket || p.Period < 0 || p.Packet != 0 || p.Live.Rate != 0 {
+	p := a.Profile()
+	usable := p.Name != "" && p.Rate > 0 && p.Frame >= MinPacket && p.Period >= 0
+	// A thin bearer gives its packet size in Frame, leaves Packet unset, and carries no live speech.
+	if !usable || p.Packet != 0 || p.Live.Rate != 0 {
 		t.Errorf("%+v", p)
 	}
 	if a.Remote() == "" {

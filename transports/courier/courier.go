@@ -15,6 +15,9 @@ import (
 	"github.com/guantong-net/guantong/fusion/state/command"
 )
 
+// A courier file is the line Magic, followed by packets, each with its length in front. A packet is signed by
+// the sending site, and its bundles are encrypted for one receiving site with that site's X25519 ("box") key.
+
 // Magic is the first line of a file.
 const Magic = "guantong-courier/1\n"
 
@@ -201,8 +204,8 @@ func (r *Reader) Next() (Header, Packet, error) {
 	if r.next == 1 {
 		r.first = h
 	}
-	// Packets must be consecutive and belong to the same file.
-	if h.Number != r.next || h.Set != r.first.Set || h.From != r.first.From || h.At != r.first.At {
+	sameFile := h.Set == r.first.Set && h.From == r.first.From && h.At == r.first.At
+	if h.Number != r.next || !sameFile {
 		return h, p, ErrBad
 	}
 	r.next++

@@ -35,6 +35,7 @@ func Describe(path string, out io.Writer) error {
 			octets[h.Dest] += len(p.Sealed)
 			continue
 		}
+		// The file is at its end, or damaged from here on. Either way, print what was read.
 		fmt.Fprintf(out, "from site %d, %s\n", first.From, time.UnixMilli(first.At).Format(time.DateTime))
 		for _, s := range slices.Sorted(maps.Keys(count)) {
 			if s == endOfFile {

@@ -76,8 +76,11 @@ type Batch struct {
 	buf    *bufio.Writer
 	writer *Writer
 	octets int64
-	ready  [][2]string // complete files: the temporary name and the final one
+	ready  []readyFile
 }
+
+// readyFile has the paths of a complete file that Close will rename.
+type readyFile struct{ temporary, final string }
 
 // Batch begins a batch for a site.
 func (o Outlet) Batch(to fusion.Site) *Batch { return &Batch{outlet: o, to: to} }
@@ -115,7 +118,7 @@ func (b *Batch) begin() (err error) {
 
 // end completes a file. It keeps its temporary name until Close.
 func (b *Batch) end() error {
-	// Other users may read the file, since the gateway runs as one and the content is encrypted.
+	// Other users may read the file, since the gateway runs as another user and the content is encrypted.
 	err := errors.Join(b.writer.Close(), b.buf.Flush(), b.file.Chmod(0o644), b.file.Sync(), b.file.Close())
 	b.writer = nil
 	if err != nil {
@@ -126,7 +129,7 @@ func (b *Batch) end() error {
 	random := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(b.file.Name()), newPrefix), partSuffix)
 	name := fmt.Sprintf("gt-%d-%d-%s-%04d-%s%s", b.outlet.From, b.to, strings.ReplaceAll(at, ".", ""), len(b.ready),
 		random, Suffix)
-	b.ready = append(b.ready, [2]string{b.file.Name(), filepath.Join(b.outlet.Dir, name)})
+	b.ready = append(b.ready, readyFile{b.file.Name(), filepath.Join(b.outlet.Dir, name)})
 	return nil
 }
 
@@ -139,7 +142,7 @@ func (b *Batch) Close() (files int, err error) {
 		}
 	}
 	for i, f := range b.ready {
-		if err := os.Rename(f[0], f[1]); err != nil {
+		if err := os.Rename(f.temporary, f.final); err != nil {
 			b.ready = b.ready[i:]
 			return i, errors.Join(err, b.Drop())
 		}
@@ -158,7 +161,7 @@ func (b *Batch) Drop() error {
 		b.writer = nil
 	}
 	for _, f := range b.ready {
-		errs = append(errs, os.Remove(f[0]))
+		errs = append(errs, os.Remove(f.temporary))
 	}
 	b.ready = nil
 	return errors.Join(errs...)
@@ -217,7 +220,8 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 	present := make(map[string]bool, len(found))
 	for _, f := range found {
 		info, err := f.Info()
-		if err != nil || !info.Mode().IsRegular() || strings.HasPrefix(f.Name(), ".") || strings.HasSuffix(f.Name(), partSuffix) {
+		temporary := strings.HasPrefix(f.Name(), ".") || strings.HasSuffix(f.Name(), partSuffix)
+		if err != nil || !info.Mode().IsRegular() || temporary {
 			continue
 		}
 		present[f.Name()] = true
@@ -236,6 +240,8 @@ func (in *Inlet) Look(now time.Time) (s Seen) {
 	return s
 }
 
+// consider imports a file that is unchanged since the last look. An incomplete file is tried again when it
+// has grown, and a last time when Patience is over.
 func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen) {
 	if x, done := in.stuck[name]; done && x.size == info.Size() && x.modTime.Equal(info.ModTime()) {
 		return
@@ -263,12 +269,13 @@ func (in *Inlet) consider(name string, info fs.FileInfo, now time.Time, s *Seen)
 		err = in.archive(name, takenDir, in.Keep)
 	case Refused:
 		s.Refused++
-		err = in.archive(name, refusedDir, true)
+		const alwaysKeep = true
+		err = in.archive(name, refusedDir, alwaysKeep)
 	case Cut:
 		x.tried = true
 		in.seen[name] = x
 		s.Waiting++
-		importErr = nil
+		importErr = nil // not a fault yet: the rest may still come
 	case Later:
 		s.Waiting++
 	}

@@ -43,7 +43,8 @@ type GapDeps struct {
 	Log     *slog.Logger
 }
 
-// Gap runs this node's one-way directory (网闸). The methods Contacts and Amend may be called on a nil Gap.
+// Gap runs this node's one-way directory: a device (网闸) carries its files into another network, and reports
+// nothing back. The methods Contacts and Amend may be called on a nil Gap.
 type Gap struct {
 	deps  GapDeps
 	began time.Time
@@ -152,7 +153,8 @@ func (g *Gap) writeFor(ctx context.Context, to fusion.Site, now time.Time) error
 func (g *Gap) noteWriteError(ctx context.Context, to fusion.Site, err error) {
 	reason := ""
 	if err != nil && ctx.Err() == nil {
-		if reason = fusion.ReasonOf(err); fusion.FaultOf(err) == fusion.Broken || reason == "" {
+		reason = fusion.ReasonOf(err)
+		if fusion.FaultOf(err) == fusion.Broken || reason == "" {
 			reason = "unwritable"
 		}
 	}
@@ -189,7 +191,7 @@ func (g *Gap) noteImportError(ctx context.Context, seen Seen) {
 	if text != "" && text != g.importError && ctx.Err() == nil {
 		g.deps.Log.WarnContext(ctx, "a file of the one-way directory was not taken", "error", seen.Trouble)
 	}
-	if text != "" || seen.Taken > 0 {
+	if text != "" || seen.Taken > 0 { // an error stays until another one comes or a file is imported
 		g.importError = text
 	}
 }
@@ -202,7 +204,8 @@ func (g *Gap) importFile(ctx context.Context, path string) (Verdict, error) {
 		g.deps.Log.InfoContext(ctx, "taken from the one-way directory", "file", filepath.Base(path), "what", summary)
 		return Taken, nil
 	case errors.Is(err, ErrCut), errors.Is(err, ErrBad), errors.Is(err, ErrNoFile) && lacksMagic(path):
-		return Cut, err // some programs create the whole file empty, then copy into it
+		// A damaged file counts as incomplete too: some programs create it at full size, then copy into it.
+		return Cut, err
 	case ctx.Err() != nil, fault == fusion.Full, fault == fusion.Busy, fault == fusion.CutOff, fault == fusion.Broken:
 		return Later, err
 	}
@@ -224,9 +227,11 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, to := range g.sites {
+		const precedences = int(fusion.Routine) + 1
 		trouble := g.trouble[to]
-		link := relay.LinkStatus{Bearer: GapBearer, Remote: g.out.Dir, Since: state.Millis(g.began.UnixMilli()), Ready: trouble == "", OneWay: true, Trouble: trouble,
-			Queue: make([]queue.Queue, int(fusion.Routine)+1), Drains: make([]int64, int(fusion.Routine)+1)}
+		link := relay.LinkStatus{Bearer: GapBearer, Remote: g.out.Dir, Since: state.Millis(g.began.UnixMilli()),
+			Ready: trouble == "", OneWay: true, Trouble: trouble,
+			Queue: make([]queue.Queue, precedences), Drains: make([]int64, precedences)}
 		i := slices.IndexFunc(list, func(c relay.Contact) bool { return c.Site == to })
 		if i < 0 {
 			i = len(list)
@@ -239,7 +244,7 @@ func (g *Gap) Contacts(list []relay.Contact) []relay.Contact {
 
 // Amend adds the directory to a message's route if the message was written there.
 func (g *Gap) Amend(to fusion.Site, w *relay.Way) {
-	if g == nil || g.turns[to] == nil || w.Handed != 0 {
+	if g == nil || g.turns[to] == nil || w.Handed != 0 { // Handed: the neighbour that has the message already
 		return
 	}
 	g.mu.Lock()

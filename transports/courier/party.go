@@ -17,8 +17,8 @@ import (
 
 // Authority has the keys of a Party. *pki.Authority implements it.
 type Authority interface {
-	LetterKey() (ed25519.PrivateKey, error)
-	BoxKey() (*ecdh.PrivateKey, error)
+	LetterKey() (ed25519.PrivateKey, error) // signs our files
+	BoxKey() (*ecdh.PrivateKey, error)      // decrypts the files for us
 }
 
 // Party is a site or a field terminal that exchanges files with others.
@@ -84,7 +84,9 @@ func (p Party) importPacket(ctx context.Context, from fusion.Site, packet *Packe
 		return err
 	}
 	got, err := p.Import(ctx, from, bundles)
-	sum.Taken, sum.Known, sum.Contents = sum.Taken+got.Taken, sum.Known+got.Known, sum.Contents+got.Contents
+	sum.Taken += got.Taken
+	sum.Known += got.Known
+	sum.Contents += got.Contents
 	for reason, n := range got.Rejected {
 		sum.Rejected[reason] += n
 	}

@@ -9,17 +9,18 @@ import (
 	"github.com/guantong-net/guantong/fusion/input/yamlfile"
 )
 
-// GapSettings are the section "gap" of the configuration file: the one-way directory (网闸).
+// GapSettings are the section "gap" of the configuration file: the one-way directory, whose files a device
+// (网闸) carries into another network.
 type GapSettings struct {
 	Out     string        `yaml:"out"`     // directory for outgoing files
 	Sites   []fusion.Site `yaml:"sites"`   // their destinations
 	In      string        `yaml:"in"`      // directory of incoming files
-	Keep    bool          `yaml:"keep"`    // see Inlet
-	Gather  time.Duration `yaml:"gather"`  // see Turns
-	Largest yamlfile.Size `yaml:"largest"` // see Outlet
-	Most    yamlfile.Size `yaml:"most"`    // see Outlet
-	Again   time.Duration `yaml:"again"`   // see Turns
-	Times   int           `yaml:"times"`   // see Turns
+	Keep    bool          `yaml:"keep"`    // keep imported files instead of deleting them
+	Gather  time.Duration `yaml:"gather"`  // how long less urgent letters are collected to share a file
+	Largest yamlfile.Size `yaml:"largest"` // approximate maximum size of a file
+	Most    yamlfile.Size `yaml:"most"`    // writing stops when this much waits in Out
+	Again   time.Duration `yaml:"again"`   // time until an unacknowledged letter is first repeated
+	Times   int           `yaml:"times"`   // maximum number of repetitions
 }
 
 // Check reports invalid settings at a site. listens says whether the node has a port for other sites. The

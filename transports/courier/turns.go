@@ -40,7 +40,9 @@ func (t *Turns) Begin(now time.Time) {
 	if t.letters == nil {
 		t.letters, t.contents = make(map[queue.Key]writeHistory), make(map[queue.Hash]writeHistory)
 	}
-	t.now, t.sendGathered = now, now.Sub(t.lastGatheredAt) >= t.Gather || now.Before(t.lastGatheredAt)
+	t.now = now
+	clockSetBack := now.Before(t.lastGatheredAt)
+	t.sendGathered = now.Sub(t.lastGatheredAt) >= t.Gather || clockSetBack
 	t.onWritten, t.seen = nil, make(map[queue.Key]bool)
 }
 
@@ -59,36 +61,40 @@ func (t *Turns) next(x writeHistory, mark uint64) writeHistory {
 	return writeHistory{mark: mark, count: x.count + 1, last: t.now}
 }
 
-// Letter implements relay.Selection.
+// Letter implements relay.Selection. It reports whether to write a letter now.
 func (t *Turns) Letter(x queue.Letter) bool {
 	t.seen[x.Key] = true
 	was := t.letters[x.Key]
 	if x.Kind == op.AckLetter && x.Mark == 0 { // acknowledges nothing: only a sign of life
 		return false
 	}
-	// Skip a letter that isn't due, or that is less urgent than immediate and still being gathered.
-	if !t.due(was, x.Mark) || !t.sendGathered && x.Precedence > fusion.Immediate {
+	urgent := x.Precedence <= fusion.Immediate // a smaller value is more urgent
+	stillGathering := !urgent && !t.sendGathered
+	if !t.due(was, x.Mark) || stillGathering {
 		return false
 	}
 	t.onWritten = append(t.onWritten, func() { t.letters[x.Key] = t.next(was, x.Mark) })
 	return true
 }
 
-// Content implements relay.Selection.
+// Content implements relay.Selection. It reports whether to write an attachment or a recording now.
 func (t *Turns) Content(hash queue.Hash, _ int64) bool {
 	was := t.contents[hash]
-	if !t.due(was, 0) {
+	const onlyVersion = 0 // a content never changes
+	if !t.due(was, onlyVersion) {
 		return false
 	}
-	t.onWritten = append(t.onWritten, func() { t.contents[hash] = t.next(was, 0) })
+	t.onWritten = append(t.onWritten, func() { t.contents[hash] = t.next(was, onlyVersion) })
 	return true
 }
 
-// Lacks implements relay.Selection.
+// Lacks implements relay.Selection. It reports whether to write the list of the contents that we lack. mark
+// is the list's version, and 0 for an empty list.
 func (t *Turns) Lacks(mark uint64) bool {
 	was := t.missingList
-	// Skip an unchanged list if it is empty or not due again. The list goes only with the gathered letters.
-	if was.mark == mark && (mark == 0 || !t.due(was, mark)) || !t.sendGathered {
+	unchanged, empty := was.mark == mark, mark == 0
+	nothingToSay := unchanged && (empty || !t.due(was, mark))
+	if nothingToSay || !t.sendGathered { // the list goes only with the gathered letters
 		return false
 	}
 	t.onWritten = append(t.onWritten, func() { t.missingList = t.next(was, mark) })

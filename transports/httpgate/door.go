@@ -56,7 +56,8 @@ func NewDoor(tokenFile string, perSecond int) (*Door, error) {
 // ReadSecret reads a secret from a file, and rejects one that is short enough to guess.
 func ReadSecret(file string) (string, error) {
 	secret, err := transports.PasswordIn(file)
-	if secret = strings.TrimSpace(strings.TrimPrefix(secret, "\ufeff")); err == nil && len(secret) < minToken {
+	secret = strings.TrimSpace(strings.TrimPrefix(secret, "\ufeff")) // without a byte order mark
+	if err == nil && len(secret) < minToken {
 		err = fmt.Errorf("%s has fewer than %d characters; \"openssl rand -hex 24\" makes a good secret", file, minToken)
 	}
 	return secret, err
@@ -141,7 +142,7 @@ func Status(err error) int {
 		return http.StatusTooManyRequests
 	case errors.Is(err, errTooLarge):
 		return http.StatusRequestEntityTooLarge
-	case Passing(err):
+	case Passing(err): // temporary
 		return http.StatusServiceUnavailable
 	case fusion.FaultOf(err) == fusion.NotFound:
 		return http.StatusNotFound

@@ -56,8 +56,8 @@ func (h *Health) State() transports.GatewayState {
 func (h *Health) Result(err error) {
 	switch {
 	case err == nil:
-		h.Fail("", "")
-	case Passing(err):
+		h.Fail("", "") // no fault: the gateway is up
+	case Passing(err): // temporary
 		h.Fail(transports.FaultNoAnswer, fusion.DetailOf(err))
 	default:
 		h.Fail(transports.FaultRefused, fusion.DetailOf(err))
@@ -76,10 +76,11 @@ func (h *Health) Fail(fault, why string) {
 	default:
 		h.log.Warn("a gateway does not work", "fault", fault, "why", why)
 	}
-	if s.Up != (fault == "") {
+	up := fault == ""
+	if s.Up != up {
 		s.Since = time.Now()
 	}
-	s.Up, s.Fault, s.Why = fault == "", fault, fusion.Shorten(why, maxWhy)
+	s.Up, s.Fault, s.Why = up, fault, fusion.Shorten(why, maxWhy)
 }
 
 // Refused counts an input or a message that couldn't be used, and shows the last one with its cause.

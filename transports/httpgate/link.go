@@ -40,10 +40,11 @@ func (l Link) Run(ctx context.Context) error {
 // Post posts one message, and counts it as sent or refused.
 func (l Link) Post(ctx context.Context, header http.Header, body []byte) error {
 	answer, err := l.Client.Post(ctx, header, body)
+	// A temporary (Passing) error is kept whatever the body says, so that the caller tries again.
 	if message, refused := RefusalIn(answer.Body); refused && !Passing(err) {
 		err = fusion.E(fusion.BadRequest, "peer_refused", "%s refused: %s", l.Client.Host(), l.Client.Quote(message))
 	}
-	err = cmp.Or(l.Client.WebPage(answer), err)
+	err = cmp.Or(l.Client.WebPage(answer), err) // a redirect or a log-in page means that nothing arrived
 	l.Sent(ctx, err)
 	return err
 }
@@ -59,7 +60,7 @@ func RefusalIn(body []byte) (message string, refused bool) {
 	_ = json.Unmarshal([]byte(text), &answer) // other answers leave the fields empty
 	message = cmp.Or(answer.Errmsg, answer.Msg, answer.Message)
 	value := func(field json.RawMessage) string { return strings.ToLower(strings.Trim(string(field), `"`)) }
-	if code := value(answer.Errcode); strings.Trim(code, "0") != "" && code != "null" {
+	if code := value(answer.Errcode); strings.Trim(code, "0") != "" && code != "null" { // present and not zero
 		return "errcode " + code + " " + message, true
 	}
 	if code, _ := strconv.Atoi(value(answer.Code)); code >= 400 && code < 600 {

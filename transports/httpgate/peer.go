@@ -23,7 +23,7 @@ type Peer struct {
 func (p Peer) Check() error {
 	u, err := url.Parse(p.URL)
 	switch {
-	case err != nil || u.Hostname() == "" || u.Scheme != "https" && u.Scheme != "http":
+	case err != nil || u.Hostname() == "" || (u.Scheme != "https" && u.Scheme != "http"):
 		err = errors.New("url: write an address such as https://host/path")
 	case u.User != nil:
 		err = errors.New("url: it must not contain a password; use token_file")
@@ -36,7 +36,8 @@ func (p Peer) Check() error {
 // allowsScheme allows https, and http only to this machine or if Plain is set.
 func (p Peer) allowsScheme(u *url.URL) bool {
 	ip, _ := netip.ParseAddr(u.Hostname())
-	return u.Scheme == "https" || u.Scheme == "http" && (p.Plain || ip.IsLoopback() || u.Hostname() == "localhost")
+	plainAllowed := p.Plain || ip.IsLoopback() || u.Hostname() == "localhost"
+	return u.Scheme == "https" || (u.Scheme == "http" && plainAllowed)
 }
 
 // CheckName reports a gateway's name that can't be the last part of a path.

@@ -9,9 +9,10 @@ import (
 )
 
 var (
-	// The body decides, because many receivers label a plain "ok" as text/html.
+	// htmlMark matches tags of a web page, such as "<html>", "<form " or "<meta http-equiv". The body decides
+	// instead of the Content-Type, because many receivers label a plain "ok" as text/html.
 	htmlMark = regexp.MustCompile(`(?i)<(!doctype\s+html|html|script|form|i?frame)[\s>]|<meta\s[^>]*http-equiv`)
-	// A page that only says "ok" or "success" is an acknowledgement.
+	// A page that only says "ok" or "success" is an acknowledgement: "<html><body>OK</body></html>".
 	okPage = regexp.MustCompile(`(?i)^(</?(!doctype html|html|body|h1|p)>|\s)*(ok|success)(</(html|body|h1|p)>|\s)*$`)
 )
 
