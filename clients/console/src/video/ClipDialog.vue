@@ -18,14 +18,17 @@ const { t } = useI18n()
 const from = ref(toField(now.value - 3600e3))
 const to = ref(toField(now.value + 60e3))
 const nodeRecordings = ref<VideoRecording[]>()
+/** The nodes that didn't answer. Their recordings are missing from the list. */
 const unreached = ref<string[]>([])
 /** The cursor of the next page, if there are older recordings. */
 const next = ref<string>()
 const deviceClips = ref<VideoClip[]>()
 const busy = ref(false)
-const shown = ref<{ r: VideoRecording; url: string }>()
+const shown = ref<{ recording: VideoRecording; url: string }>()
+/** now: the source is being recorded. asked: a user has started the recording by hand. */
 const recordState = ref<RecordState>()
 const path = `/video/sources/${props.source.id}`
+/** A source's powers are its capabilities. 'records': the device has recordings of its own. */
 const showDeviceClips = computed(() => props.source.powers?.includes('records') && session.has('replay_all'))
 const showNodes = computed(() => nodeRecordings.value?.some((r) => r.node) && (session.site?.nodes?.length ?? 0) > 1)
 
@@ -42,7 +45,8 @@ let listed: { from?: number; to?: number } = {}
 async function loadOlder(): Promise<void> { busy.value = true; await attempt(() => list(listed, next.value)); busy.value = false }
 async function search(): Promise<void> {
   busy.value = true
-  const times = listed = { from: fromField(from.value), to: fromField(to.value) }
+  const times = { from: fromField(from.value), to: fromField(to.value) }
+  listed = times
   await Promise.all([
     attempt(() => list(times)),
     showDeviceClips.value
@@ -53,6 +57,7 @@ async function search(): Promise<void> {
   ])
   busy.value = false
 }
+/** Has the device replay a clip, as a new source on the wall. */
 async function play(c: VideoClip): Promise<void> {
   busy.value = true
   const opened = await attempt(async () => {
@@ -73,18 +78,21 @@ const filePath = (r: VideoRecording): string =>
 async function show(r: VideoRecording): Promise<void> {
   await attempt(async () => {
     const url = await mediaURL(filePath(r))
-    release(unmounted ? url : shown.value?.url)
-    if (!unmounted) shown.value = { r, url }
+    if (unmounted) { release(url); return } // the dialog was closed while the file loaded
+    release(shown.value?.url)
+    shown.value = { recording: r, url }
   })
 }
 let unmounted = false
 onUnmounted(() => { unmounted = true; release(shown.value?.url) })
+/** Protects a recording from automatic deletion, or ends the protection. */
 async function toggleKeep(r: VideoRecording): Promise<void> {
   if (await attempt(() => post(`/video/recordings/${r.source}/keep${query({ node: r.node })}`, { from: r.from, to: r.to, keep: !r.kept }))) await search()
 }
 const loadRecordState = async (): Promise<void> => {
   recordState.value = await get<RecordState>(`${path}/record`).catch(() => undefined)
 }
+/** Starts or ends recording by hand. The state is read twice, since the change may take a moment. */
 async function toggleRecording(): Promise<void> {
   if (await attempt(() => (recordState.value?.asked ? del(`${path}/record`) : post(`${path}/record`)))) {
     await loadRecordState()
@@ -113,9 +121,9 @@ onMounted(() => { void loadRecordState(); void search() })
     <div v-if="shown" class="screen">
       <video :key="shown.url" :src="shown.url" controls autoplay data-testid="recording-shown"></video>
       <p class="dim">
-        {{ stamp(shown.r.from) }} – {{ stamp(shown.r.to) }} <a
+        {{ stamp(shown.recording.from) }} – {{ stamp(shown.recording.to) }} <a
           :href="shown.url"
-          :download="`${source.name}_${stamp(shown.r.from)}.mp4`"
+          :download="`${source.name}_${stamp(shown.recording.from)}.mp4`"
         >{{ $t('video.rec.file') }}</a>
       </p>
     </div>
@@ -123,7 +131,7 @@ onMounted(() => { void loadRecordState(); void search() })
     <p v-if="unreached.length" class="warn">▲ {{ $t('video.rec.unreached', { nodes: unreached.join('、') }) }}</p>
     <p v-if="nodeRecordings && !nodeRecordings.length" class="empty">{{ $t('video.rec.none') }}</p>
     <table v-else-if="nodeRecordings"><tbody>
-      <tr v-for="r in nodeRecordings" :key="key(r)" :class="{ now: shown && key(shown.r) === key(r) }" data-testid="recording">
+      <tr v-for="r in nodeRecordings" :key="key(r)" :class="{ now: shown && key(shown.recording) === key(r) }" data-testid="recording">
         <td>{{ stamp(r.from) }}</td><td>{{ span(r.to - r.from) }}<b v-if="r.live" class="rec"> ●</b></td>
         <td class="dim">{{ octets(r.size) }}</td><td v-if="showNodes" class="dim">{{ r.node }}</td>
         <td class="dim">{{ r.kept ? $t('video.rec.kept') : r.until ? $t('video.rec.until', { at: stamp(r.until) }) : '' }}</td>

@@ -24,9 +24,11 @@ const LEAD_IN_MS = 2000
 const lengths = [0, 10, 20, 30, 60]
 const levels: Precedence[] = ['routine', 'priority', 'immediate'] // pictures are never more urgent
 const info = computed(() => video.sources.get(props.source))
+const isOwnSource = computed(() => !info.value?.site)
+const isSharedWith = (number: Num) => info.value?.groups?.includes(number)
 /** The possible recipients. Another site sends pictures only to groups with which it shares the source. */
-const groups = computed(() => record.groupList.filter((g) => !info.value?.site || info.value.groups?.includes(g.number)))
-const group = ref<Num>(groups.value.find((g) => info.value?.groups?.includes(g.number))?.number ?? groups.value[0]?.number ?? 0)
+const groups = computed(() => record.groupList.filter((g) => isOwnSource.value || isSharedWith(g.number)))
+const group = ref<Num>(groups.value.find((g) => isSharedWith(g.number))?.number ?? groups.value[0]?.number ?? 0)
 const seconds = ref(props.still ? 0 : 20)
 const precedence = ref<Precedence>('routine')
 const busy = ref(false)

@@ -5,7 +5,10 @@ import { measure, rung } from './stats'
 import type { VideoSlot } from '../wire/types'
 import { useVideo } from './store'
 
-/** Measures a slot's stream every two seconds, and shows its current quality step. */
+/**
+ * Measures a slot's stream every two seconds. shown: the server's report about the slot, from which `rung`
+ * derives the quality step (full size, smaller, slower, stills or nothing).
+ */
 const props = defineProps<{ slotNumber: number; shown?: VideoSlot }>()
 const video = useVideo()
 const stats = ref<Measured>()

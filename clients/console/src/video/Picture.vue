@@ -21,14 +21,14 @@ import { useVideo } from './store'
  */
 const props = defineProps<{ source: ID; name?: string; message?: ID; figures?: boolean }>()
 const video = useVideo()
-const ear = useEar()
+const ear = useEar() // plays a camera's microphone
 const link = useLink()
 const { t, te } = useI18n()
 const box = ref<HTMLElement>()
 const el = ref<HTMLVideoElement>()
-const past = ref<HTMLCanvasElement>()
+const lastFrameCanvas = ref<HTMLCanvasElement>()
 /** Identifies this component among the users of the video slots. */
-const frame = video.frame()
+const viewerID = video.frame()
 const width = ref(0)
 const visible = ref(false)
 /** Whether the video element shows the current source. Until then the last picture stays in sight. */
@@ -42,16 +42,22 @@ watch(() => [props.source, video.nameOf(props.source), props.name], ([, current,
   title.value = current || fallback || title.value
 }, { immediate: true })
 const slotIndex = computed(() => video.slots.of(props.source))
+/** The slot's assignment to this source. `now` is the server's latest report; `ended` says why it ended. */
 const seat = computed(() => video.slots.seats[slotIndex.value])
+/** The picture's state (live, still, stopped, waiting or none), since when, and why. */
 const how = computed<Condition>(() => condition({
   slot: seat.value?.now, ended: seat.value?.ended, link: link.up, media: video.connected, last, before, asked,
 }, now.value))
 const hasSound = computed(() => video.sources.get(props.source)?.powers?.includes('sounds') === true)
-/** A recording is never marked as live, and may be paused. It stays a recording after its end. */
+/**
+ * The ID of the source if it replays a recording (capability 'plays'). A replay is never marked as live, and
+ * may be paused. The ID is remembered because the source disappears when the replay ends.
+ */
 const recording = ref<ID>('')
 watch(() => video.sources.get(props.source), (s) => { if (s?.powers?.includes('plays')) recording.value = s.id }, { immediate: true })
 const replayed = computed(() => recording.value === props.source)
 const heard = computed(() => ear.source === props.source)
+/** The simulcast layer (resolution) that fits the width shown. */
 const layer = computed(() => layerFor(width.value * devicePixelRatio))
 
 function painted(): void {
@@ -61,13 +67,15 @@ function painted(): void {
 }
 /** Keeps the last picture while a new connection is made. */
 function saveLastFrame(): void {
-  const [v, c] = [el.value, past.value]
+  const [v, c] = [el.value, lastFrameCanvas.value]
   if (!v?.videoWidth || !c || !fresh.value) return
   c.width = v.videoWidth
   c.height = v.videoHeight
   c.getContext('2d')?.drawImage(v, 0, 0)
 }
-function clearLastFrame(): void { if (past.value) past.value.width = past.value.height = 0 }
+function clearLastFrame(): void {
+  if (lastFrameCanvas.value) lastFrameCanvas.value.width = lastFrameCanvas.value.height = 0
+}
 
 watch(() => props.source, () => {
   title.value = video.nameOf(props.source) || props.name || ''
@@ -77,10 +85,11 @@ watch(() => props.source, () => {
   if (el.value) el.value.srcObject = null
 })
 watch([() => props.source, visible, layer], () => {
-  if (visible.value && props.source) video.slots.want(frame, props.source, layer.value, props.message)
-  else video.slots.drop(frame)
+  if (visible.value && props.source) video.slots.want(viewerID, props.source, layer.value, props.message)
+  else video.slots.drop(viewerID)
 })
-// A new source on a slot has a new stream. The previous source must never appear under this name.
+// The stream is replaced when the connection (generation) or the slot's assignment (serial number n) changes.
+// The previous source must never appear under this name.
 watch([el, () => seat.value && `${video.generation}/${seat.value.n}`], ([v, key]) => {
   const track = key ? video.track(slotIndex.value) : undefined
   if (!v || !track) return
@@ -88,15 +97,17 @@ watch([el, () => seat.value && `${video.generation}/${seat.value.n}`], ([v, key]
   fresh.value = false
   before = 0
   v.srcObject = new MediaStream([track])
-  void v.play().catch(() => undefined) // it is muted, so a browser that refuses to play has nothing to show
+  void v.play().catch(() => undefined) // the element is muted, so autoplay rules don't block it
 }, { flush: 'post' })
 
 const reason = computed(() => {
   const { why, every, state } = how.value
   if (!why) return ''
+  // way_too_thin: the bandwidth is too low. every: the ms between stills, or 0 if none are sent.
   if (why === 'way_too_thin' && state !== 'live') return every ? t('video.why.stills', { n: Math.round(every / 1000) }) : t('video.why.nothing')
   if (why === 'codec_not_taken' && video.sources.get(props.source ?? '')?.codec === 'h264') return t('video.why.no_h264')
-  return te(`video.why.${why}`) ? t(`video.why.${why}`) : te(`reason.${why}`) ? t(`reason.${why}`) : t('video.why.other', { why })
+  if (te(`video.why.${why}`)) return t(`video.why.${why}`)
+  return te(`reason.${why}`) ? t(`reason.${why}`) : t('video.why.other', { why })
 })
 /** Whether the reason is shown under the picture. Without a picture it is in the middle instead. */
 const showReason = computed(() => reason.value !== '' && how.value.state !== 'waiting' && how.value.state !== 'none')
@@ -119,7 +130,7 @@ onMounted(() => {
   observer.observe(box.value!)
   stopWatching = watchFrames(el.value!, { painted, fresh: () => fresh.value, counted: () => video.counted(slotIndex.value) })
 })
-onUnmounted(() => { observer?.disconnect(); stopWatching(); video.slots.drop(frame); releaseVideo() })
+onUnmounted(() => { observer?.disconnect(); stopWatching(); video.slots.drop(viewerID); releaseVideo() })
 defineExpose({ element: el, how, replayed })
 </script>
 
@@ -129,7 +140,7 @@ defineExpose({ element: el, how, replayed })
     :data-testid="`picture-${source}`"
   >
     <div ref="box" class="view">
-      <canvas ref="past"></canvas>
+      <canvas ref="lastFrameCanvas"></canvas>
       <video ref="el" :class="{ fresh }" muted playsinline disablepictureinpicture></video>
       <p v-if="how.state === 'waiting' || how.state === 'none'" class="middle"><b>{{ stateText }}</b><small>{{ reason }}</small></p>
       <slot :how="how"></slot>

@@ -5,7 +5,7 @@ import { clock, now, span } from '../ui/time'
 import { post } from '../wire/http'
 import type { ID } from '../wire/types'
 
-/** Controls a device's recording. Devices don't report their position, so it is calculated. */
+/** Controls the replay of a device's recording. Devices don't report how far they are, so it is calculated. */
 const props = defineProps<{ source: ID; from?: number; to?: number; begun: boolean }>()
 const speeds = [0.5, 1, 2, 4, 8]
 const speed = ref(1)
@@ -23,19 +23,20 @@ const draggedOffset = ref<number>()
 /** The time at which the visible picture was recorded. */
 defineExpose({ time: computed(() => (length.value && baseTime.value ? props.from! + offset.value : undefined)) })
 
-async function play(change: { held?: boolean; speed?: number; at?: number }): Promise<void> {
-  const next = { held: change.held ?? paused.value, speed: change.speed ?? speed.value }
+/** Pauses, resumes, changes the speed, or seeks to `at` (ms from the start). Speed 0 pauses the device. */
+async function play(change: { paused?: boolean; speed?: number; at?: number }): Promise<void> {
+  const next = { paused: change.paused ?? paused.value, speed: change.speed ?? speed.value }
   const newOffset = change.at ?? offset.value
   if (!await attempt(() => post(`/video/sources/${props.source}/play`, {
-    speed: next.held ? 0 : next.speed, ...(change.at === undefined ? {} : { at_ms: Math.round(change.at) }),
+    speed: next.paused ? 0 : next.speed, ...(change.at === undefined ? {} : { at_ms: Math.round(change.at) }),
   }))) return
   baseOffset.value = newOffset
   baseTime.value = now.value
-  paused.value = next.held
+  paused.value = next.paused
   speed.value = next.speed
 }
 async function seek(): Promise<void> {
-  if (draggedOffset.value !== undefined) await play({ at: draggedOffset.value, held: false })
+  if (draggedOffset.value !== undefined) await play({ at: draggedOffset.value, paused: false })
   draggedOffset.value = undefined
 }
 </script>
@@ -44,7 +45,7 @@ async function seek(): Promise<void> {
   <div class="replay" data-testid="replay" @dblclick.stop>
     <button
       class="small" :aria-label="$t(paused ? 'video.replay.go' : 'video.replay.hold')" :title="$t(paused ? 'video.replay.go' : 'video.replay.hold')"
-      data-testid="replay-hold" @click="play({ held: !paused })"
+      data-testid="replay-hold" @click="play({ paused: !paused })"
     >
       {{ paused ? '▶' : '❚❚' }}
     </button>
@@ -57,7 +58,7 @@ async function seek(): Promise<void> {
     </template>
     <button
       v-for="s in speeds" :key="s" class="small" :class="{ on: s === speed }" :aria-pressed="s === speed" :data-testid="`replay-${s}`"
-      @click="play({ speed: s, held: false })"
+      @click="play({ speed: s, paused: false })"
     >
       {{ s === 0.5 ? '½' : s }}×</button>
   </div>

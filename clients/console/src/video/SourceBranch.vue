@@ -7,9 +7,12 @@ import type { Branch } from './source'
 
 /** A branch of the tree. If it has thousands of cameras, only the first ones are shown. */
 const props = defineProps<{ branch: Branch; open?: boolean }>()
+/** round: add the branch to the patrol, in which the wall shows sets of sources in turn. */
 const emit = defineEmits<{ round: [Branch]; pick: [VideoSource] }>()
 const opened = ref(props.open ?? false)
 const MAX_SOURCES = 200
+/** A branch with at most this many sources starts open. */
+const SMALL_BRANCH = 12
 const hiddenCount = computed(() => props.branch.sources.length - MAX_SOURCES)
 </script>
 
@@ -28,7 +31,10 @@ const hiddenCount = computed(() => props.branch.sources.length - MAX_SOURCES)
       </button>
     </div>
     <ul v-if="opened">
-      <SourceBranch v-for="b in branch.branches" :key="b.key" :branch="b" :open="b.all <= 12" @round="emit('round', $event)" @pick="emit('pick', $event)" />
+      <SourceBranch
+        v-for="b in branch.branches" :key="b.key" :branch="b" :open="b.all <= SMALL_BRANCH"
+        @round="emit('round', $event)" @pick="emit('pick', $event)"
+      />
       <SourceLine v-for="s in branch.sources.slice(0, MAX_SOURCES)" :key="s.id" :source="s" @pick="emit('pick', s)" />
       <li v-if="hiddenCount > 0" class="dim rest">{{ $t('video.more', { n: hiddenCount }) }}</li>
     </ul>

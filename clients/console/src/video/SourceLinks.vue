@@ -11,7 +11,8 @@ const props = defineProps<{ text: string; message: ID }>()
 const video = useVideo()
 const walls = useWalls()
 const sources = computed(() => linksIn(props.text))
-onUnmounted(video.follow())
+const stopRefreshingSources = video.follow()
+onUnmounted(stopRefreshingSources)
 </script>
 
 <template>

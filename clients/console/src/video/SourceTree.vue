@@ -34,12 +34,14 @@ const names = computed<Names>(() => ({
 }))
 const list = computed(() => [...video.sources.values()].filter((s) => s.online || !onlineOnly.value))
 const branches = computed(() => tree(list.value, by.value, names.value))
+/** Further words by which a source is found. wayTo gives the names of the divisions that contain it. */
 const searchText = (s: VideoSource): string => [
   t(`video.kind.${s.kind}`), s.place ? wayTo(s.place, place).join('') : '', s.site ? sites.nameOf(s.site) : '', record.nameOf(s.unit),
   ...(s.groups ?? []).map(record.nameOf),
 ].join(' ')
 const found = computed(() => (text.value.trim() ? find(list.value, text.value, searchText) : undefined))
 
+/** Adds a branch's sources to the patrol, in which the wall shows sets of sources (rounds) in turn. */
 function addPatrolRound(b: Branch): void {
   const sources = within(b).map((s) => s.id)
   walls.patrol.rounds.push({ name: b.name, sources })

@@ -22,6 +22,7 @@ const pad = ref<HTMLElement>()
 const presets = ref<VideoPreset[]>()
 /** Where the pad is pressed, in per cent of its width and height. */
 const pointer = ref<{ x: number; y: number }>()
+const MAX_PRESET = 255
 const path = `/video/sources/${props.source}`
 const steering = new Steering((s) => post(`${path}/steer`, s), (err) => toast(explain(err), 'warn'))
 const otherSteerer = computed(() => {
@@ -53,7 +54,7 @@ async function load(): Promise<void> { presets.value = (await get<List<VideoPres
 const recall = (n: number) => attempt(() => steering.preset(n, 'go'))
 async function savePreset(): Promise<void> {
   const taken = new Set(presets.value?.map((p) => p.number))
-  const n = Array.from({ length: 255 }, (_, i) => i + 1).find((i) => !taken.has(i)) ?? 255
+  const n = Array.from({ length: MAX_PRESET }, (_, i) => i + 1).find((i) => !taken.has(i)) ?? MAX_PRESET
   // Ask first: the camera may have a preset with this number that isn't known here.
   if (await ask(t('video.keep_as', { n }), t('video.keep_preset')) && await attempt(() => steering.preset(n, 'set'))) {
     toast(t('video.preset_kept', { n }))
@@ -61,7 +62,9 @@ async function savePreset(): Promise<void> {
   }
 }
 async function forget(n: number): Promise<void> {
-  if (await ask(t('video.forget_preset', { n }), t('ui.delete'), true) && await attempt(() => steering.preset(n, 'forget'))) await load()
+  const danger = true
+  const confirmed = await ask(t('video.forget_preset', { n }), t('ui.delete'), danger)
+  if (confirmed && await attempt(() => steering.preset(n, 'forget'))) await load()
 }
 /** A distant camera reports its presets a moment after the request. */
 let reloadTimer: ReturnType<typeof setTimeout> | undefined

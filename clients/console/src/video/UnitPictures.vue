@@ -10,7 +10,8 @@ const props = defineProps<{ unit: Num }>()
 const video = useVideo()
 const walls = useWalls()
 const sources = computed(() => [...video.sources.values()].filter((s) => s.unit === props.unit && s.online).slice(0, 2))
-onUnmounted(video.follow())
+const stopRefreshingSources = video.follow()
+onUnmounted(stopRefreshingSources)
 </script>
 
 <template>

@@ -20,15 +20,22 @@ const film = useFilm()
 const ui = useUi()
 const figures = ref(false)
 const editingPatrol = ref(false)
+/** Which of this desk's own sources (camera or screen) the open dialog is about to send. */
 const filming = ref<What>()
 const columns = computed(() => Math.sqrt(walls.wall.size))
 const firstFreeCell = computed(() => walls.wall.cells.findIndex((c) => !c.source))
-const patrolIdleReason = computed(() => (!walls.patrolling || walls.current
-  ? ''
-  : walls.wall.cells.slice(0, walls.wall.size).every((c) => c.pinned) ? 'all_pinned'
-  : 'all_offline'))
+/** The patrol shows sets of sources (rounds) in turn in the unpinned cells. This says why it shows none. */
+const patrolIdleReason = computed(() => {
+  if (!walls.patrolling || walls.current) return ''
+  return walls.wall.cells.slice(0, walls.wall.size).every((c) => c.pinned) ? 'all_pinned' : 'all_offline'
+})
+function togglePatrol(): void {
+  if (walls.patrolling) walls.patrolling = false
+  else if (walls.patrol.rounds.length) walls.patrolling = true
+  else editingPatrol.value = true
+}
 
-/** Shows the wall in full screen. The alerts above and the talk key below stay. */
+/** Shows the wall in full screen (ui.bare). The alerts above and the talk key below stay. */
 async function toggleFullScreen(): Promise<void> {
   ui.bare = !ui.bare
   try {
@@ -37,15 +44,18 @@ async function toggleFullScreen(): Promise<void> {
   } catch { /* the browser's frame stays */ }
 }
 const onFullScreenChange = (): void => { if (!document.fullscreenElement) ui.bare = false }
+/** walls.large is the index of the enlarged cell, or -1 if there is none. */
 function shrinkOnEscape(e: KeyboardEvent): void {
+  if (e.key !== 'Escape' || e.defaultPrevented || walls.large < 0) return
   // An open dialog takes Escape for itself.
-  if (e.key === 'Escape' && !e.defaultPrevented && walls.large >= 0
-    && !document.querySelector('#dialogs')?.childElementCount) walls.large = -1
+  const openDialogs = document.querySelector('#dialogs')?.childElementCount
+  if (!openDialogs) walls.large = -1
 }
 useEvent('fullscreenchange', onFullScreenChange, document)
 useEvent('keydown', shrinkOnEscape)
 onUnmounted(() => { if (ui.bare) void toggleFullScreen() })
-onUnmounted(video.follow())
+// Each inner call starts something now, and returns the function that stops it.
+onUnmounted(video.follow()) // keeps the list of sources fresh
 onUnmounted(video.hold()) // connects before the first picture is requested
 onUnmounted(walls.patrolOn())
 </script>
@@ -65,7 +75,7 @@ onUnmounted(walls.patrolOn())
         </span>
         <button
           class="small" :class="{ on: walls.patrolling }" data-testid="patrol" :aria-pressed="walls.patrolling"
-          @click="walls.patrolling ? (walls.patrolling = false) : walls.patrol.rounds.length ? (walls.patrolling = true) : (editingPatrol = true)"
+          @click="togglePatrol"
         >
           {{ walls.patrolling ? $t('video.patrol_off') : $t('video.patrol_on') }}
         </button>

@@ -31,7 +31,10 @@ const link = useLink()
 const { t } = useI18n()
 const picture = ref<{ element?: HTMLVideoElement; how: Condition; replayed: boolean }>()
 const steering = ref(false)
-/** The picture at the time of the click. The patrol may change the cell while a dialog is open. */
+/**
+ * The picture at the time of the click. The patrol, which shows sources in turn in the unpinned cells, may
+ * change the cell while a dialog is open.
+ */
 interface Chosen { source: ID; name: string; site?: number }
 const sharing = ref<Chosen>()
 const clips = shallowRef<VideoSource>()
@@ -43,13 +46,15 @@ const cell = computed(() => walls.wall.cells[props.at])
 const info = computed(() => video.sources.get(cell.value.source))
 const name = computed(() => video.nameOf(cell.value.source) || cell.value.name || '')
 watch(name, (n) => { if (n) cell.value.name = n }, { immediate: true })
-// A site that is cut off for long is forgotten here, but its pictures can still be requested.
+// The cell remembers the site: after a long outage its sources leave the list, but can still be requested.
 watch(info, (s) => { if (s) cell.value.site = s.site }, { immediate: true })
+/** steers: the camera can pan, tilt and zoom. plays: the source is the replay of a recording. */
 const can = (power: 'steers' | 'plays') => info.value?.powers?.includes(power) === true
 const large = computed(() => walls.large === props.at)
 const steerer = computed(() => {
   const by = info.value?.steered_by
-  return !by || steering.value ? '' : by === session.name ? t('video.steering') : t('video.steered', { who: record.personOf(by) })
+  if (!by || steering.value) return ''
+  return by === session.name ? t('video.steering') : t('video.steered', { who: record.personOf(by) })
 })
 
 const chosen = (): Chosen => ({ source: cell.value.source, name: name.value, site: cell.value.site })
@@ -65,18 +70,25 @@ async function takeSnapshot(): Promise<void> {
   if (!p?.element?.videoWidth) { toast(t('video.no_snap'), 'warn'); return }
   const n = name.value
   // The caption has the time of the visible frame, which is in the past for a replay or a stopped picture.
-  const c = captions(n, p.replayed ? bar.value?.time : p.how.state === 'live' ? now.value : p.how.since, p.replayed && t('video.replay.taken'))
+  const receivedAt = p.how.state === 'live' ? now.value : p.how.since
+  const takenAt = p.replayed ? bar.value?.time : receivedAt
+  const c = captions(n, takenAt, p.replayed && t('video.replay.taken'))
   await attempt(async () => {
     shot.value = {
       file: await snapshot(p.element!, c.under, c.file), text: t('video.snap_text', { name: n, at: c.at }), name: n,
     }
   })
 }
-async function still(): Promise<void> {
+async function requestStill(): Promise<void> {
   if (await attempt(() => link.ask('still', { slot: video.slots.of(cell.value.source) }))) toast(t('video.still_asked'))
 }
-/** Opens the dialog for pictures that come by message. */
+/** Opens the dialog for pictures that come by message. since: where the clip starts; 0: the last seconds. */
 function openFetchDialog(since: number, still = false): void { fetching.value = { ...chosen(), since, still } }
+/** A remedy replaces missing video: a still on the slot, or a still or a clip ('fetch-cut') by message. */
+async function applyRemedy(remedy: string, how: Condition): Promise<void> {
+  if (remedy === 'still') await requestStill()
+  else openFetchDialog(how.state === 'stopped' ? how.since : 0, remedy === 'fetch-still')
+}
 function drop(e: DragEvent): void {
   draggedOver.value = false
   const source = e.dataTransfer?.getData('text/x-source')
@@ -100,7 +112,7 @@ const drag = (e: DragEvent): void => { e.dataTransfer?.setData('text/x-source', 
         <div class="remedies" @dblclick.stop>
           <button
             v-for="r in remedies(how, cell.site)" :key="r" class="small" :data-testid="r"
-            @click="r === 'still' ? still() : openFetchDialog(how.state === 'stopped' ? how.since : 0, r === 'fetch-still')"
+            @click="applyRemedy(r, how)"
           >
             {{ $t(r === 'fetch-cut' ? 'video.fetch.cut' : 'video.still') }}
           </button>

@@ -2,6 +2,7 @@ import type { VideoSlot } from '../wire/types'
 
 /** Everything known about one picture on the page. Times are in ms of one clock. */
 export interface Seen {
+  /** The server's report. Its step says what is sent: moving pictures, fewer of them, stills, or nothing. */
   slot?: VideoSlot
   /** Why the source has ended. */
   ended?: string
@@ -29,11 +30,18 @@ const SLOWEST_MS = 6000
 /** How late a still may be before it counts as missing. */
 const LATE_MS = 5000
 
+/** Why no pictures can arrive at all; empty if they can. */
+function outageOf(s: Seen): string {
+  if (!s.link) return 'link_lost'
+  if (s.ended) return s.ended
+  return s.media ? '' : 'media_down'
+}
+
 /** The state of a picture. It is live only if it moves, whatever the server says. */
 export function condition(s: Seen, now: number): Condition {
   const every = s.slot?.step === 'stills' ? s.slot.every_ms ?? 0 : 0
   const result = (state: State, why: string): Condition => ({ state, why, every, since: s.last || s.asked })
-  const outage = !s.link ? 'link_lost' : s.ended ? s.ended : !s.media ? 'media_down' : ''
+  const outage = outageOf(s)
   if (outage) return result(s.last ? 'stopped' : 'none', outage)
   const why = s.slot?.step === 'slower' ? 'slower' : s.slot?.why ?? ''
   if (s.slot?.step === 'nothing') {
@@ -50,10 +58,11 @@ export function condition(s: Seen, now: number): Condition {
 
 /**
  * The remedies for a missing picture. A still can be requested by its slot. For another site's picture the
- * link between the sites is the bottleneck, so a still or a clip comes by message instead.
+ * link between the sites is the bottleneck, so a still or a clip ('fetch-cut') comes by message instead.
  */
 export function remedies(c: Condition, site?: number): ('still' | 'fetch-still' | 'fetch-cut')[] {
   const thin = c.why === 'way_too_thin' && c.state !== 'live'
-  if (!site) return thin ? ['still'] : []
+  const isOwnSource = !site
+  if (isOwnSource) return thin ? ['still'] : []
   return thin || c.state === 'stopped' || c.state === 'none' ? ['fetch-still', 'fetch-cut'] : []
 }

@@ -22,7 +22,11 @@ export const useEar = defineStore('ear', () => {
   const player = new Audio()
   player.autoplay = true
   const slot = computed(() => (source.value ? video.slots.of(source.value) : -1))
-  const volume = computed(() => (voice.speaking ? 0 : voice.slots.some((s) => s) ? DUCKED_VOLUME : 1))
+  const volume = computed(() => {
+    if (voice.speaking) return 0
+    const somebodyTalks = voice.slots.some((s) => s)
+    return somebodyTalks ? DUCKED_VOLUME : 1
+  })
 
   const setListening = (n: number, on: boolean): Promise<unknown> => link.ask('listen', { slot: n, on })
   function stop(): void {
@@ -36,6 +40,8 @@ export const useEar = defineStore('ear', () => {
   }
   // Request the sound whenever the slot starts to show the source, also after a reconnect or a move to another node.
   watch(() => {
+    // seat.now is set once the server has confirmed the slot. seat.n changes with each assignment of the slot,
+    // and video.generation with each connection.
     const seat = video.slots.seats[slot.value]
     return seat?.now && source.value ? `${source.value}/${seat.n}/${video.generation}` : ''
   }, async (key) => {

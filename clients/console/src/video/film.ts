@@ -18,6 +18,7 @@ const asked: Record<What, (which: Which) => Promise<MediaStream>> = {
   screen: () => navigator.mediaDevices.getDisplayMedia({ video: { frameRate: { ideal: 10 } }, audio: false }),
 }
 
+const DEFAULT_DEVICE = ''
 const faults: Record<string, string> = { NotAllowedError: 'denied', NotFoundError: 'missing', OverconstrainedError: 'missing', NotReadableError: 'busy' }
 /** Explains why a camera or screen doesn't start. Empty if the user cancelled the screen's dialog. */
 export function filmFault(what: What, err: unknown): string {
@@ -39,17 +40,19 @@ export const useFilm = defineStore('film', () => {
   const several = ref(false)
   let logouts = 0
 
+  /** Whether a film was neither stopped nor restarted meanwhile. Each start makes a new `groups` array. */
+  const isCurrent = (f: Film): boolean => films.get(f.what)?.groups === f.groups
+  /** Sends the track, and tells the server which groups may see it. */
   async function announce(f: Film): Promise<void> {
     try {
       await video.send(f.what, f.track)
       const source = String((await link.ask('film', { what: f.what, groups: f.groups })).source)
-      // The identity of `groups` shows whether the film was stopped or changed meanwhile.
-      if (films.get(f.what)?.groups === f.groups) films.set(f.what, { ...f, source, fault: undefined })
-    } catch (fault) { if (films.get(f.what)?.groups === f.groups) films.set(f.what, { ...f, fault }) }
+      if (isCurrent(f)) films.set(f.what, { ...f, source, fault: undefined })
+    } catch (fault) { if (isCurrent(f)) films.set(f.what, { ...f, fault }) }
   }
 
   /** Starts sending, or changes the groups that see it. Fails if the browser or the user refuses. */
-  async function start(what: What, groups: Num[], device = '', only?: Num): Promise<void> {
+  async function start(what: What, groups: Num[], device = DEFAULT_DEVICE, only?: Num): Promise<void> {
     if (asking.has(what)) return
     const track = films.get(what)?.track ?? await open(what, { device })
     if (track) await show({ what, groups: [...groups], track, only })
@@ -81,7 +84,7 @@ export const useFilm = defineStore('film', () => {
       const track = (await asked[what](which)).getVideoTracks()[0]
       if (what === 'camera') several.value = (await cameras()).length > 1
       if (logoutsBefore === logouts) return track
-      track.stop() // permitted only after the user had logged out
+      track.stop() // the user logged out while the browser was asking for permission
       return undefined
     } finally { asking.delete(what) }
   }
@@ -89,7 +92,7 @@ export const useFilm = defineStore('film', () => {
   /** Shares the camera or screen with a conference, and starts it if necessary. */
   async function share(what: What, conference: Num): Promise<void> {
     const f = films.get(what)
-    await start(what, [...(f?.groups ?? []), conference], '', f ? f.only : conference)
+    await start(what, [...(f?.groups ?? []), conference], DEFAULT_DEVICE, f ? f.only : conference)
   }
   /** Stops sharing one film, or all, with a conference. A film that was started only for that conference ends. */
   function withdraw(conference: Num, what?: What): void {
@@ -97,7 +100,7 @@ export const useFilm = defineStore('film', () => {
       if ((what && f.what !== what) || !f.groups.includes(conference)) continue
       const groups = f.groups.filter((g) => g !== conference)
       if (f.only === conference && !groups.length) stop(f.what)
-      else void start(f.what, groups, '', f.only)
+      else void start(f.what, groups, DEFAULT_DEVICE, f.only)
     }
   }
   function stop(what: What): void {

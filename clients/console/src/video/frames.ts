@@ -23,7 +23,8 @@ function pollFrames(video: HTMLVideoElement, w: Watcher): () => void {
   async function poll(): Promise<void> {
     const frames = (await w.counted())?.frames
     const hasPicture = video.readyState >= video.HAVE_CURRENT_DATA && video.videoWidth > 0
-    if (hasPicture && (!w.fresh() || (frames ?? 0) > (previousFrames ?? Infinity))) w.painted()
+    const countGrew = previousFrames !== undefined && (frames ?? 0) > previousFrames
+    if (hasPicture && (!w.fresh() || countGrew)) w.painted()
     previousFrames = frames
   }
   const timer = setInterval(() => void poll().catch(() => undefined), POLL_MS)

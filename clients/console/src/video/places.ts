@@ -6,7 +6,8 @@ export const divisions = shallowRef<ReadonlyMap<string, string>>(new Map())
 export async function readDivisions(): Promise<void> {
   if (divisions.value.size) return
   const names = new Map<string, string>()
-  // An entry has a code (c), a name (n) and subdivisions (d). Headings such as 市辖区 aren't places.
+  // An entry has a code (c), a name (n) and subdivisions (d). Headings such as 市辖区 (city districts) or
+  // those with 直辖 (directly administered) aren't places.
   const collect = (list: Division[]): void => {
     for (const d of list) {
       if (!/直辖|^市辖区$/.test(d.n)) names.set(d.c, d.n)
@@ -20,7 +21,7 @@ export async function readDivisions(): Promise<void> {
 /** The number of digits for a province, a city, a county, a town and a village. */
 const levels = [2, 4, 6, 9, 12]
 
-/** The codes of the divisions that contain a code, largest first, and the code itself. */
+/** The divisions that contain a code, largest first, and the code itself: 510104 → 510000, 510100, 510104. */
 export function divisionsOf(code: string): string[] {
   const out: string[] = []
   let from = 0

@@ -24,21 +24,21 @@ export class PictureSession {
   ear?: RTCRtpReceiver
   private senders = new Map<What, RTCRtpSender>()
 
-  /** Resolves once all m-lines exist. They are added in batches, since each blocks the page and its talk key. */
+  /** Resolves once all m-lines exist. They are added in batches, since adding blocks the main thread. */
   private readonly built: Promise<void>
   /** slots: how many sources can be watched. A phone that only films needs none. */
   constructor(slots = SLOTS) { this.built = this.build(slots) }
 
   private async build(slots: number): Promise<void> {
-    const lines = [
+    const lineAdders = [
       ...Array.from({ length: slots }, () => () => { this.receivers.push(this.pc.addTransceiver('video', { direction: 'recvonly' }).receiver) }),
       ...whats.map((w) => () => {
         this.senders.set(w, this.pc.addTransceiver('video', { direction: 'sendonly', sendEncodings: layers.map((l) => ({ ...l })) }).sender)
       }),
       () => { this.ear = this.pc.addTransceiver('audio', { direction: 'recvonly' }).receiver },
     ]
-    for (const [i, add] of lines.entries()) {
-      if (i && i % BATCH_SIZE === 0) await new Promise((r) => setTimeout(r))
+    for (const [i, add] of lineAdders.entries()) {
+      if (i && i % BATCH_SIZE === 0) await new Promise((r) => setTimeout(r)) // lets the page handle the talk key
       add()
     }
   }

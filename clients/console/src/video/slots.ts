@@ -17,6 +17,7 @@ export interface Seat {
   /** A serial number, by which late callbacks notice that the slot was reused. */
   n: number
   source: ID
+  /** The simulcast layer (resolution); 0 is the smallest. */
   layer: number
   message?: ID
   /** The slot is being freed. */
@@ -40,12 +41,12 @@ const reasonOf = (err: unknown): string => String((err as { reason?: string }).r
 export class Slots {
   readonly seats: (Seat | undefined)[] = Array<Seat | undefined>(SLOTS).fill(undefined)
   private wishes = new Map<number, Wish>()
-  private count = 0
+  private lastSerial = 0
   /**
    * One retry timer for each seat. The server treats too many requests as an attack and closes the
    * connection, including speech.
    */
-  private again = markRaw(new Map<number, ReturnType<typeof setTimeout>>())
+  private retryTimers = markRaw(new Map<number, ReturnType<typeof setTimeout>>())
 
   constructor(private ask: Ask) {}
 
@@ -62,7 +63,7 @@ export class Slots {
   /** The slot of a source. -1: it has none, because all are taken. */
   of(source: ID): number { return this.seats.findIndex((s) => s && !s.leaving && s.source === source) }
 
-  /** Handles the server's report about a slot. */
+  /** Handles the server's report about a slot. A report without a source says that the source has ended. */
   take(m: VideoSlot): void {
     const seat = this.seats[m.slot]
     if (!seat || seat.leaving) return
@@ -70,11 +71,11 @@ export class Slots {
       if (m.source !== seat.source) return
       // Keep counting tries until pictures arrive: a camera that is still being called may refuse.
       Object.assign(seat, { now: m, ended: undefined, tries: m.step === 'nothing' ? seat.tries : 0 })
-      this.rest(seat.n)
-    } else if (m.why !== 'closed') this.ended(m.slot, m.why || 'ended')
+      this.cancelRetry(seat.n)
+    } else if (m.why !== 'closed') this.markEnded(m.slot, m.why || 'ended')
   }
 
-  /** After a new connection or a move the server knows none of the requests, so all are repeated. */
+  /** After a new connection or a move to another node, the server knows no requests, so all are repeated. */
   renew(): void {
     this.seats.forEach((s, i) => { if (s?.leaving) this.seats[i] = undefined })
     this.settle()
@@ -100,11 +101,11 @@ export class Slots {
     for (const [source, layer] of wanted) {
       const at = this.of(source)
       const target = at < 0 ? this.seats.indexOf(undefined) : at
-      if (target < 0) continue // a slot that is being freed is available soon
-      if (at < 0) this.seats[target] = {
-        n: ++this.count, source, layer, message: [...this.wishes.values()].find((w) => w.source === source && w.message)?.message, leaving: false, tries: 0,
-      }
-      else if (this.seats[at]!.layer === layer) continue
+      if (target < 0) continue // no slot is free; settle runs again when one has been freed
+      if (at < 0) {
+        const message = [...this.wishes.values()].find((w) => w.source === source && w.message)?.message
+        this.seats[target] = { n: ++this.lastSerial, source, layer, message, leaving: false, tries: 0 }
+      } else if (this.seats[at]!.layer === layer) continue
       this.seats[target]!.layer = layer
       void this.watch(target)
     }
@@ -113,33 +114,34 @@ export class Slots {
   private async watch(slot: number): Promise<void> {
     const seat = this.seats[slot]!
     const { n, source, layer, message } = seat
-    this.rest(n)
+    this.cancelRetry(n)
     seat.tries++
     try { await this.ask('watch', { slot, source, layer, ...(message ? { message } : {}) }) } catch (err) {
       // The server reports an offline source twice: for the slot, and as the answer. The first report is more
       // precise.
-      if (this.seats[slot]?.n === n && !this.again.has(n)) this.ended(slot, reasonOf(err))
+      if (this.seats[slot]?.n === n && !this.retryTimers.has(n)) this.markEnded(slot, reasonOf(err))
     }
   }
 
   private async leave(slot: number): Promise<void> {
     const seat = this.seats[slot]!
     seat.leaving = true
-    this.rest(seat.n)
+    this.cancelRetry(seat.n)
     await this.ask('unwatch', { slot }).catch(() => undefined)
     setTimeout(() => { if (this.seats[slot]?.n === seat.n) { this.seats[slot] = undefined; this.settle() } }, DRAIN_MS)
   }
 
-  private ended(slot: number, why: string): void {
+  private markEnded(slot: number, why: string): void {
     const seat = this.seats[slot]!
     Object.assign(seat, { ended: why, now: undefined })
-    this.rest(seat.n)
+    this.cancelRetry(seat.n)
     if (FINAL_REASONS.includes(why) || seat.leaving) return
-    this.again.set(seat.n, setTimeout(() => {
+    const retryIndex = Math.min(Math.max(seat.tries, 1), RETRY_MS.length) - 1
+    this.retryTimers.set(seat.n, setTimeout(() => {
       if (this.seats[slot]?.n === seat.n) void this.watch(slot)
-    }, RETRY_MS[Math.min(Math.max(seat.tries, 1), RETRY_MS.length) - 1]))
+    }, RETRY_MS[retryIndex]))
   }
 
   /** Cancels the retry timer of the seat with serial number n. */
-  private rest(n: number): void { clearTimeout(this.again.get(n)); this.again.delete(n) }
+  private cancelRetry(n: number): void { clearTimeout(this.retryTimers.get(n)); this.retryTimers.delete(n) }
 }

@@ -29,10 +29,10 @@ export async function snapshot(video: HTMLVideoElement, caption: string, name: s
 
 /**
  * The captions of a snapshot: under the picture, in the file name, and in the message. at: when it was taken;
- * missing for a recording whose position is unknown.
+ * missing for a recording whose position is unknown. replay: the word that marks a replay, or false.
  */
 export function captions(name: string, at: number | undefined, replay: string | false): { under: string; file: string; at: string } {
   const words = (...w: (string | false | undefined)[]) => w.filter(Boolean) as string[]
   const time = at ? `${day(at)} ${clock(at)}` : ''
-  return { under: words(name, replay, time).join('  '), file: words(name, replay, time).join('_'), at: words(replay, at && stamp(at) || '').join(' ') }
+  return { under: words(name, replay, time).join('  '), file: words(name, replay, time).join('_'), at: words(replay, at ? stamp(at) : '').join(' ') }
 }

@@ -27,9 +27,14 @@ function path(s: VideoSource, by: By, names: Names): string[] {
   if (by === 'place') {
     const code = s.place || (s.site && names.codeOf(s.site))
     const placeNames = code ? wayTo(code, names.place) : []
-    return placeNames.length ? placeNames : s.site ? [names.site(s.site)] : [code ? names.unknown(code) : names.unplaced]
+    if (placeNames.length) return placeNames
+    if (s.site) return [names.site(s.site)]
+    return [code ? names.unknown(code) : names.unplaced]
   }
-  return [...(s.site ? [names.site(s.site)] : []), ...(s.folder?.split('/').filter(Boolean) ?? [])].concat(s.folder ? [] : names.direct)
+  // By gateway. Only a source of another site has a site number.
+  const otherSite = s.site ? [names.site(s.site)] : []
+  const folders = s.folder ? s.folder.split('/').filter(Boolean) : [names.direct]
+  return [...otherSite, ...folders]
 }
 
 /** Arranges sources as a tree. A source keeps its place when it goes offline, so that clicks don't hit another. */
@@ -60,7 +65,7 @@ export function tree(sources: Iterable<VideoSource>, by: By, names: Names): Bran
   return by === 'place' ? root.branches.map(mergeSingleChildren) : root.branches
 }
 
-/** Merges a division that contains only one other into one branch, as in an address: 四川省成都市. */
+/** Merges a division that contains only one other into one branch, such as 四川省成都市 (Sichuan, Chengdu). */
 function mergeSingleChildren(b: Branch): Branch {
   const branches = b.branches.map(mergeSingleChildren)
   return branches.length === 1 && !b.sources.length ? { ...branches[0], name: b.name + branches[0].name } : { ...b, branches }
@@ -79,5 +84,5 @@ export function find(sources: Iterable<VideoSource>, text: string, describe: (s:
   return found.sort((a, b) => Number(b.online) - Number(a.online) || collator.compare(a.name, b.name)).slice(0, limit)
 }
 
-/** The layer for a frame of this width in device pixels. The largest is about 1280 pixels wide. */
+/** The simulcast layer for this width in device pixels. The largest is about 1280 pixels wide. */
 export function layerFor(pixels: number): number { return pixels <= 400 ? 0 : pixels <= 800 ? 1 : 2 }

@@ -46,5 +46,6 @@ export function measure(a: Counted | undefined, b: Counted | undefined): Measure
 /** A slot's quality step: full size, smaller pictures, fewer pictures, stills, or nothing. */
 export function rung(s: VideoSlot): 'full' | 'smaller' | 'slower' | 'stills' | 'nothing' {
   if (s.step === 'slower' || s.step === 'stills' || s.step === 'nothing') return s.step
+  // way_too_thin: the bandwidth is too low for the requested size.
   return s.why === 'way_too_thin' ? 'smaller' : 'full'
 }

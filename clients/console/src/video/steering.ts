@@ -16,6 +16,7 @@ export function towards(x: number, y: number): Move {
     const offset = Math.min(1, Math.max(-1, v * 2 - 1))
     return Math.abs(offset) < DEAD_ZONE ? 0 : Math.round(offset * 100) / 100
   }
+  // y grows downwards, but tilt upwards. `|| 0` turns -0 into 0.
   return { pan: speed(x), tilt: -speed(y) || 0, zoom: 0 }
 }
 
@@ -27,8 +28,8 @@ export class Steering {
   private wanted: Move = { pan: 0, tilt: 0, zoom: 0 }
   private next?: VideoSteer
   private busy = false
-  private again?: ReturnType<typeof setInterval>
-  private wheel?: ReturnType<typeof setTimeout>
+  private repeatTimer?: ReturnType<typeof setInterval>
+  private wheelTimer?: ReturnType<typeof setTimeout>
 
   constructor(private post: (s: VideoSteer) => Promise<unknown>, private failed: (err: unknown) => void) {}
 
@@ -39,33 +40,33 @@ export class Steering {
     if (m.pan === this.wanted.pan && m.tilt === this.wanted.tilt && m.zoom === this.wanted.zoom) return
     if (isStop(m)) { this.release(); return }
     this.wanted = m
-    this.say(m)
-    this.again ??= setInterval(() => this.say(this.wanted), AGAIN_MS)
+    this.enqueue(m)
+    this.repeatTimer ??= setInterval(() => this.enqueue(this.wanted), AGAIN_MS)
   }
 
   release(): void {
     const wasMoving = this.moving
-    this.end()
-    if (wasMoving) this.say({})
+    this.resetMovement()
+    if (wasMoving) this.enqueue({})
   }
-  private end(): void {
-    clearInterval(this.again)
-    clearTimeout(this.wheel)
-    this.again = this.wheel = undefined
+  private resetMovement(): void {
+    clearInterval(this.repeatTimer)
+    clearTimeout(this.wheelTimer)
+    this.repeatTimer = this.wheelTimer = undefined
     this.wanted = { pan: 0, tilt: 0, zoom: 0 }
   }
 
   /** Zooms for one step of the mouse wheel. */
   turn(inwards: boolean): void {
     this.press({ pan: 0, tilt: 0, zoom: inwards ? 0.6 : -0.6 })
-    clearTimeout(this.wheel)
-    this.wheel = setTimeout(() => this.release(), WHEEL_MS)
+    clearTimeout(this.wheelTimer)
+    this.wheelTimer = setTimeout(() => this.release(), WHEEL_MS)
   }
 
   preset(number: number, what: 'go' | 'set' | 'forget'): Promise<unknown> { this.release(); return this.post({ preset: number, do: what }) }
 
   /** Queues a command, replacing one that is still waiting. An empty command stops the camera. */
-  private say(s: VideoSteer): void { this.next = s; void this.pump() }
+  private enqueue(s: VideoSteer): void { this.next = s; void this.pump() }
   private async pump(): Promise<void> {
     if (this.busy) return
     this.busy = true
@@ -75,7 +76,7 @@ export class Steering {
       try { await this.post(s) } catch (err) {
         const wasMoving = this.moving
         this.next = undefined
-        this.end()
+        this.resetMovement()
         if (wasMoving) this.failed(err) // a failed stop isn't reported: the server stops by itself
       }
     }

@@ -39,11 +39,12 @@ export const useVideo = defineStore('video', () => {
   /** A source's name. A desk's camera and screen have the name of the person there. */
   function nameOf(id: ID): string {
     const s = sources.value.get(id)
-    return !s ? '' : s.kind === 'console' || s.kind === 'screen' ? `${s.name} · ${i18n.global.t(`video.${s.kind}`)}` : s.name
+    if (!s) return ''
+    return s.kind === 'console' || s.kind === 'screen' ? `${s.name} · ${i18n.global.t(`video.${s.kind}`)}` : s.name
   }
   let session: PictureSession | undefined
-  let holders = 0
-  let followers = 0
+  let holders = 0 // users of the connection: see hold
+  let followers = 0 // users of the list of sources: see follow
   let stale = true
   let idleTimer: ReturnType<typeof setTimeout> | undefined
   let lastFrameID = 0
@@ -60,11 +61,13 @@ export const useVideo = defineStore('video', () => {
       listRetry.done()
       slots.revive((id) => sources.value.get(id)?.online === true && !before.get(id)?.online)
     } catch {
-      failed.value = stale = true
+      stale = true
+      failed.value = true
       listRetry.after(LIST_RETRY_MS)
     }
   }
   const refresh = (): void => { stale = true; if (followers && link.up) void load() }
+  // Again is a retry timer with backoff: after() arms it, and done() cancels it and resets the backoff.
   const listRetry = new Again(refresh)
   /** Keeps the list of sources fresh until the returned function is called. */
   function follow(): () => void {
@@ -79,7 +82,8 @@ export const useVideo = defineStore('video', () => {
     clearTimeout(idleTimer)
     if (!session && link.up) void negotiate()
     return () => {
-      if (--holders) return
+      holders--
+      if (holders) return
       clearTimeout(idleTimer)
       idleTimer = setTimeout(() => { if (!holders) close() }, IDLE_MS)
     }
@@ -96,7 +100,8 @@ export const useVideo = defineStore('video', () => {
   async function negotiate(): Promise<void> {
     if (typeof RTCPeerConnection === 'undefined') return
     close()
-    const created = session = new PictureSession()
+    const created = new PictureSession()
+    session = created
     created.pc.onconnectionstatechange = () => {
       if (session !== created) return
       connected.value = created.pc.connectionState === 'connected'
@@ -113,6 +118,7 @@ export const useVideo = defineStore('video', () => {
       slots.renew()
       for (const f of readyCallbacks) f()
       if (!connected.value) reconnect.after(CONNECT_MS)
+      // Start again if the browser finds no ICE candidate in time.
       whenBlind(created.pc, () => { if (link.up) void negotiate() })
     } catch { if (session === created) reconnect.after(RETRY_MS) }
   }
@@ -139,6 +145,7 @@ export const useVideo = defineStore('video', () => {
   /** Returns a unique number for a Picture component, with which it requests a slot. */
   const frame = (): number => ++lastFrameID
   const track = (slot: number): MediaStreamTrack | undefined => session?.receivers[slot]?.track
+  /** The track with the sound of a watched source. */
   const ear = (): MediaStreamTrack | undefined => session?.ear?.track
   async function counted(slot: number): Promise<Counted | undefined> {
     const receiver = session?.receivers[slot]

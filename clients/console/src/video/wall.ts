@@ -6,7 +6,7 @@ export const sizes: Size[] = [1, 4, 9, 16]
 export interface Cell { source: ID; pinned: boolean; name?: string; message?: ID; site?: number; replay?: { from: number; to: number } }
 /** The wall. Only its first `size` cells are visible. */
 export interface Wall { size: Size; cells: Cell[] }
-/** 轮巡组: sources that are shown together, in turn with the other rounds. */
+/** A round (轮巡组): sources that are shown together, in turn with the other rounds. */
 export interface Round { name: string; sources: ID[] }
 /** Shows the rounds in turn. dwell: the seconds for each step. */
 export interface Patrol { dwell: number; rounds: Round[] }
@@ -47,7 +47,7 @@ export function placeFor(w: Wall, source: ID): number {
   return lastUnpinned >= 0 ? lastUnpinned : w.size - 1
 }
 
-/** Puts a source on the wall and pins it. If it was there already, it swaps cells with the old one. */
+/** Puts a source on the wall and pins it. If it is in another cell already, the two cells are swapped. */
 export function put(w: Wall, source: ID, at = placeFor(w, source)): number {
   const from = w.cells.findIndex((c) => c.source === source)
   if (from >= 0 && from !== at) w.cells[from] = w.cells[at]!
@@ -61,6 +61,7 @@ export function resize(w: Wall, size: Size): void {
     const occupied = w.cells.slice(0, w.size).filter((c) => c.source)
     const kept = [...occupied.filter((c) => c.pinned), ...occupied.filter((c) => !c.pinned)].slice(0, size)
     if (w.cells.slice(size, w.size).some((c) => c.source)) {
+      // The sources that don't fit are stored behind the visible cells, and return when the wall grows.
       const rest = occupied.filter((c) => !kept.includes(c))
       w.cells = [...occupied.filter((c) => kept.includes(c)), ...Array.from({ length: size - kept.length }, empty), ...rest]
       while (w.cells.length < MOST) w.cells.push(empty())
@@ -79,7 +80,10 @@ export function roundOf(w: Wall, name: string): Round {
   return { name, sources: cells.map((c) => c.source) }
 }
 
-/** The steps of a patrol: a large round takes several. Offline and pinned sources are left out. */
+/**
+ * The steps of a patrol. A round with more sources than `free` cells takes several steps. The caller's
+ * `visible` leaves out offline and pinned sources.
+ */
 export function turns(p: Patrol, free: number, visible: (source: ID) => boolean): { name: string; part: number; parts: number; sources: ID[] }[] {
   if (free <= 0) return []
   return p.rounds.flatMap((r) => {

@@ -13,9 +13,13 @@ import { mended, mendedPatrol, put as place, resize, show, turns } from './wall'
 
 interface Kept { wall: Wall; patrol: Patrol; patrolling: boolean }
 
-/** The video wall and its patrol. The site keeps them for each user, at any desk. */
+/**
+ * The video wall and its patrol, which shows sets of sources in turn in the cells that the user hasn't pinned.
+ * The site keeps both for each user, at any desk (keepArranged).
+ */
 export const useWalls = defineStore('walls', () => {
   const video = useVideo()
+  // mended and mendedPatrol repair stored values. Given nothing, they return the defaults.
   const wall = reactive<Wall>(mended(undefined))
   const patrol = reactive<Patrol>(mendedPatrol(undefined))
   const patrolling = ref(false)
@@ -60,7 +64,10 @@ export const useWalls = defineStore('walls', () => {
   function patrolOn(): () => void {
     turnStarted.value = now.value
     const stops = [
-      watch(now, () => { if (patrolling.value && large.value < 0 && plan.value.length > 1 && !left.value) advance() }),
+      watch(now, () => {
+        const running = patrolling.value && large.value < 0
+        if (running && plan.value.length > 1 && !left.value) advance()
+      }),
       watch([current, patrolling], () => { if (patrolling.value && current.value) show(wall, current.value.sources) }, { immediate: true }),
     ]
     return () => { for (const stop of stops) stop() }
