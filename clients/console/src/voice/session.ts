@@ -44,7 +44,7 @@ export class MediaSession {
   }
 
   /** The totals at the previous call of `level`. */
-  private heard = { energy: 0, duration: 0 }
+  private previousTotals = { energy: 0, duration: 0 }
   /** The level sent since the last call, from 0 to 1; undefined if the browser doesn't report it. */
   async level(): Promise<number | undefined> {
     const stats = await this.sender.getStats()
@@ -52,8 +52,9 @@ export class MediaSession {
       ...stats.values(),
     ].find((s: RTCStats) => s.type === 'media-source') as { totalAudioEnergy?: number; totalSamplesDuration?: number } | undefined
     if (source?.totalAudioEnergy === undefined || source.totalSamplesDuration === undefined) return undefined
-    const [energy, duration] = [source.totalAudioEnergy - this.heard.energy, source.totalSamplesDuration - this.heard.duration]
-    this.heard = { energy: source.totalAudioEnergy, duration: source.totalSamplesDuration }
+    const energy = source.totalAudioEnergy - this.previousTotals.energy
+    const duration = source.totalSamplesDuration - this.previousTotals.duration
+    this.previousTotals = { energy: source.totalAudioEnergy, duration: source.totalSamplesDuration }
     return duration > 0 ? Math.sqrt(Math.max(0, energy) / duration) : 0
   }
 

@@ -11,14 +11,16 @@ export interface Heard { muted: boolean; level?: number }
 
 /** Decides whether a microphone is dead or its user just isn't speaking. */
 export class Silence {
-  private since: number
+  private silentSince: number
   private spoken = false
-  constructor(now: number) { this.since = now }
+  constructor(now: number) { this.silentSince = now }
   /** Whether to warn. Without a level only the browser's mute counts. */
   look({ muted, level }: Heard, now: number): boolean {
     if (muted) return true
-    if (level === undefined || level > QUIET) { this.spoken ||= level !== undefined; this.since = now }
-    return now - this.since >= (this.spoken ? PAUSE_MS : FIRST_MS)
+    const audible = level !== undefined && level > QUIET
+    if (audible) this.spoken = true
+    if (audible || level === undefined) this.silentSince = now
+    return now - this.silentSince >= (this.spoken ? PAUSE_MS : FIRST_MS)
   }
 }
 

@@ -4,7 +4,7 @@ import type { Stream, Talk } from '../wire/types'
 export const SLOTS = 8
 
 export type Side = 'left' | 'both' | 'right'
-/** How a talk is heard. volume: 0 to 1. */
+/** How a talk (a conversation, such as a group or a call) is heard. volume: 0 to 1. */
 export interface Hearing { volume: number; side: Side }
 export interface Output { volume: number; side: Side }
 

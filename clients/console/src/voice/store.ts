@@ -39,6 +39,7 @@ export const useVoice = defineStore('voice', () => {
   const slots = ref<(Stream | null)[]>(Array<Stream | null>(SLOTS).fill(null))
   /** The microphone is on the air but delivers nothing. */
   const silent = ref(false)
+  /** Other talkers are played more quietly. */
   const ducking = ref(false)
   const speaking = ref(false)
   /** How much speech goes into a packet, in ms; 0: the usual 20. Fewer packets cost a thin link less. */
@@ -46,9 +47,11 @@ export const useVoice = defineStore('voice', () => {
   /** How many slots the next connection has. */
   const slotCount = ref(SLOTS)
   const tones = markRaw(new Tones())
+  /** Gives the volume and the stereo side with which a conversation is played. */
   let hearing: (talk: Talk) => Hearing | undefined = () => undefined
   let player: Player | undefined
   let session: MediaSession | undefined
+  /** Prepares the next connection's offer while the link is down, so that speech is back sooner. */
   const spare = new Spare(() => new MediaSession(slotCount.value, (slot, t) => {
     player ??= new Player((b) => { autoplayBlocked.value = b })
     player.attach(slot, t)
@@ -62,7 +65,8 @@ export const useVoice = defineStore('voice', () => {
   const canTalk = computed<true | string>(() => {
     if (!link.up) return 'link_lost'
     if (mic.value !== 'ready') return 'mic_' + mic.value
-    return connected.value ? true : absent.value ? 'media_absent' : 'media_down'
+    if (connected.value) return true
+    return absent.value ? 'media_absent' : 'media_down'
   })
 
   async function openMic(): Promise<void> {
@@ -83,7 +87,8 @@ export const useVoice = defineStore('voice', () => {
       if (onAir) void session?.air(fresh)
     } catch (err) {
       const name = (err as DOMException).name
-      mic.value = name === 'NotFoundError' || name === 'OverconstrainedError' ? 'missing' : name === 'NotReadableError' ? 'busy' : 'denied'
+      if (name === 'NotFoundError' || name === 'OverconstrainedError') mic.value = 'missing'
+      else mic.value = name === 'NotReadableError' ? 'busy' : 'denied'
     }
     await refreshDevices()
   }
@@ -116,6 +121,7 @@ export const useVoice = defineStore('voice', () => {
     silent.value = isSilent
   }
 
+  // Again is a retry timer with backoff: after() arms it, and done() cancels it and resets the backoff.
   const reconnect = new Again(() => { if (session && link.up && !connected.value) void negotiate() })
 
   async function negotiate(): Promise<void> {
@@ -132,6 +138,7 @@ export const useVoice = defineStore('voice', () => {
       await created.answer(String(reply.sdp))
       if (onAir && track) void created.air(track)
       if (!connected.value) reconnect.after(CONNECT_MS)
+      // Start again if the browser finds no ICE candidate in time.
       whenBlind(created.pc, () => { if (link.up) void negotiate() })
     } catch (err) {
       if (session !== created) return
@@ -144,6 +151,7 @@ export const useVoice = defineStore('voice', () => {
   }
 
   function clearSlots(): void { slots.value = Array<Stream | null>(SLOTS).fill(null) }
+  /** Sets each slot's volume and stereo side. */
   function apply(): void { player?.apply(route(slots.value, hearing, ducking.value)) }
 
   function start(hearingOf: (talk: Talk) => Hearing | undefined, onLost: (cause: string) => void): void {
@@ -155,6 +163,7 @@ export const useVoice = defineStore('voice', () => {
   }
 
   let linkWasUp = false
+  // greeted: our hello is sent. The offer follows at once, without waiting for the server's welcome.
   link.on('greeted', () => { absent.value = false; reconnect.done(); void negotiate() })
   link.on('up', () => { linkWasUp = true })
   link.on('down', (m) => {

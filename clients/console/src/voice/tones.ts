@@ -47,19 +47,19 @@ export class Tones {
   private secondSink = ''
 
   sound(name: TuneName): void {
-    const ctx = this.ready()
+    const ctx = this.ensureContext()
     if (ctx) play(ctx, ctx.destination, name)
   }
 
   /** Opens the output and has the browser compute its waves. That takes up to 150 ms, which no grant should wait for. */
   prepare(): void {
-    const ctx = this.ready()
+    const ctx = this.ensureContext()
     if (ctx) for (const type of new Set(Object.values(tunes).map((t) => t.wave))) new OscillatorNode(ctx, { type })
   }
 
   /** Browsers allow sound only after a click or a key. */
   async unblock(): Promise<boolean> {
-    const ctx = this.ready()
+    const ctx = this.ensureContext()
     await ctx?.resume().catch(() => undefined)
     return ctx?.state === 'running'
   }
@@ -69,11 +69,11 @@ export class Tones {
   /** Sets the output device, the same as for speech. It is remembered in case there is no audio context yet. */
   async setSink(id: string): Promise<void> {
     this.sink = id
-    await this.aim()
+    await this.applySink()
   }
 
   /** Applies the chosen output device to the audio context. */
-  private async aim(): Promise<void> {
+  private async applySink(): Promise<void> {
     const ctx: (AudioContext & { setSinkId?: (id: string) => Promise<void> }) | undefined = this.context
     await ctx?.setSinkId?.(this.sink).catch(() => undefined)
   }
@@ -95,7 +95,7 @@ export class Tones {
   }
 
   private siren(): void {
-    const ctx = this.ready()
+    const ctx = this.ensureContext()
     if (!ctx) return
     const osc = new OscillatorNode(ctx, { type: 'sawtooth', frequency: 620 })
     const gain = new GainNode(ctx, { gain: 0.26 })
@@ -122,11 +122,11 @@ export class Tones {
   }
 
   /** Returns the audio context, after creating or resuming it if necessary. */
-  private ready(): AudioContext | undefined {
+  private ensureContext(): AudioContext | undefined {
     if (typeof AudioContext === 'undefined') return undefined
     if (!this.context) {
       this.context = new AudioContext({ latencyHint: 'interactive' })
-      if (this.sink) void this.aim()
+      if (this.sink) void this.applySink()
     }
     // Not only 'suspended': Safari's state is 'interrupted' after a telephone call or a locked screen.
     if (this.context.state !== 'running') void this.context.resume().catch(() => undefined)

@@ -1,6 +1,9 @@
 /** How often the page checks whether the server is still there. */
 export const LOOK_MS = 250
-/** The ping interval, until the server announces another. After two silent intervals it counts as dead. */
+/**
+ * The ping interval, until the server announces another. After two silent intervals the server counts as
+ * dead.
+ */
 export const BEAT_MS = 400
 /** Longer announced intervals are ignored, unless the client asked for a slower pace. */
 const MAX_BEAT_MS = 1500
@@ -32,37 +35,41 @@ export class Lapses {
  */
 export class Heartbeat {
   /** When the last message arrived. */
-  private heard: number
+  private lastHeardAt: number
   /** When `dead` was last called. */
-  private looked: number
+  private lastCheckAt: number
   /** The time between the last two checks. */
-  private pace = LOOK_MS
+  private checkInterval = LOOK_MS
   /** The expected time between pings. */
-  private beat = BEAT_MS
+  private pingInterval = BEAT_MS
   /** The slower ping interval that the client has requested, or 0. */
-  private slow = 0
-  constructor(now: number) { this.heard = now; this.looked = now }
-  hear(now: number): void { this.heard = now }
+  private requestedInterval = 0
+  constructor(now: number) { this.lastHeardAt = now; this.lastCheckAt = now }
+  hear(now: number): void { this.lastHeardAt = now }
   /** Takes the time until the next ping, as announced by the server. It may be longer if there is no other node. */
   promise(ms: unknown): void {
-    if (typeof ms === 'number' && ms > 0) this.beat = this.slow ? Math.max(ms, this.slow) : Math.min(ms, MAX_BEAT_MS)
+    if (typeof ms === 'number' && ms > 0) {
+      this.pingInterval = this.requestedInterval ? Math.max(ms, this.requestedInterval) : Math.min(ms, MAX_BEAT_MS)
+    }
   }
   /**
    * The client has asked for this pace; 0 is the usual one. Earlier pings may still announce the old pace, and the
    * first ping of the new one may take a round trip longer.
    */
   follow(ms: number, now: number): void {
-    this.slow = ms
-    this.beat = ms || BEAT_MS
-    this.heard = Math.max(this.heard, now + PACE_CHANGE_MS)
+    this.requestedInterval = ms
+    this.pingInterval = ms || BEAT_MS
+    this.lastHeardAt = Math.max(this.lastHeardAt, now + PACE_CHANGE_MS)
   }
   /** Whether the server counts as dead, if it may be silent for grace ms longer than usual. */
   dead(now: number, grace = 0): boolean {
-    const gap = now - this.looked
-    const checkWasDelayed = gap > 2 * LOOK_MS && (gap > 2 * this.pace || this.heard >= this.looked)
-    this.looked = now
-    this.pace = Math.max(gap, LOOK_MS)
-    if (checkWasDelayed) { this.heard = Math.max(this.heard, now - this.beat); return false }
-    return now - this.heard > 2 * this.beat + grace
+    const gap = now - this.lastCheckAt
+    const suddenlySlower = gap > 2 * this.checkInterval
+    const heardSinceLastCheck = this.lastHeardAt >= this.lastCheckAt
+    const checkWasDelayed = gap > 2 * LOOK_MS && (suddenlySlower || heardSinceLastCheck)
+    this.lastCheckAt = now
+    this.checkInterval = Math.max(gap, LOOK_MS)
+    if (checkWasDelayed) { this.lastHeardAt = Math.max(this.lastHeardAt, now - this.pingInterval); return false }
+    return now - this.lastHeardAt > 2 * this.pingInterval + grace
   }
 }

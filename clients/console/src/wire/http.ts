@@ -30,6 +30,10 @@ async function errorOf(res: Response): Promise<WireError> {
   return new WireError(res.status === 503 ? 'cut_off' : 'broken', `http_${res.status}`, '', res.status, retry)
 }
 
+/**
+ * Makes one request to the current node, and aborts it if that node is given up. reach() is the window or frame
+ * whose Content-Security-Policy allows the site's nodes.
+ */
 async function call(method: string, path: string, body: BodyInit | undefined, headers: Record<string, string>, timeoutMs: number): Promise<Response> {
   const signal = deadline(timeoutMs, nodes.lost(nodes.at))
   return await reach().fetch(nodes.prefix + base + path, {
@@ -59,6 +63,7 @@ export async function send(method: string, path: string, body?: BodyInit, header
 
 /** Removes the control characters in text copied from Word and terminals. The server refuses them. */
 const stripControls = (_: string, value: unknown) =>
+  // Line breaks become \n. Then all control characters except \n and \t are dropped.
   (typeof value === 'string' ? value.replace(/\r\n?|[\v\f]/g, '\n').replace(/[^\P{Cc}\n\t]/gu, '') : value)
 
 async function json<T>(method: string, path: string, body?: unknown, key?: string): Promise<T> {

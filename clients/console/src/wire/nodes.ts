@@ -24,10 +24,10 @@ export class Nodes {
   /** Don't use the cookie: a phone's page may share a browser, and so the cookie, with somebody's console. */
   cookieless = false
   private list: NodeInfo[] = []
-  /** The last reported list, without nodes that have been removed since. */
-  private told: NodeInfo[] = []
+  /** The list as a node last reported it. Unlike `list`, it has no nodes from earlier reports. */
+  private lastReported: NodeInfo[] = []
   /** For each origin, the controller that aborts its requests when the node is given up. */
-  private gone = new Map<string, AbortController>()
+  private aborters = new Map<string, AbortController>()
 
   constructor(readonly home: string, private store?: Store) {
     this.at = home
@@ -44,13 +44,14 @@ export class Nodes {
   get others(): number { return this.origins.length - 1 }
 
   /** Whether the site has only one node. This page may know it by another address than the node reports. */
-  get alone(): boolean { return this.told.length === 1 && !!this.told[0].node }
+  get alone(): boolean { return this.lastReported.length === 1 && !!this.lastReported[0].node }
 
-  /** Takes a node's list of the site's nodes. Others stay at the end, in case the list is outdated. */
+  /** Takes a node's list of the site's nodes. Nodes known earlier stay at the end, in case it is outdated. */
   learn(list: NodeInfo[] | undefined): void {
+    // Only bare origins count, such as https://10.0.0.2:8443.
     const valid = (Array.isArray(list) ? list : []).filter((n) => typeof n?.url === 'string' && /^https?:\/\/[^/\s]+$/.test(n.url))
     if (!valid.length) return
-    this.told = valid
+    this.lastReported = valid
     this.list = [...valid, ...this.list.filter((n) => !valid.some((g) => g.url === n.url))].slice(0, MAX_NODES)
     try { this.store?.setItem(STORAGE_KEY, JSON.stringify(this.list)) } catch { /* no room: the list is reported again */ }
   }
@@ -60,7 +61,7 @@ export class Nodes {
    * because it can have several addresses.
    */
   besides(node: string): NodeInfo[] {
-    return this.told.filter((n) => n.url !== this.at && n.url !== this.home && !n.down && (!n.node || n.node !== node))
+    return this.lastReported.filter((n) => n.url !== this.at && n.url !== this.home && !n.down && (!n.node || n.node !== node))
   }
 
   /** The node's name, as far as it is known. */
@@ -71,8 +72,8 @@ export class Nodes {
     if (origin !== this.at || this.others === 0) return false
     const ring = [...new Set([this.home, ...this.list.map((n) => n.url)])].sort()
     this.at = ring[(ring.indexOf(origin) + 1) % ring.length]!
-    this.gone.get(origin)?.abort()
-    this.gone.delete(origin)
+    this.aborters.get(origin)?.abort()
+    this.aborters.delete(origin)
     return true
   }
 
@@ -88,8 +89,11 @@ export class Nodes {
 
   /** Aborts when a node is given up. */
   lost(origin: string): AbortSignal {
-    let c = this.gone.get(origin)
-    if (!c) this.gone.set(origin, c = new AbortController())
+    let c = this.aborters.get(origin)
+    if (!c) {
+      c = new AbortController()
+      this.aborters.set(origin, c)
+    }
     return c.signal
   }
 

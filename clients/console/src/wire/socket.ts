@@ -52,13 +52,13 @@ export class Socket {
   private waiting = new Map<number, Waiting>()
   private nextID = 1
   private attempt = 0
-  private watch?: ReturnType<typeof setInterval>
+  private heartbeatTimer?: ReturnType<typeof setInterval>
   private retry?: ReturnType<typeof setTimeout>
   private running = false
   private welcomed = false
-  private ponged = -Infinity
+  private lastPongAt = -Infinity
   /** The pending check whether a node answers by HTTP. */
-  private asked?: object
+  private pendingProbe?: object
   private beat?: Heartbeat
   private lapses = new Lapses()
   /** The ping interval requested with `pace`, or 0. */
@@ -73,7 +73,7 @@ export class Socket {
 
   stop(): void {
     this.running = false
-    this.asked = undefined
+    this.pendingProbe = undefined
     clearTimeout(this.retry)
     this.drop('stopped')
   }
@@ -82,7 +82,7 @@ export class Socket {
   hurry(): void {
     if (!this.running || this.ws) return
     clearTimeout(this.retry)
-    this.asked = undefined
+    this.pendingProbe = undefined
     this.attempt = 0
     this.connect()
   }
@@ -94,9 +94,9 @@ export class Socket {
   pace(ms: number): void {
     if (ms === this.slow) return
     this.slow = ms
-    this.keepPace()
+    this.sendPace()
   }
-  private keepPace(): void {
+  private sendPace(): void {
     if (this.tell('pace', { ms: this.slow || BEAT_MS })) this.beat?.follow(this.slow, performance.now())
   }
 
@@ -105,7 +105,8 @@ export class Socket {
    * hello, so that speech is back sooner.
    */
   tell(t: string, fields: Record<string, unknown> = {}): boolean {
-    if (!this.welcomed && t !== 'offer' || this.ws?.readyState !== WebSocket.OPEN) return false
+    const tooEarly = !this.welcomed && t !== 'offer'
+    if (tooEarly || this.ws?.readyState !== WebSocket.OPEN) return false
     this.ws.send(JSON.stringify({ t, ...fields }))
     return true
   }
@@ -123,29 +124,31 @@ export class Socket {
    * Firefox delays WebSockets by up to a minute to an address where several have failed. After a round of
    * failures, none is opened before the node has answered by HTTP.
    */
-  private async again(): Promise<void> {
-    const probe = this.asked = {}
+  private async reconnect(): Promise<void> {
+    const probe = {} // its identity shows whether this attempt was stopped or replaced meanwhile
+    this.pendingProbe = probe
     this.origin = this.nodes.at
-    const worthTrying = this.attempt <= this.nodes.others + 1 || await answers(this.origin, patience(this.attempt, this.nodes.others))
-    if (this.asked !== probe) return
+    const firstRound = this.attempt <= this.nodes.others + 1
+    const worthTrying = firstRound || await answers(this.origin, patience(this.attempt, this.nodes.others))
+    if (this.pendingProbe !== probe) return
     if (worthTrying) this.connect()
-    else this.goOn('no_answer')
+    else this.tryNext('no_answer')
   }
 
   private connect(): void {
-    const to = this.nodes.socket(base + '/ws?gather=1') // the server then combines thousands of positions into one message a second
+    const to = this.nodes.socket(base + '/ws?gather=1') // the server then combines thousands of locations into one message a second
     this.origin = this.nodes.at
     let ws: WebSocket
     // Firefox throws if the content policy doesn't name the node; other browsers close the WebSocket.
     try {
       ws = new (reach().WebSocket)(to.url, to.protocols)
     } catch {
-      this.retry = setTimeout(() => this.goOn('blocked'))
+      this.retry = setTimeout(() => this.tryNext('blocked'))
       return
     }
     this.ws = ws
     this.welcomed = false
-    this.ponged = -Infinity
+    this.lastPongAt = -Infinity
     const beat = this.beat = new Heartbeat(performance.now())
     // If the site has one node, it gets the full time: its other address may not be reachable from here.
     const others = this.nodes.alone && !this.nodes.away ? 0 : this.nodes.others
@@ -153,7 +156,7 @@ export class Socket {
     ws.onopen = () => {
       beat.hear(performance.now())
       ws.send(JSON.stringify({ t: 'hello', ...this.hooks.hello() }))
-      this.watch = setInterval(() => this.look(beat), LOOK_MS)
+      this.heartbeatTimer = setInterval(() => this.checkHeartbeat(beat), LOOK_MS)
       this.hooks.greeted?.()
     }
     ws.onmessage = (e: MessageEvent<string>) => {
@@ -165,7 +168,7 @@ export class Socket {
   }
 
   /** Drops the connection if the heartbeat has stopped. */
-  private look(beat: Heartbeat): void {
+  private checkHeartbeat(beat: Heartbeat): void {
     const now = performance.now()
     if (!beat.dead(now, this.lapses.grace(now))) return
     this.lapses.add(now)
@@ -179,8 +182,8 @@ export class Socket {
     if (msg.t === 'welcome') {
       this.welcomed = true
       this.attempt = 0
-      this.nodes.anchor = this.origin
-      if (this.slow) this.keepPace()
+      this.nodes.anchor = this.origin // from now on a failed HTTP request can't make the page leave this node
+      if (this.slow) this.sendPace()
       this.hooks.message(msg)
       this.hooks.up()
       return
@@ -192,8 +195,8 @@ export class Socket {
   /** The server only needs an answer now and then, so not every ping is answered. */
   private pong(ws: WebSocket): void {
     const now = performance.now()
-    if (now - this.ponged < PONG_MS) return
-    this.ponged = now
+    if (now - this.lastPongAt < PONG_MS) return
+    this.lastPongAt = now
     ws.send('{"t":"pong"}')
   }
 
@@ -212,24 +215,26 @@ export class Socket {
     if (!ws) return
     this.ws = undefined
     this.welcomed = false
-    clearInterval(this.watch)
+    clearInterval(this.heartbeatTimer)
     ws.onclose = null
     ws.close()
     for (const w of this.waiting.values()) { clearTimeout(w.timer); w.reject(new WireError('cut_off', 'unreachable')) }
     this.waiting.clear()
-    this.goOn(reason)
+    this.tryNext(reason)
   }
 
   /** Tries the next node, or the same one after a pause. */
-  private goOn(reason: string): void {
+  private tryNext(reason: string): void {
     if (this.nodes.anchor === this.origin) this.nodes.anchor = ''
+    // leave() switches to the next node. That needs the token, since the cookie is valid only at the page's
+    // own node.
     const moves = this.running && this.nodes.token !== '' && this.nodes.leave(this.origin)
     // Each other node is tried at once. There is a pause only if none has answered.
     const pause = moves && this.attempt < this.nodes.others ? 0 : backoff(Math.max(0, this.attempt - this.nodes.others))
     this.attempt++
     const immediately = this.running && pause === 0
-    if (immediately) void this.again() // before the page spends time on drawing the lost link
+    if (immediately) void this.reconnect() // before the page spends time on drawing the lost link
     this.hooks.down(reason)
-    if (this.running && !immediately) this.retry = setTimeout(() => void this.again(), pause)
+    if (this.running && !immediately) this.retry = setTimeout(() => void this.reconnect(), pause)
   }
 }
