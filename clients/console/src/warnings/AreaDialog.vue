@@ -12,9 +12,11 @@ import type { Shapes } from './shapes'
 /** Draws an area on the map. Each click counts at once, so no shape has to be closed or saved. */
 const area = defineModel<Shapes>({ required: true })
 const emit = defineEmits<{ close: [] }>()
-onUnmounted(usePlot().follow())
+const stopRefreshingMap = usePlot().follow()
+onUnmounted(stopRefreshingMap)
 const tools: Tool[] = ['polygon', 'circle']
 const tool = ref<Tool>('polygon')
+/** The next click starts a new polygon, instead of adding a corner to the last one. */
 const startsShape = ref(true)
 const undoStack = shallowRef<{ shapes: Shapes; begins: boolean }[]>([])
 const around = extent(area.value)
@@ -28,10 +30,16 @@ function pick(at: Place): void {
 function undo(): void {
   const last = undoStack.value.at(-1)!
   Object.assign(area.value, last.shapes)
-  ;[startsShape.value, undoStack.value] = [last.begins, undoStack.value.slice(0, -1)]
+  startsShape.value = last.begins
+  undoStack.value = undoStack.value.slice(0, -1)
 }
+/** Drops incomplete shapes, unless nothing was drawn in this dialog. */
 function finishShapes(): void { if (undoStack.value.length) Object.assign(area.value, finished(area.value)) }
-function choose(next: Tool): void { finishShapes(); [tool.value, startsShape.value] = [next, true] }
+function choose(next: Tool): void {
+  finishShapes()
+  tool.value = next
+  startsShape.value = true
+}
 function close(): void { finishShapes(); emit('close') }
 </script>
 

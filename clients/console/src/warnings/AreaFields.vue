@@ -19,6 +19,7 @@ const offered = computed(() => {
   const known = [...warnings.divisions.keys()].filter((c) => !form.value.divisions.includes(c))
   const word = text.value.trim()
   if (word) return known.filter((c) => warnings.nameOf(c).includes(word) || c.startsWith(word)).slice(0, MAX_OFFERED)
+  // warnings.own is this site's division. A smaller level is a larger division.
   const below = known.filter((c) => c !== warnings.own && contains(warnings.own, c))
   const top = below.reduce((least, c) => Math.min(least, levelOf(c)), Infinity)
   return below.filter((c) => levelOf(c) === top).slice(0, MAX_OFFERED)

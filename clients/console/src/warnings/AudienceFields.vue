@@ -8,6 +8,7 @@ import type { Whom } from './form'
 const whom = defineModel<Whom>({ required: true })
 const props = defineProps<{ callList?: boolean }>()
 const record = useRecord()
+/** all: everybody in the area. duty: those who have a duty. named: only the chosen groups and people. */
 const reaches = computed((): Whom['reach'][] => (props.callList ? ['duty', 'named'] : ['all', 'duty', 'named']))
 const named = computed({
   get: () => [...whom.value.groups, ...whom.value.units],

@@ -14,20 +14,27 @@ import { useWarnings } from './store'
 import { whoCalls } from './unreached'
 import { meansOf, resultOf, word } from './words'
 
-/** One list of the call board. */
+/**
+ * One list of the call board. A recipient is `settled` if nothing more needs doing, `covered` if their deputy
+ * has confirmed, and `taken` if a dispatcher calls them by hand. A notice with a `cause` has ended.
+ */
 const props = defineProps<{ notice: Notice; list: keyof typeof board }>()
 /** takes: the dispatcher takes over calling this person. */
 const emit = defineEmits<{ open: [person: Recipient, takes: boolean] }>()
 const [warnings, record, session] = [useWarnings(), useRecord(), useSession()]
-const { page, failed, number: pageNumber, back, forward } = useRecipients(props.notice.id, () => board[props.list], 30)
-/** The heading's count. Beyond one page of 30 it is a lower bound, unless the server counts this very list. */
+const PAGE_SIZE = 30
+const { page, failed, number: pageNumber, back, forward } = useRecipients(props.notice.id, () => board[props.list], PAGE_SIZE)
+/** The heading's count. Beyond one page it is a lower bound, unless the server counts this very list. */
 const count = computed(() => {
   if (!page.value) return ''
   if (!page.value.next && pageNumber.value === 1) return page.value.rows.length
   const tally = warnings.tallyOf(props.notice.id)
-  return props.list === 'overdue' ? tally.overdue : `${props.list === 'confirmed' ? Math.max(tally.confirmed, 30) : 30}+`
+  if (props.list === 'overdue') return tally.overdue
+  const atLeast = props.list === 'confirmed' ? Math.max(tally.confirmed, PAGE_SIZE) : PAGE_SIZE
+  return `${atLeast}+`
 })
 const lastCall = (r: Recipient) => r.attempts?.filter((a) => a.means === 'call').pop()
+const obstacleIsCallResult = (r: Recipient) => ['no_answer', 'no_speech', 'cut_short'].includes(r.unreachable ?? '')
 const deleted = (r: Recipient) => record.loaded && r.site === session.site?.number && !record.units.has(r.unit)
 const canActOn = (r: Recipient) => warnings.writes && r.site === session.site?.number && !settled(r)
 </script>
@@ -59,7 +66,7 @@ const canActOn = (r: Recipient) => warnings.writes && r.site === session.site?.n
               :reason="r.unreachable ? word('unreached', r.unreachable) : r.read && $t('warnings.step.read')"
             />
             <span v-if="callsOf(r) > 0">{{ $t('warnings.board.called', { n: callsOf(r) }) }}</span>
-            <span v-if="lastCall(r) && !['no_answer', 'no_speech', 'cut_short'].includes(r.unreachable ?? '')" class="warn">{{ resultOf(lastCall(r)!) }}</span>
+            <span v-if="lastCall(r) && !obstacleIsCallResult(r)" class="warn">{{ resultOf(lastCall(r)!) }}</span>
           </template>
           <span v-if="!notice.cause" class="dim">{{ $t('warnings.board.waited', { span: span(now - r.listed) }) }}</span>
           <span v-if="r.deputy" class="dim">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }}</span>

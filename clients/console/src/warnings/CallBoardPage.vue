@@ -15,6 +15,7 @@ import { useWarnings } from './store'
 /** The call board (叫应): who is overdue, who is being called, who is left, and who has confirmed. */
 const warnings = useWarnings()
 const dialog = ref<'list' | 'rules'>()
+/** The person whose dialog is open. takes: the dispatcher takes over calling them. */
 const opened = shallowRef<{ notice: Notice; person: Recipient; takes: boolean }>()
 const involvesCalls = (n: Notice) => {
   const tally = warnings.tallyOf(n.id)
@@ -27,6 +28,9 @@ const first = () => boards.value.find((n) => warnings.tallyOf(n.id).overdue) ?? 
 watch(() => shown.value ?? first(), (n) => { if (n) warnings.chosen = n.id }, { immediate: true })
 onMounted(warnings.readPlaces)
 const open = (person: Recipient, takes: boolean) => { opened.value = { notice: shown.value!, person, takes } }
+/**
+ * A rule's waits: until the first call (if unread, if read), between rounds, and until a person is overdue.
+ */
 const ruleDurations = ['unread_s', 'read_s', 'again_s', 'overdue_s'] as const
 </script>
 

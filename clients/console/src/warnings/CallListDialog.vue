@@ -15,6 +15,7 @@ import VoiceField from './VoiceField.vue'
 /** Starts a call list: people are called until they confirm a message that isn't a warning. */
 const emit = defineEmits<{ close: [] }>()
 const [warnings, session] = [useWarnings(), useSession()]
+/** actual: the call list is real, although an exercise is running. */
 const content = reactive({ title: '', text: '', actual: false, recording: undefined as Attachment | undefined })
 const whom = ref<Whom>({ reach: 'named', duties: '', units: [], groups: [], announce: [] })
 const busy = ref(false)

@@ -18,9 +18,13 @@ import { useWarnings } from './store'
 const props = defineProps<{ notice: Notice }>()
 const emit = defineEmits<{ list: [division: string] }>()
 const [warnings, plot] = [useWarnings(), usePlot()]
-onUnmounted(plot.follow())
+const stopRefreshingMap = plot.follow()
+onUnmounted(stopRefreshingMap)
 /** The divisions that were opened, the largest first. */
 const trail = ref<string[]>([])
+/**
+ * The level of the places shown, as an index in `levels`: one below the opened division, or below the site's.
+ */
 const level = computed(() => {
   const within = trail.value.at(-1) ?? warnings.own
   return within ? Math.min(levelOf(within) + 1, levels.length - 1) : levels.indexOf('township')

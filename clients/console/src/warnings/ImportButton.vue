@@ -29,6 +29,7 @@ function report(list: ImportedWarning[]): void {
   }
 }
 async function importFile(file: File): Promise<void> {
+  // check=1 is a dry run. The result 'taken' marks the warnings that are new and would be distributed.
   let list = await upload(file, '/warnings/import?check=1')
   const fresh = list.filter((m) => m.result === 'taken')
   if (fresh.length) {

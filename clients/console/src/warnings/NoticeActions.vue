@@ -20,17 +20,19 @@ const dialog = ref<'extend' | 'cancel'>()
 const ends = ref('')
 const note = ref('')
 const busy = ref(false)
+const hasEnded = computed(() => !!props.notice.cause)
 const HOURS = [1, 3, 6, 12, 24]
 const extendedBy = (hours: number): string => toField(Math.max(endOf(props.notice), now.value) + hours * 3600e3)
 const body = computed(() => (dialog.value === 'extend' ? { ends: fromField(ends.value) } : { note: note.value }))
 
-/** A second request can't warn twice: the server refuses to replace a warning again. */
+/** Extends or cancels the warning. A repeated request is harmless: the server replaces a warning only once. */
 async function change(): Promise<void> {
   busy.value = true
   await attempt(async () => {
     const n = await post<NoticeInfo>(`/warnings/${props.notice.id}/${dialog.value}`, body.value)
     warnings.take(n)
-    ;[warnings.chosen, dialog.value] = [n.id, undefined]
+    warnings.chosen = n.id
+    dialog.value = undefined
   })
   busy.value = false
 }
@@ -47,7 +49,7 @@ async function stop(): Promise<void> {
       <button v-if="endOf(notice)" data-testid="warning-extend" @click="ends = extendedBy(3); dialog = 'extend'">{{ $t('warnings.extend') }}</button>
       <button class="danger" data-testid="warning-cancel" @click="dialog = 'cancel'">{{ $t('warnings.cancel') }}</button>
     </template>
-    <button v-if="!notice.cause" class="plain dim" data-testid="notice-stop" @click="stop">{{ $t('warnings.stop') }}</button>
+    <button v-if="!hasEnded" class="plain dim" data-testid="notice-stop" @click="stop">{{ $t('warnings.stop') }}</button>
     <Modal v-if="dialog" :title="`${$t(`warnings.${dialog}`)}：${notice.title}`" @close="dialog = undefined">
       <form id="change" class="form" @submit.prevent="change">
         <template v-if="dialog === 'extend'">

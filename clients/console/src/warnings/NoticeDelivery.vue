@@ -24,7 +24,8 @@ const emit = defineEmits<{ open: [person: Recipient] }>()
 const [warnings, session, gateways] = [useWarnings(), useSession(), useGateways()]
 const { value: info, failed } = useReading<NoticeInfo>(() => `/notices/${props.notice.id}`)
 const waitsForLine = (r: Recipient) => r.unreachable === 'lines_busy'
-// Those who only wait for a line are read apart, or they would push out those whom no call will reach.
+// People who only wait for a free line get their own request, or they would fill the page and hide those whom
+// no call will reach. withheld: the person gets no all-clear, because a newer warning applies to them.
 const filters: Filter[] = [
   { state: 'unreachable', only: (r) => !withheld(r) && !waitsForLine(r) }, { state: 'unreachable', only: waitsForLine },
 ]
@@ -36,9 +37,14 @@ const tally = computed(() => {
   const [fromEvents, fetched] = [warnings.tallyOf(props.notice.id), info.value?.tally]
   return fetched && fetched.listed > fromEvents.listed ? fetched : fromEvents
 })
+/** The list of recipients isn't complete. A `watched` notice needs none here: a site below distributes it. */
 const listMissing = computed(() => !!info.value && !info.value.listed && !info.value.watched)
 /** Our own people come first, and among them those who must confirm. */
-const rank = (r: Recipient) => (r.site === session.site?.number ? 0 : 3) + (settled(r) ? 2 : r.must_confirm ? 0 : 1)
+function rank(r: Recipient): number {
+  const siteRank = r.site === session.site?.number ? 0 : 3
+  if (settled(r)) return siteRank + 2 // nothing more needs doing for the person
+  return siteRank + (r.must_confirm ? 0 : 1)
+}
 const people = computed(() => pages.flatMap((page) => [...(page.value?.rows ?? [])].sort((a, b) => rank(a) - rank(b))))
 const silentSites = computed(() => info.value?.silent ?? [])
 const uncounted = computed(() => silentSites.value.filter((s) => !endedThere(s)).length)
@@ -49,12 +55,15 @@ const sites = computed(() => [
   ...silentSites.value.map(stateOfSite),
 ])
 const unreachedSites = computed(() => silentSites.value.filter((s) => s.reason).map(unreachedSite))
+/** Members of the addressed groups who belong to other sites. The notice doesn't reach them. */
 const foreign = computed(() => (info.value?.foreign ?? []).map(foreignMember))
+/** Sites that have the notice, but have stopped sending it. */
 const stalled = computed(() => info.value?.stalled ?? [])
 const everybody = computed(() => {
   const listed = deliveryOf(tally.value, stalled.value)
   return { ...listed, unreachable: (listed.unreachable ?? 0) + foreign.value.length }
 })
+/** Sites that have reported how many people they didn't reach, but not yet their names. */
 const unlistedSites = computed(() =>
   (info.value?.unlisted ?? []).filter((u) => !stalled.value.some((s) => s.site === u.site)))
 const unreachedPeople = computed(() => [
@@ -62,6 +71,7 @@ const unreachedPeople = computed(() => [
   ...people.value.map((r) => unreachedPerson(r, props.notice.id)),
 ])
 const unreachedOutlets = computed(() => outlets.value.filter((o) => stateOfOutlet(o) === 'unreachable').map(unreachedOutlet))
+/** If this notice is an all-clear: a later warning that is still in force, and so has overtaken it. */
 const newer = computed(() => info.value?.newer?.[0])
 /** Sites withhold an overtaken all-clear from this cluster version on. */
 const WITHHOLDS_SINCE_VERSION = 10
@@ -74,8 +84,11 @@ const withAdvice = (lines: UnreachedLine[]) =>
   (newer.value ? lines.map((x) => ({ ...x, advice: word('advice', 'overtaken') })) : lines)
 /** The wait for SMS delivery reports. A mobile that is off or has no network causes neither report nor refusal. */
 const REPORT_WITHIN_MS = 45_000
-const reportsDue = computed(() =>
-  !props.notice.cause && !lifts(props.notice) && now.value - props.notice.at > REPORT_WITHIN_MS)
+const reportsDue = computed(() => {
+  const hasEnded = !!props.notice.cause
+  const isAllClear = lifts(props.notice)
+  return !hasEnded && !isAllClear && now.value - props.notice.at > REPORT_WITHIN_MS
+})
 const uncheckedGateways = computed(() => [...new Set(gateways.list.filter((g) => g.fault === 'unchecked').map((g) => g.name))])
 const ownRecipient = (who: UnreachedLine) => people.value.find((r) => keyOf(r) === who.key && r.site === session.site?.number)
 </script>

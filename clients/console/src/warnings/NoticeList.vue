@@ -6,15 +6,20 @@ import NoticeBadge from './NoticeBadge.vue'
 import { useWarnings } from './store'
 import { minute, word } from './words'
 
+/**
+ * Lists notices with their progress. A notice's `cause` says why it has ended. orphan: it updates or cancels a
+ * warning that we never got. elsewhere: it concerns nobody here.
+ */
 defineProps<{ list: Notice[] }>()
 const warnings = useWarnings()
 
-/** An all-clear isn't meant for people under a newer warning. */
+/** The number of intended recipients. An all-clear is withheld from people under a newer warning. */
 function meant({ id }: Notice): number {
   const { listed, withheld = 0 } = warnings.tallyOf(id)
   return listed - withheld
 }
 
+/** Group members at other sites (foreignOf) aren't in the tally, and count as not reached. */
 const deliveredShare = (n: Notice): number =>
   percent({ listed: meant(n) + warnings.foreignOf(n.id), delivered: warnings.tallyOf(n.id).delivered })
 </script>

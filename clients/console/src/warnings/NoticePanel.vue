@@ -16,16 +16,19 @@ import SpreadTab from './SpreadTab.vue'
 import { useWarnings } from './store'
 import { minute, word, writerOf } from './words'
 
-/** One notice: what it says, how far it has got, and what can be done with it. */
+/**
+ * One notice: what it says, how far it has got, and what can be done with it. Its `cause` says why it ended.
+ */
 const props = defineProps<{ notice: Notice }>()
 const warnings = useWarnings()
 const tally = computed(() => warnings.tallyOf(props.notice.id))
 const tabs = ['people', 'places', 'spread', 'text'] as const
-// A warning that was written elsewhere opens on its text.
+// A warning that was written elsewhere opens on its text. source: the intake that it came by. orphan: it
+// updates or cancels a warning that we never got.
 const tab = ref<(typeof tabs)[number]>(props.notice.source || props.notice.orphan ? 'text' : 'people')
 const filter = ref<Filter>({ state: '' })
 const person = shallowRef<Recipient>()
-function showPeople(f: Filter): void { [filter.value, tab.value] = [f, 'people'] }
+function showPeople(f: Filter): void { filter.value = f; tab.value = 'people' }
 </script>
 
 <template>

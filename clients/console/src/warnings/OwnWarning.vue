@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { useEvent } from '../ui/element'
 import { useMine } from './mine'
-import { lifts, tint } from './own'
+import { lifts as isAllClear, tint } from './own'
 import { minute } from './words'
 import EndExercise from '../plans/EndExercise.vue'
 import RealMark from '../plans/RealMark.vue'
@@ -31,7 +31,9 @@ useEvent('keydown', markRead)
       <p v-if="notice.description">{{ notice.description }}</p>
       <p>{{ notice.issuer }} {{ minute(notice.at) }}<template v-if="notice.ends"> · {{ $t('warnings.until', { at: minute(notice.ends) }) }}</template></p>
     </div>
-    <button data-testid="own-confirm" @click="mine.tell(notice, 'confirmed')">{{ $t(lifts(notice) ? 'warnings.own.seen' : 'warnings.own.confirm') }}</button>
+    <button data-testid="own-confirm" @click="mine.tell(notice, 'confirmed')">
+      {{ $t(isAllClear(notice) ? 'warnings.own.seen' : 'warnings.own.confirm') }}
+    </button>
   </section>
 </template>
 

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { shallowRef } from 'vue'
+import { computed, shallowRef } from 'vue'
 import DeliveryMark from '../delivery/DeliveryMark.vue'
 import { plain } from '../input/text'
 import { stamp } from '../ui/time'
@@ -18,11 +18,17 @@ const props = defineProps<{ notice: Notice }>()
 const filter = defineModel<Filter>({ required: true })
 const warnings = useWarnings()
 const { page, failed, number, back, forward } = useRecipients(props.notice.id, () => filter.value, 50)
+/** '': everybody. unreachable: an obstacle is known. unreached: not delivered yet, for whatever reason. */
 const states: State[] = ['', 'unreachable', 'unreached', 'unconfirmed', 'overdue', 'confirmed']
 const steps = ['sent', 'delivered', 'read', 'confirmed'] as const
 const person = shallowRef<Recipient>()
 const set = (change: Partial<Filter>) => { filter.value = { ...filter.value, ...change } }
 const typed = (e: Event) => (e.target as HTMLInputElement).value
+const emptyTextKey = computed(() => {
+  if (!page.value) return 'ui.loading'
+  const { listed: listComplete, cause: ended, watched: distributedBySiteBelow } = props.notice
+  return listComplete || ended || distributedBySiteBelow ? 'warnings.nobody' : 'warnings.listing'
+})
 </script>
 
 <template>
@@ -68,7 +74,7 @@ const typed = (e: Event) => (e.target as HTMLInputElement).value
       </tbody>
     </table>
     <p v-else-if="!failed" class="empty">
-      {{ $t(!page ? 'ui.loading' : notice.listed || notice.cause || notice.watched ? 'warnings.nobody' : 'warnings.listing') }}
+      {{ $t(emptyTextKey) }}
     </p>
   </div>
   <PersonDialog v-if="person" :notice="notice" :person="person" @close="person = undefined" />

@@ -25,16 +25,21 @@ const props = defineProps<{ notice: Notice; person: Recipient; takes?: boolean }
 const emit = defineEmits<{ close: [] }>()
 const [warnings, session, record, people, calls] = [useWarnings(), useSession(), useRecord(), usePeople(), useCalls()]
 /** The recipient, kept up to date by events. */
-const r = shallowRef(props.person)
+const recipient = shallowRef(props.person)
 onUnmounted(warnings.follow((p) => {
-  if (p.notice === props.notice.id) r.value = p.recipients?.find((x) => keyOf(x) === keyOf(r.value)) ?? r.value
+  if (p.notice === props.notice.id) recipient.value = p.recipients?.find((x) => keyOf(x) === keyOf(recipient.value)) ?? recipient.value
 }))
 const path = `/notices/${props.notice.id}/recipients/${props.person.unit}`
 const atOwnSite = props.person.site === session.site?.number
-const canAct = computed(() => atOwnSite && warnings.writes && (!r.value.confirmed || !!r.value.stand_in?.open))
+/** A person who has confirmed may still have to answer a request to stand in. */
+const canAct = computed(() => atOwnSite && warnings.writes && (!recipient.value.confirmed || !!recipient.value.stand_in?.open))
 const note = ref('')
 const mobiles = ref<string[]>([])
-const phones = computed((): Placing[] => [...(people.rings(r.value.unit) ? [{ to: r.value.unit }] : []), ...mobiles.value.map((digits) => ({ digits }))])
+/** What can be dialled: the unit's own number if it takes calls, then the person's mobiles. */
+const phones = computed((): Placing[] => [
+  ...(people.rings(recipient.value.unit) ? [{ to: recipient.value.unit }] : []),
+  ...mobiles.value.map((digits) => ({ digits })),
+])
 /** The dispatcher's own call. A call that is refused at once would otherwise leave no trace here. */
 const callID = ref('')
 const liveCall = computed(() => calls.live.get(callID.value))
@@ -43,16 +48,18 @@ const steps = ['sent', 'delivered', 'read', 'confirmed'] as const
 
 /** Takes the person over, so that the system doesn't ring meanwhile. A call that is under way is connected here. */
 async function call(to?: Placing): Promise<void> {
-  if (!settled(r.value) && !props.notice.cause && r.value.taken?.by !== session.name) {
-    r.value = await post<Recipient>(`${path}/take`)
-    if (r.value.calling) return
+  const noticeEnded = !!props.notice.cause
+  const takenByMe = recipient.value.taken?.by === session.name
+  if (!settled(recipient.value) && !noticeEnded && !takenByMe) {
+    recipient.value = await post<Recipient>(`${path}/take`)
+    if (recipient.value.calling) return
   }
   if (!to) return
   try {
     callID.value = (await calls.place({ ...to, notice: props.notice.id })).id
   } catch (err) {
     // The call failed: release the person, so that they aren't shown as being called and automatic calls resume.
-    if (r.value.taken?.by === session.name) r.value = await post<Recipient>(`${path}/release`).catch(() => r.value)
+    if (recipient.value.taken?.by === session.name) recipient.value = await post<Recipient>(`${path}/release`).catch(() => recipient.value)
     throw err
   }
 }
@@ -60,27 +67,30 @@ async function finish(verb: 'confirm' | 'release'): Promise<void> {
   if (await attempt(() => post(`${path}/${verb}`, verb === 'confirm' ? { note: note.value } : {}))) emit('close')
 }
 onMounted(async () => {
-  if (atOwnSite) await attempt(async () => { mobiles.value = await all<string>(`/contacts/${r.value.unit}/telephones`) })
-  if (props.takes && (r.value.calling || phones.value.length)) await attempt(() => call(phones.value[0]))
+  if (atOwnSite) await attempt(async () => { mobiles.value = await all<string>(`/contacts/${recipient.value.unit}/telephones`) })
+  if (props.takes && (recipient.value.calling || phones.value.length)) await attempt(() => call(phones.value[0]))
 })
 </script>
 
 <template>
-  <Modal :title="[r.name, r.duty, r.division && warnings.nameOf(r.division)].filter(Boolean).join(' · ')" @close="emit('close')">
+  <Modal
+    :title="[recipient.name, recipient.duty, recipient.division && warnings.nameOf(recipient.division)].filter(Boolean).join(' · ')"
+    @close="emit('close')"
+  >
     <form id="person" class="form" @submit.prevent="finish('confirm')">
       <p class="dim">
         <RealMark :mark="notice.exercise" />
-        {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', r.why) }}
+        {{ notice.exercise ? $t('warnings.drill') : '' }}{{ notice.title }} · {{ word('why', recipient.why) }}
       </p>
-      <p v-if="!atOwnSite" class="warn">{{ whoCalls(r, notice.id) }}</p>
-      <p v-if="r.unreachable" class="bad">{{ word('unreached', r.unreachable) }} · {{ word('advice', r.unreachable) }}</p>
-      <b v-if="r.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: r.stand_in.for }) }}</b>
+      <p v-if="!atOwnSite" class="warn">{{ whoCalls(recipient, notice.id) }}</p>
+      <p v-if="recipient.unreachable" class="bad">{{ word('unreached', recipient.unreachable) }} · {{ word('advice', recipient.unreachable) }}</p>
+      <b v-if="recipient.stand_in?.open" class="warn">{{ $t('warnings.board.tell_deputy', { names: recipient.stand_in.for }) }}</b>
       <div v-if="canAct" class="row">
         <button v-for="p in phones" :key="p.digits ?? ''" type="button" @click="attempt(() => call(p))">
           <Icon name="phone" /> {{ p.digits ?? $t('people.call') }}
         </button>
         <b v-if="!phones.length" class="warn">{{ $t('warnings.board.no_phone') }}</b>
-        <span v-if="r.taken" class="good">{{ $t('warnings.board.taken', { by: record.personOf(r.taken.by) }) }}</span>
+        <span v-if="recipient.taken" class="good">{{ $t('warnings.board.taken', { by: record.personOf(recipient.taken.by) }) }}</span>
       </div>
       <b v-if="liveCall" role="status">{{ $t(`calls.state.${liveCall.state}`) }}</b>
       <b v-else-if="endedCall" class="warn" role="status" data-testid="person-called">
@@ -89,14 +99,17 @@ onMounted(async () => {
       <label v-if="canAct" class="field"><span>{{ $t('warnings.board.note') }}</span><input v-model="note" maxlength="40" data-testid="person-note" /></label>
       <div class="history">
         <template v-for="s in steps" :key="s">
-          <p v-if="r[s]">{{ stamp(r[s].at) }} <b>{{ $t(`warnings.step.${s}`) }}</b> {{ meansOf(r[s]) }} {{ r[s].note }}</p>
+          <p v-if="recipient[s]">{{ stamp(recipient[s].at) }} <b>{{ $t(`warnings.step.${s}`) }}</b> {{ meansOf(recipient[s]) }} {{ recipient[s].note }}</p>
         </template>
-        <p v-for="a in r.attempts" :key="a.id" class="dim" :title="a.detail">{{ stamp(a.began) }} {{ meansOf(a) }} {{ resultOf(a) }}</p>
-        <p v-if="r.deputy">{{ $t('warnings.board.deputy', { name: record.nameOf(r.deputy) }) }} {{ r.covered ? $t('warnings.covered') : '' }}</p>
+        <p v-for="a in recipient.attempts" :key="a.id" class="dim" :title="a.detail">{{ stamp(a.began) }} {{ meansOf(a) }} {{ resultOf(a) }}</p>
+        <p v-if="recipient.deputy">
+          {{ $t('warnings.board.deputy', { name: record.nameOf(recipient.deputy) }) }}
+          {{ recipient.covered ? $t('warnings.covered') : '' }}
+        </p>
       </div>
     </form>
     <template v-if="canAct" #actions>
-      <button v-if="r.taken" data-testid="person-release" @click="finish('release')">{{ $t('warnings.board.release') }}</button>
+      <button v-if="recipient.taken" data-testid="person-release" @click="finish('release')">{{ $t('warnings.board.release') }}</button>
       <button class="primary" form="person" data-testid="person-confirm">{{ $t('warnings.board.confirmed_by_word') }}</button>
     </template>
   </Modal>

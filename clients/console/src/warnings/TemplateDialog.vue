@@ -10,6 +10,7 @@ import type { WarningTemplate } from '../wire/types'
 import { colours, textFields } from './fields'
 import { word } from './words'
 
+/** Edits the default texts of warnings, for each hazard and colour. */
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n()
 const list = shallowRef<WarningTemplate[]>([])
@@ -17,6 +18,8 @@ const hazard = ref('11B03') // rainstorm
 const colour = ref<string>('red')
 const hazards = computed(() => [...new Set(list.value.map((x) => x.hazard))])
 const stored = computed(() => list.value.find((x) => x.hazard === hazard.value && x.colour === colour.value))
+/** A built-in template has revision 0. */
+const isCustomised = computed(() => !!stored.value?.revision)
 const edited = ref<WarningTemplate>()
 const changed = computed(() => JSON.stringify(edited.value) !== JSON.stringify(stored.value))
 const path = computed(() => `/warning-templates/${hazard.value}/${colour.value}`)
@@ -57,7 +60,7 @@ async function close(): Promise<void> {
       </template>
     </form>
     <template #actions>
-      <button v-if="stored?.revision" @click="reset">{{ $t('warnings.templates.reset') }}</button><span class="grow"></span>
+      <button v-if="isCustomised" @click="reset">{{ $t('warnings.templates.reset') }}</button><span class="grow"></span>
       <button v-if="changed" @click="edited = stored && { ...stored }">{{ $t('warnings.form.discard') }}</button>
       <button class="primary" form="template" :disabled="!changed" data-testid="template-save">{{ $t('ui.save') }}</button>
     </template>

@@ -6,14 +6,14 @@ import { upload } from '../messages/upload'
 import { LONGEST_MS, record } from '../phone/note'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
-import { local, span } from '../ui/time'
+import { local as localNow, span } from '../ui/time'
 import { toast } from '../ui/toast'
 import { useVoice } from '../voice/store'
 import type { Attachment } from '../wire/types'
 import FileAudio from './FileAudio.vue'
 import { RATE, silent, wav } from './wav'
 
-/** Records the dispatcher's voice for calls and announcements. */
+/** Records the dispatcher's voice for calls and announcements. mute: the server can't read texts out. */
 const props = defineProps<{ mute?: boolean }>()
 const attachment = defineModel<Attachment | undefined>()
 const busy = defineModel<boolean>('busy')
@@ -29,7 +29,9 @@ const uploadAbort = new AbortController()
 function start(): void {
   const track = voice.microphone()
   if (!track) return
-  ;[activeRecorder.value, began.value, busy.value] = [record(track, 'warning'), Date.now(), true]
+  activeRecorder.value = record(track, 'warning')
+  began.value = Date.now()
+  busy.value = true
   limitTimer = setTimeout(() => void stop(), LONGEST_MS)
 }
 async function stop(): Promise<void> {
@@ -38,6 +40,7 @@ async function stop(): Promise<void> {
   clearTimeout(limitTimer)
   await attempt(async () => {
     const file = await recorder.stop()
+    // The audio context only serves to decode the recording and resample it to RATE.
     const samples = file && (await new OfflineAudioContext(1, 1, RATE).decodeAudioData(file.data)).getChannelData(0)
     if (!samples || silent(samples)) { toast(t('warnings.voice.silent'), 'error'); return }
     attachment.value = await upload(new File([wav(samples)], 'warning.wav', { type: 'audio/wav' }), () => undefined, undefined, uploadAbort.signal)
@@ -53,7 +56,7 @@ onUnmounted(() => { clearTimeout(limitTimer); uploadAbort.abort(); void activeRe
     <span v-else>{{ $t(attachment ? 'warnings.voice.kept' : 'warnings.voice.none') }}</span>
     <div class="row">
       <button v-if="activeRecorder" type="button" class="danger" data-testid="voice-stop" @click="stop">
-        ■ {{ $t('warnings.voice.stop') }} {{ span(local - began) }}
+        ■ {{ $t('warnings.voice.stop') }} {{ span(localNow - began) }}
       </button>
       <button v-else type="button" :disabled="busy || voice.mic !== 'ready'" data-testid="voice-record" @click="start">
         <Icon name="mic" /> {{ $t(busy ? 'warnings.voice.saving' : attachment ? 'warnings.voice.again' : 'warnings.voice.record') }}

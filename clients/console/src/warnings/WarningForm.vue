@@ -22,7 +22,10 @@ import { unreachedPerson } from './unreached'
 import VoiceField from './VoiceField.vue'
 import { minute, word } from './words'
 
-/** Writes a warning or an update. Only hazard and colour are needed; the template gives the rest. */
+/**
+ * Writes a warning or an update. Only hazard and colour are needed; the template gives the rest.
+ * form.earlier is the warning that is updated. form.actual marks a real warning during an exercise.
+ */
 const form = defineModel<Form>({ required: true })
 const [warnings, session] = [useWarnings(), useSession()]
 const { t } = useI18n()
@@ -34,6 +37,9 @@ onMounted(async () => {
   otherHazards.value = [...new Set([...templates.map((x) => x.hazard), form.value.hazard])].filter((h) => h && !commonHazards.includes(h))
 })
 
+/**
+ * What the form still lacks. There is no preview without a hazard, complete shapes, or the named recipients.
+ */
 const missing = computed(() => lacks(form.value))
 const { preview, fresh, failed } = usePreview(() => (missing.value === 'hazard' || missing.value === 'shape' || missing.value === 'named'
   ? undefined
@@ -42,10 +48,10 @@ const part = computed(() => preview.value?.warning.parts?.[0])
 const exercise = computed(() => (form.value.earlier ? form.value.earlier.exercise : !form.value.actual && session.site?.exercise))
 const sendLabel = computed(() => t(form.value.earlier ? 'warnings.form.send_update' : 'warnings.form.send'))
 const unreachable = computed(() => preview.value?.unreachable ?? 0)
-const unreached = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
+const unreachableLines = computed(() => (preview.value?.unreached ?? []).map((r) => unreachedPerson({ ...r, site: session.site?.number ?? 0 })))
 /** Calls would be silent: the server can't read texts out, and nothing was recorded. */
 const noSpeech = computed(() => !!preview.value?.no_speech && !form.value.recording)
-const recording = ref(false)
+const isRecording = ref(false)
 const sending = ref(false)
 const refusal = ref('')
 
@@ -65,7 +71,8 @@ async function issue(): Promise<void> {
   try {
     const n = await post<NoticeInfo>(f.earlier ? `/warnings/${f.earlier.id}/update` : '/warnings', requestOf(f, warnings.nameOf, session.unit), f.key)
     warnings.take(n)
-    ;[warnings.chosen, warnings.form] = [n.id, undefined]
+    warnings.chosen = n.id
+    warnings.form = undefined
   } catch (err) {
     const refused = err instanceof WireError && !err.transient
     if (refused) f.key = newID() // a refused ID is used up
@@ -118,8 +125,8 @@ async function discard(): Promise<void> {
       <section class="panel scroll col"><TextFields v-model="form.texts" :preview="preview" /></section>
       <section class="panel scroll col">
         <AudienceFields v-model="form" />
-        <DeliverySummary v-if="!missing && unreachable" :tally="{}" :unreached="unreached" data-testid="warning-unreached" />
-        <VoiceField v-model="form.recording" v-model:busy="recording" :mute="preview?.no_speech" />
+        <DeliverySummary v-if="!missing && unreachable" :tally="{}" :unreached="unreachableLines" data-testid="warning-unreached" />
+        <VoiceField v-model="form.recording" v-model:busy="isRecording" :mute="preview?.no_speech" />
         <label class="field"><span>{{ $t('warnings.form.issuer') }}</span><input v-model="form.issuer" :placeholder="session.site?.name" /></label>
       </section>
     </div>
@@ -142,7 +149,7 @@ async function discard(): Promise<void> {
           <small v-if="preview.unknown" class="dim">{{ $t('warnings.form.unknown', { n: preview.unknown }) }}</small>
         </template>
       </p>
-      <button class="primary send" :disabled="!!missing || !fresh || sending || recording" data-testid="warning-send" @click="issue">{{ sendLabel }}</button>
+      <button class="primary send" :disabled="!!missing || !fresh || sending || isRecording" data-testid="warning-send" @click="issue">{{ sendLabel }}</button>
     </footer>
   </div>
 </template>

@@ -15,7 +15,7 @@ const warnings = useWarnings()
 const templates = ref(false)
 const open = computed(() => warnings.open.filter((n) => n.kind !== 'call_list'))
 const shown = computed(() => warnings.notices.get(warnings.chosen ?? ''))
-warnings.leaveCallList()
+warnings.leaveCallList() // a call list that is still chosen from the call board would hide the warnings
 watch(() => warnings.chosen ?? open.value[0]?.id, (id) => { warnings.chosen = id }, { immediate: true })
 onMounted(warnings.readPlaces)
 </script>

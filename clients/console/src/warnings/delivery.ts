@@ -1,6 +1,7 @@
 import type { Attempt, Counts, DeliveryState, Recipient, SilentSite, StalledSite, Tally } from '../wire/types'
 
-// How far a notice got, in the states that all pages share.
+// How far a notice got, in the states that all pages share. A stalled site has the notice, but has stopped
+// sending it, so its waiting people count as unreachable.
 
 export function stateOf(r: Recipient, stalled: StalledSite[] = []): DeliveryState {
   if (r.confirmed) return 'confirmed'
@@ -18,6 +19,7 @@ export const withheld = (r: Recipient): boolean => r.unreachable === 'warned_aga
  * count is capped at the number of people who remain.
  */
 export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
+  // In a tally each step includes those who got further. bounced: sent, but then found unreachable.
   const bounced = Math.min(t.bounced ?? 0, t.sent - t.delivered)
   const atStalledSites = stalled.reduce((n, s) => n + s.people, 0)
   const unsent = Math.min((t.unreachable ?? 0) - (t.bounced ?? 0) + atStalledSites, t.listed - t.sent)
@@ -32,6 +34,7 @@ export function deliveryOf(t: Tally, stalled: StalledSite[] = []): Counts {
 export const endedThere = (s: SilentSite): boolean =>
   ['stopped_there', 'cancelled_there', 'replaced_there'].includes(s.reason ?? '')
 
+/** A silent site has no reason if the notice was sent only just now. */
 export const stateOfSite = (s: SilentSite): DeliveryState => (s.reason ? 'unreachable' : 'sent')
 
 /** An outlet only acknowledges that it has taken a warning, so its best state is 'sent'. */
@@ -40,5 +43,5 @@ export function stateOfOutlet({ outcome }: Attempt): DeliveryState {
   return outcome === 'sent' ? 'sent' : 'waiting'
 }
 
-/** The calls that made a telephone ring. */
+/** The calls that made a telephone ring. unplaced: those that failed before that. */
 export const callsOf = (r: Recipient): number => (r.calls ?? 0) - (r.unplaced ?? 0)

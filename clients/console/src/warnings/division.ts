@@ -16,7 +16,7 @@ export const shortCode = (code: string): string => code.slice(0, Math.max(6, sig
 /** Reads codes as people type and paste them. */
 export function readCodes(text: string): { codes: string[]; wrong: string[] } {
   const words = plain(text).split(/[\s,;、]+/).filter(Boolean)
-  const isCode = (w: string) => /^[1-8]\d{5}(\d{3}){0,2}$/.test(w)
+  const isCode = (w: string) => /^[1-8]\d{5}(\d{3}){0,2}$/.test(w) // 6, 9 or 12 digits, such as 510104
   return { codes: [...new Set(words.filter(isCode).map((w) => w.padEnd(12, '0')))], wrong: words.filter((w) => !isCode(w)) }
 }
 
@@ -24,8 +24,10 @@ export function readCodes(text: string): { codes: string[]; wrong: string[] } {
 export const percent = (t: Pick<Tally, 'listed' | 'delivered'>): number => (t.listed ? Math.floor((100 * t.delivered) / t.listed) : 0)
 
 /** Rates a place's coverage. */
-export const condition = (t: Tally): 'good' | 'warn' | 'bad' =>
-  (t.overdue || percent(t) < 50 ? 'bad' : t.to_call || percent(t) < 95 ? 'warn' : 'good')
+export const condition = (t: Tally): 'good' | 'warn' | 'bad' => {
+  if (t.overdue || percent(t) < 50) return 'bad'
+  return t.to_call || percent(t) < 95 ? 'warn' : 'good'
+}
 
 /** Places that need the dispatcher come first. */
 export const worstFirst = (a: Tally, b: Tally): number => Number(!a.overdue) - Number(!b.overdue) || percent(a) - percent(b)

@@ -12,7 +12,7 @@ const mayHaveForeignMembers = (n: Notice): boolean =>
 export function useForeign(notices: Map<ID, Notice>) {
   const counts = shallowReactive(new Map<ID, number>())
   async function read(id: ID): Promise<void> {
-    counts.set(id, 0)
+    counts.set(id, 0) // prevents a second request while this one is under way
     const info = await get<NoticeInfo>(`/notices/${id}`).catch(() => undefined)
     if (info) counts.set(id, info.foreign?.length ?? 0)
     else counts.delete(id) // the next change of a notice asks again

@@ -15,7 +15,9 @@ export interface Form extends Shapes, Whom {
   /** The warning that this one updates. */
   earlier?: Notice
   hazard: string; colour?: WarningColour; divisions: string[]; place: string; issuer: string
-  starts: string; ends: string; actual: boolean
+  starts: string; ends: string
+  /** The warning is real, although an exercise is running. */
+  actual: boolean
   /** The texts that the dispatcher has changed. The others follow the template. */
   texts: Partial<Texts>
   recording?: Attachment
@@ -33,23 +35,26 @@ const worstPart = (n: Notice) => partsOf(n).find((p) => p.colour === n.colour &&
 /** The form for an update of a warning. */
 export function updating(n: Notice, now: number): Form {
   const { duties = [], units = [], groups = [], announce = [], named_only } = n.audience
+  const reachInArea = duties.length ? 'duty' : 'all'
   return {
     ...blank(), ...(JSON.parse(JSON.stringify({ ...areaOf(n), units, groups, announce })) as Partial<Form>),
     earlier: n, hazard: worstPart(n)?.hazard ?? '', colour: n.colour === 'unknown' ? undefined : n.colour, actual: !n.exercise,
-    ends: endOf(n) > now ? toField(endOf(n)) : '', reach: named_only ? 'named' : duties.length ? 'duty' : 'all',
+    ends: endOf(n) > now ? toField(endOf(n)) : '', reach: named_only ? 'named' : reachInArea,
     duties: duties.filter((d) => d !== ANY_DUTY).join('、'),
   }
 }
 
 export function audienceOf(w: Whom): Audience {
   const duties = w.duties.split(/[\s,;，；、]+/).filter(Boolean)
+  const dutiesOrAny = duties.length ? duties : [ANY_DUTY]
   return {
-    duties: w.reach !== 'duty' ? [] : duties.length ? duties : [ANY_DUTY], units: w.units, groups: w.groups, announce: w.announce,
+    duties: w.reach === 'duty' ? dutiesOrAny : [], units: w.units, groups: w.groups, announce: w.announce,
     named_only: w.reach === 'named',
   }
 }
 
 const area = (f: Shapes & { divisions: string[] }) => ({ divisions: f.divisions, polygons: f.polygons, circles: f.circles })
+const hasShapes = (f: Shapes): boolean => f.polygons.length + f.circles.length > 0
 const sameArea = (f: Form): boolean => !!f.earlier && JSON.stringify(area(f)) === JSON.stringify(area(areaOf(f.earlier)))
 
 /** An update keeps the earlier texts as long as they are still true. */
@@ -62,7 +67,7 @@ function inherited(f: Form): Partial<Texts> {
 /** The default name of the area. If it is empty, the server chooses one. */
 export function placeOf(f: Form, nameOf: (code: string) => string): string {
   if (sameArea(f)) return textOf(worstPart(f.earlier!)).places?.join('、') ?? ''
-  return f.polygons.length + f.circles.length ? '' : f.divisions.map(nameOf).join('、')
+  return hasShapes(f) ? '' : f.divisions.map(nameOf).join('、')
 }
 
 /** What keeps a form from being sent, as a key under warnings.lacks. */
@@ -70,9 +75,10 @@ export function lacks(f: Form): string | undefined {
   if (!f.hazard || !f.colour) return 'hazard'
   if (f.polygons.some((g) => g.length < 3) || f.circles.some((c) => !c.metres && !sameArea(f))) return 'shape'
   // A drawn area needs a name, or the texts would say "the whole district".
-  if (f.polygons.length + f.circles.length && !f.place.trim() && !sameArea(f)) return 'place'
+  if (hasShapes(f) && !f.place.trim() && !sameArea(f)) return 'place'
   // An update must not empty the area.
-  if (f.earlier && !sameArea(f) && !f.divisions.length && !f.polygons.length && !f.circles.length) return 'area'
+  const areaEmpty = !f.divisions.length && !hasShapes(f)
+  if (f.earlier && !sameArea(f) && areaEmpty) return 'area'
   if (f.reach === 'named' && !f.units.length && !f.groups.length && !f.announce.length) return 'named'
   return undefined
 }
@@ -90,9 +96,11 @@ export function requestOf(f: Form, nameOf: (code: string) => string, self: Num):
   const d = draftOf(f, nameOf)
   if (!f.earlier) return d
   const namesAnybody = (a: Audience) => [a.duties, a.units, a.groups, a.announce].some((list) => list?.length)
-  // The server keeps the earlier audience unless the update names one. Naming the writer widens it to everybody.
+  // The server keeps the earlier audience unless the update names one. To reach everybody in the area,
+  // the update names only the writer: named units are added to the people in the area.
   if (namesAnybody(f.earlier.audience) && !namesAnybody(d.audience)) d.audience.units = [self]
-  // A received area may have parts that the form can't show, such as rivers.
+  // An unchanged area is sent empty, so that the server keeps the earlier one. That may have parts that the
+  // form can't show, such as rivers.
   return sameArea(f) ? { ...d, divisions: [], polygons: [], circles: [] } : d
 }
 
@@ -100,5 +108,6 @@ const colourWords = { red: '红色', orange: '橙色', yellow: '黄色', blue: '
 
 /** Whether a changed text names other colours but not the chosen one, as after a late change of the colour. */
 export function contradicts(f: Form): boolean {
+  // The pattern matches a warning of any colour, such as 红色预警 (red warning).
   return Object.values(f.texts).some((text) => /[红橙黄蓝]色预警/.test(text) && !text.includes(colourWords[f.colour ?? 'unknown']))
 }

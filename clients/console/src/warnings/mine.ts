@@ -7,7 +7,7 @@ import { now } from '../ui/time'
 import { ringWhile } from '../voice/ringer'
 import { WireError, all, post } from '../wire/http'
 import type { ID, OwnNotice } from '../wire/types'
-import { dropAllClears, lifts, refresh, standing } from './own'
+import { dropAllClears, lifts as isAllClear, refresh, standing } from './own'
 import { useWarnings } from './store'
 import type { OwnStep } from './own'
 
@@ -23,6 +23,7 @@ export const useMine = defineStore('mine', () => {
   /** The furthest step of each notice on this page. It counts at once, so that a broken link never locks the page. */
   const reached = reactive(new Map<ID, OwnStep>())
   const unsent = reactive(new Set<ID>())
+  /** The notices that have neither ended nor been replaced, the most urgent first. */
   const current = computed(() => standing(notices.values()))
   const open = computed(() => current.value.filter((n) => !n.confirmed && reached.get(n.id) !== 'confirmed'))
 
@@ -52,13 +53,16 @@ export const useMine = defineStore('mine', () => {
    */
   function justWrote(n: OwnNotice): boolean {
     const notice = warnings.notices.get(n.id)
-    return !reached.has(n.id) && notice?.by === session.name && !notice.source && !notice.above
-      && Math.max(performance.now() - lastClickAt, now.value - n.at) < AT_DESK_MS
+    if (reached.has(n.id)) return false
+    // A notice with a `source` came by an intake, and one with `above` reports to a higher site.
+    const writtenHereByUser = notice?.by === session.name && !notice.source && !notice.above
+    return writtenHereByUser && Math.max(performance.now() - lastClickAt, now.value - n.at) < AT_DESK_MS
   }
   watch(current, (list) => { for (const n of list) tell(n, justWrote(n) ? 'confirmed' : 'delivered') })
 
   record.watch((ev) => {
     if (ev.type !== 'own_notice' || !ev.data) return
+    // A new warning may make all-clears obsolete. They are dropped, and the reload restores the valid ones.
     const overtakes = dropAllClears(notices, ev.data)
     notices.set(ev.key, ev.data)
     if (overtakes) void load()
@@ -70,8 +74,9 @@ export const useMine = defineStore('mine', () => {
     }
   }
   watch(() => record.loaded && link.up, () => void load(), { immediate: true })
+  // Forget everything before a different user logs in.
   session.whenOther(() => { for (const kept of [notices, reached, unsent]) kept.clear() })
-  ringWhile(() => session.phase === 'ready' && open.value.some((n) => !lifts(n)))
+  ringWhile(() => session.phase === 'ready' && open.value.some((n) => !isAllClear(n)))
 
   return { open, tell }
 })

@@ -1,6 +1,9 @@
 import type { Notice, WarningPart, WarningText } from '../wire/types'
 import type { Shapes } from './shapes'
 
+// A notice's `cause` says why it has ended. watched: a site below distributes it, and only shows it to us.
+// orphan: it updates or cancels a warning that we never got. elsewhere: it concerns nobody here.
+
 /** Whether a notice announces a danger, unlike an all-clear or a call list. */
 export const warns = (n: Notice): boolean => ['alert', 'update', 'extension'].includes(n.kind)
 
@@ -34,11 +37,12 @@ export function areaOf(n: Notice): Shapes & { divisions: string[] } {
 /** What a dispatcher must know about a notice besides its text, as keys under warnings.flag. */
 export function flagsOf(n: Notice): string[] {
   const area = areaOf(n)
+  const areaEmpty = !area.divisions.length && !area.polygons.length && !area.circles.length
   const flags = {
     returned: n.source === 'returned' && warns(n) && !n.cause,
     orphan_cancel: n.orphan && n.kind === 'cancel',
     orphan_update: n.orphan && n.kind !== 'cancel',
-    no_area: warns(n) && !n.watched && !n.audience.named_only && !area.divisions.length && !area.polygons.length && !area.circles.length,
+    no_area: warns(n) && !n.watched && !n.audience.named_only && areaEmpty,
     elsewhere: n.elsewhere && warns(n),
     watched: n.watched,
     confidential: n.warning && n.warning.scope !== 'public',

@@ -8,14 +8,14 @@ export type OwnStep = Extract<FindingKind, 'delivered' | 'read' | 'confirmed'>
 /** Whether a notice says that a danger is over. */
 export const lifts = (n: { kind: NoticeKind }): boolean => n.kind === 'cancel' || n.kind === 'expiry'
 
-const severity = { red: 0, unknown: 1, orange: 1, yellow: 2, blue: 3 }
+const sortOrder = { red: 0, unknown: 1, orange: 1, yellow: 2, blue: 3 }
 
 /** Orders notices: real ones before exercises, danger before its end, then by colour, and the newest first. */
 export function byUrgency(a: Pick<OwnNotice, 'kind' | 'colour' | 'exercise' | 'at'>, b: typeof a): number {
-  return Number(!!a.exercise) - Number(!!b.exercise) || Number(lifts(a)) - Number(lifts(b)) || severity[a.colour] - severity[b.colour] || b.at - a.at
+  return Number(!!a.exercise) - Number(!!b.exercise) || Number(lifts(a)) - Number(lifts(b)) || sortOrder[a.colour] - sortOrder[b.colour] || b.at - a.at
 }
 
-/** The notices that haven't ended. Only the server ends one: this device's clock may be wrong. */
+/** The notices that haven't ended. Only the server ends one, by setting `cause`: our clock may be wrong. */
 export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
   const all = [...notices]
   const replaced = new Set(all.flatMap((n) => n.replaces ?? []))
@@ -28,6 +28,7 @@ export function standing(notices: Iterable<OwnNotice>): OwnNotice[] {
  */
 export function dropAllClears(known: Map<ID, OwnNotice>, n: OwnNotice): boolean {
   if (known.has(n.id) || lifts(n) || n.kind === 'call_list') return false
+  // A real warning puts every all-clear in doubt; an exercise's warning only those of the same exercise.
   const doubtful = standing(known.values()).filter((old) => lifts(old) && (!n.exercise || n.exercise === old.exercise))
   for (const old of doubtful) known.delete(old.id)
   return doubtful.length > 0

@@ -9,7 +9,7 @@ import { useWarnings } from './store'
 
 /** The rows per request if `Filter.only` is set, since that discards part of each answer. */
 const WIDE = 500
-const AGAIN_MS = 5000
+const RELOAD_MS = 5000
 
 async function read(notice: ID, filter: Filter, from: string | undefined, limit: number): Promise<Page> {
   const { only, ...asked } = filter
@@ -29,25 +29,33 @@ export function useRecipients(notice: ID, filter: () => Filter, limit: number) {
   const failed = ref('')
   /** The cursors of this page and of those before it, without the first. */
   const trail = ref<string[]>([])
+  /** The recipients that events have changed, until `fold` merges them into the page. */
   let changed: Recipient[] = []
-  // `loads` numbers the requests, so that outdated answers are ignored. `tried` is when the last one began.
-  let [loads, loading, tried] = [0, false, 0]
+  /** Numbers the requests, so that outdated answers are ignored. */
+  let loads = 0
+  let loading = false
+  let lastLoadAt = 0
 
   async function load(): Promise<void> {
-    const mine = ++loads
-    ;[loading, changed, tried] = [true, [], performance.now()]
+    const thisLoad = ++loads
+    loading = true
+    changed = []
+    lastLoadAt = performance.now()
     try {
       const got = await read(notice, filter(), trail.value.at(-1), limit)
-      if (mine === loads) [page.value, failed.value] = [fold(got, changed.splice(0), filter(), limit), '']
-    } catch (err) { if (mine === loads) failed.value = explain(err) }
-    if (mine === loads) loading = false
+      if (thisLoad === loads) {
+        page.value = fold(got, changed.splice(0), filter(), limit)
+        failed.value = ''
+      }
+    } catch (err) { if (thisLoad === loads) failed.value = explain(err) }
+    if (thisLoad === loads) loading = false
   }
   function tick(): void {
     if (loading) return
     if (page.value && changed.length) page.value = fold(page.value, changed.splice(0), filter(), limit)
-    // Reload a page that events have left less than half full, if more rows follow.
-    const thin = !!page.value?.next && page.value.rows.length < limit / 2
-    if ((thin || failed.value) && performance.now() - tried > AGAIN_MS) void load()
+    // Reload a page that events have left less than half full, if more rows follow. Leave an empty last page.
+    const underfilled = !!page.value?.next && page.value.rows.length < limit / 2
+    if ((underfilled || failed.value) && performance.now() - lastLoadAt > RELOAD_MS) void load()
     else if (page.value?.rows.length === 0 && !page.value.next && trail.value.length) back()
   }
   function turn(to: string[]): void { trail.value = to; void load() }

@@ -20,7 +20,10 @@ export function usePreview(draft: () => WarningDraft | undefined) {
     async function read(): Promise<void> {
       try {
         const got = await post<WarningPreview>('/warnings/preview', JSON.parse(body))
-        if (current) [preview.value, previewedJSON.value, failed.value] = [got, body, '']
+        if (!current) return
+        preview.value = got
+        previewedJSON.value = body
+        failed.value = ''
       } catch (err) {
         if (!current) return
         failed.value = explain(err)

@@ -1,10 +1,11 @@
 import type { Recipient } from '../wire/types'
 import { contains } from './division'
 
-const answered = (r: Recipient) => !!r.confirmed || !!r.covered || (!!r.delivered && !r.must_confirm)
+/** The person or their deputy (covered) has confirmed, or delivery is all that was required. */
+const goalReached = (r: Recipient) => !!r.confirmed || !!r.covered || (!!r.delivered && !r.must_confirm)
 /** Whether nothing more needs to be done for the person, also as a deputy. */
-export const settled = (r: Recipient): boolean => answered(r) && !r.stand_in?.open
-export const late = (r: Recipient): boolean => !!r.overdue && !answered(r)
+export const settled = (r: Recipient): boolean => goalReached(r) && !r.stand_in?.open
+export const late = (r: Recipient): boolean => !!r.overdue && !goalReached(r)
 /** Whether the system is calling the person, or a dispatcher has taken that over. */
 export const onLine = (r: Recipient): boolean => !!r.calling || !!r.taken
 
@@ -16,7 +17,7 @@ const states = {
   answered: (r: Recipient) => !!r.confirmed || !!r.covered,
   unconfirmed: (r: Recipient) => !!r.must_confirm && !settled(r),
   confirmed: (r: Recipient) => !!r.confirmed,
-  to_call: (r: Recipient) => !!r.rule && !settled(r),
+  to_call: (r: Recipient) => !!r.rule && !settled(r), // a person without a call rule isn't called
   calling: onLine,
   overdue: late,
 }
@@ -25,8 +26,10 @@ export type State = keyof typeof states
 export interface Filter { state: State; division?: string; q?: string; only?: (r: Recipient) => boolean }
 
 export function matches(f: Filter, r: Recipient): boolean {
-  return states[f.state](r) && (!f.division || contains(f.division, r.division)) && (f.only?.(r) ?? true)
-    && (!f.q || r.name.includes(f.q) || !!r.duty?.includes(f.q) || String(r.unit) === f.q)
+  if (!states[f.state](r)) return false
+  if (f.division && !contains(f.division, r.division)) return false
+  if (f.only && !f.only(r)) return false
+  return !f.q || r.name.includes(f.q) || !!r.duty?.includes(f.q) || String(r.unit) === f.q
 }
 
 const waits = (r: Recipient) => !late(r) && !onLine(r)

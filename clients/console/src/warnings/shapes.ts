@@ -12,6 +12,7 @@ const round = (p: Place): Place => ({ lat: Number(p.lat.toFixed(5)), lon: Number
 export function draw({ polygons, circles }: Shapes, tool: Tool, at: Place, startsPolygon: boolean): Shapes {
   if (tool === 'circle') {
     const last = circles.at(-1)
+    // A circle has the radius 0 until its edge is clicked.
     if (!last || last.metres) return { polygons, circles: [...circles, { centre: round(at), metres: 0 }] }
     return { polygons, circles: [...circles.slice(0, -1), { centre: last.centre, metres: Math.round(way(last.centre, at).metres) }] }
   }

@@ -30,6 +30,7 @@ export const useWarnings = defineStore('warnings', () => {
   const writes = computed(() => session.has('warn'))
   const notices = shallowReactive(new Map<ID, Notice>())
   const liveTallies = shallowReactive(new Map<ID, Tally>())
+  /** A throttled copy, so that the pages aren't redrawn for each event. */
   const tallies = gather(() => new Map(liveTallies))
   const tallyOf = (id: ID): Tally => tallies.value.get(id) ?? emptyTally
   /** Counts the loads. After each, views read their own lists again. */
@@ -46,12 +47,18 @@ export const useWarnings = defineStore('warnings', () => {
   // A notice's `cause` says why it has ended, so open notices have none.
   const open = computed(() => [...notices.values()].filter((n) => !n.cause).sort(byUrgency))
   const ended = computed(() => [...notices.values()].filter((n) => n.cause).sort((a, b) => b.at - a.at))
+  // elsewhere: the warning concerns nobody here. watched: a site below distributes it, and only shows it to
+  // us.
   const inForce = computed(() => open.value.filter((n) => warns(n) && !n.elsewhere && !n.watched))
   const sum = (count: 'to_call' | 'overdue') => computed(() => open.value.reduce((n, x) => n + tallyOf(x.id)[count], 0))
   const [toCall, overdue] = [sum('to_call'), sum('overdue')]
   watch(overdue, (now, before) => { if (now && !before && writes.value) toast(i18n.global.t('warnings.board.late'), 'error') })
 
+  /**
+   * For each notice: the silent sites, the sites that have stopped sending it (stalled), and failed outlets.
+   */
   const gaps = useGaps(() => open.value.length > 0)
+  /** For each notice: how many members of its groups belong to other sites, and so aren't reached. */
   const foreign = useForeign(notices)
   const foreignOf = (id: ID): number => foreign.get(id) ?? 0
   const silentOf = (id: ID) => gaps.value.get(id)?.silent?.filter((s) => s.reason) ?? []
@@ -66,6 +73,7 @@ export const useWarnings = defineStore('warnings', () => {
   const unreachedIn = (callLists: boolean) => computed(() =>
     open.value.filter((n) => (n.kind === 'call_list') === callLists).reduce((sum, n) => sum + unreachedOf(n), 0))
   const [unreached, unreachedByLists] = [unreachedIn(false), unreachedIn(true)]
+  /** Shows a toast when a site becomes silent about a notice or, if `ended`, has ended it early. */
   function announceSites(text: string, ended: boolean): void {
     const sites = () => open.value.flatMap((n) => silentOf(n.id)).filter((s) => endedThere(s) === ended)
     watch(() => [...new Set(sites().map((s) => s.name))], (now, before) => {
@@ -83,7 +91,9 @@ export const useWarnings = defineStore('warnings', () => {
     foreign.set(n.id, n.foreign?.length ?? 0)
   }
   function onNoticeEvent(n: Notice): void {
-    const worthToast = !notices.has(n.id) && !n.cause && n.kind !== 'expiry' && (n.by !== session.name || !!n.source)
+    const newAndOpen = !notices.has(n.id) && !n.cause
+    const writtenByUser = n.by === session.name && !n.source // source: the intake that it came by
+    const worthToast = newAndOpen && n.kind !== 'expiry' && !writtenByUser
     notices.set(n.id, n)
     if (worthToast && writes.value) toast(i18n.global.t('warnings.came', { title: (n.exercise ? i18n.global.t('warnings.drill') : '') + n.title }), 'warn')
     if (!n.cause || n.id !== chosen.value) return
@@ -112,7 +122,8 @@ export const useWarnings = defineStore('warnings', () => {
     try {
       for (const n of await all<NoticeInfo>('/notices?open=1')) take(n)
       await readOlder()
-      ;[loaded.value, failed.value] = [true, '']
+      loaded.value = true
+      failed.value = ''
     } catch (err) {
       failed.value = explain(err)
       setTimeout(() => { if (thisLoad === loads.value && record.loaded) void load() }, RETRY_MS)
@@ -121,11 +132,14 @@ export const useWarnings = defineStore('warnings', () => {
   watch(() => record.loaded && reads.value, (ready) => {
     notices.clear()
     liveTallies.clear()
-    ;[loaded.value, older.value] = [false, undefined]
+    loaded.value = false
+    older.value = undefined
     if (ready) void load()
   }, { immediate: true })
+  // Runs before a different user logs in.
   session.whenOther(() => { chosen.value = form.value = undefined })
 
+  /** The notice that `show` is opening on the warnings page. leaveCallList keeps it chosen. */
   let requested: ID | undefined
   /** Shows a notice, which may be older than those in the list. */
   async function show(id: ID, page: 'warnings' | 'callboard' = 'warnings'): Promise<void> {

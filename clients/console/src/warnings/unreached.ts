@@ -21,7 +21,7 @@ export function whoCalls(r: Recipient, notice: ID): string {
 }
 
 function adviceFor(r: Recipient, notice: ID): string {
-  if (r.covered) return t('warnings.covered')
+  if (r.covered) return t('warnings.covered') // the deputy has confirmed
   if (r.site !== useSession().site?.number) return whoCalls(r, notice)
   const deputy = r.deputy ? ` · ${t('warnings.board.deputy', { name: useRecord().nameOf(r.deputy) })}` : ''
   return word('advice', r.unreachable ?? '') + deputy
@@ -43,6 +43,7 @@ export const unlistedSite = (s: SiteTally): UnreachedLine => ({
   advice: t('warnings.advice.unlisted'),
 })
 
+/** A site that has the warning, but has stopped sending it. */
 export const stalledSite = (s: StalledSite): UnreachedLine => ({
   key: `site-${s.site}`, name: s.name || String(s.site), reason: t('warnings.stalled', { n: s.people }),
   advice: t('warnings.advice.unlisted'),

@@ -13,8 +13,13 @@ export const word = (section: string, name: string): string => (te(`warnings.${s
 /** The means of a proof or an attempt, with the gateway, the group or the dispatcher. */
 export function meansOf({ means, via }: Proof | Attempt): string {
   const record = useRecord()
-  const by = !via ? '' : means === 'operator' ? record.personOf(via) : means === 'radio' ? record.nameOf(Number(via)) || via : word('via', via)
-  return [word('means', means), by].filter(Boolean).join(' ')
+  function viaName(): string {
+    if (!via) return ''
+    if (means === 'operator') return record.personOf(via)
+    if (means === 'radio') return record.nameOf(Number(via)) || via
+    return word('via', via)
+  }
+  return [word('means', means), viaName()].filter(Boolean).join(' ')
 }
 
 export const outcomeOf = (a: Attempt): string => word('outcome', a.outcome ?? 'under_way')
@@ -36,6 +41,7 @@ export function resultOf(a: Attempt): string {
 /** The name of a notice's writer, who may be the system or a user of another site, as in admin@1. */
 export function writerOf(by: string): string {
   const [user, site] = by.split('@')
+  // The number after the @ may also be a unit's, and then names no site.
   if (!site || useRecord().units.has(Number(site))) return useRecord().personOf(by)
   return useSites().nameOf(Number(site)) + (user && user !== 'system' ? ` ${user}` : '')
 }
