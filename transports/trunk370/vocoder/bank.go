@@ -9,7 +9,8 @@ import (
 // ErrBusy reports that all chips are in use.
 var ErrBusy = errors.New("vocoder: all are in use")
 
-// Bank lends the halves of a node's chips. It is the codec.Coders of the voice switch.
+// Bank lends a node's vocoder chips to streams. Each chip can encode one stream and decode another at the same
+// time. Bank is the codec.Coders of the voice switch.
 type Bank struct {
 	codec.Builtin
 	ports []*Port

@@ -9,6 +9,9 @@ import (
 	"github.com/guantong-net/guantong/transports/trunk370/dmr"
 )
 
+// A vocoder chip has an encoding and a decoding half, each for one stream at a time. The voice switch can't
+// wait for a chip, so each call sends a frame and fetches the answers to earlier ones.
+
 // decodingLead is the delay, in frames, before samples are fetched. It has room for the three frames that
 // DMR sends at once. A jitter buffer conceals as many frames when speech ends, which brings the last
 // syllable out of the chip.
@@ -51,6 +54,8 @@ func (p *pipe) acquire() bool {
 	return false
 }
 
+func (p *pipe) holdsHalf() bool { return p.half != nil && p.half.has(p) }
+
 // anyUp reports whether at least one chip is connected.
 func anyUp(ports []*Port) bool { return slices.ContainsFunc(ports, (*Port).up) }
 
@@ -76,7 +81,7 @@ func (p *pipe) fetch(b *block) (ok bool) {
 	}
 }
 
-// Close returns the half.
+// Close frees the half for other streams.
 func (p *pipe) Close() error {
 	if p.half != nil {
 		p.half.free(p)
@@ -170,7 +175,8 @@ func (d *decoder) Decode(dst []int16, payload []byte) ([]int16, error) {
 // Conceal implements codec.Decoder. It replaces a lost frame by silence. At the end of speech it returns what
 // is still in the chip.
 func (d *decoder) Conceal(dst []int16, n int) []int16 {
-	for n = max(0, min(n, codec.PCMRate)); n > 0 && d.half != nil && d.half.has(d.pipe) && anyUp(d.ports); {
+	n = max(0, min(n, codec.PCMRate)) // at most one second
+	for n > 0 && d.holdsHalf() && anyUp(d.ports) {
 		if len(d.fifo) == 0 {
 			d.exchange(dmr.Silence())
 		}

@@ -22,8 +22,8 @@ type half struct {
 	out         chan block
 	outYielding chan block // replaces out while yields is set
 
-	// pending counts the answers that are due, and stale those of them that belong to the last user. Only the
-	// port's goroutine uses them.
+	// pending counts the answers that are due, and stale those of them that belong to the previous user. Only
+	// the port's goroutine uses them.
 	pending, stale int
 
 	mu       sync.Mutex
@@ -56,6 +56,7 @@ func (h *half) take(user any, now time.Time) (ok, isNew bool) {
 		return false, false
 	}
 	h.user, h.lastUsed, h.yields = user, now, false
+	// Drop the previous user's packets, and have the chip clear its state.
 	drain(h.in)
 	var b block
 	b.n = len(packet(b.octets[:0], typeControl, fieldInit, h.initArg))
@@ -71,8 +72,10 @@ func (h *half) takeIfFree(user any, now time.Time) bool {
 	ok, _ := h.take(user, now)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	ok = ok && h.user == user
-	h.yields = h.yields || ok
+	ok = ok && h.user == user // a talker may have taken it since take unlocked
+	if ok {
+		h.yields = true
+	}
 	return ok
 }
 

@@ -13,15 +13,16 @@ import (
 // frameSamples is how many samples a chip handles at a time: 20 ms at 8 kHz.
 const frameSamples = 160
 
-// A packet is a start byte, the length of its fields, a type and the fields (§6.5).
+// A packet is a start byte, the length of its fields, a type and the fields (AMBE-3000F users manual, §6.5).
 const (
-	start       = 0x61
-	headLength  = 4
-	typeAt      = 3 // the offset of the type
-	maxFields   = 512
-	typeControl = 0
-	typeChannel = 1 // vocoder frames
-	typeSpeech  = 2 // PCM
+	start         = 0x61
+	headLength    = 4
+	typeAt        = 3 // the offset of the type
+	lengthFromEnd = 5 // where the length is, counted back from the end of a packet with two octets of fields
+	maxFields     = 512
+	typeControl   = 0
+	typeChannel   = 1 // vocoder frames
+	typeSpeech    = 2 // PCM
 )
 
 // Fields (§6.6 to §6.9).
@@ -56,7 +57,7 @@ func packet(b []byte, kind byte, fields ...byte) []byte {
 // parityOff makes a packet that chips accept with or without parity.
 func parityOff() []byte {
 	b := packet(nil, typeControl, fieldParityMode, 0, fieldParity)
-	b[2]++ // includes the parity field
+	b[2]++ // the length also counts the parity octet that is appended below
 	parity := byte(0)
 	for _, octet := range b[1:] {
 		parity ^= octet
@@ -66,7 +67,7 @@ func parityOff() []byte {
 
 func speechPacket(b []byte, pcm []int16) []byte {
 	b = packet(b, typeSpeech, fieldSpeech, frameSamples)
-	binary.BigEndian.PutUint16(b[len(b)-5:], 2+2*frameSamples) // correct the length
+	binary.BigEndian.PutUint16(b[len(b)-lengthFromEnd:], 2+2*frameSamples) // correct the length
 	for _, sample := range pcm {
 		b = binary.BigEndian.AppendUint16(b, uint16(sample))
 	}
@@ -75,7 +76,7 @@ func speechPacket(b []byte, pcm []int16) []byte {
 
 func framePacket(b []byte, f dmr.Frame) []byte {
 	b = packet(b, typeChannel, fieldChannel, 8*byte(len(f)))
-	binary.BigEndian.PutUint16(b[len(b)-5:], uint16(2+len(f))) // correct the length
+	binary.BigEndian.PutUint16(b[len(b)-lengthFromEnd:], uint16(2+len(f))) // correct the length
 	return append(b, f[:]...)
 }
 

@@ -22,7 +22,7 @@ const (
 	reopenAfter    = 3 * time.Second
 	// After so long without an answer, the chip is asked for a sign of life.
 	probeAfter  = 10 * time.Second
-	window      = 2 // packets of one half that are in the chip at a time
+	window      = 2 // packets that the chip's encoder, or its decoder, has at a time
 	queueLength = 8 // packets that may wait for the chip
 )
 
@@ -211,7 +211,9 @@ func ask(ctx context.Context, question []byte, conn io.Writer, field byte, answe
 func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer) error {
 	p.encode.reset()
 	p.decode.reset()
-	timer, lastAnswer, lastProbe := time.NewTicker(speechTimeout/2), time.Now(), time.Time{}
+	timer := time.NewTicker(speechTimeout / 2)
+	lastAnswer := time.Now()
+	var lastProbe time.Time
 	lastProgress := lastAnswer // when the last answer came, or none was due
 	defer timer.Stop()
 	for {
@@ -243,7 +245,8 @@ func (p *Port) serve(ctx context.Context, conn io.Writer, answers <-chan answer)
 				p.encode.reset()
 				p.decode.reset()
 			}
-			// A chip that has restarted checks parity again, and ignores our packets.
+			// A chip that has restarted checks parity again, and ignores our packets. So a silent chip is
+			// probed with a request for its name. If that gets no answer either, Run opens and sets it up anew.
 			switch probing := lastProbe.After(lastAnswer); {
 			case probing && now.Sub(lastProbe) > controlTimeout:
 				return ErrAway

@@ -35,7 +35,7 @@ func (r Recordings) NewDecoder(id codec.ID) (codec.Decoder, error) {
 // recordingDecoder decodes a recording.
 type recordingDecoder struct {
 	ports []*Port
-	half  *half
+	half  *half // the decoding half of the chip that was last lent to us
 	up    *dsp.Resampler
 }
 
@@ -66,7 +66,7 @@ func (d *recordingDecoder) exchange(f dmr.Frame) (pcm [frameSamples]int16, err e
 		}
 		d.half.put(&b)
 		select {
-		case got := <-d.half.outYielding:
+		case got := <-d.half.outYielding: // the answers for a user that gives way to talkers
 			return readSpeech(got.bytes())
 		case <-time.After(speechTimeout):
 		}
@@ -93,7 +93,7 @@ func (d *recordingDecoder) Conceal(dst []int16, n int) []int16 {
 	return append(dst, make([]int16, max(0, min(n, 10*codec.PCMRate)))...)
 }
 
-// Close returns the chip.
+// Close frees the chip for others.
 func (d *recordingDecoder) Close() error {
 	if d.half != nil {
 		d.half.free(d)
