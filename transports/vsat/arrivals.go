@@ -14,16 +14,16 @@ const (
 
 // arrivals records the numbers of received packets and builds the acknowledgements.
 type arrivals struct {
-	spans  [keptSpans]span // newest first
+	spans  [keptSpans]span // ranges of received numbers, newest first
 	count  int
 	floor  uint64 // lower numbers count as received
 	octets uint64
 
-	largestAt     time.Time
+	largestAt     time.Time // when the highest number arrived
 	began         time.Time
 	returnRate    int64 // bit/s towards the other end
 	ackInterval   time.Duration
-	recentLargest [ackRepeats]uint64
+	recentLargest [ackRepeats]uint64 // the highest number in each of the last acknowledgements, newest first
 	ackedAt       time.Time
 	dueAt         time.Time // zero if nothing has to be acknowledged
 }
@@ -72,22 +72,23 @@ func (a *arrivals) add(now time.Time, number uint64, size int) {
 	for i < a.count && a.spans[i].lo > number {
 		i++ // then a.spans[i] is the first that begins at or below number
 	}
-	above, below := i > 0 && a.spans[i-1].lo == number+1, i < a.count && a.spans[i].hi+1 == number
+	joinsAbove := i > 0 && a.spans[i-1].lo == number+1
+	joinsBelow := i < a.count && a.spans[i].hi+1 == number
 	switch {
-	case above && below:
+	case joinsAbove && joinsBelow:
 		a.spans[i-1].lo = a.spans[i].lo
 		copy(a.spans[i:], a.spans[i+1:a.count])
 		a.count--
-	case above:
+	case joinsAbove:
 		a.spans[i-1].lo = number
-	case below:
+	case joinsBelow:
 		a.spans[i].hi = number
 	default:
-		if a.count == keptSpans {
+		if a.count == keptSpans { // forget the oldest span to make room
 			a.count--
 			a.floor = a.spans[a.count].hi + 1
 			if i > a.count {
-				return
+				return // the number is below the new floor
 			}
 		}
 		copy(a.spans[i+1:a.count+1], a.spans[i:a.count])
@@ -112,9 +113,11 @@ func (a *arrivals) scheduleAck(now time.Time, soon bool) {
 
 // fillAck fills in an acknowledgement.
 func (a *arrivals) fillAck(now time.Time, out *ack) {
-	// The transmitter may have read the clock before the reader did.
-	out.arrived, out.held = uint64(max(a.largestAt.Sub(a.began), 0)/tick), uint64(max(now.Sub(a.largestAt), 0)/tick)
+	// The transmitter may have read the clock before the reader did, so a difference can be negative.
+	out.arrived = uint64(max(a.largestAt.Sub(a.began), 0) / tick)
+	out.held = uint64(max(now.Sub(a.largestAt), 0) / tick)
 	out.interval, out.octets = uint64(a.ackInterval/time.Millisecond), a.octets
+	// Name the newest span, and those that haven't been named ackRepeats times yet.
 	oldest := a.recentLargest[ackRepeats-1]
 	limit := min(a.count, maxSpans)
 	for out.count = 0; out.count < limit && (out.count == 0 || a.spans[out.count].hi >= oldest); out.count++ {

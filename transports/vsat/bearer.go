@@ -56,7 +56,7 @@ const (
 // Bearer makes links over a satellite modem. It is safe for concurrent use.
 type Bearer struct {
 	cfg      Config
-	border   *pki.Border
+	border   *pki.Border // makes the TLS configurations, and checks other sites' certificates
 	conn     Conn
 	transmit *transmitter
 	gate     *handshakeGate
@@ -127,6 +127,7 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 	b.mu.Lock()
 	b.up, b.ctx = up, ctx
 	b.mu.Unlock()
+	// The transmitter outlives ctx, so that it can still tell the other ends that their sessions are closed.
 	transmitting, stop := context.WithCancel(context.WithoutCancel(ctx))
 	b.running.Go(func() { b.dialAll(ctx) })
 	read := make(chan error, 1)
@@ -146,7 +147,8 @@ func (b *Bearer) Run(ctx context.Context, up func(transports.Link)) error {
 	stop()
 	<-sent
 	close(b.stopped)
-	if closeErr := b.conn.Close(); err == nil {
+	closeErr := b.conn.Close()
+	if err == nil { // the reader is still running, and closing the socket ends it
 		<-read
 		err = closeErr
 	}
@@ -230,7 +232,8 @@ func (b *Bearer) countRefused() {
 	b.refused++
 }
 
-// handleHello handles a packet of a handshake.
+// handleHello handles a packet of a handshake. h.from and h.to are session numbers; h.to is 0 until the
+// sender has learned ours.
 func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -242,7 +245,8 @@ func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 		return
 	}
 	// Only a padded initial packet may begin a handshake, and only while the bearer runs.
-	if h.to != 0 || h.kind != kindInitial || size < minHelloSize || b.ctx == nil || b.ctx.Err() != nil {
+	isPaddedInitial := h.to == 0 && h.kind == kindInitial && size >= minHelloSize
+	if !isPaddedInitial || b.ctx == nil || b.ctx.Err() != nil {
 		b.refused++
 		return
 	}
@@ -253,8 +257,10 @@ func (b *Bearer) handleHello(h hello, from netip.AddrPort, size int) {
 	case needsCookie:
 		b.transmit.send(hello{kind: kindCookie, to: h.from, token: b.gate.cookie(from, h.from, currentSecret)}.append(nil), from)
 	case admitted:
-		hs := b.newHandshake(0, from)
-		hs.from, hs.validated, hs.received = h.from, len(h.token) > 0, size
+		const anySite = 0
+		hs := b.newHandshake(anySite, from)
+		hs.from, hs.received = h.from, size
+		hs.validated = len(h.token) > 0 // the gate admits a token only if it is a valid cookie
 		b.running.Go(func() { _ = b.runHandshake(hs, &h) })
 	}
 }

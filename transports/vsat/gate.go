@@ -71,7 +71,7 @@ func (g *handshakeGate) admit(from netip.AddrPort, h hello, all, fromAddress int
 	switch {
 	case fromAddress >= maxPerAddress || all >= maxHandshakes:
 		return refused
-	case validCookie || all < cookieThreshold && len(h.token) == 0:
+	case validCookie || (all < cookieThreshold && len(h.token) == 0):
 		return admitted
 	}
 	return needsCookie

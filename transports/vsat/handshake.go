@@ -22,7 +22,7 @@ const (
 // handshake is a handshake in progress.
 type handshake struct {
 	bearer    *Bearer
-	wantSite  fusion.Site // the expected site; 0 accepts any enrolled one
+	wantSite  fusion.Site // the site that we dial; 0 for an incoming handshake, from any enrolled site
 	to        netip.AddrPort
 	inbox     chan hello
 	tls       *tlsHandshake
@@ -46,13 +46,14 @@ func (hs *handshake) run(ctx context.Context, first *hello) error {
 	if hs.outgoing() {
 		conf = hs.bearer.border.Client(hs.wantSite)
 	}
-	local := hs.tls.local
+	local := hs.tls.local // so far hs.tls holds only our session number
 	tlsState, err := newTLSHandshake(ctx, conf, hs.outgoing(), hs.bearer.parameters(local))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tlsState.conn.Close() }()
-	tlsState.local, tlsState.remote, hs.tls = local, hs.from, tlsState
+	tlsState.local, tlsState.remote = local, hs.from
+	hs.tls = tlsState
 	if first != nil {
 		if _, err := tlsState.receive(*first); err != nil {
 			return err
@@ -63,14 +64,15 @@ func (hs *handshake) run(ctx context.Context, first *hello) error {
 
 func (hs *handshake) outgoing() bool { return hs.wantSite != 0 }
 
-// exchangePackets sends and receives until the session is confirmed.
+// exchangePackets sends and receives until the other end's first data packet confirms the session. Only the
+// dialling end repeats by timer. adopt makes the session the link to that node.
 func (hs *handshake) exchangePackets(ctx context.Context) error {
 	var s *session
 	var confirmed chan struct{}
 	pause := handshakeRetry
 	timer := time.NewTimer(pause)
 	defer timer.Stop()
-	if err := hs.sendFlight(true); err != nil {
+	if err := hs.sendFlight(always); err != nil {
 		return err
 	}
 	for {
@@ -82,7 +84,7 @@ func (hs *handshake) exchangePackets(ctx context.Context) error {
 			confirmed = s.confirmed
 			if !hs.outgoing() {
 				hs.bearer.adopt(s) // the session's packets tell the other end that the handshake is complete
-			} else if err := hs.sendFlight(true); err != nil {
+			} else if err := hs.sendFlight(always); err != nil {
 				return err
 			}
 		}
@@ -100,7 +102,7 @@ func (hs *handshake) exchangePackets(ctx context.Context) error {
 			pause = min(pause*3/2, maxHandshakeRetry)
 			timer.Reset(pause)
 			if hs.outgoing() {
-				if err := hs.sendFlight(true); err != nil {
+				if err := hs.sendFlight(always); err != nil {
 					return err
 				}
 			}
@@ -117,7 +119,7 @@ func (hs *handshake) timeoutError(s *session) error {
 		return errTimeout
 	case hs.outgoing():
 		s.mu.Lock()
-		s.end(errRefused.Error(), 0)
+		s.end(errRefused.Error(), noClosePackets)
 		s.mu.Unlock()
 		return errRefused
 	}
@@ -129,7 +131,7 @@ func (hs *handshake) receive(h hello, s *session) error {
 	if h.kind == kindCookie {
 		if hs.outgoing() && hs.tls.remote == 0 && len(h.token) == tokenSize {
 			hs.tls.token = append([]byte(nil), h.token...)
-			return hs.sendFlight(true)
+			return hs.sendFlight(always)
 		}
 		return nil
 	}
@@ -144,17 +146,23 @@ func (hs *handshake) receive(h hello, s *session) error {
 	case err != nil:
 		return err
 	case hs.tls.outputSize() > before && !hs.tls.done:
-		return hs.sendFlight(true)
+		return hs.sendFlight(always)
 	case !hadNewData && !hs.outgoing() && s != nil:
 		s.mu.Lock()
 		s.ping = true // the other end doesn't know yet that the handshake is complete
 		s.mu.Unlock()
 		s.wake()
 	case !hadNewData && !hs.outgoing():
-		return hs.sendFlight(false)
+		return hs.sendFlight(unlessJustSent)
 	}
 	return nil
 }
+
+// The values of sendFlight's force.
+const (
+	always         = true
+	unlessJustSent = false
+)
 
 // sendFlight sends all handshake data of this end. Unless force is set, it does nothing within
 // minAnswerInterval of the last flight.

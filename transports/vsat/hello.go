@@ -111,9 +111,9 @@ type tlsHandshake struct {
 	levels        [helloLevels]cryptoStream
 	sent          uint16     // packets
 	initial       *direction // the publicly known key
-	tx, rx        *direction
-	appTx, appRx  *direction
-	held          [][]byte
+	tx, rx        *direction // the keys of the handshake level
+	appTx, appRx  *direction // the keys of the session
+	held          [][]byte   // packets that arrived before their keys
 	ours          parameters
 	theirs        parameters
 	hasParameters bool
@@ -151,7 +151,9 @@ func readParameters(b []byte) (t parameters, err error) {
 	t.window = r.number()
 	rate, packet := r.number(), r.number()
 	copy(t.reset[:], r.take(resetTokenSize))
-	if r.bad || t.window < minWindow || t.window > maxWindow || rate > 1<<40 || packet < minPacket || packet > 1<<16 {
+	badWindow := t.window < minWindow || t.window > maxWindow
+	badPacket := packet < minPacket || packet > 1<<16
+	if r.bad || badWindow || badPacket || rate > 1<<40 {
 		return t, errHello
 	}
 	t.rate, t.packet = int64(rate), int(packet)
@@ -247,7 +249,7 @@ func (e *tlsHandshake) handlePacket(h hello) (hadNewData bool, err error) {
 func (e *tlsHandshake) flight() (packets [][]byte, err error) {
 	for level := range helloLevels {
 		if e.client && level == initialLevel && e.done {
-			continue
+			continue // the server has answered it
 		}
 		out := e.levels[level].out
 		for offset := 0; offset < len(out); offset += helloData {
@@ -264,7 +266,7 @@ func (e *tlsHandshake) flight() (packets [][]byte, err error) {
 func (e *tlsHandshake) packet(level, offset int, data []byte) ([]byte, error) {
 	e.sent++
 	if e.sent == 0 {
-		return nil, errHello // packet numbers are never reused
+		return nil, errHello // the counter has wrapped, and packet numbers must never be reused
 	}
 	h := hello{kind: kindInitial, to: e.remote, from: e.local, number: e.sent, token: e.token}
 	body := binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint16(nil, uint16(offset)), uint16(len(data)))

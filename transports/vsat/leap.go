@@ -24,8 +24,8 @@ const (
 )
 
 // leap measures the link's rate when little is sent: a long packet takes longer to transmit than a short one.
-// So the rate follows slow rain before anything queues, and the end of rain shows soon. If a leap up fails,
-// the link hides its rate in this measurement, and it is ignored for a while. See DESIGN.md.
+// So the rate follows rain fade before anything queues, and recovers soon after it. If a leap up causes a
+// queue, the measurement doesn't work on this link, and leaps up are blocked for a while. See DESIGN.md.
 type leap struct {
 	evaluatedAt time.Time
 	regression            // fits the delays over the transmission times
@@ -61,7 +61,12 @@ type regression struct{ n, x, y, xx, xy, yy float64 }
 
 func (l *regression) add(dx, dy time.Duration) {
 	x, y := dx.Seconds()*1000, dy.Seconds()*1000
-	l.n, l.x, l.y, l.xx, l.xy, l.yy = l.n+1, l.x+x, l.y+y, l.xx+x*x, l.xy+x*y, l.yy+y*y
+	l.n++
+	l.x += x
+	l.y += y
+	l.xx += x * x
+	l.xy += x * y
+	l.yy += y * y
 }
 
 // decay reduces the weight of older points.
@@ -73,11 +78,14 @@ func (l *regression) decay() {
 
 // slope returns the slope and its uncertainty.
 func (l *regression) slope() (slope, uncertainty float64) {
-	sxx, sxy, syy := l.xx-l.x*l.x/l.n, l.xy-l.x*l.y/l.n, l.yy-l.y*l.y/l.n
-	if sxx < 1 {
+	sxx := l.xx - l.x*l.x/l.n
+	sxy := l.xy - l.x*l.y/l.n
+	syy := l.yy - l.y*l.y/l.n
+	if sxx < 1 { // the x values are too alike to show a slope
 		return 1, math.Inf(1)
 	}
 	slope = sxy / sxx
+	// The residual has a floor of 0.05 ms² a point, so that even a perfect fit has some uncertainty.
 	return slope, leapStandardErrors * math.Sqrt(max(syy-slope*sxy, 0.05*l.n)/(l.n-2)/sxx)
 }
 

@@ -75,6 +75,7 @@ func (l *link) Send(level fusion.Precedence, frame []byte) error {
 	}
 	l.out[level].add(frame)
 	l.wake()
+	// Block until at most this frame, or one packet, is unsent, so that no long queue builds up here.
 	for l.pending() > max(len(frame), l.packet) && !l.isEnded {
 		l.mu.Unlock()
 		select {
@@ -115,14 +116,15 @@ func (l *link) take() (frame []byte, isEnded bool) {
 	if l.isEnded {
 		return nil, true
 	}
-	for i := range l.in {
+	for i := range l.in { // one stream for each precedence, the most urgent first
 		s := &l.in[i]
 		if frame = s.take(); frame == nil {
 			continue
 		}
 		// Tell the sender once the window has moved on by a quarter.
 		if s.limit()-l.sentLimits[i] >= s.window/4 {
-			l.arrivals.scheduleAck(l.now(), true)
+			const soon = true
+			l.arrivals.scheduleAck(l.now(), soon)
 			l.wake()
 		}
 		return frame, false

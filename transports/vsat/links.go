@@ -64,7 +64,9 @@ func (b *Bearer) adopt(s *session) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.links[s.peer]; old != nil {
-		if old.outgoing != s.outgoing && old.outgoing == (b.cfg.Self.Site < old.peer.Site) {
+		weAreLower := b.cfg.Self.Site < old.peer.Site
+		oldDialledByLower := old.outgoing == weAreLower
+		if old.outgoing != s.outgoing && oldDialledByLower {
 			s.close("another link is kept")
 			return
 		}

@@ -18,10 +18,11 @@ const (
 	liveShare        = 2                        // speech may use at most 1/liveShare of the rate
 	livePack         = 60 * time.Millisecond    // speech per datagram; long, because each datagram is expensive
 	slowLinkRate     = 256_000                  // bit/s below which a datagram holds twice as much
-	minLiveRate      = 32_000                   // bit/s that speech may use, if a fifth is left for the rest
+	minLiveRate      = 32_000                   // bit/s that speech may use despite liveShare, up to 4/5 of the rate
 )
 
-// live handles the live datagrams of a session.
+// live handles the live datagrams of a session. They are never sent again. Instead, every few datagrams are
+// followed by a repair: their XOR, from which the receiver can recover one that was lost.
 type live struct {
 	out     [][]byte // waiting to be sent
 	octets  int
@@ -47,7 +48,7 @@ func (l *live) push(datagram []byte, rate int64) {
 // waiting reports whether there is anything to send.
 func (l *live) waiting(now time.Time) bool {
 	due := l.encoder.due()
-	return len(l.out) > 0 || !due.IsZero() && !due.After(now)
+	return len(l.out) > 0 || isDue(due, now)
 }
 
 // nextRepairAt returns when a repair will be due, or zero if none will or one is due already.
@@ -66,7 +67,8 @@ func (l *live) write(now time.Time, b []byte, room int) []byte {
 	}
 	for first := true; len(l.out) > 0 && l.encoder.count < datagramsPerRepair; first = false {
 		d := l.out[0]
-		if !first && len(b)+len(d)+uvarintSize(l.next)+4 > room {
+		const kindAndLength = 4 // octets, at most
+		if !first && len(b)+len(d)+uvarintSize(l.next)+kindAndLength > room {
 			break // the first one always fits: the profile allows for it
 		}
 		b = binary.AppendUvarint(append(b, chunkLive), l.next)

@@ -20,7 +20,8 @@ const (
 type modelTimes [len(modelFractions)]time.Duration
 
 // model calculates how long each packet would take on slower links, behind the earlier packets. If the
-// measured delays rise and fall in the same way, it is raining. That shows before a queue builds up.
+// measured delays rise and fall in the same way, rain has slowed the link. That shows before a queue builds
+// up. The estimate causes a leap (a change straight to the estimated rate), so the leap constants apply.
 type model struct {
 	freeAt      [len(modelFractions)]time.Time // when each modelled link has sent all earlier packets
 	evaluatedAt time.Time
@@ -48,7 +49,8 @@ func (m *model) add(now time.Time, size int, rate int64) (times modelTimes) {
 // estimated rate as a multiple of the present one, or 0 if there is no new estimate.
 func (m *model) sample(now time.Time, delay time.Duration, times modelTimes) float64 {
 	for i := range m.lines {
-		if m.lines[i].add(times[i], delay); delay < times[i] {
+		m.lines[i].add(times[i], delay)
+		if delay < times[i] {
 			m.early[i]++
 		}
 	}

@@ -15,12 +15,12 @@ const picturesWaiting = 2
 // picturesOverhead is the overhead of a picture datagram in its packet, without IP and UDP.
 const picturesOverhead = headerSize + tagSize + 3
 
-// SendPictures implements transports.Pictures.
+// SendPictures implements transports.Pictures. It returns false if the queue is full.
 func (l *link) SendPictures(datagram []byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.isEnded || len(datagram) == 0 || len(datagram) > l.liveProfile().Size {
-		return true // too late, or too long: it is dropped
+		return true // dropped, since another attempt wouldn't help
 	}
 	l.liveAt = l.now()
 	if len(l.pictures) >= picturesWaiting {
@@ -37,7 +37,7 @@ func (s *session) picturesAt(now time.Time) (at time.Time) {
 	if len(s.pictures) == 0 || s.sentPackets.stalled(now) {
 		return at
 	}
-	for level := range s.out[:fusion.Flash+1] {
+	for level := range s.out[:fusion.Flash+1] { // a smaller level is more urgent
 		if s.out[level].ready() {
 			return at
 		}

@@ -2,6 +2,10 @@ package vsat
 
 import "time"
 
+// Rain lowers what a satellite link carries. A judgement compares what was sent with what arrived since a
+// checkpoint, and then lowers the rate or raises it by a step (a climb). A leap goes straight to a rate that
+// leap.go or model.go has estimated from the packets' delays.
+
 const (
 	judgeEvery = 300 * time.Millisecond // period over which arrivals are judged together
 	// Packets in a judgement; fewer may just show a busy processor at either end.
@@ -84,12 +88,14 @@ func (r *rate) sample(now time.Time, packet sentPacket, a *ack, srtt time.Durati
 	delay := time.Duration(a.arrived)*tick - packet.at.Sub(r.begun)
 	transmitTime := airTime(packet.size, r.current)
 	if now.Sub(r.periodStart) > baseTime {
-		r.shortest[1], r.shortest[0], r.periodStart = r.shortest[0], delay, now
+		r.periodStart = now
+		r.shortest[1], r.shortest[0] = r.shortest[0], delay
 		r.fastest[1], r.fastest[0] = r.fastest[0], fastPacket{delay, transmitTime}
 	}
 	if !r.hasDelay {
-		r.hasDelay, r.shortest, r.fastest =
-			true, [2]time.Duration{delay, delay}, [2]fastPacket{{delay, transmitTime}, {delay, transmitTime}}
+		r.hasDelay = true
+		r.shortest = [2]time.Duration{delay, delay}
+		r.fastest = [2]fastPacket{{delay, transmitTime}, {delay, transmitTime}}
 	}
 	r.shortest[0] = min(r.shortest[0], delay)
 	proof := r.fastest[0].faster(r.fastest[1]).provenFactor(delay, transmitTime)
@@ -103,7 +109,7 @@ func (r *rate) sample(now time.Time, packet sentPacket, a *ack, srtt time.Durati
 		proved = leapGain * proof
 	}
 	if packet.at.Before(r.changedAt) {
-		if r.changedAt.Equal(r.climbedAt) {
+		if r.changedAt.Equal(r.climbedAt) { // the last change was an increase
 			r.applyEstimate(now, proved, srtt)
 		}
 		return 0
@@ -126,30 +132,48 @@ func (r *rate) sample(now time.Time, packet sentPacket, a *ack, srtt time.Durati
 		return 0
 	}
 	r.queue = min(r.queue, queue)
-	// Wait for enough time and packets, and ignore an acknowledgement that is older than the checkpoint.
-	if latest.arrived-r.checkpoint.arrived < judgeEvery || latest.number < r.checkpoint.number+minJudgedPackets ||
-		!latest.sentAt.After(r.checkpoint.sentAt) || latest.octets < r.checkpoint.octets {
+	tooEarly := latest.arrived-r.checkpoint.arrived < judgeEvery || latest.number < r.checkpoint.number+minJudgedPackets
+	olderThanCheckpoint := !latest.sentAt.After(r.checkpoint.sentAt) || latest.octets < r.checkpoint.octets
+	if tooEarly || olderThanCheckpoint {
 		return 0
 	}
 	r.utilisation = float64(latest.sent-r.checkpoint.sent) * 8 /
 		latest.sentAt.Sub(r.checkpoint.sentAt).Seconds() / float64(r.current)
-	receiving, sending := (latest.arrived - r.checkpoint.arrived).Seconds(), latest.sentAt.Sub(r.checkpoint.sentAt).Seconds()
-	receivedBits, sentBits := float64(latest.octets-r.checkpoint.octets)*8, float64(latest.sent-r.checkpoint.sent)*8
-	r.receivedBits, r.sentBits, r.packets =
-		r.receivedBits+receivedBits, r.sentBits+sentBits, r.packets+latest.number-r.checkpoint.number
+	receiving := (latest.arrived - r.checkpoint.arrived).Seconds()
+	sending := latest.sentAt.Sub(r.checkpoint.sentAt).Seconds()
+	receivedBits := float64(latest.octets-r.checkpoint.octets) * 8
+	sentBits := float64(latest.sent-r.checkpoint.sent) * 8
+	r.receivedBits += receivedBits
+	r.sentBits += sentBits
+	r.packets += latest.number - r.checkpoint.number
 	drainTime = r.judge(now, receivedBits/receiving, sentBits/sending, srtt)
 	r.checkpoint, r.queue = latest, time.Hour // longer than any queue, so the next sample replaces it
-	if r.changedAt.Equal(now) {
-		r.checkpoint.set, r.receivedBits, r.sentBits, r.packets = false, 0, 0, 0
+	if r.changedAt.Equal(now) {               // judge has changed the rate
+		r.restartJudgement()
 	}
 	return drainTime
+}
+
+func (r *rate) restartJudgement() {
+	r.checkpoint.set = false
+	r.receivedBits, r.sentBits, r.packets = 0, 0, 0
+}
+
+// loweredForLoss reports whether a lower rate is being tried as a cure for heavy loss.
+func (r *rate) loweredForLoss() bool { return r.beforeLoss != 0 }
+
+func (r *rate) undoLoweringForLoss() {
+	r.current = max(r.current, r.beforeLoss)
+	r.beforeLoss = 0
 }
 
 // resume resets the judgement after an interruption. Losses during it, and the link's earlier state,
 // say little about the present rate.
 func (r *rate) resume(now time.Time) {
-	r.current, r.beforeLoss, r.policed, r.lossJudged = max(r.current, r.beforeLoss), 0, false, false
-	r.checkpoint.set, r.receivedBits, r.sentBits, r.packets, r.congestedRuns, r.arrivedShare = false, 0, 0, 0, 0, 1
+	r.undoLoweringForLoss()
+	r.policed, r.lossJudged = false, false
+	r.restartJudgement()
+	r.congestedRuns, r.arrivedShare = 0, 1
 	r.nextClimbAt, r.step, r.climbPause = now, maxClimb, firstClimbPause
 	r.leap.reset(now)
 	r.model.reset()
@@ -161,7 +185,7 @@ func (r *rate) resume(now time.Time) {
 func (r *rate) applyEstimate(now time.Time, factor float64, srtt time.Duration) bool {
 	switch {
 	case factor == 0, // no estimate
-		factor > 1 && (r.current >= r.max || r.beforeLoss != 0 || r.policed), // at the maximum, or limited by loss
+		factor > 1 && (r.current >= r.max || r.loweredForLoss() || r.policed), // at the maximum, or limited by loss
 		factor < 1 && r.utilisation > highUtilisation:
 		return false
 	case factor > 1:
@@ -169,24 +193,27 @@ func (r *rate) applyEstimate(now time.Time, factor float64, srtt time.Duration) 
 	}
 	r.current = min(r.max, max(int64(float64(r.current)*factor), minRate))
 	r.lossJudged, r.changedAt, r.nextClimbAt = false, now, now.Add(srtt+climbSettleTime)
-	if factor < 1 { // it is raining, so the earlier success doesn't mean that the rain is over
+	if factor < 1 { // it is raining, so the next increase is late and small
 		r.nextClimbAt, r.step = now.Add(r.climbPause), minClimb
 	}
-	r.checkpoint.set, r.receivedBits, r.sentBits, r.packets, r.congestedRuns = false, 0, 0, 0, 0
+	r.restartJudgement()
+	r.congestedRuns = 0
 	r.model.reset()
 	return true
 }
 
 // judge decides by the rates at which packets arrive and were sent, in bit/s.
 func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Duration) (drainTime time.Duration) {
-	// The link is congested if a queue is growing, or if a long queue doesn't drain.
-	if r.queue > realQueue && arrivalRate < 0.95*sendRate || r.queue > longQueue && arrivalRate < 1.05*float64(r.current) {
-		if r.congestedRuns++; r.congestedRuns < 2 {
+	queueGrows := r.queue > realQueue && arrivalRate < 0.95*sendRate
+	longQueueStays := r.queue > longQueue && arrivalRate < 1.05*float64(r.current)
+	if queueGrows || longQueueStays {
+		r.congestedRuns++
+		if r.congestedRuns < 2 {
 			return 0 // a busy processor can look like this once
 		}
-		// What was sent since then queues, too.
+		// The packets sent during the last round trip have lengthened the queue further.
 		extraQueue := time.Duration(float64(srtt) * max(sendRate/max(arrivalRate, 1)-1, 0))
-		to := int64(0.92 * arrivalRate)
+		to := int64(0.92 * arrivalRate) // a little less than the link carries
 		if sendRate < float64(r.current)/2 {
 			// With so little traffic the link's rate is uncertain; if packets still queue, it is lowered
 			// again.
@@ -198,7 +225,8 @@ func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Dur
 	r.congestedRuns = 0
 	if r.packets >= lossPackets && r.queue < realQueue {
 		arrivedShare := r.receivedBits / max(r.sentBits, 1)
-		r.receivedBits, r.sentBits, r.packets, r.arrivedShare = 0, 0, 0, arrivedShare
+		r.receivedBits, r.sentBits, r.packets = 0, 0, 0
+		r.arrivedShare = arrivedShare
 		if r.judgeLoss(now, arrivedShare, srtt) {
 			return 0
 		}
@@ -213,16 +241,17 @@ func (r *rate) judge(now time.Time, arrivalRate, sendRate float64, srtt time.Dur
 // rate.
 func (r *rate) judgeLoss(now time.Time, arrivedShare float64, srtt time.Duration) bool {
 	switch {
-	case r.beforeLoss != 0 && arrivedShare < recoveredShare: // the lower rate didn't help
-		r.current, r.beforeLoss, r.changedAt, r.noiseUntil = max(r.current, r.beforeLoss), 0, now, now.Add(noiseTime)
+	case r.loweredForLoss() && arrivedShare < recoveredShare: // the lower rate didn't help
+		r.undoLoweringForLoss()
+		r.changedAt, r.noiseUntil = now, now.Add(noiseTime)
 		return true
-	case arrivedShare < heavyLoss && r.beforeLoss == 0 && now.After(r.noiseUntil):
+	case arrivedShare < heavyLoss && !r.loweredForLoss() && now.After(r.noiseUntil):
 		beforeLoss := r.current
 		r.lower(now, int64(arrivedShare*float64(r.current)), srtt)
 		r.beforeLoss = beforeLoss
 		return true
 	}
-	if r.beforeLoss != 0 {
+	if r.loweredForLoss() {
 		r.policed = true
 	}
 	r.beforeLoss, r.lossJudged = 0, true
@@ -233,15 +262,17 @@ func (r *rate) lower(now time.Time, to int64, srtt time.Duration) {
 	r.lossJudged, r.congestedRuns = false, 0
 	r.model.reset()
 	r.leap.failed(now, srtt)
+	// Lowering this soon after an increase means that the increase has failed.
 	if !r.climbedAt.IsZero() && now.Sub(r.climbedAt) < 3*srtt+2*time.Second {
 		r.climbPause = min(r.climbPause*2, maxClimbPause)
 	}
 	r.current = min(max(to, minRate), r.current)
-	r.changedAt, r.nextClimbAt, r.step, r.beforeLoss = now, now.Add(r.climbPause), minClimb, 0
+	r.changedAt, r.nextClimbAt = now, now.Add(r.climbPause)
+	r.step, r.beforeLoss = minClimb, 0
 }
 
 func (r *rate) climb(now time.Time, sendRate float64, srtt time.Duration) {
-	if r.current >= r.max || now.Before(r.nextClimbAt) || r.beforeLoss != 0 {
+	if r.current >= r.max || now.Before(r.nextClimbAt) || r.loweredForLoss() {
 		return
 	}
 	// A rate that is little used is raised only rarely.
@@ -256,7 +287,8 @@ func (r *rate) climb(now time.Time, sendRate float64, srtt time.Duration) {
 	}
 	r.current = min(r.max, int64(float64(r.current)*r.step)+1)
 	r.lossJudged = false
-	if r.step = min(r.step*1.15, maxClimb); r.step >= maxClimb {
+	r.step = min(r.step*1.15, maxClimb)
+	if r.step >= maxClimb {
 		r.climbPause, r.policed = firstClimbPause, false // several increases succeeded, so the rain is over
 	}
 	r.changedAt, r.climbedAt, r.nextClimbAt = now, now, now.Add(srtt+climbSettleTime)

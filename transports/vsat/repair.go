@@ -6,13 +6,16 @@ import (
 	"time"
 )
 
+// Live datagrams are never sent again. Every few of them are followed by a repair: their XOR, from which the
+// receiver can recover one that was lost.
+
 const (
 	datagramsPerRepair = 3 // a repair recovers one of them
 	// After repairWait a repair is sent for fewer datagrams, because the talker may have stopped.
 	repairWait     = 150 * time.Millisecond
 	repairKept     = 64 // datagrams that a receiver remembers
 	repairOpen     = 8  // repairs that a receiver remembers
-	maxRepairCount = 16 // datagrams that a repair of another version may cover
+	maxRepairCount = 16 // datagrams that a received repair may cover; other releases may differ from ours
 )
 
 // repairEncoder builds repairs: the XOR of several live datagrams, and of their lengths.
@@ -50,7 +53,7 @@ func (m *repairEncoder) due() time.Time {
 	case m.count == 0:
 		return time.Time{}
 	case m.count >= datagramsPerRepair:
-		return m.since
+		return m.since // due at once
 	}
 	return m.since.Add(repairWait)
 }
@@ -90,7 +93,8 @@ func (m *repairDecoder) has(sequence uint64) bool {
 	return c.known && c.sequence >= sequence // an older one is too late anyway
 }
 
-// take handles a live datagram or a repair and returns the datagrams that are available now.
+// take handles a live datagram or a repair and returns the datagrams that are available now. c.offset is
+// the datagram's sequence number, or the first one that the repair covers.
 func (m *repairDecoder) take(c *chunk) (out [][]byte) {
 	if c.kind == chunkLive {
 		if len(c.data) == 0 || m.has(c.offset) {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// piece is a part of one level's stream, as it was first cut.
+// piece is a part of the stream of one precedence level. It is sent again if its packet is lost.
 type piece struct {
 	level  int
 	offset uint64
@@ -97,7 +97,7 @@ func (f *sentPackets) ack(now time.Time, a *ack) (largest sentPacket, known bool
 	if top := a.largest(); top >= f.first {
 		largest, known = f.list[top-f.first], true
 		if largest.state == inFlight {
-			f.sample(now.Sub(largest.at) - time.Duration(a.held)*tick)
+			f.sample(now.Sub(largest.at) - time.Duration(a.held)*tick) // without the time that the other end held the ack
 		}
 	}
 	for _, s := range a.spans[:a.count] {
@@ -181,7 +181,8 @@ func (f *sentPackets) prune(now time.Time) {
 	for ; n < len(f.list); n++ {
 		packet := &f.list[n]
 		// Stop at the first unacknowledged packet that is still awaited, or is recent.
-		if packet.state != acked && (packet.state == inFlight && packet.wantsAck || now.Sub(packet.at) < 2*f.srtt+time.Second) {
+		awaited := packet.state == inFlight && packet.wantsAck
+		if packet.state != acked && (awaited || now.Sub(packet.at) < 2*f.srtt+time.Second) {
 			break
 		}
 	}

@@ -43,12 +43,12 @@ type session struct {
 	overhead int // octets of IP and UDP headers
 
 	room, readable, liveReadable chan struct{} // wake senders and readers
-	done, confirmed              chan struct{}
+	done, confirmed              chan struct{} // closed at the end, and at the first authentic packet
 
 	mu                sync.Mutex
 	sentPackets       sentPackets
 	arrivals          arrivals
-	out               [levels]outStream
+	out               [levels]outStream // a reliable stream for each precedence, the most urgent first
 	in                [levels]inStream
 	sentLimits        [levels]uint64 // limits that were sent to the other end
 	live              live
@@ -88,7 +88,8 @@ const (
 	pacingCredit = 40 * time.Millisecond
 	// maxPacketTime is the longest transmission time of a packet, because urgent packets have to wait for it.
 	maxPacketTime    = 50 * time.Millisecond
-	closeRepeats     = 2
+	closeRepeats     = 2 // close packets that tell the other end that a session has ended
+	noClosePackets   = 0
 	windowPingEvery  = time.Second // between two pings of an end that may not send because its window is full
 	rateTestEvery    = 150 * time.Millisecond
 	rateTestFor      = time.Second     // rate tests continue this long after the last live data
@@ -116,6 +117,9 @@ func newSession(c sessionConfig, now time.Time) *session {
 
 func signal(c chan struct{}) { jobs.Poke(c) }
 
+// isDue reports whether a timer is set and has run out.
+func isDue(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }
+
 // end ends the session and schedules that many close packets for the other end. The caller holds mu.
 func (s *session) end(reason string, closePackets int) {
 	if s.isEnded {
@@ -131,7 +135,7 @@ func (s *session) handleReset(token []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if subtle.ConstantTimeCompare(token, s.theirs.reset[:]) == 1 {
-		s.end("the other end was restarted", 0)
+		s.end("the other end was restarted", noClosePackets)
 	} else {
 		s.stats.Forged++
 	}
@@ -200,7 +204,7 @@ func (s *session) handleChunks(now time.Time, plain []byte, from netip.AddrPort)
 				return err
 			}
 		case chunkClose:
-			s.end(bearer.OtherEnd+printable(c.data), 0)
+			s.end(bearer.OtherEnd+printable(c.data), noClosePackets)
 			return nil
 		case chunkChallenge:
 			s.challengeResponse, ackSoon = append([]byte(nil), c.data...), true
@@ -329,7 +333,7 @@ func (s *session) urgency(now time.Time) (urgency int, at time.Time) {
 		return urgencyControl, now
 	}
 	urgency, at = s.next(now)
-	if due := s.wakeAt(now); urgency == urgencyNone || at.After(now) && due.Before(at) {
+	if due := s.wakeAt(now); urgency == urgencyNone || (at.After(now) && due.Before(at)) {
 		return urgencyNone, due
 	}
 	return urgency, at
@@ -359,7 +363,7 @@ func (s *session) next(now time.Time) (urgency int, at time.Time) {
 
 func (s *session) hasControl(now time.Time) bool {
 	return s.ping || s.challengeResponse != nil || s.migration.challengeDue ||
-		!s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now)
+		isDue(s.arrivals.dueAt, now)
 }
 
 // wakeAt returns when to ask again even if nothing happens.
@@ -387,16 +391,16 @@ func (s *session) keepAlive() time.Duration {
 // runTimers does whatever is due.
 func (s *session) runTimers(now time.Time) {
 	if now.Sub(s.heardAt) >= s.silence {
-		s.end("the other end is silent", 0)
+		s.end("the other end is silent", noClosePackets)
 		return
 	}
 	if s.sentPackets.awaitingAck > 0 && now.Sub(s.sentPackets.progressAt) >= s.silence {
 		s.end("nothing is acknowledged", closeRepeats)
 		return
 	}
-	if t := s.sentPackets.timer(); !t.IsZero() && !t.After(now) {
+	if isDue(s.sentPackets.timer(), now) {
 		s.requeueLost(now)
-		if t = s.sentPackets.timer(); !t.IsZero() && !t.After(now) {
+		if isDue(s.sentPackets.timer(), now) {
 			if p := s.sentPackets.probe(); p != nil {
 				s.out[p.level].requeue(p)
 			}
@@ -411,14 +415,15 @@ func (s *session) runTimers(now time.Time) {
 	// datagram. A search uses only pings, which build pads.
 	if s.testsRate(now) && now.Sub(s.rateTestAt) >= s.rateTestInterval(now) {
 		s.rateTestAt, s.rateTests = now, s.rateTests+1
-		if s.testWithLive = s.rateTests%2 == 0 && !s.isSearching(now); !s.testWithLive {
+		s.testWithLive = s.rateTests%2 == 0 && !s.isSearching(now)
+		if !s.testWithLive {
 			s.ping = true
 		}
 	}
 }
 
 // testsRate reports whether to test the link's rate often: rain has lowered it, and somebody has speech or
-// pictures to send. See leap.
+// pictures to send. The delays of short and long packets show the link's rate (see leap.go).
 func (s *session) testsRate(now time.Time) bool {
 	return s.rate.current < s.rate.max && now.Sub(s.liveAt) < rateTestFor &&
 		(s.sentPackets.awaitingAck < maxOpenRateTests || s.sentPackets.stalled(now))
@@ -452,7 +457,9 @@ func (s *session) rateTestInterval(now time.Time) time.Duration {
 func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b, pieces, wantsAck, to := s.plain[:0], []*piece(nil), false, s.to
+	b, to := s.plain[:0], s.to
+	var pieces []*piece
+	wantsAck := false
 	if s.isEnded {
 		if s.closesLeft == 0 {
 			return nil, to
@@ -474,7 +481,7 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 	buf = append(binary.BigEndian.AppendUint32(append(buf[:0], markData), s.remote), byte(number>>16), byte(number>>8), byte(number))
 	packet, err := s.tx.seal(buf, b, number)
 	if err != nil {
-		s.end(err.Error(), 0)
+		s.end(err.Error(), noClosePackets)
 		return nil, to
 	}
 	size := len(packet) + s.overhead
@@ -494,7 +501,7 @@ func (s *session) build(now time.Time, buf []byte) ([]byte, netip.AddrPort) {
 func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wantsAck bool, to netip.AddrPort) {
 	to = s.to
 	room := s.packetLength() - headerSize - tagSize
-	if !s.arrivals.dueAt.IsZero() && !s.arrivals.dueAt.After(now) && s.arrivals.count > 0 {
+	if isDue(s.arrivals.dueAt, now) && s.arrivals.count > 0 {
 		b = s.writeAck(now, b)
 	}
 	if s.challengeResponse != nil {
@@ -507,22 +514,30 @@ func (s *session) fill(now time.Time, b []byte) (out []byte, pieces []*piece, wa
 	}
 	probing := s.ping
 	if s.ping {
-		b, wantsAck, s.ping = append(b, chunkPing), true, false
+		b = append(b, chunkPing)
+		wantsAck, s.ping = true, false
 	}
 	if s.nextSendAt.After(now) {
 		return b, nil, wantsAck, to // the rest has to wait for its turn
 	}
 	before := len(b)
-	if b = s.live.write(now, b, room); len(b) == before {
-		if b = s.writePictures(now, b); len(b) > before {
+	b = s.live.write(now, b, room)
+	if len(b) == before {
+		b = s.writePictures(now, b)
+		if len(b) > before {
 			return b, nil, wantsAck, to
 		}
 	}
-	if len(b) > before && s.testWithLive {
-		b, wantsAck, s.testWithLive = append(b, chunkPing), true, false
+	hasLive := len(b) > before
+	if hasLive && s.testWithLive {
+		b = append(b, chunkPing)
+		wantsAck, s.testWithLive = true, false
 	}
-	// Add no stream data if it would delay live data. On a stalled or draining link only a probe carries any.
-	if len(b) > before && s.liveGoesAlone() || (s.sentPackets.stalled(now) || s.drainUntil.After(now)) && !probing {
+	if hasLive && s.liveGoesAlone() {
+		return b, nil, wantsAck, to // stream data would delay the live data
+	}
+	// On a stalled or draining link only a probe carries stream data.
+	if (s.sentPackets.stalled(now) || s.drainUntil.After(now)) && !probing {
 		return b, nil, wantsAck, to
 	}
 	for i := range s.out {
@@ -555,7 +570,7 @@ func (s *session) writePiece(b []byte, level, room int) ([]byte, *piece) {
 		return b, nil
 	}
 	length := uvarintSize(uint64(len(p.data)))
-	if len(p.data)+length > left {
+	if len(p.data)+length > left { // no room for the length, so the chunk runs to the end of the packet
 		b = binary.AppendUvarint(append(b, chunkDataEnd|byte(level)), p.offset)
 		return append(b, p.data...), p
 	}

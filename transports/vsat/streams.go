@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// outStream is the outgoing stream of one level. Each frame follows its length.
+// outStream is the outgoing stream of one precedence level. Each frame is preceded by its length.
 type outStream struct {
 	pending []byte   // not sent yet
 	offset  uint64   // offset of pending
@@ -38,7 +38,7 @@ func (s *outStream) dropAcked() {
 // ready reports whether anything may be sent.
 func (s *outStream) ready() bool {
 	s.dropAcked()
-	return len(s.lost) > 0 || len(s.pending) > 0 && s.offset < s.limit
+	return len(s.lost) > 0 || (len(s.pending) > 0 && s.offset < s.limit)
 }
 
 // cut returns the next piece with at most room octets, lost ones first, or nil if nothing may be sent.
@@ -124,8 +124,9 @@ func (s *inStream) add(offset uint64, data []byte) (frames int, err error) {
 // keep stores a piece that arrived too early.
 func (s *inStream) keep(offset uint64, data []byte) error {
 	i, found := slices.BinarySearchFunc(s.early, offset, func(e segment, o uint64) int { return cmp.Compare(e.offset, o) })
-	// Ignore data that a stored segment already covers.
-	if found && len(s.early[i].data) >= len(data) || i > 0 && s.early[i-1].end() >= offset+uint64(len(data)) {
+	alreadyStored := found && len(s.early[i].data) >= len(data)
+	coveredByPrevious := i > 0 && s.early[i-1].end() >= offset+uint64(len(data))
+	if alreadyStored || coveredByPrevious {
 		return nil
 	}
 	if len(s.early) >= maxSegments {
@@ -144,8 +145,8 @@ func (s *inStream) keep(offset uint64, data []byte) error {
 func (s *inStream) extractFrames() (frames int, err error) {
 	rest := s.assembled
 	for {
-		n, size := binary.Uvarint(rest)
-		if size < 0 || size > 0 && (n == 0 || n > maxFrame) {
+		n, size := binary.Uvarint(rest) // size is 0 if the length is incomplete, and negative if it overflows
+		if size < 0 || (size > 0 && (n == 0 || n > maxFrame)) {
 			return frames, errFrame
 		}
 		if size == 0 || uint64(len(rest)-size) < n {

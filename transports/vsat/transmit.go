@@ -64,6 +64,7 @@ func (t *transmitter) pick(now time.Time) (best *session, at time.Time) {
 	for i := range list {
 		s := list[(i+t.turn)%len(list)]
 		u, when := s.urgency(now)
+		// A smaller urgency goes first. Only control packets needn't wait until the modem is free.
 		if u > urgencyControl && when.Before(t.freeAt) {
 			when = t.freeAt
 		}

@@ -19,7 +19,7 @@ const (
 	afterSessionNumber = 5  // offset of a data packet's number, or of a reset's token
 	tagSize            = 16 // of AES-GCM and ChaCha20-Poly1305
 	numberBits         = 24
-	levels             = int(fusion.Routine) + 1
+	levels             = int(fusion.Routine) + 1 // of precedence; each has its own stream
 
 	minPacket = 576 // smallest UDP payload that a link may be configured with
 	maxPacket = 9000
@@ -62,12 +62,12 @@ type span struct{ lo, hi uint64 }
 
 // ack is an acknowledgement.
 type ack struct {
-	arrived   uint64 // arrival of the highest number, in 100 µs since the start, by the sender's clock
-	held      uint64 // time from then until this was written, in 100 µs
-	interval  uint64 // shortest time between two acknowledgements, in ms
-	octets    uint64 // octets received, with all headers
-	limitMask byte   // bit mask of the levels that have a limit
-	limits    [levels]uint64
+	arrived   uint64         // arrival of the highest number, in 100 µs since the start, by the acknowledging end's clock
+	held      uint64         // time from then until this was written, in 100 µs
+	interval  uint64         // shortest time between two acknowledgements, in ms
+	octets    uint64         // octets received, with all headers
+	limitMask byte           // bit mask of the levels that have a limit
+	limits    [levels]uint64 // the end of each stream's receive window
 	spans     [maxSpans]span // newest first
 	count     int
 }
@@ -143,8 +143,10 @@ func (r *reader) ack(a *ack) {
 		}
 	}
 	a.count = int(r.octet())
-	if a.count < 1 || a.count > maxSpans || a.limitMask>>levels != 0 || max(a.arrived, a.held, a.interval) > maxTicks ||
-		a.octets > 1<<62 {
+	badCount := a.count < 1 || a.count > maxSpans
+	unknownLevel := a.limitMask>>levels != 0
+	tooLarge := max(a.arrived, a.held, a.interval) > maxTicks || a.octets > 1<<62
+	if badCount || unknownLevel || tooLarge {
 		r.bad = true
 		return
 	}
@@ -152,7 +154,7 @@ func (r *reader) ack(a *ack) {
 	for i := range a.count {
 		if i > 0 {
 			gap := r.number()
-			if low := a.spans[i-1].lo; gap+2 > low || gap+2 < gap {
+			if low := a.spans[i-1].lo; gap+2 > low || gap+2 < gap { // below packet 0, or an overflow
 				r.bad = true
 				return
 			}
