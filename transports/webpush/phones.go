@@ -84,6 +84,7 @@ func (p *Phones) sendOne(ctx context.Context, to state.PhoneSubscription, text [
 	if errors.Is(err, ErrGone) {
 		ctx, cancel := context.WithTimeout(ctx, forgetWithin)
 		defer cancel()
+		// A subscription without an endpoint deletes the stored one.
 		err = p.record.Write(ctx, command.PhonePush, fusion.ID{}, state.PhoneSubscription{Phone: to.Phone})
 	}
 	if err != nil {

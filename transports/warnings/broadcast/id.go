@@ -36,10 +36,10 @@ func (r Resource) isPlatform() bool {
 	return r[typeOffset:typeOffset+2] == platformType
 }
 
-// packetID returns an EBDID. 10 marks every packet that isn't a heartbeat.
+// packetID returns a packet's ID (EBDID). The prefix 10 marks every packet that isn't a heartbeat.
 func (r Resource) packetID(number uint64) string { return fmt.Sprintf("10%s%016d", r, number) }
 
-// messageID returns an EBMID, which has room for 10,000 messages a day.
+// messageID returns a message's ID (EBMID), which has room for 10,000 messages a day.
 func (r Resource) messageID(day time.Time, number uint64) string {
 	return fmt.Sprintf("%s%s%04d", r, day.In(warning.Beijing()).Format("20060102"), number%10_000)
 }

@@ -57,7 +57,7 @@ type Result struct {
 	Coverage  float64 // the share of the area that was reached, 0 to 1; 0 if it isn't given
 }
 
-// String describes the result in Chinese, for the duty log.
+// String describes the result in Chinese, for the duty log: "message ID state, coverage N% (text)".
 func (r Result) String() string {
 	s := fmt.Sprintf("消息 %s %s", r.MessageID, r.State.Name())
 	if r.Coverage > 0 {
@@ -69,7 +69,7 @@ func (r Result) String() string {
 	return s
 }
 
-// Notice is a packet of any type, with the body of an answer or a result.
+// Notice is a packet of any type, with the body of an answer or a result. It is unrelated to state.Notice.
 type Notice struct {
 	*Packet
 	Type    string

@@ -18,7 +18,7 @@ func dayOf(number uint64) time.Time { return time.Unix(int64(number/messagesPerD
 func playable(number uint64) bool { return number%messagesPerDay != 0 }
 
 // Numbers gives the packets of one node their numbers. A platform drops a packet whose ID it has seen, so no
-// number may come twice, and no quorum is needed for one.
+// number may come twice. A node must also get numbers while it has no quorum.
 //
 // Numbers follow the time of day, which survives the loss of a disk. The last one is stored, which survives a
 // clock that goes back. Each node of a site has a lane: the numbers with one remainder modulo the node count.
@@ -39,7 +39,7 @@ func (n *Numbers) next(now time.Time) (uint64, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	var loadErr error
-	if n.last == 0 {
+	if n.last == 0 { // the first number since the start
 		n.last, loadErr = n.Load()
 		n.last = max(n.last, n.usedBeforeRestore(now))
 	}
@@ -53,12 +53,13 @@ func (n *Numbers) next(now time.Time) (uint64, error) {
 	return n.last, loadErr
 }
 
+// numberAt returns the number that belongs to a time. It grows by messagesPerDay each day, in Beijing time.
 func numberAt(t time.Time) uint64 {
 	return uint64(t.Unix()+beijingOffset) * messagesPerDay / secondsPerDay
 }
 
-// usedBeforeRestore returns the highest number that a lost disk is assumed to have held. A burst takes numbers
-// ahead of the time of day.
+// usedBeforeRestore returns the highest number that a lost disk is assumed to have held. Many messages in
+// quick succession use up numbers ahead of the time of day.
 func (n *Numbers) usedBeforeRestore(now time.Time) uint64 {
 	const longestBurst = 500 // numbers: 72 minutes of the day
 	if n.Restored == nil {

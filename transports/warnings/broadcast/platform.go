@@ -26,9 +26,9 @@ import (
 type Deps struct {
 	Numbers *Numbers
 	Open    func(ctx context.Context, hash string) (io.ReadSeekCloser, error) // opens a stored recording
-	// Played takes a result. It may get the same one again.
+	// Played takes the platform's report on a broadcast. It may get the same report again.
 	Played func(ctx context.Context, platform string, r Result) error
-	// Failed marks the publication that has a reference as failed, if there is one.
+	// Failed marks a publication as failed, if Publish has returned this reference for one.
 	Failed func(ctx context.Context, platform, reference string, cause error) error
 	Log    *slog.Logger
 }
@@ -74,7 +74,7 @@ func (p *Platform) Run(ctx context.Context) error {
 	if p.heartbeat > 0 {
 		for now := range jobs.NowAndEvery(ctx, p.heartbeat) {
 			if err := p.sendHeartbeat(ctx, now); ctx.Err() == nil {
-				p.Result(err)
+				p.Result(err) // marks the gateway as up or down
 			}
 		}
 	}
@@ -90,7 +90,8 @@ func (p *Platform) sendHeartbeat(ctx context.Context, now time.Time) error {
 	if err != nil || len(answer) == 0 { // some platforms answer heartbeats without a packet
 		return err
 	}
-	return p.checkAnswer(answer, packet, false)
+	const verifySignature = false
+	return p.checkAnswer(answer, packet, verifySignature)
 }
 
 func (p *Platform) envelopeAt(now time.Time, number uint64) Envelope {
@@ -116,6 +117,14 @@ func (p *Platform) post(ctx context.Context, packet Written) ([]byte, error) {
 // errRefused means that the platform has certainly not taken a packet.
 var errRefused = fusion.E(fusion.BadRequest, "broadcast_refused", "")
 
+// isAnswerTo reports whether n is an answer with a code, and names either the sent packet or none.
+func (n Notice) isAnswerTo(sent Written) bool {
+	if n.Type != TypeAnswer || n.Code < 0 {
+		return false
+	}
+	return n.Answers == "" || "EBDT_"+n.Answers+".tar" == sent.Name
+}
+
 // checkAnswer reads the platform's answer. Status 200 alone says nothing, since refusals have it too.
 func (p *Platform) checkAnswer(answer []byte, sent Written, verifySignature bool) error {
 	n, err := ReadNotice(answer)
@@ -125,7 +134,7 @@ func (p *Platform) checkAnswer(answer []byte, sent Written, verifySignature bool
 	switch {
 	case err != nil:
 		return refuse("broadcast_uncertain", "%s may have taken the packet, but its answer is unusable: %s", p.Name(), fusion.DetailOf(err))
-	case n.Type != TypeAnswer || n.Code < 0 || n.Answers != "" && "EBDT_"+n.Answers+".tar" != sent.Name:
+	case !n.isAnswerTo(sent):
 		return refuse("broadcast_uncertain", "%s may have taken the packet, but sent no answer to it", p.Name())
 	case n.Code == CodeReceived, n.Code == CodeDone:
 		return nil

@@ -23,7 +23,9 @@ const (
 	maxSound        = 4 << 20
 )
 
-// cancelPrefix marks the reference of a packet that cancels. It is kept only for the platform's verdict.
+// Publish returns references: the IDs of the messages that may be playing. They come back as Earlier with the
+// warning's next message. cancelPrefix marks the reference of a cancellation, which is kept only so that the
+// platform's verdict (its final answer, sent later) can be matched to the publication.
 const cancelPrefix = "cancel "
 
 // outgoingPacket is one packet of a publication. It is kept so that another attempt sends the same IDs, and
@@ -44,6 +46,7 @@ type outgoingPacket struct {
 func (p *Platform) Publish(ctx context.Context, pub notify.Publication) (playing []string, err error) {
 	pub.Earlier = slices.DeleteFunc(slices.Clone(pub.Earlier), func(r string) bool { return strings.HasPrefix(r, cancelPrefix) })
 	for i, part := range pub.Warning.Parts {
+		// Play nothing for the end of a warning, or for a colour below the configured lowest one.
 		if pub.Warning.Lifts() || part.AllClear || !p.Severe(part) {
 			continue
 		}
@@ -82,7 +85,7 @@ func (p *Platform) Publish(ctx context.Context, pub notify.Publication) (playing
 	return playing, err
 }
 
-// preferRetryable returns the error after which the publication is tried again, or else the first one.
+// preferRetryable returns a temporary error (httpgate.Passing), which causes a retry, or else the first one.
 func preferRetryable(first, second error) error {
 	if httpgate.Passing(second) && !httpgate.Passing(first) {
 		return second
@@ -101,6 +104,7 @@ func (p *Platform) withDefaults(part warning.Part, now time.Time) warning.Part {
 	if part.Period.End().IsZero() {
 		part.Period.Expires = slices.MaxFunc([]time.Time{now, part.Period.Effective}, time.Time.Compare).Add(defaultPlayTime)
 	}
+	// If the area's division codes are missing or were partly unreadable, add the configured divisions.
 	uncoded := func(z warning.Zone) bool { return len(z.Divisions) == 0 || z.LostDivisions }
 	if len(p.divisions) > 0 && (len(part.Area) == 0 || slices.ContainsFunc(part.Area, uncoded)) {
 		part.Area = warning.Area{{Divisions: slices.Concat(part.Area.Divisions(), p.divisions)}}
@@ -152,10 +156,12 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 	}
 	answer, err := p.post(ctx, s.packet)
 	if err == nil {
-		err = p.checkAnswer(answer, s.packet, true)
+		const verifySignature = true
+		err = p.checkAnswer(answer, s.packet, verifySignature)
 	}
 	p.Sent(ctx, err)
-	if s.taken = err == nil; s.taken {
+	s.taken = err == nil
+	if s.taken {
 		s.packet.Data = nil
 	}
 	if errors.Is(err, errRefused) {
@@ -164,6 +170,7 @@ func (p *Platform) send(ctx context.Context, id fusion.ID, describe func(Envelop
 	return s.packet.MessageID, err
 }
 
+// packetFor returns the remembered packet with this ID, or adds an empty one. At most maxRecent are kept.
 func (p *Platform) packetFor(id fusion.ID) *outgoingPacket {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -97,7 +97,8 @@ func (p *Packet) readMessage(e *xmlfile.Element) error {
 		w.ID.Sent = p.time(basics, "SentTime") // one platform's spelling
 	}
 	const longestID = 64
-	if w.ID.Sender == "" || w.ID.Identifier == "" || w.ID.Sent.IsZero() || max(len(w.ID.Sender), len(w.ID.Identifier)) > longestID {
+	incomplete := w.ID.Sender == "" || w.ID.Identifier == "" || w.ID.Sent.IsZero()
+	if incomplete || max(len(w.ID.Sender), len(w.ID.Identifier)) > longestID {
 		return refuse("bad_warning", "the message needs an <EBMID>, a <SenderCode> and a <SendTime> such as 2026-12-01 08:30:00")
 	}
 	switch number(basics, "MsgType") {
@@ -140,7 +141,8 @@ func (p *Packet) readContents(e *xmlfile.Element, members []member) error {
 			Language: language.Make(cmp.Or(code(content, "LanguageCode"), chinese)).String(), Event: part.Hazard.Name(),
 			Issuer: basics.Text("SenderName"), Headline: content.Text("MsgTitle"), Description: content.Text("MsgDesc"),
 		}
-		if text.For() == "" && w.Kind != warning.Cancel {
+		fullText := text.For()
+		if fullText == "" && w.Kind != warning.Cancel {
 			return refuse("warning_empty", "a <MsgContent> has neither a title nor a text")
 		}
 		// Look for a part with the same area that lacks this language.

@@ -82,7 +82,8 @@ func (p *Platform) take(ctx context.Context, n Notice) (code int, err error) {
 	return CodeOther, refuse("type_not_taken", "only results are taken, and the packet's type is %.40q", n.Type)
 }
 
-// takeVerdict takes a late refusal like a broadcast that has failed (GD/J 083-2018, 7.16).
+// takeVerdict handles the platform's final answer to one of our packets. A refusal counts as a broadcast that
+// has failed (GD/J 083-2018, 7.16).
 func (p *Platform) takeVerdict(ctx context.Context, n Notice) (code int, err error) {
 	if n.Code == CodeReceived || n.Code == CodeDone {
 		return CodeDone, nil
@@ -115,7 +116,9 @@ func (p *Platform) messageIn(packet string) string {
 }
 
 func (p *Platform) takeResult(ctx context.Context, r Result) (code int, err error) {
-	if !isDigits(r.MessageID, messageDigits) || !strings.HasPrefix(r.MessageID, string(p.envelope.From)) || r.State < Untouched {
+	ours := isDigits(r.MessageID, messageDigits) && strings.HasPrefix(r.MessageID, string(p.envelope.From))
+	hasState := r.State >= Untouched
+	if !ours || !hasState {
 		return CodeIncomplete, refuse("bad_result", "the result has no state, or names none of our messages")
 	}
 	if err := p.deps.Played(ctx, p.Name(), r); err != nil {
@@ -124,7 +127,7 @@ func (p *Platform) takeResult(ctx context.Context, r Result) (code int, err erro
 	p.Count("received")
 	p.Show("last_result", r.String())
 	if r.State == Failed {
-		p.Result(refuse(errRefused.Reason, "%s", r))
+		p.Result(refuse(errRefused.Reason, "%s", r)) // marks the gateway as down
 		select {
 		case p.failures <- r:
 		default:
@@ -142,6 +145,7 @@ func (p *Platform) markFailures(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case r := <-p.failures:
+			// Try again while the error is temporary.
 			for ctx.Err() == nil && httpgate.Passing(p.markFailure(ctx, r)) {
 				jobs.Pause(ctx, time.Second)
 			}
@@ -153,6 +157,7 @@ func (p *Platform) markFailure(ctx context.Context, r Result) error {
 	ctx, cancel := context.WithTimeout(ctx, recordWithin)
 	defer cancel()
 	cause := refuse(errRefused.Reason, "%s answered: %s", p.Name(), cmp.Or(r.Text, r.State.Name()))
+	// The message may have been one to play or a cancellation, so both forms of its reference are tried.
 	return cmp.Or(p.deps.Failed(ctx, p.Name(), r.MessageID, cause),
 		p.deps.Failed(ctx, p.Name(), cancelPrefix+r.MessageID, cause))
 }

@@ -19,7 +19,7 @@ type Attachment struct {
 
 // isMP3 looks for an ID3 tag or for the first frame's sync bits.
 func isMP3(data []byte) bool {
-	return bytes.HasPrefix(data, []byte("ID3")) || len(data) > 1 && data[0] == 0xff && data[1]&0xe0 == 0xe0
+	return bytes.HasPrefix(data, []byte("ID3")) || (len(data) > 1 && data[0] == 0xff && data[1]&0xe0 == 0xe0)
 }
 
 // digest uses SHA-1 because platforms expect it.

@@ -29,7 +29,7 @@ type Written struct {
 }
 
 // Write returns a packet for each part of a warning, or one packet that cancels. Their numbers count up, and
-// skip those that end in 0000.
+// skip those that end in 0000, which a platform need not play.
 func Write(w warning.Warning, e Envelope) ([]Written, warning.Notes, error) {
 	out := writer{Envelope: e, warning: w}
 	messages, err := out.messages()
@@ -68,7 +68,7 @@ func (out *writer) messages() ([]messageXML, error) {
 	switch {
 	case w.Scope != warning.Public:
 		return nil, refuse("warning_not_public", "the warning is %s, so it must not be broadcast", w.Scope)
-	case w.Lifts():
+	case w.Lifts(): // a cancellation or an all-clear
 		m, err := out.cancel()
 		return []messageXML{m}, err
 	case out.Cancels != "":

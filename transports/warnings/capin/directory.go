@@ -71,8 +71,9 @@ func (d *Directory) Run(ctx context.Context) error {
 			d.Fail(transports.FaultUnplugged, err.Error())
 			continue
 		}
-		if err = errors.Join(d.takeAll(ctx, ready, now), d.prune(now)); ctx.Err() == nil {
-			d.Result(err)
+		err = errors.Join(d.takeAll(ctx, ready, now), d.prune(now))
+		if ctx.Err() == nil {
+			d.Result(err) // marks the gateway as up or down
 		}
 	}
 	return nil
@@ -156,7 +157,7 @@ func (d *Directory) takeOne(ctx context.Context, f *watchedFile) error {
 		return nil
 	}
 	if _, err = d.take(ctx, f.info.Name(), messages); httpgate.Passing(err) {
-		return err
+		return err // a temporary error: the next scan tries again
 	}
 	f.err, f.handled = err, true
 	return nil

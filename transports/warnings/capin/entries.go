@@ -30,7 +30,7 @@ func isFeed(root *xmlfile.Element) bool { return root.Is("feed") || root.Is("rss
 func entriesOf(root *xmlfile.Element, base *url.URL) (list []entry) {
 	for _, e := range slices.Concat(root.All("entry"), root.All("item"), root.Child("channel").All("item")) {
 		link, err := base.Parse(linkOf(e))
-		if err != nil || linkOf(e) == "" || e.Child("alert") != nil || e.Child("content").Child("alert") != nil {
+		if err != nil || linkOf(e) == "" || containsWarning(e) {
 			continue
 		}
 		date := cmp.Or(e.Text("updated"), e.Text("pubDate"), e.Text("published"), e.Text("date"))
@@ -41,6 +41,10 @@ func entriesOf(root *xmlfile.Element, base *url.URL) (list []entry) {
 	return list
 }
 
+func containsWarning(e *xmlfile.Element) bool {
+	return e.Child("alert") != nil || e.Child("content").Child("alert") != nil
+}
+
 // linkOf picks the link to the CAP file. Many entries also link to a page for people.
 func linkOf(e *xmlfile.Element) (best string) {
 	const otherLink, nonHTMLLink, capExtension, capMediaType = 1, 2, 3, 4 // ranks; the highest wins
@@ -49,8 +53,9 @@ func linkOf(e *xmlfile.Element) (best string) {
 		link, kind := cmp.Or(l.Attribute("href"), l.Attribute("url"), l.Text()), strings.ToLower(l.Attribute("type"))
 		u, err := url.Parse(link)
 		rank := otherLink
+		isID := l.Is("id") || l.Is("guid") // counts as a link only if it is a web address
 		switch {
-		case err != nil || link == "" || (l.Is("id") || l.Is("guid")) && !strings.HasPrefix(u.Scheme, "http"):
+		case err != nil || link == "" || (isID && !strings.HasPrefix(u.Scheme, "http")):
 			continue
 		case strings.Contains(kind, "cap+xml"), strings.Contains(kind, "common-alerting-protocol"):
 			rank = capMediaType

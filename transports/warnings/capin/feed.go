@@ -26,7 +26,8 @@ const minEvery = time.Second
 // Check reports settings that can't work.
 func (s FeedSettings) Check() error {
 	var err error
-	if s.Every != 0 && s.Every < minEvery || s.SilentAfter < 0 {
+	tooOften := s.Every != 0 && s.Every < minEvery
+	if tooOften || s.SilentAfter < 0 {
 		err = fmt.Errorf("every is at least %s, and silent_after is not negative", minEvery)
 	}
 	return errors.Join(s.Peer.Check(), httpgate.CheckHosts(s.Hosts), err)

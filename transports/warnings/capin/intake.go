@@ -38,7 +38,7 @@ type outcome struct {
 	Notes      warning.Notes `json:"notes,omitempty"`
 }
 
-// intake is the part that all three gateways have.
+// intake is the part that Directory, Feed and Sender share.
 type intake struct {
 	*httpgate.Health
 	deps Deps
@@ -48,7 +48,8 @@ type intake struct {
 // again. Any other says why a message was refused; the file's other messages still count.
 func (in intake) take(ctx context.Context, source string, messages []capxml.Result) (all []outcome, refusal error) {
 	for _, m := range messages {
-		o, err := outcome{Identifier: m.Warning.ID.Identifier, Result: repeated, Notes: m.Notes}, m.Err
+		o := outcome{Identifier: m.Warning.ID.Identifier, Result: repeated, Notes: m.Notes}
+		err := m.Err
 		var stored notify.Taken
 		if err == nil {
 			takeCtx, cancel := context.WithTimeout(ctx, takeWithin)

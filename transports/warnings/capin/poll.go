@@ -30,15 +30,16 @@ const (
 type round struct {
 	*Feed
 	now      time.Time
-	current  map[digest]seenItem
-	newer    []warning.Warning // the messages that this round has read, without the originals
-	complete bool              // no entry is left for the next round
+	current  map[digest]seenItem // the entries and files that this round is done with
+	newer    []warning.Warning   // the messages that this round has read, without the originals
+	complete bool                // no entry is left for the next round
 }
 
 // poll fetches the feed and what is new in it. The error says why some of its warnings may be missing.
 func (f *Feed) poll(ctx context.Context, now time.Time) error {
 	header := http.Header{"Cache-Control": {"no-cache"}}
-	if f.polls++; f.polls%unconditionalEvery != 0 {
+	f.polls++
+	if f.polls%unconditionalEvery != 0 {
 		for name, value := range map[string]string{"If-None-Match": f.etag, "If-Modified-Since": f.modified} {
 			if value != "" {
 				header.Set(name, value)
@@ -69,13 +70,13 @@ func (r *round) read(ctx context.Context, answer httpgate.Answer) error {
 		return nil
 	}
 	root, _, err := xmlfile.Parse(answer.Body)
-	if err != nil || !isFeed(root) {
+	if err != nil || !isFeed(root) { // the URL may serve a warning directly
 		r.Show("entries", "1")
-		return r.takeOnce(ctx, "the feed", answer.Body, false)
+		return r.takeOnce(ctx, "the feed", answer.Body, warningFile)
 	}
 	entries := entriesOf(root, answer.URL)
 	r.Show("entries", strconv.Itoa(len(root.All("entry"))+len(root.All("item"))+len(root.Child("channel").All("item"))))
-	return cmp.Or(r.takeOnce(ctx, "the feed", answer.Body, true), r.follow(ctx, entries[:min(len(entries), maxEntries)]))
+	return cmp.Or(r.takeOnce(ctx, "the feed", answer.Body, feedList), r.follow(ctx, entries[:min(len(entries), maxEntries)]))
 }
 
 // follow fetches the entries that are new. One bad entry among good ones is only counted, but a feed whose
@@ -83,23 +84,26 @@ func (r *round) read(ctx context.Context, answer httpgate.Answer) error {
 func (r *round) follow(ctx context.Context, entries []entry) (fault error) {
 	fetched, missed := 0, 0
 	for i, e := range entries {
-		k, seen := r.seen[e.version]
+		item, seen := r.seen[e.version]
 		if !seen {
-			if fetched++; fetched > linksPerPoll || missed == maxMisses {
+			fetched++
+			if fetched > linksPerPoll || missed == maxMisses {
 				r.complete = false
 				break
 			}
 			var retry bool
-			if retry, k.err = r.fetch(ctx, e); retry {
-				r.complete, fault = false, cmp.Or(fault, k.err)
-				if httpgate.Passing(k.err) {
+			retry, item.err = r.fetch(ctx, e)
+			if retry {
+				r.complete, fault = false, cmp.Or(fault, item.err)
+				if httpgate.Passing(item.err) { // a temporary error
 					missed++
 				}
 				continue
 			}
 		}
-		if r.current[e.version] = k; i == 0 {
-			fault = k.err
+		r.current[e.version] = item
+		if i == 0 { // the newest entry
+			fault = item.err
 		}
 	}
 	return fault
@@ -115,14 +119,20 @@ func (r *round) fetch(ctx context.Context, e entry) (retry bool, err error) {
 	} else if err != nil {
 		return true, err
 	}
-	err = r.takeOnce(ctx, "a linked file", answer.Body, false)
+	err = r.takeOnce(ctx, "a linked file", answer.Body, warningFile)
 	return httpgate.Passing(err), err
 }
+
+// The values of takeOnce's isFeedList.
+const (
+	feedList    = true
+	warningFile = false
+)
 
 // takeOnce stores the messages of a file, unless it was read before. A feed's list needn't contain any.
 func (r *round) takeOnce(ctx context.Context, source string, data []byte, isFeedList bool) error {
 	sum := sha256.Sum256(data)
-	k, seen := r.seen[sum]
+	item, seen := r.seen[sum]
 	if !seen {
 		messages, err := capxml.Read(data)
 		switch {
@@ -133,12 +143,13 @@ func (r *round) takeOnce(ctx context.Context, source string, data []byte, isFeed
 		default:
 			_, err = r.take(ctx, source, r.stillValid(messages))
 		}
-		if k.err = err; httpgate.Passing(err) {
-			return err
+		item.err = err
+		if httpgate.Passing(err) {
+			return err // a temporary error, so the file doesn't count as seen
 		}
 	}
-	r.current[sum] = k
-	return k.err
+	r.current[sum] = item
+	return item.err
 }
 
 // stillValid notes the feed's news, and leaves out what a newer message of this round replaces. After an

@@ -30,7 +30,7 @@ const filesPerSecond = 5
 // Sender takes the files that one other system posts.
 type Sender struct {
 	intake
-	door *httpgate.Door
+	door *httpgate.Door // checks the token and limits the rate
 }
 
 // NewSender reads the system's token.
@@ -55,7 +55,7 @@ func (s *Sender) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		admitted = true
 		return s.serve(w, r)
 	})
-	if err != nil && !admitted {
+	if err != nil && !admitted { // serve counts its own refusals
 		s.Refused("a request", err)
 	}
 }
@@ -72,7 +72,7 @@ func (s *Sender) serve(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	all, err := s.takeFile(r.Context(), "a request", data)
-	if httpgate.Passing(err) || len(all) == 0 {
+	if httpgate.Passing(err) || len(all) == 0 { // a temporary error, or no message could be read
 		return err
 	}
 	status := http.StatusOK

@@ -48,7 +48,8 @@ func (f *Feed) atom(items []Item, origin string) ([]byte, error) {
 		if len(x.Warning.Parts) > 0 {
 			title = x.Warning.Parts[0].Text().Title()
 		}
-		if title = cmp.Or(title, "解除预警"); x.Exercise != "" {
+		title = cmp.Or(title, "解除预警") // "warning lifted": a cancellation may have no parts
+		if x.Exercise != "" {
 			title = notify.MarkedText(title)
 		}
 		feed.Entries = append(feed.Entries, entryXML{

@@ -39,7 +39,7 @@ type Feed struct {
 	*httpgate.Health
 	filter notify.Filter
 	deps   Deps
-	door   *httpgate.Door
+	door   *httpgate.Door // checks the token and limits the rate
 }
 
 // NewFeed reads the system's token.
@@ -90,6 +90,7 @@ func (f *Feed) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (f *Feed) items() (items []Item, err error) {
 	all, err := f.deps.Warnings.Current()
 	for _, x := range all {
+		// Exercises and tests, also those of other systems, are shown only if this gateway is admitted to them.
 		x.Exercise = notify.MarkOf(x.Warning, x.Exercise)
 		if !f.filter.Takes(x.Warning, x.Exercise) || f.deps.Admits.Check(f.Name(), x.Exercise) != nil {
 			continue

@@ -20,7 +20,8 @@ type Deps struct {
 	Log      *slog.Logger
 }
 
-// file returns a message as CAP. An exercise is always written anew, since its texts have got their mark.
+// file returns a message as CAP. A real warning that arrived signed is passed on as it came, which keeps the
+// signature valid. An exercise is always written anew, since its texts have been marked as an exercise.
 func (d Deps) file(ctx context.Context, w warning.Warning) ([]byte, error) {
 	if w.Status == warning.Actual {
 		signed, err := d.Warnings.Signed(ctx, w)

@@ -42,6 +42,7 @@ type Record struct {
 func (r Record) Current() (items []Item, err error) {
 	now := time.Now()
 	add := func(n state.Notice) {
+		// Leave out warnings that concern nobody here, those only for named recipients, and tests.
 		if !n.Elsewhere && !n.Audience.NamedOnly && n.Cause != state.NoticeTest {
 			items = append(items, Item{ID: n.ID, Warning: n.Warning.Warning, Exercise: n.Exercise})
 		}

@@ -28,12 +28,13 @@ func (g *Gateway) checkAnswer(a httpgate.Answer, httpError error, ourID string) 
 	want, answer := g.cfg.Answer, parseAnswer(a.Body)
 	status := field(answer, want.Status)
 	taken := slices.Contains(want.Taken, status)
+	// A log-in page or a captive portal may have answered instead of the operator.
 	if page := g.Client.WebPage(a); page != nil && (!taken || httpError != nil) {
 		return "", page
 	}
-	if want.Status == "" {
+	if want.Status == "" { // no status field is configured
 		_, refused := httpgate.RefusalIn(a.Body)
-		taken = want.HTTP || !refused
+		taken = want.HTTP || !refused // want.HTTP: the HTTP status alone decides
 	}
 	if httpError == nil && taken {
 		if want.ID == "" {
@@ -100,7 +101,8 @@ func parsePlain(text string) map[string]any {
 			fields[key] = value
 		}
 		fields[strconv.Itoa(n)] = part
-		if n++; n == maxPlainParts {
+		n++
+		if n == maxPlainParts {
 			break
 		}
 	}

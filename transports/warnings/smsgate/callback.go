@@ -35,7 +35,8 @@ func (g *Gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		items, err := itemsOf(body, r.URL.RawQuery)
 		for _, item := range items {
 			// Keep the first error, but prefer a temporary one, so that the operator sends the callback again.
-			if failed := g.take(r.Context(), item); err == nil || httpgate.Passing(failed) {
+			failed := g.take(r.Context(), item)
+			if err == nil || httpgate.Passing(failed) {
 				err = failed
 			}
 		}
@@ -80,7 +81,7 @@ func (g *Gateway) take(ctx context.Context, item any) error {
 	switch {
 	case len(id) > 128 || len(from) > 32 || len(text) > maxField:
 		return errCallback
-	case id != "" && status != "": // some reports repeat the number and the text
+	case id != "" && status != "": // a delivery report, even if it repeats the number and the text
 		if !statusIn(c.Pending) {
 			g.reports.settle(id, statusIn(c.Delivered))
 		}

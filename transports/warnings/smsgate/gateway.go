@@ -33,7 +33,7 @@ type Gateway struct {
 	deps     Deps
 	secret   string
 	rate     *rate.Limiter
-	door     *httpgate.Door // nil: no callbacks
+	door     *httpgate.Door // checks the token and the rate of callbacks; nil: no callbacks
 	reports  reports
 	refusals refusals
 }
@@ -79,11 +79,12 @@ func (g *Gateway) Send(ctx context.Context, t notify.Text) error {
 	answer, err := g.Client.Post(ctx, header, body)
 	id, err := g.checkAnswer(answer, err, t.ID.String())
 	if g.refusals.concernsOnlyNumber(t.To, err, time.Now()) {
-		g.Refused("a message", err)
+		g.Refused("a message", err) // counted, without marking the gateway as down
 	} else {
 		g.Sent(ctx, err)
 	}
-	if err == nil && t.Delivered != nil && g.door != nil && id != "" {
+	reportCanCome := g.door != nil && id != ""
+	if err == nil && t.Delivered != nil && reportCanCome {
 		g.reports.expect(id, t.Delivered)
 	}
 	return err

@@ -16,7 +16,8 @@ const (
 	maxRemembered     = 10_000           // numbers whose last refusal is kept
 )
 
-// blamesNumber matches the words with which operators refuse one number.
+// blamesNumber matches the words with which operators refuse one number: 黑名单 (blacklist), 空号 (unassigned
+// number), 退订 (unsubscribed).
 var blamesNumber = regexp.MustCompile(`(?i)黑名单|空号|退订|black.?list`)
 
 // refusals tells a number on the operator's blacklist from a gateway that takes nothing.

@@ -19,6 +19,8 @@ type report struct {
 	delivered bool
 }
 
+func (r report) isSentText() bool { return r.onReport != nil }
+
 func (r *reports) expect(id string, onReport func(bool)) {
 	if early, matched := r.match(id, report{onReport: onReport}); matched {
 		onReport(early.delivered)
@@ -42,11 +44,12 @@ func (r *reports) match(id string, entry report) (other report, matched bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	other, found := r.byID[id]
-	if found && (other.onReport == nil) != (entry.onReport == nil) {
+	if found && other.isSentText() != entry.isSentText() {
 		delete(r.byID, id)
 		return other, true
 	}
-	if r.byID[id] = entry; !found {
+	r.byID[id] = entry
+	if !found {
 		r.order = append(r.order, id)
 	}
 	if len(r.order) > maxReports {

@@ -23,7 +23,7 @@ type Settings struct {
 	Answer     AnswerSettings    `yaml:"answer"`
 	Callback   CallbackSettings  `yaml:"callback"`
 	Unit       fusion.Number     `yaml:"unit"`  // the sender of texts from unknown numbers; 0: none
-	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到
+	Inbox      fusion.Number     `yaml:"inbox"` // gets the replies that say more than 收到 ("received")
 }
 
 // AnswerSettings describe a gateway's answer. A field within JSON or XML is named as in "data.0.id", and a

@@ -72,7 +72,7 @@ func New(s Settings, log *slog.Logger) (*Hook, error) {
 		return nil, err
 	}
 	h := &Hook{link, s.Filter, key, s.Flaw()}
-	h.Result(h.flaw)
+	h.Result(h.flaw) // marks the gateway as down if it has a flaw
 	return h, nil
 }
 
