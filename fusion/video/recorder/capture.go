@@ -35,9 +35,9 @@ type capture struct {
 	ended   bool
 
 	// Only for the writer.
-	spare  []byte
-	joiner *frame.Joiner
-	cutter cutter
+	spare  []byte        // a drained buffer, which becomes the next pending
+	joiner *frame.Joiner // joins packets into pictures
+	cutter cutter        // writes pictures and sound into films (MP4 files)
 }
 
 func newCapture(r *Recorder, id fusion.ID) *capture {
@@ -48,7 +48,7 @@ func newCapture(r *Recorder, id fusion.ID) *capture {
 func (c *capture) Outlet() video.Outlet { return c }
 
 // Begin implements video.Sink.
-func (c *capture) Begin(info video.Info) (int, bool) {
+func (c *capture) Begin(info video.Info) (handle int, ok bool) {
 	c.info = info
 	return 0, true
 }
@@ -114,7 +114,8 @@ func (c *capture) run() {
 		case <-c.wake:
 		}
 		c.mu.Lock()
-		b, ended, now := c.pending, c.ended, c.recorder.steady() // b contains everything that came before now
+		b, ended := c.pending, c.ended
+		now := c.recorder.steady() // b contains everything that came before now
 		c.pending, c.spare = c.spare[:0], nil
 		c.mu.Unlock()
 		c.drain(b)
@@ -126,7 +127,7 @@ func (c *capture) run() {
 			c.cutter.end()
 			return
 		}
-		if c.fetch == nil {
+		if c.fetch == nil { // the times of a replay aren't comparable with now
 			c.cutter.flushIdle(now)
 		}
 	}
@@ -136,7 +137,12 @@ func (c *capture) run() {
 func (c *capture) drain(b []byte) {
 	for len(b) > 0 {
 		arrival := int64(binary.BigEndian.Uint64(b))
-		p := video.Packet{Time: binary.BigEndian.Uint32(b[8:]), Seq: binary.BigEndian.Uint16(b[12:]), Marker: b[14] != 0, Codec: video.Codec(b[15])}
+		p := video.Packet{
+			Time:   binary.BigEndian.Uint32(b[8:]),
+			Seq:    binary.BigEndian.Uint16(b[12:]),
+			Marker: b[14] != 0,
+			Codec:  video.Codec(b[15]),
+		}
 		n := int(binary.BigEndian.Uint16(b[16:]))
 		p.Payload, b = b[packetHeaderSize:packetHeaderSize+n], b[packetHeaderSize+n:]
 		if p.Codec == soundCodec {
@@ -152,18 +158,18 @@ func (c *capture) drain(b []byte) {
 		pic, ok := c.joiner.Push(&p)
 		if ok && c.fetch != nil {
 			if arrival, ok = c.fetch.filmedAt(pic.Time); !ok {
-				continue
+				continue // filmed after the requested period
 			}
 		}
 		if ok {
 			c.cutter.add(pic, arrival)
 		} else if p.Marker {
-			c.recorder.stats.holes.Add(1)
+			c.recorder.stats.holes.Add(1) // the picture's last packet has come, but the picture is incomplete
 		}
 	}
 }
 
-// begin starts with the first packet of a codec.
+// begin makes a new joiner and cutter. It is called for the first packet, and whenever the codec changes.
 func (c *capture) begin(codec video.Codec) {
 	c.cutter.end()
 	if src := c.recorder.cfg.Switch.Source(c.id); src != nil {
@@ -174,7 +180,8 @@ func (c *capture) begin(codec video.Codec) {
 	}
 	c.info.Codec = codec
 	c.joiner = frame.NewJoiner(codec)
+	hasSound := c.cutter.sound || c.info.Powers&video.Sounds != 0
 	c.cutter = cutter{recorder: c.recorder, lastFilmEnd: c.cutter.lastFilmEnd, info: c.info, requestKeyFrame: c.view.KeyFrame,
-		sound: c.cutter.sound || c.info.Powers&video.Sounds != 0, fetched: c.fetch != nil}
+		sound: hasSound, fetched: c.fetch != nil}
 	c.recorder.catalogue.describe(c.info)
 }

@@ -37,8 +37,8 @@ type catalogue struct {
 }
 
 const (
-	infoFile  = "source"
-	maxLoaded = 200
+	infoFile  = "source" // the file in a source's directory that holds its description
+	maxLoaded = 200      // most films in catalogue.loaded
 )
 
 // read finds the films of earlier runs, and the sources that somebody wants recorded.
@@ -73,7 +73,7 @@ func (s *catalogue) read() (wanted []fusion.ID, err error) {
 				if m := parseName(name); m != nil {
 					if info, err := f.Info(); err == nil {
 						m.source, m.catalogue, m.size = id, s, info.Size()
-						s.put(m)
+						s.addLocked(m)
 					}
 				}
 			}
@@ -85,7 +85,8 @@ func (s *catalogue) read() (wanted []fusion.ID, err error) {
 	return wanted, nil
 }
 
-// parseName reads a film's name. It returns nil if it isn't one.
+// parseName reads the file name of a finished film: <start>-<end>-<head checksum>[.kept].mp4. It returns nil
+// for any other name.
 func parseName(name string) *film {
 	rest, ok := strings.CutSuffix(name, filmSuffix)
 	if !ok {
@@ -93,14 +94,15 @@ func parseName(name string) *film {
 	}
 	m := &film{}
 	rest, m.protected = strings.CutSuffix(rest, keptSuffix)
-	if n, err := fmt.Sscanf(rest, "%d-%d-%s", &m.start, &m.end, &m.headChecksum); n != 3 || err != nil || m.name() != name {
+	n, err := fmt.Sscanf(rest, "%d-%d-%s", &m.start, &m.end, &m.headChecksum)
+	if n != 3 || err != nil || m.name() != name {
 		return nil
 	}
 	return m
 }
 
-// put adds a film in the right order. mu is held, or nobody else uses the catalogue yet.
-func (s *catalogue) put(m *film) {
+// addLocked adds a film in the right order. mu is held, or nobody else uses the catalogue yet.
+func (s *catalogue) addLocked(m *film) {
 	list := s.films[m.source]
 	i, _ := slices.BinarySearchFunc(list, m.start, func(o *film, start int64) int { return cmp.Compare(o.start, start) })
 	s.films[m.source] = slices.Insert(list, i, m)
@@ -109,16 +111,16 @@ func (s *catalogue) put(m *film) {
 func (s *catalogue) add(m *film) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.put(m)
+	s.addLocked(m)
 }
 
 func (s *catalogue) drop(m *film) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.remove(m)
+	s.dropLocked(m)
 }
 
-func (s *catalogue) remove(m *film) {
+func (s *catalogue) dropLocked(m *film) {
 	list := slices.DeleteFunc(s.films[m.source], func(o *film) bool { return o == m })
 	if len(list) == 0 {
 		delete(s.films, m.source)
@@ -162,16 +164,17 @@ func (s *catalogue) repairFilm(part string) error {
 	if m.file, err = s.vault.Resume(part); err != nil {
 		return err
 	}
-	head, fragments, end, err := scan(m.file, true)
-	if errors.Is(err, errNoFilm) || err == nil && len(fragments) == 0 {
+	head, fragments, end, err := scan(m.file, verifyChecksums)
+	if errors.Is(err, errNoFilm) || (err == nil && len(fragments) == 0) {
 		return errors.Join(m.file.Close(), os.Remove(part)) // it had only just begun
 	}
 	if err != nil {
 		return errors.Join(err, m.file.Close())
 	}
 	last := fragments[len(fragments)-1]
-	m.headChecksum, m.fragments, m.at, m.size = checksumOf(head), fragments, end, end
-	m.end = m.start + (last.time+int64(last.span))*1000/second
+	m.headChecksum, m.fragments = checksumOf(head), fragments
+	m.at, m.size = end, end
+	m.end = m.start + ticksToMS(last.time+int64(last.span))
 	s.add(m)
 	return m.finish()
 }
@@ -253,10 +256,11 @@ func (s *catalogue) load(m *film) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	if _, m.fragments, _, err = scan(f, false); err != nil {
+	if _, m.fragments, _, err = scan(f, skipChecksums); err != nil {
 		return err
 	}
-	if s.loaded = append(s.loaded, m); len(s.loaded) > maxLoaded {
+	s.loaded = append(s.loaded, m)
+	if len(s.loaded) > maxLoaded {
 		s.loaded[0].fragments = nil
 		s.loaded = s.loaded[1:]
 	}

@@ -14,6 +14,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// A recording is stored as films: MP4 files, each a head (the codec's parameters) followed by fragments of a
+// few seconds. A clip joins fragments of films with the same head. A film's start and end are in ms since
+// 1970; times within it are in ticks of video.ClockRate.
+
 // maxGapMS is the longest gap in a stretch that is played as one, in ms.
 const maxGapMS = 5000
 
@@ -73,12 +77,14 @@ func (r *Recorder) Spans(id fusion.ID, from, to time.Time) (list []Span) {
 		if m.end <= from.UnixMilli() || m.start >= to.UnixMilli() || m.end == m.start {
 			continue
 		}
+		// Find the last span that the film can follow in time.
 		i := len(list) - 1
 		for i >= 0 && m.repeatsTime(list[i].To.UnixMilli()) {
 			i--
 		}
 		// Extend that span if the film has the same format and protection, and follows without a long gap.
-		if i >= 0 && m.headChecksum == heads[i] && m.start-list[i].To.UnixMilli() <= maxGapMS && m.protected == list[i].Kept {
+		alike := i >= 0 && m.headChecksum == heads[i] && m.protected == list[i].Kept
+		if alike && m.start-list[i].To.UnixMilli() <= maxGapMS {
 			l := &list[i]
 			l.To, l.Octets, l.Live = time.UnixMilli(m.end), l.Octets+m.size, m.live
 			continue
@@ -121,25 +127,27 @@ func (r *Recorder) Open(id fusion.ID, from, to time.Time) (*Clip, error) {
 	s := &r.catalogue
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var origin, last int64 // in ms
+	var origin, last int64 // start and end of the clip so far, in ms since 1970
 	end := to.UnixMilli()
 	for _, m := range s.filmsFrom(id, from.UnixMilli()) {
-		if m.end <= from.UnixMilli() || m.start >= end || len(c.parts) > 0 && m.repeatsTime(last) {
+		begun := len(c.parts) > 0
+		outsidePeriod := m.end <= from.UnixMilli() || m.start >= end
+		if outsidePeriod || (begun && m.repeatsTime(last)) {
 			continue
 		}
-		if len(c.parts) > 0 && (m.headChecksum != c.parts[0].film.headChecksum || m.start-last > maxGapMS) {
+		if begun && (m.headChecksum != c.parts[0].film.headChecksum || m.start-last > maxGapMS) {
 			break
 		}
 		if err := s.load(m); err != nil {
 			return nil, err
 		}
-		for _, p := range fragmentsIn(m, from.UnixMilli(), end, len(c.parts) == 0) {
+		for _, p := range fragmentsIn(m, from.UnixMilli(), end, !begun) {
 			if len(c.parts) == 0 {
-				origin = m.start + p.time*1000/second
+				origin = m.start + ticksToMS(p.time)
 				end = min(end, origin+MaxClip.Milliseconds())
 			}
-			c.parts = append(c.parts, part{film: m, fragment: p, time: (m.start-origin)*second/1000 + p.time})
-			last = m.start + (p.time+int64(p.span))*1000/second
+			c.parts = append(c.parts, part{film: m, fragment: p, time: msToTicks(m.start-origin) + p.time})
+			last = m.start + ticksToMS(p.time+int64(p.span))
 		}
 	}
 	if len(c.parts) == 0 {
@@ -167,7 +175,7 @@ func (s *catalogue) filmsFrom(id fusion.ID, at int64) []*film {
 func fragmentsIn(m *film, from, to int64, first bool) []fragment {
 	lo, hi := 0, 0
 	for i, p := range m.fragments {
-		at := m.start + p.time*1000/second
+		at := m.start + ticksToMS(p.time)
 		if at <= from && (p.key || !first) {
 			lo = i
 		}
@@ -273,7 +281,7 @@ func (c *Clip) Read(b []byte) (int, error) {
 	// The stored fragment has its number and times within the film. Replace them by those within the clip.
 	patch(b[:n], offsetInFragment, numberAt, binary.BigEndian.AppendUint32(nil, uint32(i+1)))
 	patch(b[:n], offsetInFragment, timeAt, binary.BigEndian.AppendUint64(nil, uint64(p.time)))
-	if p.fragment.soundAt > 0 {
+	if hasSound := p.fragment.soundAt > 0; hasSound {
 		at := max(0, p.fragment.soundTime+soundTicks(p.time-p.fragment.time))
 		patch(b[:n], offsetInFragment, int64(p.fragment.soundAt), binary.BigEndian.AppendUint64(nil, uint64(at)))
 	}

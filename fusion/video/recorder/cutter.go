@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/video/frame"
 )
 
+// Three clocks meet here. The camera's RTP timestamps space the pictures within a film. The steady clock,
+// which is never set, gives arrival times and corrects a camera that drifts or jumps. "Our clock" is the
+// node's wall clock, which may be set, and dates each film.
+
 // Sizes of fragments and films. Times are in ticks of video.ClockRate.
 const (
 	second            = video.ClockRate
@@ -21,6 +25,13 @@ const (
 	maxKeyIntervalMS  = 10 * 1000   // ms without a key frame until one is requested
 	retryAfterMS      = 5000        // ms to wait after a failed write
 )
+
+func ticksToMS(ticks int64) int64 { return ticks * 1000 / second }
+
+func msToTicks(ms int64) int64 { return ms * second / 1000 }
+
+// Values of begin's argument follows.
+const followsLastFilm, freshStart = true, false
 
 // sample is one picture of a fragment.
 type sample struct {
@@ -45,7 +56,7 @@ type cutter struct {
 	fragmentEnd int64  // end of the last fragment
 	stamp       uint32 // RTP timestamp of the last picture
 	at          int64  // time of the last picture in the film
-	arrivedAt   int64  // the same by our clock, in ms
+	arrivedAt   int64  // when the last picture came, by the steady clock, in ms
 	keyFrameAt  int64  // when the last key frame came, in ms
 	retryAt     int64  // after a failure: when to try again, in ms
 	// End of the last film by our clock, in ms; the next film doesn't begin earlier, unless the clock was set
@@ -74,7 +85,9 @@ func (c *cutter) add(pic frame.Picture, arrival int64) {
 			c.end() // our clock was set: the next film gets the new time
 		}
 		// New parameter sets or a new sound track need a new MP4 header, and so a new film.
-		if sets := setsOf(c.info.Codec, pic.Data); len(sets) > 0 && (!bytes.Equal(sets, c.sets) || c.sound != c.headSound) {
+		sets := setsOf(c.info.Codec, pic.Data)
+		headOutdated := !bytes.Equal(sets, c.sets) || c.sound != c.headSound
+		if len(sets) > 0 && headOutdated {
 			c.end()
 			head, err := headOf(c.info.Codec, pic.Data, c.sound)
 			if err != nil {
@@ -89,17 +102,24 @@ func (c *cutter) add(pic frame.Picture, arrival int64) {
 		c.requestKeyFrame()
 	}
 	// A film can begin only with a key frame whose parameter sets are known, and not right after a failure.
-	if c.film == nil && (!pic.Key || c.sets == nil || arrival < c.retryAt || !c.begin(pic.Time, arrival, false)) {
-		return
+	if c.film == nil {
+		if !pic.Key || c.sets == nil || arrival < c.retryAt {
+			return
+		}
+		if !c.begin(pic.Time, arrival, freshStart) {
+			return
+		}
 	}
 	at := c.timeOf(pic.Time, arrival)
 	if len(c.samples) > 0 {
 		span := at - c.samples[0].at
-		if pic.Key && span >= minFragment || span >= maxFragment || c.size >= maxFragmentOctets {
+		fragmentFull := span >= maxFragment || c.size >= maxFragmentOctets
+		if fragmentFull || (pic.Key && span >= minFragment) {
 			c.write(at)
-			if pic.Key && c.film != nil && at >= int64(c.recorder.cfg.Film/time.Millisecond)*second/1000 {
+			filmFull := at >= msToTicks(int64(c.recorder.cfg.Film/time.Millisecond))
+			if pic.Key && c.film != nil && filmFull {
 				c.end()
-				if !c.begin(pic.Time, arrival, true) {
+				if !c.begin(pic.Time, arrival, followsLastFilm) {
 					return
 				}
 				at = 0
@@ -130,13 +150,17 @@ func (c *cutter) begin(stamp uint32, arrival int64, follows bool) bool {
 		c.fail(err, arrival)
 		return false
 	}
-	c.startOffset, c.steadyStart, c.minDelay = offset, start-offset, arrival+offset-start
-	c.film, c.stamp, c.at, c.arrivedAt, c.fragmentEnd = f, stamp, 0, arrival, 0
+	c.film = f
+	c.startOffset = offset
+	c.steadyStart = start - offset
+	c.minDelay = arrival - c.steadyStart
+	c.stamp, c.arrivedAt = stamp, arrival
+	c.at, c.fragmentEnd = 0, 0
 	c.soundSamples, c.soundAt, c.soundEnd = c.soundSamples[:0], 0, 0
 	return true
 }
 
-// clockOffset returns the difference between our clock and the time at which pictures come.
+// clockOffset returns what must be added to an arrival time to get the time by our clock, in ms.
 func (c *cutter) clockOffset() int64 {
 	if c.fetched {
 		return 0
@@ -155,12 +179,12 @@ func (c *cutter) fail(err error, now int64) {
 // ours.
 func (c *cutter) timeOf(stamp uint32, arrival int64) int64 {
 	at := c.at + int64(int32(stamp-c.stamp))
-	if wall := (arrival - c.steadyStart) * second / 1000; at < wall-slack || at > wall+slack {
-		at = max(wall, c.at+1)
+	if elapsed := msToTicks(arrival - c.steadyStart); at < elapsed-slack || at > elapsed+slack {
+		at = max(elapsed, c.at+1)
 	}
 	at = max(at, 0)
 	c.stamp, c.at, c.arrivedAt = stamp, at, arrival
-	c.minDelay = min(c.minDelay, arrival-c.steadyStart-at*1000/second)
+	c.minDelay = min(c.minDelay, arrival-c.steadyStart-ticksToMS(at))
 	return at
 }
 
@@ -179,7 +203,7 @@ func (c *cutter) end() {
 	if n := len(c.samples); n > 0 {
 		c.write(c.samples[n-1].at + frameTicks)
 	}
-	if c.film != nil {
+	if c.film != nil { // a failed write has closed the film already
 		if err := c.film.finish(); err != nil {
 			c.fail(err, c.arrivedAt)
 		}
@@ -205,7 +229,7 @@ func (c *cutter) write(until int64) {
 		return
 	}
 	c.fragmentEnd = p.time + int64(p.span)
-	c.lastFilmEnd = c.film.start + c.fragmentEnd*1000/second
+	c.lastFilmEnd = c.film.start + ticksToMS(c.fragmentEnd)
 	c.recorder.noteError(nil)
 	c.recorder.stats.pictures.Add(n)
 	c.recorder.stats.octets.Add(uint64(len(data)))

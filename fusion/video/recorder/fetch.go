@@ -17,13 +17,13 @@ type fetch struct {
 
 	// Only for the writer. The device sends faster than real time, so times follow its clock.
 	begun bool
-	stamp uint32
-	at    int64 // ticks since from
+	stamp uint32 // RTP timestamp of the last picture
+	at    int64  // time of the last picture, in ticks of video.ClockRate since from
 }
 
 const (
-	usualRate   = 250_000 // assumed rate of a clip of unknown size, in octets a second: 2 Mbit/s
-	minTimeStep = -10 * second
+	usualRate   = 250_000       // assumed rate of a clip of unknown size, in octets a second: 2 Mbit/s
+	minTimeStep = -10 * second  // between two pictures, in ticks
 	maxTimeStep = 3600 * second // a longer pause means that the device's clock has jumped
 )
 
@@ -84,7 +84,7 @@ func (r *Recorder) missing(id fusion.ID, from, to time.Time) (time.Time, time.Ti
 		}
 	}
 	if len(spans) > 0 && to.Sub(from).Milliseconds() <= maxGapMS {
-		return to, to
+		return to, to // the rest is too short to count as a gap
 	}
 	return from, to
 }
@@ -94,7 +94,7 @@ func (r *Recorder) missing(id fusion.ID, from, to time.Time) (time.Time, time.Ti
 func (r *Recorder) addFetchSources(want map[fusion.ID]bool) {
 	for camera, f := range r.fetches {
 		switch {
-		case f.source.IsZero():
+		case f.source.IsZero(): // still waiting for the device
 		case r.cfg.Switch.Source(f.source) != nil:
 			want[f.source] = true
 		case r.captures[f.source] == nil:
@@ -121,11 +121,12 @@ func (f *fetch) filmedAt(stamp uint32) (int64, bool) {
 	}
 	step := int64(int32(stamp - f.stamp))
 	if step < minTimeStep || step > maxTimeStep {
-		step = frameTicks
+		step = frameTicks // the usual duration of one picture
 	}
 	f.at, f.stamp = f.at+step, stamp
 	at := f.now()
 	return at, at < f.to
 }
 
-func (f *fetch) now() int64 { return f.from + max(f.at, 0)*1000/second }
+// now returns when the last picture was filmed, in ms since 1970.
+func (f *fetch) now() int64 { return f.from + ticksToMS(max(f.at, 0)) }

@@ -15,12 +15,12 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// fragment is an MP4 fragment (moof and mdat) in a film.
+// fragment is an MP4 fragment (moof and mdat) in a film. Ticks are those of video.ClockRate.
 type fragment struct {
 	at   int64  // offset of its moof in the file
 	size int64  // of moof and mdat together
 	time int64  // ticks since the start of the film
-	span uint32 // ticks
+	span uint32 // duration in ticks
 	key  bool   // it begins with a key frame
 
 	soundAt   uint32 // offset in the fragment of its sound's time; 0: no sound
@@ -81,8 +81,9 @@ func readMark(b []byte, at int64) (p fragment, sum uint32, ok bool) {
 		key: binary.BigEndian.Uint32(b[markFlagsAt:])&keyFrameFlag != 0}
 	p.size = int64(binary.BigEndian.Uint32(b[markLengthAt:]))
 	// The 64-bit times that Clip.Read patches must lie inside the fragment.
-	return p, binary.BigEndian.Uint32(b[markChecksumAt:]),
-		p.time >= 0 && p.size > timeAt+8 && p.soundTime >= 0 && (p.soundAt == 0 || int64(p.soundAt)+8 < p.size)
+	videoValid := p.time >= 0 && p.size > timeAt+8
+	soundValid := p.soundTime >= 0 && (p.soundAt == 0 || int64(p.soundAt)+8 < p.size)
+	return p, binary.BigEndian.Uint32(b[markChecksumAt:]), videoValid && soundValid
 }
 
 // film is one MP4 file of a recording: a head (ftyp and moov), then fragments. catalogue.mu guards the first
@@ -93,8 +94,8 @@ type film struct {
 	end          int64  // the same; while it is being written, the end of its last fragment
 	headChecksum string // only films with the same head can be in one clip
 	size         int64  // octets on disk
-	protected    bool
-	live         bool // it is being written
+	protected    bool   // from deletion; also called kept
+	live         bool   // it is being written
 	fragments    []fragment
 
 	// Only for the writer.
@@ -167,7 +168,7 @@ func (m *film) append(p fragment, data []byte) error {
 	m.catalogue.mu.Lock()
 	defer m.catalogue.mu.Unlock()
 	m.fragments = append(m.fragments, p)
-	m.end = m.start + (p.time+int64(p.span))*1000/second
+	m.end = m.start + ticksToMS(p.time+int64(p.span))
 	m.size = m.at
 	return nil
 }
@@ -179,7 +180,7 @@ func (m *film) finish() error {
 	if len(m.fragments) == 0 {
 		m.catalogue.mu.Lock()
 		defer m.catalogue.mu.Unlock()
-		m.catalogue.remove(m)
+		m.catalogue.dropLocked(m)
 		return os.Remove(m.path())
 	}
 	err := m.file.Truncate(m.at)
@@ -213,6 +214,9 @@ func (s *catalogue) sync(source fusion.ID) error {
 // maxHead is the longest head of a film, in octets.
 const maxHead = 16 << 10
 
+// Values of scan's argument verify.
+const verifyChecksums, skipChecksums = true, false
+
 // scan finds the fragments of a film and returns where the good ones end. If verify is true, it also checks
 // their checksums.
 func scan(f io.ReadSeeker, verify bool) (head []byte, fragments []fragment, end int64, err error) {
@@ -236,7 +240,7 @@ func scan(f io.ReadSeeker, verify bool) (head []byte, fragments []fragment, end 
 			if _, err := f.Seek(p.at, io.SeekStart); err != nil {
 				return head, fragments, end, err
 			}
-			if p.size > 4*maxFragmentOctets {
+			if p.size > 4*maxFragmentOctets { // an implausible length: the mark is damaged
 				return head, fragments, end, nil
 			}
 			data = append(data[:0], make([]byte, p.size)...)

@@ -17,8 +17,8 @@ import (
 
 var errCodec = errors.New("record: pictures that are coded so are not recorded")
 
-// Offsets of the values that depend on a fragment's place, in one that fmp4 writes for one track
-// (ISO/IEC 14496-12 §8.8): the number in mfhd and the time in tfdt.
+// Offsets in a fragment that fmp4 writes (ISO/IEC 14496-12 §8.8): of its number in mfhd, and of its first
+// track's time in tfdt. Both values are rewritten when the fragment becomes part of a clip.
 const (
 	numberAt = 20
 	timeAt   = 60
@@ -48,7 +48,7 @@ func setsOf(c video.Codec, data []byte) (sets []byte) {
 		return bytes.Clone(data[vp8WidthAt:vp8HeaderSize])
 	}
 	for u := range frame.Units(data) {
-		if setKind(c, u) >= 0 {
+		if setKind(c, u) != notASet {
 			sets = append(binary.BigEndian.AppendUint16(sets, uint16(len(u))), u...)
 		}
 	}
@@ -58,21 +58,23 @@ func setsOf(c video.Codec, data []byte) (sets []byte) {
 // setKind returns which parameter set a NAL unit is.
 func setKind(c video.Codec, unit []byte) int {
 	switch {
-	case len(unit) < 3:
-	case c == video.H264 && (unit[0]&h264TypeMask == h264SPS || unit[0]&h264TypeMask == h264PPS):
-		return int(unit[0]&h264TypeMask) - (h264SPS - sps)
+	case len(unit) < 3: // too short for a parameter set
+	case c == video.H264 && unit[0]&h264TypeMask == h264SPS:
+		return sps
+	case c == video.H264 && unit[0]&h264TypeMask == h264PPS:
+		return pps
 	case c == video.H265 && unit[0]>>1 >= h265VPS && unit[0]>>1 <= h265PPS:
-		return int(unit[0]>>1) - h265VPS
+		return int(unit[0]>>1) - h265VPS // the three types are consecutive, like vps, sps and pps
 	}
 	return notASet
 }
 
-// headOf makes the head of a film (ftyp and moov) from its first key frame.
+// headOf makes the head (ftyp and moov) of a film, which is one MP4 file, from its first key frame.
 func headOf(c video.Codec, data []byte, sound bool) ([]byte, error) {
 	var sets [3][]byte
 	if c != video.VP8 {
 		for u := range frame.Units(data) {
-			if i := setKind(c, u); i >= 0 && sets[i] == nil {
+			if i := setKind(c, u); i != notASet && sets[i] == nil {
 				sets[i] = u
 			}
 		}
@@ -83,7 +85,7 @@ func headOf(c video.Codec, data []byte, sound bool) ([]byte, error) {
 		track.Codec = &codecs.H264{SPS: sets[sps], PPS: sets[pps]}
 	case c == video.H265 && sets[vps] != nil && sets[sps] != nil && sets[pps] != nil:
 		track.Codec = &codecs.H265{VPS: sets[vps], SPS: sets[sps], PPS: sets[pps]}
-	case c == video.VP8 && len(data) >= vp8HeaderSize:
+	case c == video.VP8 && len(data) >= vp8HeaderSize: // written as VP9, and renamed below
 		track.Codec = &codecs.VP9{Width: int(binary.LittleEndian.Uint16(data[vp8WidthAt:]) & vp8SizeMask),
 			Height: int(binary.LittleEndian.Uint16(data[vp8HeightAt:]) & vp8SizeMask), BitDepth: 8, ChromaSubsampling: 1}
 	default:

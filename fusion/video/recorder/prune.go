@@ -10,7 +10,7 @@ import (
 	"github.com/guantong-net/guantong/fusion"
 )
 
-// How room is made on a disk that is near its reserve.
+// How room is made on a disk that is near its reserve: the space that must stay free. A film is one MP4 file.
 const (
 	// Octets before the reserve at which the oldest films are deleted; XFS and btrfs free deleted space with
 	// a delay.
@@ -32,7 +32,7 @@ func (r *Recorder) makeRoom(octets int64) error {
 	}
 	err, now := r.cfg.Room(octets), r.cfg.Now()
 	if err == nil && now.Sub(r.roomMadeAt).Abs() < pruneWait {
-		return nil
+		return nil // the octets still fit, and the space of the last deletion may not be free yet
 	}
 	r.roomMadeAt = now
 	total, _ := r.catalogue.totalSizes()
@@ -44,6 +44,7 @@ func (r *Recorder) makeRoom(octets int64) error {
 // and at least the given number of octets.
 func (r *Recorder) prune(octets int64) {
 	cutoff := int64(0)
+	// Trust returns an error while ages are unreliable, for example after the clock has jumped.
 	if r.cfg.Age > 0 && (r.cfg.Trust == nil || r.cfg.Trust() == nil) {
 		cutoff = r.cfg.Now().Add(-r.cfg.Age).UnixMilli()
 	}
@@ -69,7 +70,8 @@ func (r *Recorder) deleteOldest(octets, cutoff int64) (deleted int64) {
 	}
 	slices.SortFunc(deletable, func(a, b *film) int { return cmp.Compare(a.end, b.end) })
 	for _, m := range deletable {
-		if m.end >= cutoff && deleted >= octets && (r.cfg.Space == 0 || total-deleted <= r.cfg.Space) {
+		withinSpace := r.cfg.Space == 0 || total-deleted <= r.cfg.Space
+		if m.end >= cutoff && deleted >= octets && withinSpace {
 			break
 		}
 		if err := os.Remove(m.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -77,7 +79,7 @@ func (r *Recorder) deleteOldest(octets, cutoff int64) (deleted int64) {
 			continue
 		}
 		deleted += m.size
-		s.remove(m)
+		s.dropLocked(m)
 	}
 	return deleted
 }
@@ -112,7 +114,7 @@ func (r *Recorder) Keep(id fusion.ID, from, to time.Time, keep bool) error {
 	for _, m := range list {
 		old := m.path()
 		was := m.protected
-		m.protected = keep
+		m.protected = keep // changes m.path(): the protection is stored in the file name
 		if err := os.Rename(old, m.path()); err != nil {
 			m.protected = was
 			return err

@@ -20,7 +20,7 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
-// Config says where a Recorder stores its films and what it needs.
+// Config says where a Recorder stores its films (MP4 files) and what it needs.
 type Config struct {
 	Dir    string       // a directory of its own
 	Vault  sealed.Vault // encrypts the recordings; the zero value leaves them readable
@@ -62,10 +62,10 @@ type Recorder struct {
 	roomMadeAt time.Time
 
 	mu       sync.Mutex
-	wanted   map[fusion.ID]bool // sources that somebody wants recorded
-	captures map[fusion.ID]*capture
-	fetches  map[fusion.ID]*fetch // by camera
-	writeErr error                // why the last write failed
+	wanted   map[fusion.ID]bool     // sources that somebody wants recorded
+	captures map[fusion.ID]*capture // running recordings, by source
+	fetches  map[fusion.ID]*fetch   // running copies of devices' own recordings, by camera
+	writeErr error                  // why the last write failed
 }
 
 type counters struct{ pictures, octets, dropped, holes, failed atomic.Uint64 }
@@ -184,7 +184,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 		r.syncCaptures(&writers)
 		if now := r.cfg.Now(); now.Sub(pruned) >= pruneEvery {
 			pruned = now
-			r.prune(0)
+			r.prune(0) // only what exceeds Age or Space
 		}
 	}
 	return nil
@@ -195,8 +195,8 @@ func (r *Recorder) syncCaptures(writers *sync.WaitGroup) {
 	want := make(map[fusion.ID]bool)
 	if r.cfg.Always != nil {
 		for _, info := range r.cfg.Switch.List() {
-			// A replay is a recording already.
-			want[info.ID] = info.Online && info.Powers&video.Plays == 0 && r.cfg.Always(info)
+			isReplay := info.Powers&video.Plays != 0 // a recording already
+			want[info.ID] = info.Online && !isReplay && r.cfg.Always(info)
 		}
 	}
 	r.mu.Lock()

@@ -12,11 +12,11 @@ import (
 
 // Settings say which pictures are recorded, and how long the recordings are kept.
 type Settings struct {
-	Always []string      `yaml:"always"`
-	Film   time.Duration `yaml:"film"`
-	Age    time.Duration `yaml:"age"`
-	Space  yamlfile.Size `yaml:"space"`
-	Kept   yamlfile.Size `yaml:"kept"`
+	Always []string      `yaml:"always"` // sources that are recorded all the time; see Records
+	Film   time.Duration `yaml:"film"`   // length of one file
+	Age    time.Duration `yaml:"age"`    // how long recordings are kept
+	Space  yamlfile.Size `yaml:"space"`  // limit for all recordings
+	Kept   yamlfile.Size `yaml:"kept"`   // limit for recordings that are protected from deletion
 }
 
 // Check reports invalid settings.
@@ -34,6 +34,13 @@ func (c Settings) Check() (errs []error) {
 // also by kind, or by a folder that contains them.
 func (c Settings) Records(i video.Info, own bool) bool {
 	return slices.ContainsFunc(c.Always, func(s string) bool {
-		return s == i.Name || own && (s == "*" || s == string(i.Kind) || s == i.Folder || strings.HasPrefix(i.Folder, s+"/"))
+		if s == i.Name {
+			return true
+		}
+		if !own {
+			return false
+		}
+		inFolder := s == i.Folder || strings.HasPrefix(i.Folder, s+"/")
+		return s == "*" || s == string(i.Kind) || inFolder
 	})
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// soundSample is one packet of sound in a fragment.
+// soundSample is one packet of sound in a fragment of a film (an MP4 file).
 type soundSample struct {
-	at   int64 // since the start of the film, in units of video.SoundClock
-	span uint32
+	at   int64  // since the start of the film, in units of video.SoundClock
+	span uint32 // duration, in the same units
 	data []byte
 }
 
@@ -26,7 +26,7 @@ const (
 func soundTicks(ticks int64) int64 { return ticks * video.SoundClock / second }
 
 // addSound takes the next packet of sound. stamp is the microphone's own time, arrival the time by
-// Recorder.steady. If the film has no track for sound yet, one begins with the next key frame.
+// Recorder.steady. If the film has no track for sound yet, the next key frame begins a film with one.
 func (c *cutter) addSound(data []byte, stamp uint32, arrival int64) {
 	d, err := codec.OpusDuration(data)
 	if err != nil {
@@ -36,6 +36,7 @@ func (c *cutter) addSound(data []byte, stamp uint32, arrival int64) {
 	if c.film == nil || !c.headSound || len(c.soundSamples) >= maxSoundSamples {
 		return
 	}
+	// Follow the microphone's clock while it is close to ours, and never overlap the previous packet.
 	at := c.soundAt + int64(int32(stamp-c.soundStamp))
 	if wall := (arrival - c.steadyStart) * (video.SoundClock / 1000); at < wall-soundSlack || at > wall+soundSlack {
 		at = wall
@@ -46,7 +47,8 @@ func (c *cutter) addSound(data []byte, stamp uint32, arrival int64) {
 	c.soundAt, c.soundStamp, c.soundEnd = at, stamp, at+int64(span)
 }
 
-// takeSound adds the sound up to a time to a fragment, and keeps the rest.
+// takeSound adds the sound up to a time to a fragment, and keeps the rest. It returns the time of the first
+// packet added.
 func (c *cutter) takeSound(p *fmp4.Part, until int64) (first int64) {
 	n := 0
 	for n < len(c.soundSamples) && c.soundSamples[n].at < soundTicks(until) {
@@ -69,8 +71,8 @@ func (c *cutter) takeSound(p *fmp4.Part, until int64) (first int64) {
 }
 
 // soundAt returns the offset of the second track's time in a fragment written by fmp4. It is as far into its
-// box as the first track's time.
+// traf box as the first track's time (at timeAt) is, so the size of the first traf box lies between the two.
 func soundAt(data []byte) uint32 {
-	const firstTrack = timeAt - 36 // offset of its traf box
+	const firstTrack = timeAt - 36 // offset of the first traf box, which begins with its size
 	return timeAt + binary.BigEndian.Uint32(data[firstTrack:])
 }

@@ -9,6 +9,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// Datagrams come in blocks. On a link with a long delay, a block's picture datagrams are followed by repair
+// datagrams (Reed-Solomon), from which lost ones can be restored. Datagram numbers are compared by their
+// signed difference: int32(a-b) > 0 means that a comes after b.
+
 const (
 	reorderWindow = ringSize / 2 // datagrams that may arrive before a missing one
 	// How much later than its successors a datagram may arrive on a short link.
@@ -37,7 +41,7 @@ type inbound struct {
 	stored      [ringSize]storedDatagram
 	blocks      [8]block // the last blocks with repair datagrams
 	nextBlock   int
-	gapSince    time.Time // since when datagram next has been missing
+	gapSince    time.Time // since when the datagram numbered next has been missing
 	tries       int       // how often it has been requested
 	requestedAt time.Time
 	partial     []byte // the beginning of a packet that continues in the next datagram
@@ -90,12 +94,16 @@ func (i *inbound) receive(h header, b []byte) {
 	}
 	n := i.next + uint32(int32(int16(h.number-uint16(i.next)))) // extended to the 32-bit number nearest to next
 	first := n - uint32(h.index)                                // where its block starts
-	if int32(n-i.next) < -reorderWindow && !h.fresh || int32(n-i.next) < 0 && i.lookup(n) != nil {
-		return // too old, or a duplicate of a datagram that was passed on
+	ahead := int32(n - i.next)
+	// A block is fresh if the sender has dropped everything before it.
+	tooOld := ahead < -reorderWindow && !h.fresh
+	alreadyPassedOn := ahead < 0 && i.lookup(n) != nil
+	if tooOld || alreadyPassedOn {
+		return
 	}
 	i.received++
-	// Skip ahead if the sender has dropped everything before this block, or if the gap exceeds the window.
-	if h.fresh && int32(first-i.next) > 0 || int32(n-i.next) >= reorderWindow {
+	senderSkipped := h.fresh && int32(first-i.next) > 0
+	if senderSkipped || ahead >= reorderWindow {
 		i.jump(max(first, n-reorderWindow/2, i.next))
 	}
 	i.store(n, b)
@@ -112,7 +120,8 @@ func (i *inbound) receive(h header, b []byte) {
 
 // jump continues at a later number and gives up everything before it.
 func (i *inbound) jump(n uint32) {
-	i.next, i.hasPartial, i.gapSince, i.tries = n, false, time.Time{}, 0
+	i.next, i.hasPartial = n, false
+	i.gapSince, i.tries = time.Time{}, 0
 	if int32(i.highest-n) < 0 {
 		i.highest = n
 	}
@@ -140,8 +149,9 @@ func (i *inbound) drain(now time.Time) {
 // isRepair reports whether a number belongs to a repair datagram, which is never passed on.
 func (i *inbound) isRepair(n uint32) bool {
 	for k := range i.blocks {
-		if b := &i.blocks[k]; b.pictures > 0 && int32(n-b.first) >= int32(b.pictures) &&
-			int32(n-b.first) < int32(b.pictures+b.repairs) {
+		b := &i.blocks[k]
+		index := int32(n - b.first)
+		if b.pictures > 0 && index >= int32(b.pictures) && index < int32(b.pictures+b.repairs) {
 			return true
 		}
 	}
@@ -192,7 +202,9 @@ func (i *inbound) rebuild(b *block) {
 	if err != nil {
 		return
 	}
-	shards, size, h := make([][]byte, b.pictures+b.repairs), 0, header{}
+	shards := make([][]byte, b.pictures+b.repairs)
+	var size int // of every shard
+	var h header // of a repair datagram; the restored headers are derived from it
 	for n := range b.repairs {
 		if d := i.lookup(b.first + uint32(b.pictures+n)); d != nil {
 			shards[b.pictures+n] = d[repairHeaderSize:]
@@ -230,7 +242,8 @@ func (i *inbound) rebuild(b *block) {
 	}
 }
 
-// deliverPictures passes the packets of a datagram to the source.
+// deliverPictures passes the packets of a datagram to the source. A packet may span datagrams: the first
+// piece may be continued from the previous datagram, and the last may continue in the next.
 func (i *inbound) deliverPictures(b []byte) {
 	seq, timestamp := binary.BigEndian.Uint16(b[headerSize:]), binary.BigEndian.Uint32(b[headerSize+2:])
 	layer, continued, _ := parsePictureKind(b[0])
@@ -258,7 +271,8 @@ func (i *inbound) deliverPictures(b []byte) {
 			i.partial = append(i.partial, data...)
 			data = i.partial
 		}
-		if i.hasPartial = p.continues && data != nil; !p.continues {
+		i.hasPartial = p.continues && data != nil
+		if !p.continues {
 			if data != nil {
 				i.packet = video.Packet{Layer: layer, Codec: codec, Marker: p.marker, Seq: seq, Time: timestamp, Payload: data}
 				i.source.push(i, &i.packet)
@@ -281,18 +295,18 @@ func (i *inbound) tick(now time.Time) time.Time {
 		return nextTick
 	}
 	wait := reorderDelay + delay/4
-	if isLong {
+	if isLong { // give the repair datagrams a chance before asking
 		wait = blockTime + repairDelay
 		if i.blockEnded() {
 			wait = 0
 		}
 	}
+	answerWait := 2*delay + delay/4 + 3*reorderDelay // a round trip, plus a margin
 	switch {
 	case i.tries == 0 && now.Sub(i.gapSince) < wait:
 		return i.gapSince.Add(wait)
-	// The last request gets a round trip, plus a margin, to be answered.
-	case i.tries > 0 && now.Sub(i.requestedAt) < 2*delay+delay/4+3*reorderDelay:
-		return i.requestedAt.Add(2*delay + delay/4 + 3*reorderDelay)
+	case i.tries > 0 && now.Sub(i.requestedAt) < answerWait:
+		return i.requestedAt.Add(answerWait)
 	case i.tries >= maxRetries:
 		i.giveUp(now)
 		return now.Add(reorderDelay)
@@ -308,7 +322,8 @@ func (i *inbound) tick(now time.Time) time.Time {
 func (i *inbound) blockEnded() bool {
 	for n := i.next + 1; n != i.highest; n++ {
 		if b := i.lookup(n); b != nil {
-			if int32(n-uint32(indexInBlock(b))-i.next) > 0 {
+			blockStart := n - uint32(indexInBlock(b))
+			if int32(blockStart-i.next) > 0 {
 				return true
 			}
 		}

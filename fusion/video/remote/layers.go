@@ -2,6 +2,7 @@ package remote
 
 import "github.com/guantong-net/guantong/fusion/video"
 
+// A layer is one of the sizes in which a source sends its pictures; layer 0 is the smallest.
 // Another node gets each layer that somebody there wants, all in one stream, and its switch chooses for each
 // viewer. Another site gets only one layer, the largest that fits. DESIGN.md gives the reasons.
 
@@ -90,7 +91,7 @@ func (o *outbound) updateLayerViews(old, updated *streamRequest) error {
 func (o *outbound) applyRequest(old, updated *streamRequest) {
 	v := o.views[0]
 	if v == nil {
-		return
+		return // the stream was refused
 	}
 	if o.perLayer {
 		if err := o.updateLayerViews(old, updated); err != nil {
@@ -106,7 +107,7 @@ func (o *outbound) applyRequest(old, updated *streamRequest) {
 		}
 	}
 	if updated.Stills != old.Stills {
-		v.Still()
+		v.Still() // Stills counts the requests for a still picture
 	}
 	if updated.Sound != old.Sound {
 		v.Listen(updated.Sound)

@@ -53,7 +53,9 @@ func (x *Exchange) updateLists() {
 	age := now.Sub(last.madeAt)
 	// Recent lists are rebuilt only if they are stale and the pause is over. A negative age means that the
 	// clock was set back.
-	if age >= 0 && age < listEvery && (!x.stale.Load() || age < listPauseFactor*last.took) {
+	recent := age >= 0 && age < listEvery
+	pausing := age < listPauseFactor*last.took
+	if recent && (!x.stale.Load() || pausing) {
 		return
 	}
 	x.stale.Store(false)
@@ -90,8 +92,8 @@ func (x *Exchange) makeLists(now time.Time) {
 		}
 		entries := make(map[fusion.ID][]byte)
 		for _, info := range infos {
-			if sender, isRemote := from[info.ID], x.isRemote(info.ID); x.mayOffer(p.neighbour, &info, shared,
-				sender, isRemote) {
+			sender, isRemote := from[info.ID], x.isRemote(info.ID)
+			if x.mayOffer(p.neighbour, &info, shared, sender, isRemote) {
 				entries[info.ID] = encodeSource(info, p.ourSources.maxBody)
 			}
 		}
@@ -111,7 +113,8 @@ func (x *Exchange) isRemote(id fusion.ID) bool {
 // it shares. As with speech, only a group's home site passes on a third site's source, which prevents loops.
 func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Number, from Neighbour, isRemote bool) bool {
 	// Any other capability can be used only at the source's own node.
-	if info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays; to.Site == ownSite {
+	info.Powers &= video.Steers | video.Records | video.Sounds | video.Plays
+	if to.Site == ownSite {
 		return !isRemote || from.Site != ownSite
 	}
 	info.Powers &= video.Sounds
@@ -120,5 +123,6 @@ func (x *Exchange) mayOffer(to Neighbour, info *video.Info, shared []fusion.Numb
 	if info.Site != ownSite {
 		info.Groups = slices.DeleteFunc(info.Groups, func(g fusion.Number) bool { return g.Site() != x.cfg.Self })
 	}
-	return len(info.Groups) > 0 && info.Site != to.Site && from.Site != to.Site
+	cameFromThere := info.Site == to.Site || from.Site == to.Site
+	return len(info.Groups) > 0 && !cameFromThere
 }

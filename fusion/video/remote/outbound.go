@@ -8,6 +8,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/video"
 )
 
+// Packets are cut into pieces that fill datagrams, and datagrams are grouped into blocks. On a link with a
+// long delay, a block ends with repair datagrams (Reed-Solomon), from which the receiver restores lost ones.
+// On other links each datagram is a block by itself.
+
 const (
 	ringSize     = 1024                   // datagrams of a stream that are kept, to be sent or repeated
 	blockTime    = 200 * time.Millisecond // longest time to fill a block
@@ -43,7 +47,7 @@ type outbound struct {
 	datagramSize int    // limit for the picture datagrams of this block, in octets
 	blockStart   uint32 // number of the block's first datagram
 	blockBegun   time.Time
-	fresh        bool // this block's headers get freshBit
+	fresh        bool // this block tells the receiver not to wait for earlier datagrams
 	withRepair   bool // blocks get repair datagrams
 	codec        video.Codec
 	inKeyFrame   bool   // the current picture is a key frame
@@ -63,7 +67,7 @@ func (o *outbound) buffer(n uint32) *datagramBuffer { return &o.buffers[n%ringSi
 func (o *outbound) Outlet() video.Outlet { return o }
 
 // Begin implements video.Sink.
-func (o *outbound) Begin(video.Info) (int, bool) { return 0, true }
+func (o *outbound) Begin(video.Info) (handle int, ok bool) { return 0, true }
 
 // Show implements video.Sink.
 func (o *outbound) Show(_ int, now video.Shown) {
@@ -100,7 +104,7 @@ func (o *outbound) add(p *video.Packet, seq uint16, timestamp uint32, now time.T
 		o.closeDatagram(now)
 	}
 	if p.Codec != o.codec {
-		if o.finished != o.blockStart {
+		if o.finished != o.blockStart { // end the block: it has only one codec
 			o.addRepairs()
 		}
 		o.codec = p.Codec
@@ -124,7 +128,8 @@ func (o *outbound) add(p *video.Packet, seq uint16, timestamp uint32, now time.T
 		n := min(max(room, minPieceRoom), len(rest))
 		continued = n < len(rest)
 		buf.data = appendPiece(buf.data, piece{data: rest[:n], marker: p.Marker, continues: continued})
-		if rest = rest[n:]; continued {
+		rest = rest[n:]
+		if continued {
 			o.closeDatagram(now)
 		}
 	}
@@ -141,7 +146,8 @@ func (o *outbound) add(p *video.Packet, seq uint16, timestamp uint32, now time.T
 // too: otherwise none would ever get through.
 func (o *outbound) beginPicture(p *video.Packet) {
 	o.inKeyFrame = p.Codec.Begins(p.Payload)
-	if o.inKeyFrame && o.backlogTime() > maxBacklog && int32(o.sent-o.keyEnd) >= 0 {
+	lastKeyFrameSent := int32(o.sent-o.keyEnd) >= 0
+	if o.inKeyFrame && o.backlogTime() > maxBacklog && lastKeyFrameSent {
 		o.dropBacklog()
 	}
 }
@@ -150,7 +156,7 @@ func (o *outbound) beginDatagram(seq uint16, timestamp uint32, continued bool, n
 	if o.finished-o.sent >= ringSize/2 {
 		o.dropBacklog() // otherwise it would overwrite waiting datagrams
 	}
-	if o.finished == o.blockStart {
+	if o.finished == o.blockStart { // the first datagram of a block
 		o.blockBegun, o.datagramSize, o.withRepair = now, o.peer.room.Size, o.peer.longDelay
 		if o.withRepair {
 			o.datagramSize -= repairHeaderSize - headerSize + shardHeaderSize // repair datagrams are longer
@@ -214,7 +220,8 @@ func (o *outbound) addRepairs() {
 func (o *outbound) dropBacklog() {
 	o.peer.skipped += uint64(o.finished - o.sent)
 	o.open = false
-	o.sent, o.backlog, o.blockStart, o.fresh = o.finished, 0, o.finished, true
+	o.sent, o.backlog = o.finished, 0
+	o.blockStart, o.fresh = o.finished, true
 }
 
 // backlogTime returns how long the backlog will take. Streams are sent in turn, so up to the same amount of
@@ -235,7 +242,8 @@ func (o *outbound) tick(now time.Time) {
 	if o.open && now.Sub(o.openedAt) >= maxOpenTime {
 		o.closeDatagram(now)
 	}
-	if !o.open && o.withRepair && o.finished > o.blockStart && now.Sub(o.blockBegun) >= blockTime {
+	blockOverdue := o.finished > o.blockStart && now.Sub(o.blockBegun) >= blockTime
+	if !o.open && o.withRepair && blockOverdue {
 		o.addRepairs()
 	}
 	o.minBacklog = min(o.minBacklog, o.backlogTime())
@@ -263,7 +271,7 @@ func (r *rateMeter) add(octets int) { r.octets += octets }
 // update averages the latest measurement into the rate, at most once a second, and returns the rate in bit/s.
 func (r *rateMeter) update(now time.Time) int64 {
 	if d := now.Sub(r.since); d >= time.Second || d < 0 {
-		if d < 10*time.Second && d > 0 {
+		if d < 10*time.Second && d > 0 { // otherwise it is the first call, a long pause or a clock jump
 			r.bps = (r.bps + int64(float64(r.octets*8)/d.Seconds())) / 2
 		}
 		r.since, r.octets = now, 0

@@ -24,7 +24,12 @@ const (
 	controlOverhead    = 64 // octets reserved in a control message for all but its list entries or nacks
 )
 
-// peer is one neighbour.
+// asMedia is Way.Send's argument for a datagram that isn't a control message.
+const asMedia = false
+
+// peer is one neighbour. Each side keeps two lists for the other: the sources it offers, and its requests and
+// reports about streams. Control messages carry their changes, a page at a time, until they are acknowledged.
+// A life (Config.Life) identifies one run of a process, so a new life means a restart.
 type peer struct {
 	exchange  *Exchange
 	neighbour Neighbour
@@ -129,6 +134,9 @@ func (p *peer) refreshLink() {
 	}
 }
 
+// confirmed reports whether the neighbour has answered this run of our process over the current link.
+func (p *peer) confirmed() bool { return p.confirmedLife != 0 }
+
 // roundTrip returns how long an answer takes.
 func (p *peer) roundTrip() time.Duration { return 2*p.delay + 60*time.Millisecond }
 
@@ -182,7 +190,7 @@ func (p *peer) tick(now time.Time) time.Time {
 		p.sendProbe(now)
 	}
 	// Come back soon if datagrams wait for room, or if a block may become due for its repair datagrams.
-	if !drained || len(p.outbound) > 0 && p.longDelay {
+	if !drained || (len(p.outbound) > 0 && p.longDelay) {
 		nextTick = now.Add(retryEvery)
 	}
 	allocationDue := now.Sub(p.allocatedAt) >= allocateEvery && len(p.outbound) > 0
@@ -203,13 +211,14 @@ func (p *peer) sendProbe(now time.Time) {
 	if !p.longDelay || now.Sub(p.probedAt) < probeEvery || !slices.ContainsFunc(p.outbound, wantsMore) {
 		return
 	}
-	if p.probedAt = now; p.probe == nil {
+	p.probedAt = now
+	if p.probe == nil {
 		p.probe = []byte{kindProbe}
 	}
 	if n := p.room.Size; n > len(p.probe) {
 		p.probe = append(p.probe, make([]byte, n-len(p.probe))...)
 	}
-	p.link.Send(p.probe[:max(p.room.Size, 1)], false) // a refused probe needs no retry
+	p.link.Send(p.probe[:max(p.room.Size, 1)], asMedia) // a refused probe needs no retry
 }
 
 // sendControl sends the control messages that are due, and returns when to check again.
@@ -218,24 +227,26 @@ func (p *peer) sendControl(now time.Time) time.Time {
 		msg := controlMessage{Life: p.exchange.cfg.Life, PeerLife: p.theirLife, SourcesAck: p.theirSources.received,
 			StreamsAck: p.theirStreams.received}
 		size := p.room.Size - controlOverhead
-		if p.confirmedLife != 0 {
+		if p.confirmed() {
 			msg.Streams = p.ourStreams.next(now, size, p.roundTrip())
 		}
 		if msg.Streams == nil { // streams, nacks or sources, never two of them, so that the message fits
 			msg.Nacks = p.fittingNacks(size)
 		}
-		if p.confirmedLife != 0 && msg.Streams == nil && len(msg.Nacks) == 0 && !p.nextListAt.After(now) {
-			if msg.Sources = p.ourSources.next(now, size, p.roundTrip()+p.listPause(size)); msg.Sources != nil {
+		roomForSources := msg.Streams == nil && len(msg.Nacks) == 0
+		if p.confirmed() && roomForSources && !p.nextListAt.After(now) {
+			msg.Sources = p.ourSources.next(now, size, p.roundTrip()+p.listPause(size))
+			if msg.Sources != nil {
 				p.nextListAt = now.Add(p.listPause(size))
 			}
 		}
 		maxSilence := keepaliveEvery
-		if p.confirmedLife == 0 {
+		if !p.confirmed() {
 			maxSilence = max(greetingEvery, p.roundTrip())
 		}
-		// Stop if there is nothing to send or acknowledge, and no keepalive is due.
-		if msg.Streams == nil && msg.Sources == nil && len(msg.Nacks) == 0 && !p.owesAck &&
-			now.Sub(p.controlSentAt) < maxSilence {
+		empty := msg.Streams == nil && msg.Sources == nil && len(msg.Nacks) == 0
+		keepaliveDue := now.Sub(p.controlSentAt) >= maxSilence
+		if empty && !p.owesAck && !keepaliveDue {
 			return p.nextResend(now, p.controlSentAt.Add(maxSilence))
 		}
 		b, err := msg.encode()
@@ -243,7 +254,8 @@ func (p *peer) sendControl(now time.Time) time.Time {
 			p.exchange.cfg.Log.Error("words for a neighbour cannot be written", "error", err)
 			return now.Add(idleEvery)
 		}
-		if !p.link.Send(b, msg.Sources == nil) {
+		urgent := msg.Sources == nil // a page of sources waits for room, as pictures do
+		if !p.link.Send(b, urgent) {
 			// The link has no room: mark the page as unsent again.
 			if msg.Streams != nil {
 				p.ourStreams.sent = msg.Streams.After
@@ -262,7 +274,8 @@ func (p *peer) sendControl(now time.Time) time.Time {
 func (p *peer) fittingNacks(octets int) []nack {
 	n := 0
 	for ; n < len(p.nacks); n++ {
-		if octets -= nackOverhead + nackNumberSize*len(p.nacks[n].Numbers); octets < 0 && n > 0 {
+		octets -= nackOverhead + nackNumberSize*len(p.nacks[n].Numbers)
+		if octets < 0 && n > 0 {
 			break
 		}
 	}
@@ -271,15 +284,17 @@ func (p *peer) fittingNacks(octets int) []nack {
 
 // listPause limits the list of sources to an eighth of the link, so that a long list doesn't delay pictures.
 func (p *peer) listPause(octets int) time.Duration {
-	return min(time.Duration(float64((octets+p.room.Overhead)*8*8)/float64(max(p.room.Rate, 1))*float64(time.Second)),
-		keepaliveEvery)
+	const pauseFactor = 8
+	bits := (octets + p.room.Overhead) * 8
+	seconds := float64(bits*pauseFactor) / float64(max(p.room.Rate, 1))
+	return min(time.Duration(seconds*float64(time.Second)), keepaliveEvery)
 }
 
 // nextResend returns when a page of either list must be sent next, but no later than deadline. A time that
 // has passed becomes a retry shortly after now.
 func (p *peer) nextResend(now, deadline time.Time) time.Time {
 	for _, l := range []*syncedList{&p.ourStreams, &p.ourSources} {
-		if l.acked != l.head && p.confirmedLife != 0 && l.resendAt.Before(deadline) {
+		if l.acked != l.head && p.confirmed() && l.resendAt.Before(deadline) {
 			deadline = l.resendAt
 		}
 	}
@@ -303,10 +318,10 @@ func (p *peer) flush() bool {
 	}
 	for len(p.retransmissions) > 0 {
 		r := p.retransmissions[0]
-		// Skip it if its stream has ended, its buffer may have been reused, or it no longer fits the link.
-		if b := r.stream.buffer(r.number).data; !r.stream.ended && r.stream.finished-r.number <= ringSize/2 &&
-			!p.oversized(b) {
-			if !p.link.Send(b, false) {
+		b := r.stream.buffer(r.number).data
+		stillInRing := r.stream.finished-r.number <= ringSize/2
+		if !r.stream.ended && stillInRing && !p.oversized(b) {
+			if !p.link.Send(b, asMedia) {
 				return false
 			}
 			p.repeated++
@@ -321,7 +336,7 @@ func (p *peer) flush() bool {
 				o.dropBacklog()
 				continue
 			}
-			if !p.link.Send(b, false) {
+			if !p.link.Send(b, asMedia) {
 				return false
 			}
 			o.sent++
@@ -368,7 +383,9 @@ func (p *peer) receive(d []byte) {
 		return
 	}
 	h, err := readHeader(d)
-	if _, _, isPicture := parsePictureKind(d[0]); err != nil || !isPicture && d[0] != kindRepair {
+	_, _, isPicture := parsePictureKind(d[0])
+	knownKind := isPicture || d[0] == kindRepair
+	if err != nil || !knownKind {
 		p.countUnexpected()
 		return
 	}
@@ -414,7 +431,8 @@ func (p *peer) applyControl(msg controlMessage) (sources, streams []item, restar
 	defer p.mu.Unlock()
 	now := p.exchange.cfg.Now()
 	if msg.Life != p.theirLife {
-		if restarted = p.theirLife != 0; restarted {
+		restarted = p.theirLife != 0
+		if restarted {
 			p.ourSources.resendAll()
 			p.ourStreams.resendAll()
 		}
@@ -423,8 +441,8 @@ func (p *peer) applyControl(msg controlMessage) (sources, streams []item, restar
 		p.theirStreams.restart()
 	}
 	if msg.PeerLife == p.exchange.cfg.Life {
-		if p.confirmedLife == 0 {
-			p.controlSentAt = time.Time{}
+		if !p.confirmed() {
+			p.controlSentAt = time.Time{} // makes a control message due at once
 		}
 		p.confirmedLife = msg.PeerLife
 		p.ourSources.acknowledge(msg.SourcesAck, now, p.roundTrip())
@@ -453,10 +471,10 @@ func (p *peer) handleNack(request nack) {
 	o := p.outbound[index]
 	for _, number := range request.Numbers {
 		behind := uint16(o.sent) - number
-		// The datagram must have been sent, and so recently that it is still in the ring.
-		if n := o.sent - uint32(behind); behind > 0 && behind <= ringSize/2 &&
-			len(p.retransmissions) < maxRetransmissions && uint32(behind) <= o.sent {
-			p.retransmissions = append(p.retransmissions, retransmission{o, n})
+		wasSent := behind > 0 && uint32(behind) <= o.sent
+		stillInRing := behind <= ringSize/2
+		if wasSent && stillInRing && len(p.retransmissions) < maxRetransmissions {
+			p.retransmissions = append(p.retransmissions, retransmission{o, o.sent - uint32(behind)})
 		}
 	}
 }
@@ -493,7 +511,7 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 		p.mu.Lock()
 		o = nil
 	}
-	if request == nil || o == nil && len(p.outbound) >= maxStreams {
+	if request == nil || (o == nil && len(p.outbound) >= maxStreams) {
 		p.mu.Unlock()
 		return
 	}
@@ -511,7 +529,8 @@ func (p *peer) handleRequest(id fusion.ID, request *streamRequest) {
 		perLayer: request.PerLayer && p.neighbour.Site == ownSite, spanBegun: p.exchange.cfg.Now(),
 		minBacklog: unmeasuredBacklog}
 	o.finished = p.lastNumbers[request.Stream] + 1
-	o.sent, o.blockStart, o.keyEnd, o.fresh = o.finished, o.finished, o.finished, true
+	o.sent, o.blockStart, o.keyEnd = o.finished, o.finished, o.finished
+	o.fresh = true // the receiver must not wait for earlier datagrams
 	offered := p.ourSources.entries[id].body != nil
 	p.outbound = append(p.outbound, o)
 	o.limit = p.fairShare(len(p.outbound), o)
@@ -616,7 +635,8 @@ func (p *peer) endRevokedStreams() {
 	var revoked []fusion.ID
 	p.mu.Lock()
 	for _, o := range p.outbound {
-		if o.views[0] != nil && p.ourSources.entries[o.sourceID].body == nil {
+		running := o.views[0] != nil
+		if running && p.ourSources.entries[o.sourceID].body == nil {
 			revoked = append(revoked, o.sourceID)
 		}
 	}

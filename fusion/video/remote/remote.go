@@ -44,7 +44,7 @@ type Config struct {
 	Switch *video.Switch
 	// The groups whose pictures are shared with a site; must not block.
 	Shared func(with fusion.Site) []fusion.Number
-	// Further groups that a source is being shown to (会商); must not block; nil: none.
+	// Further groups that a source is being shown to in a conference (会商); must not block; nil: none.
 	Shown func(source fusion.ID) []fusion.Number
 	Life  uint32 // identifies this run of the process, so that neighbours notice a restart
 	Now   func() time.Time
@@ -89,7 +89,8 @@ const idleEvery = 250 * time.Millisecond
 
 // Run sends what is due until ctx ends.
 func (x *Exchange) Run(ctx context.Context) error {
-	defer x.cfg.Switch.Subscribe(x.Changed)()
+	unsubscribe := x.cfg.Switch.Subscribe(x.Changed)
+	defer unsubscribe()
 	var listUpdater sync.WaitGroup
 	listUpdater.Go(func() { x.runListUpdates(ctx) })
 	t := time.NewTimer(idleEvery)
@@ -221,6 +222,6 @@ func (x *Exchange) Status() []Status {
 	for _, p := range x.allPeers() {
 		out = append(out, p.status())
 	}
-	slices.SortFunc(out, func(a, src Status) int { return a.Neighbour.compare(src.Neighbour) })
+	slices.SortFunc(out, func(a, b Status) int { return a.Neighbour.compare(b.Neighbour) })
 	return out
 }

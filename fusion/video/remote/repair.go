@@ -84,8 +84,10 @@ func datagramOfShard(b []byte, h header) ([]byte, bool) {
 	}
 	n := int(binary.BigEndian.Uint16(b))
 	h.kind = b[2]
-	if _, _, isPicture := parsePictureKind(h.kind); n+shardHeaderSize > len(b) || !isPicture ||
-		n+headerSize <= pictureHeaderSize {
+	_, _, isPicture := parsePictureKind(h.kind)
+	truncated := n+shardHeaderSize > len(b)
+	noPayload := n+headerSize <= pictureHeaderSize
+	if truncated || !isPicture || noPayload {
 		return nil, false
 	}
 	return append(h.append(make([]byte, 0, headerSize+n)), b[shardHeaderSize:shardHeaderSize+n]...), true

@@ -33,10 +33,11 @@ func (p *peer) allocate(now time.Time) {
 		if o.standingBacklog > maxStandingBacklog {
 			bps -= bps / 4 // until the backlog has gone
 		}
+		differs := bps*100 < o.limit*(100-hysteresisPct) || bps*100 > o.limit*(100+hysteresisPct)
+		refused := o.views[0] == nil
 		if o.perLayer {
 			o.limit = bps // the receiver sets the limits of the layers
-		} else if o.views[0] != nil &&
-			(bps == 0 || bps*100 < o.limit*(100-hysteresisPct) || bps*100 > o.limit*(100+hysteresisPct)) {
+		} else if !refused && (bps == 0 || differs) {
 			o.limit = bps
 			changes = append(changes, change{o.views[0], bps})
 		}
@@ -68,7 +69,7 @@ func (p *peer) fairShare(n int, o *outbound) uint64 {
 		left, sharing = left-need, sharing-1
 	}
 	payloadFraction := float64(p.room.Size-pictureHeaderSize) / float64(p.room.Size+p.room.Overhead)
-	if p.longDelay {
+	if p.longDelay { // such a link also carries repair datagrams for each block of picture datagrams
 		averageBlock := maxBlock / 2
 		payloadFraction *= float64(averageBlock) / float64(averageBlock+repairCount(averageBlock, o.request.Loss))
 	}

@@ -30,7 +30,10 @@ func (o *outbound) Hear(_ int, s *video.Sound) {
 	p := o.peer
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if o.ended || p.link == nil || o.limit < minRateForSound || soundHeaderSize+len(s.Payload) > p.room.Size {
+	if o.ended || p.link == nil {
+		return
+	}
+	if o.limit < minRateForSound || soundHeaderSize+len(s.Payload) > p.room.Size {
 		return
 	}
 	if p.soundQueued-p.soundDone == soundQueueSize {
@@ -50,7 +53,7 @@ func (o *outbound) Hear(_ int, s *video.Sound) {
 // flushSound sends the waiting sound. It returns false if there is no room. p.mu is held.
 func (p *peer) flushSound() bool {
 	for ; p.soundDone != p.soundQueued; p.soundDone++ {
-		if !p.link.Send(p.sound[p.soundDone%soundQueueSize], false) {
+		if !p.link.Send(p.sound[p.soundDone%soundQueueSize], asMedia) {
 			return false
 		}
 	}

@@ -35,10 +35,10 @@ type remoteSource struct {
 	upstream   video.Shown   // the quality at which the neighbour says it sends
 	in         atomic.Pointer[inbound]
 
-	updateMu   sync.Mutex    // held while updating the switch; taken before a source's locks
-	source     *video.Source // guarded by updateMu; nil: the switch has a source of its own with this ID
-	pushTarget atomic.Pointer[video.Source]
-	codec      atomic.Uint32 // codec of the last packets, which the neighbour's list may not contain yet
+	updateMu   sync.Mutex                   // held while updating the switch; taken before a source's locks
+	source     *video.Source                // guarded by updateMu; nil: the switch has a source of its own with this ID
+	pushTarget atomic.Pointer[video.Source] // source, for use without updateMu
+	codec      atomic.Uint32                // codec of the last packets, which the neighbour's list may not contain yet
 
 	pushMu   sync.Mutex // guards the rest
 	progress [video.MaxLayers]layerProgress
@@ -72,7 +72,7 @@ func (r *remoteSource) KeyFrame(layer uint8) {
 // Still implements video.Borrowed.
 func (r *remoteSource) Still() { r.change(func() { r.request.Stills++ }, keepStream) }
 
-// Most implements video.Borrowed.
+// Most implements video.Borrowed. It sets the largest layer (picture size) that anybody wants.
 func (r *remoteSource) Most(layer uint8) { r.change(func() { r.request.MaxLayer = layer }, keepStream) }
 
 // Rate implements video.Origin. Small changes aren't reported. If the neighbour sends a single layer, that is
@@ -133,7 +133,8 @@ func (r *remoteSource) requestLayers() {
 // Exchange.mu is held.
 func (r *remoteSource) restartStream() {
 	if old := r.in.Swap(nil); old != nil {
-		old.peer.close(old, r.sender != old.peer || !r.wanted)
+		cancelRequest := r.sender != old.peer || !r.wanted // otherwise the request below replaces it
+		old.peer.close(old, cancelRequest)
 	}
 	if r.sender == nil || !r.wanted {
 		return
@@ -177,20 +178,29 @@ func (r *remoteSource) push(i *inbound, p *video.Packet) {
 	s.Push(p)
 }
 
-// bestSender returns the reachable neighbour that should send the pictures: the one with the lowest rank. In
-// a tie the present sender stays; otherwise Neighbour.compare decides. Exchange.mu is held.
+// bestSender returns the reachable neighbour that should send the pictures. Exchange.mu is held.
 func (r *remoteSource) bestSender() (best *peer) {
 	for p, info := range r.offers {
 		if info.Site != r.site || !p.reachable() {
 			continue
 		}
-		switch {
-		case best == nil, r.rank(p) < r.rank(best),
-			r.rank(p) == r.rank(best) && best != r.sender && (p == r.sender || p.neighbour.compare(best.neighbour) < 0):
+		if best == nil || r.prefers(p, best) {
 			best = p
 		}
 	}
 	return best
+}
+
+// prefers reports whether p is a better sender than other. The lower rank wins. In a tie the present sender
+// stays; otherwise Neighbour.compare decides. Exchange.mu is held.
+func (r *remoteSource) prefers(p, other *peer) bool {
+	if r.rank(p) != r.rank(other) {
+		return r.rank(p) < r.rank(other)
+	}
+	if other == r.sender {
+		return false
+	}
+	return p == r.sender || p.neighbour.compare(other.neighbour) < 0
 }
 
 // chooseSite decides which site a source belongs to if several have one with its ID: ours, or else the site
@@ -201,7 +211,7 @@ func (r *remoteSource) chooseSite() {
 		sites = append(sites, info.Site)
 	}
 	if len(sites) > 0 && (!slices.Contains(sites, r.site) || slices.Contains(sites, ownSite)) {
-		r.site = slices.Min(sites)
+		r.site = slices.Min(sites) // ownSite is 0, so it wins if it is there
 	}
 }
 
@@ -344,7 +354,7 @@ func (r *remoteSource) updateSwitch(info video.Info, upstream video.Shown) {
 	} else if !sameInfo(r.source.Info(), info) {
 		r.source.Change(info)
 	}
-	r.source.Above(upstream)
+	r.source.Above(upstream) // tells the switch at which quality the pictures reach us
 }
 
 func sameInfo(a, b video.Info) bool {
@@ -371,7 +381,8 @@ func (r *remoteSource) remove() {
 func (x *Exchange) handleReport(p *peer, id fusion.ID, report streamReport) {
 	x.mu.Lock()
 	r := x.sources[id]
-	if r == nil || r.sender != p || !r.wanted || report.Stream != r.request.Stream {
+	receiving := r != nil && r.sender == p && r.wanted
+	if !receiving || report.Stream != r.request.Stream {
 		x.mu.Unlock()
 		return
 	}

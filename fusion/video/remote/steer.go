@@ -43,7 +43,8 @@ func (r *remoteSource) Presets() []video.Preset { return nil }
 // steer carries out a command from another node of our site. Another site can't steer cameras here.
 func (p *peer) steer(id fusion.ID, received steering) {
 	src := p.exchange.cfg.Switch.Source(id)
-	if p.neighbour.Site != ownSite || src == nil || received.Do > uint8(video.Forget) {
+	unknownAction := received.Do > uint8(video.Forget) // the last video.PresetAction
+	if p.neighbour.Site != ownSite || src == nil || unknownAction {
 		return
 	}
 	cmd := video.Steer{Pan: speed(received.Pan), Tilt: speed(received.Tilt), Zoom: speed(received.Zoom),

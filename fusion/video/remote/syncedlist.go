@@ -37,7 +37,7 @@ type revision struct {
 type page struct {
 	After uint64 `cbor:"1,keyasint,omitempty"`
 	Upto  uint64 `cbor:"2,keyasint"`
-	Head  uint64 `cbor:"3,keyasint"`
+	Head  uint64 `cbor:"3,keyasint"` // the last revision of the whole list
 	Items []item `cbor:"4,keyasint,omitempty"`
 }
 
@@ -66,8 +66,9 @@ func (l *syncedList) set(key fusion.ID, body []byte) {
 		l.tooLong++
 		body = nil
 	}
-	old, known := l.entries[key]
-	if known && bytes.Equal(old.body, body) && (old.body == nil) == (body == nil) || !known && body == nil {
+	old := l.entries[key] // an unknown key has a nil body, like a removed one
+	samePresence := (old.body == nil) == (body == nil)
+	if samePresence && bytes.Equal(old.body, body) {
 		return // no change
 	}
 	l.head++
@@ -78,7 +79,7 @@ func (l *syncedList) set(key fusion.ID, body []byte) {
 // next returns the next page to send, of about the given size, or nil.
 func (l *syncedList) next(now time.Time, octets int, ackTimeout time.Duration) *page {
 	if l.sent > l.acked && !now.Before(l.resendAt) {
-		l.sent = l.acked
+		l.sent = l.acked // the acknowledgement is overdue: repeat from there
 	}
 	if l.sent == l.head {
 		return nil
@@ -92,7 +93,8 @@ func (l *syncedList) next(now time.Time, octets int, ackTimeout time.Duration) *
 		if !ok || entry.rev != change.rev {
 			continue
 		}
-		if octets -= itemOverhead + len(entry.body); octets < 0 && len(p.Items) > 0 {
+		octets -= itemOverhead + len(entry.body)
+		if octets < 0 && len(p.Items) > 0 {
 			p.Upto = change.rev - 1
 			break
 		}
@@ -160,7 +162,7 @@ func (r *replica) apply(p *page) (changed []item) {
 	for _, i := range p.Items {
 		old, known := r.entries[i.Key]
 		switch {
-		case i.Key.IsZero() || !known && len(r.entries) >= r.maxEntries:
+		case i.Key.IsZero() || (!known && len(r.entries) >= r.maxEntries):
 			continue
 		case len(i.Body) == 0:
 			delete(r.entries, i.Key)

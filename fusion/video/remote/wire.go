@@ -19,7 +19,7 @@ const (
 	kindControl   = 0x40
 	kindPicture   = 0x41 // packets of pictures
 	kindContinued = 0x42 // the same; its first packet continues one from the datagram before
-	kindRepair    = 0x43 // a repair datagram
+	kindRepair    = 0x43 // redundancy that restores lost datagrams of its block (a run of datagrams)
 	kindProbe     = 0x44 // padding, which lets the bearer measure whether it has become faster
 	kindSound     = 0x45 // a packet of a source's sound
 
@@ -160,7 +160,7 @@ func encodeSource(i video.Info, limit int) []byte {
 // info converts a neighbour's description of a source. If its codec is unknown here, the source is shown but
 // can't be watched.
 func (s sourceInfo) info(id fusion.ID) video.Info {
-	if video.Codec(s.Codec) > video.VP8 {
+	if video.Codec(s.Codec) > video.VP8 { // the last known codec
 		s.Codec, s.Online = 0, false
 	}
 	numbers := s.Number[:min(len(s.Number), maxNumbers)]
@@ -185,7 +185,9 @@ func (r *streamRequest) bounded() *streamRequest {
 		return nil
 	}
 	b := *r
-	b.MaxLayer, b.Rate, b.Loss = min(b.MaxLayer, video.MaxLayers-1), min(b.Rate, video.Unlimited), min(b.Loss, maxLoss)
+	b.MaxLayer = min(b.MaxLayer, video.MaxLayers-1)
+	b.Rate = min(b.Rate, video.Unlimited)
+	b.Loss = min(b.Loss, maxLoss)
 	for i := range b.Layers {
 		b.Layers[i].Rate = min(b.Layers[i].Rate, video.Unlimited)
 	}
@@ -201,6 +203,7 @@ func (s *streamReport) reason() string {
 	return "source_ended"
 }
 
+// shown converts the report, and limits each field to its highest valid value.
 func (s *streamReport) shown() video.Shown {
 	return video.Shown{
 		Step: min(video.Step(s.Step), video.Nothing), Layer: min(s.Layer, video.MaxLayers-1), Slower: s.Slower,
@@ -243,7 +246,7 @@ func (h header) append(b []byte) []byte {
 
 // readHeader reads the header of a picture or repair datagram.
 func readHeader(b []byte) (h header, err error) {
-	if len(b) <= repairHeaderSize || b[0] != kindRepair && len(b) <= pictureHeaderSize {
+	if len(b) <= repairHeaderSize || (b[0] != kindRepair && len(b) <= pictureHeaderSize) {
 		return h, errDatagram
 	}
 	return header{
@@ -283,12 +286,14 @@ func appendPiece(b []byte, p piece) []byte {
 }
 
 func readPiece(b []byte) (p piece, rest []byte, err error) {
-	n, k := binary.Uvarint(b)
-	if k <= 0 || n>>lengthShift > uint64(len(b)-k) || n>>lengthShift > video.MaxPayload || n>>lengthShift == 0 {
+	n, start := binary.Uvarint(b)
+	length := n >> lengthShift
+	validLength := length > 0 && length <= video.MaxPayload
+	if start <= 0 || !validLength || length > uint64(len(b)-start) {
 		return p, nil, errDatagram
 	}
-	end := k + int(n>>lengthShift)
-	return piece{data: b[k:end], marker: n&markerBit != 0, continues: n&continuesBit != 0}, b[end:], nil
+	end := start + int(length)
+	return piece{data: b[start:end], marker: n&markerBit != 0, continues: n&continuesBit != 0}, b[end:], nil
 }
 
 // label makes a name from another site fit to be shown.

@@ -35,9 +35,11 @@ func (c Coding) String() string {
 	return "?"
 }
 
-// Heard reports whether this codec can be converted. h may be nil.
+// Heard reports whether this codec can be converted. h is nil if ffmpeg isn't installed.
 func (c Coding) Heard(h *Helper) bool {
-	return c != 0 && (c != AAC && c != MPEG || h != nil)
+	known := c != 0
+	needsFFmpeg := c == AAC || c == MPEG
+	return known && (!needsFFmpeg || h != nil)
 }
 
 // Feed passes sound to a source. Push and Close are for one goroutine.
@@ -124,7 +126,7 @@ func (s *opusSender) send(payload []byte) {
 	}
 	now := time.Now()
 	if late := now.Sub(s.due); !s.due.IsZero() && late > maxLateness {
-		s.time += codec.Opus.Ticks(min(late, time.Hour))
+		s.time += codec.Opus.Ticks(min(late, time.Hour)) // the timestamp skips the pause
 		s.due = now
 	} else if s.due.IsZero() {
 		s.due = now

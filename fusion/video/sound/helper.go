@@ -52,7 +52,7 @@ func (f *Feed) pushToFFmpeg(piece []byte) {
 	}
 	select {
 	case f.ffmpeg.in <- append([]byte(nil), piece...):
-	default:
+	default: // ffmpeg doesn't keep up: drop the piece
 	}
 }
 
@@ -82,7 +82,8 @@ func (h *Helper) runFFmpeg(ctx context.Context, c Coding, in <-chan []byte, send
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	format := map[Coding]string{AAC: "aac", MPEG: "mp3"}[c]
-	cmd := exec.CommandContext(ctx, h.program, "-nostdin", "-hide_banner", "-loglevel", "quiet", "-threads", "1", "-fflags", "+nobuffer", "-flags", "low_delay", "-probesize", "32", "-analyzeduration", "0",
+	cmd := exec.CommandContext(ctx, h.program, "-nostdin", "-hide_banner", "-loglevel", "quiet", "-threads", "1",
+		"-fflags", "+nobuffer", "-flags", "low_delay", "-probesize", "32", "-analyzeduration", "0",
 		"-f", format, "-i", "pipe:0", "-vn", "-ac", "1", "-ar", "16000", "-flush_packets", "1", "-f", "s16le", "pipe:1")
 	cmd.WaitDelay = waitDelay
 	stdin, err := cmd.StdinPipe()
@@ -123,7 +124,8 @@ func forwardPCM(r io.Reader, sender *opusSender) {
 		for i := 0; i+1 < n; i += 2 {
 			pcm = append(pcm, int16(binary.LittleEndian.Uint16(buf[i:])))
 		}
-		if leftover = n % 2; leftover == 1 { // half a sample waits for the next read
+		leftover = n % 2
+		if leftover == 1 { // half a sample waits for the next read
 			buf[0] = buf[n-1]
 		}
 		pcm = sender.encodeAndSend(pcm)
