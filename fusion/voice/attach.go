@@ -6,6 +6,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// A member is one sink (listener) of one stream. A sink that can hear several streams at once, each in a
+// slot, gets what it missed as a pre-roll: the last packets, sent at once. A single-stream sink, such as a
+// telephone, gets a private feed instead: its own decoder, which plays faster until it has caught up.
+
 // A listener who joins a burst up to this age isn't late. The missed packets can be delivered at once or, if
 // the burst is already being decoded for others, haven't been played yet.
 const (
@@ -41,7 +45,7 @@ func (s *Stream) Attach(sink Sink, fromStart bool) bool {
 		m.attached, m.fromStart = true, fromStart
 	}
 	sw.mu.Unlock()
-	sw.settle(m)
+	sw.settle(m) // calls the sink's Begin, and clears m.attached if that refuses
 	sw.mu.Lock()
 	defer sw.mu.Unlock()
 	return m.attached
@@ -96,7 +100,8 @@ func (s *Stream) forget(m *member) {
 	}
 	delete(s.members, m.sink)
 	if m.single != nil {
-		if m.single.refs--; m.single.refs == 0 {
+		m.single.refs--
+		if m.single.refs == 0 {
 			delete(s.sw.singleStreams, m.sink)
 		}
 	}
@@ -115,7 +120,8 @@ func (s *Stream) Close() {
 	s.draining = true
 	var ending []*member
 	for _, m := range s.members {
-		if m.privateFeed != nil || (s.sharedFeed != nil && m.begun && m.audience != &s.direct) {
+		hearsSharedFeed := s.sharedFeed != nil && m.begun && m.audience != &s.direct
+		if m.privateFeed != nil || hearsSharedFeed {
 			continue // the last frames are still to come
 		}
 		m.attached = false
@@ -129,7 +135,7 @@ func (s *Stream) Close() {
 // flushPreRolls delivers the pre-roll to sinks that were attached after the last packet.
 func (s *Stream) flushPreRolls() {
 	s.mu.Lock()
-	s.pushing++
+	s.pushing++ // counts as a running delivery until s.delivered
 	s.mu.Unlock()
 	defer s.delivered()
 	f := s.direct.fan.Load()
@@ -167,7 +173,9 @@ func (s *Stream) dismissAll(list []*member) []*member {
 func (sw *Switch) retire(s *Stream) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.closed || s.retired || len(s.members) > 0 || s.sharedFeed != nil || s.privateFeeds > 0 || s.pushing > 0 {
+	decoding := s.sharedFeed != nil || s.privateFeeds > 0
+	inUse := len(s.members) > 0 || decoding || s.pushing > 0
+	if !s.closed || s.retired || inUse {
 		return
 	}
 	s.retired = true

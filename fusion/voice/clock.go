@@ -2,6 +2,10 @@ package voice
 
 import "time"
 
+// The clock drives all speech that must be decoded, one frame in each tick. A feed decodes one stream: the
+// shared feed for all members (listeners), a private feed for one late member, its owner. To settle a member
+// is to call its sink's Begin or End if that is due.
+
 // maxLateTicks is how many late ticks are made up for; more are skipped.
 const maxLateTicks = 5
 
@@ -31,6 +35,7 @@ func (sw *Switch) run() {
 		if now.Sub(next) > maxLateTicks*FrameTime || next.Sub(now) > FrameTime {
 			next = now // the time was changed
 		}
+		// Run every tick that is due, or will be within half a frame.
 		for n := 0; !next.After(now.Add(FrameTime / 2)); n++ {
 			if n > 0 {
 				sw.stats.lateTicks.Add(1)
@@ -68,7 +73,7 @@ func (sw *Switch) tick(now time.Time) bool {
 	}
 	sw.mu.Lock()
 	sw.ticking = false
-	toSettle := sw.parked
+	toSettle := sw.parked // members whose End had to wait for this tick
 	sw.parked = nil
 	for _, f := range feeds {
 		toSettle = sw.reap(f, toSettle)
@@ -95,7 +100,7 @@ func (f *feed) serve(sw *Switch, now time.Time) {
 // Switch.mu is held.
 func (sw *Switch) reap(f *feed, toSettle []*member) []*member {
 	switch {
-	case f.gone:
+	case f.gone: // closed meanwhile
 	case f.ended && f.owner != nil:
 		f.owner.attached = false
 		toSettle = append(toSettle, f.owner)

@@ -27,7 +27,8 @@ type earlyBurst struct {
 func (e *Early[K]) Keep(burst K, packet []byte, now time.Time) bool {
 	maps.DeleteFunc(e.bursts, func(_ K, b earlyBurst) bool { return now.Sub(b.since) > earlyFor })
 	b, known := e.bursts[burst]
-	if !known && len(e.bursts) >= e.Most || len(b.packets) >= earlyPackets {
+	tooManyBursts := !known && len(e.bursts) >= e.Most
+	if tooManyBursts || len(b.packets) >= earlyPackets {
 		return false
 	}
 	if !known {

@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 )
 
-// audience is the set of members that get the same packets. Switch.mu guards the list. Deliveries read the
-// fanout, which is replaced as a whole and never changed.
+// audience is the set of members (listeners) that get the same packets. Switch.mu guards the list. Deliveries
+// read the fanout, which is replaced as a whole and never changed.
 type audience struct {
 	members []*member
 	fan     atomic.Pointer[fanout]
@@ -24,9 +24,10 @@ type newcomer struct {
 	member  *member
 	outlet  Outlet
 	to      []Target // the member only
-	preRoll bool
+	preRoll bool     // it first gets the last packets that it has missed
 }
 
+// batch is the members that one call of an outlet serves.
 type batch struct {
 	outlet Outlet
 	to     []Target
@@ -50,6 +51,7 @@ func (a *audience) remove(m *member) {
 	}
 }
 
+// publish replaces the fanout by a snapshot of the present members.
 func (a *audience) publish() {
 	f := &fanout{}
 	index := make(map[Outlet]int)
@@ -73,6 +75,7 @@ func (a *audience) publish() {
 // promoteNewcomers notes that the newcomers of f have had their first packet.
 func (a *audience) promoteNewcomers(f *fanout) {
 	for i := range f.newcomers {
+		// Skip a member that has moved, or has begun again with another handle, since the snapshot.
 		if m := f.newcomers[i].member; m.audience == a && m.handle == f.newcomers[i].to[0].Handle {
 			m.fresh, m.preRoll = false, false
 		}

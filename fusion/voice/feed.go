@@ -29,14 +29,14 @@ type pcmSource struct {
 }
 
 // feed decodes a stream. The shared feed serves all listeners that need it. A private feed plays a burst from
-// its beginning to one late leg, until that has caught up. All but the lists belongs to the clock's
-// goroutine.
+// its beginning to one late leg, until that has caught up. Fields that Switch.mu doesn't guard belong to the
+// clock's goroutine.
 type feed struct {
 	pcmSource
 	stream *Stream
 	owner  *member // set for a private feed
 	mixes  int     // how many mixes use the feed; guarded by Switch.mu
-	gone   bool    // guarded by Switch.mu
+	gone   bool    // closed; guarded by Switch.mu
 
 	player         *jitter.Player
 	cursor         uint64 // next packet of the burst
@@ -51,7 +51,7 @@ type feed struct {
 func (sw *Switch) openFeed(s *Stream, from uint64, owner *member) *feed {
 	cfg := sw.cfg.Jitter
 	if owner != nil {
-		cfg.Lag = 2 * sw.cfg.Burst
+		cfg.Lag = 2 * sw.cfg.Burst // how far behind the player may be
 	}
 	player, err := jitter.New(s.source, cfg)
 	if err != nil {
@@ -118,8 +118,9 @@ func (f *feed) next(now time.Time) {
 		f.flushLeft--
 		f.active = true
 	}
-	// The feed ends when a closed stream has been played out, or when that takes too long.
-	f.ended = closed && f.upToDate && !f.active && f.player.Done() || f.drainingFrames > drainFrames
+	noMorePackets := closed && f.upToDate
+	playedOut := noMorePackets && !f.active && f.player.Done()
+	f.ended = playedOut || f.drainingFrames > drainFrames
 }
 
 // take moves packets from the burst to the player, as many as fit. It reports whether the stream is closed.
@@ -131,12 +132,14 @@ func (f *feed) take() (closed bool) {
 		return true
 	}
 	f.cursor = max(f.cursor, s.burst.head)
-	for ; f.cursor < s.burst.tail && (f.player.Room() > 1 || f.owner == nil); f.cursor++ {
+	// Only a private feed waits for room in the player; the shared feed takes every packet.
+	shared := f.owner == nil
+	for ; f.cursor < s.burst.tail && (f.player.Room() > 1 || shared); f.cursor++ {
 		r := s.burst.packet(f.cursor)
 		f.player.Put(r.seq, r.stamp, s.burst.payload(r), r.arrived)
 	}
 	f.upToDate = f.cursor == s.burst.tail
-	if f.owner == nil {
+	if shared {
 		s.jitterStats = f.player.Stats()
 	}
 	return s.closed
@@ -164,7 +167,8 @@ func newEncoding(coders codec.Coders, p params) (*encoding, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &encoding{params: p, enc: enc, step: p.ID.Ticks(FrameTime), idle: true, packet: Packet{Codec: p.ID}, buf: make([]byte, 0, codec.MaxPayload)}, nil
+	return &encoding{params: p, enc: enc, step: p.ID.Ticks(FrameTime), idle: true,
+		packet: Packet{Codec: p.ID}, buf: make([]byte, 0, codec.MaxPayload)}, nil
 }
 
 // send encodes and delivers one frame. The timestamp continues through silence, the sequence numbers don't.

@@ -2,7 +2,8 @@ package voice
 
 import "github.com/guantong-net/guantong/fusion/voice/codec"
 
-// member is one sink of one stream. Switch.mu guards it, except what never changes.
+// member is one sink (listener) of one stream. It goes through begin (the sink's Begin), enter (packets
+// start), exit (packets stop) and end (the sink's End). Switch.mu guards it, except what never changes.
 type member struct {
 	stream *Stream
 	sink   Sink
@@ -13,13 +14,13 @@ type member struct {
 	attached bool // it should hear the stream
 	begun    bool // Begin has been called and End has not
 	busy     bool // Begin or End is running
-	handle   int
+	handle   int  // as Begin returned it
 
 	fromStart   bool      // it wants what it has missed
 	exited      bool      // it gets no more packets, and its End is due
 	preRoll     bool      // it begins with the last packets of the burst
 	late        bool      // it came late and wants the burst from its beginning
-	privateFeed *feed     // until it has caught up
+	privateFeed *feed     // its own decoder, until it has caught up
 	audience    *audience // where its packets come from; may be nil
 	fresh       bool      // the next packet is its first in that audience
 }
@@ -36,7 +37,7 @@ type singleStream struct {
 func (sw *Switch) settle(m *member) {
 	sw.mu.Lock()
 	sw.settleLocked(m)
-	stranded := sw.dismissed
+	stranded := sw.dismissed // other members that were detached meanwhile, and need their End
 	sw.dismissed = nil
 	sw.mu.Unlock()
 	sw.settleAll(stranded)
@@ -88,7 +89,8 @@ func (sw *Switch) end(m *member) {
 	m.busy, m.begun, m.exited = false, false, false
 }
 
-// park leaves m to the goroutine that is delivering now, so that no packet follows its End.
+// park leaves m to the goroutine that is delivering now, so that no packet follows its End. It returns false
+// if nothing is being delivered.
 func (sw *Switch) park(m *member) bool {
 	if sw.ticking {
 		sw.parked = append(sw.parked, m)

@@ -10,10 +10,10 @@ import (
 type mix struct {
 	pcmSource
 	streams   []*Stream
-	feeds     []*feed // guarded by Switch.mu
+	feeds     []*feed // the streams' decoders; guarded by Switch.mu
 	inputs    []*feed // the same list for the clock's goroutine; never changed
 	mixer     Mixer
-	flushLeft int
+	flushLeft int // counts down the frames of silence that push the last speech out of the encoders
 }
 
 // mixOf finds or makes the mix for a sink. Streams that have ended are left out. Switch.mu is held.
@@ -47,11 +47,7 @@ func sameSet(a, b []*Stream) bool {
 		return false
 	}
 	for _, s := range a {
-		found := false
-		for _, o := range b {
-			found = found || s == o
-		}
-		if !found {
+		if !slices.Contains(b, s) {
 			return false
 		}
 	}
@@ -121,7 +117,7 @@ func (m *Mixer) Mix(dst *frame) {
 	}
 	from := max(m.reduction, need[0])
 	for k := range need {
-		to := max(need[k], from-one/20)
+		to := max(need[k], from-one/20) // the gain recovers by at most a twentieth in each segment
 		if k+1 < segments {
 			to = max(to, need[k+1])
 		}
@@ -141,7 +137,7 @@ func (x *mix) serve(sw *Switch, now time.Time) {
 	if x.active {
 		sw.stats.mixed.Add(1)
 	}
-	for _, single := range x.tickEncodings {
-		single.send(sw, &x.pcm, x.active, now)
+	for _, e := range x.tickEncodings {
+		e.send(sw, &x.pcm, x.active, now)
 	}
 }

@@ -6,6 +6,10 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
+// A member is one sink (listener) of one stream, and an audience is the members that get the same packets.
+// A feed decodes a stream for members that can't take its packets unchanged. A stream is draining when it is
+// closed, but its last frames may still be going out.
+
 // route chooses the packets for a member that hears only this stream: the talker's own, those of a private
 // feed that catches up, or those of the shared feed; nil if there are none. Switch.mu is held.
 func (sw *Switch) route(m *member) *audience {
@@ -13,7 +17,8 @@ func (sw *Switch) route(m *member) *audience {
 	if m.late && !s.draining {
 		m.late = false
 		if !s.source.Opaque() { // external vocoders are few: a talker gets one, for all listeners
-			m.privateFeed = sw.openFeed(s, 0, m)
+			const firstPacket = 0
+			m.privateFeed = sw.openFeed(s, firstPacket, m)
 		}
 	}
 	switch {
@@ -38,19 +43,19 @@ func (sw *Switch) route(m *member) *audience {
 
 // reroute adapts to a change in the streams of a single-stream sink: one is delivered as it is, several are
 // mixed. The first member represents the sink in the mix. Switch.mu is held.
-func (sw *Switch) reroute(e *singleStream) {
-	switch len(e.members) {
+func (sw *Switch) reroute(single *singleStream) {
+	switch len(single.members) {
 	case 0:
 		return
 	case 1:
-		sw.move(e.members[0], sw.route(e.members[0]))
+		sw.move(single.members[0], sw.route(single.members[0]))
 		return
 	}
-	x := sw.mixOf(e)
-	first := e.members[0]
+	x := sw.mixOf(single)
+	first := single.members[0]
 	sw.move(first, sw.audienceFor(&x.pcmSource, first.format, func() { sw.closeMix(x) }))
 	first.privateFeed, first.late = nil, false
-	for _, m := range e.members[1:] {
+	for _, m := range single.members[1:] {
 		sw.move(m, nil)
 		m.privateFeed, m.late = nil, false
 	}
@@ -76,14 +81,14 @@ func (sw *Switch) Reformat(sink Sink) {
 			sw.move(m, sw.route(m))
 		}
 	}
-	stranded := sw.dismissed
+	stranded := sw.dismissed // see dismissIfDrained
 	sw.dismissed = nil
 	sw.mu.Unlock()
 	sw.settleAll(stranded)
 }
 
-// dismissIfDrained dismisses a member whose stream is closed and has nothing left to send. It is settled once
-// Switch.mu is released.
+// dismissIfDrained dismisses a member whose stream is closed and has nothing left to send. Its sink gets End
+// once Switch.mu is released.
 func (sw *Switch) dismissIfDrained(m *member) {
 	if m.stream.draining && m.privateFeed == nil {
 		m.attached = false
@@ -91,7 +96,8 @@ func (sw *Switch) dismissIfDrained(m *member) {
 	}
 }
 
-// sharedFeedOf gives the stream's shared feed, and opens it when it is first needed.
+// sharedFeedOf gives the stream's shared feed, and opens it when it is first needed. A new feed starts a
+// little in the past if m wants a pre-roll; m may be nil.
 func (sw *Switch) sharedFeedOf(s *Stream, m *member) *feed {
 	if s.sharedFeed != nil || s.retired || s.draining {
 		return s.sharedFeed

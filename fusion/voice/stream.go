@@ -22,15 +22,15 @@ type Stream struct {
 	members      map[Sink]*member
 	direct       audience // those who take the talker's packets unchanged
 	sharedFeed   *feed    // decodes for all others; nil while none is needed
-	privateFeeds int
-	draining     bool
-	retired      bool
+	privateFeeds int      // decoders that each let one late listener catch up
+	draining     bool     // closed; the last frames may still be going out
+	retired      bool     // over for all members; its buffer is released
 
 	mu          sync.Mutex // held only for moments, and during no call to another package
 	closed      bool
-	pushing     int       // deliveries in progress
-	parked      []*member // members whose End waits for those deliveries
-	burst       *burst
+	pushing     int          // deliveries in progress
+	parked      []*member    // members whose End waits for those deliveries
+	burst       *burst       // buffer of the last packets; nil once retired
 	jitterStats jitter.Stats // of the last shared feed
 	packets     uint64
 	dropped     uint64
@@ -117,7 +117,8 @@ func (s *Stream) admit(p *Packet) bool {
 	_, err := codec.Duration(s.source, p.Payload)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil || p.Codec != s.source || len(p.Payload) > codec.MaxPayload || s.closed {
+	malformed := err != nil || len(p.Payload) > codec.MaxPayload
+	if malformed || p.Codec != s.source || s.closed {
 		s.dropped++
 		return false
 	}
@@ -127,11 +128,13 @@ func (s *Stream) admit(p *Packet) bool {
 	return true
 }
 
-// deliverToNewcomers delivers p to newcomers, after the pre-roll that they asked for.
+// deliverToNewcomers delivers p to the members that have had no packet yet, after the pre-roll (the last
+// packets before p) if they asked for one.
 func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
 	for i := range f.newcomers {
 		n := &f.newcomers[i]
-		if !n.preRoll || !s.preRoll(n, p) {
+		sentWithPreRoll := n.preRoll && s.preRoll(n, p)
+		if !sentWithPreRoll {
 			first := *p
 			first.Marker = true
 			n.outlet.Deliver(&first, n.to)
@@ -143,7 +146,8 @@ func (s *Stream) deliverToNewcomers(f *fanout, p *Packet) {
 }
 
 // preRoll delivers the end of the burst to a newcomer, at most Config.PreRoll of it. It reports whether that
-// included more than the present packet.
+// included more than the present packet. When the stream closes, current has no payload and
+// only gives the time.
 func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
 	var payload [codec.MaxPayload]byte
 	s.mu.Lock()
@@ -152,7 +156,8 @@ func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
 		return false
 	}
 	i := s.burst.since(current.Arrived.Add(-s.sw.cfg.PreRoll))
-	if i+1 == s.burst.tail && current.Payload != nil {
+	onlyCurrent := i+1 == s.burst.tail && current.Payload != nil
+	if onlyCurrent {
 		s.mu.Unlock()
 		return false
 	}
@@ -169,7 +174,8 @@ func (s *Stream) preRoll(recipient *newcomer, current *Packet) bool {
 		r := *s.burst.packet(i)
 		n := copy(payload[:], s.burst.payload(&r))
 		s.mu.Unlock()
-		recipient.outlet.Deliver(&Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp, Payload: payload[:n], Arrived: r.arrived}, recipient.to)
+		recipient.outlet.Deliver(&Packet{Codec: s.source, Marker: first || r.marker, Seq: r.seq, Time: r.stamp,
+			Payload: payload[:n], Arrived: r.arrived}, recipient.to)
 		i++
 	}
 }

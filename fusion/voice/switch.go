@@ -71,12 +71,12 @@ type Switch struct {
 	serial        uint64
 	streams       map[*Stream]struct{}
 	singleStreams map[Sink]*singleStream
-	feeds         []*feed   // replaced, never changed
-	mixes         []*mix    // replaced, never changed
+	feeds         []*feed   // the decoders of streams; the slice is replaced, never changed
+	mixes         []*mix    // the slice is replaced, never changed
 	running       bool      // the clock's goroutine runs
 	ticking       bool      // a tick is being delivered
-	parked        []*member // settled after the tick
-	dismissed     []*member // settled when mu is released
+	parked        []*member // listeners whose End waits until the tick is over
+	dismissed     []*member // listeners whose End waits until mu is released
 
 	stats counters
 }
@@ -122,7 +122,8 @@ func (sw *Switch) Stats() Stats {
 	c := &sw.stats
 	s := Stats{
 		Packets: c.packets.Load(), Bytes: c.bytes.Load(), Dropped: c.dropped.Load(), Refused: c.refused.Load(),
-		Frames: c.frames.Load(), Encoded: c.encoded.Load(), Mixed: c.mixed.Load(), Late: c.lateTicks.Load(), Failed: c.failed.Load(), Opaque: c.opaque.Load(),
+		Frames: c.frames.Load(), Encoded: c.encoded.Load(), Mixed: c.mixed.Load(), Late: c.lateTicks.Load(),
+		Failed: c.failed.Load(), Opaque: c.opaque.Load(),
 	}
 	sw.mu.Lock()
 	defer sw.mu.Unlock()
@@ -153,6 +154,7 @@ func (sw *Switch) Close() {
 	sw.settleAll(all)
 }
 
+// settleAll calls Begin or End of each member's sink, where that is due. Switch.mu must not be held.
 func (sw *Switch) settleAll(members []*member) {
 	for _, m := range members {
 		sw.settle(m)

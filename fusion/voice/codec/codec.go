@@ -13,7 +13,7 @@ const (
 	G722
 	L16 // RTP clock 16000
 	// AMBE+2 with its error correction at 3600 bit/s, as in DMR (ETSI TS 102 361-1, annex B), with the clock
-	// 8000. It is opaque.
+	// 8000. It is opaque: only an external, licensed vocoder can decode it.
 	AMBE2
 	// Codec2 at 2400 bit/s, from helper programs (package codec2): 20 ms in 6 octets. Its clock is 48000, so
 	// that a burst can change from Opus to Codec2 and back.

@@ -12,6 +12,8 @@ type concealer struct {
 	gain    int32   // Q15
 }
 
+const fullGain = 1 << 15 // 1.0 in Q15
+
 func newConcealer(rate int) *concealer {
 	return &concealer{rate: rate, history: make([]int16, rate*40/1000), period: make([]int16, 0, rate*15/1000)}
 }
@@ -63,7 +65,7 @@ func (c *concealer) start() {
 		k := lag - overlap + i
 		c.period[k] = int16((int32(c.period[k])*int32(overlap-i) + older*int32(i)) / int32(overlap))
 	}
-	c.at, c.gain = 0, 1<<15
+	c.at, c.gain = 0, fullGain
 }
 
 // pitch returns the lag, from 2.5 to 15 ms, at which the last 15 ms are most similar to what came before.
@@ -82,7 +84,7 @@ func (c *concealer) pitch() int {
 		if cross <= 0 || power == 0 {
 			continue
 		}
-		if score := cross * cross / power; score > bestScore*1.02 {
+		if score := cross * cross / power; score > bestScore*1.02 { // a longer lag must be 2 % better
 			best, bestScore = lag, score
 		}
 	}
@@ -92,11 +94,13 @@ func (c *concealer) pitch() int {
 // next returns one concealed sample. It has full level for 10 ms, and fades out until 60 ms.
 func (c *concealer) next() int16 {
 	c.lost++
-	if full := c.rate / 100; c.lost > full {
-		c.gain = max(0, c.gain-int32(1<<15/(5*full)+1))
+	if samplesIn10ms := c.rate / 100; c.lost > samplesIn10ms {
+		fadeStep := int32(fullGain/(5*samplesIn10ms) + 1)
+		c.gain = max(0, c.gain-fadeStep)
 	}
 	s := int32(c.period[c.at]) * c.gain >> 15
-	if c.at++; c.at == len(c.period) {
+	c.at++
+	if c.at == len(c.period) {
 		c.at = 0
 	}
 	return int16(s)

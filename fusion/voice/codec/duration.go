@@ -61,12 +61,12 @@ func Duration(id ID, payload []byte) (time.Duration, error) {
 		}
 		return time.Duration(n/2) * time.Second / PCMRate, nil
 	case Codec2:
-		if n == 0 || n%codec2Octets != 0 || n > 6*codec2Octets {
+		if n == 0 || n%codec2Octets != 0 || n > 6*codec2Octets { // six frames are 120 ms
 			return 0, ErrMalformed
 		}
 		return time.Duration(n/codec2Octets) * 20 * time.Millisecond, nil
 	}
-	if f, ok := id.Frames(); ok {
+	if f, ok := id.Frames(); ok { // an external vocoder's codec, with frames of a fixed size
 		if n == 0 || n%f.Octets != 0 || time.Duration(n/f.Octets)*f.Time > 120*time.Millisecond {
 			return 0, ErrMalformed
 		}

@@ -1,7 +1,8 @@
 package codec
 
 // g722State is what encoder and decoder have in common: the two bands and the delay line of the quadrature
-// mirror filter (QMF). The numbers in this file are the fixed-point constants of ITU-T G.722.
+// mirror filter (QMF). The numbers in this file are the fixed-point constants of ITU-T G.722, and
+// the short names are its own: s is a band's prediction, det its scale factor, d the quantized difference.
 type g722State struct {
 	low, high g722Band
 	delayLine [24]int32

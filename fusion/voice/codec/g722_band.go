@@ -39,6 +39,7 @@ func (g *g722Band) update(d int32) {
 
 // poles returns the next pole coefficients (UPPOL2, UPPOL1).
 func (g *g722Band) poles() (a1, a2 int32) {
+	// Whether p has the same sign as one and two samples ago; >>15 leaves only the sign.
 	same1, same2 := g.p[0]>>15 == g.p[1]>>15, g.p[0]>>15 == g.p[2]>>15
 	w := sat16(g.a[1] << 2)
 	if same1 {

@@ -68,7 +68,7 @@ func (e *opusEncoder) Encode(dst []byte, pcm []int16) (out []byte, err error) {
 	}
 	defer recoverAsError(&err, "encode Opus")
 	at := len(dst)
-	out = dst
+	out = dst // the result if the library fails or panics
 	dst = slices.Grow(dst, maxOpusPacket)
 	n, err := e.enc.EncodeInt16(pcm, dst[at:at+maxOpusPacket])
 	if err != nil {
@@ -133,7 +133,7 @@ func (d *opusDecoder) conceal(dst []int16, n int) (out []int16) {
 			out = dst
 		}
 	}()
-	got, err := d.dec.DecodeInt16(nil, dst[at:at+want])
+	got, err := d.dec.DecodeInt16(nil, dst[at:at+want]) // a nil packet asks for concealment
 	if err != nil {
 		got = 0
 	}

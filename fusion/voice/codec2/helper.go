@@ -110,11 +110,11 @@ func (k *supervisor) put(b []byte) error {
 	if k.helper != nil && k.helper.put(b) {
 		return nil
 	}
-	if now := time.Now(); k.closed || now.Sub(k.startedAt) < restartAfter {
+	now := time.Now()
+	if k.closed || now.Sub(k.startedAt) < restartAfter {
 		return ErrAway
-	} else {
-		k.startedAt = now
 	}
+	k.startedAt = now
 	h, err := k.start()
 	if err != nil {
 		return err

@@ -13,7 +13,8 @@ const (
 	staleAfter = 100 * time.Millisecond // after a pause like this, waiting frames are outdated
 )
 
-// encoder encodes live speech. Each call returns an earlier frame, so that nobody waits for the program.
+// encoder encodes live speech. Each call returns an earlier frame, so that nobody waits for the helper
+// program c2enc, which the supervisor keeps running.
 type encoder struct {
 	*supervisor
 	out      chan [frameOctets]byte
@@ -99,7 +100,8 @@ func (p *Programs) Decoder(onPCM func(pcm []int16)) (*Decoder, error) {
 	return &Decoder{&supervisor{start: func() (*helper, error) {
 		return start(p.decoderSlots, p.decoder, 2*frameSamples, func(b []byte) {
 			narrowband = samplesOf(narrowband[:0], b)
-			for fifo = up.Append(fifo, narrowband); len(fifo) >= codec.FrameSamples; {
+			fifo = up.Append(fifo, narrowband)
+			for len(fifo) >= codec.FrameSamples {
 				onPCM(fifo[:codec.FrameSamples])
 				fifo = fifo[:copy(fifo, fifo[codec.FrameSamples:])]
 			}

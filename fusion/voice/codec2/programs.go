@@ -16,10 +16,10 @@ var (
 )
 
 const (
-	maxProcesses = 16   // for each of the two programs
-	rate         = 8000 // Hz, of the programs' PCM: 16 bit, native byte order
-	liveMode     = "2400"
-	frameOctets  = 6 // in liveMode
+	maxProcesses = 16     // for each of the two programs
+	rate         = 8000   // Hz, of the programs' PCM: 16 bit, native byte order
+	liveMode     = "2400" // bit/s of live speech, as the programs' first argument
+	frameOctets  = 6      // in liveMode
 	frameSamples = rate / 50
 )
 

@@ -9,7 +9,7 @@ import (
 // rate, and attenuates by over 60 dB from 0.56 of it: at 8 kHz, speech up to 3.4 kHz passes unchanged, and
 // aliases are above the telephone band. It must not be used concurrently.
 type Resampler struct {
-	up, down int
+	up, down int         // the ratio of output to input rate, in lowest terms
 	phases   [][]float32 // for each output phase, taps in the order of history
 	taps     int         // taps per phase
 	history  []float32   // the last taps-1 inputs, then the current block
@@ -54,12 +54,12 @@ func gcd(a, b int) int {
 func (r *Resampler) design(low, high float64) {
 	const attenuation = 70.0
 	// The length n and beta follow Kaiser's formulas for this attenuation and transition width.
-	width := 0.13 * low / high
+	width := 0.13 * low / high // from 0.43 to 0.56 of the lower rate
 	n := int(math.Ceil((attenuation-8)/(2.285*2*math.Pi*width))) + 1
 	r.taps = (n + r.up - 1) / r.up
 	n = r.taps * r.up
 	beta := 0.1102 * (attenuation - 8.7)
-	cutoff := 0.495 * low / high
+	cutoff := 0.495 * low / high // the middle of the transition
 	prototype, sum := make([]float64, n), 0.0
 	for i := range prototype {
 		x := float64(i) - float64(n-1)/2

@@ -60,24 +60,25 @@ const (
 	Speech             // speech, including hidden losses
 )
 
-// Player turns packets into frames.
+// Player turns packets into frames. It plays each packet a target delay later than the fastest one would have
+// arrived, and the target follows the jitter. Positions, lengths and lags are in samples at codec.PCMRate.
 type Player struct {
 	cfg      Config
 	id       codec.ID
 	dec      codec.Decoder
-	epoch    time.Time
+	epoch    time.Time // when the first packet came; position 0
 	timeline timeline
 	seen     history
 	queue    queue
 
 	playing      bool
-	begun        bool   // something has been played already
-	pos          int64  // position of the next sample to decode
-	seq          uint16 // sequence number of the last decoded packet
-	gapConcealed int64  // samples already hidden of the gap before the first packet
-	concealed    int64  // samples hidden since the last packet
-	fifo         []int16
-	pace         int64 // minimum number of samples to remove from a frame
+	begun        bool    // something has been played already
+	pos          int64   // position of the next sample to decode
+	seq          uint16  // sequence number of the last decoded packet
+	gapConcealed int64   // samples already hidden of the gap before the first packet
+	concealed    int64   // samples hidden since the last packet
+	fifo         []int16 // decoded samples that haven't been played
+	pace         int64   // minimum number of samples to remove from a frame
 	draining     bool
 	lagging      bool // more than slack behind the target
 	stats        Stats
@@ -121,7 +122,7 @@ func (p *Player) Put(seq uint16, stamp uint32, payload []byte, arrived time.Time
 		return
 	}
 	p.timeline.observe(at, length, arrival)
-	// This also applies in a pause, or the packet would be heard after later ones.
+	// Drop a packet whose time has passed, even in a pause: it would be heard after later ones.
 	if p.begun && at+length <= p.pos {
 		p.stats.Late++
 		return
@@ -173,7 +174,8 @@ func (p *Player) Frame(now time.Time, dst *[codec.FrameSamples]int16) Kind {
 		return Silent
 	}
 	due := samples(now.Sub(p.epoch)) - p.timeline.base() - p.target() // the position that should be playing now
-	if !p.playing && !p.resume(due) && len(p.fifo) == 0 {
+	playing := p.playing || p.resume(due)
+	if !playing && len(p.fifo) == 0 {
 		clear(dst[:])
 		return Silent
 	}
@@ -199,8 +201,9 @@ func (p *Player) resume(due int64) bool {
 	if p.begun && first.at-p.pos < maxTimeJump {
 		p.stats.Lost += p.missing(first, first.at-p.pos)
 	}
-	p.playing, p.begun, p.pos, p.concealed, p.gapConcealed = true, true, first.at, 0, 0
-	p.seq = first.seq - 1
+	p.playing, p.begun = true, true
+	p.concealed, p.gapConcealed = 0, 0
+	p.pos, p.seq = first.at, first.seq-1
 	return true
 }
 
@@ -317,7 +320,7 @@ func (p *Player) underflow(n int) {
 }
 
 const (
-	slack          = codec.PCMRate * 30 / 1000  // a lag below this is ignored: one and a half ticks
+	slack          = codec.PCMRate * 30 / 1000  // a lag below this is ignored: one and a half frames
 	minCut         = codec.PCMRate * 25 / 10000 // 2.5 ms
 	maxPace        = codec.FrameSamples / 2     // at most 1.5 times as fast
 	maxPitchPeriod = codec.PCMRate * 12 / 1000
@@ -348,6 +351,7 @@ func (p *Player) catchUp(due int64) {
 		cut = min(codec.FrameSamples, lag)
 	}
 	before := len(p.fifo)
-	p.fifo = dsp.Shorten(p.fifo, int(cut), int(min(cut+maxPitchPeriod, codec.FrameSamples, max(lag, cut))))
+	maxCut := min(cut+maxPitchPeriod, codec.FrameSamples, max(lag, cut))
+	p.fifo = dsp.Shorten(p.fifo, int(cut), int(maxCut))
 	p.stats.Shortened += duration(int64(before - len(p.fifo)))
 }

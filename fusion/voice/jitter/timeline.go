@@ -49,7 +49,8 @@ func (t *timeline) base() int64 { return min(t.minDelay, t.prevMinDelay) }
 // place returns the packet's position, and whether a new numbering starts there. arrival is in samples.
 func (t *timeline) place(stamp uint32, length, arrival int64) (at int64, resync bool) {
 	if !t.started {
-		t.started, t.stamp, t.at, t.end = true, stamp, arrival, arrival+length
+		t.started, t.stamp = true, stamp
+		t.at, t.end = arrival, arrival+length
 		t.windowEnd = arrival + halfWindow
 		return arrival, false
 	}
@@ -79,7 +80,7 @@ func (t *timeline) observe(at, length, arrival int64) {
 	}
 	t.total = 0
 	for i := range t.bins {
-		t.bins[i] -= t.bins[i] >> 6
+		t.bins[i] -= t.bins[i] >> 6 // fades by 1/64
 		t.total += t.bins[i]
 	}
 	i := min((delay-t.base())/binWidth, int64(len(t.bins)-1))
@@ -89,9 +90,10 @@ func (t *timeline) observe(at, length, arrival int64) {
 
 // percentile96 returns the delay beyond the base that 96 of 100 packets don't exceed, rounded up to a bin.
 func (t *timeline) percentile96() int64 {
-	allowed, sum := t.total/25, uint32(0)
+	allowed, sum := t.total/25, uint32(0) // 4 % of the weight may lie above the result
 	for i := len(t.bins) - 1; i >= 0; i-- {
-		if sum += t.bins[i]; sum > allowed {
+		sum += t.bins[i]
+		if sum > allowed {
 			return int64(i+1) * binWidth
 		}
 	}

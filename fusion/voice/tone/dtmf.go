@@ -70,7 +70,7 @@ type Detector struct {
 	current     byte // the digit being signalled, or 0
 	candidate   byte // the digit in the last count windows
 	count       int
-	gap         int
+	gap         int // windows in a row without the current digit
 }
 
 // NewDetector makes a detector.
@@ -128,7 +128,8 @@ func (d *Detector) debounce(seen byte, events []Event) []Event {
 			d.gap = 0
 			return events
 		}
-		if d.gap++; d.gap <= maxGapWindows {
+		d.gap++
+		if d.gap <= maxGapWindows {
 			return events
 		}
 		events = append(events, Event{Digit: d.current})
@@ -141,8 +142,8 @@ func (d *Detector) debounce(seen byte, events []Event) []Event {
 	return events
 }
 
-// digitInWindow returns 0 if there is none. Between two successive windows the phases show the frequencies to
-// a few Hz. Other frequencies are refused, such as the gliding harmonics of a voice.
+// digitInWindow returns the window's digit, or 0. Between two successive windows the phases show the
+// frequencies to a few Hz. Other frequencies are refused, such as the gliding harmonics of a voice.
 func (d *Detector) digitInWindow() byte {
 	d.prevOutputs = d.outputs
 	digit, row, column := d.digitByPower()
@@ -171,10 +172,10 @@ func (d *Detector) digitByPower() (digit byte, row, column int) {
 	row, column = strongest(power[:4]), strongest(power[4:])
 	r, c := power[row], power[4+column]
 	switch {
-	case r < minPower || c < minPower:
-	case c > r*maxTwist || r > c*maxTwist:
-	case !standsOut(power[:4], row) || !standsOut(power[4:], column):
-	case r+c < purity*total:
+	case r < minPower || c < minPower: // too weak
+	case c > r*maxTwist || r > c*maxTwist: // too unequal
+	case !standsOut(power[:4], row) || !standsOut(power[4:], column): // another row or column is nearly as strong
+	case r+c < purity*total: // too much other sound
 	default:
 		return Digits[row*4+column], row, column
 	}

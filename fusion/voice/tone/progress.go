@@ -92,7 +92,7 @@ func NewGenerator(p Pattern) *Generator {
 
 // advance goes to the next part that isn't empty. A pattern without one has ended.
 func (g *Generator) advance() {
-	for range 2*len(g.pattern.Parts) + 1 {
+	for range 2*len(g.pattern.Parts) + 1 { // bounded, since all parts of a repeated pattern may be empty
 		g.part++
 		if g.part >= len(g.pattern.Parts) {
 			if !g.pattern.Repeat || len(g.pattern.Parts) == 0 {
@@ -131,8 +131,10 @@ func (g *Generator) next() int16 {
 			g.phase[k] = math.Mod(g.phase[k]+2*math.Pi*hz/codec.PCMRate, 2*math.Pi)
 		}
 	}
-	v *= Amplitude(p.Level) * min(1, float64(g.length-g.left)/ramp, float64(g.left)/ramp)
-	if g.left--; g.left == 0 {
+	fade := min(1, float64(g.length-g.left)/ramp, float64(g.left)/ramp)
+	v *= Amplitude(p.Level) * fade
+	g.left--
+	if g.left == 0 {
 		g.advance()
 	}
 	return int16(max(-32768, min(v, 32767)))

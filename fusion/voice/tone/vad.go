@@ -40,8 +40,8 @@ const (
 	maxPreRoll = 25 // frames
 	// The estimate of the noise falls at once, but rises by 1.5 dB a second at most. So a long sentence
 	// doesn't count as noise.
-	noiseRise  = 1.5 * 0.02
-	speechRise = 0.5 * 0.02
+	noiseRise  = 1.5 * 0.02 // dB in a frame of 0.02 s without voice
+	speechRise = 0.5 * 0.02 // dB in a frame with voice
 
 	// Levels in dBm0.
 	maxInitialNoise = -30
@@ -55,13 +55,13 @@ const (
 type Voice struct {
 	cfg     VoiceConfig
 	noise   float64 // dBm0
-	known   bool
+	known   bool    // noise has its first value
 	on      bool
 	loud    int // frames with voice in a row
 	quiet   int
 	preRoll [maxPreRoll][codec.FrameSamples]int16
-	kept    int
-	next    int
+	kept    int // frames in the ring preRoll
+	next    int // where the ring is written next
 }
 
 // NewVoice makes a voice detector.
