@@ -5,7 +5,7 @@ import "slices"
 // Area is the union of its zones. It is empty if the sender names none.
 type Area []Zone
 
-// Zone is one piece of an area. Its divisions, its foreign codes and its shapes each describe all of it.
+// Zone is one piece of an area. Its divisions, foreign codes and shapes are three descriptions of that piece.
 type Zone struct {
 	Divisions []Division `json:"divisions,omitempty" cbor:"1,keyasint,omitempty"`
 	Codes     []Code     `json:"codes,omitempty" cbor:"2,keyasint,omitempty"` // of other systems, which we can't look up
@@ -61,9 +61,10 @@ func (a Area) CoversPosition(p Point) Cover {
 		case slices.ContainsFunc(z.Polygons, func(g Polygon) bool { return g.contains(p) }),
 			slices.ContainsFunc(z.Circles, func(c Circle) bool { return c.contains(p) }):
 			return Inside
-		case len(z.Polygons)+len(z.Circles) == 0, z.LostShapes,
-			// A line or an epicentre says where the hazard is, but not how far it reaches.
-			len(z.Lines) > 0, slices.ContainsFunc(z.Circles, func(c Circle) bool { return c.Metres == 0 }):
+		case len(z.Polygons)+len(z.Circles) == 0, z.LostShapes:
+			return Unknown
+		// A line or an epicentre says where the hazard is, but not how far it reaches.
+		case len(z.Lines) > 0, slices.ContainsFunc(z.Circles, func(c Circle) bool { return c.Metres == 0 }):
 			return Unknown
 		}
 		return Outside

@@ -31,7 +31,9 @@ func ParseDivision(code string) (Division, bool) {
 	if len(code) == 14 {
 		code = strings.TrimSuffix(code, "00")
 	}
-	if n := len(code); n != 6 && n != 9 && n != 12 || strings.Trim(code, "0123456789") != "" {
+	validLength := len(code) == 6 || len(code) == 9 || len(code) == 12
+	onlyDigits := strings.Trim(code, "0123456789") == ""
+	if !validLength || !onlyDigits {
 		return "", false
 	}
 	d := Division(code + strings.Repeat("0", 12-len(code)))

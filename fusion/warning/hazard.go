@@ -19,18 +19,21 @@ var hazardNames = map[Hazard]string{
 	"11E02": "风暴潮", "11E06": "海浪",
 }
 
-// hazardCode doesn't match the four-digit codes of weather websites, where the same numbers mean other
-// hazards.
+// hazardCode matches a national code such as 11B03. It doesn't match the four-digit codes of weather
+// websites, where the same numbers mean other hazards.
 var hazardCode = regexp.MustCompile(`^1[1-4][0-9A-Z]\d\d$`)
 
 // ParseHazard accepts any code of the national form, also one whose name we don't know.
 func ParseHazard(code string) (Hazard, bool) {
-	if code = strings.ToUpper(code); !hazardCode.MatchString(code) {
+	code = strings.ToUpper(code)
+	if !hazardCode.MatchString(code) {
 		return "", false
 	}
 	return Hazard(code), true
 }
 
+// afterHazardName matches what may follow a hazard's name: a colour, then "warning signal", "warning" or
+// "event". In 暴雨橙色预警 (rainstorm, orange warning) it matches 橙色预警.
 var afterHazardName = regexp.MustCompile(`([红橙黄蓝]色)?(预警信号|预警|事件)?$`)
 
 // HazardNamed returns the hazard with a Chinese name, such as 暴雨 or 暴雨橙色预警, or "".
@@ -53,10 +56,10 @@ type Colour uint8
 // The colours, from the most severe to the least.
 const (
 	NoColour Colour = iota
-	Red             // 特别重大
-	Orange          // 重大
-	Yellow          // 较大
-	Blue            // 一般
+	Red             // extremely serious (特别重大)
+	Orange          // serious (重大)
+	Yellow          // fairly serious (较大)
+	Blue            // ordinary (一般)
 )
 
 func (c Colour) String() string { return c.pick("unknown", "red", "orange", "yellow", "blue") }

@@ -12,7 +12,7 @@ type ID struct {
 	Sent       time.Time `json:"sent,omitzero" cbor:"3,keyasint,omitzero"`
 }
 
-func (id ID) sameName(other ID) bool {
+func (id ID) sameSenderAndIdentifier(other ID) bool {
 	return id.Sender == other.Sender && id.Identifier == other.Identifier
 }
 
@@ -23,7 +23,8 @@ type NationalID struct {
 	Issued   time.Time
 }
 
-// The parts are division, agency, unit and extension, time, and in the newer form one more digit.
+// nationalID matches 33112441600000_20261201083000: division 331124, agency 416, five digits for a unit
+// within the agency and an extension code, the time, and in the newer form one more digit.
 var nationalID = regexp.MustCompile(`^(\d{6})(\d{3})\d{5}_(\d{14})(?:_\d)?$`)
 
 // National reads an identifier of 29 or 31 characters, such as 33112441600000_20261201083000.

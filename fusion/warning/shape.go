@@ -46,11 +46,11 @@ func (g Polygon) surrounds(p Point) bool {
 			continue
 		}
 		switch s := side(a, b, p); {
-		case s == 0 && min(a.Lon, b.Lon) <= p.Lon && p.Lon <= max(a.Lon, b.Lon):
+		case s == 0 && min(a.Lon, b.Lon) <= p.Lon && p.Lon <= max(a.Lon, b.Lon): // p is on the edge
 			return true
-		case s > 0 && p.Lat < b.Lat:
+		case s > 0 && p.Lat < b.Lat: // the edge passes east of p, going north
 			turns++
-		case s < 0 && p.Lat < a.Lat:
+		case s < 0 && p.Lat < a.Lat: // the edge passes east of p, going south
 			turns--
 		}
 	}
@@ -63,14 +63,14 @@ func (g Polygon) unwrapped() Polygon {
 	crosses := false
 	for i := 1; i < len(g); i++ {
 		step := math.Abs(g[i].Lon - g[i-1].Lon)
-		crosses = crosses || step > 180 && step < 360
+		crosses = crosses || (step > 180 && step < 360)
 	}
 	if !crosses {
 		return g
 	}
 	ring := append(make(Polygon, 0, len(g)), g[0])
 	for i, p := range g[1:] {
-		p.Lon -= 360 * math.Round((p.Lon-ring[i].Lon)/360)
+		p.Lon -= 360 * math.Round((p.Lon-ring[i].Lon)/360) // within 180° of the previous point, ring[i]
 		ring = append(ring, p)
 	}
 	if ring[0] != ring[len(ring)-1] { // a wide shape with one long edge, which isn't meant to go the short way

@@ -23,7 +23,7 @@ func (w Warning) Shrink(l Limits) (Warning, Notes) {
 		notes.Add("the warning has %d parts; the least severe were merged into one", len(w.Parts))
 		w.Parts = mergeParts(w.Parts, l.Parts)
 	}
-	n := max(len(w.Parts), 1)
+	n := max(len(w.Parts), 1) // the parts share the limits equally
 	for i, p := range w.Parts {
 		p.Area = p.Area.shrink(max(l.Zones/n, 1), l.Points/n, max(l.Divisions/n, 1), &notes)
 		p.Texts = shrinkTexts(p, l, &notes)
@@ -33,7 +33,8 @@ func (w Warning) Shrink(l Limits) (Warning, Notes) {
 	return w, notes
 }
 
-// mergeParts gives the areas and periods of all parts beyond the limit to the most severe of them.
+// mergeParts gives the areas and periods of the least severe parts to the most severe among those, so that
+// limit parts remain.
 func mergeParts(parts []Part, limit int) []Part {
 	const noColourRank, allClearRank = Blue + 1, Blue + 2 // after the least severe colour
 	rank := func(p Part) Colour {
@@ -69,7 +70,8 @@ func shrinkTexts(p Part, l Limits, notes *Notes) []Text {
 		for _, s := range []*string{&t.Language, &t.Event, &t.Issuer, &t.Headline, &t.Description, &t.Instruction, &t.Web} {
 			*s = truncate(*s, l.Characters, notes)
 		}
-		t.Places = slices.Clone(t.Places[:min(len(t.Places), max(len(p.Area), 1))])
+		maxPlaces := max(len(p.Area), 1) // one name for each zone
+		t.Places = slices.Clone(t.Places[:min(len(t.Places), maxPlaces)])
 		for j := range t.Places {
 			t.Places[j] = truncate(t.Places[j], l.Characters, notes)
 		}
@@ -128,10 +130,12 @@ func (z Zone) points() int {
 	return n
 }
 
-// boxed replaces each polygon by the box around it. Lines cover nothing, so they are dropped.
+// boxed replaces each polygon by the box around it. Lines cover nothing, so they are dropped;
+// LostShapes then says that the zone may be larger than its shapes.
 func (z Zone) boxed() Zone {
 	polygons := z.Polygons
-	z.Polygons, z.Lines, z.LostShapes = nil, nil, z.LostShapes || len(z.Lines) > 0
+	z.LostShapes = z.LostShapes || len(z.Lines) > 0
+	z.Polygons, z.Lines = nil, nil
 	for _, g := range polygons {
 		z.addBox(g)
 	}
@@ -159,6 +163,7 @@ func (a Area) merged(maxPoints, maxDivisions int) Zone {
 	all := Zone{Divisions: a.Divisions()}
 	for _, z := range a {
 		all.Polygons, all.Circles = append(all.Polygons, z.Polygons...), append(all.Circles, z.Circles...)
+		// A zone without divisions, or without shapes, leaves that description of the whole incomplete.
 		all.LostDivisions = all.LostDivisions || z.LostDivisions || len(z.Divisions) == 0
 		all.LostShapes = all.LostShapes || z.LostShapes || len(z.Lines) > 0 || z.points() == 0
 	}
@@ -171,7 +176,8 @@ func (a Area) merged(maxPoints, maxDivisions int) Zone {
 	}
 	if all.points() > maxPoints {
 		corners := slices.Concat(all.Polygons...)
-		all.Polygons, all.Circles, all.LostShapes = nil, nil, all.LostShapes || len(all.Circles) > 0
+		all.LostShapes = all.LostShapes || len(all.Circles) > 0
+		all.Polygons, all.Circles = nil, nil
 		all.addBox(corners)
 	}
 	return all

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Template has the texts from which a warning of one hazard and colour is written. They may contain {发布单位},
-// {区域} and {时间}.
+// Template has the texts from which a warning of one hazard and colour is written. They may contain
+// {发布单位} (issuer), {区域} (place) and {时间} (time).
 type Template struct {
 	Hazard      Hazard `json:"hazard"`
 	Colour      Colour `json:"colour"`
@@ -58,7 +58,7 @@ func Hazards() []Hazard { return slices.Sorted(maps.Keys(hazardNames)) }
 func BuiltIn(h Hazard, c Colour) Template {
 	a, known := advices[h]
 	name := h.Name()
-	if !known {
+	if !known { // general advice, and the name "emergency"
 		a, name = advice{24, "请注意防范，留意后续通知。", "请立即避险，听从现场指挥。"}, "突发事件"
 	}
 	name += c.Name() + "预警"

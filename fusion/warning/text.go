@@ -54,7 +54,8 @@ func (t Text) For(means ...Means) string {
 func (t Text) Short(characters int) string {
 	var shortest string
 	for _, s := range []string{t.For(SMS), t.withInstruction(t.Title()), t.Title()} {
-		if s = strings.Join(strings.Fields(s), " "); s == "" {
+		s = strings.Join(strings.Fields(s), " ")
+		if s == "" {
 			continue
 		}
 		if utf8.RuneCountInString(s) <= characters {

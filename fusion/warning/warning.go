@@ -85,7 +85,8 @@ var ErrFormat = fusion.E(fusion.BadRequest, "warning_format", "")
 
 // Lifts reports whether the message only ends earlier ones: by cancelling them, or by an all-clear.
 func (w Warning) Lifts() bool {
-	return w.Kind == Cancel || len(w.Parts) > 0 && !slices.ContainsFunc(w.Parts, func(p Part) bool { return !p.AllClear })
+	warns := func(p Part) bool { return !p.AllClear }
+	return w.Kind == Cancel || (len(w.Parts) > 0 && !slices.ContainsFunc(w.Parts, warns))
 }
 
 // Colour returns the most severe colour of the parts that warn.
@@ -127,16 +128,18 @@ func (p Part) Text() Text {
 
 // Repeats reports whether two messages claim to be the same one. They may have arrived by different routes.
 func (w Warning) Repeats(other Warning) bool {
-	return w.ID.sameName(other.ID) && w.ID.Sent.Equal(other.ID.Sent) && w.Kind == other.Kind && w.Status == other.Status
+	sameID := w.ID.sameSenderAndIdentifier(other.ID) && w.ID.Sent.Equal(other.ID.Sent)
+	return sameID && w.Kind == other.Kind && w.Status == other.Status
 }
 
 // Replaces reports whether an earlier message is no longer valid because of this one. An exercise or a test
 // never replaces an actual warning.
 func (w Warning) Replaces(earlier Warning) bool {
-	if w.Status != Actual && w.Status != earlier.Status || w.ID.Sent.Before(earlier.ID.Sent) || w.Repeats(earlier) {
+	statusAllows := w.Status == Actual || w.Status == earlier.Status
+	if !statusAllows || w.ID.Sent.Before(earlier.ID.Sent) || w.Repeats(earlier) {
 		return false
 	}
-	if w.ID.sameName(earlier.ID) { // some senders keep the identifier when they change a warning
+	if w.ID.sameSenderAndIdentifier(earlier.ID) { // some senders keep the identifier when they change a warning
 		return w.follows(earlier)
 	}
 	return w.Kind != Alert && slices.ContainsFunc(w.Refers, func(ref ID) bool { return w.refersTo(ref, earlier) })
@@ -153,10 +156,13 @@ func (w Warning) refersTo(ref ID, earlier Warning) bool {
 	}
 	// The national system always refers to the first message, and means its updates too.
 	_, national := ref.National()
-	return national && w.follows(earlier) && earlier.Kind == Update && slices.ContainsFunc(earlier.Refers, ref.sameName)
+	if !national || !w.follows(earlier) {
+		return false
+	}
+	return earlier.Kind == Update && slices.ContainsFunc(earlier.Refers, ref.sameSenderAndIdentifier)
 }
 
-// follows orders messages by their time, and those of the same second by their kind.
+// follows reports whether w comes after another message: by their time, or within one second by their kind.
 func (w Warning) follows(other Warning) bool {
 	order := []Kind{Alert, Update, Cancel}
 	return cmp.Or(w.ID.Sent.Compare(other.ID.Sent), slices.Index(order, w.Kind)-slices.Index(order, other.Kind)) > 0

@@ -13,6 +13,7 @@ import (
 
 const maxReferences = 1000
 
+// alert reads one message, in CAP or, if r.national is set, in the national layout.
 func (r *reader) alert(e *xmlfile.Element) (w warning.Warning, err error) {
 	r.checkOrder(e, alertOrder)
 	if w.Status, w.Kind, err = r.statusAndKind(e); err != nil {
@@ -67,13 +68,15 @@ func (r *reader) id(e *xmlfile.Element) (warning.ID, error) {
 		return id, refuse("bad_warning", "<identifier> and <sender> must each have 1 to %d octets", maxName)
 	}
 	_, nationalID := id.National()
-	if r.chinese = r.national || nationalID; r.chinese {
+	r.chinese = r.national || nationalID
+	if r.chinese {
 		r.zone = warning.Beijing()
 	}
-	if id.Sent = r.time(sentTag, e.Text(sentTag)); id.Sent.IsZero() {
+	id.Sent = r.time(sentTag, e.Text(sentTag))
+	if id.Sent.IsZero() {
 		return id, refuse("bad_warning", "<%s> is %.40q, but must be a time with its zone, such as 2026-12-01T08:30:00+08:00", sentTag, e.Text(sentTag))
 	}
-	r.zone = id.Sent.Location()
+	r.zone = id.Sent.Location() // for the message's other times, if they have no offset
 	return id, nil
 }
 
@@ -114,13 +117,16 @@ func (r *reader) references(e *xmlfile.Element, w warning.Warning) ([]warning.ID
 	}
 	var refs []warning.ID
 	for _, entry := range entries {
-		switch ref, ok := r.reference(entry, w.ID); {
+		ref, ok := r.reference(entry, w.ID)
+		namedByRef := func(id warning.ID) bool { return id.Sender == ref.Sender && id.Identifier == ref.Identifier }
+		// With an earlier time or none, a reference could mean a previous message with the same identifier.
+		mayBeEarlier := ref.Sent.IsZero() || ref.Sent.Before(w.ID.Sent)
+		switch {
 		case !ok:
 			r.notes.Add("the reference %.80q is not sender,identifier,sent; it was left out", entry)
-		case ref.Identifier == w.ID.Identifier && ref.Sender == w.ID.Sender && !ref.Sent.IsZero() && !ref.Sent.Before(w.ID.Sent):
-			// With an earlier time or none, it could mean a previous message with the same identifier.
+		case namedByRef(w.ID) && !mayBeEarlier:
 			r.notes.Add("the message refers to itself; that reference was left out")
-		case !slices.ContainsFunc(refs, func(id warning.ID) bool { return id.Sender == ref.Sender && id.Identifier == ref.Identifier }):
+		case !slices.ContainsFunc(refs, namedByRef):
 			refs = append(refs, ref)
 		}
 	}

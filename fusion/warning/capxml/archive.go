@@ -36,7 +36,8 @@ func (f *file) readZIP(data []byte) error {
 			continue
 		}
 		text, err := unpack(member, room)
-		if room -= len(text); room < 0 {
+		room -= len(text)
+		if room < 0 {
 			return refuse("warning_too_large", "the archive has more than %d MB of XML", xmlfile.MaxSize>>20)
 		}
 		if err == nil {

@@ -42,12 +42,12 @@ func (r *reader) countPlace() bool {
 func (r *reader) geocode(e *xmlfile.Element, z *warning.Zone) {
 	system, value := e.Text("valueName"), e.Text("value")
 	switch {
-	case len(e.Children) == 0 && r.chinese:
+	case len(e.Children) == 0 && r.chinese: // a bare list of division codes
 		r.divisions(e.Text(), z)
-	case len(e.Children) == 0: // the form of CAP 1.0
+	case len(e.Children) == 0: // the form of CAP 1.0: system=value
 		system, value, _ = strings.Cut(e.Text(), "=")
 		fallthrough
-	case !strings.EqualFold(system, divisionSystem):
+	case !strings.EqualFold(system, divisionSystem): // a code of a foreign system
 		if value != "" && r.countPlace() {
 			z.Codes = append(z.Codes, warning.Code{System: fusion.Shorten(system, maxName), Value: fusion.Shorten(value, maxText)})
 		}

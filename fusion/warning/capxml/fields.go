@@ -69,6 +69,7 @@ func (r *reader) requiredEnumValue(e *xmlfile.Element, name string, allowed []st
 	return r.enumValue(e, name, allowed), nil
 }
 
+// capTime matches the only form that CAP allows, such as 2026-12-01T08:30:00+08:00.
 var capTime = regexp.MustCompile(`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d[-+]\d\d:\d\d$`)
 
 const timeShown = "2006-01-02 15:04:05 -07:00"
@@ -80,7 +81,7 @@ func (r *reader) time(name, given string) time.Time {
 	}
 	plain := input.Plain(fusion.Shorten(given, maxName))
 	t, ok := warning.ParseTime(plain, r.zone)
-	_, hasOffset := warning.ParseTime(plain, nil)
+	_, hasOffset := warning.ParseTime(plain, nil) // without a zone, only a time with an offset is accepted
 	switch {
 	case !ok:
 		r.notes.Add("<%s> %.40q is not a time; it was left out", name, given)

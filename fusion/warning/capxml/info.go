@@ -26,7 +26,7 @@ func (r *reader) parts(alert *xmlfile.Element, w warning.Warning) ([]warning.Par
 			return nil, err
 		}
 		switch i := slices.IndexFunc(parts, func(q warning.Part) bool { return isTranslation(p, q) }); {
-		case p.Texts[0].For(warning.SMS, warning.Speaker, warning.Broadcast) == "": // For falls back to any other text
+		case p.Texts[0].For(warning.SMS, warning.Speaker, warning.Broadcast) == "": // no wording, and no other text
 			r.notes.Add("an <info> has no text; it was left out")
 		case i >= 0:
 			parts[i].Hazard = cmp.Or(parts[i].Hazard, p.Hazard)
@@ -40,11 +40,18 @@ func (r *reader) parts(alert *xmlfile.Element, w warning.Warning) ([]warning.Par
 
 // isTranslation reports whether p says the same as q, in a language that q lacks.
 func isTranslation(p, q warning.Part) bool {
-	return p.Colour == q.Colour && p.AllClear == q.AllClear && p.Urgency == q.Urgency && p.Certainty == q.Certainty &&
-		(p.Hazard == q.Hazard || p.Hazard == "" || q.Hazard == "") && p.Period.Equal(q.Period) &&
-		slices.Equal(p.Categories, q.Categories) && slices.Equal(p.Responses, q.Responses) &&
-		!slices.ContainsFunc(q.Texts, func(t warning.Text) bool { return strings.EqualFold(t.Language, p.Texts[0].Language) }) &&
-		reflect.DeepEqual(p.Area, q.Area)
+	sameLevel := p.Colour == q.Colour && p.AllClear == q.AllClear
+	sameAssessment := p.Urgency == q.Urgency && p.Certainty == q.Certainty
+	hazardsAgree := p.Hazard == q.Hazard || p.Hazard == "" || q.Hazard == ""
+	if !sameLevel || !sameAssessment || !hazardsAgree {
+		return false
+	}
+	sameLists := slices.Equal(p.Categories, q.Categories) && slices.Equal(p.Responses, q.Responses)
+	if !p.Period.Equal(q.Period) || !sameLists {
+		return false
+	}
+	sameLanguage := func(t warning.Text) bool { return strings.EqualFold(t.Language, p.Texts[0].Language) }
+	return !slices.ContainsFunc(q.Texts, sameLanguage) && reflect.DeepEqual(p.Area, q.Area)
 }
 
 func (r *reader) part(alert, info *xmlfile.Element, w warning.Warning) (p warning.Part, err error) {
@@ -90,6 +97,7 @@ func (r *reader) hazard(info *xmlfile.Element) warning.Hazard {
 	return warning.HazardNamed(r.text(info, "event"))
 }
 
+// colour accepts CAP's severities and the national colours. Both lists are indexed by warning.Colour.
 func (r *reader) colour(info *xmlfile.Element) warning.Colour {
 	word := r.enumValue(info, "severity", slices.Concat(severities, colours))
 	return warning.Colour(max(0, slices.Index(severities, word), slices.Index(colours, word)))
@@ -158,6 +166,7 @@ func (r *reader) texts(alert, info *xmlfile.Element, hazard warning.Hazard) warn
 
 const maxWordings = 16
 
+// addWording adds a text that the sender wrote for one means of delivery, such as SMS.
 func addWording(t *warning.Text, means, text string) {
 	if text != "" && len(t.Wordings) < maxWordings {
 		means = strings.ToUpper(input.Compact(fusion.Shorten(means, maxName)))
@@ -165,6 +174,7 @@ func addWording(t *warning.Text, means, text string) {
 	}
 }
 
+// languageTag matches a tag such as zh-CN or en.
 var languageTag = regexp.MustCompile(`^[a-zA-Z]{1,8}(-[a-zA-Z0-9]{1,8}){0,7}$`)
 
 func (r *reader) language(info *xmlfile.Element) string {

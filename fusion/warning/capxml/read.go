@@ -30,7 +30,7 @@ type Result struct {
 func Read(data []byte) ([]Result, error) {
 	f := file{data: data}
 	read := f.readXML
-	if bytes.HasPrefix(data, []byte("PK")) {
+	if bytes.HasPrefix(data, []byte("PK")) { // the start of a ZIP archive
 		read = f.readZIP
 	}
 	if err := read(data); err != nil {
@@ -83,8 +83,9 @@ func (f *file) readXML(data []byte) error {
 // findAlerts finds the alerts inside any wrapper. It also recognises them by namespace or children, since one
 // Chinese program names the root element after the status.
 func findAlerts(e *xmlfile.Element) []*xmlfile.Element {
-	if e.Space == nationalSpace || e.Is("alert") && (strings.HasPrefix(e.Space, capFamily) || e.Child("identifier") != nil) ||
-		e.Child("senderCode") != nil && e.Child("identifier") != nil {
+	namedAlert := e.Is("alert") && (strings.HasPrefix(e.Space, capFamily) || e.Child("identifier") != nil)
+	hasNationalChildren := e.Child("senderCode") != nil && e.Child("identifier") != nil
+	if e.Space == nationalSpace || namedAlert || hasNationalChildren {
 		return []*xmlfile.Element{e}
 	}
 	var found []*xmlfile.Element
@@ -95,7 +96,8 @@ func findAlerts(e *xmlfile.Element) []*xmlfile.Element {
 }
 
 func isNational(alert *xmlfile.Element) bool {
-	return alert.Space == nationalSpace || !strings.HasPrefix(alert.Space, capFamily) && alert.Child("sendTime") != nil
+	isCAP := strings.HasPrefix(alert.Space, capFamily)
+	return alert.Space == nationalSpace || (!isCAP && alert.Child("sendTime") != nil)
 }
 
 func (r *reader) format(alert *xmlfile.Element) string {

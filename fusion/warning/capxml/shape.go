@@ -45,6 +45,7 @@ func (r *reader) polygon(text string, z *warning.Zone) {
 	z.Polygons = append(z.Polygons, points)
 }
 
+// circle reads "lat,lon radius" and adds the circle to z.
 func (r *reader) circle(text string, z *warning.Zone) {
 	if text == "" {
 		return
@@ -56,7 +57,8 @@ func (r *reader) circle(text string, z *warning.Zone) {
 		radius *= 1000 // CAP has kilometres, the national layout has metres
 	}
 	centre, ok := r.points(plain[:max(last, 0)], z)
-	if !ok || len(centre) != 1 || err != nil || !(radius >= 0 && radius <= maxRadius) {
+	validRadius := err == nil && radius >= 0 && radius <= maxRadius // false for NaN
+	if !ok || len(centre) != 1 || !validRadius {
 		z.LostShapes = true
 		r.notes.Add("the circle %.40q is not a position and a radius; the area may be larger than shown", text)
 		return
@@ -79,7 +81,11 @@ func (r *reader) points(text string, z *warning.Zone) ([]warning.Point, bool) {
 		}
 		for field := range strings.FieldsFuncSeq(pair, func(c rune) bool { return c == ',' }) {
 			n, err := strconv.ParseFloat(field, 64)
-			if err != nil || len(numbers)%2 == 0 && !r.countPlace() {
+			if err != nil {
+				return nil, false
+			}
+			beginsPoint := len(numbers)%2 == 0
+			if beginsPoint && !r.countPlace() { // the file has too many points
 				return nil, false
 			}
 			numbers = append(numbers, n)
@@ -90,12 +96,15 @@ func (r *reader) points(text string, z *warning.Zone) ([]warning.Point, bool) {
 	}
 	var points, swapped []warning.Point
 	for n := range slices.Chunk(numbers, 2) {
-		points, swapped = append(points, warning.Point{Lat: n[0], Lon: n[1]}), append(swapped, warning.Point{Lat: n[1], Lon: n[0]})
+		points = append(points, warning.Point{Lat: n[0], Lon: n[1]})
+		swapped = append(swapped, warning.Point{Lat: n[1], Lon: n[0]})
 	}
 	// Swap if that puts a Chinese warning into China, or makes invalid points valid. Validity alone isn't
 	// enough: west of 90° E, coordinates in the wrong order are valid too, and lie in the Arctic.
 	chinese := r.chinese || len(z.Divisions) > 0
-	if chinese && all(swapped, inChina) || !all(points, warning.Point.Valid) && all(swapped, warning.Point.Valid) {
+	swapMovesIntoChina := chinese && all(swapped, inChina)
+	swapMakesValid := !all(points, warning.Point.Valid) && all(swapped, warning.Point.Valid)
+	if swapMovesIntoChina || swapMakesValid {
 		r.notes.Add("coordinates have the longitude first; they were swapped")
 		return swapped, true
 	}

@@ -25,7 +25,7 @@ func Write(w warning.Warning) ([]byte, warning.Notes, error) {
 	}
 	switch w.Scope {
 	case warning.Restricted:
-		a.Restriction = cmp.Or(w.Audience, "内部")
+		a.Restriction = cmp.Or(w.Audience, "内部") // "internal"
 	case warning.Private:
 		a.Addresses = w.Audience
 	}
@@ -73,7 +73,8 @@ func (out *writer) references(w warning.Warning) string {
 	return strings.Join(entries, " ")
 }
 
-// webAddress is stricter than the schema, whose validators disagree about what a URI is.
+// webAddress matches an address such as https://example.cn:8443/a?b=%20#c. It is stricter than the schema,
+// whose validators disagree about what a URI is.
 var webAddress = regexp.MustCompile(`^(?i:https?)://[\pL\pN.-]+(:\d{1,5})?([/?]([^\s%#\[\]]|%[[:xdigit:]]{2})*)?(#[\w/=&?.-]*)?$`)
 
 func (out *writer) info(p warning.Part, t warning.Text) infoXML {
