@@ -27,7 +27,7 @@ type Finding struct {
 	Altered bool // it is there, with another text
 }
 
-// Audit is the result of comparing a server with a Ledger.
+// Audit is the result of comparing a server with a Ledger: the test's own list of what was acknowledged.
 type Audit struct {
 	Messages  map[fusion.ID]state.Message // of the server
 	Lost      []Finding
@@ -99,7 +99,7 @@ func (l *Ledger) Audit(ctx context.Context, a *peer.API, s Scope) (out Audit, er
 				break
 			}
 			if e.Sum == "" {
-				e.Sum = b.File
+				e.Sum = b.File // the ledger doesn't know the recording's hash: use the one that the server lists
 			}
 			fallthrough
 		case File:
@@ -133,7 +133,7 @@ func Complete(ctx context.Context, a *peer.API, e Entry) error {
 }
 
 // Received returns a server's messages by ID, and those that are there more than once. Messages with the same
-// text count as duplicates too, so each needs its own text.
+// text count as duplicates too, so each needs its own text. If to is 0, all recipients count.
 func Received(ctx context.Context, a *peer.API, to fusion.Number) (all map[fusion.ID]state.Message, twice []state.Message, err error) {
 	path := "/messages?limit=500"
 	if to != 0 {

@@ -32,7 +32,8 @@ type Entry struct {
 	To   fusion.Number `json:"to"`
 }
 
-// Ledger records what was acknowledged. It is safe for concurrent use.
+// Ledger records what a server has acknowledged to a test, so that the test can check later that nothing
+// was lost. It is safe for concurrent use.
 type Ledger struct {
 	Repeats atomic.Int64 // requests that were repeated
 
@@ -81,7 +82,8 @@ func Open(path string) (*Ledger, error) {
 }
 
 func (l *Ledger) enter(e Entry) {
-	l.entries, l.known[string(e.Kind)+e.ID] = append(l.entries, e), true
+	l.entries = append(l.entries, e)
+	l.known[string(e.Kind)+e.ID] = true
 }
 
 // Acknowledged makes an entry, unless there is one already.

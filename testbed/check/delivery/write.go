@@ -53,7 +53,11 @@ func Patiently(ctx context.Context, f func(context.Context) error) error {
 func isPermanent(err error) bool {
 	var r *peer.Refusal
 	if errors.As(err, &r) {
-		return r.Status < 500 && r.Status != http.StatusUnauthorized && r.Status != http.StatusTooManyRequests && r.Status != http.StatusConflict
+		switch r.Status {
+		case http.StatusUnauthorized, http.StatusTooManyRequests, http.StatusConflict:
+			return false
+		}
+		return r.Status < 500
 	}
 	return errors.Is(err, errInvalidAnswer)
 }
@@ -72,7 +76,8 @@ func Post(ctx context.Context, a *peer.API, id fusion.ID, m wire.MessageRequest)
 func (l *Ledger) repeat(ctx context.Context, f func(ctx context.Context, attempt int) error) error {
 	attempt := -1
 	return Patiently(ctx, func(attemptCtx context.Context) error {
-		if attempt++; attempt > 0 {
+		attempt++
+		if attempt > 0 {
 			l.Repeats.Add(1)
 		}
 		return f(attemptCtx, attempt)
@@ -94,7 +99,8 @@ func (l *Ledger) Send(ctx context.Context, m wire.MessageRequest, places ...Plac
 		attemptCtx, cancel := context.WithTimeout(attemptCtx, failoverTimeout)
 		defer cancel()
 		if got, err = Post(attemptCtx, places[attempt%len(places)](), id, m); err != nil {
-			return errors.New(err.Error()) // the next place may accept what this one refuses
+			// Hide the error's type from isPermanent: the next place may accept what this one refuses.
+			return errors.New(err.Error())
 		}
 		return nil
 	})

@@ -10,7 +10,7 @@ import (
 // alignRate is the sample rate for comparing sounds. It is enough for what a telephone carries.
 const alignRate = 8000
 
-// Place is a possible start of a reference in a recording.
+// Place is a possible start of a reference (the sentence that was spoken) in a recording.
 type Place struct {
 	Start float64 // s; negative where the recording begins within the reference
 	Like  float64 // normalised cross-correlation there, 0 to 1
@@ -33,7 +33,8 @@ func Align(ref, rec speech.Sound) []Place {
 				best = i
 			}
 		}
-		if similarity[best] == 0 || len(out) > 0 && similarity[best] < out[0].Like/10 {
+		muchWeaker := len(out) > 0 && similarity[best] < out[0].Like/10
+		if similarity[best] == 0 || muchWeaker {
 			break
 		}
 		out = append(out, Place{Start: float64(best-len(a)+1) / alignRate, Like: similarity[best]})
@@ -50,6 +51,7 @@ func normalisedCorrelation(a, b []float64) []float64 {
 	for lag := -len(a) + 1; lag < len(b); lag++ {
 		from, to := max(0, lag), min(len(b), lag+len(a))
 		// Divided by the reference's whole energy, so that a short overlap cannot win.
+		// The small terms keep the divisor away from zero in silence.
 		local := math.Sqrt(sums[to]-sums[from]) + 1e-3*math.Sqrt(sums[len(b)])
 		out = append(out, math.Abs(c[(lag+len(c))%len(c)])/(refNorm*local+1e-12))
 	}
@@ -102,7 +104,7 @@ const (
 func lags(ref, rec speech.Sound, start, within float64) []Lag {
 	a, b := ref.Resample(alignRate).Samples, rec.Resample(alignRate).Samples
 	window, reach := int(lagWindow*alignRate), int(within*alignRate)
-	quiet := energy(a) / float64(len(a)+1) * float64(window) / 30
+	quiet := energy(a) / float64(len(a)+1) * float64(window) / 30 // 15 dB below an average window
 	var out []Lag
 	for at := 0; at+window <= len(a); at += int(lagStep * alignRate) {
 		part := a[at : at+window]

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	clipHop     = 0.005 // s, the resolution of the figure
+	clipHop     = 0.005 // s, the resolution of the results
 	clipAudible = 30.0  // dB below the loudest; quieter frames of the reference don't count
-	clipLost    = 15.0  // in dB; a frame that lost more than this against the whole is missing
+	clipLost    = 15.0  // dB; a frame that is this much too quiet, after the overall gain, is missing
 	clipRun     = 3     // this many frames in a row must be present
 )
 
@@ -73,7 +73,8 @@ func clipped(ref, heard []float64) float64 {
 		if run == 0 {
 			runStart = i
 		}
-		if run++; run == clipRun {
+		run++
+		if run == clipRun {
 			return float64(runStart-firstAudible) * clipHop * 1000
 		}
 	}

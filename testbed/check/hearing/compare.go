@@ -12,8 +12,8 @@ import (
 type Verdict struct {
 	Start     float64 // s in the recording at which the sentence begins
 	Like      float64 // normalised cross-correlation at that place
-	Spectral  float64
-	STOI      float64
+	Spectral  float64 // similarity of the spectra; 1 is identical
+	STOI      float64 // short-time objective intelligibility; 1 is best
 	Syllables int
 	Missing   []Syllable
 	Head      float64 // ms clipped at the beginning

@@ -6,6 +6,9 @@ import (
 	"math/cmplx"
 )
 
+// Values of fft's argument inverse.
+const forwardFFT, inverseFFT = false, true
+
 // fft transforms x in place. Its length must be a power of two.
 func fft(x []complex128, inverse bool) {
 	n := len(x)
@@ -54,7 +57,7 @@ func power(frame, window []float64, n int) []float64 {
 	for i, v := range frame {
 		x[i] = complex(v*window[i], 0)
 	}
-	fft(x, false)
+	fft(x, forwardFFT)
 	out := make([]float64, n/2+1)
 	for i := range out {
 		out[i] = real(x[i])*real(x[i]) + imag(x[i])*imag(x[i])
@@ -62,7 +65,8 @@ func power(frame, window []float64, n int) []float64 {
 	return out
 }
 
-// hann returns the Hann window of n samples without the zeros at its ends, as STOI uses it.
+// hann returns the Hann window of n samples without the zeros at its ends, as the intelligibility measure
+// STOI uses it.
 func hann(n int) []float64 {
 	w := make([]float64, n)
 	for i := range w {
@@ -71,7 +75,7 @@ func hann(n int) []float64 {
 	return w
 }
 
-// powerOfTwo returns the smallest one that is at least n.
+// powerOfTwo returns the smallest power of two that is at least n.
 func powerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }
 
 // spectrum returns the transform of samples, zero-padded to n.
@@ -80,13 +84,13 @@ func spectrum(samples []float64, n int) []complex128 {
 	for i, v := range samples {
 		x[i] = complex(v, 0)
 	}
-	fft(x, false)
+	fft(x, forwardFFT)
 	return x
 }
 
 // waveform is the inverse of spectrum. It overwrites x.
 func waveform(x []complex128) []float64 {
-	fft(x, true)
+	fft(x, inverseFFT)
 	out := make([]float64, len(x))
 	for i, v := range x {
 		out[i] = real(v)

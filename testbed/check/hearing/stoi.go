@@ -6,13 +6,13 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
-// The constants are those of the paper, which names them as noted.
+// The constants are those of the paper that defines STOI: Taal and others, IEEE TASLP 19(7), 2011.
 const (
 	stoiRate   = 10000
 	stoiFrame  = 256
 	stoiHop    = stoiFrame / 2
 	stoiFFT    = 512
-	stoiBands  = 15  // J
+	stoiBands  = 15  // J in the paper
 	stoiLowest = 150 // Hz, centre of the first one-third octave band
 	stoiN      = 30  // frames in a segment, 384 ms
 	stoiBeta   = -15 // dB, lower bound of the signal-to-distortion ratio
@@ -41,8 +41,8 @@ func STOI(clean, heard speech.Sound) float64 {
 	return sum / float64(segments*stoiBands)
 }
 
-// dropSilence removes from both the frames in which the clean speech is more than 40 dB below its loudest
-// frame.
+// dropSilence removes the frames in which the clean speech x is more than 40 dB below its loudest frame,
+// both from x and from the heard speech y.
 func dropSilence(x, y []float64) (cx, cy []float64) {
 	w := hann(stoiFrame)
 	var levels []float64

@@ -6,7 +6,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/check/speech"
 )
 
-// Syllable is a stretch of the reference around one peak of loudness.
+// Syllable is a stretch of the reference (the sentence that was spoken) around one peak of loudness.
 type Syllable struct {
 	From, To float64 // seconds in the reference
 	Level    float64 // dB that it lost in the recording, compared with the other syllables
@@ -31,12 +31,12 @@ func Syllables(ref, heard speech.Sound, band Band) []Syllable {
 	spans := split(refLevels)
 	gain := medianGain(refLevels, heardLevels, spans)
 	var out []Syllable
-	for _, s := range spans {
-		y := Syllable{From: float64(s[0]) * melHop / melRate, To: float64(s[1]) * melHop / melRate}
-		y.Level = levelLost(refLevels, heardLevels, s, gain)
-		y.Like = bestSimilarity(a, b, s)
-		y.Present = y.Level < lostLevel && y.Like > minSimilarity
-		out = append(out, y)
+	for _, span := range spans {
+		syllable := Syllable{From: float64(span[0]) * melHop / melRate, To: float64(span[1]) * melHop / melRate}
+		syllable.Level = levelLost(refLevels, heardLevels, span, gain)
+		syllable.Like = bestSimilarity(a, b, span)
+		syllable.Present = syllable.Level < lostLevel && syllable.Like > minSimilarity
+		out = append(out, syllable)
 	}
 	return out
 }
@@ -51,7 +51,7 @@ func movingAverage(x []float64) []float64 {
 }
 
 // split cuts at the lowest level between two peaks that stand out by syllableDip. Each span runs from dip to
-// dip.
+// dip, as its first frame and the one after its last. A frame is 10 ms.
 func split(level []float64) [][2]int {
 	top := peak(level)
 	var spans [][2]int
@@ -61,11 +61,11 @@ func split(level []float64) [][2]int {
 		switch {
 		case !falling && v > high:
 			high = v
-		case !falling && v < high-syllableDip:
+		case !falling && v < high-syllableDip: // the peak is over
 			falling, low, dip = true, v, i
 		case falling && v < low:
 			low, dip = v, i
-		case falling && v > low+syllableDip:
+		case falling && v > low+syllableDip: // the next syllable has begun at the dip
 			if high > top-syllableFloor {
 				spans = append(spans, [2]int{start, dip})
 			}

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Server is a server under test.
+// Server is a server under test. The test fails if it leaves goroutines behind.
 type Server struct {
 	t        testing.TB
 	label    string      // of every goroutine that it starts
@@ -84,7 +84,8 @@ func (s *Server) check() {
 // that started it.
 func (s *Server) remainingStacks() string {
 	var all bytes.Buffer
-	if err := pprof.Lookup("goroutine").WriteTo(&all, 1); err != nil {
+	const textWithLabels = 1
+	if err := pprof.Lookup("goroutine").WriteTo(&all, textWithLabels); err != nil {
 		return err.Error()
 	}
 	var left []string

@@ -20,6 +20,9 @@ type History struct {
 	ops []porcupine.Operation
 }
 
+// neverAnswered is the return time of an operation without an answer.
+const neverAnswered = math.MaxInt64
+
 // Pending is an operation without an answer.
 type Pending struct {
 	history *History
@@ -32,7 +35,8 @@ func (h *History) now() int64 { return int64(time.Since(h.begun)) }
 
 // ask records a request that a client makes now.
 func (h *History) ask(client int, input any) *Pending {
-	return &Pending{history: h, op: porcupine.Operation{ClientId: client, Input: input, Call: h.now(), Return: math.MaxInt64}}
+	return &Pending{history: h,
+		op: porcupine.Operation{ClientId: client, Input: input, Call: h.now(), Return: neverAnswered}}
 }
 
 // answer records the answer, which has just arrived.
@@ -64,6 +68,7 @@ func (h *History) Len() int {
 func (h *History) Check(limit time.Duration) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	// Split the history here and not in porcupine, so that an error lists only the part that failed.
 	parts := [][]porcupine.Operation{h.ops}
 	whole := h.model
 	if h.model.Partition != nil {
@@ -90,7 +95,7 @@ func describe(ops []porcupine.Operation) string {
 	out := ""
 	for _, op := range ops[:min(len(ops), maxDescribed)] {
 		end := "…"
-		if op.Return != math.MaxInt64 {
+		if op.Return != neverAnswered {
 			end = fmt.Sprintf("%.3f", time.Duration(op.Return).Seconds())
 		}
 		out += fmt.Sprintf("\n%.3f to %s client %d: %+v → %v", time.Duration(op.Call).Seconds(), end, op.ClientId, op.Input, op.Output)

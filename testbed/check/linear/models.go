@@ -142,7 +142,7 @@ type Lock struct{ *History }
 
 type hold struct {
 	object, holder string
-	take           bool
+	take           bool // false: release
 }
 
 // NewLock returns an empty history. Nobody holds anything.
@@ -169,10 +169,11 @@ type Hold struct {
 // Take records that a client asks for an object. The function must be called when that is granted. A refusal
 // isn't recorded. Each holder's name may be used only once.
 func (l Lock) Take(client int, object, holder string) (granted func() *Hold) {
-	p := l.ask(client, hold{object, holder, true})
+	p := l.ask(client, hold{object: object, holder: holder, take: true})
 	return func() *Hold {
 		p.answer(nil)
-		return &Hold{lock: l, end: l.ask(client, hold{object, holder, false})}
+		// The release counts as requested from now on, until Releasing gives a later time.
+		return &Hold{lock: l, end: l.ask(client, hold{object: object, holder: holder, take: false})}
 	}
 }
 

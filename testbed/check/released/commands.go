@@ -24,7 +24,8 @@ func Commands(t *testing.T, file string, vars map[string]string, run func(args [
 			for i, w := range words {
 				words[i] = os.Expand(w, func(v string) string { return vars[v] })
 			}
-			if err := run(words[1:]); err != nil && unknown(err) {
+			args := words[1:] // without the program's name
+			if err := run(args); err != nil && unknown(err) {
 				t.Errorf("%s: %q no longer works: %v; people and scripts type it, so keep an alias", name, strings.TrimSpace(line), err)
 			}
 		}

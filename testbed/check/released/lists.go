@@ -15,7 +15,8 @@ var newRelease = flag.String("release", "", "write down what this release promis
 // folder contains the releases, relative to the tested package.
 const folder = "testdata/releases"
 
-// Lists contains the items of each subject.
+// Lists contains the items of each subject, such as "body.text=string" of "POST /api/v1/messages". In a file,
+// a subject has a line of its own, and its items follow on indented lines.
 type Lists map[string][]string
 
 // Hold reports everything that a release offered and today's program lacks. With the flag -release it first
@@ -80,7 +81,10 @@ func read(t *testing.T, name string) Lists {
 	for line := range strings.Lines(string(b)) {
 		if items := strings.Fields(line); strings.HasPrefix(line, " ") {
 			lists[subject] = append(lists[subject], items...)
-		} else if subject = strings.TrimSpace(line); subject != "" {
+			continue
+		}
+		subject = strings.TrimSpace(line)
+		if subject != "" {
 			lists[subject] = nil
 		}
 	}
@@ -93,9 +97,10 @@ func (l Lists) text() []byte {
 	var out strings.Builder
 	for _, subject := range slices.Sorted(maps.Keys(l)) {
 		out.WriteString(subject)
-		column := maxLineWidth
+		column := maxLineWidth // so that the first item begins a new line
 		for _, item := range slices.Compact(slices.Sorted(slices.Values(l[subject]))) {
-			if column += 1 + len(item); column > maxLineWidth {
+			column += 1 + len(item)
+			if column > maxLineWidth {
 				out.WriteString("\n ")
 				column = 2 + len(item)
 			}

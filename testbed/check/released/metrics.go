@@ -13,6 +13,8 @@ func Metrics(reg *prometheus.Registry) (list []string) {
 		reg.Describe(described)
 		close(described)
 	}()
+	// A Desc shows its name and labels only as text:
+	// Desc{fqName: "guantong_x", …, variableLabels: {a,b}} gives guantong_x{a,b}.
 	name := regexp.MustCompile(`fqName: "(guantong_\w+)".*variableLabels: (\{.*?\})`)
 	for d := range described {
 		if m := name.FindStringSubmatch(d.String()); m != nil {

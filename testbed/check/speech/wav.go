@@ -46,7 +46,7 @@ func ReadWAV(r io.Reader) (Sound, error) {
 			}
 		case "data":
 			return readData(br, size, channels, rate)
-		default:
+		default: // skip other chunks, which are padded to an even size
 			if _, err := io.CopyN(io.Discard, br, size+size%2); err != nil {
 				return Sound{}, fmt.Errorf("%w: %w", ErrWAV, err)
 			}
@@ -66,15 +66,17 @@ func readFormat(r io.Reader, size int64) (channels, rate int, err error) {
 	channels = int(binary.LittleEndian.Uint16(b[2:]))
 	rate = int(binary.LittleEndian.Uint32(b[4:]))
 	bits := binary.LittleEndian.Uint16(b[14:])
-	if (format != formatPCM && format != formatExtensible) || bits != 16 ||
-		channels < 1 || channels > 8 || rate < 1000 || rate > 384000 {
+	isPCM16 := (format == formatPCM || format == formatExtensible) && bits == 16
+	validChannels := channels >= 1 && channels <= 8
+	validRate := rate >= 1000 && rate <= 384000
+	if !isPCM16 || !validChannels || !validRate {
 		return 0, 0, ErrWAV
 	}
 	return channels, rate, nil
 }
 
 func readData(r io.Reader, size int64, channels, rate int) (Sound, error) {
-	if channels == 0 {
+	if channels == 0 { // no format chunk came before the data
 		return Sound{}, ErrWAV
 	}
 	if size == 0 || size > maxWAV {

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	clientsPerNode = 2               // of those that post, and of those that talk
+	clientsPerNode = 2               // this many post, and as many talk
 	attemptTimeout = 3 * time.Second // until another node is asked
 	retryPause     = 20 * time.Millisecond
 	pace           = 120 * time.Millisecond // average pause between two actions of a client
@@ -47,7 +47,8 @@ func (r *run) startClients(ctx context.Context, clients *sync.WaitGroup) {
 	}
 }
 
-// client is a simulated client of the site.
+// client is a simulated client of the site. It notes each request and its answer in one of the run's
+// histories (log, receipts, groups, floor), which are checked for linearizability at the end.
 type client struct {
 	run     *run
 	number  int
@@ -56,7 +57,7 @@ type client struct {
 	console *console // for a client that talks
 }
 
-func (c *client) id() (id fusion.ID) {
+func (c *client) newID() (id fusion.ID) {
 	for i := range id {
 		id[i] = byte(c.rand.Uint32())
 	}
@@ -81,25 +82,29 @@ func (c *client) retryUntilAnswered(ctx context.Context, ask func(context.Contex
 	}
 }
 
-func never(error) bool { return false }
+func neverFinal(error) bool { return false }
 
 // post sends a message.
 func (c *client) post(ctx context.Context) {
-	id := c.id()
+	id := c.newID()
 	m := wire.MessageRequest{To: []fusion.Number{c.run.unit}, Text: "演练 " + id.String(), Precedence: fusion.Routine}
 	var got state.Message
-	accepted := c.run.log.Append(c.number)
+	recordAnswer := c.run.log.Append(c.number)
 	err := c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) (err error) {
 		got, err = delivery.Post(ctx, api, id, m)
 		return err
-	}, never)
-	if err != nil || c.run.acked.Acknowledged(delivery.Entry{Kind: delivery.Message, ID: id.String(), Sum: m.Text, To: c.run.unit}) != nil {
+	}, neverFinal)
+	if err != nil {
+		return
+	}
+	entry := delivery.Entry{Kind: delivery.Message, ID: id.String(), Sum: m.Text, To: c.run.unit}
+	if c.run.acked.Acknowledged(entry) != nil {
 		return
 	}
 	if got.Seq == 0 {
 		return // accepted by this node alone; the site has not ordered it yet
 	}
-	accepted(got.Seq)
+	recordAnswer(got.Seq)
 	select {
 	case c.run.toSign <- id:
 	default:
@@ -116,13 +121,13 @@ func (c *client) sign(ctx context.Context) {
 	}
 	for _, to := range []state.ReceiptState{state.Delivered, state.Signed, state.Read} {
 		recordAnswer := c.run.receipts.Push(c.number, message.String(), int(to))
-		id := c.id()
+		id := c.newID()
 		var got state.Receipt
 		err := c.retryUntilAnswered(ctx, func(ctx context.Context, api *peer.API) error {
 			got = state.Receipt{}
 			return api.CallAs(ctx, id, http.MethodPost, "/messages/"+message.String()+"/receipts", map[string]any{"recipient": c.run.unit, "state": to}, &got)
-		}, never)
-		// 0: accepted by this node alone; the site has not ordered it yet.
+		}, neverFinal)
+		// The state is 0 if only this node has accepted the receipt: the site has not ordered it yet.
 		if err != nil || got.State == 0 {
 			const noAnswer = -1
 			recordAnswer(noAnswer)
@@ -145,11 +150,11 @@ func (c *client) edit(ctx context.Context) {
 			g = groups[i]
 		}
 		return err
-	}, never)
+	}, neverFinal)
 	if err != nil {
 		return
 	}
-	id, seen := c.id(), g.Name
+	id, seen := c.newID(), g.Name
 	g.Name = "g" + id.String()[:16]
 	swap := c.run.groups.Swap(c.number, number.String(), seen, g.Name)
 	stale := func(err error) bool { return refused(err, "revision_conflict") }

@@ -63,7 +63,7 @@ type Plan struct {
 type Means struct {
 	Apart  bool // nodes in namespaces of their own
 	Disks  bool // file systems of their own
-	Clocks bool // skew.Able
+	Clocks bool // their clocks can be set wrong (skew.Able)
 }
 
 // jumps are typical errors of clocks: after a correction, with an empty battery, in a wrong time zone.
@@ -87,7 +87,7 @@ func NewPlan(seed uint64, nodes int, m Means) *Plan {
 // Next returns the next fault.
 func (p *Plan) Next() Fault {
 	f := Fault{Kind: p.kinds[p.rand.IntN(len(p.kinds))], Node: p.rand.IntN(p.nodes)}
-	f.Other = (f.Node + 1 + p.rand.IntN(p.nodes-1)) % p.nodes
+	f.Other = (f.Node + 1 + p.rand.IntN(p.nodes-1)) % p.nodes // any node but f.Node
 	f.After = time.Duration(500+p.rand.IntN(2000)) * time.Millisecond
 	f.For = time.Duration(200+p.rand.IntN(3300)) * time.Millisecond
 	f.By = jumps[p.rand.IntN(len(jumps))]
@@ -122,7 +122,8 @@ func (f Fault) begin(ctx context.Context, s *site.Site, n *site.Node) error {
 	case Hang:
 		return n.Hang()
 	case Starve:
-		return n.Starve(1 << 20)
+		const octetsLeftFree = 1 << 20
+		return n.Starve(octetsLeftFree)
 	case Jump:
 		return n.Jump(f.By)
 	}
@@ -144,7 +145,7 @@ func (f Fault) end(ctx context.Context, s *site.Site, n *site.Node) error {
 	case Hang:
 		return n.Thaw()
 	case Starve:
-		return n.Feed()
+		return n.Feed() // frees the disk's space
 	case Jump:
 		return n.Jump(0)
 	}

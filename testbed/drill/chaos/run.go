@@ -42,11 +42,17 @@ type Result struct {
 	Doubles  []linear.Double // cases in which two clients had the floor of one group
 }
 
-// checkTimeout is the time limit of porcupine for one history.
+// checkTimeout is the time limit for checking that one history of requests and answers is linearizable.
 const checkTimeout = time.Minute
 
 // convergeTimeout is how long the nodes may take to agree again after a fault.
 const convergeTimeout = 40 * time.Second
+
+// By how many applied log entries the nodes may differ when site.Site.Even waits for them to agree.
+const (
+	lagUnderLoad = 64
+	noLag        = 0
+)
 
 // run is the state of a run.
 type run struct {
@@ -54,12 +60,13 @@ type run struct {
 	site *site.Site
 	unit fusion.Number // the sender and recipient of all messages
 
+	// The histories of the clients' requests and answers; log is that of the messages.
 	log      linear.Log
 	groups   linear.Register
 	receipts linear.Ratchet
 	floor    linear.Lock
-	faulty   faultyNodes
 
+	faulty        faultyNodes
 	acked         *delivery.Ledger
 	toSign        chan fusion.ID // acknowledged messages that are to be signed
 	suspectGrants atomic.Int64
@@ -113,7 +120,7 @@ func (r *run) injectFaults(ctx context.Context, out *Result) error {
 		healed := time.Now()
 		if err == nil {
 			convergeCtx, cancel := context.WithTimeout(ctx, convergeTimeout)
-			err = r.site.Even(convergeCtx, 64)
+			err = r.site.Even(convergeCtx, lagUnderLoad)
 			cancel()
 		}
 		endFault()
@@ -131,7 +138,7 @@ func (r *run) judge(ctx context.Context, out *Result) error {
 	if err := r.site.Await(drained, "what nodes have held to be in the record", r.site.Drained); err != nil {
 		return err
 	}
-	if err := r.site.Even(ctx, 0); err != nil {
+	if err := r.site.Even(ctx, noLag); err != nil {
 		return err
 	}
 	out.Messages, out.Edits, out.Receipts = r.acked.Count(delivery.Message), r.groups.Len(), r.receipts.Len()
@@ -149,8 +156,10 @@ func (r *run) judge(ctx context.Context, out *Result) error {
 		}
 	}
 	out.Doubles = r.floor.Doubles()
-	out.Order, out.Swaps, out.Pushes, out.Floor =
-		r.log.Check(checkTimeout), r.groups.Check(checkTimeout), r.receipts.Check(checkTimeout), r.floor.Check(checkTimeout)
+	out.Order = r.log.Check(checkTimeout)
+	out.Swaps = r.groups.Check(checkTimeout)
+	out.Pushes = r.receipts.Check(checkTimeout)
+	out.Floor = r.floor.Check(checkTimeout)
 	return nil
 }
 

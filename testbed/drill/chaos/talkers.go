@@ -35,7 +35,8 @@ func (c *client) openConsole(ctx context.Context) (*console, error) {
 	api.SetToken(n.Admin().Token())
 	s := &console{floor: make(chan talk.Indication, 256)}
 	var err error
-	s.session, err = api.Open(ctx, -1, sdk.Handler{Floor: func(i talk.Indication) {
+	const onlyNewEvents, notAsMonitor = -1, false
+	s.session, err = api.Open(ctx, onlyNewEvents, sdk.Handler{Floor: func(i talk.Indication) {
 		select {
 		case s.floor <- i:
 		default: // a client that is so slow loses its press
@@ -44,7 +45,7 @@ func (c *client) openConsole(ctx context.Context) (*console, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.session.Join(ctx, talkGroup, false); err != nil {
+	if _, err := s.session.Join(ctx, talkGroup, notAsMonitor); err != nil {
 		_ = s.session.Close() // the error of Join is the interesting one
 		return nil, err
 	}
@@ -68,8 +69,9 @@ func (c *client) talk(ctx context.Context) {
 
 // press takes the floor once. It returns false when the session is over.
 func (c *client) press(ctx context.Context) bool {
-	request := c.id()
-	granted := c.run.floor.Take(c.number, talkGroup.String(), request.String())
+	request := c.newID()
+	// The history of the floor is checked at the end for two holders at once.
+	recordGrant := c.run.floor.Take(c.number, talkGroup.String(), request.String())
 	pressCtx, cancel := context.WithTimeout(ctx, floorTimeout)
 	defer cancel()
 	if _, err := c.console.session.Press(pressCtx, sdk.Press{Talks: []fusion.Talk{talkGroup}, Request: request}); err != nil {
@@ -80,7 +82,7 @@ func (c *client) press(ctx context.Context) bool {
 		case i := <-c.console.floor:
 			switch {
 			case i.Request == request && i.Kind == talk.Granted:
-				return c.holdFloor(ctx, granted)
+				return c.holdFloor(ctx, recordGrant)
 			case i.Request == request && i.Kind == talk.Denied:
 				return true
 			}
@@ -95,8 +97,8 @@ func (c *client) press(ctx context.Context) bool {
 }
 
 // holdFloor keeps the floor for a moment. If the node has a fault, or just had one, the grant is counted
-// separately, because the node may have been isolated. If a fault begins while the floor is held, only the
-// site knows how long that was.
+// separately, because the node may have been isolated. If a fault begins while the floor is held, the end
+// of the hold is recorded as unknown (Lost). It returns false when the session is over.
 func (c *client) holdFloor(ctx context.Context, recordGrant func() *linear.Hold) bool {
 	node, begun := c.number%len(c.run.site.Nodes), time.Now()
 	if c.run.faulty.hadFaultSince(node, begun) {

@@ -23,7 +23,7 @@ const (
 	beepGap = 3
 )
 
-// SignalPitch is the index of an order's signal tone, which sounds at this pitch half of the time.
+// SignalPitch is the index in beepPitches of an order's signal tone, which has this pitch half of the time.
 const SignalPitch = 8
 
 // beepPitches are the pitches of the talkers, in Hz.
@@ -96,6 +96,7 @@ func (e *Ear) Take(pcm []int16, rate int) {
 	}
 }
 
+// IsAudible reports whether sound is louder than -35 dBm0.
 func IsAudible(pcm []int16) bool { return tone.Level(pcm) > -35 }
 
 // Sounded returns for how long the ear has heard anything.
@@ -125,14 +126,16 @@ func powerShare(pcm []int16, hz float64, rate int) float64 {
 func (e *Ear) Count(talker int, since time.Time) (n int, first time.Time) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	run, quiet := 0, beepGap
+	const minBeepFrames = 2
+	run, quiet := 0, beepGap // frames of the present beep, and frames in a row without the pitch
 	var began time.Time
 	for _, m := range e.heard {
 		if m.at.Before(since) {
 			continue
 		}
 		if m.talker != talker {
-			if quiet++; quiet == beepGap {
+			quiet++
+			if quiet == beepGap {
 				run = 0
 			}
 			continue
@@ -140,8 +143,10 @@ func (e *Ear) Count(talker int, since time.Time) (n int, first time.Time) {
 		if run == 0 {
 			began = m.at
 		}
-		if run, quiet = run+1, 0; run == 2 {
-			if n++; n == 1 {
+		run, quiet = run+1, 0
+		if run == minBeepFrames {
+			n++
+			if n == 1 {
 				first = began
 			}
 		}

@@ -41,6 +41,13 @@ type Console struct {
 	kept   [][]byte // payloads that were heard; nil: not recorded
 }
 
+// Arguments for the Go client.
+const (
+	noSecondFactor = ""
+	onlyNewEvents  = -1
+	notAsMonitor   = false
+)
+
 // arrival is a received packet.
 type arrival struct {
 	index int // index among the talker's packets; negative: not one of them
@@ -100,11 +107,11 @@ func openConsole(ctx, life context.Context, n *site.Node, group fusion.Number,
 		return nil, "", err
 	}
 	client := sdk.New("https://"+n.HTTP, sdk.Options{TLS: trust})
-	if _, err := client.Login(ctx, a.User, a.Password, ""); err != nil {
+	if _, err := client.Login(ctx, a.User, a.Password, noSecondFactor); err != nil {
 		return nil, "", fmt.Errorf("console at %s: %w", n.ID, err)
 	}
 	up := make(chan bool, 16)
-	c.Roamer = client.Roam(sdk.RoamConfig{After: -1,
+	c.Roamer = client.Roam(sdk.RoamConfig{After: onlyNewEvents,
 		Moved: func(m sdk.Move) {
 			c.note("at %s after %v (%v)", m.Node, m.Took.Round(time.Millisecond), m.Why)
 			Offer(c.moves, m)
@@ -141,7 +148,7 @@ func (c *Console) Events() string {
 	return strings.Join(c.events, "; ")
 }
 
-// Offer sends a value without blocking. Its channels are large enough for all that is read.
+// Offer sends a value without blocking. If the channel is full, the value is dropped.
 func Offer[T any](ch chan<- T, v T) {
 	select {
 	case ch <- v:
@@ -149,7 +156,8 @@ func Offer[T any](ch chan<- T, v T) {
 	}
 }
 
-// awaitReady waits until the console has connected, joined its group and got media, and knows all nodes.
+// awaitReady waits until the console has connected, joined its group and got media, and knows its site's
+// nodes, or at least three of them.
 func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusion.Number, up <-chan bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -158,7 +166,7 @@ func (c *Console) awaitReady(ctx context.Context, client *sdk.Client, group fusi
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if _, err := c.Roamer.Join(ctx, fusion.GroupTalk(group), false); err != nil {
+	if _, err := c.Roamer.Join(ctx, fusion.GroupTalk(group), notAsMonitor); err != nil {
 		return err
 	}
 	for connected := false; !connected; {
@@ -316,7 +324,7 @@ const FrameTime = 20 * time.Millisecond
 // frameTicks is FrameTime in units of the RTP timestamp, at 48 kHz.
 const frameTicks = 960
 
-// Ways returns how long each packet took, in ms.
+// Ways returns how long each packet took from its sending until it was heard, in ms.
 func (c *Console) Ways(sent []time.Time) (out []float64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -328,6 +336,7 @@ func (c *Console) Ways(sent []time.Time) (out []float64) {
 	return out
 }
 
+// Count returns how many packets were heard.
 func (c *Console) Count() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -352,7 +361,9 @@ func (c *Console) First(from time.Time) (time.Duration, bool) {
 func (c *Console) Lateness(sent []time.Time) (out []float64, missing int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	first := uint32(0) // timestamp of the first packet that was sent
+	// Find the timestamp of the first packet sent, by counting back from the first one that is recognised. If
+	// none is, assume that the first packet heard was the first one sent.
+	first := uint32(0)
 	for i, h := range c.heard {
 		if i == 0 || h.index >= 0 {
 			first = h.stamp - uint32(max(h.index, 0))*frameTicks

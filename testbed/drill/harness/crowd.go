@@ -15,7 +15,7 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// Crowd is an ear that can tell several talkers apart who beep at once.
+// Crowd is a listener that can tell up to eight talkers apart who beep at once, each at a pitch of its own.
 type Crowd struct {
 	mu    sync.Mutex
 	heard [8][]time.Time // when each talker's pitch was in a frame of 20 ms
@@ -32,7 +32,7 @@ func (e *Crowd) Take(pcm []int16, rate int) {
 
 // pitches returns the talkers whose pitch has a good part of the power.
 func pitches(pcm []int16, rate int) (out []int) {
-	if tone.Level(pcm) < -40 {
+	if tone.Level(pcm) < -40 { // dBm0
 		return nil
 	}
 	for n := range 8 {
@@ -72,14 +72,14 @@ func InSound(s speech.Sound) (ms [8]float64) {
 // Beeper is a telephone that beeps all the time, and is muted while it should be silent.
 type Beeper struct {
 	Name  string
-	Pitch int
+	Pitch int // index of its pitch
 	Unit  fusion.Number
 	Phone *peer.Baresip
 	mark  Mark
 	Mute  bool
 }
 
-// NewBeeper starts a telephone that answers every call.
+// NewBeeper starts a telephone that answers every call, and beeps at the pitch of talker n.
 func (d *Drill) NewBeeper(ctx context.Context, s *peer.Server, name string, n int, unit fusion.Number,
 	a peer.Account) (*Beeper, error) {
 	dir := filepath.Join(d.Dir, name)

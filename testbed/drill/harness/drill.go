@@ -35,7 +35,7 @@ type Drill struct {
 	outMu        sync.Mutex // guards out and the page's events
 	cancelLife   context.CancelFunc
 	cleanups     []func() // see AtEnd
-	fieldProgram string   // the field terminal's; empty until it is built
+	fieldProgram string   // path of the field terminal's program; empty until it is built
 }
 
 // NewDrill returns a drill that prints its progress to out. It takes checks and figures at once, but starts
@@ -46,7 +46,9 @@ func NewDrill(out io.Writer) *Drill {
 
 // open prepares a run after the flags were read.
 func (d *Drill) open(ctx context.Context, s Scenario) error {
-	d.Rand, d.begun, d.Dir = rand.New(rand.NewPCG(d.Seed, 2)), time.Now(), d.keep
+	d.Rand = rand.New(rand.NewPCG(d.Seed, 2))
+	d.begun = time.Now()
+	d.Dir = d.keep // the folder of the flag -keep; if it is empty, a temporary one is used
 	d.Report = Report{Name: s.Name, Seed: d.Seed, Figures: map[string]float64{},
 		Page: page.Page{Began: d.begun, Ran: strings.TrimPrefix(machine(), "on ")}}
 	var err error
@@ -152,7 +154,7 @@ func (d *Drill) Launch(ctx context.Context, s *peer.Server, args ...string) erro
 	if err := s.Start(ctx, d.Life, args...); err != nil {
 		return err
 	}
-	d.AtEnd(func() { _ = s.Stop(10 * time.Second) }) // the drills power-cut and rolling check how a server stops
+	d.AtEnd(func() { _ = s.Stop(10 * time.Second) }) // other drills check how a server stops
 	return nil
 }
 

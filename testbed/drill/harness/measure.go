@@ -30,6 +30,7 @@ func CPUTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
+// Metric returns the value of a server's metric. The name is given without the prefix "guantong_".
 func Metric(ctx context.Context, api *peer.API, name string) (float64, error) {
 	raw, err := api.Raw(ctx, http.MethodGet, "/metrics", nil, nil)
 	if err != nil {
@@ -71,7 +72,7 @@ func Profile(ctx context.Context, s *peer.Server, what string) ([]byte, error) {
 }
 
 // BundleSample returns a bundle with 100 octets of text between the two sites with the highest numbers. Its
-// lifetime is that of a flash message.
+// lifetime is 72 hours, as for a message of the precedence flash.
 func BundleSample(now time.Time) *bundle.Bundle {
 	site := uint32(fusion.MaxSite)
 	return bundle.New(bundle.Primary{

@@ -83,7 +83,7 @@ func (t *Terminal) AwaitLive(ctx context.Context, want bool) error {
 	return nil
 }
 
-// PressResult is the result of a press.
+// PressResult is the terminal's answer when its talk key is released, and whether it had the floor.
 type PressResult struct {
 	Granted bool    `json:"-"`
 	Seconds float64 `json:"seconds"`
@@ -111,15 +111,20 @@ func (t *Terminal) Speak(ctx context.Context, group fusion.Number) (out PressRes
 
 // HumIn returns how many seconds of a recording contain the hum. It tests each 100 ms.
 func HumIn(name string) (float64, error) {
-	const rate, minRMS = 16000, 100 // in Hz; amplitude (RMS)
+	const (
+		rate         = 16000 // Hz
+		chunkSamples = rate / 10
+		minRMS       = 100 // amplitude
+	)
 	raw, err := os.ReadFile(name)
 	found := 0
-	for pcm := range slices.Chunk(Samples(raw), rate/10) {
+	for pcm := range slices.Chunk(Samples(raw), chunkSamples) {
 		power := 0.0
 		for _, v := range pcm {
 			power += float64(v) * float64(v)
 		}
-		if len(pcm) == rate/10 && power > rate/10*minRMS*minRMS && powerShare(pcm, humPitch, rate) > 0.5 {
+		loud := power > chunkSamples*minRMS*minRMS
+		if len(pcm) == chunkSamples && loud && powerShare(pcm, humPitch, rate) > 0.5 {
 			found++
 		}
 	}

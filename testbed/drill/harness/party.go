@@ -64,7 +64,7 @@ func NewDesk(ctx context.Context, s *peer.Server, a peer.Account, group fusion.N
 	if d.Desk, err = OpenDesk(ctx, s, a, DecodeFor(e.Take), sdk.Handler{Floor: d.onFloor, Event: onEvent}); err != nil {
 		return nil, err
 	}
-	_, err = d.Session.Join(ctx, d.Group, false)
+	_, err = d.Session.Join(ctx, d.Group, notAsMonitor)
 	return d, err
 }
 
@@ -78,8 +78,8 @@ func OpenDesk(ctx context.Context, s *peer.Server, a peer.Account, receive func(
 	return federation.OpenDesk(ctx, client, receive, h)
 }
 
-// DecodeFor returns a receiver that decodes each slot of a console, and passes the sound on in frames of 20
-// ms.
+// DecodeFor returns a receiver that decodes each slot (audio track) of a console, and passes the sound on in
+// frames of 20 ms.
 func DecodeFor(take func(pcm []int16, rate int)) func(media.Packet) {
 	decoders := make(map[int]codec.Decoder)
 	return func(p media.Packet) {
@@ -96,7 +96,7 @@ func DecodeFor(take func(pcm []int16, rate int)) func(media.Packet) {
 // LogInByClient logs a person in by the Go client.
 func LogInByClient(ctx context.Context, s *peer.Server, a peer.Account) (*sdk.Client, error) {
 	c := sdk.New("https://"+s.HTTP, sdk.Options{TLS: peer.Pinned(s.Trust)})
-	_, err := c.Login(ctx, a.User, a.Password, "")
+	_, err := c.Login(ctx, a.User, a.Password, noSecondFactor)
 	return c, err
 }
 
@@ -185,7 +185,7 @@ func newTrunkedParty(ctx context.Context, name string, n int, book *trunked.Code
 	return p
 }
 
-// follow passes everything that the radios hear to an ear.
+// follow passes everything that the radios hear to an ear. The codebook stands in for DMR's vocoder.
 func follow(ctx context.Context, radios *trunked.Radios, book *trunked.Codebook, e *Ear) {
 	call, frame := 0, 0
 	for Pause(ctx, ListenFrame) == nil {
@@ -196,7 +196,7 @@ func follow(ctx context.Context, radios *trunked.Radios, book *trunked.Codebook,
 					e.Take(pcm[:], 8000)
 				}
 			}
-			if call == len(all)-1 {
+			if call == len(all)-1 { // the last call may get more frames
 				break
 			}
 			call, frame = call+1, 0
@@ -214,7 +214,7 @@ type AnalogueRadio struct {
 	inputMu  sync.Mutex // held while writing to the radio's input
 }
 
-// NewAnalogueRadio starts one, and listens to its sound while it transmits.
+// NewAnalogueRadio starts a radio that beeps at pitch n, and listens to its sound while it transmits.
 func NewAnalogueRadio(ctx context.Context, dir string, n int) (*AnalogueRadio, error) {
 	r := &AnalogueRadio{Party: &Party{Name: "analogue", Pitch: n, Ear: &Ear{}}, From: filepath.Join(dir, "heard"),
 		To: filepath.Join(dir, "sent")}

@@ -25,12 +25,12 @@ type RadioDrill struct {
 	Drill   *Drill
 	Server  *peer.Server
 	Admin   *peer.API
-	Command fusion.Number
+	Command fusion.Number   // the command post's group
 	groups  []fusion.Number // one for each radio system, in the radios' order
 	Post    *DeskParty      // the chief's console
 	Deputy  *DeskParty
-	All     []*Party // chief, deputy, telephone, then the radios
-	Faults  map[string]func() []string
+	All     []*Party                   // chief, deputy, telephone, then the radios
+	Faults  map[string]func() []string // by simulated device: the faults that it has noticed
 
 	Config  peer.ServerConfig          // what the server has besides the radios
 	Texting bool                       // the DMR radios get the groups' messages too
@@ -41,6 +41,17 @@ type RadioDrill struct {
 const (
 	yantanID, yantanSecret = 4600101, "yantan-secret"
 	masterID, masterSecret = 4600202, "master-secret"
+)
+
+// Each party beeps at a pitch of its own, so that listeners can tell whom they hear. These are the indexes.
+const (
+	chiefPitch = iota
+	_          // the deputy's
+	telephonePitch
+	repeaterPitch
+	masterPitch
+	modemPitch
+	analoguePitch
 )
 
 // NewRadioDrill prepares a group for each radio system. The command post's group is given.
@@ -98,7 +109,7 @@ func (b *RadioDrill) People(ctx context.Context) error {
 		p.Say = (*desks[i]).Say(i)
 		b.All = append(b.All, p)
 	}
-	phone, err := NewPhoneParty(ctx, b.Server, b.Server.Phones[0], b.Command, 2)
+	phone, err := NewPhoneParty(ctx, b.Server, b.Server.Phones[0], b.Command, telephonePitch)
 	if err != nil {
 		return fmt.Errorf("telephone: %w", err)
 	}
@@ -130,7 +141,7 @@ func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (confi
 	modem := trunked.NewModem(trunked.ModemConfig{Protocol: 1, Version: "MMDVM 20210617 14.7456MHz ADF7021"})
 	go func() { _ = modem.Serve(port) }() // ends when the port is closed
 	d.AtEnd(func() { _ = port.Close() })
-	analogue, err := NewAnalogueRadio(d.Life, dir, 6)
+	analogue, err := NewAnalogueRadio(d.Life, dir, analoguePitch)
 	if err != nil {
 		return "", nil, err
 	}
@@ -161,7 +172,11 @@ func (b *RadioDrill) radios(d *Drill, dir string, book *trunked.Codebook) (confi
   vocoders:%s
 analogue:
   - {name: analogue, groups: [%d], record: ["file:%s"], play: ["file:%s"], key: "rig:%s", squelch: level, lead: 100ms}
-`, listenAddress, yantanID, dir+"/yantan", slot(b.groups[0]), masterID, master.Addr(), dir+"/master", slot(b.groups[1]), port.Name, slot(b.groups[2]), strings.Join(vocoders, ""),
+`, listenAddress,
+		yantanID, dir+"/yantan", slot(b.groups[0]),
+		masterID, master.Addr(), dir+"/master", slot(b.groups[1]),
+		port.Name, slot(b.groups[2]),
+		strings.Join(vocoders, ""),
 		b.groups[3], analogue.From, analogue.To, analogue.Rigctld)
 	return config, func(ctx context.Context) ([]*Party, error) {
 		repeater, err := trunked.StartRepeater(ctx, trunked.RepeaterConfig{Master: listenAddress, ID: yantanID, Password: yantanSecret})
@@ -173,12 +188,12 @@ analogue:
 		b.Trunked = map[string]*trunked.Radios{"yantan": repeater.Radios, "county": master.Radios,
 			"modem": modem.Radios}
 		call := func(radio uint32) dmr.Call { return dmr.Call{Source: radio, Destination: 1001} }
-		modemParty := newTrunkedParty(d.Life, "MMDVM modem", 5, book, modem.Radios, call(13001),
+		modemParty := newTrunkedParty(d.Life, "MMDVM modem", modemPitch, book, modem.Radios, call(13001),
 			func(_ context.Context, s trunked.Speech) error { return modem.Talk(s) })
-		modemParty.Sent = true
+		modemParty.Sent = true // it hears itself retransmitted
 		return []*Party{
-			newTrunkedParty(d.Life, "DMR repeater", 3, book, repeater.Radios, call(11001), repeater.Talk),
-			newTrunkedParty(d.Life, "DMR master", 4, book, master.Radios, call(12001), master.Talk),
+			newTrunkedParty(d.Life, "DMR repeater", repeaterPitch, book, repeater.Radios, call(11001), repeater.Talk),
+			newTrunkedParty(d.Life, "DMR master", masterPitch, book, master.Radios, call(12001), master.Talk),
 			modemParty,
 			analogue.Party,
 		}, nil
@@ -211,12 +226,14 @@ func (b *RadioDrill) Patched(ctx context.Context, d *Drill) error {
 	last := time.Duration(-1) // when the last party first heard the beeps; negative while one hasn't
 	for last < 0 && time.Since(began) < 30*time.Second {
 		since := time.Now()
-		if err := errors.Join(b.All[0].Say(ctx, 3, false), Pause(ctx, time.Second)); err != nil {
+		const beeps, emergency = 3, false
+		chief := b.All[0]
+		if err := errors.Join(chief.Say(ctx, beeps, emergency), Pause(ctx, time.Second)); err != nil {
 			return err
 		}
 		last = 0
 		for _, p := range b.All[1:] {
-			n, first := p.Ear.Count(0, since)
+			n, first := p.Ear.Count(chiefPitch, since)
 			if n == 0 {
 				last = -1
 				break

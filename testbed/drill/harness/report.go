@@ -77,8 +77,10 @@ func (d *Drill) writePage(to string) error {
 		return nil
 	}
 	p, labels := &d.Report.Page, story.Figures()
-	p.Name, p.Seed, p.Passed, p.Took = d.Report.Name, d.Report.Seed, d.Report.Passed, time.Since(p.Began)
-	for i := range p.Events { // earlier events belong to the preparations
+	p.Name, p.Seed, p.Passed = d.Report.Name, d.Report.Seed, d.Report.Passed
+	p.Took = time.Since(p.Began)
+	// Count the events' times from p.Began. Earlier ones belong to the preparations and get negative times.
+	for i := range p.Events {
 		p.Events[i].At -= p.Began.Sub(d.begun)
 	}
 	for _, c := range d.Report.Checks {

@@ -59,6 +59,7 @@ func Plain(f func(ctx context.Context, d *Drill) error) func(*Drill, *flag.FlagS
 var ErrUsage = errors.New("usage: guantong-drill list | run NAME | bench NAME [flags] | visit HOST:PORT USER; see " +
 	"guantong-drill run NAME -h")
 
+// RunScenario plays a scenario with its flags, writes the reports, and returns whether all checks passed.
 func RunScenario(ctx context.Context, s Scenario, args []string, out, errOut io.Writer) (bool, error) {
 	d := NewDrill(errOut)
 	play, err := parse(s, d, args)
@@ -66,8 +67,7 @@ func RunScenario(ctx context.Context, s Scenario, args []string, out, errOut io.
 		return false, err
 	}
 	// As root, start again inside the namespaces that the scenario needs, unless this process has them.
-	if os.Geteuid() == 0 && (s.Needs == OwnMounts && os.Getenv(HasMounts) == "" ||
-		s.Needs == OwnNetwork && !site.Unshared()) {
+	if os.Geteuid() == 0 && lacksNamespaces(s.Needs) {
 		return rerun(ctx, s.Needs == OwnNetwork, out, errOut)
 	}
 	fmt.Fprintln(errOut, machine())
@@ -83,6 +83,16 @@ func RunScenario(ctx context.Context, s Scenario, args []string, out, errOut io.
 	}
 	d.Report.summary(errOut)
 	return d.Report.Passed, nil
+}
+
+func lacksNamespaces(needs Needs) bool {
+	switch needs {
+	case OwnMounts:
+		return os.Getenv(HasMounts) == ""
+	case OwnNetwork:
+		return !site.Unshared()
+	}
+	return false
 }
 
 // parse reads the flags into d, and returns what to run.

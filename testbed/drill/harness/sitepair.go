@@ -21,21 +21,22 @@ import (
 )
 
 // SitePair is two sites that know each other, with one link between them. The first site's first group is
-// shared with the second.
+// shared with the second. In its methods, i is an index into Sites: 0 or 1.
 type SitePair struct {
 	All     *federation.Federation
 	Sites   [2]*site.Site
-	Numbers [2]fusion.Site // the sites' numbers; 0: 1 and 2
+	Numbers [2]fusion.Site // the sites' numbers; if unset, they are 1 and 2
 	Wire    *link.Link
 	Group   fusion.Number
 }
 
 // StartTwo starts two sites with a link by a bearer, in a folder of this name. They are enrolled with each
-// other by their cards, as two operators would do it. The first one dials.
+// other as two operators would do it. The first, the province (省), dials the county (县).
 func (d *Drill) StartTwo(ctx context.Context, up, down link.Shape, nodes [2]int, folder,
 	bearer string) (*SitePair, error) {
 	return d.StartSites(ctx, folder, federation.Config{Places: []federation.Place{
-		{Number: 1, Name: "省", Nodes: nodes[0], Up: up.Rate, Down: down.Rate}, {Number: 2, Name: "县", Nodes: nodes[1], Up: down.Rate, Down: up.Rate},
+		{Number: 1, Name: "省", Nodes: nodes[0], Up: up.Rate, Down: down.Rate},
+		{Number: 2, Name: "县", Nodes: nodes[1], Up: down.Rate, Down: up.Rate},
 	}, Ties: []federation.Tie{{Name: TieName, From: 1, To: 2, Bearer: bearer, Up: up, Down: down}}})
 }
 
@@ -53,6 +54,7 @@ func (d *Drill) StartSites(ctx context.Context, folder string, c federation.Conf
 	for n, s := range all.Sites {
 		d.KeepLogs(fmt.Sprint(folder, "-", n), s)
 	}
+	// all.Sites is indexed by site number.
 	u = &SitePair{All: all, Sites: [2]*site.Site{all.Sites[1], all.Sites[2]}, Wire: all.Links[TieName], Group: Local(1)}
 	return u, all.Share(ctx, u.Group, []fusion.Site{2})
 }
@@ -92,7 +94,7 @@ func (u *SitePair) Settled(ctx context.Context) error {
 	})
 }
 
-// Send writes a message at site i, and enters it in the ledger.
+// Send writes a message at site i, and enters it in the drill's list of acknowledged messages.
 func (u *SitePair) Send(ctx context.Context, l *delivery.Ledger, i int, text string,
 	p fusion.Precedence) (state.Message, error) {
 	return l.Send(ctx, wire.MessageRequest{To: []fusion.Number{u.Group}, Text: text, Precedence: p},
@@ -102,7 +104,8 @@ func (u *SitePair) Send(ctx context.Context, l *delivery.Ledger, i int, text str
 // Received returns a site's messages by ID, and those that appear more than once.
 func (u *SitePair) Received(ctx context.Context,
 	i int) (all map[fusion.ID]state.Message, twice []state.Message, err error) {
-	return delivery.Received(ctx, u.Sites[i].Nodes[0].Admin(), 0)
+	const anyRecipient = 0
+	return delivery.Received(ctx, u.Sites[i].Nodes[0].Admin(), anyRecipient)
 }
 
 // Bursts returns the bursts of a site by ID.

@@ -15,15 +15,15 @@ import (
 	"github.com/guantong-net/guantong/testbed/rig/site"
 )
 
-// TwoSiteTalk is two sites with their people.
+// TwoSiteTalk is two sites with their people. Its arrays have an entry for each site, and i indexes them.
 type TwoSiteTalk struct {
 	Drill  *Drill
 	Pair   *SitePair
 	Link   SiteLink
-	Frames [][]byte
-	Known  map[string]int
+	Frames [][]byte       // the talkers' Opus packets
+	Known  map[string]int // the index in Frames of each packet, by its content
 	Talker [2]*Console
-	Ear    [2]*Console
+	Ear    [2]*Console // the listeners
 	Phones [2]*telephones.Handset
 	Bursts []fusion.ID // heard live at both sites
 	Notes  map[fusion.ID]string
@@ -53,17 +53,26 @@ func (d *Drill) NewTwoSiteTalk(ctx context.Context, u *SitePair, r SiteLink) (*T
 // first.
 func (s *TwoSiteTalk) connectPeople(ctx context.Context, i int, x *site.Site) error {
 	first, last := x.Nodes[0], x.Nodes[len(x.Nodes)-1]
-	for k, name := range []string{"talker", "listener"} {
-		a, err := AddUser(ctx, first.Server, first.Admin(), name, fusion.NewNumber(s.Pair.number(i), uint16(121+k)),
+	people := []struct {
+		name     string
+		local    uint16
+		node     *site.Node
+		consoles *[2]*Console
+	}{
+		{"talker", 121, last, &s.Talker},
+		{"listener", 122, first, &s.Ear},
+	}
+	for _, p := range people {
+		a, err := AddUser(ctx, first.Server, first.Admin(), p.name, fusion.NewNumber(s.Pair.number(i), p.local),
 			fusion.UnitRole)
 		if err != nil {
 			return err
 		}
-		c, err := s.console(ctx, []*site.Node{last, first}[k], a)
+		c, err := s.console(ctx, p.node, a)
 		if err != nil {
 			return err
 		}
-		[]*[2]*Console{&s.Talker, &s.Ear}[k][i] = c // sets s.Talker[i] or s.Ear[i]
+		p.consoles[i] = c
 	}
 	a, err := AddPhone(ctx, first.Admin(), "值班电话", fusion.NewNumber(s.Pair.number(i), 811))
 	if err != nil {
@@ -109,7 +118,10 @@ func (s *TwoSiteTalk) AwaitLive(ctx context.Context) error {
 			live := false
 			for _, n := range s.Pair.Sites[i].Nodes { // only the node with the link reports it
 				list, err := s.Pair.statesAt(ctx, i, n)
-				live = live || err == nil && len(list) == 1 && list[0].Live && list[0].LiveGroups > 0
+				answered := err == nil && len(list) == 1
+				if answered && list[0].Live && list[0].LiveGroups > 0 {
+					live = true
+				}
 			}
 			if !live {
 				return false
@@ -128,7 +140,8 @@ func (s *TwoSiteTalk) Ask(ctx context.Context, i int, emergency bool,
 
 // Press has the talker of a site get the floor. It waits in the queue if there is one.
 func (s *TwoSiteTalk) Press(ctx context.Context, i int) error {
-	_, _, err := s.Ask(ctx, i, false, talk.Granted)
+	const emergency = false
+	_, _, err := s.Ask(ctx, i, emergency, talk.Granted)
 	return err
 }
 
@@ -158,6 +171,7 @@ func (s *TwoSiteTalk) Release(ctx context.Context) error {
 	return errors.Join(s.Talker[0].Roamer.Release(ctx), s.Talker[1].Roamer.Release(ctx))
 }
 
+// Listen has all consoles forget what they have heard, and note the packets that arrive from now on.
 func (s *TwoSiteTalk) Listen() {
 	for i := range 2 {
 		s.Talker[i].ListenFor(s.Known)

@@ -13,13 +13,17 @@ import (
 	"github.com/guantong-net/guantong/testbed/peer"
 )
 
-// Timing collects the measurements of the drill one-site.
+// A Station is a person at a browser (Page is set) or at a telephone (Phone is set). A browser's microphone
+// repeats one sentence for ever, so a talker presses the key just before the sentence comes round again.
+// Moments are in ms of the monotonic clock.
+
+// Timing collects the measurements of the drill "one-site".
 type Timing struct {
 	Access, Mouth, Late []float64 // in ms: from key to grant, from mouth to ear, and for a late entry
 	// Ms from the key until the talker may speak and the far end shows the talker.
 	farEnd         []float64
-	clipped        float64
-	STOI, spectral float64 // the lowest values
+	clipped        float64 // the most ms that were cut from either end of a sentence
+	STOI, spectral float64 // the lowest intelligibility and spectral similarity; 1 is best
 	heard          int     // recordings that were checked
 }
 
@@ -136,7 +140,8 @@ func (d *Drill) SayTo(ctx context.Context, where string, talker *Station, hearer
 		}
 		spoken.verdict = hearing.Compare(talker.Says, spoken.mic.Sound, hearing.Wide())
 		if pressed > 0 && spoken.verdict.Heard() {
-			spoken.early = max(0, pressed+min(talker.Lead, AccessLimit)-spoken.mic.At(spoken.verdict.Start))
+			mustBeHeardFrom := pressed + min(talker.Lead, AccessLimit)
+			spoken.early = max(0, mustBeHeardFrom-spoken.mic.At(spoken.verdict.Start))
 		}
 	}
 	for _, s := range hearers {
@@ -177,10 +182,11 @@ func (d *Drill) checkHeard(ctx context.Context, where string, talker, s *Station
 	}
 	v := hearing.Compare(talker.Says, got.Sound, band)
 	clipped := max(v.Head-spoken.early, v.Tail)
-	ok := v.Spectral >= wantSpectral && v.STOI >= WantSTOI && len(v.Missing) == 0 && clipped <= wantClipped
+	intelligible := v.Spectral >= wantSpectral && v.STOI >= WantSTOI
+	complete := len(v.Missing) == 0 && clipped <= wantClipped
 	d.Check(fmt.Sprintf("%s: %s hears %s", where, s.Name, talker.Name),
 		fmt.Sprintf("spectral ≥ %g, STOI ≥ %g, every syllable, clipped ≤ %g ms of what is said from %s on",
-			wantSpectral, WantSTOI, wantClipped, talker.describeStart()), v.String(), ok)
+			wantSpectral, WantSTOI, wantClipped, talker.describeStart()), v.String(), intelligible && complete)
 	if t.heard == 0 || v.STOI < t.STOI {
 		t.STOI = v.STOI
 	}
@@ -202,7 +208,7 @@ func mouthToEar(spoken utterance, ear peer.Capture, heard hearing.Verdict) []flo
 	if !spoken.verdict.Heard() || !heard.Heard() {
 		return nil
 	}
-	at := map[float64]float64{}
+	at := map[float64]float64{} // when each moment of the sentence reached the microphone
 	for _, l := range spoken.verdict.Lags {
 		at[l.At] = spoken.mic.At(l.At + l.Start)
 	}
@@ -218,7 +224,7 @@ func mouthToEar(spoken utterance, ear peer.Capture, heard hearing.Verdict) []flo
 // Deaf checks that a station heard nothing.
 func (d *Drill) Deaf(ctx context.Context, where string, talker, s *Station, m Mark) error {
 	got, err := s.Heard(ctx, m)
-	if err != nil && s.Phone == nil {
+	if err != nil && s.Phone == nil { // a telephone outside a call has no recording, which counts as silence
 		return err
 	}
 	v := hearing.Compare(talker.Says, got.Sound, hearing.Telephone())
@@ -249,11 +255,12 @@ func (d *Drill) Access(ctx context.Context, s *Station, others []*Station, from,
 		if e.At < from-5 || e.At > to+5 {
 			continue
 		}
-		// One element contains the other.
+		// The talk key is two nested elements, and either may get the event.
 		if e.What == "pointerdown" && (e.ID == "ptt" || e.ID == "ptt-state") {
 			pressed = e.At
 		}
-		if e.What == "data-state" && e.ID == "ptt-state" && e.Value == "granted" && pressed > 0 {
+		showsGrant := e.What == "data-state" && e.ID == "ptt-state" && e.Value == "granted"
+		if showsGrant && pressed > 0 {
 			t.Access = append(t.Access, e.At-pressed)
 			return pressed, t.recordFarEnd(ctx, s, others, pressed, e.At, to)
 		}
@@ -274,8 +281,9 @@ func (t *Timing) recordFarEnd(ctx context.Context, talker *Station, others []*St
 		}
 		shown := to // if the page never shows the talker
 		for _, e := range events {
-			if e.What == "data-talker" && strings.HasPrefix(e.ID, "talker-") && e.Value == talker.Unit.String() &&
-				e.At > pressed && e.At < shown {
+			showsTalker := e.What == "data-talker" && strings.HasPrefix(e.ID, "talker-") &&
+				e.Value == talker.Unit.String()
+			if showsTalker && e.At > pressed && e.At < shown {
 				shown = e.At
 			}
 		}

@@ -205,8 +205,8 @@ func (s *Station) Dial(ctx context.Context, n fusion.Number) error {
 // Mark is a moment in the sound that a station hears.
 type Mark struct {
 	At   float64 // ms of the monotonic clock
-	File string
-	size int64
+	File string  // a telephone's current recording
+	size int64   // of File at that moment
 }
 
 func (s *Station) Mark() Mark {
@@ -222,7 +222,8 @@ func (s *Station) Mark() Mark {
 	return m
 }
 
-// Heard returns what a station's device has played since the mark.
+// Heard returns what a station's device has played since the mark. For a console that is the receive slot
+// (audio track) with the most sound.
 func (s *Station) Heard(ctx context.Context, since Mark) (peer.Capture, error) {
 	if s.Phone != nil {
 		if now := s.Mark(); now.File != since.File {
@@ -242,8 +243,9 @@ func (s *Station) Heard(ctx context.Context, since Mark) (peer.Capture, error) {
 
 // Slots returns what each receive slot of a console has played since the mark.
 func (s *Station) Slots(ctx context.Context, since Mark) (all []peer.Capture, err error) {
-	for slot := range 8 {
-		c, err := s.Page.Slot(ctx, slot, since.At, since.At+600000)
+	const slots, tenMinutesMS = 8, 600_000
+	for slot := range slots {
+		c, err := s.Page.Slot(ctx, slot, since.At, since.At+tenMinutesMS)
 		if err != nil {
 			return nil, err
 		}
@@ -262,10 +264,10 @@ func (m Mark) read() (peer.Capture, error) {
 	if err != nil {
 		return peer.Capture{}, fmt.Errorf("recording: %w", err)
 	}
-	const head = 44 // WAV header as libsndfile writes it
-	from := max(m.size, head)
+	const head = 44                // WAV header as libsndfile writes it
+	from := max(m.size, head) &^ 1 // rounded down to a whole sample
 	out := peer.Capture{Sound: speech.Sound{Rate: 8000}}
-	for i := from &^ 1; i+1 < int64(len(raw)); i += 2 {
+	for i := from; i+1 < int64(len(raw)); i += 2 {
 		v := float64(int16(uint16(raw[i])|uint16(raw[i+1])<<8)) / 32768
 		out.Sound.Samples = append(out.Sound.Samples, v)
 		const audible, sampleMS = 0.003, 0.125 // amplitude; ms per sample at 8 kHz

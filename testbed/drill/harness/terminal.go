@@ -24,13 +24,13 @@ import (
 // Terminal is a real field terminal.
 type Terminal struct {
 	binary, Dir string
-	Disk        *powercut.Disk // holds its data; nil: the data is in dir
+	Disk        *powercut.Disk // holds its data; nil: the data is in Dir
 	life        context.Context
 	Process     *peer.Process
 	Unit        fusion.Number
 	More        string // additional lines of its configuration
 	http        http.Client
-	Peak        int64 // highest resident octets of all its processes
+	Peak        int64 // the most resident memory in any of its runs, in octets
 }
 
 // NewTerminal prepares a terminal in a folder of this name. The first call builds its program.
