@@ -38,10 +38,16 @@ const people = usePeople()
 const plot = usePlot()
 const sites = useSites()
 onMounted(() => { if (!sites.loaded) void sites.load() }) // for the names of other sites
-const { placed, hold } = usePlaces(toRef(alerts, 'open'), (a) => (a.state === 'raised' ? 2 : 0) + (a.exercise ? 0 : 1))
+/** Untaken alerts come first. Among equals, a real alert comes before an exercise's. */
+const urgency = (a: Alert): number => (a.state === 'raised' ? 2 : 0) + (a.exercise ? 0 : 1)
+const { placed: sortedAlerts, hold: holdOrderWhileInUse } = usePlaces(toRef(alerts, 'open'), urgency)
+const siteOf = (unit: number): number => Math.floor(unit / 10000)
 /** An alert whose sender has no number carries the site's own, which ends in 0000. */
 const hasSender = (a: Alert): boolean => a.unit % 10000 !== 0
 const FIT_IN_STRIP = 3
+/** An alert's stage rises while nobody takes it. These are the first and last stages that have a text. */
+const FIRST_SHOWN_STAGE = 2
+const LAST_SHOWN_STAGE = 3
 const untaken = computed(() => alerts.open.filter((a) => a.state === 'raised').length)
 /** A unit sees its group's alerts and who handles them, but only dispatchers can take or close them. */
 const mayHandle = computed(() => session.has('talk_anywhere'))
@@ -57,7 +63,7 @@ const siteName = (n: number): string => (n === session.site?.number ? session.si
 /** The alert's site of origin, and the higher-level sites that were asked to take it. */
 function escalationText(a: Alert): string {
   const asked = askedSites(a).map((x) => `${siteName(x.site)} ${stamp(x.at)}${x.had ? '' : t('alerts.no_answer')}`)
-  return asked.length ? t('alerts.way', { sites: [siteName(Math.floor(a.unit / 10000)), ...asked].join(' → ') }) : ''
+  return asked.length ? t('alerts.way', { sites: [siteName(siteOf(a.unit)), ...asked].join(' → ') }) : ''
 }
 function takerName(a: Alert): string {
   const { person, site } = personAndSite(a.acked_by)
@@ -66,12 +72,17 @@ function takerName(a: Alert): string {
 /** An alert that was delayed this long may have an outdated location. */
 const LATE_MS = 60e3
 const late = (a: Alert): boolean => (a.came ?? 0) - (a.pressed ?? a.raised) > LATE_MS
-/** Another site's alert doesn't say whether it comes from a phone's page, which takes no calls. */
+/**
+ * A call to a sender at another site may not ring: we can't tell if they use a phone's page, which takes no
+ * calls.
+ */
 const mayNotRing = ({ unit }: Alert): boolean =>
-  !!unit && !!session.site && Math.floor(unit / 10000) !== session.site.number && !people.rings(unit)
+  !!unit && !!session.site && siteOf(unit) !== session.site.number && !people.rings(unit)
 const terminalOffline = (a: Alert): boolean => fromTerminal(a) && link.up && !people.isOnline(a.unit)
-function show(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
+/** The map's key for an alert is "a" and its ID. */
+function showOnMap(a: Alert) { plot.chosen = undefined; plot.selected = `a${a.id}`; go('plot') }
 function write(a: Alert) { useMessages().writeTo(a.unit); go('messages') }
+/** Makes the alert's group the only one that is selected for talking. */
 const join = (a: Alert) => floor.select(String(a.group), true, true)
 /** Closing goes through a dialog: "Close" replaces "Take", so a double click would otherwise close the alert. */
 const alertToClose = ref<Alert>()
@@ -80,14 +91,14 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
 </script>
 
 <template>
-  <section v-if="alerts.open.length" class="alerts scroll" :aria-label="$t('alerts.title')" v-bind="hold">
+  <section v-if="alerts.open.length" class="alerts scroll" :aria-label="$t('alerts.title')" v-bind="holdOrderWhileInUse">
     <p v-if="realInExercise" class="marked" data-testid="answer-marked">
       <b>{{ $t('exercise.answer_marked') }}</b> <EndExercise class="small primary" />
     </p>
     <p v-if="alerts.open.length > FIT_IN_STRIP" class="marked count">
       <b>{{ $t('alerts.count', { all: alerts.open.length, untaken }) }}</b>
     </p>
-    <LongList v-slot="{ row: a }" :rows="placed" :by="(a) => a.id" :step="8" :height="48">
+    <LongList v-slot="{ row: a }" :rows="sortedAlerts" :by="(a) => a.id" :step="8" :height="48">
       <div class="alert" :class="[a.state, { night: a.state === 'raised' }]" :data-testid="`alert-${a.id}`" :data-state="a.state">
         <span class="icon" :class="{ pulse: a.state === 'raised' }" aria-hidden="true"><Icon name="siren" /></span>
         <b v-if="hasSender(a)" class="who">{{ nameWithSite(a.unit) }}&nbsp;<small class="num">{{ a.unit }}</small></b>
@@ -102,14 +113,17 @@ watch(() => alerts.open.some((a) => a.id === alertToClose.value?.id), (open) => 
           <template v-if="a.group"> · {{ record.nameOf(a.group) }}</template>
           <template v-if="a.text"> · {{ a.text }}</template>
           <b v-if="terminalOffline(a)" :data-testid="`alert-${a.id}-unlinked`"> · {{ alertWords.unlinked }}</b>
-          · <button v-if="place(a)" class="place" :title="$t('alerts.show_place')" :data-testid="`alert-${a.id}-place`" @click="show(a)">{{ place(a) }}</button>
+          · <button
+            v-if="place(a)" class="place" :title="$t('alerts.show_place')"
+            :data-testid="`alert-${a.id}-place`" @click="showOnMap(a)"
+          >{{ place(a) }}</button>
           <span v-else class="dim">{{ $t('alerts.no_place') }}</span>
           <span
             v-if="a.state === 'acknowledged'"
             class="acked"
           > · ✓ {{ $t('alerts.acked', { by: takerName(a), at: stamp(a.acked_at ?? 0), pos: record.nameOf(a.acked_position) }) }}
           </span>
-          <span v-else-if="a.stage >= 2" class="warn"> · {{ $t(`alerts.stage${Math.min(a.stage, 3)}`) }}</span>
+          <span v-else-if="a.stage >= FIRST_SHOWN_STAGE" class="warn"> · {{ $t(`alerts.stage${Math.min(a.stage, LAST_SHOWN_STAGE)}`) }}</span>
           <span v-if="escalationText(a)" :data-testid="`alert-${a.id}-way`"> · {{ escalationText(a) }}</span>
         </span>
         <button v-if="a.group && record.groups.has(a.group)" @click="join(a)">{{ $t('alerts.talk') }}</button>

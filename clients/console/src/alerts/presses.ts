@@ -1,6 +1,8 @@
 import type { Alert } from '../wire/types'
 
-/** When the person first called for help, also if a dispatcher had taken that call. */
+/**
+ * The time of the first press of the emergency key, even if the alert has since been taken and raised again.
+ */
 export const firstPress = (a: Alert): number => a.first ?? a.raised
 
 export const fromPhone = (a: Alert): boolean => !!a.device?.startsWith('phone ')

@@ -4,7 +4,7 @@ import type { Alert, ID, Num } from '../wire/types'
 /** `pressed` is the time of the key press by the server's clock. */
 export interface Press { group?: Num; lat?: number; lon?: number; text?: string; pressed?: number }
 
-/** The age of a key press is sent only from this delay on. */
+/** The request says how long ago the key was pressed only if that is at least this long. */
 const LATE_MS = 3000
 
 /** Whether a retry would be refused too. An expired session doesn't count, because logging in fixes it. */
@@ -24,8 +24,8 @@ export async function sendAlert(press: Press, id: ID, pressedAt: number): Promis
   const body = { ...place, ...(group ? { group } : {}), ...delay, ...(text ? { text } : {}) }
   const reply = await post<Alert & { held?: boolean }>('/alerts', body, id).catch((err: unknown) => {
     if (!refusedForGood(err)) throw err
-    // Retry with the location only: an older release refuses age_ms, and a group that the unit has left.
-    // The refused ID can't be reused, so rotate it into a new one.
+    // Retry with the location only: an older server refuses age_ms, and the unit may have left the group.
+    // The refused ID can't be reused, so derive a new one by moving its first character to the end.
     return post<Alert & { held?: boolean }>('/alerts', place, id.slice(1) + id[0])
   })
   return reply?.held ? undefined : reply

@@ -20,6 +20,12 @@ const LOCATE_TIMEOUT_MS = 1500
 const TRIES_BEFORE_WARNING = 5
 const WARNING_TOAST_MS = 3600e3
 
+const rank = (a: Alert): number => (a.state === 'raised' ? 0 : 1)
+/** An alert's stage begins at 0, and rises while nobody takes the alert. */
+const isEscalated = (a: Alert): boolean => a.stage >= 1
+/** Grows with each stage, and with each further press of the emergency key. */
+const urgency = (a: Alert): number => a.stage + (a.presses ?? 1)
+
 /** Emergency alerts: the open ones, the audible alarm, and raising one until it gets through. */
 export const useAlerts = defineStore('alerts', () => {
   const record = useRecord()
@@ -27,6 +33,7 @@ export const useAlerts = defineStore('alerts', () => {
   const floor = useFloor()
   const voice = useVoice()
   const link = useLink()
+  /** The alerts for which the server has told this desk to sound the alarm. */
   const sounding = reactive(new Set<ID>())
   /** The urgency at which each alert was silenced here. The next stage or press sounds again. */
   const silenced = reactive(new Map<ID, number>())
@@ -34,17 +41,19 @@ export const useAlerts = defineStore('alerts', () => {
 
   const open = computed(() => [...record.alerts.values()].filter((a) => a.state !== 'cleared').sort((a, b) => rank(a) - rank(b) || b.raised - a.raised))
   const unacknowledged = computed(() => open.value.filter((a) => a.state === 'raised'))
+  const callsForAlarm = (a: Alert): boolean => sounding.has(a.id) || isEscalated(a)
+  const isUnsilenced = (a: Alert): boolean => urgency(a) > (silenced.get(a.id) ?? -1)
   /** Sounds only for people who may acknowledge, because nobody else could silence it. */
   const sounds = computed(() => session.has('talk_anywhere')
-    && unacknowledged.value.some((a) => (sounding.has(a.id) || a.stage >= 1) && urgency(a) > (silenced.get(a.id) ?? -1)))
+    && unacknowledged.value.some((a) => callsForAlarm(a) && isUnsilenced(a)))
 
   /** Takes an alert. This desk falls silent at once, even if the server can't record it yet. */
   async function ack(a: Alert): Promise<void> {
     silenced.set(a.id, urgency(a))
     listenToGroup(a)
     try { await post(`/alerts/${a.id}/ack`, { position: session.position?.number ?? 0 }) } catch (err) {
-      // The alert was held by a node that this page has left, so the site never heard of it. A person has
-      // seen it now.
+      // The alert was held by a node that this page has left, so the site never heard of it. No event will
+      // close it here, and a person has now seen it, so drop it.
       if (err instanceof WireError && err.reason === 'alert_unknown') record.alerts.delete(a.id)
       throw err
     }
@@ -71,7 +80,9 @@ export const useAlerts = defineStore('alerts', () => {
   /** Raises an alert and retries until the server has it. Adds the location if it is known in time. */
   async function raise(group: Num | undefined): Promise<void> {
     const pending: Raising = { id: newID(), group, tries: 0 }
-    const [raisedBy, pressed, dutyNumber] = [session.name, Date.now(), session.site?.duty_number]
+    const raisedBy = session.name
+    const pressed = Date.now()
+    const dutyNumber = session.site?.duty_number
     raising.value = pending
     if (group) floor.emergencyTalks.add(String(group))
     const place = await locate()
@@ -85,7 +96,8 @@ export const useAlerts = defineStore('alerts', () => {
         break
       } catch (err) {
         raising.value = { ...pending, tries: ++pending.tries, failed: err instanceof WireError ? err.reason : 'internal' }
-        const [refused, loggedOut] = [refusedForGood(err), raising.value.failed === 'login']
+        const refused = refusedForGood(err)
+        const loggedOut = raising.value.failed === 'login'
         if (!warningText && (refused || loggedOut || pending.tries >= TRIES_BEFORE_WARNING)) {
           warningText = warnUndelivered(dutyNumber, loggedOut)
         }
@@ -96,6 +108,7 @@ export const useAlerts = defineStore('alerts', () => {
     raising.value = undefined
   }
 
+  // The message carries either the alert's ID or the whole alert.
   link.on('sound', (m) => {
     const a = typeof m.alert === 'string' ? undefined : m.alert as Alert | undefined
     if (a && !record.alerts.has(a.id)) record.alerts.set(a.id, a) // held by this node without a quorum: its event comes later
@@ -104,23 +117,22 @@ export const useAlerts = defineStore('alerts', () => {
   record.watch((ev) => {
     if (ev.type !== 'alert' || !ev.data) return
     const a = ev.data
+    // A new alert is announced by a short tone, the same as for a revoked floor.
     if (a.state === 'raised' && a.stage === 0) voice.tones.sound('revoked')
     if (a.state !== 'raised') sounding.delete(a.id)
     // Repeated presses that were merged into this alert may have sounded here under IDs of their own.
     for (const press of a.gathered ?? []) record.alerts.delete(press)
     // Emergency mode ends when this person's own alert is closed, but not when it is merged into another.
-    if (a.state !== 'cleared' || a.unit !== session.unit || a.into) return
+    const ownAlertClosed = a.state === 'cleared' && a.unit === session.unit && !a.into
+    if (!ownAlertClosed) return
     if (a.group) floor.emergencyTalks.delete(String(a.group))
     else if (!open.value.some((x) => x.unit === a.unit)) floor.emergencyTalks.clear()
   })
-  session.whenOther(() => silenced.clear())
+  session.whenOther(() => silenced.clear()) // another user logs in
   watch(sounds, (on) => (on ? voice.tones.startAlarm() : voice.tones.stopAlarm()))
 
   return { open, unacknowledged, sounds, raising, ack, clear, raise }
 })
-
-const rank = (a: Alert): number => (a.state === 'raised' ? 0 : 1)
-const urgency = (a: Alert): number => a.stage + (a.presses ?? 1)
 
 /** Tells the person at this desk that nobody has their alert, and whom to telephone. It returns the text. */
 function warnUndelivered(dutyNumber: string | undefined, loggedOut: boolean): string {

@@ -20,6 +20,7 @@ const props = defineProps<{ call: CallInfo }>()
 const calls = useCalls()
 const record = useRecord()
 const session = useSession()
+/** To admit a caller is to connect them to a talk group. */
 const dialog = ref<'transfer' | 'admit'>()
 const target = ref<Num[]>([])
 
@@ -27,10 +28,17 @@ const mine = computed(() => calls.mine(props.call))
 const waits = computed(() => calls.waiting.some((c) => c.id === props.call.id))
 const ringsHere = computed(() => calls.ringing.some((c) => c.id === props.call.id))
 const outgoing = computed(() => !!session.unit && props.call.from === session.unit)
-const heldByColleague = computed(() => props.call.state === 'held' && !mine.value
-  && (!props.call.from || props.call.from !== record.people.get(props.call.by ?? '')))
+/**
+ * `by` is the user who handles the call. If that user's unit is the caller, they placed the call themselves.
+ */
+const placedByHandler = computed(() => !!props.call.from && props.call.from === record.people.get(props.call.by ?? ''))
+const heldByColleague = computed(() => props.call.state === 'held' && !mine.value && !placedByHandler.value)
+const connectedHere = computed(() => mine.value && ['answered', 'held'].includes(props.call.state))
+const waitsForTrunk = computed(() => calls.waitsOutside(props.call))
+const mayRefuse = computed(() => ringsHere.value && !waitsForTrunk.value)
 const who = computed(() => calls.partyOf(props.call))
 const emergency = computed(() => emergencyNumber(props.call.digits ?? '', session.site?.emergency))
+/** A call with `floor` is half-duplex, and uses the talk button instead. */
 const openMic = computed(() => props.call.state === 'answered' && !props.call.floor && mine.value)
 let pendingVerb = ''
 /** Ignores a second click on the same button while the first request runs. Other buttons keep working. */
@@ -39,7 +47,9 @@ async function act(verb: Parameters<typeof calls.act>[1], body?: object): Promis
   pendingVerb = verb
   try { return await attempt(() => calls.act(props.call.id, verb, body)) } finally { if (pendingVerb === verb) pendingVerb = '' }
 }
-/** Asks first: the others in the group notice, and the caller may belong to somebody else. */
+/**
+ * Takes the caller out of the group. Asks first: the group notices, and a colleague may have admitted them.
+ */
 async function dismiss() { if (await ask(t('calls.dismiss_sure', { who: who.value }), t('calls.dismiss'), true)) await act('dismiss') }
 /** Asks first if the call is somebody else's. */
 async function hang() {
@@ -62,10 +72,10 @@ async function confirm() {
     </div>
     <div class="row sub">
       <span
-        v-if="!ringsHere || outgoing || calls.waitsOutside(call)" class="chip"
+        v-if="!ringsHere || outgoing || waitsForTrunk" class="chip"
         :class="{ warn: call.state === 'queued' || call.state === 'ringing', good: call.state === 'answered' }"
       >
-        {{ calls.waitsOutside(call) ? $t('calls.trunk_queue') : $t(`calls.state.${call.state}`) }}
+        {{ waitsForTrunk ? $t('calls.trunk_queue') : $t(`calls.state.${call.state}`) }}
       </span>
       <b v-if="emergency" class="chip bad" data-testid="call-emergency">{{ $t(emergencyName(emergency)) }} {{ emergency }}</b>
       <span v-else-if="call.digits && call.digits !== who" class="num">{{ call.digits }}</span>
@@ -87,9 +97,9 @@ async function confirm() {
         <button @click="act('hold')">{{ $t('calls.hold') }}</button>
       </template>
       <button v-if="mine && call.state === 'held'" class="primary" @click="act('resume')">{{ $t('calls.resume') }}</button>
-      <button v-if="(mine && ['answered', 'held'].includes(call.state)) || waits" @click="dialog = 'transfer'">{{ $t('calls.transfer') }}</button>
+      <button v-if="connectedHere || waits" @click="dialog = 'transfer'">{{ $t('calls.transfer') }}</button>
       <button
-        v-if="session.has('admit_call') && mine && ['answered', 'held'].includes(call.state)" :data-testid="`call-${call.id}-admit`" @click="dialog = 'admit'"
+        v-if="session.has('admit_call') && connectedHere" :data-testid="`call-${call.id}-admit`" @click="dialog = 'admit'"
       >
         {{ $t('calls.admit') }}
       </button>
@@ -97,7 +107,7 @@ async function confirm() {
         {{ $t('calls.dismiss') }}
       </button>
       <button
-        v-if="mine || (ringsHere && !calls.waitsOutside(call)) || session.has('force_clear')" class="danger"
+        v-if="mine || mayRefuse || session.has('force_clear')" class="danger"
         :data-testid="`call-${call.id}-hang`" @click="hang"
       >
         {{ waits ? $t('calls.refuse') : $t('calls.hang') }}

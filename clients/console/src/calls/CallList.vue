@@ -1,12 +1,17 @@
 <script setup lang="ts">
 import { toRef } from 'vue'
 import { usePlaces } from '../ui/places'
+import type { CallInfo } from '../wire/types'
 import CallCard from './CallCard.vue'
 import { useCalls } from './store'
 
 /** The live calls: first those that ring here, then waiting ones. None moves while the list is in use. */
 const calls = useCalls()
-const { placed, hold } = usePlaces(toRef(calls, 'list'), (c) => (calls.ringing.includes(c) ? 2 : calls.waiting.includes(c) ? 1 : 0))
+function urgency(call: CallInfo): number {
+  if (calls.ringing.includes(call)) return 2
+  return calls.waiting.includes(call) ? 1 : 0
+}
+const { placed, hold } = usePlaces(toRef(calls, 'list'), urgency)
 </script>
 
 <template>

@@ -20,13 +20,20 @@ const { only, log, more, older } = useCallLog()
 /** Somebody else has called an emergency number, so the caller is the one to call back. */
 const isCallForHelp = (c: CallRecord) =>
   (!!c.from || !!c.outside) && !isOutgoing(c) && !!emergencyNumber(c.to_digits ?? '', session.site?.emergency)
-/** For an outgoing call the other party is the called one, and "call back" redials it. */
-const outgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
-const otherParty = (c: CallRecord) => (outgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
-const callBack = (c: CallRecord) => attempt(() => calls.place({
-  ...(outgoing(c) ? { to: c.to } : c.from ? { to: c.from } : { digits: callerID(c.from_name) }),
-  real: !c.exercise,
-}))
+/**
+ * Anybody's call to an outside number (`to_digits`) is shown as outgoing too, unless it is a call for help.
+ */
+const shownAsOutgoing = (c: CallRecord) => isOutgoing(c) || (!!c.to_digits && !isCallForHelp(c))
+const otherParty = (c: CallRecord) => (shownAsOutgoing(c) ? c.to_digits || record.nameOf(c.to) : c.from_name || record.nameOf(c.from))
+function callBackTarget(c: CallRecord) {
+  if (shownAsOutgoing(c)) return { to: c.to }
+  return c.from ? { to: c.from } : { digits: callerID(c.from_name) }
+}
+function canCallBack(c: CallRecord): boolean {
+  if (c.to_digits && !isCallForHelp(c)) return false // an outside number isn't redialled from the log
+  return !!(c.from || callerID(c.from_name))
+}
+const callBack = (c: CallRecord) => attempt(() => calls.place({ ...callBackTarget(c), real: !c.exercise }))
 </script>
 
 <template>
@@ -56,7 +63,7 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({
             <tr v-for="c in log" :key="c.id">
               <td>{{ stamp(c.start) }}</td>
               <td>
-                {{ outgoing(c) ? '↗' : '↙' }} {{ otherParty(c) }}
+                {{ shownAsOutgoing(c) ? '↗' : '↙' }} {{ otherParty(c) }}
                 <span v-if="c.outside" class="chip warn">{{ $t('calls.unverified') }}</span>
                 <b v-if="isCallForHelp(c)" class="chip bad">{{ c.to_digits }}</b>
               </td>
@@ -67,8 +74,8 @@ const callBack = (c: CallRecord) => attempt(() => calls.place({
               </td>
               <td>{{ c.answered ? span(c.end - c.answered) : $t('calls.waited', { t: span(c.end - c.start) }) }}</td>
               <td>
-                <button v-if="(!c.to_digits || isCallForHelp(c)) && (c.from || callerID(c.from_name))" class="small" @click="callBack(c)">
-                  {{ outgoing(c) ? $t('calls.again') : $t('calls.back') }}
+                <button v-if="canCallBack(c)" class="small" @click="callBack(c)">
+                  {{ shownAsOutgoing(c) ? $t('calls.again') : $t('calls.back') }}
                 </button> <FileButton :thing="{ kind: 'call', key: c.id }" :title="otherParty(c)" />
               </td>
             </tr>

@@ -12,6 +12,7 @@ import { useCalls } from './store'
 const calls = useCalls()
 const rings = (c: CallInfo) => calls.ringing.includes(c)
 const rows = computed(() => [...calls.ringing, ...calls.active.filter((c) => c.state === 'answered')])
+// Ringing calls come first. `hold` keeps the rows from moving while somebody is using the list.
 const { placed, hold } = usePlaces(rows, (c) => Number(rings(c)))
 const busy = ref('')
 async function act(c: CallInfo, verb: 'answer' | 'hang') {

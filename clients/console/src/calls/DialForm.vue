@@ -23,19 +23,22 @@ const text = ref('')
 const trunk = ref('')
 const group = ref<Num>(0)
 const halfDuplex = ref(false)
-onUnmounted(() => { calls.nextIsReal = false }) // a tick that is out of sight must not count
+// The checkbox that marks a call as real during an exercise must not stay ticked once it is out of sight.
+onUnmounted(() => { calls.nextIsReal = false })
 
 /** An emergency number wins over a person here with the same digits. */
 const emergency = computed(() => emergencyNumber(text.value, session.site?.emergency))
+const outside = computed(() => outsideNumber(text.value))
+/** The units and positions that the text may mean. Revoked units count only if nothing else matches. */
 const matches = computed(() => {
   if (trunk.value || emergency.value) return []
-  const [all, site] = [[...record.unitList, ...record.positionList], session.site?.number ?? 0]
+  const all = [...record.unitList, ...record.positionList]
+  const site = session.site?.number ?? 0
   const exact = exactly(all, text.value, site)
   const found = exact.length || outside.value ? exact : search(all, text.value, site) // digits are dialled as typed, never completed
   const valid = found.filter((o) => !record.units.get(o.number)?.revoked)
   return valid.length ? valid : found
 })
-const outside = computed(() => outsideNumber(text.value))
 const internal = computed<Num | undefined>(() => (matches.value.length === 1 ? matches.value[0].number : undefined))
 const problem = computed(() => {
   if (internal.value || emergency.value) return ''
@@ -43,13 +46,21 @@ const problem = computed(() => {
   if (outside.value.length < 2) return t('calls.nobody')
   return session.has('dial_out') ? '' : t('calls.no_outside')
 })
+const buttonLabel = computed(() => {
+  if (internal.value) return t('calls.call_name', { name: record.nameOf(internal.value) })
+  if (emergency.value) return t('calls.call_name', { name: `${emergency.value} ${t(emergencyName(emergency.value))}` })
+  const foundInLongerText = outside.value && outside.value !== telephone(text.value)
+  return foundInLongerText ? t('calls.call_name', { name: outside.value }) : t('calls.dial')
+})
 
 const activeUnits = computed(() => record.unitList.filter((u) => !u.revoked))
 async function dial() {
   if (problem.value) { toast(problem.value, 'error'); return }
   const kind = internal.value && record.units.get(internal.value)?.kind
   const target = internal.value ? { to: internal.value } : { digits: emergency.value ?? outside.value, ...(trunk.value ? { trunk: trunk.value } : {}) }
-  const mode = group.value ? { group: group.value } : internal.value && kind !== 'phone' && halfDuplex.value ? { floor: true } : {}
+  const usesFloor = internal.value && kind !== 'phone' && halfDuplex.value
+  const privateMode = usesFloor ? { floor: true } : {}
+  const mode = group.value ? { group: group.value } : privateMode
   if (await attempt(() => calls.place({ ...target, ...mode }))) text.value = ''
 }
 </script>
@@ -73,11 +84,7 @@ async function dial() {
       <input v-model="calls.nextIsReal" type="checkbox" data-testid="call-real" />{{ $t('exercise.send_real') }}
     </label>
     <button class="primary" data-testid="dial-submit" :disabled="!text.trim()">
-      {{ internal
-        ? $t('calls.call_name', { name: record.nameOf(internal) })
-        : emergency ? $t('calls.call_name', { name: `${emergency} ${$t(emergencyName(emergency))}` })
-          : outside && outside !== telephone(text) ? $t('calls.call_name', { name: outside })
-            : $t('calls.dial') }}
+      {{ buttonLabel }}
     </button>
   </form>
 </template>

@@ -12,10 +12,12 @@ import type { Num, RollCall, RollEntry } from '../wire/types'
 const record = useRecord()
 const session = useSession()
 const group = ref<Num>(0)
+/** How many people are called at once. */
 const lines = ref(3)
 const units = ref<Num[]>([])
 const busy = ref(false)
 
+/** The latest roll-call. `watched` holds the roll-calls and orders whose whole list this person may see. */
 const last = computed(() => record.watched.filter((r) => !r.order).sort((a, b) => b.start - a.start)[0])
 const running = computed(() => !!last.value && !last.value.end)
 const entriesIn = (r: RollCall, s: RollEntry['state']) => r.called.filter((e) => e.state === s)

@@ -6,10 +6,14 @@ export type EmergencyTable = Record<string, string> | undefined
 
 /** The emergency number that typed text reaches, even if somebody here has the same short number. */
 export function emergencyNumber(text: string, table: EmergencyTable): string | undefined {
+  // Commas and a closing # are ignored: "9,110#" is looked up as "9110".
   return table?.[telephone(plain(text).replaceAll(',', '')).replace(/#+$/, '')]
 }
 
-/** The digits of an object that reach an emergency number, and the digits to dial instead. */
+/**
+ * A number can be dialled in full (10110) or short, without its site (110). It is shadowed if one form,
+ * `digits`, reaches an emergency number. `instead` is the other form.
+ */
 export interface Shadow { digits: string; emergency: string; instead: string }
 export function shadowOf(number: Num | undefined, table: EmergencyTable): Shadow | undefined {
   if (!number || !table) return undefined

@@ -12,7 +12,9 @@ export function useCallLog() {
   const only = ref<'all' | 'missed'>('all')
   const rowLimit = ref(PAGE)
   const allLoaded = ref(false)
-  /** The last call of the last page. The server's missed calls include outgoing ones, which aren't shown. */
+  /**
+   * The last call that the server sent. It may not be the last row, since the filter hides outgoing calls.
+   */
   let cursor: ID | undefined
   watch(only, () => { allLoaded.value = false; rowLimit.value = PAGE; cursor = undefined })
   const log = computed(() => [...record.calls.values()]
@@ -20,7 +22,10 @@ export function useCallLog() {
     .sort((a, b) => b.start - a.start)
     .slice(0, rowLimit.value))
   const more = computed(() => record.calls.size >= PAGE && !allLoaded.value)
-  /** Older unreturned calls are loaded too, so the last row may lie beyond a gap. */
+  /**
+   * Where the second page begins. The oldest loaded call can't serve: the record also loads old missed calls
+   * that nobody has returned, without the calls in between.
+   */
   const lastOfFirstPage = () => [...record.calls.values()].sort((a, b) => b.start - a.start).slice(0, PAGE).at(-1)?.id
   async function older(): Promise<void> {
     const page = await get<List<CallRecord>>(`/calls/log${query({

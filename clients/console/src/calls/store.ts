@@ -14,7 +14,10 @@ import { isMissed } from './direction'
 /** The number in an outside caller's ID: "张3 <13800001234>", or the number alone. */
 export const callerID = (from: string): string => (/<([^<>]*)>$/.exec(from)?.[1] ?? from).replace(/[^\d+*#]/g, '')
 
-/** The live calls: telephone calls and private calls. */
+/**
+ * The live calls: telephone calls and private calls. A call's `by` is the user who placed or took it,
+ * `by_unit` is that user's unit, and `talk` names the conversation that carries its speech.
+ */
 export const useCalls = defineStore('calls', () => {
   const link = useLink()
   const session = useSession()
@@ -28,32 +31,34 @@ export const useCalls = defineStore('calls', () => {
 
   /** In order of arrival. `since` can't serve for sorting: it changes with the call's state. */
   const list = computed(() => [...live.values()])
+  /** An emergency call that waits for a free trunk. */
+  const waitsOutside = (c: CallInfo): boolean => c.state === 'queued' && !c.position
+  const isByThisUser = (c: CallInfo): boolean => !!c.by && c.by === session.name
+  const isMyOutgoing = (c: CallInfo): boolean => c.from === session.unit && !!session.unit
+  const isFromConsole = (c: CallInfo): boolean => !!c.from && c.by_unit === c.from
   /** A call from one console to another. It rings there while the caller's state is "dialling". */
-  const isPrivate = (c: CallInfo): boolean => !!c.to && !c.group && !!c.from && c.by_unit === c.from
+  const isPrivate = (c: CallInfo): boolean => !!c.to && !c.group && isFromConsole(c)
   /** A call from a console to this person, privately or into a group. */
-  const forMe = (c: CallInfo): boolean => !!session.unit && c.to === session.unit && !!c.from && c.by_unit === c.from
+  const forMe = (c: CallInfo): boolean => !!session.unit && c.to === session.unit && isFromConsole(c)
   /** This person is a party: they placed or took the call, or it is a private call with them. */
-  const mine = (c: CallInfo): boolean => c.by === session.name || (!!session.unit && (c.from === session.unit || (c.to === session.unit && isPrivate(c))))
-  /** Calls that wait for an answer, except this person's own outgoing ones. */
-  const waiting = computed(() => list.value.filter((c) =>
-    (c.state === 'queued' && !placedHere(c) && !(isMyOutgoing(c) && waitsOutside(c)))
-    || (c.state === 'ringing' && !isMyOutgoing(c))
-    || (c.state === 'dialling' && forMe(c))))
-  /**
-   * Calls that ring here: in this position's queue, or for this person. A telephone whose emergency call
-   * finds no free trunk rings at every position.
-   */
-  const ringing = computed(() => waiting.value.filter((c) => (c.position && c.position === session.position?.number) || c.to === session.unit
-    || (!!session.position && waitsOutside(c) && !c.by)))
+  const mine = (c: CallInfo): boolean => c.by === session.name || isMyOutgoing(c) || (forMe(c) && isPrivate(c))
+  /** This person's own outgoing calls don't count: a caller can't take or refuse their own call. */
+  function waitsForAnswer(c: CallInfo): boolean {
+    if (c.state === 'queued') return !isByThisUser(c) && !(isMyOutgoing(c) && waitsOutside(c))
+    if (c.state === 'ringing') return !isMyOutgoing(c)
+    return c.state === 'dialling' && forMe(c)
+  }
+  function ringsHere(c: CallInfo): boolean {
+    const inMyQueue = !!c.position && c.position === session.position?.number
+    if (inMyQueue || c.to === session.unit) return true
+    // A telephone whose emergency call finds no free trunk rings at every position.
+    return !!session.position && waitsOutside(c) && !c.by
+  }
+  const waiting = computed(() => list.value.filter(waitsForAnswer))
+  const ringing = computed(() => waiting.value.filter(ringsHere))
   const active = computed(() => list.value.filter((c) => mine(c) && !waiting.value.includes(c)
     && ['answered', 'held', 'dialling', 'queued', 'in_group'].includes(c.state)))
   const missed = computed(() => [...record.calls.values()].filter((c) => isMissed(c) && !c.returned))
-
-  /** An emergency call that waits for a free trunk. */
-  const waitsOutside = (c: CallInfo): boolean => c.state === 'queued' && !c.position
-  /** The caller can't take or refuse their own call, only wait or hang up. */
-  const placedHere = (c: CallInfo): boolean => !!c.by && c.by === session.name
-  function isMyOutgoing(c: CallInfo): boolean { return c.from === session.unit && !!session.unit }
 
   /** The other party, as far as it is known. */
   function partyOf(c: CallInfo): string {
@@ -100,7 +105,8 @@ export const useCalls = defineStore('calls', () => {
     callsSharingMute.add(c.id)
   }
   function syncMicrophone(): void {
-    floor.setOpenLine(!muted.value && list.value.some((c) => mine(c) && c.state === 'answered' && !c.floor && !!c.talk))
+    const isMyFullDuplexCall = (c: CallInfo) => mine(c) && c.state === 'answered' && !c.floor && !!c.talk
+    floor.setOpenLine(!muted.value && list.value.some(isMyFullDuplexCall))
   }
 
   async function act(
@@ -120,7 +126,7 @@ export const useCalls = defineStore('calls', () => {
   }
   const hasRealAlert = (unit?: Num) =>
     [...record.alerts.values()].some((a) => a.unit === unit && a.state !== 'cleared' && !a.exercise)
-  /** Whether this user's calls get an exercise's mark, and they may keep it off. */
+  /** During an exercise calls get its mark, but a dispatcher may declare a call real. */
   const mayDeclareReal = computed(() => !!session.site?.exercise && session.has('talk_anywhere'))
   /** The user has said that their next call is real, by whichever button they make it. */
   const nextIsReal = ref(false)
@@ -134,7 +140,8 @@ export const useCalls = defineStore('calls', () => {
   /** Calls with an event since the list was last requested. The event is newer than the list. */
   let updatedByEvent = new Set<ID>()
   async function load(): Promise<void> {
-    const thisRequest = updatedByEvent = new Set()
+    updatedByEvent = new Set()
+    const thisRequest = updatedByEvent // each request has its own set, which also identifies it
     try {
       const calls = await all<CallInfo>('/calls')
       if (thisRequest !== updatedByEvent) return // the list was requested again, or the link broke

@@ -22,7 +22,7 @@ import { useConference } from './store'
 const props = defineProps<{ conference: Conference }>()
 const store = useConference()
 const record = useRecord()
-const film = useFilm()
+const film = useFilm() // this console's own camera and screen
 const sites = useSites()
 const { t } = useI18n()
 const callDialogOpen = ref(false)
@@ -30,10 +30,20 @@ const showDialogOpen = ref(false)
 const decision = ref('')
 const c = computed(() => props.conference)
 const presentCount = computed(() => store.persons.filter((p) => p.there).length)
+const chairLabel = computed(() => {
+  if (!c.value.chair) return t('conference.no_chair')
+  return store.me?.chair ? t('conference.yours') : t('conference.chair_is', { name: record.nameOf(c.value.chair) })
+})
+const micLabel = computed(() => {
+  if (store.me?.silent) return t('conference.muted_you')
+  return store.mic ? t('conference.mic_on') : t('conference.mic_off')
+})
 const act = (act: Act, more: object = {}) => attempt(() => store.act(c.value, { act, ...more }))
 async function end() { if (await ask(t('conference.end_sure', { name: c.value.name }), t('conference.end'), true)) await act('end') }
 async function decide() { const text = decision.value.trim(); if (text && await act('decide', { text })) decision.value = '' }
-/** Whether this conference sees the camera or screen. One that others already see can be shared here, too. */
+/**
+ * Whether our camera or screen is shared with this conference. It may be shared with other groups as well.
+ */
 const isShared = (what: What) => film.films.get(what)?.groups.includes(c.value.group) === true
 async function toggleSharing(what: What) {
   if (isShared(what)) { film.withdraw(c.value.group, what); return }
@@ -46,7 +56,7 @@ async function toggleSharing(what: What) {
     <header class="row head">
       <h2>{{ c.name }}</h2>
       <span class="chip" :class="{ on: store.leads && c.chair }">
-        {{ c.chair ? (store.me?.chair ? $t('conference.yours') : $t('conference.chair_is', { name: record.nameOf(c.chair) })) : $t('conference.no_chair') }}
+        {{ chairLabel }}
       </span>
       <span class="dim">{{ $t('conference.there', { n: presentCount }) }} · {{ $t('conference.since', { t: span(now - c.start) }) }}</span>
       <span class="grow"></span>
@@ -79,7 +89,7 @@ async function toggleSharing(what: What) {
             class="mic" :class="store.mic && !store.me?.silent ? 'open' : ''" data-testid="conference-mic" :data-open="store.mic" :disabled="store.me?.silent"
             :title="store.mic ? $t('conference.mic_shut') : $t('conference.mic_open')" @click="store.openMic(!store.mic)"
           >
-            <Icon name="mic" /> {{ store.me?.silent ? $t('conference.muted_you') : store.mic ? $t('conference.mic_on') : $t('conference.mic_off') }}
+            <Icon name="mic" /> {{ micLabel }}
           </button>
           <button
             :class="{ on: store.me?.hand.on }" data-testid="conference-hand" :aria-pressed="store.me?.hand.on" @click="act('hand', { on: !store.me?.hand.on })"

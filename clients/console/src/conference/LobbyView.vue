@@ -13,7 +13,7 @@ import OpenDialog from './OpenDialog.vue'
 import { isThere } from './rules'
 import { useConference } from './store'
 
-/** The running conferences, and the records of past ones. */
+/** The running conferences (`conference.held`), and the records of past ones. */
 const conference = useConference()
 const record = useRecord()
 const session = useSession()
@@ -23,10 +23,12 @@ const past = computed(() => conference.all.filter((c) => c.end))
 const selectedPast = computed(() => (conference.current?.end ? conference.current : undefined))
 watch(selectedPast, async (c) => {
   bursts.value = []
-  if (c) bursts.value = (await record.loadBursts({
-    group: c.group, from: c.start, to: c.end, limit: 1000,
-  }, Infinity).catch(() => [])).sort((a, b) => a.start - b.start)
+  if (!c) return
+  const filter = { group: c.group, from: c.start, to: c.end, limit: 1000 }
+  const recorded = await record.loadBursts(filter, Infinity).catch(() => [])
+  bursts.value = recorded.sort((a, b) => a.start - b.start)
 }, { immediate: true })
+/** The people who came. A stay lasts from an arrival to the next departure. */
 const people = computed(() => (selectedPast.value ? conference.attendees(selectedPast.value).filter((a) => a.stays.length) : []))
 const print = () => window.print()
 const countPresent = (id: string) => [...record.attendees.values()].filter((a) => a.conference === id && isThere(a)).length

@@ -4,7 +4,7 @@ import { useRecord } from '../record/store'
 import { useSites } from '../sites/store'
 import { clock } from '../ui/time'
 import type { Conference } from '../wire/types'
-import { story } from './rules'
+import { story, type Line } from './rules'
 import { useConference } from './store'
 
 const props = defineProps<{ conference: Conference }>()
@@ -15,14 +15,20 @@ const people = computed(() => store.attendees(props.conference))
 const names = computed(() => new Map(people.value.map((a) => [a.who, a.name])))
 const lines = computed(() => story(store.minutes(props.conference), people.value))
 const list = ref<HTMLElement>()
-// Follows the newest line unless somebody has scrolled up.
+const NEAR_END_PX = 40
+// Follows the newest line unless somebody has scrolled up. A list at its very top counts as not scrolled.
 watch(() => lines.value.length, async () => {
   const el = list.value
-  const follows = !el || el.scrollTop + el.clientHeight > el.scrollHeight - 40 || !el.scrollTop
+  const follows = !el || el.scrollTop + el.clientHeight > el.scrollHeight - NEAR_END_PX || !el.scrollTop
   await nextTick()
   if (follows && list.value) list.value.scrollTop = list.value.scrollHeight
 }, { immediate: true })
+/** `who` is a unit's number, or "~name" for somebody without a unit. */
 const nameOf = (who: string) => names.value.get(who) ?? (/^\d+$/.test(who) ? record.nameOf(Number(who)) : who.replace(/^~/, ''))
+function subjectOf(line: Line): string {
+  const isAboutSite = line.kind.endsWith('away') // "away": a site is cut off; "unaway": it is back
+  return isAboutSite ? sites.nameOf(Number(line.who)) : line.text || nameOf(line.who)
+}
 </script>
 
 <template>
@@ -32,7 +38,7 @@ const nameOf = (who: string) => names.value.get(who) ?? (/^\d+$/.test(who) ? rec
       <span v-if="l.text && (l.kind === 'decide' || l.kind === 'note')">
         <b v-if="l.kind === 'decide'">{{ $t('conference.act.decide') }}：</b>{{ l.text }} <small class="dim">{{ record.personOf(l.by) }}</small>
       </span>
-      <span v-else>{{ $t(`conference.act.${l.kind}`, { who: l.kind.endsWith('away') ? sites.nameOf(Number(l.who)) : l.text || nameOf(l.who) }) }}</span>
+      <span v-else>{{ $t(`conference.act.${l.kind}`, { who: subjectOf(l) }) }}</span>
     </li>
     <li v-if="!lines.length" class="dim">{{ $t('conference.no_minutes') }}</li>
   </ol>

@@ -25,6 +25,12 @@ async function lead() {
   }
 }
 const callAgain = () => attempt(() => store.act(props.conference, { act: 'call', units: [props.person.unit!] }))
+const letSpeak = () => act('mute', false)
+function whyAbsent(): string {
+  if (props.person.removed.on) return t('conference.removed')
+  const cameEarlier = props.person.stays.length > 0
+  return cameEarlier ? t('conference.left') : t('conference.absent')
+}
 </script>
 
 <template>
@@ -44,7 +50,7 @@ const callAgain = () => attempt(() => store.act(props.conference, { act: 'call',
       </small>
       <small v-if="person.via === 'outside'" class="chip warn">{{ $t('calls.unverified') }}</small>
       <small v-if="!person.there" class="dim">
-        {{ person.removed.on ? $t('conference.removed') : person.stays.length ? $t('conference.left') : $t('conference.absent') }}
+        {{ whyAbsent() }}
       </small>
       <small v-else-if="person.silent" class="dim">{{ $t('conference.muted') }}</small>
       <small v-else-if="person.speaks" class="good">{{ $t('conference.speaks') }}</small>
@@ -52,7 +58,7 @@ const callAgain = () => attempt(() => store.act(props.conference, { act: 'call',
     </span>
     <span v-if="store.leads" class="deeds">
       <template v-if="person.there && !person.chair">
-        <button v-if="person.silent || person.hand.on" class="small" :class="{ primary: person.hand.on }" data-testid="person-word" @click="act('mute')">
+        <button v-if="person.silent || person.hand.on" class="small" :class="{ primary: person.hand.on }" data-testid="person-word" @click="letSpeak">
           {{ $t('conference.word') }}
         </button>
         <button v-else class="small" data-testid="person-mute" @click="act('mute', true)">{{ $t('conference.mute') }}</button>

@@ -3,7 +3,7 @@ import { computed, ref } from 'vue'
 import { attempt } from '../ui/fault'
 import Modal from '../ui/Modal.vue'
 import { useVideo } from '../video/store'
-import type { Conference, ID } from '../wire/types'
+import type { Conference, ID, VideoSource } from '../wire/types'
 import { useConference } from './store'
 
 /** Lets the chair choose the video sources that the conference sees. */
@@ -12,9 +12,10 @@ const emit = defineEmits<{ close: [] }>()
 const store = useConference()
 const video = useVideo()
 const text = ref('')
-const found = computed(() => [
-  ...video.sources.values(),
-].filter((s) => s.online && [s.name, s.folder, ...(s.numbers ?? [])].join(' ').toLowerCase().includes(text.value.trim().toLowerCase())).slice(0, 40))
+const MAX_LISTED = 40
+const matchesText = (s: VideoSource): boolean =>
+  [s.name, s.folder, ...(s.numbers ?? [])].join(' ').toLowerCase().includes(text.value.trim().toLowerCase())
+const found = computed(() => [...video.sources.values()].filter((s) => s.online && matchesText(s)).slice(0, MAX_LISTED))
 const shown = (id: ID) => props.conference.sources.includes(id)
 const toggle = (id: ID) => attempt(() => store.act(props.conference, { act: 'show', source: id, on: !shown(id) }))
 </script>

@@ -13,6 +13,12 @@ import { useFilm } from '../video/film'
 import { useVideo } from '../video/store'
 import { Word } from './word'
 
+function hasUnansweredCall(a: Attendee): boolean {
+  const calledAt = a.called
+  if (!calledAt || a.removed.on || isThere(a)) return false
+  return !a.stays.some((stay) => stay.came > calledAt)
+}
+
 /** The site's conferences (会商), and the one that this page has joined. */
 export const useConference = defineStore('conference', () => {
   const record = useRecord()
@@ -20,7 +26,7 @@ export const useConference = defineStore('conference', () => {
   const floor = useFloor()
   const link = useLink()
   const video = useVideo()
-  const film = useFilm()
+  const film = useFilm() // this console's own camera and screen
   /** The conference on the page; it may be over. */
   const shown = ref<ID>('')
   const mic = ref(false)
@@ -51,7 +57,7 @@ export const useConference = defineStore('conference', () => {
     : []))
   /** The conferences to which this person was called and hasn't come. */
   const calling = computed(() => held.value.filter((c) => !isIn(c)
-    && attendees(c).some((a) => a.unit === session.unit && !!a.called && !a.removed.on && !isThere(a) && !a.stays.some((s) => s.came > a.called!))))
+    && attendees(c).some((a) => a.unit === session.unit && hasUnansweredCall(a))))
 
   /** The sequence number of each object's last event. A reply that was requested before that event is stale. */
   const lastEventSeq = new Map<string, number>()
@@ -75,7 +81,7 @@ export const useConference = defineStore('conference', () => {
     entering.value = true
     await floor.listen(talkOf(c), true).finally(() => { entering.value = false })
     const refused = floor.refused.get(talkOf(c))
-    if (refused) { // don't show the hall to somebody who neither hears nor is heard
+    if (refused) { // don't show the conference to somebody who neither hears nor is heard
       void floor.listen(talkOf(c), false)
       throw new WireError('not_allowed', refused)
     }
@@ -93,10 +99,11 @@ export const useConference = defineStore('conference', () => {
   }
   const act = (c: Conference, d: ConferenceDeed) => post<Conference>(`/conferences/${c.id}/acts`, d)
 
+  // Tells this person when the chair lets them speak, and closes the microphone when the chair mutes them.
   const turnNotifier = new Word((a) => a.conference === now.value?.id && isMe(a), () => openMic(false))
   watch(() => me.value?.silent, (silent) => { if (silent && mic.value) openMic(false) }) // muted while this page was away
 
-  session.whenOther(() => { shown.value = ''; mic.value = false; turnNotifier.forget() })
+  session.whenOther(() => { shown.value = ''; mic.value = false; turnNotifier.forget() }) // another user logs in
   // The server doesn't expect an open microphone after the next log-in.
   watch(() => session.phase, (p) => { if (p !== 'ready') openMic(false) })
   /** At another node the page joins again and restores the microphone. */
@@ -116,15 +123,16 @@ export const useConference = defineStore('conference', () => {
     toast(i18n.global.te(key) ? i18n.global.t(key) : i18n.global.t('conference.over'), 'warn')
   }
   /**
-   * After a removal that this page missed, joining again is refused and the hall must close. Other refusals
+   * After a removal that this page missed, joining again is refused and the page must leave. Other refusals
    * are ignored: a node that is behind may wrongly report a conference as over.
    */
   watch(() => (now.value && !entering.value ? floor.refused.get(talkOf(now.value)) : undefined), (why) => {
     if (now.value && (why === 'removed' || why === 'conference_locked' || why === 'not_a_member')) handleEjection(now.value, why)
   })
+  // Runs when the set of running conferences changes.
   watch(() => held.value.map((c) => c.id).join(), () => {
     for (const c of held.value) if (c.id !== shown.value) void load(c).catch(() => undefined) // to learn who takes part, and whether this person is called
-    // It ended while this page was away.
+    // Leave the conferences that ended while this page was disconnected.
     for (const c of all.value) {
       if (c.end && floor.use(talkOf(c)).listen) {
         floor.change(talkOf(c), { listen: false, selected: false })

@@ -12,8 +12,8 @@ const GRANT_WINDOW_MS = 3000
  * person has to be told.
  */
 export class Word {
-  private asks = false // the hand was up at the last event
-  private given = 0 // when the person was last told to speak
+  private handWasUp = false // at the last event
+  private announcedAt = 0 // when the person was last told to speak
 
   /** `isMe` recognises this person in the joined conference. `shut` closes the microphone. */
   constructor(isMe: (a: Attendee) => boolean, private shut: () => void) {
@@ -21,8 +21,10 @@ export class Word {
     useRecord().watch((ev) => {
       const a = ev.type === 'attendee' ? ev.data : undefined
       if (!a || !isMe(a)) return
-      if (this.asks && !a.hand.on && !a.muted.on && a.muted.at === a.hand.at) this.give()
-      this.asks = a.hand.on
+      // The chair's grant sets both flags at the same time. A person who lowers their own hand sets only one.
+      const loweredByChair = !a.hand.on && !a.muted.on && a.muted.at === a.hand.at
+      if (this.handWasUp && loweredByChair) this.announceTurn()
+      this.handWasUp = a.hand.on
     })
   }
 
@@ -31,16 +33,16 @@ export class Word {
     const { t } = i18n.global
     if (i.kind === 'revoked' && i.cause === 'muted') { this.shut(); toast(t('conference.muted_you'), 'warn') }
     if (i.kind !== 'granted' || i.cause !== 'unmuted') return
-    if (this.asks || Date.now() - this.given < GRANT_WINDOW_MS) this.give()
+    if (this.handWasUp || Date.now() - this.announcedAt < GRANT_WINDOW_MS) this.announceTurn()
     else toast(t('conference.unmuted_you'))
   }
-  forget(): void { this.asks = false }
+  forget(): void { this.handWasUp = false }
 
   /** Announces the turn with a tone and a toast, once for each grant. */
-  private give(): void {
-    this.asks = false
-    if (Date.now() - this.given < GRANT_WINDOW_MS) return
-    this.given = Date.now()
+  private announceTurn(): void {
+    this.handWasUp = false
+    if (Date.now() - this.announcedAt < GRANT_WINDOW_MS) return
+    this.announcedAt = Date.now()
     useVoice().tones.sound('grant')
     toast(i18n.global.t('conference.your_word'), 'info', 15000)
   }

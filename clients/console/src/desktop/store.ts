@@ -15,7 +15,9 @@ import { useMine } from '../warnings/mine'
 import type { Notice } from './desktop'
 import { Desktop, front } from './desktop'
 
-/** After a reconnect the lists are loaded again. Until then a missing notice isn't over. */
+/**
+ * After a reconnect the lists are loaded again. For this long, a notice that is missing from them is kept.
+ */
 const SETTLE_MS = 3000
 export type Obstacle = '' | 'insecure' | 'unsupported' | 'denied' | 'unasked'
 
@@ -23,7 +25,8 @@ export type Obstacle = '' | 'insecure' | 'unsupported' | 'denied' | 'unasked'
 export function obstacleOf(): Obstacle {
   if (!window.isSecureContext) return 'insecure'
   if (typeof Notification === 'undefined') return 'unsupported'
-  return Notification.permission === 'granted' ? '' : Notification.permission === 'denied' ? 'denied' : 'unasked'
+  if (Notification.permission === 'granted') return ''
+  return Notification.permission === 'denied' ? 'denied' : 'unasked'
 }
 
 /** Brings the page to the front and scrolls to the element. */
@@ -39,13 +42,17 @@ export const useNotify = defineStore('notify', () => {
   const record = useRecord()
   const session = useSession()
   const link = useLink()
-  const [alerts, calls, ordered] = [useAlerts(), useCalls(), useOrdered()]
-  const [ownWarnings, outside] = [useMine(), useOutside()]
+  const alerts = useAlerts()
+  const calls = useCalls()
+  const ordered = useOrdered()
+  const ownWarnings = useMine()
+  const outside = useOutside()
   const { t } = i18n.global
   const obstacle = ref(obstacleOf())
   /** The first notice that would have been shown before the person was asked about notifications. */
   const missed = ref('')
 
+  /** Everything that waits for this person. `marked` adds an exercise's mark to a title. */
   const notices = computed<Notice[]>(() => [
     ...alerts.unacknowledged.filter((a) => a.unit !== session.unit).map((a) => ({
       tag: `alert-${a.id}`, title: marked(a, t('notify.alert', { who: record.nameOf(a.unit) })),
