@@ -12,15 +12,17 @@ const floor = useFloor()
 const alerts = useAlerts()
 const record = useRecord()
 const progress = ref(0)
-let pressedAt = 0
+let pressedAt = 0 // 0 while the button is up
 let frame = 0
 let sent = false
 /** The server has accepted the alert of this press. */
 const accepted = ref(false)
-const hintKey = computed(() => (alerts.raising ? 'sending'
-  : progress.value >= 1 && accepted.value ? 'sent'
-  : progress.value > 0 && progress.value < 1 ? 'keep'
-  : 'hold'))
+const hintKey = computed(() => {
+  if (alerts.raising) return 'sending'
+  if (progress.value >= 1 && accepted.value) return 'sent'
+  return progress.value > 0 && progress.value < 1 ? 'keep' : 'hold'
+})
+/** The alert goes to the first selected group. A call is no group. */
 const target = computed(() => floor.selected.find((t) => !t.startsWith('call:')))
 const ownEmergencies = computed(() => [...floor.emergencyTalks])
 
@@ -47,11 +49,16 @@ function up() {
   pressedAt = progress.value = 0
   sent = false
 }
-function key(e: KeyboardEvent, on: boolean) {
-  if (on ? e.code !== 'Enter' : !lifts(e, 'Enter')) return
+function onKeydown(e: KeyboardEvent) {
+  if (e.code !== 'Enter') return
   e.preventDefault()
-  if (on && !e.repeat) down()
-  else if (!on) up()
+  if (!e.repeat) down()
+}
+function onKeyup(e: KeyboardEvent) {
+  const releasesEnter = lifts(e, 'Enter')
+  if (!releasesEnter) return
+  e.preventDefault()
+  up()
 }
 onBeforeUnmount(up)
 </script>
@@ -60,7 +67,7 @@ onBeforeUnmount(up)
   <div class="wrap">
     <button
       class="emergency" data-testid="emergency" data-hold :class="{ holding: progress > 0 }" :aria-label="$t('emergency.aria')" @pointerdown.prevent="down"
-      @pointerup="up" @pointercancel="up" @lostpointercapture="up" @blur="up" @keydown="key($event, true)" @keyup="key($event, false)" @contextmenu.prevent
+      @pointerup="up" @pointercancel="up" @lostpointercapture="up" @blur="up" @keydown="onKeydown" @keyup="onKeyup" @contextmenu.prevent
     >
       <span class="fill" :style="{ width: `${progress * 100}%` }" aria-hidden="true"></span>
       <b>{{ $t('emergency.name') }}</b>

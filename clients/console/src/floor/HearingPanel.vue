@@ -9,7 +9,7 @@ import type { Talk } from '../wire/types'
 import { listenersOf, othersIn } from './hearing'
 import { useFloor } from './store'
 
-/** Shows who would hear this person in the selected talks. */
+/** Shows who would hear this person in the selected talks (groups and calls). */
 const props = defineProps<{ talks: { talk: Talk; name: string }[] }>()
 const floor = useFloor()
 const record = useRecord()
@@ -25,17 +25,19 @@ const others = (talk: string): number => {
 }
 /** Selected groups in which nobody would hear, if there are several. */
 const empty = computed(() => (props.talks.length > 1 ? props.talks.filter(({ talk }) => floor.states.has(talk) && others(talk) === 0) : []))
+/** The patches that have a group which isn't selected. */
 const partlySelected = computed(() => [...record.patches.values()]
   .filter((p) => p.groups.some((g) => !floor.selected.includes(String(g)))).map((p) => p.id))
 const listeners = computed(() =>
   listenersOf(floor.selected.flatMap((talk) => floor.states.get(talk) ?? []), self.value, partlySelected.value))
 const hearing = computed(() => listeners.value.n)
 const hearingKey = computed(() => (listeners.value.exact ? 'ptt.hear' : 'ptt.hear_at_least'))
+/** The names of those who are in the talks, but can't hear. */
 const deaf = computed(() => [...new Set(floor.selected.flatMap((talk) => floor.states.get(talk)?.deaf ?? []))])
 /** The groups' members, to show how many are online. Listeners are counted separately. */
-const members = computed(() => new Set([
-  ...record.members.values(),
-].filter((m) => floor.selected.includes(String(m.group)) && m.unit !== session.unit).map((m) => m.unit)))
+const members = computed(() => new Set([...record.members.values()]
+  .filter((m) => floor.selected.includes(String(m.group)) && m.unit !== session.unit)
+  .map((m) => m.unit)))
 const online = computed(() => [...members.value].filter((n) => status.online(n)).length)
 watch(() => [floor.selected.join(), record.loaded], () => {
   for (const talk of floor.selected) if (!talk.startsWith('call:')) void record.needMembers(Number(talk))

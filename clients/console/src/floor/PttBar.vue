@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useRecord } from '../record/store'
 import { useSession } from '../session/store'
 import { useSettings } from '../ui/settings'
-import { local, span } from '../ui/time'
+import { local as localNow, span } from '../ui/time'
 import { useVoice } from '../voice/store'
 import { precedences } from '../ui/precedences'
 import EmergencyButton from './EmergencyButton.vue'
@@ -24,22 +24,33 @@ const ptt = floor.view
 
 const names = computed(() => floor.selected.map((talk) => ({ talk, name: nameOf(talk) })))
 const nameOf = (talk: string) => (talk.startsWith('call:') ? t('calls.private') : record.nameOf(Number(talk)))
+/** `canTalk` is true, or the reason why not. */
 const ready = computed(() => voice.canTalk === true)
 const emergency = computed(() => floor.selected.some((talk) => floor.emergencyTalks.has(talk)))
-const causeText = (c: string) => (te(`cause.${c}`) ? t(`cause.${c}`) : te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other', { c }))
+function causeText(c: string): string {
+  if (te(`cause.${c}`)) return t(`cause.${c}`)
+  return te(`reason.${c}`) ? t(`reason.${c}`) : t('cause.other', { c })
+}
 
 const headline = computed(() => {
   if (voice.silent && ptt.state !== 'idle') return t('ptt.no_sound')
   switch (ptt.state) {
-    case 'granted': return emergency.value ? t('ptt.emergency') : ptt.hearing > 0 ? t('ptt.talking') : t('ptt.nobody')
+    case 'granted':
+      if (emergency.value) return t('ptt.emergency')
+      return ptt.hearing > 0 ? t('ptt.talking') : t('ptt.nobody')
     case 'requesting': return t('ptt.requesting')
     case 'queued': return ptt.place ? t('ptt.queued', { n: ptt.place }) : t('ptt.queued_plain')
     case 'denied': return causeText(ptt.cause)
-    default: return !ready.value ? causeText(String(voice.canTalk)) : floor.selected.length ? t('ptt.idle') : t('ptt.none')
+    default:
+      if (!ready.value) return causeText(String(voice.canTalk))
+      return floor.selected.length ? t('ptt.idle') : t('ptt.none')
   }
 })
-const talkedMs = computed(() => (ptt.state === 'granted' ? local.value - ptt.since : 0))
+/** How long before the talk-time limit the remaining seconds are shown. */
+const COUNTDOWN_MS = 10500
+const talkedMs = computed(() => (ptt.state === 'granted' ? localNow.value - ptt.since : 0))
 const remainingMs = computed(() => (ptt.limit ? ptt.limit * 1000 - talkedMs.value : Infinity))
+/** One press asks every selected group for the floor, and each gives its own answer. */
 const answersDiffer = computed(() => { const a = Object.values(ptt.answers); return a.length > 1 && new Set(a).size > 1 })
 
 function down(e: PointerEvent) {
@@ -97,7 +108,7 @@ function enter(e: KeyboardEvent) { if (!e.repeat && !e.metaKey) floor.held.press
         {{ headline }}
       </span>
       <small v-if="ptt.state === 'granted'">
-        {{ span(talkedMs) }}<template v-if="remainingMs < 10500"> ·
+        {{ span(talkedMs) }}<template v-if="remainingMs < COUNTDOWN_MS"> ·
           <b class="pulse">{{ $t('ptt.left', { n: Math.max(0, Math.ceil(remainingMs / 1000)) }) }}</b>
         </template>
       </small>

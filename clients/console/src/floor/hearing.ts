@@ -1,13 +1,17 @@
 import type { Num, TalkState } from '../wire/types'
 
+// For each talk (a group or a call) the server reports the number of listeners, the seats known here, and
+// the names of those who can't hear (`deaf`). Adding up these numbers would count a person in several talks
+// twice, so seats are matched by their unit.
+
 /** This desk. The server counts it as a listener only while its speech is connected. */
 export interface Self { unit: Num; connected: boolean }
 
 /** The number of people who would hear us in one talk. The server's count differs: it leaves out the talker. */
 export function othersIn(s: TalkState, self: Self): number {
   const selfCounted = s.talker !== self.unit && self.connected && s.seats.some((x) => x.unit === self.unit)
-  const talker = s.talker && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '') ? 1 : 0
-  return Math.max(0, s.hearing - (selfCounted ? 1 : 0) + talker)
+  const otherTalkerHears = !!s.talker && s.talker !== self.unit && !s.deaf?.includes(s.name ?? '')
+  return Math.max(0, s.hearing - Number(selfCounted) + Number(otherTalkerHears))
 }
 
 /** The unit of each seat that hears. A unit with two devices has two seats, and one of them may be deaf. */
@@ -28,7 +32,8 @@ function split(talks: TalkState[], self: Self) {
   let rest = count
   for (const unit of units) {
     const devices = Math.max(...seated.map((list) => list.filter((u) => u === unit).length))
-    rest -= unit === self.unit && self.connected ? devices - 1 : devices
+    const includesThisDesk = unit === self.unit && self.connected // `count` already leaves this desk out
+    rest -= includesThisDesk ? devices - 1 : devices
   }
   units.delete(self.unit)
   return { count, units, rest: Math.max(0, rest), patch: talks[0].patch }
@@ -39,6 +44,7 @@ function split(talks: TalkState[], self: Self) {
  * talks, and then n is a lower bound. partly lists the patches that also have groups outside these talks.
  */
 export function listenersOf(talks: TalkState[], self: Self, partly: string[] = []): { n: number; exact: boolean } {
+  // A room is one conversation: a patch, or a talk that isn't patched.
   const roomOf = (s: TalkState) => s.patch ?? s.talk
   const rooms = [...new Set(talks.map(roomOf))].map((room) => split(talks.filter((s) => roomOf(s) === room), self))
   if (rooms.length === 1) return { n: rooms[0].count, exact: true }
@@ -47,5 +53,6 @@ export function listenersOf(talks: TalkState[], self: Self, partly: string[] = [
   // The listeners of a patch's other groups may be units that we know from another talk.
   const lowerBounds = withUnknown.map((r) => (r.patch && partly.includes(r.patch) ? r.units.size : known) + r.rest)
   const n = Math.max(known, ...lowerBounds)
-  return { n, exact: n === withUnknown.reduce((most, r) => most + r.rest, known) }
+  const upperBound = withUnknown.reduce((sum, r) => sum + r.rest, known)
+  return { n, exact: n === upperBound }
 }

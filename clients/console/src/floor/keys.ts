@@ -36,7 +36,7 @@ export function isTyping(target: EventTarget | null): boolean {
  */
 export const lifts = (e: KeyboardEvent, code: string): boolean => e.code === code || e.key === 'Meta' || !e.code || e.code === 'Unidentified'
 
-/** Whether a modifier is held besides the key itself, which may be one: often the right Ctrl key. */
+/** Whether another modifier key is held. The talk key may itself be a modifier, often the right Ctrl key. */
 const hasModifier = (e: KeyboardEvent): boolean =>
   (e.ctrlKey && !e.code.startsWith('Control')) || (e.altKey && !e.code.startsWith('Alt')) || (e.metaKey && !e.code.startsWith('Meta'))
 
@@ -89,11 +89,13 @@ export function listenKeys(held: Held, code: () => string, blocked: () => boolea
     const undo = undoTyping
     undoTyping = undefined
     if (e.code !== code() || blocked()) return
-    if (e.repeat && undo) { undo(); held.press('key') }
+    if (e.repeat && undo) { undo(); held.press('key') } // held, not tapped: take the character back, and talk
     if (e.repeat && held.has('key')) { e.preventDefault(); return } // the key must not type into a field that got the focus meanwhile
     held.release('key') // a new press means that the page missed the release
     if (hasModifier(e)) return
-    if (isTyping(e.target) && !isSilentKey(e.code) && !isOffered(e.target)) {
+    // A field is "offered" if the page focused it and the user hasn't used it yet. There the key still talks.
+    const keyTypes = isTyping(e.target) && !isSilentKey(e.code) && !isOffered(e.target)
+    if (keyTypes) {
       if (!e.repeat && !e.isComposing && isCovered()) undoTyping = prepareUndo(e.target)
       return
     }

@@ -1,5 +1,8 @@
 import type { ID, Indication, Talk } from '../wire/types'
 
+// A talk is a group or a call, and an indication is the server's message about its floor. When the page's
+// node dies during a press, the page moves to another node and asks again: see `move` and `arrive`.
+
 export type PttState = 'idle' | 'requesting' | 'granted' | 'queued' | 'denied'
 export type Tone = 'grant' | 'deny' | 'queued' | 'nobody' | 'revoked' | 'overruled'
 export type TalkAnswer = 'requesting' | 'granted' | 'queued' | 'denied'
@@ -39,18 +42,19 @@ export class Ptt {
   limit = 0
   private mic = false
   /** The request with which this person was talking when the node died. It is resumed at the next node. */
-  private spoke: ID = ''
-  /** The last indication in each talk since the arrival at another node. */
-  private words?: Map<Talk, string>
+  private requestToResume: ID = ''
+  /** The kind of the last indication in each talk during this press. */
+  private lastIndications?: Map<Talk, string>
 
   /** `ready` is true, or the reason why this desk can't talk. */
   press(request: ID, talks: Talk[], ready: true | string): Effect[] {
     if (this.held) return []
     this.held = true
     this.reset()
-    const blocked = ready !== true ? ready : talks.length === 0 ? 'nothing_selected' : ''
+    const selectionProblem = talks.length === 0 ? 'nothing_selected' : ''
+    const blocked = ready === true ? selectionProblem : ready
     if (blocked) return this.refuse(blocked)
-    this.words = new Map()
+    this.lastIndications = new Map()
     this.request = request
     this.answers = new Map(talks.map((t) => [t, 'requesting']))
     this.state = 'requesting'
@@ -68,7 +72,7 @@ export class Ptt {
   /** The node is gone, but another is available. The key stays down, and the request is repeated there. */
   move(): Effect[] {
     if (!this.held || this.state === 'denied' || this.state === 'idle') return []
-    if (this.state === 'granted') this.spoke = this.request
+    if (this.state === 'granted') this.requestToResume = this.request
     return [{ do: 'timer', ms: MOVE_MS, of: `move ${this.request}` }]
   }
 
@@ -79,18 +83,23 @@ export class Ptt {
     this.request = request
     this.answers = new Map(talks.map((t) => [t, 'requesting']))
     this.state = 'requesting'
-    return [...this.setMic(true), { do: 'press', request, talks, ...(this.spoke ? { resume: this.spoke } : {}) }, { do: 'timer', ms: ANSWER_MS }]
+    const resumption = this.requestToResume ? { resume: this.requestToResume } : {}
+    return [...this.setMic(true), { do: 'press', request, talks, ...resumption }, { do: 'timer', ms: ANSWER_MS }]
   }
 
-  /** After a move nobody talks, but the request got no answer: it was lost with the floor's arbiter. */
+  /**
+   * Whether the request still waits although every floor is idle. Then it was lost with the floor's arbiter.
+   */
   get lostRequest(): boolean {
-    return this.held && this.words !== undefined && (this.state === 'requesting' || this.state === 'queued')
-      && [...this.answers.keys()].every((t) => this.words!.get(t) === 'idle')
+    const waiting = this.state === 'requesting' || this.state === 'queued'
+    return this.held && this.lastIndications !== undefined && waiting
+      && [...this.answers.keys()].every((t) => this.lastIndications!.get(t) === 'idle')
   }
 
   indicate(ind: Indication): Effect[] {
-    this.words?.set(ind.talk, ind.kind)
-    if (!this.held || !this.answers.has(ind.talk) || (ind.request && ind.request !== this.request)) return []
+    this.lastIndications?.set(ind.talk, ind.kind)
+    const forOtherRequest = !!ind.request && ind.request !== this.request
+    if (!this.held || !this.answers.has(ind.talk) || forOtherRequest) return []
     const was = this.answers.get(ind.talk)
     switch (ind.kind) {
       case 'granted': return this.granted(ind)
@@ -102,8 +111,8 @@ export class Ptt {
       case 'denied':
       case 'unqueued':
       case 'ended':
-        return this.lose(ind, was === 'granted' ? 'revoked' : 'deny')
-      case 'revoked': return this.lose(ind, ind.cause === 'other_site' ? 'overruled' : 'revoked')
+        return this.loseTalk(ind, was === 'granted' ? 'revoked' : 'deny')
+      case 'revoked': return this.loseTalk(ind, ind.cause === 'other_site' ? 'overruled' : 'revoked')
       default: return []
     }
   }
@@ -111,8 +120,9 @@ export class Ptt {
   /** The timer of `request` ran out. */
   expire(request: string): Effect[] {
     if (!this.held) return []
-    // The floor was granted by the lost node, and no other node was found in time.
-    if (request === `move ${this.request}` && this.state === 'granted' && this.spoke === this.request) return this.refuse('link_lost', 'revoked')
+    const moveTimedOut = request === `move ${this.request}`
+    const grantedByLostNode = this.state === 'granted' && this.requestToResume === this.request
+    if (moveTimedOut && grantedByLostNode) return this.refuse('link_lost', 'revoked')
     if (request !== this.request || this.state !== 'requesting') return []
     const talks = [...this.answers.keys()]
     return [{ do: 'release', talks }, ...this.refuse('no_answer')]
@@ -127,18 +137,19 @@ export class Ptt {
   private granted(ind: Indication): Effect[] {
     if (this.answers.get(ind.talk) === 'granted') return []
     const first = this.state !== 'granted'
-    const resumed = this.spoke !== ''
-    this.spoke = ''
+    const resumed = this.requestToResume !== ''
+    this.requestToResume = ''
     this.answers.set(ind.talk, 'granted')
     this.hearing = first ? ind.hearing : Math.max(this.hearing, ind.hearing)
     this.limit = ind.limit && this.limit ? Math.min(ind.limit, this.limit) : (ind.limit ?? this.limit)
-    return this.settle(first && !resumed ? (ind.hearing > 0 ? 'grant' : 'nobody') : undefined)
+    if (!first || resumed) return this.settle() // no tone: the person is already talking
+    return this.settle(ind.hearing > 0 ? 'grant' : 'nobody')
   }
 
-  private lose(ind: Indication, tone: Tone): Effect[] {
+  private loseTalk(ind: Indication, tone: Tone): Effect[] {
     this.answers.set(ind.talk, 'denied')
     this.cause = ind.cause ?? ind.kind
-    return this.settle(this.spoke ? 'revoked' : tone)
+    return this.settle(this.requestToResume ? 'revoked' : tone)
   }
 
   /** One press can get different answers from several talks. The best one becomes the state. */
@@ -167,7 +178,7 @@ export class Ptt {
     this.cause = ''
     this.place = this.hearing = this.limit = 0
     this.answers = new Map()
-    this.request = this.spoke = ''
-    this.words = undefined
+    this.request = this.requestToResume = ''
+    this.lastIndications = undefined
   }
 }

@@ -12,12 +12,16 @@ import type { Effect, PttState, TalkAnswer } from './machine'
 import { Ptt } from './machine'
 import { Held } from './keys'
 
+// A talk is a group, named by its number, or a call, named "call:<ID>". The state machine `Ptt` decides what
+// the talk key does, and `run` carries out its effects. `voice.air` switches the microphone on and off.
+
 /** How this desk uses a talk. This browser remembers it for each user. */
 export interface Use extends Hearing { listen: boolean; selected: boolean }
 /** How long the microphone stays open after the key is released, so that the last syllable gets through. */
 export const TAIL_MS = 60
-/** How soon a request lost in a move is repeated. */
+/** After connecting to a node: how often, and how many times, to check whether the floor request was lost. */
 const RETRY_MS = 150
+const RETRY_COUNT = 40
 
 /** The talks in which this console listens and speaks, and the push-to-talk key. */
 export const useFloor = defineStore('floor', () => {
@@ -28,12 +32,14 @@ export const useFloor = defineStore('floor', () => {
   const states = shallowReactive(new Map<Talk, TalkState>())
   const uses = reactive<Record<Talk, Use>>({})
   const monitored = reactive(new Set<Talk>())
+  /** Why a talk couldn't be joined, or has ended. */
   const refused = reactive(new Map<Talk, string>())
   const emergencyTalks = reactive(new Set<Talk>())
   const precedence = ref<Precedence>('routine')
   const breakIn = ref(false)
   const ptt = new Ptt()
   const idle: { state: PttState; answers: Record<Talk, TalkAnswer> } = { state: 'idle', answers: {} }
+  /** A reactive copy of the state of `ptt`, for display. */
   const view = reactive({ ...idle, cause: '', place: 0, hearing: 0, limit: 0, pressedAt: 0, grantedAt: 0, since: 0 })
   let tailTimer: ReturnType<typeof setTimeout> | undefined
   /** A full-duplex call keeps the microphone open without a key. */
@@ -50,7 +56,8 @@ export const useFloor = defineStore('floor', () => {
 
   function change(talk: Talk, part: Partial<Use>): void {
     uses[talk] = { ...use(talk), ...part }
-    localStorage.setItem(storageKey(), JSON.stringify(Object.fromEntries(Object.entries(uses).filter(([t]) => !t.startsWith('call:')))))
+    const groupUses = Object.entries(uses).filter(([t]) => !t.startsWith('call:'))
+    localStorage.setItem(storageKey(), JSON.stringify(Object.fromEntries(groupUses)))
     voice.apply()
   }
 
@@ -71,7 +78,13 @@ export const useFloor = defineStore('floor', () => {
   }
 
   async function monitor(talk: Talk, on: boolean): Promise<void> {
-    if (on) { monitored.add(talk); await join(talk, true) } else { monitored.delete(talk); if (!use(talk).listen) leave(talk) }
+    if (on) {
+      monitored.add(talk)
+      await join(talk, true)
+    } else {
+      monitored.delete(talk)
+      if (!use(talk).listen) leave(talk)
+    }
   }
 
   function leave(talk: Talk): void {
@@ -87,6 +100,7 @@ export const useFloor = defineStore('floor', () => {
   }
 
   function applyState(s: TalkState): void {
+    // `alarms` lists the units that have an emergency in this talk.
     if (s.alarms?.includes(session.unit)) emergencyTalks.add(s.talk)
     else if (states.get(s.talk)?.alarms?.includes(session.unit)) emergencyTalks.delete(s.talk)
     states.set(s.talk, { ...s, seats: s.seats ?? [], deaf: s.deaf ?? [], queue: s.queue ?? [] })
@@ -106,11 +120,16 @@ export const useFloor = defineStore('floor', () => {
     for (const e of effects) {
       if (e.do === 'tone') voice.tones.sound(e.tone)
       else if (e.do === 'press') sendPress(e.request, e.talks, e.resume)
-      else if (e.do === 'release') { if (ptt.held) link.tell('release', { talks: e.talks }); else releaseAfterTail(e.talks) }
+      else if (e.do === 'release') sendRelease(e.talks)
       else if (e.do === 'timer') { const request = e.of ?? ptt.request; setTimeout(() => run(ptt.expire(request)), e.ms) }
       else setTransmitting(e.on)
     }
     syncView()
+  }
+
+  function sendRelease(talks: Talk[]): void {
+    if (ptt.held) link.tell('release', { talks }) // the request timed out, so no last syllable is to come
+    else releaseAfterTail(talks)
   }
 
   function sendPress(request: string, talks: Talk[], resume?: string): void {
@@ -131,7 +150,7 @@ export const useFloor = defineStore('floor', () => {
     }, RETRY_MS)
   }
 
-  /** Turning off has no effect once the key is up: finishTail or up closes the microphone then. */
+  /** Turning off has no effect once the key is up: `finishTail` or `up` closes the microphone then. */
   function setTransmitting(on: boolean): void {
     if (on) { finishTail(); keyTransmitting = true; voice.air(true, true) }
     else if (ptt.held) { keyTransmitting = false; voice.air(openLine.value) }
@@ -190,9 +209,13 @@ export const useFloor = defineStore('floor', () => {
     for (const [talk, u] of Object.entries(uses)) if (u.listen) void join(talk)
     for (const talk of monitored) void join(talk, true)
     run(ptt.arrive(newID())) // after the joins, because the server handles messages in order
-    retryLostRequest(40)
+    retryLostRequest(RETRY_COUNT)
   })
-  link.on('down', () => { states.clear(); run(nodes.others && nodes.token ? ptt.move() : ptt.lost('link_lost')) })
+  link.on('down', () => {
+    states.clear()
+    const canMoveToOtherNode = nodes.others && nodes.token
+    run(canMoveToOtherNode ? ptt.move() : ptt.lost('link_lost'))
+  })
   link.on('talk', (m) => applyState((m.state ?? m) as unknown as TalkState))
   link.on('floor', (m) => {
     const ind = m as unknown as Indication
@@ -200,6 +223,7 @@ export const useFloor = defineStore('floor', () => {
     run(ptt.indicate(ind))
   })
 
+  // Another user logs in.
   session.whenOther(() => {
     monitored.clear()
     refused.clear()
@@ -212,7 +236,9 @@ export const useFloor = defineStore('floor', () => {
   function start(): void {
     for (const t of Object.keys(uses)) delete uses[t]
     for (const [t, u] of Object.entries(remembered<Record<Talk, Use>>(storageKey(), {}))) uses[t] = u
-    voice.start((talk) => uses[talk] ?? (monitored.has(talk) ? { volume: 1, side: 'both' } : undefined), (cause) => run(ptt.lost(cause)))
+    const hearingOf = (talk: Talk): Hearing | undefined =>
+      uses[talk] ?? (monitored.has(talk) ? { volume: 1, side: 'both' } : undefined)
+    voice.start(hearingOf, (cause) => run(ptt.lost(cause)))
   }
 
   const numberTalk = (n: Num): Talk => String(n)

@@ -20,6 +20,7 @@ const messages = useMessages()
 const session = useSession()
 const folders = useFolders()
 const { t } = useI18n()
+/** `folders.shelf` is the page's filter. For a folder it is "/" and the folder's name. */
 const openFolder = computed(() => folders.folders.find((f) => `/${f.name}` === folders.shelf)?.name ?? '')
 const name = ref(openFolder.value)
 
@@ -29,6 +30,7 @@ function listen(on: boolean) {
 }
 function write() { messages.toSeveral(props.chosen); go('messages') }
 function saveFolder() { folders.put(name.value.trim(), props.chosen); folders.shelf = `/${name.value.trim()}`; emit('done') }
+/** Saving a folder without groups removes it. */
 async function remove() {
   if (await ask(t('folders.remove_sure', { name: openFolder.value }), t('folders.remove'), true)) { folders.put(openFolder.value, []); emit('done') }
 }

@@ -37,11 +37,11 @@ const inviting = ref(false)
 const chosen = ref(new Set<Num>())
 const name = ref('')
 const text = ref('')
-const ordered = ref<Num[]>([])
+const orderGroups = ref<Num[]>([])
 const heard = computed(() => record.groupList.map((g) => g.number).filter((n) => floor.use(String(n)).listen || floor.monitored.has(String(n))))
 /**
- * The groups in the upper part. A card changes its part only while nobody uses the list, so that it doesn't
- * move away from the pointer or lose the focus.
+ * The groups heard here are shown above the others. A card changes sides only while nobody uses the list, so
+ * that it doesn't move away from the pointer or lose the focus.
  */
 const above = shallowRef(new Set<Num>())
 const { busy, hold } = useHold()
@@ -51,11 +51,16 @@ const alwaysShown = (n: Num) => {
   const state = floor.states.get(String(n))
   return floor.use(String(n)).selected || !!state?.talker || !!state?.alarms?.length || chosen.value.has(n)
 }
+/** `shelf` is the filter: '' for all, 'heard', 'favourites', or "/" and a folder's name. */
 const list = computed(() => shown(record.groupList, {
   text: text.value, site: session.site?.number ?? 0, shelf: folders.shelf, favourites: folders.favourites, folders: folders.folders,
   heard: (n) => above.value.has(n), alwaysShown,
 }))
 const all = computed(() => [...list.value.heard, ...list.value.others])
+const emptyText = computed(() => {
+  if (!record.loaded) return t('ui.loading')
+  return record.groupList.length ? t('folders.not_found') : t('groups.none')
+})
 const patches = computed(() => [...record.patches.values()].sort((a, b) => a.at - b.at))
 
 function choose(n: Num) {
@@ -65,11 +70,12 @@ function choose(n: Num) {
 }
 /** The other sites that share some of the chosen groups but not all. A patch would let them hear the rest, too. */
 const newlyHearingSites = computed(() => {
-  const all = [...chosen.value].map((n) => record.shared.get(n) ?? [])
-  const some = new Set(all.flat())
-  return [...some].filter((s) => all.some((sites) => !sites.includes(s)))
+  const sitesPerGroup = [...chosen.value].map((n) => record.shared.get(n) ?? [])
+  const sharingAny = new Set(sitesPerGroup.flat())
+  return [...sharingAny].filter((s) => sitesPerGroup.some((sites) => !sites.includes(s)))
 })
 function toggleMode(what: typeof choosing.value) { choosing.value = choosing.value === what ? '' : what; chosen.value = new Set(); name.value = '' }
+const stopChoosing = () => toggleMode('')
 /** The groups of the open folder are selected already, so that the folder can be edited. */
 function chooseSeveral() {
   toggleMode('several')
@@ -84,18 +90,19 @@ function enter() {
     text.value = ''
   }
 }
-watch(() => folders.shelf, () => { if (choosing.value === 'several') toggleMode('') })
+watch(() => folders.shelf, () => { if (choosing.value === 'several') stopChoosing() })
 async function createPatch() {
   const groups = [...chosen.value]
-  if (newlyHearingSites.value.length && !(await ask(
-    t('patch.partners', { sites: newlyHearingSites.value.map((s) => sites.nameOf(s)).join('、') }),
-    t('patch.begin'),
-  ))) return
+  if (newlyHearingSites.value.length) {
+    const siteNames = newlyHearingSites.value.map((s) => sites.nameOf(s)).join('、')
+    if (!(await ask(t('patch.partners', { sites: siteNames }), t('patch.begin')))) return
+  }
   const title = name.value.trim() || groups.map(record.nameOf).join('＋')
-  if (await attempt(async () => {
+  const created = await attempt(async () => {
     const p = await post<Patch>('/patches', { name: title, groups })
     if (p?.id) record.patches.set(p.id, p)
-  })) toggleMode('')
+  })
+  if (created) stopChoosing()
 }
 async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id}`))) record.patches.delete(p.id) }
 </script>
@@ -124,15 +131,15 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
       </div>
       <GroupFilter v-model="text" :count="all.length" @enter="enter" />
       <ChooseBar
-        v-if="choosing === 'several'" :chosen="[...chosen]" @all="chosen = new Set(all.map((g) => g.number))" @order="ordered = [...chosen]; toggleMode('')"
-        @done="toggleMode('')"
+        v-if="choosing === 'several'" :chosen="[...chosen]" @all="chosen = new Set(all.map((g) => g.number))" @order="orderGroups = [...chosen]; stopChoosing()"
+        @done="stopChoosing()"
       />
       <form v-if="choosing === 'patch'" class="row patchbar" @submit.prevent="createPatch">
         <b>{{ $t('patch.choose') }}</b><span class="dim">{{ $t('patch.what') }}</span><span class="grow"></span>
         <input v-model="name" :placeholder="$t('patch.name_hint')" :aria-label="$t('patch.name_hint')" />
         <button class="primary" data-testid="patch-create" :disabled="chosen.size < 2">{{ $t('patch.create', { n: chosen.size }) }}</button>
       </form>
-      <p v-if="!all.length" class="empty">{{ !record.loaded ? $t('ui.loading') : record.groupList.length ? $t('folders.not_found') : $t('groups.none') }}</p>
+      <p v-if="!all.length" class="empty">{{ emptyText }}</p>
       <div class="scroll" v-bind="hold">
         <CardWall
           v-for="part in [list.heard, list.others]" :key="Number(part === list.heard)" v-slot="{ group: g }" :class="{ others: part === list.others }"
@@ -144,7 +151,7 @@ async function dissolve(p: Patch) { if (await attempt(() => del(`/patches/${p.id
     </section>
     <aside class="right">
       <CallBoard />
-      <OrderPanel :to="ordered" />
+      <OrderPanel :to="orderGroups" />
       <RecentBursts />
     </aside>
     <TemporaryDialog v-if="temporary" @close="temporary = false" />

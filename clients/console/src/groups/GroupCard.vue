@@ -22,6 +22,9 @@ import UnheardMark from './UnheardMark.vue'
 import GroupSeats from './GroupSeats.vue'
 import GroupSound from './GroupSound.vue'
 
+/**
+ * While `patching` is set, a click ticks the card (`chosen`) for a patch or another action on several groups.
+ */
 const props = defineProps<{ group: Group; patching: boolean; chosen: boolean }>()
 const emit = defineEmits<{ choose: [] }>()
 const { t, te } = useI18n()
@@ -35,6 +38,7 @@ const folders = useFolders()
 const seatsOpen = ref(false)
 
 const talk = computed(() => String(props.group.number))
+/** Whether this desk listens to the group, and has selected it for talking. */
 const use = computed(() => floor.use(talk.value))
 const state = computed(() => floor.states.get(talk.value))
 const patch = computed(() => record.patchOf(props.group.number))
@@ -43,12 +47,19 @@ const refused = computed(() => floor.refused.get(talk.value))
 const mine = computed(() => !!state.value?.talker && state.value.talker === session.unit)
 const busy = computed(() => !!state.value?.burst || !!state.value?.talker)
 const seats = computed(() => state.value?.seats ?? [])
+/** A change made here to another site's group, on which its home site hasn't yet decided. */
 const pendingEdit = computed(() => { const o = record.overlays.get(props.group.number); return o?.state === 'pending' ? o : undefined })
 const unread = computed(() => messages.unreadCount(props.group.number))
 /** A group that isn't heard here gets a small card. */
 const compact = computed(() => !use.value.listen && !monitored.value && !refused.value)
 const favourite = computed(() => folders.isFavourite(props.group.number))
 const noQuorum = computed(() => status.status?.degraded?.includes('no_quorum'))
+/** `alarms` lists the units that have an emergency here. 0 is a caller without a unit. */
+const hasUnitInEmergency = computed(() => state.value?.alarms?.some((unit) => unit))
+const notJoinedText = computed(() => {
+  if (!use.value.listen) return t('groups.not_listening')
+  return link.up ? t('groups.joining') : t('groups.cut')
+})
 
 function toggleSelected() {
   if (props.patching) emit('choose')
@@ -97,7 +108,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
       <span v-else-if="refused" class="bad">{{ te(`reason.${refused}`) ? t(`reason.${refused}`) : refused }}</span>
       <span v-else-if="state" class="dim">{{ $t('groups.idle') }}</span>
       <span v-else :class="use.listen && !link.up ? 'bad' : 'dim'">
-        {{ !use.listen ? $t('groups.not_listening') : link.up ? $t('groups.joining') : $t('groups.cut') }}
+        {{ notJoinedText }}
       </span>
     </div>
     <div v-if="!compact || patch || group.kind !== 'talk'" class="tags" :class="{ some: state?.queue?.length }">
@@ -144,7 +155,7 @@ function selectOnly() { if (!props.patching) floor.select(talk.value, true, true
         v-if="session.has('force_clear') && state?.alarms?.length" class="small danger" :data-testid="`group-${group.number}-end-emergency`"
         @click="attempt(() => floor.endEmergency(talk))"
       >
-        {{ $t(state.alarms.some((n) => n) ? 'groups.end_emergency' : 'groups.end_signal') }}
+        {{ $t(hasUnitInEmergency ? 'groups.end_emergency' : 'groups.end_signal') }}
       </button>
       <button
         v-if="session.has('force_clear') && busy && !mine" class="small danger" :data-testid="`group-${group.number}-clear`"

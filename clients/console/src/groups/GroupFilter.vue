@@ -11,11 +11,13 @@ defineProps<{ modelValue: string; count: number }>()
 const emit = defineEmits<{ 'update:modelValue': [string]; enter: [] }>()
 const folders = useFolders()
 const field = ref<HTMLInputElement>()
+/** A shelf is a filter. These are the fixed ones, as [ID, text key]. A folder's ID is "/" and its name. */
 const shelves = [['', 'all'], ['heard', 'heard'], ['favourites', 'favourites']] as const
-function key(e: KeyboardEvent) {
-  if (e.key === '/' && !e.ctrlKey && !e.altKey && !e.metaKey && !isTyping(e.target)) { e.preventDefault(); field.value?.select() }
+function focusOnSlash(e: KeyboardEvent) {
+  const isPlainSlash = e.key === '/' && !e.ctrlKey && !e.altKey && !e.metaKey
+  if (isPlainSlash && !isTyping(e.target)) { e.preventDefault(); field.value?.select() }
 }
-useEvent('keydown', key)
+useEvent('keydown', focusOnSlash)
 </script>
 
 <template>

@@ -13,20 +13,21 @@ const seats = computed(() => state.value?.seats ?? [])
 const people = usePeople()
 /** The server reports every browser as "console", also a phone's. */
 const via = (s: SeatInfo) => (s.via === 'console' && s.unit && people.onMobile(s.unit) ? 'mobile' : s.via)
+const cannotHear = (s: SeatInfo) => state.value?.deaf?.includes(s.name)
+const deafWithoutSeat = computed(() => (state.value?.deaf ?? []).filter((n) => !seats.value.some((s) => s.name === n)))
 </script>
 
 <template>
   <ul class="seats">
     <li v-for="(s, i) in seats" :key="i">
-      <span :class="state?.deaf?.includes(s.name) ? 'bad' : 'good'">{{ state?.deaf?.includes(s.name)
-        ? '×'
-        : '●' }}</span> {{ s.name }} <span class="num">{{ s.unit }}</span> <span class="dim">
+      <span :class="cannotHear(s) ? 'bad' : 'good'">{{ cannotHear(s) ? '×' : '●' }}</span>
+      {{ s.name }} <span class="num">{{ s.unit }}</span> <span class="dim">
         {{ $t(`people.via.${via(s)}`) }}{{ s.talk
           ? ''
           : ' · ' + $t('groups.listen_only') }}<template v-if="s.via === 'outside'"> · {{ $t('calls.unverified') }}</template>
       </span>
     </li>
-    <li v-for="d in (state?.deaf ?? []).filter((n) => !seats.some((s) => s.name === n))" :key="d" class="bad">✖ {{ d }} · {{ $t('groups.cannot_hear') }}</li>
+    <li v-for="d in deafWithoutSeat" :key="d" class="bad">✖ {{ d }} · {{ $t('groups.cannot_hear') }}</li>
     <AwayMembers :group="group" />
   </ul>
 </template>

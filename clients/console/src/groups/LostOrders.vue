@@ -4,7 +4,10 @@ import { marked } from '../plans/marked'
 import { clock } from '../ui/time'
 import { useOpenOrders } from './unrecorded'
 
-/** Names the orders that only a failed node had, until the dispatcher has seen that. */
+/**
+ * Warns of orders that were lost because their node failed before recording them. The dispatcher dismisses
+ * each.
+ */
 const orders = useOpenOrders()
 </script>
 

@@ -15,9 +15,10 @@ const record = useRecord()
 const name = (e: RollEntry) => nameWithSite(e.unit, e.name)
 function howConfirmed(e: RollEntry): string {
   const { by, user } = how(e)
-  return t(`order.how.${user && record.people.get(user) === e.unit ? 'self' : by}`, { by: record.personOf(user) })
+  const tickedOffBySelf = !!user && record.people.get(user) === e.unit
+  return t(`order.how.${tickedOffBySelf ? 'self' : by}`, { by: record.personOf(user) })
 }
-/** The list is closed after its end, but its message can still be signed for. */
+/** An order that has ended takes no confirmations, but people can still sign for its message. */
 const signedLateAt = (e: RollEntry) => record.receipts.get(props.order.message ?? '')?.get(e.unit)?.steps.find((s) => s.state === 'signed')?.at
 const unconfirmed = computed(() => missing(props.order))
 onMounted(() => {

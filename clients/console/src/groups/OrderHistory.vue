@@ -14,9 +14,9 @@ import { groupsOf, missing } from './orders'
 const props = defineProps<{ from?: number; to?: number; group?: Num | '' }>()
 const record = useRecord()
 const past = ref<RollCall[]>([])
-/** Each list loads its signatures, so only opened lists do. */
+/** An order's entries fetch their receipts when drawn, so they are drawn only once the order is unfolded. */
 const opened = reactive(new Set<ID>())
-/** Events are newer than the loaded list. */
+/** The record's copy of an order is preferred, since events keep it up to date. */
 const shown = computed(() => past.value.map((r) => record.rollcalls.get(r.id) ?? r)
   .filter((r) => r.order && (!props.group || groupsOf(r).includes(props.group))))
 watch(() => [props.from, props.to, record.rollcalls.size], () => void attempt(async () => {

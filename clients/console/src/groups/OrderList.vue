@@ -21,9 +21,13 @@ import FileButton from '../duty/FileButton.vue'
 import { confirmed, groupsOf, late, missing, reached, totalsOf } from './orders'
 import RealMark from '../plans/RealMark.vue'
 
-/** The server's limit for such a list. */
+/** The most people that the server puts on an order's list. */
 const MAX_ENTRIES = 500
-/** Shows who has confirmed an order. People who haven't can be called here and ticked off. */
+/**
+ * Shows who has confirmed an order. People who haven't can be called here and ticked off. `order.order` is
+ * the order's text, and `order.site` is set if another site gave it. An `unrecorded` order is only in a
+ * node's memory.
+ */
 const props = defineProps<{ order: RollCall; unrecorded?: boolean }>()
 const { t } = useI18n()
 const record = useRecord()
@@ -38,8 +42,13 @@ const confirmedEntries = computed(() => confirmed(props.order))
 /** The list has only the people who are known here, so it alone doesn't tell that everybody has confirmed. */
 const done = computed(() => !!deliveries.summaries.get(props.order.id)?.done)
 const totals = computed(() => totalsOf(props.order, deliveries.summaries.get(props.order.id)?.people))
+/** The people who confirmed the order's signal by a key, but gave no receipt for its text. */
 const signalOnly = computed(() => deliveries.summaries.get(props.order.id)?.signal_only?.join('、'))
 const overdue = computed(() => late(props.order))
+const sumColour = computed(() => {
+  if (!missingEntries.value.length) return 'good'
+  return overdue.value ? 'bad' : 'warn'
+})
 const groups = computed(() => reached(groupsOf(props.order), record.patchOf).map(record.nameOf).join('、'))
 const nameOf = (e: RollEntry) => nameWithSite(e.unit, e.name)
 const markReached = (e: RollEntry) => attempt(() => post(`/orders/${props.order.id}/reached`, { unit: e.unit || undefined, name: e.name, net: e.net }))
@@ -47,8 +56,8 @@ const markReached = (e: RollEntry) => attempt(() => post(`/orders/${props.order.
 async function end() {
   const summary = deliveries.summaries.get(props.order.id)
   const n = totals.value.open
-  const settled = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
-  const question = n ? t('order.end_sure', { n }) : settled
+  const questionIfNobodyOpen = summary?.sites.unreachable ? reachWords.value.endOrder(summary.sites.unreachable) : t('order.end_all')
+  const question = n ? t('order.end_sure', { n }) : questionIfNobodyOpen
   const preface = props.order.site ? reachWords.value.order.endOwnList : ''
   if (await ask(preface + question, t('order.end'), true)) await attempt(() => post(`/roll-calls/${props.order.id}/stop`, {}))
 }
@@ -73,7 +82,7 @@ async function end() {
     <LiveDelivery :id="order.id" />
     <b
       v-if="missingEntries.length || done" role="status" class="sum"
-      :class="missingEntries.length ? (overdue ? 'bad' : 'warn') : 'good'" data-testid="order-sum"
+      :class="sumColour" data-testid="order-sum"
     >
       {{ missingEntries.length
         ? $t(overdue ? 'order.unconfirmed' : 'order.waiting', { n: totals.open, all: totals.all })

@@ -3,7 +3,7 @@ import { useRecord } from '../record/store'
 import type { Badge } from '../ui/page'
 import { wanted } from './orders'
 
-/** Counts the people to search for after an order. */
+/** Counts the people who haven't confirmed in time, in the orders whose lists this user may see. */
 export function useOrdersBadge(): Badge {
   const record = useRecord()
   return computed(() => ({ count: wanted(record.watched), urgent: true }))

@@ -25,9 +25,9 @@ export function keepDeskGroups(): void {
     if (!now || before.seat === now) return
     const position = session.position!
     let groups: Num[]
-    // The next load of the page tries again.
+    // If the request fails, nothing is remembered, so the next load of the page tries again.
     try { groups = (await get<PositionGroups>(`/positions/${position.number}/groups`)).groups ?? [] } catch { return }
-    if (seat() !== now) return
+    if (seat() !== now) return // the position changed during the request
     localStorage.setItem(key(), JSON.stringify({ seat: now, groups } satisfies Seat))
     for (const n of before.groups) {
       if (!groups.includes(n) && !floor.use(String(n)).selected && floor.use(String(n)).listen) {

@@ -28,6 +28,7 @@ export const useFolders = defineStore('folders', () => {
     settings.theme = kept.theme ?? settings.theme
     shelf.value = ''
   }
+  // keepArranged passes the user's stored text to `take`, and returns a function that stores `text()`.
   const save = keepArranged('groups', {
     take,
     text: () => JSON.stringify({ favourites: favourites.value, folders, theme: settings.theme } satisfies Kept),
@@ -40,9 +41,13 @@ export const useFolders = defineStore('folders', () => {
   /** Creates or replaces a folder. An empty one is removed. */
   function put(name: string, groups: Num[]): void {
     const at = folders.findIndex((f) => f.name === name)
-    if (groups.length) folders.splice(at < 0 ? folders.length : at, at < 0 ? 0 : 1, { name, groups })
-    else if (at >= 0) folders.splice(at, 1)
-    if (!groups.length && shelf.value === `/${name}`) shelf.value = ''
+    if (!groups.length) {
+      if (at >= 0) folders.splice(at, 1)
+      if (shelf.value === `/${name}`) shelf.value = ''
+      return
+    }
+    if (at < 0) folders.push({ name, groups })
+    else folders.splice(at, 1, { name, groups })
   }
   /** The favourites and folders, each to be added as a whole where groups are selected. */
   const sets = computed<Folder[]>(() => [

@@ -21,8 +21,9 @@ export function dropLostGroups(): void {
   // Other refusals may be temporary, such as those of a busy server.
   const isShutOut = (talk: Talk) => floor.refused.get(talk) === 'not_a_member'
   const hasEnded = (talk: Talk) => record.loaded && !record.groups.has(Number(talk))
-  const lost = () => [...floor.refused.keys()].filter((talk) => !talk.startsWith('call:') && floor.use(talk).listen
-    && (hasEnded(talk) || (isShutOut(talk) && floor.use(talk).selected)))
+  const isHeardGroup = (talk: Talk) => !talk.startsWith('call:') && floor.use(talk).listen
+  const mustDrop = (talk: Talk) => hasEnded(talk) || (isShutOut(talk) && floor.use(talk).selected)
+  const lost = () => [...floor.refused.keys()].filter((talk) => isHeardGroup(talk) && mustDrop(talk))
 
   // This runs after the other watchers, since leaving a group forgets why it was refused.
   watch(lost, (talks) => {

@@ -12,12 +12,13 @@ export const realThenNewest = (a: RollCall, b: RollCall): number =>
 /** The open orders (撤离). */
 export const openOrders = (all: Iterable<RollCall>): RollCall[] =>
   [...all].filter((r) => r.order && !r.end).sort(realThenNewest)
+/** The entries that haven't confirmed. Those who may not have heard the order (`absent`) come last. */
 export const missing = (r: RollCall): RollEntry[] =>
   r.called.filter((e) => e.state !== 'answered').sort((a, b) => Number(a.absent ?? false) - Number(b.absent ?? false))
 export const confirmed = (r: RollCall): RollEntry[] => r.called.filter((e) => e.state === 'answered').sort((a, b) => (a.at ?? 0) - (b.at ?? 0))
 /**
- * An order's totals. The server's count of people also has those who aren't on the list, such as late joiners. The
- * list may have listeners whom that count lacks.
+ * An order's totals. `people`, from the delivery summary, includes late joiners who aren't on the order's
+ * list. The list includes listeners whom `people` lacks. So the larger figure of the two counts.
  */
 export function totalsOf(r: RollCall, people?: Counts): { all: number; confirmed: number; open: number } {
   const meant = people ? meantOf(people) : 0

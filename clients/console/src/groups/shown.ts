@@ -21,8 +21,12 @@ export function shown(all: Group[], c: Choice): { heard: Group[]; others: Group[
   const folder = c.shelf === 'favourites' ? c.favourites : c.folders.find((f) => `/${f.name}` === c.shelf)?.groups
   const inFolder = folder && new Set(folder)
   const favourites = new Set(c.favourites)
-  const wanted = all.filter((g) => c.alwaysShown(g.number)
-    || ((!found || found.has(g.number)) && (!inFolder || inFolder.has(g.number)) && (c.shelf !== 'heard' || c.heard(g.number))))
+  const passesFilters = (n: Num): boolean => {
+    if (found && !found.has(n)) return false
+    if (inFolder && !inFolder.has(n)) return false
+    return c.shelf !== 'heard' || c.heard(n)
+  }
+  const wanted = all.filter((g) => c.alwaysShown(g.number) || passesFilters(g.number))
   const sorted = [...wanted.filter((g) => favourites.has(g.number)), ...wanted.filter((g) => !favourites.has(g.number))]
   return { heard: sorted.filter((g) => c.heard(g.number)), others: sorted.filter((g) => !c.heard(g.number)) }
 }

@@ -18,6 +18,7 @@ export const useOpenOrders = defineStore('open-orders', () => {
   const [record, status, session] = [useRecord(), useStatus(), useSession()]
   const unrecorded = ref<RollCall[]>([])
   const isUnrecorded = (id: ID) => unrecorded.value.some((r) => r.id === id)
+  // `record.watched` holds the recorded roll-calls and orders whose whole list this person may see.
   const open = computed(() => openOrders([...record.watched.filter((r) => !isUnrecorded(r.id)), ...unrecorded.value]))
 
   /** The unrecorded orders when the connection broke. Their node may have died with them. */
@@ -31,13 +32,13 @@ export const useOpenOrders = defineStore('open-orders', () => {
     const list = await get<List<RollCall>>('/unrecorded-orders').catch(() => undefined)
     if (!list) return
     unrecorded.value = list.items ?? []
-    for (const r of unrecorded.value) dismiss(r.id)
+    for (const r of unrecorded.value) dismiss(r.id) // the node still has it, so it isn't at risk
   }
   const timer = setInterval(() => {
     if (!session.me) return
     if (unrecorded.value.length || status.status?.degraded?.some((d) => NO_RECORD.includes(d))) void refresh()
   }, POLL_MS)
   onScopeDispose(() => clearInterval(timer))
-  session.whenOther(() => { unrecorded.value = []; atRisk.clear() })
+  session.whenOther(() => { unrecorded.value = []; atRisk.clear() }) // another user logs in
   return { open, lost, isUnrecorded, refresh, dismiss }
 })
