@@ -34,16 +34,21 @@ export function person(a: Audit): string {
 export function source(a: Audit): string {
   const node = /^control socket of (.+)$/.exec(a.from ?? '')
   const site = /^site (\d+)$/.exec(a.from ?? '')
-  return node ? t('audit.at_node', { node: node[1] }) : site ? t('audit.at_site', { site: site[1] }) : a.from ?? ''
+  if (node) return t('audit.at_node', { node: node[1] })
+  if (site) return t('audit.at_site', { site: site[1] })
+  return a.from ?? ''
 }
 
 /** The object of an action. IDs are left out because they mean nothing to people; the export has them. */
 export function target(a: Audit): string {
+  // "PUT /api/v1/groups/10100/members" gives "groups" and "10100/members".
   const route = /^(?:GET|POST|PUT|PATCH|DELETE) \/api\/v1\/([\w-]+)(?:\/(\S*))?$/.exec(a.target ?? '')
-  const [subject, rest] = route ? [translateOr(`audit.on.${route[1].replace('-', '_')}`, ''), route[2] ?? ''] : ['', a.target ?? '']
+  const subject = route ? translateOr(`audit.on.${route[1].replace('-', '_')}`, '') : ''
+  const rest = (route ? route[2] : a.target) ?? ''
   return [subject, ...readable(rest)].filter(Boolean).join(' ')
 }
 
+/** Words in a target that tell the reader of the log nothing. */
 const omittedWords = new Set(['site', 'token', 'version', 'true', 'false', 'join', 'press', 'release', 'me', 'password'])
 /** Splits a target into words, drops hexadecimal IDs, and replaces dialling numbers with names. */
 function readable(text: string): string[] {
@@ -59,6 +64,7 @@ export function detail(a: Audit): string {
   const times = /^from (\d+) to (\d+)/.exec(text)
   if (times) return `${stamp(Number(times[1]))} – ${stamp(Number(times[2]))}`
   if (text === 'from many addresses') return t('audit.many')
-  if (/^\d{4}-\d\d-\d\dT[\d:]+Z$/.test(text)) return stamp(Date.parse(text))
-  return /^([\da-f]{32,}|true|false)$/.test(text) ? '' : text
+  if (/^\d{4}-\d\d-\d\dT[\d:]+Z$/.test(text)) return stamp(Date.parse(text)) // 2026-07-01T08:00:00Z
+  const isIDOrFlag = /^([\da-f]{32,}|true|false)$/.test(text)
+  return isIDOrFlag ? '' : text
 }

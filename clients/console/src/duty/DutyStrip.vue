@@ -13,14 +13,21 @@ import { useDuty } from './store'
 
 /** The open incidents with their running time, on every page. Alt+J opens the duty log's dialog. */
 const duty = useDuty()
+/** `cutOff` lists the reports that can't reach the site above. They keep the strip in view. */
 const unarrived = useUnarrived()
-/** A full-screen wall hides the strip, but not its dialogs: they would open later, unasked. */
+/**
+ * A full-screen wall (`ui.bare`) hides the strip. Its dialogs stay, or they would pop up when the wall
+ * closes.
+ */
 const ui = useUi()
 const MAX_SHOWN = 12
 /** The most serious incidents, and always this position's own. */
 const shown = computed(() => duty.open.filter((x, i) => i < MAX_SHOWN || x === duty.current))
+/** Levels run from 1, the most serious, to 4. An incident may have none. */
+const isGrave = (level?: number): boolean => !!level && level < 3
 function onKeydown(e: KeyboardEvent) {
-  if (!e.altKey || e.ctrlKey || e.metaKey || e.code !== 'KeyJ' || !duty.writes) return
+  const isAltJ = e.altKey && !e.ctrlKey && !e.metaKey && e.code === 'KeyJ'
+  if (!isAltJ || !duty.writes) return
   e.preventDefault()
   duty.writing = true
 }
@@ -35,7 +42,7 @@ useEvent('keydown', onKeydown)
     <b>{{ $t('duty.incidents') }}</b>
     <div class="grow">
       <button
-        v-for="x in shown" :key="x.id" class="small" :class="{ on: x === duty.current, grave: x.level && x.level < 3 }" :data-testid="`incident-${x.id}`"
+        v-for="x in shown" :key="x.id" class="small" :class="{ on: x === duty.current, grave: isGrave(x.level) }" :data-testid="`incident-${x.id}`"
         @click="duty.shown = x.id"
       >
         <small v-if="x.exercise" class="chip" :title="x.exercise">{{ $t('exercise.mark', { name: '' }) }}</small>

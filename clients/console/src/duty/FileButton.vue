@@ -6,8 +6,8 @@ import type { ID, IncidentThing } from '../wire/types'
 import { useDuty } from './store'
 
 /**
- * Files a thing under an incident by one click: this position's incident, or the only open one. A list offers
- * the others. A quiet button is shown only while an incident is open.
+ * Files a thing, such as a call or an alert, under this position's incident or the only open one. A list
+ * offers the others. A quiet button is shown only while an incident is open.
  */
 const props = defineProps<{ thing: IncidentThing; title?: string; quiet?: boolean }>()
 const duty = useDuty()
@@ -16,7 +16,7 @@ const target = computed(() => {
   const x = duty.current ?? (duty.open.length === 1 ? duty.open[0] : undefined)
   return x && !filedUnder.value.includes(x) ? x : undefined
 })
-/** More incidents than this open in a dialog, since a page can have hundreds of these buttons. */
+/** The list is kept short, since a page can have hundreds of these buttons. A dialog offers the rest. */
 const MAX_OPTIONS = 8
 const others = computed(() => duty.open.filter((x) => x !== target.value && !filedUnder.value.includes(x)))
 const file = (id: ID) => attempt(() => duty.file(id, props.thing))

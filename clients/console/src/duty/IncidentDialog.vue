@@ -34,7 +34,10 @@ const adding = ref<Num[]>()
 const incident = computed<Incident | undefined>(() => duty.incidents.get(props.id) ?? info.value?.incident)
 const lines = computed(() => (info.value ? linesOf(info.value) : []))
 const people = computed(() => (info.value?.items ?? []).filter((i) => i.kind === 'unit'))
-let [loading, stale] = [false, false]
+/** 0 is "not rated". The levels follow from the least serious, IV, to I. */
+const LEVELS = [0, 4, 3, 2, 1]
+let loading = false
+let stale = false
 /** Changes that arrive during a load cause one more load, not one each. */
 async function load(): Promise<void> {
   stale = true
@@ -42,10 +45,14 @@ async function load(): Promise<void> {
   loading = true
   while (stale) {
     stale = false
-    const first = !info.value
-    let last: IncidentInfo | undefined
-    stale = await attempt(() => readWhole(props.id, (partial) => { last = partial; if (first) info.value = partial })) && stale
-    info.value = last ?? info.value
+    const isFirstLoad = !info.value
+    let loaded: IncidentInfo | undefined
+    const succeeded = await attempt(() => readWhole(props.id, (pagesSoFar) => {
+      loaded = pagesSoFar
+      if (isFirstLoad) info.value = pagesSoFar // a reload keeps the old list in view until it ends
+    }))
+    if (!succeeded) stale = false // the next change tries again
+    info.value = loaded ?? info.value
   }
   loading = false
 }
@@ -83,7 +90,7 @@ const print = () => window.print()
             :value="incident.level ?? 0" :aria-label="$t('duty.level')" data-testid="incident-relevel"
             @change="($event) => update({ level: Number(($event.target as HTMLSelectElement).value) })"
           >
-            <option v-for="n in [0, 4, 3, 2, 1]" :key="n" :value="n" :disabled="!n">{{ $t(`duty.level_${n}`) }}</option>
+            <option v-for="n in LEVELS" :key="n" :value="n" :disabled="!n">{{ $t(`duty.level_${n}`) }}</option>
           </select>
         </template>
         <span v-else>{{ incident.place }} {{ $t(`duty.level_${incident.level ?? 0}`) }}</span>

@@ -15,7 +15,10 @@ const props = defineProps<{ thing?: IncidentThing }>()
 const emit = defineEmits<{ close: [] }>()
 const duty = useDuty()
 const typed = ref('')
+/** `folded` makes the search ignore white space, full-width forms and capitals. */
 const found = computed(() => duty.open.filter((x) => folded(`${x.title} ${x.place ?? ''}`).includes(folded(typed.value))))
+/** Levels run from 1, the most serious, to 4. An incident may have none. */
+const isGrave = (level?: number): boolean => !!level && level < 3
 async function choose(x: Incident) {
   if (!props.thing) duty.shown = x.id
   else if (!await attempt(() => duty.file(x.id, props.thing!))) return
@@ -31,7 +34,7 @@ async function choose(x: Incident) {
     />
     <div class="scroll list">
       <LongList v-slot="{ row: x }" :rows="found" :by="(x) => x.id" :height="44">
-        <button class="plain line" :class="{ grave: x.level && x.level < 3 }" :data-testid="`choose-${x.id}`" @click="choose(x)">
+        <button class="plain line" :class="{ grave: isGrave(x.level) }" :data-testid="`choose-${x.id}`" @click="choose(x)">
           <span class="grow ellipsis"><b>{{ markedTitle(x) }}</b> <span class="dim">{{ x.place }}</span></span>
           <span>{{ $t(`duty.level_${x.level ?? 0}`) }}</span><b class="num">{{ span(now - x.began) }}</b>
         </button>

@@ -12,6 +12,8 @@ const duty = useDuty()
 const session = useSession()
 const title = ref((props.from.title ?? '').replace(/\s+/g, ' ').trim().slice(0, 40))
 const place = ref('')
+/** 0 is "not rated". The levels follow from the least serious, IV, to I. */
+const LEVELS = [0, 4, 3, 2, 1]
 const level = ref(0)
 const busy = ref(false)
 async function open() {
@@ -37,7 +39,7 @@ async function open() {
       <label class="field">
         <span>{{ $t('duty.level') }}</span>
         <select v-model.number="level" data-testid="incident-level">
-          <option v-for="n in [0, 4, 3, 2, 1]" :key="n" :value="n">{{ $t(`duty.level_${n}`) }}</option>
+          <option v-for="n in LEVELS" :key="n" :value="n">{{ $t(`duty.level_${n}`) }}</option>
         </select>
       </label>
     </form>

@@ -31,6 +31,7 @@ export interface Line {
 export function linesOf(h: Happenings): Line[] {
   const { t } = i18n.global
   const record = useRecord()
+  /** `thing` is the kind under which the line can be filed in an incident, if it can. */
   const line = (kind: string, at: number, id: string, by: string | undefined, text: string, thing?: ItemKind): Line =>
     ({ kind, at, id: kind + id, by: writerOf(by ?? ''), text: text.replace(/\s+/g, ' ').trim(), thing: thing && { kind: thing, key: id } })
   const entries = h.entries ?? []
@@ -113,18 +114,23 @@ function rollText(r: RollCall, h: Happenings): string {
   const { t } = i18n.global
   const record = useRecord()
   const name = (x: RollEntry) => nameWithSite(x.unit, x.name)
-  const [yes, no] = [confirmed(r), missing(r)]
+  const answered = confirmed(r)
+  const unanswered = missing(r)
   const notCalled = (x: RollEntry) => (x.absent && !r.order ? `（${t('roll.not_called')}）` : '')
+  // These people confirmed the order's signal by a key, but gave no receipt for its text.
   const signalOnly = h.signal_only?.find((x) => x.order === r.id)?.names.join('、')
   const means = (x: RollEntry) => (r.order ? `（${t(`duty.by_${how(x).by}`, { who: record.personOf(how(x).user) })}）` : '')
   return [
     [r.order, groupsOf(r).map(record.nameOf).join('、')].filter(Boolean).join(' · '),
-    yes.length && t(r.order ? 'log.confirmed' : 'log.answered', {
-      n: yes.length,
+    answered.length && t(r.order ? 'log.confirmed' : 'log.answered', {
+      n: answered.length,
       all: r.called.length,
-      names: yes.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
+      names: answered.map((x) => `${name(x)} ${clock(x.at ?? r.start)}${means(x)}`).join('、'),
     }),
-    no.length && t(r.order ? 'log.unconfirmed' : 'log.unanswered', { n: no.length, names: no.map((x) => name(x) + notCalled(x)).join('、') }),
+    unanswered.length && t(r.order ? 'log.unconfirmed' : 'log.unanswered', {
+      n: unanswered.length,
+      names: unanswered.map((x) => name(x) + notCalled(x)).join('、'),
+    }),
     signalOnly && t('duty.signal_only', { names: signalOnly }),
   ].filter(Boolean).join(' · ')
 }
@@ -135,6 +141,7 @@ function noticeText(x: LoggedNotice): string {
   return `${x.exercise ? t('warnings.drill') : ''}${what} · ${t('duty.tally', { ...x.tally })}`
 }
 
+/** A shortfall lists those whom an order, a warning or a call list hasn't reached. */
 function shortfallText(x: Shortfall): string {
   const words = reachWords.value.log
   const names = x.unreached.map((u) => `${inWords(u).name}（${u.obstacle ? word('unreached', u.obstacle) : inWords(u).reason}）`)
@@ -142,6 +149,9 @@ function shortfallText(x: Shortfall): string {
   return `${x.exercise ? i18n.global.t('warnings.drill') : ''}${words.of[x.kind] ?? x.kind} ${x.title}：${names.join('、')}`
 }
 
+/**
+ * `from` is the user who left the position, and `to` the user who took it. The same user in both left a note.
+ */
 function handoverText(h: Handover): string {
   const { t } = i18n.global
   const personOf = useRecord().personOf
@@ -176,7 +186,10 @@ export function kindName(kind: string): string {
 /** The same lines as a table, with full dates for later readers. */
 export function rowsOf(lines: Line[]): string[][] {
   const { t } = i18n.global
-  const text = (l: Line) => (l.struck ? t('duty.struck', { text: l.text }) : l.entry?.corrects ? t('duty.correction') + l.text : l.text)
+  const text = (l: Line) => {
+    if (l.struck) return t('duty.struck', { text: l.text })
+    return l.entry?.corrects ? t('duty.correction') + l.text : l.text
+  }
   return [
     [t('duty.beijing'), t('log.kind'), t('log.what'), t('duty.by')], ...lines.map((l) => [`${day(l.at)} ${clock(l.at)}`, kindName(l.kind), text(l), l.by]),
   ]

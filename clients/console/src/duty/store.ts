@@ -14,11 +14,13 @@ import type {
 
 /** How long the notice of a takeover stays on the screen. */
 const TAKEOVER_TOAST_MS = 10 * 60e3
+/** Sorts an incident without a level after the levels 1 to 4. */
+const UNRATED = 9
 
 /** A thing from which an incident is being opened, with a suggested title. */
 export interface Opening { thing?: IncidentThing; title?: string }
 
-/** The open incidents, the things filed under them, and the duty log's entries. */
+/** The open incidents, the things (calls, alerts, messages…) filed under them, and the duty log's entries. */
 export const useDuty = defineStore('duty', () => {
   const record = useRecord()
   const session = useSession()
@@ -33,12 +35,13 @@ export const useDuty = defineStore('duty', () => {
   const choosing = ref<{ thing?: IncidentThing }>()
   const writing = ref(false)
 
+  // Whether this user may read the duty log, and may write in it.
   const reads = computed(() => session.has('talk_anywhere') || session.has('replay_all'))
   const writes = computed(() => session.has('talk_anywhere'))
   /** The open incidents, the most serious (level 1) first. Incidents without a level come last. */
   const open = computed(() => [...incidents.values()]
     .filter((x) => x.state === 'open')
-    .sort((a, b) => (a.level || 9) - (b.level || 9) || a.began - b.began))
+    .sort((a, b) => (a.level || UNRATED) - (b.level || UNRATED) || a.began - b.began))
   /** The incident that this position works on. The server files the position's new items there. */
   const current = computed(() => open.value.find((x) => x.id === session.position?.incident))
   /** The open incidents that a thing is filed under. Unfiled things skip the search: a page shows hundreds. */
@@ -56,12 +59,13 @@ export const useDuty = defineStore('duty', () => {
   /** The position that this person has left. They are told who takes over. */
   let leftPosition: Num | undefined
   function announceTakeover(h: Handover): void {
-    const took = !!h.to && h.to !== session.name
-    if (took && (h.from === session.name || leftPosition === h.position)) {
+    const takenByOther = !!h.to && h.to !== session.name
+    if (takenByOther && (h.from === session.name || leftPosition === h.position)) {
       toast(i18n.global.t('duty.taken', { at: clock(h.at), who: record.personOf(h.to), desk: record.nameOf(h.position) }), 'warn', TAKEOVER_TOAST_MS)
     }
-    if (h.to) leftPosition = leftPosition === h.position ? undefined : leftPosition
-    else if (h.from === session.name) leftPosition = h.position
+    const vacated = !h.to
+    if (vacated && h.from === session.name) leftPosition = h.position
+    if (!vacated && leftPosition === h.position) leftPosition = undefined
   }
   record.watch((ev: Event) => {
     if (ev.type === 'handover' && ev.data) announceTakeover(ev.data)

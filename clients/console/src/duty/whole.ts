@@ -19,5 +19,10 @@ export async function readWhole(id: ID, show: (sofar: IncidentInfo) => void): Pr
 /** Appends the lists of the second page to those of the first. */
 function join(a: IncidentInfo, b: IncidentInfo): IncidentInfo {
   const lists = Object.entries(b).filter(([, v]) => Array.isArray(v)) as [keyof IncidentInfo, unknown[]][]
-  return { ...a, incident: b.incident, ...Object.fromEntries(lists.map(([k, v]) => [k, [...((a[k] as unknown[] | undefined) ?? []), ...v]])) }
+  const earlier = (key: keyof IncidentInfo) => (a[key] as unknown[] | undefined) ?? []
+  return {
+    ...a,
+    incident: b.incident,
+    ...Object.fromEntries(lists.map(([key, list]) => [key, [...earlier(key), ...list]])),
+  }
 }

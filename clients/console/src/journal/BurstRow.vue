@@ -13,6 +13,10 @@ import FileButton from '../duty/FileButton.vue'
 import { outline, peaksOf } from './peaks'
 import { play, replay } from './player'
 
+/**
+ * One burst in the journal. A `late` burst comes from another site as a recording, and can be played once it
+ * has `arrived`. A `thin` one is only a sketch so far. `next` is called when the burst has played to its end.
+ */
 const props = defineProps<{ burst: Burst; compact?: boolean; next?: () => void }>()
 const record = useRecord()
 const { t, te } = useI18n()

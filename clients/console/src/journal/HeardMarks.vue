@@ -14,12 +14,15 @@ const record = useRecord()
 const session = useSession()
 const gaps = useGaps()
 const open = ref(false)
-/** Sites that aren't enrolled cause no events, so they are looked up through the burst's groups. */
+/**
+ * How far the burst has come at each site. `carriages` has the reported states. Sites that share one of the
+ * burst's groups but aren't enrolled here (`gaps.own`) cause no report, so they are added.
+ */
 const all = computed<{ site: number; state: string; at: number }[]>(() => {
   const reported = record.carriages.get(props.burst) ?? []
   const b = record.bursts.get(props.burst)
-  const ours = b && Math.floor(b.talker / 10000) === session.site?.number
-  const missed = new Set(ours ? b.groups?.flatMap((n) => gaps.own.get(n) ?? []) : [])
+  const spokenAtThisSite = b && Math.floor(b.talker / 10000) === session.site?.number
+  const missed = new Set(spokenAtThisSite ? b.groups?.flatMap((n) => gaps.own.get(n) ?? []) : [])
   for (const c of reported) missed.delete(c.site)
   return [...[...missed].map((site) => ({ site, state: 'not_enrolled', at: 0 })), ...reported]
 })
@@ -28,6 +31,7 @@ const signs = { live: '●', late: '◐', thin: '◔', waiting: '○', never: '�
 const colours = { live: 'good', late: 'warn', thin: 'warn', waiting: 'dim', never: 'bad' }
 const words = { live: 'heard', late: 'heard_late', thin: 'heard_thin', waiting: 'heard_not', never: 'heard_never' }
 const short = { live: 'at_live', late: 'at_late', thin: 'at_thin', waiting: 'at_not', never: 'at_never' }
+const countIfSeveral = (n: number): string => (all.value.length > 1 ? ` ${n}` : '')
 </script>
 
 <template>
@@ -35,7 +39,7 @@ const short = { live: 'at_live', late: 'at_late', thin: 'at_thin', waiting: 'at_
     <button class="plain small" :aria-expanded="open" :title="$t('journal.heard_list')" @click="open = !open" @keydown.esc="open = false">
       <span v-if="!compact" class="dim">{{ $t('journal.elsewhere') }}</span>
       <span v-for="c in counts" :key="c.how" :class="colours[c.how]" :data-heard="c.how" :data-n="c.n" :aria-label="$t(`journal.${words[c.how]}`, { n: c.n })">
-        {{ signs[c.how] }}{{ compact ? c.n : ` ${$t(`journal.${short[c.how]}`)}${all.length > 1 ? ` ${c.n}` : ''}` }}
+        {{ signs[c.how] }}{{ compact ? c.n : ` ${$t(`journal.${short[c.how]}`)}${countIfSeveral(c.n)}` }}
       </span>
     </button>
     <ul v-if="open" @click="open = false">

@@ -35,10 +35,16 @@ const talkerNumber = computed<Num | undefined>(() => {
   return fullNumber(talker.value, session.site?.number ?? 0) // deleted units have talked, too
 })
 /** The typed talker is unknown or ambiguous. Then nothing is listed, rather than everybody's bursts. */
-const unclear = computed(() => (talker.value.trim() && !talkerNumber.value ? (talkers.value.length ? 'several' : 'nobody') : undefined))
-const matchesFilter = (b: Burst) =>
-  !unclear.value && (!group.value || !!b.groups?.includes(group.value)) && (!talkerNumber.value || b.talker === talkerNumber.value) &&
-  b.start >= (fromField(from.value) ?? 0) && b.start <= (until.value ?? Infinity)
+const unclear = computed(() => {
+  if (!talker.value.trim() || talkerNumber.value) return undefined
+  return talkers.value.length ? 'several' : 'nobody'
+})
+function matchesFilter(b: Burst): boolean {
+  if (unclear.value) return false
+  if (group.value && !b.groups?.includes(group.value)) return false
+  if (talkerNumber.value && b.talker !== talkerNumber.value) return false
+  return b.start >= (fromField(from.value) ?? 0) && b.start <= (until.value ?? Infinity)
+}
 const shown = computed(() => [...new Map([...fetched.value, ...record.bursts]).values()].filter(matchesFilter).sort((a, b) => b.start - a.start))
 const length = computed(() => shown.value.reduce((n, b) => n + b.duration_ms, 0))
 
@@ -62,7 +68,7 @@ function next(after: Burst): () => void {
   const known = nextCallbacks.get(after.id)
   if (known) return known
   const playNext = () => {
-    const b = shown.value[shown.value.findIndex((x) => x.id === after.id) - 1]
+    const b = shown.value[shown.value.findIndex((x) => x.id === after.id) - 1] // the list has the newest first
     if (autoAdvance.value && b) void play(b, 0, next(b))
   }
   nextCallbacks.set(after.id, playNext)

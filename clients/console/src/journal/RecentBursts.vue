@@ -7,6 +7,9 @@ import { go } from '../ui/view'
 import BurstRow from './BurstRow.vue'
 import { useLate } from './late'
 const record = useRecord()
+/**
+ * The queue of other sites' bursts that arrived late, as recordings. `late.now()` plays the next one at once.
+ */
 const late = useLate()
 const recent = computed(() => [...record.bursts.values()].sort((a, b) => b.start - a.start).slice(0, 30))
 </script>

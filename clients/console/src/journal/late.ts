@@ -14,7 +14,10 @@ export const QUIET_MS = 2500
 /** Older bursts are left to the journal, because people would take them for news. */
 export const MOST_AGE_MS = 6 * 3600e3
 
-/** The late bursts to be played, each once, in the order in which they were spoken. */
+/**
+ * Bursts that came from another site late, as recordings. Each plays once: emergencies first, then the
+ * oldest.
+ */
 export class LateQueue {
   waiting: Burst[] = []
   private known = new Set<string>()
@@ -32,7 +35,10 @@ export class LateQueue {
   clear(): void { this.waiting = []; this.known.clear() }
 }
 
-/** Plays late bursts while the groups heard here are quiet, if that is on. Live speech has priority. */
+/**
+ * Plays late bursts while the groups heard here are quiet, if the user has switched that on. Live speech has
+ * priority.
+ */
 export const useLate = defineStore('late', () => {
   const record = useRecord()
   const floor = useFloor()
@@ -59,7 +65,9 @@ export const useLate = defineStore('late', () => {
   }
   function playIfQuiet(): void {
     if (playing.value && (replay.id !== playing.value.id || replay.failed)) onFinished() // another burst is played, or this one failed
-    if (!settings.late || busy.value || playing.value || replay.playing || Date.now() - quietSince < QUIET_MS) return
+    if (!settings.late) return
+    const somethingSounds = busy.value || playing.value || replay.playing
+    if (somethingSounds || Date.now() - quietSince < QUIET_MS) return
     playNext()
   }
   watch(busy, (on) => {
@@ -69,7 +77,7 @@ export const useLate = defineStore('late', () => {
     playing.value = undefined
     stop()
   })
-  watch(now, playIfQuiet)
+  watch(now, playIfQuiet) // once a second
   record.watch((ev) => { if (ev.type === 'burst' && ev.data && heardHere(ev.data)) queue.add(ev.data, now.value) })
   watch(() => useSession().phase, (p) => { if (p !== 'ready') { queue.clear(); playing.value = undefined; stop() } })
 
