@@ -16,7 +16,9 @@ export function places(text: string): Place[] {
   if (!pair) return []
   const [a, b] = pair
   const [x, y] = [degrees(a), degrees(b)]
-  if (x === undefined || y === undefined || (a.label && isLatitude(a) === isLatitude(b))) return []
+  if (x === undefined || y === undefined) return []
+  const sameAxis = !!a.label && isLatitude(a) === isLatitude(b)
+  if (sameAxis) return []
   const [first, swapped] = [{ lat: x, lon: y }, { lat: y, lon: x }]
   if (a.label) return [isLatitude(a) ? first : swapped].filter(valid)
   const both = [first, swapped].filter(valid)
@@ -28,15 +30,18 @@ export const parsePlace = (text: string): Place | undefined => places(text)[0]
 /** Removes punctuation around a coordinate. */
 const trim = (text: string) => text.replace(/^[ ,;:=.()[\]{}&/|]+|[ ,;:=.()[\]{}&/|]+$/g, '')
 
-/** Patterns for two coordinates (a, b) and their labels (la, lb; see letters.ts), most reliable first. */
+/**
+ * Patterns for two coordinates (a, b) and their labels (la, lb), most reliable first. `letters` has reduced
+ * the labels to N, S, E, W, A (latitude) or O (longitude), and the units to d, m, s.
+ */
 const pairPatterns = [
-  /^(?<la>[NSEWAO])(?<a>[^NSEWAO]+)(?<lb>[NSEWAO])(?<b>[^NSEWAO]+)$/,
-  /^(?<a>[^NSEWAO]+)(?<la>[NSEWAO])(?<b>[^NSEWAO]+)(?<lb>[NSEWAO])$/,
-  /^(?<a>[^,;/|]+)[,;/|](?<b>[^,;/|]+)$/,
-  /^(?<a>[^d]+d[^d]*[dms ])(?<b>-?[\d.]+ ?d[^d]*)$/,
-  /^(?<a>\S+) (?<b>\S+)$/,
-  /^(?<a>\S+ \S+) (?<b>\S+ \S+)$/,
-  /^(?<a>\S+ \S+ \S+) (?<b>\S+ \S+ \S+)$/,
+  /^(?<la>[NSEWAO])(?<a>[^NSEWAO]+)(?<lb>[NSEWAO])(?<b>[^NSEWAO]+)$/, // N28.4 E121.3
+  /^(?<a>[^NSEWAO]+)(?<la>[NSEWAO])(?<b>[^NSEWAO]+)(?<lb>[NSEWAO])$/, // 28.4N 121.3E
+  /^(?<a>[^,;/|]+)[,;/|](?<b>[^,;/|]+)$/, // 28.4,121.3
+  /^(?<a>[^d]+d[^d]*[dms ])(?<b>-?[\d.]+ ?d[^d]*)$/, // 28d24m121d18m
+  /^(?<a>\S+) (?<b>\S+)$/, // 28.4 121.3
+  /^(?<a>\S+ \S+) (?<b>\S+ \S+)$/, // 28 24 121 18
+  /^(?<a>\S+ \S+ \S+) (?<b>\S+ \S+ \S+)$/, // 28 24 01 121 18 30
 ]
 
 interface Half { text: string; label?: string }
@@ -53,9 +58,11 @@ function splitPair(text: string): [Half, Half] | undefined {
 /** Reads degrees with optional minutes and seconds, separate or joined as GNSS receivers write them. */
 function degrees(h: Half): number | undefined {
   const text = h.text.replace(/^([+-]?\d{1,3})[.,-](\d{1,2})[.,-](\d{1,2}(?:\.\d+)?)$/, '$1 $2 $3') // 28.24.01, 28-24-01
+  // Sign, degrees, minutes, seconds: "-28.4", "28d24m01s", "28:24:01".
   const found = /^([+-]?)(\d+(?:\.\d+)?)(?:[d: ]+(\d+(?:\.\d+)?)(?:[m: ]+(\d+(?:\.\d+)?) ?s?)?m?)? ?d?$/.exec(text)
   if (!found) return undefined
   let [, minus, d, min, sec] = found
+  // "2824.5" is 28° 24.5′ (groups 1 and 2), and "282401" is 28° 24′ 01″ (groups 3 to 5).
   const joined = min ? null : /^(\d{2,3})(\d{2}(?:\.\d+)?)$|^(\d{2,3})(\d\d)(\d\d(?:\.\d+)?)$/.exec(d)
   if (joined) [d, min, sec] = [joined[1] ?? joined[3], joined[2] ?? joined[4], joined[5]]
   if ((min && d.includes('.')) || (sec && min.includes('.'))) return undefined // only the last part may have decimals

@@ -10,6 +10,7 @@ const ascii = new Map(lookAlikes.flatMap(([from, to]) => [...from].map((c) => [c
 
 /** Replaces every kind of white space by one blank and removes invisible characters. */
 export function visible(text: string): string {
+  // U+0085 (next line), U+2800 (blank Braille) and U+3164 (Hangul filler) look blank, but \s misses them.
   return text.replace(/[\s\u0085\u2800\u3164]+/gu, ' ').replace(/[\p{Cf}\p{Cc}\p{Variation_Selector}]/gu, '').replace(/ +/g, ' ').trim()
 }
 
@@ -50,14 +51,14 @@ export const code = (text: string): string => compact(text).replaceAll('-', '')
 export const octetsOf = (text: string): number => new TextEncoder().encode(text).length
 
 /**
- * A file name without control characters, at most this many octets long. Windows allows about three times as
- * much Chinese as Linux. The extension is kept.
+ * A file name without control characters, at most this many octets long. The extension is kept. A Chinese
+ * name from Windows, whose limit is in characters, can be too long for Linux, whose limit is in octets.
  */
 export function fileName(name: string, octets = 255): string {
   const clean = name.replace(/\p{Cc}/gu, '')
   if (octetsOf(clean) <= octets) return clean
   const found = /\.[^.]*$/.exec(clean)?.[0] ?? ''
-  const extension = octetsOf(found) > 16 ? '' : found
+  const extension = octetsOf(found) > 16 ? '' : found // anything longer is part of the name
   const stem = [...clean.slice(0, clean.length - extension.length)]
   while (octetsOf(stem.join('') + extension) > octets) stem.pop()
   return stem.join('') + extension

@@ -29,12 +29,16 @@ const MERIDIANS = Array.from({ length: 21 }, (_, i) => 75 + 3 * i)
 /** A city's own coordinate system has its own central meridian, which has to be typed. */
 const OWN = 'own'
 const file = ref<File>()
+/** The chosen file. `there` is set once the server has it, which saves a second upload. */
 let map: Sent | undefined
 const name = ref('')
+/** GCJ-02 is the deliberately shifted coordinate system of China's public maps. */
 const isGCJ02 = ref(false)
 const meridian = ref('')
 const typedMeridian = ref('')
+/** The file has projected coordinates, so reading it needs the projection's central meridian. */
 const inMetres = ref(false)
+/** The upload's progress from 0 to 1, while a request runs. */
 const uploaded = ref<number>()
 const error = ref('')
 const preview = ref<LayerFile>()
@@ -50,7 +54,7 @@ function choose(e: Event): void {
   inMetres.value = false
   void check()
 }
-/** Has the server read the file with the current settings, and previews the result. */
+/** Asks the server to read the file with the current settings, and previews the result. */
 async function check(): Promise<void> {
   reading?.abort()
   preview.value = uploaded.value = undefined
@@ -58,7 +62,8 @@ async function check(): Promise<void> {
   const central = meridian.value === OWN ? typedMeridian.value.trim() : meridian.value
   if (!map || (meridian.value === OWN && !central)) return
   if (map.file.size > MAX_OCTETS || !map.file.size) { error.value = t(map.file.size ? 'reason.layer_too_large' : 'reason.layer_empty'); return }
-  const request = reading = new AbortController()
+  const request = new AbortController()
+  reading = request
   uploaded.value = 0
   try {
     preview.value = await readMap(map, {
@@ -74,10 +79,12 @@ async function check(): Promise<void> {
 }
 async function add(): Promise<void> {
   const m = preview.value
-  if (!m || !(await attempt(async () => {
+  if (!m) return
+  const added = await attempt(async () => {
     const l = await post<Layer>('/layers', { name: name.value.trim() || file.value!.name, hash: m.hash })
     record.layers.set(l.id, l)
-  }))) return
+  })
+  if (!added) return
   toast(t('layers.added'))
   plot.region = [{ lat: m.south, lon: m.west }, { lat: m.north, lon: m.east }]
   emit('close')

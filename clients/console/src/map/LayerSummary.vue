@@ -2,10 +2,12 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { LayerFile } from '../wire/types'
-import { distance, way, wind } from './geo'
+import { distance, way, wind as compassPoint } from './geo'
 import { usePlot } from './store'
 
-/** Summarises a map's content and position, so that a wrong zone is noticed before the map is published. */
+/**
+ * Summarises a map's content and position, so that a wrong projection is noticed before the map is published.
+ */
 const props = defineProps<{ file: LayerFile }>()
 const plot = usePlot()
 const { t } = useI18n()
@@ -17,7 +19,8 @@ const contentText = computed(() => {
     what: ([['points', f.points], ['lines', f.lines], ['areas', f.areas]] as const).filter(([, n]) => n).map(([k, n]) => t(`layers.${k}`, { n })).join('、'),
   })
 })
-const list = (some: string[] | undefined, all: number) => (some ?? []).join('、') + (all > (some?.length ?? 0) ? '…' : '')
+/** Joins names, and adds "…" if they are fewer than `all`. */
+const list = (some: string[] | undefined, all = 0) => (some ?? []).join('、') + (all > (some?.length ?? 0) ? '…' : '')
 const middle = computed(() => ({ lat: (props.file.south + props.file.north) / 2, lon: (props.file.west + props.file.east) / 2 }))
 const size = computed(() => {
   const f = props.file
@@ -32,11 +35,12 @@ const locationText = computed(() => {
   if (!near) return t('layers.far_out', { at: `${middle.value.lat.toFixed(3)}, ${middle.value.lon.toFixed(3)}` })
   return near.metres < CITY_RADIUS
     ? t('layers.lies_at', { city: near.name })
-    : t('layers.lies', { city: near.name, wind: t(`plot.wind.w${wind(near.bearing)}`), far: distance(near.metres) })
+    : t('layers.lies', { city: near.name, wind: t(`plot.wind.w${compassPoint(near.bearing)}`), far: distance(near.metres) })
 })
 /** The distance from the map to the nearest unit, if it is suspiciously large. */
 const away = computed(() => {
   const f = props.file
+  // Clamping a location to the map's bounds gives the map's nearest point.
   const metresToMap = (p: { lat: number; lon: number }) =>
     way(p, { lat: Math.min(f.north, Math.max(f.south, p.lat)), lon: Math.min(f.east, Math.max(f.west, p.lon)) }).metres
   const least = plot.points.reduce((m, p) => Math.min(m, metresToMap(p.at)), Infinity)
@@ -51,11 +55,11 @@ const away = computed(() => {
     <p v-if="away" class="bad">{{ $t('layers.away', { far: away }) }}</p>
     <p v-if="file.named">{{ $t('layers.names', { n: file.named, some: list(file.some, file.named) }) }}</p>
     <p v-else class="warn">{{ $t('layers.nameless') }}</p>
-    <p v-if="file.folders">{{ $t('layers.folders', { some: list(file.folders, 0) }) }}</p>
+    <p v-if="file.folders">{{ $t('layers.folders', { some: list(file.folders) }) }}</p>
     <p v-if="file.metres" class="dim">{{ $t('layers.taken', { how: file.projection }) }}</p>
     <p v-if="file.datum" class="warn">{{ $t('layers.datum_off', { name: file.datum }) }}</p>
     <p v-if="file.skipped" class="warn">{{ $t('layers.skipped', { n: file.skipped }) }}</p>
-    <p v-if="file.skipped_names" class="warn">{{ $t('layers.skipped_names', { some: list(file.skipped_names, 0) }) }}</p>
+    <p v-if="file.skipped_names" class="warn">{{ $t('layers.skipped_names', { some: list(file.skipped_names) }) }}</p>
     <p v-if="file.corrected">{{ $t('layers.corrected', { n: file.corrected }) }}</p>
     <p v-if="file.deleted" class="warn">{{ $t('layers.deleted', { n: file.deleted }) }}</p>
     <p v-if="file.pictures" class="warn">{{ $t('layers.pictures', { n: file.pictures }) }}</p>

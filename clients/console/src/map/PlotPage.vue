@@ -57,47 +57,62 @@ function measure(): void {
   const matches = at ? [] : find(named.value, typed.value, site.value)
   const units = new Set(matches.map((f) => f.number)).size // a unit with an alert has two points: the alert comes first
   const found = units === 1 ? matches[0].p : undefined
-  error.value = !typed.value.trim() || at || found ? '' : units ? t('journal.several', { n: units }) : t('plot.not_found')
+  if (!typed.value.trim() || at || found) error.value = ''
+  else error.value = units ? t('journal.several', { n: units }) : t('plot.not_found')
   swapped.value = other
   if (at) setOrigin(at)
   else if (found) plot.chosen = { id: found.id, at: found.at, name: found.name }
   if (!error.value) typed.value = ''
 }
 const unit = ref<Num>()
+/**
+ * The origin (`plot.chosen`), if it is bare coordinates and not a unit or alert. A dispatcher may put a unit
+ * there.
+ */
 const pickedPlace = computed(() => (plot.chosen && !plot.chosen.id && session.has('talk_anywhere') ? plot.chosen.at : undefined))
 /** Records a location that a unit has reported by radio. */
 async function saveFix(): Promise<void> {
   const at = pickedPlace.value
   const n = unit.value
   if (!n || !at) return
-  if (!(await attempt(async () => { record.fixes.set(n, await put<Fix>(`/units/${n}/fix`, { unit: n, lat: at.lat, lon: at.lon, at: 0 })) }))) return
+  const saved = await attempt(async () => {
+    record.fixes.set(n, await put<Fix>(`/units/${n}/fix`, { unit: n, lat: at.lat, lon: at.lon, at: 0 }))
+  })
+  if (!saved) return
   unit.value = undefined
   plot.chosen = undefined
-  plot.selected = `u${n}`
+  plot.selected = `u${n}` // the ID of the unit's point
 }
 const measureFrom = (p: Point) => { plot.chosen = { id: p.id, at: p.at, name: p.name } }
 function ago(p: Point): string {
   const ms = Math.max(0, now.value - p.time)
   if (ms < 90e3) return t('plot.now')
-  return ms < 3600e3
-    ? t('plot.minutes', { n: Math.round(ms / 60e3) })
-    : ms < 48 * 3600e3 ? t('plot.hours', { n: Math.floor(ms / 3600e3) })
-    : t('plot.days', { n: Math.floor(ms / 86400e3) })
+  if (ms < 3600e3) return t('plot.minutes', { n: Math.round(ms / 60e3) })
+  if (ms < 48 * 3600e3) return t('plot.hours', { n: Math.floor(ms / 3600e3) })
+  return t('plot.days', { n: Math.floor(ms / 86400e3) })
 }
-const heading = (p: Point) =>
-  (p.way && p.way.metres >= 1 ? `${t(`plot.wind.w${wind(p.way.bearing)}`)} ${String(Math.round(p.way.bearing) % 360).padStart(3, '0')}°` : '')
+/**
+ * A point's direction from the origin, as a compass point and in degrees. `way` is its distance and bearing.
+ */
+const heading = (p: Point) => (p.way && p.way.metres >= 1 ? bearingText(p.way.bearing) : '')
+function bearingText(bearing: number): string {
+  const compassPoint = t(`plot.wind.w${wind(bearing)}`)
+  const degrees = String(Math.round(bearing) % 360).padStart(3, '0')
+  return `${compassPoint} ${degrees}°`
+}
 function moveFocus(e: KeyboardEvent): void {
-  const direction = e.key === 'ArrowDown' ? 1 : e.key === 'ArrowUp' ? -1 : 0
+  if (e.key !== 'ArrowDown' && e.key !== 'ArrowUp') return
+  const direction = e.key === 'ArrowDown' ? 1 : -1
   const rows = [...(list.value?.querySelectorAll<HTMLElement>('.line') ?? [])]
   const at = rows.indexOf(document.activeElement as HTMLElement)
-  if (!direction || at < 0) return
+  if (at < 0) return
   e.preventDefault()
   rows[at + direction]?.focus()
 }
 function write(p: Point): void { messages.writeTo(p.unit); go('messages') }
 watch(() => plot.selected, async (id) => {
   await nextTick()
-  rows.value?.draw(id)
+  rows.value?.draw(id) // the list draws only the rows in view
   await nextTick()
   list.value?.querySelector(`[data-point="${id}"]`)?.scrollIntoView({ block: 'nearest' })
 }, { immediate: true })

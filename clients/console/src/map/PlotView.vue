@@ -25,19 +25,26 @@ const em = ref(16)
 const { frame, framing, move: moveTo, fit, resize, zoom, shift } = useFrame(() => props.around)
 usePainter(canvas, frame, em)
 const MARK_SPACING_EM = 2.3
+const ZOOM_IN = 0.6
 
 /** Weights by age group, not by second, so that a mark's name doesn't change with each report. */
 const ageWeights: Record<Age, number> = { fresh: 0.9, old: 0.6, past: 0.3 }
+/** A mark this many pixels beyond the edge is still drawn. */
+const EDGE_PX = 40
+/**
+ * Each mark has its place on the screen (`at`) and its points (`of`), heaviest first. The first names the
+ * mark.
+ */
 const marks = computed(() => {
   if (props.units === 'hidden') return []
   const [selected, minute, f] = [plot.selected, plot.minute, frame.value]
   // The last term only breaks ties, in favour of the lower unit number.
   const weigh = (p: Point) => (p.id === selected ? 4 : 0) + (p.alert ? 2 : 0) + ageWeights[ageOf(minute - p.time)] - p.unit / 1e11
-  return clusters(plot.points.map((p) => ({
-    at: spot(f, p.at), weight: weigh(p), of: p,
-  })), MARK_SPACING_EM * em.value).filter((c) => c.at.x > -40 && c.at.y > -40 && c.at.x < f.width + 40 && c.at.y < f.height + 40)
+  const inView = ({ x, y }: Spot) => x > -EDGE_PX && y > -EDGE_PX && x < f.width + EDGE_PX && y < f.height + EDGE_PX
+  const weighted = plot.points.map((p) => ({ at: spot(f, p.at), weight: weigh(p), of: p }))
+  return clusters(weighted, MARK_SPACING_EM * em.value).filter((c) => inView(c.at))
 })
-/** In a mark the selected point comes first, then alerts. */
+/** In a mark the selected point comes first, then alerts. So it is enough to look at the first two. */
 const alerted = (c: { of: Point[] }) => !!(c.of[0].alert ?? c.of[1]?.alert)
 const title = (c: { of: Point[] }) => (c.of.length > 1 ? `${c.of[0].name} +${c.of.length - 1}` : c.of[0].name)
 const MAX_NAMES = 12
@@ -47,7 +54,9 @@ const labelWidth = (s: string) => [...s].reduce((n, ch) => n + (ch.charCodeAt(0)
 const labels = computed(() =>
   names(marks.value.map((c) => ({ at: c.at, w: labelWidth(title(c)) })), em.value * 0.95, em.value * 1.3))
 const lines = computed(() => grid(frame.value, 7 * em.value))
+/** The scale bar. `frame.scale` is in metres per pixel, and round125 rounds down to 1, 2 or 5 × 10ⁿ. */
 const bar = computed(() => { const m = round125(frame.value.scale * 9 * em.value); return { w: m / frame.value.scale, text: distance(m) } })
+/** Rings of equal distance around `plot.from`, the origin of measurements. */
 const rings = computed(() => {
   if (!plot.from || props.units) return []
   const step = round125((frame.value.scale * Math.min(frame.value.width, frame.value.height)) / 3)
@@ -94,7 +103,8 @@ function up(e: PointerEvent): void {
 function key(e: KeyboardEvent): void {
   const step = 4 * em.value
   const actions: Record<string, () => void> = {
-    '+': () => zoom(0.6), '=': () => zoom(0.6), '-': () => zoom(1 / 0.6), 0: fit, ArrowLeft: () => shift(step, 0), ArrowRight: () => shift(-step, 0),
+    '+': () => zoom(ZOOM_IN), '=': () => zoom(ZOOM_IN), '-': () => zoom(1 / ZOOM_IN), 0: fit,
+    ArrowLeft: () => shift(step, 0), ArrowRight: () => shift(-step, 0),
     ArrowUp: () => shift(0, step), ArrowDown: () => shift(0, -step),
   }
   if (actions[e.key] && !e.altKey && !e.ctrlKey) { e.preventDefault(); actions[e.key]() }
@@ -150,8 +160,8 @@ defineExpose({ fit })
     <div class="north" aria-hidden="true"><svg viewBox="0 0 24 34"><path d="M12 1 20 32 12 25 4 32z" /></svg><b>{{ $t('plot.north') }}</b></div>
     <div class="bar" :style="{ width: `${bar.w}px` }">{{ bar.text }}</div>
     <div class="tools">
-      <button :aria-label="$t('plot.nearer')" title="+" @click="zoom(0.6)">＋</button>
-      <button :aria-label="$t('plot.farther')" title="-" @click="zoom(1 / 0.6)">－</button>
+      <button :aria-label="$t('plot.nearer')" title="+" @click="zoom(ZOOM_IN)">＋</button>
+      <button :aria-label="$t('plot.farther')" title="-" @click="zoom(1 / ZOOM_IN)">－</button>
       <button title="0" data-testid="plot-fit" @click="fit">{{ $t('plot.fit') }}</button>
     </div>
   </div>

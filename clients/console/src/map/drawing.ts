@@ -1,6 +1,9 @@
 import type { Place } from './geo'
 
-/** A label. `wide` is the extent in degrees of its line or area, which must be large enough on screen to get it. */
+/**
+ * A label. `wide` is the extent of its line or area in degrees: a shape that is small on screen isn't
+ * labelled.
+ */
 export interface Name { at: Place; text: string; of: 'dot' | 'line' | 'area'; wide: number }
 /** The content of a layer. Coordinates alternate between longitude and latitude (WGS 84). */
 export interface Drawing { lines: Float64Array[]; areas: Float64Array[]; dots: Float64Array; names: Name[]; skipped: number }
@@ -8,8 +11,14 @@ export interface Drawing { lines: Float64Array[]; areas: Float64Array[]; dots: F
 const MAX_POINTS = 2_000_000
 type Json = Record<string, unknown>
 const isObject = (v: unknown): v is Json => typeof v === 'object' && v !== null && !Array.isArray(v)
+function isLonLat(v: unknown): v is [number, number] {
+  if (!Array.isArray(v) || typeof v[0] !== 'number' || typeof v[1] !== 'number') return false
+  return Math.abs(v[0]) <= 180 && Math.abs(v[1]) <= 90
+}
 
-/** The server writes names as `name`. Older layers have them under their authors' keys. */
+/**
+ * The server writes names as `name`. Older layers use other keys, such as 地名 (place name) or mc (名称, name).
+ */
 const NAME_KEYS = ['name', 'name:zh', '名称', '地名', 'xzqmc', 'mc', 'title', '标题', 'label']
 function nameOf(properties: unknown): string {
   if (!isObject(properties)) return ''
@@ -30,7 +39,7 @@ export function read(source: unknown): Drawing {
     const flat = new Float64Array(2 * v.length)
     for (let i = 0; i < v.length; i++) {
       const c = v[i] as unknown
-      if (!Array.isArray(c) || typeof c[0] !== 'number' || typeof c[1] !== 'number' || !(Math.abs(c[0]) <= 180 && Math.abs(c[1]) <= 90)) {
+      if (!isLonLat(c)) {
         out.skipped++
         return undefined
       }
@@ -50,10 +59,12 @@ export function read(source: unknown): Drawing {
   /** Adds the name to the widest of several lines or rings. */
   function addName(text: string, of: 'line' | 'area', all: Float64Array[]): void {
     if (!text || !all.length) return
-    const boxes = all.map((l) => ({ l, ...boundsOf(l) })).sort((a, b) => b.e - b.w + b.n - b.s - (a.e - a.w + a.n - a.s))
-    const { l, w, s, e, n } = boxes[0]
-    const i = 2 * Math.floor(l.length / 4) // the middle point
-    out.names.push({ at: of === 'area' ? { lon: (w + e) / 2, lat: (s + n) / 2 } : { lon: l[i], lat: l[i + 1] }, text, of, wide: Math.max(e - w, n - s) })
+    const extent = (b: Bounds) => b.e - b.w + b.n - b.s
+    const boxes = all.map((line) => ({ line, ...boundsOf(line) })).sort((a, b) => extent(b) - extent(a))
+    const { line, w, s, e, n } = boxes[0]
+    const middle = 2 * Math.floor(line.length / 4) // each point takes two numbers
+    const at = of === 'area' ? { lon: (w + e) / 2, lat: (s + n) / 2 } : { lon: line[middle], lat: line[middle + 1] }
+    out.names.push({ at, text, of, wide: Math.max(e - w, n - s) })
   }
   function geometry(g: unknown, text: string, depth = 0): void {
     if (!isObject(g) || depth > 8) { out.skipped++; return }
@@ -61,6 +72,7 @@ export function read(source: unknown): Drawing {
     switch (g.type) {
       case 'LineString': addName(text, 'line', addLines(out.lines, [c])); break
       case 'MultiLineString': addName(text, 'line', addLines(out.lines, list(c))); break
+      // A polygon's first ring is its outline. The others are holes, which get no name.
       case 'Polygon': addName(text, 'area', addLines(out.areas, list(c)).slice(0, 1)); break
       case 'MultiPolygon': addName(text, 'area', list(c).flatMap((p) => addLines(out.areas, list(p)).slice(0, 1))); break
       case 'Point': case 'MultiPoint': {
@@ -107,5 +119,6 @@ export function corners(d: Drawing): Place[] {
   const all = [...d.lines, ...d.areas, d.dots].filter((l) => l.length).map(boundsOf)
   if (!all.length) return []
   const least = (f: (b: Bounds) => number) => all.reduce((m, b) => Math.min(m, f(b)), Infinity)
-  return [{ lat: least((b) => b.s), lon: least((b) => b.w) }, { lat: -least((b) => -b.n), lon: -least((b) => -b.e) }]
+  const most = (f: (b: Bounds) => number) => all.reduce((m, b) => Math.max(m, f(b)), -Infinity)
+  return [{ lat: least((b) => b.s), lon: least((b) => b.w) }, { lat: most((b) => b.n), lon: most((b) => b.e) }]
 }

@@ -24,10 +24,11 @@ function parse(data: ArrayBuffer): unknown {
   let [valid, broken] = [0, 0]
   for (let i = 0; i < text.length; i++) {
     const c = text.charCodeAt(i)
-    if (c === 0xfffd) broken++
+    if (c === 0xfffd) broken++ // the decoder's mark for invalid UTF-8
     else if (c > 0x7f) valid++
   }
-  return JSON.parse(broken && valid <= 8 * broken ? new TextDecoder('gb18030').decode(data) : text)
+  const isGBK = broken > 0 && valid <= 8 * broken // at least one in nine non-ASCII characters is broken
+  return JSON.parse(isGBK ? new TextDecoder('gb18030').decode(data) : text)
 }
 
 /** Looks up the locations of names. A name that occurs at places far apart is ambiguous and left out. */
@@ -35,7 +36,8 @@ function find(drawings: Drawing[], names: string[]): Record<string, Place> {
   const SAME_PLACE_M = 10000
   const found = new Map<string, Place[]>(names.map((name) => [name, []]))
   for (const d of drawings) for (const n of d.names) found.get(n.text)?.push(n.at)
-  return Object.fromEntries([...found].flatMap(([name, all]) => (all.length && all.every((p) => way(all[0], p).metres < SAME_PLACE_M) ? [[name, all[0]]] : [])))
+  const isOnePlace = (all: Place[]) => all.length > 0 && all.every((p) => way(all[0], p).metres < SAME_PLACE_M)
+  return Object.fromEntries([...found].flatMap(([name, all]) => (isOnePlace(all) ? [[name, all[0]]] : [])))
 }
 
 /** Returns the function that runs jobs and keeps the drawings. A 'read' job returns the drawing's corners. */

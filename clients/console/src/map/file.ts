@@ -11,9 +11,10 @@ export interface Sent { file: File; id: string; there: boolean }
 
 const TIMEOUT_MS = 15 * 60e3
 
-/** Has the server read a map. progress gets the part that has been sent, from 0 to 1. */
+/** Asks the server to read a map. progress gets the part that has been sent, from 0 to 1. */
 export async function readMap(map: Sent, corrections: Said, progress: (sent: number) => void, signal: AbortSignal): Promise<LayerFile> {
   if (map.there) {
+    // Try without the file first. If the server has dropped its copy, upload it again below.
     try { progress(1); return await post(map, undefined, corrections, progress, signal) } catch (err) {
       if (!(err instanceof WireError) || !['layer_gone', 'layer_empty'].includes(err.reason)) throw err
     }

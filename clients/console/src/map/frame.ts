@@ -3,10 +3,12 @@ import type { Frame, Place, Spot } from './geo'
 import { SCALES, around, place, spot } from './geo'
 import { usePlot } from './store'
 
+// A Place is on the ground, and a Spot on the screen. `spot` and `place` convert between them.
+
 /** The part of the ground that the plot shows. Until somebody moves it, it keeps everything in sight, or the given places. */
 export function useFrame(wanted: () => Place[] | undefined = () => undefined) {
   const plot = usePlot()
-  /** Shallow, because its fields are read for each of thousands of units. */
+  /** At first the whole of China. Shallow, because its fields are read for each of thousands of units. */
   const frame = shallowRef<Frame>({ centre: { lat: 35, lon: 105 }, scale: SCALES.most, width: 800, height: 500 })
   let moved = false
 
@@ -44,7 +46,7 @@ export function useFrame(wanted: () => Place[] | undefined = () => undefined) {
   })
   watch([() => plot.drawings.size, wanted], () => { if (!moved) fit() })
   watch(() => plot.region, (r) => { if (r?.length) { move(framing(r)); plot.region = undefined } })
-  // Typed coordinates may be far from all other points.
+  // An origin of measurements without an ID is bare coordinates, which may be far from all points.
   watch(() => plot.chosen, (c) => { if (c && !c.id && !inSight(c.at)) move(framing([...plot.points.map((p) => p.at), c.at])) })
   // The point may have been selected elsewhere.
   watch(() => plot.selected, (id) => {

@@ -9,7 +9,7 @@ const deg = (r: number) => (r * 180) / Math.PI
 /** The distance in metres along the ground, and the initial bearing in degrees from true north. */
 export function way(a: Place, b: Place): { metres: number; bearing: number } {
   const [p, q, d] = [rad(a.lat), rad(b.lat), rad(b.lon - a.lon)]
-  const h = Math.sin((q - p) / 2) ** 2 + Math.cos(p) * Math.cos(q) * Math.sin(d / 2) ** 2
+  const h = Math.sin((q - p) / 2) ** 2 + Math.cos(p) * Math.cos(q) * Math.sin(d / 2) ** 2 // haversine formula
   const bearing = deg(Math.atan2(Math.sin(d) * Math.cos(q), Math.cos(p) * Math.sin(q) - Math.sin(p) * Math.cos(q) * Math.cos(d)))
   return { metres: 2 * EARTH_RADIUS * Math.asin(Math.min(1, Math.sqrt(h))), bearing: (bearing + 360) % 360 }
 }
@@ -26,7 +26,8 @@ export function distance(m: number): string {
 /** The largest value of 1, 2 or 5 × 10ⁿ up to `most`, for grids, scales and rings. */
 export function round125(most: number): number {
   const ten = 10 ** Math.floor(Math.log10(most))
-  return ten * (most / ten >= 5 ? 5 : most / ten >= 2 ? 2 : 1)
+  if (most / ten >= 5) return ten * 5
+  return ten * (most / ten >= 2 ? 2 : 1)
 }
 
 /** The visible part of the ground, treated as flat, which suffices for a province. scale: m per pixel. */
@@ -54,23 +55,29 @@ export const SCALES = { least: 0.25, most: 6000 } // m for a pixel
 /** The frame that shows all locations, with a margin. Without any it is centred on China. */
 export function around(places: Place[], width: number, height: number): Frame {
   if (!places.length) return { centre: { lat: 35, lon: 105 }, scale: SCALES.most, width, height }
-  const [s, n, w, e] = [
-    Math.min(...places.map((p) => p.lat)), Math.max(...places.map((p) => p.lat)), Math.min(...places.map((p) => p.lon)), Math.max(...places.map((p) => p.lon)),
-  ]
-  const centre = { lat: (s + n) / 2, lon: (w + e) / 2 }
-  const need = Math.max(((n - s) * perDegree) / Math.max(60, height - 130), ((e - w) * perDegree * Math.cos(rad(centre.lat))) / Math.max(60, width - 260))
+  const south = Math.min(...places.map((p) => p.lat))
+  const north = Math.max(...places.map((p) => p.lat))
+  const west = Math.min(...places.map((p) => p.lon))
+  const east = Math.max(...places.map((p) => p.lon))
+  const centre = { lat: (south + north) / 2, lon: (west + east) / 2 }
+  const metresHigh = (north - south) * perDegree
+  const metresWide = (east - west) * perDegree * Math.cos(rad(centre.lat))
+  const insideMargins = { height: Math.max(60, height - 130), width: Math.max(60, width - 260) } // pixels
+  const need = Math.max(metresHigh / insideMargins.height, metresWide / insideMargins.width)
   return { centre, scale: Math.min(SCALES.most, Math.max(2, need)), width, height }
 }
 
 /** The visible lines of a grid of degrees, at least `apart` pixels from each other. */
 export function grid(f: Frame, apart: number): { lats: number[]; lons: number[]; digits: number } {
   const least = (apart * f.scale) / perDegree
-  const step = 1 / round125(1 / least)
-  const digits = Math.max(0, Math.ceil(-Math.log10(step) - 1e-9))
+  const step = 1 / round125(1 / least) // inverting twice rounds up instead of down
+  const digits = Math.max(0, Math.ceil(-Math.log10(step) - 1e-9)) // 1e-9 absorbs rounding errors
   const [a, b] = [place(f, { x: 0, y: f.height }), place(f, { x: f.width, y: 0 })]
-  const lines = (from: number, to: number) => Array.from({
-    length: Math.max(0, Math.floor(to / step) - Math.ceil(from / step) + 1),
-  }, (_, i) => Number(((Math.ceil(from / step) + i) * step).toFixed(digits)))
+  const lines = (from: number, to: number) => {
+    const first = Math.ceil(from / step)
+    const length = Math.max(0, Math.floor(to / step) - first + 1)
+    return Array.from({ length }, (_, i) => Number(((first + i) * step).toFixed(digits)))
+  }
   return { lats: lines(a.lat, b.lat), lons: lines(a.lon, b.lon), digits }
 }
 
@@ -87,7 +94,7 @@ export function clusters<T>(marks: Mark<T>[], apart: number): Cluster<T>[] {
     const [x, y] = [Math.floor(m.at.x / apart), Math.floor(m.at.y / apart)]
     let near: Cluster<T> | undefined
     let least = apart ** 2
-    for (let i = 0; i < 9; i++) {
+    for (let i = 0; i < 9; i++) { // this square and its eight neighbours
       for (const c of cells.get(cellKey(x - 1 + (i % 3), y - 1 + Math.floor(i / 3))) ?? []) {
         const d = (c.at.x - m.at.x) ** 2 + (c.at.y - m.at.y) ** 2
         if (d < least) [near, least] = [c, d]

@@ -11,12 +11,17 @@ class Taken {
   /** Calls f for each grid square that b touches. Stops and returns true as soon as f does. */
   private each(b: Box, f: (square: number, boxes?: Box[]) => boolean | void): boolean {
     for (let x = Math.floor(b.x / this.wide); x <= Math.floor((b.x + b.w) / this.wide); x++) {
-      for (let y = Math.floor(b.y / this.wide); y <= Math.floor((b.y + b.h) / this.wide); y++) if (f(x * 1e6 + y, this.squares.get(x * 1e6 + y))) return true
+      for (let y = Math.floor(b.y / this.wide); y <= Math.floor((b.y + b.h) / this.wide); y++) {
+        const square = x * 1e6 + y // column and row in one key
+        if (f(square, this.squares.get(square))) return true
+      }
     }
     return false
   }
 }
-/** Places names beside their marks, in the given order: right, left, below, above, or nowhere. */
+/**
+ * Places names beside their marks, earlier marks first. It tries right, left, below and above, then gives up.
+ */
 export function names(marks: { at: Spot; w: number }[], radius: number, lineHeight: number): (Box | undefined)[] {
   const taken = new Taken(4 * lineHeight)
   for (const m of marks) taken.add({ x: m.at.x - radius, y: m.at.y - radius, w: 2 * radius, h: 2 * radius })

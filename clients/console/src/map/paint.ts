@@ -24,21 +24,27 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   const pixelDegrees = f.scale / 111e3 // a pixel in degrees, slightly underestimated
   const isVisible = (l: Float64Array) => {
     const b = boundsOf(l)
-    return b.w <= high.lon && b.e >= low.lon && b.s <= high.lat && b.n >= low.lat && (b.e - b.w > pixelDegrees || b.n - b.s > pixelDegrees)
+    const inFrame = b.w <= high.lon && b.e >= low.lon && b.s <= high.lat && b.n >= low.lat
+    return inFrame && (b.e - b.w > pixelDegrees || b.n - b.s > pixelDegrees)
   }
+  // The projection is linear: kx and ky are pixels per degree. ky is negative, since y grows southwards.
   const zero = spot(f, { lat: 0, lon: 0 })
   const one = spot(f, { lat: 1, lon: 1 })
   const [kx, ky] = [one.x - zero.x, one.y - zero.y]
   let points = 0
+  /** Adds a line to the path. Its numbers alternate between longitude and latitude. */
   const trace = (l: Float64Array) => {
     let [x, y] = [zero.x + l[0] * kx, zero.y + l[1] * ky]
     ctx.moveTo(x, y)
     for (let i = 2; i < l.length; i += 2) {
       const [u, v] = [zero.x + l[i] * kx, zero.y + l[i + 1] * ky]
-      if (i < l.length - 2 && Math.abs(u - x) + Math.abs(v - y) < 1) continue
+      const isLast = i >= l.length - 2
+      const withinAPixel = Math.abs(u - x) + Math.abs(v - y) < 1
+      if (!isLast && withinAPixel) continue
       ctx.lineTo(u, v);
       [x, y] = [u, v]
-      if (++points % POINTS_PER_STROKE) continue
+      points++
+      if (points % POINTS_PER_STROKE !== 0) continue
       ctx.stroke()
       ctx.beginPath()
       ctx.moveTo(x, y)
@@ -55,6 +61,7 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   for (const d of drawings) stroke(d.areas, look.area, 1.2)
   for (const d of drawings) stroke(d.lines, look.line, 1.6)
   ctx.fillStyle = look.name
+  // At most one dot is painted in each square of DOT × DOT pixels.
   const columns = Math.ceil(f.width / DOT) + 1
   const dotted = new Uint8Array(columns * (Math.ceil(f.height / DOT) + 1))
   for (const { dots: l } of drawings) {
@@ -71,8 +78,8 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
   const reserve = labelSpace(f, 70, 20)
   const lines = new Set<string>() // a road repeats its name in each of its pieces
   for (const n of drawings.flatMap((d) => d.names)) {
-    // Skip a line or area that is narrower on screen than its name.
-    if (n.of !== 'dot' && n.wide * -ky < look.size * (n.text.length + 1) || lines.has(n.text)) continue
+    const narrowerThanName = n.of !== 'dot' && n.wide * -ky < look.size * (n.text.length + 1)
+    if (narrowerThanName || lines.has(n.text)) continue
     const s = spot(f, n.at)
     if (!reserve(s)) continue
     if (n.of === 'line') lines.add(n.text)
@@ -82,6 +89,8 @@ export function paint(canvas: Canvas, f: Frame, drawings: Drawing[], look: Look)
 
 /** Returns a function that reserves room for a label at a spot, or returns false if there is none. */
 function labelSpace(f: Frame, wide: number, high: number): (s: Spot) => boolean {
+  // The screen is a grid of label-sized cells with a border of one cell. A label can only collide with those
+  // in its own cell and the eight around it.
   const columns = Math.ceil(f.width / wide) + 2
   const taken: (Spot | undefined)[] = new Array<Spot | undefined>(columns * (Math.ceil(f.height / high) + 2))
   const around = [-columns - 1, -columns, 1 - columns, -1, 0, 1, columns - 1, columns, columns + 1]

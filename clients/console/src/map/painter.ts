@@ -4,13 +4,15 @@ import type { Frame } from './geo'
 import { usePlot } from './store'
 
 /**
- * Has the worker paint the drawings on a canvas after each change. While it is busy, only the latest request
- * waits. em: the size of the page's text in pixels.
+ * Asks the worker to paint the drawings on a canvas after each change. While it is busy, only the latest
+ * request waits. em: the size of the page's text in pixels.
  */
 export function usePainter(canvas: Ref<HTMLCanvasElement | undefined>, frame: Readonly<Ref<Frame>>, em: Ref<number>): void {
   const plot = usePlot()
   const theme = useTheme()
-  let [transferred, painting, stale] = [false, false, false]
+  let transferred = false
+  let painting = false
+  let stale = false
 
   async function paint(): Promise<void> {
     stale = true
@@ -18,6 +20,8 @@ export function usePainter(canvas: Ref<HTMLCanvasElement | undefined>, frame: Re
     painting = true
     while (stale && canvas.value) {
       stale = false
+      // Only the first job carries the canvas. If the browser can't transfer it, the page paints on the
+      // element.
       const offscreen = transferred ? undefined : canvas.value.transferControlToOffscreen?.() ?? canvas.value
       transferred = true
       const job = { do: 'paint' as const, frame: { ...frame.value, centre: { ...frame.value.centre } }, look: look(canvas.value) }

@@ -20,18 +20,24 @@ export interface Origin { id?: string; at: Place; name: string }
 export const FRESH_MS = 10 * 60e3
 export const OLD_MS = 60 * 60e3
 export type Age = 'fresh' | 'old' | 'past'
-export const ageOf = (ms: number): Age => (ms < FRESH_MS ? 'fresh' : ms < OLD_MS ? 'old' : 'past')
+export const ageOf = (ms: number): Age => {
+  if (ms < FRESH_MS) return 'fresh'
+  return ms < OLD_MS ? 'old' : 'past'
+}
 
 /** The locations of units and open alerts, with distances from one point. */
 export const usePlot = defineStore('plot', () => {
   const record = useRecord()
   const session = useSession()
+  /** The ID of the highlighted point. */
   const selected = ref('')
+  /** The origin that the user has set, if any. */
   const chosen = ref<Origin>()
   /** The layers that the worker has read, with their corners. */
   const drawings = reactive(new Map<ID, Place[]>())
   /** The area that the map should show next. */
   const region = ref<Place[]>()
+  /** Runs a job in the worker that reads and paints the layers. */
   const work = hand()
   const failed = reactive(new Set<ID>())
   /** The current time, rounded down to 10 s. */
@@ -55,6 +61,7 @@ export const usePlot = defineStore('plot', () => {
   function locate(): Point[] {
     const nameOf = record.naming()
     const before = new Map(located.map((p) => [p.unit, p]))
+    // Reading `size` makes Vue track the map as a whole. toRaw avoids tracking thousands of single entries.
     const fixes = record.fixes.size ? [...toRaw(record.fixes).values()] : []
     located = fixes.map((f) => {
       const [old, name] = [before.get(f.unit), nameOf(f.unit)]
@@ -78,9 +85,13 @@ export const usePlot = defineStore('plot', () => {
   function measure(p: Point, from: Place): Point {
     if (from.lat !== measured.from.lat || from.lon !== measured.from.lon) measured = { from, points: new WeakMap() }
     let m = measured.points.get(p)
-    if (!m) measured.points.set(p, m = { ...p, way: way(from, p.at) })
+    if (!m) {
+      m = { ...p, way: way(from, p.at) }
+      measured.points.set(p, m)
+    }
     return m
   }
+  /** Alerts first, then the nearest, then the newest. `way` is the distance and bearing from the origin. */
   const points = computed<Point[]>(() => {
     const o = from.value
     const all = [...alerts.value, ...units.value].map((p) => (o ? measure(p, o.at) : p))
@@ -104,6 +115,7 @@ export const usePlot = defineStore('plot', () => {
     const scope = effectScope(true)
     scope.run(() => {
       watch(() => [...record.layers.keys()].join(), () => void loadLayers(), { immediate: true })
+      // `gather` runs `locate` at most once a second.
       watch(gather(locate), (now) => { units.value = now }, { immediate: true, flush: 'sync' })
     })
     return () => { scope.stop(); units.value = located = [] }
