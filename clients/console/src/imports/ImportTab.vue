@@ -14,11 +14,15 @@ import { columns, say, template } from './words'
 const { t } = useI18n()
 const lists = useImports()
 const session = useSession()
+/**
+ * The import on the page. Its `sheet` is the file's worksheet; its `sheets` counts account sheets to print.
+ */
 const current = computed(() => lists.current)
 /** The part of the list that this administrator may import, if not all of it. */
-const step = computed(() => (session.has('admin_objects') && session.has('admin_users') ? undefined
-  : session.has('admin_objects') ? 'objects'
-  : 'users'))
+const step = computed(() => {
+  if (!session.has('admin_objects')) return 'users'
+  return session.has('admin_users') ? undefined : 'objects'
+})
 const ready = computed(() => current.value?.state === 'checked' && !current.value.errors && current.value.rows > 0)
 const inProgress = computed(() => current.value?.state === 'running' || current.value?.state === 'waiting')
 const flaggedRows = computed(() => (current.value ? current.value.errors + current.value.warned : 0))
@@ -34,8 +38,15 @@ function stateKey(i: Import): string {
   if (i.state === 'checked' && i.warned) return 'warned'
   return i.state === 'done' && i.errors ? 'partly' : i.state
 }
-const figures = (i: Import) =>
-  ({ ...i, fresh: i.new, same: i.done - i.new - i.changed - i.errors, good: i.done - i.errors, why: i.error ? say('why', i.error, i.detail) : '' })
+/** The values for the placeholders in the state's text. `same` counts the rows that changed nothing. */
+const figures = (i: Import) => ({
+  ...i,
+  fresh: i.new,
+  same: i.done - i.new - i.changed - i.errors,
+  good: i.done - i.errors,
+  why: i.error ? say('why', i.error, i.detail) : '',
+})
+const toggleOnlyFlagged = () => lists.turn(0, !lists.wrong)
 function choose(e: Event): void {
   const input = e.target as HTMLInputElement
   if (input.files?.[0]) void lists.choose(input.files[0])
@@ -78,7 +89,7 @@ onMounted(() => void lists.follow())
         >{{ $t('imports.ignored', { list: current.ignored.join('、') }) }}</span>
       </p>
       <div v-if="lists.rows.length || lists.wrong" class="row">
-        <button v-if="flaggedRows || lists.wrong" class="ghost" :aria-pressed="lists.wrong" data-testid="import-wrong" @click="lists.turn(0, !lists.wrong)">
+        <button v-if="flaggedRows || lists.wrong" class="ghost" :aria-pressed="lists.wrong" data-testid="import-wrong" @click="toggleOnlyFlagged">
           {{ lists.wrong ? $t('imports.all') : $t('imports.only_wrong', { n: flaggedRows }) }}
         </button>
         <span class="grow"></span>

@@ -11,6 +11,8 @@ import { explainImport } from './words'
 const BUSY = ['reading', 'running', 'waiting']
 /** The value of `shown` after a failed upload. With '', an older list would reappear and might be imported instead. */
 const NONE = 'none'
+const POLL_MS = 700
+const UPLOAD_TIMEOUT_MS = 900000
 /** The number of rows on a page. */
 export const PAGE = 200
 
@@ -43,14 +45,17 @@ export const useImports = defineStore('imports', () => {
     try { all.value = (await get<List<Import>>('/imports')).items ?? [] } catch (err) {
       if (!(err instanceof WireError) || !err.transient) return
     }
+    // If no import is shown, return to an unfinished one of this user.
     shown.value ||= all.value.find((i) => i.by === session.name && (BUSY.includes(i.state) || i.state === 'checked'))?.id ?? ''
     if (!current.value) loadedStage = ''
     else if (stage() !== loadedStage) await turn(0)
     const again = all.value.some((i) => BUSY.includes(i.state)) || stage() !== loadedStage
-    if (again) timer = window.setTimeout(() => void follow(), 700)
+    if (again) timer = window.setTimeout(() => void follow(), POLL_MS)
   }
 
-  /** Shows another page of rows. An import known only from the record has none. */
+  /**
+   * Shows the page of rows that starts at `to`. It stays empty if the server no longer has the import's rows.
+   */
   async function turn(to: number, onlyWrong = wrong.value): Promise<void> {
     wrong.value = onlyWrong
     const back = pages.value.indexOf(to)
@@ -61,8 +66,9 @@ export const useImports = defineStore('imports', () => {
       rows.value = list.items ?? []
       next.value = Number(list.next ?? 0)
     } catch (err) {
-      [rows.value, next.value] = [[], 0]
-      if (err instanceof WireError && err.transient) loadedStage = ''
+      rows.value = []
+      next.value = 0
+      if (err instanceof WireError && err.transient) loadedStage = '' // makes `follow` read the rows again
     }
   }
 
@@ -73,7 +79,7 @@ export const useImports = defineStore('imports', () => {
     const sent = await attempt(async () => {
       const res = await send('POST', `/imports?name=${encodeURIComponent(file.name)}`, file, {
         'Content-Type': 'application/octet-stream', 'Idempotency-Key': newID(),
-      }, 900000)
+      }, UPLOAD_TIMEOUT_MS)
       const list = (await res.json()) as Import
       all.value = [list, ...all.value]
       shown.value = list.id

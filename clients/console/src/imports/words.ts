@@ -8,10 +8,12 @@ export const columns: Record<string, string> = {
   groups: '通话组',
 }
 
+/** The template's sample rows: a duty officer, and the duty room's telephone. */
 const example = ['10201,张三,人员,应急局,指挥中心,值班员,13800000000,zhangsan,终端用户,,,10001;10002', '10301,值班室话机,话机,应急局,,,,,,0301,,10001']
+/** The byte order mark makes spreadsheet programs read the file as UTF-8. */
 export const template = 'data:text/csv;charset=utf-8,' + encodeURIComponent('\uFEFF' + [Object.values(columns).join(), ...example].join('\r\n') + '\r\n')
 
-/** The values in the server's detail: the quoted word, and the other row. */
+/** Picks from the server's English detail the first text in double quotes, and the 7 of "row 7". */
 function parseDetail(detail: string): { what: string; row: string } {
   return { what: /"((?:[^"\\]|\\.)*)"/.exec(detail)?.[1] ?? '', row: /row (\d+)/.exec(detail)?.[1] ?? '' }
 }

@@ -16,12 +16,16 @@ const sites = useSites()
 const { t, te } = useI18n()
 /** The closed view shows at most this many sites that are still waiting. */
 const MAX_SHOWN = 3
+/**
+ * A carriage is the message's state towards one site. A waiting one gets its planned route from `sites.ways`.
+ */
 const all = computed<CarriageInfo[]>(() => {
   const ways = new Map((sites.ways.get(props.message) ?? []).map((c) => [c.site, c]))
   return (record.carriages.get(props.message) ?? []).filter((c) => !notEnrolled(c))
     .map((c) => (c.state === 'waiting' ? { ...ways.get(c.site), ...c } : c)).map((c) => ({ ...c, name: sites.nameOf(c.site) }))
 })
 const text = computed(() => record.messages.get(props.message)?.text ?? '')
+/** 'unseen': the site has the message, but may run an older release that doesn't show a text this long. */
 function wordOf(c: CarriageInfo): CarriageWord {
   if (sites.list.some((s) => s.site === c.site && s.shows_long_texts)) return carried(c)
   return c.state === 'arrived' && mayHide(c.site, text.value, record.receipts.get(props.message)?.keys() ?? []) ? 'unseen' : carried(c)
@@ -53,13 +57,19 @@ function statusText(c: CarriageInfo): string {
 function slowerBearers(c: CarriageInfo): string {
   return (c.passed ?? []).map((h) => t('carriage.later', { by: bearer(h.bearer), then: stamp(h.arrives) })).join('、')
 }
+/**
+ * The site in between, if any: the one that has taken the message over (`handed`), or else the planned next
+ * hop.
+ */
+function relayOf(c: CarriageInfo): { name: string; has: boolean } | undefined {
+  if (c.handed && c.handed !== c.site) return { name: sites.nameOf(c.handed), has: true }
+  const nextHop = c.hops?.[0]
+  return nextHop && nextHop.site !== c.site ? { name: sites.nameOf(nextHop.site), has: false } : undefined
+}
 /** The sites on the route, this one first, and which of them have the message. */
 function path(c: CarriageInfo): { name: string; has: boolean }[] {
   const last = { name: c.name, has: c.state === 'arrived' || c.handed === c.site }
-  const between = c.handed && c.handed !== c.site
-    ? { name: sites.nameOf(c.handed), has: true }
-    : c.hops?.[0] && c.hops[0].site !== c.site ? { name: sites.nameOf(c.hops[0].site), has: false }
-    : undefined
+  const between = relayOf(c)
   return [{ name: t('sites.own'), has: true }, ...(between ? [between] : []), last]
 }
 </script>

@@ -13,7 +13,7 @@ import { octets } from '../ui/time'
 import type { Num } from '../wire/types'
 import { precedences } from '../ui/precedences'
 import type { Given } from './file'
-import { brought, chosen, pastesFiles } from './file'
+import { brought as droppedOrPasted, chosen, pastesFiles } from './file'
 import RealChoice from './RealChoice.vue'
 import { useMessages } from './store'
 import { upload } from './upload'
@@ -39,9 +39,11 @@ const ready = computed(() => props.to.length > 0 && draft.items.every((i) => i.d
 const fullText = computed(() => [draft.text.trim(), props.suffix].filter(Boolean).join(' '))
 const length = computed(() => characters(fullText.value))
 const record = useRecord()
+/** Each recipient's home site, and the sites that share a group among the recipients. */
 const recipientSites = computed(() => props.to.flatMap((n) => [Math.floor(n / 10000), ...(record.shared.get(n) ?? [])]))
 
 const field = ref<HTMLElement>()
+// Another page can ask for the cursor in this thread's field by setting `messages.cursorTo`.
 watchPostEffect(() => {
   if (!field.value || props.thread === undefined || messages.cursorTo !== props.thread) return
   offerFocus(field.value)
@@ -62,10 +64,11 @@ async function uploadItem(item: Item) {
   } catch (err) { if (!item.abort.signal.aborted) item.error = explain(err) }
 }
 if (props.files) add(chosen(props.files))
-onUnmounted(takeDropped((data) => add(brought(data))))
-function drop(item: Item) { item.abort.abort(); draft.items.splice(draft.items.indexOf(item), 1) }
+onUnmounted(takeDropped((data) => add(droppedOrPasted(data))))
+function removeItem(item: Item) { item.abort.abort(); draft.items.splice(draft.items.indexOf(item), 1) }
 function send() {
   if (!ready.value) return
+  // If the server refuses the message, this copy is put back into the field.
   const written = props.thread !== undefined && !props.aside ? { ...draft } : undefined
   messages.send({
     to: [...props.to], text: fullText.value, attachments: draft.items.flatMap((i) => (i.done ? [i.done] : [])),
@@ -77,7 +80,7 @@ function send() {
 function onKeydown(e: KeyboardEvent) {
   if (e.key === 'Enter' && !e.shiftKey && !e.isComposing) { e.preventDefault(); send() }
 }
-function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboardData)) { e.preventDefault(); add(brought(e.clipboardData)) } }
+function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboardData)) { e.preventDefault(); add(droppedOrPasted(e.clipboardData)) } }
 </script>
 
 <template>
@@ -88,7 +91,7 @@ function paste(e: ClipboardEvent) { if (e.clipboardData && pastesFiles(e.clipboa
       <progress v-if="!i.done && !i.error" :value="i.sent" :max="i.file.size"></progress>
       <span v-if="i.done" class="good">✓</span><span v-else-if="i.retrying" class="warn">{{ $t('messages.upload_retry') }}</span>
       <span v-if="i.error" class="bad">{{ i.error }} <button type="button" class="small" @click="uploadItem(i)">{{ $t('messages.retry') }}</button></span>
-      <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="drop(i)">✕</button>
+      <button type="button" class="plain small" :aria-label="$t('ui.remove')" @click="removeItem(i)">✕</button>
     </div>
     <OlderSites v-if="isLong(fullText)" what="message" :to="recipientSites" />
     <RealChoice v-model="draft.real" :to="to" />

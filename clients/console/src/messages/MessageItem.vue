@@ -32,14 +32,16 @@ const open = ref(false)
 const m = computed(() => props.message)
 const mine = computed(() => messages.isMine(m.value))
 const session = useSession()
+const siteOf = (number: number): number => Math.floor(number / 10000)
 /** Colleagues and the next shift must see whom a position's message hasn't reached. */
 const fromDutyRoom = computed(() => mine.value
-  || (session.has('talk_anywhere') && Math.floor((m.value.from_position ?? 0) / 10000) === session.site?.number))
+  || (session.has('talk_anywhere') && siteOf(m.value.from_position ?? 0) === session.site?.number))
 const receipts = computed<Receipt[]>(() => [...(record.receipts.get(m.value.id)?.values() ?? [])])
+/** How many recipients have reached at least each state after 'accepted': delivered, read, signed. */
 const receiptCounts = computed(() => receiptStates.slice(1)
   .map((s) => ({ s, n: receipts.value.filter((r) => receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)).length }))
   .filter((c) => c.n))
-/** The furthest state of any recipient. A visible message has at least been accepted. */
+/** For our own message, the furthest state of any recipient. For another's, the state of our own receipt. */
 const best = computed(() => {
   if (!mine.value) return messages.receiptOf(m.value, messages.recipientOf(m.value))?.state ?? 'accepted'
   return receiptCounts.value.at(-1)?.s ?? 'accepted'
@@ -58,11 +60,18 @@ watch(() => [props.message.id, link.node, (m.value.attachments ?? []).filter(com
 }, { immediate: true })
 let unmounted = false
 onUnmounted(() => { unmounted = true; Object.values(previewURLs.value).forEach(release) })
+/**
+ * A preview's URL may hold the file in memory. So free the old URL, or the new one if it comes after
+ * unmounting.
+ */
 function setPreview(hash: string, url: string): void {
   release(unmounted ? url : previewURLs.value[hash])
   if (!unmounted) previewURLs.value[hash] = url
 }
-/** Clips play in place, except at another site's node, where the whole file would be fetched first. */
+/**
+ * Clips play in place, unless the page has moved to another node: there the whole file would be fetched
+ * first.
+ */
 function isClip(a: Attachment): boolean { return a.type === 'video/mp4' && !nodes.away }
 function isPhoto(a: Attachment): boolean { return /^image\/(jpeg|png|webp|gif|avif|bmp)$/.test(a.type) }
 async function toggleDetails() {

@@ -24,8 +24,13 @@ const messages = useMessages()
 const record = useRecord()
 const session = useSession()
 const { t } = useI18n()
-const q = ref('')
+/** The search in the messages' texts. */
+const searchText = ref('')
+/** The search in the threads' names. */
 const filter = ref('')
+
+/** The thread number under which a draft to several recipients is kept. */
+const TO_SEVERAL = 0
 
 const list = computed(() => {
   const known = new Set<Num>([...messages.threads.keys(), ...record.groups.keys(), ...record.positions.keys()])
@@ -45,10 +50,10 @@ async function save() {
     if (!messages.found && n) await record.loadMessages({ to: n, limit: 200 }, 5000)
     const list = messages.found ?? messages.threads.get(n ?? 0) ?? []
     await Promise.all(list.filter((m) => m.sign).map((m) => record.loadReceipts(m.id)))
-    saveTable(`${t('messages.title')} ${messages.found ? q.value : record.nameOf(n)}`, messageRows(list))
+    saveTable(`${t('messages.title')} ${messages.found ? searchText.value : record.nameOf(n)}`, messageRows(list))
   })
 }
-watch(q, () => { if (!q.value) messages.found = undefined })
+watch(searchText, () => { if (!searchText.value) messages.found = undefined })
 </script>
 
 <template>
@@ -84,8 +89,10 @@ watch(q, () => { if (!q.value) messages.found = undefined })
       </div>
     </aside>
     <section class="panel col thread" :class="{ reading: messages.current && !messages.found && !messages.several }">
-      <form class="row" @submit.prevent="attempt(() => messages.search(q))">
-        <input v-model="q" class="grow" type="search" data-testid="message-search" :placeholder="$t('messages.search')" /><button>{{ $t('ui.search') }}</button>
+      <form class="row" @submit.prevent="attempt(() => messages.search(searchText))">
+        <input
+          v-model="searchText" class="grow" type="search" data-testid="message-search" :placeholder="$t('messages.search')"
+        /><button>{{ $t('ui.search') }}</button>
         <button v-if="session.has('export') && (messages.found || messages.current)" type="button" data-testid="message-export" @click="save">
           <Icon name="down" /> {{ $t('duty.table') }}
         </button>
@@ -98,7 +105,7 @@ watch(q, () => { if (!q.value) messages.found = undefined })
         <h2>{{ $t('messages.several_title') }}</h2>
         <NumberPicker v-model="messages.severalTo" :kinds="['position', 'group', 'unit']" />
         <span class="grow"></span>
-        <Composer :to="messages.severalTo" :thread="0" aside @sent="messages.severalTo = []; messages.several = false" />
+        <Composer :to="messages.severalTo" :thread="TO_SEVERAL" aside @sent="messages.severalTo = []; messages.several = false" />
       </template>
       <ThreadView v-else-if="messages.current" :key="messages.current" :number="messages.current" />
       <p v-else class="empty">{{ $t('messages.choose') }}</p>

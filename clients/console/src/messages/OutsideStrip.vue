@@ -28,7 +28,7 @@ watch(() => outside.unread, (_, before) => {
 onUnmounted(() => justRead.forEach((row) => clearTimeout(row.timer)))
 const rows = computed(() => [...outside.unread, ...[...justRead.values()].map((row) => row.m)].sort(byNeed))
 
-/** The answer must reach the writer, and not another person to whom they wrote. */
+/** Opens the thread for an answer. A plea that was sent to another person is answered to its writer. */
 function open(m: Message) {
   const [first] = messages.threadsOf(m)
   messages.open(record.units.has(first) ? m.from : first)

@@ -8,9 +8,10 @@ import type { Num } from '../wire/types'
 const props = defineProps<{ to: Num[] }>()
 const chosen = defineModel<boolean>()
 const [record, session] = [useRecord(), useSession()]
+const isOnlyRecipient = (unit: Num) => props.to.length === 1 && unit === props.to[0]
 /** The server never marks a message from a person with a real alert, or to that person alone. */
 const aboutRealAlert = computed(() => [...record.alerts.values()].some((a) =>
-  a.state !== 'cleared' && !a.exercise && (a.unit === session.unit || (props.to.length === 1 && a.unit === props.to[0]))))
+  a.state !== 'cleared' && !a.exercise && (a.unit === session.unit || isOnlyRecipient(a.unit))))
 </script>
 
 <template>

@@ -21,8 +21,10 @@ const all = computed(() => asked(props.message))
 const missing = computed(() => notSigned(props.message))
 function remind() {
   const text = t('messages.urge_text', { text: props.message.text.slice(0, 200) || t('messages.files') })
+  const reportByToast = true
   for (let i = 0; i < missing.value.length; i += MAX_RECIPIENTS) {
-    messages.send({ to: missing.value.slice(i, i + MAX_RECIPIENTS), text, attachments: [], precedence: 'immediate', lifetime: 0, sign: false }, true)
+    const to = missing.value.slice(i, i + MAX_RECIPIENTS)
+    messages.send({ to, text, attachments: [], precedence: 'immediate', lifetime: 0, sign: false }, reportByToast)
   }
 }
 </script>

@@ -13,6 +13,10 @@ import MessageItem from './MessageItem.vue'
 import OutgoingItem from './OutgoingItem.vue'
 import { useMessages } from './store'
 
+/** The number of messages that `loadThread` asks for. */
+const PAGE = 50
+const NEAR_BOTTOM_PX = 40
+
 const props = defineProps<{ number: Num }>()
 const messages = useMessages()
 const record = useRecord()
@@ -22,20 +26,27 @@ const inner = ref<HTMLElement>()
 const more = ref(true)
 const shown = computed(() => messages.threads.get(props.number) ?? [])
 const waiting = computed(() => [...messages.outgoing.values()].filter((o) => o.draft.to.includes(props.number)))
-/** An answer reaches only a sender who has a unit, and only from that unit's thread. */
+/**
+ * A text from outside can be answered only in its sender's thread, and not if they are only in the address
+ * book.
+ */
 const unanswerable = (m: Message) => !!m.outside && (m.from !== props.number || inBook(props.number))
 const hasUnanswerable = computed(() => shown.value.some(unanswerable))
 
 async function older() {
   const first = shown.value[0]
-  await attempt(async () => { more.value = (await messages.loadThread(props.number, first?.id)) >= 50 })
+  await attempt(async () => { more.value = (await messages.loadThread(props.number, first?.id)) >= PAGE })
 }
+/** The thread may be open at an empty desk, so a new message counts as read only after pointer or key input. */
+let markReadOnInput = false
+/** An urgent message counts as read only once it was in view. These are still unread for that reason. */
+const urgentOutOfView = ref<Message[]>([])
 /** Keeps the newest message and its receipts in sight until somebody scrolls up. */
 let atBottom = true
 const keepAtBottom = () => { if (atBottom && box.value) box.value.scrollTop = box.value.scrollHeight }
 function onScroll() {
-  atBottom = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < 40
-  if (urgentOutOfView.value.length) hasNews = true
+  atBottom = !!box.value && box.value.scrollHeight - box.value.scrollTop - box.value.clientHeight < NEAR_BOTTOM_PX
+  if (urgentOutOfView.value.length) markReadOnInput = true
 }
 const resizeObserver = new ResizeObserver(keepAtBottom) // receipts and pictures arrive later
 onMounted(() => { resizeObserver.observe(box.value!); resizeObserver.observe(inner.value!) })
@@ -45,16 +56,13 @@ async function scrollToBottom() {
   atBottom = true
   keepAtBottom()
 }
-/** The thread may be open at an empty desk, so a new message counts as read only after pointer or key input. */
-let hasNews = false
 function markRead() {
   if (document.visibilityState !== 'visible') return
   void messages.read(props.number, (m) => inView(box.value, m))
   urgentOutOfView.value = shown.value
     .filter((m) => m.precedence !== 'routine' && messages.unread(m) && !messages.needsButton(m) && !inView(box.value, m))
-  hasNews = false
+  markReadOnInput = false
 }
-const urgentOutOfView = ref<Message[]>([])
 function showUrgent() {
   atBottom = false
   elementOf(box.value, urgentOutOfView.value[0])?.scrollIntoView({ block: 'start' })
@@ -62,13 +70,13 @@ function showUrgent() {
 }
 onMounted(() => { keepAtBottom(); markRead() }) // known messages are seen even if loading fails
 useEvent('visibilitychange', markRead, document)
-for (const type of ['pointermove', 'pointerdown', 'keydown', 'wheel'] as const) useEvent(type, () => { if (hasNews) markRead() })
+for (const type of ['pointermove', 'pointerdown', 'keydown', 'wheel'] as const) useEvent(type, () => { if (markReadOnInput) markRead() })
 onMounted(() => void attempt(async () => {
-  more.value = (await messages.loadThread(props.number)) >= 50
+  more.value = (await messages.loadThread(props.number)) >= PAGE
   await scrollToBottom()
   markRead()
 }))
-watch(() => [shown.value.length, waiting.value.length], () => { hasNews = true; void scrollToBottom() })
+watch(() => [shown.value.length, waiting.value.length], () => { markReadOnInput = true; void scrollToBottom() })
 </script>
 
 <template>

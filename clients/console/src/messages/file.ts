@@ -5,8 +5,12 @@ export type Obstacle = 'folder' | 'empty_file' | 'too_large'
 /** A file for a message. */
 export interface Given { file: File; obstacle?: Obstacle }
 
-const checkFile = (file: File, folder = false): Given =>
-  ({ file, obstacle: folder ? 'folder' : file.size === 0 ? 'empty_file' : file.size > MAX_FILE ? 'too_large' : undefined })
+function obstacleOf(file: File, folder: boolean): Obstacle | undefined {
+  if (folder) return 'folder'
+  if (file.size === 0) return 'empty_file'
+  return file.size > MAX_FILE ? 'too_large' : undefined
+}
+const checkFile = (file: File, folder = false): Given => ({ file, obstacle: obstacleOf(file, folder) })
 
 /** Files from a file dialog. */
 export const chosen = (files: Iterable<File> | null): Given[] => [...(files ?? [])].map((f) => checkFile(f))

@@ -15,7 +15,10 @@ import { useMessages } from './store'
 
 const SOUND_EVERY_MS = 10_000
 
-/** Words of distress. They only decide the order: every text is shown. */
+/**
+ * Words of distress: rescue, trapped, buried, injured, dead, flooded, collapsed, out of contact, water coming
+ * in, danger, fire. They only decide the order: every text is shown.
+ */
 const DISTRESS = /救|困|埋|伤|死|淹|塌|失联|进水|危险|着火|sos|help/i
 
 /**
@@ -37,16 +40,24 @@ export const useOutside = defineStore('outside', () => {
   const waits = (m: Message) => waitsForReader(m) && !readHere.has(m.id)
   const unread = computed(() => {
     if (!session.has('talk_anywhere')) return []
-    // A held message is flagged as a plea by its words alone, so leave out those from a desk or from this user.
-    const held = [...messages.held.values()]
-      .filter((m) => !record.messages.has(m.id) && !(m.plea && (m.from_position || messages.isMine(m))))
+    // A held message is flagged as a plea by its words alone, even if a desk or this user wrote it.
+    const isFalsePlea = (m: Message) => m.plea && (m.from_position || messages.isMine(m))
+    const held = [...messages.held.values()].filter((m) => !record.messages.has(m.id) && !isFalsePlea(m))
     const texts = [...record.messages.values(), ...held].filter(waits)
     return [...texts, ...messages.flashes.filter(isOrderFromElsewhere)].sort(byNeed)
   })
-  /** Another site's order has at most a card on one page, unless this dispatcher is on its list. */
-  const isOrderFromElsewhere = (m: Message): boolean => !!m.sign && !m.plea && !m.outside && !m.exercise
-    && !inBook(m.from) && Math.floor(m.from / 10000) !== session.site?.number
-    && ![...record.rollcalls.values()].some((r) => r.message === m.id && entryOf(r, session.unit))
+  /**
+   * Another site's order comes as a flash message to be signed for. It is listed here too, because a
+   * dispatcher who isn't on the order's list would otherwise see it on one page at most.
+   */
+  function isOrderFromElsewhere(m: Message): boolean {
+    const looksLikeOrder = !!m.sign && !m.plea && !m.outside
+    if (!looksLikeOrder || m.exercise) return false
+    const fromOtherSite = !inBook(m.from) && Math.floor(m.from / 10000) !== session.site?.number
+    if (!fromOtherSite) return false
+    const amOnItsList = [...record.rollcalls.values()].some((r) => r.message === m.id && entryOf(r, session.unit))
+    return !amOnItsList
+  }
 
   function senderOf({ outside, from }: Message): string {
     if (!outside) return nameWithSite(from)
@@ -54,6 +65,7 @@ export const useOutside = defineStore('outside', () => {
     return (outside.texts ?? 1) > 1 ? t('warnings.outside.gathered', { name, n: outside.texts }) : name
   }
   async function read(m: ShownMessage): Promise<void> {
+    // Another site's order is marked as read like any ordinary message.
     if (!waitsForReader(m)) return messages.read(messages.threadsOf(m)[0], (x) => x.id === m.id)
     if (m.held) { readHere.add(m.id); return }
     await attempt(async () => {

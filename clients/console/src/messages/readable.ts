@@ -8,8 +8,8 @@ const NO_PLACE = '100000'
 const PASSED_ON = /^【发往 (\d+)(?= 未能送达，转值班室】)/
 
 /**
- * A message's text with names in place of codes: a coded report's kind, and the recipient for whom the duty room
- * has stood in. The names are Chinese, like the words around them.
+ * A message's text with names in place of codes: a coded report's kind, and the original recipient of a
+ * message passed to the duty room. The names are Chinese, like the words around them.
  */
 export function readable(text: string, nameOf: (n: Num) => string): string {
   return text

@@ -9,7 +9,7 @@ export function asked(m: Message): Num[] {
   const groups = m.to.filter((n) => record.groups.has(n))
   const members = [...record.members.values()].filter((x) => groups.includes(x.group)).map((x) => x.unit)
   const summary = useDeliveries().summaries.get(m.id)
-  // Only the summary names those who have left a group, or whose group has ended.
+  // Only the delivery summary names those who have left a group, or whose group has ended.
   const unreached = (summary?.unreached ?? []).flatMap((u) => u.unit ?? [])
   const exists = (n: Num) => !summary || record.units.has(n) || record.positions.has(n)
   return [...new Set([...members, ...unreached, ...m.to.filter(exists)])]
@@ -25,7 +25,7 @@ export function notSigned(m: Message): Num[] {
     signed.add(r.recipient)
     for (const s of r.steps ?? []) if (s.state === 'signed') signed.add(record.people.get(s.by ?? '') ?? 0)
   }
-  // An order is also confirmed by a key, or by a dispatcher's word.
+  // An order is also confirmed by pressing a key, or by a dispatcher who has spoken with the person.
   for (const order of record.rollcalls.values()) if (order.message === m.id) confirmed(order).forEach((e) => signed.add(e.unit))
   return asked(m).filter((n) => !signed.has(n))
 }

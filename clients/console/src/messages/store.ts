@@ -26,6 +26,8 @@ export interface Outgoing { id: string; draft: Draft; at: number; error?: unknow
 
 /** The last four digits of a temporary group's number start here. */
 const FIRST_TEMPORARY = 9000
+/** The thread number of a message that is being written to several recipients. */
+const TO_SEVERAL = 0
 const RETRY_MS = 2000
 /** How often a flash message sounds until somebody has looked at it. */
 const FLASH_REPEAT_MS = 5000
@@ -57,16 +59,16 @@ export const useMessages = defineStore('messages', () => {
   const several = ref(false)
   const severalTo = ref<Num[]>([])
   function open(n: Num | undefined): void { several.value = false; found.value = undefined; current.value = n }
-  /** The thread (0: to several) whose field is to take the cursor as soon as it is shown. */
+  /** The thread whose field is to take the cursor as soon as it is shown. */
   const cursorTo = ref<Num>()
   function writeTo(n: Num): void { open(n); cursorTo.value = n }
   function toSeveral(to: Num[]): void {
     severalTo.value = to
     several.value = true
     found.value = undefined
-    cursorTo.value = 0
+    cursorTo.value = TO_SEVERAL
   }
-  /** Unfinished messages by thread (0: to several). Uploads go on while the writer looks elsewhere. */
+  /** Unfinished messages by thread. Uploads go on while the writer looks elsewhere. */
   const writings = reactive(new Map<Num, Writing>())
   function writing(thread: Num): Writing {
     if (!writings.has(thread)) writings.set(thread, blank())
@@ -101,24 +103,30 @@ export const useMessages = defineStore('messages', () => {
       const l = map.get(t)
       if (l) l.push(m); else map.set(t, [m])
     }
-    for (const l of map.values()) l.sort((a, b) => a.hlc - b.hlc || a.seq - b.seq)
+    for (const l of map.values()) l.sort((a, b) => a.hlc - b.hlc || a.seq - b.seq) // hlc: hybrid logical clock
     return map
   })
 
   /** The number under which we send receipts: our position, unless we have none or only our unit is addressed. */
   function recipientOf(m: Message): Num | undefined {
     const desk = session.position?.number
-    return m.to.includes(session.unit) && !(desk && m.to.includes(desk)) ? session.unit : desk || session.unit || undefined
+    const onlyToOurUnit = m.to.includes(session.unit) && !(desk && m.to.includes(desk))
+    if (onlyToOurUnit) return session.unit
+    return desk || session.unit || undefined
   }
   /** The furthest receipt, as a position or as a person. */
   function receiptOf(m: Message, n: Num | undefined): Receipt | undefined {
     const own = (k: Num | undefined) => (k ? record.receipts.get(m.id)?.get(k) : undefined)
-    const [a, b] = [own(n), m.to.some((t) => record.groups.has(t)) ? own(session.unit) : undefined]
-    return a && b && receiptStates.indexOf(b.state) > receiptStates.indexOf(a.state) ? b : a ?? b
+    const asRecipient = own(n)
+    const asMember = m.to.some((t) => record.groups.has(t)) ? own(session.unit) : undefined
+    if (!asRecipient || !asMember) return asRecipient ?? asMember
+    return receiptStates.indexOf(asMember.state) > receiptStates.indexOf(asRecipient.state) ? asMember : asRecipient
   }
   const reached = (r: Receipt | undefined, s: ReceiptState) => !!r && receiptStates.indexOf(r.state) >= receiptStates.indexOf(s)
+  const isTemporaryGroup = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY
+  const hasNoName = (n: Num) => record.nameOf(n) === String(n)
   /** A temporary group vanishes soon after its end, but its messages must still be read. */
-  const hasEnded = (n: Num) => !inBook(n) && n % 10000 >= FIRST_TEMPORARY && record.nameOf(n) === String(n)
+  const hasEnded = (n: Num) => isTemporaryGroup(n) && hasNoName(n)
   const threadName = (n: Num) => (hasEnded(n) ? i18n.global.t('messages.ended_group') : record.nameOf(n))
   /** Addressed to us, our position, or a group. Other positions' messages are theirs to read. */
   const concernsUs = (m: Message) => m.to.some((t) => ownNumbers.value.includes(t) || record.groups.has(t) || hasEnded(t))
@@ -226,19 +234,20 @@ export const useMessages = defineStore('messages', () => {
       }
     }
   }
-  watch(() => [record.loaded, session.position?.number], async ([loaded], [before]) => {
+  watch(() => [record.loaded, session.position?.number], async ([loaded], [wasLoaded]) => {
     if (!loaded) return
-    try { if (before) await record.loadMessages({ limit: 200 }, 200) } catch { return } // the receipts of a newly taken position aren't loaded yet
+    // If the record was loaded before, the position has changed, and the new one's receipts must be fetched.
+    try { if (wasLoaded) await record.loadMessages({ limit: 200 }, 200) } catch { return }
     await confirmDelivery(record.messages.values())
   })
 
   record.watch((ev) => {
     if (ev.type !== 'message' || !ev.data) return
     outgoing.delete(ev.key) // a held message is accepted now
-    const shown = held.delete(ev.key)
+    const wasShownAsHeld = held.delete(ev.key)
     const m = ev.data
     if (isMine(m)) return
-    if (!shown && !m.outside?.read_by && !m.plea?.read_by) voice.tones.sound('message')
+    if (!wasShownAsHeld && !m.outside?.read_by && !m.plea?.read_by) voice.tones.sound('message')
     void confirmDelivery([m])
   })
 
@@ -246,7 +255,8 @@ export const useMessages = defineStore('messages', () => {
   session.whenOther(() => { outgoing.clear(); held.clear(); markedRead.clear(); silenced.clear(); forgetWritings(); open(undefined) })
 
   link.on('held', (f) => takeHeld(f as unknown as HeldMessage))
-  // Another node holds other messages. Calls for help and our own stay visible until the site has them.
+  // The next node won't have this node's held messages, so drop them. Calls for help and our own messages
+  // stay visible until the site has them.
   link.on('down', () => { for (const m of [...held.values()]) if (!isMine(m) && !waitsForReader(m)) held.delete(m.id) })
   /** The held messages that the current node has reported. */
   const heldByNode = new Set<string>()
@@ -265,7 +275,8 @@ export const useMessages = defineStore('messages', () => {
   async function resendHeld(): Promise<void> {
     const ours = [...held.values()].filter((m) => m.by === session.name).map((m): Outgoing => ({ id: m.id, draft: draftOf(m), at: m.at, trying: false }))
     for (const out of [...ours, ...[...outgoing.values()].filter((o) => o.held)]) {
-      if (out.draft.attachments.length || heldByNode.has(out.id) || !(held.has(out.id) || outgoing.has(out.id))) continue
+      const stillPending = held.has(out.id) || outgoing.has(out.id)
+      if (out.draft.attachments.length || heldByNode.has(out.id) || !stillPending) continue
       try {
         const m = await post<ShownMessage>('/messages', out.draft, out.id)
         if (m.held) continue
@@ -273,7 +284,10 @@ export const useMessages = defineStore('messages', () => {
         held.delete(m.id)
         outgoing.delete(m.id)
       } catch (err) { // without an answer it stays held, and the next node is asked
-        if (err instanceof WireError && refusals.includes(err.fault) && (held.delete(out.id) || outgoing.has(out.id))) refused(out, err)
+        const definitelyRefused = err instanceof WireError && refusals.includes(err.fault)
+        if (!definitelyRefused) continue
+        const wasHeld = held.delete(out.id)
+        if (wasHeld || outgoing.has(out.id)) refused(out, err)
       }
     }
   }

@@ -6,6 +6,8 @@ import { sha256 } from './sha256'
 export const MAX_FILE = 50 * 1024 * 1024
 export const CHUNK = 256 * 1024
 const RETRY_MS = [200, 500, 1000, 2000, 4000]
+const MAX_RESTARTS = 3
+const MAX_FAILURES = 60
 
 /** The server's side of an upload, as an interface so that tests can simulate failures. */
 export interface Store {
@@ -27,8 +29,8 @@ export interface Progress { sent: number; size: number; retrying: boolean }
 
 /**
  * Uploads a file in chunks. After a failure it asks the server for the offset and continues there. The server
- * recognises the same file by its hash, even after a restart. If it no longer knows the upload, that may be
- * complete, so begin again.
+ * recognises the same file by its hash, even after a restart. If the server no longer knows the upload,
+ * perhaps because it is complete, the upload is begun again.
  */
 export async function upload(
   file: File,
@@ -42,22 +44,26 @@ export async function upload(
   // The file may have been moved, or its stick removed, since it was chosen.
   const hash = await sha256(file).catch((err: unknown) => { throw err instanceof DOMException ? new WireError('bad_request', 'file_unreadable') : err })
   const meta = { name: fileName(file.name), type: file.type || 'application/octet-stream', size: file.size, hash }
+  let current: Upload | undefined
   let failures = 0
   let restarts = 0
   /** Returns undefined if the caller should try again, after any back-off. Throws if the failure is final. */
   const tryOrWait = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
     try { return await work() } catch (err) {
-      if (err instanceof WireError && err.fault === 'not_found' && current && restarts++ < 3) {
+      if (!(err instanceof WireError)) throw err
+      const uploadForgotten = err.fault === 'not_found' && !!current
+      if (uploadForgotten && restarts < MAX_RESTARTS) {
+        restarts++
         current = undefined
         return undefined
       }
-      if (!(err instanceof WireError) || !(err.transient || err.fault === 'conflict') || failures >= 60) throw err
+      const retryable = err.transient || err.fault === 'conflict'
+      if (!retryable || failures >= MAX_FAILURES) throw err
       progress({ sent: current?.offset ?? 0, size: file.size, retrying: true })
       await wait(err.retryAfter ? err.retryAfter * 1000 : RETRY_MS[Math.min(failures++, RETRY_MS.length - 1)])
       return undefined
     }
   }
-  let current: Upload | undefined
   let offsetKnown = false
   for (;;) {
     if (signal?.aborted) throw new DOMException('The upload was cancelled', 'AbortError')

@@ -8,8 +8,8 @@ import type { Num } from '../wire/types'
 import { usePeople } from './store'
 
 /**
- * Calls a unit. A phone's page takes no calls, so its user's mobile numbers are offered instead.
- * onMobile: the unit is known to use that page, even if it is offline now. real: the call is about no exercise.
+ * Calls a unit. A phone's page takes no calls, so its user's mobile numbers are offered instead. onMobile:
+ * the unit is known to use that page, even if it is offline now. real: the call gets no exercise's mark.
  */
 const props = defineProps<{ unit: Num; small?: boolean; onMobile?: boolean; real?: boolean }>()
 const [calls, people, session] = [useCalls(), usePeople(), useSession()]
@@ -18,7 +18,7 @@ const unreachable = ref(false)
 const usesPage = computed(() => props.onMobile || people.onMobile(props.unit))
 const onlyMobile = computed(() => !people.rings(props.unit) && (usesPage.value || unreachable.value))
 const mobiles = computed(() => people.contacts.get(props.unit)?.mobiles ?? [])
-// Without the right to read the address book there is no number to offer.
+// Load the mobile numbers. That fails without the right to read the address book, and then none is offered.
 watch(() => onlyMobile.value && usesPage.value, (on) => { if (on) void people.loadOne(props.unit).catch(() => undefined) }, { immediate: true })
 watch(() => props.unit, () => { unreachable.value = false })
 

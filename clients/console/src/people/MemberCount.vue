@@ -4,7 +4,7 @@ import { useRecord } from '../record/store'
 import type { Num } from '../wire/types'
 import { usePeople } from './store'
 
-/** How many of a group's members are online. An open group without members shows the slot instead. */
+/** How many of a group's members are online. If no members are known, the slot's content is shown instead. */
 const props = defineProps<{ group: Num }>()
 const people = usePeople()
 const record = useRecord()

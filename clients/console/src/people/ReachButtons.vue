@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useCalls } from '../calls/store'
 import { useMessages } from '../messages/store'
-import { inBook } from '../record/find'
+import { inBook as onlyInAddressBook } from '../record/find'
 import { useSession } from '../session/store'
 import { attempt } from '../ui/fault'
 import Icon from '../ui/Icon.vue'
@@ -21,7 +21,7 @@ function write(): void { messages.writeTo(props.person.number); go('messages') }
 <template>
   <span class="row reach">
     <button
-      v-if="person.number !== session.unit && !inBook(person.number)" class="small" :class="{ primary: rings }" :disabled="!rings"
+      v-if="person.number !== session.unit && !onlyInAddressBook(person.number)" class="small" :class="{ primary: rings }" :disabled="!rings"
       :title="$t(rings ? 'people.call_hint' : 'people.no_ring')" :data-testid="`call-${person.number}`" @click="call"
     >
       <Icon name="phone" /> {{ $t('people.call') }}
@@ -32,7 +32,7 @@ function write(): void { messages.writeTo(props.person.number); go('messages') }
     >
       <Icon name="phone" /> {{ m }}
     </button>
-    <button v-if="!inBook(person.number)" class="small" :data-testid="`write-${person.number}`" @click="write">
+    <button v-if="!onlyInAddressBook(person.number)" class="small" :data-testid="`write-${person.number}`" @click="write">
       <Icon name="mail" /> {{ $t('people.write') }}
     </button>
   </span>

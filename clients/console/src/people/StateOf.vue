@@ -1,14 +1,18 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { stamp } from '../ui/time'
 import type { Num } from '../wire/types'
 import { usePeople } from './store'
 
 /** Whether a unit is online and by which devices, or when it was last online. */
 const props = defineProps<{ unit: Num }>()
+const { t } = useI18n()
 const people = usePeople()
 const presence = computed(() => people.presence(props.unit))
 const ways = computed(() => presence.value?.ways ?? (presence.value?.via ? [presence.value.via] : []))
+/** A unit that was never online may still have been heard. Then only that time is shown. */
+const neverText = computed(() => (presence.value?.heard ? '' : t('people.never')))
 </script>
 
 <template>
@@ -17,8 +21,7 @@ const ways = computed(() => presence.value?.ways ?? (presence.value?.via ? [pres
     : $t('people.online') }}</span>
   <span v-else class="dim" data-online="false">○ {{ presence?.since
     ? $t('people.last', { t: stamp(presence.since) })
-    : presence?.heard ? ''
-      : $t('people.never') }}<template v-if="presence?.since && presence.via"> · {{ $t(`people.via.${presence.via}`) }}</template>
+    : neverText }}<template v-if="presence?.since && presence.via"> · {{ $t(`people.via.${presence.via}`) }}</template>
     <template v-if="presence?.heard">{{ presence.since ? ' · ' : '' }}{{ $t('people.heard', { t: stamp(presence.heard) }) }}</template>
   </span>
 </template>

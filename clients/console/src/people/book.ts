@@ -11,7 +11,7 @@ export const personOf = (u: Unit, c: Contact | undefined): Person => ({
   get initials() { return initials(u.name) }, // computed only when a search needs them
 })
 
-/** A telephone number without the country code, so that both forms are found. */
+/** Drops China's country code, so that both forms are found: "+8613800001234" becomes "13800001234". */
 const national = (number: string): string => number.replace(/^(\+|00)?86(?=1\d{10}$|[2-9]\d{8,})/, '').replace(/^\+/, '')
 
 /** Finds people by name, initials, any number, duty or organisation. Exact matches come first. */
@@ -48,7 +48,9 @@ export function treeOf(people: readonly Person[]): Branch[] {
     const [x, y] = [segments(a), segments(b)]
     const i = x.findIndex((s, k) => s !== y[k])
     // An ancestor sorts before its descendants. Otherwise the first differing segment decides.
-    return i < 0 ? -1 : y[i] === undefined ? 1 : collator.compare(x[i], y[i])
+    if (i < 0) return -1
+    if (y[i] === undefined) return 1
+    return collator.compare(x[i], y[i])
   })
 }
 

@@ -18,5 +18,6 @@ export async function saveContact(unit: Num, now: ContactFields): Promise<void> 
   const saved = await put<Contact>(`/contacts/${unit}`, {
     ...now, unit, mobiles: now.mobiles ? [now.mobiles] : [], deputy: now.deputy ?? 0, superior: now.superior ?? 0, revision: old?.revision ?? 0,
   })
+  // A reply without a revision means that the server keeps no contact for this unit.
   if (saved.revision) contacts.set(unit, saved); else contacts.delete(unit)
 }

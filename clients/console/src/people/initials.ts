@@ -1,4 +1,7 @@
-/** The first character of each initial letter in pinyin order. */
+/**
+ * For each of `letters`, the first character in pinyin order whose reading begins with it. A character's
+ * initial is that of the last entry that doesn't sort after it. No reading begins with i, u or v.
+ */
 const first = [...'阿八嚓哒妸发旮哈讥咔垃麻拏噢妑七呥扨它穵夕丫帀']
 const letters = 'abcdefghjklmnopqrstwxyz'
 /** Surnames whose reading differs from that of the same character in words. */

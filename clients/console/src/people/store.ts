@@ -22,7 +22,7 @@ export const usePeople = defineStore('people', () => {
     if (ev.type !== 'contact') return
     if (ev.gone) contacts.delete(Number(ev.key)); else if (ev.data) contacts.set(Number(ev.key), ev.data)
   })
-  link.on('welcome', () => { loading = undefined })
+  link.on('welcome', () => { loading = undefined }) // a new connection: the next `load` reads the book again
 
   /** Reads the address book once. Later changes arrive as events. */
   function load(): Promise<void> {
@@ -48,6 +48,7 @@ export const usePeople = defineStore('people', () => {
   }
   const isOnline = (n: Num): boolean => link.up && !!status.presence.get(n)?.online
 
+  /** The means by which a unit is online. 'phone' is a telephone, and 'mobile' a phone's page. */
   function waysOf(n: Num): (string | undefined)[] {
     const p = status.presence.get(n)
     return p && isOnline(n) ? p.ways ?? [p.via] : []
@@ -61,11 +62,15 @@ export const usePeople = defineStore('people', () => {
   /** An unchanged person keeps the same object, so that its row isn't redrawn. */
   function person(u: Unit, contact: Contact | undefined): Person {
     let m = personCache.get(u)
-    if (!m || m.contact !== contact) personCache.set(u, m = { contact, person: personOf(u, contact) })
+    if (!m || m.contact !== contact) {
+      m = { contact, person: personOf(u, contact) }
+      personCache.set(u, m)
+    }
     return m.person
   }
   const people = computed<Person[]>(() => {
-    const book = contacts.size ? toRaw(contacts) : undefined // toRaw: dependencies on thousands of single entries would be slow
+    // Reading `size` makes Vue track the map as a whole. toRaw avoids tracking thousands of single entries.
+    const book = contacts.size ? toRaw(contacts) : undefined
     return record.everybody.filter((u) => !u.revoked && u.kind !== 'gateway').map((u) => person(u, book?.get(u.number)))
   })
   const membersOf = computed(() => {
