@@ -29,17 +29,30 @@ const adviceKey = computed(() => {
   return te(`gateways.todo.${own}`) ? own : g.value.fault!
 })
 function explainError(error: string): string {
-  const [words, key] = [peerWordsOf(error), whyOf(error)]
-  return words ? t('gateways.why.peer_said', { words }) : key ? t(`gateways.why.${key}`) : error
+  const words = peerWordsOf(error)
+  if (words) return t('gateways.why.peer_said', { words })
+  const key = whyOf(error)
+  return key ? t(`gateways.why.${key}`) : error
 }
-/** The last refusal is left out while it is the fault itself. */
+/** The details that the gateway reports. A send error is left out if the fault above already shows it. */
 const facts = computed(() => g.value.facts.filter((f) => f.value !== SEND_ERROR_PREFIX + g.value.why).map((f) => (
   f.value.startsWith(SEND_ERROR_PREFIX) ? { ...f, value: explainError(f.value.slice(SEND_ERROR_PREFIX.length)) } : f
 )))
 /** A long fact gets a row of its own, so that a telephone number isn't broken. */
 const wide = (value: string) => value.length > 16
-const closedReason = (c: GatewayChannel) =>
-  (te(`cause.${c.closed}`) ? t(`cause.${c.closed}`) : te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed)
+const stateText = computed(() => {
+  if (g.value.fault) return translate('fault', g.value.fault)
+  return g.value.up ? t('gateways.up') : t('gateways.down')
+})
+/** Why the speech that a channel receives isn't passed on. */
+function closedReason(c: GatewayChannel) {
+  if (te(`cause.${c.closed}`)) return t(`cause.${c.closed}`)
+  return te(`end.${c.closed}`) ? t(`end.${c.closed}`) : c.closed
+}
+function idleText(c: GatewayChannel): string {
+  if (!c.up) return t('gateways.no_speech')
+  return c.last ? t('gateways.last', { at: stamp(c.last) }) : t('gateways.silent')
+}
 </script>
 
 <template>
@@ -50,10 +63,7 @@ const closedReason = (c: GatewayChannel) =>
         <i v-for="i in 5" :key="i" :class="{ on: i <= g.bars }" :style="{ height: `${i * 20}%` }"></i>
       </span>
       <b class="state" :class="severity">
-        {{ marks[severity] }} {{ g.fault
-          ? translate('fault', g.fault)
-          : g.up ? $t('gateways.up')
-            : $t('gateways.down') }}<template v-if="g.since">&nbsp;{{ span(now - g.since) }}</template>
+        {{ marks[severity] }} {{ stateText }}<template v-if="g.since">&nbsp;{{ span(now - g.since) }}</template>
       </b>
     </header>
     <p v-if="g.fault" class="why">
@@ -80,7 +90,7 @@ const closedReason = (c: GatewayChannel) =>
         >{{ $t('gateways.not_heard', { why: closedReason(c) }) }}</span>
       </p>
       <p v-else-if="c.sends"><Icon name="mic" /> {{ $t('gateways.sends', { name: c.sends }) }}</p>
-      <p v-else class="dim">{{ !c.up ? $t('gateways.no_speech') : c.last ? $t('gateways.last', { at: stamp(c.last) }) : $t('gateways.silent') }}</p>
+      <p v-else class="dim">{{ idleText(c) }}</p>
       <p v-if="c.own_kind" class="warn">▲ {{ $t('gateways.own_kind') }}</p>
       <p v-if="c.failed || c.refused" class="dim">{{ $t('gateways.counts', { failed: c.failed, refused: c.refused }) }}</p>
     </section>

@@ -7,7 +7,7 @@ import GatewayCard from './GatewayCard.vue'
 import { useGateways } from './store'
 
 const gateways = useGateways()
-const all = computed(() => verdict(gateways.list))
+const overall = computed(() => verdict(gateways.list))
 const list = computed(() => ordered(gateways.list))
 onUnmounted(gateways.follow())
 </script>
@@ -15,8 +15,9 @@ onUnmounted(gateways.follow())
 <template>
   <div class="page" data-testid="gateways-page">
     <VerdictBar
-      :id="all.id" :level="all.level" :title="$t('gateways.title')" :mark="all.id === 'none' ? '' : marks[all.level]"
-      :failed="gateways.failed && $t('gateways.failed')" :text="gateways.loaded ? $t(`gateways.verdict.${all.id}`, { n: all.n, all: all.all }) : ''"
+      :id="overall.id" :level="overall.level" :title="$t('gateways.title')" :mark="overall.id === 'none' ? '' : marks[overall.level]"
+      :failed="gateways.failed && $t('gateways.failed')"
+      :text="gateways.loaded ? $t(`gateways.verdict.${overall.id}`, { n: overall.n, all: overall.all }) : ''"
     />
     <div v-if="list.length" class="scroll grow cards"><GatewayCard v-for="g in list" :key="`${g.node}/${g.name}`" :gateway="g" /></div>
     <p v-else-if="gateways.loaded" class="empty">{{ $t('gateways.none') }}</p>

@@ -2,7 +2,10 @@ import type { Level } from '../ui/level'
 import type { GatewayState } from '../wire/types'
 
 /** A gateway that works but reports a fault is a warning. */
-export function level(g: Pick<GatewayState, 'up' | 'fault'>): Level { return !g.up ? 'bad' : g.fault ? 'warn' : 'good' }
+export function level(g: Pick<GatewayState, 'up' | 'fault'>): Level {
+  if (!g.up) return 'bad'
+  return g.fault ? 'warn' : 'good'
+}
 
 /** The overall state of the gateways. */
 export function verdict(list: GatewayState[]): { id: 'none' | 'all_well' | 'some_ill'; level: Level; n: number; all: number } {

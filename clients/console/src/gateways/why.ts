@@ -28,6 +28,7 @@ const known: [RegExp, string][] = [
 /** The translation key for a message. Unknown messages are shown as they are. */
 export const whyOf = (message: string): string | undefined => known.find(([pattern]) => pattern.test(message))?.[1]
 
+/** Captures "no credit" in "host refused: no credit", and "503 Busy" in "host answered 503 Busy". */
 const quoted = /^\S+ (?:refused: |answered: |answered (?=\d{3} )|refused the packet with code )(.+)/
 
 /** The other system's own words within a message, such as an operator's reason for a refusal. */

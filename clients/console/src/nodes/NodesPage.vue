@@ -36,7 +36,17 @@ function power(n: NodeState): string {
   if (!p) return n.status ? t('nodes.power_unknown') : ''
   if (!p.known) return t('degraded.ups_unknown')
   const left = p.runtime_s === undefined ? '' : t('nodes.battery_left', { n: Math.floor(p.runtime_s / 60) })
-  return p.on_battery ? t('nodes.battery', { n: p.charge ?? '?' }) + left : t('nodes.mains') + (p.charge === undefined ? '' : ` (${p.charge}%)`)
+  if (p.on_battery) return t('nodes.battery', { n: p.charge ?? '?' }) + left
+  return t('nodes.mains') + (p.charge === undefined ? '' : ` (${p.charge}%)`)
+}
+function reachText(n: NodeState): string {
+  if (!n.reachable) return t('nodes.no')
+  if (n.via) return t('nodes.via', { node: n.via })
+  return n.here ? t('nodes.yes') : t('nodes.direct')
+}
+function lagText(n: NodeState): string {
+  if (n.lag === undefined || !n.reachable) return '—'
+  return n.lag ? t('nodes.lag_n', { n: n.lag }) : t('nodes.lag_none')
 }
 </script>
 
@@ -64,20 +74,13 @@ function power(n: NodeState): string {
           <div>
             <dt>{{ $t('nodes.col_reach') }}</dt>
             <dd :class="{ bad: !n.reachable }">
-              {{ !n.reachable
-                ? $t('nodes.no')
-                : n.via ? $t('nodes.via', { node: n.via })
-                  : n.here ? $t('nodes.yes')
-                    : $t('nodes.direct') }}<small v-if="!n.here">{{ $t('nodes.heard', { t: ago(n.heard) }) }}</small>
+              {{ reachText(n) }}<small v-if="!n.here">{{ $t('nodes.heard', { t: ago(n.heard) }) }}</small>
             </dd>
           </div>
           <div>
             <dt>{{ $t('nodes.col_lag') }}</dt>
             <dd>
-              {{ n.lag === undefined || !n.reachable
-                ? '—'
-                : n.lag ? $t('nodes.lag_n', { n: n.lag })
-                  : $t('nodes.lag_none') }}<small v-if="n.held" class="warn">{{ $t('nodes.held', { n: n.held }) }}</small>
+              {{ lagText(n) }}<small v-if="n.held" class="warn">{{ $t('nodes.held', { n: n.held }) }}</small>
             </dd>
           </div>
           <div>

@@ -14,7 +14,7 @@ const RETRY_MS = 10000
 /**
  * Checks in advance whether this page could continue at another node. 'trust': no other node answers this
  * browser, usually because it doesn't trust their certificates. 'ipv6': the nodes have IPv6 addresses, which
- * a content policy can't name.
+ * a Content Security Policy can't name.
  */
 export const useNext = defineStore('next', () => {
   const link = useLink()
@@ -22,7 +22,11 @@ export const useNext = defineStore('next', () => {
   const noneReachable = ref(false)
   /** The other nodes that don't answer this browser. */
   const shut = ref<NodeInfo[]>([])
-  const obstacle = computed(() => (!noneReachable.value ? undefined : shut.value.every((n) => n.url.includes('[')) ? 'ipv6' : 'trust'))
+  const hasIPv6Address = (n: NodeInfo) => n.url.includes('[')
+  const obstacle = computed(() => {
+    if (!noneReachable.value) return undefined
+    return shut.value.every(hasIPv6Address) ? 'ipv6' : 'trust'
+  })
   let timer: ReturnType<typeof setTimeout> | undefined
   let knownURLs = ''
   const probe = prober()

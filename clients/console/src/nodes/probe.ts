@@ -9,14 +9,17 @@ const TIMEOUT_MS = 5000
 export const urls = (list: NodeInfo[]): string => list.map((n) => n.url).join()
 
 /**
- * Makes a function that tells which nodes answer this page. If one doesn't, it may have joined after the page was
- * loaded, so the page's content policy is renewed, once for each list.
+ * Makes a function that tells which nodes answer this page. If one doesn't, it may have joined after the page
+ * was loaded, so that the page's Content Security Policy blocks it. The policy is then renewed, once for each
+ * list.
  */
 export function prober(): (others: NodeInfo[]) => Promise<boolean[]> {
   let allowedURLs = ''
   return async (others) => {
     const answered = await Promise.all(others.map(answers))
-    if (!answered.includes(false) || urls(others) === allowedURLs || !(await widen())) return answered
+    if (!answered.includes(false) || urls(others) === allowedURLs) return answered
+    const policyRenewed = await widen()
+    if (!policyRenewed) return answered
     allowedURLs = urls(others)
     return Promise.all(others.map(answers))
   }
