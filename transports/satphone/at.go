@@ -36,8 +36,8 @@ type modem struct {
 	port        io.ReadWriteCloser
 	lines       chan string // "> " is the prompt for a PDU
 	readErr     chan error
-	unsolicited []string // unsolicited lines in order; the PDU of a +CDS follows after a line feed
-	echo        bool     // the modem has echoed a command since ATE0
+	unsolicited []string // unsolicited lines in order; a +CDS (status report) has its PDU after a line feed
+	echo        bool     // the modem has echoed a command since ATE0 switched echo off
 }
 
 // read splits the port's input into lines until the port fails.
@@ -125,6 +125,7 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 		return nil, errors.Join(errGone, err)
 	}
 	until := time.Now().Add(limit)
+	// Answer lines begin with the command's name: "+CPIN" for "AT+CPIN?".
 	name, _, _ := strings.Cut(strings.TrimPrefix(command, "AT"), "=")
 	name = strings.TrimRight(name, "?")
 	for {
@@ -138,11 +139,11 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 			if _, err := io.WriteString(m.port, body+"\x1a"); err != nil {
 				return nil, errors.Join(errGone, err)
 			}
-		case line == command || body != "" && strings.HasPrefix(line, body):
+		case line == command || (body != "" && strings.HasPrefix(line, body)):
 			m.echo = true
 		case name != "" && strings.HasPrefix(line, name+":"):
 			answer = append(answer, line[len(name)+1:])
-			if name == "+CMGL" || name == "+CMGR" {
+			if name == "+CMGL" || name == "+CMGR" { // list or read messages: the next line is the message
 				pdu, err := m.next(ctx, time.Until(until))
 				if err != nil {
 					return nil, err
@@ -152,7 +153,7 @@ func (m *modem) do(ctx context.Context, command, body string, limit time.Duratio
 		case strings.HasPrefix(command, "ATD") &&
 			hasAnyPrefix(line, []string{"NO CARRIER", "BUSY", "NO ANSWER", "NO DIALTONE"}):
 			return nil, fmt.Errorf("%w: %s", errNoAnswer, line)
-		case line == "ERROR" || strings.HasPrefix(line, "+CM") && strings.Contains(line, " ERROR:"):
+		case line == "ERROR" || (strings.HasPrefix(line, "+CM") && strings.Contains(line, " ERROR:")):
 			return nil, parseRefusal(line)
 		default:
 			if err := m.queueUnsolicited(ctx, line); err != nil {

@@ -89,7 +89,8 @@ func (a *audio) putPacket(p *voice.Packet) {
 func (a *audio) play(p tone.Pattern) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.tones = nil; len(p.Parts) > 0 {
+	a.tones = nil
+	if len(p.Parts) > 0 {
 		a.tones = tone.NewGenerator(p)
 	}
 }

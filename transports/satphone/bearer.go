@@ -52,6 +52,7 @@ func encodePacket(to string, packet []byte) (segment, error) {
 	if err != nil {
 		return segment{}, fmt.Errorf("%w: %w", ErrText, err)
 	}
+	// The leading 00 selects the message centre that is stored on the card.
 	return segment{len(b), "00" + strings.ToUpper(hex.EncodeToString(b))}, nil
 }
 
@@ -77,7 +78,7 @@ func (bearer) Name() string { return bearerName }
 func (b bearer) Run(ctx context.Context, up func(transports.ThinLink)) error {
 	reoffer := time.NewTicker(reofferAfter)
 	defer reoffer.Stop()
-	defer b.phone.updateLinks(false)
+	defer b.phone.updateLinks(false) // closes all links
 	for {
 		for _, l := range b.phone.updateLinks(b.phone.Status().Condition == Ready) {
 			up(l)
@@ -102,13 +103,15 @@ func (p *Phone) updateLinks(ready bool) (opened []*link) {
 		case l != nil && !ready:
 			l.End()
 			p.links[i] = nil
-		case l == nil && ready, l != nil && isClosed(l) && time.Since(l.openedAt) >= reofferAfter:
+		case ready && (l == nil || l.dueToReopen()):
 			p.links[i] = &link{phone: p, peer: peer, openedAt: time.Now(), Packets: transports.NewPackets(packetsHeld)}
 			opened = append(opened, p.links[i])
 		}
 	}
 	return opened
 }
+
+func (l *link) dueToReopen() bool { return isClosed(l) && time.Since(l.openedAt) >= reofferAfter }
 
 func isClosed(l *link) bool {
 	select {
@@ -147,9 +150,12 @@ func (l *link) Neighbour() fusion.Site { return l.peer.Site }
 
 // Profile implements transports.ThinLink.
 func (l *link) Profile() transports.Profile {
-	return transports.Profile{Name: bearerName, Rate: int64(packetOctets * 8 * time.Second / packetEvery), Delay: packetDelay, Frame: packetOctets,
-		// A period means that packets may arrive in another order.
-		Lowest: l.phone.cfg.Lowest, Period: packetEvery}
+	return transports.Profile{
+		Name: bearerName, Delay: packetDelay, Frame: packetOctets, Lowest: l.phone.cfg.Lowest,
+		Rate: int64(packetOctets * 8 * time.Second / packetEvery), // bit/s
+		// Setting Period also tells the relay that packets may arrive out of order.
+		Period: packetEvery,
+	}
 }
 
 // Remote implements transports.ThinLink.
@@ -182,7 +188,7 @@ func (l *link) SendPacket(ctx context.Context, level fusion.Precedence, packet [
 		if l.phone.withdraw(m) {
 			return transports.ErrNotSent
 		}
-		err = <-result
+		err = <-result // too late to withdraw: the modem is sending it
 	case <-l.Done():
 		l.phone.withdraw(m)
 		return transports.ErrClosed

@@ -17,6 +17,7 @@ const (
 	pollSetupEvery = time.Second     // interval for reading the state of a call until it is answered
 	pollCallEvery  = 5 * time.Second
 	answerLimit    = 20 * time.Second
+	listingGrace   = 3 * time.Second // how long a new call may be missing from the modem's list
 )
 
 // The fields of an answer to AT+CLCC, which lists the modem's calls, and their values (3GPP 27.007 §7.18).
@@ -46,7 +47,7 @@ func (p *Phone) Dial(_ context.Context, to switchboard.Target) (switchboard.Line
 	case p.call != nil:
 		return nil, fusion.E(fusion.Busy, "calls_full", "")
 	}
-	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, true)
+	p.call = p.newLine(switchboard.Caller{Digits: digits, Trunk: p.cfg.Name}, true) // outgoing
 	p.call.noRingLimit = to.Patient
 	p.wake()
 	return p.call, nil
@@ -73,7 +74,7 @@ func (p *Phone) endCall(l *line, cause switchboard.Cause) {
 	}
 }
 
-// ringing handles RING and +CLIP, which the modem repeats in turn while a call rings.
+// ringing handles RING and +CLIP (the caller's number), which the modem repeats in turn while a call rings.
 func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	s.lastRingAt = time.Now()
 	number := ""
@@ -102,7 +103,7 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 		s.missed(from)
 		return s.hangUp(ctx)
 	}
-	l := s.newLine(from, false)
+	l := s.newLine(from, false) // incoming
 	s.mu.Lock()
 	taken := s.call != nil // a call was dialled in the meantime
 	if !taken {
@@ -112,7 +113,7 @@ func (s *session) ringing(ctx context.Context, kind, rest string) error {
 	if taken {
 		return nil // if the dialled call fails, this one is still ringing
 	}
-	s.cfg.Incoming.Incoming(l, "")
+	s.cfg.Incoming.Incoming(l, "") // a modem reports no dialled number
 	return nil
 }
 
@@ -163,15 +164,15 @@ func (s *session) serveCall(ctx context.Context) (next time.Time, err error) {
 		return time.Now().Add(pollEvery), nil
 	}
 	now := time.Now()
-	state, hang, answer := l.pending()
+	state, hangCause, answer := l.pending()
 	switch {
-	case hang != "":
+	case hangCause != "": // Hang was called
 		err := s.hangUp(ctx)
-		s.endCall(l, hang)
+		s.endCall(l, hangCause)
 		return now, err
 	case state == dialling:
 		return now, s.dial(ctx, l)
-	case answer != nil:
+	case answer != nil: // Answer was called
 		_, err := s.do(ctx, "ATA", "", answerLimit)
 		if _, ok := errors.AsType[refusal](err); ok {
 			s.endCall(l, switchboard.NoAnswer)
@@ -228,8 +229,11 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 		s.callPollAt = time.Now().Add(pollCallEvery)
 	}
 	a, err := s.do(ctx, "AT+CLCC", "", localTimeout)
-	if _, ok := errors.AsType[refusal](err); ok { // no AT+CLCC here: OK has meant that the call was answered
-		if s.callPollAt = time.Now().Add(time.Hour); state == ringingOut {
+	if _, ok := errors.AsType[refusal](err); ok {
+		// This modem lacks AT+CLCC, so polling is useless. Its OK after dialling meant that the call was
+		// answered.
+		s.callPollAt = time.Now().Add(time.Hour)
+		if state == ringingOut {
 			return s.answered(ctx, l)
 		}
 		return nil
@@ -245,13 +249,13 @@ func (s *session) pollCall(ctx context.Context, l *line, state callState) error 
 	}
 	switch {
 	case callStatus == "": // the modem lists no call
-		if state == connected || time.Since(l.began) > 3*time.Second {
+		if state == connected || time.Since(l.began) > listingGrace {
 			s.endCall(l, l.endCause())
 		}
 	case callStatus == statusActive && state == ringingOut:
 		return s.answered(ctx, l)
-	case callStatus == statusAlerting && l.noteAlerting():
-		s.cfg.Events.Answered(l, true)
+	case callStatus == statusAlerting && l.noteAlerting(): // only the first time
+		s.cfg.Events.Answered(l, true) // true: it only rings so far
 	case l.noRingLimit && callStatus == statusAlerting: // let it ring
 	case state == ringingOut && time.Since(l.began) > setupLimit:
 		l.Hang(switchboard.NoAnswer)
@@ -266,7 +270,7 @@ func (s *session) answered(ctx context.Context, l *line) error {
 		l.Hang(switchboard.Failed)
 		return nil
 	}
-	s.cfg.Events.Answered(l, false)
+	s.cfg.Events.Answered(l, false) // false: answered, not merely ringing
 	return nil
 }
 

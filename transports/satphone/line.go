@@ -23,7 +23,8 @@ const (
 	callEnded
 )
 
-// line is one call. It implements switchboard.Line, and the session carries out what it wants from the modem.
+// line is one call. It implements switchboard.Line. Answer and Hang only note what is wanted, and wake the
+// session, which is the goroutine that sends commands to the modem.
 type line struct {
 	phone       *Phone
 	id          fusion.ID
@@ -39,7 +40,7 @@ type line struct {
 	alerted    bool
 	seat       talk.Seat
 	fullDuplex bool
-	press      press
+	press      press  // the state of the talk key
 	audio      *audio // nil until the call is answered
 }
 
@@ -115,7 +116,8 @@ func (l *line) pending() (state callState, hangCause switchboard.Cause, answer *
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.answer != nil && !l.answer.begun {
-		answer, l.answer.begun = l.answer, true
+		l.answer.begun = true
+		answer = l.answer
 	}
 	return l.state, l.hangCause, answer
 }

@@ -48,14 +48,14 @@ type outgoing struct {
 	refs         []int     // the network's references of sent segments that have no report yet
 	tries        int
 	retryAt      time.Time // the next try
-	segmentsLeft bool
-	packet       []byte // a relay packet instead of a text
-	sending      bool   // the modem is sending it
+	segmentsLeft bool      // some segments are still to be sent
+	packet       []byte    // a relay packet instead of a text
+	sending      bool      // the modem is sending it
 }
 
 // outbox holds the waiting texts by precedence and age, and the sent texts that wait for delivery reports.
 type outbox struct {
-	levels [fusion.Routine + 1][]*outgoing
+	levels [fusion.Routine + 1][]*outgoing // by precedence: most urgent first, Routine last
 	sent   []*outgoing
 }
 
@@ -126,7 +126,8 @@ func (o *outbox) remove(m *outgoing) bool {
 	return false
 }
 
-// awaitReports keeps a sent text until its delivery reports have arrived.
+// awaitReports keeps a sent text until its delivery reports have arrived. Beyond maxWaiting texts, the oldest
+// is forgotten.
 func (o *outbox) awaitReports(m *outgoing) {
 	if m.Delivered != nil {
 		o.sent = append(o.sent[max(0, len(o.sent)+1-maxWaiting):], m)
@@ -142,26 +143,26 @@ const (
 
 // applyStatusReport handles a status report (3GPP 23.040 §9.2.3.15). If that settles a text, it returns the
 // text's Delivered callback and the argument for it.
-func (o *outbox) applyStatusReport(t *tpdu.TPDU) (callback func(bool), ok bool) {
+func (o *outbox) applyStatusReport(t *tpdu.TPDU) (callback func(bool), delivered bool) {
 	if t.ST&statusClassMask == classStillTrying {
 		return nil, false
 	}
-	ok = t.ST&statusClassMask == classCompleted
+	delivered = t.ST&statusClassMask == classCompleted
 	for i := len(o.sent) - 1; i >= 0; i-- {
 		m := o.sent[i]
 		for j, ref := range m.refs {
-			if ref != int(t.MR) || !sameNumber(m.To, t.RA.Number()) {
+			if ref != int(t.MR) || !sameNumber(m.To, t.RA.Number()) { // message reference, recipient address
 				continue
 			}
 			m.refs = append(m.refs[:j], m.refs[j+1:]...)
-			if ok && (len(m.refs) > 0 || m.segmentsLeft) {
-				return nil, ok
+			if delivered && (len(m.refs) > 0 || m.segmentsLeft) {
+				return nil, delivered // other segments aren't delivered yet
 			}
 			o.sent = append(o.sent[:i], o.sent[i+1:]...)
-			return m.Delivered, ok
+			return m.Delivered, delivered
 		}
 	}
-	return nil, ok
+	return nil, delivered
 }
 
 // sameNumber compares the last eight digits of two numbers, because networks add and remove prefixes.
@@ -183,14 +184,15 @@ func (p *Phone) Offer(m Message) (takeBack func(), err error) {
 		return nil, ErrText
 	}
 	x := &outgoing{Message: m}
-	return func() {
+	takeBack = func() {
 		p.mu.Lock()
 		removed := !x.sending && p.outbox.remove(x)
 		p.mu.Unlock()
 		if removed {
 			x.done(ErrTakenBack)
 		}
-	}, p.queue(x)
+	}
+	return takeBack, p.queue(x)
 }
 
 func (p *Phone) queue(m *outgoing) error {
@@ -241,6 +243,6 @@ func (m *outgoing) scheduleRetry(err error, now time.Time) bool {
 		return false
 	}
 	m.retryAt = now.Add(min(10*time.Second<<m.tries, 5*time.Minute))
-	m.tries = min(m.tries+1, 8)
+	m.tries = min(m.tries+1, 8) // capped, so that the shift can't overflow
 	return true
 }

@@ -69,7 +69,7 @@ const (
 type Status struct {
 	Name      string
 	Condition Condition
-	Signal    int       // 0 to 31 (3GPP 27.007 §8.5): -113 dBm and 2 dB each; 99: not known
+	Signal    int       // 0 to 31 (3GPP 27.007 §8.5): from -113 dBm, in steps of 2 dB; 99: not known
 	Since     time.Time // when the phone became ready, or stopped being ready
 	InCall    bool
 	Waiting   int // texts
@@ -122,8 +122,9 @@ func (p *Phone) Status() Status {
 func (p *Phone) updateStatus(f func(*Status)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	was := p.status.Condition == Ready
-	if f(&p.status); was != (p.status.Condition == Ready) {
+	wasReady := p.status.Condition == Ready
+	f(&p.status)
+	if isReady := p.status.Condition == Ready; isReady != wasReady {
 		p.status.Since = time.Now()
 		jobs.Poke(p.readyChanged)
 	}
@@ -146,7 +147,7 @@ func (p *Phone) Run(ctx context.Context) error {
 		if err == nil {
 			began := time.Now()
 			err = p.serve(ctx, port)
-			if time.Since(began) > time.Minute {
+			if time.Since(began) > time.Minute { // the modem worked for a while: forget earlier failures
 				wait, hung = reopenAfter, 0
 			}
 		}
@@ -154,7 +155,8 @@ func (p *Phone) Run(ctx context.Context) error {
 		p.expire(time.Now())
 		if errors.Is(err, errHung) {
 			p.updateStatus(func(s *Status) { s.Resets++ })
-			if hung++; hung >= hangsBeforeReset && p.cfg.Reset != nil {
+			hung++
+			if hung >= hangsBeforeReset && p.cfg.Reset != nil {
 				hung = 0
 				if err := p.cfg.Reset(ctx); err != nil && ctx.Err() == nil {
 					p.log.WarnContext(ctx, "a modem that hangs could not be reset", "error", err)
@@ -173,7 +175,8 @@ func (p *Phone) sessionEnded(ctx context.Context, err error) {
 	}
 	was := Condition("")
 	p.updateStatus(func(s *Status) {
-		was, s.Fault, s.Signal = s.Condition, err.Error(), signalUnknown
+		was = s.Condition
+		s.Fault, s.Signal = err.Error(), signalUnknown
 		switch {
 		case errors.Is(err, errHung):
 			s.Condition = Mute

@@ -27,8 +27,8 @@ type session struct {
 
 	pollAt     time.Time
 	listAt     time.Time
-	stored     []stored
-	memory     string // selected for message commands; empty if not known
+	stored     []stored // received messages that are still in the modem's memory
+	memory     string   // selected for message commands; empty if not known
 	lastRingAt time.Time
 	callPollAt time.Time // when to read the state of the call
 }
@@ -125,7 +125,7 @@ func (s *session) awaitModem(ctx context.Context) error {
 		case err == nil:
 			return nil
 		case errors.Is(err, errRestart), errors.As(err, &r):
-			continue
+			continue // the modem is alive, but not ready yet
 		case !errors.Is(err, errHung) || time.Now().After(until):
 			return err
 		}
@@ -144,7 +144,7 @@ var errCard = errors.New("satphone: no card, or a locked one")
 
 // unlock enters the card's PIN. It never repeats a wrong one, because the third would lock the card.
 func (s *session) unlock(ctx context.Context) error {
-	for range 2 {
+	for range 2 { // the second round checks that the PIN was accepted
 		a, err := s.do(ctx, "AT+CPIN?", "", localTimeout)
 		var r refusal
 		state := strings.TrimSpace(strings.Join(a, ""))
@@ -154,7 +154,7 @@ func (s *session) unlock(ctx context.Context) error {
 		case state == "READY":
 			s.pinPending = false
 			return nil
-		case state != "SIM PIN" || s.cfg.PIN == "" || s.pinPending:
+		case state != "SIM PIN" || s.cfg.PIN == "" || s.pinPending: // pinPending: the PIN was tried in vain
 			s.updateStatus(func(x *Status) { x.Condition = Cardless })
 			return fmt.Errorf("%w: %s", errCard, state)
 		}
@@ -200,7 +200,7 @@ func (s *session) runDue(ctx context.Context) (next time.Time, err error) {
 		return time.Now(), err
 	}
 	for _, t := range []time.Time{s.pollAt, s.listAt, sendAt} {
-		if next.IsZero() || !t.IsZero() && t.Before(next) {
+		if next.IsZero() || (!t.IsZero() && t.Before(next)) {
 			next = t
 		}
 	}
@@ -215,12 +215,12 @@ func (s *session) handleUnsolicited(ctx context.Context, line string) error {
 		return s.ringing(ctx, kind, rest)
 	case "NO CARRIER", "BUSY", "NO ANSWER":
 		s.remoteHungUp()
-	case "+CMTI", "+CDSI":
+	case "+CMTI", "+CDSI": // a message or a status report was stored
 		if at, ok := parseSlot(rest); ok {
 			return s.readOne(ctx, at)
 		}
-		s.listAt = time.Time{} // some modems don't say where the message is
-	case "+CDS":
+		s.listAt = time.Time{} // some modems don't say where the message is, so list all now
+	case "+CDS": // a status report, delivered directly
 		_, pdu, _ := strings.Cut(rest, "\n")
 		s.handleStatusPDU(pdu)
 	}
@@ -262,9 +262,12 @@ func (s *session) pollNetwork(ctx context.Context) error {
 func (s *session) registered(ctx context.Context) (bool, error) {
 	for _, network := range []string{"AT+CREG?", "AT+CEREG?", "AT+CGREG?"} {
 		a, err := s.optional(ctx, network)
+		if err != nil {
+			return false, err
+		}
 		// An unsolicited line with the same name may come before the answer.
-		if err != nil || len(a) > 0 && isRegistered(a[len(a)-1]) {
-			return err == nil, err
+		if len(a) > 0 && isRegistered(a[len(a)-1]) {
+			return true, nil
 		}
 	}
 	return false, nil

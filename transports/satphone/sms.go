@@ -43,7 +43,7 @@ func encode(e *sms.Encoder, to, text string, validity time.Duration) ([]segment,
 			vp.SetRelative(validity)
 			p.SetVP(vp)
 		}
-		p.FirstOctet |= tpdu.FoSRR
+		p.FirstOctet |= tpdu.FoSRR // status report request
 		b, err := p.MarshalBinary()
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrText, err)
@@ -113,10 +113,12 @@ type stored struct {
 	shown      bool // it was passed on, in a text that is still incomplete
 }
 
+const singleMessage = -1
+
 // joinKey identifies a text that may consist of several messages.
 type joinKey struct {
 	from       string
-	ref, total int  // the reference that the parts share (-1 for a single message), and their number
+	ref, total int  // the reference that the parts share (or singleMessage), and their number
 	single     slot // of a text in one message
 }
 
@@ -148,8 +150,9 @@ func join(messages []stored, now time.Time) (out []text) {
 	for _, s := range messages {
 		total, part, ref, ok := s.message.ConcatInfo()
 		k := joinKey{from: s.message.OA.Number(), ref: ref, total: total}
-		if !ok || total < 1 || part < 1 || part > total {
-			k.ref, k.total, k.single = -1, 1, s.slot
+		isPart := ok && 1 <= part && part <= total
+		if !isPart {
+			k.ref, k.total, k.single = singleMessage, 1, s.slot
 		}
 		if joins[k] == nil {
 			order = append(order, k)
@@ -158,26 +161,33 @@ func join(messages []stored, now time.Time) (out []text) {
 	}
 	for _, k := range order {
 		parts := make([]*stored, k.total)
-		x, unshown := text{from: k.from, missing: k.total}, false
+		joined, hasUnshownPart := text{from: k.from, missing: k.total}, false
 		for i, s := range joins[k] {
 			n := 0
-			if k.ref >= 0 {
+			if k.ref != singleMessage {
 				_, part, _, _ := s.message.ConcatInfo()
 				n = part - 1
 			}
 			if parts[n] == nil {
-				x.missing--
+				joined.missing--
 			}
 			parts[n] = &joins[k][i]
-			x.parts = append(x.parts, s.slot)
-			unshown = unshown || !s.shown
-			x.due = x.due || !s.shown && now.Sub(s.receivedAt) >= showAfter
-			x.final = x.final || now.Sub(s.receivedAt) > keepPartsFor
+			joined.parts = append(joined.parts, s.slot)
+			hasUnshownPart = hasUnshownPart || !s.shown
+			age := now.Sub(s.receivedAt)
+			if !s.shown && age >= showAfter {
+				joined.due = true
+			}
+			if age > keepPartsFor {
+				joined.final = true
+			}
 		}
-		x.final = x.final || x.missing == 0
-		x.due = x.due || x.final && unshown
-		x.body, x.at = decodeParts(parts)
-		out = append(out, x)
+		joined.final = joined.final || joined.missing == 0
+		if joined.final && hasUnshownPart { // last chance to pass these parts on
+			joined.due = true
+		}
+		joined.body, joined.at = decodeParts(parts)
+		out = append(out, joined)
 	}
 	return out
 }
@@ -191,11 +201,11 @@ func decodeParts(parts []*stored) (string, time.Time) {
 			out.WriteString("…")
 			continue
 		}
-		var run []*tpdu.TPDU
+		var run []*tpdu.TPDU // consecutive parts, which are decoded together
 		for ; i < len(parts) && parts[i] != nil; i++ {
 			run = append(run, parts[i].message)
 		}
-		i--
+		i-- // the outer loop advances again
 		if at.IsZero() {
 			at = run[0].SCTS.Time
 		}

@@ -16,7 +16,7 @@ import (
 // Guarded by line.mu.
 type press struct {
 	down    bool
-	refused bool // until the caller has paused
+	refused bool // the floor was denied or revoked: speech doesn't press the key until the caller has paused
 	request fusion.ID
 }
 
@@ -26,9 +26,9 @@ type press struct {
 type speech struct {
 	audio  *audio
 	muter  *tone.Muter
-	voice  *tone.Voice
-	clean  []int16
-	voiced []int16
+	voice  *tone.Voice // detects speech
+	clean  []int16     // unprocessed samples, without key tones
+	voiced []int16     // samples that the detector has let through
 	events []tone.Event
 	frame  [codec.FrameSamples]int16
 	out    voice.Packet
@@ -59,12 +59,14 @@ func (s *speech) process(pcm *[codec.FrameSamples]int16, now time.Time) {
 			s.push(seat, s.frame[:], now, fullDuplex || down)
 			continue
 		}
-		was := s.voice.Active()
+		wasSpeaking := s.voice.Active()
 		s.voiced = s.voice.Feed(s.voiced[:0], &s.frame)
-		switch on := s.voice.Active(); {
-		case on && !down && !refused && !s.audio.mayBeEcho(now):
+		speaking := s.voice.Active()
+		mayPress := !down && !refused
+		switch {
+		case speaking && mayPress && !s.audio.mayBeEcho(now):
 			l.pressKey()
-		case was && !on:
+		case wasSpeaking && !speaking:
 			l.releaseKey()
 		}
 		_, _, down, _ = l.seatState()
@@ -106,7 +108,7 @@ func (l *line) pressKey() {
 		return
 	}
 	l.press = press{down: true, request: l.phone.cfg.NewID()}
-	req := talk.Request{ID: l.press.request, Ordinary: true}
+	req := talk.Request{ID: l.press.request, Ordinary: true} // with the group's own precedence
 	l.mu.Unlock()
 	seat.Request(req)
 }
@@ -128,7 +130,8 @@ func (l *line) Indicate(i talk.Indication) {
 	l.mu.Lock()
 	switch i.Kind {
 	case talk.Granted:
-		if p = tone.Grant(); i.Hearing == 0 {
+		p = tone.Grant()
+		if i.Hearing == 0 { // nobody is listening
 			p = tone.Deaf()
 		}
 		if !l.phone.cfg.Keys {

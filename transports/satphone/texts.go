@@ -26,18 +26,21 @@ func (s *session) readOne(ctx context.Context, at slot) error {
 		return err // readAll reads it later
 	}
 	a, err := s.do(ctx, "AT+CMGR="+strconv.Itoa(at.index), "", localTimeout)
-	if _, ok := errors.AsType[refusal](err); ok || err == nil && len(a) < 2 {
+	if _, ok := errors.AsType[refusal](err); ok {
 		return nil
 	}
 	if err != nil {
 		return err
+	}
+	if len(a) < 2 { // a message has two lines: its header and its PDU
+		return nil
 	}
 	return s.keep(ctx, at, a[1])
 }
 
 // readAll reads all stored messages, including those that came while no session was running.
 func (s *session) readAll(ctx context.Context) error {
-	before, read := s.stored, false
+	before, readAny := s.stored, false
 	s.stored = nil
 	for _, memory := range memories {
 		if err := s.selectMemory(ctx, memory); err != nil {
@@ -49,9 +52,9 @@ func (s *session) readAll(ctx context.Context) error {
 		if err := s.readMemory(ctx, memory); err != nil {
 			return err
 		}
-		read = true
+		readAny = true
 	}
-	if !read {
+	if !readAny { // no memory could be selected, so read the current one
 		if err := s.readMemory(ctx, s.memory); err != nil {
 			return err
 		}
@@ -72,10 +75,11 @@ func (s *session) readMemory(ctx context.Context, memory string) error {
 	if err != nil && !errors.As(err, &r) {
 		return err
 	}
-	for i := 0; i+1 < len(a); i += 2 {
+	for i := 0; i+1 < len(a); i += 2 { // each message has a line "index,status,…" and a line with its PDU
 		f := fields(a[i])
 		index, err := strconv.Atoi(f[0])
-		if err != nil || len(f) > 1 && f[1] != "0" && f[1] != "1" { // only 0 (unread) and 1 (read) are received messages
+		isOutgoing := len(f) > 1 && f[1] != "0" && f[1] != "1" // received messages are 0 (unread) or 1 (read)
+		if err != nil || isOutgoing {
 			continue
 		}
 		if err := s.keep(ctx, slot{memory, index}, a[i+1]); err != nil {
@@ -124,7 +128,7 @@ func (s *session) remove(ctx context.Context, at slot) error {
 // that isn't accepted doesn't delay the ones behind it.
 func (s *session) deliver(ctx context.Context) error {
 	began := time.Now()
-	texts := join(s.stored, began)
+	texts := join(s.stored, began) // a long text comes in parts; it is final when no further part is awaited
 	incomplete := 0
 	for _, x := range texts {
 		if !x.final {
@@ -221,13 +225,15 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 		return now, s.sendFailed(ctx, m, err)
 	}
 	s.mu.Lock()
-	m.segments, m.tries, m.retryAt = m.segments[1:], 0, time.Time{}
+	m.segments = m.segments[1:]
+	m.tries, m.retryAt = 0, time.Time{}
 	m.segmentsLeft = len(m.segments) > 0
+	// The modem answers with the reference that the segment's delivery report will carry.
 	if ref, err := strconv.Atoi(strings.TrimSpace(strings.Join(a, ""))); err == nil {
 		m.refs = append(m.refs, ref)
 	}
 	s.status.Sent++
-	if len(m.refs) == 1 {
+	if len(m.refs) == 1 { // the first report that is awaited
 		s.outbox.awaitReports(m)
 	}
 	s.mu.Unlock()
@@ -237,8 +243,8 @@ func (s *session) send(ctx context.Context) (next time.Time, err error) {
 	return now, nil
 }
 
-// sendFailed schedules another attempt, or gives the text up. If the modem didn't answer, the text has to
-// wait too, or it would be the first again after each restart of the modem. That error ends the session.
+// sendFailed schedules another attempt, or gives the text up. The text pauses even if the modem hung; else it
+// would be first again after each restart. Any error but a refusal is returned, and ends the session.
 func (s *session) sendFailed(ctx context.Context, m *outgoing, err error) error {
 	s.log.InfoContext(ctx, "a short message was not taken", "error", err)
 	if !m.scheduleRetry(err, time.Now()) {

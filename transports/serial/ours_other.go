@@ -2,5 +2,5 @@
 
 package serial
 
-// ours does nothing here: commands inherit the ports.
-func ours() (done func()) { return func() {} }
+// hideFromChildren does nothing outside Linux: there, child processes inherit the open ports.
+func hideFromChildren() (done func()) { return func() {} }

@@ -108,9 +108,10 @@ func Open(ctx context.Context, c Config) (Port, error) {
 	}
 	baud := cmp.Or(c.Baud, defaultBaud)
 	mode := serial.Mode{BaudRate: baud, DataBits: 8, Parity: parities[c.Parity], InitialStatusBits: &serial.ModemOutputBits{RTS: !c.LinesDown, DTR: !c.LinesDown}}
-	defer ours()()
+	done := hideFromChildren() // child processes must not inherit the port
+	defer done()
 	p, err := serial.Open(path, &mode)
-	// Some USB devices and pseudo terminals have no such lines.
+	// Some USB devices and pseudo terminals have no RTS and DTR, so try again without setting them.
 	if portErr := (*serial.PortError)(nil); errors.As(err, &portErr) && portErr.Code() == serial.InvalidSerialPort {
 		mode.InitialStatusBits = nil
 		p, err = serial.Open(path, &mode)

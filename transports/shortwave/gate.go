@@ -46,7 +46,7 @@ func (g *gate) wait(ctx context.Context, w *waiter) error {
 		return nil
 	}
 	at := len(g.waiting)
-	for at > 0 && g.waiting[at-1].level > w.level {
+	for at > 0 && w.level.Above(g.waiting[at-1].level) {
 		at--
 	}
 	g.waiting = slices.Insert(g.waiting, at, w)

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// The frame marks and escape codes of KISS.
+// The frame marks and escape codes of KISS, the framing between a computer and a packet radio modem.
 const (
 	fend  = 0xc0
 	fesc  = 0xdb
@@ -64,7 +64,10 @@ func readKISS(r *bufio.Reader) ([]byte, error) {
 			escaped = true
 			continue
 		}
-		if bad = bad || len(out) >= maxFrame; !bad {
+		if len(out) >= maxFrame {
+			bad = true
+		}
+		if !bad {
 			out = append(out, o)
 		}
 	}
@@ -88,7 +91,7 @@ const (
 
 var errCall = errors.New("a call sign has 1 to 6 letters and digits, and perhaps -1 to -15 behind them")
 
-// callSign is a call sign as in an AX.25 frame: shifted letters, and the number.
+// callSign is a call sign as in an AX.25 frame: six characters and the SSID, each shifted left by one bit.
 type callSign [addressSize]byte
 
 func parseCall(text string) (c callSign, err error) {
@@ -125,8 +128,12 @@ func appendHead(b []byte, to, from callSign) []byte {
 // parseHead reads the header. ok is false for other kinds of frames, which stations on the frequency may
 // send, too.
 func parseHead(b []byte) (to, from callSign, rest []byte, ok bool) {
-	if len(b) <= headSize || b[headSize-2]&^pollFinalBit != unconnected || b[headSize-1] != noLayer3 ||
-		b[2*addressSize-1]&lastAddress == 0 {
+	if len(b) <= headSize {
+		return to, from, nil, false
+	}
+	control, protocol := b[headSize-2]&^pollFinalBit, b[headSize-1]
+	hasMoreAddresses := b[addressSize+ssidAt]&lastAddress == 0
+	if control != unconnected || protocol != noLayer3 || hasMoreAddresses {
 		return to, from, nil, false
 	}
 	to, from = callSign(b[:addressSize]), callSign(b[addressSize:2*addressSize])

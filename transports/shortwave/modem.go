@@ -15,6 +15,10 @@ import (
 	"github.com/guantong-net/guantong/transports/serial"
 )
 
+// An ARQ modem, such as VARA, calls one station, stays linked with it and repeats lost data. Two things are
+// shared: radio.gate gives the transmitter to one of our senders at a time, and radio.air takes turns with
+// people who talk on the same frequency (air.begin waits for data's turn, air.end gives it back).
+
 // Limits for a modem that repeats lost data itself.
 const (
 	callLimit      = 2 * time.Minute // for a requested link
@@ -97,9 +101,9 @@ func (r *Radio) useModem(ctx context.Context, p serial.Port) error {
 	return err
 }
 
-// setUp tells the modem that the other stations are like this one. Otherwise VARA takes them for Winlink mail
-// servers. Other modems refuse this command. The refusal has to be read before the first call, because it
-// would look like the answer to that.
+// setUp selects peer-to-peer sessions, or VARA would take the other stations for Winlink mail servers. Other
+// modems refuse that command. Their refusal has to be read now, or it would look like the answer to the first
+// call.
 func (m *modem) setUp(ctx context.Context) error {
 	if err := m.sendCommand("P2P SESSION"); err != nil {
 		return err
@@ -180,7 +184,7 @@ func (m *modem) refused() {
 
 // connected handles a new link, whichever end has requested it. A link with an unlisted station is closed.
 func (m *modem) connected(words []string) {
-	for _, w := range words[:min(2, len(words))] {
+	for _, w := range words[:min(2, len(words))] { // the call signs of both ends
 		c, err := parseCall(w)
 		if err != nil || c == m.radio.self {
 			continue
@@ -242,17 +246,23 @@ func (m *modem) wait(ctx context.Context, limit time.Duration, condition func() 
 	}
 }
 
-// transmit makes sure that there is a link with the station, and passes the packet to the modem when that has
-// sent most of the previous ones.
+// isUrgent reports whether level is flash or more urgent.
+func isUrgent(level fusion.Precedence) bool { return !fusion.Flash.Above(level) }
+
+// transmit makes sure that there is a link with the station, and passes the packet to the modem. It returns
+// when the modem has at most one packet left to send.
 func (m *modem) transmit(ctx context.Context, to *link, level fusion.Precedence, packet []byte) error {
 	m.mu.Lock()
 	remaining := time.Until(m.pause[to.call].until)
-	if !fusion.Flash.Above(level) {
+	if isUrgent(level) {
 		remaining = time.Until(m.urgentPause[to.call].until)
 	}
 	m.mu.Unlock()
-	if remaining > 0 && !m.wait(ctx, remaining, func() bool { return m.linkedWith == to.call }) && ctx.Err() != nil {
-		return transports.ErrNotSent
+	if remaining > 0 { // sit out the pause after an unanswered call, unless the link comes up meanwhile
+		linked := m.wait(ctx, remaining, func() bool { return m.linkedWith == to.call })
+		if !linked && ctx.Err() != nil {
+			return transports.ErrNotSent
+		}
 	}
 	if err := m.radio.gate.enter(ctx, level); err != nil {
 		return err
@@ -300,12 +310,12 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 	switch linked {
 	case to.call: // it has called us
 		return nil
-	case callSign{}:
+	case callSign{}: // still no link
 		if ctx.Err() != nil {
 			m.radio.air.end()
 			return transports.ErrNotSent
 		}
-	default:
+	default: // another station has called us
 		return transports.ErrNotSent
 	}
 	m.radio.counters.Calls.Add(1)
@@ -314,7 +324,11 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 		return err
 	}
 	connected := false
-	if m.wait(ctx, callLimit, func() bool { connected = m.linkedWith == to.call; return connected || !m.calling }); connected {
+	m.wait(ctx, callLimit, func() bool {
+		connected = m.linkedWith == to.call
+		return connected || !m.calling
+	})
+	if connected {
 		return nil
 	}
 	if !errors.Is(context.Cause(ctx), errPreempted) { // if it was cancelled, the station may be there
@@ -328,9 +342,9 @@ func (m *modem) call(ctx context.Context, to *link, level fusion.Precedence) err
 func (m *modem) unanswered(to *link, level fusion.Precedence) {
 	m.radio.counters.Unanswered.Add(1)
 	m.change(func() {
-		waitsLonger := m.radio.cfg.Call > to.station.Call
+		waitsLonger := m.radio.cfg.Call > to.station.Call // true at exactly one of the two stations
 		m.pause[to.call] = m.pause[to.call].longer(maxBackoff, waitsLonger)
-		if !fusion.Flash.Above(level) {
+		if isUrgent(level) {
 			m.urgentPause[to.call] = m.urgentPause[to.call].longer(maxBackoff, waitsLonger)
 		}
 	})
@@ -379,14 +393,15 @@ func (m *modem) hangUpWhenIdle(ctx context.Context) {
 			return
 		case <-changed:
 			continue
-		case <-m.radio.air.emergency():
+		case <-m.radio.air.emergency(): // an emergency call needs the frequency
 			_ = m.sendCommand("ABORT")
 			m.radio.air.end()
 			continue
 		case <-ticker.C:
 		}
 		m.mu.Lock()
-		linked, idle := m.linkedWith != callSign{}, m.unsent == 0 && time.Since(m.lastTraffic) >= m.radio.cfg.Idle
+		linked := m.linkedWith != callSign{}
+		idle := m.unsent == 0 && time.Since(m.lastTraffic) >= m.radio.cfg.Idle
 		m.mu.Unlock()
 		if linked && (idle || m.radio.air.linkMustYield()) {
 			_ = m.sendCommand("DISCONNECT") // if the modem is gone, reading from it fails

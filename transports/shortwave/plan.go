@@ -37,6 +37,7 @@ func (t *Tuner) At(now time.Time) (Slot, time.Duration) {
 	if next < 0 {
 		return plan[len(plan)-1], plan[0].From + 24*time.Hour - sinceMidnight
 	}
+	// Before the day's first slot, yesterday's last one still applies.
 	return plan[(next+len(plan)-1)%len(plan)], plan[next].From - sinceMidnight
 }
 
@@ -67,10 +68,15 @@ func (r *Radio) followPlan(ctx context.Context) {
 			err := t.tune(ctx, slot)
 			r.gate.leave()
 			fault := ""
-			if tuned = slot; err != nil {
-				fault, remaining, tuned = fmt.Sprintf("not on %d Hz: %v", slot.Frequency, err), retryTuneAfter, Slot{}
+			tuned = slot
+			if err != nil {
+				fault = fmt.Sprintf("not on %d Hz: %v", slot.Frequency, err)
+				tuned = Slot{}
+				remaining = retryTuneAfter
 			}
-			if old := r.untuned.Swap(&fault); err != nil && (old == nil || *old == "") {
+			oldFault := r.untuned.Swap(&fault)
+			hadFault := oldFault != nil && *oldFault != ""
+			if err != nil && !hadFault {
 				r.cfg.Log.Warn("the radio is not on its frequency", "radio", r.cfg.Name, "frequency", slot.Frequency, "error", err)
 			}
 		}

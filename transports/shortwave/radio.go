@@ -18,6 +18,9 @@ import (
 	"github.com/guantong-net/guantong/transports/serial/ptt"
 )
 
+// There are two kinds of modem. A KISS modem just transmits each packet. An ARQ modem (one "with a link
+// state") first calls the other station, repeats lost data itself, and has a second port for commands.
+
 // Station is a site or a field terminal with a radio.
 type Station struct {
 	Site fusion.Site
@@ -34,22 +37,24 @@ type Config struct {
 	Open func(context.Context) (serial.Port, error)
 	// Commands opens the command port of a modem with a link state; nil for a KISS modem.
 	Commands func(context.Context) (serial.Port, error)
-	Rate     int64         // bit/s on the air
-	Delay    time.Duration // until a packet, or an answer with a link state, is complete; 0: 1 s or 4 s
-	Keying   time.Duration // time that the transmitter needs before each packet; 0: 300 ms
-	Packet   int           // largest packet in octets; 0: 132
-	Lowest   fusion.Precedence
+	Rate     int64             // bit/s on the air
+	Delay    time.Duration     // until a packet (KISS) or its answer (ARQ) is complete; 0: 1 s (KISS), 4 s (ARQ)
+	Keying   time.Duration     // time that the transmitter needs before each packet; 0: 300 ms
+	Packet   int               // largest packet in octets; 0: 132
+	Lowest   fusion.Precedence // the least urgent level that is sent
 	// Guard returns the command of a process that releases the transmitter through the rigctld at address if
 	// this process dies (ptt.Command); nil for none.
 	Guard func(address string) ([]string, error)
 	Tuner *Tuner // tunes the radio; nil if people do
-	// Nets coordinates data and speech if people talk on the same frequency. Net is its name there. nil if
-	// nobody does.
+	// Nets coordinates data and speech if people talk on the same frequency. It is nil if nobody does. Net is
+	// the name of this frequency's radio net.
 	Nets *radio.Nets
 	Net  string
 	Idle time.Duration // a link without traffic for so long is closed; 0: 30 s
 	Log  *slog.Logger
 }
+
+func (c Config) isARQ() bool { return c.Commands != nil }
 
 // Check returns an error if the configuration can't work.
 func (c Config) Check() error {
@@ -98,8 +103,8 @@ type Counters struct {
 type Radio struct {
 	cfg      Config
 	self     callSign
-	gate     gate
-	air      airtime
+	gate     gate    // gives the transmitter to one sender at a time
+	air      airtime // shares the frequency with speech
 	key      *ptt.Key
 	counters Counters
 	fault    atomic.Pointer[string] // why the modem doesn't work; empty if it does
@@ -116,7 +121,8 @@ func New(cfg Config) *Radio {
 	cfg.Keying = cmp.Or(cfg.Keying, 300*time.Millisecond)
 	cfg.Idle = cmp.Or(cfg.Idle, 30*time.Second)
 	if cfg.Delay == 0 {
-		if cfg.Delay = time.Second; cfg.Commands != nil {
+		cfg.Delay = time.Second
+		if cfg.isARQ() {
 			cfg.Delay = 4 * time.Second
 		}
 	}
@@ -169,10 +175,10 @@ func (r *Radio) packetTime(octets int) time.Duration {
 	return r.cfg.Keying + time.Duration(octets+headSize+frameOverhead)*8*time.Second/time.Duration(r.cfg.Rate)
 }
 
-// profile describes a link. The rate is what remains for packets.
+// profile describes a link. With a KISS modem, the rate is what remains after keying and headers.
 func (r *Radio) profile() transports.Profile {
 	p := transports.Profile{Name: bearerName, Rate: r.cfg.Rate, Delay: r.cfg.Delay, Frame: r.cfg.Packet, Lowest: r.cfg.Lowest}
-	if r.cfg.Commands == nil {
+	if !r.cfg.isARQ() {
 		p.Rate = max(int64(float64(8*r.cfg.Packet)/r.packetTime(r.cfg.Packet).Seconds()), 1)
 		p.HalfDuplex = true
 	}
@@ -182,7 +188,7 @@ func (r *Radio) profile() transports.Profile {
 // Run implements transports.Gateway.
 func (r *Radio) Run(ctx context.Context) error {
 	use := r.useKISS
-	if r.cfg.Commands != nil {
+	if r.cfg.isARQ() {
 		use = r.useModem
 	}
 	var running sync.WaitGroup

@@ -19,19 +19,19 @@ type Settings struct {
 	Name     string        `yaml:"name"`
 	Port     string        `yaml:"port"`
 	Baud     int           `yaml:"baud"`
-	Commands string        `yaml:"commands"`
-	Call     string        `yaml:"call"`
+	Commands string        `yaml:"commands"` // the modem's command port, if it has one
+	Call     string        `yaml:"call"`     // our call sign
 	Rate     int64         `yaml:"rate"`
 	Delay    time.Duration `yaml:"delay"`
 	Keying   time.Duration `yaml:"keying"`
 	Packet   int           `yaml:"packet"`
-	Lowest   string        `yaml:"lowest"`
-	Rig      string        `yaml:"rig"`
-	Keys     bool          `yaml:"keys"`
+	Lowest   string        `yaml:"lowest"` // the least urgent precedence that is sent
+	Rig      string        `yaml:"rig"`    // host:port of rigctld, which controls the transceiver
+	Keys     bool          `yaml:"keys"`   // this program switches the transmitter on, through rigctld
 	Plan     []Hour        `yaml:"plan"`
 }
 
-// Hour is a Slot in a configuration file.
+// Hour is a line of the frequency plan: the frequency that is used from a time of day on.
 type Hour struct {
 	From      string `yaml:"from"` // 07:00
 	Frequency uint64 `yaml:"frequency"`
@@ -44,7 +44,8 @@ func (s Settings) Config(stations []Station, zone *time.Location) (Config, error
 	port := serial.Config{Address: s.Port, Baud: s.Baud}
 	c := Config{Name: s.Name, Port: s.Port, Call: s.Call, Stations: stations, Rate: s.Rate, Delay: s.Delay, Keying: s.Keying, Packet: s.Packet, Guard: ptt.Command,
 		Open: func(ctx context.Context) (serial.Port, error) { return serial.Open(ctx, port) }}
-	errs := []error{port.Check(), c.Lowest.UnmarshalText([]byte(cmp.Or(s.Lowest, fusion.Priority.String()))), c.Check()}
+	lowestErr := c.Lowest.UnmarshalText([]byte(cmp.Or(s.Lowest, fusion.Priority.String())))
+	errs := []error{port.Check(), lowestErr, c.Check()}
 	if s.Commands != "" {
 		commands := serial.Config{Address: s.Commands, Baud: s.Baud}
 		errs = append(errs, commands.Check())
@@ -70,7 +71,9 @@ func (s Settings) Config(stations []Station, zone *time.Location) (Config, error
 		if err != nil || h.Frequency < 100_000 || h.Frequency > 500_000_000 {
 			errs = append(errs, fmt.Errorf("plan: from %q is not 07:00, or %d Hz is no frequency", h.From, h.Frequency))
 		}
-		c.Tuner.Plan = append(c.Tuner.Plan, Slot{From: time.Duration(at.Hour())*time.Hour + time.Duration(at.Minute())*time.Minute, Frequency: h.Frequency, Mode: h.Mode, Passband: h.Passband})
+		sinceMidnight := time.Duration(at.Hour())*time.Hour + time.Duration(at.Minute())*time.Minute
+		c.Tuner.Plan = append(c.Tuner.Plan,
+			Slot{From: sinceMidnight, Frequency: h.Frequency, Mode: h.Mode, Passband: h.Passband})
 	}
 	return c, errors.Join(errs...)
 }

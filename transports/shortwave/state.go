@@ -12,7 +12,7 @@ const barsUnknown = -1
 // State implements transports.Gateway.
 func (r *Radio) State() transports.GatewayState {
 	kind := "KISS"
-	if r.cfg.Commands != nil {
+	if r.cfg.isARQ() {
 		kind = "ARQ"
 	}
 	st := transports.GatewayState{
@@ -21,11 +21,12 @@ func (r *Radio) State() transports.GatewayState {
 	if at := r.since.Load(); at > 0 {
 		st.Since = time.UnixMilli(at)
 	}
-	if st.Up = st.Why == ""; !st.Up {
+	st.Up = st.Why == ""
+	if !st.Up {
 		st.Fault = transports.FaultUnplugged
 	}
-	if t := r.untuned.Load(); st.Up && t != nil && *t != "" {
-		st.Fault, st.Why = transports.FaultTransmitter, *t
+	if tuningFault := r.untuned.Load(); st.Up && tuningFault != nil && *tuningFault != "" {
+		st.Fault, st.Why = transports.FaultTransmitter, *tuningFault
 	}
 	if why := r.key.Fault(); st.Up && why != "" {
 		st.Fault, st.Why = transports.FaultTransmitter, why

@@ -40,7 +40,7 @@ func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 		switch {
 		case from == r.self && ok:
 			r.counters.Echoes.Add(1)
-		case !ok || l == nil || to != r.self:
+		case !ok || l == nil || to != r.self: // another kind of frame, an unlisted sender, or not for us
 			r.counters.Strange.Add(1)
 		default:
 			r.counters.Received.Add(1)
@@ -51,6 +51,7 @@ func (r *Radio) useKISS(ctx context.Context, p serial.Port) error {
 
 // transmit passes a packet to the modem after the previous one was sent, and returns when this one was sent.
 func (r *Radio) transmit(ctx context.Context, p serial.Port, to *link, level fusion.Precedence, packet []byte) error {
+	// Wait first for our other senders (gate), then for people who talk on the same frequency (air).
 	if err := r.gate.enter(ctx, level); err != nil {
 		return err
 	}
@@ -65,6 +66,7 @@ func (r *Radio) transmit(ctx context.Context, p serial.Port, to *link, level fus
 		return fmt.Errorf("write to the modem: %w", err)
 	}
 	r.counters.Sent.Add(1)
+	// The modem doesn't report when it has finished, so wait as long as the packet takes on the air.
 	select {
 	case <-time.After(r.packetTime(len(packet))):
 	case <-to.Done():

@@ -31,8 +31,8 @@ type airtime struct {
 	mu          sync.Mutex
 	turn        *radio.Turn // nil if it isn't data's turn
 	since       time.Time
-	last        int // number of the last packet; the turn ends if no other one follows
-	busyReports int // number of the modem's reports about the frequency
+	lastPacket  int // number of the last packet; the turn ends if no other one follows
+	busyReports int // counts calls of busy, so that its timer can tell whether a newer report has come
 }
 
 // begin waits until a packet may be sent. It returns ErrNotSent if ctx ends first.
@@ -41,7 +41,7 @@ func (a *airtime) begin(ctx context.Context, level fusion.Precedence) error {
 		return nil
 	}
 	a.mu.Lock()
-	a.last++
+	a.lastPacket++
 	keepTurn := a.turn != nil && !a.mustYield(maxPacketTurn)
 	if !keepTurn {
 		a.release()
@@ -50,13 +50,13 @@ func (a *airtime) begin(ctx context.Context, level fusion.Precedence) error {
 	if keepTurn {
 		return nil
 	}
-	turn, err := a.nets.Turn(ctx, a.net, !fusion.Flash.Above(level))
+	turn, err := a.nets.Turn(ctx, a.net, isUrgent(level))
 	if err != nil {
 		return transports.ErrNotSent
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.turn != turn { // otherwise another station has called meanwhile
+	if a.turn != turn { // if another station has called us meanwhile, linked has stored this same turn
 		a.release()
 	}
 	a.turn, a.since = turn, time.Now()
@@ -82,7 +82,8 @@ func (a *airtime) busy(on bool) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.busyReports++; on {
+	a.busyReports++
+	if on {
 		a.nets.Busy(a.net, true)
 		return
 	}
@@ -134,11 +135,11 @@ func (a *airtime) endUnlessMore() {
 	if a.turn == nil {
 		return
 	}
-	last := a.last
+	last := a.lastPacket
 	time.AfterFunc(turnLinger, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.last == last {
+		if a.lastPacket == last {
 			a.release()
 		}
 	})

@@ -22,7 +22,7 @@ const (
 	heartbeatEvery   = time.Second
 	heartbeatTimeout = 5 * time.Second  // after this long without a message, the server counts as hung
 	restartAfter     = 10 * time.Second // until a second process that has ended is started again
-	releaseFor       = time.Minute      // how long it tries to release; by then a restarted server does it
+	releaseFor       = time.Minute      // how long releasing is retried; later, the restarted server releases
 )
 
 // Messages to the second process.
@@ -143,7 +143,8 @@ func Stand(in io.Reader, unkey func(context.Context) error) error {
 			return nil
 		case <-time.After(heartbeatTimeout):
 			if on {
-				on = retryRelease(unkey) != nil
+				err := retryRelease(unkey)
+				on = err != nil // after a failure, try again at the next time-out
 			}
 		}
 	}

@@ -20,8 +20,8 @@ const (
 // ErrAway means that there is no connection to the radio.
 var ErrAway = errors.New("the radio is not there")
 
-// Key is the key of one transmitter. It is safe for concurrent use. Its methods take a second or two if the
-// transmitter doesn't answer.
+// Key is the push-to-talk switch of one transmitter. It is safe for concurrent use. Its methods take a second
+// or two if the transmitter doesn't answer.
 type Key struct {
 	idleLimit  time.Duration
 	epoch      time.Time
@@ -33,13 +33,19 @@ type Key struct {
 	maybeOn      bool        // it may be on without a confirmation, and has to be released
 	idleReleased atomic.Bool // Watch has released it before the speaker called Release
 
-	guardArmed   atomic.Bool // the transmitter may be on; for Guard
+	guardArmed   atomic.Bool // the transmitter may be on, so a second process releases it if this one dies
 	armedChanged chan struct{}
 
 	faultMu sync.Mutex
 	fault   string
 	stuck   bool // the fault is over when the transmitter is released
 }
+
+// Values of Key.stuck.
+const (
+	clearedByRelease = true
+	keptAfterRelease = false
+)
 
 // New returns the key of a transmitter that may already be on. Watch releases it if there is no Press or
 // Alive within idleLimit.
@@ -89,10 +95,10 @@ func (k *Key) Press() error {
 	err := k.setPTT(ctx, true)
 	if err == nil {
 		k.on, k.maybeOn = true, false
-		k.setFault("", false)
+		k.clearFault()
 		return nil
 	}
-	k.maybeOn = k.maybeOn || !isUnsupported(err)
+	k.maybeOn = k.maybeOn || !isUnsupported(err) // a failed command may have keyed it all the same
 	k.notifyGuard(k.on || k.maybeOn)
 	k.setFault("the transmitter does not come on: "+err.Error(), k.maybeOn)
 	return err
@@ -129,10 +135,10 @@ func (k *Key) unkey() {
 		k.faultMu.Unlock()
 	case isUnsupported(err) && !k.on:
 		k.maybeOn = false
-		k.setFault("the transmitter cannot be keyed: "+err.Error(), false)
+		k.setFault("the transmitter cannot be keyed: "+err.Error(), keptAfterRelease)
 	default:
 		k.maybeOn = true
-		k.setFault("the transmitter may still be on: "+err.Error(), true)
+		k.setFault("the transmitter may still be on: "+err.Error(), clearedByRelease)
 	}
 }
 
@@ -148,19 +154,23 @@ func (k *Key) Alive() {
 func (k *Key) Watch(ctx context.Context) {
 	for range jobs.Every(ctx, retryEvery) {
 		k.mu.Lock()
-		if idle := time.Since(k.epoch) - time.Duration(k.lastActive.Load()); k.on && !k.maybeOn && idle > k.idleLimit {
+		idle := time.Since(k.epoch) - time.Duration(k.lastActive.Load())
+		if k.on && !k.maybeOn && idle > k.idleLimit {
 			k.idleReleased.Store(true)
-			k.maybeOn = true
+			k.maybeOn = true // so it is released below, and in each round until that works
 		}
 		if k.setPTT != nil && k.maybeOn {
 			k.unkey()
 			if !k.maybeOn && k.idleReleased.Load() {
-				k.setFault(fmt.Sprintf("the transmitter was let go: nothing came to send for %s", k.idleLimit), false)
+				k.setFault(fmt.Sprintf("the transmitter was let go: nothing came to send for %s", k.idleLimit),
+					keptAfterRelease)
 			}
 		}
 		k.mu.Unlock()
 	}
 }
+
+func (k *Key) clearFault() { k.setFault("", false) }
 
 func (k *Key) setFault(fault string, stuck bool) {
 	k.faultMu.Lock()

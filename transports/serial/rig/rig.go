@@ -90,7 +90,8 @@ func (r *Rig) Transmit(ctx context.Context, on bool) error {
 		_, err := r.do(ctx, "set_ptt", transmitData)
 		var refused Refusal
 		// Fall back to the microphone only if the radio refuses the data input.
-		if !errors.As(err, &refused) || !refused.Never() && refused != rejected {
+		dataInputRefused := errors.As(err, &refused) && (refused.Never() || refused == rejected)
+		if !dataInputRefused {
 			return err
 		}
 		r.microphoneOnly.Store(refused.Never())
@@ -219,7 +220,9 @@ func (r *Rig) exchange(ctx context.Context, command, value string) (lines []stri
 		r.reader = bufio.NewReaderSize(r.conn, maxLine)
 	}
 	defer func() {
-		if refused := Refusal(0); err != nil && !errors.As(err, &refused) {
+		// Only a refusal is a complete answer. After any other error the connection can't be used again.
+		var refused Refusal
+		if err != nil && !errors.As(err, &refused) {
 			err = errors.Join(err, r.drop())
 		}
 	}()
