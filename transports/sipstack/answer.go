@@ -12,11 +12,12 @@ import (
 func parseChallenges(header string) (list []digest.Challenge) {
 	list = append(list, digest.Challenge{})
 	ok := digestParams(header, func(name, value string) {
+		// A further challenge shows up as a name with its scheme in front, such as "digest realm".
 		if scheme, first, startsChallenge := strings.Cut(name, " "); startsChallenge {
 			name = strings.TrimSpace(first)
 			list = append(list, digest.Challenge{})
 			if scheme != "digest" {
-				list[len(list)-1].Algorithm = scheme // no scheme but Digest can be answered
+				list[len(list)-1].Algorithm = scheme // an unknown algorithm, so the challenge is skipped
 			}
 		}
 		c := &list[len(list)-1]

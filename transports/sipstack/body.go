@@ -25,7 +25,10 @@ type Kind func(media string, text []byte) bool
 
 // SDP is the Kind of a session description.
 func SDP(media string, text []byte) bool {
-	return media == "application/sdp" || media == "" && bytes.HasPrefix(bytes.TrimSpace(text), []byte("v=0"))
+	if media == "" {
+		return bytes.HasPrefix(bytes.TrimSpace(text), []byte("v=0"))
+	}
+	return media == "application/sdp"
 }
 
 // Body returns the body of a message, or the part of it that is of the wanted kind, or nil if there is no

@@ -31,7 +31,7 @@ func (b *Bucket) Take(now time.Time, n float64, r Rate) bool {
 // holds refills the bucket, and reports whether it then has n tokens.
 func (b *Bucket) holds(now time.Time, n float64, r Rate) bool {
 	if r == (Rate{}) {
-		b.tokens = n
+		b.tokens = n // no limit: provide exactly what is about to be taken
 		return true
 	}
 	if b.last.IsZero() {

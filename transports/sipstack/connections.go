@@ -13,7 +13,7 @@ import (
 // Connections limits the open TCP and TLS connections of a server. A stranger's connection is closed if
 // nobody logs in over it.
 type Connections struct {
-	Guard    *Guard
+	Guard    *Guard        // tells known sources from strangers, and limits how much each may send
 	Most     int           // connections in all
 	Kept     int           // of those, how many are kept free for known addresses
 	Stranger int           // connections of one address until somebody has logged in over them
@@ -62,7 +62,8 @@ func (t *Connections) add(c net.Conn) *stream {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.open) >= limit || !reserved && t.strangers[s.src.Addr()] >= t.Stranger || !t.Guard.Welcome(s.src) {
+	tooManyFromAddress := !reserved && t.strangers[s.src.Addr()] >= t.Stranger
+	if len(t.open) >= limit || tooManyFromAddress || !t.Guard.Welcome(s.src) {
 		return nil
 	}
 	if t.open == nil {
@@ -88,7 +89,8 @@ func (t *Connections) Trust(src netip.AddrPort) {
 // uncountStranger stops counting a connection as a stranger's. It is called with mu held.
 func (t *Connections) uncountStranger(s *stream) {
 	a := s.src.Addr()
-	if t.strangers[a]--; t.strangers[a] <= 0 {
+	t.strangers[a]--
+	if t.strangers[a] <= 0 {
 		delete(t.strangers, a)
 	}
 }
@@ -121,7 +123,7 @@ type stream struct {
 	net.Conn
 	owner   *Connections
 	src     netip.AddrPort
-	trusted bool // guarded by all.mu
+	trusted bool // guarded by owner.mu
 	once    sync.Once
 	closed  chan struct{}
 }

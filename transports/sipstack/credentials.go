@@ -25,7 +25,8 @@ type Secret struct{ MD5, SHA256 string }
 // credentials that they asked for themselves. It reports false if there is no readable digest.
 func CredentialsFor(req *sip.Request, realm string) (c Credentials, ok bool) {
 	for _, one := range allCredentials(req) {
-		if !ok || one.Realm == realm && c.Realm != realm {
+		firstForRealm := one.Realm == realm && c.Realm != realm
+		if !ok || firstForRealm {
 			c, ok = one, true
 		}
 	}
@@ -79,7 +80,8 @@ func (c Credentials) Prove(s Secret, method sip.RequestMethod) bool {
 	default: // the "-sess" variants would save nothing here
 		return false
 	}
-	if ha1 == "" || c.qop != "" && c.qop != "auth" {
+	qopSupported := c.qop == "" || c.qop == "auth"
+	if ha1 == "" || !qopSupported {
 		return false
 	}
 	ha2 := hash(string(method) + ":" + c.URI)

@@ -30,13 +30,13 @@ type Guard struct {
 	known     map[netip.AddrPort]*usage
 	overflow  usage              // shared by the known sources that found no room in known
 	hosts     map[netip.Addr]int // addresses that are known at every port, each with its number of holds
-	peers     []netip.Prefix
+	peers     []netip.Prefix     // addresses that are known without a login
 }
 
 // usage is what a known source has used. The entry with port 0 stands for all ports of an address.
 type usage struct {
 	messages, octets Bucket
-	held             int // calls of Hold that weren't released yet
+	held             int // calls of Hold, which makes a source known, that weren't released yet
 }
 
 // Verdict is a guard's decision about a message.
@@ -65,6 +65,7 @@ func (g *Guard) Admit(src netip.AddrPort, octets int) Verdict {
 	defer g.mu.Unlock()
 	if key, known := g.key(src); known {
 		used := g.usage(key)
+		// Charge both buckets or neither: holds only checks, and its token is taken once Take has succeeded.
 		if !used.messages.holds(now, 1, l.Known) || !used.octets.Take(now, float64(octets), l.Octets) {
 			return Drop
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 )
 
+// A known source has rate limits of its own. All others are strangers, who also share one common limit.
+
 // Expect sets the addresses of peers that are known without a login.
 func (g *Guard) Expect(peers []netip.Prefix) {
 	g.mu.Lock()
@@ -17,12 +19,12 @@ func (g *Guard) Hold(src netip.AddrPort) {
 	src = Canonical(src)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	f := g.known[src]
-	if f == nil { // not limited by Sources: the server has accepted this source
-		f = &usage{}
-		g.known[src] = f
+	used := g.known[src]
+	if used == nil { // not limited by Sources: the server has accepted this source
+		used = &usage{}
+		g.known[src] = used
 	}
-	f.held++
+	used.held++
 }
 
 // Release undoes one Hold.
@@ -30,8 +32,9 @@ func (g *Guard) Release(src netip.AddrPort) {
 	src = Canonical(src)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if f := g.known[src]; f != nil {
-		if f.held--; f.held <= 0 {
+	if used := g.known[src]; used != nil {
+		used.held--
+		if used.held <= 0 {
 			delete(g.known, src)
 		}
 	}
@@ -48,7 +51,8 @@ func (g *Guard) HoldHost(a netip.Addr) {
 func (g *Guard) ReleaseHost(a netip.Addr) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.hosts[a]--; g.hosts[a] <= 0 {
+	g.hosts[a]--
+	if g.hosts[a] <= 0 {
 		delete(g.hosts, a)
 	}
 }
@@ -67,9 +71,11 @@ func (g *Guard) Welcome(src netip.AddrPort) bool {
 }
 
 // key returns the source that a message is charged to. Devices behind one NAT have different ports, so each
-// port counts alone; a peer counts as a whole.
+// port counts alone; a peer given to Expect counts as a whole, under port 0.
 func (g *Guard) key(src netip.AddrPort) (key netip.AddrPort, known bool) {
-	if f := g.known[src]; f != nil && f.held > 0 || g.hosts[src.Addr()] > 0 {
+	used := g.known[src]
+	portHeld := used != nil && used.held > 0
+	if portHeld || g.hosts[src.Addr()] > 0 {
 		return src, true
 	}
 	return netip.AddrPortFrom(src.Addr(), 0), within(g.peers, src.Addr())

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// bodyLength finds the body's length in a message's headers.
+// bodyLength finds the body's length in a message's headers: "Content-Length: 120" or "l: 120".
 var bodyLength = regexp.MustCompile(`(?i)\r\n(?:Content-Length|l)[ \t]*:[ \t]*([0-9]{1,5})`)
 
 // fixContentLength corrects the Content-Length of a datagram of n octets and returns the datagram's new length.
@@ -20,26 +20,29 @@ func fixContentLength(b []byte, n int) int {
 	if at == nil {
 		return n
 	}
+	digitsStart, digitsEnd := at[2], at[3]
 	body := b[end+4 : n]
-	stated, err := strconv.Atoi(string(b[at[2]:at[3]])) // at[2:4] are the bounds of the digits
-	// Leave the header alone unless more of the body, and not just padding, follows the stated length.
-	if err != nil || stated >= len(body) || len(bytes.Trim(body[stated:], "\r\n\t \x00")) == 0 ||
-		!miscounted(b[:end], body, stated) {
+	stated, err := strconv.Atoi(string(b[digitsStart:digitsEnd]))
+	if err != nil || stated >= len(body) {
+		return n
+	}
+	onlyPaddingFollows := len(bytes.Trim(body[stated:], "\r\n\t \x00")) == 0
+	if onlyPaddingFollows || !miscounted(b[:end], body, stated) {
 		return n
 	}
 	actual := strconv.Itoa(len(body))
-	extraDigits := len(actual) - (at[3] - at[2])
+	extraDigits := len(actual) - (digitsEnd - digitsStart)
 	if n+extraDigits > len(b) {
 		return n
 	}
-	copy(b[at[3]+extraDigits:n+extraDigits], b[at[3]:n])
-	copy(b[at[2]:], actual)
+	copy(b[digitsEnd+extraDigits:n+extraDigits], b[digitsEnd:n])
+	copy(b[digitsStart:], actual)
 	return n + extraDigits
 }
 
-// miscounted reports whether the octets after the stated length belong to the body. In cameras' MANSCDP
-// documents they always do. In other messages there may be something else, so there may be only as many as
-// the miscounted characters explain.
+// miscounted reports whether the octets after the stated length belong to the body. In MANSCDP documents (the
+// XML of GB/T 28181 cameras) they always do. In other messages they do only if counting characters instead of
+// octets can explain the surplus.
 func miscounted(headers, body []byte, stated int) bool {
 	nonASCII := 0
 	for _, c := range body {

@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	uriStart   = regexp.MustCompile(`(?i)<(?:sips?|tel):`)
-	quotedPair = regexp.MustCompile(`\\(.?)`)
+	uriStart   = regexp.MustCompile(`(?i)<(?:sips?|tel):`) // <sip:, <sips: or <tel:
+	quotedPair = regexp.MustCompile(`\\(.?)`)              // a backslash and the character that it escapes
 )
 
 // blankName replaces the display name of an address by spaces, so that offsets in the value stay valid. It
@@ -89,5 +89,6 @@ func wholeRunes(s string) string {
 	return s
 }
 
-// threeOctets is true for Chinese characters. GBK rarely looks like them in UTF-8.
+// threeOctets is true for Chinese characters in UTF-8. GBK text that is read as UTF-8 rarely yields such a
+// character, so finding one suggests that the text really is UTF-8.
 func threeOctets(r rune) bool { return utf8.RuneLen(r) == 3 }

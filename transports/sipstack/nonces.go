@@ -26,7 +26,7 @@ type Nonces struct {
 	serial      uint16
 	used        map[string]*nonceUse
 	order       []string  // used nonces, the first used first
-	staleBefore time.Time // the use of an older nonce was forgotten
+	staleBefore time.Time // nonces made before this are stale, because their uses may have been forgotten
 }
 
 type nonceUse struct {
@@ -38,7 +38,7 @@ type nonceUse struct {
 // State says whether a nonce can be accepted.
 type State int
 
-// The states.
+// The states, from worst to best.
 const (
 	Forged State = iota // missing, not ours, or made for another address
 	Stale               // too old, or already used
@@ -133,7 +133,9 @@ func (u *nonceUse) take(nc uint32) State {
 	case nc > u.highest:
 		u.seen = u.seen<<min(nc-u.highest, 64) | 1
 		u.highest = nc
-	case u.highest-nc >= 64 || u.seen>>(u.highest-nc)&1 == 1:
+	case u.highest-nc >= 64: // too far back for seen to tell
+		return Stale
+	case (u.seen>>(u.highest-nc))&1 == 1: // already used
 		return Stale
 	default:
 		u.seen |= 1 << (u.highest - nc)
@@ -157,7 +159,7 @@ func (n *Nonces) forget() {
 func (n *Nonces) Expire(now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	// The clock was set back: nobody could log in until it gets there again.
+	// After the clock was set back, every new nonce would be stale until it reaches staleBefore again.
 	if n.staleBefore.After(now.Add(time.Minute)) {
 		n.staleBefore = now
 	}

@@ -33,7 +33,8 @@ func nextParam(s string) (name, value, rest string, ok bool) {
 	if !ok {
 		return "", "", "", false
 	}
-	name, s = strings.TrimSpace(name[strings.LastIndexByte(name, ',')+1:]), strings.TrimLeft(s, " \t")
+	name = strings.TrimSpace(name[strings.LastIndexByte(name, ',')+1:]) // skips words without a value
+	s = strings.TrimLeft(s, " \t")
 	if !strings.HasPrefix(s, `"`) {
 		i := strings.IndexAny(s, ", \t")
 		if i < 0 {
@@ -47,7 +48,8 @@ func nextParam(s string) (name, value, rest string, ok bool) {
 		case '"':
 			return name, b.String(), s[i+1:], true
 		case '\\':
-			if i++; i == len(s) {
+			i++
+			if i == len(s) {
 				return "", "", "", false
 			}
 		}

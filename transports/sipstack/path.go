@@ -30,8 +30,8 @@ func Back(req *sip.Request, src netip.AddrPort) netip.AddrPort {
 		return src
 	}
 	host, err := netip.ParseAddr(strings.Trim(via.Host, "[]"))
-	// Via names another address, so the sender is behind a NAT; or its port is invalid.
-	if err == nil && host.Unmap() != src.Addr().Unmap().WithZone("") || via.Port < 0 || via.Port > 65535 {
+	behindNAT := err == nil && host.Unmap() != src.Addr().Unmap().WithZone("")
+	if behindNAT || via.Port < 0 || via.Port > 65535 {
 		return src
 	}
 	port := cmp.Or(uint16(via.Port), uint16(sip.DefaultUdpPort))
@@ -65,6 +65,7 @@ func Receive(req *sip.Request, tx sip.ServerTransaction, malformed *atomic.Uint6
 	return toSender(req, tx), true
 }
 
+// toSender sends the answers to a UDP request without rport to the address that Back gives.
 func toSender(req *sip.Request, tx sip.ServerTransaction) sip.ServerTransaction {
 	src := Source(req)
 	if !src.IsValid() || sip.IsReliable(req.Transport()) || req.Via() == nil || req.Via().Params.Has("rport") {

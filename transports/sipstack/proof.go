@@ -11,8 +11,8 @@ import (
 	"github.com/icholy/digest"
 )
 
-// Proof answers a peer's challenges with our user and password. An exchange may ask for credentials, and each
-// proxy on the way for others. A copy of a Proof that hasn't answered yet can be used for the next request.
+// Proof answers a peer's challenges with our user and password. The exchange and each proxy on the way may
+// send their own challenge. An unused Proof can be copied, to get a fresh one for each request.
 type Proof struct {
 	User, Password string
 
@@ -47,8 +47,11 @@ func (p Proof) Send(build func() *sip.Request, send func(*sip.Request) (*sip.Res
 		req := build()
 		p.Add(req)
 		res, err := send(req)
-		if err != nil || !Challenged(res) || p.Take(res) != nil {
+		if err != nil || !Challenged(res) {
 			return res, err
+		}
+		if p.Take(res) != nil {
+			return res, nil // the challenge can't be met, so it is the final answer
 		}
 	}
 }
@@ -109,7 +112,8 @@ func (p *Proof) remember(header string, c digest.Challenge) error {
 		if a.header != header || a.chal.Realm != c.Realm {
 			continue
 		}
-		if a.renewed || a.count == 1 && !c.Stale {
+		freshNonceRefused := a.count == 1 && !c.Stale
+		if a.renewed || freshNonceRefused {
 			return ErrRefused
 		}
 		*a = realmChallenge{header: header, chal: c, renewed: true}

@@ -25,5 +25,7 @@ func (r Registration) Overtaken(last Registration) bool {
 // Restarted reports whether the device has restarted since the last REGISTER: a running device keeps its
 // Call-ID and counts on (RFC 3261 §10.2.4).
 func (r Registration) Restarted(last Registration) bool {
-	return last.CallID != "" && (r.CallID != last.CallID || r.Seq < last.Seq && r.Nonce != last.Nonce)
+	registeredBefore := last.CallID != ""
+	countsAnew := r.Seq < last.Seq && r.Nonce != last.Nonce
+	return registeredBefore && (r.CallID != last.CallID || countsAnew)
 }

@@ -12,7 +12,7 @@ import (
 // Screen decides which datagrams reach the SIP stack. The stack stores each source that it reads from, so
 // strangers are answered here until they show that they receive what is sent to them.
 type Screen struct {
-	Guard  *Guard
+	Guard  *Guard      // tells known sources from strangers, and limits how much each may send
 	Parser *sip.Parser // its limit is the longest accepted message
 
 	// Stranger decides on a stranger's request, which is Complete: pass it on, answer it, or drop it.
@@ -64,9 +64,8 @@ func (s *Screen) filter(conn *net.UDPConn, b []byte, n int, src netip.AddrPort) 
 		return 0
 	}
 	n = fixContentLength(b, n)
-	if verdict == Stranger && !s.filterStranger(b[:n], src, func(text string, to netip.AddrPort) {
-		_, _ = conn.WriteToUDPAddrPort([]byte(text), to)
-	}) {
+	reply := func(text string, to netip.AddrPort) { _, _ = conn.WriteToUDPAddrPort([]byte(text), to) }
+	if verdict == Stranger && !s.filterStranger(b[:n], src, reply) {
 		return 0
 	}
 	return n
@@ -79,11 +78,11 @@ func (s *Screen) filterStranger(b []byte, src netip.AddrPort, write func(string,
 		s.Malformed.Add(1)
 		return false
 	}
-	req, ok := m.(*sip.Request)
-	if !ok && s.Response != nil {
+	req, isRequest := m.(*sip.Request)
+	if !isRequest && s.Response != nil {
 		return s.Response(m)
 	}
-	if !ok || !Complete(req) {
+	if !isRequest || !Complete(req) {
 		s.Malformed.Add(1)
 		return false
 	}

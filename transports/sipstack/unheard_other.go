@@ -4,5 +4,5 @@ package sipstack
 
 import "syscall"
 
-// endUnheard does nothing: the option exists on Linux only.
+// endUnheard does nothing: the time limit for unacknowledged data (TCP_USER_TIMEOUT) exists on Linux only.
 func endUnheard(syscall.RawConn) error { return nil }

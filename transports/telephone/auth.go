@@ -49,7 +49,7 @@ func (f *failures) failed(k failKey, now time.Time) {
 	e := f.byKey[k]
 	if e == nil {
 		if len(f.byKey) >= f.maxKeys {
-			for old := range f.byKey {
+			for old := range f.byKey { // evict an arbitrary entry
 				delete(f.byKey, old)
 				break
 			}
@@ -57,7 +57,8 @@ func (f *failures) failed(k failKey, now time.Time) {
 		e = &failure{}
 		f.byKey[k] = e
 	}
-	if e.count++; e.count >= f.blockAfter {
+	e.count++
+	if e.count >= f.blockAfter {
 		e.until = now.Add(min(time.Second<<min(e.count-f.blockAfter, 10), 5*time.Minute))
 	}
 }
@@ -89,7 +90,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 	src, now := sourceOf(req), s.now()
 	c, ok := sipstack.CredentialsFor(req, s.cfg.Realm)
 	if !ok {
-		s.respond(tx, s.challenge(req, src.Addr(), false))
+		s.respond(tx, s.challenge(req, src.Addr(), false)) // a first challenge, not marked stale
 		return Account{}, false
 	}
 	key := s.failKeyOf(src.Addr(), c.User)
@@ -121,7 +122,7 @@ func (s *Server) authenticate(req *sip.Request, tx sip.ServerTransaction) (Accou
 	}
 	if s.nonces.Use(c.Nonce, made, c.Count()) != sipstack.Good {
 		s.counters.AuthStale.Add(1)
-		s.respond(tx, s.challenge(req, src.Addr(), true))
+		s.respond(tx, s.challenge(req, src.Addr(), true)) // marked stale: the password was right
 		return Account{}, false
 	}
 	s.failures.passed(key)

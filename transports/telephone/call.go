@@ -25,12 +25,12 @@ type call struct {
 	id        fusion.ID
 	caller    switchboard.Caller
 	account   Account // the extension; zero for a trunk's call
-	login     string  // of account, see loginOf
+	login     string  // fingerprint of the account's user name and password
 	trunk     *trunk
 	media     *media
 	secure    bool // signalling runs over TLS
 	urgent    bool // an emergency call: it may use the capacity that is kept free
-	automatic bool // see switchboard.Target
+	automatic bool // no person makes the call, so it mustn't take a trunk's last line
 	adopted   bool // it was taken over from another node
 
 	invite      *sip.Request          // the INVITE that called us; nil for an outgoing call
@@ -41,10 +41,10 @@ type call struct {
 	finished    chan struct{}         // closed when the call is over and the far end has been told
 	acked       chan struct{}         // closed by the first ACK
 	ackOnce     sync.Once
-	lastSIP     atomic.Int64 // time of the last SIP message, as media.at gives it
+	lastSIP     atomic.Int64 // time of the last SIP message, in ns since media.epoch
 	pinging     atomic.Bool
 	missedPings atomic.Int32
-	lastReport  atomic.Int64  // time of our last RTCP report, as media.at gives it
+	lastReport  atomic.Int64  // time of our last RTCP report, in ns since media.epoch
 	muteStream  atomic.Bool   // a floor tone is playing, and the stream pauses for it
 	changing    atomic.Bool   // a re-INVITE or UPDATE is under way
 	lastAckSeq  atomic.Uint32 // CSeq of the last ACK
@@ -61,7 +61,7 @@ type call struct {
 	params           codec.Params // what the telephone is sent
 	format           codec.Params // what conversations send and get; stays when the telephone changes its codec
 	formatFixed      bool         // conversations rely on format already
-	early            bool
+	early            bool         // the far end of an outgoing call has said that it rings
 	held             bool
 	seat             talk.Seat
 	fullDuplex       bool
@@ -101,6 +101,8 @@ func (s *Server) newCall(acc Account, t *trunk) (*call, error) {
 	}, nil
 }
 
+func (c *call) isIncoming() bool { return c.invite != nil }
+
 // ID implements switchboard.Line.
 func (c *call) ID() fusion.ID { return c.id }
 
@@ -138,16 +140,16 @@ func (c *call) Begin(voice.Info) (int, bool) {
 		return 0, false
 	}
 	if c.player != nil && !c.player.overStream {
-		c.stopLocked()
+		c.stopClipLocked()
 	} else if c.player != nil {
 		c.player.next = switchboard.Silence // no prompt begins over speech
 	}
-	c.media.begin()
+	c.media.resetStream()
 	return 0, true
 }
 
 // End implements voice.Sink.
-func (c *call) End(voice.Info, int) { c.media.begin() }
+func (c *call) End(voice.Info, int) { c.media.resetStream() }
 
 // forward sends one packet of a stream. The payload is in buf, behind room for the header.
 func (c *call) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
@@ -158,7 +160,7 @@ func (c *call) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 
 // Ringing implements switchboard.Line.
 func (c *call) Ringing() {
-	if c.invite == nil {
+	if !c.isIncoming() {
 		return
 	}
 	c.server.background.Go(func() {
@@ -202,8 +204,15 @@ func (c *call) Sit(seat talk.Seat, fullDuplex bool) {
 
 // Hang implements switchboard.Line.
 func (c *call) Hang(cause switchboard.Cause) {
-	c.finish(cause, cause != switchboard.Moved)
+	tellFarEnd := cause != switchboard.Moved // a moved call goes on at another node
+	c.finish(cause, tellFarEnd)
 }
+
+// Values for finish's tellFarEnd.
+const (
+	andTellFarEnd = true
+	locallyOnly   = false
+)
 
 // finish ends the call. Calling it again does nothing.
 func (c *call) finish(cause switchboard.Cause, tellFarEnd bool) {
@@ -213,13 +222,14 @@ func (c *call) finish(cause switchboard.Cause, tellFarEnd bool) {
 		return
 	}
 	was, d, seat := c.state, c.dialog, c.seat
-	c.state, c.seat, c.answeredAnywhere = ended, nil, cause == switchboard.Elsewhere || was == up
-	c.stopLocked()
+	c.state, c.seat = ended, nil
+	c.answeredAnywhere = cause == switchboard.Elsewhere || was == up
+	c.stopClipLocked()
 	tr := c.transfer
 	c.mu.Unlock()
 	c.cancel()
-	if was == ringing && c.invite != nil {
-		c.trunk.turnedAway(c.caller, cause)
+	if was == ringing && c.isIncoming() {
+		c.trunk.turnedAway(c.caller, cause) // notes a missed call; the trunk may be nil
 	}
 	if seat != nil {
 		seat.Leave()
@@ -228,7 +238,7 @@ func (c *call) finish(cause switchboard.Cause, tellFarEnd bool) {
 	c.server.background.Go(func() {
 		// First the switchboard, since telling a dead far end takes time.
 		c.server.deps.Events.Ended(c, cause)
-		c.server.updateLamps(c.account.Unit)
+		c.server.updateLamps(c.account.Unit) // the busy lamps on colleagues' telephones
 		if tellFarEnd {
 			c.endAtFarEnd(was, d, cause, tr)
 		}
@@ -251,7 +261,7 @@ func (c *call) endAtFarEnd(was callState, d *dialog, cause switchboard.Cause, tr
 			tr.reportResult()
 		}
 		c.server.bye(d, cause)
-	case c.invite != nil:
+	case c.isIncoming():
 		code, reason := codeOf(cause)
 		c.server.respond(c.tx, c.response(d, code, reason))
 	}
@@ -261,7 +271,7 @@ func (s *Server) bye(d *dialog, cause switchboard.Cause) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	_, err := s.ask(ctx, d, func() *sip.Request {
-		req := s.inDialog(d, sip.BYE, 0)
+		req := s.inDialog(d, sip.BYE, nextCSeq)
 		if cause != switchboard.Normal {
 			code, _ := codeOf(cause)
 			req.AppendHeader(sip.NewHeader("Reason", `SIP;cause=`+strconv.Itoa(code)))

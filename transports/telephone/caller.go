@@ -53,7 +53,8 @@ func isAnonymous(user string) bool {
 }
 
 // assertedNumber returns the number that the exchange supplies for an anonymous caller (RFC 3325). We trust
-// it as much as any number from that exchange, which is known by its address.
+// it as much as any number from that exchange, which is known by its address. If there is no dialable number,
+// it returns the first user name that isn't anonymous.
 func assertedNumber(req *sip.Request) (name string) {
 	for _, header := range []string{"P-Asserted-Identity", "Remote-Party-ID"} {
 		for _, h := range req.GetHeaders(header) {

@@ -19,6 +19,9 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
+// notRefused takes the place of a SIP status code if there is no refusal.
+const notRefused = 0
+
 // onInvite takes a new call or a change of an existing one. The stack ends the transaction when this returns,
 // so for a new call it stays here until the call is answered and acknowledged, or over.
 func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
@@ -39,7 +42,7 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	old, code, reason := s.replaced(req, acc, t)
 	var c *call
-	if code == 0 {
+	if code == notRefused {
 		if c, code, reason = s.incoming(req, tx, acc, t); c == nil {
 			s.missed(req, acc, t, code)
 		}
@@ -57,12 +60,13 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 		return
 	}
 	s.counters.CallsIn.Add(1)
-	if !tx.OnCancel(func(*sip.Request) { c.finish(switchboard.Normal, false) }) {
-		c.finish(switchboard.Normal, false)
+	stillOpen := tx.OnCancel(func(*sip.Request) { c.finish(switchboard.Normal, locallyOnly) })
+	if !stillOpen {
+		c.finish(switchboard.Normal, locallyOnly)
 		return
 	}
-	if s.outdated(acc) {
-		c.finish(switchboard.NotAllowed, true)
+	if s.outdated(acc) { // the account has changed since its password was checked
+		c.finish(switchboard.NotAllowed, andTellFarEnd)
 		<-c.finished
 		return
 	}
@@ -76,25 +80,25 @@ func (s *Server) onInvite(req *sip.Request, tx sip.ServerTransaction) {
 }
 
 // replaced finds the call that a new one replaces (RFC 3891 §3). It must belong to the same extension or
-// trunk. A ringing call may be a colleague's; the switchboard decides about that. A code other than 0 refuses
-// the new call.
+// trunk. A ringing call may be a colleague's; the switchboard decides about that. The code says whether the
+// new call is refused.
 func (s *Server) replaced(req *sip.Request, acc Account, t *trunk) (old *call, code int, reason string) {
 	name := sipstack.Value(req, "Replaces")
 	if name == "" {
-		return nil, 0, ""
+		return nil, notRefused, ""
 	}
 	old = s.calls.byReplaces(name)
 	switch {
 	case old == nil:
 		return nil, 481, "Call/Transaction Does Not Exist"
 	case old.isRinging() && t == nil:
-		return old, 0, ""
+		return old, notRefused, ""
 	case old.trunk != t || old.account.Unit != acc.Unit:
 		return nil, 403, "Forbidden"
 	case strings.Contains(strings.ToLower(name), "early-only"):
 		return nil, 486, "Busy Here"
 	}
-	return old, 0, ""
+	return old, notRefused, ""
 }
 
 // supportsRequired reports whether we support every SIP option in a request's Require headers.
@@ -126,7 +130,7 @@ func (s *Server) identifyCaller(req *sip.Request, tx sip.ServerTransaction) (Acc
 // trunkOf returns the trunk that a request comes from, or nil.
 func (s *Server) trunkOf(req *sip.Request) *trunk {
 	if c, _ := sipstack.CredentialsFor(req, s.cfg.Realm); c.Realm == s.cfg.Realm {
-		return nil
+		return nil // credentials for our realm mark an extension
 	}
 	for _, t := range s.trunks {
 		if t.owns(sourceOf(req).Addr()) && !s.fromTelephone(req, t) {
@@ -141,8 +145,10 @@ func (s *Server) trunkOf(req *sip.Request) *trunk {
 func (s *Server) fromTelephone(req *sip.Request, t *trunk) bool {
 	src := sourceOf(req)
 	acc, known := s.deps.Accounts.ByUser(sipstack.User(req.From().Address))
-	return known && t.hostAt(src) == "" && s.registrar.registeredFrom(acc.Unit, src.Addr())
+	return known && !t.hasHostAt(src) && s.registrar.registeredFrom(acc.Unit, src.Addr())
 }
+
+func (t *trunk) hasHostAt(a netip.AddrPort) bool { return t.hostAt(a) != "" }
 
 // incoming makes the call, or returns the status to refuse it with.
 func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Account, t *trunk) (*call, int, string) {
@@ -152,35 +158,38 @@ func (s *Server) incoming(req *sip.Request, tx sip.ServerTransaction, acc Accoun
 		return nil, 422, "Session Interval Too Small"
 	}
 	urgent := s.deps.Emergency != nil && s.deps.Emergency(t.called(req))
-	c := &call{server: s, account: acc, trunk: t, urgent: urgent}
-	if !s.calls.fits(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
+	// Check the limits before any socket is opened. admit checks them again, and counts the call.
+	candidate := &call{server: s, account: acc, trunk: t, urgent: urgent}
+	if !s.calls.fits(candidate, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		return nil, 503, "Service Unavailable"
 	}
 	c, err := s.newCall(acc, t)
 	if err != nil {
 		return nil, 503, "Service Unavailable"
 	}
-	c.invite, c.tx, c.secure, c.timer, c.urgent = req, tx, transport == "TLS", timer, urgent
+	c.invite, c.tx = req, tx
+	c.secure = transport == "TLS"
+	c.timer, c.urgent = timer, urgent
 	c.caller = s.callerOf(req, acc, t)
 	c.media.signalAddr = sourceOf(req).Addr()
-	if code, reason := c.takeOffer(req); code != 0 {
+	if code, reason := c.takeOffer(req); code != notRefused {
 		s.counters.BadSDP.Add(1)
 		c.media.close()
 		return nil, code, reason
 	}
 	c.dialog = s.uasDialog(req)
 	c.dialog.trunk = t
-	c.dialog.toGateway()
+	c.dialog.toGateway() // further requests bypass a trunk's load balancer
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
 		c.media.close()
 		return nil, 503, "Service Unavailable"
 	}
-	s.guard.Hold(c.dialog.dest)
+	s.guard.Hold(c.dialog.dest) // during the call, strangers' rate limits don't apply to this address
 	s.calls.addDialog(c.dialog, c)
 	c.lastSIP.Store(c.media.at(s.now()))
 	c.media.start(c)
 	s.updateLamps(acc.Unit)
-	return c, 0, ""
+	return c, notRefused, ""
 }
 
 func contentType(req *sip.Request) string {
@@ -204,14 +213,14 @@ func clean(s string) string {
 	return s
 }
 
-// takeOffer reads the caller's offer, if there is one, and agrees on it. A code other than 0 refuses it.
+// takeOffer reads the caller's offer, if there is one, and agrees on it. The code says whether it is refused.
 func (c *call) takeOffer(req *sip.Request) (int, string) {
 	body, err := sdpOf(req)
 	if err != nil {
 		return refusalOf(err)
 	}
 	if body == nil {
-		return 0, ""
+		return notRefused, ""
 	}
 	d, err := parseSDP(body)
 	if err != nil {
@@ -225,7 +234,7 @@ func (c *call) takeOffer(req *sip.Request) (int, string) {
 		return 500, "Server Internal Error"
 	}
 	c.offered, c.held = true, !sess.send
-	return 0, ""
+	return notRefused, ""
 }
 
 // refusalOf returns the status to refuse a session description with.
@@ -242,7 +251,7 @@ func refusalOf(err error) (int, string) {
 // agree settles on a peer's description. If that uses SRTP, it adds our key.
 func (c *call) agree(d description) (session, error) {
 	sess, err := agree(d, c.codecs(), c.secure)
-	if err != nil || sess.in == nil {
+	if err != nil || sess.in == nil { // in is the peer's SRTP key, out is ours
 		return sess, err
 	}
 	if old := c.media.session(); old.out != nil && old.out.suite == sess.in.suite {
@@ -274,7 +283,7 @@ func (c *call) await() {
 		rings := c.state == ringing
 		c.mu.Unlock()
 		if rings {
-			c.finish(switchboard.NoAnswer, true)
+			c.finish(switchboard.NoAnswer, andTellFarEnd)
 		}
 		select {
 		case <-c.finished:
@@ -298,10 +307,10 @@ func (c *call) local(d *dialog) local {
 // Answer implements switchboard.Line. It repeats the 200 until the ACK comes (RFC 3261 §13.3.1.4).
 func (c *call) Answer(ctx context.Context) error {
 	c.mu.Lock()
-	if c.invite == nil || c.state != ringing {
+	if !c.isIncoming() || c.state != ringing {
 		was := c.state
 		c.mu.Unlock()
-		if was == up && c.invite != nil {
+		if was == up && c.isIncoming() {
 			return c.awaitAck(ctx) // another goroutine is answering it already
 		}
 		if was == up {
@@ -315,7 +324,7 @@ func (c *call) Answer(ctx context.Context) error {
 	c.server.updateLamps(c.account.Unit)
 	res := c.accept(d)
 	if err := c.tx.Respond(res); err != nil {
-		c.finish(switchboard.Normal, false)
+		c.finish(switchboard.Normal, locallyOnly)
 		return errGone
 	}
 	c.server.background.Go(func() { c.repeatOKUntilAck(res) })
@@ -418,7 +427,7 @@ func (c *call) repeatOKUntilAck(res *sip.Response) {
 		interval = min(2*interval, sip.T2)
 		_ = c.tx.Respond(res)
 	}
-	c.finish(switchboard.Failed, true)
+	c.finish(switchboard.Failed, andTellFarEnd)
 }
 
 // onAck takes the ACK of a 2xx, which may bring the answer to our offer.
@@ -432,9 +441,13 @@ func (s *Server) onAck(req *sip.Request, _ sip.ServerTransaction) {
 	jobs.Poke(c.acks)
 	c.lastSIP.Store(c.media.at(s.now()))
 	c.mu.Lock()
-	// first: the ACK of the call's first INVITE. late: the ACK of a re-INVITE that had no offer.
-	first, late := c.invite != nil && c.state == up && !c.formatFixed, c.lateAnswerSeq != 0 && c.lateAnswerSeq == seq
-	c.formatFixed = c.formatFixed || first && c.offered
+	// The ACK of the call's first INVITE makes the audio format final, so formatFixed tells it from later
+	// ones.
+	first := c.isIncoming() && c.state == up && !c.formatFixed
+	late := c.lateAnswerSeq != 0 && c.lateAnswerSeq == seq // the ACK of a re-INVITE that had no offer
+	if first && c.offered {
+		c.formatFixed = true
+	}
 	if late {
 		c.lateAnswerSeq = 0
 	}
@@ -456,7 +469,7 @@ func (s *Server) firstAck(c *call, req *sip.Request) {
 		}
 		if err != nil {
 			c.trunk.noteMissed(c.caller, transports.MissedCodec, codecNames(body))
-			c.finish(switchboard.Failed, true)
+			c.finish(switchboard.Failed, andTellFarEnd)
 			return
 		}
 		c.fixFormat()

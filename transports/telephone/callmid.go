@@ -29,7 +29,8 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 		s.respond(tx, sip.NewResponseFromRequest(req, 481, "Call/Transaction Does Not Exist", nil))
 		return nil, nil
 	}
-	if (req.Method == sip.INVITE || req.Method == sip.UPDATE || req.Method == sip.REFER) && !s.mayChange(c, d, req, tx) {
+	changesCall := req.Method == sip.INVITE || req.Method == sip.UPDATE || req.Method == sip.REFER
+	if changesCall && !s.mayChange(c, d, req, tx) {
 		return nil, nil
 	}
 	if !d.acceptSeq(req) {
@@ -44,7 +45,8 @@ func (s *Server) inCall(req *sip.Request, tx sip.ServerTransaction) (*call, *dia
 // At the call's own source the dialog's tags are proof enough. They can be read on the way, so from another
 // source a telephone must be registered there or log in.
 func (s *Server) mayChange(c *call, d *dialog, req *sip.Request, tx sip.ServerTransaction) bool {
-	if sourceOf(req) == d.hop() || c.trunk != nil || s.registrar.registeredAt(c.account.Unit, sip.NetworkToUpper(req.Transport()), sourceOf(req)) {
+	if sourceOf(req) == d.hop() || c.trunk != nil ||
+		s.registrar.registeredAt(c.account.Unit, sip.NetworkToUpper(req.Transport()), sourceOf(req)) {
 		return true
 	}
 	acc, ok := s.authenticate(req, tx)
@@ -59,7 +61,10 @@ func (s *Server) mayChange(c *call, d *dialog, req *sip.Request, tx sip.ServerTr
 // network now. A trunk is followed only to its own addresses.
 func (c *call) followSource(d *dialog, req *sip.Request) {
 	src := hopOf(req)
-	if src == d.hop() || sip.NetworkToUpper(req.Transport()) != d.transport || (c.trunk != nil && !c.trunk.owns(src.Addr())) {
+	if src == d.hop() || sip.NetworkToUpper(req.Transport()) != d.transport {
+		return
+	}
+	if c.trunk != nil && !c.trunk.owns(src.Addr()) {
 		return
 	}
 	d.move(src, c.server.guard)
@@ -73,7 +78,7 @@ func (s *Server) onBye(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	if c, _ := s.inCall(req, tx); c != nil {
 		s.respond(tx, sip.NewResponseFromRequest(req, 200, "OK", nil))
-		c.finish(switchboard.Normal, false)
+		c.finish(switchboard.Normal, locallyOnly)
 	}
 }
 
@@ -166,7 +171,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	switch {
 	case body != nil:
 		setSDP(res, c.local(d).answer(sess))
-	case req.Method == sip.INVITE:
+	case req.Method == sip.INVITE: // without an offer: we offer, and the ACK brings the answer
 		setSDP(res, c.offerAgain(d))
 		c.mu.Lock()
 		c.lateAnswerSeq = req.CSeq().SeqNo
@@ -177,7 +182,7 @@ func (s *Server) change(c *call, d *dialog, req *sip.Request, tx sip.ServerTrans
 	c.timer.renewed(timer, s.now())
 	c.mu.Unlock()
 	if body != nil {
-		c.setHeld(sess.send)
+		c.setHeld(!sess.send)
 	} else {
 		s.deps.Events.Held(c, c.isHeld()) // tells other nodes, too: the telephone's address may have changed
 	}
@@ -206,20 +211,20 @@ func (c *call) answeredLate(ack *sip.Request) {
 		c.server.deps.Log.Info("telephone: answer in an ACK", "call", c.id, "error", err)
 		return
 	}
-	c.setHeld(sess.send)
+	c.setHeld(!sess.send)
 }
 
-// setHeld records whether the far end wants to hear us. If it doesn't, it has put us on hold.
-func (c *call) setHeld(hears bool) {
+// setHeld records whether the far end has put us on hold, which it does by asking us not to send.
+func (c *call) setHeld(held bool) {
 	c.mu.Lock()
-	was := c.held
-	c.held = !hears
+	changed := c.held != held
+	c.held = held
 	c.mu.Unlock()
-	if was == hears { // held has changed
-		c.hold(!hears)
+	if changed {
+		c.hold(held)
 		return
 	}
-	c.server.deps.Events.Held(c, !hears)
+	c.server.deps.Events.Held(c, held)
 }
 
 func (c *call) isOver() bool {
@@ -339,14 +344,14 @@ func (c *call) tick(now time.Time) {
 	c.mu.Unlock()
 	if expired {
 		c.server.counters.CallsSilent.Add(1)
-		c.finish(switchboard.Failed, true)
+		c.finish(switchboard.Failed, andTellFarEnd)
 		return
 	}
 	if refresh {
 		c.server.background.Go(c.refresh)
 	}
-	c.media.loosen(now)
-	at := c.media.at(now)
+	c.media.loosen(now)   // accept another port from a quiet peer: a NAT may have changed it
+	at := c.media.at(now) // in ns, like the times below
 	if heard := max(c.media.lastReceived.Load(), c.lastSIP.Load()); at-heard > int64(c.server.cfg.Timers.PeerSilence) {
 		c.server.background.Go(c.ping)
 	}
@@ -376,7 +381,7 @@ func (c *call) ping() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), c.server.cfg.Timers.PingTimeout)
 	defer cancel()
-	res, err := c.server.ask(ctx, d, func() *sip.Request { return c.server.inDialog(d, sip.OPTIONS, 0) })
+	res, err := c.server.ask(ctx, d, func() *sip.Request { return c.server.inDialog(d, sip.OPTIONS, nextCSeq) })
 	switch {
 	case err == nil && res.StatusCode != 481 && res.StatusCode != 408:
 		c.missedPings.Store(0)
@@ -384,7 +389,7 @@ func (c *call) ping() {
 	case err == nil || c.missedPings.Add(1) >= 2:
 		c.server.counters.CallsSilent.Add(1)
 		c.server.deps.Log.Info("telephone: call cleared, the peer is gone", "call", c.id, "addr", c.caller.Addr)
-		c.finish(switchboard.Failed, true)
+		c.finish(switchboard.Failed, andTellFarEnd)
 	}
 }
 
@@ -415,7 +420,7 @@ func (c *call) refresh() {
 		c.takeRefreshAnswer(res)
 		c.lastSIP.Store(c.media.at(c.server.now()))
 	} else if res.StatusCode == 481 || res.StatusCode == 408 {
-		c.finish(switchboard.Failed, true)
+		c.finish(switchboard.Failed, andTellFarEnd)
 	}
 }
 
@@ -459,7 +464,7 @@ func (c *call) takeRefreshAnswer(res *sip.Response) {
 
 // renewal builds the request that renews the call as agreed.
 func (c *call) renewal(d *dialog, method sip.RequestMethod, st sessionTimer) *sip.Request {
-	req := c.server.inDialog(d, method, 0)
+	req := c.server.inDialog(d, method, nextCSeq)
 	req.AppendHeader(sip.NewHeader("Supported", supported))
 	st.ask(req)
 	if method == sip.INVITE {

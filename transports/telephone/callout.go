@@ -29,7 +29,7 @@ type branch struct {
 // Dial implements switchboard.Dialler. An extension rings at all its contacts, and the first one to answer gets the
 // call.
 func (s *Server) Dial(ctx context.Context, to switchboard.Target) (switchboard.Line, error) {
-	if to.Unit != 0 {
+	if isExtension := to.Unit != 0; isExtension {
 		return s.dialUnit(to)
 	}
 	return s.dialTrunk(ctx, to)
@@ -78,7 +78,7 @@ func (s *Server) dialTrunk(ctx context.Context, to switchboard.Target) (switchbo
 	for _, h := range hosts {
 		b := t.branch(to, h)
 		b.noRingLimit = to.Patient
-		if len(hosts) > 1 || to.Hasty {
+		if len(hosts) > 1 || to.Hasty { // another host or trunk can be tried
 			b.answerTimeout = 5 * time.Second
 		}
 		branches = append(branches, b)
@@ -99,7 +99,9 @@ func (s *Server) outgoing(acc Account, t *trunk, peer netip.Addr, to switchboard
 	if err != nil {
 		return nil, err
 	}
-	c.media.signalAddr, c.urgent, c.automatic = peer, to.Patient, to.Automatic
+	c.media.signalAddr = peer
+	c.urgent = to.Patient // a call that may ring without a limit counts as urgent
+	c.automatic = to.Automatic
 	if c.urgent {
 		c.ringCtx, c.cancel = context.WithCancel(context.Background())
 	} else {
@@ -120,7 +122,7 @@ func (c *call) launch(try func(context.Context) int) {
 	c.server.background.Go(func() {
 		defer c.cancel()
 		if code := try(c.ringCtx); code != 0 {
-			c.finish(causeOf(code), false)
+			c.finish(causeOf(code), locallyOnly)
 		}
 	})
 }
@@ -148,13 +150,13 @@ func (c *call) fork(ctx context.Context, branches []branch) int {
 // refusalRank orders refusals: those about the person come before those about a telephone or its connection.
 func refusalRank(code int) int {
 	switch {
-	case code >= 600:
+	case code >= 600: // declined everywhere
 		return 0
 	case code < 400: // forwarded, also when busy or not answered
 		return 1
-	case code == 486:
+	case code == 486: // busy
 		return 2
-	case code == 480 || code == 487 || code == 408:
+	case code == 480 || code == 487 || code == 408: // not answered
 		return 4
 	case code < 500:
 		return 3
@@ -186,7 +188,7 @@ func (c *call) ring(ctx context.Context, b branch) int {
 		transport: b.transport, dest: b.dest, contact: b.user, trunk: b.trunk,
 	}
 	c.server.calls.addDialog(d, c)
-	c.server.guard.Hold(b.dest)
+	c.server.guard.Hold(b.dest) // exempts the address from strangers' rate limits
 	code := c.attempt(ctx, b, d)
 	c.server.guard.Release(b.dest)
 	if code != 0 {
@@ -198,16 +200,16 @@ func (c *call) ring(ctx context.Context, b branch) int {
 // attempt sends the INVITE. It sends it again with credentials when challenged, to a new number when
 // redirected, with a longer session interval when asked for one, and without SRTP when that was refused.
 func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
-	secure, p := d.transport == "TLS", b.trunk.proof()
+	secure, proof := d.transport == "TLS", b.trunk.proof()
 	for range maxAttempts {
 		req := c.buildInvite(d, b, secure)
-		p.Add(req)
+		proof.Add(req)
 		d.keepCredentials(req)
 		res, tryUDP := c.awaitFinal(ctx, req, d, secure, b)
 		if res != nil {
-			b.trunk.recordAnswer(res.StatusCode, true)
+			b.trunk.recordAnswer(res.StatusCode, true) // for the trunk's status; the trunk may be nil
 		} else if !tryUDP && ctx.Err() == nil {
-			b.trunk.recordAnswer(0, false)
+			b.trunk.recordAnswer(0, false) // no answer
 		}
 		switch {
 		case res == nil && tryUDP && ctx.Err() == nil: // TCP has failed: repeat over UDP
@@ -217,15 +219,15 @@ func (c *call) attempt(ctx context.Context, b branch, d *dialog) int {
 			return 0
 		case c.tooShort(res): // repeat with the longer session interval
 		case sipstack.Challenged(res):
-			if p.Take(res) != nil {
+			if proof.Take(res) != nil {
 				return res.StatusCode
 			}
 		case res.IsRedirection():
 			if !c.redirected(res, d, b) {
 				return res.StatusCode
 			}
-			p = b.trunk.proof() // credentials are valid for one number only
-		case res.StatusCode == 488 && secure:
+			proof = b.trunk.proof() // credentials are valid for one number only
+		case res.StatusCode == 488 && secure: // repeat without SRTP
 			secure = false
 		default:
 			return res.StatusCode
@@ -267,7 +269,7 @@ func dialable(digits string) bool {
 const maxAttempts = 6
 
 func (c *call) buildInvite(d *dialog, b branch, secure bool) *sip.Request {
-	req := c.server.inDialog(d, sip.INVITE, 0)
+	req := c.server.inDialog(d, sip.INVITE, nextCSeq)
 	req.AppendHeader(sip.NewHeader("Allow", allowed))
 	req.AppendHeader(sip.NewHeader("Supported", supported))
 	c.mu.Lock()
@@ -301,10 +303,11 @@ func (c *call) awaitFinal(
 	}
 	c.server.ackAgain(tx, d)
 	firstAnswerDue := afterOrNever(b.firstAnswerTimeout(req))
-	probe := c.newRingingProbe(b)
+	probe := c.newRingingProbe(b) // checks that a far end that rings without a limit is still there
 	defer probe.stop()
 	done, gotProvisional, cancelled := ctx.Done(), false, false
 	var giveUp <-chan time.Time
+	// A long INVITE to a UDP trunk goes over TCP first. If nothing answers there, overUDP repeats it.
 	overUDP := &retransmitter{server: c.server}
 	defer overUDP.stop()
 	for {
@@ -327,15 +330,18 @@ func (c *call) awaitFinal(
 			overUDP.acknowledge(res)
 			return c.handleFinal(tx, res, d, secure), false
 		case <-tx.Done():
-			return nil, overUDP.request == nil && b.trunk.fallBackToUDP(req)
+			triedUDP := overUDP.request != nil
+			return nil, !triedUDP && b.trunk.fallBackToUDP(req)
 		case <-overUDP.due():
 			overUDP.send()
 		case <-firstAnswerDue:
-			if firstAnswerDue = nil; overUDP.request != nil || !b.trunk.fallBackToUDP(req) {
+			triedUDP := overUDP.request != nil
+			if triedUDP || !b.trunk.fallBackToUDP(req) {
 				tx.Terminate()
 				return nil, false
 			}
-			req, firstAnswerDue = overUDP.start("UDP", req, d), afterOrNever(b.answerTimeout)
+			req = overUDP.start("UDP", req, d)
+			firstAnswerDue = afterOrNever(b.answerTimeout)
 		case <-probe.tick:
 			if gotProvisional && !cancelled && !probe.resend(req) {
 				c.sendCancel(req) // the far end may still be ringing, though it doesn't answer probes
@@ -437,8 +443,8 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 	}
 	c.mu.Lock()
 	first := !c.early && c.state == ringing
-	c.early = c.early || first
 	if first {
+		c.early = true
 		c.earlyDialog = d
 		c.earlyTag, _ = res.To().Params.Get("tag")
 	}
@@ -447,7 +453,7 @@ func (c *call) progress(res *sip.Response, d *dialog, secure bool) {
 		return
 	}
 	c.server.updateLamps(c.account.Unit)
-	c.server.deps.Events.Answered(c, true)
+	c.server.deps.Events.Answered(c, true) // true: it only rings so far
 }
 
 // handleSuccess handles a 2xx. The first one gets the call; any other is acknowledged and hung up.
@@ -468,7 +474,7 @@ func (c *call) handleSuccess(res *sip.Response, d *dialog, secure bool) {
 		c.server.background.Go(func() { c.server.bye(d, switchboard.Normal) })
 		return
 	}
-	c.cancel()
+	c.cancel() // the other branches stop ringing
 	c.lastSIP.Store(c.media.at(now))
 	body, err := sdpOf(res)
 	if body == nil {
@@ -480,10 +486,10 @@ func (c *call) handleSuccess(res *sip.Response, d *dialog, secure bool) {
 		err = c.takeAnswer(body, secure)
 	}
 	if err != nil {
-		c.finish(switchboard.Failed, true)
+		c.finish(switchboard.Failed, andTellFarEnd)
 		return
 	}
 	c.fixFormat()
-	c.server.deps.Events.Answered(c, false)
+	c.server.deps.Events.Answered(c, false) // false: answered, not merely ringing
 	c.server.updateLamps(c.account.Unit)
 }

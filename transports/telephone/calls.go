@@ -52,8 +52,9 @@ func (t *calls) admit(c *call, l Limits, reserved bool) bool {
 	return true
 }
 
-// hasRoom checks the limits. A call that is taken over is exempt from its extension's limit: the extension's
-// other calls may have ended at the node that is gone, and it takes a minute to find that out.
+// hasRoom checks the limits. An adopted call (one taken over from a node that is gone) is exempt from its
+// extension's limit: the extension's other calls may have ended there, and it takes a minute to find that
+// out.
 func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 	maxCalls, maxPerUnit := l.Calls-l.DutyCalls, l.CallsPerAccount
 	if reserved || c.urgent {
@@ -62,10 +63,11 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 	if c.urgent {
 		maxPerUnit++
 	}
+	isExtension := c.account.Unit != 0
 	switch {
 	case t.closed || len(t.set) >= maxCalls:
 		return false
-	case c.account.Unit != 0 && !c.adopted && t.perUnit[c.account.Unit] >= maxPerUnit:
+	case isExtension && !c.adopted && t.perUnit[c.account.Unit] >= maxPerUnit:
 		return false
 	case c.trunk != nil && t.perTrunk[c.trunk.cfg.Name] >= c.trunk.cfg.MaxCalls:
 		return false
@@ -76,7 +78,7 @@ func (t *calls) hasRoom(c *call, l Limits, reserved bool) bool {
 }
 
 // AutomaticLines returns how many of a trunk's lines automatic calls may take: all but one, if it has several.
-// It is 0 for an unknown trunk.
+// Automatic calls are those that no person makes. The result is 0 for an unknown trunk.
 func (s *Server) AutomaticLines(trunk string) int {
 	if t := s.trunk(trunk); t != nil {
 		return t.automaticLines()
@@ -86,7 +88,7 @@ func (s *Server) AutomaticLines(trunk string) int {
 
 func (t *trunk) automaticLines() int { return max(t.cfg.MaxCalls-1, 1) }
 
-// SpareLines returns how many of those are free.
+// SpareLines returns how many of a trunk's AutomaticLines are free.
 func (s *Server) SpareLines(trunk string) int {
 	s.calls.mu.Lock()
 	defer s.calls.mu.Unlock()
@@ -103,7 +105,8 @@ func (t *calls) remove(c *call) {
 	if c.adopted {
 		return
 	}
-	if t.perUnit[c.account.Unit]--; t.perUnit[c.account.Unit] <= 0 {
+	t.perUnit[c.account.Unit]--
+	if t.perUnit[c.account.Unit] <= 0 {
 		delete(t.perUnit, c.account.Unit)
 	}
 	if c.trunk != nil {

@@ -11,7 +11,8 @@ import (
 )
 
 // dialog is the state of a SIP dialog (RFC 3261 §12). Requests go to the address that the first one came from
-// or went to, since only that way leads through a NAT. toGateway is the exception.
+// or went to, since only that way leads through a NAT. A trunk's call is an exception: it may go on at a
+// machine behind the trunk's load balancer (toGateway).
 type dialog struct {
 	callID, localTag, remoteTag string
 	local, remote               party
@@ -75,7 +76,8 @@ func (d *dialog) hop() netip.AddrPort {
 	return d.dest
 }
 
-// move sends further requests to another address, and makes the guard treat that one as known instead.
+// move sends further requests to another address, and makes the guard treat that one as known instead. The
+// guard limits the rate of messages, more strictly for unknown addresses.
 func (d *dialog) move(to netip.AddrPort, g *sipstack.Guard) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -119,6 +121,9 @@ func (d *dialog) acceptSeq(req *sip.Request) bool {
 	return true
 }
 
+// nextCSeq is inDialog's ackOf for every request but an ACK: those get the dialog's next CSeq.
+const nextCSeq = 0
+
 // inDialog makes a request inside the dialog (RFC 3261 §12.2.1.1). ackOf is the CSeq of the INVITE that an
 // ACK belongs to.
 func (s *Server) inDialog(d *dialog, method sip.RequestMethod, ackOf uint32) *sip.Request {
@@ -130,8 +135,10 @@ func (s *Server) inDialog(d *dialog, method sip.RequestMethod, ackOf uint32) *si
 		seq = d.localSeq
 	}
 	req := sipstack.Request{
-		Way: s.way(d.transport, d.dest), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes, CallID: d.callID, Seq: seq, User: d.contact,
-		From: sipstack.Party{Name: d.local.name, URI: d.local.uri, Tag: d.localTag}, To: sipstack.Party{Name: d.remote.name, URI: d.remote.uri, Tag: d.remoteTag},
+		Way: s.way(d.transport, d.dest), Method: method, Target: d.target, Branch: sipstack.Tag(), Routes: d.routes,
+		CallID: d.callID, Seq: seq, User: d.contact,
+		From: sipstack.Party{Name: d.local.name, URI: d.local.uri, Tag: d.localTag},
+		To:   sipstack.Party{Name: d.remote.name, URI: d.remote.uri, Tag: d.remoteTag},
 	}.Build()
 	if method == sip.ACK {
 		for _, h := range d.credentials {

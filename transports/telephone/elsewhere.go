@@ -26,7 +26,8 @@ func (s *Server) contacts(unit fusion.Number) []*binding {
 	others := s.deps.Elsewhere(unit)
 	slices.SortStableFunc(others, func(a, b Contact) int { return b.Expires.Compare(a.Expires) })
 	for _, c := range others {
-		if c.Login != "" && c.Login != s.currentLogin(unit) { // a node that is gone can't withdraw its contacts
+		passwordChanged := c.Login != "" && c.Login != s.currentLogin(unit)
+		if passwordChanged { // a node that is gone can't withdraw its contacts
 			continue
 		}
 		b, ok := s.remoteBinding(unit, c)
@@ -49,16 +50,15 @@ func (s *Server) remoteBinding(unit fusion.Number, c Contact) (*binding, bool) {
 		return nil, false
 	}
 	host, err := netip.ParseAddr(strings.Trim(uri.Host, "[]"))
-	if err != nil || host.Unmap() != c.Flow.Addr().Unmap() {
+	if err != nil || host.Unmap() != c.Flow.Addr().Unmap() { // it registered from another address: behind a NAT
 		return nil, false
 	}
 	port := uint16(uri.Port)
 	if uri.Port <= 0 || uri.Port > 65535 {
 		port = 5060
 	}
-	switch {
-	case c.Transport == "UDP" && s.udp != nil, c.Transport == "TCP" && s.tcp != nil:
-	default:
+	served := (c.Transport == "UDP" && s.udp != nil) || (c.Transport == "TCP" && s.tcp != nil)
+	if !served {
 		return nil, false
 	}
 	return &binding{unit: unit, contact: uri, key: c.Key, transport: c.Transport,
@@ -69,7 +69,7 @@ func (s *Server) remoteBinding(unit fusion.Number, c Contact) (*binding, bool) {
 // address.
 func samePhone(a, b *binding) bool {
 	instance := func(x *binding) string {
-		id, _, ok := strings.Cut(x.key, flowMark)
+		id, _, ok := strings.Cut(x.key, flowMark) // a key with this mark begins with the instance ID
 		if !ok {
 			return ""
 		}

@@ -81,23 +81,25 @@ func (c *call) key(key byte, mode dtmfMode) {
 func (c *call) press() {
 	c.mu.Lock()
 	seat := c.seat
-	// In a conference the keys raise and lower a hand, any number of times.
-	if seat == nil || c.keys.pressed && !c.fullDuplex {
+	// In a conference (full duplex) the keys raise and lower a hand, any number of times.
+	redundant := c.keys.pressed && !c.fullDuplex
+	if seat == nil || redundant {
 		c.mu.Unlock()
 		return
 	}
 	c.keys.pressed, c.keys.request = true, newID()
-	req := talk.Request{ID: c.keys.request, Ordinary: true}
+	req := talk.Request{ID: c.keys.request, Ordinary: true} // with the group's own precedence
 	c.mu.Unlock()
 	seat.Request(req)
 }
 
 func (c *call) release() {
 	c.mu.Lock()
-	seat, was := c.seat, c.keys.pressed || c.fullDuplex
+	seat := c.seat
+	mustRelease := c.keys.pressed || c.fullDuplex
 	c.keys.reset()
 	c.mu.Unlock()
-	if seat != nil && was {
+	if seat != nil && mustRelease {
 		seat.Release()
 	}
 }
@@ -111,7 +113,7 @@ func (c *call) Indicate(i talk.Indication) {
 	switch i.Kind {
 	case talk.Granted:
 		name = "granted"
-		if i.Hearing == 0 {
+		if i.Hearing == 0 { // nobody is listening
 			name = "granted_alone"
 		}
 		if i.Cause == "unmuted" {
@@ -135,8 +137,10 @@ func (c *call) Indicate(i talk.Indication) {
 	}
 	if name != "" {
 		// Words would cover the speech of the current talker.
-		withPrompt := i.Talker == 0 && name != "granted"
-		c.playLocked(floorClip(name), withPrompt, false, true)
+		nobodyTalks := i.Talker == 0
+		withPrompt := nobodyTalks && name != "granted"
+		const loop, overStream = false, true
+		c.playLocked(floorClip(name), withPrompt, loop, overStream)
 	}
 }
 

@@ -33,7 +33,7 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 	d, life := s.subscription(req, lampLife)
 	until := s.now().Add(life)
 	x := s.lamps.renew(d, owner.Unit, until)
-	// This server has restarted: the telephone must subscribe again.
+	// The telephone renews a subscription that we don't know, as after our restart. It must subscribe again.
 	if x == nil && req.To().Params.Has("tag") {
 		s.respond(tx, sip.NewResponseFromRequest(req, 481, "Subscription Does Not Exist", nil))
 		return
@@ -49,7 +49,7 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 		}
 	}
 	s.accept(req, tx, d, life)
-	if life == 0 {
+	if life == 0 { // unsubscribed; a last notification still follows
 		s.lamps.remove(x)
 	}
 	s.background.Go(func() { s.notifyLamp(x, true) })
@@ -57,7 +57,7 @@ func (s *Server) onLamp(req *sip.Request, tx sip.ServerTransaction, owner Accoun
 
 // updateLamps updates the lamps that show an extension.
 func (s *Server) updateLamps(unit fusion.Number) {
-	if unit == 0 {
+	if unit == 0 { // a trunk's call
 		return
 	}
 	for _, x := range s.lamps.showing(unit) {
@@ -90,7 +90,7 @@ func (s *Server) notifyLamp(x *lamp, force bool) {
 	switch {
 	case x.confirmed:
 		s.lamps.confirmed(x)
-	case code == 0 || code == 408 || code >= 500 && code < 600: // no answer, or a temporary failure
+	case code == 0 || code == 408 || (code >= 500 && code < 600): // no answer, or a temporary failure
 		s.lamps.scheduleRetry(x, s.now())
 	default:
 		s.lamps.remove(x) // the telephone no longer knows this subscription
@@ -98,13 +98,15 @@ func (s *Server) notifyLamp(x *lamp, force bool) {
 }
 
 // callsOf writes the calls of an extension at this node. It leaves out the other party, which is private.
+// Direction and tags are from the telephone's point of view, so our local tag is its remote one.
 func (s *Server) callsOf(unit fusion.Number) string {
 	var list []string
 	for _, c := range s.calls.all() {
 		c.mu.Lock()
-		d, tag, state, direction := c.dialog, c.earlyTag, "early", "recipient"
-		d = cmp.Or(d, c.earlyDialog)
-		if c.invite != nil {
+		d := cmp.Or(c.dialog, c.earlyDialog)
+		tag := c.earlyTag
+		state, direction := "early", "recipient"
+		if c.isIncoming() {
 			direction = "initiator"
 		}
 		if c.state == up {

@@ -22,7 +22,7 @@ const (
 type lamp struct {
 	dialog *dialog
 	owner  fusion.Number // the extension that the key belongs to
-	login  string        // of that extension, see loginOf
+	login  string        // fingerprint of that extension's user name and password
 	phone  string        // which of the extension's telephones it belongs to
 	shows  fusion.Number
 	user   string // user name of the extension shown
@@ -87,7 +87,8 @@ func (l *lamps) makeRoom(limit int, match func(*lamp) bool) {
 		if !match(o) {
 			continue
 		}
-		if count++; oldest == "" || o.expires.Before(l.all[oldest].expires) {
+		count++
+		if oldest == "" || o.expires.Before(l.all[oldest].expires) {
 			oldest = key
 		}
 	}

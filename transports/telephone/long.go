@@ -36,8 +36,8 @@ func (s *Server) useTCPIfLong(ctx context.Context, req *sip.Request, dest netip.
 // firstAnswerTimeout returns how long to wait for the first answer; 0 means as long as the call rings. It is
 // short over TCP, since some exchanges accept connections but ignore calls on them.
 func (b branch) firstAnswerTimeout(req *sip.Request) time.Duration {
-	if b.transport == "UDP" && req.Transport() == "TCP" &&
-		(b.answerTimeout == 0 || b.answerTimeout > tcpAnswerTimeout) {
+	switchedToTCP := b.transport == "UDP" && req.Transport() == "TCP"
+	if switchedToTCP && (b.answerTimeout == 0 || b.answerTimeout > tcpAnswerTimeout) {
 		return tcpAnswerTimeout
 	}
 	return b.answerTimeout

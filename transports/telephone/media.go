@@ -13,6 +13,10 @@ import (
 	"github.com/guantong-net/guantong/transports/sipstack"
 )
 
+// Behind a NAT, a peer's packets don't come from the address in its session description. So media latches:
+// the source of the first valid packet becomes the only one accepted, and our packets go there. When the peer
+// falls quiet, the latch is loosened, so that another port of the same address can take over.
+
 // media is the RTP leg of one call. It has two sockets, each with a goroutine that sleeps in the kernel until
 // a packet comes. Sending happens in the caller's goroutine, and no timer runs.
 type media struct {
@@ -30,8 +34,8 @@ type media struct {
 	splicer voice.Splicer // belongs to the goroutine that reads RTP
 
 	epoch        time.Time
-	lastReceived atomic.Int64 // time of the last RTP or RTCP, as at gives it
-	lastSent     atomic.Int64 // time of the last RTP sent, as at gives it
+	lastReceived atomic.Int64 // time of the last RTP or RTCP, in ns since epoch
+	lastSent     atomic.Int64 // time of the last RTP sent, in ns since epoch
 
 	mu     sync.Mutex // guards everything below, and keeps the socket open while it sends
 	closed bool
@@ -40,7 +44,7 @@ type media struct {
 	out    sender
 	// Where packets go: the latched source, or before that the described address.
 	peer            netip.AddrPort
-	peerSentAt      int64 // time of the last RTP from peer, as at gives it
+	peerSentAt      int64 // time of the last RTP from peer, in ns since epoch
 	latched         bool
 	locked          bool // the kernel drops packets from other sources
 	loose           bool // nothing has come for a while, so another port of the same address may continue
@@ -63,14 +67,14 @@ type stream struct {
 }
 
 type mediaStats struct {
-	packets, octets uint32
+	packets, octets uint32 // sent
 	peerSSRC        uint32
-	highest         uint32
+	highest         uint32 // highest sequence number received, counting wrap-arounds
 	received        uint32
-	base            uint32
+	base            uint32 // first sequence number received
 }
 
-// receiver gets what the far end sends. A packet is valid only during the call.
+// receiver gets what the far end sends. A packet is valid only until the method returns.
 type receiver interface {
 	audio(p *voice.Packet)
 	event(e event, ts uint32)
@@ -142,7 +146,8 @@ func (m *media) unlatch(to netip.AddrPort) {
 	if m.locked {
 		m.out.unlock()
 	}
-	m.latched, m.loose, m.locked, m.peer = false, false, false, to
+	m.latched, m.loose, m.locked = false, false, false
+	m.peer = to
 	m.out.aim(to)
 }
 
@@ -234,7 +239,8 @@ func (m *media) handleDatagram(b []byte, src netip.AddrPort, p *voice.Packet) {
 	}
 	r, ok := parseRTP(b)
 	f, agreed := m.agreed.format(r.pt)
-	if !ok || len(r.payload) > codec.MaxPayload || !agreed && r.pt != comfortNoise {
+	knownType := agreed || r.pt == comfortNoise
+	if !ok || len(r.payload) > codec.MaxPayload || !knownType {
 		m.mu.Unlock()
 		m.counters.BadRTP.Add(1)
 		return
@@ -284,7 +290,10 @@ func (m *media) accepts(src netip.AddrPort) bool {
 		return false
 	}
 	if m.latched {
-		return src == m.peer || m.loose && src.Addr() == m.peer.Addr() && m.quiet(m.now())
+		if src == m.peer {
+			return true
+		}
+		return m.loose && src.Addr() == m.peer.Addr() && m.quiet(m.now())
 	}
 	return src.Addr() == m.agreed.addr.Addr() || src.Addr() == m.signalAddr
 }
@@ -345,8 +354,8 @@ func (m *media) readRTCP() {
 		failures = 0
 		src = sipstack.Canonical(src)
 		m.mu.Lock()
-		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signalAddr ||
-			(m.latched && src.Addr() == m.peer.Addr()))
+		fromLatched := m.latched && src.Addr() == m.peer.Addr()
+		ok := m.ready && (src.Addr() == m.agreed.rtcp.Addr() || src.Addr() == m.signalAddr || fromLatched)
 		m.mu.Unlock()
 		if !ok {
 			m.counters.ForeignRTP.Add(1)

@@ -34,7 +34,7 @@ func (m *media) forward(p *voice.Packet, buf *scratch, n int, now time.Time) {
 		m.recode(p, now)
 		return
 	}
-	step, advance := uint16(1), uint32(0)
+	step, advance := uint16(1), uint32(0) // of our sequence number and our timestamp
 	marker := !m.src.running || p.Marker
 	if !marker {
 		if voice.Late(p.Seq, m.src.seq) { // newer packets have been sent
@@ -98,8 +98,8 @@ func (m *media) frame(buf *scratch, payload []byte, first bool, now time.Time) {
 	m.emit(buf, n, first, 1, advance, now)
 }
 
-// begin says that another stream comes next.
-func (m *media) begin() {
+// resetStream makes the next forwarded packet start a new stream.
+func (m *media) resetStream() {
 	m.mu.Lock()
 	m.src.running = false
 	m.mu.Unlock()
@@ -128,12 +128,13 @@ func (m *media) report(now time.Time) {
 			return
 		}
 	}
-	if m.agreed.mux {
+	if m.agreed.mux { // RTCP shares the RTP port
 		m.out.send(b)
 		return
 	}
 	to := m.agreed.rtcp
-	if m.latched && m.peer.Addr() != m.agreed.addr.Addr() {
+	behindNAT := m.latched && m.peer.Addr() != m.agreed.addr.Addr() // its RTP doesn't come from where it said
+	if behindNAT {
 		return // through a NAT only the RTP port can be reached
 	}
 	_, _ = m.rtcp.WriteToUDPAddrPort(b, to)

@@ -14,7 +14,8 @@ import (
 // missed reports a call that is refused before the switchboard sees it. A 422 isn't one: it only makes
 // the caller ask again with a longer session interval (RFC 4028 §7.3).
 func (s *Server) missed(req *sip.Request, acc Account, t *trunk, code int) {
-	if t == nil && acc.Unit == 0 || code == 422 {
+	unidentified := t == nil && acc.Unit == 0 // neither a trunk nor an extension
+	if unidentified || code == 422 {
 		return
 	}
 	from := s.callerOf(req, acc, t)
@@ -23,7 +24,9 @@ func (s *Server) missed(req *sip.Request, acc Account, t *trunk, code int) {
 	case sip.StatusNotAcceptableHere:
 		body, _ := sdpOf(req) // it was read before
 		cause, detail = transports.MissedCodec, codecNames(body)
-		if d, err := parseSDP(body); err == nil && d.secure && t != nil && t.takesCodecOf(d) {
+		d, err := parseSDP(body)
+		wantsSRTP := err == nil && d.secure
+		if wantsSRTP && t != nil && t.takesCodecOf(d) {
 			cause = transports.MissedEncryption
 		}
 	case sip.StatusServiceUnavailable:
@@ -68,8 +71,8 @@ func (t *trunk) noteMissed(from switchboard.Caller, cause transports.MissCause, 
 }
 
 var (
-	audioLine = regexp.MustCompile(`(?m)^m=audio +\S+ +\S+((?: +\d{1,3}){1,16})`)
-	rtpmap    = regexp.MustCompile(`(?m)^a=rtpmap:(\d{1,3}) +([\w.-]{1,20})/`)
+	audioLine = regexp.MustCompile(`(?m)^m=audio +\S+ +\S+((?: +\d{1,3}){1,16})`) // m=audio 4000 RTP/AVP 8 0 101
+	rtpmap    = regexp.MustCompile(`(?m)^a=rtpmap:(\d{1,3}) +([\w.-]{1,20})/`)    // a=rtpmap:8 PCMA/8000
 )
 
 // codecNames lists the first 16 codecs of a session description for people, also those that we don't have.

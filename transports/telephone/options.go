@@ -8,7 +8,7 @@ import (
 
 // optionsProbe is what we know of an exchange that we don't register with.
 type optionsProbe struct {
-	due     bool // set by the first round: the trunk is asked from the second one on
+	due     bool // the first call of sendOptions only sets this; later calls send a request
 	answers bool // it has answered at least once
 }
 
@@ -20,9 +20,9 @@ func (t *trunk) sendOptions(ctx context.Context, d *dialog) (err error) {
 		return nil
 	}
 	for _, a := range t.inOrder() {
-		t.address(d, a)
+		t.address(d, a) // directs the dialog to this one of the exchange's addresses
 		try, cancel := context.WithTimeout(ctx, t.server.cfg.Timers.PingTimeout)
-		_, err = t.server.roundTrip(try, t.server.inDialog(d, sip.OPTIONS, 0))
+		_, err = t.server.roundTrip(try, t.server.inDialog(d, sip.OPTIONS, nextCSeq))
 		cancel()
 		if err == nil {
 			t.options.answers = true

@@ -9,7 +9,7 @@ import (
 // player plays one clip on one call, in a goroutine of its own.
 type player struct {
 	stop         chan struct{}
-	overStream   bool             // it plays over a stream, as floor tones do
+	overStream   bool             // it plays even while somebody talks, and mutes that speech, as floor tones do
 	exerciseMark bool             // it says that the call is an exercise
 	next         switchboard.Tone // played after the exercise mark
 }
@@ -23,24 +23,26 @@ func (c *call) Play(t switchboard.Tone) {
 
 // playTone is Play for a caller that holds c.mu.
 func (c *call) playTone(t switchboard.Tone) {
+	// The announcement of an exercise plays over speech, and other tones wait for its end.
 	exerciseMark := t == switchboard.InExercise
 	if c.player != nil && c.player.exerciseMark && !exerciseMark {
 		c.player.next = t
 		return
 	}
 	if c.player != nil && !c.player.overStream {
-		c.stopLocked()
+		c.stopClipLocked()
 	}
 	if cl, loop, ok := toneClip(t); ok {
-		c.playLocked(cl, true, loop, exerciseMark)
+		withPrompt, overStream := true, exerciseMark
+		c.playLocked(cl, withPrompt, loop, overStream)
 	}
 	if exerciseMark && c.player != nil {
 		c.player.exerciseMark = true
 	}
 }
 
-// stopLocked stops the clip that is playing. The caller holds c.mu.
-func (c *call) stopLocked() {
+// stopClipLocked stops the clip that is playing. The caller holds c.mu.
+func (c *call) stopClipLocked() {
 	if c.player != nil {
 		close(c.player.stop)
 		c.player = nil
@@ -50,10 +52,11 @@ func (c *call) stopLocked() {
 
 // playLocked plays a clip instead of the current one. The caller holds c.mu.
 func (c *call) playLocked(cl clip, withPrompt, loop, overStream bool) {
-	if c.state == ended || c.params.ID == 0 {
+	codecAgreed := c.params.ID != 0
+	if c.state == ended || !codecAgreed {
 		return
 	}
-	c.stopLocked()
+	c.stopClipLocked()
 	p := &player{stop: make(chan struct{}), overStream: overStream}
 	c.player = p
 	c.muteStream.Store(overStream)
@@ -63,7 +66,9 @@ func (c *call) playLocked(cl clip, withPrompt, loop, overStream bool) {
 		if err != nil {
 			c.server.deps.Log.Error("telephone: prompt", "error", err)
 		}
-		for err == nil && c.playOnce(p, frames) && loop && wait(p.stop, cl.pause) {
+		for playing := err == nil; playing; {
+			completed := c.playOnce(p, frames)
+			playing = completed && loop && wait(p.stop, cl.pause)
 		}
 		c.mu.Lock()
 		if c.player == p {
@@ -91,6 +96,7 @@ func (c *call) playOnce(p *player, frames [][]byte) bool {
 	return true
 }
 
+// wait waits for d. It reports false if stop is closed first.
 func wait(stop <-chan struct{}, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()

@@ -28,7 +28,8 @@ func (p *ports) pair() (rtp, rtcp *net.UDPConn, err error) {
 	defer p.mu.Unlock()
 	for range (int(p.high) - int(p.low) + 1) / 2 {
 		port := p.next
-		if p.next += 2; p.next >= p.high || p.next < p.low {
+		p.next += 2
+		if p.next >= p.high || p.next < p.low { // below low after a uint16 overflow
 			p.next = p.low
 		}
 		if p.used[port] {

@@ -51,11 +51,13 @@ func (p *ringingProbe) resend(invite *sip.Request) bool {
 	}
 	m := p.call.media
 	// Media is arriving, such as an announcement, so the far end is there.
-	if m.at(p.call.server.now())-m.lastReceived.Load() < int64(p.call.server.cfg.Timers.PeerSilence) {
+	sinceMedia := time.Duration(m.at(p.call.server.now()) - m.lastReceived.Load())
+	if sinceMedia < p.call.server.cfg.Timers.PeerSilence {
 		p.unanswered = 0
 		return true
 	}
-	if p.unanswered++; p.unanswered > maxUnanswered {
+	p.unanswered++
+	if p.unanswered > maxUnanswered {
 		p.call.server.deps.Log.Warn("telephone: a far end that rang is gone", "call", p.call.id,
 			"addr", p.call.caller.Addr)
 		return false

@@ -36,7 +36,7 @@ func (s *Server) ask(ctx context.Context, d *dialog, build func() *sip.Request) 
 		}
 		res, err := s.roundTrip(ctx, req)
 		if err == nil && req.Method == sip.UPDATE && res.IsSuccess() {
-			d.refreshed(res)
+			d.refreshed(res) // takes the far end's new Contact address
 		}
 		return res, err
 	})

@@ -7,8 +7,8 @@ import (
 	"github.com/guantong-net/guantong/fusion/voice/codec"
 )
 
-// recoder converts speech into the codec that a telephone changed to during the call, since conversations
-// know a line by one codec for the whole call. The media's lock guards it.
+// recoder converts speech into the codec that a telephone changed to during the call, since a conversation
+// goes on sending in the codec that the call began with. media.mu guards it.
 type recoder struct {
 	from, to codec.ID
 	dec      codec.Decoder
@@ -45,41 +45,43 @@ func (m *media) recode(p *voice.Packet, now time.Time) {
 		}
 		m.recoder = r
 	}
-	begins := !m.src.running || p.Marker
-	if !begins && voice.Late(p.Seq, m.src.seq) {
+	startsStream := !m.src.running || p.Marker
+	if !startsStream && voice.Late(p.Seq, m.src.seq) {
 		return
 	}
-	begins = begins || p.Seq-m.src.seq > maxSeqJump
+	startsStream = startsStream || p.Seq-m.src.seq > maxSeqJump
 	m.src = stream{running: true, seq: p.Seq, time: p.Time}
-	if !r.decode(p, begins) {
+	if !r.decode(p, startsStream) {
 		m.counters.SendFailed.Add(1)
 		return
 	}
-	frame := uint32(m.agreed.codec.Clock() / framesPerSecond)
+	frameTicks := uint32(m.agreed.codec.Clock() / framesPerSecond)
 	i := 0
 	for ; len(r.pcm)-i >= codec.FrameSamples; i += codec.FrameSamples {
+		// Encode straight into the packet, behind the room for its header.
 		out, err := r.enc.Encode(r.buf.plain[rtpHeader:rtpHeader], r.pcm[i:i+codec.FrameSamples])
 		if err != nil {
 			m.counters.SendFailed.Add(1)
 			break
 		}
-		advance := frame
-		if begins {
+		advance := frameTicks // of the RTP timestamp
+		if startsStream {
 			advance = m.elapsed(now)
 		}
-		m.emit(&r.buf, len(out), begins, 1, advance, now)
-		begins = false
+		const seqStep = 1
+		m.emit(&r.buf, len(out), startsStream, seqStep, advance, now)
+		startsStream = false
 	}
 	r.pcm = append(r.pcm[:0], r.pcm[i:]...)
 }
 
-// decode appends a packet's speech to the rest of the last one, and conceals what was lost in between.
-func (r *recoder) decode(p *voice.Packet, begins bool) bool {
-	lost := int(int32(p.Time-r.end)) * codec.PCMRate / p.Codec.Clock()
-	if begins {
+// decode appends a packet's speech to the samples left over from the last one, and conceals what was lost.
+func (r *recoder) decode(p *voice.Packet, startsStream bool) bool {
+	lostSamples := int(int32(p.Time-r.end)) * codec.PCMRate / p.Codec.Clock()
+	if startsStream {
 		r.pcm = r.pcm[:0]
-	} else if lost > 0 && lost <= codec.MaxPacketSamples {
-		r.pcm = r.dec.Conceal(r.pcm, lost)
+	} else if lostSamples > 0 && lostSamples <= codec.MaxPacketSamples {
+		r.pcm = r.dec.Conceal(r.pcm, lostSamples)
 	}
 	n := len(r.pcm)
 	pcm, err := r.dec.Decode(r.pcm, p.Payload)

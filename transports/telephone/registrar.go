@@ -27,7 +27,7 @@ type registrar struct {
 // binding is one contact of an extension. Requests for it go the way that it registered (RFC 5626).
 type binding struct {
 	unit      fusion.Number
-	login     string // see loginOf
+	login     string // fingerprint of the user name and password that it registered with
 	contact   sip.Uri
 	key       string
 	transport string         // "UDP", "TCP", "TLS"
@@ -68,30 +68,32 @@ func (r *registrar) add(b *binding, maxContacts, maxUnits int) error {
 		if b.registration.Overtaken(list[i].registration) {
 			return fusion.E(fusion.Conflict, "registration_old", "CSeq %d", b.registration.Seq)
 		}
-		r.streamEnded(list[i])
+		r.releaseSource(list[i])
 		list = slices.Delete(list, i, i+1)
 	}
-	if len(list) == 0 && i < 0 && len(r.bindings) >= maxUnits {
+	newUnit := len(list) == 0 && i < 0
+	if newUnit && len(r.bindings) >= maxUnits {
 		return fusion.E(fusion.Busy, "registrations_full", "")
 	}
-	if len(list) >= maxContacts {
-		r.streamEnded(list[0])
+	if len(list) >= maxContacts { // drop the oldest
+		r.releaseSource(list[0])
 		list = list[1:]
 	}
 	r.bindings[b.unit] = append(list, b)
 	r.report(b.unit)
-	r.guard.Hold(b.source)
+	r.guard.Hold(b.source) // exempts the address from strangers' rate limits
 	if r.isDuty(b.unit) {
 		r.duty[b.flow.Addr()]++
 	}
 	return nil
 }
 
-// streamEnded undoes what add did for the source. The caller holds the lock and removes the binding.
-func (r *registrar) streamEnded(b *binding) {
+// releaseSource undoes what add did for the source. The caller holds the lock and removes the binding.
+func (r *registrar) releaseSource(b *binding) {
 	r.guard.Release(b.source)
 	if r.isDuty(b.unit) {
-		if r.duty[b.flow.Addr()]--; r.duty[b.flow.Addr()] <= 0 {
+		r.duty[b.flow.Addr()]--
+		if r.duty[b.flow.Addr()] <= 0 {
 			delete(r.duty, b.flow.Addr())
 		}
 	}
@@ -104,7 +106,7 @@ func (r *registrar) removeIf(match func(*binding) bool) {
 	for unit, list := range r.bindings {
 		kept := slices.DeleteFunc(list, func(b *binding) bool {
 			if match(b) {
-				r.streamEnded(b)
+				r.releaseSource(b)
 				return true
 			}
 			return false
@@ -241,8 +243,8 @@ func (s *Server) bind(acc Account, c *sip.ContactHeader, req *sip.Request) (code
 		s.refused(req, acc.User, RefusedFull)
 		return 503, "Service Unavailable"
 	}
-	if s.outdated(acc) {
-		s.Recheck(acc.Unit)
+	if s.outdated(acc) { // the account has changed since its password was checked
+		s.Recheck(acc.Unit) // removes the binding again
 		return 403, "Forbidden"
 	}
 	return 0, ""

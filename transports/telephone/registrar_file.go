@@ -30,6 +30,7 @@ func (s *Server) RestoreContacts(file ContactFile) {
 	for unit, contacts := range saved {
 		for _, c := range contacts {
 			b, reachable := s.savedBinding(unit, c)
+			// Login is a fingerprint of the password, which may have changed meanwhile.
 			if reachable && s.now().Before(c.Expires) && c.Login == s.currentLogin(unit) {
 				b.login, b.source = c.Login, b.flow
 				_ = s.registrar.add(b, s.cfg.Limits.Contacts, s.cfg.Limits.Registrations) // fails only beyond a limit
@@ -38,8 +39,8 @@ func (s *Server) RestoreContacts(file ContactFile) {
 	}
 }
 
-// savedBinding makes a binding from a saved contact. A connection is gone after a restart, so its telephone is
-// called as from another node.
+// savedBinding makes a binding from a saved contact. TCP and TLS connections don't survive a restart, so
+// those telephones are treated like ones registered at another node: we must be able to connect to them.
 func (s *Server) savedBinding(unit fusion.Number, c Contact) (b *binding, reachable bool) {
 	if c.Transport != "UDP" {
 		return s.remoteBinding(unit, c)
@@ -53,7 +54,7 @@ func (s *Server) savedBinding(unit fusion.Number, c Contact) (b *binding, reacha
 func (s *Server) KeepContacts(ctx context.Context, file ContactFile) {
 	saved, _ := file.Load() // RestoreContacts has logged a failure
 	for running := true; running; {
-		running = jobs.Pause(ctx, saveContactsEvery)
+		running = jobs.Pause(ctx, saveContactsEvery) // false when ctx ends: save one last time
 		if current := s.registrar.allContacts(); !maps.EqualFunc(current, saved, slices.Equal) {
 			saved = current
 			if err := file.Save(current); err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// ringReliably sends a 180 to a telephone that requires to acknowledge it (RFC 3262 §3). It repeats the 180
+// ringReliably sends a 180 to a telephone that demands reliable ringing (RFC 3262 §3). It repeats the 180
 // until the acknowledgement comes or the call is answered.
 func (c *call) ringReliably(res *sip.Response) {
 	res.AppendHeader(sip.NewHeader("Require", "100rel"))
@@ -35,7 +35,7 @@ func (c *call) ringReliably(res *sip.Response) {
 // ringSequence is the RSeq of a call's only reliable answer.
 const ringSequence = 1
 
-// onPrack takes the acknowledgement.
+// onPrack takes the PRACK, which acknowledges our 180.
 func (s *Server) onPrack(req *sip.Request, tx sip.ServerTransaction) {
 	c, _ := s.inCall(req, tx)
 	if c == nil {

@@ -19,7 +19,10 @@ func (d *dialog) toGateway() {
 		}
 	}
 	host, err := netip.ParseAddr(strings.Trim(next.Host, "[]"))
-	if err != nil || d.trunk == nil || d.transport != "UDP" || host.Unmap() == d.dest.Addr() || !d.trunk.owns(host) {
+	if err != nil || d.trunk == nil || d.transport != "UDP" {
+		return
+	}
+	if host.Unmap() == d.dest.Addr() || !d.trunk.owns(host) {
 		return
 	}
 	port := next.Port
@@ -42,9 +45,9 @@ func (d *dialog) refreshed(res *sip.Response) {
 // again with each repetition of their answers.
 const maxForks = 10
 
-// fork returns the dialog that a further 200 belongs to: d, or one with another telephone, since a proxy lets
-// several ring (RFC 3261 §13.2.2.4). hangUp says that the other one has to be hung up. It returns nil while
-// the first answer is still being read; the telephone then repeats its own.
+// fork returns the dialog that a further 200 to our INVITE belongs to. That is d if the 200 is a repetition.
+// A proxy may ring several telephones (RFC 3261 §13.2.2.4); a second one that answers gets a new dialog, and
+// hangUp tells the caller to end that dialog.
 func (d *dialog) fork(res *sip.Response) (answered *dialog, hangUp bool) {
 	tag, _ := res.To().Params.Get("tag")
 	d.mu.Lock()
@@ -52,7 +55,7 @@ func (d *dialog) fork(res *sip.Response) (answered *dialog, hangUp bool) {
 	switch {
 	case tag == d.remoteTag:
 		return d, false
-	case d.remoteTag == "":
+	case d.remoteTag == "": // the first 200 is still being processed; ignore this one, since it will be repeated
 		return nil, false
 	case d.forks[tag] != nil:
 		return d.forks[tag], false

@@ -94,7 +94,7 @@ type report struct {
 	packets, octets uint32
 	highest         uint32 // highest sequence number received, extended to 32 bits
 	lost            uint32
-	sent, heard     bool
+	sent, heard     bool // whether we have sent, and received, any RTP
 }
 
 // append writes an SR or RR, and an SDES whose CNAME reveals nothing about us (RFC 3550 §6.4, §6.5; RFC 7022
@@ -129,7 +129,7 @@ func (r report) append(b []byte) []byte {
 	for shift := 28; shift >= 0; shift -= 4 {
 		b = append(b, hex[r.ssrc>>shift&0xf])
 	}
-	return append(b, 0, 0)
+	return append(b, 0, 0) // end of the items, and padding
 }
 
 // event is the payload of RFC 4733 §2.3.

@@ -16,8 +16,8 @@ func (s *Server) screen() *sipstack.Screen {
 	}
 }
 
-// isOurResponse reports whether a response belongs to a request that we sent in a call or to a lamp. The
-// telephone may be registered at another node.
+// isOurResponse reports whether a response belongs to a request that we sent in a call or for a busy-lamp
+// subscription. Its source may be unknown here, since the telephone may be registered at another node.
 func (s *Server) isOurResponse(res sip.Message) bool {
 	if res.From() == nil || res.CallID() == nil {
 		return false
@@ -32,7 +32,8 @@ func (s *Server) connections() *sipstack.Connections {
 	l := s.cfg.Limits
 	return &sipstack.Connections{
 		Guard: s.guard, Most: l.Conns, Kept: l.DutyConns, Stranger: l.ConnsPerAddr, Login: s.cfg.Timers.StrangerConn,
-		Reserved: s.registrar.dutyAddr, Closed: s.registrar.flowClosed, Limited: &s.counters.Limited, Refused: &s.counters.ConnsRefused,
+		Reserved: s.registrar.dutyAddr, Closed: s.registrar.flowClosed,
+		Limited: &s.counters.Limited, Refused: &s.counters.ConnsRefused,
 	}
 }
 
@@ -75,9 +76,9 @@ func (s *Server) challenge(req *sip.Request, addr netip.Addr, stale bool) *sip.R
 	return c.Answer(req)
 }
 
-// algorithms returns the digest algorithms to ask the caller for. Some telephones that only know MD5 (with
-// libre) give up if there is another challenge beside it. So SHA-256 is used only for extensions without an
-// MD5 secret, or if the configuration says so.
+// algorithms returns the digest algorithms to ask the caller for. Some telephones that only know MD5 (those
+// built on the library libre) give up if they get a second challenge. So SHA-256 is used only for extensions
+// without an MD5 secret, or if the configuration says so.
 func (s *Server) algorithms(req *sip.Request) []string {
 	user := sipstack.User(req.From().Address)
 	if acc, ok := s.deps.Accounts.ByUser(user); ok && acc.HA1MD5 == "" {

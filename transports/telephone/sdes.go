@@ -38,8 +38,8 @@ func (c crypto) String() string {
 // parseCrypto reads a crypto line. It refuses lines with an MKI or with session parameters that change the
 // packet format.
 func parseCrypto(v string) (crypto, bool) {
-	f := strings.Fields(v) // tag, suite, "inline:key|lifetime|MKI:length"
-	if len(f) != 3 || len(f[0]) > 9 {
+	f := strings.Fields(v)            // tag, suite, "inline:key|lifetime|MKI:length"
+	if len(f) != 3 || len(f[0]) > 9 { // a tag has at most 9 digits
 		return crypto{}, false
 	}
 	c := crypto{tag: f[0], suite: suite(f[1])}
@@ -48,7 +48,8 @@ func parseCrypto(v string) (crypto, bool) {
 		return crypto{}, false
 	}
 	parts := strings.Split(inline, "|")
-	if len(parts) > 2 || (len(parts) == 2 && strings.Contains(parts[1], ":")) {
+	hasMKI := len(parts) > 2 || (len(parts) == 2 && strings.Contains(parts[1], ":")) // master key identifier
+	if hasMKI {
 		return crypto{}, false
 	}
 	key, err := base64.StdEncoding.DecodeString(parts[0])

@@ -18,11 +18,11 @@ type session struct {
 	hasEvent bool
 	addr     netip.AddrPort
 	rtcp     netip.AddrPort
-	mux      bool
-	send     bool // we send
-	recv     bool // the peer sends
-	in, out  *crypto
-	media    []string // all media lines with port 0, as an answer refuses them; empty: only the speech
+	mux      bool     // RTCP shares the RTP port
+	send     bool     // we send
+	recv     bool     // the peer sends
+	in, out  *crypto  // the peer's SRTP key and ours; nil without SRTP
+	media    []string // the peer's media lines, each in refused form (port 0); empty before the first SDP
 	index    int      // which of them is the speech
 }
 
@@ -36,7 +36,7 @@ func (s *session) format(pt uint8) (format, bool) {
 	switch {
 	case s.hasEvent && pt == s.event:
 		return format{pt: pt, event: true, clock: s.codec.Clock()}, true
-	case s.codec != 0 && pt == s.pt:
+	case s.codec != codec.None && pt == s.pt:
 		return format{pt: pt, id: s.codec, clock: s.codec.Clock()}, true
 	}
 	return format{}, false
@@ -68,7 +68,7 @@ func (d description) prefer(id codec.ID) description {
 // otherwise takes only lines without it.
 func agree(d description, codecs []codec.ID, tls bool) (session, error) {
 	err := errNoAudio
-	for _, secure := range []bool{tls, !tls} {
+	for _, secure := range []bool{tls, !tls} { // the preferred kind first
 		for _, a := range append([]audio{d.audio}, d.more...) {
 			if a.secure != secure {
 				continue
@@ -131,7 +131,7 @@ const (
 // offerFormats lists the payload types of our next offer. A number keeps its meaning for the whole call (RFC
 // 3264 §8.3.2). The codec in use comes first, so that it stays.
 func offerFormats(codecs []codec.ID, current session) (list []format) {
-	if current.codec != 0 {
+	if current.codec != codec.None {
 		list = append(list, format{pt: current.pt, id: current.codec, clock: current.codec.Clock()})
 	}
 	taken := func(pt uint8) bool {
@@ -139,33 +139,39 @@ func offerFormats(codecs []codec.ID, current session) (list []format) {
 		return known || slices.ContainsFunc(list, func(o format) bool { return o.pt == pt })
 	}
 	add := func(f format) {
-		if slices.ContainsFunc(list, func(o format) bool { return o.id == f.id && o.event == f.event && o.clock == f.clock }) {
+		sameFormat := func(o format) bool { return o.id == f.id && o.event == f.event && o.clock == f.clock }
+		if slices.ContainsFunc(list, sameFormat) {
 			return
 		}
 		for _, o := range current.inbound {
-			if o.id == f.id && o.event == f.event && o.clock == f.clock {
+			if sameFormat(o) {
 				list = append(list, o)
 				return
 			}
 		}
-		for taken(f.pt) && f.pt < 127 {
+		for taken(f.pt) && f.pt < 127 { // find a free number above those that we normally use
 			f.pt = max(f.pt, eventPT48) + 1
 		}
 		list = append(list, f)
 	}
-	opus, narrow := false, false
+	// Telephone-events are offered once for each RTP clock in use.
+	has48kHz, has8kHz := false, false
 	for _, id := range codecs {
 		for _, o := range offerPT {
 			if o.id == id {
 				add(format{pt: o.pt, id: id, clock: id.Clock()})
-				opus, narrow = opus || id == codec.Opus, narrow || id != codec.Opus
+				if id == codec.Opus {
+					has48kHz = true
+				} else {
+					has8kHz = true
+				}
 			}
 		}
 	}
-	if narrow {
+	if has8kHz {
 		add(format{pt: eventPT, event: true, clock: 8000})
 	}
-	if opus {
+	if has48kHz {
 		add(format{pt: eventPT48, event: true, clock: 48000})
 	}
 	return list
@@ -205,7 +211,8 @@ type local struct {
 
 // offer writes an offer of these codecs, with the media lines that the call already has.
 func (l local) offer(codecs []codec.ID, current session) []byte {
-	current.mux = current.mux || current.codec == 0
+	firstOffer := current.codec == codec.None
+	current.mux = current.mux || firstOffer
 	return l.write(offerFormats(codecs, current), l.keys, "sendrecv", current)
 }
 

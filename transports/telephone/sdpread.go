@@ -38,7 +38,7 @@ type format struct {
 
 // description is the part of a peer's SDP that we need.
 type description struct {
-	media []string // all media lines as an answer refuses them: "image 0 udptl t38"
+	media []string // all media lines, with port 0 to refuse them in an answer: "image 0 udptl t38"
 	audio          // the first line with speech over RTP
 	more  []audio  // the others: many telephones offer the same speech with and without SRTP
 }
@@ -112,6 +112,13 @@ func sections(text string) (head section, media []section) {
 	return head, media
 }
 
+// The first fields of an m= line, such as "audio 4000 RTP/AVP 8 0".
+const (
+	fieldKind     = 0
+	fieldPort     = 1
+	fieldProtocol = 2
+)
+
 // field returns one field of the m= line, or "" if the line is too short.
 func (m section) field(i int) string {
 	if i < len(m.media) {
@@ -128,15 +135,15 @@ func (m section) formats() []string {
 	return m.media[3:min(len(m.media), 3+maxFormats)]
 }
 
-// refused returns the line as an answer refuses it, with port 0 (RFC 3264 §6).
+// refused returns the line with port 0, which is how an answer refuses it (RFC 3264 §6).
 func (m section) refused() string {
 	formats := cmp.Or(strings.Join(m.formats(), " "), "0")
-	return fmt.Sprintf("%s 0 %s %s", m.field(0), m.field(2), formats)
+	return fmt.Sprintf("%s 0 %s %s", m.field(fieldKind), m.field(fieldProtocol), formats)
 }
 
 // port returns the first port, or -1 if it is no number. "4000/2" means two ports from 4000 on.
 func (m section) port() int {
-	text, _, _ := strings.Cut(m.field(1), "/")
+	text, _, _ := strings.Cut(m.field(fieldPort), "/")
 	n, err := strconv.Atoi(text)
 	if err != nil {
 		return -1
@@ -146,9 +153,9 @@ func (m section) port() int {
 
 // speech reports whether the line offers speech over RTP.
 func (m section) speech() bool {
-	switch strings.ToUpper(m.field(2)) {
+	switch strings.ToUpper(m.field(fieldProtocol)) {
 	case "RTP/AVP", "RTP/SAVP", "RTP/AVPF", "RTP/SAVPF":
-		return strings.EqualFold(m.field(0), "audio") && m.port() != 0
+		return strings.EqualFold(m.field(fieldKind), "audio") && m.port() != 0
 	}
 	return false
 }
@@ -156,13 +163,13 @@ func (m section) speech() bool {
 func (m section) audio(head section) (a audio, err error) {
 	port := m.port()
 	if port < 0 || port > 65535 {
-		return a, fmt.Errorf("%w: port %q", errBadSDP, m.field(1))
+		return a, fmt.Errorf("%w: port %q", errBadSDP, m.field(fieldPort))
 	}
 	connection := cmp.Or(m.connection, head.connection)
 	host := connectionAddr(connection)
 	a.addr = netip.AddrPortFrom(host, uint16(port))
 	a.rtcp = netip.AddrPortFrom(host, uint16(port+1))
-	a.secure = strings.Contains(strings.ToUpper(m.field(2)), "SAVP")
+	a.secure = strings.Contains(strings.ToUpper(m.field(fieldProtocol)), "SAVP")
 	a.send, a.recv = true, true
 	for _, attribute := range head.attributes {
 		a.direction(attribute)

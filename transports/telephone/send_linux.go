@@ -14,9 +14,9 @@ import (
 // needn't know. The caller must keep the socket open meanwhile.
 type sender struct {
 	fd    int
-	v4    bool // the socket's family is IPv4
-	sa    unix.RawSockaddrInet6
-	saLen uintptr
+	v4    bool                  // the socket's family is IPv4
+	sa    unix.RawSockaddrInet6 // the destination; also has room for an IPv4 address
+	saLen uintptr               // 0: no destination is passed, because the socket is connected or there is none
 }
 
 func newSender(c *net.UDPConn) (sender, error) {
@@ -37,7 +37,7 @@ func newSender(c *net.UDPConn) (sender, error) {
 // aim sets where the next packets go. If a telephone gives an IPv6 address to an IPv4 socket, nothing is sent
 // until speech has come from another address.
 func (s *sender) aim(to netip.AddrPort) {
-	if addr := to.Addr().Unmap(); !addr.IsValid() || s.v4 && !addr.Is4() {
+	if addr := to.Addr().Unmap(); !addr.IsValid() || (s.v4 && !addr.Is4()) {
 		s.saLen = 0
 		return
 	}
@@ -52,7 +52,8 @@ func (s *sender) aim(to netip.AddrPort) {
 	s.saLen = unix.SizeofSockaddrInet6
 }
 
-// lock makes the kernel drop packets from other sources. It also saves the route look-up per packet.
+// lock connects the socket, so that the kernel drops packets from other sources. That also saves the route
+// look-up per packet.
 func (s *sender) lock(to netip.AddrPort) error {
 	s.aim(to)
 	_, _, e := syscall.RawSyscall(syscall.SYS_CONNECT, uintptr(s.fd), uintptr(unsafe.Pointer(&s.sa)), s.saLen)
@@ -63,7 +64,7 @@ func (s *sender) lock(to netip.AddrPort) error {
 	return nil
 }
 
-// unlock undoes lock.
+// unlock undoes lock: connecting to AF_UNSPEC disconnects a UDP socket.
 func (s *sender) unlock() {
 	var sa [16]byte
 	binary.NativeEndian.PutUint16(sa[:], unix.AF_UNSPEC)
@@ -81,7 +82,8 @@ func (s *sender) send(b []byte) bool {
 		if e == 0 {
 			return true
 		}
-		// The next call reports and clears an ICMP error of an earlier packet.
+		// The error may stem from an earlier packet's ICMP answer. Reporting has cleared it, so try once
+		// more.
 		if e != unix.ECONNREFUSED && e != unix.EHOSTUNREACH && e != unix.ENETUNREACH && e != unix.EINTR {
 			return false
 		}

@@ -18,6 +18,7 @@ func newSender(c *net.UDPConn) (sender, error) { return sender{conn: c}, nil }
 
 func (s *sender) aim(to netip.AddrPort) { s.to = to }
 
+// lock only sets the destination. On Linux it also connects the socket to that peer, and unlock undoes that.
 func (s *sender) lock(to netip.AddrPort) error { s.to = to; return nil }
 
 func (s *sender) unlock() {}

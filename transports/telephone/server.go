@@ -29,16 +29,16 @@ type Server struct {
 	deps      Deps
 	now       func() time.Time
 	counters  Counters
-	guard     *sipstack.Guard
+	guard     *sipstack.Guard // rate limits by source
 	nonces    *sipstack.Nonces
-	failures  *failures
+	failures  *failures // failed log-ins
 	registrar *registrar
 	conns     *sipstack.Connections
 	calls     *calls
-	lamps     lamps
+	lamps     lamps // subscriptions of busy lamps
 	ports     *ports
 	outlet    *outlet
-	library   *library
+	library   *library // encoded tones and prompts
 	parser    *sip.Parser
 	trunks    []*trunk
 	ua        *sipgo.UserAgent
@@ -140,7 +140,8 @@ func (s *Server) trunkTLS() *tls.Config {
 	if s.cfg.TLSConfig == nil {
 		return nil
 	}
-	return &tls.Config{RootCAs: s.cfg.TLSConfig.RootCAs, Certificates: s.cfg.TLSConfig.Certificates, GetClientCertificate: s.cfg.TLSConfig.GetClientCertificate, MinVersion: tls.VersionTLS12}
+	return &tls.Config{RootCAs: s.cfg.TLSConfig.RootCAs, Certificates: s.cfg.TLSConfig.Certificates,
+		GetClientCertificate: s.cfg.TLSConfig.GetClientCertificate, MinVersion: tls.VersionTLS12}
 }
 
 func (s *Server) listen() (err error) {
@@ -202,7 +203,7 @@ func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, t := range s.trunks {
-		if !t.needsNames() {
+		if !t.needsNames() { // its hosts are IP addresses, so this doesn't wait for DNS
 			t.resolve(ctx) // otherwise its first call could be taken for a stranger's
 		}
 	}
@@ -219,6 +220,7 @@ func (s *Server) Run(ctx context.Context) error {
 			failed <- tp.ServeTLS(sipstack.Keep(tls.NewListener(s.conns.Listen(s.tls), s.cfg.TLSConfig), tp.Pool("tls")))
 		})
 	}
+	// The stack takes the connections that we open to trunks through listeners, too.
 	s.reads.Go(func() { _ = tp.ServeTCP(s.opened["tcp"]) })
 	s.reads.Go(func() { _ = tp.ServeTLS(s.opened["tls"]) })
 	for _, t := range s.trunks {

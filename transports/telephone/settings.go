@@ -20,10 +20,10 @@ type Settings struct {
 	RTPLow    uint16               `yaml:"rtp_low"`
 	RTPHigh   uint16               `yaml:"rtp_high"`
 	Announce  string               `yaml:"announce" address:"IP"`
-	Advertise string               `yaml:"advertise" address:"IP" was:"announce"`
+	Advertise string               `yaml:"advertise" address:"IP" was:"announce"` // the old name of Announce
 	Entry     fusion.Number        `yaml:"entry"`
 	Trunks    []TrunkSettings      `yaml:"trunks"`
-	Classes   []switchboard.Class  `yaml:"classes"`
+	Classes   []switchboard.Class  `yaml:"classes"` // which prefixes may be dialled, through which trunk
 	Emergency emergency.DigitsList `yaml:"emergency"`
 	PickUp    emergency.Digits     `yaml:"pick_up"`
 }
@@ -79,6 +79,7 @@ func (c Settings) Emergencies(site fusion.Site) emergency.Plan {
 	for _, k := range c.Classes {
 		for _, p := range k.Prefixes {
 			if p.Strip > 0 && p.Strip <= len(p.Digits) {
+				// Strip counts the leading digits that the trunk doesn't get: the code for an outside line.
 				codes = append(codes, string(p.Digits[:p.Strip]))
 			}
 		}

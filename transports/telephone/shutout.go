@@ -22,12 +22,14 @@ func (s *Server) currentLogin(unit fusion.Number) string {
 	return ""
 }
 
-// Recheck ends the calls, registrations and lamps of a unit's telephones if their account is gone or has
-// another password now. Unit 0 stands for all units.
+// Recheck ends the calls, registrations and busy-lamp subscriptions of a unit's telephones if their account
+// is gone or has another password now. Unit 0 stands for all units.
 func (s *Server) Recheck(unit fusion.Number) {
 	current := make(map[fusion.Number]string)
 	stale := func(owner fusion.Number, login string) bool {
-		if owner == 0 || unit != 0 && owner != unit {
+		isExtension := owner != 0 // a trunk's call has no unit
+		selected := unit == 0 || owner == unit
+		if !isExtension || !selected {
 			return false
 		}
 		if _, known := current[owner]; !known {
@@ -40,7 +42,7 @@ func (s *Server) Recheck(unit fusion.Number) {
 	for _, c := range s.calls.all() {
 		if stale(c.account.Unit, c.login) {
 			s.deps.Log.Info("telephone: call ended, its account is gone or has a new password", "unit", c.account.Unit)
-			c.finish(switchboard.NotAllowed, true)
+			c.finish(switchboard.NotAllowed, andTellFarEnd)
 		}
 	}
 }

@@ -17,14 +17,14 @@ type speech struct {
 	dec    codec.Decoder
 	format codec.Params
 	enc    codec.Encoder
-	muter  *tone.Muter
-	vad    *tone.Voice
-	next   uint16 // expected sequence number
+	muter  *tone.Muter // finds and removes key tones
+	vad    *tone.Voice // voice activity detector: speaking presses the talk key
+	next   uint16      // expected sequence number
 	begun  bool
 
 	pcm    []int16
-	clean  []int16
-	voiced []int16
+	clean  []int16 // samples without key tones, until they fill a frame
+	voiced []int16 // samples that vad has let through
 	events []tone.Event
 	out    voice.Packet
 	buf    []byte
@@ -35,7 +35,9 @@ type speech struct {
 // reported and removed.
 func (s *speech) take(c *call, seat talk.Seat, p *voice.Packet, audible bool, detectTones bool) {
 	vad, format := c.account.VAD && !c.isFullDuplex(), c.Format()
-	if !detectTones && !vad && s.dec == nil && p.Codec == format.ID {
+	needsDecoding := detectTones || vad || p.Codec != format.ID
+	decodedBefore := s.dec != nil // then the seat gets our own sequence numbers for the rest of the call
+	if !needsDecoding && !decodedBefore {
 		if audible {
 			seat.Push(p)
 		}
@@ -85,8 +87,9 @@ func (s *speech) decode(p *voice.Packet) {
 	)
 	s.pcm = s.pcm[:0]
 	lost := p.Seq - s.next
+	jumped := lost > maxConcealed && lost < lateFrom
 	switch {
-	case !s.begun || p.Marker || (lost > maxConcealed && lost < lateFrom): // a new start: conceal nothing
+	case !s.begun || p.Marker || jumped: // a new start: conceal nothing
 	case lost >= lateFrom:
 		return
 	default:

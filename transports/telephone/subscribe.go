@@ -26,7 +26,7 @@ func (s *Server) onSubscribe(req *sip.Request, tx sip.ServerTransaction) {
 	}
 	event, _, _ := strings.Cut(sipstack.Value(req, "Event"), ";")
 	switch strings.TrimSpace(event) {
-	case lampEvent:
+	case lampEvent: // a busy lamp, which shows a colleague's calls
 		s.onLamp(req, tx, acc)
 	case mailEvent:
 		d, life := s.subscription(req, time.Hour)
@@ -47,7 +47,7 @@ func (s *Server) subscription(req *sip.Request, longest time.Duration) (*dialog,
 	if tag, ok := req.To().Params.Get("tag"); ok {
 		d.localTag = tag
 	}
-	d.localSeq = uint32(s.now().Unix()) // always grows, without being stored
+	d.localSeq = uint32(s.now().Unix()) // our CSeq must grow across renewals; the clock does so without state
 	if n, err := strconv.ParseUint(sipstack.Value(req, "Expires"), 10, 32); err == nil {
 		longest = min(longest, time.Duration(n)*time.Second)
 	}
@@ -76,7 +76,7 @@ func (s *Server) notify(d *dialog, event, state, typ, body string) int {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	res, err := s.ask(ctx, d, func() *sip.Request {
-		req := s.inDialog(d, sip.NOTIFY, 0)
+		req := s.inDialog(d, sip.NOTIFY, nextCSeq)
 		req.AppendHeader(sip.NewHeader("Event", event))
 		req.AppendHeader(sip.NewHeader("Subscription-State", state))
 		ct := sip.ContentTypeHeader(typ)

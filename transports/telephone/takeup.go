@@ -24,7 +24,7 @@ import (
 // carriedCall is an answered call as another node needs it: the dialog (RFC 3261 §12) and what was agreed on.
 type carriedCall struct {
 	Unit      fusion.Number  `json:"unit"`            // the extension
-	Login     string         `json:"login,omitempty"` // see loginOf; earlier releases leave it empty
+	Login     string         `json:"login,omitempty"` // fingerprint of its password; earlier releases leave it empty
 	Addr      string         `json:"addr"`
 	CallID    string         `json:"call_id"`
 	LocalTag  string         `json:"local_tag"`
@@ -47,7 +47,7 @@ type carriedCall struct {
 	Media    netip.AddrPort `json:"media"`
 	Control  netip.AddrPort `json:"control"`
 	Mux      bool           `json:"mux,omitempty"`
-	Lines    []string       `json:"lines,omitempty"`    // all media lines with port 0
+	Lines    []string       `json:"lines,omitempty"`    // the SDP's media lines, each in refused form (port 0)
 	Line     int            `json:"line,omitempty"`     // which of them is the speech
 	Interval int64          `json:"interval,omitempty"` // of the session timer, in seconds
 }
@@ -58,7 +58,7 @@ type carriedParty struct {
 	URI  string `json:"uri"`
 }
 
-// carryParty leaves out a name in GBK, which JSON can't carry. The tags identify a dialog.
+// carryParty leaves out a name in GBK, which JSON can't carry. Only tags identify a dialog, not names.
 func carryParty(p party) carriedParty {
 	if !utf8.ValidString(p.name) {
 		p.name = ""
@@ -89,7 +89,8 @@ func (c *call) Carry() string {
 		return ""
 	}
 	s := c.media.session()
-	st.Codec, st.Payload, st.Media, st.Control, st.Mux = s.codec, s.pt, s.addr, s.rtcp, s.mux
+	st.Codec, st.Payload = s.codec, s.pt
+	st.Media, st.Control, st.Mux = s.addr, s.rtcp, s.mux
 	st.Lines, st.Line = s.media, s.index
 	if f, ok := s.format(s.event); ok && s.hasEvent {
 		st.Events, st.Clock = &f.pt, f.clock
@@ -97,9 +98,11 @@ func (c *call) Carry() string {
 	d.mu.Lock()
 	st.CallID, st.LocalTag, st.RemoteTag, st.Contact = d.callID, d.localTag, d.remoteTag, d.contact
 	st.Local, st.Remote = carryParty(d.local), carryParty(d.remote)
-	st.Target, st.Routes, st.Transport, st.Hop, st.LocalSeq, st.RemoteSeq = d.target.String(), d.routes, d.transport, d.dest, d.localSeq, d.remoteSeq
+	st.Target, st.Routes = d.target.String(), d.routes
+	st.Transport, st.Hop = d.transport, d.dest
+	st.LocalSeq, st.RemoteSeq = d.localSeq, d.remoteSeq
 	d.mu.Unlock()
-	if _, err := c.server.restoreDialog(st); err != nil {
+	if _, err := c.server.restoreDialog(st); err != nil { // a trial of what the other node would do
 		return ""
 	}
 	data, err := json.Marshal(st)
@@ -111,7 +114,8 @@ func (c *call) Carry() string {
 
 // restoreDialog rebuilds the dialog if the telephone can be reached from here.
 func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
-	d := &dialog{callID: st.CallID, localTag: st.LocalTag, remoteTag: st.RemoteTag, routes: st.Routes, transport: st.Transport, dest: st.Hop, contact: st.Contact,
+	d := &dialog{callID: st.CallID, localTag: st.LocalTag, remoteTag: st.RemoteTag, routes: st.Routes,
+		transport: st.Transport, dest: st.Hop, contact: st.Contact,
 		localSeq: st.LocalSeq + seqMargin, remoteSeq: st.RemoteSeq}
 	d.local.name, d.remote.name = st.Local.Name, st.Remote.Name
 	for _, u := range []struct {
@@ -122,11 +126,13 @@ func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
 			return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%q: %v", u.text, err)
 		}
 	}
-	if d.callID == "" || d.localTag == "" || d.remoteTag == "" || st.LocalSeq > 1<<30 || !st.Media.IsValid() || !st.Control.IsValid() {
+	identified := d.callID != "" && d.localTag != "" && d.remoteTag != ""
+	hasMedia := st.Media.IsValid() && st.Control.IsValid()
+	if !identified || !hasMedia || st.LocalSeq > 1<<30 { // CSeq needs room to grow below 2^31
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "it is not whole")
 	}
-	// Through the proxy that the call came by.
-	if len(st.Routes) > 0 && st.Hop.IsValid() && st.Transport == "UDP" && s.udp != nil {
+	viaProxy := len(st.Routes) > 0 && st.Hop.IsValid() // then we send to that proxy, too
+	if viaProxy && st.Transport == "UDP" && s.udp != nil {
 		return d, nil
 	}
 	b, ok := s.remoteBinding(st.Unit, Contact{URI: st.Target, Transport: st.Transport, Flow: st.Hop})
@@ -138,7 +144,8 @@ func (s *Server) restoreDialog(st carriedCall) (*dialog, error) {
 }
 
 func (st carriedCall) session() session {
-	s := session{codec: st.Codec, pt: st.Payload, addr: st.Media, rtcp: st.Control, mux: st.Mux, send: true, recv: true, media: st.Lines, index: st.Line}
+	s := session{codec: st.Codec, pt: st.Payload, addr: st.Media, rtcp: st.Control, mux: st.Mux,
+		send: true, recv: true, media: st.Lines, index: st.Line}
 	if st.Events != nil {
 		s.event, s.hasEvent = *st.Events, true
 		s.inbound = []format{{pt: s.event, event: true, clock: cmp.Or(st.Clock, 8000)}}
@@ -157,7 +164,7 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 		return nil, fusion.E(fusion.BadRequest, "bad_dialog", "%v", err)
 	}
 	acc, ok := s.deps.Accounts.ByUnit(st.Unit)
-	if !ok || st.Login != "" && st.Login != loginOf(acc) {
+	if !ok || (st.Login != "" && st.Login != loginOf(acc)) { // deleted, or its password has changed
 		return nil, fusion.E(fusion.NotFound, "extension_unknown", "")
 	}
 	d, err := s.restoreDialog(st)
@@ -169,7 +176,9 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 		return nil, err
 	}
 	c.caller = switchboard.Caller{Unit: acc.Unit, Name: acc.Name, Digits: acc.User, Addr: st.Addr}
-	c.media.signalAddr, c.state, c.dialog, c.origin, c.adopted = d.dest.Addr(), up, d, st.Origin, true
+	c.media.signalAddr = d.dest.Addr()
+	c.state, c.adopted = up, true
+	c.dialog, c.origin = d, st.Origin
 	c.timer.interval, c.timer.weRefresh = time.Duration(st.Interval)*time.Second, true
 	c.timer.refreshed(s.now())
 	if !s.calls.admit(c, s.cfg.Limits, s.registrar.isDuty(acc.Unit)) {
@@ -184,7 +193,7 @@ func (s *Server) TakeUp(ctx context.Context, carried string) (switchboard.Line, 
 		err = c.claim(ctx, d)
 	}
 	if err != nil {
-		c.finish(switchboard.Moved, false)
+		c.finish(switchboard.Moved, locallyOnly)
 		return nil, err
 	}
 	c.fixFormat()

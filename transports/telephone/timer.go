@@ -37,6 +37,7 @@ func readTimer(req *sip.Request, t Timers) (st sessionTimer, ok bool) {
 		return st, false
 	}
 	st.interval = min(interval, maxSessionInterval)
+	// We answer this request, so we are the UAS.
 	st.weRefresh = refresher == "uas" || !hasToken(req, "Supported", "timer")
 	return st, true
 }
@@ -108,14 +109,14 @@ func (st *sessionTimer) confirmed(res *sip.Response, now time.Time) {
 	if interval < 30*time.Second {
 		return
 	}
-	st.interval, st.weRefresh = interval, refresher != "uas"
+	st.interval, st.weRefresh = interval, refresher != "uas" // we sent the request, so the peer is the UAS
 	if res.GetHeader("Allow") != nil {
 		st.useUpdate = hasToken(res, "Allow", "UPDATE")
 	}
 }
 
-// renewed takes the timer of the peer's re-INVITE or UPDATE. If that has none, neither has our answer, and the
-// peer no longer refreshes the session.
+// renewed takes the timer of the peer's re-INVITE or UPDATE. A request without a timer means that the peer
+// stops refreshing, so the timer is switched off, unless we are the one who refreshes.
 func (st *sessionTimer) renewed(asked sessionTimer, now time.Time) {
 	switch {
 	case asked.interval > 0:

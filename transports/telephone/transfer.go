@@ -40,13 +40,16 @@ func (s *Server) onRefer(req *sip.Request, tx sip.ServerTransaction) {
 	if to != nil {
 		digits, replaces = sipstack.User(to.Address), replacesIn(to.Address)
 	}
-	if to == nil || len(req.GetHeaders("Refer-To")) != 1 || digits == "" && replaces == "" || len(digits) > 64 {
+	oneReferTo := to != nil && len(req.GetHeaders("Refer-To")) == 1
+	hasTarget := digits != "" || replaces != ""
+	if !oneReferTo || !hasTarget || len(digits) > 64 {
 		s.respond(tx, sip.NewResponseFromRequest(req, 400, "Bad Refer-To", nil))
 		return
 	}
 	tr := &transfer{server: s, dialog: d, ready: make(chan struct{})}
 	c.mu.Lock()
-	busy, over := c.transfer != nil && !c.transfer.over(), c.state != up
+	busy := c.transfer != nil && !c.transfer.over()
+	over := c.state != up
 	if !busy && !over {
 		c.transfer = tr
 	}
@@ -135,17 +138,19 @@ func (t *calls) byReplaces(replaces string) *call {
 		tags[strings.ToLower(name)] = strings.TrimSpace(value)
 	}
 	for _, order := range [][2]string{{"to-tag", "from-tag"}, {"from-tag", "to-tag"}} {
+		ourTag, theirTag := tags[order[0]], tags[order[1]]
 		t.mu.Lock()
-		c := t.dialogs[dialogKey(strings.TrimSpace(id), tags[order[0]])]
+		c := t.dialogs[dialogKey(strings.TrimSpace(id), ourTag)]
 		t.mu.Unlock()
 		if c == nil {
 			continue
 		}
 		c.mu.Lock()
-		d, early := c.dialog, c.state == ringing && c.invite == nil
+		d := c.dialog
+		ringingOut := c.state == ringing && !c.isIncoming()
 		c.mu.Unlock()
 		// While a telephone rings, only our tag identifies the call.
-		if early || d != nil && d.remoteTag == tags[order[1]] {
+		if ringingOut || (d != nil && d.remoteTag == theirTag) {
 			return c
 		}
 	}
@@ -173,7 +178,8 @@ func (c *call) Transferred(cause switchboard.Cause) {
 func (t *transfer) end(cause switchboard.Cause) (first bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if first = t.result == ""; first {
+	first = t.result == ""
+	if first {
 		t.result = cause
 	}
 	return first

@@ -36,7 +36,7 @@ type trunk struct {
 
 	lastMissed transports.MissedCall
 
-	options optionsProbe // belongs to run
+	options optionsProbe // state of the checks by OPTIONS; only run's goroutine uses it
 }
 
 func newTrunk(s *Server, cfg Trunk) *trunk {
@@ -110,7 +110,8 @@ func (t *trunk) resolve(ctx context.Context) {
 		t.found[h] = last
 		t.mu.Unlock()
 		// A host that was never found is logged only once.
-		if err != nil && ctx.Err() == nil && (!triedBefore || len(last) > 0) {
+		worthLogging := !triedBefore || len(last) > 0
+		if err != nil && ctx.Err() == nil && worthLogging {
 			t.server.deps.Log.Warn("telephone: trunk host", "trunk", t.cfg.Name, "host", host, "error", err)
 		}
 		addrs = append(addrs, last...)
@@ -156,18 +157,20 @@ func (t *trunk) hostAt(a netip.AddrPort) string {
 	return ""
 }
 
-func splitHost(h string, port int) (string, uint16) {
+func splitHost(h string, defaultPort int) (string, uint16) {
 	host, p, err := net.SplitHostPort(h)
 	if err != nil {
-		return h, uint16(port)
+		return h, uint16(defaultPort)
 	}
 	n, err := strconv.ParseUint(p, 10, 16)
 	if err != nil {
-		return host, uint16(port)
+		return host, uint16(defaultPort)
 	}
 	return host, uint16(n)
 }
 
+// expectTrunks tells the guard, which limits the rate of messages, that the trunks' addresses are no
+// strangers.
 func (s *Server) expectTrunks() {
 	var all []netip.Prefix
 	for _, t := range s.trunks {
@@ -211,15 +214,15 @@ func (t *trunk) domain(a netip.AddrPort) string {
 		return t.cfg.Domain
 	}
 	if name := t.hostAt(a); name != "" {
-		if _, err := netip.ParseAddr(name); err != nil {
+		if _, err := netip.ParseAddr(name); err != nil { // a name, not an IP address
 			return name
 		}
 	}
 	return sipstack.Host(a.Addr())
 }
 
-// uri returns an address at the exchange. With a configured domain it has no port, since that only serves to
-// find the exchange.
+// uri returns an address at the exchange. With a configured domain it has no port, since the port only serves
+// to find the exchange.
 func (t *trunk) uri(user string, a netip.AddrPort) sip.Uri {
 	u := sip.Uri{Scheme: "sip", User: user, Host: t.domain(a)}
 	if t.cfg.Domain == "" {
@@ -266,7 +269,8 @@ func (t *trunk) run(ctx context.Context) {
 				next = min(next, maxResolvePause)
 			}
 		}
-		// So that a thousand sites don't register at the same moment.
+		// Shorten the wait by up to a fifth at random, so that a thousand sites don't register at the same
+		// moment.
 		next -= time.Duration(sipstack.Random() % uint64(next/5+1))
 		timer := time.NewTimer(next)
 		select {
@@ -309,7 +313,7 @@ func (t *trunk) unregister(d *dialog) {
 	t.registered.Store(false)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_, _ = t.registerAny(ctx, d, 0)
+	_, _ = t.registerAny(ctx, d, 0) // a lifetime of 0 removes the registration
 }
 
 func (t *trunk) registerAny(ctx context.Context, d *dialog, expires time.Duration) (granted time.Duration, err error) {
@@ -340,14 +344,14 @@ func (t *trunk) address(d *dialog, host netip.AddrPort) {
 // register registers with one host (RFC 3261 §10.2).
 func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, expires time.Duration) (time.Duration, error) {
 	t.address(d, host)
-	p := t.proof()
+	proof := t.proof()
 	for range maxAttempts {
-		req := t.server.inDialog(d, sip.REGISTER, 0)
+		req := t.server.inDialog(d, sip.REGISTER, nextCSeq)
 		req.AppendHeader(sip.NewHeader("Expires", seconds(expires)))
-		p.Add(req)
+		proof.Add(req)
 		res, err := t.server.roundTrip(ctx, req)
 		if err != nil && t.fallBackToUDP(req) && ctx.Err() == nil {
-			continue
+			continue // a long request has failed over TCP
 		}
 		if err != nil {
 			return 0, asNoAnswer(err)
@@ -356,7 +360,7 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 		case res.IsSuccess():
 			return granted(res, req.Contact(), expires), nil
 		case sipstack.Challenged(res):
-			if err := p.Take(res); err != nil {
+			if err := proof.Take(res); err != nil {
 				return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, challengeError(err))
 			}
 		case res.StatusCode == 423 && res.GetHeader("Min-Expires") != nil:
@@ -372,9 +376,9 @@ func (t *trunk) register(ctx context.Context, d *dialog, host netip.AddrPort, ex
 	return 0, fmt.Errorf("telephone: trunk %s: %w", t.cfg.Name, errDenied)
 }
 
-// granted returns how long our contact is registered (RFC 3261 §10.2.4). The answer may also list other
-// devices of the same account, whose times don't matter. If the exchange has rewritten our address, the
-// longest time is the one that it has just granted.
+// granted returns how long our contact is registered (RFC 3261 §10.2.4). Our contact's time counts first,
+// then the Expires header. Other contacts are other devices of the account. But if ours isn't listed, the
+// exchange has rewritten our address, and the longest time is the one that it has just granted.
 func granted(res *sip.Response, ours *sip.ContactHeader, asked time.Duration) time.Duration {
 	var longest time.Duration
 	for _, h := range res.GetHeaders("Contact") {

@@ -22,7 +22,7 @@ func (s *Server) reach(ctx context.Context, req *sip.Request) error {
 	network := sip.NetworkToLower(req.Transport())
 	dest, err := netip.ParseAddrPort(req.Destination())
 	if err != nil {
-		return nil
+		return nil // not an IP address: leave it to the stack
 	}
 	if network == "udp" {
 		s.useTCPIfLong(ctx, req, sipstack.Canonical(dest))

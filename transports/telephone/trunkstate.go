@@ -31,7 +31,7 @@ func refusal(code int) error {
 	return fmt.Errorf("%w: %d", errDenied, code)
 }
 
-// fault is a trunk's last check and since when its result, good or bad, has lasted.
+// fault says what is wrong with a trunk (nil if it works), and since when it has been failing or working.
 type fault struct {
 	err   error
 	since time.Time
@@ -60,7 +60,9 @@ func (o outage) fact() transports.Fact {
 func (t *trunk) note(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if now := t.server.now(); t.fault.since.IsZero() || (err == nil) != (t.fault.err == nil) {
+	now := t.server.now()
+	works, worked := err == nil, t.fault.err == nil
+	if t.fault.since.IsZero() || works != worked {
 		if t.fault.err != nil {
 			t.lastOutage = outage{t.fault, now}
 		}
@@ -79,8 +81,8 @@ func (t *trunk) noteAnswering() {
 	}
 }
 
-// recordCheck records the result of a check. Without a registration, a known address doesn't prove that the
-// exchange accepts calls.
+// recordCheck records the result of a check. Without a registration, a good check doesn't prove that the
+// exchange accepts calls, so recordCheck then clears no fault but a missing address.
 func (t *trunk) recordCheck(err error) {
 	t.mu.Lock()
 	last := t.fault.err
@@ -94,7 +96,7 @@ func (t *trunk) recordCheck(err error) {
 // are refused.
 func (t *trunk) recordAnswer(code int, answered bool) {
 	switch {
-	case t == nil || t.cfg.Register:
+	case t == nil || t.cfg.Register: // no trunk, or its registration shows its state
 	case !answered:
 		t.note(errSilent)
 	case code == 401 || code == 407:
